@@ -13,6 +13,7 @@ import (
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/shard/divided"
+	"rpp-node/prover/split"
 	"rpp-node/prover/stark"
 )
 
@@ -23,6 +24,13 @@ func (m *team) divideKey(t *testing.T) {
 		s.PrepCap = m.key.Sys.PrepCap
 		m.members[i].key = NewDividedKey(s, nil)
 		t.Cleanup(m.members[i].key.Release)
+	}
+}
+
+// mixKeys gives every second member the team's ordinary key again.
+func (m *team) mixKeys(first int) {
+	for i := first % 2; i < len(m.members); i += 2 {
+		m.members[i].key = nil
 	}
 }
 
@@ -84,6 +92,91 @@ func TestParticipantsBuildAndCacheOnlyTheirCosets(t *testing.T) {
 	}
 	slices.Reverse(m.members) // With other shards, the keys do not grow.
 	prove()
+}
+
+// keyWork proves with all members, and returns the results of the key's commitment that each has computed, and the leaves
+// that each has hashed. It then empties their seats.
+func (m *team) keyWork(t *testing.T) (commits []int, leaves []int64) {
+	if got, err := m.split(t, 0, nil); err != nil || !bytes.Equal(got, m.whole(t)) {
+		t.Fatalf("the proof differs from the whole proof (%v)", err)
+	}
+	for i := range m.members {
+		commits = append(commits, m.resultsBy(i, split.CommitKey))
+	}
+	for i := range m.members {
+		leaves = append(leaves, m.members[i].Made().LeavesHashed)
+		m.members[i].Release()
+	}
+	return commits, leaves
+}
+
+func TestAnyMemberOfTheFirstProofCoordinatesWithoutHashingTheKey(t *testing.T) {
+	m := dividedTeam(t, 4)
+	if commits, _ := m.keyWork(t); !slices.Equal(commits, []int{2, 2, 2, 2}) {
+		t.Errorf("in the first proof, the members have hashed %v shards of the key", commits)
+	}
+	for range m.members {
+		m.members = append(m.members[1:], m.members[0])
+		if commits, _ := m.keyWork(t); slices.Max(commits) > 0 {
+			t.Errorf("in a later proof, the members have hashed %v shards of the key", commits)
+		}
+	}
+}
+
+// The short table enters the tree at the very level at which the shards end.
+func TestMembersMayHaveDifferentKeys(t *testing.T) {
+	const ownLeaves = 2 * 128 * 8 / 4
+	d := hidingDesign
+	table := shapetest.Table{LogRows: 7, Free: 1, Derived: 1, Terms: 1, Degree: 2, Preprocessed: true}
+	d.Tables = []shapetest.Table{table, table}
+	d.Tables[1].LogRows--
+	work := func(ordinary ...int) ([]int, []int64) {
+		m := newTeam(t, d, 4)
+		m.plan = eightShards
+		m.plan.LogCrown = 10
+		m.divideKey(t)
+		for _, i := range ordinary {
+			m.members[i].key = nil
+		}
+		return m.keyWork(t)
+	}
+	_, allOrdinary := work(0, 1, 2, 3)
+	if commits, leaves := work(0); slices.Max(commits) > 0 || !slices.Equal(leaves, allOrdinary) {
+		t.Errorf("under an ordinary coordinator, the members have hashed %v shards and %v leaves, want none and %v", commits, leaves, allOrdinary)
+	}
+	_, allDivided := work()
+	if _, leaves := work(1); allDivided[1]-leaves[1] != ownLeaves || leaves[2] != allDivided[2] {
+		t.Errorf("the members have hashed %v leaves, want %v with %d fewer for the ordinary helper", leaves, allDivided, ownLeaves)
+	}
+}
+
+func TestLostHelperLeavesAFirstProofWithTheRightKey(t *testing.T) {
+	for lostAt := 1; lostAt <= 8; lostAt++ {
+		m := dividedTeam(t, 4)
+		m.members[2].lostAt = lostAt
+		m.keyWork(t)
+		m.members[2].lostAt = 0
+		slices.Reverse(m.members)
+		if commits, _ := m.keyWork(t); slices.Max(commits) > 0 {
+			t.Errorf("lost at write %d: the next proof has hashed %v shards of the key", lostAt, commits)
+		}
+	}
+}
+
+func TestFalseDigestsOfAHelperReachNoOtherCache(t *testing.T) {
+	m := dividedTeam(t, 4)
+	m.members[3].key.Sys.Circuit.Tables[0].Prep[5] ^= 1
+	if _, err := m.split(t, 0, nil); !errors.Is(err, ErrFault) {
+		t.Fatalf("got %v, want a fault", err)
+	}
+	for i := range m.members {
+		m.members[i].Release()
+	}
+	m.members = m.members[:3]
+	slices.Reverse(m.members)
+	if commits, _ := m.keyWork(t); slices.Min(commits) == 0 {
+		t.Errorf("the honest members have hashed %v shards of the key, want a part for each", commits)
+	}
 }
 
 func TestWrongValuesAreToldFromAFaultyHelper(t *testing.T) {

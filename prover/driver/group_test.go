@@ -205,6 +205,9 @@ func TestRandomSplitsGiveTheWholeProof(t *testing.T) {
 		if seed%3 != 0 {
 			m.divideKey(t)
 		}
+		if seed%3 == 2 {
+			m.mixKeys(seed)
+		}
 		for i := range m.members {
 			m.members[i].delay = time.Duration(random.IntN(2)*random.IntN(40)*random.IntN(40)) * time.Millisecond
 			m.members[i].room = random.IntN(2) * (1 + blocks/len(m.members))

@@ -118,6 +118,9 @@ func TestRandomTakeoversGiveTheWholeProof(t *testing.T) {
 		if seed%2 == 0 {
 			m.divideKey(t)
 		}
+		if seed%4 == 2 {
+			m.mixKeys(seed / 4)
+		}
 		var got []byte
 		err := errCoordinatorLost
 		for first := 0; err == errCoordinatorLost; first++ {

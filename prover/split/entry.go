@@ -21,6 +21,10 @@ type Entry struct {
 	Sent, Received int64 // the bytes of a request, recorded with its first shard
 }
 
+// CommitKey and QueryKey are the names of the steps of a divided key. A coordinator skips them if its own key has the
+// results, so two correct runs of a proof may differ in them.
+const CommitKey, QueryKey = "commit-key", "query-key"
+
 // Move is the reason why a shard has a new owner.
 type Move string
 

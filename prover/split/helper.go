@@ -41,6 +41,7 @@ func (p *participant[T]) serve(s *Seat, l, relay *Link, clock *timer) error {
 			return err
 		}
 		s.crowns.add(r.crowns...)
+		p.cacheKeyCrown(s.Job, r.crowns)
 		if r.isNotice() {
 			continue
 		}

@@ -26,6 +26,15 @@ func (j *Job) readsKey(k system.RoundKind) bool {
 // keyTree names the tree over the preprocessed columns.
 var keyTree = TreeID{Round: system.Preprocessed}
 
+// hasShards reports whether a participant answers the steps of a tree. Unlike Cut, it includes the tree of an ordinary key,
+// because the coordinator's key may be divided.
+func (j *Job) hasShards(id TreeID) bool {
+	if id != keyTree || j.Prep == nil {
+		return j.Cut(id)
+	}
+	return j.Prep.Open == nil && j.ShardedRound(j.Round(id.Round))
+}
+
 // keyBlock names a block of a preprocessed matrix for the cache.
 func (j *Job) keyBlock(mat, number int) divided.Block {
 	height := j.blockHeight(&j.Round(system.Preprocessed).Mats[mat])
@@ -78,6 +87,9 @@ func (p *participant[T]) cacheKey() {
 func (p *participant[T]) keyTop(shard int) []merkle.Digest {
 	j := p.job
 	width := 1 << (j.logCrown - j.Plan.LogShards)
+	if j.readsKey(keyTree.Round) {
+		return divided.Nodes(j.Suite, j.Prep.Tree, 1<<j.logCrown, shard*width, width)
+	}
 	if top := j.keyCache().Digests(1<<j.logCrown, shard*width, width); top != nil {
 		p.reusedTop = true
 		return top

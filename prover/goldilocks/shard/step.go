@@ -78,7 +78,7 @@ func check[T field.Element](j *Job, s *StepOf[T]) error {
 		case TreeID{Folding: true, Index: id.Index}:
 			ok = claimed && id.Index >= 0 && id.Index <= len(seen.Betas)
 		}
-		ok = ok && j.Cut(s.Tree) && within(j, s)
+		ok = ok && j.hasShards(s.Tree) && within(j, s)
 	}
 	if !ok || len(seen.Betas) > j.cutFolds {
 		return fmt.Errorf("%w: the step has kind %d", ErrStep, s.Kind)

@@ -6,6 +6,10 @@ import shared "rpp-node/prover/split"
 
 type Clock = shared.Clock
 type Entry = shared.Entry
+
+const CommitKey = shared.CommitKey
+const QueryKey = shared.QueryKey
+
 type Move = shared.Move
 
 const Stolen = shared.Stolen

@@ -7,8 +7,6 @@ import (
 
 	"rpp-node/prover/goldilocks/merkle"
 	"rpp-node/prover/goldilocks/shard"
-	"rpp-node/prover/goldilocks/shard/divided"
-	"rpp-node/prover/goldilocks/system"
 )
 
 // When a commitment is complete, the coordinator sends its results to the helpers. A helper that takes over then has the
@@ -129,20 +127,6 @@ func (r runner[T]) keepCrown(s *step, results []shard.ResultOf[T]) {
 		k.nodes = append(k.nodes, result.Digests...)
 	}
 	r.seat.crowns.add(k)
-}
-
-// keepCachedKey records the crown of a divided key that an earlier proof has hashed. This coordinator skips that step,
-// but its successor has cached only the digests of its own shards.
-func (r runner[T]) keepCachedKey() {
-	j := r.seat.Job
-	if j.Prep == nil || divided.Of(j.Prep) == nil {
-		return
-	}
-	width := 1 << j.CrownLog()
-	if nodes := divided.Of(j.Prep).Digests(width, 0, width); nodes != nil {
-		s := &shard.StepOf[T]{Kind: shard.Commit, Tree: shard.TreeID{Round: system.Preprocessed}}
-		r.seat.crowns.add(crown{step: nameOf(j, s, Digest{}), nodes: nodes, checksums: make([]Digest, j.Shards())})
-	}
 }
 
 func (t *task[T]) restore(k *crown) []reply {

@@ -43,6 +43,7 @@ func (p *participant[T]) serve(s *Seat, l, relay *Link, clock *timer) error {
 			return err
 		}
 		s.crowns.add(r.crowns...)
+		p.cacheKeyCrown(s.Job, r.crowns)
 		if r.isNotice() {
 			continue
 		}

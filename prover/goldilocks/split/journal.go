@@ -14,12 +14,16 @@ func (s *Seat) record(e Entry) {
 }
 
 var commitLabels = map[system.RoundKind]string{
-	system.Main: "trace", system.Preprocessed: "key", system.Permutation: "lookup", system.Quotient: "quotient", system.Random: "random",
+	system.Main: "commit-trace", system.Preprocessed: CommitKey, system.Permutation: "commit-lookup", system.Quotient: "commit-quotient",
+	system.Random: "commit-random",
 }
 
 func label(k shard.Kind, id shard.TreeID) string {
-	if k == shard.Commit {
-		return "commit-" + commitLabels[id.Round]
+	switch {
+	case k == shard.Commit:
+		return commitLabels[id.Round]
+	case k == shard.Query && id == keyTree:
+		return QueryKey
 	}
 	return k.String()
 }

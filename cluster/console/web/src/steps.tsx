@@ -8,7 +8,7 @@ const kinds: Record<string, { label: string; names: string }> = {
   quotient: { label: "quotient", names: "quotient evaluate quotient-commit commit-quotient commit-random" },
   open: { label: "open and reduce", names: "open reduce" },
   fold: { label: "fold", names: "fold commit-fold gather" },
-  query: { label: "grind and query", names: "grind query" },
+  query: { label: "grind and query", names: "grind query query-key" },
   other: { label: "other work", names: "" },
   waiting: { label: "waiting or not reported", names: "network fetch wait coordinate unreported" },
 };

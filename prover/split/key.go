@@ -1,0 +1,65 @@
+package split
+
+import (
+	"slices"
+
+	"rpp-node/prover/field"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/shard/divided"
+	"rpp-node/prover/system"
+)
+
+// In a first proof, the members hash a divided key together. Each member then caches the digests of all shards, so that any
+// of them can coordinate a later proof without that step.
+
+// logLeavesPerKeyNode is the log of the fewest leaves below each node of a cached key's crown that is sent to the helpers
+// again. Only a helper that has missed the first proof gains from it, and a short proof would notice the bytes.
+const logLeavesPerKeyNode = 8
+
+// keyTree names the tree over the preprocessed columns.
+var keyTree = shard.TreeID{Round: system.Preprocessed}
+
+// keyStep is the name of the step that hashes a divided key.
+func keyStep[T field.Element](j *shard.Job) Digest {
+	return nameOf(j, &shard.StepOf[T]{Kind: shard.Commit, Tree: keyTree}, Digest{})
+}
+
+// keepCachedKey records the crown of a divided key that an earlier proof has hashed. This coordinator skips that step,
+// and its successor can then skip it too.
+func (r runner[T]) keepCachedKey() {
+	j := r.seat.Job
+	if !j.Cut(keyTree) || j.LogLeaves(keyTree) < j.CrownLog()+logLeavesPerKeyNode {
+		return
+	}
+	width := 1 << j.CrownLog()
+	if nodes := divided.Of(j.Prep).Digests(width, 0, width); nodes != nil {
+		r.seat.crowns.add(crown{step: keyStep[T](j), nodes: nodes, checksums: make([]Digest, j.Shards())})
+	}
+}
+
+// cacheKeyCrown caches the crown of a helper's divided key, if that crown is among the received crowns. Any member may have
+// sent false digests, so the helper compares them with the circuit's commitment itself.
+func (p *participant[T]) cacheKeyCrown(j *shard.Job, received crowns) {
+	if len(received) == 0 || !j.Cut(keyTree) {
+		return
+	}
+	cache, width := divided.Of(j.Prep), 1<<j.CrownLog()
+	k := received.find(keyStep[T](j))
+	wellFormed := k != nil && len(k.nodes) == width && validDigests(j, k.nodes)
+	if !wellFormed || cache.Digests(width, 0, width) != nil {
+		return
+	}
+	mats := j.Round(keyTree.Round).Mats
+	small := make([]matrix.Matrix, len(mats))
+	for i := range mats {
+		if !j.Sharded(&mats[i]) {
+			small[i] = p.Whole(keyTree.Round, i)
+		}
+	}
+	top := j.Crown(p.dev, keyTree, k.nodes, small)
+	defer top.Release()
+	if slices.Equal(top.Top(), j.Sys.PrepCap) {
+		cache.KeepDigests(width, 0, k.nodes)
+	}
+}
