@@ -30,7 +30,7 @@ func (w *world) firstJobsLoadNoKey(ctx context.Context, t *testing.T, coverage [
 			}
 		}
 	}
-	// With two workers at work, a job may be hedged. That ends the slower device's process, which loses its keys.
+	// With two workers at work, a job may be hedged. The slower device loses its process and its keys if it does not stop in time.
 	drain := func(undo bool) {
 		if _, err := w.op.Cluster.Drain(ctx, connect.NewRequest(&rppv1.DrainRequest{Node: "worker-2", Undo: undo})); err != nil {
 			t.Error(err)

@@ -130,5 +130,9 @@ func (b *Books) log(p *Part, r *internalv1.PartReport) {
 		b.cfg.Log.Info("helped", args...)
 		return
 	}
+	if p.given && r.Outcome == internalv1.Outcome_OUTCOME_UNAVAILABLE {
+		b.cfg.Log.Info("proving stopped", args...)
+		return
+	}
 	b.cfg.Log.Warn("proving failed", append(args, "outcome", r.Outcome, "code", r.Code, "reason", r.Reason)...)
 }

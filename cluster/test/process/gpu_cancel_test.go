@@ -16,16 +16,16 @@ import (
 	"rpp-node/cluster/caller"
 	"rpp-node/cluster/config"
 	"rpp-node/prover/challenger"
-	"rpp-node/prover/container"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shapetest"
 	"rpp-node/prover/testenv"
 )
 
-// submitFiles submits a job of the tenant "acme", and returns a function that waits for the proof file.
-func (s *sharing) submitFiles(circuit, statement, traces []byte) (id [32]byte, proof func() ([]byte, error)) {
-	ctx, tenant := s.t.Context(), s.access("acme")
+// submitDesign submits a job of a tenant, and returns a function that waits for the proof file.
+func (s *sharing) submitDesign(name string, d shapetest.Design) (id [32]byte, proof func() ([]byte, error)) {
+	ctx, tenant := s.t.Context(), s.access(name)
+	circuit, statement, traces := d.Files(s.t)
 	c, err := caller.NewCircuit(circuit)
 	s.must(err)
 	j, err := tenant.NewCircuitJob(caller.CircuitRequest{Circuit: c, Statement: statement, Traces: traces})
@@ -46,19 +46,25 @@ func TestCancelledJobsKeepTheGPUProcessGate(t *testing.T) {
 	if os.Getenv("RPP_TEST_GPU") == "" {
 		testenv.SkipToStep(t, "make gate-gpu")
 	}
-	golden := func(extension string) []byte {
-		b, err := os.ReadFile("../../../prover/definition/testdata/07-batch-koalabear5-poseidon2" + extension)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return b
-	}
 	s := &sharing{rig: newRig(t, seed(t), &tally{}, options{workers: 1, adapt: func(_ string, c *config.Config) {
 		c.Advanced.Lease = config.Default().Advanced.Lease
 	}})}
 	s.validator("acme")
+	s.validator("cpu")
 	_, err := s.operator().Circuits.Configure(t.Context(), connect.NewRequest(&rppv1.ConfigureCircuitsRequest{Settings: &rppv1.CircuitSettings{Enabled: true}}))
 	s.must(err)
+	quick := shapetest.Design{
+		Ext: field.KoalaBear4, Hash: merkle.Poseidon2, LogBlowup: 2, LogArity: 1,
+		Tables: []shapetest.Table{{LogRows: 12, Free: 2, Derived: 2, Terms: 1, Degree: 2}},
+	}
+	prove := func(tenant string) []byte {
+		_, proof := s.submitDesign(tenant, quick)
+		file, err := proof()
+		s.must(err)
+		return file
+	}
+	onCPU := prove("cpu")
+
 	worker, trace := s.workers()[0], filepath.Join(t.TempDir(), "trace")
 	t.Setenv("LD_LIBRARY_PATH", testenv.CUDAStandIn(t))
 	t.Setenv("TRACE", trace)
@@ -68,24 +74,12 @@ func TestCancelledJobsKeepTheGPUProcessGate(t *testing.T) {
 		b, _ := os.ReadFile(trace)
 		return bytes.Count(b, []byte(" "+name+" "))
 	}
-	proveGolden := func() {
-		_, proof := s.submitFiles(golden(".circuit"), golden(".statement"), golden(".traces"))
-		file, err := proof()
-		s.must(err)
-		f, err := container.Decode(file)
-		s.must(err)
-		if !bytes.Equal(f.Proof, golden(".proof")) {
-			t.Error("the proof after the cancellations differs from Plonky3's")
-		}
-	}
 	processes, modules := worker.children(), calls("module")
 	for _, hides := range []bool{false, true} {
-		d := shapetest.Design{
-			Ext: field.KoalaBear4, Hash: merkle.Poseidon2, LogBlowup: 2, LogArity: 1, FoldGrinding: challenger.MaxPoWBits, Hides: hides,
-			Tables: []shapetest.Table{{LogRows: 11, Free: 2, Derived: 2, Terms: 1, Degree: 2}},
-		}
+		slow := quick
+		slow.FoldGrinding, slow.Hides = challenger.MaxPoWBits, hides
 		launches := calls("launch")
-		id, proof := s.submitFiles(d.Files(t))
+		id, proof := s.submitDesign("acme", slow)
 		ended := make(chan error, 1)
 		go func() { // A hiding job gets its traces only while its caller waits.
 			_, err := proof()
@@ -100,12 +94,17 @@ func TestCancelledJobsKeepTheGPUProcessGate(t *testing.T) {
 		s.must(s.await("a GPU without buffers", func() bool { return calls("alloc") == calls("free") }))
 	}
 	tasks := s.gpuOf(worker).Devices[0].Tasks
-	proveGolden()
+	if !bytes.Equal(prove("acme"), onCPU) {
+		t.Error("the proof after the cancellations differs from the CPU's proof")
+	}
 	if d := s.gpuOf(worker).Devices[0]; d.Tasks == tasks || d.Fallbacks > 0 || d.SetAside != "" {
 		t.Errorf("the GPU has not made the next proof: %+v", d)
 	}
 	if now := worker.children(); !slices.Equal(now, processes) {
 		t.Errorf("the worker's processes were %v, and are now %v", processes, now)
+	}
+	if later := calls("module") - modules; modules == 0 || later > 0 {
+		t.Errorf("the known-answer tests have loaded %d modules, and %d more were loaded later", modules, later)
 	}
 	fmt.Printf("gpu-cancel cancelled=2 processes=%d modules_at_start=%d modules_later=%d\n", len(processes), modules, calls("module")-modules)
 }

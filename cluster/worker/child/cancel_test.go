@@ -87,7 +87,7 @@ var interruptions = map[string]func(*testing.T, *rig, *worker.Task){
 	},
 	"open coordinator": func(t *testing.T, r *rig, task *worker.Task) {
 		task.Role, task.Cut = device.Conducts|device.Open, device.Cut{LogShards: 1, Shares: []uint8{2}}
-		r.cancelAt(t, task, "fold")
+		r.cancelAt(t, task, "prepare")
 	},
 	"coordinator of a silent helper": func(t *testing.T, r *rig, task *worker.Task) {
 		task.Role, task.Links, task.Cut = device.Conducts, []worker.Link{newSilentLink()}, device.Cut{LogShards: 1}

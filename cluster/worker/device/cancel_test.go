@@ -79,6 +79,13 @@ func TestCancelledProofLeavesNoBuffers(t *testing.T) {
 			t.Errorf("a coordinator has not stopped at reading %d", reading)
 		}
 	}
+	family := small(t)
+	p.hold(t, family.load(3))
+	memory.Trim()
+	idle, _ = memory.Mapped()
+	if !cancelAt(family.task(2), 4) {
+		t.Error("the proof of a family has not stopped")
+	}
 	if proved, ok := p.ask(t, &whole).(*Proved); !ok || !bytes.Equal(proved.File, want) {
 		t.Error("the proof after the cancellations has other bytes")
 	}
