@@ -37,7 +37,7 @@ type cosetSink struct {
 	level func(depth, first int, nodes []merkle.Digest)
 	// subtree takes over the subtree of a coset, which ends at the Merkle cap or at the coset's root.
 	subtree func(coset int, t *tree.Tree)
-	// end is called after each coset, before the source overwrites its rows.
+	// end is called after each coset, before the source overwrites its rows. The last call follows the root.
 	end func(coset int) error
 }
 
@@ -65,14 +65,14 @@ func (w cosetWalk) run(dev device.Device, source cosetSource, sink cosetSink) (*
 		} else {
 			t.Release()
 		}
+		if coset == 0 && sink.level != nil {
+			w.showLevelsAbove(roots, sink)
+		}
 		if sink.end != nil {
 			if err := sink.end(coset); err != nil {
 				return nil, err
 			}
 		}
-	}
-	if sink.level != nil {
-		w.showLevelsAbove(roots, sink)
 	}
 	return dev.Tree(w.sys.Suite(), tops, nil, capWidth), nil
 }
