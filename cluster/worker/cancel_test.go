@@ -5,6 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
 func TestStoppingDeviceHearsThatItIsNeeded(t *testing.T) {
@@ -44,4 +46,20 @@ func TestStoppingDeviceHearsThatItIsNeeded(t *testing.T) {
 			time.Sleep(2 * time.Second)
 		})
 	}
+}
+
+func TestHelperOfAnEndedJobDoesNotFinishItsStep(t *testing.T) {
+	withGroup(t, tableSeats(), func(r *rig, leader *conn) {
+		g := tableGrant(r.t, 1)
+		task := seatHelper(r, leader, g)
+		r.dev.set(func() { r.dev.stopsAfter = time.Second })
+		leader.send(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Revoke{Revoke: &internalv1.Revoke{Fence: g.Fence, JobEnded: true}}})
+		synctest.Wait()
+		select {
+		case <-task.Displaced:
+		default:
+			t.Error("the helper waits for a takeover")
+		}
+		time.Sleep(2 * time.Second)
+	})
 }
