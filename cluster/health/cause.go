@@ -1,9 +1,12 @@
 package health
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
+
+	"rpp-node/prover/gpu/remedy"
 )
 
 // Cause is the stable name of a kind of problem. Metrics and alerts select on it.
@@ -134,6 +137,15 @@ func (f *Finding) usualRemedy() string {
 	}
 	if f.Cause == NotReady && strings.HasSuffix(f.Reason, "calibrating its devices") {
 		return "wait until " + f.Subject + " has measured the speed of its devices, which it does at each start; if this persists, read its log"
+	}
+	if action := remedy.For(f.Reason); action != "" {
+		repair := "on the machine of " + cmp.Or(f.Subject, "this node") + ", " + action
+		switch f.Cause {
+		case GPUMissing:
+			return repair + "; then restart the node"
+		case GPUFailing:
+			return repair + "; the node tests the GPU again by itself"
+		}
 	}
 	return f.Cause.remedy(f.Subject)
 }

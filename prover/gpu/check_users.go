@@ -16,6 +16,20 @@ import (
 
 // checkUsers runs the known-answer test for the kernels that only users' circuits need.
 func (d *Device) checkUsers(f *field.Field) error {
+	exams, err := usersExams(f)
+	if err != nil {
+		return err
+	}
+	for _, e := range exams {
+		if err := d.examine(e); err != nil {
+			return fmt.Errorf("%s, a user's circuit, %s: %w", f.Name(), e.hash, err)
+		}
+	}
+	return nil
+}
+
+// usersExams returns a user's circuit for each hash that has programs of its own. The first circuit hides.
+func usersExams(f *field.Field) (exams []*exam, err error) {
 	for _, hash := range []merkle.Kind{merkle.Poseidon2, merkle.Poseidon2W16, merkle.KeccakBytes} {
 		e := standardExam(field.ChallengeExt(f, 5), hash)
 		e.logs, e.widths, e.protocol = []int{6, 5}, []int{37, 3}, new(system.DefaultProtocol(hash, e.fri))
@@ -23,14 +37,12 @@ func (d *Device) checkUsers(f *field.Field) error {
 		if hash == merkle.Poseidon2 {
 			e.protocol.Format, e.protocol.Hiding = system.Format08, system.Hiding{RandomCodewords: 5, Salt: 4, FoldSalt: 4}
 			if err := e.drawPermutations(2, 3); err != nil {
-				return err
+				return nil, err
 			}
 		}
-		if err := d.examine(e); err != nil {
-			return fmt.Errorf("%s, a user's circuit, %s: %w", f.Name(), hash, err)
-		}
+		exams = append(exams, e)
 	}
-	return nil
+	return exams, nil
 }
 
 // drawPermutations gives the exam's protocol five different permutations with so many rounds.

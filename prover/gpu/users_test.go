@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -112,27 +110,12 @@ func (o order) same(t *testing.T, d *Device) []byte {
 // goldenCircuits proves the golden definitions, and a scene for each hash suite and format that these leave
 // out. It returns the number of hash suites that the GPU has run, and its tasks.
 func goldenCircuits(t *testing.T, d *Device, leftOut func(*field.Field) bool) (suites, tasks int) {
-	paths, err := filepath.Glob("../definition/testdata/*.circuit")
-	must(t, err)
 	hashes, formats := map[merkle.Kind]bool{}, map[string]bool{}
-	for _, path := range paths {
-		read := func(extension string) []byte {
-			b, err := os.ReadFile(strings.TrimSuffix(path, ".circuit") + extension)
-			must(t, err)
-			return b
+	for _, g := range readGoldens(t) {
+		if s := g.system; g.cpuOnly() == "" && !leftOut(s.Ext.Base) {
+			tasks += g.proveOn(t, d)
+			hashes[s.Hash], formats[fmt.Sprint(s.Custom.Format, s.Custom.Kind)] = true, true
 		}
-		s, err := definition.Decode(read(".circuit"))
-		must(t, err)
-		st, err := definition.DecodeStatement(read(".statement"), s)
-		must(t, err)
-		if j := shard.NewJob(s, nil, nil, st.LogHeights, nil, lowCrown); capability.GPU.Check(capability.Needs(s)) != nil || len(j.CutHeights()) == 0 || leftOut(s.Ext.Base) {
-			continue // the GPU has no part in it
-		}
-		if !bytes.Equal(newOrder(t, s, st, read(".traces")).same(t, d), read(".proof")) {
-			t.Errorf("%s: the proof differs from the golden proof", path)
-		}
-		tasks += wantOnGPU(t, d, path).Tasks
-		hashes[s.Hash], formats[fmt.Sprint(s.Custom.Format, s.Custom.Kind)] = true, true
 	}
 	for hash := range merkle.KeccakBytes + 1 {
 		for _, format := range []system.Format{system.Format07, system.Format08} {

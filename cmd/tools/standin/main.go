@@ -19,6 +19,8 @@
 //	FAIL_AT=n      Launch number n and all later calls fail with an ECC error.
 //	HANG_AT=n      Launch number n never ends.
 //	BROKEN=FILE    While FILE exists, the library cannot be initialised.
+//	INIT_ERROR=n   Initialising fails with the error n, such as 803. With BROKEN, it fails only while FILE exists.
+//	LOAD_ERROR=n   Loading a module fails with the error n, such as 221.
 //	WIPED=1        Freeing memory fails unless the memory was wiped.
 //	ORDER=0 or 1   Streams for which the host does not wait run as late (0) or as early (1) as possible. Default: both.
 //	RECORD=FILE    The results of downloads and the counts of launches are written to FILE.
@@ -30,6 +32,7 @@
 //
 //	launch ID STREAM KERNEL
 //	up ID STREAM BYTES, or down ID STREAM BYTES
+//	stamp ID STREAM          The stream reads the clock for a timed event.
 //	await ID STREAM OTHER    The stream waits for the operation OTHER.
 //	wait ID                  The host waits for an operation.
 //	sync                     The host waits for all operations.

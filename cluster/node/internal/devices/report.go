@@ -19,8 +19,13 @@ import (
 // reasonBytesMax limits a reason in a report, so that a report with a reason for every key fits its size limit.
 const reasonBytesMax = 200
 
-func printable(reason string) string {
-	return strings.ReplaceAll(plaintext.Screen(reason, reasonBytesMax), "\n", " ")
+// gpuReasonBytesMax limits the one reason about GPUs, which ends with the remedy for an error of the driver.
+const gpuReasonBytesMax = 512
+
+func printable(reason string) string { return oneLine(reason, reasonBytesMax) }
+
+func oneLine(reason string, bytesMax int) string {
+	return strings.ReplaceAll(plaintext.Screen(reason, bytesMax), "\n", " ")
 }
 
 // deviceKeys is what is known about the keys of one device at one moment.
@@ -102,7 +107,8 @@ func (dh *Host) gpuReport() *rppv1.ProverReport {
 			reasons = append(reasons, d.Kind+" has failed: "+d.SetAside)
 		}
 	}
-	r.GpuReason = printable(strings.Join(slices.DeleteFunc(reasons, func(s string) bool { return s == "" }), "; "))
+	reason := strings.Join(slices.DeleteFunc(reasons, func(s string) bool { return s == "" }), "; ")
+	r.GpuReason = oneLine(reason, gpuReasonBytesMax)
 	return r
 }
 

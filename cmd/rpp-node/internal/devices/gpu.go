@@ -1,7 +1,9 @@
 package devices
 
 import (
+	"cmp"
 	"fmt"
+	"time"
 
 	"rpp-node/cmd/internal/gpus"
 	"rpp-node/cmd/rpp-node/internal/cli"
@@ -60,39 +62,61 @@ func (c *gpuListCmd) Run(e *cli.Env) error {
 }
 
 type gpuCheckCmd struct {
-	Name string `arg:"" help:"Name or UUID of the GPU, as shown by 'gpu list', such as cuda:0."`
-	JSON bool   `help:"Print the result as JSON."`
+	Name  string `arg:"" help:"Name or UUID of the GPU, as shown by 'gpu list', such as cuda:0."`
+	Times bool   `help:"Also measure the rate of each kernel, the rates of uploads and downloads, and the start-up time."`
+	JSON  bool   `help:"Print the result as JSON."`
 }
 
 type gpuCheckResult struct {
 	gpu.Info
-	UsableBytes int64 `json:"usable_memory_bytes"` // for one proof, beside the programs that use the GPU now
+	UsableBytes int64      `json:"usable_memory_bytes"` // for one proof, beside the programs that use the GPU now
+	Times       *gpu.Times `json:"times,omitempty"`
 }
 
 func (c *gpuCheckCmd) Help() string {
 	return "A worker runs the same test before it uses a GPU. The command exits with code 1 if any result " +
-		"differs.\n\nExample:\n  rpp-node gpu check cuda:0"
+		"differs.\n\nWith --times, the GPU then makes proofs of up to 2^20 rows, which takes a minute or two. A proof stops growing when " +
+		"it no longer fits the memory, or when its kernels take a quarter of a second. The driver's own events time each launch and copy. " +
+		"A kernel's rate is that of its largest launches. Other programs on the GPU lower the rates.\n\n" +
+		"Examples:\n  rpp-node gpu check cuda:0\n  rpp-node gpu check cuda:0 --times --json"
 }
 
 func (c *gpuCheckCmd) Run(e *cli.Env) error {
+	began := time.Now()
 	d, err := gpus.Open(c.Name, host.AvailableMemory)
 	if err != nil {
 		return err
 	}
 	defer d.Close()
+	var timing *gpu.Timing
+	if c.Times {
+		if timing, err = d.StartTiming(began, time.Now); err != nil {
+			return err
+		}
+	}
 	if !c.JSON {
 		fmt.Fprintf(e.Err, "checking %s; the first check compiles the GPU kernels, which may take several minutes\n", d.Name)
 	}
 	if err := gpus.CheckFields(d.Check); err != nil {
 		return err
 	}
-	if c.JSON {
-		usable, err := d.Usable()
-		if err != nil {
-			return err
-		}
-		return output.WriteJSON(e.Out, &gpuCheckResult{d.Info, usable})
+	r := gpuCheckResult{Info: d.Info}
+	if r.UsableBytes, err = d.Usable(); err != nil {
+		return err
 	}
-	_, err = fmt.Fprintf(e.Out, "%s: %d tasks, all with the same result as on the CPU\n", d.Name, d.Usage().Tasks)
-	return err
+	if c.Times {
+		r.Times, err = measureGPU(e, timing)
+	}
+	return cmp.Or(err, c.print(e, &r, d.Usage().Tasks)) // The times that were measured before a failure are still of use.
+}
+
+func (c *gpuCheckCmd) print(e *cli.Env, r *gpuCheckResult, tasks int) error {
+	if c.JSON {
+		return output.WriteJSON(e.Out, r)
+	}
+	_, err := fmt.Fprintf(e.Out, "%s: %d tasks, all with the same result as on the CPU\n", r.Name, tasks)
+	if err != nil || r.Times == nil {
+		return err
+	}
+	return printGPUTimes(e.Out, r.Times)
 }

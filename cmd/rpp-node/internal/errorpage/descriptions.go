@@ -167,8 +167,8 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 		"Check `--data` or `--as`, or create the identity with `rpp-node init` or `rpp-node join`.",
 	},
 	"E217-no-gpu": {
-		"This machine does not have the requested GPU.",
-		"Run `rpp-node gpu list`; see [GPUs](operate/gpu.md).",
+		"This machine does not have the requested GPU, or its driver does not start.",
+		"Run `rpp-node gpu list`; see [GPUs](operate/gpu.md) and the [errors of NVIDIA's driver](runbook.md#nvidias-driver-reports-an-error).",
 	},
 	"E220-load-file": {
 		"The file is not a valid load recording, or it is too large.",

@@ -27,11 +27,19 @@ type circuitsSampleCmd struct {
 	LogRows int    `name:"log-rows" help:"Base-2 logarithm of the number of rows, from 1 to 22. Default: 10." default:"10"`
 	Columns int    `help:"Number of columns, an even number from 2 to 2048. Each pair of columns holds a copy of the sequence. Default: 2." default:"2"`
 	Seed    uint64 `help:"First number of the sequence. Default: 1." default:"1"`
+	Field   string `help:"Field of the circuit: koalabear or babybear. Default: koalabear." enum:"koalabear,babybear" default:"koalabear"`
+	Hiding  bool   `help:"Write a circuit whose proofs hide the witness. It needs --log-rows from 8 to 21."`
 	JSON    bool   `help:"Print the names of the files as JSON."`
 }
 
 // maxSampleLogRows is the tallest table whose extension fits the sample's field.
 const maxSampleLogRows = 22
+
+// A hiding proof needs enough random rows for its queries, and doubles the height of its table.
+const (
+	minHidingSampleLogRows = 8
+	maxHidingSampleLogRows = maxSampleLogRows - 1
+)
 
 // minSecureSampleLogRows is the shortest table whose proof reaches the default floor of 'rpp-node verify'.
 const minSecureSampleLogRows = 5
@@ -50,18 +58,26 @@ func (c *circuitsSampleCmd) DeclareFiles(f *overwrite.Files) {
 
 func (c *circuitsSampleCmd) Help() string {
 	return "The sample circuit computes a Fibonacci sequence. Its public values are the first and the last number. Use it to try " +
-		"the commands for your own circuit without a Rust program.\n\nExample:\n  rpp-node circuits sample mine --log-rows 16 --seed 7"
+		"the commands for your own circuit without a Rust program.\n\nExamples:\n  rpp-node circuits sample mine --log-rows 16 --seed 7\n" +
+		"  rpp-node circuits sample secret --field babybear --hiding"
 }
 
 func (c *circuitsSampleCmd) Run(e *cli.Env) error {
 	if c.LogRows < 1 || c.LogRows > maxSampleLogRows {
 		return exit.UsageError(fmt.Errorf("--log-rows: %d, but it must be from 1 to %d", c.LogRows, maxSampleLogRows))
 	}
+	if c.Hiding && (c.LogRows < minHidingSampleLogRows || c.LogRows > maxHidingSampleLogRows) {
+		return exit.UsageError(fmt.Errorf("--log-rows: %d, but with --hiding it must be from %d to %d", c.LogRows, minHidingSampleLogRows, maxHidingSampleLogRows))
+	}
 	if most := min(maxSampleColumns, maxSampleCells>>c.LogRows); c.Columns < 2 || c.Columns > most || c.Columns%2 != 0 {
 		return exit.UsageError(fmt.Errorf("--columns: %d, but with 2^%d rows it must be an even number from 2 to %d", c.Columns, c.LogRows, most))
 	}
+	s, err := sampleSystem(field.ByName(c.Field), c.Columns, c.Hiding)
+	if err != nil {
+		return err
+	}
 	f := CircuitFilesAt(c.Name)
-	if err := f.WriteSample(c.LogRows, c.Columns, c.Seed); err != nil {
+	if err := f.writeSample(s, c.LogRows, c.Seed); err != nil {
 		return err
 	}
 	if c.LogRows < minSecureSampleLogRows {
@@ -77,11 +93,16 @@ func (c *circuitsSampleCmd) Run(e *cli.Env) error {
 // WriteSample writes the files of a proof that a Fibonacci sequence, which begins with the seed and 1,
 // ends with a stated number. Each pair of columns has a copy of the sequence. The definition is the same for every seed and height.
 func (f CircuitFiles) WriteSample(logRows, columns int, seed uint64) error {
-	s, err := sampleSystem(columns)
+	s, err := sampleSystem(field.KoalaBear, columns, false)
 	if err != nil {
 		return err
 	}
-	base := s.Ext.Base
+	return f.writeSample(s, logRows, seed)
+}
+
+// writeSample is WriteSample for any result of sampleSystem.
+func (f CircuitFiles) writeSample(s *system.System, logRows int, seed uint64) error {
+	base, columns := s.Ext.Base, s.Circuit.Tables[0].Width
 	trace := matrix.Matrix{Values: make([]field.Elem, 0, columns<<logRows), Width: columns}
 	for a, b := base.FromUint(seed), base.FromUint(1); len(trace.Values) < columns<<logRows; a, b = b, base.Add(a, b) {
 		for range columns / 2 {
@@ -100,8 +121,7 @@ func (f CircuitFiles) WriteSample(logRows, columns int, seed uint64) error {
 }
 
 // sampleSystem has parameters that pass the default floors of a cluster and of 'rpp-node verify', from minSecureSampleLogRows on.
-func sampleSystem(columns int) (*system.System, error) {
-	base := field.KoalaBear
+func sampleSystem(base *field.Field, columns int, hiding bool) (*system.System, error) {
 	b := air.NewBuilder(base, "fibonacci", columns, 2)
 	for left := 0; left < columns; left += 2 {
 		right := left + 1
@@ -118,6 +138,9 @@ func sampleSystem(columns int) (*system.System, error) {
 	params := fri.Params{LogBlowup: 2, MaxLogArity: 2, NumQueries: 100, QueryPoWBits: 8}
 	protocol := system.DefaultProtocol(merkle.Poseidon2, params)
 	protocol.Format, protocol.Kind = system.Format08, system.Uni
-	packed := lookup.Pack(&air.Circuit{Field: base, Tables: []air.Table{b.Table()}}, []lookup.Rules{{}})
-	return system.NewCustom(packed, field.ExtOf(base, 5), merkle.Poseidon2, params, protocol)
+	if hiding {
+		protocol.Hiding = system.Hiding{RandomCodewords: 5, Salt: 8, FoldSalt: 8}
+	}
+	packed := lookup.Pack(&air.Circuit{Field: base, Tables: []air.Table{b.Table()}}, []lookup.Rules{{Hiding: hiding}})
+	return system.NewCustom(packed, field.ChallengeExt(base, 5), merkle.Poseidon2, params, protocol)
 }

@@ -71,10 +71,12 @@ func TestTryGPUChoosesSizesThatFit(t *testing.T) {
 			t.Errorf("%s: the benchmark has 2^%d rows, want 2^%d; it needs %d of %d MiB, and a buffer of %d of %d MiB",
 				name, benchRows, card.benchRows, need/mib, room/mib, extension/mib, largest/mib)
 		}
-		sample, err := sampleSystem(sampleColumns)
-		check(err)
-		if need := footprint(sample, sampleRows); need > largest {
-			t.Errorf("%s: the sample of 2^%d rows needs %d of %d MiB", name, sampleRows, need/mib, largest/mib)
+		for columns, hiding := range map[int]bool{sampleColumns: false, sampleColumns / 2: true} {
+			sample, err := sampleSystem(field.BabyBear, columns, hiding)
+			check(err)
+			if need := footprint(sample, sampleRows); need > largest {
+				t.Errorf("%s: the sample of 2^%d rows and %d columns needs %d of %d MiB", name, sampleRows, columns, need/mib, largest/mib)
+			}
 		}
 	}
 }

@@ -25,7 +25,8 @@ int complain(int status, const char *format, ...) {
 
 EXPORT int cuInit(unsigned flags) {
   if (flags) return INVALID_VALUE;
-  if (getenv("BROKEN") && !access(getenv("BROKEN"), F_OK)) return UNKNOWN;
+  if (getenv("BROKEN") && !access(getenv("BROKEN"), F_OK)) return setting("INIT_ERROR", UNKNOWN);
+  if (!getenv("BROKEN") && setting("INIT_ERROR", 0)) return setting("INIT_ERROR", 0);
   if (cards) return 0;
   if (getenv("TRACE") && standInTrace(getenv("TRACE"))) return UNKNOWN;
   if (getenv("RECORD") && standInTape(getenv("RECORD"), false)) return UNKNOWN;
@@ -38,7 +39,8 @@ EXPORT int cuGetErrorName(int status, const char **name) {
   switch (status) {
     NAME(INVALID_VALUE); NAME(OUT_OF_MEMORY); NAME(NOT_INITIALIZED); NAME(NO_DEVICE); NAME(INVALID_DEVICE);
     NAME(INVALID_CONTEXT); NAME(ECC_UNCORRECTABLE); NAME(INVALID_PTX); NAME(INVALID_HANDLE); NAME(NOT_FOUND);
-    NAME(ILLEGAL_ADDRESS); NAME(MISALIGNED_ADDRESS); NAME(UNKNOWN);
+    NAME(ILLEGAL_ADDRESS); NAME(MISALIGNED_ADDRESS); NAME(UNKNOWN); NAME(JIT_COMPILER_NOT_FOUND); NAME(OPERATING_SYSTEM);
+    NAME(NOT_READY); NAME(SYSTEM_NOT_READY); NAME(SYSTEM_DRIVER_MISMATCH); NAME(COMPAT_NOT_SUPPORTED_ON_DEVICE);
   case TRAP: *name = "CUDA_ERROR_LAUNCH_FAILED"; return 0;
   case ALREADY_REGISTERED: *name = "CUDA_ERROR_HOST_MEMORY_ALREADY_REGISTERED"; return 0;
   case NOT_REGISTERED: *name = "CUDA_ERROR_HOST_MEMORY_NOT_REGISTERED"; return 0;

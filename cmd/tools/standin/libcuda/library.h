@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "kernel.h"
@@ -11,7 +12,8 @@
 enum {
   INVALID_VALUE = 1, OUT_OF_MEMORY = 2, NOT_INITIALIZED = 3, NO_DEVICE = 100, INVALID_DEVICE = 101, INVALID_CONTEXT = 201,
   ECC_UNCORRECTABLE = 214, INVALID_PTX = 218, INVALID_HANDLE = 400, NOT_FOUND = 500, ALREADY_REGISTERED = 712,
-  NOT_REGISTERED = 713, UNKNOWN = 999,
+  NOT_REGISTERED = 713, UNKNOWN = 999, JIT_COMPILER_NOT_FOUND = 221, OPERATING_SYSTEM = 304, NOT_READY = 600,
+  SYSTEM_NOT_READY = 802, SYSTEM_DRIVER_MISMATCH = 803, COMPAT_NOT_SUPPORTED_ON_DEVICE = 804,
 };
 
 // The default memory of a card, the shared memory of a block, and the default compute capability.
@@ -33,6 +35,7 @@ int complain(int status, const char *format, ...) __attribute__((format(printf, 
 
 // trace.c
 extern bool replaying;
+u64 nanoseconds(clockid_t clock);
 u64 enter(void);
 void leave(const u64 *began);
 void trace(const char *format, ...) __attribute__((format(printf, 1, 2)));

@@ -58,6 +58,7 @@ static const struct kernel *load(const char *ptx, char message[PATH_MAX]) {
 
 EXPORT int cuModuleLoadDataEx(const struct kernel **module, const char *ptx, unsigned count, const int *options, void **values) {
   CALL;
+  if (setting("LOAD_ERROR", 0)) return setting("LOAD_ERROR", 0);
   char message[PATH_MAX], *log = 0;
   u64 *logBytes = 0;
   for (unsigned i = 0; i < count; i++) {

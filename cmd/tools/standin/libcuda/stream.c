@@ -1,7 +1,7 @@
 // Streams and events. Queued work runs only when the host waits for it, so a missing wait gives wrong bytes.
 #include "library.h"
 
-enum { NON_BLOCKING = 1 };
+enum { NON_BLOCKING = 1, DISABLE_TIMING = 2 };
 
 struct stream {
   struct stream *next;
@@ -15,6 +15,14 @@ struct stream {
 struct event {
   struct stream *stream;
   long id;
+  bool timed;
+  u64 reachedAt; // in nanoseconds; 0 until the stream has reached a timed event
+};
+
+// A stamp is the operation that gives a timed event its time.
+struct stamp {
+  struct operation operation;
+  struct event *event; // 0 if the event has been destroyed or recorded again
 };
 
 // The default stream, whose handle is 0, is the head of the list of streams.
@@ -123,17 +131,53 @@ EXPORT int cuEventCreate(struct event **e, unsigned flags) {
   CALL;
   if (flags > 7) return INVALID_VALUE;
   *e = calloc(1, sizeof **e);
+  (*e)->timed = !(flags & DISABLE_TIMING);
   return 0;
 }
 
-EXPORT int cuEventDestroy_v2(struct event *e) { CALL; free(e); return e ? 0 : INVALID_HANDLE; }
+static int runStamp(struct operation *op) {
+  struct event *e = ((struct stamp *)op)->event;
+  if (e) e->reachedAt = nanoseconds(CLOCK_MONOTONIC);
+  return 0;
+}
+
+// detachStamp keeps a queued stamp from writing to its event.
+static void detachStamp(const struct event *e) {
+  if (!e->timed || !pending(e->stream, e->id)) return;
+  struct operation *op = e->stream->first;
+  while (op->id != e->id) op = op->next;
+  ((struct stamp *)op)->event = 0;
+}
+
+EXPORT int cuEventDestroy_v2(struct event *e) {
+  CALL;
+  if (!e) return INVALID_HANDLE;
+  detachStamp(e);
+  free(e);
+  return 0;
+}
+
+EXPORT int cuEventElapsedTime(float *milliseconds, struct event *start, struct event *end) {
+  CALL;
+  if (!start || !end || !start->timed || !end->timed || !start->stream || !end->stream) return INVALID_HANDLE;
+  if (!start->reachedAt || !end->reachedAt) return NOT_READY;
+  *milliseconds = (long)(end->reachedAt - start->reachedAt) / 1e6;
+  return 0;
+}
+
 EXPORT int cuEventSynchronize(struct event *e) { CALL; return e ? finish(*e) : INVALID_HANDLE; }
 
 EXPORT int cuEventRecord(struct event *e, struct stream *s) {
   CALL;
   if (!e || !streamExists(s)) return INVALID_HANDLE;
+  detachStamp(e);
+  if (e->timed) {
+    struct stamp *stamp = malloc(sizeof *stamp);
+    *stamp = (struct stamp){{.run = runStamp}, e};
+    enqueue(s, &stamp->operation, "stamp", "");
+  }
   s = s ?: &standard;
-  *e = (struct event){s, s->latestID};
+  *e = (struct event){s, s->latestID, e->timed};
   return 0;
 }
 

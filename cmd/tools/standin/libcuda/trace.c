@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <pthread.h>
 #include <stdarg.h>
-#include <time.h>
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static u64 spent;   // CPU time within the library, in nanoseconds
@@ -13,7 +12,7 @@ static int traceFile = -1, tapeFile = -1;
 static long tapeEnd, tapeNext;
 bool replaying;
 
-static u64 nanoseconds(clockid_t clock) {
+u64 nanoseconds(clockid_t clock) {
   struct timespec t;
   clock_gettime(clock, &t);
   return t.tv_sec * 1000000000ul + t.tv_nsec;

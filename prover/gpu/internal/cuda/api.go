@@ -1,11 +1,12 @@
 package cuda
 
 import (
-	"fmt"
+	"errors"
 	"sync"
 	"unsafe"
 
 	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/gpu/remedy"
 )
 
 type (
@@ -40,6 +41,7 @@ var cu struct {
 	destroyStream, destroyEvent, synchronize func(h handle) status
 	record                                   func(event, stream handle) status
 	await                                    func(stream, event handle, flags uint32) status
+	elapsed                                  func(milliseconds *float32, start, end handle) status
 
 	upload   func(dst driver.Buffer, src *uint32, bytes int, stream handle) status
 	download func(dst *uint32, src driver.Buffer, bytes int, stream handle) status
@@ -50,6 +52,7 @@ var cu struct {
 const (
 	scheduleBlocking  = 4 // CU_CTX_SCHED_BLOCKING_SYNC: a thread that waits sleeps instead of spinning
 	streamNonBlocking = 1 // CU_STREAM_NON_BLOCKING
+	eventTimed        = 0 // CU_EVENT_DEFAULT
 	eventUntimed      = 2 // CU_EVENT_DISABLE_TIMING
 	optionLog         = 5 // CU_JIT_ERROR_LOG_BUFFER
 	optionLogBytes    = 6 // CU_JIT_ERROR_LOG_BUFFER_SIZE_BYTES
@@ -73,6 +76,7 @@ var load = sync.OnceValue(func() error {
 		"cuStreamCreate": &cu.newStream, "cuStreamDestroy_v2": &cu.destroyStream, "cuStreamSynchronize": &cu.synchronize,
 		"cuEventCreate": &cu.newEvent, "cuEventDestroy_v2": &cu.destroyEvent, "cuEventRecord": &cu.record, "cuStreamWaitEvent": &cu.await,
 		"cuMemcpyHtoDAsync_v2": &cu.upload, "cuMemcpyDtoHAsync_v2": &cu.download, "cuLaunchKernel": &cu.launch,
+		"cuEventElapsedTime": &cu.elapsed,
 	})
 	if err != nil {
 		return err
@@ -89,5 +93,5 @@ func (s status) err(doing string) error {
 	for cu.errorName(s, &at); at != nil && *at != 0; at = (*byte)(unsafe.Add(unsafe.Pointer(at), 1)) {
 		name = append(name, *at)
 	}
-	return fmt.Errorf("CUDA error %d (%s) while %s", s, name, doing)
+	return errors.New(remedy.Describe(int(s), string(name), doing))
 }

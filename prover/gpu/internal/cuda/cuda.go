@@ -31,6 +31,8 @@ type session struct {
 	compute, copy handle // streams; the second has only the uploads that overlap
 	event         handle // by which one stream waits for the other
 	programs      []driver.Program
+	timing        bool
+	spans         []span // since the last call of Timings
 }
 
 // Open opens a device by its place in List.
@@ -114,10 +116,10 @@ func (d *session) Unpin(pinned []uint32) error {
 
 func (d *session) Upload(dst driver.Buffer, at int, pinned []uint32, overlap bool) error {
 	dst += driver.Buffer(4 * at)
+	if !overlap {
+		return d.queue("uploading", func() status { return cu.upload(dst, &pinned[0], 4*len(pinned), d.compute) })
+	}
 	return d.do("uploading", func() status {
-		if !overlap {
-			return cu.upload(dst, &pinned[0], 4*len(pinned), d.compute)
-		}
 		// A stream waits for the record that is the latest at the time of the call, so one event is enough.
 		s := cmp.Or(cu.upload(dst, &pinned[0], 4*len(pinned), d.copy), cu.record(d.event, d.copy), cu.await(d.compute, d.event, 0))
 		if s != 0 {
@@ -132,7 +134,7 @@ func (d *session) Fence() error {
 }
 
 func (d *session) Download(pinned []uint32, src driver.Buffer, at int) error {
-	return d.do("downloading", func() status { return cu.download(&pinned[0], src+driver.Buffer(4*at), 4*len(pinned), d.compute) })
+	return d.queue("downloading", func() status { return cu.download(&pinned[0], src+driver.Buffer(4*at), 4*len(pinned), d.compute) })
 }
 
 func (d *session) Launch(k driver.Kernel, groups, columns int, args []driver.Arg) error {
@@ -140,7 +142,7 @@ func (d *session) Launch(k driver.Kernel, groups, columns int, args []driver.Arg
 	for i := range args {
 		values[i] = &args[i].Value
 	}
-	return d.do("launching", func() status {
+	return d.queue("launching", func() status {
 		return cu.launch(k, uint32(groups), uint32(columns), 1, source.Group, 1, 1, 0, d.compute, &values[0], nil)
 	})
 }
@@ -160,6 +162,9 @@ func (d *session) Close() error {
 	err := d.do("closing", func() (s status) {
 		for _, p := range d.programs {
 			s = cmp.Or(s, cu.unload(p))
+		}
+		for _, p := range d.spans {
+			s = cmp.Or(s, p.destroy())
 		}
 		if d.event != 0 {
 			s = cmp.Or(s, cu.destroyEvent(d.event))

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"strings"
+	"time"
 )
 
 // Handles of a driver.
@@ -54,6 +55,15 @@ type Driver interface {
 	WaitUploads() error
 
 	Close() error
+}
+
+// Timer is a Driver that can time its work with the device's own clock.
+type Timer interface {
+	Driver
+	// StartTiming has the device time each later Launch, Download, and Upload without overlap, unless that call fails.
+	StartTiming() error
+	// Timings returns the times since its last call, in the order of the calls. It must directly follow Wait.
+	Timings() ([]time.Duration, error)
 }
 
 // Text is a string of C.

@@ -16,7 +16,11 @@ type (
 
 // Numbers of the specification's header, cl.h.
 const (
-	buildLog = 0x1183
+	buildLog     = 0x1183
+	commandStart = 0x1282 // CL_PROFILING_COMMAND_START
+	commandEnd   = 0x1283
+
+	queueProfiling = 1 << 1 // CL_QUEUE_PROFILING_ENABLE
 
 	readWrite    = 1 << 0 // CL_MEM_READ_WRITE
 	onHost       = 1 << 4 // CL_MEM_ALLOC_HOST_PTR
@@ -38,13 +42,14 @@ var cl struct {
 	kernel     func(program handle, name string, s *status) handle
 	buffer     func(context handle, flags uint64, bytes int, host pointer, s *status) handle
 	setArg     func(kernel handle, index uint32, bytes int, value *uint64) status
-	launch     func(queue, kernel handle, dimensions uint32, offset, global, local *[2]int, waits uint32, list, event pointer) status
+	launch     func(queue, kernel handle, dimensions uint32, offset, global, local *[2]int, waits uint32, list pointer, event *handle) status
 
 	read, write func(queue, buffer handle, blocking uint32, offset, bytes int, host *uint32, waits uint32, list pointer, event *handle) status
 
 	mapBuffer func(queue, buffer handle, blocking uint32, flags uint64, offset, bytes int, waits uint32, list, event pointer, s *status) pointer
 	unmap     func(queue, buffer handle, host *uint32, waits uint32, list, event pointer) status
 	barrier   func(queue handle, waits uint32, list, event *handle) status
+	profile   func(event handle, what uint32, bytes int, value *uint64, size pointer) status
 
 	flush, finish, releaseEvent, releaseBuffer, releaseKernel, releaseProgram, releaseQueue, releaseContext func(handle) status
 }
@@ -57,7 +62,7 @@ var load = sync.OnceValue(func() error {
 		"clCreateBuffer": &cl.buffer, "clSetKernelArg": &cl.setArg, "clEnqueueNDRangeKernel": &cl.launch,
 		"clEnqueueReadBuffer": &cl.read, "clEnqueueWriteBuffer": &cl.write, "clFinish": &cl.finish,
 		"clEnqueueMapBuffer": &cl.mapBuffer, "clEnqueueUnmapMemObject": &cl.unmap, "clFlush": &cl.flush,
-		"clEnqueueBarrierWithWaitList": &cl.barrier, "clReleaseEvent": &cl.releaseEvent,
+		"clEnqueueBarrierWithWaitList": &cl.barrier, "clReleaseEvent": &cl.releaseEvent, "clGetEventProfilingInfo": &cl.profile,
 		"clReleaseMemObject": &cl.releaseBuffer, "clReleaseKernel": &cl.releaseKernel, "clReleaseProgram": &cl.releaseProgram,
 		"clReleaseCommandQueue": &cl.releaseQueue, "clReleaseContext": &cl.releaseContext,
 	})

@@ -16,6 +16,8 @@ type session struct {
 	queue, copy       handle // the second has only the uploads that overlap
 	programs, kernels []handle
 	pinned            map[*uint32]handle // buffers in host memory, by where they are mapped
+	timing            bool
+	events            []handle // of the timed commands since the last call of Timings
 }
 
 // Open opens a device by its place in List.
@@ -95,7 +97,9 @@ func (d *session) Unpin(pinned []uint32) error {
 
 func (d *session) Upload(dst driver.Buffer, at int, pinned []uint32, overlap bool) error {
 	if !overlap {
-		return cl.write(d.queue, handle(dst), nonBlocking, 4*at, 4*len(pinned), &pinned[0], 0, nil, nil).err("uploading")
+		return d.enqueue("uploading", func(event *handle) status {
+			return cl.write(d.queue, handle(dst), nonBlocking, 4*at, 4*len(pinned), &pinned[0], 0, nil, event)
+		})
 	}
 	var copied handle
 	s := cl.write(d.copy, handle(dst), nonBlocking, 4*at, 4*len(pinned), &pinned[0], 0, nil, &copied)
@@ -118,7 +122,9 @@ func (d *session) Fence() error {
 }
 
 func (d *session) Download(pinned []uint32, src driver.Buffer, at int) error {
-	return cl.read(d.queue, handle(src), nonBlocking, 4*at, 4*len(pinned), &pinned[0], 0, nil, nil).err("downloading")
+	return d.enqueue("downloading", func(event *handle) status {
+		return cl.read(d.queue, handle(src), nonBlocking, 4*at, 4*len(pinned), &pinned[0], 0, nil, event)
+	})
 }
 
 func (d *session) Flush() error { return cl.flush(d.queue).err("starting the queued work") }
@@ -133,11 +139,16 @@ func (d *session) Launch(k driver.Kernel, groups, columns int, args []driver.Arg
 			return s.err(fmt.Sprint("setting argument ", i))
 		}
 	}
-	return cl.launch(d.queue, handle(k), 2, nil, &[2]int{groups * source.Group, columns}, &[2]int{source.Group, 1}, 0, nil, nil).err("launching")
+	return d.enqueue("launching", func(event *handle) status {
+		return cl.launch(d.queue, handle(k), 2, nil, &[2]int{groups * source.Group, columns}, &[2]int{source.Group, 1}, 0, nil, event)
+	})
 }
 
 func (d *session) Close() error {
 	s := cl.finish(d.queue)
+	for _, event := range d.events {
+		s = cmp.Or(s, cl.releaseEvent(event))
+	}
 	for _, k := range d.kernels {
 		s = cmp.Or(s, cl.releaseKernel(k))
 	}
