@@ -245,11 +245,10 @@ else
   bench_rows=15 sample_rows=15 sample_columns=256
   echo "The GPU's memory is not known, so the proofs have 2^$sample_rows rows." | say
 fi
-proof=(--family state --variant block-512) runs=8 left_out='OnStandIn|GoldenCircuits'
+proof=(--family state --variant block-512) runs=8
 if [ "${SCALE:-1}" != 1 ]; then
   proof=(--family state --variant block-4 --profile fast) runs=1
   bench_rows=12 sample_rows=12 sample_columns=8
-  left_out+='|FallBack|WrongResults|TrafficAndMemory|UsersGate' # An emulation needs minutes for these tests.
 fi
 
 golden_files
@@ -270,7 +269,7 @@ step 300 cluster bash try_gpu_cluster.sh "$gpu" "$work/warm-up" "$work/circuit" 
 step 300 cluster-cpu bash try_gpu_cluster.sh cpu "$work/warm-up" "$work/circuit" "$work/cluster.cpu"
 compare cluster
 
-gpu_tests 600 same 10 -test.skip "$left_out"
+gpu_tests 600 same 10 -test.skip 'OnStandIn|GoldenCircuits'
 step 120 throughput ./rpp-node bench throughput --device "$gpu" "${proof[@]}" --runs $runs --in-flight 1,4
 # The object "gpu" has the waits, launches and copied bytes of all runs together.
 step 60 feed ./rpp-node bench families --device "$gpu" "${proof[@]}" --runs $runs --json
