@@ -17,7 +17,6 @@ type Circuit struct {
 	proofBytes            int64
 	// The work of a proof that has its key, and that of the key, in ms of one AVX2 core.
 	proofMS, keyMS float64
-	dividesKey     bool
 }
 
 // cosetThreads is the number of threads for which the memory of a coset is predicted. Further threads add little.
@@ -30,7 +29,6 @@ func Of(s custom.Circuit, st custom.Statement, job registered.Job) Circuit {
 		cosetBytes: s.ExportMemory(cosetThreads).Building,
 		traceBytes: job.WitnessBytes, proofBytes: st.ProofBytes(),
 		proofMS: cellsMS(job.Cost.Cells - job.KeyCells), keyMS: cellsMS(job.KeyCells),
-		dividesKey: job.DividesKey,
 	}
 	logCosets := scheme.FRI.LogBlowup
 	if scheme.Hides() { // Hiding doubles the rows.

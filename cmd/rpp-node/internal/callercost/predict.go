@@ -77,11 +77,8 @@ const plonky3Factor = 1.45
 
 // OnCluster predicts the figures of each set-up if a cluster makes the proof.
 func (c Circuit) OnCluster(m Machine, cluster Cluster) (list []Figures) {
-	// Each worker builds a small key by itself. The values go to the voters first, and from there to the workers.
-	keyMS := c.onAllThreads(m, c.keyMS)
-	if c.dividesKey {
-		keyMS /= float64(cluster.Workers)
-	}
+	// The workers share the making of the key. The values go to the voters first, and from there to the workers.
+	keyMS := c.onAllThreads(m, c.keyMS) / float64(max(cluster.Workers, 1))
 	if cluster.LinkBits > 0 {
 		keyMS += 2 * 8000 * float64(c.sentBytes()) / cluster.LinkBits
 	}
