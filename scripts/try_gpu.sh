@@ -245,9 +245,9 @@ else
   bench_rows=15 sample_rows=15 sample_columns=256
   echo "The GPU's memory is not known, so the proofs have 2^$sample_rows rows." | say
 fi
-proof=(--family state --variant block-512) runs=8
+proof=(--family state --variant block-512) runs=8 in_flight=1,4
 if [ "${SCALE:-1}" != 1 ]; then
-  proof=(--family state --variant block-4 --profile fast) runs=1
+  proof=(--family state --variant block-4 --profile fast) runs=1 in_flight=2
   bench_rows=12 sample_rows=12 sample_columns=8
 fi
 
@@ -270,7 +270,7 @@ step 300 cluster-cpu bash try_gpu_cluster.sh cpu "$work/warm-up" "$work/circuit"
 compare cluster
 
 gpu_tests 600 same 10 -test.skip 'OnStandIn|GoldenCircuits'
-step 120 throughput ./rpp-node bench throughput --device "$gpu" "${proof[@]}" --runs $runs --in-flight 1,4
+step 120 throughput ./rpp-node bench throughput --device "$gpu" "${proof[@]}" --runs $runs --in-flight $in_flight
 # The object "gpu" has the waits, launches and copied bytes of all runs together.
 step 60 feed ./rpp-node bench families --device "$gpu" "${proof[@]}" --runs $runs --json
 step 120 cpu ./rpp-node bench families "${proof[@]}" --runs $runs
