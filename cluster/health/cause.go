@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"rpp-node/prover/gpu/remedy"
+	"rpp-node/prover/gpuremedy"
 )
 
 // Cause is the stable name of a kind of problem. Metrics and alerts select on it.
@@ -138,7 +138,7 @@ func (f *Finding) usualRemedy() string {
 	if f.Cause == NotReady && strings.HasSuffix(f.Reason, "calibrating its devices") {
 		return "wait until " + f.Subject + " has measured the speed of its devices, which it does at each start; if this persists, read its log"
 	}
-	if action := remedy.For(f.Reason); action != "" {
+	if action := gpuremedy.For(f.Reason); action != "" {
 		repair := "on the machine of " + cmp.Or(f.Subject, "this node") + ", " + action
 		switch f.Cause {
 		case GPUMissing:

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"rpp-node/prover/gpu/remedy"
+	"rpp-node/prover/gpuremedy"
 )
 
 // Both the reason and the remedy must survive a node's report to the leader.
@@ -17,7 +17,7 @@ func TestErrorsOfNVIDIAsDriverHaveTheirOwnRemedies(t *testing.T) {
 		803: "reboot", 804: "cuda-compat", 999: "nvidia_uvm",
 	} {
 		for _, cause := range []Cause{GPUMissing, GPUFailing} {
-			own := Health{Findings: []Finding{{Level: Degraded, Cause: cause, Reason: gpu + remedy.Describe(code, "CUDA_ERROR_COMPAT_NOT_SUPPORTED_ON_DEVICE", "starting")}}}
+			own := Health{Findings: []Finding{{Level: Degraded, Cause: cause, Reason: gpu + gpuremedy.Describe(code, "CUDA_ERROR_COMPAT_NOT_SUPPORTED_ON_DEVICE", "starting")}}}
 			f := complete(FromMessages(own.Report()), nil, time.Unix(1, 0))[0]
 			if f.Reason != own.Findings[0].Reason || !strings.Contains(f.Reason, want) || !strings.Contains(f.Remedy, want) {
 				t.Errorf("%s, error %d: %+v", cause, code, f)

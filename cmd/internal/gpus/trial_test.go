@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/gpu"
-	"rpp-node/prover/gpu/remedy"
+	"rpp-node/prover/gpuremedy"
 	"rpp-node/prover/testenv"
 )
 
@@ -124,7 +124,7 @@ func TestTrialScriptGate(t *testing.T) {
 		if code != 1 {
 			t.Errorf("the script exits with code %d, want 1", code)
 		}
-		action := regexp.QuoteMeta(remedy.For(remedy.Describe(803, "", "")))
+		action := regexp.QuoteMeta(gpuremedy.For(gpuremedy.Describe(803, "", "")))
 		wantLines(t, report,
 			`^try_gpu missing=\d+: answers times golden-files golden circuit circuit-same hiding hiding-same babybear babybear-same cluster `,
 			`^== golden-files: FAILED, .* `+stem(goldens[0])+`\.circuit`,

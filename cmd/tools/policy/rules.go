@@ -36,7 +36,7 @@ var proverLayers = []struct{ name, folders string }{
 	{"arithmetic and hashes", "field matrix ntt keccak bytehash poseidon2 merkle device mask"},
 	{"protocol", "air lookup challenger codec fri system verifier capability"},
 	{"files", "definition format06 spec container interop"},
-	{"making a proof", "shard stark split driver gpusize engine"},
+	{"making a proof", "shard stark split driver gpusize gpuremedy engine"},
 	{"built-in circuits", "testenv chain circuit key bundle family proving aggregate"},
 	{"users' circuits", "lint registered custom goldilocks decode"},
 	{"entry points", "p3 proof gpu shapetest"},
@@ -163,6 +163,10 @@ var purityExceptions = []exception{
 // function is handed the time.
 var timeImporters = []exception{
 	{"prover/gpu/internal/feed", "time", "simulates with durations that a test has measured; testOnly keeps it out of the product"},
+	{"prover/gpu", "time", "reports the times of the driver's events, and uses the caller's clock for the start-up; neither changes a proof"},
+	{"prover/gpu/internal/cuda", "time", "returns the times between the events of the driver"},
+	{"prover/gpu/internal/driver", "time", "declares the times of the events of a driver"},
+	{"prover/gpu/internal/opencl", "time", "returns the times that the driver has profiled"},
 	{"prover/custom", "time", "passes the caller's clock to package estimate"},
 	{"prover/custom/internal/estimate", "time", "uses the caller's clock to time a trial proof, which is discarded"},
 	{"prover/split", "time", "uses the caller's clock to detect slow participants, which does not change the proof"},

@@ -6,7 +6,7 @@ import (
 	"unsafe"
 
 	"rpp-node/prover/gpu/internal/driver"
-	"rpp-node/prover/gpu/remedy"
+	"rpp-node/prover/gpuremedy"
 )
 
 type (
@@ -93,5 +93,5 @@ func (s status) err(doing string) error {
 	for cu.errorName(s, &at); at != nil && *at != 0; at = (*byte)(unsafe.Add(unsafe.Pointer(at), 1)) {
 		name = append(name, *at)
 	}
-	return errors.New(remedy.Describe(int(s), string(name), doing))
+	return errors.New(gpuremedy.Describe(int(s), string(name), doing))
 }

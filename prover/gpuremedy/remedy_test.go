@@ -1,4 +1,4 @@
-package remedy
+package gpuremedy
 
 import (
 	"fmt"
@@ -8,7 +8,7 @@ import (
 )
 
 func TestEachRemedyIsInItsMessageAndInTheRunbook(t *testing.T) {
-	runbook, err := os.ReadFile("../../../docs/runbook.md")
+	runbook, err := os.ReadFile("../../docs/runbook.md")
 	if err != nil {
 		t.Fatal(err)
 	}
