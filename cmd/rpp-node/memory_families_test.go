@@ -18,6 +18,8 @@ import (
 	"rpp-node/cluster/worker/child"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
@@ -38,7 +40,7 @@ type familyMemory struct {
 
 // gateFamilyMemory proves full witnesses of every variant, in each version and with both
 // trees, on a worker's device and by the command, each with exactly the memory that admission
-// counts on. FAMILY names a single one.
+// counts on. A variant whose frugal mode saves much is also proved with the least memory, without a flag. FAMILY names a single one.
 func gateFamilyMemory(t *testing.T, bin string, jobs int) (found familyMemory) {
 	profile := soundness.Profiles()[0]
 	dir := t.TempDir()
@@ -63,14 +65,10 @@ func gateFamilyMemory(t *testing.T, bin string, jobs int) (found familyMemory) {
 				threads := 1 + (i+k)%2
 				g := &familyRun{t: t, bin: bin, dir: dir, threads: threads, name: fmt.Sprintf("%s/%s version %d, %s, %d threads", v.Family, v.Name, v.Version, hash, threads)}
 				g.prepare(v, witness, profile, hash)
-				for _, peak := range append(g.onDevice(jobs), g.byCommand(v, hash)) {
-					part := float64(peak) / float64(g.limit)
-					found.closest = max(found.closest, part)
-					if part > 1 {
-						found.over++
-						t.Errorf("%s: took %d KiB, predicted %d", g.name, peak>>10, g.limit>>10)
-					}
-					found.jobs++
+				g.prove(&found, v, hash, jobs, g.plans[0])
+				lean := g.plans.Least()
+				if savesMuch := lean.Footprint.Peak < g.plans[0].Footprint.Peak*3/4; savesMuch && (k == 0 || testenv.FullSize(t)) {
+					g.prove(&found, v, hash, min(jobs, 2), lean)
 				}
 				found.keys++
 			}
@@ -81,13 +79,38 @@ func gateFamilyMemory(t *testing.T, bin string, jobs int) (found familyMemory) {
 
 // familyRun is a job of one key, and the memory that is predicted for it.
 type familyRun struct {
-	t         *testing.T
-	bin, dir  string
-	name      string
-	threads   int
-	task      worker.Task
-	limit     int64
-	predicted int64
+	t        *testing.T
+	bin, dir string
+	name     string
+	threads  int
+	task     worker.Task
+	plans    driver.Plans
+	limit    int64  // of the runs at hand
+	file     []byte // the first proof
+}
+
+// prove runs the job on a device and by the command, with exactly the memory of a plan.
+func (g *familyRun) prove(found *familyMemory, v *circuit.Variant, hash merkle.Kind, jobs int, plan driver.Plan) {
+	g.limit = driver.Mebibytes(plan.Footprint.Peak) << 20
+	for _, peak := range append(g.onDevice(jobs), g.byCommand(v, hash)) {
+		part := float64(peak) / float64(g.limit)
+		found.closest = max(found.closest, part)
+		if part > 1 {
+			found.over++
+			g.t.Errorf("%s: took %d KiB, predicted %d", g.name, peak>>10, g.limit>>10)
+		}
+		found.jobs++
+	}
+}
+
+// compare checks that all runs give the same proof file.
+func (g *familyRun) compare(file []byte) {
+	if g.file == nil {
+		g.file = file
+	}
+	if !bytes.Equal(file, g.file) {
+		g.t.Errorf("%s: the proof differs under a limit of %d MiB", g.name, g.limit>>20)
+	}
 }
 
 func (g *familyRun) must(err error) {
@@ -108,11 +131,9 @@ func (g *familyRun) prepare(v *circuit.Variant, w circuit.Witness, profile sound
 	p := &proving.Prepared{Variant: v, Witness: w}
 	g.task.Spec, g.task.Witness, err = p.Spec(vk, 0)
 	g.must(err)
-	var predictor proving.Predictor
-	cost, err := predictor.Cost(g.task.Spec, g.threads)
+	shape, err := new(family.Predictor).Shape(g.task.Spec, g.threads)
 	g.must(err)
-	g.predicted = cost.PeakBytes
-	g.limit = (cost.PeakBytes + 1<<20 - 1) >> 20 << 20
+	g.plans = shape.Plans(driver.Mode{})
 }
 
 // onDevice proves the job again and again on a worker's device, and returns what each took.
@@ -128,9 +149,10 @@ func (g *familyRun) onDevice(jobs int) (peaks []int64) {
 		task.Witness = bytes.Clone(task.Witness)
 		r, err := d.Run(context.Background(), &task, nil)
 		g.must(err)
+		g.compare(r.ProofFile)
 		peaks = append(peaks, int64(r.Usage.PeakBytes))
 	}
-	g.t.Logf("%s: predicted %d MiB, %d jobs took %d", g.name, g.predicted>>20, jobs, slices.Max(peaks)>>20)
+	g.t.Logf("%s: predicted %d MiB, %d jobs took %d", g.name, g.limit>>20, jobs, slices.Max(peaks)>>20)
 	return peaks
 }
 
@@ -142,10 +164,13 @@ func (g *familyRun) byCommand(v *circuit.Variant, hash merkle.Kind) int64 {
 		"--threads", strconv.Itoa(g.threads), fmt.Sprintf("--memory-limit=%dB", g.limit), "-o", filepath.Join(g.dir, "proof"))
 	out, err := c.Output()
 	g.must(err)
+	file, err := os.ReadFile(filepath.Join(g.dir, "proof"))
+	g.must(err)
+	g.compare(file)
 	var r struct {
 		PeakBytes int64 `json:"peak_memory_bytes"`
 	}
 	g.must(json.Unmarshal(out, &r))
-	g.t.Logf("%s: predicted %d MiB, the command took %d", g.name, g.predicted>>20, r.PeakBytes>>20)
+	g.t.Logf("%s: predicted %d MiB, the command took %d", g.name, g.limit>>20, r.PeakBytes>>20)
 	return r.PeakBytes
 }

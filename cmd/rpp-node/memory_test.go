@@ -7,6 +7,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -16,8 +18,8 @@ import (
 
 // TestMemoryGate runs benchmarks, from the consensus-sized one up, as processes of their
 // own, and compares the peak that was predicted with the one that the system measured. A
-// limit below the prediction is refused before work starts; at the prediction the proof is
-// made within it. Families do the same with the memory that a cluster admits a job with.
+// limit below the prediction of frugal mode is refused before work starts; at the prediction
+// the proof is made within it. Families do the same with the memory that a cluster admits a job with.
 func TestMemoryGate(t *testing.T) {
 	testenv.Gate(t, "gate-memory")
 	small := !testenv.FullSize(t)
@@ -66,6 +68,8 @@ func TestMemoryGate(t *testing.T) {
 	}
 }
 
+var neededMemory = regexp.MustCompile(`E214-memory-limit.*needs (\d+) MiB`)
+
 // checkPrediction returns how far the prediction is from the measured peak, as a part of
 // it.
 func checkPrediction(t *testing.T, bin, circuit, profile string, rows int, hash string, threads int, flags ...string) float64 {
@@ -94,9 +98,18 @@ func checkPrediction(t *testing.T, bin, circuit, profile string, rows int, hash 
 	if kept := run(limit); kept.PeakBytes > limit {
 		t.Errorf("%s: %d bytes at a limit of %d", cell, kept.PeakBytes, limit)
 	}
-	out, err := exec.Command(bin, append(args, "--memory-limit", fmt.Sprint(limit-1<<20))...).CombinedOutput()
-	if err == nil || !strings.Contains(string(out), "E214-memory-limit") || !strings.Contains(string(out), fmt.Sprintf("needs %d MiB", limit>>20)) {
-		t.Errorf("%s: a limit below the prediction: %v, %s", cell, err, out)
+	refused := int64(1 << 20)
+	if r.Frugal {
+		refused = limit - 1<<20
+	}
+	out, err := exec.Command(bin, append(args, "--memory-limit", fmt.Sprint(refused))...).CombinedOutput()
+	named := neededMemory.FindSubmatch(out)
+	if err == nil || named == nil {
+		t.Fatalf("%s: a limit of %d bytes: %v, %s", cell, refused, err, out)
+	}
+	least, _ := strconv.ParseInt(string(named[1]), 10, 64)
+	if least<<20 > limit || least<<20 <= refused {
+		t.Errorf("%s: the refusal of %d bytes names %d MiB, and %d bytes suffice", cell, refused, least, limit)
 	}
 	return off
 }

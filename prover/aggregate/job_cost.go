@@ -36,20 +36,16 @@ func (s *Set) Cost(sp *spec.Spec, workers int) (proving.Cost, error) {
 	c := proving.Cost{Cells: importCells, PeakBytes: importBytes, Bits: min(own.bits, l.Bits)}
 	if !sp.IsImport() {
 		layer := s.scheme.layerOf(l)
-		c.Cells, c.PeakBytes = layer.cells(), layer.shape(workers).Footprint(driver.Mode{}).Peak
+		c.Cells, c.PeakBytes = layer.cells(), layer.peakBytes(workers)
 	}
 	return c, nil
 }
 
 func (l *layer) cells() uint64 { return driver.Cells(l.system(), []int{l.logRows}) }
 
-// nodeShape implements aggregatejob.Shape.
-func (s *Set) nodeShape(sp *spec.Spec, workers int) (driver.Shape, error) {
-	_, l, err := s.locateJob(sp)
-	if err != nil {
-		return driver.Shape{}, err
-	}
-	return s.scheme.layerOf(l).shape(workers), nil
+// programShape implements aggregatejob.ProgramShape.
+func (s *Set) programShape(name string, workers int) driver.Shape {
+	return s.scheme.layerOf(&listing{Name: name}).shape(workers)
 }
 
 // shape describes a node of the layer in a process that holds no other key.
@@ -58,3 +54,6 @@ func (l *layer) shape(workers int) driver.Shape {
 	shape.OtherBytes = nodeBytes
 	return shape
 }
+
+// peakBytes is the memory of that process in normal mode.
+func (l *layer) peakBytes(workers int) int64 { return l.shape(workers).Footprint(driver.Mode{}).Peak }

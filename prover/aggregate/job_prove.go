@@ -28,9 +28,9 @@ type Key struct {
 	forJobs // holds makeNode
 }
 
-// LoadKey compiles a program of the set and commits to it. Before that, it tells admit the least bytes with which
-// the device can prove a node of the program, and stops if admit returns an error. The caller releases the key.
-// Both dev and admit may be nil.
+// LoadKey compiles a program of the set and commits to it. Before that, it tells admit how many bytes a
+// node of the program needs on the device in normal mode, and stops if admit returns an error. The caller
+// releases the key. Both dev and admit may be nil.
 func (s *Set) LoadKey(name string, dev *device.CPU, admit func(peakBytes int64) error) (*Key, error) {
 	if admit == nil {
 		admit = func(int64) error { return nil }
@@ -39,8 +39,7 @@ func (s *Set) LoadKey(name string, dev *device.CPU, admit func(peakBytes int64) 
 	if l == nil {
 		return nil, fmt.Errorf("%w: the set has no program %q", proving.ErrKey, name)
 	}
-	least := s.scheme.layerOf(l).shape(dev.Workers()).Plans(driver.Mode{}).Least()
-	if err := admit(least.Footprint.Peak); err != nil {
+	if err := admit(s.scheme.layerOf(l).peakBytes(dev.Workers())); err != nil {
 		return nil, err
 	}
 	p := NewProver(s)

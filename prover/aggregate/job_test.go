@@ -3,6 +3,8 @@ package aggregate
 import (
 	"bytes"
 	"errors"
+	"math"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +12,7 @@ import (
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
@@ -174,8 +177,17 @@ func TestKeyRefusesWhatTheSpecDoesNotState(t *testing.T) {
 	tight := jobOptions
 	tight.MemoryLimit = 1 << 20
 	e, ok := errors.AsType[*proving.MemoryError](second(k.Make(join, children, tight)))
-	if cost := must(w.set.Cost(join, cpu.Workers())); !ok || e.Need != cost.PeakBytes || cost.Cells != k.Cells() {
-		t.Errorf("%v, want the need that %+v predicts", e, cost)
+	least := w.set.programShape(join.Variant, cpu.Workers()).Plans(driver.Mode{}).Least()
+	if !ok || e.Need != least.Footprint.Peak {
+		t.Fatalf("%v, want the need of the plan %+v", e, least)
+	}
+	if cost := must(w.set.Cost(join, cpu.Workers())); cost.PeakBytes <= e.Need || cost.Cells != k.Cells() {
+		t.Errorf("the cost is %+v, with %d cells and at least %d bytes", cost, k.Cells(), e.Need)
+	}
+	defer debug.SetMemoryLimit(math.MaxInt64)
+	tight.MemoryLimit = driver.Mebibytes(e.Need) << 20
+	if !bytes.Equal(must(k.Make(join, children, tight)), must(k.Make(join, children, jobOptions))) {
+		t.Error("the least memory gives another node")
 	}
 }
 

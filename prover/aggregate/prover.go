@@ -51,11 +51,19 @@ type Witness struct {
 // Prover makes the nodes of one set. It compiles each program when it is first needed, and keeps its
 // proving key, which takes about 50 MiB, or 70 MiB for a seal.
 type Prover struct {
+	// MemoryLimit keeps the process below this many bytes, or is 0 for no limit. A prover with a limit makes one node at a time.
+	// If a node does not fit, the prover releases the keys of other programs, and then switches to frugal mode. If that
+	// does not suffice, the error is a *proving.MemoryError. Set the limit before the first node.
+	MemoryLimit int64
+	// OtherBytes is the part of MemoryLimit that the caller needs, for example for the inputs.
+	OtherBytes int64
+
 	set      *Set
 	programs memo[*loaded] // by name
+	limited  sync.Mutex    // held while a node is made under a limit
 
 	mu   sync.Mutex
-	keys []*stark.Key // guarded by mu
+	held map[string]*loaded // guarded by mu; the programs whose keys must be released
 }
 
 // loaded is a program with its proving key.
@@ -66,16 +74,16 @@ type loaded struct {
 }
 
 // NewProver returns a prover for a set. The caller calls Release after the last node.
-func NewProver(s *Set) *Prover { return &Prover{set: s} }
+func NewProver(s *Set) *Prover { return &Prover{set: s, held: map[string]*loaded{}} }
 
 // Release gives back what the keys hold outside the Go heap. The prover must not be used again.
 func (p *Prover) Release() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, k := range p.keys {
-		k.Release()
+	for _, l := range p.held {
+		l.key.Release()
 	}
-	p.keys = nil
+	clear(p.held)
 }
 
 // Prove makes one node from the files of its children. It verifies the children first, and an error
@@ -89,6 +97,13 @@ func (p *Prover) Prove(w Witness, children [][]byte, o stark.Options) (*File, er
 	if err != nil {
 		return nil, err
 	}
+	if p.MemoryLimit != 0 {
+		p.limited.Lock()
+		defer p.limited.Unlock()
+		if err := p.makeRoom(t.program, o.Device.Workers()); err != nil {
+			return nil, err
+		}
+	}
 	l, err := p.load(t.program, o.Device)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %s: %w", ErrProgram, t.program.Name, err)
@@ -97,7 +112,9 @@ func (p *Prover) Prove(w Witness, children [][]byte, o stark.Options) (*File, er
 	if err != nil {
 		return nil, err
 	}
-	proof, err := l.prove(run, o)
+	order := l.order(run, o.Device)
+	order.OtherBytes += p.OtherBytes
+	proof, err := order.MakeWith(o, p.MemoryLimit)
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +133,7 @@ func (p *Prover) load(l *listing, dev device.Device) (*loaded, error) {
 		}
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		p.keys = append(p.keys, made.key)
+		p.held[l.Name] = made
 		if !slices.Equal(made.key.Sys.PrepCap, l.cap()) {
 			return nil, fmt.Errorf("the program does not have the commitment that the catalog lists")
 		}
@@ -143,11 +160,6 @@ func (l *loaded) run(t *task) (*program.Run, error) {
 		return nil, fmt.Errorf("%w: %s computes another record", ErrProgram, t.program.Name)
 	}
 	return run, nil
-}
-
-// prove returns the encoded proof of a run, for a caller outside a cluster.
-func (l *loaded) prove(run *program.Run, o stark.Options) ([]byte, error) {
-	return l.order(run, o.Device).MakeWith(o)
 }
 
 // order asks for the proof of a run. The run has succeeded, so its rows need no diagnosis.

@@ -157,3 +157,10 @@ func (m *memo[T]) get(name string, compute func() (T, error)) (T, error) {
 	m.mu.Unlock()
 	return once()
 }
+
+// forget lets the next call of get compute the value again.
+func (m *memo[T]) forget(name string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	delete(m.known, name)
+}

@@ -85,9 +85,16 @@ func (r *Order) blameWitness(o Options) error {
 	})
 }
 
-// MakeWith serves the promised functions that take the options of the prove function. Those options name the mode, so
-// MakeWith neither plans nor admits the proof. The policy is driver.Local, and invalid traces are not diagnosed.
-func (r *Order) MakeWith(o stark.Options) ([]byte, error) { return r.job(driver.Local).Prove(o) }
+// MakeWith serves the promised functions that take the options of the prove function. The policy is driver.Local, and invalid
+// traces are not diagnosed. If the memory limit is 0, the options decide the mode, and the process's memory is left alone.
+// Otherwise the options must have a device, and the proof is planned and admitted as by Make.
+func (r *Order) MakeWith(o stark.Options, memoryLimit int64) ([]byte, error) {
+	job := r.job(driver.Local)
+	if memoryLimit != 0 {
+		r.addPlanning(job, o.Device.Workers(), &Options{MemoryLimit: memoryLimit})
+	}
+	return job.Prove(o)
+}
 
 // followPlan is Make on the user's machine.
 func (r *Order) followPlan(o Options) ([]byte, error) {
@@ -153,20 +160,25 @@ func (r *Order) job(policy driver.Policy) *driver.Job {
 	return &driver.Job{Key: r.Key.Key, Policy: policy, Traces: r.Traces, Statement: r.Statement, Seed: r.Seed}
 }
 
-// planningJob describes an order without a plan to the driver, which chooses a plan for each attempt.
+// planningJob describes an order without a plan to the driver.
 func (r *Order) planningJob(o *Options) *driver.Job {
-	shape := &driver.Shape{
-		Sys: r.Key.Sys, Statement: r.Statement, Workers: o.Device.Workers(), Keys: r.Key.Kind(),
-		Traces: r.Traces.Memory(), OtherBytes: r.OtherBytes, CountsValues: true, BuiltIn: r.BuiltIn,
-	}
 	job := r.job(driver.Tenant)
 	if r.BuiltIn {
 		job.Policy = driver.BuiltIn
 	}
-	job.MemoryLimit, job.Progress, job.CheckWitness = o.MemoryLimit, o.Progress, r.CheckWitness
-	job.Group, job.Shape, job.SeatSize = r.Group, shape, shape.SeatSize
-	job.Admit = func(m driver.Mode) (driver.Tidy, error) { return r.admit(m, shape, o) }
+	job.Group, job.Progress, job.CheckWitness = r.Group, o.Progress, r.CheckWitness
+	r.addPlanning(job, o.Device.Workers(), o)
 	return job
+}
+
+// addPlanning lets the driver choose and admit a plan for each attempt. Of the options, it reads those about memory.
+func (r *Order) addPlanning(job *driver.Job, workers int, o *Options) {
+	shape := &driver.Shape{
+		Sys: r.Key.Sys, Statement: r.Statement, Workers: workers, Keys: r.Key.Kind(),
+		Traces: r.Traces.Memory(), OtherBytes: r.OtherBytes, CountsValues: true, BuiltIn: r.BuiltIn,
+	}
+	job.Shape, job.SeatSize, job.MemoryLimit = shape, shape.SeatSize, o.MemoryLimit
+	job.Admit = func(m driver.Mode) (driver.Tidy, error) { return r.admit(m, shape, o) }
 }
 
 // admit makes room for an attempt.

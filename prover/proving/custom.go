@@ -112,5 +112,5 @@ func (c *Custom) ProveChecked(st *verifier.Statement, traces []matrix.Matrix, se
 	}
 	order := engine.Order{Key: &engine.Key{Key: c.Key}, Traces: driver.Give(traces), Statement: st, Seed: seed}
 	defer order.Traces.Release()
-	return order.MakeWith(o)
+	return order.MakeWith(o, 0)
 }

@@ -1,14 +1,17 @@
 package child
 
 import (
+	"bytes"
 	"fmt"
 	"testing"
 
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
 	"rpp-node/prover/aggregate"
+	"rpp-node/prover/aggregate/aggregatejob"
 	"rpp-node/prover/circuit"
 	proverdevice "rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
@@ -36,8 +39,9 @@ func leafOf(f *circuit.Family) (*spec.Spec, []byte) {
 	return sp, must(proving.Make(k, must(sp, err), witness, proving.Options{Device: cpu, Plan: shard.DefaultPlan()})).File.Encode()
 }
 
-// TestNodeMemoryGate proves an aggregate of all families. Each node runs in a process whose memory limit is the
-// node's prediction. The lifts and joins share one process, which must therefore evict each key for the next.
+// TestNodeMemoryGate proves an aggregate of all families. Each node runs in a process whose memory limit is that
+// of its fastest plan, and again with that of its leanest plan. The lifts and joins of a plan share one process,
+// which must therefore evict each key for the next.
 func TestNodeMemoryGate(t *testing.T) {
 	testenv.Gate(t, "gate-memory")
 	families, seal := circuit.Families(), merkle.Poseidon2.String()
@@ -51,25 +55,35 @@ func TestNodeMemoryGate(t *testing.T) {
 		inputs, files = append(inputs, aggregate.JobInput{Spec: sp}), append(files, file)
 	}
 	set, devices := aggregate.SetOf(0), map[int64]*rig{}
-	for _, j := range must(set.PlanJobs(inputs, seal)).Jobs {
-		limit := proving.Mebibytes(must(set.Cost(j.Spec, 1)).PeakBytes) << 20
+	prove := func(sp *spec.Spec, witness []byte, plan driver.Plan) []byte {
+		limit := proving.Mebibytes(plan.Footprint.Peak) << 20
 		if devices[limit] == nil {
 			devices[limit] = open(t, func(o *Options) { o.MemoryBytes, o.Env = limit, append(o.Env, fmt.Sprint(limitVariable, "=", limit)) })
 		}
-		task := &worker.Task{Spec: j.Spec}
-		for _, place := range j.Children {
-			task.Witness = device.AppendChild(task.Witness, files[place])
-		}
-		result, err := devices[limit].Run(t.Context(), task, nil)
+		result, err := devices[limit].Run(t.Context(), &worker.Task{Spec: sp, Witness: bytes.Clone(witness)}, nil)
 		if err == nil {
-			_, err = set.VerifyJob(j.Spec, result.ProofFile)
+			_, err = set.VerifyJob(sp, result.ProofFile)
 		}
 		if err != nil {
-			t.Fatalf("%s: %v", j.Spec.Variant, err)
+			t.Fatalf("%s: %v", sp.Variant, err)
 		}
-		fmt.Printf("node-memory %s peak_mib=%d predicted_mib=%d cpu_seconds=%.2f\n", j.Spec.Variant, result.Usage.PeakBytes>>20, limit>>20, result.Usage.CPU.Seconds())
-		if files = append(files, result.ProofFile); result.Usage.PeakBytes > uint64(limit) {
-			t.Errorf("%s needs more memory than predicted", j.Spec.Variant)
+		fmt.Printf("node-memory %s frugal=%t peak_mib=%d predicted_mib=%d cpu_seconds=%.2f\n",
+			sp.Variant, plan.Frugal, result.Usage.PeakBytes>>20, limit>>20, result.Usage.CPU.Seconds())
+		if result.Usage.PeakBytes > uint64(limit) {
+			t.Errorf("%s needs more memory than predicted", sp.Variant)
 		}
+		return result.ProofFile
+	}
+	for _, j := range must(set.PlanJobs(inputs, seal)).Jobs {
+		var witness []byte
+		for _, place := range j.Children {
+			witness = device.AppendChild(witness, files[place])
+		}
+		plans := must(aggregatejob.Shape(j.Spec, 1)).Plans(driver.Mode{})
+		file := prove(j.Spec, witness, plans[0])
+		if !bytes.Equal(prove(j.Spec, witness, plans.Least()), file) {
+			t.Errorf("%s has other bytes with the least memory", j.Spec.Variant)
+		}
+		files = append(files, file)
 	}
 }

@@ -10,9 +10,9 @@ import (
 	"rpp-node/prover/challenger"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/driver"
+	"rpp-node/prover/family"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
@@ -59,8 +59,8 @@ func (s *server) measure(sample string) (Usage, error) {
 	if sample == spec.Registered {
 		return s.measureRegistered()
 	}
-	family, variant, _ := strings.Cut(sample, "/")
-	f, err := circuit.ByName(family)
+	name, variant, _ := strings.Cut(sample, "/")
+	f, err := circuit.ByName(name)
 	if err != nil {
 		return Usage{}, errors.Join(errNoKey, err)
 	}
@@ -72,7 +72,7 @@ func (s *server) measure(sample string) (Usage, error) {
 	if err != nil {
 		return Usage{}, err
 	}
-	p, err := proving.Prepare(family, w.Binary())
+	p, err := family.Prepare(nil, name, w.Binary(), nil)
 	if err != nil {
 		return Usage{}, err
 	}
@@ -82,7 +82,7 @@ func (s *server) measure(sample string) (Usage, error) {
 	}
 	bits := profile.QueryPoWBits
 	profile.QueryPoWBits = 0
-	k := &proving.Keys{}
+	k := &family.Keys{}
 	if k.VK, err = derive.Verifying(p.Variant, profile, merkle.Poseidon2, s.cpu); err != nil {
 		return Usage{}, err
 	}
@@ -91,6 +91,10 @@ func (s *server) measure(sample string) (Usage, error) {
 	}
 	defer k.Release()
 	k.PK.Programs.Compile()
+	order, err := family.NewOrder(k, p, 0)
+	if err != nil {
+		return Usage{}, err
+	}
 	var usage Usage
 	var logHeights []int
 	for counts := false; !counts; s.warm = true {
@@ -98,9 +102,7 @@ func (s *server) measure(sample string) (Usage, error) {
 		m := newMeter(s.o.Now)
 		o := s.options(func(stage stark.Stage) { m.begin(stage) })
 		// Unlike a job, the sample has been read before its time begins.
-		made, err := p.Prove(k, 0, proving.Options{
-			Device: o.Device, Accelerator: o.Accelerator, Plan: o.Plan, MemoryLimit: o.MemoryLimit, KeepMemory: o.KeepMemory, Begin: o.Begin,
-		})
+		made, err := order.Make(o)
 		usage = m.end()
 		if err != nil {
 			return usage, err

@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/aggregate/aggregatejob"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
@@ -56,8 +57,9 @@ func (s *server) loadProgram(l *Load) error {
 	}
 	loaded := loadedKey{fingerprint: l.Fingerprint, chainID: l.ChainID}
 	k, err := set.LoadKey(l.Variant, s.cpu, func(peakBytes int64) error {
-		loaded.peak = peakBytes
-		return s.admitKey(peakBytes)
+		loaded.peak = peakBytes // Other keys give way before a node switches to frugal mode.
+		plans := aggregatejob.ProgramShape(set, l.Variant, s.cpu.Workers()).Plans(driver.Mode{})
+		return s.admitKey(plans.Choose(s.o.MemoryLimit).Footprint.Peak)
 	})
 	if err != nil {
 		return s.write(failure(0, Usage{}, err))

@@ -2,6 +2,7 @@ package device
 
 import (
 	"bytes"
+	"fmt"
 	"math"
 	"runtime/debug"
 	"slices"
@@ -9,8 +10,10 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/prover/aggregate"
+	"rpp-node/prover/aggregate/aggregatejob"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/proving"
@@ -62,7 +65,9 @@ func TestNodeIsProvedWithinTheMemoryLimit(t *testing.T) {
 	if held := p.hold(t, loadOf(lift)); !slices.Equal(held, []HeldKey{KeyOf(lift)}) {
 		t.Errorf("the device holds %x, but only the lift fits", held)
 	}
-	wantFailure(t, p.ask(t, loadOf(seal)), Declined, fault.CodeNoDevice, "but the limit is")
+	least := proving.Mebibytes(must(aggregatejob.Shape(seal, 1)).Plans(driver.Mode{}).Least().Footprint.Peak)
+	tooSmall := serve(t, Options{MemoryLimit: (least - 1) << 20})
+	wantFailure(t, tooSmall.ask(t, loadOf(seal)), Declined, fault.CodeNoDevice, fmt.Sprintf("needs %d MiB, but the limit is", least))
 	foreign := loadOf(lift)
 	foreign.ChainID++
 	wantFailure(t, p.ask(t, foreign), Unavailable, fault.CodeKeyMissing, "does not belong to set")

@@ -11,8 +11,15 @@ import (
 // Shape describes the proof of a node job on a device with that many workers. Its Plans are those from which that device
 // chooses. An import has no proof to make, so only aggregate.Set.Cost describes it.
 func Shape(sp *spec.Spec, workers int) (driver.Shape, error) {
-	shape := hidden.Of(aggregate.SetOf(sp.ChainID)).(func(*spec.Spec, int) (driver.Shape, error))
-	return shape(sp, workers)
+	if _, err := aggregate.RecordOf(sp); err != nil {
+		return driver.Shape{}, err
+	}
+	return ProgramShape(aggregate.SetOf(sp.ChainID), sp.Variant, workers), nil
+}
+
+// ProgramShape is Shape for any node of a program.
+func ProgramShape(s *aggregate.Set, program string, workers int) driver.Shape {
+	return hidden.Of(s).(func(string, int) driver.Shape)(program, workers)
 }
 
 // Make is aggregate.Key.Make with the options of package engine. The key must come from aggregate.Set.LoadKey.

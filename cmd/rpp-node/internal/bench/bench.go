@@ -16,6 +16,7 @@ import (
 	"rpp-node/prover/circuit/bench"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/key"
@@ -45,7 +46,7 @@ type benchRunCmd struct {
 	Field   string       `help:"Finite field of the proof: koalabear or babybear. Default: koalabear." default:"koalabear"`
 	Threads int          `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
 	Shards  int          `name:"log-shards" help:"Base-2 logarithm of the number of shards (row ranges) into which the proving work is divided. Default: 0, which is one shard." default:"0"`
-	Memory  cli.ByteSize `name:"memory-limit" help:"Refuse to make a proof that needs more memory than this, such as 300MiB. Default: no limit."`
+	Memory  cli.ByteSize `name:"memory-limit" help:"Keep the memory below this size, such as 300MiB. The command switches to --frugal if that is necessary, and refuses a proof that still does not fit. Default: no limit."`
 	Frugal  bool         `help:"Use less memory but more time, by recomputing rows instead of storing them. Overrides --log-shards."`
 	Span    bool         `help:"Also report the work and the span (the longest chain of dependent work) of each stage, and a model's speed-up of the CPU prover on 2, 8, 16, 32 and 128 cores. This takes seven more proofs, six of them on one thread."`
 	JSON    bool         `help:"Print the result as JSON."`
@@ -77,6 +78,7 @@ type Result struct {
 	PeakBytes  int64              `json:"peak_memory_bytes"`
 	Pages      string             `json:"pages"`
 	Predicted  int64              `json:"predicted_memory_bytes"`
+	Frugal     bool               `json:"frugal"`
 	StopMicros float64            `json:"longest_stop_us"` // until all goroutines had stopped for a collection
 	ProofBytes int                `json:"proof_bytes"`
 	Order      []string           `json:"stage_order"`
@@ -166,17 +168,21 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	k.Programs.Compile()
 	keyMS := output.MillisSince(start)
 	heights := b.LogHeights(c.LogRows)
+	shape := driver.Shape{Sys: s, Statement: &verifier.Statement{LogHeights: heights}, Workers: dev.Workers(), CountsValues: true}
+	mode, err := offline.ChoosePlan(shape.Plans(driver.Mode{Frugal: c.Frugal, GPU: e.GPU != nil}), c.Memory, 0, e.Err)
+	if err != nil {
+		return err
+	}
+	if !mode.GPU {
+		accelerator, on = nil, dev.Name()
+	}
+	keep, err := proving.Admit(mode.Footprint, int64(c.Memory))
+	if err != nil {
+		return err
+	}
 	// Lookup columns are made from the traces after these are extended, so that traces with
 	// lookups cannot be extended where they lie, and room would be of no use.
-	room := !built.HasLookups() && e.GPU == nil
-	predicted := k.Footprint(heights, dev.Workers(), true, room)
-	if c.Frugal {
-		predicted, room = k.FrugalFootprint(heights, dev.Workers()), false
-	}
-	keep, err := proving.Admit(predicted, int64(c.Memory))
-	if err != nil {
-		return offline.ExplainMemoryLimit(err)
-	}
+	room := !built.HasLookups() && !mode.GPU && !mode.Frugal
 	start = time.Now()
 	w := &stark.Witness{Traces: emptyTraces(&built, heights, profile.LogBlowup, room), Publics: make([][]field.Elem, len(heights))}
 	if b.Defer != nil && shard.FillsPermutations(accelerator, f) {
@@ -195,14 +201,15 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	r.Proven = report.Proven().Bits()
 	plan := shard.DefaultPlan()
 	plan.LogShards = c.Shards
-	r.KeyMS, r.Predicted, r.Poseidon2 = keyMS, predicted.Peak, chosen
+	r.KeyMS, r.Predicted, r.Poseidon2 = keyMS, mode.Footprint.Peak, chosen
+	r.Frugal = mode.Frugal
 	watch := offline.NewStages(e.Err, "bench")
 	if c.JSON {
 		watch.Out = nil
 	}
 	cpu, _ := host.ResourceUsage()
 	start = time.Now()
-	p, err := stark.Prove(k, w, stark.Options{Device: dev, Plan: plan, Begin: offline.NotifyAll(keep, watch.Begin), Consume: true, Frugal: c.Frugal, Accelerator: accelerator})
+	p, err := stark.Prove(k, w, stark.Options{Device: dev, Plan: plan, Begin: offline.NotifyAll(keep, watch.Begin), Consume: true, Frugal: mode.Frugal, Accelerator: accelerator})
 	for _, d := range w.Deferred {
 		if d != nil {
 			d.Given.Put()
@@ -231,7 +238,7 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	}
 	r.VerifyMS = output.MillisSince(start)
 	if c.Span {
-		o := proving.Options{Plan: plan, Frugal: c.Frugal, MemoryLimit: int64(c.Memory)}
+		o := proving.Options{Plan: plan, Frugal: mode.Frugal, MemoryLimit: int64(c.Memory)}
 		if r.Span, err = benchmarkProof(b, k, heights, o).measure(dev); err != nil {
 			return offline.ExplainMemoryLimit(err)
 		}
@@ -258,7 +265,7 @@ func benchmarkProof(b bench.Benchmark, k *stark.Key, heights []int, o proving.Op
 		if err != nil {
 			return err
 		}
-		traces := emptyTraces(s.Circuit, heights, s.FRI.LogBlowup, !s.Circuit.HasLookups() && !o.Frugal)
+		traces := emptyTraces(s.Circuit, heights, s.FRI.LogBlowup, !s.Circuit.HasLookups() && !how.Frugal)
 		how.Consume = true
 		p, err := stark.Prove(k, &stark.Witness{Traces: traces, Publics: b.FillOn(s.Ext.Base, traces, dev.For)}, how)
 		if err == nil {

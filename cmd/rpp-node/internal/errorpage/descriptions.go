@@ -156,7 +156,7 @@ var programErrors = map[string]struct{ meaning, remedy string }{
 	},
 	"E214-memory-limit": {
 		"The proof needs more memory than `--memory-limit` or the machine allows.",
-		"Raise the limit, or use `--frugal`, fewer threads or shorter tables.",
+		"Raise the limit to the size in the message, or use fewer threads or shorter tables.",
 	},
 	"E215-configuration": {
 		"A configuration setting or a fleet file is invalid.",

@@ -10,6 +10,7 @@ import (
 	"rpp-node/cmd/internal/terminal"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
+	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/bundle"
@@ -25,9 +26,10 @@ type AggregateCmd struct {
 	Seal    bool     `help:"Add a last step that halves the size. A sealed aggregate cannot be extended, so keep an unsealed aggregate of a history."`
 	Hash    string   `help:"With --seal: the hash function for the Merkle trees and the transcript of the last step, poseidon2 or keccak. Default: poseidon2." default:"poseidon2"`
 	ItemsOutFlags
-	Upstream string `name:"upstream-out" help:"Also write the proof to this file in Plonky3's own encoding. The circuit and the instance, which 'interop verify' needs, are written to the same path with the suffixes .circuit.json and .instance.json." type:"output"`
-	Threads  int    `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
-	JSON     bool   `help:"Print the result as JSON."`
+	Upstream string       `name:"upstream-out" help:"Also write the proof to this file in Plonky3's own encoding. The circuit and the instance, which 'interop verify' needs, are written to the same path with the suffixes .circuit.json and .instance.json." type:"output"`
+	Threads  int          `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
+	Memory   cli.ByteSize `name:"memory-limit" help:"Keep the memory below this size, such as 300MiB. The command switches to frugal mode if that is necessary, and refuses an aggregate that still does not fit. Default: no limit."`
+	JSON     bool         `help:"Print the result as JSON."`
 }
 
 // DeclareFiles lets an unsealed aggregate replace an aggregate that it extends. It cannot replace a proof or a
@@ -52,12 +54,16 @@ func (c *AggregateCmd) Help() string {
 // madeAggregate is what the command prints.
 type madeAggregate struct {
 	*AggregateResult
-	Nodes   int     `json:"nodes"`
-	ProveMS float64 `json:"prove_ms"`
+	Nodes     int     `json:"nodes"`
+	ProveMS   float64 `json:"prove_ms"`
+	PeakBytes int64   `json:"peak_memory_bytes"`
 }
 
 func (c *AggregateCmd) Run(e *cli.Env, ctx *kong.Context) error {
-	job := &aggregateJob{Set: aggregate.NewSet(c.ChainID), ChainID: c.ChainID, Seal: c.Seal, Loose: c.Loose, Progress: func(string) {}}
+	job := &aggregateJob{
+		Set: aggregate.NewSet(c.ChainID), ChainID: c.ChainID, Seal: c.Seal, Loose: c.Loose,
+		Memory: c.Memory, Notes: e.Err, Progress: func(string) {},
+	}
 	if !c.Seal {
 		if err := cli.RefuseFlags(ctx, "this flag needs --seal", "hash"); err != nil {
 			return err
@@ -91,7 +97,7 @@ func (c *AggregateCmd) Run(e *cli.Env, ctx *kong.Context) error {
 	if notes.Clear(); err != nil {
 		return err
 	}
-	r := madeAggregate{Nodes: nodes, ProveMS: output.MillisSince(start)}
+	r := madeAggregate{Nodes: nodes, ProveMS: output.MillisSince(start), PeakBytes: host.PeakMemory()}
 	if r.AggregateResult, err = VerifyAggregate(job.Set, file, ItemsFlags{}); err != nil {
 		return err
 	}

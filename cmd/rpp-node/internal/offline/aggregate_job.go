@@ -3,11 +3,15 @@ package offline
 import (
 	"errors"
 	"fmt"
+	"io"
 
+	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/prover/aggregate"
+	"rpp-node/prover/aggregate/aggregatejob"
 	"rpp-node/prover/bundle"
 	"rpp-node/prover/container"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
@@ -22,6 +26,9 @@ type aggregateJob struct {
 	Loose bool
 	Seal  bool
 	Hash  merkle.Kind // of the seal
+	// Memory is the value of --memory-limit. Notes gets the reason for a slower plan.
+	Memory cli.ByteSize
+	Notes  io.Writer
 	// Progress is told what the job is doing.
 	Progress func(string)
 
@@ -81,6 +88,11 @@ func (j *aggregateJob) Run() (file []byte, nodes int, err error) {
 	if j.Seal {
 		plan.Seal(j.Hash)
 	}
+	prover := aggregate.NewProver(j.Set)
+	defer prover.Release()
+	if err := j.limitMemory(prover, plan.Nodes); err != nil {
+		return nil, 0, err
+	}
 	for i, in := range j.inputs {
 		if in.Leaf != nil {
 			err = j.Set.VerifyLeaf(in.Leaf)
@@ -91,14 +103,50 @@ func (j *aggregateJob) Run() (file []byte, nodes int, err error) {
 			return nil, 0, fmt.Errorf("%s: %w", j.names[i], err)
 		}
 	}
-	prover := aggregate.NewProver(j.Set)
-	defer prover.Release()
 	file, err = prover.Run(plan, func(input int) ([]byte, error) { return j.files[input], nil },
 		stark.Options{Device: j.Device, Plan: shard.DefaultPlan()},
 		func(node int) {
 			j.Progress(fmt.Sprintf("proving node %d of %d: %s", node+1, len(plan.Nodes), plan.Nodes[node].Program))
 		})
 	return file, len(plan.Nodes), j.nameInput(err)
+}
+
+// limitMemory gives the prover its limit. If any node cannot fit, it refuses the job before the first node is proved.
+func (j *aggregateJob) limitMemory(p *aggregate.Prover, nodes []aggregate.Node) error {
+	if len(nodes) == 0 {
+		return nil
+	}
+	for _, file := range j.files {
+		p.OtherBytes += int64(len(file))
+	}
+	plans := j.largestPlans(nodes, p.OtherBytes)
+	chosen, err := ChoosePlan(plans, j.Memory, p.OtherBytes, j.Notes)
+	if err != nil {
+		return err
+	}
+	p.MemoryLimit = int64(j.Memory)
+	if machineIsShort := chosen.Mode != plans.Choose(p.MemoryLimit).Mode; machineIsShort {
+		p.MemoryLimit = driver.Mebibytes(chosen.Footprint.Peak) << 20
+	}
+	return nil
+}
+
+// largestPlans returns the plans of the node whose leanest plan needs the most memory.
+func (j *aggregateJob) largestPlans(nodes []aggregate.Node, otherBytes int64) (largest driver.Plans) {
+	planned := map[string]bool{}
+	for _, n := range nodes {
+		if planned[n.Program] {
+			continue
+		}
+		planned[n.Program] = true
+		shape := aggregatejob.ProgramShape(j.Set, n.Program, j.Device.Workers())
+		shape.OtherBytes += otherBytes
+		plans := shape.Plans(driver.Mode{})
+		if largest == nil || plans.Least().Footprint.Peak > largest.Least().Footprint.Peak {
+			largest = plans
+		}
+	}
+	return largest
 }
 
 // nameInput replaces the number of the input that an error blames by the input's name.

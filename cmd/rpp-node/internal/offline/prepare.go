@@ -89,12 +89,3 @@ func LoadWitness(family, file string) (*proving.Prepared, error) {
 	}
 	return in, nil
 }
-
-// ExplainMemoryLimit adds to the error of a proof that does not fit how to make it fit.
-func ExplainMemoryLimit(err error) error {
-	var m *proving.MemoryError
-	if errors.As(err, &m) {
-		return fmt.Errorf("--memory-limit: %w; raise the limit, or use fewer --threads or a smaller circuit", err)
-	}
-	return err
-}

@@ -19,6 +19,8 @@ import (
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/family"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu"
 	"rpp-node/prover/interop"
@@ -47,7 +49,7 @@ type ProveCmd struct {
 	Floor    *float64     `name:"security-floor" placeholder:"100" help:"Minimum proven bits of security; a weaker proof is refused. Default: 100, or no minimum if --profile names a development profile (fast or bench)."`
 	Threads  int          `help:"Number of threads to use. Default: 0, which uses all CPU cores." default:"0"`
 	Shards   int          `name:"log-shards" help:"Base-2 logarithm of the number of shards (row ranges) into which the proving work is divided. Default: 0, which is one shard." default:"0"`
-	Memory   cli.ByteSize `name:"memory-limit" help:"Refuse to make a proof that needs more memory than this, such as 300MiB. With --circuit, the command first switches to --frugal if that helps. Default: no limit."`
+	Memory   cli.ByteSize `name:"memory-limit" help:"Keep the memory below this size, such as 300MiB. The command switches to --frugal if that is necessary, and refuses a proof that still does not fit. Default: no limit."`
 	Frugal   bool         `help:"Use less memory but more time, by recomputing rows instead of storing them. Overrides --log-shards."`
 	JSON     bool         `help:"Print the result as JSON."`
 	Verbose  bool         `help:"Also show the time of each stage, the protocol and the table of soundness bounds."`
@@ -113,6 +115,7 @@ type proveResult struct {
 	ProveMS     float64            `json:"prove_ms"`
 	Stages      map[string]float64 `json:"stages_ms"`
 	PeakBytes   int64              `json:"peak_memory_bytes"`
+	Frugal      bool               `json:"frugal"`
 	Pages       string             `json:"pages"`
 	Soundness   soundness.Report   `json:"soundness"`
 	Helpers     []ParticipantStats `json:"helpers,omitempty"`
@@ -135,7 +138,8 @@ type ProofJob struct {
 	gpu     shard.Accelerator
 	on      string // the name of either
 	Show    io.Writer
-	Brief   bool // whether Show gets only the progress line and warnings
+	notes   io.Writer // for the reason of a slower plan, which is printed even if Show is nil
+	Brief   bool      // whether Show gets only the progress line and warnings
 	Log     *slog.Logger
 }
 
@@ -143,6 +147,7 @@ type ProofJob struct {
 type proved struct {
 	*proving.Made
 	sys   *system.System
+	mode  driver.Mode
 	Took  float64
 	Watch *Stages
 }
@@ -159,16 +164,34 @@ func (j *ProofJob) Run() (*proved, error) {
 	if err != nil {
 		return nil, err
 	}
-	plan := shard.DefaultPlan()
-	plan.LogShards = j.shards
-	made, err := j.Input.Prove(&proving.Keys{VK: vk, PK: pk}, j.chainID, proving.Options{
-		Device: j.Dev, Plan: plan, Floor: j.Floor, MemoryLimit: int64(j.memory), Checked: j.warn, Begin: watch.Begin,
-		Frugal: j.frugal, Helpers: j.helpers, Accelerator: j.gpu,
-	})
+	mode, err := j.chooseMode(pk.Sys)
+	if err != nil {
+		return nil, err
+	}
+	o := proving.Options{
+		Device: j.Dev, Plan: shard.DefaultPlan(), Floor: j.Floor, MemoryLimit: int64(j.memory), Checked: j.warn, Begin: watch.Begin,
+		Frugal: mode.Frugal, Helpers: j.helpers,
+	}
+	o.Plan.LogShards = j.shards
+	if mode.GPU {
+		o.Accelerator = j.gpu
+	}
+	made, err := j.Input.Prove(&proving.Keys{VK: vk, PK: pk}, j.chainID, o)
 	if err != nil {
 		return nil, ExplainMemoryLimit(witnessError(lowerFloor(err)))
 	}
-	return &proved{Made: made, sys: pk.Sys, Took: watch.total(), Watch: watch}, nil
+	return &proved{Made: made, sys: pk.Sys, mode: mode, Took: watch.total(), Watch: watch}, nil
+}
+
+// chooseMode returns the mode that fits the memory. A proof with helpers has no limit, and so no choice.
+func (j *ProofJob) chooseMode(s *system.System) (driver.Mode, error) {
+	want := driver.Mode{Frugal: j.frugal, GPU: j.gpu != nil}
+	if len(j.helpers) > 0 {
+		return want, nil
+	}
+	plans := family.ShapeOf(s, j.Input.Variant, j.Dev.Workers()).Plans(want)
+	plan, err := ChoosePlan(plans, j.memory, 0, cmp.Or(j.notes, j.Show))
+	return plan.Mode, err
 }
 
 // warn says so if the proof to come is for development only.
@@ -235,12 +258,15 @@ func (c *ProveCmd) proveFamily(e *cli.Env) error {
 	}
 	job := ProofJob{
 		Input: in, Profile: profile, Hash: hash, chainID: c.ChainID, keys: c.Keys, frugal: c.Frugal, helpers: others.All,
-		Floor: SecurityFloor(c.Floor, c.Profile), shards: c.Shards, memory: c.Memory, Dev: dev, Show: show, Brief: !c.Verbose, Log: e.Log,
+		Floor: SecurityFloor(c.Floor, c.Profile), shards: c.Shards, memory: c.Memory, Dev: dev, Show: show, notes: e.Err, Brief: !c.Verbose, Log: e.Log,
 	}
 	job.gpu, job.on = e.Prover(dev)
 	p, err := job.Run()
 	if err != nil {
 		return err
+	}
+	if !p.mode.GPU {
+		job.on = dev.Name()
 	}
 	v := in.Variant
 	e.Log.Info("proved", "family", v.Family, "variant", v.Name, "profile", profile.Name, "hash", c.Hash, "chain_id", c.ChainID, "device", job.on,
@@ -261,7 +287,7 @@ func (c *ProveCmd) proveFamily(e *cli.Env) error {
 		Family: v.Family, Variant: v.Name, Version: v.Version, Weakness: v.Weakness, Profile: profile.Name, Hash: c.Hash, ChainID: c.ChainID, Device: job.on,
 		Fingerprint: fmt.Sprintf("%x", p.File.Fingerprint), ProofBytes: len(p.File.Proof), FileBytes: len(b),
 		ProveMS: p.Took, Stages: p.Watch.Took, PeakBytes: host.PeakMemory(), Pages: memory.Pages(), Soundness: p.Report,
-		Helpers: others.Report(e.Err), GPU: e.GPUUsage(),
+		Frugal: p.mode.Frugal, Helpers: others.Report(e.Err), GPU: e.GPUUsage(),
 	}
 	if c.JSON {
 		return output.WriteJSON(e.Out, &r)

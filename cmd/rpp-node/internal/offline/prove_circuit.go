@@ -23,7 +23,6 @@ import (
 	"rpp-node/prover/memory"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/soundness"
-	"rpp-node/prover/stark/footprint"
 )
 
 // stageRead is the stage that reads the traces and makes the key.
@@ -159,14 +158,7 @@ func (c *ProveCmd) seed(e *cli.Env, s custom.Circuit) (*secrecy.Seed, error) {
 // refused before any work.
 func (c *ProveCmd) choosePlan(e *cli.Env, s custom.Circuit, st custom.Statement, workers int, keys driver.KeyKind) (driver.Plan, error) {
 	plans := st.Plans(workers, keys, driver.Mode{Frugal: c.Frugal, GPU: e.GPU != nil})
-	granted, refusal := engine.SystemLimit(plans, footprint.ProcessBytes+s.ValuesBytes())
-	plan := plans.Choose(int64(c.Memory), host.TotalMemory(), host.AvailableMemory(), granted)
-	need := plan.Footprint.Peak
-	err := cmp.Or(fitsMachine(need), ExplainMemoryLimit(engine.CheckMemory(need, int64(c.Memory))), refusal)
-	if err == nil && plan.Notice != "" {
-		fmt.Fprintf(e.Err, "note: %s\n", plan.Notice)
-	}
-	return plan, err
+	return ChoosePlan(plans, c.Memory, s.ValuesBytes(), e.Err)
 }
 
 func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed *secrecy.Seed, plan driver.Plan, o engine.Options, watch *Stages) (_ []byte, err error) {

@@ -1,0 +1,36 @@
+package offline
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+
+	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/host"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/stark/footprint"
+)
+
+// ChoosePlan returns the first plan that fits --memory-limit and this machine. If memory has ruled a faster plan out, it
+// writes a note, unless notes is nil. The process already holds heldBytes of the proof's inputs.
+func ChoosePlan(plans driver.Plans, limit cli.ByteSize, heldBytes int64, notes io.Writer) (driver.Plan, error) {
+	granted, refusal := engine.SystemLimit(plans, footprint.ProcessBytes+heldBytes)
+	plan := plans.Choose(int64(limit), host.TotalMemory(), host.AvailableMemory(), granted)
+	need := plan.Footprint.Peak
+	err := cmp.Or(fitsMachine(need), ExplainMemoryLimit(engine.CheckMemory(need, int64(limit))), refusal)
+	if err == nil && plan.Notice != "" && notes != nil {
+		fmt.Fprintf(notes, "note: %s\n", plan.Notice)
+	}
+	return plan, err
+}
+
+// ExplainMemoryLimit adds to the error of a proof that does not fit how to make it fit.
+func ExplainMemoryLimit(err error) error {
+	var m *engine.MemoryError
+	if errors.As(err, &m) {
+		return fmt.Errorf("--memory-limit: %w; raise the limit, or use fewer --threads or a smaller circuit", err)
+	}
+	return err
+}

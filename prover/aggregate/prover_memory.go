@@ -1,0 +1,41 @@
+package aggregate
+
+import (
+	"runtime/debug"
+
+	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/memory"
+)
+
+// makeRoom refuses a program whose nodes cannot fit the memory limit, before its key takes any memory. It releases the keys of
+// the other programs unless a node fits beside them in normal mode.
+func (p *Prover) makeRoom(next *listing, workers int) error {
+	shape := p.set.scheme.layerOf(next).shape(workers)
+	shape.OtherBytes += p.OtherBytes
+	plans := shape.Plans(driver.Mode{})
+	if err := engine.CheckMemory(plans.Least().Footprint.Peak, p.MemoryLimit); err != nil {
+		return err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	need := plans[0].Footprint.Peak
+	var others []string
+	for name, l := range p.held {
+		if name != next.Name {
+			others = append(others, name)
+			need += l.bytes()
+		}
+	}
+	if driver.Fits(need, p.MemoryLimit) {
+		return nil
+	}
+	for _, name := range others {
+		p.held[name].key.Release()
+		delete(p.held, name)
+		p.programs.forget(name)
+	}
+	memory.Trim()
+	debug.FreeOSMemory()
+	return nil
+}
