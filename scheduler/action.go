@@ -34,6 +34,7 @@ type Grant struct {
 	// Open says that seats may be added while the proof runs, and Joins that this grant adds one. Only the new
 	// seats get a Grant then, and the other seats get a Regroup.
 	Open, Joins bool
+	Plan        PlanName
 	PeakBytes   uint64 // the predicted memory of the part on its device
 }
 

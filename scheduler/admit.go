@@ -17,24 +17,34 @@ type Ask struct {
 	Class       Class
 	Cells       uint64
 	MemoryBytes uint64
-	Savings     ThreadSavings
-	GPU         GPUMemory
-	KeptBytes   uint64
-	Level       uint32
-	Needs       uint64
-	Shape       Shape
-	DevicesMax  int
-	More        bool // jobs are about to come, so that this one is not split
+	Plans       Plans
+	// WitnessBytes is Job.AttachedBytes or Job.InputBytes.
+	WitnessBytes uint64
+	Level        uint32
+	Needs        uint64
+	Shape        Shape
+	DevicesMax   int
+	More         bool // jobs are about to come, so that this one is not split
 	// Impatient refuses the job while there is no device, even though the leader is new.
 	Impatient bool
 }
 
+// Ask describes the job before it is accepted.
+func (j *Job) Ask() Ask {
+	return Ask{
+		Tenant: j.Tenant, Spec: j.Spec, RateKey: j.RateKey, Class: j.Class, Cells: j.Cells, MemoryBytes: j.MemoryBytes, Plans: j.Plans,
+		WitnessBytes: j.witnessBytes(), Level: j.Level, Needs: j.Needs, Shape: j.Shape, DevicesMax: j.DevicesMax,
+	}
+}
+
 // job returns the fields of the job that decide which devices can prove it.
 func (a *Ask) job() *Job {
-	return &Job{
-		Tenant: a.Tenant, MemoryBytes: a.MemoryBytes, Savings: a.Savings, KeptBytes: a.KeptBytes, GPU: a.GPU,
-		Level: a.Level, Needs: a.Needs, Shape: a.Shape.bounded(), DevicesMax: a.DevicesMax,
+	j := &Job{
+		Tenant: a.Tenant, MemoryBytes: a.MemoryBytes, Plans: a.Plans, InputBytes: a.WitnessBytes,
+		Level: a.Level, Needs: a.Needs, Shape: a.Shape, DevicesMax: a.DevicesMax,
 	}
+	j.complete()
+	return j
 }
 
 // Verdict answers an Ask. With OK, Reservation keeps the job's place until JobAccepted or
@@ -97,7 +107,8 @@ func (s *Scheduler) Need(a Ask) Need { return s.groups.need(a.job()) }
 
 // Holds tells whether some device has that memory and that software level.
 func (s *Scheduler) Holds(memory uint64, level uint32) bool {
-	return s.groups.holder(s.candidate(&Job{MemoryBytes: memory, Level: level})) >= 0
+	a := Ask{MemoryBytes: memory, Level: level}
+	return s.groups.holder(s.candidate(a.job())) >= 0
 }
 
 // Release gives a reservation back: the job was not accepted after all.

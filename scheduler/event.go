@@ -13,20 +13,17 @@ type Job struct {
 	// RateKey groups jobs that run at one speed in cells a second:
 	// family/variant/profile/hash, registered/field/hash for a tenant's own circuit, or aggregate/kind
 	// for the node of an aggregation.
-	RateKey     string
-	Class       Class
-	Cells       uint64
-	MemoryBytes uint64 // of the whole proof, on a device with any number of threads
+	RateKey string
+	Class   Class
+	Cells   uint64
+	// MemoryBytes and Shape are what the log records. The memory is that of the whole proof with any number of threads.
+	MemoryBytes uint64
 	Shape       Shape
-	Savings     ThreadSavings
-	// AllBlocksSaving is how much less than Shape.Bytes a device needs for all blocks, because it cannot be overloaded then.
-	AllBlocksSaving uint64
-	Frugal          FrugalMode
-	// GPU is the footprint of a user's circuit that GPUs support.
-	GPU GPUMemory
-	Key Key
-	// SavingsPending says that the savings, Frugal, GPU and Key.Cells will follow in the event SavingsKnown.
-	SavingsPending bool
+	// Plans lists the ways to prove the job. RecordedPlans supplies what the list lacks, so it may be nil. PlansPending says
+	// that the list will follow in the event PlansKnown.
+	Plans        Plans
+	PlansPending bool
+	Key          Key
 	// DevicesMax is the most devices that its tenant lets share it, or 0 for no limit.
 	DevicesMax int
 	// InputBytes is what each helper of a split must download before it begins, if that is much.
@@ -40,8 +37,6 @@ type Job struct {
 	Hides bool
 	// Suspects is the latest RecordSuspects of the job, also from an earlier term or before a revival. It is nil if there was none.
 	Suspects *Suspects
-	// KeptBytes is how much more memory the job needs on a worker with WorkerJoined.KeepsWitness.
-	KeptBytes uint64
 	// Level is what a worker's release must have to know the job's circuit.
 	Level uint32
 	// Needs has one bit for each feature that a device must support. It is zero for a built-in family.
@@ -54,6 +49,8 @@ type Job struct {
 	Priority int32
 	// Revived counts how often the job was taken up again after its end.
 	Revived uint32
+
+	plans Plans // see complete
 }
 
 // kind says what a job is, for people: the family that its rate's key names, or, if that
@@ -71,7 +68,7 @@ type Device struct {
 	Kind        string
 	Threads     int
 	MemoryBytes uint64
-	// GPU is the memory for jobs that have a Job.GPU, and for jobs that need a feature outside Supports.
+	// GPU is the memory for plans that are OnGPU, and for jobs that need a feature outside Supports.
 	GPU GPUMemory
 	// Supports has the bits of Job.Needs that the device's own hardware runs.
 	Supports uint64
@@ -99,7 +96,8 @@ type Resident struct {
 	// Of a proof that is split: whether the part is a helper's, or else the conductor's.
 	Helps, Conducts bool
 	Division        Division
-	Frugal          bool // see Grant.Frugal
+	Frugal          bool     // see Grant.Frugal
+	Plan            PlanName // as in the part's Grant
 	// Crew has the seats of its group, as far as the worker knows them, and Position is the part's own seat.
 	Crew     []Seat
 	Position int
@@ -205,6 +203,8 @@ type WorkerJoined struct {
 	Process uint64
 	// KeepsWitness says that its devices cannot free a witness while they copy it.
 	KeepsWitness bool
+	// Plans are those that a grant may name, beside the implied plans.
+	Plans KnownPlans
 
 	Build    string
 	Level    uint32 // of its release: jobs of a higher one pass it over

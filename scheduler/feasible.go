@@ -255,8 +255,10 @@ func (s *Scheduler) finishWithoutHelper(d *device, j *job) time.Time {
 	return s.finish(d, j)
 }
 
-// supports reports whether the device's own hardware has every feature that the job needs, and buffers that are large enough.
-func (d *device) supports(j *job) bool { return j.Needs&^d.features == 0 && !j.exceedsBuffer(d) }
+// supports reports whether the device's own hardware has every feature that the job needs, and enough memory in large enough buffers.
+func (d *device) supports(j *job) bool {
+	return j.Needs&^d.features == 0 && !j.exceedsBuffer(d) && !j.fallsBackToCPU(d)
+}
 
 // outclassed reports whether the device does not support the job, or would reach the longest time limit, while another device does
 // not. Without such a device, a GPU may prove the job on the CPU of its host, so that a fleet of GPUs strands no job.

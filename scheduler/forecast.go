@@ -38,7 +38,7 @@ func ForecastOn(c Config, spec Job, offer Device, workers int) (Forecast, bool) 
 // NeedOn states what a job needs of workers that each offer one such device. It judges the largest number of workers
 // that a group can have, so the obstacles are those that no further worker removes.
 func NeedOn(c Config, spec Job, offer Device) Need {
-	spec.Shape = spec.Shape.bounded()
+	spec.complete()
 	return idleCluster(c, spec.Level, offer, SeatsMax).groups.need(&spec)
 }
 
@@ -50,7 +50,7 @@ func idleCluster(c Config, level uint32, offer Device, workers int) *Scheduler {
 	for i := range workers {
 		id := WorkerID(fmt.Sprintf("%04d", i))
 		offer.ID = DeviceID(id + "/0")
-		s.Step(s.now, WorkerJoined{Worker: id, Build: c.Build, Level: level, Devices: []Device{offer}})
+		s.Step(s.now, WorkerJoined{Worker: id, Build: c.Build, Level: level, Plans: AllPlans, Devices: []Device{offer}})
 		s.groups.measureLink(s.workers[id], c.SplitBandwidth)
 	}
 	return s
@@ -71,7 +71,7 @@ func (s *Scheduler) forecastOf(grant Grant) Forecast {
 	computing := g.cut.Time*devices[0].slowdown(j) + j.SerialOn(devices[0].threads).PerShard*float64(further)
 	return Forecast{
 		Devices: len(devices), Shards: 1 << g.cut.LogShards, MostShards: slices.Max(g.cut.Shares),
-		MemoryBytes: j.Shape.SeatBytesOf(g.cut, devices[0].threads), Computing: computing, Wire: wire,
+		MemoryBytes: j.memberShape(j.memberPlan(devices[0], false), devices[0]).SeatBytesOf(g.cut, 1), Computing: computing, Wire: wire,
 	}
 }
 

@@ -6,12 +6,21 @@ import (
 	"time"
 )
 
+// frugalPlans has a plan in normal mode, a plan in frugal mode, and the plan of a frugal coordinator.
+func frugalPlans(normal, frugal, coordinator uint64) Plans {
+	return Plans{
+		{HostBytes: []uint64{normal}},
+		{HostBytes: []uint64{frugal}, Slowdown: 1.3},
+		{HostBytes: []uint64{coordinator}, Use: AsFrugalCoordinator},
+	}
+}
+
 // frugalJob takes 1,000 s in normal mode. A device with 2 GiB holds four of its 16 blocks.
 func frugalJob(id byte) JobAccepted {
 	e := heavy(id, "t")
 	e.Job.Cells = 1e10
 	e.Job.MemoryBytes = 1 << 30
-	e.Job.Frugal = FrugalMode{BelowBytes: 8 << 30, OpenBytes: 1 << 30}
+	e.Job.Plans = frugalPlans(8<<30, 1<<30, e.Job.Shape.SeatBytes+1<<30)
 	return e
 }
 
@@ -45,8 +54,8 @@ func TestFrugalProofIsJoinedAndNeedsNoHelper(t *testing.T) {
 
 func TestFrugalProofSaysWhyNobodyJoins(t *testing.T) {
 	for want, change := range map[string]func(*Job, *WorkerJoined){
-		"a/0 lacks the memory for all its blocks": func(j *Job, _ *WorkerJoined) { j.Frugal = FrugalMode{} },
-		"a/0 would need 2304 MiB":                 func(j *Job, _ *WorkerJoined) { j.Frugal.OpenBytes = 2 << 30 },
+		"a/0 lacks the memory for all its blocks": func(j *Job, _ *WorkerJoined) { j.Plans = j.Plans[:2] },
+		"a/0 would need 2304 MiB":                 func(j *Job, _ *WorkerJoined) { j.Plans[2].HostBytes[0] += 1 << 30 },
 		"a/0 runs a release":                      func(_ *Job, w *WorkerJoined) { w.NoFrugalJoins = true },
 	} {
 		l := newLive(t, 0)

@@ -49,14 +49,14 @@ func TestJobThatMayExceedABufferGoesToAGPUAsALastResort(t *testing.T) {
 	}{{5 << 30, 64 << 30, true}, {5 << 30, 7 << 30, false}, {9 << 30, 64 << 30, false}} {
 		l := newLive(t, 0)
 		l.joinOpenCL(c.hostBytes)
-		large.Job.GPU = GPUMemory{CardBytes: c.cardBytes, HostBytes: 8 << 30}
+		large.Job.Plans = gpuPlan(c.cardBytes, 8<<30)
 		l.Step(l.at, large)
 		if granted := len(l.jobs[large.Job.ID].leases) > 0; granted != c.granted {
 			t.Errorf("%+v: granted is %v", c, granted)
 		}
 	}
 
-	large.Job.GPU.CardBytes = 5 << 30
+	large.Job.Plans = gpuPlan(5<<30, 8<<30)
 	l := newLive(t, 0)
 	l.joinOpenCL(64 << 30)
 	cpu := joinOf("c", 1)

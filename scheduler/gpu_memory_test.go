@@ -18,11 +18,15 @@ func (l *live) joinGPU(slots ...GPUMemory) {
 	l.step(hello)
 }
 
+func gpuPlan(gpuBytes, hostBytes uint64) Plans {
+	return Plans{{Use: OnGPU, GPUBytes: gpuBytes, HostBytes: []uint64{hostBytes}}}
+}
+
 // wideJob has the memory of the Poseidon2 AIR with 2^20 rows.
 func wideJob() JobAccepted {
 	e := lengthy(1, "acme")
 	e.Job.MemoryBytes = 20 << 30
-	e.Job.GPU = GPUMemory{CardBytes: 12 << 30, HostBytes: 30 << 30}
+	e.Job.Plans = gpuPlan(12<<30, 30<<30)
 	return e
 }
 
@@ -31,7 +35,7 @@ func TestGPUIsScheduledByItsFootprint(t *testing.T) {
 		l := newLive(t, 0)
 		l.joinGPU(slot)
 		e := wideJob()
-		if v := l.Admit(l.at, Ask{Tenant: "acme", Class: e.Job.Class, MemoryBytes: e.Job.MemoryBytes, GPU: e.Job.GPU}); v.OK != fits {
+		if v := l.Admit(l.at, Ask{Tenant: "acme", Class: e.Job.Class, MemoryBytes: e.Job.MemoryBytes, Plans: e.Job.Plans}); v.OK != fits {
 			t.Errorf("%+v: %+v", slot, v)
 		}
 		l.step(e)
@@ -45,14 +49,14 @@ func TestNewLeaderUsesAGPUOnceItKnowsTheFootprint(t *testing.T) {
 	l := newLive(t, 0)
 	l.joinGPU(GPUMemory{23 << 30, 64 << 30})
 	e := wideJob()
-	known := JobSavings{Job: e.Job.ID, GPU: e.Job.GPU}
-	e.Job.GPU = GPUMemory{}
-	e.Job.SavingsPending = true
+	known := PlansKnown{Jobs: []JobID{e.Job.ID}, Plans: e.Job.Plans}
+	e.Job.Plans = nil
+	e.Job.PlansPending = true
 	l.step(e)
 	if len(l.workers["g"].parts) > 0 {
 		t.Fatal("the job is granted without a footprint")
 	}
-	l.step(SavingsKnown{[]JobSavings{known}})
+	l.step(known)
 	l.wantMembers(1, 1)
 }
 
@@ -71,7 +75,7 @@ func TestJobBeyondASlotsShareGetsTheWholeGPU(t *testing.T) {
 	l := newLive(t, 0)
 	l.joinGPU(GPUMemory{8 << 30, 4 << 30}, GPUMemory{3 << 30, 2 << 30})
 	e := wideJob()
-	e.Job.GPU = GPUMemory{CardBytes: 7 << 29, HostBytes: 1 << 30}
+	e.Job.Plans = gpuPlan(7<<29, 1<<30)
 	l.step(e)
 	l.wantMembers(1, 1)
 	g := l.workers["g"]
@@ -81,14 +85,14 @@ func TestJobBeyondASlotsShareGetsTheWholeGPU(t *testing.T) {
 }
 
 func TestJobThatFitsAGPUIsNotTimedAsFrugal(t *testing.T) {
-	predicted := func(mode FrugalMode) time.Duration {
+	predicted := func(onCPU Plans) time.Duration {
 		l := newLive(t, 0)
 		l.joinGPU(GPUMemory{23 << 30, 64 << 30})
 		e := wideJob()
-		e.Job.Frugal = mode
+		e.Job.Plans = append(onCPU, e.Job.Plans...)
 		return l.step(e)[0].Predicted
 	}
-	if got, want := predicted(FrugalMode{BelowBytes: 19 << 30}), predicted(FrugalMode{}); got != want {
+	if got, want := predicted(frugalPlans(19<<30, 1<<30, 1<<30)), predicted(nil); got != want {
 		t.Errorf("the job is predicted to take %v, want %v", got, want)
 	}
 }

@@ -160,8 +160,9 @@ func (p *groups) attachAlone(j *job, d *device) *lease {
 	r := &roster{division: Division{logShardsMax, d.accelerated()}, open: true, confirmed: true}
 	r.share = 1 + j.SerialOn(d.threads).with(1<<logShardsMax, 1)
 	if d.room(j) < j.Shape.Blocks {
+		plan, _ := j.frugalPlan(d)
 		r.frugal = true
-		r.division.Accelerated = !j.Frugal.Even // A successor and an audit need the plan that the device chooses.
+		r.division.Accelerated = !plan.Even // A successor and an audit need the plan that the device chooses.
 	}
 	return p.seat(j, d, role{roster: r}, 1<<logShardsMax)
 }

@@ -77,7 +77,8 @@ func TestProofIsJoinableWithoutRoomForAnOverload(t *testing.T) {
 	for shortage, want := range map[uint64]int{0: 2, 1: 1} {
 		l, job := newLive(t, 1), lengthy(1, "t")
 		job.Job.Shape.BlockBytes = 150 << 20
-		job.Job.AllBlocksSaving = job.Job.Shape.Bytes(job.Job.Shape.Blocks, 1) - memory - shortage
+		job.Job.Plans = RecordedPlans(job.Job.MemoryBytes, job.Job.Shape)
+		job.Job.Plans.first(AsMember).AllBlocksBytes = memory + shortage - job.Job.Shape.SeatBytes
 		l.step(job)
 		l.pass(2 * time.Second)
 		l.join("b", memory)

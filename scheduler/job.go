@@ -146,7 +146,7 @@ func (s *Scheduler) accepted(e JobAccepted) {
 	spec := e.Job
 	spec.Class = min(spec.Class, classCount-1)
 	spec.Cells = min(max(spec.Cells, 1), cellsLimit)
-	spec.Shape = spec.Shape.bounded()
+	spec.complete()
 	if old := s.jobs[spec.ID]; old != nil {
 		if spec.Revived <= old.Revived {
 			return // replayed

@@ -31,6 +31,7 @@ func (s *Scheduler) joined(e WorkerJoined) {
 	w.identity = e.Identity
 	w.newcomer = e.Newcomer
 	w.keepsWitness = e.KeepsWitness
+	w.plans = e.Plans
 	s.offer(w, e)
 
 	kept := map[Fence]bool{}
@@ -160,6 +161,7 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	}
 	l.alone = l.alone && d.held() == 1 && !r.Finished // The part began before its job was isolated.
 	l.adopted = true
+	l.plan = r.Plan
 	if r.Started {
 		l.awaitAge()
 	}

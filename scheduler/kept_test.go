@@ -10,7 +10,7 @@ func TestWorkersThatKeepTheWitnessNeedRoomForIt(t *testing.T) {
 		l.workers["b"].hello.KeepsWitness = true
 		l.rejoin("b")
 		e := lengthy(1, "acme")
-		e.Job.KeptBytes = kept
+		e.Job.InputBytes = kept
 		l.step(e)
 		if v := l.wantMembers(1, members); members == 1 && v.Devices[0] != "a/0" {
 			t.Errorf("the job runs on %v", v.Devices)

@@ -12,30 +12,66 @@ const keysKept = 4
 type Key struct {
 	Circuit [32]byte
 	Bytes   uint64 // of the values
-	// Cells is the part of Job.Cells that makes the key, if every member of a group makes all of it. The fractions of
-	// the job's Shape are then those of the remaining work.
-	Cells uint64
 }
 
-func (d *device) lacksKey(j *job) bool {
-	return j.Key.Bytes > 0 && !slices.Contains(d.keys, j.Key.Circuit)
+// heldKey is a key that a device has. Its kind is a PlanName.Key, or 0 for the kind that the circuit implies.
+type heldKey struct {
+	circuit [32]byte
+	kind    uint32
 }
 
-// keepKey records that the device has finished a part of the job.
-func (d *device) keepKey(j *job) {
+func (j *Job) keyOf(n PlanName) heldKey {
+	if n.Implied {
+		return heldKey{circuit: j.Key.Circuit}
+	}
+	return heldKey{j.Key.Circuit, n.Key}
+}
+
+// hasKey reports whether the device has the very key of a plan. Another kind of key for the circuit saves it no work.
+func (d *device) hasKey(j *job, p *Plan) bool { return slices.Contains(d.keys, j.keyOf(p.Name)) }
+
+func (d *device) lacksKey(j *job, p *Plan) bool { return j.Key.Bytes > 0 && !d.hasKey(j, p) }
+
+// lacksValues reports whether the device's worker must download the preprocessed values.
+func (d *device) lacksValues(j *job) bool {
+	return j.Key.Bytes > 0 && !slices.ContainsFunc(d.keys, j.isOwnKey)
+}
+
+func (j *Job) isOwnKey(k heldKey) bool { return k.circuit == j.Key.Circuit }
+
+// keepKey records that the device has finished a part of the job under a plan.
+func (d *device) keepKey(j *job, plan PlanName) {
 	if j.Key.Bytes == 0 {
 		return
 	}
-	d.keys = slices.DeleteFunc(d.keys, func(circuit [32]byte) bool { return circuit == j.Key.Circuit })
-	d.keys = append(d.keys[max(len(d.keys)+1-keysKept, 0):], j.Key.Circuit)
+	d.keys = slices.DeleteFunc(d.keys, j.isOwnKey)
+	d.keys = append(d.keys[max(len(d.keys)+1-keysKept, 0):], j.keyOf(plan))
 }
 
-// keyShare is the time in which the device makes the job's key, as a fraction of its time for a proof that has the key.
-func (d *device) keyShare(j *job) float64 {
-	if !d.lacksKey(j) || j.Key.Cells >= j.Cells {
+// keyCells is the part of the job's work that its Shape leaves out.
+func (j *Job) keyCells() uint64 {
+	if len(j.Plans) == 0 {
 		return 0
 	}
-	return float64(j.Key.Cells) / float64(j.Cells-j.Key.Cells)
+	return j.Plans[0].KeyCells
+}
+
+// keyShare is the time in which the device makes all of a plan's key, as a fraction of its time for a proof that has the key.
+func (d *device) keyShare(j *job, p *Plan) float64 {
+	if !d.lacksKey(j, p) || p.KeyCells >= j.Cells {
+		return 0
+	}
+	return float64(p.KeyCells) / float64(j.Cells-p.KeyCells)
+}
+
+// keyShareOf is keyShare for a member of the group, which makes only the part of a shared key that its shards need.
+func (g *group) keyShareOf(j *job, member int) float64 {
+	d := g.devices[member]
+	plan := j.memberPlan(d, false)
+	if !plan.SharesKey || member >= len(g.cut.Shares) {
+		return d.keyShare(j, plan)
+	}
+	return d.keyShare(j, plan) * float64(g.cut.Shares[member]) / float64(int(1)<<g.cut.LogShards)
 }
 
 // firstShare is the share of a new group, including the time until all its members have the key. The coordinator's time
@@ -43,11 +79,11 @@ func (d *device) keyShare(j *job) float64 {
 func (p *groups) firstShare(j *job, g *group) float64 {
 	first := g.devices[0]
 	var making, downloads float64
-	for _, d := range g.devices {
-		making = max(making, float64(d.keyShare(j)*slowness(d, first, j)))
-		if d.lacksKey(j) {
+	for i, d := range g.devices {
+		making = max(making, float64(g.keyShareOf(j, i)*slowness(d, first, j)))
+		if d.lacksValues(j) {
 			downloads += float64(j.Key.Bytes) / p.s.config.SplitBandwidth // They share the leader's link.
 		}
 	}
-	return (g.share+making)/(1+first.keyShare(j)) + downloads/first.run(j).Seconds()
+	return (g.share+making)/(1+first.keyShare(j, j.memberPlan(first, false))) + downloads/first.run(j).Seconds()
 }

@@ -11,7 +11,11 @@ import (
 func keyed(id, circuit byte) JobAccepted {
 	e := heavy(id, "t")
 	e.Job.MemoryBytes = 1 << 30
-	e.Job.Key = Key{Circuit: [32]byte{circuit}, Bytes: 1 << 20, Cells: e.Job.Cells / 5}
+	e.Job.Key = Key{Circuit: [32]byte{circuit}, Bytes: 1 << 20}
+	e.Job.Plans = RecordedPlans(e.Job.MemoryBytes, e.Job.Shape)
+	for i := range e.Job.Plans {
+		e.Job.Plans[i].KeyCells = e.Job.Cells / 5
+	}
 	return e
 }
 

@@ -90,7 +90,7 @@ func (l *live) rejoin(id WorkerID) {
 	for _, p := range w.parts {
 		e.Resident = append(e.Resident, Resident{
 			Job: p.Job, Fence: p.Fence, Device: p.Device, Started: true, Helps: p.position > 0, Conducts: p.position == 0 && len(p.Crew) > 1,
-			Division: p.Division, Crew: p.Crew, Position: p.position, Open: p.Open, Frugal: p.Frugal, Fed: true,
+			Division: p.Division, Crew: p.Crew, Position: p.position, Open: p.Open, Frugal: p.Frugal, Plan: p.Plan, Fed: true,
 		})
 	}
 	w.mute, w.closed = false, false

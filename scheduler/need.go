@@ -10,6 +10,8 @@ import (
 type Need struct {
 	// MemoryBytes is the memory of the whole proof, with the threads of the largest device.
 	MemoryBytes uint64
+	// Slowed says that the first device which holds the job needs a plan that is slower than normal mode.
+	Slowed bool
 	// Devices is the size of the smallest group that holds the job, or 1 if a single device does. Workers counts the
 	// workers of those devices, and MoreWorkers those of them that would have to be added, in the present size. All
 	// three are zero if no number of such workers could prove the job.
@@ -56,7 +58,8 @@ func (n Need) strands() bool { return n.Obstacles&^NoConnection != 0 }
 func (p *groups) need(j *Job) Need {
 	candidate := p.s.candidate(j)
 	if i := p.holder(candidate); i >= 0 {
-		return Need{MemoryBytes: j.bytesOn(p.s.devices[i]), Devices: 1, Workers: 1}
+		d := p.s.devices[i]
+		return Need{MemoryBytes: j.bytesOn(d), Slowed: d.slowdown(candidate) > 1, Devices: 1, Workers: 1}
 	}
 	present := slices.DeleteFunc(slices.Clone(p.s.devices), (*device).withdrawn)
 	if len(present) == 0 {
@@ -103,7 +106,7 @@ func (p *groups) needOfGroup(j *Job, present []*device) Need {
 		return p.firstWaiving(waived, j, candidates, p.limitWaiving(waived, j))
 	}
 	if groupWithout(groupRules) == nil {
-		n.Obstacles, n.Reason = TooLittleMemory, p.describeMemory(j, n)
+		n.Obstacles, n.Reason = TooLittleMemory, p.describeMemory(j, n)+describeUpgrade(j, present)
 		return n
 	}
 	n.Obstacles = groupRules
@@ -266,7 +269,7 @@ func (p *groups) roomOf(d *device, j *Job) int {
 
 // capacity is the number of the job's blocks for which the device has the memory.
 func (d *device) capacity(j *Job) int {
-	if d.accelerated() && j.bytesOn(d) > d.memory { // A GPU extends whole matrices.
+	if d.accelerated() && (j.bytesOn(d) > d.memory || j.fallsBackToCPU(d)) { // A GPU extends whole matrices.
 		return 0
 	}
 	return j.roomOn(d)

@@ -102,12 +102,22 @@ func (p *groups) describeMemory(j *Job, n Need) string {
 	}
 	blocks, each := (j.Shape.Blocks+devices-1)/devices, uint64(0)
 	for _, d := range p.s.devices {
-		each = max(each, j.shapeOn(d).Bytes(blocks, d.threads))
+		each = max(each, j.leastMemberBytes(d, blocks))
 	}
 	if each < n.MemoryBytes {
 		text += fmt.Sprintf(", or have %d workers with at least %d MiB each", (j.Shape.Blocks+blocks-1)/blocks, each>>20+1)
 	}
 	return text
+}
+
+// describeUpgrade names a worker whose release lacks a plan that would fit its device. It returns "" if there is none.
+func describeUpgrade(j *Job, present []*device) string {
+	for _, d := range present {
+		if bytes := j.bytesAfterUpgrade(d); bytes > 0 {
+			return fmt.Sprintf(", or upgrade %s, which then needs only %d MiB", d.worker.id, bytes>>20)
+		}
+	}
+	return ""
 }
 
 // abridged joins the first namedMax names, and counts the rest.

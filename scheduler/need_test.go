@@ -7,10 +7,6 @@ import (
 	"time"
 )
 
-func askFor(j Job) Ask {
-	return Ask{Tenant: j.Tenant, Cells: j.Cells, MemoryBytes: j.MemoryBytes, Savings: j.Savings, KeptBytes: j.KeptBytes, Shape: j.Shape, DevicesMax: j.DevicesMax, Level: j.Level, Needs: j.Needs}
-}
-
 // The job needs four workers. Each refusal names its own obstacle, and an accepted job waits for the same reason.
 func TestNeedNamesTheObstacle(t *testing.T) {
 	type change = func(*Config, *WorkerJoined)
@@ -37,7 +33,7 @@ func TestNeedNamesTheObstacle(t *testing.T) {
 		"another build": {workers: 4, fleet: func(_ *Config, e *WorkerJoined) { e.Build = "x" }, want: OtherBuild, needed: 4, more: 3, reason: "the build of b, c, d differs"},
 		"no splits":     {workers: 4, fleet: func(_ *Config, e *WorkerJoined) { e.NoSplits = e.Worker == "c" }, want: NoSplits, needed: 4, more: 1, reason: "not available on c:"},
 		"workers that keep the witness": {
-			workers: 4, fleet: func(_ *Config, e *WorkerJoined) { e.KeepsWitness = true }, job: func(j *Job) { j.KeptBytes = 400 << 20 },
+			workers: 4, fleet: func(_ *Config, e *WorkerJoined) { e.KeepsWitness = true }, job: func(j *Job) { j.InputBytes = 336 << 20 },
 			want: TooFewWorkers, needed: 5, more: 1, reason: "a group of 5 devices",
 		},
 		"a feature": {workers: 4, job: func(j *Job) { j.Needs = 1 }, want: MissingFeature, reason: "lacks a feature"},
@@ -53,12 +49,12 @@ func TestNeedNamesTheObstacle(t *testing.T) {
 				c.job(&job.Job)
 			}
 			f.step(TenantsChanged{Default: TenantLimits{Devices: c.tenantDevices}})
-			n := f.groups.need(&job.Job)
+			n := f.Need(job.Job.Ask())
 			if n.Obstacles != c.want || n.Workers != c.needed || n.MoreWorkers != c.more || !strings.Contains(n.Reason, c.reason) {
 				t.Fatalf("%+v", n)
 			}
 			f.at = f.at.Add(f.config.JoinGrace)
-			v := f.Admit(f.at, askFor(job.Job))
+			v := f.Admit(f.at, job.Job.Ask())
 			if v.OK != (c.want == 0) || v.Reason != n.Reason || v.Oversized != (c.want != 0 && c.want&workerFaults == 0) {
 				t.Errorf("the verdict is %+v", v)
 			}
@@ -131,7 +127,7 @@ func TestAutoscalerRebuildsAGroup(t *testing.T) {
 func TestNeedCountsWorkersWithSeveralDevices(t *testing.T) {
 	f, job := newFleet(t, 0, nil), heavy(1, "t").Job
 	f.step(WorkerJoined{Worker: "a", Devices: []Device{{ID: "a/0", MemoryBytes: 2 << 30}, {ID: "a/1", MemoryBytes: 2 << 30}}})
-	if n := f.groups.need(&job); n.Devices != 4 || n.Workers != 2 || n.MoreWorkers != 1 {
+	if n := f.Need(job.Ask()); n.Devices != 4 || n.Workers != 2 || n.MoreWorkers != 1 {
 		t.Errorf("%+v", n)
 	}
 }
@@ -144,15 +140,15 @@ func TestNeedNamesWorkersThatCannotConnect(t *testing.T) {
 		r := reportOf(group[0], Declined)
 		r.Unreached = []DeviceID{group[1].Device, group[2].Device, group[3].Device}
 		f.step(r)
-		n := f.groups.need(&job)
-		if n.Obstacles != want || want != 0 && !strings.Contains(n.Reason, "from a to b, a to c, a to d") || !f.Admit(f.at, askFor(job)).OK {
+		n := f.Need(job.Ask())
+		if n.Obstacles != want || want != 0 && !strings.Contains(n.Reason, "from a to b, a to c, a to d") || !f.Admit(f.at, job.Ask()).OK {
 			t.Errorf("%d workers: %+v", workers, n)
 		}
 	}
 }
 
 func TestRefusedGroupIsDemandForAWhile(t *testing.T) {
-	f, ask := newFleet(t, 2, patient), askFor(heavy(1, "t").Job)
+	f, ask := newFleet(t, 2, patient), new(heavy(1, "t").Job).Ask()
 	limited := ask
 	limited.DevicesMax = 3
 	f.Admit(f.at, limited)
@@ -183,7 +179,7 @@ func TestGroupsHaveOneBuild(t *testing.T) {
 		for _, g := range f.step(job) {
 			got += string(g.Worker)
 		}
-		if n := f.groups.need(&job.Job); got != c.want || (n.Obstacles == OtherBuild) != (c.want == "") {
+		if n := f.Need(job.Job.Ask()); got != c.want || (n.Obstacles == OtherBuild) != (c.want == "") {
 			t.Errorf("%s: the group is %q, want %q; %+v", name, got, c.want, n)
 		}
 	}
@@ -203,7 +199,7 @@ func TestJobWaitsForAnUpgrade(t *testing.T) {
 		})
 		f.at = f.at.Add(f.config.JoinGrace)
 		job := heavy(1, "t")
-		v := f.Admit(f.at, askFor(job.Job))
+		v := f.Admit(f.at, job.Job.Ask())
 		if v.OK != accepted || !accepted && v.Code != CodeNoDevice {
 			t.Fatalf("%s: the verdict is %+v", builds, v)
 		}
@@ -223,8 +219,8 @@ func TestJobWaitsForAnUpgrade(t *testing.T) {
 // With one thread, the job fits a device of 2 GiB. With more threads, or on a GPU, it does not.
 func TestMemoryIsThatOfTheDevicesThreads(t *testing.T) {
 	job := whole(1, State, time.Second)
-	job.Job.MemoryBytes, job.Job.Savings = 5<<30, ThreadSavings{3 << 30, 2 << 30}
-	ask := askFor(job.Job)
+	job.Job.MemoryBytes, job.Job.Plans = 5<<30, Plans{{HostBytes: []uint64{2 << 30, 3 << 30, 5 << 30}}}
+	ask := job.Job.Ask()
 	for _, c := range []struct {
 		kind    string
 		threads int
@@ -239,15 +235,15 @@ func TestMemoryIsThatOfTheDevicesThreads(t *testing.T) {
 	}
 }
 
-func TestJobRunsWhenItsSavingsArrive(t *testing.T) {
+func TestJobRunsWhenItsPlansArrive(t *testing.T) {
 	for _, wait := range []time.Duration{0, time.Minute} { // After a minute, the job is parked.
 		f, job := newFleet(t, 2, patient), whole(1, State, time.Second)
-		job.Job.MemoryBytes, job.Job.SavingsPending = 5<<30, true
+		job.Job.MemoryBytes, job.Job.PlansPending = 5<<30, true
 		f.at = f.at.Add(wait)
 		if grants := f.step(job); grants != nil {
 			t.Fatalf("granted %+v", grants)
 		}
-		wantGrants(t, f.step(SavingsKnown{[]JobSavings{{Job: job.Job.ID, Savings: ThreadSavings{3 << 30}}}}), 1, "")
+		wantGrants(t, f.step(PlansKnown{[]JobID{job.Job.ID}, Plans{{HostBytes: []uint64{2 << 30}}}}), 1, "")
 	}
 }
 
@@ -275,7 +271,7 @@ func TestNeedObeysEveryLastingRule(t *testing.T) {
 		job      JobAccepted
 		stranded bool
 	}{{1, lengthy(1, "t"), true}, {2, lengthy(1, "t"), false}, {4, heavy(1, "t"), true}, {5, heavy(1, "t"), false}} {
-		n := newFleet(t, c.workers, nil).groups.need(&c.job.Job)
+		n := newFleet(t, c.workers, nil).Need(c.job.Job.Ask())
 		if n.strands() != c.stranded || strings.Contains(n.Reason, "a/0 is ruled out") != c.stranded {
 			t.Errorf("%d workers: %+v", c.workers, n)
 		}

@@ -200,7 +200,7 @@ func (p *groups) explain(j *job, g *group) string {
 	cut := g.firstCut(j)
 	text := fmt.Sprintf("%d shards, at most %d on one device; %s, and a predicted %s on the network (%s: %.0f Mbit/s)",
 		1<<cut.LogShards, slices.Max(cut.Shares), repeats(j), brief(g.wire), source, p.bandwidth(w)*8/1e6)
-	if slices.ContainsFunc(g.devices, func(d *device) bool { return d.lacksKey(j) }) {
+	if slices.ContainsFunc(g.devices, func(d *device) bool { return d.lacksKey(j, j.memberPlan(d, false)) }) {
 		text += "; this includes making the key"
 	}
 	return text

@@ -151,7 +151,7 @@ func (s *Scheduler) dequeue(j *job) {
 
 // flow finds or makes the job's flow.
 func (l *lane) flow(j *job) *flow {
-	like := likeness{j.blame.alone, j.attached(), len(j.blame.avoided) > 0 || j.checks.wanted > 1, bits.Len64(j.MemoryBytes + j.KeptBytes), bits.Len64(j.leastBytes()), j.Level, j.Needs, j.rate}
+	like := likeness{j.blame.alone, j.attached(), len(j.blame.avoided) > 0 || j.checks.wanted > 1, bits.Len64(j.MemoryBytes + j.keptWitnessBytes()), bits.Len64(j.leastBytes()), j.Level, j.Needs, j.rate}
 	if at := slices.IndexFunc(l.flows, func(f *flow) bool { return f.likeness == like }); at >= 0 {
 		return l.flows[at]
 	}

@@ -27,7 +27,7 @@ func (s *Scheduler) report(r Report) {
 	}
 	switch r.Outcome {
 	case Proved, Helped:
-		d.keepKey(j)
+		d.keepKey(j, l.plan)
 	case Crashed, OutOfMemory, TimeLimit: // Its process has ended.
 		d.keys = nil
 	}

@@ -139,8 +139,8 @@ func (s *Scheduler) handle(e Event) {
 		s.accepted(e)
 	case JobChanged:
 		s.fairness.jobChanged(e)
-	case SavingsKnown:
-		s.savingsKnown(e)
+	case PlansKnown:
+		s.plansKnown(e)
 	case TenantsChanged:
 		s.fairness.tenantsChanged(e)
 	case WorkAhead:

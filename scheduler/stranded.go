@@ -21,7 +21,7 @@ const surveyEvery = 5 * time.Second
 func (s *Scheduler) findStranded(e Event) {
 	due := !s.now.Before(s.surveyAt) && (s.config.DeviceWait > 0 || !s.now.Before(s.joinUntil))
 	switch e.(type) {
-	case WorkerJoined, Drain, DeviceLifted, WorkerLifted, TenantsChanged, SavingsKnown:
+	case WorkerJoined, Drain, DeviceLifted, WorkerLifted, TenantsChanged, PlansKnown:
 		due = due || s.parked > 0
 	}
 	if !due {
@@ -59,20 +59,22 @@ func (s *Scheduler) strandedLimit(j *job) (wait time.Duration, code string) {
 // demand is what decides whether a device or a group holds a job.
 type demand struct {
 	memory     uint64
-	savings    ThreadSavings
-	gpu        GPUMemory
-	kept       uint64
+	plans      *Plan // the first of a list that jobs share
+	witness    uint64
 	level      uint32
 	needs      uint64
 	shape      Shape
-	saving     uint64 // Job.AllBlocksSaving
 	devicesMax int
 	tenant     string // whose limit on devices applies, and which any rule may look at
 	suspects   *Suspects
 }
 
 func (s *Scheduler) demand(j *job) demand {
-	return demand{j.MemoryBytes, j.Savings, j.GPU, j.KeptBytes, j.Level, j.Needs, j.Shape, j.AllBlocksSaving, j.DevicesMax, j.Tenant, j.Suspects}
+	var plans *Plan
+	if len(j.Plans) > 0 {
+		plans = &j.Plans[0]
+	}
+	return demand{j.MemoryBytes, plans, j.witnessBytes(), j.Level, j.Needs, j.Shape, j.DevicesMax, j.Tenant, j.Suspects}
 }
 
 // strandedJobs returns the queued jobs that are or were stranded, in the order of the queue. For each demand, it also says

@@ -122,12 +122,13 @@ func (p *groups) whyNotJoined(l *lease) string {
 	case !d.worker.link.grows:
 		return fmt.Sprintf("%s runs a release whose proofs cannot be joined", d.id)
 	case l.open() || d.room(j) == j.Shape.Blocks || d.opensFrugally(j):
-	case d.gpu || j.Frugal.OpenBytes == 0:
+	case d.gpu || j.plans.first(AsFrugalCoordinator) == nil:
 		return fmt.Sprintf("the proof cannot be joined, because %s lacks the memory for all its blocks", d.id)
 	case !d.worker.link.growsFrugally:
 		return fmt.Sprintf("%s runs a release whose frugal proofs cannot be joined", d.id)
 	default:
-		return fmt.Sprintf("the proof cannot be joined, because %s would need %d MiB for that", d.id, (j.frugalBytesOn(d)-1)>>20+1)
+		_, bytes := j.frugalPlan(d)
+		return fmt.Sprintf("the proof cannot be joined, because %s would need %d MiB for that", d.id, (bytes-1)>>20+1)
 	}
 	if why := p.whyNoHelper(d, j, forJoin); why != "" {
 		return noHelper + ": " + why

@@ -11,6 +11,7 @@ type worker struct {
 	level        uint32
 	shares       bool
 	keepsWitness bool // see WorkerJoined.KeepsWitness
+	plans        KnownPlans
 	outbound     bool // other nodes cannot connect to it
 	otherRelease bool // see WorkerJoined
 	link         link

@@ -8,7 +8,6 @@ import (
 	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/merkle"
-	"rpp-node/prover/registered"
 	"rpp-node/prover/shapetest"
 )
 
@@ -20,14 +19,5 @@ func TestTooLargeQuotientStaysWhole(t *testing.T) {
 	shape := ShapeOf(driver.SplitOf(d.System(t), slices.Repeat([]int{logRows}, tables), func(int, int) driver.SeatSize { return driver.SeatSize{Blocks: 8} }))
 	if shape == (fsm.Shape{}) || SchedulerShape(shape).Valid() {
 		t.Errorf("the shape is %+v", shape)
-	}
-}
-
-func TestAllBlocksSavingIsOnlyForTheModelsOwnShape(t *testing.T) {
-	m := registered.ThreadModel{BlockBytes: 100, AllBlocksSaving: 30}
-	for blockBytes, want := range map[uint64]uint64{100: 30, 90: 0, 0: 0} {
-		if got := AllBlocksSaving(m, fsm.Shape{Blocks: 4, BlockBytes: blockBytes}); got != want {
-			t.Errorf("with blocks of %d bytes, the saving is %d, want %d", blockBytes, got, want)
-		}
 	}
 }

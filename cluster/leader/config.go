@@ -10,12 +10,11 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/release"
-	"rpp-node/prover/registered"
 	"rpp-node/scheduler"
 )
 
 // Config is what a Leader is made of. All of it is needed, but for Observer, Since,
-// OutboundOnly, Quota, Shelve, ModelThreads and Settings.
+// OutboundOnly, Quota, Shelve, ListPlans and Settings.
 type Config struct {
 	Name         string
 	Version      string
@@ -35,8 +34,8 @@ type Config struct {
 	Quota        Quota
 	// Shelve stores the timeline of a job that has ended.
 	Shelve func(*fsm.Job, *rppv1.Timeline)
-	// ModelThreads computes the thread model of a registered job from its circuit.
-	ModelThreads func(context.Context, *fsm.Job) (registered.ThreadModel, error)
+	// ListPlans computes the plans of a job from its circuit and its record.
+	ListPlans func(context.Context, *fsm.Job) (scheduler.Plans, error)
 	// Settings replaces Scheduler and Heartbeat at the beginning of each term.
 	Settings func() (_ scheduler.Config, heartbeat time.Duration)
 }

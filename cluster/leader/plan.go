@@ -17,6 +17,9 @@ var nodeKinds = map[aggregate.Kind]fsm.NodeKind{
 	aggregate.Lift: fsm.Lift, aggregate.Join: fsm.Join, aggregate.Adopt: fsm.Adopt, aggregate.Seal: fsm.Seal,
 }
 
+// nodePlanner keeps the few lists of plans that all nodes share.
+var nodePlanner jobspec.BuiltInPlanner
+
 // planTree plans an aggregation from the specs of its inputs. An error names the input that is at fault.
 func planTree(set *aggregate.Set, l *fsm.Layout, specs [][]byte) (*leaderstate.Tree, error) {
 	inputs := make([]aggregate.JobInput, len(specs))
@@ -62,6 +65,9 @@ func planNode(set *aggregate.Set, job aggregate.Job, class uint8) (leaderstate.T
 	}
 	for _, place := range job.Children {
 		n.Children = append(n.Children, uint16(place))
+	}
+	if err == nil {
+		n.Plans, err = nodePlanner.Plans(sp)
 	}
 	return n, err
 }

@@ -6,18 +6,18 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/release"
-	"rpp-node/prover/registered"
+	"rpp-node/scheduler"
 )
 
 // Submission is a job, and the means to have it accepted.
 type Submission struct {
 	Command *fsm.SubmitJob
 	More    bool // jobs of its bundle are about to come
-	// FrugalBytes is the least memory that can prove the job, or zero. Submit makes it the command's demand
-	// if no device has the memory that the command asks for.
+	// FrugalBytes is the memory of frugal mode with the implied key, or zero. Submit records it as the command's demand
+	// if no device holds the fastest plan.
 	FrugalBytes uint64
-	// Threads is zero unless the job is of a registered circuit.
-	Threads registered.ThreadModel
+	// Plans is nil if the job has only the command's demand.
+	Plans scheduler.Plans
 	// Store begins to store and sync the witness on a voter, and calls done once. It goes on when
 	// a quorum has answered. It is not called for an attached job.
 	Store func(voter fsm.NodeID, done func(error))
@@ -89,7 +89,7 @@ func (l *Leader) admit(ctx context.Context, job Submission, released bool) (unre
 		}
 	})
 	err = l.try(ctx, func(t *term) error {
-		t.NoteThreadModel(&c.Statement, job.Threads)
+		t.NotePlans(c, job.Plans)
 		t.FitMemory(c, job.FrugalBytes)
 		return t.Admit(c, job.More)
 	})

@@ -38,7 +38,7 @@ func newTerm(ctx context.Context, l *Leader, number uint64) *term {
 	t.Term = leaderstate.New(leaderstate.Config{
 		Name: c.Name, Version: c.Version, Now: c.Now, Log: c.Log, State: c.Machine, Voters: c.Raft.Voters,
 		Scheduler: c.Scheduler, Heartbeat: c.Heartbeat, Observer: c.Observer, Since: c.Since, OutboundOnly: c.OutboundOnly,
-		AggregateSet: aggregate.SetOf(c.ChainID).ID(), Seams: leaderstate.Seams{Scheduler: t.record}, ModelsThreads: c.ModelThreads != nil,
+		AggregateSet: aggregate.SetOf(c.ChainID).ID(), Seams: leaderstate.Seams{Scheduler: t.record}, ListsPlans: c.ListPlans != nil,
 	}, number)
 	return t
 }
@@ -97,8 +97,8 @@ func (t *term) perform() time.Duration {
 				journal, err := t.cfg.Reference.Audit(t.ctx, e.Job, e.Crew)
 				t.do(t.ctx, func(t *term) { t.Audited(e, journal, err) })
 			})
-		case leaderstate.ModelThreads:
-			t.workers.Go(func() { t.modelThreads(e) })
+		case leaderstate.ListPlans:
+			t.workers.Go(func() { t.listPlans(e) })
 		case leaderstate.Plan:
 			t.workers.Go(func() {
 				tree, err := planTree(aggregate.SetOf(t.cfg.ChainID), e.Layout, e.Specs)
@@ -122,18 +122,18 @@ func (t *term) perform() time.Duration {
 	return tick
 }
 
-// modelPause is the time before a circuit that could not be read is requested again.
-const modelPause = 5 * time.Second
+// plansPause is the time before a circuit that could not be read is requested again.
+const plansPause = 5 * time.Second
 
-func (t *term) modelThreads(e leaderstate.ModelThreads) {
-	m, err := t.cfg.ModelThreads(t.ctx, e.Job)
+func (t *term) listPlans(e leaderstate.ListPlans) {
+	plans, err := t.cfg.ListPlans(t.ctx, e.Job)
 	if err != nil {
 		select {
 		case <-t.ctx.Done():
-		case <-time.After(modelPause):
+		case <-time.After(plansPause):
 		}
 	}
-	t.do(t.ctx, func(t *term) { t.ThreadsModelled(e, m, err) })
+	t.do(t.ctx, func(t *term) { t.PlansListed(e, plans, err) })
 }
 
 // commit makes one attempt. Its error is the state machine's, or the log's.

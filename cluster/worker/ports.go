@@ -10,6 +10,7 @@ import (
 	"rpp-node/cluster/internal/feed"
 	"rpp-node/cluster/internal/workerstate"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/handover"
 	"rpp-node/prover/spec"
 )
@@ -163,6 +164,8 @@ type Task struct {
 	// Of a registered circuit: its preprocessed values and their digest, both zero if it has none.
 	Values       []byte
 	ValuesDigest [32]byte
+	// KeyKind is the kind of key that the grant's plan names for a registered circuit, or 0 for the implied kind.
+	KeyKind driver.KeyKind
 	// ValuesFile is the memory file that replaces large Values. It has ValuesPadding further bytes. The worker closes it.
 	ValuesFile    *os.File
 	ValuesPadding int64

@@ -7,6 +7,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/capability"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/key"
 	"rpp-node/prover/registered"
@@ -71,8 +72,8 @@ func (c circuit) CommitValues(cpu *CPU, memoryLimit int64) error {
 	return registered.CommitValues(c.s, ownCPU(cpu), memoryLimit)
 }
 
-func (c circuit) ModelThreads(logHeights []int, witnessBytes int64) registered.ThreadModel {
-	return registered.ModelThreads(c.s, logHeights, witnessBytes)
+func (c circuit) ClusterPlans(logHeights []int, r registered.Record) []driver.ClusterPlan {
+	return registered.Plans(c.s, logHeights, r)
 }
 
 func (c circuit) StatementSize(file io.ReaderAt) (int64, error) {

@@ -29,7 +29,7 @@ type Reader interface {
 	// Open, Split and Load are the functions of package registered.
 	Open(body []byte) (Circuit, error)
 	Split(file []byte) (body, values []byte, err error)
-	Load(body, values []byte, cpu *CPU, room func(bytes int64) error, progress func(done, begun float64)) (JobKey, error)
+	Load(body, values []byte, kind driver.KeyKind, cpu *CPU, room func(bytes int64) error, progress func(done, begun float64)) (JobKey, error)
 }
 
 // Circuit is a decoded definition. Only ReadValues, CommitValues and the building of a key change it.
@@ -109,7 +109,8 @@ type Jobs interface {
 	PrepareStored(tenant string, statementFile []byte, witnessDigest [32]byte) (*spec.Spec, registered.Job, error)
 	Estimate(statementFile []byte) (registered.Job, error)
 	Verify(sp *spec.Spec, file []byte) error
-	ModelThreads(logHeights []int, witnessBytes int64) registered.ThreadModel
+	// ClusterPlans is registered.Plans.
+	ClusterPlans(logHeights []int, r registered.Record) []driver.ClusterPlan
 }
 
 // Statement is a statement that fits its circuit. It keeps that circuit in memory.

@@ -4,6 +4,7 @@ import (
 	"io"
 
 	"rpp-node/prover/definition"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/system"
 )
@@ -22,8 +23,8 @@ func (reader) DecodeBody(body []byte) (Circuit, error)            { return wrap(
 func (reader) Open(body []byte) (Circuit, error)                  { return wrap(registered.Open(body)) }
 func (reader) Split(file []byte) (body, values []byte, err error) { return registered.Split(file) }
 
-func (reader) Load(body, values []byte, cpu *CPU, room func(bytes int64) error, progress func(done, begun float64)) (JobKey, error) {
-	k, err := registered.Load(body, values, ownCPU(cpu), room, progress)
+func (reader) Load(body, values []byte, kind driver.KeyKind, cpu *CPU, room func(bytes int64) error, progress func(done, begun float64)) (JobKey, error) {
+	k, err := registered.Load(body, values, kind, ownCPU(cpu), room, progress)
 	if err != nil {
 		return nil, err
 	}

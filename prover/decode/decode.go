@@ -7,6 +7,7 @@ import (
 
 	"rpp-node/prover/custom"
 	"rpp-node/prover/definition"
+	"rpp-node/prover/driver"
 	goldilocks "rpp-node/prover/goldilocks/custom"
 )
 
@@ -64,8 +65,8 @@ func Split(file []byte) (body, values []byte, err error) {
 }
 
 // JobKey makes the key with which a device proves a registered circuit.
-func JobKey(body, values []byte, cpu *custom.CPU, room func(bytes int64) error, progress func(done, begun float64)) (custom.JobKey, error) {
-	return readerOf(bytes.NewReader(body)).Load(body, values, cpu, room, progress)
+func JobKey(body, values []byte, kind driver.KeyKind, cpu *custom.CPU, room func(bytes int64) error, progress func(done, begun float64)) (custom.JobKey, error) {
+	return readerOf(bytes.NewReader(body)).Load(body, values, kind, cpu, room, progress)
 }
 
 // Statement reads a statement file from memory.

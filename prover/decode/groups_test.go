@@ -77,7 +77,7 @@ func (f files) order() order {
 	c := must(decode.Registered(must(body, err)))
 	witness := slices.Concat(must(c.WitnessPieces(f.statement, f.traces, f.seed))...)
 	sp, _, err := c.Prepare("tenant", witness)
-	return order{must(decode.JobKey(body, values, cpu, func(int64) error { return nil }, nil)), must(sp, err), witness}
+	return order{must(decode.JobKey(body, values, 0, cpu, func(int64) error { return nil }, nil)), must(sp, err), witness}
 }
 
 // guest is a helper that comes and goes. The steps count the results that the coordinator has taken.

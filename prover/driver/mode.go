@@ -3,6 +3,9 @@
 package driver
 
 import (
+	"cmp"
+	"strings"
+
 	"rpp-node/prover/stark/footprint"
 )
 
@@ -12,6 +15,67 @@ type Mode struct {
 	Frugal, GPU, Split bool
 	// Of a split: the plan has 2^LogShards shards, and this participant holds so many blocks of rows, or all if that is 0.
 	LogShards, Blocks int
+}
+
+// ModeBits is the form in which a grant names a mode. Normal mode on one CPU is 0.
+type ModeBits uint8
+
+const (
+	modeFrugal ModeBits = 1 << iota
+	modeGPU
+	modeSplit
+	modesEnd
+
+	// AnyMode has the bits of all modes that this release knows.
+	AnyMode = modesEnd - 1
+)
+
+// CPUModes lists the modes of a whole proof on a CPU, the fastest first.
+func CPUModes() []Mode { return []Mode{{}, {Frugal: true}} }
+
+// Implied reports whether a device of any release since 0.7.0 chooses the mode by itself. A new mode is not implied.
+func (m Mode) Implied(builtIn bool) bool {
+	implied := modeGPU | modeSplit
+	if !builtIn {
+		implied |= modeFrugal
+	}
+	return m.Bits()&^implied == 0
+}
+
+// Bits returns the mode without its shards and blocks.
+func (m Mode) Bits() (bits ModeBits) {
+	if m.Frugal {
+		bits |= modeFrugal
+	}
+	if m.GPU {
+		bits |= modeGPU
+	}
+	if m.Split {
+		bits |= modeSplit
+	}
+	return bits
+}
+
+// Frugal reports whether the mode is frugal.
+func (b ModeBits) Frugal() bool { return b&modeFrugal != 0 }
+
+// String names the mode for people.
+func (b ModeBits) String() string {
+	var names []string
+	for i, name := range []string{"frugal", "gpu", "split"} {
+		if b&(1<<i) != 0 {
+			names = append(names, name)
+		}
+	}
+	return cmp.Or(strings.Join(names, "-"), "normal")
+}
+
+// Slowdown is the time of a proof in the mode, divided by its time in normal mode.
+func (m Mode) Slowdown() float64 {
+	if m.Frugal {
+		return 1.3
+	}
+	return 1
 }
 
 // Lean reports whether the attempt holds only a part of each extension.

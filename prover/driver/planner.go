@@ -6,6 +6,7 @@ import (
 	"rpp-node/prover/capability"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/stark/footprint"
+	"rpp-node/prover/system"
 )
 
 // Plans lists the ways to make the proof. The commands, the pipe, package p3, a worker's devices and the leader's
@@ -26,7 +27,7 @@ func (s Shape) Plans(want Mode) Plans {
 	if want.Split {
 		plans = append(plans, s.plan(want, keys[0]))
 	}
-	if want.GPU && keys[0].Kind() != KeyCompact { // A GPU reads the whole LDE.
+	if want.GPU && keys[0].Kind().Traits().ReadsAllRows {
 		plans = append(plans, s.plan(Mode{GPU: true}, keys[0]))
 	}
 	alone := s.cpuPlans(keys)
@@ -44,7 +45,7 @@ func (s Shape) Plans(want Mode) Plans {
 
 // cpuPlans lists every mode with every key, the fastest first. Frugal mode costs more time than any key.
 func (s Shape) cpuPlans(keys []KeyPlan) (plans Plans) {
-	for _, m := range []Mode{{}, {Frugal: true}} {
+	for _, m := range CPUModes() {
 		for _, k := range keys {
 			plans = append(plans, s.plan(m, k))
 		}
@@ -65,7 +66,7 @@ func improving(all Plans) Plans {
 
 // keyPlans lists the keys that the shape permits, the fastest first. It is never empty.
 func (s Shape) keyPlans() (keys []KeyPlan) {
-	for _, kind := range []KeyKind{KeyOrdinary, KeyCompact, KeyDivided} {
+	for kind := KeyOrdinary; kind&AnyKey != 0; kind <<= 1 {
 		if s.Keys&kind == 0 {
 			continue
 		}
@@ -86,15 +87,31 @@ func (s Shape) plan(m Mode, key KeyPlan) Plan {
 	if s.CountsValues || !s.Sys.HasPreprocessed() {
 		return Plan{Mode: m, Key: s.Keys, Footprint: s.Footprint(m), KeyMemory: k}
 	}
-	// By itself, the footprint knows no compact key, and omits the values that an ordinary key keeps beside their extension.
-	s.moreKeyBytes = k.Bytes() + k.Querying - k.InFootprint
-	if s.Keys != KeyCompact {
-		s.moreKeyBytes = max(0, s.moreKeyBytes)
-	}
+	s.moreKeyBytes = k.BeyondFootprint(s.Keys)
 	k.InFootprint += s.moreKeyBytes
 	f := s.Footprint(m)
 	loading := footprint.LoadedBytes + definition.ValuesBytes(s.Sys)
 	building := footprint.ProcessBytes + k.Bytes() + k.Building
 	f.Peak = max(f.Peak, s.OtherBytes+max(loading, building))
 	return Plan{Mode: m, Key: s.Keys, Footprint: f, KeyMemory: k}
+}
+
+// DeviceValuesBytes is the memory of the preprocessed values that a worker's device has beside the footprint of a proof.
+func DeviceValuesBytes(s *system.System, kind KeyKind) int64 {
+	return kind.Traits().ValuesCopies * definition.ValuesBytes(s)
+}
+
+// DeviceKeyBytes predicts the memory that a worker's device holds for a key, and the most that it needs while it makes the
+// key. The footprint of a proof covers the scratch memory for a kind that it knows.
+func DeviceKeyBytes(s *system.System, kind KeyKind, workers int) (held, making int64) {
+	m := PlanKey(s, kind).Memory(workers)
+	held = m.Heap + m.Tree
+	making = held
+	if !kind.ReadsInPlace() {
+		making += definition.ValuesBytes(s)
+	}
+	if !kind.Traits().InFootprint {
+		making += m.Building
+	}
+	return held, making
 }

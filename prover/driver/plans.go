@@ -21,10 +21,42 @@ const (
 	KeyCompact
 	// KeyDivided stores only the values (see NewDividedKey).
 	KeyDivided
+	keyKindsEnd
 
 	// AnyKey is for a caller that makes its key after it has chosen a plan.
-	AnyKey = KeyOrdinary | KeyCompact | KeyDivided
+	AnyKey = keyKindsEnd - 1
 )
+
+// KeyTraits are the properties of a kind of key on which plans depend.
+type KeyTraits struct {
+	Name string
+	// ReadsAllRows says that the key can supply every row of the LDE, as a GPU and a member of a split require.
+	ReadsAllRows bool
+	// Shared says that each member of a split makes only its own part of the key.
+	Shared bool
+	// InFootprint says that package footprint predicts the key. Only KeyPlan.Memory predicts any other key.
+	InFootprint bool
+	// ValuesCopies counts the copies of the preprocessed values that a worker's device has beside that prediction.
+	ValuesCopies int64
+}
+
+var traitsOfKeys = map[KeyKind]KeyTraits{
+	KeyOrdinary: {Name: "ordinary", ReadsAllRows: true, InFootprint: true, ValuesCopies: 2},
+	KeyCompact:  {Name: "compact", ValuesCopies: 1},
+	KeyDivided:  {Name: "divided", ReadsAllRows: true, Shared: true, InFootprint: true},
+}
+
+// Traits is zero unless k is a single, known kind.
+func (k KeyKind) Traits() KeyTraits { return traitsOfKeys[k] }
+
+// Name is empty unless k is a single, known kind.
+func (k KeyKind) Name() string { return k.Traits().Name }
+
+// ServesSplits reports whether a member of a split can have such a key. That is true of 0, which stands for ClusterKey.
+func (k KeyKind) ServesSplits() bool { return k == 0 || k.Traits().ReadsAllRows }
+
+// ReadsInPlace reports whether a device's key uses the preprocessed values where they have arrived.
+func (k KeyKind) ReadsInPlace() bool { return k.Name() != "" && k.Traits().ValuesCopies == 0 }
 
 // Plan is one way to make a proof.
 type Plan struct {

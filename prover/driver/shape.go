@@ -17,7 +17,7 @@ type Shape struct {
 	OtherBytes int64 // the memory that the process needs beside the proof
 	Traces     TraceMemory
 	// Keys are the kinds of key that Plans may use, which is only one kind if the key exists. The zero value is
-	// KeyOrdinary. The other methods predict a divided key for KeyDivided, and otherwise an ordinary key.
+	// KeyOrdinary. Without CountsValues, the other methods predict an ordinary key unless this is KeyDivided.
 	Keys KeyKind
 	// CountsValues says that OtherBytes includes the preprocessed values and the making of the key, as the demand of a
 	// cluster's job does. Each plan then has exactly the result of Footprint.
@@ -31,6 +31,9 @@ type Shape struct {
 
 // proof describes the shape to the memory model.
 func (s Shape) proof() footprint.Proof {
+	if unknownKind := s.Keys.Name() != "" && !s.Keys.Traits().InFootprint; unknownKind && s.CountsValues {
+		s.moreKeyBytes = PlanKey(s.Sys, s.Keys).Memory(s.Workers).BeyondFootprint(s.Keys)
+	}
 	return footprint.Proof{
 		Sys: s.Sys, LogHeights: s.Statement.LogHeights, Workers: s.Workers, DividedKey: s.Keys == KeyDivided, MoreKeyBytes: s.moreKeyBytes,
 	}

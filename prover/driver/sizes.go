@@ -26,6 +26,16 @@ type KeyMemory struct {
 // Bytes is the memory that a process needs for holding the key. The collector needs some room above the live heap.
 func (m KeyMemory) Bytes() int64 { return m.Heap + m.Heap/16 + m.Tree }
 
+// BeyondFootprint is the memory that package footprint omits of a key. That package knows only some kinds, and omits the
+// values that an ordinary key keeps beside their extension. The result is negative for a key that stores less.
+func (m KeyMemory) BeyondFootprint(kind KeyKind) int64 {
+	bytes := m.Bytes() + m.Querying - m.InFootprint
+	if kind.Traits().InFootprint {
+		return max(0, bytes)
+	}
+	return bytes
+}
+
 // Split is what a planner must know about a proof to share it among devices. A proof that is not to be split has
 // one block, because a cluster assumes a shape for a job that has none.
 type Split struct {

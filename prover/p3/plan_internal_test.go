@@ -19,20 +19,27 @@ func plansOf(c plantest.Case) (_ driver.Plans, allowed bool) {
 
 func TestCompileAndProveGetTheCommonPlan(t *testing.T) {
 	const keys = driver.KeyOrdinary | driver.KeyDivided
-	var compared int
 	for _, c := range plantest.Cases(t) {
-		// A program's heap has more garbage than the heap of a command, so the common plan may exceed the limit here.
+		config := Config{Threads: c.Workers, MemoryLimit: c.Limit}
+		allows := func(p driver.Plan) bool { return config.allows(proofDemand(c.Sys, c.Statement(), p)) }
 		all := c.Plans(keys)
-		if config := (Config{MemoryLimit: c.Limit}); !config.allows(proofDemand(c.Sys, c.Statement(), all[all.Index(c.Limit)])) {
+		common := all.Index(c.Limit)
+		plans, allowed := plansOf(c)
+		if allows(all[common]) {
+			c.Check(t, keys, plans[0], engine.CheckMemory(plans[0].Footprint.Peak, c.Limit))
 			continue
 		}
-		compared++
-		plans, _ := plansOf(c)
-		c.Check(t, keys, plans[0], engine.CheckMemory(plans[0].Footprint.Peak, c.Limit))
-	}
-	t.Log(compared)
-	if compared < 150 {
-		t.Errorf("only %d cases were compared", compared)
+		// A program's heap has more garbage than the heap of a command, so the common plan exceeds the limit here. The
+		// program then goes on in the same list, and refuses only if its own sum rules out every plan.
+		if want := slices.ContainsFunc(all, allows); want && !allowed {
+			t.Errorf("%+v, %d threads: %d MiB allow a common plan, but the proof is refused", c.Copy, c.Workers, c.Limit>>20)
+		}
+		if later := slices.IndexFunc(all[common:], allows); later >= 0 && allowed {
+			got, want := plans[slices.IndexFunc(plans, allows)], all[common+later]
+			if got.Mode != want.Mode {
+				t.Errorf("%+v, %d threads, %d MiB: got %+v, want %+v", c.Copy, c.Workers, c.Limit>>20, got.Mode, want.Mode)
+			}
+		}
 	}
 }
 

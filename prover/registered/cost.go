@@ -1,7 +1,6 @@
 package registered
 
 import (
-	"rpp-node/prover/definition"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/driver/admission"
 	"rpp-node/prover/field"
@@ -46,9 +45,6 @@ const MaxInlineBytes = 4 << 20
 
 // What a device holds beside the matrices of a proof.
 const (
-	// plannedWorkers is the most threads for which Prepare predicts the memory. A device
-	// checks its limit with its own number.
-	plannedWorkers = 32
 	// operationBytes is the most that one operation takes while it is compiled, and
 	// programBytes is what it takes afterwards.
 	operationBytes, programBytes = 384, 96
@@ -61,18 +57,18 @@ const (
 
 // peakBytes is the memory of a process that proves a job alone: if it keeps buffers for the next job, and in the
 // mode that needs least.
-func peakBytes(s *system.System, in *outline, workers int) (normal, least int64) {
+func peakBytes(s *system.System, in *outline, workers int, key driver.KeyKind) (normal, least int64) {
 	other := overheadOf(s, in).bytes(workers)
-	normal, least = proverBytes(s, in, workers)
+	normal, least = proverBytes(s, in, workers, key)
 	return normal + other, least + other
 }
 
-// plannedBytes is the memory to plan for a device of up to plannedWorkers. More workers may need less, because the
-// prover then extends a matrix or a codeword in another way.
+// plannedBytes is the memory that the log records, which does for the implied key with any number of threads. More threads
+// may need less, because the prover then extends a matrix or a codeword in another way.
 func plannedBytes(s *system.System, in *outline, o overhead) (normal, least int64) {
-	other := o.bytes(plannedWorkers)
-	for workers := 1; workers <= plannedWorkers; workers++ {
-		n, l := proverBytes(s, in, workers)
+	other := o.bytes(driver.PlannedWorkers)
+	for workers := 1; workers <= driver.PlannedWorkers; workers++ {
+		n, l := proverBytes(s, in, workers, driver.ClusterKey(s))
 		normal, least = max(normal, n+other), max(least, l+other)
 	}
 	return normal, least
@@ -81,15 +77,15 @@ func plannedBytes(s *system.System, in *outline, o overhead) (normal, least int6
 // splitOf models the split of a job.
 func splitOf(s *system.System, in *outline, o overhead) driver.Split {
 	return driver.SplitOf(s, in.statement.LogHeights, func(workers, logShards int) driver.SeatSize {
-		shape := shapeOf(s, in, workers)
+		shape := shapeOf(s, in, workers, driver.ClusterKey(s))
 		shape.OtherBytes += o.bytes(workers)
 		return shape.SeatSize(logShards)
 	})
 }
 
 // proverBytes is peakBytes without the overhead.
-func proverBytes(s *system.System, in *outline, workers int) (normal, least int64) {
-	plans := shapeOf(s, in, workers).Plans(driver.Mode{})
+func proverBytes(s *system.System, in *outline, workers int, key driver.KeyKind) (normal, least int64) {
+	plans := shapeOf(s, in, workers, key).Plans(driver.Mode{})
 	return admission.KeptPeak(plans[0].Footprint) + previousBytes(in.witnessBytes), plans.Least().Footprint.Peak
 }
 
@@ -97,24 +93,20 @@ func proverBytes(s *system.System, in *outline, workers int) (normal, least int6
 // A split or frugal proof first frees all that it can.
 func previousBytes(witnessBytes int64) int64 { return min(witnessBytes, MaxWitnessBytes) }
 
-// KeptBytes is how much more than Job.FrugalBytes or Job.Split a job needs on a device that cannot free a witness while it
-// copies it. That is a device on macOS, or of release eebaf464 or older.
-func KeptBytes(witnessBytes int64) int64 { return witnessBytes + previousBytes(witnessBytes) }
-
 // shapeOf describes a job and its witness on a device of a cluster. The device can take the witness over, unless that is so small
 // that it may lie in the heap.
-func shapeOf(s *system.System, in *outline, workers int) driver.Shape {
+func shapeOf(s *system.System, in *outline, workers int, key driver.KeyKind) driver.Shape {
 	shape := driver.Shape{
-		Sys: s, Statement: in.statement, Workers: workers, Keys: driver.ClusterKey(s), CountsValues: true,
-		Traces: driver.TraceMemory{HeldBytes: in.witnessBytes},
+		Sys: s, Statement: in.statement, Workers: workers, Keys: key, CountsValues: true,
+		Traces: driver.TraceMemory{HeldBytes: in.witnessBytes}, OtherBytes: driver.DeviceValuesBytes(s, key),
 	}
 	if in.witnessBytes <= MaxInlineBytes {
-		shape.OtherBytes = in.witnessBytes
+		shape.OtherBytes += in.witnessBytes
 	}
 	return shape
 }
 
-// overhead is the memory that a job needs beside the footprint of its proof and its witness.
+// overhead is the memory that a job needs beside the footprint of its proof, its witness and the preprocessed values.
 type overhead struct{ fixed, perWorker int64 }
 
 func (o overhead) bytes(workers int) int64 { return o.fixed + int64(workers)*o.perWorker }
@@ -124,11 +116,6 @@ func overheadOf(s *system.System, in *outline) overhead {
 	// The statement is copied when it is decoded and into the proof file, and verifying it takes
 	// extension elements for its periodic values.
 	const statementCopies, proofCopies = 16, 4
-	// The values arrive as bytes and are decoded. The footprint has the only copy of those of a divided key.
-	valuesCopies := int64(2)
-	if driver.DividesKey(s) {
-		valuesCopies = 0
-	}
 	vectors, weights := 0, int64(0)
 	for i := range s.Circuit.Tables {
 		vectors, weights = max(vectors, driver.LiveVectors(s, &s.Circuit.Tables[i])), max(weights, weightBytes(s, i))
@@ -136,7 +123,7 @@ func overheadOf(s *system.System, in *outline) overhead {
 	heights := in.statement.LogHeights
 	row := field.WordBytes * int64(vectors)
 	fixed := slackBytes + statementCopies*int64(len(in.statementFile)) +
-		proofCopies*(2*mostProofBytes(s, heights)-s.LeastProofBytes(heights)) + valuesCopies*definition.ValuesBytes(s) +
+		proofCopies*(2*mostProofBytes(s, heights)-s.LeastProofBytes(heights)) +
 		operationBytes*driver.Operations(s) + weights + row*checkRows
 	return overhead{fixed, row * packetRows}
 }
@@ -148,4 +135,27 @@ func weightBytes(s *system.System, table int) int64 {
 	l := &s.Layout.Tables[table]
 	outputs := len(s.Circuit.Tables[table].Constraints) + s.Ext.D*(len(l.Columns)+sumConstraints)
 	return 2 * field.WordBytes * int64(s.Ext.D*outputs) << l.LogChunks
+}
+
+// loading predicts the memory of a device that makes a circuit's key.
+type loading struct {
+	sys        *system.System
+	bodyBytes  int64
+	operations int64
+}
+
+func loadingOf(s *system.System, bodyBytes int) loading {
+	return loading{s, int64(bodyBytes), driver.Operations(s)}
+}
+
+// bytes is the most memory of the device's process.
+func (l loading) bytes(workers int, key driver.KeyKind) int64 {
+	_, making := driver.DeviceKeyBytes(l.sys, key, workers)
+	return slackBytes + l.bodyBytes + making + operationBytes*l.operations
+}
+
+// heldBytes is the memory that remains for the key and the programs.
+func (l loading) heldBytes(workers int, key driver.KeyKind) int64 {
+	held, _ := driver.DeviceKeyBytes(l.sys, key, workers)
+	return held + programBytes*l.operations
 }

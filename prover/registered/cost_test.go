@@ -91,54 +91,9 @@ func TestPlannedMemoryCoversFewerThreads(t *testing.T) {
 		sc.tables[0].Width = width
 		s, in := sc.system(), &outline{statement: &verifier.Statement{LogHeights: []int{20}}}
 		planned, plannedLeast := plannedBytes(s, in, overheadOf(s, in))
-		for workers := 1; workers <= plannedWorkers; workers++ {
-			if normal, least := peakBytes(s, in, workers); normal > planned || least > plannedLeast {
+		for workers := 1; workers <= driver.PlannedWorkers; workers++ {
+			if normal, least := peakBytes(s, in, workers, driver.ClusterKey(s)); normal > planned || least > plannedLeast {
 				t.Errorf("%d columns, %d threads: need %d or %d bytes, but %d and %d are planned", width, workers, normal, least, planned, plannedLeast)
-			}
-		}
-	}
-}
-
-// With the saving, the model of a split predicts for all blocks what a device predicts for itself.
-func TestSavingWithAllBlocksIsSafe(t *testing.T) {
-	for _, width := range []int{2, 100, 2000} {
-		sc := newScene(6)
-		sc.tables[0].Width = width
-		s, in := sc.system(), &outline{statement: &verifier.Statement{LogHeights: []int{20}}}
-		h, m := splitOf(s, in, overheadOf(s, in)), ModelThreads(s, in.statement.LogHeights, 0)
-		if m.BlockBytes != h.BlockBytes || m.AllBlocksSaving <= 0 {
-			t.Fatalf("%d columns: the split is %+v, and the model is %+v", width, h, m)
-		}
-		for workers := 1; workers <= plannedWorkers; workers++ {
-			shape := shapeOf(s, in, workers)
-			shape.OtherBytes += overheadOf(s, in).bytes(workers)
-			limit := h.SeatBytes + int64(h.Blocks)*h.BlockBytes + int64(workers-1)*h.ThreadBytes - m.AllBlocksSaving
-			if need := shape.SeatSize(driver.MaxLogShards).Bytes(h.Blocks); need > limit || workers == 1 && need != limit {
-				t.Errorf("%d columns, %d threads: a device needs %d bytes, but %d are predicted", width, workers, need, limit)
-			}
-			limit = h.SeatBytes + int64(workers-1)*h.ThreadBytes + m.FrugalSeatBytes
-			frugal := driver.Mode{Split: true, Frugal: true, LogShards: driver.MaxLogShards, Blocks: 1}
-			if need := shape.Footprint(frugal).Peak; need > limit || workers == 1 && need != limit {
-				t.Errorf("%d columns, %d threads: a frugal coordinator needs %d bytes, but %d are predicted", width, workers, need, limit)
-			}
-		}
-	}
-}
-
-// A device would leave its GPU unused if the leader planned less main memory than the device predicts for itself.
-func TestModelCoversTheHostOfAGPU(t *testing.T) {
-	for _, width := range []int{2, 100, 2000} {
-		sc := newScene(6)
-		sc.tables[0].Width = width
-		s, in := sc.system(), &outline{statement: &verifier.Statement{LogHeights: []int{20}}}
-		m := ModelThreads(s, in.statement.LogHeights, 0)
-		if extension := int64(field.WordBytes*width) << (20 + s.FRI.LogBlowup); m.CardBytes < extension {
-			t.Errorf("%d columns: %d bytes of the card for an extension of %d", width, m.CardBytes, extension)
-		}
-		for workers := 1; workers <= plannedWorkers; workers++ {
-			need := shapeOf(s, in, workers).Footprint(driver.Mode{GPU: true}).Peak + overheadOf(s, in).bytes(workers)
-			if planned := m.NormalBytes + m.TakeoverBytes; need > planned {
-				t.Errorf("%d columns, %d threads: a device needs %d bytes, but %d are planned", width, workers, need, planned)
 			}
 		}
 	}

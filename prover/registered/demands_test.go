@@ -22,9 +22,7 @@ func demandLines(t *testing.T) string {
 			s.PrepCap = make([]merkle.Digest, 1)
 		}
 		job := must(Estimate(s, definition.EncodeStatement(c.Statement())))
-		threads := ModelThreads(s, []int{c.LogRows}, job.WitnessBytes)
-		fmt.Fprintln(&lines, c, job.Cost.PeakBytes, job.FrugalBytes, job.Split.SeatBytes, job.Split.BlockBytes, job.Split.ThreadBytes,
-			threads.FrugalBelow, threads.Normal[0], threads.Least[0], threads.TakeoverBytes)
+		fmt.Fprintln(&lines, c, job.Cost.PeakBytes, job.FrugalBytes, job.Split.SeatBytes, job.Split.BlockBytes, job.Split.ThreadBytes)
 	}
 	return lines.String()
 }

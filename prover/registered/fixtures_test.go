@@ -127,7 +127,7 @@ func (sc *scene) blobs() blobs {
 }
 
 func (b blobs) load() (*Key, error) {
-	return Load(b.body, b.values, device.NewCPU(1), func(int64) error { return nil }, nil)
+	return Load(b.body, b.values, 0, device.NewCPU(1), func(int64) error { return nil }, nil)
 }
 
 // task is a job that has been accepted and whose key is loaded.

@@ -21,8 +21,8 @@ type Job struct {
 	ConjecturedBits float64
 	// Soundness has the terms of the bounds, and the warning for a circuit with a flaw.
 	Soundness soundness.Report
-	// FrugalBytes is the least memory in which a device makes the proof, which takes longer then. It
-	// does not exceed Cost.PeakBytes.
+	// FrugalBytes is the least memory in which a device with the implied key makes the proof, which takes longer then. It
+	// does not exceed Cost.PeakBytes. Another key may need less (see Plans).
 	FrugalBytes int64
 	// Split says how the work and the memory divide among devices.
 	Split driver.Split
@@ -45,40 +45,18 @@ type Witness struct {
 	Handover *handover.Witness
 }
 
-// ThreadModel says how much less memory than a job's demand a device needs. That demand must do for any number of threads.
-type ThreadModel struct {
-	// NormalBytes and LeastBytes are lower bounds of Job.Cost.PeakBytes and Job.FrugalBytes.
-	NormalBytes, LeastBytes int64
-	// Normal and Least are the savings against Job.Cost.PeakBytes and Job.FrugalBytes. Index 0 is for one thread.
-	Normal, Least []int64
-	// AllBlocksSaving is how much less a participant with all blocks needs than a Split with these BlockBytes says. That
-	// Split leaves room for an overload, which cannot happen to such a participant.
-	BlockBytes, AllBlocksSaving int64
-	// FrugalBelow is the memory below which a device with any number of threads makes the whole proof in frugal mode.
-	FrugalBelow int64
-	// FrugalSeatBytes is what a coordinator in frugal mode needs in place of the blocks of that Split.
-	FrugalSeatBytes int64
-	// FrugalEven says that such a coordinator uses an even plan.
-	FrugalEven bool
-	// CardBytes is what the job takes of a GPU, or 0 if no GPU supports its circuit. The GPU's process needs TakeoverBytes
-	// more than normal mode, because its CPU may have to finish the proof.
-	CardBytes, TakeoverBytes int64
-	// RepeatedKeyCells is the work on the key that every participant of a split does in its first proof of the circuit.
-	RepeatedKeyCells uint64
+// Record is what a cluster's log keeps about the memory of a job.
+type Record struct {
+	WitnessBytes int64
+	// MemoryBytes is Job.Cost.PeakBytes or Job.FrugalBytes. The log does not say which.
+	MemoryBytes int64
+	// SeatBytes is that of Job.Split, or 0.
+	SeatBytes int64
 }
 
-// Savings returns what a device with 1, 2, … threads saves of a demand, which is Job.Cost.PeakBytes or Job.FrugalBytes.
-// The log does not record which of them it is, so a demand that could be either gets the smaller saving.
-func (m ThreadModel) Savings(demand int64) []int64 {
-	savings := make([]int64, len(m.Least))
-	shortfall := max(0, m.LeastBytes-demand) // Another release may have predicted less.
-	for i, saving := range m.Least {
-		if demand >= m.NormalBytes {
-			saving = min(saving, m.Normal[i])
-		}
-		savings[i] = max(0, saving-shortfall)
-	}
-	return savings
+// Record returns the record from which Plans gives the exact plans of the job.
+func (j Job) Record() Record {
+	return Record{WitnessBytes: j.WitnessBytes, MemoryBytes: j.FrugalBytes, SeatBytes: j.Split.SeatBytes}
 }
 
 // Digest returns the digest of a witness that is given as pieces.

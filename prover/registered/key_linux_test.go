@@ -41,7 +41,7 @@ func TestDeviceWithoutMemoryForTheValuesDoesNotBlameTheJob(t *testing.T) {
 	s := sc.system()
 	s.PrepCap = make([]merkle.Digest, 1<<s.FRI.CapHeight)
 	restore := func() {}
-	_, err := Load(definition.EncodeBody(s), make([]byte, definition.ValuesBytes(s)), device.NewCPU(1), func(int64) error {
+	_, err := Load(definition.EncodeBody(s), make([]byte, definition.ValuesBytes(s)), 0, device.NewCPU(1), func(int64) error {
 		restore = leaveAddressSpace(t, 96<<20) // enough for the runtime, but not for the values beside it
 		return nil
 	}, nil)

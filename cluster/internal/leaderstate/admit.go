@@ -29,21 +29,31 @@ func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 func (t *Term) askFor(c *fsm.SubmitJob) scheduler.Ask {
 	j := proposed(c)
 	shape, needs := t.shapeOf(j)
-	savings, _ := t.savingsOf(j)
+	plans, _ := t.plansOf(j)
 	return scheduler.Ask{
-		Shape: shape, Needs: needs, GPU: jobspec.GPUMemory(t.modelOf(j), c.MemoryBytes), DevicesMax: int(c.WorkersMax),
+		Shape: shape, Needs: needs, DevicesMax: int(c.WorkersMax),
 		Tenant: c.Tenant, Spec: fsm.JobIDOf(c.Spec), RateKey: rateKey(&c.Statement), Class: scheduler.Class(c.Class),
-		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Savings: savings, KeptBytes: keptBytes(&c.Statement), Level: t.levelOf(j),
+		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Plans: plans, WitnessBytes: largeWitnessBytes(&c.Statement), Level: t.levelOf(j),
 	}
 }
 
-// FitMemory lowers a job's demand to frugalBytes if no device has the memory for normal mode. A device chooses
-// frugal mode by itself. Zero means that the job has no such mode.
+// largeWitnessBytes is the size of a registered job's witness. That of any other job is too small to count.
+func largeWitnessBytes(p *fsm.Statement) uint64 {
+	if jobspec.KindOfJob(p).Key != jobspec.RegisteredKey {
+		return 0
+	}
+	return p.WitnessBytes
+}
+
+// FitMemory lowers a job's recorded memory to frugalBytes if no device holds its fastest plan. A leader without the job's
+// plans then still finds a device for it. Zero means that a device never chooses frugal mode for the job by itself.
 func (t *Term) FitMemory(c *fsm.SubmitJob, frugalBytes uint64) {
 	if frugalBytes == 0 {
 		return
 	}
-	if n := t.scheduler.Need(t.askFor(c)); n.Devices != 1 || n.Obstacles != 0 {
+	ask := t.askFor(c)
+	ask.Plans = ask.Plans.Fastest()
+	if n := t.scheduler.Need(ask); n.Devices != 1 || n.Obstacles != 0 {
 		c.MemoryBytes = min(c.MemoryBytes, frugalBytes)
 	}
 }

@@ -29,7 +29,10 @@ func (t *Term) AdmitAggregation(l *fsm.Layout, tree *Tree) error {
 	}
 	ask := scheduler.Ask{Tenant: l.Tenant, RateKey: joinRateKey, Class: scheduler.Class(l.Class), Level: t.level(tree.Nodes[0].VariantID)}
 	for _, n := range tree.Nodes {
-		ask.MemoryBytes = max(ask.MemoryBytes, n.MemoryBytes)
+		t.notePlans(&fsm.Job{Statement: n.Statement}, n.Plans)
+		if n.MemoryBytes > ask.MemoryBytes {
+			ask.MemoryBytes, ask.Plans = n.MemoryBytes, n.Plans
+		}
 	}
 	return refusal(t.scheduler.Consider(t.cfg.Now(), ask))
 }

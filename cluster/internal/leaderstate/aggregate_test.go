@@ -33,9 +33,9 @@ func aggregating(t *testing.T, leaves int) (*rig, *fsm.Layout, *Tree) {
 		}
 		ids, tree.Root = append(ids, sp.ID()), fsm.JobID(sp.ID())
 		tree.Nodes = append(tree.Nodes, TreeNode{
-			fsm.Node{Kind: kind, Children: children},
-			fsm.Statement{Spec: sp.Encode(), VariantID: fsm.VariantID{Family: sp.Family, Variant: sp.Variant, Profile: sp.Profile, Hash: sp.Hash}},
-			fsm.Demand{Class: l.Class, Cells: nodeCells, MemoryBytes: 1},
+			Node:      fsm.Node{Kind: kind, Children: children},
+			Statement: fsm.Statement{Spec: sp.Encode(), VariantID: fsm.VariantID{Family: sp.Family, Variant: sp.Variant, Profile: sp.Profile, Hash: sp.Hash}},
+			Demand:    fsm.Demand{Class: l.Class, Cells: nodeCells, MemoryBytes: 1},
 		})
 		return uint16(len(ids) - 1)
 	}

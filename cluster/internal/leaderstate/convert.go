@@ -16,7 +16,6 @@ import (
 	"rpp-node/prover/capability"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/proving"
-	"rpp-node/prover/registered"
 	"rpp-node/prover/soundness"
 	proofsplit "rpp-node/prover/split"
 	"rpp-node/scheduler"
@@ -83,6 +82,7 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 	e := scheduler.WorkerJoined{Worker: w, Build: h.Build, Level: max(h.CommandVersion&^scheduler.LevelAggregates, 1), Draining: h.Draining, NoSplits: !h.Shares, NoJoins: !h.Grows, Process: h.Process}
 	e.KeepsWitness = !h.FreesWitness
 	e.NoFrugalJoins = !h.GrowsFrugally
+	e.Plans = scheduler.KnownPlans{Keys: h.KnownPlans.GetKey(), Modes: h.KnownPlans.GetMode()}
 	resident := slices.Concat(h.Resident, h.Helping)
 	if len(h.Devices) > maxDevices || len(resident) > maxResident {
 		return e, fault.New(fault.CodeTooBig, "hello: %d devices and %d resident parts, but the limits are %d and %d", len(h.Devices), len(resident), maxDevices, maxResident)
@@ -125,7 +125,7 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 			return e, fault.New(fault.CodeTooBig, "hello.resident: a group has %d seats, but the limit is %d", seats, scheduler.PositionsMax)
 		}
 		e.Resident = append(e.Resident, scheduler.Resident{
-			Crew: seatsOf(r.Crew), Position: int(r.Crew.GetSeat()), Open: r.Crew.GetOpen(), Frugal: r.Crew.GetFrugal(),
+			Crew: seatsOf(r.Crew), Position: int(r.Crew.GetSeat()), Open: r.Crew.GetOpen(), Frugal: r.Crew.GetFrugal(), Plan: planNameOf(r.Plan),
 			Job: job, Fence: fenceOf(r.Fence), Device: scheduler.DeviceID(r.Device), Started: r.Started, Finished: r.Finished,
 			Helps: i >= len(h.Resident), Conducts: i < len(h.Resident) && hasHadHelpers(r.Crew), Fed: r.Fed, Preempts: r.Preempts, Spoiled: r.Spoiled,
 			Division: scheduler.Division{LogShards: int(min(r.Crew.GetLogShards(), driver.MaxLogShards)), Accelerated: r.Crew.GetAccelerated()},
@@ -247,16 +247,8 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	if circuit.ValuesBytes > 0 {
 		job.Key = scheduler.Key{Circuit: circuit.Fingerprint, Bytes: circuit.ValuesBytes}
 	}
-	job.KeptBytes = keptBytes(&j.Statement)
+	job.Plans, job.PlansPending = t.plansOf(j)
 	return job
-}
-
-// keptBytes is scheduler.Job.KeptBytes.
-func keptBytes(p *fsm.Statement) uint64 {
-	if jobspec.KindOfJob(p).Key != jobspec.RegisteredKey {
-		return 0
-	}
-	return uint64(registered.KeptBytes(int64(p.WitnessBytes)))
 }
 
 // shapeOf says how a job divides among devices, and which features they need.

@@ -58,8 +58,8 @@ type Plan struct {
 	of     *aggregation
 }
 
-// ModelThreads has the thread model of a registered job computed from its circuit. Term.ThreadsModelled hears of it once.
-type ModelThreads struct{ Job *fsm.Job }
+// ListPlans has the plans of a job computed from its circuit and its record. Term.PlansListed hears of it once.
+type ListPlans struct{ Job *fsm.Job }
 
 // Shelve stores the timeline of a job that has ended.
 type Shelve struct {
@@ -67,12 +67,12 @@ type Shelve struct {
 	Timeline *rppv1.Timeline
 }
 
-func (Audit) effect()        {}
-func (ModelThreads) effect() {}
-func (Plan) effect()         {}
-func (Shelve) effect()       {}
-func (Send) effect()         {}
-func (Close) effect()        {}
-func (Question) effect()     {}
-func (Propose) effect()      {}
-func (Reference) effect()    {}
+func (Audit) effect()     {}
+func (ListPlans) effect() {}
+func (Plan) effect()      {}
+func (Shelve) effect()    {}
+func (Send) effect()      {}
+func (Close) effect()     {}
+func (Question) effect()  {}
+func (Propose) effect()   {}
+func (Reference) effect() {}

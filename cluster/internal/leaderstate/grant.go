@@ -51,7 +51,7 @@ func (t *Term) grant(a scheduler.Grant) {
 	g := &internalv1.Grant{
 		Job: a.Job[:], Fence: protoFence(a.Fence), Device: string(a.Device), PredictedMs: a.Predicted.Milliseconds(), Preempts: a.Preempts,
 		LeaseMs: a.Lease.Milliseconds(), TimeLimitMs: a.TimeLimit.Milliseconds(), Alone: a.Alone, Reason: a.Reason, Crew: p.crew,
-		TotalTimeLimitMs: a.TotalTimeLimit.Milliseconds(),
+		TotalTimeLimitMs: a.TotalTimeLimit.Milliseconds(), Plan: protoPlan(a.Plan),
 	}
 	if j == nil {
 		t.Withdraw(s, g, fault.New(fault.CodeNoJob, "job %s no longer exists", a.Job))
@@ -70,9 +70,9 @@ func (t *Term) grant(a scheduler.Grant) {
 	kind := jobspec.KindOfJob(&j.Statement)
 	if kind.Key == jobspec.RegisteredKey {
 		g.PeakBytes = j.MemoryBytes
-		if a.Crew == nil {
-			g.PeakBytes = a.PeakBytes
-		}
+	}
+	if a.Crew == nil && (kind.Key == jobspec.RegisteredKey || g.Plan != nil) {
+		g.PeakBytes = a.PeakBytes
 	}
 	if a.Open {
 		g.PeakBytes, g.WitnessBytes = a.PeakBytes, j.WitnessBytes

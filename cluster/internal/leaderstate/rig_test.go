@@ -27,14 +27,14 @@ var variant = fsm.VariantID{Family: "pruning", Variant: "v", Profile: "productio
 type rig struct {
 	hides bool // the scheduler takes every job for a hiding job
 	*Term
-	t             *testing.T
-	state         *fsm.State
-	index         uint64
-	clock         time.Time
-	voters        []fsm.NodeID
-	config        scheduler.Config
-	deaf          bool // the term does not hear of changes
-	modelsThreads bool // as in Config, from the next election on
+	t          *testing.T
+	state      *fsm.State
+	index      uint64
+	clock      time.Time
+	voters     []fsm.NodeID
+	config     scheduler.Config
+	deaf       bool // the term does not hear of changes
+	listsPlans bool // as in Config, from the next election on
 
 	steps    []scheduler.Event // what the scheduler was told
 	pending  []Effect          // what the test has not taken yet
@@ -85,7 +85,7 @@ func (r *rig) elect() {
 	r.Term = New(Config{
 		Name: "v0", Now: func() time.Time { return r.clock }, Log: slog.New(slog.DiscardHandler), State: viewer{r},
 		Voters: func() []fsm.NodeID { return r.voters }, Scheduler: r.config, Heartbeat: time.Second, Observer: observer{r},
-		Seams: Seams{Scheduler: func(s *scheduler.Scheduler) Scheduler { return spy{s, r} }}, ModelsThreads: r.modelsThreads,
+		Seams: Seams{Scheduler: func(s *scheduler.Scheduler) Scheduler { return spy{s, r} }}, ListsPlans: r.listsPlans,
 	}, number)
 }
 

@@ -9,7 +9,6 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/timeline"
-	"rpp-node/cluster/jobspec"
 	"rpp-node/scheduler"
 )
 
@@ -117,14 +116,8 @@ func (t *Term) accepted(j *fsm.Job) {
 	}
 	t.known[j.ID] = j.AcceptIndex
 	job := t.schedulerJob(j)
-	job.Savings, job.SavingsPending = t.savingsOf(j)
-	model := t.modelOf(j)
-	job.AllBlocksSaving = jobspec.AllBlocksSaving(model, j.Shape)
-	job.Frugal = jobspec.FrugalMode(model, j.Shape)
-	job.GPU = jobspec.GPUMemory(model, j.MemoryBytes)
-	job.Key.Cells = model.RepeatedKeyCells
-	if job.SavingsPending {
-		t.requestModel(j)
+	if job.PlansPending {
+		t.requestPlans(j)
 	}
 	t.step(scheduler.JobAccepted{Job: job, Reservation: t.reservation(j.ID)})
 }

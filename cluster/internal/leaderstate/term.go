@@ -32,8 +32,8 @@ type Config struct {
 	// AggregateSet is the set of aggregation programs that this release has. An aggregation of another
 	// set fails, and a worker with another set gets no nodes.
 	AggregateSet fsm.Digest
-	// ModelsThreads says that the owner answers the effect ModelThreads.
-	ModelsThreads bool
+	// ListsPlans says that the owner answers the effect ListPlans.
+	ListsPlans bool
 }
 
 // Term is one node's time as the leader.
@@ -51,7 +51,7 @@ type Term struct {
 	counted     scheduler.Counters // as the observer knows them
 	attempts    recent[int]
 	violations  recent[*fsm.Violation]
-	threads     threadModels
+	plans       jobPlans
 	known       map[fsm.JobID]uint64 // jobs that the scheduler has, with their AcceptIndex
 	sessions    map[scheduler.WorkerID]*Session
 	keptReports map[fsm.Command]scheduler.Fence // by the command whose commit they await
@@ -93,7 +93,7 @@ func New(cfg Config, number uint64) *Term {
 		reservations: map[fsm.JobID]uint64{}, timelines: map[fsm.JobID]*timeline.Recorder{}, audits: map[fsm.JobID]*audit{},
 		callers: map[fsm.JobID][]fsm.NodeID{}, aggregations: map[fsm.AggregationID]*aggregation{}, due: map[fsm.AggregationID]bool{},
 		keptReports: map[fsm.Command]scheduler.Fence{},
-		stream:      timeline.NewStream(cfg.Now()), threads: threadModels{awaited: map[fsm.JobID][]fsm.JobID{}},
+		stream:      timeline.NewStream(cfg.Now()), plans: jobPlans{awaited: map[fsm.JobID][]fsm.JobID{}},
 	}
 	t.begin()
 	t.veterans = t.members

@@ -1,6 +1,9 @@
 package leaderstate
 
-import "rpp-node/cluster/fsm"
+import (
+	"rpp-node/cluster/fsm"
+	"rpp-node/scheduler"
+)
 
 // Tree is the plan of an aggregation, with the job of each node. It follows from the aggregation's
 // request and the specs of its inputs, so every leader with the same set plans the same tree.
@@ -15,6 +18,7 @@ type TreeNode struct {
 	fsm.Node
 	fsm.Statement
 	fsm.Demand
+	Plans scheduler.Plans
 }
 
 // Fill enters the shape of the tree into the layout that it was planned for.

@@ -58,7 +58,7 @@ func NewRecorder(s *scheduler.Scheduler, c scheduler.Config, now time.Time) *Rec
 // demand is a job's line before anything came of it. A tenant has the same number under every leader.
 // Its memory is that with the threads of the present devices.
 func (r *Recorder) demand(at time.Time, a scheduler.Ask) load.Job {
-	if a.Savings != (scheduler.ThreadSavings{}) {
+	if a.Plans != nil {
 		a.MemoryBytes = r.Need(a).MemoryBytes
 	}
 	j := load.Job{
@@ -135,9 +135,7 @@ func (r *Recorder) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 }
 
 func (r *Recorder) accepted(now time.Time, a scheduler.Job) {
-	j := &job{accepted: a.Accepted, Job: r.demand(a.Accepted, scheduler.Ask{
-		Tenant: a.Tenant, RateKey: a.RateKey, Class: a.Class, Cells: a.Cells, MemoryBytes: a.MemoryBytes, Savings: a.Savings, Shape: a.Shape, DevicesMax: a.DevicesMax,
-	})}
+	j := &job{accepted: a.Accepted, Job: r.demand(a.Accepted, a.Ask())}
 	j.Split.StoredBytes, j.Split.AttachedBytes = a.InputBytes, a.AttachedBytes
 	if k := r.asks[a.Spec]; k != nil { // others come from an earlier term, or were held
 		j.More, j.Commit = k.More, load.Millis(now.Sub(a.Accepted))

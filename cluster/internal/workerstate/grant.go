@@ -40,6 +40,9 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 	if id := spec.IDOf(g.Spec); err != nil || !bytes.Equal(g.Job, id[:]) || !bytes.Equal(g.WitnessDigest, sp.Witness[:]) {
 		return nil, fault.CodeField, "this version cannot read the job in the grant"
 	}
+	if !knows(g.Plan) {
+		return nil, fault.CodeField, "this version does not know the plan in the grant"
+	}
 	kind := jobspec.KindOf(sp)
 	if kind.Recursive {
 		if code, reason := b.checkNode(sp, g); code != "" {
@@ -54,6 +57,9 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 			return nil, fault.CodeFamily, err.Error()
 		}
 	}
+	if named(g.Plan) { // The cost is that of the implied plan, and the grant has the memory of its own plan.
+		cost.PeakBytes = 0
+	}
 	if c := g.Crew; c != nil {
 		if !b.validSeat(c) || c.LogShards > driver.MaxLogShards {
 			return nil, fault.CodeField, "this worker cannot take that position in a proving group"
@@ -63,8 +69,10 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 			cost.PeakBytes = 0
 		}
 	}
-	// A participant holds as many shards as fit, and its device declines if it has no room for any.
-	if g.Crew == nil && d.MemoryBytes > 0 && cost.PeakBytes > d.MemoryBytes {
+	// A participant holds as many shards as fit, and its device declines if it has no room for any. A device also declines
+	// by itself if it fits none of the plans that a leader has listed.
+	deviceDecides := g.Crew != nil || g.Plan != nil
+	if !deviceDecides && d.MemoryBytes > 0 && cost.PeakBytes > d.MemoryBytes {
 		err := proving.MemoryError{Need: cost.PeakBytes, Limit: d.MemoryBytes}
 		return nil, fault.CodeNoDevice, err.Error()
 	}
@@ -79,6 +87,7 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 		}
 	}
 	return &Part{
+		plan:     g.Plan,
 		Attached: attached, peakBytes: max(cost.PeakBytes, int64(g.PeakBytes)), predicted: time.Duration(max(g.PredictedMs, 0)) * time.Millisecond,
 		Job: [32]byte(g.Job), Spec: sp, Device: d, TimeLimit: time.Duration(max(g.TimeLimitMs, 0)) * time.Millisecond,
 		TotalTimeLimit: time.Duration(max(g.TotalTimeLimitMs, 0)) * time.Millisecond,

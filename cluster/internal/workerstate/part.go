@@ -42,8 +42,9 @@ type Part struct {
 	timeline  atomic.Pointer[partTimeline]       // nil while the part waits for its inputs
 	seats     atomic.Pointer[[]*internalv1.Seat] // nil until a Regroup replaces those of Crew
 	cells     uint64
-	predicted time.Duration // by the leader
-	peakBytes int64         // predicted
+	predicted time.Duration    // by the leader
+	peakBytes int64            // predicted
+	plan      *internalv1.Plan // as granted; nil if the leader names none
 	preempts  bool
 	feed      feedState
 	inherits  bool   // it counted as fed until the helper that it succeeds had ended

@@ -64,7 +64,7 @@ func (b *Books) Open() *Session {
 	h := &internalv1.Hello{
 		Version: b.cfg.Version, Build: b.cfg.Build, CommandVersion: b.cfg.Commands, AggregateSet: b.cfg.AggregateSet,
 		Draining: b.drain, Shares: b.cfg.Shares, Grows: b.cfg.Grows, FreesWitness: !b.cfg.KeepsWitness, Process: uint64(b.opened.UnixNano()),
-		GrowsFrugally: b.cfg.Grows,
+		GrowsFrugally: b.cfg.Grows, KnownPlans: knownPlans(),
 	}
 	for _, d := range b.Devices {
 		h.Devices = append(h.Devices, d.offer())
@@ -77,6 +77,7 @@ func (b *Books) Open() *Session {
 		*list = append(*list, &internalv1.Resident{
 			Job: p.Job[:], Fence: p.fence.Message(), Device: p.Device.Name, Started: p.state != waiting, Finished: p.state == finished,
 			Epoch: p.epoch, Crew: p.presentCrew(), Fed: p.hasWitness(), Preempts: p.preempts, Spoiled: p.report.GetJournal().GetSpoiled(),
+			Plan: p.plan,
 		})
 	}
 	s.Hello = &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: h}}

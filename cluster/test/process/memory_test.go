@@ -15,6 +15,7 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
 	"rpp-node/prover/merkle"
@@ -119,7 +120,7 @@ func (c memoryCase) reservation(t *testing.T, circuit, statement []byte) int64 {
 		t.Fatal(err)
 	}
 	if c.workers == 1 {
-		return job.FrugalBytes - opened.ModelThreads(sp.LogHeights, job.WitnessBytes).Savings(job.FrugalBytes)[0]
+		return driver.LeastBytes(opened.ClusterPlans(sp.LogHeights, job.Record()), 1)
 	}
 	return job.Split.SeatBytes + int64((job.Split.Blocks+c.workers-1)/c.workers)*job.Split.BlockBytes
 }

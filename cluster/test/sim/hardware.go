@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/proving"
 	"rpp-node/scheduler"
 	"rpp-node/scheduler/splitmodel"
@@ -104,19 +106,33 @@ func (w *world) frugalTime(s *spec, normal time.Duration) time.Duration {
 	return splitmodel.FrugalTime(normal)
 }
 
-// frugalMode is what a leader derives from the job's circuit.
-func (s *spec) frugalMode() scheduler.FrugalMode {
+// plans is what a leader derives from the job's circuit. The scheduler takes all other plans from the job's record.
+func (s *spec) plans() scheduler.Plans {
 	if !s.frugal {
-		return scheduler.FrugalMode{}
+		return nil
 	}
+	const frugalSlowdown = 1.3
+	h := jobspec.SchedulerShape(s.demand.Shape)
+	coordinator := scheduler.Plan{Use: scheduler.AsFrugalCoordinator}
+	for threads := 1; threads <= driver.PlannedWorkers; threads++ {
+		coordinator.HostBytes = append(coordinator.HostBytes, h.Bytes(0, threads)+s.frugalBlocksBytes())
+	}
+	return scheduler.Plans{
+		{HostBytes: []uint64{max(h.Bytes(h.Blocks, 1), s.demand.MemoryBytes)}},
+		{HostBytes: []uint64{s.demand.MemoryBytes}, TakesWitness: true, Slowdown: frugalSlowdown},
+		coordinator,
+	}
+}
+
+// frugalBlocksBytes is what a frugal coordinator needs in place of its blocks.
+func (s *spec) frugalBlocksBytes() uint64 {
 	h := s.demand.Shape
-	all := uint64(h.Blocks) * h.BlockBytes
-	return scheduler.FrugalMode{BelowBytes: h.SeatBytes + all, OpenBytes: max(all/openDivisor, h.BlockBytes)}
+	return max(uint64(h.Blocks)*h.BlockBytes/openDivisor, h.BlockBytes)
 }
 
 // closedOn reports whether the device has only the memory for a frugal proof that nobody can join.
 func (s *spec) closedOn(d *slot) bool {
-	return s.frugal && uint64(d.memory) < s.demand.Shape.SeatBytes+s.frugalMode().OpenBytes
+	return s.frugal && uint64(d.memory) < s.demand.Shape.SeatBytes+s.frugalBlocksBytes()
 }
 
 func (w *world) largestMemory() (most uint64) {

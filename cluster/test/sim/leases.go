@@ -32,7 +32,7 @@ func (s *watch) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 		s.lives[e.Job.ID] = j.AcceptIndex
 	}
 	if accepted, ok := e.(scheduler.JobAccepted); ok { // A simulated circuit has no definition that the leader could model.
-		accepted.Job.Frugal = o.w.spec(fsm.JobID(accepted.Job.ID)).frugalMode()
+		accepted.Job.Plans = o.w.spec(fsm.JobID(accepted.Job.ID)).plans()
 		accepted.Job.Hides = o.w.hides(o.w.spec(fsm.JobID(accepted.Job.ID)))
 		e = accepted
 	}

@@ -14,6 +14,7 @@ import (
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/driver"
 )
 
 // evictions records which keys the processes of a device have loaded and evicted.
@@ -235,13 +236,14 @@ func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err 
 type valuesID struct {
 	digest [32]byte
 	file   *os.File
+	kind   driver.KeyKind // of the key that was made from them
 }
 
-func valuesOf(t *worker.Task) valuesID { return valuesID{t.ValuesDigest, t.ValuesFile} }
+func valuesOf(t *worker.Task) valuesID { return valuesID{t.ValuesDigest, t.ValuesFile, t.KeyKind} }
 
 func (p *process) loadMessage(t *worker.Task, spare bool) device.Message {
 	if jobspec.KindOf(t.Spec).Key == jobspec.RegisteredKey {
-		return &device.LoadCircuit{Fingerprint: t.Spec.Fingerprint, Body: t.Key, Values: t.Values, Mapped: t.ValuesFile != nil}
+		return &device.LoadCircuit{Fingerprint: t.Spec.Fingerprint, Body: t.Key, Values: t.Values, Mapped: t.ValuesFile != nil, Key: t.KeyKind}
 	}
 	load := &device.Load{HeldKey: keyOf(t), Family: t.Spec.Family, Variant: t.Spec.Variant, Blob: t.Key, Spare: spare}
 	if spare && t.Beside != nil {
@@ -253,7 +255,14 @@ func (p *process) loadMessage(t *worker.Task, spare bool) device.Message {
 // holds reports whether the process has the key of a task, as far as it has said. An import needs no key.
 // The caller holds sending.
 func (p *process) holds(t *worker.Task) bool {
-	return jobspec.KindOf(t.Spec).Key == jobspec.NoKey || slices.Contains(p.heldKeys(), keyOf(t)) && p.values[keyOf(t)] == valuesOf(t)
+	if jobspec.KindOf(t.Spec).Key == jobspec.NoKey {
+		return true
+	}
+	held, wanted := p.values[keyOf(t)], valuesOf(t)
+	if continues := t.Kept != nil || t.Role&device.Resumes != 0; continues && held.kind.ServesSplits() {
+		wanted.kind = held.kind // A new key would cost the process the witness and the results of its earlier task.
+	}
+	return slices.Contains(p.heldKeys(), keyOf(t)) && held == wanted
 }
 
 // lostKey reports whether an answer says that the process lacks the key of a task. That happens if the task before

@@ -9,6 +9,7 @@ import (
 	"rpp-node/cluster/internal/wire"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/container"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
@@ -28,8 +29,13 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 		l.HeldKey, l.Family, l.Variant = r.heldKey(), r.name(), r.name()
 		l.Blob = r.rest(MaxKeyBytes)
 		m = l
-	case KindCircuit, KindMapped:
-		l := &LoadCircuit{Fingerprint: [32]byte(r.take(32)), Mapped: k == KindMapped}
+	case KindCircuit, KindMapped, KindPlannedCircuit, KindPlannedMapped:
+		l := &LoadCircuit{Mapped: k == KindMapped || k == KindPlannedMapped}
+		if k == KindPlannedCircuit || k == KindPlannedMapped {
+			l.Key = driver.KeyKind(r.u8())
+			r.require(l.Key.Name() != "")
+		}
+		l.Fingerprint = [32]byte(r.take(32))
 		l.Body = r.take(r.count(r.u32(), min(registered.MaxBodyBytes, len(b))))
 		if !l.Mapped {
 			l.Values = r.rest(maxInlineValuesBytes)

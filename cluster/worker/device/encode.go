@@ -10,6 +10,9 @@ func (m *Load) encode() (head, tail []byte) {
 }
 
 func (m *LoadCircuit) encode() (head, tail []byte) {
+	if m.Key != 0 {
+		head = append(head, byte(m.Key))
+	}
 	head = binary.LittleEndian.AppendUint32(append(head, m.Fingerprint[:]...), uint32(len(m.Body)))
 	return append(head, m.Body...), m.Values
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"unsafe"
 
 	"github.com/zeebo/blake3"
 
@@ -93,15 +94,37 @@ func (s *server) loadCircuit(l *LoadCircuit) error {
 		k.values = file
 		l.Values = file.bytes
 	}
-	made, err := s.circuitKey(l)
+	s.dropKey(HeldKey{Fingerprint: l.Fingerprint})
+	var err error
+	if !l.Mapped && l.Key.ReadsInPlace() {
+		k.buffer, l.Values, err = offHeap(l.Values)
+	}
+	if err == nil {
+		k.JobKey, err = s.circuitKey(l)
+	}
 	if err != nil {
-		if l.Mapped {
-			k.values.close()
-		}
+		k.releaseValues()
 		return s.write(failure(0, Usage{}, err))
 	}
-	k.JobKey = made
 	return s.keep(loadedKey{fingerprint: l.Fingerprint, keys: k}, &Load{})
+}
+
+// dropKey frees a key that another key of the same circuit is about to replace. A plan has no memory for both.
+func (s *server) dropKey(name HeldKey) {
+	if at := slices.IndexFunc(s.keys, func(k loadedKey) bool { return k.name() == name }); at >= 0 {
+		s.evict(at)
+		_ = s.write(&Evicted{Keys: []HeldKey{name}}) // A broken pipe shows when the answer is written.
+	}
+}
+
+// offHeap copies values to an aligned buffer outside the Go heap, where the memory model expects the values that a key
+// reads in place. The caller gives the buffer to memory.Put.
+func offHeap(values []byte) (buffer []uint32, copied []byte, err error) {
+	defer memory.Catch(&err)
+	buffer = memory.Get(len(values)/4 + 1)
+	copied = unsafe.Slice((*byte)(unsafe.Pointer(&buffer[0])), len(values))
+	copy(copied, values)
+	return buffer, copied, nil
 }
 
 func (s *server) circuitKey(l *LoadCircuit) (custom.JobKey, error) {
@@ -110,7 +133,7 @@ func (s *server) circuitKey(l *LoadCircuit) (custom.JobKey, error) {
 	}
 	s.advanceKey(0, 0)
 	defer s.keyProgress.Store(nil)
-	return decode.JobKey(l.Body, l.Values, s.circuitCPU(), s.admitKey, s.advanceKey)
+	return decode.JobKey(l.Body, l.Values, l.Key, s.circuitCPU(), s.admitKey, s.advanceKey)
 }
 
 // advanceKey records that the key at hand has advanced. The next pulse reports it.

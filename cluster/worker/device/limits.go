@@ -84,4 +84,7 @@ var maxPayload = map[Kind]int{
 	KindFailed:      8 + 1 + usageBytes + 1 + MaxNameBytes + 2 + MaxReasonBytes + maxViolationBytes,
 	KindGPUWork:     8 + 4 + 8 + MaxReasonBytes,
 	KindMeasured:    usageBytes,
+
+	KindPlannedCircuit: 1 + 32 + 4 + registered.MaxBodyBytes + maxInlineValuesBytes,
+	KindPlannedMapped:  1 + 32 + 4 + registered.MaxBodyBytes,
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/prover/driver"
 )
 
 // Kind is the kind of a frame.
@@ -29,6 +30,9 @@ const (
 	KindLeave     Kind = 16
 	KindMapped    Kind = 17
 	KindCancel    Kind = 18
+	// These two are KindCircuit and KindMapped with a kind of key.
+	KindPlannedCircuit Kind = 19
+	KindPlannedMapped  Kind = 20
 
 	KindReady       Kind = 129
 	KindHeld        Kind = 130
@@ -76,6 +80,8 @@ type LoadCircuit struct {
 	Body, Values []byte
 	// Mapped says that a memory file, which SendFile has passed before, replaces Values.
 	Mapped bool
+	// Key is the kind of key to make, or 0 for the kind that the circuit implies.
+	Key driver.KeyKind
 }
 
 // Task asks for a proof. The device answers with a Stage when one begins, unless it has
@@ -262,7 +268,12 @@ func (*Failed) kind() Kind      { return KindFailed }
 func (*Measured) kind() Kind    { return KindMeasured }
 
 func (m *LoadCircuit) kind() Kind {
-	if m.Mapped {
+	switch {
+	case m.Key != 0 && m.Mapped:
+		return KindPlannedMapped
+	case m.Key != 0:
+		return KindPlannedCircuit
+	case m.Mapped:
 		return KindMapped
 	}
 	return KindCircuit

@@ -6,6 +6,7 @@ import (
 	"rpp-node/prover/custom"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/family"
+	"rpp-node/prover/memory"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
@@ -36,12 +37,18 @@ func encoded(made *engine.Made, err error) (proof, error) {
 type circuitKey struct {
 	custom.JobKey
 	values *mappedFile // nil unless the preprocessed values are large; the key may use them in place
+	buffer []uint32    // holds the values that came in a frame, if the key uses them in place
 	// known is what the device knows about the witness of the task at hand, without its bytes. It is zero in the list of keys.
 	known registered.Witness
 }
 
 func (k circuitKey) Release() {
 	k.JobKey.Release()
+	k.releaseValues()
+}
+
+func (k circuitKey) releaseValues() {
+	memory.Put(k.buffer)
 	if k.values != nil {
 		k.values.close()
 	}

@@ -15,6 +15,7 @@ import (
 
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/proving"
 	"rpp-node/prover/shard"
@@ -275,7 +276,7 @@ func (s *server) attempt(t *Task, links *links, reports *reporter, o engine.Opti
 }
 
 // CircuitThreads is the number of threads for which registered.Prepare predicts the memory of a job.
-const CircuitThreads = 32
+const CircuitThreads = driver.PlannedWorkers
 
 // circuitCPU proves registered circuits. With more threads, a job could need more memory than the leader planned.
 func (s *server) circuitCPU() *device.CPU {

@@ -27,7 +27,7 @@ func TestManyThreadsNeedNoMoreMemoryThanPredicted(t *testing.T) {
 	if _, err := s.attempt(task, nil, nil, s.options(nil)); err != nil {
 		t.Fatal(err)
 	}
-	k, err := registered.Load(load.Body, load.Values, device.NewCPU(1), func(int64) error { return nil }, nil)
+	k, err := registered.Load(load.Body, load.Values, 0, device.NewCPU(1), func(int64) error { return nil }, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"rpp-node/prover/goldilocks/air"
 	"rpp-node/prover/goldilocks/capability"
 	"rpp-node/prover/goldilocks/definition"
+	"rpp-node/prover/goldilocks/driver"
 	"rpp-node/prover/goldilocks/field"
 	"rpp-node/prover/goldilocks/key"
 	"rpp-node/prover/goldilocks/registered"
@@ -73,8 +74,8 @@ func (c circuit) CommitValues(cpu *CPU, memoryLimit int64) error {
 	return registered.CommitValues(c.s, ownCPU(cpu), memoryLimit)
 }
 
-func (c circuit) ModelThreads(logHeights []int, witnessBytes int64) registered.ThreadModel {
-	return registered.ModelThreads(c.s, logHeights, witnessBytes)
+func (c circuit) ClusterPlans(logHeights []int, r registered.Record) []driver.ClusterPlan {
+	return registered.Plans(c.s, logHeights, r)
 }
 
 func (c circuit) StatementSize(file io.ReaderAt) (int64, error) {

@@ -5,8 +5,19 @@ package driver
 import shared "rpp-node/prover/driver"
 
 type Auditor = shared.Auditor
-type Mode = shared.Mode
 
+const PlannedWorkers = shared.PlannedWorkers
+
+type ClusterPlan = shared.ClusterPlan
+
+var LeastBytes = shared.LeastBytes
+
+type Mode = shared.Mode
+type ModeBits = shared.ModeBits
+
+const AnyMode = shared.AnyMode
+
+var CPUModes = shared.CPUModes
 var OnCPU = shared.OnCPU
 var Mebibytes = shared.Mebibytes
 var Fits = shared.Fits
@@ -19,6 +30,7 @@ const KeyCompact = shared.KeyCompact
 const KeyDivided = shared.KeyDivided
 const AnyKey = shared.AnyKey
 
+type KeyTraits = shared.KeyTraits
 type Plan = shared.Plan
 type Plans = shared.Plans
 type Policy = shared.Policy

@@ -6,7 +6,7 @@ import shared "rpp-node/prover/registered"
 
 type Job = shared.Job
 type Witness = shared.Witness
-type ThreadModel = shared.ThreadModel
+type Record = shared.Record
 
 var Digest = shared.Digest
 var DigestOn = shared.DigestOn

@@ -4,6 +4,7 @@ package registered
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -32,34 +33,33 @@ type Key struct {
 // recomputes their commitment. A circuit that has no key fails every job, so each error is a
 // *engine.InvalidWitness. The caller calls Release after the last proof.
 //
-// A large key is divided (driver.DividesKey). It reads the values where they lie until it is released, and its first
-// proof checks the commitment.
+// The kind is that of a plan, or 0 for driver.ClusterKey. A divided key reads the values where they lie until it is
+// released, and its first proof checks the commitment.
 //
 // Before it extends the preprocessed columns, Load calls room with the most memory that the process
 // needs for loading. An error from room is returned as it is. progress, unless it is nil, is called as by driver.FollowKey.
-func Load(body, values []byte, dev device.Device, room func(bytes int64) error, progress func(done, begun float64)) (*Key, error) {
+func Load(body, values []byte, kind driver.KeyKind, dev device.Device, room func(bytes int64) error, progress func(done, begun float64)) (*Key, error) {
 	s, err := Open(body)
 	if err != nil {
 		return nil, &engine.InvalidWitness{Err: err}
 	}
-	kind := driver.ClusterKey(s)
-	m := driver.PlanKey(s, kind).Memory(dev.Workers())
-	keyBytes := m.Heap + m.Tree + programBytes*driver.Operations(s)
-	need := slackBytes + int64(len(body)) + keyBytes + (operationBytes-programBytes)*driver.Operations(s)
-	if !driver.DividesKey(s) || !driver.CanBorrow(values) {
+	kind = driver.PlanKey(s, cmp.Or(kind, driver.ClusterKey(s))).Kind()
+	size := loadingOf(s, len(body))
+	need := size.bytes(dev.Workers(), kind)
+	if kind.ReadsInPlace() && !driver.CanBorrow(values) {
 		need += int64(len(values))
 	}
 	if err := room(need); err != nil {
 		return nil, err
 	}
-	err = loadValues(s, values, dev)
+	err = loadValues(s, values, kind, dev)
 	if _, refused := errors.AsType[*memory.ExhaustedError](err); refused { // Another device may have the memory.
 		return nil, err
 	}
 	if err != nil {
 		return nil, &engine.InvalidWitness{Err: err}
 	}
-	if progress != nil && kind == driver.KeyOrdinary {
+	if progress != nil && !kind.ReadsInPlace() {
 		dev = driver.FollowKey(s, dev, progress)
 	}
 	c, err := engine.BuildKey(s, kind, dev)
@@ -67,12 +67,12 @@ func Load(body, values []byte, dev device.Device, room func(bytes int64) error, 
 		return nil, &engine.InvalidWitness{Err: err}
 	}
 	c.Programs.Compile()
-	return &Key{c, blake3.Sum256(body), keyBytes}, nil
+	return &Key{c, blake3.Sum256(body), size.heldBytes(dev.Workers(), kind)}, nil
 }
 
-// loadValues gives a system its values. A divided key reads them where they lie.
-func loadValues(s *system.System, values []byte, dev device.Device) error {
-	if driver.DividesKey(s) {
+// loadValues gives a system its values.
+func loadValues(s *system.System, values []byte, kind driver.KeyKind, dev device.Device) error {
+	if kind.ReadsInPlace() {
 		return driver.BorrowValues(values, s, dev.For)
 	}
 	return definition.ReadValues(bytes.NewReader(values), int64(len(values)), s)
@@ -107,7 +107,7 @@ func (k *Key) PeakBytes(witness []byte, workers int) int64 {
 	if err != nil {
 		return 0
 	}
-	normal, _ := peakBytes(s, &in.outline, workers)
+	normal, _ := peakBytes(s, &in.outline, workers, k.key.Kind())
 	return normal
 }
 
@@ -169,7 +169,8 @@ func (k *Key) order(sp *spec.Spec, w Witness, o engine.Options) (*engine.Order, 
 	}
 	order := &engine.Order{
 		Key: k.key, Statement: in.statement, Seed: in.seed,
-		OtherBytes: overheadOf(s, &in.outline).bytes(o.Device.Workers()), Group: engine.TakeSeat(o.Group, sp),
+		OtherBytes: overheadOf(s, &in.outline).bytes(o.Device.Workers()) + driver.DeviceValuesBytes(s, k.key.Kind()),
+		Group:      engine.TakeSeat(o.Group, sp),
 	}
 	file := driver.File{Source: in.traces, Sys: s, LogHeights: sp.LogHeights, Each: o.Device.For, Mapped: sp.Attached}
 	if w.Handover != nil {

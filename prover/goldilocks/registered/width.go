@@ -9,5 +9,5 @@ import (
 // jobStatement returns nil, because Job.Statement has the type of the 31-bit fields.
 func jobStatement(*verifier.Statement) *narrow.Statement { return nil }
 
-// gpuBytes returns zeros, because no GPU supports Goldilocks.
-func gpuBytes(*system.System, *outline) (card, takeover int64) { return 0, 0 }
+// gpuBytes returns 0, because no GPU supports Goldilocks.
+func gpuBytes(*system.System, []int) int64 { return 0 }

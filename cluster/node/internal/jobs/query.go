@@ -22,7 +22,6 @@ import (
 	"rpp-node/cluster/node/internal/telemetry"
 	"rpp-node/cluster/node/internal/verify"
 	"rpp-node/cluster/node/internal/view"
-	"rpp-node/prover/proving"
 )
 
 // Service implements JobService. Slots limits how many witnesses of built-in families are parsed concurrently.
@@ -48,7 +47,7 @@ type Service struct {
 	Verifier     Verifier
 	View         *view.View
 
-	predictor proving.Predictor
+	predictor jobspec.BuiltInPlanner
 }
 
 // Tenants returns the tenants that subscribe to a job, and whether the job is known.

@@ -22,7 +22,6 @@ import (
 	"rpp-node/cluster/node/internal/view"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/proving"
-	"rpp-node/prover/registered"
 	"rpp-node/prover/soundness"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
@@ -130,8 +129,8 @@ type order struct {
 	spec          *spec.Spec
 	witness       []byte // in its binary form; nil for an attached job
 	witnessBytes  uint64 // set for a registered circuit
-	frugalBytes   int64  // for a registered circuit, the least memory that can prove the job
-	threads       registered.ThreadModel
+	frugalBytes   int64  // for a registered circuit, see leader.Submission
+	plans         scheduler.Plans
 	proofBytesMax uint64 // for a registered circuit, the largest proof file that the job can have
 	cost          proving.Cost
 	shape         fsm.Shape
@@ -205,6 +204,9 @@ func (js *Service) resolve(ctx context.Context, req *rppv1.SubmitRequest) (*orde
 		return nil, err
 	}
 	o.shape = jobspec.ShapeOf(split)
+	if o.plans, err = js.predictor.Plans(o.spec); err != nil {
+		return nil, err
+	}
 	return o, nil
 }
 
@@ -261,7 +263,7 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 	}
 	note := fsm.NewNote("job.accept", id.String(), "family", o.variant.Family, "tenant", req.Tenant)
 	return js.Leader.Submit(ctx, leader.Submission{
-		Command: c, More: req.More, FrugalBytes: uint64(o.frugalBytes), Threads: o.threads,
+		Command: c, More: req.More, FrugalBytes: uint64(o.frugalBytes), Plans: o.plans,
 		Propose: func() (*fsm.Result, error) { return js.Commit.Step(ctx, caller, c, note) },
 		Store: func(voter fsm.NodeID, done func(error)) {
 			o.secret.addReader()

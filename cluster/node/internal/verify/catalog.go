@@ -30,6 +30,7 @@ type Catalog struct {
 
 	security sync.Map // from the fsm.VariantID of a built-in family to func() Security
 	flaws    flawCache
+	builtIn  jobspec.BuiltInPlanner
 	verifier atomic.Pointer[floorVerifier]
 }
 

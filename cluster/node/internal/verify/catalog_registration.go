@@ -5,7 +5,6 @@ import (
 
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/worker"
-	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 )
 
@@ -71,22 +70,4 @@ func (r registration) record() (c fsm.Circuit, err error) {
 		return c, fsm.NoCircuit(r.Owner(), r.job.Fingerprint)
 	}
 	return c, nil
-}
-
-// ModelThreads computes the thread model of a registered job. It takes a turn like a verification.
-func (c *Catalog) ModelThreads(ctx context.Context, j *fsm.Job) (m registered.ThreadModel, err error) {
-	sp, err := spec.Decode(j.Spec)
-	if err != nil {
-		return m, err
-	}
-	done, err := c.RegisteredSlots.Acquire(ctx, j.Owner())
-	if err != nil {
-		return m, err
-	}
-	defer done()
-	sys, err := c.Systems.System(ctx, j.Fingerprint)
-	if err != nil {
-		return m, err
-	}
-	return sys.ModelThreads(sp.LogHeights, int64(j.WitnessBytes)), nil
 }

@@ -8,13 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"rpp-node/cluster/fsm"
-	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/cluster/load"
 	"rpp-node/cmd/rpp-node/internal/callercost"
 	"rpp-node/prover/plaintext"
-	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
 )
@@ -28,9 +25,9 @@ type Circuit struct {
 	MemoryBytes uint64 `json:"memory_bytes"`
 	// FrugalBytes is the least memory in which one device makes the proof.
 	FrugalBytes uint64 `json:"frugal_memory_bytes"`
-	// Threads says how much less memory a device needs for its own number of threads.
-	Threads registered.ThreadModel `json:"-"`
-	Hides   bool                   `json:"-"`
+	// Plans are those that a leader has for the jobs.
+	Plans scheduler.Plans `json:"-"`
+	Hides bool            `json:"-"`
 	// Shape is zero if the jobs are never split.
 	Shape           load.Shape `json:"shape,omitzero"`
 	TraceBytes      int64      `json:"trace_bytes"`
@@ -81,19 +78,7 @@ func (c *Circuit) Job() *load.Job {
 
 // complete adds to a job what a leader derives from its circuit.
 func (c *Circuit) complete(j *scheduler.Job) {
-	recorded := fsm.Shape{BlockBytes: c.Shape.BlockBytes}
-	j.Savings = jobspec.ThreadSavings(c.Threads, j.MemoryBytes)
-	j.AllBlocksSaving = jobspec.AllBlocksSaving(c.Threads, recorded)
-	j.Frugal = jobspec.FrugalMode(c.Threads, recorded)
-	j.Hides = c.Hides
-}
-
-// fitMemory lowers a job's demand to that of frugal mode if no device holds it, as a leader does.
-func (c *Circuit) fitMemory(j *scheduler.Job, n scheduler.Need) {
-	if n.Devices != 1 || n.Obstacles != 0 {
-		j.MemoryBytes = min(j.MemoryBytes, c.FrugalBytes)
-		c.complete(j)
-	}
+	j.Plans, j.Hides = c.Plans, c.Hides
 }
 
 // completeAll completes the circuit's jobs in a load.
@@ -101,7 +86,6 @@ func (c *Circuit) completeAll(d *demand) {
 	for _, a := range d.arrivals {
 		if j := &a.job; j.RateKey == c.Key && j.Cells == c.Cells && j.MemoryBytes == c.MemoryBytes {
 			c.complete(j)
-			a.circuit = c
 		}
 	}
 }

@@ -27,10 +27,9 @@ type arrival struct {
 }
 
 type request struct {
-	job     scheduler.Job // without name and time
-	more    bool
-	shape   int
-	circuit *Circuit // nil for a job of a recording or of a built-in family
+	job   scheduler.Job // without name and time
+	more  bool
+	shape int
 }
 
 func demandOf(r *load.Recording) (*demand, error) {
@@ -90,6 +89,7 @@ func schedulerJob(j *load.Job) scheduler.Job {
 	class, _ := scheduler.ClassNamed(j.Class)
 	job := scheduler.Job{Tenant: strconv.Itoa(int(j.Tenant)), RateKey: j.Key, Class: class, Cells: j.Cells, MemoryBytes: j.MemoryBytes}
 	j.Split.Describe(&job)
+	job.Plans = familyPlans(shapeOf(j))
 	return job
 }
 

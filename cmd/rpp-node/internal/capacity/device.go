@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"rpp-node/prover/driver"
 	"rpp-node/scheduler"
 	"rpp-node/scheduler/splitmodel"
 )
@@ -65,7 +66,9 @@ func (r *run) hire(s stint) *device {
 }
 
 func (d *device) join() {
-	d.run.step(scheduler.WorkerJoined{Worker: d.worker, Process: d.losses, NoSplits: !d.splits, Devices: []scheduler.Device{d.offer(d.id, d.run.shapes)}})
+	d.run.step(scheduler.WorkerJoined{
+		Worker: d.worker, Process: d.losses, NoSplits: !d.splits, Plans: scheduler.AllPlans, Devices: []scheduler.Device{d.offer(d.id, d.run.shapes)},
+	})
 }
 
 func (d *device) post(after time.Duration, do func()) {
@@ -86,7 +89,7 @@ func (d *device) granted(g scheduler.Grant) {
 	if r.luck.service {
 		p.whole = duration(t.draw(p.job.luck, r.off))
 	}
-	if len(g.Crew) <= 1 && !g.Resumes && d.memory < p.job.job.Frugal.BelowBytes {
+	if len(g.Crew) <= 1 && driver.ModeBits(g.Plan.Mode).Frugal() {
 		p.whole = splitmodel.FrugalTime(p.whole)
 	}
 	p.host = d.host(p.job.job.Cells, t.mean)

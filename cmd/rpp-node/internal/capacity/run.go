@@ -122,10 +122,9 @@ func (r *run) submit(a arrival, number int) {
 	}
 	binary.BigEndian.PutUint64(s.ID[:], uint64(number))
 	s.Spec, s.Accepted = s.ID, r.time()
-	if a.circuit != nil {
-		a.circuit.fitMemory(&s, r.scheduler.Need(askFor(&s, a.more)))
-	}
-	v := r.scheduler.Admit(r.time(), askFor(&s, a.more))
+	ask := s.Ask()
+	ask.More = a.more
+	v := r.scheduler.Admit(r.time(), ask)
 	if r.tally.classes[s.Class].asked++; !v.OK {
 		r.tally.classes[s.Class].refused++
 		r.open--
@@ -140,13 +139,6 @@ func (r *run) submit(a arrival, number int) {
 			r.attend(s.ID)
 		}
 	})
-}
-
-func askFor(j *scheduler.Job, more bool) scheduler.Ask {
-	return scheduler.Ask{
-		Tenant: j.Tenant, Spec: j.Spec, RateKey: j.RateKey, Class: j.Class, Cells: j.Cells, MemoryBytes: j.MemoryBytes, More: more,
-		Savings: j.Savings, Shape: j.Shape, DevicesMax: j.DevicesMax,
-	}
 }
 
 // attend shows that the caller of an attached job is present. The caller gives up when the whole fleet is idle and no

@@ -120,15 +120,12 @@ func (s *study) memoryNote(kind string, m *model) string {
 	}
 	largest := slices.MaxFunc(s.demand.arrivals, func(a, b arrival) int { return cmp.Compare(a.job.MemoryBytes, b.job.MemoryBytes) })
 	job := largest.job
-	if largest.circuit != nil {
-		largest.circuit.fitMemory(&job, m.need(s.limits(), job))
-	}
 	switch n := m.need(s.limits(), job); {
 	case n.Obstacles != 0:
 		return fmt.Sprintf("Some jobs need more memory than %s has. No number of them proves the largest job: %s.", kind, n.Reason)
 	case n.Devices > 1:
 		return fmt.Sprintf("Some jobs need more memory than %s has. The largest job needs a group of %d devices.", kind, n.Devices)
-	case m.memory < job.Frugal.BelowBytes:
+	case n.Slowed:
 		return fmt.Sprintf("Some jobs need more memory than %s has. One device proves the largest job only in frugal mode.", kind)
 	}
 	return ""

@@ -109,7 +109,6 @@ func (s *study) size(targetMS float64, revise func(kind int, p *OneProof, target
 		m := s.models[i]
 		c := idleCluster{model: m, time: m.times[0], job: schedulerJob(job), limits: limits, delay: s.measured.meanDelay(), target: targetMS}
 		q.Circuit.complete(&c.job)
-		q.Circuit.fitMemory(&c.job, m.need(limits, c.job))
 		points := c.points()
 		for n := range points {
 			p := &points[n]

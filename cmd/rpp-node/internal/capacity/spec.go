@@ -17,12 +17,12 @@ import (
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/plaintext"
-	"rpp-node/prover/proving"
 	"rpp-node/prover/spec"
+	"rpp-node/scheduler"
 )
 
 // costs remembers its analysis of each built-in circuit.
-var costs proving.Predictor
+var costs jobspec.BuiltInPlanner
 
 // Generate makes the load of a text such as "state=40/m, pruning/block-16=1/3s": so many jobs of each,
 // at random moments.
@@ -100,12 +100,27 @@ func jobOf(key string) (load.Job, error) {
 	}, err
 }
 
+// familySpec names the circuit of a built-in family, without its version.
+func (s shape) familySpec() *spec.Spec {
+	p := s.parts()
+	variant, _ := splitVersion(p[1])
+	return &spec.Spec{Family: p[0], Variant: variant, Profile: p[2], Hash: p[3]}
+}
+
+// familyPlans returns the plans that a leader has for a job of a built-in family. It is nil for any other key.
+func familyPlans(s shape) scheduler.Plans {
+	sp := s.familySpec()
+	if jobspec.KindOf(sp).Key != jobspec.DerivedKey {
+		return nil
+	}
+	plans, _ := costs.Plans(sp) // A family that this release does not know keeps its recorded memory.
+	return plans
+}
+
 // familyShape says how this software splits a job of a built-in family, whichever version of the circuit the key names. It
 // is zero for any other key.
 func familyShape(s shape) load.Shape {
-	p := s.parts()
-	variant, _ := splitVersion(p[1])
-	split, err := costs.Split(&spec.Spec{Family: p[0], Variant: variant, Profile: p[2], Hash: p[3]})
+	split, err := costs.Split(s.familySpec())
 	if err != nil {
 		return load.Shape{}
 	}

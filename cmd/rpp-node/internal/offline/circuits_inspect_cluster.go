@@ -3,6 +3,7 @@ package offline
 import (
 	"fmt"
 	"io"
+	"math"
 	"time"
 
 	"rpp-node/cluster/jobspec"
@@ -12,6 +13,7 @@ import (
 	"rpp-node/prover/driver"
 	"rpp-node/prover/plaintext"
 	"rpp-node/prover/registered"
+	"rpp-node/scheduler"
 )
 
 // inspectedSplit says how a cluster would divide an attached job among equal workers.
@@ -29,8 +31,19 @@ type inspectedCluster struct {
 	CPUSeconds  float64 `json:"cpu_seconds,omitempty"` // of one AVX2 core
 	MemoryBytes int64   `json:"memory_bytes,omitempty"`
 	FrugalBytes int64   `json:"frugal_memory_bytes,omitempty"`
+	// Plans are the ways in which a worker proves the job, in the order in which the scheduler tries them.
+	Plans []inspectedPlan `json:"plans,omitempty"`
 
 	job *registered.Job // nil with a refusal
+}
+
+// inspectedPlan is a driver.ClusterPlan for a number of threads.
+type inspectedPlan struct {
+	Key         string `json:"key"`
+	Mode        string `json:"mode"`
+	MemoryBytes int64  `json:"memory_bytes"`
+	BlockBytes  int64  `json:"memory_bytes_per_block,omitempty"` // of a split
+	GPUBytes    int64  `json:"gpu_memory_bytes,omitempty"`
 }
 
 // inspectCluster makes the predictions of a cluster's leader, for devices with so many threads.
@@ -39,17 +52,21 @@ func inspectCluster(s custom.Circuit, st custom.Statement, threads int) (inspect
 	if err != nil {
 		return inspectedCluster{Refusal: err.Error()}, nil
 	}
-	model := s.ModelThreads(st.LogHeights(), job.WitnessBytes)
-	onDevice := func(demand int64) int64 {
-		if savings := model.Savings(demand); threads <= len(savings) {
-			return demand - savings[threads-1]
-		}
-		return demand
-	}
+	plans := s.ClusterPlans(st.LogHeights(), job.Record())
 	return inspectedCluster{
 		Cells: job.Cost.Cells, CPUSeconds: float64(job.Cost.Cells) * driver.CellCost / 1e9,
-		MemoryBytes: onDevice(job.Cost.PeakBytes), FrugalBytes: onDevice(job.FrugalBytes), job: &job,
-	}, inspectSplit(job, threads)
+		MemoryBytes: plans[0].BytesWith(threads), FrugalBytes: driver.LeastBytes(plans, threads), Plans: inspectPlans(plans, threads), job: &job,
+	}, inspectSplit(job, plans, threads)
+}
+
+func inspectPlans(plans []driver.ClusterPlan, threads int) (list []inspectedPlan) {
+	for i := range plans {
+		p := &plans[i]
+		list = append(list, inspectedPlan{
+			Key: p.Key.Name(), Mode: p.Mode.Bits().String(), MemoryBytes: p.BytesWith(threads), BlockBytes: p.BlockBytes, GPUBytes: p.GPUBytes,
+		})
+	}
+	return list
 }
 
 func (c inspectedCluster) String() string {
@@ -61,12 +78,20 @@ func (c inspectedCluster) String() string {
 }
 
 // inspectSplit returns nil if a cluster would keep the job whole.
-func inspectSplit(job registered.Job, threads int) *inspectedSplit {
+func inspectSplit(job registered.Job, plans []driver.ClusterPlan, threads int) *inspectedSplit {
 	h := jobspec.SchedulerShape(jobspec.ShapeOf(job.Split))
 	if !h.Valid() {
 		return nil
 	}
-	each := func(workers int) int64 { return int64(h.SeatBytesOf(h.EvenCut(workers), threads)) }
+	each := func(workers int) int64 {
+		least := uint64(math.MaxInt64)
+		for _, p := range jobspec.SchedulerPlans(plans) {
+			if p.Use == scheduler.AsMember {
+				least = min(least, p.MemberShape(h, threads).SeatBytesOf(h.EvenCut(workers), 1))
+			}
+		}
+		return int64(least)
+	}
 	return &inspectedSplit{Blocks: h.Blocks, Repeated: h.Repeated, BytesOf4: each(4), BytesOf16: each(16)}
 }
 

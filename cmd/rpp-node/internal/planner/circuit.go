@@ -17,6 +17,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/prover/custom"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/plaintext"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
@@ -81,15 +82,15 @@ func (f *circuitFlags) describe() (*capacity.Circuit, error) {
 	if err != nil {
 		return nil, fmt.Errorf("a cluster would refuse the job: %w", jobspec.CircuitError(err))
 	}
-	scheme := s.Scheme()
+	scheme, plans := s.Scheme(), s.ClusterPlans(st.LogHeights(), job.Record())
 	attached := f.Attach || scheme.Hides() || job.WitnessBytes > registered.MaxWitnessBytes
 	return &capacity.Circuit{
 		Key: strings.Join([]string{spec.Registered, scheme.Field, scheme.Hash.String()}, "/"), LogHeights: st.LogHeights(),
 		Label: circuitLabel(filepath.Base(offline.ResolveName(f.Circuit).Stem), slices.Max(st.LogHeights())),
 		Cells: job.Cost.Cells, MemoryBytes: uint64(job.Cost.PeakBytes), TraceBytes: job.WitnessBytes,
 		ProvenBits: job.Cost.Bits, ConjecturedBits: job.ConjecturedBits, SecurityWarning: job.Soundness.Warning,
-		FrugalBytes: uint64(job.FrugalBytes), Shape: capacity.ShapeOf(job.Split), Attached: attached,
-		Threads: s.ModelThreads(st.LogHeights(), job.WitnessBytes), Hides: scheme.Hides(), Caller: new(callercost.Of(s, st, job)),
+		FrugalBytes: uint64(driver.LeastBytes(plans, driver.PlannedWorkers)), Shape: capacity.ShapeOf(job.Split), Attached: attached,
+		Plans: jobspec.SchedulerPlans(plans), Hides: scheme.Hides(), Caller: new(callercost.Of(s, st, job)),
 	}, nil
 }
 

@@ -3712,6 +3712,9 @@ type Hello struct {
 	FreesWitness bool `protobuf:"varint,13,opt,name=frees_witness,json=freesWitness,proto3" json:"frees_witness,omitempty"`
 	// The worker's CPU devices can begin an open proof in frugal mode.
 	GrowsFrugally bool `protobuf:"varint,14,opt,name=grows_frugally,json=growsFrugally,proto3" json:"grows_frugally,omitempty"`
+	// The bits of all kinds of key and of all modes that a Plan for this worker may name. An older worker omits this field,
+	// and gets only implied plans.
+	KnownPlans    *Plan `protobuf:"bytes,15,opt,name=known_plans,json=knownPlans,proto3" json:"known_plans,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3842,6 +3845,13 @@ func (x *Hello) GetGrowsFrugally() bool {
 		return x.GrowsFrugally
 	}
 	return false
+}
+
+func (x *Hello) GetKnownPlans() *Plan {
+	if x != nil {
+		return x.KnownPlans
+	}
+	return nil
 }
 
 type DeviceOffer struct {
@@ -4013,7 +4023,9 @@ type Resident struct {
 	// As in the part's grant.
 	Preempts bool `protobuf:"varint,9,opt,name=preempts,proto3" json:"preempts,omitempty"`
 	// The part has finished, and its journal says that the split has failed a check.
-	Spoiled       bool `protobuf:"varint,10,opt,name=spoiled,proto3" json:"spoiled,omitempty"`
+	Spoiled bool `protobuf:"varint,10,opt,name=spoiled,proto3" json:"spoiled,omitempty"`
+	// As in the part's grant.
+	Plan          *Plan `protobuf:"bytes,11,opt,name=plan,proto3" json:"plan,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4116,6 +4128,13 @@ func (x *Resident) GetSpoiled() bool {
 		return x.Spoiled
 	}
 	return false
+}
+
+func (x *Resident) GetPlan() *Plan {
+	if x != nil {
+		return x.Plan
+	}
+	return nil
 }
 
 type Heartbeat struct {
@@ -5494,7 +5513,7 @@ type Grant struct {
 	WitnessBytes uint64 `protobuf:"varint,16,opt,name=witness_bytes,json=witnessBytes,proto3" json:"witness_bytes,omitempty"`
 	// For an attached job: the IDs of the identities that may send the witness; at most 16.
 	Feeders [][]byte `protobuf:"bytes,17,rep,name=feeders,proto3" json:"feeders,omitempty"`
-	// For a job of a registered circuit, or a part of a group: the predicted peak memory, including the witness.
+	// For a job of a registered circuit, a part of a group, or a grant with a plan: the predicted peak memory, including the witness.
 	PeakBytes uint64 `protobuf:"varint,18,opt,name=peak_bytes,json=peakBytes,proto3" json:"peak_bytes,omitempty"`
 	// For a node of an aggregation: the digests of its children's released proofs, in the order of the spec; at most 2.
 	ChildProofs [][]byte `protobuf:"bytes,19,rep,name=child_proofs,json=childProofs,proto3" json:"child_proofs,omitempty"`
@@ -5511,8 +5530,10 @@ type Grant struct {
 	QuotientBytes uint64 `protobuf:"varint,24,opt,name=quotient_bytes,json=quotientBytes,proto3" json:"quotient_bytes,omitempty"`
 	// The longest time of a part that keeps advancing. If it is set, time_limit_ms limits only the time without progress.
 	TotalTimeLimitMs int64 `protobuf:"varint,25,opt,name=total_time_limit_ms,json=totalTimeLimitMs,proto3" json:"total_time_limit_ms,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// How the device makes its part. It is absent if the leader is older, or knows only the job's recorded memory.
+	Plan          *Plan `protobuf:"bytes,26,opt,name=plan,proto3" json:"plan,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Grant) Reset() {
@@ -5720,6 +5741,78 @@ func (x *Grant) GetTotalTimeLimitMs() int64 {
 	return 0
 }
 
+func (x *Grant) GetPlan() *Plan {
+	if x != nil {
+		return x.Plan
+	}
+	return nil
+}
+
+// Plan names one of the ways to make a proof. No plan changes the bytes of the proof.
+type Plan struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The kind of proving key: 1 is ordinary, 2 is compact, and 4 is divided.
+	Key uint32 `protobuf:"varint,1,opt,name=key,proto3" json:"key,omitempty"`
+	// The mode that the device's planner chooses for that key. It is 0 for normal mode on one CPU, and otherwise a sum: 1 is
+	// frugal, 2 is on a GPU, and 4 is split.
+	Mode uint32 `protobuf:"varint,2,opt,name=mode,proto3" json:"mode,omitempty"`
+	// A worker that ignores this message uses the same plan.
+	Implied       bool `protobuf:"varint,3,opt,name=implied,proto3" json:"implied,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Plan) Reset() {
+	*x = Plan{}
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Plan) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Plan) ProtoMessage() {}
+
+func (x *Plan) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Plan.ProtoReflect.Descriptor instead.
+func (*Plan) Descriptor() ([]byte, []int) {
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{67}
+}
+
+func (x *Plan) GetKey() uint32 {
+	if x != nil {
+		return x.Key
+	}
+	return 0
+}
+
+func (x *Plan) GetMode() uint32 {
+	if x != nil {
+		return x.Mode
+	}
+	return 0
+}
+
+func (x *Plan) GetImplied() bool {
+	if x != nil {
+		return x.Implied
+	}
+	return false
+}
+
 // Crew is a proving group: the devices that share a proof, starting with the coordinator.
 type Crew struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5744,7 +5837,7 @@ type Crew struct {
 
 func (x *Crew) Reset() {
 	*x = Crew{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5756,7 +5849,7 @@ func (x *Crew) String() string {
 func (*Crew) ProtoMessage() {}
 
 func (x *Crew) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[67]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5769,7 +5862,7 @@ func (x *Crew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Crew.ProtoReflect.Descriptor instead.
 func (*Crew) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{67}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Crew) GetSeats() []*Seat {
@@ -5839,7 +5932,7 @@ type Regroup struct {
 
 func (x *Regroup) Reset() {
 	*x = Regroup{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5851,7 +5944,7 @@ func (x *Regroup) String() string {
 func (*Regroup) ProtoMessage() {}
 
 func (x *Regroup) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[68]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5864,7 +5957,7 @@ func (x *Regroup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Regroup.ProtoReflect.Descriptor instead.
 func (*Regroup) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{68}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Regroup) GetFence() *Fence {
@@ -5898,7 +5991,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5910,7 +6003,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[69]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5923,7 +6016,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{69}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Seat) GetDevice() string {
@@ -5982,7 +6075,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[70]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5994,7 +6087,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[70]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6007,7 +6100,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{70}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Revoke) GetFence() *Fence {
@@ -6050,7 +6143,7 @@ type Renewal struct {
 
 func (x *Renewal) Reset() {
 	*x = Renewal{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[71]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6062,7 +6155,7 @@ func (x *Renewal) String() string {
 func (*Renewal) ProtoMessage() {}
 
 func (x *Renewal) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[71]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6075,7 +6168,7 @@ func (x *Renewal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Renewal.ProtoReflect.Descriptor instead.
 func (*Renewal) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{71}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Renewal) GetHeartbeat() uint64 {
@@ -6109,7 +6202,7 @@ type Taken struct {
 
 func (x *Taken) Reset() {
 	*x = Taken{}
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[72]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6121,7 +6214,7 @@ func (x *Taken) String() string {
 func (*Taken) ProtoMessage() {}
 
 func (x *Taken) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_internal_v1_internal_proto_msgTypes[72]
+	mi := &file_rpp_internal_v1_internal_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6134,7 +6227,7 @@ func (x *Taken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Taken.ProtoReflect.Descriptor instead.
 func (*Taken) Descriptor() ([]byte, []int) {
-	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{72}
+	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Taken) GetFence() *Fence {
@@ -6424,7 +6517,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\bFragment\x12\x17\n" +
 	"\x04data\x18\x01 \x01(\fB\x03\x80\x01\x01R\x04data\x12\x1c\n" +
 	"\tremaining\x18\x02 \x01(\x04R\tremaining\"\r\n" +
-	"\vFragmentAck\"\xf7\x03\n" +
+	"\vFragmentAck\"\xaf\x04\n" +
 	"\x05Hello\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x14\n" +
 	"\x05build\x18\x02 \x01(\tR\x05build\x126\n" +
@@ -6440,7 +6533,9 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\aprocess\x18\v \x01(\x04R\aprocess\x12\x14\n" +
 	"\x05grows\x18\f \x01(\bR\x05grows\x12#\n" +
 	"\rfrees_witness\x18\r \x01(\bR\ffreesWitness\x12%\n" +
-	"\x0egrows_frugally\x18\x0e \x01(\bR\rgrowsFrugally\"\xba\x04\n" +
+	"\x0egrows_frugally\x18\x0e \x01(\bR\rgrowsFrugally\x126\n" +
+	"\vknown_plans\x18\x0f \x01(\v2\x15.rpp.internal.v1.PlanR\n" +
+	"knownPlans\"\xba\x04\n" +
 	"\vDeviceOffer\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x18\n" +
@@ -6464,7 +6559,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\x1a?\n" +
 	"\x11VariantRatesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xa1\x02\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xcc\x02\n" +
 	"\bResident\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
 	"\x05fence\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
@@ -6476,7 +6571,8 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x03fed\x18\b \x01(\bR\x03fed\x12\x1a\n" +
 	"\bpreempts\x18\t \x01(\bR\bpreempts\x12\x18\n" +
 	"\aspoiled\x18\n" +
-	" \x01(\bR\aspoiled\"\xcc\x01\n" +
+	" \x01(\bR\aspoiled\x12)\n" +
+	"\x04plan\x18\v \x01(\v2\x15.rpp.internal.v1.PlanR\x04plan\"\xcc\x01\n" +
 	"\tHeartbeat\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x126\n" +
 	"\adevices\x18\x02 \x03(\v2\x1c.rpp.internal.v1.DeviceStateR\adevices\x12\x1a\n" +
@@ -6601,7 +6697,7 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\tDirective\x12,\n" +
 	"\x05fence\x18\x01 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12,\n" +
 	"\x05order\x18\x02 \x01(\x0e2\x16.rpp.internal.v1.OrderR\x05order\x120\n" +
-	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\xc0\x06\n" +
+	"\arenewed\x18\x03 \x01(\v2\x16.rpp.internal.v1.FenceR\arenewed\"\xeb\x06\n" +
 	"\x05Grant\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12,\n" +
 	"\x05fence\x18\x02 \x01(\v2\x16.rpp.internal.v1.FenceR\x05fence\x12\x16\n" +
@@ -6629,7 +6725,12 @@ const file_rpp_internal_v1_internal_proto_rawDesc = "" +
 	"\x0ecircuit_pieces\x18\x16 \x01(\fR\rcircuitPieces\x120\n" +
 	"\x14circuit_values_bytes\x18\x17 \x01(\x04R\x12circuitValuesBytes\x12%\n" +
 	"\x0equotient_bytes\x18\x18 \x01(\x04R\rquotientBytes\x12-\n" +
-	"\x13total_time_limit_ms\x18\x19 \x01(\x03R\x10totalTimeLimitMs\"\xe4\x01\n" +
+	"\x13total_time_limit_ms\x18\x19 \x01(\x03R\x10totalTimeLimitMs\x12)\n" +
+	"\x04plan\x18\x1a \x01(\v2\x15.rpp.internal.v1.PlanR\x04plan\"F\n" +
+	"\x04Plan\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\rR\x03key\x12\x12\n" +
+	"\x04mode\x18\x02 \x01(\rR\x04mode\x12\x18\n" +
+	"\aimplied\x18\x03 \x01(\bR\aimplied\"\xe4\x01\n" +
 	"\x04Crew\x12+\n" +
 	"\x05seats\x18\x01 \x03(\v2\x15.rpp.internal.v1.SeatR\x05seats\x12\x12\n" +
 	"\x04seat\x18\x02 \x01(\rR\x04seat\x12\x18\n" +
@@ -6722,7 +6823,7 @@ func file_rpp_internal_v1_internal_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_internal_v1_internal_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 81)
+var file_rpp_internal_v1_internal_proto_msgTypes = make([]protoimpl.MessageInfo, 82)
 var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(Cargo)(0),                    // 0: rpp.internal.v1.Cargo
 	(Outcome)(0),                  // 1: rpp.internal.v1.Outcome
@@ -6794,151 +6895,155 @@ var file_rpp_internal_v1_internal_proto_goTypes = []any{
 	(*Welcome)(nil),               // 67: rpp.internal.v1.Welcome
 	(*Directive)(nil),             // 68: rpp.internal.v1.Directive
 	(*Grant)(nil),                 // 69: rpp.internal.v1.Grant
-	(*Crew)(nil),                  // 70: rpp.internal.v1.Crew
-	(*Regroup)(nil),               // 71: rpp.internal.v1.Regroup
-	(*Seat)(nil),                  // 72: rpp.internal.v1.Seat
-	(*Revoke)(nil),                // 73: rpp.internal.v1.Revoke
-	(*Renewal)(nil),               // 74: rpp.internal.v1.Renewal
-	(*Taken)(nil),                 // 75: rpp.internal.v1.Taken
-	nil,                           // 76: rpp.internal.v1.JoinResponse.SettingsEntry
-	nil,                           // 77: rpp.internal.v1.SettingsProposal.ValuesEntry
-	nil,                           // 78: rpp.internal.v1.SettingsProposal.UnproposedEntry
-	nil,                           // 79: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	nil,                           // 80: rpp.internal.v1.ReportResponse.SettingsEntry
-	nil,                           // 81: rpp.internal.v1.DeviceOffer.RatesEntry
-	nil,                           // 82: rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	nil,                           // 83: rpp.internal.v1.PartReport.StagesMsEntry
-	(*v1.HealthFinding)(nil),      // 84: rpp.v1.HealthFinding
-	(*v1.ProverReport)(nil),       // 85: rpp.v1.ProverReport
-	(*v1.KeyLoad)(nil),            // 86: rpp.v1.KeyLoad
-	(*v1.Violation)(nil),          // 87: rpp.v1.Violation
-	(*v1.ProfileRequest)(nil),     // 88: rpp.v1.ProfileRequest
-	(*v1.ProfileResponse)(nil),    // 89: rpp.v1.ProfileResponse
+	(*Plan)(nil),                  // 70: rpp.internal.v1.Plan
+	(*Crew)(nil),                  // 71: rpp.internal.v1.Crew
+	(*Regroup)(nil),               // 72: rpp.internal.v1.Regroup
+	(*Seat)(nil),                  // 73: rpp.internal.v1.Seat
+	(*Revoke)(nil),                // 74: rpp.internal.v1.Revoke
+	(*Renewal)(nil),               // 75: rpp.internal.v1.Renewal
+	(*Taken)(nil),                 // 76: rpp.internal.v1.Taken
+	nil,                           // 77: rpp.internal.v1.JoinResponse.SettingsEntry
+	nil,                           // 78: rpp.internal.v1.SettingsProposal.ValuesEntry
+	nil,                           // 79: rpp.internal.v1.SettingsProposal.UnproposedEntry
+	nil,                           // 80: rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	nil,                           // 81: rpp.internal.v1.ReportResponse.SettingsEntry
+	nil,                           // 82: rpp.internal.v1.DeviceOffer.RatesEntry
+	nil,                           // 83: rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	nil,                           // 84: rpp.internal.v1.PartReport.StagesMsEntry
+	(*v1.HealthFinding)(nil),      // 85: rpp.v1.HealthFinding
+	(*v1.ProverReport)(nil),       // 86: rpp.v1.ProverReport
+	(*v1.KeyLoad)(nil),            // 87: rpp.v1.KeyLoad
+	(*v1.Violation)(nil),          // 88: rpp.v1.Violation
+	(*v1.ProfileRequest)(nil),     // 89: rpp.v1.ProfileRequest
+	(*v1.ProfileResponse)(nil),    // 90: rpp.v1.ProfileResponse
 }
 var file_rpp_internal_v1_internal_proto_depIdxs = []int32{
-	49, // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
-	0,  // 1: rpp.internal.v1.Piece.cargo:type_name -> rpp.internal.v1.Cargo
-	4,  // 2: rpp.internal.v1.Piece.extent:type_name -> rpp.internal.v1.Extent
-	17, // 3: rpp.internal.v1.JoinResponse.trust:type_name -> rpp.internal.v1.TrustRecord
-	76, // 4: rpp.internal.v1.JoinResponse.settings:type_name -> rpp.internal.v1.JoinResponse.SettingsEntry
-	17, // 5: rpp.internal.v1.ReadTrustResponse.record:type_name -> rpp.internal.v1.TrustRecord
-	49, // 6: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
-	84, // 7: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
-	42, // 8: rpp.internal.v1.ReportRequest.devices:type_name -> rpp.internal.v1.DevicesReport
-	41, // 9: rpp.internal.v1.ReportRequest.settings:type_name -> rpp.internal.v1.SettingsProposal
-	77, // 10: rpp.internal.v1.SettingsProposal.values:type_name -> rpp.internal.v1.SettingsProposal.ValuesEntry
-	78, // 11: rpp.internal.v1.SettingsProposal.unproposed:type_name -> rpp.internal.v1.SettingsProposal.UnproposedEntry
-	43, // 12: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
-	85, // 13: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
-	86, // 14: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
-	47, // 15: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
-	48, // 16: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
-	46, // 17: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
-	45, // 18: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
-	79, // 19: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
-	19, // 20: rpp.internal.v1.ReportResponse.trust:type_name -> rpp.internal.v1.ReadTrustResponse
-	80, // 21: rpp.internal.v1.ReportResponse.settings:type_name -> rpp.internal.v1.ReportResponse.SettingsEntry
-	84, // 22: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
-	53, // 23: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
-	56, // 24: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
-	62, // 25: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
-	65, // 26: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
-	51, // 27: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	52, // 28: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	54, // 29: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
-	55, // 30: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
-	55, // 31: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
-	81, // 32: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
-	82, // 33: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
-	49, // 34: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
-	70, // 35: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
-	59, // 36: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
-	57, // 37: rpp.internal.v1.Heartbeat.parts:type_name -> rpp.internal.v1.PartSteps
-	49, // 38: rpp.internal.v1.PartSteps.fence:type_name -> rpp.internal.v1.Fence
-	58, // 39: rpp.internal.v1.PartSteps.ended:type_name -> rpp.internal.v1.PartStep
-	58, // 40: rpp.internal.v1.PartSteps.under_way:type_name -> rpp.internal.v1.PartStep
-	49, // 41: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
-	49, // 42: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
-	49, // 43: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
-	61, // 44: rpp.internal.v1.DeviceState.work:type_name -> rpp.internal.v1.Work
-	61, // 45: rpp.internal.v1.DeviceState.key:type_name -> rpp.internal.v1.Work
-	60, // 46: rpp.internal.v1.DeviceState.receiving:type_name -> rpp.internal.v1.Receiving
-	49, // 47: rpp.internal.v1.Receiving.fence:type_name -> rpp.internal.v1.Fence
-	49, // 48: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
-	1,  // 49: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
-	83, // 50: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
-	63, // 51: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
-	87, // 52: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
-	64, // 53: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
-	49, // 54: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
-	67, // 55: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
-	69, // 56: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
-	73, // 57: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
-	74, // 58: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
-	75, // 59: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
-	51, // 60: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
-	52, // 61: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
-	71, // 62: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
-	68, // 63: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
-	49, // 64: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
-	2,  // 65: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
-	49, // 66: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
-	49, // 67: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
-	70, // 68: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
-	72, // 69: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
-	49, // 70: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
-	72, // 71: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
-	49, // 72: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
-	49, // 73: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
-	49, // 74: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
-	49, // 75: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
-	7,  // 76: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
-	9,  // 77: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
-	11, // 78: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
-	13, // 79: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
-	15, // 80: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
-	18, // 81: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
-	20, // 82: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
-	22, // 83: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
-	24, // 84: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
-	26, // 85: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
-	28, // 86: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
-	34, // 87: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
-	36, // 88: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
-	38, // 89: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
-	32, // 90: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
-	30, // 91: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
-	40, // 92: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
-	5,  // 93: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
-	88, // 94: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
-	50, // 95: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
-	3,  // 96: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
-	8,  // 97: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
-	10, // 98: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
-	12, // 99: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
-	14, // 100: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
-	16, // 101: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
-	19, // 102: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
-	21, // 103: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
-	23, // 104: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
-	25, // 105: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
-	27, // 106: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
-	29, // 107: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
-	35, // 108: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
-	37, // 109: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
-	39, // 110: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
-	33, // 111: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
-	31, // 112: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
-	44, // 113: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
-	6,  // 114: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
-	89, // 115: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
-	66, // 116: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
-	3,  // 117: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
-	97, // [97:118] is the sub-list for method output_type
-	76, // [76:97] is the sub-list for method input_type
-	76, // [76:76] is the sub-list for extension type_name
-	76, // [76:76] is the sub-list for extension extendee
-	0,  // [0:76] is the sub-list for field type_name
+	49,  // 0: rpp.internal.v1.Piece.seat:type_name -> rpp.internal.v1.Fence
+	0,   // 1: rpp.internal.v1.Piece.cargo:type_name -> rpp.internal.v1.Cargo
+	4,   // 2: rpp.internal.v1.Piece.extent:type_name -> rpp.internal.v1.Extent
+	17,  // 3: rpp.internal.v1.JoinResponse.trust:type_name -> rpp.internal.v1.TrustRecord
+	77,  // 4: rpp.internal.v1.JoinResponse.settings:type_name -> rpp.internal.v1.JoinResponse.SettingsEntry
+	17,  // 5: rpp.internal.v1.ReadTrustResponse.record:type_name -> rpp.internal.v1.TrustRecord
+	49,  // 6: rpp.internal.v1.ChunkRequest.fence:type_name -> rpp.internal.v1.Fence
+	85,  // 7: rpp.internal.v1.ReportRequest.findings:type_name -> rpp.v1.HealthFinding
+	42,  // 8: rpp.internal.v1.ReportRequest.devices:type_name -> rpp.internal.v1.DevicesReport
+	41,  // 9: rpp.internal.v1.ReportRequest.settings:type_name -> rpp.internal.v1.SettingsProposal
+	78,  // 10: rpp.internal.v1.SettingsProposal.values:type_name -> rpp.internal.v1.SettingsProposal.ValuesEntry
+	79,  // 11: rpp.internal.v1.SettingsProposal.unproposed:type_name -> rpp.internal.v1.SettingsProposal.UnproposedEntry
+	43,  // 12: rpp.internal.v1.DevicesReport.keys:type_name -> rpp.internal.v1.KeyInDevices
+	86,  // 13: rpp.internal.v1.DevicesReport.prover:type_name -> rpp.v1.ProverReport
+	87,  // 14: rpp.internal.v1.KeyInDevices.loads:type_name -> rpp.v1.KeyLoad
+	47,  // 15: rpp.internal.v1.ReportResponse.keys:type_name -> rpp.internal.v1.WantedKey
+	48,  // 16: rpp.internal.v1.ReportResponse.voters:type_name -> rpp.internal.v1.Peer
+	46,  // 17: rpp.internal.v1.ReportResponse.revoked:type_name -> rpp.internal.v1.Revoked
+	45,  // 18: rpp.internal.v1.ReportResponse.assessment:type_name -> rpp.internal.v1.Assessment
+	80,  // 19: rpp.internal.v1.ReportResponse.preloaded_families_ms:type_name -> rpp.internal.v1.ReportResponse.PreloadedFamiliesMsEntry
+	19,  // 20: rpp.internal.v1.ReportResponse.trust:type_name -> rpp.internal.v1.ReadTrustResponse
+	81,  // 21: rpp.internal.v1.ReportResponse.settings:type_name -> rpp.internal.v1.ReportResponse.SettingsEntry
+	85,  // 22: rpp.internal.v1.Assessment.findings:type_name -> rpp.v1.HealthFinding
+	53,  // 23: rpp.internal.v1.WorkerMessage.hello:type_name -> rpp.internal.v1.Hello
+	56,  // 24: rpp.internal.v1.WorkerMessage.heartbeat:type_name -> rpp.internal.v1.Heartbeat
+	62,  // 25: rpp.internal.v1.WorkerMessage.report:type_name -> rpp.internal.v1.PartReport
+	65,  // 26: rpp.internal.v1.WorkerMessage.dropped:type_name -> rpp.internal.v1.Dropped
+	51,  // 27: rpp.internal.v1.WorkerMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	52,  // 28: rpp.internal.v1.WorkerMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	54,  // 29: rpp.internal.v1.Hello.devices:type_name -> rpp.internal.v1.DeviceOffer
+	55,  // 30: rpp.internal.v1.Hello.resident:type_name -> rpp.internal.v1.Resident
+	55,  // 31: rpp.internal.v1.Hello.helping:type_name -> rpp.internal.v1.Resident
+	70,  // 32: rpp.internal.v1.Hello.known_plans:type_name -> rpp.internal.v1.Plan
+	82,  // 33: rpp.internal.v1.DeviceOffer.rates:type_name -> rpp.internal.v1.DeviceOffer.RatesEntry
+	83,  // 34: rpp.internal.v1.DeviceOffer.variant_rates:type_name -> rpp.internal.v1.DeviceOffer.VariantRatesEntry
+	49,  // 35: rpp.internal.v1.Resident.fence:type_name -> rpp.internal.v1.Fence
+	71,  // 36: rpp.internal.v1.Resident.crew:type_name -> rpp.internal.v1.Crew
+	70,  // 37: rpp.internal.v1.Resident.plan:type_name -> rpp.internal.v1.Plan
+	59,  // 38: rpp.internal.v1.Heartbeat.devices:type_name -> rpp.internal.v1.DeviceState
+	57,  // 39: rpp.internal.v1.Heartbeat.parts:type_name -> rpp.internal.v1.PartSteps
+	49,  // 40: rpp.internal.v1.PartSteps.fence:type_name -> rpp.internal.v1.Fence
+	58,  // 41: rpp.internal.v1.PartSteps.ended:type_name -> rpp.internal.v1.PartStep
+	58,  // 42: rpp.internal.v1.PartSteps.under_way:type_name -> rpp.internal.v1.PartStep
+	49,  // 43: rpp.internal.v1.DeviceState.running:type_name -> rpp.internal.v1.Fence
+	49,  // 44: rpp.internal.v1.DeviceState.waiting:type_name -> rpp.internal.v1.Fence
+	49,  // 45: rpp.internal.v1.DeviceState.fed:type_name -> rpp.internal.v1.Fence
+	61,  // 46: rpp.internal.v1.DeviceState.work:type_name -> rpp.internal.v1.Work
+	61,  // 47: rpp.internal.v1.DeviceState.key:type_name -> rpp.internal.v1.Work
+	60,  // 48: rpp.internal.v1.DeviceState.receiving:type_name -> rpp.internal.v1.Receiving
+	49,  // 49: rpp.internal.v1.Receiving.fence:type_name -> rpp.internal.v1.Fence
+	49,  // 50: rpp.internal.v1.PartReport.fence:type_name -> rpp.internal.v1.Fence
+	1,   // 51: rpp.internal.v1.PartReport.outcome:type_name -> rpp.internal.v1.Outcome
+	84,  // 52: rpp.internal.v1.PartReport.stages_ms:type_name -> rpp.internal.v1.PartReport.StagesMsEntry
+	63,  // 53: rpp.internal.v1.PartReport.journal:type_name -> rpp.internal.v1.Journal
+	88,  // 54: rpp.internal.v1.PartReport.violation:type_name -> rpp.v1.Violation
+	64,  // 55: rpp.internal.v1.Journal.entries:type_name -> rpp.internal.v1.JournalEntry
+	49,  // 56: rpp.internal.v1.Dropped.fence:type_name -> rpp.internal.v1.Fence
+	67,  // 57: rpp.internal.v1.LeaderMessage.welcome:type_name -> rpp.internal.v1.Welcome
+	69,  // 58: rpp.internal.v1.LeaderMessage.grant:type_name -> rpp.internal.v1.Grant
+	74,  // 59: rpp.internal.v1.LeaderMessage.revoke:type_name -> rpp.internal.v1.Revoke
+	75,  // 60: rpp.internal.v1.LeaderMessage.renewal:type_name -> rpp.internal.v1.Renewal
+	76,  // 61: rpp.internal.v1.LeaderMessage.taken:type_name -> rpp.internal.v1.Taken
+	51,  // 62: rpp.internal.v1.LeaderMessage.fragment:type_name -> rpp.internal.v1.Fragment
+	52,  // 63: rpp.internal.v1.LeaderMessage.fragment_ack:type_name -> rpp.internal.v1.FragmentAck
+	72,  // 64: rpp.internal.v1.LeaderMessage.regroup:type_name -> rpp.internal.v1.Regroup
+	68,  // 65: rpp.internal.v1.Welcome.directives:type_name -> rpp.internal.v1.Directive
+	49,  // 66: rpp.internal.v1.Directive.fence:type_name -> rpp.internal.v1.Fence
+	2,   // 67: rpp.internal.v1.Directive.order:type_name -> rpp.internal.v1.Order
+	49,  // 68: rpp.internal.v1.Directive.renewed:type_name -> rpp.internal.v1.Fence
+	49,  // 69: rpp.internal.v1.Grant.fence:type_name -> rpp.internal.v1.Fence
+	71,  // 70: rpp.internal.v1.Grant.crew:type_name -> rpp.internal.v1.Crew
+	70,  // 71: rpp.internal.v1.Grant.plan:type_name -> rpp.internal.v1.Plan
+	73,  // 72: rpp.internal.v1.Crew.seats:type_name -> rpp.internal.v1.Seat
+	49,  // 73: rpp.internal.v1.Regroup.fence:type_name -> rpp.internal.v1.Fence
+	73,  // 74: rpp.internal.v1.Regroup.seats:type_name -> rpp.internal.v1.Seat
+	49,  // 75: rpp.internal.v1.Seat.fence:type_name -> rpp.internal.v1.Fence
+	49,  // 76: rpp.internal.v1.Revoke.fence:type_name -> rpp.internal.v1.Fence
+	49,  // 77: rpp.internal.v1.Renewal.fences:type_name -> rpp.internal.v1.Fence
+	49,  // 78: rpp.internal.v1.Taken.fence:type_name -> rpp.internal.v1.Fence
+	7,   // 79: rpp.internal.v1.JoinService.Join:input_type -> rpp.internal.v1.JoinRequest
+	9,   // 80: rpp.internal.v1.PeerService.Renew:input_type -> rpp.internal.v1.RenewRequest
+	11,  // 81: rpp.internal.v1.PeerService.AdmitOperator:input_type -> rpp.internal.v1.AdmitOperatorRequest
+	13,  // 82: rpp.internal.v1.PeerService.RenewIssuer:input_type -> rpp.internal.v1.RenewIssuerRequest
+	15,  // 83: rpp.internal.v1.PeerService.OfferIssuer:input_type -> rpp.internal.v1.OfferIssuerRequest
+	18,  // 84: rpp.internal.v1.PeerService.ReadTrust:input_type -> rpp.internal.v1.ReadTrustRequest
+	20,  // 85: rpp.internal.v1.PeerService.ReadHistory:input_type -> rpp.internal.v1.ReadHistoryRequest
+	22,  // 86: rpp.internal.v1.PeerService.StoreWitness:input_type -> rpp.internal.v1.StoreWitnessRequest
+	24,  // 87: rpp.internal.v1.PeerService.StoreCircuit:input_type -> rpp.internal.v1.StoreCircuitRequest
+	26,  // 88: rpp.internal.v1.PeerService.Receipt:input_type -> rpp.internal.v1.ReceiptRequest
+	28,  // 89: rpp.internal.v1.PeerService.Chunk:input_type -> rpp.internal.v1.ChunkRequest
+	34,  // 90: rpp.internal.v1.PeerService.CountFiles:input_type -> rpp.internal.v1.CountFilesRequest
+	36,  // 91: rpp.internal.v1.PeerService.KeepFiles:input_type -> rpp.internal.v1.KeepFilesRequest
+	38,  // 92: rpp.internal.v1.PeerService.ReadIndex:input_type -> rpp.internal.v1.ReadIndexRequest
+	32,  // 93: rpp.internal.v1.PeerService.NoteFetched:input_type -> rpp.internal.v1.NoteFetchedRequest
+	30,  // 94: rpp.internal.v1.PeerService.GossipKey:input_type -> rpp.internal.v1.GossipKeyRequest
+	40,  // 95: rpp.internal.v1.PeerService.Report:input_type -> rpp.internal.v1.ReportRequest
+	5,   // 96: rpp.internal.v1.PeerService.Timeline:input_type -> rpp.internal.v1.TimelineRequest
+	89,  // 97: rpp.internal.v1.PeerService.TakeProfile:input_type -> rpp.v1.ProfileRequest
+	50,  // 98: rpp.internal.v1.WorkerService.Session:input_type -> rpp.internal.v1.WorkerMessage
+	3,   // 99: rpp.internal.v1.ShardService.Conduct:input_type -> rpp.internal.v1.Piece
+	8,   // 100: rpp.internal.v1.JoinService.Join:output_type -> rpp.internal.v1.JoinResponse
+	10,  // 101: rpp.internal.v1.PeerService.Renew:output_type -> rpp.internal.v1.RenewResponse
+	12,  // 102: rpp.internal.v1.PeerService.AdmitOperator:output_type -> rpp.internal.v1.AdmitOperatorResponse
+	14,  // 103: rpp.internal.v1.PeerService.RenewIssuer:output_type -> rpp.internal.v1.RenewIssuerResponse
+	16,  // 104: rpp.internal.v1.PeerService.OfferIssuer:output_type -> rpp.internal.v1.OfferIssuerResponse
+	19,  // 105: rpp.internal.v1.PeerService.ReadTrust:output_type -> rpp.internal.v1.ReadTrustResponse
+	21,  // 106: rpp.internal.v1.PeerService.ReadHistory:output_type -> rpp.internal.v1.ReadHistoryResponse
+	23,  // 107: rpp.internal.v1.PeerService.StoreWitness:output_type -> rpp.internal.v1.StoreWitnessResponse
+	25,  // 108: rpp.internal.v1.PeerService.StoreCircuit:output_type -> rpp.internal.v1.StoreCircuitResponse
+	27,  // 109: rpp.internal.v1.PeerService.Receipt:output_type -> rpp.internal.v1.ReceiptResponse
+	29,  // 110: rpp.internal.v1.PeerService.Chunk:output_type -> rpp.internal.v1.ChunkResponse
+	35,  // 111: rpp.internal.v1.PeerService.CountFiles:output_type -> rpp.internal.v1.CountFilesResponse
+	37,  // 112: rpp.internal.v1.PeerService.KeepFiles:output_type -> rpp.internal.v1.KeepFilesResponse
+	39,  // 113: rpp.internal.v1.PeerService.ReadIndex:output_type -> rpp.internal.v1.ReadIndexResponse
+	33,  // 114: rpp.internal.v1.PeerService.NoteFetched:output_type -> rpp.internal.v1.NoteFetchedResponse
+	31,  // 115: rpp.internal.v1.PeerService.GossipKey:output_type -> rpp.internal.v1.GossipKeyResponse
+	44,  // 116: rpp.internal.v1.PeerService.Report:output_type -> rpp.internal.v1.ReportResponse
+	6,   // 117: rpp.internal.v1.PeerService.Timeline:output_type -> rpp.internal.v1.TimelineResponse
+	90,  // 118: rpp.internal.v1.PeerService.TakeProfile:output_type -> rpp.v1.ProfileResponse
+	66,  // 119: rpp.internal.v1.WorkerService.Session:output_type -> rpp.internal.v1.LeaderMessage
+	3,   // 120: rpp.internal.v1.ShardService.Conduct:output_type -> rpp.internal.v1.Piece
+	100, // [100:121] is the sub-list for method output_type
+	79,  // [79:100] is the sub-list for method input_type
+	79,  // [79:79] is the sub-list for extension type_name
+	79,  // [79:79] is the sub-list for extension extendee
+	0,   // [0:79] is the sub-list for field type_name
 }
 
 func init() { file_rpp_internal_v1_internal_proto_init() }
@@ -6970,7 +7075,7 @@ func file_rpp_internal_v1_internal_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_internal_v1_internal_proto_rawDesc), len(file_rpp_internal_v1_internal_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   81,
+			NumMessages:   82,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

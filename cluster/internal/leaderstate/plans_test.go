@@ -6,7 +6,6 @@ import (
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 	"rpp-node/cluster/fsm"
-	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
 	"rpp-node/scheduler"
 )
@@ -19,11 +18,11 @@ func TestNewLeaderKeepsAJobThatFitsByItsThreads(t *testing.T) {
 		h.CommandVersion, h.FreesWitness, h.Devices[0].MemoryBytes = fsm.CommandVersion, true, 200
 		return r.open("a", "a", h)
 	}
-	s, model := small(), registered.ThreadModel{NormalBytes: 300, LeastBytes: 250, Normal: []int64{100}, Least: []int64{100}}
+	s, plans := small(), scheduler.Plans{{HostBytes: []uint64{200, 300}}}
 	if r.Admit(c, false) == nil {
-		t.Fatal("the job was admitted without its savings")
+		t.Fatal("the job was admitted without its plans")
 	}
-	r.NoteThreadModel(&c.Statement, model)
+	r.NotePlans(c, plans)
 	r.FitMemory(c, 250)
 	if err := r.Admit(c, false); err != nil || c.MemoryBytes != 300 {
 		t.Fatalf("the demand is %d: %v", c.MemoryBytes, err)
@@ -34,13 +33,13 @@ func TestNewLeaderKeepsAJobThatFitsByItsThreads(t *testing.T) {
 		t.Errorf("the worker is to reserve %d bytes", g.PeakBytes)
 	}
 
-	r.modelsThreads = true
+	r.listsPlans = true
 	r.elect()
-	r.ThreadsModelled(one(t, take[ModelThreads](r)), registered.ThreadModel{}, io.EOF)
+	r.PlansListed(one(t, take[ListPlans](r)), nil, io.EOF)
 	s = small(resident(g))
 	one(t, r.kept(s))
-	r.ThreadsModelled(one(t, take[ModelThreads](r)), model, nil)
-	if e := one(t, told[scheduler.SavingsKnown](r)); len(e.Jobs) != 1 || e.Jobs[0].Savings[0] != 100 {
+	r.PlansListed(one(t, take[ListPlans](r)), plans, nil)
+	if e := one(t, told[scheduler.PlansKnown](r)); len(e.Jobs) != 1 || len(e.Plans) != 1 {
 		t.Errorf("%+v", e)
 	}
 }
@@ -60,7 +59,7 @@ func registeredSubmission(t *testing.T) (*rig, *fsm.SubmitJob) {
 
 func TestGPUIsGrantedAJobByItsFootprint(t *testing.T) {
 	r, c := registeredSubmission(t)
-	r.NoteThreadModel(&c.Statement, registered.ThreadModel{NormalBytes: 300, Normal: []int64{0}, Least: []int64{0}, CardBytes: 150, TakeoverBytes: 100})
+	r.NotePlans(c, scheduler.Plans{{Use: scheduler.OnGPU, GPUBytes: 150, HostBytes: []uint64{400}}})
 	join := func(cardBytes, hostBytes uint64) *Session {
 		h := hello("a")
 		h.CommandVersion = fsm.CommandVersion

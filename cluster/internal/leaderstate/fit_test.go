@@ -1,0 +1,220 @@
+package leaderstate
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"log/slog"
+	"runtime/debug"
+	"testing"
+	"time"
+
+	"github.com/zeebo/blake3"
+
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/engine"
+	"rpp-node/prover/handover"
+	"rpp-node/prover/mask"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/merkle"
+	"rpp-node/prover/registered"
+	"rpp-node/prover/shapetest/plantest"
+	"rpp-node/prover/spec"
+	"rpp-node/prover/stark"
+)
+
+// workerOverheadBytes is the most that a worker needs beyond 'prove' and the witness. docs/internals/scheduling.md states it.
+const workerOverheadBytes = 64 << 20
+
+// Each device has only the least memory of 'prove', the witness and the overhead. The job passes the leader's admission,
+// the worker's check of the grant, and the device's own checks of the key and of the proof.
+func TestWorkerFitsWhateverProveFits(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
+	var most int64
+	keys := map[string]int{}
+	for _, c := range plantest.Cases(t) {
+		j := newFitJob(t, c)
+		local := c.Plans(driver.AnyKey).Least().Footprint.Peak + j.job.WitnessBytes
+		memory := local + workerOverheadBytes
+		books := j.worker(memory)
+		g, err := j.submit(books.Open().Hello.GetHello())
+		if err == nil {
+			err = j.begin(books, g, memory)
+		}
+		if err != nil {
+			t.Errorf("%+v, %d threads, %d MiB: %v", c.Copy, c.Workers, memory>>20, err)
+			continue
+		}
+		keys[driver.KeyKind(g.Plan.Key).Name()]++
+		most = max(most, driver.LeastBytes(j.plans, c.Workers)-local)
+	}
+	t.Logf("a worker needs at most %d MiB beyond 'prove' and the witness; the keys are %v", most>>20, keys)
+}
+
+// A worker of 0.7.0 makes the ordinary key whatever its grant says, so it needs the memory that 0.7.0 has predicted.
+func TestOlderWorkerGetsOnlyImpliedPlans(t *testing.T) {
+	refused := 0
+	for _, c := range plantest.Cases(t) {
+		j := newFitJob(t, c)
+		submitTo := func(memory int64) (*internalv1.Grant, error) {
+			h := j.worker(memory).Open().Hello.GetHello()
+			h.KnownPlans = nil
+			return j.submit(h)
+		}
+		if g, err := submitTo(driver.Mebibytes(j.job.FrugalBytes) << 20); err != nil || !g.Plan.Implied {
+			t.Errorf("%+v: with the recorded memory, the plan is %v (%v)", c.Copy, g.GetPlan(), err)
+		}
+		if g, err := submitTo(driver.LeastBytes(j.plans, c.Workers)); err != nil {
+			refused++
+		} else if !g.Plan.Implied {
+			t.Errorf("%+v: the plan is %v", c.Copy, g.Plan)
+		}
+	}
+	if refused == 0 {
+		t.Error("no case needs a key that an older worker lacks")
+	}
+}
+
+// fitJob is a stored job of a case. All its values and cells are zero.
+type fitJob struct {
+	plantest.Case
+	t             *testing.T
+	statementFile []byte
+	job           registered.Job
+	spec          *spec.Spec
+	plans         []driver.ClusterPlan
+}
+
+func newFitJob(t *testing.T, c plantest.Case) *fitJob {
+	j := &fitJob{Case: c, t: t, statementFile: definition.EncodeStatement(c.Statement())}
+	if c.Sys.HasPreprocessed() {
+		c.Sys.PrepCap = make([]merkle.Digest, 1) // No plan depends on the commitment.
+	}
+	j.prepare([32]byte{1})
+	j.plans = registered.Plans(c.Sys, j.spec.LogHeights, j.job.Record())
+	return j
+}
+
+func (j *fitJob) prepare(witnessDigest [32]byte) {
+	var err error
+	j.spec, j.job, err = registered.PrepareStored(j.Sys, "t", j.statementFile, witnessDigest)
+	if err != nil {
+		j.t.Fatalf("%+v: %v", j.Copy, err)
+	}
+}
+
+func (j *fitJob) worker(memory int64) *workerstate.Books {
+	books, err := workerstate.New(workerstate.Config{
+		Commands: fsm.CommandVersion, Log: slog.New(slog.DiscardHandler), Now: time.Now,
+		Devices: []workerstate.Info{{Name: "a/0", Kind: "cpu", Threads: j.Workers, MemoryBytes: memory}},
+	})
+	if err != nil {
+		j.t.Fatal(err)
+	}
+	return books
+}
+
+// submit takes the job through a new leader with one worker, in the steps of leader.Leader.Submit.
+func (j *fitJob) submit(h *internalv1.Hello) (*internalv1.Grant, error) {
+	r := newRig(j.t)
+	for _, v := range r.voters {
+		r.commit(&fsm.AnnounceVersion{NodeID: v, CommandVersion: fsm.CommandVersion})
+	}
+	r.commit(&fsm.Finalise{Version: fsm.CommandVersion})
+	r.commit(&fsm.SetCircuitPolicy{CircuitPolicy: fsm.CircuitPolicy{Enabled: true}})
+	r.commit(&fsm.PutCircuit{Tenant: "t", CircuitBlobs: fsm.CircuitBlobs{Fingerprint: j.spec.Fingerprint, BodyBytes: 10, Shards: 1}})
+	session := r.open("a", "a", h)
+
+	c := submission("t", "job")
+	c.VariantID = fsm.VariantID{Family: j.spec.Family, Variant: j.spec.Variant, Profile: j.spec.Profile, Hash: j.spec.Hash}
+	c.Spec, c.Fingerprint, c.WitnessDigest, c.WitnessBytes = j.spec.Encode(), j.spec.Fingerprint, j.spec.Witness, uint64(j.job.WitnessBytes)
+	c.Cells, c.MemoryBytes, c.Shape = j.job.Cost.Cells, uint64(j.job.Cost.PeakBytes), jobspec.ShapeOf(j.job.Split)
+	r.NotePlans(c, jobspec.SchedulerPlans(j.plans))
+	r.FitMemory(c, uint64(j.job.FrugalBytes))
+	if err := r.Admit(c, false); err != nil {
+		return nil, err
+	}
+	r.commit(c)
+	return r.granted(session), nil
+}
+
+// begin gives the grant to the worker, has a device make the key, and stops the proof once the device has admitted it.
+func (j *fitJob) begin(books *workerstate.Books, g *internalv1.Grant, memory int64) error {
+	part, err := accept(books, g)
+	if err != nil {
+		return err
+	}
+	cpu, values := device.NewCPU(j.Workers), make([]byte, definition.ValuesBytes(j.Sys))
+	if checksAtOnce := len(values) > 0 && !part.KeyKind().ReadsInPlace(); checksAtOnce {
+		j.Sys.PrepCap = nil
+		err = errors.Join(definition.ReadValues(bytes.NewReader(values), int64(len(values)), j.Sys), registered.CommitValues(j.Sys, cpu, 0))
+	}
+	if err != nil {
+		return err
+	}
+	room := func(need int64) error { return engine.CheckMemory(need, memory) }
+	key, err := registered.Load(definition.EncodeBody(j.Sys), values, part.KeyKind(), cpu, room, nil)
+	if err != nil {
+		return fmt.Errorf("the device refuses the key of %v: %w", g.Plan, err)
+	}
+	defer key.Release()
+
+	errAdmitted := errors.New("the attempt was admitted")
+	var stop error
+	options := engine.Options{
+		Device: cpu, MemoryLimit: memory, KeepMemory: true, Begin: func(stark.Stage) { stop = errAdmitted }, Stop: func() error { return stop },
+	}
+	witness := j.witness()
+	if witness.Handover != nil {
+		defer witness.Handover.Release()
+	}
+	if _, err := key.Make(j.spec, witness, options); !errors.Is(err, errAdmitted) {
+		return fmt.Errorf("the device refuses the proof with %v: %w", g.Plan, err)
+	}
+	return nil
+}
+
+// accept returns the part that the worker makes of a grant.
+func accept(books *workerstate.Books, g *internalv1.Grant) (*workerstate.Part, error) {
+	welcome := &internalv1.LeaderMessage_Welcome{Welcome: &internalv1.Welcome{HeartbeatMs: 1000, LeaseMs: 10_000}}
+	err := errors.Join(
+		books.Welcome(books.Open(), &internalv1.LeaderMessage{Of: welcome}),
+		books.Receive(books.Read(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}})),
+	)
+	if err != nil || len(books.Parts()) != 1 {
+		return nil, errors.Join(err, fmt.Errorf("the worker declines the grant: %v", books.Effects()))
+	}
+	return books.Parts()[0], nil
+}
+
+// witness returns the witness as a worker passes it to its device, and prepares the spec for it.
+func (j *fitJob) witness() registered.Witness {
+	var traces bytes.Buffer
+	if err := definition.WriteTraces(&traces, []matrix.Matrix{matrix.New(1<<j.LogRows, j.Width)}); err != nil {
+		j.t.Fatal(err)
+	}
+	pieces, err := registered.WitnessPieces(j.Sys, j.statementFile, traces.Bytes(), new([mask.SeedBytes]byte))
+	if err != nil {
+		j.t.Fatal(err)
+	}
+	witness := bytes.Join(pieces, nil)
+	j.prepare(blake3.Sum256(witness))
+	if len(witness) <= registered.MaxInlineBytes {
+		return registered.Witness{Bytes: witness, Checked: true}
+	}
+	return registered.Witness{Handover: handover.New(witness, heapFile{})}
+}
+
+// heapFile stands in for the memory file of a large witness.
+type heapFile struct{}
+
+func (heapFile) Claim() error    { return nil }
+func (heapFile) Free(_, _ int64) {}
+func (heapFile) Settle()         {}
+func (heapFile) FreesLate() bool { return false }

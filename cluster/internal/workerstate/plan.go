@@ -1,0 +1,32 @@
+package workerstate
+
+import (
+	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/prover/driver"
+)
+
+// knownPlans is Hello.known_plans.
+func knownPlans() *internalv1.Plan {
+	return &internalv1.Plan{Key: uint32(driver.AnyKey), Mode: uint32(driver.AnyMode)}
+}
+
+// named reports whether a grant's plan differs from what a device would do without it.
+func named(plan *internalv1.Plan) bool { return plan != nil && !plan.Implied }
+
+// knows reports whether this release can follow a grant's plan.
+func knows(plan *internalv1.Plan) bool {
+	if !named(plan) {
+		return true
+	}
+	knownKey := plan.Key&^uint32(driver.AnyKey) == 0 && driver.KeyKind(plan.Key).Name() != ""
+	return knownKey && plan.Mode&^uint32(driver.AnyMode) == 0
+}
+
+// KeyKind is the kind of key that the part's device needs, or 0 for the kind that the circuit implies. An implied plan and
+// a grant without a plan thus share one cached key.
+func (p *Part) KeyKind() driver.KeyKind {
+	if !named(p.plan) {
+		return 0
+	}
+	return driver.KeyKind(p.plan.Key)
+}

@@ -1,0 +1,46 @@
+package jobspec
+
+import (
+	"sync"
+
+	"rpp-node/prover/aggregate/aggregatejob"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/family"
+	"rpp-node/prover/spec"
+	"rpp-node/scheduler"
+)
+
+// BuiltInPlanner predicts the jobs of families, and lists the plans of those jobs and of the nodes of aggregates. The zero
+// value is ready, and it is safe for concurrent use.
+type BuiltInPlanner struct {
+	family.Predictor
+	lists sync.Map // from a builtInCircuit to its scheduler.Plans
+}
+
+// builtInCircuit is all that the plans of a built-in job depend on.
+type builtInCircuit struct{ family, variant, profile, hash string }
+
+// Plans returns the list of a job that is not registered. It is nil for an import, which makes no proof.
+func (p *BuiltInPlanner) Plans(sp *spec.Spec) (scheduler.Plans, error) {
+	name := builtInCircuit{sp.Family, sp.Variant, sp.Profile, sp.Hash}
+	if list, known := p.lists.Load(name); known {
+		return list.(scheduler.Plans), nil
+	}
+	shapeOf := p.Shape
+	switch KindOf(sp).Key {
+	case NoKey:
+		return nil, nil
+	case CompiledKey:
+		shapeOf = aggregatejob.Shape
+	}
+	shape, err := shapeOf(sp, 1)
+	if err != nil {
+		return nil, err
+	}
+	workload := driver.Workload{Splits: KindOf(sp).Splittable, Shape: func(workers int, _ driver.KeyKind) driver.Shape {
+		shape.Workers = workers
+		return shape
+	}}
+	list, _ := p.lists.LoadOrStore(name, SchedulerPlans(workload.Plans()))
+	return list.(scheduler.Plans), nil
+}

@@ -1,0 +1,32 @@
+package verify
+
+import (
+	"context"
+
+	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/jobspec"
+	"rpp-node/prover/spec"
+	"rpp-node/scheduler"
+)
+
+// ListPlans computes the plans of an accepted job. For a registered circuit, it takes a turn like a verification.
+func (c *Catalog) ListPlans(ctx context.Context, j *fsm.Job) (scheduler.Plans, error) {
+	sp, err := spec.Decode(j.Spec)
+	if err != nil {
+		return nil, err
+	}
+	if jobspec.KindOf(sp).Key != jobspec.RegisteredKey {
+		plans, _ := c.builtIn.Plans(sp) // A circuit that this release does not know keeps its record.
+		return plans, nil
+	}
+	done, err := c.RegisteredSlots.Acquire(ctx, j.Owner())
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	sys, err := c.Systems.System(ctx, j.Fingerprint)
+	if err != nil {
+		return nil, err
+	}
+	return jobspec.SchedulerPlans(sys.ClusterPlans(sp.LogHeights, jobspec.RecordOf(j))), nil
+}

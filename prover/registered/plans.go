@@ -1,0 +1,43 @@
+package registered
+
+import (
+	"rpp-node/prover/definition"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/driver/admission"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// Plans lists the plans of a job from what the log records of it. The heights must be those of a prepared job.
+func Plans(s *system.System, logHeights []int, r Record) []driver.ClusterPlan {
+	in := &outline{statement: &verifier.Statement{LogHeights: logHeights}, witnessBytes: r.WitnessBytes}
+	other := overheadOf(s, in)
+	whole, member := statementBytes(s, in, other, r)
+	other.fixed += whole
+	loading := loadingOf(s, len(definition.EncodeBody(s)))
+	return driver.Workload{
+		Shape: func(workers int, key driver.KeyKind) driver.Shape {
+			shape := shapeOf(s, in, workers, key)
+			shape.OtherBytes += other.bytes(workers)
+			return shape
+		},
+		LoadBytes:  loading.bytes,
+		SpareBytes: func(f stark.Footprint) int64 { return admission.KeptPeak(f) - f.Peak + previousBytes(r.WitnessBytes) },
+		GPUBytes:   gpuBytes(s, logHeights),
+		Splits:     r.SeatBytes > 0, MemberBytes: member - whole,
+	}.Plans()
+}
+
+// statementBytes bounds the memory that a job's statement adds to a whole proof and to a member of a split. The log does not
+// have the statement, but each recorded figure exceeds the same prediction without a statement by at least that memory. A
+// member needs no less for the statement than a whole proof. The bounds are exact for a record of frugal mode.
+func statementBytes(s *system.System, bare *outline, o overhead, r Record) (whole, member int64) {
+	_, least := plannedBytes(s, bare, o)
+	whole = max(r.MemoryBytes-least, 0) // An older release may have predicted less.
+	member = max(r.SeatBytes-splitOf(s, bare, o).SeatBytes, 0)
+	if r.SeatBytes > 0 {
+		whole = min(whole, member)
+	}
+	return whole, member
+}

@@ -1,0 +1,73 @@
+package registered
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/field"
+	"rpp-node/prover/system"
+	"rpp-node/prover/verifier"
+)
+
+// deviceBytes is what a device predicts for itself under a plan. It knows the statement.
+func deviceBytes(s *system.System, in *outline, p *driver.ClusterPlan, threads int) int64 {
+	shape := shapeOf(s, in, threads, p.Key)
+	shape.OtherBytes += overheadOf(s, in).bytes(threads)
+	m := p.Mode
+	if m.Split {
+		m.LogShards = driver.MaxLogShards
+	}
+	if m.Split && m.Frugal {
+		m.Blocks = 1
+	}
+	return shape.Footprint(m).Peak
+}
+
+// The log has neither the statement nor the mode of its figure. Every record of a job must still give plans that cover the
+// device's own prediction, and a record of frugal mode must give exactly that prediction.
+func TestPlansOfARecordCoverTheDevice(t *testing.T) {
+	random := rand.New(rand.NewPCG(57, 1))
+	for range 40 {
+		sc := newScene(6)
+		if random.IntN(3) == 0 {
+			sc.hide()
+		}
+		sc.tables[0].Width, sc.fri.LogBlowup = 2+random.IntN(1<<random.IntN(11)), 2+random.IntN(3)
+		s, heights := sc.system(), []int{8 + random.IntN(12)}
+		periodic := air.Periodic{{make([]field.Elem, 1<<random.IntN(heights[0]))}}
+		in := &outline{make([]byte, random.IntN(1<<20)), &verifier.Statement{LogHeights: heights, Periodic: periodic}, random.Int64N(1 << 28)}
+		normal, frugal := plannedBytes(s, in, overheadOf(s, in))
+		seat := splitOf(s, in, overheadOf(s, in)).SeatBytes
+		for _, r := range []Record{{in.witnessBytes, frugal, seat}, {in.witnessBytes, normal, seat}, {in.witnessBytes, normal, 0}} {
+			plans := Plans(s, heights, r)
+			for _, threads := range []int{1, 2, 7, 32} {
+				for _, p := range plans {
+					planned, need := p.BytesWith(threads)+p.AllBlocksBytes, deviceBytes(s, in, &p, threads)
+					loose := r.MemoryBytes == frugal && p.Mode == driver.Mode{Frugal: true} && planned != driver.Mebibytes(need)<<20
+					if planned < need || loose {
+						t.Fatalf("%+v, %+v, %d threads: %d bytes are planned, and %d are needed", r, p.Mode, threads, planned, need)
+					}
+				}
+				if least := driver.LeastBytes(plans, threads); least > driver.Mebibytes(r.MemoryBytes)<<20 {
+					t.Fatalf("%+v, %d threads: the least plan needs %d bytes, which would strand an accepted job", r, threads, least)
+				}
+			}
+		}
+	}
+}
+
+func TestPlanOfAGPUHasItsExtension(t *testing.T) {
+	for _, width := range []int{2, 100, 2000} {
+		sc := newScene(6)
+		sc.tables[0].Width = width
+		s := sc.system()
+		plans := Plans(s, []int{20}, Record{})
+		p := plans[slices.IndexFunc(plans, func(p driver.ClusterPlan) bool { return p.Mode.GPU })]
+		if extension := int64(field.WordBytes*width) << (20 + s.FRI.LogBlowup); p.GPUBytes < extension {
+			t.Errorf("%d columns: %d bytes of the GPU for an extension of %d", width, p.GPUBytes, extension)
+		}
+	}
+}

@@ -1,0 +1,169 @@
+package scheduler
+
+// Each member of a group has its own plan. Members can have different keys, and a group's workers all run one build.
+
+// sharingCellsPerThread is the serial work of the steps with which a group shares the making of a key.
+const sharingCellsPerThread = 5e4
+
+// memberShape is the job's shape with the memory that a member with that plan needs on the device.
+func (j *Job) memberShape(p *Plan, d *device) Shape {
+	h := p.MemberShape(j.Shape, d.threads)
+	if !d.worker.keepsWitness || j.witnessBytes() == 0 {
+		return h
+	}
+	h.SeatBytes += j.keptWitnessBytes()
+	if !d.worker.link.grows {
+		// An older release also reserves more for the constants of transforms, for the quotient and for the Merkle trees.
+		const mostConstantsBytes = 80 << 20
+		h.SeatBytes += min(5*h.WireBytes*uint64(h.Blocks), mostConstantsBytes) + 4*h.WireBytes
+		h.BlockBytes += h.BlockBytes / 4
+	}
+	return h
+}
+
+// MemberShape returns a job's shape with the memory of a plan for AsMember. Its SeatBytes include so many threads.
+func (p *Plan) MemberShape(h Shape, threads int) Shape {
+	h.SeatBytes, h.BlockBytes, h.ThreadBytes = p.bytesWith(max(threads, 1)), p.BlockBytes, 0
+	return h
+}
+
+// allBlocksBytes is the memory of a member with all blocks. GPUs and older releases leave room for an overload even then.
+func (j *Job) allBlocksBytes(p *Plan, d *device) uint64 {
+	h := j.memberShape(p, d)
+	if !d.worker.link.grows || d.gpu {
+		return h.Bytes(h.Blocks, 1)
+	}
+	return h.SeatBytes + p.AllBlocksBytes
+}
+
+// roomWith is the number of the job's blocks that fit the device's memory under a plan.
+func (j *Job) roomWith(p *Plan, d *device) int {
+	if j.allBlocksBytes(p, d) <= d.memory {
+		return j.Shape.Blocks
+	}
+	hostBytes := d.memory
+	if d.gpu {
+		hostBytes = j.placeOn(d).hostBytes
+	}
+	return j.memberShape(p, d).Room(hostBytes, 1)
+}
+
+// mayJoinWith reports whether the device can follow a plan as a member. A GPU keeps the key with which it fits the job.
+func (j *Job) mayJoinWith(p *Plan, d *device) bool {
+	if p.Use != AsMember || !d.knows(p) {
+		return false
+	}
+	if !d.gpu || p.Name.Key == 0 {
+		return true
+	}
+	if whole := j.placeOn(d).plan; whole.Use == OnGPU {
+		return p.Name.Key == whole.Name.Key
+	}
+	return p.Name.Implied
+}
+
+// roomOn is the most blocks of the job that fit the device's memory under any plan.
+func (j *Job) roomOn(d *device) (most int) {
+	for i := range j.plans {
+		if p := &j.plans[i]; j.mayJoinWith(p, d) {
+			most = max(most, j.roomWith(p, d))
+		}
+	}
+	return most
+}
+
+// memberPlan is the plan that the grant of a member names. It always has the room of roomOn, on which the group relies.
+// Among such plans, a key that the device has is best. Otherwise a member with partners shares the making of the key.
+func (j *job) memberPlan(d *device, alone bool) *Plan {
+	rank := func(p *Plan) int {
+		sharingPays := p.SharesKey && float64(p.KeyCells) > sharingCellsPerThread*float64(min(d.threads, threadsMax))
+		switch {
+		case d.hasKey(j, p) && !(alone && p.SharesKey): // A device that works alone has only a part of a shared key.
+			return 2
+		case sharingPays && !alone:
+			return 1
+		}
+		return 0
+	}
+	var best *Plan
+	room := j.roomOn(d)
+	for i := range j.plans {
+		p := &j.plans[i]
+		if j.mayJoinWith(p, d) && j.roomWith(p, d) == room && (best == nil || rank(p) > rank(best)) {
+			best = p
+		}
+	}
+	if best == nil {
+		return j.plans.first(AsMember)
+	}
+	return best
+}
+
+// leastMemberBytes is the least memory in which the device holds so many blocks.
+func (j *Job) leastMemberBytes(d *device, blocks int) uint64 {
+	least := j.memberShape(j.plans.first(AsMember), d).Bytes(blocks, 1)
+	for i := range j.plans {
+		if p := &j.plans[i]; j.mayJoinWith(p, d) {
+			least = min(least, j.memberShape(p, d).Bytes(blocks, 1))
+		}
+	}
+	return least
+}
+
+// frugalPlan returns the first plan with which the device can coordinate the job in frugal mode, and its memory. If none
+// fits, it returns the plan that needs least. The plan is nil if the job has none.
+func (j *Job) frugalPlan(d *device) (plan *Plan, bytes uint64) {
+	for i := range j.plans {
+		p := &j.plans[i]
+		if p.Use != AsFrugalCoordinator || !d.knows(p) {
+			continue
+		}
+		// The device begins in frugal mode only if it could also finish without a group.
+		need := max(j.memberShape(p, d).SeatBytes, j.leastBytesWithKey(p.Name.Key, d))
+		if plan == nil || need < bytes {
+			plan, bytes = p, need
+		}
+		if need <= d.memory {
+			break
+		}
+	}
+	return plan, bytes
+}
+
+// leastBytesWithKey is the least memory of a whole proof with one kind of key, or 0 if the list has no such plan.
+func (j *Job) leastBytesWithKey(key uint32, d *device) (least uint64) {
+	for i := range j.plans {
+		if p := &j.plans[i]; p.Use == OnCPU && p.Name.Key == key {
+			least = j.hostBytesOn(p, d) // A later plan needs less.
+		}
+	}
+	return least
+}
+
+// opensFrugally reports whether other devices can join a frugal proof of the job on this device.
+func (d *device) opensFrugally(j *job) bool {
+	plan, bytes := j.frugalPlan(d)
+	return d.worker.link.growsFrugally && !d.gpu && plan != nil && bytes <= d.memory
+}
+
+// planOf returns the plan for a new lease in a role.
+func (j *job) planOf(d *device, as role) *Plan {
+	if as.roster == nil {
+		return j.wholePlan(d)
+	}
+	if plan, _ := j.frugalPlan(d); plan != nil && as.frugal() {
+		return plan
+	}
+	return j.memberPlan(d, as.function == asWhole)
+}
+
+// frugal reports whether the lease is that of a frugal coordinator. Helpers and successors are never frugal.
+func (r *role) frugal() bool { return r.roster != nil && r.roster.frugal && r.function != asHelper }
+
+// room is the number of blocks that a member of a group can own without an overload.
+func (l *lease) room() int {
+	if l.frugal() {
+		return l.job.Shape.Blocks
+	}
+	return l.device.room(l.job)
+}
