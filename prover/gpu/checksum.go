@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
@@ -38,26 +39,74 @@ func checksumPoint(x *field.Ext, s *sequence) (z field.E) {
 	return z
 }
 
-// hostChecksum computes a checksum on the CPU.
+// hostChecksum computes the checksum of a matrix on the CPU.
 func (r *run) hostChecksum(m matrix.Matrix) checksum {
-	const blockLines = 512
-	x, f := r.x, r.x.Base
-	count, words := lines(m.Height(), m.Width)
-	total := x.NewRowSum(words, 1)
-	var merging sync.Mutex
-	parallel.Blocks(r.workers().For, count, blockLines, func(start, end int) {
-		n := min(count, blockLines)
-		part, points, weights := x.NewRowSum(words, 1), make([]field.Elem, n), make([]field.E, n)
-		for from := start; from < end; from += n {
-			f.CosetReversed(points, f.Generator(), ntt.Log(count), from)
-			x.InverseDifferences(weights, r.checkPoint, points)
-			part.Add(m.Values[from*words:], words, [][]field.E{weights})
+	sum := r.newSummer(m.Height(), m.Width)
+	sum.add(0, sum.lines, func(from, to int) []field.Elem { return m.Values[from:to] })
+	return sum.total()
+}
+
+// pieceWords bounds the cells that a worker adds at a time, unless a few lines are longer. They fit its second-level cache.
+const pieceWords = 1 << 16
+
+// summer computes a checksum on the host's workers.
+type summer struct {
+	x            *field.Ext
+	point        field.E
+	workers      device.Device
+	lines, words int // as the function lines returns them
+
+	mu    sync.Mutex
+	parts []*field.RowSum // guarded by mu; those that no worker is using
+}
+
+func (r *run) newSummer(height, width int) *summer {
+	s := &summer{x: r.x, point: r.checkPoint, workers: r.workers()}
+	s.lines, s.words = lines(height, width)
+	return s
+}
+
+// add adds a power of two of lines, from a multiple of their number on. It calls cells concurrently for the numbers of the
+// cells of each piece, and reads the result at once.
+func (s *summer) add(first, count int, cells func(from, to int) []field.Elem) {
+	const leastLines = 8 // that a RowSum adds at full speed
+	f, n := s.x.Base, min(count, 1<<floorLog(max(pieceWords/s.words, leastLines)))
+	parallel.Blocks(s.workers.For, count, n, func(start, end int) {
+		part, points, weights := s.take(), make([]field.Elem, n), make([]field.E, n)
+		defer s.put(part)
+		for from := first + start; from < first+end; from += n {
+			f.CosetReversed(points, f.Generator(), ntt.Log(s.lines), from)
+			s.x.InverseDifferences(weights, s.point, points)
+			part.Add(cells(from*s.words, (from+n)*s.words), s.words, [][]field.E{weights})
 		}
-		merging.Lock()
-		defer merging.Unlock()
-		total.Merge(part)
 	})
-	return total.Sum(0)
+}
+
+// take returns a partial sum for one worker.
+func (s *summer) take() *field.RowSum {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.parts) == 0 {
+		return s.x.NewRowSum(s.words, 1)
+	}
+	part := s.parts[len(s.parts)-1]
+	s.parts = s.parts[:len(s.parts)-1]
+	return part
+}
+
+func (s *summer) put(part *field.RowSum) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.parts = append(s.parts, part)
+}
+
+// total returns the checksum of the lines that have been added.
+func (s *summer) total() checksum {
+	sum := s.take()
+	for _, part := range s.parts {
+		sum.Merge(part)
+	}
+	return sum.Sum(0)
 }
 
 // columns returns the part of the checksum of a matrix of that width that depends on the columns [from, to).

@@ -1,19 +1,20 @@
 package gpu
 
 import (
+	"slices"
+
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/source"
-	"rpp-node/prover/internal/parallel"
+	"rpp-node/prover/gpusize"
 	"rpp-node/prover/mask"
-	"rpp-node/prover/matrix"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 
 // The masks and salts of a hiding proof (docs/internals/protocol.md, "Hiding"). The host derives them and uploads
-// them like traces, so the key of the masks never reaches the GPU. hiding_check.go checks that they take effect.
+// them, so the key of the masks never reaches the GPU. hiding_check.go checks that they take effect.
 
 // workers are those of the host.
 func (r *run) workers() device.Device {
@@ -23,45 +24,54 @@ func (r *run) workers() device.Device {
 	return r.host
 }
 
-// shipMask fills a view with the beginning of a stream of masks, whose rows are in natural order.
-func (r *run) shipMask(v view, purpose mask.Purpose, k system.RoundKind, mat int) {
-	m := r.job.Mask(r.workers(), purpose, k, mat, v.height, v.width)
-	r.shipped[maskKey{purpose, k, mat}] = r.shipRandom(m, ntt.Natural, v)
+// masksOf returns the masks of a matrix of a commitment, whose extension is v. The matrix has twice the rows of its table.
+// Unless it is a random polynomial, the first half is for the table's own values and the random columns.
+func (r *run) masksOf(v view, k system.RoundKind, mat int) randomColumns {
+	if !r.job.Sys.Hides() || k == system.Preprocessed {
+		return randomColumns{}
+	}
+	c := randomColumns{columns: v, rows: 1 << r.job.Round(k).Mats[mat].LogHeight}
+	drawn := func(p mask.Purpose, to view, in ntt.Order) randomMatrix {
+		return randomMatrix{to: to, in: in, stream: mask.Stream{Purpose: p, Commitment: uint8(k), Index: mat}}
+	}
+	low, high := v.rows(0, c.rows/2), v.rows(c.rows/2, c.rows)
+	columns := drawn(mask.Columns, low.columns(v.width-r.job.Sys.RandomColumns(k), v.width), ntt.Natural)
+	switch k {
+	case system.Random:
+		c.mats = []randomMatrix{drawn(mask.Polynomial, v.rows(0, c.rows), ntt.Natural)}
+	case system.Quotient:
+		c.mats = []randomMatrix{columns}
+		if !r.isLastChunk(mat) { // the coefficients keep their order
+			c.mats = append(c.mats, drawn(mask.Quotient, high, ntt.Reversed))
+		}
+	default: // a random row follows each row, and committed order puts those in the second half
+		c.mats = []randomMatrix{columns, drawn(mask.Rows, high, ntt.Natural)}
+	}
+	return c
 }
 
-// shipRandom is ship for masks or salts. It puts the matrix back, and returns its checksum.
-func (r *run) shipRandom(m matrix.Matrix, in ntt.Order, v view) checksum {
-	defer m.Put()
-	r.ship(m, in, v)
-	return r.hostChecksum(m)
+// saltsOf returns the salts that follow a matrix of a commitment, whose extension is v.
+func (r *run) saltsOf(v view, k system.RoundKind, mat int) randomColumns {
+	salt := gpusize.SaltOf(r.job, k)
+	if salt == 0 {
+		return randomColumns{}
+	}
+	return saltColumns(v.columns(v.width, v.width+salt), mask.Stream{Purpose: mask.Salts, Commitment: uint8(k), Index: mat}, 0)
 }
 
-// mask completes the values of a matrix of a hiding proof, which has twice the rows of its table. Unless it is
-// a random polynomial, the first half of v's rows is for the table's own values and the random columns. A chunk of the
-// quotient must have its own values already.
-func (r *run) mask(v view, k system.RoundKind, mat int) {
-	n := v.height / 2
-	if k == system.Random {
-		r.shipMask(v, mask.Polynomial, k, mat)
-		return
-	}
-	r.shipMask(v.rows(0, n).columns(v.width-r.job.Sys.RandomColumns(k), v.width), mask.Columns, k, mat)
-	if k == system.Quotient {
-		r.maskChunk(v, mat)
-	} else { // a random row follows each row, and committed order puts those in the second half
-		r.shipMask(v.rows(n, 2*n), mask.Rows, k, mat)
-	}
+// saltColumns returns whole columns that hold a stream of salts from the given row on.
+func saltColumns(v view, s mask.Stream, first int) randomColumns {
+	salts := randomMatrix{to: v, in: ntt.Reversed, stream: s, first: first * v.width}
+	return randomColumns{columns: v, rows: v.height, mats: []randomMatrix{salts}}
 }
 
 // maskChunk turns a chunk q, which has its values on a coset s·H of N points, into q + ((X/s)^N - 1)·t for a
 // random polynomial t. That leaves the values on s·H as they are. On the other N points, it subtracts 2·t.
 func (r *run) maskChunk(v view, mat int) {
 	j, f, n := r.job, r.x.Base, v.height/2
-	m := &j.Round(system.Quotient).Mats[mat]
-	r.extend(v, j.LogHeights[m.Table], f.One())
-	coefficients, t := r.chunkMask(m, mat, n), r.newColumns(n, v.width)
+	m, t := &j.Round(system.Quotient).Mats[mat], r.chunkMask(v.rows(n, 2*n), mat)
 	defer r.free(t.buffer)
-	r.shipped[maskKey{mask.Quotient, system.Quotient, mat}] = r.shipRandom(coefficients, ntt.Reversed, t) // which keeps their order
+	r.extend(v, j.LogHeights[m.Table], f.One())
 	r.evaluateCoefficients(t, f.Mul(r.chunkShift(m), f.Root(m.LogHeight)))
 	r.launch(source.Mask.For(r.x), "subtractTwice", n, v.width, v.rows(n, 2*n), t)
 }
@@ -72,40 +82,54 @@ func (r *run) chunkShift(m *system.Mat) field.Elem {
 	return f.Mul(f.Generator(), f.Exp(f.Root(r.job.LogQuotient(m.Table)), uint64(m.Chunk)))
 }
 
-// chunkMask returns the coefficients of a chunk's polynomial t. That of a table's last chunk is the negated sum
-// of the others, so that the masks cancel in the quotient. The caller puts the result back.
-func (r *run) chunkMask(m *system.Mat, mat, n int) matrix.Matrix {
-	draw := func(mat int) matrix.Matrix {
-		return r.job.Mask(r.workers(), mask.Quotient, system.Quotient, mat, n, m.Width)
-	}
-	if m.Chunk < 1<<r.job.Sys.Layout.Tables[m.Table].LogChunks-1 {
-		return draw(mat)
-	}
-	sum := matrix.GetZero(n, m.Width)
-	for other := mat - m.Chunk; other < mat; other++ {
-		t := draw(other)
-		parallel.Blocks(r.workers().For, len(sum.Values), copyWords, func(from, to int) {
-			r.x.Base.SubVec(sum.Values[from:to], sum.Values[from:to], t.Values[from:to])
-		})
-		t.Put()
-	}
-	return sum
+func (r *run) isLastChunk(mat int) bool {
+	m := &r.job.Round(system.Quotient).Mats[mat]
+	return m.Chunk == 1<<r.job.Sys.Layout.Tables[m.Table].LogChunks-1
 }
 
-// salt fills a view with the salts of one matrix of a tree from the given row on, and returns their checksum.
-func (r *run) salt(v view, id shard.TreeID, mat, first int) checksum {
-	return r.shipRandom(r.job.SaltRows(r.workers(), id, mat, first, v.height), ntt.Reversed, v)
+// chunkMask returns a new matrix with the coefficients of a chunk's polynomial t, which lie in the view placed. That of a
+// table's last chunk is instead the negated sum of the others, so that the masks cancel in the quotient. It must be called
+// for a table's chunks in order.
+func (r *run) chunkMask(placed view, mat int) view {
+	if r.isLastChunk(mat) {
+		return r.lastChunkMask
+	}
+	if r.job.Round(system.Quotient).Mats[mat].Chunk == 0 {
+		r.lastChunkMask = r.newColumns(placed.height, placed.width)
+		r.wipe(r.lastChunkMask)
+	}
+	t := r.newColumns(placed.height, placed.width)
+	r.arrange(t, placed, 0)
+	r.launch(source.Mask.For(r.x), "subtract", t.height, t.width, r.lastChunkMask, t)
+	return t
+}
+
+// chunkChecksum returns the checksum of a chunk's polynomial t, which the caller may change. For a table's last chunk, it
+// follows from the host's checksums of the other chunks, because a checksum is linear.
+func (r *run) chunkChecksum(mat int) checksum {
+	shipped := func(mat int) checksum { return r.shipped[maskKey{mask.Quotient, system.Quotient, mat}] }
+	if !r.isLastChunk(mat) {
+		return slices.Clone(shipped(mat))
+	}
+	sum := make(checksum, len(shipped(mat-1)))
+	for other := mat - r.job.Round(system.Quotient).Mats[mat].Chunk; other < mat; other++ {
+		r.x.ScaleAddVec(sum, r.x.Neg(r.x.One()), shipped(other))
+	}
+	return sum
 }
 
 // saltedRows returns a copy of a range's rows of a codeword, each followed by its salt. The caller hashes
 // the copy and then calls done, which checks and frees it.
 func (r *run) saltedRows(rows view, id shard.TreeID, shards shardRange) (v view, done func()) {
 	v = r.newColumns(rows.height, rows.width+r.job.Trees(id).Salt)
+	r.fenceIfBusy(v.buffer)
+	stream := mask.Stream{Purpose: mask.Salts, Commitment: mask.Folding, Index: id.Index}
+	salts := saltColumns(v.columns(rows.width, v.width), stream, shards.from*rows.height/shards.count())
 	r.arrange(v, rows, 0)
-	salts := v.columns(rows.width, v.width)
-	shipped := r.salt(salts, id, 0, shards.from*rows.height/shards.count())
+	shipped := r.uploadRandom(salts)[0]
+	r.placeRandom(salts)
 	return v, func() {
-		r.expect("the salts of a FRI codeword", salts, ntt.Reversed, shipped)
+		r.expect("the salts of a FRI codeword", salts.columns, ntt.Reversed, shipped)
 		_, words := lines(rows.height, rows.width)
 		r.expect("the values of a FRI codeword", v.columns(0, rows.width), ntt.Reversed, r.deviceChecksum(rows, ntt.Reversed, words))
 		r.free(v.buffer)

@@ -103,7 +103,7 @@ func (r *run) checkBand(v view, left int, k system.RoundKind, mat int, trace che
 	// The upper N coefficients of q + ((X/s)^N - 1)·t are those of t/s^N.
 	r.extend(v, m.LogHeight, f.Inv(first))
 	r.interpolate(v)
-	want, scale := slices.Clone(shipped(mask.Quotient)), f.Mul(f.FromUint(uint64(v.height)), f.Inv(f.Exp(first, uint64(n))))
+	want, scale := r.chunkChecksum(mat), f.Mul(f.FromUint(uint64(v.height)), f.Inv(f.Exp(first, uint64(n))))
 	r.x.ScaleVec(want, r.x.FromBase(scale), want)
 	expect("quotient masks", high, 0, m.Width, ntt.Reversed, want)
 }

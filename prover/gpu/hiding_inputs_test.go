@@ -95,16 +95,10 @@ func (c *blankCard) commit(masks oneMask) *run {
 	d.stripWords = 1 // The trace is checked in two bands.
 	r := d.begin(c.Job, []matrix.Matrix{c.trace})
 	for _, round := range c.Rounds {
-		made := &commitment{}
-		r.commitments[round.Kind] = made
-		for mat, m := range round.Mats {
-			v := r.newColumns(1<<c.LDELog(&m), m.Width+gpusize.SaltOf(c.Job, round.Kind))
-			made.mats = append(made.mats, v)
-			if round.Kind != system.Preprocessed {
-				r.mask(v.rows(0, 1<<m.LogHeight).columns(0, m.Width), round.Kind, mat)
-				r.shipped[maskKey{mask.Salts, round.Kind, mat}] = r.salt(v.columns(m.Width, v.width), shard.TreeID{Round: round.Kind}, mat, 0)
-			}
+		if round.Kind != system.Preprocessed {
+			r.deriveAhead(round.Kind)
 		}
+		r.commitments[round.Kind] = r.allocate(round.Kind)
 	}
 	return r
 }

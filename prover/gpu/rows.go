@@ -1,12 +1,12 @@
 package gpu
 
 import (
+	"math/bits"
+
 	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpusize"
-	"rpp-node/prover/mask"
 	"rpp-node/prover/merkle/tree"
 	"rpp-node/prover/ntt"
-	"rpp-node/prover/shard"
 	"rpp-node/prover/shard/divided"
 	"rpp-node/prover/system"
 )
@@ -25,10 +25,32 @@ func (r *run) commitment(k system.RoundKind) *commitment {
 	if c := r.commitments[k]; c != nil {
 		return c
 	}
-	j, round := r.job, r.job.Round(k)
-	if round == nil {
+	if r.job.Round(k) == nil {
 		return new(commitment)
 	}
+	c := r.allocate(k)
+	for mat, v := range c.mats {
+		if v.width == 0 {
+			continue
+		}
+		masks, salts := r.masksOf(v, k, mat), r.saltsOf(v, k, mat)
+		r.uploadOnce(masks, k, mat)
+		r.placeRandom(masks)
+		r.fill(v, k, mat)
+		r.uploadOnce(salts, k, mat) // while the GPU extends the matrix
+		r.placeRandom(salts)
+	}
+	delete(r.allocated, k)
+	r.commitments[k] = c
+	return c
+}
+
+// allocate returns the buffers of a commitment that has not been made.
+func (r *run) allocate(k system.RoundKind) *commitment {
+	if c := r.allocated[k]; c != nil {
+		return c
+	}
+	j, round := r.job, r.job.Round(k)
 	c := &commitment{mats: make([]view, len(round.Mats)), byTable: map[int]view{}, blocks: map[int]view{}}
 	widths, salt := map[int]int{}, gpusize.SaltOf(j, k)
 	for i, m := range round.Mats {
@@ -44,22 +66,20 @@ func (r *run) commitment(k system.RoundKind) *commitment {
 	}
 	if k == system.Preprocessed {
 		r.settle(preprocessedKey(j), &resident{preprocessed: c}, buffers...)
+	} else if j.Sys.Hides() {
+		r.fenceIfBusy(buffers...)
 	}
 	for i, m := range round.Mats {
 		if v := &c.mats[i]; j.Sharded(&m) {
 			v.buffer = c.blocks[v.height].buffer
 			c.byTable[m.Table] = *v
-			r.fill(*v, k, i)
-			if salt > 0 {
-				r.shipped[maskKey{mask.Salts, k, i}] = r.salt(v.columns(m.Width, m.Width+salt), shard.TreeID{Round: k}, i, 0)
-			}
 		}
 	}
-	r.commitments[k] = c
+	r.allocated[k] = c
 	return c
 }
 
-// fill makes a matrix of a round.
+// fill makes a matrix of a round, whose masks are in their places.
 func (r *run) fill(v view, k system.RoundKind, mat int) {
 	f, m := r.x.Base, &r.job.Round(k).Mats[mat]
 	layout, shift := &r.job.Sys.Layout.Tables[m.Table], f.Generator()
@@ -77,8 +97,8 @@ func (r *run) fill(v view, k system.RoundKind, mat int) {
 		r.chunk(plain, mat)
 		shift = f.Exp(f.RootInv(log+layout.LogChunks), uint64(m.Chunk))
 	}
-	if r.job.Sys.Hides() {
-		r.mask(v.rows(0, 1<<m.LogHeight), k, mat)
+	if k == system.Quotient && r.job.Sys.Hides() {
+		r.maskChunk(v.rows(0, 1<<m.LogHeight), mat)
 	}
 	r.extend(v, m.LogHeight, shift)
 }
@@ -98,17 +118,16 @@ func (r *run) fillKey(v view, mat int) {
 }
 
 // fillTrace makes a matrix of the main round, whose columns without masks are plain. The extension begins while the
-// trace is uploaded, so the masks come first.
+// trace is uploaded.
 func (r *run) fillTrace(v, plain view, mat int) {
 	m, to := &r.job.Round(system.Main).Mats[mat], []view{plain}
 	if r.job.Sys.Layout.Tables[m.Table].Width() > 0 {
 		r.unextended[m.Table] = r.newColumns(1<<r.job.LogHeights[m.Table], plain.width)
 		to = append(to, r.unextended[m.Table])
 	}
-	if r.job.Sys.Hides() {
-		r.mask(v.rows(0, 1<<m.LogHeight), system.Main, mat)
-	}
 	list, begun := passes(m.LogHeight, sectorBits), 0
-	r.shipTrace(m.Table, to, func(from, to int) { begun += r.beginTransform(v, list, from, to) })
+	// A launch waits for about as many neighbouring cells as a strip has, which are enough tiles to fill a large GPU.
+	step := 1 << bits.Len(uint((r.stripWords-1)/v.width))
+	r.shipTrace(m.Table, to, func(from, to int) { begun += r.beginTransform(v, list, from/step*step, to/step*step) })
 	r.transform(v, list, begun, true, r.x.Base.Generator())
 }

@@ -29,7 +29,8 @@ type run struct {
 	claimed            map[residentKey]*resident // the residents that the job has found or made
 
 	commitments map[system.RoundKind]*commitment
-	unextended  map[int]view // traces by table, until their lookup columns are made
+	allocated   map[system.RoundKind]*commitment // not yet made
+	unextended  map[int]view                     // traces by table, until their lookup columns are made
 	terminals   map[int]*field.E
 	unsound     map[int]bool // tables with a denominator that vanishes
 	totalled    bool         // terminals and unsound have arrived
@@ -42,6 +43,8 @@ type run struct {
 
 	checkPoint field.E              // of all checksums
 	shipped    map[maskKey]checksum // of the masks and salts
+
+	lastChunkMask view // of the table whose chunks are being masked
 
 	started  map[taskKey]*shard.Result // complete after the next wait
 	giveTurn func()                    // nil unless the job has the turn (see Share)
@@ -73,6 +76,7 @@ func (d *Device) begin(j *shard.Job, traces []matrix.Matrix) *run {
 		commitments: map[system.RoundKind]*commitment{}, unextended: map[int]view{}, terminals: map[int]*field.E{}, unsound: map[int]bool{},
 		ranges: map[treeShard]shardRange{}, trees: map[treeKey]*subtree{}, reduced: map[wordKey]driver.Buffer{}, words: map[wordKey]driver.Buffer{},
 		quotients: map[int]view{}, started: map[taskKey]*shard.Result{}, claimed: map[residentKey]*resident{},
+		allocated: map[system.RoundKind]*commitment{},
 	}
 	if j.Sys.Hides() {
 		r.checkPoint, r.shipped = checksumPoint(r.x, &d.samples), map[maskKey]checksum{}
@@ -100,7 +104,8 @@ func (r *run) Release() {
 	r.err = nil
 }
 
-// Start implements shard.Starter. A Commit step for no shard only extends the matrices.
+// Start implements shard.Starter. A Commit step for no shard only extends the matrices. For a hiding proof, the host
+// may go on to derive the next commitment's masks, while the GPU does the step.
 func (r *run) Start(s *shard.Step, shards []int, host device.Device) {
 	r.host = host
 	first := s.Kind == shard.Commit && s.Tree.Round == system.Main
@@ -111,12 +116,19 @@ func (r *run) Start(s *shard.Step, shards []int, host device.Device) {
 		r.seen = s.Seen
 		r.commitment(s.Tree.Round)
 	}
+	next, ahead := r.roundAhead(s, shards)
+	if ahead {
+		r.allocate(next) // A fence after the step's kernels would hold up the uploads.
+	}
 	r.queue(s, shards...)
 	if s.Kind != shard.Query { // the queries of all trees are started together, and make one batch
 		r.flush()
 	}
 	if !first {
 		r.endTurn()
+	}
+	if ahead {
+		r.deriveAhead(next)
 	}
 }
 

@@ -4,13 +4,15 @@ import (
 	"math/bits"
 
 	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/gpusize"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/ntt"
 )
 
 // The host has its matrices by rows, and the GPU by columns. A matrix is uploaded in strips of
-// rows, so the card holds only one strip by rows, and can work on a strip while the next strip arrives.
+// rows, so the card holds only two strips by rows, and can work on a strip while the next strip arrives.
 //
 // Strips of columns would let the whole NTT overlap the upload, and not only its first pass. However, the host would
 // visit each page of the trace once for every strip. Gathering 1,312 columns took twice as long as a plain copy with
@@ -58,8 +60,9 @@ func (d *Device) ship(m matrix.Matrix, in ntt.Order, to ...view) {
 	d.shipStrips(m, in, to, func(int, int) {})
 }
 
-// shipStrips is ship, and calls arrived for each range of committed rows that is in place. The next strip is uploaded beside
-// the kernels that arrived launches. Once a range ends at a multiple of a power of two, so many rows before its end are in place.
+// shipStrips is ship, and calls arrived for each range of committed rows that is in place. Two buffers alternate, so the next
+// strip is uploaded beside all kernels of a strip, including those that arrived launches. Once a range ends at a multiple
+// of a power of two, so many rows before its end are in place.
 //
 // Each row of a run belongs to another part of the committed rows, so a strip has a range in each part.
 func (d *Device) shipStrips(m matrix.Matrix, in ntt.Order, to []view, arrived func(from, to int)) {
@@ -68,28 +71,36 @@ func (d *Device) shipStrips(m matrix.Matrix, in ntt.Order, to []view, arrived fu
 		parts = runRows(rows, m.Width)
 	}
 	runs := matrix.Matrix{Width: parts * m.Width, Values: m.Values}
-	height := runs.Height() // of a part
+	height, strips := runs.Height(), pieces(m.Height(), rows) // height is that of a part
 	d.submit()
-	b := d.alloc(rows * m.Width)
-	defer d.free(b)
-	for from, end := 0, 0; from < height; from = end {
-		end = min(from+rows/parts, height)
+	buffers := make([]driver.Buffer, min(strips, gpusize.StripBuffers))
+	for i := range buffers {
+		buffers[i] = d.alloc(rows * m.Width)
+	}
+	defer d.free(buffers...)
+	for i := range strips {
+		b, from, end := buffers[i%len(buffers)], i*rows/parts, min((i+1)*rows/parts, height)
+		last := i == strips-1
 		d.send(b, stripOf(runs, in, from, end))
-		for part := range parts {
-			left := field.ReverseBits(part, ntt.Log(parts)) * m.Width
-			sent := byRows(b, end-from, runs.Width).columns(left, left+m.Width)
-			for _, v := range to {
-				d.arrange(v.rows(part*height+from, part*height+end), sent, reversedBits(in, sent.height))
-			}
-		}
-		if end < height {
+		if i > 0 && !last { // The next strip takes the buffer of the previous strip.
 			d.fence()
+		}
+		sent := byRows(b, end-from, runs.Width)
+		for _, v := range to {
+			d.arrangeParts(v.rows(from, v.height), sent, reversedBits(in, sent.height), parts, height)
 		}
 		for part := range parts {
 			arrived(part*height+from, part*height+end)
 		}
-		if end < height {
+		if !last {
 			d.flush()
 		}
 	}
+}
+
+// arrangeParts is arrange for a power of two of matrices that lie side by side in bit-reversed order. Their copies begin
+// partRows rows apart. One launch covers them all, because one part would not fill a large GPU.
+func (d *Device) arrangeParts(to, from view, bits, parts, partRows int) {
+	width := from.width / parts
+	d.launch(moving, "arrangeParts", from.height, parts*pieces(width, source.Strip), to, from, width, bits, ntt.Log(parts), partRows)
 }

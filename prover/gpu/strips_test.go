@@ -40,7 +40,7 @@ func TestStripIsReadFromAnyCell(t *testing.T) {
 	}
 }
 
-// A matrix arrives whole through one buffer, even if it is larger than the staging area, here of one block.
+// A matrix arrives whole through two buffers, even if it is larger than the staging area, here of one block.
 func TestShipInStrips(t *testing.T) {
 	const log, width, rows = 15, 133, 1 << 13
 	d, m := open(t), sampleMatrix(field.KoalaBear4, 1<<log, width)
@@ -52,7 +52,7 @@ func TestShipInStrips(t *testing.T) {
 	if want := []int{1, 5, 9, 13, 2, 6, 10, 14, 3, 7, 11, 15, 4, 8, 12, 16}; !slices.Equal(ends, want) { // four strips of four parts
 		t.Errorf("the ranges arrive in the order %v, want %v", ends, want)
 	}
-	if held, want := (d.liveBytes+d.idleBytes)/4, int64(len(m.Values)+rows*width); held != want {
+	if held, want := (d.liveBytes+d.idleBytes)/4, int64(len(m.Values)+2*rows*width); held != want {
 		t.Errorf("the card holds %d words, want %d", held, want)
 	}
 	must(t, d.compare("the matrix", v, func(row, column int) field.Elem { return m.Row(field.ReverseBits(row, log))[column] }))
@@ -74,11 +74,13 @@ func TestTallTraceInStrips(t *testing.T) {
 	wantOnGPU(t, d, "a tall trace")
 }
 
-// The second strip is uploaded on the second stream, which waits only until the first strip has left the buffer. The first
-// pass of the first strip's NTT comes after that point.
+// A strip is uploaded on the second stream. That waits for the kernels that have used the strip's buffer, but not for those
+// of the previous strip.
 func testStripsOverlapKernels(t *testing.T) {
 	d := open(t)
+	const strips = 4
 	sc := tallScene(d, runWords)
+	d.stripWords = len(sc.trace.Values) / strips
 	k := sc.order(t).Key
 	r := d.begin(shard.NewJob(k.Sys, k.Prep, k.Programs, []int{sc.logRows}, nil, lowCrown), []matrix.Matrix{sc.trace})
 	defer r.Release()
@@ -88,21 +90,26 @@ func testStripsOverlapKernels(t *testing.T) {
 		d.drain()
 	})
 	must(t, d.err)
-	var arranged, interpolated feed.Call
-	awaited, overlapping := map[int]int{}, 0 // the latest operation for which each stream waits
+	var arranged, uploads []feed.Call
+	var barriers []int // for each upload, the latest operation for which its stream waits
+	awaited := map[int]int{}
 	for _, c := range calls {
 		switch {
-		case c.Kernel == "arrange":
-			arranged = c
-		case c.Kernel == "interpolate":
-			interpolated = c
+		case c.Kernel == "arrangeParts":
+			arranged = append(arranged, c)
 		case c.Kind == "await":
 			awaited[c.Stream] = c.Awaits
-		case c.Kind == "up" && c.Stream != interpolated.Stream && awaited[c.Stream] == arranged.ID && interpolated.ID > arranged.ID:
-			overlapping++
+		case c.Kind == "up":
+			uploads, barriers = append(uploads, c), append(barriers, awaited[c.Stream])
 		}
 	}
-	if overlapping == 0 {
-		t.Errorf("no upload can run beside the NTT of the previous strip: %+v", calls)
+	if len(uploads) != strips || len(arranged) != strips {
+		t.Fatalf("%d uploads and %d launches for %d strips: %+v", len(uploads), len(arranged), strips, calls)
+	}
+	for i := 2; i < strips; i++ {
+		besideKernels := uploads[i].Stream != arranged[i].Stream && barriers[i] < arranged[i-1].ID
+		if !besideKernels || barriers[i] < arranged[i-2].ID {
+			t.Errorf("strip %d must wait for strip %d, and not for strip %d: %+v", i, i-2, i-1, calls)
+		}
 	}
 }

@@ -2,6 +2,7 @@ package gpu
 
 import (
 	"cmp"
+	"slices"
 
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
@@ -11,11 +12,11 @@ import (
 
 // Sizes of the staging area and of the copies through it.
 const (
-	blockWords  = 2 << 20 // pinned at a time
-	maxBlocks   = 16      // if they are full, the host waits for the GPU
-	alignWords  = 64      // every copy begins at a multiple
-	directWords = 1 << 16 // a smaller download joins the results of its batch
-	copyWords   = 1 << 15 // a worker of the host copies so many at a time
+	blockWords  = 2 << 20         // pinned at a time
+	maxBlocks   = 16 - maskBlocks // if they are full, the host waits for the GPU
+	alignWords  = 64              // every copy begins at a multiple
+	directWords = 1 << 16         // a smaller download joins the results of its batch
+	copyWords   = 1 << 15         // a worker of the host copies so many at a time
 )
 
 // staging is the pinned host memory through which all copies go, so that none makes the host wait. The
@@ -23,10 +24,11 @@ const (
 // used again only after the GPU has done all queued work.
 type staging struct {
 	blocks      [][]uint32
-	used, dirty int           // words since the last wait, and since the last Wipe
-	queued      bool          // the GPU has been given work since the last wait
-	arrivals    []arrival     // downloads on their way
-	sequels     []func()      // what is to be done with them
+	used, dirty int       // words since the last wait, and since the last Wipe
+	queued      bool      // the GPU has been given work since the last wait
+	arrivals    []arrival // downloads on their way
+	sequels     []func()  // what is to be done with them
+	masks       maskStaging
 	host        device.Device // copies large uploads on its workers; may be nil
 }
 
@@ -105,6 +107,13 @@ func (d *Device) fence() {
 	}
 }
 
+// fenceIfBusy lets uploads to new buffers run beside later launches, even if queued launches still use these buffers.
+func (d *Device) fenceIfBusy(buffers ...driver.Buffer) {
+	if slices.ContainsFunc(buffers, func(b driver.Buffer) bool { return d.busy[b] }) {
+		d.fence()
+	}
+}
+
 // download returns a slice that holds words of a buffer after the next wait. The buffer may be freed at once.
 func (d *Device) download(b driver.Buffer, from, count int) []field.Elem {
 	out := make([]field.Elem, count)
@@ -175,6 +184,7 @@ func (d *Device) drain() {
 		copy(a.to, a.pinned)
 	}
 	d.arrivals, d.used, d.queued = nil, 0, d.in != nil
+	d.masks.current, d.masks.used = 0, 0
 	if !d.queued { // launches that are still held may use the buffers that have been freed
 		clear(d.busy)
 	}
@@ -186,13 +196,16 @@ func (d *Device) wipeStaging() {
 		clear(block[:min(blockWords, d.dirty-i*blockWords)])
 	}
 	d.dirty = d.used // not zero if the GPU has failed, and may still write there
+	d.masks.wipe()
 }
 
 // unpin gives the staging area back.
 func (d *Device) unpin() {
-	for _, block := range d.blocks {
-		d.usage.Waits++
-		d.err = cmp.Or(d.err, d.driver.Unpin(block))
+	for _, block := range slices.Concat(d.blocks, d.masks.blocks[:]) {
+		if block != nil {
+			d.usage.Waits++
+			d.err = cmp.Or(d.err, d.driver.Unpin(block))
+		}
 	}
-	d.blocks, d.arrivals, d.used, d.dirty = nil, nil, 0, 0
+	d.blocks, d.arrivals, d.used, d.dirty, d.masks = nil, nil, 0, 0, maskStaging{}
 }

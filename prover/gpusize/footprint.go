@@ -93,7 +93,7 @@ func passingWords(j *shard.Job, k system.RoundKind, m *system.Mat) int {
 	case system.Main:
 		given, _ := j.Given(m.Table)
 		return max(most, len(given.Values))
-	case system.Quotient: // the mask of a chunk is transformed whole
+	case system.Quotient: // the mask of a chunk is transformed whole, beside the sum of the masks
 		return max(most, values)
 	}
 	return most
@@ -116,7 +116,7 @@ func userWords(j *shard.Job) int {
 	}
 	// The weights of the openings, and then salts on their way or the salted copy of a codeword.
 	rows := (s.Ext.D + max(s.Hiding().Salt, s.Hiding().FoldSalt)) << j.LogMax()
-	return salts + passingUserWords(j) + rows + checkWords(j)
+	return salts + passingUserWords(j) + rows + hidingWords(j)
 }
 
 // passingUserWords bounds the buffers of the interpreter, and those of the rows that queries pick.
@@ -143,17 +143,32 @@ func passingUserWords(j *shard.Job) int {
 	return max(passing, picked) + picked
 }
 
-// checkWords bounds the buffers that the checks of a hiding proof add to the Footprint: a second tree, or two copies of a band.
-func checkWords(j *shard.Job) (most int) {
+// hidingWords bounds the buffers that a hiding proof adds to the Footprint: a second tree or two copies of a band for
+// the checks, or masks on their way.
+func hidingWords(j *shard.Job) (most int) {
 	if !j.Sys.Hides() {
 		return 0
 	}
 	for _, r := range j.Rounds {
 		for _, m := range r.Mats {
 			if j.Sharded(&m) && r.Kind != system.Preprocessed {
-				most = max(most, 2*BandColumns(m.LogHeight, m.Width, StripWords)<<m.LogHeight, treeWords<<j.LDELog(&m))
+				most = max(most, 2*BandColumns(m.LogHeight, m.Width, StripWords)<<m.LogHeight, treeWords<<j.LDELog(&m), maskCopyWords(j, r.Kind, &m))
 			}
 		}
 	}
 	return most
+}
+
+// maskCopyWords is the size of the buffer through which the masks of a matrix pass, if they need one.
+func maskCopyWords(j *shard.Job, k system.RoundKind, m *system.Mat) int {
+	rows := 1 << m.LogHeight
+	cells := rows / 2 * (m.Width + j.Sys.RandomColumns(k))
+	if k == system.Random {
+		cells = rows * m.Width
+	}
+	covered, spare := CoveredColumns(cells, 1<<j.LDELog(m), m.Width)
+	if spare {
+		return 0
+	}
+	return rows * covered
 }

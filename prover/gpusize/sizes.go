@@ -20,6 +20,8 @@ const (
 	FillThreads = 1 << 16
 	// StripWords bounds the strips of rows in which a matrix is uploaded.
 	StripWords = 2 << 20
+	// StripBuffers alternate while a matrix is uploaded.
+	StripBuffers = 2
 	// AuditPaths is how many leaves of a subtree the CPU hashes again, with all nodes and rows above them.
 	AuditPaths = 32
 )
@@ -33,9 +35,17 @@ func StripRows(height, width int, in ntt.Order, words int) int {
 	return min(height, 1<<bits.Len(uint(words/width/2)))
 }
 
-// stripSize bounds the words in a strip of a matrix with 2^log rows.
+// stripSize bounds the words in the buffers for the strips of a matrix with 2^log rows.
 func stripSize(log, width int, in ntt.Order) int {
-	return StripRows(1<<log, width, in, StripWords) * width
+	return min(1<<log, StripBuffers*StripRows(1<<log, width, in, StripWords)) * width
+}
+
+// CoveredColumns returns how many columns of a matrix of that height and width are covered by so many uploaded masks or salts.
+// Their first rows are copied while these cells are transposed. If spare is set, the copy fits unused rows of the other
+// columns, because masks take at most half of an extension's rows.
+func CoveredColumns(cells, height, width int) (covered int, spare bool) {
+	covered = (cells + height - 1) / height
+	return covered, 2*covered <= width
 }
 
 // BandColumns returns the width of the bands of a matrix with 2^log rows. They have about so many words, unless the

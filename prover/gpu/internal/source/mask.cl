@@ -6,3 +6,9 @@ KERNEL subtractTwice(uint items, VIEW(m), VIEW(t)) {
   uint v = AT(t, r, COLUMN);
   AT(m, r, COLUMN) = sub(AT(m, r, COLUMN), add(v, v));
 }
+
+// subtract takes a mask t from the mask m of a table's last chunk.
+KERNEL subtract(uint items, VIEW(m), VIEW(t)) {
+  TAKE(r);
+  AT(m, r, COLUMN) = sub(AT(m, r, COLUMN), AT(t, r, COLUMN));
+}

@@ -5,13 +5,16 @@ KERNEL set(uint items, VIEW(m), uint word) {
   AT(m, r, COLUMN) = word;
 }
 
-// arrange copies a matrix into another layout. If bits is not 0, that many bits of each row's number are
-// reversed. A group transposes GROUP rows of STRIP columns in shared memory: neighbouring items read along
-// a row, and write along a column. The tile's odd width keeps them in different banks.
-KERNEL arrange(uint items, VIEW(to), VIEW(from), uint width, uint bits) {
-  SHARED uint tile[GROUP * (STRIP + 1)];
-  const uint top = GROUP_ID * GROUP, rows = least(GROUP, items - top);
-  const uint left = COLUMN * STRIP, columns = least(STRIP, width - left);
+// TILE declares the shared memory of transpose, and WHOLE passes a view on.
+#define TILE SHARED uint tile[GROUP * (STRIP + 1)]
+#define WHOLE(m) m, m##Row, m##Column, m##Down, m##Across
+
+// transpose copies a group's part of a matrix into another layout. If bits is not 0, that many bits of each row's
+// number are reversed. The part is GROUP rows of STRIP columns, from column left on, and passes through shared
+// memory: neighbouring items read along a row, and write along a column. The tile's odd width keeps them in
+// different banks.
+INLINE void transpose(SHARED uint *tile, uint items, VIEW(to), VIEW(from), uint width, uint bits, uint left) {
+  const uint top = GROUP_ID * GROUP, rows = least(GROUP, items - top), columns = least(STRIP, width - left);
   _Pragma("unroll 4") for (uint i = LOCAL_ID; i < rows * columns; i += GROUP) {
     const uint r = top + i / columns, c = left + i % columns, source = bits == 0 ? r : reversed(r, bits);
     tile[(r - top) * (STRIP + 1) + c - left] = AT(from, source, c);
@@ -20,6 +23,30 @@ KERNEL arrange(uint items, VIEW(to), VIEW(from), uint width, uint bits) {
   if (LOCAL_ID < rows) {
     _Pragma("unroll 4") for (uint c = 0; c < columns; c++) AT(to, ITEM, left + c) = tile[LOCAL_ID * (STRIP + 1) + c];
   }
+}
+
+// arrange transposes a whole matrix.
+KERNEL arrange(uint items, VIEW(to), VIEW(from), uint width, uint bits) {
+  TILE;
+  transpose(tile, items, WHOLE(to), WHOLE(from), width, bits, COLUMN * STRIP);
+}
+
+// arrangeParts is arrange for 2^partBits matrices that lie side by side in bit-reversed order. Their
+// copies begin partRows rows apart.
+KERNEL arrangeParts(uint items, VIEW(to), VIEW(from), uint width, uint bits, uint partBits, uint partRows) {
+  TILE;
+  const uint part = COLUMN & ((1u << partBits) - 1);
+  toRow += part * partRows;
+  fromColumn += reversed(part, partBits) * width;
+  transpose(tile, items, WHOLE(to), WHOLE(from), width, bits, (COLUMN >> partBits) * STRIP);
+}
+
+// arrangeStream is arrange for a source whose origin lies behind so many columns of that height. Their
+// words can be too many for an argument.
+KERNEL arrangeStream(uint items, VIEW(to), VIEW(from), uint width, uint bits, uint skipped, uint height) {
+  TILE;
+  from += (ulong)skipped * height;
+  transpose(tile, items, WHOLE(to), WHOLE(from), width, bits, COLUMN * STRIP);
 }
 
 // pick copies the listed rows, one after another.

@@ -1,0 +1,87 @@
+package gpu
+
+import (
+	"rpp-node/prover/gpu/internal/source"
+	"rpp-node/prover/gpusize"
+	"rpp-node/prover/mask"
+	"rpp-node/prover/ntt"
+	"rpp-node/prover/system"
+)
+
+// Masks and salts reach their places in two steps. The host uploads them in the order of their streams, into the
+// columns that they are meant for. Kernels then transpose them within those columns, before anything else is written there.
+
+// randomMatrix is a matrix of masks or salts.
+type randomMatrix struct {
+	to     view      // its place
+	in     ntt.Order // of its rows
+	stream mask.Stream
+	first  int // the position of its first cell in the stream
+}
+
+func (m randomMatrix) cells() int { return m.to.height * m.to.width }
+
+// randomColumns are whole columns of a buffer, with the random matrices whose places lie in their first rows.
+type randomColumns struct {
+	columns view
+	rows    int
+	mats    []randomMatrix
+}
+
+// uploadRandom puts the random matrices one after another at the beginning of their columns, and returns their checksums.
+// No launch since the last fence may use the columns.
+func (r *run) uploadRandom(c randomColumns) (sums []checksum) {
+	r.flush() // The GPU works meanwhile.
+	at := c.columns.column * c.columns.across
+	for _, m := range c.mats {
+		sums = append(sums, r.derive(m, c.columns.buffer, at))
+		at += m.cells()
+	}
+	return sums
+}
+
+// uploadOnce is uploadRandom for a matrix of a commitment, unless that has been done ahead. It keeps the checksums.
+func (r *run) uploadOnce(c randomColumns, k system.RoundKind, mat int) {
+	if len(c.mats) == 0 || r.shipped[maskKey{c.mats[0].stream.Purpose, k, mat}] != nil {
+		return
+	}
+	for i, sum := range r.uploadRandom(c) {
+		r.shipped[maskKey{c.mats[i].stream.Purpose, k, mat}] = sum
+	}
+}
+
+// placeRandom moves uploaded random matrices to their places, and leaves anything in the other cells of the columns.
+// The cells whose places lie in the columns that the upload covers pass through a copy of those columns.
+func (r *run) placeRandom(c randomColumns) {
+	v, cells := c.columns, 0
+	for _, m := range c.mats {
+		cells += m.cells()
+	}
+	if cells == 0 {
+		return
+	}
+	covered, spare := gpusize.CoveredColumns(cells, v.height, v.width)
+	copied := v.rows(c.rows, 2*c.rows).columns(covered, 2*covered)
+	if !spare {
+		copied = r.newColumns(c.rows, covered)
+		defer r.free(copied.buffer)
+	}
+	at := 0
+	for _, m := range c.mats {
+		top, left, width := m.to.row, m.to.column-v.column, m.to.width
+		uploaded := byRows(v.buffer, m.to.height, width)
+		uploaded.row, uploaded.column = at/width, at%width
+		split, bits := min(max(covered-left, 0), width), reversedBits(m.in, m.to.height)
+		r.arrangeStream(copied.rows(top, c.rows).columns(left, covered), uploaded.columns(0, split), bits, v)
+		r.arrangeStream(m.to.columns(split, width), uploaded.columns(split, width), bits, v)
+		at += m.cells()
+	}
+	r.arrange(v, copied, 0)
+}
+
+// arrangeStream is arrange for a view, perhaps without columns, whose origin is the first column of another view.
+func (d *Device) arrangeStream(to, from view, bits int, origin view) {
+	if from.width > 0 {
+		d.launch(moving, "arrangeStream", from.height, pieces(from.width, source.Strip), to, from, from.width, bits, origin.column, origin.across)
+	}
+}
