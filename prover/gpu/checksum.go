@@ -1,23 +1,28 @@
 package gpu
 
 import (
+	"crypto/aes"
+	"crypto/cipher"
+	"encoding/binary"
 	"slices"
 	"sync"
 
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/gpu/internal/linesum"
+	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/internal/parallel"
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/ntt"
 )
 
-// checksum is a linear digest of a matrix whose height is a power of two. The cells are read row by row, and divided
-// into lines. The checksum is the sum of the lines, each times 1/(z - x), where z is a point of the extension and x
-// is the point of the committed row with the line's number. Two matrices of n lines have the same checksum for
-// fewer than n of the more than 2^120 values of z. That is enough against faults, but not against an enemy.
+// checksum is a digest of a matrix whose height is a power of two. The cells are read row by row, divided into lines, and
+// added up as package linesum describes. The weights are drawn from the trees that the device has made before, which is
+// enough against faults, but not against an enemy.
 //
 // A checksum depends on secrets, and must not appear in an error.
-type checksum []field.E
+type checksum []linesum.Word
 
 // lineWords is the least length of a line, unless the matrix is smaller. Long lines need few weights, and fill the
 // CPU's vectors even if the matrix is narrow.
@@ -31,12 +36,40 @@ func lines(height, width int) (count, words int) {
 	return height, width
 }
 
-// checksumPoint draws z. It lies outside the base field, so that every weight exists.
-func checksumPoint(x *field.Ext, s *sequence) (z field.E) {
-	for i := range x.D {
-		z[i] = field.Elem(1 + s.next()%(x.Base.Modulus()-1))
+// lineWeights are the weights of a job's checksums. They are drawn, and uploaded, as far as they are needed.
+type lineWeights struct {
+	stream   cipher.Stream
+	drawn    []field.Elem // whole words, which need not be below the modulus
+	buffer   driver.Buffer
+	uploaded int // lines whose weights the buffer holds
+}
+
+func newLineWeights(s *sequence) lineWeights {
+	var key, counter [aes.BlockSize]byte
+	for word := range slices.Chunk(key[:], 4) {
+		binary.LittleEndian.PutUint32(word, s.next())
 	}
-	return z
+	block, _ := aes.NewCipher(key[:]) // fails only for a key of another length
+	return lineWeights{stream: cipher.NewCTR(block, counter[:])}
+}
+
+// first returns the weights of so many lines.
+func (w *lineWeights) first(lines int) []uint32 {
+	if missing := lines*linesum.Weights - len(w.drawn); missing > 0 {
+		more := make([]field.Elem, missing)
+		w.stream.XORKeyStream(field.Bytes(more), field.Bytes(more))
+		w.drawn = append(w.drawn, more...)
+	}
+	return field.Words(w.drawn[:lines*linesum.Weights])
+}
+
+// weightsOnGPU returns a buffer that begins with the weights of so many lines.
+func (r *run) weightsOnGPU(lines int) driver.Buffer {
+	if w := &r.weights; lines > w.uploaded {
+		r.free(w.buffer)
+		w.buffer, w.uploaded = r.upload(w.first(lines)), lines
+	}
+	return r.weights.buffer
 }
 
 // hostChecksum computes the checksum of a matrix on the CPU.
@@ -51,50 +84,48 @@ const pieceWords = 1 << 16
 
 // summer computes a checksum on the host's workers.
 type summer struct {
-	x            *field.Ext
-	point        field.E
+	weights      []uint32
 	workers      device.Device
 	lines, words int // as the function lines returns them
 
 	mu    sync.Mutex
-	parts []*field.RowSum // guarded by mu; those that no worker is using
+	parts []*linesum.Sum // guarded by mu; those that no worker is using
 }
 
 func (r *run) newSummer(height, width int) *summer {
-	s := &summer{x: r.x, point: r.checkPoint, workers: r.workers()}
+	s := &summer{workers: r.workers()}
 	s.lines, s.words = lines(height, width)
+	s.weights = r.weights.first(s.lines)
 	return s
 }
 
-// add adds a power of two of lines, from a multiple of their number on. It calls cells concurrently for the numbers of the
-// cells of each piece, and reads the result at once.
+// add adds so many lines from the given line on. It calls cells concurrently for the numbers of the cells of each
+// piece, and reads the result at once.
 func (s *summer) add(first, count int, cells func(from, to int) []field.Elem) {
-	const leastLines = 8 // that a RowSum adds at full speed
-	f, n := s.x.Base, min(count, 1<<floorLog(max(pieceWords/s.words, leastLines)))
+	n := 1 << floorLog(max(pieceWords/s.words, linesum.BlockLines))
 	parallel.Blocks(s.workers.For, count, n, func(start, end int) {
-		part, points, weights := s.take(), make([]field.Elem, n), make([]field.E, n)
+		part := s.take()
 		defer s.put(part)
 		for from := first + start; from < first+end; from += n {
-			f.CosetReversed(points, f.Generator(), ntt.Log(s.lines), from)
-			s.x.InverseDifferences(weights, s.point, points)
-			part.Add(cells(from*s.words, (from+n)*s.words), s.words, [][]field.E{weights})
+			to := min(from+n, first+end)
+			part.Add(field.Words(cells(from*s.words, to*s.words)), s.weights[from*linesum.Weights:to*linesum.Weights])
 		}
 	})
 }
 
 // take returns a partial sum for one worker.
-func (s *summer) take() *field.RowSum {
+func (s *summer) take() *linesum.Sum {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.parts) == 0 {
-		return s.x.NewRowSum(s.words, 1)
+		return linesum.New(s.words)
 	}
 	part := s.parts[len(s.parts)-1]
 	s.parts = s.parts[:len(s.parts)-1]
 	return part
 }
 
-func (s *summer) put(part *field.RowSum) {
+func (s *summer) put(part *linesum.Sum) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.parts = append(s.parts, part)
@@ -102,11 +133,11 @@ func (s *summer) put(part *field.RowSum) {
 
 // total returns the checksum of the lines that have been added.
 func (s *summer) total() checksum {
-	sum := s.take()
+	total := make(checksum, s.words)
 	for _, part := range s.parts {
-		sum.Merge(part)
+		part.AddTo(total)
 	}
-	return sum.Sum(0)
+	return total
 }
 
 // columns returns the part of the checksum of a matrix of that width that depends on the columns [from, to).
@@ -121,9 +152,19 @@ func (c checksum) columns(width, from, to int) (part checksum) {
 // deviceChecksum downloads the checksum of a view, for lines of so many words. It reads the rows in the order that was
 // passed to ship.
 func (r *run) deviceChecksum(v view, in ntt.Order, words int) checksum {
-	count := v.height * v.width / words
-	cells, weights := r.alloc(count*words), r.reciprocals(r.checkPoint, 0, count)
-	defer r.free(cells, weights)
+	const sumWords = 2 * linesum.Weights // for each word of a line
+	count, program := v.height*v.width/words, source.Mask.For(r.x)
+	parts := 1 << (floorLog(count) / 2) // The kernels' loops are about as long as the root of the number of lines.
+	weights, cells, partial := r.weightsOnGPU(count), r.alloc(count*words), r.alloc(parts*words*sumWords)
+	defer r.free(cells, partial)
 	r.arrange(byRows(cells, v.height, v.width), v, reversedBits(in, v.height))
-	return r.weigh(byRows(cells, count, words), oneStripe(0, count), weights)
+	r.launch(program, "sumLines", words, parts, partial, cells, count/parts, weights)
+	halves, sum := make(result, words*sumWords), make(checksum, words)
+	r.launch(program, "sumParts", words*linesum.Weights, 1, halves, partial, parts)
+	r.then(func() {
+		for i := range words * linesum.Weights {
+			sum[i/linesum.Weights][i%linesum.Weights] = uint64(halves[2*i]) | uint64(halves[2*i+1])<<32
+		}
+	})
+	return sum
 }

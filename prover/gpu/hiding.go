@@ -1,8 +1,6 @@
 package gpu
 
 import (
-	"slices"
-
 	"rpp-node/prover/device"
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/source"
@@ -92,30 +90,25 @@ func (r *run) isLastChunk(mat int) bool {
 // for a table's chunks in order.
 func (r *run) chunkMask(placed view, mat int) view {
 	if r.isLastChunk(mat) {
-		return r.lastChunkMask
+		return r.maskSum
 	}
 	if r.job.Round(system.Quotient).Mats[mat].Chunk == 0 {
-		r.lastChunkMask = r.newColumns(placed.height, placed.width)
-		r.wipe(r.lastChunkMask)
+		r.beginMaskSum(placed.height, placed.width)
 	}
 	t := r.newColumns(placed.height, placed.width)
 	r.arrange(t, placed, 0)
-	r.launch(source.Mask.For(r.x), "subtract", t.height, t.width, r.lastChunkMask, t)
+	r.subtract(r.maskSum, t)
 	return t
 }
 
-// chunkChecksum returns the checksum of a chunk's polynomial t, which the caller may change. For a table's last chunk, it
-// follows from the host's checksums of the other chunks, because a checksum is linear.
-func (r *run) chunkChecksum(mat int) checksum {
-	shipped := func(mat int) checksum { return r.shipped[maskKey{mask.Quotient, system.Quotient, mat}] }
-	if !r.isLastChunk(mat) {
-		return slices.Clone(shipped(mat))
-	}
-	sum := make(checksum, len(shipped(mat-1)))
-	for other := mat - r.job.Round(system.Quotient).Mats[mat].Chunk; other < mat; other++ {
-		r.x.ScaleAddVec(sum, r.x.Neg(r.x.One()), shipped(other))
-	}
-	return sum
+// beginMaskSum allocates maskSum, and sets it to zero.
+func (r *run) beginMaskSum(height, width int) {
+	r.maskSum = r.newColumns(height, width)
+	r.wipe(r.maskSum)
+}
+
+func (r *run) subtract(from, t view) {
+	r.launch(source.Mask.For(r.x), "subtract", t.height, t.width, from, t)
 }
 
 // saltedRows returns a copy of a range's rows of a codeword, each followed by its salt. The caller hashes

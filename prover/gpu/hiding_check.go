@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/gpusize"
 	"rpp-node/prover/mask"
 	"rpp-node/prover/ntt"
@@ -60,6 +62,11 @@ func (r *run) checkMatrix(committed view, k system.RoundKind, mat int) {
 	if k == system.Main { // another trace, such as zeros, may satisfy the constraints too
 		trace = r.hostChecksum(r.traces[m.Table])
 	}
+	if k == system.Quotient && m.Chunk == 0 {
+		r.beginMaskSum(1<<m.LogHeight/2, m.Width)
+	} else if k == system.Quotient && r.isLastChunk(mat) {
+		defer r.free(r.maskSum.buffer)
+	}
 	columns := gpusize.BandColumns(m.LogHeight, m.Width, r.stripWords)
 	copied := r.newColumns(1<<m.LogHeight, columns)
 	defer r.free(copied.buffer)
@@ -103,9 +110,18 @@ func (r *run) checkBand(v view, left int, k system.RoundKind, mat int, trace che
 	// The upper N coefficients of q + ((X/s)^N - 1)·t are those of t/s^N.
 	r.extend(v, m.LogHeight, f.Inv(first))
 	r.interpolate(v)
-	want, scale := r.chunkChecksum(mat), f.Mul(f.FromUint(uint64(v.height)), f.Inv(f.Exp(first, uint64(n))))
-	r.x.ScaleVec(want, r.x.FromBase(scale), want)
-	expect("quotient masks", high, 0, m.Width, ntt.Reversed, want)
+	scale := f.Mul(f.Exp(first, uint64(n)), f.Inv(f.FromUint(uint64(v.height))))
+	r.launch(source.NTT.For(r.x), "scale", n, v.width, high, scale, constantsOf(field.Words([]field.Elem{f.One()})), 1)
+	sum := r.maskSum.columns(left, left+v.width)
+	if m.Chunk > 0 {
+		r.subtract(sum, high)
+	}
+	if !r.isLastChunk(mat) {
+		expect("quotient masks", high, 0, m.Width, ntt.Reversed, shipped(mask.Quotient))
+		return
+	}
+	// The host has not seen the last chunk's mask. It is right if the masks after the first add up to the negated first.
+	expect("quotient masks", sum, 0, m.Width, ntt.Reversed, r.shipped[maskKey{mask.Quotient, k, mat - m.Chunk}])
 }
 
 // expect fails the job at the next wait, unless the view has the given checksum.

@@ -22,7 +22,7 @@ import (
 
 // hostRun is a run that can only compute checksums on the host.
 func hostRun(x *field.Ext, host device.Device) *run {
-	return &run{Device: &Device{staging: staging{host: host}}, x: x, checkPoint: checksumPoint(x, new(sequence))}
+	return &run{Device: &Device{staging: staging{host: host}}, x: x, weights: newLineWeights(new(sequence))}
 }
 
 func TestChecksumNoticesLostAndMovedCells(t *testing.T) {

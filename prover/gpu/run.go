@@ -41,10 +41,10 @@ type run struct {
 	words       map[wordKey]driver.Buffer
 	searched    search
 
-	checkPoint field.E              // of all checksums
-	shipped    map[maskKey]checksum // of the masks and salts
+	weights lineWeights
+	shipped map[maskKey]checksum // of the masks and salts
 
-	lastChunkMask view // of the table whose chunks are being masked
+	maskSum view // the negated sum of masks, for the table whose chunks are being masked or checked
 
 	started  map[taskKey]*shard.Result // complete after the next wait
 	giveTurn func()                    // nil unless the job has the turn (see Share)
@@ -79,7 +79,7 @@ func (d *Device) begin(j *shard.Job, traces []matrix.Matrix) *run {
 		allocated: map[system.RoundKind]*commitment{},
 	}
 	if j.Sys.Hides() {
-		r.checkPoint, r.shipped = checksumPoint(r.x, &d.samples), map[maskKey]checksum{}
+		r.weights, r.shipped = newLineWeights(&d.samples), map[maskKey]checksum{}
 	}
 	d.plan(gpusize.Footprint(j))
 	r.claimResidents()
