@@ -62,6 +62,13 @@ func (l *lossy) Fence() error {
 	return l.Driver.Fence()
 }
 
+func (l *lossy) WaitUploads() error {
+	if l.hit() { // Nor has a wait any parts.
+		return nil
+	}
+	return l.Driver.WaitUploads()
+}
+
 func (l *lossy) Download(pinned []uint32, src driver.Buffer, at int) error {
 	if l.hit() {
 		if l.loss == dropped {
@@ -114,7 +121,7 @@ func lossyProver(t *testing.T, batch bool, width int) func(shard.Accelerator) ([
 // lossesFrom is the environment variable that gives a child process of lossesGate its first trial.
 const lossesFrom = "RPP_TEST_LOSSES_FROM"
 
-// lossesGate loses each transfer, fence and launch of three hiding proofs in turn. Every trial must give the CPU's bytes or
+// lossesGate loses each transfer, fence, wait for uploads and launch of three hiding proofs in turn. Every trial must give the CPU's bytes or
 // no proof. Child processes run the trials, because a kernel that has lost its constants can crash the stand-in.
 func lossesGate(t *testing.T) {
 	if first, err := strconv.Atoi(os.Getenv(lossesFrom)); err == nil {

@@ -1,9 +1,12 @@
 package gpu
 
 import (
+	"rpp-node/prover/field"
+	"rpp-node/prover/gpu/internal/driver"
 	"rpp-node/prover/gpu/internal/source"
 	"rpp-node/prover/gpusize"
 	"rpp-node/prover/mask"
+	"rpp-node/prover/matrix"
 	"rpp-node/prover/ntt"
 	"rpp-node/prover/system"
 )
@@ -38,6 +41,28 @@ func (r *run) uploadRandom(c randomColumns) (sums []checksum) {
 		at += m.cells()
 	}
 	return sums
+}
+
+// derive uploads a random matrix row by row to a buffer, from word at on, and returns its checksum. No launch since
+// the last fence may use these words. Each piece is derived straight into pinned memory, and added to the checksum while
+// it is in the cache.
+func (r *run) derive(m randomMatrix, b driver.Buffer, at int) checksum {
+	sum := r.newSummer(m.to.height, m.to.width)
+	lines := min(sum.lines, 1<<floorLog(max(r.doubleWords()/sum.words, 1))) // of an upload
+	for first := 0; first < sum.lines; first += lines {
+		pinned := r.stageDouble(lines * sum.words)
+		if r.err != nil {
+			break
+		}
+		cells, offset := matrix.Over(pinned, 1).Values, first*sum.words
+		sum.add(first, lines, func(from, to int) []field.Elem {
+			piece := cells[from-offset : to-offset]
+			r.job.Masks.Fill(piece, m.stream, m.first+from)
+			return piece
+		})
+		r.uploadDouble(b, at+offset, pinned)
+	}
+	return sum.total()
 }
 
 // uploadOnce is uploadRandom for a matrix of a commitment, unless that has been done ahead. It keeps the checksums.

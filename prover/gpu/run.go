@@ -78,7 +78,7 @@ func (d *Device) begin(j *shard.Job, traces []matrix.Matrix) *run {
 		quotients: map[int]view{}, started: map[taskKey]*shard.Result{}, claimed: map[residentKey]*resident{},
 		allocated: map[system.RoundKind]*commitment{},
 	}
-	if j.Sys.Hides() {
+	if d.hides = j.Sys.Hides(); d.hides {
 		r.weights, r.shipped = newLineWeights(&d.samples), map[maskKey]checksum{}
 	}
 	d.plan(gpusize.Footprint(j))
@@ -89,7 +89,7 @@ func (d *Device) begin(j *shard.Job, traces []matrix.Matrix) *run {
 // Release implements shard.Accelerated. After a hiding proof, it wipes the device.
 func (r *run) Release() {
 	r.endTurn()
-	r.arrivals, r.sequels, r.host = nil, nil, nil
+	r.arrivals, r.sequels, r.host, r.hides = nil, nil, nil, false
 	r.leaveResidents()
 	if r.reclaim(); r.job.Sys.Hides() {
 		r.Wipe()

@@ -72,6 +72,10 @@ func (d *Device) shipStrips(m matrix.Matrix, in ntt.Order, to []view, arrived fu
 	}
 	runs := matrix.Matrix{Width: parts * m.Width, Values: m.Values}
 	height, strips := runs.Height(), pieces(m.Height(), rows) // height is that of a part
+	send := d.send
+	if d.hides {
+		send = d.sendDouble
+	}
 	d.submit()
 	buffers := make([]driver.Buffer, min(strips, gpusize.StripBuffers))
 	for i := range buffers {
@@ -81,7 +85,7 @@ func (d *Device) shipStrips(m matrix.Matrix, in ntt.Order, to []view, arrived fu
 	for i := range strips {
 		b, from, end := buffers[i%len(buffers)], i*rows/parts, min((i+1)*rows/parts, height)
 		last := i == strips-1
-		d.send(b, stripOf(runs, in, from, end))
+		send(b, stripOf(runs, in, from, end))
 		if i > 0 && !last { // The next strip takes the buffer of the previous strip.
 			d.fence()
 		}

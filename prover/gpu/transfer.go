@@ -12,11 +12,11 @@ import (
 
 // Sizes of the staging area and of the copies through it.
 const (
-	blockWords  = 2 << 20         // pinned at a time
-	maxBlocks   = 16 - maskBlocks // if they are full, the host waits for the GPU
-	alignWords  = 64              // every copy begins at a multiple
-	directWords = 1 << 16         // a smaller download joins the results of its batch
-	copyWords   = 1 << 15         // a worker of the host copies so many at a time
+	blockWords  = 2 << 20           // pinned at a time
+	maxBlocks   = 16 - doubleBlocks // if they are full, the host waits for the GPU
+	alignWords  = 64                // every copy begins at a multiple
+	directWords = 1 << 16           // a smaller download joins the results of its batch
+	copyWords   = 1 << 15           // a worker of the host copies so many at a time
 )
 
 // staging is the pinned host memory through which all copies go, so that none makes the host wait. The
@@ -28,7 +28,8 @@ type staging struct {
 	queued      bool      // the GPU has been given work since the last wait
 	arrivals    []arrival // downloads on their way
 	sequels     []func()  // what is to be done with them
-	masks       maskStaging
+	double      doubleBuffer
+	hides       bool          // the job is a hiding proof, which uses double
 	host        device.Device // copies large uploads on its workers; may be nil
 }
 
@@ -184,7 +185,7 @@ func (d *Device) drain() {
 		copy(a.to, a.pinned)
 	}
 	d.arrivals, d.used, d.queued = nil, 0, d.in != nil
-	d.masks.current, d.masks.used = 0, 0
+	d.double.current, d.double.used = 0, 0
 	if !d.queued { // launches that are still held may use the buffers that have been freed
 		clear(d.busy)
 	}
@@ -196,16 +197,16 @@ func (d *Device) wipeStaging() {
 		clear(block[:min(blockWords, d.dirty-i*blockWords)])
 	}
 	d.dirty = d.used // not zero if the GPU has failed, and may still write there
-	d.masks.wipe()
+	d.double.wipe()
 }
 
 // unpin gives the staging area back.
 func (d *Device) unpin() {
-	for _, block := range slices.Concat(d.blocks, d.masks.blocks[:]) {
+	for _, block := range slices.Concat(d.blocks, d.double.blocks[:]) {
 		if block != nil {
 			d.usage.Waits++
 			d.err = cmp.Or(d.err, d.driver.Unpin(block))
 		}
 	}
-	d.blocks, d.arrivals, d.used, d.dirty, d.masks = nil, nil, 0, 0, maskStaging{}
+	d.blocks, d.arrivals, d.used, d.dirty, d.double = nil, nil, 0, 0, doubleBuffer{}
 }

@@ -79,6 +79,11 @@ var proverMeasurements = []measurement{
 			{Name: "turn-wait", About: "longest simulated wait for the turn", Unit: milliseconds},
 		},
 	},
+	{
+		Name: "gpu-hiding", About: "the host's part of a GPU's hiding proof, with a driver that runs nothing",
+		Package: "./prover/gpu", Test: "TestMeasureHidingHost", Needs: []string{needLinux},
+		Figures: []figure{{Name: "work", About: "the host's CPU time ÷ that of only deriving the masks and salts", Limit: 1.8}},
+	},
 }
 
 func spanFigures(proof, row string) []figure {
