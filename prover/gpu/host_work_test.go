@@ -37,7 +37,8 @@ type loggedCall struct {
 	overlap bool
 }
 
-// callLog is a driver that runs nothing, and downloads zeros. The host's checks run, but their verdicts are dropped.
+// callLog is a driver that runs nothing, and downloads ones, because a zero would report a vanishing denominator.
+// The host's checks run, but their verdicts are dropped.
 type callLog struct {
 	launchRecorder
 	device *Device
@@ -72,7 +73,9 @@ func (l *callLog) Upload(_ driver.Buffer, _ int, pinned []uint32, overlap bool) 
 }
 
 func (l *callLog) Download(pinned []uint32, _ driver.Buffer, _ int) error {
-	clear(pinned)
+	for i := range pinned {
+		pinned[i] = 1
+	}
 	return nil
 }
 

@@ -12,12 +12,16 @@ import (
 // What an accelerator needs of a user's circuit, beside the traces.
 
 // Mask returns the beginning of a stream of masks for one matrix of a commitment. The caller puts it back.
+//
+// Deprecated: an accelerator derives its masks piece by piece, with Job.Masks.
 func (j *Job) Mask(dev device.Device, purpose mask.Purpose, k system.RoundKind, mat, height, width int) matrix.Matrix {
 	return masker{j, dev}.random(height, width, stream(purpose, k, mat))
 }
 
 // SaltRows returns the salts of so many rows of one matrix of a tree, from the given row on. The caller
 // puts them back.
+//
+// Deprecated: an accelerator derives its salts piece by piece, with Job.Masks.
 func (j *Job) SaltRows(dev device.Device, id TreeID, mat, first, height int) matrix.Matrix {
 	const piece = mask.BlockElements // rows, so that a piece consists of whole blocks
 	salts := matrix.Get(height, j.Trees(id).Salt)
