@@ -8,6 +8,7 @@ import (
 
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/testenv"
 )
 
 // The worker answers the claim of the first task only after the second task has made its own claim.
@@ -39,6 +40,7 @@ func TestTaskCancelledWhileItWaitsForItsWitnessKeepsItsProcess(t *testing.T) {
 }
 
 func TestExclusiveTaskEndsOtherSlotsOnlyIfItNeedsTheirMemory(t *testing.T) {
+	testenv.NeedLinux(t, "the size of a process")
 	const gpuBytes = 1 << 30
 	for name, c := range map[string]struct {
 		peakBytes, hostBytes int64

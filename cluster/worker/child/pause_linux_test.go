@@ -64,10 +64,10 @@ func TestPausedTaskContinuesInItsProcess(t *testing.T) {
 
 func TestPausedTaskCanBeCancelled(t *testing.T) {
 	j, r := small(t), open(t, func(o *Options) { o.stopTimeout = time.Hour })
-	r.proves(t, j)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	pid, host, guest := r.pid.Load(), j.task, j.task
+	pid, host, guest := r.pid.Load(), *endlessTask(t), j.task
+	r.keep(t, &host)
 	guest.Pauses = true
 	ended := make(chan error)
 	result, err := r.Run(t.Context(), &guest, func(stage string) {
