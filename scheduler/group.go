@@ -216,6 +216,7 @@ func (p *groups) announce(leases []*lease, resumes bool, reason string) {
 		g.Worker = l.device.worker.id
 		g.Device = l.device.id
 		g.Fence = l.fence
+		g.Plan = l.plan
 		g.PeakBytes = l.peakBytes
 		p.s.do(g)
 		g.First = false
