@@ -40,7 +40,7 @@ func (d recorded) timing(s shape, others []recorded) (timing, bool) {
 	}
 	if !known && d.floored {
 		source := "the scheduler's lowest rate; the device was calibrated as slower than that"
-		return estimated(s, workOf(s).total()/schedulerFloor, Extrapolated, source), true
+		return estimated(s, workOf(s).Total()/schedulerFloor, Extrapolated, source), true
 	}
 	return t, known
 }
@@ -68,11 +68,11 @@ func (d recorded) proved(s shape) (timing, bool) {
 func estimated(s shape, seconds float64, basis Basis, source string) timing {
 	const quantiles = 100
 	w := workOf(s)
-	t := timing{mean: seconds, fixed: seconds * w.fixedShare(), basis: basis, source: source}
-	if w.grinding > 0 {
+	t := timing{mean: seconds, fixed: seconds * w.FixedShare(), basis: basis, source: source}
+	if w.GrindingShare() > 0 {
 		for i := range quantiles {
 			tries := -math.Log(1 - (float64(i)+0.5)/quantiles)
-			t.scatter = append(t.scatter, 1+w.luckShare()*(tries-1))
+			t.scatter = append(t.scatter, 1+w.GrindingShare()*(tries-1))
 		}
 	}
 	return t
@@ -95,7 +95,7 @@ func scaled(s shape, own []observation) (timing, bool) {
 		return timing{}, false
 	}
 	o := slices.MinFunc(own, func(a, b observation) int { return cmp.Compare(a.errorFor(s), b.errorFor(s)) })
-	return estimated(s, o.seconds*workOf(s).total()/o.work.total(), Extrapolated, o.source), true
+	return estimated(s, o.seconds*workOf(s).Total()/o.work.Total(), Extrapolated, o.source), true
 }
 
 // leverageMax is the most by which an extrapolated line may multiply the relative errors of its two points.
@@ -118,7 +118,7 @@ func fitted(s shape, own []observation) (timing, bool) {
 	}
 	cells, from, to := float64(s.cells), float64(low.cells), float64(high.cells)
 	beyond := max(from-cells, cells-to, 0)
-	if from == to || beyond/(to-from)*high.work.total()/workOf(s).total() > leverageMax {
+	if from == to || beyond/(to-from)*high.work.Total()/workOf(s).Total() > leverageMax {
 		return timing{}, false
 	}
 	fixed, perCell := line([]float64{from, to}, []float64{low.seconds, high.seconds})

@@ -99,8 +99,8 @@ func TestChoiceOfEvidence(t *testing.T) {
 	type proofs = map[string][]float64
 	cells := func(key string) float64 { return float64(shapeNamed(key).cells) }
 	onLine := func(key string) float64 { return 0.5 + 1e-7*cells(key) }
-	growth := workOf(shapeNamed(large)).total() / workOf(shapeNamed(small)).total()
-	speed := workOf(shapeNamed(large)).total() / 2 // of a device that takes 2 s for the large job
+	growth := workOf(shapeNamed(large)).Total() / workOf(shapeNamed(small)).Total()
+	speed := workOf(shapeNamed(large)).Total() / 2 // of a device that takes 2 s for the large job
 	for name, c := range map[string]struct {
 		workers []worker
 		job     string
@@ -130,7 +130,7 @@ func TestChoiceOfEvidence(t *testing.T) {
 		"a line upwards":                 {[]worker{{calibrated: times{small: onLine(small), large: onLine(large)}}}, largest, onLine(largest), Extrapolated},
 		"a line downwards":               {[]worker{{calibrated: times{large: onLine(large), largest: onLine(largest)}}}, small, onLine(small), Extrapolated},
 		"two sizes too close for a line": {
-			[]worker{{calibrated: times{small: 0.7, middle: workOf(shapeNamed(middle)).total() / workOf(shapeNamed(small)).total()}}}, large, growth, Extrapolated,
+			[]worker{{calibrated: times{small: 0.7, middle: workOf(shapeNamed(middle)).Total() / workOf(shapeNamed(small)).Total()}}}, large, growth, Extrapolated,
 		},
 		"the scheduler's floor":      {[]worker{{rates: times{"pruning": 1e6, "registered": 1e6}, proved: proofs{small: {2}}}}, large, 2 * growth, Extrapolated},
 		"a family's rate":            {[]worker{{rates: times{"pruning": cells(large) / 3, "registered": speed}}}, large, 3, Calibrated},

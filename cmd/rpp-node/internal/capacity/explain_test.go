@@ -67,7 +67,7 @@ func TestKeysWithoutVersion(t *testing.T) {
 	}{
 		"state/large/production/keccak":    {3.6, false},
 		"state/large/production/poseidon2": {3.6, false},
-		"state/large-v3/production/keccak": {3.6 * workOf(shape{r.Jobs[1].Key, 2000}).total() / workOf(shapeOf(&r.Jobs[1])).total(), true},
+		"state/large-v3/production/keccak": {3.6 * workOf(shape{r.Jobs[1].Key, 2000}).Total() / workOf(shapeOf(&r.Jobs[1])).Total(), true},
 		"state/tiny/production/poseidon2":  {2, true},
 	} {
 		got := must(measure(r).model(&Kind{Name: "a"}, []shape{{key, 2000}})).times[0]

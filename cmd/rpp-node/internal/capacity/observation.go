@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"rpp-node/cmd/rpp-node/internal/capacity/workcost"
 	"rpp-node/prover/spec"
 )
 
@@ -28,7 +29,7 @@ const (
 // observation is the mean time that a device took for some work.
 type observation struct {
 	shape
-	work    work
+	work    workcost.Work
 	seconds float64
 	noise   float64
 	source  string
@@ -39,7 +40,7 @@ type observation struct {
 // errorFor rates how well the observation predicts a job. Less is better.
 func (o observation) errorFor(s shape) float64 {
 	w, p, q := workOf(s), s.parts(), o.parts()
-	sum := o.noise + 0.15*math.Abs(math.Log(w.total()/o.work.total())) + 0.3*math.Abs(w.fixedShare()-o.work.fixedShare())
+	sum := o.noise + 0.15*math.Abs(math.Log(w.Total()/o.work.Total())) + 0.3*math.Abs(w.FixedShare()-o.work.FixedShare())
 	if p[0] != q[0] {
 		sum += 0.2
 	} else if o.key != spec.Registered && (p[2] != q[2] || p[3] != q[3]) {
@@ -65,7 +66,7 @@ func (d recorded) observations(target shape) (list []observation) {
 // observedProofs describes the proofs of a shape. The standard deviation of the time of grinding equals its mean.
 func (d recorded) observedProofs(s shape) observation {
 	took, w := d.proofs[s].best(), workOf(s)
-	noise := timerNoise + w.luckShare()/math.Sqrt(float64(len(took)))
+	noise := timerNoise + w.GrindingShare()/math.Sqrt(float64(len(took)))
 	return observation{shape: s, work: w, seconds: mean(took), noise: noise, source: "proofs of " + s.describe()}
 }
 
@@ -75,12 +76,12 @@ func (d recorded) cellTime(name string) float64 { return mean(d.cellTimes[name])
 // calibration interprets one of the device's rates.
 func (d recorded) calibration(name string, target shape) (observation, bool) {
 	o := observation{noise: timerNoise, source: "calibration of " + name}
-	v, known := variants()[name]
+	v, known := workcost.Variants()[name]
 	switch {
 	case name == spec.Registered, !known && name == target.parts()[0]:
 		// Outside the built-in families, cells count all work. The rate for users' circuits therefore applies to any job.
 		o.key, o.work, o.noise = name, workOf(target), speedNoise
-		o.seconds = o.work.total() * d.cellTime(name)
+		o.seconds = o.work.Total() * d.cellTime(name)
 		return o, true
 	case !strings.Contains(name, "/"):
 		return d.familyCalibration(name)
@@ -90,7 +91,7 @@ func (d recorded) calibration(name string, target shape) (observation, bool) {
 	case name == d.calibratedName(target):
 		o.cells = target.cells
 	case known:
-		o.cells = v.cells()
+		o.cells = v.CellCount()
 	default:
 		return o, false
 	}
@@ -104,9 +105,9 @@ func (d recorded) calibration(name string, target shape) (observation, bool) {
 func (d recorded) copiesRate(name string, cells uint64) bool {
 	family, _, _ := strings.Cut(name, "/")
 	for other := range d.cellTimes {
-		v, known := variants()[other]
+		v, known := workcost.Variants()[other]
 		same := math.Abs(d.cellTime(other)/d.cellTime(name)-1) < 1e-9
-		if known && same && strings.HasPrefix(other, family+"/") && 2*v.cells() <= cells {
+		if known && same && strings.HasPrefix(other, family+"/") && 2*v.CellCount() <= cells {
 			return true
 		}
 	}
@@ -116,7 +117,7 @@ func (d recorded) copiesRate(name string, cells uint64) bool {
 // familyCalibration interprets the rate of a family. A worker measures it on the default variant, but later
 // mixes in its proofs of any size. The rate is therefore trusted only if it agrees with the device's general speed.
 func (d recorded) familyCalibration(family string) (observation, bool) {
-	v, known := variants()[family]
+	v, known := workcost.Variants()[family]
 	if !known {
 		return observation{}, false
 	}
@@ -125,12 +126,14 @@ func (d recorded) familyCalibration(family string) (observation, bool) {
 			return observation{}, false
 		}
 	}
-	s := shape{family + "/" + v.KeyName() + calibrationSuffix, v.cells()}
+	s := shape{family + "/" + v.KeyName() + calibrationSuffix, v.CellCount()}
 	o := observation{shape: s, work: workOf(s), seconds: float64(s.cells) * d.cellTime(family), noise: vagueNoise, source: "calibration of " + family}
-	if withinFactor(2, o.seconds, o.work.total()*d.cellTime(spec.Registered)) {
+	if withinFactor(2, o.seconds, o.work.Total()*d.cellTime(spec.Registered)) {
 		o.noise = 2 * timerNoise
 	}
 	return o, true
 }
 
 func withinFactor(factor, a, b float64) bool { return a <= factor*b && b <= factor*a }
+
+func workOf(s shape) workcost.Work { return workcost.Of(s.parts(), s.cells) }

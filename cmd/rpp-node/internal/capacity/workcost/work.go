@@ -1,4 +1,4 @@
-package capacity
+package workcost
 
 import (
 	"slices"
@@ -11,25 +11,38 @@ import (
 	"rpp-node/prover/soundness"
 )
 
-// work is the computed cost of a proof, in the unit of driver.Cells.
-type work struct {
+// Work is the computed cost of a proof, in the unit of driver.Cells.
+type Work struct {
 	fixed    float64 // start-up, grinding and the encoding of the proof
 	grinding float64 // the part of fixed whose time depends on luck
 	growing  float64 // proportional to the size of the trace
 }
 
-func (w work) total() float64      { return w.fixed + w.growing }
-func (w work) fixedShare() float64 { return ratio(w.fixed, w.total()) }
-func (w work) luckShare() float64  { return ratio(w.grinding, w.total()) }
+// Total returns all the work.
+func (w Work) Total() float64 { return w.fixed + w.growing }
 
-// workOf computes the work of a job. The cells of a user's circuit already count all its work, including
-// the fixed costs, so they are not divided. The same holds for any key that this software cannot analyse.
-func workOf(s shape) work {
-	w, ok := builtInWork(s.parts())
-	if !ok {
-		return work{growing: float64(s.cells)}
+// FixedShare returns the share of the work that does not grow with the trace.
+func (w Work) FixedShare() float64 { return w.shareOf(w.fixed) }
+
+// GrindingShare returns the share of the work whose time is random.
+func (w Work) GrindingShare() float64 { return w.shareOf(w.grinding) }
+
+func (w Work) shareOf(part float64) float64 {
+	if part == 0 {
+		return 0
 	}
-	w.growing *= float64(s.cells)
+	return part / w.Total()
+}
+
+// Of computes the work of a job whose key has these parts: family, variant, profile and hash. The cells of a user's circuit
+// already count all its work, including the fixed costs, so they are not divided.
+// The same holds for any key that this software cannot analyse.
+func Of(key [4]string, cells uint64) Work {
+	w, ok := builtInWork(key)
+	if !ok {
+		return Work{growing: float64(cells)}
+	}
+	w.growing *= float64(cells)
 	return w
 }
 
@@ -43,23 +56,23 @@ var analysed sync.Map
 
 // builtInWork is the work of a built-in circuit, with growing given for one cell of its trace. An unknown
 // variant has the costs of its family's default variant.
-func builtInWork(key [4]string) (work, bool) {
-	v, known := variants()[key[0]+"/"+key[1]]
+func builtInWork(key [4]string) (Work, bool) {
+	v, known := Variants()[key[0]+"/"+key[1]]
 	if !known {
-		v, known = variants()[key[0]]
+		v, known = Variants()[key[0]]
 	}
 	profile, err := soundness.ProfileByName(key[2])
 	hash, hashKnown := merkle.KindByName(key[3])
 	if !known || err != nil || !hashKnown {
-		return work{}, false
+		return Work{}, false
 	}
 	name := circuitName{v.Family, v.KeyName(), profile.Name, hash}
 	if w, found := analysed.Load(name); found {
-		return w.(work), true
+		return w.(Work), true
 	}
 	sys, err := derive.Check(v.Variant, profile, hash)
 	if err != nil {
-		return work{}, false
+		return Work{}, false
 	}
 	heights := v.Heights[len(v.Heights)-1]
 	var doubled []int
@@ -72,24 +85,24 @@ func builtInWork(key [4]string) (work, bool) {
 	all := float64(driver.Cells(sys, heights))
 	grinding := all - float64(driver.Cells(&withoutGrinding, heights))
 	growing := min(float64(driver.Cells(sys, doubled))-all, all-grinding)
-	w := work{fixed: all - growing, grinding: grinding, growing: growing / float64(v.cells())}
+	w := Work{fixed: all - growing, grinding: grinding, growing: growing / float64(v.CellCount())}
 	analysed.Store(name, w)
 	return w, true
 }
 
-// variant is a built-in variant. Its cells are counted once, because that builds its circuit.
-type variant struct {
+// Variant is a built-in variant. Its cells are counted once, because that builds its circuit.
+type Variant struct {
 	*circuit.Variant
-	cells func() uint64
+	CellCount func() uint64
 }
 
-// variants has each variant under family/variant, as keys name it, and each default variant under its family's name.
-var variants = sync.OnceValue(func() map[string]variant {
-	all := map[string]variant{}
+// Variants has each variant under family/variant, as keys name it, and each default variant under its family's name.
+var Variants = sync.OnceValue(func() map[string]Variant {
+	all := map[string]Variant{}
 	for _, f := range circuit.Families() {
 		for _, v := range slices.Concat(f.Former, f.Variants) {
 			name := f.Name + "/" + v.KeyName()
-			all[name] = variant{&v, sync.OnceValue(v.Cells)}
+			all[name] = Variant{&v, sync.OnceValue(v.Cells)}
 			if v.Name == f.Default { // The newest version comes last.
 				all[f.Name] = all[name]
 			}
