@@ -44,6 +44,9 @@ func (p KeyPlan) ExportCommitment(dev device.Device, auditor Auditor) error {
 func (p KeyPlan) ExportMemory(workers int) KeyMemory {
 	const levelsBytes = 64 // for each leaf of a tree that has all its levels
 	w := p.walk(p.Sys.LogCosets())
+	if len(w.tables) == 0 { // The circuit has no preprocessed columns.
+		return KeyMemory{}
+	}
 	leaves := int64(1) << (w.logLeaves() - w.logCosets)
 	levels := levelsBytes * leaves                  // The subtree is built whole, and then copied.
 	audit := field.WordBytes * (leaves + turnCells) // The audit has sums and sampled rows.
