@@ -205,7 +205,8 @@ gates-small: ## run the same gates at a tenth of their size
 	@+SCALE=10 .ci/steps $(gates)
 
 gate-upgrade: ## upgrade a cluster of each release node by node under load, downgrade it, and upgrade it again; with SCALE above 1, only of the newest release
-	@.ci/gate $@ upgrade ./cmd/tools/compat TestUpgradeGate
+	@.ci/gate $@ upgrade ./cmd/tools/compat TestUpgradeGate \
+		upgrade-plans ./cmd/tools/compat TestUpgradeOfPlansGate
 
 gate-upgrade-splits: ## upgrade a cluster node by node while it splits proofs, and downgrade it
 	@.ci/gate $@ upgrade-splits ./cmd/tools/compat TestUpgradeDuringSplitsGate

@@ -23,6 +23,7 @@
 //
 // feasible.go has every rule about which device a job may use. Each decision asks a filter for its purpose, and only ranks
 // the devices that remain. lease_state.go has the states of a lease, and wait_reason.go the reasons why a job waits.
+// plans.go has the ways to prove a job, among which the files plans_*.go choose for a device.
 //
 // # Policies
 //

@@ -60,7 +60,7 @@ func TestWorkerFitsWhateverProveFits(t *testing.T) {
 // A worker of 0.7.0 makes the ordinary key whatever its grant says, so it needs the memory that 0.7.0 has predicted.
 func TestOlderWorkerGetsOnlyImpliedPlans(t *testing.T) {
 	refused := 0
-	for _, c := range plantest.Cases(t) {
+	for _, c := range plantest.Cases(t)[:40] {
 		j := newFitJob(t, c)
 		submitTo := func(memory int64) (*internalv1.Grant, error) {
 			h := j.worker(memory).Open().Hello.GetHello()

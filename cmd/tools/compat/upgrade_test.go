@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -207,7 +208,8 @@ type roll struct {
 	group int // the process group of all commands
 	nodes map[string]*exec.Cmd
 
-	replacesFounder bool // The voter d founds the cluster, and the voter a replaces it.
+	replacesFounder bool     // The voter d founds the cluster, and the voter a replaces it.
+	workerFlags     []string // for the workers that start from now on
 
 	mu           sync.Mutex
 	proved, lost int // guarded by mu
@@ -282,7 +284,7 @@ func (r *roll) start(program, name string) {
 	verb := "start"
 	args := []string{"--data", name, "--name", name, "--listen", hostOf(name) + ":7400"}
 	if name >= "w" {
-		verb, args = "worker", append(args, "--threads", "1")
+		verb, args = "worker", slices.Concat(args, []string{"--threads", "1"}, r.workerFlags)
 	}
 	c := r.command(program, append([]string{verb}, args...)...)
 	log, err := os.OpenFile(filepath.Join(r.dir, name+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)

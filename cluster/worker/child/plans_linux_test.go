@@ -1,0 +1,132 @@
+package child
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"rpp-node/cluster/worker"
+	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/registered"
+	"rpp-node/prover/shapetest"
+	"rpp-node/prover/testenv"
+)
+
+// A device with exactly the memory of a plan makes the plan's key and the proof within that memory, and all plans give the
+// same proof. The first shape is wide enough for a compact key.
+func TestWideKeyMemoryGate(t *testing.T) {
+	testenv.Gate(t, "gate-memory")
+	shapes := []shapetest.Copy{{LogRows: 17, Width: 16, PrepWidth: 72, LogBlowup: 3}}
+	if testenv.FullSize(t) {
+		shapes = append(shapes, shapetest.WideKey)
+	}
+	for _, shape := range shapes {
+		j := newPlannedJob(t, shape)
+		var first []byte
+		for _, p := range j.plans {
+			if p.Mode.GPU || p.Mode.Split && p.Implied { // TestSplitMemory measures the implied plans of a split.
+				continue
+			}
+			limit := driver.Mebibytes(p.BytesWith(1)+p.AllBlocksBytes) << 20
+			proof, peak, err := j.prove(openWithin(t, limit), p)
+			if first == nil {
+				first = proof
+			}
+			name := fmt.Sprintf("columns=%d key=%s mode=%s limit=%dMiB", shape.PrepWidth, p.Key.Name(), p.Mode.Bits(), limit>>20)
+			fmt.Printf("worker-memory %s peak=%dMiB\n", name, peak>>20)
+			if err != nil || peak > limit || !bytes.Equal(proof, first) {
+				t.Errorf("%s: the device has exceeded its limit, or has not made the same proof (%v)", name, err)
+			}
+		}
+	}
+}
+
+// A grant without a plan means the ordinary key, for which the device lacks the memory. A plan with another key fits.
+func TestDeviceMakesTheKeyOfItsPlan(t *testing.T) {
+	j := newPlannedJob(t, shapetest.Copy{LogRows: 14, Width: 4, PrepWidth: 128, LogBlowup: 4})
+	least := j.plans[0]
+	for _, p := range j.plans {
+		if !p.Mode.Split && !p.Mode.GPU && p.BytesWith(1) < least.BytesWith(1) {
+			least = p
+		}
+	}
+	r := openWithin(t, least.BytesWith(1))
+	_, _, err := j.prove(r, j.plans[0])
+	if e, ok := errors.AsType[*device.Error](err); !ok || e.Outcome != device.Declined {
+		t.Errorf("with the ordinary key: %v, want a device that declines", err)
+	}
+	if _, _, err := j.prove(r, least); err != nil {
+		t.Errorf("with the %s key: %v", least.Key.Name(), err)
+	}
+}
+
+// A device keeps one key for a circuit, and replaces it only for a plan with another kind.
+func TestKeyOfAnotherKindIsReplaced(t *testing.T) {
+	j, r := newPlannedJob(t, shapetest.Copy{LogRows: 10, Width: 4, PrepWidth: 64, LogBlowup: 4}), open(t, nil)
+	var first []byte
+	for i, kind := range []driver.KeyKind{driver.KeyCompact, driver.KeyCompact, driver.KeyDivided, driver.KeyDivided, 0, 0} {
+		proof, _, err := j.prove(r, driver.ClusterPlan{Key: kind})
+		if first == nil {
+			first = proof
+		}
+		if use := r.Keys(); err != nil || !bytes.Equal(proof, first) || len(use.Held) != 1 || int(use.Misses) != i/2+1 {
+			t.Fatalf("proof %d, with key %d: %v, and the device has %+v", i, kind, err, use)
+		}
+	}
+}
+
+// plannedJob is a job of a shape, with the plans that a leader has for it.
+type plannedJob struct {
+	t     *testing.T
+	task  *worker.Task
+	plans []driver.ClusterPlan
+}
+
+func newPlannedJob(t *testing.T, shape shapetest.Copy) *plannedJob {
+	s := shape.System(t)
+	driver.NewDividedKey(s, nil).Release() // for the commitment
+	var traces bytes.Buffer
+	must(0, definition.WriteTraces(&traces, []matrix.Matrix{shape.Trace()}))
+	statement := definition.EncodeStatement(shape.Statement())
+	record := must(registered.Estimate(s, statement)).Record()
+	return &plannedJob{t, registeredTask(t, s, statement, traces.Bytes()), registered.Plans(s, []int{shape.LogRows}, record)}
+}
+
+func openWithin(t *testing.T, limit int64) *rig {
+	return open(t, func(o *Options) { o.MemoryBytes, o.Env = limit, append(o.Env, fmt.Sprint(limitVariable, "=", limit)) })
+}
+
+// prove returns the proof file and the device's peak memory. The device reports only the peak of the proof, so the peak
+// while it makes the key is sampled.
+func (j *plannedJob) prove(r *rig, p driver.ClusterPlan) (proof []byte, peak int64, err error) {
+	task := seatInFile(j.t, j.task, device.Whole, nil) // as a worker passes a large witness
+	task.Links = nil
+	if !p.Implied {
+		task.KeyKind = p.Key
+	}
+	if p.Mode.Split {
+		task.Role, task.Cut = device.Conducts|device.Open, device.Cut{LogShards: driver.MaxLogShards, Shares: []uint8{1 << driver.MaxLogShards}}
+	}
+	ended := make(chan *worker.Result)
+	go func() {
+		result, failure := r.Run(j.t.Context(), task, nil)
+		err = failure
+		ended <- result
+	}()
+	for {
+		select {
+		case result := <-ended:
+			if err != nil {
+				return nil, peak, err
+			}
+			return result.ProofFile, max(peak, int64(result.Usage.PeakBytes)), nil
+		case <-time.After(5 * time.Millisecond):
+			peak = max(peak, r.ResidentBytes())
+		}
+	}
+}

@@ -1,0 +1,90 @@
+package main
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"syscall"
+	"testing"
+
+	"rpp-node/prover/definition"
+	"rpp-node/prover/driver"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/registered"
+	"rpp-node/prover/shapetest"
+	"rpp-node/prover/testenv"
+)
+
+// plansAfter is the last release whose grants name no plan.
+const plansAfter = "0cae0235"
+
+// Jobs that one program has accepted are proved after the voters have changed to the other program. Their circuit has a key
+// that is ordinary under the release, and that a small worker of this tree holds only in a leaner form.
+func TestUpgradeOfPlansGate(t *testing.T) {
+	testenv.Gate(t, "gate-upgrade")
+	old, today := build(t, plansAfter), build(t, "")
+	r := &roll{t: t, dir: t.TempDir(), group: testenv.ProcessGroup(t), nodes: map[string]*exec.Cmd{}}
+	r.found(old)
+	r.run(old, "cluster", "circuits", "enable", "--data", "a")
+	steps := []struct {
+		name                   string
+		accepts, leads, proves string
+		small                  bool
+	}{
+		{"old-record-old-worker", old, today, old, false},
+		{"new-record-old-leader", today, old, today, false},
+		{"old-record-small-worker", old, today, today, true},
+	}
+	for i, step := range steps {
+		smallBytes := r.writeWideKey(step.name, 16+i)
+		submit := []string{
+			"validator", "proofs", "submit", "--as", "me", "--circuit", step.name + ".circuit", "--statement", step.name + ".statement",
+			"--traces", step.name + ".traces", "--idempotency-key", step.name, "--retry", "--timeout", "5m",
+		}
+		r.run(step.accepts, "validator", "circuits", "register", step.name+".circuit", "--as", "me")
+		worker := r.nodes["w"].Process
+		r.must(worker.Signal(syscall.SIGSTOP)) // The leader still counts on the worker, which cannot prove the job.
+		r.run(step.accepts, append(submit, "--detach")...)
+		r.must(worker.Kill())
+		_ = r.nodes["w"].Wait() // It reports the signal.
+
+		for _, name := range []string{"b", "c", "a"} {
+			r.stop(name)
+			r.start(step.leads, name)
+		}
+		if step.small {
+			r.workerFlags = []string{"--devices", "1", "--memory", fmt.Sprint(smallBytes, "B")}
+		}
+		r.start(step.proves, "w")
+		r.run(step.accepts, append(submit, "-o", step.name+".proof")...)
+		r.run(old, "verify", step.name+".proof", "--circuit", step.name+".circuit", "--statement", step.name+".statement")
+	}
+	fmt.Printf("upgrade-plans release=%s jobs=%d\n", plansAfter, len(steps))
+}
+
+func (r *roll) must(err error) {
+	r.t.Helper()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+// writeWideKey writes the files of a job. It returns a size of a device that holds the job only without an ordinary key.
+func (r *roll) writeWideKey(name string, width int) (memoryBytes int64) {
+	shape := shapetest.Copy{LogRows: 15, Width: width, PrepWidth: 128, LogBlowup: 4}
+	s, statement := shape.System(r.t), definition.EncodeStatement(shape.Statement())
+	driver.NewDividedKey(s, nil).Release() // for the commitment
+	var traces bytes.Buffer
+	stem := filepath.Join(r.dir, name)
+	job, err := registered.Estimate(s, statement)
+	r.must(errors.Join(err, definition.WriteTraces(&traces, []matrix.Matrix{shape.Trace()})))
+	r.must(errors.Join(
+		os.WriteFile(stem+".circuit", definition.Encode(s), 0o600),
+		os.WriteFile(stem+".statement", statement, 0o600),
+		os.WriteFile(stem+".traces", traces.Bytes(), 0o600),
+	))
+	return job.FrugalBytes * 2 / 3
+}
