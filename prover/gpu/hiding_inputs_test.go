@@ -161,6 +161,20 @@ func TestEveryMaskAndTheTraceAreChecked(t *testing.T) {
 	}
 }
 
+// The GPU computes the mask of a table's last chunk, so the masks of the chunks must be seen to cancel.
+func TestMaskOfTheLastChunkIsChecked(t *testing.T) {
+	c := newBlankCard(t)
+	last := len(c.Round(system.Quotient).Mats) - 1
+	first := oneMask{stream: mask.Stream{Purpose: mask.Quotient, Commitment: uint8(system.Quotient)}}
+	for masks, want := range map[oneMask]error{noMask: nil, first: shard.ErrWrong} {
+		r := c.commit(masks)
+		r.checkMatrix(r.commitments[system.Quotient].mats[last], system.Quotient, last)
+		if err := r.verdict(); !errors.Is(err, want) {
+			t.Errorf("%+v: the result is %v, want %v", masks, err, want)
+		}
+	}
+}
+
 // Shards move between participants, so any step after the commitments may be the first that a GPU sees.
 func TestEveryLaterStepChecksTheMasks(t *testing.T) {
 	c := newBlankCard(t)

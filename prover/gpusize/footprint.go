@@ -114,7 +114,8 @@ func userWords(j *shard.Job) int {
 			}
 		}
 	}
-	// The weights of the openings, and then salts on their way or the salted copy of a codeword.
+	// The weights of the openings, and then salts on their way or the salted copy of a codeword. The weights
+	// of the checksums fit beside those, or beside the buffers of hidingWords.
 	rows := (s.Ext.D + max(s.Hiding().Salt, s.Hiding().FoldSalt)) << j.LogMax()
 	return salts + passingUserWords(j) + rows + hidingWords(j)
 }
