@@ -97,16 +97,16 @@ func (r *run) placeRandom(c randomColumns) {
 		uploaded := byRows(v.buffer, m.to.height, width)
 		uploaded.row, uploaded.column = at/width, at%width
 		split, bits := min(max(covered-left, 0), width), reversedBits(m.in, m.to.height)
-		r.arrangeStream(copied.rows(top, c.rows).columns(left, covered), uploaded.columns(0, split), bits, v)
-		r.arrangeStream(m.to.columns(split, width), uploaded.columns(split, width), bits, v)
+		r.transposeStream(copied.rows(top, c.rows).columns(left, covered), uploaded.columns(0, split), bits, v)
+		r.transposeStream(m.to.columns(split, width), uploaded.columns(split, width), bits, v)
 		at += m.cells()
 	}
 	r.arrange(v, copied, 0)
 }
 
-// arrangeStream is arrange for a view, perhaps without columns, whose origin is the first column of another view.
-func (d *Device) arrangeStream(to, from view, bits int, origin view) {
+// transposeStream is arrange for a view, perhaps without columns, whose origin is the first column of another view.
+func (d *Device) transposeStream(to, from view, bits int, origin view) {
 	if from.width > 0 {
-		d.launch(moving, "arrangeStream", from.height, pieces(from.width, source.Strip), to, from, from.width, bits, origin.column, origin.across)
+		d.launch(moving, "transposeStream", from.height, pieces(from.width, source.Strip), to, from, from.width, bits, origin.column, origin.across)
 	}
 }

@@ -91,7 +91,7 @@ func (d *Device) shipStrips(m matrix.Matrix, in ntt.Order, to []view, arrived fu
 		}
 		sent := byRows(b, end-from, runs.Width)
 		for _, v := range to {
-			d.arrangeParts(v.rows(from, v.height), sent, reversedBits(in, sent.height), parts, height)
+			d.transposeParts(v.rows(from, v.height), sent, reversedBits(in, sent.height), parts, height)
 		}
 		for part := range parts {
 			arrived(part*height+from, part*height+end)
@@ -102,9 +102,9 @@ func (d *Device) shipStrips(m matrix.Matrix, in ntt.Order, to []view, arrived fu
 	}
 }
 
-// arrangeParts is arrange for a power of two of matrices that lie side by side in bit-reversed order. Their copies begin
+// transposeParts is arrange for a power of two of matrices that lie side by side in bit-reversed order. Their copies begin
 // partRows rows apart. One launch covers them all, because one part would not fill a large GPU.
-func (d *Device) arrangeParts(to, from view, bits, parts, partRows int) {
+func (d *Device) transposeParts(to, from view, bits, parts, partRows int) {
 	width := from.width / parts
-	d.launch(moving, "arrangeParts", from.height, parts*pieces(width, source.Strip), to, from, width, bits, ntt.Log(parts), partRows)
+	d.launch(moving, "transposeParts", from.height, parts*pieces(width, source.Strip), to, from, width, bits, ntt.Log(parts), partRows)
 }

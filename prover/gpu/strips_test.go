@@ -95,7 +95,7 @@ func testStripsOverlapKernels(t *testing.T) {
 	awaited := map[int]int{}
 	for _, c := range calls {
 		switch {
-		case c.Kernel == "arrangeParts":
+		case c.Kernel == "transposeParts":
 			arranged = append(arranged, c)
 		case c.Kind == "await":
 			awaited[c.Stream] = c.Awaits

@@ -25,15 +25,16 @@ INLINE void transpose(SHARED uint *tile, uint items, VIEW(to), VIEW(from), uint 
   }
 }
 
-// arrange transposes a whole matrix.
+// arrange transposes a whole matrix. No other kernel's name may begin with this name, because Oclgrind would add
+// that kernel's shared memory to this kernel's.
 KERNEL arrange(uint items, VIEW(to), VIEW(from), uint width, uint bits) {
   TILE;
   transpose(tile, items, WHOLE(to), WHOLE(from), width, bits, COLUMN * STRIP);
 }
 
-// arrangeParts is arrange for 2^partBits matrices that lie side by side in bit-reversed order. Their
+// transposeParts is arrange for 2^partBits matrices that lie side by side in bit-reversed order. Their
 // copies begin partRows rows apart.
-KERNEL arrangeParts(uint items, VIEW(to), VIEW(from), uint width, uint bits, uint partBits, uint partRows) {
+KERNEL transposeParts(uint items, VIEW(to), VIEW(from), uint width, uint bits, uint partBits, uint partRows) {
   TILE;
   const uint part = COLUMN & ((1u << partBits) - 1);
   toRow += part * partRows;
@@ -41,9 +42,9 @@ KERNEL arrangeParts(uint items, VIEW(to), VIEW(from), uint width, uint bits, uin
   transpose(tile, items, WHOLE(to), WHOLE(from), width, bits, (COLUMN >> partBits) * STRIP);
 }
 
-// arrangeStream is arrange for a source whose origin lies behind so many columns of that height. Their
+// transposeStream is arrange for a source whose origin lies behind so many columns of that height. Their
 // words can be too many for an argument.
-KERNEL arrangeStream(uint items, VIEW(to), VIEW(from), uint width, uint bits, uint skipped, uint height) {
+KERNEL transposeStream(uint items, VIEW(to), VIEW(from), uint width, uint bits, uint skipped, uint height) {
   TILE;
   from += (ulong)skipped * height;
   transpose(tile, items, WHOLE(to), WHOLE(from), width, bits, COLUMN * STRIP);
