@@ -2,8 +2,12 @@
 
 package driver
 
-// PlannedWorkers is the most threads for which a cluster predicts memory. A device proves a user's circuit with no more.
-const PlannedWorkers = 32
+const (
+	// PlannedWorkers is the most threads with which a device proves a user's circuit.
+	PlannedWorkers = 32
+	// BuiltInWorkers is the most threads for which the whole proof of a built-in circuit is planned. A device uses all its threads.
+	BuiltInWorkers = 512
+)
 
 // ClusterPlan is one way in which a device of a cluster makes a job's proof, or its part of a split proof.
 type ClusterPlan struct {
@@ -12,8 +16,9 @@ type ClusterPlan struct {
 	Mode Mode
 	// Implied says that a device also uses this plan if its grant names none. Workers of 0.7.0 have only such plans.
 	Implied bool
-	// HostBytes is the main memory of a device with 1, 2, … threads. For a split in normal mode, it excludes the blocks.
-	HostBytes [PlannedWorkers]int64
+	// HostBytes is the main memory of a device with 1, 2, … threads. The last entry is also for more threads. For a split in
+	// normal mode, it excludes the blocks.
+	HostBytes []int64
 	GPUBytes  int64
 	// A member of a split in normal mode needs BlockBytes for each block, which leaves room for an overload. A member with
 	// all blocks cannot be overloaded, and needs only AllBlocksBytes for them.
@@ -29,7 +34,7 @@ type ClusterPlan struct {
 
 // BytesWith returns HostBytes for a number of threads.
 func (p *ClusterPlan) BytesWith(threads int) int64 {
-	return p.HostBytes[min(max(threads, 1), PlannedWorkers)-1]
+	return p.HostBytes[min(max(threads, 1), len(p.HostBytes))-1]
 }
 
 // LeastBytes is the least memory in which one CPU with so many threads makes the whole proof. The list begins with such a plan.

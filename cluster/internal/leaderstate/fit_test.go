@@ -27,6 +27,7 @@ import (
 	"rpp-node/prover/shapetest/plantest"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/testenv"
 )
 
 // workerOverheadBytes is the most that a worker needs beyond 'prove' and the witness. docs/internals/scheduling.md states it.
@@ -35,6 +36,7 @@ const workerOverheadBytes = 64 << 20
 // Each device has only the least memory of 'prove', the witness and the overhead. The job passes the leader's admission,
 // the worker's check of the grant, and the device's own checks of the key and of the proof.
 func TestWorkerFitsWhateverProveFits(t *testing.T) {
+	testenv.Long(t)
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
 	var most int64
 	keys := map[string]int{}

@@ -2,6 +2,7 @@ package leaderstate
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 
 	"github.com/zeebo/blake3"
@@ -42,8 +43,10 @@ func plansKey(j *fsm.Job) (fsm.JobID, bool) {
 // NotePlans keeps the plans of a job that is about to be admitted.
 func (t *Term) NotePlans(c *fsm.SubmitJob, plans scheduler.Plans) { t.notePlans(proposed(c), plans) }
 
+// notePlans keeps an equal list that it already has, so that like jobs share one list.
 func (t *Term) notePlans(j *fsm.Job, plans scheduler.Plans) {
-	if key, ok := plansKey(j); ok && plans != nil {
+	key, ok := plansKey(j)
+	if ok && plans != nil && !reflect.DeepEqual(t.plans.known.of[key], plans) {
 		t.plans.known.add(key, plans)
 	}
 }

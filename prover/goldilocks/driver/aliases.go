@@ -7,6 +7,7 @@ import shared "rpp-node/prover/driver"
 type Auditor = shared.Auditor
 
 const PlannedWorkers = shared.PlannedWorkers
+const BuiltInWorkers = shared.BuiltInWorkers
 
 type ClusterPlan = shared.ClusterPlan
 

@@ -99,8 +99,13 @@ func (s Shape) clusterPlan(m Mode, key KeyKind) ClusterPlan {
 // wholePlans completes a plan for a whole proof. If the proof can use spare memory, a plan with that memory comes first.
 // The memory is in whole mebibytes, as a device compares it with its limit.
 func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
+	workers := PlannedWorkers
+	if w.Shape(1, p.Key).BuiltIn {
+		workers = BuiltInWorkers
+	}
 	generous := p
-	for i := range p.HostBytes {
+	p.HostBytes, generous.HostBytes = make([]int64, workers), make([]int64, workers)
+	for i := range workers {
 		f := w.Shape(i+1, p.Key).plan(p.Mode, key).Footprint
 		var load, spare int64
 		if w.LoadBytes != nil {
@@ -112,7 +117,7 @@ func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 		p.HostBytes[i] = Mebibytes(max(f.Peak, load)) << 20
 		generous.HostBytes[i] = Mebibytes(max(f.Peak+spare, load)) << 20
 	}
-	if generous == p {
+	if slices.Equal(generous.HostBytes, p.HostBytes) {
 		return []ClusterPlan{p}
 	}
 	return []ClusterPlan{generous, p}
@@ -131,9 +136,9 @@ func (w Workload) splitPlans(base Shape, key KeyKind) []ClusterPlan {
 	member.AllBlocksBytes = z.Bytes(z.Blocks) - z.Bytes(0)
 	frugal := base.clusterPlan(Mode{Split: true, Frugal: true}, key)
 	frugal.Even = ExceedsBlowup(base.Sys)
-	for i := range member.HostBytes {
-		member.HostBytes[i] = z.Bytes(0) + int64(i)*threadBytes
-		frugal.HostBytes[i] = frugalSize.Bytes(1) + int64(i)*threadBytes
+	for further := range int64(PlannedWorkers) {
+		member.HostBytes = append(member.HostBytes, z.Bytes(0)+further*threadBytes)
+		frugal.HostBytes = append(frugal.HostBytes, frugalSize.Bytes(1)+further*threadBytes)
 	}
 	return []ClusterPlan{member, frugal}
 }

@@ -1,0 +1,34 @@
+package jobspec
+
+import (
+	"testing"
+
+	"rpp-node/prover/driver"
+	"rpp-node/prover/spec"
+	"rpp-node/scheduler"
+)
+
+// A device proves a family with all its threads, although it proves a user's circuit with at most 32.
+func TestPlansOfAFamilyCoverLargeDevices(t *testing.T) {
+	var planner BuiltInPlanner
+	for family, variant := range map[string]string{"state": "block-512", "pruning": "block-16"} {
+		sp := &spec.Spec{Family: family, Variant: variant, Profile: DefaultProfile, Hash: DefaultHash}
+		plans, err := planner.Plans(sp)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, p := range plans {
+			frugal := driver.ModeBits(p.Name.Mode).Frugal()
+			if p.Name.Implied == frugal {
+				t.Errorf("%s has the plan %+v, but a worker of 0.7.0 has all modes except frugal mode", family, p.Name)
+			}
+			for _, threads := range []int{32, 64, 256} {
+				shape, _ := planner.Shape(sp, threads)
+				need, planned := shape.Footprint(driver.Mode{Frugal: frugal}).Peak, p.HostBytes[min(threads, len(p.HostBytes))-1]
+				if p.Use == scheduler.OnCPU && uint64(need) > planned {
+					t.Errorf("%s, %+v: %d threads need %d bytes, but %d are planned", family, p.Name, threads, need, planned)
+				}
+			}
+		}
+	}
+}
