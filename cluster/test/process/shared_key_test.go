@@ -1,0 +1,42 @@
+//go:build linux
+
+package process
+
+import (
+	"testing"
+
+	"connectrpc.com/connect"
+
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/prover/shapetest"
+	"rpp-node/prover/split"
+	"rpp-node/prover/testenv"
+)
+
+// shardsOf returns the shards for which a job's timeline has a step with this name.
+func (h *heavyFleet) shardsOf(id []byte, step string) map[uint32]bool {
+	resp, err := h.operator.Jobs.Get(h.ctx, connect.NewRequest(&rppv1.GetRequest{Id: id, Timeline: true}))
+	h.must(err)
+	shards := map[uint32]bool{}
+	for _, span := range named(resp.Msg.Timeline.GetSpans(), step) {
+		for _, shard := range span.Shards {
+			shards[shard] = true
+		}
+	}
+	return shards
+}
+
+func TestWorkersShareTheMakingOfASmallKey(t *testing.T) {
+	testenv.FullOnly(t, "it runs a cluster of processes")
+	h := newHeavyFleet(t, program(t), splitAlways)
+	h.useFiles(shapetest.H.WithLogRows(10).Files(t))
+	h.addWorkers(2, 1<<30)
+	first := h.prove(nil)
+	all, hashed := h.shardsOf(first.id, "commit-trace"), h.shardsOf(first.id, split.CommitKey)
+	if len(all) < 2 || len(hashed) != len(all) {
+		t.Errorf("the group has hashed %d of the key's %d shards: %v", len(hashed), len(all), first.leases)
+	}
+	if second := h.prove(nil); len(h.shardsOf(second.id, split.QueryKey)) == 0 {
+		t.Errorf("the second proof has not used the divided key: %v", second.leases)
+	}
+}
