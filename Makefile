@@ -233,6 +233,7 @@ gate-shards: ## share proofs among workers while shards move, rows are corrupted
 		heavy-faults ./cluster/test/process TestHeavyFaultsGate \
 		join ./cluster/test/process TestJoinGate \
 		large-key ./cluster/test/process TestLargeKeyGate \
+		shared-key ./cluster/test/process TestSharedKeyGate \
 		handle ./cluster/test/process TestHandleGate \
 		random-splits ./prover/driver TestRandomSplitsGiveTheWholeProof \
 		random-takeovers ./prover/driver TestRandomTakeoversGiveTheWholeProof \

@@ -16,16 +16,11 @@ import (
 	"rpp-node/prover/system"
 )
 
-// DividesKey reports whether the devices of a cluster divide a circuit's key. All participants of a proof must agree on
-// that, so only keys are divided that are too large for a worker which knows no divided keys.
-func DividesKey(s *system.System) bool {
-	const mostWholeBytes = 72 << 20
-	return definition.ValuesBytes(s) > mostWholeBytes
-}
-
-// ClusterKey is the kind of key that the devices of a cluster have for a circuit.
+// ClusterKey is the kind of key that a device has for a circuit if its grant names no kind. Workers that know no plans
+// use it for every proof, and the log's records of demands assume it, so the threshold must not change.
 func ClusterKey(s *system.System) KeyKind {
-	if DividesKey(s) {
+	const mostWholeBytes = 72 << 20
+	if definition.ValuesBytes(s) > mostWholeBytes {
 		return KeyDivided
 	}
 	return KeyOrdinary

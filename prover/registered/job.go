@@ -28,8 +28,6 @@ type Job struct {
 	Split driver.Split
 	// KeyCells is the part of Cost.Cells that a device saves if it has the circuit's key.
 	KeyCells uint64
-	// DividesKey says that each device of a split builds only its own part of that key.
-	DividesKey bool
 	// WitnessBytes is the exact size of the witness.
 	WitnessBytes int64
 	// ProofBytesMax bounds the size of the proof file, which contains the statement and the proof.

@@ -3,6 +3,7 @@
 package process
 
 import (
+	"fmt"
 	"testing"
 
 	"connectrpc.com/connect"
@@ -26,8 +27,9 @@ func (h *heavyFleet) shardsOf(id []byte, step string) map[uint32]bool {
 	return shards
 }
 
-func TestWorkersShareTheMakingOfASmallKey(t *testing.T) {
-	testenv.FullOnly(t, "it runs a cluster of processes")
+// TestSharedKeyGate has two new workers prove a circuit with a small key twice.
+func TestSharedKeyGate(t *testing.T) {
+	testenv.Gate(t, "gate-shards")
 	h := newHeavyFleet(t, program(t), splitAlways)
 	h.useFiles(shapetest.H.WithLogRows(10).Files(t))
 	h.addWorkers(2, 1<<30)
@@ -39,4 +41,5 @@ func TestWorkersShareTheMakingOfASmallKey(t *testing.T) {
 	if second := h.prove(nil); len(h.shardsOf(second.id, split.QueryKey)) == 0 {
 		t.Errorf("the second proof has not used the divided key: %v", second.leases)
 	}
+	fmt.Printf("shared-key shards=%d hashed=%d\n", len(all), len(hashed))
 }

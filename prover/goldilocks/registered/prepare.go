@@ -91,7 +91,7 @@ func prepare(s *system.System, in *outline, sp *spec.Spec) (*spec.Spec, Job, err
 	const labelBytes = container.MaxRegisteredBytes - MaxStatementBytes - MaxProofBytes
 	return sp, Job{
 		Statement: jobStatement(st), Cost: cost, ConjecturedBits: report.Conjectured.Bits(), Soundness: report, FrugalBytes: frugal, WitnessBytes: in.witnessBytes,
-		Split: splitOf(s, in, other), KeyCells: uint64(driver.KeyCost(s) / driver.CellCost), DividesKey: driver.DividesKey(s),
+		Split: splitOf(s, in, other), KeyCells: uint64(driver.KeyCost(s) / driver.CellCost),
 		ProofBytesMax: labelBytes + int64(len(in.statementFile)) + mostProofBytes(s, st.LogHeights),
 	}, nil
 }
