@@ -30,7 +30,12 @@ func (h *heavyFleet) shardsOf(id []byte, step string) map[uint32]bool {
 // TestSharedKeyGate has two new workers prove a circuit with a small key twice.
 func TestSharedKeyGate(t *testing.T) {
 	testenv.Gate(t, "gate-shards")
-	h := newHeavyFleet(t, program(t), splitAlways)
+	t.Setenv(stopsEnv, t.TempDir())
+	bin, err := faultyProgram(t.TempDir(), failing) // No worker seems slow in that program, so a busy machine splits both proofs.
+	if err != nil {
+		t.Fatal(err)
+	}
+	h := newHeavyFleet(t, bin, splitAlways)
 	h.useFiles(shapetest.H.WithLogRows(10).Files(t))
 	h.addWorkers(2, 1<<30)
 	first := h.prove(nil)
