@@ -83,6 +83,10 @@ func fuzz(t *testing.T, d *Device, seeds int) {
 		must(t, d.examine(standardExam(x, merkle.Keccak)))
 		must(t, d.checkBase(x))
 	}
+	hiding := standardExam(field.KoalaBear4, merkle.Keccak) // Only masks need the kernel transposeStream.
+	hiding.logs, hiding.widths, hiding.protocol = []int{6, 5}, []int{37, 3}, new(system.DefaultProtocol(hiding.hash, hiding.fri))
+	hiding.protocol.Format, hiding.protocol.Hiding = system.Format08, system.Hiding{RandomCodewords: 4, Salt: 4, FoldSalt: 4}
+	must(t, d.examine(hiding))
 	wantAllKernels(t, d, slices.DeleteFunc(source.Programs(), source.Program.ForUsers))
 }
 
