@@ -83,7 +83,7 @@ fi
 unset "${!RPP_@}"
 export RPP_REMEMBER=off
 
-gpu=${1:-cuda:0} report=$PWD/gpu-report.txt running='' service=''
+gpu=${1:-cuda:0} report=$PWD/gpu-report.txt running='' group='' service=''
 passed=() failed=() skipped=() comparisons=()
 : > "$report" || exit
 work=$(mktemp -d) || exit
@@ -101,9 +101,23 @@ keep_output() {
   running=''
 }
 
+# await_part returns the exit code of the running part, and kills every process that the part has left.
+await_part() {
+  local code=0
+  wait "$group" 2> /dev/null || code=$?
+  kill -KILL -- "-$group" 2> /dev/null
+  group=''
+  return "$code"
+}
+
 # finish ends the report, even after an interruption, and gives the exit code.
 finish() {
   local part missing=()
+  trap '' INT TERM HUP # A second interruption must not prevent the clean-up.
+  if [ -n "$group" ]; then
+    kill "$group" 2> /dev/null
+    await_part
+  fi
   [ -z "$running" ] || keep_output
   for part in "${required[@]}"; do
     among "$part" "${passed[@]}" || missing+=("$part")
@@ -139,8 +153,12 @@ step() {
   echo "== $2: running for at most $limit s"
   echo "\$ ${*:3}" > "$log"
   running=$2
-  timeout --foreground --kill-after=10 "$limit" "${@:3}" >> "$log" 2>&1 < /dev/null || verdict="FAILED with exit code $?"
-  [ "$verdict" != 'FAILED with exit code 124' ] || verdict="FAILED, because it timed out after $limit s"
+  # timeout leads a new process group. It kills itself with that group, so even a process that is stuck in the driver
+  # cannot hold up the script. It runs in the background, because bash handles no signal during a foreground command.
+  timeout --kill-after=10 "$limit" "${@:3}" >> "$log" 2>&1 < /dev/null &
+  group=$!
+  await_part || verdict="FAILED with exit code $?"
+  if [ "$verdict" != ok ] && [ $((SECONDS - began)) -ge "$limit" ]; then verdict="FAILED, because it timed out after $limit s"; fi
   ! grep -qE 'continued on the CPU|made on the CPU|a GPU has failed' "$log" || verdict='FAILED, because the CPU had to take over'
   tail -n 8 "$log"
   judge "$2" "$verdict" "$((SECONDS - began)) s"

@@ -6,7 +6,7 @@
 # only once, so each device needs a cluster of its own. The working directory must contain rpp-node.
 set -euo pipefail
 device=$1 warm_up=$2 circuit=$3 proof=$4
-dir=$(mktemp -d)
+dir=$(mktemp -d "$(dirname "$proof")/XXXX") # If this script is killed, the caller removes the cluster's keys with the proof.
 
 # stop prints the logs of the nodes. It never prints dev.json, whose link opens the console.
 stop() {
@@ -60,7 +60,7 @@ gpu_tasks() {
 # await_gpu_tasks BEFORE fails unless the GPU has done further tasks, because a worker falls back to its CPU.
 await_gpu_tasks() {
   for _ in {1..25}; do
-    [ "$(gpu_tasks)" = "$1" ] || return 0
+    if [ "$(gpu_tasks)" -gt "$1" ]; then return 0; fi
     sleep 0.2
   done
   echo 'the proof was made on the CPU, not on the GPU'
