@@ -29,7 +29,7 @@ func spoils(err error) bool {
 // blame finds out why the first attempt, in mode m, is spoiled. It returns a proof only if the policy is
 // Local and the CPU makes the same bytes.
 func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
-	if o.Stop != nil { // A caller that stops a split also ends its links, which may have spoiled the attempt.
+	if m.Split && o.Stop != nil { // A caller that stops a split also ends its links, which may have spoiled the attempt.
 		if err := o.Stop(); err != nil {
 			return nil, err
 		}
