@@ -52,7 +52,7 @@ type fileWitness struct {
 // custody is the device's side of a handover. Its methods are safe for concurrent use.
 type custody struct {
 	current atomic.Pointer[fileWitness] // nil unless the task at hand or the kept seat has one
-	yielded chan uint64                 // of one: the task of the latest Yield, or 0 after a Cancel; closed when the input has ended
+	yielded chan uint64                 // of one: the last task with an unread Yield, or 0 after a Cancel; closed when the input has ended
 
 	recovering sync.Mutex // held while a Recover is answered
 }
@@ -90,10 +90,12 @@ func (s *server) claim(task uint64) error {
 	return errCancelled
 }
 
-// wakeClaim replaces the value in yielded. Only the goroutine that reads the input calls it.
+// wakeClaim puts a task into yielded. A later task that is still there stays, because the late Yield of a cancelled task
+// must not replace the Yield of the next task. Only the goroutine that reads the input calls it.
 func (c *custody) wakeClaim(task uint64) {
 	select {
-	case <-c.yielded:
+	case unread := <-c.yielded:
+		task = max(task, unread)
 	default:
 	}
 	c.yielded <- task

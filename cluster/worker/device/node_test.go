@@ -58,7 +58,7 @@ func TestNodeIsProvedWithinTheMemoryLimit(t *testing.T) {
 	lift, seal := plan.Jobs[0].Spec, plan.Jobs[1].Spec
 	task := func(witness []byte) *Task { return &Task{ID: 1, Spec: lift.Encode(), Witness: witness} }
 	cost := must(set.Cost(lift, 1))
-	p := serve(t, Options{MemoryLimit: proving.Mebibytes(cost.PeakBytes) << 20})
+	p := serveCancelling(t, Options{MemoryLimit: proving.Mebibytes(cost.PeakBytes) << 20})
 
 	wantFailure(t, p.ask(t, task(AppendChild(nil, file))), Unavailable, fault.CodeKeyMissing, "no such key")
 	p.hold(t, small(t).load(3))
@@ -73,6 +73,13 @@ func TestNodeIsProvedWithinTheMemoryLimit(t *testing.T) {
 	wantFailure(t, p.ask(t, foreign), Unavailable, fault.CodeKeyMissing, "does not belong to set")
 	wantFailure(t, p.ask(t, task(file)), Unavailable, fault.CodeCorrupt, "does not consist of")
 	wantFailure(t, p.ask(t, task(AppendChild(nil, small(t).file))), InvalidWitness, fault.CodeInvalidWitness, "child 1")
+
+	p.recordIdleMemory()
+	for _, reading := range []int32{2, 4} {
+		if !p.cancelAt(t, task(AppendChild(nil, file)), reading) {
+			t.Errorf("the lift has not stopped at reading %d", reading)
+		}
+	}
 
 	proved, ok := p.ask(t, task(AppendChild(nil, file))).(*Proved)
 	if !ok {
