@@ -30,6 +30,22 @@ func feedBitsOf(j *load.Job, a load.Attempt) float64 {
 	return 8 * float64(j.Split.AttachedBytes) / a.Transit.Duration().Seconds()
 }
 
+// medianFeedBits returns the median speed of the recorded feeds, or 0 if no attempt shows a speed.
+func medianFeedBits(r *load.Recording) float64 {
+	var speeds []float64
+	for _, j := range r.Jobs {
+		for _, a := range j.Attempts {
+			if bits := feedBitsOf(&j, a); bits > 0 {
+				speeds = append(speeds, bits)
+			}
+		}
+	}
+	if len(speeds) == 0 {
+		return 0
+	}
+	return quantile(speeds, 0.5)
+}
+
 // callerBits returns the bits per second at which attached traces reach a worker. A stated link comes first, and then
 // the recorded feeds. Without both, the result is the best case of one connection.
 func (m *measured) callerBits(statedLink float64) float64 {
@@ -59,10 +75,10 @@ func (s *study) feedOf(number int, job shape) feed {
 		return feed{s.demand.attachedBytes[number], callerBits}
 	case c.Attached:
 		return feed{uint64(c.TraceBytes), callerBits}
-	case len(s.measured.delays) == 0: // The worker downloads stored traces from the leader.
-		return feed{uint64(c.TraceBytes), 8 * s.limits().SplitBytes}
 	}
-	return feed{} // The recorded delays include that download.
+	// The worker downloads stored traces from the leader. The recorded delays cover only traces of the recorded size.
+	stored := uint64(c.TraceBytes)
+	return feed{stored - min(stored, s.measured.downloadBytes), 8 * s.limits().SplitBytes}
 }
 
 // feedNotes says which speed the feeds are assumed to have, and which kinds wait for them longer than they compute.

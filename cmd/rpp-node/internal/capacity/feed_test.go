@@ -62,6 +62,33 @@ func TestRecordedJobsKeepTheirFeedOnAFasterKind(t *testing.T) {
 	}
 }
 
+// The recorded jobs have 15 MB of attached traces, whose 15 ms are part of their transit time of 20 ms.
+func TestASmallRecordedFeedCountsOnce(t *testing.T) {
+	r := past()
+	r.Fleets[0].Devices[0].Threads, r.Fleets[0].Devices[1].Threads = 16, 16
+	for i := range r.Jobs {
+		j := &r.Jobs[i]
+		j.Key, j.Cells, j.Split.AttachedBytes = "registered/koalabear/keccak", 3e9, 15e6
+	}
+	s := must(Simulate(t.Context(), question(r, fastKind)))
+	near(t, "the p95", s.Fleet.All.P95.Value, 101, 0.01)
+}
+
+// The download takes half a second, and the recorded delays of 100 ms include only the traces of the recorded jobs.
+func TestRecordedDelaysCoverOnlyTheRecordedDownloads(t *testing.T) {
+	for recordedBytes, wantMS := range map[uint64]float64{0: 601, 31_250_000: 351, 62_500_000: 101} {
+		c := circuitOf(t, shapetest.A)
+		c.TraceBytes, c.Attached = 62_500_000, false
+		q := circuitQuestion(c, fastKind, 1e9)
+		q.Rates = past()
+		for i := range q.Rates.Jobs {
+			q.Rates.Jobs[i].Split.StoredBytes = recordedBytes
+		}
+		s := must(Size(q, 1000))
+		near(t, fmt.Sprintf("the latency after jobs of %d bytes", recordedBytes), s.Kinds[0].Points[0].Latency, wantMS, 0.01)
+	}
+}
+
 func TestWithoutARecordingTheLimitsAreThoseOfANewCluster(t *testing.T) {
 	burst := must(Generate("pruning=1200/s", time.Second, 1))
 	measurement := &load.Recording{Fleets: []load.Fleet{{

@@ -96,6 +96,8 @@ type measured struct {
 	devices []recorded // by name and kind
 	kinds   map[string]recorded
 	delays  []delays
+	// downloadBytes is the mean size of the stored traces whose download the delays include.
+	downloadBytes uint64
 	// feedBits is the median speed of the recorded feeds in bits a second, or 0 if no feed was large enough to show it.
 	feedBits float64
 	last     load.Fleet     // that had devices
@@ -192,25 +194,29 @@ func measure(r *load.Recording) *measured {
 		kind := KindOf(seen[id].Device)
 		m.devices, m.kinds[kind] = append(m.devices, seen[id]), m.kinds[kind].plus(seen[id])
 	}
+	m.feedBits = medianFeedBits(r)
+	m.measureDelays(r)
+	return m
+}
+
+// measureDelays records the delays of the released jobs. It needs feedBits.
+func (m *measured) measureDelays(r *load.Recording) {
 	var transit load.MS // a job that queued on its device has that of the one before
-	var feeds []float64
+	var storedBytes float64
 	for _, j := range r.Jobs {
 		for _, a := range j.Attempts {
 			// The simulation adds each job's own feed, so a feed must not count as a delay of all jobs.
-			if bits := feedBitsOf(&j, a); bits > 0 {
-				feeds = append(feeds, bits)
-			} else {
-				transit = cmp.Or(a.Transit, transit)
+			if a.Transit > 0 && feedBitsOf(&j, a) == 0 {
+				smallFeed := feed{j.Split.AttachedBytes, m.callerBits(0)}
+				transit = max(a.Transit-load.MS(1000*smallFeed.seconds()), 0)
 			}
 		}
 		if j.Outcome == load.Released {
 			m.delays = append(m.delays, delays{j.Commit, transit, j.Release})
+			storedBytes += float64(j.Split.StoredBytes)
 		}
 	}
-	if len(feeds) > 0 {
-		m.feedBits = quantile(feeds, 0.5)
-	}
-	return m
+	m.downloadBytes = uint64(storedBytes / float64(max(len(m.delays), 1)))
 }
 
 // plus pools devices, beginning with the zero one. A pool has the least memory of them.
