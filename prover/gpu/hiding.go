@@ -71,7 +71,7 @@ func (r *run) maskChunk(v view, mat int) {
 	defer r.free(t.buffer)
 	r.extend(v, j.LogHeights[m.Table], f.One())
 	r.evaluateCoefficients(t, f.Mul(r.chunkShift(m), f.Root(m.LogHeight)))
-	r.launch(source.Mask.For(r.x), "subtractTwice", n, v.width, v.rows(n, 2*n), t)
+	r.subtractTwice(v.rows(n, 2*n), t)
 }
 
 // chunkShift is the first point s of the coset on which a chunk has its values.
@@ -97,7 +97,7 @@ func (r *run) chunkMask(placed view, mat int) view {
 	}
 	t := r.newColumns(placed.height, placed.width)
 	r.arrange(t, placed, 0)
-	r.subtract(r.maskSum, t)
+	r.launch(source.Mask.For(r.x), "subtract", t.height, t.width, r.maskSum, t)
 	return t
 }
 
@@ -107,8 +107,8 @@ func (r *run) beginMaskSum(height, width int) {
 	r.wipe(r.maskSum)
 }
 
-func (r *run) subtract(from, t view) {
-	r.launch(source.Mask.For(r.x), "subtract", t.height, t.width, from, t)
+func (r *run) subtractTwice(from, t view) {
+	r.launch(source.Mask.For(r.x), "subtractTwice", t.height, t.width, from, t)
 }
 
 // saltedRows returns a copy of a range's rows of a codeword, each followed by its salt. The caller hashes

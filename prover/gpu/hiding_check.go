@@ -110,18 +110,25 @@ func (r *run) checkBand(v view, left int, k system.RoundKind, mat int, trace che
 	// The upper N coefficients of q + ((X/s)^N - 1)·t are those of t/s^N.
 	r.extend(v, m.LogHeight, f.Inv(first))
 	r.interpolate(v)
-	scale := f.Mul(f.Exp(first, uint64(n)), f.Inv(f.FromUint(uint64(v.height))))
-	r.launch(source.NTT.For(r.x), "scale", n, v.width, high, scale, constantsOf(field.Words([]field.Elem{f.One()})), 1)
+	r.scale(high, f.Mul(f.Exp(first, uint64(n)), f.Inv(f.FromUint(uint64(v.height)))))
 	sum := r.maskSum.columns(left, left+v.width)
 	if m.Chunk > 0 {
-		r.subtract(sum, high)
+		r.subtractTwice(sum, high)
 	}
 	if !r.isLastChunk(mat) {
 		expect("quotient masks", high, 0, m.Width, ntt.Reversed, shipped(mask.Quotient))
 		return
 	}
 	// The host has not seen the last chunk's mask. It is right if the masks after the first add up to the negated first.
+	// The sum is doubled and halved, because a fault that recurs would cancel if the check repeated the steps of chunkMask.
+	r.scale(sum, f.Inv(f.FromUint(2)))
 	expect("quotient masks", sum, 0, m.Width, ntt.Reversed, r.shipped[maskKey{mask.Quotient, k, mat - m.Chunk}])
+}
+
+// scale multiplies each cell of a view by a factor.
+func (r *run) scale(v view, factor field.Elem) {
+	one := constantsOf(field.Words([]field.Elem{r.x.Base.One()}))
+	r.launch(source.NTT.For(r.x), "scale", v.height, v.width, v, factor, one, 1)
 }
 
 // expect fails the job at the next wait, unless the view has the given checksum.

@@ -4,10 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"rpp-node/prover/field"
 	"rpp-node/prover/gpu/internal/driver"
+	"rpp-node/prover/shard"
 	"rpp-node/prover/system"
 )
 
@@ -82,4 +84,36 @@ func TestDoubleBufferWaitsForItsUploads(t *testing.T) {
 		check(at+1, 1)
 	}
 	check(0, 0)
+}
+
+// stuckColumn is a driver whose kernel set always writes ones to the last column of a matrix of one shape.
+type stuckColumn struct {
+	driver.Driver
+	set           driver.Kernel
+	height, width int
+}
+
+func (s stuckColumn) Launch(k driver.Kernel, groups, columns int, args []driver.Arg) error {
+	const items, firstColumn, word = 0, 3, 6 // the positions of the arguments
+	err := s.Driver.Launch(k, groups, columns, args)
+	affected := k == s.set && columns == s.width && int(args[items].Value) == s.height
+	if err != nil || !affected {
+		return err
+	}
+	args = slices.Clone(args)
+	args[firstColumn].Value += uint64(s.width - 1)
+	args[word].Value = 1
+	return s.Driver.Launch(k, groups, 1, args)
+}
+
+// The GPU both computes and checks the mask of a table's last chunk, so a fault that recurs in the check must not
+// cancel. The last column is a random column, which no constraint determines.
+func TestRecurringFaultInTheLastMaskIsDetected(t *testing.T) {
+	d, prove := open(t), lossyProver(t, true, 35)
+	set, err := d.kernel(moving, "set")
+	must(t, err)
+	d.driver = stuckColumn{Driver: d.driver, set: set, height: 32, width: field.KoalaBear4.D + 4}
+	if _, err := prove(d); !errors.Is(err, shard.ErrWrong) || !strings.Contains(err.Error(), "quotient masks") {
+		t.Errorf("the result is %v, want wrong quotient masks", err)
+	}
 }
