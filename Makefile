@@ -214,6 +214,7 @@ gate-upgrade-splits: ## upgrade a cluster node by node while it splits proofs, a
 gate-memory: ## check that the peak memory of proofs from 256 MiB up is predicted, and that limits are enforced
 	@.ci/gate $@ memory ./cmd/rpp-node TestMemoryGate \
 		node-memory ./cluster/worker/child TestNodeMemoryGate \
+		frugal-family ./cluster/test/process TestFrugalFamilyGate \
 		engine-memory ./cmd/rpp-node/internal/pipe TestEngineMemoryGate \
 		entry-memory ./cmd/rpp-node/internal/pipe TestEntryPointsMemoryGate \
 		worker-memory ./cluster/worker/child TestWideKeyMemoryGate

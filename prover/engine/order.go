@@ -44,10 +44,10 @@ type Order struct {
 //
 // With a plan, the error for invalid traces is that of Diagnose. If they have been used up, it wraps stark.ErrContradiction.
 //
-// Without a plan, Make verifies the proof of a user's circuit as a voter will. It uses the accelerator of the options if a GPU supports the
-// circuit and the memory limit allows it. On the CPU, it chooses frugal mode if only that fits the memory limit. It dismisses
-// the helpers if its part of a split does not fit. If the job itself rules a valid proof out, the error is an *InvalidWitness
-// that contains no cell's value, and the accelerator is not blamed.
+// Without a plan, Make uses the accelerator of the options if a GPU supports the circuit and the memory limit allows it. On
+// the CPU, it chooses frugal mode if only that fits the memory limit. It dismisses the helpers if its part of a split does
+// not fit. It verifies the proof of a user's circuit as a voter will. If such a job itself rules a valid proof out, the error
+// is an *InvalidWitness that contains no cell's value, and the accelerator is not blamed.
 func (r *Order) Make(o Options) ([]byte, error) {
 	if r.Plan != nil {
 		return r.followPlan(o)

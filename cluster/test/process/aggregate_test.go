@@ -42,12 +42,15 @@ type aggregateGate struct {
 	*fleet
 	user   *caller.Caller
 	worker *instance
+	memory config.Bytes // of the worker's device
 }
 
-func newAggregateGate(t *testing.T) *aggregateGate {
+func newAggregateGate(t *testing.T) *aggregateGate { return newAggregateGateWith(t, 2<<30) }
+
+func newAggregateGateWith(t *testing.T, memory config.Bytes) *aggregateGate {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Hour)
 	t.Cleanup(cancel)
-	g := &aggregateGate{fleet: newFleet(ctx, t)}
+	g := &aggregateGate{fleet: newFleet(ctx, t), memory: memory}
 	dir := filepath.Join(g.dir, "user")
 	g.must(g.join(g.token(&rppv1.CreateTokenRequest{Role: "validator", Tenant: "acme"}), dir, "user", ""))
 	var err error
@@ -93,7 +96,7 @@ func (g *aggregateGate) startWorker() {
 		g.worker, err = g.launch(w.slot, w.data, "worker")
 	} else {
 		s, data := g.newSlot("worker"), filepath.Join(g.dir, "worker")
-		g.must(g.configure(s, data, func(c *config.Config) { c.Devices.Threads, c.Devices.Memory = 2, 2<<30 }))
+		g.must(g.configure(s, data, func(c *config.Config) { c.Devices.Threads, c.Devices.Memory = 2, g.memory }))
 		g.worker, err = g.launch(s, data, "worker", "--join", g.token(&rppv1.CreateTokenRequest{Role: "worker"}))
 	}
 	g.must(err)
