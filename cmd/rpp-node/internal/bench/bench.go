@@ -9,6 +9,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/host"
+	"rpp-node/cmd/rpp-node/internal/memorylimit"
 	"rpp-node/cmd/rpp-node/internal/offline"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/air"
@@ -169,7 +170,7 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	keyMS := output.MillisSince(start)
 	heights := b.LogHeights(c.LogRows)
 	shape := driver.Shape{Sys: s, Statement: &verifier.Statement{LogHeights: heights}, Workers: dev.Workers(), CountsValues: true}
-	mode, err := offline.ChoosePlan(shape.Plans(driver.Mode{Frugal: c.Frugal, GPU: e.GPU != nil}), c.Memory, 0, e.Err)
+	mode, err := memorylimit.ChoosePlan(shape.Plans(driver.Mode{Frugal: c.Frugal, GPU: e.GPU != nil}), c.Memory, 0, e.Err)
 	if err != nil {
 		return err
 	}
@@ -240,7 +241,7 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	if c.Span {
 		o := proving.Options{Plan: plan, Frugal: mode.Frugal, MemoryLimit: int64(c.Memory)}
 		if r.Span, err = benchmarkProof(b, k, heights, o).measure(dev); err != nil {
-			return offline.ExplainMemoryLimit(err)
+			return memorylimit.Explain(err)
 		}
 	}
 	if c.JSON {

@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"rpp-node/cmd/rpp-node/internal/cli"
+	"rpp-node/cmd/rpp-node/internal/memorylimit"
 	"rpp-node/prover/aggregate"
 	"rpp-node/prover/aggregate/aggregatejob"
 	"rpp-node/prover/bundle"
@@ -120,7 +121,7 @@ func (j *aggregateJob) limitMemory(p *aggregate.Prover, nodes []aggregate.Node) 
 		p.OtherBytes += int64(len(file))
 	}
 	plans := j.largestPlans(nodes, p.OtherBytes)
-	chosen, err := ChoosePlan(plans, j.Memory, p.OtherBytes, j.Notes)
+	chosen, err := memorylimit.ChoosePlan(plans, j.Memory, p.OtherBytes, j.Notes)
 	if err != nil {
 		return err
 	}

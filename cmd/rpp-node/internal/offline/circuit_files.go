@@ -15,29 +15,14 @@ import (
 	"rpp-node/cluster/caller"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
-	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/largecircuit"
 	"rpp-node/prover/circuit"
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
 	"rpp-node/prover/definition"
-	"rpp-node/prover/engine"
 	"rpp-node/prover/plaintext"
 	"rpp-node/prover/system"
 )
-
-// fitsMachine refuses work that needs more memory than the machine or its container has.
-func fitsMachine(need int64) error {
-	return explainMachineMemory(engine.CheckMemory(need, host.TotalMemory()))
-}
-
-// explainMachineMemory adds the remedy to a *engine.MemoryError whose limit is the machine's memory.
-func explainMachineMemory(err error) error {
-	if _, ok := errors.AsType[*engine.MemoryError](err); ok {
-		return fmt.Errorf("%w, which is all the memory of this machine; use a larger machine, or a smaller circuit", err)
-	}
-	return err
-}
 
 // describeProtocol names the kind of proof that a user's circuit has.
 func describeProtocol(s custom.Circuit) string {

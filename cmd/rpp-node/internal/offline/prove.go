@@ -16,6 +16,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/host"
 	"rpp-node/cmd/rpp-node/internal/keycmd"
+	"rpp-node/cmd/rpp-node/internal/memorylimit"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/codec"
 	"rpp-node/prover/device"
@@ -178,7 +179,7 @@ func (j *ProofJob) Run() (*proved, error) {
 	}
 	made, err := j.Input.Prove(&proving.Keys{VK: vk, PK: pk}, j.chainID, o)
 	if err != nil {
-		return nil, ExplainMemoryLimit(witnessError(lowerFloor(err)))
+		return nil, memorylimit.Explain(witnessError(lowerFloor(err)))
 	}
 	return &proved{Made: made, sys: pk.Sys, mode: mode, Took: watch.total(), Watch: watch}, nil
 }
@@ -190,7 +191,7 @@ func (j *ProofJob) chooseMode(s *system.System) (driver.Mode, error) {
 		return want, nil
 	}
 	plans := family.ShapeOf(s, j.Input.Variant, j.Dev.Workers()).Plans(want)
-	plan, err := ChoosePlan(plans, j.memory, 0, cmp.Or(j.notes, j.Show))
+	plan, err := memorylimit.ChoosePlan(plans, j.memory, 0, cmp.Or(j.notes, j.Show))
 	return plan.Mode, err
 }
 

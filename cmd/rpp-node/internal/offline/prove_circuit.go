@@ -12,6 +12,7 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/fileio"
 	"rpp-node/cmd/rpp-node/internal/host"
+	"rpp-node/cmd/rpp-node/internal/memorylimit"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/secrecy"
 	"rpp-node/prover/custom"
@@ -158,7 +159,7 @@ func (c *ProveCmd) seed(e *cli.Env, s custom.Circuit) (*secrecy.Seed, error) {
 // refused before any work.
 func (c *ProveCmd) choosePlan(e *cli.Env, s custom.Circuit, st custom.Statement, workers int, keys driver.KeyKind) (driver.Plan, error) {
 	plans := st.Plans(workers, keys, driver.Mode{Frugal: c.Frugal, GPU: e.GPU != nil})
-	return ChoosePlan(plans, c.Memory, s.ValuesBytes(), e.Err)
+	return memorylimit.ChoosePlan(plans, c.Memory, s.ValuesBytes(), e.Err)
 }
 
 func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed *secrecy.Seed, plan driver.Plan, o engine.Options, watch *Stages) (_ []byte, err error) {

@@ -1,4 +1,4 @@
-package offline
+package memorylimit
 
 import (
 	"cmp"
@@ -19,18 +19,31 @@ func ChoosePlan(plans driver.Plans, limit cli.ByteSize, heldBytes int64, notes i
 	granted, refusal := engine.SystemLimit(plans, footprint.ProcessBytes+heldBytes)
 	plan := plans.Choose(int64(limit), host.TotalMemory(), host.AvailableMemory(), granted)
 	need := plan.Footprint.Peak
-	err := cmp.Or(fitsMachine(need), ExplainMemoryLimit(engine.CheckMemory(need, int64(limit))), refusal)
+	err := cmp.Or(CheckMachine(need), Explain(engine.CheckMemory(need, int64(limit))), refusal)
 	if err == nil && plan.Notice != "" && notes != nil {
 		fmt.Fprintf(notes, "note: %s\n", plan.Notice)
 	}
 	return plan, err
 }
 
-// ExplainMemoryLimit adds to the error of a proof that does not fit how to make it fit.
-func ExplainMemoryLimit(err error) error {
+// Explain adds to the error of a proof that does not fit how to make it fit.
+func Explain(err error) error {
 	var m *engine.MemoryError
 	if errors.As(err, &m) {
 		return fmt.Errorf("--memory-limit: %w; raise the limit, or use fewer --threads or a smaller circuit", err)
+	}
+	return err
+}
+
+// CheckMachine refuses work that needs more memory than the machine or its container has.
+func CheckMachine(need int64) error {
+	return ExplainMachine(engine.CheckMemory(need, host.TotalMemory()))
+}
+
+// ExplainMachine adds the remedy to a *engine.MemoryError whose limit is the machine's memory.
+func ExplainMachine(err error) error {
+	if _, ok := errors.AsType[*engine.MemoryError](err); ok {
+		return fmt.Errorf("%w, which is all the memory of this machine; use a larger machine, or a smaller circuit", err)
 	}
 	return err
 }
