@@ -17,6 +17,7 @@ import (
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/child"
 	"rpp-node/prover/circuit"
+	"rpp-node/prover/container"
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/family"
@@ -40,7 +41,8 @@ type familyMemory struct {
 
 // gateFamilyMemory proves full witnesses of every variant, in each version and with both
 // trees, on a worker's device and by the command, each with exactly the memory that admission
-// counts on. A variant whose frugal mode saves much is also proved with the least memory, without a flag. FAMILY names a single one.
+// counts on. A variant whose frugal mode saves much is also proved with the least memory, without a flag.
+// FAMILY names a single one.
 func gateFamilyMemory(t *testing.T, bin string, jobs int) (found familyMemory) {
 	profile := soundness.Profiles()[0]
 	dir := t.TempDir()
@@ -67,7 +69,9 @@ func gateFamilyMemory(t *testing.T, bin string, jobs int) (found familyMemory) {
 				g.prepare(v, witness, profile, hash)
 				g.prove(&found, v, hash, jobs, g.plans[0])
 				lean := g.plans.Least()
-				if savesMuch := lean.Footprint.Peak < g.plans[0].Footprint.Peak*3/4; savesMuch && (k == 0 || testenv.FullSize(t)) {
+				savesMuch := lean.Footprint.Peak < g.plans[0].Footprint.Peak*3/4
+				inSample := k == 0 && i < len(f.Variants)
+				if savesMuch && (inSample || testenv.FullSize(t)) {
 					g.prove(&found, v, hash, min(jobs, 2), lean)
 				}
 				found.keys++
@@ -85,8 +89,8 @@ type familyRun struct {
 	threads  int
 	task     worker.Task
 	plans    driver.Plans
-	limit    int64  // of the runs at hand
-	file     []byte // the first proof
+	limit    int64               // of the runs at hand
+	files    map[[32]byte][]byte // the latest proof under each key
 }
 
 // prove runs the job on a device and by the command, with exactly the memory of a plan.
@@ -103,14 +107,14 @@ func (g *familyRun) prove(found *familyMemory, v *circuit.Variant, hash merkle.K
 	}
 }
 
-// compare checks that all runs give the same proof file.
+// compare checks that all runs with one key give the same proof file. The command may take a newer version of the circuit.
 func (g *familyRun) compare(file []byte) {
-	if g.file == nil {
-		g.file = file
-	}
-	if !bytes.Equal(file, g.file) {
+	f, err := container.Decode(file)
+	g.must(err)
+	if earlier, known := g.files[f.Fingerprint]; known && !bytes.Equal(file, earlier) {
 		g.t.Errorf("%s: the proof differs under a limit of %d MiB", g.name, g.limit>>20)
 	}
+	g.files[f.Fingerprint] = file
 }
 
 func (g *familyRun) must(err error) {
@@ -133,6 +137,7 @@ func (g *familyRun) prepare(v *circuit.Variant, w circuit.Witness, profile sound
 	g.must(err)
 	shape, err := new(family.Predictor).Shape(g.task.Spec, g.threads)
 	g.must(err)
+	g.files = map[[32]byte][]byte{}
 	g.plans = shape.Plans(driver.Mode{})
 }
 

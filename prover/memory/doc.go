@@ -14,7 +14,7 @@
 // The executable's own pages also count towards the memory of the process. ReleaseProgram releases
 // the pages that a proof does not execute.
 //
-// The packages prover/matrix, prover/merkle/tree, prover/ntt and prover/proving use this package.
+// The packages prover/matrix, prover/merkle/tree, prover/ntt and prover/engine use this package.
 // It is safe for concurrent use and starts no goroutines. A buffer must not be used after Put:
 // unlike memory on the Go heap, it may have been unmapped.
 package memory

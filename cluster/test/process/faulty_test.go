@@ -18,9 +18,9 @@ type patch struct{ file, from, to string }
 // faults make a release in which the check of proofs has gone, and whose devices make proofs
 // that are none.
 var faults = []patch{
-	{"prover/proving/judge.go", "return rejected(j.Verify(f.Publics, f.Proof))", "return nil"},
+	{"prover/family/judge.go", "return rejected(j.Verify(f.Publics, f.Proof))", "return nil"},
 	{"cluster/worker/device/prover.go", "return proof{made.File.Encode(),", "made.File.Proof[len(made.File.Proof)/2] ^= 1\n\treturn proof{made.File.Encode(),"},
-	{"prover/proving/judge.go", "j, err := sys.settle(", "_, err = sys.settle("},
+	{"prover/family/judge.go", "j, err := sys.settle(", "_, err = sys.settle("},
 }
 
 // Only gates build patched programs, so this test notices a change that makes a patch stale.

@@ -141,7 +141,7 @@ var promises = map[string][]string{
 		"cluster/fsm.TestClockAfterYears",
 	},
 	"A false proof": {
-		"prover/proving.TestNoProofUnderAForgedKey",
+		"prover/family.TestNoProofUnderAForgedKey",
 		"cluster/keys.TestVoterTakesNoForgedKey",
 		"cluster/fsm.TestRelease",
 		"cluster/fsm.TestMembers",
