@@ -94,6 +94,9 @@ type mistake struct {
 	problem, example, remedy string
 }
 
+// advisory is the severity of a mistake that is reported as a warning with Finding.Advisory.
+const advisory Severity = "advisory"
+
 // group is equal for the places that share a finding.
 type group struct {
 	mistake
@@ -151,6 +154,9 @@ func (r *reporter) finish() Report {
 	findings := append([]Finding{}, r.report.Findings...)
 	for i := range findings {
 		f := &findings[i]
+		if f.Severity == advisory {
+			f.Severity, f.Advisory = Warning, true
+		}
 		slices.Sort(f.Indexes)
 		f.Indexes = slices.Compact(f.Indexes)
 		f.Problem = strings.Replace(f.Problem, "{}", f.Items(), 1)

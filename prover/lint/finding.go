@@ -26,6 +26,10 @@ const (
 	RevealedBus         Code = "revealed-bus"
 	UnsoundLookup       Code = "unsound-lookup"
 	NotChecked          Code = "not-checked"
+	UnconstrainedField  Code = "unconstrained-field"
+	AlwaysSatisfiable   Code = "always-satisfiable"
+	OptionalLookup      Code = "optional-lookup"
+	DuplicateConstraint Code = "duplicate-constraint"
 )
 
 // The codes of mistakes that only the calls of a Go builder show. Package p3 reports them.
@@ -44,6 +48,7 @@ func Codes() []Code {
 	return []Code{
 		NoRow, AlwaysTrue, UnreadPublic, UnreadColumn, SelectorAsNumber, UnboundedCount, CountAboveWeight, CancelledLookup,
 		OverlappingBranches, OneSidedBus, RevealedBus, UnsoundLookup, NotChecked,
+		UnconstrainedField, AlwaysSatisfiable, OptionalLookup, DuplicateConstraint,
 		ForeignExpression, ForeignCondition, IgnoredCondition, UnboundPeriodic, ReplacedPreprocessed, ReducedConstant, DroppedByExtend,
 	}
 }
@@ -86,6 +91,8 @@ type Finding struct {
 	TableName string   `json:"table_name"`
 	Part      Part     `json:"part"`
 	Indexes   []int    `json:"indexes"`
+	// Advisory marks a warning that fails a check only on request.
+	Advisory bool `json:"advisory,omitempty"`
 	// Line is the place in a Go program, such as "main.go:12", if it is known.
 	Line string `json:"line,omitempty"`
 	// Problem, Example and Remedy are clauses for people, whose words may change. Example shows what the mistake permits.

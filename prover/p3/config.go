@@ -42,6 +42,9 @@ type Config struct {
 	MemoryLimit int64
 	// Logger receives the warnings of Compile. The default is slog.Default().
 	Logger *slog.Logger
+	// DenyWarnings makes Compile refuse every finding that the builders do not allow, including advisory warnings. It does
+	// not change any proof.
+	DenyWarnings bool
 }
 
 func (c *Config) check() error {

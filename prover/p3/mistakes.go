@@ -34,7 +34,7 @@ func (c *Circuit) Findings() ([]Finding, error) {
 // unprovableCodes are the mistakes after which the traces that the author has in mind may have no proof.
 var unprovableCodes = []lint.Code{lint.SelectorAsNumber, lint.IgnoredCondition, lint.OneSidedBus}
 
-// reportMistakes logs the findings, but returns those that a strict configuration refuses.
+// reportMistakes logs the findings, but returns those that the configuration refuses.
 func (c *compiled) reportMistakes() error {
 	if err := c.checkAllowances(); err != nil {
 		return err
@@ -45,7 +45,7 @@ func (c *compiled) reportMistakes() error {
 	var refusals []error
 	for _, f := range report.Findings {
 		refusal := fmt.Errorf("%w: %s", air.ErrCircuit, f)
-		if c.config.Strict && f.Severity == lint.Error {
+		if c.config.DenyWarnings || c.config.Strict && f.Severity == lint.Error {
 			refusals = append(refusals, refusal)
 			continue
 		}

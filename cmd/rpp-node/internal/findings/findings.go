@@ -13,9 +13,13 @@ import (
 
 // Flags are the flags of `circuits inspect` that concern mistakes in a circuit.
 type Flags struct {
-	Check bool     `help:"Only list the findings, which are likely mistakes in the circuit, and exit with code 1 if there are any. Use it in CI."`
-	Allow []string `placeholder:"CODE[:TABLE[:INDEX]]" help:"Omit the findings with this code, because they are intended. The numbers of a table and of an item in it narrow the rule. Repeat the flag for more rules."`
+	Check        bool     `help:"Only list the findings, which are likely mistakes in the circuit, and exit with code 1 if there are any besides advisory warnings. Use it in CI."`
+	DenyWarnings bool     `help:"Like --check, but advisory warnings also give exit code 1."`
+	Allow        []string `placeholder:"CODE[:TABLE[:INDEX]]" help:"Omit the findings with this code, because they are intended. The numbers of a table and of an item in it narrow the rule. Repeat the flag for more rules."`
 }
+
+// Checks reports whether the findings decide the exit code.
+func (c *Flags) Checks() bool { return c.Check || c.DenyWarnings }
 
 // Find checks a circuit, and omits the findings that the flags allow.
 func (c *Flags) Find(s custom.Circuit, known custom.Knowledge) (lint.Report, error) {
@@ -27,33 +31,46 @@ func (c *Flags) Find(s custom.Circuit, known custom.Knowledge) (lint.Report, err
 		}
 		rules = append(rules, rule)
 	}
-	known.WantsAll = c.Check
+	known.WantsAll = c.Checks()
 	known.Allows = func(code lint.Code, at lint.Place) bool {
 		return slices.ContainsFunc(rules, func(r lint.Rule) bool { return r.Matches(code, at) })
 	}
 	return s.Findings(known), nil
 }
 
-// Judge prints the result of --check, and returns an error if there are findings.
-func Judge(w io.Writer, report lint.Report, asJSON bool) error {
-	if !asJSON {
+// Judge prints the result of --check, and returns an error if a finding fails the check.
+func (c *Flags) Judge(w io.Writer, report lint.Report, asJSON bool) error {
+	fails := slices.ContainsFunc(report.Findings, func(f lint.Finding) bool { return c.DenyWarnings || !f.Advisory })
+	switch {
+	case asJSON:
+		if err := output.WriteJSON(w, report); err != nil {
+			return err
+		}
+	case fails || len(report.Findings) == 0:
 		Print(w, report)
-	} else if err := output.WriteJSON(w, report); err != nil {
-		return err
+	default:
+		// With exit code 0, released Rust crates demand that the text begins with "Findings: none".
+		fmt.Fprintf(w, "Findings: none that fail the check, and %d advisory (--deny-warnings fails on those too)\n", len(report.Findings))
+		printList(w, report)
 	}
-	if len(report.Findings) == 0 {
+	if !fails {
 		return nil
 	}
 	return fmt.Errorf("%w: correct the circuit, or pass --allow for each finding that is intended (docs/reference/circuit-checks.md)", exit.ErrFindings)
 }
 
-// Print begins each finding with SEVERITY[CODE], which the Rust crate reads. Names are quoted, so no other line does.
+// Print prints the number of the findings, and their list.
 func Print(w io.Writer, report lint.Report) {
 	if len(report.Findings) == 0 {
 		fmt.Fprintln(w, "Findings: none")
 	} else {
 		fmt.Fprintf(w, "Findings: %d\n", len(report.Findings))
 	}
+	printList(w, report)
+}
+
+// printList begins each finding with SEVERITY[CODE], which the Rust crate reads. Names are quoted, so no other line does.
+func printList(w io.Writer, report lint.Report) {
 	for _, f := range report.Findings {
 		fmt.Fprintf(w, "%s[%s]: table %d (%q): %s.\n  Example: %s.\n  Remedy: %s.\n", f.Severity, f.Code, f.Table, f.TableName, f.Problem, f.Example, f.Remedy)
 	}

@@ -132,8 +132,8 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 	if err != nil {
 		return err
 	}
-	if c.Check {
-		return findings.Judge(e.Out, report, c.JSON)
+	if c.Checks() {
+		return c.Judge(e.Out, report, c.JSON)
 	}
 	r := inspect(s, st)
 	r.Report = report
