@@ -2,6 +2,7 @@ package workerstate
 
 import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
+	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/driver"
 )
 
@@ -23,9 +24,9 @@ func knows(plan *internalv1.Plan) bool {
 }
 
 // KeyKind is the kind of key that the part's device needs, or 0 for the kind that the circuit implies. An implied plan and
-// a grant without a plan thus share one cached key.
+// a grant without a plan thus share one cached key. So do all plans of a built-in circuit, which has only one kind of key.
 func (p *Part) KeyKind() driver.KeyKind {
-	if !named(p.plan) {
+	if !named(p.plan) || jobspec.KindOf(p.Spec).Key != jobspec.RegisteredKey {
 		return 0
 	}
 	return driver.KeyKind(p.plan.Key)
