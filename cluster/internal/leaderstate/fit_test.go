@@ -24,6 +24,7 @@ import (
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/registered"
+	"rpp-node/prover/shapetest"
 	"rpp-node/prover/shapetest/plantest"
 	"rpp-node/prover/spec"
 	"rpp-node/prover/stark"
@@ -57,6 +58,34 @@ func TestWorkerFitsWhateverProveFits(t *testing.T) {
 		most = max(most, driver.LeastBytes(j.plans, c.Workers)-local)
 	}
 	t.Logf("a worker needs at most %d MiB beyond 'prove' and the witness; the keys are %v", most>>20, keys)
+}
+
+// A device that declined the plan for which it has exactly the memory would be granted that plan again and again.
+func TestDeviceFollowsEachPlanInExactlyItsMemory(t *testing.T) {
+	testenv.Long(t)
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
+	for _, c := range []plantest.Case{
+		{Copy: shapetest.Copy{LogRows: 13, Width: 200, PrepWidth: 40, LogBlowup: 4}, Workers: 1},
+		{Copy: shapetest.Copy{LogRows: 14, Width: 70, PrepWidth: 33, LogBlowup: 2, Hides: true}, Workers: 5},
+		{Copy: shapetest.Copy{LogRows: 10, Width: 1500, PrepWidth: 700, LogBlowup: 1}, Workers: driver.PlannedWorkers},
+	} {
+		c.Sys = c.Body(t)
+		for _, p := range newFitJob(t, c).plans {
+			if p.Mode.Split || p.Mode.GPU {
+				continue
+			}
+			c.Sys = c.Body(t) // The previous plan has put values into the system.
+			j, memory := newFitJob(t, c), p.BytesWith(c.Workers)
+			books := j.worker(memory)
+			g, err := j.submit(books.Open().Hello.GetHello())
+			if err == nil {
+				err = j.begin(books, g, memory)
+			}
+			if err != nil {
+				t.Errorf("%+v, %s key, %v mode, %d MiB: %v", c.Copy, p.Key.Name(), p.Mode.Bits(), memory>>20, err)
+			}
+		}
+	}
 }
 
 // A worker of 0.7.0 makes the ordinary key whatever its grant says, so it needs the memory that 0.7.0 has predicted.
