@@ -26,7 +26,7 @@ func AssumedShape(blocks int, seatBytes, cells uint64) Shape {
 const (
 	// logShardsMax bounds how finely a proof is cut.
 	logShardsMax = 5
-	// threadsMax is the most threads with which a device proves a tenant's circuit. A member of a group is planned for no more.
+	// threadsMax is the most threads with which a device proves a tenant's circuit. A recorded Shape covers no more.
 	threadsMax = 32
 	// overload is how many times its room a device can own after others are lost. It computes the excess again in every step.
 	overload = 2

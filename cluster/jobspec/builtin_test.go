@@ -24,8 +24,9 @@ func TestPlansOfAFamilyCoverLargeDevices(t *testing.T) {
 			}
 			for _, threads := range []int{32, 64, 256} {
 				shape, _ := planner.Shape(sp, threads)
-				need, planned := shape.Footprint(driver.Mode{Frugal: frugal}).Peak, p.HostBytes[min(threads, len(p.HostBytes))-1]
-				if p.Use == scheduler.OnCPU && uint64(need) > planned {
+				mode := driver.Mode{Frugal: frugal, Split: p.Use != scheduler.OnCPU, LogShards: driver.MaxLogShards, Blocks: 1}
+				need, planned := shape.Footprint(mode).Peak, p.HostBytes[min(threads, len(p.HostBytes))-1]+p.BlockBytes
+				if driver.Mebibytes(need) != driver.Mebibytes(int64(planned)) {
 					t.Errorf("%s, %+v: %d threads need %d bytes, but %d are planned", family, p.Name, threads, need, planned)
 				}
 			}

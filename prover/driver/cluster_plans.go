@@ -5,7 +5,7 @@ package driver
 const (
 	// PlannedWorkers is the most threads with which a device proves a user's circuit.
 	PlannedWorkers = 32
-	// BuiltInWorkers is the most threads for which the whole proof of a built-in circuit is planned. A device uses all its threads.
+	// BuiltInWorkers is the most threads for which a built-in circuit is planned. A device uses all its threads.
 	BuiltInWorkers = 512
 )
 

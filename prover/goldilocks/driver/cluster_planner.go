@@ -86,6 +86,14 @@ func (s Shape) impliedKey() KeyKind {
 	return ClusterKey(s.Sys)
 }
 
+// mostWorkers is the most threads for which a device is planned.
+func (s Shape) mostWorkers() int {
+	if s.BuiltIn {
+		return BuiltInWorkers
+	}
+	return PlannedWorkers
+}
+
 // clusterPlan returns a plan without its memory.
 func (s Shape) clusterPlan(m Mode, key KeyKind) ClusterPlan {
 	p := ClusterPlan{Key: key, Mode: m, Slowdown: m.Slowdown(), SharesKey: key.Traits().Shared}
@@ -99,10 +107,7 @@ func (s Shape) clusterPlan(m Mode, key KeyKind) ClusterPlan {
 // wholePlans completes a plan for a whole proof. If the proof can use spare memory, a plan with that memory comes first.
 // The memory is in whole mebibytes, as a device compares it with its limit.
 func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
-	workers := PlannedWorkers
-	if w.Shape(1, p.Key).BuiltIn {
-		workers = BuiltInWorkers
-	}
+	workers := w.Shape(1, p.Key).mostWorkers()
 	generous := p
 	p.HostBytes, generous.HostBytes = make([]int64, workers), make([]int64, workers)
 	for i := range workers {
@@ -125,20 +130,17 @@ func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 
 // splitPlans returns the plans of a member in normal mode, and of a coordinator that begins alone in frugal mode.
 func (w Workload) splitPlans(base Shape, key KeyKind) []ClusterPlan {
-	z := w.Shape(1, key).SeatSize(MaxLogShards)                                 // The smallest shards have the most memory in their trees.
-	threadBytes := w.Shape(2, key).SeatSize(MaxLogShards).Bytes(0) - z.Bytes(0) // No later thread adds more.
-	z.Other += w.MemberBytes
-	frugalSize := z
-	frugalSize.Frugal = true
-
 	member := base.clusterPlan(Mode{Split: true}, key)
-	member.BlockBytes = z.Bytes(1) - z.Bytes(0)
-	member.AllBlocksBytes = z.Bytes(z.Blocks) - z.Bytes(0)
 	frugal := base.clusterPlan(Mode{Split: true, Frugal: true}, key)
 	frugal.Even = ExceedsBlowup(base.Sys)
-	for further := range int64(PlannedWorkers) {
-		member.HostBytes = append(member.HostBytes, z.Bytes(0)+further*threadBytes)
-		frugal.HostBytes = append(frugal.HostBytes, frugalSize.Bytes(1)+further*threadBytes)
+	for workers := 1; workers <= base.mostWorkers(); workers++ {
+		z := w.Shape(workers, key).SeatSize(MaxLogShards) // The smallest shards have the most memory in their trees.
+		z.Other += w.MemberBytes
+		member.HostBytes = append(member.HostBytes, z.Bytes(0))
+		// The memory of a block does not depend on the threads.
+		member.BlockBytes, member.AllBlocksBytes = z.Bytes(1)-z.Bytes(0), z.Bytes(z.Blocks)-z.Bytes(0)
+		z.Frugal = true
+		frugal.HostBytes = append(frugal.HostBytes, z.Bytes(1))
 	}
 	return []ClusterPlan{member, frugal}
 }
