@@ -73,11 +73,16 @@ type order struct {
 }
 
 func (f files) order() order {
-	body, values, err := decode.Split(f.circuit)
+	body, _, err := decode.Split(f.circuit)
 	c := must(decode.Registered(must(body, err)))
 	witness := slices.Concat(must(c.WitnessPieces(f.statement, f.traces, f.seed))...)
 	sp, _, err := c.Prepare("tenant", witness)
-	return order{must(decode.JobKey(body, values, 0, cpu, func(int64) error { return nil }, nil)), must(sp, err), witness}
+	return order{f.jobKey(0), must(sp, err), witness}
+}
+
+func (f files) jobKey(kind driver.KeyKind) custom.JobKey {
+	body, values, err := decode.Split(f.circuit)
+	return must(decode.JobKey(must(body, err), values, kind, cpu, func(int64) error { return nil }, nil))
 }
 
 // guest is a helper that comes and goes. The steps count the results that the coordinator has taken.
@@ -85,6 +90,7 @@ type guest struct {
 	joinsAt, leavesAt int
 	delay             time.Duration // of each of its answers
 	stream            net.Conn      // the coordinator's end
+	key               custom.JobKey
 }
 
 type delayed struct {
@@ -117,7 +123,7 @@ func (o order) proveWith(t *testing.T, plan shard.Plan, guests []guest) (proof [
 					helping.Go(func() {
 						own := options(new(engine.Group))
 						defer own.Group.Seat.Release()
-						_ = o.key.Help(delayed{there, g.delay}, o.spec, registered.Witness{Bytes: slices.Clone(o.witness)}, own) // It may be sent away.
+						_ = g.key.Help(delayed{there, g.delay}, o.spec, registered.Witness{Bytes: slices.Clone(o.witness)}, own) // It may be sent away.
 					})
 				}
 				if steps == g.leavesAt {
@@ -163,6 +169,13 @@ func TestHelpersThatJoinAndLeaveGiveTheWholeProof(t *testing.T) {
 			g.leavesAt = g.joinsAt + 1 + random.IntN(60)*(1+10*random.IntN(2))
 		}
 		whole := must(o.key.Make(o.spec, registered.Witness{Bytes: slices.Clone(o.witness)}, engine.Options{Device: cpu, Plan: shard.DefaultPlan()}))
+		// The scheduler chooses the kind of key for each member.
+		kinds := []driver.KeyKind{driver.KeyOrdinary, driver.KeyDivided}
+		o.key.Release()
+		o.key = f.jobKey(kinds[random.IntN(len(kinds))])
+		for i := range guests {
+			guests[i].key = f.jobKey(kinds[random.IntN(len(kinds))])
+		}
 		proof, journal, err := o.proveWith(t, plan, guests)
 		if err != nil || !bytes.Equal(proof, whole.File.Proof) {
 			t.Fatalf("seed %d: with %+v and %+v, the proof differs from the whole proof (%v)", seed, plan, guests, err)
@@ -175,6 +188,9 @@ func TestHelpersThatJoinAndLeaveGiveTheWholeProof(t *testing.T) {
 		}
 		helped[[2]bool{goldilocks, f.seed != nil}] += len(seen) - 1
 		o.key.Release()
+		for _, g := range guests {
+			g.key.Release()
+		}
 	}
 	for kind, helpers := range helped {
 		if helpers == 0 {
