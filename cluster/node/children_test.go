@@ -20,6 +20,7 @@ import (
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/driver"
 	"rpp-node/store/artifact"
 )
 
@@ -123,6 +124,16 @@ func TestLeaseOpensTheProofsOfChildren(t *testing.T) {
 		if got, err := n.Repeat(ctx, fsm.JobID(lift), standIn{w, "reference"}); err != nil || got != fsm.DigestOf(want) {
 			t.Errorf("the reference device did not get the proof of the child (%v)", err)
 		}
+
+		var kind driver.KeyKind
+		w.setRule(func(_ context.Context, _ string, t *worker.Task) (*worker.Result, error) {
+			kind = t.KeyKind
+			return &worker.Result{}, nil
+		})
+		ref, j := n.referenceFor(fsm.JobID(lift), standIn{w, "reference"})
+		if _, err := ref.Audit(ctx, j, &internalv1.Crew{LogShards: 1}); err != nil || kind != driver.KeyDivided {
+			t.Errorf("an audit asks for key %v, but only a divided key has all steps (%v)", kind, err)
+		}
 	})
 }
 
@@ -145,11 +156,17 @@ func (n *Node) Lose(ctx context.Context, d fsm.Digest) error {
 
 // Repeat proves a job as a dispute would, with d as the reference device.
 func (n *Node) Repeat(ctx context.Context, id fsm.JobID, d worker.Device) (fsm.Digest, error) {
+	ref, j := n.referenceFor(id, d)
+	return ref.Prove(ctx, j)
+}
+
+// referenceFor returns a reference prover whose device is d, and a job for it.
+func (n *Node) referenceFor(id fsm.JobID, d worker.Device) (*devices.Reference, *fsm.Job) {
 	var j *fsm.Job
 	n.machine.View(func(s *fsm.State) { j, _ = s.Job(id) })
 	ref := &devices.Reference{
 		Self: n.self, Machine: n.machine, Catalog: n.proofs.catalog, Policy: n.policy, Replica: n.replica, Slots: verify.NewFairQueue(1),
 		NewDevice: func(context.Context) (worker.Device, error) { return d, nil },
 	}
-	return ref.Prove(ctx, j)
+	return ref, j
 }

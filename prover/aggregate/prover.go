@@ -100,7 +100,8 @@ func (p *Prover) Prove(w Witness, children [][]byte, o stark.Options) (*File, er
 	if p.MemoryLimit != 0 {
 		p.limited.Lock()
 		defer p.limited.Unlock()
-		if err := p.makeRoom(t.program, o.Device.Workers()); err != nil {
+		want := driver.Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil}
+		if err := p.makeRoom(t.program, o.Device.Workers(), want); err != nil {
 			return nil, err
 		}
 	}

@@ -149,6 +149,9 @@ func (m walkMemory) total() int64 { return m.rows + m.subtree + m.transforms }
 
 // memory predicts the memory of the walk, for a device with so many workers.
 func (w cosetWalk) memory(workers int) (m walkMemory) {
+	if len(w.tables) == 0 {
+		return m
+	}
 	var scratch, panelScratch, constants, constantsInUse int64
 	for _, t := range w.tables {
 		logRows := w.logRows(t)

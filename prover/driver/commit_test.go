@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/matrix"
 	"rpp-node/prover/merkle"
 	"rpp-node/prover/shapetest"
+	"rpp-node/prover/shard"
 	"rpp-node/prover/stark"
 )
 
@@ -95,5 +96,38 @@ func TestErrorOfASinkEndsTheWalk(t *testing.T) {
 	}
 	if _, err := w.run(dev, source, cosetSink{end: func(int) error { return stop }}); err != stop || computed != 1 {
 		t.Errorf("an error after the first coset: %v after %d cosets", err, computed)
+	}
+}
+
+func TestCircuitWithoutPreprocessedColumnsNeedsNoMemoryForThem(t *testing.T) {
+	d := hidingDesign
+	d.Tables = []shapetest.Table{{LogRows: 4, Free: 1, Derived: 1, Terms: 1, Degree: 2}}
+	s := d.System(t)
+	if commit, export := CommitKeyBytes(s, 1), (KeyPlan{Sys: s}).ExportMemory(1); commit != 0 || export != (KeyMemory{}) {
+		t.Errorf("the commitment needs %d bytes, and the export needs %+v", commit, export)
+	}
+}
+
+func TestExtremeShapesHaveOneCommitment(t *testing.T) {
+	dev := device.NewCPU(2)
+	for _, logBlowup := range []int{1, shard.MaxLogShards + 1, 16} {
+		for _, capHeight := range []int{0, 1, logBlowup} {
+			for seed := range 4 {
+				d := smallDesign(rand.New(rand.NewPCG(uint64(seed), 4)))
+				d.LogBlowup, d.CapHeight = logBlowup, min(capHeight, 8)
+				table := shapetest.Table{Free: 1, Derived: 1, Terms: 1, Degree: 2, Preprocessed: true}
+				d.Tables = []shapetest.Table{table, table}
+				d.Tables[1].LogRows = seed % 2
+				ordinary, divided := stark.NewKey(d.System(t), dev), NewDividedKey(d.System(t), dev)
+				exported := NewOrdinaryKey(d.System(t), dev, KeyExchange{Write: func(int, int64, []byte) {}})
+				for _, k := range []*stark.Key{divided, exported} {
+					if !slices.Equal(k.Sys.PrepCap, ordinary.Sys.PrepCap) {
+						t.Errorf("%v: the commitments differ", d)
+					}
+					k.Release()
+				}
+				ordinary.Release()
+			}
+		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"rpp-node/prover/shard/divided"
 	"rpp-node/prover/split"
 	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
 )
 
 // divideKey gives each member a divided key of its own.
@@ -176,6 +177,66 @@ func TestFalseDigestsOfAHelperReachNoOtherCache(t *testing.T) {
 	slices.Reverse(m.members)
 	if commits, _ := m.keyWork(t); slices.Min(commits) == 0 {
 		t.Errorf("the honest members have hashed %v shards of the key, want a part for each", commits)
+	}
+}
+
+// An audit compares the members' journals with that of a lone prover, and blames a coordinator for any other step.
+func TestLoneProverWithADividedKeyHasEveryStepOfAGroup(t *testing.T) {
+	type task struct {
+		step  split.Digest
+		shard int
+	}
+	lone, right := dividedTeam(t, 1), map[task]split.Digest{}
+	if _, err := lone.split(t, 0, nil); err != nil {
+		t.Fatal(err)
+	}
+	for _, e := range lone.members[0].Journal {
+		right[task{e.Step, e.Shard}] = e.Result
+	}
+	for _, c := range []struct {
+		name    string
+		prepare func(*team)
+		liar    int // or 0
+	}{
+		{"an ordinary coordinator", func(m *team) { m.mixKeys(0) }, 0},
+		{"an ordinary helper", func(m *team) { m.mixKeys(1) }, 0},
+		{"a helper with wrong values", func(m *team) { m.members[2].key.Sys.Circuit.Tables[0].Prep[5] ^= 1 }, 2},
+	} {
+		m := dividedTeam(t, 3)
+		c.prepare(m)
+		if _, err := m.split(t, 0, nil); (err != nil) != (c.liar != 0) {
+			t.Fatalf("%s: %v", c.name, err)
+		}
+		for i := range m.members {
+			wrong := false
+			for _, e := range m.members[i].Journal {
+				result, known := right[task{e.Step, e.Shard}]
+				if !known && e.Conducted {
+					t.Errorf("%s: the lone prover lacks step %q of shard %d", c.name, e.Name, e.Shard)
+				}
+				wrong = wrong || known && e.By == 0 && result != e.Result
+			}
+			if lies := i != 0 && i == c.liar; wrong != lies {
+				t.Errorf("%s: member %d has a wrong result: %v", c.name, i, wrong)
+			}
+		}
+	}
+}
+
+// The coordinator may have used another member's result, so that nobody has checked this one.
+func TestParticipantDoesNotCacheItsOwnDigests(t *testing.T) {
+	m := dividedTeam(t, 1)
+	k, id := m.members[0].key, shard.TreeID{Round: system.Preprocessed}
+	job := shard.NewJob(k.Sys, k.Prep, k.Programs, keyHeights(k.Sys), nil, m.plan)
+	p := shard.NewParticipantOf[field.E](job, nil, device.NewCPU(1), shard.Part{})
+	for _, step := range []*shard.Step{{Kind: shard.Commit, Tree: id}, {Kind: shard.Query, Tree: id, Rows: []int{0}}} {
+		if _, err := p.Do(step, 0); err != nil {
+			t.Fatal(err)
+		}
+	}
+	p.Release()
+	if cache := KeyCache(k); cache.Bytes() == 0 || cache.Digests(1<<job.CrownLog(), 0, 1) != nil {
+		t.Errorf("the key has %d bytes of rows, want some rows and no digest", cache.Bytes())
 	}
 }
 

@@ -22,7 +22,7 @@ type Entry struct {
 }
 
 // CommitKey and QueryKey are the names of the steps of a divided key. A coordinator skips them if its own key has the
-// results, so two correct runs of a proof may differ in them.
+// results, so two correct runs of a proof may differ in them. A run with a new divided key has them all.
 const CommitKey, QueryKey = "commit-key", "query-key"
 
 // Move is the reason why a shard has a new owner.

@@ -9,7 +9,6 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/prover/proving"
-	splitproof "rpp-node/prover/split"
 	"rpp-node/scheduler"
 )
 
@@ -168,7 +167,6 @@ type task struct {
 func contradicts(right map[task]string, j *internalv1.Journal) bool {
 	for _, e := range j.Entries {
 		switch result, known := right[task{string(e.Step), e.Shard}]; {
-		case !known && (e.Name == splitproof.CommitKey || e.Name == splitproof.QueryKey): // The reference had another key.
 		case !known:
 			return e.Conducted
 		case result != string(e.Result):

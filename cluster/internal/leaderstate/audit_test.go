@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"rpp-node/cluster/api/proto/rpp/internalv1"
-	splitproof "rpp-node/prover/split"
 	"rpp-node/scheduler"
 )
 
@@ -13,11 +12,6 @@ func TestOnlyTheFirstFaultCounts(t *testing.T) {
 	right := map[task]string{{"a", 0}: "x", {"b", 0}: "y"}
 	entry := func(step, result string, conducted bool, seat uint32) *internalv1.JournalEntry {
 		return &internalv1.JournalEntry{Step: []byte(step), Result: []byte(result), Conducted: conducted, Seat: seat}
-	}
-	ofKey := func(name string) *internalv1.JournalEntry {
-		e := entry("key", "z", true, 0)
-		e.Name = name
-		return e
 	}
 	for _, c := range []struct {
 		name          string
@@ -30,8 +24,6 @@ func TestOnlyTheFirstFaultCounts(t *testing.T) {
 		{"a conductor that was given a false result", entry("a", "?", true, 1), entry("?", "?", true, 0), false},
 		{"a conductor's false result", entry("a", "?", true, 0), entry("?", "?", true, 1), true},
 		{"a conductor's false step", entry("a", "x", true, 1), entry("?", "?", true, 1), true},
-		{"an honest coordinator with a divided key", ofKey(splitproof.CommitKey), ofKey(splitproof.QueryKey), false},
-		{"a false result after the steps of a divided key", ofKey(splitproof.CommitKey), entry("b", "?", true, 0), true},
 	} {
 		if got := contradicts(right, &internalv1.Journal{Entries: []*internalv1.JournalEntry{c.first, c.second}}); got != c.blamed {
 			t.Errorf("%s: blamed %v", c.name, got)

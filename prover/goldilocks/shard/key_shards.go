@@ -60,8 +60,9 @@ func (p *participant[T]) makeRoomInKey(mat int, numbers []int) {
 	}
 }
 
-// cacheKey leaves the participant's part of the key for the next proof. It does so only if this proof has reached its
-// queries, because the coordinator has then compared the digests with the commitment, and the openings with the constraints.
+// cacheKey leaves the participant's rows of the key for the next proof. It does so only if this proof has reached its
+// queries, because the coordinator has then compared the openings with the constraints. The participant's own digests are
+// not cached: nobody has checked them if the coordinator has used another member's result.
 func (p *participant[T]) cacheKey() {
 	j := p.job
 	if p.reusedTop && p.ran[Evaluate] == 0 { // The proof has ended at the comparison, so a cached digest may be wrong.
@@ -70,10 +71,6 @@ func (p *participant[T]) cacheKey() {
 	if j.keyCache() == nil || p.ran[Query] == 0 || p.unfinished {
 		return
 	}
-	for shard, top := range p.keyTops {
-		j.keyCache().KeepDigests(1<<j.logCrown, shard*len(top), top)
-	}
-	clear(p.keyTops)
 	p.takeBlocks(system.Preprocessed, func(key slotKey, held block) {
 		if key.slot == whole {
 			held.Put()

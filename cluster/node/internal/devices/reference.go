@@ -14,6 +14,7 @@ import (
 	"rpp-node/cluster/node/internal/verify"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/spec"
 )
 
@@ -66,7 +67,8 @@ var (
 	errTooLarge = errors.New("the job is too large for a voter")
 )
 
-func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role, cut device.Cut) (*worker.Result, error) {
+// run adds the job's inputs to a task, and runs it on a new device.
+func (ref *Reference) run(ctx context.Context, j *fsm.Job, task *worker.Task) (*worker.Result, error) {
 	kind := jobspec.KindOfJob(&j.Statement)
 	if kind.Untrusted {
 		done, err := ref.admit(ctx, j)
@@ -80,7 +82,8 @@ func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role, cut
 		return nil, err
 	}
 	limits := ref.Policy.Config().Devices
-	task := &worker.Task{Spec: s, Role: role, Cut: cut, TimeLimit: time.Duration(limits.TimeLimit)}
+	task.Spec = s
+	task.TimeLimit = time.Duration(limits.TimeLimit)
 	if kind.Untrusted {
 		task.TimeLimit = limits.UsualCircuitTime()
 	}
@@ -114,7 +117,7 @@ func (ref *Reference) run(ctx context.Context, j *fsm.Job, role device.Role, cut
 
 // Prove proves a job on a reference device and returns the digest of the proof file.
 func (ref *Reference) Prove(ctx context.Context, j *fsm.Job) (fsm.Digest, error) {
-	made, err := ref.run(ctx, j, device.Whole, device.Cut{})
+	made, err := ref.run(ctx, j, &worker.Task{Role: device.Whole})
 	if err != nil {
 		return fsm.Digest{}, err
 	}
@@ -122,8 +125,10 @@ func (ref *Reference) Prove(ctx context.Context, j *fsm.Job) (fsm.Digest, error)
 }
 
 // Audit proves a job on a reference device with the shards of a group, and returns the journal of that run.
+//
+// A registered circuit gets a divided key. The journal then has the steps of the key too, whichever keys the members had.
 func (ref *Reference) Audit(ctx context.Context, j *fsm.Job, group *internalv1.Crew) (*internalv1.Journal, error) {
-	made, err := ref.run(ctx, j, device.Conducts, worker.CutOf(group))
+	made, err := ref.run(ctx, j, &worker.Task{Role: device.Conducts, Cut: worker.CutOf(group), KeyKind: driver.KeyDivided})
 	if err != nil {
 		return nil, err
 	}
