@@ -43,8 +43,12 @@ func TestSharedKeyGate(t *testing.T) {
 	if len(all) < 2 || len(hashed) != len(all) {
 		t.Errorf("the group has hashed %d of the key's %d shards: %v", len(hashed), len(all), first.leases)
 	}
-	if second := h.prove(nil); len(h.shardsOf(second.id, split.QueryKey)) == 0 {
+	second := h.prove(nil)
+	if len(h.shardsOf(second.id, split.QueryKey)) == 0 {
 		t.Errorf("the second proof has not used the divided key: %v", second.leases)
+	}
+	if again := h.shardsOf(second.id, split.CommitKey); len(again) > 0 {
+		t.Errorf("the second proof has hashed %d shards of the key again", len(again))
 	}
 	fmt.Printf("shared-key shards=%d hashed=%d\n", len(all), len(hashed))
 }
