@@ -17,7 +17,7 @@ import (
 )
 
 // The sealed root: the certificate in clear, the key under a passphrase. Its bytes are
-// shown in docs/formats/sealed-root.md.
+// shown in docs/formats/member.md.
 const (
 	sealMagic = "RPPSEALD"
 	// Version 2 has bridges behind the root's certificate. A root without any is written

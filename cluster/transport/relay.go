@@ -16,7 +16,7 @@ import (
 // Relay connects a member to a voter that it cannot dial itself, for example because it reaches
 // the voters only through a load balancer. The relay copies bytes. The two ends run their own
 // TLS handshake through it, so the relaying voter can neither read their traffic nor speak for
-// either of them. docs/formats/relay.md has the bytes.
+// either of them. docs/formats/feed.md has the bytes.
 type Relay struct {
 	// Target says whether an address is a voter's, and whether that voter is this node.
 	Target func(address string) (voter, self bool)

@@ -73,7 +73,7 @@ func TestRelay(t *testing.T) {
 	}
 }
 
-// The bytes are those of docs/formats/relay.md.
+// The bytes are those of docs/formats/feed.md.
 func TestRelayFormat(t *testing.T) {
 	p := open(t, transport.Limits{}, nil)
 	relay := transport.Listen(must(net.Listen("tcp", "127.0.0.1:0"))(t), transport.Config{

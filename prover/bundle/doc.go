@@ -1,4 +1,4 @@
-// Package bundle combines a chain of proofs into one statement (docs/formats/bundle.md). Each
+// Package bundle combines a chain of proofs into one statement (docs/formats/container.md). Each
 // proof, called a child, begins in the state where the previous child ends. The children are
 // ordinary proofs that can be made in parallel. Their public values link them, and this package
 // checks the links natively, outside any circuit.

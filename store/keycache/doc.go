@@ -16,5 +16,5 @@
 // Keys are opaque bytes to this package. The caller, which knows their format, must check that a
 // key has the fingerprint that its entry states.
 //
-// docs/formats/keycache.md specifies the format. The package starts no goroutines.
+// docs/formats/artifact.md specifies the format. The package starts no goroutines.
 package keycache

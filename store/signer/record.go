@@ -7,7 +7,7 @@ import (
 	"github.com/zeebo/blake3"
 )
 
-// record is the content of a file; docs/formats/leaves.md has its bytes.
+// record is the content of a file; docs/formats/signature.md has its bytes.
 type record struct {
 	key   [32]byte
 	next  uint64 // the first leaf that is not spent

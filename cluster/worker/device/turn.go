@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// The processes that share a GPU take turns at the longest steps of a proof (docs/internals/gpu.md). The turn is a lock on a
+// The processes that share a GPU take turns at the longest steps of a proof (docs/internals/worker.md). The turn is a lock on a
 // file that they all inherit, so the operating system takes it back from a process that dies.
 
 // standardTurn is the descriptor of that file in a device's process.

@@ -70,6 +70,7 @@ var releasedLinks = []string{
 	"docs/use/rust.md#what-falls-back",
 	"docs/use/rust.md#what-is-supported",
 	"docs/use/rust.md#your-own-types",
+	"docs/use/when-it-pays.md",
 	"docs/use/zero-knowledge.md",
 	"docs/use/zero-knowledge.md#lookup-terminals",
 }

@@ -1,7 +1,7 @@
 // Package pruning is the circuit family that proves a pruning: some transactions of a block, or of
 // a range of consecutive blocks, were kept and the others were removed, and a public digest
 // declares exactly the IDs of the removed transactions. docs/chain/circuits/pruning.md defines the
-// statement and explains why the circuit is sound. docs/formats/witness-pruning.md specifies the
+// statement and explains why the circuit is sound. That page also specifies the
 // witness format.
 //
 // A Variant is one size of the circuit, and has its own keys. Circuit builds its tables. Traces

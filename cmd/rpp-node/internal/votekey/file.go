@@ -19,7 +19,7 @@ import (
 	"rpp-node/prover/circuit/gadget"
 )
 
-// format names version 1 of a key's file: docs/formats/validator-key.md.
+// format names version 1 of a key's file: docs/formats/signature.md.
 const format = "rpp-validator-key-1"
 
 // maxBytes bounds a key's file.

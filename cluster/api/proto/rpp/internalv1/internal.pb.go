@@ -1091,7 +1091,7 @@ func (*OfferIssuerResponse) Descriptor() ([]byte, []int) {
 	return file_rpp_internal_v1_internal_proto_rawDescGZIP(), []int{13}
 }
 
-// TrustRecord lists the members and the certificate authorities of a cluster (docs/formats/trust.md).
+// TrustRecord lists the members and the certificate authorities of a cluster (docs/formats/member.md).
 type TrustRecord struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The time of the cluster's latest recovery, which began a new log.
