@@ -24,6 +24,7 @@ type Grant struct {
 	First  bool
 	Waited time.Duration
 	Reason string
+	Other  JobID // see OtherJob
 	// Crew is set if the proof is split: its devices, the conductor first. Each gets a Grant in the
 	// same step. Resumes says that they go on from what they made for a conductor that was lost.
 	Crew     []Seat

@@ -84,7 +84,7 @@ func (s *Scheduler) Consider(now time.Time, a Ask) Verdict {
 			s.refusedGroups.add(s.Need(a), s.now)
 		}
 		s.counters.Refused++
-		s.note(Decision{Kind: "refuse", Reason: fmt.Sprintf("tenant %s, %s: %s", clip(a.Tenant), kind(a.RateKey, a.Class), v.Reason)})
+		s.noteAboutTenant("refuse", a.Tenant, kind(a.RateKey, a.Class)+": "+v.Reason)
 	}
 	return v
 }

@@ -1,6 +1,9 @@
 package scheduler
 
-import "time"
+import (
+	"fmt"
+	"time"
+)
 
 // Decision is one thing that the scheduler did, and why.
 type Decision struct {
@@ -16,6 +19,7 @@ type Decision struct {
 	From   DeviceID
 	Fence  Fence
 	Reason string
+	Other  JobID // see OtherJob
 }
 
 // decisions is a ring of the latest.
@@ -36,6 +40,11 @@ func (s *Scheduler) note(d Decision) {
 	}
 	r.ring[r.next] = d
 	r.next = (r.next + 1) % len(r.ring)
+}
+
+// noteAboutTenant notes a decision that names a tenant. It has no job, so no tenant is shown it.
+func (s *Scheduler) noteAboutTenant(kind, tenant, reason string) {
+	s.note(Decision{Kind: kind, Reason: fmt.Sprintf("tenant %s: %s", clip(tenant), reason)})
 }
 
 // latest is the decision that was noted last. There must be one.

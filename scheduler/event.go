@@ -54,8 +54,11 @@ type Job struct {
 }
 
 // kind says what a job is, for people: the family that its rate's key names, or, if that
-// names none, its class, which several families share.
+// names none, its class, which several families share. A tenant's own circuit has no family.
 func kind(rateKey string, c Class) string {
+	if isRegistered(rateKey) {
+		return "user circuit"
+	}
 	if family, _, ok := strings.Cut(rateKey, "/"); ok {
 		return family
 	}

@@ -20,6 +20,15 @@ func (d *device) guest() *lease {
 	return nil
 }
 
+// PausedFor returns the lease that is paused while a guest's lease lasts. It returns false for a lease that is no guest.
+func (s *Scheduler) PausedFor(guest Fence) (Fence, bool) {
+	l := s.leases[guest]
+	if l == nil || l != l.device.guest() {
+		return Fence{}, false
+	}
+	return l.device.head().fence, true
+}
+
 // guestLeft predicts how long the device's guest still takes. It is 0 if there is no guest.
 func (p *preemption) guestLeft(d *device) time.Duration {
 	g := d.guest()

@@ -19,3 +19,13 @@ func TestDecisionsNameTheFamily(t *testing.T) {
 		t.Errorf("%t, %q", ok, v.Decision)
 	}
 }
+
+func TestDecisionsCallATenantsCircuitAUserCircuit(t *testing.T) {
+	s := New(DefaultConfig(), 1, start)
+	j := Job{ID: named("a"), Tenant: "t", RateKey: "registered/babybear/poseidon2", Class: Transaction, Cells: 1000, MemoryBytes: 1}
+	s.Step(start, JobAccepted{Job: j})
+	s.Step(start, newLive(t, 1).workers["a"].hello)
+	if v, _ := s.Job(j.ID); !strings.Contains(v.Decision, "user circuit") {
+		t.Errorf("the decision is %q", v.Decision)
+	}
+}

@@ -10,7 +10,11 @@ import (
 // JobID is the digest of a job's spec.
 type JobID [32]byte
 
-// String is the short form that reasons use.
+// OtherJob stands in a reason for a job other than the reason's own, whose ID is in the field Other beside that reason.
+// No reason contains an ID or a tenant's name, because it is shown to its job's tenant. A test checks the source for that.
+const OtherJob = "another job"
+
+// String is the short form that logs use.
 func (id JobID) String() string { return hex.EncodeToString(id[:6]) }
 
 // DeviceID names a device in the cluster: node name, slash, index.

@@ -180,10 +180,11 @@ func (p *preemption) pauseFor(j *job, host *lease) {
 	p.s.counters.Pauses++
 	l := p.s.attach(j, d, role{})
 	l.setGuest(true)
+	l.displaces = host.job.ID
 	d.queue = slices.DeleteFunc(d.queue, func(x *lease) bool { return x == l })
 	d.queue = slices.Insert(d.queue, slices.Index(d.queue, host)+1, l)
 	p.s.countWait(j, p.s.now)
-	p.s.do(p.s.attempt(l, "pause", fmt.Sprintf("%s: job %s is paused for this job", j.Class, host.job.ID)))
+	p.s.do(p.s.attempt(l, "pause", fmt.Sprintf("%s: %s is paused for this job", kind(j.RateKey, j.Class), OtherJob)))
 }
 
 const reasonPreempted = "pre-empted by a consensus job"
@@ -211,7 +212,9 @@ func (p *preemption) killFor(j *job, victim *lease) {
 			p.s.again(l.job, reasonPreempted)
 		}
 	}
-	p.s.grant(j, d, "grant", fmt.Sprintf("consensus: job %s was stopped for this job", victim.job.ID))
+	l := p.s.groups.attachAlone(j, d)
+	l.displaces = victim.job.ID
+	p.s.do(p.s.attempt(l, "grant", "consensus: "+OtherJob+" was stopped for this job"))
 }
 
 // watchConsensus takes back the consensus parts that a long part holds up. A guest is never hedged, so it ends here if

@@ -226,7 +226,7 @@ func (p *quarantine) countSpec(tenant string, at time.Time) {
 	p.closed[tenant] = until
 	reason := fmt.Sprintf("the tenant had %s quarantined within %v", plural(len(recent), "spec"), p.s.config.IntakeWindow)
 	p.s.counters.IntakesClosed++
-	p.s.note(Decision{Kind: "close-intake", Reason: fmt.Sprintf("tenant %s: %s", clip(tenant), reason)})
+	p.s.noteAboutTenant("close-intake", tenant, reason)
 	p.s.do(CloseIntake{Tenant: tenant, Until: until, Reason: reason})
 }
 

@@ -100,6 +100,7 @@ type JobView struct {
 	Alone      bool
 	Decision   string // the latest about it, or the present reason why it waits
 	Wait       Wait   // the kind of that reason
+	Other      JobID  // see OtherJob
 	// Unfed is the lease of an attached job that waits for its witness, and UnfedOn its worker. Both are
 	// zero if no lease waits.
 	Unfed   Fence
@@ -116,6 +117,7 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 	}
 	why := s.explain(j)
 	v := JobView{State: j.state, Tenant: j.Tenant, Priority: j.Priority, DevicesMax: j.DevicesMax, Attempts: j.grants, Alone: j.blame.alone, Decision: why.String(), Wait: why.wait}
+	v.Other = why.other
 	v.Progress = j.shownProgress()
 	for _, l := range j.leases {
 		v.Devices = append(v.Devices, l.device.id)

@@ -67,6 +67,7 @@ type explanation struct {
 	wait    Wait
 	detail  string
 	unsplit string // why a proof has begun on one device
+	other   JobID  // see OtherJob
 }
 
 func (e explanation) String() string {
@@ -81,6 +82,12 @@ func (e explanation) and(clause string) explanation {
 	if clause != "" {
 		e.detail += "; " + clause
 	}
+	return e
+}
+
+// about says which job the text calls OtherJob.
+func (e explanation) about(other JobID) explanation {
+	e.other = other
 	return e
 }
 
@@ -157,7 +164,7 @@ func (s *Scheduler) whyWaiting(j *job) explanation {
 	case n.Devices == 1:
 		return s.whyNoGrant(j)
 	case forming != nil && forming != j:
-		return waitingf(WaitOtherGroup, "job %s, for whose group devices are being held: %s", forming.ID, n.describeGroup(n.Devices))
+		return waitingf(WaitOtherGroup, "%s, for whose group devices are being held: %s", OtherJob, n.describeGroup(n.Devices)).about(forming.ID)
 	case j.grants == 0 && j.group.needs == 0:
 		return explanation{wait: WaitGroupDevices, detail: n.describeGroup(n.Devices)}.and(s.whyNotGathered(j))
 	}
@@ -245,5 +252,5 @@ func (p *groups) whyNoGroup(j *job) explanation {
 }
 
 func (p *groups) behindForming() explanation {
-	return waitingf(WaitBlocked, "no single device has the memory, and devices are being held for the group of job %s", p.forming.ID)
+	return waitingf(WaitBlocked, "no single device has the memory, and devices are being held for the group of %s", OtherJob).about(p.forming.ID)
 }

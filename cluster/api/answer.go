@@ -6,7 +6,7 @@ import (
 	"connectrpc.com/connect"
 )
 
-// answer is what every call of one request and one answer has in common: check, act, and
+// answer is what every call of one request and one answer has in common: check, act, filter, and
 // an error that the caller can read.
 func answer[Req, Res any](
 	ctx context.Context, s *Server, req *connect.Request[Req],
@@ -20,7 +20,7 @@ func answer[Req, Res any](
 	if err != nil {
 		return nil, s.toWire(ctx, err)
 	}
-	return connect.NewResponse(res), nil
+	return connect.NewResponse(filtered(ctx, s, res)), nil
 }
 
 // ended is the error of a stream, nil if it ended well.

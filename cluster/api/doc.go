@@ -18,6 +18,7 @@
 //  7. The tenant must be the caller's own, unless the role may act for all tenants. Another
 //     tenant's job is reported as not found.
 //  8. The backend runs the call.
+//  9. The texts of the answer are filtered for the caller (cluster/internal/redact).
 //
 // The leader repeats all of these steps for a forwarded call. Errors are *fault.Error in both the
 // server and the client.

@@ -98,6 +98,9 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 		c.passedOn, w.forwarded = true, true
 		return s.forward(w, r, rt, caller, address)
 	}
+	if caller.Forwarded {
+		w.Header().Set(headerFiltered, "1")
+	}
 	if err := s.identifyRequest(r, c); err != nil {
 		return err
 	}

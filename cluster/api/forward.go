@@ -153,7 +153,8 @@ func (s *Server) forward(w *response, r *http.Request, rt *route, c Caller, addr
 			}
 			p.Out.Header.Set(headerOrigin, c.Origin)
 		},
-		ErrorLog: s.httpLog,
+		ModifyResponse: func(res *http.Response) error { return s.filterForwarded(res, rt.action, c) },
+		ErrorLog:       s.httpLog,
 		ErrorHandler: func(_ http.ResponseWriter, r *http.Request, err error) {
 			if cause := context.Cause(r.Context()); errors.Is(cause, errDeposed) || errors.Is(cause, errForwardingStalled) {
 				err = cause

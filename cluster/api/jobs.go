@@ -53,7 +53,8 @@ func (j jobs) Watch(ctx context.Context, req *connect.Request[rppv1.WatchRequest
 	if err := j.s.visible(ctx, req.Msg.Id); err != nil {
 		return j.s.toWire(ctx, err)
 	}
-	return j.s.ended(ctx, j.s.Jobs.Watch(ctx, CallerOf(ctx), req.Msg, out.Send))
+	send := func(res *rppv1.WatchResponse) error { return out.Send(filtered(ctx, j.s, res)) }
+	return j.s.ended(ctx, j.s.Jobs.Watch(ctx, CallerOf(ctx), req.Msg, send))
 }
 
 func (j jobs) Attend(ctx context.Context, req *connect.Request[rppv1.AttendRequest]) (*connect.Response[rppv1.AttendResponse], error) {

@@ -3,9 +3,12 @@ package api
 import (
 	"context"
 
+	"google.golang.org/protobuf/proto"
+
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/redact"
 )
 
 // ownTenant fills in the caller's tenant where a request names none, and refuses one that
@@ -91,4 +94,27 @@ func (s *Server) ownJob(ctx context.Context, job []byte) (bool, error) {
 	c := callOf(ctx)
 	tenants, known, err := s.Jobs.Tenants(ctx, [digestBytes]byte(job))
 	return known && s.mayShow(c.caller, c.route.action, tenants), err
+}
+
+// ownership is the optional part of Jobs. Without it, a tenant's texts name only what their own answer is about.
+type ownership interface {
+	Owns(tenant string, id [digestBytes]byte) bool
+}
+
+func (s *Server) readerOf(c Caller) redact.Reader {
+	r := redact.Reader{All: c.seesAll(identity.JobGet)}
+	if backend, ok := s.Jobs.(ownership); ok {
+		r.Owns = func(id [digestBytes]byte) bool { return backend.Owns(c.Tenant, id) }
+	}
+	return r
+}
+
+// filtered returns an answer with the texts that its caller may read. A node gets the answer as it is, because it
+// may pass the answer on to any user, and filters it then.
+func filtered[Res any](ctx context.Context, s *Server, res *Res) *Res {
+	c := CallerOf(ctx)
+	if c.Role.Node() || res == nil {
+		return res
+	}
+	return any(redact.Message(s.readerOf(c), any(res).(proto.Message))).(*Res)
 }

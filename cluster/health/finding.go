@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/internal/redact"
 )
 
 // Finding is one problem. A finding of level Healthy is a note that needs no action now.
@@ -31,6 +32,21 @@ type Health struct {
 	// Cluster is set in a voter's answer while the cluster is not healthy. It does not change the
 	// voter's own level, because probes must keep a voter in service when workers are missing.
 	Cluster *Health `json:"cluster,omitempty"`
+}
+
+// filtered returns a copy with the texts that a reader may see.
+func (h Health) filtered(r redact.Reader) Health {
+	h.Reasons, h.Findings = slices.Clone(h.Reasons), slices.Clone(h.Findings)
+	for i, f := range h.Findings {
+		h.Findings[i].Reason = r.Finding(string(f.Cause), f.Subject, f.Reason)
+		if at := slices.Index(h.Reasons, f.Reason); at >= 0 {
+			h.Reasons[at] = h.Findings[i].Reason
+		}
+	}
+	if h.Cluster != nil {
+		h.Cluster = new(h.Cluster.filtered(r))
+	}
+	return h
 }
 
 // summarise returns the worst level of the findings, and the reasons of those that are at least

@@ -15,6 +15,7 @@ import (
 	"rpp-node/cluster/crash"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/redact"
 	"rpp-node/cluster/internal/stretch"
 )
 
@@ -114,6 +115,8 @@ func (p pages) page(action identity.Action, show func(http.ResponseWriter, *http
 	}
 }
 
+func readerOf(scope identity.Scope) redact.Reader { return redact.Reader{All: scope == identity.All} }
+
 func (p pages) node(w http.ResponseWriter, _ *http.Request, scope identity.Scope) {
 	facts := p.Node.Facts()
 	facts.Devices = append([]Device{}, facts.Devices...)
@@ -131,7 +134,7 @@ func (p pages) node(w http.ResponseWriter, _ *http.Request, scope identity.Scope
 	write(w, http.StatusOK, NodeStatus{
 		Node:    facts,
 		Backend: map[string]Backend{backendName: backend},
-		Health:  p.judge(), Now: p.Now().UnixMilli(),
+		Health:  p.judge().filtered(readerOf(scope)), Now: p.Now().UnixMilli(),
 	})
 }
 
@@ -143,7 +146,7 @@ func (p pages) cluster(w http.ResponseWriter, r *http.Request, scope identity.Sc
 		refuse(w, err)
 		return
 	}
-	status, err := newClusterStatus(answer, scope == identity.All)
+	status, err := newClusterStatus(redact.Message(readerOf(scope), answer), scope == identity.All)
 	if err != nil {
 		refuse(w, err)
 		return
@@ -151,8 +154,8 @@ func (p pages) cluster(w http.ResponseWriter, r *http.Request, scope identity.Sc
 	write(w, http.StatusOK, status)
 }
 
-func (p pages) health(w http.ResponseWriter, _ *http.Request, _ identity.Scope) {
-	h := p.judge()
+func (p pages) health(w http.ResponseWriter, _ *http.Request, scope identity.Scope) {
+	h := p.judge().filtered(readerOf(scope))
 	status := http.StatusOK
 	if h.Level == Unhealthy {
 		status = http.StatusServiceUnavailable

@@ -294,7 +294,7 @@ var rights = map[Action]map[Role]Scope{
 	HealthCheck:       {Voter: All, Worker: All, Validator: All, Operator: All, Auditor: All},
 	HealthWatch:       {Voter: All, Worker: All, Validator: All, Operator: All, Auditor: All},
 	HealthList:        {Voter: All, Worker: All, Validator: All, Operator: All, Auditor: All},
-	HTTPHealth:        {Voter: All, Worker: All, Validator: All, Operator: All, Auditor: All},
+	HTTPHealth:        {Voter: All, Worker: All, Validator: OwnTenant, Operator: All, Auditor: All},
 	HTTPStatusNode:    {Voter: All, Worker: All, Validator: OwnTenant, Operator: All, Auditor: All},
 	HTTPStatusCluster: {Voter: All, Worker: All, Validator: OwnTenant, Operator: All, Auditor: All},
 	HTTPMetrics:       {Operator: All, Auditor: All}, // labels name tenants

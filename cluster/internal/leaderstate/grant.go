@@ -23,6 +23,7 @@ type part struct {
 	since        time.Time
 	crew         *internalv1.Crew // nil for a whole proof
 	span         *rppv1.Span      // in its job's timeline
+	pause        *rppv1.Span      // in the timeline of the job that is paused for this part, if there is one
 }
 
 func (t *Term) grant(a scheduler.Grant) {
@@ -34,8 +35,9 @@ func (t *Term) grant(a scheduler.Grant) {
 	}
 	now := t.cfg.Now()
 	p := &part{job: fsm.JobID(a.Job), worker: a.Worker, device: a.Device, since: now, crew: t.crewOf(a)}
-	t.leased(p, a.Reason)
+	t.leased(p, a.Reason, a.Other)
 	t.tracked[a.Fence], t.parts[a.Fence] = p, p
+	t.notePause(a.Fence)
 	if j != nil {
 		p.epoch = j.Epoch
 		if a.First {
@@ -175,7 +177,7 @@ func (t *Term) directive(a scheduler.Directive) {
 	if a.Order == scheduler.KeepComputing {
 		d.Renewed = protoFence(a.Renewed)
 		t.tracked[a.Renewed] = s.resident[a.Fence]
-		t.leased(s.resident[a.Fence], a.Reason)
+		t.leased(s.resident[a.Fence], a.Reason, scheduler.JobID{})
 	}
 	s.directives = append(s.directives, d)
 }
@@ -192,6 +194,7 @@ func (t *Term) taken(f scheduler.Fence) {
 
 // untrack forgets a part.
 func (t *Term) untrack(f scheduler.Fence) {
+	t.endPause(f)
 	delete(t.tracked, f)
 	delete(t.parts, f)
 }

@@ -51,3 +51,11 @@ func (t *Term) Attempted() map[fsm.JobID]scheduler.JobView {
 	}
 	return views
 }
+
+// OtherJob converts the scheduler's field Other to the field other_job of a message.
+func OtherJob(id scheduler.JobID) []byte {
+	if id == (scheduler.JobID{}) {
+		return nil
+	}
+	return id[:]
+}

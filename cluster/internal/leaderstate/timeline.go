@@ -19,14 +19,14 @@ func (t *Term) record(id fsm.JobID, s *rppv1.Span, from time.Time) {
 }
 
 // leased begins a part's span, unless it has one.
-func (t *Term) leased(p *part, reason string) {
+func (t *Term) leased(p *part, reason string, other scheduler.JobID) {
 	if p.span != nil || t.known[p.job] == 0 {
 		return
 	}
 	if t.timelines[p.job] == nil {
 		t.timelines[p.job] = new(timeline.Recorder)
 	}
-	p.span = &rppv1.Span{Kind: timeline.Lease, Name: p.role(), Device: string(p.device), Reason: reason}
+	p.span = &rppv1.Span{Kind: timeline.Lease, Name: p.role(), Device: string(p.device), Reason: reason, OtherJob: OtherJob(other)}
 	p.span.PlannedShards, p.span.Joined = p.plannedShards(), p.crew.GetJoins()
 	t.record(p.job, p.span, t.cfg.Now())
 }
@@ -34,6 +34,11 @@ func (t *Term) leased(p *part, reason string) {
 // heard adds what a heartbeat says about its worker's parts to their timelines.
 func (t *Term) heard(s *Session, h *internalv1.Heartbeat) {
 	beat := timeline.Beat{At: t.cfg.Now(), Every: t.cfg.Heartbeat}
+	for _, d := range h.Devices { // A guest that an earlier leader has granted is among the waiting parts.
+		for _, f := range d.Waiting {
+			t.notePause(fenceOf(f))
+		}
+	}
 	for _, m := range h.Parts {
 		if p, r := t.recorded(s, m.Fence); r != nil {
 			r.Heard(p.span, beat, m, p.crew.GetSeats())
@@ -61,6 +66,7 @@ func (t *Term) recorded(s *Session, f *internalv1.Fence) (*part, *timeline.Recor
 // ended ends the span of a lease, and the right to read its witness.
 func (t *Term) ended(f scheduler.Fence, outcome string) {
 	delete(t.parts, f)
+	t.endPause(f)
 	if p := t.tracked[f]; p != nil {
 		timeline.End(p.span, t.cfg.Now(), outcome)
 	}

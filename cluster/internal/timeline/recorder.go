@@ -16,7 +16,7 @@ const (
 	// MaxSpans bounds a timeline. It holds a full journal with a pause after each entry, or two attempts of the
 	// largest group that each end with a comparison.
 	MaxSpans = 10_000
-	// keptFromSteps is the room that reported steps leave for later leases and for the release.
+	// keptFromSteps is the room that reported steps and pauses leave for later leases and for the release.
 	keptFromSteps = 1000
 )
 
@@ -25,6 +25,7 @@ const (
 	Queue   = "queue"
 	Lease   = "lease"
 	Step    = "step"
+	Pause   = "pause" // The device of a lease runs another job. The lease and its steps continue beneath it.
 	Release = "release"
 )
 
@@ -45,7 +46,7 @@ type leaseState struct {
 // room is the number of spans of a kind that may still be added.
 func (r *Recorder) room(kind string) int {
 	room := MaxSpans - len(r.line.Spans) - r.liveCount
-	if kind == Step {
+	if kind == Step || kind == Pause {
 		room -= keptFromSteps
 	}
 	return room
@@ -68,7 +69,7 @@ func (r *Recorder) Add(s *rppv1.Span, from, to time.Time) *rppv1.Span {
 	return s
 }
 
-// End ends a lease, unless it has ended, or is nil.
+// End ends a lease or a pause, unless it has ended, or is nil.
 func End(lease *rppv1.Span, now time.Time, outcome string) {
 	if lease != nil && lease.Outcome == "" {
 		lease.DurationUs, lease.Outcome = max(now.UnixMicro()-lease.StartUs, 0), outcome
@@ -157,10 +158,10 @@ func (r *Recorder) Leases(now time.Time) *rppv1.Timeline {
 	return line
 }
 
-// copyAt copies a span. The copy of an active lease ends now, with the outcome.
+// copyAt copies a span. The copy of an active lease or pause ends now, with the outcome.
 func copyAt(s *rppv1.Span, now time.Time, outcome string) *rppv1.Span {
 	s = proto.CloneOf(s)
-	if s.Kind == Lease {
+	if s.Kind == Lease || s.Kind == Pause {
 		End(s, now, outcome)
 	}
 	return s

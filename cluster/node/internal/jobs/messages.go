@@ -8,6 +8,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/internal/leaderstate"
 	"rpp-node/cluster/jobspec"
 	"rpp-node/cluster/keys"
 	"rpp-node/prover/spec"
@@ -57,7 +58,7 @@ func (js *Service) Message(ctx context.Context, j *fsm.Job) *rppv1.Job {
 		}
 		var why *fault.Error
 		if js.Machine.View(func(s *fsm.State) { why = s.Held(j) }); why != nil {
-			m.Decision = "held: " + why.Message
+			m.Decision, m.OtherJob = "held: "+why.Message, nil
 		}
 	}
 	return m
@@ -117,6 +118,7 @@ func subscriptions(j *fsm.Job, tenant string) (list []*rppv1.Subscription) {
 // running adds the scheduler's information about an unfinished job.
 func running(m *rppv1.Job, v scheduler.JobView) {
 	m.Attempts, m.Decision = uint32(v.Attempts), v.Decision
+	m.OtherJob = leaderstate.OtherJob(v.Other)
 	switch v.State {
 	case scheduler.JobLeased:
 		m.State = rppv1.JobState_JOB_STATE_RUNNING

@@ -79,6 +79,19 @@ func (js *Service) Tenants(ctx context.Context, id [32]byte) (tenants []string, 
 	return tenants, known, nil
 }
 
+// Owns reports whether a tenant has a job, a circuit or an aggregation with an ID. It reads only this node's state.
+func (js *Service) Owns(tenant string, id [32]byte) (owns bool) {
+	if js.Machine == nil {
+		return false
+	}
+	js.Machine.View(func(s *fsm.State) {
+		_, hasCircuit := s.Circuit(tenant, id)
+		a, isAggregation := s.Aggregation(id)
+		owns = s.HasJobOf(tenant, id) || hasCircuit || isAggregation && a.Tenant == tenant
+	})
+	return owns
+}
+
 // find looks up a job by its ID, or by a tenant's idempotency key.
 func (js *Service) find(ctx context.Context, id []byte, key, tenant string) (*fsm.Job, error) {
 	if err := js.Commit.Linearize(ctx); err != nil {

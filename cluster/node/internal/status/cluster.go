@@ -219,7 +219,7 @@ func queue(resp *rppv1.StatusResponse, v *leaderstate.View) {
 	for _, d := range v.Decisions {
 		resp.Decisions = append(resp.Decisions, &rppv1.Decision{
 			AtMs: d.At.UnixMilli(), Kind: string(d.Kind), Job: d.Job[:], Device: string(d.Device), From: string(d.From), Reason: d.Reason,
-			FenceTerm: d.Fence.Term, FenceSequence: d.Fence.Sequence,
+			FenceTerm: d.Fence.Term, FenceSequence: d.Fence.Sequence, OtherJob: leaderstate.OtherJob(d.Other),
 		})
 	}
 }

@@ -16,7 +16,7 @@ func TestOnlyReasonsForWaitingAreShownByDefault(t *testing.T) {
 		shown    bool
 	}{
 		{accepted, "waiting for a group of 4 devices", true},
-		{accepted, "queued as registered", false},
+		{accepted, "queued as user circuit", false},
 		{running, "held: the family is frozen", true},
 		{running, "this device is predicted to finish it first", false},
 	} {

@@ -1708,6 +1708,8 @@ type Decision struct {
 	Reason        string `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
 	FenceTerm     uint64 `protobuf:"varint,7,opt,name=fence_term,json=fenceTerm,proto3" json:"fence_term,omitempty"`
 	FenceSequence uint64 `protobuf:"varint,8,opt,name=fence_sequence,json=fenceSequence,proto3" json:"fence_sequence,omitempty"`
+	// The other job that reason mentions, if the caller may see that job. Otherwise reason says "another job".
+	OtherJob      []byte `protobuf:"bytes,40,opt,name=other_job,json=otherJob,proto3" json:"other_job,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1796,6 +1798,13 @@ func (x *Decision) GetFenceSequence() uint64 {
 		return x.FenceSequence
 	}
 	return 0
+}
+
+func (x *Decision) GetOtherJob() []byte {
+	if x != nil {
+		return x.OtherJob
+	}
+	return nil
 }
 
 type Member struct {
@@ -5585,7 +5594,7 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\awaiting\x18\x02 \x01(\rR\awaiting\x12\x1e\n" +
 	"\vwait_p50_ms\x18\x03 \x01(\x01R\twaitP50Ms\x12\x1e\n" +
 	"\vwait_p95_ms\x18\x04 \x01(\x01R\twaitP95Ms\x12\x1e\n" +
-	"\vwait_p99_ms\x18\x05 \x01(\x01R\twaitP99Ms\"\xcf\x01\n" +
+	"\vwait_p99_ms\x18\x05 \x01(\x01R\twaitP99Ms\"\xec\x01\n" +
 	"\bDecision\x12\x13\n" +
 	"\x05at_ms\x18\x01 \x01(\x03R\x04atMs\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x10\n" +
@@ -5595,7 +5604,8 @@ const file_rpp_v1_cluster_proto_rawDesc = "" +
 	"\x06reason\x18\x06 \x01(\tR\x06reason\x12\x1d\n" +
 	"\n" +
 	"fence_term\x18\a \x01(\x04R\tfenceTerm\x12%\n" +
-	"\x0efence_sequence\x18\b \x01(\x04R\rfenceSequence\"\xbf\a\n" +
+	"\x0efence_sequence\x18\b \x01(\x04R\rfenceSequence\x12\x1b\n" +
+	"\tother_job\x18( \x01(\fR\botherJob\"\xbf\a\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +

@@ -702,7 +702,9 @@ type Job struct {
 	// Get, and of List with with_workers. It is empty if no attempt is known, and in the response of an older version.
 	WorkerNames []string `protobuf:"bytes,29,rep,name=worker_names,json=workerNames,proto3" json:"worker_names,omitempty"`
 	// Set for a running job, except for a moment after a change of leader, and in the response of an older version.
-	Progress      *Progress `protobuf:"bytes,30,opt,name=progress,proto3" json:"progress,omitempty"`
+	Progress *Progress `protobuf:"bytes,30,opt,name=progress,proto3" json:"progress,omitempty"`
+	// The other job that decision mentions, if the caller may see that job. Otherwise decision says "another job".
+	OtherJob      []byte `protobuf:"bytes,40,opt,name=other_job,json=otherJob,proto3" json:"other_job,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -943,6 +945,13 @@ func (x *Job) GetWorkerNames() []string {
 func (x *Job) GetProgress() *Progress {
 	if x != nil {
 		return x.Progress
+	}
+	return nil
+}
+
+func (x *Job) GetOtherJob() []byte {
+	if x != nil {
+		return x.OtherJob
 	}
 	return nil
 }
@@ -1602,7 +1611,7 @@ func (x *Timeline) GetDropped() uint32 {
 
 type Span struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// queue, lease, step or release.
+	// queue, lease, step, pause or release. A pause is a time in which the device of a lease runs another job.
 	Kind string `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
 	// For a lease: prove, conduct or help. For a step: the name of the step.
 	Name   string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
@@ -1612,7 +1621,7 @@ type Span struct {
 	DurationUs int64 `protobuf:"varint,5,opt,name=duration_us,json=durationUs,proto3" json:"duration_us,omitempty"`
 	// For a lease: why it was granted. For a step whose shards were moved: stolen, hedged or inherited.
 	Reason string `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
-	// For a lease: how it ended. Empty while the lease is active.
+	// For a lease or a pause: how it ended. Empty while it lasts.
 	Outcome string `protobuf:"bytes,7,opt,name=outcome,proto3" json:"outcome,omitempty"`
 	// For a step of a split proof: its shards, and the bytes sent from the coordinator to the device and back.
 	Shards        []uint32 `protobuf:"varint,8,rep,packed,name=shards,proto3" json:"shards,omitempty"`
@@ -1632,7 +1641,9 @@ type Span struct {
 	// For a lease in a split proof: the number of shards that the scheduler last planned for the device, or 0.
 	PlannedShards uint32 `protobuf:"varint,18,opt,name=planned_shards,json=plannedShards,proto3" json:"planned_shards,omitempty"`
 	// For a helper's lease: the device joined a running proof, so it steals all its shards from other devices.
-	Joined        bool `protobuf:"varint,19,opt,name=joined,proto3" json:"joined,omitempty"`
+	Joined bool `protobuf:"varint,19,opt,name=joined,proto3" json:"joined,omitempty"`
+	// The other job that reason mentions, if the caller may see that job. Otherwise reason says "another job".
+	OtherJob      []byte `protobuf:"bytes,40,opt,name=other_job,json=otherJob,proto3" json:"other_job,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1798,6 +1809,13 @@ func (x *Span) GetJoined() bool {
 		return x.Joined
 	}
 	return false
+}
+
+func (x *Span) GetOtherJob() []byte {
+	if x != nil {
+		return x.OtherJob
+	}
+	return nil
 }
 
 type GetActivityRequest struct {
@@ -3232,7 +3250,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\x0eSubmitResponse\x12\x1d\n" +
 	"\x03job\x18\x01 \x01(\v2\v.rpp.v1.JobR\x03job\x12\x1a\n" +
 	"\bexisting\x18\x02 \x01(\bR\bexisting\x12\x18\n" +
-	"\awarning\x18\x03 \x01(\tR\awarning\"\xf4\a\n" +
+	"\awarning\x18\x03 \x01(\tR\awarning\"\x91\b\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12 \n" +
 	"\x04spec\x18\x02 \x01(\v2\f.rpp.v1.SpecR\x04spec\x12&\n" +
@@ -3270,7 +3288,8 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\aworkers\x18\x1b \x01(\rR\aworkers\x12!\n" +
 	"\fcircuit_name\x18\x1c \x01(\tR\vcircuitName\x12!\n" +
 	"\fworker_names\x18\x1d \x03(\tR\vworkerNames\x12,\n" +
-	"\bprogress\x18\x1e \x01(\v2\x10.rpp.v1.ProgressR\bprogress\"\xa4\x01\n" +
+	"\bprogress\x18\x1e \x01(\v2\x10.rpp.v1.ProgressR\bprogress\x12\x1b\n" +
+	"\tother_job\x18( \x01(\fR\botherJob\"\xa4\x01\n" +
 	"\bProgress\x12\x14\n" +
 	"\x05stage\x18\x01 \x01(\tR\x05stage\x12\x18\n" +
 	"\apercent\x18\x02 \x01(\rR\apercent\x12\x17\n" +
@@ -3318,7 +3337,7 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\btimeline\x18\x02 \x01(\v2\x10.rpp.v1.TimelineR\btimeline\"H\n" +
 	"\bTimeline\x12\"\n" +
 	"\x05spans\x18\x01 \x03(\v2\f.rpp.v1.SpanR\x05spans\x12\x18\n" +
-	"\adropped\x18\x02 \x01(\rR\adropped\"\xaf\x04\n" +
+	"\adropped\x18\x02 \x01(\rR\adropped\"\xcc\x04\n" +
 	"\x04Span\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x16\n" +
@@ -3345,7 +3364,8 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"unfinished\x18\x11 \x01(\bR\n" +
 	"unfinished\x12%\n" +
 	"\x0eplanned_shards\x18\x12 \x01(\rR\rplannedShards\x12\x16\n" +
-	"\x06joined\x18\x13 \x01(\bR\x06joined\"~\n" +
+	"\x06joined\x18\x13 \x01(\bR\x06joined\x12\x1b\n" +
+	"\tother_job\x18( \x01(\fR\botherJob\"~\n" +
 	"\x12GetActivityRequest\x12\x1b\n" +
 	"\twindow_ms\x18\x01 \x01(\x03R\bwindowMs\x12\x19\n" +
 	"\buntil_ms\x18\x02 \x01(\x03R\auntilMs\x12\x18\n" +

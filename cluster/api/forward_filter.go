@@ -1,0 +1,128 @@
+package api
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
+
+	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/redact"
+)
+
+// headerFiltered tells a forwarding voter that the leader filters the texts of its answer. An older leader does not.
+const headerFiltered = "Rpp-Filtered"
+
+// envelopeHeaderBytes is the size of the flags and the length that precede a message in gRPC and in streams.
+const envelopeHeaderBytes = 5
+
+// filterForwarded filters the answer of an older leader for a tenant. It leaves every other answer as it is.
+func (s *Server) filterForwarded(res *http.Response, action identity.Action, c Caller) error {
+	filtered := res.Header.Get(headerFiltered) != ""
+	res.Header.Del(headerFiltered)
+	if filtered || c.Tenant == "" || res.StatusCode != http.StatusOK {
+		return nil
+	}
+	answerType, err := answerTypeOf(action)
+	if err != nil {
+		return err
+	}
+	contentType := strings.ToLower(res.Header.Get("Content-Type"))
+	f := encodedFilter{reader: s.readerOf(c), answerType: answerType, json: isJSON(contentType)}
+	if strings.HasPrefix(contentType, "application/grpc") || strings.HasPrefix(contentType, "application/connect+") {
+		res.Body = &filteredEnvelopes{ReadCloser: res.Body, filter: f}
+		res.ContentLength = -1
+		res.Header.Del("Content-Length")
+		return nil
+	}
+	defer res.Body.Close()
+	body, err := io.ReadAll(res.Body)
+	if err != nil {
+		return err
+	}
+	if body, err = f.apply(body); err != nil {
+		return err
+	}
+	res.Body = io.NopCloser(bytes.NewReader(body))
+	res.ContentLength = int64(len(body))
+	res.Header.Set("Content-Length", strconv.Itoa(len(body)))
+	return nil
+}
+
+func answerTypeOf(action identity.Action) (protoreflect.MessageType, error) {
+	name := strings.ReplaceAll(strings.TrimPrefix(string(action), "/"), "/", ".")
+	descriptor, err := protoregistry.GlobalFiles.FindDescriptorByName(protoreflect.FullName(name))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", action, err)
+	}
+	return protoregistry.GlobalTypes.FindMessageByName(descriptor.(protoreflect.MethodDescriptor).Output().FullName())
+}
+
+// encodedFilter filters the encoded messages of one answer.
+type encodedFilter struct {
+	reader     redact.Reader
+	answerType protoreflect.MessageType
+	json       bool
+}
+
+func (f encodedFilter) apply(encoded []byte) ([]byte, error) {
+	unmarshal, marshal := proto.Unmarshal, proto.Marshal
+	if f.json {
+		unmarshal, marshal = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal, protojson.Marshal
+	}
+	m := f.answerType.New().Interface()
+	if err := unmarshal(encoded, m); err != nil {
+		return nil, err
+	}
+	if filtered := redact.Message(f.reader, m); filtered != m {
+		return marshal(filtered)
+	}
+	return encoded, nil
+}
+
+// filteredEnvelopes passes each message of a body on as soon as it is whole.
+type filteredEnvelopes struct {
+	io.ReadCloser
+	filter encodedFilter
+	unread []byte
+}
+
+func (e *filteredEnvelopes) Read(p []byte) (n int, err error) {
+	if len(e.unread) == 0 {
+		if e.unread, err = e.next(); err != nil {
+			return 0, err
+		}
+	}
+	n = copy(p, e.unread)
+	e.unread = e.unread[n:]
+	return n, nil
+}
+
+func (e *filteredEnvelopes) next() ([]byte, error) {
+	var header [envelopeHeaderBytes]byte
+	if _, err := io.ReadFull(e.ReadCloser, header[:]); err != nil {
+		return nil, err
+	}
+	flags, size := header[0], int64(binary.BigEndian.Uint32(header[1:]))
+	payload, err := io.ReadAll(io.LimitReader(e.ReadCloser, size)) // The buffer grows only with the bytes that arrive.
+	if err != nil {
+		return nil, err
+	}
+	if int64(len(payload)) < size {
+		return nil, io.ErrUnexpectedEOF
+	}
+	if flags == 0 { // Nodes do not compress, so a flag marks the end of the stream, which has no message.
+		if payload, err = e.filter.apply(payload); err != nil {
+			return nil, err
+		}
+	}
+	return append(binary.BigEndian.AppendUint32([]byte{flags}, uint32(len(payload))), payload...), nil
+}

@@ -1,0 +1,32 @@
+package leaderstate
+
+import (
+	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/internal/timeline"
+	"rpp-node/scheduler"
+)
+
+// notePause begins a pause in the timeline of the job that is paused for a lease. It does nothing if the lease is no
+// guest, or if it has done so before.
+func (t *Term) notePause(f scheduler.Fence) {
+	guest := t.parts[f]
+	if guest == nil || guest.pause != nil {
+		return
+	}
+	hostFence, paused := t.scheduler.PausedFor(f)
+	host := t.tracked[hostFence]
+	if !paused || host == nil {
+		return
+	}
+	guest.pause = &rppv1.Span{
+		Kind: timeline.Pause, Device: string(host.device), Reason: "paused for " + scheduler.OtherJob, OtherJob: OtherJob(scheduler.JobID(guest.job)),
+	}
+	t.record(host.job, guest.pause, t.cfg.Now())
+}
+
+// endPause ends the pause that a lease has caused, if there is one.
+func (t *Term) endPause(f scheduler.Fence) {
+	if guest := t.tracked[f]; guest != nil {
+		timeline.End(guest.pause, t.cfg.Now(), "ended")
+	}
+}
