@@ -36,6 +36,7 @@ func crowdOf(workers int64, jobs uint32) *rppv1.StatusResponse {
 		Cluster: "example", Leader: "voter-1", Health: "healthy", NowMs: now, CommitIndex: uint64(now),
 		Queue:    &rppv1.Queue{Waiting: jobs - uint32(workers), Running: uint32(workers), OldestUnprovenMs: rng.Int64N(9e4)},
 		Capacity: &rppv1.Capacity{WindowMs: 9e5, ProofsPerHour: 57e3 + 600*rng.Float64(), MostPerHour: 58e3, Utilisation: 0.98},
+		Quorum:   &rppv1.Quorum{Voters: 3, Reachable: 3, MayFail: new(uint32(1))},
 	}
 	held := map[string]string{}
 	for i := range 3 + workers {

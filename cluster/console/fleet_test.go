@@ -124,6 +124,13 @@ func activityOf(workers int) func(context.Context, *rppv1.GetActivityRequest) (*
 				work = append(work, r.work...)
 			}
 		}
-		return timeline.NewStream(time.Unix(0, 0)).Recent(until, work).Lanes(until, window, req.Devices), nil
+		resp := timeline.NewStream(time.Unix(0, 0)).Recent(until, work).Lanes(until, window, req.Devices)
+		for _, lane := range resp.Lanes {
+			for _, run := range lane.Runs {
+				run.Circuit = []string{"keccak", "fibonacci"}[run.Job[0]%2]
+				run.Tenants = []string{fmt.Sprint("tenant-", run.Job[0]%7)}
+			}
+		}
+		return resp, nil
 	}
 }

@@ -54,6 +54,9 @@ func TestLiveStepsReachOnlyTheirTenantAlsoAfterAChangeOfLeader(t *testing.T) {
 			if own := lanes(acme, device); len(own) != 1 || len(own[0].Runs) != 1 || !bytes.Equal(own[0].Runs[0].Job, submitted.Job.Id) || len(own[0].Steps) == 0 {
 				t.Errorf("the job's tenant sees %v", own)
 			}
+			if run := lanes(acme, device)[0].Runs[0]; run.Circuit != submitted.Job.Spec.Family || !slices.Equal(run.Tenants, []string{"acme"}) {
+				t.Errorf("the run has the circuit %q and the tenants %q", run.Circuit, run.Tenants)
+			}
 			if foreign := lanes(rival, device); len(foreign) > 0 {
 				t.Errorf("another tenant sees %v", foreign)
 			}

@@ -101,6 +101,32 @@ func TestJoinerOwnsItsShare(t *testing.T) {
 	}
 }
 
+func TestFirstRequestOfAJoinerIsReportedWhileItRuns(t *testing.T) {
+	m := newTeam(t, hidingDesign, 2)
+	m.plan = eightShards
+	var first *split.Entry
+	var journalBefore int
+	err := m.proveOpen(t, time.Millisecond, func(g *openGroup, s stark.Stage) {
+		if s != stark.StageTrace {
+			return
+		}
+		g.join(1, 2, 6)
+		m.members[0].Listener.Observe = func(journal, underWay []split.Entry) {
+			ofJoiner := func(e split.Entry) bool { return e.By == 1 }
+			if i := slices.IndexFunc(underWay, ofJoiner); first == nil && i >= 0 {
+				first = &underWay[i]
+				journalBefore = slices.IndexFunc(journal, ofJoiner)
+			}
+		}
+	})
+	if err != nil || first == nil {
+		t.Fatalf("no request of the joiner was reported (%v)", err)
+	}
+	if journalBefore >= 0 || first.Name != "commit-trace" || first.Shard != 7 || first.Moved != split.Stolen {
+		t.Errorf("the first reported request is %+v, after the joiner's result %d", first, journalBefore)
+	}
+}
+
 func TestCoordinatorNamesTheHelperForWhichItWaits(t *testing.T) {
 	m := newTeam(t, hidingDesign, 3)
 	m.plan = eightShards

@@ -36,14 +36,17 @@ func (b *barrier) reportRequests() {
 	var underWay []Entry
 	for _, m := range b.members {
 		r := m.inFlight
-		if r == nil || r.barrier == nil || r.warms {
+		if r == nil || r.barrier == nil {
 			continue
 		}
 		for _, i := range r.shards {
 			e := Entry{Name: r.barrier.label, Shard: i, Conducted: true, By: m.index, From: r.began}
-			if r.hedge {
+			switch {
+			case r.hedge:
 				e.Moved = Hedged
-			} else if b.owners[i] == m {
+			case b.nextOwners[i] == m: // The member warms up, and owns the shard only when it has answered.
+				e.Moved = Stolen
+			case b.owners[i] == m:
 				e.Moved = b.moved[i]
 			}
 			underWay = append(underWay, e)

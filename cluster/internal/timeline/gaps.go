@@ -21,6 +21,8 @@ const (
 	Wait = "wait"
 	// Prepare is the device's work before its first stage: it loads the key and decodes the witness.
 	Prepare = "prepare"
+	// WarmUp is a joiner's first request, if another device has delivered the result first.
+	WarmUp = "warm-up"
 	// Coordinate is the time between the steps of a split proof.
 	Coordinate = "coordinate"
 	// Compute is an attempt of which no stage is known.

@@ -13,7 +13,7 @@ import (
 // The number of parts of a period that a lane tells apart. They bound the size of a lane, however many jobs it has.
 const (
 	coarseParts = 200 // for busy times and marks
-	fineParts   = 400 // for runs and steps
+	fineParts   = 400 // for runs, steps and transfers
 )
 
 // lane collects the work of one device.
@@ -21,6 +21,7 @@ type lane struct {
 	detailed     bool
 	runs         []jobRun
 	steps, marks []interval
+	transfers    []transfer
 }
 
 type jobRun struct {
@@ -43,54 +44,84 @@ func (p period) offset(us int64) int32 {
 // part returns the milliseconds of one of so many parts.
 func (p period) part(parts int32) int32 { return p.offset(p.untilUs) / parts }
 
-// Lanes arranges the work of a period by device. Only the listed devices get runs and steps.
+// chart collects the work of a period by device.
+type chart struct {
+	period
+	lanes    map[string]*lane
+	detailed []string
+}
+
+func (c *chart) laneOf(device string) *lane {
+	if c.lanes[device] == nil {
+		c.lanes[device] = &lane{detailed: slices.Contains(c.detailed, device)}
+	}
+	return c.lanes[device]
+}
+
+// detailedLane returns the lane that shows an interval in detail, or nil.
+func (c *chart) detailedLane(of interval) *lane {
+	if l := c.lanes[of.device]; l != nil && l.detailed && c.touches(of.startUs, of.endUs) {
+		return l
+	}
+	return nil
+}
+
+func (c *chart) addStep(s interval) {
+	if l := c.detailedLane(s); l != nil {
+		l.steps = append(l.steps, s)
+	}
+}
+
+func (c *chart) addTransfer(t transfer) {
+	if l := c.detailedLane(t.interval); l != nil {
+		l.transfers = append(l.transfers, t)
+	}
+}
+
+func (c *chart) addMark(m interval) {
+	if c.touches(m.startUs, m.endUs) {
+		l := c.laneOf(m.device)
+		l.marks = append(l.marks, m)
+	}
+}
+
+func (c *chart) addWork(w *Work) {
+	for i := range w.runs {
+		run := &w.runs[i]
+		if c.touches(run.grantedUs, run.endUs) {
+			l := c.laneOf(run.device)
+			l.runs = append(l.runs, jobRun{run, &w.Job})
+		}
+	}
+	for _, s := range w.steps {
+		c.addStep(s)
+	}
+	for _, m := range w.marks {
+		c.addMark(m)
+	}
+	for _, t := range w.transfers {
+		c.addTransfer(t)
+	}
+	for _, steps := range w.heard {
+		for s := range steps {
+			s.draw(c)
+		}
+	}
+}
+
+// Lanes arranges the work of a period by device. Only the listed devices get runs, steps and transfers.
 func (r Recent) Lanes(until time.Time, window time.Duration, detailed []string) *rppv1.GetActivityResponse {
 	until = until.Truncate(time.Millisecond)
 	p := period{until.Add(-window).UnixMicro(), until.UnixMicro()}
-	lanes := map[string]*lane{}
-	laneOf := func(device string) *lane {
-		if lanes[device] == nil {
-			lanes[device] = &lane{detailed: slices.Contains(detailed, device)}
-		}
-		return lanes[device]
-	}
-	addStep := func(s interval) {
-		if l := lanes[s.device]; l != nil && l.detailed && p.touches(s.startUs, s.endUs) {
-			l.steps = append(l.steps, s)
-		}
-	}
-	addMark := func(m interval) {
-		if p.touches(m.startUs, m.endUs) {
-			l := laneOf(m.device)
-			l.marks = append(l.marks, m)
-		}
-	}
+	c := &chart{period: p, lanes: map[string]*lane{}, detailed: detailed}
 	for _, w := range slices.Concat(r.ended, r.live) {
-		if w.atUs < p.fromUs {
-			continue
-		}
-		for i := range w.runs {
-			run := &w.runs[i]
-			if p.touches(run.grantedUs, run.endUs) {
-				l := laneOf(run.device)
-				l.runs = append(l.runs, jobRun{run, &w.Job})
-			}
-		}
-		for _, s := range w.steps {
-			addStep(s)
-		}
-		for _, m := range w.marks {
-			addMark(m)
-		}
-		for _, steps := range w.heard {
-			for s := range steps {
-				s.draw(addStep, addMark)
-			}
+		if w.atUs >= p.fromUs {
+			c.addWork(w)
 		}
 	}
 	resp := &rppv1.GetActivityResponse{FromMs: p.fromUs / 1000, UntilMs: p.untilUs / 1000, KnownSinceMs: r.sinceUs / 1000}
-	for _, device := range slices.Sorted(maps.Keys(lanes)) {
-		resp.Lanes = append(resp.Lanes, lanes[device].message(device, p))
+	for _, device := range slices.Sorted(maps.Keys(c.lanes)) {
+		resp.Lanes = append(resp.Lanes, c.lanes[device].message(device, p))
 	}
 	return resp
 }
@@ -104,6 +135,7 @@ func (l *lane) message(device string, p period) *rppv1.ActivityLane {
 	m := &rppv1.ActivityLane{Device: device, BusyMs: l.busyTimes(p), Marks: l.joinMarks(p)}
 	if l.detailed {
 		m.Runs, m.Steps = l.joinRuns(p), l.joinSteps(p)
+		m.Transfers = l.joinTransfers(p)
 	}
 	return m
 }
@@ -171,4 +203,19 @@ func (l *lane) joinSteps(p period) (steps []*rppv1.ActivityStep) {
 		last.EndMs = max(last.EndMs, end)
 	}
 	return steps
+}
+
+func (l *lane) joinTransfers(p period) (transfers []*rppv1.ActivityTransfer) {
+	slices.SortStableFunc(l.transfers, func(a, b transfer) int { return byStart(a.interval, b.interval) })
+	var last *rppv1.ActivityTransfer
+	for _, t := range l.transfers {
+		start, end := p.offset(t.startUs), p.offset(t.endUs)
+		if last == nil || !p.joins(last.StartMs, start) {
+			last = &rppv1.ActivityTransfer{StartMs: start, EndMs: end}
+			transfers = append(transfers, last)
+		}
+		last.EndMs = max(last.EndMs, end)
+		last.Bytes += t.bytes
+	}
+	return transfers
 }

@@ -89,10 +89,34 @@ func (r *Recorder) Heard(lease *rppv1.Span, b Beat, m *internalv1.PartSteps, sea
 		}
 	}
 	l.behind = m.More
-	l.underWay = l.underWay[:0]
+	earlier := l.underWay
+	l.underWay = nil
 	for _, s := range m.UnderWay[:min(len(m.UnderWay), underWayMax)] {
 		if p, ok := pieceOf(s, lease, seats); ok {
 			l.underWay = append(l.underWay, p)
+		}
+	}
+	if !l.behind {
+		r.keepWarmUps(l, earlier)
+	}
+}
+
+// keepWarmUps records the joiners' first requests that were under way, and have ended without a result that the proof
+// used. No report lists such a request, although it repeats all the work so far and can take minutes.
+func (r *Recorder) keepWarmUps(l *liveSteps, earlier []piece) {
+	for _, p := range earlier {
+		if p.moved != markStolen {
+			continue
+		}
+		endUs := l.heardUs - l.originUs
+		for _, list := range [][]piece{l.ended, l.underWay} {
+			if i := slices.IndexFunc(list, func(other piece) bool { return other.device == p.device }); i >= 0 {
+				endUs = min(endUs, list[i].startUs)
+			}
+		}
+		// A request that is still listed, or that was not the device's first, has no time left.
+		if endUs > p.startUs {
+			r.Add(&rppv1.Span{Kind: Step, Name: WarmUp, Device: p.device}, time.UnixMicro(l.originUs+p.startUs), time.UnixMicro(l.originUs+endUs))
 		}
 	}
 }

@@ -127,3 +127,21 @@ func TestEndlessReportsKeepTheBound(t *testing.T) {
 		}
 	}
 }
+
+func TestWarmUpStaysInTheTimelineOnlyIfItsResultIsNotUsed(t *testing.T) {
+	first, second := stepAt("commit-trace", 4, 0, 1, 7), stepAt("evaluate", 8, 0, 1, 7)
+	first.Moved, second.Moved = "stolen", "stolen"
+	for want, ended := range map[string][]*internalv1.PartStep{
+		"warm-up 4-8, evaluate* 8-9":      nil,
+		"commit-trace 4-8, evaluate* 8-9": {stepAt("commit-trace", 4, 4, 1, 7)},
+	} {
+		var r Recorder
+		lease := leaseAt(&r, 0, "conduct", "a/0")
+		for _, now := range []int64{5, 6} {
+			r.Heard(lease, beatAt(now), &internalv1.PartSteps{AgeUs: uint64(now) * 1e6, UnderWay: []*internalv1.PartStep{first}}, twoSeats)
+		}
+		wantSteps(t, &r, 6, "b/0", "commit-trace* 4-6")
+		r.Heard(lease, beatAt(9), &internalv1.PartSteps{AgeUs: 9e6, Ended: ended, UnderWay: []*internalv1.PartStep{second}}, twoSeats)
+		wantSteps(t, &r, 9, "b/0", want)
+	}
+}

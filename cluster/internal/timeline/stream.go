@@ -14,10 +14,12 @@ import (
 const (
 	// StreamWindow is how long a Stream keeps the work of a job that has ended.
 	StreamWindow = 15 * time.Minute
-	// streamItemsMax bounds the runs, steps and marks in a Stream. They take about 16 MiB.
+	// streamItemsMax bounds the runs, steps, marks and transfers in a Stream. They take about 16 MiB.
 	streamItemsMax = 200_000
 	// shortStepUs is the length below which a Stream leaves a step out. The step's run still covers its time.
 	shortStepUs = 20_000
+	// smallTransferBytes is the size below which a Stream leaves a request's transfer out.
+	smallTransferBytes = 64 << 10
 )
 
 // The kinds of marks.
@@ -29,12 +31,13 @@ const (
 
 // Work is what the devices have recently done for one job. It does not change.
 type Work struct {
-	Job   [32]byte
-	atUs  int64 // when it was taken
-	runs  []run
-	steps []interval
-	marks []interval // without a length
-	// heard has the steps that the leases of a live job have from heartbeats. They are in neither steps nor marks.
+	Job       [32]byte
+	atUs      int64 // when it was taken
+	runs      []run
+	steps     []interval
+	marks     []interval // without a length
+	transfers []transfer
+	// heard has the steps that the leases of a live job have from heartbeats. They are in none of the other lists.
 	heard []iter.Seq[piece]
 }
 
@@ -50,7 +53,13 @@ type run struct {
 	grantedUs int64
 }
 
-func (w *Work) items() int { return len(w.runs) + len(w.steps) + len(w.marks) }
+// transfer is the download of a job's inputs, or the start of a request with its bytes.
+type transfer struct {
+	interval
+	bytes uint64
+}
+
+func (w *Work) items() int { return len(w.runs) + len(w.steps) + len(w.marks) + len(w.transfers) }
 
 // Work returns the job's work during the last StreamWindow. It keeps none of the recorder's memory.
 func (r *Recorder) Work(job [32]byte, now time.Time) *Work {
@@ -58,7 +67,7 @@ func (r *Recorder) Work(job [32]byte, now time.Time) *Work {
 	since := now.Add(-StreamWindow).UnixMicro()
 	for _, steps := range w.heard {
 		for p := range steps {
-			w.addStep(p, since)
+			w.addPiece(p, since)
 		}
 	}
 	w.heard = nil
@@ -72,7 +81,10 @@ func (r *Recorder) LiveWork(job [32]byte, now time.Time) *Work {
 	for _, s := range r.line.Spans {
 		switch s.Kind {
 		case Step:
-			w.addStep(piece{name: s.Name, device: s.Device, moved: s.Reason, startUs: s.StartUs, endUs: s.StartUs + s.DurationUs}, since)
+			w.addPiece(piece{
+				name: s.Name, device: s.Device, moved: s.Reason, startUs: s.StartUs, endUs: s.StartUs + s.DurationUs,
+				sent: s.SentBytes, received: s.ReceivedBytes,
+			}, since)
 		case Lease:
 			state := r.leases[s]
 			if endUs(s, now) < since {
@@ -88,27 +100,46 @@ func (r *Recorder) LiveWork(job [32]byte, now time.Time) *Work {
 }
 
 func (w *Work) mark(kind, device string, atUs int64) {
-	w.marks = append(w.marks, interval{kind, device, atUs, atUs})
+	w.addMark(interval{kind, device, atUs, atUs})
 }
 
-func (w *Work) addStep(p piece, sinceUs int64) {
+func (w *Work) addStep(s interval)     { w.steps = append(w.steps, s) }
+func (w *Work) addMark(m interval)     { w.marks = append(w.marks, m) }
+func (w *Work) addTransfer(t transfer) { w.transfers = append(w.transfers, t) }
+
+func (w *Work) addPiece(p piece, sinceUs int64) {
 	if p.endUs >= sinceUs {
-		p.draw(func(s interval) { w.steps = append(w.steps, s) }, func(m interval) { w.marks = append(w.marks, m) })
+		p.draw(w)
 	}
 }
 
-// draw passes on what a lane shows of a step: its time unless it is short, and a mark if its shards have moved.
-func (p piece) draw(step, mark func(interval)) {
+// drawing takes what the lanes show.
+type drawing interface {
+	addStep(interval)
+	addMark(interval)
+	addTransfer(transfer)
+}
+
+// draw passes on what a lane shows of a step: its time unless it is short, its transfer, and a mark if its shards have moved.
+func (p piece) draw(to drawing) {
+	whole := interval{p.name, p.device, p.startUs, p.endUs}
+	long := p.endUs-p.startUs >= shortStepUs
+	if p.name == Fetch && long {
+		to.addTransfer(transfer{interval: whole})
+	}
 	if isWait(p.name) {
 		return
 	}
-	if p.moved == markStolen {
-		mark(interval{markStolen, p.device, p.startUs, p.startUs})
-	} else if p.moved != "" {
-		mark(interval{markMoved, p.device, p.startUs, p.startUs})
+	if size := p.sent + p.received; size >= smallTransferBytes {
+		to.addTransfer(transfer{interval{p.name, p.device, p.startUs, p.startUs}, size})
 	}
-	if p.endUs-p.startUs >= shortStepUs {
-		step(interval{p.name, p.device, p.startUs, p.endUs})
+	if p.moved == markStolen {
+		to.addMark(interval{markStolen, p.device, p.startUs, p.startUs})
+	} else if p.moved != "" {
+		to.addMark(interval{markMoved, p.device, p.startUs, p.startUs})
+	}
+	if long {
+		to.addStep(whole)
 	}
 }
 

@@ -101,3 +101,22 @@ func TestStreamAndLanesStayBounded(t *testing.T) {
 		}
 	}
 }
+
+func TestLanesShowDownloadsAndLargeRequests(t *testing.T) {
+	var r Recorder
+	steps := tenSeconds()
+	steps.Ended[2].SentBytes = smallTransferBytes - 1
+	steps.Ended[3].SentBytes, steps.Ended[3].ReceivedBytes = 1<<20, 5
+	r.Heard(leaseAt(&r, 0, "conduct", "a/0"), beatAt(10), steps, twoSeats)
+	leaseAt(&r, 3, "help", "b/0")
+	var got string
+	recent := NewStream(at(0)).Recent(at(10), []*Work{r.Work([32]byte{}, at(10))})
+	for _, l := range recent.Lanes(at(10), 10*time.Second, []string{"a/0", "b/0"}).Lanes {
+		for _, moved := range l.Transfers {
+			got += fmt.Sprintf("%s %d-%d %d; ", l.Device, moved.StartMs, moved.EndMs, moved.Bytes)
+		}
+	}
+	if want := "a/0 0-1000 0; b/0 4000-4000 1048581; "; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

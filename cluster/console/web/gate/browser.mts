@@ -63,7 +63,7 @@ async function checkFirstScreen(page: Page, name: string, content: string) {
 /** Checks a view of the console at both sizes, and counts it. */
 export async function inspect(page: Page, name: string, content: string) {
   await checkFirstScreen(page, name, content);
-  seen.add(new URL(page.url()).hash.split("/")[0] || "#now");
+  seen.add(new URL(page.url()).hash.split(/[/?]/)[0] || "#now");
   await checkBothSizes(page, name);
 }
 

@@ -51,6 +51,7 @@ export async function checkFleet(address: string): Promise<void> {
   await zoomed;
   await sees(page, /^(1 min 5\d s|2 min( \d s)?) until /);
   await pointAtRun(page, "worker-17/0", "worker-17/0");
+  assert.match(await page.locator(".tip").innerText(), /\b(keccak|fibonacci), for tenant-\d/);
   const job = await page.locator(".tip .id").innerText();
   await page.screenshot({ path: `${process.env.SHOTS}/fleet-zoomed.png`, caret: "initial" });
   await judge(page, "fleet-zoomed");

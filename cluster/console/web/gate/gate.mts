@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Page } from "playwright-core";
+import { checkAddress, checkJobLookup, checkManyPages, resolves } from "./address.mjs";
 import { browser, card, checkTitle, confirm, drawn, faults, go, inspect, judge, open, waitTimeout, seen, sees, shot } from "./browser.mjs";
 import { folder, found, nodes, operator, run, start, witness } from "./cluster.mjs";
 import { checkFleet } from "./fleet.mjs";
@@ -15,6 +16,7 @@ import { checkNodePages, checkPlan } from "./operations.mjs";
 import { takePictures } from "./pictures.mjs";
 import { checkCancelAll, checkManyTenants, checkTenants } from "./tenants.mjs";
 import { checkTrees } from "./trees.mjs";
+import { checkWording } from "./wording.mjs";
 
 const markup = `<img src=x onerror="document.title='owned'">`;
 const consoleOf = async (...flags: string[]) => open((await start("console", "--no-browser", ...flags)).said.address!);
@@ -51,6 +53,9 @@ await visitUnderLoad(async (page, view, updates) => {
 await checkFleet(process.env.FLEET!);
 await checkTrees(process.env.SIMULATED!);
 await checkGroups(process.env.SIMULATED!);
+await checkWording(process.env.SIMULATED!);
+await checkAddress(process.env.SIMULATED!);
+await checkManyPages(process.env.SIMULATED!);
 await checkManyTenants(process.env.SIMULATED!);
 await takePictures(process.env.SIMULATED!);
 await checkPlan();
@@ -98,7 +103,8 @@ assert.ok(total("lease") > 0 && total("step") >= total("lease"), `steps account 
 
 // The cluster proves an aggregation while the operator's views are checked.
 const aggregate = (...args: string[]) => /\w{64}/.exec(run("validator", "proofs", "aggregate", ...args, "--retry", "--json", "--as", "acme"))![0];
-await go(acme, aggregate(own, second, "--history", "votes").slice(0, 12));
+const votes = aggregate(own, second, "--history", "votes");
+await go(acme, votes.slice(0, 12));
 await acme.locator(".tree").waitFor();
 
 // An operator sees all, and acts.
@@ -201,6 +207,13 @@ await sees(op, "their-secret");
 await op.getByLabel("Name, fingerprint or tenant").fill("acme");
 await op.getByText("their-secret").waitFor({ state: "detached" });
 await sees(op, markup);
+
+// The address accepts the short IDs that the page prints, and a job's key.
+await resolves(acme, `circuit/${mine.slice(0, 12)}`, `circuit/acme/${mine}`);
+await resolves(op, `jobs/${mine.slice(0, 12)}`, `jobs/${mine}`);
+await resolves(op, `aggregation/${votes.slice(0, 12)}`, `aggregation/${votes}`);
+await checkJobLookup(op, acme, foreign, "secret-2");
+await resolves(acme, `job/${encodeURIComponent(markup)}`, `job/${own}`);
 
 await checkTenants(op, acme, pageOf("voter-2"), markup);
 

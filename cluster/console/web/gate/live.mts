@@ -96,6 +96,7 @@ async function watchSteal(page: Page, rival: Page): Promise<number> {
     await page.evaluate("location.hash = 'fleet'");
     await sees(page, "stole work");
     await pointAtRun(page, "worker-2/0", `Job ${id.slice(0, 12)}`);
+    assert.match(await page.locator(".tip").innerText(), /first, for acme/);
     await shot(page, "live-fleet");
     await pointAtRun(page, "worker-2/0", "helper");
     await page.mouse.down();

@@ -1,8 +1,10 @@
 import { type ComponentType, options, render } from "preact";
-import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
+import { useCallback, useMemo, useState } from "preact/hooks";
+import { CurrentAddress, useAddress } from "./address";
 import type { Calls } from "./contracts";
 import { moment, visible } from "./format";
 import { led, type Live, may, useLive } from "./live";
+import { aggregationFinder, circuitFinder, type Finder, fingerprintFinder, jobFinder, Lookup } from "./lookup";
 import { Mark, Trouble } from "./parts";
 import { ItemName } from "./title";
 import { Aggregation } from "./views/aggregation";
@@ -26,6 +28,8 @@ interface Page {
   View: ComponentType<{ live: Live; id: string }>;
   /** A detail view shows one item. Links lead to it, and the navigation marks its parent. */
   detail?: { parent: string; name: (id: string) => string };
+  /** Finds the whole ID for a shorter ID. */
+  finder?: Finder;
 }
 
 const short = (id: string): string => id.slice(0, 12);
@@ -35,12 +39,12 @@ const views: Page[] = [
   { path: "fleet", title: "Fleet", needs: "Console/Viewer", View: Fleet },
   { path: "cluster", title: "Cluster", needs: "Console/Viewer", View: Cluster },
   { path: "node", title: "Node", needs: "Console/Viewer", detail: { parent: "cluster", name: String }, View: Node },
-  { path: "jobs", title: "Jobs", needs: "Job/List", View: Jobs },
-  { path: "job", title: "Job", needs: "Job/Get", detail: { parent: "jobs", name: short }, View: Job },
+  { path: "jobs", title: "Jobs", needs: "Job/List", View: Jobs, finder: fingerprintFinder },
+  { path: "job", title: "Job", needs: "Job/Get", detail: { parent: "jobs", name: short }, View: Job, finder: jobFinder },
   { path: "aggregations", title: "Aggregations", needs: "Aggregate/List", View: Aggregations },
-  { path: "aggregation", title: "Aggregation", needs: "Aggregate/Get", detail: { parent: "aggregations", name: short }, View: Aggregation },
+  { path: "aggregation", title: "Aggregation", needs: "Aggregate/Get", detail: { parent: "aggregations", name: short }, View: Aggregation, finder: aggregationFinder },
   { path: "circuits", title: "Circuits", needs: "Circuit/List", View: Circuits },
-  { path: "circuit", title: "Circuit", needs: "Circuit/Get", detail: { parent: "circuits", name: (id) => short(id.split("/")[1] ?? "") }, View: Circuit },
+  { path: "circuit", title: "Circuit", needs: "Circuit/Get", detail: { parent: "circuits", name: (id) => short(id.split("/").at(-1)!) }, View: Circuit, finder: circuitFinder },
   { path: "tenants", title: "Tenants", needs: "Tenant/List", View: Tenants },
   { path: "tenant", title: "Tenant", needs: "Tenant/List", detail: { parent: "tenants", name: String }, View: Tenant },
   { path: "capacity", title: "Capacity", needs: "Console/Viewer", View: Capacity },
@@ -54,21 +58,14 @@ const leaderless = {
 
 function Console() {
   const { live, problem } = useLive();
-  const [hash, setHash] = useState(location.hash);
-  const [path, id = ""] = hash.slice(1).split(/\/(.*)/);
+  const address = useAddress(), { path, id } = address, place = `${path}/${id}`;
   const open = useMemo(() => views.filter((v) => live && may(live, v.needs)), [live?.viewer]);
   const view = open.find((v) => v.path === path) ?? views[0]!;
   const health = problem ? "stale" : live?.status.health === "healthy" && live.status.frozen.length ? "partly frozen" : (live?.status.health ?? "connecting");
-  useEffect(() => {
-    addEventListener("hashchange", () => {
-      setHash(location.hash);
-      document.querySelector("h1")?.focus();
-    });
-  }, []);
-  const [named, setNamed] = useState({ hash: "", name: "" });
-  const setName = useCallback((name: string) => setNamed({ hash, name }), [hash]);
+  const [named, setNamed] = useState({ place: "", name: "" });
+  const setName = useCallback((name: string) => setNamed({ place, name }), [place]);
   const parent = open.find((v) => v.path === view.detail?.parent);
-  const heading = view.detail ? `${view.title} ${visible(named.hash === hash ? named.name : view.detail.name(id))}` : view.title;
+  const heading = view.detail ? `${view.title} ${visible(named.place === place ? named.name : view.detail.name(id))}` : view.title;
   // Tabs are narrow, so the title of a detail view begins with its item.
   const title = [...(view.detail ? [heading, health] : [health, heading]), live?.status.cluster ?? "rpp-node"].join(" · ");
   if (document.title !== title) document.title = title;
@@ -85,6 +82,8 @@ function Console() {
       <span class="quiet viewer">{live && (live.viewer.name || `read-only view from ${live.status.node}`)}</span>
     </header>
   ), [title, view, live?.viewer, live?.status.node]);
+  const finder = view.finder?.whole.test(id) ? undefined : view.finder;
+  const content = live && (finder ? <Lookup key={place} live={live} finder={finder} /> : <view.View key={id} live={live} id={id} />);
   return (
     <>
       {header}
@@ -94,7 +93,9 @@ function Console() {
           <h1 tabIndex={-1}>{heading}{problem && live && `: stale, as of ${moment(live.heard)}`}</h1>
         </div>
         <Trouble problem={problem ?? (live && !led(live.status) && view.path !== "now" ? leaderless : undefined)} />
-        <ItemName.Provider value={setName}>{live && <view.View key={id} live={live} id={id} />}</ItemName.Provider>
+        <CurrentAddress.Provider value={address}>
+          <ItemName.Provider value={setName}>{content}</ItemName.Provider>
+        </CurrentAddress.Provider>
       </main>
       {live && !live.viewer.name && <footer class="quiet">To see jobs and perform actions, run <code>rpp-node console --as DIR</code>. DIR is your identity directory.</footer>}
     </>

@@ -80,10 +80,11 @@ export interface Calls {
 
 export type AcceptLossRequest = { node: string; reason: string; };
 export type AcceptLossResponse = { node: string; lostSequence: string; };
-export type ActivityLane = { device: string; busyMs: number[]; marks: ActivityMark[]; runs: ActivityRun[]; steps: ActivityStep[]; };
+export type ActivityLane = { device: string; busyMs: number[]; marks: ActivityMark[]; runs: ActivityRun[]; steps: ActivityStep[]; transfers: ActivityTransfer[]; };
 export type ActivityMark = { kind: string; atMs: number; };
-export type ActivityRun = { job: string; role: string; grantedMs: number; startMs: number; endMs: number; leases: number; };
+export type ActivityRun = { job: string; role: string; grantedMs: number; startMs: number; endMs: number; leases: number; circuit: string; tenants: string[]; };
 export type ActivityStep = { name: string; startMs: number; endMs: number; };
+export type ActivityTransfer = { startMs: number; endMs: number; bytes: string; };
 export type Admission = { families: string[]; closed: Refusal[]; recent: Refusal[]; };
 export type AggregateHistory = { tenant: string; name: string; head?: Job | null; leaves: number; updatedMs: string; appending: string; heads: HistoryHead[]; };
 export type Aggregation = { id: string; tenant: string; state: JobState; code: string; reason: string; remedy: string; failedJob: string; acceptedMs: string; finishedMs: string; set: string; seal: string; history: string; root: string; inputs: number; inputsReleased: number; nodes: number; nodesReleased: number; leaves: number; held: string; };

@@ -1,6 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { call, problemOf } from "./client";
 import type { Calls, Finding, NodeUpdate, Problem, StatusResponse, Update, Viewer } from "./contracts";
+import { follow } from "./stream";
 
 /** The last known state of the cluster. An unchanged node keeps the same object. */
 export interface Live {
@@ -25,6 +26,13 @@ export function whyUnknown({ status, stale }: Live, field: "members" | "queue" |
   return led(status) ? "" : "Unknown, because no leader responds.";
 }
 
+/** Says how many more voters may fail, as 'rpp-node status' does. It is empty if no leader has said so. */
+export function quorumText({ status, stale }: Live): string {
+  const count = stale ? undefined : status.quorum?.mayFail;
+  if (typeof count !== "number") return "";
+  return count ? `${count} more ${count === 1 ? "voter" : "voters"} may fail` : "No more voters may fail";
+}
+
 /** A value that changes whenever the replicated state may have changed, and whenever earlier answers may have become outdated. */
 export const stateStamp = ({ status, stale }: Live) => (stale || !led(status) ? "unknown" : status.commitIndex);
 
@@ -42,41 +50,39 @@ const paused = { code: "paused", message: "Updates are paused while this page is
 export function useLive() {
   const [state, set] = useState<{ live?: Live; problem?: Problem }>({});
   useEffect(() => {
-    const nodes = new Map<string, NodeUpdate>();
-    let source: EventSource | undefined, viewer: Viewer, timer: number;
+    let stop: (() => void) | undefined, timer: number, wasSilent = false;
     const stale = (problem: Problem) => set(({ live }) => ({ live: live && { ...live, stale: true }, problem }));
     const after = (ms: number, then: () => void) => {
       clearTimeout(timer);
       timer = setTimeout(then, ms);
     };
     const lost = (error?: unknown) => {
-      source?.close();
+      stop?.();
       stale(problemOf(error));
       after(retryMs, connect);
     };
-    const take = (event: MessageEvent<string>) => {
-      const u: Update = JSON.parse(event.data);
-      after(silenceMs, lost);
+    const silent = () => {
+      wasSilent = true;
+      lost();
+    };
+    const take = (viewer: Viewer) => (u: Update, nodes: NodeUpdate[]) => {
+      wasSilent = false;
+      after(silenceMs, silent);
       if (!u.status) return stale(u.problem!);
-      for (const n of u.changed) nodes.set(n.name, n);
-      set({ live: { viewer, status: u.status, findings: u.findings, nodes: u.nodes.map((name) => nodes.get(name)!), heard: Date.now() } });
+      set({ live: { viewer, status: u.status, findings: u.findings, nodes, heard: Date.now() } });
     };
     const connect = () => {
       clearTimeout(timer);
-      source?.close();
+      stop?.();
       if (document.hidden) {
         document.title = "paused · rpp-node"; // nothing is drawn while it is hidden
         return stale(paused);
       }
-      after(silenceMs, lost);
+      after(silenceMs, silent);
       // A refused stream gives no reason, so a call is made first.
-      call("Console/Viewer", {}).then((answer) => {
-        source?.close();
-        if (document.hidden) return;
-        viewer = answer;
-        source = new EventSource("events");
-        source.addEventListener("message", take);
-        source.addEventListener("error", lost);
+      call("Console/Viewer", {}).then((viewer) => {
+        stop?.();
+        if (!document.hidden) stop = follow({ take: take(viewer), failed: lost, takeOver: wasSilent });
       }, lost);
     };
     document.addEventListener("visibilitychange", connect);

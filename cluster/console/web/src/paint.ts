@@ -1,4 +1,5 @@
 import type { ActivityLane, GetActivityResponse } from "./contracts";
+import { visible } from "./format";
 import { kindOf, stepKinds } from "./steps";
 
 /** A canvas that is ready to be painted, in CSS pixels. */
@@ -11,7 +12,7 @@ interface Surface {
   x: (ms: number) => number;
 }
 
-const colourNames = ["page", "card", "ink", "line", "wash", "good", "warn", "bad", "series-3", "busy", ...stepKinds.map((kind) => `kind-${kind}`)];
+const colourNames = ["page", "card", "ink", "line", "wash", "good", "warn", "bad", "series-3", "series-5", "busy", ...stepKinds.map((kind) => `kind-${kind}`)];
 
 /** Reads the style sheet's colours. They change only with the colour scheme. */
 export function readColours(): Record<string, string> {
@@ -55,6 +56,36 @@ function paintMarks(s: Surface, lane: ActivityLane, y: number, radius: number): 
   }
 }
 
+const transferPx = 4;
+
+/** Paints downloads and requests along the lower edge of a lane. */
+function paintTransfers({ pen, colours, x }: Surface, lane: ActivityLane, bottom: number): void {
+  pen.fillStyle = colours["series-5"]!;
+  for (const { startMs, endMs } of lane.transfers) pen.fillRect(x(startMs), bottom - transferPx, Math.max(x(endMs) - x(startMs), transferPx), transferPx);
+}
+
+/** A label needs this many pixels, and leaves the first pixels of its bar to a mark. */
+const labelPx = 30, indentPx = 8;
+
+/** Writes the circuit of each run that is wide enough, on a plate that keeps it readable on any colour. */
+function paintLabels({ pen, colours, width, x }: Surface, lane: ActivityLane, middle: number): void {
+  pen.font = "11px system-ui, sans-serif";
+  pen.textBaseline = "middle";
+  for (const run of lane.runs) {
+    const left = Math.max(x(run.startMs), 0) + indentPx, free = Math.min(x(run.endMs), width) - left - 6;
+    if (free < labelPx || !run.circuit) continue;
+    const letters = [...visible(run.circuit)];
+    let text = letters.join("");
+    while (pen.measureText(text).width > free && letters.pop()) text = `${letters.join("")}…`;
+    pen.globalAlpha = 0.8;
+    pen.fillStyle = colours.card!;
+    pen.fillRect(left - 2, middle - 6.5, pen.measureText(text).width + 4, 13);
+    pen.globalAlpha = 1;
+    pen.fillStyle = colours.ink!;
+    pen.fillText(text, left, middle);
+  }
+}
+
 /** Paints lanes with their runs and steps. While a job is pointed at, the other jobs are paler. */
 export function paintLanes(s: Surface, lanes: (ActivityLane | undefined)[], job: string | undefined): void {
   const { pen, colours, width } = s, pitch = s.height / lanes.length, height = pitch - 3;
@@ -76,10 +107,13 @@ export function paintLanes(s: Surface, lanes: (ActivityLane | undefined)[], job:
       const length = s.x(run.endMs) - s.x(run.startMs);
       if (length > 4) pen.fillRect(s.x(run.startMs) - 1, y, length > 30 ? 2 : 1, height);
     }
+    paintTransfers(s, lane, y + height);
+    paintLabels(s, lane, y + height / 2 - 1);
+    pen.fillStyle = colours.card!;
     pen.globalAlpha = 0.6;
     for (const run of lane.runs) if (job && run.job !== job) bar(s, run.startMs, run.endMs, y, height);
     pen.globalAlpha = 1;
-    paintMarks(s, lane, y + height / 2, 4.5);
+    paintMarks(s, lane, y + (pitch > 20 ? 5 : height / 2), 4.5);
   }
 }
 

@@ -1,25 +1,33 @@
 import type { VNode } from "preact";
 
-/** The kinds of step in the order of a proof, with the names of their steps. The style sheet has a colour for each kind. */
-const kinds: Record<string, { label: string; names: string }> = {
-  prepare: { label: "prepare", names: "prepare commit-key" },
-  trace: { label: "trace", names: "trace commit-trace" },
-  lookup: { label: "lookup", names: "lookup commit-lookup" },
-  quotient: { label: "quotient", names: "quotient evaluate quotient-commit commit-quotient commit-random" },
-  open: { label: "open and reduce", names: "open reduce" },
-  fold: { label: "fold", names: "fold commit-fold gather" },
-  query: { label: "grind and query", names: "grind query query-key" },
-  other: { label: "other work", names: "" },
-  waiting: { label: "waiting or not reported", names: "network fetch wait coordinate unreported" },
+/**
+ * The names in a timeline that texts replace. A step of a split gets the name that the progress has for the same work.
+ * The commands have the same table, and testdata/wording.json tests both.
+ */
+const words = new Map(Object.entries({
+  "commit-key": "key", "commit-trace": "trace", "commit-lookup": "lookup", "evaluate": "quotient",
+  "commit-quotient": "quotient-commit", "commit-random": "quotient-commit", "commit-fold": "fold", "gather": "fold", "query-key": "query",
+  "coordinate": "between steps", "unreported": "no report", "prove": "whole proof", "conduct": "coordinator", "help": "helper",
+}));
+export const wordFor = (name: string): string => words.get(name) ?? name;
+
+/** The kinds of step in the order of a proof, with the words for their steps. The style sheet has a colour for each kind. */
+const kinds: Record<string, { label: string; steps: string[] }> = {
+  transfer: { label: "fetch", steps: ["fetch", "receive"] },
+  prepare: { label: "prepare", steps: ["load", "key", "prepare", "warm-up"] },
+  trace: { label: "trace", steps: ["trace"] },
+  lookup: { label: "lookup", steps: ["lookup"] },
+  quotient: { label: "quotient", steps: ["quotient", "quotient-commit"] },
+  open: { label: "open and reduce", steps: ["open", "reduce"] },
+  fold: { label: "fold", steps: ["fold"] },
+  query: { label: "grind and query", steps: ["grind", "query"] },
+  other: { label: "other work", steps: [] },
+  waiting: { label: "waiting or not reported", steps: ["network", "wait", "paused", "between steps", "no report"] },
 };
-const kindByName = new Map(Object.entries(kinds).flatMap(([kind, { names }]) => names.split(" ").map((name) => [name, kind])));
+const kindByWord = new Map(Object.entries(kinds).flatMap(([kind, { steps }]) => steps.map((word) => [word, kind])));
 
 export const stepKinds: string[] = Object.keys(kinds);
-export const kindOf = (step: string): string => kindByName.get(step) ?? "other";
-
-/** The words for those names of leases and steps that do not explain themselves. */
-const words: Record<string, string> = { conduct: "coordinator", help: "helper", prove: "whole proof", unreported: "no report", coordinate: "between steps" };
-export const wordFor = (name: string): string => (Object.hasOwn(words, name) ? words[name]! : name);
+export const kindOf = (step: string): string => kindByWord.get(wordFor(step)) ?? "other";
 
 /** Explains the colours of the kinds that are shown, and then further styles. */
 export const Legend = ({ shown, styles }: { shown: Set<string>; styles: Record<string, string> }): VNode => (

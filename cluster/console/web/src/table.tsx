@@ -1,5 +1,6 @@
 import { type ComponentChildren as Children, isValidElement, type VNode } from "preact";
-import { useRef } from "preact/hooks";
+import { useMemo, useRef } from "preact/hooks";
+import { useText } from "./address";
 import { visible } from "./format";
 import { Field } from "./parts";
 
@@ -38,6 +39,17 @@ export interface Sorting {
   columns: Record<string, boolean>;
   /** It must be the same function in every update. */
   set: (order: Order) => void;
+}
+
+const orderText = ({ column, descending }: Order): string => `${descending ? "-" : ""}${column.toLowerCase().replaceAll(" ", "-")}`;
+
+/** Keeps the order of a table in a parameter of the address, as in "sort=-duration". A change removes the parameter of the page. */
+export function useSorting(name: string, columns: Sorting["columns"], initial: Order, resets: string): Sorting {
+  const [text, set] = useText(name, { initial: orderText(initial), resets });
+  return useMemo(() => {
+    const orders = Object.keys(columns).flatMap((column) => [{ column, descending: false }, { column, descending: true }]);
+    return { order: orders.find((order) => orderText(order) === text) ?? initial, columns, set: (order) => set(orderText(order)) };
+  }, [text, set]);
 }
 
 function Head({ name, sorting }: { name: string; sorting?: Sorting }): VNode {

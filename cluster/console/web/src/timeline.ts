@@ -1,5 +1,6 @@
 import type { Span } from "./contracts";
 import { percent, unknown } from "./format";
+import { kindOf, wordFor } from "./steps";
 
 /** A span, or several that are shown as one. Times are in microseconds from the start of the timeline. */
 export interface Activity {
@@ -9,6 +10,8 @@ export interface Activity {
   start: number;
   took: number;
   shards: number[];
+  /** The bytes that the coordinator has sent to the device and received from it. */
+  bytes: number;
   reason: string;
   outcome: string;
   unfinished: boolean;
@@ -18,17 +21,19 @@ export interface Activity {
 
 export function activitiesOf(spans: Span[]): Activity[] {
   const first = spans.reduce((least, s) => Math.min(least, +s.startUs), Infinity);
-  return spans.map(({ kind, name, device, shards, reason, outcome, unfinished, plannedShards, joined, startUs, durationUs }) => ({
-    kind, name: name || kind, device, shards, reason, outcome, unfinished, plannedShards, joined, start: +startUs - first, took: +durationUs,
+  return spans.map(({ kind, name, device, shards, reason, outcome, unfinished, plannedShards, joined, startUs, durationUs, sentBytes, receivedBytes }) => ({
+    kind, device, shards, reason, outcome, unfinished, plannedShards, joined,
+    name: shards.length ? wordFor(name) : name || kind, // Steps that share a word are joined.
+    start: +startUs - first, took: +durationUs, bytes: +sentBytes + +receivedBytes,
   }));
 }
 
-/** Lists shards in order, and three or more consecutive shards as a range. */
+/** Lists shards in order, and consecutive shards as a range, as in "shards 0-14, 16, 18-19". The commands have the same rule. */
 export function shardRanges(shards: number[]): string {
   const has = new Set(shards), sorted = [...has].sort((a, b) => a - b);
-  const inner = (n: number) => has.has(n - 1) && has.has(n + 1);
-  const text = sorted.filter((n) => !inner(n)).map((n) => (inner(n + 1) ? `${n}–` : `${n} `)).join("");
-  return `${sorted.length > 1 ? "shards" : "shard"} ${text.trim()}`;
+  const firsts = sorted.filter((n) => !has.has(n - 1)), lasts = sorted.filter((n) => !has.has(n + 1));
+  const ranges = firsts.map((first, i) => (first === lasts[i] ? first : `${first}-${lasts[i]}`));
+  return `${sorted.length > 1 ? "shards" : "shard"} ${ranges.join(", ")}`;
 }
 
 export const shardCount = (n: number): string => `${n} ${n === 1 ? "shard" : "shards"}`;
@@ -40,6 +45,7 @@ export const isPause = (a: Activity) => a.kind === "step" && (a.name === "coordi
 function extend(run: Activity, a: Activity): void {
   run.took = Math.max(run.took, a.start + a.took - run.start);
   run.shards = [...new Set([...run.shards, ...a.shards])];
+  run.bytes += a.bytes;
   run.unfinished = a.unfinished;
 }
 
@@ -70,14 +76,19 @@ export function summarise(all: Activity[]): Activity[] {
       if (a.name === "conduct") steps.clear();
       rows.push(leases.set(a.device, { ...a, shards: [] }).get(a.device)!);
     }
-    if (a.kind === "step" && !a.shards.length && leases.get(a.device)?.outcome === "" && a.unfinished) rows.push(a);
+    const underWay = a.unfinished && leases.get(a.device)?.outcome === "";
+    if (a.kind === "step" && !a.shards.length && (underWay || a.name === "warm-up" || a.name === "paused")) rows.push(a);
     if (!a.shards.length) continue;
-    const lease = leases.get(a.device), name = a.name.replace("commit-fold", "fold");
-    if (inGroup(lease) && name !== "compare") lease!.shards.push(...a.shards); // A comparison repeats the shards of other devices.
-    if (!steps.has(name)) rows.push(steps.set(name, { row: { ...a, name, took: 0, shards: [] }, spent: new Map(), slowest: "", moved: [] }).get(name)!.row);
+    const lease = leases.get(a.device), { name } = a;
+    if (inGroup(lease) && name !== "compare") { // A comparison repeats the shards of other devices.
+      lease!.shards.push(...a.shards);
+      lease!.bytes += a.bytes;
+    }
+    if (!steps.has(name)) rows.push(steps.set(name, { row: { ...a, took: 0, shards: [], bytes: 0 }, spent: new Map(), slowest: "", moved: [] }).get(name)!.row);
     const step = steps.get(name)!, { row, spent } = step, took = (spent.get(a.device) ?? 0) + a.took;
     spent.set(a.device, took);
     row.shards.push(...a.shards);
+    row.bytes += a.bytes;
     row.unfinished ||= a.unfinished;
     if (took >= row.took) [row.took, step.slowest] = [took, a.device];
     [row.device, row.reason] = spent.size > 1 ? [`${spent.size} devices`, `slowest: ${step.slowest}`] : [a.device, ""];
@@ -94,11 +105,32 @@ export function summarise(all: Activity[]): Activity[] {
   return rows;
 }
 
-/** Joins the neighbouring steps of one device that are alike or too short to see. Shards that moved are joined only with each other. */
+/** All steps of a bar have the same kind. */
+export const kindOfBar = (a: Activity): string => kindOf(a.name.split(" + ")[0]!);
+
+/** Requests that move fewer bytes are not drawn. The fleet has the same limit. */
+const smallBytes = 64 << 10;
+export const hasTransfer = (a: Activity): boolean => a.bytes >= smallBytes;
+
+/** Returns the transfers of one device. Requests that begin closer together than the distance are added up. */
+export function transfersOf(lane: Activity[], distance: number): { start: number; bytes: number }[] {
+  const transfers: { start: number; bytes: number }[] = [];
+  for (const { start, bytes } of lane.filter(hasTransfer)) {
+    const last = transfers.at(-1);
+    if (last && start - last.start < distance) last.bytes += bytes;
+    else transfers.push({ start, bytes });
+  }
+  return transfers;
+}
+
+/** Joins the neighbouring steps of one device that are alike, or that have one colour and are too short to see. Shards that moved are joined only with each other. */
 export function merge(lane: Activity[], whole: number): Activity[] {
   const bars: Activity[] = [], short = whole / 100;
-  const continues = (run: Activity, a: Activity) =>
-    a.reason === run.reason && !a.unfinished && a.start - run.start - run.took < short / 2 && (a.name === run.name || (a.took < short && (run.took < short || run.name.includes(" + "))));
+  const continues = (run: Activity, a: Activity): boolean => {
+    const follows = a.reason === run.reason && !a.unfinished && a.start - run.start - run.took < short / 2;
+    const tooShort = a.took < short && (run.took < short || run.name.includes(" + "));
+    return follows && (a.name === run.name || (tooShort && kindOf(a.name) === kindOfBar(run)));
+  };
   let last: Activity | undefined;
   for (const a of lane) {
     if (last && isPause(a) && a.took < short / 2) continue;

@@ -1,5 +1,6 @@
 import type { HTMLAttributes, RefObject, VNode } from "preact";
-import { useRef, useState } from "preact/hooks";
+import { useMemo, useRef, useState } from "preact/hooks";
+import { type State, useText } from "./address";
 import { tickSteps } from "./format";
 
 /** A period in milliseconds. */
@@ -9,6 +10,18 @@ export type Range = [from: number, until: number];
 export interface Zoom {
   length: number;
   end?: number;
+}
+
+const zoomText = ({ length, end }: Zoom): string => `${length === Infinity ? "all" : Math.round(length)}${end === undefined ? "" : `-${Math.round(end)}`}`;
+
+/** Keeps a zoom in the address, as "zoom=LENGTH" or "zoom=LENGTH-END" in milliseconds. */
+export function useZoom(initial: Zoom, least: number): State<Zoom> {
+  const [text, set] = useText("zoom", { initial: zoomText(initial) });
+  return useMemo(() => {
+    const [, length, end] = /^(all|\d{1,15})(?:-(\d{1,15}))?$/.exec(text) ?? [];
+    const zoom = length ? { length: length === "all" ? Infinity : Math.max(+length, least), end: end ? +end : undefined } : initial;
+    return [zoom, (next) => set(zoomText(next))];
+  }, [text, set]);
 }
 
 export function rangeOf({ length, end }: Zoom, [first, last]: Range): Range {

@@ -3,6 +3,8 @@ package jobs
 import (
 	"cmp"
 	"context"
+	"encoding/hex"
+	"slices"
 	"time"
 
 	"rpp-node/cluster/api"
@@ -12,6 +14,9 @@ import (
 
 // activityWindow is the default period of GetActivity.
 const activityWindow = 5 * time.Minute
+
+// shortFingerprintBytes is the part of its fingerprint that stands for a circuit without a name.
+const shortFingerprintBytes = 6
 
 // GetActivity returns what each device has done during a period, for one tenant or for all.
 func (js *Service) GetActivity(ctx context.Context, _ api.Caller, req *rppv1.GetActivityRequest) (*rppv1.GetActivityResponse, error) {
@@ -28,5 +33,31 @@ func (js *Service) GetActivity(ctx context.Context, _ api.Caller, req *rppv1.Get
 	if req.UntilMs != 0 && req.UntilMs < until.UnixMilli() {
 		until = time.UnixMilli(req.UntilMs)
 	}
-	return recent.Lanes(until, cmp.Or(time.Duration(req.WindowMs)*time.Millisecond, activityWindow), req.Devices), nil
+	resp := recent.Lanes(until, cmp.Or(time.Duration(req.WindowMs)*time.Millisecond, activityWindow), req.Devices)
+	for _, lane := range resp.Lanes {
+		js.Machine.View(func(s *fsm.State) {
+			for _, run := range lane.Runs {
+				labelRun(s, run, req.Tenant)
+			}
+		})
+	}
+	return resp, nil
+}
+
+// labelRun names the circuit and the tenants of a run's job. If a tenant is given, it names nothing of another tenant.
+func labelRun(s *fsm.State, run *rppv1.ActivityRun, tenant string) {
+	j, ok := s.Job(fsm.JobID(run.Job))
+	if !ok {
+		return
+	}
+	mayName := func(owner string) bool { return tenant == "" || owner == tenant }
+	run.Circuit = j.Family
+	if c, registered := s.CircuitOf(j); registered && mayName(c.Tenant) {
+		run.Circuit = cmp.Or(c.Name, hex.EncodeToString(c.Fingerprint[:shortFingerprintBytes]))
+	}
+	for _, subscription := range j.Subscriptions {
+		if mayName(subscription.Tenant) && !slices.Contains(run.Tenants, subscription.Tenant) {
+			run.Tenants = append(run.Tenants, subscription.Tenant)
+		}
+	}
 }

@@ -187,12 +187,12 @@ func (s *demoSplit) print(w io.Writer) {
 		fmt.Fprintln(w, line)
 	}
 	for _, m := range s.Moves {
-		fmt.Fprintf(w, "  %s %s shard %d from %s, in the step %s\n", m.To, cmp.Or(moveVerbs[m.How], m.How), m.Shard, m.From, m.Step)
+		fmt.Fprintf(w, "  %s %s shard %d from %s, in the step %s\n", m.To, cmp.Or(moveVerbs[m.How], m.How), m.Shard, m.From, output.StepName(m.Step))
 	}
 }
 
 func shardList(shards []uint32) string {
-	list := strings.ReplaceAll(strings.Trim(fmt.Sprint(shards), "[]"), " ", ", ")
+	list := output.Shards(shards)
 	switch len(shards) {
 	case 0:
 		return "no shard"

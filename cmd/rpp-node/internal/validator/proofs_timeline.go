@@ -68,14 +68,13 @@ func joinRuns(all []*rppv1.Span) (spans []*rppv1.Span) {
 	return spans
 }
 
-// roleNames has the words for the leases of a split, as the console and the manual use them.
-var roleNames = map[string]string{"conduct": "coordinator", "help": "helper"}
-
 // printTimeline prints a line for each span that joinRuns leaves, or that summariseGroups leaves of a large group.
 func printTimeline(w io.Writer, line *rppv1.Timeline) error {
 	spans := proto.CloneOf(line).Spans
 	for _, s := range spans {
-		s.Name = strings.Replace(s.Name, "commit-fold", "fold", 1)
+		if len(s.Shards) > 0 { // Steps that share a name are joined.
+			s.Name = output.StepName(s.Name)
+		}
 	}
 	if hasLargeGroup(spans) {
 		spans = summariseGroups(spans)
@@ -94,7 +93,7 @@ func printTimeline(w io.Writer, line *rppv1.Timeline) error {
 		} else if s.Unfinished {
 			note = strings.TrimSpace(note + " (unfinished)")
 		}
-		t.Row(ms(s.StartUs-spans[0].StartUs), ms(s.DurationUs), s.Device, cmp.Or(roleNames[s.Name], s.Name, s.Kind), shardRanges(s.Shards), size, note)
+		t.Row(ms(s.StartUs-spans[0].StartUs), ms(s.DurationUs), s.Device, cmp.Or(output.StepName(s.Name), s.Kind), output.Shards(s.Shards), size, note)
 	}
 	if err := t.Flush(); err != nil || line.Dropped == 0 {
 		return err

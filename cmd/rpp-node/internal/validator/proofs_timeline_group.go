@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
@@ -109,23 +108,6 @@ func addTransfer(to, s *rppv1.Span) {
 	to.Shards, to.SentBytes, to.ReceivedBytes = append(to.Shards, s.Shards...), to.SentBytes+s.SentBytes, to.ReceivedBytes+s.ReceivedBytes
 }
 
-// shardRanges lists shards in order, and consecutive shards as a range.
-func shardRanges(shards []uint32) string {
-	var words []string
-	for rest := slices.Compact(slices.Sorted(slices.Values(shards))); len(rest) > 0; {
-		n := 1
-		for n < len(rest) && rest[n] == rest[n-1]+1 {
-			n++
-		}
-		if n == 1 {
-			words, rest = append(words, fmt.Sprint(rest[0])), rest[1:]
-		} else {
-			words, rest = append(words, fmt.Sprintf("%d-%d", rest[0], rest[n-1])), rest[n:]
-		}
-	}
-	return strings.Join(words, " ")
-}
-
 // splitGain returns the part of a scheduler's decision that states the size of a split and its predicted gain, or an
 // empty string if the decision is about something else.
 func splitGain(decision string) string {
@@ -178,7 +160,7 @@ func printShares(w io.Writer, line *rppv1.Timeline) error {
 		}
 		said = cmp.Or(gain, said)
 		joined := time.Duration(max(s.StartUs-attempt.StartUs, 0)) * time.Microsecond
-		t.Row(s.Device, roleNames[s.Name], output.Duration(joined.Round(time.Millisecond)), share, shardRanges(stolen[s]), gain)
+		t.Row(s.Device, output.StepName(s.Name), output.Duration(joined.Round(time.Millisecond)), share, output.Shards(stolen[s]), gain)
 	}
 	return t.Flush()
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cmd/rpp-node/internal/output"
 )
 
 const joinDecision = "registered, split over 2 devices: 1 device joined the running proof, whose predicted remaining time fell from 9s to 6s"
@@ -52,7 +53,7 @@ func TestRunOfStolenShardsHasOneRow(t *testing.T) {
 	for shard, device := range []string{"b/0", "c/0", "b/0", "b/0"} {
 		spans = append(spans, &rppv1.Span{Kind: "step", Name: "commit-trace", Device: device, Reason: "stolen", StartUs: int64(shard), DurationUs: 1, Shards: []uint32{uint32(shard)}})
 	}
-	if rows := summariseGroups(spans); len(rows) != 3 || shardRanges(rows[1].Shards) != "0 2-3" || rows[1].DurationUs != 4 {
+	if rows := summariseGroups(spans); len(rows) != 3 || output.Shards(rows[1].Shards) != "0, 2-3" || rows[1].DurationUs != 4 {
 		t.Errorf("the rows are %v", rows)
 	}
 }

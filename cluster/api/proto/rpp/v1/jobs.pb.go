@@ -1968,8 +1968,10 @@ type ActivityLane struct {
 	BusyMs []int32         `protobuf:"zigzag32,2,rep,packed,name=busy_ms,json=busyMs,proto3" json:"busy_ms,omitempty"`
 	Marks  []*ActivityMark `protobuf:"bytes,3,rep,name=marks,proto3" json:"marks,omitempty"`
 	// Runs and steps are set only for the requested devices. Neighbours below 1/400 of the period are joined.
-	Runs          []*ActivityRun  `protobuf:"bytes,4,rep,name=runs,proto3" json:"runs,omitempty"`
-	Steps         []*ActivityStep `protobuf:"bytes,5,rep,name=steps,proto3" json:"steps,omitempty"`
+	Runs  []*ActivityRun  `protobuf:"bytes,4,rep,name=runs,proto3" json:"runs,omitempty"`
+	Steps []*ActivityStep `protobuf:"bytes,5,rep,name=steps,proto3" json:"steps,omitempty"`
+	// Set only for the requested devices, and joined in the same way. An older version sets none.
+	Transfers     []*ActivityTransfer `protobuf:"bytes,6,rep,name=transfers,proto3" json:"transfers,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2039,6 +2041,13 @@ func (x *ActivityLane) GetSteps() []*ActivityStep {
 	return nil
 }
 
+func (x *ActivityLane) GetTransfers() []*ActivityTransfer {
+	if x != nil {
+		return x.Transfers
+	}
+	return nil
+}
+
 // ActivityRun is a lease on which the device has worked, or for which it downloads the inputs.
 type ActivityRun struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2051,7 +2060,12 @@ type ActivityRun struct {
 	StartMs   int32 `protobuf:"zigzag32,4,opt,name=start_ms,json=startMs,proto3" json:"start_ms,omitempty"`
 	EndMs     int32 `protobuf:"zigzag32,5,opt,name=end_ms,json=endMs,proto3" json:"end_ms,omitempty"`
 	// The number of leases that are joined.
-	Leases        uint32 `protobuf:"varint,6,opt,name=leases,proto3" json:"leases,omitempty"`
+	Leases uint32 `protobuf:"varint,6,opt,name=leases,proto3" json:"leases,omitempty"`
+	// The job's family, or the name of its registered circuit, or else the start of that circuit's fingerprint.
+	// This field and the next are empty if the job has been deleted, or if the leader runs an older version.
+	Circuit string `protobuf:"bytes,7,opt,name=circuit,proto3" json:"circuit,omitempty"`
+	// The tenants that have requested the job. A request for one tenant names no other tenant.
+	Tenants       []string `protobuf:"bytes,8,rep,name=tenants,proto3" json:"tenants,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2128,6 +2142,82 @@ func (x *ActivityRun) GetLeases() uint32 {
 	return 0
 }
 
+func (x *ActivityRun) GetCircuit() string {
+	if x != nil {
+		return x.Circuit
+	}
+	return ""
+}
+
+func (x *ActivityRun) GetTenants() []string {
+	if x != nil {
+		return x.Tenants
+	}
+	return nil
+}
+
+// ActivityTransfer is the download of a job's inputs, or a request of a split that has moved at least 64 KiB.
+// The size of a download is not known, so it is 0. The duration of a request's transfer is not known, so it ends at its start.
+type ActivityTransfer struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	StartMs       int32                  `protobuf:"zigzag32,1,opt,name=start_ms,json=startMs,proto3" json:"start_ms,omitempty"`
+	EndMs         int32                  `protobuf:"zigzag32,2,opt,name=end_ms,json=endMs,proto3" json:"end_ms,omitempty"`
+	Bytes         uint64                 `protobuf:"varint,3,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ActivityTransfer) Reset() {
+	*x = ActivityTransfer{}
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ActivityTransfer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ActivityTransfer) ProtoMessage() {}
+
+func (x *ActivityTransfer) ProtoReflect() protoreflect.Message {
+	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ActivityTransfer.ProtoReflect.Descriptor instead.
+func (*ActivityTransfer) Descriptor() ([]byte, []int) {
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *ActivityTransfer) GetStartMs() int32 {
+	if x != nil {
+		return x.StartMs
+	}
+	return 0
+}
+
+func (x *ActivityTransfer) GetEndMs() int32 {
+	if x != nil {
+		return x.EndMs
+	}
+	return 0
+}
+
+func (x *ActivityTransfer) GetBytes() uint64 {
+	if x != nil {
+		return x.Bytes
+	}
+	return 0
+}
+
 type ActivityStep struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// If several short steps are joined, the name of the longest step.
@@ -2140,7 +2230,7 @@ type ActivityStep struct {
 
 func (x *ActivityStep) Reset() {
 	*x = ActivityStep{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2152,7 +2242,7 @@ func (x *ActivityStep) String() string {
 func (*ActivityStep) ProtoMessage() {}
 
 func (x *ActivityStep) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[21]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2165,7 +2255,7 @@ func (x *ActivityStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityStep.ProtoReflect.Descriptor instead.
 func (*ActivityStep) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{21}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ActivityStep) GetName() string {
@@ -2201,7 +2291,7 @@ type ActivityMark struct {
 
 func (x *ActivityMark) Reset() {
 	*x = ActivityMark{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2213,7 +2303,7 @@ func (x *ActivityMark) String() string {
 func (*ActivityMark) ProtoMessage() {}
 
 func (x *ActivityMark) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[22]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2226,7 +2316,7 @@ func (x *ActivityMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityMark.ProtoReflect.Descriptor instead.
 func (*ActivityMark) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{22}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ActivityMark) GetKind() string {
@@ -2252,7 +2342,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2264,7 +2354,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[23]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2277,7 +2367,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{23}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *WatchRequest) GetId() []byte {
@@ -2298,7 +2388,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2310,7 +2400,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[24]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2323,7 +2413,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{24}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *WatchResponse) GetJob() *Job {
@@ -2375,7 +2465,7 @@ type ListRequest struct {
 
 func (x *ListRequest) Reset() {
 	*x = ListRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2387,7 +2477,7 @@ func (x *ListRequest) String() string {
 func (*ListRequest) ProtoMessage() {}
 
 func (x *ListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[25]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2400,7 +2490,7 @@ func (x *ListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRequest.ProtoReflect.Descriptor instead.
 func (*ListRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{25}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ListRequest) GetTenant() string {
@@ -2509,7 +2599,7 @@ type ListResponse struct {
 
 func (x *ListResponse) Reset() {
 	*x = ListResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2521,7 +2611,7 @@ func (x *ListResponse) String() string {
 func (*ListResponse) ProtoMessage() {}
 
 func (x *ListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[26]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2534,7 +2624,7 @@ func (x *ListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListResponse.ProtoReflect.Descriptor instead.
 func (*ListResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{26}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ListResponse) GetJobs() []*Job {
@@ -2583,7 +2673,7 @@ type CancelRequest struct {
 
 func (x *CancelRequest) Reset() {
 	*x = CancelRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2595,7 +2685,7 @@ func (x *CancelRequest) String() string {
 func (*CancelRequest) ProtoMessage() {}
 
 func (x *CancelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[27]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2608,7 +2698,7 @@ func (x *CancelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelRequest.ProtoReflect.Descriptor instead.
 func (*CancelRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{27}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *CancelRequest) GetId() []byte {
@@ -2641,7 +2731,7 @@ type CancelResponse struct {
 
 func (x *CancelResponse) Reset() {
 	*x = CancelResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2653,7 +2743,7 @@ func (x *CancelResponse) String() string {
 func (*CancelResponse) ProtoMessage() {}
 
 func (x *CancelResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[28]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2666,7 +2756,7 @@ func (x *CancelResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelResponse.ProtoReflect.Descriptor instead.
 func (*CancelResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{28}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *CancelResponse) GetJob() *Job {
@@ -2685,7 +2775,7 @@ type FetchProofRequest struct {
 
 func (x *FetchProofRequest) Reset() {
 	*x = FetchProofRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2697,7 +2787,7 @@ func (x *FetchProofRequest) String() string {
 func (*FetchProofRequest) ProtoMessage() {}
 
 func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[29]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2710,7 +2800,7 @@ func (x *FetchProofRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofRequest.ProtoReflect.Descriptor instead.
 func (*FetchProofRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{29}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *FetchProofRequest) GetId() []byte {
@@ -2730,7 +2820,7 @@ type FetchProofResponse struct {
 
 func (x *FetchProofResponse) Reset() {
 	*x = FetchProofResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[30]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2742,7 +2832,7 @@ func (x *FetchProofResponse) String() string {
 func (*FetchProofResponse) ProtoMessage() {}
 
 func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[30]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2755,7 +2845,7 @@ func (x *FetchProofResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FetchProofResponse.ProtoReflect.Descriptor instead.
 func (*FetchProofResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{30}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *FetchProofResponse) GetProofFile() []byte {
@@ -2782,7 +2872,7 @@ type GetBundleRequest struct {
 
 func (x *GetBundleRequest) Reset() {
 	*x = GetBundleRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[31]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2794,7 +2884,7 @@ func (x *GetBundleRequest) String() string {
 func (*GetBundleRequest) ProtoMessage() {}
 
 func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[31]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2807,7 +2897,7 @@ func (x *GetBundleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleRequest.ProtoReflect.Descriptor instead.
 func (*GetBundleRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{31}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *GetBundleRequest) GetIds() [][]byte {
@@ -2832,7 +2922,7 @@ type GetBundleResponse struct {
 
 func (x *GetBundleResponse) Reset() {
 	*x = GetBundleResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[32]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2844,7 +2934,7 @@ func (x *GetBundleResponse) String() string {
 func (*GetBundleResponse) ProtoMessage() {}
 
 func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[32]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2857,7 +2947,7 @@ func (x *GetBundleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetBundleResponse.ProtoReflect.Descriptor instead.
 func (*GetBundleResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{32}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *GetBundleResponse) GetState() JobState {
@@ -2902,7 +2992,7 @@ type VerifyRequest struct {
 
 func (x *VerifyRequest) Reset() {
 	*x = VerifyRequest{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[33]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2914,7 +3004,7 @@ func (x *VerifyRequest) String() string {
 func (*VerifyRequest) ProtoMessage() {}
 
 func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[33]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2927,7 +3017,7 @@ func (x *VerifyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyRequest.ProtoReflect.Descriptor instead.
 func (*VerifyRequest) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{33}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *VerifyRequest) GetProofFile() []byte {
@@ -2972,7 +3062,7 @@ type VerifyResponse struct {
 
 func (x *VerifyResponse) Reset() {
 	*x = VerifyResponse{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[34]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2984,7 +3074,7 @@ func (x *VerifyResponse) String() string {
 func (*VerifyResponse) ProtoMessage() {}
 
 func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[34]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2997,7 +3087,7 @@ func (x *VerifyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifyResponse.ProtoReflect.Descriptor instead.
 func (*VerifyResponse) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{34}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *VerifyResponse) GetAccepted() bool {
@@ -3074,7 +3164,7 @@ type VerifiedChild struct {
 
 func (x *VerifiedChild) Reset() {
 	*x = VerifiedChild{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[35]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3086,7 +3176,7 @@ func (x *VerifiedChild) String() string {
 func (*VerifiedChild) ProtoMessage() {}
 
 func (x *VerifiedChild) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[35]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3099,7 +3189,7 @@ func (x *VerifiedChild) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VerifiedChild.ProtoReflect.Descriptor instead.
 func (*VerifiedChild) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{35}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *VerifiedChild) GetSpec() *Spec {
@@ -3138,7 +3228,7 @@ type ErrorDetail struct {
 
 func (x *ErrorDetail) Reset() {
 	*x = ErrorDetail{}
-	mi := &file_rpp_v1_jobs_proto_msgTypes[36]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3150,7 +3240,7 @@ func (x *ErrorDetail) String() string {
 func (*ErrorDetail) ProtoMessage() {}
 
 func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
-	mi := &file_rpp_v1_jobs_proto_msgTypes[36]
+	mi := &file_rpp_v1_jobs_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3163,7 +3253,7 @@ func (x *ErrorDetail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErrorDetail.ProtoReflect.Descriptor instead.
 func (*ErrorDetail) Descriptor() ([]byte, []int) {
-	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{36}
+	return file_rpp_v1_jobs_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ErrorDetail) GetCode() string {
@@ -3375,13 +3465,14 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\afrom_ms\x18\x01 \x01(\x03R\x06fromMs\x12\x19\n" +
 	"\buntil_ms\x18\x02 \x01(\x03R\auntilMs\x12$\n" +
 	"\x0eknown_since_ms\x18\x03 \x01(\x03R\fknownSinceMs\x12*\n" +
-	"\x05lanes\x18\x04 \x03(\v2\x14.rpp.v1.ActivityLaneR\x05lanes\"\xc0\x01\n" +
+	"\x05lanes\x18\x04 \x03(\v2\x14.rpp.v1.ActivityLaneR\x05lanes\"\xf8\x01\n" +
 	"\fActivityLane\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\tR\x06device\x12\x17\n" +
 	"\abusy_ms\x18\x02 \x03(\x11R\x06busyMs\x12*\n" +
 	"\x05marks\x18\x03 \x03(\v2\x14.rpp.v1.ActivityMarkR\x05marks\x12'\n" +
 	"\x04runs\x18\x04 \x03(\v2\x13.rpp.v1.ActivityRunR\x04runs\x12*\n" +
-	"\x05steps\x18\x05 \x03(\v2\x14.rpp.v1.ActivityStepR\x05steps\"\x9c\x01\n" +
+	"\x05steps\x18\x05 \x03(\v2\x14.rpp.v1.ActivityStepR\x05steps\x126\n" +
+	"\ttransfers\x18\x06 \x03(\v2\x18.rpp.v1.ActivityTransferR\ttransfers\"\xd0\x01\n" +
 	"\vActivityRun\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\fR\x03job\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x1d\n" +
@@ -3389,7 +3480,13 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"granted_ms\x18\x03 \x01(\x11R\tgrantedMs\x12\x19\n" +
 	"\bstart_ms\x18\x04 \x01(\x11R\astartMs\x12\x15\n" +
 	"\x06end_ms\x18\x05 \x01(\x11R\x05endMs\x12\x16\n" +
-	"\x06leases\x18\x06 \x01(\rR\x06leases\"T\n" +
+	"\x06leases\x18\x06 \x01(\rR\x06leases\x12\x18\n" +
+	"\acircuit\x18\a \x01(\tR\acircuit\x12\x18\n" +
+	"\atenants\x18\b \x03(\tR\atenants\"Z\n" +
+	"\x10ActivityTransfer\x12\x19\n" +
+	"\bstart_ms\x18\x01 \x01(\x11R\astartMs\x12\x15\n" +
+	"\x06end_ms\x18\x02 \x01(\x11R\x05endMs\x12\x14\n" +
+	"\x05bytes\x18\x03 \x01(\x04R\x05bytes\"T\n" +
 	"\fActivityStep\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x19\n" +
 	"\bstart_ms\x18\x02 \x01(\x11R\astartMs\x12\x15\n" +
@@ -3507,7 +3604,7 @@ func file_rpp_v1_jobs_proto_rawDescGZIP() []byte {
 }
 
 var file_rpp_v1_jobs_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
+var file_rpp_v1_jobs_proto_msgTypes = make([]protoimpl.MessageInfo, 38)
 var file_rpp_v1_jobs_proto_goTypes = []any{
 	(JobState)(0),               // 0: rpp.v1.JobState
 	(*Spec)(nil),                // 1: rpp.v1.Spec
@@ -3531,22 +3628,23 @@ var file_rpp_v1_jobs_proto_goTypes = []any{
 	(*GetActivityResponse)(nil), // 19: rpp.v1.GetActivityResponse
 	(*ActivityLane)(nil),        // 20: rpp.v1.ActivityLane
 	(*ActivityRun)(nil),         // 21: rpp.v1.ActivityRun
-	(*ActivityStep)(nil),        // 22: rpp.v1.ActivityStep
-	(*ActivityMark)(nil),        // 23: rpp.v1.ActivityMark
-	(*WatchRequest)(nil),        // 24: rpp.v1.WatchRequest
-	(*WatchResponse)(nil),       // 25: rpp.v1.WatchResponse
-	(*ListRequest)(nil),         // 26: rpp.v1.ListRequest
-	(*ListResponse)(nil),        // 27: rpp.v1.ListResponse
-	(*CancelRequest)(nil),       // 28: rpp.v1.CancelRequest
-	(*CancelResponse)(nil),      // 29: rpp.v1.CancelResponse
-	(*FetchProofRequest)(nil),   // 30: rpp.v1.FetchProofRequest
-	(*FetchProofResponse)(nil),  // 31: rpp.v1.FetchProofResponse
-	(*GetBundleRequest)(nil),    // 32: rpp.v1.GetBundleRequest
-	(*GetBundleResponse)(nil),   // 33: rpp.v1.GetBundleResponse
-	(*VerifyRequest)(nil),       // 34: rpp.v1.VerifyRequest
-	(*VerifyResponse)(nil),      // 35: rpp.v1.VerifyResponse
-	(*VerifiedChild)(nil),       // 36: rpp.v1.VerifiedChild
-	(*ErrorDetail)(nil),         // 37: rpp.v1.ErrorDetail
+	(*ActivityTransfer)(nil),    // 22: rpp.v1.ActivityTransfer
+	(*ActivityStep)(nil),        // 23: rpp.v1.ActivityStep
+	(*ActivityMark)(nil),        // 24: rpp.v1.ActivityMark
+	(*WatchRequest)(nil),        // 25: rpp.v1.WatchRequest
+	(*WatchResponse)(nil),       // 26: rpp.v1.WatchResponse
+	(*ListRequest)(nil),         // 27: rpp.v1.ListRequest
+	(*ListResponse)(nil),        // 28: rpp.v1.ListResponse
+	(*CancelRequest)(nil),       // 29: rpp.v1.CancelRequest
+	(*CancelResponse)(nil),      // 30: rpp.v1.CancelResponse
+	(*FetchProofRequest)(nil),   // 31: rpp.v1.FetchProofRequest
+	(*FetchProofResponse)(nil),  // 32: rpp.v1.FetchProofResponse
+	(*GetBundleRequest)(nil),    // 33: rpp.v1.GetBundleRequest
+	(*GetBundleResponse)(nil),   // 34: rpp.v1.GetBundleResponse
+	(*VerifyRequest)(nil),       // 35: rpp.v1.VerifyRequest
+	(*VerifyResponse)(nil),      // 36: rpp.v1.VerifyResponse
+	(*VerifiedChild)(nil),       // 37: rpp.v1.VerifiedChild
+	(*ErrorDetail)(nil),         // 38: rpp.v1.ErrorDetail
 }
 var file_rpp_v1_jobs_proto_depIdxs = []int32{
 	3,  // 0: rpp.v1.Spec.publics:type_name -> rpp.v1.Values
@@ -3564,43 +3662,44 @@ var file_rpp_v1_jobs_proto_depIdxs = []int32{
 	16, // 12: rpp.v1.GetResponse.timeline:type_name -> rpp.v1.Timeline
 	17, // 13: rpp.v1.Timeline.spans:type_name -> rpp.v1.Span
 	20, // 14: rpp.v1.GetActivityResponse.lanes:type_name -> rpp.v1.ActivityLane
-	23, // 15: rpp.v1.ActivityLane.marks:type_name -> rpp.v1.ActivityMark
+	24, // 15: rpp.v1.ActivityLane.marks:type_name -> rpp.v1.ActivityMark
 	21, // 16: rpp.v1.ActivityLane.runs:type_name -> rpp.v1.ActivityRun
-	22, // 17: rpp.v1.ActivityLane.steps:type_name -> rpp.v1.ActivityStep
-	6,  // 18: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
-	0,  // 19: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
-	6,  // 20: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
-	6,  // 21: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
-	0,  // 22: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
-	6,  // 23: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
-	1,  // 24: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
-	36, // 25: rpp.v1.VerifyResponse.children:type_name -> rpp.v1.VerifiedChild
-	1,  // 26: rpp.v1.VerifiedChild.spec:type_name -> rpp.v1.Spec
-	4,  // 27: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
-	14, // 28: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
-	24, // 29: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
-	10, // 30: rpp.v1.JobService.Attend:input_type -> rpp.v1.AttendRequest
-	26, // 31: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
-	18, // 32: rpp.v1.JobService.GetActivity:input_type -> rpp.v1.GetActivityRequest
-	28, // 33: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
-	30, // 34: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
-	34, // 35: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
-	32, // 36: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
-	5,  // 37: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
-	15, // 38: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
-	25, // 39: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
-	11, // 40: rpp.v1.JobService.Attend:output_type -> rpp.v1.AttendResponse
-	27, // 41: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
-	19, // 42: rpp.v1.JobService.GetActivity:output_type -> rpp.v1.GetActivityResponse
-	29, // 43: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
-	31, // 44: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
-	35, // 45: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
-	33, // 46: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
-	37, // [37:47] is the sub-list for method output_type
-	27, // [27:37] is the sub-list for method input_type
-	27, // [27:27] is the sub-list for extension type_name
-	27, // [27:27] is the sub-list for extension extendee
-	0,  // [0:27] is the sub-list for field type_name
+	23, // 17: rpp.v1.ActivityLane.steps:type_name -> rpp.v1.ActivityStep
+	22, // 18: rpp.v1.ActivityLane.transfers:type_name -> rpp.v1.ActivityTransfer
+	6,  // 19: rpp.v1.WatchResponse.job:type_name -> rpp.v1.Job
+	0,  // 20: rpp.v1.ListRequest.state:type_name -> rpp.v1.JobState
+	6,  // 21: rpp.v1.ListResponse.jobs:type_name -> rpp.v1.Job
+	6,  // 22: rpp.v1.CancelResponse.job:type_name -> rpp.v1.Job
+	0,  // 23: rpp.v1.GetBundleResponse.state:type_name -> rpp.v1.JobState
+	6,  // 24: rpp.v1.GetBundleResponse.children:type_name -> rpp.v1.Job
+	1,  // 25: rpp.v1.VerifyResponse.spec:type_name -> rpp.v1.Spec
+	37, // 26: rpp.v1.VerifyResponse.children:type_name -> rpp.v1.VerifiedChild
+	1,  // 27: rpp.v1.VerifiedChild.spec:type_name -> rpp.v1.Spec
+	4,  // 28: rpp.v1.JobService.Submit:input_type -> rpp.v1.SubmitRequest
+	14, // 29: rpp.v1.JobService.Get:input_type -> rpp.v1.GetRequest
+	25, // 30: rpp.v1.JobService.Watch:input_type -> rpp.v1.WatchRequest
+	10, // 31: rpp.v1.JobService.Attend:input_type -> rpp.v1.AttendRequest
+	27, // 32: rpp.v1.JobService.List:input_type -> rpp.v1.ListRequest
+	18, // 33: rpp.v1.JobService.GetActivity:input_type -> rpp.v1.GetActivityRequest
+	29, // 34: rpp.v1.JobService.Cancel:input_type -> rpp.v1.CancelRequest
+	31, // 35: rpp.v1.JobService.FetchProof:input_type -> rpp.v1.FetchProofRequest
+	35, // 36: rpp.v1.JobService.Verify:input_type -> rpp.v1.VerifyRequest
+	33, // 37: rpp.v1.JobService.GetBundle:input_type -> rpp.v1.GetBundleRequest
+	5,  // 38: rpp.v1.JobService.Submit:output_type -> rpp.v1.SubmitResponse
+	15, // 39: rpp.v1.JobService.Get:output_type -> rpp.v1.GetResponse
+	26, // 40: rpp.v1.JobService.Watch:output_type -> rpp.v1.WatchResponse
+	11, // 41: rpp.v1.JobService.Attend:output_type -> rpp.v1.AttendResponse
+	28, // 42: rpp.v1.JobService.List:output_type -> rpp.v1.ListResponse
+	19, // 43: rpp.v1.JobService.GetActivity:output_type -> rpp.v1.GetActivityResponse
+	30, // 44: rpp.v1.JobService.Cancel:output_type -> rpp.v1.CancelResponse
+	32, // 45: rpp.v1.JobService.FetchProof:output_type -> rpp.v1.FetchProofResponse
+	36, // 46: rpp.v1.JobService.Verify:output_type -> rpp.v1.VerifyResponse
+	34, // 47: rpp.v1.JobService.GetBundle:output_type -> rpp.v1.GetBundleResponse
+	38, // [38:48] is the sub-list for method output_type
+	28, // [28:38] is the sub-list for method input_type
+	28, // [28:28] is the sub-list for extension type_name
+	28, // [28:28] is the sub-list for extension extendee
+	0,  // [0:28] is the sub-list for field type_name
 }
 
 func init() { file_rpp_v1_jobs_proto_init() }
@@ -3614,7 +3713,7 @@ func file_rpp_v1_jobs_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_rpp_v1_jobs_proto_rawDesc), len(file_rpp_v1_jobs_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   37,
+			NumMessages:   38,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

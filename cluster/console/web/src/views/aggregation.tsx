@@ -12,19 +12,17 @@ import { Diagram } from "./diagram";
 // A tree is fetched every second if it has up to this many inputs, and less often if it has more.
 const inputsPerSecond = 256;
 
-/** The ID is that of an aggregation. A slash and the place of the subtree to show may follow. */
+/** The ID is that of an aggregation. A slash and the place of the subtree to show at first may follow. */
 export function Aggregation({ live, id: path }: { live: Live; id: string }) {
-  const [text = "", start] = path.split("/");
+  const [text = "", start = "-1"] = path.split("/");
   const id = fromHex(text), { nowMs } = live.status;
   const { answer, problem } = useCall("Aggregate/Get", { id }, stateStamp(live));
   const a = answer?.aggregation, released = a?.state === "JOB_STATE_RELEASED";
   // The inputs of a failed or cancelled aggregation can still be running.
   const stamp = a && !released && Math.floor(+nowMs / 1e3 / Math.ceil(a.inputs / inputsPerSecond));
   const whole = useCall("Aggregate/Get", !!a && { id, tree: true }, stamp);
-  // The address keeps the subtree, so that the browser's Back button returns to it from a job.
-  const moved = (place: number) => history.replaceState(null, "", `#aggregation/${text}/${place}`);
   const diagram = useMemo(() => whole.answer && (
-    <Diagram all={layOut(whole.answer.tree, whole.answer.aggregation!)} start={Number(start)} moved={moved} nowMs={nowMs} />
+    <Diagram all={layOut(whole.answer.tree, whole.answer.aggregation!)} start={parseInt(start)} nowMs={nowMs} />
   ), [whole.answer]);
   const [failed, setFailed] = useState<Problem>();
   if (!a) return <Trouble problem={problem} />;

@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { Act } from "../act";
+import { useIndex, useText } from "../address";
 import { useCall } from "../client";
 import type { AggregateHistory, Aggregation, Problem } from "../contracts";
 import { Download } from "../download";
@@ -10,6 +11,7 @@ import { Table } from "../table";
 
 // The API lists at most this many aggregations.
 const mostListed = 1000;
+const states = ["running", "released", "failed", "cancelled"];
 
 export const AggregationTable = ({ of, nowMs, none }: { of?: Aggregation[]; nowMs: string; none: string }) => (
   <Table heads={["Aggregation", "State", "Inputs released", "Nodes released", "Duration", "History", "Tenant", "Accepted"]} none={none}
@@ -35,7 +37,7 @@ function EarlierHeads({ live, of: { tenant, name } }: { live: Live; of: Aggregat
 }
 
 function Histories({ live, tenant }: { live: Live; tenant: string }) {
-  const [first, setFirst] = useState(0);
+  const [first, setFirst] = useIndex("history-row");
   const [failed, setFailed] = useState<Problem>();
   const { answer, problem } = useCall("Aggregate/ListHistories", { tenant }, stateStamp(live));
   return (
@@ -63,27 +65,21 @@ function Histories({ live, tenant }: { live: Live; tenant: string }) {
 }
 
 export function Aggregations({ live }: { live: Live }) {
-  const [filter, setFilter] = useState({ state: "", tenant: "" });
-  const [first, setFirst] = useState(0);
-  const bind = (name: keyof typeof filter) => ({
-    value: filter[name],
-    set: (value: string) => {
-      setFilter({ ...filter, [name]: value });
-      setFirst(0);
-    },
-  });
-  const tenant = filter.tenant.trim().toLowerCase();
-  const { answer, problem } = useCall("Aggregate/List", { tenant, state: stateOf(filter.state), limit: first + pageRows }, stateStamp(live));
+  const [state, setState] = useText("state", { among: states, resets: "row" });
+  const [typed, setTyped] = useText("tenant", { resets: "row history-row" });
+  const [wanted, setFirst] = useIndex("row");
+  const tenant = typed.trim().toLowerCase(), first = Math.min(wanted, mostListed - pageRows);
+  const { answer, problem } = useCall("Aggregate/List", { tenant, state: stateOf(state), limit: first + pageRows }, stateStamp(live));
   return (
     <>
       <Card title="Aggregations, newest first" wide>
         <search class="row filters">
-          <Field label="State" options={["running", "released", "failed", "cancelled"]} empty="any" {...bind("state")} />
-          {!live.viewer.tenant && <Field label="Tenant" {...bind("tenant")} />}
+          <Field label="State" options={states} empty="any" value={state} set={setState} />
+          {!live.viewer.tenant && <Field label="Tenant" value={typed} set={setTyped} />}
         </search>
         <Trouble problem={problem} />
         <AggregationTable of={answer?.aggregations.slice(first)} nowMs={live.status.nowMs}
-          none={filter.state || tenant ? "No aggregation matches." : "There is no aggregation. An aggregation turns the proofs of many jobs into one proof."} />
+          none={state || tenant ? "No aggregation matches." : "There is no aggregation. An aggregation turns the proofs of many jobs into one proof."} />
         <Pages first={first} count={answer ? Math.min(answer.total, mostListed) : first && mostListed} set={setFirst} />
       </Card>
       <Histories key={tenant} live={live} tenant={tenant} />

@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { Act } from "../act";
+import { useFlag, useText } from "../address";
 import { useCall } from "../client";
 import { brief, moment } from "../format";
 import { type Live, may, stateStamp } from "../live";
@@ -44,8 +45,8 @@ function Incidents({ live }: { live: Live }) {
 }
 
 function Log({ live: { status } }: { live: Live }) {
-  const [search, setSearch] = useState("");
-  const [routine, setRoutine] = useState(false);
+  const [search, setSearch] = useText("search");
+  const [routine, setRoutine] = useFlag("routine");
   // Reading every voter's log is expensive, so it happens at most every five seconds. A record may appear shortly after its commit.
   const round = Math.floor(+status.nowMs / 5e3);
   const [seen] = useState({ index: "", round });

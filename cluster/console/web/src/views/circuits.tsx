@@ -1,4 +1,4 @@
-import { useState } from "preact/hooks";
+import { useIndex, useText } from "../address";
 import { useCall } from "../client";
 import type { CircuitSettings } from "../contracts";
 import { bits, hasProof, hex, moment, typicalDuration } from "../format";
@@ -15,8 +15,8 @@ function policy({ enabled, floorConjecturedBits, floorProvenBits }: CircuitSetti
 }
 
 export function Circuits({ live }: { live: Live }) {
-  const [search, setSearch] = useState("");
-  const [first, setFirst] = useState(0);
+  const [search, setSearch] = useText("search", { resets: "row" });
+  const [first, setFirst] = useIndex("row");
   const { answer, problem } = useCall("Circuit/List", {}, stateStamp(live));
   const recent = useCall("Job/List", { family: "registered", limit: recentJobs }, jobStamp(live));
   const jobs = recent.answer?.jobs ?? [];
@@ -27,10 +27,7 @@ export function Circuits({ live }: { live: Live }) {
   return (
     <Card title="Registered circuits, last used first" wide>
       <search class="row">
-        <Field label={live.viewer.tenant ? "Name or fingerprint" : "Name, fingerprint or tenant"} value={search} set={(text) => {
-          setSearch(text);
-          setFirst(0);
-        }} />
+        <Field label={live.viewer.tenant ? "Name or fingerprint" : "Name, fingerprint or tenant"} value={search} set={setSearch} />
       </search>
       <Trouble problem={problem ?? recent.problem} />
       <Table heads={["Circuit", "Tenant", "Tables", "Bits", "Jobs", "Median duration", "Last used"]} none={words ? "No circuit matches." : "No circuit is registered."}

@@ -1,8 +1,9 @@
-import { useMemo, useState } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { Act } from "../act";
+import { useIndex } from "../address";
 import { useCall } from "../client";
 import { duration, moment, person, unknown, visible } from "../format";
-import { type Live, may, stateStamp, whyUnknown } from "../live";
+import { type Live, may, quorumText, stateStamp, whyUnknown } from "../live";
 import { Card, firstWithin, Mark, pageRows, Pages, Trouble } from "../parts";
 import { Table } from "../table";
 import { Voters } from "./nodes";
@@ -12,7 +13,7 @@ const certificatesShown = 5;
 
 function Keys({ live }: { live: Live }) {
   const why = whyUnknown(live, "keys"), { viewer } = live, count = why ? 0 : live.nodes.length;
-  const [wanted, setFirst] = useState(0);
+  const [wanted, setFirst] = useIndex("key-row");
   const first = firstWithin(wanted, count, pageRows), nodes = why ? [] : live.nodes.slice(first, first + pageRows);
   return useMemo(() => (
     <>
@@ -40,11 +41,13 @@ function Quarantine({ live }: { live: Live }) {
 export function Cluster({ live }: { live: Live }) {
   const { nodes, status } = live;
   const noMembers = whyUnknown(live, "members"), noDecisions = whyUnknown(live, "decisions");
+  const quorum = quorumText(live);
   const ending = nodes.filter((n) => +n.certificateEndMs).sort((a, b) => +a.certificateEndMs - +b.certificateEndMs);
   return (
     <>
       <Card title="Voters" wide>
         {noMembers && <p>{visible(noMembers)} The lists below may be incomplete or out of date.</p>}
+        {quorum && <p>{quorum}.</p>}
         <Voters live={live} />
       </Card>
       <Workers live={live} rows={pageRows} />

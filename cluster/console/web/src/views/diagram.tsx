@@ -1,4 +1,5 @@
-import { useMemo, useRef, useState } from "preact/hooks";
+import { useMemo, useRef } from "preact/hooks";
+import { useIndex } from "../address";
 import { hex, lasted, visible } from "../format";
 import { Card, Mark, Program } from "../parts";
 import { Table } from "../table";
@@ -55,13 +56,12 @@ function Subtree({ b, joins, nowMs, show }: SubtreeProps) {
 }
 
 /** Draws the subtree at a place, or the whole tree. A tree that is too large for that also gets an overview and a list of its active jobs. */
-export function Diagram({ all, start, moved, nowMs }: { all: Branch[]; start: number; moved: (place: number) => void; nowMs: string }) {
-  const [place, setPlace] = useState(start);
+export function Diagram({ all, start, nowMs }: { all: Branch[]; start: number; nowMs: string }) {
+  const [place, setPlace] = useIndex("subtree", start);
   const heading = useRef<HTMLHeadingElement>(null);
   const root = all.at(-1)!, top = all[place] ?? root, large = inputsBelow(root) > drawnInputs;
   const show = (b: Branch) => {
     setPlace(b.place);
-    moved(b.place);
     heading.current?.focus();
   };
   const active = large ? [...all.filter(broken), ...all.filter((b) => b.state === "running")] : [];

@@ -1,12 +1,13 @@
 import type { VNode } from "preact";
-import { useMemo, useRef, useState } from "preact/hooks";
+import { useMemo, useRef } from "preact/hooks";
+import { useIndex, useText } from "../address";
 import { useCall } from "../client";
 import type { GetActivityResponse } from "../contracts";
 import { byName, clock, percent, timeLeft, unknown, visible } from "../format";
 import { type Live, may, whyUnknown } from "../live";
 import { Card, Facts, firstWithin, Pages, Trouble } from "../parts";
 import { kindOf, Legend } from "../steps";
-import { type Range, rangeOf, type Zoom, ZoomButtons } from "../zoom";
+import { type Range, rangeOf, useZoom, type Zoom, ZoomButtons } from "../zoom";
 import { JobList } from "./jobs";
 import { Lanes, leastWindowMs, markWords } from "./lanes";
 import { isProver, Workers } from "./workers";
@@ -19,13 +20,14 @@ const initial: Zoom = { length: (innerWidth < 736 ? 1 : 4) * 6e4 };
 /** A fleet with more devices than laneRows is read at this interval. */
 const largeEveryMs = 3e3;
 
-const styles = { busy: "busy", ...Object.fromEntries(Object.entries(markWords).map(([kind, text]) => [`mark-${kind}`, text])), unknown: "not recorded by this leader" };
+const styles = { busy: "busy", bytes: "transfer", ...Object.fromEntries(Object.entries(markWords).map(([kind, text]) => [`mark-${kind}`, text])), unknown: "not recorded by this leader" };
 
 /** The styles that the lanes use. */
 function stylesOf(of: GetActivityResponse): Set<string> {
   const shown = new Set(+of.knownSinceMs > +of.fromMs ? ["busy", "unknown"] : ["busy"]);
   for (const lane of of.lanes) {
     for (const step of lane.steps) shown.add(kindOf(step.name));
+    if (lane.transfers.length) shown.add("bytes");
     for (const mark of lane.marks) shown.add(`mark-${mark.kind}`);
   }
   return shown;
@@ -40,9 +42,9 @@ function useDevices(live: Live, of: GetActivityResponse | undefined, search: str
 }
 
 function Activity({ live }: { live: Live }): VNode {
-  const [zoom, setZoom] = useState(initial);
-  const [search, setSearch] = useState("");
-  const [wanted, setFirst] = useState(0);
+  const [zoom, setZoom] = useZoom(initial, leastWindowMs);
+  const [search, setSearch] = useText("device", { resets: "lane" });
+  const [wanted, setFirst] = useIndex("lane");
   const latest = useRef<GetActivityResponse>(undefined);
   const devices = useDevices(live, latest.current, search.trim().toLowerCase()), first = firstWithin(wanted, devices.length, laneRows);
   const nowMs = +live.status.nowMs, bounds: Range = [nowMs - keptMs, nowMs], range = rangeOf(zoom, bounds), following = zoom.end === undefined;

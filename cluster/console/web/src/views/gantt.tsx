@@ -1,16 +1,18 @@
 import type { VNode } from "preact";
-import { useMemo, useState } from "preact/hooks";
+import { useMemo } from "preact/hooks";
+import { useFlag, useText } from "../address";
 import type { Timeline } from "../contracts";
-import { exact, visible } from "../format";
+import { exact, size, visible } from "../format";
 import { Field } from "../parts";
 import { kindOf, Legend, wordFor } from "../steps";
 import { Table } from "../table";
-import { activitiesOf, type Activity, isPause, merge, shardCount, shardRanges, sharesOf, summarise } from "../timeline";
-import { type Range, rangeOf, ticksOf, useSelection, type Zoom, ZoomButtons } from "../zoom";
+import { activitiesOf, type Activity, hasTransfer, isPause, kindOfBar, merge, shardCount, shardRanges, sharesOf, summarise, transfersOf } from "../timeline";
+import { type Range, rangeOf, ticksOf, useSelection, useZoom, type Zoom, ZoomButtons } from "../zoom";
 
 /** With more devices than this, the lanes are narrow, and the steps are listed for one device at a time. */
 const roomyDevices = 4;
 const leastMs = 5;
+const wholeJob: Zoom = { length: Infinity };
 
 const what = (a: Activity): string => wordFor(a.name) + (a.shards.length ? `, ${shardRanges(a.shards)}` : "");
 function why(a: Activity): string {
@@ -24,7 +26,7 @@ const isSteal = (a: Activity): boolean => a.reason.startsWith("stolen");
 
 /** The styles of bars that the legend explains. */
 const styles: Record<string, string> = {
-  unfinished: "unfinished", stolen: "stolen from a busier device", moved: "taken over from a late or lost device",
+  bytes: "transfer", unfinished: "unfinished", stolen: "stolen from a busier device", moved: "taken over from a late or lost device",
   relieved: "no longer needed", lost: "ended without a result",
 };
 
@@ -37,9 +39,6 @@ function look(a: Activity, dense: boolean): [style: string, label: string] {
   if (dense && a.kind === "lease" || a.name === "coordinate") return ["", ""];
   return ["", dense ? wordFor(a.name) : what(a)];
 }
-
-/** A bar of several short steps has the colour of its first step. */
-const kindOfBar = (a: Activity): string => kindOf(a.name.split(" + ")[0]!);
 
 /** Says what each device has stolen. An older coordinator names no shards before it ends, so only their number is known then. */
 function stealsOf(all: Activity[]): string[] {
@@ -55,6 +54,7 @@ function stealsOf(all: Activity[]): string[] {
 function Caption({ all, dense, shares }: { all: Activity[]; dense: boolean; shares: Map<string, string> }): VNode {
   const steals = stealsOf(all);
   const shown = new Set(all.flatMap((a) => [look(a, dense)[0], a.kind === "step" ? kindOf(a.name) : "", a.unfinished ? "unfinished" : ""]));
+  if (all.some(hasTransfer)) shown.add("bytes");
   return (
     <>
       <Legend shown={shown} styles={styles} />
@@ -78,6 +78,12 @@ function Lanes({ all, devices, dense, shares, range, zoom }: LanesProps): VNode 
   const { track, handlers, band } = useSelection(range, leastMs, zoom);
   const from = 1e3 * range[0], until = 1e3 * range[1], length = until - from;
   const share = (us: number): string => `${(100 * us) / length}%`;
+  const transfers = (device: string): VNode[] =>
+    transfersOf(all.filter((a) => a.device === device && a.start >= from && a.start < until), length / 50).map(({ start, bytes }, i, list) => (
+      <b class="bytes" style={{ left: share(start - from), width: share((list[i + 1]?.start ?? until) - start) }} title={`${size(bytes)} transferred`}>
+        <span>{size(bytes)}</span>
+      </b>
+    ));
   const lanes = useMemo(() => devices.map((device) => (
     <>
       <span>{device || "voters"} {shares.has(device) && <small>{shares.get(device)}</small>}</span>
@@ -90,6 +96,7 @@ function Lanes({ all, devices, dense, shares, range, zoom }: LanesProps): VNode 
               title={`${what(a)}: ${exact(a.took / 1e3)} ${why(a)}`}>{took > length / 25 && <span>{label}</span>}</i>
           );
         })}
+        {transfers(device)}
       </div>
     </>
   )), [all, from, until]);
@@ -106,14 +113,14 @@ function Lanes({ all, devices, dense, shares, range, zoom }: LanesProps): VNode 
 const precise = (ms: number, rangeMs: number): string => (rangeMs < 400 && ms >= 1e3 ? `${(ms / 1e3).toFixed(3)} s` : exact(ms));
 
 export function Gantt({ of, running }: { of?: Timeline | null; running: boolean }): VNode {
-  const [every, setEvery] = useState(false);
-  const [chosen, choose] = useState("");
-  const [zoom, setZoom] = useState<Zoom>({ length: Infinity });
+  const [every, setEvery] = useFlag("steps");
+  const [chosen, choose] = useText("device");
+  const [zoom, setZoom] = useZoom(wholeJob, leastMs);
   const all = useMemo(() => activitiesOf(of?.spans ?? []), [of]);
   return useMemo(() => {
     if (!of?.spans.length) return <p class="quiet">The job has no timeline yet, or the voter that stores the timeline is unreachable.</p>;
     const lanes = [...new Set(all.map((a) => a.device))], shares = sharesOf(all);
-    const devices = lanes.filter(Boolean), dense = devices.length > roomyDevices, device = chosen || devices[0]!;
+    const devices = lanes.filter(Boolean), dense = devices.length > roomyDevices, device = devices.includes(chosen) ? chosen : devices[0]!;
     const rows = every ? all.filter((a) => !dense || a.device === device) : summarise(all);
     const bounds: Range = [0, all.reduce((most, a) => Math.max(most, a.start + a.took), 1) / 1e3], range = rangeOf(zoom, bounds);
     return (
@@ -121,7 +128,7 @@ export function Gantt({ of, running }: { of?: Timeline | null; running: boolean 
         <div class="tools">
           <span class="quiet hint">Drag over the lanes to zoom.</span>
           <ZoomButtons range={range} bounds={bounds} least={leastMs} growing={running} set={setZoom} />
-          <button disabled={zoom.length === Infinity} onClick={() => setZoom({ length: Infinity })}>Whole job</button>
+          <button disabled={zoom.length === Infinity} onClick={() => setZoom(wholeJob)}>Whole job</button>
         </div>
         <Lanes all={all} devices={lanes} dense={dense} shares={shares} range={range} zoom={setZoom} />
         <Caption all={all} dense={dense} shares={shares} />
@@ -130,8 +137,8 @@ export function Gantt({ of, running }: { of?: Timeline | null; running: boolean 
           <button aria-pressed={every} onClick={() => setEvery(!every)}>List every step</button>
           {every && dense && <Field label="Steps of" options={devices} value={device} set={choose} />}
         </div>
-        <Table layout="steps" heads={["Activity", "Device", "Start", "Duration", "Reason and outcome"]} none="The job has not been assigned to a device yet."
-          rows={rows.map((a) => [what(a), a.device, exact(a.start / 1e3), exact(a.took / 1e3), why(a)])} />
+        <Table layout="steps" heads={["Activity", "Device", "Start", "Duration", "Transferred", "Reason and outcome"]} none="The job has not been assigned to a device yet."
+          rows={rows.map((a) => [what(a), a.device, exact(a.start / 1e3), exact(a.took / 1e3), a.bytes ? size(a.bytes) : "", why(a)])} />
       </>
     );
   }, [of, every, chosen, zoom, running]);

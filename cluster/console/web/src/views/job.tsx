@@ -6,6 +6,7 @@ import { Download } from "../download";
 import { bits, bothMoments, fromHex, hasProof, lasted, size, stateName, unfinished, unknown } from "../format";
 import { NodeLinks, workersOf } from "../jobtable";
 import { jobStamp, led, type Live, may } from "../live";
+import { isMissing, jobFinder, Lookup } from "../lookup";
 import { Card, circuitOf, Facts, Mark, Trouble } from "../parts";
 import { ProgressBar } from "../progress";
 import { useItemName } from "../title";
@@ -28,6 +29,7 @@ export function Job({ live, id: text }: { live: Live; id: string }) {
   const registered = job?.spec?.family === "registered", node = job?.spec?.family === "aggregate", stem = text.slice(0, 12);
   const circuitName = registered ? job.circuitName : job?.spec?.family;
   useItemName(circuitName && `${stem} (${circuitName})`);
+  if (isMissing(problem)) return <Lookup live={live} finder={jobFinder} />; // A key may look like an ID.
   if (!job) return <Trouble problem={problem} />;
   const proved = hasProof(job), weakness = job.spec?.weakness && `Circuit version ${job.spec.version} is superseded: ${job.spec.weakness}`;
   const saved = { live, id, failed: setFailed }, workers = workersOf(job);

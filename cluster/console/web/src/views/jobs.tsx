@@ -1,11 +1,12 @@
 import type { VNode } from "preact";
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef } from "preact/hooks";
+import { usePageTokens, useText } from "../address";
 import { useCall } from "../client";
 import { fromHex, hex, stateOf, unfinished, visible } from "../format";
 import { JobPages, JobTable } from "../jobtable";
 import { jobStamp, type Live, may, slowJobStamp } from "../live";
 import { Card, Field, pageRows, Trouble } from "../parts";
-import { type Order, SortField, type Sorting } from "../table";
+import { SortField, useSorting } from "../table";
 import { Submit } from "./submit";
 
 const states = ["accepted", "running", "assembled", "released", "failed", "cancelled", "quarantined"];
@@ -17,6 +18,7 @@ const rushing = 5;
 
 const periodsMs: Record<string, number> = { "in the last hour": 36e5, "in the last day": 864e5, "in the last week": 7 * 864e5 };
 const between = "between two times";
+const periods = [...Object.keys(periodsMs), between];
 
 /** Reads the value of a time field as UTC. An empty field gives 0, which sets no limit. */
 const timeOf = (text: string): number => Math.max(Date.parse(`${text}Z`) || 0, 0);
@@ -31,24 +33,22 @@ interface JobListProps {
 
 export function JobList({ live, id, brief }: JobListProps): VNode {
   const limit = brief ? pageRows / 2 : pageRows;
-  const [filter, setFilter] = useState({ search: "", state: "", family: "", tenant: "", circuit: id, period: "", from: "", to: "" });
-  const [pages, setPages] = useState<string[]>([]);
-  const [order, setOrder] = useState<Order>({ column: "Accepted", descending: true });
-  const sorting = useMemo((): Sorting => ({
-    order, columns: sortable,
-    set: (next) => {
-      setOrder(next);
-      setPages([]);
-    },
-  }), [order]);
+  const families = [...live.viewer.families, "aggregate"], resets = "page";
+  const fields = {
+    search: useText("search", { resets }),
+    state: useText("state", { resets, among: states }),
+    family: useText("family", { resets, among: families }),
+    tenant: useText("tenant", { resets }),
+    circuit: useText("circuit", { resets, initial: id }),
+    period: useText("period", { resets, among: periods }),
+    from: useText("from", { resets }),
+    to: useText("to", { resets }),
+  };
+  const filter = Object.fromEntries(Object.entries(fields).map(([name, [value]]) => [name, value])) as Record<keyof typeof fields, string>;
+  const bind = (name: keyof typeof fields) => ({ value: fields[name][0], set: fields[name][1] });
+  const [pages, setPages] = usePageTokens();
+  const sorting = useSorting("sort", sortable, { column: "Accepted", descending: true }, resets), { order } = sorting;
   const newestFirst = order.column === "Accepted" && order.descending, sorted = !newestFirst || liveStates.includes(filter.state);
-  const bind = (name: keyof typeof filter) => ({
-    value: filter[name],
-    set: (value: string) => {
-      setFilter({ ...filter, [name]: value });
-      setPages([]);
-    },
-  });
   // The start of a period is fixed when the period is chosen, so that the pages stay the same.
   const [since, until] = useMemo((): [number, number] => {
     if (filter.period === between) return [timeOf(filter.from), timeOf(filter.to)];
@@ -70,22 +70,22 @@ export function JobList({ live, id, brief }: JobListProps): VNode {
   }, [answer]);
   const circuits = useCall("Circuit/List", may(live, "Circuit/List") && {}).answer?.circuits;
   const labels = useMemo(() => {
-    const all: Record<string, string> = id ? { [id]: id.slice(0, 12) } : {};
+    const all: Record<string, string> = filter.circuit ? { [filter.circuit]: visible(filter.circuit.slice(0, 12)) } : {};
     for (const c of circuits ?? []) all[hex(c.fingerprint)] = `${visible(c.name)} ${hex(c.fingerprint).slice(0, 12)}`.trim();
     return all;
-  }, [circuits]);
+  }, [circuits, filter.circuit]);
   const filters = useMemo(() => (
     <search class="row filters">
       <Field label="Job or idempotency key" {...bind("search")} />
       <Field label="State" options={states} empty="any" {...bind("state")} />
-      <Field label="Family" options={[...live.viewer.families, "aggregate"]} empty="any" {...bind("family")} />
+      <Field label="Family" options={families} empty="any" {...bind("family")} />
       {Object.keys(labels).length > 0 && <Field label="Circuit" options={Object.keys(labels)} labels={labels} empty="any" {...bind("circuit")} />}
       {!live.viewer.tenant && <Field label="Tenant" {...bind("tenant")} />}
-      <Field label="Accepted" options={[...Object.keys(periodsMs), between]} empty="at any time" {...bind("period")} />
+      <Field label="Accepted" options={periods} empty="at any time" {...bind("period")} />
       {filter.period === between && <><Field label="From (UTC)" time {...bind("from")} /><Field label="Before (UTC)" time {...bind("to")} /></>}
       <SortField {...sorting} />
     </search>
-  ), [filter, labels, sorting, live.viewer]);
+  ), [JSON.stringify(filter), labels, sorting, live.viewer]);
   const table = useMemo(() => (
     // A leader of an older version ignores the period in the request.
     <JobTable jobs={shown?.jobs.filter((j) => +j.acceptedMs >= since && (!until || +j.acceptedMs < until))} nowMs={live.status.nowMs} sorting={sorting}

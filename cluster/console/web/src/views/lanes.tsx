@@ -1,7 +1,7 @@
 import type { RefObject, VNode } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { ActivityLane, ActivityRun, GetActivityResponse } from "../contracts";
-import { exact, hex, moment, visible } from "../format";
+import { exact, hex, moment, size, visible } from "../format";
 import { paintLanes, paintOverview, readColours, surfaceOf } from "../paint";
 import { wordFor } from "../steps";
 import { type Range, ticksOf, useSelection, type Zoom } from "../zoom";
@@ -38,11 +38,16 @@ interface Hit {
 function Tip({ hit: { lane, run, atMs, x, y }, width }: { hit: Hit; width: number }): VNode {
   const step = lane.steps.findLast((s) => s.startMs <= atMs && atMs <= s.endMs);
   const marks = new Set(lane.marks.filter((m) => run.startMs <= m.atMs && m.atMs <= run.endMs).map((m) => markWords[m.kind]));
+  const bytes = lane.transfers.reduce((sum, t) => sum + (run.startMs <= t.startMs && t.startMs <= run.endMs ? +t.bytes : 0), 0);
+  const fetching = lane.transfers.find((t) => t.startMs < atMs && atMs < t.endMs && !+t.bytes);
   return (
     <div class="tip" style={{ top: `${y + 16}px`, ...(x < width / 2 ? { left: `${x}px` } : { right: `${width - x}px` }) }}>
       <b>Job <span class="id">{hex(run.job).slice(0, 12)}</span></b>{run.leases > 1 && ` and ${run.leases - 1} more`}
+      {run.circuit && <div>{visible(`${run.circuit}, for ${run.tenants.join(", ")}`)}</div>}
       <div>{visible(`${lane.device}, ${wordFor(run.role)}: ${exact(run.endMs - run.startMs)}`)}</div>
-      {step && <div>{visible(step.name)}: {exact(step.endMs - step.startMs)}</div>}
+      {step && <div>{visible(wordFor(step.name))}: {exact(step.endMs - step.startMs)}</div>}
+      {fetching && <div>fetch: {exact(fetching.endMs - fetching.startMs)}</div>}
+      {bytes > 0 && <div>{size(bytes)} transferred in this period</div>}
       {[...marks].map((text) => <div>{text}</div>)}
     </div>
   );

@@ -1,6 +1,7 @@
 import type { VNode } from "preact";
-import { useMemo, useState } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { Act } from "../act";
+import { usePageTokens } from "../address";
 import { useCall } from "../client";
 import type { NodeUpdate } from "../contracts";
 import { moment, size, timeLeft, unknown, visible } from "../format";
@@ -36,7 +37,7 @@ function Devices({ live, of: n }: NodeProps): VNode {
 }
 
 function RecentJobs({ live, of: { name } }: NodeProps): VNode {
-  const [pages, setPages] = useState<string[]>([]);
+  const [pages, setPages] = usePageTokens();
   const { answer, problem } = useCall("Job/List", { worker: name, limit, page: pages.at(-1) }, slowJobStamp(live));
   // A leader of an older version ignores the worker in the request.
   const table = useMemo(() => (

@@ -1,6 +1,6 @@
 import { className, duration, percent, timeLeft, unknown, visible } from "../format";
 import { NodeLinks } from "../jobtable";
-import { type Live, may, whyUnknown } from "../live";
+import { type Live, may, quorumText, whyUnknown } from "../live";
 import { Card, Facts, JobLink, Mark } from "../parts";
 import { Table } from "../table";
 import { Findings } from "./findings";
@@ -19,6 +19,7 @@ export function Now({ live }: { live: Live }) {
     <>
       {nodes.length - missing.length} of {nodes.length}
       {missing.length > 0 && <div class="aside">Missing: <NodeLinks names={missing.join(" ")} most={missingShown} /></div>}
+      <div class="aside">{quorumText(live)}</div>
     </>
   );
   const running = queue ? nodes.flatMap((n) => n.devices).filter((d) => d.state === "running") : [];

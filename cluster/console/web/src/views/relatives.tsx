@@ -2,6 +2,7 @@ import { useCall } from "../client";
 import type { Job } from "../contracts";
 import { lasted, stateName } from "../format";
 import { type Live, may, stateStamp } from "../live";
+import { isMissing } from "../lookup";
 import { Card, circuitOf, JobLink, Mark, pageRows } from "../parts";
 import { Table } from "../table";
 import { AggregationTable } from "./aggregations";
@@ -14,7 +15,7 @@ export function Children({ live, ids }: { live: Live; ids: string[] }) {
       <Table heads={["Job", "State", "Circuit", "Device", "Duration"]} none=""
         rows={ids.map((id, i) => {
           const { answer, problem } = answers[i]!, job = answer?.job;
-          if (!job) return [<JobLink id={id} />, problem?.code.startsWith("C401") ? <Mark is="expired" /> : problem?.message, "", "", ""];
+          if (!job) return [<JobLink id={id} />, isMissing(problem) ? <Mark is="expired" /> : problem?.message, "", "", ""];
           return [<JobLink id={id} />, <Mark is={stateName(job.state)} />, circuitOf(job), job.device, lasted(job, live.status.nowMs)];
         })} />
     </Card>

@@ -1,5 +1,6 @@
 import { useMemo, useState } from "preact/hooks";
 import { Act } from "../act";
+import { useIndex, useText } from "../address";
 import { useCall } from "../client";
 import type { Problem, Tenant as TenantState, User } from "../contracts";
 import { moment, person, size, visible } from "../format";
@@ -32,7 +33,7 @@ const figuresOf = (t: TenantState) => [
 ];
 
 function Users({ title, users }: { title: string; users: User[] }) {
-  const [first, setFirst] = useState(0);
+  const [first, setFirst] = useIndex("user-row");
   return (
     <Card title={title} wide>
       <Table heads={["User", "Role", "Joined"]} none="There are no users."
@@ -82,8 +83,8 @@ export function Tenant({ live, id }: { live: Live; id: string }) {
 }
 
 function AllTenants({ live }: { live: Live }) {
-  const [search, setSearch] = useState("");
-  const [first, setFirst] = useState(0);
+  const [search, setSearch] = useText("search", { resets: "row" });
+  const [first, setFirst] = useIndex("row");
   const { answer, problem } = useCall("Tenant/List", {}, jobStamp(live));
   const words = search.trim().toLowerCase();
   const found = useMemo(() => answer?.tenants.filter((t) => t.name.includes(words)), [answer, words]);
@@ -98,10 +99,7 @@ function AllTenants({ live }: { live: Live }) {
       <Card title="Tenants and their limits" wide>
         {(search || (answer?.tenants.length ?? 0) > pageRows) && (
           <search class="row">
-            <Field label="Name" value={search} set={(text) => {
-              setSearch(text);
-              setFirst(0);
-            }} />
+            <Field label="Name" value={search} set={setSearch} />
           </search>
         )}
         <Trouble problem={problem} />

@@ -1,5 +1,6 @@
-import { useMemo, useState } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import uPlot from "uplot";
+import { useIndex, useText } from "../address";
 import { useCall } from "../client";
 import { moment, visible } from "../format";
 import { Card, Field, Pages, pageRows, TenantLink, Trouble } from "../parts";
@@ -64,7 +65,7 @@ function Bars({ series, quantity: { unit, steps }, period, firstMs }: Report) {
 
 /** The figures of the plot, newest first, without the periods that have no usage. */
 function Figures({ series, quantity: { unit }, period, firstMs }: Report) {
-  const [first, setFirst] = useState(0);
+  const [first, setFirst] = useIndex("usage-row");
   const hourly = period === periods.hour, several = series.length > 1;
   const used = totals(series).flatMap((total, i) => (total ? [{ total, i }] : [])).toReversed();
   return (
@@ -85,9 +86,9 @@ export function Usage({ tenant, nowMs }: { tenant: string; nowMs: string }) {
 }
 
 function UsageAt({ tenant, nowMs }: { tenant: string; nowMs: number }) {
-  const [shown, setShown] = useState<keyof typeof quantities>("device time");
-  const [per, setPer] = useState<keyof typeof periods>("hour");
-  const quantity = quantities[shown], period = periods[per], firstMs = firstStart(period, nowMs);
+  const [shown, setShown] = useText("quantity", { initial: "device time", among: Object.keys(quantities), resets: "usage-row" });
+  const [per, setPer] = useText("period", { initial: "hour", among: Object.keys(periods), resets: "usage-row" });
+  const quantity = quantities[shown as keyof typeof quantities], period = periods[per as keyof typeof periods], firstMs = firstStart(period, nowMs);
   const { answer, problem } = useCall("Tenant/Usage", { tenant, period: per, sinceMs: String(firstMs) }, nowMs);
   const span = `the last ${period.count} ${per}s`;
   const content = useMemo(() => {
@@ -105,7 +106,7 @@ function UsageAt({ tenant, nowMs }: { tenant: string; nowMs: number }) {
             ))}
           </figcaption>
         </figure>
-        <Figures key={per + shown} {...report} />
+        <Figures {...report} />
         <p class="quiet">{quantity.note} Times are in UTC, and the current {per} is incomplete. <code>rpp-node cluster tenants usage</code> gives exact figures and longer periods.</p>
       </>
     );
@@ -114,8 +115,8 @@ function UsageAt({ tenant, nowMs }: { tenant: string; nowMs: number }) {
   return (
     <Card title="Usage" wide>
       <div class="row filters">
-        <Field label="Quantity" value={shown} set={(value) => setShown(value as typeof shown)} options={Object.keys(quantities)} />
-        <Field label="Period" value={per} set={(value) => setPer(value as typeof per)} options={Object.keys(periods)} />
+        <Field label="Quantity" value={shown} set={setShown} options={Object.keys(quantities)} />
+        <Field label="Period" value={per} set={setPer} options={Object.keys(periods)} />
       </div>
       <Trouble problem={unfinalised ? { ...problem, message: "The cluster records no usage until its upgrade is finalised." } : problem} />
       {content}

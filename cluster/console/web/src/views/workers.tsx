@@ -1,10 +1,11 @@
 import type { VNode } from "preact";
-import { useMemo, useState } from "preact/hooks";
+import { useMemo } from "preact/hooks";
+import { useIndex, useText } from "../address";
 import type { NodeUpdate } from "../contracts";
 import { byName, size, unknown, visible } from "../format";
 import { type Live, whyUnknown } from "../live";
 import { Card, Field, firstWithin, JobLink, Mark, NodeLink, Pages } from "../parts";
-import { type Order, SortField, type Sorting, Table } from "../table";
+import { type Order, SortField, Table, useSorting } from "../table";
 import { outdated, stateOf } from "./nodes";
 
 /** A voter with devices proves like a worker. */
@@ -48,15 +49,11 @@ const Busy = ({ percent }: { percent: number }): VNode => <div class="cell gauge
 const Figure = ({ text }: { text: string | number }): VNode => <div class="cell">{text}</div>;
 
 export function Workers({ live, rows }: { live: Live; rows: number }): VNode {
-  const [search, setSearch] = useState("");
-  const [state, setState] = useState("");
-  const [order, setOrder] = useState<Order>({ column: "Worker", descending: false });
-  const [wanted, setFirst] = useState(0);
-  const fromStart = <T,>(set: (value: T) => void) => (value: T): void => {
-    set(value);
-    setFirst(0);
-  };
-  const sorting = useMemo((): Sorting => ({ order, columns, set: fromStart(setOrder) }), [order]);
+  const resets = "worker-row";
+  const [search, setSearch] = useText("worker", { resets });
+  const [state, setState] = useText("worker-state", { resets });
+  const [wanted, setFirst] = useIndex(resets);
+  const sorting = useSorting("worker-sort", columns, { column: "Worker", descending: false }, resets), { order } = sorting;
   const all = (live.stale ? live.nodes.map(outdated) : live.nodes).filter(isProver), text = search.trim().toLowerCase();
   const found = (n: NodeUpdate): boolean => `${n.name} ${n.pool} ${n.version} ${devicesOf(n)} ${n.gpus.join(" ")}`.toLowerCase().includes(text);
   const hasState = (n: NodeUpdate): boolean => stateOf(n) === state || n.devices.some((d) => d.state === state);
@@ -69,8 +66,8 @@ export function Workers({ live, rows }: { live: Live; rows: number }): VNode {
   const options = [...states].sort();
   const filters = useMemo(() => (
     <search class="row filters">
-      <Field label="Name, pool or kind" value={search} set={fromStart(setSearch)} />
-      <Field label="State or activity" options={options} empty="any" value={state} set={fromStart(setState)} />
+      <Field label="Name, pool or kind" value={search} set={setSearch} />
+      <Field label="State or activity" options={options} empty="any" value={state} set={setState} />
       <SortField {...sorting} />
     </search>
   ), [search, state, sorting, options.join()]);
