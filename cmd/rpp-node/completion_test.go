@@ -31,6 +31,8 @@ func TestCandidates(t *testing.T) {
 		"prove --profile=production-":           "--profile=production-fast",
 		"prove --profile = production-":         "production-fast", // as bash breaks it
 		"prove --family prun":                   "pruning",
+		"jobs --state q":                        "quarantined queued",
+		"jobs --wat":                            "--watch",
 		"prove --wit":                           "--witness",
 		"prove -o ":                             help.CompleteFiles,
 		"start --data ":                         help.CompleteDirs,

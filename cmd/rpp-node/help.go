@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/alecthomas/kong"
 
@@ -24,10 +25,13 @@ var commandGroups = kong.Groups{
 	"about":       "Help and version:",
 }
 
-// printHelp prints the short help for the program, and the whole help for a command.
+// printHelp prints the overview for the program. For a command, -h prints the short help, and --help the whole help.
 func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 	if ctx.Selected() == nil {
 		return help.PrintOverview(ctx.Stdout, ctx.Model.Node)
+	}
+	if slices.Contains(ctx.Args, "-h") && !slices.Contains(ctx.Args, "--help") {
+		return help.PrintShort(ctx.Stdout, ctx.Selected())
 	}
 	return help.PrintCommand(options, ctx)
 }

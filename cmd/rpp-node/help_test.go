@@ -13,6 +13,7 @@ import (
 
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
+	"rpp-node/cmd/rpp-node/internal/help"
 	"rpp-node/cmd/rpp-node/internal/remote"
 	"rpp-node/prover/testenv"
 )
@@ -55,10 +56,14 @@ func TestMisplacedCommandsAreSuggested(t *testing.T) {
 		"tokens delete X":        "try 'rpp-node tokens revoke'\n",
 		"cluster token remove X": "try 'rpp-node cluster token revoke'\n",
 		"workr":                  `did you mean "worker"`,
-		"jobs 9f2c41d7":          "'rpp-node jobs --help' lists the subcommands",
+		"jobs frobnicate 1":      "'rpp-node jobs --help' lists the commands",
+		"jobs stop 1":            "try 'rpp-node jobs cancel'",
+		"membrs":                 "try 'rpp-node cluster members'",
+		"man jobs lsit":          `did you mean "list"`,
+		"help jbos":              `did you mean "jobs"`,
 		"version status":         "unexpected argument status\n",
 	}
-	for word, command := range synonyms {
+	for word, command := range help.Synonyms {
 		want[word] = "try 'rpp-node " + command + "'"
 		var out bytes.Buffer
 		if code := run(append(strings.Fields(command), "--help"), &cli.Env{Out: &out, Err: &out}); code != exit.OK {

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/alecthomas/kong"
@@ -32,5 +34,30 @@ func TestHintsNameTheShortCommands(t *testing.T) {
 	}
 	for _, n := range parser.Model.Children {
 		visit(n, n.Name)
+	}
+}
+
+func TestGuidesUseOnlyTheShortCommands(t *testing.T) {
+	pages := []string{"../README.md", "runbook.md"}
+	for _, folder := range []string{"use", "operate", "reference", "chain"} {
+		files, err := filepath.Glob(manualPath(folder + "/*.md"))
+		if err != nil || len(files) == 0 {
+			t.Fatalf("docs/%s has no pages: %v", folder, err)
+		}
+		for _, file := range files {
+			pages = append(pages, folder+"/"+filepath.Base(file))
+		}
+	}
+	var longForms []string
+	for _, c := range allCommands(t) {
+		if !cli.IsLongForm(c) && len(c.Children) == 0 {
+			longForms = append(longForms, cli.LongForm(c))
+		}
+	}
+	long := regexp.MustCompile("(`|rpp-node )(" + strings.Join(longForms, "|") + `)\b`)
+	for _, page := range pages {
+		for _, found := range long.FindAllStringSubmatch(readManualPage(t, page), -1) {
+			t.Errorf("%s: use the short form of '%s'", page, found[2])
+		}
 	}
 }

@@ -103,6 +103,7 @@ type commands struct {
 
 // circuitsCmd has all commands about circuits: those that work on files, and those that call a cluster.
 type circuitsCmd struct {
+	List validator.AllCircuitsCmd `cmd:"" help:"List your circuits in the cluster, and the built-in circuits."`
 	offline.CircuitsCmd
 	validator.RegistrationCmds
 	admin.CircuitSettingsCmds
@@ -186,6 +187,9 @@ func run(args []string, e *cli.Env) int {
 	if code >= 0 { // help was asked for and has been printed
 		return code
 	}
+	if longer := expandJobShorthand(err); longer != nil {
+		return run(longer, e)
+	}
 	if err == nil {
 		err = cli.ExpandArgument(ctx)
 	}
@@ -201,7 +205,7 @@ func run(args []string, e *cli.Env) int {
 			err = fmt.Errorf("environment variable %s: %w", cli.LogLevelVariable, err)
 		}
 		if !helpForGroup(e, err) {
-			e.Fail("E200-usage", suggestCommand(explainArguments(err)))
+			e.Fail("E200-usage", suggest(explainArguments(err)))
 		}
 		return exit.Usage
 	}

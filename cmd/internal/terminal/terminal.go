@@ -24,13 +24,24 @@ func Width(w io.Writer) int {
 	if n, err := strconv.Atoi(os.Getenv("COLUMNS")); err == nil && n > 0 {
 		return n
 	}
+	return int(size(w).Col)
+}
+
+// Height is how many rows w shows. It is 0 for a file or a pipe.
+func Height(w io.Writer) int { return int(size(w).Row) }
+
+// size is zero unless w is a terminal.
+func size(w io.Writer) unix.Winsize {
 	f, ok := w.(*os.File)
 	if !ok {
-		return 0
+		return unix.Winsize{}
 	}
 	size, err := unix.IoctlGetWinsize(int(f.Fd()), unix.TIOCGWINSZ)
 	if err != nil {
-		return 0
+		return unix.Winsize{}
 	}
-	return int(size.Col)
+	return *size
 }
+
+// EraseScreen empties a terminal, and moves its cursor to the top.
+func EraseScreen(w io.Writer) { _, _ = io.WriteString(w, "\x1b[H\x1b[J") }

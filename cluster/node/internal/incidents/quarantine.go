@@ -137,7 +137,7 @@ func (svc *Service) unmatched(ctx context.Context, c fsm.Command) (warning strin
 		switch c := c.(type) {
 		case *fsm.QuarantineWitness:
 			if !s.HasWitness(c.Witness) {
-				warning = "no job has this witness or this ID; 'rpp-node jobs show' shows the digest of a job's witness"
+				warning = "no job has this witness or this ID; 'rpp-node jobs show --verbose' shows the digest of a job's witness"
 			}
 		case *fsm.QuarantineSpec:
 			if j, ok := s.Job(fsm.JobID(c.Spec)); !ok || !j.Known(c.Tenant) {

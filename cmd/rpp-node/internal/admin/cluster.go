@@ -255,7 +255,7 @@ func (c *quarantineLiftCmd) Run(e *cli.Env) error {
 
 // complete returns the whole subject. An entry can outlast the job of its witness or spec.
 func (c *quarantineLiftCmd) complete(ctx context.Context, from *caller.Caller) (string, error) {
-	if !cli.BeginsID(c.Subject) || len(c.Subject) == cli.IDDigits {
+	if c.Kind != "witness" && c.Kind != "spec" {
 		return c.Subject, nil
 	}
 	resp, err := from.Cluster.ListQuarantine(ctx, connect.NewRequest(&rppv1.ListQuarantineRequest{}))
@@ -268,5 +268,5 @@ func (c *quarantineLiftCmd) complete(ctx context.Context, from *caller.Caller) (
 			listed = append(listed, digest)
 		}
 	}
-	return completeSubject(ctx, from, c.Kind, c.Subject, listed)
+	return completeSubject(ctx, from, c.Kind, c.Tenant, c.Subject, listed)
 }

@@ -20,7 +20,7 @@ import (
 type quarantineAddCmd struct {
 	remote.Flags
 	Kind    string `arg:"" help:"Kind of the subject to quarantine: witness, spec, device or node." enum:"witness,spec,device,node"`
-	Subject string `arg:"" help:"The subject to quarantine: the digest of a witness, the ID of a job, the name of a device (such as worker-1/0), or the name or ID of a worker. The first 8 digits of an ID or a digest are enough." type:"id"`
+	Subject string `arg:"" help:"The subject to quarantine: the digest of a witness, the ID or key of a job, the name of a device (such as worker-1/0), or the name or ID of a worker. The first 8 digits of an ID or a digest are enough." type:"id"`
 	Tenant  string `help:"Tenant (account) for which to quarantine the spec. Use it only with the kind spec."`
 	Reason  string `required:"" help:"Reason for the quarantine. Other operators see it in 'cluster quarantine list'." placeholder:"TEXT"`
 }
@@ -29,7 +29,7 @@ func (c *quarantineAddCmd) Help() string {
 	return "A quarantined device or worker gets no work. The quarantine of a GPU device covers all slots of the GPU, and " +
 		"follows its UUID. A quarantined spec (the description of one job) is refused " +
 		"for one tenant. A quarantined witness is refused for every tenant: its jobs end, and new jobs are " +
-		"refused. Identify a witness by its digest, which 'jobs show' shows, or by the ID of a job that" +
+		"refused. Identify a witness by its digest, which 'jobs show --verbose' shows, or by the ID of a job that" +
 		" uses it.\n\nA quarantine lasts until you lift it, even after restarts and leader changes. To shut out a tenant, use 'tenants suspend'.\n\nExamples:\n" +
 		"  rpp-node cluster quarantine add witness 5f3a... --reason \"forged ballots\" --data a\n  rpp-node " +
 		"cluster quarantine add node worker-1 --reason \"wrong proofs\" --data a"
@@ -37,7 +37,7 @@ func (c *quarantineAddCmd) Help() string {
 
 func (c *quarantineAddCmd) Run(e *cli.Env) error {
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		subject, err := completeSubject(ctx, to, c.Kind, c.Subject, nil)
+		subject, err := completeSubject(ctx, to, c.Kind, c.Tenant, c.Subject, nil)
 		if err != nil {
 			return err
 		}
@@ -60,12 +60,25 @@ func (c *quarantineAddCmd) Run(e *cli.Env) error {
 	})
 }
 
-// completeSubject returns the whole digest for the first digits of a witness or a spec, and any other subject as it is.
-// The digits may also begin one of the listed digests.
-func completeSubject(ctx context.Context, from *caller.Caller, kind, subject string, listed [][]byte) (string, error) {
-	if kind != "witness" && kind != "spec" || !cli.BeginsID(subject) || len(subject) == cli.IDDigits {
+// completeSubject returns the whole digest for the first digits of a witness or a spec, the ID for a job's key, and any
+// other subject as it is. The digits may also begin one of the listed digests.
+func completeSubject(ctx context.Context, from *caller.Caller, kind, tenant, subject string, listed [][]byte) (string, error) {
+	isWholeDigest := cli.BeginsID(subject) && len(subject) == cli.IDDigits
+	if kind != "witness" && kind != "spec" || isWholeDigest {
 		return subject, nil
 	}
+	if cli.IsShortID(subject) {
+		whole, err := completeDigest(ctx, from, kind, subject, listed)
+		if !fault.Is(err, fault.CodeNoJob) {
+			return whole, err
+		}
+	}
+	id, err := remote.JobWithKey(ctx, from, tenant, subject)
+	return hex.EncodeToString(id), err
+}
+
+// completeDigest searches the listed digests, the IDs of all jobs and, for the kind witness, their witnesses.
+func completeDigest(ctx context.Context, from *caller.Caller, kind, digits string, listed [][]byte) (string, error) {
 	jobs, err := remote.ListJobs(ctx, from, &rppv1.ListRequest{}, math.MaxInt)
 	if err != nil {
 		return "", err
@@ -77,6 +90,6 @@ func completeSubject(ctx context.Context, from *caller.Caller, kind, subject str
 			what, listed = "job or witness", append(listed, j.Spec.GetWitnessDigest())
 		}
 	}
-	whole, err := cli.CompleteID(what, subject, listed, fault.CodeNoJob)
+	whole, err := cli.CompleteID(what, digits, listed, fault.CodeNoJob)
 	return hex.EncodeToString(whole), err
 }

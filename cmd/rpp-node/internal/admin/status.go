@@ -37,13 +37,14 @@ func (c *clusterStatusCmd) Help() string {
 		"job. It is degraded if it refuses some valid jobs, or if a part of it does not work. Each problem is " +
 		"shown with the time when it began and how to fix it.\n\nWith --wait-healthy, the command waits until " +
 		"there is a leader, every running node is healthy and has its keys, and the workers accept work. A voter that " +
-		"has shut down degrades the cluster after 20 seconds.\n\nExamples:\n  rpp-node cluster status --data a\n  rpp-node cluster status --wait-healthy " +
+		"has shut down degrades the cluster after 20 seconds.\n\n'rpp-node status JOB' shows a job, as 'rpp-node jobs show' does.\n\n" +
+		"Examples:\n  rpp-node cluster status --data a\n  rpp-node cluster status --wait-healthy " +
 		"5m --data a\n  rpp-node cluster status --as me --api b.example.net:7400 --json"
 }
 
 func (c *clusterStatusCmd) Run(e *cli.Env, line *kong.Context) error {
-	// The runbook's command keeps its tables, which operators' scripts read.
-	c.Verbose = c.Verbose || cli.HasFlag(line, "decisions") || line.Command() == cli.LongForm(line.Selected())
+	// The long form keeps its tables, which operators' scripts read.
+	c.Verbose = c.Verbose || cli.HasFlag(line, "decisions") || cli.IsLongForm(line.Selected())
 	c.ReadOnly()
 	if c.WaitHealthy > 0 {
 		return c.CallUnbounded(func(ctx context.Context, to *caller.Caller) error { return c.awaitHealth(ctx, e, to) })

@@ -20,13 +20,14 @@ import (
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
+	"rpp-node/prover/plaintext"
 )
 
 // ExtractCmd is 'rpp-node cluster extract-backup', which lists and extracts the proofs of a backup without a cluster.
 type ExtractCmd struct {
 	File   string   `arg:"" help:"Backup file, written by 'cluster backup', or - for standard input." type:"path"`
 	Out    string   `short:"o" help:"Directory to write the proofs to, as JOB.proof. Without this flag, the command only lists them." placeholder:"DIR" type:"path"`
-	Job    []string `help:"Select the proof of this job: all 64 hexadecimal digits of its ID, or at least the first 8. You can repeat the flag." placeholder:"ID"`
+	Job    []string `help:"Select the proof of this job, by its ID or its key. The first 8 digits of an ID are enough. You can repeat the flag." placeholder:"ID"`
 	Key    string   `name:"idempotency-key" help:"Select the proofs that were submitted with this key." placeholder:"KEY"`
 	Tenant string   `help:"Select the proofs of this tenant." placeholder:"NAME"`
 	CheckFlags
@@ -64,9 +65,6 @@ func (c *ExtractCmd) Run(e *cli.Env) error {
 	if c.Out == "-" {
 		return exit.UsageError(errors.New("--out: name a directory, because each proof gets its own file"))
 	}
-	if err := cli.CleanIDs("--job", c.Job); err != nil {
-		return err
-	}
 	f, err := c.CheckFlags.Open(e, c.File)
 	if err != nil {
 		return err
@@ -101,16 +99,14 @@ func (c *ExtractCmd) Run(e *cli.Env) error {
 // selectProofs lists the released jobs that match every flag. It fails if a flag matches nothing.
 func (c *ExtractCmd) selectProofs(report *backup.Report) ([]listedProof, error) {
 	var jobs []*fsm.Job
-	var ids [][]byte
 	for j := range report.State.AllJobs() {
 		if j.State == fsm.Released && c.matches(j) {
 			jobs = append(jobs, j)
-			ids = append(ids, j.ID[:])
 		}
 	}
 	named := map[fsm.JobID]bool{}
-	for _, digits := range c.Job {
-		id, err := cli.CompleteID("released job", digits, ids, fault.CodeNoJob)
+	for _, typed := range c.Job {
+		id, err := c.findJob(jobs, typed)
 		if fault.Is(err, fault.CodeNoJob) {
 			return nil, withRemedy(err, listRemedy)
 		} else if err != nil {
@@ -131,6 +127,31 @@ func (c *ExtractCmd) selectProofs(report *backup.Report) ([]listedProof, error) 
 		}
 	}
 	return proofs, nil
+}
+
+// findJob returns the ID of the only job that a value of --job names, by its ID or else by its key.
+func (c *ExtractCmd) findJob(jobs []*fsm.Job, typed string) ([]byte, error) {
+	hasKey := func(s fsm.Subscription) bool { return s.Key == typed && (c.Tenant == "" || s.Tenant == c.Tenant) }
+	var all, withKey [][]byte
+	for _, j := range jobs {
+		all = append(all, j.ID[:])
+		if slices.ContainsFunc(j.Subscriptions, hasKey) {
+			withKey = append(withKey, j.ID[:])
+		}
+	}
+	if digits := cli.CleanID(typed); cli.BeginsID(digits) {
+		id, err := cli.CompleteID("released job", digits, all, fault.CodeNoJob)
+		if !fault.Is(err, fault.CodeNoJob) || len(withKey) == 0 {
+			return id, err
+		}
+	}
+	switch len(withKey) {
+	case 0:
+		return nil, fault.New(fault.CodeNoJob, "no released job has the ID or the key %s", plaintext.Quote(typed))
+	case 1:
+		return withKey[0], nil
+	}
+	return nil, exit.UsageError(fmt.Errorf("--job: several jobs have the key %s; pass an ID, or --tenant", plaintext.Quote(typed)))
 }
 
 const listRemedy = "run the command without --job, --tenant and --idempotency-key to list the backup's proofs, or try another backup"

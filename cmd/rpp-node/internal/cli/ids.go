@@ -30,6 +30,12 @@ func BeginsID(digits string) bool {
 	return len(digits) >= IDDigitsLeast && len(digits) <= IDDigits && strings.Trim(digits, "0123456789abcdef") == ""
 }
 
+// IsShortID reports whether a typed text can be the first digits of an ID, but is not a whole ID.
+func IsShortID(typed string) bool {
+	digits := CleanID(typed)
+	return BeginsID(digits) && len(digits) < IDDigits
+}
+
 // decodeIDs is the parser of the tag type:"id", for a string or a list of strings.
 func decodeIDs(ctx *kong.DecodeContext, to reflect.Value) error {
 	for {

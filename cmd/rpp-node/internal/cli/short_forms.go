@@ -21,6 +21,11 @@ func LongForm(n *kong.Node) string {
 	return strings.TrimSpace(LongForm(n.Parent) + " " + n.Name)
 }
 
+// IsLongForm reports whether a command is not the short form of another command.
+func IsLongForm(n *kong.Node) bool {
+	return n.Parent == nil || n.Tag.Get(longFormTag) == "" && IsLongForm(n.Parent)
+}
+
 // ShortExamples is the parser option that makes the help of each short command show that command in its examples.
 func ShortExamples() kong.Option {
 	return kong.PostBuild(func(k *kong.Kong) error {

@@ -1,6 +1,7 @@
 package help
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -180,9 +181,12 @@ func childNamed(at *kong.Node, word string) *kong.Node {
 	return at
 }
 
+// withDefault returns the command whose flags may follow a command, which for a group is its default command.
+func withDefault(at *kong.Node) *kong.Node { return cmp.Or(at.DefaultCmd, at) }
+
 // flagNamed finds a flag without a value in its word, nil for any other word.
 func flagNamed(at *kong.Node, word string) *kong.Flag {
-	for _, group := range at.AllFlags(true) {
+	for _, group := range withDefault(at).AllFlags(true) {
 		for _, f := range group {
 			if word == "--"+f.Name || f.Short != 0 && word == "-"+string(f.Short) {
 				return f
@@ -193,7 +197,7 @@ func flagNamed(at *kong.Node, word string) *kong.Flag {
 }
 
 func flagsOf(at *kong.Node, begun string) (found []string) {
-	for _, group := range at.AllFlags(true) {
+	for _, group := range withDefault(at).AllFlags(true) {
 		for _, f := range group {
 			if name := "--" + f.Name; strings.HasPrefix(name, begun) {
 				found = append(found, name+"\t"+f.Help)

@@ -2,6 +2,7 @@ package help
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -49,7 +50,8 @@ func (c *ManCmd) Run(e *cli.Env, app *kong.Kong) error {
 	for _, word := range c.Command {
 		child := childNamed(at, word)
 		if child == at {
-			return exit.UsageError(fmt.Errorf("there is no command %q; 'rpp-node help' lists the commands", strings.Join(c.Command, " ")))
+			advice := cmp.Or(SuggestCommand(app.Model.Node, at, word), "; 'rpp-node help' lists the commands")
+			return exit.UsageError(fmt.Errorf("there is no command %q%s", strings.Join(c.Command, " "), advice))
 		}
 		at = child
 	}

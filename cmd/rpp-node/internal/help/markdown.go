@@ -18,7 +18,8 @@ const referenceIntroduction = `# Command reference
 
 <!-- Generated from the program's help by 'make generate'. Do not edit. -->
 
-Each command prints its section with the flag --help. A command without a usage line needs no argument or flag.
+Each command prints its section with the flag --help, and a summary with -h. A command without a usage line needs no argument or flag.
+Every command accepts "ls" for "list", "view" for "show", and "rm" for "delete" or "remove".
 [Errors](errors.md) explains the exit codes and the error codes.
 An output file must differ from the other outputs and from the inputs. An unsealed aggregate may replace the aggregate that it extends.
 `

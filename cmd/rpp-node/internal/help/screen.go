@@ -22,7 +22,7 @@ Examples:
 `
 
 const overviewEnd = `
-Run 'rpp-node <command> --help' for the flags and examples of a command.
+Run 'rpp-node <command> -h' for a summary of a command, or --help for details.
 Run 'rpp-node help --all' for all commands, global flags and exit codes.
 `
 
@@ -75,15 +75,20 @@ func PrintCommand(options kong.HelpOptions, ctx *kong.Context) error {
 	return output.Line(ctx.Stdout, 0, "Global flags: %s (see 'help --all').", strings.Join(global, ", "))
 }
 
-// groupConnectionFlags gives the connection flags their own heading, if the command has them all. In other commands,
-// a flag such as --data is one of the command's own flags.
+// groupConnectionFlags gives the connection flags their own heading.
 func groupConnectionFlags(command *kong.Node) {
-	found := slices.DeleteFunc(slices.Clone(command.Flags), func(f *kong.Flag) bool { return !slices.Contains(connectionFlags, f.Name) })
-	if len(found) < len(connectionFlags) {
-		return
-	}
 	group := &kong.Group{Key: "connection", Title: "Flags that select the cluster:"}
-	for _, f := range found {
+	for _, f := range connectionFlagsOf(command) {
 		f.Group = group
 	}
+}
+
+// connectionFlagsOf returns the connection flags, if the command has them all. In other commands, a flag such as --data
+// is one of the command's own flags.
+func connectionFlagsOf(command *kong.Node) []*kong.Flag {
+	found := slices.DeleteFunc(slices.Clone(command.Flags), func(f *kong.Flag) bool { return !slices.Contains(connectionFlags, f.Name) })
+	if len(found) < len(connectionFlags) {
+		return nil
+	}
+	return found
 }

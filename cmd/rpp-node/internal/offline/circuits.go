@@ -2,6 +2,7 @@ package offline
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -22,14 +23,9 @@ import (
 
 // CircuitsCmd shows the circuits that the binary has, and those of users.
 type CircuitsCmd struct {
-	List    circuitsListCmd    `cmd:"" help:"List the built-in circuits: families, their variants and benchmarks."`
 	Export  circuitsExportCmd  `cmd:"" help:"Write a built-in circuit to a file in the rpp-circuit-1 format."`
 	Inspect circuitsInspectCmd `cmd:"" help:"Show the tables, lookups, security bits, expected time and memory of your own circuit."`
 	Sample  circuitsSampleCmd  `cmd:"" help:"Write the definition, statement and traces of a small sample circuit."`
-}
-
-type circuitsListCmd struct {
-	JSON bool `help:"Print the list as JSON."`
 }
 
 type circuitInfo struct {
@@ -52,11 +48,8 @@ func DescribeSystem(c *air.Circuit) (info circuitInfo) {
 	return info
 }
 
-func (c *circuitsListCmd) Help() string {
-	return "To list your own circuits on a cluster, use 'rpp-node circuits registered'.\n\nExample:\n  rpp-node circuits list --json"
-}
-
-func (c *circuitsListCmd) Run(e *cli.Env) error {
+// PrintBuiltInCircuits lists the variants of the families, and the benchmarks.
+func PrintBuiltInCircuits(w io.Writer, asJSON bool) error {
 	var list []circuitInfo
 	for _, f := range circuit.Families() {
 		for _, v := range f.Variants {
@@ -72,17 +65,17 @@ func (c *circuitsListCmd) Run(e *cli.Env) error {
 		info.Name, info.Kind = b.Name, "benchmark"
 		list = append(list, info)
 	}
-	if c.JSON {
-		return output.WriteJSON(e.Out, list)
+	if asJSON {
+		return output.WriteJSON(w, list)
 	}
 	for _, i := range list {
 		note := ""
 		if i.Default {
 			note = "  (default)"
 		}
-		fmt.Fprintf(e.Out, "%-20s %-10s %5d columns %6d constraints  %s%s\n", i.Name, i.Kind, i.Columns, i.Constraints, strings.Join(i.Tables, " "), note)
+		fmt.Fprintf(w, "%-20s %-10s %5d columns %6d constraints  %s%s\n", i.Name, i.Kind, i.Columns, i.Constraints, strings.Join(i.Tables, " "), note)
 	}
-	return output.Line(e.Err, 0, "note: these circuits are built in; 'rpp-node circuits registered' lists your own circuits on a cluster")
+	return nil
 }
 
 type circuitsExportCmd struct {

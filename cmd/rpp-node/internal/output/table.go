@@ -138,7 +138,7 @@ func line(b *strings.Builder, indent int, cells []string, widths []int) {
 func (t *Table) hang(b *strings.Builder, cells []string, widths []int, before int) {
 	cells = slices.Clone(cells)
 	last := len(cells) - 1
-	for n, part := range wrap(cells[last], t.width-before) {
+	for n, part := range Wrap(cells[last], t.width-before) {
 		if n == 0 {
 			cells[last] = part
 			line(b, 0, cells, widths)
@@ -158,7 +158,7 @@ func (t *Table) bands(b *strings.Builder, rows [][]string, widths []int) {
 			}
 			switch known := slices.ContainsFunc(r[from:to], func(cell string) bool { return cell != "-" }); {
 			case known && to == from+1:
-				for _, part := range wrap(r[from], t.width-indent) {
+				for _, part := range Wrap(r[from], t.width-indent) {
 					line(b, indent, []string{part}, nil)
 				}
 			case known:
@@ -174,7 +174,7 @@ func Line(w io.Writer, indent int, format string, args ...any) error {
 	text := strings.ReplaceAll(plaintext.Screen(fmt.Sprintf(format, args...), MaxMessageBytes), "\n", " ")
 	lines := []string{text}
 	if width := terminal.Width(w); width > 0 && indent+utf8.RuneCountInString(text) > width {
-		lines = wrap(text, width-indent-columnGap)
+		lines = Wrap(text, width-indent-columnGap)
 	}
 	var b strings.Builder
 	for i, text := range lines {
@@ -184,8 +184,8 @@ func Line(w io.Writer, indent int, format string, args ...any) error {
 	return err
 }
 
-// wrap breaks text between words. A word that is too long stays whole, to be copied.
-func wrap(text string, width int) []string {
+// Wrap breaks text between words. A word that is too long stays whole, to be copied.
+func Wrap(text string, width int) []string {
 	var lines []string
 	for _, word := range strings.Fields(text) {
 		n := len(lines) - 1

@@ -29,6 +29,9 @@ import (
 // LongTimeout is the least time for which a call that waits for other nodes may make no progress.
 const LongTimeout = 10 * time.Minute
 
+// ShortTimeout replaces the default of --timeout for a call that a command can do without.
+const ShortTimeout = 2 * time.Second
+
 // Flags select the identity with which a command calls a cluster, and the addresses that it calls.
 type Flags struct {
 	As   string   `help:"Directory with your identity, created by 'rpp-node join'. Default: the identity in --data, or the identity that 'rpp-node identity' shows." env:"RPP_IDENTITY" placeholder:"DIR" type:"path"`

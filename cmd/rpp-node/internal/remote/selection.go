@@ -35,7 +35,7 @@ const devGrace = 500 * time.Millisecond
 var stateOfDev = remembered.StateOfDev
 
 // offlineGroups begin the commands that may have no use for a cluster, and so must not spend devGrace.
-var offlineGroups = []string{"audit ", "capacity plan", "capacity simulate", "keys list", "root ", "validator vrf "}
+var offlineGroups = []string{"audit ", "capacity plan", "capacity simulate", "circuits list", "keys list", "root ", "validator vrf "}
 
 // readingCommands are the last words of the commands that need not name the remembered cluster each time.
 var readingCommands = []string{"status", "members", "users", "list", "get", "show", "watch", "fetch", "usage"}
@@ -73,6 +73,9 @@ func Select(ctx *kong.Context) {
 	}
 	f.exchangeDirectories(command, onlyReads)
 }
+
+// HasCluster reports whether a flag or Select has chosen an identity.
+func (f *Flags) HasCluster() bool { return f.As != "" || f.Data != "" || f.selected.source != "" }
 
 // ExpectDev waits briefly for a development cluster to announce its start, if no other identity is available. In
 // 'rpp-node dev & rpp-node status', either process may run first.

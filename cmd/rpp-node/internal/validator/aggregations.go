@@ -185,7 +185,7 @@ func (c *aggregationsWatchCmd) Run(e *cli.Env) error {
 type aggregationsListCmd struct {
 	remote.Flags
 	Tenant string `help:"List only the aggregations of this tenant. Default: all aggregations that you are allowed to see."`
-	State  string `help:"List only aggregations in this state: running, released, failed or cancelled. Default: all states." enum:"running,released,failed,cancelled," default:""`
+	State  string `help:"List only aggregations in this state: running, released (or done), failed or cancelled. Default: all states." enum:"running,released,done,failed,cancelled," default:""`
 	Limit  int    `help:"Maximum number of aggregations to list, at most 1000. Default: 100." default:"100"`
 }
 

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"connectrpc.com/connect"
+	"github.com/alecthomas/kong"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
@@ -33,7 +34,7 @@ type circuitsCmd struct {
 	Remove   circuitsRemoveCmd   `cmd:"" help:"Remove the registration of a circuit."`
 }
 
-// RegistrationCmds are the commands of circuitsCmd as 'rpp-node circuits' has them, where list shows the built-in circuits.
+// RegistrationCmds are the commands of circuitsCmd as 'rpp-node circuits' has them, where list is AllCircuitsCmd.
 type RegistrationCmds struct {
 	Register   circuitsRegisterCmd `cmd:"" long:"validator circuits register" help:"Register your own circuit, so that the cluster can prove it."`
 	Registered circuitsListCmd     `cmd:"" long:"validator circuits list" help:"List the circuits that are registered in the cluster."`
@@ -109,16 +110,69 @@ func (c *circuitsListCmd) Run(e *cli.Env) error {
 		if c.JSON {
 			return output.WriteJSON(e.Out, output.ProtoJSON(resp.Msg))
 		}
-		t := output.NewTable(e.Out, "NAME", "CIRCUIT", "TENANT", "SIZE", "JOBS", "ENDED", "LAST USED")
-		for _, r := range resp.Msg.Circuits {
-			t.Row(r.Name, idCell(r.Fingerprint), r.Tenant,
-				output.Bytes(r.BodyBytes+r.ValuesBytes), r.LiveJobs, r.FinishedJobs, output.Timestamp(r.LastUsedMs))
-		}
-		if err := t.Flush(); err != nil {
+		if err := printCircuits(e.Out, resp.Msg.Circuits); err != nil {
 			return err
 		}
 		return output.Line(e.Out, 0, "%s", remote.DescribeCircuitSettings(resp.Msg.Settings))
 	})
+}
+
+func printCircuits(w io.Writer, circuits []*rppv1.Circuit) error {
+	t := output.NewTable(w, "NAME", "CIRCUIT", "TENANT", "SIZE", "JOBS", "ENDED", "LAST USED")
+	for _, r := range circuits {
+		t.Row(r.Name, idCell(r.Fingerprint), r.Tenant,
+			output.Bytes(r.BodyBytes+r.ValuesBytes), r.LiveJobs, r.FinishedJobs, output.Timestamp(r.LastUsedMs))
+	}
+	return t.Flush()
+}
+
+// AllCircuitsCmd is 'rpp-node circuits list', which also works without a cluster.
+type AllCircuitsCmd struct {
+	remote.Flags
+}
+
+func (c *AllCircuitsCmd) Help() string {
+	return "If a cluster is selected, the list begins with your circuits in that cluster. With --json, the command lists only the built-in " +
+		"circuits; use 'rpp-node circuits registered --json' for your own circuits.\n\nExamples:\n  rpp-node circuits list\n  rpp-node circuits list --json"
+}
+
+func (c *AllCircuitsCmd) Run(e *cli.Env, line *kong.Context) error {
+	if c.JSON {
+		return offline.PrintBuiltInCircuits(e.Out, true)
+	}
+	if !cli.HasFlag(line, "timeout") {
+		c.Timeout = remote.Stretched(remote.ShortTimeout)
+	}
+	note := "these circuits are built in; 'rpp-node circuits registered' lists your own circuits on a cluster"
+	if c.HasCluster() {
+		note = ""
+		err := c.Call(func(ctx context.Context, to *caller.Caller) error { return printOwnCircuits(ctx, e.Out, to) })
+		if err != nil && (cli.HasFlag(line, "as") || cli.HasFlag(line, "data") || cli.HasFlag(line, "api")) {
+			return err
+		} else if err != nil {
+			note = "only the built-in circuits are listed: " + exit.Explain(err)
+		}
+	}
+	if err := offline.PrintBuiltInCircuits(e.Out, false); err != nil || note == "" {
+		return err
+	}
+	return output.Line(e.Err, 0, "note: %s", note)
+}
+
+// printOwnCircuits prints the registered circuits, followed by the heading of the built-in circuits.
+func printOwnCircuits(ctx context.Context, w io.Writer, from *caller.Caller) error {
+	resp, err := from.Circuits.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{}))
+	if err != nil {
+		return err
+	}
+	if len(resp.Msg.Circuits) == 0 {
+		fmt.Fprintln(w, "Registered circuits: none")
+	} else {
+		fmt.Fprintln(w, "Registered circuits:")
+		err = printCircuits(w, resp.Msg.Circuits)
+	}
+	fmt.Fprintln(w, "\nBuilt-in circuits:")
+	return err
 }
 
 // circuitFlags name a registered circuit.
@@ -143,6 +197,16 @@ func (f *circuitFlags) find(ctx context.Context, from *caller.Caller) ([]*rppv1.
 		return nil, missing
 	}
 	return found, nil
+}
+
+// findFile is like find, for flags that name a definition file.
+func (f *circuitFlags) findFile(ctx context.Context, from *caller.Caller) ([]*rppv1.Circuit, error) {
+	_, circuit, err := offline.ReadCircuit(f.Circuit)
+	if err != nil {
+		return nil, err
+	}
+	byFingerprint := circuitFlags{Circuit: fmt.Sprintf("%x", circuit.Fingerprint()), Tenant: f.Tenant}
+	return byFingerprint.find(ctx, from)
 }
 
 // matches does the search of find. A whole fingerprint comes before a name, so that every circuit can be selected.

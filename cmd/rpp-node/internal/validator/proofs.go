@@ -3,11 +3,9 @@ package validator
 import (
 	"cmp"
 	"context"
-	"encoding/hex"
+	"errors"
 	"fmt"
-	"io"
 	"strings"
-	"time"
 
 	"connectrpc.com/connect"
 
@@ -44,28 +42,25 @@ type proofsCmd struct {
 
 // jobFlags name a job.
 type jobFlags struct {
-	Job    string `arg:"" optional:"" help:"Job ID: all 64 hexadecimal digits, or at least the first 8."`
-	Key    string `name:"idempotency-key" help:"Select the job by the idempotency key that it was submitted with, instead of by its ID." placeholder:"KEY"`
-	Tenant string `help:"With --idempotency-key, for operators and auditors: the tenant that submitted the job." placeholder:"TENANT"`
+	Job    string `arg:"" optional:"" help:"The job's ID, or its idempotency key. The first 8 digits of an ID are enough."`
+	Key    string `name:"idempotency-key" help:"Select the job by its idempotency key, even if the key looks like an ID." placeholder:"KEY"`
+	Tenant string `help:"For operators and auditors: the tenant that submitted the job." placeholder:"TENANT"`
 }
 
-// check refuses what names no job, before anybody is asked.
+// check refuses a command line that names no job or two jobs, before the cluster is called.
 func (j *jobFlags) check() error {
-	switch j.Job = cli.CleanID(j.Job); {
-	case (j.Job == "") == (j.Key == ""):
-		return exit.UsageError(fmt.Errorf("specify a job, by its ID or with --idempotency-key"))
-	case j.Job == "":
-		return nil
+	if (strings.TrimSpace(j.Job) == "") == (j.Key == "") {
+		return exit.UsageError(errors.New("specify one job, by its ID or its key"))
 	}
-	return cli.CleanIDs("job", []string{j.Job})
+	return nil
 }
 
-// id finds the identifier; it is nil if the job is named by its key.
+// id finds the job's ID. It is nil if --idempotency-key names the job.
 func (j *jobFlags) id(ctx context.Context, from *caller.Caller) ([]byte, error) {
-	if err := j.check(); err != nil || j.Job == "" {
+	if err := j.check(); err != nil || j.Key != "" {
 		return nil, err
 	}
-	ids, err := jobIDs(ctx, from, []string{j.Job})
+	ids, err := remote.JobIDs(ctx, from, j.Tenant, j.Job)
 	if err != nil {
 		return nil, err
 	}
@@ -99,8 +94,12 @@ func statePhrase(s rppv1.JobState) string {
 	return "is " + StateName(s)
 }
 
-// stateNamed is the inverse of StateName. An empty name gives the unspecified state.
+// stateSynonyms are the names that other job queues give to states.
+var stateSynonyms = map[string]string{"queued": "accepted", "done": "released"}
+
+// stateNamed is the inverse of StateName, and also knows stateSynonyms. An empty name gives the unspecified state.
 func stateNamed(name string) rppv1.JobState {
+	name = cmp.Or(stateSynonyms[name], name)
 	return rppv1.JobState(rppv1.JobState_value["JOB_STATE_"+strings.ToUpper(name)])
 }
 
@@ -124,136 +123,8 @@ func failure(code fault.Code, message, remedy string) error {
 	return f
 }
 
-// printJob prints all that is known of a job.
-func printJob(w io.Writer, j *rppv1.Job) error {
-	s := j.GetSpec()
-	fmt.Fprintf(w, "%x\n", j.Id)
-	t := output.NewTable(w)
-	t.Row("  state", StateName(j.State))
-	if j.Progress != nil {
-		t.Row("  progress", output.Progress(j.Progress))
-	}
-	switch {
-	case isNode(j):
-		t.Row("  of", fmt.Sprintf("%s/%s, %s tree, chain %d", s.Family, s.Variant, s.Hash, s.ChainId))
-		for _, child := range s.Children {
-			t.Row("  child", hex.EncodeToString(child))
-		}
-	case isRegistered(j):
-		t.Row("  of", fmt.Sprintf("circuit %s of tenant %s, %s, %s trees", circuitName(j), s.Tenant, s.Field, s.Hash))
-		t.Row("  circuit", fmt.Sprintf("%x", s.KeyFingerprint))
-		t.Row("  statement", fmt.Sprintf("%x", s.StatementDigest))
-		t.Row("  log heights", strings.Trim(fmt.Sprint(s.LogHeights), "[]"))
-		if s.Attached {
-			t.Row("  traces", "attached: the caller sends them to the worker")
-		}
-	default:
-		t.Row("  of", fmt.Sprintf("%s/%s %s, %s tree, chain %d, key %s", s.GetFamily(), s.GetVariant(), s.GetProfile(), s.GetHash(), s.GetChainId(), output.ShortHex(s.GetKeyFingerprint())))
-	}
-	if s.GetVersion() != 0 {
-		t.Row("  circuit", "version "+offline.DescribeVersion(s.Family, s.Variant, s.Version))
-	}
-	if s.GetWeakness() != "" {
-		t.Row("  warning", fmt.Sprintf("version %d is superseded: %s", s.Version, s.Weakness))
-	}
-	if bits := security(j); bits != "" {
-		t.Row("  security", bits)
-	}
-	if j.SecurityWarning != "" {
-		t.Row("  warning", j.SecurityWarning)
-	}
-	if !isNode(j) || s.Variant == spec.Import {
-		t.Row("  witness", fmt.Sprintf("%x", s.GetWitnessDigest()))
-	}
-	if keys := keysOf(j); keys != "" {
-		t.Row("  key", keys)
-	}
-	printTimes(t, j.AcceptedMs, j.FinishedMs)
-	if j.DeadlineMs != 0 {
-		t.Row("  deadline", output.Timestamp(j.DeadlineMs))
-	}
-	if j.Priority != 0 {
-		t.Row("  priority", j.Priority)
-	}
-	if j.MaxWorkers != 0 {
-		t.Row("  most workers", j.MaxWorkers)
-	}
-	t.Row("  attempts", j.Attempts)
-	if j.Revived > 0 {
-		t.Row("  resubmitted", output.Count(j.Revived, "time"))
-	}
-	if j.Device != "" {
-		t.Row("  device", j.Device)
-	}
-	if j.Workers == 1 {
-		t.Row("  split", "no")
-	} else if j.Workers > 1 {
-		t.Row("  split", fmt.Sprintf("over %d workers", j.Workers))
-	}
-	if j.Decision != "" {
-		t.Row("  decision", j.Decision)
-	}
-	if j.Code != "" {
-		t.Row("  code", j.Code)
-		t.Row("  reason", j.Reason)
-		t.Row("  remedy", jobspec.Remedy(j))
-	}
-	if len(j.ProofDigest) > 0 {
-		t.Row("  proof", fmt.Sprintf("%x, %d bytes, %s", j.ProofDigest, j.ProofBytes, output.Count(len(j.Receipts), "receipt")))
-	}
-	values := offline.StatementOf(s)
-	if err := t.Flush(); err != nil || len(values) == 0 {
-		return err
-	}
-	fmt.Fprintln(w, "public values")
-	return offline.PrintStatement(w, values)
-}
-
-// printTimes adds when a job or an aggregation was accepted, and when it finished.
-func printTimes(t *output.Table, acceptedMS, finishedMS int64) {
-	t.Row("  accepted", output.Timestamp(acceptedMS))
-	if finishedMS != 0 {
-		t.Row("  finished", fmt.Sprintf("%s (after %s)", output.Timestamp(finishedMS), time.Duration(finishedMS-acceptedMS)*time.Millisecond))
-	}
-}
-
 // isNode reports whether a job is a node of an aggregation, or an imported aggregate.
 func isNode(j *rppv1.Job) bool { return j.GetSpec().GetFamily() == spec.Aggregate }
-
-type proofsGetCmd struct {
-	remote.Flags
-	jobFlags
-	Timeline bool   `help:"Show which device ran each step of the job, and when. With this flag or --trace, --json prints both the job and the timeline."`
-	Trace    string `help:"Write the timeline to this file as a Chrome trace, which you can open in Perfetto or chrome://tracing." placeholder:"FILE" type:"output"`
-}
-
-func (c *proofsGetCmd) Help() string {
-	return "Examples:\n  rpp-node validator proofs get 9f2c... --as me\n  rpp-node validator proofs get --idempotency-key block-17 --as me --json\n" +
-		"  rpp-node validator proofs get 9f2c... --timeline --trace job.json --as me"
-}
-
-func (c *proofsGetCmd) Run(e *cli.Env) error {
-	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		job, err := c.get(ctx, to)
-		if err != nil {
-			return err
-		}
-		if c.Timeline || c.Trace != "" {
-			return c.withTimeline(ctx, e, to, job.Id)
-		}
-		if c.JSON {
-			return output.WriteJSON(e.Out, output.ProtoJSON(job))
-		}
-		if err := printJob(e.Out, job); err != nil || job.Workers < 2 {
-			return err
-		}
-		resp, err := to.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: job.Id, Timeline: true}))
-		if err != nil {
-			return err
-		}
-		return printShares(e.Out, resp.Msg.Timeline)
-	})
-}
 
 type proofsCancelCmd struct {
 	remote.Flags
@@ -262,7 +133,7 @@ type proofsCancelCmd struct {
 
 func (c *proofsCancelCmd) Help() string {
 	return "If other clients have requested the same proof, the job continues for them.\n\nExample:\n  rpp-node " +
-		"validator proofs cancel 9f2c... --as me"
+		"validator proofs cancel 9f2c41d7 --as me"
 }
 
 func (c *proofsCancelCmd) Run(e *cli.Env) error {
@@ -286,6 +157,36 @@ func (c *proofsCancelCmd) Run(e *cli.Env) error {
 	})
 }
 
+type proofsDeleteCmd struct {
+	remote.Flags
+	Jobs    []string `arg:"" optional:"" name:"job" help:"Up to 1,024 finished jobs, by their IDs or keys. The first 8 digits of an ID are enough."`
+	Fetched bool     `help:"Delete every job of your own circuits whose proof you have fetched."`
+	Tenant  string   `help:"For operators: the tenant whose jobs to delete." placeholder:"TENANT"`
+}
+
+func (c *proofsDeleteCmd) Help() string {
+	return "The jobs disappear at once, and the voters delete their proofs and witnesses within three minutes. Another tenant that has " +
+		"requested the same proof keeps it.\n\nExamples:\n  rpp-node validator proofs delete 9f2c41d7 --as me\n" +
+		"  rpp-node validator proofs delete --fetched --as me"
+}
+
+func (c *proofsDeleteCmd) Run(e *cli.Env) error {
+	if c.Fetched == (len(c.Jobs) > 0) {
+		return exit.UsageError(errors.New("specify either the jobs to delete, or --fetched"))
+	}
+	return c.Call(func(ctx context.Context, to *caller.Caller) error {
+		ids, err := remote.JobIDs(ctx, to, c.Tenant, c.Jobs...)
+		if err != nil {
+			return err
+		}
+		resp, err := to.Tenants.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Tenant: c.Tenant, Jobs: ids, Fetched: c.Fetched}))
+		if err != nil {
+			return err
+		}
+		return c.Show(e, resp.Msg, "deleted jobs: %d", resp.Msg.Deleted)
+	})
+}
+
 type proofsFetchCmd struct {
 	remote.Flags
 	jobFlags
@@ -295,8 +196,8 @@ type proofsFetchCmd struct {
 }
 
 func (c *proofsFetchCmd) Help() string {
-	return "The proof is verified before it is written. The proof of a node of an aggregation is an aggregate file.\n\nExamples:\n  rpp-node validator proofs fetch 9f2c... -o block.proof --as me\n" +
-		"  rpp-node validator proofs fetch 9f2c... --circuit mine.circuit --bare -o mine.proof --as me"
+	return "The proof is verified before it is written. The proof of a node of an aggregation is an aggregate file.\n\nExamples:\n  rpp-node validator proofs fetch 9f2c41d7 -o block.proof --as me\n" +
+		"  rpp-node validator proofs fetch 9f2c41d7 --circuit mine.circuit --bare -o mine.proof --as me"
 }
 
 func (c *proofsFetchCmd) Run(e *cli.Env) (err error) {

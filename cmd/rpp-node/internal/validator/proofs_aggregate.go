@@ -2,7 +2,6 @@ package validator
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -44,7 +43,7 @@ var errSealedHistory = exit.UsageError(errors.New("--seal: cannot be used with -
 
 type proofsAggregateCmd struct {
 	remote.Flags
-	Jobs    []string `arg:"" optional:"" name:"job" help:"IDs of the jobs, in order: all 64 hexadecimal digits, or at least the first 8. A job can be unfinished, or the root of an earlier aggregation."`
+	Jobs    []string `arg:"" optional:"" name:"job" help:"The jobs in order, by their IDs or keys. The first 8 digits of an ID are enough. A job can be unfinished, or the root of an earlier aggregation."`
 	Loose   []string `help:"A job whose proof does not have to begin where the previous proof of its family ends. If the job is not among the arguments, it follows them. The flag can be repeated." placeholder:"JOB"`
 	Onto    string   `help:"An earlier aggregate to extend, which becomes the first input: the ID of its root job, or an unsealed aggregate file, which the command imports." placeholder:"JOB|FILE" type:"path"`
 	History string   `help:"Append to the history with this name, which is created if it does not exist. Its head becomes the first input, and the result becomes its head." placeholder:"NAME"`
@@ -104,7 +103,7 @@ func (c *proofsAggregateCmd) Run(e *cli.Env, line *kong.Context) (err error) {
 // checkInputs checks the form of the inputs, and returns the content of --onto if that is a file. If it is a job, the
 // job becomes the first argument.
 func (c *proofsAggregateCmd) checkInputs() (imported []byte, err error) {
-	if _, missing := os.Stat(c.Onto); missing != nil && cli.CleanIDs("job", []string{c.Onto}) == nil {
+	if _, missing := os.Stat(c.Onto); missing != nil && cli.BeginsID(cli.CleanID(c.Onto)) {
 		c.Jobs = append([]string{c.Onto}, c.Jobs...)
 	} else if c.Onto != "" {
 		if imported, err = fileio.Read(c.Onto, aggregate.MaxBytes); err != nil {
@@ -113,16 +112,16 @@ func (c *proofsAggregateCmd) checkInputs() (imported []byte, err error) {
 	}
 	switch {
 	case len(c.Jobs)+len(c.Loose) == 0 && c.Onto == "":
-		return nil, exit.UsageError(errors.New("specify the jobs to aggregate, by their IDs"))
+		return nil, exit.UsageError(errors.New("specify the jobs to aggregate, by their IDs or keys"))
 	case len(c.Jobs) > api.AggregationInputsMax:
 		return nil, exit.UsageError(fmt.Errorf("got %d jobs, but the limit is %d; aggregate them in groups, and pass each result to the next command with --onto", len(c.Jobs), api.AggregationInputsMax))
 	}
-	return imported, cmp.Or(cli.CleanIDs("job", c.Jobs), cli.CleanIDs("job", c.Loose))
+	return imported, nil
 }
 
 // inputs completes the job IDs, and imports the file of --onto.
 func (c *proofsAggregateCmd) inputs(ctx context.Context, to *caller.Caller, imported []byte) ([]*rppv1.AggregationInput, error) {
-	ids, err := jobIDs(ctx, to, slices.Concat(c.Jobs, c.Loose))
+	ids, err := remote.JobIDs(ctx, to, c.Tenant, slices.Concat(c.Jobs, c.Loose)...)
 	if err != nil {
 		return nil, err
 	}

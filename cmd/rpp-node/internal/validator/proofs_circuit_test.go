@@ -12,7 +12,7 @@ func TestOnlyAProofHasSecurity(t *testing.T) {
 	for number := range rppv1.JobState_name {
 		j := &rppv1.Job{State: rppv1.JobState(number), ProvenBits: 106, ConjecturedBits: 123, Spec: &rppv1.Spec{Family: spec.Registered}}
 		var out strings.Builder
-		if err := printJob(&out, j); err != nil {
+		if err := printJob(&out, j, nil, true); err != nil {
 			t.Fatal(err)
 		}
 		want := j.State == rppv1.JobState_JOB_STATE_RELEASED

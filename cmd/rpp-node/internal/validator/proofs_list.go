@@ -1,6 +1,7 @@
 package validator
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/hex"
@@ -12,26 +13,30 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/caller"
+	"rpp-node/cluster/fault"
 	"rpp-node/cmd/rpp-node/internal/cli"
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/cmd/rpp-node/internal/remote"
+	"rpp-node/prover/circuit"
+	"rpp-node/prover/spec"
 )
 
 type proofsListCmd struct {
 	remote.Flags
-	Tenant string `help:"List only the jobs of this tenant. Default: all jobs that you are allowed to see."`
-	State  string `help:"List only jobs in this state: accepted, running, assembled, released, failed, cancelled or quarantined. Default: all states." enum:"accepted,running,assembled,released,failed,cancelled,quarantined," default:""`
-	Family string `help:"List only the jobs of this circuit family; the jobs of tenants' own circuits have the family registered, and the nodes of aggregations have the family aggregate. Default: all families."`
-	Limit  int    `help:"Maximum number of jobs to list. Default: 100." default:"100"`
-
-	Verbose bool `help:"Show whole job IDs, exact times, attempts, devices, proof sizes and security."`
+	Circuit string `help:"List only the jobs of this circuit. Give a name as the list shows it, a fingerprint, a definition file or a built-in family." placeholder:"NAME"`
+	State   string `help:"List only jobs in this state: accepted (or queued), running, assembled, released (or done), failed, cancelled or quarantined. Default: all states." enum:"accepted,queued,running,assembled,released,done,failed,cancelled,quarantined," default:""`
+	Watch   bool   `short:"w" help:"Keep the list up to date until you press Ctrl-C. Outside a terminal, print it again whenever a job's state changes. With --json, each list is one line."`
+	Limit   int    `help:"Maximum number of jobs to list. Default: 100." default:"100"`
+	Verbose bool   `help:"Show whole job IDs, exact times, attempts, devices, proof sizes and security."`
+	Tenant  string `help:"List only the jobs of this tenant. Default: all jobs that you are allowed to see."`
+	Family  string `help:"List only the jobs of this circuit family. The jobs of tenants' own circuits have the family registered, and the nodes of aggregations have the family aggregate. Default: all families."`
 }
 
 func (c *proofsListCmd) Help() string {
-	return "Other commands accept the shortened job IDs. CIRCUIT is the circuit's registered name, and ROWS is the height of its tallest table. " +
+	return "Other commands accept the shortened job IDs and the keys. CIRCUIT is the circuit's registered name, and ROWS is the height of its tallest table. " +
 		"KEY is the name that 'submit --idempotency-key' has given to one job. NOTE says why a job waits or has failed. With --verbose, BITS shows the proven " +
-		"and the conjectured bits of security.\n\nExample:\n  rpp-node validator proofs list --state running --as me"
+		"and the conjectured bits of security.\n\nExamples:\n  rpp-node validator proofs list --state running\n  rpp-node validator proofs list --circuit mine --watch"
 }
 
 func (c *proofsListCmd) Run(e *cli.Env) error {
@@ -39,25 +44,74 @@ func (c *proofsListCmd) Run(e *cli.Env) error {
 		return exit.UsageError(fmt.Errorf("--limit: %d, but it must be 1 or more", c.Limit))
 	}
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		jobs, err := remote.ListJobs(ctx, to, &rppv1.ListRequest{Tenant: c.Tenant, Family: c.Family, State: stateNamed(c.State)}, c.Limit)
+		if c.Watch {
+			return c.watchList(ctx, e.Out, to)
+		}
+		jobs, err := c.list(ctx, to)
 		if err != nil {
 			return err
 		}
 		if c.JSON {
-			out := []any{}
-			for _, j := range jobs {
-				out = append(out, output.ProtoJSON(j))
-			}
-			return output.WriteJSON(e.Out, out)
+			return output.WriteJSON(e.Out, jobsJSON(jobs))
 		}
-		if len(jobs) == 0 {
-			return output.Line(e.Out, 0, "no jobs found")
-		}
-		if c.Verbose {
-			return printJobDetails(e.Out, jobs)
-		}
-		return printJobs(e.Out, jobs, time.Now())
+		return c.print(e.Out, jobs)
 	})
+}
+
+// list returns the jobs that the flags select.
+func (c *proofsListCmd) list(ctx context.Context, from *caller.Caller) ([]*rppv1.Job, error) {
+	req := &rppv1.ListRequest{Tenant: c.Tenant, Family: c.Family, State: stateNamed(c.State)}
+	if c.Circuit == "" {
+		return remote.ListJobs(ctx, from, req, c.Limit)
+	}
+	keep, err := c.circuitFilter(ctx, from)
+	if err != nil {
+		return nil, err
+	}
+	return remote.FilterJobs(ctx, from, req, c.Limit, keep)
+}
+
+// circuitFilter returns the test of whether a job has the circuit of --circuit. A name selects every version of a
+// registered circuit.
+func (c *proofsListCmd) circuitFilter(ctx context.Context, from *caller.Caller) (func(*rppv1.Job) bool, error) {
+	named := circuitFlags{Circuit: c.Circuit, Tenant: c.Tenant}
+	found, err := named.find(ctx, from)
+	if fault.Is(err, fault.CodeNoCircuit) {
+		switch {
+		case isBuiltIn(c.Circuit):
+			return func(j *rppv1.Job) bool { return j.GetSpec().GetFamily() == c.Circuit || circuitName(j) == c.Circuit }, nil
+		case cli.NamesFile(c.Circuit):
+			found, err = named.findFile(ctx, from)
+		}
+	}
+	return func(j *rppv1.Job) bool {
+		return slices.ContainsFunc(found, func(r *rppv1.Circuit) bool { return bytes.Equal(r.Fingerprint, j.GetSpec().GetKeyFingerprint()) })
+	}, err
+}
+
+// isBuiltIn reports whether a name is a built-in family, or begins with a family and a slash.
+func isBuiltIn(name string) bool {
+	family, _, _ := strings.Cut(name, "/")
+	_, err := circuit.ByName(family)
+	return err == nil || family == spec.Aggregate
+}
+
+func jobsJSON(jobs []*rppv1.Job) []any {
+	out := []any{}
+	for _, j := range jobs {
+		out = append(out, output.ProtoJSON(j))
+	}
+	return out
+}
+
+func (c *proofsListCmd) print(w io.Writer, jobs []*rppv1.Job) error {
+	switch {
+	case len(jobs) == 0:
+		return output.Line(w, 0, "no jobs found")
+	case c.Verbose:
+		return printJobDetails(w, jobs)
+	}
+	return printJobs(w, jobs, time.Now())
 }
 
 // printJobs prints the list with names. It has the columns ROWS, KEY, PROGRESS and NOTE only if a job needs them.

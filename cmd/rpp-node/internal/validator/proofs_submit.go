@@ -283,7 +283,7 @@ func (c *proofsSubmitCmd) printReleased(w io.Writer, job *rppv1.Job, result stri
 	if _, err := fmt.Fprintf(w, "%s%s\n", plaintext.Screen(result, output.MaxMessageBytes), ownSecurity(job)); err != nil || !c.Verbose {
 		return err
 	}
-	return printJob(w, job)
+	return printJob(w, job, nil, true)
 }
 
 // outcomeUnknown reports whether the cluster may have accepted a submission that ended with this error. The client

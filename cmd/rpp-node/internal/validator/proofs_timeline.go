@@ -41,7 +41,7 @@ func (c *proofsGetCmd) withTimeline(ctx context.Context, e *cli.Env, from *calle
 	if c.JSON {
 		return output.WriteJSON(e.Out, output.ProtoJSON(m))
 	}
-	if err := cmp.Or(printJob(e.Out, m.Job), printShares(e.Out, m.Timeline)); err != nil || !c.Timeline || len(m.Timeline.GetSpans()) == 0 {
+	if err := printJob(e.Out, m.Job, m.Timeline, c.Verbose); err != nil || !c.Timeline || len(m.Timeline.GetSpans()) == 0 {
 		return err
 	}
 	fmt.Fprintln(e.Out)

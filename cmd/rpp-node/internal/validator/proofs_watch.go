@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"sync"
 	"time"
@@ -162,7 +163,7 @@ type proofsWatchCmd struct {
 func (c *proofsWatchCmd) Help() string {
 	return "The command exits when the job ends. The exit code is 0 if the proof is released; otherwise it depends on" +
 		" the job's error code. The progress of a running job goes to standard error. With --json, each change is printed as one line.\n\nExample:\n  rpp-node validator" +
-		" proofs watch 9f2c... --max-wait 10m --as me"
+		" proofs watch 9f2c41d7 --max-wait 10m --as me"
 }
 
 func (c *proofsWatchCmd) Run(e *cli.Env) error {
@@ -200,6 +201,51 @@ func (c *proofsWatchCmd) Run(e *cli.Env) error {
 		return JobError(ended)
 	})
 }
+
+// listInterval is the time between two updates of 'jobs --watch'.
+const listInterval = time.Second
+
+// watchList shows the list of jobs until the user interrupts the command, which is its normal end.
+func (c *proofsListCmd) watchList(ctx context.Context, w io.Writer, from *caller.Caller) error {
+	rows := terminal.Height(w)
+	redraws := rows > 0 && !c.JSON
+	if redraws {
+		const otherRows = 2 // the heading and the cursor
+		c.Limit = min(c.Limit, max(rows-otherRows, 1))
+	}
+	var shown []*rppv1.Job
+	for first := true; ; first = false {
+		jobs, err := c.list(ctx, from)
+		switch {
+		case ctx.Err() != nil:
+			return nil
+		case err != nil:
+			return err
+		case redraws:
+			terminal.EraseScreen(w)
+			err = c.print(w, jobs)
+		case !first && slices.EqualFunc(jobs, shown, sameState):
+		case c.JSON:
+			err = json.NewEncoder(w).Encode(jobsJSON(jobs))
+		default:
+			if !first {
+				fmt.Fprintln(w)
+			}
+			err = c.print(w, jobs)
+		}
+		if err != nil {
+			return err
+		}
+		shown = jobs
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(listInterval):
+		}
+	}
+}
+
+func sameState(a, b *rppv1.Job) bool { return slices.Equal(a.Id, b.Id) && a.State == b.State }
 
 // watchFlags limit how long a command watches.
 type watchFlags struct {

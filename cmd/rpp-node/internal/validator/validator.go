@@ -40,8 +40,8 @@ type JobsCmd struct {
 }
 
 func (c *JobsCmd) Help() string {
-	return "Without a subcommand, the command lists the jobs.\n\nExamples:\n  rpp-node jobs\n  rpp-node jobs --state failed\n" +
-		"  rpp-node jobs show 9f2c41d7\n  rpp-node jobs fetch 9f2c41d7 -o mine.proof"
+	return "Without a subcommand, the command lists the jobs. With a job's ID or key instead of a subcommand, it shows that job.\n\n" +
+		"Examples:\n  rpp-node jobs\n  rpp-node jobs --circuit mine --state queued --watch\n  rpp-node jobs show 9f2c41d7\n  rpp-node jobs fetch 9f2c41d7 -o mine.proof"
 }
 
 // healthCmd is made for probes.
