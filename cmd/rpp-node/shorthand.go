@@ -49,14 +49,15 @@ func expandJobShorthand(err error) []string {
 	return longer
 }
 
-// jobArgument returns the argument of a subcommand of 'jobs', or an empty string if the command line is invalid.
+// jobArgument returns the argument of a subcommand of 'jobs', or an empty string unless there is exactly one. A wrong
+// flag after the argument is left for the subcommand to report.
 func jobArgument(args []string) string {
 	parser, err := newParser(&commands{}, &cli.Env{}, func(int) {}, skipOtherCommands(args)...)
 	if err != nil {
 		return ""
 	}
 	ctx, err := kong.Trace(parser, args)
-	if err != nil || ctx.Error != nil {
+	if err != nil || ctx.Error != nil && strings.HasPrefix(ctx.Error.Error(), "unexpected argument ") {
 		return ""
 	}
 	for _, step := range ctx.Path {

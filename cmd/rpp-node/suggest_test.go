@@ -94,16 +94,17 @@ func TestEveryListAcceptsLs(t *testing.T) {
 
 func TestSuggestedFlags(t *testing.T) {
 	for line, want := range map[string]string{
-		"jobs -n 1":             "-n; try --limit",
-		"jobs --jq .":           "--jq; try --json",
-		"jobs -x":               "-x; 'rpp-node jobs --help' lists the flags",
-		"jobs --all":            "--all; 'rpp-node jobs --help' lists the flags",
-		"jobs --id 1":           "--id; 'rpp-node jobs --help' lists the flags",
-		"jobs --stat failed":    `--stat, did you mean "--state"?`,
-		"jobs --jsno":           `--jsno, did you mean "--json"?`,
-		"status -json":          `-json, did you mean "--json"?`,
-		"submit mine --key k":   `--key, did you mean "--idempotency-key"?`,
-		"submit --circut=a.bin": `--circut, did you mean "--circuit"?`,
+		"jobs -n 1":               "-n; try --limit",
+		"jobs --jq .":             "--jq; try --json",
+		"jobs -x":                 "-x; 'rpp-node jobs --help' lists the flags",
+		"jobs --all":              "--all; 'rpp-node jobs --help' lists the flags",
+		"jobs --id 1":             "--id; 'rpp-node jobs --help' lists the flags",
+		"jobs --stat failed":      `--stat, did you mean "--state"?`,
+		"jobs 9f2c41d7 --timelin": `--timelin, did you mean "--timeline"?`,
+		"jobs --jsno":             `--jsno, did you mean "--json"?`,
+		"status -json":            `-json, did you mean "--json"?`,
+		"submit mine --key k":     `--key, did you mean "--idempotency-key"?`,
+		"submit --circut=a.bin":   `--circut, did you mean "--circuit"?`,
 	} {
 		if text, code := runLine(strings.Fields(line)...); code != exit.Usage || !strings.HasSuffix(text, "unknown flag "+want+"\n") {
 			t.Errorf("%s: exit %d, want %q: %s", line, code, want, text)
