@@ -25,13 +25,13 @@ type ClusterCmd struct {
 	Tenants    tenantsCmd           `cmd:"" help:"List, limit and suspend tenants, and report their usage."`
 	Token      tokenCmd             `cmd:"" help:"Create, list and revoke join tokens."`
 	Drain      clusterDrainCmd      `cmd:"" help:"Stop giving new work to a node."`
-	Remove     clusterRemoveCmd     `cmd:"" help:"Remove a node or a user permanently, and revoke its certificate."`
+	Remove     clusterRemoveCmd     `cmd:"" help:"Remove a node or a user permanently. Its certificate is revoked."`
 	Transfer   clusterTransferCmd   `cmd:"" help:"Transfer leadership to another voter."`
 	Finalise   clusterFinaliseCmd   `cmd:"" aliases:"finalize" help:"Complete an upgrade: enable the features that every voter now supports."`
 	MinVersion clusterMinVersionCmd `cmd:"" name:"min-version" help:"Set the lowest circuit version that the cluster accepts."`
 	Settings   settingsCmd          `cmd:"" help:"List, set and reset the settings that apply to the whole cluster."`
 	Circuits   CircuitSettingsCmds  `cmd:"" help:"Enable or disable tenants' own circuits, and set their security floor."`
-	Snapshot   clusterSnapshotCmd   `cmd:"" help:"Make the node that receives the request write a Raft snapshot of its state."`
+	Snapshot   clusterSnapshotCmd   `cmd:"" help:"Make the called node write a Raft snapshot of its state."`
 	Backup     backups.BackupCmd    `cmd:"" help:"Write a backup of the cluster's replicated state to a file."`
 	Verify     backups.VerifyCmd    `cmd:"" name:"verify-backup" help:"Check a whole backup file, without a cluster."`
 	Extract    backups.ExtractCmd   `cmd:"" name:"extract-backup" help:"List or extract the proofs in a backup file, without a cluster."`
