@@ -37,6 +37,7 @@ func Check(c *air.Circuit, o Options) Report {
 		tables = append(tables, t)
 	}
 	checkBuses(r, tables, &o, work)
+	advise(r, tables)
 	return r.finish()
 }
 

@@ -9,6 +9,9 @@
 //   - Which values can a count take? A bounded search looks for an example among the cells around one row. It cannot see
 //     every argument that spans many rows or tables, so its findings are warnings.
 //
+// It then adds advisory warnings about what the prover can choose freely, and about repeated constraints. They rest on the
+// readers of each column, and on the values of each polynomial at pseudo-random points.
+//
 // The work is linear in the size of the definition with its values. A report says what that limit left unchecked.
 // The result depends only on the arguments. The package starts no goroutines, and no proof depends on it.
 package lint

@@ -29,7 +29,9 @@ const (
 	UnconstrainedField  Code = "unconstrained-field"
 	AlwaysSatisfiable   Code = "always-satisfiable"
 	OptionalLookup      Code = "optional-lookup"
+	OptionalPublic      Code = "optional-public"
 	DuplicateConstraint Code = "duplicate-constraint"
+	PaddingEntry        Code = "padding-entry"
 )
 
 // The codes of mistakes that only the calls of a Go builder show. Package p3 reports them.
@@ -48,7 +50,7 @@ func Codes() []Code {
 	return []Code{
 		NoRow, AlwaysTrue, UnreadPublic, UnreadColumn, SelectorAsNumber, UnboundedCount, CountAboveWeight, CancelledLookup,
 		OverlappingBranches, OneSidedBus, RevealedBus, UnsoundLookup, NotChecked,
-		UnconstrainedField, AlwaysSatisfiable, OptionalLookup, DuplicateConstraint,
+		UnconstrainedField, AlwaysSatisfiable, OptionalLookup, OptionalPublic, DuplicateConstraint, PaddingEntry,
 		ForeignExpression, ForeignCondition, IgnoredCondition, UnboundPeriodic, ReplacedPreprocessed, ReducedConstant, DroppedByExtend,
 	}
 }

@@ -36,7 +36,7 @@ type table struct {
 	leaves   []leaves // by node
 	derived  map[air.Node]node
 	messages []*message
-	// reported marks the constraints that have a finding about their selectors.
+	// reported marks the constraints that already have a finding.
 	reported             []bool
 	hasSelectorInMessage bool
 

@@ -113,10 +113,13 @@ func packed(c *air.Circuit) *air.Circuit {
 
 func (d *draft) circuit() *air.Circuit { return &air.Circuit{Field: f, Tables: []air.Table{d.Table()}} }
 
+// codesOf omits the advice about free columns, which most of these fragments of circuits have.
 func codesOf(report lint.Report) string {
 	var codes []string
 	for _, finding := range report.Findings {
-		codes = append(codes, string(finding.Code))
+		if !finding.Advisory || finding.Code == lint.NotChecked {
+			codes = append(codes, string(finding.Code))
+		}
 	}
 	slices.Sort(codes)
 	return strings.Join(slices.Compact(codes), " ")

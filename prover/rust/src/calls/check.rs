@@ -85,12 +85,21 @@ pub(crate) fn parameters(prime: Prime, hides: bool) -> Parameters {
     }
 }
 
+/// Says which findings fail a check.
+#[derive(Clone, Copy)]
+pub(crate) struct Policy<'a> {
+    /// The rules for the findings that are intended.
+    pub(crate) allowed: &'a [&'a str],
+    /// Whether advisory warnings fail the check too.
+    pub(crate) strict: bool,
+}
+
 /// Checks a circuit. `values` has the rows of each table that has preprocessed columns.
 pub(crate) fn run(
     outline: &Outline<'_>,
     tables: &[Table],
     values: &[Vec<u32>],
-    allowed: &[&str],
+    policy: Policy<'_>,
 ) -> Result<(), CheckError> {
     let cannot_write = |error| Error::Unavailable {
         reason: format!("the circuit cannot be written to a temporary file: {error}"),
@@ -104,7 +113,8 @@ pub(crate) fn run(
     let output = Command::new(&binary)
         .args(["circuits", "inspect", "--check", "--statement"])
         .args([statement, definition])
-        .args(allowed.iter().map(|rule| format!("--allow={rule}")))
+        .args(policy.allowed.iter().map(|rule| format!("--allow={rule}")))
+        .args(policy.strict.then_some("--deny-warnings"))
         .stdin(Stdio::null())
         .output()
         .map_err(|error| {
@@ -160,8 +170,9 @@ fn judge(binary: &Path, output: &Output) -> Result<(), CheckError> {
     let binary = binary.display();
     match output.status.code() {
         Some(0) if report.starts_with("Findings: none") => {
-            let gaps = report.lines().skip(1);
-            gaps.for_each(warning::once);
+            // An advisory warning continues on indented lines.
+            let notes = report.replace("\n  ", " ");
+            notes.lines().skip(1).for_each(warning::once);
             Ok(())
         }
         Some(1) if !codes.is_empty() => Err(CheckError::Findings {
@@ -170,6 +181,9 @@ fn judge(binary: &Path, output: &Output) -> Result<(), CheckError> {
         }),
         Some(2) if complaint.contains("unknown flag --check") => {
             Err(Error::unavailable(format!("{binary} is too old to check a circuit")).into())
+        }
+        Some(2) if complaint.contains("unknown flag --deny-warnings") => {
+            Err(Error::unavailable(format!("{binary} is too old for a strict check")).into())
         }
         Some(2) => Err(Error::invalid(complaint).into()),
         _ => Err(Error::engine(format!("{binary} ended ({}): {complaint}", output.status)).into()),

@@ -7,7 +7,7 @@ use super::p3::field::PrimeCharacteristicRing;
 use super::p3::goldilocks::Goldilocks;
 use super::p3::lookup::{Count, InteractionBuilder, LookupBus, PermutationCheckBus};
 use super::p3::matrix::dense::RowMajorMatrix;
-use super::rpp::check;
+use super::rpp::{check, check_strict};
 use super::symbolic::Periodic;
 use rpp_p3::{CheckError, Error};
 
@@ -15,6 +15,7 @@ use rpp_p3::{CheckError, Error};
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Draft {
     Correct,
+    FreeSwitch,
     LastRowIsPadding,
     PeriodEndsWithZero,
     PeriodsExcludeEachOther,
@@ -84,7 +85,11 @@ impl<AB: AirBuilder<F: Send> + InteractionBuilder> Air<AB> for Draft {
             Self::FreeCount => {}
             Self::CountIsFreeOnTheLastRow => builder.when_transition().assert_bool(asks),
             Self::CountOfMinusOne => builder.assert_one(asks * asks),
-            _ => builder.assert_bool(asks),
+            Self::FreeSwitch => builder.assert_bool(asks),
+            _ => {
+                builder.assert_bool(asks);
+                builder.when(active).assert_one(asks);
+            }
         }
         let table = LookupBus::new("small");
         table.table_entry(builder, [number], uses);
@@ -136,9 +141,18 @@ fn each_mistake_has_its_code_in_both_fields() {
 
 #[test]
 fn correct_circuits_pass_as_a_whole() {
-    check(&config(), &[PREPROCESSED], &[]).unwrap();
-    check(&config(), &PORTS, &[]).unwrap();
+    check_strict(&config(), &[PREPROCESSED], &[]).unwrap();
+    check_strict(&config(), &PORTS, &[]).unwrap();
     assert_eq!(codes(check(&config(), &PORTS[..1], &[])), "one-sided-bus");
+}
+
+#[test]
+fn an_advisory_warning_fails_only_the_strict_check() {
+    let airs = [Draft::FreeSwitch];
+    check(&config(), &airs, &[]).unwrap();
+    assert_eq!(codes(check_strict(&config(), &airs, &[])), "optional-lookup");
+    check_strict(&config(), &airs, &["optional-lookup"]).unwrap();
+    check_strict(&config(), &[Draft::Correct], &[]).unwrap();
 }
 
 #[test]

@@ -13,7 +13,7 @@ use super::export::table::{Arguments, Trace};
 use super::p3;
 use crate::base::erased::Type;
 use crate::base::tolerant::call_tolerantly;
-use crate::calls::check;
+use crate::calls::check::{self, Policy};
 use crate::format::definition::{Outline, Shape};
 use crate::{CheckError, Error};
 
@@ -36,12 +36,43 @@ const ROWS: usize = 64;
 ///
 /// # Errors
 ///
-/// Returns [`CheckError::Findings`] if there is any finding that `allowed` does not cover.
+/// Returns [`CheckError::Findings`] if there is a finding that `allowed` does not cover. Advisory
+/// warnings are only printed; [`check_strict`] fails on them too.
 ///
 /// # Panics
 ///
 /// Panics if an AIR does.
 pub fn check<SC, A>(config: &SC, airs: &[A], allowed: &[&str]) -> Result<(), CheckError>
+where
+    SC: StarkGenericConfig,
+    SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
+    A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
+{
+    let strict = false;
+    check_with(config, airs, Policy { allowed, strict })
+}
+
+/// Like [`check`], but also fails on advisory warnings, such as a column that can always satisfy its
+/// only constraint.
+///
+/// # Errors
+///
+/// Returns [`CheckError::Findings`] if there is any finding that `allowed` does not cover.
+///
+/// # Panics
+///
+/// Panics if an AIR does.
+pub fn check_strict<SC, A>(config: &SC, airs: &[A], allowed: &[&str]) -> Result<(), CheckError>
+where
+    SC: StarkGenericConfig,
+    SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
+    A: Air<InteractionSymbolicBuilder<Val<SC>, SC::Challenge>>,
+{
+    let strict = true;
+    check_with(config, airs, Policy { allowed, strict })
+}
+
+fn check_with<SC, A>(config: &SC, airs: &[A], policy: Policy<'_>) -> Result<(), CheckError>
 where
     SC: StarkGenericConfig,
     SymbolicExpressionExt<Val<SC>, SC::Challenge>: Algebra<SC::Challenge>,
@@ -77,7 +108,7 @@ where
         tables.push(batch::export::<SC, A>(&table, is_zk)?);
         values.extend(fixed.map(|matrix| words(&matrix.values)).transpose()?);
     }
-    check::run(&Outline { parameters, shapes }, &tables, &values, allowed)
+    check::run(&Outline { parameters, shapes }, &tables, &values, policy)
 }
 
 /// Takes the place of `Lookups::from_air` in a release that has removed it. An inherent function has precedence.

@@ -1,6 +1,6 @@
 //! The names that the module of every release exports.
 
-pub use super::check::check;
+pub use super::check::{check, check_strict};
 pub use super::free::{prove, prove_batch, prove_with_preprocessed, set_stand_in};
 pub use super::handles::{BatchHandle, CircuitHandle};
 pub use super::key::Key;
