@@ -7,6 +7,7 @@ const vectors = JSON.parse(readFileSync("../testdata/wording.json", "utf8")) as 
 
 interface Step {
   name: string;
+  kind?: string;
   shards?: number[];
   durationUs?: number;
   sentBytes?: number;
@@ -44,6 +45,8 @@ export async function checkWording(address: string): Promise<void> {
   assert.deepEqual(colours, ["quotient", "fold", "query"]);
   assert.deepEqual(await page.locator(".lane .bytes").allTextContents(), ["3 MiB"]);
   await sees(page, "transfer");
+  await showSteps(page, [{ name: "", kind: "pause" }]);
+  assert.deepEqual(await page.locator(".lane .paused").allTextContents(), ["paused"]);
   await page.unrouteAll({ behavior: "ignoreErrors" });
   await page.close();
 }

@@ -22,7 +22,7 @@ const kinds: Record<string, { label: string; steps: string[] }> = {
   fold: { label: "fold", steps: ["fold"] },
   query: { label: "grind and query", steps: ["grind", "query"] },
   other: { label: "other work", steps: [] },
-  waiting: { label: "waiting or not reported", steps: ["network", "wait", "paused", "between steps", "no report"] },
+  waiting: { label: "waiting or not reported", steps: ["network", "wait", "between steps", "no report"] },
 };
 const kindByWord = new Map(Object.entries(kinds).flatMap(([kind, { steps }]) => steps.map((word) => [word, kind])));
 

@@ -39,7 +39,7 @@ export function shardRanges(shards: number[]): string {
 export const shardCount = (n: number): string => `${n} ${n === 1 ? "shard" : "shards"}`;
 
 const inGroup = (lease?: Activity) => lease?.name === "conduct" || lease?.name === "help";
-export const isPause = (a: Activity) => a.kind === "step" && (a.name === "coordinate" || a.name === "unreported");
+export const isGap = (a: Activity) => a.kind === "step" && (a.name === "coordinate" || a.name === "unreported");
 
 /** Makes an activity also cover a later activity. */
 function extend(run: Activity, a: Activity): void {
@@ -77,7 +77,7 @@ export function summarise(all: Activity[]): Activity[] {
       rows.push(leases.set(a.device, { ...a, shards: [] }).get(a.device)!);
     }
     const underWay = a.unfinished && leases.get(a.device)?.outcome === "";
-    if (a.kind === "step" && !a.shards.length && (underWay || a.name === "warm-up" || a.name === "paused")) rows.push(a);
+    if (a.kind === "pause" || (a.kind === "step" && !a.shards.length && (underWay || a.name === "warm-up"))) rows.push(a);
     if (!a.shards.length) continue;
     const lease = leases.get(a.device), { name } = a;
     if (inGroup(lease) && name !== "compare") { // A comparison repeats the shards of other devices.
@@ -105,9 +105,6 @@ export function summarise(all: Activity[]): Activity[] {
   return rows;
 }
 
-/** All steps of a bar have the same kind. */
-export const kindOfBar = (a: Activity): string => kindOf(a.name.split(" + ")[0]!);
-
 /** Requests that move fewer bytes are not drawn. The fleet has the same limit. */
 const smallBytes = 64 << 10;
 export const hasTransfer = (a: Activity): boolean => a.bytes >= smallBytes;
@@ -123,25 +120,37 @@ export function transfersOf(lane: Activity[], distance: number): { start: number
   return transfers;
 }
 
-/** Joins the neighbouring steps of one device that are alike, or that have one colour and are too short to see. Shards that moved are joined only with each other. */
-export function merge(lane: Activity[], whole: number): Activity[] {
-  const bars: Activity[] = [], short = whole / 100;
-  const continues = (run: Activity, a: Activity): boolean => {
+/** An activity in a lane. */
+interface Bar extends Activity {
+  /** The time that the bar's steps of each kind have taken. */
+  kinds: Map<string, number>;
+}
+
+/** A bar has the colour of the kind that has taken most of its time. */
+export const kindOfBar = (bar: Bar): string => [...bar.kinds].reduce((most, next) => (next[1] > most[1] ? next : most))[0];
+
+/**
+ * Joins the neighbouring steps of one device that are alike or too short to see. Steps of different kinds share a bar only
+ * while that bar is a few pixels wide. Shards that moved are joined only with each other.
+ */
+export function merge(lane: Activity[], whole: number): Bar[] {
+  const bars: Bar[] = [], short = whole / 100;
+  const continues = (run: Bar, a: Activity): boolean => {
     const follows = a.reason === run.reason && !a.unfinished && a.start - run.start - run.took < short / 2;
-    const tooShort = a.took < short && (run.took < short || run.name.includes(" + "));
-    return follows && (a.name === run.name || (tooShort && kindOf(a.name) === kindOfBar(run)));
+    if (run.kinds.size > 1 || !run.kinds.has(kindOf(a.name))) return follows && a.start + a.took - run.start < short / 2;
+    return follows && (a.name === run.name || (a.took < short && (run.took < short || run.name.includes(" + "))));
   };
-  let last: Activity | undefined;
+  let last: Bar | undefined;
   for (const a of lane) {
-    if (last && isPause(a) && a.took < short / 2) continue;
-    if (!a.shards.length) {
-      bars.push(a);
-      last = undefined;
-    } else if (last && continues(last, a)) {
+    if (last && isGap(a) && a.took < short / 2) continue;
+    const kind = kindOf(a.name);
+    if (last && a.shards.length && continues(last, a)) {
       if (!last.name.split(" + ").includes(a.name)) last.name += ` + ${a.name}`;
+      last.kinds.set(kind, (last.kinds.get(kind) ?? 0) + a.took);
       extend(last, a);
     } else {
-      bars.push((last = { ...a }));
+      bars.push({ ...a, kinds: new Map([[kind, a.took]]) });
+      last = a.shards.length ? bars.at(-1) : undefined;
     }
   }
   return bars;

@@ -90,7 +90,7 @@ func printTimeline(w io.Writer, line *rppv1.Timeline) error {
 		}
 		if s.Kind == "lease" {
 			note = fmt.Sprintf("%s (%s)", cmp.Or(s.Outcome, "runs"), s.Reason)
-		} else if s.Unfinished {
+		} else if s.Unfinished || s.Kind == "pause" && s.Outcome == "" {
 			note = strings.TrimSpace(note + " (unfinished)")
 		}
 		t.Row(ms(s.StartUs-spans[0].StartUs), ms(s.DurationUs), s.Device, cmp.Or(output.StepName(s.Name), s.Kind), output.Shards(s.Shards), size, note)

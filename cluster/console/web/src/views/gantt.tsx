@@ -6,7 +6,7 @@ import { exact, size, visible } from "../format";
 import { Field } from "../parts";
 import { kindOf, Legend, wordFor } from "../steps";
 import { Table } from "../table";
-import { activitiesOf, type Activity, hasTransfer, isPause, kindOfBar, merge, shardCount, shardRanges, sharesOf, summarise, transfersOf } from "../timeline";
+import { activitiesOf, type Activity, hasTransfer, isGap, kindOfBar, merge, shardCount, shardRanges, sharesOf, summarise, transfersOf } from "../timeline";
 import { type Range, rangeOf, ticksOf, useSelection, useZoom, type Zoom, ZoomButtons } from "../zoom";
 
 /** With more devices than this, the lanes are narrow, and the steps are listed for one device at a time. */
@@ -27,11 +27,12 @@ const isSteal = (a: Activity): boolean => a.reason.startsWith("stolen");
 /** The styles of bars that the legend explains. */
 const styles: Record<string, string> = {
   bytes: "transfer", unfinished: "unfinished", stolen: "stolen from a busier device", moved: "taken over from a late or lost device",
-  relieved: "no longer needed", lost: "ended without a result",
+  paused: "paused for an urgent job", relieved: "no longer needed", lost: "ended without a result",
 };
 
 /** A pattern or a symbol marks each steal, other shards that moved to another device, and each lease without a result. */
 function look(a: Activity, dense: boolean): [style: string, label: string] {
+  if (a.kind === "pause") return ["paused", "paused"];
   if (a.kind === "lease" && relieved.test(a.outcome)) return ["relieved", dense ? "" : "no longer needed"];
   if (a.kind === "lease" && !/^(proved|helped|not reported|$)/.test(a.outcome)) return ["lost", `✕ ${a.outcome}`];
   if (isSteal(a)) return ["stolen", dense ? "✓ stolen" : `✓ stole ${a.shards.length ? shardRanges(a.shards) : "the job"}`];
@@ -88,7 +89,7 @@ function Lanes({ all, devices, dense, shares, range, zoom }: LanesProps): VNode 
     <>
       <span>{device || "voters"} {shares.has(device) && <small>{shares.get(device)}</small>}</span>
       <div class={device ? "lane two" : "lane"}>
-        {merge(all.filter((a) => a.device === device && a.start <= until && a.start + a.took >= from && !(dense && isPause(a))), length).map((a) => {
+        {merge(all.filter((a) => a.device === device && a.start <= until && a.start + a.took >= from && !(dense && isGap(a))), length).map((a) => {
           const [style, label] = look(a, dense), start = Math.max(a.start, from), took = Math.min(a.start + a.took, until) - start;
           const paint = a.kind === "step" ? `kind-${kindOfBar(a)}${a.unfinished ? " unfinished" : ""}` : "";
           return (
