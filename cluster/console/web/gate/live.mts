@@ -73,18 +73,21 @@ async function awaitRelease(page: Page): Promise<void> {
 async function watchSteal(page: Page, rival: Page): Promise<number> {
   await startNode("worker-1");
   const id = await watchProof(page, "first", 1), began = Date.now();
+  const share = page.locator(".gantt > span", { hasText: /^worker-2\/0 [1-9]\d? %$/ });
   const seesSteal = async (): Promise<void> => {
     await lane(page, "worker-2").locator(".stolen").first().waitFor();
     await sees(page, /Work stealing: worker-2\/0 stole shards? \d/);
-    await page.locator(".gantt > span", { hasText: /^worker-2\/0 [1-9]\d? %$/ }).waitFor();
+    await share.waitFor();
     await lane(page, "worker-1").locator(".kind-trace").first().waitFor();
     assert.equal(await state(page), "running");
   };
+  let took = 0;
   await slowly(["worker-1"], async () => {
     await startNode("worker-2");
     await lane(page, "worker-2").locator(".stolen").first().waitFor();
+    took = Date.now() - began;
+    await share.waitFor(); // The first request is long, so it runs at full speed.
   });
-  const took = Date.now() - began;
   await slowly(["worker-1", "worker-2"], async () => {
     await seesSteal();
     assert.match(asAcme("jobs", "show", id), /state +running[^]*worker-2\/0 +helper +\S+( \S+)* +[1-9]\d? % +\d/);

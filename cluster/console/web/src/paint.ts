@@ -12,7 +12,7 @@ interface Surface {
   x: (ms: number) => number;
 }
 
-const colourNames = ["page", "card", "ink", "line", "wash", "good", "warn", "bad", "series-3", "series-5", "busy", ...stepKinds.map((kind) => `kind-${kind}`)];
+const colourNames = ["page", "card", "ink", "line", "wash", "good", "warn", "bad", "series-3", "busy", ...stepKinds.map((kind) => `kind-${kind}`)];
 
 /** Reads the style sheet's colours. They change only with the colour scheme. */
 export function readColours(): Record<string, string> {
@@ -46,7 +46,10 @@ function paintMarks(s: Surface, lane: ActivityLane, y: number, radius: number): 
   const { pen, colours } = s;
   pen.strokeStyle = colours.card!;
   pen.lineWidth = radius / 2;
+  const latest = new Map<string, number>();
   for (const { kind, atMs } of lane.marks) {
+    if (s.x(atMs) - (latest.get(kind) ?? -Infinity) < 2 * radius) continue; // It would cover the previous mark of its kind.
+    latest.set(kind, s.x(atMs));
     pen.fillStyle = colours[markColours[kind] ?? "ink"]!;
     pen.beginPath();
     for (const [dx, dy] of markShapes[kind] ?? []) pen.lineTo(s.x(atMs) + radius * dx!, y + radius * dy!);
@@ -56,15 +59,15 @@ function paintMarks(s: Surface, lane: ActivityLane, y: number, radius: number): 
   }
 }
 
-const transferPx = 4;
+const transferPx = 3;
 
 /** Paints downloads and requests along the lower edge of a lane. */
 function paintTransfers({ pen, colours, x }: Surface, lane: ActivityLane, bottom: number): void {
-  pen.fillStyle = colours["series-5"]!;
+  pen.fillStyle = colours.ink!;
   for (const { startMs, endMs } of lane.transfers) pen.fillRect(x(startMs), bottom - transferPx, Math.max(x(endMs) - x(startMs), transferPx), transferPx);
 }
 
-/** A label needs this many pixels, and leaves the first pixels of its bar to a mark. */
+/** A label needs this many pixels, and keeps a distance from the start of its bar and from marks. */
 const labelPx = 30, indentPx = 8;
 
 /** Writes the circuit of each run that is wide enough, on a plate that keeps it readable on any colour. */
@@ -72,10 +75,15 @@ function paintLabels({ pen, colours, width, x }: Surface, lane: ActivityLane, mi
   pen.font = "11px system-ui, sans-serif";
   pen.textBaseline = "middle";
   for (const run of lane.runs) {
-    const left = Math.max(x(run.startMs), 0) + indentPx, free = Math.min(x(run.endMs), width) - left - 6;
-    if (free < labelPx || !run.circuit) continue;
-    const letters = [...visible(run.circuit)];
-    let text = letters.join("");
+    const right = Math.min(x(run.endMs), width) - 6;
+    let left = Math.max(x(run.startMs), 0) + indentPx, text = visible(run.circuit);
+    if (right - left < labelPx || !text) continue;
+    const letters = [...text], length = pen.measureText(text).width;
+    for (const at of lane.marks.map((mark) => x(mark.atMs))) {
+      const covers = left < at + indentPx && at - indentPx < left + length;
+      if (covers && at + indentPx + labelPx <= right) left = at + indentPx;
+    }
+    const free = right - left;
     while (pen.measureText(text).width > free && letters.pop()) text = `${letters.join("")}…`;
     pen.globalAlpha = 0.8;
     pen.fillStyle = colours.card!;
@@ -113,7 +121,7 @@ export function paintLanes(s: Surface, lanes: (ActivityLane | undefined)[], job:
     pen.globalAlpha = 0.6;
     for (const run of lane.runs) if (job && run.job !== job) bar(s, run.startMs, run.endMs, y, height);
     pen.globalAlpha = 1;
-    paintMarks(s, lane, y + (pitch > 20 ? 5 : height / 2), 4.5);
+    paintMarks(s, lane, y + height / 2, 4.5);
   }
 }
 

@@ -52,6 +52,9 @@ function stealsOf(all: Activity[]): string[] {
   ];
 }
 
+/** A browser would break a line after the hyphen of a range. */
+const keepRangesWhole = (text: string): (string | VNode)[] => text.split(/(\d+-\d+)/).map((part, i) => (i % 2 ? <span class="whole">{part}</span> : part));
+
 function Caption({ all, dense, shares }: { all: Activity[]; dense: boolean; shares: Map<string, string> }): VNode {
   const steals = stealsOf(all);
   const shown = new Set(all.flatMap((a) => [look(a, dense)[0], a.kind === "step" ? kindOf(a.name) : "", a.unfinished ? "unfinished" : ""]));
@@ -59,7 +62,7 @@ function Caption({ all, dense, shares }: { all: Activity[]; dense: boolean; shar
   return (
     <>
       <Legend shown={shown} styles={styles} />
-      {steals.length > 0 && <p><b class="success">✓ Work stealing:</b> {visible(steals.join("; "))}.</p>}
+      {steals.length > 0 && <p><b class="success">✓ Work stealing:</b> {keepRangesWhole(visible(steals.join("; ")))}.</p>}
       {/* The lanes show the same figures, but are hidden from screen readers. */}
       {shares.size > 0 && <p class="unseen">Shares of the work: {visible([...shares].map((share) => share.join(" ")).join("; "))}.</p>}
     </>
@@ -80,7 +83,7 @@ function Lanes({ all, devices, dense, shares, range, zoom }: LanesProps): VNode 
   const from = 1e3 * range[0], until = 1e3 * range[1], length = until - from;
   const share = (us: number): string => `${(100 * us) / length}%`;
   const transfers = (device: string): VNode[] =>
-    transfersOf(all.filter((a) => a.device === device && a.start >= from && a.start < until), length / 50).map(({ start, bytes }, i, list) => (
+    transfersOf(all.filter((a) => a.device === device && a.start >= from && a.start < until), length / 20).map(({ start, bytes }, i, list) => (
       <b class="bytes" style={{ left: share(start - from), width: share((list[i + 1]?.start ?? until) - start) }} title={`${size(bytes)} transferred`}>
         <span>{size(bytes)}</span>
       </b>
