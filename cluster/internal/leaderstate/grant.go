@@ -23,7 +23,7 @@ type part struct {
 	since        time.Time
 	crew         *internalv1.Crew // nil for a whole proof
 	span         *rppv1.Span      // in its job's timeline
-	pause        *rppv1.Span      // in the timeline of the job that is paused for this part, if there is one
+	pause        *rppv1.Span      // the latest pause in which it was the guest or the paused part
 }
 
 func (t *Term) grant(a scheduler.Grant) {

@@ -9,7 +9,7 @@ import (
 // notePause begins a pause in the timeline of the job that is paused for a lease. It does nothing if the lease is no
 // guest, or if it has done so before.
 func (t *Term) notePause(f scheduler.Fence) {
-	guest := t.parts[f]
+	guest := t.tracked[f]
 	if guest == nil || guest.pause != nil {
 		return
 	}
@@ -21,12 +21,13 @@ func (t *Term) notePause(f scheduler.Fence) {
 	guest.pause = &rppv1.Span{
 		Kind: timeline.Pause, Device: string(host.device), Reason: "paused for " + scheduler.OtherJob, OtherJob: OtherJob(scheduler.JobID(guest.job)),
 	}
+	host.pause = guest.pause
 	t.record(host.job, guest.pause, t.cfg.Now())
 }
 
-// endPause ends the pause that a lease has caused, if there is one.
+// endPause ends the pause in which a lease is the guest or the paused part, if there is one.
 func (t *Term) endPause(f scheduler.Fence) {
-	if guest := t.tracked[f]; guest != nil {
-		timeline.End(guest.pause, t.cfg.Now(), "ended")
+	if p := t.tracked[f]; p != nil {
+		timeline.End(p.pause, t.cfg.Now(), "ended")
 	}
 }
