@@ -153,6 +153,9 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	if !r.Helps && len(j.leases) > 0 && j.leases[0].unfed() { // This comes first, so that a coordinator keeps its helpers.
 		s.cancel(j.leases[0], "an earlier worker is back, and has the traces")
 	}
+	if r.Started || r.Finished { // The job's wait in the queue ended under an earlier lease.
+		j.waitCounted = true
+	}
 	var l *lease
 	if r.grouped() {
 		l = s.groups.adopt(j, d, r)

@@ -8,26 +8,49 @@ import (
 	"rpp-node/scheduler"
 )
 
-// lease is one of this term's grants. What a worker has begun under another leader is not timed.
+// lease is one that this term has granted or adopted.
 type lease struct {
 	job     *job
 	device  *device
 	granted time.Time
 	first   bool // its device was idle, and it did not wait for a feed
+	// earlier is the longest time for which an adopted part can have run before its adoption without being recorded.
+	earlier time.Duration
 }
 
-func (r *Recorder) decided(now time.Time, a scheduler.Action) {
+func (r *Recorder) add(f scheduler.Fence, l *lease) {
+	r.leases[f] = l
+	l.device.queue = append(l.device.queue, l)
+	l.job.fences = append(l.job.fences, f)
+}
+
+// adopted records a lease for a part that a worker has brought into its session.
+func (r *Recorder) adopted(now time.Time, a scheduler.Directive, resident []scheduler.Resident) {
+	i := slices.IndexFunc(resident, func(p scheduler.Resident) bool { return p.Fence == a.Fence })
+	if i < 0 {
+		return
+	}
+	if j, d := r.jobs[resident[i].Job], r.devices[resident[i].Device]; j != nil && d != nil {
+		r.add(a.Renewed, &lease{job: j, device: d, granted: now, earlier: max(min(now.Sub(j.accepted), now.Sub(d.freed)), 0)})
+	}
+}
+
+func (r *Recorder) decided(now time.Time, e scheduler.Event, a scheduler.Action) {
 	switch a := a.(type) {
 	case scheduler.Grant:
 		if j, d := r.jobs[a.Job], r.devices[a.Device]; j != nil && d != nil {
-			l := &lease{job: j, device: d, granted: now, first: len(d.queue) == 0 && j.Split.AttachedBytes == 0}
-			r.leases[a.Fence], d.queue, j.fences = l, append(d.queue, l), append(j.fences, a.Fence)
+			r.add(a.Fence, &lease{job: j, device: d, granted: now, first: len(d.queue) == 0 && j.Split.AttachedBytes == 0})
 		}
 	case scheduler.Directive:
-		if l := r.leases[a.Fence]; l != nil && a.Order == scheduler.KeepComputing {
+		if a.Order != scheduler.KeepComputing {
+			return
+		}
+		if l := r.leases[a.Fence]; l != nil {
 			delete(r.leases, a.Fence)
 			r.leases[a.Renewed], l.first = l, false
 			l.job.fences[slices.Index(l.job.fences, a.Fence)] = a.Renewed
+		} else if joined, ok := e.(scheduler.WorkerJoined); ok {
+			r.adopted(now, a, joined.Resident)
 		}
 	case scheduler.Revoke:
 		if !a.IfUnstarted {
@@ -49,12 +72,15 @@ func (r *Recorder) reported(now time.Time, e scheduler.Report) {
 		return
 	}
 	held := now.Sub(l.granted)
-	a := load.Attempt{Outcome: load.Failed, Wall: load.Millis(min(e.Wall, held))}
+	a := load.Attempt{Outcome: load.Failed, Wall: load.Millis(min(e.Wall, held+l.earlier))}
 	var s sums
 	switch e.Outcome {
 	case scheduler.Proved:
 		if a.Outcome, s.proofs = load.Proved, 1; !e.Moved && len(e.Unreached) == 0 {
 			a.Share = r.Share(e.Fence)
+		}
+		if l.earlier > 0 && a.Share != 1 { // The group may have changed before the adoption.
+			a.Share = 0
 		}
 		if a.Share > 0 {
 			s.cells, s.wall, s.cpu = float64(l.job.Cells)*a.Share, a.Wall.Duration().Seconds(), max(e.CPU, 0).Seconds()
@@ -88,7 +114,8 @@ func (r *Recorder) cut(now time.Time, f scheduler.Fence, outcome string) {
 }
 
 func (r *Recorder) attempted(now time.Time, l *lease, a load.Attempt, s sums) {
-	a.Device, s.busy, l.device.freed = l.device.Name, a.Wall.Duration().Seconds(), now
+	a.Device, l.device.freed = l.device.Name, now
+	s.busy = min(a.Wall.Duration(), now.Sub(l.granted)).Seconds() // The utilisation covers only this term.
 	l.device.took = a.Wall.Duration()
 	r.recent.add(now, account{a.Device, l.job.Key}, s)
 	l.job.Attempts = append(l.job.Attempts, a)

@@ -129,7 +129,7 @@ func (r *Recorder) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 	}
 	actions := r.Scheduler.Step(now, e)
 	for _, a := range actions {
-		r.decided(now, a)
+		r.decided(now, e, a)
 	}
 	return actions
 }
