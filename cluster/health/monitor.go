@@ -117,13 +117,23 @@ func clustersFault(err error) bool {
 	if err == nil || errors.Is(err, context.Canceled) || errors.Is(err, scheduler.ErrOversized) {
 		return false
 	}
-	switch e := fault.Of(err); e.Code {
+	e := fault.Of(err)
+	return isRefusal(e.Code, e.Kind)
+}
+
+// RefusalCodes lists the error codes that Monitor.Refused counts.
+func RefusalCodes() []fault.Code {
+	return slices.DeleteFunc(fault.Codes(), func(c fault.Code) bool { return !isRefusal(c, fault.KindOf(c)) })
+}
+
+func isRefusal(code fault.Code, kind fault.Kind) bool {
+	switch code {
 	case fault.CodeFrozen, fault.CodeNotFinalised, fault.CodeKeyChanged, fault.CodeQueueFull, fault.CodeOverload:
 		return true
 	case fault.CodeNoLeader, fault.CodeStarting:
 		return false
 	default:
-		return slices.Contains([]fault.Kind{fault.NoSpace, fault.Unavailable, fault.Corrupt, fault.Internal}, e.Kind)
+		return slices.Contains([]fault.Kind{fault.NoSpace, fault.Unavailable, fault.Corrupt, fault.Internal}, kind)
 	}
 }
 

@@ -1,7 +1,6 @@
 package metrics
 
 import (
-	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -43,9 +42,6 @@ type queue struct {
 	needed          prometheus.Gauge
 	absent, unfed   prometheus.Gauge
 }
-
-// waitSeconds has edges at the goals: 1, 10 and 30 seconds. A job behind long proofs waits for hours.
-var waitSeconds = slices.Concat([]float64{.01, .03, .1, .3, 1, 3, 10, 30, 100, 300, 600, 1800}, multiples(3600, 1, 2, 4, 8, 24, 96))
 
 func (m *Metrics) newQueue() queue {
 	q := queue{
@@ -188,6 +184,7 @@ func (m *Metrics) SetCoverage(family string, ratio float64) {
 func (m *Metrics) LeadsNot() {
 	m.members.coverage.Reset()
 	m.members.mayFail.Reset()
+	m.attempts.forgetTimes()
 	m.SetRunning(0, 0, 0)
 	m.SetWaitingWork(0)
 	m.SetBusyWorkers(0)

@@ -12,12 +12,7 @@ type assessment struct {
 	causes           set
 }
 
-// refusalCodes are exported at zero, so that the first refusal shows as an increase.
-var refusalCodes = set{
-	"C301-queue-full", "C303-disk-full", "C305-overload", "C306-no-device", "C409-family-frozen", "C502-no-quorum", "C901-internal",
-}
-
-func (m *Metrics) newAssessment(causes set) assessment {
+func (m *Metrics) newAssessment(causes, refusalCodes set) assessment {
 	a := assessment{
 		node:    m.gauge("rpp_cluster_node_health", "Health of this node: 0 healthy, 1 degraded, 2 unhealthy."),
 		cluster: m.gauges("rpp_cluster_health", "Health of the cluster: 0 healthy, 1 degraded, 2 unhealthy. Voters export it."),

@@ -10,6 +10,15 @@ import (
 type Options struct {
 	Version, Revision, Kernels string
 
+	// Cluster and Node are the names of the cluster and of this node.
+	Cluster, Node string
+
+	// Voter says that the node can become the leader.
+	Voter bool
+
+	// RefusalCodes are the error codes for which SubmissionRefused can be called.
+	RefusalCodes []string
+
 	// Routes of the API, its label's closed set.
 	Routes []string
 
@@ -40,6 +49,8 @@ type Metrics struct {
 	stores  stores
 	request request
 
+	nodes        nodes
+	attempts     attempts
 	assessment   assessment
 	aggregations aggregations
 	retention    retention
@@ -63,7 +74,9 @@ func New(o Options) *Metrics {
 	m.disk = m.newDisk()
 	m.stores = m.newStores()
 	m.request = m.newRequest()
-	m.assessment = m.newAssessment(o.Causes)
+	m.nodes = m.newNodes(o)
+	m.attempts = m.newAttempts(o.Voter)
+	m.assessment = m.newAssessment(o.Causes, o.RefusalCodes)
 	m.aggregations = m.newAggregations()
 	m.retention = m.newRetention()
 	m.tenants = m.newTenants()

@@ -20,7 +20,10 @@ var update = flag.Bool("update", false, "rewrite docs/metrics.md")
 const docsPath = "../../docs/metrics.md"
 
 func fresh() *Metrics {
-	return New(Options{Version: "v1", Revision: "r1", Causes: []string{"no-device", "disk-full"}, Kernels: "avx512", Routes: []string{"/a/B"}})
+	return New(Options{
+		Version: "v1", Revision: "r1", Causes: []string{"no-device", "disk-full"}, Kernels: "avx512", Routes: []string{"/a/B"},
+		Cluster: "prod", Node: "a", Voter: true, RefusalCodes: []string{"C306-no-device"},
+	})
 }
 
 // gathered is what a registry with these metrics holds, by name.
@@ -46,6 +49,9 @@ func touch(m *Metrics) {
 	at := time.UnixMilli(1_700_000_000_000)
 	m.Proved(at, "pruning", 4*time.Second, 300<<10)
 	m.ProofFailed(at, "pruning", "crashed")
+	m.ProofReported(at, "pruning", 5*time.Second, 200<<10)
+	m.FailureReported(at, "pruning", "time limit")
+	m.SetNodes([]Node{{Name: "w", Address: "host:1", Stopped: true}})
 	m.Verified(at, "pruning", 3*time.Millisecond, "")
 	m.Verified(at, "pruning", 3*time.Millisecond, "V051-constraints")
 	m.TamperRejected("vrf")
@@ -248,6 +254,13 @@ func TestMethodsMoveTheirSeries(t *testing.T) {
 		`rpp_cluster_problem{cause="disk-full"}`:                                                                     0,
 		`rpp_cluster_family_frozen{proof="state"}`:                                                                   1,
 		`rpp_cluster_submissions_refused_total{code="C306-no-device"}`:                                               1,
+		`rpp_cluster_proof_latency_ms{proof="pruning"}`:                                                              5000,
+		`rpp_cluster_proof_bytes{proof="pruning"}`:                                                                   200 << 10,
+		`rpp_cluster_proof_failures_total{proof="pruning",reason="time-limit"}`:                                      1,
+		`rpp_cluster_proof_last_success_ms{}`:                                                                        1_700_000_000_000,
+		`rpp_cluster_proof_last_error_ms{}`:                                                                          1_700_000_000_000,
+		`rpp_node_info{cluster="prod",node_name="a"}`:                                                                1,
+		`rpp_cluster_node_stopped{address="host:1",cluster="prod",node_name="w"}`:                                    1,
 		`rpp_api_body_bytes{}`:                                                                                       12,
 		`rpp_build_info{kernels="avx512",revision="r1",version="v1"}`:                                                1,
 	} {
@@ -266,6 +279,7 @@ func TestLeadsNot(t *testing.T) {
 	for _, series := range []string{
 		"rpp_cluster_oldest_unproven_seconds{}", "rpp_cluster_leases{}", "rpp_cluster_running_jobs{}", "rpp_cluster_worker_sessions{}",
 		`rpp_cluster_queue_jobs{class="consensus"}`, "rpp_cluster_waiting_work_seconds{}", "rpp_cluster_busy_workers{}",
+		"rpp_cluster_proof_last_error_ms{}",
 	} {
 		if got, ok := value(all, series); !ok || got != 0 {
 			t.Errorf("%s = %v (found %v), want 0", series, got, ok)
@@ -300,6 +314,8 @@ func TestLabelsAreClosed(t *testing.T) {
 		at := time.Time{}
 		m.Proved(at, s, 0, 0)
 		m.ProofFailed(at, s, s)
+		m.ProofReported(at, s, 0, 0)
+		m.FailureReported(at, s, s)
 		m.Verified(at, s, 0, s)
 		m.TamperRejected(s)
 		m.CacheHit(DeviceKeys, s)
@@ -334,7 +350,7 @@ func TestLabelsAreClosed(t *testing.T) {
 				}
 			}
 		}
-		if labels := labelsOf(f); len(labels) > 0 && name != "rpp_build_info" && others == 0 {
+		if labels := labelsOf(f); len(labels) > 0 && !strings.HasSuffix(name, "_info") && others == 0 {
 			t.Errorf("%s did not count what is outside its sets", name)
 		}
 	}
@@ -384,12 +400,14 @@ const preface = "# Metrics\n" +
 	"\n" +
 	"This page lists the Prometheus metrics that a node serves at `/metrics`. A test in `cluster/metrics` generates it from a live scrape.\n" +
 	"\n" +
-	"Each label has a fixed set of values, and any other value is counted as `other`. Jobs and nodes are never labels, and tenants only in `rpp_tenant_*`.\n" +
+	"Each label has a fixed set of values, and any other value is counted as `other`. Jobs are never labels, tenants only in `rpp_tenant_*`, " +
+	"and nodes only in `rpp_node_info` and `rpp_cluster_node_stopped`.\n" +
 	"\n" +
 	"- `proof` is a circuit family. All registered circuits share the value `registered`, and all nodes of aggregations share `aggregate`.\n" +
 	"- `cache` is `circuit-keys` for the proving keys in the memory of devices, or `node-keys` for a node's own store of built-in keys.\n" +
 	"- `class` is a priority class. Users' own circuits share the class `transaction` with that family.\n" +
 	"- `tamper` is `vrf` or `quorum` for a consensus witness, `witness` for another built-in family, `key` or `proof` for a file, or `worker` for a worker's result.\n" +
+	"- `cluster` and `node_name` are names. The [recording rules](operate/monitoring.md#write-your-own-queries) add them to any other metric.\n" +
 	"- `backend` is always `plonky3`.\n" +
 	"- `reason` is the verifier's error code in the metrics of verification.\n" +
 	"- `code` is `ok` or an [error code](api.md#errors) in the metrics of requests.\n" +

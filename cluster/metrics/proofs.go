@@ -1,39 +1,9 @@
 package metrics
 
 import (
-	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-
-	"rpp-node/cluster/jobspec"
-)
-
-// latencyMillis has edges at the budgets of requirements and alerts: 3200, 5500, 6000.
-var latencyMillis = []float64{
-	1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 3200, 4000, 5500, 6000, 8000,
-	10_000, 20_000, 30_000, 60_000, 120_000,
-}
-
-// longMillis continues latencyMillis up to four days, for proofs and for the streams that watch them.
-var longMillis = slices.Concat(latencyMillis,
-	multiples(time.Minute.Seconds()*1000, 3, 5, 10, 15, 20, 30, 45), multiples(time.Hour.Seconds()*1000, 1, 1.5, 2, 3, 4, 6, 8, 12, 24, 48, 96))
-
-func multiples(unit float64, counts ...float64) (edges []float64) {
-	for _, n := range counts {
-		edges = append(edges, n*unit)
-	}
-	return edges
-}
-
-// proofBytes has edges at the goal of 512 KiB and at the bound of 4 MiB. Proofs of one variant
-// have nearly one size, so a quantile is only as exact as that size's bucket is narrow: in the usual
-// range each doubling has eight buckets.
-var proofBytes = slices.Concat(
-	[]float64{16 << 10, 32 << 10},
-	prometheus.LinearBuckets(64<<10, 8<<10, 8), prometheus.LinearBuckets(128<<10, 16<<10, 8),
-	prometheus.LinearBuckets(256<<10, 32<<10, 8), prometheus.LinearBuckets(512<<10, 64<<10, 8),
-	[]float64{1 << 20, 2 << 20, 4 << 20},
 )
 
 // proofs is what the prover and the verifier did.
@@ -64,9 +34,9 @@ const (
 func (m *Metrics) newProofs() proofs {
 	p := proofs{
 		latency: m.histograms("rpp_runtime_proof_generation_latency_ms",
-			"Proving time in milliseconds. The node that makes or coordinates a proof counts it.", longMillis, "backend", "proof"),
+			"Proving time in milliseconds. The node that makes or coordinates a proof counts it.", provingMillis, "backend", "proof"),
 		verification: m.histograms("rpp_runtime_proof_verification_latency_ms",
-			"Verification time in milliseconds, for valid and invalid proofs.", latencyMillis, "backend", "proof"),
+			"Verification time in milliseconds, for valid and invalid proofs.", verificationMillis, "backend", "proof"),
 		failures: m.counters("rpp_runtime_proof_generation_failures_total",
 			"Number of failed attempts to generate a proof, by reason. Only the node of the device counts an attempt.", "backend", "proof", "reason"),
 		verificationFailures: m.counters("rpp_runtime_proof_verification_failures_total",
@@ -135,12 +105,11 @@ func (m *Metrics) Proved(at time.Time, family string, took time.Duration, bytes 
 	m.proofs.lastSuccess.Set(float64(at.UnixMilli()))
 }
 
-// ProofFailed counts a proof that was not made. A wrong witness is its tenant's failure, not
-// the prover's. A tenant's own circuit can fail for reasons of its own too.
+// ProofFailed counts a proof that was not made.
 func (m *Metrics) ProofFailed(at time.Time, family, reason string) {
 	r := failures.of(reason)
 	m.proofs.failures.WithLabelValues(backend, families.of(family), r).Inc()
-	if r != invalidWitness && !jobspec.KindOfFamily(family).Untrusted {
+	if isProversFault(family, r) {
 		m.proofs.lastError.Set(float64(at.UnixMilli()))
 	}
 }

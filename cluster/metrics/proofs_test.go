@@ -14,3 +14,18 @@ func TestProofSizesHaveNarrowBuckets(t *testing.T) {
 		}
 	}
 }
+
+func TestQuantilesHaveNarrowBuckets(t *testing.T) {
+	for name, c := range map[string]struct {
+		edges []float64
+		from  float64
+	}{
+		"proving": {provingMillis, 100}, "verification": {verificationMillis, 10}, "queue wait": {waitSeconds, 1}, "size": {proofBytes, 0},
+	} {
+		for i, high := range c.edges[1:] {
+			if low := c.edges[i]; high <= low || low >= c.from && high > 1.34*low {
+				t.Errorf("%s has a bucket from %v to %v", name, low, high)
+			}
+		}
+	}
+}

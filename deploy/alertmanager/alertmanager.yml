@@ -6,7 +6,7 @@ global:
 
 route:
   receiver: team
-  group_by: [alertname]
+  group_by: [cluster, alertname]
   group_wait: 30s
   group_interval: 5m
   repeat_interval: 12h

@@ -2,233 +2,287 @@
 groups:
   - name: rpp
     rules:
+      # The targets that are nodes.
+      - record: rpp:node:target
+        expr: |
+          group by (job, instance, cluster) (
+            up{job="rpp"} or up and on (job, instance) (rpp_build_info or rpp:node:target)
+          )
+      # The nodes whose names are known, from the node itself or from a voter that lists its address.
+      - record: rpp:node:named
+        expr: |
+          group by (job, instance, cluster, node_name) (
+            rpp_node_info
+            or on (job, instance) (rpp:node:named and on (job, instance) up == 0)
+            or on (job, instance) bottomk by (job, instance) (1,
+              label_replace(min without (instance) (rpp_cluster_node_stopped), "instance", "$1", "address", "(.+)")
+              and on (job, instance) up
+            )
+          )
+      # The only named cluster of a scrape job, unless each of its nodes is known to be another target.
+      - record: rpp:job:cluster
+        expr: |
+          group by (job, cluster) (rpp:node:named)
+          and on (job) count by (job) (group by (job, cluster) (rpp:node:named)) == 1
+          unless on (cluster) (
+            rpp_cluster_node_stopped unless on (cluster) (rpp_cluster_node_stopped unless on (cluster, node_name) rpp:node:named)
+          )
+      # A node without a name takes the cluster of its target's label, the cluster of its job, or the name of its job.
+      - record: rpp:node:seen
+        expr: |
+          time() * (
+            rpp:node:named
+            or on (job, instance) label_replace(
+              rpp:node:target{cluster!=""}
+              or on (job, instance) rpp:node:target{cluster=""} * on (job) group_left (cluster) rpp:job:cluster
+              or on (job, instance) label_replace(rpp:node:target, "cluster", "$1", "job", "(.+)"),
+              "node_name", "$1", "instance", "(.+)"
+            )
+          )
+      # A target that has gone stays until it has left the windows of all alerts.
+      - record: rpp:node:info
+        expr: |
+          group by (job, instance, cluster, node_name) (topk by (job, instance) (1, last_over_time(rpp:node:seen[20m])))
+      # The workers that have been down since a clean shutdown.
+      - record: rpp:node:stopped
+        expr: |
+          rpp:node:info and on (job, instance) up == 0
+          and on (cluster, node_name) (
+            rpp_cluster_node_stopped == 1
+            or rpp:node:stopped unless on (cluster, node_name) rpp_cluster_node_stopped == 0
+          )
+      # The clusters whose leader does not count the proofs of its workers.
+      - record: rpp:cluster:legacy_leader
+        expr: |
+          group by (cluster) (
+            rpp:node:info and on (job, instance) (rpp_cluster_raft_leader == 1 unless on (job, instance) rpp_node_info)
+          )
       - alert: RppProvingSlow
         expr: |
-          histogram_quantile(0.95, sum by (le, proof) (rate(rpp_runtime_proof_generation_latency_ms_bucket{proof!="registered"}[5m]))) > 5500
+          (histogram_quantile(0.95, sum by (cluster, le, proof) ((rate(rpp_cluster_proof_latency_ms_bucket{proof!="registered"}[5m])) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rate(rpp_cluster_proof_latency_ms_bucket{proof!="registered"}[5m])))) unless on (cluster) rpp:cluster:legacy_leader
+          or histogram_quantile(0.95, sum by (cluster, le, proof) ((rate(rpp_runtime_proof_generation_latency_ms_bucket{proof!="registered"}[5m])) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rate(rpp_runtime_proof_generation_latency_ms_bucket{proof!="registered"}[5m]))))) > 5500
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.proof }} proofs are slow"
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}{{ $labels.proof }} proofs are slow"
           description: "The 95th percentile of the proving time of {{ $labels.proof }} proofs is {{ $value | humanize }} ms. The limit is 5500 ms."
           runbook_url: docs/runbook.md#latency-spike
       - alert: RppTamperedProofAccepted
         expr: |
-          increase(rpp_runtime_proof_generation_tamper_unexpected_total[15m]) > 0
-          or
-          (rpp_runtime_proof_generation_tamper_unexpected_total > 0 unless rpp_runtime_proof_generation_tamper_unexpected_total offset 15m)
+          ((increase(rpp_runtime_proof_generation_tamper_unexpected_total[15m]) > 0 or (rpp_runtime_proof_generation_tamper_unexpected_total > 0 unless rpp_runtime_proof_generation_tamper_unexpected_total offset 15m)) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (increase(rpp_runtime_proof_generation_tamper_unexpected_total[15m]) > 0 or (rpp_runtime_proof_generation_tamper_unexpected_total > 0 unless rpp_runtime_proof_generation_tamper_unexpected_total offset 15m)))
         labels:
           severity: critical
         annotations:
-          summary: "a tampered proof was accepted"
-          description: "{{ $labels.instance }} has accepted a tampered proof. Do not rely on any proof from that period until the cause is known."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}a tampered proof was accepted"
+          description: "{{ or $labels.node_name $labels.instance }} has accepted a tampered proof. Do not rely on any proof from that period until the cause is known."
           runbook_url: docs/runbook.md#tamper-acceptance
       - alert: RppVerifiersDisagree
         expr: |
-          increase(rpp_cluster_verifier_disagreements_total[15m]) > 0
-          or
-          (rpp_cluster_verifier_disagreements_total > 0 unless rpp_cluster_verifier_disagreements_total offset 15m)
+          ((increase(rpp_cluster_verifier_disagreements_total[15m]) > 0 or (rpp_cluster_verifier_disagreements_total > 0 unless rpp_cluster_verifier_disagreements_total offset 15m)) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (increase(rpp_cluster_verifier_disagreements_total[15m]) > 0 or (rpp_cluster_verifier_disagreements_total > 0 unless rpp_cluster_verifier_disagreements_total offset 15m)))
         labels:
           severity: critical
         annotations:
-          summary: "an aggregation refused a released proof"
-          description: "A node of an aggregation refused a proof that the voters had verified. The log of {{ $labels.instance }} names the job."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}an aggregation refused a released proof"
+          description: "A node of an aggregation refused a proof that the voters had verified. The log of {{ or $labels.node_name $labels.instance }} names the job."
           runbook_url: docs/runbook.md#the-verifiers-disagree
       - alert: RppProverFailing
         expr: |
-          max(rpp_runtime_proof_generation_last_error_ms) > max(rpp_runtime_proof_generation_last_success_ms)
+          (max by (cluster) ((rpp_cluster_proof_last_error_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_proof_last_error_ms)) unless on (cluster) rpp:cluster:legacy_leader
+          or max by (cluster) ((rpp_runtime_proof_generation_last_error_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_runtime_proof_generation_last_error_ms)))
+          > (max by (cluster) ((rpp_cluster_proof_last_success_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_proof_last_success_ms)) unless on (cluster) rpp:cluster:legacy_leader
+          or max by (cluster) ((rpp_runtime_proof_generation_last_success_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_runtime_proof_generation_last_success_ms)))
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: "proving is failing"
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}proving is failing"
           description: "The most recent proving attempt in the cluster failed, and no proof has succeeded since."
           runbook_url: docs/runbook.md#prover-failures
       - alert: RppJobsWait
         expr: |
-          max(rpp_cluster_oldest_unserved_seconds or rpp_cluster_oldest_unproven_seconds) > 300
+          max by (cluster) ((rpp_cluster_oldest_unserved_seconds or rpp_cluster_oldest_unproven_seconds) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_oldest_unserved_seconds or rpp_cluster_oldest_unproven_seconds)) > 300
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "a job has waited too long for its proof"
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}a job has waited too long for its proof"
           description: "The oldest accepted job without a proof is {{ $value | humanizeDuration }} old."
           runbook_url: docs/runbook.md#jobs-wait
       - alert: RppNodeUnreachable
         expr: |
-          up{job="rpp"} == 0
+          ((up == 0 and on (job, instance) rpp:node:info unless on (job, instance) rpp:node:stopped) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (up == 0 and on (job, instance) rpp:node:info unless on (job, instance) rpp:node:stopped))
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} cannot be scraped"
-          description: "{{ $labels.instance }} is down, or does not accept the client certificate of Prometheus. No other alert can report on this node."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}{{ or $labels.node_name $labels.instance }} cannot be scraped"
+          description: "{{ or $labels.node_name $labels.instance }} is down, or does not accept the client certificate of Prometheus. No other alert can report on this node."
           runbook_url: docs/runbook.md#a-node-is-unreachable
       - alert: RppQuorumAtRisk
         expr: |
-          min(
-            rpp_cluster_voters_alive < rpp_cluster_voters
-            and rpp_cluster_voters_alive <= floor(rpp_cluster_voters / 2) + 1
-          )
+          min by (cluster) ((rpp_cluster_voters_alive < rpp_cluster_voters and rpp_cluster_voters_alive <= floor(rpp_cluster_voters / 2) + 1) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_voters_alive < rpp_cluster_voters and rpp_cluster_voters_alive <= floor(rpp_cluster_voters / 2) + 1))
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: "the cluster stops if one more voter fails"
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}the cluster stops if one more voter fails"
           description: "Some voters are down, and only {{ $value }} are alive. If another voter fails, no job is accepted or released."
           runbook_url: docs/runbook.md#voters-are-missing
       - alert: RppNoLeader
         expr: |
-          max(rpp_cluster_raft_leader) < 1
+          max by (cluster) ((rpp_cluster_raft_leader or on (job, instance) 0 * rpp:node:named) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_raft_leader or on (job, instance) 0 * rpp:node:named)) < 1
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "the cluster has no leader"
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}the cluster has no leader"
           description: "No job is accepted or released until a majority of the voters is running and has elected a leader."
           runbook_url: docs/runbook.md#voters-are-missing
       - alert: RppTooFewWorkers
         expr: |
-          max(rpp_cluster_needed_workers - rpp_cluster_busy_workers) > max(rpp_cluster_worker_sessions)
+          max by (cluster) ((rpp_cluster_needed_workers - rpp_cluster_busy_workers) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_needed_workers - rpp_cluster_busy_workers))
+          > max by (cluster) ((rpp_cluster_worker_sessions) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_worker_sessions))
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "a job needs more workers than the cluster has"
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}a job needs more workers than the cluster has"
           description: "A job needs {{ $value }} workers, but fewer are connected. Add workers, or raise the autoscaler's maximum."
           runbook_url: docs/runbook.md#a-job-needs-more-workers
       - alert: RppKeysMissing
         expr: |
-          min by (proof) (rpp_cluster_key_coverage_ratio) < 1
+          min by (cluster, proof) ((rpp_cluster_key_coverage_ratio) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_key_coverage_ratio)) < 1
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "some nodes lack the keys of {{ $labels.proof }}"
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}some nodes lack the keys of {{ $labels.proof }}"
           description: "The key coverage of {{ $labels.proof }} is {{ $value | humanizePercentage }}. The first proof takes longer on a node that lacks the keys."
           runbook_url: docs/runbook.md#keys-are-missing
       - alert: RppFilesLost
         expr: |
-          max(rpp_cluster_files_lost) > 0
+          max by (cluster) ((rpp_cluster_files_lost) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_files_lost)) > 0
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: "the cluster has lost files"
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}the cluster has lost files"
           description: "No voter has {{ $value }} of the proofs, witnesses and circuits that the cluster lists."
           runbook_url: docs/runbook.md#files-are-lost
       - alert: RppDiskFilling
         expr: |
-          rpp_cluster_disk_free_bytes < 1.5 * rpp_cluster_disk_reserve_bytes
+          ((rpp_cluster_disk_free_bytes < 1.5 * rpp_cluster_disk_reserve_bytes) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_disk_free_bytes < 1.5 * rpp_cluster_disk_reserve_bytes))
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "the disk of {{ $labels.instance }} is filling up"
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}the disk of {{ or $labels.node_name $labels.instance }} is filling up"
           description: "{{ $value | humanize1024 }}B are free. When the free space falls below the node's reserve, no job is accepted."
           runbook_url: docs/runbook.md#a-disk-fills
       - alert: RppCertificateEnding
         expr: |
-          rpp_cluster_certificate_end_seconds{certificate="node"} - time() < 4 * 3600
+          ((rpp_cluster_certificate_end_seconds{certificate="node"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_certificate_end_seconds{certificate="node"})) - time() < 4 * 3600
           or
-          rpp_cluster_certificate_end_seconds{certificate=~"issuer|root"} - time() < 60 * 86400
+          ((rpp_cluster_certificate_end_seconds{certificate=~"issuer|root"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_certificate_end_seconds{certificate=~"issuer|root"})) - time() < 60 * 86400
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "the {{ $labels.certificate }} certificate of {{ $labels.instance }} expires soon"
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}the {{ $labels.certificate }} certificate of {{ or $labels.node_name $labels.instance }} expires soon"
           description: "The certificate expires in {{ $value | humanizeDuration }} and has not been renewed."
           runbook_url: docs/runbook.md#a-certificate-ends
       - alert: RppBackupOverdue
         expr: |
-          min(rpp_cluster_backup_age_seconds{contents="any"}) > 30 * 3600
+          min by (cluster) ((rpp_cluster_backup_age_seconds{contents="any"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_backup_age_seconds{contents="any"})) > 30 * 3600
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "the daily backup is overdue"
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}the daily backup is overdue"
           description: "The cluster has had no complete backup for {{ $value | humanizeDuration }}."
           runbook_url: docs/runbook.md#a-backup-is-overdue
       - alert: RppRetentionLimited
         expr: |
-          max(rpp_cluster_retention_seconds{kind="expected"}) < min(rpp_cluster_retention_seconds{kind="applied"})
+          max by (cluster) ((rpp_cluster_retention_seconds{kind="expected"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_retention_seconds{kind="expected"}))
+          < min by (cluster) ((rpp_cluster_retention_seconds{kind="applied"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_retention_seconds{kind="applied"}))
           or
-          max(rpp_cluster_finished_jobs_fraction) >= 0.8
+          max by (cluster) ((rpp_cluster_finished_jobs_fraction) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_finished_jobs_fraction)) >= 0.8
           or
-          max(rpp_cluster_retention_seconds{kind="wanted"}) > 366 * 86400
+          max by (cluster) ((rpp_cluster_retention_seconds{kind="wanted"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_retention_seconds{kind="wanted"})) > 366 * 86400
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "proofs will be deleted early"
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}proofs will be deleted early"
           description: "The cluster cannot keep proofs for as long as store.keep_proofs says. 'rpp-node status' shows the reason."
           runbook_url: docs/runbook.md#proofs-will-be-deleted-early
       - alert: RppClusterUnhealthy
         expr: |
-          max by (cause) (rpp_cluster_problem == 2 and on (instance) rpp_cluster_raft_leader == 1)
+          max by (cluster, cause) ((rpp_cluster_problem == 2 and on (job, instance) rpp_cluster_raft_leader == 1) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_problem == 2 and on (job, instance) rpp_cluster_raft_leader == 1))
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "the cluster refuses every job: {{ $labels.cause }}"
-          description: "No valid job is accepted. 'rpp-node cluster status' shows the details and the remedy."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}the cluster refuses every job: {{ $labels.cause }}"
+          description: "No valid job is accepted. 'rpp-node status --verbose' shows the details and the remedy."
           runbook_url: docs/runbook.md#the-cluster-refuses-jobs
       - alert: RppClusterDegraded
         expr: |
-          max by (cause) (rpp_cluster_problem{cause!~"family-frozen|refusals"} == 1 and on (instance) rpp_cluster_raft_leader == 1)
+          max by (cluster, cause) ((rpp_cluster_problem{cause!~"family-frozen|refusals"} == 1 and on (job, instance) rpp_cluster_raft_leader == 1) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_problem{cause!~"family-frozen|refusals"} == 1 and on (job, instance) rpp_cluster_raft_leader == 1))
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "the cluster is degraded: {{ $labels.cause }}"
-          description: "A part of the cluster does not work. 'rpp-node cluster status' shows the details and the remedy."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}the cluster is degraded: {{ $labels.cause }}"
+          description: "A part of the cluster does not work. 'rpp-node status --verbose' shows the details and the remedy."
           runbook_url: docs/runbook.md#the-cluster-is-degraded
       - alert: RppFamilyFrozen
         expr: |
-          max by (proof) (rpp_cluster_family_frozen == 1 and on (instance) rpp_cluster_raft_leader == 1)
+          max by (cluster, proof) ((rpp_cluster_family_frozen == 1 and on (job, instance) rpp_cluster_raft_leader == 1) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_family_frozen == 1 and on (job, instance) rpp_cluster_raft_leader == 1))
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: "the family {{ $labels.proof }} is frozen"
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}the family {{ $labels.proof }} is frozen"
           description: "The family's jobs are refused until the incident is lifted. 'rpp-node incident list' shows the reason."
           runbook_url: docs/runbook.md#the-cluster-refuses-jobs
       - alert: RppSubmissionsRefused
         expr: |
-          sum by (code) (increase(rpp_cluster_submissions_refused_total[5m])) > 0
+          sum by (cluster, code) ((increase(rpp_cluster_submissions_refused_total[5m]) > 0 or (rpp_cluster_submissions_refused_total > 0 unless rpp_cluster_submissions_refused_total offset 5m)) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (increase(rpp_cluster_submissions_refused_total[5m]) > 0 or (rpp_cluster_submissions_refused_total > 0 unless rpp_cluster_submissions_refused_total offset 5m)))
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "submissions are refused with {{ $labels.code }}"
-          description: "The cluster has refused jobs in the last few minutes, and the tenants were not at fault. 'rpp-node cluster status' shows the details and the remedy."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}submissions are refused with {{ $labels.code }}"
+          description: "The cluster has refused jobs in the last few minutes, and the tenants were not at fault. 'rpp-node status --verbose' shows the details and the remedy."
           runbook_url: docs/runbook.md#the-cluster-refuses-jobs
       - alert: RppNodeUnhealthy
         expr: |
-          rpp_cluster_node_health == 2
+          ((rpp_cluster_node_health) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_node_health)) == 2
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} is unhealthy"
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}{{ or $labels.node_name $labels.instance }} is unhealthy"
           description: "The node is running but cannot serve requests. 'rpp-node validator health' on its machine shows the reason."
           runbook_url: docs/runbook.md#the-cluster-is-degraded
       - alert: RppGPUFailing
         expr: |
-          max_over_time(rpp_cluster_gpu_set_aside[5m]) == 1
+          ((max_over_time(rpp_cluster_gpu_set_aside[5m])) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (max_over_time(rpp_cluster_gpu_set_aside[5m]))) == 1
         labels:
           severity: warning
         annotations:
-          summary: "GPU {{ $labels.gpu }} of {{ $labels.instance }} has failed"
-          description: "The node proves on its CPU until the GPU passes a test. 'rpp-node cluster status' names the GPU and shows the error."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}GPU {{ $labels.gpu }} of {{ or $labels.node_name $labels.instance }} has failed"
+          description: "The node proves on its CPU until the GPU passes a test. 'rpp-node status --verbose' names the GPU and shows the error."
           runbook_url: docs/runbook.md#a-gpu-is-failing
       - alert: RppDeviceQuarantined
         expr: |
-          max by (kind) (rpp_cluster_quarantined > 0 and on (instance) rpp_cluster_raft_leader == 1)
+          max by (cluster, kind) ((rpp_cluster_quarantined > 0 and on (job, instance) rpp_cluster_raft_leader == 1) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_quarantined > 0 and on (job, instance) rpp_cluster_raft_leader == 1))
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "a {{ $labels.kind }} is quarantined"
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}a {{ $labels.kind }} is quarantined"
           description: "It gets no work until an operator lifts the quarantine. 'rpp-node cluster quarantine list' shows the reason."
           runbook_url: docs/runbook.md#a-device-is-quarantined

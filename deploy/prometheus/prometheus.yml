@@ -22,7 +22,9 @@ scrape_configs:
       cert_file: /var/lib/prometheus/rpp/identity/node.crt
       key_file: /var/lib/prometheus/rpp/identity/node.key
     static_configs:
-      - targets: # host:port of listen.api of every voter and worker
+      # List every voter. The leader counts the proofs of all workers, so the workers of a pool need no entry.
+      # A listed worker adds the figures of its machine, its GPUs and its key cache.
+      - targets: # host:port of listen.api
           - 10.0.0.1:7400
           - 10.0.0.2:7400
           - 10.0.0.3:7400

@@ -19,6 +19,7 @@ type part struct {
 	device       scheduler.DeviceID
 	epoch        uint64 // of the job's keys; 0 if that is not known
 	reported     bool   // its report waits for the job's end
+	counted      bool   // the observer knows its result, which the worker repeats in each session
 	awaitsCommit bool   // its report waits until the job's suspects are recorded
 	since        time.Time
 	crew         *internalv1.Crew // nil for a whole proof
@@ -164,7 +165,7 @@ func (t *Term) directive(a scheduler.Directive) {
 	}
 	if p := t.tracked[a.Fence]; p != nil && p.worker == a.Worker {
 		if r := s.resident[a.Fence]; r != nil && r.job == p.job {
-			r.span = p.span
+			r.span, r.counted = p.span, p.counted
 			if r.span != nil && !p.reported && a.Order == scheduler.KeepComputing { // The lease may have counted as lost.
 				r.span.Outcome = ""
 			}

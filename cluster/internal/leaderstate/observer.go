@@ -13,6 +13,9 @@ type Observer interface {
 	Decided(decisions []scheduler.Decision, before, after scheduler.Counters)
 	// Granted tells how long a job waited for its first device.
 	Granted(class string, waited time.Duration)
+	// Proved and Failed tell the result that a worker has reported for an attempt, once for each attempt in a term.
+	Proved(family string, took time.Duration, bytes int)
+	Failed(family string, outcome scheduler.Outcome)
 	// Refused tells what is not what it claims to be: a "worker"'s proof, a "witness", or the
 	// released "child" of a node. The job is nil if it is gone.
 	Refused(what string, j *fsm.Job)
@@ -39,4 +42,6 @@ type nobody struct{}
 
 func (nobody) Decided([]scheduler.Decision, scheduler.Counters, scheduler.Counters) {}
 func (nobody) Granted(string, time.Duration)                                        {}
+func (nobody) Proved(string, time.Duration, int)                                    {}
+func (nobody) Failed(string, scheduler.Outcome)                                     {}
 func (nobody) Refused(string, *fsm.Job)                                             {}

@@ -60,6 +60,7 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 	proved := e.Outcome == scheduler.Proved && t.known[id] != 0 && p != nil && p.job == id && p.crew.GetSeat() == 0
 	if p != nil && !p.reported && p.job == id {
 		t.noteViolation(id, r)
+		t.countAttempt(p, j, e, r)
 	}
 	if p == nil { // nobody's lease any more; the scheduler will say so
 		p = &part{job: id, worker: s.worker, device: e.Device}
@@ -87,6 +88,34 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 	}
 	if !proved && !p.awaitsCommit {
 		t.taken(e.Fence)
+	}
+}
+
+// countAttempt tells the observer the result of an attempt. Like the worker's own metrics, it leaves out the failures
+// that another member of a group may have caused, and the grants that a worker declines without an attempt.
+func (t *Term) countAttempt(p *part, j *fsm.Job, e scheduler.Report, r *internalv1.PartReport) {
+	if j == nil || p.counted {
+		return
+	}
+	p.counted = true
+	helps := p.crew.GetSeat() != 0
+	failed := false
+	switch e.Outcome {
+	case scheduler.Proved:
+		if !helps {
+			t.cfg.Observer.Proved(j.Family, max(e.Wall, 0), len(r.ProofFile))
+		}
+	case scheduler.InvalidWitness, scheduler.Crashed, scheduler.OutOfMemory:
+		failed = true
+	case scheduler.TimeLimit:
+		failed = !helps
+	case scheduler.Declined:
+		failed = e.Wall > 0
+	case scheduler.Unavailable: // The leader also gives this outcome to a proof of an earlier key epoch.
+		failed = r.Outcome == internalv1.Outcome_OUTCOME_UNAVAILABLE
+	}
+	if failed && !e.Spoiled {
+		t.cfg.Observer.Failed(j.Family, e.Outcome)
 	}
 }
 

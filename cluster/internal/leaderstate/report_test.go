@@ -157,3 +157,19 @@ func TestInvalidWitnessFailsTheJob(t *testing.T) {
 		t.Error("a job that is gone has a reference proof")
 	}
 }
+
+func TestEachAttemptIsCountedOnce(t *testing.T) {
+	r, a, g := running(t)
+	r.hand(a, proof(g, "proof"))
+	r.hand(a, proof(g, "proof"))
+	r.wantObserved("counted a proof", 1)
+
+	for outcome, want := range map[internalv1.Outcome]int{internalv1.Outcome_OUTCOME_CRASHED: 1, internalv1.Outcome_OUTCOME_DECLINED: 0} {
+		r, a, g := running(t)
+		report := ending(g, outcome)
+		report.WallMs = 0
+		r.hand(a, report)
+		r.hand(a, report)
+		r.wantObserved("counted "+outcomes[outcome].String(), want)
+	}
+}

@@ -121,6 +121,8 @@ func (o observer) Decided(list []scheduler.Decision, before, after scheduler.Cou
 	}
 }
 func (o observer) Granted(class string, _ time.Duration)              { o.note("granted", class) }
+func (o observer) Proved(string, time.Duration, int)                  { o.note("counted a proof") }
+func (o observer) Failed(_ string, why scheduler.Outcome)             { o.note("counted", why) }
 func (o observer) Refused(what string, _ *fsm.Job)                    { o.note("refused", what) }
 func (o observer) Span(_ fsm.JobID, s Span, _ time.Time, _ ...string) { o.note("span", s) }
 

@@ -47,16 +47,17 @@ func Alerts(p Pace) []Alert {
 	return list
 }
 
+// nodeName names the node of an alert in its texts.
+const nodeName = "{{ or $labels.node_name $labels.instance }}"
+
 // hasCounted selects the series of a counter that have grown within a window. The second part catches a counter that
 // had counted before it was first scraped.
 func hasCounted(counter, window string) string {
-	return "increase(" + counter + "[" + window + "]) > 0\n" +
-		"or\n" +
-		"(" + counter + " > 0 unless " + counter + " offset " + window + ")"
+	return fmt.Sprintf("increase(%[1]s[%[2]s]) > 0 or (%[1]s > 0 unless %[1]s offset %[2]s)", counter, window)
 }
 
 // oldestUnserved is the age of the oldest job that is not meant to queue. Version 0.3.0 has only the second metric.
-const oldestUnserved = "max(rpp_cluster_oldest_unserved_seconds or rpp_cluster_oldest_unproven_seconds)"
+const oldestUnserved = "rpp_cluster_oldest_unserved_seconds or rpp_cluster_oldest_unproven_seconds"
 
 // jobWaitLimit is the age from which such a job raises an alert.
 const jobWaitLimit = 5 * time.Minute
@@ -64,34 +65,41 @@ const jobWaitLimit = 5 * time.Minute
 // proofAlerts are those of prover and verifier.
 func proofAlerts(p Pace) []Alert {
 	recently := p.window(15 * time.Minute)
+	p95 := func(histogram string) string {
+		rates := bucketRates(histogram, `{proof!="registered"}`, p.window(5*time.Minute))
+		return "histogram_quantile(0.95, " + byCluster("sum", rates, "le", "proof") + ")"
+	}
+	latest := func(result string) string {
+		return preferLeader(byCluster("max", "rpp_cluster_proof_last_"+result+"_ms"), byCluster("max", "rpp_runtime_proof_generation_last_"+result+"_ms"))
+	}
 	return []Alert{
 		{
 			Name: "RppProvingSlow", Severity: Warning, For: 2 * time.Minute, Section: "latency-spike",
-			Expr:        quantile("0.95", "rpp_runtime_proof_generation_latency_ms", `{proof!="registered"}`, p.window(5*time.Minute), "proof") + " > 5500",
+			Expr:        preferLeader(p95(provingTime.ofLeader), p95(provingTime.ofWorkers)) + " > 5500",
 			Summary:     "{{ $labels.proof }} proofs are slow",
 			Description: "The 95th percentile of the proving time of {{ $labels.proof }} proofs is {{ $value | humanize }} ms. The limit is 5500 ms.",
 		},
 		{
 			Name: "RppTamperedProofAccepted", Severity: Critical, Section: "tamper-acceptance",
-			Expr:        hasCounted("rpp_runtime_proof_generation_tamper_unexpected_total", recently),
+			Expr:        labelled(hasCounted("rpp_runtime_proof_generation_tamper_unexpected_total", recently)),
 			Summary:     "a tampered proof was accepted",
-			Description: "{{ $labels.instance }} has accepted a tampered proof. Do not rely on any proof from that period until the cause is known.",
+			Description: nodeName + " has accepted a tampered proof. Do not rely on any proof from that period until the cause is known.",
 		},
 		{
 			Name: "RppVerifiersDisagree", Severity: Critical, Section: "the-verifiers-disagree",
-			Expr:        hasCounted("rpp_cluster_verifier_disagreements_total", recently),
+			Expr:        labelled(hasCounted("rpp_cluster_verifier_disagreements_total", recently)),
 			Summary:     "an aggregation refused a released proof",
-			Description: "A node of an aggregation refused a proof that the voters had verified. The log of {{ $labels.instance }} names the job.",
+			Description: "A node of an aggregation refused a proof that the voters had verified. The log of " + nodeName + " names the job.",
 		},
 		{
 			Name: "RppProverFailing", Severity: Critical, For: 2 * time.Minute, Section: "prover-failures",
-			Expr:        "max(rpp_runtime_proof_generation_last_error_ms) > max(rpp_runtime_proof_generation_last_success_ms)",
+			Expr:        latest("error") + "\n> " + latest("success"),
 			Summary:     "proving is failing",
 			Description: "The most recent proving attempt in the cluster failed, and no proof has succeeded since.",
 		},
 		{
 			Name: "RppJobsWait", Severity: Warning, For: time.Minute, Section: "jobs-wait",
-			Expr:        fmt.Sprintf("%s > %g", oldestUnserved, p.of(jobWaitLimit).Seconds()),
+			Expr:        fmt.Sprintf("%s > %g", byCluster("max", oldestUnserved), p.of(jobWaitLimit).Seconds()),
 			Summary:     "a job has waited too long for its proof",
 			Description: "The oldest accepted job without a proof is {{ $value | humanizeDuration }} old.",
 		},
@@ -103,75 +111,78 @@ func clusterAlerts() []Alert {
 	return []Alert{
 		{
 			Name: "RppNodeUnreachable", Severity: Warning, For: 2 * time.Minute, Section: "a-node-is-unreachable",
-			Expr:        `up{job="` + Job + `"} == 0`,
-			Summary:     "{{ $labels.instance }} cannot be scraped",
-			Description: "{{ $labels.instance }} is down, or does not accept the client certificate of Prometheus. No other alert can report on this node.",
+			Expr:        labelled(unreachable),
+			Summary:     nodeName + " cannot be scraped",
+			Description: nodeName + " is down, or does not accept the client certificate of Prometheus. No other alert can report on this node.",
 		},
 		{
 			Name: "RppQuorumAtRisk", Severity: Critical, For: 2 * time.Minute, Section: "voters-are-missing",
-			Expr: "min(\n" +
-				"  rpp_cluster_voters_alive < rpp_cluster_voters\n" +
-				"  and rpp_cluster_voters_alive <= floor(rpp_cluster_voters / 2) + 1\n" +
-				")",
+			Expr:        byCluster("min", "rpp_cluster_voters_alive < rpp_cluster_voters and rpp_cluster_voters_alive <= floor(rpp_cluster_voters / 2) + 1"),
 			Summary:     "the cluster stops if one more voter fails",
 			Description: "Some voters are down, and only {{ $value }} are alive. If another voter fails, no job is accepted or released.",
 		},
 		{
+			// The named nodes keep the alert up when no node of the cluster can be scraped.
 			Name: "RppNoLeader", Severity: Critical, For: time.Minute, Section: "voters-are-missing",
-			Expr:        "max(rpp_cluster_raft_leader) < 1",
+			Expr:        byCluster("max", "rpp_cluster_raft_leader or on (job, instance) 0 * rpp:node:named") + " < 1",
 			Summary:     "the cluster has no leader",
 			Description: "No job is accepted or released until a majority of the voters is running and has elected a leader.",
 		},
 		{
 			Name: "RppTooFewWorkers", Severity: Warning, For: 10 * time.Minute, Section: "a-job-needs-more-workers",
-			Expr:        "max(rpp_cluster_needed_workers - rpp_cluster_busy_workers) > max(rpp_cluster_worker_sessions)",
+			Expr:        byCluster("max", "rpp_cluster_needed_workers - rpp_cluster_busy_workers") + "\n> " + byCluster("max", "rpp_cluster_worker_sessions"),
 			Summary:     "a job needs more workers than the cluster has",
 			Description: "A job needs {{ $value }} workers, but fewer are connected. Add workers, or raise the autoscaler's maximum.",
 		},
 		{
 			Name: "RppKeysMissing", Severity: Warning, For: 5 * time.Minute, Section: "keys-are-missing",
-			Expr:    "min by (proof) (rpp_cluster_key_coverage_ratio) < 1",
+			Expr:    byCluster("min", "rpp_cluster_key_coverage_ratio", "proof") + " < 1",
 			Summary: "some nodes lack the keys of {{ $labels.proof }}",
 			Description: "The key coverage of {{ $labels.proof }} is {{ $value | humanizePercentage }}. The first proof takes " +
 				"longer on a node that lacks the keys.",
 		},
 		{
 			Name: "RppFilesLost", Severity: Critical, For: 2 * time.Minute, Section: "files-are-lost",
-			Expr:        "max(rpp_cluster_files_lost) > 0",
+			Expr:        byCluster("max", "rpp_cluster_files_lost") + " > 0",
 			Summary:     "the cluster has lost files",
 			Description: "No voter has {{ $value }} of the proofs, witnesses and circuits that the cluster lists.",
 		},
 		{
 			Name: "RppDiskFilling", Severity: Warning, For: 5 * time.Minute, Section: "a-disk-fills",
-			Expr:        "rpp_cluster_disk_free_bytes < 1.5 * rpp_cluster_disk_reserve_bytes",
-			Summary:     "the disk of {{ $labels.instance }} is filling up",
+			Expr:        labelled("rpp_cluster_disk_free_bytes < 1.5 * rpp_cluster_disk_reserve_bytes"),
+			Summary:     "the disk of " + nodeName + " is filling up",
 			Description: "{{ $value | humanize1024 }}B are free. When the free space falls below the node's reserve, no job is accepted.",
 		},
 		{
 			// A node's certificate lasts a day and is renewed with eight hours left. What is
 			// below the root, and the root, only a person can renew.
 			Name: "RppCertificateEnding", Severity: Warning, For: 5 * time.Minute, Section: "a-certificate-ends",
-			Expr: `rpp_cluster_certificate_end_seconds{certificate="node"} - time() < 4 * 3600` + "\n" +
-				"or\n" +
-				`rpp_cluster_certificate_end_seconds{certificate=~"issuer|root"} - time() < 60 * 86400`,
-			Summary:     "the {{ $labels.certificate }} certificate of {{ $labels.instance }} expires soon",
+			Expr: multiline(
+				labelled(`rpp_cluster_certificate_end_seconds{certificate="node"}`)+" - time() < 4 * 3600",
+				"or",
+				labelled(`rpp_cluster_certificate_end_seconds{certificate=~"issuer|root"}`)+" - time() < 60 * 86400",
+			),
+			Summary:     "the {{ $labels.certificate }} certificate of " + nodeName + " expires soon",
 			Description: "The certificate expires in {{ $value | humanizeDuration }} and has not been renewed.",
 		},
 		{
 			// The daily timer may start an hour late, and a large backup takes time.
 			Name: "RppBackupOverdue", Severity: Warning, For: 5 * time.Minute, Section: "a-backup-is-overdue",
-			Expr:        `min(rpp_cluster_backup_age_seconds{contents="any"}) > 30 * 3600`,
+			Expr:        byCluster("min", `rpp_cluster_backup_age_seconds{contents="any"}`) + " > 30 * 3600",
 			Summary:     "the daily backup is overdue",
 			Description: "The cluster has had no complete backup for {{ $value | humanizeDuration }}.",
 		},
 		{
 			// A burst of jobs can reach the limit before it shows in the average rate, on which "expected" rests.
 			Name: "RppRetentionLimited", Severity: Warning, For: 5 * time.Minute, Section: "proofs-will-be-deleted-early",
-			Expr: `max(rpp_cluster_retention_seconds{kind="expected"}) < min(rpp_cluster_retention_seconds{kind="applied"})` + "\n" +
-				"or\n" +
-				`max(rpp_cluster_finished_jobs_fraction) >= 0.8` + "\n" +
-				"or\n" +
-				`max(rpp_cluster_retention_seconds{kind="wanted"}) > 366 * 86400`,
+			Expr: multiline(
+				byCluster("max", `rpp_cluster_retention_seconds{kind="expected"}`),
+				"< "+byCluster("min", `rpp_cluster_retention_seconds{kind="applied"}`),
+				"or",
+				byCluster("max", "rpp_cluster_finished_jobs_fraction")+" >= 0.8",
+				"or",
+				byCluster("max", `rpp_cluster_retention_seconds{kind="wanted"}`)+" > 366 * 86400",
+			),
 			Summary:     "proofs will be deleted early",
 			Description: "The cluster cannot keep proofs for as long as store.keep_proofs says. 'rpp-node status' shows the reason.",
 		},

@@ -1,7 +1,5 @@
 package monitoring
 
-import "fmt"
-
 // Board is a dashboard of Grafana.
 type Board struct {
 	// File in docs/dashboards, without its suffix; also the board's UID.
@@ -28,6 +26,12 @@ type Panel struct {
 	Unit        string // one of Grafana's
 	// Limit is from where on a value is red; 0 means nowhere.
 	Limit float64
+	// Least is the value below which a figure is red; 0 means that there is none.
+	Least float64
+	// Colours has the colours of the series of a figure, by their legends.
+	Colours map[string]string
+	// Measurements says that a graph has values only when events occur. Its legend shows the latest value, not the present one.
+	Measurements bool
 	// BuiltInLimit says that Limit does not apply to users' circuits and aggregates.
 	BuiltInLimit bool
 	// Logarithmic suits values that range from milliseconds to hours.
@@ -42,9 +46,6 @@ type Panel struct {
 // Query is one of a panel's.
 type Query struct{ Expr, Legend string }
 
-// The windows that Grafana chooses: a few points of a graph, and the whole period that is shown.
-const interval, period = "$__rate_interval", "$__range"
-
 // Boards are all boards.
 func Boards() []Board { return []Board{proofsBoard(), clusterBoard()} }
 
@@ -53,23 +54,3 @@ func counted(things string) string { return "suffix: " + things }
 
 // eachMinute is the unit of perMinute.
 func eachMinute(things string) string { return counted(things + "/min") }
-
-// figure is a value that is also shown when it is zero.
-func figure(expr string) []Query { return []Query{{Expr: expr}} }
-
-// series is a query whose lines are absent while they are zero, or have no value.
-func series(expr, legend string) Query { return Query{"(" + expr + ") > 0", legend} }
-
-func lines(expr, legend string) []Query { return []Query{series(expr, legend)} }
-
-// growth is what a counter grows by in a second.
-func growth(counter string) string { return "rate(" + counter + "[" + interval + "])" }
-
-// perMinute adds up the events that each node counts for itself, by some labels.
-func perMinute(counter, by string) string {
-	return fmt.Sprintf("60 * sum by (%s) (%s)", by, growth(counter))
-}
-
-// atLeader selects the leader's copy of figures that every voter exports. A voter that returns after an outage would
-// otherwise show the work of that time again.
-func atLeader(expr, by string) string { return fmt.Sprintf("max by (%s) ((%s)%s)", by, expr, ofLeader) }

@@ -35,24 +35,12 @@ func exported() map[string]bool {
 var metric = regexp.MustCompile(`\brpp_[a-z0-9_]+`)
 
 func TestMetricsExist(t *testing.T) {
-	var all []string
-	for _, a := range Alerts(1) {
-		all = append(all, a.Expr)
-	}
-	for _, b := range Boards() {
-		for _, r := range b.Rows {
-			b.Figures = append(b.Figures, r.Panels...)
-		}
-		for _, p := range b.Figures {
-			for _, q := range p.Queries {
-				all = append(all, q.Expr)
-			}
-		}
-	}
+	all := allQueries("")
+	all["the recording rules"] = string(RuleFile(nil))
 	names := exported()
 	for _, expr := range all {
 		found := metric.FindAllString(expr, -1)
-		if len(found) == 0 && !strings.Contains(expr, "up{") {
+		if len(found) == 0 && !strings.Contains(expr, "up == 0") {
 			t.Errorf("%s names no metric", expr)
 		}
 		for _, name := range found {
@@ -124,7 +112,7 @@ func TestSectionsExist(t *testing.T) {
 
 // Another pace changes windows and the limit on a wait, and nothing else.
 func TestPace(t *testing.T) {
-	window := regexp.MustCompile(`\[\w+\]|offset \w+|_seconds\) > \d+`)
+	window := regexp.MustCompile(`\[\w+\]|offset \w+|_seconds\)+ > \d+`)
 	fast := Alerts(30)
 	for i, a := range Alerts(1) {
 		if want := a.For / 30; fast[i].For != want {
@@ -141,14 +129,19 @@ func TestPace(t *testing.T) {
 	}
 }
 
-// promtool runs Prometheus' own checker.
-func promtool(t *testing.T, args ...string) {
+func findPromtool(t *testing.T) string {
 	t.Helper()
 	path, err := exec.LookPath("promtool")
 	if err != nil {
 		testenv.SkipMissing(t, "promtool is not installed")
 	}
-	if out, err := exec.Command(path, args...).CombinedOutput(); err != nil {
+	return path
+}
+
+// promtool runs Prometheus' own checker.
+func promtool(t *testing.T, args ...string) {
+	t.Helper()
+	if out, err := exec.Command(findPromtool(t), args...).CombinedOutput(); err != nil {
 		t.Errorf("promtool %s: %v\n%s", strings.Join(args, " "), err, out)
 	}
 }
@@ -156,7 +149,7 @@ func promtool(t *testing.T, args ...string) {
 // The file in deploy/prometheus is what this package says; each alert comes and goes when it
 // should.
 func TestAlerts(t *testing.T) {
-	testenv.Long(t)
+	t.Parallel()
 	file, err := os.ReadFile(root + "deploy/prometheus/alerts.yml")
 	if err != nil {
 		t.Fatal(err)

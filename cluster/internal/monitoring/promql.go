@@ -2,7 +2,6 @@ package monitoring
 
 import (
 	"fmt"
-	"strings"
 	"time"
 )
 
@@ -17,8 +16,7 @@ func promDuration(d time.Duration) string {
 	return fmt.Sprintf("%dms", d/time.Millisecond)
 }
 
-// quantile is a quantile of a histogram over a window, for each value of some labels.
-func quantile(q, histogram, selector, window string, by ...string) string {
-	return fmt.Sprintf("histogram_quantile(%s, sum by (%s) (rate(%s_bucket%s[%s])))",
-		q, strings.Join(append([]string{"le"}, by...), ", "), histogram, selector, window)
+// bucketRates is the growth of a histogram's buckets over a window.
+func bucketRates(histogram, selector, window string) string {
+	return fmt.Sprintf("rate(%s_bucket%s[%s])", histogram, selector, window)
 }

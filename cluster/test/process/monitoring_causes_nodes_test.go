@@ -5,6 +5,7 @@ package process
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -63,6 +64,7 @@ func (w *watched) workerJoins() {
 		w.logs(1, "worker joined"), w.is(leader, "rpp_cluster_worker_sessions", 1), w.is(worker, "rpp_build_info", 1),
 		w.is(leader, "rpp_cluster_voters", 3), w.is(leader, "rpp_cluster_voters_alive", 3), w.is(leader, `rpp_cluster_gossip_members{liveness="alive"}`, 4),
 		w.is(leader, "rpp_cluster_voters_may_fail", 1),
+		w.is(worker, `rpp_node_info{cluster="fleet",node_name="worker"}`, 1), w.is(leader, `rpp_cluster_node_stopped{node_name="worker"}`, 0),
 		w.is(leader, "rpp_cluster_raft_leader", 1), w.is(w.followers()[0], "rpp_cluster_raft_leader", 0),
 		w.near(leader, "rpp_cluster_raft_term", 0, func() float64 { return float64(w.nodeStatus(leader).Node.Raft.Term) }),
 		w.near(leader, "rpp_cluster_raft_commit_index", 0, func() float64 { return float64(w.nodeStatus(leader).Node.Raft.Commit) }),
@@ -103,6 +105,24 @@ func (w *watched) workerIsGone() {
 	w.must(err)
 	w.finish(job)
 	w.expect(w.is(leader, "rpp_cluster_queue_jobs", 0), w.is(leader, "rpp_cluster_waiting_work_seconds", 0), w.is(leader, "rpp_cluster_oldest_unproven_seconds", 0))
+}
+
+// workerShutsDown stops a second worker, which Prometheus still tries to scrape.
+func (w *watched) workerShutsDown() {
+	p := w.addWorker("leaving", func(*config.Config) {})
+	p.end(syscall.SIGTERM)
+	w.expect(w.is(w.leader(), `rpp_cluster_node_stopped{node_name="leaving"}`, 1), w.logs(1, "worker left"))
+	const query = `rpp:node:stopped{node_name="leaving"} offset 10s unless on (node_name) ALERTS{alertname="RppNodeUnreachable"}`
+	w.prometheus.until(func() error {
+		stopped, err := w.prometheus.queryRange(query, time.Now())
+		if err == nil && len(stopped) == 0 {
+			err = errors.New("the worker does not count as stopped, or raises an alert")
+		}
+		return err
+	})
+	w.workers = w.workers[:len(w.workers)-1]
+	w.prometheus.scrape(w.nodes())
+	w.operate("cluster", "remove", p.name)
 }
 
 // deviceIsQuarantined has an operator quarantine the only device while it has a job, which then waits.

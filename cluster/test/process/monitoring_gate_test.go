@@ -38,6 +38,7 @@ var causes = []struct {
 	{"a caller is absent", (*watched).callerIsAbsent},
 	{"a device crashes, and is then slow", (*watched).deviceCrashes},
 	{"the worker is gone", (*watched).workerIsGone},
+	{"a worker shuts down", (*watched).workerShutsDown},
 	{"a device is quarantined", (*watched).deviceIsQuarantined},
 	{"two workers find faults", (*watched).twoWorkersFindFaults},
 	{"an invalid proof is released", (*watched).invalidProofIsReleased},

@@ -76,12 +76,12 @@ func (p *prometheus) checkPanels() (count int) {
 }
 
 // checkPanel requires data for the first query, and with all families for every query. In a graph,
-// each series needs a legend of its own, and a value above zero.
+// each series needs a legend of its own, and a value above zero at some time.
 func (p *prometheus) checkPanel(shown panel, families string) {
 	period := fmt.Sprintf("%.0fs", time.Since(p.started).Seconds())
-	fill := strings.NewReplacer("$__rate_interval", "20s", "$__range", period, "$proof", families)
-	from := p.started
-	if shown.Type == "stat" { // A figure shows the present value.
+	fill := strings.NewReplacer("$__rate_interval", "20s", "$__interval", "2s", "$__range", period, "$cluster", "fleet", "$proof", families)
+	from := p.started.Truncate(2 * time.Second) // As in Grafana, the points are those of the subqueries.
+	if shown.Type == "stat" {                   // A figure shows the present value.
 		from = time.Now()
 	}
 	legends := map[string]bool{}
@@ -93,6 +93,9 @@ func (p *prometheus) checkPanel(shown panel, families string) {
 		}
 		for _, c := range curves {
 			legend := c.legend(q.LegendFormat)
+			if strings.Contains(legend, "127.0.0.1") {
+				p.t.Errorf("%s: the legend %q names a node by its address", shown.Title, legend)
+			}
 			if c.only("NaN") || shown.Type != "stat" && (legend == "" || legends[legend] || c.only("0", "NaN")) {
 				p.t.Errorf("%s: the series %v with the legend %q is always zero, or its legend is not its own", shown.Title, c.Metric, legend)
 			}

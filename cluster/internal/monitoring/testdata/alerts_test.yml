@@ -215,8 +215,10 @@ tests:
               severity: warning
               job: rpp
               instance: a
+              cluster: rpp
+              node_name: a
             exp_annotations:
-              summary: "a cannot be scraped"
+              summary: "rpp: a cannot be scraped"
               description: "a is down, or does not accept the client certificate of Prometheus. No other alert can report on this node."
               runbook_url: docs/runbook.md#a-node-is-unreachable
       - eval_time: 5m
@@ -363,14 +365,14 @@ tests:
   - interval: 15s
     input_series:
       - series: 'rpp_cluster_certificate_end_seconds{certificate="node",instance="a"}'
-        values: '28800x1000 115200x1000'
+        values: '15000x80 115200x20'
       - series: 'rpp_cluster_certificate_end_seconds{certificate="root",instance="a"}'
-        values: '315360000x2000'
+        values: '315360000x100'
     alert_rule_test:
-      - eval_time: 4h4m
+      - eval_time: 14m
         alertname: RppCertificateEnding
         exp_alerts: []
-      - eval_time: 4h6m
+      - eval_time: 16m
         alertname: RppCertificateEnding
         exp_alerts:
           - exp_labels:
@@ -381,7 +383,7 @@ tests:
               summary: "the node certificate of a expires soon"
               description: "The certificate expires in 3h 54m 0s and has not been renewed."
               runbook_url: docs/runbook.md#a-certificate-ends
-      - eval_time: 4h12m
+      - eval_time: 22m
         alertname: RppCertificateEnding
         exp_alerts: []
   # A backup that comes late. One voter has not learned of it yet, and backups without proofs count.
@@ -492,7 +494,7 @@ tests:
               cause: no-device
             exp_annotations:
               summary: "the cluster refuses every job: no-device"
-              description: "No valid job is accepted. 'rpp-node cluster status' shows the details and the remedy."
+              description: "No valid job is accepted. 'rpp-node status --verbose' shows the details and the remedy."
               runbook_url: docs/runbook.md#the-cluster-refuses-jobs
       - eval_time: 5m
         alertname: RppClusterUnhealthy
@@ -520,7 +522,7 @@ tests:
               cause: gpu-missing
             exp_annotations:
               summary: "the cluster is degraded: gpu-missing"
-              description: "A part of the cluster does not work. 'rpp-node cluster status' shows the details and the remedy."
+              description: "A part of the cluster does not work. 'rpp-node status --verbose' shows the details and the remedy."
               runbook_url: docs/runbook.md#the-cluster-is-degraded
       - eval_time: 8m
         alertname: RppClusterDegraded
@@ -568,7 +570,7 @@ tests:
               code: C306-no-device
             exp_annotations:
               summary: "submissions are refused with C306-no-device"
-              description: "The cluster has refused jobs in the last few minutes, and the tenants were not at fault. 'rpp-node cluster status' shows the details and the remedy."
+              description: "The cluster has refused jobs in the last few minutes, and the tenants were not at fault. 'rpp-node status --verbose' shows the details and the remedy."
               runbook_url: docs/runbook.md#the-cluster-refuses-jobs
       - eval_time: 7m
         alertname: RppSubmissionsRefused
@@ -613,7 +615,7 @@ tests:
               gpu: "1"
             exp_annotations:
               summary: "GPU 1 of w has failed"
-              description: "The node proves on its CPU until the GPU passes a test. 'rpp-node cluster status' names the GPU and shows the error."
+              description: "The node proves on its CPU until the GPU passes a test. 'rpp-node status --verbose' names the GPU and shows the error."
               runbook_url: docs/runbook.md#a-gpu-is-failing
       - eval_time: 9m
         alertname: RppGPUFailing

@@ -71,6 +71,7 @@ func (mgr *Manager) leftByGossip(id fsm.NodeID, g gossip.Member) bool {
 // HeardWorker records that a worker has reported. The last report of a worker that is shutting down is dropped, so
 // that the leader does not restore the worker's address from it.
 func (mgr *Manager) HeardWorker(id fsm.NodeID, leaving bool) {
+	mgr.noteShutdown(id, leaving)
 	mgr.fleet.Heard(id, leaving)
 	if leaving {
 		mgr.Reports.Keep(func(other fsm.NodeID) bool { return other != id })

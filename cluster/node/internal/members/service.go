@@ -43,8 +43,9 @@ type Manager struct {
 	Recorder   self.Recorder
 	View       *view.View
 
-	fleet    fleet.Watch
-	removals removals
+	fleet     fleet.Watch
+	removals  removals
+	shutdowns shutdowns
 	// voterLeaves is set from the census for a voter's removal until the end of that removal.
 	voterLeaves atomic.Bool
 }

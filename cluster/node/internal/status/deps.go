@@ -50,6 +50,7 @@ type Links interface {
 // Members is the part of members.Manager that this package uses.
 type Members interface {
 	LivenessCounts() map[string]int
+	Nodes() []metrics.Node
 	OverlaySessions(resp *rppv1.StatusResponse, v *leaderstate.View)
 }
 

@@ -130,6 +130,7 @@ func (cl *Cluster) SetGauges(m *metrics.Metrics) {
 	if cl.Leader == nil {
 		return
 	}
+	m.SetNodes(cl.Manager.Nodes())
 	cl.setStateGauges(m)
 	v, err := cl.Leader.View(cl.Tasks.Context())
 	if err != nil {

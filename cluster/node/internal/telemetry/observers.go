@@ -105,6 +105,16 @@ func (o LeaderObserver) Granted(class string, waited time.Duration) {
 	o.tel.Metrics.Granted(class, waited)
 }
 
+// Proved counts a proof that a worker has reported.
+func (o LeaderObserver) Proved(family string, took time.Duration, bytes int) {
+	o.tel.Metrics.ProofReported(o.tel.Self.Now(), family, took, bytes)
+}
+
+// Failed counts a failed attempt that a worker has reported.
+func (o LeaderObserver) Failed(family string, outcome scheduler.Outcome) {
+	o.tel.Metrics.FailureReported(o.tel.Self.Now(), family, outcome.String())
+}
+
 // TraceProof records a proof that a device has made, and its stages.
 func (tel *Telemetry) TraceProof(job [32]byte, name string, from, to time.Time, stages []device.StageUsage) {
 	if tel.Traces == nil {

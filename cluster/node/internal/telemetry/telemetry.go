@@ -8,6 +8,7 @@ import (
 	"rpp-node/cluster/api"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/health"
+	"rpp-node/cluster/identity"
 	"rpp-node/cluster/internal/tracing"
 	"rpp-node/cluster/metrics"
 	"rpp-node/cluster/node/internal/self"
@@ -33,8 +34,13 @@ func New(s *self.Self, refresh func(*metrics.Metrics)) *Telemetry {
 	for _, c := range health.Causes() {
 		causes = append(causes, string(c))
 	}
+	var refusalCodes []string
+	for _, c := range health.RefusalCodes() {
+		refusalCodes = append(refusalCodes, string(c))
+	}
 	m := metrics.New(metrics.Options{
 		Version: s.Version, Revision: s.Build, Kernels: device.CPUName(kernels.Active()), Routes: api.Routes(), Causes: causes, Refresh: refresh,
+		Cluster: s.Cluster, Node: s.Name, Voter: s.Role == identity.Voter, RefusalCodes: refusalCodes,
 	})
 	h := s.Config.Health
 	return &Telemetry{Self: s, Metrics: m, Tracker: health.NewTracker(s.Now, health.Budgets{

@@ -29,7 +29,8 @@ func board(b monitoring.Board) (dashboard.Dashboard, error) {
 		Time("now-1h", "now").
 		Refresh("30s").
 		Tooltip(dashboard.DashboardCursorSyncCrosshair).
-		WithVariable(dashboard.NewDatasourceVariableBuilder("datasource").Label("Prometheus").Type("prometheus"))
+		WithVariable(dashboard.NewDatasourceVariableBuilder("datasource").Label("Prometheus").Type("prometheus")).
+		WithVariable(clusters())
 	if b.Proof {
 		d.WithVariable(families())
 	}
@@ -47,6 +48,14 @@ func board(b monitoring.Board) (dashboard.Dashboard, error) {
 		}
 	}
 	return d.Build()
+}
+
+// clusters lets the reader choose one cluster. The sum of several clusters would hide the outage of one.
+func clusters() *dashboard.QueryVariableBuilder {
+	return dashboard.NewQueryVariableBuilder("cluster").Label("Cluster").Datasource(source).
+		Description("The list is empty until Prometheus has loaded the rules in alerts.yml.").
+		Query(dashboard.StringOrMap{String: cog.ToPtr("label_values(" + monitoring.NodeInfo + ", cluster)")}).
+		Refresh(dashboard.VariableRefreshOnTimeRangeChanged).Sort(dashboard.VariableSortAlphabeticalAsc)
 }
 
 // families lets the reader choose circuit families; the default is all. Grafana reads the

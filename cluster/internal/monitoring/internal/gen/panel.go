@@ -1,6 +1,8 @@
 package main
 
 import (
+	"maps"
+	"slices"
 	"strconv"
 
 	"github.com/grafana/grafana-foundation-sdk/go/common"
@@ -13,17 +15,26 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// steps colours values: red from a limit on, if there is one.
-func steps(limit float64) []dashboard.Threshold {
+// steps colours a panel's values: red below its least value, and from its limit on.
+func steps(p monitoring.Panel) []dashboard.Threshold {
 	list := []dashboard.Threshold{{Color: "green"}}
-	if limit > 0 {
-		list = append(list, dashboard.Threshold{Value: &limit, Color: "red"})
+	if p.Least > 0 {
+		list = []dashboard.Threshold{{Color: "red"}, {Value: &p.Least, Color: "green"}}
+	}
+	if p.Limit > 0 {
+		list = append(list, dashboard.Threshold{Value: &p.Limit, Color: "red"})
 	}
 	return list
 }
 
-func thresholds(limit float64) *dashboard.ThresholdsConfigBuilder {
-	return dashboard.NewThresholdsConfigBuilder().Mode(dashboard.ThresholdsModeAbsolute).Steps(steps(limit))
+func thresholds(p monitoring.Panel) *dashboard.ThresholdsConfigBuilder {
+	return dashboard.NewThresholdsConfigBuilder().Mode(dashboard.ThresholdsModeAbsolute).Steps(steps(p))
+}
+
+// coloured overrides the thresholds of a series with one colour.
+func coloured(colour string) []dashboard.DynamicConfigValue {
+	always := dashboard.ThresholdsConfig{Mode: dashboard.ThresholdsModeAbsolute, Steps: []dashboard.Threshold{{Color: colour}}}
+	return []dashboard.DynamicConfigValue{{Id: "thresholds", Value: always}}
 }
 
 // levels shows the values 0, 1 and so on as words.
@@ -38,7 +49,7 @@ func levels(names []string) []dashboard.ValueMapping {
 // figure shows the present value of each series.
 func figure(p monitoring.Panel) *stat.PanelBuilder {
 	b := stat.NewPanelBuilder().Title(p.Title).Description(p.Description).Datasource(source).
-		Unit(p.Unit).Thresholds(thresholds(p.Limit)).Height(5).Orientation(common.VizOrientationAuto).GraphMode(common.BigValueGraphModeNone).
+		Unit(p.Unit).Thresholds(thresholds(p)).Height(5).Orientation(common.VizOrientationAuto).GraphMode(common.BigValueGraphModeNone).
 		ReduceOptions(common.NewReduceDataOptionsBuilder().Calcs([]string{"lastNotNull"}))
 	if p.Queries[0].Legend != "" {
 		b.TextMode(common.BigValueTextModeValueAndName)
@@ -50,9 +61,10 @@ func figure(p monitoring.Panel) *stat.PanelBuilder {
 		b.Mappings(levels(p.Levels))
 	}
 	if p.BuiltInLimit {
-		b.OverrideByRegexp("/^("+spec.Registered+"|"+spec.Aggregate+")$/", []dashboard.DynamicConfigValue{
-			{Id: "thresholds", Value: dashboard.ThresholdsConfig{Mode: dashboard.ThresholdsModeAbsolute, Steps: steps(0)}},
-		})
+		b.OverrideByRegexp("/^("+spec.Registered+"|"+spec.Aggregate+")$/", coloured("green"))
+	}
+	for _, legend := range slices.Sorted(maps.Keys(p.Colours)) {
+		b.OverrideByName(legend, coloured(p.Colours[legend]))
 	}
 	for i, q := range p.Queries {
 		b.WithTarget(query(i, q).Instant())
@@ -63,10 +75,14 @@ func figure(p monitoring.Panel) *stat.PanelBuilder {
 // graph shows series over time, with a table of their names and values. It draws points, because the end of a long
 // proof or a single failure gives no line.
 func graph(p monitoring.Panel) *timeseries.PanelBuilder {
+	latest := "last" // A series that has ended, such as that of a node that has gone, then shows no value.
+	if p.Measurements {
+		latest = "lastNotNull"
+	}
 	b := timeseries.NewPanelBuilder().Title(p.Title).Description(p.Description).Datasource(source).
-		Unit(p.Unit).Thresholds(thresholds(p.Limit)).Height(8).ShowPoints(common.VisibilityModeAlways).PointSize(3).
+		Unit(p.Unit).Thresholds(thresholds(p)).Height(8).ShowPoints(common.VisibilityModeAlways).PointSize(3).
 		Legend(common.NewVizLegendOptionsBuilder().ShowLegend(true).DisplayMode(common.LegendDisplayModeTable).
-			Placement(common.LegendPlacementRight).Calcs([]string{"lastNotNull", "max"})).
+			Placement(common.LegendPlacementRight).Calcs([]string{latest, "max"})).
 		Tooltip(common.NewVizTooltipOptionsBuilder().Mode(common.TooltipDisplayModeMulti).Sort(common.SortOrderDescending))
 	if p.Logarithmic {
 		b.ScaleDistribution(common.NewScaleDistributionConfigBuilder().Type(common.ScaleDistributionLog).Log(10))

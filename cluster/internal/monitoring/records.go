@@ -1,0 +1,97 @@
+package monitoring
+
+import "strings"
+
+// The series that the recording rules write. No metric but two names its cluster, so every alert and panel finds the
+// cluster of a series by its target: the labels job and instance.
+const (
+	// NodeInfo is 1 for each target, and has the labels cluster and node_name.
+	NodeInfo = "rpp:node:info"
+	// stoppedNode is the part of NodeInfo for workers that have been down since a clean shutdown.
+	stoppedNode = "rpp:node:stopped"
+	// legacyLeader is 1 for each cluster whose leader is too old to count its workers' proofs.
+	legacyLeader = "rpp:cluster:legacy_leader"
+)
+
+// record is a recording rule.
+type record struct{ name, comment, expr string }
+
+// records are evaluated in this order, before the alerts. A rule that reads its own series remembers a node while it is down.
+func records() []record {
+	return []record{
+		{"rpp:node:target", "The targets that are nodes.", multiline(
+			`group by (job, instance, cluster) (`,
+			`  up{job="`+Job+`"} or up and on (job, instance) (rpp_build_info or rpp:node:target)`,
+			`)`,
+		)},
+		{"rpp:node:named", "The nodes whose names are known, from the node itself or from a voter that lists its address.", multiline(
+			`group by (job, instance, cluster, node_name) (`,
+			`  rpp_node_info`,
+			`  or on (job, instance) (rpp:node:named and on (job, instance) up == 0)`,
+			`  or on (job, instance) bottomk by (job, instance) (1,`,
+			`    label_replace(min without (instance) (rpp_cluster_node_stopped), "instance", "$1", "address", "(.+)")`,
+			`    and on (job, instance) up`,
+			`  )`,
+			`)`,
+		)},
+		{"rpp:job:cluster", "The only named cluster of a scrape job, unless each of its nodes is known to be another target.", multiline(
+			`group by (job, cluster) (rpp:node:named)`,
+			`and on (job) count by (job) (group by (job, cluster) (rpp:node:named)) == 1`,
+			`unless on (cluster) (`,
+			`  rpp_cluster_node_stopped unless on (cluster) (rpp_cluster_node_stopped unless on (cluster, node_name) rpp:node:named)`,
+			`)`,
+		)},
+		{"rpp:node:seen", "A node without a name takes the cluster of its target's label, the cluster of its job, or the name of its job.", multiline(
+			`time() * (`,
+			`  rpp:node:named`,
+			`  or on (job, instance) label_replace(`,
+			`    rpp:node:target{cluster!=""}`,
+			`    or on (job, instance) rpp:node:target{cluster=""} * on (job) group_left (cluster) rpp:job:cluster`,
+			`    or on (job, instance) label_replace(rpp:node:target, "cluster", "$1", "job", "(.+)"),`,
+			`    "node_name", "$1", "instance", "(.+)"`,
+			`  )`,
+			`)`,
+		)},
+		{NodeInfo, "A target that has gone stays until it has left the windows of all alerts.",
+			`group by (job, instance, cluster, node_name) (topk by (job, instance) (1, last_over_time(rpp:node:seen[20m])))`},
+		{stoppedNode, "The workers that have been down since a clean shutdown.", multiline(
+			NodeInfo+` and on (job, instance) up == 0`,
+			`and on (cluster, node_name) (`,
+			`  rpp_cluster_node_stopped == 1`,
+			`  or `+stoppedNode+` unless on (cluster, node_name) rpp_cluster_node_stopped == 0`,
+			`)`,
+		)},
+		{legacyLeader, "The clusters whose leader does not count the proofs of its workers.", multiline(
+			`group by (cluster) (`,
+			`  `+NodeInfo+` and on (job, instance) (rpp_cluster_raft_leader == 1 unless on (job, instance) rpp_node_info)`,
+			`)`,
+		)},
+	}
+}
+
+func multiline(lines ...string) string { return strings.Join(lines, "\n") }
+
+// joinLabels adds labels of NodeInfo to the series of an expression. For five minutes after a restart of Prometheus, a
+// target can have both its former and its present series of NodeInfo, and a join with both would fail.
+func joinLabels(expr, labels, info string) string {
+	return "(" + expr + ") * on (job, instance) group_left (" + labels + ") topk by (job, instance) (1, " + info + ")"
+}
+
+// labelled adds the labels cluster and node_name for an alert. It keeps a series without a target, such as a federated one.
+func labelled(expr string) string {
+	return "(" + joinLabels(expr, "cluster, node_name", NodeInfo) + " or on (job, instance) (" + expr + "))"
+}
+
+// byCluster aggregates the series of each cluster, by some further labels.
+func byCluster(aggregation, expr string, by ...string) string {
+	return aggregation + " by (" + strings.Join(append([]string{"cluster"}, by...), ", ") + ") " + labelled(expr)
+}
+
+// preferLeader takes what the leader has counted of all workers. Only without those figures does it take what the scraped
+// workers have counted, so no proof counts twice. Both expressions must have the same labels, and cluster among them.
+func preferLeader(ofLeader, ofWorkers string) string {
+	return "(" + ofLeader + " unless on (cluster) " + legacyLeader + "\nor " + ofWorkers + ")"
+}
+
+// unreachable selects the nodes that cannot be scraped, and have not shut down cleanly.
+const unreachable = "up == 0 and on (job, instance) " + NodeInfo + " unless on (job, instance) " + stoppedNode
