@@ -2,6 +2,7 @@ package worker
 
 import (
 	"context"
+	"io"
 	"os"
 	"time"
 
@@ -169,6 +170,9 @@ type Task struct {
 	// ValuesFile is the memory file that replaces large Values. It has ValuesPadding further bytes. The worker closes it.
 	ValuesFile    *os.File
 	ValuesPadding int64
+	// DownloadValues replaces ValuesFile if the kind of key is streamed. It is called only if the device lacks the key, and
+	// returns at the latest when the task's context has ended.
+	DownloadValues func(to io.Writer) error
 	// QuotientBytes is the size of the quotient that a group passes on, or 0 if it is unknown.
 	QuotientBytes int64
 	// WitnessFile is the memory file that replaces Witness in an attached job, and in a large stored job. The worker closes it.

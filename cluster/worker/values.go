@@ -3,6 +3,7 @@ package worker
 import (
 	"context"
 	"fmt"
+	"io"
 	"math"
 	"slices"
 
@@ -26,13 +27,20 @@ type largeValues struct {
 
 // fetchValues begins to download the large values of a part's circuit, if it has any. The returned function waits for
 // them, and names them in the task. For every part, fetchValues first frees the values for which there is no room.
+// The values of a streamed key get no memory file, because the key's plan has no memory for one.
 func (w *Worker) fetchValues(p *part, g *internalv1.Grant) (await func(*Task) error) {
-	v, err := w.useValues(p, fsm.Pieces(g.CircuitPieces), g.CircuitValuesBytes)
+	pieces, size := fsm.Pieces(g.CircuitPieces), g.CircuitValuesBytes
+	v, err := w.useValues(p, pieces, size)
 	if err != nil {
 		w.refuseFeed(p, err)
 	}
 	if v == nil {
-		return func(*Task) error { return err }
+		return func(t *Task) error {
+			if pieces != "" {
+				t.DownloadValues = func(to io.Writer) error { return w.streamValues(p, pieces, size, to) }
+			}
+			return err
+		}
 	}
 	result := make(chan error, 1)
 	w.tasks.Go(func() { result <- w.downloadValues(p, v) })
@@ -55,6 +63,30 @@ func (w *Worker) downloadValues(p *part, v *largeValues) error {
 	return err
 }
 
+// streamValues downloads the values of a part, and holds only one piece at a time.
+func (w *Worker) streamValues(p *part, pieces fsm.Pieces, size uint64, to io.Writer) error {
+	for i := range pieces.Count() {
+		piece, err := w.downloadPiece(p, pieces.At(i))
+		if err != nil {
+			return err
+		}
+		if err := checkPieceSize(piece, size, i); err != nil {
+			return err
+		}
+		if _, err := to.Write(piece); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func checkPieceSize(piece []byte, valuesBytes uint64, index int) error {
+	if want := fsm.PieceSize(valuesBytes, index); uint64(len(piece)) != want {
+		return fault.New(fault.CodeCorrupt, "piece %d has %d bytes, but should have %d", index, len(piece), want)
+	}
+	return nil
+}
+
 // refuseFeed ends the wait for the traces of a part that cannot be proved.
 func (w *Worker) refuseFeed(p *part, cause error) {
 	w.update(func() {
@@ -72,7 +104,7 @@ func (w *Worker) downloadPiece(p *part, digest fsm.Digest) (piece []byte, err er
 	return piece, err
 }
 
-// useValues finds or creates the values of a part. It returns nil if there are no pieces.
+// useValues finds or creates the values of a part. It returns nil if there are no pieces, or if they are streamed.
 func (w *Worker) useValues(p *part, pieces fsm.Pieces, size uint64) (*largeValues, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -82,6 +114,9 @@ func (w *Worker) useValues(p *part, pieces fsm.Pieces, size uint64) (*largeValue
 	}
 	if limit := uint64(p.Device.MemoryBytes); !pieces.Covers(size) || limit > 0 && size > limit {
 		return nil, fault.New(fault.CodeField, "grant: %d bytes of preprocessed values do not fit their pieces or the device", size)
+	}
+	if p.KeyKind().Traits().Streamed {
+		return nil, nil
 	}
 	if at := slices.IndexFunc(w.values, func(v *largeValues) bool { return v.pieces == pieces && v.file.size == int64(size) }); at >= 0 {
 		p.values = w.values[at]
@@ -173,8 +208,8 @@ func (v *largeValues) complete(ctx context.Context, download func(fsm.Digest) ([
 
 // add writes the next piece, and seals the file after the last piece.
 func (v *largeValues) add(piece []byte) error {
-	if want := fsm.PieceSize(uint64(v.file.size), v.arrived); uint64(len(piece)) != want {
-		return fault.New(fault.CodeCorrupt, "piece %d has %d bytes, but should have %d", v.arrived, len(piece), want)
+	if err := checkPieceSize(piece, uint64(v.file.size), v.arrived); err != nil {
+		return err
 	}
 	if _, err := v.file.WriteAt(piece, int64(v.arrived)*fsm.PieceBytes); err != nil {
 		return err

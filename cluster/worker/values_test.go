@@ -14,6 +14,7 @@ import (
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/internal/workerstate"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/proving"
 )
 
@@ -68,6 +69,29 @@ func TestLargeValuesAreDownloadedOnceAndMakeWay(t *testing.T) {
 		run(large, internalv1.Outcome_OUTCOME_PROVED)
 		if _, err := last.ValuesFile.Stat(); !errors.Is(err, os.ErrClosed) {
 			r.t.Errorf("the values stay beside a job that needs all memory: %v", err)
+		}
+	})
+}
+
+func TestValuesOfACompactKeyGetNoMemoryFile(t *testing.T) {
+	source := &twoPieces{values: bytes.Repeat([]byte("seventeen bytes. "), 1<<20)}
+	source.pieces = fsm.PiecesOf(source.values)
+	change := func(c *Config) { c.Circuits, c.Cost = source, new(proving.Predictor).Cost }
+	bubbleWith(t, change, func(r *rig) {
+		c, g := r.connect(), registeredGrant(2)
+		g.CircuitPieces, g.CircuitValuesBytes = []byte(source.pieces), uint64(len(source.values))
+		g.Plan = &internalv1.Plan{Key: uint32(driver.KeyCompact)}
+		c.grant(g)
+		time.Sleep(lease / 2)
+		c.report(r.t, fence(2), internalv1.Outcome_OUTCOME_PROVED)
+		var task Task
+		r.dev.set(func() { task = *r.dev.tasks[0] })
+		if task.ValuesFile != nil || source.served.Load() != 0 {
+			r.t.Fatal("the worker has downloaded values for which the device has not asked")
+		}
+		var got bytes.Buffer
+		if err := task.DownloadValues(&got); err != nil || !bytes.Equal(got.Bytes(), source.values) {
+			r.t.Errorf("the device gets %d bytes (%v)", got.Len(), err)
 		}
 	})
 }

@@ -29,7 +29,9 @@ type Reader interface {
 	// Open, Split and Load are the functions of package registered.
 	Open(body []byte) (Circuit, error)
 	Split(file []byte) (body, values []byte, err error)
-	Load(body, values []byte, kind driver.KeyKind, cpu *CPU, room func(bytes int64) error, progress func(done, begun float64)) (JobKey, error)
+	Load(body []byte, values driver.KeyValues, kind driver.KeyKind, cpu *CPU, room func(bytes int64) error,
+		progress func(done, begun float64),
+	) (JobKey, error)
 }
 
 // Circuit is a decoded definition. Only ReadValues, CommitValues and the building of a key change it.

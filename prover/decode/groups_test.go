@@ -82,7 +82,7 @@ func (f files) order() order {
 
 func (f files) jobKey(kind driver.KeyKind) custom.JobKey {
 	body, values, err := decode.Split(f.circuit)
-	return must(decode.JobKey(must(body, err), values, kind, cpu, func(int64) error { return nil }, nil))
+	return must(decode.JobKey(must(body, err), driver.KeyValues{Bytes: values}, kind, cpu, func(int64) error { return nil }, nil))
 }
 
 // guest is a helper that comes and goes. The steps count the results that the coordinator has taken.

@@ -107,7 +107,7 @@ func DeviceKeyBytes(s *system.System, kind KeyKind, workers int) (held, making i
 	m := PlanKey(s, kind).Memory(workers)
 	held = m.Heap + m.Tree
 	making = held
-	if !kind.ReadsInPlace() {
+	if kind.Traits().ValuesCopies > 0 {
 		making += definition.ValuesBytes(s)
 	}
 	if !kind.Traits().InFootprint {

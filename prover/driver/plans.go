@@ -4,6 +4,7 @@ package driver
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -38,11 +39,13 @@ type KeyTraits struct {
 	InFootprint bool
 	// ValuesCopies counts the copies of the preprocessed values that a worker's device has beside that prediction.
 	ValuesCopies int64
+	// Streamed says that a worker's device reads the values from a stream into the key, so that no other copy exists.
+	Streamed bool
 }
 
 var traitsOfKeys = map[KeyKind]KeyTraits{
 	KeyOrdinary: {Name: "ordinary", ReadsAllRows: true, InFootprint: true, ValuesCopies: 2},
-	KeyCompact:  {Name: "compact", ValuesCopies: 1},
+	KeyCompact:  {Name: "compact", Streamed: true},
 	KeyDivided:  {Name: "divided", ReadsAllRows: true, Shared: true, InFootprint: true},
 }
 
@@ -56,7 +59,17 @@ func (k KeyKind) Name() string { return k.Traits().Name }
 func (k KeyKind) ServesSplits() bool { return k == 0 || k.Traits().ReadsAllRows }
 
 // ReadsInPlace reports whether a device's key uses the preprocessed values where they have arrived.
-func (k KeyKind) ReadsInPlace() bool { return k.Name() != "" && k.Traits().ValuesCopies == 0 }
+func (k KeyKind) ReadsInPlace() bool {
+	t := k.Traits()
+	return t.Name != "" && t.ValuesCopies == 0 && !t.Streamed
+}
+
+// KeyValues are the preprocessed values from which a device makes a key.
+type KeyValues struct {
+	Bytes []byte
+	// Stream, if set, replaces Bytes. It is read only after the key's memory has been admitted.
+	Stream io.Reader
+}
 
 // Plan is one way to make a proof.
 type Plan struct {

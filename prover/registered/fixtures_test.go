@@ -14,6 +14,7 @@ import (
 	"rpp-node/prover/air"
 	"rpp-node/prover/definition"
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/fri"
@@ -127,7 +128,7 @@ func (sc *scene) blobs() blobs {
 }
 
 func (b blobs) load() (*Key, error) {
-	return Load(b.body, b.values, 0, device.NewCPU(1), func(int64) error { return nil }, nil)
+	return Load(b.body, driver.KeyValues{Bytes: b.values}, 0, device.NewCPU(1), func(int64) error { return nil }, nil)
 }
 
 // task is a job that has been accepted and whose key is loaded.

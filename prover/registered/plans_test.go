@@ -15,7 +15,11 @@ import (
 // deviceBytes is what a device predicts for itself under a plan. It knows the statement.
 func deviceBytes(s *system.System, in *outline, p *driver.ClusterPlan, threads int) int64 {
 	shape := shapeOf(s, in, threads, p.Key)
-	shape.OtherBytes += overheadOf(s, in).bytes(threads)
+	if other := overheadOf(s, in); p.Implied {
+		shape.OtherBytes += other.impliedBytes(threads)
+	} else {
+		shape.OtherBytes += other.bytes(threads)
+	}
 	m := p.Mode
 	if m.Split {
 		m.LogShards = driver.MaxLogShards

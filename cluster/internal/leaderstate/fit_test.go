@@ -41,7 +41,7 @@ func TestWorkerFitsWhateverProveFits(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
 	var most int64
 	keys := map[string]int{}
-	for _, c := range plantest.Cases(t) {
+	for _, c := range append(plantest.Cases(t), extremeCases(t)...) {
 		j := newFitJob(t, c)
 		local := c.Plans(driver.AnyKey).Least().Footprint.Peak + j.job.WitnessBytes
 		memory := local + workerOverheadBytes
@@ -58,6 +58,23 @@ func TestWorkerFitsWhateverProveFits(t *testing.T) {
 		most = max(most, driver.LeastBytes(j.plans, c.Workers)-local)
 	}
 	t.Logf("a worker needs at most %d MiB beyond 'prove' and the witness; the keys are %v", most>>20, keys)
+}
+
+// extremeCases are dominated by their preprocessed columns, or by the registers of many threads.
+func extremeCases(t *testing.T) []plantest.Case {
+	cases := []plantest.Case{
+		{Copy: shapetest.Copy{LogRows: 18, Width: 4, PrepWidth: 72, LogBlowup: 1}, Workers: 2},
+		{Copy: shapetest.Copy{LogRows: 18, Width: 4, PrepWidth: 60, LogBlowup: 1}, Workers: 2},
+		{Copy: shapetest.Copy{LogRows: 10, Width: 16_000, LogBlowup: 1}, Workers: driver.PlannedWorkers},
+		{Copy: shapetest.Copy{LogRows: 10, Width: 8000, PrepWidth: 8000, LogBlowup: 1}, Workers: driver.PlannedWorkers},
+	}
+	if testenv.FullSize(t) { // The key takes more than a gigabyte.
+		cases = append(cases, plantest.Case{Copy: shapetest.Copy{LogRows: 20, Width: 4, PrepWidth: 300, LogBlowup: 1}, Workers: 2})
+	}
+	for i := range cases {
+		cases[i].Sys = cases[i].Body(t)
+	}
+	return cases
 }
 
 // A device that declined the plan for which it has exactly the memory would be granted that plan again and again.
@@ -190,7 +207,7 @@ func (j *fitJob) begin(books *workerstate.Books, g *internalv1.Grant, memory int
 		return err
 	}
 	room := func(need int64) error { return engine.CheckMemory(need, memory) }
-	key, err := registered.Load(definition.EncodeBody(j.Sys), values, part.KeyKind(), cpu, room, nil)
+	key, err := registered.Load(definition.EncodeBody(j.Sys), driver.KeyValues{Bytes: values}, part.KeyKind(), cpu, room, nil)
 	if err != nil {
 		return fmt.Errorf("the device refuses the key of %v: %w", g.Plan, err)
 	}

@@ -78,7 +78,7 @@ func Participate(t *testing.T) {
 
 func (p *participant) load() {
 	var err error
-	p.key, err = decode.JobKey(p.mapFile("body"), p.mapFile("values"), 0, device.NewCPU(1), func(int64) error { return nil }, nil)
+	p.key, err = decode.JobKey(p.mapFile("body"), driver.KeyValues{Bytes: p.mapFile("values")}, 0, device.NewCPU(1), func(int64) error { return nil }, nil)
 	must(p.t, err)
 	p.spec, err = spec.Decode(p.mapFile("spec"))
 	must(p.t, err)

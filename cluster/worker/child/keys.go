@@ -204,10 +204,7 @@ func (d *Device) tryKeep(ctx context.Context, t *worker.Task) error {
 func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err error) {
 	key := keyOf(t)
 	began := time.Now()
-	if err := p.request(p.loadMessage(t, spare), t.ValuesFile, t.ValuesPadding); err != nil {
-		return nil, err
-	}
-	m, err := p.answer(p.lastID + 1)
+	m, err := p.requestKey(t, spare)
 	if errors.Is(err, errStale) { // The answer will be discarded, so the values behind this key become unknown.
 		p.evicted(key)
 	}
@@ -229,6 +226,17 @@ func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err 
 	}
 	p.values = values
 	return nil, nil
+}
+
+// requestKey sends the key of a task, and returns the answer. The caller holds sending.
+func (p *process) requestKey(t *worker.Task, spare bool) (device.Message, error) {
+	if t.KeyKind.Traits().Streamed {
+		return p.requestStreamedKey(t)
+	}
+	if err := p.request(p.loadMessage(t, spare), t.ValuesFile, t.ValuesPadding); err != nil {
+		return nil, err
+	}
+	return p.answer(p.lastID + 1)
 }
 
 // valuesID identifies the preprocessed values behind a key. If the worker has downloaded the same values into another

@@ -18,31 +18,42 @@ import (
 )
 
 // A device with exactly the memory of a plan makes the plan's key and the proof within that memory, and all plans give the
-// same proof. The first shape is wide enough for a compact key.
+// same proof.
 func TestWideKeyMemoryGate(t *testing.T) {
 	testenv.Gate(t, "gate-memory")
-	shapes := []shapetest.Copy{{LogRows: 17, Width: 16, PrepWidth: 72, LogBlowup: 3}}
-	if testenv.FullSize(t) {
-		shapes = append(shapes, shapetest.WideKey)
+	run := func(name string, shape shapetest.Copy, threads int, wanted func(driver.ClusterPlan) bool) {
+		t.Run(name, func(t *testing.T) { measurePlans(t, shape, threads, wanted) })
 	}
-	for _, shape := range shapes {
-		j := newPlannedJob(t, shape)
-		var first []byte
-		for _, p := range j.plans {
-			if p.Mode.GPU || p.Mode.Split && p.Implied { // TestSplitMemory measures the implied plans of a split.
-				continue
-			}
-			limit := driver.Mebibytes(p.BytesWith(1)+p.AllBlocksBytes) << 20
-			proof, peak, err := j.prove(openWithin(t, limit), p)
-			if first == nil {
-				first = proof
-			}
-			name := fmt.Sprintf("columns=%d key=%s mode=%s limit=%dMiB", shape.PrepWidth, p.Key.Name(), p.Mode.Bits(), limit>>20)
-			fmt.Printf("worker-memory %s peak=%dMiB\n", name, peak>>20)
-			if err != nil || peak > limit || !bytes.Equal(proof, first) {
-				t.Errorf("%s: the device has exceeded its limit, or has not made the same proof (%v)", name, err)
-			}
+	all := func(p driver.ClusterPlan) bool { return !p.Mode.Split || !p.Implied } // TestSplitMemory measures the others.
+	namedWhole := func(p driver.ClusterPlan) bool { return !p.Mode.Split && !p.Implied }
+	run("compact", shapetest.Copy{LogRows: 17, Width: 16, PrepWidth: 72, LogBlowup: 3}, 1, all)
+	run("values", shapetest.Copy{LogRows: 18, Width: 4, PrepWidth: 72, LogBlowup: 1}, 1, namedWhole)
+	run("registers", shapetest.Copy{LogRows: 11, Width: 6000, PrepWidth: 3000, LogBlowup: 1}, driver.PlannedWorkers, namedWhole)
+	if testenv.FullSize(t) {
+		run("wide", shapetest.WideKey, 1, all)
+	}
+}
+
+func measurePlans(t *testing.T, shape shapetest.Copy, threads int, wanted func(driver.ClusterPlan) bool) {
+	j := newPlannedJob(t, shape)
+	var first []byte
+	for _, p := range j.plans {
+		if p.Mode.GPU || !wanted(p) {
+			continue
 		}
+		limit := driver.Mebibytes(p.BytesWith(threads)+p.AllBlocksBytes) << 20
+		proof, peak, err := j.prove(openWithin(t, limit, threads), p)
+		if first == nil {
+			first = proof
+		}
+		name := fmt.Sprintf("columns=%d key=%s mode=%s limit=%dMiB", shape.PrepWidth, p.Key.Name(), p.Mode.Bits(), limit>>20)
+		fmt.Printf("worker-memory %s peak=%dMiB\n", name, peak>>20)
+		if err != nil || peak > limit || !bytes.Equal(proof, first) {
+			t.Errorf("%s: the device has exceeded its limit, or has not made the same proof (%v)", name, err)
+		}
+	}
+	if first == nil {
+		t.Error("no plan has made a proof")
 	}
 }
 
@@ -55,7 +66,7 @@ func TestDeviceMakesTheKeyOfItsPlan(t *testing.T) {
 			least = p
 		}
 	}
-	r := openWithin(t, least.BytesWith(1))
+	r := openWithin(t, least.BytesWith(1), 1)
 	_, _, err := j.prove(r, j.plans[0])
 	if e, ok := errors.AsType[*device.Error](err); !ok || e.Outcome != device.Declined {
 		t.Errorf("with the ordinary key: %v, want a device that declines", err)
@@ -97,8 +108,11 @@ func newPlannedJob(t *testing.T, shape shapetest.Copy) *plannedJob {
 	return &plannedJob{t, registeredTask(t, s, statement, traces.Bytes()), registered.Plans(s, []int{shape.LogRows}, record)}
 }
 
-func openWithin(t *testing.T, limit int64) *rig {
-	return open(t, func(o *Options) { o.MemoryBytes, o.Env = limit, append(o.Env, fmt.Sprint(limitVariable, "=", limit)) })
+func openWithin(t *testing.T, limit int64, threads int) *rig {
+	return open(t, func(o *Options) {
+		o.MemoryBytes, o.Threads = limit, threads
+		o.Env = append(o.Env, fmt.Sprint(limitVariable, "=", limit), fmt.Sprint(serveVariable, "=", threads))
+	})
 }
 
 // prove returns the proof file and the device's peak memory. The device reports only the peak of the proof, so the peak

@@ -3,6 +3,7 @@ package device
 import (
 	"cmp"
 	"fmt"
+	"runtime/debug"
 	"slices"
 	"unsafe"
 
@@ -10,6 +11,7 @@ import (
 
 	"rpp-node/prover/custom"
 	"rpp-node/prover/decode"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/key"
 	"rpp-node/prover/key/derive"
 	"rpp-node/prover/memory"
@@ -35,10 +37,10 @@ func (k loadedKey) size() int64 {
 	return k.bytes
 }
 
-// large reports whether the key has its values in a memory file. It would take minutes to build such a key again.
+// large reports whether the key got its values in a memory file or through a pipe. It may take minutes to build such a key again.
 func (k loadedKey) large() bool {
 	circuit, ok := k.keys.(circuitKey)
-	return ok && circuit.values != nil
+	return ok && (circuit.values != nil || circuit.streamed)
 }
 
 // shrink frees what is cheap to compute again, and reports whether the key has become smaller.
@@ -85,6 +87,9 @@ func (s *server) load(l *Load) error {
 // loadCircuit makes the key of a registered circuit. If the circuit has none, the answer fails the
 // job that waits for it.
 func (s *server) loadCircuit(l *LoadCircuit) error {
+	if l.Mapped && l.Key.Traits().Streamed {
+		return s.loadStreamed(l)
+	}
 	var k circuitKey
 	if l.Mapped {
 		file, err := s.mapFile()
@@ -100,7 +105,7 @@ func (s *server) loadCircuit(l *LoadCircuit) error {
 		k.buffer, l.Values, err = offHeap(l.Values)
 	}
 	if err == nil {
-		k.JobKey, err = s.circuitKey(l)
+		k.JobKey, err = s.circuitKey(l, driver.KeyValues{Bytes: l.Values})
 	}
 	if err != nil {
 		k.releaseValues()
@@ -127,13 +132,13 @@ func offHeap(values []byte) (buffer []uint32, copied []byte, err error) {
 	return buffer, copied, nil
 }
 
-func (s *server) circuitKey(l *LoadCircuit) (custom.JobKey, error) {
+func (s *server) circuitKey(l *LoadCircuit, values driver.KeyValues) (custom.JobKey, error) {
 	if d := blake3.Sum256(l.Body); d != l.Fingerprint {
 		return nil, fmt.Errorf("%w: got circuit %x, but requested %x", errNoKey, d, l.Fingerprint)
 	}
 	s.advanceKey(0, 0)
 	defer s.keyProgress.Store(nil)
-	return decode.JobKey(l.Body, l.Values, l.Key, s.circuitCPU(), s.admitKey, s.advanceKey)
+	return decode.JobKey(l.Body, values, l.Key, s.circuitCPU(), s.admitKey, s.advanceKey)
 }
 
 // advanceKey records that the key at hand has advanced. The next pulse reports it.
@@ -147,6 +152,7 @@ func (s *server) admitKey(need int64) error {
 	err := cmp.Or(s.stop(), proving.CheckMemory(need, s.o.MemoryLimit))
 	if err == nil && s.o.MemoryLimit > 0 {
 		s.makeRoom(need, 0)
+		debug.FreeOSMemory() // An evicted key may lie in the Go heap.
 		if mapped, _ := memory.Mapped(); mapped > s.o.MemoryLimit-need {
 			memory.Trim()
 		}

@@ -78,7 +78,8 @@ type Load struct {
 type LoadCircuit struct {
 	Fingerprint  [32]byte
 	Body, Values []byte
-	// Mapped says that a memory file, which SendFile has passed before, replaces Values.
+	// Mapped says that a file, which SendFile has passed before, replaces Values. It is a pipe if the kind of key is
+	// streamed, and otherwise a memory file.
 	Mapped bool
 	// Key is the kind of key to make, or 0 for the kind that the circuit implies.
 	Key driver.KeyKind

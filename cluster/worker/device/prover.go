@@ -38,6 +38,8 @@ type circuitKey struct {
 	custom.JobKey
 	values *mappedFile // nil unless the preprocessed values are large; the key may use them in place
 	buffer []uint32    // holds the values that came in a frame, if the key uses them in place
+	// streamed says that the values came through a pipe, so the worker may have to download them for another key.
+	streamed bool
 	// known is what the device knows about the witness of the task at hand, without its bytes. It is zero in the list of keys.
 	known registered.Witness
 }

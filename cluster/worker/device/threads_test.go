@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/registered"
 	"rpp-node/prover/spec"
@@ -27,7 +28,7 @@ func TestManyThreadsNeedNoMoreMemoryThanPredicted(t *testing.T) {
 	if _, err := s.attempt(task, nil, nil, s.options(nil)); err != nil {
 		t.Fatal(err)
 	}
-	k, err := registered.Load(load.Body, load.Values, 0, device.NewCPU(1), func(int64) error { return nil }, nil)
+	k, err := registered.Load(load.Body, driver.KeyValues{Bytes: load.Values}, 0, device.NewCPU(1), func(int64) error { return nil }, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -32,6 +32,7 @@ const KeyDivided = shared.KeyDivided
 const AnyKey = shared.AnyKey
 
 type KeyTraits = shared.KeyTraits
+type KeyValues = shared.KeyValues
 type Plan = shared.Plan
 type Plans = shared.Plans
 type Policy = shared.Policy

@@ -12,6 +12,8 @@ import (
 type Workload struct {
 	// Shape returns the shape from which a device with so many threads and such a key chooses its mode.
 	Shape func(workers int, key KeyKind) Shape
+	// ImpliedBytes, if set, is what a worker of 0.7.0 predicts beyond Shape. The implied plans include it.
+	ImpliedBytes func(workers int) int64
 	// LoadBytes, if set, is the memory of such a device while it makes the key.
 	LoadBytes func(workers int, key KeyKind) int64
 	// SpareBytes, if set, is the further memory that a proof in normal mode uses if the device has it.
@@ -34,7 +36,7 @@ func (w Workload) Plans() []ClusterPlan {
 	var plans []ClusterPlan
 	for _, m := range CPUModes() {
 		for _, key := range keys {
-			for _, p := range w.wholePlans(base.clusterPlan(m, key.Kind()), key) {
+			for _, p := range w.cpuPlans(base.clusterPlan(m, key.Kind()), key) {
 				if p.Implied || savesMemory(&p, plans) {
 					plans = append(plans, p)
 				}
@@ -55,6 +57,25 @@ func (w Workload) Plans() []ClusterPlan {
 		}
 	}
 	return plans
+}
+
+// cpuPlans is wholePlans. If an implied plan has memory that only older workers need, the same plans follow without it.
+func (w Workload) cpuPlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
+	plans := w.wholePlans(p, key)
+	if p.Implied && w.ImpliedBytes != nil && w.ImpliedBytes(PlannedWorkers) > 0 {
+		p.Implied = false
+		plans = append(plans, w.wholePlans(p, key)...)
+	}
+	return plans
+}
+
+// shapeOf returns the shape from which the memory of a plan is predicted.
+func (w Workload) shapeOf(p *ClusterPlan, workers int) Shape {
+	shape := w.Shape(workers, p.Key)
+	if p.Implied && w.ImpliedBytes != nil {
+		shape.OtherBytes += w.ImpliedBytes(workers)
+	}
+	return shape
 }
 
 // savesMemory reports whether a plan needs less memory than all earlier plans, with some number of threads.
@@ -111,7 +132,7 @@ func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 	generous := p
 	p.HostBytes, generous.HostBytes = make([]int64, workers), make([]int64, workers)
 	for i := range workers {
-		f := w.Shape(i+1, p.Key).plan(p.Mode, key).Footprint
+		f := w.shapeOf(&p, i+1).plan(p.Mode, key).Footprint
 		var load, spare int64
 		if w.LoadBytes != nil {
 			load = w.LoadBytes(i+1, p.Key)
@@ -134,7 +155,7 @@ func (w Workload) splitPlans(base Shape, key KeyKind) []ClusterPlan {
 	frugal := base.clusterPlan(Mode{Split: true, Frugal: true}, key)
 	frugal.Even = ExceedsBlowup(base.Sys)
 	for workers := 1; workers <= base.mostWorkers(); workers++ {
-		z := w.Shape(workers, key).SeatSize(MaxLogShards) // The smallest shards have the most memory in their trees.
+		z := w.shapeOf(&member, workers).SeatSize(MaxLogShards) // The smallest shards have the most memory in their trees.
 		z.Other += w.MemberBytes
 		member.HostBytes = append(member.HostBytes, z.Bytes(0))
 		// The memory of a block does not depend on the threads.

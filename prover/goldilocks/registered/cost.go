@@ -50,9 +50,6 @@ const (
 	// operationBytes is the most that one operation takes while it is compiled, and
 	// programBytes is what it takes afterwards.
 	operationBytes, programBytes = 384, 96
-	// The prover's threads evaluate packetRows rows at a time, and the search for a broken row checkRows.
-	// The footprint of a proof includes what longer packets add.
-	packetRows, checkRows = 64, 256
 	// slackBytes covers the buffers of the device's process, and a small job that waits in it.
 	slackBytes = 24 << 20
 )
@@ -68,7 +65,7 @@ func peakBytes(s *system.System, in *outline, workers int, key driver.KeyKind) (
 // plannedBytes is the memory that the log records, which does for the implied key with any number of threads. More threads
 // may need less, because the prover then extends a matrix or a codeword in another way.
 func plannedBytes(s *system.System, in *outline, o overhead) (normal, least int64) {
-	other := o.bytes(driver.PlannedWorkers)
+	other := o.impliedBytes(driver.PlannedWorkers)
 	for workers := 1; workers <= driver.PlannedWorkers; workers++ {
 		n, l := proverBytes(s, in, workers, driver.ClusterKey(s))
 		normal, least = max(normal, n+other), max(least, l+other)
@@ -80,7 +77,7 @@ func plannedBytes(s *system.System, in *outline, o overhead) (normal, least int6
 func splitOf(s *system.System, in *outline, o overhead) driver.Split {
 	return driver.SplitOf(s, in.statement.LogHeights, func(workers, logShards int) driver.SeatSize {
 		shape := shapeOf(s, in, workers, driver.ClusterKey(s))
-		shape.OtherBytes += o.bytes(workers)
+		shape.OtherBytes += o.impliedBytes(workers)
 		return shape.SeatSize(logShards)
 	})
 }
@@ -109,25 +106,30 @@ func shapeOf(s *system.System, in *outline, workers int, key driver.KeyKind) dri
 }
 
 // overhead is the memory that a job needs beside the footprint of its proof, its witness and the preprocessed values.
-type overhead struct{ fixed, perWorker int64 }
+type overhead struct {
+	fixed     int64
+	registers registers
+}
 
-func (o overhead) bytes(workers int) int64 { return o.fixed + int64(workers)*o.perWorker }
+func (o overhead) bytes(workers int) int64 { return o.fixed + o.registers.bytes(workers) }
+
+// impliedBytes is for the figures that a worker of any release may get.
+func (o overhead) impliedBytes(workers int) int64 { return o.fixed + o.registers.impliedBytes(workers) }
 
 // overheadOf reads every node of the circuit, so its callers keep the result.
 func overheadOf(s *system.System, in *outline) overhead {
 	// The statement is copied when it is decoded and into the proof file, and verifying it takes
 	// extension elements for its periodic values.
 	const statementCopies, proofCopies = 16, 4
-	vectors, weights := 0, int64(0)
+	var weights int64
 	for i := range s.Circuit.Tables {
-		vectors, weights = max(vectors, driver.LiveVectors(s, &s.Circuit.Tables[i])), max(weights, weightBytes(s, i))
+		weights = max(weights, weightBytes(s, i))
 	}
 	heights := in.statement.LogHeights
-	row := field.WordBytes * int64(vectors)
 	fixed := slackBytes + statementCopies*int64(len(in.statementFile)) +
 		proofCopies*(2*mostProofBytes(s, heights)-s.LeastProofBytes(heights)) +
-		operationBytes*driver.Operations(s) + weights + row*checkRows
-	return overhead{fixed, row * packetRows}
+		operationBytes*driver.Operations(s) + weights
+	return overhead{fixed, registersOf(s)}
 }
 
 // weightBytes is the memory of the factors by which the quotient folds a table's constraints. Each chunk has its own, in a

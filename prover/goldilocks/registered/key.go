@@ -38,7 +38,9 @@ type Key struct {
 //
 // Before it extends the preprocessed columns, Load calls room with the most memory that the process
 // needs for loading. An error from room is returned as it is. progress, unless it is nil, is called as by driver.FollowKey.
-func Load(body, values []byte, kind driver.KeyKind, dev device.Device, room func(bytes int64) error, progress func(done, begun float64)) (*Key, error) {
+func Load(body []byte, values driver.KeyValues, kind driver.KeyKind, dev device.Device, room func(bytes int64) error,
+	progress func(done, begun float64),
+) (*Key, error) {
 	s, err := Open(body)
 	if err != nil {
 		return nil, &engine.InvalidWitness{Err: err}
@@ -46,8 +48,8 @@ func Load(body, values []byte, kind driver.KeyKind, dev device.Device, room func
 	kind = driver.PlanKey(s, cmp.Or(kind, driver.ClusterKey(s))).Kind()
 	size := loadingOf(s, len(body))
 	need := size.bytes(dev.Workers(), kind)
-	if kind.ReadsInPlace() && !driver.CanBorrow(values) {
-		need += int64(len(values))
+	if kind.ReadsInPlace() && !driver.CanBorrow(values.Bytes) {
+		need += int64(len(values.Bytes))
 	}
 	if err := room(need); err != nil {
 		return nil, err
@@ -71,11 +73,14 @@ func Load(body, values []byte, kind driver.KeyKind, dev device.Device, room func
 }
 
 // loadValues gives a system its values.
-func loadValues(s *system.System, values []byte, kind driver.KeyKind, dev device.Device) error {
-	if kind.ReadsInPlace() {
-		return driver.BorrowValues(values, s, dev.For)
+func loadValues(s *system.System, values driver.KeyValues, kind driver.KeyKind, dev device.Device) error {
+	switch {
+	case values.Stream != nil:
+		return definition.ReadValues(values.Stream, definition.ValuesBytes(s), s)
+	case kind.ReadsInPlace():
+		return driver.BorrowValues(values.Bytes, s, dev.For)
 	}
-	return definition.ReadValues(bytes.NewReader(values), int64(len(values)), s)
+	return definition.ReadValues(bytes.NewReader(values.Bytes), int64(len(values.Bytes)), s)
 }
 
 // Fingerprint names the key's circuit.

@@ -24,10 +24,11 @@ func Plans(s *system.System, logHeights []int, r Record) []driver.ClusterPlan {
 			shape.OtherBytes += other.bytes(workers)
 			return shape
 		},
-		LoadBytes:  loading.bytes,
-		SpareBytes: func(f stark.Footprint) int64 { return admission.KeptPeak(f) - f.Peak + previousBytes(r.WitnessBytes) },
-		GPUBytes:   gpuBytes(s, logHeights),
-		Splits:     r.SeatBytes > 0, MemberBytes: member - whole,
+		ImpliedBytes: func(workers int) int64 { return other.impliedBytes(workers) - other.bytes(workers) },
+		LoadBytes:    loading.bytes,
+		SpareBytes:   func(f stark.Footprint) int64 { return admission.KeptPeak(f) - f.Peak + previousBytes(r.WitnessBytes) },
+		GPUBytes:     gpuBytes(s, logHeights),
+		Splits:       r.SeatBytes > 0, MemberBytes: member - whole,
 	}.Plans()
 }
 

@@ -31,6 +31,11 @@ type Proof struct {
 // coefficient of an opened value, or else the registers of a packet of rows.
 const stackBytes, columnBytes = 256 << 10, 256
 
+// RegisterBytes is the memory that every footprint has for the registers of all workers, if a matrix has so many columns.
+func RegisterBytes(workers, width int) int64 {
+	return int64(max(0, workers-2)) * columnBytes * int64(width)
+}
+
 // mat stands for so many consecutive matrices of one shape. Only the chunks of a quotient have several copies. A circuit may have
 // 65,536 chunks, and a leader evaluates the model over a hundred times for each job, so the model never visits single chunks.
 type mat struct {

@@ -1,0 +1,48 @@
+package child
+
+import (
+	"io"
+	"os"
+
+	"rpp-node/cluster/fault"
+	"rpp-node/cluster/worker"
+	"rpp-node/cluster/worker/device"
+)
+
+// requestStreamedKey is requestKey for a key whose preprocessed values go through a pipe.
+func (p *process) requestStreamedKey(t *worker.Task) (device.Message, error) {
+	from, to, err := os.Pipe()
+	if err != nil {
+		return valuesUnavailable(err), nil
+	}
+	defer from.Close()
+	defer to.Close() // This ends a write for which the process no longer waits.
+	load := &device.LoadCircuit{Fingerprint: t.Spec.Fingerprint, Body: t.Key, Mapped: true, Key: t.KeyKind}
+	if err := p.request(load, from, 0); err != nil {
+		return nil, err
+	}
+	written := make(chan error, 1)
+	go func() {
+		written <- writeValues(t, to)
+		to.Close()
+	}()
+	m, err := p.answer(p.lastID + 1)
+	if _, failed := m.(*device.Failed); failed && len(written) > 0 {
+		if cause := <-written; cause != nil { // The process knows only that the values have ended early.
+			return valuesUnavailable(cause), nil
+		}
+	}
+	return m, err
+}
+
+func writeValues(t *worker.Task, to io.Writer) error {
+	if t.DownloadValues != nil {
+		return t.DownloadValues(to)
+	}
+	_, err := to.Write(t.Values)
+	return err
+}
+
+func valuesUnavailable(cause error) *device.Failed {
+	return &device.Failed{Outcome: device.Unavailable, Code: string(fault.Of(cause).Code), Reason: "preprocessed values: " + cause.Error()}
+}

@@ -1,0 +1,46 @@
+package device
+
+import (
+	"fmt"
+	"io"
+
+	"rpp-node/prover/driver"
+)
+
+// loadStreamed is loadCircuit for preprocessed values that come through a pipe.
+func (s *server) loadStreamed(l *LoadCircuit) error {
+	if s.o.File == nil {
+		return fmt.Errorf("%w: this device takes no files", ErrFrame)
+	}
+	pipe, _, err := s.o.File()
+	if err != nil {
+		return fmt.Errorf("device: preprocessed values: %w", err)
+	}
+	defer pipe.Close()
+	s.dropKey(HeldKey{Fingerprint: l.Fingerprint})
+	stream := &valuesStream{server: s, pipe: pipe}
+	made, err := s.circuitKey(l, driver.KeyValues{Stream: stream})
+	if stream.err != nil { // An interrupted download is not the fault of the circuit.
+		err = fmt.Errorf("%w: the preprocessed values have not arrived: %w", errNoKey, stream.err)
+	}
+	if err != nil {
+		return s.write(failure(0, Usage{}, err))
+	}
+	return s.keep(loadedKey{fingerprint: l.Fingerprint, keys: circuitKey{JobKey: made, streamed: true}}, &Load{})
+}
+
+// valuesStream counts each read as progress of the key, and ends when the request is cancelled.
+type valuesStream struct {
+	server *server
+	pipe   io.Reader
+	err    error // The values have a known size, so even io.EOF is a failure.
+}
+
+func (v *valuesStream) Read(b []byte) (n int, err error) {
+	v.err = v.server.stop()
+	if v.err == nil {
+		n, v.err = v.pipe.Read(b)
+		v.server.advanceKey(0, 0)
+	}
+	return n, v.err
+}
