@@ -91,6 +91,22 @@ func TestKeyOfAnotherKindIsReplaced(t *testing.T) {
 	}
 }
 
+func TestFrugalProofEvictsOnlyWhatItNeeds(t *testing.T) {
+	j := newPlannedJob(t, shapetest.Copy{LogRows: 13, Width: 160, PrepWidth: 1, LogBlowup: 4})
+	limit := driver.LeastBytes(j.plans, 1) + 24<<20
+	for _, p := range j.plans {
+		if p.Mode == (driver.Mode{}) && p.BytesWith(1) <= limit {
+			t.Fatal("the proof fits in normal mode")
+		}
+	}
+	r := openWithin(t, limit, 1)
+	other, _ := goldenTask(t, "07-uni-babybear-poseidon2")
+	r.keep(t, other)
+	if _, peak, err := j.prove(r, j.plans[0]); err != nil || len(r.Keys().Held) != 2 {
+		t.Errorf("%v, and the device has %+v at a peak of %d MiB", err, r.Keys(), peak>>20)
+	}
+}
+
 // plannedJob is a job of a shape, with the plans that a leader has for it.
 type plannedJob struct {
 	t     *testing.T

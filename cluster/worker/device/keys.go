@@ -179,6 +179,16 @@ func (s *server) makeRoom(need int64, inUse int) {
 	}
 }
 
+// makeRoomInMode is makeRoom for a whole proof that has no memory to spare in normal mode. The choice of the mode ignores
+// the other keys, so they never make a proof frugal.
+func (s *server) makeRoomInMode(m driver.Mode, peakBytes int64) {
+	need := s.o.MemoryLimit
+	if spare := need - peakBytes; m.Frugal && spare > 0 {
+		need = peakBytes + spare/4 // The keys that stay let the Go heap gather more garbage.
+	}
+	s.makeRoom(need, 1)
+}
+
 func (s *server) evict(index int) {
 	s.keys[index].keys.Release()
 	s.keys = slices.Delete(s.keys, index, index+1)

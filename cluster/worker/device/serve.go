@@ -256,7 +256,11 @@ func (s *server) attempt(t *Task, links *links, reports *reporter, o engine.Opti
 		if leavesWitness = leavesWitness && need+witness <= s.o.MemoryLimit; leavesWitness {
 			need += witness
 		}
-		s.makeRoom(need, 1)
+		if t.Role == Whole && need > s.o.MemoryLimit {
+			o.MakeRoom = s.makeRoomInMode
+		} else {
+			s.makeRoom(need, 1)
+		}
 	}
 	if s.o.Started != nil {
 		s.o.Started(t.Witness)
