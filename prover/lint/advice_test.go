@@ -112,6 +112,12 @@ func TestFieldsThatNothingRestricts(t *testing.T) {
 			ask(d)
 			d.Provide("op", d.m, d.Const(1), d.number, d.c)
 		},
+		"a column of two tables": func(d *draft) {
+			d.Lookup("range", d.Const(1), d.x)
+			d.Provide("range", d.m, d.a)
+			d.Lookup("pair", d.Const(1), d.x, d.y)
+			d.Provide("pair", d.Main(78), d.number, d.a)
+		},
 		"a limb": func(d *draft) {
 			d.Lookup("range", d.Const(1), d.x)
 			d.bits(d.a)
@@ -138,6 +144,25 @@ func TestFieldsThatNothingRestricts(t *testing.T) {
 			d.Send("memory", d.Const(1), 1, d.x, d.y)
 		},
 	})
+}
+
+func TestTableWithoutRulesOnEitherSide(t *testing.T) {
+	send, receive := (*air.Builder).Send, (*air.Builder).Receive
+	for _, side := range [][2]func(*air.Builder, string, air.Expr, uint32, ...air.Expr){{send, receive}, {receive, send}} {
+		for _, want := range []lint.Code{lint.UnconstrainedField, ""} {
+			caller, unit := air.NewBuilder(f, "caller", 1, 2), air.NewBuilder(f, "unit", 3, 0)
+			side[0](caller, "square", caller.Const(1), 1, caller.Public(0), caller.Public(1))
+			unit.If(unit.Main(2), func() {
+				side[1](unit, "square", unit.Const(1), 1, unit.Main(0), unit.Main(1))
+				if want == "" {
+					unit.AssertEqual(unit.Main(1), unit.Main(0).Square())
+				}
+			})
+			if got := adviceOf(&air.Circuit{Field: f, Tables: []air.Table{caller.Table(), unit.Table()}}); got != want {
+				t.Errorf("got %q, want %q", got, want)
+			}
+		}
+	}
 }
 
 func TestFlagsThatTurnALookupOff(t *testing.T) {

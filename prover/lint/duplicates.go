@@ -66,8 +66,7 @@ func (s *survey) findConditions() map[samples]bool {
 // checkDuplicateQueries finds the lookups in a table of entries that repeat an earlier one.
 func (s *survey) checkDuplicateQueries(r *reporter, queries map[*message]bool) {
 	type query struct {
-		bus    string
-		local  int
+		bus    busID
 		count  samples
 		fields uint64
 	}
@@ -76,10 +75,7 @@ func (s *survey) checkDuplicateQueries(r *reporter, queries map[*message]bool) {
 		if !queries[m] || !slices.ContainsFunc(m.fields, func(id air.NodeID) bool { return s.varies[id] }) {
 			continue
 		}
-		key := query{bus: s.Lookups[m.lookup].Bus, count: s.samples[m.count]}
-		if s.Lookups[m.lookup].Kind == air.Local {
-			key.local = m.lookup + 1
-		}
+		key := query{bus: s.busOf(m), count: s.samples[m.count]}
 		for _, id := range m.fields {
 			for _, value := range s.samples[id] {
 				key.fields = mix(key.fields ^ uint64(value))

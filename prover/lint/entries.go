@@ -64,15 +64,37 @@ func (s *sides) checkFields(r *reporter, guessable bool) {
 	if !s.local {
 		subject += fmt.Sprintf(" on bus %q", s.name)
 	}
+	report := func(m *message, position int) {
+		r.add(mistake{
+			UnconstrainedField, advisory, subject + " has a field that no constraint or other message restricts",
+			fmt.Sprintf("field %d can be any value, so a false message of the other side has a counterpart", position),
+			"constrain the field, or make it a preprocessed column; if it is a private input, mark this as intended",
+		}, m.place())
+	}
+	isUsed, hasEntries := false, false
 	for _, m := range s.answering {
 		if position, found := s.findFreeField(m, guessable); found {
-			r.add(mistake{
-				UnconstrainedField, advisory, subject + " provides or receives a field that no constraint or other message restricts",
-				fmt.Sprintf("field %d can be any value, so the table also accepts a false message", position),
-				"constrain the field, or make it a preprocessed column; if it is a private input, mark this as intended",
-			}, m.place())
+			report(m, position)
+		}
+		isUsed = isUsed || s.surveyOf(m).hasRestrictedField(m)
+		hasEntries = hasEntries || s.isEntry(m)
+	}
+	if !isUsed || hasEntries || s.passesState {
+		return
+	}
+	// A sender that chooses its count and all its fields makes the bus pointless too.
+	for _, m := range s.asking {
+		table := s.surveyOf(m)
+		position := slices.IndexFunc(m.fields, func(id air.NodeID) bool { return table.isFree[id] })
+		if position >= 0 && table.varies[m.count] && !table.hasRestrictedField(m) {
+			report(m, position)
 		}
 	}
+}
+
+// hasRestrictedField reports whether a field of a message is neither constant nor free.
+func (s *survey) hasRestrictedField(m *message) bool {
+	return slices.ContainsFunc(m.fields, func(id air.NodeID) bool { return s.leaves[id] != 0 && !s.isFree[id] })
 }
 
 func (s *sides) findFreeField(m *message, guessable bool) (position int, found bool) {

@@ -13,6 +13,7 @@ import (
 	"rpp-node/prover/device"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
+	"rpp-node/prover/lint"
 	"rpp-node/prover/shard"
 )
 
@@ -23,6 +24,21 @@ func must[T any](v T, err error) T {
 		panic(err)
 	}
 	return v
+}
+
+func TestShapesHaveNoAdvisoryWarning(t *testing.T) {
+	definition, _, _ := H.WithLogRows(8).Files(t)
+	for name, report := range map[string]lint.Report{
+		"A": lint.Check(A.System(t).Circuit, lint.Options{}),
+		"B": lint.Check(B.System(t).Circuit, lint.Options{}),
+		"H": must(decode.File(definition)).Findings(custom.Knowledge{}),
+	} {
+		for _, finding := range report.Findings {
+			if finding.Advisory {
+				t.Errorf("%s: %s", name, finding)
+			}
+		}
+	}
 }
 
 // BenchmarkFindings compares the CPU time of a circuit's check with that of its proof. -log-rows gives the height of H.

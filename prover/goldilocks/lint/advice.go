@@ -116,8 +116,8 @@ func newSurvey(t *table) *survey {
 	s.collectFactors()
 	s.describeColumns()
 	s.findMultiplied()
-	s.findPrivateColumns()
 	s.isLoose = s.markColumns(func(c columnFacts) bool { return !c.bit && !c.defined && !c.stepped })
+	s.findPrivateColumns()
 	s.isBound = s.markColumns(func(c columnFacts) bool { return c.constrained })
 	s.isMade = s.markColumns(func(c columnFacts) bool { return c.stepped || c.defined })
 	s.isKey = t.markAbove(func(leaf air.Node) bool {
@@ -244,18 +244,20 @@ func (s *survey) columnOwners() []owner {
 		byNode[c.node].add(owner(i + 1))
 	}
 	// The messages on one side of a bus do not restrict each other, so each position of their fields is one reader.
+	// Neither do the entries of different buses, so all those that only list columns are one reader.
 	type slot struct {
-		bus             string
-		local, position int
-		signs           signs
+		bus      busID
+		position int
+		signs    signs
 	}
 	slots := map[slot]owner{}
 	for _, m := range s.messages {
 		byNode[m.count].add(manyOwners)
+		onlyLists := s.isEntry(m) && s.listsColumns(m)
 		for position, id := range m.fields {
-			key := slot{bus: s.Lookups[m.lookup].Bus, position: position, signs: m.signs}
-			if s.Lookups[m.lookup].Kind == air.Local {
-				key.local = m.lookup + 1
+			key := slot{s.busOf(m), position, m.signs}
+			if onlyLists {
+				key = slot{}
 			}
 			if slots[key] == noOwner {
 				slots[key] = owner(len(s.clauses) + len(slots) + 1)
@@ -274,6 +276,35 @@ func (s *survey) columnOwners() []owner {
 		}
 	}
 	return owners
+}
+
+// listsColumns reports whether the fields of a message are different main columns, or fixed.
+func (s *survey) listsColumns(m *message) bool {
+	listed := map[int32]bool{}
+	for _, id := range m.fields {
+		if !s.varies[id] {
+			continue
+		}
+		n := s.Nodes[id]
+		if n.Op != air.OpMain || listed[n.B] {
+			return false
+		}
+		listed[n.B] = true
+	}
+	return true
+}
+
+// busID has the name of a bus, or the position of a local lookup plus 1.
+type busID struct {
+	name  string
+	local int
+}
+
+func (t *table) busOf(m *message) busID {
+	if l := &t.Lookups[m.lookup]; l.Kind != air.Local {
+		return busID{name: l.Bus}
+	}
+	return busID{local: m.lookup + 1}
 }
 
 // samples are the values of a polynomial at three pseudo-random points. Different polynomials have the same samples with a

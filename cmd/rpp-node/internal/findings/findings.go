@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"rpp-node/cmd/rpp-node/internal/exit"
 	"rpp-node/cmd/rpp-node/internal/output"
@@ -40,23 +41,43 @@ func (c *Flags) Find(s custom.Circuit, known custom.Knowledge) (lint.Report, err
 
 // Judge prints the result of --check, and returns an error if a finding fails the check.
 func (c *Flags) Judge(w io.Writer, report lint.Report, asJSON bool) error {
-	fails := slices.ContainsFunc(report.Findings, func(f lint.Finding) bool { return c.DenyWarnings || !f.Advisory })
+	var failing, advice []lint.Finding
+	for _, f := range report.Findings {
+		if f.Advisory && !c.DenyWarnings {
+			advice = append(advice, f)
+		} else {
+			failing = append(failing, f)
+		}
+	}
 	switch {
 	case asJSON:
 		if err := output.WriteJSON(w, report); err != nil {
 			return err
 		}
-	case fails || len(report.Findings) == 0:
+	case len(advice) == 0:
 		Print(w, report)
+	case len(failing) > 0:
+		Print(w, lint.Report{Findings: failing, Unchecked: report.Unchecked})
+		printIndented(w, advice)
 	default:
 		// With exit code 0, released Rust crates demand that the text begins with "Findings: none".
 		fmt.Fprintf(w, "Findings: none that fail the check, and %d advisory (--deny-warnings fails on those too)\n", len(report.Findings))
 		printList(w, report)
 	}
-	if !fails {
+	if len(failing) == 0 {
 		return nil
 	}
 	return fmt.Errorf("%w: correct the circuit, or pass --allow for each finding that is intended (docs/reference/circuit-checks.md)", exit.ErrFindings)
+}
+
+// printIndented lists advisory warnings so that the Rust crate does not count them among the causes of a failure.
+func printIndented(w io.Writer, advice []lint.Finding) {
+	var text strings.Builder
+	printList(&text, lint.Report{Findings: advice})
+	fmt.Fprintf(w, "Advisory warnings, which fail only with --deny-warnings: %d\n", len(advice))
+	for line := range strings.Lines(text.String()) {
+		fmt.Fprint(w, "  ", line)
+	}
 }
 
 // Print prints the number of the findings, and their list.
