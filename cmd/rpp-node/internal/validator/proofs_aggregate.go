@@ -104,7 +104,7 @@ func (c *proofsAggregateCmd) Run(e *cli.Env, line *kong.Context) (err error) {
 // job becomes the first argument.
 func (c *proofsAggregateCmd) checkInputs() (imported []byte, err error) {
 	if _, missing := os.Stat(c.Onto); missing != nil && cli.BeginsID(cli.CleanID(c.Onto)) {
-		c.Jobs = append([]string{c.Onto}, c.Jobs...)
+		c.Jobs = append([]string{cli.CleanID(c.Onto)}, c.Jobs...)
 	} else if c.Onto != "" {
 		if imported, err = fileio.Read(c.Onto, aggregate.MaxBytes); err != nil {
 			return nil, fmt.Errorf("--onto: %w", err)
