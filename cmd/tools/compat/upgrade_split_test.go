@@ -24,7 +24,14 @@ const splitsSince = "eebaf464"
 // node is stopped during a split. No job fails, and every proof verifies.
 func TestUpgradeDuringSplitsGate(t *testing.T) {
 	testenv.Gate(t, "gate-upgrade-splits")
-	old, today := build(t, splitsSince), build(t, "")
+	today, list := build(t, ""), releases(t)
+	for _, release := range []string{splitsSince, list[len(list)-1]} {
+		t.Run(release, func(t *testing.T) { upgradeDuringSplits(t, release, today) })
+	}
+}
+
+func upgradeDuringSplits(t *testing.T, release, today string) {
+	old := build(t, release)
 	r := &roll{t: t, dir: t.TempDir(), group: testenv.ProcessGroup(t), nodes: map[string]*exec.Cmd{}}
 	r.found(old)
 	r.run(old, "cluster", "circuits", "enable", "--data", "a")
@@ -65,7 +72,7 @@ func TestUpgradeDuringSplitsGate(t *testing.T) {
 	if r.proved == 0 || r.lost > 0 || t.Failed() {
 		t.Fatalf("%d proved, %d lost", r.proved, r.lost)
 	}
-	fmt.Printf("upgrade-splits release=%s moves=%d jobs=%d lost=%d\n", splitsSince, moves, r.proved, r.lost)
+	fmt.Printf("upgrade-splits release=%s moves=%d jobs=%d lost=%d\n", release, moves, r.proved, r.lost)
 }
 
 // proveHeavy has the cluster prove the sample circuit at blow-up 16, which takes one thread several seconds.
