@@ -88,7 +88,10 @@ func TestWaitingJobsSayWhatTheyWaitFor(t *testing.T) {
 	f.step(heavy(3, "t"))
 	f.step(heavy(4, "u"))
 	wantWaiting(t, f, 3, "group of 4 devices")
-	wantWaiting(t, f, 4, "behind job "+JobID{3}.String())
+	wantWaiting(t, f, 4, "behind another job")
+	if v, _ := f.Job(JobID{4}); v.Other != (JobID{3}) {
+		t.Errorf("job 4 waits behind %s, want job 3", v.Other)
+	}
 }
 
 func wantWorkers(t *testing.T, f *live, busy, needed int) {

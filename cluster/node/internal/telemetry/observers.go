@@ -48,7 +48,11 @@ func (o LeaderObserver) Decided(decisions []scheduler.Decision, before, after sc
 			level = slog.LevelDebug
 		}
 		if log, ctx := o.tel.Self.Log, context.Background(); log.Enabled(ctx, level) {
-			log.Log(ctx, level, "scheduler decision", "kind", d.Kind, "job", fsm.JobID(d.Job), "device", d.Device, "from", d.From, "reason", d.Reason)
+			fields := []any{"kind", d.Kind, "job", fsm.JobID(d.Job), "device", d.Device, "from", d.From, "reason", d.Reason}
+			if d.Other != (scheduler.JobID{}) {
+				fields = append(fields, "other_job", fsm.JobID(d.Other))
+			}
+			log.Log(ctx, level, "scheduler decision", fields...)
 		}
 	}
 }
