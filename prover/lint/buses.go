@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/lookup"
@@ -65,6 +66,8 @@ func checkBuses(r *reporter, tables []*table, o *Options, work *budget) {
 		b.checkCounts(r, work)
 		if hadWork && work.left < 0 {
 			r.skip(unfinishedBuses, b.messages[0].place())
+		} else if work.left < 0 {
+			r.skip(skippedBus, b.messages[0].place())
 		}
 		if !b.local && revealed[b.name] {
 			r.add(mistake{
@@ -144,32 +147,44 @@ func (b *bus) checkCounts(r *reporter, work *budget) {
 		if m.silent || m.weight == 0 && (m.signs&entrySide != 0 || len(entries) == 0 || !declared) {
 			continue
 		}
-		worst := m.values.high
-		if -m.values.low.value > worst.value && !m.isPort() {
-			worst = m.values.low
-		}
-		opposite, offers := m.values.toward(entrySide)
-		switch {
-		case m.values.free:
-			r.add(mistake{
-				UnboundedCount, Warning, "no constraint bounds the count of " + subject,
-				fmt.Sprintf("on %s, it can be any element, such as -1, which cancels a false message of another row", m.values.freeRow),
-				"assert on every row that it is a bit (in Go, use Lookup), or provide the message as an entry of a table, without a weight",
-			}, m.place())
-		case max(worst.value, -worst.value) > m.weight && !(m.isPort() && worst.value < 0):
-			r.add(mistake{
-				CountAboveWeight, Warning, "the count of " + subject + " can exceed its weight, so the counts of a false message may add up to the modulus",
-				m.describeWeight() + ", but " + worst.example,
-				"raise the weight, or constrain the count",
-			}, m.place())
-		case m.weight > 0 && offers > 0 && m.canCancel(entries, queries, work):
-			r.add(mistake{
-				CancelledLookup, Warning, "the count of " + subject + " can have the sign of the bus's table entries, so it adds an entry of its own",
-				opposite.example + ", and then a lookup of the same values succeeds although the table lacks them",
-				"look values up with a count that is a bit (in Go, use Lookup, not Receive), and give other messages a bus of their own",
-			}, m.place())
+		canCancel := sync.OnceValue(func() bool { return m.canCancel(entries, queries, work) })
+		if finding, found := m.judgeCount(m.values, subject, entrySide, canCancel); found {
+			r.add(finding, m.place())
+		} else if finding, found := m.judgeCount(m.possible, subject, entrySide, canCancel); found {
+			finding.severity = advisory
+			r.add(finding, m.place())
 		}
 	}
+}
+
+// judgeCount returns the mistake that some values of a message's count show.
+func (m *message) judgeCount(values *span, subject string, entrySide signs, canCancel func() bool) (finding mistake, found bool) {
+	worst := values.high
+	if -values.low.value > worst.value && !m.isPort() {
+		worst = values.low
+	}
+	opposite, offers := values.toward(entrySide)
+	switch {
+	case values.free:
+		return mistake{
+			UnboundedCount, Warning, "no constraint bounds the count of " + subject,
+			fmt.Sprintf("on %s, it can be any element, such as -1, which cancels a false message of another row", values.freeRow),
+			"assert on every row that it is a bit (in Go, use Lookup), or provide the message as an entry of a table, without a weight",
+		}, true
+	case max(worst.value, -worst.value) > m.weight && !(m.isPort() && worst.value < 0):
+		return mistake{
+			CountAboveWeight, Warning, "the count of " + subject + " can exceed its weight, so the counts of a false message may add up to the modulus",
+			m.describeWeight() + ", but " + worst.example,
+			"raise the weight, or constrain the count",
+		}, true
+	case m.weight > 0 && offers > 0 && canCancel():
+		return mistake{
+			CancelledLookup, Warning, "the count of " + subject + " can have the sign of the bus's table entries, so it adds an entry of its own",
+			opposite.example + ", and then a lookup of the same values succeeds although the table lacks them",
+			"look values up with a count that is a bit (in Go, use Lookup, not Receive), and give other messages a bus of their own",
+		}, true
+	}
+	return mistake{}, false
 }
 
 func (m *message) describeWeight() string {

@@ -43,16 +43,10 @@ func Check(c *air.Circuit, o Options) Report {
 
 func (t *table) check(r *reporter) {
 	t.checkSelectors(r)
-	t.work.grant(t.allowance())
-	t.collectMessages()
-	excluded := t.excludedConstraints()
-	complete := t.work.left >= 0
+	complete := t.checkRows(r)
 
-	t.work.grant(t.allowance())
-	complete = t.checkRows(r, excluded) && complete
-
-	t.work.grant(t.allowance())
-	t.measureCounts()
+	t.grant()
+	t.measureCounts(r)
 	t.checkBranches(r)
 	complete = complete && t.work.left >= 0
 
@@ -70,24 +64,6 @@ func (t *table) check(r *reporter) {
 	}
 }
 
-const (
-	mistakeMayHide = "a mistake there would not be reported"
-	checkInParts   = "check the parts of the circuit separately, and then mark this as intended"
-)
-
-var (
-	missingPreprocessed = mistake{
-		NotChecked, Warning, "the preprocessed values are missing, so the guards and counts that depend on them are not checked",
-		mistakeMayHide, "check the prover's definition, which has the values",
-	}
-	missingPeriodic = mistake{
-		NotChecked, Warning, "periodic values come from a statement, without which the guards and counts that depend on them are not checked",
-		mistakeMayHide, "pass a statement",
-	}
-	unfinishedTable = mistake{NotChecked, Warning, "the check of the table reached its limit of work", mistakeMayHide, checkInParts}
-	unfinishedBuses = mistake{NotChecked, Warning, "the check of the buses reached its limit of work", mistakeMayHide, checkInParts}
-)
-
 // mistake describes a finding. The first "{}" in its problem stands for its items.
 type mistake struct {
 	code                     Code
@@ -104,14 +80,16 @@ type group struct {
 	table int
 	part  Part
 	line  string
+	// isSentence says that the places share a sentence of Report.Unchecked instead.
+	isSentence bool
 }
 
 // reporter collects the findings.
 type reporter struct {
-	circuit *air.Circuit
-	author  Author
-	groups  map[group]int // the position of each finding
-	report  Report
+	circuit             *air.Circuit
+	author              Author
+	groups              map[group]int // the position of each finding in its list
+	findings, unchecked []Finding
 }
 
 func (r *reporter) allows(code Code, at Place) bool {
@@ -119,11 +97,29 @@ func (r *reporter) allows(code Code, at Place) bool {
 }
 
 func (r *reporter) add(m mistake, at Place) {
-	if r.allows(m.code, at) {
-		return
+	if !r.allows(m.code, at) {
+		r.collect(m, at, false)
 	}
-	key := group{mistake: m, table: at.Table, part: at.Part}
-	if r.author.Line != nil {
+}
+
+// addInstead adds a special case of another mistake. A rule for the general code allows it too.
+func (r *reporter) addInstead(special, general mistake, at Place) {
+	if !r.allows(general.code, at) {
+		r.add(special, at)
+	}
+}
+
+// skip notes a part of the circuit that could not be examined in full.
+func (r *reporter) skip(m mistake, at Place) {
+	r.collect(m, at, !r.author.WantsAll || r.allows(m.code, at))
+}
+
+func (r *reporter) collect(m mistake, at Place, isSentence bool) {
+	key := group{mistake: m, table: at.Table, part: at.Part, isSentence: isSentence}
+	list := &r.findings
+	if isSentence {
+		list = &r.unchecked
+	} else if r.author.Line != nil {
 		key.line = r.author.Line(at)
 	}
 	if key.line != "" {
@@ -131,28 +127,27 @@ func (r *reporter) add(m mistake, at Place) {
 	}
 	position, known := r.groups[key]
 	if !known {
-		position = len(r.report.Findings)
+		position = len(*list)
 		r.groups[key] = position
-		r.report.Findings = append(r.report.Findings, Finding{
+		*list = append(*list, Finding{
 			Code: m.code, Severity: m.severity, Table: at.Table, TableName: r.circuit.Tables[at.Table].Name, Part: at.Part, Line: key.line,
 			Problem: m.problem, Example: m.example, Remedy: m.remedy,
 		})
 	}
-	f := &r.report.Findings[position]
+	f := &(*list)[position]
 	f.Indexes = append(f.Indexes, at.Index)
 }
 
-// skip notes a part of the circuit that could not be examined in full.
-func (r *reporter) skip(m mistake, at Place) {
-	if r.author.WantsAll && !r.allows(m.code, at) {
-		r.add(m, at)
-		return
+func (r *reporter) finish() Report {
+	report := Report{Findings: finishAll(r.findings)}
+	for _, f := range finishAll(r.unchecked) {
+		report.Unchecked = append(report.Unchecked, fmt.Sprintf("In %s, %s.", r.circuit.TableLabel(f.Table), f.Problem))
 	}
-	r.report.Unchecked = append(r.report.Unchecked, fmt.Sprintf("In %s, %s.", r.circuit.TableLabel(at.Table), m.problem))
+	return report
 }
 
-func (r *reporter) finish() Report {
-	findings := append([]Finding{}, r.report.Findings...)
+func finishAll(collected []Finding) []Finding {
+	findings := append([]Finding{}, collected...)
 	for i := range findings {
 		f := &findings[i]
 		if f.Severity == advisory {
@@ -161,34 +156,8 @@ func (r *reporter) finish() Report {
 		slices.Sort(f.Indexes)
 		f.Indexes = slices.Compact(f.Indexes)
 		f.Problem = strings.Replace(f.Problem, "{}", f.Items(), 1)
+		f.Rule = FormatRule(f.Code, f.Table, f.Indexes)
 	}
 	slices.SortStableFunc(findings, func(a, b Finding) int { return a.Table - b.Table })
-	return Report{Findings: findings, Unchecked: r.report.Unchecked}
-}
-
-// These limits count the evaluations of single nodes. All tables share sharedWork, which takes a second or two.
-// Each stage of a table adds work in proportion to the table's size.
-const (
-	sharedWork   = 1 << 28
-	workPerNode  = 256
-	workPerValue = 64
-)
-
-// budget bounds the work on a circuit.
-type budget struct{ left int64 }
-
-func (b *budget) grant(work int64) { b.left = max(b.left, 0) + work }
-
-// spend reports whether the budget covers some work.
-func (b *budget) spend(work int) bool {
-	b.left -= int64(work)
-	return b.left >= 0
-}
-
-func (t *table) allowance() int64 {
-	values := int64(len(t.preprocessed) / field.WordBytes)
-	for _, column := range t.periodic {
-		values += int64(len(column))
-	}
-	return workPerNode*int64(len(t.Nodes)+len(t.Constraints)) + workPerValue*values
+	return findings
 }

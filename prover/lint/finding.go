@@ -2,11 +2,7 @@
 
 package lint
 
-import (
-	"fmt"
-	"strconv"
-	"strings"
-)
+import "fmt"
 
 // Code names a kind of finding. Codes never change, and are never reused.
 type Code string
@@ -26,6 +22,7 @@ const (
 	RevealedBus         Code = "revealed-bus"
 	UnsoundLookup       Code = "unsound-lookup"
 	NotChecked          Code = "not-checked"
+	UnusedByProgram     Code = "unused-by-program"
 	UnconstrainedField  Code = "unconstrained-field"
 	AlwaysSatisfiable   Code = "always-satisfiable"
 	OptionalLookup      Code = "optional-lookup"
@@ -49,7 +46,7 @@ const (
 func Codes() []Code {
 	return []Code{
 		NoRow, AlwaysTrue, UnreadPublic, UnreadColumn, SelectorAsNumber, UnboundedCount, CountAboveWeight, CancelledLookup,
-		OverlappingBranches, OneSidedBus, RevealedBus, UnsoundLookup, NotChecked,
+		OverlappingBranches, OneSidedBus, RevealedBus, UnsoundLookup, NotChecked, UnusedByProgram,
 		UnconstrainedField, AlwaysSatisfiable, OptionalLookup, OptionalPublic, DuplicateConstraint, PaddingEntry,
 		ForeignExpression, ForeignCondition, IgnoredCondition, UnboundPeriodic, ReplacedPreprocessed, ReducedConstant, DroppedByExtend,
 	}
@@ -93,6 +90,8 @@ type Finding struct {
 	TableName string   `json:"table_name"`
 	Part      Part     `json:"part"`
 	Indexes   []int    `json:"indexes"`
+	// Rule allows these indexes, in the form that ParseRule reads. It is empty if only the calls of a Go builder show the mistake.
+	Rule string `json:"rule,omitempty"`
 	// Advisory marks a warning that fails a check only on request.
 	Advisory bool `json:"advisory,omitempty"`
 	// Line is the place in a Go program, such as "main.go:12", if it is known.
@@ -112,21 +111,13 @@ func (f Finding) String() string {
 	return text
 }
 
-// Items names the items of a finding, such as "constraint 3 (also 4, 5)".
+// Items names all items of a finding, such as "constraint 3 (4 in all: 3-5,9)".
 func (f Finding) Items() string {
-	const listed = 8
-	var others []string
-	for _, index := range f.Indexes[1:min(len(f.Indexes), listed)] {
-		others = append(others, strconv.Itoa(index))
-	}
 	text := fmt.Sprintf("%s %d", f.Part, f.Indexes[0])
-	switch {
-	case len(f.Indexes) > listed:
-		return fmt.Sprintf("%s (also %s and %d more)", text, strings.Join(others, ", "), len(f.Indexes)-listed)
-	case len(others) > 0:
-		return fmt.Sprintf("%s (also %s)", text, strings.Join(others, ", "))
+	if len(f.Indexes) == 1 {
+		return text
 	}
-	return text
+	return fmt.Sprintf("%s (%d in all: %s)", text, len(f.Indexes), formatRanges(f.Indexes))
 }
 
 // Report is the result of Check.

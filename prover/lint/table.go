@@ -32,6 +32,7 @@ type table struct {
 	periodic     [][]field.Elem // nil, or with nil for an unknown column
 	// rows is the height of the preprocessed columns. Without them, it is a height that has every kind of row.
 	rows     int
+	ownNodes int // the nodes of the definition, which come first
 	work     *budget
 	leaves   []leaves // by node
 	derived  map[air.Node]node
@@ -44,6 +45,8 @@ type table struct {
 	cellsByNode map[node][]cell
 	visited     []node // by node: one more than the last expression in which cellsOf has seen it
 	uses        *uses
+	facts       []facts // by node
+	index       *index
 	bodies      *bodies
 	typicalRows map[string][]int
 }
@@ -54,6 +57,7 @@ func newTable(c *air.Circuit, position int, preprocessed []byte, periodic [][]fi
 		derived: map[air.Node]node{}, cellsByNode: map[node][]cell{}, typicalRows: map[string][]int{},
 	}
 	t.Nodes = slices.Clip(t.Nodes)
+	t.ownNodes = len(t.Nodes)
 	t.rows = t.PrepHeight()
 	if t.PrepWidth == 0 {
 		t.rows = 8
@@ -88,22 +92,26 @@ func (t *table) leavesOf(n air.Node) leaves {
 // isFixed reports whether the number of a row decides the value of a node.
 func (t *table) isFixed(id node) bool { return t.leaves[id]&cellLeaves == 0 }
 
-func (t *table) add(op air.Op, a, b node) node {
-	n := air.Node{Op: op, A: a, B: b}
+func (t *table) add(n air.Node) node {
 	t.Nodes = append(t.Nodes, n)
 	t.leaves = append(t.leaves, t.leavesOf(n))
 	return node(len(t.Nodes) - 1)
 }
 
-// derive is like add, but returns the same node for the same arguments.
-func (t *table) derive(op air.Op, a, b node) node {
-	key := air.Node{Op: op, A: a, B: b}
-	id, known := t.derived[key]
+// intern is like add, but returns the same position for equal nodes.
+func (t *table) intern(n air.Node) node {
+	id, known := t.derived[n]
 	if !known {
-		id = t.add(op, a, b)
-		t.derived[key] = id
+		id = t.add(n)
+		t.derived[n] = id
 	}
 	return id
+}
+
+func (t *table) derive(op air.Op, a, b node) node { return t.intern(air.Node{Op: op, A: a, B: b}) }
+
+func (t *table) constant(value field.Elem) node {
+	return t.intern(air.Node{Op: air.OpConst, Value: value})
 }
 
 func (t *table) at(part Part, index int) Place {

@@ -52,35 +52,45 @@ type clause struct {
 	shift   int32
 	factors []int32 // slots
 	bodies  []node
+	// conflicts says that the clause stands for constraints under different flags, whose bodies may conflict.
+	conflicts bool
 }
 
-// newWindow takes a small target, all of whose cells must be among the given ones. Without withBodies, it omits the
-// constraints that also read other cells.
-func (t *table) newWindow(target node, cells []cell, withBodies bool) *window {
+// newEmptyWindow returns a window without constraints. All cells of the target must be among the given ones.
+func (t *table) newEmptyWindow(target node, cells []cell) *window {
 	w := &window{
 		t: t, cells: cells, stages: make([]stage, len(cells)+1), placed: map[placed]int32{},
 		assignment: make([]field.Elem, len(cells)), other: t.f.FromUint(uint64(t.f.Modulus())/3 + 12345),
 	}
 	w.target = w.input(w.place(placed{target, 0}))
+	return w
+}
+
+// newWindow takes a small target. Without withBodies, it takes at most maxProofCells, and omits the constraints that also read other cells.
+func (t *table) newWindow(target node, cells []cell, withBodies bool) *window {
+	w, u := t.newEmptyWindow(target, cells), t.columnUses()
+	readers := u.narrow
+	if withBodies {
+		readers = u.readers
+	}
 	own, _ := t.cellsOf(target)
 	seen := map[instance]bool{}
 	for _, c := range cells {
-		for in := range t.columnUses().instancesOf(c, topRow(own)) {
+		for in := range u.instancesOf(readers, c, topRow(own)) {
 			if !t.work.spend(16) {
 				return w
 			}
 			if !seen[in] {
 				seen[in] = true
-				w.addClause(in, withBodies)
+				w.addInstance(in, withBodies)
 			}
 		}
 	}
 	return w
 }
 
-func (w *window) addClause(in instance, withBodies bool) {
-	c := clause{shift: in.shift}
-	var inside []node
+func (w *window) addInstance(in instance, withBodies bool) {
+	var inside, bodies []node
 	for _, factor := range w.t.uses.factors[in.constraint] {
 		cells, small := w.t.cellsOf(factor)
 		w.t.work.spend(2 + len(cells))
@@ -90,12 +100,17 @@ func (w *window) addClause(in instance, withBodies bool) {
 		case !withBodies:
 			return
 		default:
-			c.bodies = append(c.bodies, factor)
+			bodies = append(bodies, factor)
 		}
 	}
+	w.addClause(clause{shift: in.shift, bodies: bodies}, inside)
+}
+
+// addClause completes a clause with the slots of the factors that lie inside the window.
+func (w *window) addClause(c clause, inside []node) {
 	last := 0
 	for _, factor := range inside {
-		id := w.input(w.place(placed{factor, in.shift}))
+		id := w.input(w.place(placed{factor, c.shift}))
 		c.factors = append(c.factors, id)
 		last = max(last, w.slots[id].stage)
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 var unfinishedAdvice = mistake{
-	NotChecked, advisory, "the search for free columns and padding entries reached its limit of work", mistakeMayHide, checkInParts,
+	NotChecked, advisory, "the search for free columns and padding entries reached its limit of work", mistakeMayHide, checkSmaller,
 }
 
 // advise adds the advisory warnings, which concern what a prover can choose freely. It has a budget of its own, so that it
@@ -49,7 +49,7 @@ func advise(r *reporter, tables []*table) {
 
 // markReported keeps a constraint that has a finding from getting advice too.
 func markReported(r *reporter, tables []*table) {
-	for _, f := range r.report.Findings {
+	for _, f := range r.findings {
 		if f.Part != Constraint {
 			continue
 		}

@@ -19,6 +19,7 @@ const OneSidedBus = shared.OneSidedBus
 const RevealedBus = shared.RevealedBus
 const UnsoundLookup = shared.UnsoundLookup
 const NotChecked = shared.NotChecked
+const UnusedByProgram = shared.UnusedByProgram
 const UnconstrainedField = shared.UnconstrainedField
 const AlwaysSatisfiable = shared.AlwaysSatisfiable
 const OptionalLookup = shared.OptionalLookup
@@ -58,3 +59,5 @@ type Rule = shared.Rule
 
 var ParseCode = shared.ParseCode
 var ParseRule = shared.ParseRule
+var ParseRules = shared.ParseRules
+var FormatRule = shared.FormatRule

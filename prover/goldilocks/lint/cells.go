@@ -9,14 +9,6 @@ import (
 	"rpp-node/prover/goldilocks/air"
 )
 
-// An expression is small if it is within these limits. The searches evaluate only small expressions.
-const (
-	maxSmallNodes = 1024
-	maxSmallCells = 64
-	// maxProductNodes bounds the nodes of a product that is split into factors.
-	maxProductNodes = 256
-)
-
 // column is a main, preprocessed or periodic column, or a public value.
 type column struct {
 	op    air.Op
@@ -55,6 +47,12 @@ func (t *table) factorsOf(product node) []node {
 	factors, visited := split(&t.Table, product)
 	t.work.spend(visited * visited / 4)
 	return factors
+}
+
+// isUnsplitProduct reports whether a factor is a product beyond maxProductNodes.
+func (t *table) isUnsplitProduct(factor node) bool {
+	op := t.Nodes[factor].Op
+	return op == air.OpMul || op == air.OpNeg
 }
 
 func split(t *air.Table, product node) (factors []node, visited int) {
@@ -133,6 +131,8 @@ type uses struct {
 	readsNext []bool   // by constraint
 	// readers has the constraints that read a column in a small factor.
 	readers map[column][]reader
+	// narrow has the constraints with few enough cells for a proof. Each is listed only for its rarest column.
+	narrow map[column][]reader
 	// flags are the columns that are a bit factor of some constraint.
 	flags map[column]bool
 	// restricted are the columns that occur in a constraint other than as a factor by themselves.
@@ -176,6 +176,7 @@ func (t *table) columnUses() *uses {
 			}
 		}
 	}
+	t.listNarrowConstraints()
 	for _, m := range t.messages {
 		for _, id := range m.fields {
 			cells, small := t.cellsOf(node(id))
@@ -194,6 +195,40 @@ func (t *table) columnUses() *uses {
 		}
 	}
 	return u
+}
+
+// listNarrowConstraints spares a proof about a flag the visits to the many constraints that the flag only guards.
+func (t *table) listNarrowConstraints() {
+	u := t.uses
+	u.narrow = map[column][]reader{}
+	for k, factors := range u.factors {
+		cells := t.fewCellsOf(factors)
+		if len(cells) == 0 {
+			continue
+		}
+		rarest := slices.MinFunc(cells, func(a, b cell) int { return len(u.readers[a.column]) - len(u.readers[b.column]) })
+		rows := []int32{rarest.row}
+		if rarest.op == air.OpPublic { // The constraint reads the same value on the neighbouring rows.
+			rows = []int32{0, 1, -1}
+		}
+		for _, row := range rows {
+			u.narrow[rarest.column] = append(u.narrow[rarest.column], reader{int32(k), row})
+		}
+	}
+}
+
+// fewCellsOf returns the cells of some factors, or nil if they are too many for a proof.
+func (t *table) fewCellsOf(factors []node) (all []cell) {
+	for _, factor := range factors {
+		cells, small := t.cellsOf(factor)
+		for _, c := range cells {
+			all = appendNew(all, c)
+		}
+		if !small || len(all) > maxProofCells {
+			return nil
+		}
+	}
+	return all
 }
 
 // addReader takes the constraints in their order, so only the last two readers of a column can be the same constraint.
@@ -230,10 +265,10 @@ func (u *uses) areFlags(cells []cell) bool {
 // instance is a constraint on the row that lies so many rows after the row under examination.
 type instance struct{ constraint, shift int32 }
 
-// instancesOf returns the constraints that read a cell. Of those that link two rows, it has only the ones on the rows from −1 to top.
-func (u *uses) instancesOf(c cell, top int32) iter.Seq[instance] {
+// instancesOf returns the listed constraints that read a cell. Of those that link two rows, it has only the ones on the rows from −1 to top.
+func (u *uses) instancesOf(readers map[column][]reader, c cell, top int32) iter.Seq[instance] {
 	return func(yield func(instance) bool) {
-		for _, r := range u.readers[c.column] {
+		for _, r := range readers[c.column] {
 			shift := c.row - r.row
 			if shift >= -1 && (shift <= top || !u.readsNext[r.constraint]) && !yield(instance{r.constraint, shift}) {
 				return

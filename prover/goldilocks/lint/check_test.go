@@ -31,8 +31,10 @@ type draft struct {
 	x, y, z, m, a, b, c                    air.Expr
 }
 
-func newDraft() *draft {
-	d := &draft{Builder: air.NewBuilder(f, "t", 80, 1)}
+func newDraft() *draft { return newDraftOf(80) }
+
+func newDraftOf(width int) *draft {
+	d := &draft{Builder: air.NewBuilder(f, "t", width, 1)}
 	var values []field.Elem
 	for r := range rows {
 		for _, is := range []bool{r < 200, r >= 200, r == 0, r == 131} {
@@ -162,7 +164,6 @@ func TestGuardsThatLeaveNoRow(t *testing.T) {
 		"the next row wraps around":      func(d *draft) { d.claim(d.Transition(), d.PrepNext(2)) },
 		"padding never ends early":       func(d *draft) { d.claim(d.Transition(), d.padding, d.PrepNext(0)) },
 		"a sum of dead guards":           func(d *draft) { d.claim(d.active.Mul(d.Last()).Add(d.padding.Mul(d.First()))) },
-		"a sum that is zero":             func(d *draft) { d.claim(d.active.Add(d.padding).Not()) },
 		"a number that is zero":          func(d *draft) { d.claim(d.lonely, d.number.SubConst(131)) },
 		"guards on both sides":           func(d *draft) { d.under(d.active.Mul(d.x).Sub(d.active.Mul(d.Public(0))), d.Last()) },
 		"terms that cancel on each row": func(d *draft) {
@@ -506,12 +507,16 @@ func TestPartThatIsNotCheckedCanBeAFinding(t *testing.T) {
 
 func TestRules(t *testing.T) {
 	at := lint.Place{Table: 1, Part: lint.Constraint, Index: 7}
-	for text, want := range map[string]bool{"no-row": true, " no-row:1": true, "no-row:1:7": true, "no-row:0": false, "no-row:1:6": false, "always-true": false} {
+	for text, want := range map[string]bool{
+		"no-row": true, " no-row:1": true, "no-row:1:7": true, "no-row:0": false, "no-row:1:6": false, "always-true": false,
+		"no-row:1:0-7": true, "no-row:1:7-9": true, "no-row:0-1:9,2-8,3": true, "no-row:1:0-6,8-9": false, "no-row:0,2-3": false,
+		"no-row:1:0-9223372036854775807": true,
+	} {
 		if rule, err := lint.ParseRule(text); err != nil || rule.Matches(lint.NoRow, at) != want {
 			t.Errorf("%q: %v, %v", text, rule, err)
 		}
 	}
-	for _, text := range []string{"", "no-rows", "no-row:", "no-row:-1", "no-row:t", "no-row:1:2:3"} {
+	for _, text := range []string{"", "no-rows", "no-row:", "no-row:-1", "no-row:t", "no-row:1:2:3", "no-row:1:3-2", "no-row:1:2-", "no-row:1:2,", "no-row:1:1-2-3"} {
 		if _, err := lint.ParseRule(text); err == nil {
 			t.Errorf("%q is accepted", text)
 		}

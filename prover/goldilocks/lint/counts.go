@@ -3,6 +3,7 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 
 	"rpp-node/prover/goldilocks/air"
@@ -17,7 +18,9 @@ type message struct {
 	signs  signs
 	silent bool // the count is 0 on every row
 	values *span
-	weight int64
+	// possible also has the examples of a search by classes that rest on assumptions. They give only advisory warnings.
+	possible *span
+	weight   int64
 	// guessed says that the weight is this message's probable share of the weight of its lookup.
 	guessed bool
 }
@@ -50,6 +53,12 @@ func (s *span) include(value int64, example string) {
 		s.high = extreme{value, example}
 	}
 	s.seen = true
+}
+
+// includeBit includes the values of a bit with a sign.
+func (s *span) includeBit(sign int64) {
+	s.include(0, "")
+	s.include(sign, fmt.Sprintf("the value can be %d", sign))
 }
 
 func (s *span) magnitude() int64 { return max(s.high.value, -s.low.value) }
@@ -85,17 +94,32 @@ func (t *table) collectMessages() {
 	}
 }
 
-func (t *table) measureCounts() {
-	spans := map[node]*span{}
-	for _, m := range t.messages {
+// measurement has what is known about the values of an expression.
+type measurement struct {
+	values, possible *span // as in message
+	complete         bool  // no limit has hidden other values
+}
+
+func (t *table) measureCounts(r *reporter) {
+	type question struct {
+		count      node
+		mayBeEntry bool
+	}
+	answers := map[question]measurement{}
+	complete := make([]bool, len(t.messages))
+	for k, m := range t.messages {
 		if m.silent {
-			m.values = new(span)
+			m.values, m.possible, complete[k] = new(span), new(span), true
 			continue
 		}
-		if spans[m.count] == nil {
-			spans[m.count] = t.measure(m.count)
+		// In a lookup with a shared weight, a negative count may be that of an entry, which needs no bound.
+		q := question{m.count, m.signs == negative && t.Packed && len(t.Lookups[m.lookup].Tuples) > 1}
+		answer, known := answers[q]
+		if !known {
+			answer = t.measure(m.count, !q.mayBeEntry)
+			answers[q] = answer
 		}
-		m.values = spans[m.count]
+		m.values, m.possible, complete[k] = answer.values, answer.possible, answer.complete
 	}
 	rest := t.messages
 	for _, l := range t.Lookups {
@@ -104,29 +128,96 @@ func (t *table) measureCounts() {
 		}
 		rest = rest[len(l.Tuples):]
 	}
+	for k, m := range t.messages {
+		// More examples cannot matter for a count that is known to exceed its weight, as that of an entry does.
+		if !complete[k] && m.possible.magnitude() <= m.weight {
+			r.skip(unfinishedCount, m.place())
+		}
+	}
 }
 
-func (t *table) measure(count node) *span {
-	s := new(span)
+// measure finds the values of an expression. Without canBeCertain, a search by classes only adds possible values.
+func (t *table) measure(count node, canBeCertain bool) measurement {
+	values, complete := t.measureSmall(count)
+	if complete || values.free || t.work.left < 0 { // The table has its own finding for the last case.
+		return measurement{values, values, true}
+	}
+	possible, certain := *values, *values
+	enough := t.withReserve(func() { complete = t.measureWide(count, &possible, &certain) })
+	if canBeCertain {
+		values = &certain
+	}
+	return measurement{values, &possible, complete && enough}
+}
+
+func (t *table) measureSmall(count node) (s *span, complete bool) {
+	s = new(span)
 	_, small := t.cellsOf(count)
 	switch {
-	case !small || t.leaves[count]&selectorLeaves != 0:
+	case t.leaves[count]&selectorLeaves != 0: // That is an error of its own.
+	case !small:
+		return s, false
 	case t.isFixed(count):
 		t.measureFixed(count, s)
 	case t.staysWithin(count, 0, 1):
-		s.include(0, "")
-		s.include(1, "the value can be 1")
+		s.includeBit(1)
 	case t.staysWithin(count, -1, 0):
-		s.include(0, "")
-		s.include(-1, "the value can be -1")
+		s.includeBit(-1)
 	default:
 		return t.searchCount(count)
 	}
-	return s
+	return s, true
+}
+
+// measureWide adds values of an expression of any size to two spans, as a search does. It reports whether no limit was in the way.
+func (t *table) measureWide(count node, possible, certain *span) (complete bool) {
+	if t.isFixed(count) {
+		t.measureFixed(count, certain)
+		*possible = *certain
+		return true
+	}
+	if bit := t.unsigned(count); t.isProvedBit(bit) {
+		sign := int64(1)
+		if bit != count {
+			sign = -1
+		}
+		possible.includeBit(sign)
+		return t.findsNonzero(bit, 0)
+	}
+	for _, scope := range []scope{relatedBits, nearCells} {
+		if sign := t.signAsBit(count, scope); sign != 0 {
+			possible.includeBit(sign)
+			return true
+		}
+	}
+	s := t.newClassSearch(count, allRelated, possible)
+	if s == nil {
+		return false
+	}
+	if s.isLocal() { // Nothing that the search cannot see refutes its examples.
+		s.certain = certain
+	}
+	s.run()
+	return possible.free || !s.limited && possible.magnitude() > 0
+}
+
+// signAsBit returns 1 or −1 if the constraints of a scope leave a count no other value besides 0. Otherwise it returns 0.
+func (t *table) signAsBit(count node, scope scope) int64 {
+	values := new(span)
+	s := t.newClassSearch(count, scope, values)
+	if s == nil {
+		return 0
+	}
+	s.enough = func() bool { return values.magnitude() > 1 }
+	s.run()
+	if s.limited || values.magnitude() != 1 {
+		return 0
+	}
+	return int64(cmp.Compare(values.low.value+values.high.value, 0))
 }
 
 func (t *table) measureFixed(count node, s *span) {
-	w := t.newWindow(count, nil, false)
+	w := t.newEmptyWindow(count, nil)
 	if t.leaves[count] == 0 {
 		w.moveTo(0)
 		value := t.integer(w.slots[w.target].value)
@@ -236,16 +327,28 @@ func (t *table) checkBranches(r *reporter) {
 		for _, tuple := range l.Tuples[1:] {
 			sum = t.derive(air.OpAdd, sum, node(tuple.Flag))
 		}
-		values := t.measure(sum)
-		worst := values.high
-		if worst.value <= 1 {
-			worst = values.low
+		sums := t.measure(sum, true)
+		if example, found := sums.values.beyondBit(); found {
+			r.add(overlappingBranches(Warning, example), t.at(Lookup, k))
+		} else if example, found := sums.possible.beyondBit(); found {
+			r.add(overlappingBranches(advisory, example), t.at(Lookup, k))
+		} else if !sums.complete {
+			r.skip(unfinishedBranches, t.at(Lookup, k))
 		}
-		if worst.value < 0 || worst.value > 1 {
-			r.add(mistake{
-				OverlappingBranches, Warning, "the sum of the flags of {} need not be 0 or 1, so the lookup can check a mixture of its branches",
-				worst.example, "assert that each flag and their sum are bits",
-			}, t.at(Lookup, k))
-		}
+	}
+}
+
+// beyondBit returns an example of a value other than 0 and 1.
+func (s *span) beyondBit() (example string, found bool) {
+	if s.high.value > 1 {
+		return s.high.example, true
+	}
+	return s.low.example, s.low.value < 0
+}
+
+func overlappingBranches(severity Severity, example string) mistake {
+	return mistake{
+		OverlappingBranches, severity, "the sum of the flags of {} need not be 0 or 1, so the lookup can check a mixture of its branches",
+		example, "assert that each flag and their sum are bits",
 	}
 }

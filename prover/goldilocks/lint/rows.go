@@ -4,6 +4,7 @@ package lint
 
 import (
 	"slices"
+	"sync"
 
 	"rpp-node/prover/goldilocks/air"
 )
@@ -14,6 +15,10 @@ var (
 	alwaysTrue = mistake{
 		AlwaysTrue, Warning, "{} is true for every trace, because its terms cancel",
 		"it accepts any values of the cells that it was meant to compare", "compare the intended cells, or remove it",
+	}
+	zeroFactor = mistake{
+		AlwaysTrue, Warning, "{} is true for every trace, because it is the constant 0 or has that constant as a guard",
+		violationIsAccepted, "correct the guard, or mark this as intended if a parameter of the table turns the constraint off",
 	}
 	onlyFixedValues = mistake{
 		AlwaysTrue, Warning, "{} is true for every trace, because it reads only fixed values",
@@ -43,63 +48,114 @@ var (
 	}
 )
 
-// checkRows finds what applies to no row, and what no row reads. excluded marks the constraints that are already known to
-// apply to no row. The result is false if the budget has left questions open, about which nothing is reported.
-func (t *table) checkRows(r *reporter, excluded []bool) (complete bool) {
-	s := newScan(t)
-	constraints := make([]*root, len(t.Constraints))
-	for k, id := range t.Constraints {
-		constraints[k] = s.addRoot(node(id), !excluded[k] && !t.assertsFixedBit(node(id)))
+// usage says which constraints, messages and columns the rows of a table use.
+type usage struct {
+	*scan
+	constraints []*root
+	guards      []verdict // by constraint: whether its guards are zero on every row
+	counts      []*root   // by message
+	// complete is false if the budget has left questions open, about which nothing is reported.
+	complete bool
+	// guardsComplete says that the budget has been enough for the proofs about guards and counts.
+	guardsComplete bool
+}
+
+func (t *table) findUsage() *usage {
+	t.grant()
+	t.collectMessages()
+	t.columnUses()
+	complete := t.work.left >= 0
+
+	// The first scan gives each constraint a row on which its guards are likely to be on.
+	u := t.scanRows(make([]verdict, len(t.Constraints)))
+	t.grant()
+	u.guards = t.judgeGuards(u.constraints)
+	complete = complete && t.work.left >= 0
+	if slices.Contains(u.guards, proved) {
+		u = t.scanRows(u.guards)
 	}
-	counts := make([]*root, len(t.messages))
 	for k, m := range t.messages {
-		counts[k] = s.addRoot(m.count, !m.silent)
+		m.silent = m.silent || u.vanishes[m.count] || u.complete && !u.counts[k].applies
+	}
+	u.guardsComplete = complete
+	return u
+}
+
+func (t *table) scanRows(guards []verdict) *usage {
+	t.grant()
+	u := &usage{scan: newScan(t), guards: guards}
+	for k, id := range t.Constraints {
+		u.constraints = append(u.constraints, u.addRoot(node(id), guards[k] != proved && !t.assertsFixedBit(node(id))))
+	}
+	for _, m := range t.messages {
+		u.counts = append(u.counts, u.addRoot(m.count, !m.silent))
 		for _, id := range m.fields {
-			s.addRoot(t.add(air.OpMul, m.count, node(id)), !m.silent).applies = true
+			u.addRoot(t.add(air.Node{Op: air.OpMul, A: m.count, B: node(id)}), !m.silent).applies = true
 		}
 	}
-	complete = s.run()
+	u.complete = u.run()
+	return u
+}
 
-	for k, c := range constraints {
+// checkRows finds what applies to no row, and what no row reads. It reports whether the budget has been enough.
+func (t *table) checkRows(r *reporter) (complete bool) {
+	u := t.findUsage()
+	otherPrograms := sync.OnceValue(t.usageOfOtherPrograms)
+	// report adds a mistake, or its special case if only the preprocessed values cause it.
+	report := func(m, special mistake, at Place, isUsed func(*usage) bool) {
+		if other := otherPrograms(); other != nil && isUsed(other) {
+			r.addInstead(special, m, at)
+		} else {
+			r.add(m, at)
+		}
+	}
+	for k, c := range u.constraints {
 		at := t.at(Constraint, k)
+		isUsed := func(other *usage) bool { return other.constraints[k].applies }
 		switch {
 		case t.reported[k]:
-		case s.vanishes[c.node]:
+		case slices.ContainsFunc(t.uses.factors[k], func(id node) bool { return t.leaves[id] == 0 && u.vanishes[id] }):
+			r.add(zeroFactor, at)
+		case u.vanishes[c.node]:
 			r.add(alwaysTrue, at)
-		case excluded[k]:
-			r.add(excludedGuard, at)
-		case c.applies || !c.examined || !complete:
+		case u.guards[k] == proved:
+			report(excludedGuard, unusedConstraint, at, isUsed)
+		case u.guards[k] == tooLarge:
+			r.skip(unfinishedGuard, at)
+		case c.applies || !c.examined || !u.complete:
 		case t.isFixed(c.node):
 			r.add(onlyFixedValues, at)
 		default:
-			r.add(fixedGuard, at)
+			report(fixedGuard, unusedConstraint, at, isUsed)
 		}
 	}
 	for k, m := range t.messages {
-		m.silent = m.silent || s.vanishes[m.count] || complete && !counts[k].applies
 		if m.silent {
-			r.add(silentMessage, t.at(Lookup, m.lookup))
+			report(silentMessage, unusedMessage, m.place(), func(other *usage) bool { return other.counts[k].applies })
 		}
 	}
-	t.reportUnread(r, s, complete)
-	return complete
+
+	// Any value of an unread public value can be proved, so that remains an error if the program is the cause.
+	u.reportUnread(r, unreadPublic, PublicValue, air.OpPublic, t.Publics)
+	for i := 0; i < t.Width && t.Width > 1; i++ { // A table that needs no main column must still have one.
+		if c := (column{air.OpMain, int32(i)}); u.isUnread(c) {
+			report(unreadMain, unusedColumn, t.at(MainColumn, i), func(other *usage) bool { return u.mentioned[c] && !other.isUnread(c) })
+		}
+	}
+	u.reportUnread(r, unreadFixed, PreprocessedColumn, air.OpPrep, t.PrepWidth)
+	u.reportUnread(r, unreadFixed, PeriodicColumn, air.OpPeriodic, t.Periodic)
+	return u.complete && u.guardsComplete
 }
 
-func (t *table) reportUnread(r *reporter, s *scan, complete bool) {
-	report := func(m mistake, part Part, op air.Op, count int, byRow bool) {
-		for i := range count {
-			c := column{op, int32(i)}
-			if !s.mentioned[c] || byRow && complete && s.unread[c] {
-				r.add(m, t.at(part, i))
-			}
+// isUnread reports whether no row reads a main column or a public value. For a fixed column, the rows do not matter.
+func (u *usage) isUnread(c column) bool { return !u.mentioned[c] || u.complete && u.unread[c] }
+
+func (u *usage) reportUnread(r *reporter, m mistake, part Part, op air.Op, count int) {
+	for i := range count {
+		if u.isUnread(column{op, int32(i)}) {
+			r.add(m, u.t.at(part, i))
 		}
 	}
-	report(unreadPublic, PublicValue, air.OpPublic, t.Publics, true)
-	if t.Width > 1 { // A table that needs no main column must still have one.
-		report(unreadMain, MainColumn, air.OpMain, t.Width, true)
-	}
-	report(unreadFixed, PreprocessedColumn, air.OpPrep, t.PrepWidth, false)
-	report(unreadFixed, PeriodicColumn, air.OpPeriodic, t.Periodic, false)
 }
 
 // assertsFixedBit reports whether a constraint says, under any guards, that a fixed value is a bit. Builder.If and

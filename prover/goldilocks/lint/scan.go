@@ -10,39 +10,29 @@ import (
 	"rpp-node/prover/goldilocks/field"
 )
 
-const (
-	// blockRows is the number of rows in a mask.
-	blockRows = 64
-	// trials is the number of points at which a polynomial must vanish to count as zero.
-	trials = 2
-)
-
 // root is a constraint, or a part of a message.
 type root struct {
 	node     node
 	examined bool // the scan looks for a row to which it applies, and counts what it reads
 	applies  bool // it is not zero on some row
+	row      int  // such a row
 }
 
 // scan finds the roots that apply to some row, and the main columns and public values that they read there. A root reads a
-// cell if its derivative by that cell is not zero. Usually the first and the last row answer all questions.
+// cell if its derivative by that cell is not zero. Usually the first and the last row answer all questions. Otherwise the
+// scan halves the range of rows again and again, and keeps for each half only the terms that may be other than zero there.
 type scan struct {
 	t     *table
-	roots []*root // those that have an open question
+	roots []*root
 	// vanishes marks the nodes that are zero for any values of their leaves. mentioned has the columns on which the roots
 	// depend for some values, and unread has those of them for which no such row has been found.
 	vanishes          []bool
 	mentioned, unread map[column]bool
 
-	// order has the nodes below the roots. Among those that vary by row, fixed has the nodes without cells, and mixed has the others.
-	order, fixed, mixed []node
-	hasListed           bool
-
-	// These lists are by node. wanted marks the nodes above an unread column. nonzero has the rows of a block on
-	// which a node may be other than zero, and reached has those on which a root may depend on it.
-	values, slopes   []field.Elem
-	wanted, needed   []bool
-	nonzero, reached []uint64
+	// These lists are by node of the graph that is in use.
+	values, slopes []field.Elem
+	wanted         []bool   // the node lies above an unread column
+	reached        []uint64 // the parts of the range on which a root may depend on the node
 }
 
 func newScan(t *table) *scan {
@@ -57,54 +47,48 @@ func (s *scan) addRoot(id node, examined bool) *root {
 
 // run reports whether the budget has been enough.
 func (s *scan) run() bool {
-	s.begin()
-	if !s.block(0) {
-		return false
-	}
-	last := (s.t.rows - 1) / blockRows
-	if last > 0 && !s.block(last) {
-		return false
-	}
-	for block := 1; block < last && s.hasListed; block++ {
-		if !s.block(block) {
+	g := s.begin()
+	for _, row := range []int{0, s.t.rows - 1} {
+		if !s.try(g, row) {
 			return false
 		}
+		s.dropAnsweredRoots(g)
+		g = g.restrict(allParts)
 	}
-	return true
+	return len(g.roots) == 0 || s.visitRows(g, 0, s.t.rows)
 }
 
-// begin answers the questions that do not depend on the fixed values.
-func (s *scan) begin() {
+// begin answers the questions that do not depend on the fixed values, and returns the graph of the examined roots.
+func (s *scan) begin() *graph {
 	t, n := s.t, len(s.t.Nodes)
 	s.values, s.slopes = make([]field.Elem, n), make([]field.Elem, n)
-	s.wanted, s.needed = make([]bool, n), make([]bool, n)
-	s.nonzero, s.reached = make([]uint64, n), make([]uint64, n)
+	s.wanted, s.reached = make([]bool, n), make([]uint64, n)
 	s.vanishes = slices.Repeat([]bool{true}, n)
-	s.order = make([]node, n)
-	for id := range s.order {
-		s.order[id] = node(id)
+	g := &graph{nodes: t.Nodes, leaves: t.leaves, nonzero: make([]uint64, n)}
+	for _, r := range s.roots {
+		g.roots = append(g.roots, graphRoot{r, r.node})
 	}
 	for trial := range trials {
-		s.evaluate(func(_ node, leaf air.Node) field.Elem { return t.noise(leaf, trial) })
+		s.evaluate(g, func(_ int, leaf air.Node) field.Elem { return t.noise(leaf, trial) })
 		for id, value := range s.values {
 			if value != 0 {
-				s.vanishes[id], s.nonzero[id] = false, ^uint64(0)
+				s.vanishes[id], g.nonzero[id] = false, allParts
 			}
 		}
-		s.differentiate(trial, func(c column) {
+		s.differentiate(g, trial, func(c column) {
 			s.mentioned[c] = true
 			if c.op == air.OpMain || c.op == air.OpPublic {
 				s.unread[c] = true
 			}
 		})
 	}
-	s.roots = slices.DeleteFunc(s.roots, func(r *root) bool { return !r.examined || s.vanishes[r.node] })
-	s.narrow()
+	g.roots = slices.DeleteFunc(g.roots, func(r graphRoot) bool { return !r.examined })
+	return g.restrict(allParts)
 }
 
-func (s *scan) evaluate(leaf func(node, air.Node) field.Elem) {
-	for _, id := range s.order {
-		switch n := s.t.Nodes[id]; {
+func (s *scan) evaluate(g *graph, leaf func(int, air.Node) field.Elem) {
+	for id, n := range g.nodes {
+		switch {
 		case n.Op == air.OpConst:
 			s.values[id] = n.Value
 		case n.Op.Leaf():
@@ -117,13 +101,13 @@ func (s *scan) evaluate(leaf func(node, air.Node) field.Elem) {
 }
 
 // differentiate calls read for each column by which a random combination of the roots has a derivative other than zero.
-func (s *scan) differentiate(trial int, read func(column)) {
+func (s *scan) differentiate(g *graph, trial int, read func(column)) {
 	f, slopes := s.t.f, s.slopes
-	for k, r := range s.roots {
-		slopes[r.node] = f.Add(slopes[r.node], s.t.noise(air.Node{A: int32(k)}, trial))
+	for k, r := range g.roots {
+		slopes[r.position] = f.Add(slopes[r.position], s.t.noise(air.Node{A: int32(k)}, trial))
 	}
-	for _, id := range slices.Backward(s.order) {
-		n, slope := s.t.Nodes[id], slopes[id]
+	for id, n := range slices.Backward(g.nodes) {
+		slope := slopes[id]
 		if slope == 0 {
 			continue
 		}
@@ -146,136 +130,100 @@ func (s *scan) differentiate(trial int, read func(column)) {
 	}
 }
 
-// narrow drops the roots and the nodes that no open question needs.
-func (s *scan) narrow() {
-	t := s.t
-	for _, id := range s.order {
-		n := t.Nodes[id]
-		s.needed[id] = false
+// visitRows tries those rows of a range that may answer a question. It reports whether the budget has been enough.
+func (s *scan) visitRows(g *graph, first, rows int) bool {
+	if rows == 1 {
+		return s.try(g, first)
+	}
+	if !g.hasListedLeaves() { // All rows between the first and the last are alike.
+		return s.try(g, max(first, 1))
+	}
+	partRows := 1
+	for partRows*maskBits < rows {
+		partRows *= maskBits
+	}
+	parts := rows / partRows
+	g.divide(s.t, first, parts, partRows)
+	return s.visitParts(g, first, partRows, allParts>>(maskBits-parts))
+}
+
+// visitParts is like visitRows, for some parts of a divided range.
+func (s *scan) visitParts(g *graph, first, partRows int, parts uint64) bool {
+	if !s.t.work.spend(g.size()) {
+		return false
+	}
+	s.dropAnsweredRoots(g)
+	parts &= s.promisingParts(g)
+	if parts == 0 {
+		return true
+	}
+	g = g.restrict(parts)
+	count := bits.OnesCount64(parts)
+	if count == 1 {
+		return s.visitRows(g, first+partRows*bits.TrailingZeros64(parts), partRows)
+	}
+	later := parts
+	for range count / 2 {
+		later &= later - 1
+	}
+	return s.visitParts(g, first, partRows, parts&^later) && s.visitParts(g, first, partRows, later)
+}
+
+// dropAnsweredRoots computes s.wanted, and removes the roots that have no open question.
+func (s *scan) dropAnsweredRoots(g *graph) {
+	for id, n := range g.nodes {
 		if n.Op.Leaf() {
-			s.wanted[id] = t.leaves[id] == cellLeaves && s.unread[cellOf(n).column]
+			s.wanted[id] = g.leaves[id] == cellLeaves && s.unread[cellOf(n).column]
 			continue
 		}
 		a, b := operands(n)
-		s.wanted[id] = !s.vanishes[id] && (s.wanted[a] || s.wanted[b])
+		s.wanted[id] = s.wanted[a] || s.wanted[b]
 	}
-	s.roots = slices.DeleteFunc(s.roots, func(r *root) bool { return r.applies && !s.wanted[r.node] })
-	for _, r := range s.roots {
-		s.needed[r.node] = true
-	}
-	for _, id := range slices.Backward(s.order) {
-		if n := t.Nodes[id]; s.needed[id] && !n.Op.Leaf() {
-			a, b := operands(n)
-			s.needed[a], s.needed[b] = true, true
-		}
-	}
-	s.order = slices.DeleteFunc(s.order, func(id node) bool { return !s.needed[id] })
-	s.fixed, s.mixed, s.hasListed = s.fixed[:0], s.mixed[:0], false
-	for _, id := range s.order {
-		s.hasListed = s.hasListed || t.leaves[id]&listedLeaves != 0
-		switch {
-		case t.leaves[id]&^cellLeaves == 0:
-		case t.isFixed(id):
-			s.fixed = append(s.fixed, id)
-		default:
-			s.mixed = append(s.mixed, id)
-		}
-	}
+	g.roots = slices.DeleteFunc(g.roots, func(r graphRoot) bool { return r.applies && !s.wanted[r.position] })
 }
 
-// block tries those rows of a block that may answer a question. It reports whether the budget has been enough.
-func (s *scan) block(block int) bool {
-	t, first := s.t, block*blockRows
-	rows := min(blockRows, t.rows)
-	if !t.work.spend(rows*len(s.fixed) + 2*len(s.mixed) + len(s.roots)) {
+// promisingParts returns the parts of the range on which no factor of zero decides all open questions. It needs s.wanted.
+func (s *scan) promisingParts(g *graph) (parts uint64) {
+	clear(s.reached[:len(g.nodes)])
+	for _, r := range g.roots {
+		if !r.applies {
+			parts |= g.nonzero[r.position]
+		}
+		s.reached[r.position] = allParts
+	}
+	for id, n := range slices.Backward(g.nodes) {
+		where := s.reached[id] & g.nonzero[id]
+		switch a, b := operands(n); {
+		case !s.wanted[id]:
+		case n.Op.Leaf():
+			parts |= where
+		default:
+			s.reached[a] |= where
+			s.reached[b] |= where
+		}
+	}
+	return parts
+}
+
+// try evaluates the roots and their derivatives on one row. It reports whether the budget has been enough.
+func (s *scan) try(g *graph, row int) bool {
+	t := s.t
+	if !t.work.spend(2 * trials * g.size()) {
 		return false
 	}
-	for _, id := range s.fixed {
-		s.nonzero[id] = 0
-	}
-	for row := range rows {
-		for _, id := range s.fixed {
-			n := t.Nodes[id]
-			if n.Op.Leaf() {
-				s.values[id] = t.fixedValue(n, first+row)
-			} else {
-				a, b := operands(n)
-				s.values[id] = t.apply(n.Op, s.values[a], s.values[b])
+	for trial := range trials {
+		s.evaluate(g, func(id int, leaf air.Node) field.Elem {
+			if g.leaves[id] == cellLeaves {
+				return t.noise(leaf, trial)
 			}
-			if s.values[id] != 0 {
-				s.nonzero[id] |= 1 << row
+			return t.fixedValue(leaf, row)
+		})
+		for _, r := range g.roots {
+			if !r.applies && s.values[r.position] != 0 {
+				r.applies, r.row = true, row
 			}
 		}
-	}
-	for untried := s.promisingRows() & (^uint64(0) >> (blockRows - rows)); untried != 0; {
-		if !t.work.spend((2*trials + 2) * (len(s.order) + len(s.roots))) {
-			return false
-		}
-		row := bits.TrailingZeros64(untried)
-		s.try(first + row)
-		s.narrow()
-		untried &= s.promisingRows() &^ (1 << row)
+		s.differentiate(g, trial, func(c column) { delete(s.unread, c) })
 	}
 	return true
-}
-
-// promisingRows returns the rows of the block on which no factor of zero decides all open questions.
-func (s *scan) promisingRows() (rows uint64) {
-	t := s.t
-	for _, id := range s.mixed {
-		n := t.Nodes[id]
-		a, b := operands(n)
-		s.reached[id] = 0
-		switch {
-		case s.vanishes[id]:
-		case n.Op == air.OpMul:
-			s.nonzero[id] = s.nonzero[a] & s.nonzero[b]
-		default:
-			s.nonzero[id] = s.nonzero[a] | s.nonzero[b]
-		}
-	}
-	reach := func(id node, where uint64) {
-		switch {
-		case !s.wanted[id]:
-		case t.leaves[id] == cellLeaves:
-			rows |= where
-		default:
-			s.reached[id] |= where
-		}
-	}
-	for _, r := range s.roots {
-		if !r.applies {
-			rows |= s.nonzero[r.node]
-		}
-		reach(r.node, ^uint64(0))
-	}
-	for _, id := range slices.Backward(s.mixed) {
-		n, where := t.Nodes[id], s.reached[id]
-		a, b := operands(n)
-		if n.Op == air.OpMul {
-			reach(a, where&s.nonzero[b])
-			reach(b, where&s.nonzero[a])
-		} else {
-			reach(a, where)
-			reach(b, where)
-		}
-	}
-	return rows
-}
-
-// try evaluates the roots and their derivatives on one row.
-func (s *scan) try(row int) {
-	t := s.t
-	for trial := range trials {
-		s.evaluate(func(id node, leaf air.Node) field.Elem {
-			if t.isFixed(id) {
-				return t.fixedValue(leaf, row)
-			}
-			return t.noise(leaf, trial)
-		})
-		for _, r := range s.roots {
-			r.applies = r.applies || s.values[r.node] != 0
-		}
-		s.differentiate(trial, func(c column) { delete(s.unread, c) })
-	}
 }

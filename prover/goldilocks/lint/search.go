@@ -12,13 +12,8 @@ import (
 	"rpp-node/prover/goldilocks/field"
 )
 
-// The limits of the search for the values of one count.
-const (
-	maxWindowCells = 96
-	maxRoots       = 6
-	maxRowSteps    = 1 << 14
-	maxSteps       = 1 << 17
-)
+// largeCount is the magnitude beyond which a count that depends on an arbitrary cell is taken to be free.
+const largeCount = 1 << 20
 
 // search looks for the least and the greatest value of a count. It must not blame a correct circuit, so it assumes the best
 // of what it cannot see: an argument over many rows, a lookup in another table, or a large constraint. A cell that such
@@ -27,24 +22,33 @@ type search struct {
 	*window
 	own     []cell // the cells of the count
 	trusted []bool // by cell
+	// sharers has, for each cell of a search by classes, the other cells that have its value.
+	sharers [][]cell
+	limits  searchLimits
 	row     int
 	steps   int  // the steps that are left for this row
 	cut     bool // the limit on choices has hidden a part of the assignments
-	found   *span
+	limited bool // one of the other limits has done so
+	// enough may be nil. It ends the search early.
+	enough func() bool
+	// prunes skips the assignments of the remaining cells once the target has a known value.
+	prunes bool
+	found  *span
+	// certain may be nil. It receives the examples that need no body to be zero.
+	certain *span
 }
 
-// searchCount returns the values that a count with cells has been seen to take.
-func (t *table) searchCount(count node) *span {
-	found := new(span)
-	own, small := t.cellsOf(count)
-	if !small {
-		return found
-	}
+// searchCount returns the values that a small count with cells has been seen to take, and whether no limit was in the way.
+func (t *table) searchCount(count node) (found *span, complete bool) {
+	found = new(span)
+	own, _ := t.cellsOf(count)
 	if cells := t.relatedCells(own); cells != nil {
-		t.newSearch(count, cells, found).run()
+		s := t.newSearch(count, cells, found)
+		s.run()
+		complete = !s.limited && !slices.ContainsFunc(cells, func(c cell) bool { return t.uses.opaque[c.column] })
 	}
 	if found.seen && found.magnitude() > 0 {
-		return found
+		return found, complete
 	}
 	// Without their neighbours, only the cells that serve as mere factors are known to be free.
 	s := t.newSearch(count, own, found)
@@ -52,7 +56,7 @@ func (t *table) searchCount(count node) *span {
 		s.trusted[i] = s.trusted[i] || t.uses.restricted[c.column]
 	}
 	s.run()
-	return found
+	return found, complete && len(own) <= maxProofCells
 }
 
 // relatedCells returns the given cells, those that share a factor with a related cell, and the flags that share a constraint
@@ -64,7 +68,7 @@ func (t *table) relatedCells(own []cell) []cell {
 		if related[i].op != air.OpMain {
 			continue
 		}
-		for in := range u.instancesOf(related[i], top) {
+		for in := range u.instancesOf(u.readers, related[i], top) {
 			for _, factor := range u.factors[in.constraint] {
 				cells, _ := t.cellsOf(factor)
 				if slices.Contains(cells, related[i].shifted(-in.shift)) || u.areFlags(cells) {
@@ -78,37 +82,64 @@ func (t *table) relatedCells(own []cell) []cell {
 			}
 		}
 	}
-	slices.Reverse(related)
-	slices.SortStableFunc(related, func(a, b cell) int { return int(min(a.row, 0) - min(b.row, 0)) })
+	orderForSearch(related)
 	return related
 }
 
+func orderForSearch(related []cell) {
+	slices.Reverse(related)
+	slices.SortStableFunc(related, func(a, b cell) int { return int(min(a.row, 0) - min(b.row, 0)) })
+}
+
 func (t *table) newSearch(count node, cells []cell, found *span) *search {
-	s := &search{window: t.newWindow(count, cells, true), found: found}
+	s := &search{window: t.newWindow(count, cells, true), sharers: make([][]cell, len(cells)), limits: cellLimits, found: found}
 	s.own, _ = t.cellsOf(count)
+	trusts := t.trustedCells(count, s.own, t.uses.carriers)
 	for _, c := range cells {
-		ownColumn := slices.ContainsFunc(s.own, func(own cell) bool { return own.column == c.column })
-		lookedUp := slices.ContainsFunc(t.uses.carriers[c.column], func(carrier node) bool { return carrier != t.unsigned(count) })
-		earlierOrLater := c.row < 0 || ownColumn && !slices.Contains(s.own, c)
-		s.trusted = append(s.trusted, c.op != air.OpMain || earlierOrLater || lookedUp || t.uses.opaque[c.column])
+		s.trusted = append(s.trusted, trusts(c) || t.uses.opaque[c.column])
 	}
 	return s
+}
+
+// trustedCells returns a test for the cells that other rows, other tables or the statement may bound.
+func (t *table) trustedCells(count node, own []cell, carriers map[column][]node) func(cell) bool {
+	ownCells, ownColumns := map[cell]bool{}, map[column]bool{}
+	for _, c := range own {
+		ownCells[c], ownColumns[c.column] = true, true
+	}
+	return func(c cell) bool {
+		lookedUp := slices.ContainsFunc(carriers[c.column], func(carrier node) bool { return carrier != t.unsigned(count) })
+		earlierOrLater := c.row < 0 || ownColumns[c.column] && !ownCells[c]
+		return c.op != air.OpMain || earlierOrLater || lookedUp
+	}
 }
 
 func (s *search) run() {
 	total := 0
 	for s.row = range s.rows(s.t.roughly) {
-		s.steps, s.cut = maxRowSteps, true
-		for choices := 0; s.cut && s.continues(); choices++ {
-			s.cut = false
-			s.extend(0, choices)
+		total += s.searchRow()
+		if s.hasAnswer() {
+			return
 		}
-		total += maxRowSteps - s.steps
-		if total > maxSteps || s.found.free {
+		if total > s.limits.steps {
+			s.limited = true
 			return
 		}
 	}
 }
+
+// searchRow returns the number of its steps.
+func (s *search) searchRow() int {
+	s.steps, s.cut = s.limits.rowSteps, true
+	for choices := 0; s.cut && s.continues(); choices++ {
+		s.cut = false
+		s.extend(0, choices)
+	}
+	s.limited = s.limited || s.steps <= 0
+	return s.limits.rowSteps - s.steps
+}
+
+func (s *search) hasAnswer() bool { return s.found.free || s.enough != nil && s.enough() }
 
 // roughly keeps the sign and the four leading bits of a value.
 func (t *table) roughly(e field.Elem) uint64 {
@@ -117,12 +148,15 @@ func (t *table) roughly(e field.Elem) uint64 {
 	return uint64(value >> dropped << dropped)
 }
 
-func (s *search) continues() bool { return s.steps > 0 && !s.found.free && s.t.work.left >= 0 }
+func (s *search) continues() bool { return s.steps > 0 && !s.hasAnswer() && s.t.work.left >= 0 }
 
 // extend tries values for the cells from an index on. At most so many cells may take another value than their first valid one.
 func (s *search) extend(index, choices int) {
 	if index == len(s.cells) {
 		s.record()
+		return
+	}
+	if s.prunes && index >= s.slots[s.target].stage && s.hasKnownValue() {
 		return
 	}
 	cost := 0
@@ -144,6 +178,11 @@ func (s *search) extend(index, choices int) {
 	}
 }
 
+func (s *search) hasKnownValue() bool {
+	value := s.t.integer(s.slots[s.target].value)
+	return max(value, -value) <= largeCount && s.found.covers(value) && (s.certain == nil || s.certain.covers(value))
+}
+
 func (s *search) holds(c clause) bool {
 	return slices.ContainsFunc(c.factors, func(id int32) bool { return s.slots[id].value == 0 })
 }
@@ -151,6 +190,9 @@ func (s *search) holds(c clause) bool {
 func (s *search) candidates(index int) []field.Elem {
 	f := s.t.f
 	if s.trusted[index] {
+		if len(s.sharers[index]) > 0 {
+			return []field.Elem{0}
+		}
 		for i, c := range s.cells[:index] {
 			if s.trusted[i] && c.row == s.cells[index].row && s.assignment[i] != 0 {
 				return []field.Elem{0}
@@ -170,8 +212,13 @@ func (s *search) roots(index int) (roots []field.Elem) {
 	var factors []int32
 	for _, c := range s.stages[index+1].clauses {
 		for _, id := range c.factors {
-			if slot := &s.slots[id]; len(c.bodies) == 0 && len(factors) < maxRoots && slot.stage == index+1 && !s.t.isBitFactor(slot.node) {
-				factors = appendNew(factors, id)
+			slot := &s.slots[id]
+			switch {
+			case len(c.bodies) > 0 || slot.stage != index+1 || s.t.isBitFactor(slot.node) || slices.Contains(factors, id):
+			case len(factors) < s.limits.factors:
+				factors = append(factors, id)
+			default:
+				s.limited = true
 			}
 		}
 	}
@@ -179,7 +226,7 @@ func (s *search) roots(index int) (roots []field.Elem) {
 		return nil
 	}
 	f := s.t.f
-	var atZero [maxRoots]field.Elem
+	atZero := make([]field.Elem, len(factors))
 	s.assign(index, 0)
 	for i, id := range factors {
 		atZero[i] = s.slots[id].value
@@ -200,16 +247,37 @@ func (s *search) roots(index int) (roots []field.Elem) {
 
 // record notes the value of the count under an assignment that satisfies the clauses without bodies.
 func (s *search) record() {
-	const large = 1 << 20
 	value := s.t.integer(s.slots[s.target].value)
-	free := max(value, -value) > large && slices.Contains(s.assignment, s.other)
-	if !free && s.found.covers(value) || s.passesOnValue() || s.bodiesMayConflict() {
+	free := max(value, -value) > largeCount && slices.Contains(s.assignment, s.other)
+	isNew := func(known *span) bool { return known != nil && (free || !known.covers(value)) }
+	isCertain := isNew(s.certain) && s.needsNoBody()
+	if !isCertain && !isNew(s.found) || s.passesOnValue() || s.bodiesMayConflict() {
 		return
 	}
-	s.found.include(value, s.describe(value))
-	if free {
-		s.found.free, s.found.freeRow = true, s.t.describeRow(s.row)
+	example := s.describe(value)
+	note := func(known *span) {
+		known.include(value, example)
+		if free {
+			known.free, known.freeRow = true, s.t.describeRow(s.row)
+		}
 	}
+	note(s.found)
+	if isCertain {
+		note(s.certain)
+	}
+}
+
+// isLocal reports whether the cells lie in one row, and none of them is trusted.
+func (s *search) isLocal() bool {
+	return !slices.Contains(s.trusted, true) && !slices.ContainsFunc(s.cells, func(c cell) bool { return c.row != 0 })
+}
+
+// needsNoBody reports whether the assignment satisfies all clauses by itself.
+func (s *search) needsNoBody() bool {
+	return !slices.ContainsFunc(s.stages, func(st stage) bool {
+		s.t.work.spend(st.factors)
+		return slices.ContainsFunc(st.clauses, func(c clause) bool { return !s.holds(c) })
+	})
 }
 
 // passesOnValue reports whether a column carries a value other than a bit into a later row, where a constraint may refuse it.
@@ -231,25 +299,25 @@ func (s *search) passesOnValue() bool {
 func (s *search) bodiesMayConflict() bool {
 	type demand struct {
 		shift            int32
-		guards           uint64 // a hashed set of slots
-		columns, nonzero uint64 // the columns of all bodies, and of those that a row of zeros breaks
+		guards           []int32 // slots, in rising order
+		columns, nonzero uint64  // the columns of all bodies, and of those that a row of zeros breaks
 	}
 	var demands []demand
 	for _, st := range s.stages {
 		for _, c := range st.clauses {
-			if !s.t.work.spend(len(c.factors) + len(c.bodies) + len(demands)) {
+			if !s.t.work.spend(len(c.factors) + len(demands)) {
 				return true
 			}
 			if s.holds(c) {
 				continue
 			}
-			var guards uint64
-			for _, id := range c.factors {
-				if s.slots[id].stage > 0 {
-					guards |= 1 << (id % 64)
-				}
+			if c.conflicts {
+				return true
 			}
-			i := slices.IndexFunc(demands, func(d demand) bool { return d.shift == c.shift && d.guards == guards })
+			s.t.work.spend(len(c.bodies))
+			guards := slices.DeleteFunc(slices.Clone(c.factors), func(id int32) bool { return s.slots[id].stage == 0 })
+			slices.Sort(guards)
+			i := slices.IndexFunc(demands, func(d demand) bool { return d.shift == c.shift && slices.Equal(d.guards, guards) })
 			if i < 0 {
 				i, demands = len(demands), append(demands, demand{shift: c.shift, guards: guards})
 			}
@@ -262,9 +330,12 @@ func (s *search) bodiesMayConflict() bool {
 			}
 		}
 	}
+	exceeds := func(d, e demand) bool {
+		return slices.ContainsFunc(d.guards, func(id int32) bool { return !slices.Contains(e.guards, id) })
+	}
 	return slices.ContainsFunc(demands, func(d demand) bool {
 		return slices.ContainsFunc(demands, func(e demand) bool {
-			return d.shift == e.shift && d.guards&^e.guards != 0 && e.guards&^d.guards != 0 && d.nonzero&e.columns != 0
+			return d.shift == e.shift && d.nonzero&e.columns != 0 && exceeds(d, e) && exceeds(e, d)
 		})
 	})
 }
@@ -302,9 +373,17 @@ func (s *search) describe(value int64) string {
 	parts := map[air.Op]Part{air.OpMain: MainColumn, air.OpPrep: PreprocessedColumn, air.OpPeriodic: PeriodicColumn, air.OpPublic: PublicValue}
 	var cells []string
 	for _, c := range s.own {
-		if e := s.assignment[slices.Index(s.cells, c)]; e != 0 {
-			cells = append(cells, fmt.Sprintf("%s %d%s is %d", parts[c.op], c.index, []string{"", " of the next row"}[c.row], s.t.integer(e)))
+		i := slices.Index(s.cells, c)
+		if s.assignment[i] == 0 {
+			continue
 		}
+		indexes := []int{int(c.index)}
+		for _, sharer := range s.sharers[i] {
+			indexes = append(indexes, int(sharer.index))
+		}
+		slices.Sort(indexes)
+		items := Finding{Part: parts[c.op], Indexes: indexes}.Items()
+		cells = append(cells, fmt.Sprintf("%s%s is %d", items, []string{"", " of the next row"}[c.row], s.t.integer(s.assignment[i])))
 	}
 	if len(cells) == 0 {
 		cells = []string{"its cells are 0"}

@@ -280,7 +280,7 @@ pub mod v09;
 pub use base::error::Error;
 pub use base::limits::Cancellation;
 pub use base::statistics::{Statistics, statistics};
-pub use calls::check::CheckError;
+pub use calls::check::{CheckError, Finding};
 pub use calls::job::Job;
 pub use calls::pending::{Pending, Ticket};
 pub use calls::stop::stop_engine;

@@ -16,7 +16,7 @@ import (
 type Flags struct {
 	Check        bool     `help:"Only list the findings, which are likely mistakes in the circuit, and exit with code 1 if there are any besides advisory warnings. Use it in CI."`
 	DenyWarnings bool     `help:"Like --check, but advisory warnings also give exit code 1."`
-	Allow        []string `placeholder:"CODE[:TABLE[:INDEX]]" help:"Omit the findings with this code, because they are intended. The numbers of a table and of an item in it narrow the rule. Repeat the flag for more rules."`
+	Allow        []string `placeholder:"CODE[:TABLE[:INDEX]]" help:"Omit the findings with this code, because they are intended. The numbers of a table and of an item in it narrow the rule, and may be ranges, as in unread-public:0:0-511,600. Repeat the flag for more rules."`
 }
 
 // Checks reports whether the findings decide the exit code.
@@ -25,12 +25,12 @@ func (c *Flags) Checks() bool { return c.Check || c.DenyWarnings }
 // Find checks a circuit, and omits the findings that the flags allow.
 func (c *Flags) Find(s custom.Circuit, known custom.Knowledge) (lint.Report, error) {
 	var rules []lint.Rule
-	for _, text := range c.Allow {
-		rule, err := lint.ParseRule(text)
+	if len(c.Allow) > 0 {
+		var err error
+		rules, err = lint.ParseRules(strings.Join(c.Allow, ",")) // The parser of flags has split each list at its commas.
 		if err != nil {
 			return lint.Report{}, exit.UsageError(fmt.Errorf("--allow: %w", err))
 		}
-		rules = append(rules, rule)
 	}
 	known.WantsAll = c.Checks()
 	known.Allows = func(code lint.Code, at lint.Place) bool {
@@ -90,10 +90,12 @@ func Print(w io.Writer, report lint.Report) {
 	printList(w, report)
 }
 
-// printList begins each finding with SEVERITY[CODE], which the Rust crate reads. Names are quoted, so no other line does.
+// printList begins each finding with SEVERITY[CODE], and ends it with its rule. The Rust crate reads both.
+// Names are quoted, so no other line begins like these.
 func printList(w io.Writer, report lint.Report) {
 	for _, f := range report.Findings {
 		fmt.Fprintf(w, "%s[%s]: table %d (%q): %s.\n  Example: %s.\n  Remedy: %s.\n", f.Severity, f.Code, f.Table, f.TableName, f.Problem, f.Example, f.Remedy)
+		fmt.Fprintf(w, "  If intended: --allow %s\n", f.Rule)
 	}
 	for _, sentence := range report.Unchecked {
 		fmt.Fprintf(w, "Not checked: %s\n", sentence)

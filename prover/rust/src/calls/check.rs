@@ -33,11 +33,48 @@ pub enum CheckError {
     Findings {
         /// The code of each finding, such as `no-row`. The codes never change.
         codes: Vec<String>,
+        /// Each finding with all its indexes, in the same order. An engine that is too old to
+        /// print rules leaves this list empty.
+        findings: Vec<Finding>,
         /// The place of each finding, an example of what it permits, and a remedy.
         report: String,
     },
     /// The check could not be made.
     Failed(Error),
+}
+
+/// A mistake that `check` has found, at one or more indexes of a table.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Finding {
+    /// The kind of mistake, such as `unread-public`.
+    pub code: String,
+    /// The position of the table among the AIRs.
+    pub table: usize,
+    /// All constraints, lookups, columns or public values that have the mistake.
+    pub indexes: Vec<usize>,
+    /// The rule that allows these indexes, such as `unread-public:0:0-511`.
+    pub rule: String,
+}
+
+impl Finding {
+    /// Reads the line with which the engine ends a finding.
+    fn parse(line: &str) -> Option<Self> {
+        let rule = line.strip_prefix("  If intended: --allow ")?;
+        let (code, place) = rule.split_once(':')?;
+        let (table, ranges) = place.split_once(':')?;
+        let mut indexes = Vec::new();
+        for range in ranges.split(',') {
+            let (first, last) = range.split_once('-').unwrap_or((range, range));
+            indexes.extend(first.parse::<usize>().ok()?..=last.parse().ok()?);
+        }
+        Some(Self {
+            code: code.to_owned(),
+            table: table.parse().ok()?,
+            indexes,
+            rule: rule.to_owned(),
+        })
+    }
 }
 
 impl fmt::Display for CheckError {
@@ -177,6 +214,7 @@ fn judge(binary: &Path, output: &Output) -> Result<(), CheckError> {
         }
         Some(1) if !codes.is_empty() => Err(CheckError::Findings {
             codes,
+            findings: report.lines().filter_map(Finding::parse).collect(),
             report: report.trim_end().to_owned(),
         }),
         Some(2) if complaint.contains("unknown flag --check") => {

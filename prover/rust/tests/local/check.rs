@@ -161,6 +161,12 @@ fn intended_findings_can_be_allowed() {
     let report = format!("{:?}", check(&config(), &airs, &["no-row", "unread-public:0"]));
     assert!(report.contains("\nerror[unread-public]: table 1 "), "{report}");
     check(&config(), &airs, &["no-row", "unread-public:1:0"]).unwrap();
+    let Err(CheckError::Findings { findings, .. }) = check(&config(), &airs, &["no-row"]) else {
+        panic!("the public value is read");
+    };
+    let unread = &findings[0];
+    assert_eq!((unread.code.as_str(), unread.table, &unread.indexes[..]), ("unread-public", 1, &[0][..]));
+    check(&config(), &airs, &["no-row:0-1:0-2,3-9", &unread.rule]).unwrap();
     let wrong = check(&config(), &airs, &["no-rows"]);
     assert!(matches!(wrong, Err(CheckError::Failed(Error::Invalid { .. }))));
 }

@@ -29,6 +29,7 @@ const ROWS: usize = 64;
 ///
 /// `allowed` lists the findings that are intended, as `CODE`, `CODE:TABLE` or `CODE:TABLE:INDEX`. For
 /// example, `"unread-public:0:2"` allows public value 2 of table 0 to only bind the proof to a context.
+/// Tables and indexes may be lists of ranges, as in `"unread-public:0:0-511,600"`.
 /// rpp-node's `docs/reference/circuit-checks.md` explains the codes.
 ///
 /// Only the field of `config` matters, and whether it hides. The call runs the `rpp-node` that
