@@ -4,8 +4,13 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
+	"rpp-node/cluster/fault"
 	"rpp-node/cluster/fsm"
+	"rpp-node/cluster/health"
 	"rpp-node/cluster/metrics"
 	"rpp-node/cluster/node/internal/self"
 	"rpp-node/cluster/node/internal/telemetry"
@@ -52,6 +57,30 @@ func TestWitnessTamper(t *testing.T) {
 		}
 		if got := telemetry.WitnessTamper("pruning", err); got != "witness" {
 			t.Errorf("of another family it counts as %s", got)
+		}
+	}
+}
+
+// A series that began with its first refusal would not show that refusal as an increase.
+func TestEveryRefusalCodeBeginsAtZero(t *testing.T) {
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(telemetry.New(&self.Self{}, nil).Metrics)
+	families, err := registry.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	exported := map[fault.Code]bool{}
+	for _, f := range families {
+		for _, series := range f.Metric {
+			if f.GetName() == "rpp_cluster_submissions_refused_total" {
+				exported[fault.Code(series.Label[0].GetValue())] = true
+			}
+		}
+	}
+	for _, code := range fault.Codes() {
+		var monitor health.Monitor
+		if counted := monitor.Refused(fault.New(code, "refused"), time.Now()); counted != exported[code] {
+			t.Errorf("%s: counted is %t, but exported is %t", code, counted, exported[code])
 		}
 	}
 }
