@@ -80,10 +80,11 @@ function paintLabels({ pen, colours, width, x }: Surface, lane: ActivityLane, mi
     if (right - left < labelPx || !text) continue;
     const letters = [...text], length = pen.measureText(text).width;
     for (const at of lane.marks.map((mark) => x(mark.atMs))) {
-      const covers = left < at + indentPx && at - indentPx < left + length;
-      if (covers && at + indentPx + labelPx <= right) left = at + indentPx;
+      const covers = left < at + indentPx && at - indentPx < Math.min(left + length, right);
+      if (covers) left = at + indentPx;
     }
     const free = right - left;
+    if (free < Math.min(labelPx, length)) continue;
     while (pen.measureText(text).width > free && letters.pop()) text = `${letters.join("")}…`;
     pen.globalAlpha = 0.8;
     pen.fillStyle = colours.card!;

@@ -71,6 +71,7 @@ export function sharesOf(all: Activity[]): Map<string, string> {
  */
 export function summarise(all: Activity[]): Activity[] {
   const rows: Activity[] = [], leases = new Map<string, Activity>(), steps = new Map<string, { row: Activity; spent: Map<string, number>; slowest: string; moved: Activity[] }>();
+  const starts = new Map<string, number>();
   for (const a of all) {
     if (a.kind === "lease") {
       if (a.name === "conduct") steps.clear();
@@ -85,7 +86,10 @@ export function summarise(all: Activity[]): Activity[] {
       lease!.bytes += a.bytes;
     }
     if (!steps.has(name)) rows.push(steps.set(name, { row: { ...a, took: 0, shards: [], bytes: 0 }, spent: new Map(), slowest: "", moved: [] }).get(name)!.row);
-    const step = steps.get(name)!, { row, spent } = step, took = (spent.get(a.device) ?? 0) + a.took;
+    const step = steps.get(name)!, { row, spent } = step;
+    // A request whose shards have moved for different reasons has several spans with the same time.
+    const repeats = starts.get(a.device) === a.start, took = (spent.get(a.device) ?? 0) + (repeats ? 0 : a.took);
+    starts.set(a.device, a.start);
     spent.set(a.device, took);
     row.shards.push(...a.shards);
     row.bytes += a.bytes;

@@ -34,9 +34,10 @@ func hasLargeGroup(spans []*rppv1.Span) bool {
 
 // groupStep is all that a group's devices did under one name.
 type groupStep struct {
-	row   *rppv1.Span
-	spent map[string]int64 // microseconds by device
-	moved []*rppv1.Span    // one for each device and reason
+	row     *rppv1.Span
+	spent   map[string]int64 // microseconds by device
+	started map[string]int64 // the start of each device's latest span
+	moved   []*rppv1.Span    // one for each device and reason
 }
 
 // addMoved adds shards that moved to their run. It returns the run if that is new.
@@ -81,12 +82,17 @@ func summariseGroups(spans []*rppv1.Span) (rows []*rppv1.Span) {
 		}
 		g := steps[s.Name]
 		if g == nil {
-			g = &groupStep{row: &rppv1.Span{Kind: s.Kind, Name: s.Name, StartUs: s.StartUs}, spent: map[string]int64{}}
+			g = &groupStep{row: &rppv1.Span{Kind: s.Kind, Name: s.Name, StartUs: s.StartUs}, spent: map[string]int64{}, started: map[string]int64{}}
 			steps[s.Name], all, rows = g, append(all, g), append(rows, g.row)
 		}
 		addTransfer(g.row, s)
 		g.row.Unfinished = g.row.Unfinished || s.Unfinished
-		if g.spent[s.Device] += s.DurationUs; g.spent[s.Device] >= g.row.DurationUs {
+		// A request whose shards have moved for different reasons has several spans with the same time.
+		if start, seen := g.started[s.Device]; !seen || start != s.StartUs {
+			g.spent[s.Device] += s.DurationUs
+		}
+		g.started[s.Device] = s.StartUs
+		if g.spent[s.Device] >= g.row.DurationUs {
 			g.row.Device, g.row.DurationUs = s.Device, g.spent[s.Device]
 		}
 		if s.Reason == "" {

@@ -57,3 +57,11 @@ func TestRunOfStolenShardsHasOneRow(t *testing.T) {
 		t.Errorf("the rows are %v", rows)
 	}
 }
+
+func TestRequestWithSeveralSpansCountsOnce(t *testing.T) {
+	stolen := &rppv1.Span{Kind: "step", Name: "open", Device: "b/0", Reason: "stolen", DurationUs: 7, Shards: []uint32{0}}
+	own := &rppv1.Span{Kind: "step", Name: "open", Device: "b/0", DurationUs: 7, Shards: []uint32{1}}
+	if rows := summariseGroups([]*rppv1.Span{stolen, own}); rows[0].DurationUs != 7 {
+		t.Errorf("the rows are %v", rows)
+	}
+}
