@@ -1,7 +1,7 @@
 // Package uptime is the circuit family that proves hours of uptime: a validator signed heartbeats,
 // each heartbeat is anchored in a header of the chain, no gap between them exceeds the limit, and
 // the validator's timetoke record was updated correctly for these hours. docs/chain/circuits/uptime.md
-// defines the statement and explains why the circuit is sound. docs/chain/circuits/uptime.md
+// defines the statement and explains why the circuit is sound. That page also
 // specifies the witness format.
 //
 // A Variant is one size of the circuit, and has its own keys. It covers one validator's window of

@@ -23,8 +23,10 @@ type Simulation struct {
 	Times   []Time    `json:"times"`
 	Model   *Backtest `json:"model"` // nil without a past
 	Notes   []string  `json:"notes"`
-	Circuit *Circuit  `json:"circuit,omitempty"`
-	Losses  *Losses   `json:"losses,omitempty"` // nil if the fleet's devices stay
+	// Assumptions are the notes that a short answer may leave out.
+	Assumptions []string `json:"-"`
+	Circuit     *Circuit `json:"circuit,omitempty"`
+	Losses      *Losses  `json:"losses,omitempty"` // nil if the fleet's devices stay
 	// Caller adds the program that submits a job of Circuit to the p95 of the job's class, for each set-up.
 	Caller []callercost.Figures `json:"caller,omitempty"`
 }
@@ -68,7 +70,8 @@ func Simulate(ctx context.Context, q Question) (*Simulation, error) {
 func (s *study) simulation(counts []int, class int) *Simulation {
 	out := &Simulation{Seconds: s.demand.span.Seconds(), Seeds: s.Seeds, Fleet: s.forecast(counts), Notes: gaps(s.Load), Circuit: s.Circuit}
 	out.Losses = s.losses(counts)
-	out.Notes = append(out.Notes, s.caveats(s.demand.shapes)...)
+	out.Assumptions = s.assumptions(s.demand.shapes)
+	out.Notes = append(out.Notes, out.Assumptions...)
 	note := func(format string, args ...any) { out.Notes = append(out.Notes, fmt.Sprintf(format, args...)) }
 	if s.omitted > 0 {
 		note("The simulation omits jobs that the cluster has never proved, and that would take more than two weeks, "+
@@ -89,9 +92,6 @@ func (s *study) simulation(counts []int, class int) *Simulation {
 	}
 	out.Notes = append(out.Notes, s.linkNotes()...)
 	out.Notes = append(out.Notes, s.feedNotes(s.demand.shapes)...)
-	if len(s.measured.delays) == 0 {
-		note(noDelays)
-	}
 	if s.Circuit != nil {
 		out.Notes = append(out.Notes, s.Circuit.note())
 		out.Caller = s.caller(counts, out.Fleet)
@@ -196,6 +196,15 @@ func (m *measured) advice(job shape) string {
 	return adviceOwn
 }
 
+// assumptions lists the times that the answer needs, but that nobody has measured.
+func (s *study) assumptions(shapes []shape) []string {
+	notes := s.caveats(shapes)
+	if len(s.measured.delays) == 0 {
+		notes = append(notes, noDelays)
+	}
+	return notes
+}
+
 // caveats says which times of the kinds were not measured, or were measured too seldom. Kinds with the
 // same caveat share a note.
 func (s *study) caveats(shapes []shape) (notes []string) {
@@ -252,11 +261,11 @@ func (s *study) narrowIntervals() []string {
 	add(func(t timing) bool { return t.proofs > 0 && t.proofs < enough },
 		"A proving time of ", fmt.Sprintf(" was measured on fewer than %d proofs.", enough))
 	add(func(t timing) bool { return t.proofs == 0 },
-		"The model does not know how a manually entered, calibrated or estimated time of ", " varies, apart from the proof of work.")
+		"A proving time of ", " was manually entered, calibrated or estimated, so only its grinding varies in the simulation.")
 	if causes == nil {
 		return nil
 	}
-	return []string{"Real times vary more than the simulated times, so p95 may be too low, and its uncertainty is understated. " + strings.Join(causes, " ")}
+	return []string{"Real times vary more than the simulated times, so the real p95 may be higher. " + strings.Join(causes, " ")}
 }
 
 func listed(keys []string) string {

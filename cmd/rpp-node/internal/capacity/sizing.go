@@ -21,6 +21,8 @@ type Sizing struct {
 	Times      []Time       `json:"times"`
 	Notes      []string     `json:"notes"`
 	Circuit    *Circuit     `json:"circuit"`
+	// Assumptions are the notes that a short answer may leave out.
+	Assumptions []string `json:"-"`
 	// Seeds is the number of runs from which the delays by losses come, or 0 if no kind has losses.
 	Seeds int `json:"seeds,omitempty"`
 }
@@ -103,7 +105,9 @@ func (s *study) size(targetMS float64, revise func(kind int, p *OneProof, target
 		return nil, err
 	}
 	limits := s.limits()
-	out := &Sizing{Target: targetMS, Computed: true, WorkerLink: 8 * limits.SplitBytes, Circuit: q.Circuit, Notes: s.sizingNotes(shapeOf(job))}
+	out := &Sizing{Target: targetMS, Computed: true, WorkerLink: 8 * limits.SplitBytes, Circuit: q.Circuit}
+	out.Assumptions = s.sizingAssumptions(shapeOf(job))
+	out.Notes = append([]string{}, slices.Concat(out.Assumptions, s.sizingWarnings(shapeOf(job)))...)
 	var chosen *KindSizing
 	for i, k := range s.Fleet.Kinds {
 		m := s.models[i]
@@ -127,19 +131,20 @@ func (s *study) size(targetMS float64, revise func(kind int, p *OneProof, target
 	return out, nil
 }
 
-func (s *study) sizingNotes(job shape) []string {
-	notes := append([]string{}, s.caveats([]shape{job})...)
+func (s *study) sizingAssumptions(job shape) []string {
+	notes := s.assumptions([]shape{job})
 	if s.WorkerLink == 0 {
 		notes = append(notes, "The speed between workers is assumed: state it with --worker-link.")
 	}
-	notes = append(notes, s.linkNotes()...)
-	notes = append(notes, s.feedNotes([]shape{job})...)
 	if text := s.Circuit.omission(); text != "" {
 		notes = append(notes, text)
 	}
-	if len(s.measured.delays) == 0 {
-		notes = append(notes, noDelays)
-	}
+	return notes
+}
+
+// sizingWarnings returns the notes that even a short answer has.
+func (s *study) sizingWarnings(job shape) []string {
+	notes := append(s.linkNotes(), s.feedNotes([]shape{job})...)
 	priced := slices.ContainsFunc(s.Fleet.Kinds, func(k Kind) bool { return k.Price > 0 })
 	for i, k := range s.Fleet.Kinds {
 		if s.models[i].memory == math.MaxInt64 {

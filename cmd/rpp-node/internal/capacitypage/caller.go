@@ -54,8 +54,11 @@ func callerOfSizing(s *capacity.Sizing) Section {
 	}
 	best := slices.MinFunc(choices, func(a, b choice) int { return cmp.Compare(a.point.Latency, b.point.Latency) })
 	basis := fmt.Sprintf("the latency on %s", capacity.Devices{best.kind: best.point.Workers})
-	if s.Seeds > 0 {
+	hasLosses := s.Seeds > 0
+	if hasLosses {
 		basis += " without losses"
 	}
-	return caller(best.point.Caller, basis)
+	section := caller(best.point.Caller, basis)
+	section.Essential = !hasLosses // Figures without losses do not answer a question about losses.
+	return section
 }

@@ -21,7 +21,7 @@ func long(ms float64) string {
 }
 
 func lossRate(k capacity.KindLosses) string {
-	return fmt.Sprintf("%s of %s are lost in an hour, and replaced after %s", percent(k.PerHour), k.Kind, lasting(k.ReplaceAfter/1000))
+	return fmt.Sprintf("Kind %s loses %s of its devices in an hour, and each is replaced after %s", k.Kind, percent(k.PerHour), lasting(k.ReplaceAfter/1000))
 }
 
 // fleetLosses compares a simulation with the same simulation without losses.
@@ -35,7 +35,7 @@ func fleetLosses(s *capacity.Simulation) []string {
 		rates = append(rates, lossRate(k))
 	}
 	text := fmt.Sprintf("%s. Without losses, p50 would be %s instead of %s, and p95 %s instead of %s.",
-		strings.Join(rates, "; "), long(l.P50Without), long(f.All.P50.Value), long(l.P95Without), long(f.All.P95.Value))
+		strings.Join(rates, ". "), long(l.P50Without), long(f.All.P50.Value), long(l.P95Without), long(f.All.P95.Value))
 	if with, without := money(f.CostPerProof), money(l.CostPerProofWithout); with != without {
 		text += fmt.Sprintf(" A proof would cost %s instead of %s.", without, with)
 	}
@@ -56,6 +56,9 @@ func costOfLosses(k capacity.KindSizing) []string {
 	}
 	l := p.Losses
 	text := fmt.Sprintf("%s. On %s, the proof takes %s without losses.", lossRate(*k.Losses), output.Count(p.Workers, "worker"), long(p.Latency))
+	if unaffected := l.Failed == 0 && long(l.P95) == long(p.Latency); unaffected {
+		return []string{text + " The losses do not change its p95."}
+	}
 	if l.P95 > 0 {
 		text += fmt.Sprintf(" With losses, the median is %s and p95 is %s.", long(l.P50), long(l.P95))
 	}

@@ -1,5 +1,7 @@
 package capacitypage
 
+import "slices"
+
 // Page is an answer. Its first section has no title, and explains the headline.
 type Page struct {
 	Title    string
@@ -30,4 +32,15 @@ func (p *Page) add(sections ...Section) *Page {
 		}
 	}
 	return p
+}
+
+// addAnswer adds the first section, which ends with the notes. The assumptions among the notes get their own section,
+// so that they do not bury the answer in a terminal.
+func (p *Page) addAnswer(text, notes, assumptions []string) *Page {
+	for _, note := range notes {
+		if !slices.Contains(assumptions, note) {
+			text = append(text, note)
+		}
+	}
+	return p.add(Section{Text: text}, Section{Title: "Assumptions", Text: assumptions})
 }

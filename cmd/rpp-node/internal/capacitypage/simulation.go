@@ -17,7 +17,7 @@ func OfSimulation(s *capacity.Simulation) *Page {
 	for _, c := range s.Curves {
 		curves = append(curves, curve(c, s.Fleet.Devices[c.Kind]))
 	}
-	return p.add(Section{Text: slices.Concat(fleetLosses(s), briefTimes(s.Times), s.Notes)}).details(s, curves...)
+	return p.addAnswer(slices.Concat(fleetLosses(s), briefTimes(s.Times)), s.Notes, s.Assumptions).details(s, curves...)
 }
 
 // OfPlan says which fleet to have.
@@ -38,14 +38,15 @@ func OfPlan(plan *capacity.Plan) *Page {
 		text = append(text, "The cheapest fleet that meets the target is "+summary(plan.Fleet), "The next cheaper fleet is "+summary(plan.Cheaper)+misses(plan.Misses))
 	}
 	p.Headline += unmeasured(plan.Times)
-	return p.add(Section{Text: slices.Concat(text, fleetLosses(plan.Simulation), briefTimes(plan.Times), plan.Notes)}).details(plan.Simulation, fleets(plan))
+	text = slices.Concat(text, fleetLosses(plan.Simulation), briefTimes(plan.Times))
+	return p.addAnswer(text, plan.Notes, plan.Assumptions).details(plan.Simulation, fleets(plan))
 }
 
 // unmeasured qualifies a headline if a time is extrapolated. That holds for kinds that the answer does not use too,
 // because such a time may be the reason.
 func unmeasured(times []capacity.Time) string {
 	if slices.ContainsFunc(times, func(t capacity.Time) bool { return t.Basis == capacity.Extrapolated }) {
-		return " This answer rests on a time that is extrapolated, not measured."
+		return " This answer rests on a time that is extrapolated, not measured, and may be wrong by a factor of two."
 	}
 	return ""
 }

@@ -30,7 +30,7 @@ var obstacles = map[capacity.Obstacle]string{
 
 // OfSizing says how many workers one proof needs.
 func OfSizing(s *capacity.Sizing) *Page {
-	p := &Page{Title: "Workers for one proof", Headline: fmt.Sprintf("No number of workers makes one proof within %s.", millis(s.Target))}
+	p := &Page{Title: "Workers for one proof", Headline: fmt.Sprintf("No number of workers makes one proof within %s.", long(s.Target))}
 	text := []string{fmt.Sprintf("All figures are computed by the scheduler's model, for one proof on an idle cluster with %s Mbit/s between workers.", number(s.WorkerLink/1e6))}
 	if s.Seeds > 0 {
 		text[0] += " The delays by losses are simulated."
@@ -58,7 +58,7 @@ func OfSizing(s *capacity.Sizing) *Page {
 	for _, k := range s.Kinds {
 		tables = append(tables, workersWithLosses(k, s))
 	}
-	return p.add(Section{Text: append(text, s.Notes...)}).add(tables...).add(callerOfSizing(s), ownCircuit(s.Circuit), times(s.Times))
+	return p.addAnswer(text, s.Notes, s.Assumptions).add(tables...).add(callerOfSizing(s), ownCircuit(s.Circuit), times(s.Times))
 }
 
 // whyMissed names a kind's obstacle, and the best latency that the kind reaches.
@@ -71,7 +71,7 @@ func whyMissed(k capacity.KindSizing) string {
 		return obstacles[k.Obstacle]
 	}
 	best := slices.MinFunc(possible, func(a, b capacity.OneProof) int { return cmp.Compare(a.Latency, b.Latency) })
-	return fmt.Sprintf("%s The best is %s, on %s.", obstacles[k.Obstacle], millis(best.Latency), output.Count(best.Used, "worker"))
+	return fmt.Sprintf("%s The best is %s, on %s.", obstacles[k.Obstacle], long(best.Latency), output.Count(best.Used, "worker"))
 }
 
 func workers(k capacity.KindSizing, target float64) Section {
