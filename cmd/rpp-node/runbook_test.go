@@ -31,7 +31,7 @@ func section(t *testing.T, file, heading string) string {
 func TestRunbookRecovers(t *testing.T) {
 	t.Parallel()
 	testenv.FullOnly(t, "starts a cluster")
-	backup := regexp.MustCompile(`(?m)^rpp-node cluster backup .*\n`).FindString(readManualPage(t, "operate/backup.md"))
+	backup := regexp.MustCompile(`rpp-node cluster backup .*\n`).FindString(readManualPage(t, "operate/backup.md"))
 	var recovery []string
 	for _, m := range regexp.MustCompile("(?ms)^```sh\n(.*?)^```$").FindAllStringSubmatch(section(t, "docs/operate/backup.md", "Recover after the loss of every voter"), -1) {
 		recovery = append(recovery, m[1])

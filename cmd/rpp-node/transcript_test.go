@@ -4,7 +4,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,42 +12,9 @@ import (
 	"testing"
 
 	"rpp-node/cmd/rpp-node/internal/buildinfo"
-	"rpp-node/prover/testenv"
 )
 
 var updateTranscripts = flag.Bool("update-transcripts", false, "rewrite the output shown in the tutorial and the guides")
-
-// The tutorial's commands print the output that the tutorial shows.
-func TestTutorial(t *testing.T) {
-	t.Parallel()
-	testenv.FullOnly(t, "starts a cluster")
-	checkTranscript(t, "use/tutorial.md", "export RPP_REMEMBER=$PWD/remembered\n")
-}
-
-// The guide's commands have a cluster prove a user's circuit.
-func TestClusterCircuitsGuide(t *testing.T) {
-	t.Parallel()
-	testenv.FullOnly(t, "starts a cluster")
-	checkTranscript(t, "use/cluster-jobs.md", "export RPP_REMEMBER=$PWD/remembered\n")
-}
-
-// The witness that the guide shows is valid and can be proved. The guide's Python program writes that witness.
-func TestWitnessGuide(t *testing.T) {
-	t.Parallel()
-	page := readManualPage(t, "chain/guide.md")
-	witness := fencedBlock(t, page, "json")
-	checkTranscript(t, "chain/guide.md", "cat >block.json <<'END'\n"+witness+"END\n")
-	t.Run("python", func(t *testing.T) {
-		python, err := exec.LookPath("python3")
-		if err != nil {
-			testenv.SkipMissing(t, "python3 is not installed")
-		}
-		out, err := exec.CommandContext(t.Context(), python, "-I", "-c", fencedBlock(t, page, "python")).CombinedOutput()
-		if err != nil || string(out) != witness {
-			t.Errorf("the program does not print the witness that the page shows: %v\n%s", err, out)
-		}
-	})
-}
 
 func manualPath(name string) string { return filepath.Join("..", "..", "docs", name) }
 
@@ -85,94 +51,159 @@ func shownCommands(block string) (commands []string) {
 	return commands
 }
 
-// checkTranscript runs the commands of a page's console blocks in one shell, after the script setup,
-// and compares their output with the page. Only the differences that essential removes are allowed.
-func checkTranscript(t *testing.T, name, setup string) {
+// writeFile returns a shell command that writes a text, which ends with a newline.
+func writeFile(name, text string) string { return "cat >" + name + " <<'END'\n" + text + "END\n" }
+
+// transcript is the console blocks of some pages, whose commands run one after the other in one shell.
+type transcript struct {
+	pages        []string
+	setup        string           // a script that runs first, and whose output is not compared
+	stages       map[string]stage // by the command, as a page shows it
+	placeholders []placeholder    // values that the pages show as a name
+	varying      []*regexp.Regexp // values that the pages show as examples, and that are not compared
+}
+
+// stage prepares the situation in which a page shows a command.
+type stage struct {
+	// before is a script that runs first. The file "$output" still has the previous command's output. The script
+	// may set the variables TOKEN and HEX, which replace these words in later commands.
+	before string
+	// until are patterns for grep. The command is repeated until its output has all of them, so it must change nothing.
+	until []string
+	// lines is the length of that output, if it is not 0. A passing problem of a busy machine adds lines to a status.
+	lines int
+}
+
+// settleSeconds ends the repetitions of a command. The comparison with the page then shows what is wrong.
+const settleSeconds = 120
+
+// check compares the output of the commands with the pages. Only the differences that essential removes are allowed.
+func (tr transcript) check(t *testing.T) {
 	t.Helper()
-	page, blocks := readManualPage(t, name), fence("console")
+	blocks := fence("console")
 	var commands []string
-	for _, block := range blocks.FindAllString(page, -1) {
-		commands = append(commands, shownCommands(block)...)
+	for _, name := range tr.pages {
+		shown := shownCommands(strings.Join(blocks.FindAllString(readManualPage(t, name), -1), "\n"))
+		if len(shown) == 0 {
+			t.Fatalf("%s shows no command", name)
+		}
+		commands = append(commands, shown...)
 	}
-	if len(commands) == 0 {
-		t.Fatalf("%s shows no command", name)
+	for command := range tr.stages {
+		if !slices.Contains(commands, command) {
+			t.Fatalf("the test prepares the command %q, but no page shows it", command)
+		}
 	}
-	outputs := runCommands(t, setup, commands)
-	actual := blocks.ReplaceAllStringFunc(page, func(shown string) string {
-		block := "```console\n"
-		for _, command := range shownCommands(shown) {
-			block += "$ " + command + "\n" + withPlaceholders(outputs[0])
-			outputs = outputs[1:]
-		}
-		block += "```"
-		if essential(block) == essential(shown) {
-			return shown
-		}
-		if !*updateTranscripts {
-			t.Errorf("docs/%s shows\n%s\nbut the output is\n%s\nTo update the page, run this test with -args -update-transcripts.", name, shown, block)
-		}
-		return block
-	})
-	if *updateTranscripts {
-		if err := os.WriteFile(manualPath(name), []byte(actual), 0o644); err != nil {
-			t.Fatal(err)
+	outputs := tr.run(t, commands)
+	for _, name := range tr.pages {
+		actual := blocks.ReplaceAllStringFunc(readManualPage(t, name), func(shown string) string {
+			block := "```console\n"
+			for _, command := range shownCommands(shown) {
+				block += "$ " + command + "\n" + withPlaceholders(outputs[0], tr.placeholders)
+				outputs = outputs[1:]
+			}
+			block += "```"
+			if tr.essential(block) == tr.essential(shown) {
+				return shown
+			}
+			if !*updateTranscripts {
+				t.Errorf("docs/%s shows\n%s\nbut the output is\n%s\nTo update the page, run this test with -args -update-transcripts.", name, shown, block)
+			}
+			return block
+		})
+		if *updateTranscripts {
+			if err := os.WriteFile(manualPath(name), []byte(actual), 0o644); err != nil {
+				t.Fatal(err)
+			}
 		}
 	}
 }
 
-// essential removes repeated spaces from a transcript, and the mention of a split. As the tutorial says, the leader may
-// not split a proof on a busy machine, where elections occur and the workers' measured speeds differ.
-func essential(transcript string) string {
-	return regexp.MustCompile(` +`).ReplaceAllString(strings.ReplaceAll(transcript, ", split over 2 workers", ""), " ")
+// essential removes the varying values and repeated spaces from a block, and the mention of a split. As the tutorial
+// says, the leader may not split a proof on a busy machine, where elections occur and the workers' measured speeds differ.
+func (tr transcript) essential(block string) string {
+	for _, value := range tr.varying {
+		block = value.ReplaceAllString(block, "…")
+	}
+	return regexp.MustCompile(` +`).ReplaceAllString(strings.ReplaceAll(block, ", split over 2 workers", ""), " ")
 }
 
-// runCommands returns the standard output of each command. A command that ends in "# fails" must fail,
-// and its standard error is included. Every other command must succeed. Free ports replace the shown ports.
-func runCommands(t *testing.T, setup string, commands []string) []string {
+// script returns the shell code that runs a command in its stage, and leaves the standard output in the file "$output".
+// A command that ends in "# fails" must fail, and its standard error is included. Every other command must succeed.
+func (s stage) script(command string) string {
+	command = strings.NewReplacer(" TOKEN", " $TOKEN", " HEX", " $HEX").Replace(command)
+	const orExit = ` 2>"$errors" || { cat "$errors"; exit 1; }` + "\n"
+	run := "{ " + command + "\n} >\"$output\""
+	script := "{ :\n" + s.before + "\n} >/dev/null" + orExit
+	switch {
+	case strings.HasSuffix(command, " # fails"):
+		return script + "if " + run + " 2>&1; then echo 'this command must fail'; exit 1; fi\n"
+	case len(s.until) > 0:
+		settled := run + ` 2>"$errors"`
+		for _, pattern := range s.until {
+			settled += " && grep -q '" + pattern + `' "$output"`
+		}
+		if s.lines > 0 {
+			settled += fmt.Sprintf(` && [ $(wc -l <"$output") -eq %d ]`, s.lines)
+		}
+		return script + fmt.Sprintf("end=$((SECONDS + %d))\nuntil %s || [ $SECONDS -gt $end ]; do sleep 0.5; done\n", settleSeconds, settled)
+	}
+	return script + run + orExit
+}
+
+// shownAddress matches the addresses of nodes in the manual.
+var shownAddress = regexp.MustCompile(`(?:127|10)\.0\.0\.\d:7[45]\d0`)
+
+// run returns the output of each command. Free ports and a local folder replace the addresses and the data directory
+// that the pages show.
+func (tr transcript) run(t *testing.T, commands []string) []string {
 	t.Helper()
 	const separator = "=== end of output ===\n"
-	script := setup
+	const endOutput = "printf %s '" + separator + "'\n"
+	script := "output=$PWD/.output errors=$PWD/.stderr\n" + tr.setup + endOutput
 	for _, command := range commands {
-		command, fails := strings.CutSuffix(command, " # fails")
-		switch {
-		case fails:
-			script += fmt.Sprintf("if %s 2>&1; then echo 'this command must fail'; exit 1; fi\n", command)
-		case strings.HasPrefix(command, "rpp-node status --data a | grep"): // The tutorial says to repeat this command.
-			script += fmt.Sprintf("until { %s; } >.status 2>.stderr && [ $(grep -c -e '^voters *3 alive' -e '^workers *1 alive' .status) = 2 ]; do sleep 0.5; done\n", command) +
-				"cat .status\n"
-		default:
-			script += fmt.Sprintf("{ %s\n} 2>.stderr || { cat .stderr; exit 1; }\n", command)
-		}
-		script += "printf %s '" + separator + "'\n"
+		script += tr.stages[command].script(command) + "cat \"$output\"\n" + endOutput
 	}
-	var toFree, toShown []string
-	for _, shown := range regexp.MustCompile(`127\.0\.0\.1:74[0-9]0`).FindAllString(script, -1) {
-		if !slices.Contains(toFree, shown) {
+	toLocal, toShown := []string{"/var/lib/rpp", "var-lib-rpp"}, []string{"var-lib-rpp", "/var/lib/rpp"}
+	for _, shown := range shownAddress.FindAllString(script, -1) {
+		if !slices.Contains(toLocal, shown) {
 			free := "127.0.0.1:" + strconv.Itoa(threePorts(t.Cleanup))
-			toFree, toShown = append(toFree, shown, free), append(toShown, free, shown)
+			toLocal, toShown = append(toLocal, shown, free), append(toShown, free, shown)
 		}
 	}
-	out, err := paste(t, strings.NewReplacer(toFree...).Replace(script))
-	outputs := strings.Split(strings.NewReplacer(toShown...).Replace(out), separator)
-	if finished := len(outputs) - 1; err != nil || finished != len(commands) {
-		t.Fatalf("%d of %d commands finished: %v\n%s", finished, len(commands), err, out)
+	out, err := paste(t, strings.NewReplacer(toLocal...).Replace(script))
+	out = passingNotice.ReplaceAllString(out, "")
+	outputs := strings.Split(strings.NewReplacer(toShown...).Replace(out), separator)[1:] // without the setup's output
+	if err != nil || len(outputs) != len(commands)+1 {
+		t.Fatalf("%d of %d commands finished: %v\n%s", max(len(outputs)-1, 0), len(commands), err, out)
 	}
 	return outputs
 }
 
-// placeholders replace the values that depend on the machine or the build. The second group of
-// each pattern is the padding of a table column.
-var placeholders = []struct {
+// passingNotice matches lines that may come at any moment: the shell's report that a stage has killed a node, and a
+// command's note that it waits for a leader.
+var passingNotice = regexp.MustCompile(`(?m)^(?:bash: line \d+: +\d+ Killed|note: retrying after ).*\n`)
+
+// placeholder replaces a value with a name. The second group of the pattern is the padding of a table column.
+type placeholder struct {
 	name    string
 	pattern *regexp.Regexp
-}{
-	{"<time>", regexp.MustCompile(`\b((?:\d+m)?\d+(?:\.\d+)? ?(?:ms|s|min)|\d+m)\b(  +)?`)},
-	{"<link>", regexp.MustCompile(`(http://127\.0\.0\.1:\d+/enter/\S+)(  +)?`)},
-	{"<size>", regexp.MustCompile(`\b(\d+(?:\.\d+)? [MGTP]iB)\b(  +)?`)},
-	{"<x.y.z>", regexp.MustCompile(`\b(` + regexp.QuoteMeta(buildinfo.Version) + `\S*)(  +)`)},
 }
 
-func withPlaceholders(output string) string {
+var (
+	versionPlaceholder = placeholder{"<x.y.z>", regexp.MustCompile(`\b(` + regexp.QuoteMeta(buildinfo.Version) + `\S*)(  +)`)}
+	tokenPlaceholder   = placeholder{"<token>", regexp.MustCompile(`\b(rpp1\.\S+)(  +)?`)}
+
+	// machinePlaceholders replace the values that depend on the machine or the build.
+	machinePlaceholders = []placeholder{
+		{"<time>", regexp.MustCompile(`\b((?:\d+m)?\d+(?:\.\d+)? ?(?:ms|s|min)|\d+m)\b(  +)?`)},
+		{"<link>", regexp.MustCompile(`(http://127\.0\.0\.1:\d+/enter/\S+)(  +)?`)},
+		{"<size>", regexp.MustCompile(`\b(\d+(?:\.\d+)? [MGTP]iB)\b(  +)?`)},
+		versionPlaceholder,
+	}
+)
+
+func withPlaceholders(output string, placeholders []placeholder) string {
 	for _, p := range placeholders {
 		output = p.pattern.ReplaceAllStringFunc(output, func(value string) string {
 			if p.pattern.FindStringSubmatch(value)[2] == "" {

@@ -130,17 +130,14 @@ func upgrade(t *testing.T, release, today string) {
 	if former < fsm.OverridesVersion {
 		r.refused(today, "C513-not-finalised", "rpp-node cluster finalise", set)
 	}
-	var s struct {
-		Version uint32 `json:"log_version"`
-		Former  uint32 `json:"former"`
-	}
 	poll.Until(r.t.Context(), r.t, "every voter has announced what it reads", poll.DefaultLimit, func() error {
 		var s struct {
+			InUse    uint32 `json:"log_version"`
 			Readable uint32 `json:"log_version_readable"`
 		}
 		err := json.Unmarshal(r.run(today, "cluster", "status", "--data", "a", "--json"), &s)
-		if err == nil && s.Readable < fsm.CommandVersion {
-			err = fmt.Errorf("version %d", s.Readable)
+		if err == nil && (s.Readable < fsm.CommandVersion || s.InUse != former) {
+			err = fmt.Errorf("version %d is readable, and version %d is in use", s.Readable, s.InUse)
 		}
 		return err
 	})
@@ -149,16 +146,7 @@ func upgrade(t *testing.T, release, today string) {
 	if former < circuitsSince {
 		r.refused(today, code, remedy, enable)
 	}
-	poll.Until(r.t.Context(), r.t, "the worker has, too", poll.DefaultLimit, func() error {
-		b, err := r.command(today, "cluster", "finalise", "--data", "a", "--json").Output()
-		if err != nil {
-			return err
-		}
-		return json.Unmarshal(b, &s)
-	})
-	if s.Former != former || s.Version != fsm.CommandVersion {
-		t.Errorf("finalised from %d to %d", s.Former, s.Version)
-	}
+	r.finalise(today, former)
 	wantSettings(today)
 	r.run(today, set...)
 	r.refused(today, "C515-circuits-off", "circuits enable", register)
@@ -387,5 +375,31 @@ func (r *roll) submit(ctx context.Context, program string, client int) {
 			r.proved++
 		}
 		r.mu.Unlock()
+	}
+}
+
+// finalise ends an upgrade from a log version, which prints what the guide shows. A second run changes nothing.
+func (r *roll) finalise(today string, former uint32) {
+	command := []string{"cluster", "finalise", "--data", "a"}
+	var printed []byte
+	poll.Until(r.t.Context(), r.t, "the worker has announced what it reads", poll.DefaultLimit, func() (err error) {
+		printed, err = r.command(today, command...).Output()
+		return err
+	})
+	guide, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "operate", "upgrading.md"))
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	isShown := strings.Contains(string(guide), "```text\n"+string(printed)+"```")
+	if former < fsm.CommandVersion && !isShown {
+		r.t.Errorf("docs/operate/upgrading.md does not show the output %q", printed)
+	}
+	var again struct {
+		Version uint32 `json:"log_version"`
+		Former  uint32 `json:"former"`
+	}
+	err = json.Unmarshal(r.run(today, append(command, "--json")...), &again)
+	if err != nil || again.Former != fsm.CommandVersion || again.Version != fsm.CommandVersion {
+		r.t.Errorf("a second run finalised from %d to %d: %v", again.Former, again.Version, err)
 	}
 }

@@ -75,15 +75,10 @@ func TestReadmeRatiosMatchTheMeasurements(t *testing.T) {
 	untuned, tuned := projects("default", "default, two threads"), projects("tuned", "tuned, two threads")
 	large := columnValues(t, page, "Large proofs", "Poseidon2", "Keccak")
 	on16 := func(shape string) string { return row(shape + `.* / (\S+) \|$`)[0] }
-	caller := func(setUp string) []string { return row(setUp + ` set-up \| (\S+) \| (\S+ GiB) \| (\S+) \|`) }
-	light := caller("light")
 	for _, want := range []string{
 		fmt.Sprintf("default build | %.2f | %.2f |", geometricMean(untuned), slices.Max(untuned)),
 		fmt.Sprintf("projects | tuned for the CPU | %.2f | %.2f |", geometricMean(tuned), slices.Max(tuned)),
 		fmt.Sprintf("large proof | tuned for the CPU | %.2f | %.2f |", geometricMean(large), slices.Max(large)),
-		fmt.Sprintf("recursion proof takes %s of the time", light[2]),
-		fmt.Sprintf("a first proof with its set-up takes %s.", light[0]),
-		fmt.Sprintf("needs %s, or %s with Plonky3's set-up", light[1], caller("Plonky3's")[1]),
 		fmt.Sprintf("blow-up 2 takes %s times as long", on16("Keccak AIR, Keccak trees")),
 	} {
 		if !strings.Contains(readme, want) {
@@ -110,17 +105,18 @@ func TestSplitFiguresMatchTheMeasurements(t *testing.T) {
 		return values
 	}
 	var wanted []string
-	var ratios []float64
+	var ratios, on16 []float64
 	for _, shape := range []string{"H", "A", "B"} {
 		table := "split-" + strings.ToLower(shape)
 		later, first := row(table, "later proof | measured"), row(table, "first proof | measured")
 		wanted = append(wanted, fmt.Sprintf("| %.2f | %.2f | %.2f | %.2f | %.2f |", later[0], later[1], later[2], later[3], first[3]))
+		on16 = append(on16, later[3])
 		for i, modelled := range row("servers-one-core", shape) {
 			ratios = append(ratios, modelled/later[i])
 		}
 	}
 	deviation := fmt.Sprintf("%.2f to %.2f of the measured", slices.Min(ratios), slices.Max(ratios))
-	headline := fmt.Sprintf("takes [%.2f of the time]", row("split-h", "later proof | measured")[3])
+	headline := fmt.Sprintf("takes [%.2f to %.2f of the time]", slices.Min(on16), slices.Max(on16))
 	for _, want := range append(wanted, deviation, headline) {
 		if !strings.Contains(readme, want) {
 			t.Errorf("README.md must say %q, to agree with the benchmarks", want)

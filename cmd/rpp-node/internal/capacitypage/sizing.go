@@ -38,7 +38,7 @@ func OfSizing(s *capacity.Sizing) *Page {
 	var tables []Section
 	for _, k := range s.Kinds {
 		if s.Wanted[k.Kind] > 0 {
-			p.Headline = fmt.Sprintf("Use %s: one proof takes a computed %s, and the target is %s.", s.Wanted, millis(k.Points[k.Least-1].Latency), millis(s.Target))
+			p.Headline = fmt.Sprintf("Use %s: one proof takes a computed %s, and the target is %s.", s.Wanted, long(k.Points[k.Least-1].Latency), long(s.Target))
 			if l := k.Points[k.Least-1].Losses; l != nil {
 				p.Headline = fmt.Sprintf("Use %s: despite losses, 95 %% of the proofs take at most %s, and the target is %s.", s.Wanted, long(l.P95), long(s.Target))
 			}
