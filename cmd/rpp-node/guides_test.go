@@ -85,6 +85,7 @@ var varyingValues = []*regexp.Regexp{
 	regexp.MustCompile(`\b(?:[0-9a-f]{64}|[0-9a-f]{16}|[0-9a-f]{8})\b`),
 	regexp.MustCompile(`\b(?:\d+(?:\.\d+)?(?:µs|ms|s|m|h))+\b`),
 	regexp.MustCompile(`\b\d+(?:\.\d+)? (?:bytes|B|[KMGTP]iB|%|proofs an hour|records|of 3 voters|not known)`),
+	regexp.MustCompile(`(?m)^  time  .*`), // A job that has waited also states that time.
 	regexp.MustCompile(`\b(?:term|index|head|record) \d+`),
 	regexp.MustCompile(`\bleader(?: [abc]\b)?|\bfollower\b|issuer of [abc]\b`),
 }

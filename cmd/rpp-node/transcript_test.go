@@ -180,9 +180,9 @@ func (tr transcript) run(t *testing.T, commands []string) []string {
 	return outputs
 }
 
-// passingNotice matches lines that may come at any moment: the shell's report that a stage has killed a node, and a
-// command's note that it waits for a leader.
-var passingNotice = regexp.MustCompile(`(?m)^(?:bash: line \d+: +\d+ Killed|note: retrying after ).*\n`)
+// passingNotice matches lines that may come at any moment: the shell's report that a stage has killed a node,
+// a command's note that it waits for a leader, and the attempts of a job whose worker has stalled.
+var passingNotice = regexp.MustCompile(`(?m)^(?:bash: line \d+: +\d+ Killed|note: retrying after |  attempts  ).*\n`)
 
 // placeholder replaces a value with a name. The second group of the pattern is the padding of a table column.
 type placeholder struct {
