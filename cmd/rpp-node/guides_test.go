@@ -85,7 +85,6 @@ var varyingValues = []*regexp.Regexp{
 	regexp.MustCompile(`\b(?:[0-9a-f]{64}|[0-9a-f]{16}|[0-9a-f]{8})\b`),
 	regexp.MustCompile(`\b(?:\d+(?:\.\d+)?(?:µs|ms|s|m|h))+\b`),
 	regexp.MustCompile(`\b\d+(?:\.\d+)? (?:bytes|B|[KMGTP]iB|%|proofs an hour|records|of 3 voters|not known)`),
-	regexp.MustCompile(`(?m)^  time  .*`), // A job that has waited also states that time.
 	regexp.MustCompile(`\b(?:term|index|head|record) \d+`),
 	regexp.MustCompile(`\bleader(?: [abc]\b)?|\bfollower\b|issuer of [abc]\b`),
 }
@@ -97,14 +96,15 @@ func TestOperatorGuides(t *testing.T) {
 	testenv.FullOnly(t, "starts a cluster")
 	transcript{
 		pages: []string{
-			"use/follow-jobs.md", "operate/operating.md", "operate/tenants.md", "operate/certificates.md", 
+			"use/follow-jobs.md", "operate/operating.md", "operate/tenants.md", "operate/certificates.md",
 			"operate/audit.md", "operate/troubleshooting.md", "operate/backup.md",
 		},
 		setup:        productionCluster,
 		placeholders: []placeholder{versionPlaceholder, tokenPlaceholder},
 		varying:      varyingValues,
 		stages: map[string]stage{
-			"rpp-node cluster members": {until: []string{"^a .* healthy .*iB", "^b .* healthy .*iB", "^c .* healthy .*iB", "^w1 .* healthy .*iB", " leader "}},
+			"rpp-node jobs show block-7 --as me": {until: []string{"^  split "}},
+			"rpp-node cluster members":           {until: []string{"^a .* healthy .*iB", "^b .* healthy .*iB", "^c .* healthy .*iB", "^w1 .* healthy .*iB", " leader "}},
 			"rpp-node join TOKEN --data /var/lib/rpp --name w2 --listen 10.0.0.5:7400 # on w2": {
 				before: `TOKEN=$(cat "$output"); mkdir w2; cd w2`,
 			},
