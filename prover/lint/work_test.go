@@ -83,6 +83,13 @@ func TestPublicValuesOnEveryRowTakeLinearWork(t *testing.T) {
 				b.AssertZero(b.Main(1).Mul(guard).Mul(b.Main(0).Sub(b.Public(row))))
 			}
 		},
+		"a message for each": func(b *air.Builder, selected []air.Expr) {
+			b.AssertBool(b.Main(1))
+			b.Receive("wire", b.Const(1), 1, b.Main(0))
+			for row, guard := range selected {
+				b.Send("wire", []air.Expr{guard, b.Main(1).Mul(guard)}[row%2], 1, b.Public(row))
+			}
+		},
 		"one sum": func(b *air.Builder, selected []air.Expr) {
 			rest := b.Main(0).Add(b.Main(1))
 			for row, guard := range slices.Backward(selected) {

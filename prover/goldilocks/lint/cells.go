@@ -208,7 +208,8 @@ func (t *table) listNarrowConstraints() {
 		}
 		rarest := slices.MinFunc(cells, func(a, b cell) int { return len(u.readers[a.column]) - len(u.readers[b.column]) })
 		rows := []int32{rarest.row}
-		if rarest.op == air.OpPublic { // The constraint reads the same value on the neighbouring rows.
+		readsColumn := slices.ContainsFunc(cells, func(c cell) bool { return c.op != air.OpPublic })
+		if rarest.op == air.OpPublic && readsColumn { // The constraint reads the same value on the neighbouring rows.
 			rows = []int32{0, 1, -1}
 		}
 		for _, row := range rows {

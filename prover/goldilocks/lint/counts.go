@@ -79,19 +79,26 @@ func (t *table) collectMessages() {
 	for k, l := range t.Lookups {
 		for _, tuple := range l.Tuples {
 			m := &message{t: t, lookup: k, fields: tuple.Fields, count: node(tuple.Count), signs: signsOf[tuple.Count], weight: int64(tuple.Weight)}
+			m.silent = m.signs == 0
 			if l.Kind == air.Exclusive {
 				m.count = t.derive(air.OpMul, node(tuple.Flag), m.count)
 			}
 			t.messages = append(t.messages, m)
 		}
 	}
+}
+
+// silenceCounts marks the messages whose counts the constraints make zero, and reports whether it has found any.
+func (t *table) silenceCounts(counts []*root) (found bool) {
 	isZero := map[node]bool{}
-	for _, m := range t.messages {
+	for k, m := range t.messages {
 		if _, known := isZero[m.count]; !known {
-			isZero[m.count] = !t.isFixed(m.count) && t.staysWithin(m.count, 0, 0)
+			isZero[m.count] = !t.isFixed(m.count) && t.proveBounds(m.count, 0, 0, counts[k].row) == proved
 		}
-		m.silent = m.signs == 0 || isZero[m.count]
+		m.silent = m.silent || isZero[m.count]
+		found = found || isZero[m.count]
 	}
+	return found
 }
 
 // measurement has what is known about the values of an expression.
@@ -157,6 +164,8 @@ func (t *table) measureSmall(count node) (s *span, complete bool) {
 	case t.leaves[count]&selectorLeaves != 0: // That is an error of its own.
 	case !small:
 		return s, false
+	case t.Nodes[t.unsigned(count)].Op == air.OpMul && t.isSelectedBit(t.unsigned(count)):
+		s.includeBit(t.signOfBit(count))
 	case t.isFixed(count):
 		t.measureFixed(count, s)
 	case t.staysWithin(count, 0, 1):
@@ -177,11 +186,7 @@ func (t *table) measureWide(count node, possible, certain *span) (complete bool)
 		return true
 	}
 	if bit := t.unsigned(count); t.isProvedBit(bit) {
-		sign := int64(1)
-		if bit != count {
-			sign = -1
-		}
-		possible.includeBit(sign)
+		possible.includeBit(t.signOfBit(count))
 		return t.findsNonzero(bit, 0)
 	}
 	for _, scope := range []scope{relatedBits, nearCells} {
@@ -199,6 +204,14 @@ func (t *table) measureWide(count node, possible, certain *span) (complete bool)
 	}
 	s.run()
 	return possible.free || !s.limited && possible.magnitude() > 0
+}
+
+// signOfBit takes a bit or its negation.
+func (t *table) signOfBit(count node) int64 {
+	if t.unsigned(count) != count {
+		return -1
+	}
+	return 1
 }
 
 // signAsBit returns 1 or −1 if the constraints of a scope leave a count no other value besides 0. Otherwise it returns 0.

@@ -98,6 +98,22 @@ func (t *table) findsNonzero(id node, row int) bool {
 	return s.enough()
 }
 
+// isSelectedBit reports whether a small expression is a product of bits. It judges each factor once, whereas a proof
+// about the whole product would visit all rows for each of the many messages that preprocessed columns may select.
+func (t *table) isSelectedBit(id node) bool {
+	isBit, known := t.selectedBits[id]
+	if known {
+		return isBit
+	}
+	if n := t.Nodes[id]; n.Op == air.OpMul && t.leaves[id]&listedLeaves != 0 {
+		isBit = t.isSelectedBit(n.A) && t.isSelectedBit(n.B)
+	} else {
+		isBit = t.staysWithin(id, 0, 1)
+	}
+	t.selectedBits[id] = isBit
+	return isBit
+}
+
 func (t *table) staysWithin(id node, low, high int64) bool {
 	return t.proveBounds(id, low, high, 0) == proved
 }

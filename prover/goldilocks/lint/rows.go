@@ -66,12 +66,13 @@ func (t *table) findUsage() *usage {
 	t.columnUses()
 	complete := t.work.left >= 0
 
-	// The first scan gives each constraint a row on which its guards are likely to be on.
+	// The first scan gives each constraint and count a row on which it is likely not to be zero.
 	u := t.scanRows(make([]verdict, len(t.Constraints)))
 	t.grant()
 	u.guards = t.judgeGuards(u.constraints)
+	hasSilentCounts := t.silenceCounts(u.counts)
 	complete = complete && t.work.left >= 0
-	if slices.Contains(u.guards, proved) {
+	if hasSilentCounts || slices.Contains(u.guards, proved) {
 		u = t.scanRows(u.guards)
 	}
 	for k, m := range t.messages {

@@ -44,19 +44,20 @@ type table struct {
 	hasSelectorInMessage bool
 
 	// The remaining fields are filled on demand.
-	cellsByNode map[node][]cell
-	visited     []node // by node: one more than the last expression in which cellsOf has seen it
-	uses        *uses
-	facts       []facts // by node
-	index       *index
-	bodies      *bodies
-	typicalRows map[string][]int
+	cellsByNode  map[node][]cell
+	visited      []node // by node: one more than the last expression in which cellsOf has seen it
+	uses         *uses
+	facts        []facts // by node
+	index        *index
+	bodies       *bodies
+	selectedBits map[node]bool
+	typicalRows  map[string][]int
 }
 
 func newTable(c *air.Circuit, position int, preprocessed []byte, periodic [][]field.Elem, work *budget) *table {
 	t := &table{
 		Table: c.Tables[position], f: c.Field, position: position, preprocessed: preprocessed, periodic: periodic, work: work,
-		derived: map[air.Node]node{}, cellsByNode: map[node][]cell{}, typicalRows: map[string][]int{},
+		derived: map[air.Node]node{}, cellsByNode: map[node][]cell{}, typicalRows: map[string][]int{}, selectedBits: map[node]bool{},
 	}
 	t.Nodes = slices.Clip(t.Nodes)
 	t.ownNodes = len(t.Nodes)
