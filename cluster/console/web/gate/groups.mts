@@ -16,8 +16,8 @@ export async function checkGroups(address: string) {
     assert.doesNotMatch(await page.locator("main").innerText(), /\b(conduct|help|unreported)\b/);
     assert.ok((await page.locator("tbody tr").count()) < 40);
     await page.getByRole("row", { name: /^coordinator, shards 0-1, 13 worker-1\/0 / }).waitFor();
-    await page.getByRole("row", { name: /^trace, shard 13 worker-1\/0 .* stolen$/ }).waitFor();
-    await page.getByRole("row", { name: /^quotient-commit, shards 0-31 16 devices .* slowest: worker-/ }).waitFor();
+    await page.getByRole("row", { name: /^commit-trace, shard 13 worker-1\/0 .* stolen$/ }).waitFor();
+    await page.getByRole("row", { name: /^commit-quotient, shards 0-31 16 devices .* slowest: worker-/ }).waitFor();
     assert.equal(await page.getByRole("row", { name: /^compare, shards 0-31 / }).count(), id === "0" ? 1 : 0);
     await (id === "0" ? shot(page, name) : inspect(page, name, ".figures"));
     await page.getByRole("button", { name: "List every step" }).press("Enter");
@@ -36,7 +36,7 @@ async function checkRunningJob(address: string): Promise<void> {
   await sees(page, "42 % done, about 3 min 20 s left, stage quotient");
   assert.deepEqual(await page.locator(".axis span").allTextContents(), ["0", "1 min", "2 min"]);
   assert.equal(await page.locator(".lane .stolen").count(), 1);
-  await page.getByRole("row", { name: "trace, shards 0-2 worker-2/0 2 min 5.5 s 30 s stolen" }).waitFor();
+  await page.getByRole("row", { name: "commit-trace, shards 0-2 worker-2/0 2 min 5.5 s 30 s stolen" }).waitFor();
   await shot(page, "job-running");
   await judge(page, "job-running");
   await dragOver(page, ".lane", 0.7, 0.92);

@@ -5,8 +5,8 @@ import type { VNode } from "preact";
  * The commands have the same table, and testdata/wording.json tests both.
  */
 const words = new Map(Object.entries({
-  "commit-key": "key", "commit-trace": "trace", "commit-lookup": "lookup", "evaluate": "quotient",
-  "commit-quotient": "quotient-commit", "commit-random": "quotient-commit", "commit-fold": "fold", "gather": "fold", "query-key": "query",
+  "commit-key": "key", "trace": "commit-trace", "lookup": "commit-lookup", "evaluate": "quotient",
+  "quotient-commit": "commit-quotient", "commit-random": "commit-quotient", "commit-fold": "fold", "gather": "fold", "query-key": "query",
   "coordinate": "between steps", "unreported": "no report", "prove": "whole proof", "conduct": "coordinator", "help": "helper",
 }));
 export const wordFor = (name: string): string => words.get(name) ?? name;
@@ -15,9 +15,9 @@ export const wordFor = (name: string): string => words.get(name) ?? name;
 const kinds: Record<string, { label: string; steps: string[] }> = {
   transfer: { label: "fetch", steps: ["fetch", "receive"] },
   prepare: { label: "prepare", steps: ["load", "key", "prepare", "warm-up"] },
-  trace: { label: "trace", steps: ["trace"] },
-  lookup: { label: "lookup", steps: ["lookup"] },
-  quotient: { label: "quotient", steps: ["quotient", "quotient-commit"] },
+  trace: { label: "trace", steps: ["commit-trace"] },
+  lookup: { label: "lookup", steps: ["commit-lookup"] },
+  quotient: { label: "quotient", steps: ["quotient", "commit-quotient"] },
   open: { label: "open and reduce", steps: ["open", "reduce"] },
   fold: { label: "fold", steps: ["fold"] },
   query: { label: "grind and query", steps: ["grind", "query"] },

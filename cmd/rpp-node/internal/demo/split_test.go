@@ -14,11 +14,11 @@ func TestSplitIsToldFromTheTimeline(t *testing.T) {
 		return &rppv1.Span{Kind: "step", Name: "commit-trace", Device: device, Reason: moved, Shards: shards}
 	}
 	const head, slow = "the proof of registered/fibonacci was split into 4 shards; its timeline shows:\n", "; the demo paused it for 250.0 ms\n"
-	const stolen = "  a/0 stole shard 3 from b/0, in the step trace\n"
+	const stolen = "  a/0 stole shard 3 from b/0, in the step commit-trace\n"
 	for want, spans := range map[string][]*rppv1.Span{
 		head + "  a/0 computed shards 0-1, 3\n  b/0 computed shard 2" + slow + stolen: append(group,
 			step("a/0", "", 0), step("b/0", "", 2), step("a/0", "", 1), step("a/0", "stolen", 3), step("a/0", "", 0, 1, 3)),
-		head + "  a/0 computed shards 0-3\n  b/0 computed no shard" + slow + stolen + "  a/0 took over the overdue shard 2 from b/0, in the step trace\n": append(group,
+		head + "  a/0 computed shards 0-3\n  b/0 computed no shard" + slow + stolen + "  a/0 took over the overdue shard 2 from b/0, in the step commit-trace\n": append(group,
 			step("a/0", "", 0, 1), step("a/0", "stolen", 3), step("a/0", "hedged", 2)),
 		"the timeline of registered/fibonacci shows no split this time: no idle device\n": {
 			{Kind: "lease", Name: "prove", Device: "a/0", Reason: "no idle device"}, step("a/0", ""),

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"rpp-node/cmd/internal/terminal"
+	"rpp-node/cmd/rpp-node/internal/output"
 	"rpp-node/prover/stark"
 )
 
@@ -45,7 +46,7 @@ func (s *Stages) Begin(next stark.Stage) {
 		}
 		if s.Out != nil && !s.Brief {
 			s.notes.Clear()
-			fmt.Fprintf(s.Out, "%s: %-16s %8.1f ms\n", s.label, s.last, s.Took[string(s.last)])
+			fmt.Fprintf(s.Out, "%s: %-16s %8.1f ms\n", s.label, output.StepName(string(s.last)), s.Took[string(s.last)])
 		}
 	}
 	s.last, s.since = next, now
@@ -56,7 +57,7 @@ func (s *Stages) Begin(next stark.Stage) {
 
 // show reports the current stage, and for how long it has run.
 func (s *Stages) show(now time.Time) {
-	stage := cmp.Or(string(s.last), "preparing")
+	stage := cmp.Or(output.StepName(string(s.last)), "preparing")
 	switch took := now.Sub(s.since).Truncate(time.Second); {
 	case s.Out == nil:
 	case s.last == stark.StageDone:

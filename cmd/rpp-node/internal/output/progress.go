@@ -12,7 +12,7 @@ func Progress(p *rppv1.Progress) string {
 	if p == nil {
 		return ""
 	}
-	text := fmt.Sprintf("%s, about %s left, stage %s", share(p), timeLeft(time.Duration(p.LeftMs)*time.Millisecond), p.Stage)
+	text := fmt.Sprintf("%s, about %s left, stage %s", share(p), timeLeft(time.Duration(p.LeftMs)*time.Millisecond), StepName(p.Stage))
 	switch {
 	case p.Paused:
 		return text + " (paused for an urgent job)"

@@ -7,15 +7,16 @@ import (
 	"strings"
 )
 
-// stepNames has the names in a timeline that texts replace. A step of a split gets the name that the progress line has
-// for the same work. The console has the same table, and cluster/console/testdata/wording.json tests both.
+// stepNames has the names of stages and steps that texts replace. The stages of a whole proof and the steps of a split
+// have different names in JSON, but texts use one name for the same work.
+// The console has the same table, and cluster/console/testdata/wording.json tests both.
 var stepNames = map[string]string{
 	"commit-key":      "key",
-	"commit-trace":    "trace",
-	"commit-lookup":   "lookup",
+	"trace":           "commit-trace",
+	"lookup":          "commit-lookup",
 	"evaluate":        "quotient",
-	"commit-quotient": "quotient-commit",
-	"commit-random":   "quotient-commit",
+	"quotient-commit": "commit-quotient",
+	"commit-random":   "commit-quotient",
 	"commit-fold":     "fold",
 	"gather":          "fold",
 	"query-key":       "query",
@@ -26,7 +27,7 @@ var stepNames = map[string]string{
 	"help":            "helper",
 }
 
-// StepName returns the name by which texts call a step or a lease of a timeline. JSON keeps the timeline's own name.
+// StepName returns the name by which texts call a stage, a step or a lease. JSON keeps the original name.
 func StepName(name string) string { return cmp.Or(stepNames[name], name) }
 
 // Shards lists shards in order, and consecutive shards as a range, as in "0-14, 16, 18-19".

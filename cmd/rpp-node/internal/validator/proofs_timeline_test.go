@@ -59,11 +59,11 @@ func TestTimelineOfALargeGroupFitsAScreen(t *testing.T) {
 	line := comparedGroup(16)
 	line.Dropped = 7
 	checkPrinted(t, line, 26,
-		`w0/0 coordinator 0-1, 3 - ended \(split\)`, `w15/0 helper 30-31 `, `w0/0 trace 3 - stolen$`,
-		`1\.6 16 devices quotient-commit 0-31 - slowest: w15/0$`, `80\.0 16 devices fold 0-31 `, `16 devices compare 0-31 `,
+		`w0/0 coordinator 0-1, 3 - ended \(split\)`, `w15/0 helper 30-31 `, `w0/0 commit-trace 3 - stolen$`,
+		`1\.6 16 devices commit-quotient 0-31 - slowest: w15/0$`, `80\.0 16 devices fold 0-31 `, `16 devices compare 0-31 `,
 		`w1/0 open - `, `^the timeline is full, so 7 spans are missing$`)
 }
 
 func TestTimelineOfAPairShowsEachDevice(t *testing.T) {
-	checkPrinted(t, comparedGroup(2), 26, `w0/0 fold 0-1 `, `w1/0 fold 2-3 `, `w0/0 trace 3 - stolen$`)
+	checkPrinted(t, comparedGroup(2), 26, `w0/0 fold 0-1 `, `w1/0 fold 2-3 `, `w0/0 commit-trace 3 - stolen$`)
 }
