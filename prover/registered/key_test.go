@@ -5,11 +5,15 @@ import (
 	"errors"
 	"math"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
+	"testing/iotest"
 
 	"rpp-node/prover/air"
 	"rpp-node/prover/challenger"
+	"rpp-node/prover/device"
+	"rpp-node/prover/driver"
 	"rpp-node/prover/engine"
 	"rpp-node/prover/field"
 	"rpp-node/prover/matrix"
@@ -202,5 +206,24 @@ func TestMemoryLimit(t *testing.T) {
 	o.MemoryLimit = short.Need + 1<<20
 	if got, err := task.key.Make(task.spec, Witness{Bytes: task.witness}, o); err != nil || !bytes.Equal(got.File.Proof, want.File.Proof) {
 		t.Errorf("the frugal proof differs (%v)", err)
+	}
+}
+
+// A leader extends the time limit only when the share of the work grows, so a slow download must make it grow.
+func TestStreamedValuesCountAsProgress(t *testing.T) {
+	b := newScene(8).blobs()
+	stream := bytes.NewReader(b.values)
+	var shares []float64
+	var atHalf float64
+	progress := func(done, _ float64) {
+		shares = append(shares, done)
+		if stream.Len() == len(b.values)/2 {
+			atHalf = done
+		}
+	}
+	values := driver.KeyValues{Stream: iotest.OneByteReader(stream)}
+	must(Load(b.body, values, driver.KeyCompact, device.NewCPU(1), func(int64) error { return nil }, progress)).Release()
+	if last := shares[len(shares)-1]; atHalf != 0.25 || !slices.IsSorted(shares) || last <= 0.5 || last > 1 {
+		t.Errorf("%v at half of the values, and %v at the end; rising: %v", atHalf, last, slices.IsSorted(shares))
 	}
 }

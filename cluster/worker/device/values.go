@@ -29,7 +29,7 @@ func (s *server) loadStreamed(l *LoadCircuit) error {
 	return s.keep(loadedKey{fingerprint: l.Fingerprint, keys: circuitKey{JobKey: made, streamed: true}}, &Load{})
 }
 
-// valuesStream counts each read as progress of the key, and ends when the request is cancelled.
+// valuesStream remembers why the values have not arrived, and ends when the request is cancelled.
 type valuesStream struct {
 	server *server
 	pipe   io.Reader
@@ -40,7 +40,6 @@ func (v *valuesStream) Read(b []byte) (n int, err error) {
 	v.err = v.server.stop()
 	if v.err == nil {
 		n, v.err = v.pipe.Read(b)
-		v.server.advanceKey(0, 0)
 	}
 	return n, v.err
 }

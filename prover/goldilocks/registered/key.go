@@ -54,6 +54,10 @@ func Load(body []byte, values driver.KeyValues, kind driver.KeyKind, dev device.
 	if err := room(need); err != nil {
 		return nil, err
 	}
+	if progress != nil && values.Stream != nil {
+		stream := &followedStream{from: values.Stream, size: definition.ValuesBytes(s), progress: progress}
+		values.Stream, progress = stream, stream.laterProgress
+	}
 	err = loadValues(s, values, kind, dev)
 	if _, refused := errors.AsType[*memory.ExhaustedError](err); refused { // Another device may have the memory.
 		return nil, err
@@ -70,6 +74,31 @@ func Load(body []byte, values driver.KeyValues, kind driver.KeyKind, dev device.
 	}
 	c.Programs.Compile()
 	return &Key{c, blake3.Sum256(body), size.heldBytes(dev.Workers(), kind)}, nil
+}
+
+// streamShare is the part of a key's progress that the arrival of its values stands for.
+const streamShare = 0.5
+
+// followedStream reports the values that have arrived as progress, because only a growing share extends a time limit.
+type followedStream struct {
+	from          io.Reader
+	arrived, size int64
+	progress      func(done, begun float64)
+}
+
+func (f *followedStream) Read(b []byte) (int, error) {
+	n, err := f.from.Read(b)
+	if n > 0 {
+		f.arrived += int64(n)
+		done := streamShare * float64(f.arrived) / float64(f.size)
+		f.progress(done, done)
+	}
+	return n, err
+}
+
+// laterProgress reports the work on the key that follows the stream.
+func (f *followedStream) laterProgress(done, begun float64) {
+	f.progress(streamShare+(1-streamShare)*done, streamShare+(1-streamShare)*begun)
 }
 
 // loadValues gives a system its values.
