@@ -68,17 +68,17 @@ func completeSubject(ctx context.Context, from *caller.Caller, kind, tenant, sub
 		return subject, nil
 	}
 	if cli.IsShortID(subject) {
-		whole, err := completeDigest(ctx, from, kind, subject, listed)
+		whole, err := completeDigest(ctx, from, kind, tenant, subject, listed)
 		if !fault.Is(err, fault.CodeNoJob) {
 			return whole, err
 		}
 	}
-	id, err := remote.JobWithKey(ctx, from, tenant, subject)
-	return hex.EncodeToString(id), err
+	job, err := remote.JobWithKey(ctx, from, tenant, subject)
+	return hex.EncodeToString(job.ID), err
 }
 
 // completeDigest searches the listed digests, the IDs of all jobs and, for the kind witness, their witnesses.
-func completeDigest(ctx context.Context, from *caller.Caller, kind, digits string, listed [][]byte) (string, error) {
+func completeDigest(ctx context.Context, from *caller.Caller, kind, tenant, digits string, listed [][]byte) (string, error) {
 	jobs, err := remote.ListJobs(ctx, from, &rppv1.ListRequest{}, math.MaxInt)
 	if err != nil {
 		return "", err
@@ -91,5 +91,8 @@ func completeDigest(ctx context.Context, from *caller.Caller, kind, digits strin
 		}
 	}
 	whole, err := cli.CompleteID(what, digits, listed, fault.CodeNoJob)
-	return hex.EncodeToString(whole), err
+	if err != nil {
+		return "", err
+	}
+	return hex.EncodeToString(whole), remote.CheckNoOtherKey(jobs, tenant, digits)
 }

@@ -40,7 +40,6 @@ var dependencies = []dependency{
 	{command: "validator health", flags: []string{"api"}, without: "as"},
 	{command: "validator health", flags: []string{"http"}, with: "as"},
 	{command: "cluster dual-control approve", flags: []string{"passphrase-file"}, without: "root"},
-	{command: "circuits list", flags: ofCluster, with: "json"},
 	{command: "keys list", flags: []string{"keys"}, with: "cluster"},
 	{command: "keys list", flags: []string{"timeout"}, without: "cluster"},
 	{command: "keys verify", flags: []string{"keys", "json"}, with: "manifest"},

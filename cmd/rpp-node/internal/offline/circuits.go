@@ -48,9 +48,8 @@ func DescribeSystem(c *air.Circuit) (info circuitInfo) {
 	return info
 }
 
-// PrintBuiltInCircuits lists the variants of the families, and the benchmarks.
-func PrintBuiltInCircuits(w io.Writer, asJSON bool) error {
-	var list []circuitInfo
+// BuiltInCircuits describes the variants of the families, and the benchmarks.
+func BuiltInCircuits() (list []circuitInfo) {
 	for _, f := range circuit.Families() {
 		for _, v := range f.Variants {
 			info := DescribeSystem(v.Circuit())
@@ -65,17 +64,18 @@ func PrintBuiltInCircuits(w io.Writer, asJSON bool) error {
 		info.Name, info.Kind = b.Name, "benchmark"
 		list = append(list, info)
 	}
-	if asJSON {
-		return output.WriteJSON(w, list)
-	}
-	for _, i := range list {
+	return list
+}
+
+// PrintBuiltInCircuits prints a line for each of BuiltInCircuits.
+func PrintBuiltInCircuits(w io.Writer) {
+	for _, i := range BuiltInCircuits() {
 		note := ""
 		if i.Default {
 			note = "  (default)"
 		}
 		fmt.Fprintf(w, "%-20s %-10s %5d columns %6d constraints  %s%s\n", i.Name, i.Kind, i.Columns, i.Constraints, strings.Join(i.Tables, " "), note)
 	}
-	return nil
 }
 
 type circuitsExportCmd struct {

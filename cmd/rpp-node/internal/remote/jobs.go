@@ -3,9 +3,11 @@ package remote
 import (
 	"context"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"connectrpc.com/connect"
 
@@ -46,37 +48,59 @@ func FilterJobs(ctx context.Context, from *caller.Caller, req *rppv1.ListRequest
 	}
 }
 
-// JobIDs returns the whole IDs of the jobs that a user has named, each by its ID, the first digits of its ID, or its
-// idempotency key. A whole ID is never read as a key, because a dishonest cluster could then substitute another job.
+// NamedJob is a job that a user has named.
+type NamedJob struct {
+	ID []byte
+	// Request is nil unless the user has named the job by a key. Several requests, also of other tenants, may share a job.
+	Request *rppv1.Subscription
+}
+
+// FindJobs finds the jobs that a user has named, each by its ID, the first digits of its ID, or its idempotency key.
+// A whole ID is never read as a key, because a dishonest cluster could then substitute another job.
 // tenant limits the search for keys, and may be empty.
-func JobIDs(ctx context.Context, from *caller.Caller, tenant string, typed ...string) ([][]byte, error) {
-	known, err := idsToComplete(ctx, from, typed)
+func FindJobs(ctx context.Context, from *caller.Caller, tenant string, typed ...string) ([]NamedJob, error) {
+	listed, err := jobsToComplete(ctx, from, typed)
 	if err != nil {
 		return nil, err
 	}
-	ids := make([][]byte, len(typed))
+	var known [][]byte
+	for _, job := range listed {
+		known = append(known, job.Id)
+	}
+	found := make([]NamedJob, len(typed))
 	for i, text := range typed {
 		switch digits := cli.CleanID(text); {
 		case cli.IsShortID(digits):
-			ids[i], err = cli.CompleteID("job", digits, known, fault.CodeNoJob)
-			if fault.Is(err, fault.CodeNoJob) {
-				ids[i], err = JobWithKey(ctx, from, tenant, text)
+			found[i].ID, err = cli.CompleteID("job", digits, known, fault.CodeNoJob)
+			if err == nil {
+				err = CheckNoOtherKey(listed, tenant, text)
+			} else if fault.Is(err, fault.CodeNoJob) {
+				found[i], err = JobWithKey(ctx, from, tenant, text)
 			}
 		case cli.BeginsID(digits):
-			ids[i], err = hex.DecodeString(digits)
+			found[i].ID, err = hex.DecodeString(digits)
 		default:
-			ids[i], err = JobWithKey(ctx, from, tenant, text)
+			found[i], err = JobWithKey(ctx, from, tenant, text)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
-	return ids, nil
+	return found, nil
 }
 
-// idsToComplete lists the jobs once, and only if an ID is shortened. The list has no limit, because an older job can
+// JobIDs is like FindJobs, but returns only the whole IDs.
+func JobIDs(ctx context.Context, from *caller.Caller, tenant string, typed ...string) (ids [][]byte, err error) {
+	found, err := FindJobs(ctx, from, tenant, typed...)
+	for _, job := range found {
+		ids = append(ids, job.ID)
+	}
+	return ids, err
+}
+
+// jobsToComplete lists the jobs once, and only if an ID is shortened. The list has no limit, because an older job can
 // make the digits ambiguous.
-func idsToComplete(ctx context.Context, from *caller.Caller, typed []string) (ids [][]byte, err error) {
+func jobsToComplete(ctx context.Context, from *caller.Caller, typed []string) ([]*rppv1.Job, error) {
 	if !slices.ContainsFunc(typed, cli.IsShortID) {
 		return nil, nil
 	}
@@ -84,44 +108,67 @@ func idsToComplete(ctx context.Context, from *caller.Caller, typed []string) (id
 	if len(typed) == 1 {
 		req.Search = cli.CleanID(typed[0])
 	}
-	jobs, err := ListJobs(ctx, from, req, math.MaxInt)
-	for _, job := range jobs {
-		ids = append(ids, job.Id)
-	}
-	return ids, err
+	return ListJobs(ctx, from, req, math.MaxInt)
 }
 
-// JobWithKey returns the ID of the job with an idempotency key, for a text that is not the ID of any job. An operator
+// CheckNoOtherKey refuses a shortened ID that is also the key of a job whose ID begins differently.
+func CheckNoOtherKey(jobs []*rppv1.Job, tenant, typed string) error {
+	for _, job := range withKey(jobs, tenant, typed) {
+		if !strings.HasPrefix(hex.EncodeToString(job.ID), cli.CleanID(typed)) {
+			return exit.UsageError(fmt.Errorf("%s is both the start of an ID and the key of job %x; pass that job's ID, or more digits of the other ID",
+				plaintext.Quote(typed), job.ID))
+		}
+	}
+	return nil
+}
+
+// withKey returns the requests that have a key. An empty tenant stands for all tenants.
+func withKey(jobs []*rppv1.Job, tenant, key string) (found []NamedJob) {
+	for _, job := range jobs {
+		for _, s := range job.Subscriptions {
+			if s.IdempotencyKey == key && (tenant == "" || s.Tenant == tenant) {
+				found = append(found, NamedJob{ID: job.Id, Request: s})
+			}
+		}
+	}
+	return found
+}
+
+// JobWithKey returns the job with an idempotency key, for a text that is not the ID of any job. An operator
 // or an auditor who names no tenant searches the jobs of all tenants.
-func JobWithKey(ctx context.Context, from *caller.Caller, tenant, key string) ([]byte, error) {
-	if tenant == "" && from.Identity.Tenant == "" {
+func JobWithKey(ctx context.Context, from *caller.Caller, tenant, key string) (NamedJob, error) {
+	switch {
+	case strings.TrimSpace(key) == "":
+		return NamedJob{}, exit.UsageError(errors.New("the job's ID or key is empty"))
+	case tenant == "" && from.Identity.Tenant == "":
 		return searchKey(ctx, from, key)
 	}
 	resp, err := from.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{IdempotencyKey: key, Tenant: tenant}))
 	switch {
 	case err == nil:
-		return resp.Msg.Job.GetId(), nil
+		return NamedJob{ID: resp.Msg.Job.GetId(), Request: &rppv1.Subscription{Tenant: tenant, IdempotencyKey: key}}, nil
 	case fault.Is(api.FromError(err), fault.CodeNoJob):
-		return nil, noSuchJob(key)
+		return NamedJob{}, noSuchJob(key)
 	}
-	return nil, err
+	return NamedJob{}, err
 }
 
 // searchKey finds a key among the jobs of all tenants.
-func searchKey(ctx context.Context, from *caller.Caller, key string) ([]byte, error) {
-	hasKey := func(j *rppv1.Job) bool {
-		return slices.ContainsFunc(j.Subscriptions, func(s *rppv1.Subscription) bool { return s.IdempotencyKey == key })
-	}
+func searchKey(ctx context.Context, from *caller.Caller, key string) (NamedJob, error) {
+	hasKey := func(j *rppv1.Job) bool { return len(withKey([]*rppv1.Job{j}, "", key)) > 0 }
 	jobs, err := FilterJobs(ctx, from, &rppv1.ListRequest{Search: key}, 2, hasKey)
-	switch {
-	case err != nil:
-		return nil, err
-	case len(jobs) == 0:
-		return nil, noSuchJob(key)
-	case len(jobs) > 1:
-		return nil, exit.UsageError(fmt.Errorf("several jobs have the key %s, such as %x and %x; pass an ID, or --tenant", plaintext.Quote(key), jobs[0].Id, jobs[1].Id))
+	if err != nil {
+		return NamedJob{}, err
 	}
-	return jobs[0].Id, nil
+	found := withKey(jobs, "", key)
+	switch len(found) {
+	case 0:
+		return NamedJob{}, noSuchJob(key)
+	case 1:
+		return found[0], nil
+	}
+	return NamedJob{}, exit.UsageError(fmt.Errorf("several tenants use the key %s, such as %s and %s; pass an ID, or --tenant",
+		plaintext.Quote(key), found[0].Request.Tenant, found[1].Request.Tenant))
 }
 
 func noSuchJob(typed string) error {

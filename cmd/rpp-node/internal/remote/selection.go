@@ -35,10 +35,15 @@ const devGrace = 500 * time.Millisecond
 var stateOfDev = remembered.StateOfDev
 
 // offlineGroups begin the commands that may have no use for a cluster, and so must not spend devGrace.
-var offlineGroups = []string{"audit ", "capacity plan", "capacity simulate", "circuits list", "keys list", "root ", "validator vrf "}
+var offlineGroups = []string{"audit ", "capacity plan", "capacity simulate", "keys list", "root ", "validator vrf "}
 
 // readingCommands are the last words of the commands that need not name the remembered cluster each time.
 var readingCommands = []string{"status", "members", "users", "list", "get", "show", "watch", "fetch", "usage"}
+
+// optionalCluster is a command that may have an answer without a cluster. It then waits for no development cluster.
+type optionalCluster interface {
+	NeedsCluster(line *kong.Context) bool
+}
 
 func (f *Flags) clusterFlags() *Flags { return f }
 
@@ -63,7 +68,10 @@ func Select(ctx *kong.Context) {
 			patience = f.Timeout
 		}
 		actsAsTenant := strings.HasPrefix(command, "validator ") && command != "validator proofs preload" && !cli.HasFlag(ctx, "tenant")
-		if cli.HasFlag(ctx, "cluster") || !slices.ContainsFunc(offlineGroups, func(group string) bool { return strings.HasPrefix(command, group) }) {
+		isOffline := slices.ContainsFunc(offlineGroups, func(group string) bool { return strings.HasPrefix(command, group) })
+		if optional, ok := c.(optionalCluster); ok && !optional.NeedsCluster(ctx) {
+			patience = 0
+		} else if cli.HasFlag(ctx, "cluster") || !isOffline {
 			f.ExpectDev()
 		}
 		chosen, others := f.SelectDefault(actsAsTenant, patience)
@@ -122,6 +130,9 @@ func (f *Flags) SelectDefault(actsAsTenant bool, patience time.Duration) (chosen
 // awaitDev waits until the development cluster is ready, so that a command may follow 'rpp-node dev &' at once.
 func awaitDev(patience time.Duration) (remembered.Dev, error) {
 	if stateOfDev() == remembered.DevStarting {
+		if patience == 0 {
+			return remembered.Dev{}, exit.UsageError(errors.New("the development cluster is still starting"))
+		}
 		note("waiting for the development cluster to start")
 	}
 	for end := time.Now().Add(patience); ; time.Sleep(devPause) {

@@ -58,3 +58,30 @@ func TestCommandWaitsBrieflyForDev(t *testing.T) {
 		})
 	}
 }
+
+type listWithoutCluster struct{ Flags }
+
+func (*listWithoutCluster) NeedsCluster(*kong.Context) bool { return false }
+
+func TestCommandThatNeedsNoClusterDoesNotWaitForDev(t *testing.T) {
+	defer func(dir string) { InstalledDataDir, stateOfDev = dir, remembered.StateOfDev }(InstalledDataDir)
+	InstalledDataDir = filepath.Join(t.TempDir(), "rpp")
+	t.Setenv(remembered.Variable, "folder")
+	for _, state := range []remembered.DevState{remembered.DevStopped, remembered.DevStarting} {
+		var line struct {
+			List listWithoutCluster `cmd:""`
+		}
+		ctx, err := kong.Must(&line).Parse([]string{"list"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		stateOfDev = func() remembered.DevState { return state }
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			Select(ctx)
+			if took := time.Since(began); took != 0 {
+				t.Errorf("state %v: waited for %s", state, took)
+			}
+		})
+	}
+}

@@ -128,51 +128,74 @@ func printCircuits(w io.Writer, circuits []*rppv1.Circuit) error {
 
 // AllCircuitsCmd is 'rpp-node circuits list', which also works without a cluster.
 type AllCircuitsCmd struct {
+	All bool `help:"List your circuits with --json too, and fail if the cluster does not answer. --as, --data and --api imply this flag."`
 	remote.Flags
 }
 
 func (c *AllCircuitsCmd) Help() string {
-	return "If a cluster is selected, the list begins with your circuits in that cluster. With --json, the command lists only the built-in " +
-		"circuits; use 'rpp-node circuits registered --json' for your own circuits.\n\nExamples:\n  rpp-node circuits list\n  rpp-node circuits list --json"
+	return "If a cluster is selected, the list begins with your circuits in that cluster. With --json alone, the command calls no cluster, " +
+		"and lists only the built-in circuits. With --all, your circuits follow them in the JSON, and have the kind \"registered\".\n\n" +
+		"Examples:\n  rpp-node circuits list\n  rpp-node circuits list --all --json"
+}
+
+// NeedsCluster reports whether the command line asks for the registered circuits.
+func (c *AllCircuitsCmd) NeedsCluster(line *kong.Context) bool {
+	return c.All || cli.HasFlag(line, "as") || cli.HasFlag(line, "data") || cli.HasFlag(line, "api")
 }
 
 func (c *AllCircuitsCmd) Run(e *cli.Env, line *kong.Context) error {
-	if c.JSON {
-		return offline.PrintBuiltInCircuits(e.Out, true)
-	}
-	if !cli.HasFlag(line, "timeout") {
-		c.Timeout = remote.Stretched(remote.ShortTimeout)
+	switch {
+	case c.NeedsCluster(line):
+		return c.printAll(e.Out)
+	case c.JSON: // Programs that know only the built-in circuits read this list.
+		return output.WriteJSON(e.Out, offline.BuiltInCircuits())
 	}
 	note := "these circuits are built in; 'rpp-node circuits registered' lists your own circuits on a cluster"
 	if c.HasCluster() {
-		note = ""
-		err := c.Call(func(ctx context.Context, to *caller.Caller) error { return printOwnCircuits(ctx, e.Out, to) })
-		if err != nil && (cli.HasFlag(line, "as") || cli.HasFlag(line, "data") || cli.HasFlag(line, "api")) {
-			return err
-		} else if err != nil {
-			note = "only the built-in circuits are listed: " + exit.Explain(err)
+		if !cli.HasFlag(line, "timeout") {
+			c.Timeout = remote.Stretched(remote.ShortTimeout)
 		}
+		err := c.printAll(e.Out)
+		if err == nil {
+			return nil
+		}
+		note = "only the built-in circuits are listed: " + exit.Explain(err)
 	}
-	if err := offline.PrintBuiltInCircuits(e.Out, false); err != nil || note == "" {
-		return err
-	}
+	offline.PrintBuiltInCircuits(e.Out)
 	return output.Line(e.Err, 0, "note: %s", note)
 }
 
-// printOwnCircuits prints the registered circuits, followed by the heading of the built-in circuits.
-func printOwnCircuits(ctx context.Context, w io.Writer, from *caller.Caller) error {
-	resp, err := from.Circuits.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{}))
-	if err != nil {
+// printAll prints the registered and the built-in circuits. It prints nothing if the cluster does not answer.
+func (c *AllCircuitsCmd) printAll(w io.Writer) error {
+	return c.Call(func(ctx context.Context, from *caller.Caller) error {
+		resp, err := from.Circuits.List(ctx, connect.NewRequest(&rppv1.ListCircuitsRequest{}))
+		switch {
+		case err != nil:
+			return err
+		case c.JSON:
+			return output.WriteJSON(w, allCircuitsJSON(resp.Msg.Circuits))
+		case len(resp.Msg.Circuits) == 0:
+			fmt.Fprintln(w, "Registered circuits: none")
+		default:
+			fmt.Fprintln(w, "Registered circuits:")
+			err = printCircuits(w, resp.Msg.Circuits)
+		}
+		fmt.Fprintln(w, "\nBuilt-in circuits:")
+		offline.PrintBuiltInCircuits(w)
 		return err
+	})
+}
+
+func allCircuitsJSON(registered []*rppv1.Circuit) (list []any) {
+	for _, builtIn := range offline.BuiltInCircuits() {
+		list = append(list, builtIn)
 	}
-	if len(resp.Msg.Circuits) == 0 {
-		fmt.Fprintln(w, "Registered circuits: none")
-	} else {
-		fmt.Fprintln(w, "Registered circuits:")
-		err = printCircuits(w, resp.Msg.Circuits)
+	for _, r := range registered {
+		fields := output.ProtoJSON(r).(map[string]any)
+		fields["kind"] = "registered"
+		list = append(list, fields)
 	}
-	fmt.Fprintln(w, "\nBuilt-in circuits:")
-	return err
+	return list
 }
 
 // circuitFlags name a registered circuit.

@@ -132,8 +132,8 @@ type proofsCancelCmd struct {
 }
 
 func (c *proofsCancelCmd) Help() string {
-	return "If other clients have requested the same proof, the job continues for them.\n\nExample:\n  rpp-node " +
-		"validator proofs cancel 9f2c41d7 --as me"
+	return "If other clients have requested the same proof, the job continues for them. A key cancels only the request with that key, " +
+		"and an ID cancels all of your tenant's requests for the job.\n\nExample:\n  rpp-node validator proofs cancel 9f2c41d7 --as me"
 }
 
 func (c *proofsCancelCmd) Run(e *cli.Env) error {
@@ -141,11 +141,11 @@ func (c *proofsCancelCmd) Run(e *cli.Env) error {
 		return err
 	}
 	return c.Call(func(ctx context.Context, to *caller.Caller) error {
-		id, err := c.id(ctx, to)
+		req, err := c.request(ctx, to)
 		if err != nil {
 			return err
 		}
-		resp, err := to.Jobs.Cancel(ctx, connect.NewRequest(&rppv1.CancelRequest{Id: id, IdempotencyKey: c.Key, Tenant: c.Tenant}))
+		resp, err := to.Jobs.Cancel(ctx, connect.NewRequest(req))
 		if err != nil {
 			return err
 		}
@@ -155,6 +155,21 @@ func (c *proofsCancelCmd) Run(e *cli.Env) error {
 		_, err = fmt.Fprintf(e.Out, "job %x %s\n", resp.Msg.Job.Id, statePhrase(resp.Msg.Job.State))
 		return err
 	})
+}
+
+// request keeps a key as a key, because the job's ID would also cancel the other requests for the same proof.
+func (c *proofsCancelCmd) request(ctx context.Context, from *caller.Caller) (*rppv1.CancelRequest, error) {
+	if c.Key != "" {
+		return &rppv1.CancelRequest{IdempotencyKey: c.Key, Tenant: c.Tenant}, nil
+	}
+	found, err := remote.FindJobs(ctx, from, c.Tenant, c.Job)
+	if err != nil {
+		return nil, err
+	}
+	if named := found[0].Request; named != nil {
+		return &rppv1.CancelRequest{IdempotencyKey: named.IdempotencyKey, Tenant: named.Tenant}, nil
+	}
+	return &rppv1.CancelRequest{Id: found[0].ID, Tenant: c.Tenant}, nil
 }
 
 type proofsDeleteCmd struct {
