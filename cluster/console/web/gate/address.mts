@@ -71,6 +71,11 @@ export async function checkAddress(address: string): Promise<void> {
   await sees(page, "The last 4 min");
   await card(page, "Workers").getByRole("link", { name: "worker-1", exact: true }).waitFor();
   await card(page, "Jobs, newest first").locator("tbody").waitFor();
+  for (const circuit of ["my-air", "%E2%80%A8"]) {
+    await page.goto(`${address}/#jobs?circuit=${circuit}`);
+    await page.reload();
+    await hasValue(page, /^Circuit(?!s)/, decodeURIComponent(circuit));
+  }
   await page.close();
 }
 
@@ -110,4 +115,21 @@ export async function checkManyPages(address: string): Promise<void> {
   await sees(last, "67 of 68");
   await sees(last, "1 more voter may fail");
   await context.close();
+}
+
+/** A page gets updates if its browser has no locks or refuses them, and if the page that holds the lock hangs. */
+export async function checkStreamWithoutLock(address: string): Promise<void> {
+  const obstacles = [
+    "delete Navigator.prototype.locks",
+    "navigator.locks.request = () => Promise.reject(new DOMException('', 'SecurityError'))",
+    "navigator.locks.request('events /', () => new Promise(() => {})).catch(() => {})",
+  ];
+  for (const obstacle of obstacles) {
+    const page = await browser.newPage();
+    page.setDefaultTimeout(waitTimeout);
+    await page.addInitScript(obstacle);
+    await page.goto(address);
+    await sees(page, "67 of 68");
+    await page.close();
+  }
 }

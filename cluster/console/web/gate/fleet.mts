@@ -73,3 +73,28 @@ export async function checkFleet(address: string): Promise<void> {
   assert.deepEqual(await column("Worker"), ["worker-201"]);
   await page.close();
 }
+
+/** On a narrow screen, a label of the time axis is shown whole or not at all. */
+export async function checkAxis(address: string): Promise<void> {
+  const page = await open(`${address}/#fleet`);
+  await page.setViewportSize({ width: 340, height: 664 });
+  // The periods end at different distances from their last tick.
+  for (const endMs of [130e3, 134e3]) {
+    await page.route("**/call/Job/GetActivity", async (route) => {
+      await route.fulfill({ json: { ...(await (await route.fetch()).json()), fromMs: String(endMs - 6e4), untilMs: String(endMs) } });
+    });
+    await page.reload();
+    await page.locator(".axis span").first().waitFor();
+    const shown = await page.locator(".axis").evaluate((axis) => {
+      const box = axis.getBoundingClientRect(), range = document.createRange();
+      return [...axis.children].flatMap((label) => {
+        range.selectNodeContents(label);
+        const { top, right } = range.getBoundingClientRect();
+        return top < box.bottom - 1 ? [right <= box.right + 1] : [];
+      });
+    });
+    assert.ok(shown.length >= 2 && shown.every(Boolean), `whether each label is whole: ${shown.join()}`);
+    await page.unrouteAll({ behavior: "ignoreErrors" });
+  }
+  await page.close();
+}

@@ -8,7 +8,8 @@ export function hex(base64: string): string {
   for (let i = 0; i < bytes.length; i++) text += pairs[bytes.charCodeAt(i)];
   return text;
 }
-export const fromHex = (text: string) => btoa(text.replace(/..?/g, (pair) => String.fromCharCode(parseInt(pair, 16))));
+/** The text may come from the address. A pair that is not hexadecimal gives a zero byte, so the API reports an unknown ID. */
+export const fromHex = (text: string) => btoa(text.replace(/..?/gs, (pair) => String.fromCharCode(Number(`0x${pair}`) || 0)));
 
 /** Shortens the digests in a text to 16 digits, the length used in names. */
 export const brief = (text: string) => text.replace(/\b([0-9a-f]{16})[0-9a-f]{48}\b/g, "$1…");

@@ -38,13 +38,17 @@ export function follow({ take, failed, takeOver }: Follower): () => void {
     source.addEventListener("error", failed);
     await new Promise((release) => stopped.signal.addEventListener("abort", release));
   };
-  const request = (steal: boolean): void => {
-    // The request fails if this page stops while it waits, or if another page takes the stream over.
-    navigator.locks.request(name, steal ? { steal } : { signal: stopped.signal }, hold).catch(() => {
+  const request = async (steal: boolean): Promise<void> => {
+    try {
+      await navigator.locks.request(name, steal ? { steal } : { signal: stopped.signal }, hold);
+    } catch (error) {
       source?.close();
       source = undefined;
-      if (!stopped.signal.aborted) request(false);
-    });
+      if (stopped.signal.aborted) return;
+      // A browser that blocks site data has no locks, or refuses them. Each page then reads its own stream.
+      const takenOver = error instanceof DOMException && error.name === "AbortError";
+      await (takenOver ? request(false) : hold());
+    }
   };
 
   channel.addEventListener("message", ({ data }) => {
@@ -52,7 +56,7 @@ export function follow({ take, failed, takeOver }: Follower): () => void {
     else if (source && latest) channel.postMessage(JSON.stringify({ ...latest, changed: [...nodes.values()] }));
   });
   channel.postMessage(greeting);
-  request(takeOver);
+  void request(takeOver);
   return () => {
     stopped.abort();
     source?.close();
