@@ -8,6 +8,7 @@ import (
 	"connectrpc.com/connect"
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
+	"rpp-node/cluster/internal/redact"
 )
 
 // cluster serves ClusterService.
@@ -18,6 +19,12 @@ func (c cluster) Status(ctx context.Context, req *connect.Request[rppv1.StatusRe
 		res, err := c.s.Cluster.Status(ctx, caller, r)
 		if err != nil {
 			return nil, err
+		}
+		// An older node would pass the field on to a tenant, because protobuf keeps unknown fields.
+		if caller.Role.Node() && req.Header().Get(redact.Header) == "" {
+			for _, d := range res.Decisions {
+				d.OtherJob = nil
+			}
 		}
 		return res, c.s.cutStatus(ctx, res)
 	})

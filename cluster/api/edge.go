@@ -12,6 +12,7 @@ import (
 
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/redact"
 )
 
 // errExpired ends the streams of a caller whose certificate has run out.
@@ -99,7 +100,7 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 		return s.forward(w, r, rt, caller, address)
 	}
 	if caller.Forwarded {
-		w.Header().Set(headerFiltered, "1")
+		w.Header().Set(redact.Header, "1")
 	}
 	if err := s.identifyRequest(r, c); err != nil {
 		return err

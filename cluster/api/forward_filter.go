@@ -18,16 +18,13 @@ import (
 	"rpp-node/cluster/internal/redact"
 )
 
-// headerFiltered tells a forwarding voter that the leader filters the texts of its answer. An older leader does not.
-const headerFiltered = "Rpp-Filtered"
-
 // envelopeHeaderBytes is the size of the flags and the length that precede a message in gRPC and in streams.
 const envelopeHeaderBytes = 5
 
 // filterForwarded filters the answer of an older leader for a tenant. It leaves every other answer as it is.
 func (s *Server) filterForwarded(res *http.Response, action identity.Action, c Caller) error {
-	filtered := res.Header.Get(headerFiltered) != ""
-	res.Header.Del(headerFiltered)
+	filtered := res.Header.Get(redact.Header) != ""
+	res.Header.Del(redact.Header)
 	if filtered || c.Tenant == "" || res.StatusCode != http.StatusOK {
 		return nil
 	}

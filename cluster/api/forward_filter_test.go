@@ -16,6 +16,7 @@ import (
 
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/redact"
 )
 
 // watchBody encodes an answer of Watch as the protocol of a content type does. A stream has the message twice.
@@ -52,7 +53,7 @@ func TestVoterFiltersTheAnswersOfAnOlderLeader(t *testing.T) {
 			who          identity.Identity
 			marker, want string
 		}{{tenant, "", unnamed}, {tenant, "1", named}, {operator, "", named}} {
-			header := http.Header{"Content-Type": {contentType}, headerFiltered: {c.marker}}
+			header := http.Header{"Content-Type": {contentType}, redact.Header: {c.marker}}
 			got, err := forwardedBody(header, watchBody(t, contentType, named), c.who)
 			if err != nil || !bytes.Equal(got, watchBody(t, contentType, c.want)) {
 				t.Errorf("%s for a %s with the marker %q: %q, %v", contentType, c.who.Role, c.marker, got, err)

@@ -10,6 +10,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/redact"
 )
 
 var ctx = context.Background()
@@ -194,6 +195,24 @@ func TestAnswersAreCutToTheTenant(t *testing.T) {
 		if len(res.Msg.Decisions) != c.decisions || running != c.running || len(list.Msg.Entries) != c.entries {
 			t.Errorf("%d decisions, %d running, %d entries; want %d, %d, %d",
 				len(res.Msg.Decisions), running, len(list.Msg.Entries), c.decisions, c.running, c.entries)
+		}
+	}
+}
+
+func TestOnlyANodeWithTheFilterGetsTheOtherJobOfADecision(t *testing.T) {
+	w, n := solo(t)
+	for header, want := range map[string]int{"": 0, "1": digestBytes} {
+		n.desk.set(func(d *desk) {
+			d.status = &rppv1.StatusResponse{Decisions: []*rppv1.Decision{{Job: digest(1), OtherJob: digest(2)}}}
+		})
+		req := connect.NewRequest(&rppv1.StatusRequest{})
+		req.Header().Set(redact.Header, header)
+		res, err := w.client(identity.Voter, "", n).Cluster.Status(ctx, req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := res.Msg.Decisions[0].OtherJob; len(got) != want {
+			t.Errorf("with the header %q, the other job is %x", header, got)
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"rpp-node/cluster/config"
 	"rpp-node/cluster/fault"
 	"rpp-node/cluster/identity"
+	"rpp-node/cluster/internal/redact"
 	"rpp-node/cluster/test/poll"
 	"rpp-node/cluster/worker"
 	"rpp-node/cluster/worker/device"
@@ -144,6 +145,19 @@ func (s *isolation) wantPause(job []byte, outcome string) {
 	}
 }
 
+// wantDecisionAtEveryNode checks that an operator also reads a decision at the nodes that ask the leader for it.
+func (s *isolation) wantDecisionAtEveryNode(reason string) {
+	s.t.Helper()
+	for _, name := range s.names {
+		status, err := s.node(name).ClusterStatus(s.ctx)
+		check(s.t, err)
+		decisions := redact.Message(redact.Reader{All: true}, status).Decisions
+		if !slices.ContainsFunc(decisions, func(d *rppv1.Decision) bool { return strings.HasSuffix(d.Reason, reason) }) {
+			s.t.Errorf("%s does not have the decision %q", name, reason)
+		}
+	}
+}
+
 func (s *isolation) cancelAll() {
 	for _, u := range s.users {
 		_, err := u.Tenants.CancelJobs(s.ctx, connect.NewRequest(&rppv1.CancelTenantJobsRequest{}))
@@ -163,6 +177,7 @@ func (s *isolation) pauseSplit(host, guest *tenantUser) {
 	paused := fmt.Sprintf("job %x is paused for this job", split[:6])
 	s.awaitSpan("the small job pauses the split", small, func(span *rppv1.Span) bool { return strings.HasSuffix(span.Reason, paused) })
 	first := s.leader()
+	s.wantDecisionAtEveryNode(paused)
 	first.telemetry.CountRefusal(s.ctx, fault.New(fault.CodeCorrupt, "circuit %x of tenant %s is damaged", host.circuit, host.name))
 	poll.True(s.t, "the status quotes a refusal", func() bool { return strings.Contains(fmt.Sprint(s.status().Findings), host.name) })
 	s.look(false)

@@ -13,9 +13,13 @@ import (
 // otherJobField is the name of the field that holds the job which a text calls "another job".
 const otherJobField = "other_job"
 
+// Header says that a node has this filter. A leader sets it in an answer for a forwarding voter, and a node sets it in
+// its request for the leader's status. A node of an older release sets it in neither.
+const Header = "Rpp-Filtered"
+
 // verbatim lists the fields that return what the tenant has chosen. Every other string is filtered, so a new field
 // needs no entry anywhere.
-var verbatim = []protoreflect.Name{"idempotency_key", "circuit_name", "name", "table", "bus"}
+var verbatim = []protoreflect.Name{"idempotency_key", "circuit", "circuit_name", "name", "table", "bus"}
 
 // Message returns an answer as the reader gets it. It returns m itself if nothing has to change, and otherwise a copy,
 // because parts of an answer may be shared with the answers to other readers.

@@ -80,6 +80,13 @@ func TestFreeTextLosesForeignIDs(t *testing.T) {
 	}
 }
 
+func TestCircuitLabelStaysAsItsTenantHasNamedIt(t *testing.T) {
+	const name = "circuit 20270104"
+	if got := redact.Message(tenant, &rppv1.ActivityRun{Circuit: name}).Circuit; got != name {
+		t.Errorf("a tenant reads %q", got)
+	}
+}
+
 func TestStatusQuotesNoErrorToATenant(t *testing.T) {
 	const secret = "tenant rival"
 	findings := []*rppv1.HealthFinding{

@@ -12,6 +12,7 @@ import (
 	"rpp-node/cluster/fsm"
 	"rpp-node/cluster/gossip"
 	"rpp-node/cluster/hosts"
+	"rpp-node/cluster/internal/redact"
 	"rpp-node/cluster/internal/stretch"
 )
 
@@ -81,7 +82,9 @@ func (pl *Pool) AskLeader(ctx context.Context) (*rppv1.StatusResponse, bool) {
 	if address == "" || address == pl.Self.APIAddress {
 		return nil, false
 	}
-	resp, err := pl.VoterAt(address).Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
+	req := connect.NewRequest(&rppv1.StatusRequest{})
+	req.Header().Set(redact.Header, "1")
+	resp, err := pl.VoterAt(address).Cluster.Status(ctx, req)
 	if err != nil || resp.Msg.Leader != resp.Msg.Node {
 		return nil, false
 	}
