@@ -88,6 +88,7 @@ type columnFacts struct {
 	stepped     bool // a constraint reads it in the next row
 	defined     bool // it is one side of an equation, whose other side is no single cell
 	bit         bool // a constraint says that it is a bit, perhaps under guards
+	squared     bool // a constraint squares an expression that reads it, as the S-box of a hash does
 	multiplied  bool // a constraint multiplies it by a variable, as it would a flag
 }
 
@@ -114,6 +115,7 @@ func newSurvey(t *table) *survey {
 	s.collectFactors()
 	s.describeColumns()
 	s.findMultiplied()
+	s.findSquared()
 	s.isLoose = s.markColumns(func(c columnFacts) bool { return !c.bit && !c.defined && !c.stepped })
 	s.findPrivateColumns()
 	s.isBound = s.markColumns(func(c columnFacts) bool { return c.constrained })
@@ -168,8 +170,7 @@ func (s *survey) describeColumns() {
 		}
 	}
 	for _, id := range s.Constraints {
-		x, isBitCheck := s.checkedBit(node(id))
-		if flag, isFlag := s.flagOf(x); isBitCheck && isFlag {
+		if flag, found := s.checkedFlag(node(id)); found {
 			s.columns[flag.B].bit = true
 		}
 	}
@@ -208,6 +209,32 @@ func (s *survey) findMultiplied() {
 			s.columns[n.B].multiplied = true
 		}
 	}
+}
+
+func (s *survey) findSquared() {
+	squared := s.belowFactors()
+	for id, n := range s.Nodes {
+		squared[id] = squared[id] && n.Op == air.OpMul && n.A == n.B
+	}
+	s.markBelow(squared)
+	for id, n := range s.Nodes {
+		if squared[id] && n.Op == air.OpMain {
+			s.columns[n.B].squared = true
+		}
+	}
+}
+
+// checkedFlag returns the main cell that a constraint asserts to be a bit, perhaps in a product with fixed values.
+func (s *survey) checkedFlag(constraint node) (leaf air.Node, found bool) {
+	x, isBitCheck := s.checkedBit(constraint)
+	if !isBitCheck {
+		return air.Node{}, false
+	}
+	varying := s.varyingOf(Factors(&s.Table, x))
+	if len(varying) != 1 {
+		return air.Node{}, false
+	}
+	return s.flagOf(varying[0])
 }
 
 func (s *survey) varyingOf(factors []node) []node {

@@ -112,7 +112,7 @@ func (t *table) newClassSearch(target node, scope scope, found *span) *search {
 	orderForSearch(cells)
 	slices.SortStableFunc(cells, func(a, b cell) int { return int(a.row - b.row) }) // The target is then known early.
 
-	s := &search{window: t.newEmptyWindow(r.rewrite(placed{target, 0}), cells), limits: classLimits, found: found, prunes: true}
+	s := &search{window: t.newEmptyWindow(r.rewrite(placed{target, 0}), cells), limits: classLimits, found: found, byClasses: true}
 	s.own = slices.DeleteFunc(slices.Clone(own), hasStandIn)
 	s.sharers = make([][]cell, len(cells))
 	for _, c := range r.cells {

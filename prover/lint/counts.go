@@ -129,7 +129,10 @@ func (t *table) measureCounts(r *reporter) {
 	rest := t.messages
 	for _, l := range t.Lookups {
 		if t.Packed && len(l.Tuples) > 1 {
-			shareWeight(l.Kind, rest[:len(l.Tuples)])
+			messages := rest[:len(l.Tuples)]
+			weight := totalWeight(messages)
+			shareWeight(l.Kind, messages)
+			shareRest(weight, messages)
 		}
 		rest = rest[len(l.Tuples):]
 	}
@@ -273,9 +276,8 @@ func (m *message) need() int64 {
 // shareWeight divides the weight of a packed lookup among its messages. A definition has only their sum, or their maximum
 // in an exclusive lookup. Where the division is in doubt, a message with a negative count becomes an entry, which has no weight.
 func shareWeight(kind air.LookupKind, messages []*message) {
-	var left int64
+	left := totalWeight(messages)
 	for _, m := range messages {
-		left += m.weight
 		m.weight, m.guessed = 0, true
 	}
 	if kind == air.Exclusive {
@@ -328,6 +330,25 @@ func shareWeight(kind air.LookupKind, messages []*message) {
 	}
 }
 
+// shareRest gives the weight that shareWeight has left over to the queries whose possible values need it.
+func shareRest(weight int64, messages []*message) {
+	left := weight - totalWeight(messages)
+	for _, m := range messages {
+		if m.weight > 0 && m.possible.magnitude() > m.values.magnitude() {
+			more := max(min(m.possible.magnitude()-m.weight, left), 0)
+			m.weight += more
+			left -= more
+		}
+	}
+}
+
+func totalWeight(messages []*message) (total int64) {
+	for _, m := range messages {
+		total += m.weight
+	}
+	return total
+}
+
 // checkBranches finds the exclusive lookups whose flags can select more than one branch.
 func (t *table) checkBranches(r *reporter) {
 	for k, l := range t.Lookups {
@@ -340,7 +361,7 @@ func (t *table) checkBranches(r *reporter) {
 		}
 		sums := t.measure(sum, true)
 		if example, found := sums.values.beyondBit(); found {
-			r.add(overlappingBranches(Warning, example), t.at(Lookup, k))
+			r.add(t.unlessReviewed(overlappingBranches(Warning, example)), t.at(Lookup, k))
 		} else if example, found := sums.possible.beyondBit(); found {
 			r.add(overlappingBranches(advisory, example), t.at(Lookup, k))
 		} else if !sums.complete {

@@ -103,9 +103,9 @@ func (t *table) checkRows(r *reporter) (complete bool) {
 	// report adds a mistake, or its special case if only the preprocessed values cause it.
 	report := func(m, special mistake, at Place, isUsed func(*usage) bool) {
 		if other := otherPrograms(); other != nil && isUsed(other) {
-			r.addInstead(special, m, at)
+			r.addInstead(t.unlessReviewed(special), m, at)
 		} else {
-			r.add(m, at)
+			r.add(t.unlessReviewed(m), at)
 		}
 	}
 	for k, c := range u.constraints {
@@ -123,7 +123,7 @@ func (t *table) checkRows(r *reporter) (complete bool) {
 			r.skip(unfinishedGuard, at)
 		case c.applies || !c.examined || !u.complete:
 		case t.isFixed(c.node):
-			r.add(onlyFixedValues, at)
+			r.add(t.unlessReviewed(onlyFixedValues), at)
 		default:
 			report(fixedGuard, unusedConstraint, at, isUsed)
 		}
@@ -137,8 +137,11 @@ func (t *table) checkRows(r *reporter) (complete bool) {
 	// Any value of an unread public value can be proved, so that remains an error if the program is the cause.
 	u.reportUnread(r, unreadPublic, PublicValue, air.OpPublic, t.Publics)
 	for i := 0; i < t.Width && t.Width > 1; i++ { // A table that needs no main column must still have one.
-		if c := (column{air.OpMain, int32(i)}); u.isUnread(c) {
-			report(unreadMain, unusedColumn, t.at(MainColumn, i), func(other *usage) bool { return u.mentioned[c] && !other.isUnread(c) })
+		switch c := (column{air.OpMain, int32(i)}); {
+		case !u.mentioned[c]:
+			r.add(unreadMain, t.at(MainColumn, i))
+		case u.isUnread(c):
+			report(unreadMain, unusedColumn, t.at(MainColumn, i), func(other *usage) bool { return !other.isUnread(c) })
 		}
 	}
 	u.reportUnread(r, unreadFixed, PreprocessedColumn, air.OpPrep, t.PrepWidth)
@@ -151,8 +154,11 @@ func (u *usage) isUnread(c column) bool { return !u.mentioned[c] || u.complete &
 
 func (u *usage) reportUnread(r *reporter, m mistake, part Part, op air.Op, count int) {
 	for i := range count {
-		if u.isUnread(column{op, int32(i)}) {
+		switch c := (column{op, int32(i)}); {
+		case !u.mentioned[c]:
 			r.add(m, u.t.at(part, i))
+		case u.isUnread(c):
+			r.add(u.t.unlessReviewed(m), u.t.at(part, i))
 		}
 	}
 }

@@ -40,6 +40,9 @@ type table struct {
 	// reported marks the constraints that already have a finding.
 	reported             []bool
 	hasSelectorInMessage bool
+	// isReviewed says that a rule allows not-checked for this table of a large circuit. Its author has accepted
+	// a check that ended early, so a check that gets further must not fail.
+	isReviewed bool
 
 	// The remaining fields are filled on demand.
 	cellsByNode  map[node][]cell
@@ -59,18 +62,23 @@ func newTable(c *air.Circuit, position int, preprocessed []byte, periodic [][]fi
 	}
 	t.Nodes = slices.Clip(t.Nodes)
 	t.ownNodes = len(t.Nodes)
-	t.rows = t.PrepHeight()
-	if t.PrepWidth == 0 {
-		t.rows = 8
-		for _, column := range periodic {
-			t.rows = max(t.rows, 4*len(column))
-		}
-	}
+	t.rows = rowsOf(&t.Table, periodic)
 	t.leaves = make([]leaves, 0, len(t.Nodes))
 	for _, n := range t.Nodes {
 		t.leaves = append(t.leaves, t.leavesOf(n))
 	}
 	return t
+}
+
+func rowsOf(t *air.Table, periodic [][]field.Elem) int {
+	if t.PrepWidth > 0 {
+		return t.PrepHeight()
+	}
+	rows := 8
+	for _, column := range periodic {
+		rows = max(rows, 4*len(column))
+	}
+	return rows
 }
 
 func (t *table) leavesOf(n air.Node) leaves {

@@ -151,7 +151,7 @@ func (b *bus) checkCounts(r *reporter, work *budget) {
 		}
 		canCancel := sync.OnceValue(func() bool { return m.canCancel(entries, queries, work) })
 		if finding, found := m.judgeCount(m.values, subject, entrySide, canCancel); found {
-			r.add(finding, m.place())
+			r.add(m.t.unlessReviewed(finding), m.place())
 		} else if finding, found := m.judgeCount(m.possible, subject, entrySide, canCancel); found {
 			finding.severity = advisory
 			r.add(finding, m.place())

@@ -28,6 +28,7 @@ func Check(c *air.Circuit, o Options) Report {
 	r := &reporter{circuit: c, author: o.Author, groups: map[group]int{}}
 	work := &budget{left: sharedWork}
 	values := o.Preprocessed
+	large := isLarge(c, o.Periodic)
 	var tables []*table
 	for i := range c.Tables {
 		preprocessed := field.Bytes(c.Tables[i].Prep)
@@ -35,6 +36,7 @@ func Check(c *air.Circuit, o Options) Report {
 			preprocessed, values = values[:size], values[size:]
 		}
 		t := newTable(c, i, preprocessed, o.Periodic.Of(i), work)
+		t.isReviewed = large && r.allows(NotChecked, t.at(WholeTable, 0))
 		t.check(r)
 		tables = append(tables, t)
 	}

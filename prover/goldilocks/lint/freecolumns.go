@@ -11,7 +11,7 @@ import (
 )
 
 // checkSatisfiable finds the constraints that a column of their own can satisfy, whatever their other cells hold. It passes
-// over the forms in which such a column is usually intended: a result, the input of a running sum, and an inverse.
+// over the forms in which such a column is usually intended: a result, the input of a running sum or a hash, and an inverse.
 func (s *survey) checkSatisfiable(r *reporter, work *budget) {
 	e := &equation{survey: s, work: work, seen: make([]bool, len(s.Nodes))}
 	e.values, e.slopes = make([]field.Elem, len(s.Nodes)), make([]field.Elem, len(s.Nodes))
@@ -152,12 +152,30 @@ func (e *equation) accumulates() bool {
 	return readsNext && !e.standsAlone()
 }
 
+// absorbs reports whether the equation adds plain cells to give the input of a hash, whose summand is private on purpose.
+func (e *equation) absorbs() bool {
+	for id := range e.terms { // any order
+		if !e.Nodes[id].Op.Leaf() {
+			return false
+		}
+	}
+	isInput := func(id node) bool {
+		n := e.Nodes[id]
+		return n.Op == air.OpMain && e.columns[n.B].squared && !e.columns[n.B].bit
+	}
+	root := e.Nodes[e.root]
+	return root.Op == air.OpSub && (isInput(root.A) || isInput(root.B)) && !e.standsAlone()
+}
+
 // findUnknown returns a private column for which the equation can be solved, although that is probably not intended.
 func (e *equation) findUnknown() (column int32, found bool) {
-	if e.definesResult() {
+	if e.definesResult() || e.absorbs() {
 		return 0, false
 	}
 	accumulates, testsForZero := e.accumulates(), e.testsForZero()
+	if accumulates && e.readsCellsOnce() { // No cell can select then, so a wide sum needs no work for each cell.
+		return 0, false
+	}
 	rows := map[int32]int{}
 	for _, id := range e.order {
 		if n := e.Nodes[id]; e.isPrivate(n) {
@@ -181,6 +199,25 @@ func (e *equation) findUnknown() (column int32, found bool) {
 		}
 	}
 	return 0, false
+}
+
+// readsCellsOnce reports whether only one path leads from the root to each cell.
+func (e *equation) readsCellsOnce() bool {
+	nodes, uses := 0, 0
+	for _, id := range e.order {
+		n := e.Nodes[id]
+		if !e.varies[id] {
+			continue
+		}
+		nodes++
+		if !n.Op.Leaf() && e.varies[n.A] {
+			uses++
+		}
+		if !n.Op.Leaf() && n.Op != air.OpNeg && e.varies[n.B] {
+			uses++
+		}
+	}
+	return uses == nodes-1
 }
 
 // testsForZero reports whether only flags and factors are left if all private columns are 0, as in x·inverse = 1 − isZero.
@@ -307,7 +344,7 @@ func (s *survey) findUsedFlags(queries map[*message]bool) []bool {
 		if isBitCheck && !s.varies[x] {
 			continue
 		}
-		if _, isFlag := s.flagOf(x); !isBitCheck || !isFlag {
+		if _, checksFlag := s.checkedFlag(node(id)); !checksFlag {
 			used[id] = used[id] || len(s.factors[k]) > 0
 			continue
 		}
@@ -379,16 +416,39 @@ func (s *survey) checkPublics(r *reporter, work *budget) {
 }
 
 // flagsOfPublics returns the bits that a constraint reads together with a public value, and that no message reads.
+// It omits the tied columns, so that a table with a flag for each public value takes linear time.
 func (s *survey) flagsOfPublics() (flags []int32) {
 	readsPublic := s.markAbove(func(leaf air.Node) bool { return leaf.Op == air.OpPublic })
 	inMessages := s.columnsRead(func(int) bool { return false })
 	withPublic := s.columnsRead(func(k int) bool { return readsPublic[s.Constraints[k]] })
+	isTied := s.findTiedColumns()
 	for c, facts := range s.columns {
-		if facts.bit && facts.multiplied && withPublic.main[c] && !inMessages.main[c] {
+		isFlag := facts.bit && facts.multiplied
+		if isFlag && withPublic.main[c] && !inMessages.main[c] && !isTied[c] {
 			flags = append(flags, int32(c))
 		}
 	}
 	return flags
+}
+
+// findTiedColumns marks the main columns of the linear constraints on several columns, whose guards are fixed.
+// No value of one column makes such a constraint vanish.
+func (s *survey) findTiedColumns() []bool {
+	onlyColumn, nonlinear := make([]owner, len(s.Nodes)), make([]bool, len(s.Nodes))
+	for id, n := range s.Nodes {
+		if n.Op == air.OpMain {
+			onlyColumn[id] = owner(n.B + 1)
+		} else if !n.Op.Leaf() {
+			a, b := operands(n)
+			onlyColumn[id] = onlyColumn[a]
+			onlyColumn[id].add(onlyColumn[b])
+			nonlinear[id] = nonlinear[a] || nonlinear[b] || n.Op == air.OpMul && s.varies[a] && s.varies[b]
+		}
+	}
+	return s.columnsRead(func(k int) bool {
+		id := s.Constraints[k]
+		return len(s.factors[k]) > 0 && !nonlinear[id] && onlyColumn[id] == manyOwners
+	}).main
 }
 
 // columnSet marks main columns and public values by their indexes.

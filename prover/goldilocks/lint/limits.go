@@ -2,7 +2,12 @@
 
 package lint
 
-import "rpp-node/prover/goldilocks/field"
+import (
+	"cmp"
+
+	"rpp-node/prover/goldilocks/air"
+	"rpp-node/prover/goldilocks/field"
+)
 
 // docs/reference/circuit-checks.md lists these limits, and what follows when one of them is reached.
 
@@ -49,6 +54,27 @@ var (
 	cellLimits  = searchLimits{factors: 6, rowSteps: 1 << 14, steps: 1 << 17}
 	classLimits = searchLimits{factors: 64, rowSteps: 1 << 18, steps: 1 << 20}
 )
+
+// largeCircuit is the size from which released checks could reach their limit of work. The size is the sum over
+// the tables of their rows of fixed values times their nodes and constraints.
+const largeCircuit = 1 << 24
+
+func isLarge(c *air.Circuit, periodic air.Periodic) bool {
+	var size int64
+	for i := range c.Tables {
+		t := &c.Tables[i]
+		size += int64(rowsOf(t, periodic.Of(i))) * int64(len(t.Nodes)+len(t.Constraints))
+	}
+	return size >= largeCircuit
+}
+
+// unlessReviewed takes a mistake that only the work on rows or counts shows, and makes it advisory in a reviewed table.
+func (t *table) unlessReviewed(m mistake) mistake {
+	if t.isReviewed {
+		m.severity = advisory
+	}
+	return m
+}
 
 const (
 	mistakeMayHide = "a mistake there would not be reported"
@@ -118,10 +144,11 @@ func (t *table) grant() {
 // withReserve runs an analysis at the expense of the reserve, and reports whether the reserve has been enough.
 func (t *table) withReserve(analyse func()) bool {
 	own := t.work
-	t.work = own.reserve
-	if t.work.left >= 0 {
+	reserve := cmp.Or(own.reserve, own) // A caller may already work at its expense.
+	t.work = reserve
+	if reserve.left >= 0 {
 		analyse()
 	}
 	t.work = own
-	return own.reserve.left >= 0
+	return reserve.left >= 0
 }

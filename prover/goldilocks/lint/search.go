@@ -31,9 +31,9 @@ type search struct {
 	limited bool // one of the other limits has done so
 	// enough may be nil. It ends the search early.
 	enough func() bool
-	// prunes skips the assignments of the remaining cells once the target has a known value.
-	prunes bool
-	found  *span
+	// byClasses marks a search by classes. It skips the assignments of the remaining cells once the target has a known value.
+	byClasses bool
+	found     *span
 	// certain may be nil. It receives the examples that need no body to be zero.
 	certain *span
 }
@@ -56,7 +56,8 @@ func (t *table) searchCount(count node) (found *span, complete bool) {
 		s.trusted[i] = s.trusted[i] || t.uses.restricted[c.column]
 	}
 	s.run()
-	return found, complete && len(own) <= maxProofCells
+	// The count may be 0 on every row, which is only known if the proof has been within its limits.
+	return found, complete && t.proveBounds(count, 0, 0, 0) != tooLarge
 }
 
 // relatedCells returns the given cells, those that share a factor with a related cell, and the flags that share a constraint
@@ -156,7 +157,7 @@ func (s *search) extend(index, choices int) {
 		s.record()
 		return
 	}
-	if s.prunes && index >= s.slots[s.target].stage && s.hasKnownValue() {
+	if s.byClasses && index >= s.slots[s.target].stage && s.hasKnownValue() {
 		return
 	}
 	cost := 0
@@ -267,9 +268,11 @@ func (s *search) record() {
 	}
 }
 
-// isLocal reports whether the cells lie in one row, and none of them is trusted.
+// isLocal reports whether the cells of a search by classes lie in one row, and none of them is trusted or is part of a message.
 func (s *search) isLocal() bool {
-	return !slices.Contains(s.trusted, true) && !slices.ContainsFunc(s.cells, func(c cell) bool { return c.row != 0 })
+	reachesOut := func(c cell) bool { return c.row != 0 || len(s.t.index.carriers[c.column]) > 0 }
+	hasOne := func(cells []cell) bool { return slices.ContainsFunc(cells, reachesOut) }
+	return !slices.Contains(s.trusted, true) && !hasOne(s.cells) && !slices.ContainsFunc(s.sharers, hasOne)
 }
 
 // needsNoBody reports whether the assignment satisfies all clauses by itself.
@@ -292,80 +295,6 @@ func (s *search) passesOnValue() bool {
 		}
 	}
 	return false
-}
-
-// bodiesMayConflict reports whether the assignment needs bodies to be zero that an honest row never needs together: they
-// have unrelated guards, and share a column. Bodies that are zero in a row of zeros do not conflict with each other.
-func (s *search) bodiesMayConflict() bool {
-	type demand struct {
-		shift            int32
-		guards           []int32 // slots, in rising order
-		columns, nonzero uint64  // the columns of all bodies, and of those that a row of zeros breaks
-	}
-	var demands []demand
-	for _, st := range s.stages {
-		for _, c := range st.clauses {
-			if !s.t.work.spend(len(c.factors) + len(demands)) {
-				return true
-			}
-			if s.holds(c) {
-				continue
-			}
-			if c.conflicts {
-				return true
-			}
-			s.t.work.spend(len(c.bodies))
-			guards := slices.DeleteFunc(slices.Clone(c.factors), func(id int32) bool { return s.slots[id].stage == 0 })
-			slices.Sort(guards)
-			i := slices.IndexFunc(demands, func(d demand) bool { return d.shift == c.shift && slices.Equal(d.guards, guards) })
-			if i < 0 {
-				i, demands = len(demands), append(demands, demand{shift: c.shift, guards: guards})
-			}
-			b := s.t.describeBodies()
-			for _, body := range c.bodies {
-				demands[i].columns |= b.columns[body]
-				if b.atZero[body] != 0 {
-					demands[i].nonzero |= b.columns[body]
-				}
-			}
-		}
-	}
-	exceeds := func(d, e demand) bool {
-		return slices.ContainsFunc(d.guards, func(id int32) bool { return !slices.Contains(e.guards, id) })
-	}
-	return slices.ContainsFunc(demands, func(d demand) bool {
-		return slices.ContainsFunc(demands, func(e demand) bool {
-			return d.shift == e.shift && d.nonzero&e.columns != 0 && exceeds(d, e) && exceeds(e, d)
-		})
-	})
-}
-
-// bodies has, for each node, a hashed set of its main columns and its value in a row of zeros.
-type bodies struct {
-	columns []uint64
-	atZero  []field.Elem
-}
-
-func (t *table) describeBodies() *bodies {
-	if t.bodies != nil {
-		return t.bodies
-	}
-	t.bodies = &bodies{make([]uint64, len(t.Nodes)), make([]field.Elem, len(t.Nodes))}
-	columns, atZero := t.bodies.columns, t.bodies.atZero
-	for id, n := range t.Nodes {
-		switch {
-		case n.Op == air.OpMain:
-			columns[id] = 1 << (n.B % 64)
-		case n.Op == air.OpConst:
-			atZero[id] = n.Value
-		case n.Op.Leaf():
-			atZero[id] = t.noise(n, 0)
-		default:
-			a, b := operands(n)
-			columns[id], atZero[id] = columns[a]|columns[b], t.apply(n.Op, atZero[a], atZero[b])
-		}
-	}
-	return t.bodies
 }
 
 // describe returns the example of a value: its row, and the cells of the count that are not zero.
