@@ -39,6 +39,7 @@ type Progress struct {
 	Left      time.Duration // at least a second
 	Late      bool          // the present step takes much longer than expected
 	Paused    bool
+	Queued    bool // the device first proves other jobs, whose time Left includes
 }
 
 // gauge estimates the progress of one attempt. The zero value has seen no report.
@@ -148,16 +149,40 @@ func (l *lease) shownProgress() Progress {
 }
 
 // shownProgress describes the attempt that should end first.
-func (j *job) shownProgress() (best Progress) {
+func (j *job) shownProgress(now time.Time) (best Progress) {
 	for _, l := range j.leases {
 		if l.adopted && l.gauge.stage == "" {
 			continue
 		}
-		if p := l.shownProgress(); best.Stage == "" || p.Left < best.Left {
+		p := l.shownProgress()
+		if wait := l.shownWait(now); wait > 0 {
+			p.Queued = true
+			p.Left += wait
+		}
+		if best.Stage == "" || p.Left < best.Left {
 			best = p
 		}
 	}
 	return best
+}
+
+// shownWait is the time that the device needs for the parts before this part. It is 0 once this part has begun.
+func (l *lease) shownWait(now time.Time) (wait time.Duration) {
+	if l.begun() {
+		return 0
+	}
+	for _, earlier := range l.device.queue {
+		switch {
+		case earlier == l:
+			return wait
+		case earlier.over():
+		case earlier.begun():
+			wait += max(earlier.shownLeft(now), time.Second)
+		default:
+			wait += earlier.predict()
+		}
+	}
+	return wait
 }
 
 // shownLeft is the time left of a part that has begun. It agrees with the job's progress once the prover runs.

@@ -107,3 +107,21 @@ func TestProgressBeginsAgainAfterACrash(t *testing.T) {
 		t.Errorf("%+v", shown)
 	}
 }
+
+func TestAJobBehindALateProofShowsThatProofsTime(t *testing.T) {
+	l := newLive(t, 1)
+	first, second := lengthy(1, "t"), lengthy(2, "t")
+	first.Job.Cells, second.Job.Cells = 1e6, 1e6
+	l.step(first)
+	l.step(second)
+	l.pass(20 * time.Second)
+	running, _ := l.Job(JobID{1})
+	waiting, _ := l.Job(JobID{2})
+	if running.Progress.Queued || !waiting.Progress.Queued || waiting.Progress.Left < 10*time.Second {
+		t.Errorf("the running job shows %+v, and the waiting job %+v", running.Progress, waiting.Progress)
+	}
+	l.prove(1)
+	if next, _ := l.Job(JobID{2}); next.Progress.Queued || next.Progress.Left >= waiting.Progress.Left {
+		t.Errorf("after the first proof, the second job shows %+v", next.Progress)
+	}
+}

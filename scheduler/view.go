@@ -118,7 +118,7 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 	why := s.explain(j)
 	v := JobView{State: j.state, Tenant: j.Tenant, Priority: j.Priority, DevicesMax: j.DevicesMax, Attempts: j.grants, Alone: j.blame.alone, Decision: why.String(), Wait: why.wait}
 	v.Other = why.other
-	v.Progress = j.shownProgress()
+	v.Progress = j.shownProgress(s.now)
 	for _, l := range j.leases {
 		v.Devices = append(v.Devices, l.device.id)
 		if l.unfed() {

@@ -124,6 +124,7 @@ func running(m *rppv1.Job, v scheduler.JobView) {
 		m.State = rppv1.JobState_JOB_STATE_RUNNING
 		if p := v.Progress; p.Stage != "" {
 			m.Progress = &rppv1.Progress{Stage: p.Stage, Percent: uint32(100 * p.Done), LeftMs: p.Left.Milliseconds(), Late: p.Late, Paused: p.Paused}
+			m.Progress.Queued = p.Queued
 			m.Progress.StagePercent = uint32(100 * p.StageDone)
 		}
 	case scheduler.JobAssembled, scheduler.JobEnded:

@@ -16,6 +16,8 @@ func Progress(p *rppv1.Progress) string {
 	switch {
 	case p.Paused:
 		return text + " (paused for an urgent job)"
+	case p.Queued:
+		return text + " (waiting for a busy device)"
 	case p.Late:
 		return text + " (slower than expected)"
 	}

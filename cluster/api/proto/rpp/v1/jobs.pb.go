@@ -972,7 +972,9 @@ type Progress struct {
 	// The device has paused the proof for a more urgent job.
 	Paused bool `protobuf:"varint,5,opt,name=paused,proto3" json:"paused,omitempty"`
 	// In the stages receive and key, the share of that stage that is done, from 0 to 99. percent does not include them.
-	StagePercent  uint32 `protobuf:"varint,6,opt,name=stage_percent,json=stagePercent,proto3" json:"stage_percent,omitempty"`
+	StagePercent uint32 `protobuf:"varint,6,opt,name=stage_percent,json=stagePercent,proto3" json:"stage_percent,omitempty"`
+	// The job has a device, but that device first proves other jobs. left_ms includes their time.
+	Queued        bool `protobuf:"varint,7,opt,name=queued,proto3" json:"queued,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1047,6 +1049,13 @@ func (x *Progress) GetStagePercent() uint32 {
 		return x.StagePercent
 	}
 	return 0
+}
+
+func (x *Progress) GetQueued() bool {
+	if x != nil {
+		return x.Queued
+	}
+	return false
 }
 
 // Violation is the first place at which traces break their circuit. It contains no cell's value.
@@ -3379,14 +3388,15 @@ const file_rpp_v1_jobs_proto_rawDesc = "" +
 	"\fcircuit_name\x18\x1c \x01(\tR\vcircuitName\x12!\n" +
 	"\fworker_names\x18\x1d \x03(\tR\vworkerNames\x12,\n" +
 	"\bprogress\x18\x1e \x01(\v2\x10.rpp.v1.ProgressR\bprogress\x12\x1b\n" +
-	"\tother_job\x18( \x01(\fR\botherJob\"\xa4\x01\n" +
+	"\tother_job\x18( \x01(\fR\botherJob\"\xbc\x01\n" +
 	"\bProgress\x12\x14\n" +
 	"\x05stage\x18\x01 \x01(\tR\x05stage\x12\x18\n" +
 	"\apercent\x18\x02 \x01(\rR\apercent\x12\x17\n" +
 	"\aleft_ms\x18\x03 \x01(\x03R\x06leftMs\x12\x12\n" +
 	"\x04late\x18\x04 \x01(\bR\x04late\x12\x16\n" +
 	"\x06paused\x18\x05 \x01(\bR\x06paused\x12#\n" +
-	"\rstage_percent\x18\x06 \x01(\rR\fstagePercent\"\x85\x01\n" +
+	"\rstage_percent\x18\x06 \x01(\rR\fstagePercent\x12\x16\n" +
+	"\x06queued\x18\a \x01(\bR\x06queued\"\x85\x01\n" +
 	"\tViolation\x12\x14\n" +
 	"\x05table\x18\x01 \x01(\tR\x05table\x12\x10\n" +
 	"\x03row\x18\x02 \x01(\rR\x03row\x12\x1e\n" +
