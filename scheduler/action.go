@@ -20,7 +20,7 @@ type Grant struct {
 	Alone bool
 	// Preempts: the device pauses its running part for this part.
 	Preempts bool
-	// First says that the job had no lease before, Waited how long ago it was accepted.
+	// First says that the job has had no lease in this term. Waited is the time since its acceptance, or since the election if that was later.
 	First  bool
 	Waited time.Duration
 	Reason string

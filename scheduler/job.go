@@ -47,6 +47,8 @@ type job struct {
 	orphaned time.Time
 	// inherited: it was accepted before this term.
 	inherited bool
+	// waitBegan is the start of its queue wait. An inherited job may have run until the election, so its wait begins there.
+	waitBegan time.Time
 
 	grants      int
 	reserved    *device
@@ -165,8 +167,10 @@ func (s *Scheduler) accepted(e JobAccepted) {
 		checks:   jobChecks{wanted: 1},
 		caller:   caller{heapAt: -1},
 	}
+	j.waitBegan = spec.Accepted
 	if asked == nil && s.now.Before(s.holdUntil) { // An earlier leader may have granted it.
 		j.orphaned, j.inherited = s.now, true
+		j.waitBegan = s.now
 	}
 	if j.attached() {
 		s.attachments.awaitCaller(j)

@@ -50,7 +50,7 @@ func (m *Metrics) newQueue() queue {
 		leases:  m.gauge("rpp_cluster_leases", "Number of active leases. A split has one for each participant."),
 		oldest:  m.gauge("rpp_cluster_oldest_unproven_seconds", "Age of the oldest accepted job without a proof."),
 		work:    m.gauge("rpp_cluster_waiting_work_seconds", "Predicted time that one average worker would need for all unassigned jobs, except stranded jobs. To autoscale, add workers for it to rpp_cluster_busy_workers."),
-		wait:    m.histograms("rpp_cluster_queue_wait_seconds", "Time from the acceptance of a job to its first grant.", waitSeconds, "class"),
+		wait:    m.histograms("rpp_cluster_queue_wait_seconds", "Time from the acceptance of a job to its first grant. An election restarts the wait of a job that no worker has.", waitSeconds, "class"),
 		jobs:    m.counters("rpp_cluster_jobs_total", "Number of jobs, by outcome. Every voter exports the totals of the whole cluster while it has a leader, so do not add voters up.", "state"),
 		unserved: m.gauge("rpp_cluster_oldest_unserved_seconds",
 			"Age of the oldest accepted job without a proof, apart from the jobs of a tenant's own circuits while a device works for that tenant."),

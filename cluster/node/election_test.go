@@ -11,6 +11,7 @@ import (
 	"rpp-node/cluster/api"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
+	"rpp-node/cluster/load"
 )
 
 func (w *world) transferLeadership(ctx context.Context) {
@@ -83,4 +84,69 @@ func TestDeposedLeaderWritesNoBackup(t *testing.T) {
 		})
 		wantCode(t, "the backup", err, fault.CodeNoLeader)
 	})
+}
+
+// recording reads the load records of the present leader.
+func (w *world) recording(ctx context.Context) *load.Recording {
+	w.t.Helper()
+	stream, err := w.callAt(w.operatorDir(), w.hosts[w.leader().Name()].api.Address()).
+		Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{Own: true}))
+	check(w.t, err)
+	defer stream.Close()
+	r := &load.Recording{}
+	for stream.Receive() {
+		check(w.t, r.Append(stream.Msg().Lines))
+	}
+	check(w.t, stream.Err())
+	return r
+}
+
+// A job begins at once, and the leader is killed while the job runs.
+func TestFiguresOfARunningJobAfterAnElection(t *testing.T) {
+	const before, after = 2 * time.Minute, time.Minute
+	for name, c := range map[string]struct {
+		restartWorker       bool
+		leastBusy, mostWait time.Duration
+	}{
+		"the new leader adopts the job":       {leastBusy: before + after - time.Second},
+		"the new leader grants the job again": {restartWorker: true, leastBusy: after * 3 / 4, mostWait: after / 4},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				ctx, w := start(t, 3, 1)
+				tenant := w.validator("acme")
+				letGo := w.held()
+				resp, err := submit(ctx, tenant, w.witness(), "")
+				check(t, err)
+				time.Sleep(before)
+				w.kill(w.leader().Name())
+				if c.restartWorker {
+					w.kill("worker-1")
+					w.open("worker-1")
+				}
+				w.leader()
+				time.Sleep(after)
+				if got := w.status().Capacity.Utilisation; got < 0.9 {
+					t.Errorf("the utilisation during the proof is %v", got)
+				}
+
+				letGo()
+				w.proof(ctx, tenant, resp.Job.Id)
+				time.Sleep(after)
+				status := w.status()
+				if got := status.Capacity.Utilisation; got < 0.4 || got > 0.55 {
+					t.Errorf("the utilisation is %v, want about a half", got)
+				}
+				for _, class := range status.Queue.Classes {
+					if class.WaitP99Ms > float64(c.mostWait.Milliseconds()) {
+						t.Errorf("the queue wait is %v ms, want at most %v", class.WaitP99Ms, c.mostWait)
+					}
+				}
+				jobs := w.recording(ctx).Jobs
+				if len(jobs) != 1 || len(jobs[0].Attempts) != 1 || jobs[0].Attempts[0].Wall.Duration() < c.leastBusy {
+					t.Errorf("the recording has %+v, want one attempt of at least %v", jobs, c.leastBusy)
+				}
+			})
+		})
+	}
 }
