@@ -55,8 +55,10 @@ func (s *shutdowns) nodes(members []*fsm.Member, stopped func(*fsm.Member) bool,
 	defer s.mu.Unlock()
 	s.expire(now)
 	byName := map[string]metrics.Node{}
-	for _, r := range s.recent {
+	recordOf := map[string]fsm.NodeID{}
+	for id, r := range s.recent {
 		byName[r.name] = metrics.Node{Name: r.name, Address: r.address, Stopped: true}
+		recordOf[r.name] = id
 	}
 	for _, m := range members {
 		if m.Role != fsm.RoleVoter && m.Role != fsm.RoleWorker {
@@ -67,6 +69,9 @@ func (s *shutdowns) nodes(members []*fsm.Member, stopped func(*fsm.Member) bool,
 			n.Address = s.recent[m.ID].address
 		}
 		byName[m.Name] = n
+		if id, known := recordOf[m.Name]; known && id != m.ID { // The record would hide a crash of the name's new owner.
+			delete(s.recent, id)
+		}
 	}
 	return slices.Collect(maps.Values(byName))
 }

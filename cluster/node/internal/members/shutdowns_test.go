@@ -29,10 +29,14 @@ func TestShutdownOutlastsTheMembership(t *testing.T) {
 		{"the address is cleared", []*fsm.Member{withoutAddress, user}, 0, stopped},
 		{"the worker is retired", nil, time.Minute, stopped},
 		{"another worker has the name", []*fsm.Member{successor}, time.Minute, []metrics.Node{{Name: "w", Address: "host:2"}}},
-		{"the record has expired", nil, shutdownMemory + time.Second, nil},
+		{"that worker has crashed and is retired", nil, 2 * time.Minute, nil},
 	} {
 		if got := s.nodes(c.members, departed, now.Add(c.after)); !slices.Equal(got, c.want) {
 			t.Errorf("%s: %v, want %v", c.name, got, c.want)
 		}
+	}
+	s.add(running, now)
+	if got := s.nodes(nil, departed, now.Add(shutdownMemory+time.Second)); len(got) > 0 {
+		t.Errorf("the record has not expired: %v", got)
 	}
 }
