@@ -8,6 +8,10 @@ groups:
           group by (job, instance, cluster) (
             up{job="rpp"} or up and on (job, instance) (rpp_build_info or rpp:node:target)
           )
+      # The targets that only their label cluster tells apart, such as pods of one name in two clusters.
+      - record: rpp:node:ambiguous
+        expr: |
+          count by (job, instance) (rpp:node:target) > 1
       # The nodes whose names are known, from the node itself or from a voter that lists its address.
       - record: rpp:node:named
         expr: |
@@ -35,7 +39,7 @@ groups:
             or on (job, instance) label_replace(
               rpp:node:target{cluster!=""}
               or on (job, instance) rpp:node:target{cluster=""} * on (job) group_left (cluster) rpp:job:cluster
-              or on (job, instance) label_replace(rpp:node:target, "cluster", "$1", "job", "(.+)"),
+              or on (job, instance) label_replace(rpp:node:target{cluster=""}, "cluster", "$1", "job", "(.+)"),
               "node_name", "$1", "instance", "(.+)"
             )
           )
@@ -57,10 +61,19 @@ groups:
           group by (cluster) (
             rpp:node:info and on (job, instance) (rpp_cluster_raft_leader == 1 unless on (job, instance) rpp_node_info)
           )
+      # A new leader knows no attempt yet, so the previous result stands until a worker reports the next one.
+      - record: rpp:cluster:proving_fails
+        expr: |
+          ((max by (cluster) ((rpp_cluster_proof_last_error_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_proof_last_error_ms)) unless on (cluster) rpp:cluster:legacy_leader
+          or max by (cluster) ((rpp_runtime_proof_generation_last_error_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_runtime_proof_generation_last_error_ms))) > 0) > bool (max by (cluster) ((rpp_cluster_proof_last_success_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_proof_last_success_ms)) unless on (cluster) rpp:cluster:legacy_leader
+          or max by (cluster) ((rpp_runtime_proof_generation_last_success_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_runtime_proof_generation_last_success_ms)))
+          or 0 * ((max by (cluster) ((rpp_cluster_proof_last_success_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_proof_last_success_ms)) unless on (cluster) rpp:cluster:legacy_leader
+          or max by (cluster) ((rpp_runtime_proof_generation_last_success_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_runtime_proof_generation_last_success_ms))) > 0)
+          or rpp:cluster:proving_fails and on (cluster) rpp:node:info
       - alert: RppProvingSlow
         expr: |
-          (histogram_quantile(0.95, sum by (cluster, le, proof) ((rate(rpp_cluster_proof_latency_ms_bucket{proof!="registered"}[5m])) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rate(rpp_cluster_proof_latency_ms_bucket{proof!="registered"}[5m])))) unless on (cluster) rpp:cluster:legacy_leader
-          or histogram_quantile(0.95, sum by (cluster, le, proof) ((rate(rpp_runtime_proof_generation_latency_ms_bucket{proof!="registered"}[5m])) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rate(rpp_runtime_proof_generation_latency_ms_bucket{proof!="registered"}[5m]))))) > 5500
+          (histogram_quantile(0.95, sum by (cluster, le, proof) ((rate(rpp_cluster_proof_latency_ms_bucket{proof!="registered"}[5m])) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rate(rpp_cluster_proof_latency_ms_bucket{proof!="registered"}[5m])))) unless on (cluster) rpp:cluster:legacy_leader
+          or histogram_quantile(0.95, sum by (cluster, le, proof) ((rate(rpp_runtime_proof_generation_latency_ms_bucket{proof!="registered"}[5m])) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rate(rpp_runtime_proof_generation_latency_ms_bucket{proof!="registered"}[5m]))))) > 5500
         for: 2m
         labels:
           severity: warning
@@ -70,7 +83,7 @@ groups:
           runbook_url: docs/runbook.md#latency-spike
       - alert: RppTamperedProofAccepted
         expr: |
-          ((increase(rpp_runtime_proof_generation_tamper_unexpected_total[15m]) > 0 or (rpp_runtime_proof_generation_tamper_unexpected_total > 0 unless rpp_runtime_proof_generation_tamper_unexpected_total offset 15m)) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (increase(rpp_runtime_proof_generation_tamper_unexpected_total[15m]) > 0 or (rpp_runtime_proof_generation_tamper_unexpected_total > 0 unless rpp_runtime_proof_generation_tamper_unexpected_total offset 15m)))
+          ((increase(rpp_runtime_proof_generation_tamper_unexpected_total[15m]) > 0 or (rpp_runtime_proof_generation_tamper_unexpected_total > 0 unless rpp_runtime_proof_generation_tamper_unexpected_total offset 15m)) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (increase(rpp_runtime_proof_generation_tamper_unexpected_total[15m]) > 0 or (rpp_runtime_proof_generation_tamper_unexpected_total > 0 unless rpp_runtime_proof_generation_tamper_unexpected_total offset 15m)))
         labels:
           severity: critical
         annotations:
@@ -79,7 +92,7 @@ groups:
           runbook_url: docs/runbook.md#tamper-acceptance
       - alert: RppVerifiersDisagree
         expr: |
-          ((increase(rpp_cluster_verifier_disagreements_total[15m]) > 0 or (rpp_cluster_verifier_disagreements_total > 0 unless rpp_cluster_verifier_disagreements_total offset 15m)) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (increase(rpp_cluster_verifier_disagreements_total[15m]) > 0 or (rpp_cluster_verifier_disagreements_total > 0 unless rpp_cluster_verifier_disagreements_total offset 15m)))
+          ((increase(rpp_cluster_verifier_disagreements_total[15m]) > 0 or (rpp_cluster_verifier_disagreements_total > 0 unless rpp_cluster_verifier_disagreements_total offset 15m)) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (increase(rpp_cluster_verifier_disagreements_total[15m]) > 0 or (rpp_cluster_verifier_disagreements_total > 0 unless rpp_cluster_verifier_disagreements_total offset 15m)))
         labels:
           severity: critical
         annotations:
@@ -88,10 +101,7 @@ groups:
           runbook_url: docs/runbook.md#the-verifiers-disagree
       - alert: RppProverFailing
         expr: |
-          (max by (cluster) ((rpp_cluster_proof_last_error_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_proof_last_error_ms)) unless on (cluster) rpp:cluster:legacy_leader
-          or max by (cluster) ((rpp_runtime_proof_generation_last_error_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_runtime_proof_generation_last_error_ms)))
-          > (max by (cluster) ((rpp_cluster_proof_last_success_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_proof_last_success_ms)) unless on (cluster) rpp:cluster:legacy_leader
-          or max by (cluster) ((rpp_runtime_proof_generation_last_success_ms) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_runtime_proof_generation_last_success_ms)))
+          rpp:cluster:proving_fails == 1
         for: 2m
         labels:
           severity: critical
@@ -101,7 +111,7 @@ groups:
           runbook_url: docs/runbook.md#prover-failures
       - alert: RppJobsWait
         expr: |
-          max by (cluster) ((rpp_cluster_oldest_unserved_seconds or rpp_cluster_oldest_unproven_seconds) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_oldest_unserved_seconds or rpp_cluster_oldest_unproven_seconds)) > 300
+          max by (cluster) ((rpp_cluster_oldest_unserved_seconds or rpp_cluster_oldest_unproven_seconds) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_oldest_unserved_seconds or rpp_cluster_oldest_unproven_seconds)) > 300
         for: 1m
         labels:
           severity: warning
@@ -111,7 +121,7 @@ groups:
           runbook_url: docs/runbook.md#jobs-wait
       - alert: RppNodeUnreachable
         expr: |
-          ((up == 0 and on (job, instance) rpp:node:info unless on (job, instance) rpp:node:stopped) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (up == 0 and on (job, instance) rpp:node:info unless on (job, instance) rpp:node:stopped))
+          ((up == 0 and on (job, instance) rpp:node:info unless on (job, instance) rpp:node:stopped) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (up == 0 and on (job, instance) rpp:node:info unless on (job, instance) rpp:node:stopped))
         for: 2m
         labels:
           severity: warning
@@ -121,7 +131,7 @@ groups:
           runbook_url: docs/runbook.md#a-node-is-unreachable
       - alert: RppQuorumAtRisk
         expr: |
-          min by (cluster) ((rpp_cluster_voters_alive < rpp_cluster_voters and rpp_cluster_voters_alive <= floor(rpp_cluster_voters / 2) + 1) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_voters_alive < rpp_cluster_voters and rpp_cluster_voters_alive <= floor(rpp_cluster_voters / 2) + 1))
+          min by (cluster) ((rpp_cluster_voters_alive < rpp_cluster_voters and rpp_cluster_voters_alive <= floor(rpp_cluster_voters / 2) + 1) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_voters_alive < rpp_cluster_voters and rpp_cluster_voters_alive <= floor(rpp_cluster_voters / 2) + 1))
         for: 2m
         labels:
           severity: critical
@@ -131,7 +141,9 @@ groups:
           runbook_url: docs/runbook.md#voters-are-missing
       - alert: RppNoLeader
         expr: |
-          max by (cluster) ((rpp_cluster_raft_leader or on (job, instance) 0 * rpp:node:named) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_raft_leader or on (job, instance) 0 * rpp:node:named)) < 1
+          (max by (cluster) ((rpp_cluster_raft_leader) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_raft_leader))
+          or 0 * group by (cluster) (rpp:node:named unless on (job, instance) rpp:node:stopped)
+          or 0 * group by (cluster) ((rpp:node:target unless on (job, cluster) up == 1 unless on (job, instance) rpp:node:stopped) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp:node:target unless on (job, cluster) up == 1 unless on (job, instance) rpp:node:stopped))) < 1
         for: 1m
         labels:
           severity: critical
@@ -141,8 +153,8 @@ groups:
           runbook_url: docs/runbook.md#voters-are-missing
       - alert: RppTooFewWorkers
         expr: |
-          max by (cluster) ((rpp_cluster_needed_workers - rpp_cluster_busy_workers) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_needed_workers - rpp_cluster_busy_workers))
-          > max by (cluster) ((rpp_cluster_worker_sessions) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_worker_sessions))
+          max by (cluster) ((rpp_cluster_needed_workers - rpp_cluster_busy_workers) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_needed_workers - rpp_cluster_busy_workers))
+          > max by (cluster) ((rpp_cluster_worker_sessions) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_worker_sessions))
         for: 10m
         labels:
           severity: warning
@@ -152,7 +164,7 @@ groups:
           runbook_url: docs/runbook.md#a-job-needs-more-workers
       - alert: RppKeysMissing
         expr: |
-          min by (cluster, proof) ((rpp_cluster_key_coverage_ratio) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_key_coverage_ratio)) < 1
+          min by (cluster, proof) ((rpp_cluster_key_coverage_ratio) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_key_coverage_ratio)) < 1
         for: 5m
         labels:
           severity: warning
@@ -162,7 +174,7 @@ groups:
           runbook_url: docs/runbook.md#keys-are-missing
       - alert: RppFilesLost
         expr: |
-          max by (cluster) ((rpp_cluster_files_lost) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_files_lost)) > 0
+          max by (cluster) ((rpp_cluster_files_lost) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_files_lost)) > 0
         for: 2m
         labels:
           severity: critical
@@ -172,7 +184,7 @@ groups:
           runbook_url: docs/runbook.md#files-are-lost
       - alert: RppDiskFilling
         expr: |
-          ((rpp_cluster_disk_free_bytes < 1.5 * rpp_cluster_disk_reserve_bytes) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_disk_free_bytes < 1.5 * rpp_cluster_disk_reserve_bytes))
+          ((rpp_cluster_disk_free_bytes < 1.5 * rpp_cluster_disk_reserve_bytes) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_disk_free_bytes < 1.5 * rpp_cluster_disk_reserve_bytes))
         for: 5m
         labels:
           severity: warning
@@ -182,9 +194,9 @@ groups:
           runbook_url: docs/runbook.md#a-disk-fills
       - alert: RppCertificateEnding
         expr: |
-          ((rpp_cluster_certificate_end_seconds{certificate="node"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_certificate_end_seconds{certificate="node"})) - time() < 4 * 3600
+          ((rpp_cluster_certificate_end_seconds{certificate="node"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_certificate_end_seconds{certificate="node"})) - time() < 4 * 3600
           or
-          ((rpp_cluster_certificate_end_seconds{certificate=~"issuer|root"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_certificate_end_seconds{certificate=~"issuer|root"})) - time() < 60 * 86400
+          ((rpp_cluster_certificate_end_seconds{certificate=~"issuer|root"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_certificate_end_seconds{certificate=~"issuer|root"})) - time() < 60 * 86400
         for: 5m
         labels:
           severity: warning
@@ -194,7 +206,7 @@ groups:
           runbook_url: docs/runbook.md#a-certificate-ends
       - alert: RppBackupOverdue
         expr: |
-          min by (cluster) ((rpp_cluster_backup_age_seconds{contents="any"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_backup_age_seconds{contents="any"})) > 30 * 3600
+          min by (cluster) ((rpp_cluster_backup_age_seconds{contents="any"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_backup_age_seconds{contents="any"})) > 30 * 3600
         for: 5m
         labels:
           severity: warning
@@ -204,12 +216,12 @@ groups:
           runbook_url: docs/runbook.md#a-backup-is-overdue
       - alert: RppRetentionLimited
         expr: |
-          max by (cluster) ((rpp_cluster_retention_seconds{kind="expected"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_retention_seconds{kind="expected"}))
-          < min by (cluster) ((rpp_cluster_retention_seconds{kind="applied"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_retention_seconds{kind="applied"}))
+          max by (cluster) ((rpp_cluster_retention_seconds{kind="expected"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_retention_seconds{kind="expected"}))
+          < min by (cluster) ((rpp_cluster_retention_seconds{kind="applied"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_retention_seconds{kind="applied"}))
           or
-          max by (cluster) ((rpp_cluster_finished_jobs_fraction) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_finished_jobs_fraction)) >= 0.8
+          max by (cluster) ((rpp_cluster_finished_jobs_fraction) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_finished_jobs_fraction)) >= 0.8
           or
-          max by (cluster) ((rpp_cluster_retention_seconds{kind="wanted"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_retention_seconds{kind="wanted"})) > 366 * 86400
+          max by (cluster) ((rpp_cluster_retention_seconds{kind="wanted"}) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_retention_seconds{kind="wanted"})) > 366 * 86400
         for: 5m
         labels:
           severity: warning
@@ -219,7 +231,7 @@ groups:
           runbook_url: docs/runbook.md#proofs-will-be-deleted-early
       - alert: RppClusterUnhealthy
         expr: |
-          max by (cluster, cause) ((rpp_cluster_problem == 2 and on (job, instance) rpp_cluster_raft_leader == 1) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_problem == 2 and on (job, instance) rpp_cluster_raft_leader == 1))
+          max by (cluster, cause) ((rpp_cluster_problem == 2 and on (job, instance, cluster) rpp_cluster_raft_leader == 1) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_problem == 2 and on (job, instance, cluster) rpp_cluster_raft_leader == 1))
         for: 1m
         labels:
           severity: critical
@@ -229,7 +241,7 @@ groups:
           runbook_url: docs/runbook.md#the-cluster-refuses-jobs
       - alert: RppClusterDegraded
         expr: |
-          max by (cluster, cause) ((rpp_cluster_problem{cause!~"family-frozen|refusals"} == 1 and on (job, instance) rpp_cluster_raft_leader == 1) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_problem{cause!~"family-frozen|refusals"} == 1 and on (job, instance) rpp_cluster_raft_leader == 1))
+          max by (cluster, cause) ((rpp_cluster_problem{cause!~"family-frozen|refusals"} == 1 and on (job, instance, cluster) rpp_cluster_raft_leader == 1) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_problem{cause!~"family-frozen|refusals"} == 1 and on (job, instance, cluster) rpp_cluster_raft_leader == 1))
         for: 5m
         labels:
           severity: warning
@@ -239,7 +251,7 @@ groups:
           runbook_url: docs/runbook.md#the-cluster-is-degraded
       - alert: RppFamilyFrozen
         expr: |
-          max by (cluster, proof) ((rpp_cluster_family_frozen == 1 and on (job, instance) rpp_cluster_raft_leader == 1) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_family_frozen == 1 and on (job, instance) rpp_cluster_raft_leader == 1))
+          max by (cluster, proof) ((rpp_cluster_family_frozen == 1 and on (job, instance, cluster) rpp_cluster_raft_leader == 1) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_family_frozen == 1 and on (job, instance, cluster) rpp_cluster_raft_leader == 1))
         for: 2m
         labels:
           severity: warning
@@ -249,7 +261,7 @@ groups:
           runbook_url: docs/runbook.md#the-cluster-refuses-jobs
       - alert: RppSubmissionsRefused
         expr: |
-          sum by (cluster, code) ((increase(rpp_cluster_submissions_refused_total[5m]) > 0 or (rpp_cluster_submissions_refused_total > 0 unless rpp_cluster_submissions_refused_total offset 5m)) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (increase(rpp_cluster_submissions_refused_total[5m]) > 0 or (rpp_cluster_submissions_refused_total > 0 unless rpp_cluster_submissions_refused_total offset 5m)))
+          sum by (cluster, code) ((increase(rpp_cluster_submissions_refused_total[5m]) > 0 or (rpp_cluster_submissions_refused_total > 0 unless rpp_cluster_submissions_refused_total offset 5m)) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (increase(rpp_cluster_submissions_refused_total[5m]) > 0 or (rpp_cluster_submissions_refused_total > 0 unless rpp_cluster_submissions_refused_total offset 5m)))
         for: 1m
         labels:
           severity: warning
@@ -259,7 +271,7 @@ groups:
           runbook_url: docs/runbook.md#the-cluster-refuses-jobs
       - alert: RppNodeUnhealthy
         expr: |
-          ((rpp_cluster_node_health) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_node_health)) == 2
+          ((rpp_cluster_node_health) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_node_health)) == 2
         for: 5m
         labels:
           severity: warning
@@ -269,7 +281,7 @@ groups:
           runbook_url: docs/runbook.md#the-cluster-is-degraded
       - alert: RppGPUFailing
         expr: |
-          ((max_over_time(rpp_cluster_gpu_set_aside[5m])) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (max_over_time(rpp_cluster_gpu_set_aside[5m]))) == 1
+          ((max_over_time(rpp_cluster_gpu_set_aside[5m])) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (max_over_time(rpp_cluster_gpu_set_aside[5m]))) == 1
         labels:
           severity: warning
         annotations:
@@ -278,7 +290,7 @@ groups:
           runbook_url: docs/runbook.md#a-gpu-is-failing
       - alert: RppDeviceQuarantined
         expr: |
-          max by (cluster, kind) ((rpp_cluster_quarantined > 0 and on (job, instance) rpp_cluster_raft_leader == 1) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info) or on (job, instance) (rpp_cluster_quarantined > 0 and on (job, instance) rpp_cluster_raft_leader == 1))
+          max by (cluster, kind) ((rpp_cluster_quarantined > 0 and on (job, instance, cluster) rpp_cluster_raft_leader == 1) * on (job, instance) group_left (cluster, node_name) topk by (job, instance) (1, rpp:node:info unless on (job, instance) rpp:node:ambiguous) or on (job, instance) (rpp_cluster_quarantined > 0 and on (job, instance, cluster) rpp_cluster_raft_leader == 1))
         for: 1m
         labels:
           severity: warning

@@ -69,9 +69,6 @@ func proofAlerts(p Pace) []Alert {
 		rates := bucketRates(histogram, `{proof!="registered"}`, p.window(5*time.Minute))
 		return "histogram_quantile(0.95, " + byCluster("sum", rates, "le", "proof") + ")"
 	}
-	latest := func(result string) string {
-		return preferLeader(byCluster("max", "rpp_cluster_proof_last_"+result+"_ms"), byCluster("max", "rpp_runtime_proof_generation_last_"+result+"_ms"))
-	}
 	return []Alert{
 		{
 			Name: "RppProvingSlow", Severity: Warning, For: 2 * time.Minute, Section: "latency-spike",
@@ -93,7 +90,7 @@ func proofAlerts(p Pace) []Alert {
 		},
 		{
 			Name: "RppProverFailing", Severity: Critical, For: 2 * time.Minute, Section: "prover-failures",
-			Expr:        latest("error") + "\n> " + latest("success"),
+			Expr:        provingFails + " == 1",
 			Summary:     "proving is failing",
 			Description: "The most recent proving attempt in the cluster failed, and no proof has succeeded since.",
 		},
@@ -122,9 +119,8 @@ func clusterAlerts() []Alert {
 			Description: "Some voters are down, and only {{ $value }} are alive. If another voter fails, no job is accepted or released.",
 		},
 		{
-			// The named nodes keep the alert up when no node of the cluster can be scraped.
 			Name: "RppNoLeader", Severity: Critical, For: time.Minute, Section: "voters-are-missing",
-			Expr:        byCluster("max", "rpp_cluster_raft_leader or on (job, instance) 0 * rpp:node:named") + " < 1",
+			Expr:        hasLeader() + " < 1",
 			Summary:     "the cluster has no leader",
 			Description: "No job is accepted or released until a majority of the voters is running and has elected a leader.",
 		},

@@ -4,7 +4,7 @@ import "time"
 
 // ofLeader keeps the series of the leader. A voter that is cut off has its own, darker view, and
 // RppNoLeader covers the time without a leader.
-const ofLeader = " and on (job, instance) rpp_cluster_raft_leader == 1"
+const ofLeader = " and on (job, instance, cluster) rpp_cluster_raft_leader == 1"
 
 // healthAlerts follow the assessment that 'rpp-node status --verbose' shows.
 func healthAlerts(p Pace) []Alert {

@@ -40,7 +40,7 @@ func TestMetricsExist(t *testing.T) {
 	names := exported()
 	for _, expr := range all {
 		found := metric.FindAllString(expr, -1)
-		if len(found) == 0 && !strings.Contains(expr, "up == 0") {
+		if len(found) == 0 && !strings.Contains(expr, "up == 0") && !strings.Contains(expr, provingFails) {
 			t.Errorf("%s names no metric", expr)
 		}
 		for _, name := range found {

@@ -224,3 +224,84 @@ func TestUpgradeDoesNotSplitACluster(t *testing.T) {
 		}
 	}
 }
+
+func alertQueries() map[string]string {
+	queries := allQueries("")
+	maps.DeleteFunc(queries, func(name, _ string) bool { return !isAlert(name) })
+	return queries
+}
+
+// Only a proof ends the alert. Neither the loss of the leader nor an election does.
+func TestFailingProverOutlastsAnElection(t *testing.T) {
+	t.Parallel()
+	c := newCluster("prod", sharedJob)
+	w := c.workers[0]
+	w.unlisted = true
+	results := c.record(t, recording{}, func(minute int) {
+		switch minute {
+		case 2:
+			c.fail(w, minute)
+		case 4:
+			c.voters[0].down, c.leader = true, nil
+		case 6:
+			c.voters[0].down, c.leader = false, c.voters[1]
+		case 30:
+			c.prove(w, minute, time.Second)
+		case 32:
+			c.leader = c.voters[0]
+		}
+	}).evaluate(t, alertQueries(), 1, 3, 5, 29, 31, 34)
+	for minute, want := range map[int]int{1: 0, 3: 1, 5: 1, 29: 1, 31: 0, 34: 0} {
+		if got := results[probe{"RppProverFailing", minute}]; len(got) != want {
+			t.Errorf("minute %d: %v, want %d alerts", minute, got, want)
+		}
+	}
+}
+
+func TestNoLeaderWhileAllNodesAreDown(t *testing.T) {
+	for name, c := range map[string]struct {
+		labels, cluster string
+		legacy          []string
+		from            int
+	}{
+		"for a long time":        {sharedJob, "prod", nil, 2},
+		"old nodes":              {sharedJob, "rpp", []string{"a", "b", "w"}, 2},
+		"since the first scrape": {sharedJob + `,cluster="blue"`, "blue", nil, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			prod := newCluster("prod", c.labels, c.legacy...)
+			results := prod.record(t, recording{}, func(minute int) {
+				for _, n := range prod.nodes() {
+					n.down = minute >= c.from
+				}
+			}).evaluate(t, alertQueries(), lastMinute)
+			if got := results[probe{"RppNoLeader", lastMinute}]; !got.equal(result{`cluster="` + c.cluster + `"`: 0}) {
+				t.Errorf("RppNoLeader: %v", got)
+			}
+		})
+	}
+}
+
+// The pods of two Kubernetes clusters have the same names.
+func TestAlertsSeparateTargetsOfOneName(t *testing.T) {
+	t.Parallel()
+	blue, green := newCluster("prod", sharedJob+`,cluster="blue"`), newCluster("prod", sharedJob+`,cluster="green"`)
+	r := green.record(t, blue.record(t, recording{}, blue.outage(prodOutage)), func(int) {})
+	minutes := []int{prodOutage + troubleEnds, prodOutage + leaderIsOut}
+	results := r.evaluate(t, alertQueries(), minutes...)
+	for alert := range alertQueries() {
+		raised := result{}
+		for _, minute := range minutes {
+			maps.Copy(raised, results[probe{alert, minute}])
+		}
+		if len(raised) == 0 {
+			t.Errorf("%s is not raised", alert)
+		}
+		for labels := range raised {
+			if !strings.Contains(labels, `cluster="blue"`) {
+				t.Errorf("%s is raised for {%s}", alert, labels)
+			}
+		}
+	}
+}

@@ -11,6 +11,10 @@ const (
 	stoppedNode = "rpp:node:stopped"
 	// legacyLeader is 1 for each cluster whose leader is too old to count its workers' proofs.
 	legacyLeader = "rpp:cluster:legacy_leader"
+	// ambiguousTarget is 1 for each pair of job and instance that has several values of the target label cluster.
+	ambiguousTarget = "rpp:node:ambiguous"
+	// provingFails is 1 for each cluster whose latest proving attempt has failed, and 0 if that attempt has succeeded.
+	provingFails = "rpp:cluster:proving_fails"
 )
 
 // record is a recording rule.
@@ -18,12 +22,17 @@ type record struct{ name, comment, expr string }
 
 // records are evaluated in this order, before the alerts. A rule that reads its own series remembers a node while it is down.
 func records() []record {
+	latest := func(result string) string {
+		return preferLeader(byCluster("max", "rpp_cluster_proof_last_"+result+"_ms"), byCluster("max", "rpp_runtime_proof_generation_last_"+result+"_ms"))
+	}
 	return []record{
 		{"rpp:node:target", "The targets that are nodes.", multiline(
 			`group by (job, instance, cluster) (`,
 			`  up{job="`+Job+`"} or up and on (job, instance) (rpp_build_info or rpp:node:target)`,
 			`)`,
 		)},
+		{ambiguousTarget, "The targets that only their label cluster tells apart, such as pods of one name in two clusters.",
+			`count by (job, instance) (rpp:node:target) > 1`},
 		{"rpp:node:named", "The nodes whose names are known, from the node itself or from a voter that lists its address.", multiline(
 			`group by (job, instance, cluster, node_name) (`,
 			`  rpp_node_info`,
@@ -47,7 +56,7 @@ func records() []record {
 			`  or on (job, instance) label_replace(`,
 			`    rpp:node:target{cluster!=""}`,
 			`    or on (job, instance) rpp:node:target{cluster=""} * on (job) group_left (cluster) rpp:job:cluster`,
-			`    or on (job, instance) label_replace(rpp:node:target, "cluster", "$1", "job", "(.+)"),`,
+			`    or on (job, instance) label_replace(rpp:node:target{cluster=""}, "cluster", "$1", "job", "(.+)"),`,
 			`    "node_name", "$1", "instance", "(.+)"`,
 			`  )`,
 			`)`,
@@ -66,6 +75,11 @@ func records() []record {
 			`  `+NodeInfo+` and on (job, instance) (rpp_cluster_raft_leader == 1 unless on (job, instance) rpp_node_info)`,
 			`)`,
 		)},
+		{provingFails, "A new leader knows no attempt yet, so the previous result stands until a worker reports the next one.", multiline(
+			`(`+latest("error")+` > 0) > bool `+latest("success"),
+			`or 0 * (`+latest("success")+` > 0)`,
+			`or `+provingFails+` and on (cluster) `+NodeInfo,
+		)},
 	}
 }
 
@@ -77,9 +91,11 @@ func joinLabels(expr, labels, info string) string {
 	return "(" + expr + ") * on (job, instance) group_left (" + labels + ") topk by (job, instance) (1, " + info + ")"
 }
 
-// labelled adds the labels cluster and node_name for an alert. It keeps a series without a target, such as a federated one.
+// labelled adds the labels cluster and node_name for an alert. A series keeps its own labels if it has no target, as after
+// federation, or if its target is ambiguous, for which the join would fail.
 func labelled(expr string) string {
-	return "(" + joinLabels(expr, "cluster, node_name", NodeInfo) + " or on (job, instance) (" + expr + "))"
+	const info = NodeInfo + " unless on (job, instance) " + ambiguousTarget
+	return "(" + joinLabels(expr, "cluster, node_name", info) + " or on (job, instance) (" + expr + "))"
 }
 
 // byCluster aggregates the series of each cluster, by some further labels.
@@ -95,3 +111,13 @@ func preferLeader(ofLeader, ofWorkers string) string {
 
 // unreachable selects the nodes that cannot be scraped, and have not shut down cleanly.
 const unreachable = "up == 0 and on (job, instance) " + NodeInfo + " unless on (job, instance) " + stoppedNode
+
+// hasLeader is 1 for each cluster with a leader, and otherwise 0, also if no node can be scraped. The last part covers
+// the nodes whose names are unknown, because they are old or because Prometheus has started during the outage.
+func hasLeader() string {
+	return "(" + multiline(
+		byCluster("max", "rpp_cluster_raft_leader"),
+		"or 0 * group by (cluster) (rpp:node:named unless on (job, instance) "+stoppedNode+")",
+		"or 0 * "+byCluster("group", "rpp:node:target unless on (job, cluster) up == 1 unless on (job, instance) "+stoppedNode),
+	) + ")"
+}
