@@ -156,6 +156,7 @@ await inspect(acme, "aggregations", "tbody td");
 await acme.getByText("Earlier heads").press("Enter");
 await sees(acme, "The cluster keeps no earlier head.");
 assert.match(run("verify", await download(acme, "Download")), /^verified an aggregate of 2 proofs/);
+await resolves(op, `aggregation/${votes.slice(0, 12)}`, `aggregation/${votes}`);
 await go(op, "Aggregations");
 await op.getByRole("button", { name: "Remove…" }).click();
 assert.match(await op.locator("dialog pre").innerText(), /^rpp-node validator histories remove votes --tenant=acme /);
@@ -213,7 +214,6 @@ await sees(op, markup);
 // The address accepts the short IDs that the page prints, and a job's key.
 await resolves(acme, `circuit/${mine.slice(0, 12)}`, `circuit/acme/${mine}`);
 await resolves(op, `jobs/${mine.slice(0, 12)}`, `jobs/${mine}`);
-await resolves(op, `aggregation/${votes.slice(0, 12)}`, `aggregation/${votes}`);
 await checkJobLookup(op, acme, foreign, "secret-2");
 await resolves(acme, `job/${encodeURIComponent(markup)}`, `job/${own}`);
 
