@@ -46,7 +46,9 @@ export async function checkAddress(address: string): Promise<void> {
   await page.getByRole("button", { name: "Pause" }).click();
   await card(page, "Workers").getByRole("button", { name: "Busy" }).click();
   await card(page, "Workers").getByLabel("Name, pool or kind").fill("worker-2");
-  const period = await page.getByText(/^2 min until /).innerText();
+  // The label reaches the time of the pause only with the next update, so the address gives the expected time.
+  const pausedMs = Number(/zoom=\d+-(\d+)/.exec(page.url())![1]);
+  const period = new RegExp(`^2 min until .*${new Date(pausedMs).toISOString().slice(11, 19)}Z$`);
   await survives(page, async () => {
     await sees(page, period);
     await sortedBy(page, "Busy");
