@@ -28,8 +28,10 @@ func TestStoppingDeviceHearsThatItIsNeeded(t *testing.T) {
 			leader.revoke(fence(1), false)
 			isNeeded := func() bool {
 				synctest.Wait()
+				var first *Task
+				r.dev.set(func() { first = r.dev.tasks[0] })
 				select {
-				case <-r.dev.tasks[0].Needed:
+				case <-first.Needed:
 					return true
 				default:
 					return false
