@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"go/ast"
 	"go/types"
 	"reflect"
@@ -47,8 +48,12 @@ func owner(pkg string, f *ast.FuncDecl) string {
 	if name == "Cmd" {
 		name = strings.TrimSuffix(pkg, "cmd") + name
 	}
-	return strings.ToLower(name[:1]) + name[1:]
+	name = strings.ToLower(name[:1]) + name[1:]
+	return cmp.Or(releasedOwners[name], name)
 }
+
+// releasedOwners maps the type of a command to the name that the type has in the releases.
+var releasedOwners = map[string]string{"allCircuitsCmd": "circuitsListCmd"}
 
 // walk adds the fields of a type, as encoding/json writes them.
 func walk(fields map[string]bool, path string, t types.Type, above []types.Type) {

@@ -40,7 +40,7 @@ func (c *Flags) Find(s custom.Circuit, known custom.Knowledge) (lint.Report, err
 }
 
 // Judge prints the result of --check, and returns an error if a finding fails the check.
-func (c *Flags) Judge(w io.Writer, report lint.Report, asJSON bool) error {
+func Judge(w io.Writer, report lint.Report, c *Flags, asJSON bool) error {
 	var failing, advice []lint.Finding
 	for _, f := range report.Findings {
 		if f.Advisory && !c.DenyWarnings {

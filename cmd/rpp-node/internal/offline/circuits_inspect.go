@@ -133,7 +133,7 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 		return err
 	}
 	if c.Checks() {
-		return c.Judge(e.Out, report, c.JSON)
+		return findings.Judge(e.Out, report, &c.Flags, c.JSON)
 	}
 	r := inspect(s, st)
 	r.Report = report
