@@ -110,7 +110,8 @@ func provesWhatIsOne(o *operator) error {
 	return nil
 }
 
-var crashed = regexp.MustCompile(`crashed on w1/0`)
+// crashed matches a lease in a timeline. The job's latest decision would not do, because the next failed start replaces it.
+var crashed = regexp.MustCompile(`w1/0 .* crashed: `)
 
 // crashDevices kills the only worker's device process whenever it proves, until the cluster has
 // seen it.
@@ -122,7 +123,7 @@ func crashDevices(o *operator) error {
 	var out string
 	for until := time.Now().Add(waitTimeout); time.Now().Before(until); time.Sleep(20 * time.Millisecond) {
 		exec.Command("pkill", "-KILL", "-P", strconv.Itoa(w.node.Process.Pid)).Run()
-		if out, _ = o.machines["a"].run(o.ctx, "rpp-node validator proofs get --idempotency-key crashing --as me"); crashed.MatchString(out) {
+		if out, _ = o.machines["a"].run(o.ctx, "rpp-node validator proofs get --idempotency-key crashing --timeline --as me"); crashed.MatchString(out) {
 			return nil
 		}
 	}
