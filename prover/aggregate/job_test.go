@@ -177,12 +177,13 @@ func TestKeyRefusesWhatTheSpecDoesNotState(t *testing.T) {
 	tight := jobOptions
 	tight.MemoryLimit = 1 << 20
 	e, ok := errors.AsType[*proving.MemoryError](second(k.Make(join, children, tight)))
-	least := w.set.programShape(join.Variant, cpu.Workers()).Plans(driver.Mode{}).Least()
+	plans := w.set.programShape(join.Variant, cpu.Workers()).Plans(driver.Mode{})
+	least := plans.Least()
 	if !ok || e.Need != least.Footprint.Peak {
 		t.Fatalf("%v, want the need of the plan %+v", e, least)
 	}
-	if cost := must(w.set.Cost(join, cpu.Workers())); cost.PeakBytes <= e.Need || cost.Cells != k.Cells() {
-		t.Errorf("the cost is %+v, with %d cells and at least %d bytes", cost, k.Cells(), e.Need)
+	if cost := must(w.set.Cost(join, cpu.Workers())); cost.PeakBytes != plans[0].Footprint.Peak || cost.Cells != k.Cells() {
+		t.Errorf("the cost is %+v, with %d cells and the first plan %+v", cost, k.Cells(), plans[0])
 	}
 	defer debug.SetMemoryLimit(math.MaxInt64)
 	tight.MemoryLimit = driver.Mebibytes(e.Need) << 20
