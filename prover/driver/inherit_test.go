@@ -134,8 +134,14 @@ func TestRandomTakeoversGiveTheWholeProof(t *testing.T) {
 				}
 			}
 			steps := random.IntN(12 * (first + 1))
+			var lastStep string
 			got, err = m.split(t, first, func() error {
-				if steps--; steps < 0 && first < 3 {
+				// The coordinator asks several times in a step, so only a new step in its journal counts.
+				if journal := m.members[first].Journal; len(journal) > 0 && journal[len(journal)-1].Name != lastStep {
+					lastStep = journal[len(journal)-1].Name
+					steps--
+				}
+				if steps < 0 && first < 3 {
 					return errCoordinatorLost
 				}
 				return nil
