@@ -29,11 +29,16 @@ func keyStep[T field.Element](j *shard.Job) Digest {
 // and its successor can then skip it too.
 func (r runner[T]) keepCachedKey() {
 	j := r.seat.Job
-	if !j.Cut(keyTree) || j.LogLeaves(keyTree) < j.CrownLog()+logLeavesPerKeyNode {
+	if !j.Cut(keyTree) {
 		return
 	}
-	width := 1 << j.CrownLog()
-	if nodes := divided.Of(j.Prep).Digests(width, 0, width); nodes != nil {
+	cache, width := divided.Of(j.Prep), 1<<j.CrownLog()
+	// The coordinator may have hashed the key alone, so the helpers of its first split get the crown of any key.
+	first := cache.MarkCoordinated()
+	if !first && j.LogLeaves(keyTree) < j.CrownLog()+logLeavesPerKeyNode {
+		return
+	}
+	if nodes := cache.Digests(width, 0, width); nodes != nil {
 		r.seat.crowns.add(crown{step: keyStep[T](j), nodes: nodes, checksums: make([]Digest, j.Shards())})
 	}
 }

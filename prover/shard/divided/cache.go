@@ -17,6 +17,8 @@ type Cache struct {
 	blocks map[Block]matrix.Matrix
 	levels map[int][]merkle.Digest // by width; the zero digest is an unknown node
 	closed bool
+	// coordinated says that this key has coordinated a split.
+	coordinated bool
 }
 
 // Block names a range of committed rows of one preprocessed matrix.
@@ -108,6 +110,15 @@ func (c *Cache) Shrink() {
 		rows.Put()
 	}
 	c.blocks = nil
+}
+
+// MarkCoordinated records that the key coordinates a split, and reports whether that split is its first.
+func (c *Cache) MarkCoordinated() (first bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	first = !c.coordinated
+	c.coordinated = true
+	return first
 }
 
 // Clear empties the cache.
