@@ -48,10 +48,10 @@ func TestWorkerFitsWhateverProveFits(t *testing.T) {
 		j := newFitJob(t, c)
 		local := c.Plans(driver.AnyKey).Least().Footprint.Peak + j.job.WitnessBytes
 		memory := local + workerOverheadBytes
-		books := j.worker(memory)
-		g, err := j.submit(books.Open().Hello.GetHello())
+		state := j.worker(memory)
+		g, err := j.submit(state.Open().Hello.GetHello())
 		if err == nil {
-			err = j.begin(books, g, memory)
+			err = j.begin(state, g, memory)
 		}
 		if err != nil {
 			t.Errorf("%+v, %d threads, %d MiB: %v", c.Copy, c.Workers, memory>>20, err)
@@ -94,10 +94,10 @@ func TestDeviceFollowsEachPlanInExactlyItsMemory(t *testing.T) {
 			}
 			c.Sys = c.Body(t) // The previous plan has put values into the system.
 			j, memory := newFitJob(t, c), p.BytesWith(c.Workers)
-			books := j.worker(memory)
-			g, err := j.submit(books.Open().Hello.GetHello())
+			state := j.worker(memory)
+			g, err := j.submit(state.Open().Hello.GetHello())
 			if err == nil {
-				err = j.begin(books, g, memory)
+				err = j.begin(state, g, memory)
 			}
 			if err != nil {
 				t.Errorf("%+v, %s key, %v mode, %d MiB: %v", c.Copy, p.Key.Name(), p.Mode.Bits(), memory>>20, err)
@@ -159,14 +159,14 @@ func (j *fitJob) prepare(witnessDigest [32]byte) {
 }
 
 func (j *fitJob) worker(memory int64) *workerstate.Books {
-	books, err := workerstate.New(workerstate.Config{
+	state, err := workerstate.New(workerstate.Config{
 		Commands: fsm.CommandVersion, Log: slog.New(slog.DiscardHandler), Now: time.Now,
 		Devices: []workerstate.Info{{Name: "a/0", Kind: "cpu", Threads: j.Workers, MemoryBytes: memory}},
 	})
 	if err != nil {
 		j.t.Fatal(err)
 	}
-	return books
+	return state
 }
 
 // submit takes the job through a new leader with one worker, in the steps of leader.Leader.Submit.
@@ -194,8 +194,8 @@ func (j *fitJob) submit(h *internalv1.Hello) (*internalv1.Grant, error) {
 }
 
 // begin gives the grant to the worker, has a device make the key, and stops the proof once the device has admitted it.
-func (j *fitJob) begin(books *workerstate.Books, g *internalv1.Grant, memory int64) error {
-	part, err := accept(books, g)
+func (j *fitJob) begin(state *workerstate.Books, g *internalv1.Grant, memory int64) error {
+	part, err := accept(state, g)
 	if err != nil {
 		return err
 	}
@@ -233,16 +233,16 @@ func (j *fitJob) begin(books *workerstate.Books, g *internalv1.Grant, memory int
 }
 
 // accept returns the part that the worker makes of a grant.
-func accept(books *workerstate.Books, g *internalv1.Grant) (*workerstate.Part, error) {
+func accept(state *workerstate.Books, g *internalv1.Grant) (*workerstate.Part, error) {
 	welcome := &internalv1.LeaderMessage_Welcome{Welcome: &internalv1.Welcome{HeartbeatMs: 1000, LeaseMs: 10_000}}
 	err := errors.Join(
-		books.Welcome(books.Open(), &internalv1.LeaderMessage{Of: welcome}),
-		books.Receive(books.Read(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}})),
+		state.Welcome(state.Open(), &internalv1.LeaderMessage{Of: welcome}),
+		state.Receive(state.Read(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}})),
 	)
-	if err != nil || len(books.Parts()) != 1 {
-		return nil, errors.Join(err, fmt.Errorf("the worker declines the grant: %v", books.Effects()))
+	if err != nil || len(state.Parts()) != 1 {
+		return nil, errors.Join(err, fmt.Errorf("the worker declines the grant: %v", state.Effects()))
 	}
-	return books.Parts()[0], nil
+	return state.Parts()[0], nil
 }
 
 // witness returns the witness as a worker passes it to its device, and prepares the spec for it.
