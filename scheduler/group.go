@@ -108,7 +108,7 @@ func (g *jobGroup) endSplitting() { g.closed, g.heirs = true, nil }
 type role struct {
 	function    function
 	roster      *roster
-	position    int
+	rank        int
 	warmAt      time.Time     // for a helper that has joined: when it should own its shards
 	debtBefore  time.Duration // for a helper that has joined: the debt of its group at that time
 	firstShards int           // with which it began; 0 if that is unknown
@@ -241,7 +241,7 @@ func (p *groups) leaseLost(l *lease, reason string) {
 
 // helperLost frees the seat of a helper, unless its worker may return, and predicts the group's end again.
 func (p *groups) helperLost(l *lease) {
-	at := &l.roster.seats[l.position]
+	at := &l.roster.seats[l.rank]
 	l.roster.disturbed, at.Left = true, at.missing.IsZero()
 	at.worked = l.progress.steps > 0 && !p.s.now.Before(l.warmAt)
 	if l.job.attached() && !l.fed() { // It has nothing to take over with.

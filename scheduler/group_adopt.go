@@ -12,8 +12,8 @@ import (
 // leaseExpired keeps the seat of a long part whose lease is about to end although its worker may still be proving.
 func (p *groups) leaseExpired(l *lease) {
 	if l.roster != nil && l.mayRun(p.s.now) && !l.dismissed && p.s.mayBeLong(l.job, l.device) {
-		l.roster.seats[l.position].missing = p.s.now
-		l.roster.seats[l.position].leased = true
+		l.roster.seats[l.rank].missing = p.s.now
+		l.roster.seats[l.rank].leased = true
 		if l.unreachable && !l.job.hasHelpers(l.roster) { // Its former helpers keep their traces only briefly.
 			l.job.group.deserted = l.roster
 		}
@@ -28,9 +28,9 @@ func (l *lease) awaitsCoordinator() bool {
 // grouped reports whether the part belongs to a group, which may have only one seat.
 func (r Resident) grouped() bool { return r.Helps || r.Conducts || r.Open }
 
-// validSeat reports whether the part's own list of seats has the part at its position.
-func (r Resident) validSeat() bool {
-	return r.Position < len(r.Crew) && len(r.Crew) <= PositionsMax && r.Crew[r.Position].Device == r.Device && r.Helps == (r.Position > 0)
+// hasValidRank reports whether the part's own list of seats has the part at its position.
+func (r Resident) hasValidRank() bool {
+	return r.Rank < len(r.Crew) && len(r.Crew) <= RanksMax && r.Crew[r.Rank].Device == r.Device && r.Helps == (r.Rank > 0)
 }
 
 // rosterOf returns the roster of the attempt to which a resident part belongs, or nil if this leader does not know it.
@@ -41,9 +41,9 @@ func (j *job) rosterOf(r Resident) *roster {
 	return nil
 }
 
-// hasSeatOf reports whether a resident part belongs to the lease's seat in a group.
-func (l *lease) hasSeatOf(r Resident) bool {
-	return l.split() && r.Job == l.job.ID && l.job.rosterOf(r) == l.roster && r.Position == l.position
+// hasRankOf reports whether a resident part belongs to the lease's seat in a group.
+func (l *lease) hasRankOf(r Resident) bool {
+	return l.split() && r.Job == l.job.ID && l.job.rosterOf(r) == l.roster && r.Rank == l.rank
 }
 
 // hasHelpers reports whether the job has live helpers with this roster.
@@ -63,7 +63,7 @@ func (j *job) hasConnectedAttempt() bool {
 
 // awaits reports whether the roster keeps a seat for the resident part.
 func (r *roster) awaits(part Resident) bool {
-	return part.Position < len(r.seats) && r.seats[part.Position].Device == part.Device && !r.seats[part.Position].missing.IsZero()
+	return part.Rank < len(r.seats) && r.seats[part.Rank].Device == part.Device && !r.seats[part.Rank].missing.IsZero()
 }
 
 // unwanted says why a resident part of a group is not adopted, or returns "". granted says whether the part can have
@@ -73,7 +73,7 @@ func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {
 	awaited := known != nil && known.awaits(r)
 	otherGroup := j.hasOtherGroup(known)
 	switch {
-	case !granted && !(awaited && (known.confirmed || known.seats[r.Position].leased)):
+	case !granted && !(awaited && (known.confirmed || known.seats[r.Rank].leased)):
 		return "the job was not granted to this device"
 	case otherGroup && len(j.leases) == 0 && r.Conducts && !(r.hasProgress(j) && r.finishesAlone(j, d)):
 		return "the job has another group"
@@ -86,7 +86,7 @@ func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {
 	case known == nil:
 	case known.seats[0].missing.IsZero() && j.coordinator(known) == nil:
 		return "the coordinator is gone"
-	case !awaited && (known.confirmed || r.Position < len(known.seats)):
+	case !awaited && (known.confirmed || r.Rank < len(known.seats)):
 		return "the helper's seat is no longer kept"
 	}
 	return ""
@@ -99,7 +99,7 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 		known = &roster{division: r.Division, open: r.Open, frugal: r.Frugal}
 	}
 	p.learnSeats(known, r)
-	at := &known.seats[r.Position]
+	at := &known.seats[r.Rank]
 	at.missing = time.Time{}
 	at.Left = false
 	j.group.deserted = nil
@@ -116,7 +116,7 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	} else if r.Conducts || j.group.last == known { // A helper may have joined a coordinator that has not heard of it yet.
 		does = asCoordinator
 	}
-	as := role{function: does, roster: known, position: r.Position}
+	as := role{function: does, roster: known, rank: r.Rank}
 	as.peakBytes = seatBytes(j, d, as, at.Shards)
 	l := p.s.attach(j, d, as)
 	known.paced = cmp.Or(known.paced, known.share)
@@ -129,7 +129,7 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	}
 	if !r.Helps {
 		for _, h := range l.members()[1:] {
-			if at := known.seats[h.position]; at.Left || at.Device != h.device.id {
+			if at := known.seats[h.rank]; at.Left || at.Device != h.device.id {
 				p.s.cancel(h, "the coordinator does not know this helper")
 			}
 		}

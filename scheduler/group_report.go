@@ -15,9 +15,9 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 	if r.Moved { // The time depends on a slow helper, so it says little about this device.
 		l.share = 0
 	}
-	for position, at := range l.roster.seats {
+	for rank, at := range l.roster.seats {
 		if slices.Contains(r.Unreached, at.Device) && (!at.Left || !l.open()) {
-			p.unreached(l, position)
+			p.unreached(l, rank)
 		}
 	}
 	lostHelper := p.lostHelper(l)
@@ -158,7 +158,7 @@ func (p *groups) helperReported(l *lease, r Report) {
 	j := l.job
 	p.setback(l.roster)
 	if r.Outcome == Helped {
-		l.roster.seats[l.position].Left = true
+		l.roster.seats[l.rank].Left = true
 		j.group.disinherit(l.device.id)
 		return
 	}

@@ -216,7 +216,7 @@ func TestHelperThatHoldsAStepUpIsEndedInsteadOfItsCoordinator(t *testing.T) {
 	attachedMinute(l)
 	l.pass(2 * time.Second)
 	l.workers["a"].stuck = true
-	l.workers["a"].awaited = l.workers["c"].parts[0].position
+	l.workers["a"].awaited = l.workers["c"].parts[0].rank
 	l.pass(2 * time.Minute)
 	if v := l.wantMembers(1, 2); v.Attempts != 1 || v.Helpers[0] != "b/0" {
 		t.Errorf("%+v", v)

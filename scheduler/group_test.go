@@ -155,7 +155,7 @@ func TestCrewIsAdopted(t *testing.T) {
 	for i, w := range []WorkerID{"b", "a"} {
 		d := DeviceID(w + "/0")
 		f.step(WorkerJoined{Worker: w, Devices: []Device{{ID: d, MemoryBytes: 2 << 30}}, Resident: []Resident{
-			{Job: JobID{1}, Fence: Fence{1, uint64(i + 1)}, Device: d, Started: true, Helps: i == 0, Conducts: i == 1, Crew: crew, Position: 1 - i},
+			{Job: JobID{1}, Fence: Fence{1, uint64(i + 1)}, Device: d, Started: true, Helps: i == 0, Conducts: i == 1, Crew: crew, Rank: 1 - i},
 		}})
 		f.at = f.at.Add(2 * time.Second) // beyond the hold-off
 		f.step(Tick{})

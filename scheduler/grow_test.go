@@ -154,14 +154,14 @@ func TestGroupStopsGrowingAtTheLimitOnSeats(t *testing.T) {
 	l, job := newLive(t, 2), lengthy(1, "t")
 	job.Job.Cells *= 10
 	l.step(job)
-	for range PositionsMax - 1 {
+	for range RanksMax - 1 {
 		l.wantMembers(1, 2)
 		l.workers["b"].parts = nil
 		l.rejoin("b")
 		l.pass(2 * time.Second)
 	}
 	l.pass(time.Minute)
-	if v, seats := l.wantMembers(1, 1), len(l.workers["a"].parts[0].Crew); v.Attempts != 1 || seats != PositionsMax {
+	if v, seats := l.wantMembers(1, 1), len(l.workers["a"].parts[0].Crew); v.Attempts != 1 || seats != RanksMax {
 		t.Errorf("the group has %d seats: %+v", seats, v)
 	}
 	l.prove(1)

@@ -34,7 +34,7 @@ func checkAll(s *Scheduler) {
 			must(l.job == j && l.helps() && s.leases[l.fence] == l, "job %s has a foreign helper", id)
 			if !l.over() {
 				leases++
-				at := l.roster.seats[l.position]
+				at := l.roster.seats[l.rank]
 				must((l.roster == j.group.last || l.dismissed) && at.Device == l.device.id && !at.Left, "job %s: helper %s has the seat %+v", id, l.device.id, at)
 			}
 		}

@@ -49,7 +49,7 @@ func (s *Scheduler) joined(e WorkerJoined) {
 			case kept[l.fence]:
 			case e.Process != w.process:
 				s.blame.workerVanished(l, reason)
-			case !l.over() && slices.ContainsFunc(resident, l.hasSeatOf): // The worker has missed its renewed fence.
+			case !l.over() && slices.ContainsFunc(resident, l.hasRankOf): // The worker has missed its renewed fence.
 				s.groups.leaseExpired(l)
 				s.lose(l, "the worker reconnected with an earlier fence")
 			default:
@@ -235,7 +235,7 @@ func (s *Scheduler) unfit(w *worker, r Resident) string {
 		return "the worker may have caused a failed check of this hiding proof"
 	case r.Fence.Term > s.term:
 		return "the fence is from a later term"
-	case r.grouped() && !r.validSeat():
+	case r.grouped() && !r.hasValidRank():
 		return "the part's seat is invalid"
 	case !d.mayFit(j) && !(r.grouped() && s.groups.roomOf(d, &j.Job) > 0):
 		return "the job does not fit the device"

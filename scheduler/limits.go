@@ -38,8 +38,8 @@ const (
 // SeatsMax bounds the devices that share one proof at a time.
 const SeatsMax = 16
 
-// PositionsMax bounds the seats of an open group, including those that have left. A position is never used again.
-const PositionsMax = 240
+// RanksMax bounds the seats of an open group, including those that have left. A position is never used again.
+const RanksMax = 240
 
 // AuditCellsMax is the most work that a voter repeats to find the wrong participant of a split.
 const AuditCellsMax = 1 << 26

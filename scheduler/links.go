@@ -37,18 +37,18 @@ type cutOff struct {
 type Unreachable struct{ From, To WorkerID }
 
 // unreached records that a coordinator could not connect to the worker of a seat, and frees that seat.
-func (p *groups) unreached(c *lease, position int) {
-	if position <= 0 || position >= len(c.roster.seats) || c.roster.seats[position].unreached {
+func (p *groups) unreached(c *lease, rank int) {
+	if rank <= 0 || rank >= len(c.roster.seats) || c.roster.seats[rank].unreached {
 		return
 	}
-	at := &c.roster.seats[position]
+	at := &c.roster.seats[rank]
 	at.unreached = true
 	c.roster.disturbed = true
 	c.roster.severed = true
 	c.share = 0
 	p.connectionFailed(c.device.worker, at.Worker)
 	for _, h := range c.members()[1:] {
-		if h.position == position {
+		if h.rank == rank {
 			p.s.cancel(h, "the coordinator cannot connect to this worker")
 			c.job.group.disinherit(h.device.id)
 		}

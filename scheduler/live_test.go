@@ -33,7 +33,7 @@ type liveWorker struct {
 
 type livePart struct {
 	Grant
-	position      int
+	rank          int
 	began         time.Time
 	pulses, steps uint64
 }
@@ -89,8 +89,8 @@ func (l *live) rejoin(id WorkerID) {
 	e := w.hello
 	for _, p := range w.parts {
 		e.Resident = append(e.Resident, Resident{
-			Job: p.Job, Fence: p.Fence, Device: p.Device, Started: true, Helps: p.position > 0, Conducts: p.position == 0 && len(p.Crew) > 1,
-			Division: p.Division, Crew: p.Crew, Position: p.position, Open: p.Open, Frugal: p.Frugal, Plan: p.Plan, Fed: true,
+			Job: p.Job, Fence: p.Fence, Device: p.Device, Started: true, Helps: p.rank > 0, Conducts: p.rank == 0 && len(p.Crew) > 1,
+			Division: p.Division, Crew: p.Crew, Rank: p.rank, Open: p.Open, Frugal: p.Frugal, Plan: p.Plan, Fed: true,
 		})
 	}
 	w.mute, w.closed = false, false
@@ -120,9 +120,9 @@ func (l *live) step(e Event) (grants []Grant) {
 	for _, a := range actions {
 		switch a := a.(type) {
 		case Grant:
-			position := max(slices.IndexFunc(a.Crew, func(s Seat) bool { return s.Fence == a.Fence }), 0)
+			rank := max(slices.IndexFunc(a.Crew, func(s Seat) bool { return s.Fence == a.Fence }), 0)
 			w := l.workers[a.Worker]
-			w.parts = append(w.parts, &livePart{Grant: a, position: position, began: l.at})
+			w.parts = append(w.parts, &livePart{Grant: a, rank: rank, began: l.at})
 			l.grants = append(l.grants, a)
 			grants = append(grants, a)
 		case Regroup:

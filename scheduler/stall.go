@@ -53,8 +53,8 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		p.reached(l)
 		p.endIfAbandoned(l.job)
 	} else {
-		for _, position := range state.Unreached {
-			p.unreached(l, position)
+		for _, rank := range state.Unreached {
+			p.unreached(l, rank)
 		}
 	}
 	if l.over() {
@@ -107,7 +107,7 @@ func (p *groups) watch(l *lease, state DeviceState) {
 func (p *groups) stepTimedOut(c *lease, awaited int) {
 	stalled := brief(c.progress.stepless)
 	helpers := c.members()[1:]
-	at := slices.IndexFunc(helpers, func(h *lease) bool { return h.position == awaited })
+	at := slices.IndexFunc(helpers, func(h *lease) bool { return h.rank == awaited })
 	if at < 0 {
 		p.hung(c, fmt.Sprintf("the coordinator %s has made no step for %s", c.device.id, stalled))
 		return

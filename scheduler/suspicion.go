@@ -74,7 +74,7 @@ func (p *suspicion) inRejection(e ProofRejected) failedCheck {
 // inResident reads a part that a reconnecting worker must drop, so that its report never arrives.
 func (p *suspicion) inResident(w *worker, r Resident) failedCheck {
 	j, d := p.s.jobs[r.Job], p.s.byID[r.Device]
-	if !r.Spoiled || r.Helps || !r.validSeat() || j == nil || d == nil || d.worker != w {
+	if !r.Spoiled || r.Helps || !r.hasValidRank() || j == nil || d == nil || d.worker != w {
 		return failedCheck{}
 	}
 	if !j.wasWith(d) && (r.Fence.Term >= p.s.term || w.newcomer || p.s.greeted[w.id]) {

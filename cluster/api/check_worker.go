@@ -57,7 +57,7 @@ func checkResident(field string, r *internalv1.Resident) error {
 		checkDigest(field+".job", r.GetJob()),
 		checkFence(field+".fence", r.GetFence()),
 		checkName(field+".device", r.GetDevice()),
-		checkEach(field+".crew.seats", r.GetCrew().GetSeats(), seatCountMax, func(field string, s *internalv1.Seat) error {
+		checkEach(field+".crew.seats", r.GetCrew().GetSeats(), rankCountMax, func(field string, s *internalv1.Seat) error {
 			return checkDeviceID(field+".device", s.GetDevice())
 		}),
 	)
@@ -125,7 +125,7 @@ func checkPartReport(r *internalv1.PartReport) error {
 		checkAmount("wall_ms", r.GetWallMs()),
 		checkAmount("cpu_ms", r.GetCpuMs()),
 		checkAmounts("stages_ms", r.GetStagesMs(), stageCountMax),
-		checkCount("unreached", len(r.GetUnreached()), seatCountMax),
+		checkCount("unreached", len(r.GetUnreached()), rankCountMax),
 		checkEach("journal.entries", r.GetJournal().GetEntries(), entryCountMax, checkEntry),
 	)
 }

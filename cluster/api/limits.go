@@ -52,7 +52,7 @@ const (
 	familyCountMax      = 16
 	variantCountMax     = 128
 	stageCountMax       = 32
-	seatCountMax        = 240 // scheduler.PositionsMax, because a group also lists the seats that have left
+	rankCountMax        = 240 // scheduler.RanksMax, because a group also lists the seats that have left
 	entryCountMax       = 4096
 	shardCountMax       = 64
 	underWayCountMax    = 1024 // a step for each shard of each participant

@@ -76,21 +76,21 @@ func (r *round) splitJob() {
 	journal, left := &internalv1.Journal{}, float64(took.Microseconds())*0.97
 	for i, s := range stageShares {
 		length := s.share * float64(took.Microseconds())
-		for seat := range uint32(teamSize) {
-			e := &internalv1.JournalEntry{Name: s.step, Conducted: true, Seat: seat, Shard: seat, AgoUs: uint64(left), TookUs: uint64(length * (0.8 + r.rng.Float64()/5))}
-			if i == 0 && seat == teamSize-1 {
+		for rank := range uint32(teamSize) {
+			e := &internalv1.JournalEntry{Name: s.step, Conducted: true, Seat: rank, Shard: rank, AgoUs: uint64(left), TookUs: uint64(length * (0.8 + r.rng.Float64()/5))}
+			if i == 0 && rank == teamSize-1 {
 				e.AgoUs, e.TookUs, e.Moved = uint64(left-length/2), uint64(length/2), "stolen"
 			}
 			journal.Entries = append(journal.Entries, e)
 		}
 		left -= length
 	}
-	for seat, at := range r.devices {
+	for rank, at := range r.devices {
 		lease := &rppv1.Span{Kind: timeline.Lease, Name: "help", Device: at.Device, Outcome: "helped"}
 		report := &internalv1.PartReport{WallMs: took.Seconds() * 1e3, Journal: &internalv1.Journal{}}
-		if seat == 0 {
+		if rank == 0 {
 			lease.Name, lease.Outcome, report.Journal = "conduct", "proved", journal
-		} else if seat == teamSize-1 {
+		} else if rank == teamSize-1 {
 			report.WallMs *= 0.82
 		}
 		recorder.Reported(recorder.Add(lease, end.Add(-time.Duration(report.WallMs*1e6)), end), end, report, r.devices)
@@ -117,8 +117,8 @@ func activityOf(workers int) func(context.Context, *rppv1.GetActivityRequest) (*
 				if r.rng.IntN(4) == 0 {
 					r.splitJob()
 				} else {
-					for _, seat := range devices {
-						r.wholeJobs(seat.Device)
+					for _, rank := range devices {
+						r.wholeJobs(rank.Device)
 					}
 				}
 				work = append(work, r.work...)

@@ -67,8 +67,8 @@ func (w *Worker) call(p *part) calls {
 		late := time.After(p.peerTimeout + stretch.Timeout(workerstate.GrantSkew))
 		return func() ([]Link, error) { return p.awaitCoordinator(late) }
 	}
-	for position, seat := range p.Crew.GetSeats() {
-		p.calls = append(p.calls, w.callHelper(p, position, seat))
+	for rank, seat := range p.Crew.GetSeats() {
+		p.calls = append(p.calls, w.callHelper(p, rank, seat))
 	}
 	first := p.calls[:len(firstSeats(p.Crew))]
 	limited, cancel := context.WithTimeout(p.ctx, stretch.Timeout(workerstate.AnswerTimeout))
@@ -102,9 +102,9 @@ func (p *part) awaitCoordinator(late <-chan time.Time) ([]Link, error) {
 }
 
 // callHelper begins to call a seat. The call to the coordinator's own seat, or to a seat that has left, fails at once.
-func (w *Worker) callHelper(p *part, position int, to *internalv1.Seat) *helperCall {
+func (w *Worker) callHelper(p *part, rank int, to *internalv1.Seat) *helperCall {
 	ctx, cancel := context.WithCancel(p.ctx)
-	c := &helperCall{began: w.cfg.Now(), hangUp: cancel, ended: make(chan struct{}), link: nowhere{}, waiting: position > 0 && !to.Left}
+	c := &helperCall{began: w.cfg.Now(), hangUp: cancel, ended: make(chan struct{}), link: nowhere{}, waiting: rank > 0 && !to.Left}
 	if !c.waiting {
 		close(c.ended)
 		return c
@@ -118,25 +118,25 @@ func (w *Worker) callHelper(p *part, position int, to *internalv1.Seat) *helperC
 			c.link = meteredLink{p.meter.wrap(l, w.cfg.Now), l}
 			answered()
 		case errors.Is(err, errUnreachable):
-			w.update(func() { w.noteUnreached(p, position, err) })
+			w.update(func() { w.noteUnreached(p, rank, err) })
 		}
 	})
 	return c
 }
 
 // noteUnreached tells the leader that a helper's worker does not answer. The books are locked.
-func (w *Worker) noteUnreached(p *part, position int, err error) {
-	p.calls[position].waiting = false
-	w.cfg.Log.Warn("a helper cannot be reached", "device", p.Seats()[position].Device, "error", err)
-	w.books.Unreached(p.Part, uint32(position))
+func (w *Worker) noteUnreached(p *part, rank int, err error) {
+	p.calls[rank].waiting = false
+	w.cfg.Log.Warn("a helper cannot be reached", "device", p.Seats()[rank].Device, "error", err)
+	w.books.Unreached(p.Part, uint32(rank))
 }
 
 // endCalls is for a coordinator whose part has ended. A proof that is shorter than the peer timeout would otherwise never
 // report a helper that cannot be reached. The books are locked.
 func (w *Worker) endCalls(p *part) {
-	for position, c := range p.calls {
+	for rank, c := range p.calls {
 		if c.waiting && w.cfg.Now().Sub(c.began) >= stretch.Timeout(workerstate.AnswerTimeout) {
-			w.noteUnreached(p, position, errors.New("it has not answered before the end of the proof"))
+			w.noteUnreached(p, rank, errors.New("it has not answered before the end of the proof"))
 		}
 	}
 }
@@ -144,13 +144,13 @@ func (w *Worker) endCalls(p *part) {
 // regroup calls the new seats of a coordinator's group, and ends the links to the seats that have left. The books are locked.
 func (w *Worker) regroup(p *part) {
 	seats := p.Seats()
-	for position, seat := range seats {
-		if position == len(p.calls) {
-			c := w.callHelper(p, position, seat)
+	for rank, seat := range seats {
+		if rank == len(p.calls) {
+			c := w.callHelper(p, rank, seat)
 			p.calls = append(p.calls, c)
-			w.tasks.Go(func() { p.admit(c, seats, position) })
+			w.tasks.Go(func() { p.admit(c, seats, rank) })
 		}
-		if c := p.calls[position]; seat.Left {
+		if c := p.calls[rank]; seat.Left {
 			c.waiting = false
 			c.hangUp()
 		}
@@ -158,9 +158,9 @@ func (w *Worker) regroup(p *part) {
 }
 
 // admit gives the device the link to a helper that has joined, once that helper has answered.
-func (p *part) admit(c *helperCall, seats []*internalv1.Seat, position int) {
+func (p *part) admit(c *helperCall, seats []*internalv1.Seat, rank int) {
 	<-c.ended
 	if l := c.current(); l != nil {
-		p.joins <- Joiner{Link: l, Position: uint8(position), Shares: sharesOf(seats)} // There is room for every position.
+		p.joins <- Joiner{Link: l, Rank: uint8(rank), Shares: sharesOf(seats)} // There is room for every position.
 	}
 }

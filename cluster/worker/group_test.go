@@ -25,7 +25,7 @@ const handshakeTimeout = 3 * time.Second
 type member struct {
 	*rig
 	group  *group
-	seat   int
+	rank   int
 	leader *conn
 	frozen chan struct{} // closed when it stops sending and receiving
 	// slowFor is the time from the start of the test in which it completes no handshake.
@@ -48,10 +48,10 @@ func withWorkers(t *testing.T, test func(g *group)) {
 		var running sync.WaitGroup
 		defer running.Wait()
 		defer cancel()
-		for seat := range 17 {
-			node := [32]byte{byte(seat)}
-			g.grant.Crew.Seats = append(g.grant.Crew.Seats, &internalv1.Seat{Device: strconv.Itoa(seat), Node: node[:], Fence: fence(1 + seat).Message()})
-			m := g.add(t, seat)
+		for rank := range 17 {
+			node := [32]byte{byte(rank)}
+			g.grant.Crew.Seats = append(g.grant.Crew.Seats, &internalv1.Seat{Device: strconv.Itoa(rank), Node: node[:], Fence: fence(1 + rank).Message()})
+			m := g.add(t, rank)
 			running.Go(func() { m.Run(ctx) })
 			m.leader = m.connect()
 		}
@@ -59,8 +59,8 @@ func withWorkers(t *testing.T, test func(g *group)) {
 	})
 }
 
-func (g *group) add(t *testing.T, seat int) *member {
-	m := &member{group: g, seat: seat, frozen: make(chan struct{})}
+func (g *group) add(t *testing.T, rank int) *member {
+	m := &member{group: g, rank: rank, frozen: make(chan struct{})}
 	m.rig = &rig{t: t, net: &network{conns: make(chan *conn, 64)}, dev: &fake{info: Info{Name: "cpu0", Kind: "fake", Threads: 1}, takes: time.Hour}}
 	var err error
 	m.Worker, err = New(Config{
@@ -77,15 +77,15 @@ func (g *group) add(t *testing.T, seat int) *member {
 func (g *group) grantAll() {
 	for _, m := range slices.Backward(g.members) {
 		grant := proto.CloneOf(g.grant)
-		grant.Crew.Seat, grant.Fence = uint32(m.seat), fence(1+m.seat).Message()
+		grant.Crew.Seat, grant.Fence = uint32(m.rank), fence(1+m.rank).Message()
 		m.leader.grant(grant)
 		m.leader.quiet(m.t)
 	}
 }
 
-func (g *group) freeze(seats []int) {
-	for _, seat := range seats {
-		close(g.members[seat].frozen)
+func (g *group) freeze(ranks []int) {
+	for _, rank := range ranks {
+		close(g.members[rank].frozen)
 	}
 }
 
@@ -127,7 +127,7 @@ func (m *member) Conduct(ctx context.Context, to *internalv1.Seat) (Link, error)
 	open, cancel := context.WithCancelCause(m.ctx)
 	there, back := make(chan *internalv1.Piece), make(chan *internalv1.Piece)
 	go func() {
-		err := callee.Help(open, [32]byte{byte(m.seat)}, &pipeEnd{callee, open, cancel, there, back})
+		err := callee.Help(open, [32]byte{byte(m.rank)}, &pipeEnd{callee, open, cancel, there, back})
 		if !callee.isFrozen() {
 			cancel(cmp.Or(err, io.EOF))
 		}
@@ -178,16 +178,16 @@ func (e *pipeEnd) Close() {
 func (g *group) wantAtWork(frozen []int) {
 	t, coordinator := g.members[0].t, g.members[0].task()
 	for _, m := range g.members[1:] {
-		if slices.Contains(frozen, m.seat) {
+		if slices.Contains(frozen, m.rank) {
 			continue
 		}
 		task := m.task()
 		if task == nil {
-			t.Fatalf("seat %d has not begun after %v", m.seat, time.Since(g.began))
+			t.Fatalf("seat %d has not begun after %v", m.rank, time.Since(g.began))
 		}
-		go coordinator.Links[m.seat-1].Send(&internalv1.Piece{Data: []byte{byte(m.seat)}})
-		if got, err := task.Links[0].Receive(); err != nil || got.Data[0] != byte(m.seat) {
-			t.Errorf("seat %d gets %v from its coordinator (%v)", m.seat, got, err)
+		go coordinator.Links[m.rank-1].Send(&internalv1.Piece{Data: []byte{byte(m.rank)}})
+		if got, err := task.Links[0].Receive(); err != nil || got.Data[0] != byte(m.rank) {
+			t.Errorf("seat %d gets %v from its coordinator (%v)", m.rank, got, err)
 		}
 		m.leader.quiet(t)
 	}
@@ -198,7 +198,7 @@ func (g *group) wantHandovers(frozen []int) {
 	began := time.Now()
 	var yielding sync.WaitGroup
 	for _, m := range g.members {
-		if task := m.task(); task != nil && !slices.Contains(frozen, m.seat) {
+		if task := m.task(); task != nil && !slices.Contains(frozen, m.rank) {
 			yielding.Go(func() { task.Yield(new(tableCustody)) })
 		}
 	}
@@ -207,14 +207,14 @@ func (g *group) wantHandovers(frozen []int) {
 	}
 }
 
-func (g *group) wantUnreached(seats []int) {
+func (g *group) wantUnreached(ranks []int) {
 	c := g.members[0]
 	var got []int
-	for _, seat := range c.leader.lastBeat(c.t).Devices[0].Unreached {
-		got = append(got, int(seat))
+	for _, rank := range c.leader.lastBeat(c.t).Devices[0].Unreached {
+		got = append(got, int(rank))
 	}
-	if slices.Sort(got); !slices.Equal(got, seats) {
-		c.t.Errorf("the coordinator cannot reach the seats %v, want %v", got, seats)
+	if slices.Sort(got); !slices.Equal(got, ranks) {
+		c.t.Errorf("the coordinator cannot reach the seats %v, want %v", got, ranks)
 	}
 }
 

@@ -54,7 +54,7 @@ func newPart(ctx context.Context, booked *workerstate.Part, peerTimeout time.Dur
 	p.needed = make(chan struct{})
 	p.need = sync.OnceFunc(func() { close(p.needed) })
 	if p.Crew.GetOpen() && !p.Helps() {
-		p.joins = make(chan Joiner, scheduler.PositionsMax)
+		p.joins = make(chan Joiner, scheduler.RanksMax)
 	}
 	return p
 }

@@ -21,7 +21,7 @@ var errNoSource = errors.New("no earlier seat is left")
 
 // source is the result of a request for cargo.
 type source struct {
-	seat  int
+	rank  int
 	link  Link
 	first *internalv1.Piece
 	err   error
@@ -34,21 +34,21 @@ type cargoPull struct {
 	asked  *internalv1.Piece // the cargo, and the offsets that have been reached
 	most   uint64
 	dst    io.Writer
-	seats  []int     // the seats that have not failed, the nearest first
+	ranks  []int     // the seats that have not failed, the nearest first
 	err    error     // of the seat that has failed last
 	dataAt time.Time // when the last data came, or else when the pull began
 }
 
 // pull writes a cargo of at most so many bytes to dst. It prefers the given seat, and then the seats before that.
-func (w *Worker) pull(p *part, seat int, cargo internalv1.Cargo, most int64, dst io.Writer) error {
+func (w *Worker) pull(p *part, rank int, cargo internalv1.Cargo, most int64, dst io.Writer) error {
 	c := &cargoPull{worker: w, part: p, asked: &internalv1.Piece{Cargo: cargo}, most: uint64(most), dst: dst, err: errNoSource}
 	c.dataAt = w.cfg.Now()
-	for ; seat >= 0; seat-- {
-		if !p.Seats()[seat].Left {
-			c.seats = append(c.seats, seat)
+	for ; rank >= 0; rank-- {
+		if !p.Seats()[rank].Left {
+			c.ranks = append(c.ranks, rank)
 		}
 	}
-	for headStart := stretch.Timeout(workerstate.AnswerTimeout); len(c.seats) > 0 && p.ctx.Err() == nil; headStart = fallbackDelay {
+	for headStart := stretch.Timeout(workerstate.AnswerTimeout); len(c.ranks) > 0 && p.ctx.Err() == nil; headStart = fallbackDelay {
 		if c.resume(headStart) {
 			return nil
 		}
@@ -73,25 +73,25 @@ func (c *cargoPull) resume(headStart time.Duration) bool {
 // firstToAnswer asks the nearest seat, and after its head start one further seat after another, without ending the
 // earlier requests. It returns nil if all seats fail.
 func (c *cargoPull) firstToAnswer(headStart time.Duration) (_ *source, hangUp context.CancelFunc) {
-	seats := slices.Clone(c.seats)
-	results := make(chan *source, len(seats))
+	ranks := slices.Clone(c.ranks)
+	results := make(chan *source, len(ranks))
 	requests := map[int]context.CancelFunc{}
 	defer func() {
 		for _, cancel := range requests {
 			cancel()
 		}
 	}()
-	for delay := headStart; len(seats)+len(requests) > 0; delay = fallbackDelay {
+	for delay := headStart; len(ranks)+len(requests) > 0; delay = fallbackDelay {
 		var next <-chan time.Time
-		if len(seats) > 0 {
-			requests[seats[0]] = c.request(seats[0], results)
-			seats, next = seats[1:], time.After(delay)
+		if len(ranks) > 0 {
+			requests[ranks[0]] = c.request(ranks[0], results)
+			ranks, next = ranks[1:], time.After(delay)
 		}
 		select {
 		case <-next:
 		case s := <-results:
-			hangUp = requests[s.seat]
-			delete(requests, s.seat)
+			hangUp = requests[s.rank]
+			delete(requests, s.rank)
 			if s.err == nil {
 				return s, hangUp
 			}
@@ -103,12 +103,12 @@ func (c *cargoPull) firstToAnswer(headStart time.Duration) (_ *source, hangUp co
 }
 
 // request asks a seat for the rest of the cargo. The returned function ends the request and its link.
-func (c *cargoPull) request(seat int, results chan<- *source) context.CancelFunc {
+func (c *cargoPull) request(rank int, results chan<- *source) context.CancelFunc {
 	ctx, cancel := context.WithCancel(c.part.ctx)
-	from := c.part.Crew.Seats[seat]
+	from := c.part.Crew.Seats[rank]
 	asked := &internalv1.Piece{Seat: from.Fence, Cargo: c.asked.Cargo, Offset: c.asked.Offset, PanelOffset: c.asked.PanelOffset}
 	c.worker.tasks.Go(func() {
-		s := &source{seat: seat}
+		s := &source{rank: rank}
 		s.link, s.first, s.err = c.worker.connect(ctx, c.part, from, asked, func() {})
 		results <- s
 	})
@@ -118,10 +118,10 @@ func (c *cargoPull) request(seat int, results chan<- *source) context.CancelFunc
 // drop gives up a seat that has failed.
 func (c *cargoPull) drop(s *source) {
 	w, p := c.worker, c.part
-	c.seats = slices.DeleteFunc(c.seats, func(seat int) bool { return seat == s.seat })
+	c.ranks = slices.DeleteFunc(c.ranks, func(rank int) bool { return rank == s.rank })
 	c.err = s.err
-	w.cfg.Log.Debug("a participant does not pass its data on", "device", p.Crew.Seats[s.seat].Device, "cargo", c.asked.Cargo.String(), "error", s.err)
-	if s.seat == 0 && errors.Is(s.err, errUnreachable) {
+	w.cfg.Log.Debug("a participant does not pass its data on", "device", p.Crew.Seats[s.rank].Device, "cargo", c.asked.Cargo.String(), "error", s.err)
+	if s.rank == 0 && errors.Is(s.err, errUnreachable) {
 		w.update(func() { w.books.Unreached(p.Part, 0) })
 	}
 }

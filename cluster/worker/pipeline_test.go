@@ -91,8 +91,8 @@ func withGroup(t *testing.T, seats *earlierSeats, test func(r *rig, leader *conn
 }
 
 // pullAs asks the worker for the traces of a grant, as the node of a seat.
-func pullAs(r *rig, seat byte, g *internalv1.Grant) (got []byte, err error) {
-	err = r.Help(r.t.Context(), [32]byte{seat}, newScripted(func(m *internalv1.Piece) []*internalv1.Piece {
+func pullAs(r *rig, rank byte, g *internalv1.Grant) (got []byte, err error) {
+	err = r.Help(r.t.Context(), [32]byte{rank}, newScripted(func(m *internalv1.Piece) []*internalv1.Piece {
 		got = append(got, m.Data...)
 		return nil
 	}, &internalv1.Piece{Seat: g.Fence, Cargo: traces}))

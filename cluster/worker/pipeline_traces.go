@@ -37,8 +37,8 @@ func (w *Worker) pullFile(p *part, size int64) (*spool, error) {
 // pullSpool gets a witness of so many bytes into a new spool. A wrong witness may be the fault of any earlier seat, so
 // the second try asks the coordinator.
 func (w *Worker) pullSpool(p *part, size int64, create func(size int64) (*spool, error)) (s *spool, err error) {
-	for _, seat := range []int{int(p.Crew.Seat) - 1, 0} {
-		s, err = w.spoolWitness(p, size, create, func(s *spool) error { return w.pullChecked(p, seat, size, s) })
+	for _, rank := range []int{int(p.Crew.Seat) - 1, 0} {
+		s, err = w.spoolWitness(p, size, create, func(s *spool) error { return w.pullChecked(p, rank, size, s) })
 		if !errors.Is(err, errWrongWitness) {
 			break
 		}
@@ -47,9 +47,9 @@ func (w *Worker) pullSpool(p *part, size int64, create func(size int64) (*spool,
 }
 
 // pullChecked fills a spool with the witness, beginning at a seat, and checks its digest.
-func (w *Worker) pullChecked(p *part, seat int, size int64, s *spool) error {
+func (w *Worker) pullChecked(p *part, rank int, size int64, s *spool) error {
 	sink := feed.NewSink(s)
-	pullErr := w.pull(p, seat, internalv1.Cargo_CARGO_TRACES, size, panelWriter{sink, s})
+	pullErr := w.pull(p, rank, internalv1.Cargo_CARGO_TRACES, size, panelWriter{sink, s})
 	digest, err := sink.Wait()
 	if err := cmp.Or(err, pullErr); err != nil {
 		return &device.Error{Outcome: device.Orphaned, Code: fault.CodeNoLease, Reason: "the coordinator did not send the traces: " + err.Error()}

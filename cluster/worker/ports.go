@@ -207,8 +207,8 @@ type Custody interface {
 // Joiner is a helper that joins a running proof.
 type Joiner struct {
 	Link
-	Position uint8
-	Shares   []uint8 // as in device.Join
+	Rank   uint8
+	Shares []uint8 // as in device.Join
 }
 
 // MaxDevices bounds the devices of a worker.

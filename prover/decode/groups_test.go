@@ -119,7 +119,7 @@ func (o order) proveWith(t *testing.T, plan shard.Plan, guests []guest) (proof [
 				if steps == g.joinsAt {
 					here, there := net.Pipe()
 					g.stream, members = here, members+1
-					joins <- driver.Joiner{Position: 1 + i, Stream: here, Shares: slices.Repeat([]int{1 << plan.LogShards / members}, 1+len(guests))}
+					joins <- driver.Joiner{Rank: 1 + i, Stream: here, Shares: slices.Repeat([]int{1 << plan.LogShards / members}, 1+len(guests))}
 					helping.Go(func() {
 						own := options(new(engine.Group))
 						defer own.Group.Seat.Release()

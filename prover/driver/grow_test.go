@@ -44,14 +44,14 @@ func (p pausable) Write(b []byte) (int, error) {
 	return p.Conn.Write(b)
 }
 
-func (g *openGroup) join(position int, shares ...int) {
+func (g *openGroup) join(rank int, shares ...int) {
 	here, there := net.Pipe()
-	g.streams[position] = here
-	g.joins <- Joiner{Position: position, Stream: here, Shares: shares}
+	g.streams[rank] = here
+	g.joins <- Joiner{Rank: rank, Stream: here, Shares: shares}
 	g.helping.Go(func() {
-		job := g.job(&g.members[position])
+		job := g.job(&g.members[rank])
 		job.Group.Relay = g.relay
-		_ = job.Help(pausable{there, &g.paused[position]}, stark.Options{Device: cmp.Or[device.Device](g.members[position].device, device.NewCPU(1)), Plan: g.plan})
+		_ = job.Help(pausable{there, &g.paused[rank]}, stark.Options{Device: cmp.Or[device.Device](g.members[rank].device, device.NewCPU(1)), Plan: g.plan})
 	})
 }
 
@@ -77,9 +77,9 @@ func (m *team) proveOpen(t *testing.T, pace time.Duration, atStage func(*openGro
 }
 
 // resultsBy counts the results of a step that the coordinator has taken from a position.
-func (m *team) resultsBy(position int, step string) (n int) {
+func (m *team) resultsBy(rank int, step string) (n int) {
 	for _, e := range m.members[0].Journal {
-		if e.By == position && e.Name == step {
+		if e.By == rank && e.Name == step {
 			n++
 		}
 	}
@@ -137,9 +137,9 @@ func TestCoordinatorNamesTheHelperForWhichItWaits(t *testing.T) {
 		switch s {
 		case stark.StageTrace:
 			since = time.Now()
-			m.members[0].Listener.Await = func(position int) {
+			m.members[0].Listener.Await = func(rank int) {
 				waited[awaited] += time.Since(since)
-				awaited = position
+				awaited = rank
 				since = time.Now()
 			}
 			g.join(1, 2, 3, 3)

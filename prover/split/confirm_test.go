@@ -125,17 +125,17 @@ func (g *confirmation) record(shard, maker, answerer int) {
 	g.query.checksums[shard] = g.parts[answerer].subtree(shard).checksum
 }
 
-func (g *confirmation) lose(position int) {
-	g.all[position].lost = true
+func (g *confirmation) lose(rank int) {
+	g.all[rank].lost = true
 	g.members = slices.DeleteFunc(g.members, func(m *member) bool { return m.lost })
 }
 
 // builders lists a position for each subtree that it has built again.
-func (g *confirmation) builders() (positions []int) {
+func (g *confirmation) builders() (ranks []int) {
 	for i, p := range g.parts {
-		positions = append(positions, slices.Repeat([]int{i}, len(p.built))...)
+		ranks = append(ranks, slices.Repeat([]int{i}, len(p.built))...)
 	}
-	return positions
+	return ranks
 }
 
 func TestAnotherMemberConfirmsEachInheritedSubtree(t *testing.T) {
@@ -164,8 +164,8 @@ func TestAnotherMemberConfirmsEachInheritedSubtree(t *testing.T) {
 			if c.owner != orphan {
 				g.owners[at] = g.all[c.owner]
 			}
-			for _, position := range c.lost {
-				g.lose(position)
+			for _, rank := range c.lost {
+				g.lose(rank)
 			}
 			name := fmt.Sprintf("%s (shard %d, made by a GPU: %t, answered by a GPU: %t, wrong: %t)", c.name, at, makerGPU, answererGPU, wrong)
 			if err := g.confirmTrees(); wrong != errors.Is(err, stark.ErrResult) || !wrong && err != nil {

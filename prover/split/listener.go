@@ -12,7 +12,7 @@ type Listener struct {
 	Step, Close func()
 	// Await, if set, gets the position of a helper whenever the coordinator has nothing to do but to wait for that helper's
 	// results. It gets 0 when the wait has ended.
-	Await func(position int)
+	Await func(rank int)
 	// Observe, if set, gets the journal, and an entry without an end for each shard that is being computed. It is called
 	// whenever either may have changed, and may keep both. The journal only grows.
 	Observe func(journal, underWay []Entry)
@@ -20,8 +20,8 @@ type Listener struct {
 
 // Joiner is a helper that joins a running proof. It has the witness.
 type Joiner struct {
-	Position int // in the group; no other participant has ever had it
-	Stream   io.ReadWriteCloser
+	Rank   int // in the group; no other participant has ever had it
+	Stream io.ReadWriteCloser
 	// Shares has the number of shards that each participant should own from now on, by position.
 	Shares []int
 }

@@ -57,7 +57,7 @@ func (b *barrier) reportRequests() {
 
 // awaited returns the position of the helper that has the oldest request among those that the step still needs. It returns 0
 // while the coordinator computes, or if the step needs no helper.
-func (b *barrier) awaited() (position int) {
+func (b *barrier) awaited() (rank int) {
 	if b.members[0].inFlight != nil {
 		return 0
 	}
@@ -66,16 +66,16 @@ func (b *barrier) awaited() (position int) {
 		m := b.assignee(i)
 		if !done && m != nil && m.inFlight != nil && (oldest == nil || m.inFlight.began.Before(oldest.began)) {
 			oldest = m.inFlight
-			position = m.index
+			rank = m.index
 		}
 	}
-	return position
+	return rank
 }
 
 // reportWait tells the listener for which helper the coordinator waits.
-func (b *barrier) reportWait(position int) {
+func (b *barrier) reportWait(rank int) {
 	if b.open() && b.listener.Await != nil {
-		b.listener.Await(position)
+		b.listener.Await(rank)
 	}
 }
 

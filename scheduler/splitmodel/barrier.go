@@ -157,7 +157,7 @@ func (p *Proof) pending(m *Member) set {
 }
 
 // Awaited returns the seat of a helper for which the idle coordinator waits, or 0. It prefers the helper with the oldest task.
-func (p *Proof) Awaited() (seat int) {
+func (p *Proof) Awaited() (rank int) {
 	if !p.begun || p.members[0].task.busy {
 		return 0
 	}
@@ -165,10 +165,10 @@ func (p *Proof) Awaited() (seat int) {
 	for _, m := range p.members[1:] {
 		if p.pending(m) != 0 && m.task.since <= oldest {
 			oldest = m.task.since
-			seat = m.Seat
+			rank = m.Rank
 		}
 	}
-	return seat
+	return rank
 }
 
 // dispatch gives an idle member a task, and has the coordinator look again when the member's task is due.

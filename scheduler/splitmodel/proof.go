@@ -39,7 +39,7 @@ type Device interface {
 type Member struct {
 	*Results
 	Device Device
-	Seat   int           // its position in the group; 0 for the coordinator
+	Rank   int           // its position in the group; 0 for the coordinator
 	Whole  time.Duration // for the whole proof on its device, when nothing slows it
 	Room   int           // in blocks
 	Share  int           // the number of shards that it should own, at least 1

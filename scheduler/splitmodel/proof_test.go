@@ -34,9 +34,9 @@ var shapeH = Shape{Blocks: 16, Shards: 32, Repeated: 0.01, Extension: 0.15}
 func (r *rig) begin(results []*Results, resumes bool, delay time.Duration) {
 	r.proof = New(shapeH, r)
 	r.proof.Open = true
-	for seat, held := range results {
-		from := r.now + delay*time.Duration(min(seat, 1))
-		r.proof.Join(&Member{Results: held, Device: rigDevice{r, from}, Seat: seat, Whole: whole, Room: shapeH.Blocks, Share: 4})
+	for rank, held := range results {
+		from := r.now + delay*time.Duration(min(rank, 1))
+		r.proof.Join(&Member{Results: held, Device: rigDevice{r, from}, Rank: rank, Whole: whole, Room: shapeH.Blocks, Share: 4})
 	}
 	r.proof.Begin(resumes)
 }

@@ -31,7 +31,7 @@ func (p *Proof) give(shards set, to *Member) {
 // allot gives each member consecutive shards. After an earlier coordinator, each shard stays with the member that has computed it last.
 func (p *Proof) allot() {
 	p.allotted = true
-	slices.SortFunc(p.members, func(a, b *Member) int { return cmp.Compare(a.Seat, b.Seat) })
+	slices.SortFunc(p.members, func(a, b *Member) int { return cmp.Compare(a.Rank, b.Rank) })
 	if p.resumes {
 		for _, m := range p.members {
 			m.owned &= m.task.shards | m.task.further

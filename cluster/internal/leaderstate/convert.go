@@ -121,11 +121,11 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 		} else {
 			seen[f] = true
 		}
-		if seats := len(r.Crew.GetSeats()); seats > scheduler.PositionsMax {
-			return e, fault.New(fault.CodeTooBig, "hello.resident: a group has %d seats, but the limit is %d", seats, scheduler.PositionsMax)
+		if seats := len(r.Crew.GetSeats()); seats > scheduler.RanksMax {
+			return e, fault.New(fault.CodeTooBig, "hello.resident: a group has %d seats, but the limit is %d", seats, scheduler.RanksMax)
 		}
 		e.Resident = append(e.Resident, scheduler.Resident{
-			Crew: seatsOf(r.Crew), Position: int(r.Crew.GetSeat()), Open: r.Crew.GetOpen(), Frugal: r.Crew.GetFrugal(), Plan: planNameOf(r.Plan),
+			Crew: seatsOf(r.Crew), Rank: int(r.Crew.GetSeat()), Open: r.Crew.GetOpen(), Frugal: r.Crew.GetFrugal(), Plan: planNameOf(r.Plan),
 			Job: job, Fence: fenceOf(r.Fence), Device: scheduler.DeviceID(r.Device), Started: r.Started, Finished: r.Finished,
 			Helps: i >= len(h.Resident), Conducts: i < len(h.Resident) && hasHadHelpers(r.Crew), Fed: r.Fed, Preempts: r.Preempts, Spoiled: r.Spoiled,
 			Division: scheduler.Division{LogShards: int(min(r.Crew.GetLogShards(), driver.MaxLogShards)), Accelerated: r.Crew.GetAccelerated()},
@@ -177,8 +177,8 @@ func heartbeat(w scheduler.WorkerID, h *internalv1.Heartbeat) (scheduler.Heartbe
 			ResidentBytes: d.ResidentBytes, Pulses: d.Pulses, Steps: d.Steps, Work: workOf(d), Key: keyWorkOf(d),
 			SteplessFor: time.Duration(d.SteplessMs) * time.Millisecond, StepUnaided: d.StepUnaided, Awaited: int(d.Awaited),
 		}
-		for _, seat := range d.Unreached[:min(len(d.Unreached), scheduler.PositionsMax)] {
-			s.Unreached = append(s.Unreached, int(seat))
+		for _, rank := range d.Unreached[:min(len(d.Unreached), scheduler.RanksMax)] {
+			s.Unreached = append(s.Unreached, int(rank))
 		}
 		for _, f := range d.Waiting {
 			s.Waiting = append(s.Waiting, fenceOf(f))

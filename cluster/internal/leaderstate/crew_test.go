@@ -29,8 +29,8 @@ func splitting(t *testing.T) split {
 }
 
 // journal has one step with a result, which the device of a seat has made; 0 is the writer.
-func journal(result string, spoiled bool, seat uint32) *internalv1.Journal {
-	return &internalv1.Journal{Spoiled: spoiled, Entries: []*internalv1.JournalEntry{{Step: []byte("step"), Result: []byte(result), Seat: seat}}}
+func journal(result string, spoiled bool, rank uint32) *internalv1.Journal {
+	return &internalv1.Journal{Spoiled: spoiled, Entries: []*internalv1.JournalEntry{{Step: []byte("step"), Result: []byte(result), Seat: rank}}}
 }
 
 func testimony(g *internalv1.Grant, j *internalv1.Journal) *internalv1.PartReport {

@@ -16,8 +16,8 @@ func at(second int64) time.Time { return time.Unix(1e6+second, 0) }
 
 func beatAt(second int64) Beat { return Beat{at(second), time.Second} }
 
-func stepAt(name string, start, took uint64, seat uint32, shards ...uint32) *internalv1.PartStep {
-	return &internalv1.PartStep{Name: name, StartUs: start * 1e6, TookUs: took * 1e6, Seat: seat, Shards: shards}
+func stepAt(name string, start, took uint64, rank uint32, shards ...uint32) *internalv1.PartStep {
+	return &internalv1.PartStep{Name: name, StartUs: start * 1e6, TookUs: took * 1e6, Seat: rank, Shards: shards}
 }
 
 func leaseAt(r *Recorder, second int64, role, device string) *rppv1.Span {

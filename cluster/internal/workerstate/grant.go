@@ -61,7 +61,7 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 		cost.PeakBytes = 0
 	}
 	if c := g.Crew; c != nil {
-		if !b.validSeat(c) || c.LogShards > driver.MaxLogShards {
+		if !b.canJoinGroup(c) || c.LogShards > driver.MaxLogShards {
 			return nil, fault.CodeField, "this worker cannot take that position in a proving group"
 		}
 		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells)

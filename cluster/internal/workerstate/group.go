@@ -59,11 +59,11 @@ func (p *Part) presentCrew() *internalv1.Crew {
 	return c
 }
 
-// validSeat reports whether this worker can take the seat of a grant.
-func (b *Books) validSeat(c *internalv1.Crew) bool {
+// canJoinGroup reports whether this worker can take the seat of a grant.
+func (b *Books) canJoinGroup(c *internalv1.Crew) bool {
 	most := scheduler.SeatsMax
 	if c.Open {
-		most = scheduler.PositionsMax
+		most = scheduler.RanksMax
 	}
 	return b.cfg.Shares && (b.cfg.Grows || !c.Open) && int(c.Seat) < len(c.Seats) && len(c.Seats) <= most
 }
@@ -71,7 +71,7 @@ func (b *Books) validSeat(c *internalv1.Crew) bool {
 // regrouped replaces the seats of a part's open group. Seats are never removed or replaced, so any other list is ignored.
 func (b *Books) regrouped(m *internalv1.Regroup) {
 	p := b.parts[FenceOf(m.Fence)]
-	if p == nil || !p.Crew.GetOpen() || p.state == finished || len(m.Seats) < len(p.Seats()) || len(m.Seats) > scheduler.PositionsMax {
+	if p == nil || !p.Crew.GetOpen() || p.state == finished || len(m.Seats) < len(p.Seats()) || len(m.Seats) > scheduler.RanksMax {
 		return
 	}
 	for i, seat := range p.Seats() {
@@ -84,9 +84,9 @@ func (b *Books) regrouped(m *internalv1.Regroup) {
 }
 
 // Unreached records that a participant could not connect to the worker of a seat. The leader hears of it at once.
-func (b *Books) Unreached(p *Part, seat uint32) {
-	if !slices.Contains(p.unreached, seat) {
-		p.unreached, b.beatNow = append(slices.Clip(p.unreached), seat), true
+func (b *Books) Unreached(p *Part, rank uint32) {
+	if !slices.Contains(p.unreached, rank) {
+		p.unreached, b.beatNow = append(slices.Clip(p.unreached), rank), true
 	}
 }
 

@@ -82,7 +82,7 @@ func (w *worker) seat(p *workerstate.Part) {
 		}
 	}
 	m := &member{crew: c, worker: w, life: w.life, slot: s, part: p, calledBy: world.now + conductorWait}
-	m.Member = splitmodel.Member{Device: m, Seat: int(p.Crew.Seat), Room: c.job.blocksOn(s), Results: &splitmodel.Results{Shape: c.proof.Shape}}
+	m.Member = splitmodel.Member{Device: m, Rank: int(p.Crew.Seat), Room: c.job.blocksOn(s), Results: &splitmodel.Results{Shape: c.proof.Shape}}
 	m.Serial = c.job.serial()
 	w.members[p], c.parts = m, append(c.parts, m)
 	if !p.Helps() {
@@ -219,10 +219,10 @@ func (c *crew) connect() (settled bool) {
 }
 
 // giveUp ends the call to a seat whose worker has not answered.
-func (c *crew) giveUp(position int) {
+func (c *crew) giveUp(rank int) {
 	c.w.hit(seenUnreached)
-	c.calls[position].over, c.calls[position].unreached = true, true
-	c.w.noteUnreached(c.lead.worker, c.w.workerOf(c.lead.part.Seats()[position]))
+	c.calls[rank].over, c.calls[rank].unreached = true, true
+	c.w.noteUnreached(c.lead.worker, c.w.workerOf(c.lead.part.Seats()[rank]))
 }
 
 // dropLost drops the helpers whose stream has ended or timed out, and those whose seat has left.

@@ -54,7 +54,7 @@ func (c *crew) reportWork() {
 // readShares takes the shares from the leader's list of seats. A coordinator does so only when it admits a helper.
 func (c *crew) readShares() {
 	for _, m := range c.proof.Members() {
-		m.Share = max(int(c.lead.part.Seats()[m.Seat].Shards), 1)
+		m.Share = max(int(c.lead.part.Seats()[m.Rank].Shards), 1)
 	}
 }
 
@@ -66,7 +66,7 @@ func (c *crew) Observe(e splitmodel.Event, m *splitmodel.Member) {
 	case splitmodel.TaskDone:
 		m.Device.(*member).countStep()
 	case splitmodel.ResultUsed:
-		c.spoiled = c.spoiled || m.Seat > 0 && m.Seat == int(c.liar)
+		c.spoiled = c.spoiled || m.Rank > 0 && m.Rank == int(c.liar)
 		c.lead.countStep()
 	case splitmodel.ShardsStolen:
 		c.w.hit(seenShardMoved)

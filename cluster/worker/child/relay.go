@@ -52,8 +52,8 @@ func (r *relay) admit(ctx context.Context, joins <-chan worker.Joiner) {
 		select {
 		case j := <-joins:
 			r.process.joined.Store(true)
-			if r.send(j.Position, j.Link) && r.process.post(&device.Join{ID: r.id, Position: j.Position, Shares: j.Shares}) == nil {
-				go r.receive(ctx, j.Position, j.Link)
+			if r.send(j.Rank, j.Link) && r.process.post(&device.Join{ID: r.id, Rank: j.Rank, Shares: j.Shares}) == nil {
+				go r.receive(ctx, j.Rank, j.Link)
 			}
 		case <-r.ended:
 			return

@@ -44,7 +44,7 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 	case KindPiece:
 		m = &Piece{ID: r.u64(), Link: r.u8(), Data: r.rest(MaxPieceBytes)}
 	case KindJoin:
-		m = &Join{ID: r.u64(), Position: r.u8(), Shares: r.rest(math.MaxUint8)}
+		m = &Join{ID: r.u64(), Rank: r.u8(), Shares: r.rest(math.MaxUint8)}
 	case KindProgress:
 		m = &Progress{Steps: r.u64()}
 	case KindAwaiting:

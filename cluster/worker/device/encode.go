@@ -35,7 +35,7 @@ func (m *Piece) encode() (head, tail []byte) {
 }
 
 func (m *Join) encode() (head, tail []byte) {
-	return append(binary.LittleEndian.AppendUint64(nil, m.ID), m.Position), m.Shares
+	return append(binary.LittleEndian.AppendUint64(nil, m.ID), m.Rank), m.Shares
 }
 
 func (m *Progress) encode() (head, tail []byte) {

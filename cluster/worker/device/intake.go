@@ -70,9 +70,9 @@ func (b *intake) read(in io.Reader) {
 			}
 			continue
 		case *Join:
-			if m.ID == latest.task && latest.byLink != nil && latest.byLink[m.Position] == nil {
-				latest.byLink[m.Position] = NewQueue(b.quotientBytes)
-				latest.joins <- join{m, latest.byLink[m.Position]} // There is room for every position.
+			if m.ID == latest.task && latest.byLink != nil && latest.byLink[m.Rank] == nil {
+				latest.byLink[m.Rank] = NewQueue(b.quotientBytes)
+				latest.joins <- join{m, latest.byLink[m.Rank]} // There is room for every position.
 			}
 			continue
 		case *Cancel:

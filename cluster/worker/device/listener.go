@@ -12,7 +12,7 @@ import (
 func (s *server) openListener(l *links) (listener *driver.Listener, shut func()) {
 	joiners, closed, ended := make(chan driver.Joiner), make(chan struct{}), make(chan struct{})
 	listener = &driver.Listener{Joins: joiners, Step: func() { s.steps.Add(1) }, Close: sync.OnceFunc(func() { close(closed) })}
-	listener.Await = func(position int) { s.awaited.Store(uint32(position)) }
+	listener.Await = func(rank int) { s.awaited.Store(uint32(rank)) }
 	var passing sync.WaitGroup
 	passing.Go(func() {
 		for {
@@ -20,7 +20,7 @@ func (s *server) openListener(l *links) (listener *driver.Listener, shut func())
 			case <-ended:
 				return
 			case j := <-l.joins:
-				joiner := driver.Joiner{Position: int(j.Position), Stream: &stream{s: s, id: j.ID, link: j.Position, in: j.in}}
+				joiner := driver.Joiner{Rank: int(j.Rank), Stream: &stream{s: s, id: j.ID, link: j.Rank, in: j.in}}
 				for _, shards := range j.Shares {
 					joiner.Shares = append(joiner.Shares, int(shards))
 				}

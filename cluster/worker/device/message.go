@@ -135,9 +135,9 @@ type Piece struct {
 
 // Join adds a helper to the running task of an open coordinator. The position is also the number of its link.
 type Join struct {
-	ID       uint64
-	Position uint8
-	Shares   []uint8 // the number of shards that each participant should own from now on, by position
+	ID     uint64
+	Rank   uint8
+	Shares []uint8 // the number of shards that each participant should own from now on, by position
 }
 
 // Progress shows that the device's process runs, while it loads a key or has a seat. It is not an answer.

@@ -35,12 +35,12 @@ func (c *Coordinator) joins() <-chan Joiner {
 
 // admit invites a joiner. It gets shards once it has answered.
 func (c *Coordinator) admit(j Joiner) {
-	at, taken := slices.BinarySearchFunc(c.members, j.Position, func(m *member, position int) int { return m.index - position })
+	at, taken := slices.BinarySearchFunc(c.members, j.Rank, func(m *member, rank int) int { return m.index - rank })
 	if taken {
 		_ = j.Stream.Close() // The other end notices.
 		return
 	}
-	m := &member{index: j.Position, link: &Link{Stream: j.Stream}, joining: true}
+	m := &member{index: j.Rank, link: &Link{Stream: j.Stream}, joining: true}
 	c.members = slices.Insert(c.members, at, m)
 	c.setShares(j.Shares)
 	c.invite(m)

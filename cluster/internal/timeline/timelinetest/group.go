@@ -10,8 +10,8 @@ import (
 	"rpp-node/cluster/internal/timeline"
 )
 
-// The size of the group. The coordinator steals the last shard of SlowSeat.
-const Seats, Shards, SlowSeat = 16, 32, 6
+// The size of the group. The coordinator steals the last shard of SlowRank.
+const Seats, Shards, SlowRank = 16, 32, 6
 
 // step is a name and the time for one shard.
 type step struct {
@@ -39,8 +39,8 @@ func journal(compared bool) (entries []*internalv1.JournalEntry, took time.Durat
 	for shard := range uint32(Shards) {
 		owned[shard*Seats/Shards] = append(owned[shard*Seats/Shards], shard)
 	}
-	stolen := owned[SlowSeat][1]
-	owned[0], owned[SlowSeat] = append(owned[0], stolen), owned[SlowSeat][:1]
+	stolen := owned[SlowRank][1]
+	owned[0], owned[SlowRank] = append(owned[0], stolen), owned[SlowRank][:1]
 	proof := len(list)
 	if compared {
 		list = slices.Concat(list, list)
@@ -49,12 +49,12 @@ func journal(compared bool) (entries []*internalv1.JournalEntry, took time.Durat
 	for i, s := range list {
 		began := took
 		for owner, shards := range owned {
-			name, seat, at := s.name, owner, began
+			name, rank, at := s.name, owner, began
 			if i >= proof {
-				name, seat = "compare", (owner+1)%Seats
+				name, rank = "compare", (owner+1)%Seats
 			}
-			each := s.took * time.Duration(90+(7*seat+3*i)%20) / 100
-			if seat == SlowSeat && i < proof {
+			each := s.took * time.Duration(90+(7*rank+3*i)%20) / 100
+			if rank == SlowRank && i < proof {
 				each *= 3
 			}
 			size := len(shards)
@@ -64,7 +64,7 @@ func journal(compared bool) (entries []*internalv1.JournalEntry, took time.Durat
 			for request := range slices.Chunk(shards, size) {
 				lasts := each*time.Duration(size) + pause
 				for _, shard := range request {
-					e := &internalv1.JournalEntry{Name: name, Conducted: true, Seat: uint32(seat), Shard: shard, AgoUs: uint64(at.Microseconds()), TookUs: uint64(lasts.Microseconds())}
+					e := &internalv1.JournalEntry{Name: name, Conducted: true, Seat: uint32(rank), Shard: shard, AgoUs: uint64(at.Microseconds()), TookUs: uint64(lasts.Microseconds())}
 					if i == 0 && shard == stolen {
 						e.Moved = "stolen"
 					}

@@ -40,7 +40,7 @@ func (r *run) seat(p *part) {
 	p.group = g
 	p.member = splitmodel.Member{
 		Device: p, Whole: p.whole, Room: max(h.Room(d.memory, d.threads), 1), Results: &splitmodel.Results{Shape: g.proof.Shape},
-		Seat:   slices.IndexFunc(p.Crew, func(s scheduler.Seat) bool { return s.Fence == p.Fence }),
+		Rank:   slices.IndexFunc(p.Crew, func(s scheduler.Seat) bool { return s.Fence == p.Fence }),
 		Serial: splitmodel.Serial(p.job.job.SerialOn(d.threads)),
 
 		NeedsConfirmation: p.job.job.Hides && scheduler.IsGPU(d.kernels),
@@ -54,7 +54,7 @@ func (r *run) seat(p *part) {
 	g.parts = append(g.parts, p)
 	g.proof.Join(&p.member)
 	for _, m := range g.proof.Members() {
-		m.Share = max(p.Crew[m.Seat].Shards, 1)
+		m.Share = max(p.Crew[m.Rank].Shards, 1)
 	}
 	// The coordinator collects the helpers' parts of the quotient, which then passes through all members.
 	collected := 1 - 1/float64(len(g.proof.Members()))

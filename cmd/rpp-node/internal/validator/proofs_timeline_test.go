@@ -13,24 +13,24 @@ import (
 // comparedGroup is the timeline of a group with two shards for each device, in which the last device is the slowest.
 func comparedGroup(devices uint32) *rppv1.Timeline {
 	line, at := &rppv1.Timeline{}, int64(0)
-	each := func(span func(seat uint32) *rppv1.Span) {
-		for seat := range devices {
-			s := span(seat)
-			s.Device, s.StartUs = fmt.Sprintf("w%d/0", seat), at
+	each := func(span func(rank uint32) *rppv1.Span) {
+		for rank := range devices {
+			s := span(rank)
+			s.Device, s.StartUs = fmt.Sprintf("w%d/0", rank), at
 			line.Spans = append(line.Spans, s)
 		}
 	}
-	each(func(seat uint32) *rppv1.Span {
-		return &rppv1.Span{Kind: "lease", Name: []string{"conduct", "help"}[min(seat, 1)], Outcome: "ended", Reason: "split"}
+	each(func(rank uint32) *rppv1.Span {
+		return &rppv1.Span{Kind: "lease", Name: []string{"conduct", "help"}[min(rank, 1)], Outcome: "ended", Reason: "split"}
 	})
 	names := strings.Fields("commit-trace commit-random open" + strings.Repeat(" commit-fold fold", 25) + strings.Repeat(" compare", 53))
 	for _, name := range names {
-		each(func(seat uint32) *rppv1.Span {
-			owner := seat
+		each(func(rank uint32) *rppv1.Span {
+			owner := rank
 			if name == "compare" {
-				owner = (seat + 1) % devices
+				owner = (rank + 1) % devices
 			}
-			return &rppv1.Span{Kind: "step", Name: name, Shards: []uint32{2 * owner, 2*owner + 1}, DurationUs: 100 * int64(seat+1)}
+			return &rppv1.Span{Kind: "step", Name: name, Shards: []uint32{2 * owner, 2*owner + 1}, DurationUs: 100 * int64(rank+1)}
 		})
 		at += 2000
 		each(func(uint32) *rppv1.Span { return &rppv1.Span{Kind: "step", Name: "coordinate", DurationUs: 1000} })
