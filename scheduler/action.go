@@ -27,7 +27,7 @@ type Grant struct {
 	Other  JobID // see OtherJob
 	// Crew is set if the proof is split: its devices, the conductor first. Each gets a Grant in the
 	// same step. Resumes says that they go on from what they made for a conductor that was lost.
-	Crew     []Seat
+	Crew     []Participant
 	Resumes  bool
 	Division Division
 	// Frugal says that the coordinator began alone in frugal mode.
@@ -43,7 +43,7 @@ type Grant struct {
 type Regroup struct {
 	Worker WorkerID
 	Fence  Fence
-	Crew   []Seat
+	Crew   []Participant
 }
 
 // Division says into which shards a proof is cut. Participants can use earlier results only under the same division.
@@ -53,8 +53,8 @@ type Division struct {
 	Accelerated bool
 }
 
-// Seat is a device's place in a proof that is split.
-type Seat struct {
+// Participant is a device's place in a proof that is split.
+type Participant struct {
 	Worker WorkerID
 	Device DeviceID
 	Fence  Fence // of its grant; it names the seat also after the lease has got another fence

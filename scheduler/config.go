@@ -141,7 +141,7 @@ func DefaultConfig() Config {
 		HedgeFactor:     2,
 		HedgeSlack:      300 * time.Millisecond,
 		HedgeShare:      0.05,
-		SplitMax:        SeatsMax,
+		SplitMax:        ParticipantsMax,
 		SplitCells:      defaultSplitCells,
 		SplitBandwidth:  125e6,
 		TimeLimitFactor: 20,
@@ -196,7 +196,7 @@ func (c Config) Validate() error {
 		{"JobsMax", c.JobsMax, 1, jobsMax},
 		{"TenantJobsMax", c.TenantJobsMax, 1, jobsMax},
 		{"RepeatEvery", c.RepeatEvery, 0, jobsMax},
-		{"SplitMax", c.SplitMax, 1, SeatsMax},
+		{"SplitMax", c.SplitMax, 1, ParticipantsMax},
 		{"DecisionsMax", c.DecisionsMax, 1, decisionsMax},
 	}
 	for _, n := range counts {

@@ -102,7 +102,7 @@ type Resident struct {
 	Frugal          bool     // see Grant.Frugal
 	Plan            PlanName // as in the part's Grant
 	// Crew has the seats of its group, as far as the worker knows them, and Position is the part's own seat.
-	Crew []Seat
+	Crew []Participant
 	Rank int
 	Open bool // as in the part's Grant
 	// Fed says that the part is attached, and that the worker has its witness.

@@ -13,24 +13,24 @@ import (
 type purpose uint16
 
 const (
-	forCapacity purpose = 1 << iota // The device could hold the whole job, even if another device is better.
-	forLater                        // It could prove the job, now or after a while.
-	forQueue                        // The job could wait for the parts that it has.
-	forGrant                        // It gets the job now.
-	forSteal                        // It takes the unstarted job from another device.
-	forHedge                        // It makes a second attempt.
-	forReserve                      // It is emptied for a suspected job.
-	forPreempt                      // Its long part is paused or killed for the job.
-	forDisplace                     // Its helper is paused or recalled for the job.
-	forGather                       // It is held for the group of a job that fits no single device.
-	forSeat                         // It begins a part in a group now.
-	forJoin                         // It could help with the running proof, once it is empty.
-	forRescue                       // It takes over from a coordinator, because only former helpers have the traces.
+	forCapacity    purpose = 1 << iota // The device could hold the whole job, even if another device is better.
+	forLater                           // It could prove the job, now or after a while.
+	forQueue                           // The job could wait for the parts that it has.
+	forGrant                           // It gets the job now.
+	forSteal                           // It takes the unstarted job from another device.
+	forHedge                           // It makes a second attempt.
+	forReserve                         // It is emptied for a suspected job.
+	forPreempt                         // Its long part is paused or killed for the job.
+	forDisplace                        // Its helper is paused or recalled for the job.
+	forGather                          // It is held for the group of a job that fits no single device.
+	forParticipant                     // It begins a part in a group now.
+	forJoin                            // It could help with the running proof, once it is empty.
+	forRescue                          // It takes over from a coordinator, because only former helpers have the traces.
 
 	// outlooks ignore the conditions that end by themselves.
 	outlooks = forCapacity | forLater
 	// inGroup are the purposes that give the device only a share of the proof.
-	inGroup = forGather | forSeat | forJoin | forRescue
+	inGroup = forGather | forParticipant | forJoin | forRescue
 )
 
 // allBut is for a rule that only some purposes need.
@@ -166,12 +166,12 @@ func groupMemberRules() []rule {
 		reason:  func(s *Scheduler, j *job, d *device) string { return s.groups.whyNoRoom(d, &j.Job) },
 	}, {
 		name:    "reliable member",
-		waived:  allBut(forSeat | forJoin), // A job that needs a group may have no other devices.
+		waived:  allBut(forParticipant | forJoin), // A job that needs a group may have no other devices.
 		rejects: func(s *Scheduler, _ *job, d *device) bool { return s.now.Before(d.excludedUntil) },
 		reason:  says("has recently failed in a group"),
 	}, {
 		name:    "whole GPU",
-		waived:  allBut(forSeat | forJoin), // The predicted end of a whole job includes this wait.
+		waived:  allBut(forParticipant | forJoin), // The predicted end of a whole job includes this wait.
 		rejects: func(s *Scheduler, j *job, d *device) bool { return s.waitForGPU(d, j) > 0 || d.overtakesNeighbour(j) },
 		reason:  says("needs its whole GPU for the job, but another slot has a job"),
 	}, {
@@ -213,7 +213,7 @@ func occupancyRules() []rule {
 		reason:  says("is busy"),
 	}, {
 		name:    "empty",
-		waived:  allBut(forSeat), // The other members would wait for it.
+		waived:  allBut(forParticipant), // The other members would wait for it.
 		rejects: func(_ *Scheduler, _ *job, d *device) bool { return d.held() > 0 },
 		reason:  says("is still busy"),
 	}, {

@@ -39,7 +39,7 @@ func ForecastOn(c Config, spec Job, offer Device, workers int) (Forecast, bool) 
 // that a group can have, so the obstacles are those that no further worker removes.
 func NeedOn(c Config, spec Job, offer Device) Need {
 	spec.complete()
-	return idleCluster(c, spec.Level, offer, SeatsMax).groups.need(&spec)
+	return idleCluster(c, spec.Level, offer, ParticipantsMax).groups.need(&spec)
 }
 
 func idleCluster(c Config, level uint32, offer Device, workers int) *Scheduler {
@@ -62,8 +62,8 @@ func (s *Scheduler) forecastOf(grant Grant) Forecast {
 		return s.forecastAlone(s.leases[grant.Fence])
 	}
 	var devices []*device
-	for _, seat := range grant.Crew {
-		devices = append(devices, s.byID[seat.Device])
+	for _, participant := range grant.Crew {
+		devices = append(devices, s.byID[participant.Device])
 	}
 	g := s.groups.divide(j, devices)
 	further := slices.Max(g.cut.refined(grant.Division.LogShards).Shares) - slices.Max(g.cut.Shares) // An open group has smaller shards.
@@ -87,7 +87,7 @@ func (s *Scheduler) forecastAlone(l *lease) Forecast {
 	}
 	l.startClock(s.now, d.run(j))
 	l.firstShards /= j.Shape.Blocks // It extends one block at a time, so joiners do not wait for its other blocks.
-	g := s.groups.bestGrowth(l, s.devices, SeatsMax)
+	g := s.groups.bestGrowth(l, s.devices, ParticipantsMax)
 	if g == nil {
 		return f
 	}
@@ -101,7 +101,7 @@ func (s *Scheduler) forecastAlone(l *lease) Forecast {
 func (h Shape) Valid() bool { return h.bounded().Blocks > 0 }
 
 // EvenCut is Cut for so many equal devices, each of which has room for all blocks. The shape must be valid, and the
-// number must be from 1 to SeatsMax.
+// number must be from 1 to ParticipantsMax.
 func (h Shape) EvenCut(devices int) Cut {
 	c, _ := h.Cut(slices.Repeat([]Member{{Room: h.Blocks, Slowness: 1}}, devices))
 	return c

@@ -60,7 +60,7 @@ func TestNewLeaderUsesAGPUOnceItKnowsTheFootprint(t *testing.T) {
 	l.wantMembers(1, 1)
 }
 
-func TestGPUTakesASeatByItsFootprint(t *testing.T) {
+func TestGPUJoinsAGroupByItsFootprint(t *testing.T) {
 	l := newLive(t, 0)
 	l.join("a", 32<<30)
 	l.joinGPU(GPUMemory{13 << 30, 64 << 30})

@@ -44,14 +44,14 @@ type groups struct {
 // jobGroup is a job's state in the policy groups.
 type jobGroup struct {
 	// helpers are the leases beside the coordinator's lease, including cancelled leases that a worker still has.
-	// There are fewer than SeatsMax.
+	// There are fewer than ParticipantsMax.
 	helpers []*lease
 	// last is the roster of the latest attempt that has had helpers, or nil.
 	last *roster
 	// deserted is last if all helpers have lost its coordinator, which has no lease.
 	deserted *roster
 	// heirs are the helpers' devices that may have results of that attempt, and could take over from its coordinator.
-	// There are fewer than SeatsMax.
+	// There are fewer than ParticipantsMax.
 	heirs []DeviceID
 	// needs is the number of devices that the group needs while the job is in groups.gathering, and otherwise 0.
 	needs int
@@ -79,7 +79,7 @@ func (g *jobGroup) addHelper(l *lease) {
 	}
 	g.helpers = append(g.helpers, l)
 	g.disinherit(l.device.id)
-	if len(g.heirs) == SeatsMax-1 {
+	if len(g.heirs) == ParticipantsMax-1 {
 		g.heirs = slices.Delete(g.heirs, 0, 1)
 	}
 	g.heirs = append(g.heirs, l.device.id)
@@ -164,11 +164,11 @@ func (p *groups) attachAlone(j *job, d *device) *lease {
 		r.frugal = true
 		r.division.Accelerated = !plan.Even // A successor and an audit need the plan that the device chooses.
 	}
-	return p.seat(j, d, role{roster: r}, 1<<logShardsMax)
+	return p.addParticipant(j, d, role{roster: r}, 1<<logShardsMax)
 }
 
-// seat gives a device the next seat of the role's roster.
-func (p *groups) seat(j *job, d *device, as role, shards int) *lease {
+// addParticipant gives a device the next seat of the role's roster.
+func (p *groups) addParticipant(j *job, d *device, as role, shards int) *lease {
 	as.peakBytes, as.firstShards = seatBytes(j, d, as, shards), shards
 	l := p.s.attach(j, d, as)
 	as.roster.add(l, shards)
@@ -180,7 +180,7 @@ func (p *groups) start(j *job, g *group, reason string) {
 	r := &roster{open: allGrow(g.devices), confirmed: true, share: g.share, keyDelay: max(p.firstShare(j, g)-g.share, 0)}
 	cut := g.firstCut(j)
 	r.division = Division{cut.LogShards, slices.ContainsFunc(g.devices, (*device).accelerated)}
-	p.announce(p.seatAll(j, r, g.devices, cut.Shares), false, reason)
+	p.announce(p.addParticipants(j, r, g.devices, cut.Shares), false, reason)
 }
 
 // firstCut is the cut with which a new group begins. An open group with a long proof has smaller shards, for joiners.
@@ -195,15 +195,15 @@ func allGrow(devices []*device) bool {
 	return !slices.ContainsFunc(devices, func(d *device) bool { return !d.worker.link.grows })
 }
 
-// seatAll gives each device a lease with a seat of a new roster. The first device coordinates.
-func (p *groups) seatAll(j *job, r *roster, devices []*device, shares []int) (leases []*lease) {
+// addParticipants gives each device a lease with a seat of a new roster. The first device coordinates.
+func (p *groups) addParticipants(j *job, r *roster, devices []*device, shares []int) (leases []*lease) {
 	j.group.last, j.group.heirs = r, nil
 	for i, d := range devices {
 		as := role{function: asHelper, roster: r, share: r.share + r.keyDelay}
 		if i == 0 {
 			as.promote()
 		}
-		leases = append(leases, p.seat(j, d, as, shares[i]))
+		leases = append(leases, p.addParticipant(j, d, as, shares[i]))
 	}
 	return leases
 }
@@ -233,7 +233,7 @@ func (p *groups) leaseLost(l *lease, reason string) {
 		if l.job.need() > 0 { // A hedge may go on.
 			p.holdHeirs(l.job, 2*p.s.config.Lease)
 		}
-		if l.roster == l.job.group.last && (l.roster.seats[0].missing.IsZero() || l.job.need() <= 0) {
+		if l.roster == l.job.group.last && (l.roster.participants[0].missing.IsZero() || l.job.need() <= 0) {
 			p.disband(l.job, "the coordinator is gone: "+reason)
 		}
 	}
@@ -241,7 +241,7 @@ func (p *groups) leaseLost(l *lease, reason string) {
 
 // helperLost frees the seat of a helper, unless its worker may return, and predicts the group's end again.
 func (p *groups) helperLost(l *lease) {
-	at := &l.roster.seats[l.rank]
+	at := &l.roster.participants[l.rank]
 	l.roster.disturbed, at.Left = true, at.missing.IsZero()
 	at.worked = l.progress.steps > 0 && !p.s.now.Before(l.warmAt)
 	if l.job.attached() && !l.fed() { // It has nothing to take over with.

@@ -12,8 +12,8 @@ import (
 // leaseExpired keeps the seat of a long part whose lease is about to end although its worker may still be proving.
 func (p *groups) leaseExpired(l *lease) {
 	if l.roster != nil && l.mayRun(p.s.now) && !l.dismissed && p.s.mayBeLong(l.job, l.device) {
-		l.roster.seats[l.rank].missing = p.s.now
-		l.roster.seats[l.rank].leased = true
+		l.roster.participants[l.rank].missing = p.s.now
+		l.roster.participants[l.rank].leased = true
 		if l.unreachable && !l.job.hasHelpers(l.roster) { // Its former helpers keep their traces only briefly.
 			l.job.group.deserted = l.roster
 		}
@@ -22,7 +22,7 @@ func (p *groups) leaseExpired(l *lease) {
 
 // awaitsCoordinator reports whether the lease belongs to a group whose coordinator has not reconnected yet.
 func (l *lease) awaitsCoordinator() bool {
-	return l.roster != nil && len(l.job.leases) == 0 && !l.roster.seats[0].missing.IsZero()
+	return l.roster != nil && len(l.job.leases) == 0 && !l.roster.participants[0].missing.IsZero()
 }
 
 // grouped reports whether the part belongs to a group, which may have only one seat.
@@ -35,7 +35,7 @@ func (r Resident) hasValidRank() bool {
 
 // rosterOf returns the roster of the attempt to which a resident part belongs, or nil if this leader does not know it.
 func (j *job) rosterOf(r Resident) *roster {
-	if last := j.group.last; last != nil && len(r.Crew) > 0 && last.seats[0].Fence == r.Crew[0].Fence {
+	if last := j.group.last; last != nil && len(r.Crew) > 0 && last.participants[0].Fence == r.Crew[0].Fence {
 		return last
 	}
 	return nil
@@ -63,7 +63,7 @@ func (j *job) hasConnectedAttempt() bool {
 
 // awaits reports whether the roster keeps a seat for the resident part.
 func (r *roster) awaits(part Resident) bool {
-	return part.Rank < len(r.seats) && r.seats[part.Rank].Device == part.Device && !r.seats[part.Rank].missing.IsZero()
+	return part.Rank < len(r.participants) && r.participants[part.Rank].Device == part.Device && !r.participants[part.Rank].missing.IsZero()
 }
 
 // unwanted says why a resident part of a group is not adopted, or returns "". granted says whether the part can have
@@ -73,20 +73,20 @@ func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {
 	awaited := known != nil && known.awaits(r)
 	otherGroup := j.hasOtherGroup(known)
 	switch {
-	case !granted && !(awaited && (known.confirmed || known.seats[r.Rank].leased)):
+	case !granted && !(awaited && (known.confirmed || known.participants[r.Rank].leased)):
 		return "the job was not granted to this device"
 	case otherGroup && len(j.leases) == 0 && r.Conducts && !(r.hasProgress(j) && r.finishesAlone(j, d)):
 		return "the job has another group"
 	case !r.Helps:
 		return ""
-	case !j.state.unproved() || len(j.group.helpers) >= SeatsMax-1 || otherGroup || !j.owner.mayUse(d):
+	case !j.state.unproved() || len(j.group.helpers) >= ParticipantsMax-1 || otherGroup || !j.owner.mayUse(d):
 		return "the job does not need this helper"
 	case known == nil && (j.group.last != nil || j.hasConnectedAttempt() || r.Fence.Term == p.s.term):
 		return "the helper's group has ended"
 	case known == nil:
-	case known.seats[0].missing.IsZero() && j.coordinator(known) == nil:
+	case known.participants[0].missing.IsZero() && j.coordinator(known) == nil:
 		return "the coordinator is gone"
-	case !awaited && (known.confirmed || r.Rank < len(known.seats)):
+	case !awaited && (known.confirmed || r.Rank < len(known.participants)):
 		return "the helper's seat is no longer kept"
 	}
 	return ""
@@ -98,14 +98,14 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	if known == nil {
 		known = &roster{division: r.Division, open: r.Open, frugal: r.Frugal}
 	}
-	p.learnSeats(known, r)
-	at := &known.seats[r.Rank]
+	p.learnParticipants(known, r)
+	at := &known.participants[r.Rank]
 	at.missing = time.Time{}
 	at.Left = false
 	j.group.deserted = nil
 	if r.Conducts && j.hasOtherGroup(known) { // It continues alone, as a hedge.
-		for i := 1; i < len(known.seats); i++ {
-			known.seats[i].Left, known.seats[i].missing = true, time.Time{}
+		for i := 1; i < len(known.participants); i++ {
+			known.participants[i].Left, known.participants[i].missing = true, time.Time{}
 		}
 	} else if r.Conducts && j.group.last != known {
 		j.group.last, j.group.heirs = known, nil
@@ -129,7 +129,7 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	}
 	if !r.Helps {
 		for _, h := range l.members()[1:] {
-			if at := known.seats[h.rank]; at.Left || at.Device != h.device.id {
+			if at := known.participants[h.rank]; at.Left || at.Device != h.device.id {
 				p.s.cancel(h, "the coordinator does not know this helper")
 			}
 		}
@@ -137,26 +137,26 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	return l
 }
 
-// learnSeats adds the seats that a worker announces to a roster. Only the coordinator's word makes a seat certain. Seats
+// learnParticipants adds the seats that a worker announces to a roster. Only the coordinator's word makes a seat certain. Seats
 // that the coordinator does not know count as having left, because their workers may have seen the witness.
-func (p *groups) learnSeats(known *roster, r Resident) {
+func (p *groups) learnParticipants(known *roster, r Resident) {
 	confirms := !known.confirmed && !r.Helps
 	for i, said := range r.Crew {
-		at := seat{Seat: said}
+		at := participantRecord{Participant: said}
 		at.Left = said.Left || known.confirmed
 		if !at.Left {
 			at.missing = p.s.now
 		}
 		switch {
-		case i == len(known.seats):
-			known.seats = append(known.seats, at)
-		case confirms && (known.seats[i].Device != said.Device || said.Left):
-			known.seats[i] = at
+		case i == len(known.participants):
+			known.participants = append(known.participants, at)
+		case confirms && (known.participants[i].Device != said.Device || said.Left):
+			known.participants[i] = at
 		}
 	}
 	if confirms {
-		for i := len(r.Crew); i < len(known.seats); i++ {
-			known.seats[i].Left, known.seats[i].missing = true, time.Time{}
+		for i := len(r.Crew); i < len(known.participants); i++ {
+			known.participants[i].Left, known.participants[i].missing = true, time.Time{}
 		}
 		known.confirmed = true
 	}
@@ -165,8 +165,8 @@ func (p *groups) learnSeats(known *roster, r Resident) {
 // reconnected brings a member of an open group up to date, because a Regroup may have been lost with its session.
 func (p *groups) reconnected(l *lease, r Resident) {
 	l.progress.at = p.s.now
-	sameSeat := func(a, b Seat) bool { return a.Left == b.Left }
-	if l.open() && l.roster.confirmed && !slices.EqualFunc(l.roster.crew(), r.Crew, sameSeat) {
+	sameLeftFlag := func(a, b Participant) bool { return a.Left == b.Left }
+	if l.open() && l.roster.confirmed && !slices.EqualFunc(l.roster.crew(), r.Crew, sameLeftFlag) {
 		p.regroup(l)
 	}
 }

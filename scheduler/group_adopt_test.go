@@ -145,7 +145,7 @@ func TestAttachedGroupOutlastsALongStopOfTheLeader(t *testing.T) {
 	l.wantMembers(1, 4)
 }
 
-func TestHelperThatJoinedJustBeforeAnOutageKeepsItsSeat(t *testing.T) {
+func TestHelperThatJoinedJustBeforeAnOutageStaysInItsGroup(t *testing.T) {
 	l := newLive(t, 1)
 	l.step(lengthy(1, "t"))
 	l.pass(2 * time.Second)

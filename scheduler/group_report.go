@@ -15,7 +15,7 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 	if r.Moved { // The time depends on a slow helper, so it says little about this device.
 		l.share = 0
 	}
-	for rank, at := range l.roster.seats {
+	for rank, at := range l.roster.participants {
 		if slices.Contains(r.Unreached, at.Device) && (!at.Left || !l.open()) {
 			p.unreached(l, rank)
 		}
@@ -81,7 +81,7 @@ func (p *groups) lostHelper(c *lease) bool {
 			c.roster.disturbed = true
 		}
 	}
-	inherited := c.adopted && len(c.members()) < len(c.roster.seats) // An earlier leader may have seen the loss.
+	inherited := c.adopted && len(c.members()) < len(c.roster.participants) // An earlier leader may have seen the loss.
 	return inherited || c.roster.disturbed || c.device.worker.leaving()
 }
 
@@ -158,7 +158,7 @@ func (p *groups) helperReported(l *lease, r Report) {
 	j := l.job
 	p.setback(l.roster)
 	if r.Outcome == Helped {
-		l.roster.seats[l.rank].Left = true
+		l.roster.participants[l.rank].Left = true
 		j.group.disinherit(l.device.id)
 		return
 	}

@@ -105,7 +105,7 @@ func TestIrreplaceableDeviceCoordinates(t *testing.T) {
 	}
 }
 
-func TestMemberThatMissesItsRenewedFenceKeepsItsSeat(t *testing.T) {
+func TestMemberThatMissesItsRenewedFenceStaysInItsGroup(t *testing.T) {
 	for _, id := range []WorkerID{"a", "b"} {
 		l := newLive(t, 2)
 		l.step(lengthy(1, "t"))

@@ -38,7 +38,7 @@ func (p *groups) placeOnSmall(j *job) bool {
 	if !p.mayUseSmall(j) {
 		return false
 	}
-	g := p.smallGroup(j, p.s.filter(j, forSeat).among(p.s.devices), j.owner.spareDevices())
+	g := p.smallGroup(j, p.s.filter(j, forParticipant).among(p.s.devices), j.owner.spareDevices())
 	if g == nil {
 		return false
 	}

@@ -24,10 +24,10 @@ func wantGrants(t *testing.T, grants []Grant, count int, reason string) {
 
 func TestPlan(t *testing.T) {
 	for _, c := range []struct {
-		workers, seats int
-		cells          uint64
-		reason         string
-		change         func(*Config, *WorkerJoined)
+		workers, participantCount int
+		cells                     uint64
+		reason                    string
+		change                    func(*Config, *WorkerJoined)
 	}{
 		{2, 2, 40e6, "split over 2 devices: predicted 2.635s instead of 4.1s alone", nil},
 		{3, 2, 40e6, "split over 2", nil}, // one of three would have two shards all the same
@@ -42,7 +42,7 @@ func TestPlan(t *testing.T) {
 		{2, 1, 40e6, "cancel the gain", func(_ *Config, w *WorkerJoined) { w.Devices[0].Rates = map[string]float64{"": 3e6} }},
 		{2, 2, 40e6, "split over 2", func(_ *Config, w *WorkerJoined) { w.Devices[0].Rates = map[string]float64{"": 6e6} }}, // a noisy calibration
 	} {
-		wantGrants(t, newFleet(t, c.workers, c.change).step(cuttable(1, State, c.cells)), c.seats, c.reason)
+		wantGrants(t, newFleet(t, c.workers, c.change).step(cuttable(1, State, c.cells)), c.participantCount, c.reason)
 	}
 }
 
@@ -151,7 +151,7 @@ func TestJobIsSplitAgainAfterItsCoordinatorDeclinesForADrain(t *testing.T) {
 func TestCrewIsAdopted(t *testing.T) {
 	f := emptyLive(t, DefaultConfig())
 	f.step(cuttable(1, State, 40e6))
-	crew := []Seat{{Worker: "a", Device: "a/0", Fence: Fence{1, 2}}, {Worker: "b", Device: "b/0", Fence: Fence{1, 1}}}
+	crew := []Participant{{Worker: "a", Device: "a/0", Fence: Fence{1, 2}}, {Worker: "b", Device: "b/0", Fence: Fence{1, 1}}}
 	for i, w := range []WorkerID{"b", "a"} {
 		d := DeviceID(w + "/0")
 		f.step(WorkerJoined{Worker: w, Devices: []Device{{ID: d, MemoryBytes: 2 << 30}}, Resident: []Resident{
@@ -179,12 +179,12 @@ func TestStalledConductorIsHedged(t *testing.T) {
 	wantGrants(t, next, 1, "a second attempt")
 }
 
-func TestWorkBehindAFinishedSeatIsAdopted(t *testing.T) {
+func TestWorkBehindAFinishedParticipantIsAdopted(t *testing.T) {
 	f := emptyLive(t, DefaultConfig())
 	f.step(cuttable(1, State, 40e6))
 	f.step(cuttable(2, State, 40e6))
 	f.step(WorkerJoined{Worker: "a", Devices: []Device{{ID: "a/0", MemoryBytes: 2 << 30}}, Resident: []Resident{
-		{Job: JobID{1}, Fence: Fence{1, 1}, Device: "a/0", Finished: true, Conducts: true, Crew: []Seat{{Device: "a/0"}, {Device: "b/0"}}},
+		{Job: JobID{1}, Fence: Fence{1, 1}, Device: "a/0", Finished: true, Conducts: true, Crew: []Participant{{Device: "a/0"}, {Device: "b/0"}}},
 		{Job: JobID{2}, Fence: Fence{1, 3}, Device: "a/0", Started: true},
 	}})
 	if n := f.View().Counters.Adoptions; n != 2 {
@@ -192,7 +192,7 @@ func TestWorkBehindAFinishedSeatIsAdopted(t *testing.T) {
 	}
 }
 
-func TestOutboundOnlyWorkersTakeNoSeat(t *testing.T) {
+func TestOutboundOnlyWorkersJoinNoGroup(t *testing.T) {
 	f := newFleet(t, 3, func(_ *Config, e *WorkerJoined) { e.OutboundOnly = e.Worker == "b" })
 	f.step(Heartbeat{Worker: "c", OutboundOnly: true})
 	if grants := f.step(cuttable(1, State, 40e6)); len(grants) != 1 || len(grants[0].Crew) > 1 {

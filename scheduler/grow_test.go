@@ -150,7 +150,7 @@ func TestRecalledHelperReturns(t *testing.T) {
 }
 
 // A position is never used again, so a group stops growing at the limit. Its coordinator finishes the same attempt.
-func TestGroupStopsGrowingAtTheLimitOnSeats(t *testing.T) {
+func TestGroupStopsGrowingAtTheLimitOnRanks(t *testing.T) {
 	l, job := newLive(t, 2), lengthy(1, "t")
 	job.Job.Cells *= 10
 	l.step(job)
@@ -161,8 +161,8 @@ func TestGroupStopsGrowingAtTheLimitOnSeats(t *testing.T) {
 		l.pass(2 * time.Second)
 	}
 	l.pass(time.Minute)
-	if v, seats := l.wantMembers(1, 1), len(l.workers["a"].parts[0].Crew); v.Attempts != 1 || seats != RanksMax {
-		t.Errorf("the group has %d seats: %+v", seats, v)
+	if v, participantCount := l.wantMembers(1, 1), len(l.workers["a"].parts[0].Crew); v.Attempts != 1 || participantCount != RanksMax {
+		t.Errorf("the group has %d seats: %+v", participantCount, v)
 	}
 	l.prove(1)
 }

@@ -34,11 +34,11 @@ func checkAll(s *Scheduler) {
 			must(l.job == j && l.helps() && s.leases[l.fence] == l, "job %s has a foreign helper", id)
 			if !l.over() {
 				leases++
-				at := l.roster.seats[l.rank]
+				at := l.roster.participants[l.rank]
 				must((l.roster == j.group.last || l.dismissed) && at.Device == l.device.id && !at.Left, "job %s: helper %s has the seat %+v", id, l.device.id, at)
 			}
 		}
-		must(len(j.group.helpers) < SeatsMax && len(j.group.heirs) < SeatsMax, "job %s has %d helpers", id, len(j.group.helpers))
+		must(len(j.group.helpers) < ParticipantsMax && len(j.group.heirs) < ParticipantsMax, "job %s has %d helpers", id, len(j.group.helpers))
 		for _, l := range slices.Concat(j.leases, j.group.helpers) {
 			must(l.over() || l.dismissed || !j.Suspects.has(l.device.worker.id), "job %s has a part on the suspect %s", id, l.device.id)
 		}

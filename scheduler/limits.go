@@ -35,8 +35,8 @@ const (
 	cellsLimit  = 1 << 46 // about 2,000 CPU hours
 )
 
-// SeatsMax bounds the devices that share one proof at a time.
-const SeatsMax = 16
+// ParticipantsMax bounds the devices that share one proof at a time.
+const ParticipantsMax = 16
 
 // RanksMax bounds the seats of an open group, including those that have left. A position is never used again.
 const RanksMax = 240

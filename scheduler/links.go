@@ -38,10 +38,10 @@ type Unreachable struct{ From, To WorkerID }
 
 // unreached records that a coordinator could not connect to the worker of a seat, and frees that seat.
 func (p *groups) unreached(c *lease, rank int) {
-	if rank <= 0 || rank >= len(c.roster.seats) || c.roster.seats[rank].unreached {
+	if rank <= 0 || rank >= len(c.roster.participants) || c.roster.participants[rank].unreached {
 		return
 	}
-	at := &c.roster.seats[rank]
+	at := &c.roster.participants[rank]
 	at.unreached = true
 	c.roster.disturbed = true
 	c.roster.severed = true
@@ -70,7 +70,7 @@ func (p *groups) connectionFailed(from *worker, to WorkerID) {
 // noteHelperLink reads in a helper's report whether it could connect to its coordinator, from which it gets the witness
 // and the quotient if no other seat sends them. A fault can affect only this direction.
 func (p *groups) noteHelperLink(helper *lease, r Report) {
-	coordinator, w := helper.roster.seats[0], helper.device.worker
+	coordinator, w := helper.roster.participants[0], helper.device.worker
 	switch {
 	case r.Outcome == Helped:
 		delete(w.link.cutOff, coordinator.Worker)
@@ -82,7 +82,7 @@ func (p *groups) noteHelperLink(helper *lease, r Report) {
 
 // reached records that a helper runs, which shows that its coordinator has connected to it.
 func (p *groups) reached(helper *lease) {
-	if w := p.s.workers[helper.roster.seats[0].Worker]; w != nil && !helper.adopted {
+	if w := p.s.workers[helper.roster.participants[0].Worker]; w != nil && !helper.adopted {
 		delete(w.link.cutOff, helper.device.worker.id)
 	}
 }

@@ -120,7 +120,7 @@ func (l *live) step(e Event) (grants []Grant) {
 	for _, a := range actions {
 		switch a := a.(type) {
 		case Grant:
-			rank := max(slices.IndexFunc(a.Crew, func(s Seat) bool { return s.Fence == a.Fence }), 0)
+			rank := max(slices.IndexFunc(a.Crew, func(s Participant) bool { return s.Fence == a.Fence }), 0)
 			w := l.workers[a.Worker]
 			w.parts = append(w.parts, &livePart{Grant: a, rank: rank, began: l.at})
 			l.grants = append(l.grants, a)

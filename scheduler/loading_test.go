@@ -64,7 +64,7 @@ func TestSuccessorMayFinishItsKey(t *testing.T) {
 }
 
 // A coordinator without the memory for other shards must wait for a helper that is still loading.
-func TestHelperKeepsItsSeatWhileItLoads(t *testing.T) {
+func TestHelperStaysInItsGroupWhileItLoads(t *testing.T) {
 	for stage, set := range map[string]func(w *liveWorker, done float64){
 		StageReceive: func(w *liveWorker, done float64) { w.received = done },
 		StageKey: func(w *liveWorker, done float64) {

@@ -150,7 +150,7 @@ func (p *groups) fitsAfterUpgrade(j *Job, devices []*device) bool {
 // that could contribute most. The present devices must be sorted by their capacity.
 func (p *groups) addedDevices(j *Job, present []*device) (added []*device) {
 	model := present[max(0, slices.IndexFunc(present, func(d *device) bool { return p.roomOf(d, j) > 0 }))].worker
-	for range SeatsMax {
+	for range ParticipantsMax {
 		w := *model
 		for _, d := range model.devices {
 			if copied := *d; !d.withdrawn() {
@@ -216,7 +216,7 @@ func (p *groups) oversized(j *job) bool { return j.Shape.Blocks > 1 && p.holder(
 
 // sizeMax is the size of the largest group for a job with that Job.DevicesMax.
 func (p *groups) sizeMax(devicesMax int) int {
-	return min(p.s.config.SplitMax, cmp.Or(devicesMax, SeatsMax))
+	return min(p.s.config.SplitMax, cmp.Or(devicesMax, ParticipantsMax))
 }
 
 // sizeLimit is the most devices that can ever share the job, also by its tenant's limit.
@@ -224,7 +224,7 @@ func (p *groups) sizeLimit(j *Job) int { return p.limitWaiving(0, j) }
 
 // limitWaiving is sizeLimit without the waived limits.
 func (p *groups) limitWaiving(waived Obstacle, j *Job) int {
-	size := SeatsMax
+	size := ParticipantsMax
 	for _, rule := range [...]Obstacle{MaxWorkers, TenantDevices, SplitMax} {
 		if waived&rule == 0 {
 			size = min(size, p.limit(rule, j))
@@ -237,9 +237,9 @@ func (p *groups) limitWaiving(waived Obstacle, j *Job) int {
 func (p *groups) limit(rule Obstacle, j *Job) int {
 	switch rule {
 	case MaxWorkers:
-		return cmp.Or(j.DevicesMax, SeatsMax)
+		return cmp.Or(j.DevicesMax, ParticipantsMax)
 	case TenantDevices:
-		return cmp.Or(p.s.fairness.limitsOf(j.Tenant).Devices, SeatsMax)
+		return cmp.Or(p.s.fairness.limitsOf(j.Tenant).Devices, ParticipantsMax)
 	}
 	return p.s.config.SplitMax
 }
@@ -291,7 +291,7 @@ func (p *groups) firstWaiving(waived Obstacle, j *Job, candidates []*device, lim
 		}
 		at := slices.IndexFunc(selections, func(s selection) bool { return s.build == d.build || waived&OtherBuild != 0 })
 		if at < 0 {
-			at, selections = len(selections), append(selections, selection{build: d.build, devices: make([]*device, 0, SeatsMax), rooms: make([]int, 0, SeatsMax)})
+			at, selections = len(selections), append(selections, selection{build: d.build, devices: make([]*device, 0, ParticipantsMax), rooms: make([]int, 0, ParticipantsMax)})
 		}
 		s := &selections[at]
 		s.add(d, room, j.Shape.Blocks, limit)

@@ -27,13 +27,13 @@ func TestGroupSpreadsOverIdleServers(t *testing.T) {
 	l.joinServers(servers, devicesEach)
 	l.step(lengthy(1, "acme"))
 	v, _ := l.Job(JobID{1})
-	seats, byServer := append(v.Devices, v.Helpers...), map[string]int{}
-	for _, id := range seats {
+	participants, byServer := append(v.Devices, v.Helpers...), map[string]int{}
+	for _, id := range participants {
 		server, _, _ := strings.Cut(string(id), "/")
 		byServer[server]++
 	}
-	if len(seats) < 2 || len(byServer) < len(seats) {
-		t.Errorf("the group's %d devices are on %d of %d idle servers: %v", len(seats), len(byServer), servers, byServer)
+	if len(participants) < 2 || len(byServer) < len(participants) {
+		t.Errorf("the group's %d devices are on %d of %d idle servers: %v", len(participants), len(byServer), servers, byServer)
 	}
 }
 

@@ -8,9 +8,9 @@ import (
 )
 
 const (
-	// SplitGain is the fraction of the latency that a split must save. SeatGain is the fraction of a group's latency that
+	// SplitGain is the fraction of the latency that a split must save. GrowthGain is the fraction of a group's latency that
 	// a larger group must save.
-	SplitGain, SeatGain = 0.3, 0.08
+	SplitGain, GrowthGain = 0.3, 0.08
 	// alike is how many times slower a device may seem before that counts: rates are noisy, and a
 	// device that is never chosen is never measured again. Equal cores whose other threads are busy differ by
 	// half; a helper that does take twice as long has a shard stolen.
@@ -43,12 +43,12 @@ func (p *groups) plan(j *job, first *device) (_ *group, why string) {
 		return nil, "an attempt has failed"
 	case j.group.moreComing || p.othersWait(j):
 		return nil, "other jobs are waiting"
-	case !p.s.allows(forSeat, j, first):
-		return nil, p.s.filter(j, forSeat).why(first)
+	case !p.s.allows(forParticipant, j, first):
+		return nil, p.s.filter(j, forParticipant).why(first)
 	}
 	idle := p.withIdle(j, []*device{first})
 	if len(idle) == 1 {
-		if why := p.whyNoHelper(first, j, forSeat); why != "" {
+		if why := p.whyNoHelper(first, j, forParticipant); why != "" {
 			return nil, noHelper + ": " + why
 		}
 		return nil, noHelper
@@ -66,12 +66,12 @@ const noHelper = "no idle device can help"
 
 // whyNoHelper names an idle device that cannot help a coordinator, and says why. It returns "" if there is none.
 func (p *groups) whyNoHelper(coordinator *device, j *job, as purpose) string {
-	seat := p.s.filter(j, as)
+	filter := p.s.filter(j, as)
 	for _, d := range p.s.devices {
 		if d == coordinator || d.held() > 0 || !d.standing() {
 			continue
 		}
-		if why := cmp.Or(seat.why(d), p.whyIncompatible(coordinator, d)); why != "" {
+		if why := cmp.Or(filter.why(d), p.whyIncompatible(coordinator, d)); why != "" {
 			return why
 		}
 	}
@@ -93,7 +93,7 @@ func (p *groups) whyIncompatible(coordinator, d *device) string {
 
 // withIdle appends the idle devices that could help the first device, beginning with the fastest and largest.
 func (p *groups) withIdle(j *job, devices []*device) []*device {
-	return p.withCandidates(j, devices, p.s.filter(j, forSeat).among(p.s.devices))
+	return p.withCandidates(j, devices, p.s.filter(j, forParticipant).among(p.s.devices))
 }
 
 // withCandidates is withIdle for any candidates.
@@ -145,7 +145,7 @@ func (p *groups) enlarge(j *job, devices []*device, g *group) *group {
 func (p *groups) pays(j *job, larger, smaller *group) bool {
 	first := smaller.devices[0]
 	upload := p.uploadSeconds(j, first) / first.run(j).Seconds()
-	gain := SeatGain
+	gain := GrowthGain
 	if len(smaller.devices) == 1 {
 		gain = SplitGain
 	}

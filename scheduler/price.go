@@ -40,14 +40,14 @@ func (p *groups) priceOf(lost ...*lease) (cost price) {
 	var kept, orphaned int // shards
 	var worked time.Duration
 	for _, l := range staying {
-		kept += r.seats[l.rank].Shards
+		kept += r.participants[l.rank].Shards
 	}
 	left := c.workLeft(p.s.now)
 	var shared time.Duration // the part of left in which the helpers would have owned shards
 	for _, h := range lost {
 		shared = max(shared, left-max(h.warmAt.Sub(p.s.now), 0))
 		if h.begun() && !p.s.now.Before(h.warmAt) {
-			orphaned += r.seats[h.rank].Shards
+			orphaned += r.participants[h.rank].Shards
 			worked += h.ran(p.s.now)
 		}
 	}

@@ -124,7 +124,7 @@ func (p *groups) noteIfAlone(c *lease) {
 	if !c.coordinates() || seen.unaidedWork > 0 || p.shareOf(c) >= stuckShare {
 		return
 	}
-	if !slices.ContainsFunc(c.roster.seats[1:], func(at seat) bool { return !at.Left }) {
+	if !slices.ContainsFunc(c.roster.participants[1:], func(at participantRecord) bool { return !at.Left }) {
 		seen.unaidedWork = max(scale(float64(c.device.run(c.job))*sharedStepMax), seen.work, seen.longest)
 	}
 }
@@ -183,7 +183,7 @@ func (p *groups) inheritStep(l *lease, state DeviceState) {
 	seen.steppedAt = p.s.now
 	unaided := state.StepUnaided || !l.split()
 	smallest := alone
-	if !unaided && l.coordinates() && !slices.ContainsFunc(l.roster.seats, func(at seat) bool { return at.Left }) {
+	if !unaided && l.coordinates() && !slices.ContainsFunc(l.roster.participants, func(at participantRecord) bool { return at.Left }) {
 		smallest = p.pairTime(l)
 	}
 	seen.work = max(smallest, min(state.RunningFor-stepless, l.timeLimit))

@@ -55,7 +55,7 @@ func (p *suspicion) inReport(r Report) failedCheck {
 	if l := p.s.leases[r.Fence]; l != nil && l.job == j {
 		group = l.roster
 	}
-	if group == nil || group.seats[0].Device != r.Device || group.seats[0].Worker != r.Worker {
+	if group == nil || group.participants[0].Device != r.Device || group.participants[0].Worker != r.Worker {
 		return failedCheck{}
 	}
 	return failedCheck{job: j, workers: group.contributors(), report: r.Fence}
@@ -81,8 +81,8 @@ func (p *suspicion) inResident(w *worker, r Resident) failedCheck {
 		return failedCheck{}
 	}
 	check := failedCheck{job: j}
-	for _, seat := range r.Crew {
-		check.workers = append(check.workers, seat.Worker)
+	for _, participant := range r.Crew {
+		check.workers = append(check.workers, participant.Worker)
 	}
 	return check
 }

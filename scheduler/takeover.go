@@ -54,7 +54,7 @@ func (p *groups) worthHolding(j *job, helper *device) bool {
 // awaitsCoordinator reports whether the coordinator of the job's latest group may still reconnect.
 func (p *groups) awaitsCoordinator(j *job) bool {
 	r := j.group.last
-	if r == nil || r.seats[0].missing.IsZero() || len(p.s.devices) == 0 {
+	if r == nil || r.participants[0].missing.IsZero() || len(p.s.devices) == 0 {
 		return false
 	}
 	if j.group.deserted == r { // No helper can reach it. It gets only the time that any worker needs after the leader's own outage.
@@ -75,10 +75,10 @@ func (p *groups) awaitsCoordinator(j *job) bool {
 func (p *groups) endIfAbandoned(j *job) {
 	r := j.group.last
 	replaced := slices.ContainsFunc(j.leases, func(l *lease) bool { return !l.adopted && l.device.worker.connected })
-	if r == nil || r.seats[0].missing.IsZero() || !replaced && p.awaitsCoordinator(j) {
+	if r == nil || r.participants[0].missing.IsZero() || !replaced && p.awaitsCoordinator(j) {
 		return
 	}
-	r.seats[0].missing = time.Time{}
+	r.participants[0].missing = time.Time{}
 	if j.group.deserted == r {
 		j.orphaned = time.Time{}
 	}
@@ -105,7 +105,7 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 	if slices.ContainsFunc(j.group.helpers, func(l *lease) bool { return p.s.usable(l.device) }) {
 		return false, true
 	}
-	successors := p.successors(j, forSeat)
+	successors := p.successors(j, forParticipant)
 	if successors == nil && j.caller.excused {
 		successors = p.successors(j, forRescue)
 	}
@@ -136,7 +136,7 @@ func (p *groups) rescue() {
 // successors returns the former helpers that can continue the job, or nil if they lack the memory for it. Idle devices
 // count toward that memory if they can join the group afterwards.
 func (p *groups) successors(j *job, as purpose) (devices []*device) {
-	limit := min(p.sizeMax(j.DevicesMax), j.owner.spareDevices(), SeatsMax-len(j.group.helpers))
+	limit := min(p.sizeMax(j.DevicesMax), j.owner.spareDevices(), ParticipantsMax-len(j.group.helpers))
 	for _, id := range j.group.heirs {
 		if d := p.s.byID[id]; d != nil && len(devices) < limit && p.s.allows(as, j, d) && (devices == nil || p.compatible(devices[0], d)) {
 			devices = append(devices, d)
@@ -174,10 +174,10 @@ func (p *groups) resume(j *job, devices []*device, open bool, reason string) {
 	if g := p.redivide(j, devices, r); g != nil && open {
 		shares = g.cut.Shares
 	}
-	leases := p.seatAll(j, r, devices, shares)
+	leases := p.addParticipants(j, r, devices, shares)
 	leases[0].progress.longest = j.group.longestStep
 	if open {
-		r.remember(last.seats)
+		r.remember(last.participants)
 	}
 	p.announce(leases, true, reason)
 }
@@ -186,5 +186,5 @@ func (p *groups) resume(j *job, devices []*device, open bool, reason string) {
 // participants cannot outvote each other, and no voter repeats an attached or heavy job.
 func (p *groups) arbitrates(j *job, d *device) bool {
 	return j.group.spoiled && j.group.closed && len(j.group.last.workers()) == 2 && !j.blame.avoids(d) && (j.attached() || j.Cells > AuditCellsMax) &&
-		!j.blame.alone && j.checks.wanted == 1 && p.s.allows(forSeat, j, d) && d.room(j) == j.Shape.Blocks
+		!j.blame.alone && j.checks.wanted == 1 && p.s.allows(forParticipant, j, d) && d.room(j) == j.Shape.Blocks
 }

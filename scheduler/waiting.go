@@ -60,7 +60,7 @@ func (p *groups) neededMembers(l *lease) []*device {
 			members = append(members, h.device)
 		}
 	}
-	if needed := p.firstWithRoom(&j.Job, members, SeatsMax); needed != nil {
+	if needed := p.firstWithRoom(&j.Job, members, ParticipantsMax); needed != nil {
 		return needed
 	}
 	return members
@@ -96,7 +96,7 @@ func (p *groups) neededWorkers(busy int) int {
 const refusalMemory = 5 * time.Minute
 
 // refusedGroups has, for each number of workers, until when a job that was refused for lack of them counts as demand.
-type refusedGroups [SeatsMax + 1]time.Time
+type refusedGroups [ParticipantsMax + 1]time.Time
 
 func (r *refusedGroups) add(n Need, now time.Time) { r[n.Workers] = now.Add(refusalMemory) }
 

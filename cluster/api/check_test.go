@@ -327,9 +327,9 @@ func TestRestoreMessages(t *testing.T) {
 }
 
 func TestSessionMessages(t *testing.T) {
-	inGroupOf := func(seats int) func(*internalv1.Hello) {
+	inGroupOf := func(participantCount int) func(*internalv1.Hello) {
 		return func(h *internalv1.Hello) {
-			h.Resident[0].Crew = &internalv1.Crew{Seats: slices.Repeat([]*internalv1.Seat{{Device: "w/0"}}, seats)}
+			h.Resident[0].Crew = &internalv1.Crew{Seats: slices.Repeat([]*internalv1.Seat{{Device: "w/0"}}, participantCount)}
 		}
 	}
 	hello := func(change func(*internalv1.Hello)) *internalv1.WorkerMessage {
@@ -368,7 +368,7 @@ func TestSessionMessages(t *testing.T) {
 		{"device without threads", true, hello(func(h *internalv1.Hello) { h.Devices[0].Threads = 0 }), false},
 		{"rate", true, hello(func(h *internalv1.Hello) { h.Devices[0].Rates = map[string]float64{"pruning": math.NaN()} }), false},
 		{"residents", true, hello(func(h *internalv1.Hello) { h.Resident = make([]*internalv1.Resident, residentCountMax+1) }), false},
-		{"the largest group", true, hello(inGroupOf(scheduler.SeatsMax)), true},
+		{"the largest group", true, hello(inGroupOf(scheduler.ParticipantsMax)), true},
 		{"a group whose helpers have often been replaced", true, hello(inGroupOf(scheduler.RanksMax)), true},
 		{"too large a group", true, hello(inGroupOf(scheduler.RanksMax + 1)), false},
 		{"resident without a fence", true, hello(func(h *internalv1.Hello) { h.Resident[0].Fence = nil }), false},

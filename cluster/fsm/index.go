@@ -40,15 +40,15 @@ func newIndex() index {
 // replace puts the new record of a job in the place of the old one. Either may be nil.
 // Every change of a job comes through here.
 func (s *State) replace(old, new *Job) {
-	at := &seat{}
+	at := &jobRef{}
 	if old != nil {
-		at = old.seat
+		at = old.ref
 		s.uncount(old)
 		delete(s.jobs, old.ID)
 	}
 	at.job = new
 	if new != nil {
-		new.seat = at
+		new.ref = at
 		s.jobs[new.ID] = new
 		s.recount(new)
 	}

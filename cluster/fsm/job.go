@@ -140,7 +140,7 @@ type Job struct {
 	Families []string
 	Suspects Suspects
 
-	seat *seat // in the state that the record belongs to; copies for others have none
+	ref *jobRef // in the state that the record belongs to; copies for others have none
 }
 
 // Ending is how a job ended before it was revived.
@@ -202,7 +202,7 @@ func (j *Job) active() (tenants []string) {
 // clone is a copy that shares nothing.
 func (j *Job) clone() *Job {
 	c := *j
-	c.seat = nil
+	c.ref = nil
 	c.Spec = slices.Clone(j.Spec)
 	c.Families = slices.Clone(j.Families)
 	c.Suspects = j.Suspects.clone()

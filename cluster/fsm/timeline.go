@@ -17,19 +17,19 @@ type timeline struct {
 // entry is a place that a job had when it was entered.
 type entry struct {
 	index uint64
-	seat  *seat
+	ref   *jobRef
 }
 
-// seat leads from an entry to a job's present record, nil when the job is forgotten. All
+// jobRef leads from an entry to a job's present record, nil when the job is forgotten. All
 // records of a job share one. Scans follow it faster than they would look up names.
-type seat struct{ job *Job }
+type jobRef struct{ job *Job }
 
 // compactAbove is how many dead entries are always tolerated.
 const compactAbove = 1024
 
 // holder is the job that still has an entry's place, or nil.
 func (t *timeline) holder(e entry) *Job {
-	if j := e.seat.job; j != nil && t.place(j) == e.index {
+	if j := e.ref.job; j != nil && t.place(j) == e.index {
 		return j
 	}
 	return nil
@@ -57,7 +57,7 @@ func (t *timeline) first() *Job {
 // move follows a job from one record to the next, nil before the first and after the
 // last. Dead entries never outnumber the others by more than compactAbove, and none stands
 // in front, so that a scan costs what it finds.
-func (t *timeline) move(s *seat, old, new *Job) {
+func (t *timeline) move(s *jobRef, old, new *Job) {
 	was, is := t.placeOf(old), t.placeOf(new)
 	if was == is {
 		return
@@ -76,7 +76,7 @@ func (t *timeline) move(s *seat, old, new *Job) {
 func (t *timeline) insert(e entry) {
 	at := len(t.entries)
 	for i := at - 1; i >= 0 && t.entries[i].index == e.index; i-- {
-		if j := t.holder(t.entries[i]); j != nil && j.AcceptIndex < e.seat.job.AcceptIndex {
+		if j := t.holder(t.entries[i]); j != nil && j.AcceptIndex < e.ref.job.AcceptIndex {
 			break
 		}
 		at = i
@@ -112,5 +112,5 @@ func (t *timeline) trim() {
 // compareEntries orders entries whose jobs are all there. One command may end several jobs: in the
 // order in which they were accepted.
 func compareEntries(a, b entry) int {
-	return cmp.Or(cmp.Compare(a.index, b.index), cmp.Compare(a.seat.job.AcceptIndex, b.seat.job.AcceptIndex))
+	return cmp.Or(cmp.Compare(a.index, b.index), cmp.Compare(a.ref.job.AcceptIndex, b.ref.job.AcceptIndex))
 }

@@ -138,8 +138,8 @@ func (l *life) memberLeaves(d time.Duration) {
 	l.newcomer(kindOf(leaves))
 }
 
-// unseat moves the leadership away from a node, if that node has it.
-func (l *life) unseat(ctx context.Context, o *caller.Caller, name string) error {
+// moveLeadershipFrom moves the leadership away from a node, if that node has it.
+func (l *life) moveLeadershipFrom(ctx context.Context, o *caller.Caller, name string) error {
 	switch n := l.leading(); {
 	case n == nil:
 		return errors.New("there is no leader")
@@ -153,7 +153,7 @@ func (l *life) unseat(ctx context.Context, o *caller.Caller, name string) error 
 // remove takes a node out. The node may win an election in between.
 func (l *life) remove(name string) {
 	l.asOperator("removing "+name, func(ctx context.Context, o *caller.Caller) error {
-		if err := l.unseat(ctx, o, name); err != nil {
+		if err := l.moveLeadershipFrom(ctx, o, name); err != nil {
 			return err
 		}
 		_, err := o.Cluster.Remove(ctx, connect.NewRequest(&rppv1.RemoveRequest{Node: name}))

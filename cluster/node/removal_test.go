@@ -33,7 +33,7 @@ func TestRemovalOfAVoterClosesConnectionsUnderItsIssuer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLife(t, 3, 1)
 		const stolen = "voter-3"
-		l.asOperator("moving the leadership", func(ctx context.Context, o *caller.Caller) error { return l.unseat(ctx, o, stolen) })
+		l.asOperator("moving the leadership", func(ctx context.Context, o *caller.Caller) error { return l.moveLeadershipFrom(ctx, o, stolen) })
 		l.settled()
 		thief, done := l.clientOf(l.forgeOperator(stolen))
 		defer done()

@@ -67,10 +67,10 @@ func (w *Worker) call(p *part) calls {
 		late := time.After(p.peerTimeout + stretch.Timeout(workerstate.GrantSkew))
 		return func() ([]Link, error) { return p.awaitCoordinator(late) }
 	}
-	for rank, seat := range p.Crew.GetSeats() {
-		p.calls = append(p.calls, w.callHelper(p, rank, seat))
+	for rank, participant := range p.Crew.GetSeats() {
+		p.calls = append(p.calls, w.callHelper(p, rank, participant))
 	}
-	first := p.calls[:len(firstSeats(p.Crew))]
+	first := p.calls[:len(initialParticipants(p.Crew))]
 	limited, cancel := context.WithTimeout(p.ctx, stretch.Timeout(workerstate.AnswerTimeout))
 	return func() (links []Link, _ error) {
 		defer cancel()
@@ -127,7 +127,7 @@ func (w *Worker) callHelper(p *part, rank int, to *internalv1.Seat) *helperCall 
 // noteUnreached tells the leader that a helper's worker does not answer. The books are locked.
 func (w *Worker) noteUnreached(p *part, rank int, err error) {
 	p.calls[rank].waiting = false
-	w.cfg.Log.Warn("a helper cannot be reached", "device", p.Seats()[rank].Device, "error", err)
+	w.cfg.Log.Warn("a helper cannot be reached", "device", p.Participants()[rank].Device, "error", err)
 	w.books.Unreached(p.Part, uint32(rank))
 }
 
@@ -143,14 +143,14 @@ func (w *Worker) endCalls(p *part) {
 
 // regroup calls the new seats of a coordinator's group, and ends the links to the seats that have left. The books are locked.
 func (w *Worker) regroup(p *part) {
-	seats := p.Seats()
-	for rank, seat := range seats {
+	participants := p.Participants()
+	for rank, participant := range participants {
 		if rank == len(p.calls) {
-			c := w.callHelper(p, rank, seat)
+			c := w.callHelper(p, rank, participant)
 			p.calls = append(p.calls, c)
-			w.tasks.Go(func() { p.admit(c, seats, rank) })
+			w.tasks.Go(func() { p.admit(c, participants, rank) })
 		}
-		if c := p.calls[rank]; seat.Left {
+		if c := p.calls[rank]; participant.Left {
 			c.waiting = false
 			c.hangUp()
 		}
@@ -158,9 +158,9 @@ func (w *Worker) regroup(p *part) {
 }
 
 // admit gives the device the link to a helper that has joined, once that helper has answered.
-func (p *part) admit(c *helperCall, seats []*internalv1.Seat, rank int) {
+func (p *part) admit(c *helperCall, participants []*internalv1.Seat, rank int) {
 	<-c.ended
 	if l := c.current(); l != nil {
-		p.joins <- Joiner{Link: l, Rank: uint8(rank), Shares: sharesOf(seats)} // There is room for every position.
+		p.joins <- Joiner{Link: l, Rank: uint8(rank), Shares: sharesOf(participants)} // There is room for every position.
 	}
 }

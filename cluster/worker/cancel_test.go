@@ -51,9 +51,9 @@ func TestStoppingDeviceHearsThatItIsNeeded(t *testing.T) {
 }
 
 func TestHelperOfAnEndedJobDoesNotFinishItsStep(t *testing.T) {
-	withGroup(t, tableSeats(), func(r *rig, leader *conn) {
+	withGroup(t, tablePeers(), func(r *rig, leader *conn) {
 		g := tableGrant(r.t, 1)
-		task := seatHelper(r, leader, g)
+		task := startHelper(r, leader, g)
 		r.dev.set(func() { r.dev.stopsAfter = time.Second })
 		leader.send(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Revoke{Revoke: &internalv1.Revoke{Fence: g.Fence, JobEnded: true}}})
 		synctest.Wait()

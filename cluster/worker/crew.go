@@ -11,17 +11,17 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// firstSeats returns the seats of a new group, without those at the end that only name the workers of an earlier group.
-func firstSeats(c *internalv1.Crew) []*internalv1.Seat {
-	seats := c.GetSeats()
-	for len(seats) > 1 && seats[len(seats)-1].Left {
-		seats = seats[:len(seats)-1]
+// initialParticipants returns the seats of a new group, without those at the end that only name the workers of an earlier group.
+func initialParticipants(c *internalv1.Crew) []*internalv1.Seat {
+	participants := c.GetSeats()
+	for len(participants) > 1 && participants[len(participants)-1].Left {
+		participants = participants[:len(participants)-1]
 	}
-	return seats
+	return participants
 }
 
-func sharesOf(seats []*internalv1.Seat) (shares []uint8) {
-	for _, s := range seats {
+func sharesOf(participants []*internalv1.Seat) (shares []uint8) {
+	for _, s := range participants {
 		shares = append(shares, uint8(s.Shards))
 	}
 	return shares
@@ -31,7 +31,7 @@ func sharesOf(seats []*internalv1.Seat) (shares []uint8) {
 func CutOf(c *internalv1.Crew) device.Cut {
 	cut := device.Cut{LogShards: uint8(c.GetLogShards()), Accelerated: c.GetAccelerated()}
 	if c.GetSeat() == 0 && (!c.GetResumes() || c.GetOpen()) {
-		cut.Shares = sharesOf(firstSeats(c))
+		cut.Shares = sharesOf(initialParticipants(c))
 	}
 	return cut
 }
@@ -68,7 +68,7 @@ func (w *Worker) Help(ctx context.Context, caller [32]byte, stream Pieces) error
 	if err != nil {
 		return err
 	}
-	p, err := w.seat(ctx, caller, first)
+	p, err := w.awaitRequestedPart(ctx, caller, first)
 	if err != nil {
 		return err
 	}
@@ -93,9 +93,9 @@ func (w *Worker) Help(ctx context.Context, caller [32]byte, stream Pieces) error
 	}
 }
 
-// seat waits for the part that the first piece of a stream asks for.
-func (w *Worker) seat(ctx context.Context, caller [32]byte, first *internalv1.Piece) (*part, error) {
-	f, find := workerstate.FenceOf(first.Seat), w.books.Seat
+// awaitRequestedPart waits for the part that the first piece of a stream asks for.
+func (w *Worker) awaitRequestedPart(ctx context.Context, caller [32]byte, first *internalv1.Piece) (*part, error) {
+	f, find := workerstate.FenceOf(first.Seat), w.books.HelperPart
 	pulls := first.Cargo != internalv1.Cargo_CARGO_UNSPECIFIED
 	if pulls {
 		find = w.books.Source

@@ -274,7 +274,7 @@ func TestCoordinatorWithoutAnyHelperWaitsOnce(t *testing.T) {
 	})
 }
 
-func TestSlowHelpersKeepTheirSeats(t *testing.T) {
+func TestSlowHelpersStayInTheirGroup(t *testing.T) {
 	withWorkers(t, func(g *group) {
 		for _, m := range g.members[5:14] {
 			m.slowFor = 2 * handshakeTimeout

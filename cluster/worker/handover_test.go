@@ -54,8 +54,8 @@ func pullTable(r *rig, g *internalv1.Grant) ([]byte, error) {
 	return witness, err
 }
 
-// seatHelper grants a seat, connects its coordinator, and returns the task that the device gets.
-func seatHelper(r *rig, leader *conn, g *internalv1.Grant) (task *Task) {
+// startHelper grants a seat, connects its coordinator, and returns the task that the device gets.
+func startHelper(r *rig, leader *conn, g *internalv1.Grant) (task *Task) {
 	leader.grant(g)
 	go r.Help(r.t.Context(), [32]byte{0}, newScripted(func(*internalv1.Piece) []*internalv1.Piece { return nil }, &internalv1.Piece{Seat: g.Fence}))
 	synctest.Wait()
@@ -73,7 +73,7 @@ func TestHelperGetsTheWitnessInPanelOrder(t *testing.T) {
 		"after an invalid piece": {"second": {outside}, "coordinator": {column(0), column(1), last}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			withGroup(t, &earlierSeats{answers: answers}, func(r *rig, leader *conn) {
+			withGroup(t, &earlierPeers{answers: answers}, func(r *rig, leader *conn) {
 				g := tableGrant(r.t, 1)
 				leader.grant(g)
 				go r.Help(r.t.Context(), [32]byte{0}, newScripted(func(*internalv1.Piece) []*internalv1.Piece { return nil }, &internalv1.Piece{Seat: g.Fence}))
@@ -104,14 +104,14 @@ func (c *tableCustody) Recover(_ context.Context, position int64) (handover.Piec
 	return handover.Piece{Extent: handover.Extent{Offset: position / 2, Run: 1, Stride: 2}, Data: column(position / 2).Data}, nil
 }
 
-func tableSeats() *earlierSeats {
-	return &earlierSeats{answers: map[string][]*internalv1.Piece{"second": {{Data: slices.Clone(tableWitness)}, {Last: true}}}}
+func tablePeers() *earlierPeers {
+	return &earlierPeers{answers: map[string][]*internalv1.Piece{"second": {{Data: slices.Clone(tableWitness)}, {Last: true}}}}
 }
 
-func TestLaterSeatGetsTheWitnessFromTheDevice(t *testing.T) {
-	withGroup(t, tableSeats(), func(r *rig, leader *conn) {
+func TestLaterParticipantGetsTheWitnessFromTheDevice(t *testing.T) {
+	withGroup(t, tablePeers(), func(r *rig, leader *conn) {
 		g, custody := tableGrant(r.t, 1), new(tableCustody)
-		task := seatHelper(r, leader, g)
+		task := startHelper(r, leader, g)
 		task.Yield(custody)
 		synctest.Wait()
 		if _, err := task.WitnessFile.Stat(); err == nil {
@@ -130,9 +130,9 @@ func TestLaterSeatGetsTheWitnessFromTheDevice(t *testing.T) {
 
 func TestDeviceKeepsTheWitnessUnlessTheJobHasEnded(t *testing.T) {
 	for _, ended := range []bool{false, true} {
-		withGroup(t, tableSeats(), func(r *rig, leader *conn) {
+		withGroup(t, tablePeers(), func(r *rig, leader *conn) {
 			first, custody := tableGrant(r.t, 1), new(tableCustody)
-			seatHelper(r, leader, first).Yield(custody)
+			startHelper(r, leader, first).Yield(custody)
 			leader.revoke(workerstate.FenceOf(first.Fence), false)
 			if ended { // The helper may have lost its coordinator before it hears why.
 				leader.send(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Revoke{Revoke: &internalv1.Revoke{Fence: first.Fence, JobEnded: true}}})
@@ -140,7 +140,7 @@ func TestDeviceKeepsTheWitnessUnlessTheJobHasEnded(t *testing.T) {
 			if synctest.Wait(); custody.released.Load() != ended {
 				r.t.Errorf("ended=%v: released=%v", ended, !ended)
 			}
-			if task := seatHelper(r, leader, tableGrant(r.t, 2)); (task.Kept == nil) != ended || (task.WitnessFile == nil) == ended {
+			if task := startHelper(r, leader, tableGrant(r.t, 2)); (task.Kept == nil) != ended || (task.WitnessFile == nil) == ended {
 				r.t.Errorf("ended=%v: the next task has the kept witness %v and the file %v", ended, task.Kept, task.WitnessFile)
 			}
 		})
@@ -149,13 +149,13 @@ func TestDeviceKeepsTheWitnessUnlessTheJobHasEnded(t *testing.T) {
 
 // The leader grants a takeover as soon as it has revoked the helpers, so the grant can arrive before the device has stopped.
 func TestTakeoverGetsTheWitnessOfAHelperThatIsStillStopping(t *testing.T) {
-	withGroup(t, tableSeats(), func(r *rig, leader *conn) {
+	withGroup(t, tablePeers(), func(r *rig, leader *conn) {
 		first, takeover := tableGrant(r.t, 1), tableGrant(r.t, 2)
-		seatHelper(r, leader, first).Yield(new(tableCustody))
+		startHelper(r, leader, first).Yield(new(tableCustody))
 		r.dev.set(func() { r.dev.stopsAfter = 100 * time.Millisecond })
 		takeover.Crew.Resumes = true
 		leader.revoke(workerstate.FenceOf(first.Fence), false)
-		seatHelper(r, leader, takeover)
+		startHelper(r, leader, takeover)
 		time.Sleep(time.Second)
 		r.dev.set(func() {
 			if len(r.dev.tasks) != 2 || r.dev.tasks[1].Kept == nil {
@@ -167,10 +167,10 @@ func TestTakeoverGetsTheWitnessOfAHelperThatIsStillStopping(t *testing.T) {
 
 // The leader has heard that the successor is fed, so it must soon hear that the device has lost the witness after all.
 func TestSuccessorWithoutTheWitnessFailsAtOnce(t *testing.T) {
-	withGroup(t, tableSeats(), func(r *rig, leader *conn) {
+	withGroup(t, tablePeers(), func(r *rig, leader *conn) {
 		first, takeover := tableGrant(r.t, 1), tableGrant(r.t, 2)
 		takeover.Crew = &internalv1.Crew{LogShards: 2, Seats: takeover.Crew.Seats[2:3], Resumes: true, Open: true}
-		seatHelper(r, leader, first).Yield(new(lostCustody))
+		startHelper(r, leader, first).Yield(new(lostCustody))
 		r.dev.set(func() { r.dev.stopsAfter = 5 * time.Second })
 		leader.revoke(workerstate.FenceOf(first.Fence), false)
 		leader.grant(takeover)
@@ -192,19 +192,19 @@ func TestStoppedHelperEndsALongStepOnlyForATakeover(t *testing.T) {
 		"nothing waits":     {runs: true, displaced: true},
 		"its process hangs": {takeover: true, displaced: true},
 	} {
-		withGroup(t, tableSeats(), func(r *rig, leader *conn) {
+		withGroup(t, tablePeers(), func(r *rig, leader *conn) {
 			const step = 5 * time.Minute
 			first, takeover := tableGrant(r.t, 1), tableGrant(r.t, 2)
 			first.Crew.Open = true
 			takeover.Crew.Resumes = true
-			task := seatHelper(r, leader, first)
+			task := startHelper(r, leader, first)
 			task.KeyProgress(1, 2)
 			r.dev.set(func() { r.dev.stopsAfter = step })
 			leader.revoke(workerstate.FenceOf(first.Fence), false)
 			synctest.Wait()
 			r.dev.set(func() { r.dev.stopsAfter = 0 })
 			if c.takeover {
-				seatHelper(r, leader, takeover)
+				startHelper(r, leader, takeover)
 			}
 			for range step/time.Second - 1 {
 				time.Sleep(time.Second)
@@ -230,7 +230,7 @@ func TestStoppedHelperEndsALongStepOnlyForATakeover(t *testing.T) {
 }
 
 func TestLargeStoredWitnessComesInAMemoryFile(t *testing.T) {
-	withGroup(t, &earlierSeats{}, func(r *rig, leader *conn) {
+	withGroup(t, &earlierPeers{}, func(r *rig, leader *conn) {
 		witness := bytes.Repeat([]byte{7}, registered.MaxInlineBytes+1)
 		s, err := spec.Decode(registeredGrant(1).Spec)
 		if err != nil {
@@ -263,13 +263,13 @@ func (c *busyCustody) Recover(ctx context.Context, position int64) (handover.Pie
 	}
 }
 
-func TestLaterSeatWaitsForABusyDeviceButNotForASilentDevice(t *testing.T) {
+func TestLaterParticipantWaitsForABusyDeviceButNotForASilentDevice(t *testing.T) {
 	const extension = 5 * time.Minute
 	for runs, want := range map[bool]time.Duration{true: extension, false: workerstate.PeerTimeout} {
-		withGroup(t, tableSeats(), func(r *rig, leader *conn) {
+		withGroup(t, tablePeers(), func(r *rig, leader *conn) {
 			r.dev.set(func() { r.dev.takes = time.Hour })
 			g, began := tableGrant(r.t, 1), time.Now()
-			task := seatHelper(r, leader, g)
+			task := startHelper(r, leader, g)
 			task.Yield(&busyCustody{until: began.Add(extension)})
 			go func() {
 				for runs && time.Since(began) < extension {
@@ -295,7 +295,7 @@ func TestHeartbeatsShowTheWitnessWhileItArrives(t *testing.T) {
 		if first.Extent != nil {
 			answers["coordinator"] = answers["coordinator"][1:]
 		}
-		withGroup(t, &earlierSeats{answers: answers}, func(r *rig, leader *conn) {
+		withGroup(t, &earlierPeers{answers: answers}, func(r *rig, leader *conn) {
 			leader.grant(tableGrant(r.t, 1))
 			if got := leader.lastBeat(r.t).Devices[0].Receiving; len(got) != 1 || got[0].Done != done {
 				r.t.Errorf("the heartbeat has %v, want %d millionths", got, done)

@@ -44,7 +44,7 @@ func (w *Worker) pull(p *part, rank int, cargo internalv1.Cargo, most int64, dst
 	c := &cargoPull{worker: w, part: p, asked: &internalv1.Piece{Cargo: cargo}, most: uint64(most), dst: dst, err: errNoSource}
 	c.dataAt = w.cfg.Now()
 	for ; rank >= 0; rank-- {
-		if !p.Seats()[rank].Left {
+		if !p.Participants()[rank].Left {
 			c.ranks = append(c.ranks, rank)
 		}
 	}

@@ -8,9 +8,9 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// relaySeats is the size of the smallest group that passes its quotient on. A single helper gets it on its own link.
+// relayParticipantsMin is the size of the smallest group that passes its quotient on. A single helper gets it on its own link.
 // An open group always has a relay, and its coordinator decides whether to use it.
-const relaySeats = 3
+const relayParticipantsMin = 3
 
 // quotientRelay is a device's link to its group's pipeline. A coordinator writes the quotient to it, and a helper reads it.
 type quotientRelay struct {
@@ -23,7 +23,7 @@ type quotientRelay struct {
 
 // relayQuotient returns the relay of a part, or nil if its group has none. A helper begins to pull at once.
 func (w *Worker) relayQuotient(p *part, size int64) Link {
-	if len(p.Crew.GetSeats()) < relaySeats && !p.Crew.GetOpen() || p.Crew.LogShards == 0 {
+	if len(p.Crew.GetSeats()) < relayParticipantsMin && !p.Crew.GetOpen() || p.Crew.LogShards == 0 {
 		return nil
 	}
 	most := device.MaxUnreadBytes(size)

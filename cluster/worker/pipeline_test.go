@@ -51,15 +51,15 @@ func (s *scripted) Receive() (*internalv1.Piece, error) {
 
 func (s *scripted) Close() { s.once.Do(func() { close(s.closed) }) }
 
-// earlierSeats answer a request for the traces with the pieces for their device's name.
-type earlierSeats struct {
+// earlierPeers answer a request for the traces with the pieces for their device's name.
+type earlierPeers struct {
 	answers     map[string][]*internalv1.Piece
 	unreachable bool
 	mu          sync.Mutex
 	asked       []string // the seats and offsets of these requests
 }
 
-func (e *earlierSeats) Conduct(_ context.Context, to *internalv1.Seat) (Link, error) {
+func (e *earlierPeers) Conduct(_ context.Context, to *internalv1.Seat) (Link, error) {
 	if e.unreachable {
 		return nil, io.ErrClosedPipe
 	}
@@ -86,8 +86,8 @@ func thirdOfFour(sequence uint64) *internalv1.Grant {
 	return g
 }
 
-func withGroup(t *testing.T, seats *earlierSeats, test func(r *rig, leader *conn)) {
-	bubbleWith(t, func(c *Config) { c.Circuits, c.Peers = anyCircuit{}, seats }, func(r *rig) { test(r, r.connect()) })
+func withGroup(t *testing.T, peers *earlierPeers, test func(r *rig, leader *conn)) {
+	bubbleWith(t, func(c *Config) { c.Circuits, c.Peers = anyCircuit{}, peers }, func(r *rig) { test(r, r.connect()) })
 }
 
 // pullAs asks the worker for the traces of a grant, as the node of a seat.
@@ -99,7 +99,7 @@ func pullAs(r *rig, rank byte, g *internalv1.Grant) (got []byte, err error) {
 	return got, err
 }
 
-func TestHelperGetsTheTracesFromEarlierSeats(t *testing.T) {
+func TestHelperGetsTheTracesFromEarlierParticipants(t *testing.T) {
 	whole := func(b byte) []*internalv1.Piece { return []*internalv1.Piece{{Data: []byte{b}}, {Last: true}} }
 	for name, c := range map[string]struct {
 		second, coordinator []*internalv1.Piece
@@ -112,16 +112,16 @@ func TestHelperGetsTheTracesFromEarlierSeats(t *testing.T) {
 		"the neighbour sends too much":    {[]*internalv1.Piece{{Data: []byte{1, 1}}}, whole(1), []string{"second@0", "coordinator@0"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			seats := &earlierSeats{answers: map[string][]*internalv1.Piece{"second": c.second, "coordinator": c.coordinator}}
-			withGroup(t, seats, func(r *rig, leader *conn) {
+			peers := &earlierPeers{answers: map[string][]*internalv1.Piece{"second": c.second, "coordinator": c.coordinator}}
+			withGroup(t, peers, func(r *rig, leader *conn) {
 				g := thirdOfFour(1)
 				leader.grant(g)
 				go r.Help(r.t.Context(), [32]byte{0}, newScripted(func(*internalv1.Piece) []*internalv1.Piece { return nil }, &internalv1.Piece{Seat: g.Fence}))
 				if got, err := pullAs(r, 3, g); err != nil || !slices.Equal(got, []byte{1}) {
 					r.t.Errorf("the fourth seat gets %v (%v)", got, err)
 				}
-				if synctest.Wait(); !slices.Equal(seats.asked, c.asked) {
-					r.t.Errorf("asked %v, want %v", seats.asked, c.asked)
+				if synctest.Wait(); !slices.Equal(peers.asked, c.asked) {
+					r.t.Errorf("asked %v, want %v", peers.asked, c.asked)
 				}
 			})
 		})
@@ -129,7 +129,7 @@ func TestHelperGetsTheTracesFromEarlierSeats(t *testing.T) {
 }
 
 func TestHelperReportsThatItCannotReachItsCoordinator(t *testing.T) {
-	withGroup(t, &earlierSeats{unreachable: true}, func(r *rig, leader *conn) {
+	withGroup(t, &earlierPeers{unreachable: true}, func(r *rig, leader *conn) {
 		g := thirdOfFour(1)
 		leader.grant(g)
 		time.Sleep(workerstate.PeerTimeout + workerstate.GrantSkew)
@@ -140,8 +140,8 @@ func TestHelperReportsThatItCannotReachItsCoordinator(t *testing.T) {
 	})
 }
 
-func TestOnlyLaterSeatsGetTheTraces(t *testing.T) {
-	withGroup(t, &earlierSeats{}, func(r *rig, leader *conn) {
+func TestOnlyLaterParticipantsGetTheTraces(t *testing.T) {
+	withGroup(t, &earlierPeers{}, func(r *rig, leader *conn) {
 		g := thirdOfFour(1)
 		leader.grant(g)
 		for _, caller := range []byte{0, 1, 9} {
@@ -154,14 +154,14 @@ func TestOnlyLaterSeatsGetTheTraces(t *testing.T) {
 
 func TestHelperKeepsTheTracesForTheNextCoordinator(t *testing.T) {
 	for pause, pulls := range map[time.Duration]int{witnessKept - time.Second: 1, witnessKept + time.Second: 2} {
-		seats := &earlierSeats{answers: map[string][]*internalv1.Piece{"second": {{Data: []byte{1}}, {Last: true}}}}
-		withGroup(t, seats, func(r *rig, leader *conn) {
+		peers := &earlierPeers{answers: map[string][]*internalv1.Piece{"second": {{Data: []byte{1}}, {Last: true}}}}
+		withGroup(t, peers, func(r *rig, leader *conn) {
 			first := thirdOfFour(1)
 			leader.grant(first)
 			leader.revoke(workerstate.FenceOf(first.Fence), false)
 			time.Sleep(pause)
-			if leader.grant(thirdOfFour(2)); len(seats.asked) != pulls {
-				r.t.Errorf("after %v: asked %v, want %d requests", pause, seats.asked, pulls)
+			if leader.grant(thirdOfFour(2)); len(peers.asked) != pulls {
+				r.t.Errorf("after %v: asked %v, want %d requests", pause, peers.asked, pulls)
 			}
 		})
 	}

@@ -145,7 +145,7 @@ func TestPartWithoutItsValuesDoesNotWaitForTraces(t *testing.T) {
 	})
 }
 
-func TestIdleValuesLeaveRoomForWaitingPartsAndSeats(t *testing.T) {
+func TestIdleValuesLeaveMemoryForWaitingPartsAndParticipants(t *testing.T) {
 	withFeeds(t, func(r *feedRig) {
 		quarter := r.dev.Info().MemoryBytes / 4
 		r.attach(1, uint64(quarter))
@@ -155,9 +155,9 @@ func TestIdleValuesLeaveRoomForWaitingPartsAndSeats(t *testing.T) {
 			if got := r.spareBytes(); got != 2*quarter {
 				r.t.Errorf("%d bytes are spare beside two parts, want %d", got, 2*quarter)
 			}
-			seat := &workerstate.Part{Device: r.books.Devices[0], Crew: &internalv1.Crew{}}
-			r.parts[seat] = nil
-			defer delete(r.parts, seat)
+			groupPart := &workerstate.Part{Device: r.books.Devices[0], Crew: &internalv1.Crew{}}
+			r.parts[groupPart] = nil
+			defer delete(r.parts, groupPart)
 			if got := r.spareBytes(); got != 0 {
 				r.t.Errorf("%d bytes are spare beside a seat", got)
 			}

@@ -131,8 +131,8 @@ func (a *audit) verdict(wrong func(*account) bool) scheduler.Audited {
 			j.accused, e.False = true, append(e.False, d)
 		}
 	}
-	for _, seat := range a.crew.GetSeats() { // A helper that has left sends no journal, but is suspected like the others.
-		if id := scheduler.DeviceID(seat.Device); a.journals[id] == nil && !slices.Contains(e.Crew, id) {
+	for _, participant := range a.crew.GetSeats() { // A helper that has left sends no journal, but is suspected like the others.
+		if id := scheduler.DeviceID(participant.Device); a.journals[id] == nil && !slices.Contains(e.Crew, id) {
 			e.Crew = append(e.Crew, id)
 		}
 	}

@@ -46,7 +46,7 @@ func (r *rig) submitUnder(version uint32, blobs fsm.CircuitBlobs, attached bool,
 }
 
 func TestRegisteredJobIsSplitOnlyIfItsCircuitAllows(t *testing.T) {
-	for shards, seats := range map[uint32]int{1: 1, 4: 2} {
+	for shards, participantCount := range map[uint32]int{1: 1, 4: 2} {
 		r := newRig(t)
 		a, b := r.join("a"), r.join("b")
 		blobs := r.submitRegistered(shards, false)
@@ -54,8 +54,8 @@ func TestRegisteredJobIsSplitOnlyIfItsCircuitAllows(t *testing.T) {
 			t.Errorf("the scheduler is told %+v", job)
 		}
 		grants := append(sent(r, a, (*internalv1.LeaderMessage).GetGrant), sent(r, b, (*internalv1.LeaderMessage).GetGrant)...)
-		if len(grants) != seats {
-			t.Errorf("%d shards: %d grants, want %d", shards, len(grants), seats)
+		if len(grants) != participantCount {
+			t.Errorf("%d shards: %d grants, want %d", shards, len(grants), participantCount)
 		}
 		for _, g := range grants {
 			if !bytes.Equal(g.CircuitValuesDigest, blobs.ValuesDigest[:]) || g.Epoch != 0 {

@@ -39,7 +39,7 @@ func testimony(g *internalv1.Grant, j *internalv1.Journal) *internalv1.PartRepor
 	return p
 }
 
-func TestSeatsOfACrew(t *testing.T) {
+func TestParticipantsOfAGroup(t *testing.T) {
 	s := splitting(t)
 	if s.conducts.Crew.GetSeat() != 0 || s.helps.Crew.GetSeat() != 1 || len(s.helps.Crew.Seats) != 2 {
 		t.Fatalf("seats: %v and %v", s.conducts.Crew, s.helps.Crew)

@@ -17,32 +17,32 @@ func (t *Term) crewOf(a scheduler.Grant) *internalv1.Crew {
 		return nil
 	}
 	return &internalv1.Crew{
-		Seats: t.protoSeats(a.Crew), Seat: uint32(slices.IndexFunc(a.Crew, func(s scheduler.Seat) bool { return s.Fence == a.Fence })),
+		Seats: t.protoParticipants(a.Crew), Seat: uint32(slices.IndexFunc(a.Crew, func(s scheduler.Participant) bool { return s.Fence == a.Fence })),
 		Resumes: a.Resumes, LogShards: uint32(a.Division.LogShards), Accelerated: a.Division.Accelerated, Open: a.Open, Joins: a.Joins, Frugal: a.Frugal,
 	}
 }
 
-func (t *Term) protoSeats(crew []scheduler.Seat) (seats []*internalv1.Seat) {
+func (t *Term) protoParticipants(crew []scheduler.Participant) (participants []*internalv1.Seat) {
 	for _, at := range crew {
-		seat := &internalv1.Seat{Device: string(at.Device), Left: at.Left}
-		seats = append(seats, seat)
+		participant := &internalv1.Seat{Device: string(at.Device), Left: at.Left}
+		participants = append(participants, participant)
 		if at.Left {
 			continue
 		}
 		node := t.nodeOf(at.Worker)
-		seat.Node, seat.Fence, seat.Shards = node[:], protoFence(at.Fence), uint32(at.Shards)
-		t.cfg.State.View(func(s *fsm.State) { seat.Address = s.APIAddress(node) })
+		participant.Node, participant.Fence, participant.Shards = node[:], protoFence(at.Fence), uint32(at.Shards)
+		t.cfg.State.View(func(s *fsm.State) { participant.Address = s.APIAddress(node) })
 	}
-	return seats
+	return participants
 }
 
-// seatsOf reads the seats that a worker has announced. c may be nil.
-func seatsOf(c *internalv1.Crew) (crew []scheduler.Seat) {
-	for _, seat := range c.GetSeats() {
-		device := seat.Device[:min(len(seat.Device), maxReasonBytes)]
+// participantsOf reads the seats that a worker has announced. c may be nil.
+func participantsOf(c *internalv1.Crew) (crew []scheduler.Participant) {
+	for _, participant := range c.GetSeats() {
+		device := participant.Device[:min(len(participant.Device), maxReasonBytes)]
 		worker, _, _ := strings.Cut(device, "/")
-		crew = append(crew, scheduler.Seat{
-			Worker: scheduler.WorkerID(worker), Device: scheduler.DeviceID(device), Fence: fenceOf(seat.Fence), Shards: int(seat.Shards), Left: seat.Left,
+		crew = append(crew, scheduler.Participant{
+			Worker: scheduler.WorkerID(worker), Device: scheduler.DeviceID(device), Fence: fenceOf(participant.Fence), Shards: int(participant.Shards), Left: participant.Left,
 		})
 	}
 	return crew
@@ -50,15 +50,15 @@ func seatsOf(c *internalv1.Crew) (crew []scheduler.Seat) {
 
 // regroup gives a member of an open group the present seats.
 func (t *Term) regroup(a scheduler.Regroup) {
-	seats := t.protoSeats(a.Crew)
+	participants := t.protoParticipants(a.Crew)
 	if p := t.tracked[a.Fence]; p != nil && p.crew != nil {
 		p.crew = proto.CloneOf(p.crew) // The grant may still be on its way out.
-		p.crew.Seats = seats
+		p.crew.Seats = participants
 		if p.span != nil {
 			p.updateSpan()
 		}
 	}
-	t.send(a.Worker, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Regroup{Regroup: &internalv1.Regroup{Fence: protoFence(a.Fence), Seats: seats}}})
+	t.send(a.Worker, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Regroup{Regroup: &internalv1.Regroup{Fence: protoFence(a.Fence), Seats: participants}}})
 }
 
 // updateSpan gives the part's span its current role and share. Once a proof has helpers, the reason why it was not split is obsolete.
@@ -82,8 +82,8 @@ func (p *part) role() string {
 
 // plannedShards is the number of shards that the part should own, or 0 if its proof is not split.
 func (p *part) plannedShards() uint32 {
-	if seats := p.crew.GetSeats(); hasHadHelpers(p.crew) && int(p.crew.Seat) < len(seats) {
-		return seats[p.crew.Seat].Shards
+	if participants := p.crew.GetSeats(); hasHadHelpers(p.crew) && int(p.crew.Seat) < len(participants) {
+		return participants[p.crew.Seat].Shards
 	}
 	return 0
 }

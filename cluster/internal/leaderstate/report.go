@@ -70,9 +70,9 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 		t.reported(p, e, r)
 		t.testify(p, r.Journal)
 	}
-	for i, seat := range p.crew.GetSeats() {
+	for i, participant := range p.crew.GetSeats() {
 		if slices.Contains(r.Unreached, uint32(i)) {
-			e.Unreached = append(e.Unreached, scheduler.DeviceID(seat.Device))
+			e.Unreached = append(e.Unreached, scheduler.DeviceID(participant.Device))
 		}
 	}
 	p.reported = true

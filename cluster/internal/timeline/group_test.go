@@ -40,7 +40,7 @@ func count(line *rppv1.Timeline) (kinds map[string]int, shards int) {
 
 func TestTwoAttemptsOfTheLargestGroupFit(t *testing.T) {
 	line, entries := groupTimeline(t, 2)
-	if kinds, shards := count(line); entries < 2*3300 || line.Dropped > 0 || shards != entries || kinds[timeline.Lease] != 2*timelinetest.Seats {
+	if kinds, shards := count(line); entries < 2*3300 || line.Dropped > 0 || shards != entries || kinds[timeline.Lease] != 2*timelinetest.Participants {
 		t.Errorf("%v with %d of %d journal entries, and %d spans dropped", kinds, shards, entries, line.Dropped)
 	}
 }
@@ -49,7 +49,7 @@ func TestStepsNeverDisplaceLeases(t *testing.T) {
 	const attempts = 8
 	line, _ := groupTimeline(t, attempts)
 	kinds, _ := count(line)
-	if len(line.Spans) > timeline.MaxSpans || line.Dropped == 0 || kinds[timeline.Lease] != attempts*timelinetest.Seats || kinds[timeline.Release] != 1 {
+	if len(line.Spans) > timeline.MaxSpans || line.Dropped == 0 || kinds[timeline.Lease] != attempts*timelinetest.Participants || kinds[timeline.Release] != 1 {
 		t.Errorf("%v, and %d spans dropped", kinds, line.Dropped)
 	}
 }

@@ -71,7 +71,7 @@ func (r *Recorder) hear(lease *rppv1.Span, b Beat) *liveSteps {
 func micros(us uint64) int64 { return int64(min(us, uint64(durationMax.Microseconds()))) }
 
 // Heard adds the steps that a heartbeat has for a lease. seats are the devices of its group.
-func (r *Recorder) Heard(lease *rppv1.Span, b Beat, m *internalv1.PartSteps, seats []*internalv1.Seat) {
+func (r *Recorder) Heard(lease *rppv1.Span, b Beat, m *internalv1.PartSteps, participants []*internalv1.Seat) {
 	l := r.hear(lease, b)
 	if l == nil {
 		return
@@ -83,7 +83,7 @@ func (r *Recorder) Heard(lease *rppv1.Span, b Beat, m *internalv1.PartSteps, sea
 	for i, s := range m.Ended {
 		if number := m.First + uint32(i); number >= l.next {
 			l.next = number + 1
-			if p, ok := pieceOf(s, lease, seats); ok {
+			if p, ok := pieceOf(s, lease, participants); ok {
 				r.keep(l, p)
 			}
 		}
@@ -92,7 +92,7 @@ func (r *Recorder) Heard(lease *rppv1.Span, b Beat, m *internalv1.PartSteps, sea
 	earlier := l.underWay
 	l.underWay = nil
 	for _, s := range m.UnderWay[:min(len(m.UnderWay), underWayMax)] {
-		if p, ok := pieceOf(s, lease, seats); ok {
+		if p, ok := pieceOf(s, lease, participants); ok {
 			l.underWay = append(l.underWay, p)
 		}
 	}
@@ -122,15 +122,15 @@ func (r *Recorder) keepWarmUps(l *liveSteps, earlier []piece) {
 }
 
 // pieceOf reads a step. Only a coordinator's requests are for other devices, which must be in its group.
-func pieceOf(s *internalv1.PartStep, lease *rppv1.Span, seats []*internalv1.Seat) (p piece, ok bool) {
+func pieceOf(s *internalv1.PartStep, lease *rppv1.Span, participants []*internalv1.Seat) (p piece, ok bool) {
 	p = piece{name: s.Name, device: lease.Device, startUs: micros(s.StartUs), endUs: micros(s.StartUs) + micros(s.TookUs)}
 	if len(s.Shards) == 0 {
 		return p, true
 	}
-	if int(s.Seat) >= len(seats) || lease.Name == "help" {
+	if int(s.Seat) >= len(participants) || lease.Name == "help" {
 		return p, false
 	}
-	p.device = seats[s.Seat].Device
+	p.device = participants[s.Seat].Device
 	p.moved = s.Moved
 	p.shards = s.Shards
 	p.sent, p.received = s.SentBytes, s.ReceivedBytes

@@ -10,7 +10,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
-var twoSeats = []*internalv1.Seat{{Device: "a/0"}, {Device: "b/0"}}
+var twoParticipants = []*internalv1.Seat{{Device: "a/0"}, {Device: "b/0"}}
 
 func at(second int64) time.Time { return time.Unix(1e6+second, 0) }
 
@@ -54,21 +54,21 @@ func tenSeconds() *internalv1.PartSteps {
 func TestRunningLeaseShowsItsStepsUntilItsReportReplacesThem(t *testing.T) {
 	var r Recorder
 	lease := leaseAt(&r, 0, "prove", "a/0")
-	r.Heard(lease, beatAt(10), tenSeconds(), twoSeats)
-	r.Heard(lease, beatAt(10), tenSeconds(), twoSeats)
+	r.Heard(lease, beatAt(10), tenSeconds(), twoParticipants)
+	r.Heard(lease, beatAt(10), tenSeconds(), twoParticipants)
 	wantSteps(t, &r, 11, "a/0", "fetch 0-1, prepare 1-2, trace 2-7, quotient* 7-11")
 
 	lease.Name = "conduct"
 	helper := leaseAt(&r, 3, "help", "b/0")
-	r.Heard(helper, beatAt(10), &internalv1.PartSteps{AgeUs: 7e6, Ended: []*internalv1.PartStep{stepAt("forged", 0, 1, 0, 0), stepAt("prepare", 0, 1, 0)}}, twoSeats)
+	r.Heard(helper, beatAt(10), &internalv1.PartSteps{AgeUs: 7e6, Ended: []*internalv1.PartStep{stepAt("forged", 0, 1, 0, 0), stepAt("prepare", 0, 1, 0)}}, twoParticipants)
 	wantSteps(t, &r, 11, "a/0", "fetch 0-1, prepare 1-2, commit-trace 2-5, coordinate 5-11")
 	wantSteps(t, &r, 11, "b/0", "prepare 3-4, commit-trace 4-6, coordinate 6-7, evaluate* 7-11")
 	wantSteps(t, &r, 60, "b/0", "prepare 3-4, commit-trace 4-6, coordinate 6-7, evaluate* 7-13, unreported 13-60")
 
 	End(lease, at(12), "proved")
 	journal := &internalv1.Journal{Entries: []*internalv1.JournalEntry{{Name: "open", Conducted: true, AgoUs: 2e6, TookUs: 2e6}}}
-	r.Reported(lease, at(12), &internalv1.PartReport{WallMs: 12e3, Journal: journal}, twoSeats)
-	r.Heard(lease, beatAt(12), tenSeconds(), twoSeats)
+	r.Reported(lease, at(12), &internalv1.PartReport{WallMs: 12e3, Journal: journal}, twoParticipants)
+	r.Heard(lease, beatAt(12), tenSeconds(), twoParticipants)
 	wantSteps(t, &r, 13, "a/0", "prepare 0-10, open 10-12")
 }
 
@@ -113,7 +113,7 @@ func TestEndlessReportsKeepTheBound(t *testing.T) {
 	lease := leaseAt(&r, 0, "conduct", "a/0")
 	for i := range uint32(2 * MaxSpans) {
 		step := stepAt("grind", uint64(i), 1<<40, 0, 0)
-		r.Heard(lease, beatAt(int64(i)), &internalv1.PartSteps{AgeUs: uint64(i) * 1e6, First: i, Ended: []*internalv1.PartStep{step}, UnderWay: []*internalv1.PartStep{step}}, twoSeats)
+		r.Heard(lease, beatAt(int64(i)), &internalv1.PartSteps{AgeUs: uint64(i) * 1e6, First: i, Ended: []*internalv1.PartStep{step}, UnderWay: []*internalv1.PartStep{step}}, twoParticipants)
 	}
 	now := at(2 * MaxSpans)
 	leaseAt(&r, 2*MaxSpans, "prove", "c/0")
@@ -138,10 +138,10 @@ func TestWarmUpStaysInTheTimelineOnlyIfItsResultIsNotUsed(t *testing.T) {
 		var r Recorder
 		lease := leaseAt(&r, 0, "conduct", "a/0")
 		for _, now := range []int64{5, 6} {
-			r.Heard(lease, beatAt(now), &internalv1.PartSteps{AgeUs: uint64(now) * 1e6, UnderWay: []*internalv1.PartStep{first}}, twoSeats)
+			r.Heard(lease, beatAt(now), &internalv1.PartSteps{AgeUs: uint64(now) * 1e6, UnderWay: []*internalv1.PartStep{first}}, twoParticipants)
 		}
 		wantSteps(t, &r, 6, "b/0", "commit-trace* 4-6")
-		r.Heard(lease, beatAt(9), &internalv1.PartSteps{AgeUs: 9e6, Ended: ended, UnderWay: []*internalv1.PartStep{second}}, twoSeats)
+		r.Heard(lease, beatAt(9), &internalv1.PartSteps{AgeUs: 9e6, Ended: ended, UnderWay: []*internalv1.PartStep{second}}, twoParticipants)
 		wantSteps(t, &r, 9, "b/0", want)
 	}
 }

@@ -83,7 +83,7 @@ var stages = []stark.Stage{
 }
 
 // Reported adds what a report says about a lease that ends now. seats are the devices of its crew.
-func (r *Recorder) Reported(lease *rppv1.Span, now time.Time, m *internalv1.PartReport, seats []*internalv1.Seat) {
+func (r *Recorder) Reported(lease *rppv1.Span, now time.Time, m *internalv1.PartReport, participants []*internalv1.Seat) {
 	j := m.GetJournal()
 	lease.CpuUs, lease.PeakBytes = millis(m.CpuMs).Microseconds(), m.PeakBytes
 	lease.RowsExtended, lease.LeavesHashed, lease.RowsKept, lease.LeavesKept = j.GetRowsExtended(), j.GetLeavesHashed(), j.GetRowsKept(), j.GetLeavesKept()
@@ -107,7 +107,7 @@ func (r *Recorder) Reported(lease *rppv1.Span, now time.Time, m *internalv1.Part
 		state.live = nil
 	}
 	if r.waits(lease, m, back); j != nil {
-		r.steps(j.Entries, seats, back)
+		r.steps(j.Entries, participants, back)
 		return
 	}
 	var ago time.Duration
@@ -124,16 +124,16 @@ func hasStages(m *internalv1.PartReport) bool {
 }
 
 // steps adds a span for each request of a conductor.
-func (r *Recorder) steps(entries []*internalv1.JournalEntry, seats []*internalv1.Seat, back func(time.Duration) time.Time) {
+func (r *Recorder) steps(entries []*internalv1.JournalEntry, participants []*internalv1.Seat, back func(time.Duration) time.Time) {
 	var last *internalv1.JournalEntry
 	var s *rppv1.Span
 	for _, e := range entries {
-		if !e.Conducted || int(e.Seat) >= len(seats) {
+		if !e.Conducted || int(e.Seat) >= len(participants) {
 			continue
 		}
 		if last == nil || e.Seat != last.Seat || e.AgoUs != last.AgoUs || e.Moved != last.Moved {
 			ago, took := time.Duration(e.AgoUs)*time.Microsecond, time.Duration(e.TookUs)*time.Microsecond
-			s = r.Add(&rppv1.Span{Kind: Step, Name: e.Name, Device: seats[e.Seat].Device, Reason: e.Moved}, back(ago), back(ago-took))
+			s = r.Add(&rppv1.Span{Kind: Step, Name: e.Name, Device: participants[e.Seat].Device, Reason: e.Moved}, back(ago), back(ago-took))
 		}
 		s.Shards, s.SentBytes, s.ReceivedBytes, last = append(s.Shards, e.Shard), s.SentBytes+e.SentBytes, s.ReceivedBytes+e.ReceivedBytes, e
 	}

@@ -18,12 +18,12 @@ func TestLanesShowRunsStepsStealsAndLosses(t *testing.T) {
 	lease, helper := leaseAt(&r, 0, "conduct", "a/0"), leaseAt(&r, 3, "help", "b/0")
 	steps := tenSeconds()
 	steps.Ended[3].Moved = "stolen"
-	r.Heard(lease, beatAt(10), steps, twoSeats)
-	r.Heard(helper, beatAt(9), &internalv1.PartSteps{AgeUs: 6e6, Ended: []*internalv1.PartStep{stepAt(Wait, 0, 1, 0)}}, twoSeats)
+	r.Heard(lease, beatAt(10), steps, twoParticipants)
+	r.Heard(helper, beatAt(9), &internalv1.PartSteps{AgeUs: 6e6, Ended: []*internalv1.PartStep{stepAt(Wait, 0, 1, 0)}}, twoParticipants)
 	End(helper, at(10), "lost: its worker is gone")
 	recent := NewStream(at(-5)).Recent(at(10), []*Work{r.LiveWork([32]byte{7}, at(10))})
 	copied := NewStream(at(-5)).Recent(at(10), []*Work{r.Work([32]byte{7}, at(10))})
-	r.Heard(lease, beatAt(11), &internalv1.PartSteps{AgeUs: 11e6, UnderWay: []*internalv1.PartStep{stepAt("later", 1, 0, 1, 5)}}, twoSeats)
+	r.Heard(lease, beatAt(11), &internalv1.PartSteps{AgeUs: 11e6, UnderWay: []*internalv1.PartStep{stepAt("later", 1, 0, 1, 5)}}, twoParticipants)
 	End(lease, at(5), "lost: later changes must not show")
 	resp := recent.Lanes(at(10), 10*time.Second, []string{"b/0"})
 	if want := copied.Lanes(at(10), 10*time.Second, []string{"b/0"}); !proto.Equal(resp, want) {
@@ -56,7 +56,7 @@ func TestLiveWorkCopiesNoEndedStep(t *testing.T) {
 	lease := leaseAt(&r, 0, "conduct", "a/0")
 	allocations := func(steps uint32) float64 {
 		for i := range steps {
-			r.Heard(lease, beatAt(10), &internalv1.PartSteps{AgeUs: 10e6, First: i, Ended: []*internalv1.PartStep{stepAt("evaluate", 1, 1, 1, 5)}}, twoSeats)
+			r.Heard(lease, beatAt(10), &internalv1.PartSteps{AgeUs: 10e6, First: i, Ended: []*internalv1.PartStep{stepAt("evaluate", 1, 1, 1, 5)}}, twoParticipants)
 		}
 		return testing.AllocsPerRun(10, func() { r.LiveWork([32]byte{}, at(10)) })
 	}
@@ -107,7 +107,7 @@ func TestLanesShowDownloadsAndLargeRequests(t *testing.T) {
 	steps := tenSeconds()
 	steps.Ended[2].SentBytes = smallTransferBytes - 1
 	steps.Ended[3].SentBytes, steps.Ended[3].ReceivedBytes = 1<<20, 5
-	r.Heard(leaseAt(&r, 0, "conduct", "a/0"), beatAt(10), steps, twoSeats)
+	r.Heard(leaseAt(&r, 0, "conduct", "a/0"), beatAt(10), steps, twoParticipants)
 	leaseAt(&r, 3, "help", "b/0")
 	var got string
 	recent := NewStream(at(0)).Recent(at(10), []*Work{r.Work([32]byte{}, at(10))})

@@ -63,7 +63,7 @@ type Run struct {
 	Pauses *Part // the running part that is paused meanwhile, or nil
 }
 
-// Regrouped says that Part.Seats has changed.
+// Regrouped says that Part.Participants has changed.
 type Regrouped struct{ Part *Part }
 
 // JobEnded says that the job of the part with this fence has ended, so its witness is of no further use. The part may have left the books.

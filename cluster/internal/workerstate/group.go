@@ -13,8 +13,8 @@ import (
 // Helps says whether the part is a helper's.
 func (p *Part) Helps() bool { return p.Crew.GetSeat() > 0 }
 
-// Seat finds the helper's part that was granted under a fence, if a node is its conductor.
-func (b *Books) Seat(conductor [32]byte, f Fence) *Part {
+// HelperPart finds the helper's part that was granted under a fence, if a node is its conductor.
+func (b *Books) HelperPart(conductor [32]byte, f Fence) *Part {
 	for _, p := range b.Parts() {
 		if p.Helps() && FenceOf(p.Crew.Seats[p.Crew.Seat].Fence) == f && bytes.Equal(p.Crew.Seats[0].Node, conductor[:]) {
 			return p
@@ -30,38 +30,38 @@ func (b *Books) Source(caller [32]byte, f Fence) *Part {
 		if p.Crew == nil || FenceOf(p.Crew.Seats[p.Crew.Seat].Fence) != f {
 			continue
 		}
-		seats := p.Seats()
+		participants := p.Participants()
 		if !p.Crew.Open {
-			seats = seats[p.Crew.Seat+1:]
+			participants = participants[p.Crew.Seat+1:]
 		}
-		if slices.ContainsFunc(seats, func(s *internalv1.Seat) bool { return !s.Left && bytes.Equal(s.Node, caller[:]) }) {
+		if slices.ContainsFunc(participants, func(s *internalv1.Seat) bool { return !s.Left && bytes.Equal(s.Node, caller[:]) }) {
 			return p
 		}
 	}
 	return nil
 }
 
-// Seats returns the present seats of the part's group. It may be called at any time, and the caller must not change them.
-func (p *Part) Seats() []*internalv1.Seat {
-	if seats := p.seats.Load(); seats != nil {
-		return *seats
+// Participants returns the present seats of the part's group. It may be called at any time, and the caller must not change them.
+func (p *Part) Participants() []*internalv1.Seat {
+	if participants := p.participants.Load(); participants != nil {
+		return *participants
 	}
 	return p.Crew.GetSeats()
 }
 
 // presentCrew is the part's group with its present seats, or nil.
 func (p *Part) presentCrew() *internalv1.Crew {
-	if p.seats.Load() == nil {
+	if p.participants.Load() == nil {
 		return p.Crew
 	}
 	c := proto.CloneOf(p.Crew)
-	c.Seats = p.Seats()
+	c.Seats = p.Participants()
 	return c
 }
 
 // canJoinGroup reports whether this worker can take the seat of a grant.
 func (b *Books) canJoinGroup(c *internalv1.Crew) bool {
-	most := scheduler.SeatsMax
+	most := scheduler.ParticipantsMax
 	if c.Open {
 		most = scheduler.RanksMax
 	}
@@ -71,15 +71,15 @@ func (b *Books) canJoinGroup(c *internalv1.Crew) bool {
 // regrouped replaces the seats of a part's open group. Seats are never removed or replaced, so any other list is ignored.
 func (b *Books) regrouped(m *internalv1.Regroup) {
 	p := b.parts[FenceOf(m.Fence)]
-	if p == nil || !p.Crew.GetOpen() || p.state == finished || len(m.Seats) < len(p.Seats()) || len(m.Seats) > scheduler.RanksMax {
+	if p == nil || !p.Crew.GetOpen() || p.state == finished || len(m.Seats) < len(p.Participants()) || len(m.Seats) > scheduler.RanksMax {
 		return
 	}
-	for i, seat := range p.Seats() {
-		if seat.Device != m.Seats[i].Device {
+	for i, participant := range p.Participants() {
+		if participant.Device != m.Seats[i].Device {
 			return
 		}
 	}
-	p.seats.Store(&m.Seats)
+	p.participants.Store(&m.Seats)
 	b.do(Regrouped{p})
 }
 
@@ -91,4 +91,4 @@ func (b *Books) Unreached(p *Part, rank uint32) {
 }
 
 // alone reports whether the part does all the work of its proof.
-func (p *Part) alone() bool { return p.Crew == nil || len(p.Seats()) == 1 && !p.Crew.Resumes }
+func (p *Part) alone() bool { return p.Crew == nil || len(p.Participants()) == 1 && !p.Crew.Resumes }

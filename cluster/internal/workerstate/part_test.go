@@ -6,11 +6,11 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
-func TestOnlyItsConductorFindsASeat(t *testing.T) {
+func TestOnlyItsCoordinatorFindsAHelperPart(t *testing.T) {
 	conductor, granted := [32]byte{1}, Fence{1, 2}
 	p := &Part{fence: Fence{2, 7}, Crew: &internalv1.Crew{Seat: 1, Seats: []*internalv1.Seat{{Node: conductor[:]}, {Fence: granted.Message()}}}}
 	b := &Books{parts: map[Fence]*Part{p.fence: p, {}: {}}}
-	if b.Seat(conductor, granted) != p || b.Seat([32]byte{2}, granted) != nil || b.Seat(conductor, Fence{}) != nil {
+	if b.HelperPart(conductor, granted) != p || b.HelperPart([32]byte{2}, granted) != nil || b.HelperPart(conductor, Fence{}) != nil {
 		t.Error("a seat is for the node and the fence of its grant")
 	}
 }

@@ -24,7 +24,7 @@ func (p *Part) Steps() uint64 {
 // SetSteps records that number. The goroutine that runs the part may call it at any time.
 func (p *Part) SetSteps(steps uint64, now time.Time) {
 	if steps != p.Steps() {
-		p.step.Store(&step{before: steps, began: now, unaided: len(p.Seats()) == 1})
+		p.step.Store(&step{before: steps, began: now, unaided: len(p.Participants()) == 1})
 	}
 }
 

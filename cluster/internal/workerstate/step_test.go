@@ -18,7 +18,7 @@ func TestHeartbeatDescribesThePresentStep(t *testing.T) {
 			t.Errorf("at second %d: %v", second, m)
 		}
 	}
-	p.seats.Store(new(make([]*internalv1.Seat, 2)))
+	p.participants.Store(new(make([]*internalv1.Seat, 2)))
 	want(107, 7000, true)
 	p.SetSteps(1, time.Unix(110, 0))
 	p.SetSteps(1, time.Unix(115, 0))

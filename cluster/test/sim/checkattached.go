@@ -94,8 +94,8 @@ func (s *watch) checkAttachedAction(now time.Time, action scheduler.Action) {
 			return
 		}
 		witnesses := w.spec(fsm.JobID(a.Job)).witnesses
-		sameWorker := len(s.seats[a.Job]) > 1 && slices.Contains(witnesses, s.t.joined[a.Worker]) // It had several seats.
-		if a.Resumes && (len(witnesses) > 1 || sameWorker) {                                      // The helpers have the traces.
+		sameWorker := len(s.groupDevices[a.Job]) > 1 && slices.Contains(witnesses, s.t.joined[a.Worker]) // It had several seats.
+		if a.Resumes && (len(witnesses) > 1 || sameWorker) {                                             // The helpers have the traces.
 			p.resumed = now
 			return
 		}
@@ -136,7 +136,7 @@ func (s *watch) device(id scheduler.DeviceID) scheduler.DeviceView {
 }
 
 // checkMemory says that each job of a device fits beside the attached witnesses of the others. A seat has its device to
-// itself, and checkSeats looks at its memory.
+// itself, and checkParticipantsFit looks at its memory.
 func (s *watch) checkMemory(g scheduler.Grant) {
 	var witnesses, working uint64
 	id, d := g.Device, s.device(g.Device)

@@ -64,13 +64,13 @@ func devicesOf(v scheduler.View, tenant string) int {
 }
 
 // present returns the seats that have not left.
-func present(seats []scheduler.Seat) []scheduler.Seat {
-	return slices.DeleteFunc(slices.Clone(seats), func(at scheduler.Seat) bool { return at.Left })
+func present(participants []scheduler.Participant) []scheduler.Participant {
+	return slices.DeleteFunc(slices.Clone(participants), func(at scheduler.Participant) bool { return at.Left })
 }
 
-// seated says that a group is granted whole, to different devices, and within the limits. It takes a device from a
+// checkGroupGrant says that a group is granted whole, to different devices, and within the limits. It takes a device from a
 // waiting job only if its job fits none of its devices, and cannot do without any of them.
-func (s *watch) seated(g scheduler.Grant, step []scheduler.Action) {
+func (s *watch) checkGroupGrant(g scheduler.Grant, step []scheduler.Action) {
 	w := s.t.w
 	sp := s.t.w.spec(fsm.JobID(g.Job))
 	v := s.View()
@@ -81,7 +81,7 @@ func (s *watch) seated(g scheduler.Grant, step []scheduler.Action) {
 	g.Crew = present(g.Crew)
 	devices := map[scheduler.DeviceID]bool{}
 	for _, a := range step {
-		if h, ok := a.(scheduler.Grant); ok && slices.ContainsFunc(g.Crew, func(s scheduler.Seat) bool { return s.Device == h.Device && s.Fence == h.Fence }) {
+		if h, ok := a.(scheduler.Grant); ok && slices.ContainsFunc(g.Crew, func(s scheduler.Participant) bool { return s.Device == h.Device && s.Fence == h.Fence }) {
 			devices[h.Device] = true
 		}
 	}
@@ -95,7 +95,7 @@ func (s *watch) seated(g scheduler.Grant, step []scheduler.Action) {
 	if !sp.shaped() {
 		return
 	}
-	s.checkSeats(sp, g)
+	s.checkParticipantsFit(sp, g)
 	oversized := s.oversized(v, sp)
 	for h, met := range map[hit]bool{ // any order
 		seenLargeGroup: len(g.Crew) > 8, seenOversizedGroup: oversized && v.Queued > v.CallerAbsent+v.Stranded, seenOversizedTakeOver: oversized && g.Resumes,
@@ -114,7 +114,7 @@ func (s *watch) joined(g scheduler.Grant) {
 	w.hit(seenJoin)
 	s.checkLimits(v, g)
 	if s.device(g.Device).Standing != scheduler.StandingHeld { // A helper that has lost its coordinator is kept for the job.
-		s.checkRivals(v, g, []scheduler.Seat{{Device: g.Device}})
+		s.checkRivals(v, g, []scheduler.Participant{{Device: g.Device}})
 	}
 	if sp.blocksOn(s.slot(g.Device)) == 0 {
 		w.violate("%s: %s joins job %x, but has the memory for no block", s.t.v.name, g.Device, g.Job[:4])
@@ -125,8 +125,8 @@ func (s *watch) joined(g scheduler.Grant) {
 func (s *watch) checkLimits(v scheduler.View, g scheduler.Grant) {
 	w, name := s.t.w, s.t.v.name
 	job, _ := s.Job(g.Job)
-	if seats, most := 1+len(job.Helpers), lowest(seatsMost, int(w.spec(fsm.JobID(g.Job)).workersMax)); seats > most {
-		w.violate("%s: job %x has %d seats, but the job's limit is %d", name, g.Job[:4], seats, most)
+	if participants, most := 1+len(job.Helpers), lowest(participantsMax, int(w.spec(fsm.JobID(g.Job)).workersMax)); participants > most {
+		w.violate("%s: job %x has %d seats, but the job's limit is %d", name, g.Job[:4], participants, most)
 	}
 	if limit, used := s.deviceLimit(job.Tenant), devicesOf(v, job.Tenant); limit > 0 && used > limit {
 		w.violate("%s: with the group of job %x, %s has %d devices, but the tenant's limit is %d", name, g.Job[:4], job.Tenant, used, limit)
@@ -134,7 +134,7 @@ func (s *watch) checkLimits(v scheduler.View, g scheduler.Grant) {
 }
 
 // checkRivals says that no job is left waiting that could have had the device of one of these helpers.
-func (s *watch) checkRivals(v scheduler.View, g scheduler.Grant, helpers []scheduler.Seat) {
+func (s *watch) checkRivals(v scheduler.View, g scheduler.Grant, helpers []scheduler.Participant) {
 	if v.Queued == 0 {
 		return
 	}
@@ -153,9 +153,9 @@ func (s *watch) checkRivals(v scheduler.View, g scheduler.Grant, helpers []sched
 }
 
 // needsAll tells whether the job would lack memory without any one of the seats.
-func (s *watch) needsAll(sp *spec, seats []scheduler.Seat) bool {
+func (s *watch) needsAll(sp *spec, participants []scheduler.Participant) bool {
 	total, least := 0, int(sp.demand.Shape.Blocks)
-	for _, at := range seats {
+	for _, at := range participants {
 		if uint64(s.slot(at.Device).memory) >= sp.demand.MemoryBytes {
 			return false
 		}
@@ -165,9 +165,9 @@ func (s *watch) needsAll(sp *spec, seats []scheduler.Seat) bool {
 	return total-least < int(sp.demand.Shape.Blocks)
 }
 
-// checkSeats says that every seat fits its device. A new group has all shards. A group that resumes holds half of the
+// checkParticipantsFit says that every seat fits its device. A new group has all shards. A group that resumes holds half of the
 // blocks, unless others can join it.
-func (s *watch) checkSeats(sp *spec, g scheduler.Grant) {
+func (s *watch) checkParticipantsFit(sp *spec, g scheduler.Grant) {
 	w := s.t.w
 	blocks := int(sp.demand.Shape.Blocks)
 	shards := 1 << g.Division.LogShards

@@ -84,7 +84,7 @@ func (s *watch) checkGroupStep(e scheduler.Event, actions []scheduler.Action) {
 	}
 	if j, ok := e.(scheduler.WorkerJoined); ok {
 		for _, r := range j.Resident {
-			s.noteSeats(r.Job, r.Crew)
+			s.recordParticipants(r.Job, r.Crew)
 		}
 	}
 	if slices.ContainsFunc(actions, func(a scheduler.Action) bool {
@@ -97,7 +97,7 @@ func (s *watch) checkGroupStep(e scheduler.Event, actions []scheduler.Action) {
 		s.checkGroupAction(a)
 		if g, ok := a.(scheduler.Grant); ok {
 			s.checkHeldGrant(g, actions[i+1:])
-			s.noteSeats(g.Job, g.Crew)
+			s.recordParticipants(g.Job, g.Crew)
 		}
 	}
 	if len(s.held) > 0 && !s.forms(s.forming) {
@@ -105,9 +105,9 @@ func (s *watch) checkGroupStep(e scheduler.Event, actions []scheduler.Action) {
 	}
 }
 
-func (s *watch) noteSeats(job scheduler.JobID, seats []scheduler.Seat) {
-	for _, at := range seats {
-		s.seats[job] = append(remove(s.seats[job], at.Device), at.Device)
+func (s *watch) recordParticipants(job scheduler.JobID, participants []scheduler.Participant) {
+	for _, at := range participants {
+		s.groupDevices[job] = append(remove(s.groupDevices[job], at.Device), at.Device)
 	}
 }
 
@@ -116,7 +116,7 @@ func (s *watch) spareDevices(v scheduler.View, tenant string) int {
 	if limit := s.deviceLimit(tenant); limit > 0 {
 		return limit - devicesOf(v, tenant)
 	}
-	return seatsMost
+	return participantsMax
 }
 
 // savesForGroup tells whether the tenant's limit may have no device to spare for a job, beside the group of another of its jobs.

@@ -143,7 +143,7 @@ func (s *watch) noteTrouble(r scheduler.Report) {
 	s.troubled[r.Device] = w.now + apartFor
 	if r.Spoiled {
 		w.spec(fsm.JobID(r.Job)).distrusted = true
-		for _, id := range s.seats[r.Job] {
+		for _, id := range s.groupDevices[r.Job] {
 			s.troubled[id] = w.now + apartFor
 		}
 	}

@@ -27,8 +27,8 @@ type outlook struct {
 	device *slot // of the coordinator
 	step   int
 	left   float64 // the fraction of that step
-	// seats counts the devices that have the proof, and witnesses the workers that have ever had a seat.
-	seats, witnesses int
+	// participantCount counts the devices that have the proof, and witnesses the workers that have ever had a seat.
+	participantCount, witnesses int
 	// fastest and slowest are the seats' times for the whole proof.
 	fastest, slowest time.Duration
 	// jobLeft is the time until the first attempt of the job ends, without further devices.
@@ -50,7 +50,7 @@ func (w *world) outlookOf(o *worker, d *slot) (_ outlook, ok bool) {
 		return outlook{}, false
 	}
 	whole := d.ending.result.Usage.Wall
-	at := outlook{job: sp, shape: sp.workShape(5), lead: o, device: d, seats: 1, witnesses: 1, fastest: whole, slowest: whole}
+	at := outlook{job: sp, shape: sp.workShape(5), lead: o, device: d, participantCount: 1, witnesses: 1, fastest: whole, slowest: whole}
 	for done := 1 - float64(d.ends-w.now)/float64(whole); at.step < splitmodel.QueryStep; at.step++ {
 		part := at.shape.EvenPart(at.step, 1)
 		at.left = 1 - done/part
@@ -65,13 +65,13 @@ func (w *world) outlookOf(o *worker, d *slot) (_ outlook, ok bool) {
 func (c *crew) outlook() outlook {
 	at := outlook{
 		job: c.job, shape: c.proof.Shape, lead: c.lead.worker, device: c.lead.slot,
-		witnesses: max(len(c.lead.part.Seats()), len(c.witnesses)), fastest: c.lead.Whole,
+		witnesses: max(len(c.lead.part.Participants()), len(c.witnesses)), fastest: c.lead.Whole,
 	}
 	at.step, at.left = c.proof.Progress()
 	for _, m := range c.parts {
 		if !m.gone() {
 			whole := cmp.Or(m.Whole, c.lead.Whole)
-			at.seats = at.seats + 1
+			at.participantCount = at.participantCount + 1
 			at.fastest = min(at.fastest, whole)
 			at.slowest = max(at.slowest, whole)
 		}
@@ -82,17 +82,17 @@ func (c *crew) outlook() outlook {
 // remaining is how long the proof takes with more devices, the slowest of which needs whole for the whole proof.
 // They own shards from the first step that begins after they have warmed up.
 func (at *outlook) remaining(more int, whole time.Duration) time.Duration {
-	seats, slowest := at.seats+more, float64(max(whole, at.slowest))
+	participantCount, slowest := at.participantCount+more, float64(max(whole, at.slowest))
 	warm := float64(at.device.transferTime(at.job.statement.WitnessBytes))
-	warm += slowest * (at.shape.Repeated + at.shape.Extension*float64(divideUp(at.shape.Blocks, seats))/float64(at.shape.Blocks))
-	total := float64(at.fastest) * at.left * at.shape.EvenPart(at.step, at.seats)
+	warm += slowest * (at.shape.Repeated + at.shape.Extension*float64(divideUp(at.shape.Blocks, participantCount))/float64(at.shape.Blocks))
+	total := float64(at.fastest) * at.left * at.shape.EvenPart(at.step, at.participantCount)
 	shared := false
 	for step := at.step + 1; step < splitmodel.QueryStep; step++ {
 		shared = shared || total >= warm && step < splitmodel.SettledStep
 		if more > 0 && shared {
-			total += slowest * at.shape.EvenPart(step, seats)
+			total += slowest * at.shape.EvenPart(step, participantCount)
 		} else {
-			total += float64(at.fastest) * at.shape.EvenPart(step, at.seats)
+			total += float64(at.fastest) * at.shape.EvenPart(step, at.participantCount)
 		}
 	}
 	return time.Duration(total)
@@ -134,7 +134,7 @@ func (s *watch) runningAttempts(v scheduler.View) (list []outlook) {
 	helped := map[*spec]bool{}
 	for i := range list {
 		at := &list[i]
-		helped[at.job] = helped[at.job] || at.seats > 1
+		helped[at.job] = helped[at.job] || at.participantCount > 1
 		for _, other := range list {
 			if other.job == at.job {
 				at.jobLeft = min(at.jobLeft, other.jobLeft)
@@ -158,7 +158,7 @@ func (s *watch) helpFor(v scheduler.View, idle []scheduler.DeviceView, at *outlo
 	if alone < savingMin || sp.blocksOn(at.device) == 0 || sp.distrusted || s.savesForGroup(v, job.Tenant, sp.id) {
 		return 0, 0
 	}
-	most := min(w.config.SplitMax-at.seats, s.spareDevices(v, job.Tenant)-s.keptForGroups(v, job.Tenant))
+	most := min(w.config.SplitMax-at.participantCount, s.spareDevices(v, job.Tenant)-s.keptForGroups(v, job.Tenant))
 	if sp.workersMax > 0 {
 		most = min(most, int(sp.workersMax)-at.witnesses)
 	}
@@ -175,7 +175,7 @@ func (s *watch) helpFor(v scheduler.View, idle []scheduler.DeviceView, at *outlo
 	for more = 1; more <= min(most, len(able)); more++ {
 		roomy := 0
 		for _, d := range able {
-			if sp.blocksOn(d) < divideUp(at.shape.Blocks, at.seats+more) {
+			if sp.blocksOn(d) < divideUp(at.shape.Blocks, at.participantCount+more) {
 				continue
 			}
 			roomy++

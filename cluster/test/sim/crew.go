@@ -64,8 +64,8 @@ type member struct {
 	splitmodel.Member
 }
 
-// seat adds a new part to its group.
-func (w *worker) seat(p *workerstate.Part) {
+// addToGroup adds a new part to its group.
+func (w *worker) addToGroup(p *workerstate.Part) {
 	world := w.w
 	f := workerstate.FenceOf(p.Crew.Seats[0].Fence)
 	s := w.slots[p.Device.Index]
@@ -93,16 +93,16 @@ func (w *worker) seat(p *workerstate.Part) {
 }
 
 // workerOf returns the worker of a seat, or nil if the seat has left or its worker was replaced.
-func (w *world) workerOf(seat *internalv1.Seat) *worker {
-	if at := slices.IndexFunc(w.workers, func(o *worker) bool { return bytes.Equal(o.nodeID[:], seat.Node) }); at >= 0 {
+func (w *world) workerOf(participant *internalv1.Seat) *worker {
+	if at := slices.IndexFunc(w.workers, func(o *worker) bool { return bytes.Equal(o.nodeID[:], participant.Node) }); at >= 0 {
 		return w.workers[at]
 	}
 	return nil
 }
 
 // reach returns the worker of a seat if this worker can call it, and otherwise nil.
-func (w *worker) reach(seat *internalv1.Seat) *worker {
-	if o := w.w.workerOf(seat); o != nil && w.hears(o) {
+func (w *worker) reach(participant *internalv1.Seat) *worker {
+	if o := w.w.workerOf(participant); o != nil && w.hears(o) {
 		return o
 	}
 	return nil
@@ -179,20 +179,20 @@ func (m *member) leave() {
 
 // connect calls the seats that are new, and reports whether the coordinator has stopped waiting for their answers.
 func (c *crew) connect() (settled bool) {
-	w, seats := c.lead.worker, c.lead.part.Seats()
-	for len(c.calls) < len(seats) {
+	w, participants := c.lead.worker, c.lead.part.Participants()
+	for len(c.calls) < len(participants) {
 		c.calls = append(c.calls, dial{began: c.w.now, over: len(c.calls) == 0})
 	}
 	settled = true
-	for i, seat := range seats {
+	for i, participant := range participants {
 		call := &c.calls[i]
-		call.over = call.over || seat.Left
+		call.over = call.over || participant.Left
 		if call.over {
 			continue
 		}
-		o := w.reach(seat)
+		o := w.reach(participant)
 		if o != nil {
-			if m := o.members[o.books.Seat(w.nodeID, workerstate.FenceOf(seat.Fence))]; m != nil {
+			if m := o.members[o.books.HelperPart(w.nodeID, workerstate.FenceOf(participant.Fence))]; m != nil {
 				call.over = true
 				m.called = true
 				c.proof.Join(&m.Member)
@@ -222,16 +222,16 @@ func (c *crew) connect() (settled bool) {
 func (c *crew) giveUp(rank int) {
 	c.w.hit(seenUnreached)
 	c.calls[rank].over, c.calls[rank].unreached = true, true
-	c.w.noteUnreached(c.lead.worker, c.w.workerOf(c.lead.part.Seats()[rank]))
+	c.w.noteUnreached(c.lead.worker, c.w.workerOf(c.lead.part.Participants()[rank]))
 }
 
 // dropLost drops the helpers whose stream has ended or timed out, and those whose seat has left.
 func (c *crew) dropLost() {
-	seats := c.lead.part.Seats()
+	participants := c.lead.part.Participants()
 	for _, joined := range slices.Backward(c.proof.Members()[1:]) {
 		m := joined.Device.(*member)
 		heard := c.lead.worker.hears(m.worker)
-		if c.w.timedOut(&m.silent, heard) || seats[m.part.Crew.Seat].Left || m.gone() && (heard || !m.worker.up) {
+		if c.w.timedOut(&m.silent, heard) || participants[m.part.Crew.Seat].Left || m.gone() && (heard || !m.worker.up) {
 			c.w.hit(seenHelperLost)
 			c.proof.Leave(joined)
 			m.lost = true
@@ -303,7 +303,7 @@ func (w *worker) conclude(p *workerstate.Part, e ending) ending {
 	c.dismissed = e.err == nil
 	if c.dismissed && c.spoiled {
 		w.w.hit(faultFalseRow)
-		c.job.noteSpoiler(m.slot.name, p.Seats()[c.liar].Device)
+		c.job.noteSpoiler(m.slot.name, p.Participants()[c.liar].Device)
 		return ending{err: &device.Error{Outcome: device.Crashed, Usage: device.Usage{Journal: spoiledJournal(p.Crew, c.liar)}}}
 	}
 	if c.dismissed {

@@ -33,9 +33,9 @@ func TestGiantProofEndsUnderFaults(t *testing.T) {
 	testenv.Long(t)
 	job := giantJob(t)
 	faults := []func(*world){
-		func(w *world) { w.crashForAWhile(w.seated(true)[0].worker) },
+		func(w *world) { w.crashForAWhile(w.runningMembers(true)[0].worker) },
 		(*world).isolateLeader, (*world).crashCoordinator, (*world).stopVoters, (*world).cutPeers,
-		func(w *world) { w.seated(true)[0].hangs(stopped) },
+		func(w *world) { w.runningMembers(true)[0].hangs(stopped) },
 	}
 	m := &mix{
 		workers: 8, needsAll: true, groups: true, tenants: []fsm.TenantLimits{{Weight: 1}},

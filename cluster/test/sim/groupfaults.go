@@ -28,8 +28,8 @@ type hang struct {
 	lasted time.Duration // of earlier hangs
 }
 
-// seated lists the helpers' parts that devices work on, or else the coordinators' parts.
-func (w *world) seated(helpers bool) (list []*member) {
+// runningMembers lists the helpers' parts that devices work on, or else the coordinators' parts.
+func (w *world) runningMembers(helpers bool) (list []*member) {
 	for _, o := range w.workers {
 		for _, s := range o.slots {
 			if m := o.members[s.working]; m != nil && m.works() && m.part.Helps() == helpers {
@@ -41,13 +41,13 @@ func (w *world) seated(helpers bool) (list []*member) {
 }
 
 func (w *world) crashCoordinator() {
-	if list := w.seated(false); len(list) > 0 {
+	if list := w.runningMembers(false); len(list) > 0 {
 		w.crashForAWhile(pick(w, list).worker)
 	}
 }
 
 func (w *world) crashHelpers() {
-	if list := w.seated(true); len(list) > 0 {
+	if list := w.runningMembers(true); len(list) > 0 {
 		for _, m := range someOf(w, list) {
 			if m.worker.up {
 				w.crashForAWhile(m.worker)
@@ -70,7 +70,7 @@ func (w *world) cutPeers() {
 
 // hangDevice lets the device of a coordinator or of a helper hang.
 func (w *world) hangDevice() {
-	if list := w.seated(w.chance(0.3)); len(list) > 0 {
+	if list := w.runningMembers(w.chance(0.3)); len(list) > 0 {
 		pick(w, list).hangs(pick(w, []hangKind{stopped, stepless}))
 	}
 }
@@ -104,7 +104,7 @@ func (w *worker) pulse() {
 // stopVoters stops or crashes all voters for longer than a lease, while a proof is split.
 func (w *world) stopVoters() {
 	outage := w.between(w.config.Lease, 6*w.config.Lease)
-	if len(w.seated(true)) == 0 || w.now+outage > w.swarm.healAt || slices.ContainsFunc(w.voters, func(v *voter) bool { return !v.alive() }) {
+	if len(w.runningMembers(true)) == 0 || w.now+outage > w.swarm.healAt || slices.ContainsFunc(w.voters, func(v *voter) bool { return !v.alive() }) {
 		return
 	}
 	crash := w.chance(0.5)

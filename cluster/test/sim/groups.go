@@ -12,8 +12,8 @@ import (
 // The workload of Seams.Groups: jobs with a shape, many of which fit no single device, beside whole jobs of all lengths.
 
 const (
-	smallestDevice = 4 << 30
-	seatsMost      = 16
+	smallestDevice  = 4 << 30
+	participantsMax = 16
 	// settleTime is how long the workers may need after the repair until all of them take work.
 	settleTime = 30 * time.Second
 	// idleMost is longer than any rest, lease or wait for a caller.
@@ -102,7 +102,7 @@ func (s *spec) room(memory uint64) int {
 
 // groupHolds tells whether a group of at most so many of these devices holds the job. Zero is no limit.
 func (s *spec) groupHolds(memories []uint64, most int) bool {
-	most = lowest(seatsMost, most, int(s.workersMax))
+	most = lowest(participantsMax, most, int(s.workersMax))
 	if !s.shaped() || min(most, len(memories)) < 2 {
 		return false
 	}

@@ -79,7 +79,7 @@ func (o *oracle) stepped(t *term, e scheduler.Event, lives bool, actions []sched
 			}
 			o.granted(t, place{a.Job, a.Device}, a.Fence)
 			if len(a.Crew) > 1 || a.Resumes {
-				watch.seated(a, actions)
+				watch.checkGroupGrant(a, actions)
 			}
 		case scheduler.Directive:
 			if a.Order == scheduler.CancelStale {

@@ -91,7 +91,7 @@ func (c sharedCluster) run(t *testing.T) (latency, used time.Duration) {
 }
 
 func (c sharedCluster) loseCoordinator(w *world) {
-	for _, m := range w.seated(false) {
+	for _, m := range w.runningMembers(false) {
 		o := m.worker
 		if c.notice > 0 {
 			o.reclaimed = true

@@ -71,11 +71,11 @@ type watch struct {
 	understaffed map[fsm.JobID]time.Duration // since when a running proof has had idle devices that would help it
 	hung         map[*member]*hold           // of the hung coordinators that have helpers, and whose workers the leader hears
 
-	held     []scheduler.DeviceID                     // at the last audit
-	forming  scheduler.JobID                          // for which they were held
-	heldIdle map[scheduler.DeviceID]time.Duration     // since when a device has been held while no held device had a part
-	troubled map[scheduler.DeviceID]time.Duration     // until when a group may avoid a device
-	seats    map[scheduler.JobID][]scheduler.DeviceID // the devices that have been in the job's groups
+	held         []scheduler.DeviceID                     // at the last audit
+	forming      scheduler.JobID                          // for which they were held
+	heldIdle     map[scheduler.DeviceID]time.Duration     // since when a device has been held while no held device had a part
+	troubled     map[scheduler.DeviceID]time.Duration     // until when a group may avoid a device
+	groupDevices map[scheduler.JobID][]scheduler.DeviceID // the devices that have been in the job's groups
 
 	memo *memo // nil outside checkProgress
 
@@ -241,7 +241,7 @@ func (o *oracle) began(t *term, s leaderstate.Scheduler) *watch {
 		proved: map[scheduler.JobID]scheduler.DeviceID{}, repeat: map[scheduler.JobID]rejected{},
 		veterans: map[fsm.NodeID]bool{}, had: map[holding]bool{}, callers: map[scheduler.JobID]*presence{},
 		barred: map[scheduler.JobID][]scheduler.WorkerID{},
-		builds: map[scheduler.WorkerID]string{}, troubled: map[scheduler.DeviceID]time.Duration{}, seats: map[scheduler.JobID][]scheduler.DeviceID{},
+		builds: map[scheduler.WorkerID]string{}, troubled: map[scheduler.DeviceID]time.Duration{}, groupDevices: map[scheduler.JobID][]scheduler.DeviceID{},
 	}
 	for _, m := range t.v.state.Members() {
 		o.terms[t].veterans[m.ID] = true

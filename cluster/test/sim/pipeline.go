@@ -46,7 +46,7 @@ func (w *worker) keepWitness(p *workerstate.Part) {
 // fetch begins to get the witness of a new part.
 func (w *worker) fetch(p *workerstate.Part) {
 	if p.Crew != nil {
-		w.seat(p)
+		w.addToGroup(p)
 	}
 	w.arrivals[p] = &arrival{}
 	w.getWitness(p)
@@ -114,7 +114,7 @@ func (w *worker) pull(p *workerstate.Part, end, until time.Duration) {
 
 // source is the arrival at the nearest earlier seat that a helper can read from, or nil.
 func (w *worker) source(p *workerstate.Part) *arrival {
-	for _, at := range slices.Backward(p.Seats()[:p.Crew.Seat]) {
+	for _, at := range slices.Backward(p.Participants()[:p.Crew.Seat]) {
 		if o := w.reach(at); o != nil {
 			if a := o.arrivals[o.books.Source(w.nodeID, workerstate.FenceOf(at.Fence))]; a != nil && a.err == nil {
 				return a

@@ -13,7 +13,7 @@ import (
 // predictedEnd is when the leader expects the only running group to end.
 func (w *world) predictedEnd() time.Duration {
 	v := w.leading().term.View()
-	coordinator := scheduler.DeviceID(w.seated(false)[0].slot.name)
+	coordinator := scheduler.DeviceID(w.runningMembers(false)[0].slot.name)
 	at := slices.IndexFunc(v.Devices, func(d scheduler.DeviceView) bool { return d.ID == coordinator })
 	return w.now + v.Devices[at].FreeAt.Sub(v.Now)
 }
@@ -32,7 +32,7 @@ func (c lostHelper) run(t *testing.T) (latency, predicted time.Duration) {
 		c.change(long)
 		w.at(c.at, func() {
 			before = w.predictedEnd()
-			helper := w.seated(true)[0].worker
+			helper := w.runningMembers(true)[0].worker
 			helper.crash(true)
 			if c.returns {
 				w.at(w.now+time.Minute, helper.open)

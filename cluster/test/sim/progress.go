@@ -248,7 +248,7 @@ func (o *oracle) mayRecall(m *member, reason string) bool {
 func (s *watch) wasFull(id scheduler.JobID, step []scheduler.Action) bool {
 	job, _ := s.Job(id)
 	spare := s.spareDevices(s.View(), job.Tenant)
-	seats := 1 + len(job.Helpers)
+	participantCount := 1 + len(job.Helpers)
 	for at, fence := range s.latest { // any order
 		recalls := func(a scheduler.Action) bool {
 			r, ok := a.(scheduler.Revoke)
@@ -261,10 +261,10 @@ func (s *watch) wasFull(id scheduler.JobID, step []scheduler.Action) bool {
 			spare--
 		}
 		if at.job == id {
-			seats++
+			participantCount++
 		}
 	}
-	return spare <= 0 || seats >= seatsMost
+	return spare <= 0 || participantCount >= participantsMax
 }
 
 // makesWay reports whether a helper is recalled for other work.

@@ -68,7 +68,7 @@ func stealingCases() []splitCase {
 		}, rewritten(withoutGrowth), "devices stay idle"},
 		{"a job with a limit loses a helper", func(w *world, long *spec) {
 			long.workersMax = 2
-			w.at(time.Minute, func() { w.reclaim(w.seated(true)[0].worker, 3*time.Second) })
+			w.at(time.Minute, func() { w.reclaim(w.runningMembers(true)[0].worker, 3*time.Second) })
 		}, wrapped(func(s *scheduler.Scheduler) leaderstate.Scheduler { return lenient{s} }), "have seen the witness"},
 		{"a job arrives while a group forms", func(w *world, long *spec) {
 			long.shape(16, 24<<30)
@@ -82,7 +82,7 @@ func safetyCases() []splitCase {
 	hangs := func(kind hangKind) func(*world, *spec) {
 		return func(w *world, _ *spec) {
 			w.swarm.healAt = 25 * time.Minute
-			w.at(time.Minute, func() { w.seated(false)[0].hangs(kind) })
+			w.at(time.Minute, func() { w.runningMembers(false)[0].hangs(kind) })
 		}
 	}
 	unwatched := rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
@@ -100,7 +100,7 @@ func safetyCases() []splitCase {
 			for _, v := range w.voters {
 				w.at(time.Minute, func() { v.pause(time.Minute) })
 			}
-		}, rewritten(withoutSeats), "of progress"},
+		}, rewritten(withoutParticipants), "of progress"},
 		{"a helper lies", func(w *world, long *spec) {
 			long.demand.Cells = 2 * scheduler.AuditCellsMax
 			d := w.workers[3].slots[0]
@@ -118,8 +118,8 @@ func withoutUnreached(e scheduler.Event, _ bool) scheduler.Event {
 	return rewriteStates(e, func(d *scheduler.DeviceState) { d.Unreached = nil })
 }
 
-// withoutSeats hides the seats of the parts that a worker brings back.
-func withoutSeats(e scheduler.Event, _ bool) scheduler.Event {
+// withoutParticipants hides the seats of the parts that a worker brings back.
+func withoutParticipants(e scheduler.Event, _ bool) scheduler.Event {
 	j, ok := e.(scheduler.WorkerJoined)
 	if !ok {
 		return e

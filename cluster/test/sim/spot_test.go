@@ -72,7 +72,7 @@ func (c spot) planLosses(w *world) {
 	}
 	if c.at > 0 {
 		w.at(c.at, func() {
-			if list := w.seated(!c.coordinator); len(list) > 0 {
+			if list := w.runningMembers(!c.coordinator); len(list) > 0 {
 				lose(list[len(list)-1].worker)
 			}
 		})

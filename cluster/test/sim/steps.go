@@ -54,7 +54,7 @@ func (c *crew) reportWork() {
 // readShares takes the shares from the leader's list of seats. A coordinator does so only when it admits a helper.
 func (c *crew) readShares() {
 	for _, m := range c.proof.Members() {
-		m.Share = max(int(c.lead.part.Seats()[m.Rank].Shards), 1)
+		m.Share = max(int(c.lead.part.Participants()[m.Rank].Shards), 1)
 	}
 }
 

@@ -48,8 +48,8 @@ func (p *pipeEnd) Receive() (*internalv1.Piece, error) {
 	}
 }
 
-// seatInFile returns a copy of a task that has a seat, and its witness in a memory file.
-func seatInFile(t *testing.T, whole *worker.Task, role device.Role, link worker.Link) *worker.Task {
+// groupTaskInFile returns a copy of a task that has a seat, and its witness in a memory file.
+func groupTaskInFile(t *testing.T, whole *worker.Task, role device.Role, link worker.Link) *worker.Task {
 	fd, err := unix.MemfdCreate("witness", unix.MFD_CLOEXEC)
 	if err != nil {
 		t.Fatal(err)
@@ -80,7 +80,7 @@ func TestHelperGivesBackAndKeepsTheWitnessThatItHasTakenOver(t *testing.T) {
 	whole, want := circuitTask(t)
 	coordinator, helper := open(t, nil), open(t, nil)
 	here, there := newPipe()
-	conducting, helping := seatInFile(t, whole, device.Conducts, here), seatInFile(t, whole, device.Helps, there)
+	conducting, helping := groupTaskInFile(t, whole, device.Conducts, here), groupTaskInFile(t, whole, device.Helps, there)
 	// The coordinator has invited its helper, but asks for no step before the link has ended.
 	conducting.Yield = func(worker.Custody) { <-here.closed }
 	taken := make(chan worker.Custody, 1)

@@ -134,7 +134,7 @@ func openWithin(t *testing.T, limit int64, threads int) *rig {
 // prove returns the proof file and the device's peak memory. The device reports only the peak of the proof, so the peak
 // while it makes the key is sampled.
 func (j *plannedJob) prove(r *rig, p driver.ClusterPlan) (proof []byte, peak int64, err error) {
-	task := seatInFile(j.t, j.task, device.Whole, nil) // as a worker passes a large witness
+	task := groupTaskInFile(j.t, j.task, device.Whole, nil) // as a worker passes a large witness
 	task.Links = nil
 	if !p.Implied {
 		task.KeyKind = p.Key

@@ -66,8 +66,8 @@ func (l *scriptedLink) Close() {
 	l.end()
 }
 
-// takeSeat runs a task in a group of two, and returns what the device has sent to the other participant.
-func (r *rig) takeSeat(t *testing.T, task worker.Task, role device.Role, receives [][]byte) (sent [][]byte, err error) {
+// runInGroup runs a task in a group of two, and returns what the device has sent to the other participant.
+func (r *rig) runInGroup(t *testing.T, task worker.Task, role device.Role, receives [][]byte) (sent [][]byte, err error) {
 	l := newScriptedLink(receives)
 	task.Role, task.Links, task.Cut = role, []worker.Link{l}, device.Cut{LogShards: 1}
 	_, err = r.Run(t.Context(), &task, nil)
@@ -110,7 +110,7 @@ func oversizedTask(t *testing.T) *worker.Task {
 func TestSplitSurvivesTheTaskBeforeIt(t *testing.T) {
 	split, _ := goldenTask(t, "07-uni-babybear-poseidon2")
 	large := oversizedTask(t)
-	invitation, err := open(t, nil).takeSeat(t, *split, device.Conducts, nil)
+	invitation, err := open(t, nil).runInGroup(t, *split, device.Conducts, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,7 +131,7 @@ func TestSplitSurvivesTheTaskBeforeIt(t *testing.T) {
 			r.keep(t, new(*split))
 			r.keep(t, new(*large))
 			c.before(t, r)
-			answer, err := r.takeSeat(t, *split, device.Helps, invitation[:1])
+			answer, err := r.runInGroup(t, *split, device.Helps, invitation[:1])
 			if e, ok := errors.AsType[*device.Error](err); len(answer) == 0 || !ok || e.Outcome != device.Orphaned {
 				t.Errorf("the helper has sent %d pieces and ended with %v, want an answer before it loses its coordinator", len(answer), err)
 			}

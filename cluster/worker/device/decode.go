@@ -66,19 +66,19 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 		m = answer
 	case KindJournal:
 		m = &Journal{r.rest(maxJournalBytes)}
-	case KindTask, KindSeat, KindCutSeat, KindAttached, KindKept:
+	case KindTask, KindGroupTask, KindCutGroupTask, KindAttached, KindKept:
 		t := &Task{ID: r.u64(), Attached: k == KindAttached, Kept: k == KindKept}
-		if k == KindSeat || k == KindCutSeat {
+		if k == KindGroupTask || k == KindCutGroupTask {
 			t.Role, t.Links = Role(r.u8()), r.u8()
 		}
-		if k == KindCutSeat {
+		if k == KindCutGroupTask {
 			source := r.count(uint32(r.u8()), 2)
 			t.Attached, t.Kept = source == 1, source == 2
 			t.Cut = Cut{LogShards: r.u8(), Accelerated: r.flag(), Relayed: r.flag()}
 			t.Cut.Shares = append(t.Cut.Shares, r.take(int(r.u8()))...)
 			r.require(t.kind() == k)
 		}
-		if role, links := t.Role&^Resumes, int(t.Links)-int(flagByte(t.Cut.Relayed)); k == KindSeat || k == KindCutSeat {
+		if role, links := t.Role&^Resumes, int(t.Links)-int(flagByte(t.Cut.Relayed)); k == KindGroupTask || k == KindCutGroupTask {
 			r.require(role&^Open == Conducts && links >= 0 || role == Helps && links == 1)
 		}
 		t.Spec = r.take(r.count(r.u32(), spec.MaxBytes))

@@ -22,7 +22,7 @@ func (m *Task) encode() (head, tail []byte) {
 	if m.Role != Whole {
 		head = append(head, byte(m.Role), m.Links)
 	}
-	if m.kind() == KindCutSeat {
+	if m.kind() == KindCutGroupTask {
 		head = append(head, flagByte(m.Attached)+2*flagByte(m.Kept), m.Cut.LogShards, flagByte(m.Cut.Accelerated), flagByte(m.Cut.Relayed), byte(len(m.Cut.Shares)))
 		head = append(head, m.Cut.Shares...)
 	}

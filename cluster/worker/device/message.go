@@ -12,24 +12,24 @@ type Kind uint8
 
 // The kinds: to the device below 128, from it above. They are never reused.
 const (
-	KindLoad      Kind = 1
-	KindTask      Kind = 2
-	KindCalibrate Kind = 3
-	KindDrop      Kind = 4
-	KindSpare     Kind = 5
-	KindSeat      Kind = 6
-	KindPiece     Kind = 7 // both ways
-	KindCircuit   Kind = 8
-	KindAttached  Kind = 9
-	KindCutSeat   Kind = 10
-	KindPreload   Kind = 11
-	KindJoin      Kind = 12
-	KindKept      Kind = 13
-	KindYield     Kind = 14
-	KindRecover   Kind = 15
-	KindLeave     Kind = 16
-	KindMapped    Kind = 17
-	KindCancel    Kind = 18
+	KindLoad         Kind = 1
+	KindTask         Kind = 2
+	KindCalibrate    Kind = 3
+	KindDrop         Kind = 4
+	KindSpare        Kind = 5
+	KindGroupTask    Kind = 6
+	KindPiece        Kind = 7 // both ways
+	KindCircuit      Kind = 8
+	KindAttached     Kind = 9
+	KindCutGroupTask Kind = 10
+	KindPreload      Kind = 11
+	KindJoin         Kind = 12
+	KindKept         Kind = 13
+	KindYield        Kind = 14
+	KindRecover      Kind = 15
+	KindLeave        Kind = 16
+	KindMapped       Kind = 17
+	KindCancel       Kind = 18
 	// These two are KindCircuit and KindMapped with a kind of key.
 	KindPlannedCircuit Kind = 19
 	KindPlannedMapped  Kind = 20
@@ -292,10 +292,10 @@ func (m *Load) kind() Kind {
 
 func (m *Task) kind() Kind {
 	if m.Role != Whole && (m.Attached || m.Kept || m.Cut.LogShards > 0) {
-		return KindCutSeat
+		return KindCutGroupTask
 	}
 	if m.Role != Whole {
-		return KindSeat
+		return KindGroupTask
 	}
 	if m.Attached {
 		return KindAttached

@@ -11,7 +11,7 @@ import (
 )
 
 // The size of the group. The coordinator steals the last shard of SlowRank.
-const Seats, Shards, SlowRank = 16, 32, 6
+const Participants, Shards, SlowRank = 16, 32, 6
 
 // step is a name and the time for one shard.
 type step struct {
@@ -35,9 +35,9 @@ func steps() []step {
 // journal returns the coordinator's entries, and how long the proof takes.
 func journal(compared bool) (entries []*internalv1.JournalEntry, took time.Duration) {
 	const prepare, pause = 150 * time.Millisecond, 2 * time.Millisecond
-	list, owned := steps(), make([][]uint32, Seats)
+	list, owned := steps(), make([][]uint32, Participants)
 	for shard := range uint32(Shards) {
-		owned[shard*Seats/Shards] = append(owned[shard*Seats/Shards], shard)
+		owned[shard*Participants/Shards] = append(owned[shard*Participants/Shards], shard)
 	}
 	stolen := owned[SlowRank][1]
 	owned[0], owned[SlowRank] = append(owned[0], stolen), owned[SlowRank][:1]
@@ -51,7 +51,7 @@ func journal(compared bool) (entries []*internalv1.JournalEntry, took time.Durat
 		for owner, shards := range owned {
 			name, rank, at := s.name, owner, began
 			if i >= proof {
-				name, rank = "compare", (owner+1)%Seats
+				name, rank = "compare", (owner+1)%Participants
 			}
 			each := s.took * time.Duration(90+(7*rank+3*i)%20) / 100
 			if rank == SlowRank && i < proof {
@@ -87,11 +87,11 @@ func Attempt(r *timeline.Recorder, began time.Time, compared bool) (end time.Tim
 	const fetch = 200 * time.Millisecond
 	list, took := journal(compared)
 	end = began.Add(fetch + took + 5*time.Millisecond)
-	var seats []*internalv1.Seat
+	var participants []*internalv1.Seat
 	var leases []*rppv1.Span
-	for i := range Seats {
-		seats = append(seats, &internalv1.Seat{Device: fmt.Sprintf("worker-%d/0", i+1)})
-		leases = append(leases, r.Add(&rppv1.Span{Kind: timeline.Lease, Name: "help", Device: seats[i].Device, Reason: "helps worker-1/0"}, began, began))
+	for i := range Participants {
+		participants = append(participants, &internalv1.Seat{Device: fmt.Sprintf("worker-%d/0", i+1)})
+		leases = append(leases, r.Add(&rppv1.Span{Kind: timeline.Lease, Name: "help", Device: participants[i].Device, Reason: "helps worker-1/0"}, began, began))
 	}
 	leases[0].Name, leases[0].Reason = "conduct", "split over 16 devices: 32 shards, at most 2 on one device"
 	for i, lease := range leases {
@@ -101,7 +101,7 @@ func Attempt(r *timeline.Recorder, began time.Time, compared bool) (end time.Tim
 		}
 		timeline.End(lease, end, outcome)
 		stages := map[string]float64{timeline.Fetch: fetch.Seconds() * 1e3, timeline.Wait: 1}
-		r.Reported(lease, end, &internalv1.PartReport{WallMs: took.Seconds() * 1e3, StagesMs: stages, Journal: journal}, seats)
+		r.Reported(lease, end, &internalv1.PartReport{WallMs: took.Seconds() * 1e3, StagesMs: stages, Journal: journal}, participants)
 	}
 	return end, len(list)
 }

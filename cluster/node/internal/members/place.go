@@ -21,7 +21,7 @@ func (adm *Admission) makePlace(ctx context.Context, c *newcomer) error {
 	if err := adm.checkPoolName(c); err != nil {
 		return err
 	}
-	if err := adm.freeSeat(ctx, c); err != nil || !identity.Role(c.token.Role).Node() {
+	if err := adm.freeMemberCapacity(ctx, c); err != nil || !identity.Role(c.token.Role).Node() {
 		return err
 	}
 	if err := adm.freeAddress(ctx, c); err != nil {
@@ -123,10 +123,10 @@ func (adm *Admission) freeAddress(ctx context.Context, c *newcomer) error {
 	return nil
 }
 
-// freeSeat frees a membership slot if the newcomer's pool or the cluster is full. In a full pool, it removes all
+// freeMemberCapacity frees a membership slot if the newcomer's pool or the cluster is full. In a full pool, it removes all
 // workers that are gone. In a full cluster, it removes the worker that has been gone longest, preferring pool
 // workers. A pool token removes only workers of its pool.
-func (adm *Admission) freeSeat(ctx context.Context, c *newcomer) error {
+func (adm *Admission) freeMemberCapacity(ctx context.Context, c *newcomer) error {
 	var member, poolFull, clusterFull, workersOnly bool
 	adm.Machine.View(func(s *fsm.State) {
 		_, member = s.Member(c.id)

@@ -95,7 +95,7 @@ func (d *device) granted(g scheduler.Grant) {
 	p.host = d.host(p.job.job.Cells, t.mean)
 	feed := t.feedTo(len(g.Crew), &p.job.job, p.host.RelayRate(r.bandwidth()))
 	if g.Crew != nil {
-		r.seat(p)
+		r.addToGroup(p)
 		feed = p.witnessSeconds(feed)
 	}
 	transfer := time.Duration(min(feed, proofMax.Seconds()) * 1e9)

@@ -99,7 +99,7 @@ func ReadFleet(b []byte) (*Fleet, error) {
 		bound{"limits.queue_jobs", float64(given(l.QueueJobs, 1)), 1, 1e6},
 		bound{"limits.tenant_jobs", float64(given(l.TenantJobs, 1)), 1, 1e6},
 		bound{"limits.queue_wait in seconds", seconds(given(l.QueueWait, config.Duration(time.Second))), 0.001, proofMax.Seconds()},
-		bound{"limits.split_max", float64(given(l.SplitMax, 1)), 1, scheduler.SeatsMax},
+		bound{"limits.split_max", float64(given(l.SplitMax, 1)), 1, scheduler.ParticipantsMax},
 	); err != nil {
 		return nil, err
 	}

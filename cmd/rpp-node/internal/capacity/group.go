@@ -25,8 +25,8 @@ type group struct {
 	planned bool
 }
 
-// seat adds a part to its group. The coordinator's grant comes first.
-func (r *run) seat(p *part) {
+// addToGroup adds a part to its group. The coordinator's grant comes first.
+func (r *run) addToGroup(p *part) {
 	h, d := p.job.job.Shape, p.device
 	g := r.groups[p.Crew[0].Fence]
 	if g == nil {
@@ -40,7 +40,7 @@ func (r *run) seat(p *part) {
 	p.group = g
 	p.member = splitmodel.Member{
 		Device: p, Whole: p.whole, Room: max(h.Room(d.memory, d.threads), 1), Results: &splitmodel.Results{Shape: g.proof.Shape},
-		Rank:   slices.IndexFunc(p.Crew, func(s scheduler.Seat) bool { return s.Fence == p.Fence }),
+		Rank:   slices.IndexFunc(p.Crew, func(s scheduler.Participant) bool { return s.Fence == p.Fence }),
 		Serial: splitmodel.Serial(p.job.job.SerialOn(d.threads)),
 
 		NeedsConfirmation: p.job.job.Hides && scheduler.IsGPU(d.kernels),

@@ -76,7 +76,7 @@ const (
 	Memory       Obstacle = "memory"        // no group holds the job
 	Network      Obstacle = "network"       // faster links would meet the target
 	RepeatedWork Obstacle = "repeated_work" // further workers would mostly repeat the work of others
-	LargestGroup Obstacle = "largest_group" // only a group of more than scheduler.SeatsMax might meet the target
+	LargestGroup Obstacle = "largest_group" // only a group of more than scheduler.ParticipantsMax might meet the target
 )
 
 // idleCluster has workers of one kind, and one job.
@@ -183,7 +183,7 @@ func (c idleCluster) size(k *Kind, points []OneProof) KindSizing {
 }
 
 func (c idleCluster) points() (list []OneProof) {
-	for n := range scheduler.SeatsMax {
+	for n := range scheduler.ParticipantsMax {
 		list = append(list, c.with(n+1))
 	}
 	return list
@@ -243,7 +243,7 @@ func (c idleCluster) obstacle(need scheduler.Need) Obstacle {
 	case !h.Valid() || c.job.Cells < c.limits.SplitCells && need.Devices == 1:
 		return StaysWhole
 	}
-	if c.limits.SplitMax = scheduler.SeatsMax; leastOf(c.points()) > 0 {
+	if c.limits.SplitMax = scheduler.ParticipantsMax; leastOf(c.points()) > 0 {
 		return SplitMax
 	}
 	c.limits.SplitBytes, c.time.feed = instantLink, 0
@@ -254,7 +254,7 @@ func (c idleCluster) obstacle(need scheduler.Need) Obstacle {
 		return Network
 	case largest.Used == 0 || largest.Frugal:
 		return Memory
-	case floor > c.target || largest.Used < scheduler.SeatsMax:
+	case floor > c.target || largest.Used < scheduler.ParticipantsMax:
 		return RepeatedWork
 	}
 	return LargestGroup

@@ -25,7 +25,7 @@ var obstacles = map[capacity.Obstacle]string{
 	capacity.Memory:       "The workers lack the memory for a useful split.",
 	capacity.Network:      "The network is too slow: faster links would meet the target.",
 	capacity.RepeatedWork: "Too much work is repeated by every worker, so only faster devices would meet the target.",
-	capacity.LargestGroup: fmt.Sprintf("Even the largest group, %d workers on ideal links, is too slow, so only faster devices would meet the target.", scheduler.SeatsMax),
+	capacity.LargestGroup: fmt.Sprintf("Even the largest group, %d workers on ideal links, is too slow, so only faster devices would meet the target.", scheduler.ParticipantsMax),
 }
 
 // OfSizing says how many workers one proof needs.
