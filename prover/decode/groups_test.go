@@ -109,7 +109,7 @@ func (o order) proveWith(t *testing.T, plan shard.Plan, guests []guest) (proof [
 		var helping sync.WaitGroup
 		defer helping.Wait()
 		options := func(g *engine.Group) engine.Options {
-			g.Seat, g.Clock = new(engine.Seat), &proving.Clock{Now: time.Now, After: time.After}
+			g.State, g.Clock = new(engine.StateHolder), &proving.Clock{Now: time.Now, After: time.After}
 			return engine.Options{Device: device.NewCPU(1), Plan: plan, Group: g}
 		}
 		joins, steps, members := make(chan driver.Joiner, len(guests)), 0, 1
@@ -122,7 +122,7 @@ func (o order) proveWith(t *testing.T, plan shard.Plan, guests []guest) (proof [
 					joins <- driver.Joiner{Rank: 1 + i, Stream: here, Shares: slices.Repeat([]int{1 << plan.LogShards / members}, 1+len(guests))}
 					helping.Go(func() {
 						own := options(new(engine.Group))
-						defer own.Group.Seat.Release()
+						defer own.Group.State.Release()
 						_ = g.key.Help(delayed{there, g.delay}, o.spec, registered.Witness{Bytes: slices.Clone(o.witness)}, own) // It may be sent away.
 					})
 				}
@@ -134,12 +134,12 @@ func (o order) proveWith(t *testing.T, plan shard.Plan, guests []guest) (proof [
 			time.Sleep(100 * time.Millisecond)
 		}}
 		own := options(&engine.Group{Listener: listener, Helpers: []io.ReadWriteCloser{}})
-		defer own.Group.Seat.Release()
+		defer own.Group.State.Release()
 		var made *proving.Made
 		if made, err = o.key.Make(o.spec, registered.Witness{Bytes: slices.Clone(o.witness)}, own); err == nil {
 			proof = made.File.Proof
 		}
-		journal, _ = own.Group.Seat.Progress()
+		journal, _ = own.Group.State.Progress()
 		for _, g := range guests {
 			if g.stream != nil {
 				err = errors.Join(err, g.stream.Close())

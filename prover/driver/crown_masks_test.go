@@ -54,7 +54,7 @@ func (g truncatedStream) Fill(dst []field.Elem, s mask.Stream, from int) {
 // truncate makes a member lose a stream from some element on.
 func (m *team) truncate(t *testing.T, place int, s mask.Stream, end int) {
 	of := &m.members[place]
-	if _, err := m.job(of).TakeSeat(m.options(of)); err != nil {
+	if _, err := m.job(of).LoadState(m.options(of)); err != nil {
 		t.Fatal(err)
 	}
 	of.Job.Masks = truncatedStream{of.Job.Masks, s, end}
@@ -75,7 +75,7 @@ func wantFault(t *testing.T, name string, proof []byte, err error) {
 // coordinatorStreams lists the streams that only the coordinator of a crown team reads.
 func coordinatorStreams(t *testing.T) (streams []mask.Stream) {
 	m := newCrownTeam(t, 1)
-	if _, err := m.job(&m.members[0]).TakeSeat(m.options(&m.members[0])); err != nil {
+	if _, err := m.job(&m.members[0]).LoadState(m.options(&m.members[0])); err != nil {
 		t.Fatal(err)
 	}
 	j := m.members[0].Job

@@ -58,7 +58,7 @@ type team struct {
 }
 
 type member struct {
-	Seat
+	SplitState
 	room     int           // 0 for no limit
 	delay    time.Duration // of each write but the first
 	startsIn time.Duration // before the first write, which answers the invitation
@@ -91,7 +91,7 @@ func (m *team) job(of *member) *Job {
 	if of != nil {
 		j.Key = cmp.Or(of.key, m.key)
 		j.Shape = m.shape
-		j.Group = &Group{Seat: &of.Seat, Expanded: of.expanded, Clock: &split.Clock{Now: time.Now, After: time.After}}
+		j.Group = &Group{State: &of.SplitState, Expanded: of.expanded, Clock: &split.Clock{Now: time.Now, After: time.After}}
 		j.MemoryLimit = int64(of.room) << 30
 		j.SeatSize = func(logShards int) SeatSize {
 			return SeatSize{Blocks: 1 << min(logShards, m.design.LogBlowup), Rows: 1 << 30}
@@ -258,7 +258,7 @@ func TestEvenPlanSharesQuotientAndGrinding(t *testing.T) {
 		t.Fatalf("the proof differs from the whole proof (%v)", err)
 	}
 	for i := range m.members {
-		s := &m.members[i].Seat
+		s := &m.members[i].SplitState
 		if n, want := s.Job.Evaluates(0, i), 1<<s.Job.LogQuotient(0)/8; n != want {
 			t.Errorf("shard %d has %d values of the quotient, want %d", i, n, want)
 		}

@@ -346,7 +346,7 @@ func TestHidingProofChecksAParticipantThatHasLeft(t *testing.T) {
 			wrong := &m.members[c.wrong]
 			*wrong = fault.member
 			wrong.lostAt = 3
-			if _, err := m.job(wrong).TakeSeat(m.options(wrong)); err != nil {
+			if _, err := m.job(wrong).LoadState(m.options(wrong)); err != nil {
 				t.Fatal(err)
 			}
 			if fault.inJob != nil {

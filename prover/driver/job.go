@@ -67,7 +67,7 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 			want.Frugal = true
 			o.Plan.Even = ExceedsBlowup(j.Key.Sys) // An even plan reads every coset in two further steps.
 		}
-		want = j.seated(want, o.Plan)
+		want = j.splitMode(want, o.Plan)
 		alone.Plan.LogShards = 0
 		alone.Plan.Even = false
 	}
@@ -118,15 +118,15 @@ func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
 	}
 	helpers := j.invite(o.Plan) // they load their traces while this process does
 	defer helpers.Dismiss()
-	fresh := j.Group.Seat.Job == nil // Otherwise its results may rest on the steps of an earlier coordinator.
-	w, tidy, err := j.loadSeat(m, o)
+	fresh := j.Group.State.Job == nil // Otherwise its results may rest on the steps of an earlier coordinator.
+	w, tidy, err := j.admitAndLoadState(m, o)
 	if err != nil {
 		return outcome{}, err
 	}
 	if meter != nil {
 		helpers.Advance = meter.advance
 	}
-	helpers.AssignShards(&j.Group.Seat.Seat, j.Group.Shares)
+	helpers.AssignShards(&j.Group.State.ParticipantState, j.Group.Shares)
 	proof, st, err := j.run(helpers.Prove, w, tidy, meter, o)
 	made, err := j.check(proof, st, err, o, verify)
 	made.differ = made.spoiled != nil && helpers.Compare()
@@ -172,13 +172,13 @@ func (j *Job) proveAlone(m Mode, meter *progress, o stark.Options) ([]byte, *ver
 	return j.run(prove, w, tidy, meter, o)
 }
 
-// loadSeat admits an attempt of a split, and returns the witness in its seat.
-func (j *Job) loadSeat(m Mode, o stark.Options) (*stark.Witness, Tidy, error) {
+// admitAndLoadState admits an attempt of a split, and returns the witness in its seat.
+func (j *Job) admitAndLoadState(m Mode, o stark.Options) (*stark.Witness, Tidy, error) {
 	tidy, err := j.admit(m)
 	if err != nil {
 		return nil, nil, err
 	}
-	w, err := j.TakeSeat(o)
+	w, err := j.LoadState(o)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -108,19 +108,19 @@ func (c trial) prove(t *testing.T, k *stark.Key, policy Policy) (proof []byte, m
 		o.Accelerator = new(*c.gpu)
 	}
 	if c.open {
-		job.Group = &Group{Seat: &Seat{Listener: new(Listener)}}
-		defer job.Group.Seat.Release()
+		job.Group = &Group{State: &SplitState{Listener: new(Listener)}}
+		defer job.Group.State.Release()
 	}
 	if c.helper != nil {
 		here, there := net.Pipe()
-		job.Group = &Group{Seat: new(Seat), Helpers: []*split.Link{{Stream: here}}}
-		defer job.Group.Seat.Release()
+		job.Group = &Group{State: new(SplitState), Helpers: []*split.Link{{Stream: here}}}
+		defer job.Group.State.Release()
 		var helping sync.WaitGroup
 		defer helping.Wait()
 		defer here.Close()
 		helping.Go(func() {
-			helper := Job{Key: k, Traces: Generated(valid), Group: &Group{Seat: new(Seat), Expanded: c.helper}}
-			defer helper.Group.Seat.Release()
+			helper := Job{Key: k, Traces: Generated(valid), Group: &Group{State: new(SplitState), Expanded: c.helper}}
+			defer helper.Group.State.Release()
 			if err := helper.Help(there, stark.Options{Device: device.NewCPU(1), Plan: plan}); err != nil {
 				t.Errorf("the helper: %v", err)
 			}

@@ -27,9 +27,9 @@ type Loan struct {
 	// they must stay as they are until the attempt has ended and its seat is released.
 	Consume bool
 
-	witness *stark.Witness    // if it is set, it has the traces and replaces Job.Statement
-	prove   proveFunc         // if it is set, it replaces ProveUnchecked in a proof without a group
-	seated  func(traceHolder) // if it is set, it gets the participant of the seat that has taken the traces
+	witness       *stark.Witness    // if it is set, it has the traces and replaces Job.Statement
+	prove         proveFunc         // if it is set, it replaces ProveUnchecked in a proof without a group
+	onStateLoaded func(traceHolder) // if it is set, it gets the participant of the seat that has taken the traces
 }
 
 // cancel frees the traces of an attempt that does not begin.

@@ -123,8 +123,8 @@ func (c *traceCase) prove(traces Traces, m Mode, failsAt stark.Stage) ([]byte, e
 		o.Accelerator = new(fakeGPU)
 	}
 	if m.Split {
-		job.Group = &Group{Seat: new(Seat)}
-		defer job.Group.Seat.Release()
+		job.Group = &Group{State: new(SplitState)}
+		defer job.Group.State.Release()
 		defer traces.Reclaim()
 	}
 	var stage stark.Stage

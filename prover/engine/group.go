@@ -9,28 +9,28 @@ import (
 
 // Participant is the content of a Seat.
 type Participant struct {
-	driver.Seat
+	driver.SplitState
 	// Expanded, if set, sees the traces before the participant uses them.
 	Expanded func([]matrix.Matrix)
 }
 
 // Journal lists the results so far, in order.
-func (p *Participant) Journal() []split.Entry { return p.Seat.Journal }
+func (p *Participant) Journal() []split.Entry { return p.SplitState.Journal }
 
-// TakeSeat takes the group's seat for a job, and returns the group for its Order. It returns nil if g is nil.
-func TakeSeat(g *Group, sp *spec.Spec) *driver.Group {
+// DriverGroup takes the group's seat for a job, and returns the group for its Order. It returns nil if g is nil.
+func DriverGroup(g *Group, sp *spec.Spec) *driver.Group {
 	if g == nil {
 		return nil
 	}
-	p, ok := g.Seat.Held.(*Participant)
+	p, ok := g.State.Held.(*Participant)
 	if !ok {
-		g.Seat.Release()
+		g.State.Release()
 		p = new(Participant)
-		g.Seat.Held = p
+		g.State.Held = p
 	}
 	p.Listener = g.Listener
 	group := &driver.Group{
-		Seat: &p.Seat, Expanded: p.Expanded, Shares: g.Shares, Clock: g.Clock,
+		State: &p.SplitState, Expanded: p.Expanded, Shares: g.Shares, Clock: g.Clock,
 		Invitation: split.Invitation{Fingerprint: sp.Fingerprint, ChainID: sp.ChainID},
 	}
 	if g.Relay != nil {

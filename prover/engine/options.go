@@ -44,8 +44,8 @@ const StageCheck stark.Stage = "check"
 
 // Group is one participant's view of a split proof. Every participant has the witness.
 type Group struct {
-	// Seat is empty or belongs to this proof. The caller releases it.
-	Seat *Seat
+	// State is empty or belongs to this proof. The caller releases it.
+	State *StateHolder
 	// Helpers are the coordinator's streams to its helpers.
 	Helpers []io.ReadWriteCloser
 	// Shares, if set, is the number of shards with which each participant begins, the coordinator first.
@@ -58,8 +58,8 @@ type Group struct {
 	Listener *driver.Listener
 }
 
-// Seat holds a participant's data of one proof, for any field and any kind of circuit. The zero value is an empty seat.
-type Seat struct {
+// StateHolder holds a participant's data of one proof, for any field and any kind of circuit. The zero value is an empty seat.
+type StateHolder struct {
 	// Held is the *Participant of the field whose proof has taken the seat.
 	Held interface {
 		Journal() []split.Entry
@@ -69,7 +69,7 @@ type Seat struct {
 }
 
 // Progress returns the journal and the work so far.
-func (s *Seat) Progress() ([]split.Entry, shard.Work) {
+func (s *StateHolder) Progress() ([]split.Entry, shard.Work) {
 	if s.Held == nil {
 		return nil, shard.Work{}
 	}
@@ -77,7 +77,7 @@ func (s *Seat) Progress() ([]split.Entry, shard.Work) {
 }
 
 // Release gives the buffers back, and leaves an empty seat.
-func (s *Seat) Release() {
+func (s *StateHolder) Release() {
 	if s.Held != nil {
 		s.Held.Release()
 		s.Held = nil

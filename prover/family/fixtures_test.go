@@ -56,6 +56,6 @@ func newFixture(family, variant string) *fixture {
 // order returns the job as a worker's device orders it. The group may be nil.
 func (f *fixture) order(g *engine.Group) *Order {
 	r := must(OrderOf(&f.keys, f.spec, f.witness, cpu))
-	r.Group = engine.TakeSeat(g, f.spec)
+	r.Group = engine.DriverGroup(g, f.spec)
 	return r
 }

@@ -46,11 +46,11 @@ func TestLimitChoosesThePlan(t *testing.T) {
 			most = max(most, mapped-before)
 		}
 		if c.open {
-			o.Group = &engine.Group{Seat: new(engine.Seat), Listener: new(driver.Listener)}
+			o.Group = &engine.Group{State: new(engine.StateHolder), Listener: new(driver.Listener)}
 		}
 		made, err := f.order(o.Group).Make(o)
 		if c.open {
-			o.Group.Seat.Release()
+			o.Group.State.Release()
 		}
 		if err != nil || !bytes.Equal(made.File.Encode(), f.file) {
 			t.Fatalf("%s: the proof differs (%v)", c.name, err)

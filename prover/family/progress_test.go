@@ -39,12 +39,12 @@ func TestFamilyReportsProgressWithinAStage(t *testing.T) {
 	for name, change := range map[string]func(*engine.Options){
 		"frugal": func(o *engine.Options) { o.Frugal = true },
 		"open split": func(o *engine.Options) {
-			o.Group = &engine.Group{Seat: new(engine.Seat), Listener: new(driver.Listener)}
+			o.Group = &engine.Group{State: new(engine.StateHolder), Listener: new(driver.Listener)}
 		},
 		"split with a helper": func(o *engine.Options) {
 			here, there := net.Pipe()
-			helping := engine.Options{Device: cpu, Plan: o.Plan, Group: &engine.Group{Seat: new(engine.Seat)}}
-			o.Group = &engine.Group{Seat: new(engine.Seat), Helpers: []io.ReadWriteCloser{here}}
+			helping := engine.Options{Device: cpu, Plan: o.Plan, Group: &engine.Group{State: new(engine.StateHolder)}}
+			o.Group = &engine.Group{State: new(engine.StateHolder), Helpers: []io.ReadWriteCloser{here}}
 			ended := make(chan error)
 			go func() { ended <- f.order(helping.Group).Help(there, helping) }()
 			t.Cleanup(func() {
@@ -52,7 +52,7 @@ func TestFamilyReportsProgressWithinAStage(t *testing.T) {
 				if err := <-ended; err != nil {
 					t.Errorf("the helper: %v", err)
 				}
-				helping.Group.Seat.Release()
+				helping.Group.State.Release()
 			})
 		},
 	} {
@@ -60,7 +60,7 @@ func TestFamilyReportsProgressWithinAStage(t *testing.T) {
 		change(&o)
 		made, err := f.order(o.Group).Make(o)
 		if o.Group != nil {
-			o.Group.Seat.Release()
+			o.Group.State.Release()
 		}
 		if err != nil || !bytes.Equal(made.File.Encode(), f.file) {
 			t.Fatalf("%s: the proof differs (%v)", name, err)

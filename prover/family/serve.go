@@ -17,7 +17,7 @@ func Serve(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) 
 		return err
 	}
 	link := &split.Link{Stream: stream}
-	g := &driver.Group{Seat: new(driver.Seat), Invitation: split.Invitation{Fingerprint: k.VK.Fingerprint(), ChainID: chainID}}
+	g := &driver.Group{State: new(driver.SplitState), Invitation: split.Invitation{Fingerprint: k.VK.Fingerprint(), ChainID: chainID}}
 	for {
 		in, err := g.Accept(link, circuit.MaxWitnessBytes, nil)
 		if err == io.EOF {
@@ -25,21 +25,21 @@ func Serve(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) 
 		} else if err != nil {
 			return err
 		}
-		err = loadSeat(g, in, k, dev)
+		err = loadState(g, in, k, dev)
 		if err == nil {
-			err = g.Seat.Serve(link, nil, nil)
+			err = g.State.Serve(link, nil, nil)
 		} else if split.Decline(link) == nil {
 			err = nil // The coordinator reports what is wrong.
 		}
-		g.Seat.Release()
+		g.State.Release()
 		if err != nil {
 			return err
 		}
 	}
 }
 
-// loadSeat expands the witness of an invitation into the group's seat.
-func loadSeat(g *driver.Group, in *split.Invitation, k *Keys, dev *device.CPU) error {
+// loadState expands the witness of an invitation into the group's seat.
+func loadState(g *driver.Group, in *split.Invitation, k *Keys, dev *device.CPU) error {
 	p, err := Prepare(dev.For, k.VK.Family, in.Witness, nil)
 	if err != nil {
 		return err
@@ -50,5 +50,5 @@ func loadSeat(g *driver.Group, in *split.Invitation, k *Keys, dev *device.CPU) e
 	}
 	order.Group = g
 	o := engine.Options{Device: dev, Plan: in.Plan}
-	return order.forEngine(o).LoadSeat(o)
+	return order.forEngine(o).LoadState(o)
 }

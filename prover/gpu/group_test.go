@@ -40,9 +40,9 @@ func (o order) inGroup(t *testing.T, d *Device, g team) ([]byte, error) {
 		defer here.Close()
 		options[0].Helpers = append(options[0].Helpers, proving.NewHelper(here))
 		helping.Go(func() {
-			seat := new(proving.Seat)
-			defer seat.Release()
-			if err := o.Help(seat, there, of); err != nil {
+			state := new(proving.Seat)
+			defer state.Release()
+			if err := o.Help(state, there, of); err != nil {
 				t.Errorf("a helper: %v", err)
 			}
 		})

@@ -48,9 +48,9 @@ func TestZeroOptionsProveAFamily(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer decoded.Release()
-	seat := new(Seat)
-	defer seat.Release()
-	for name, o := range map[string]Options{"alone": {}, "split": {Seat: seat, Clock: new(Clock)}} {
+	state := new(Seat)
+	defer state.Release()
+	for name, o := range map[string]Options{"alone": {}, "split": {Seat: state, Clock: new(Clock)}} {
 		made, err := Make(&Keys{VK: vk, PK: decoded}, f.spec, f.witness, o)
 		if err != nil || !bytes.Equal(made.File.Encode(), f.file) {
 			t.Errorf("%s: the proof differs: %v", name, err)

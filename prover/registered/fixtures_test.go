@@ -176,13 +176,13 @@ func (t *task) split(helper *engine.Participant) (made *engine.Made, helped []sp
 		defer close(done)
 		defer there.Close()
 		defer helper.Release()
-		o.Group = &engine.Group{Seat: &engine.Seat{Held: helper}}
+		o.Group = &engine.Group{State: &engine.StateHolder{Held: helper}}
 		helperErr = t.key.Help(there, t.spec, Witness{Bytes: t.witness}, o)
 		helped = helper.Journal()
 	}(o)
 	o.Device = device.NewCPU(1)
-	o.Group = &engine.Group{Seat: new(engine.Seat), Helpers: []io.ReadWriteCloser{here}}
-	defer o.Group.Seat.Release()
+	o.Group = &engine.Group{State: new(engine.StateHolder), Helpers: []io.ReadWriteCloser{here}}
+	defer o.Group.State.Release()
 	made, err = t.key.Make(t.spec, Witness{Bytes: t.witness}, o)
 	here.Close()
 	<-done

@@ -90,12 +90,12 @@ func (t *task) makeFrom(witness *handover.Witness, o engine.Options) (*engine.Ma
 	return t.key.Make(t.spec, Witness{Handover: witness}, o)
 }
 
-// seated returns the options of a coordinator without helpers. Of the tables of designTask, only the first is divided.
-func seated(t *testing.T, logShards int) engine.Options {
+// coordinatorOptions returns the options of a coordinator without helpers. Of the tables of designTask, only the first is divided.
+func coordinatorOptions(t *testing.T, logShards int) engine.Options {
 	o := options()
-	o.Group = &engine.Group{Seat: new(engine.Seat)}
+	o.Group = &engine.Group{State: new(engine.StateHolder)}
 	o.Plan = shard.Plan{LogShards: logShards, LogCrown: 8, LogGather: 4, Even: true}
-	t.Cleanup(o.Group.Seat.Release)
+	t.Cleanup(o.Group.State.Release)
 	return o
 }
 
@@ -104,7 +104,7 @@ func TestWitnessIsRecoveredThroughoutASplit(t *testing.T) {
 	eachKind(t, func(t *testing.T, hides bool, lookups int) {
 		task := designTask(t, hides, lookups, nil)
 		own, helpers := task.handOver(t), task.handOver(t)
-		o, helping := seated(t, 3), seated(t, 3)
+		o, helping := coordinatorOptions(t, 3), coordinatorOptions(t, 3)
 		here, there := net.Pipe()
 		var others sync.WaitGroup
 		ended := make(chan struct{})
@@ -146,7 +146,7 @@ func TestWitnessIsRecoveredThroughoutASplit(t *testing.T) {
 func TestLaterOrdersRecoverTheTraces(t *testing.T) {
 	eachKind(t, func(t *testing.T, hides bool, lookups int) {
 		task := designTask(t, hides, lookups, nil)
-		want, witness, first := must(task.whole()).File.Proof, task.handOver(t), seated(t, 2)
+		want, witness, first := must(task.whole()).File.Proof, task.handOver(t), coordinatorOptions(t, 2)
 		other := first
 		other.Plan.LogShards = 1
 		for i, o := range []engine.Options{first, first, other, options()} {
@@ -160,15 +160,15 @@ func TestLaterOrdersRecoverTheTraces(t *testing.T) {
 func TestInvalidWitnessIsDiagnosedAfterTheHandover(t *testing.T) {
 	eachKind(t, func(t *testing.T, hides bool, lookups int) {
 		task := designTask(t, hides, lookups, func(traces []matrix.Matrix) { traces[0].Row(9)[20] ^= 1 })
-		_, err := task.makeFrom(task.handOver(t), seated(t, 2))
+		_, err := task.makeFrom(task.handOver(t), coordinatorOptions(t, 2))
 		wantTenantFault(t, err, "row 9")
 	})
 }
 
 // Rows that a fault has changed must not pass for an invalid witness.
 func TestChangedRowsAreAFault(t *testing.T) {
-	task, o := designTask(t, false, 0, nil), seated(t, 2)
-	o.Group.Seat.Held = &engine.Participant{Expanded: func(traces []matrix.Matrix) { traces[0].Row(9)[20] ^= 1 }}
+	task, o := designTask(t, false, 0, nil), coordinatorOptions(t, 2)
+	o.Group.State.Held = &engine.Participant{Expanded: func(traces []matrix.Matrix) { traces[0].Row(9)[20] ^= 1 }}
 	if _, err := task.makeFrom(task.handOver(t), o); !errors.Is(err, engine.ErrFault) {
 		t.Errorf("got %v, want a fault", err)
 	}

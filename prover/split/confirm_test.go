@@ -84,14 +84,14 @@ func (g *confirmation) compute(shards, _ []int) (replies []reply, err error) {
 }
 
 func twoShards(t *testing.T) *shard.Job {
-	s, own := load(t, "range_kk_d5_small", "range").seat(shard.Plan{LogShards: 1})
+	s, own := load(t, "range_kk_d5_small", "range").newState(shard.Plan{LogShards: 1})
 	own.Release()
 	return s.Job
 }
 
 func newConfirmation(j *shard.Job, clock *Clock) *confirmation {
 	g := &confirmation{Coordinator: &Coordinator{
-		clock: (*timer)(clock), began: (*timer)(clock).now(), seat: &Seat{Job: j, recency: make([]int, 2)},
+		clock: (*timer)(clock), began: (*timer)(clock).now(), state: &ParticipantState{Job: j, recency: make([]int, 2)},
 		finished: make(chan *call, 4), moved: make([]Move, 2), nextOwners: make([]*member, 2),
 	}}
 	for i := range 4 {
@@ -334,8 +334,8 @@ func TestCompareHasAllMembersRepeatTheFirstWrongResult(t *testing.T) {
 		if got := g.Compare(); got != c.wrong || !slices.EqualFunc(g.parts, c.built, func(p *scripted, want []int) bool { return slices.Equal(p.built, want) }) {
 			t.Errorf("%+v: the members differ: %t, and the positions %v have repeated a result", c, got, g.builders())
 		}
-		if len(g.seat.Journal) != len(g.builders()) {
-			t.Errorf("%+v: the journal has %d entries", c, len(g.seat.Journal))
+		if len(g.state.Journal) != len(g.builders()) {
+			t.Errorf("%+v: the journal has %d entries", c, len(g.state.Journal))
 		}
 	}
 }

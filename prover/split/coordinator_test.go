@@ -46,8 +46,8 @@ func load(t testing.TB, circuit, instance string) *vector {
 	return &vector{stark.NewKey(s, device.NewCPU(1)), in, vectors.Bytes(t, "batch2/"+circuit+".bin"), nil}
 }
 
-func (v *vector) seat(plan shard.Plan) (*Seat, *participant[field.E]) {
-	s := new(Seat)
+func (v *vector) newState(plan shard.Plan) (*ParticipantState, *participant[field.E]) {
+	s := new(ParticipantState)
 	s.Load(shard.NewJob(v.key.Sys, v.key.Prep, v.key.Programs, v.in.LogHeights, v.in.Publics, plan), v.in.Traces, device.NewCPU(1), shard.Part{})
 	s.Job.Masks = v.masks
 	return s, s.Part.(*participant[field.E])
@@ -124,9 +124,9 @@ func (v *vector) prove(t testing.TB, plan shard.Plan, helpers ...*helper) (ran m
 		links = append(links, &h.link)
 		all.Go(func() {
 			l := &Link{Stream: tapped{there, &h.up}}
-			in, err := new(Seat).Accept(l, 16, nil)
+			in, err := new(ParticipantState).Accept(l, 16, nil)
 			if err == nil {
-				s, p := v.seat(in.Plan)
+				s, p := v.newState(in.Plan)
 				defer p.Release()
 				err = s.Serve(l, nil, nil)
 			}
@@ -136,7 +136,7 @@ func (v *vector) prove(t testing.TB, plan shard.Plan, helpers ...*helper) (ran m
 		})
 	}
 	c := Invite(links, nil, nil, &Invitation{Fingerprint: [32]byte{1}, ChainID: 7, Plan: plan, Witness: []byte("witness")}, nil)
-	s, own := v.seat(plan)
+	s, own := v.newState(plan)
 	defer own.Release()
 	c.AssignShards(s, nil)
 	p, err := c.Prove(v.key, &stark.Witness{Traces: v.in.Traces, Publics: v.in.Publics}, stark.Options{Device: device.NewCPU(1), Plan: plan})
@@ -205,7 +205,7 @@ func blankChunks(j *shard.Job) (chunks []matrix.Matrix) {
 func TestQuotientTravelsOnce(t *testing.T) {
 	v, h, plan := load(t, "mixed_p2_d5_odd", "mixed2"), &helper{}, shard.Plan{LogShards: 2}
 	v.prove(t, plan, h)
-	s, p := v.seat(plan)
+	s, p := v.newState(plan)
 	defer p.Release()
 	sent := 0
 	for r := range h.requests(t, s.Job) {
@@ -226,7 +226,7 @@ func TestQuotientTravelsOnce(t *testing.T) {
 func TestChangedChallengeIsRefused(t *testing.T) {
 	v, h, plan := load(t, "mixed_p2_d5_odd", "mixed2"), &helper{}, shard.Plan{LogShards: 2}
 	v.prove(t, plan, h)
-	s, p := v.seat(plan)
+	s, p := v.newState(plan)
 	defer p.Release()
 	for r := range h.requests(t, s.Job) {
 		if r.step.Tree.Round != system.Permutation {
@@ -250,7 +250,7 @@ func TestLimit(t *testing.T) {
 	here, there := net.Pipe()
 	sent := make(chan error)
 	go func() { sent <- (&Link{Stream: here}).send(frameOf((&Invitation{Witness: make([]byte, 17)}).visit)) }()
-	_, err := new(Seat).Accept(&Link{Stream: there}, 16, nil)
+	_, err := new(ParticipantState).Accept(&Link{Stream: there}, 16, nil)
 	if cut := <-sent; !errors.Is(err, ErrFrame) || !errors.Is(cut, io.ErrClosedPipe) {
 		t.Errorf("read: %v; written: %v", err, cut)
 	}
@@ -260,13 +260,13 @@ func TestLimit(t *testing.T) {
 func FuzzRequest(f *testing.F) {
 	v, h, plan := load(f, "mixed_p2_d5_odd", "mixed2"), &helper{}, shard.Plan{LogShards: 2}
 	v.prove(f, plan, h)
-	first, _ := v.seat(plan)
+	first, _ := v.newState(plan)
 	for _, b := range h.requests(f, first.Job) {
 		f.Add(b)
 	}
 	chunks := blankChunks(first.Job)
 	f.Fuzz(func(t *testing.T, b []byte) {
-		s, p := v.seat(plan)
+		s, p := v.newState(plan)
 		defer p.Release()
 		j := s.Job
 		r, again := &request[field.E]{job: j}, &coder{mode: writing}

@@ -12,7 +12,7 @@ import (
 
 // A successor confirms the subtrees of departed members by the digests and checksums in their crown.
 func TestCrownRestoresTheResultsThatAConfirmationNeeds(t *testing.T) {
-	s, own := load(t, "mixed_p2_d5_odd", "mixed2").seat(shard.Plan{LogShards: 1, LogCrown: 2})
+	s, own := load(t, "mixed_p2_d5_odd", "mixed2").newState(shard.Plan{LogShards: 1, LogCrown: 2})
 	defer own.Release()
 	commit := &task[field.E]{request[field.E]{job: s.Job, step: shard.Step{Kind: shard.Commit, Tree: shard.TreeID{Round: system.Main}}}, own}
 	made, err := commit.compute([]int{0, 1}, nil)
@@ -38,7 +38,7 @@ func TestCrownRestoresTheResultsThatAConfirmationNeeds(t *testing.T) {
 	}
 }
 
-func TestSeatKeepsEachCrownOnceAndWithinItsLimits(t *testing.T) {
+func TestStateKeepsEachCrownOnceAndWithinItsLimits(t *testing.T) {
 	var list crowns
 	large := make([]merkle.Digest, maxCrownBytes/2/digestBytes)
 	list.add(crown{step: Digest{1}, nodes: large}, crown{step: Digest{1}}, crown{step: Digest{2}, nodes: large})

@@ -2,7 +2,7 @@
 // processes, over any byte stream (docs/formats/step.md).
 //
 // Every participant has a Seat, which holds its data for the proof. One participant also has the Coordinator,
-// which runs the steps of the prove function. A helper uses Seat.Accept and Seat.Serve. Trace rows are never sent,
+// which runs the steps of the prove function. A helper uses ParticipantState.Accept and ParticipantState.Serve. Trace rows are never sent,
 // because each helper generates the traces from the witness itself. A block is one coset of the extended traces,
 // and a participant's capacity is the number of blocks whose rows fit in its memory.
 //

@@ -9,7 +9,7 @@ import (
 
 // Accept waits for an invitation, and answers with what the seat already holds. capacity, which may be nil,
 // returns the seat's shard.Part.Blocks under a plan. Accept returns io.EOF if the coordinator has closed the stream.
-func (s *Seat) Accept(l *Link, maxWitnessBytes int, capacity func(shard.Plan) int) (*Invitation, error) {
+func (s *ParticipantState) Accept(l *Link, maxWitnessBytes int, capacity func(shard.Plan) int) (*Invitation, error) {
 	in := &Invitation{}
 	if err := l.receive(sizeOf(in.visit)+maxWitnessBytes, in.visit); err != nil {
 		return nil, err
@@ -25,11 +25,11 @@ func (s *Seat) Accept(l *Link, maxWitnessBytes int, capacity func(shard.Plan) in
 }
 
 // Serve answers the coordinator until it ends the job. relay is nil if the group has none.
-func (s *Seat) Serve(l, relay *Link, clock *Clock) error {
+func (s *ParticipantState) Serve(l, relay *Link, clock *Clock) error {
 	return s.Part.serve(s, l, relay, (*timer)(clock))
 }
 
-func (p *participant[T]) serve(s *Seat, l, relay *Link, clock *timer) error {
+func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *timer) error {
 	var (
 		chunks []matrix.Matrix
 		digest Digest        // of the chunks

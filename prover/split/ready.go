@@ -12,12 +12,12 @@ import (
 // ready answers an invitation with what the helper has from an earlier coordinator, and with its shard.Part.Blocks.
 type ready struct {
 	held     []int // the shards that it has computed
-	recency  []int // for each of them, see Seat.recency
+	recency  []int // for each of them, see ParticipantState.recency
 	capacity int   // the blocks whose rows it can hold; 0 if unlimited or not yet reported
 	crowns   crowns
 	built    []subtree
 	confirms bool // it speaks version 6, and so takes Confirm steps
-	// These are Seat.longestRequest and Seat.perShard.
+	// These are ParticipantState.longestRequest and ParticipantState.perShard.
 	longestRequest, earlierPerShard time.Duration
 }
 
@@ -83,7 +83,7 @@ func maxReady(plan shard.Plan) int {
 }
 
 // ready describes a loaded seat.
-func (s *Seat) ready() ready {
+func (s *ParticipantState) ready() ready {
 	m := ready{capacity: s.capacity, crowns: slices.Clip(s.crowns), longestRequest: s.longestRequest, earlierPerShard: s.perShard}
 	for i, recency := range s.recency {
 		if recency > 0 {
@@ -101,7 +101,7 @@ func (s *Seat) ready() ready {
 
 // noteWork records that the seat has computed a step for some shards. Queries, proofs of work and confirmations do not
 // count, because they do not go to a shard's owner.
-func (s *Seat) noteWork(k shard.Kind, shards []int) {
+func (s *ParticipantState) noteWork(k shard.Kind, shards []int) {
 	if k == shard.Query || k == shard.Grind || k == shard.Confirm {
 		return
 	}

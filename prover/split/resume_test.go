@@ -14,11 +14,11 @@ import (
 )
 
 // helpSlowly has the seats help with a whole proof, with clocks by which each request takes the given time.
-func (v *vector) helpSlowly(t *testing.T, plan shard.Plan, request time.Duration, seats ...*Seat) {
+func (v *vector) helpSlowly(t *testing.T, plan shard.Plan, request time.Duration, states ...*ParticipantState) {
 	var links []*Link
 	var all sync.WaitGroup
 	defer all.Wait()
-	for _, s := range seats {
+	for _, s := range states {
 		here, there := net.Pipe()
 		links = append(links, &Link{Stream: here})
 		var now time.Time
@@ -35,7 +35,7 @@ func (v *vector) helpSlowly(t *testing.T, plan shard.Plan, request time.Duration
 		})
 	}
 	c := Invite(links, nil, nil, &Invitation{Plan: plan}, nil)
-	s, own := v.seat(plan)
+	s, own := v.newState(plan)
 	defer own.Release()
 	defer c.Dismiss()
 	c.AssignShards(s, nil)
@@ -48,9 +48,9 @@ func TestSuccessorWaitsForAHelperInALongStep(t *testing.T) {
 	const request = 5 * time.Minute
 	v := load(t, "range_kk_d5_small", "range")
 	plan := shard.Plan{LogShards: 3}
-	successor, _ := v.seat(plan)
+	successor, _ := v.newState(plan)
 	defer successor.Part.Release()
-	late, _ := v.seat(plan)
+	late, _ := v.newState(plan)
 	defer late.Part.Release()
 	v.helpSlowly(t, plan, request, successor, late)
 	for delay, awaited := range map[time.Duration]bool{request: true, 3 * request: false} {

@@ -87,7 +87,7 @@ func (c *Coordinator) resume(s *step) []any {
 			b.accept(i, r, c.makerOf(subtree{s.name, i, r.digest}))
 		}
 		// The entry matches no step. It tells an audit that the later steps rest on the results of other participants.
-		c.seat.record(Entry{Name: "resumed"})
+		c.state.record(Entry{Name: "resumed"})
 		for _, other := range c.members { // No request measures the skipped work.
 			other.perShard = max(other.perShard, m.earlierPerShard)
 		}

@@ -52,7 +52,7 @@ func (r *recorded) Close() error {
 // Two versions meet only if a worker has started a device of a newly installed release before its own restart.
 func TestHelperRefusesVersion4(t *testing.T) {
 	old := replay(t, "conductor_v4.bin")
-	_, err := new(Seat).Accept(&Link{Stream: old}, 16, nil)
+	_, err := new(ParticipantState).Accept(&Link{Stream: old}, 16, nil)
 	if !errors.Is(err, ErrFrame) || !strings.Contains(err.Error(), "another release") || !old.closed || old.written.Len() > 0 {
 		t.Errorf("the helper has written %d bytes, and closed=%t: %v", old.written.Len(), old.closed, err)
 	}
@@ -63,7 +63,7 @@ func TestCoordinatorProvesWithoutAHelperOfVersion4(t *testing.T) {
 	old := &Link{Stream: replay(t, "helper_v4.bin")}
 	c := Invite([]*Link{old}, nil, nil, &Invitation{Plan: plan}, nil)
 	defer c.Dismiss()
-	s, own := v.seat(plan)
+	s, own := v.newState(plan)
 	defer own.Release()
 	c.AssignShards(s, nil)
 	got, err := c.Prove(v.key, &stark.Witness{Traces: v.in.Traces, Publics: v.in.Publics}, stark.Options{Device: device.NewCPU(1), Plan: plan})
@@ -112,7 +112,7 @@ func TestCoordinatorSpeaksVersion5(t *testing.T) {
 	v, old := load(t, "range_kk_d5_small", "range"), replay(t, "helper_v5.bin")
 	link := &Link{Stream: old}
 	c := Invite([]*Link{link}, nil, nil, &Invitation{Fingerprint: [32]byte{1}, ChainID: 7, Plan: planOfVersion5, Witness: []byte("witness")}, nil)
-	s, own := v.seat(planOfVersion5)
+	s, own := v.newState(planOfVersion5)
 	defer own.Release()
 	c.AssignShards(s, nil)
 	got, err := c.Prove(v.key, &stark.Witness{Traces: v.in.Traces, Publics: v.in.Publics}, stark.Options{Device: device.NewCPU(1), Plan: planOfVersion5})
@@ -126,11 +126,11 @@ func TestCoordinatorSpeaksVersion5(t *testing.T) {
 func TestHelperSpeaksVersion5(t *testing.T) {
 	old := replay(t, "conductor_v5.bin")
 	link := &Link{Stream: old}
-	if _, err := new(Seat).Accept(link, 16, nil); err != nil {
+	if _, err := new(ParticipantState).Accept(link, 16, nil); err != nil {
 		t.Fatal(err)
 	}
 	announcing := frameOf((&ready{built: []subtree{version6}}).message(planOfVersion5))
-	s, p := load(t, "range_kk_d5_small", "range").seat(planOfVersion5)
+	s, p := load(t, "range_kk_d5_small", "range").newState(planOfVersion5)
 	defer p.Release()
 	results := golden(t, "helper_v5.bin")[len(frameOf(new(ready).message(planOfVersion5))):]
 	if err := s.Serve(link, nil, nil); err != nil || !bytes.Equal(old.written.Bytes(), append(announcing, results...)) {

@@ -96,7 +96,7 @@ const (
 )
 
 // share has the first seat conduct and the others help. At one of its frames the last meets trouble.
-func (k *task) share(seats []*proving.Seat, o proving.Options, what trouble, frame int32) (*proving.Made, error) {
+func (k *task) share(states []*proving.Seat, o proving.Options, what trouble, frame int32) (*proving.Made, error) {
 	var ends []net.Conn
 	var helpers sync.WaitGroup
 	over := make(chan struct{})
@@ -106,12 +106,12 @@ func (k *task) share(seats []*proving.Seat, o proving.Options, what trouble, fra
 		}
 	}
 	conducts := o
-	conducts.Seat, conducts.HelpersHaveWitness = seats[0], true
-	for i, s := range seats[1:] {
+	conducts.Seat, conducts.HelpersHaveWitness = states[0], true
+	for i, s := range states[1:] {
 		here, there := net.Pipe()
 		ends, conducts.Helpers = append(ends, here), append(conducts.Helpers, proving.NewHelper(here))
 		c := troubled{there, new(atomic.Int32), map[trouble]func(){helperLost: func() { there.Close() }, helperStalls: func() { <-over }, conductorLost: hangUp}[what]}
-		if i == len(seats)-2 && c.happen != nil {
+		if i == len(states)-2 && c.happen != nil {
 			c.frames.Store(frame)
 		}
 		helpers.Go(func() {
@@ -128,17 +128,17 @@ func (k *task) share(seats []*proving.Seat, o proving.Options, what trouble, fra
 // play is one seeded run.
 func (k *task) play(t *testing.T, seed uint64, n *shardTally) {
 	rng := rand.New(rand.NewPCG(seed, 1))
-	seats, what := make([]*proving.Seat, 1+rng.IntN(4)), trouble(rng.IntN(int(troubles)))
-	for i := range seats {
-		seats[i] = new(proving.Seat)
-		defer seats[i].Release()
+	states, what := make([]*proving.Seat, 1+rng.IntN(4)), trouble(rng.IntN(int(troubles)))
+	for i := range states {
+		states[i] = new(proving.Seat)
+		defer states[i].Release()
 	}
 	o := proving.Options{Device: device.NewCPU(1), Plan: shard.Plan{LogShards: 2 + rng.IntN(2), LogCrown: rng.IntN(6), LogGather: rng.IntN(7)}}
 	switch {
-	case len(seats) == 1:
+	case len(states) == 1:
 		what = calm
 	case what == falseRow:
-		seats[rng.IntN(len(seats))].Expanded = func(traces []matrix.Matrix) {
+		states[rng.IntN(len(states))].Expanded = func(traces []matrix.Matrix) {
 			tallest := slices.MaxFunc(traces, func(a, b matrix.Matrix) int { return a.Height() - b.Height() })
 			tallest.Values[rng.IntN(len(tallest.Values))] ^= 1
 		}
@@ -146,16 +146,16 @@ func (k *task) play(t *testing.T, seed uint64, n *shardTally) {
 		o.Clock = hasty()
 	}
 	const stepsOfAProof = 30
-	made, err := k.share(seats, o, what, 1+rng.Int32N(stepsOfAProof<<o.Plan.LogShards/int32(len(seats))))
+	made, err := k.share(states, o, what, 1+rng.Int32N(stepsOfAProof<<o.Plan.LogShards/int32(len(states))))
 	if what == conductorLost && err == nil {
 		var kept int64
-		for _, s := range seats[1:] {
+		for _, s := range states[1:] {
 			kept += s.Made().LeavesHashed
 		}
-		whole := seats[0].Made().LeavesHashed + kept // at least: the first conductor went on to the end
-		seats = seats[1:]
-		made, err = k.share(seats, o, calm, 0)
-		for _, s := range seats {
+		whole := states[0].Made().LeavesHashed + kept // at least: the first conductor went on to the end
+		states = states[1:]
+		made, err = k.share(states, o, calm, 0)
+		for _, s := range states {
 			whole -= s.Made().LeavesHashed
 		}
 		if whole < 0 {
@@ -165,8 +165,8 @@ func (k *task) play(t *testing.T, seed uint64, n *shardTally) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.runs++
-	n.crews[len(seats)]++
-	for _, e := range seats[0].Journal() {
+	n.crews[len(states)]++
+	for _, e := range states[0].Journal() {
 		n.moves[string(e.Moved)+" "+e.Name]++
 	}
 	switch {

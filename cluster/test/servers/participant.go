@@ -130,8 +130,8 @@ func (p *participant) prove() Measurement {
 		stageTime = since(model.mainTime)
 		model.inOrder = next == stark.StageTrace && p.Cores > 2
 	}
-	g := &engine.Group{Seat: new(engine.Seat), Shares: p.Shares, Clock: &split.Clock{Now: time.Now, CPU: since(model.processTime)}}
-	defer g.Seat.Release()
+	g := &engine.Group{State: new(engine.StateHolder), Shares: p.Shares, Clock: &split.Clock{Now: time.Now, CPU: since(model.processTime)}}
+	defer g.State.Release()
 	if p.Shares != nil {
 		o.Group = g
 		o.Plan.LogShards = p.logShards()
@@ -150,7 +150,7 @@ func (p *participant) prove() Measurement {
 	}
 	m.CPU = cpu()
 	m.PeakBytes = p.peakBytes()
-	m.Journal, _ = g.Seat.Progress()
+	m.Journal, _ = g.State.Progress()
 	return m
 }
 

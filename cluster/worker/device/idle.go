@@ -27,8 +27,8 @@ func (s *server) patience() time.Duration {
 	switch {
 	case s.custody.taken() != nil:
 		return witnessKept
-	case s.seatOf != (spec.ID{}):
-		return SeatKept
+	case s.stateSpecID != (spec.ID{}):
+		return StateRetention
 	}
 	return idleAfter
 }

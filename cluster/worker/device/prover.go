@@ -90,7 +90,7 @@ func (k familyKeys) order(sp *spec.Spec, witness []byte, o engine.Options) (*fam
 	if err != nil {
 		return nil, err
 	}
-	order.Group = engine.TakeSeat(o.Group, sp)
+	order.Group = engine.DriverGroup(o.Group, sp)
 	return order, nil
 }
 

@@ -124,17 +124,17 @@ type server struct {
 	// fastest is the time of the fastest sample, and its work as driver.Cells counts it.
 	fastest Usage
 
-	seat   engine.Seat
-	seatOf spec.ID // zero while it is empty
-	// seatWitnesses release the witnesses of the seat's earlier tasks. The seat may read its traces from there.
-	seatWitnesses []func()
-	custody       custody
-	hidden        bool                        // a hiding task has run since the buffers were last wiped
-	cancels       atomic.Int32                // the Cancel messages that have arrived and have no answer yet
-	steps         atomic.Uint64               // for Progress
-	awaited       atomic.Uint32               // for Progress
-	keyProgress   atomic.Pointer[KeyProgress] // nil unless a key has advanced since the last pulse
-	writing       sync.Mutex                  // guards out
+	state       engine.StateHolder
+	stateSpecID spec.ID // zero while it is empty
+	// stateWitnessReleases release the witnesses of the seat's earlier tasks. The seat may read its traces from there.
+	stateWitnessReleases []func()
+	custody              custody
+	hidden               bool                        // a hiding task has run since the buffers were last wiped
+	cancels              atomic.Int32                // the Cancel messages that have arrived and have no answer yet
+	steps                atomic.Uint64               // for Progress
+	awaited              atomic.Uint32               // for Progress
+	keyProgress          atomic.Pointer[KeyProgress] // nil unless a key has advanced since the last pulse
+	writing              sync.Mutex                  // guards out
 }
 
 func (s *server) write(m Message) error {
@@ -153,7 +153,7 @@ func (s *server) write(m Message) error {
 
 // handle does what a message asks. Its errors are those of the pipes: they end the device.
 func (s *server) handle(m Message, links *links) error {
-	if !s.keepsSeat(m) {
+	if !s.keepsStateFor(m) {
 		s.leave()
 		s.wipe()
 	}
@@ -176,13 +176,13 @@ func (s *server) handle(m Message, links *links) error {
 	return fmt.Errorf("%w: kind %d: not a message for a device", ErrFrame, m.kind())
 }
 
-// keepsSeat reports whether the seat of the last task, with its witness, stays for a message.
-func (s *server) keepsSeat(m Message) bool {
+// keepsStateFor reports whether the seat of the last task, with its witness, stays for a message.
+func (s *server) keepsStateFor(m Message) bool {
 	switch m := m.(type) {
 	case *Leave:
 		return s.custody.belongsTo(m.ID) == nil
 	case *Task: // A seat that has its witness has no room for another copy.
-		return spec.IDOf(m.Spec) == s.seatOf && (m.Kept || m.Role&Resumes != 0 && s.custody.taken() == nil)
+		return spec.IDOf(m.Spec) == s.stateSpecID && (m.Kept || m.Role&Resumes != 0 && s.custody.taken() == nil)
 	}
 	return false
 }
@@ -205,8 +205,8 @@ func (s *server) prove(t *Task, links *links) error {
 	o.Progress = reports.advance
 	made, err := s.attempt(t, links, reports, o)
 	reports.end()
-	s.seatWitnesses = append(s.seatWitnesses, release)
-	if unseated := t.Attached && s.custody.taken() == nil; unseated || !errors.Is(err, errOrphaned) {
+	s.stateWitnessReleases = append(s.stateWitnessReleases, release)
+	if dropsState := t.Attached && s.custody.taken() == nil; dropsState || !errors.Is(err, errOrphaned) {
 		s.leave()
 	}
 	usage := meter.end()

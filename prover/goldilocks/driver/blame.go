@@ -36,7 +36,7 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	}
 	if m.Split {
 		j.Traces.Reclaim()
-		j.Group.Seat.vacate()
+		j.Group.State.vacate()
 	}
 	if cache := KeyCache(j.Key); cache != nil {
 		j.Traces.Reclaim()

@@ -28,7 +28,7 @@ func (g unsaltedFold) Fill(dst []field.Elem, s mask.Stream, from int) {
 func TestHelperConfirmsTheSaltsOfTheCrown(t *testing.T) {
 	g := newHeavyGroup(t)
 	proof, err := g.prove(0, func(s stark.Stage, group *driver.Group) error {
-		if j := group.Seat.Job; s == stark.StagePrepare {
+		if j := group.State.Job; s == stark.StagePrepare {
 			round := 0
 			for j.Cut(shard.TreeID{Folding: true, Index: round}) {
 				round++

@@ -17,7 +17,7 @@ import (
 
 // Group is one participant's view of a split proof.
 type Group struct {
-	Seat    *Seat         // empty or of this very proof; it stays the caller's
+	State   *SplitState   // empty or of this very proof; it stays the caller's
 	Helpers []*split.Link // if this participant is the coordinator
 	Shares  []int         // if it is not nil, each participant's number of shards, the coordinator's first
 	Relay   *split.Link   // if it is not nil, what the coordinator writes there reaches every helper
@@ -28,9 +28,9 @@ type Group struct {
 	Expanded func([]matrix.Matrix)
 }
 
-// Seat is what a participant holds of one proof. The zero value is an empty seat.
-type Seat struct {
-	split.Seat
+// SplitState is what a participant holds of one proof. The zero value is an empty seat.
+type SplitState struct {
+	split.ParticipantState
 	// Listener, if set, admits helpers to the next proof that this seat coordinates. Release keeps it.
 	Listener *Listener
 	witness  *stark.Witness // the participant uses its traces up, so only their shapes are valid
@@ -43,7 +43,7 @@ type (
 )
 
 // Made returns the work so far.
-func (s *Seat) Made() shard.Work {
+func (s *SplitState) Made() shard.Work {
 	if s.Part == nil {
 		return shard.Work{}
 	}
@@ -51,22 +51,22 @@ func (s *Seat) Made() shard.Work {
 }
 
 // Release gives the buffers back, and leaves an empty seat.
-func (s *Seat) Release() {
+func (s *SplitState) Release() {
 	s.vacate()
-	*s = Seat{Listener: s.Listener}
+	*s = SplitState{Listener: s.Listener}
 }
 
 // vacate gives the buffers back, but keeps the journal and the count of the work.
-func (s *Seat) vacate() {
+func (s *SplitState) vacate() {
 	if s.Part != nil {
 		s.Part.Release()
 	}
 	s.Job, s.witness = nil, nil
 }
 
-// TakeSeat loads the witness into the group's seat, unless the seat already has it for the plan of the options.
-func (j *Job) TakeSeat(o stark.Options) (*stark.Witness, error) {
-	s, k := j.Group.Seat, j.Key
+// LoadState loads the witness into the group's seat, unless the seat already has it for the plan of the options.
+func (j *Job) LoadState(o stark.Options) (*stark.Witness, error) {
+	s, k := j.Group.State, j.Key
 	if s.Job != nil && s.Job.Plan == o.Plan {
 		s.Job.Progress = o.Progress
 		return s.witness, nil
@@ -89,19 +89,19 @@ func (j *Job) TakeSeat(o stark.Options) (*stark.Witness, error) {
 		return nil, err
 	}
 	s.witness = w
-	blocks := j.seated(Mode{Frugal: o.Frugal}, o.Plan).Blocks
+	blocks := j.splitMode(Mode{Frugal: o.Frugal}, o.Plan).Blocks
 	s.Load(shardJob(k, w, o), w.Traces, o.Device, shard.Part{Consume: loan.Consume, Frugal: o.Frugal, Blocks: blocks, Accelerator: o.Accelerator})
-	if loan.seated != nil {
-		loan.seated(hidden.Of(s.Part.(hidden.Carrier)).(traceHolder))
+	if loan.onStateLoaded != nil {
+		loan.onStateLoaded(hidden.Of(s.Part.(hidden.Carrier)).(traceHolder))
 	}
 	return w, nil
 }
 
 // room is the number of blocks of rows that this participant may hold under a plan, or 0 for any number.
-func (j *Job) room(p shard.Plan) int { return j.seated(Mode{}, p).Blocks }
+func (j *Job) room(p shard.Plan) int { return j.splitMode(Mode{}, p).Blocks }
 
-// seated completes the mode of a split with its plan.
-func (j *Job) seated(m Mode, p shard.Plan) Mode {
+// splitMode completes the mode of a split with its plan.
+func (j *Job) splitMode(m Mode, p shard.Plan) Mode {
 	m.LogShards = p.LogShards
 	if j.SeatSize != nil && j.MemoryLimit != 0 {
 		m.Blocks = j.SeatSize(p.LogShards).Room(j.MemoryLimit)
@@ -116,7 +116,7 @@ func (j *Job) seated(m Mode, p shard.Plan) Mode {
 // but could finish the proof by itself.
 func (j *Job) beginsFrugally(p shard.Plan) bool {
 	g := j.Group
-	if j.Shape == nil || len(g.Helpers) > 0 || g.Seat.Listener == nil || g.Seat.Job != nil {
+	if j.Shape == nil || len(g.Helpers) > 0 || g.State.Listener == nil || g.State.Job != nil {
 		return false
 	}
 	blocks := j.room(p)
@@ -134,7 +134,7 @@ func (j *Job) cut(o *stark.Options) error {
 		o.Plan.LogShards = max(min(j.Key.Sys.FRI.LogBlowup, MaxLogShards), bits.Len(uint(helpers)))
 		o.Plan.Even = o.Accelerator == nil
 	}
-	if held := j.Group.Seat.Job; held != nil && held.Plan.LogShards == o.Plan.LogShards { // A frugal predecessor has chosen for itself.
+	if held := j.Group.State.Job; held != nil && held.Plan.LogShards == o.Plan.LogShards { // A frugal predecessor has chosen for itself.
 		o.Plan.Even = o.Plan.Even && held.Plan.Even
 	}
 	if err := o.Plan.Validate(); err != nil {
@@ -150,19 +150,19 @@ func (j *Job) cut(o *stark.Options) error {
 func (j *Job) invite(p shard.Plan) *split.Coordinator {
 	in := j.Group.Invitation
 	in.Plan = p
-	return split.Invite(j.Group.Helpers, j.Group.Relay, j.Group.Seat.Listener, &in, j.Group.Clock)
+	return split.Invite(j.Group.Helpers, j.Group.Relay, j.Group.State.Listener, &in, j.Group.Clock)
 }
 
 // sendHelpersAway frees the seat and the helpers, which wait for an invitation, of a proof that is not split after all.
 func (j *Job) sendHelpersAway(p shard.Plan) {
 	j.invite(p).Dismiss()
-	j.Group.Seat.vacate()
+	j.Group.State.vacate()
 }
 
 // Accept waits for an invitation to a proof with the group's key and chain.
-// room returns the capacity, as for split.Seat.Accept.
+// room returns the capacity, as for split.ParticipantState.Accept.
 func (g *Group) Accept(l *split.Link, maxWitnessBytes int, room func(shard.Plan) int) (*split.Invitation, error) {
-	in, err := g.Seat.Accept(l, maxWitnessBytes, room)
+	in, err := g.State.Accept(l, maxWitnessBytes, room)
 	if err == nil && (in.Fingerprint != g.Invitation.Fingerprint || in.ChainID != g.Invitation.ChainID) {
 		err = fmt.Errorf("%w: the coordinator asked for key %x on chain %d", ErrKey, in.Fingerprint, in.ChainID)
 	}
@@ -179,12 +179,12 @@ func (j *Job) Help(stream io.ReadWriteCloser, o stark.Options) error {
 	if o.Plan.LogShards, o.Plan.Even = in.Plan.LogShards, in.Plan.Even; in.Plan != o.Plan { // the memory is predicted for our crown
 		return fmt.Errorf("%w: the coordinator's plan is %v, want %v", shard.ErrPlan, in.Plan, o.Plan)
 	}
-	mode := j.choose(j.seated(Mode{GPU: o.Accelerator != nil, Split: true}, o.Plan))
-	mode = j.seated(Mode{GPU: mode.GPU, Split: true}, o.Plan) // the admission refuses a seat that does not fit
-	_, tidy, err := j.loadSeat(mode, inMode(mode, o))
+	mode := j.choose(j.splitMode(Mode{GPU: o.Accelerator != nil, Split: true}, o.Plan))
+	mode = j.splitMode(Mode{GPU: mode.GPU, Split: true}, o.Plan) // the admission refuses a seat that does not fit
+	_, tidy, err := j.admitAndLoadState(mode, inMode(mode, o))
 	if err != nil {
 		return err
 	}
 	tidy(stark.StageFold) // this stage leaves the heap least room
-	return j.Group.Seat.Serve(link, j.Group.Relay, j.Group.Clock)
+	return j.Group.State.Serve(link, j.Group.Relay, j.Group.Clock)
 }

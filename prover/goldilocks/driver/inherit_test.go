@@ -19,8 +19,8 @@ import (
 
 // heavyGroup has four participants with divided keys, which prove a short trace of shape H.
 type heavyGroup struct {
-	jobs  [4]*driver.Job
-	seats [4]driver.Seat
+	jobs   [4]*driver.Job
+	states [4]driver.SplitState
 }
 
 func newHeavyGroup(t *testing.T) *heavyGroup {
@@ -29,7 +29,7 @@ func newHeavyGroup(t *testing.T) *heavyGroup {
 	for i := range g.jobs {
 		key := driver.NewDividedKey(sys, device.NewCPU(1))
 		t.Cleanup(key.Release)
-		t.Cleanup(g.seats[i].Release)
+		t.Cleanup(g.states[i].Release)
 		g.jobs[i] = &driver.Job{Key: key, Policy: driver.Tenant, Traces: driver.Generated(func(driver.Mode) (*stark.Witness, error) {
 			return driver.NewWitness(sys, h.Statement(), h.Traces(), &[mask.SeedBytes]byte{7}), nil
 		})}
@@ -43,13 +43,13 @@ func (g *heavyGroup) prove(first int, atStage func(stark.Stage, *driver.Group) e
 	o.Plan.LogShards, o.Plan.Even = 4, true
 	var helping sync.WaitGroup
 	defer helping.Wait()
-	group := &driver.Group{Seat: &g.seats[first]}
+	group := &driver.Group{State: &g.states[first]}
 	g.jobs[first].Group = group
 	for i := first + 1; i < len(g.jobs); i++ {
 		here, there := net.Pipe()
 		defer here.Close()
 		group.Helpers = append(group.Helpers, &split.Link{Stream: here})
-		g.jobs[i].Group = &driver.Group{Seat: &g.seats[i]}
+		g.jobs[i].Group = &driver.Group{State: &g.states[i]}
 		helping.Go(func() {
 			_ = g.jobs[i].Help(there, stark.Options{Device: device.NewCPU(1), Plan: shard.DefaultPlan()}) // The test may close its stream.
 		})
@@ -62,9 +62,9 @@ func (g *heavyGroup) prove(first int, atStage func(stark.Stage, *driver.Group) e
 
 // hashedExcept counts the leaves that all participants but one have hashed.
 func (g *heavyGroup) hashedExcept(place int) (leaves int64) {
-	for i := range g.seats {
+	for i := range g.states {
 		if i != place {
-			leaves += g.seats[i].Made().LeavesHashed
+			leaves += g.states[i].Made().LeavesHashed
 		}
 	}
 	return leaves
@@ -80,7 +80,7 @@ func TestHeirsHashATenthOfAnInheritedShardOfH(t *testing.T) {
 	var committed int64 // by one participant
 	want, err := calm.prove(0, func(s stark.Stage, _ *driver.Group) error {
 		if s == stark.StageOpen {
-			committed = calm.seats[0].Made().LeavesHashed
+			committed = calm.states[0].Made().LeavesHashed
 		}
 		return nil
 	})
@@ -105,11 +105,11 @@ func TestHeirsHashATenthOfAnInheritedShardOfH(t *testing.T) {
 			t.Fatalf("participant %d is lost: the proof differs (%v)", lost, err)
 		}
 		// The heirs also do the lost participant's part of FRI, which nobody had hashed yet.
-		j := calm.seats[lost].Job
+		j := calm.states[lost].Job
 		var fresh int64
 		for k := range j.Arities {
 			if id := (shard.TreeID{Folding: true, Index: k}); j.Cut(id) {
-				fresh += 1 << j.LogLeaves(id) / int64(len(g.seats))
+				fresh += 1 << j.LogLeaves(id) / int64(len(g.states))
 			}
 		}
 		again := g.hashedExcept(lost) - calm.hashedExcept(lost) - fresh

@@ -41,7 +41,7 @@ func (h Handover) Supply(m Mode) (Loan, error) {
 	default:
 		return h.File.Supply(m)
 	}
-	return Loan{Traces: traces, Consume: true, prove: c.prove, seated: c.keep}, err
+	return Loan{Traces: traces, Consume: true, prove: c.prove, onStateLoaded: c.keep}, err
 }
 
 // takeOver moves the traces out of the witness.

@@ -27,7 +27,7 @@ type Options = shared.Options
 const StageCheck = shared.StageCheck
 
 type Group = shared.Group
-type Seat = shared.Seat
+type StateHolder = shared.StateHolder
 type Code = shared.Code
 
 const CodeFile = shared.CodeFile

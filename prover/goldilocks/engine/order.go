@@ -123,9 +123,9 @@ func (r *Order) Help(stream io.ReadWriteCloser, o Options) error {
 	return blameTenant(r.planningJob(&o).Help(stream, ProverOptions(o)))
 }
 
-// LoadSeat puts the traces into the group's seat, for a helper that has accepted its invitation itself. It admits nothing.
-func (r *Order) LoadSeat(o Options) error {
-	_, err := r.planningJob(&o).TakeSeat(ProverOptions(o))
+// LoadState puts the traces into the group's seat, for a helper that has accepted its invitation itself. It admits nothing.
+func (r *Order) LoadState(o Options) error {
+	_, err := r.planningJob(&o).LoadState(ProverOptions(o))
 	return err
 }
 

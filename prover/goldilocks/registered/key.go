@@ -204,7 +204,7 @@ func (k *Key) order(sp *spec.Spec, w Witness, o engine.Options) (*engine.Order, 
 	order := &engine.Order{
 		Key: k.key, Statement: in.statement, Seed: in.seed,
 		OtherBytes: overheadOf(s, &in.outline).bytes(o.Device.Workers()) + driver.DeviceValuesBytes(s, k.key.Kind()),
-		Group:      engine.TakeSeat(o.Group, sp),
+		Group:      engine.DriverGroup(o.Group, sp),
 	}
 	file := driver.File{Source: in.traces, Sys: s, LogHeights: sp.LogHeights, Each: o.Device.For, Mapped: sp.Attached}
 	if w.Handover != nil {

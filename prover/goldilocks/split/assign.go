@@ -14,9 +14,9 @@ const Overload = footprint.Overload
 
 // AssignShards gives each shard an owner. shares, unless it is nil, has each participant's number of shards, starting
 // with the coordinator. After an earlier coordinator, a shard stays with the participant that has computed it last.
-func (c *Coordinator) AssignShards(s *Seat, shares []int) {
+func (c *Coordinator) AssignShards(s *ParticipantState, shares []int) {
 	own := c.members[0]
-	c.seat = s
+	c.state = s
 	own.ready = s.ready()
 	if own.held != nil || c.helperHoldsShards() || !c.clock.hasTimeouts() {
 		c.awaitHolders()
@@ -101,10 +101,10 @@ func (c *Coordinator) fits(m *member, shard, load int) bool {
 }
 
 // isFrugal reports whether a member can own all shards, although it holds the rows of only a few.
-func (c *Coordinator) isFrugal(m *member) bool { return m.link == nil && c.seat.frugal }
+func (c *Coordinator) isFrugal(m *member) bool { return m.link == nil && c.state.frugal }
 
 func (c *Coordinator) blockOf(shard int) int {
-	j := c.seat.Job
+	j := c.state.Job
 	return shard >> max(j.Plan.LogShards-j.Sys.FRI.LogBlowup, 0)
 }
 

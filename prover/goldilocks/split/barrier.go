@@ -33,7 +33,7 @@ type barrier struct {
 }
 
 func (c *Coordinator) newBarrier(s *step) *barrier {
-	shards := c.seat.Job.Shards()
+	shards := c.state.Job.Shards()
 	return &barrier{Coordinator: c, step: s, began: c.clock.now(), out: make([]any, shards), done: make([]bool, shards), assigned: make([]*member, shards)}
 }
 
@@ -173,7 +173,7 @@ func (b *barrier) accept(shard int, r reply, by *member) {
 
 // recordResult enters one result of a call in the journal. The first entry has the call's bytes and CPU time.
 func (b *barrier) recordResult(name string, r *call, k int, moved Move) {
-	b.seat.record(Entry{
+	b.state.record(Entry{
 		Name: name, Shard: r.shards[k], Step: b.name, Result: r.replies[k].digest, CPU: r.cpu, Conducted: true,
 		By: r.from.index, Moved: moved, From: r.began, To: b.clock.now(), Sent: r.sent, Received: r.received,
 	})

@@ -25,7 +25,7 @@ type Coordinator struct {
 	clock           *timer
 	stop            func() error // stark.Options.Stop, or nil
 	began           time.Time
-	seat            *Seat
+	state           *ParticipantState
 	members         []*member // the coordinator, then the remaining helpers by position
 	invited         int       // the number of members at the start
 	listener        *Listener // nil unless helpers can join
@@ -210,7 +210,7 @@ func (c *Coordinator) finishCall(r *call) {
 	}
 	if m.link == nil {
 		c.err = cmp.Or(c.err, r.err)
-		c.seat.noteWork(r.barrier.kind, r.shards)
+		c.state.noteWork(r.barrier.kind, r.shards)
 	}
 	if r.err == nil || m.link == nil {
 		return

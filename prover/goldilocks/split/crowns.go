@@ -76,7 +76,7 @@ func (c *Coordinator) dropCopies(list crowns) {
 
 // crownsFor returns the crowns that a helper lacks. The caller sends them.
 func (c *Coordinator) crownsFor(m *member) (lacking crowns) {
-	for _, k := range c.seat.crowns {
+	for _, k := range c.state.crowns {
 		if m.crowns.find(k.step) == nil {
 			lacking = append(lacking, k)
 		}
@@ -92,7 +92,7 @@ func (c *Coordinator) worthSharing(s *step) bool {
 	if s.extends {
 		return true
 	}
-	j := c.seat.Job
+	j := c.state.Job
 	return s.commits && s.tree.Folding && c.open() && j.LogLeaves(s.tree) >= j.CrownLog()+logLeavesPerSharedNode
 }
 
@@ -126,7 +126,7 @@ func (r runner[T]) keepCrown(s *step, results []shard.ResultOf[T]) {
 	for _, result := range results {
 		k.nodes = append(k.nodes, result.Digests...)
 	}
-	r.seat.crowns.add(k)
+	r.state.crowns.add(k)
 }
 
 func (t *task[T]) restore(k *crown) []reply {

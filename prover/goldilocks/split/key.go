@@ -30,7 +30,7 @@ func keyStep[T field.Element](j *shard.Job) Digest {
 // keepCachedKey records the crown of a divided key that an earlier proof has hashed. This coordinator skips that step,
 // and its successor can then skip it too.
 func (r runner[T]) keepCachedKey() {
-	j := r.seat.Job
+	j := r.state.Job
 	if !j.Cut(keyTree) {
 		return
 	}
@@ -41,7 +41,7 @@ func (r runner[T]) keepCachedKey() {
 		return
 	}
 	if nodes := cache.Digests(width, 0, width); nodes != nil {
-		r.seat.crowns.add(crown{step: keyStep[T](j), nodes: nodes, checksums: make([]Digest, j.Shards())})
+		r.state.crowns.add(crown{step: keyStep[T](j), nodes: nodes, checksums: make([]Digest, j.Shards())})
 	}
 }
 

@@ -54,7 +54,7 @@ func (b *barrier) reportRequests() {
 			underWay = append(underWay, e)
 		}
 	}
-	b.listener.Observe(b.seat.Journal, underWay)
+	b.listener.Observe(b.state.Journal, underWay)
 }
 
 // awaited returns the position of the helper that has the oldest request among those that the step still needs. It returns 0

@@ -27,7 +27,7 @@ func (b *barrier) stealOrHedge(r *call) (again time.Duration) {
 	if !b.clock.hasTimeouts() || b.open() && thief.link != nil && !thief.loaded && b.pinned {
 		return again
 	}
-	cost := max(cmp.Or(thief.perShard, b.members[0].perShard), b.seat.perShard)
+	cost := max(cmp.Or(thief.perShard, b.members[0].perShard), b.state.perShard)
 	for i := range slices.Backward(b.owners) {
 		owner := b.assignee(i)
 		if b.done[i] || owner == nil || owner.inFlight == nil || !b.fits(thief, i, Overload) && !(b.grinds && b.open()) {

@@ -22,15 +22,15 @@ func (h *Helper) Bytes() (sent, received int64) { return h.link.Sent, h.link.Rec
 
 // Group returns the group that the options ask for, or nil. The caller calls release after the proof.
 func Group(o *Options, fingerprint [32]byte, chainID uint64) (g *driver.Group, release func()) {
-	seat, release := o.Seat, func() {}
-	if seat == nil {
+	state, release := o.Seat, func() {}
+	if state == nil {
 		if len(o.Helpers) == 0 {
 			return nil, release
 		}
-		seat = new(Seat)
-		release = seat.Release
+		state = new(Seat)
+		release = state.Release
 	}
-	g = HelperGroup(seat, o, fingerprint, chainID)
+	g = HelperGroup(state, o, fingerprint, chainID)
 	for _, h := range o.Helpers {
 		g.Helpers = append(g.Helpers, &h.link)
 	}

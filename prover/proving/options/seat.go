@@ -19,18 +19,18 @@ type Seat struct {
 	// Expanded, if set, is shown the traces before anything is made of them.
 	Expanded func([]matrix.Matrix)
 
-	seat driver.Seat
+	state driver.SplitState
 }
 
 // Journal lists the results so far, in order. Two participants of one proof and plan who give
 // different results for one step and shard can't both be right.
-func (s *Seat) Journal() []split.Entry { return s.seat.Journal }
+func (s *Seat) Journal() []split.Entry { return s.state.Journal }
 
 // Made is the work so far.
-func (s *Seat) Made() shard.Work { return s.seat.Made() }
+func (s *Seat) Made() shard.Work { return s.state.Made() }
 
 // Release gives the buffers back, and leaves an empty seat.
-func (s *Seat) Release() { s.seat.Release() }
+func (s *Seat) Release() { s.state.Release() }
 
 // Help takes part in the proof of a spec, which the other end of a stream conducts with
 // Options.HelpersHaveWitness and the same plan. Of the options it reads those about devices, plan,
@@ -49,7 +49,7 @@ func (s *Seat) Help(stream io.ReadWriteCloser, k *family.Keys, sp *spec.Spec, wi
 
 // HelperGroup returns a group without helpers, in which this process has the seat.
 func HelperGroup(s *Seat, o *Options, fingerprint [32]byte, chainID uint64) *driver.Group {
-	g := &driver.Group{Seat: &s.seat, Expanded: s.Expanded, Shares: o.Shares, Clock: o.Clock, Invitation: split.Invitation{Fingerprint: fingerprint, ChainID: chainID}}
+	g := &driver.Group{State: &s.state, Expanded: s.Expanded, Shares: o.Shares, Clock: o.Clock, Invitation: split.Invitation{Fingerprint: fingerprint, ChainID: chainID}}
 	if o.Relay != nil {
 		g.Relay = &split.Link{Stream: o.Relay}
 	}

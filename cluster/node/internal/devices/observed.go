@@ -40,7 +40,7 @@ func (o observed) Run(ctx context.Context, t *worker.Task, begin func(string)) (
 	r, err := o.Device.Run(ctx, t, begin)
 	o.dh.countEvictions(o.Device)
 	if err != nil && t.Role&device.Helps != 0 {
-		o.preloader.spareSeat()
+		o.preloader.protectParticipantState()
 	}
 	took := o.dh.Self.Now().Sub(began)
 	family := t.Spec.Family

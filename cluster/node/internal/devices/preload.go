@@ -32,9 +32,9 @@ type preloader struct {
 	retryAt   time.Time     // after a lost key has failed to load; it belongs to run
 	retryWait time.Duration // the latest such wait; it belongs to run
 
-	mu        sync.Mutex
-	progress  preloadProgress // guarded by mu; its maps are replaced, never changed
-	seatUntil time.Time       // guarded by mu; see spareSeat
+	mu             sync.Mutex
+	progress       preloadProgress // guarded by mu; its maps are replaced, never changed
+	keepStateUntil time.Time       // guarded by mu; see protectParticipantState
 }
 
 // preloadProgress describes the requests that a device has finished.

@@ -97,17 +97,17 @@ func (p *preloader) preloaded() []fsm.Key {
 	return slices.DeleteFunc(slices.Concat(defaults, others), func(k fsm.Key) bool { return outcomes[k.Fingerprint].state != keys.Loaded })
 }
 
-// spareSeat puts restore off after a helper has lost its coordinator. A new key would displace the results that the
+// protectParticipantState puts restore off after a helper has lost its coordinator. A new key would displace the results that the
 // device keeps for a takeover.
-func (p *preloader) spareSeat() {
+func (p *preloader) protectParticipantState() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.seatUntil = p.dh.Self.Now().Add(device.SeatKept)
+	p.keepStateUntil = p.dh.Self.Now().Add(device.StateRetention)
 }
 
 func (p *preloader) idle() bool {
 	a := p.dh.started().worker.Activities()[p.index]
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return a.Job == nil && a.Waiting == 0 && !p.dh.Self.Now().Before(p.seatUntil)
+	return a.Job == nil && a.Waiting == 0 && !p.dh.Self.Now().Before(p.keepStateUntil)
 }

@@ -17,13 +17,13 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// SeatKept is how long a helper keeps what it has made for a conductor that is lost: until the
+// StateRetention is how long a helper keeps what it has made for a conductor that is lost: until the
 // conductor's lease is over, and the next is granted.
-const SeatKept = 15 * time.Second
+const StateRetention = 15 * time.Second
 
-// witnessKept replaces SeatKept if the seat has the only copy of its witness. The worker normally sends a Leave much
+// witnessKept replaces StateRetention if the seat has the only copy of its witness. The worker normally sends a Leave much
 // earlier, but it may have promised that witness to a part that still waits for its coordinator.
-const witnessKept = 4 * SeatKept
+const witnessKept = 4 * StateRetention
 
 var errOrphaned = errors.New("device: lost the connection to the coordinator")
 
@@ -67,8 +67,8 @@ func (l *stream) Close() error {
 func (s *server) share(t *Task, links *links, reports *reporter, k prover, sp *spec.Spec, o engine.Options) (made proof, err error) {
 	_ = s.write(&Stage{ID: t.ID}) // The worker relays the links from now on. A broken pipe shows when the answer is written.
 	in := links.given
-	s.seatOf = sp.ID()
-	g := &engine.Group{Seat: &s.seat, Clock: &proving.Clock{Now: s.o.Now, After: time.After}}
+	s.stateSpecID = sp.ID()
+	g := &engine.Group{State: &s.state, Clock: &proving.Clock{Now: s.o.Now, After: time.After}}
 	o.Group = g
 	if o.Plan.LogShards = int(t.Cut.LogShards); t.Cut.LogShards > 0 {
 		o.Plan.Even = !t.Cut.Accelerated
@@ -79,7 +79,7 @@ func (s *server) share(t *Task, links *links, reports *reporter, k prover, sp *s
 	if last := len(in) - 1; t.Cut.Relayed {
 		g.Relay, in = &stream{s: s, id: t.ID, link: uint8(last), in: in[last]}, in[:last]
 	}
-	_, kept := s.seat.Progress()
+	_, kept := s.state.Progress()
 	if t.Role&Helps != 0 {
 		l := &stream{s: s, id: t.ID, in: in[0]}
 		if err = k.Help(l, sp, t.Witness, o); err != nil && !errors.Is(err, shard.ErrWrong) && (l.closed.Load() || errors.Is(err, shard.ErrPlan)) {
@@ -114,24 +114,24 @@ func helped(j *internalv1.Journal) bool {
 
 // leave gives the seat up.
 func (s *server) leave() {
-	s.seat.Release()
-	for _, release := range s.seatWitnesses {
+	s.state.Release()
+	for _, release := range s.stateWitnessReleases {
 		release()
 	}
-	s.seatOf, s.seatWitnesses = spec.ID{}, nil
+	s.stateSpecID, s.stateWitnessReleases = spec.ID{}, nil
 }
 
 // wipe overwrites the buffers that a hiding task has left, unless its seat is still kept. After a cancellation,
 // finishCancel frees them instead, which is faster.
 func (s *server) wipe() {
-	if s.hidden && s.seatOf == (spec.ID{}) && s.stop() == nil {
+	if s.hidden && s.stateSpecID == (spec.ID{}) && s.stop() == nil {
 		memory.Wipe()
 		s.hidden = false
 	}
 }
 
 func (s *server) journal(kept shard.Work, spoiled bool) *internalv1.Journal {
-	entries, made := s.seat.Progress()
+	entries, made := s.state.Progress()
 	now := s.o.Now()
 	j := &internalv1.Journal{
 		Spoiled: spoiled, RowsKept: uint64(kept.RowsExtended), LeavesKept: uint64(kept.LeavesHashed),

@@ -13,9 +13,9 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// Seat holds one participant's data for a proof. It survives the loss of the coordinator: the next coordinator
+// ParticipantState holds one participant's data for a proof. It survives the loss of the coordinator: the next coordinator
 // skips the commitments whose crowns a seat has kept, and its other steps reuse the rows and Merkle subtrees.
-type Seat struct {
+type ParticipantState struct {
 	Job     *shard.Job
 	Part    Participant
 	Journal []Entry
@@ -36,12 +36,12 @@ type Participant interface {
 	Made() shard.Work
 	Release()
 
-	serve(s *Seat, l, relay *Link, clock *timer) error
+	serve(s *ParticipantState, l, relay *Link, clock *timer) error
 	coordinate(c *Coordinator, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error)
 }
 
 // Load gives an empty seat its job and traces.
-func (s *Seat) Load(j *shard.Job, traces []matrix.Matrix, dev device.Device, part shard.Part) {
+func (s *ParticipantState) Load(j *shard.Job, traces []matrix.Matrix, dev device.Device, part shard.Part) {
 	s.Job = j
 	s.capacity = part.Blocks
 	s.frugal = part.Frugal
