@@ -71,7 +71,7 @@ func (s *Scheduler) forecastOf(grant Grant) Forecast {
 	computing := g.cut.Time*devices[0].slowdown(j) + j.SerialOn(devices[0].threads).PerShard*float64(further)
 	return Forecast{
 		Devices: len(devices), Shards: 1 << g.cut.LogShards, MostShards: slices.Max(g.cut.Shares),
-		MemoryBytes: j.memberShape(j.memberPlan(devices[0], false), devices[0]).SeatBytesOf(g.cut, 1), Computing: computing, Wire: wire,
+		MemoryBytes: j.memberShape(j.memberPlan(devices[0], false), devices[0]).ParticipantBytesOf(g.cut, 1), Computing: computing, Wire: wire,
 	}
 }
 
@@ -107,8 +107,8 @@ func (h Shape) EvenCut(devices int) Cut {
 	return c
 }
 
-// SeatBytesOf is the most memory that a member of the cut needs with so many threads.
-func (h Shape) SeatBytesOf(c Cut, threads int) uint64 {
+// ParticipantBytesOf is the most memory that a member of the cut needs with so many threads.
+func (h Shape) ParticipantBytesOf(c Cut, threads int) uint64 {
 	perBlock := (1 << c.LogShards) / h.Blocks
 	first := 0
 	blocks := 0

@@ -100,10 +100,10 @@ func (b *bytesOf) duration() time.Duration {
 // shape is mostly valid, and then a device of a usual size has room for some of its blocks.
 func (b *bytesOf) shape() Shape {
 	if b.next()%4 == 0 {
-		return Shape{Blocks: int(b.next() % 40), SeatBytes: b.number(), BlockBytes: b.number(), ThreadBytes: b.number(), Repeated: float64(b.next()) / 200}
+		return Shape{Blocks: int(b.next() % 40), BaseBytes: b.number(), BlockBytes: b.number(), ThreadBytes: b.number(), Repeated: float64(b.next()) / 200}
 	}
 	blocks := 2 << (b.next() % 5)
-	return Shape{Blocks: blocks, SeatBytes: uint64(b.next() % 16), BlockBytes: uint64(b.next()) / uint64(blocks), Extension: 0.5}
+	return Shape{Blocks: blocks, BaseBytes: uint64(b.next() % 16), BlockBytes: uint64(b.next()) / uint64(blocks), Extension: 0.5}
 }
 
 // aim mostly points an event about a lease at a lease that exists.

@@ -169,7 +169,7 @@ func (p *groups) attachAlone(j *job, d *device) *lease {
 
 // addParticipant gives a device the next seat of the role's roster.
 func (p *groups) addParticipant(j *job, d *device, as role, shards int) *lease {
-	as.peakBytes, as.firstShards = seatBytes(j, d, as, shards), shards
+	as.peakBytes, as.firstShards = participantBytes(j, d, as, shards), shards
 	l := p.s.attach(j, d, as)
 	as.roster.add(l, shards)
 	return l

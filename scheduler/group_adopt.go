@@ -117,7 +117,7 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 		does = asCoordinator
 	}
 	as := role{function: does, roster: known, rank: r.Rank}
-	as.peakBytes = seatBytes(j, d, as, at.Shards)
+	as.peakBytes = participantBytes(j, d, as, at.Shards)
 	l := p.s.attach(j, d, as)
 	known.paced = cmp.Or(known.paced, known.share)
 	if !r.Helps { // Its prediction is that of the whole proof.

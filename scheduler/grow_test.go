@@ -78,7 +78,7 @@ func TestProofIsJoinableWithoutRoomForAnOverload(t *testing.T) {
 		l, job := newLive(t, 1), lengthy(1, "t")
 		job.Job.Shape.BlockBytes = 150 << 20
 		job.Job.Plans = RecordedPlans(job.Job.MemoryBytes, job.Job.Shape)
-		job.Job.Plans.first(AsMember).AllBlocksBytes = memory + shortage - job.Job.Shape.SeatBytes
+		job.Job.Plans.first(AsMember).AllBlocksBytes = memory + shortage - job.Job.Shape.BaseBytes
 		l.step(job)
 		l.pass(2 * time.Second)
 		l.join("b", memory)

@@ -103,7 +103,7 @@ func (p *Plan) bytesWith(threads int) uint64 {
 // job's own plans. Its memory does for any number of threads, with the key and the mode that a device chooses by itself.
 func RecordedPlans(memoryBytes uint64, h Shape) Plans {
 	member := Plan{Use: AsMember, TakesWitness: true, BlockBytes: h.BlockBytes, AllBlocksBytes: uint64(h.Blocks) * h.BlockBytes}
-	member.HostBytes = []uint64{h.SeatBytes}
+	member.HostBytes = []uint64{h.BaseBytes}
 	for threads := 2; threads <= threadsMax && h.ThreadBytes > 0; threads++ {
 		member.HostBytes = append(member.HostBytes, h.Bytes(0, threads))
 	}

@@ -11,19 +11,19 @@ func (j *Job) memberShape(p *Plan, d *device) Shape {
 	if !d.worker.keepsWitness || j.witnessBytes() == 0 {
 		return h
 	}
-	h.SeatBytes += j.keptWitnessBytes()
+	h.BaseBytes += j.keptWitnessBytes()
 	if !d.worker.link.grows {
 		// An older release also reserves more for the constants of transforms, for the quotient and for the Merkle trees.
 		const mostConstantsBytes = 80 << 20
-		h.SeatBytes += min(5*h.WireBytes*uint64(h.Blocks), mostConstantsBytes) + 4*h.WireBytes
+		h.BaseBytes += min(5*h.WireBytes*uint64(h.Blocks), mostConstantsBytes) + 4*h.WireBytes
 		h.BlockBytes += h.BlockBytes / 4
 	}
 	return h
 }
 
-// MemberShape returns a job's shape with the memory of a plan for AsMember. Its SeatBytes include so many threads.
+// MemberShape returns a job's shape with the memory of a plan for AsMember. Its BaseBytes include so many threads.
 func (p *Plan) MemberShape(h Shape, threads int) Shape {
-	h.SeatBytes, h.BlockBytes, h.ThreadBytes = p.bytesWith(max(threads, 1)), p.BlockBytes, 0
+	h.BaseBytes, h.BlockBytes, h.ThreadBytes = p.bytesWith(max(threads, 1)), p.BlockBytes, 0
 	return h
 }
 
@@ -33,7 +33,7 @@ func (j *Job) allBlocksBytes(p *Plan, d *device) uint64 {
 	if !d.worker.link.grows || d.gpu {
 		return h.Bytes(h.Blocks, 1)
 	}
-	return h.SeatBytes + p.AllBlocksBytes
+	return h.BaseBytes + p.AllBlocksBytes
 }
 
 // roomWith is the number of the job's blocks that fit the device's memory under a plan.
@@ -119,7 +119,7 @@ func (j *Job) frugalPlan(d *device) (plan *Plan, bytes uint64) {
 			continue
 		}
 		// The device begins in frugal mode only if it could also finish without a group.
-		need := max(j.memberShape(p, d).SeatBytes, j.leastBytesWithKey(p.Name.Key, d))
+		need := max(j.memberShape(p, d).BaseBytes, j.leastBytesWithKey(p.Name.Key, d))
 		if plan == nil || need < bytes {
 			plan, bytes = p, need
 		}

@@ -7,8 +7,8 @@ import "math/bits"
 type Shape struct {
 	// Blocks is the number of independent parts of the proof's extension. A shard is a block or a part of a block.
 	Blocks int
-	// A device with n blocks needs SeatBytes + n·BlockBytes, and ThreadBytes for each thread after the first.
-	SeatBytes, BlockBytes, ThreadBytes uint64
+	// A device with n blocks needs BaseBytes + n·BlockBytes, and ThreadBytes for each thread after the first.
+	BaseBytes, BlockBytes, ThreadBytes uint64
 	// These are fractions of the whole proof's time. Every device does the repeated work. It does the extension
 	// of each block of which it has a shard, and the remaining work only for its shards.
 	Repeated, Extension float64
@@ -18,9 +18,9 @@ type Shape struct {
 
 // AssumedShape stands in for the shape of a job that was accepted without a shape, by measurements of state/block-512.
 // Each device must be able to hold all blocks, in seatBytes.
-func AssumedShape(blocks int, seatBytes, cells uint64) Shape {
+func AssumedShape(blocks int, baseBytes, cells uint64) Shape {
 	const repeated = 0.16
-	return Shape{Blocks: min(blocks, 1<<logShardsMax), SeatBytes: seatBytes, Repeated: repeated, Extension: 1 - repeated, WireBytes: cells / 3}
+	return Shape{Blocks: min(blocks, 1<<logShardsMax), BaseBytes: baseBytes, Repeated: repeated, Extension: 1 - repeated, WireBytes: cells / 3}
 }
 
 const (
@@ -36,7 +36,7 @@ const (
 
 // Bytes is the memory of a device with so many blocks and threads.
 func (h Shape) Bytes(blocks, threads int) uint64 {
-	return h.SeatBytes + uint64(blocks)*h.BlockBytes + uint64(min(max(threads, 1), threadsMax)-1)*h.ThreadBytes
+	return h.BaseBytes + uint64(blocks)*h.BlockBytes + uint64(min(max(threads, 1), threadsMax)-1)*h.ThreadBytes
 }
 
 // Room is the number of blocks that a device can hold.
@@ -137,7 +137,7 @@ func (h Shape) cutInto(logShards int, members []Member) (c Cut, fits bool) {
 // bounded returns the shape if it is valid, and otherwise the zero Shape.
 func (h Shape) bounded() Shape {
 	const mostBytes = 1 << 50
-	if h.Blocks < 2 || h.Blocks > 1<<logShardsMax || h.Blocks&(h.Blocks-1) != 0 || max(h.SeatBytes, h.BlockBytes, h.ThreadBytes, h.WireBytes) > mostBytes ||
+	if h.Blocks < 2 || h.Blocks > 1<<logShardsMax || h.Blocks&(h.Blocks-1) != 0 || max(h.BaseBytes, h.BlockBytes, h.ThreadBytes, h.WireBytes) > mostBytes ||
 		!(h.Repeated >= 0 && h.Extension >= 0 && h.Repeated+h.Extension <= 1+1e-6) {
 		return Shape{}
 	}

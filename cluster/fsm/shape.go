@@ -9,7 +9,7 @@ const WholeTime = 1_000_000
 // It is zero if the job was accepted before TenantsVersion, or cannot be split.
 type Shape struct {
 	Blocks                             uint8
-	SeatBytes, BlockBytes, ThreadBytes uint64
+	BaseBytes, BlockBytes, ThreadBytes uint64
 	Repeated, Extension                uint32 // fractions of WholeTime
 	WireBytes                          uint64
 }
@@ -21,7 +21,7 @@ func (h *Shape) walk(w *wire.Coder) {
 		}
 		return
 	}
-	w.U64(&h.SeatBytes, "seat bytes")
+	w.U64(&h.BaseBytes, "seat bytes")
 	w.U64(&h.BlockBytes, "block bytes")
 	w.U64(&h.ThreadBytes, "thread bytes")
 	w.U32(&h.Repeated, "repeated work")

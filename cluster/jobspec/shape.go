@@ -9,7 +9,7 @@ import (
 // ShapeOf returns the record of the prover's model of a split.
 func ShapeOf(m driver.Split) fsm.Shape {
 	return fsm.Shape{
-		Blocks: uint8(m.Blocks), SeatBytes: uint64(m.SeatBytes), BlockBytes: uint64(m.BlockBytes), ThreadBytes: uint64(m.ThreadBytes),
+		Blocks: uint8(m.Blocks), BaseBytes: uint64(m.SeatBytes), BlockBytes: uint64(m.BlockBytes), ThreadBytes: uint64(m.ThreadBytes),
 		Repeated: uint32(m.Repeated * fsm.WholeTime), Extension: uint32(m.Extension * fsm.WholeTime), WireBytes: uint64(m.WireBytes),
 	}
 }
@@ -17,7 +17,7 @@ func ShapeOf(m driver.Split) fsm.Shape {
 // SchedulerShape returns a recorded shape for the scheduler.
 func SchedulerShape(h fsm.Shape) scheduler.Shape {
 	return scheduler.Shape{
-		Blocks: int(h.Blocks), SeatBytes: h.SeatBytes, BlockBytes: h.BlockBytes, ThreadBytes: h.ThreadBytes,
+		Blocks: int(h.Blocks), BaseBytes: h.BaseBytes, BlockBytes: h.BlockBytes, ThreadBytes: h.ThreadBytes,
 		Repeated: float64(h.Repeated) / fsm.WholeTime, Extension: float64(h.Extension) / fsm.WholeTime, WireBytes: h.WireBytes,
 	}
 }

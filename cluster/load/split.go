@@ -19,7 +19,7 @@ type Split struct {
 // Shape is a scheduler.Shape.
 type Shape struct {
 	Blocks      int     `json:"blocks"`
-	SeatBytes   uint64  `json:"seat_bytes"`
+	BaseBytes   uint64  `json:"seat_bytes"`
 	BlockBytes  uint64  `json:"block_bytes"`
 	ThreadBytes uint64  `json:"thread_bytes"`
 	Repeated    float64 `json:"repeated"`

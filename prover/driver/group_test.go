@@ -93,8 +93,8 @@ func (m *team) job(of *member) *Job {
 		j.Shape = m.shape
 		j.Group = &Group{State: &of.SplitState, Expanded: of.expanded, Clock: &split.Clock{Now: time.Now, After: time.After}}
 		j.MemoryLimit = int64(of.room) << 30
-		j.SeatSize = func(logShards int) SeatSize {
-			return SeatSize{Blocks: 1 << min(logShards, m.design.LogBlowup), Rows: 1 << 30}
+		j.ParticipantMemory = func(logShards int) ParticipantMemory {
+			return ParticipantMemory{Blocks: 1 << min(logShards, m.design.LogBlowup), Rows: 1 << 30}
 		}
 	}
 	return j

@@ -25,9 +25,9 @@ type Job struct {
 	// MemoryLimit require. Without a shape, the caller has chosen the mode.
 	Shape       *Shape
 	MemoryLimit int64
-	// SeatSize, if set, predicts all memory of a participant for a plan with 2^logShards shards. The participant
+	// ParticipantMemory, if set, predicts all memory of a participant for a plan with 2^logShards shards. The participant
 	// then holds only as many rows as MemoryLimit allows.
-	SeatSize func(logShards int) SeatSize
+	ParticipantMemory func(logShards int) ParticipantMemory
 
 	// Traces owns the traces. It stays the caller's.
 	Traces Traces

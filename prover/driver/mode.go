@@ -90,5 +90,5 @@ func Mebibytes(bytes int64) int64 { return footprint.Mebibytes(bytes) }
 // Fits compares whole mebibytes, as messages print them. A limit of 0 is no limit.
 func Fits(need, limit int64) bool { return footprint.Fits(need, limit) }
 
-// SeatBytes bounds the memory of a participant that holds all shards and the traces, given the memory and the trace cells of the same proof made alone.
-func SeatBytes(alone int64, cells uint64) int64 { return alone + 12*int64(cells) + 32<<20 }
+// ParticipantBytes bounds the memory of a participant that holds all shards and the traces, given the memory and the trace cells of the same proof made alone.
+func ParticipantBytes(alone int64, cells uint64) int64 { return alone + 12*int64(cells) + 32<<20 }

@@ -211,7 +211,7 @@ func describePredictions(out io.Writer, base driver.Shape) {
 			}
 		}
 	}
-	fmt.Fprintf(out, "  in a cluster: built-in seat %+v\n", driver.BuiltInShape(base.Sys, base.Statement.LogHeights, base.Workers).SeatSize(3))
+	fmt.Fprintf(out, "  in a cluster: built-in seat %+v\n", driver.BuiltInShape(base.Sys, base.Statement.LogHeights, base.Workers).ParticipantMemory(3))
 	base.OtherBytes, base.CountsValues = 1<<20, true
 	for _, m := range []driver.Mode{{}, {Frugal: true}, {GPU: true}, {Split: true, LogShards: 3, Blocks: 1}, {Split: true, Frugal: true, LogShards: 3}} {
 		builtIn := driver.BuiltInShape(base.Sys, base.Statement.LogHeights, base.Workers).Footprint(m)

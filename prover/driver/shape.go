@@ -55,7 +55,7 @@ func (s Shape) KeyBytes(m Mode) int64 {
 // can have long periodic columns, and can itself be large.
 func (s Shape) Footprint(m Mode) stark.Footprint {
 	if m.Split {
-		return seatFootprint(m, s.SeatSize(m.LogShards))
+		return participantFootprint(m, s.ParticipantMemory(m.LogShards))
 	}
 	f := baseFootprint(s.proof(), m)
 	if s.BuiltIn {
@@ -79,9 +79,9 @@ func (s Shape) Footprint(m Mode) stark.Footprint {
 	return f
 }
 
-// SeatSize is Footprint for any number of blocks of a split with 2^logShards shards.
-func (s Shape) SeatSize(logShards int) SeatSize {
-	z := s.proof().Seat(logShards)
+// ParticipantMemory is Footprint for any number of blocks of a split with 2^logShards shards.
+func (s Shape) ParticipantMemory(logShards int) ParticipantMemory {
+	z := s.proof().Participant(logShards)
 	if s.BuiltIn {
 		z.Other += builtInWitnessBytes + s.OtherBytes
 		return z
@@ -100,7 +100,7 @@ func (s Shape) loadingBytes() int64 {
 	if !s.Traces.FreesLate {
 		return 0
 	}
-	return footprint.SeatProcessBytes + s.OtherBytes + 2*s.Traces.HeldBytes
+	return footprint.ParticipantProcessBytes + s.OtherBytes + 2*s.Traces.HeldBytes
 }
 
 // panelBytes is the memory in which a participant recovers the witness for a participant that joins it.
@@ -171,7 +171,7 @@ func baseFootprint(p footprint.Proof, m Mode) stark.Footprint {
 		for i, h := range p.LogHeights {
 			cells += int64(p.Sys.Circuit.Tables[i].Width) << h
 		}
-		f.Peak = SeatBytes(f.Peak, uint64(cells))
+		f.Peak = ParticipantBytes(f.Peak, uint64(cells))
 		for stage := range f.Mapped {
 			f.Mapped[stage] += 6 * cells // traces, lookup columns and the quotient's chunks
 		}
@@ -179,7 +179,7 @@ func baseFootprint(p footprint.Proof, m Mode) stark.Footprint {
 	return f
 }
 
-func seatFootprint(m Mode, z SeatSize) stark.Footprint {
+func participantFootprint(m Mode, z ParticipantMemory) stark.Footprint {
 	z.Frugal = m.Frugal
 	return z.Footprint(m.Blocks)
 }

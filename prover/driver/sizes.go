@@ -9,8 +9,8 @@ import (
 // MaxLogShards bounds the shards of a split proof. With more, its steps would not fit a journal.
 const MaxLogShards = 5
 
-// SeatSize is the memory of one participant of a split proof.
-type SeatSize = footprint.SeatSize
+// ParticipantMemory is the memory of one participant of a split proof.
+type ParticipantMemory = footprint.ParticipantMemory
 
 // KeyMemory is the predicted memory of a key's preprocessed columns, in bytes.
 type KeyMemory struct {

@@ -62,8 +62,8 @@ func (p *Predictor) Split(s *spec.Spec) (driver.Split, error) {
 	if err != nil {
 		return driver.Split{}, err
 	}
-	return driver.SplitOf(m.sys, tallest(m.variant.Heights), func(workers, logShards int) driver.SeatSize {
-		return m.shape(workers).SeatSize(logShards)
+	return driver.SplitOf(m.sys, tallest(m.variant.Heights), func(workers, logShards int) driver.ParticipantMemory {
+		return m.shape(workers).ParticipantMemory(logShards)
 	}), nil
 }
 

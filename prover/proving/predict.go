@@ -25,7 +25,7 @@ func (p *Predictor) Split(s *spec.Spec) (driver.Split, error) { return p.inner.S
 
 // SeatBytes bounds the memory of a participant that holds all shards of a proof that takes so much alone.
 // With Options.MemoryLimit, a participant can do with less.
-func SeatBytes(alone int64, cells uint64) int64 { return driver.SeatBytes(alone, cells) }
+func SeatBytes(alone int64, cells uint64) int64 { return driver.ParticipantBytes(alone, cells) }
 
 // PeakBytes predicts the memory of a process that proves a system alone and in normal mode, from traces that lie
 // outside the Go heap as those of the families do.

@@ -48,13 +48,13 @@ type Record struct {
 	WitnessBytes int64
 	// MemoryBytes is Job.Cost.PeakBytes or Job.FrugalBytes. The log does not say which.
 	MemoryBytes int64
-	// SeatBytes is that of Job.Split, or 0.
-	SeatBytes int64
+	// BaseBytes is that of Job.Split, or 0.
+	BaseBytes int64
 }
 
 // Record returns the record from which Plans gives the exact plans of the job.
 func (j Job) Record() Record {
-	return Record{WitnessBytes: j.WitnessBytes, MemoryBytes: j.FrugalBytes, SeatBytes: j.Split.SeatBytes}
+	return Record{WitnessBytes: j.WitnessBytes, MemoryBytes: j.FrugalBytes, BaseBytes: j.Split.SeatBytes}
 }
 
 // Digest returns the digest of a witness that is given as pieces.

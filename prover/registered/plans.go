@@ -26,7 +26,7 @@ func Plans(s *system.System, logHeights []int, r Record) []driver.ClusterPlan {
 		LoadBytes:    loading.bytes,
 		SpareBytes:   func(f stark.Footprint) int64 { return admission.KeptPeak(f) - f.Peak + previousBytes(r.WitnessBytes) },
 		GPUBytes:     gpuBytes(s, logHeights),
-		Splits:       r.SeatBytes > 0, MemberBytes: member - whole,
+		Splits:       r.BaseBytes > 0, MemberBytes: member - whole,
 	}.Plans()
 }
 
@@ -36,8 +36,8 @@ func Plans(s *system.System, logHeights []int, r Record) []driver.ClusterPlan {
 func statementBytes(s *system.System, bare *outline, o overhead, r Record) (whole, member int64) {
 	_, least := plannedBytes(s, bare, o)
 	whole = max(r.MemoryBytes-least, 0) // An older release may have predicted less.
-	member = max(r.SeatBytes-splitOf(s, bare, o).SeatBytes, 0)
-	if r.SeatBytes > 0 {
+	member = max(r.BaseBytes-splitOf(s, bare, o).SeatBytes, 0)
+	if r.BaseBytes > 0 {
 		whole = min(whole, member)
 	}
 	return whole, member

@@ -44,8 +44,8 @@ func TestPlansOfARecordCoverTheDevice(t *testing.T) {
 		periodic := air.Periodic{{make([]field.Elem, 1<<random.IntN(heights[0]))}}
 		in := &outline{make([]byte, random.IntN(1<<20)), &verifier.Statement{LogHeights: heights, Periodic: periodic}, random.Int64N(1 << 28)}
 		normal, frugal := plannedBytes(s, in, overheadOf(s, in))
-		seat := splitOf(s, in, overheadOf(s, in)).SeatBytes
-		for _, r := range []Record{{in.witnessBytes, frugal, seat}, {in.witnessBytes, normal, seat}, {in.witnessBytes, normal, 0}} {
+		baseBytes := splitOf(s, in, overheadOf(s, in)).SeatBytes
+		for _, r := range []Record{{in.witnessBytes, frugal, baseBytes}, {in.witnessBytes, normal, baseBytes}, {in.witnessBytes, normal, 0}} {
 			plans := Plans(s, heights, r)
 			for _, threads := range []int{1, 2, 7, 32} {
 				for _, p := range plans {

@@ -135,7 +135,7 @@ func TestGroupOfAHeavyJobHasNoOlderWorker(t *testing.T) {
 		}
 		r.submitUnder(fsm.HeavyVersion, fsm.CircuitBlobs{ValuesBytes: 20, Shards: 1}, false, func(c *fsm.SubmitJob, b *fsm.CircuitBlobs) {
 			c.Cells = 1 << 31
-			c.Shape = fsm.Shape{Blocks: 16, SeatBytes: 1, BlockBytes: 1}
+			c.Shape = fsm.Shape{Blocks: 16, BaseBytes: 1, BlockBytes: 1}
 			change(c, b)
 		})
 		if got := one(t, told[scheduler.JobAccepted](r)).Job.ValuesBytes; (got == 20) != (name == "values in pieces") {

@@ -97,7 +97,7 @@ func (w *world) memories() (list []uint64) {
 // room is how many blocks of the job a device with that memory holds.
 func (s *spec) room(memory uint64) int {
 	h := s.demand.Shape
-	return int(min((memory-min(memory, h.SeatBytes))/h.BlockBytes, uint64(h.Blocks)))
+	return int(min((memory-min(memory, h.BaseBytes))/h.BlockBytes, uint64(h.Blocks)))
 }
 
 // groupHolds tells whether a group of at most so many of these devices holds the job. Zero is no limit.
@@ -122,11 +122,11 @@ func (s *spec) shaped() bool { return s.demand.Shape.Blocks > 0 }
 
 // shape divides a job into blocks that need so much memory together.
 func (s *spec) shape(blocks uint8, bytes uint64) {
-	h := fsm.Shape{Blocks: blocks, SeatBytes: 1 << 29, BlockBytes: bytes / uint64(blocks), Repeated: fsm.WholeTime / 20, Extension: fsm.WholeTime / 2, WireBytes: 1 << 20}
+	h := fsm.Shape{Blocks: blocks, BaseBytes: 1 << 29, BlockBytes: bytes / uint64(blocks), Repeated: fsm.WholeTime / 20, Extension: fsm.WholeTime / 2, WireBytes: 1 << 20}
 	if s.statement.Attached {
-		h.SeatBytes += s.statement.WitnessBytes
+		h.BaseBytes += s.statement.WitnessBytes
 	}
-	s.demand.Shape, s.demand.MemoryBytes = h, h.SeatBytes+bytes
+	s.demand.Shape, s.demand.MemoryBytes = h, h.BaseBytes+bytes
 }
 
 // askShaped submits a job with a shape. If nothing in the cluster can ever hold it, its tenant cancels it in the end.

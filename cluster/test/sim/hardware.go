@@ -132,7 +132,7 @@ func (s *spec) frugalBlocksBytes() uint64 {
 
 // closedOn reports whether the device has only the memory for a frugal proof that nobody can join.
 func (s *spec) closedOn(d *slot) bool {
-	return s.frugal && uint64(d.memory) < s.demand.Shape.SeatBytes+s.frugalBlocksBytes()
+	return s.frugal && uint64(d.memory) < s.demand.Shape.BaseBytes+s.frugalBlocksBytes()
 }
 
 func (w *world) largestMemory() (most uint64) {

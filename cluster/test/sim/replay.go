@@ -57,5 +57,5 @@ func Replay(readyAt []time.Duration, jobs []Arrival) (latencies []time.Duration,
 
 // MemoryBytes is the memory of the job's whole proof.
 func (a Arrival) MemoryBytes() uint64 {
-	return max(a.Shape.SeatBytes+uint64(a.Shape.Blocks)*a.Shape.BlockBytes, 1<<20)
+	return max(a.Shape.BaseBytes+uint64(a.Shape.Blocks)*a.Shape.BlockBytes, 1<<20)
 }

@@ -22,7 +22,7 @@ var CPUModes = shared.CPUModes
 var OnCPU = shared.OnCPU
 var Mebibytes = shared.Mebibytes
 var Fits = shared.Fits
-var SeatBytes = shared.SeatBytes
+var ParticipantBytes = shared.ParticipantBytes
 
 type KeyKind = shared.KeyKind
 
@@ -49,7 +49,7 @@ var BlameGPU = shared.BlameGPU
 
 const MaxLogShards = shared.MaxLogShards
 
-type SeatSize = shared.SeatSize
+type ParticipantMemory = shared.ParticipantMemory
 type KeyMemory = shared.KeyMemory
 type Split = shared.Split
 

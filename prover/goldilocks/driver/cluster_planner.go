@@ -155,7 +155,7 @@ func (w Workload) splitPlans(base Shape, key KeyKind) []ClusterPlan {
 	frugal := base.clusterPlan(Mode{Split: true, Frugal: true}, key)
 	frugal.Even = ExceedsBlowup(base.Sys)
 	for workers := 1; workers <= base.mostWorkers(); workers++ {
-		z := w.shapeOf(&member, workers).SeatSize(MaxLogShards) // The smallest shards have the most memory in their trees.
+		z := w.shapeOf(&member, workers).ParticipantMemory(MaxLogShards) // The smallest shards have the most memory in their trees.
 		z.Other += w.MemberBytes
 		member.HostBytes = append(member.HostBytes, z.Bytes(0))
 		// The memory of a block does not depend on the threads.

@@ -103,8 +103,8 @@ func (j *Job) room(p shard.Plan) int { return j.splitMode(Mode{}, p).Blocks }
 // splitMode completes the mode of a split with its plan.
 func (j *Job) splitMode(m Mode, p shard.Plan) Mode {
 	m.LogShards = p.LogShards
-	if j.SeatSize != nil && j.MemoryLimit != 0 {
-		m.Blocks = j.SeatSize(p.LogShards).Room(j.MemoryLimit)
+	if j.ParticipantMemory != nil && j.MemoryLimit != 0 {
+		m.Blocks = j.ParticipantMemory(p.LogShards).Room(j.MemoryLimit)
 		if m.Frugal { // The remaining memory lets an urgent job pause this proof instead of killing it.
 			m.Blocks = 1
 		}
@@ -120,7 +120,7 @@ func (j *Job) beginsFrugally(p shard.Plan) bool {
 		return false
 	}
 	blocks := j.room(p)
-	return blocks > 0 && blocks < j.SeatSize(p.LogShards).Blocks && j.fitsAlone()
+	return blocks > 0 && blocks < j.ParticipantMemory(p.LogShards).Blocks && j.fitsAlone()
 }
 
 // cut completes a plan without shards for the group. The shards are the cosets of the trace domain, which are

@@ -20,7 +20,7 @@ const (
 )
 
 // SplitOf models the split of a proof. size predicts all memory of a participant.
-func SplitOf(s *system.System, logHeights []int, size func(workers, logShards int) SeatSize) Split {
+func SplitOf(s *system.System, logHeights []int, size func(workers, logShards int) ParticipantMemory) Split {
 	z := size(1, MaxLogShards) // the smallest shards have the most memory in their trees
 	m := Split{Blocks: z.Blocks, SeatBytes: z.Bytes(0), BlockBytes: z.Rows + split.Overload*z.Trees}
 	m.ThreadBytes = size(2, MaxLogShards).Bytes(0) - m.SeatBytes // no later thread adds more

@@ -179,7 +179,7 @@ func (r *Order) addPlanning(job *driver.Job, workers int, o *Options) {
 		Sys: r.Key.Sys, Statement: r.Statement, Workers: workers, Keys: r.Key.Kind(),
 		Traces: r.Traces.Memory(), OtherBytes: r.OtherBytes, CountsValues: true, BuiltIn: r.BuiltIn,
 	}
-	job.Shape, job.SeatSize, job.MemoryLimit = shape, shape.SeatSize, o.MemoryLimit
+	job.Shape, job.ParticipantMemory, job.MemoryLimit = shape, shape.ParticipantMemory, o.MemoryLimit
 	job.Admit = func(m driver.Mode) (driver.Tidy, error) { return r.admit(m, shape, o) }
 }
 

@@ -75,10 +75,10 @@ func plannedBytes(s *system.System, in *outline, o overhead) (normal, least int6
 
 // splitOf models the split of a job.
 func splitOf(s *system.System, in *outline, o overhead) driver.Split {
-	return driver.SplitOf(s, in.statement.LogHeights, func(workers, logShards int) driver.SeatSize {
+	return driver.SplitOf(s, in.statement.LogHeights, func(workers, logShards int) driver.ParticipantMemory {
 		shape := shapeOf(s, in, workers, driver.ClusterKey(s))
 		shape.OtherBytes += o.impliedBytes(workers)
-		return shape.SeatSize(logShards)
+		return shape.ParticipantMemory(logShards)
 	})
 }
 

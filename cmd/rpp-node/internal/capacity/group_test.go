@@ -54,7 +54,7 @@ func TestEveryJobOfAGroupEnds(t *testing.T) {
 		d := must(demandOf(must(c.AddTo(must(Generate("pruning=2/m,consensus=1/m", 5*time.Minute, seed)), "1/m", 0, seed))))
 		s := &setup{demand: d, limits: load.LimitsOf(scheduler.DefaultConfig()), delays: []delays{{5, 20, 30}, {0, 900, 0}}[:seed%3], linkRate: 1e9}
 		s.limits.QueueWait = load.Millis(proofMax)
-		m := &model{memory: []uint64{math.MaxInt64, c.Shape.SeatBytes + 2*c.Shape.BlockBytes}[random.IntN(2)], splits: true}
+		m := &model{memory: []uint64{math.MaxInt64, c.Shape.BaseBytes + 2*c.Shape.BlockBytes}[random.IntN(2)], splits: true}
 		for _, shape := range d.shapes {
 			took := timed([]float64{1, 2, 6})
 			if shape.key == c.Key {

@@ -15,7 +15,7 @@ import (
 
 // longProof has 16 blocks, 5 % of repeated work, and 50 % of extension.
 func longProof(at, takes time.Duration) sim.Arrival {
-	shape := fsm.Shape{Blocks: 16, SeatBytes: 1 << 29, BlockBytes: 1 << 29, Repeated: fsm.WholeTime / 20, Extension: fsm.WholeTime / 2, WireBytes: 1 << 20}
+	shape := fsm.Shape{Blocks: 16, BaseBytes: 1 << 29, BlockBytes: 1 << 29, Repeated: fsm.WholeTime / 20, Extension: fsm.WholeTime / 2, WireBytes: 1 << 20}
 	return sim.Arrival{At: at, Takes: takes, Class: scheduler.Transaction, Shape: shape}
 }
 
@@ -30,7 +30,7 @@ func compareWithSimulator(t *testing.T, readyAt []time.Duration, jobs ...sim.Arr
 		job := load.Job{AtMS: j.At.Milliseconds(), Key: "registered/koalabear/keccak", Class: j.Class.String(), Cells: uint64(j.Takes.Seconds() * sim.ReplayRate), MemoryBytes: j.MemoryBytes()}
 		h := j.Shape
 		job.Split.Shape = load.Shape{
-			Blocks: int(h.Blocks), SeatBytes: h.SeatBytes, BlockBytes: h.BlockBytes, WireBytes: h.WireBytes,
+			Blocks: int(h.Blocks), BaseBytes: h.BaseBytes, BlockBytes: h.BlockBytes, WireBytes: h.WireBytes,
 			Repeated: float64(h.Repeated) / fsm.WholeTime, Extension: float64(h.Extension) / fsm.WholeTime,
 		}
 		r.Jobs = append(r.Jobs, job)

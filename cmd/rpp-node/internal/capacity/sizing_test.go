@@ -33,7 +33,7 @@ func slowKind(name, more string) string {
 
 // memoryFor is the line of a kind that holds so many blocks of the circuit.
 func memoryFor(c Circuit, blocks uint64) string {
-	return fmt.Sprintf("memory = '%dKiB'", (c.Shape.SeatBytes+blocks*c.Shape.BlockBytes)>>10+1)
+	return fmt.Sprintf("memory = '%dKiB'", (c.Shape.BaseBytes+blocks*c.Shape.BlockBytes)>>10+1)
 }
 
 func circuitQuestion(c Circuit, kinds string, link float64) Question {
@@ -104,7 +104,7 @@ func TestJobFitsOnlyAGroup(t *testing.T) {
 
 func TestFrugalProofIsSizedAndSimulated(t *testing.T) {
 	c := circuitOf(t, shapetest.A)
-	record := registered.Record{WitnessBytes: c.TraceBytes, MemoryBytes: int64(c.FrugalBytes), SeatBytes: int64(c.Shape.SeatBytes)}
+	record := registered.Record{WitnessBytes: c.TraceBytes, MemoryBytes: int64(c.FrugalBytes), BaseBytes: int64(c.Shape.BaseBytes)}
 	c.Plans = jobspec.SchedulerPlans(registered.Plans(shapetest.A.System(t), shapetest.A.Statement().LogHeights, record))
 	q := circuitQuestion(c, slowKind("x", memoryFor(c, 5)), 10e9)
 	p := must(Size(q, 100e3)).Kinds[0].Points

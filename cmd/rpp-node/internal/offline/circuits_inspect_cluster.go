@@ -87,7 +87,7 @@ func inspectSplit(job registered.Job, plans []driver.ClusterPlan, threads int) *
 		least := uint64(math.MaxInt64)
 		for _, p := range jobspec.SchedulerPlans(plans) {
 			if p.Use == scheduler.AsMember {
-				least = min(least, p.MemberShape(h, threads).SeatBytesOf(h.EvenCut(workers), 1))
+				least = min(least, p.MemberShape(h, threads).ParticipantBytesOf(h.EvenCut(workers), 1))
 			}
 		}
 		return int64(least)

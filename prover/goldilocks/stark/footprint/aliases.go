@@ -6,7 +6,7 @@ import shared "rpp-node/prover/stark/footprint"
 
 const Overload = shared.Overload
 
-type SeatSize = shared.SeatSize
+type ParticipantMemory = shared.ParticipantMemory
 
 var WithGarbage = shared.WithGarbage
 var Mebibytes = shared.Mebibytes

@@ -10,9 +10,9 @@ import (
 // of the excess blocks again in every step, but it keeps their Merkle trees and codewords.
 const Overload = 2
 
-// SeatSize is the memory of one participant of a split proof, in bytes. The participant holds its committed
+// ParticipantMemory is the memory of one participant of a split proof, in bytes. The participant holds its committed
 // rows in blocks (see shard.Part.Blocks).
-type SeatSize struct {
+type ParticipantMemory struct {
 	Blocks int   // of the whole proof
 	Traces int64 // by how much the traces exceed the buffers that are made after their last use
 	Mapped int64 // what else lies outside the Go heap for any number of blocks, mostly scratch memory
@@ -27,12 +27,12 @@ type SeatSize struct {
 }
 
 // Bytes is the memory of a participant with room for so many blocks. It may keep the trees of more blocks than that.
-func (z SeatSize) Bytes(blocks int) int64 {
+func (z ParticipantMemory) Bytes(blocks int) int64 {
 	return z.mappedBytes(blocks) + z.Other + z.treesBytes(blocks) + z.Relayed
 }
 
 // mappedBytes is the part of Bytes that lies outside the Go heap.
-func (z SeatSize) mappedBytes(blocks int) int64 {
+func (z ParticipantMemory) mappedBytes(blocks int) int64 {
 	mapped := z.Traces + z.Mapped + int64(blocks)*z.Rows
 	if z.Frugal {
 		mapped += z.Rows / 8 // for the pruned NTTs of the queries
@@ -42,7 +42,7 @@ func (z SeatSize) mappedBytes(blocks int) int64 {
 
 // treesBytes is the memory for the trees of a participant with room for so many blocks. Unless the participant is overloaded,
 // the room for the further trees holds the garbage of the heap.
-func (z SeatSize) treesBytes(blocks int) int64 {
+func (z ParticipantMemory) treesBytes(blocks int) int64 {
 	if z.Frugal {
 		blocks = z.Blocks
 	}
@@ -53,7 +53,7 @@ func (z SeatSize) treesBytes(blocks int) int64 {
 func WithGarbage(live int64) int64 { return live + live/4 }
 
 // Room is the most blocks that fit a limit, and at least 1. A limit of 0 is no limit.
-func (z SeatSize) Room(limit int64) int {
+func (z ParticipantMemory) Room(limit int64) int {
 	blocks := z.Blocks
 	for blocks > 1 && !Fits(z.Bytes(blocks), limit) {
 		blocks--
@@ -62,7 +62,7 @@ func (z SeatSize) Room(limit int64) int {
 }
 
 // Footprint is Bytes for an admission. With 0 blocks, it has room for all.
-func (z SeatSize) Footprint(blocks int) Footprint {
+func (z ParticipantMemory) Footprint(blocks int) Footprint {
 	blocks = cmp.Or(blocks, z.Blocks)
 	mapped := z.mappedBytes(blocks)
 	f := Footprint{Peak: z.Bytes(blocks), Stage: StageFold, Mapped: map[Stage]int64{}, Buffers: mapped}

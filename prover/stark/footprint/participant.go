@@ -6,16 +6,16 @@ import (
 	"rpp-node/prover/system"
 )
 
-// SeatProcessBytes is the memory of a participant's process beside its proof.
-const SeatProcessBytes = 24 << 20
+// ParticipantProcessBytes is the memory of a participant's process beside its proof.
+const ParticipantProcessBytes = 24 << 20
 
 // Every participant keeps the quotient's chunks. Until they are in order, the coordinator also has the values as frames and as results.
 const passingCopies = 2
 
-// Seat predicts the memory of a participant of a split with 2^logShards shards.
-func (p Proof) Seat(logShards int) SeatSize {
+// Participant predicts the memory of a participant of a split with 2^logShards shards.
+func (p Proof) Participant(logShards int) ParticipantMemory {
 	l := p.layout(logShards)
-	z := SeatSize{Blocks: 1 << l.logBlocks}
+	z := ParticipantMemory{Blocks: 1 << l.logBlocks}
 	heap := l.storedKey()
 	// These parts of a block are made only after the last use of the traces.
 	var laterRows, laterTrees int64
@@ -46,14 +46,14 @@ func (p Proof) Seat(logShards int) SeatSize {
 	}
 	words, foldTrees := l.blockFolds()
 	laterTrees += words + foldTrees
-	constants, blockConstants := l.seatConstants()
+	constants, blockConstants := l.participantConstants()
 	z.Trees += laterTrees + blockConstants
 	z.Traces = max(0, z.Traces-laterRows-int64(min(Overload, z.Blocks))*laterTrees)
-	z.Mapped += l.seatScratch()
+	z.Mapped += l.participantScratch()
 	passing := max(0, passingCopies*l.quotient()-words) // The codewords are made later.
 	heap += l.quotient() + l.packed(l.quotient()) + passing
 	z.Relayed = max(0, l.quotient()-WithGarbage(passing)) // The worker's copy is made after the passing copies have served.
-	z.Other = SeatProcessBytes + WithGarbage(heap+constants) + int64(l.Workers)*l.thread()
+	z.Other = ParticipantProcessBytes + WithGarbage(heap+constants) + int64(l.Workers)*l.thread()
 	return z
 }
 
@@ -91,9 +91,9 @@ func (l layout) blockFolds() (words, trees int64) {
 	return words >> l.logBlocks, trees
 }
 
-// seatConstants is the memory of the twiddle factors. A matrix has its own for the inverse NTT. Those of the forward NTT to
+// participantConstants is the memory of the twiddle factors. A matrix has its own for the inverse NTT. Those of the forward NTT to
 // a block are shared by all matrices of a height, except for the chunks of a quotient that is not sampled.
-func (l layout) seatConstants() (inverse, perBlock int64) {
+func (l layout) participantConstants() (inverse, perBlock int64) {
 	heights := map[int]bool{}
 	for _, r := range l.rounds {
 		for _, m := range r.Mats {
@@ -110,8 +110,8 @@ func (l layout) seatConstants() (inverse, perBlock int64) {
 	return min(inverse, ntt.MaxConstantBytes), min(perBlock, ntt.MaxConstantBytes>>1)
 }
 
-// seatScratch bounds the buffers that a step needs only while it runs. No worker adds more than the second worker does.
-func (l layout) seatScratch() int64 {
+// participantScratch bounds the buffers that a step needs only while it runs. No worker adds more than the second worker does.
+func (l layout) participantScratch() int64 {
 	var panel, widest, wider int64
 	for _, r := range l.rounds {
 		var together int64
