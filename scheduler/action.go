@@ -25,11 +25,11 @@ type Grant struct {
 	Waited time.Duration
 	Reason string
 	Other  JobID // see OtherJob
-	// Crew is set if the proof is split: its devices, the conductor first. Each gets a Grant in the
+	// Participants is set if the proof is split: its devices, the conductor first. Each gets a Grant in the
 	// same step. Resumes says that they go on from what they made for a conductor that was lost.
-	Crew     []Participant
-	Resumes  bool
-	Division Division
+	Participants []Participant
+	Resumes      bool
+	Division     Division
 	// Frugal says that the coordinator began alone in frugal mode.
 	Frugal bool
 	// Open says that seats may be added while the proof runs, and Joins that this grant adds one. Only the new
@@ -41,9 +41,9 @@ type Grant struct {
 
 // Regroup gives a member of an open group the present seats. Seats keep their positions.
 type Regroup struct {
-	Worker WorkerID
-	Fence  Fence
-	Crew   []Participant
+	Worker       WorkerID
+	Fence        Fence
+	Participants []Participant
 }
 
 // Division says into which shards a proof is cut. Participants can use earlier results only under the same division.

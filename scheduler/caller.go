@@ -114,7 +114,7 @@ func (p *attachments) checkCallers() {
 			}
 			if len(j.group.helpers) > 0 && len(j.leases) > 0 && p.surelyUnfed(j.leases[0]) { // A whole group would wait for the traces.
 				l, reason := j.leases[0], "the caller left before it had sent the traces"
-				if l.roster == nil || !l.roster.resumed {
+				if l.group == nil || !l.group.resumed {
 					j.group.startOver() // The helpers have no results, so they do not take over.
 				}
 				p.s.cancel(l, reason)

@@ -101,10 +101,10 @@ type Resident struct {
 	Division        Division
 	Frugal          bool     // see Grant.Frugal
 	Plan            PlanName // as in the part's Grant
-	// Crew has the seats of its group, as far as the worker knows them, and Position is the part's own seat.
-	Crew []Participant
-	Rank int
-	Open bool // as in the part's Grant
+	// Participants has the seats of its group, as far as the worker knows them, and Position is the part's own seat.
+	Participants []Participant
+	Rank         int
+	Open         bool // as in the part's Grant
 	// Fed says that the part is attached, and that the worker has its witness.
 	Fed bool
 	// Preempts is as in the part's Grant.
@@ -309,7 +309,7 @@ type ReferenceResult struct {
 // Audited: the steps of a proof that a crew has spoiled were made again. False are the devices whose own
 // journals are contradicted by the reference, or by two other workers.
 type Audited struct {
-	Crew, False []DeviceID
+	Participants, False []DeviceID
 	// Job is the job whose other suspects are cleared. If it is zero, the verdict holds for every job of that crew.
 	Job JobID
 }

@@ -58,11 +58,11 @@ func idleCluster(c Config, level uint32, offer Device, workers int) *Scheduler {
 
 func (s *Scheduler) forecastOf(grant Grant) Forecast {
 	j := s.jobs[grant.Job]
-	if len(grant.Crew) <= 1 {
+	if len(grant.Participants) <= 1 {
 		return s.forecastAlone(s.leases[grant.Fence])
 	}
 	var devices []*device
-	for _, participant := range grant.Crew {
+	for _, participant := range grant.Participants {
 		devices = append(devices, s.byID[participant.Device])
 	}
 	g := s.groups.divide(j, devices)
@@ -80,7 +80,7 @@ func (s *Scheduler) forecastAlone(l *lease) Forecast {
 	j, d := l.job, l.device
 	f := Forecast{Devices: 1, Shards: 1, MostShards: 1, MemoryBytes: j.bytesOn(d), Computing: d.slowdown(j), Frugal: d.slowdown(j) > 1}
 	if l.open() {
-		f.Computing *= l.roster.share
+		f.Computing *= l.group.share
 	}
 	if !l.frugal() {
 		return f

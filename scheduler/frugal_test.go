@@ -34,8 +34,8 @@ func TestFrugalProofIsJoinedAndNeedsNoHelper(t *testing.T) {
 		l.pass(5 * time.Second)
 		l.join("b", 2<<30)
 		l.wantMembers(1, 2)
-		if crew := l.workers["b"].parts[0].Crew; crew[0].Shards != 24 || crew[1].Shards != 8 {
-			t.Errorf("the helper should own as many shards as it holds: %+v", crew)
+		if participants := l.workers["b"].parts[0].Participants; participants[0].Shards != 24 || participants[1].Shards != 8 {
+			t.Errorf("the helper should own as many shards as it holds: %+v", participants)
 		}
 		if elects {
 			l.Scheduler = New(DefaultConfig(), 3, l.at)

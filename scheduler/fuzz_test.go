@@ -195,7 +195,7 @@ func (b *bytesOf) event(now time.Time) Event {
 	case 22:
 		return JobChanged{ID: b.id(), Tenant: b.tenant(), DevicesMax: int(b.next() % 5)}
 	case 23:
-		return Audited{Crew: []DeviceID{b.device(), b.device()}, False: []DeviceID{b.device()}[:b.next()%2]}
+		return Audited{Participants: []DeviceID{b.device(), b.device()}, False: []DeviceID{b.device()}[:b.next()%2]}
 	}
 	return Tick{}
 }

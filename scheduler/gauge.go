@@ -102,7 +102,7 @@ func (l *lease) followWork(state DeviceState) {
 // firstGauge is the gauge of a new lease. A successor continues the gauge of the lost coordinator, because the
 // group keeps most of its results. That gauge stands still until the successor has caught up.
 func (l *lease) firstGauge() (g gauge) {
-	if l.roster != nil && l.roster.resumed {
+	if l.group != nil && l.group.resumed {
 		g = l.job.groupGauge
 	}
 	g.stage = StageLoad
@@ -126,7 +126,7 @@ func (l *lease) adoptedGauge(w Work, ran time.Duration) gauge {
 
 // proofTime predicts the whole proof for the attempt's present devices.
 func (l *lease) proofTime() time.Duration {
-	if r := l.roster; r != nil && r.share > 0 && r.share < stuckShare {
+	if r := l.group; r != nil && r.share > 0 && r.share < stuckShare {
 		return scale(float64(l.device.run(l.job)) * (r.share + r.keyDelay))
 	}
 	return l.predict()
@@ -189,7 +189,7 @@ func (l *lease) shownWait(now time.Time) (wait time.Duration) {
 func (l *lease) shownLeft(now time.Time) time.Duration {
 	attempt := l
 	if l.helps() {
-		attempt = l.job.coordinator(l.roster)
+		attempt = l.job.coordinator(l.group)
 	}
 	if attempt == nil || attempt.gauge.done == 0 && attempt.loading.stage == "" {
 		return l.remaining(now)

@@ -47,9 +47,9 @@ type jobGroup struct {
 	// There are fewer than ParticipantsMax.
 	helpers []*lease
 	// last is the roster of the latest attempt that has had helpers, or nil.
-	last *roster
+	last *group
 	// deserted is last if all helpers have lost its coordinator, which has no lease.
-	deserted *roster
+	deserted *group
 	// heirs are the helpers' devices that may have results of that attempt, and could take over from its coordinator.
 	// There are fewer than ParticipantsMax.
 	heirs []DeviceID
@@ -74,8 +74,8 @@ type jobGroup struct {
 }
 
 func (g *jobGroup) addHelper(l *lease) {
-	if g.last != l.roster {
-		g.last, g.heirs = l.roster, nil
+	if g.last != l.group {
+		g.last, g.heirs = l.group, nil
 	}
 	g.helpers = append(g.helpers, l)
 	g.disinherit(l.device.id)
@@ -107,7 +107,7 @@ func (g *jobGroup) endSplitting() { g.closed, g.heirs = true, nil }
 // role is a lease's position in a group. It is zero for a whole proof.
 type role struct {
 	function    function
-	roster      *roster
+	group       *group
 	rank        int
 	warmAt      time.Time     // for a helper that has joined: when it should own its shards
 	debtBefore  time.Duration // for a helper that has joined: the debt of its group at that time
@@ -122,7 +122,7 @@ type role struct {
 }
 
 // open reports whether the lease belongs to a group that can grow.
-func (r *role) open() bool { return r.roster != nil && r.roster.open }
+func (r *role) open() bool { return r.group != nil && r.group.open }
 
 // whole converts the time of a part to the time that its device would have taken alone. It returns 0 if that is unknown.
 func (r *role) whole(took time.Duration) time.Duration {
@@ -157,34 +157,34 @@ func (p *groups) attachAlone(j *job, d *device) *lease {
 	if !p.joinable(j, d) {
 		return p.s.attach(j, d, role{})
 	}
-	r := &roster{division: Division{logShardsMax, d.accelerated()}, open: true, confirmed: true}
+	r := &group{division: Division{logShardsMax, d.accelerated()}, open: true, confirmed: true}
 	r.share = 1 + j.SerialOn(d.threads).with(1<<logShardsMax, 1)
 	if d.room(j) < j.Shape.Blocks {
 		plan, _ := j.frugalPlan(d)
 		r.frugal = true
 		r.division.Accelerated = !plan.Even // A successor and an audit need the plan that the device chooses.
 	}
-	return p.addParticipant(j, d, role{roster: r}, 1<<logShardsMax)
+	return p.addParticipant(j, d, role{group: r}, 1<<logShardsMax)
 }
 
 // addParticipant gives a device the next seat of the role's roster.
 func (p *groups) addParticipant(j *job, d *device, as role, shards int) *lease {
 	as.peakBytes, as.firstShards = participantBytes(j, d, as, shards), shards
 	l := p.s.attach(j, d, as)
-	as.roster.add(l, shards)
+	as.group.add(l, shards)
 	return l
 }
 
 // start grants the job to a new group.
-func (p *groups) start(j *job, g *group, reason string) {
-	r := &roster{open: allGrow(g.devices), confirmed: true, share: g.share, keyDelay: max(p.firstShare(j, g)-g.share, 0)}
+func (p *groups) start(j *job, g *groupPlan, reason string) {
+	r := &group{open: allGrow(g.devices), confirmed: true, share: g.share, keyDelay: max(p.firstShare(j, g)-g.share, 0)}
 	cut := g.firstCut(j)
 	r.division = Division{cut.LogShards, slices.ContainsFunc(g.devices, (*device).accelerated)}
 	p.announce(p.addParticipants(j, r, g.devices, cut.Shares), false, reason)
 }
 
 // firstCut is the cut with which a new group begins. An open group with a long proof has smaller shards, for joiners.
-func (g *group) firstCut(j *job) Cut {
+func (g *groupPlan) firstCut(j *job) Cut {
 	if allGrow(g.devices) && g.devices[0].run(j) >= joinableFrom {
 		return g.cut.refined(logShardsMax)
 	}
@@ -196,10 +196,10 @@ func allGrow(devices []*device) bool {
 }
 
 // addParticipants gives each device a lease with a seat of a new roster. The first device coordinates.
-func (p *groups) addParticipants(j *job, r *roster, devices []*device, shares []int) (leases []*lease) {
+func (p *groups) addParticipants(j *job, r *group, devices []*device, shares []int) (leases []*lease) {
 	j.group.last, j.group.heirs = r, nil
 	for i, d := range devices {
-		as := role{function: asHelper, roster: r, share: r.share + r.keyDelay}
+		as := role{function: asHelper, group: r, share: r.share + r.keyDelay}
 		if i == 0 {
 			as.promote()
 		}
@@ -233,7 +233,7 @@ func (p *groups) leaseLost(l *lease, reason string) {
 		if l.job.need() > 0 { // A hedge may go on.
 			p.holdHeirs(l.job, 2*p.s.config.Lease)
 		}
-		if l.roster == l.job.group.last && (l.roster.participants[0].missing.IsZero() || l.job.need() <= 0) {
+		if l.group == l.job.group.last && (l.group.participants[0].missing.IsZero() || l.job.need() <= 0) {
 			p.disband(l.job, "the coordinator is gone: "+reason)
 		}
 	}
@@ -241,13 +241,13 @@ func (p *groups) leaseLost(l *lease, reason string) {
 
 // helperLost frees the seat of a helper, unless its worker may return, and predicts the group's end again.
 func (p *groups) helperLost(l *lease) {
-	at := &l.roster.participants[l.rank]
-	l.roster.disturbed, at.Left = true, at.missing.IsZero()
+	at := &l.group.participants[l.rank]
+	l.group.disturbed, at.Left = true, at.missing.IsZero()
 	at.worked = l.progress.steps > 0 && !p.s.now.Before(l.warmAt)
 	if l.job.attached() && !l.fed() { // It has nothing to take over with.
 		l.job.group.disinherit(l.device.id)
 	}
-	c := l.job.coordinator(l.roster)
+	c := l.job.coordinator(l.group)
 	if c == nil {
 		return
 	}
@@ -266,7 +266,7 @@ func (p *groups) helperLost(l *lease) {
 // regroup sends a member of an open group the present seats.
 func (p *groups) regroup(l *lease) {
 	if l.device.worker.connected {
-		p.s.do(Regroup{Worker: l.device.worker.id, Fence: l.fence, Crew: l.roster.crew()})
+		p.s.do(Regroup{Worker: l.device.worker.id, Fence: l.fence, Participants: l.group.copyParticipants()})
 	}
 }
 

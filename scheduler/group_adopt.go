@@ -11,18 +11,18 @@ import (
 
 // leaseExpired keeps the seat of a long part whose lease is about to end although its worker may still be proving.
 func (p *groups) leaseExpired(l *lease) {
-	if l.roster != nil && l.mayRun(p.s.now) && !l.dismissed && p.s.mayBeLong(l.job, l.device) {
-		l.roster.participants[l.rank].missing = p.s.now
-		l.roster.participants[l.rank].leased = true
-		if l.unreachable && !l.job.hasHelpers(l.roster) { // Its former helpers keep their traces only briefly.
-			l.job.group.deserted = l.roster
+	if l.group != nil && l.mayRun(p.s.now) && !l.dismissed && p.s.mayBeLong(l.job, l.device) {
+		l.group.participants[l.rank].missing = p.s.now
+		l.group.participants[l.rank].leased = true
+		if l.unreachable && !l.job.hasHelpers(l.group) { // Its former helpers keep their traces only briefly.
+			l.job.group.deserted = l.group
 		}
 	}
 }
 
 // awaitsCoordinator reports whether the lease belongs to a group whose coordinator has not reconnected yet.
 func (l *lease) awaitsCoordinator() bool {
-	return l.roster != nil && len(l.job.leases) == 0 && !l.roster.participants[0].missing.IsZero()
+	return l.group != nil && len(l.job.leases) == 0 && !l.group.participants[0].missing.IsZero()
 }
 
 // grouped reports whether the part belongs to a group, which may have only one seat.
@@ -30,12 +30,12 @@ func (r Resident) grouped() bool { return r.Helps || r.Conducts || r.Open }
 
 // hasValidRank reports whether the part's own list of seats has the part at its position.
 func (r Resident) hasValidRank() bool {
-	return r.Rank < len(r.Crew) && len(r.Crew) <= RanksMax && r.Crew[r.Rank].Device == r.Device && r.Helps == (r.Rank > 0)
+	return r.Rank < len(r.Participants) && len(r.Participants) <= RanksMax && r.Participants[r.Rank].Device == r.Device && r.Helps == (r.Rank > 0)
 }
 
-// rosterOf returns the roster of the attempt to which a resident part belongs, or nil if this leader does not know it.
-func (j *job) rosterOf(r Resident) *roster {
-	if last := j.group.last; last != nil && len(r.Crew) > 0 && last.participants[0].Fence == r.Crew[0].Fence {
+// groupOf returns the roster of the attempt to which a resident part belongs, or nil if this leader does not know it.
+func (j *job) groupOf(r Resident) *group {
+	if last := j.group.last; last != nil && len(r.Participants) > 0 && last.participants[0].Fence == r.Participants[0].Fence {
 		return last
 	}
 	return nil
@@ -43,17 +43,17 @@ func (j *job) rosterOf(r Resident) *roster {
 
 // hasRankOf reports whether a resident part belongs to the lease's seat in a group.
 func (l *lease) hasRankOf(r Resident) bool {
-	return l.split() && r.Job == l.job.ID && l.job.rosterOf(r) == l.roster && r.Rank == l.rank
+	return l.split() && r.Job == l.job.ID && l.job.groupOf(r) == l.group && r.Rank == l.rank
 }
 
 // hasHelpers reports whether the job has live helpers with this roster.
-func (j *job) hasHelpers(r *roster) bool {
-	return slices.ContainsFunc(j.group.helpers, func(l *lease) bool { return !l.over() && l.roster == r })
+func (j *job) hasHelpers(r *group) bool {
+	return slices.ContainsFunc(j.group.helpers, func(l *lease) bool { return !l.over() && l.group == r })
 }
 
 // hasOtherGroup reports whether the job has live helpers with another roster.
-func (j *job) hasOtherGroup(r *roster) bool {
-	return slices.ContainsFunc(j.group.helpers, func(l *lease) bool { return !l.over() && l.roster != r })
+func (j *job) hasOtherGroup(r *group) bool {
+	return slices.ContainsFunc(j.group.helpers, func(l *lease) bool { return !l.over() && l.group != r })
 }
 
 // hasConnectedAttempt reports whether a worker with a session proves or coordinates the job. Any other attempt may have crashed.
@@ -62,14 +62,14 @@ func (j *job) hasConnectedAttempt() bool {
 }
 
 // awaits reports whether the roster keeps a seat for the resident part.
-func (r *roster) awaits(part Resident) bool {
+func (r *group) awaits(part Resident) bool {
 	return part.Rank < len(r.participants) && r.participants[part.Rank].Device == part.Device && !r.participants[part.Rank].missing.IsZero()
 }
 
 // unwanted says why a resident part of a group is not adopted, or returns "". granted says whether the part can have
 // been granted to the device, if the leader does not know its group.
 func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {
-	known := j.rosterOf(r)
+	known := j.groupOf(r)
 	awaited := known != nil && known.awaits(r)
 	otherGroup := j.hasOtherGroup(known)
 	switch {
@@ -94,9 +94,9 @@ func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {
 
 // adopt gives a resident part of a group its lease and its seat.
 func (p *groups) adopt(j *job, d *device, r Resident) *lease {
-	known := j.rosterOf(r)
+	known := j.groupOf(r)
 	if known == nil {
-		known = &roster{division: r.Division, open: r.Open, frugal: r.Frugal}
+		known = &group{division: r.Division, open: r.Open, frugal: r.Frugal}
 	}
 	p.learnParticipants(known, r)
 	at := &known.participants[r.Rank]
@@ -116,7 +116,7 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	} else if r.Conducts || j.group.last == known { // A helper may have joined a coordinator that has not heard of it yet.
 		does = asCoordinator
 	}
-	as := role{function: does, roster: known, rank: r.Rank}
+	as := role{function: does, group: known, rank: r.Rank}
 	as.peakBytes = participantBytes(j, d, as, at.Shards)
 	l := p.s.attach(j, d, as)
 	known.paced = cmp.Or(known.paced, known.share)
@@ -139,9 +139,9 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 
 // learnParticipants adds the seats that a worker announces to a roster. Only the coordinator's word makes a seat certain. Seats
 // that the coordinator does not know count as having left, because their workers may have seen the witness.
-func (p *groups) learnParticipants(known *roster, r Resident) {
+func (p *groups) learnParticipants(known *group, r Resident) {
 	confirms := !known.confirmed && !r.Helps
-	for i, said := range r.Crew {
+	for i, said := range r.Participants {
 		at := participantRecord{Participant: said}
 		at.Left = said.Left || known.confirmed
 		if !at.Left {
@@ -155,7 +155,7 @@ func (p *groups) learnParticipants(known *roster, r Resident) {
 		}
 	}
 	if confirms {
-		for i := len(r.Crew); i < len(known.participants); i++ {
+		for i := len(r.Participants); i < len(known.participants); i++ {
 			known.participants[i].Left, known.participants[i].missing = true, time.Time{}
 		}
 		known.confirmed = true
@@ -166,7 +166,7 @@ func (p *groups) learnParticipants(known *roster, r Resident) {
 func (p *groups) reconnected(l *lease, r Resident) {
 	l.progress.at = p.s.now
 	sameLeftFlag := func(a, b Participant) bool { return a.Left == b.Left }
-	if l.open() && l.roster.confirmed && !slices.EqualFunc(l.roster.crew(), r.Crew, sameLeftFlag) {
+	if l.open() && l.group.confirmed && !slices.EqualFunc(l.group.copyParticipants(), r.Participants, sameLeftFlag) {
 		p.regroup(l)
 	}
 }

@@ -15,7 +15,7 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 	if r.Moved { // The time depends on a slow helper, so it says little about this device.
 		l.share = 0
 	}
-	for rank, at := range l.roster.participants {
+	for rank, at := range l.group.participants {
 		if slices.Contains(r.Unreached, at.Device) && (!at.Left || !l.open()) {
 			p.unreached(l, rank)
 		}
@@ -39,7 +39,7 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 	case r.Outcome == InvalidWitness:
 		j.group.endSplitting()
 		return false
-	case l.roster.resumed && (r.Outcome == Unavailable || r.Outcome == FeedStalled): // It has lost the traces, but other helpers have them.
+	case l.group.resumed && (r.Outcome == Unavailable || r.Outcome == FeedStalled): // It has lost the traces, but other helpers have them.
 		p.holdHeirs(j, 2*p.s.config.Lease)
 		return false
 	default:
@@ -53,7 +53,7 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 func (p *groups) coordinatorDeclined(l *lease, r Report, lostHelper bool, reason string) bool {
 	j := l.job
 	switch {
-	case lostHelper && !l.roster.faulted:
+	case lostHelper && !l.group.faulted:
 		p.lackedHelpers(l, reason)
 	case r.Reason == ReasonDraining: // The leader does not know of the drain yet.
 		p.s.rest(l.device)
@@ -78,28 +78,28 @@ func (p *groups) lostHelper(c *lease) bool {
 		if w := h.device.worker; !w.connected {
 			p.helperVanished(h)
 		} else if w.leaving() {
-			c.roster.disturbed = true
+			c.group.disturbed = true
 		}
 	}
-	inherited := c.adopted && len(c.members()) < len(c.roster.participants) // An earlier leader may have seen the loss.
-	return inherited || c.roster.disturbed || c.device.worker.leaving()
+	inherited := c.adopted && len(c.members()) < len(c.group.participants) // An earlier leader may have seen the loss.
+	return inherited || c.group.disturbed || c.device.worker.leaving()
 }
 
 // helperVanished records that a helper's worker has disappeared.
 func (p *groups) helperVanished(l *lease) {
-	l.roster.disturbed = true
+	l.group.disturbed = true
 	if !l.device.worker.leaving() {
-		l.roster.vanished = workerProcess{l.device.worker.id, l.device.worker.process}
+		l.group.vanished = workerProcess{l.device.worker.id, l.device.worker.process}
 	}
 }
 
 // lackedHelpers queues the job of a group that had too few helpers left. A network fault or a shutdown is not the job's
 // fault, so it costs no attempt. A worker that has vanished counts as it does for a whole job.
 func (p *groups) lackedHelpers(c *lease, reason string) {
-	j, lost := c.job, c.roster.vanished
+	j, lost := c.job, c.group.vanished
 	p.s.note(Decision{Kind: "lost", Job: j.ID, Device: c.device.id, Fence: c.fence, Reason: reason})
 	j.group.heirs = nil
-	if c.roster.severed {
+	if c.group.severed {
 		j.group.shortages++
 		j.group.retryAt = p.s.now.Add(backoff(time.Second, j.group.shortages, time.Minute) - time.Second) // Other workers may be tried at once.
 	}
@@ -128,8 +128,8 @@ func (p *groups) groupFailed(l *lease, r Report, reason string) {
 		j.blame.noteTimeout()
 	}
 	if r.Spoiled {
-		j.group.spoiled, j.group.last = true, l.roster
-		for _, id := range l.roster.helpers() {
+		j.group.spoiled, j.group.last = true, l.group
+		for _, id := range l.group.helpers() {
 			if d := p.s.byID[id]; d != nil {
 				j.blame.avoid(d)
 				p.exclude(id)
@@ -156,9 +156,9 @@ func (p *groups) attemptFailed(l *lease, reason string) {
 // helperReported handles a helper's report.
 func (p *groups) helperReported(l *lease, r Report) {
 	j := l.job
-	p.setback(l.roster)
+	p.setback(l.group)
 	if r.Outcome == Helped {
-		l.roster.participants[l.rank].Left = true
+		l.group.participants[l.rank].Left = true
 		j.group.disinherit(l.device.id)
 		return
 	}
@@ -167,7 +167,7 @@ func (p *groups) helperReported(l *lease, r Report) {
 	case o == Unavailable, o == Declined && r.Reason == ReasonDraining: // The leader may not know of the drain yet.
 		p.s.rest(l.device)
 	case o == Crashed, o == OutOfMemory, o == Declined:
-		l.roster.faulted = l.roster.faulted || !l.device.worker.leaving()
+		l.group.faulted = l.group.faulted || !l.device.worker.leaving()
 		p.exclude(l.device.id)
 		j.group.disinherit(l.device.id)
 	case o == Orphaned:
@@ -176,7 +176,7 @@ func (p *groups) helperReported(l *lease, r Report) {
 }
 
 // setback keeps further devices out of a group for a while, after a helper has ended by itself.
-func (p *groups) setback(r *roster) {
+func (p *groups) setback(r *group) {
 	if !p.s.now.Before(r.growAt) {
 		r.setbacks++
 		r.growAt = p.s.now.Add(backoff(time.Second, r.setbacks, time.Minute))
@@ -190,16 +190,16 @@ func (p *groups) orphaned(l *lease) {
 		j.group.disinherit(l.device.id)
 		j.group.heirs = append(j.group.heirs, l.device.id)
 	}
-	switch c := j.coordinator(l.roster); {
+	switch c := j.coordinator(l.group); {
 	case c != nil && !l.running() && slices.ContainsFunc(c.members()[1:], func(h *lease) bool { return h.running() }):
-		c.roster.severed = true // A newcomer that was never called says nothing about the helpers that are at work.
+		c.group.severed = true // A newcomer that was never called says nothing about the helpers that are at work.
 	case c != nil:
-		c.unreachable, c.roster.severed = true, true
+		c.unreachable, c.group.severed = true, true
 		p.holdHeirs(j, p.s.config.SilentAfter) // the leader may be about to lose the coordinator too
 		p.endIfUnreachable(c)
 		p.s.releaseWorker(c.device.worker)
-	case l.roster == j.group.last && len(j.leases) == 0 && !slices.ContainsFunc(j.group.helpers, func(h *lease) bool { return !h.over() }):
-		j.group.deserted = l.roster
+	case l.group == j.group.last && len(j.leases) == 0 && !slices.ContainsFunc(j.group.helpers, func(h *lease) bool { return !h.over() }):
+		j.group.deserted = l.group
 	}
 }
 
@@ -217,7 +217,7 @@ func (p *groups) audited(e Audited) {
 	for _, id := range e.False {
 		p.s.quarantine.accuse(id, id.worker(), "its result for a step differs from the reference result of the same build")
 	}
-	for _, id := range e.Crew {
+	for _, id := range e.Participants {
 		if d := p.s.byID[id]; d != nil && len(e.False) > 0 {
 			d.excludedUntil = time.Time{}
 		}

@@ -14,7 +14,7 @@ func (p *groups) mayUseSmall(j *job) bool {
 }
 
 // smallGroup returns the first of the candidates that hold the job together, at most so many. It returns nil if there are none.
-func (p *groups) smallGroup(j *job, candidates []*device, most int) *group {
+func (p *groups) smallGroup(j *job, candidates []*device, most int) *groupPlan {
 	candidates = slices.DeleteFunc(candidates, func(d *device) bool { return d.fits(j) || j.blame.avoids(d) })
 	spread(nil, candidates)
 	devices := p.firstWithRoom(&j.Job, candidates, min(p.sizeLimit(&j.Job), most))
@@ -63,17 +63,17 @@ func (p *groups) recallForSmall(j *job, helpers []*lease) bool {
 	}
 	feasible := p.s.filter(j, forJoin)
 	candidates := slices.DeleteFunc(feasible.among(p.s.devices), func(d *device) bool { return d.held() > 0 })
-	spare := map[*roster]int{} // the blocks for which a group has room beyond its own
+	spare := map[*group]int{} // the blocks for which a group has room beyond its own
 	for _, h := range helpers {
-		d, c := h.device, h.job.coordinator(h.roster)
+		d, c := h.device, h.job.coordinator(h.group)
 		if c == nil || d.fits(j) || p.optionalHelper(d) != h || !feasible.allows(d) {
 			continue
 		}
-		if _, known := spare[h.roster]; !known {
-			spare[h.roster] = c.spareRoom()
+		if _, known := spare[h.group]; !known {
+			spare[h.group] = c.spareRoom()
 		}
-		if room := d.room(h.job); room <= spare[h.roster] && p.yieldsTo(h, j) {
-			spare[h.roster] -= room
+		if room := d.room(h.job); room <= spare[h.group] && p.yieldsTo(h, j) {
+			spare[h.group] -= room
 			candidates = append(candidates, d)
 		}
 	}

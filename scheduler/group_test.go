@@ -99,9 +99,9 @@ func TestSpoiledProofIsMadeWholeElsewhere(t *testing.T) {
 
 func TestWorkersOutOfReachGetWholeJobs(t *testing.T) {
 	f := newFleet(t, 2, nil)
-	crew := f.step(cuttable(1, State, 40e6))
-	r := reportOf(crew[0], Proved)
-	r.Unreached = []DeviceID{crew[1].Device}
+	members := f.step(cuttable(1, State, 40e6))
+	r := reportOf(members[0], Proved)
+	r.Unreached = []DeviceID{members[1].Device}
 	f.step(r)
 	wantGrants(t, f.step(cuttable(2, State, 40e6)), 1, "no idle device can help")
 }
@@ -148,14 +148,14 @@ func TestJobIsSplitAgainAfterItsCoordinatorDeclinesForADrain(t *testing.T) {
 }
 
 // The helper may be the first to find the new leader.
-func TestCrewIsAdopted(t *testing.T) {
+func TestGroupIsAdopted(t *testing.T) {
 	f := emptyLive(t, DefaultConfig())
 	f.step(cuttable(1, State, 40e6))
-	crew := []Participant{{Worker: "a", Device: "a/0", Fence: Fence{1, 2}}, {Worker: "b", Device: "b/0", Fence: Fence{1, 1}}}
+	members := []Participant{{Worker: "a", Device: "a/0", Fence: Fence{1, 2}}, {Worker: "b", Device: "b/0", Fence: Fence{1, 1}}}
 	for i, w := range []WorkerID{"b", "a"} {
 		d := DeviceID(w + "/0")
 		f.step(WorkerJoined{Worker: w, Devices: []Device{{ID: d, MemoryBytes: 2 << 30}}, Resident: []Resident{
-			{Job: JobID{1}, Fence: Fence{1, uint64(i + 1)}, Device: d, Started: true, Helps: i == 0, Conducts: i == 1, Crew: crew, Rank: 1 - i},
+			{Job: JobID{1}, Fence: Fence{1, uint64(i + 1)}, Device: d, Started: true, Helps: i == 0, Conducts: i == 1, Participants: members, Rank: 1 - i},
 		}})
 		f.at = f.at.Add(2 * time.Second) // beyond the hold-off
 		f.step(Tick{})
@@ -168,11 +168,11 @@ func TestCrewIsAdopted(t *testing.T) {
 // A conductor that beats and never ends can't keep all devices from hedging it.
 func TestStalledConductorIsHedged(t *testing.T) {
 	f := newFleet(t, 2, func(_ *Config, w *WorkerJoined) { w.NoJoins = true })
-	crew := f.step(cuttable(1, State, 40e6))
+	members := f.step(cuttable(1, State, 40e6))
 	var next []Grant
 	for next == nil && f.at.Sub(start) < 20*time.Second {
 		f.at = f.at.Add(time.Second)
-		for _, g := range crew {
+		for _, g := range members {
 			next = append(next, f.step(Heartbeat{Worker: g.Worker, Devices: []DeviceState{{Device: g.Device, Running: g.Fence, RunningFor: f.at.Sub(start)}}})...)
 		}
 	}
@@ -184,7 +184,7 @@ func TestWorkBehindAFinishedParticipantIsAdopted(t *testing.T) {
 	f.step(cuttable(1, State, 40e6))
 	f.step(cuttable(2, State, 40e6))
 	f.step(WorkerJoined{Worker: "a", Devices: []Device{{ID: "a/0", MemoryBytes: 2 << 30}}, Resident: []Resident{
-		{Job: JobID{1}, Fence: Fence{1, 1}, Device: "a/0", Finished: true, Conducts: true, Crew: []Participant{{Device: "a/0"}, {Device: "b/0"}}},
+		{Job: JobID{1}, Fence: Fence{1, 1}, Device: "a/0", Finished: true, Conducts: true, Participants: []Participant{{Device: "a/0"}, {Device: "b/0"}}},
 		{Job: JobID{2}, Fence: Fence{1, 3}, Device: "a/0", Started: true},
 	}})
 	if n := f.View().Counters.Adoptions; n != 2 {
@@ -195,7 +195,7 @@ func TestWorkBehindAFinishedParticipantIsAdopted(t *testing.T) {
 func TestOutboundOnlyWorkersJoinNoGroup(t *testing.T) {
 	f := newFleet(t, 3, func(_ *Config, e *WorkerJoined) { e.OutboundOnly = e.Worker == "b" })
 	f.step(Heartbeat{Worker: "c", OutboundOnly: true})
-	if grants := f.step(cuttable(1, State, 40e6)); len(grants) != 1 || len(grants[0].Crew) > 1 {
+	if grants := f.step(cuttable(1, State, 40e6)); len(grants) != 1 || len(grants[0].Participants) > 1 {
 		t.Errorf("grants %v, want one for the whole job", grants)
 	}
 	f = newFleet(t, 2, func(_ *Config, e *WorkerJoined) { e.OutboundOnly = true })

@@ -16,7 +16,7 @@ func TestNewWorkersJoinAProofThatBeganAlone(t *testing.T) {
 		l.join(id, 2<<30)
 		l.wantMembers(1, 2+i)
 	}
-	if v, last := l.wantMembers(1, 4), l.grants[3]; v.Attempts != 1 || !last.Joins || last.Crew[3].Shards != 8 || len(l.workers["a"].parts[0].Crew) != 4 {
+	if v, last := l.wantMembers(1, 4), l.grants[3]; v.Attempts != 1 || !last.Joins || last.Participants[3].Shards != 8 || len(l.workers["a"].parts[0].Participants) != 4 {
 		t.Errorf("%+v, %+v", v, last)
 	}
 	if left := l.View().Devices[0].Left; left > alone/2 || left < alone/4 {
@@ -161,7 +161,7 @@ func TestGroupStopsGrowingAtTheLimitOnRanks(t *testing.T) {
 		l.pass(2 * time.Second)
 	}
 	l.pass(time.Minute)
-	if v, participantCount := l.wantMembers(1, 1), len(l.workers["a"].parts[0].Crew); v.Attempts != 1 || participantCount != RanksMax {
+	if v, participantCount := l.wantMembers(1, 1), len(l.workers["a"].parts[0].Participants); v.Attempts != 1 || participantCount != RanksMax {
 		t.Errorf("the group has %d seats: %+v", participantCount, v)
 	}
 	l.prove(1)
@@ -266,7 +266,7 @@ func TestLostHelperIsReplaced(t *testing.T) {
 	l.step(WorkerLost{Worker: "c", Dead: true})
 	delete(l.workers, "c")
 	l.pass(time.Second)
-	if v := l.wantMembers(1, 4); v.Attempts != 1 || !slices.Contains(v.Helpers, "e/0") || !l.workers["a"].parts[0].Crew[2].Left {
+	if v := l.wantMembers(1, 4); v.Attempts != 1 || !slices.Contains(v.Helpers, "e/0") || !l.workers["a"].parts[0].Participants[2].Left {
 		t.Errorf("%+v", v)
 	}
 }

@@ -34,8 +34,8 @@ func checkAll(s *Scheduler) {
 			must(l.job == j && l.helps() && s.leases[l.fence] == l, "job %s has a foreign helper", id)
 			if !l.over() {
 				leases++
-				at := l.roster.participants[l.rank]
-				must((l.roster == j.group.last || l.dismissed) && at.Device == l.device.id && !at.Left, "job %s: helper %s has the seat %+v", id, l.device.id, at)
+				at := l.group.participants[l.rank]
+				must((l.group == j.group.last || l.dismissed) && at.Device == l.device.id && !at.Left, "job %s: helper %s has the seat %+v", id, l.device.id, at)
 			}
 		}
 		must(len(j.group.helpers) < ParticipantsMax && len(j.group.heirs) < ParticipantsMax, "job %s has %d helpers", id, len(j.group.helpers))
@@ -175,7 +175,7 @@ func checkHolds(s *Scheduler, must func(bool, string, ...any)) {
 func checkGroups(s *Scheduler, actions []Action) {
 	for _, a := range actions {
 		g, ok := a.(Grant)
-		if !ok || g.Crew == nil {
+		if !ok || g.Participants == nil {
 			continue
 		}
 		j, shards := s.jobs[g.Job], 0
@@ -183,13 +183,13 @@ func checkGroups(s *Scheduler, actions []Action) {
 		if g.Resumes {
 			load = overload
 		}
-		for _, at := range g.Crew {
+		for _, at := range g.Participants {
 			d := s.byID[at.Device]
 			if at.Left || d == nil || !slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job == j }) {
 				continue
 			}
 			room := s.groups.roomOf(d, &j.Job)
-			if g.Frugal && at == g.Crew[0] && d.opensFrugally(j) {
+			if g.Frugal && at == g.Participants[0] && d.opensFrugally(j) {
 				room = j.Shape.Blocks
 			}
 			if at.Fence == g.Fence && (room == 0 || at.Shards*j.Shape.Blocks > load*room<<g.Division.LogShards) {

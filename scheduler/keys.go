@@ -65,7 +65,7 @@ func (d *device) keyShare(j *job, p *Plan) float64 {
 }
 
 // keyShareOf is keyShare for a member of the group, which makes only the part of a shared key that its shards need.
-func (g *group) keyShareOf(j *job, member int) float64 {
+func (g *groupPlan) keyShareOf(j *job, member int) float64 {
 	d := g.devices[member]
 	plan := j.memberPlan(d, false)
 	if !plan.SharesKey || member >= len(g.cut.Shares) {
@@ -76,7 +76,7 @@ func (g *group) keyShareOf(j *job, member int) float64 {
 
 // firstShare is the share of a new group, including the time until all its members have the key. The coordinator's time
 // for the whole proof includes the key if the coordinator lacks it.
-func (p *groups) firstShare(j *job, g *group) float64 {
+func (p *groups) firstShare(j *job, g *groupPlan) float64 {
 	first := g.devices[0]
 	var making, downloads float64
 	for i, d := range g.devices {

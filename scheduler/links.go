@@ -38,13 +38,13 @@ type Unreachable struct{ From, To WorkerID }
 
 // unreached records that a coordinator could not connect to the worker of a seat, and frees that seat.
 func (p *groups) unreached(c *lease, rank int) {
-	if rank <= 0 || rank >= len(c.roster.participants) || c.roster.participants[rank].unreached {
+	if rank <= 0 || rank >= len(c.group.participants) || c.group.participants[rank].unreached {
 		return
 	}
-	at := &c.roster.participants[rank]
+	at := &c.group.participants[rank]
 	at.unreached = true
-	c.roster.disturbed = true
-	c.roster.severed = true
+	c.group.disturbed = true
+	c.group.severed = true
 	c.share = 0
 	p.connectionFailed(c.device.worker, at.Worker)
 	for _, h := range c.members()[1:] {
@@ -70,19 +70,19 @@ func (p *groups) connectionFailed(from *worker, to WorkerID) {
 // noteHelperLink reads in a helper's report whether it could connect to its coordinator, from which it gets the witness
 // and the quotient if no other seat sends them. A fault can affect only this direction.
 func (p *groups) noteHelperLink(helper *lease, r Report) {
-	coordinator, w := helper.roster.participants[0], helper.device.worker
+	coordinator, w := helper.group.participants[0], helper.device.worker
 	switch {
 	case r.Outcome == Helped:
 		delete(w.link.cutOff, coordinator.Worker)
 	case slices.Contains(r.Unreached, coordinator.Device):
-		helper.roster.severed = true
+		helper.group.severed = true
 		p.connectionFailed(w, coordinator.Worker)
 	}
 }
 
 // reached records that a helper runs, which shows that its coordinator has connected to it.
 func (p *groups) reached(helper *lease) {
-	if w := p.s.workers[helper.roster.participants[0].Worker]; w != nil && !helper.adopted {
+	if w := p.s.workers[helper.group.participants[0].Worker]; w != nil && !helper.adopted {
 		delete(w.link.cutOff, helper.device.worker.id)
 	}
 }

@@ -89,8 +89,8 @@ func (l *live) rejoin(id WorkerID) {
 	e := w.hello
 	for _, p := range w.parts {
 		e.Resident = append(e.Resident, Resident{
-			Job: p.Job, Fence: p.Fence, Device: p.Device, Started: true, Helps: p.rank > 0, Conducts: p.rank == 0 && len(p.Crew) > 1,
-			Division: p.Division, Crew: p.Crew, Rank: p.rank, Open: p.Open, Frugal: p.Frugal, Plan: p.Plan, Fed: true,
+			Job: p.Job, Fence: p.Fence, Device: p.Device, Started: true, Helps: p.rank > 0, Conducts: p.rank == 0 && len(p.Participants) > 1,
+			Division: p.Division, Participants: p.Participants, Rank: p.rank, Open: p.Open, Frugal: p.Frugal, Plan: p.Plan, Fed: true,
 		})
 	}
 	w.mute, w.closed = false, false
@@ -120,13 +120,13 @@ func (l *live) step(e Event) (grants []Grant) {
 	for _, a := range actions {
 		switch a := a.(type) {
 		case Grant:
-			rank := max(slices.IndexFunc(a.Crew, func(s Participant) bool { return s.Fence == a.Fence }), 0)
+			rank := max(slices.IndexFunc(a.Participants, func(s Participant) bool { return s.Fence == a.Fence }), 0)
 			w := l.workers[a.Worker]
 			w.parts = append(w.parts, &livePart{Grant: a, rank: rank, began: l.at})
 			l.grants = append(l.grants, a)
 			grants = append(grants, a)
 		case Regroup:
-			l.workers[a.Worker].part(a.Fence).Crew = a.Crew
+			l.workers[a.Worker].part(a.Fence).Participants = a.Participants
 		case Directive:
 			if w := l.workers[a.Worker]; a.Order == KeepComputing {
 				w.part(a.Fence).Fence = a.Renewed

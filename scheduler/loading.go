@@ -26,7 +26,7 @@ type loading struct {
 
 // loadingOf returns the stage before the proof that a heartbeat reports for a part, or the zero value.
 func loadingOf(l *lease, state DeviceState) Work {
-	takesOver := state.Running == Fence{} && l.roster != nil && l.roster.resumed
+	takesOver := state.Running == Fence{} && l.group != nil && l.group.resumed
 	if (l.fence == state.Running || takesOver) && state.Key.Stage != "" && state.Key.Done < 1 {
 		return state.Key
 	}

@@ -359,11 +359,11 @@ func (w *world) beat(x *modelWorker) {
 
 func (w *world) take(x *modelWorker, g Grant) {
 	d := x.device(g.Device)
-	conducts := g.Crew != nil && g.Crew[0].Fence == g.Fence
+	conducts := g.Participants != nil && g.Participants[0].Fence == g.Fence
 	var as role
 	if conducts {
 		as.function = asCoordinator
-	} else if g.Crew != nil {
+	} else if g.Participants != nil {
 		as.function = asHelper
 	}
 	d.parts = append(d.parts, &modelPart{fence: g.Fence, job: g.Job, limit: g.TimeLimit, role: as})

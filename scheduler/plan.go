@@ -17,8 +17,8 @@ const (
 	alike = 2
 )
 
-// group is the devices that are to share a job, the coordinator first.
-type group struct {
+// groupPlan is the devices that are to share a job, the coordinator first.
+type groupPlan struct {
 	devices []*device
 	cut     Cut
 	wire    time.Duration
@@ -27,7 +27,7 @@ type group struct {
 
 // plan chooses the devices that should share a job which would otherwise be granted to first. The group is nil if the
 // job stays whole. The text is for the grant's reason.
-func (p *groups) plan(j *job, first *device) (_ *group, why string) {
+func (p *groups) plan(j *job, first *device) (_ *groupPlan, why string) {
 	switch {
 	case p.s.config.SplitMax < 2 || j.Shape.Blocks < 2:
 		return nil, ""
@@ -53,7 +53,7 @@ func (p *groups) plan(j *job, first *device) (_ *group, why string) {
 		}
 		return nil, noHelper
 	}
-	g := p.enlarge(j, idle, &group{devices: idle[:1], share: 1})
+	g := p.enlarge(j, idle, &groupPlan{devices: idle[:1], share: 1})
 	if len(g.devices) == 1 {
 		return nil, fmt.Sprintf("the job is predicted to take %s, and %s, serial work, the network, slower devices or their memory would cancel the gain", brief(first.run(j)), repeats(j))
 	}
@@ -131,7 +131,7 @@ func spread(chosen, candidates []*device) {
 }
 
 // enlarge returns the best group that is a prefix of the devices. It returns g if no larger group pays.
-func (p *groups) enlarge(j *job, devices []*device, g *group) *group {
+func (p *groups) enlarge(j *job, devices []*device, g *groupPlan) *groupPlan {
 	for k := len(g.devices) + 1; k <= min(len(devices), p.sizeMax(j.DevicesMax), j.owner.spareDevices()); k++ {
 		if larger := p.divide(j, devices[:k]); larger != nil && p.pays(j, larger, g) {
 			g = larger
@@ -142,7 +142,7 @@ func (p *groups) enlarge(j *job, devices []*device, g *group) *group {
 
 // pays reports whether a larger group saves enough of a smaller group's latency. That latency includes the upload of the
 // witness, which no group shortens.
-func (p *groups) pays(j *job, larger, smaller *group) bool {
+func (p *groups) pays(j *job, larger, smaller *groupPlan) bool {
 	first := smaller.devices[0]
 	upload := p.uploadSeconds(j, first) / first.run(j).Seconds()
 	gain := GrowthGain
@@ -153,7 +153,7 @@ func (p *groups) pays(j *job, larger, smaller *group) bool {
 }
 
 // divide divides the job among the devices of a new group. It returns nil if they lack the memory.
-func (p *groups) divide(j *job, devices []*device) *group {
+func (p *groups) divide(j *job, devices []*device) *groupPlan {
 	cut, ok := j.Shape.Cut(membersOf(j, devices))
 	if !ok {
 		return nil
@@ -170,12 +170,12 @@ func membersOf(j *job, devices []*device) []Member {
 }
 
 // withNetwork returns the group with a cut, and adds the time of the quotient to so many seconds on the network.
-func (p *groups) withNetwork(j *job, devices []*device, cut Cut, seconds float64) *group {
+func (p *groups) withNetwork(j *job, devices []*device, cut Cut, seconds float64) *groupPlan {
 	seconds += p.quotientSeconds(j, devices)
-	return &group{devices: devices, cut: cut, wire: scale(seconds * 1e9), share: cut.Time + seconds/devices[0].run(j).Seconds()}
+	return &groupPlan{devices: devices, cut: cut, wire: scale(seconds * 1e9), share: cut.Time + seconds/devices[0].run(j).Seconds()}
 }
 
-func (g *group) time(j *job) time.Duration { return scale(float64(g.devices[0].run(j)) * g.share) }
+func (g *groupPlan) time(j *job) time.Duration { return scale(float64(g.devices[0].run(j)) * g.share) }
 
 // The work in cells of a client, which reads and hashes the witness, and verifies the proof.
 const clientCells, clientCellsPerByte = 1e6, 0.012
@@ -187,12 +187,12 @@ func (p *groups) latency(j *job, d *device, share float64) time.Duration {
 	return scale(client + float64(p.uploadSeconds(j, d)*1e9) + float64(float64(d.run(j))*share))
 }
 
-func (p *groups) firstLatency(j *job, g *group) time.Duration {
+func (p *groups) firstLatency(j *job, g *groupPlan) time.Duration {
 	return p.latency(j, g.devices[0], p.firstShare(j, g))
 }
 
 // explain gives the terms of a group's predicted time.
-func (p *groups) explain(j *job, g *group) string {
+func (p *groups) explain(j *job, g *groupPlan) string {
 	w, source := g.devices[0].worker, "assumed"
 	if p.linkMeasured(w) {
 		source = "measured"

@@ -148,7 +148,7 @@ func (d *device) opensFrugally(j *job) bool {
 
 // planOf returns the plan for a new lease in a role.
 func (j *job) planOf(d *device, as role) *Plan {
-	if as.roster == nil {
+	if as.group == nil {
 		return j.wholePlan(d)
 	}
 	if plan, _ := j.frugalPlan(d); plan != nil && as.frugal() {
@@ -158,7 +158,7 @@ func (j *job) planOf(d *device, as role) *Plan {
 }
 
 // frugal reports whether the lease is that of a frugal coordinator. Helpers and successors are never frugal.
-func (r *role) frugal() bool { return r.roster != nil && r.roster.frugal && r.function != asHelper }
+func (r *role) frugal() bool { return r.group != nil && r.group.frugal && r.function != asHelper }
 
 // room is the number of blocks that a member of a group can own without an overload.
 func (l *lease) room() int {

@@ -41,7 +41,7 @@ func (l *lease) pausableFor(j *job) bool {
 	if l.preempts() || l.job.blame.alone { // A guest may have outlasted the part that it has paused.
 		return false
 	}
-	if l.job.attached() && l.split() && l.roster.resumed && !l.running() { // Its worker would kill the former part, which has the traces.
+	if l.job.attached() && l.split() && l.group.resumed && !l.running() { // Its worker would kill the former part, which has the traces.
 		return false
 	}
 	d := l.device

@@ -31,7 +31,7 @@ func (c price) total() time.Duration { return c.repeated + c.slower }
 // priceOf predicts the delay of a group that loses these helpers, which all have one roster. It does not count on their return,
 // because other jobs may keep their devices, and the last steps admit no newcomers.
 func (p *groups) priceOf(lost ...*lease) (cost price) {
-	j, r := lost[0].job, lost[0].roster
+	j, r := lost[0].job, lost[0].group
 	c := j.coordinator(r)
 	if c == nil {
 		return price{}
@@ -69,7 +69,7 @@ func (p *groups) inheritance(c *lease, fraction float64, left time.Duration) tim
 	h := c.job.Shape
 	wholeParts := func(parts int) float64 { return math.Ceil(fraction*float64(parts)) / float64(parts) }
 	extension := h.Extension * p.extended(c, left) * wholeParts(h.Blocks)
-	step := (1 - h.Repeated - h.Extension) * commitShare * wholeParts(1<<c.roster.division.LogShards)
+	step := (1 - h.Repeated - h.Extension) * commitShare * wholeParts(1<<c.group.division.LogShards)
 	return scale(float64(c.device.run(c.job)) * (extension + step))
 }
 
@@ -91,7 +91,7 @@ func (p *groups) extended(c *lease, left time.Duration) float64 {
 // because no other tenant has a right to the devices.
 func (p *groups) priceOfMove(helpers []*lease, to *job) (delay time.Duration) {
 	for i, h := range helpers {
-		ofOtherGroup := func(l *lease) bool { return l.roster != h.roster }
+		ofOtherGroup := func(l *lease) bool { return l.group != h.group }
 		group := slices.DeleteFunc(slices.Clone(helpers), ofOtherGroup)
 		if slices.Index(helpers, group[0]) < i {
 			continue
@@ -108,7 +108,7 @@ func (p *groups) priceOfMove(helpers []*lease, to *job) (delay time.Duration) {
 // pausePays reports whether a pause of that length delays a helper's group less than a recall. Pauses are expected to continue
 // as they have come so far. They are therefore compared with the price of as many helpers as are usually paused together.
 func (p *groups) pausePays(helper *lease, pause time.Duration) bool {
-	c := helper.job.coordinator(helper.roster)
+	c := helper.job.coordinator(helper.group)
 	if c == nil {
 		return false
 	}
@@ -138,7 +138,7 @@ func (p *groups) chargeRecall(helper *lease) {
 	stay := p.s.now.Sub(helper.granted)
 	useful := max(min(stay, p.s.now.Sub(helper.warmAt))-p.priceOf(helper).repeated, 0)
 	wasted := stay - useful
-	r := helper.roster
+	r := helper.group
 	r.debt = max(helper.debtBefore+wasted-useful, 0)
 	r.freeFor = min(helper.debtBefore, r.debt)
 }

@@ -62,7 +62,7 @@ func (p *groups) rebalance(claims []*claim) {
 		return
 	}
 	for _, c := range claims {
-		if len(c.members()) >= c.quota || p.s.now.Sub(c.granted) < joinAfter || p.s.now.Before(c.roster.growAt) || p.s.now.Before(c.roster.promisedUntil) {
+		if len(c.members()) >= c.quota || p.s.now.Sub(c.granted) < joinAfter || p.s.now.Before(c.group.growAt) || p.s.now.Before(c.group.promisedUntil) {
 			continue
 		}
 		g := p.bestGrowth(c.lease, devicesOf(surplus), c.quota)
@@ -77,10 +77,10 @@ func (p *groups) rebalance(claims []*claim) {
 		if p.priceOfMove(moved, c.job) > gain {
 			continue
 		}
-		c.roster.promisedUntil = p.s.now.Add(p.s.config.rebalanceGain())
+		c.group.promisedUntil = p.s.now.Add(p.s.config.rebalanceGain())
 		for _, h := range moved {
 			p.recall(h, "another proof has less than its share of the devices")
-			h.roster.growAt = c.roster.promisedUntil
+			h.group.growAt = c.group.promisedUntil
 			h.device.joinsAt = time.Time{}
 		}
 		return

@@ -162,7 +162,7 @@ func (s *Scheduler) learnHelpers(c *lease, whole time.Duration) {
 		return
 	}
 	factor := float64(whole) / float64(c.device.run(c.job))
-	for _, id := range c.roster.helpers() {
+	for _, id := range c.group.helpers() {
 		if d := s.byID[id]; d != nil && d != c.device && !d.doubted {
 			s.learn(d, c.job, scale(float64(d.run(c.job))*factor))
 		}

@@ -226,7 +226,7 @@ func (p *groups) cheaper(a, b *lease) bool {
 func (p *groups) spares(helper *lease, urgent bool) bool {
 	j, room := helper.job, 0
 	for _, l := range slices.Concat(j.leases, j.group.helpers) {
-		if l != helper && l.roster == helper.roster && !l.over() {
+		if l != helper && l.group == helper.group && !l.over() {
 			room += l.room()
 		}
 	}

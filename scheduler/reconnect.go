@@ -52,7 +52,7 @@ func (s *Scheduler) hasHeadStart(j *job, d *device, r Resident) bool {
 	if len(j.leases) != 1 || j.checks.wanted != 1 || j.with(d.worker) || !s.mayBeLong(j, d) {
 		return false
 	}
-	return r.hasProgress(j) && (r.finishesAlone(j, d) || j.hasHelpers(j.rosterOf(r)))
+	return r.hasProgress(j) && (r.finishesAlone(j, d) || j.hasHelpers(j.groupOf(r)))
 }
 
 // hasProgress reports whether the part has begun to prove. An attached part needs its witness for that.

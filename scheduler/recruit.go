@@ -43,7 +43,7 @@ func (p *groups) freeing(d *device) bool {
 // job will have any helper.
 func (p *groups) recallShare(j *job, first *device) bool {
 	idle := p.withIdle(j, []*device{first})
-	without := p.enlarge(j, idle, &group{devices: idle[:1], share: 1})
+	without := p.enlarge(j, idle, &groupPlan{devices: idle[:1], share: 1})
 	offers, quota := p.offers(j, idle)
 	var taken, best []*lease
 	var bar time.Duration
@@ -86,10 +86,10 @@ func (p *groups) offers(j *job, idle []*device) (helpers []*lease, quota int) {
 func (p *groups) cheapestOffer(j *job, offers, taken []*lease) int {
 	best, least := -1, durationMax
 	for i, h := range offers {
-		if i > 0 && offers[i-1].roster == h.roster { // A group gives up its latest helper first.
+		if i > 0 && offers[i-1].group == h.group { // A group gives up its latest helper first.
 			continue
 		}
-		same := slices.DeleteFunc(slices.Clone(taken), func(l *lease) bool { return l.roster != h.roster })
+		same := slices.DeleteFunc(slices.Clone(taken), func(l *lease) bool { return l.group != h.group })
 		if cost := p.priceOfMove(append(same, h), j) - p.priceOfMove(same, j); best < 0 || cost < least {
 			best, least = i, cost
 		}

@@ -13,7 +13,7 @@ func TestLongJobBeginsWithItsShareOfTheDevices(t *testing.T) {
 		l.pass(2 * time.Second)
 		l.step(lengthy(2, tenant))
 		at := slices.IndexFunc(l.grants, func(g Grant) bool { return g.Job == JobID{2} })
-		if at < 0 || len(l.grants[at].Crew) != 8 || l.View().Counters.Joins > 0 {
+		if at < 0 || len(l.grants[at].Participants) != 8 || l.View().Counters.Joins > 0 {
 			t.Errorf("tenant %s: the grants are %+v", tenant, l.grants[16:])
 		}
 	}

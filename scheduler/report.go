@@ -83,7 +83,7 @@ func resultOf(l *lease, r Report) result {
 	d := l.device
 	made := result{device: d.id, worker: d.worker.id, build: d.build, fence: r.Fence, digest: r.ProofDigest}
 	if l.coordinates() {
-		made.split, made.helpers = true, l.roster.helpers()
+		made.split, made.helpers = true, l.group.helpers()
 	}
 	return made
 }

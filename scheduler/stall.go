@@ -46,7 +46,7 @@ type progress struct {
 
 // watch reads the heartbeat of a running part, and ends the part if it hangs.
 func (p *groups) watch(l *lease, state DeviceState) {
-	if l.roster == nil || l.over() {
+	if l.group == nil || l.over() {
 		return
 	}
 	if l.helps() {
@@ -114,7 +114,7 @@ func (p *groups) stepTimedOut(c *lease, awaited int) {
 	}
 	p.hung(helpers[at], fmt.Sprintf("the group has waited for the results of %s for %s", helpers[at].device.id, stalled))
 	c.job.group.failures++
-	c.roster.faulted = true
+	c.group.faulted = true
 	c.limitStall(0)
 }
 
@@ -124,7 +124,7 @@ func (p *groups) noteIfAlone(c *lease) {
 	if !c.coordinates() || seen.unaidedWork > 0 || p.shareOf(c) >= stuckShare {
 		return
 	}
-	if !slices.ContainsFunc(c.roster.participants[1:], func(at participantRecord) bool { return !at.Left }) {
+	if !slices.ContainsFunc(c.group.participants[1:], func(at participantRecord) bool { return !at.Left }) {
 		seen.unaidedWork = max(scale(float64(c.device.run(c.job))*sharedStepMax), seen.work, seen.longest)
 	}
 }
@@ -183,7 +183,7 @@ func (p *groups) inheritStep(l *lease, state DeviceState) {
 	seen.steppedAt = p.s.now
 	unaided := state.StepUnaided || !l.split()
 	smallest := alone
-	if !unaided && l.coordinates() && !slices.ContainsFunc(l.roster.participants, func(at participantRecord) bool { return at.Left }) {
+	if !unaided && l.coordinates() && !slices.ContainsFunc(l.group.participants, func(at participantRecord) bool { return at.Left }) {
 		smallest = p.pairTime(l)
 	}
 	seen.work = max(smallest, min(state.RunningFor-stepless, l.timeLimit))
@@ -218,7 +218,7 @@ func (p *groups) stepShare(c *lease) float64 {
 	if len(c.members()) == 1 && p.shareOf(c) < stuckShare {
 		return min(p.shareOf(c), 1)
 	}
-	return min(p.shareOf(c)+c.roster.keyDelay, sharedStepMax)
+	return min(p.shareOf(c)+c.group.keyDelay, sharedStepMax)
 }
 
 // pairTime is a cautious prediction of the whole proof on a coordinator and its slowest helper. Two equal members gain at least
@@ -236,7 +236,7 @@ func (p *groups) pairTime(c *lease) time.Duration {
 // If it has the only copy of the traces, nobody can replace it, so only the time limit applies.
 func (p *groups) watchSuccessor(d *device, state DeviceState) {
 	l := d.head()
-	if l == nil || !l.coordinates() || !l.roster.resumed || l.running() {
+	if l == nil || !l.coordinates() || !l.group.resumed || l.running() {
 		return
 	}
 	if l.loading.stage == StageKey && l.loading.advancedWithin(p.s.config.Lease, p.s.now) {

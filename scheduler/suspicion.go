@@ -53,7 +53,7 @@ func (p *suspicion) inReport(r Report) failedCheck {
 	}
 	group := j.group.last
 	if l := p.s.leases[r.Fence]; l != nil && l.job == j {
-		group = l.roster
+		group = l.group
 	}
 	if group == nil || group.participants[0].Device != r.Device || group.participants[0].Worker != r.Worker {
 		return failedCheck{}
@@ -81,7 +81,7 @@ func (p *suspicion) inResident(w *worker, r Resident) failedCheck {
 		return failedCheck{}
 	}
 	check := failedCheck{job: j}
-	for _, participant := range r.Crew {
+	for _, participant := range r.Participants {
 		check.workers = append(check.workers, participant.Worker)
 	}
 	return check
@@ -124,7 +124,7 @@ func (p *suspicion) audited(e Audited) {
 			return slices.ContainsFunc(devices, func(id DeviceID) bool { return id.worker() == w })
 		}
 	}
-	faulty, audited := among(e.False), among(e.Crew)
+	faulty, audited := among(e.False), among(e.Participants)
 	for _, c := range p.cases {
 		sameJob := e.Job == c.job.ID || e.Job == JobID{}
 		if !sameJob || !slices.ContainsFunc(c.latest, faulty) {

@@ -13,8 +13,8 @@ func hiding(e JobAccepted) JobAccepted {
 }
 
 // failCheck lets the coordinator of a group report a failed check, and its helpers send their journals.
-func (l *live) failCheck(crew []Grant) (grants []Grant) {
-	for i, g := range crew {
+func (l *live) failCheck(members []Grant) (grants []Grant) {
+	for i, g := range members {
 		r := reportOf(g, Helped)
 		if i == 0 {
 			r.Outcome, r.Spoiled = Crashed, true
@@ -69,11 +69,11 @@ func TestUninvolvedWorkerProvesASpoiledHidingJob(t *testing.T) {
 func TestAuditClearsTheOtherSuspects(t *testing.T) {
 	l := newFleet(t, 2, nil)
 	l.failCheck(l.step(hiding(cuttable(1, State, 40e6))))
-	l.step(Audited{Crew: []DeviceID{"a/0", "b/0"}})
-	l.step(Audited{Crew: []DeviceID{"a/0", "b/0", "x/0"}, False: []DeviceID{"x/0"}})
-	l.step(Audited{Job: JobID{2}, Crew: []DeviceID{"a/0", "b/0"}, False: []DeviceID{"b/0"}})
+	l.step(Audited{Participants: []DeviceID{"a/0", "b/0"}})
+	l.step(Audited{Participants: []DeviceID{"a/0", "b/0", "x/0"}, False: []DeviceID{"x/0"}})
+	l.step(Audited{Job: JobID{2}, Participants: []DeviceID{"a/0", "b/0"}, False: []DeviceID{"b/0"}})
 	l.wantSuspects("a", "b")
-	grants := l.step(Audited{Job: JobID{1}, Crew: []DeviceID{"a/0", "b/0"}, False: []DeviceID{"b/0"}})
+	grants := l.step(Audited{Job: JobID{1}, Participants: []DeviceID{"a/0", "b/0"}, False: []DeviceID{"b/0"}})
 	if l.wantSuspects("b"); len(grants) != 1 || grants[0].Worker != "a" {
 		t.Errorf("the grants are %+v", grants)
 	}
@@ -81,8 +81,8 @@ func TestAuditClearsTheOtherSuspects(t *testing.T) {
 
 func TestOtherDevicesOfASuspectGetNoPart(t *testing.T) {
 	l := newFleet(t, 2, nil)
-	crew := l.step(hiding(cuttable(1, State, 40e6)))
-	l.failCheck(crew)
+	members := l.step(hiding(cuttable(1, State, 40e6)))
+	l.failCheck(members)
 	larger := helloOf("a", 2<<30)
 	larger.Devices = append(larger.Devices, Device{ID: "a/1", Threads: 1, MemoryBytes: 2 << 30})
 	if grants := l.step(larger); grants != nil {
@@ -93,17 +93,17 @@ func TestOtherDevicesOfASuspectGetNoPart(t *testing.T) {
 // The lease of the coordinator has ended before its report arrives, and its helper has taken over.
 func TestLateReportTakesTheJobFromASuspect(t *testing.T) {
 	l := newLive(t, 2)
-	crew := l.step(hiding(lengthy(1, "t")))
+	members := l.step(hiding(lengthy(1, "t")))
 	l.pass(5 * time.Second)
 	l.step(WorkerLost{Worker: "a", Dead: true})
 	l.workers["a"].closed = true
 	l.pass(5 * time.Second)
 	l.wantMembers(1, 1)
 	back := helloOf("a", 2<<30)
-	back.Resident = []Resident{{Job: JobID{1}, Fence: crew[0].Fence, Device: "a/0", Finished: true, Spoiled: true, Conducts: true, Open: true, Crew: crew[0].Crew}}
+	back.Resident = []Resident{{Job: JobID{1}, Fence: members[0].Fence, Device: "a/0", Finished: true, Spoiled: true, Conducts: true, Open: true, Participants: members[0].Participants}}
 	for _, a := range l.Step(l.at, back) {
 		if d, ok := a.(Directive); ok && d.Order == KeepComputing {
-			r := reportOf(crew[0], Crashed)
+			r := reportOf(members[0], Crashed)
 			r.Fence, r.Spoiled = d.Renewed, true
 			l.step(r)
 		}

@@ -169,7 +169,7 @@ func roomOfAll(j *job, devices []*device) (blocks int) {
 // An open group remembers the workers of the last group, because they have seen the same witness.
 func (p *groups) resume(j *job, devices []*device, open bool, reason string) {
 	last := j.group.last
-	r, shares := &roster{division: last.division, open: open, resumed: true, confirmed: true}, make([]int, len(devices))
+	r, shares := &group{division: last.division, open: open, resumed: true, confirmed: true}, make([]int, len(devices))
 	r.predecessors = last.contributors()
 	if g := p.redivide(j, devices, r); g != nil && open {
 		shares = g.cut.Shares

@@ -205,7 +205,7 @@ func (s *Scheduler) viewDevice(d *device) DeviceView {
 			v.Paused, v.Running, v.Left = v.Running, l.job.ID, max(l.predict()-s.now.Sub(l.granted), 0)
 		case l.begun():
 			v.Running, v.Left = l.job.ID, l.shownLeft(s.now)
-		case l.split() && l.roster.resumed && d.queue[0].preempts() && d.queue[0] == d.head(): // It succeeds a paused helper.
+		case l.split() && l.group.resumed && d.queue[0].preempts() && d.queue[0] == d.head(): // It succeeds a paused helper.
 			v.Paused = l.job.ID
 		default:
 			v.Waiting = append(v.Waiting, l.job.ID)

@@ -278,8 +278,8 @@ func TestDevicesOfANodeWithTheLongestNamePass(t *testing.T) {
 	if err := checkGetActivity(&rppv1.GetActivityRequest{Devices: []string{device}}); err != nil {
 		t.Error(err)
 	}
-	crew := &internalv1.Crew{Seats: []*internalv1.Seat{{Device: device}}}
-	part := &internalv1.Resident{Job: digest(1), Fence: &internalv1.Fence{Term: 1, Sequence: 1}, Device: "cpu", Crew: crew}
+	group := &internalv1.Crew{Seats: []*internalv1.Seat{{Device: device}}}
+	part := &internalv1.Resident{Job: digest(1), Fence: &internalv1.Fence{Term: 1, Sequence: 1}, Device: "cpu", Crew: group}
 	if err := checkResident("resident", part); err != nil {
 		t.Error(err)
 	}

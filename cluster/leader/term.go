@@ -94,7 +94,7 @@ func (t *term) perform() time.Duration {
 			})
 		case leaderstate.Audit:
 			t.workers.Go(func() {
-				journal, err := t.cfg.Reference.Audit(t.ctx, e.Job, e.Crew)
+				journal, err := t.cfg.Reference.Audit(t.ctx, e.Job, e.Group)
 				t.do(t.ctx, func(t *term) { t.Audited(e, journal, err) })
 			})
 		case leaderstate.ListPlans:

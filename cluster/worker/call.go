@@ -67,10 +67,10 @@ func (w *Worker) call(p *part) calls {
 		late := time.After(p.peerTimeout + stretch.Timeout(workerstate.GrantSkew))
 		return func() ([]Link, error) { return p.awaitCoordinator(late) }
 	}
-	for rank, participant := range p.Crew.GetSeats() {
+	for rank, participant := range p.Group.GetSeats() {
 		p.calls = append(p.calls, w.callHelper(p, rank, participant))
 	}
-	first := p.calls[:len(initialParticipants(p.Crew))]
+	first := p.calls[:len(initialParticipants(p.Group))]
 	limited, cancel := context.WithTimeout(p.ctx, stretch.Timeout(workerstate.AnswerTimeout))
 	return func() (links []Link, _ error) {
 		defer cancel()

@@ -63,15 +63,15 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant, calls calls) {
 
 // assignRole gives a task its role and its links in the part's group, if it has one.
 func (w *Worker) assignRole(p *part, t *Task, links []Link, relay Link) {
-	t.Role, t.Links = roleOf(p.Crew, links)
-	t.Cut = CutOf(p.Crew)
+	t.Role, t.Links = roleOf(p.Group, links)
+	t.Cut = CutOf(p.Group)
 	if relay != nil && t.Role != device.Whole {
 		t.Links = append(t.Links, relay)
 		t.Cut.Relayed = true
 	}
 	t.Joins = p.joins
 	t.Displaced = p.displaced
-	if p.Crew != nil {
+	if p.Group != nil {
 		t.Progress = func(m device.Progress) { w.notePulse(p, m) }
 	}
 }

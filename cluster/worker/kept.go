@@ -85,12 +85,12 @@ func (w *Worker) takeKept(d *workerstate.Device) keptWitness {
 // adoptKept gives a new part the witness that is kept for its job, and reports whether there was one. A witness
 // of another job must make room.
 func (w *Worker) adoptKept(p *part) (adopted bool) {
-	if p.Crew.GetResumes() {
+	if p.Group.GetResumes() {
 		w.awaitRevoked(p)
 	}
 	w.update(func() {
 		kept := w.takeKept(p.Device)
-		adopted = kept.job == p.Job && kept.usable() && p.Crew != nil && p.ctx.Err() == nil && (p.Attached == nil || w.books.AwaitsFeed(p.Part))
+		adopted = kept.job == p.Job && kept.usable() && p.Group != nil && p.ctx.Err() == nil && (p.Attached == nil || w.books.AwaitsFeed(p.Part))
 		if !adopted {
 			kept.release()
 			if p.NeedsKeptWitness() {

@@ -53,7 +53,7 @@ func newPart(ctx context.Context, booked *workerstate.Part, peerTimeout time.Dur
 	p.displace = sync.OnceFunc(func() { close(p.displaced) })
 	p.needed = make(chan struct{})
 	p.need = sync.OnceFunc(func() { close(p.needed) })
-	if p.Crew.GetOpen() && !p.Helps() {
+	if p.Group.GetOpen() && !p.Helps() {
 		p.joins = make(chan Joiner, scheduler.RanksMax)
 	}
 	return p
@@ -103,7 +103,7 @@ func (in *inputs) lend(use func(*Task)) {
 // notePulse records that the device of a group's part runs. Only the parts of an open group report that to the leader.
 func (w *Worker) notePulse(p *part, m device.Progress) {
 	p.Pulses.Add(1)
-	if !p.Crew.Open {
+	if !p.Group.Open {
 		return
 	}
 	p.Awaited.Store(uint32(m.Awaited))

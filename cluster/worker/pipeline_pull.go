@@ -105,7 +105,7 @@ func (c *cargoPull) firstToAnswer(headStart time.Duration) (_ *source, hangUp co
 // request asks a seat for the rest of the cargo. The returned function ends the request and its link.
 func (c *cargoPull) request(rank int, results chan<- *source) context.CancelFunc {
 	ctx, cancel := context.WithCancel(c.part.ctx)
-	from := c.part.Crew.Seats[rank]
+	from := c.part.Group.Seats[rank]
 	asked := &internalv1.Piece{Seat: from.Fence, Cargo: c.asked.Cargo, Offset: c.asked.Offset, PanelOffset: c.asked.PanelOffset}
 	c.worker.tasks.Go(func() {
 		s := &source{rank: rank}
@@ -120,7 +120,7 @@ func (c *cargoPull) drop(s *source) {
 	w, p := c.worker, c.part
 	c.ranks = slices.DeleteFunc(c.ranks, func(rank int) bool { return rank == s.rank })
 	c.err = s.err
-	w.cfg.Log.Debug("a participant does not pass its data on", "device", p.Crew.Seats[s.rank].Device, "cargo", c.asked.Cargo.String(), "error", s.err)
+	w.cfg.Log.Debug("a participant does not pass its data on", "device", p.Group.Seats[s.rank].Device, "cargo", c.asked.Cargo.String(), "error", s.err)
 	if s.rank == 0 && errors.Is(s.err, errUnreachable) {
 		w.update(func() { w.books.Unreached(p.Part, 0) })
 	}

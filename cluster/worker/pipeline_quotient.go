@@ -23,7 +23,7 @@ type quotientRelay struct {
 
 // relayQuotient returns the relay of a part, or nil if its group has none. A helper begins to pull at once.
 func (w *Worker) relayQuotient(p *part, size int64) Link {
-	if len(p.Crew.GetSeats()) < relayParticipantsMin && !p.Crew.GetOpen() || p.Crew.LogShards == 0 {
+	if len(p.Group.GetSeats()) < relayParticipantsMin && !p.Group.GetOpen() || p.Group.LogShards == 0 {
 		return nil
 	}
 	most := device.MaxUnreadBytes(size)
@@ -33,7 +33,7 @@ func (w *Worker) relayQuotient(p *part, size int64) Link {
 	r := &quotientRelay{spool: s, helps: p.Helps()}
 	if r.ctx, r.cancel = context.WithCancel(p.ctx); r.helps {
 		w.tasks.Go(func() {
-			if w.pull(p, int(p.Crew.Seat)-1, internalv1.Cargo_CARGO_QUOTIENT, most, s) == nil {
+			if w.pull(p, int(p.Group.Seat)-1, internalv1.Cargo_CARGO_QUOTIENT, most, s) == nil {
 				s.end()
 			} else {
 				r.cancel()

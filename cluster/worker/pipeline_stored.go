@@ -27,11 +27,11 @@ func (w *Worker) fetchStored(p *part, g *internalv1.Grant, in *inputs) (err erro
 	needsFile := func(size int64) bool {
 		return jobspec.KindOf(p.Spec).Key == jobspec.RegisteredKey && size > registered.MaxInlineBytes && size <= circuit.MaxWitnessBytes
 	}
-	if size := int64(g.WitnessBytes); p.Crew.GetJoins() && needsFile(size) {
+	if size := int64(g.WitnessBytes); p.Group.GetJoins() && needsFile(size) {
 		s, err := w.pullFile(p, size)
 		w.holdStored(p, s)
 		return err
-	} else if p.Crew.GetJoins() {
+	} else if p.Group.GetJoins() {
 		in.task.Witness, err = w.pullStored(p, in, size)
 		return err
 	}
@@ -44,7 +44,7 @@ func (w *Worker) fetchStored(p *part, g *internalv1.Grant, in *inputs) (err erro
 		w.holdStored(p, s)
 		return err
 	}
-	if in.task.Witness = witness; err == nil && p.Crew.GetOpen() {
+	if in.task.Witness = witness; err == nil && p.Group.GetOpen() {
 		w.offerStored(p, in)
 	}
 	return err

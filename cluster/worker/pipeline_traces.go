@@ -37,7 +37,7 @@ func (w *Worker) pullFile(p *part, size int64) (*spool, error) {
 // pullSpool gets a witness of so many bytes into a new spool. A wrong witness may be the fault of any earlier seat, so
 // the second try asks the coordinator.
 func (w *Worker) pullSpool(p *part, size int64, create func(size int64) (*spool, error)) (s *spool, err error) {
-	for _, rank := range []int{int(p.Crew.Seat) - 1, 0} {
+	for _, rank := range []int{int(p.Group.Seat) - 1, 0} {
 		s, err = w.spoolWitness(p, size, create, func(s *spool) error { return w.pullChecked(p, rank, size, s) })
 		if !errors.Is(err, errWrongWitness) {
 			break

@@ -163,7 +163,7 @@ func (w *Worker) spareBytes() (spare int64) {
 	needs := make([]int64, len(w.books.Devices))
 	for p := range w.parts {
 		need := min(p.PeakBytes(), p.Device.MemoryBytes)
-		if p.Crew != nil { // A seat can take over the shards of other seats.
+		if p.Group != nil { // A seat can take over the shards of other seats.
 			need = p.Device.MemoryBytes
 		}
 		needs[p.Device.Index] += need

@@ -24,7 +24,7 @@ import (
 type audit struct {
 	job      fsm.JobID
 	journals map[scheduler.DeviceID]*account
-	crew     *internalv1.Crew // that has spoiled the proof; nil until then
+	group    *internalv1.Crew // that has spoiled the proof; nil until then
 	asked    bool             // the reference was called
 }
 
@@ -45,7 +45,7 @@ func attemptOf(c *internalv1.Crew) scheduler.Fence {
 
 // testify keeps a journal, and looks for the wrong participant if the proof is spoiled.
 func (t *Term) testify(p *part, journal *internalv1.Journal) {
-	if journal == nil || p.crew == nil || t.known[p.job] == 0 {
+	if journal == nil || p.group == nil || t.known[p.job] == 0 {
 		return
 	}
 	build := t.sessions[p.worker].hello.Build
@@ -54,15 +54,15 @@ func (t *Term) testify(p *part, journal *internalv1.Journal) {
 		a = &audit{job: p.job, journals: map[scheduler.DeviceID]*account{}}
 		t.audits[p.job] = a
 	}
-	a.journals[p.device] = &account{Journal: journal, worker: p.worker, build: build, attempt: attemptOf(p.crew)}
-	if j := t.job(p.job); j != nil && journal.Spoiled && p.crew.Seat == 0 {
-		a.crew = p.crew
+	a.journals[p.device] = &account{Journal: journal, worker: p.worker, build: build, attempt: attemptOf(p.group)}
+	if j := t.job(p.job); j != nil && journal.Spoiled && p.group.Seat == 0 {
+		a.group = p.group
 		t.cfg.Log.Error("a split proof is invalid: its steps are compared to find the faulty participant", append(t.about(p.job), "conductor", p.device)...)
 		repeatable := build == t.cfg.Scheduler.Build && jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromCaller && j.Cells <= scheduler.AuditCellsMax
 		if repeatable && !a.asked && t.auditing < auditsMax {
 			a.asked = true
 			t.auditing++
-			t.do(Audit{Job: j, Crew: p.crew, of: a})
+			t.do(Audit{Job: j, Group: p.group, of: a})
 		}
 	}
 }
@@ -70,7 +70,7 @@ func (t *Term) testify(p *part, journal *internalv1.Journal) {
 // compareJournals blames the participants of a job's spoiled proof whose results are outvoted.
 func (t *Term) compareJournals(job fsm.JobID) {
 	a := t.audits[job]
-	if a == nil || a.crew == nil {
+	if a == nil || a.group == nil {
 		return
 	}
 	type question struct {
@@ -125,15 +125,15 @@ func (j *account) own() iter.Seq[*internalv1.JournalEntry] {
 
 // verdict names the wrong participants that have not been named before.
 func (a *audit) verdict(wrong func(*account) bool) scheduler.Audited {
-	e := scheduler.Audited{Job: scheduler.JobID(a.job), Crew: slices.Sorted(maps.Keys(a.journals))}
-	for _, d := range e.Crew {
+	e := scheduler.Audited{Job: scheduler.JobID(a.job), Participants: slices.Sorted(maps.Keys(a.journals))}
+	for _, d := range e.Participants {
 		if j := a.journals[d]; !j.accused && wrong(j) {
 			j.accused, e.False = true, append(e.False, d)
 		}
 	}
-	for _, participant := range a.crew.GetSeats() { // A helper that has left sends no journal, but is suspected like the others.
-		if id := scheduler.DeviceID(participant.Device); a.journals[id] == nil && !slices.Contains(e.Crew, id) {
-			e.Crew = append(e.Crew, id)
+	for _, participant := range a.group.GetSeats() { // A helper that has left sends no journal, but is suspected like the others.
+		if id := scheduler.DeviceID(participant.Device); a.journals[id] == nil && !slices.Contains(e.Participants, id) {
+			e.Participants = append(e.Participants, id)
 		}
 	}
 	return e
@@ -152,7 +152,7 @@ func (t *Term) Audited(a Audit, reference *internalv1.Journal, err error) {
 		right[task{string(e.Step), e.Shard}] = string(e.Result)
 	}
 	t.step(a.of.verdict(func(j *account) bool {
-		return j.build == t.cfg.Scheduler.Build && j.attempt == attemptOf(a.Crew) && contradicts(right, j.Journal)
+		return j.build == t.cfg.Scheduler.Build && j.attempt == attemptOf(a.Group) && contradicts(right, j.Journal)
 	}))
 }
 

@@ -46,9 +46,9 @@ type Reference struct{ Job *fsm.Job }
 
 // Audit is Reference for the steps of a proof that is cut. Term.Audited hears of it once.
 type Audit struct {
-	Job  *fsm.Job
-	Crew *internalv1.Crew // says how it was cut
-	of   *audit
+	Job   *fsm.Job
+	Group *internalv1.Crew // says how it was cut
+	of    *audit
 }
 
 // Plan has the tree of an aggregation planned from the specs of its inputs. Term.Planned hears of it once.

@@ -22,7 +22,7 @@ type part struct {
 	counted      bool   // the observer knows its result, which the worker repeats in each session
 	awaitsCommit bool   // its report waits until the job's suspects are recorded
 	since        time.Time
-	crew         *internalv1.Crew // nil for a whole proof
+	group        *internalv1.Crew // nil for a whole proof
 	span         *rppv1.Span      // in its job's timeline
 	pause        *rppv1.Span      // the latest pause in which it was the guest or the paused part
 }
@@ -35,7 +35,7 @@ func (t *Term) grant(a scheduler.Grant) {
 		return
 	}
 	now := t.cfg.Now()
-	p := &part{job: fsm.JobID(a.Job), worker: a.Worker, device: a.Device, since: now, crew: t.crewOf(a)}
+	p := &part{job: fsm.JobID(a.Job), worker: a.Worker, device: a.Device, since: now, group: t.protoGroup(a)}
 	t.leased(p, a.Reason, a.Other)
 	t.tracked[a.Fence], t.parts[a.Fence] = p, p
 	t.notePause(a.Fence)
@@ -53,7 +53,7 @@ func (t *Term) grant(a scheduler.Grant) {
 	}
 	g := &internalv1.Grant{
 		Job: a.Job[:], Fence: protoFence(a.Fence), Device: string(a.Device), PredictedMs: a.Predicted.Milliseconds(), Preempts: a.Preempts,
-		LeaseMs: a.Lease.Milliseconds(), TimeLimitMs: a.TimeLimit.Milliseconds(), Alone: a.Alone, Reason: a.Reason, Crew: p.crew,
+		LeaseMs: a.Lease.Milliseconds(), TimeLimitMs: a.TimeLimit.Milliseconds(), Alone: a.Alone, Reason: a.Reason, Crew: p.group,
 		TotalTimeLimitMs: a.TotalTimeLimit.Milliseconds(), Plan: protoPlan(a.Plan),
 	}
 	if j == nil {
@@ -74,7 +74,7 @@ func (t *Term) grant(a scheduler.Grant) {
 	if kind.Key == jobspec.RegisteredKey {
 		g.PeakBytes = j.MemoryBytes
 	}
-	if a.Crew == nil && (kind.Key == jobspec.RegisteredKey || g.Plan != nil) {
+	if a.Participants == nil && (kind.Key == jobspec.RegisteredKey || g.Plan != nil) {
 		g.PeakBytes = a.PeakBytes
 	}
 	if a.Open {
@@ -83,7 +83,7 @@ func (t *Term) grant(a scheduler.Grant) {
 	if kind.Witness == jobspec.FromCaller {
 		g.Attached, g.WitnessBytes = true, j.WitnessBytes
 		for _, id := range t.callers[j.ID] {
-			if p.crew.GetSeat() == 0 { // the helpers get the witness from the group
+			if p.group.GetSeat() == 0 { // the helpers get the witness from the group
 				g.Feeders = append(g.Feeders, id[:])
 			}
 		}
@@ -108,7 +108,7 @@ func (t *Term) listChildren(g *internalv1.Grant, j *fsm.Job) (err error) {
 // runs tells whether a device holds the job, before another gets it as well.
 func (t *Term) runs(id fsm.JobID) bool {
 	for _, p := range t.tracked {
-		if p.job == id && !p.reported && p.crew.GetSeat() == 0 {
+		if p.job == id && !p.reported && p.group.GetSeat() == 0 {
 			return true
 		}
 	}

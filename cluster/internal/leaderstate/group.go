@@ -11,19 +11,19 @@ import (
 	"rpp-node/scheduler"
 )
 
-// crewOf tells a seat's worker where the others are.
-func (t *Term) crewOf(a scheduler.Grant) *internalv1.Crew {
-	if a.Crew == nil {
+// protoGroup tells a seat's worker where the others are.
+func (t *Term) protoGroup(a scheduler.Grant) *internalv1.Crew {
+	if a.Participants == nil {
 		return nil
 	}
 	return &internalv1.Crew{
-		Seats: t.protoParticipants(a.Crew), Seat: uint32(slices.IndexFunc(a.Crew, func(s scheduler.Participant) bool { return s.Fence == a.Fence })),
+		Seats: t.protoParticipants(a.Participants), Seat: uint32(slices.IndexFunc(a.Participants, func(s scheduler.Participant) bool { return s.Fence == a.Fence })),
 		Resumes: a.Resumes, LogShards: uint32(a.Division.LogShards), Accelerated: a.Division.Accelerated, Open: a.Open, Joins: a.Joins, Frugal: a.Frugal,
 	}
 }
 
-func (t *Term) protoParticipants(crew []scheduler.Participant) (participants []*internalv1.Seat) {
-	for _, at := range crew {
+func (t *Term) protoParticipants(list []scheduler.Participant) (participants []*internalv1.Seat) {
+	for _, at := range list {
 		participant := &internalv1.Seat{Device: string(at.Device), Left: at.Left}
 		participants = append(participants, participant)
 		if at.Left {
@@ -37,23 +37,23 @@ func (t *Term) protoParticipants(crew []scheduler.Participant) (participants []*
 }
 
 // participantsOf reads the seats that a worker has announced. c may be nil.
-func participantsOf(c *internalv1.Crew) (crew []scheduler.Participant) {
+func participantsOf(c *internalv1.Crew) (participants []scheduler.Participant) {
 	for _, participant := range c.GetSeats() {
 		device := participant.Device[:min(len(participant.Device), maxReasonBytes)]
 		worker, _, _ := strings.Cut(device, "/")
-		crew = append(crew, scheduler.Participant{
+		participants = append(participants, scheduler.Participant{
 			Worker: scheduler.WorkerID(worker), Device: scheduler.DeviceID(device), Fence: fenceOf(participant.Fence), Shards: int(participant.Shards), Left: participant.Left,
 		})
 	}
-	return crew
+	return participants
 }
 
 // regroup gives a member of an open group the present seats.
 func (t *Term) regroup(a scheduler.Regroup) {
-	participants := t.protoParticipants(a.Crew)
-	if p := t.tracked[a.Fence]; p != nil && p.crew != nil {
-		p.crew = proto.CloneOf(p.crew) // The grant may still be on its way out.
-		p.crew.Seats = participants
+	participants := t.protoParticipants(a.Participants)
+	if p := t.tracked[a.Fence]; p != nil && p.group != nil {
+		p.group = proto.CloneOf(p.group) // The grant may still be on its way out.
+		p.group.Seats = participants
 		if p.span != nil {
 			p.updateSpan()
 		}
@@ -64,7 +64,7 @@ func (t *Term) regroup(a scheduler.Regroup) {
 // updateSpan gives the part's span its current role and share. Once a proof has helpers, the reason why it was not split is obsolete.
 func (p *part) updateSpan() {
 	p.span.Name, p.span.PlannedShards = p.role(), p.plannedShards()
-	if placement, _, alone := strings.Cut(p.span.Reason, "; not split: "); alone && hasHadHelpers(p.crew) {
+	if placement, _, alone := strings.Cut(p.span.Reason, "; not split: "); alone && hasHadHelpers(p.group) {
 		p.span.Reason = placement + "; began alone, and other devices joined later"
 	}
 }
@@ -72,9 +72,9 @@ func (p *part) updateSpan() {
 // role names the part's span in a timeline.
 func (p *part) role() string {
 	switch {
-	case p.crew.GetSeat() > 0:
+	case p.group.GetSeat() > 0:
 		return "help"
-	case hasHadHelpers(p.crew):
+	case hasHadHelpers(p.group):
 		return "conduct"
 	}
 	return "prove"
@@ -82,8 +82,8 @@ func (p *part) role() string {
 
 // plannedShards is the number of shards that the part should own, or 0 if its proof is not split.
 func (p *part) plannedShards() uint32 {
-	if participants := p.crew.GetSeats(); hasHadHelpers(p.crew) && int(p.crew.Seat) < len(participants) {
-		return participants[p.crew.Seat].Shards
+	if participants := p.group.GetSeats(); hasHadHelpers(p.group) && int(p.group.Seat) < len(participants) {
+		return participants[p.group.Seat].Shards
 	}
 	return 0
 }

@@ -57,7 +57,7 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 		return
 	}
 	// Bytes are kept of a job's holders only: others could fill its place with garbage.
-	proved := e.Outcome == scheduler.Proved && t.known[id] != 0 && p != nil && p.job == id && p.crew.GetSeat() == 0
+	proved := e.Outcome == scheduler.Proved && t.known[id] != 0 && p != nil && p.job == id && p.group.GetSeat() == 0
 	if p != nil && !p.reported && p.job == id {
 		t.noteViolation(id, r)
 		t.countAttempt(p, j, e, r)
@@ -70,7 +70,7 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 		t.reported(p, e, r)
 		t.testify(p, r.Journal)
 	}
-	for i, participant := range p.crew.GetSeats() {
+	for i, participant := range p.group.GetSeats() {
 		if slices.Contains(r.Unreached, uint32(i)) {
 			e.Unreached = append(e.Unreached, scheduler.DeviceID(participant.Device))
 		}
@@ -98,7 +98,7 @@ func (t *Term) countAttempt(p *part, j *fsm.Job, e scheduler.Report, r *internal
 		return
 	}
 	p.counted = true
-	helps := p.crew.GetSeat() != 0
+	helps := p.group.GetSeat() != 0
 	failed := false
 	switch e.Outcome {
 	case scheduler.Proved:

@@ -25,11 +25,11 @@ func TestOldestJobAgesBetweenEvents(t *testing.T) {
 
 func TestJoinedProofIsNoLongerDescribedAsNotSplit(t *testing.T) {
 	const reason = "registered; not split: no idle device can help"
-	p := &part{crew: &internalv1.Crew{Open: true, Seats: []*internalv1.Seat{{}}}, span: &rppv1.Span{Reason: reason}}
+	p := &part{group: &internalv1.Crew{Open: true, Seats: []*internalv1.Seat{{}}}, span: &rppv1.Span{Reason: reason}}
 	if p.updateSpan(); p.span.Name != "prove" || p.span.Reason != reason {
 		t.Errorf("without a helper: %v", p.span)
 	}
-	p.crew.Seats = append(p.crew.Seats, &internalv1.Seat{})
+	p.group.Seats = append(p.group.Seats, &internalv1.Seat{})
 	if p.updateSpan(); p.span.Name != "conduct" || strings.Contains(p.span.Reason, "not split") {
 		t.Errorf("with a helper: %v", p.span)
 	}

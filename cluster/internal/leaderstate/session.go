@@ -54,7 +54,7 @@ func NewSession(node fsm.NodeID, name string, first *internalv1.WorkerMessage) (
 	s.slow = slowRatesOf(h.Devices)
 	said := slices.Concat(h.Resident, h.Helping)
 	for i, r := range e.Resident {
-		s.resident[r.Fence] = &part{job: fsm.JobID(r.Job), worker: s.worker, device: r.Device, epoch: said[i].Epoch, crew: said[i].Crew}
+		s.resident[r.Fence] = &part{job: fsm.JobID(r.Job), worker: s.worker, device: r.Device, epoch: said[i].Epoch, group: said[i].Crew}
 	}
 	return s, nil
 }

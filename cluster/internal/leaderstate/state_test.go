@@ -49,7 +49,7 @@ func TestFrozenJobIsOnlyHedged(t *testing.T) {
 	}{
 		"it runs":            {func(*part) {}, 1},
 		"it is reported":     {func(p *part) { p.reported = true }, 0},
-		"only a helper":      {func(p *part) { p.crew = &internalv1.Crew{Seat: 1} }, 0},
+		"only a helper":      {func(p *part) { p.group = &internalv1.Crew{Seat: 1} }, 0},
 		"another job's part": {func(p *part) { p.job = fsm.JobID{1} }, 0},
 	} {
 		r, _, g := running(t)

@@ -27,7 +27,7 @@ func (t *Term) leased(p *part, reason string, other scheduler.JobID) {
 		t.timelines[p.job] = new(timeline.Recorder)
 	}
 	p.span = &rppv1.Span{Kind: timeline.Lease, Name: p.role(), Device: string(p.device), Reason: reason, OtherJob: OtherJob(other)}
-	p.span.PlannedShards, p.span.Joined = p.plannedShards(), p.crew.GetJoins()
+	p.span.PlannedShards, p.span.Joined = p.plannedShards(), p.group.GetJoins()
 	t.record(p.job, p.span, t.cfg.Now())
 }
 
@@ -41,7 +41,7 @@ func (t *Term) heard(s *Session, h *internalv1.Heartbeat) {
 	}
 	for _, m := range h.Parts {
 		if p, r := t.recorded(s, m.Fence); r != nil {
-			r.Heard(p.span, beat, m, p.crew.GetSeats())
+			r.Heard(p.span, beat, m, p.group.GetSeats())
 		}
 	}
 	if len(h.Parts) > 0 {
@@ -77,7 +77,7 @@ func (t *Term) reported(p *part, e scheduler.Report, m *internalv1.PartReport) {
 	if r := t.timelines[p.job]; r != nil && p.span != nil {
 		p.span.Outcome = ""
 		t.ended(e.Fence, strings.TrimSuffix(e.Outcome.String()+": "+e.Reason, ": "))
-		r.Reported(p.span, t.cfg.Now(), m, p.crew.GetSeats())
+		r.Reported(p.span, t.cfg.Now(), m, p.group.GetSeats())
 	}
 }
 

@@ -51,7 +51,7 @@ func (b *Books) AwaitsFeed(p *Part) bool {
 		return false
 	case slices.ContainsFunc(d.queue, (*Part).holdsWitness):
 		return false
-	case p.Crew.GetResumes() && d.busy != nil && d.busy.Job == p.Job: // The running part may leave its witness to this part.
+	case p.Group.GetResumes() && d.busy != nil && d.busy.Job == p.Job: // The running part may leave its witness to this part.
 		return false
 	case p.Alone: // It would hold the only place for a witness, and wait for parts that need that place.
 		return len(d.queue) == 1 && d.busy == nil

@@ -91,7 +91,7 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 		Attached: attached, peakBytes: max(cost.PeakBytes, int64(g.PeakBytes)), predicted: time.Duration(max(g.PredictedMs, 0)) * time.Millisecond,
 		Job: [32]byte(g.Job), Spec: sp, Device: d, TimeLimit: time.Duration(max(g.TimeLimitMs, 0)) * time.Millisecond,
 		TotalTimeLimit: time.Duration(max(g.TotalTimeLimitMs, 0)) * time.Millisecond,
-		Alone:          g.Alone, preempts: g.Preempts && !g.Alone && g.Crew == nil, Crew: g.Crew, cells: cost.Cells, epoch: g.Epoch, fence: FenceOf(g.Fence), granted: b.cfg.Now(),
+		Alone:          g.Alone, preempts: g.Preempts && !g.Alone && g.Crew == nil, Group: g.Crew, cells: cost.Cells, epoch: g.Epoch, fence: FenceOf(g.Fence), granted: b.cfg.Now(),
 	}, "", ""
 }
 
@@ -144,7 +144,7 @@ func (b *Books) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 		if p.fence.Compare(f) > 0 {
 			return fault.CodeStaleFence, "the device already has the job with a newer fence"
 		}
-		if p.Crew != nil || g.Crew != nil { // a seat is good in its own crew only
+		if p.Group != nil || g.Crew != nil { // a seat is good in its own crew only
 			b.giveUp(p)
 			break
 		}

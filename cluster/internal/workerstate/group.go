@@ -11,12 +11,12 @@ import (
 )
 
 // Helps says whether the part is a helper's.
-func (p *Part) Helps() bool { return p.Crew.GetSeat() > 0 }
+func (p *Part) Helps() bool { return p.Group.GetSeat() > 0 }
 
 // HelperPart finds the helper's part that was granted under a fence, if a node is its conductor.
 func (b *Books) HelperPart(conductor [32]byte, f Fence) *Part {
 	for _, p := range b.Parts() {
-		if p.Helps() && FenceOf(p.Crew.Seats[p.Crew.Seat].Fence) == f && bytes.Equal(p.Crew.Seats[0].Node, conductor[:]) {
+		if p.Helps() && FenceOf(p.Group.Seats[p.Group.Seat].Fence) == f && bytes.Equal(p.Group.Seats[0].Node, conductor[:]) {
 			return p
 		}
 	}
@@ -27,12 +27,12 @@ func (b *Books) HelperPart(conductor [32]byte, f Fence) *Part {
 // seat of an open group, and otherwise for the later seats.
 func (b *Books) Source(caller [32]byte, f Fence) *Part {
 	for _, p := range b.Parts() {
-		if p.Crew == nil || FenceOf(p.Crew.Seats[p.Crew.Seat].Fence) != f {
+		if p.Group == nil || FenceOf(p.Group.Seats[p.Group.Seat].Fence) != f {
 			continue
 		}
 		participants := p.Participants()
-		if !p.Crew.Open {
-			participants = participants[p.Crew.Seat+1:]
+		if !p.Group.Open {
+			participants = participants[p.Group.Seat+1:]
 		}
 		if slices.ContainsFunc(participants, func(s *internalv1.Seat) bool { return !s.Left && bytes.Equal(s.Node, caller[:]) }) {
 			return p
@@ -46,15 +46,15 @@ func (p *Part) Participants() []*internalv1.Seat {
 	if participants := p.participants.Load(); participants != nil {
 		return *participants
 	}
-	return p.Crew.GetSeats()
+	return p.Group.GetSeats()
 }
 
-// presentCrew is the part's group with its present seats, or nil.
-func (p *Part) presentCrew() *internalv1.Crew {
+// currentGroup is the part's group with its present seats, or nil.
+func (p *Part) currentGroup() *internalv1.Crew {
 	if p.participants.Load() == nil {
-		return p.Crew
+		return p.Group
 	}
-	c := proto.CloneOf(p.Crew)
+	c := proto.CloneOf(p.Group)
 	c.Seats = p.Participants()
 	return c
 }
@@ -71,7 +71,7 @@ func (b *Books) canJoinGroup(c *internalv1.Crew) bool {
 // regrouped replaces the seats of a part's open group. Seats are never removed or replaced, so any other list is ignored.
 func (b *Books) regrouped(m *internalv1.Regroup) {
 	p := b.parts[FenceOf(m.Fence)]
-	if p == nil || !p.Crew.GetOpen() || p.state == finished || len(m.Seats) < len(p.Participants()) || len(m.Seats) > scheduler.RanksMax {
+	if p == nil || !p.Group.GetOpen() || p.state == finished || len(m.Seats) < len(p.Participants()) || len(m.Seats) > scheduler.RanksMax {
 		return
 	}
 	for i, participant := range p.Participants() {
@@ -91,4 +91,4 @@ func (b *Books) Unreached(p *Part, rank uint32) {
 }
 
 // alone reports whether the part does all the work of its proof.
-func (p *Part) alone() bool { return p.Crew == nil || len(p.Participants()) == 1 && !p.Crew.Resumes }
+func (p *Part) alone() bool { return p.Group == nil || len(p.Participants()) == 1 && !p.Group.Resumes }

@@ -11,7 +11,7 @@ import (
 // admitGuest pauses a busy device's part if a part that pre-empts is ready, and the device can hold both.
 func (b *Books) admitGuest(d *Device) {
 	host := d.busy
-	if !d.Pauses || host.given || host.preempts || host.Alone || host.Crew != nil && !b.cfg.Grows {
+	if !d.Pauses || host.given || host.preempts || host.Alone || host.Group != nil && !b.cfg.Grows {
 		return
 	}
 	taken := max(host.peakBytes, d.ResidentBytes.Load())

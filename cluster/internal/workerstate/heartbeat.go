@@ -86,7 +86,7 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 		if d.running != nil {
 			m.Running = d.running.Message()
 			m.RunningMs = d.ran(now).Milliseconds()
-			if d.part.Crew.GetOpen() {
+			if d.part.Group.GetOpen() {
 				m.Pulses = d.part.Pulses.Load()
 			}
 			m.Awaited = d.part.Awaited.Load()

@@ -25,7 +25,7 @@ type Part struct {
 	// TimeLimit limits the time without progress. An older leader sends no TotalTimeLimit, and means the whole time.
 	TimeLimit, TotalTimeLimit time.Duration
 	Alone                     bool
-	Crew                      *internalv1.Crew // as granted; nil for a whole proof
+	Group                     *internalv1.Crew // as granted; nil for a whole proof
 	Attached                  *Attachment      // nil unless a caller feeds the witness
 
 	// LinkRate is the bytes a second that it has sent to other workers, or 0. Whoever runs the part sets it before Ended.

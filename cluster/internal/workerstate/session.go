@@ -76,7 +76,7 @@ func (b *Books) Open() *Session {
 		}
 		*list = append(*list, &internalv1.Resident{
 			Job: p.Job[:], Fence: p.fence.Message(), Device: p.Device.Name, Started: p.state != waiting, Finished: p.state == finished,
-			Epoch: p.epoch, Crew: p.presentCrew(), Fed: p.hasWitness(), Preempts: p.preempts, Spoiled: p.report.GetJournal().GetSpoiled(),
+			Epoch: p.epoch, Crew: p.currentGroup(), Fed: p.hasWitness(), Preempts: p.preempts, Spoiled: p.report.GetJournal().GetSpoiled(),
 			Plan: p.plan,
 		})
 	}

@@ -34,8 +34,8 @@ func (p *Part) describeStep(m *internalv1.DeviceState, clock runTime, now time.T
 		m.Steps = s.before
 		m.SteplessMs = max(clock.ran(now)-s.began.Sub(clock.began), 0).Milliseconds()
 		m.StepUnaided = s.unaided
-	} else if p.Crew.GetOpen() {
+	} else if p.Group.GetOpen() {
 		m.SteplessMs = clock.ran(now).Milliseconds()
-		m.StepUnaided = len(p.Crew.Seats) == 1
+		m.StepUnaided = len(p.Group.Seats) == 1
 	}
 }

@@ -19,7 +19,7 @@ func (p *Part) succeeds() bool {
 	if old == nil || !old.given || !old.Helps() {
 		return false
 	}
-	return p.Crew.GetResumes() && p.Job == old.Job
+	return p.Group.GetResumes() && p.Job == old.Job
 }
 
 // hasWitness reports whether an attached part has been fed, or will get the witness from the helper that it succeeds.
@@ -62,6 +62,6 @@ func (d *Device) Needed() bool {
 // part's pulses from the beginning of that time. A takeover must be waiting, and the process must be paused, or run for an open group.
 func (p *Part) MayEndStep(pulses uint64) bool {
 	d := p.Device
-	runs := p.Crew.GetOpen() && p.Pulses.Load() != pulses
+	runs := p.Group.GetOpen() && p.Pulses.Load() != pulses
 	return slices.ContainsFunc(d.queue, (*Part).succeeds) && (runs || d.guest != nil)
 }

@@ -31,7 +31,7 @@ type shardTally struct {
 	mu                         sync.Mutex // guards the rest, while crews play
 	runs, real, digests, flips int
 	wrong, honest              int
-	crews                      [5]int // by size
+	groups                     [5]int // by size
 	kills, moves               map[string]int
 }
 
@@ -300,8 +300,8 @@ func TestShardsGate(t *testing.T) {
 	testenv.Gate(t, "gate-shards")
 	scale := testenv.Scale(t)
 	n := &shardTally{digests: 1, kills: map[string]int{}, moves: map[string]int{}}
-	t.Run("crews", func(t *testing.T) { playCrews(t, uint64(500/scale), n) })
-	t.Logf("crews by size: %v; results: %v", n.crews[1:], n.moves)
+	t.Run("crews", func(t *testing.T) { playGroups(t, uint64(500/scale), n) })
+	t.Logf("crews by size: %v; results: %v", n.groups[1:], n.moves)
 	for _, step := range strings.Fields("commit-trace commit-lookup evaluate commit-quotient open reduce commit-fold fold gather grind query") {
 		if scale == 1 && (n.moves["hedged "+step]+n.moves["inherited "+step] == 0 || n.moves["stolen commit-trace"] == 0) {
 			t.Errorf("no shard was moved at %s, or none stolen", step)

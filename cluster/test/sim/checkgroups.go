@@ -78,18 +78,18 @@ func (s *watch) checkGroupGrant(g scheduler.Grant, step []scheduler.Action) {
 	if g.Resumes {
 		w.hit(seenTakeOver)
 	}
-	g.Crew = present(g.Crew)
+	g.Participants = present(g.Participants)
 	devices := map[scheduler.DeviceID]bool{}
 	for _, a := range step {
-		if h, ok := a.(scheduler.Grant); ok && slices.ContainsFunc(g.Crew, func(s scheduler.Participant) bool { return s.Device == h.Device && s.Fence == h.Fence }) {
+		if h, ok := a.(scheduler.Grant); ok && slices.ContainsFunc(g.Participants, func(s scheduler.Participant) bool { return s.Device == h.Device && s.Fence == h.Fence }) {
 			devices[h.Device] = true
 		}
 	}
-	if len(devices) != len(g.Crew) {
-		w.violate("%s: %d of %d seats of job %x are granted", s.t.v.name, len(devices), len(g.Crew), g.Job[:4])
+	if len(devices) != len(g.Participants) {
+		w.violate("%s: %d of %d seats of job %x are granted", s.t.v.name, len(devices), len(g.Participants), g.Job[:4])
 	}
-	if !g.Resumes && !s.needsAll(sp, g.Crew) {
-		s.checkRivals(v, g, g.Crew[1:])
+	if !g.Resumes && !s.needsAll(sp, g.Participants) {
+		s.checkRivals(v, g, g.Participants[1:])
 	}
 	s.checkLimits(v, g)
 	if !sp.shaped() {
@@ -98,7 +98,7 @@ func (s *watch) checkGroupGrant(g scheduler.Grant, step []scheduler.Action) {
 	s.checkParticipantsFit(sp, g)
 	oversized := s.oversized(v, sp)
 	for h, met := range map[hit]bool{ // any order
-		seenLargeGroup: len(g.Crew) > 8, seenOversizedGroup: oversized && v.Queued > v.CallerAbsent+v.Stranded, seenOversizedTakeOver: oversized && g.Resumes,
+		seenLargeGroup: len(g.Participants) > 8, seenOversizedGroup: oversized && v.Queued > v.CallerAbsent+v.Stranded, seenOversizedTakeOver: oversized && g.Resumes,
 	} {
 		if met {
 			w.hit(h)
@@ -172,7 +172,7 @@ func (s *watch) checkParticipantsFit(sp *spec, g scheduler.Grant) {
 	blocks := int(sp.demand.Shape.Blocks)
 	shards := 1 << g.Division.LogShards
 	first, total := 0, 0
-	for _, at := range g.Crew {
+	for _, at := range g.Participants {
 		room, needed := sp.room(uint64(s.slot(at.Device).memory)), 1
 		if !g.Resumes {
 			needed = (first+at.Shards-1)*blocks/shards - first*blocks/shards + 1
@@ -221,7 +221,7 @@ func (s *watch) checkGroupAction(action scheduler.Action) {
 		if !s.accepts(s.slot(a.Device), w.spec(fsm.JobID(a.Job))) {
 			w.violate("%s: %s gets job %x, which is too heavy for its release", s.t.v.name, a.Device, a.Job[:4])
 		}
-		if a.Open && len(a.Crew) == 1 && !a.Resumes && w.spec(fsm.JobID(a.Job)).closedOn(s.slot(a.Device)) {
+		if a.Open && len(a.Participants) == 1 && !a.Resumes && w.spec(fsm.JobID(a.Job)).closedOn(s.slot(a.Device)) {
 			w.violate("%s: %s is to let others join job %x, but lacks the memory for that", s.t.v.name, a.Device, a.Job[:4])
 		}
 	case scheduler.DrainDevice:

@@ -56,7 +56,7 @@ func (s *watch) forms(id scheduler.JobID) bool {
 // The check is for a device that was held for the same job at the last audit. A step may hold any other device after a grant.
 func (s *watch) checkHeldGrant(g scheduler.Grant, later []scheduler.Action) {
 	w := s.t.w
-	if len(g.Crew) > 1 || g.Resumes || !slices.Contains(s.held, g.Device) || !s.forms(s.forming) || w.spec(fsm.JobID(g.Job)).demand.Class == uint8(scheduler.Consensus) {
+	if len(g.Participants) > 1 || g.Resumes || !slices.Contains(s.held, g.Device) || !s.forms(s.forming) || w.spec(fsm.JobID(g.Job)).demand.Class == uint8(scheduler.Consensus) {
 		return
 	}
 	// A held device may show another standing, such as a pause after a failure.
@@ -84,7 +84,7 @@ func (s *watch) checkGroupStep(e scheduler.Event, actions []scheduler.Action) {
 	}
 	if j, ok := e.(scheduler.WorkerJoined); ok {
 		for _, r := range j.Resident {
-			s.recordParticipants(r.Job, r.Crew)
+			s.recordParticipants(r.Job, r.Participants)
 		}
 	}
 	if slices.ContainsFunc(actions, func(a scheduler.Action) bool {
@@ -97,7 +97,7 @@ func (s *watch) checkGroupStep(e scheduler.Event, actions []scheduler.Action) {
 		s.checkGroupAction(a)
 		if g, ok := a.(scheduler.Grant); ok {
 			s.checkHeldGrant(g, actions[i+1:])
-			s.recordParticipants(g.Job, g.Crew)
+			s.recordParticipants(g.Job, g.Participants)
 		}
 	}
 	if len(s.held) > 0 && !s.forms(s.forming) {

@@ -54,7 +54,7 @@ type hold struct {
 // length is the time of the hold, without the pauses of the helper that was paused longest. A coordinator whose
 // process runs may seem to wait for that helper.
 func (h *hold) length(coordinator *member) time.Duration {
-	c := coordinator.crew
+	c := coordinator.group
 	for _, m := range c.parts {
 		if coordinator.hang.kind == stopped || m.gone() || !m.part.Helps() || m.Clock() == 0 {
 			continue
@@ -89,7 +89,7 @@ func (s *watch) checkHung(v scheduler.View) {
 
 // hangLimit is how long a coordinator may hang. One whose process runs may seem to be in a long step.
 func (m *member) hangLimit() time.Duration {
-	limit := 3 * m.crew.w.config.Lease
+	limit := 3 * m.group.w.config.Lease
 	if m.hang.kind == stepless {
 		limit += 2 * m.Whole
 	}
@@ -98,8 +98,8 @@ func (m *member) hangLimit() time.Duration {
 
 // checkWitnesses counts a worker that has got the witness of a group. A group that takes over continues the attempt.
 func (o *oracle) checkWitnesses(m *member) {
-	c, sp := m.crew, m.crew.job
-	if c.witnesses == nil && m.part.Crew.Resumes && m.part.Crew.Open {
+	c, sp := m.group, m.group.job
+	if c.witnesses == nil && m.part.Group.Resumes && m.part.Group.Open {
 		c.witnesses = slices.Clone(sp.witnesses)
 	}
 	if !slices.Contains(c.witnesses, m.worker) {

@@ -44,7 +44,7 @@ func (w *world) outlookOf(o *worker, d *slot) (_ outlook, ok bool) {
 	}
 	sp := w.spec(p.Job)
 	if m := o.members[p]; m != nil {
-		return m.crew.outlook(), m.works() && m.crew.proof.Begun() && m.crew.ending.err == nil
+		return m.group.outlook(), m.works() && m.group.proof.Begun() && m.group.ending.err == nil
 	}
 	if p != d.part || d.ending.err != nil || sp.closedOn(d) {
 		return outlook{}, false
@@ -62,7 +62,7 @@ func (w *world) outlookOf(o *worker, d *slot) (_ outlook, ok bool) {
 	return at, true
 }
 
-func (c *crew) outlook() outlook {
+func (c *group) outlook() outlook {
 	at := outlook{
 		job: c.job, shape: c.proof.Shape, lead: c.lead.worker, device: c.lead.slot,
 		witnesses: max(len(c.lead.part.Participants()), len(c.witnesses)), fastest: c.lead.Whole,

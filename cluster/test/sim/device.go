@@ -146,7 +146,7 @@ func (w *worker) compute(p *workerstate.Part, whole time.Duration) ending {
 	case sp.kind == hangs, fails(f.hang):
 		world.hit(faultHang)
 		return failing(p.TimeLimit, device.TimeLimit)
-	case took > p.TimeLimit && p.Crew == nil:
+	case took > p.TimeLimit && p.Group == nil:
 		return failing(p.TimeLimit, device.TimeLimit)
 	case fails(f.wrong):
 		world.hit(faultWrongResult)

@@ -76,10 +76,10 @@ func (w *world) hangDevice() {
 }
 
 func (m *member) hangs(kind hangKind) {
-	w := m.crew.w
+	w := m.group.w
 	m.hang.since, m.hang.kind = m.Clock(), kind
 	m.slot.troubled, m.slot.hung = true, true
-	m.crew.job.mishaps++
+	m.group.job.mishaps++
 	w.hit(seenDeviceHung)
 	w.tracef("fault: %s hangs, stopped: %v", m.slot.name, m.hang.kind == stopped)
 	w.plan(event{at: w.swarm.healAt, do: func() {
@@ -94,8 +94,8 @@ func (w *worker) pulse() {
 		if m := w.members[s.working]; m != nil && m.hang.kind != stopped {
 			m.part.Pulses.Add(1)
 			m.part.Awaited.Store(0)
-			if m == m.crew.lead && m.works() {
-				m.part.Awaited.Store(uint32(m.crew.proof.Awaited()))
+			if m == m.group.lead && m.works() {
+				m.part.Awaited.Store(uint32(m.group.proof.Awaited()))
 			}
 		}
 	}

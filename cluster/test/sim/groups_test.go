@@ -152,7 +152,7 @@ func TestOracleNoticesBugsOfGroups(t *testing.T) {
 		{"admission looks only at single devices", wrapped(func(s *scheduler.Scheduler) leaderstate.Scheduler { return solitary{s} }), "though a group holds it"},
 		{"the whole group is blamed", rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
 			if a, ok := e.(scheduler.Audited); ok {
-				return scheduler.Audited{Crew: a.Crew, False: a.Crew}
+				return scheduler.Audited{Participants: a.Participants, False: a.Participants}
 			}
 			return e
 		}), "has never lied"},

@@ -77,7 +77,7 @@ func (w *world) repair() (dead []*voter) {
 func (w *world) finishSoon(o *worker, p *workerstate.Part) {
 	s := o.slots[p.Device.Index]
 	s.slow = 1
-	if e := o.compute(p, o.wholeTime(p)); s.ends > w.now+e.took && e.err == nil && p.Crew == nil {
+	if e := o.compute(p, o.wholeTime(p)); s.ends > w.now+e.took && e.err == nil && p.Group == nil {
 		o.plan(p, e)
 	}
 }

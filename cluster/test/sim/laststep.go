@@ -17,7 +17,7 @@ func (m *member) beginLastStep() time.Duration {
 	m.slot.stopping = m
 	m.limitLastStep()
 	if m.hang.kind != notHung {
-		return max(m.crew.w.swarm.healAt-m.crew.w.now, 0)
+		return max(m.group.w.swarm.healAt-m.group.w.now, 0)
 	}
 	return m.TaskLeft()
 }
@@ -32,7 +32,7 @@ func (m *member) limitLastStep() {
 		switch {
 		case m.slot.stopping != m:
 		case m.part.MayEndStep(pulses):
-			m.crew.w.hit(seenLongLastStep)
+			m.group.w.hit(seenLongLastStep)
 			m.limitLastStep()
 		default:
 			m.kill()
@@ -50,10 +50,10 @@ func (w *worker) displace() {
 }
 
 func (m *member) kill() {
-	if m.slot.ends-m.crew.w.now <= displacedGrace {
+	if m.slot.ends-m.group.w.now <= displacedGrace {
 		return
 	}
-	m.crew.w.hit(seenLostTraces)
+	m.group.w.hit(seenLostTraces)
 	m.slot.stopping = nil
 	m.slot.kept = keptWitness{}
 	m.worker.plan(m.part, ending{took: displacedGrace, err: context.Canceled})

@@ -69,7 +69,7 @@ func (o *oracle) stepped(t *term, e scheduler.Event, lives bool, actions []sched
 		switch a := a.(type) {
 		case scheduler.Grant:
 			watch.leased(a)
-			if a.Crew != nil && a.Crew[0].Fence != a.Fence {
+			if a.Participants != nil && a.Participants[0].Fence != a.Fence {
 				o.fence(t, a.Fence)
 				watch.latest[place{a.Job, a.Device}] = a.Fence
 				if a.Joins {
@@ -78,7 +78,7 @@ func (o *oracle) stepped(t *term, e scheduler.Event, lives bool, actions []sched
 				continue
 			}
 			o.granted(t, place{a.Job, a.Device}, a.Fence)
-			if len(a.Crew) > 1 || a.Resumes {
+			if len(a.Participants) > 1 || a.Resumes {
 				watch.checkGroupGrant(a, actions)
 			}
 		case scheduler.Directive:

@@ -285,7 +285,7 @@ func (o *oracle) received(l *link, m *internalv1.LeaderMessage) {
 	}
 	o.checkNodeGrant(w, g)
 	for _, p := range w.books.Parts() {
-		if w.ended[p] != 0 && p.Crew == nil && g.Crew == nil && p.Device.Name == g.Device && p.Job == [32]byte(g.Job) {
+		if w.ended[p] != 0 && p.Group == nil && g.Crew == nil && p.Device.Name == g.Device && p.Job == [32]byte(g.Job) {
 			o.reportedAgain(w, p, g.Fence.Term)
 		}
 	}

@@ -25,12 +25,12 @@ type keptWitness struct {
 // keeps reports whether the part's device still has what an earlier part of its job has left.
 func (w *worker) keeps(p *workerstate.Part) bool {
 	kept := w.slots[p.Device.Index].kept
-	return p.Crew != nil && kept.job == p.Job && kept.life == w.life && w.w.now < kept.until
+	return p.Group != nil && kept.job == p.Job && kept.life == w.life && w.w.now < kept.until
 }
 
 // keptResults returns the results with which a part of a group begins.
 func (w *worker) keptResults(p *workerstate.Part, shape splitmodel.Shape) *splitmodel.Results {
-	if r := w.slots[p.Device.Index].kept.results; w.keeps(p) && p.Crew.Resumes && r.Shape == shape {
+	if r := w.slots[p.Device.Index].kept.results; w.keeps(p) && p.Group.Resumes && r.Shape == shape {
 		return r
 	}
 	return &splitmodel.Results{Shape: shape}
@@ -45,7 +45,7 @@ func (w *worker) keepWitness(p *workerstate.Part) {
 
 // fetch begins to get the witness of a new part.
 func (w *worker) fetch(p *workerstate.Part) {
-	if p.Crew != nil {
+	if p.Group != nil {
 		w.addToGroup(p)
 	}
 	w.arrivals[p] = &arrival{}
@@ -57,7 +57,7 @@ func (w *worker) getWitness(p *workerstate.Part) {
 	if w.arrivals[p] == nil {
 		return
 	}
-	if old := p.Device.Busy(); p.Crew.GetResumes() && old != nil && old.Job == p.Job {
+	if old := p.Device.Busy(); p.Group.GetResumes() && old != nil && old.Job == p.Job {
 		w.after(feedStep, func() { w.getWitness(p) })
 		return
 	}
@@ -71,12 +71,12 @@ func (w *worker) getWitness(p *workerstate.Part) {
 		w.w.hit(seenKeptTraces)
 		w.books.FeedBegan(p)
 		w.after(0, func() { w.endFeed(p) })
-	case p.Attached != nil && p.Helps(), p.Crew.GetJoins():
+	case p.Attached != nil && p.Helps(), p.Group.GetJoins():
 		if p.Attached != nil {
 			w.books.FeedBegan(p)
 		}
 		end := w.w.now // The first seats get the traces while the coordinator does.
-		if p.Crew.Joins {
+		if p.Group.Joins {
 			end += w.slots[p.Device.Index].transferTime(w.w.spec(p.Job).statement.WitnessBytes)
 		}
 		w.after(feedStep, func() { w.pull(p, end, w.w.now+sourceWait) })
@@ -114,7 +114,7 @@ func (w *worker) pull(p *workerstate.Part, end, until time.Duration) {
 
 // source is the arrival at the nearest earlier seat that a helper can read from, or nil.
 func (w *worker) source(p *workerstate.Part) *arrival {
-	for _, at := range slices.Backward(p.Participants()[:p.Crew.Seat]) {
+	for _, at := range slices.Backward(p.Participants()[:p.Group.Seat]) {
 		if o := w.reach(at); o != nil {
 			if a := o.arrivals[o.books.Source(w.nodeID, workerstate.FenceOf(at.Fence))]; a != nil && a.err == nil {
 				return a

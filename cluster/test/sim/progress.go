@@ -220,7 +220,7 @@ func (o *oracle) checkDiscard(x *worker, p *workerstate.Part) {
 // progressOf is the time that repeating the part would cost. A member of a group also waits for the others, so its
 // progress is at most the time that its device needs for the whole proof.
 func (w *worker) progressOf(p *workerstate.Part) time.Duration {
-	if p.Crew == nil {
+	if p.Group == nil {
 		return w.ran[p]
 	}
 	return min(w.ran[p], w.w.spec(p.Job).timeOn(w.slots[p.Device.Index]))
@@ -229,12 +229,12 @@ func (w *worker) progressOf(p *workerstate.Part) time.Duration {
 // mayRecall reports whether a helper may lose its results: to other work that needs its device or its place within the
 // tenant's limit or a full group, or because its coordinator cannot use them.
 func (o *oracle) mayRecall(m *member, reason string) bool {
-	lead := m.crew.lead
-	if lead == nil || m.crew.ended || !m.called || m.lost || lead.slot.troubled || lead.worker.reclaimed || lead.worker.distrusted {
+	lead := m.group.lead
+	if lead == nil || m.group.ended || !m.called || m.lost || lead.slot.troubled || lead.worker.reclaimed || lead.worker.distrusted {
 		return true
 	}
 	abandoned := strings.Contains(reason, "coordinator") || strings.Contains(reason, "seat is no longer kept")
-	if o.w.attempts(m.crew.job) > 1 || abandoned && !lead.worker.hasSession() {
+	if o.w.attempts(m.group.job) > 1 || abandoned && !lead.worker.hasSession() {
 		return true
 	}
 	if strings.Contains(reason, "does not need this helper") {
@@ -291,7 +291,7 @@ func (w *world) attempts(sp *spec) (n int) {
 
 // continuesAlone reports whether a part can run beside another attempt, which has the job's helpers.
 func (w *worker) continuesAlone(p *workerstate.Part) bool {
-	return p.Crew == nil || p.Crew.Open && w.w.spec(p.Job).demand.MemoryBytes <= uint64(p.Device.MemoryBytes)
+	return p.Group == nil || p.Group.Open && w.w.spec(p.Job).demand.MemoryBytes <= uint64(p.Device.MemoryBytes)
 }
 
 // hasSession reports whether the present leader hears the worker.

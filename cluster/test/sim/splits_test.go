@@ -126,7 +126,7 @@ func withoutParticipants(e scheduler.Event, _ bool) scheduler.Event {
 	}
 	j.Resident = slices.Clone(j.Resident)
 	for i := range j.Resident {
-		j.Resident[i].Crew = nil
+		j.Resident[i].Participants = nil
 	}
 	return j
 }
@@ -155,9 +155,9 @@ type lenient struct{ *scheduler.Scheduler }
 func (s lenient) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 	actions := s.Scheduler.Step(now, e)
 	for _, a := range actions {
-		if r, ok := a.(scheduler.Regroup); ok && len(present(r.Crew)) < len(r.Crew) {
+		if r, ok := a.(scheduler.Regroup); ok && len(present(r.Participants)) < len(r.Participants) {
 			for _, d := range s.View().Devices {
-				if job, _ := s.Job(d.Running); d.ID == r.Crew[0].Device && job.DevicesMax > 0 && job.DevicesMax <= len(r.Crew) {
+				if job, _ := s.Job(d.Running); d.ID == r.Participants[0].Device && job.DevicesMax > 0 && job.DevicesMax <= len(r.Participants) {
 					change := scheduler.JobChanged{ID: d.Running, Tenant: job.Tenant, Priority: job.Priority, DevicesMax: job.DevicesMax + 1}
 					return append(actions, s.Scheduler.Step(now, change)...)
 				}

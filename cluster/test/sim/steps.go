@@ -10,7 +10,7 @@ import (
 // A group is the host of a splitmodel.Proof, and its members are that model's devices.
 
 // advance is the coordinator's loop. It runs whenever a task may be due, and whenever something happens to a participant.
-func (c *crew) advance() {
+func (c *group) advance() {
 	if c.ended {
 		return
 	}
@@ -21,7 +21,7 @@ func (c *crew) advance() {
 	members := len(c.proof.Members())
 	if !c.proof.Begun() {
 		c.readShares()
-		c.proof.Begin(c.lead.part.Crew.Resumes || members < len(c.calls))
+		c.proof.Begin(c.lead.part.Group.Resumes || members < len(c.calls))
 	}
 	state := c.proof.Advance(c.w.now)
 	c.reportWork()
@@ -40,7 +40,7 @@ func (c *crew) advance() {
 }
 
 // reportWork gives the coordinator's heartbeats the fractions of the proof that are done, and that have begun.
-func (c *crew) reportWork() {
+func (c *group) reportWork() {
 	const millionths = 1e6
 	step, left := c.proof.Progress()
 	begun := 0.0
@@ -52,7 +52,7 @@ func (c *crew) reportWork() {
 }
 
 // readShares takes the shares from the leader's list of seats. A coordinator does so only when it admits a helper.
-func (c *crew) readShares() {
+func (c *group) readShares() {
 	for _, m := range c.proof.Members() {
 		m.Share = max(int(c.lead.part.Participants()[m.Rank].Shards), 1)
 	}
@@ -61,7 +61,7 @@ func (c *crew) readShares() {
 func (m *member) countStep() { m.part.SetSteps(m.part.Steps()+1, m.worker.wall()) }
 
 // Observe counts the steps that heartbeats report, and notes the use of a false result.
-func (c *crew) Observe(e splitmodel.Event, m *splitmodel.Member) {
+func (c *group) Observe(e splitmodel.Event, m *splitmodel.Member) {
 	switch e {
 	case splitmodel.TaskDone:
 		m.Device.(*member).countStep()
@@ -76,14 +76,14 @@ func (c *crew) Observe(e splitmodel.Event, m *splitmodel.Member) {
 }
 
 func (m *member) Running() bool     { return m.running }
-func (m *member) Answers() bool     { return m.works() && m.crew.lead.worker.hears(m.worker) }
+func (m *member) Answers() bool     { return m.works() && m.group.lead.worker.hears(m.worker) }
 func (m *member) Slowdown() float64 { return m.slot.slow }
 
 // Clock is how long the member's device has worked on its part.
 func (m *member) Clock() time.Duration {
 	ran := m.worker.ran[m.part] - m.hang.lasted
 	if m.slot.working == m.part {
-		ran += m.crew.w.now - m.slot.since
+		ran += m.group.w.now - m.slot.since
 	}
 	return ran
 }

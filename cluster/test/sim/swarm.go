@@ -53,7 +53,7 @@ func (w *world) populate() {
 	w.swarm.every = w.between(500*time.Millisecond, 6*time.Second)
 	w.net = newNetwork(w, voters+workers+1)
 	w.configure()
-	w.crews = map[workerstate.Fence]*crew{}
+	w.groups = map[workerstate.Fence]*group{}
 
 	skewed := w.chance(0.5)
 	place := func(n *node, index int, name string) *node {

@@ -83,7 +83,7 @@ func (t *term) perform(e leaderstate.Effect) {
 		t.w.oracle.checkAudit(e.Job.ID)
 		t.v.after(t.w.between(time.Second, 3*time.Second), func() {
 			t.w.oracle.referring = true
-			t.input(func() { t.Audited(e, journal(e.Crew, true), nil) })
+			t.input(func() { t.Audited(e, journal(e.Group, true), nil) })
 			t.w.oracle.referring = false
 		})
 	case leaderstate.Plan:

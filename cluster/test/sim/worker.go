@@ -168,7 +168,7 @@ func (w *worker) run(p *workerstate.Part) {
 		w.plan(p, ending{err: err})
 		return
 	}
-	if sp := w.w.spec(p.Job); !p.Helps() && !p.Crew.GetResumes() {
+	if sp := w.w.spec(p.Job); !p.Helps() && !p.Group.GetResumes() {
 		sp.starts++
 		if sp.starts == 1 {
 			sp.started = w.w.now

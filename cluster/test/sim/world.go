@@ -44,7 +44,7 @@ type world struct {
 	client     *node
 	streams    []*stream
 	identities int // of workers that came later
-	crews      map[workerstate.Fence]*crew
+	groups     map[workerstate.Fence]*group
 	leaders    map[uint64]*voter
 	hint       *voter // whom clients take for the leader
 

@@ -47,7 +47,7 @@ type part struct {
 	host   scheduler.Host
 }
 
-func (p *part) helps() bool { return len(p.Crew) > 0 && p.Crew[0].Fence != p.Fence }
+func (p *part) helps() bool { return len(p.Participants) > 0 && p.Participants[0].Fence != p.Fence }
 
 // way is what the grant takes, and the report.
 func (p *part) way() time.Duration { return min(p.job.transit.Duration(), patience/4) / 2 }
@@ -89,12 +89,12 @@ func (d *device) granted(g scheduler.Grant) {
 	if r.luck.service {
 		p.whole = duration(t.draw(p.job.luck, r.off))
 	}
-	if len(g.Crew) <= 1 && driver.ModeBits(g.Plan.Mode).Frugal() {
+	if len(g.Participants) <= 1 && driver.ModeBits(g.Plan.Mode).Frugal() {
 		p.whole = splitmodel.FrugalTime(p.whole)
 	}
 	p.host = d.host(p.job.job.Cells, t.mean)
-	feed := t.feedTo(len(g.Crew), &p.job.job, p.host.RelayRate(r.bandwidth()))
-	if g.Crew != nil {
+	feed := t.feedTo(len(g.Participants), &p.job.job, p.host.RelayRate(r.bandwidth()))
+	if g.Participants != nil {
 		r.addToGroup(p)
 		feed = p.witnessSeconds(feed)
 	}
@@ -159,7 +159,7 @@ func (d *device) revoked(a scheduler.Revoke) {
 // keep keeps the results of a helper for a takeover. If its coordinator is gone, it first ends its request.
 func (d *device) keep(p *part) {
 	d.former = p
-	if d.run.groups[p.Crew[0].Fence] == nil && p.Answers() {
+	if d.run.groups[p.Participants[0].Fence] == nil && p.Answers() {
 		d.stepEnds = d.run.now + p.member.TaskLeft()
 		p.member.EndTask()
 	}

@@ -28,7 +28,7 @@ type group struct {
 // addToGroup adds a part to its group. The coordinator's grant comes first.
 func (r *run) addToGroup(p *part) {
 	h, d := p.job.job.Shape, p.device
-	g := r.groups[p.Crew[0].Fence]
+	g := r.groups[p.Participants[0].Fence]
 	if g == nil {
 		g = &group{run: r}
 		g.proof = splitmodel.New(splitmodel.Shape{Blocks: h.Blocks, Shards: 1 << p.Division.LogShards, Repeated: h.Repeated, Extension: h.Extension}, g)
@@ -40,12 +40,12 @@ func (r *run) addToGroup(p *part) {
 	p.group = g
 	p.member = splitmodel.Member{
 		Device: p, Whole: p.whole, Room: max(h.Room(d.memory, d.threads), 1), Results: &splitmodel.Results{Shape: g.proof.Shape},
-		Rank:   slices.IndexFunc(p.Crew, func(s scheduler.Participant) bool { return s.Fence == p.Fence }),
+		Rank:   slices.IndexFunc(p.Participants, func(s scheduler.Participant) bool { return s.Fence == p.Fence }),
 		Serial: splitmodel.Serial(p.job.job.SerialOn(d.threads)),
 
 		NeedsConfirmation: p.job.job.Hides && scheduler.IsGPU(d.kernels),
 	}
-	if len(p.Crew) == 1 && !p.Resumes { // It has the memory for all blocks, or is in frugal mode.
+	if len(p.Participants) == 1 && !p.Resumes { // It has the memory for all blocks, or is in frugal mode.
 		p.member.Room = h.Blocks
 	}
 	if p.takesOver() && d.former != nil && d.former.Job == p.Job && d.former.member.Shape == g.proof.Shape {
@@ -54,7 +54,7 @@ func (r *run) addToGroup(p *part) {
 	g.parts = append(g.parts, p)
 	g.proof.Join(&p.member)
 	for _, m := range g.proof.Members() {
-		m.Share = max(p.Crew[m.Rank].Shards, 1)
+		m.Share = max(p.Participants[m.Rank].Shards, 1)
 	}
 	// The coordinator collects the helpers' parts of the quotient, which then passes through all members.
 	collected := 1 - 1/float64(len(g.proof.Members()))
@@ -76,7 +76,7 @@ func (p *part) witnessSeconds(feed float64) float64 {
 	case p.Joins:
 		return float64(j.AttachedBytes+j.InputBytes) / p.host.Rate(r.bandwidth())
 	}
-	return feed + float64(j.InputBytes)*float64(len(p.Crew)-1)/r.limits.SplitBytes // The helpers share the leader's link.
+	return feed + float64(j.InputBytes)*float64(len(p.Participants)-1)/r.limits.SplitBytes // The helpers share the leader's link.
 }
 
 // leave takes a part out of the group, which ends with its coordinator.

@@ -165,7 +165,7 @@ func (k *task) play(t *testing.T, seed uint64, n *shardTally) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.runs++
-	n.crews[len(states)]++
+	n.groups[len(states)]++
 	for _, e := range states[0].Journal() {
 		n.moves[string(e.Moved)+" "+e.Name]++
 	}
@@ -180,9 +180,9 @@ func (k *task) play(t *testing.T, seed uint64, n *shardTally) {
 	}
 }
 
-// playCrews plays so many runs over the smallest variant of each family, with both trees. Eight bits of
+// playGroups plays so many runs over the smallest variant of each family, with both trees. Eight bits of
 // grinding take the same steps as twenty.
-func playCrews(t *testing.T, runs uint64, n *shardTally) {
+func playGroups(t *testing.T, runs uint64, n *shardTally) {
 	profile := soundness.Profiles()[0]
 	profile.QueryPoWBits = 8
 	var tasks []*task

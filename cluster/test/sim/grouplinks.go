@@ -22,8 +22,8 @@ const (
 	conductorWait = workerstate.PeerTimeout + workerstate.GrantSkew
 )
 
-// crew is the group of one attempt, from its grant until its coordinator ends.
-type crew struct {
+// group is the group of one attempt, from its grant until its coordinator ends.
+type group struct {
 	w         *world
 	job       *spec
 	proof     *splitmodel.Proof // Its members are the coordinator and the helpers that it is connected to.
@@ -48,7 +48,7 @@ type dial struct {
 
 // member is the part of one device in a group.
 type member struct {
-	crew   *crew
+	group  *group
 	worker *worker
 	life   uint32
 	slot   *slot
@@ -67,22 +67,22 @@ type member struct {
 // addToGroup adds a new part to its group.
 func (w *worker) addToGroup(p *workerstate.Part) {
 	world := w.w
-	f := workerstate.FenceOf(p.Crew.Seats[0].Fence)
+	f := workerstate.FenceOf(p.Group.Seats[0].Fence)
 	s := w.slots[p.Device.Index]
-	c := world.crews[f]
+	c := world.groups[f]
 	if c == nil {
 		sp := world.spec(p.Job)
-		c = &crew{w: world, job: sp}
-		c.proof = splitmodel.New(sp.workShape(int(p.Crew.LogShards)), c)
-		c.proof.Open = p.Crew.Open
+		c = &group{w: world, job: sp}
+		c.proof = splitmodel.New(sp.workShape(int(p.Group.LogShards)), c)
+		c.proof.Open = p.Group.Open
 		c.proof.Wire = s.transferTime(sp.demand.Shape.WireBytes)
-		world.crews[f] = c
-		if len(p.Crew.Seats) > 1 && !p.Crew.Resumes && !p.Crew.Joins { // A takeover now continues this group, even if nobody gets the witness.
+		world.groups[f] = c
+		if len(p.Group.Seats) > 1 && !p.Group.Resumes && !p.Group.Joins { // A takeover now continues this group, even if nobody gets the witness.
 			sp.witnesses = nil
 		}
 	}
-	m := &member{crew: c, worker: w, life: w.life, slot: s, part: p, calledBy: world.now + conductorWait}
-	m.Member = splitmodel.Member{Device: m, Rank: int(p.Crew.Seat), Room: c.job.blocksOn(s), Results: &splitmodel.Results{Shape: c.proof.Shape}}
+	m := &member{group: c, worker: w, life: w.life, slot: s, part: p, calledBy: world.now + conductorWait}
+	m.Member = splitmodel.Member{Device: m, Rank: int(p.Group.Seat), Room: c.job.blocksOn(s), Results: &splitmodel.Results{Shape: c.proof.Shape}}
 	m.Serial = c.job.serial()
 	w.members[p], c.parts = m, append(c.parts, m)
 	if !p.Helps() {
@@ -121,10 +121,10 @@ func (m *member) works() bool {
 // begin starts a member's part on its device. The part ends at its time limit, unless the group ends it earlier.
 func (m *member) begin() {
 	w := m.worker
-	c := m.crew
+	c := m.group
 	p := m.part
 	m.running, m.Whole = true, w.wholeTime(p)
-	if c.job.frugal && len(p.Crew.Seats) == 1 && !p.Crew.Resumes {
+	if c.job.frugal && len(p.Group.Seats) == 1 && !p.Group.Resumes {
 		m.Whole = w.w.frugalTime(c.job, m.Whole)
 		m.Room = c.proof.Shape.Blocks
 	}
@@ -137,7 +137,7 @@ func (m *member) begin() {
 		}
 	} else {
 		if w.w.chance(m.slot.faults.flip) {
-			c.liar, w.w.oracle.lied[m.slot.name] = p.Crew.Seat, true
+			c.liar, w.w.oracle.lied[m.slot.name] = p.Group.Seat, true
 		}
 		if w.w.chance(m.slot.faults.crash) {
 			course = failing(w.w.upTo(m.Whole), device.Crashed)
@@ -152,11 +152,11 @@ func (m *member) wake() {
 	if m.part.Helps() && !m.gone() {
 		m.timer.within(m.worker.node, 0, m.follow)
 	}
-	m.crew.Wake(0)
+	m.group.Wake(0)
 }
 
 // Wake has the coordinator look at the group again after at most that time.
-func (c *crew) Wake(after time.Duration) {
+func (c *group) Wake(after time.Duration) {
 	if c.lead != nil && !c.ended {
 		c.timer.within(c.lead.worker.node, after, c.advance)
 	}
@@ -164,7 +164,7 @@ func (c *crew) Wake(after time.Duration) {
 
 // leave takes a part out of its group, because the part or its process has ended.
 func (m *member) leave() {
-	c := m.crew
+	c := m.group
 	delete(m.worker.members, m.part)
 	m.running = false
 	if m != c.lead {
@@ -178,7 +178,7 @@ func (m *member) leave() {
 }
 
 // connect calls the seats that are new, and reports whether the coordinator has stopped waiting for their answers.
-func (c *crew) connect() (settled bool) {
+func (c *group) connect() (settled bool) {
 	w, participants := c.lead.worker, c.lead.part.Participants()
 	for len(c.calls) < len(participants) {
 		c.calls = append(c.calls, dial{began: c.w.now, over: len(c.calls) == 0})
@@ -219,19 +219,19 @@ func (c *crew) connect() (settled bool) {
 }
 
 // giveUp ends the call to a seat whose worker has not answered.
-func (c *crew) giveUp(rank int) {
+func (c *group) giveUp(rank int) {
 	c.w.hit(seenUnreached)
 	c.calls[rank].over, c.calls[rank].unreached = true, true
 	c.w.noteUnreached(c.lead.worker, c.w.workerOf(c.lead.part.Participants()[rank]))
 }
 
 // dropLost drops the helpers whose stream has ended or timed out, and those whose seat has left.
-func (c *crew) dropLost() {
+func (c *group) dropLost() {
 	participants := c.lead.part.Participants()
 	for _, joined := range slices.Backward(c.proof.Members()[1:]) {
 		m := joined.Device.(*member)
 		heard := c.lead.worker.hears(m.worker)
-		if c.w.timedOut(&m.silent, heard) || participants[m.part.Crew.Seat].Left || m.gone() && (heard || !m.worker.up) {
+		if c.w.timedOut(&m.silent, heard) || participants[m.part.Group.Seat].Left || m.gone() && (heard || !m.worker.up) {
 			c.w.hit(seenHelperLost)
 			c.proof.Leave(joined)
 			m.lost = true
@@ -252,14 +252,14 @@ func (w *world) timedOut(since *time.Duration, heard bool) bool {
 
 // follow ends a helper's part when its coordinator has dismissed it, or is gone.
 func (m *member) follow() {
-	w, c := m.worker, m.crew
+	w, c := m.worker, m.group
 	if !m.works() {
 		return
 	}
 	heard := m.called && (w.hears(c.lead.worker) || !c.lead.worker.up)
 	switch {
 	case heard && c.dismissed && !m.lost:
-		m.end(ending{result: &workerstate.Result{Usage: device.Usage{Journal: journal(m.part.Crew, c.liar != m.part.Crew.Seat)}}})
+		m.end(ending{result: &workerstate.Result{Usage: device.Usage{Journal: journal(m.part.Group, c.liar != m.part.Group.Seat)}}})
 	case heard && (c.ended || m.lost), !m.called, w.w.timedOut(&m.leadSilent, heard):
 		if left := m.TaskLeft(); left > 0 { // The device reads its link only between two tasks.
 			m.timer.within(w.node, left, m.follow)
@@ -286,7 +286,7 @@ func (w *worker) conclude(p *workerstate.Part, e ending) ending {
 	if m == nil {
 		return e
 	}
-	c := m.crew
+	c := m.group
 	m.leave()
 	if p.Helps() {
 		return e
@@ -304,10 +304,10 @@ func (w *worker) conclude(p *workerstate.Part, e ending) ending {
 	if c.dismissed && c.spoiled {
 		w.w.hit(faultFalseRow)
 		c.job.noteSpoiler(m.slot.name, p.Participants()[c.liar].Device)
-		return ending{err: &device.Error{Outcome: device.Crashed, Usage: device.Usage{Journal: spoiledJournal(p.Crew, c.liar)}}}
+		return ending{err: &device.Error{Outcome: device.Crashed, Usage: device.Usage{Journal: spoiledJournal(p.Group, c.liar)}}}
 	}
 	if c.dismissed {
-		e.result.Usage.Wall, e.result.Usage.Journal = w.ran[p], journal(p.Crew, true)
+		e.result.Usage.Wall, e.result.Usage.Journal = w.ran[p], journal(p.Group, true)
 	}
 	return e
 }

@@ -74,7 +74,7 @@ func TestAuditBlamesOnlyTheLiar(t *testing.T) {
 		s.hand(s.a, testimony(s.conducts, c.conductor))
 		s.hand(s.b, testimony(s.helps, c.helper))
 		s.Audited(one(t, take[Audit](s.rig)), journal("right", false, 0), nil)
-		if e := one(t, told[scheduler.Audited](s.rig)); len(e.Crew) != 2 || !slices.Equal(e.False, []scheduler.DeviceID{c.liar}) {
+		if e := one(t, told[scheduler.Audited](s.rig)); len(e.Participants) != 2 || !slices.Equal(e.False, []scheduler.DeviceID{c.liar}) {
 			t.Errorf("%+v, want %s blamed", e, c.liar)
 		}
 	}
@@ -159,7 +159,7 @@ func TestReferenceJudgesOnlyTheSpoiledAttempt(t *testing.T) {
 	s.hand(s.b, testimony(s.helps, journal("false", false, 0)))
 	later := &internalv1.Crew{Seats: []*internalv1.Seat{{Fence: &internalv1.Fence{Sequence: 99}}}}
 	steps := &internalv1.Journal{Entries: []*internalv1.JournalEntry{{Step: []byte("another step"), Conducted: true}}}
-	s.testify(&part{job: fsm.JobID(s.helps.Job), worker: "a", device: "a/1", crew: later}, steps)
+	s.testify(&part{job: fsm.JobID(s.helps.Job), worker: "a", device: "a/1", group: later}, steps)
 	s.Audited(one(t, take[Audit](s.rig)), journal("right", false, 0), nil)
 	if e := one(t, told[scheduler.Audited](s.rig)); !slices.Equal(e.False, []scheduler.DeviceID{"b/0"}) {
 		t.Errorf("%v are blamed", e.False)

@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// roster lists the seats of one attempt of a group. All leases of that attempt share it.
+// group lists the seats of one attempt of a group. All leases of that attempt share it.
 //
 //   - The first seat is the coordinator's, and its fence names the attempt.
 //   - A seat keeps its position for ever. There are at most RanksMax seats.
 //   - A lease with this roster has a seat with its device, and that seat has not left.
-type roster struct {
+type group struct {
 	division     Division
 	open         bool // seats may be added
 	resumed      bool // its first members continue the work of an earlier group
@@ -55,13 +55,13 @@ type participantRecord struct {
 }
 
 // add gives a new lease the next position.
-func (r *roster) add(l *lease, shards int) {
+func (r *group) add(l *lease, shards int) {
 	l.rank = len(r.participants)
 	r.participants = append(r.participants, participantRecord{Participant: Participant{Worker: l.device.worker.id, Device: l.device.id, Fence: l.fence, Shards: shards}})
 }
 
 // remember adds seats that have left for the workers of other seats, unless those workers are already listed.
-func (r *roster) remember(others []participantRecord) {
+func (r *group) remember(others []participantRecord) {
 	for _, other := range others {
 		if !r.hasSeen(other.Worker) && len(r.participants) < RanksMax {
 			r.participants = append(r.participants, participantRecord{Participant: Participant{Worker: other.Worker, Device: other.Device, Left: true}})
@@ -69,17 +69,17 @@ func (r *roster) remember(others []participantRecord) {
 	}
 }
 
-// crew returns a copy of the seats for a message.
-func (r *roster) crew() []Participant {
-	crew := make([]Participant, len(r.participants))
+// copyParticipants returns a copy of the seats for a message.
+func (r *group) copyParticipants() []Participant {
+	participants := make([]Participant, len(r.participants))
 	for i := range r.participants {
-		crew[i] = r.participants[i].Participant
+		participants[i] = r.participants[i].Participant
 	}
-	return crew
+	return participants
 }
 
 // helpers lists the devices that have ever had a helper's seat.
-func (r *roster) helpers() (devices []DeviceID) {
+func (r *group) helpers() (devices []DeviceID) {
 	for _, at := range r.participants[1:] {
 		if !slices.Contains(devices, at.Device) {
 			devices = append(devices, at.Device)
@@ -89,12 +89,12 @@ func (r *roster) helpers() (devices []DeviceID) {
 }
 
 // hasSeen reports whether the worker has had a seat, and so the witness.
-func (r *roster) hasSeen(w WorkerID) bool {
+func (r *group) hasSeen(w WorkerID) bool {
 	return slices.ContainsFunc(r.participants, func(at participantRecord) bool { return at.Worker == w })
 }
 
 // hasResults reports whether the device has worked for the proof in its latest seat.
-func (r *roster) hasResults(d *device) bool {
+func (r *group) hasResults(d *device) bool {
 	for _, at := range slices.Backward(r.participants) {
 		if at.Device == d.id {
 			return at.worked
@@ -104,7 +104,7 @@ func (r *roster) hasResults(d *device) bool {
 }
 
 // workers returns the workers that have had a seat.
-func (r *roster) workers() map[WorkerID]bool {
+func (r *group) workers() map[WorkerID]bool {
 	seen := map[WorkerID]bool{}
 	for _, at := range r.participants {
 		seen[at.Worker] = true
@@ -113,7 +113,7 @@ func (r *roster) workers() map[WorkerID]bool {
 }
 
 // contributors lists the workers whose results the group may have used, including those of the groups that it continues.
-func (r *roster) contributors() []WorkerID {
+func (r *group) contributors() []WorkerID {
 	seen := r.workers()
 	for _, w := range r.predecessors {
 		seen[w] = true
@@ -122,8 +122,8 @@ func (r *roster) contributors() []WorkerID {
 }
 
 // coordinator returns the job's live lease with the roster's first seat, or nil.
-func (j *job) coordinator(r *roster) *lease {
-	if at := slices.IndexFunc(j.leases, func(l *lease) bool { return l.roster == r }); at >= 0 && r != nil {
+func (j *job) coordinator(r *group) *lease {
+	if at := slices.IndexFunc(j.leases, func(l *lease) bool { return l.group == r }); at >= 0 && r != nil {
 		return j.leases[at]
 	}
 	return nil
@@ -133,7 +133,7 @@ func (j *job) coordinator(r *roster) *lease {
 func (l *lease) members() []*lease {
 	members := []*lease{l}
 	for _, h := range l.job.group.helpers {
-		if !h.over() && h.roster == l.roster {
+		if !h.over() && h.group == l.group {
 			members = append(members, h)
 		}
 	}
@@ -170,7 +170,7 @@ func participantBytes(j *job, d *device, as role, shards int) uint64 {
 		return onGPU.bytes
 	}
 	blocks := j.Shape.Blocks
-	if all := 1 << as.roster.division.LogShards; shards > 0 {
+	if all := 1 << as.group.division.LogShards; shards > 0 {
 		blocks = (shards*blocks + all - 1) / all
 	}
 	blocks = max(min(blocks, d.room(j)), 1)
@@ -182,7 +182,7 @@ func participantBytes(j *job, d *device, as role, shards int) uint64 {
 }
 
 // markDeviceLeft ends the wait for a device that has come back without its part, and is about to get a new seat.
-func (r *roster) markDeviceLeft(id DeviceID) {
+func (r *group) markDeviceLeft(id DeviceID) {
 	for i := range r.participants {
 		if at := &r.participants[i]; at.Device == id {
 			at.Left = true
