@@ -97,10 +97,10 @@ type Resident struct {
 	Started  bool
 	Finished bool
 	// Of a proof that is split: whether the part is a helper's, or else the conductor's.
-	Helps, Conducts bool
-	Division        Division
-	Frugal          bool     // see Grant.Frugal
-	Plan            PlanName // as in the part's Grant
+	Helps, IsCoordinator bool
+	Division             Division
+	Frugal               bool     // see Grant.Frugal
+	Plan                 PlanName // as in the part's Grant
 	// Participants has the seats of its group, as far as the worker knows them, and Position is the part's own seat.
 	Participants []Participant
 	Rank         int

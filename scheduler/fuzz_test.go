@@ -154,7 +154,7 @@ func (b *bytesOf) event(now time.Time) Event {
 		for range b.next() % 4 {
 			role := b.next() % 4
 			e.Resident = append(e.Resident, Resident{
-				Job: b.id(), Fence: b.fence(), Device: b.device(), Started: b.flag(), Finished: b.flag(), Helps: role == 0, Conducts: role == 1, Fed: b.flag(), Preempts: b.flag(),
+				Job: b.id(), Fence: b.fence(), Device: b.device(), Started: b.flag(), Finished: b.flag(), Helps: role == 0, IsCoordinator: role == 1, Fed: b.flag(), Preempts: b.flag(),
 			})
 		}
 		return e

@@ -26,7 +26,7 @@ func (l *lease) awaitsCoordinator() bool {
 }
 
 // grouped reports whether the part belongs to a group, which may have only one seat.
-func (r Resident) grouped() bool { return r.Helps || r.Conducts || r.Open }
+func (r Resident) grouped() bool { return r.Helps || r.IsCoordinator || r.Open }
 
 // hasValidRank reports whether the part's own list of seats has the part at its position.
 func (r Resident) hasValidRank() bool {
@@ -75,7 +75,7 @@ func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {
 	switch {
 	case !granted && !(awaited && (known.confirmed || known.participants[r.Rank].leased)):
 		return "the job was not granted to this device"
-	case otherGroup && len(j.leases) == 0 && r.Conducts && !(r.hasProgress(j) && r.finishesAlone(j, d)):
+	case otherGroup && len(j.leases) == 0 && r.IsCoordinator && !(r.hasProgress(j) && r.finishesAlone(j, d)):
 		return "the job has another group"
 	case !r.Helps:
 		return ""
@@ -103,17 +103,17 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	at.missing = time.Time{}
 	at.Left = false
 	j.group.deserted = nil
-	if r.Conducts && j.hasOtherGroup(known) { // It continues alone, as a hedge.
+	if r.IsCoordinator && j.hasOtherGroup(known) { // It continues alone, as a hedge.
 		for i := 1; i < len(known.participants); i++ {
 			known.participants[i].Left, known.participants[i].missing = true, time.Time{}
 		}
-	} else if r.Conducts && j.group.last != known {
+	} else if r.IsCoordinator && j.group.last != known {
 		j.group.last, j.group.heirs = known, nil
 	}
 	does := asWhole
 	if r.Helps {
 		does = asHelper
-	} else if r.Conducts || j.group.last == known { // A helper may have joined a coordinator that has not heard of it yet.
+	} else if r.IsCoordinator || j.group.last == known { // A helper may have joined a coordinator that has not heard of it yet.
 		does = asCoordinator
 	}
 	as := role{function: does, group: known, rank: r.Rank}

@@ -155,7 +155,7 @@ func TestGroupIsAdopted(t *testing.T) {
 	for i, w := range []WorkerID{"b", "a"} {
 		d := DeviceID(w + "/0")
 		f.step(WorkerJoined{Worker: w, Devices: []Device{{ID: d, MemoryBytes: 2 << 30}}, Resident: []Resident{
-			{Job: JobID{1}, Fence: Fence{1, uint64(i + 1)}, Device: d, Started: true, Helps: i == 0, Conducts: i == 1, Participants: members, Rank: 1 - i},
+			{Job: JobID{1}, Fence: Fence{1, uint64(i + 1)}, Device: d, Started: true, Helps: i == 0, IsCoordinator: i == 1, Participants: members, Rank: 1 - i},
 		}})
 		f.at = f.at.Add(2 * time.Second) // beyond the hold-off
 		f.step(Tick{})
@@ -166,7 +166,7 @@ func TestGroupIsAdopted(t *testing.T) {
 }
 
 // A conductor that beats and never ends can't keep all devices from hedging it.
-func TestStalledConductorIsHedged(t *testing.T) {
+func TestStalledCoordinatorIsHedged(t *testing.T) {
 	f := newFleet(t, 2, func(_ *Config, w *WorkerJoined) { w.NoJoins = true })
 	members := f.step(cuttable(1, State, 40e6))
 	var next []Grant
@@ -184,7 +184,7 @@ func TestWorkBehindAFinishedParticipantIsAdopted(t *testing.T) {
 	f.step(cuttable(1, State, 40e6))
 	f.step(cuttable(2, State, 40e6))
 	f.step(WorkerJoined{Worker: "a", Devices: []Device{{ID: "a/0", MemoryBytes: 2 << 30}}, Resident: []Resident{
-		{Job: JobID{1}, Fence: Fence{1, 1}, Device: "a/0", Finished: true, Conducts: true, Participants: []Participant{{Device: "a/0"}, {Device: "b/0"}}},
+		{Job: JobID{1}, Fence: Fence{1, 1}, Device: "a/0", Finished: true, IsCoordinator: true, Participants: []Participant{{Device: "a/0"}, {Device: "b/0"}}},
 		{Job: JobID{2}, Fence: Fence{1, 3}, Device: "a/0", Started: true},
 	}})
 	if n := f.View().Counters.Adoptions; n != 2 {

@@ -316,7 +316,7 @@ func (w *world) connect(x *modelWorker) {
 		maps.Copy(rates, d.byKey)
 		e.Devices = append(e.Devices, Device{ID: d.id, Kind: d.kind, Threads: 1, MemoryBytes: 100, Rates: rates})
 		for _, p := range d.parts {
-			e.Resident = append(e.Resident, Resident{Job: p.job, Fence: p.fence, Device: d.id, Started: p.started, Finished: p.finished, Helps: p.helps(), Conducts: p.coordinates()})
+			e.Resident = append(e.Resident, Resident{Job: p.job, Fence: p.fence, Device: d.id, Started: p.started, Finished: p.finished, Helps: p.helps(), IsCoordinator: p.coordinates()})
 		}
 	}
 	w.tell(x, e)
@@ -359,9 +359,9 @@ func (w *world) beat(x *modelWorker) {
 
 func (w *world) take(x *modelWorker, g Grant) {
 	d := x.device(g.Device)
-	conducts := g.Participants != nil && g.Participants[0].Fence == g.Fence
+	isCoordinator := g.Participants != nil && g.Participants[0].Fence == g.Fence
 	var as role
-	if conducts {
+	if isCoordinator {
 		as.function = asCoordinator
 	} else if g.Participants != nil {
 		as.function = asHelper

@@ -62,5 +62,5 @@ func (r Resident) hasProgress(j *job) bool {
 
 // finishesAlone reports whether the part can make the proof without helpers.
 func (r Resident) finishesAlone(j *job, d *device) bool {
-	return !r.Conducts || r.Finished || r.Open && d.fits(j)
+	return !r.IsCoordinator || r.Finished || r.Open && d.fits(j)
 }

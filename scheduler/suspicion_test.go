@@ -100,7 +100,7 @@ func TestLateReportTakesTheJobFromASuspect(t *testing.T) {
 	l.pass(5 * time.Second)
 	l.wantMembers(1, 1)
 	back := helloOf("a", 2<<30)
-	back.Resident = []Resident{{Job: JobID{1}, Fence: members[0].Fence, Device: "a/0", Finished: true, Spoiled: true, Conducts: true, Open: true, Participants: members[0].Participants}}
+	back.Resident = []Resident{{Job: JobID{1}, Fence: members[0].Fence, Device: "a/0", Finished: true, Spoiled: true, IsCoordinator: true, Open: true, Participants: members[0].Participants}}
 	for _, a := range l.Step(l.at, back) {
 		if d, ok := a.(Directive); ok && d.Order == KeepComputing {
 			r := reportOf(members[0], Crashed)

@@ -48,7 +48,7 @@ func (w *Worker) connect(ctx context.Context, p *part, to *internalv1.Seat, requ
 
 // connectOnce is one try of connect, within ctx.
 func (w *Worker) connectOnce(ctx context.Context, to *internalv1.Seat, request *internalv1.Piece) (Link, *internalv1.Piece, error) {
-	l, err := w.cfg.Peers.Conduct(ctx, to)
+	l, err := w.cfg.Peers.OpenLink(ctx, to)
 	if err != nil {
 		return nil, nil, err
 	}

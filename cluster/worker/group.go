@@ -39,7 +39,7 @@ func CutOf(c *internalv1.Crew) device.Cut {
 // roleOf is what a device is told of its crew. A conductor without any helper, and with nothing to go on
 // from, is faster with the whole proof, unless helpers may still join it.
 func roleOf(c *internalv1.Crew, links []Link) (device.Role, []Link) {
-	role, alone := device.Conducts, true
+	role, alone := device.Coordinates, true
 	for i, l := range links {
 		if l == nil {
 			links[i] = nowhere{}

@@ -115,8 +115,8 @@ func (m *member) isFrozen() bool {
 	}
 }
 
-// Conduct implements Peers.
-func (m *member) Conduct(ctx context.Context, to *internalv1.Seat) (Link, error) {
+// OpenLink implements Peers.
+func (m *member) OpenLink(ctx context.Context, to *internalv1.Seat) (Link, error) {
 	callee := m.group.members[to.Node[0]]
 	if m.isFrozen() || callee.isFrozen() || time.Since(m.group.began) < callee.slowFor {
 		ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)

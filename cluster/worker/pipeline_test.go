@@ -59,7 +59,7 @@ type earlierPeers struct {
 	asked       []string // the seats and offsets of these requests
 }
 
-func (e *earlierPeers) Conduct(_ context.Context, to *internalv1.Seat) (Link, error) {
+func (e *earlierPeers) OpenLink(_ context.Context, to *internalv1.Seat) (Link, error) {
 	if e.unreachable {
 		return nil, io.ErrClosedPipe
 	}

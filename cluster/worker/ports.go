@@ -34,8 +34,8 @@ type Stream interface {
 
 // Peers are the other workers.
 type Peers interface {
-	// Conduct opens a link to the worker of a seat, within ctx. It also serves to get cargo from that worker.
-	Conduct(ctx context.Context, to *internalv1.Seat) (Link, error)
+	// OpenLink opens a link to the worker of a seat, within ctx. It also serves to get cargo from that worker.
+	OpenLink(ctx context.Context, to *internalv1.Seat) (Link, error)
 }
 
 // Pieces go between a conductor and a helper. One goroutine sends, one receives.

@@ -17,7 +17,7 @@ import (
 // drawn from them, so a false witness passes with the probability that package soundness
 // counts for the constraints (ALI), for ζ (DEEP) and for the buses (LogUp), and then its
 // proof is one that every verifier accepts.
-func (c *conductor[T]) checkClaim(p *codec.ProofOf[T]) error {
+func (c *coordinator[T]) checkClaim(p *codec.ProofOf[T]) error {
 	s := c.sys
 	point, err := s.PointAt(c.seen.Zeta, c.job.LogHeights)
 	if err != nil {

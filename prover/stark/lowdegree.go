@@ -26,7 +26,7 @@ type foldRound[T field.Element] struct {
 }
 
 // lowDegree runs the low-degree test on the opened values: reduce, fold, grind, query.
-func (c *conductor[T]) lowDegree(opened [][][][]T) (*codec.FRIProofOf[T], error) {
+func (c *coordinator[T]) lowDegree(opened [][][][]T) (*codec.FRIProofOf[T], error) {
 	j, messages := c.job, c.sys.Opening()
 	messages.Claims(c.t, opened)
 	var batchPoW field.Elem
@@ -46,7 +46,7 @@ func (c *conductor[T]) lowDegree(opened [][][][]T) (*codec.FRIProofOf[T], error)
 	}
 	// Fold down to the final polynomial (§7, folding rounds and final polynomial).
 	c.begin(StageFold)
-	f := &folding[T]{conductor: c, words: words, proof: codec.FRIProofOf[T]{BatchPoW: batchPoW}}
+	f := &folding[T]{coordinator: c, words: words, proof: codec.FRIProofOf[T]{BatchPoW: batchPoW}}
 	defer func() {
 		for _, r := range f.rounds {
 			r.crown.Release()
@@ -71,7 +71,7 @@ func (c *conductor[T]) lowDegree(opened [][][][]T) (*codec.FRIProofOf[T], error)
 }
 
 // reduce has the shards make their codewords, and returns those that are not cut, by log height.
-func (c *conductor[T]) reduce() (map[int][]T, error) {
+func (c *coordinator[T]) reduce() (map[int][]T, error) {
 	j := c.job
 	red := c.own.NewReducer(c.seen.Claims)
 	for r, round := range j.Rounds {
@@ -92,7 +92,7 @@ func (c *conductor[T]) reduce() (map[int][]T, error) {
 
 // folding is the commit phase.
 type folding[T field.Element] struct {
-	*conductor[T]
+	*coordinator[T]
 	words  map[int][]T // held here, by log height
 	cur    int         // log height of the codeword being folded
 	rounds []*foldRound[T]
@@ -209,7 +209,7 @@ type discarder interface{ Discard(system.RoundKind) }
 
 // answerOrder lists the commitments in the order in which they are opened. A frugal proof opens the traces last,
 // because it computes their rows in the memory of the other commitments.
-func (c *conductor[T]) answerOrder() []int {
+func (c *coordinator[T]) answerOrder() []int {
 	var first, last []int
 	for r, round := range c.job.Rounds {
 		if c.frugal && round.Kind == system.Main {
@@ -222,7 +222,7 @@ func (c *conductor[T]) answerOrder() []int {
 }
 
 // answer opens every tree at the queries.
-func (c *conductor[T]) answer(p *codec.FRIProofOf[T], rounds []*foldRound[T], indices []int) error {
+func (c *coordinator[T]) answer(p *codec.FRIProofOf[T], rounds []*foldRound[T], indices []int) error {
 	j := c.job
 	var queries []*treeQuery[T]
 	for _, round := range j.Rounds {
@@ -279,7 +279,7 @@ func (c *conductor[T]) answer(p *codec.FRIProofOf[T], rounds []*foldRound[T], in
 }
 
 // salts is Job.Salts on all workers.
-func (c *conductor[T]) salts(id shard.TreeID, leaves []int) [][][]field.Elem {
+func (c *coordinator[T]) salts(id shard.TreeID, leaves []int) [][][]field.Elem {
 	if c.job.Trees(id).Salt == 0 {
 		return nil
 	}
@@ -288,7 +288,7 @@ func (c *conductor[T]) salts(id shard.TreeID, leaves []int) [][][]field.Elem {
 	return salts
 }
 
-func (c *conductor[T]) elements(flat []field.Elem) []T {
+func (c *coordinator[T]) elements(flat []field.Elem) []T {
 	d := c.job.Sys.Ext.D
 	out := make([]T, len(flat)/d)
 	for i := range out {
@@ -306,7 +306,7 @@ type treeQuery[T field.Element] struct {
 }
 
 // ask finds the leaves and nodes of a tree that the queries open, and starts the step that fetches them.
-func (c *conductor[T]) ask(ct *cutTree, id shard.TreeID, indices []int) *treeQuery[T] {
+func (c *coordinator[T]) ask(ct *cutTree, id shard.TreeID, indices []int) *treeQuery[T] {
 	q := &treeQuery[T]{tree: ct, leaves: make([]int, len(indices))}
 	shift := c.job.LogMax() - ct.logMax
 	for k, i := range indices {
@@ -327,7 +327,7 @@ func (c *conductor[T]) ask(ct *cutTree, id shard.TreeID, indices []int) *treeQue
 }
 
 // openTree returns the pruned multiproof of a tree, and, where the tree is cut, the shards' rows by leaf.
-func (c *conductor[T]) openTree(q *treeQuery[T]) (map[int][][]field.Elem, []merkle.Digest, error) {
+func (c *coordinator[T]) openTree(q *treeQuery[T]) (map[int][][]field.Elem, []merkle.Digest, error) {
 	j, ct := c.job, q.tree
 	results, err := c.runStep(ct.cut, &q.step)
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 )
 
 // open evaluates every polynomial at its points. Shards give partial sums.
-func (c *conductor[T]) open() ([][][][]T, error) {
+func (c *coordinator[T]) open() ([][][][]T, error) {
 	j, x := c.job, c.sys.X
 	out := make([][][][]T, len(j.Rounds))
 	place := map[system.RoundKind]int{}
@@ -44,7 +44,7 @@ func (c *conductor[T]) open() ([][][][]T, error) {
 }
 
 // splitCodewords separates the opened values of the random columns from those of the other columns.
-func (c *conductor[T]) splitCodewords(opened [][][][]T) (values, codewords [][][][]T) {
+func (c *coordinator[T]) splitCodewords(opened [][][][]T) (values, codewords [][][][]T) {
 	for r, matrices := range opened {
 		random := c.job.Sys.RandomColumns(c.job.Rounds[r].Kind)
 		front, back := make([][][]T, len(matrices)), make([][][]T, len(matrices))
@@ -60,7 +60,7 @@ func (c *conductor[T]) splitCodewords(opened [][][][]T) (values, codewords [][][
 }
 
 // fillOpened puts the opened values, given by commitment, matrix and point, into the proof.
-func (c *conductor[T]) fillOpened(p *codec.ProofOf[T], opened [][][][]T) {
+func (c *coordinator[T]) fillOpened(p *codec.ProofOf[T], opened [][][][]T) {
 	if c.job.Sys.Hides() {
 		opened, p.Codewords = c.splitCodewords(opened)
 	}

@@ -67,25 +67,25 @@ func ProveOf[T field.Element](k *Key, w *Witness, o Options) (*codec.ProofOf[T],
 func ConductOf[T field.Element](
 	k *Key, w *Witness, o Options, own *shard.ParticipantOf[T], runner func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T],
 ) (*codec.ProofOf[T], error) {
-	return conductFor(field.Stride[T]()).(conductFunc[T])(k, w, o, own, runner)
+	return coordinateFor(field.Stride[T]()).(coordinateFunc[T])(k, w, o, own, runner)
 }
 
-type conductFunc[T field.Element] func(
+type coordinateFunc[T field.Element] func(
 	*Key, *Witness, Options, *shard.ParticipantOf[T], func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T],
 ) (*codec.ProofOf[T], error)
 
-// conductFor instantiates conduct in this package alone, for the element type with this stride.
+// coordinateFor instantiates conduct in this package alone, for the element type with this stride.
 // Otherwise every package that calls ConductOf would compile the whole conductor again.
 //
 //go:noinline
-func conductFor(stride int) any {
+func coordinateFor(stride int) any {
 	if stride == field.WideDegree {
-		return conductFunc[field.EWide](conduct[field.EWide])
+		return coordinateFunc[field.EWide](coordinate[field.EWide])
 	}
-	return conductFunc[field.E](conduct[field.E])
+	return coordinateFunc[field.E](coordinate[field.E])
 }
 
-func conduct[T field.Element](
+func coordinate[T field.Element](
 	k *Key, w *Witness, o Options, own *shard.ParticipantOf[T], runner func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T],
 ) (*codec.ProofOf[T], error) {
 	if o.Device == nil {
@@ -160,7 +160,7 @@ func conduct[T field.Element](
 	if alone {
 		clear(kept) // they are the participant's: whoever holds the list would keep them in the heap
 	}
-	c := &conductor[T]{
+	c := &coordinator[T]{
 		job: job, sys: system.Over[T](s), dev: o.Device, runner: local, own: cmp.Or(own, parts[0]), t: transcript, begin: o.Begin, force: o.Force, stop: o.Stop,
 		trees: map[system.RoundKind]*cutTree{}, shared: runner != nil || o.Accelerator != nil, sole: sole, frugal: o.Frugal && alone,
 	}

@@ -10,8 +10,8 @@ import (
 
 func TestOnlyTheFirstFaultCounts(t *testing.T) {
 	right := map[task]string{{"a", 0}: "x", {"b", 0}: "y"}
-	entry := func(step, result string, conducted bool, rank uint32) *internalv1.JournalEntry {
-		return &internalv1.JournalEntry{Step: []byte(step), Result: []byte(result), Conducted: conducted, Seat: rank}
+	entry := func(step, result string, coordinated bool, rank uint32) *internalv1.JournalEntry {
+		return &internalv1.JournalEntry{Step: []byte(step), Result: []byte(result), Conducted: coordinated, Seat: rank}
 	}
 	for _, c := range []struct {
 		name          string

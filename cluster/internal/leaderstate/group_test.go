@@ -14,8 +14,8 @@ import (
 // split is a rig in which worker a conducts the job "job", and worker b helps.
 type split struct {
 	*rig
-	a, b            *Session
-	conducts, helps *internalv1.Grant
+	a, b               *Session
+	coordinates, helps *internalv1.Grant
 }
 
 func splitting(t *testing.T) split {
@@ -24,7 +24,7 @@ func splitting(t *testing.T) split {
 	c := submission("t", "job")
 	c.Cells = 40e6
 	r.commit(c)
-	s.conducts, s.helps = r.granted(s.a), r.granted(s.b)
+	s.coordinates, s.helps = r.granted(s.a), r.granted(s.b)
 	return s
 }
 
@@ -41,8 +41,8 @@ func testimony(g *internalv1.Grant, j *internalv1.Journal) *internalv1.PartRepor
 
 func TestParticipantsOfAGroup(t *testing.T) {
 	s := splitting(t)
-	if s.conducts.Crew.GetSeat() != 0 || s.helps.Crew.GetSeat() != 1 || len(s.helps.Crew.Seats) != 2 {
-		t.Fatalf("seats: %v and %v", s.conducts.Crew, s.helps.Crew)
+	if s.coordinates.Crew.GetSeat() != 0 || s.helps.Crew.GetSeat() != 1 || len(s.helps.Crew.Seats) != 2 {
+		t.Fatalf("seats: %v and %v", s.coordinates.Crew, s.helps.Crew)
 	}
 	var names []string
 	for _, span := range s.Timeline(fsm.JobID(s.helps.Job)).Spans {
@@ -54,7 +54,7 @@ func TestParticipantsOfAGroup(t *testing.T) {
 	s.hand(s.b, proof(s.helps, "a helper has no proof"))
 	s.wantProofs(0)
 	told[scheduler.Report](s.rig)
-	p := proof(s.conducts, "proof")
+	p := proof(s.coordinates, "proof")
 	p.Unreached = []uint32{1}
 	s.hand(s.a, p)
 	if e := one(t, told[scheduler.Report](s.rig)); !slices.Equal(e.Unreached, []scheduler.DeviceID{"b/0"}) {
@@ -64,14 +64,14 @@ func TestParticipantsOfAGroup(t *testing.T) {
 
 func TestAuditBlamesOnlyTheLiar(t *testing.T) {
 	for _, c := range []struct {
-		conductor, helper *internalv1.Journal
-		liar              scheduler.DeviceID
+		coordinator, helper *internalv1.Journal
+		liar                scheduler.DeviceID
 	}{
 		{journal("false", true, 1), journal("false", false, 0), "b/0"},
 		{journal("false", true, 0), journal("right", false, 0), "a/0"},
 	} {
 		s := splitting(t)
-		s.hand(s.a, testimony(s.conducts, c.conductor))
+		s.hand(s.a, testimony(s.coordinates, c.coordinator))
 		s.hand(s.b, testimony(s.helps, c.helper))
 		s.Audited(one(t, take[Audit](s.rig)), journal("right", false, 0), nil)
 		if e := one(t, told[scheduler.Audited](s.rig)); len(e.Participants) != 2 || !slices.Equal(e.False, []scheduler.DeviceID{c.liar}) {
@@ -82,7 +82,7 @@ func TestAuditBlamesOnlyTheLiar(t *testing.T) {
 
 func TestNobodyIsBlamedWithoutAWholeReference(t *testing.T) {
 	s := splitting(t)
-	s.hand(s.a, testimony(s.conducts, journal("false", true, 0)))
+	s.hand(s.a, testimony(s.coordinates, journal("false", true, 0)))
 	a := one(t, take[Audit](s.rig))
 	s.Audited(a, journal("right", false, 0), io.EOF)
 	s.Audited(a, &internalv1.Journal{Entries: slices.Repeat(journal("right", false, 0).Entries, proving.MaxEntries)}, nil)
@@ -91,23 +91,23 @@ func TestNobodyIsBlamedWithoutAWholeReference(t *testing.T) {
 
 func TestOnlyASpoiledProofIsAudited(t *testing.T) {
 	spoiled := journal("false", true, 0)
-	conductor := func(s split) { s.hand(s.a, testimony(s.conducts, spoiled)) }
+	coordinator := func(s split) { s.hand(s.a, testimony(s.coordinates, spoiled)) }
 	for name, happen := range map[string]func(split){
-		"no journal":       func(s split) { s.hand(s.a, testimony(s.conducts, nil)) },
-		"not spoiled":      func(s split) { s.hand(s.a, testimony(s.conducts, journal("right", false, 0))) },
+		"no journal":       func(s split) { s.hand(s.a, testimony(s.coordinates, nil)) },
+		"not spoiled":      func(s split) { s.hand(s.a, testimony(s.coordinates, journal("right", false, 0))) },
 		"a helper says so": func(s split) { s.hand(s.b, testimony(s.helps, spoiled)) },
-		"another build":    func(s split) { s.a.hello.Build = "other"; conductor(s) },
-		"too many audits":  func(s split) { s.auditing = auditsMax; conductor(s) },
+		"another build":    func(s split) { s.a.hello.Build = "other"; coordinator(s) },
+		"too many audits":  func(s split) { s.auditing = auditsMax; coordinator(s) },
 		"a whole proof":    func(s split) { s.testify(&part{job: fsm.JobID(s.helps.Job), worker: "a"}, spoiled) },
 		"the job has ended": func(s split) {
-			p := s.tracked[fenceOf(s.conducts.Fence)]
+			p := s.tracked[fenceOf(s.coordinates.Fence)]
 			s.commit(cancellation("job"))
 			s.testify(p, spoiled)
 		},
-		"the job is forgotten": func(s split) { s.state = fsm.New("c"); conductor(s) },
+		"the job is forgotten": func(s split) { s.state = fsm.New("c"); coordinator(s) },
 		"it was audited before": func(s split) {
-			p := s.tracked[fenceOf(s.conducts.Fence)]
-			conductor(s)
+			p := s.tracked[fenceOf(s.coordinates.Fence)]
+			coordinator(s)
 			one(t, take[Audit](s.rig))
 			s.testify(p, spoiled)
 		},
@@ -155,7 +155,7 @@ func TestJournalsOutvoteTheLiar(t *testing.T) {
 // A later group may divide the proof differently, so the reference does not know its steps.
 func TestReferenceJudgesOnlyTheSpoiledAttempt(t *testing.T) {
 	s := splitting(t)
-	s.hand(s.a, testimony(s.conducts, journal("false", true, 1)))
+	s.hand(s.a, testimony(s.coordinates, journal("false", true, 1)))
 	s.hand(s.b, testimony(s.helps, journal("false", false, 0)))
 	later := &internalv1.Crew{Seats: []*internalv1.Seat{{Fence: &internalv1.Fence{Sequence: 99}}}}
 	steps := &internalv1.Journal{Entries: []*internalv1.JournalEntry{{Step: []byte("another step"), Conducted: true}}}
@@ -168,7 +168,7 @@ func TestReferenceJudgesOnlyTheSpoiledAttempt(t *testing.T) {
 
 func TestStolenShardsAreCounted(t *testing.T) {
 	s := splitting(t)
-	p := proof(s.conducts, "proof")
+	p := proof(s.coordinates, "proof")
 	p.Journal = &internalv1.Journal{Entries: []*internalv1.JournalEntry{{Moved: "stolen"}, {}, {Moved: "hedged"}, {Moved: "stolen"}}}
 	s.hand(s.a, p)
 	if got := s.scheduler.View().Counters.StolenShards; got != 2 {

@@ -22,8 +22,8 @@ func failedCheck(t *testing.T, version uint32) (split, *fsm.SubmitJob) {
 	s, job := split{rig: r, a: r.join("a"), b: r.join("b")}, submission("t", "job")
 	job.Cells = 40e6
 	r.commit(job)
-	s.conducts, s.helps = r.granted(s.a), r.granted(s.b)
-	s.hand(s.a, testimony(s.conducts, journal("false", true, 1)))
+	s.coordinates, s.helps = r.granted(s.a), r.granted(s.b)
+	s.hand(s.a, testimony(s.coordinates, journal("false", true, 1)))
 	return s, job
 }
 
@@ -56,7 +56,7 @@ func TestCoordinatorTellsTheNextLeaderOfAFailedCheck(t *testing.T) {
 	helper := s.join("b")
 	s.wait(time.Second)
 	s.granted(helper)
-	finished := &internalv1.Resident{Job: s.conducts.Job, Fence: s.conducts.Fence, Device: "a/0", Started: true, Finished: true, Crew: s.conducts.Crew, Spoiled: true}
+	finished := &internalv1.Resident{Job: s.coordinates.Job, Fence: s.coordinates.Fence, Device: "a/0", Started: true, Finished: true, Crew: s.coordinates.Crew, Spoiled: true}
 	s.join("a", finished)
 	if c, _ := proposal[*fsm.SuspectWorkers](s.rig); !slices.Equal(c.Workers, []string{"a", "b"}) {
 		t.Errorf("the suspects are %v", c.Workers)

@@ -14,9 +14,9 @@ import (
 func (p *Part) Helps() bool { return p.Group.GetSeat() > 0 }
 
 // HelperPart finds the helper's part that was granted under a fence, if a node is its conductor.
-func (b *Books) HelperPart(conductor [32]byte, f Fence) *Part {
+func (b *Books) HelperPart(coordinator [32]byte, f Fence) *Part {
 	for _, p := range b.Parts() {
-		if p.Helps() && FenceOf(p.Group.Seats[p.Group.Seat].Fence) == f && bytes.Equal(p.Group.Seats[0].Node, conductor[:]) {
+		if p.Helps() && FenceOf(p.Group.Seats[p.Group.Seat].Fence) == f && bytes.Equal(p.Group.Seats[0].Node, coordinator[:]) {
 			return p
 		}
 	}

@@ -90,7 +90,7 @@ const (
 	calm trouble = iota
 	helperLost
 	helperStalls
-	conductorLost
+	coordinatorLost
 	falseRow
 	troubles
 )
@@ -105,12 +105,12 @@ func (k *task) share(states []*proving.Seat, o proving.Options, what trouble, fr
 			c.Close()
 		}
 	}
-	conducts := o
-	conducts.Seat, conducts.HelpersHaveWitness = states[0], true
+	coordinatorOptions := o
+	coordinatorOptions.Seat, coordinatorOptions.HelpersHaveWitness = states[0], true
 	for i, s := range states[1:] {
 		here, there := net.Pipe()
-		ends, conducts.Helpers = append(ends, here), append(conducts.Helpers, proving.NewHelper(here))
-		c := troubled{there, new(atomic.Int32), map[trouble]func(){helperLost: func() { there.Close() }, helperStalls: func() { <-over }, conductorLost: hangUp}[what]}
+		ends, coordinatorOptions.Helpers = append(ends, here), append(coordinatorOptions.Helpers, proving.NewHelper(here))
+		c := troubled{there, new(atomic.Int32), map[trouble]func(){helperLost: func() { there.Close() }, helperStalls: func() { <-over }, coordinatorLost: hangUp}[what]}
 		if i == len(states)-2 && c.happen != nil {
 			c.frames.Store(frame)
 		}
@@ -122,7 +122,7 @@ func (k *task) share(states []*proving.Seat, o proving.Options, what trouble, fr
 	defer helpers.Wait()
 	defer hangUp()
 	defer close(over)
-	return proving.Make(k.keys, k.spec, k.witness, conducts)
+	return proving.Make(k.keys, k.spec, k.witness, coordinatorOptions)
 }
 
 // play is one seeded run.
@@ -147,7 +147,7 @@ func (k *task) play(t *testing.T, seed uint64, n *shardTally) {
 	}
 	const stepsOfAProof = 30
 	made, err := k.share(states, o, what, 1+rng.Int32N(stepsOfAProof<<o.Plan.LogShards/int32(len(states))))
-	if what == conductorLost && err == nil {
+	if what == coordinatorLost && err == nil {
 		var kept int64
 		for _, s := range states[1:] {
 			kept += s.Made().LeavesHashed

@@ -310,8 +310,8 @@ func TestShardsGate(t *testing.T) {
 	t.Run("processes", func(t *testing.T) {
 		s := newSharing(t, n)
 		s.only(4)
-		conductor := s.first(s.prove("consensus", nil), "conduct")
-		s.rows, s.leaves = 4*conductor.RowsExtended, 4*conductor.LeavesHashed
+		coordinator := s.first(s.prove("consensus", nil), "conduct")
+		s.rows, s.leaves = 4*coordinator.RowsExtended, 4*coordinator.LeavesHashed
 		for i, stage := range []stark.Stage{
 			stark.StageTrace, stark.StageLookup, stark.StageQuotient, stark.StageCommit, stark.StageOpen, stark.StageReduce, stark.StageFold, stark.StageGrind, stark.StageQuery,
 		} {

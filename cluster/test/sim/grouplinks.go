@@ -18,8 +18,8 @@ import (
 const (
 	// callRetry is how often a coordinator looks for a helper's grant.
 	callRetry = 20 * time.Millisecond
-	// conductorWait is how long a helper waits for its coordinator's call.
-	conductorWait = workerstate.PeerTimeout + workerstate.GrantSkew
+	// coordinatorWait is how long a helper waits for its coordinator's call.
+	coordinatorWait = workerstate.PeerTimeout + workerstate.GrantSkew
 )
 
 // group is the group of one attempt, from its grant until its coordinator ends.
@@ -81,7 +81,7 @@ func (w *worker) addToGroup(p *workerstate.Part) {
 			sp.witnesses = nil
 		}
 	}
-	m := &member{group: c, worker: w, life: w.life, slot: s, part: p, calledBy: world.now + conductorWait}
+	m := &member{group: c, worker: w, life: w.life, slot: s, part: p, calledBy: world.now + coordinatorWait}
 	m.Member = splitmodel.Member{Device: m, Rank: int(p.Group.Seat), Room: c.job.blocksOn(s), Results: &splitmodel.Results{Shape: c.proof.Shape}}
 	m.Serial = c.job.serial()
 	w.members[p], c.parts = m, append(c.parts, m)

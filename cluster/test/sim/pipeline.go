@@ -147,7 +147,7 @@ func (w *worker) awaitCall(p *workerstate.Part) {
 	}
 	w.input(func() {
 		if m := w.members[p]; p.Helps() && !m.called && w.w.now < m.calledBy {
-			w.after(max(callRetry, (conductorWait-m.calledBy+w.w.now)/2), func() { w.awaitCall(p) })
+			w.after(max(callRetry, (coordinatorWait-m.calledBy+w.w.now)/2), func() { w.awaitCall(p) })
 		} else {
 			w.books.Fetched(p)
 		}

@@ -10,7 +10,7 @@ import (
 // roleIn is the role that the process has had in its last task. The coordinator of an open group that has never had a
 // helper has made a whole proof.
 func (p *process) roleIn(t *worker.Task) device.Role {
-	if t.Role == device.Conducts|device.Open && t.Helpers() == 0 && !p.joined.Load() {
+	if t.Role == device.Coordinates|device.Open && t.Helpers() == 0 && !p.joined.Load() {
 		return device.Whole
 	}
 	return t.Role

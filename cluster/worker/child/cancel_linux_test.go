@@ -16,7 +16,7 @@ func TestTaskCancelledWhileItWaitsForItsWitnessKeepsItsProcess(t *testing.T) {
 	r := open(t, func(o *Options) { o.stopTimeout = time.Hour })
 	pid := r.PID()
 	whole, want := circuitTask(t)
-	first, second := groupTaskInFile(t, whole, device.Conducts, newSilentLink()), groupTaskInFile(t, whole, device.Conducts, newScriptedLink(nil))
+	first, second := groupTaskInFile(t, whole, device.Coordinates, newSilentLink()), groupTaskInFile(t, whole, device.Coordinates, newScriptedLink(nil))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	claimedAgain := make(chan struct{})

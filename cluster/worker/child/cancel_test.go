@@ -86,11 +86,11 @@ var interruptions = map[string]func(*testing.T, *rig, *worker.Task){
 		r.fails(t, &job{task: *task}, device.TimeLimit)
 	},
 	"open coordinator": func(t *testing.T, r *rig, task *worker.Task) {
-		task.Role, task.Cut = device.Conducts|device.Open, device.Cut{LogShards: 1, Shares: []uint8{2}}
+		task.Role, task.Cut = device.Coordinates|device.Open, device.Cut{LogShards: 1, Shares: []uint8{2}}
 		r.cancelAt(t, task, "prepare")
 	},
 	"coordinator of a silent helper": func(t *testing.T, r *rig, task *worker.Task) {
-		task.Role, task.Links, task.Cut = device.Conducts, []worker.Link{newSilentLink()}, device.Cut{LogShards: 1}
+		task.Role, task.Links, task.Cut = device.Coordinates, []worker.Link{newSilentLink()}, device.Cut{LogShards: 1}
 		r.cancelAt(t, task, "prepare")
 	},
 	"helper of a silent coordinator": func(t *testing.T, r *rig, task *worker.Task) {

@@ -80,16 +80,16 @@ func TestHelperGivesBackAndKeepsTheWitnessThatItHasTakenOver(t *testing.T) {
 	whole, want := circuitTask(t)
 	coordinator, helper := open(t, nil), open(t, nil)
 	here, there := newPipe()
-	conducting, helping := groupTaskInFile(t, whole, device.Conducts, here), groupTaskInFile(t, whole, device.Helps, there)
+	coordinating, helping := groupTaskInFile(t, whole, device.Coordinates, here), groupTaskInFile(t, whole, device.Helps, there)
 	// The coordinator has invited its helper, but asks for no step before the link has ended.
-	conducting.Yield = func(worker.Custody) { <-here.closed }
+	coordinating.Yield = func(worker.Custody) { <-here.closed }
 	taken := make(chan worker.Custody, 1)
 	helping.Yield = func(c worker.Custody) { taken <- c }
 	var runs sync.WaitGroup
 	defer runs.Wait()
 	defer here.Close()
 	runs.Go(func() {
-		if _, err := coordinator.Run(t.Context(), conducting, nil); err != nil {
+		if _, err := coordinator.Run(t.Context(), coordinating, nil); err != nil {
 			t.Errorf("the coordinator: %v", err)
 		}
 	})

@@ -110,7 +110,7 @@ func oversizedTask(t *testing.T) *worker.Task {
 func TestSplitSurvivesTheTaskBeforeIt(t *testing.T) {
 	split, _ := goldenTask(t, "07-uni-babybear-poseidon2")
 	large := oversizedTask(t)
-	invitation, err := open(t, nil).runInGroup(t, *split, device.Conducts, nil)
+	invitation, err := open(t, nil).runInGroup(t, *split, device.Coordinates, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -83,7 +83,7 @@ func (p *cancellingPeer) cancelAt(t *testing.T, task *Task, reading int32) (stop
 func TestCancelledProofLeavesNoBuffers(t *testing.T) {
 	load, whole := hidingTask(t)
 	open := whole
-	open.Role, open.Cut = Conducts|Open, Cut{LogShards: 2, Shares: []uint8{4}}
+	open.Role, open.Cut = Coordinates|Open, Cut{LogShards: 2, Shares: []uint8{4}}
 	p := serveCancelling(t, Options{})
 	p.hold(t, load)
 	p.recordIdleMemory()

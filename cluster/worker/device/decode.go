@@ -79,7 +79,7 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 			r.require(t.kind() == k)
 		}
 		if role, links := t.Role&^Resumes, int(t.Links)-int(flagByte(t.Cut.Relayed)); k == KindGroupTask || k == KindCutGroupTask {
-			r.require(role&^Open == Conducts && links >= 0 || role == Helps && links == 1)
+			r.require(role&^Open == Coordinates && links >= 0 || role == Helps && links == 1)
 		}
 		t.Spec = r.take(r.count(r.u32(), spec.MaxBytes))
 		if !t.Attached && !t.Kept {

@@ -117,9 +117,9 @@ type Role uint8
 
 // The roles.
 const (
-	Whole    Role = 0
-	Conducts Role = 1
-	Helps    Role = 2
+	Whole       Role = 0
+	Coordinates Role = 1
+	Helps       Role = 2
 	// Resumes is added to either: the device goes on with the seat that it has of this proof, if any.
 	Resumes Role = 4
 	// Open is added to a coordinator's role if helpers may join its proof.

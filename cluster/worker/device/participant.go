@@ -100,7 +100,7 @@ func (s *server) share(t *Task, links *links, reports *reporter, k prover, sp *s
 		made, err = k.Make(sp, t.Witness, o)
 	}
 	// The journal of a proof that nobody has joined would say no more than its stages.
-	if journal := s.journal(kept, errors.Is(err, proving.ErrFault)); t.Role != Conducts|Open || len(in) > 0 || helped(journal) {
+	if journal := s.journal(kept, errors.Is(err, proving.ErrFault)); t.Role != Coordinates|Open || len(in) > 0 || helped(journal) {
 		b, _ := proto.Marshal(journal) // Every field can be written.
 		_ = s.write(&Journal{b})       // A broken pipe shows when the answer is written.
 	}

@@ -106,23 +106,23 @@ func TestRegisteredProofsEqualPlonky3s(t *testing.T) {
 	if len(paths) == 0 {
 		t.Fatal("there are no golden definitions")
 	}
-	conductor, helper := serve(t, Options{}), serve(t, Options{})
+	coordinator, helper := serve(t, Options{}), serve(t, Options{})
 	for _, path := range paths {
 		j := goldenJob(t, strings.TrimSuffix(filepath.Base(path), ".circuit"))
-		conductor.hold(t, j.load())
+		coordinator.hold(t, j.load())
 		helper.hold(t, j.load())
-		j.check(t, conductor.ask(t, j.task(t, Whole, 0)))
+		j.check(t, coordinator.ask(t, j.task(t, Whole, 0)))
 
 		if err := Write(helper.in, j.task(t, Helps, 1)); err != nil {
 			t.Fatal(err)
 		}
-		if err := Write(conductor.in, j.task(t, Conducts, 1)); err != nil {
+		if err := Write(coordinator.in, j.task(t, Coordinates, 1)); err != nil {
 			t.Fatal(err)
 		}
-		conducted, helped := make(chan Message, 1), make(chan Message, 1)
-		go conductor.relay(helper, conducted)
-		go helper.relay(conductor, helped)
-		j.check(t, <-conducted)
+		coordinated, helped := make(chan Message, 1), make(chan Message, 1)
+		go coordinator.relay(helper, coordinated)
+		go helper.relay(coordinator, helped)
+		j.check(t, <-coordinated)
 		// A helper that is late is dropped, which is no fault.
 		if f, failed := (<-helped).(*Failed); failed && f.Outcome != Orphaned {
 			t.Errorf("%s: the helper: %+v", path, f)

@@ -250,7 +250,7 @@ func (s *server) attempt(t *Task, links *links, reports *reporter, o engine.Opti
 	}
 	// A proof that begins alone holds all its blocks, so the witness adds little. If there is room, the worker keeps the
 	// witness, and can send it to a joiner while this process is busy.
-	leavesWitness := t.Role == Conducts|Open && len(t.Cut.Shares) == 1
+	leavesWitness := t.Role == Coordinates|Open && len(t.Cut.Shares) == 1
 	if s.o.MemoryLimit > 0 {
 		need, witness := k.PeakBytes(t.Witness, o.Device.Workers()), int64(len(t.Witness))
 		if leavesWitness = leavesWitness && need+witness <= s.o.MemoryLimit; leavesWitness {

@@ -17,7 +17,7 @@ const queryPoW, lookupPoW = "query-pow", "lookup-pow"
 const leastSharedBits = 16
 
 // grind finds a proof of work, with the shards if they have other devices.
-func (c *conductor[T]) grind(label string, bits int) (field.Elem, error) {
+func (c *coordinator[T]) grind(label string, bits int) (field.Elem, error) {
 	j := c.job
 	live, ok := c.t.(*challenger.Live)
 	if !ok {
@@ -60,7 +60,7 @@ const chunksPerStop = 64
 type stoppedSearch struct{ err error }
 
 // grindHere finds a proof of work on the conductor's device. The search can take minutes, so it asks Options.Stop as it goes.
-func (c *conductor[T]) grindHere(live *challenger.Live, label string, bits int) (_ field.Elem, err error) {
+func (c *coordinator[T]) grindHere(live *challenger.Live, label string, bits int) (_ field.Elem, err error) {
 	if c.stop == nil {
 		return live.GrindOn(label, bits, c.dev.For), nil
 	}

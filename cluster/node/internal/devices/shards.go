@@ -27,8 +27,8 @@ func (dh *Host) Conduct(ctx context.Context, caller api.Caller, stream api.Shard
 // helpers connects to the workers that a grant names, and checks the identity of each.
 type helpers struct{ dh *Host }
 
-// Conduct opens a stream from this coordinator to a helper.
-func (h helpers) Conduct(ctx context.Context, to *internalv1.Seat) (worker.Link, error) {
+// OpenLink opens a stream from this coordinator to a helper.
+func (h helpers) OpenLink(ctx context.Context, to *internalv1.Seat) (worker.Link, error) {
 	if len(to.Node) != len(identity.NodeID{}) || to.Address == "" {
 		return nil, fault.New(fault.CodeNoMember, "the worker of %s has no address", to.Device)
 	}

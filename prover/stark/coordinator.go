@@ -18,9 +18,9 @@ import (
 	"rpp-node/prover/system"
 )
 
-// conductor is the coordinator of one proof. It keeps the transcript, and computes the crown: the
+// coordinator is the coordinator of one proof. It keeps the transcript, and computes the crown: the
 // tables and Merkle tree levels that are too small to divide into shards.
-type conductor[T field.Element] struct {
+type coordinator[T field.Element] struct {
 	job    *shard.Job
 	sys    system.Typed[T]
 	dev    device.Device
@@ -39,7 +39,7 @@ type conductor[T field.Element] struct {
 }
 
 // release gives back what the conductor holds.
-func (c *conductor[T]) release() {
+func (c *coordinator[T]) release() {
 	for k, t := range c.trees {
 		if k != system.Preprocessed || t.crown != c.job.Prep.Tree {
 			t.crown.Release()
@@ -60,7 +60,7 @@ func (c *cutTree) cap() []merkle.Digest { return slices.Clone(c.crown.Top()) }
 
 // prove runs the stages in transcript order. The § numbers refer to docs/internals/protocol.md, where §10 gives
 // the transcript of batch-stark and §9 that of uni-stark. docs/internals/protocol.md has the changes in format 0.8.
-func (c *conductor[T]) prove() (*codec.ProofOf[T], error) {
+func (c *coordinator[T]) prove() (*codec.ProofOf[T], error) {
 	s, j := c.sys, c.job
 	protocol := s.Protocol()
 	p := &codec.ProofOf[T]{Instances: make([]codec.OpenedOf[T], len(j.LogHeights))}
@@ -152,13 +152,13 @@ func (c *conductor[T]) prove() (*codec.ProofOf[T], error) {
 
 // step has every shard do a step, if what it is about is cut at all. Afterwards the conductor's
 // participant is ready for the rest: not before, or the others would wait for its lookup columns.
-func (c *conductor[T]) step(cut bool, s shard.StepOf[T]) ([]shard.ResultOf[T], error) {
+func (c *coordinator[T]) step(cut bool, s shard.StepOf[T]) ([]shard.ResultOf[T], error) {
 	s.Seen = c.seen
 	return c.runStep(cut, &s)
 }
 
 // start lets an accelerator that has all shards begin a step, so that runStep need not wait for each of several.
-func (c *conductor[T]) start(cut bool, s *shard.StepOf[T]) {
+func (c *coordinator[T]) start(cut bool, s *shard.StepOf[T]) {
 	if s.Seen = c.seen; cut && c.sole {
 		for i := range c.job.Shards() {
 			c.own.Start(s, i)
@@ -167,7 +167,7 @@ func (c *conductor[T]) start(cut bool, s *shard.StepOf[T]) {
 }
 
 // runStep is step for one that has its decisions.
-func (c *conductor[T]) runStep(cut bool, s *shard.StepOf[T]) (results []shard.ResultOf[T], err error) {
+func (c *coordinator[T]) runStep(cut bool, s *shard.StepOf[T]) (results []shard.ResultOf[T], err error) {
 	if c.stop != nil {
 		if err := c.stop(); err != nil {
 			return nil, err
@@ -182,10 +182,10 @@ func (c *conductor[T]) runStep(cut bool, s *shard.StepOf[T]) (results []shard.Re
 }
 
 // cut reports whether any table is.
-func (c *conductor[T]) cut() bool { return c.job.LogMax() > c.job.CrownLog() }
+func (c *coordinator[T]) cut() bool { return c.job.LogMax() > c.job.CrownLog() }
 
 // subtrees has the shards make their parts of a tree, and returns the level at which they end.
-func (c *conductor[T]) subtrees(k shard.Kind, id shard.TreeID) (ct *cutTree, base []merkle.Digest, err error) {
+func (c *coordinator[T]) subtrees(k shard.Kind, id shard.TreeID) (ct *cutTree, base []merkle.Digest, err error) {
 	ct = &cutTree{logMax: c.job.LogLeaves(id), cut: c.job.Cut(id)}
 	results, err := c.step(ct.cut, shard.StepOf[T]{Kind: k, Tree: id})
 	for _, res := range results {
@@ -195,7 +195,7 @@ func (c *conductor[T]) subtrees(k shard.Kind, id shard.TreeID) (ct *cutTree, bas
 }
 
 // commit commits to the matrices of one kind: subtrees by the shards, the rest here.
-func (c *conductor[T]) commit(k system.RoundKind) error {
+func (c *coordinator[T]) commit(k system.RoundKind) error {
 	ct, base, err := c.subtrees(shard.Commit, shard.TreeID{Round: k})
 	if err == nil {
 		err = c.confirm(k)
@@ -212,7 +212,7 @@ type confirmer[T field.Element] interface {
 }
 
 // confirm begins the Confirm steps that belong to a commitment of a hiding proof.
-func (c *conductor[T]) confirm(k system.RoundKind) error {
+func (c *coordinator[T]) confirm(k system.RoundKind) error {
 	others, ok := c.runner.(confirmer[T])
 	if !ok || !c.job.Sys.Hides() {
 		return nil
@@ -230,7 +230,7 @@ func (c *conductor[T]) confirm(k system.RoundKind) error {
 
 // commitKey finds the tree over the preprocessed columns. The shards hash a divided key, unless an earlier proof of
 // this coordinator has done so.
-func (c *conductor[T]) commitKey() (err error) {
+func (c *coordinator[T]) commitKey() (err error) {
 	j, id := c.job, shard.TreeID{Round: system.Preprocessed}
 	if j.Prep == nil {
 		return nil
@@ -256,7 +256,7 @@ func (c *conductor[T]) commitKey() (err error) {
 }
 
 // addCrown completes the tree of a commitment, whose shards end in base.
-func (c *conductor[T]) addCrown(k system.RoundKind, ct *cutTree, base []merkle.Digest) {
+func (c *coordinator[T]) addCrown(k system.RoundKind, ct *cutTree, base []merkle.Digest) {
 	j := c.job
 	r, id := j.Round(k), shard.TreeID{Round: k}
 	small := make([]matrix.Matrix, len(r.Mats))
@@ -271,7 +271,7 @@ func (c *conductor[T]) addCrown(k system.RoundKind, ct *cutTree, base []merkle.D
 
 // quotient collects the quotient values of every table: those of the shards, unless an accelerator keeps
 // them, and then the others.
-func (c *conductor[T]) quotient() ([]shard.ResultOf[T], error) {
+func (c *coordinator[T]) quotient() ([]shard.ResultOf[T], error) {
 	j := c.job
 	results, err := c.step(c.cut(), shard.StepOf[T]{Kind: shard.Evaluate, Keep: c.sole})
 	if err != nil {
