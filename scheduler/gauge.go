@@ -144,7 +144,7 @@ func (l *lease) shownProgress() Progress {
 		Done:   g.done,
 		Left:   max(scale((1-g.done)*float64(whole)/g.speed()), g.overrun/2, time.Second),
 		Late:   g.stage != StageLoad && g.overrun > max(overrunMin, whole/overrunParts),
-		Paused: l.running() && l.device.guest() != nil && l.device.guest() != l,
+		Paused: l.running() && l.device.preemptor() != nil && l.device.preemptor() != l,
 	})
 }
 

@@ -378,7 +378,7 @@ func TestOnlyTheLongestPauseOfAHelperDelaysATakeover(t *testing.T) {
 	l.pass(3 * time.Second)
 	coordinator := l.jobs[JobID{1}].leases[0]
 	for _, h := range coordinator.members()[1:] {
-		h.device.queue = append(h.device.queue, &lease{role: role{function: asGuest}})
+		h.device.queue = append(h.device.queue, &lease{role: role{function: asPreemptor}})
 		l.groups.awaitStep(coordinator, time.Minute)
 		h.device.queue = h.device.queue[:1]
 		h.markCancelled("")

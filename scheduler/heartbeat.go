@@ -79,7 +79,7 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 
 func (s *Scheduler) extend(l *lease) {
 	l.expires, l.unreachable = s.now.Add(s.config.Lease), false
-	l.wasHost, l.wasGuest = false, false
+	l.wasHost, l.wasPreemptor = false, false
 	s.expiries.moved(l)
 }
 

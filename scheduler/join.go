@@ -194,11 +194,11 @@ func (s *Scheduler) resume(l *lease, r Resident, reason string) {
 	s.fairness.meter(l.device)
 	l.listed = true
 	l.finished = r.Finished
-	l.setGuest(r.guestOn(l.device, l.job))
+	l.setPreemptor(r.isPreemptorOn(l.device, l.job))
 	if r.Fed || r.Finished && !r.Helps { // A helper may have ended because its witness never came.
 		s.attachments.fed(l)
 	}
-	if (r.Started || r.Finished) && !l.unfed() && l != l.device.guest() {
+	if (r.Started || r.Finished) && !l.unfed() && l != l.device.preemptor() {
 		s.started(l, 0)
 	}
 	s.do(Directive{Worker: l.device.worker.id, Fence: r.Fence, Order: KeepComputing, Renewed: l.fence, Reason: reason})
@@ -213,9 +213,9 @@ func (r Resident) rank() int {
 	return 1
 }
 
-// guestOn tells whether the part may run while another part of the device is paused. Only a helper is paused for a job
+// isPreemptorOn tells whether the part may run while another part of the device is paused. Only a helper is paused for a job
 // of another class than consensus. A guest that has outlasted its helper stays a guest, because its worker cannot pause it.
-func (r Resident) guestOn(d *device, j *job) bool {
+func (r Resident) isPreemptorOn(d *device, j *job) bool {
 	hosts := func(l *lease) bool { return l.job != j && l.running() && !l.over() }
 	outlasted := r.Started && !slices.ContainsFunc(d.queue, hosts)
 	return r.Preempts && !r.Finished && (j.Class == Consensus || helperOn(d) != nil || outlasted)
@@ -241,7 +241,7 @@ func (s *Scheduler) unfit(w *worker, r Resident) string {
 		return "the job does not fit the device"
 	case d.held() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over() }) || j.blame.alone && d.held() > 0 && !r.Started:
 		return "the device's queue is full"
-	case !r.Finished && !j.attached() && !(r.guestOn(d, j) && d.guest() == nil) && d.unfinishedStored() >= s.depth(d): // only its caller could replace an attached witness
+	case !r.Finished && !j.attached() && !(r.isPreemptorOn(d, j) && d.preemptor() == nil) && d.unfinishedStored() >= s.depth(d): // only its caller could replace an attached witness
 		return "the device is limited to one job at a time until one of its proofs is released"
 	}
 	return ""

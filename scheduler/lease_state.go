@@ -12,12 +12,12 @@ type function uint8
 
 const (
 	asWhole       function = iota // It makes the whole proof, perhaps as the only seat of an open group.
-	asGuest                       // It makes the whole proof at once, while the device's running part is paused.
+	asPreemptor                   // It makes the whole proof at once, while the device's running part is paused.
 	asCoordinator                 // It leads a group that has had helpers.
 	asHelper
 )
 
-func (r *role) preempts() bool    { return r.function == asGuest }
+func (r *role) preempts() bool    { return r.function == asPreemptor }
 func (r *role) coordinates() bool { return r.function == asCoordinator }
 func (r *role) helps() bool       { return r.function == asHelper }
 func (r *role) split() bool       { return r.coordinates() || r.helps() }
@@ -25,12 +25,12 @@ func (r *role) split() bool       { return r.coordinates() || r.helps() }
 // promote makes the first seat of a group its coordinator.
 func (r *role) promote() { r.function = asCoordinator }
 
-// setGuest says whether a whole proof is a guest. A member of a group is never a guest.
-func (r *role) setGuest(guest bool) {
+// setPreemptor says whether a whole proof is a guest. A member of a group is never a guest.
+func (r *role) setPreemptor(isPreemptor bool) {
 	switch {
 	case r.split():
-	case guest:
-		r.function = asGuest
+	case isPreemptor:
+		r.function = asPreemptor
 	default:
 		r.function = asWhole
 	}

@@ -20,8 +20,8 @@ const (
 	pausedMin = time.Minute
 	// killMin is the least progress that a kill counts as, so that the number of kills is bounded too.
 	killMin = time.Second
-	// guestMargin is the share of a device's memory, as a divisor, that stays free for the guest's own process.
-	guestMargin = 16
+	// preemptorMargin is the share of a device's memory, as a divisor, that stays free for the guest's own process.
+	preemptorMargin = 16
 )
 
 // preemption is the policy that pauses or kills long parts for consensus jobs. It owns a job's field killed, which stays
@@ -54,7 +54,7 @@ func (l *lease) pausableFor(j *job) bool {
 			need += other.job.AttachedBytes
 		}
 	}
-	return d.pauses && (!l.split() || l.open()) && need <= d.memory-d.memory/guestMargin
+	return d.pauses && (!l.split() || l.open()) && need <= d.memory-d.memory/preemptorMargin
 }
 
 // length is how long the whole part takes, as far as is known.
@@ -106,11 +106,11 @@ func (p *preemption) mayHost(helper *lease, j *job) bool {
 
 // preemptible reports whether some consensus job might pre-empt the device's running part.
 func (p *preemption) preemptible(d *device) bool {
-	if p.killableGuest(d) != nil {
+	if p.killablePreemptor(d) != nil {
 		return true
 	}
 	l := p.longHead(d)
-	return l != nil && d.guest() == nil && (d.pauses && p.mayPause(l) || l.killable(p.s.now))
+	return l != nil && d.preemptor() == nil && (d.pauses && p.mayPause(l) || l.killable(p.s.now))
 }
 
 // preempt grants a consensus job the device of a long part, unless another device is free soon enough.
@@ -120,7 +120,7 @@ func (p *preemption) preempt(j *job) bool {
 	}
 	// The end of a long part is hard to predict, so only other parts count toward sure.
 	sure, likely := durationMax, durationMax
-	var pause, kill, guest *lease
+	var pause, kill, preemptor *lease
 	helperYields := false
 	feasible := p.s.filter(j, forPreempt)
 	for _, d := range p.s.devices {
@@ -131,19 +131,19 @@ func (p *preemption) preempt(j *job) bool {
 		switch head := d.head(); {
 		case head != nil && head.helps():
 			helperYields = helperYields || p.mayHost(head, j) || p.s.groups.displaces(j, head)
-			if p.yieldsAfterGuest(head, j) {
-				if g := p.killableGuest(d); g == nil {
-					likely = min(likely, p.guestLeft(d))
-				} else if guest == nil || g.granted.After(guest.granted) {
-					guest = g
+			if p.yieldsAfterPreemptor(head, j) {
+				if g := p.killablePreemptor(d); g == nil {
+					likely = min(likely, p.preemptorTimeLeft(d))
+				} else if preemptor == nil || g.granted.After(preemptor.granted) {
+					preemptor = g
 				}
 			}
 		case l == nil:
 			if p.s.groups.admitsDespiteHold(d, j) {
 				sure = min(sure, wait)
 			}
-		case d.guest() != nil:
-			likely = min(likely, d.guest().predict())
+		case d.preemptor() != nil:
+			likely = min(likely, d.preemptor().predict())
 		case d.held() >= p.s.config.QueueDepth, p.s.awaitsWorker(j, d):
 		case l.pausableFor(j):
 			if p.mayPause(l) && (pause == nil || cmp.Or(len(l.job.group.helpers)-len(pause.job.group.helpers), cmp.Compare(d.run(j), pause.device.run(j))) < 0) {
@@ -161,8 +161,8 @@ func (p *preemption) preempt(j *job) bool {
 		p.pauseFor(j, pause)
 	case helperYields || min(sure, likely) <= longPart:
 		return false
-	case guest != nil:
-		p.killGuest(j, guest)
+	case preemptor != nil:
+		p.killPreemptor(j, preemptor)
 		return false
 	case kill != nil:
 		p.killFor(j, kill)
@@ -179,7 +179,7 @@ func (p *preemption) pauseFor(j *job, host *lease) {
 	p.s.fairness.takeTurn(j)
 	p.s.counters.Pauses++
 	l := p.s.attach(j, d, role{})
-	l.setGuest(true)
+	l.setPreemptor(true)
 	l.displaces = host.job.ID
 	d.queue = slices.DeleteFunc(d.queue, func(x *lease) bool { return x == l })
 	d.queue = slices.Insert(d.queue, slices.Index(d.queue, host)+1, l)
@@ -220,7 +220,7 @@ func (p *preemption) killFor(j *job, victim *lease) {
 // watchConsensus takes back the consensus parts that a long part holds up. A guest is never hedged, so it ends here if
 // it takes far too long. Another part was granted ahead, because the long part seemed about to end.
 func (p *preemption) watchConsensus(d *device) {
-	if l := d.guest(); l != nil {
+	if l := d.preemptor(); l != nil {
 		if held := p.s.now.Sub(l.granted) - longPart - l.job.valuesTime(); held > l.timeLimit || held > p.s.patience(l.predict()) && p.s.another(l.job) {
 			reason := fmt.Sprintf("%s has not finished the job in %s", d.id, brief(p.s.now.Sub(l.granted)))
 			p.s.note(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})

@@ -117,7 +117,7 @@ func (p *groups) pausePays(helper *lease, pause time.Duration) bool {
 	paused, heldUp := helper.paused, max(helper.progress.heldUp, helper.paused, longPart)
 	var underWay time.Duration // A pause adds no delay while the group waits for another helper anyway.
 	for _, h := range others {
-		underWay = max(underWay, p.s.preemption.guestLeft(h.device))
+		underWay = max(underWay, p.s.preemption.preemptorTimeLeft(h.device))
 		paused += min(h.paused, heldUp)
 	}
 	// The number is rounded up, because the pauses continue if fewer helpers are recalled.

@@ -15,7 +15,7 @@ func tooLargeToPause(l *live, id byte) JobAccepted {
 func TestLengthOfAPauseFollowsThePrice(t *testing.T) {
 	for _, c := range []struct {
 		proofFactor uint64 // times 20 minutes
-		guest       time.Duration
+		preemptor   time.Duration
 		pauses      bool
 	}{
 		{1, 30 * time.Second, true},
@@ -27,7 +27,7 @@ func TestLengthOfAPauseFollowsThePrice(t *testing.T) {
 		proof.Job.Cells *= c.proofFactor
 		l.step(proof)
 		l.pass(time.Minute)
-		l.step(whole(2, State, c.guest))
+		l.step(whole(2, State, c.preemptor))
 		if k := l.View().Counters; k.Pauses+k.Recalls != 1 || (k.Pauses == 1) != c.pauses {
 			t.Errorf("%+v: %d pauses and %d recalls", c, k.Pauses, k.Recalls)
 		}

@@ -104,7 +104,7 @@ func (p *groups) makeWay() {
 // endingFor counts the devices for which a long job should wait, because they are about to become free. Short jobs pause a helper at once.
 func (p *groups) endingFor(j *job) (devices int) {
 	for _, d := range p.s.devices {
-		last := d.guest()
+		last := d.preemptor()
 		if d.held() == 1 {
 			last = d.head()
 		}
@@ -131,7 +131,7 @@ func (p *groups) pauseFor(j *job, helpers []*lease) bool {
 			continue
 		}
 		cost := len(h.job.group.helpers)
-		if slices.ContainsFunc(h.job.group.helpers, func(l *lease) bool { return l.device.guest() != nil }) {
+		if slices.ContainsFunc(h.job.group.helpers, func(l *lease) bool { return l.device.preemptor() != nil }) {
 			cost = 0
 		}
 		if best == nil || cmp.Or(cost-bestCost, cmp.Compare(h.device.run(j), best.device.run(j)), cmp.Compare(h.paused, best.paused)) < 0 {

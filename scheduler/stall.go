@@ -68,7 +68,7 @@ func (p *groups) watch(l *lease, state DeviceState) {
 	elapsed := min(p.s.now.Sub(cmp.Or(seen.at, l.start, l.granted)), p.s.config.SilentAfter)
 	seen.at = p.s.now
 	seen.residentBytes = state.ResidentBytes
-	if l.device.guest() != nil {
+	if l.device.preemptor() != nil {
 		seen.silent = 0
 		return
 	}
@@ -256,7 +256,7 @@ func (p *groups) awaitStep(l *lease, elapsed time.Duration) {
 	}
 	l.progress.stepless += elapsed
 	helpers := l.members()[1:]
-	heldUp := slices.ContainsFunc(helpers, func(h *lease) bool { return h.device.guest() != nil })
+	heldUp := slices.ContainsFunc(helpers, func(h *lease) bool { return h.device.preemptor() != nil })
 	for _, h := range helpers {
 		if heldUp {
 			h.progress.heldUp += elapsed
@@ -264,7 +264,7 @@ func (p *groups) awaitStep(l *lease, elapsed time.Duration) {
 		downloads := h.progress.pulses == 0 && h.progress.excused < l.job.valuesTime()
 		// A coordinator that is still making its own key waits for no helper.
 		loads := l.loading.stage == "" && h.loading.advancedWithin(p.s.config.Lease, p.s.now)
-		if h.device.guest() != nil || downloads || loads {
+		if h.device.preemptor() != nil || downloads || loads {
 			h.progress.excused += elapsed
 		}
 		l.progress.excused = max(l.progress.excused, h.progress.excused)

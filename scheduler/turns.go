@@ -146,11 +146,11 @@ func (p *fairness) settle(l *lease) {
 func (p *fairness) meter(d *device) {
 	elapsed := p.s.now.Sub(d.metered)
 	d.metered = p.s.now
-	switch head, guest := d.head(), d.guest(); {
+	switch head, preemptor := d.head(), d.preemptor(); {
 	case head == nil || elapsed <= 0:
-	case guest != nil:
+	case preemptor != nil:
 		head.addPause(elapsed)
-		p.use(guest, elapsed)
+		p.use(preemptor, elapsed)
 	case !head.finished:
 		p.use(head, elapsed)
 	}

@@ -18,10 +18,10 @@ func (p *blame) workerVanished(l *lease, reason string) {
 	d := l.device
 	w := l.device.worker
 	ran := l.running() || l.begun() && l.start.Before(p.s.now) // The next part seems to begin when the running part expires.
-	if guest := d.guest(); guest != nil {                      // The two leases end separately, and the pause ends with the first.
-		d.head().wasHost, guest.wasGuest = true, true
+	if preemptor := d.preemptor(); preemptor != nil {          // The two leases end separately, and the pause ends with the first.
+		d.head().wasHost, preemptor.wasPreemptor = true, true
 	}
-	counts := (ran || l.wasGuest) && !l.wasHost && !l.over() && !l.revoking() && !l.helps() && !l.finished && !w.leaving() && !j.sampling()
+	counts := (ran || l.wasPreemptor) && !l.wasHost && !l.over() && !l.revoking() && !l.helps() && !l.finished && !w.leaving() && !j.sampling()
 	if l.helps() && !l.over() {
 		p.s.groups.helperVanished(l)
 	}

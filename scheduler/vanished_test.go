@@ -113,7 +113,7 @@ func TestInnocentJobSurvivesBesideAJobThatKillsWorkers(t *testing.T) {
 	}
 }
 
-func TestGuestIsBlamedInsteadOfThePausedJob(t *testing.T) {
+func TestPreemptorIsBlamedInsteadOfThePausedJob(t *testing.T) {
 	for _, restarts := range []bool{false, true} {
 		for _, listed := range []bool{false, true} {
 			s, now := New(DefaultConfig(), 1, start), start.Add(time.Minute)
@@ -126,12 +126,12 @@ func TestGuestIsBlamedInsteadOfThePausedJob(t *testing.T) {
 			s.Step(now, Heartbeat{Worker: "w", Devices: []DeviceState{state}})
 			now = now.Add(time.Second)
 			s.Step(now, JobAccepted{Job: urgent})
-			guest := s.jobs[urgent.ID]
+			preemptor := s.jobs[urgent.ID]
 			if s.counters.Pauses != 1 {
 				t.Fatal("the long job is not paused")
 			}
 			if listed {
-				state.Waiting = []Fence{guest.leases[0].fence}
+				state.Waiting = []Fence{preemptor.leases[0].fence}
 				s.Step(now, Heartbeat{Worker: "w", Devices: []DeviceState{state}})
 			}
 			s.Step(now, WorkerLost{Worker: "w"})
@@ -141,8 +141,8 @@ func TestGuestIsBlamedInsteadOfThePausedJob(t *testing.T) {
 				s.Step(now.Add(time.Minute), Tick{})
 			}
 			checkAll(s)
-			if len(host.blame.lostWorkers) != 0 || len(guest.blame.lostWorkers) != 1 {
-				t.Errorf("restarts %v, listed %v: the paused job is blamed %d times, and the guest %d times", restarts, listed, len(host.blame.lostWorkers), len(guest.blame.lostWorkers))
+			if len(host.blame.lostWorkers) != 0 || len(preemptor.blame.lostWorkers) != 1 {
+				t.Errorf("restarts %v, listed %v: the paused job is blamed %d times, and the guest %d times", restarts, listed, len(host.blame.lostWorkers), len(preemptor.blame.lostWorkers))
 			}
 		}
 	}

@@ -201,7 +201,7 @@ func (s *Scheduler) viewDevice(d *device) DeviceView {
 	for _, l := range d.queue {
 		switch {
 		case l.over():
-		case l == d.guest():
+		case l == d.preemptor():
 			v.Paused, v.Running, v.Left = v.Running, l.job.ID, max(l.predict()-s.now.Sub(l.granted), 0)
 		case l.begun():
 			v.Running, v.Left = l.job.ID, l.shownLeft(s.now)

@@ -168,12 +168,12 @@ func (s *isolation) cancelAll() {
 
 // pauseSplit lets a small job of the guest pause a split of the host, and kills the leader during the pause. It ends
 // the test unless an operator sees each event, with the IDs and names that a tenant must not see.
-func (s *isolation) pauseSplit(host, guest *tenantUser) {
+func (s *isolation) pauseSplit(host, preemptor *tenantUser) {
 	split := s.submit(host, &rppv1.SubmitRequest{Family: "pruning", Witness: s.witness()})
 	s.awaitSpan("the job is split", split, func(span *rppv1.Span) bool { return span.Name == "help" })
 	time.Sleep(2*time.Second + time.Duration(s.dice.IntN(2000))*time.Millisecond)
 
-	small := s.submitCircuit(guest)
+	small := s.submitCircuit(preemptor)
 	paused := fmt.Sprintf("job %x is paused for this job", split[:6])
 	s.awaitSpan("the small job pauses the split", small, func(span *rppv1.Span) bool { return strings.HasSuffix(span.Reason, paused) })
 	first := s.leader()
@@ -203,13 +203,13 @@ func TestTenantReadsNothingOfAnotherTenant(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := startIsolation(t, seed)
-				host, guest := s.users[seed%2], s.users[1-seed%2]
-				s.pauseSplit(host, guest)
+				host, preemptor := s.users[seed%2], s.users[1-seed%2]
+				s.pauseSplit(host, preemptor)
 				s.cancelAll()
 				s.look(false) // The timelines now come from the disk.
 				s.look(true)
-				checkReadings(t, host, guest, "split over 2 devices", "paused for another job")
-				checkReadings(t, guest, host, "user circuit: another job is paused for this job", "a buffer of another job is damaged")
+				checkReadings(t, host, preemptor, "split over 2 devices", "paused for another job")
+				checkReadings(t, preemptor, host, "user circuit: another job is paused for this job", "a buffer of another job is damaged")
 			})
 		})
 	}

@@ -69,11 +69,11 @@ func (w *Worker) limitLastStep(p *part) {
 }
 
 // attempt runs a part, as a guest if the device's running part is to be paused.
-func (w *Worker) attempt(p *part, guest bool) {
+func (w *Worker) attempt(p *part, preemptor bool) {
 	dev := w.cfg.Devices[p.Device.Index]
 	var result *Result
 	err := p.inputs.err
-	if err == nil && guest {
+	if err == nil && preemptor {
 		task := *p.inputs.task
 		task.Pauses = true
 		result, err = dev.Run(p.ctx, &task, func(string) {})

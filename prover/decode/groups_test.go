@@ -85,8 +85,8 @@ func (f files) jobKey(kind driver.KeyKind) custom.JobKey {
 	return must(decode.JobKey(must(body, err), driver.KeyValues{Bytes: values}, kind, cpu, func(int64) error { return nil }, nil))
 }
 
-// guest is a helper that comes and goes. The steps count the results that the coordinator has taken.
-type guest struct {
+// transientHelper is a helper that comes and goes. The steps count the results that the coordinator has taken.
+type transientHelper struct {
 	joinsAt, leavesAt int
 	delay             time.Duration // of each of its answers
 	stream            net.Conn      // the coordinator's end
@@ -104,7 +104,7 @@ func (d delayed) Write(b []byte) (int, error) {
 }
 
 // proveWith proves in an open group, in virtual time. It returns the coordinator's journal too.
-func (o order) proveWith(t *testing.T, plan shard.Plan, guests []guest) (proof []byte, journal []proving.Entry, err error) {
+func (o order) proveWith(t *testing.T, plan shard.Plan, helpers []transientHelper) (proof []byte, journal []proving.Entry, err error) {
 	synctest.Test(t, func(*testing.T) {
 		var helping sync.WaitGroup
 		defer helping.Wait()
@@ -112,14 +112,14 @@ func (o order) proveWith(t *testing.T, plan shard.Plan, guests []guest) (proof [
 			g.State, g.Clock = new(engine.StateHolder), &proving.Clock{Now: time.Now, After: time.After}
 			return engine.Options{Device: device.NewCPU(1), Plan: plan, Group: g}
 		}
-		joins, steps, members := make(chan driver.Joiner, len(guests)), 0, 1
+		joins, steps, members := make(chan driver.Joiner, len(helpers)), 0, 1
 		listener := &driver.Listener{Joins: joins, Step: func() {
-			for i := range guests {
-				g := &guests[i]
+			for i := range helpers {
+				g := &helpers[i]
 				if steps == g.joinsAt {
 					here, there := net.Pipe()
 					g.stream, members = here, members+1
-					joins <- driver.Joiner{Rank: 1 + i, Stream: here, Shares: slices.Repeat([]int{1 << plan.LogShards / members}, 1+len(guests))}
+					joins <- driver.Joiner{Rank: 1 + i, Stream: here, Shares: slices.Repeat([]int{1 << plan.LogShards / members}, 1+len(helpers))}
 					helping.Go(func() {
 						own := options(new(engine.Group))
 						defer own.Group.State.Release()
@@ -140,7 +140,7 @@ func (o order) proveWith(t *testing.T, plan shard.Plan, guests []guest) (proof [
 			proof = made.File.Proof
 		}
 		journal, _ = own.Group.State.Progress()
-		for _, g := range guests {
+		for _, g := range helpers {
 			if g.stream != nil {
 				err = errors.Join(err, g.stream.Close())
 			}
@@ -162,9 +162,9 @@ func TestHelpersThatJoinAndLeaveGiveTheWholeProof(t *testing.T) {
 		f, goldilocks := randomFiles(t, random)
 		o := f.order()
 		plan := shard.Plan{LogShards: 2 + random.IntN(4), LogCrown: random.IntN(7), LogGather: random.IntN(9), Even: random.IntN(4) > 0}
-		guests := make([]guest, 1+random.IntN(6))
-		for i := range guests {
-			g := &guests[i]
+		helpers := make([]transientHelper, 1+random.IntN(6))
+		for i := range helpers {
+			g := &helpers[i]
 			g.joinsAt, g.delay = random.IntN(1<<plan.LogShards+12), time.Duration(random.IntN(2)*random.IntN(50)*random.IntN(50))*time.Millisecond
 			g.leavesAt = g.joinsAt + 1 + random.IntN(60)*(1+10*random.IntN(2))
 		}
@@ -173,12 +173,12 @@ func TestHelpersThatJoinAndLeaveGiveTheWholeProof(t *testing.T) {
 		kinds := []driver.KeyKind{driver.KeyOrdinary, driver.KeyDivided}
 		o.key.Release()
 		o.key = f.jobKey(kinds[random.IntN(len(kinds))])
-		for i := range guests {
-			guests[i].key = f.jobKey(kinds[random.IntN(len(kinds))])
+		for i := range helpers {
+			helpers[i].key = f.jobKey(kinds[random.IntN(len(kinds))])
 		}
-		proof, journal, err := o.proveWith(t, plan, guests)
+		proof, journal, err := o.proveWith(t, plan, helpers)
 		if err != nil || !bytes.Equal(proof, whole.File.Proof) {
-			t.Fatalf("seed %d: with %+v and %+v, the proof differs from the whole proof (%v)", seed, plan, guests, err)
+			t.Fatalf("seed %d: with %+v and %+v, the proof differs from the whole proof (%v)", seed, plan, helpers, err)
 		}
 		seen := map[int]bool{0: true}
 		for _, e := range journal {
@@ -188,7 +188,7 @@ func TestHelpersThatJoinAndLeaveGiveTheWholeProof(t *testing.T) {
 		}
 		helped[[2]bool{goldilocks, f.seed != nil}] += len(seen) - 1
 		o.key.Release()
-		for _, g := range guests {
+		for _, g := range helpers {
 			g.key.Release()
 		}
 	}

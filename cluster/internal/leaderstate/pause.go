@@ -9,8 +9,8 @@ import (
 // notePause begins a pause in the timeline of the job that is paused for a lease. It does nothing if the lease is no
 // guest, or if it has done so before.
 func (t *Term) notePause(f scheduler.Fence) {
-	guest := t.tracked[f]
-	if guest == nil || guest.pause != nil {
+	preemptor := t.tracked[f]
+	if preemptor == nil || preemptor.pause != nil {
 		return
 	}
 	hostFence, paused := t.scheduler.PausedFor(f)
@@ -18,11 +18,11 @@ func (t *Term) notePause(f scheduler.Fence) {
 	if !paused || host == nil {
 		return
 	}
-	guest.pause = &rppv1.Span{
-		Kind: timeline.Pause, Device: string(host.device), Reason: "paused for " + scheduler.OtherJob, OtherJob: OtherJob(scheduler.JobID(guest.job)),
+	preemptor.pause = &rppv1.Span{
+		Kind: timeline.Pause, Device: string(host.device), Reason: "paused for " + scheduler.OtherJob, OtherJob: OtherJob(scheduler.JobID(preemptor.job)),
 	}
-	host.pause = guest.pause
-	t.record(host.job, guest.pause, t.cfg.Now())
+	host.pause = preemptor.pause
+	t.record(host.job, preemptor.pause, t.cfg.Now())
 }
 
 // endPause ends the pause in which a lease is the guest or the paused part, if there is one.

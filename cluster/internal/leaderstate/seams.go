@@ -18,7 +18,7 @@ type Scheduler interface {
 	Full(now time.Time, tenant string, c scheduler.Class) scheduler.Verdict
 	Release(reservation uint64)
 	Job(id scheduler.JobID) (scheduler.JobView, bool)
-	PausedFor(guest scheduler.Fence) (scheduler.Fence, bool)
+	PausedFor(preemptor scheduler.Fence) (scheduler.Fence, bool)
 	TakeDeviceTime() []scheduler.DeviceTime
 	View() scheduler.View
 	TakeDecisions() ([]scheduler.Decision, scheduler.Counters)

@@ -29,11 +29,11 @@ func (b *Books) Fetched(p *Part) {
 
 // begin has a free device run its next part, and a busy device a part that pre-empts.
 func (b *Books) begin(d *Device) {
-	if d.guest != nil {
+	if d.preemptor != nil {
 		return
 	}
 	if d.busy != nil {
-		b.admitGuest(d)
+		b.admitPreemptor(d)
 		return
 	}
 	p := d.Next()

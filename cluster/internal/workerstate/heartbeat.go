@@ -32,7 +32,7 @@ func (b *Books) snapshot() *snapshot {
 	s := &snapshot{draining: b.drain, reclaim: b.reclaim}
 	for _, dev := range b.Devices {
 		d := deviceSnapshot{Device: dev}
-		for _, p := range [...]*Part{dev.busy, dev.guest} {
+		for _, p := range [...]*Part{dev.busy, dev.preemptor} {
 			if p == nil || p.given {
 				continue
 			}

@@ -102,11 +102,11 @@ type Device struct {
 	Stage         atomic.Pointer[string]
 	ResidentBytes atomic.Int64
 
-	queue []*Part // oldest first
-	busy  *Part
-	guest *Part // runs while busy is paused, and may outlast it
-	stuck bool
-	aside bool // its GPU is set aside
+	queue     []*Part // oldest first
+	busy      *Part
+	preemptor *Part // runs while busy is paused, and may outlast it
+	stuck     bool
+	aside     bool // its GPU is set aside
 }
 
 // Busy is the part that runs, if any does; Waiting counts those behind it.

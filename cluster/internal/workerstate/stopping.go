@@ -63,5 +63,5 @@ func (d *Device) Needed() bool {
 func (p *Part) MayEndStep(pulses uint64) bool {
 	d := p.Device
 	runs := p.Group.GetOpen() && p.Pulses.Load() != pulses
-	return slices.ContainsFunc(d.queue, (*Part).succeeds) && (runs || d.guest != nil)
+	return slices.ContainsFunc(d.queue, (*Part).succeeds) && (runs || d.preemptor != nil)
 }

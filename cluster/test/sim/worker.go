@@ -63,11 +63,11 @@ type slot struct {
 	kept     keptWitness
 	stopping *member // a stopped helper that is ending its step
 
-	course  // of the part that runs or is paused
-	guest   course
-	paused  bool // course.ending.took is the time that the part has left
-	working *workerstate.Part
-	since   time.Duration
+	course    // of the part that runs or is paused
+	preemptor course
+	paused    bool // course.ending.took is the time that the part has left
+	working   *workerstate.Part
+	since     time.Duration
 }
 
 // course is how a part that runs will end.
@@ -93,7 +93,7 @@ func (w *worker) open() {
 	}
 	for _, s := range w.slots {
 		c.Devices = append(c.Devices, w.infoOf(s))
-		s.guest.part, s.paused = nil, false
+		s.preemptor.part, s.paused = nil, false
 		s.stopping = nil
 	}
 	var err error
@@ -146,7 +146,7 @@ func (w *worker) input(give func()) {
 			w.work(s, e.Part)
 			if e.Pauses != nil {
 				w.w.hit(seenPause)
-				s.guest.part = e.Part
+				s.preemptor.part = e.Part
 				s.paused = true
 				s.ending.took = s.ends - w.w.now
 				s.round++
@@ -197,7 +197,7 @@ func (w *worker) stopPart(e workerstate.Stop) {
 		}
 		if last := (ending{took: took, err: context.Canceled}); s.paused && p.Helps() { // It ends its step after the guest.
 			s.ending = last
-			s.ends = s.guest.ends + took
+			s.ends = s.preemptor.ends + took
 		} else {
 			w.plan(p, last)
 		}
@@ -218,8 +218,8 @@ func (w *worker) expire() {
 func (w *worker) plan(p *workerstate.Part, e ending) {
 	s := w.slots[p.Device.Index]
 	c := &s.course
-	if p == s.guest.part {
-		c = &s.guest
+	if p == s.preemptor.part {
+		c = &s.preemptor
 	} else {
 		s.paused = false
 	}
@@ -233,7 +233,7 @@ func (w *worker) plan(p *workerstate.Part, e ending) {
 			w.work(s, nil)
 		}
 		c.part = nil
-		if c == &s.guest && s.paused {
+		if c == &s.preemptor && s.paused {
 			w.work(s, s.part)
 			w.plan(s.part, s.ending)
 			if m := w.members[s.part]; m != nil {

@@ -141,7 +141,7 @@ func (d *Device) ResidentBytes() int64 {
 // *device.Error; if ctx ends first, the task is cancelled and the error is ctx's.
 func (d *Device) Run(ctx context.Context, t *worker.Task, begin func(stage string)) (*worker.Result, error) {
 	if t.Pauses {
-		return d.runAsGuest(ctx, t, begin)
+		return d.runAsPreemptor(ctx, t, begin)
 	}
 	return d.run(ctx, t, begin)
 }

@@ -11,8 +11,8 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// runAsGuest stops the device's process, proves the task in a process of its own, and lets the first process continue.
-func (d *Device) runAsGuest(ctx context.Context, t *worker.Task, begin func(stage string)) (*worker.Result, error) {
+// runAsPreemptor stops the device's process, proves the task in a process of its own, and lets the first process continue.
+func (d *Device) runAsPreemptor(ctx context.Context, t *worker.Task, begin func(stage string)) (*worker.Result, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(d.ctx, cancel)()
@@ -21,13 +21,13 @@ func (d *Device) runAsGuest(ctx context.Context, t *worker.Task, begin func(stag
 		_ = host.cmd.Process.Signal(syscall.SIGSTOP) // This fails only if the process has ended.
 		defer func() { _ = host.cmd.Process.Signal(syscall.SIGCONT) }()
 	}
-	guest, err := openWith(ctx, d.o, d.limits, (*Device).startProcess) // A second attempt would prolong the pause.
+	preemptor, err := openWith(ctx, d.o, d.limits, (*Device).startProcess) // A second attempt would prolong the pause.
 	if err != nil {
 		return nil, &device.Error{Outcome: device.Unavailable, Code: fault.CodeAttempts, Reason: err.Error()}
 	}
-	defer guest.Close()
-	defer context.AfterFunc(ctx, guest.cancel)() // Its process ends anyway, so the paused task need not wait for a step.
-	return guest.run(ctx, t, begin)
+	defer preemptor.Close()
+	defer context.AfterFunc(ctx, preemptor.cancel)() // Its process ends anyway, so the paused task need not wait for a step.
+	return preemptor.run(ctx, t, begin)
 }
 
 // pauses adds up the time for which a device has been paused.

@@ -30,12 +30,12 @@ func TestPausedTaskContinuesInItsProcess(t *testing.T) {
 	const limit = 3 * time.Second
 	j, r := small(t), open(t, nil)
 	r.proves(t, j)
-	pid, host, guest := r.pid.Load(), j.task, j.task
-	host.TimeLimit, guest.Pauses = limit, true
-	paused, guestDone := make(chan struct{}), make(chan struct{})
-	runGuest := func() {
-		defer close(guestDone)
-		result, err := r.Run(t.Context(), &guest, func(stage string) {
+	pid, host, preemptor := r.pid.Load(), j.task, j.task
+	host.TimeLimit, preemptor.Pauses = limit, true
+	paused, preemptorDone := make(chan struct{}), make(chan struct{})
+	runPreemptor := func() {
+		defer close(preemptorDone)
+		result, err := r.Run(t.Context(), &preemptor, func(stage string) {
 			if stage == "" {
 				awaitStopped(t, pid, true)
 				close(paused)
@@ -48,9 +48,9 @@ func TestPausedTaskContinuesInItsProcess(t *testing.T) {
 	}
 	result, err := r.Run(t.Context(), &host, func(stage string) {
 		if stage == "" {
-			go runGuest()
+			go runPreemptor()
 			<-paused
-			<-guestDone
+			<-preemptorDone
 		}
 	})
 	if err != nil || !bytes.Equal(result.ProofFile, j.file) || r.pid.Load() != pid {
@@ -66,11 +66,11 @@ func TestPausedTaskCanBeCancelled(t *testing.T) {
 	j, r := small(t), open(t, func(o *Options) { o.stopTimeout = time.Hour })
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	pid, host, guest := r.pid.Load(), *endlessTask(t), j.task
+	pid, host, preemptor := r.pid.Load(), *endlessTask(t), j.task
 	r.keep(t, &host)
-	guest.Pauses = true
+	preemptor.Pauses = true
 	ended := make(chan error)
-	result, err := r.Run(t.Context(), &guest, func(stage string) {
+	result, err := r.Run(t.Context(), &preemptor, func(stage string) {
 		if stage != "" {
 			return
 		}

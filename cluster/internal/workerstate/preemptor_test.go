@@ -41,8 +41,8 @@ func TestPauseStopsTheClockOfAPart(t *testing.T) {
 	host := b.add(&Part{fetched: true, peakBytes: 60})
 	b.Effects()
 	b.now = b.now.Add(3 * time.Second)
-	guest := b.add(&Part{fetched: true, peakBytes: 40, preempts: true})
-	if !b.begins(Run{Part: guest, Pauses: host}) {
+	preemptor := b.add(&Part{fetched: true, peakBytes: 40, preempts: true})
+	if !b.begins(Run{Part: preemptor, Pauses: host}) {
 		t.Fatal("the guest does not begin")
 	}
 	b.now = b.now.Add(time.Minute)
@@ -50,25 +50,25 @@ func TestPauseStopsTheClockOfAPart(t *testing.T) {
 	if d := b.session.Next().GetHeartbeat().Devices[0]; FenceOf(d.Running) != host.fence || d.RunningMs != 3000 || len(d.Waiting) != 1 {
 		t.Errorf("the heartbeat during the pause says %v", d)
 	}
-	b.Ended(guest, &Result{}, nil)
+	b.Ended(preemptor, &Result{}, nil)
 	b.now = b.now.Add(2 * time.Second)
 	b.Ended(host, &Result{}, nil)
-	if host.report.WallMs != 5000 || guest.report.WallMs != 60_000 {
-		t.Errorf("the paused part ran for %v ms, and the guest for %v ms", host.report.WallMs, guest.report.WallMs)
+	if host.report.WallMs != 5000 || preemptor.report.WallMs != 60_000 {
+		t.Errorf("the paused part ran for %v ms, and the guest for %v ms", host.report.WallMs, preemptor.report.WallMs)
 	}
 }
 
-func TestGuestOutlastsACancelledPart(t *testing.T) {
+func TestPreemptorOutlastsACancelledPart(t *testing.T) {
 	b := newBench(t, true)
 	host := b.add(&Part{fetched: true})
 	b.Effects()
-	guest, next := b.add(&Part{fetched: true, preempts: true}), b.add(&Part{fetched: true})
+	preemptor, next := b.add(&Part{fetched: true, preempts: true}), b.add(&Part{fetched: true})
 	b.Effects()
 	b.giveUp(host)
 	if b.Ended(host, &Result{}, nil); b.begins(Run{Part: next}) {
 		t.Error("the next part begins beside the guest")
 	}
-	if b.Ended(guest, &Result{}, nil); !b.begins(Run{Part: next}) {
+	if b.Ended(preemptor, &Result{}, nil); !b.begins(Run{Part: next}) {
 		t.Error("the next part does not begin after the guest")
 	}
 }
@@ -81,19 +81,19 @@ func TestDeviceThatCannotPauseKeepsItsPart(t *testing.T) {
 		b := newBench(t, c.pauses)
 		b.Fetched(b.add(c.host))
 		b.Effects()
-		if guest := b.add(&Part{fetched: true, peakBytes: 40, preempts: true}); b.begins(Run{Part: guest, Pauses: c.host}) {
+		if preemptor := b.add(&Part{fetched: true, peakBytes: 40, preempts: true}); b.begins(Run{Part: preemptor, Pauses: c.host}) {
 			t.Errorf("%+v is paused", c.host)
 		}
 	}
 }
 
-func TestGuestMustFitBesideResidentMemory(t *testing.T) {
+func TestPreemptorMustFitBesideResidentMemory(t *testing.T) {
 	for resident, want := range map[int64]bool{60: true, 61: false} {
 		b := newBench(t, true)
 		host := b.add(&Part{fetched: true, peakBytes: 10})
 		b.Effects()
 		host.Device.ResidentBytes.Store(resident)
-		if guest := b.add(&Part{fetched: true, peakBytes: 40, preempts: true}); b.begins(Run{Part: guest, Pauses: host}) != want {
+		if preemptor := b.add(&Part{fetched: true, peakBytes: 40, preempts: true}); b.begins(Run{Part: preemptor, Pauses: host}) != want {
 			t.Errorf("beside %d resident bytes, the guest begins: %v", resident, !want)
 		}
 	}

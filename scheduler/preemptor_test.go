@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// withLongGuest has job 2 as a guest of 50 s on b, which helps a. Only b holds the consensus job that is returned.
-func withLongGuest(t *testing.T) (*live, JobAccepted) {
+// withLongPreemptor has job 2 as a guest of 50 s on b, which helps a. Only b holds the consensus job that is returned.
+func withLongPreemptor(t *testing.T) (*live, JobAccepted) {
 	l := newLive(t, 1)
 	l.join("b", 8<<30)
 	l.step(lengthy(1, "t"))
@@ -19,8 +19,8 @@ func withLongGuest(t *testing.T) (*live, JobAccepted) {
 	return l, urgent
 }
 
-func TestConsensusJobKillsALongGuest(t *testing.T) {
-	l, urgent := withLongGuest(t)
+func TestConsensusJobKillsALongPreemptor(t *testing.T) {
+	l, urgent := withLongPreemptor(t)
 	l.pass(5 * time.Second)
 	l.step(urgent)
 	l.wantMembers(1, 2)
@@ -31,8 +31,8 @@ func TestConsensusJobKillsALongGuest(t *testing.T) {
 	}
 }
 
-func TestConsensusJobWaitsForAGuestThatEndsSoon(t *testing.T) {
-	l, urgent := withLongGuest(t)
+func TestConsensusJobWaitsForAPreemptorThatEndsSoon(t *testing.T) {
+	l, urgent := withLongPreemptor(t)
 	l.pass(45 * time.Second)
 	l.step(urgent)
 	l.prove(2)
@@ -40,8 +40,8 @@ func TestConsensusJobWaitsForAGuestThatEndsSoon(t *testing.T) {
 }
 
 // A worker does not pause a guest, even if the part that it has paused is gone.
-func TestGuestThatOutlastsItsHostIsKilled(t *testing.T) {
-	l, urgent := withLongGuest(t)
+func TestPreemptorThatOutlastsItsHostIsKilled(t *testing.T) {
+	l, urgent := withLongPreemptor(t)
 	l.step(JobCancelled{ID: JobID{1}})
 	l.pass(5 * time.Second)
 	l.step(urgent)
@@ -50,12 +50,12 @@ func TestGuestThatOutlastsItsHostIsKilled(t *testing.T) {
 	}
 }
 
-func TestGuestThatOutlastsItsHostIsNotPausedAfterAReconnection(t *testing.T) {
-	l, urgent := withLongGuest(t)
+func TestPreemptorThatOutlastsItsHostIsNotPausedAfterAReconnection(t *testing.T) {
+	l, urgent := withLongPreemptor(t)
 	l.step(JobCancelled{ID: JobID{1}})
 	b := l.workers["b"]
-	hello, guest := b.hello, b.parts[0]
-	hello.Resident = []Resident{{Job: guest.Job, Fence: guest.Fence, Device: guest.Device, Started: true, Preempts: true}}
+	hello, preemptor := b.hello, b.parts[0]
+	hello.Resident = []Resident{{Job: preemptor.Job, Fence: preemptor.Fence, Device: preemptor.Device, Started: true, Preempts: true}}
 	l.step(hello)
 	l.pass(5 * time.Second)
 	l.step(urgent)

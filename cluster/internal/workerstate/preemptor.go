@@ -8,8 +8,8 @@ import (
 // A part that pre-empts runs as a guest while its device's running part is paused. Heartbeats list the guest as waiting
 // and the paused part as running, so that a leader that knows nothing of pauses keeps both.
 
-// admitGuest pauses a busy device's part if a part that pre-empts is ready, and the device can hold both.
-func (b *Books) admitGuest(d *Device) {
+// admitPreemptor pauses a busy device's part if a part that pre-empts is ready, and the device can hold both.
+func (b *Books) admitPreemptor(d *Device) {
 	host := d.busy
 	if !d.Pauses || host.given || host.preempts || host.Alone || host.Group != nil && !b.cfg.Grows {
 		return
@@ -23,7 +23,7 @@ func (b *Books) admitGuest(d *Device) {
 	}
 	p := d.queue[at]
 	d.queue = slices.Delete(d.queue, at, at+1)
-	d.guest, p.state, p.began = p, running, b.cfg.Now()
+	d.preemptor, p.state, p.began = p, running, b.cfg.Now()
 	p.noteWaits()
 	host.pausedAt = p.began
 	b.cfg.Log.Info("part paused for an urgent part", "fence", host.fence, "urgent", p.fence)
@@ -33,11 +33,11 @@ func (b *Books) admitGuest(d *Device) {
 // leave frees the place of a part that has ended. If that was a guest, the paused part continues.
 func (b *Books) leave(p *Part) {
 	d := p.Device
-	if d.guest != p {
+	if d.preemptor != p {
 		d.busy = nil
 		return
 	}
-	if d.guest = nil; d.busy != nil {
+	if d.preemptor = nil; d.busy != nil {
 		d.busy.paused, d.busy.pausedAt = d.busy.paused+b.cfg.Now().Sub(d.busy.pausedAt), time.Time{}
 	}
 }

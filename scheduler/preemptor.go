@@ -1,0 +1,70 @@
+package scheduler
+
+import (
+	"slices"
+	"time"
+)
+
+// A device has at most one guest, and a helper's guest may take minutes. A consensus job that would wait for such a
+// guest therefore kills it. The helper makes way for the consensus job once the worker has dropped the guest.
+
+// preemptor is the part for which the device's running part is paused, or nil.
+func (d *device) preemptor() *lease {
+	if len(d.queue) > 1 {
+		if head := d.head(); head != nil {
+			if at := slices.IndexFunc(d.queue, func(l *lease) bool { return l.preempts() && !l.over() && l != head }); at >= 0 {
+				return d.queue[at]
+			}
+		}
+	}
+	return nil
+}
+
+// PausedFor returns the lease that is paused while a guest's lease lasts. It returns false for a lease that is no guest.
+func (s *Scheduler) PausedFor(preemptor Fence) (Fence, bool) {
+	l := s.leases[preemptor]
+	if l == nil || l != l.device.preemptor() {
+		return Fence{}, false
+	}
+	return l.device.head().fence, true
+}
+
+// preemptorTimeLeft predicts how long the device's guest still takes. It is 0 if there is no guest.
+func (p *preemption) preemptorTimeLeft(d *device) time.Duration {
+	g := d.preemptor()
+	if g == nil {
+		return 0
+	}
+	return (g.predict() - p.s.now.Sub(g.granted)).Abs()
+}
+
+// killablePreemptor returns the device's guest if a consensus job should not wait for it, and otherwise nil. Only a job that has
+// never been killed qualifies, so no guest starves.
+func (p *preemption) killablePreemptor(d *device) *lease {
+	g := d.preemptor()
+	if g == nil || g.job.Class == Consensus || p.preemptorTimeLeft(d) <= longPart {
+		return nil
+	}
+	if g.job.killed > 0 || g.job.caller.absent {
+		return nil
+	}
+	return g
+}
+
+// yieldsAfterPreemptor reports whether only a guest, which may be cancelled, keeps a helper from making way for a consensus job.
+func (p *preemption) yieldsAfterPreemptor(helper *lease, j *job) bool {
+	d := helper.device
+	if len(d.queue) != 2 || !d.queue[1].preempts() || !p.s.groups.wants(j, d) {
+		return false
+	}
+	return helper.pausableFor(j) && p.mayPause(helper) || p.s.groups.spares(helper, true)
+}
+
+// killPreemptor cancels a guest for a consensus job, which stays queued.
+func (p *preemption) killPreemptor(j *job, preemptor *lease) {
+	ran := p.s.now.Sub(preemptor.granted)
+	preemptor.job.killed += max(ran, killMin)
+	p.countKill(j, preemptor, ran)
+	p.s.cancel(preemptor, reasonPreempted)
+	p.s.again(preemptor.job, reasonPreempted)
+}
