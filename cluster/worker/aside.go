@@ -26,7 +26,7 @@ func (w *Worker) watchGPU(d *workerstate.Device) {
 			return
 		}
 		w.update(func() {
-			if w.books.SetAside(d, reason != "") && w.endSession != nil {
+			if w.state.SetAside(d, reason != "") && w.endSession != nil {
 				w.endSession(errSpeedChanged)
 			}
 		})

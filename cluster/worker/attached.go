@@ -63,11 +63,11 @@ func (w *Worker) Feed(ctx context.Context, caller identity.NodeID, c net.Conn) {
 func (w *Worker) beginFeed(ctx context.Context, caller identity.NodeID, r feed.Request) (p *part) {
 	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(grantWait))
 	defer cancel()
-	find := func() *part { return w.parts[w.books.Feedable(caller, r.Job, workerstate.Fence(r.Fence))] }
+	find := func() *part { return w.parts[w.state.Feedable(caller, r.Job, workerstate.Fence(r.Fence))] }
 	for p == nil && w.await(ctx, func() bool { return find() != nil }) {
 		w.update(func() {
 			if p = find(); p != nil {
-				w.books.FeedBegan(p.Part)
+				w.state.FeedBegan(p.Part)
 			}
 		})
 	}
@@ -112,7 +112,7 @@ func (w *Worker) endFeed(p *part, s *spool, err error) {
 		s.Close()
 	case err == nil:
 		p.arrival.spool, p.arrival.complete = s, true
-		w.books.Fed(p.Part)
+		w.state.Fed(p.Part)
 	case errors.Is(err, feed.ErrRejected) || errors.Is(err, feed.ErrStalled):
 		w.failFeed(p, err)
 	case !fault.Is(err, fault.CodeUnreachable):
@@ -122,21 +122,21 @@ func (w *Worker) endFeed(p *part, s *spool, err error) {
 		w.failFeed(p, fault.New(fault.CodeFeedStalled, "the connection for the traces broke %d times", maxBrokenFeeds))
 	default:
 		p.arrival.broken++
-		w.books.FeedBroke(p.Part)
+		w.state.FeedBroke(p.Part)
 	}
 }
 
 // failFeed ends the wait for a part's witness. The books are locked.
 func (w *Worker) failFeed(p *part, err error) {
 	p.arrival.err = err
-	w.books.FeedFailed(p.Part)
+	w.state.FeedFailed(p.Part)
 }
 
 // awaitWitness returns once an attached part has been fed.
 func (w *Worker) awaitWitness(p *part) error {
 	for {
 		w.mu.Lock()
-		a, awaits, fence, changed := p.arrival, w.books.AwaitsFeed(p.Part), p.Fence(), w.changed
+		a, awaits, fence, changed := p.arrival, w.state.AwaitsFeed(p.Part), p.Fence(), w.changed
 		w.mu.Unlock()
 		switch {
 		case a.complete:
@@ -171,7 +171,7 @@ func (w *Worker) offer(p *part, fence workerstate.Fence) {
 	if w.cfg.Relays != nil {
 		w.tasks.Go(func() { w.cfg.Relays.Offer(ctx, terms) })
 	}
-	stands := func() bool { return w.books.AwaitsFeed(p.Part) && p.Fence() == fence }
+	stands := func() bool { return w.state.AwaitsFeed(p.Part) && p.Fence() == fence }
 	if w.await(ctx, func() bool { return !stands() }) {
 		return
 	}

@@ -231,7 +231,7 @@ func TestDrainKeepsAFeedThatHasBegun(t *testing.T) {
 		r.attach(2, 0)
 		r.leader.revoke(fence(1), true)
 		r.leader.dropped(r.t, fence(1), true)
-		r.update(r.books.Drain)
+		r.update(r.state.Drain)
 		r.leader.dropped(r.t, fence(2), false)
 		r.finish(c, 1, accepted)
 		time.Sleep(lease)

@@ -23,7 +23,7 @@ const sampleTimeMax = 10 * time.Second
 // for every sample.
 func (w *Worker) calibrate() {
 	var all sync.WaitGroup
-	for _, d := range w.books.Devices {
+	for _, d := range w.state.Devices {
 		switch {
 		case !scheduler.IsGPU(d.Kind):
 			all.Go(func() { w.calibrateCPU(d, d.Rates) })
@@ -129,7 +129,7 @@ func (w *Worker) Rates() map[string]map[string]float64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	all := map[string]map[string]float64{}
-	for _, d := range w.books.Devices {
+	for _, d := range w.state.Devices {
 		all[d.Name] = maps.Clone(d.Rates)
 	}
 	return all

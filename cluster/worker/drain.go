@@ -14,11 +14,11 @@ var errNoLeader = errors.New("no leader has taken the devices' proofs")
 // when those that run have been reported and the reports taken, or with ctx's error. ctx may allow an hour for a
 // long proof, but the wait for a leader afterwards is short, because the whole cluster may be shutting down.
 func (w *Worker) Drain(ctx context.Context) error {
-	w.update(w.books.Drain)
+	w.update(w.state.Drain)
 	var noLeader <-chan time.Time
 	for {
 		w.mu.Lock()
-		drained, awaitsLeader, changed := w.books.Drained(), w.books.AwaitsLeader(), w.changed
+		drained, awaitsLeader, changed := w.state.Drained(), w.state.AwaitsLeader(), w.changed
 		w.mu.Unlock()
 		switch {
 		case drained:
@@ -39,4 +39,4 @@ func (w *Worker) Drain(ctx context.Context) error {
 }
 
 // Reclaim says that the machine will be gone at that time (a spot instance's notice).
-func (w *Worker) Reclaim(at time.Time) { w.update(func() { w.books.Reclaim(at) }) }
+func (w *Worker) Reclaim(at time.Time) { w.update(func() { w.state.Reclaim(at) }) }

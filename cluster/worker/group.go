@@ -95,10 +95,10 @@ func (w *Worker) Help(ctx context.Context, caller [32]byte, stream Pieces) error
 
 // awaitRequestedPart waits for the part that the first piece of a stream asks for.
 func (w *Worker) awaitRequestedPart(ctx context.Context, caller [32]byte, first *internalv1.Piece) (*part, error) {
-	f, find := workerstate.FenceOf(first.Seat), w.books.HelperPart
+	f, find := workerstate.FenceOf(first.Seat), w.state.HelperPart
 	pulls := first.Cargo != internalv1.Cargo_CARGO_UNSPECIFIED
 	if pulls {
-		find = w.books.Source
+		find = w.state.Source
 	}
 	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(grantWait))
 	defer cancel()

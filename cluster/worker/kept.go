@@ -90,7 +90,7 @@ func (w *Worker) adoptKept(p *part) (adopted bool) {
 	}
 	w.update(func() {
 		kept := w.takeKept(p.Device)
-		adopted = kept.job == p.Job && kept.usable() && p.Group != nil && p.ctx.Err() == nil && (p.Attached == nil || w.books.AwaitsFeed(p.Part))
+		adopted = kept.job == p.Job && kept.usable() && p.Group != nil && p.ctx.Err() == nil && (p.Attached == nil || w.state.AwaitsFeed(p.Part))
 		if !adopted {
 			kept.release()
 			if p.NeedsKeptWitness() {
@@ -100,7 +100,7 @@ func (w *Worker) adoptKept(p *part) (adopted bool) {
 		}
 		p.arrival.heldWitness, p.arrival.complete = kept.heldWitness, true
 		if p.Attached != nil {
-			w.books.Fed(p.Part)
+			w.state.Fed(p.Part)
 		}
 	})
 	return adopted

@@ -10,7 +10,7 @@ import (
 func (w *Worker) watchLeases() {
 	for w.ctx.Err() == nil {
 		w.mu.Lock()
-		next, some := w.books.Deadline()
+		next, some := w.state.Deadline()
 		changed := w.changed
 		w.mu.Unlock()
 		wait := workerstate.MaxLease
@@ -20,7 +20,7 @@ func (w *Worker) watchLeases() {
 		t := time.NewTimer(wait)
 		select {
 		case <-t.C:
-			w.update(w.books.Expire)
+			w.update(w.state.Expire)
 		case <-changed:
 		case <-w.ctx.Done():
 		}

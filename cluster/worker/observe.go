@@ -55,8 +55,8 @@ type Activity struct {
 func (w *Worker) Activities() []Activity {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	list := make([]Activity, len(w.books.Devices))
-	for i, d := range w.books.Devices {
+	list := make([]Activity, len(w.state.Devices))
+	for i, d := range w.state.Devices {
 		list[i].Waiting = d.Waiting()
 		if p := d.Busy(); p != nil {
 			list[i].Job = p.Job[:]

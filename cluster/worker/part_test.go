@@ -50,7 +50,7 @@ func TestProvesAPart(t *testing.T) {
 		c.taken(fence(1))
 		c.quiet(t)
 		r.locked(func() {
-			if len(r.parts) != 0 || len(r.books.Parts()) != 0 {
+			if len(r.parts) != 0 || len(r.state.Parts()) != 0 {
 				t.Error("a part that was taken is still in the books")
 			}
 		})
@@ -214,7 +214,7 @@ func TestDeclines(t *testing.T) {
 					t.Errorf("%s: %s, want %s", got.Code, got.Reason, c.code)
 				}
 				r.locked(func() {
-					if len(r.books.Parts()) != 0 {
+					if len(r.state.Parts()) != 0 {
 						t.Error("a declined part is in the books")
 					}
 				})
@@ -313,7 +313,7 @@ func TestRevoke(t *testing.T) {
 		c.revoke(fence(1), false) // finished: nothing to give up
 		c.dropped(t, fence(1), true)
 		r.locked(func() {
-			if len(r.books.Parts()) != 1 {
+			if len(r.state.Parts()) != 1 {
 				t.Error("a report that was not taken is gone")
 			}
 		})
@@ -372,8 +372,8 @@ func TestReportsAreBounded(t *testing.T) {
 			t.Fatalf("%d reports, want all once", got)
 		}
 		r.locked(func() {
-			if len(r.books.Parts()) != workerstate.MaxReports || r.books.Parts()[0].Fence() != fence(4) || len(r.parts) != 0 {
-				t.Errorf("%d reports are kept from %s on, want %d from 1.4 on", len(r.books.Parts()), r.books.Parts()[0].Fence(), workerstate.MaxReports)
+			if len(r.state.Parts()) != workerstate.MaxReports || r.state.Parts()[0].Fence() != fence(4) || len(r.parts) != 0 {
+				t.Errorf("%d reports are kept from %s on, want %d from 1.4 on", len(r.state.Parts()), r.state.Parts()[0].Fence(), workerstate.MaxReports)
 			}
 		})
 		r.dev.set(func() { r.dev.fails = errors.New("a device of another kind of error") })

@@ -18,7 +18,7 @@ var errWrongWitness = fault.New(fault.CodeCorrupt, "witness: the traces from the
 
 // pullWitness gets an attached helper's witness from its group.
 func (w *Worker) pullWitness(p *part) {
-	w.update(func() { w.books.FeedBegan(p.Part) })
+	w.update(func() { w.state.FeedBegan(p.Part) })
 	s, err := w.pullFile(p, p.Attached.Bytes)
 	w.update(func() {
 		if err != nil && p.ctx.Err() == nil {

@@ -229,8 +229,8 @@ func (x *chaos) settle() {
 	x.c = c
 	x.welcome(c) // nothing is kept
 	x.locked(func() {
-		if len(x.parts) != 0 || len(x.books.Parts()) != 0 {
-			x.t.Errorf("%d parts and %d reports are left after all were given up", len(x.parts), len(x.books.Parts()))
+		if len(x.parts) != 0 || len(x.state.Parts()) != 0 {
+			x.t.Errorf("%d parts and %d reports are left after all were given up", len(x.parts), len(x.state.Parts()))
 		}
 	})
 	for range 3 {
@@ -247,7 +247,7 @@ func (x *chaos) settle() {
 		}
 	}
 	x.locked(func() {
-		if len(x.parts) != 0 || len(x.books.Parts()) != 0 || x.books.Devices[0].Busy() != nil {
+		if len(x.parts) != 0 || len(x.state.Parts()) != 0 || x.state.Devices[0].Busy() != nil {
 			x.t.Error("the books are not empty")
 		}
 	})

@@ -17,11 +17,11 @@ func (w *Worker) NotReady() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch {
-	case !slices.ContainsFunc(w.books.Devices, func(d *workerstate.Device) bool { return !d.Stuck() }):
+	case !slices.ContainsFunc(w.state.Devices, func(d *workerstate.Device) bool { return !d.Stuck() }):
 		return "every device of the worker is stuck"
 	case !w.calibrated:
 		return Calibrating
-	case !w.books.Connected():
+	case !w.state.Connected():
 		return "the worker has no session with a leader"
 	}
 	return ""

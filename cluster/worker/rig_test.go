@@ -536,7 +536,7 @@ func (r *rig) locked(read func()) {
 
 // under is the part that stands in the books under a fence.
 func (r *rig) under(f workerstate.Fence) *workerstate.Part {
-	for _, p := range r.books.Parts() {
+	for _, p := range r.state.Parts() {
 		if p.Fence() == f {
 			return p
 		}

@@ -95,6 +95,6 @@ func (w *Worker) attempt(p *part, preemptor bool) {
 		w.endCalls(p)
 		w.forget(p, err == nil)
 		p.LinkRate = p.meter.rate()
-		w.books.Ended(p.Part, result, err)
+		w.state.Ended(p.Part, result, err)
 	})
 }

@@ -22,7 +22,7 @@ func (w *Worker) sessions() {
 			return
 		}
 		var pause time.Duration
-		w.update(func() { pause = w.books.Broken(w.cfg.Chance()) })
+		w.update(func() { pause = w.state.Broken(w.cfg.Chance()) })
 		w.cfg.Log.Warn("session with the leader ended", "error", err, "again_in", pause)
 		t := time.NewTimer(pause)
 		select {
@@ -50,7 +50,7 @@ func (w *Worker) session(ctx context.Context) error {
 	defer silence.Stop()
 
 	var s *workerstate.Session
-	w.update(func() { s, w.endSession = w.books.Open(), cancel })
+	w.update(func() { s, w.endSession = w.state.Open(), cancel })
 	// Who does not want this worker may have said so before it took the hello: then Send says
 	// only that the stream is over, and Receive why.
 	if err := stream.Send(s.Hello); err != nil && !errors.Is(err, io.EOF) {
@@ -60,7 +60,7 @@ func (w *Worker) session(ctx context.Context) error {
 	if err != nil {
 		return cause(ctx, err)
 	}
-	if w.update(func() { err = w.books.Welcome(s, m) }); err != nil {
+	if w.update(func() { err = w.state.Welcome(s, m) }); err != nil {
 		return err
 	}
 	helpers.Go(func() {
@@ -76,8 +76,8 @@ func (w *Worker) session(ctx context.Context) error {
 		if err != nil {
 			return cause(ctx, err)
 		}
-		read := w.books.Read(m)
-		if w.update(func() { err = w.books.Receive(read) }); err != nil {
+		read := w.state.Read(m)
+		if w.update(func() { err = w.state.Receive(read) }); err != nil {
 			return err
 		}
 	}

@@ -142,7 +142,7 @@ func TestCutOff(t *testing.T) {
 		time.Sleep(lease)
 		synctest.Wait()
 		r.locked(func() {
-			if parts := r.books.Parts(); len(parts) != 1 || parts[0] != r.books.Devices[0].Busy() {
+			if parts := r.state.Parts(); len(parts) != 1 || parts[0] != r.state.Devices[0].Busy() {
 				t.Errorf("%d parts are in the books, want only the running part", len(parts))
 			}
 		})
@@ -189,7 +189,7 @@ func TestNotRenewed(t *testing.T) {
 		}}})
 		r.locked(func() {
 			if r.under(fence(1)) != nil || r.under(fence(2)) == nil || r.under(fence(3)) == nil {
-				t.Errorf("parts %v, want 2 and 3", r.books.Parts())
+				t.Errorf("parts %v, want 2 and 3", r.state.Parts())
 			}
 		})
 		if _, killed := r.dev.count(); killed != 1 {
@@ -435,8 +435,8 @@ func TestRunEnds(t *testing.T) {
 		c.grant(r.stored(grant(2), time.Hour))
 		synctest.Wait()
 		r.stop()
-		if _, killed := r.dev.count(); killed != 1 || len(r.books.Parts()) != 0 {
-			t.Errorf("%d killed, %d in the books", killed, len(r.books.Parts()))
+		if _, killed := r.dev.count(); killed != 1 || len(r.state.Parts()) != 0 {
+			t.Errorf("%d killed, %d in the books", killed, len(r.state.Parts()))
 		}
 	})
 }
@@ -469,7 +469,7 @@ func TestReasonAfterFailedSend(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &Worker{cfg: Config{Leader: elsewhere{}, Log: discard}, books: b, changed: make(chan struct{})}
+	w := &Worker{cfg: Config{Leader: elsewhere{}, Log: discard}, state: b, changed: make(chan struct{})}
 	if err := w.session(t.Context()); !errors.Is(err, errElsewhere) {
 		t.Errorf("%v, want what Receive says", err)
 	}

@@ -15,7 +15,7 @@ func (w *Worker) watchStuck(d *workerstate.Device, dev Stickable) {
 	for {
 		stuck, changed := dev.Stuck()
 		w.update(func() {
-			if w.books.SetStuck(d, stuck) && w.endSession != nil {
+			if w.state.SetStuck(d, stuck) && w.endSession != nil {
 				w.endSession(errDevicesChanged)
 			}
 		})
@@ -31,7 +31,7 @@ func (w *Worker) watchStuck(d *workerstate.Device, dev Stickable) {
 func (w *Worker) StuckDevices() (names []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, d := range w.books.Devices {
+	for _, d := range w.state.Devices {
 		if d.Stuck() {
 			names = append(names, d.Name)
 		}

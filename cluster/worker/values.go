@@ -160,7 +160,7 @@ func (w *Worker) trimValues() {
 // spareBytes is the memory of the devices that no part may need. The needs of a device's parts add up, because a waiting
 // part holds its inputs, and a guest runs beside a paused part. The books are locked.
 func (w *Worker) spareBytes() (spare int64) {
-	needs := make([]int64, len(w.books.Devices))
+	needs := make([]int64, len(w.state.Devices))
 	for p := range w.parts {
 		need := min(p.PeakBytes(), p.Device.MemoryBytes)
 		if p.Group != nil { // A seat can take over the shards of other seats.
@@ -168,7 +168,7 @@ func (w *Worker) spareBytes() (spare int64) {
 		}
 		needs[p.Device.Index] += need
 	}
-	for i, d := range w.books.Devices {
+	for i, d := range w.state.Devices {
 		if d.MemoryBytes == 0 {
 			return math.MaxInt64
 		}

@@ -155,7 +155,7 @@ func TestIdleValuesLeaveMemoryForWaitingPartsAndParticipants(t *testing.T) {
 			if got := r.spareBytes(); got != 2*quarter {
 				r.t.Errorf("%d bytes are spare beside two parts, want %d", got, 2*quarter)
 			}
-			groupPart := &workerstate.Part{Device: r.books.Devices[0], Group: &internalv1.Crew{}}
+			groupPart := &workerstate.Part{Device: r.state.Devices[0], Group: &internalv1.Crew{}}
 			r.parts[groupPart] = nil
 			defer delete(r.parts, groupPart)
 			if got := r.spareBytes(); got != 0 {

@@ -60,7 +60,7 @@ type Worker struct {
 	wake chan struct{} // holds a token if the session may have something to send
 
 	mu      sync.Mutex
-	books   *workerstate.Books
+	state   *workerstate.State
 	parts   map[*workerstate.Part]*part         // waiting or running
 	kept    map[*workerstate.Device]keptWitness // guarded by mu
 	values  []*largeValues                      // guarded by mu; the most recently used come first
@@ -95,7 +95,7 @@ func New(cfg Config) (*Worker, error) {
 	for _, d := range b.Devices {
 		maps.Copy(d.Rates, cfg.Rates[d.Name])
 	}
-	return &Worker{cfg: cfg, wake: make(chan struct{}, 1), books: b, parts: map[*workerstate.Part]*part{}, kept: map[*workerstate.Device]keptWitness{}, changed: make(chan struct{})}, nil
+	return &Worker{cfg: cfg, wake: make(chan struct{}, 1), state: b, parts: map[*workerstate.Part]*part{}, kept: map[*workerstate.Device]keptWitness{}, changed: make(chan struct{})}, nil
 }
 
 // predictor returns a function that predicts the jobs of the built-in families, and the nodes of aggregates.
@@ -113,7 +113,7 @@ func predictor() func(*spec.Spec, int) (proving.Cost, error) {
 // called once.
 func (w *Worker) Run(ctx context.Context) error {
 	w.ctx = ctx
-	for _, d := range w.books.Devices {
+	for _, d := range w.state.Devices {
 		if dev, ok := w.cfg.Devices[d.Index].(Stickable); ok {
 			w.tasks.Go(func() { w.watchStuck(d, dev) })
 		}
@@ -121,13 +121,13 @@ func (w *Worker) Run(ctx context.Context) error {
 	}
 	w.calibrate()
 	w.update(func() { w.calibrated = true })
-	for _, d := range w.books.Devices {
+	for _, d := range w.state.Devices {
 		w.tasks.Go(func() { w.announce(d) })
 	}
 	w.tasks.Go(w.watchLeases)
 	w.tasks.Go(w.sessions)
 	<-ctx.Done()
-	w.update(w.books.Close)
+	w.update(w.state.Close)
 	errs := make([]error, len(w.cfg.Devices))
 	for i, d := range w.cfg.Devices { // All at once, because one that is stuck takes seconds.
 		w.tasks.Go(func() { errs[i] = d.Close() })
@@ -142,7 +142,7 @@ func (w *Worker) update(change func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	change()
-	for _, e := range w.books.Effects() {
+	for _, e := range w.state.Effects() {
 		w.perform(e)
 	}
 	close(w.changed)
@@ -173,7 +173,7 @@ func (w *Worker) perform(e workerstate.Effect) {
 	case workerstate.Send:
 		w.ring()
 	case workerstate.Fetch:
-		p := newPart(w.ctx, e.Part, max(stretch.Timeout(workerstate.PeerTimeout), w.books.Lease()))
+		p := newPart(w.ctx, e.Part, max(stretch.Timeout(workerstate.PeerTimeout), w.state.Lease()))
 		w.parts[e.Part] = p
 		calls := w.call(p)
 		w.tasks.Go(func() { w.fetch(p, e.Grant, calls) })

@@ -158,7 +158,7 @@ func (j *fitJob) prepare(witnessDigest [32]byte) {
 	}
 }
 
-func (j *fitJob) worker(memory int64) *workerstate.Books {
+func (j *fitJob) worker(memory int64) *workerstate.State {
 	state, err := workerstate.New(workerstate.Config{
 		Commands: fsm.CommandVersion, Log: slog.New(slog.DiscardHandler), Now: time.Now,
 		Devices: []workerstate.Info{{Name: "a/0", Kind: "cpu", Threads: j.Workers, MemoryBytes: memory}},
@@ -194,7 +194,7 @@ func (j *fitJob) submit(h *internalv1.Hello) (*internalv1.Grant, error) {
 }
 
 // begin gives the grant to the worker, has a device make the key, and stops the proof once the device has admitted it.
-func (j *fitJob) begin(state *workerstate.Books, g *internalv1.Grant, memory int64) error {
+func (j *fitJob) begin(state *workerstate.State, g *internalv1.Grant, memory int64) error {
 	part, err := accept(state, g)
 	if err != nil {
 		return err
@@ -233,7 +233,7 @@ func (j *fitJob) begin(state *workerstate.Books, g *internalv1.Grant, memory int
 }
 
 // accept returns the part that the worker makes of a grant.
-func accept(state *workerstate.Books, g *internalv1.Grant) (*workerstate.Part, error) {
+func accept(state *workerstate.State, g *internalv1.Grant) (*workerstate.Part, error) {
 	welcome := &internalv1.LeaderMessage_Welcome{Welcome: &internalv1.Welcome{HeartbeatMs: 1000, LeaseMs: 10_000}}
 	err := errors.Join(
 		state.Welcome(state.Open(), &internalv1.LeaderMessage{Of: welcome}),

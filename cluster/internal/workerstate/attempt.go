@@ -22,13 +22,13 @@ type Result struct {
 }
 
 // Fetched says that a part's inputs are here, or will not come.
-func (b *Books) Fetched(p *Part) {
+func (b *State) Fetched(p *Part) {
 	p.fetched, p.fetchedAt = true, b.cfg.Now()
 	p.noteWaits()
 }
 
 // begin has a free device run its next part, and a busy device a part that pre-empts.
-func (b *Books) begin(d *Device) {
+func (b *State) begin(d *Device) {
 	if d.preemptor != nil {
 		return
 	}
@@ -48,7 +48,7 @@ func (b *Books) begin(d *Device) {
 }
 
 // Ended takes what came of a Run, and reports it. An attempt that failed is a *device.Error.
-func (b *Books) Ended(p *Part, result *Result, err error) {
+func (b *State) Ended(p *Part, result *Result, err error) {
 	p.markSuccessors()
 	b.leave(p)
 	r := outcome(result, err)
@@ -104,7 +104,7 @@ func measure(r *internalv1.PartReport, u *device.Usage) {
 func millis(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
 
 // bound lets the oldest reports go that are more than a worker keeps.
-func (b *Books) bound() {
+func (b *State) bound() {
 	size := 0
 	for _, p := range b.reports {
 		size += len(p.report.ProofFile)
@@ -117,7 +117,7 @@ func (b *Books) bound() {
 	}
 }
 
-func (b *Books) log(p *Part, r *internalv1.PartReport) {
+func (b *State) log(p *Part, r *internalv1.PartReport) {
 	args := []any{
 		"target", "plonky3", "device", p.Device.Name, "job", p.Spec.ID(), "family", p.Spec.Family, "variant", p.Spec.Variant, "epoch", p.epoch,
 		"fingerprint", fmt.Sprintf("%x", p.Spec.Fingerprint), "ms", r.WallMs, "bytes", len(r.ProofFile),

@@ -8,7 +8,7 @@ import (
 )
 
 func TestReportsAreBoundedByBytes(t *testing.T) {
-	b := &Books{cfg: Config{Log: slog.New(slog.DiscardHandler)}, parts: map[Fence]*Part{}}
+	b := &State{cfg: Config{Log: slog.New(slog.DiscardHandler)}, parts: map[Fence]*Part{}}
 	for n := range uint64(3) {
 		p := &Part{Device: &Device{}, fence: Fence{1, n}, state: finished, report: &internalv1.PartReport{ProofFile: make([]byte, MaxReportBytes/2)}}
 		b.parts[p.fence] = p

@@ -7,7 +7,7 @@ import (
 
 // Drain closes intake and hands back what waits. A part whose feed has begun stays, because its
 // caller would have to send the witness again.
-func (b *Books) Drain() {
+func (b *State) Drain() {
 	b.drain = true
 	for _, d := range b.Devices {
 		for _, p := range slices.Clone(d.queue) {
@@ -19,7 +19,7 @@ func (b *Books) Drain() {
 }
 
 // handBack gives a part up and tells the leader.
-func (b *Books) handBack(p *Part, why string) {
+func (b *State) handBack(p *Part, why string) {
 	b.cfg.Log.Info("part returned to the leader", "fence", p.fence, "started", p.state != waiting, "reason", why)
 	b.giveUp(p)
 	b.send(dropped(p.fence, p.state != waiting))
@@ -29,17 +29,17 @@ func (b *Books) handBack(p *Part, why string) {
 }
 
 // Drained tells whether the worker can exit: it has no part, and the leader knows that.
-func (b *Books) Drained() bool {
+func (b *State) Drained() bool {
 	return len(b.parts) == 0 && (b.session == nil || len(b.session.returned) == 0)
 }
 
 // AwaitsLeader tells whether nothing is left to prove, and there is no leader that could take the reports.
-func (b *Books) AwaitsLeader() bool { return b.session == nil && len(b.parts) == len(b.reports) }
+func (b *State) AwaitsLeader() bool { return b.session == nil && len(b.parts) == len(b.reports) }
 
 // Reclaim says that the machine will be gone at that time (a spot instance's notice). The
 // worker drains; parts that will not be proved in time are handed back at once, others
 // when their time comes.
-func (b *Books) Reclaim(at time.Time) {
+func (b *State) Reclaim(at time.Time) {
 	b.reclaim = at
 	b.Drain()
 	for _, d := range b.Devices {

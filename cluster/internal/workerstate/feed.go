@@ -44,7 +44,7 @@ func (p *Part) holdsWitness() bool { return p.feed == feeding || p.feed == fed }
 
 // AwaitsFeed reports whether a part may be fed now. A device holds at most one witness besides that
 // of its running part, and only if the device's memory has room for both.
-func (b *Books) AwaitsFeed(p *Part) bool {
+func (b *State) AwaitsFeed(p *Part) bool {
 	d := p.Device
 	switch {
 	case p.Attached == nil || p.given || p.fetched || p.feed != unfed:
@@ -60,7 +60,7 @@ func (b *Books) AwaitsFeed(p *Part) bool {
 }
 
 // Feedable returns the part that a caller may feed now, or nil.
-func (b *Books) Feedable(caller, job [32]byte, f Fence) *Part {
+func (b *State) Feedable(caller, job [32]byte, f Fence) *Part {
 	if p := b.parts[f]; p != nil && p.Job == job && b.AwaitsFeed(p) && slices.Contains(p.Attached.Feeders, caller) {
 		return p
 	}
@@ -69,14 +69,14 @@ func (b *Books) Feedable(caller, job [32]byte, f Fence) *Part {
 
 // FeedBegan says that a feed of a part from Feedable has begun, or that a helper has begun to get its witness. Fed, FeedBroke or FeedFailed must
 // follow, unless the part ends.
-func (b *Books) FeedBegan(p *Part) { p.feed = feeding }
+func (b *State) FeedBegan(p *Part) { p.feed = feeding }
 
 // FeedBroke says that a feed has ended without the witness, and that another may begin.
-func (b *Books) FeedBroke(p *Part) { p.feed = unfed }
+func (b *State) FeedBroke(p *Part) { p.feed = unfed }
 
 // FeedFailed says that a part takes no further feed.
-func (b *Books) FeedFailed(p *Part) { p.feed = failed }
+func (b *State) FeedFailed(p *Part) { p.feed = failed }
 
 // Fed says that a part's witness is complete and has the right digest. The leader hears of it at once,
 // because the tenant's next feed may be waiting for this one.
-func (b *Books) Fed(p *Part) { p.feed, b.beatNow = fed, true }
+func (b *State) Fed(p *Part) { p.feed, b.beatNow = fed, true }

@@ -23,7 +23,7 @@ type Message struct {
 }
 
 // Read prepares a message for Receive.
-func (b *Books) Read(raw *internalv1.LeaderMessage) Message {
+func (b *State) Read(raw *internalv1.LeaderMessage) Message {
 	m := Message{raw: raw}
 	if g := raw.GetGrant(); g != nil {
 		m.part, m.code, m.reason = b.partOf(g)
@@ -31,7 +31,7 @@ func (b *Books) Read(raw *internalv1.LeaderMessage) Message {
 	return m
 }
 
-func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
+func (b *State) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 	d := b.device(g.Device)
 	if d == nil {
 		return nil, fault.CodeNoDevice, "this worker has no device with that name"
@@ -97,7 +97,7 @@ func (b *Books) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 
 // checkNode says why the grant for a node of an aggregate is declined, if it is. An import runs no program,
 // so it may belong to an earlier set.
-func (b *Books) checkNode(sp *spec.Spec, g *internalv1.Grant) (fault.Code, string) {
+func (b *State) checkNode(sp *spec.Spec, g *internalv1.Grant) (fault.Code, string) {
 	switch kind := jobspec.KindOf(sp); {
 	case kind.Key == jobspec.CompiledKey && !bytes.Equal(sp.Fingerprint[:], b.cfg.AggregateSet):
 		return fault.CodeAggregateSet, "this worker does not have the programs of the node's set"
@@ -108,7 +108,7 @@ func (b *Books) checkNode(sp *spec.Spec, g *internalv1.Grant) (fault.Code, strin
 }
 
 // granted takes a part in, or declines it.
-func (b *Books) granted(m Message) {
+func (b *State) granted(m Message) {
 	g, p := m.raw.GetGrant(), m.part
 	lease := leaseOr(g.LeaseMs, b.session.Lease)
 	if p != nil {
@@ -129,7 +129,7 @@ func (b *Books) granted(m Message) {
 
 // admit says whether a part may be taken in, and why not. A lease of a job that the device
 // has already takes the place of the older one.
-func (b *Books) admit(g *internalv1.Grant, d *Device, lease time.Duration) (fault.Code, string) {
+func (b *State) admit(g *internalv1.Grant, d *Device, lease time.Duration) (fault.Code, string) {
 	f := FenceOf(g.Fence)
 	if p := b.parts[f]; p != nil {
 		if p.report != nil { // the leader has not heard of it

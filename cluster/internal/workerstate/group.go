@@ -14,7 +14,7 @@ import (
 func (p *Part) Helps() bool { return p.Group.GetSeat() > 0 }
 
 // HelperPart finds the helper's part that was granted under a fence, if a node is its conductor.
-func (b *Books) HelperPart(coordinator [32]byte, f Fence) *Part {
+func (b *State) HelperPart(coordinator [32]byte, f Fence) *Part {
 	for _, p := range b.Parts() {
 		if p.Helps() && FenceOf(p.Group.Seats[p.Group.Seat].Fence) == f && bytes.Equal(p.Group.Seats[0].Node, coordinator[:]) {
 			return p
@@ -25,7 +25,7 @@ func (b *Books) HelperPart(coordinator [32]byte, f Fence) *Part {
 
 // Source returns the part that was granted under a fence, if the caller may get data from it. That is true for every
 // seat of an open group, and otherwise for the later seats.
-func (b *Books) Source(caller [32]byte, f Fence) *Part {
+func (b *State) Source(caller [32]byte, f Fence) *Part {
 	for _, p := range b.Parts() {
 		if p.Group == nil || FenceOf(p.Group.Seats[p.Group.Seat].Fence) != f {
 			continue
@@ -60,7 +60,7 @@ func (p *Part) currentGroup() *internalv1.Crew {
 }
 
 // canJoinGroup reports whether this worker can take the seat of a grant.
-func (b *Books) canJoinGroup(c *internalv1.Crew) bool {
+func (b *State) canJoinGroup(c *internalv1.Crew) bool {
 	most := scheduler.ParticipantsMax
 	if c.Open {
 		most = scheduler.RanksMax
@@ -69,7 +69,7 @@ func (b *Books) canJoinGroup(c *internalv1.Crew) bool {
 }
 
 // regrouped replaces the seats of a part's open group. Seats are never removed or replaced, so any other list is ignored.
-func (b *Books) regrouped(m *internalv1.Regroup) {
+func (b *State) regrouped(m *internalv1.Regroup) {
 	p := b.parts[FenceOf(m.Fence)]
 	if p == nil || !p.Group.GetOpen() || p.state == finished || len(m.Seats) < len(p.Participants()) || len(m.Seats) > scheduler.RanksMax {
 		return
@@ -84,7 +84,7 @@ func (b *Books) regrouped(m *internalv1.Regroup) {
 }
 
 // Unreached records that a participant could not connect to the worker of a seat. The leader hears of it at once.
-func (b *Books) Unreached(p *Part, rank uint32) {
+func (b *State) Unreached(p *Part, rank uint32) {
 	if !slices.Contains(p.unreached, rank) {
 		p.unreached, b.beatNow = append(slices.Clip(p.unreached), rank), true
 	}

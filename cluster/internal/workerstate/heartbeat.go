@@ -28,7 +28,7 @@ type deviceSnapshot struct {
 	queued    []fencedPart
 }
 
-func (b *Books) snapshot() *snapshot {
+func (b *State) snapshot() *snapshot {
 	s := &snapshot{draining: b.drain, reclaim: b.reclaim}
 	for _, dev := range b.Devices {
 		d := deviceSnapshot{Device: dev}
@@ -125,12 +125,12 @@ type announced struct {
 func (s *Session) Beat(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	books := s.books.Load() // under the lock, so that a later heartbeat never has an older snapshot
+	current := s.snapshot.Load() // under the lock, so that a later heartbeat never has an older snapshot
 	s.beats++
 	delete(s.sent, s.beats-maxBeats)
-	s.beat = books.message(s.beats, now)
-	steps := books.addSteps(s.beat.GetHeartbeat(), s.stepsTaken, now)
-	s.sent[s.beats] = announced{now, books.fences(), steps}
+	s.beat = current.message(s.beats, now)
+	steps := current.addSteps(s.beat.GetHeartbeat(), s.stepsTaken, now)
+	s.sent[s.beats] = announced{now, current.fences(), steps}
 }
 
 // answered takes a heartbeat out, and all before it.

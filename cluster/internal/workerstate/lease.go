@@ -9,7 +9,7 @@ import (
 
 // revoked gives a part up. One that has begun, or whose feed has, goes on if only an unstarted one
 // was meant; the report of a finished one stays until it is taken.
-func (b *Books) revoked(m *internalv1.Revoke) {
+func (b *State) revoked(m *internalv1.Revoke) {
 	f := FenceOf(m.Fence)
 	if m.JobEnded {
 		b.do(JobEnded{f})
@@ -32,7 +32,7 @@ func dropped(f Fence, started bool) *internalv1.WorkerMessage {
 // renewed prolongs the leases that the answer to a heartbeat lists, from when it was sent.
 // Those that it announced and the answer does not list are over; parts granted since are
 // not meant.
-func (b *Books) renewed(m *internalv1.Renewal) {
+func (b *State) renewed(m *internalv1.Renewal) {
 	a, ok := b.session.answered(m.Heartbeat)
 	if !ok {
 		return // from an earlier session, or far too late
@@ -68,7 +68,7 @@ func leaseOr(ms int64, session time.Duration) time.Duration {
 }
 
 // Lease is the length of a lease in the present session, or 0 without a session.
-func (b *Books) Lease() time.Duration {
+func (b *State) Lease() time.Duration {
 	if b.session == nil {
 		return 0
 	}
@@ -76,14 +76,14 @@ func (b *Books) Lease() time.Duration {
 }
 
 // taken lets a report go.
-func (b *Books) taken(f Fence) {
+func (b *State) taken(f Fence) {
 	if p := b.parts[f]; p != nil && p.state == finished {
 		b.giveUp(p)
 	}
 }
 
 // Deadline is when the next part must be given up: Expire is due then.
-func (b *Books) Deadline() (next time.Time, some bool) {
+func (b *State) Deadline() (next time.Time, some bool) {
 	for _, p := range b.parts {
 		if at, ends := b.until(p); ends && (!some || at.Before(next)) {
 			next, some = at, true
@@ -97,7 +97,7 @@ func (b *Books) Deadline() (next time.Time, some bool) {
 func (p *Part) outlivesLease() bool { return p.state == running || p.hasWitness() }
 
 // until is when a part must be given up, for its lease or for a reclaim. ends is false if there is no such time.
-func (b *Books) until(p *Part) (at time.Time, ends bool) {
+func (b *State) until(p *Part) (at time.Time, ends bool) {
 	at = b.reclaim.Add(-ReclaimMargin)
 	if !p.outlivesLease() && (b.reclaim.IsZero() || p.deadline.Before(at)) {
 		return p.deadline, p.state != finished
@@ -106,7 +106,7 @@ func (b *Books) until(p *Part) (at time.Time, ends bool) {
 }
 
 // Expire gives up every part whose time is over.
-func (b *Books) Expire() {
+func (b *State) Expire() {
 	now := b.cfg.Now()
 	for _, p := range b.Parts() {
 		switch at, ends := b.until(p); {

@@ -9,7 +9,7 @@ import (
 // and the paused part as running, so that a leader that knows nothing of pauses keeps both.
 
 // admitPreemptor pauses a busy device's part if a part that pre-empts is ready, and the device can hold both.
-func (b *Books) admitPreemptor(d *Device) {
+func (b *State) admitPreemptor(d *Device) {
 	host := d.busy
 	if !d.Pauses || host.given || host.preempts || host.Alone || host.Group != nil && !b.cfg.Grows {
 		return
@@ -31,7 +31,7 @@ func (b *Books) admitPreemptor(d *Device) {
 }
 
 // leave frees the place of a part that has ended. If that was a guest, the paused part continues.
-func (b *Books) leave(p *Part) {
+func (b *State) leave(p *Part) {
 	d := p.Device
 	if d.preemptor != p {
 		d.busy = nil

@@ -11,14 +11,14 @@ import (
 
 // bench is a worker with one device of 100 bytes, and a clock that the test moves.
 type bench struct {
-	*Books
+	*State
 	now time.Time
 }
 
 func newBench(t *testing.T, pauses bool) *bench {
 	b := &bench{now: time.Unix(1, 0)}
 	var err error
-	b.Books, err = New(Config{
+	b.State, err = New(Config{
 		Devices: []Info{{Name: "w/0", MemoryBytes: 100, Pauses: pauses}}, Log: slog.New(slog.DiscardHandler), Now: func() time.Time { return b.now },
 	})
 	if err != nil {

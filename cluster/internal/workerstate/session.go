@@ -25,7 +25,7 @@ type Session struct {
 	known []*Part // that Hello names
 	// returned lists the running parts that were handed back, until the leader has answered a heartbeat without them.
 	returned []Fence
-	books    atomic.Pointer[snapshot]
+	snapshot atomic.Pointer[snapshot]
 
 	mu    sync.Mutex // guards the rest
 	beats uint64
@@ -59,7 +59,7 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 }
 
 // Open begins a session.
-func (b *Books) Open() *Session {
+func (b *State) Open() *Session {
 	s := &Session{began: b.cfg.Now(), known: b.Parts(), sent: map[uint64]announced{}}
 	h := &internalv1.Hello{
 		Version: b.cfg.Version, Build: b.cfg.Build, CommandVersion: b.cfg.Commands, AggregateSet: b.cfg.AggregateSet,
@@ -85,7 +85,7 @@ func (b *Books) Open() *Session {
 }
 
 // Welcome takes the leader's first message. An error ends the session.
-func (b *Books) Welcome(s *Session, first *internalv1.LeaderMessage) error {
+func (b *State) Welcome(s *Session, first *internalv1.LeaderMessage) error {
 	m := first.GetWelcome()
 	if m == nil {
 		return fmt.Errorf("worker: the leader's first message is %T, but must be a welcome", first.GetOf())
@@ -104,7 +104,7 @@ func (b *Books) Welcome(s *Session, first *internalv1.LeaderMessage) error {
 }
 
 // follow gives up those parts of Hello that the leader does not want kept.
-func (b *Books) follow(directives []*internalv1.Directive) {
+func (b *State) follow(directives []*internalv1.Directive) {
 	keep := map[Fence]Fence{}
 	for _, d := range directives {
 		if d.Order == internalv1.Order_ORDER_KEEP_COMPUTING {
@@ -130,7 +130,7 @@ func (b *Books) follow(directives []*internalv1.Directive) {
 }
 
 // Receive does what a later message asks. An error ends the session.
-func (b *Books) Receive(m Message) error {
+func (b *State) Receive(m Message) error {
 	switch of := m.raw.GetOf().(type) {
 	case *internalv1.LeaderMessage_Grant:
 		b.granted(m)
@@ -150,7 +150,7 @@ func (b *Books) Receive(m Message) error {
 
 // Broken ends a session, or an attempt to open one, and says how long to pause before the next.
 // chance is from 0 to 1.
-func (b *Books) Broken(chance float64) time.Duration {
+func (b *State) Broken(chance float64) time.Duration {
 	// One that ends at once was taken over: by a copy of this node, for instance.
 	if b.session != nil && b.cfg.Now().Sub(b.session.began) > PauseMax {
 		b.refused = 0

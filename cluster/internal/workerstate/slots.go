@@ -3,7 +3,7 @@ package workerstate
 import "slices"
 
 // groupSlots tells each slot of a GPU about the others.
-func (b *Books) groupSlots() {
+func (b *State) groupSlots() {
 	for _, d := range b.Devices {
 		for _, e := range b.Devices {
 			if d != e && d.ShareBytes > 0 && d.Kind == e.Kind {
@@ -28,7 +28,7 @@ func (p *Part) waitsForGPU() bool {
 
 // SetAside notes whether a device's GPU is set aside, and reports whether that is a change. The next hello then
 // offers the rates of the hardware that proves now.
-func (b *Books) SetAside(d *Device, aside bool) (changed bool) {
+func (b *State) SetAside(d *Device, aside bool) (changed bool) {
 	changed, d.aside = d.aside != aside, aside
 	return changed
 }

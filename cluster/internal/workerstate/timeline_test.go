@@ -15,7 +15,7 @@ func TestStepsAreRepeatedUntilTakenAndStayBounded(t *testing.T) {
 		p.AddSteps(&internalv1.PartSteps{Ended: []*internalv1.PartStep{{Name: "grind"}}}, now)
 	}
 	s := &Session{sent: map[uint64]announced{}}
-	s.books.Store(&snapshot{parts: []fencedPart{{p, Fence{1, 1}}}})
+	s.snapshot.Store(&snapshot{parts: []fencedPart{{p, Fence{1, 1}}}})
 	received, more := 0, true
 	for more {
 		s.Beat(now) // This heartbeat is replaced before it is sent.

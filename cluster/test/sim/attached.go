@@ -150,11 +150,11 @@ func (w *world) offerFeed(q *request, f *rppv1.Feed) {
 	o := w.workers[at]
 	w.net.send(w.client, o.node, func() {
 		fence := workerstate.Fence{Term: f.Term, Sequence: f.Sequence}
-		if slices.ContainsFunc(o.books.Parts(), func(p *workerstate.Part) bool { return p.Fence() == fence && p.Helps() }) {
+		if slices.ContainsFunc(o.state.Parts(), func(p *workerstate.Part) bool { return p.Fence() == fence && p.Helps() }) {
 			w.violate("the caller of job %x is sent to a helper on %s", q.spec.id[:4], o.name)
 		}
-		if p := o.books.Feedable(q.caller.id, q.spec.id, fence); p != nil {
-			o.input(func() { o.books.FeedBegan(p) })
+		if p := o.state.Feedable(q.caller.id, q.spec.id, fence); p != nil {
+			o.input(func() { o.state.FeedBegan(p) })
 			o.receiveFeed(p, q.caller, w.now+q.caller.feedTime)
 		}
 	})
@@ -166,7 +166,7 @@ func (w *worker) awaitFeed(p *workerstate.Part) {
 	switch {
 	case a == nil:
 		return
-	case !w.books.AwaitsFeed(p):
+	case !w.state.AwaitsFeed(p):
 		a.waited = 0
 	case a.waited >= w.w.config.CallerWait:
 		w.failFeed(p, fault.CodeFeedStalled)
@@ -188,7 +188,7 @@ func (w *worker) receiveFeed(p *workerstate.Part, c *caller, end time.Duration) 
 		if a.broken == brokenMost {
 			w.failFeed(p, fault.CodeFeedStalled)
 		} else {
-			w.input(func() { w.books.FeedBroke(p) })
+			w.input(func() { w.state.FeedBroke(p) })
 		}
 	case w.w.now < end:
 		w.after(feedStep, func() { w.receiveFeed(p, c, end) })
@@ -205,7 +205,7 @@ func (w *worker) receiveFeed(p *workerstate.Part, c *caller, end time.Duration) 
 
 func (w *worker) failFeed(p *workerstate.Part, code fault.Code) {
 	w.arrivals[p].err = fault.New(code, "the traces did not arrive")
-	w.input(func() { w.books.FeedFailed(p); w.books.Fetched(p) })
+	w.input(func() { w.state.FeedFailed(p); w.state.Fetched(p) })
 }
 
 // attachedTime is how long the attached jobs may take beyond their proofs, had nothing else gone wrong.

@@ -229,7 +229,7 @@ func (w *world) reclaimWorker() {
 func (w *world) reclaim(o *worker, notice time.Duration) {
 	w.hit(faultReclaim)
 	o.reclaimed = true
-	o.input(func() { o.books.Reclaim(o.wall().Add(notice)) })
+	o.input(func() { o.state.Reclaim(o.wall().Add(notice)) })
 	life := o.life
 	w.plan(event{at: w.now + notice, do: func() {
 		if o.up && o.life == life {

@@ -192,7 +192,7 @@ func (c *group) connect() (settled bool) {
 		}
 		o := w.reach(participant)
 		if o != nil {
-			if m := o.members[o.books.HelperPart(w.nodeID, workerstate.FenceOf(participant.Fence))]; m != nil {
+			if m := o.members[o.state.HelperPart(w.nodeID, workerstate.FenceOf(participant.Fence))]; m != nil {
 				call.over = true
 				m.called = true
 				c.proof.Join(&m.Member)
@@ -209,7 +209,7 @@ func (c *group) connect() (settled bool) {
 		case o == nil:
 			c.giveUp(i)
 			if w.grows { // An older worker says so only in its report.
-				w.input(func() { w.books.Unreached(c.lead.part, uint32(i)) })
+				w.input(func() { w.state.Unreached(c.lead.part, uint32(i)) })
 			}
 		default:
 			call.over = true
@@ -297,7 +297,7 @@ func (w *worker) conclude(p *workerstate.Part, e ending) ending {
 			c.giveUp(i)
 		}
 		if unanswered || call.unreached && !w.grows {
-			w.books.Unreached(p, uint32(i))
+			w.state.Unreached(p, uint32(i))
 		}
 	}
 	c.dismissed = e.err == nil

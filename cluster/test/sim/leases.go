@@ -242,7 +242,7 @@ func (o *oracle) audit() {
 		}
 	}
 	for _, x := range w.workers {
-		for _, d := range x.books.Devices {
+		for _, d := range x.state.Devices {
 			if d.Waiting() > workerstate.MaxWaiting {
 				w.violate("%s has %d parts waiting", d.Name, d.Waiting())
 			}

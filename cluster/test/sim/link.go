@@ -25,7 +25,7 @@ func (w *worker) dial() {
 	v := world.voters[w.next%len(world.voters)]
 	w.next++
 	s := &stream{worker: w, voter: v}
-	l := &link{Session: w.books.Open(), w: w, stream: s, heardAt: world.now}
+	l := &link{Session: w.state.Open(), w: w, stream: s, heardAt: world.now}
 	s.client, w.link = l, l
 	l.watch()
 	if !v.up || !world.net.open(w.node, v.node) {
@@ -61,7 +61,7 @@ func (l *link) watch() {
 func (l *link) ended() {
 	if w := l.w; !l.over && w.link == l {
 		l.over = true
-		w.after(w.books.Broken(w.w.rng.Float64()), w.dial)
+		w.after(w.state.Broken(w.w.rng.Float64()), w.dial)
 	}
 }
 
@@ -74,8 +74,8 @@ func (l *link) receive(m *internalv1.LeaderMessage) {
 	w.w.oracle.received(l, m)
 	var err error
 	if l.welcome {
-		w.input(func() { err = w.books.Receive(w.books.Read(m)) })
-	} else if w.input(func() { err = w.books.Welcome(l.Session, m) }); err == nil {
+		w.input(func() { err = w.state.Receive(w.state.Read(m)) })
+	} else if w.input(func() { err = w.state.Welcome(l.Session, m) }); err == nil {
 		l.welcome = true
 		l.beats()
 	}

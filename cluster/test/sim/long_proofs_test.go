@@ -95,7 +95,7 @@ func (c sharedCluster) loseCoordinator(w *world) {
 		o := m.worker
 		if c.notice > 0 {
 			o.reclaimed = true
-			o.input(func() { o.books.Reclaim(o.wall().Add(c.notice)) })
+			o.input(func() { o.state.Reclaim(o.wall().Add(c.notice)) })
 		}
 		w.at(w.now+c.notice, func() { o.crash(true) })
 		w.at(w.now+c.notice+3*time.Minute, o.open)

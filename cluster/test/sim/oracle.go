@@ -284,7 +284,7 @@ func (o *oracle) received(l *link, m *internalv1.LeaderMessage) {
 		o.w.violate("%s may take the traces from a caller, but is a helper", w.name)
 	}
 	o.checkNodeGrant(w, g)
-	for _, p := range w.books.Parts() {
+	for _, p := range w.state.Parts() {
 		if w.ended[p] != 0 && p.Group == nil && g.Crew == nil && p.Device.Name == g.Device && p.Job == [32]byte(g.Job) {
 			o.reportedAgain(w, p, g.Fence.Term)
 		}

@@ -67,13 +67,13 @@ func (w *worker) getWitness(p *workerstate.Part) {
 	kept := w.keeps(p)
 	w.slots[p.Device.Index].kept = keptWitness{}
 	switch {
-	case p.Attached != nil && kept && w.books.AwaitsFeed(p):
+	case p.Attached != nil && kept && w.state.AwaitsFeed(p):
 		w.w.hit(seenKeptTraces)
-		w.books.FeedBegan(p)
+		w.state.FeedBegan(p)
 		w.after(0, func() { w.endFeed(p) })
 	case p.Attached != nil && p.Helps(), p.Group.GetJoins():
 		if p.Attached != nil {
-			w.books.FeedBegan(p)
+			w.state.FeedBegan(p)
 		}
 		end := w.w.now // The first seats get the traces while the coordinator does.
 		if p.Group.Joins {
@@ -108,7 +108,7 @@ func (w *worker) pull(p *workerstate.Part, end, until time.Duration) {
 		w.after(feedStep, func() { w.pull(p, end+feedStep, until) })
 	default:
 		w.arrivals[p].err = &device.Error{Outcome: device.Orphaned}
-		w.input(func() { w.books.FeedFailed(p); w.books.Fetched(p) })
+		w.input(func() { w.state.FeedFailed(p); w.state.Fetched(p) })
 	}
 }
 
@@ -116,7 +116,7 @@ func (w *worker) pull(p *workerstate.Part, end, until time.Duration) {
 func (w *worker) source(p *workerstate.Part) *arrival {
 	for _, at := range slices.Backward(p.Participants()[:p.Group.Seat]) {
 		if o := w.reach(at); o != nil {
-			if a := o.arrivals[o.books.Source(w.nodeID, workerstate.FenceOf(at.Fence))]; a != nil && a.err == nil {
+			if a := o.arrivals[o.state.Source(w.nodeID, workerstate.FenceOf(at.Fence))]; a != nil && a.err == nil {
 				return a
 			}
 		}
@@ -135,7 +135,7 @@ func (w *worker) endFeed(p *workerstate.Part) {
 	}
 	a.complete = true
 	if p.Attached != nil {
-		w.books.Fed(p)
+		w.state.Fed(p)
 	}
 	w.awaitCall(p)
 }
@@ -149,7 +149,7 @@ func (w *worker) awaitCall(p *workerstate.Part) {
 		if m := w.members[p]; p.Helps() && !m.called && w.w.now < m.calledBy {
 			w.after(max(callRetry, (coordinatorWait-m.calledBy+w.w.now)/2), func() { w.awaitCall(p) })
 		} else {
-			w.books.Fetched(p)
+			w.state.Fetched(p)
 		}
 	})
 }

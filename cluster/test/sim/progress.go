@@ -282,7 +282,7 @@ func (o *oracle) noteRecall(f scheduler.Fence, reason string) {
 // attempts counts the workers that prove the job or coordinate it.
 func (w *world) attempts(sp *spec) (n int) {
 	for _, o := range w.workers {
-		if o.up && slices.ContainsFunc(o.books.Parts(), func(q *workerstate.Part) bool { return q.Job == sp.id && !q.Helps() }) {
+		if o.up && slices.ContainsFunc(o.state.Parts(), func(q *workerstate.Part) bool { return q.Job == sp.id && !q.Helps() }) {
 			n++
 		}
 	}

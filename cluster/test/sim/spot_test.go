@@ -66,7 +66,7 @@ func (c spot) planLosses(w *world) {
 			return
 		}
 		o.reclaimed = true
-		o.input(func() { o.books.Reclaim(o.wall().Add(2 * time.Minute)) })
+		o.input(func() { o.state.Reclaim(o.wall().Add(2 * time.Minute)) })
 		w.at(w.now+2*time.Minute, func() { o.crash(true) })
 		w.at(w.now+5*time.Minute, o.open)
 	}

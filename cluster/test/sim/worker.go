@@ -18,7 +18,7 @@ const build = "b1"
 // otherBuild makes other proofs than build. olderBuild makes the same proofs, but its workers cannot join running proofs.
 const otherBuild, olderBuild = "b2", "b0"
 
-// worker keeps workerstate.Books in model time.
+// worker keeps workerstate.State in model time.
 type worker struct {
 	*node
 	nodeID fsm.NodeID
@@ -33,7 +33,7 @@ type worker struct {
 	distrusted bool // it or one of its devices was quarantined at some time
 	outdated   bool // it has another set of aggregation programs than the voters
 
-	books     *workerstate.Books
+	state     *workerstate.State
 	ended     map[*workerstate.Part]time.Duration // when those did whose reports are kept
 	arrivals  map[*workerstate.Part]*arrival      // of the witnesses of parts that have not ended
 	members   map[*workerstate.Part]*member       // of the parts of groups that have not ended
@@ -97,12 +97,12 @@ func (w *worker) open() {
 		s.stopping = nil
 	}
 	var err error
-	w.books, err = workerstate.New(c)
+	w.state, err = workerstate.New(c)
 	if err != nil {
 		panic(err) // of what is written here
 	}
 	for i, s := range w.slots {
-		w.books.Devices[i].Rates[family] = cmp.Or(s.claims, s.rate)
+		w.state.Devices[i].Rates[family] = cmp.Or(s.claims, s.rate)
 	}
 	w.ended = map[*workerstate.Part]time.Duration{}
 	w.reclaimed = false
@@ -117,7 +117,7 @@ func (w *worker) open() {
 func (w *worker) crash(power bool) {
 	w.endAccounts()
 	w.stop()
-	for _, p := range w.books.Parts() {
+	for _, p := range w.state.Parts() {
 		if sp := w.w.spec(p.Job); sp != nil && !p.Helps() {
 			sp.seemsAliveUntil = w.w.now + w.w.config.Lease
 		}
@@ -131,7 +131,7 @@ func (w *worker) crash(power bool) {
 // input gives the books something, and does what they say.
 func (w *worker) input(give func()) {
 	give()
-	for _, e := range w.books.Effects() {
+	for _, e := range w.state.Effects() {
 		switch e := e.(type) {
 		case workerstate.Send:
 			w.link.pump()
@@ -157,7 +157,7 @@ func (w *worker) input(give func()) {
 		}
 	}
 	w.displace()
-	if at, some := w.books.Deadline(); some {
+	if at, some := w.state.Deadline(); some {
 		w.timer.within(w.node, at.Sub(w.wall()), w.expire)
 	}
 }
@@ -208,10 +208,10 @@ func (w *worker) stopPart(e workerstate.Stop) {
 }
 
 func (w *worker) expire() {
-	if at, some := w.books.Deadline(); some && !w.wall().Before(at) && !w.reclaimed {
+	if at, some := w.state.Deadline(); some && !w.wall().Before(at) && !w.reclaimed {
 		w.w.hit(seenExpired)
 	}
-	w.input(w.books.Expire)
+	w.input(w.state.Expire)
 }
 
 // plan lets a part that runs come to an end.
@@ -246,7 +246,7 @@ func (w *worker) plan(p *workerstate.Part, e ending) {
 		delete(w.arrivals, p)
 		w.w.spec(p.Job).countMishap(e.err)
 		w.closeAccount(p, e.err == nil)
-		w.input(func() { w.books.Ended(p, e.result, e.err) })
+		w.input(func() { w.state.Ended(p, e.result, e.err) })
 	})
 }
 

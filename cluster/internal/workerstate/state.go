@@ -29,8 +29,8 @@ type Config struct {
 	Now  func() time.Time
 }
 
-// Books are a worker's parts, queues and reports.
-type Books struct {
+// State are a worker's parts, queues and reports.
+type State struct {
 	Devices []*Device // as in Config
 
 	cfg     Config
@@ -51,13 +51,13 @@ type Effect interface{ effect() }
 // Send says that the session has something for Session.Next.
 type Send struct{}
 
-// Fetch gets what a part is proved from. Books.Fetched hears of it, unless Stop comes first.
+// Fetch gets what a part is proved from. State.Fetched hears of it, unless Stop comes first.
 type Fetch struct {
 	Part  *Part
 	Grant *internalv1.Grant
 }
 
-// Run has a part's device work on it. Books.Ended hears of it once, even after Stop.
+// Run has a part's device work on it. State.Ended hears of it once, even after Stop.
 type Run struct {
 	Part   *Part
 	Pauses *Part // the running part that is paused meanwhile, or nil
@@ -83,8 +83,8 @@ func (JobEnded) effect()  {}
 func (Stop) effect()      {}
 
 // New opens empty books.
-func New(cfg Config) (*Books, error) {
-	b := &Books{cfg: cfg, parts: map[Fence]*Part{}}
+func New(cfg Config) (*State, error) {
+	b := &State{cfg: cfg, parts: map[Fence]*Part{}}
 	for i, info := range cfg.Devices {
 		if b.device(info.Name) != nil {
 			return nil, fmt.Errorf("worker: two devices have the name %q", info.Name)
@@ -96,7 +96,7 @@ func New(cfg Config) (*Books, error) {
 	return b, nil
 }
 
-func (b *Books) device(name string) *Device {
+func (b *State) device(name string) *Device {
 	for _, d := range b.Devices {
 		if d.Name == name {
 			return d
@@ -106,12 +106,12 @@ func (b *Books) device(name string) *Device {
 }
 
 // Effects takes what is to be done, in order. Heartbeats tell of the books as they are then.
-func (b *Books) Effects() (list []Effect) {
+func (b *State) Effects() (list []Effect) {
 	for _, d := range b.Devices {
 		b.begin(d)
 	}
 	if b.session != nil {
-		b.session.books.Store(b.snapshot())
+		b.session.snapshot.Store(b.snapshot())
 		if b.beatNow {
 			b.session.Beat(b.cfg.Now())
 			b.do(Send{})
@@ -121,15 +121,15 @@ func (b *Books) Effects() (list []Effect) {
 	return list
 }
 
-func (b *Books) do(e Effect) { b.effects = append(b.effects, e) }
+func (b *State) do(e Effect) { b.effects = append(b.effects, e) }
 
 // Parts lists what waits, runs or is finished, by fence.
-func (b *Books) Parts() []*Part {
+func (b *State) Parts() []*Part {
 	return slices.SortedFunc(maps.Values(b.parts), func(p, q *Part) int { return p.fence.Compare(q.fence) })
 }
 
 // Close gives everything up, and takes nothing more.
-func (b *Books) Close() {
+func (b *State) Close() {
 	b.drain = true
 	for _, p := range b.Parts() {
 		b.giveUp(p)
@@ -137,7 +137,7 @@ func (b *Books) Close() {
 }
 
 // send gives a message to the open session, if there is one.
-func (b *Books) send(m *internalv1.WorkerMessage) {
+func (b *State) send(m *internalv1.WorkerMessage) {
 	if b.session != nil {
 		b.session.post(m)
 		b.do(Send{})
@@ -145,7 +145,7 @@ func (b *Books) send(m *internalv1.WorkerMessage) {
 }
 
 // giveUp takes a part out of the books and stops what is done for it.
-func (b *Books) giveUp(p *Part) {
+func (b *State) giveUp(p *Part) {
 	if p.given {
 		return
 	}
@@ -158,7 +158,7 @@ func (b *Books) giveUp(p *Part) {
 }
 
 // refence puts a part under another fence.
-func (b *Books) refence(p *Part, f Fence) {
+func (b *State) refence(p *Part, f Fence) {
 	delete(b.parts, p.fence)
 	p.fence = f
 	b.parts[f] = p
