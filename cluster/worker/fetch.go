@@ -82,11 +82,11 @@ func (w *Worker) lendWitness(p *part, t *Task) {
 	defer w.mu.Unlock()
 	switch a := p.arrival; {
 	case !a.complete:
-	case a.custody != nil:
-		t.Kept = a.custody
+	case a.owned != nil:
+		t.Kept = a.owned
 	default:
 		t.WitnessFile, t.WitnessPadding = a.spool.file.File, a.spool.file.padding
-		t.Yield = func(c Custody) { w.yield(p, c) }
+		t.Yield = func(c OwnedWitness) { w.yield(p, c) }
 	}
 }
 

@@ -199,7 +199,7 @@ func (g *group) wantHandovers(frozen []int) {
 	var yielding sync.WaitGroup
 	for _, m := range g.members {
 		if task := m.task(); task != nil && !slices.Contains(frozen, m.rank) {
-			yielding.Go(func() { task.Yield(new(tableCustody)) })
+			yielding.Go(func() { task.Yield(new(tableOwnedWitness)) })
 		}
 	}
 	if yielding.Wait(); time.Since(began) > yieldTimeout+waitingEvery {
@@ -258,7 +258,7 @@ func TestCoordinatorWithoutAnyHelperWaitsOnce(t *testing.T) {
 		if task == nil {
 			c.t.Fatal("the coordinator has not begun")
 		}
-		task.Yield(new(tableCustody))
+		task.Yield(new(tableOwnedWitness))
 		if took := time.Since(g.began); took > workerstate.AnswerTimeout {
 			c.t.Errorf("the device has its witness after %v", took)
 		}

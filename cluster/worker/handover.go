@@ -20,7 +20,7 @@ import (
 const yieldTimeout = 2 * time.Second
 
 // yield gives up a part's memory file for the device, once the later seats have read it or have stopped reading.
-func (w *Worker) yield(p *part, c Custody) {
+func (w *Worker) yield(p *part, c OwnedWitness) {
 	w.mu.Lock()
 	timeout := yieldTimeout + max(p.arrival.took-p.arrival.gaps, 0)
 	w.mu.Unlock()
@@ -32,14 +32,14 @@ func (w *Worker) yield(p *part, c Custody) {
 	w.update(func() {
 		if a := &p.arrival; a.complete { // otherwise the part has ended
 			a.spool.Close()
-			a.spool, a.custody = nil, c
+			a.spool, a.owned = nil, c
 		}
 	})
 }
 
 // passRecovered sends the rest of a witness that the part's device has taken over. The device holds one panel at a time,
 // so the pulls of a part take turns, each for a whole panel.
-func (s *witnessSender) passRecovered(ctx context.Context, c Custody, size int64) error {
+func (s *witnessSender) passRecovered(ctx context.Context, c OwnedWitness, size int64) error {
 	for s.panelOffset < size {
 		_, err := s.waitFor(ctx, func(ctx context.Context) (handover.Piece, error) {
 			select {
@@ -62,7 +62,7 @@ func (s *witnessSender) passRecovered(ctx context.Context, c Custody, size int64
 
 // passPanel sends the rest of one panel. If the device is paused, lost or silent, the error sends the caller to another seat.
 // A device that is only busy cannot answer while it extends a matrix, so only its task's limit on the time without progress ends that wait.
-func (s *witnessSender) passPanel(ctx context.Context, c Custody, size int64) error {
+func (s *witnessSender) passPanel(ctx context.Context, c OwnedWitness, size int64) error {
 	for continues := true; continues; {
 		piece, err := s.waitFor(ctx, func(ctx context.Context) (handover.Piece, error) {
 			ctx, cancel := untilStalled(ctx, &s.part.Pulses, s.part.peerTimeout)

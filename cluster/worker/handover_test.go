@@ -91,13 +91,13 @@ func TestHelperGetsTheWitnessInPanelOrder(t *testing.T) {
 	}
 }
 
-// tableCustody is a device that has taken tableWitness over.
-type tableCustody struct{ paused, released atomic.Bool }
+// tableOwnedWitness is a device that has taken tableWitness over.
+type tableOwnedWitness struct{ paused, released atomic.Bool }
 
-func (c *tableCustody) Kept() bool { return !c.released.Load() }
-func (c *tableCustody) Release()   { c.released.Store(true) }
+func (c *tableOwnedWitness) Kept() bool { return !c.released.Load() }
+func (c *tableOwnedWitness) Release()   { c.released.Store(true) }
 
-func (c *tableCustody) Recover(_ context.Context, position int64) (handover.Piece, error) {
+func (c *tableOwnedWitness) Recover(_ context.Context, position int64) (handover.Piece, error) {
 	if c.paused.Load() {
 		return handover.Piece{}, errors.New("paused")
 	}
@@ -110,9 +110,9 @@ func tablePeers() *earlierPeers {
 
 func TestLaterParticipantGetsTheWitnessFromTheDevice(t *testing.T) {
 	withGroup(t, tablePeers(), func(r *rig, leader *conn) {
-		g, custody := tableGrant(r.t, 1), new(tableCustody)
+		g, owned := tableGrant(r.t, 1), new(tableOwnedWitness)
 		task := startHelper(r, leader, g)
-		task.Yield(custody)
+		task.Yield(owned)
 		synctest.Wait()
 		if _, err := task.WitnessFile.Stat(); err == nil {
 			r.t.Error("the worker has kept its memory file")
@@ -120,7 +120,7 @@ func TestLaterParticipantGetsTheWitnessFromTheDevice(t *testing.T) {
 		if got, err := pullTable(r, g); err != nil || !bytes.Equal(got, tableWitness) {
 			r.t.Errorf("the fourth seat gets %v (%v)", got, err)
 		}
-		custody.paused.Store(true)
+		owned.paused.Store(true)
 		began := time.Now()
 		if _, err := pullTable(r, g); err == nil || time.Since(began) > 0 {
 			r.t.Errorf("with a paused device, the fourth seat gets %v after %v", err, time.Since(began))
@@ -131,13 +131,13 @@ func TestLaterParticipantGetsTheWitnessFromTheDevice(t *testing.T) {
 func TestDeviceKeepsTheWitnessUnlessTheJobHasEnded(t *testing.T) {
 	for _, ended := range []bool{false, true} {
 		withGroup(t, tablePeers(), func(r *rig, leader *conn) {
-			first, custody := tableGrant(r.t, 1), new(tableCustody)
-			startHelper(r, leader, first).Yield(custody)
+			first, owned := tableGrant(r.t, 1), new(tableOwnedWitness)
+			startHelper(r, leader, first).Yield(owned)
 			leader.revoke(workerstate.FenceOf(first.Fence), false)
 			if ended { // The helper may have lost its coordinator before it hears why.
 				leader.send(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Revoke{Revoke: &internalv1.Revoke{Fence: first.Fence, JobEnded: true}}})
 			}
-			if synctest.Wait(); custody.released.Load() != ended {
+			if synctest.Wait(); owned.released.Load() != ended {
 				r.t.Errorf("ended=%v: released=%v", ended, !ended)
 			}
 			if task := startHelper(r, leader, tableGrant(r.t, 2)); (task.Kept == nil) != ended || (task.WitnessFile == nil) == ended {
@@ -151,7 +151,7 @@ func TestDeviceKeepsTheWitnessUnlessTheJobHasEnded(t *testing.T) {
 func TestTakeoverGetsTheWitnessOfAHelperThatIsStillStopping(t *testing.T) {
 	withGroup(t, tablePeers(), func(r *rig, leader *conn) {
 		first, takeover := tableGrant(r.t, 1), tableGrant(r.t, 2)
-		startHelper(r, leader, first).Yield(new(tableCustody))
+		startHelper(r, leader, first).Yield(new(tableOwnedWitness))
 		r.dev.set(func() { r.dev.stopsAfter = 100 * time.Millisecond })
 		takeover.Crew.Resumes = true
 		leader.revoke(workerstate.FenceOf(first.Fence), false)
@@ -170,7 +170,7 @@ func TestSuccessorWithoutTheWitnessFailsAtOnce(t *testing.T) {
 	withGroup(t, tablePeers(), func(r *rig, leader *conn) {
 		first, takeover := tableGrant(r.t, 1), tableGrant(r.t, 2)
 		takeover.Crew = &internalv1.Crew{LogShards: 2, Seats: takeover.Crew.Seats[2:3], Resumes: true, Open: true}
-		startHelper(r, leader, first).Yield(new(lostCustody))
+		startHelper(r, leader, first).Yield(new(lostOwnedWitness))
 		r.dev.set(func() { r.dev.stopsAfter = 5 * time.Second })
 		leader.revoke(workerstate.FenceOf(first.Fence), false)
 		leader.grant(takeover)
@@ -181,10 +181,10 @@ func TestSuccessorWithoutTheWitnessFailsAtOnce(t *testing.T) {
 	})
 }
 
-// lostCustody is the witness of a process that has died.
-type lostCustody struct{ tableCustody }
+// lostOwnedWitness is the witness of a process that has died.
+type lostOwnedWitness struct{ tableOwnedWitness }
 
-func (*lostCustody) Kept() bool { return false }
+func (*lostOwnedWitness) Kept() bool { return false }
 
 func TestStoppedHelperEndsALongStepOnlyForATakeover(t *testing.T) {
 	for name, c := range map[string]struct{ takeover, runs, displaced bool }{
@@ -248,16 +248,16 @@ func TestLargeStoredWitnessComesInAMemoryFile(t *testing.T) {
 	})
 }
 
-// busyCustody is a device that answers only when its present extension has ended.
-type busyCustody struct {
-	tableCustody
+// busyOwnedWitness is a device that answers only when its present extension has ended.
+type busyOwnedWitness struct {
+	tableOwnedWitness
 	until time.Time
 }
 
-func (c *busyCustody) Recover(ctx context.Context, position int64) (handover.Piece, error) {
+func (c *busyOwnedWitness) Recover(ctx context.Context, position int64) (handover.Piece, error) {
 	select {
 	case <-time.After(time.Until(c.until)):
-		return c.tableCustody.Recover(ctx, position)
+		return c.tableOwnedWitness.Recover(ctx, position)
 	case <-ctx.Done():
 		return handover.Piece{}, ctx.Err()
 	}
@@ -270,7 +270,7 @@ func TestLaterParticipantWaitsForABusyDeviceButNotForASilentDevice(t *testing.T)
 			r.dev.set(func() { r.dev.takes = time.Hour })
 			g, began := tableGrant(r.t, 1), time.Now()
 			task := startHelper(r, leader, g)
-			task.Yield(&busyCustody{until: began.Add(extension)})
+			task.Yield(&busyOwnedWitness{until: began.Add(extension)})
 			go func() {
 				for runs && time.Since(began) < extension {
 					task.Progress(device.Progress{})

@@ -18,18 +18,18 @@ type keptWitness struct {
 
 // heldWitness is a witness that is in a spool or in a device. The zero value holds nothing.
 type heldWitness struct {
-	spool   *spool
-	custody Custody
-	size    int64
+	spool *spool
+	owned OwnedWitness
+	size  int64
 }
 
 // usable reports whether a new part can be proved from the witness of an earlier part.
-func (h heldWitness) usable() bool { return h.spool != nil || h.custody != nil && h.custody.Kept() }
+func (h heldWitness) usable() bool { return h.spool != nil || h.owned != nil && h.owned.Kept() }
 
 func (h heldWitness) release() {
 	h.spool.Close()
-	if h.custody != nil {
-		h.custody.Release()
+	if h.owned != nil {
+		h.owned.Release()
 	}
 }
 

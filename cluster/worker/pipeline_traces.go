@@ -87,9 +87,9 @@ func (w *Worker) passWitness(ctx context.Context, p *part, asked *internalv1.Pie
 	for {
 		wait, stop := context.WithTimeout(ctx, waitingEvery)
 		held := w.awaitHeld(wait, p)
-		if held.custody != nil {
+		if held.owned != nil {
 			stop()
-			return s.passRecovered(ctx, held.custody, held.size)
+			return s.passRecovered(ctx, held.owned, held.size)
 		}
 		err := s.sendNext(wait, held.spool)
 		stop()
@@ -116,7 +116,7 @@ func (w *Worker) passWitness(ctx context.Context, p *part, asked *internalv1.Pie
 func (w *Worker) awaitHeld(ctx context.Context, p *part) (held heldWitness) {
 	w.await(ctx, func() bool {
 		held = p.arrival.heldWitness
-		return held.spool != nil || held.custody != nil
+		return held.spool != nil || held.owned != nil
 	})
 	return held
 }

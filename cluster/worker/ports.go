@@ -180,9 +180,9 @@ type Task struct {
 	// WitnessPadding is the number of bytes that WitnessFile has after the witness.
 	WitnessPadding int64
 	// Yield, if set, is called when the device wants to take WitnessFile over. It returns once the worker no longer reads the file.
-	Yield func(Custody)
+	Yield func(OwnedWitness)
 	// Kept, if set, replaces Witness and WitnessFile: the device has taken the witness over in an earlier task.
-	Kept Custody
+	Kept OwnedWitness
 }
 
 // Helpers is the number of helpers with which a coordinator's task begins. The link to the relay is not a helper.
@@ -193,8 +193,8 @@ func (t *Task) Helpers() int {
 	return len(t.Links)
 }
 
-// Custody is a witness that a device has taken over. Its methods may be called from any goroutine.
-type Custody interface {
+// OwnedWitness is a witness that a device has taken over. Its methods may be called from any goroutine.
+type OwnedWitness interface {
 	// Recover returns the next bytes from a position in panel order on (see package handover), while a task that has
 	// the witness runs. They become the caller's. It fails if the device is paused. Only one call may be under way.
 	Recover(ctx context.Context, position int64) (handover.Piece, error)

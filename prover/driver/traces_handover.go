@@ -19,9 +19,9 @@ type Handover struct {
 	Digest  [32]byte // of the witness
 }
 
-// custody returns nil until an attempt has taken the witness over.
-func (h Handover) custody() *custody {
-	c, _ := h.Witness.Holder().(*custody)
+// owner returns nil until an attempt has taken the witness over.
+func (h Handover) owner() *witnessOwner {
+	c, _ := h.Witness.Holder().(*witnessOwner)
 	return c
 }
 
@@ -29,12 +29,12 @@ func (h Handover) custody() *custody {
 func (h Handover) Supply(m Mode) (Loan, error) {
 	var traces []matrix.Matrix
 	var err error
-	c := h.custody()
+	c := h.owner()
 	switch {
 	case c != nil:
 		traces, err = h.recover(c)
 	case m.Lean():
-		c = new(custody)
+		c = new(witnessOwner)
 		traces, err = h.takeOver(c)
 	default:
 		return h.File.Supply(m)
@@ -43,7 +43,7 @@ func (h Handover) Supply(m Mode) (Loan, error) {
 }
 
 // takeOver moves the traces out of the witness.
-func (h Handover) takeOver(c *custody) (traces []matrix.Matrix, err error) {
+func (h Handover) takeOver(c *witnessOwner) (traces []matrix.Matrix, err error) {
 	_, places, err := definition.SplitTraces(h.Bytes, h.Sys, h.LogHeights)
 	if err != nil {
 		return nil, &TracesError{Err: err}
@@ -63,7 +63,7 @@ func (h Handover) takeOver(c *custody) (traces []matrix.Matrix, err error) {
 
 // recover takes the traces out of their custody. It checks their digest, because the fault that has spoiled an
 // attempt may also have changed the rows from which they are recovered, and the witness must not be blamed for that.
-func (h Handover) recover(c *custody) ([]matrix.Matrix, error) {
+func (h Handover) recover(c *witnessOwner) ([]matrix.Matrix, error) {
 	c.recall()
 	traces := c.traces
 	c.traces = nil
@@ -80,14 +80,14 @@ func (h Handover) recover(c *custody) ([]matrix.Matrix, error) {
 
 // Reclaim implements Traces.
 func (h Handover) Reclaim() {
-	if c := h.custody(); c != nil {
+	if c := h.owner(); c != nil {
 		c.recall()
 	}
 }
 
 // Inspect implements Traces.
 func (h Handover) Inspect(check func([]matrix.Matrix) error) error {
-	c := h.custody()
+	c := h.owner()
 	if c == nil {
 		return h.File.Inspect(check)
 	}

@@ -84,7 +84,7 @@ func (p *process) task(t *worker.Task) (id uint64, refusal device.Message, err e
 	if err := p.drop(); err != nil {
 		return 0, nil, err
 	}
-	if refusal := p.passCustody(t); refusal != nil {
+	if refusal := p.reuseOrDropWitness(t); refusal != nil {
 		return 0, refusal, nil
 	}
 	if p.holds(t) {
@@ -161,7 +161,7 @@ func (p *process) calibrate(family string) (device.Message, error) {
 	if err := p.drop(); err != nil {
 		return nil, err
 	}
-	p.loseCustody()
+	p.dropOwnedWitness()
 	if err := p.request(&device.Calibrate{Family: family}, nil, 0); err != nil {
 		return nil, err
 	}

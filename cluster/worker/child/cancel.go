@@ -70,7 +70,7 @@ func (p *process) awaitCancelled() error {
 	p.sending.Lock()
 	defer p.sending.Unlock()
 	p.early = nil // It was cancelled too, and is sent again when it is asked for.
-	p.loseCustody()
+	p.dropOwnedWitness()
 	p.writing.Lock()
 	defer p.writing.Unlock()
 	p.cancelling = false

@@ -202,7 +202,7 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 		return err
 	})
 	p.over(t)
-	p.endCustody(m)
+	p.updateWitnessAfterTask(m)
 	usage := p.usage()
 	if err == nil {
 		r, err := d.answered(p, t, m)

@@ -35,8 +35,8 @@ type process struct {
 	startTime time.Duration // until it was ready
 	loadTime  atomic.Int64  // the nanoseconds that all its keys have taken
 
-	custody atomic.Pointer[custody] // nil unless the running task or the last task has taken its witness over
-	joined  atomic.Bool             // a helper has joined the running task or the last task
+	ownedWitness atomic.Pointer[ownedWitness] // nil unless the running task or the last task has taken its witness over
+	joined       atomic.Bool                  // a helper has joined the running task or the last task
 	// reported is the processor time that its answers told of.
 	reported time.Duration
 	starved  uint64 // kills of the system for memory, when it started

@@ -48,9 +48,9 @@ func StandardFile() (file *os.File, padding uint64, err error) {
 // witness gives a task its witness, and returns the function that removes the witness from this process.
 func (s *server) witness(t *Task) (release func(), err error) {
 	if t.Kept {
-		if kept := s.custody.taken(); kept != nil {
+		if kept := s.witnessOwner.taken(); kept != nil {
 			t.Witness = kept.Bytes()
-			s.custody.current.Store(&fileWitness{kept.Witness, t.ID})
+			s.witnessOwner.current.Store(&fileWitness{kept.Witness, t.ID})
 		}
 		return func() {}, nil
 	}
@@ -64,9 +64,9 @@ func (s *server) witness(t *Task) (release func(), err error) {
 	m.claim = func() error { return s.claim(t.ID) }
 	w := handover.New(m.bytes, m)
 	t.Witness = m.bytes
-	s.custody.current.Store(&fileWitness{w, t.ID})
+	s.witnessOwner.current.Store(&fileWitness{w, t.ID})
 	return func() {
-		s.custody.current.Store(nil)
+		s.witnessOwner.current.Store(nil)
 		w.Release()
 		m.close()
 	}, nil

@@ -116,10 +116,10 @@ func TestCancelledProofLeavesNoBuffers(t *testing.T) {
 
 func TestLateYieldOfACancelledTaskDoesNotBlockTheNextClaim(t *testing.T) {
 	s := &server{out: io.Discard}
-	s.custody.yielded = make(chan uint64, 1)
+	s.witnessOwner.yielded = make(chan uint64, 1)
 	s.interrupt(&Yield{ID: 2})
 	s.interrupt(&Yield{ID: 1})
-	close(s.custody.yielded) // The claim fails instead of waiting for ever.
+	close(s.witnessOwner.yielded) // The claim fails instead of waiting for ever.
 	if err := s.claim(2); err != nil {
 		t.Errorf("the claim has missed its answer: %v", err)
 	}

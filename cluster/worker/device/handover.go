@@ -49,8 +49,8 @@ type fileWitness struct {
 	task uint64
 }
 
-// custody is the device's side of a handover. Its methods are safe for concurrent use.
-type custody struct {
+// witnessOwner is the device's side of a handover. Its methods are safe for concurrent use.
+type witnessOwner struct {
 	current atomic.Pointer[fileWitness] // nil unless the task at hand or the kept seat has one
 	yielded chan uint64                 // of one: the last task with an unread Yield, or 0 after a Cancel; closed when the input has ended
 
@@ -58,7 +58,7 @@ type custody struct {
 }
 
 // taken returns the witness that the device has taken over, or nil.
-func (c *custody) taken() *fileWitness {
+func (c *witnessOwner) taken() *fileWitness {
 	if w := c.current.Load(); w != nil && w.Holder() != nil {
 		return w
 	}
@@ -66,7 +66,7 @@ func (c *custody) taken() *fileWitness {
 }
 
 // belongsTo returns the witness of a task, or nil if the device has none of that task.
-func (c *custody) belongsTo(task uint64) *fileWitness {
+func (c *witnessOwner) belongsTo(task uint64) *fileWitness {
 	if w := c.current.Load(); w != nil && w.task == task {
 		return w
 	}
@@ -79,7 +79,7 @@ func (s *server) claim(task uint64) error {
 		return err
 	}
 	for s.stop() == nil {
-		yielded, ok := <-s.custody.yielded
+		yielded, ok := <-s.witnessOwner.yielded
 		if !ok {
 			return io.ErrUnexpectedEOF
 		}
@@ -92,7 +92,7 @@ func (s *server) claim(task uint64) error {
 
 // wakeClaim puts a task into yielded. A later task that is still there stays, because the late Yield of a cancelled task
 // must not replace the Yield of the next task. Only the goroutine that reads the input calls it.
-func (c *custody) wakeClaim(task uint64) {
+func (c *witnessOwner) wakeClaim(task uint64) {
 	select {
 	case unread := <-c.yielded:
 		task = max(task, unread)
@@ -105,10 +105,10 @@ func (c *custody) wakeClaim(task uint64) {
 func (s *server) interrupt(m Message) bool {
 	switch m := m.(type) {
 	case *Yield:
-		s.custody.wakeClaim(m.ID)
+		s.witnessOwner.wakeClaim(m.ID)
 	case *Cancel:
 		s.cancels.Add(1)
-		s.custody.wakeClaim(0)
+		s.witnessOwner.wakeClaim(0)
 		return false // It is answered in its turn.
 	case *Recover:
 		go s.recoverPiece(m)
@@ -120,10 +120,10 @@ func (s *server) interrupt(m Message) bool {
 
 // recoverPiece answers a Recover.
 func (s *server) recoverPiece(r *Recover) {
-	s.custody.recovering.Lock()
-	defer s.custody.recovering.Unlock()
+	s.witnessOwner.recovering.Lock()
+	defer s.witnessOwner.recovering.Unlock()
 	answer := &Recovered{Recover: *r}
-	if w := s.custody.belongsTo(r.ID); w != nil {
+	if w := s.witnessOwner.belongsTo(r.ID); w != nil {
 		buffer := make([]byte, maxRecoveredBytes)
 		defer clear(buffer)
 		answer.Piece, _ = w.Read(r.Position, buffer)

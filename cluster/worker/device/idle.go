@@ -25,7 +25,7 @@ const (
 // patience is how long the device waits for another message before it gives up its seat and becomes idle.
 func (s *server) patience() time.Duration {
 	switch {
-	case s.custody.taken() != nil:
+	case s.witnessOwner.taken() != nil:
 		return witnessKept
 	case s.stateSpecID != (spec.ID{}):
 		return StateRetention

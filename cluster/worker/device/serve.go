@@ -73,10 +73,10 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 	if err := ReadMagic(in); err != nil {
 		return fmt.Errorf("device: %w", err)
 	}
-	s.custody.yielded = make(chan uint64, 1)
+	s.witnessOwner.yielded = make(chan uint64, 1)
 	box := intake{came: make(chan struct{}, 1), interrupt: s.interrupt, quotientBytes: cmp.Or(o.MemoryLimit, math.MaxInt64)}
 	go func() {
-		defer close(s.custody.yielded)
+		defer close(s.witnessOwner.yielded)
 		box.read(in)
 	}()
 	idle, wiped := time.NewTimer(idleAfter), false
@@ -128,7 +128,7 @@ type server struct {
 	stateSpecID spec.ID // zero while it is empty
 	// stateWitnessReleases release the witnesses of the seat's earlier tasks. The seat may read its traces from there.
 	stateWitnessReleases []func()
-	custody              custody
+	witnessOwner         witnessOwner
 	hidden               bool                        // a hiding task has run since the buffers were last wiped
 	cancels              atomic.Int32                // the Cancel messages that have arrived and have no answer yet
 	steps                atomic.Uint64               // for Progress
@@ -180,9 +180,9 @@ func (s *server) handle(m Message, links *links) error {
 func (s *server) keepsStateFor(m Message) bool {
 	switch m := m.(type) {
 	case *Leave:
-		return s.custody.belongsTo(m.ID) == nil
+		return s.witnessOwner.belongsTo(m.ID) == nil
 	case *Task: // A seat that has its witness has no room for another copy.
-		return spec.IDOf(m.Spec) == s.stateSpecID && (m.Kept || m.Role&Resumes != 0 && s.custody.taken() == nil)
+		return spec.IDOf(m.Spec) == s.stateSpecID && (m.Kept || m.Role&Resumes != 0 && s.witnessOwner.taken() == nil)
 	}
 	return false
 }
@@ -206,7 +206,7 @@ func (s *server) prove(t *Task, links *links) error {
 	made, err := s.attempt(t, links, reports, o)
 	reports.end()
 	s.stateWitnessReleases = append(s.stateWitnessReleases, release)
-	if dropsState := t.Attached && s.custody.taken() == nil; dropsState || !errors.Is(err, errOrphaned) {
+	if dropsState := t.Attached && s.witnessOwner.taken() == nil; dropsState || !errors.Is(err, errOrphaned) {
 		s.leave()
 	}
 	usage := meter.end()
@@ -268,7 +268,7 @@ func (s *server) attempt(t *Task, links *links, reports *reporter, o engine.Opti
 	if circuit, ok := k.(circuitKey); ok {
 		circuit.known.Checked = t.Attached || t.Kept // The worker has checked a witness that is in a memory file.
 		s.hidden = s.hidden || circuit.Hides()
-		if w := s.custody.belongsTo(t.ID); w != nil && !leavesWitness {
+		if w := s.witnessOwner.belongsTo(t.ID); w != nil && !leavesWitness {
 			circuit.known.Handover = w.Witness
 		}
 		k = circuit

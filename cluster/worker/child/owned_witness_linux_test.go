@@ -63,7 +63,7 @@ func groupTaskInFile(t *testing.T, whole *worker.Task, role device.Role, link wo
 	return &task
 }
 
-func recoverAll(t *testing.T, c worker.Custody, size int) []byte {
+func recoverAll(t *testing.T, c worker.OwnedWitness, size int) []byte {
 	witness := make([]byte, size)
 	for position := 0; position < size; {
 		p, err := c.Recover(t.Context(), int64(position))
@@ -82,9 +82,9 @@ func TestHelperGivesBackAndKeepsTheWitnessThatItHasTakenOver(t *testing.T) {
 	here, there := newPipe()
 	coordinating, helping := groupTaskInFile(t, whole, device.Coordinates, here), groupTaskInFile(t, whole, device.Helps, there)
 	// The coordinator has invited its helper, but asks for no step before the link has ended.
-	coordinating.Yield = func(worker.Custody) { <-here.closed }
-	taken := make(chan worker.Custody, 1)
-	helping.Yield = func(c worker.Custody) { taken <- c }
+	coordinating.Yield = func(worker.OwnedWitness) { <-here.closed }
+	taken := make(chan worker.OwnedWitness, 1)
+	helping.Yield = func(c worker.OwnedWitness) { taken <- c }
 	var runs sync.WaitGroup
 	defer runs.Wait()
 	defer here.Close()
@@ -100,27 +100,27 @@ func TestHelperGivesBackAndKeepsTheWitnessThatItHasTakenOver(t *testing.T) {
 			t.Errorf("the helper: %v", err)
 		}
 	})
-	custody := <-taken
-	if custody == nil {
+	owned := <-taken
+	if owned == nil {
 		t.Fatal("the helper has not taken its witness over")
 	}
-	if !bytes.Equal(recoverAll(t, custody, len(whole.Witness)), whole.Witness) {
+	if !bytes.Equal(recoverAll(t, owned, len(whole.Witness)), whole.Witness) {
 		t.Error("the recovered witness differs")
 	}
 	resume := helper.pauses.begin()
-	if _, err := custody.Recover(t.Context(), 0); !errors.Is(err, errPaused) {
+	if _, err := owned.Recover(t.Context(), 0); !errors.Is(err, errPaused) {
 		t.Errorf("a paused device gives %v", err)
 	}
 	resume()
 	here.Close()
-	if runs.Wait(); !custody.Kept() {
+	if runs.Wait(); !owned.Kept() {
 		t.Fatal("the helper has not kept its witness")
 	}
 	next := *whole
-	next.Witness, next.Kept = nil, custody
+	next.Witness, next.Kept = nil, owned
 	helper.proveCircuit(t, &next, want)
 	_, err := helper.Run(t.Context(), &next, nil)
-	if f, ok := errors.AsType[*device.Error](err); custody.Kept() || !ok || f.Outcome != device.Unavailable {
+	if f, ok := errors.AsType[*device.Error](err); owned.Kept() || !ok || f.Outcome != device.Unavailable {
 		t.Errorf("after its proof, the witness gives %v", err)
 	}
 }

@@ -20,8 +20,8 @@ var (
 	errNoTraces = errors.New("child: the device no longer has the witness")
 )
 
-// custody is a witness that a process has taken over. It implements worker.Custody.
-type custody struct {
+// ownedWitness is a witness that a process has taken over. It implements worker.OwnedWitness.
+type ownedWitness struct {
 	p        *process
 	answers  chan *device.Recovered // of one: the latest
 	task     atomic.Uint64          // the last task that has used the witness
@@ -31,9 +31,9 @@ type custody struct {
 
 // yield answers a task's Claim, once the worker no longer reads the task's memory file.
 func (p *process) yield(t *worker.Task, id uint64) {
-	c := &custody{p: p, answers: make(chan *device.Recovered, 1)}
+	c := &ownedWitness{p: p, answers: make(chan *device.Recovered, 1)}
 	c.begin(id)
-	p.custody.Store(c)
+	p.ownedWitness.Store(c)
 	go func() {
 		if t.Yield != nil {
 			t.Yield(c)
@@ -43,19 +43,19 @@ func (p *process) yield(t *worker.Task, id uint64) {
 }
 
 // begin records that a task uses the witness.
-func (c *custody) begin(task uint64) {
+func (c *ownedWitness) begin(task uint64) {
 	c.task.Store(task)
 	c.running.Store(true)
 	c.orphaned.Store(false)
 }
 
-// passCustody precedes a task and its key. The process gives up a kept witness unless the task uses it. The result
+// reuseOrDropWitness precedes a task and its key. The process gives up a kept witness unless the task uses it. The result
 // refuses a task whose witness the process has not kept. The caller holds sending.
-func (p *process) passCustody(t *worker.Task) (refusal device.Message) {
-	c := p.custody.Load()
+func (p *process) reuseOrDropWitness(t *worker.Task) (refusal device.Message) {
+	c := p.ownedWitness.Load()
 	switch {
 	case t.Kept == nil:
-		p.loseCustody()
+		p.dropOwnedWitness()
 	case c != nil && t.Kept == c && c.Kept() && p.holds(t):
 		c.begin(p.lastID + 1)
 	default:
@@ -64,17 +64,17 @@ func (p *process) passCustody(t *worker.Task) (refusal device.Message) {
 	return nil
 }
 
-// loseCustody records that the process no longer has a witness that it has taken over.
-func (p *process) loseCustody() {
-	if c := p.custody.Swap(nil); c != nil {
+// dropOwnedWitness records that the process no longer has a witness that it has taken over.
+func (p *process) dropOwnedWitness() {
+	if c := p.ownedWitness.Swap(nil); c != nil {
 		c.orphaned.Store(false)
 	}
 }
 
-// endCustody records how a task has ended. The process keeps a witness only after it has lost its coordinator, and
+// updateWitnessAfterTask records how a task has ended. The process keeps a witness only after it has lost its coordinator, and
 // only until its next task.
-func (p *process) endCustody(answer device.Message) {
-	c := p.custody.Load()
+func (p *process) updateWitnessAfterTask(answer device.Message) {
+	c := p.ownedWitness.Load()
 	if c == nil || !c.running.Swap(false) {
 		return
 	}
@@ -86,20 +86,20 @@ func (p *process) endCustody(answer device.Message) {
 		c.orphaned.Store(true)
 		return
 	}
-	if p.loseCustody(); orphaned { // The next task has been sent, but may be dropped before it begins.
+	if p.dropOwnedWitness(); orphaned { // The next task has been sent, but may be dropped before it begins.
 		c.Release()
 	}
 }
 
 // keepsWitness reports whether the process waits for a task that needs its witness.
 func (p *process) keepsWitness() bool {
-	c := p.custody.Load()
+	c := p.ownedWitness.Load()
 	return c != nil && c.Kept()
 }
 
 // recovered passes an answer to whoever waits for it. It replaces an answer that nobody has taken.
 func (p *process) recovered(m *device.Recovered) {
-	c := p.custody.Load()
+	c := p.ownedWitness.Load()
 	if c == nil {
 		clear(m.Data)
 		return
@@ -112,19 +112,19 @@ func (p *process) recovered(m *device.Recovered) {
 	c.answers <- m // Only the goroutine that reads the process's output sends.
 }
 
-// Kept implements worker.Custody.
-func (c *custody) Kept() bool { return c.orphaned.Load() && !c.p.exited() }
+// Kept implements worker.OwnedWitness.
+func (c *ownedWitness) Kept() bool { return c.orphaned.Load() && !c.p.exited() }
 
-// Release implements worker.Custody.
-func (c *custody) Release() {
-	c.p.custody.CompareAndSwap(c, nil)
+// Release implements worker.OwnedWitness.
+func (c *ownedWitness) Release() {
+	c.p.ownedWitness.CompareAndSwap(c, nil)
 	c.orphaned.Store(false)
 	leave := &device.Leave{ID: c.task.Load()}
 	go func() { _ = c.p.post(leave) }() // A process that has ended has nothing left to give up.
 }
 
-// Recover implements worker.Custody.
-func (c *custody) Recover(ctx context.Context, position int64) (handover.Piece, error) {
+// Recover implements worker.OwnedWitness.
+func (c *ownedWitness) Recover(ctx context.Context, position int64) (handover.Piece, error) {
 	tick := time.NewTicker(recoverPause)
 	defer tick.Stop()
 	var asked *device.Recover
@@ -132,7 +132,7 @@ func (c *custody) Recover(ctx context.Context, position int64) (handover.Piece, 
 		switch running := c.running.Load(); {
 		case c.p.device.pauses.active():
 			return handover.Piece{}, errPaused
-		case c.p.exited() || c.p.custody.Load() != c:
+		case c.p.exited() || c.p.ownedWitness.Load() != c:
 			return handover.Piece{}, errNoTraces
 		case running && (asked == nil || asked.ID != c.task.Load()):
 			request := &device.Recover{ID: c.task.Load(), Position: position}

@@ -11,9 +11,9 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// custody keeps track of the only copy of a job's traces, and implements handover.Holder. During an attempt and after it, the
+// witnessOwner keeps track of the only copy of a job's traces, and implements handover.Holder. During an attempt and after it, the
 // traces are in the attempt's participant. They are recovered from there when something else needs them.
-type custody struct {
+type witnessOwner struct {
 	traces []matrix.Matrix // nil while an attempt or its participant has them
 
 	mu   sync.Mutex
@@ -28,7 +28,7 @@ type traceHolder interface {
 }
 
 // exchange replaces the participant that has the traces, and returns the previous participant. Either may be nil.
-func (c *custody) exchange(part traceHolder) (previous traceHolder) {
+func (c *witnessOwner) exchange(part traceHolder) (previous traceHolder) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	previous, c.part = c.part, part
@@ -36,17 +36,17 @@ func (c *custody) exchange(part traceHolder) (previous traceHolder) {
 }
 
 // recall releases the participant that has the traces, and keeps them. It must precede any other release of that participant.
-func (c *custody) recall() {
+func (c *witnessOwner) recall() {
 	if part := c.exchange(nil); part != nil {
 		c.traces = part.ReleaseToTraces()
 	}
 }
 
 // keep records the participant that has the traces from now on.
-func (c *custody) keep(part traceHolder) { c.exchange(part) }
+func (c *witnessOwner) keep(part traceHolder) { c.exchange(part) }
 
 // Columns implements handover.Holder.
-func (c *custody) Columns(table, first, width int) (rows []byte, free func(), ok bool) {
+func (c *witnessOwner) Columns(table, first, width int) (rows []byte, free func(), ok bool) {
 	c.mu.Lock()
 	part := c.part
 	c.mu.Unlock()
@@ -58,7 +58,7 @@ func (c *custody) Columns(table, first, width int) (rows []byte, free func(), ok
 }
 
 // Release implements handover.Holder. It also releases the participant that has the traces.
-func (c *custody) Release() {
+func (c *witnessOwner) Release() {
 	if part := c.exchange(nil); part != nil {
 		part.Release()
 	}
@@ -67,14 +67,14 @@ func (c *custody) Release() {
 }
 
 // prove is ProveUnchecked with a participant that keeps the traces after the proof has ended.
-func (c *custody) prove(k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
+func (c *witnessOwner) prove(k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
 	if k.Sys.Ext.Wide() {
-		return proveInCustody[field.EWide](c, k, w, o)
+		return proveKeepingTraces[field.EWide](c, k, w, o)
 	}
-	return proveInCustody[field.E](c, k, w, o)
+	return proveKeepingTraces[field.E](c, k, w, o)
 }
 
-func proveInCustody[T field.Element](c *custody, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
+func proveKeepingTraces[T field.Element](c *witnessOwner, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
 	part := shard.Part{Alone: o.Accelerator == nil, Consume: true, Frugal: o.Frugal, Accelerator: o.Accelerator}
 	if o.Plan.Even, o.Consume = false, false; part.Alone && part.Frugal {
 		o.Plan.LogShards = k.Sys.FRI.LogBlowup
