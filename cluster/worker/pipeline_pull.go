@@ -27,8 +27,8 @@ type source struct {
 	err   error
 }
 
-// cargoPull is a helper's download of one cargo. One goroutine uses it.
-type cargoPull struct {
+// payloadPull is a helper's download of one cargo. One goroutine uses it.
+type payloadPull struct {
 	worker *Worker
 	part   *part
 	asked  *internalv1.Piece // the cargo, and the offsets that have been reached
@@ -40,8 +40,8 @@ type cargoPull struct {
 }
 
 // pull writes a cargo of at most so many bytes to dst. It prefers the given seat, and then the seats before that.
-func (w *Worker) pull(p *part, rank int, cargo internalv1.Cargo, most int64, dst io.Writer) error {
-	c := &cargoPull{worker: w, part: p, asked: &internalv1.Piece{Cargo: cargo}, most: uint64(most), dst: dst, err: errNoSource}
+func (w *Worker) pull(p *part, rank int, payload internalv1.Cargo, most int64, dst io.Writer) error {
+	c := &payloadPull{worker: w, part: p, asked: &internalv1.Piece{Cargo: payload}, most: uint64(most), dst: dst, err: errNoSource}
 	c.dataAt = w.cfg.Now()
 	for ; rank >= 0; rank-- {
 		if !p.Participants()[rank].Left {
@@ -57,7 +57,7 @@ func (w *Worker) pull(p *part, rank int, cargo internalv1.Cargo, most int64, dst
 }
 
 // resume reads from the first seat that answers, and reports whether the cargo is complete.
-func (c *cargoPull) resume(headStart time.Duration) bool {
+func (c *payloadPull) resume(headStart time.Duration) bool {
 	s, hangUp := c.firstToAnswer(headStart)
 	if s == nil {
 		return false
@@ -72,7 +72,7 @@ func (c *cargoPull) resume(headStart time.Duration) bool {
 
 // firstToAnswer asks the nearest seat, and after its head start one further seat after another, without ending the
 // earlier requests. It returns nil if all seats fail.
-func (c *cargoPull) firstToAnswer(headStart time.Duration) (_ *source, hangUp context.CancelFunc) {
+func (c *payloadPull) firstToAnswer(headStart time.Duration) (_ *source, hangUp context.CancelFunc) {
 	ranks := slices.Clone(c.ranks)
 	results := make(chan *source, len(ranks))
 	requests := map[int]context.CancelFunc{}
@@ -103,7 +103,7 @@ func (c *cargoPull) firstToAnswer(headStart time.Duration) (_ *source, hangUp co
 }
 
 // request asks a seat for the rest of the cargo. The returned function ends the request and its link.
-func (c *cargoPull) request(rank int, results chan<- *source) context.CancelFunc {
+func (c *payloadPull) request(rank int, results chan<- *source) context.CancelFunc {
 	ctx, cancel := context.WithCancel(c.part.ctx)
 	from := c.part.Group.Seats[rank]
 	asked := &internalv1.Piece{Seat: from.Fence, Cargo: c.asked.Cargo, Offset: c.asked.Offset, PanelOffset: c.asked.PanelOffset}
@@ -116,7 +116,7 @@ func (c *cargoPull) request(rank int, results chan<- *source) context.CancelFunc
 }
 
 // drop gives up a seat that has failed.
-func (c *cargoPull) drop(s *source) {
+func (c *payloadPull) drop(s *source) {
 	w, p := c.worker, c.part
 	c.ranks = slices.DeleteFunc(c.ranks, func(rank int) bool { return rank == s.rank })
 	c.err = s.err
@@ -127,7 +127,7 @@ func (c *cargoPull) drop(s *source) {
 }
 
 // read stores the pieces of a source until the last piece, or until the source is silent for the peer timeout.
-func (c *cargoPull) read(s *source) error {
+func (c *payloadPull) read(s *source) error {
 	for m := s.first; ; {
 		if len(m.Data) > 0 {
 			c.noteData()
@@ -146,7 +146,7 @@ func (c *cargoPull) read(s *source) error {
 }
 
 // noteData records a long gap before a piece of the witness. Such a gap says nothing about the speed of the links.
-func (c *cargoPull) noteData() {
+func (c *payloadPull) noteData() {
 	now := c.worker.cfg.Now()
 	if gap := now.Sub(c.dataAt); gap >= waitingEvery && c.asked.Cargo == internalv1.Cargo_CARGO_TRACES {
 		c.worker.update(func() { c.part.arrival.gaps += gap })
