@@ -109,8 +109,8 @@ type Resident struct {
 	Fed bool
 	// Preempts is as in the part's Grant.
 	Preempts bool
-	// Spoiled is as in the Report of a finished part.
-	Spoiled bool
+	// InvalidProof is as in the Report of a finished part.
+	InvalidProof bool
 }
 
 // DeviceState is a device's line in a heartbeat.
@@ -272,8 +272,8 @@ type Report struct {
 	// LinkRate is the bytes a second that the worker has sent to other workers during the part, or 0 if it has sent too little to tell.
 	LinkRate float64
 	// Of a coordinator: Moved says that shards have changed hands, and Spoiled that the participants' results together were no proof.
-	Moved   bool
-	Spoiled bool
+	Moved        bool
+	InvalidProof bool
 	// StolenShards counts the shards that a participant has taken from a busy participant.
 	StolenShards int
 	// Unreached has the helpers to which a coordinator could not connect, or the coordinator if a helper could not connect to it.

@@ -143,7 +143,7 @@ func TestOversizedJobFailsAfterItsAttempts(t *testing.T) {
 	group, attempts := f.step(heavy(1, "t")), 0
 	for ; group != nil; attempts++ {
 		r := reportOf(group[0], Crashed)
-		r.Spoiled = true
+		r.InvalidProof = true
 		next := f.step(r)
 		for _, g := range group[1:] {
 			next = append(next, f.step(reportOf(g, Helped))...)
@@ -183,7 +183,7 @@ func TestThirdDeviceRepeatsTheStepsOfTwo(t *testing.T) {
 	f := newFleet(t, 3, func(c *Config, _ *WorkerJoined) { c.SplitMax = 2 })
 	first := f.step(cuttable(1, State, 2*AuditCellsMax))
 	r := reportOf(first[0], Crashed)
-	r.Spoiled = true
+	r.InvalidProof = true
 	third := f.step(r)
 	if wantGrants(t, third, 1, "repeats its steps"); third[0].Device != "c/0" || third[0].Division != first[0].Division {
 		t.Errorf("%+v", third[0])

@@ -174,7 +174,7 @@ func (b *bytesOf) event(now time.Time) Event {
 	case 11, 12, 13:
 		return Report{
 			Worker: b.worker(), Device: b.device(), Job: b.id(), Fence: b.fence(), Outcome: Outcome(b.next() % 12),
-			ProofDigest: [32]byte{b.next() % 3}, Wall: b.duration(), Spoiled: b.next()%4 == 0, Unreached: []DeviceID{b.device()}[:b.next()%2],
+			ProofDigest: [32]byte{b.next() % 3}, Wall: b.duration(), InvalidProof: b.next()%4 == 0, Unreached: []DeviceID{b.device()}[:b.next()%2],
 		}
 	case 14:
 		return ProofRejected{Job: b.id(), ProofDigest: [32]byte{b.next() % 3}}

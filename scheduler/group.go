@@ -66,11 +66,11 @@ type jobGroup struct {
 	// longestStep is the longest time that a coordinator's step is known to have taken. A successor inherits it.
 	longestStep time.Duration
 
-	closed     bool // a group has failed, so only an oversized job gets another group
-	declined   bool // a coordinator has declined for an unknown reason; the next such decline closes the job
-	moreComing bool // see Ask.More
-	spoiled    bool // a group has given an invalid proof; never reset
-	holds      bool // true whenever a device is held for the job
+	closed          bool // a group has failed, so only an oversized job gets another group
+	declined        bool // a coordinator has declined for an unknown reason; the next such decline closes the job
+	moreComing      bool // see Ask.More
+	hadInvalidProof bool // a group has given an invalid proof; never reset
+	holds           bool // true whenever a device is held for the job
 }
 
 func (g *jobGroup) addHelper(l *lease) {

@@ -23,13 +23,13 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 	lostHelper := p.lostHelper(l)
 	for _, h := range l.members()[1:] {
 		// Their reports are on the way, with their journals.
-		h.dismissed = r.Outcome == Proved || r.Spoiled
+		h.dismissed = r.Outcome == Proved || r.InvalidProof
 		if !h.dismissed {
 			p.s.cancel(h, "the coordinator has stopped")
 		}
 	}
 	switch {
-	case r.Outcome == Crashed && !r.Spoiled:
+	case r.Outcome == Crashed && !r.InvalidProof:
 		j.group.crashes++
 		p.coordinatorFailed(l, reason)
 	case r.Outcome == Crashed, r.Outcome == OutOfMemory, r.Outcome == TimeLimit:
@@ -127,8 +127,8 @@ func (p *groups) groupFailed(l *lease, r Report, reason string) {
 	if r.Outcome == TimeLimit {
 		j.blame.noteTimeout()
 	}
-	if r.Spoiled {
-		j.group.spoiled, j.group.last = true, l.group
+	if r.InvalidProof {
+		j.group.hadInvalidProof, j.group.last = true, l.group
 		for _, id := range l.group.helpers() {
 			if d := p.s.byID[id]; d != nil {
 				j.blame.avoid(d)

@@ -87,10 +87,10 @@ func TestHelpersTakeOver(t *testing.T) {
 	}
 }
 
-func TestSpoiledProofIsMadeWholeElsewhere(t *testing.T) {
+func TestInvalidSplitProofIsMadeWholeElsewhere(t *testing.T) {
 	f := newFleet(t, 3, nil)
 	r := reportOf(f.step(cuttable(1, State, 40e6))[0], Crashed)
-	r.Spoiled = true
+	r.InvalidProof = true
 	again := f.step(r)
 	if wantGrants(t, again, 1, "not split"); again[0].Device != "c/0" || again[0].Alone || f.View().Counters.Suspicions != 0 {
 		t.Errorf("%+v, %+v", again[0], f.View().Counters)

@@ -150,10 +150,10 @@ func TestSmallDevicesTakeAJobFromBehindAJobThatMayNotBeSplit(t *testing.T) {
 	wantGrants(t, f.step(heavy(4, "t")), 4, "every device with the")
 }
 
-func TestSpoiledGroupKeepsItsHelpersUntilTheyReport(t *testing.T) {
+func TestGroupWithAnInvalidProofKeepsItsHelpersUntilTheyReport(t *testing.T) {
 	f := newFleet(t, 8, func(c *Config, _ *WorkerJoined) { c.SplitMax = 4 })
 	r := reportOf(f.step(heavy(1, "t"))[0], Crashed)
-	r.Spoiled = true
+	r.InvalidProof = true
 	next := f.step(r)
 	if v, _ := f.Job(JobID{1}); len(v.Helpers) != 3 || next != nil {
 		t.Errorf("the job starts again without the journals of its helpers: %+v", v)

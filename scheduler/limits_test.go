@@ -175,7 +175,7 @@ func TestValidate(t *testing.T) {
 	if err := DefaultConfig().Validate(); err != nil {
 		t.Fatal(err)
 	}
-	for name, spoil := range map[string]func(*Config){
+	for name, corrupt := range map[string]func(*Config){
 		"Lease":            func(c *Config) { c.Lease = 0 },
 		"HoldOff":          func(c *Config) { c.HoldOff = -1 },
 		"SilentAfter":      func(c *Config) { c.SilentAfter = c.Lease + 1 },
@@ -209,7 +209,7 @@ func TestValidate(t *testing.T) {
 		"TimeLimitFactor":  func(c *Config) { c.TimeLimitFactor = 1 },
 	} {
 		c := DefaultConfig()
-		spoil(&c)
+		corrupt(&c)
 		if err := c.Validate(); !errors.Is(err, ErrConfig) || !strings.Contains(err.Error(), ": "+name+" ") {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -48,7 +48,7 @@ type failedCheck struct {
 // inReport reads a report, which must not have been handled yet. The report counts even if its lease is over.
 func (p *suspicion) inReport(r Report) failedCheck {
 	j := p.s.jobs[r.Job]
-	if !r.Spoiled || j == nil {
+	if !r.InvalidProof || j == nil {
 		return failedCheck{}
 	}
 	group := j.group.last
@@ -74,7 +74,7 @@ func (p *suspicion) inRejection(e ProofRejected) failedCheck {
 // inResident reads a part that a reconnecting worker must drop, so that its report never arrives.
 func (p *suspicion) inResident(w *worker, r Resident) failedCheck {
 	j, d := p.s.jobs[r.Job], p.s.byID[r.Device]
-	if !r.Spoiled || r.Helps || !r.hasValidRank() || j == nil || d == nil || d.worker != w {
+	if !r.InvalidProof || r.Helps || !r.hasValidRank() || j == nil || d == nil || d.worker != w {
 		return failedCheck{}
 	}
 	if !j.wasWith(d) && (r.Fence.Term >= p.s.term || w.newcomer || p.s.greeted[w.id]) {

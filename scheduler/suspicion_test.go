@@ -17,7 +17,7 @@ func (l *live) failCheck(members []Grant) (grants []Grant) {
 	for i, g := range members {
 		r := reportOf(g, Helped)
 		if i == 0 {
-			r.Outcome, r.Spoiled = Crashed, true
+			r.Outcome, r.InvalidProof = Crashed, true
 		}
 		l.workers[g.Worker].drop(g.Fence)
 		grants = append(grants, l.step(r)...)
@@ -52,7 +52,7 @@ func TestJobFailsIfOnlySuspectsCouldProveIt(t *testing.T) {
 	}
 }
 
-func TestUninvolvedWorkerProvesASpoiledHidingJob(t *testing.T) {
+func TestUninvolvedWorkerProvesAHidingJobAfterAnInvalidProof(t *testing.T) {
 	l := newFleet(t, 2, nil)
 	l.failCheck(l.step(hiding(cuttable(1, State, 40e6))))
 	l.pass(10 * time.Second)
@@ -100,11 +100,11 @@ func TestLateReportTakesTheJobFromASuspect(t *testing.T) {
 	l.pass(5 * time.Second)
 	l.wantMembers(1, 1)
 	back := helloOf("a", 2<<30)
-	back.Resident = []Resident{{Job: JobID{1}, Fence: members[0].Fence, Device: "a/0", Finished: true, Spoiled: true, IsCoordinator: true, Open: true, Participants: members[0].Participants}}
+	back.Resident = []Resident{{Job: JobID{1}, Fence: members[0].Fence, Device: "a/0", Finished: true, InvalidProof: true, IsCoordinator: true, Open: true, Participants: members[0].Participants}}
 	for _, a := range l.Step(l.at, back) {
 		if d, ok := a.(Directive); ok && d.Order == KeepComputing {
 			r := reportOf(members[0], Crashed)
-			r.Fence, r.Spoiled = d.Renewed, true
+			r.Fence, r.InvalidProof = d.Renewed, true
 			l.step(r)
 		}
 	}

@@ -185,6 +185,6 @@ func (p *groups) resume(j *job, devices []*device, open bool, reason string) {
 // arbitrates reports whether the device must repeat a spoiled proof with the same steps, to get a third journal. Two
 // participants cannot outvote each other, and no voter repeats an attached or heavy job.
 func (p *groups) arbitrates(j *job, d *device) bool {
-	return j.group.spoiled && j.group.closed && len(j.group.last.workers()) == 2 && !j.blame.avoids(d) && (j.attached() || j.Cells > AuditCellsMax) &&
+	return j.group.hadInvalidProof && j.group.closed && len(j.group.last.workers()) == 2 && !j.blame.avoids(d) && (j.attached() || j.Cells > AuditCellsMax) &&
 		!j.blame.alone && j.checks.wanted == 1 && p.s.allows(forParticipant, j, d) && d.room(j) == j.Shape.Blocks
 }

@@ -287,9 +287,9 @@ func TestVersion(t *testing.T) {
 		f.Close()
 	}
 	for _, c := range []struct {
-		name  string
-		spoil func(fsys *vfs.MemFS)
-		want  error
+		name    string
+		corrupt func(fsys *vfs.MemFS)
+		want    error
 	}{
 		{"later version", func(fsys *vfs.MemFS) { write(fsys, "db/"+formatName, "rpp-store 2 2\n") }, ErrVersion},
 		{"damaged version", func(fsys *vfs.MemFS) { write(fsys, "db/"+formatName, "rpp-store 2 1\n") }, ErrCorrupt},
@@ -320,7 +320,7 @@ func TestVersion(t *testing.T) {
 		db := open(t, testOptions(fsys))
 		set(t, db, "k", "v")
 		db.Close()
-		c.spoil(fsys)
+		c.corrupt(fsys)
 		db, err := Open(testOptions(fsys))
 		if !errors.Is(err, c.want) {
 			t.Errorf("%s: %v", c.name, err)

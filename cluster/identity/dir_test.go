@@ -124,9 +124,9 @@ func TestDirKeepsWhatWasSaved(t *testing.T) {
 func TestDirRefusesWhatIsWrong(t *testing.T) {
 	root := newRoot(t, "alpha", 1)
 	for _, c := range []struct {
-		name  string
-		spoil func(m *memFS)
-		says  string
+		name    string
+		corrupt func(m *memFS)
+		says    string
 	}{
 		{"key open to others", func(m *memFS) { m.perms["id/node.key"] = 0o640 }, "chmod 600 id/node.key"},
 		{"key lost", func(m *memFS) { delete(m.files, "id/node.key") }, "node.key is missing"},
@@ -155,7 +155,7 @@ func TestDirRefusesWhatIsWrong(t *testing.T) {
 			if err := dir.Save(must(identity.NewCredential("alpha", key, chain, []*x509.Certificate{root.Root()}))(t)); err != nil {
 				t.Fatal(err)
 			}
-			c.spoil(m)
+			c.corrupt(m)
 			if _, err := dir.Load("alpha"); err == nil || !strings.Contains(err.Error(), c.says) {
 				t.Errorf("error = %v, want one that says %q", err, c.says)
 			}

@@ -83,8 +83,8 @@ func threeTables(t *testing.T) *toy { return newToy(t, 2, 5, 2, 0) }
 // forger is a prover and its transcript. The zero value is honest.
 type forger struct {
 	challenger.Transcript
-	// spoil changes the traces.
-	spoil func([]matrix.Matrix)
+	// corrupt changes the traces.
+	corrupt func([]matrix.Matrix)
 	// omit is the label of messages that the transcript does not absorb.
 	omit string
 	// The transcript absorbs falsify(lie) in place of this value, unless it is zero.
@@ -150,8 +150,8 @@ func (y *toy) prove(f forger) *codec.Proof {
 		}
 		traces = append(traces, m)
 	}
-	if f.spoil != nil {
-		f.spoil(traces)
+	if f.corrupt != nil {
+		f.corrupt(traces)
 	}
 	o := forcing
 	o.Transcript = func(honest challenger.Transcript) challenger.Transcript {
@@ -164,7 +164,7 @@ func (y *toy) prove(f forger) *codec.Proof {
 // lying returns a proof of constant columns, in which one claimed value of a table is false, and is absorbed
 // as it stands. All the codewords that the proof commits to for its folds are zero.
 func (y *toy) lying(table int) *codec.Proof {
-	f := forger{spoil: func(traces []matrix.Matrix) {
+	f := forger{corrupt: func(traces []matrix.Matrix) {
 		for _, m := range traces {
 			for r := range m.Height() {
 				copy(m.Row(r), m.Row(0))
@@ -208,7 +208,7 @@ func TestTrapCheckOfTheNativeVerifierOnly(t *testing.T) {
 	y := threeTables(t)
 	for table := range y.statement.LogHeights {
 		for what, column := range map[string]int{"a broken constraint": toyBit, "an unbalanced bus": toyCount} {
-			p := y.prove(forger{spoil: func(traces []matrix.Matrix) { traces[table].Row(0)[column] = base.FromUint(2) }})
+			p := y.prove(forger{corrupt: func(traces []matrix.Matrix) { traces[table].Row(0)[column] = base.FromUint(2) }})
 			y.refuse(t, fmt.Sprintf("%s in table %d", what, table), inCheck, p)
 		}
 	}

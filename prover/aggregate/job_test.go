@@ -159,11 +159,11 @@ func TestKeyRefusesWhatTheSpecDoesNotState(t *testing.T) {
 	testenv.Long(t)
 	w := smallWorld()
 	join, k := must(w.set.PlanJobs(leafJobs(w.segments...), "")).Jobs[2].Spec, w.key(Join.String())
-	spoiled := *w.lifts[1]
-	spoiled.Proof = damaged(spoiled.Proof)
+	corrupted := *w.lifts[1]
+	corrupted.Proof = damaged(corrupted.Proof)
 	for name, children := range map[string][][]byte{
 		"other children": {w.lifts[1].Encode(), w.lifts[2].Encode()},
-		"a false child":  {w.lifts[0].Encode(), spoiled.Encode()},
+		"a false child":  {w.lifts[0].Encode(), corrupted.Encode()},
 		"one child":      {w.lifts[0].Encode()},
 	} {
 		if _, invalid := errors.AsType[*proving.InvalidWitness](second(k.Make(join, children, jobOptions))); !invalid {
@@ -228,7 +228,7 @@ func (g faultyGPU) Terminal(*shard.Challenges, int) (field.E, error)   { return 
 func (g faultyGPU) Do(*shard.Step, int) (shard.Result, error)          { return shard.Result{}, g.err }
 func (faultyGPU) Release()                                             {}
 
-func TestFaultyGPUSpoilsNoNode(t *testing.T) {
+func TestFaultyGPUCorruptsNoNode(t *testing.T) {
 	testenv.Long(t)
 	w := smallWorld()
 	lift, leaf := must(w.set.PlanJobs(leafJobs(w.segments...), "")).Jobs[0].Spec, [][]byte{w.segments[0].Encode()}

@@ -40,6 +40,6 @@ var (
 )
 
 // BlameGPU returns the error for a proof that a GPU has spoiled.
-func BlameGPU(spoiled error) error {
-	return fmt.Errorf("%w: the CPU made a valid proof of the same witness, but the GPU did not (%v)", shard.ErrWrong, spoiled)
+func BlameGPU(proofErr error) error {
+	return fmt.Errorf("%w: the CPU made a valid proof of the same witness, but the GPU did not (%v)", shard.ErrWrong, proofErr)
 }

@@ -45,10 +45,10 @@ func ignoring(codes ...lint.Code) lint.Author {
 // Tables 1 and 3 share a bus with a secret. Table 0 has no lookup.
 func TestHidingProofRevealsABusUnlessBlindingConnectsItsTables(t *testing.T) {
 	n := blindingColumns
-	spoiled := func(spoil func(*draft, air.Expr)) func(a, b, c *draft) {
+	corrupted := func(corrupt func(*draft, air.Expr)) func(a, b, c *draft) {
 		return func(a, _, c *draft) {
 			blind("blind", 20, n, a, c)
-			spoil(a, a.Main(20))
+			corrupt(a, a.Main(20))
 		}
 	}
 	for name, c := range map[string]struct {
@@ -60,12 +60,12 @@ func TestHidingProofRevealsABusUnlessBlindingConnectsItsTables(t *testing.T) {
 		"blinding through a table":  {func(a, b, c *draft) { blind("one", 20, n, b, c); blind("two", 30, n, a, b) }, nil},
 		"blinding of other tables":  {func(a, b, _ *draft) { blind("blind", 20, n, a, b) }, []string{"secret"}},
 		"too few random columns":    {func(a, _, c *draft) { blind("blind", 20, n-1, a, c) }, []string{"secret", "blind"}},
-		"a column that is zero":     {spoiled(func(d *draft, e air.Expr) { d.AssertZero(e) }), []string{"secret", "blind"}},
-		"a column on the left":      {spoiled(func(d *draft, e air.Expr) { d.AssertEqual(e, d.y) }), []string{"secret", "blind"}},
-		"a column on the right":     {spoiled(func(d *draft, e air.Expr) { d.AssertEqual(d.y, e) }), []string{"secret", "blind"}},
-		"a negated column":          {spoiled(func(d *draft, e air.Expr) { d.AssertZero(e.Neg()) }), []string{"secret", "blind"}},
-		"a column that is a count":  {spoiled(func(d *draft, e air.Expr) { d.Send("secret", e, 0, d.y) }), []string{"secret", "blind"}},
-		"a column in another field": {spoiled(func(d *draft, e air.Expr) { d.Send("secret", d.active, 1, e) }), []string{"secret", "blind"}},
+		"a column that is zero":     {corrupted(func(d *draft, e air.Expr) { d.AssertZero(e) }), []string{"secret", "blind"}},
+		"a column on the left":      {corrupted(func(d *draft, e air.Expr) { d.AssertEqual(e, d.y) }), []string{"secret", "blind"}},
+		"a column on the right":     {corrupted(func(d *draft, e air.Expr) { d.AssertEqual(d.y, e) }), []string{"secret", "blind"}},
+		"a negated column":          {corrupted(func(d *draft, e air.Expr) { d.AssertZero(e.Neg()) }), []string{"secret", "blind"}},
+		"a column that is a count":  {corrupted(func(d *draft, e air.Expr) { d.Send("secret", e, 0, d.y) }), []string{"secret", "blind"}},
+		"a column in another field": {corrupted(func(d *draft, e air.Expr) { d.Send("secret", d.active, 1, e) }), []string{"secret", "blind"}},
 		"a fixed column": {func(a, _, c *draft) {
 			a.Send("blind", a.start, 0, append(a.columns(20, n-1), a.lonely)...)
 			a.AssertZero(a.m) // It has the same index as that fixed column.

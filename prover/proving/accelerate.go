@@ -15,15 +15,15 @@ import (
 //
 // Deprecated: Make, Order.Make and Custom.ProveChecked apply this rule themselves.
 func Accelerate[T any](o Options, attempt func(Options) (T, error)) (none T, _ error) {
-	made, spoiled := attempt(o)
-	if o.Accelerator == nil || !errors.Is(spoiled, ErrFault) {
-		return made, spoiled
+	made, proofErr := attempt(o)
+	if o.Accelerator == nil || !errors.Is(proofErr, ErrFault) {
+		return made, proofErr
 	}
 	o.Accelerator, o.Checked, o.Begin = nil, nil, nil
 	if _, err := attempt(o); err != nil {
 		return none, err
 	}
-	return none, driver.BlameGPU(spoiled)
+	return none, driver.BlameGPU(proofErr)
 }
 
 // AcceleratedFootprint is CustomFootprint for a proof on an accelerator. The CPU may have to finish that

@@ -22,20 +22,20 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// spoilingMemory overwrites the bytes that are freed.
-type spoilingMemory []byte
+// corruptingMemory overwrites the bytes that are freed.
+type corruptingMemory []byte
 
-func (spoilingMemory) Claim() error    { return nil }
-func (spoilingMemory) Settle()         {}
-func (spoilingMemory) FreesLate() bool { return false }
+func (corruptingMemory) Claim() error    { return nil }
+func (corruptingMemory) Settle()         {}
+func (corruptingMemory) FreesLate() bool { return false }
 
-func (m spoilingMemory) Free(offset, size int64) {
+func (m corruptingMemory) Free(offset, size int64) {
 	copy(m[offset:], bytes.Repeat([]byte{0xff}, int(size)))
 }
 
 // handOver returns a copy of the task's witness for a prover to take over.
 func (t *task) handOver(tb testing.TB) *handover.Witness {
-	memory := spoilingMemory(bytes.Clone(t.witness))
+	memory := corruptingMemory(bytes.Clone(t.witness))
 	w := handover.New(memory, memory)
 	tb.Cleanup(w.Release)
 	return w

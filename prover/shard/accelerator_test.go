@@ -76,19 +76,19 @@ func TestCPUConfirmsTheTreesOfAFailedAccelerator(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, wrong := range []shard.TreeID{{Round: system.Main}, {Round: system.Quotient}, {Round: system.Random}, {Folding: true}, {Folding: true, Index: 99}} {
-		spoiled := false
+		corrupted := false
 		got, err := proveSparse(t, &emulated{hook: func(s *shard.Step, r *shard.Result) error {
 			switch {
 			case s.Kind == shard.Query:
 				return errors.New("fallen off the bus")
-			case s.Tree == wrong && len(r.Digests) > 0 && !spoiled:
+			case s.Tree == wrong && len(r.Digests) > 0 && !corrupted:
 				r.Digests[len(r.Digests)-1][0] ^= 1
-				spoiled = true
+				corrupted = true
 			}
 			return nil
 		}})
-		if exists := wrong.Index == 0; spoiled != exists || exists && !errors.Is(err, shard.ErrWrong) || !exists && !bytes.Equal(got, want) {
-			t.Errorf("%+v is spoiled: %t; the proof has %d bytes: %v", wrong, spoiled, len(got), err)
+		if exists := wrong.Index == 0; corrupted != exists || exists && !errors.Is(err, shard.ErrWrong) || !exists && !bytes.Equal(got, want) {
+			t.Errorf("%+v is spoiled: %t; the proof has %d bytes: %v", wrong, corrupted, len(got), err)
 		}
 	}
 }

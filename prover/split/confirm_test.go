@@ -235,7 +235,7 @@ func TestOneWrongSubtreeAmongSeveralFailsTheProof(t *testing.T) {
 
 func TestConfirmerThatFailsOrHangsIsReplaced(t *testing.T) {
 	j := twoShards(t)
-	for name, spoil := range map[string]func(*scripted){
+	for name, corrupt := range map[string]func(*scripted){
 		"fails": func(p *scripted) { p.err = io.ErrUnexpectedEOF },
 		"hangs": func(p *scripted) { p.delay = time.Hour },
 	} {
@@ -246,7 +246,7 @@ func TestConfirmerThatFailsOrHangsIsReplaced(t *testing.T) {
 				g.record(1, 1, 2)
 				g.owners[1] = g.all[3]
 				g.all[1].inFlight = &call{} // The maker is busy too, but the confirmation does not need it.
-				spoil(g.parts[2])
+				corrupt(g.parts[2])
 				err := g.confirmTrees()
 				if wrong != errors.Is(err, stark.ErrResult) || !wrong && err != nil || !slices.Equal(g.parts[3].built, []int{1}) {
 					t.Errorf("the confirmer %s, wrong: %t: the owner has built %v, and the result is %v", name, wrong, g.parts[3].built, err)

@@ -55,10 +55,10 @@ func (v *vector) newState(plan shard.Plan) (*ParticipantState, *participant[fiel
 
 // tap is a direction of a stream. It keeps its frames, and may spoil one.
 type tap struct {
-	frames [][]byte
-	begun  []byte // the parts of the next frame
-	spoil  int    // which, from 1
-	bit    int    // is flipped; a negative one cuts the stream there
+	frames  [][]byte
+	begun   []byte // the parts of the next frame
+	corrupt int    // which, from 1
+	bit     int    // is flipped; a negative one cuts the stream there
 }
 
 type tapped struct {
@@ -77,14 +77,14 @@ func (s tapped) Write(part []byte) (int, error) {
 }
 
 func (s tapped) writeFrame(b []byte) (int, error) {
-	if s.frames = append(s.frames, b); len(s.frames) == s.spoil {
+	if s.frames = append(s.frames, b); len(s.frames) == s.corrupt {
 		if s.bit < 0 {
 			defer s.Close()
 			return s.Conn.Write(b[:-s.bit%len(b)])
 		}
-		spoilt := bytes.Clone(b)
-		spoilt[s.bit/8%len(b)] ^= 1 << (s.bit % 8)
-		return s.Conn.Write(spoilt)
+		corrupted := bytes.Clone(b)
+		corrupted[s.bit/8%len(b)] ^= 1 << (s.bit % 8)
+		return s.Conn.Write(corrupted)
 	}
 	return s.Conn.Write(b)
 }
@@ -130,7 +130,7 @@ func (v *vector) prove(t testing.TB, plan shard.Plan, helpers ...*helper) (ran m
 				defer p.Release()
 				err = s.Serve(l, nil, nil)
 			}
-			if err != nil && h.down.spoil+h.up.spoil == 0 {
+			if err != nil && h.down.corrupt+h.up.corrupt == 0 {
 				t.Errorf("%+v: %v", plan, err)
 			}
 		})
@@ -179,7 +179,7 @@ func TestHelperLost(t *testing.T) {
 		sound := &helper{}
 		v.prove(t, plan, sound, &helper{})
 		for frame := 1; frame <= len(sound.up.frames); frame++ {
-			flip, cut := tap{spoil: frame, bit: rng.IntN(1 << 20)}, tap{spoil: frame, bit: -1 - rng.IntN(1<<20)}
+			flip, cut := tap{corrupt: frame, bit: rng.IntN(1 << 20)}, tap{corrupt: frame, bit: -1 - rng.IntN(1<<20)}
 			ways := []*helper{{down: flip}, {up: flip}, {down: cut}, {up: cut}}
 			if testing.Short() {
 				ways = ways[frame%4:][:1]

@@ -54,8 +54,8 @@ func (n *node) files() []string {
 	return names
 }
 
-// spoil puts something else in the place of a value, or nothing.
-func (n *node) spoil(v value, bad []byte) {
+// corrupt puts something else in the place of a value, or nothing.
+func (n *node) corrupt(v value, bad []byte) {
 	n.t.Helper()
 	switch {
 	case !v.file:
@@ -115,7 +115,7 @@ func TestFlippedBitIsNeverServed(t *testing.T) {
 				at := rng.IntN(len(v.value))
 				bad := bytes.Clone(v.value)
 				bad[at] ^= 1 << rng.IntN(8)
-				n.spoil(v, bad)
+				n.corrupt(v, bad)
 				n.checkHeals(kind, b, "flip")
 				n.collectAll()
 				if got := n.tableSizes(); got[tableAside] != 0 || got[tableChunk] != pieceCount(kind, size) || got[tableRecord] != 1 {
@@ -163,7 +163,7 @@ func TestOtherDamage(t *testing.T) {
 }
 
 func testOtherDamage(t *testing.T, kind Kind, b, c []byte) {
-	for name, spoil := range map[string]func(v value, others []value, i int) []byte{
+	for name, corrupt := range map[string]func(v value, others []value, i int) []byte{
 		"gone":    func(value, []value, int) []byte { return nil },
 		"cut":     func(v value, _ []value, _ int) []byte { return v.value[:len(v.value)-1] },
 		"longer":  func(v value, _ []value, _ int) []byte { return append(bytes.Clone(v.value), 0) },
@@ -183,7 +183,7 @@ func testOtherDamage(t *testing.T, kind Kind, b, c []byte) {
 			if all[i].file && name == "longer" {
 				continue // nobody reads what follows
 			}
-			n.spoil(all[i], spoil(all[i], others, i))
+			n.corrupt(all[i], corrupt(all[i], others, i))
 			n.checkHeals(kind, b, name)
 		}
 	}
@@ -207,7 +207,7 @@ func TestEveryReadSetsAside(t *testing.T) {
 		file := n.values(tableChunk)[0]
 		bad := bytes.Clone(file.value)
 		bad[ChunkBytes+5] ^= 4
-		n.spoil(file, bad)
+		n.corrupt(file, bad)
 		if data, _, _, err := n.ReadChunk(d, 0); err != nil || !bytes.Equal(data, b[:ChunkBytes]) {
 			t.Errorf("%s: a sound chunk: %v", name, err)
 		}
@@ -243,7 +243,7 @@ func TestTagsProtectTheChunksOfAWitness(t *testing.T) {
 			file := n.values(tableChunk)[0]
 			bad := bytes.Clone(file.value)
 			damage(bad)
-			n.spoil(file, bad)
+			n.corrupt(file, bad)
 			if data, _, _, err := n.ReadChunk(d, 0); err != nil || !bytes.Equal(data, b[:ChunkBytes]) {
 				t.Errorf("%s: a sound chunk: %v", name, err)
 			}
@@ -268,7 +268,7 @@ func TestRecordOfOtherChunks(t *testing.T) {
 	r.chunks[1] = blake3.Sum256(other)
 	n.overwrite(tableRecord.key(d), r.encode(d))
 	file := n.values(tableChunk)[0]
-	n.spoil(file, append(bytes.Clone(file.value[:ChunkBytes]), other...))
+	n.corrupt(file, append(bytes.Clone(file.value[:ChunkBytes]), other...))
 	if _, _, _, err := n.ReadChunk(d, 1); err != nil {
 		t.Fatalf("the chunk is what the record says: %v", err)
 	}

@@ -142,7 +142,7 @@ func TestDeletingADamagedCopyKeepsThePinOfItsReplacement(t *testing.T) {
 	n, b := newNode(t), bytesOf(1, 100)
 	d := n.put(Proof, b)
 	chunk := n.values(tableChunk)[0]
-	n.spoil(chunk, bytesOf(2, len(chunk.value)))
+	n.corrupt(chunk, bytesOf(2, len(chunk.value)))
 	if _, err := n.Get(d); !errors.Is(err, ErrCorrupt) {
 		t.Fatalf("the damaged copy gives %v", err)
 	}

@@ -235,7 +235,7 @@ func TestCrash(t *testing.T) {
 
 // A log whose end is damaged can be read and verified, but not continued.
 func TestBrokenEnd(t *testing.T) {
-	for name, spoil := range map[string]func(n *node, b *store.Batch){
+	for name, corrupt := range map[string]func(n *node, b *store.Batch){
 		"last record gone":    func(n *node, b *store.Batch) { b.Delete(recordKey(5)) },
 		"last record damaged": func(n *node, b *store.Batch) { b.Set(recordKey(5), []byte("x")) },
 		"last record another": func(n *node, b *store.Batch) {
@@ -253,7 +253,7 @@ func TestBrokenEnd(t *testing.T) {
 		n := newNode(t)
 		n.append(5)
 		batch := n.db.NewBatch()
-		spoil(n, batch)
+		corrupt(n, batch)
 		if err := batch.Commit(true); err != nil {
 			t.Fatal(err)
 		}

@@ -270,8 +270,8 @@ func TestDamage(t *testing.T) {
 	}
 	flip := func(b []byte) []byte { b[len(b)/2] ^= 8; return b }
 	for name, c := range map[string]struct {
-		spoil func(n *node, e Entry)
-		read  func(n *node, e Entry) error
+		corrupt func(n *node, e Entry)
+		read    func(n *node, e Entry) error
 	}{
 		"blob": {func(n *node, _ Entry) {
 			lower, upper := store.KeyspaceBounds(store.KeyspaceArtifactData)
@@ -294,7 +294,7 @@ func TestDamage(t *testing.T) {
 	} {
 		n := newNode(t)
 		e := n.put(sampleEntry(1, Proving), blob)
-		c.spoil(n, e)
+		c.corrupt(n, e)
 		if err := c.read(n, e); !errors.Is(err, ErrCorrupt) {
 			t.Errorf("%s: %v", name, err)
 		}

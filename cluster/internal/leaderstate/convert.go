@@ -127,7 +127,7 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 		e.Resident = append(e.Resident, scheduler.Resident{
 			Participants: participantsOf(r.Crew), Rank: int(r.Crew.GetSeat()), Open: r.Crew.GetOpen(), Frugal: r.Crew.GetFrugal(), Plan: planNameOf(r.Plan),
 			Job: job, Fence: fenceOf(r.Fence), Device: scheduler.DeviceID(r.Device), Started: r.Started, Finished: r.Finished,
-			Helps: i >= len(h.Resident), IsCoordinator: i < len(h.Resident) && hasHadHelpers(r.Crew), Fed: r.Fed, Preempts: r.Preempts, Spoiled: r.Spoiled,
+			Helps: i >= len(h.Resident), IsCoordinator: i < len(h.Resident) && hasHadHelpers(r.Crew), Fed: r.Fed, Preempts: r.Preempts, InvalidProof: r.Spoiled,
 			Division: scheduler.Division{LogShards: int(min(r.Crew.GetLogShards(), driver.MaxLogShards)), Accelerated: r.Crew.GetAccelerated()},
 		})
 	}
@@ -198,7 +198,7 @@ func report(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, e
 	e := scheduler.Report{
 		Worker: w, Device: scheduler.DeviceID(r.Device), Fence: fenceOf(r.Fence), Outcome: outcomes[r.Outcome],
 		Code: r.Code, Reason: r.Reason, Wall: millisOf(r.WallMs), CPU: millisOf(r.CpuMs), Cells: r.Cells, PeakBytes: r.PeakBytes,
-		Wrong: r.Code == string(fault.CodeWrongResult), Spoiled: r.Journal.GetSpoiled(), LinkRate: r.LinkBytesPerSecond,
+		Wrong: r.Code == string(fault.CodeWrongResult), InvalidProof: r.Journal.GetSpoiled(), LinkRate: r.LinkBytesPerSecond,
 		Moved: slices.ContainsFunc(r.Journal.GetEntries(), func(e *internalv1.JournalEntry) bool { return e.Moved != "" }),
 	}
 	for _, entry := range r.Journal.GetEntries() {

@@ -20,8 +20,8 @@ func TestInvalidHelloIsRefused(t *testing.T) {
 	wantCode(t, "no hello", err, fault.CodeField)
 	type H = internalv1.Hello
 	for name, c := range map[string]struct {
-		spoil func(*H)
-		want  fault.Code
+		corrupt func(*H)
+		want    fault.Code
 	}{
 		"too many devices":        {func(h *H) { h.Devices = make([]*internalv1.DeviceOffer, maxDevices+1) }, fault.CodeTooBig},
 		"too many parts":          {func(h *H) { h.Helping = make([]*internalv1.Resident, maxResident) }, fault.CodeTooBig},
@@ -37,7 +37,7 @@ func TestInvalidHelloIsRefused(t *testing.T) {
 		}, fault.CodeTooBig},
 	} {
 		h := hello("a", someResident(1))
-		c.spoil(h)
+		c.corrupt(h)
 		_, err := NewSession(idOf("a"), "a", helloMessage(h))
 		wantCode(t, name, err, c.want)
 	}
@@ -64,9 +64,9 @@ func TestHelloIsTranslated(t *testing.T) {
 
 func TestInvalidMessageEndsTheSession(t *testing.T) {
 	_, a, g := running(t)
-	spoiled := func(spoil func(*internalv1.PartReport)) *internalv1.WorkerMessage {
+	corrupted := func(corrupt func(*internalv1.PartReport)) *internalv1.WorkerMessage {
 		p := proof(g, "proof")
-		spoil(p)
+		corrupt(p)
 		return reportMessage(p)
 	}
 	type R = internalv1.PartReport
@@ -77,10 +77,10 @@ func TestInvalidMessageEndsTheSession(t *testing.T) {
 		"a second hello":     {helloMessage(hello("a")), fault.CodeField},
 		"too many devices":   {heartbeatMessage(&internalv1.Heartbeat{Devices: make([]*internalv1.DeviceState, maxDevices+1)}), fault.CodeTooBig},
 		"too many parts":     {heartbeatMessage(&internalv1.Heartbeat{Devices: []*internalv1.DeviceState{{Waiting: make([]*internalv1.Fence, maxResident+1)}}}), fault.CodeTooBig},
-		"a short job":        {spoiled(func(p *R) { p.Job = []byte{1} }), fault.CodeField},
-		"an unknown outcome": {spoiled(func(p *R) { p.Outcome = 99 }), fault.CodeField},
-		"a long code":        {spoiled(func(p *R) { p.Code = strings.Repeat("c", maxNameBytes+1) }), fault.CodeTooBig},
-		"a long reason":      {spoiled(func(p *R) { p.Reason = strings.Repeat("r", maxReasonBytes+1) }), fault.CodeTooBig},
+		"a short job":        {corrupted(func(p *R) { p.Job = []byte{1} }), fault.CodeField},
+		"an unknown outcome": {corrupted(func(p *R) { p.Outcome = 99 }), fault.CodeField},
+		"a long code":        {corrupted(func(p *R) { p.Code = strings.Repeat("c", maxNameBytes+1) }), fault.CodeTooBig},
+		"a long reason":      {corrupted(func(p *R) { p.Reason = strings.Repeat("r", maxReasonBytes+1) }), fault.CodeTooBig},
 	} {
 		_, err := a.Read(c.message)
 		wantCode(t, name, err, c.want)

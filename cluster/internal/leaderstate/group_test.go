@@ -29,8 +29,8 @@ func splitting(t *testing.T) split {
 }
 
 // journal has one step with a result, which the device of a seat has made; 0 is the writer.
-func journal(result string, spoiled bool, rank uint32) *internalv1.Journal {
-	return &internalv1.Journal{Spoiled: spoiled, Entries: []*internalv1.JournalEntry{{Step: []byte("step"), Result: []byte(result), Seat: rank}}}
+func journal(result string, invalid bool, rank uint32) *internalv1.Journal {
+	return &internalv1.Journal{Spoiled: invalid, Entries: []*internalv1.JournalEntry{{Step: []byte("step"), Result: []byte(result), Seat: rank}}}
 }
 
 func testimony(g *internalv1.Grant, j *internalv1.Journal) *internalv1.PartReport {
@@ -89,27 +89,27 @@ func TestNobodyIsBlamedWithoutAWholeReference(t *testing.T) {
 	none(t, told[scheduler.Audited](s.rig))
 }
 
-func TestOnlyASpoiledProofIsAudited(t *testing.T) {
-	spoiled := journal("false", true, 0)
-	coordinator := func(s split) { s.hand(s.a, testimony(s.coordinates, spoiled)) }
+func TestOnlyAnInvalidProofIsAudited(t *testing.T) {
+	invalid := journal("false", true, 0)
+	coordinator := func(s split) { s.hand(s.a, testimony(s.coordinates, invalid)) }
 	for name, happen := range map[string]func(split){
 		"no journal":       func(s split) { s.hand(s.a, testimony(s.coordinates, nil)) },
 		"not spoiled":      func(s split) { s.hand(s.a, testimony(s.coordinates, journal("right", false, 0))) },
-		"a helper says so": func(s split) { s.hand(s.b, testimony(s.helps, spoiled)) },
+		"a helper says so": func(s split) { s.hand(s.b, testimony(s.helps, invalid)) },
 		"another build":    func(s split) { s.a.hello.Build = "other"; coordinator(s) },
 		"too many audits":  func(s split) { s.auditing = auditsMax; coordinator(s) },
-		"a whole proof":    func(s split) { s.testify(&part{job: fsm.JobID(s.helps.Job), worker: "a"}, spoiled) },
+		"a whole proof":    func(s split) { s.testify(&part{job: fsm.JobID(s.helps.Job), worker: "a"}, invalid) },
 		"the job has ended": func(s split) {
 			p := s.tracked[fenceOf(s.coordinates.Fence)]
 			s.commit(cancellation("job"))
-			s.testify(p, spoiled)
+			s.testify(p, invalid)
 		},
 		"the job is forgotten": func(s split) { s.state = fsm.New("c"); coordinator(s) },
 		"it was audited before": func(s split) {
 			p := s.tracked[fenceOf(s.coordinates.Fence)]
 			coordinator(s)
 			one(t, take[Audit](s.rig))
-			s.testify(p, spoiled)
+			s.testify(p, invalid)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -153,7 +153,7 @@ func TestJournalsOutvoteTheLiar(t *testing.T) {
 }
 
 // A later group may divide the proof differently, so the reference does not know its steps.
-func TestReferenceJudgesOnlyTheSpoiledAttempt(t *testing.T) {
+func TestReferenceChecksOnlyTheInvalidAttempt(t *testing.T) {
 	s := splitting(t)
 	s.hand(s.a, testimony(s.coordinates, journal("false", true, 1)))
 	s.hand(s.b, testimony(s.helps, journal("false", false, 0)))

@@ -114,7 +114,7 @@ func (t *Term) countAttempt(p *part, j *fsm.Job, e scheduler.Report, r *internal
 	case scheduler.Unavailable: // The leader also gives this outcome to a proof of an earlier key epoch.
 		failed = r.Outcome == internalv1.Outcome_OUTCOME_UNAVAILABLE
 	}
-	if failed && !e.Spoiled {
+	if failed && !e.InvalidProof {
 		t.cfg.Observer.Failed(j.Family, e.Outcome)
 	}
 }

@@ -23,8 +23,8 @@ func (r *rig) wantProofs(want int) {
 
 func TestFlawedProofEndsOnlyTheAttempt(t *testing.T) {
 	for _, c := range []struct {
-		spoil func(*internalv1.PartReport)
-		want  fault.Code
+		corrupt func(*internalv1.PartReport)
+		want    fault.Code
 	}{
 		{func(p *internalv1.PartReport) { p.ProofFile[0]++ }, fault.CodeCorrupt},
 		{func(p *internalv1.PartReport) { p.ProofDigest = nil }, fault.CodeCorrupt},
@@ -32,7 +32,7 @@ func TestFlawedProofEndsOnlyTheAttempt(t *testing.T) {
 	} {
 		r, a, g := running(t)
 		p := proof(g, "proof")
-		c.spoil(p)
+		c.corrupt(p)
 		r.hand(a, p)
 		if e := one(t, told[scheduler.Report](r)); e.Outcome != scheduler.Unavailable || e.Code != string(c.want) {
 			t.Errorf("%+v, want %s", e, c.want)

@@ -141,7 +141,7 @@ func (s *watch) noteTrouble(r scheduler.Report) {
 		return
 	}
 	s.troubled[r.Device] = w.now + apartFor
-	if r.Spoiled {
+	if r.InvalidProof {
 		w.spec(fsm.JobID(r.Job)).distrusted = true
 		for _, id := range s.groupDevices[r.Job] {
 			s.troubled[id] = w.now + apartFor

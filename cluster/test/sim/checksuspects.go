@@ -14,13 +14,13 @@ import (
 // hides reports whether the job is a hiding job, of which the simulated circuits have no definition.
 func (w *world) hides(sp *spec) bool { return w.seams.Hiding && sp.circuit != nil }
 
-// noteSpoiler remembers which worker has spoiled the proof of a coordinator's device.
-func (s *spec) noteSpoiler(coordinator, liar string) {
-	if s.spoilers == nil {
-		s.spoilers = map[scheduler.DeviceID]scheduler.WorkerID{}
+// recordCorruptingWorker remembers which worker has spoiled the proof of a coordinator's device.
+func (s *spec) recordCorruptingWorker(coordinator, liar string) {
+	if s.corruptingWorkers == nil {
+		s.corruptingWorkers = map[scheduler.DeviceID]scheduler.WorkerID{}
 	}
 	worker, _, _ := strings.Cut(liar, "/")
-	s.spoilers[scheduler.DeviceID(coordinator)] = scheduler.WorkerID(worker)
+	s.corruptingWorkers[scheduler.DeviceID(coordinator)] = scheduler.WorkerID(worker)
 }
 
 // learnSuspects follows what an event tells the leader about a hiding job.
@@ -37,10 +37,10 @@ func (s *watch) learnSuspects(e scheduler.Event, lives bool) {
 			}
 		}
 	case scheduler.Report:
-		if sp := w.spec(fsm.JobID(e.Job)); e.Spoiled && lives && w.hides(sp) {
+		if sp := w.spec(fsm.JobID(e.Job)); e.InvalidProof && lives && w.hides(sp) {
 			w.hit(seenFailedCheck)
-			sp.exposed = append(sp.exposed, sp.spoilers[e.Device])
-			s.barred[e.Job] = append(s.barred[e.Job], sp.spoilers[e.Device])
+			sp.exposed = append(sp.exposed, sp.corruptingWorkers[e.Device])
+			s.barred[e.Job] = append(s.barred[e.Job], sp.corruptingWorkers[e.Device])
 		}
 	}
 }
@@ -52,7 +52,7 @@ func (s *watch) checkSuspects(e scheduler.Event, lives bool, actions []scheduler
 		_, is := a.(scheduler.RecordSuspects)
 		return is
 	}
-	if r, ok := e.(scheduler.Report); ok && r.Spoiled && lives && len(s.barred[r.Job]) > 0 && !slices.ContainsFunc(actions, isRecord) {
+	if r, ok := e.(scheduler.Report); ok && r.InvalidProof && lives && len(s.barred[r.Job]) > 0 && !slices.ContainsFunc(actions, isRecord) {
 		w.violate("%s: a worker has spoiled a split of the hiding job %x, but no suspects are recorded", s.t.v.name, r.Job[:4])
 	}
 	checkPart := func(job scheduler.JobID, worker scheduler.WorkerID) {

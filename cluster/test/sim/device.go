@@ -56,9 +56,9 @@ type spec struct {
 	mishaps    int       // how many of its parts have ended by a fault, other than one of the links between workers
 	distrusted bool      // a proof of it was invalid, so it may be proved whole
 	witnesses  []*worker // of its latest group
-	// spoilers has, by coordinator, the worker that has spoiled its latest group. exposed lists those whose failed check a leader has heard of.
-	spoilers map[scheduler.DeviceID]scheduler.WorkerID
-	exposed  []scheduler.WorkerID
+	// corruptingWorkers has, by coordinator, the worker that has spoiled its latest group. exposed lists those whose failed check a leader has heard of.
+	corruptingWorkers map[scheduler.DeviceID]scheduler.WorkerID
+	exposed           []scheduler.WorkerID
 
 	seemsAliveUntil time.Duration // The leader cannot know before this time that an attempt has crashed.
 }

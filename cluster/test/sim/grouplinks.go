@@ -33,11 +33,11 @@ type group struct {
 	witnesses []*worker         // that have had the witness in this attempt
 	timer     timer
 
-	ending    ending // of the coordinator, if the last step ends
-	ended     bool
-	dismissed bool   // it has ended in order
-	liar      uint32 // the position of a helper whose rows are false
-	spoiled   bool   // a false result has been used
+	ending       ending // of the coordinator, if the last step ends
+	ended        bool
+	dismissed    bool   // it has ended in order
+	liar         uint32 // the position of a helper whose rows are false
+	invalidProof bool   // a false result has been used
 }
 
 // dial is a coordinator's attempt to connect to a seat.
@@ -301,10 +301,10 @@ func (w *worker) conclude(p *workerstate.Part, e ending) ending {
 		}
 	}
 	c.dismissed = e.err == nil
-	if c.dismissed && c.spoiled {
+	if c.dismissed && c.invalidProof {
 		w.w.hit(faultFalseRow)
-		c.job.noteSpoiler(m.slot.name, p.Participants()[c.liar].Device)
-		return ending{err: &device.Error{Outcome: device.Crashed, Usage: device.Usage{Journal: spoiledJournal(p.Group, c.liar)}}}
+		c.job.recordCorruptingWorker(m.slot.name, p.Participants()[c.liar].Device)
+		return ending{err: &device.Error{Outcome: device.Crashed, Usage: device.Usage{Journal: invalidProofJournal(p.Group, c.liar)}}}
 	}
 	if c.dismissed {
 		e.result.Usage.Wall, e.result.Usage.Journal = w.ran[p], journal(p.Group, true)

@@ -250,7 +250,7 @@ type referring struct{ *scheduler.Scheduler }
 
 func (s referring) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 	actions := s.Scheduler.Step(now, e)
-	if r, ok := e.(scheduler.Report); ok && r.Spoiled {
+	if r, ok := e.(scheduler.Report); ok && r.InvalidProof {
 		return slices.Insert(actions, 0, scheduler.Action(scheduler.RunReference{Job: r.Job}))
 	}
 	return actions

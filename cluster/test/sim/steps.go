@@ -66,7 +66,7 @@ func (c *group) Observe(e splitmodel.Event, m *splitmodel.Member) {
 	case splitmodel.TaskDone:
 		m.Device.(*member).countStep()
 	case splitmodel.ResultUsed:
-		c.spoiled = c.spoiled || m.Rank > 0 && m.Rank == int(c.liar)
+		c.invalidProof = c.invalidProof || m.Rank > 0 && m.Rank == int(c.liar)
 		c.lead.countStep()
 	case splitmodel.ShardsStolen:
 		c.w.hit(seenShardMoved)

@@ -91,17 +91,17 @@ func TestIdleCPUKeepsOnlySmallBuffersAndWipesThem(t *testing.T) {
 	}
 }
 
-// spoiled is a key whose proofs the GPU gets wrong.
-type spoiled struct{ staining }
+// invalidProofKey is a key whose proofs the GPU gets wrong.
+type invalidProofKey struct{ staining }
 
-func (spoiled) Make(*spec.Spec, registered.Witness, engine.Options) (*proving.Made, error) {
+func (invalidProofKey) Make(*spec.Spec, registered.Witness, engine.Options) (*proving.Made, error) {
 	return nil, shard.ErrWrong
 }
 
 func TestGPUKeepsNothingAfterAWrongResult(t *testing.T) {
 	j := goldenJob(t, withValues)
 	defer memory.Trim()
-	for key, want := range map[custom.JobKey]int32{spoiled{}: 1, staining{}: 0} {
+	for key, want := range map[custom.JobKey]int32{invalidProofKey{}: 1, staining{}: 0} {
 		g, keys := new(idleGPU), []loadedKey{{fingerprint: j.load().Fingerprint, keys: circuitKey{JobKey: key}}}
 		s := &server{o: Options{Now: time.Now}, out: io.Discard, cpu: device.NewCPU(1), gpu: &timedGPU{GPU: g, now: time.Now}, keys: keys}
 		if err := s.handle(j.task(t, Whole, 0), nil); err != nil {

@@ -130,11 +130,11 @@ func (s *server) wipe() {
 	}
 }
 
-func (s *server) journal(kept shard.Work, spoiled bool) *internalv1.Journal {
+func (s *server) journal(kept shard.Work, invalidProof bool) *internalv1.Journal {
 	entries, made := s.state.Progress()
 	now := s.o.Now()
 	j := &internalv1.Journal{
-		Spoiled: spoiled, RowsKept: uint64(kept.RowsExtended), LeavesKept: uint64(kept.LeavesHashed),
+		Spoiled: invalidProof, RowsKept: uint64(kept.RowsExtended), LeavesKept: uint64(kept.LeavesHashed),
 		RowsExtended: uint64(made.RowsExtended - kept.RowsExtended), LeavesHashed: uint64(made.LeavesHashed - kept.LeavesHashed),
 	}
 	for _, e := range entries {

@@ -90,14 +90,14 @@ func TestRecordCheck(t *testing.T) {
 	if err := good.Check(); err != nil {
 		t.Fatal(err)
 	}
-	for name, spoil := range map[string]func(r *Record){
+	for name, corrupt := range map[string]func(r *Record){
 		"address": func(r *Record) { r.Address[0] = field.Elem(gadget.Field.Modulus()) },
 		"key":     func(r *Record) { r.Key[7] = field.Elem(gadget.Field.Modulus()) },
 		"next":    func(r *Record) { r.Next = r.Address },
 		"leaf":    func(r *Record) { r.NextLeaf++ },
 	} {
 		r := good
-		spoil(&r)
+		corrupt(&r)
 		if err := r.Check(); !errors.Is(err, ErrRecord) {
 			t.Errorf("%s: %v", name, err)
 		}

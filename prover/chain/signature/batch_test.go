@@ -20,7 +20,7 @@ func TestVerifyAll(t *testing.T) {
 		m := message(i)
 		good = append(good, Claim{k.Public(), m, sign(t, k, 3*Leaves+77+uint32(i), m)})
 	}
-	spoil := []func(c *Claim, s *Signature){
+	corrupt := []func(c *Claim, s *Signature){
 		func(*Claim, *Signature) {},
 		func(c *Claim, _ *Signature) { c.Key[r.IntN(8)] ^= 1 },
 		func(c *Claim, _ *Signature) { c.Message = message(r.Int()) },
@@ -40,7 +40,7 @@ func TestVerifyAll(t *testing.T) {
 		for i := range claims {
 			s := *good[i].Signature
 			claims[i] = Claim{good[i].Key, good[i].Message, &s}
-			spoil[r.IntN(len(spoil))](&claims[i], &s)
+			corrupt[r.IntN(len(corrupt))](&claims[i], &s)
 		}
 		errs := VerifyAll(claims)
 		for i, c := range claims {

@@ -29,7 +29,7 @@ func TestVerifyAll(t *testing.T) {
 		good = append(good, Claim{k.Root(), p})
 	}
 	none := field.Elem(gadget.Field.Modulus())
-	spoil := []func(c *Claim, p *Proof){
+	corrupt := []func(c *Claim, p *Proof){
 		func(*Claim, *Proof) {},
 		func(c *Claim, _ *Proof) { c.Root[r.IntN(8)] ^= 1 },
 		func(_ *Claim, p *Proof) { p.Secret[r.IntN(8)] ^= 1 },
@@ -47,7 +47,7 @@ func TestVerifyAll(t *testing.T) {
 			for i := range claims {
 				p := *good[i].Proof
 				claims[i] = Claim{good[i].Root, &p}
-				spoil[r.IntN(len(spoil))](&claims[i], &p)
+				corrupt[r.IntN(len(corrupt))](&claims[i], &p)
 			}
 			errs := VerifyAll(slot, round, claims)
 			for i, c := range claims {

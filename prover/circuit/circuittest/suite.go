@@ -216,18 +216,18 @@ func (s *Suite[V, W, P]) GoldenStatements(tb testing.TB, name string, statements
 // RefusesJSON checks the error of DecodeJSON for a valid text in which the first old is replaced.
 func (s *Suite[V, W, P]) RefusesJSON(tb testing.TB, name, text, old, replacement, says string) {
 	tb.Helper()
-	spoilt := strings.Replace(text, old, replacement, 1)
-	if spoilt == text {
+	corrupted := strings.Replace(text, old, replacement, 1)
+	if corrupted == text {
 		tb.Fatalf("%s: nothing was replaced", name)
 	}
-	_, err := s.DecodeJSON([]byte(spoilt))
+	_, err := s.DecodeJSON([]byte(corrupted))
 	WantError(tb, name, err, s.ErrWitness, says)
 }
 
 // RefusesBinary checks the error of DecodeBinary for a spoilt copy of a valid encoding.
-func (s *Suite[V, W, P]) RefusesBinary(tb testing.TB, name string, raw []byte, spoil func([]byte) []byte, says string) {
+func (s *Suite[V, W, P]) RefusesBinary(tb testing.TB, name string, raw []byte, corrupt func([]byte) []byte, says string) {
 	tb.Helper()
-	_, err := s.DecodeBinary(spoil(bytes.Clone(raw)))
+	_, err := s.DecodeBinary(corrupt(bytes.Clone(raw)))
 	WantError(tb, name, err, s.ErrWitness, says)
 }
 

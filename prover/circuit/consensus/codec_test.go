@@ -46,7 +46,7 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 	ballots := set + 2 + len(w.Set)*recordBytes
 	for _, c := range []struct {
 		name, says string
-		spoil      func(b []byte) []byte
+		corrupt    func(b []byte) []byte
 	}{
 		{"magic", "magic", func(b []byte) []byte { b[0] = 'x'; return b }},
 		{"version", "version: 2", func(b []byte) []byte { b[8] = 2; return b }},
@@ -57,7 +57,7 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 		{"end", "bytes follow", func(b []byte) []byte { return append(b, 0) }},
 		{"cut short", "is truncated", func(b []byte) []byte { return b[:len(b)-1] }},
 	} {
-		suite.RefusesBinary(t, c.name, raw, c.spoil, c.says)
+		suite.RefusesBinary(t, c.name, raw, c.corrupt, c.says)
 	}
 }
 

@@ -67,7 +67,7 @@ func TestImpossibleWitness(t *testing.T) {
 	unreduced := gadget.Digest{3: field.Elem(math.MaxUint32)}
 	for _, c := range []struct {
 		name, says string
-		spoil      func(w *Witness)
+		corrupt    func(w *Witness)
 	}{
 		{"variant", `variant: the witness is for "validators-128"`, func(w *Witness) { w.Variant = Default }},
 		{"slot", "vote: slot: 1440", func(w *Witness) { w.Vote.Slot = validator.SlotsPerEpoch }},
@@ -104,7 +104,7 @@ func TestImpossibleWitness(t *testing.T) {
 		if len(w.Ballots) != 6 {
 			t.Fatal("somebody did not vote; choose another seed")
 		}
-		c.spoil(w)
+		c.corrupt(w)
 		suite.Impossible(t, c.name, v, w, c.says)
 	}
 }

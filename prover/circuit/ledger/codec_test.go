@@ -98,14 +98,14 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 		const last = 1 + gadget.DigestBytes + 4 + 4*signature.SaltLen + (signature.Chains+signature.Depth)*gadget.DigestBytes
 		for _, c := range []struct {
 			name, says string
-			spoil      func(b []byte) []byte
+			corrupt    func(b []byte) []byte
 		}{
 			{"a byte more", "1 bytes follow", func(b []byte) []byte { return append(b, 0) }},
 			{"sibling of a signature", "sibling 15", func(b []byte) []byte { b[len(b)-1] = 0xff; return b }},
 			{"tier", "tier: 255", func(b []byte) []byte { b[len(b)-last] = 0xff; return b }},
 			{"too long", "but the limit is", func(b []byte) []byte { return make([]byte, ledger.MaxBinaryBytes+1) }},
 		} {
-			suiteOf(w.Family).RefusesBinary(t, c.name, raw, c.spoil, c.says)
+			suiteOf(w.Family).RefusesBinary(t, c.name, raw, c.corrupt, c.says)
 		}
 	}
 }

@@ -192,14 +192,14 @@ func TestFullList(t *testing.T) {
 func TestRefused(t *testing.T) {
 	v := variant(t, state.Family, "block-4")
 	alien := gadget.Digest{3: math.MaxUint32}
-	type spoil = func(w *ledger.Witness)
+	type corrupt = func(w *ledger.Witness)
 	sent := func(edit func(t *ledger.Transfer)) func(s *scene, a, b *person) {
 		return func(s *scene, a, b *person) { s.pay(a, b.address, 5, edit) }
 	}
 	for _, c := range []struct {
 		name, says string
 		list       func(s *scene, a, b *person)
-		spoil      spoil
+		corrupt    corrupt
 	}{
 		{"variant", `variant: the witness is for "block-512"`, nil, func(w *ledger.Witness) { w.Variant = "block-512" }},
 		{"size", "transactions: 5, but block-4 supports at most 4", func(s *scene, a, b *person) {
@@ -257,8 +257,8 @@ func TestRefused(t *testing.T) {
 				c.list(s, a, b)
 			}
 			w := s.witness()
-			if c.spoil != nil {
-				c.spoil(w)
+			if c.corrupt != nil {
+				c.corrupt(w)
 			}
 			suite.Impossible(t, c.name, v, w, c.says)
 		})

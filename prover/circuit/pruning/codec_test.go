@@ -79,8 +79,8 @@ func TestJSONIsReadStrictly(t *testing.T) {
 		suite.RefusesJSON(t, c.name, text, c.old, c.new, c.says)
 	}
 	block := `[` + strings.Repeat(`{"id": "`+id+`", "removed": true},`, maxTransactions) + `{"id": "` + id + `", "removed": true}]`
-	spoilt := strings.Replace(text, `"blocks": [`, `"blocks": [`+block+`,`, 1)
-	if _, err := DecodeJSON([]byte(spoilt)); err == nil || !strings.Contains(err.Error(), "more than 512 elements") {
+	corrupted := strings.Replace(text, `"blocks": [`, `"blocks": [`+block+`,`, 1)
+	if _, err := DecodeJSON([]byte(corrupted)); err == nil || !strings.Contains(err.Error(), "more than 512 elements") {
 		t.Errorf("a block too long: %v", err)
 	}
 	if _, err := DecodeJSON(make([]byte, MaxJSONBytes+1)); err == nil || !strings.Contains(err.Error(), "but the limit is") {
@@ -100,7 +100,7 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name, says string
-		spoil      func(b []byte) []byte
+		corrupt    func(b []byte) []byte
 	}{
 		{"magic", "magic", func(b []byte) []byte { b[0] = 'x'; return b }},
 		{"version", "version: 2", func(b []byte) []byte { b[len(binaryHeader.Magic)] = 2; return b }},
@@ -122,7 +122,7 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 		{"a byte more", "1 bytes follow", func(b []byte) []byte { return append(b, 0) }},
 		{"too long", "but the limit is", func(b []byte) []byte { return make([]byte, MaxBinaryBytes+1) }},
 	} {
-		suite.RefusesBinary(t, c.name, raw, c.spoil, c.says)
+		suite.RefusesBinary(t, c.name, raw, c.corrupt, c.says)
 	}
 	for n := range raw {
 		if _, err := DecodeBinary(raw[:n]); !errors.Is(err, ErrWitness) {

@@ -127,7 +127,7 @@ func TestImpossibleWitness(t *testing.T) {
 	unreduced := gadget.Digest{3: field.Elem(math.MaxUint32)}
 	for _, c := range []struct {
 		name, says string
-		spoil      func(w *Witness)
+		corrupt    func(w *Witness)
 	}{
 		{"variant", "variant: the witness is for \"block-16\"", func(w *Witness) { w.Variant = "block-16" }},
 		{"too few blocks", "blocks: 3", func(w *Witness) { w.Blocks = w.Blocks[:3] }},
@@ -139,7 +139,7 @@ func TestImpossibleWitness(t *testing.T) {
 		{"id", "blocks[1][4].id: an element", func(w *Witness) { w.Blocks[1][4].ID = unreduced }},
 	} {
 		w := suite.Sample(t, v, 40, 1)
-		c.spoil(w)
+		c.corrupt(w)
 		suite.Impossible(t, c.name, v, w, c.says)
 	}
 }

@@ -63,7 +63,7 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 	heartbeats := windows + 2 + windowBytes - 2
 	for _, c := range []struct {
 		name, says string
-		spoil      func(b []byte) []byte
+		corrupt    func(b []byte) []byte
 	}{
 		{"magic", "magic", func(b []byte) []byte { b[0] = 'x'; return b }},
 		{"version", "version: 2", func(b []byte) []byte { b[len(binaryHeader.Magic)] = 2; return b }},
@@ -75,7 +75,7 @@ func TestBinaryIsReadStrictly(t *testing.T) {
 		{"a byte more", "1 bytes follow", func(b []byte) []byte { return append(b, 0) }},
 		{"too long", "but the limit is", func(b []byte) []byte { return make([]byte, MaxBinaryBytes+1) }},
 	} {
-		suite.RefusesBinary(t, c.name, raw, c.spoil, c.says)
+		suite.RefusesBinary(t, c.name, raw, c.corrupt, c.says)
 	}
 	for n := range raw {
 		if _, err := DecodeBinary(raw[:n]); !errors.Is(err, ErrWitness) {

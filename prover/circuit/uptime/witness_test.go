@@ -19,7 +19,7 @@ func TestImpossibleWitness(t *testing.T) {
 	unreduced := gadget.Digest{3: field.Elem(math.MaxUint32)}
 	for _, c := range []struct {
 		name, says string
-		spoil      func(w *Witness, x *Window, h *Heartbeat)
+		corrupt    func(w *Witness, x *Window, h *Heartbeat)
 	}{
 		{"variant", `variant: the witness is for "hour"`, func(w *Witness, x *Window, h *Heartbeat) { w.Variant = "hour" }},
 		{"epoch", "epoch: 745654", func(w *Witness, x *Window, h *Heartbeat) { w.Epoch = EpochLimit }},
@@ -44,7 +44,7 @@ func TestImpossibleWitness(t *testing.T) {
 	} {
 		w := suite.Sample(t, v, 3, 3)
 		x := &w.Windows[0]
-		c.spoil(w, x, &x.Heartbeats[1])
+		c.corrupt(w, x, &x.Heartbeats[1])
 		suite.Impossible(t, c.name, v, w, c.says)
 	}
 }

@@ -81,20 +81,20 @@ func TestSignature(t *testing.T) {
 		{"a sibling more", last, last[:len(last)-2] + last, "more than 16"},
 		{"a value not reduced", `"values": ["`, `"values": ["ffffffff`, "$.s.values[0]"},
 	} {
-		spoilt := strings.Replace(text, c.old, c.new, 1)
-		if spoilt == text {
+		corrupted := strings.Replace(text, c.old, c.new, 1)
+		if corrupted == text {
 			t.Fatalf("%s: nothing was replaced", c.name)
 		}
-		if _, err := readSignature(spoilt); !errors.Is(err, errFile) || !strings.Contains(err.Error(), c.says) {
+		if _, err := readSignature(corrupted); !errors.Is(err, errFile) || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: %v, want an error that says %q", c.name, err, c.says)
 		}
 	}
 
 	salt := len(raw) - SignatureBytes + 4
 	for name, at := range map[string]int{"salt, element 0": salt + 3, "value 0": salt + saltBytes + 3, "sibling 15": len(raw) - 1} {
-		spoilt := append([]byte(nil), raw...)
-		spoilt[at] = 0xff
-		if _, err := takeSignature(spoilt); !errors.Is(err, errFile) || !strings.Contains(err.Error(), name) {
+		corrupted := append([]byte(nil), raw...)
+		corrupted[at] = 0xff
+		if _, err := takeSignature(corrupted); !errors.Is(err, errFile) || !strings.Contains(err.Error(), name) {
 			t.Errorf("%s not reduced: %v", name, err)
 		}
 	}

@@ -20,8 +20,8 @@ import (
 
 var maxProofBytes = [...]int{BuiltIn: codec.MaxProofBytes, Local: definition.MaxProofBytes, Tenant: container.MaxRegisteredProofBytes}
 
-// spoils reports whether an error of the prove function may come from a false witness or a false result.
-func spoils(err error) bool {
+// indicatesInvalidProof reports whether an error of the prove function may come from a false witness or a false result.
+func indicatesInvalidProof(err error) bool {
 	return errors.Is(err, stark.ErrContradiction) || errors.Is(err, stark.ErrResult) ||
 		errors.Is(err, system.ErrZeta) || errors.Is(err, challenger.ErrUnsolvable) || errors.Is(err, divided.ErrCommitment)
 }
@@ -42,15 +42,15 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 		j.Traces.Reclaim()
 		cache.Shrink() // The fault may lie in rows that an earlier proof has made.
 	}
-	if errors.Is(first.spoiled, divided.ErrCommitment) {
+	if errors.Is(first.proofErr, divided.ErrCommitment) {
 		return nil, j.blameKey(m, o)
 	}
-	satisfied, err := j.diagnose(first.spoiled)
+	satisfied, err := j.diagnose(first.proofErr)
 	if err != nil {
 		return nil, err
 	}
 	if first.differ || m.Split && !j.fitsAlone() {
-		return nil, fault(first.spoiled, m, satisfied)
+		return nil, fault(first.proofErr, m, satisfied)
 	}
 	m.Split = m.Split && !first.unaided
 	if j.Policy == Local { // the user has seen the stages once
@@ -60,23 +60,23 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	if gpuAlone || j.Policy == Tenant {
 		last, err = j.attempt(j.choose(Mode{Frugal: o.Frugal}), o, j.Policy != Local)
 		if err == nil && !satisfied {
-			satisfied, err = j.diagnose(last.spoiled)
+			satisfied, err = j.diagnose(last.proofErr)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
-	switch failed := last.spoiled != nil; {
+	switch failed := last.proofErr != nil; {
 	case failed && j.Policy == Tenant:
-		return nil, fmt.Errorf("%w: %v", ErrUnprovable, last.spoiled)
+		return nil, fmt.Errorf("%w: %v", ErrUnprovable, last.proofErr)
 	case failed && j.Policy == Local && !m.Split:
-		return nil, last.spoiled
+		return nil, last.proofErr
 	case failed || !gpuAlone:
-		return nil, fault(cmp.Or(last.spoiled, first.spoiled), m, satisfied)
+		return nil, fault(cmp.Or(last.proofErr, first.proofErr), m, satisfied)
 	case j.Policy == Local && bytes.Equal(last.proof, first.proof):
 		return last.proof, nil
 	}
-	return nil, BlameGPU(first.spoiled)
+	return nil, BlameGPU(first.proofErr)
 }
 
 // blameKey finds out whether the values of a divided key are wrong, or a participant has hashed them wrongly.
@@ -93,8 +93,8 @@ func (j *Job) fitsAlone() bool {
 }
 
 // diagnose checks the rows if they may explain a failure. It reports whether it has found them all valid.
-func (j *Job) diagnose(spoiled error) (satisfied bool, err error) {
-	if j.Diagnose == nil || j.Policy != Tenant && !errors.Is(spoiled, stark.ErrContradiction) {
+func (j *Job) diagnose(proofErr error) (satisfied bool, err error) {
+	if j.Diagnose == nil || j.Policy != Tenant && !errors.Is(proofErr, stark.ErrContradiction) {
 		return false, nil
 	}
 	err = j.Diagnose()
@@ -105,12 +105,12 @@ func (j *Job) diagnose(spoiled error) (satisfied bool, err error) {
 }
 
 // fault returns the ErrFault for a proof in mode m.
-func fault(spoiled error, m Mode, satisfied bool) error {
+func fault(proofErr error, m Mode, satisfied bool) error {
 	if satisfied {
-		spoiled = fmt.Errorf("the witness satisfies the circuit, but %w", spoiled)
+		proofErr = fmt.Errorf("the witness satisfies the circuit, but %w", proofErr)
 	}
 	if m.Split {
-		return fmt.Errorf("%w, on this machine or on a helper: %w", ErrFault, spoiled)
+		return fmt.Errorf("%w, on this machine or on a helper: %w", ErrFault, proofErr)
 	}
-	return fmt.Errorf("%w: %w", ErrFault, spoiled)
+	return fmt.Errorf("%w: %w", ErrFault, proofErr)
 }

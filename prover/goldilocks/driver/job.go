@@ -80,7 +80,7 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 		o = alone
 	}
 	first, err := j.attempt(mode, o, mode.GPU || mode.Split || j.Policy == Tenant)
-	if err != nil || first.spoiled == nil {
+	if err != nil || first.proofErr == nil {
 		return first.proof, err
 	}
 	return j.blame(mode, first, alone)
@@ -105,10 +105,10 @@ func (j *Job) choose(want Mode) Mode {
 
 // outcome is the result of an attempt that could read its inputs and was not stopped.
 type outcome struct {
-	proof   []byte // also if the verifier has rejected it
-	spoiled error  // why there is no valid proof, or nil
-	differ  bool   // two participants gave different results for one step, so the witness is not the only cause
-	unaided bool   // the group was open, but the coordinator has computed every result itself
+	proof    []byte // also if the verifier has rejected it
+	proofErr error  // why there is no valid proof, or nil
+	differ   bool   // two participants gave different results for one step, so the witness is not the only cause
+	unaided  bool   // the group was open, but the coordinator has computed every result itself
 }
 
 // attempt proves once, and verifies the proof if verify is set.
@@ -131,22 +131,22 @@ func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
 	helpers.AssignShards(&j.Group.State.ParticipantState, j.Group.Shares)
 	proof, st, err := j.run(helpers.Prove, w, tidy, meter, o)
 	made, err := j.check(proof, st, err, o, verify)
-	made.differ = made.spoiled != nil && helpers.Compare()
+	made.differ = made.proofErr != nil && helpers.Compare()
 	made.unaided = fresh && helpers.Unaided()
 	return made, err
 }
 
 // check turns what the prove function has returned into an outcome.
 func (j *Job) check(proof []byte, st *verifier.Statement, err error, o stark.Options, verify bool) (outcome, error) {
-	if spoils(err) {
-		return outcome{spoiled: err}, nil
+	if indicatesInvalidProof(err) {
+		return outcome{proofErr: err}, nil
 	}
 	if err != nil || !verify {
 		return outcome{proof: proof}, err
 	}
 	if err := verifier.VerifyBytesOn(o.Device.For, j.Key.Sys, st, proof, maxProofBytes[j.Policy]); err != nil {
 		// The error is not wrapped, because callers would report it as the rejection of a user's file.
-		return outcome{proof: proof, spoiled: fmt.Errorf("%v", err)}, nil
+		return outcome{proof: proof, proofErr: fmt.Errorf("%v", err)}, nil
 	}
 	return outcome{proof: proof}, nil
 }

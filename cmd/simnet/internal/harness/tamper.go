@@ -25,7 +25,7 @@ type kind struct {
 	name    string
 	counted *summary.Tamper // nil if the scenario does without
 	lies    []consensustest.Forgery
-	spoil   func(w *consensus.Witness)
+	corrupt func(w *consensus.Witness)
 }
 
 // tamper tries one forgery of each kind on a quorum, and says what became of them. An
@@ -50,7 +50,7 @@ func (t *tampering) tamper(ctx context.Context, a *asked) (string, error) {
 		if err != nil {
 			return "", fmt.Errorf("%s: %w", k.name, err)
 		}
-		taken, err := t.takes(ctx, a.Witness, k.spoil)
+		taken, err := t.takes(ctx, a.Witness, k.corrupt)
 		if err != nil {
 			return "", fmt.Errorf("%s: %w", k.name, err)
 		}
@@ -70,11 +70,11 @@ func (t *tampering) tamper(ctx context.Context, a *asked) (string, error) {
 }
 
 // takes says whether the cluster proves a witness that has been spoilt.
-func (l *load) takes(ctx context.Context, honest *consensus.Witness, spoil func(*consensus.Witness)) (bool, error) {
+func (l *load) takes(ctx context.Context, honest *consensus.Witness, corrupt func(*consensus.Witness)) (bool, error) {
 	ctx = api.WithStallLimit(ctx, api.StallLimit{After: jobTimeout})
 	w := *honest
 	w.Ballots = append([]consensus.Ballot(nil), honest.Ballots...)
-	spoil(&w)
+	corrupt(&w)
 	id, err := l.cluster.Submit(ctx, client.Request{Family: consensus.Family, Witness: w.AppendBinary(nil)})
 	switch {
 	case err != nil && fault.Is(api.FromError(err), fault.CodeWitness):
