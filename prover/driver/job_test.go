@@ -80,7 +80,7 @@ func (c trial) prove(t *testing.T, k *stark.Key, policy Policy) (proof []byte, m
 	}
 	job := Job{
 		Key: k, Policy: policy, Shape: &Shape{Sys: k.Sys, Statement: st, Workers: 1}, MemoryLimit: c.limit,
-		Admit: func(m Mode) (Tidy, error) {
+		Admit: func(m Mode) (StageHook, error) {
 			modes = append(modes, Mode{GPU: m.GPU, Split: m.Split}) // TestChoose covers frugal mode
 			return func(s stark.Stage) {
 				if c.unsolvable && s == stark.StageGrind {

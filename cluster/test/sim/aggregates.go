@@ -52,7 +52,7 @@ func (w *world) drawAggregates() {
 	for range 4 + w.rng.IntN(12) {
 		w.client.after(w.upTo(w.swarm.healAt), w.drawOrder)
 	}
-	w.swarm.faults = append(w.swarm.faults, (*world).tidy, (*world).disturbAggregation)
+	w.swarm.faults = append(w.swarm.faults, (*world).proposeExpire, (*world).disturbAggregation)
 }
 
 // drawOrder has a tenant aggregate some of the jobs that it has now, finished or not.

@@ -71,7 +71,7 @@ func (w *world) drawCircuits() {
 			w.addSpec(q.spec)
 		}
 	}
-	w.swarm.faults = append(w.swarm.faults, (*world).tidy, (*world).removeCircuit, (*world).registerUnused)
+	w.swarm.faults = append(w.swarm.faults, (*world).proposeExpire, (*world).removeCircuit, (*world).registerUnused)
 }
 
 // addOldCircuit has a circuit registered when the cluster is founded.

@@ -14,7 +14,7 @@ var injectable = []func(w *world){
 	(*world).partition, (*world).isolateLeader, (*world).cutOneWay, (*world).cutWorkers,
 	(*world).fillDisk, (*world).flipBit, (*world).stallDisks, (*world).slowDevice, (*world).drainWorker,
 	(*world).reclaimWorker, (*world).liftSomething, (*world).transferLeadership, (*world).freeze,
-	(*world).tidy,
+	(*world).proposeExpire,
 }
 
 // inject injects one fault after another until the cluster is healed.
@@ -265,5 +265,5 @@ func (w *world) freeze() {
 	w.later(10*time.Second, func() { w.operate(&fsm.UnfreezeFamily{Family: family}) })
 }
 
-// tidy is the leader's tick in the state.
-func (w *world) tidy() { w.operate(&fsm.Expire{}) }
+// proposeExpire is the leader's tick in the state.
+func (w *world) proposeExpire() { w.operate(&fsm.Expire{}) }

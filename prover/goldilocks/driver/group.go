@@ -181,10 +181,10 @@ func (j *Job) Help(stream io.ReadWriteCloser, o stark.Options) error {
 	}
 	mode := j.choose(j.splitMode(Mode{GPU: o.Accelerator != nil, Split: true}, o.Plan))
 	mode = j.splitMode(Mode{GPU: mode.GPU, Split: true}, o.Plan) // the admission refuses a seat that does not fit
-	_, tidy, err := j.admitAndLoadState(mode, inMode(mode, o))
+	_, onStage, err := j.admitAndLoadState(mode, inMode(mode, o))
 	if err != nil {
 		return err
 	}
-	tidy(stark.StageFold) // this stage leaves the heap least room
+	onStage(stark.StageFold) // this stage leaves the heap least room
 	return j.Group.State.Serve(link, j.Group.Relay, j.Group.Clock)
 }

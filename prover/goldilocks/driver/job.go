@@ -37,7 +37,7 @@ type Job struct {
 	Statement *verifier.Statement
 	Seed      *[mask.SeedBytes]byte
 	// Admit, if set, makes room in the process for an attempt, before its traces exist.
-	Admit func(Mode) (Tidy, error)
+	Admit func(Mode) (StageHook, error)
 	// CheckWitness, if set, may refuse the witness of an attempt before it is proved. It must not read the cells of the traces,
 	// which the seat of an earlier attempt may have used up.
 	CheckWitness func(*stark.Witness) error
@@ -48,8 +48,8 @@ type Job struct {
 	Progress func(done, begun float64)
 }
 
-// Tidy is called when a stage begins, to keep the process within the memory that was admitted.
-type Tidy = func(stark.Stage)
+// StageHook is called when a stage begins, to keep the process within the memory that was admitted.
+type StageHook = func(stark.Stage)
 
 // Prove returns the encoded proof. If the first attempt gives no valid proof, the error says what is to
 // blame (see Policy). Finding that out may take a second attempt, whose stages o.Begin sees unless the policy is Local.
@@ -121,7 +121,7 @@ func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
 	helpers := j.invite(o.Plan) // they load their traces while this process does
 	defer helpers.Dismiss()
 	fresh := j.Group.State.Job == nil // Otherwise its results may rest on the steps of an earlier coordinator.
-	w, tidy, err := j.admitAndLoadState(m, o)
+	w, onStage, err := j.admitAndLoadState(m, o)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -129,7 +129,7 @@ func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
 		helpers.Advance = meter.advance
 	}
 	helpers.AssignShards(&j.Group.State.ParticipantState, j.Group.Shares)
-	proof, st, err := j.run(helpers.Prove, w, tidy, meter, o)
+	proof, st, err := j.run(helpers.Prove, w, onStage, meter, o)
 	made, err := j.check(proof, st, err, o, verify)
 	made.differ = made.proofErr != nil && helpers.Compare()
 	made.unaided = fresh && helpers.Unaided()
@@ -153,7 +153,7 @@ func (j *Job) check(proof []byte, st *verifier.Statement, err error, o stark.Opt
 
 // proveAlone proves without helpers.
 func (j *Job) proveAlone(m Mode, meter *progress, o stark.Options) ([]byte, *verifier.Statement, error) {
-	tidy, err := j.admit(m)
+	onStage, err := j.admit(m)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -171,12 +171,12 @@ func (j *Job) proveAlone(m Mode, meter *progress, o stark.Options) ([]byte, *ver
 		prove = ProveUnchecked
 	}
 	o.Consume = loan.Consume
-	return j.run(prove, w, tidy, meter, o)
+	return j.run(prove, w, onStage, meter, o)
 }
 
 // admitAndLoadState admits an attempt of a split, and returns the witness in its seat.
-func (j *Job) admitAndLoadState(m Mode, o stark.Options) (*stark.Witness, Tidy, error) {
-	tidy, err := j.admit(m)
+func (j *Job) admitAndLoadState(m Mode, o stark.Options) (*stark.Witness, StageHook, error) {
+	onStage, err := j.admit(m)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -184,10 +184,10 @@ func (j *Job) admitAndLoadState(m Mode, o stark.Options) (*stark.Witness, Tidy, 
 	if err != nil {
 		return nil, nil, err
 	}
-	return w, tidy, j.checkWitness(w)
+	return w, onStage, j.checkWitness(w)
 }
 
-func (j *Job) admit(m Mode) (Tidy, error) {
+func (j *Job) admit(m Mode) (StageHook, error) {
 	if j.Admit == nil {
 		return func(stark.Stage) {}, nil
 	}
@@ -214,7 +214,7 @@ func (j *Job) borrowTraces(m Mode, dev device.Device) (Loan, *stark.Witness, err
 type proveFunc = func(*stark.Key, *stark.Witness, stark.Options) ([]byte, error)
 
 // run calls the prove function, and returns the proof with the statement that it proves.
-func (j *Job) run(prove proveFunc, w *stark.Witness, tidy Tidy, meter *progress, o stark.Options) (proof []byte, st *verifier.Statement, err error) {
+func (j *Job) run(prove proveFunc, w *stark.Witness, onStage StageHook, meter *progress, o stark.Options) (proof []byte, st *verifier.Statement, err error) {
 	defer func() {
 		if cause := recover(); cause == challenger.ErrUnsolvable {
 			err = challenger.ErrUnsolvable
@@ -229,7 +229,7 @@ func (j *Job) run(prove proveFunc, w *stark.Witness, tidy Tidy, meter *progress,
 			meter.weigh(j.Key.Sys, st.LogHeights)
 		}
 		meter.begin(s)
-		if tidy(s); begin != nil {
+		if onStage(s); begin != nil {
 			begin(s)
 		}
 	}

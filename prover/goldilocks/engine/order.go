@@ -180,11 +180,11 @@ func (r *Order) addPlanning(job *driver.Job, workers int, o *Options) {
 		Traces: r.Traces.Memory(), OtherBytes: r.OtherBytes, CountsValues: true, BuiltIn: r.BuiltIn,
 	}
 	job.Shape, job.ParticipantMemory, job.MemoryLimit = shape, shape.ParticipantMemory, o.MemoryLimit
-	job.Admit = func(m driver.Mode) (driver.Tidy, error) { return r.admit(m, shape, o) }
+	job.Admit = func(m driver.Mode) (driver.StageHook, error) { return r.admit(m, shape, o) }
 }
 
 // admit makes room for an attempt.
-func (r *Order) admit(m driver.Mode, shape *driver.Shape, o *Options) (driver.Tidy, error) {
+func (r *Order) admit(m driver.Mode, shape *driver.Shape, o *Options) (driver.StageHook, error) {
 	f := shape.Footprint(m)
 	if o.MakeRoom != nil {
 		o.MakeRoom(m, f.Peak)

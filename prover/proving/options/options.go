@@ -80,7 +80,7 @@ func (o *Options) AdmitTraces(pk *stark.Key, heights []int, otherBytes int64) (s
 	if !plan.Split { // The result could not tell the caller to give up its group.
 		plan = plans.Choose(o.MemoryLimit)
 	}
-	tidy, err := engine.Admit(plan.Footprint, o.MemoryLimit, o.KeepMemory)
+	onStage, err := engine.Admit(plan.Footprint, o.MemoryLimit, o.KeepMemory)
 	if err != nil {
 		return stark.Options{}, err
 	}
@@ -90,7 +90,7 @@ func (o *Options) AdmitTraces(pk *stark.Key, heights []int, otherBytes int64) (s
 		how.Accelerator = nil
 	}
 	how.Begin = func(s stark.Stage) {
-		tidy(s)
+		onStage(s)
 		if o.Begin != nil {
 			o.Begin(s)
 		}

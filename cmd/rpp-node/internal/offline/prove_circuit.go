@@ -170,7 +170,7 @@ func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed 
 		}
 	}()
 	defer memory.Catch(&err)
-	tidy, err := engine.Admit(plan.Footprint, int64(c.Memory), false)
+	onStage, err := engine.Admit(plan.Footprint, int64(c.Memory), false)
 	if err != nil {
 		return nil, err
 	}
@@ -189,7 +189,7 @@ func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed 
 		return nil, fmt.Errorf("%s: %w", c.Circuit, err)
 	}
 	defer key.Release()
-	o.Begin = NotifyAll(tidy, watch.Begin)
+	o.Begin = NotifyAll(onStage, watch.Begin)
 	proof, err := key.Prove(plan, st.OpenTraces(source, o.Device), seed, o)
 	if _, unreadable := errors.AsType[*driver.TracesError](err); unreadable {
 		return nil, fmt.Errorf("%s: %w", c.Traces, err)

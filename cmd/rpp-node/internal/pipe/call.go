@@ -122,7 +122,7 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	if key.Circuit().Scheme().Hides() {
 		c.hasHidden.Store(true)
 	}
-	tidy, err := c.admit(r)
+	onStage, err := c.admit(r)
 	if err != nil {
 		return nil, err
 	}
@@ -147,7 +147,7 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 				if stage != stark.StageDone {
 					c.report(stage)
 				}
-				tidy(stage)
+				onStage(stage)
 			},
 		})
 	}

@@ -49,10 +49,10 @@ type ledger struct {
 	keys   []*entry // the least recently used first
 	early  int64    // the memory of the only early commitment whose call is not yet admitted
 
-	expired   map[keyID]time.Time // the last use of the keys that have expired recently
-	lastLeave time.Time
-	untidy    bool  // calls may have left garbage and buffers behind
-	garbage   int64 // the most memory that was seen to belong to no key or call, since it was last reclaimed
+	expired      map[keyID]time.Time // the last use of the keys that have expired recently
+	lastLeave    time.Time
+	needsCleanUp bool  // calls may have left garbage and buffers behind
+	garbage      int64 // the most memory that was seen to belong to no key or call, since it was last reclaimed
 }
 
 // keyID identifies a proving key, or the circuit that is submitted to a cluster.
@@ -167,10 +167,10 @@ func (l *ledger) leave(c *claim, now time.Time) {
 }
 
 // leaveGarbage records the end of some work, so that an idle engine returns its memory.
-func (l *ledger) leaveGarbage(now time.Time) { l.lastLeave, l.untidy = now, true }
+func (l *ledger) leaveGarbage(now time.Time) { l.lastLeave, l.needsCleanUp = now, true }
 
 // empty reports whether nothing is left to decide until the next call joins.
-func (l *ledger) empty() bool { return len(l.claims) == 0 && len(l.keys) == 0 && !l.untidy }
+func (l *ledger) empty() bool { return len(l.claims) == 0 && len(l.keys) == 0 && !l.needsCleanUp }
 
 func (l *ledger) decide(r reading) decisions {
 	d := decisions{grants: map[*claim]grant{}}
@@ -191,8 +191,8 @@ func (l *ledger) decide(r reading) decisions {
 		}
 	}
 	l.shrinkCache(r, &d)
-	if l.untidy && l.idleTime(r.now) >= buffersLifetime {
-		l.untidy, d.reclaim = false, true
+	if l.needsCleanUp && l.idleTime(r.now) >= buffersLifetime {
+		l.needsCleanUp, d.reclaim = false, true
 	}
 	if d.reclaim {
 		l.garbage = 0

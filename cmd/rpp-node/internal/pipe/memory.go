@@ -53,7 +53,7 @@ func traceBytes(s custom.Circuit, st custom.Statement) (mapped, copied int64) {
 }
 
 // admit prepares the process for a proof, and returns a function to be told when a stage begins.
-func (c *call) admit(r reservation) (tidy func(stark.Stage), err error) {
+func (c *call) admit(r reservation) (onStage func(stark.Stage), err error) {
 	var most int64
 	for _, mapped := range r.Footprint.Mapped {
 		most = max(most, mapped)
