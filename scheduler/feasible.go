@@ -162,8 +162,8 @@ func groupMemberRules() []rule {
 	return []rule{{
 		name:    "share of a proof",
 		waived:  allBut(inGroup),
-		rejects: func(s *Scheduler, j *job, d *device) bool { return s.groups.roomOf(d, &j.Job) == 0 },
-		reason:  func(s *Scheduler, j *job, d *device) string { return s.groups.whyNoRoom(d, &j.Job) },
+		rejects: func(s *Scheduler, j *job, d *device) bool { return s.groups.maxBlocksOf(d, &j.Job) == 0 },
+		reason:  func(s *Scheduler, j *job, d *device) string { return s.groups.whyNoCapacity(d, &j.Job) },
 	}, {
 		name:    "reliable member",
 		waived:  allBut(forParticipant | forJoin), // A job that needs a group may have no other devices.
@@ -244,7 +244,7 @@ func (s *Scheduler) queuesBehind(j *job, d *device) bool {
 	if j.blame.alone || !s.open(d) {
 		return false
 	}
-	return !(s.behind(d) && s.elsewhere(j, d)) && s.attachments.roomFor(d, j)
+	return !(s.behind(d) && s.elsewhere(j, d)) && s.attachments.hasCapacityFor(d, j)
 }
 
 // finishWithoutHelper is like finish, but assumes that a helper makes way for the job.

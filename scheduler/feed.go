@@ -73,10 +73,10 @@ func (j *job) workingBytes(d *device) uint64 {
 	return bytes - min(j.AttachedBytes, bytes)
 }
 
-// roomFor reports whether feeds allow the job on a device that is not empty. A device takes one feed at a time. If an
+// hasCapacityFor reports whether feeds allow the job on a device that is not empty. A device takes one feed at a time. If an
 // earlier job did not fit, the device must become empty first, or later jobs could delay that job for ever. The device
 // does not stay idle during a feed.
-func (p *attachments) roomFor(d *device, j *job) bool {
+func (p *attachments) hasCapacityFor(d *device, j *job) bool {
 	if d.unfed() != nil {
 		return !j.attached() && d.fitsBeside(j)
 	}

@@ -103,7 +103,7 @@ func (h Shape) Valid() bool { return h.bounded().Blocks > 0 }
 // EvenCut is Cut for so many equal devices, each of which has room for all blocks. The shape must be valid, and the
 // number must be from 1 to ParticipantsMax.
 func (h Shape) EvenCut(devices int) Cut {
-	c, _ := h.Cut(slices.Repeat([]Member{{Room: h.Blocks, Slowness: 1}}, devices))
+	c, _ := h.Cut(slices.Repeat([]Member{{MaxBlocks: h.Blocks, Slowness: 1}}, devices))
 	return c
 }
 

@@ -60,9 +60,9 @@ func (p *groups) chooseCoordinator(j *job, group []*device) {
 	if i := slices.IndexFunc(group, func(d *device) bool { return d.worker.id != j.checks.rejectedFrom }); i > 0 {
 		group[0], group[i] = group[i], group[0]
 	}
-	room := roomOfAll(j, group)
+	maxBlocks := totalMaxBlocks(j, group)
 	for i, d := range group {
-		if overload*(room-d.room(j)) < j.Shape.Blocks && !p.troubled(j, d) {
+		if overload*(maxBlocks-d.maxBlocks(j)) < j.Shape.Blocks && !p.troubled(j, d) {
 			group[0], group[i] = d, group[0]
 		}
 	}
@@ -116,13 +116,13 @@ func (p *groups) candidates(j *job) (devices []*device, empty int) {
 func (p *groups) earliestOf(j *job, candidates []*device, empty int) []*device {
 	limit := p.sizeLimit(&j.Job)
 	spread(nil, candidates[:empty])
-	if group := p.firstWithRoom(&j.Job, candidates[:empty], min(limit, j.owner.spareDevices())); group != nil {
+	if group := p.firstGroupThatFits(&j.Job, candidates[:empty], min(limit, j.owner.spareDevices())); group != nil {
 		return group
 	}
-	group := p.firstWithRoom(&j.Job, candidates, limit)
+	group := p.firstGroupThatFits(&j.Job, candidates, limit)
 	if !j.owner.mayUseAll(group) { // An empty device may have replaced a held device that the tenant already uses.
 		held := slices.DeleteFunc(slices.Clone(candidates), func(d *device) bool { return d.hold.job != j })
-		held = p.firstWithRoom(&j.Job, held, limit)
+		held = p.firstGroupThatFits(&j.Job, held, limit)
 		if held != nil {
 			return held
 		}
@@ -238,7 +238,7 @@ func (p *groups) placeBehind(f *flow, open []*device) bool {
 		its, known := prospects[like]
 		if !known {
 			fits := func(d *device) bool { return d.fits(j) }
-			its.grouped = !slices.ContainsFunc(idle, fits) && p.firstWithRoom(&j.Job, idle, min(p.sizeLimit(&j.Job), j.owner.spareDevices())) != nil
+			its.grouped = !slices.ContainsFunc(idle, fits) && p.firstGroupThatFits(&j.Job, idle, min(p.sizeLimit(&j.Job), j.owner.spareDevices())) != nil
 			its.oversized = p.oversized(j)
 			prospects[like] = its
 		}

@@ -34,7 +34,7 @@ func (l *live) finish(group []Grant) (next []Grant) {
 
 func TestCut(t *testing.T) {
 	cosets := Shape{Blocks: 4, Repeated: 0.1, Extension: 0.2}
-	equal := func(n int) []Member { return slices.Repeat([]Member{{Room: 4, Slowness: 1}}, n) }
+	equal := func(n int) []Member { return slices.Repeat([]Member{{MaxBlocks: 4, Slowness: 1}}, n) }
 	for name, c := range map[string]struct {
 		shape   Shape
 		members []Member
@@ -44,9 +44,9 @@ func TestCut(t *testing.T) {
 		"three workers on four cosets":  {cosets, equal(3), []int{10, 11, 11}},
 		"more workers than cosets":      {cosets, equal(8), slices.Repeat([]int{1}, 8)},
 		"smaller shards would not help": {Shape{Blocks: 4, Extension: 1}, equal(3), []int{1, 1, 2}},
-		"a GPU beside four CPUs":        {Shape{Blocks: 16}, append([]Member{{Room: 16, Slowness: 1}}, slices.Repeat([]Member{{Room: 16, Slowness: 4}}, 4)...), []int{8, 2, 2, 2, 2}},
-		"a member with little memory":   {Shape{Blocks: 8}, []Member{{Room: 8, Slowness: 1}, {Room: 1, Slowness: 1}}, []int{7, 1}},
-		"too little memory":             {cosets, []Member{{Room: 2, Slowness: 1}, {Room: 1, Slowness: 1}}, nil},
+		"a GPU beside four CPUs":        {Shape{Blocks: 16}, append([]Member{{MaxBlocks: 16, Slowness: 1}}, slices.Repeat([]Member{{MaxBlocks: 16, Slowness: 4}}, 4)...), []int{8, 2, 2, 2, 2}},
+		"a member with little memory":   {Shape{Blocks: 8}, []Member{{MaxBlocks: 8, Slowness: 1}, {MaxBlocks: 1, Slowness: 1}}, []int{7, 1}},
+		"too little memory":             {cosets, []Member{{MaxBlocks: 2, Slowness: 1}, {MaxBlocks: 1, Slowness: 1}}, nil},
 	} {
 		if got, _ := c.shape.Cut(c.members); !slices.Equal(got.Shares, c.want) {
 			t.Errorf("%s: %+v, want the shares %v", name, got, c.want)

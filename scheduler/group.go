@@ -148,8 +148,8 @@ func (p *groups) joinable(j *job, d *device) bool {
 	if !long || !d.worker.link.grows || !p.splittable(j) {
 		return false
 	}
-	room := p.roomOf(d, &j.Job)
-	return room >= j.Shape.Blocks || room > 0 && d.opensFrugally(j)
+	maxBlocks := p.maxBlocksOf(d, &j.Job)
+	return maxBlocks >= j.Shape.Blocks || maxBlocks > 0 && d.opensFrugally(j)
 }
 
 // attachAlone leases the whole job to one device. A joinable job becomes an open group with one seat.
@@ -159,7 +159,7 @@ func (p *groups) attachAlone(j *job, d *device) *lease {
 	}
 	r := &group{division: Division{logShardsMax, d.accelerated()}, open: true, confirmed: true}
 	r.share = 1 + j.SerialOn(d.threads).with(1<<logShardsMax, 1)
-	if d.room(j) < j.Shape.Blocks {
+	if d.maxBlocks(j) < j.Shape.Blocks {
 		plan, _ := j.frugalPlan(d)
 		r.frugal = true
 		r.division.Accelerated = !plan.Even // A successor and an audit need the plan that the device chooses.

@@ -140,14 +140,14 @@ func (l *lease) members() []*lease {
 	return members
 }
 
-// lacksRoom reports whether a coordinator's group has more blocks than fit its members.
-func (l *lease) lacksRoom() bool { return l.spareRoom() < 0 }
+// isOverCapacity reports whether a coordinator's group has more blocks than fit its members.
+func (l *lease) isOverCapacity() bool { return l.spareBlocks() < 0 }
 
-// spareRoom is the number of blocks for which a coordinator's group has room beyond its own.
-func (l *lease) spareRoom() int {
+// spareBlocks is the number of blocks for which a coordinator's group has room beyond its own.
+func (l *lease) spareBlocks() int {
 	spare := -l.job.Shape.Blocks
 	for _, m := range l.members() {
-		spare += m.room()
+		spare += m.maxBlocks()
 	}
 	return spare
 }
@@ -173,7 +173,7 @@ func participantBytes(j *job, d *device, as role, shards int) uint64 {
 	if all := 1 << as.group.division.LogShards; shards > 0 {
 		blocks = (shards*blocks + all - 1) / all
 	}
-	blocks = max(min(blocks, d.room(j)), 1)
+	blocks = max(min(blocks, d.maxBlocks(j)), 1)
 	bytes := min(j.memberShape(plan, d).Bytes(blocks, 1), j.allBlocksBytes(plan, d))
 	if d.accelerated() { // A GPU extends whole matrices.
 		return max(bytes, j.bytesOn(d))

@@ -17,7 +17,7 @@ func (p *groups) mayUseSmall(j *job) bool {
 func (p *groups) smallGroup(j *job, candidates []*device, most int) *groupPlan {
 	candidates = slices.DeleteFunc(candidates, func(d *device) bool { return d.fits(j) || j.blame.avoids(d) })
 	spread(nil, candidates)
-	devices := p.firstWithRoom(&j.Job, candidates, min(p.sizeLimit(&j.Job), most))
+	devices := p.firstGroupThatFits(&j.Job, candidates, min(p.sizeLimit(&j.Job), most))
 	p.chooseCoordinator(j, devices)
 	if devices == nil || !p.connected(devices) || p.s.awaitsWorker(j, devices[0]) {
 		return nil
@@ -70,10 +70,10 @@ func (p *groups) recallForSmall(j *job, helpers []*lease) bool {
 			continue
 		}
 		if _, known := spare[h.group]; !known {
-			spare[h.group] = c.spareRoom()
+			spare[h.group] = c.spareBlocks()
 		}
-		if room := d.room(h.job); room <= spare[h.group] && p.yieldsTo(h, j) {
-			spare[h.group] -= room
+		if maxBlocks := d.maxBlocks(h.job); maxBlocks <= spare[h.group] && p.yieldsTo(h, j) {
+			spare[h.group] -= maxBlocks
 			candidates = append(candidates, d)
 		}
 	}

@@ -72,7 +72,7 @@ func TestShortProofIsJoinedSoonerUnlessJobsAreComing(t *testing.T) {
 	}
 }
 
-func TestProofIsJoinableWithoutRoomForAnOverload(t *testing.T) {
+func TestProofIsJoinableWithoutCapacityForAnOverload(t *testing.T) {
 	const memory = 2 << 30
 	for shortage, want := range map[uint64]int{0: 2, 1: 1} {
 		l, job := newLive(t, 1), lengthy(1, "t")

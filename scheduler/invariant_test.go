@@ -162,12 +162,12 @@ func checkHolds(s *Scheduler, must func(bool, string, ...any)) {
 		must(s.groups.delayed.IsZero(), "no group forms, but one is delayed")
 		return
 	}
-	room := 0
+	maxBlocks := 0
 	for _, d := range group {
-		room += s.groups.roomOf(d, &j.Job)
+		maxBlocks += s.groups.maxBlocksOf(d, &j.Job)
 	}
 	must(j.group.holds && j.group.needs == len(group) && s.groups.oversized(j), "job %s holds %d devices, and needs %d", j.ID, len(group), j.group.needs)
-	must(room >= j.Shape.Blocks, "the devices that are held for job %s have room for %d of %d blocks", j.ID, room, j.Shape.Blocks)
+	must(maxBlocks >= j.Shape.Blocks, "the devices that are held for job %s have room for %d of %d blocks", j.ID, maxBlocks, j.Shape.Blocks)
 	must(slices.ContainsFunc(group, func(d *device) bool { return d.held() > 0 }), "all devices that are held for job %s are idle", j.ID)
 }
 
@@ -188,12 +188,12 @@ func checkGroups(s *Scheduler, actions []Action) {
 			if at.Left || d == nil || !slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job == j }) {
 				continue
 			}
-			room := s.groups.roomOf(d, &j.Job)
+			maxBlocks := s.groups.maxBlocksOf(d, &j.Job)
 			if g.Frugal && at == g.Participants[0] && d.opensFrugally(j) {
-				room = j.Shape.Blocks
+				maxBlocks = j.Shape.Blocks
 			}
-			if at.Fence == g.Fence && (room == 0 || at.Shards*j.Shape.Blocks > load*room<<g.Division.LogShards) {
-				panic(fmt.Sprintf("invariant: %s has room for %d blocks, and the seat %+v", at.Device, room, at))
+			if at.Fence == g.Fence && (maxBlocks == 0 || at.Shards*j.Shape.Blocks > load*maxBlocks<<g.Division.LogShards) {
+				panic(fmt.Sprintf("invariant: %s has room for %d blocks, and the seat %+v", at.Device, maxBlocks, at))
 			}
 			members, shards = members+1, shards+at.Shards
 		}

@@ -237,7 +237,7 @@ func (s *Scheduler) unfit(w *worker, r Resident) string {
 		return "the fence is from a later term"
 	case r.grouped() && !r.hasValidRank():
 		return "the part's seat is invalid"
-	case !d.mayFit(j) && !(r.grouped() && s.groups.roomOf(d, &j.Job) > 0):
+	case !d.mayFit(j) && !(r.grouped() && s.groups.maxBlocksOf(d, &j.Job) > 0):
 		return "the job does not fit the device"
 	case d.held() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over() }) || j.blame.alone && d.held() > 0 && !r.Started:
 		return "the device's queue is full"

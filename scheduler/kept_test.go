@@ -3,7 +3,7 @@ package scheduler
 import "testing"
 
 // A worker that keeps the witness beside its blocks would decline a seat for which it lacks that memory.
-func TestWorkersThatKeepTheWitnessNeedRoomForIt(t *testing.T) {
+func TestWorkersThatKeepTheWitnessNeedMemoryForIt(t *testing.T) {
 	for kept, members := range map[uint64]int{1 << 20: 2, 2 << 30: 1} {
 		l := newLive(t, 1)
 		l.join("b", 2<<30)

@@ -86,7 +86,7 @@ func (p *groups) needOfGroup(j *Job, present []*device) Need {
 	largest := slices.MaxFunc(present, func(a, b *device) int { return cmp.Compare(a.memory, b.memory) })
 	n := Need{MemoryBytes: j.bytesOn(largest)}
 	sortByCapacity(j, present)
-	if group := p.firstWithRoom(j, present, p.sizeLimit(j)); group != nil {
+	if group := p.firstGroupThatFits(j, present, p.sizeLimit(j)); group != nil {
 		n.Devices, n.Workers = len(group), len(workersOf(group))
 		if pairs := p.blockingPairs(j, present); pairs != nil {
 			n.Obstacles, n.Reason = NoConnection, n.describeLinks(pairs)
@@ -149,7 +149,7 @@ func (p *groups) fitsAfterUpgrade(j *Job, devices []*device) bool {
 // addedDevices returns the devices of enough imaginary workers for the largest group. They are copies of the worker
 // that could contribute most. The present devices must be sorted by their capacity.
 func (p *groups) addedDevices(j *Job, present []*device) (added []*device) {
-	model := present[max(0, slices.IndexFunc(present, func(d *device) bool { return p.roomOf(d, j) > 0 }))].worker
+	model := present[max(0, slices.IndexFunc(present, func(d *device) bool { return p.maxBlocksOf(d, j) > 0 }))].worker
 	for range ParticipantsMax {
 		w := *model
 		for _, d := range model.devices {
@@ -184,7 +184,7 @@ func (p *groups) blockingPairs(j *Job, devices []*device) []Unreachable {
 	}
 	able := map[WorkerID]bool{}
 	for _, d := range devices {
-		able[d.worker.id] = able[d.worker.id] || p.roomOf(d, j) > 0
+		able[d.worker.id] = able[d.worker.id] || p.maxBlocksOf(d, j) > 0
 	}
 	pairs := slices.DeleteFunc(p.unreachable(), func(u Unreachable) bool { return !able[u.From] || !able[u.To] })
 	if len(pairs) == 0 {
@@ -198,7 +198,7 @@ func (p *groups) blockingPairs(j *Job, devices []*device) []Unreachable {
 		reached := slices.DeleteFunc(slices.Clone(devices), func(d *device) bool {
 			return d.build != coordinator.build || failed[Unreachable{coordinator.worker.id, d.worker.id}]
 		})
-		if p.roomOf(coordinator, j) > 0 && p.firstWithRoom(j, reached, p.sizeLimit(j)) != nil {
+		if p.maxBlocksOf(coordinator, j) > 0 && p.firstGroupThatFits(j, reached, p.sizeLimit(j)) != nil {
 			return nil
 		}
 	}
@@ -259,8 +259,8 @@ func (p *groups) exclusions(d *device, j *Job) (rules Obstacle) {
 	return rules
 }
 
-// roomOf is the number of the job's blocks that the device can hold in a group, whatever it does at the moment.
-func (p *groups) roomOf(d *device, j *Job) int {
+// maxBlocksOf is the number of the job's blocks that the device can hold in a group, whatever it does at the moment.
+func (p *groups) maxBlocksOf(d *device, j *Job) int {
 	if p.exclusions(d, j) != 0 {
 		return 0
 	}
@@ -272,29 +272,29 @@ func (d *device) capacity(j *Job) int {
 	if d.accelerated() && (j.bytesOn(d) > d.memory || j.fallsBackToCPU(d)) { // A GPU extends whole matrices.
 		return 0
 	}
-	return j.roomOn(d)
+	return j.maxBlocksOn(d)
 }
 
-// firstWithRoom returns the first candidates of one build that have room for the job together, without any that the
+// firstGroupThatFits returns the first candidates of one build that have room for the job together, without any that the
 // others make unnecessary. It returns nil if no group of at most limit devices has that room.
-func (p *groups) firstWithRoom(j *Job, candidates []*device, limit int) []*device {
+func (p *groups) firstGroupThatFits(j *Job, candidates []*device, limit int) []*device {
 	return p.firstWaiving(0, j, candidates, limit)
 }
 
-// firstWaiving is firstWithRoom as if the waived rules did not exist.
+// firstWaiving is firstGroupThatFits as if the waived rules did not exist.
 func (p *groups) firstWaiving(waived Obstacle, j *Job, candidates []*device, limit int) []*device {
 	var selections []selection
 	for _, d := range candidates {
-		room := min(d.capacity(j), j.Shape.Blocks-1)
-		if room <= 0 || p.exclusions(d, j)&^waived != 0 {
+		maxBlocks := min(d.capacity(j), j.Shape.Blocks-1)
+		if maxBlocks <= 0 || p.exclusions(d, j)&^waived != 0 {
 			continue
 		}
 		at := slices.IndexFunc(selections, func(s selection) bool { return s.build == d.build || waived&OtherBuild != 0 })
 		if at < 0 {
-			at, selections = len(selections), append(selections, selection{build: d.build, devices: make([]*device, 0, ParticipantsMax), rooms: make([]int, 0, ParticipantsMax)})
+			at, selections = len(selections), append(selections, selection{build: d.build, devices: make([]*device, 0, ParticipantsMax), maxBlocks: make([]int, 0, ParticipantsMax)})
 		}
 		s := &selections[at]
-		s.add(d, room, j.Shape.Blocks, limit)
+		s.add(d, maxBlocks, j.Shape.Blocks, limit)
 		if s.total >= j.Shape.Blocks {
 			return s.devices
 		}
@@ -304,29 +304,29 @@ func (p *groups) firstWaiving(waived Obstacle, j *Job, candidates []*device, lim
 
 // selection is the devices of one build that have been chosen for a group so far.
 type selection struct {
-	build   string
-	devices []*device
-	rooms   []int
-	total   int
+	build     string
+	devices   []*device
+	maxBlocks []int
+	total     int
 }
 
 // add adds a device. It then drops the smallest devices, the latest first, while there are more than limit, or the
 // others have room for all blocks.
-func (s *selection) add(d *device, room, blocks, limit int) {
+func (s *selection) add(d *device, maxBlocks, blocks, limit int) {
 	if slices.ContainsFunc(s.devices, d.sharesGPU) {
 		return
 	}
 	s.devices = append(s.devices, d)
-	s.rooms = append(s.rooms, room)
-	s.total = s.total + room
+	s.maxBlocks = append(s.maxBlocks, maxBlocks)
+	s.total = s.total + maxBlocks
 	for len(s.devices) > 0 {
-		least, at := slices.Min(s.rooms), len(s.rooms)-1
+		least, at := slices.Min(s.maxBlocks), len(s.maxBlocks)-1
 		if len(s.devices) <= limit && s.total-least < blocks {
 			return
 		}
-		for s.rooms[at] != least {
+		for s.maxBlocks[at] != least {
 			at--
 		}
-		s.devices, s.rooms, s.total = slices.Delete(s.devices, at, at+1), slices.Delete(s.rooms, at, at+1), s.total-least
+		s.devices, s.maxBlocks, s.total = slices.Delete(s.devices, at, at+1), slices.Delete(s.maxBlocks, at, at+1), s.total-least
 	}
 }

@@ -43,8 +43,8 @@ func (p *groups) describeRules(j *Job, n Need, group []*device) string {
 	return fmt.Sprintf("%s, but %s: %s", n.describeGroup(len(group)), strings.Join(clauses, ", and "), strings.Join(remedies, ", and "))
 }
 
-// whyNoRoom says why the device can be in no group for the job.
-func (p *groups) whyNoRoom(d *device, j *Job) string {
+// whyNoCapacity says why the device can be in no group for the job.
+func (p *groups) whyNoCapacity(d *device, j *Job) string {
 	for _, text := range ruleTexts {
 		if p.exclusions(d, j)&text.rule != 0 {
 			return fmt.Sprintf(text.clause, d.worker.id)

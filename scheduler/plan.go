@@ -106,7 +106,7 @@ func (p *groups) withCandidates(j *job, devices, candidates []*device) []*device
 	}
 	spread(devices[:given], devices[given:])
 	slices.SortStableFunc(devices[given:], func(a, b *device) int {
-		return cmp.Or(cmp.Compare(slowness(a, first, j), slowness(b, first, j)), cmp.Compare(b.room(j), a.room(j)))
+		return cmp.Or(cmp.Compare(slowness(a, first, j), slowness(b, first, j)), cmp.Compare(b.maxBlocks(j), a.maxBlocks(j)))
 	})
 	return devices
 }
@@ -164,7 +164,7 @@ func (p *groups) divide(j *job, devices []*device) *groupPlan {
 func membersOf(j *job, devices []*device) []Member {
 	members := make([]Member, len(devices))
 	for i, d := range devices {
-		members[i] = Member{Room: d.room(j), Slowness: slowness(d, devices[0], j), Serial: j.SerialOn(d.threads)}
+		members[i] = Member{MaxBlocks: d.maxBlocks(j), Slowness: slowness(d, devices[0], j), Serial: j.SerialOn(d.threads)}
 	}
 	return members
 }
@@ -264,6 +264,6 @@ func (p *groups) othersWait(j *job) bool {
 	})
 }
 
-func (d *device) room(j *job) int { return j.roomOn(d) }
+func (d *device) maxBlocks(j *job) int { return j.maxBlocksOn(d) }
 
 func (d *device) accelerated() bool { return d.gpu && !d.aside }

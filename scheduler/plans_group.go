@@ -36,8 +36,8 @@ func (j *Job) allBlocksBytes(p *Plan, d *device) uint64 {
 	return h.BaseBytes + p.AllBlocksBytes
 }
 
-// roomWith is the number of the job's blocks that fit the device's memory under a plan.
-func (j *Job) roomWith(p *Plan, d *device) int {
+// maxBlocksWith is the number of the job's blocks that fit the device's memory under a plan.
+func (j *Job) maxBlocksWith(p *Plan, d *device) int {
 	if j.allBlocksBytes(p, d) <= d.memory {
 		return j.Shape.Blocks
 	}
@@ -45,7 +45,7 @@ func (j *Job) roomWith(p *Plan, d *device) int {
 	if d.gpu {
 		hostBytes = j.placeOn(d).hostBytes
 	}
-	return j.memberShape(p, d).Room(hostBytes, 1)
+	return j.memberShape(p, d).MaxBlocks(hostBytes, 1)
 }
 
 // mayJoinWith reports whether the device can follow a plan as a member. A GPU keeps the key with which it fits the job.
@@ -62,17 +62,17 @@ func (j *Job) mayJoinWith(p *Plan, d *device) bool {
 	return p.Name.Implied
 }
 
-// roomOn is the most blocks of the job that fit the device's memory under any plan.
-func (j *Job) roomOn(d *device) (most int) {
+// maxBlocksOn is the most blocks of the job that fit the device's memory under any plan.
+func (j *Job) maxBlocksOn(d *device) (most int) {
 	for i := range j.plans {
 		if p := &j.plans[i]; j.mayJoinWith(p, d) {
-			most = max(most, j.roomWith(p, d))
+			most = max(most, j.maxBlocksWith(p, d))
 		}
 	}
 	return most
 }
 
-// memberPlan is the plan that the grant of a member names. It always has the room of roomOn, on which the group relies.
+// memberPlan is the plan that the grant of a member names. It always has the room of maxBlocksOn, on which the group relies.
 // Among such plans, a key that the device has is best. Otherwise a member with partners shares the making of the key.
 func (j *job) memberPlan(d *device, alone bool) *Plan {
 	rank := func(p *Plan) int {
@@ -86,10 +86,10 @@ func (j *job) memberPlan(d *device, alone bool) *Plan {
 		return 0
 	}
 	var best *Plan
-	room := j.roomOn(d)
+	maxBlocks := j.maxBlocksOn(d)
 	for i := range j.plans {
 		p := &j.plans[i]
-		if j.mayJoinWith(p, d) && j.roomWith(p, d) == room && (best == nil || rank(p) > rank(best)) {
+		if j.mayJoinWith(p, d) && j.maxBlocksWith(p, d) == maxBlocks && (best == nil || rank(p) > rank(best)) {
 			best = p
 		}
 	}
@@ -160,10 +160,10 @@ func (j *job) planOf(d *device, as role) *Plan {
 // frugal reports whether the lease is that of a frugal coordinator. Helpers and successors are never frugal.
 func (r *role) frugal() bool { return r.group != nil && r.group.frugal && r.function != asHelper }
 
-// room is the number of blocks that a member of a group can own without an overload.
-func (l *lease) room() int {
+// maxBlocks is the number of blocks that a member of a group can own without an overload.
+func (l *lease) maxBlocks() int {
 	if l.frugal() {
 		return l.job.Shape.Blocks
 	}
-	return l.device.room(l.job)
+	return l.device.maxBlocks(l.job)
 }

@@ -114,12 +114,12 @@ func (p *groups) surplusOf(claims []*claim) (helpers []*lease) {
 // surplus returns the helpers that a group has beyond its quota and can do without, beginning with the latest.
 func (p *groups) surplus(c *claim) (helpers []*lease) {
 	members := c.members()
-	spare := c.spareRoom()
+	spare := c.spareBlocks()
 	for _, h := range slices.Backward(members[1:]) {
 		d := h.device
-		if len(members)-len(helpers) > c.quota && h.room() <= spare && d.held() == 1 && p.s.usable(d) && !d.worker.leaving() && p.heldFor(d) == nil {
+		if len(members)-len(helpers) > c.quota && h.maxBlocks() <= spare && d.held() == 1 && p.s.usable(d) && !d.worker.leaving() && p.heldFor(d) == nil {
 			helpers = append(helpers, h)
-			spare -= h.room()
+			spare -= h.maxBlocks()
 		}
 	}
 	return helpers

@@ -224,13 +224,13 @@ func (p *groups) cheaper(a, b *lease) bool {
 // spares reports whether the rest of a group has the memory to finish without a helper. A job that fits no single device
 // is overloaded only for an urgent job.
 func (p *groups) spares(helper *lease, urgent bool) bool {
-	j, room := helper.job, 0
+	j, maxBlocks := helper.job, 0
 	for _, l := range slices.Concat(j.leases, j.group.helpers) {
 		if l != helper && l.group == helper.group && !l.over() {
-			room += l.room()
+			maxBlocks += l.maxBlocks()
 		}
 	}
-	return room >= j.Shape.Blocks || (urgent || !p.oversized(j)) && (room == 0 || overload*room >= j.Shape.Blocks)
+	return maxBlocks >= j.Shape.Blocks || (urgent || !p.oversized(j)) && (maxBlocks == 0 || overload*maxBlocks >= j.Shape.Blocks)
 }
 
 // recallForHedge recalls a helper if a proof without helpers is late, and no device is idle for its hedge.

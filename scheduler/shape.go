@@ -39,8 +39,8 @@ func (h Shape) Bytes(blocks, threads int) uint64 {
 	return h.BaseBytes + uint64(blocks)*h.BlockBytes + uint64(min(max(threads, 1), threadsMax)-1)*h.ThreadBytes
 }
 
-// Room is the number of blocks that a device can hold.
-func (h Shape) Room(memory uint64, threads int) int {
+// MaxBlocks is the number of blocks that a device can hold.
+func (h Shape) MaxBlocks(memory uint64, threads int) int {
 	fixed := h.Bytes(0, threads)
 	switch {
 	case memory < fixed:
@@ -53,9 +53,9 @@ func (h Shape) Room(memory uint64, threads int) int {
 
 // Member is a device of a group.
 type Member struct {
-	Room     int     // in blocks
-	Slowness float64 // how many times the coordinator's time it takes
-	Serial   Serial
+	MaxBlocks int     // in blocks
+	Slowness  float64 // how many times the coordinator's time it takes
+	Serial    Serial
 }
 
 // Cut is the division of a proof among a group.
@@ -112,7 +112,7 @@ func (h Shape) cutInto(logShards int, members []Member) (c Cut, fits bool) {
 			for i, m := range members {
 				n := c.Shares[i] + 1
 				blocks := (n + perBlock - 1) / perBlock
-				if t := timeOf(m, blocks, n); blocks <= m.Room && (next < 0 || t <= least) { // a tie spares the coordinator
+				if t := timeOf(m, blocks, n); blocks <= m.MaxBlocks && (next < 0 || t <= least) { // a tie spares the coordinator
 					next, least = i, t
 				}
 			}
@@ -126,7 +126,7 @@ func (h Shape) cutInto(logShards int, members []Member) (c Cut, fits bool) {
 	for i, n := range c.Shares {
 		blocks := (first+n-1)/perBlock - first/perBlock + 1
 		first += n
-		if blocks > members[i].Room {
+		if blocks > members[i].MaxBlocks {
 			return c, false
 		}
 		c.Time = max(c.Time, timeOf(members[i], blocks, n))

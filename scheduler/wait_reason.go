@@ -125,10 +125,10 @@ func (p *groups) whyNotJoined(l *lease) string {
 	case !p.splittable(j) || j.Cells < p.s.config.SplitCells || l.predict() < joinableFrom || !p.s.anyIdle():
 		return ""
 	case p.exclusions(d, &j.Job) != 0:
-		return p.whyNoRoom(d, &j.Job)
+		return p.whyNoCapacity(d, &j.Job)
 	case !d.worker.link.grows:
 		return fmt.Sprintf("%s runs a release whose proofs cannot be joined", d.id)
-	case l.open() || d.room(j) == j.Shape.Blocks || d.opensFrugally(j):
+	case l.open() || d.maxBlocks(j) == j.Shape.Blocks || d.opensFrugally(j):
 	case d.gpu || j.plans.first(AsFrugalCoordinator) == nil:
 		return fmt.Sprintf("the proof cannot be joined, because %s lacks the memory for all its blocks", d.id)
 	case !d.worker.link.growsFrugally:
@@ -175,7 +175,7 @@ func (s *Scheduler) whyWaiting(j *job) explanation {
 func (s *Scheduler) whyNotGathered(j *job) string {
 	feasible := s.filter(j, forGather)
 	for _, d := range s.devices {
-		if d.standing() && s.groups.roomOf(d, &j.Job) > 0 && !feasible.allows(d) {
+		if d.standing() && s.groups.maxBlocksOf(d, &j.Job) > 0 && !feasible.allows(d) {
 			return feasible.why(d)
 		}
 	}

@@ -60,7 +60,7 @@ func (p *groups) neededMembers(l *lease) []*device {
 			members = append(members, h.device)
 		}
 	}
-	if needed := p.firstWithRoom(&j.Job, members, ParticipantsMax); needed != nil {
+	if needed := p.firstGroupThatFits(&j.Job, members, ParticipantsMax); needed != nil {
 		return needed
 	}
 	return members

@@ -8,18 +8,18 @@ import (
 	"rpp-node/cluster/internal/share"
 )
 
-// room is what one class of calls may take up. Each role has these slots for itself, so no
+// classLimits is what one class of calls may take up. Each role has these slots for itself, so no
 // number of tenants can take a slot from an operator or a node.
-type room struct {
+type classLimits struct {
 	slots     int
 	perCaller int   // 0: no bound of its own
 	bytes     int64 // of bodies
 }
 
-// rooms has a row for every class. largeBytes bounds the bodies of clients. The leader passes those on to the other
+// limitsByClass has a row for every class. largeBytes bounds the bodies of clients. The leader passes those on to the other
 // voters, so the peers get as much. One tenant could otherwise fill their room with its half.
-func rooms(largeBytes int64) [classCount]room {
-	return [classCount]room{
+func limitsByClass(largeBytes int64) [classCount]classLimits {
+	return [classCount]classLimits{
 		small:   {smallSlots, smallSlotsPerCaller, smallBodyBytes},
 		joining: {joinSlots, 0, joinSlots * smallBodyMax},
 		large:   {largeSlots, largeSlotsPerCaller, largeBytes},
@@ -50,7 +50,7 @@ type laneKey struct {
 // for tenants that hold little. A declared length counts against the tenant's own half at once,
 // but takes common room only as the bytes arrive: declaring costs other tenants nothing.
 type admission struct {
-	rooms [classCount]room
+	limits [classCount]classLimits
 
 	mu    sync.Mutex // guards the rest, and every ticket
 	lanes map[laneKey]*lane
@@ -59,7 +59,7 @@ type admission struct {
 
 func newAdmission(largeBytes int64) *admission {
 	return &admission{
-		rooms: rooms(largeBytes), lanes: map[laneKey]*lane{},
+		limits: limitsByClass(largeBytes), lanes: map[laneKey]*lane{},
 		large: share.Pool{Size: largeBytes, Reserved: largeBytes / 16, Spare: largeBytes / 8},
 	}
 }
@@ -67,7 +67,7 @@ func newAdmission(largeBytes int64) *admission {
 func (a *admission) lane(c class, role identity.Role) *lane {
 	l := a.lanes[laneKey{c, role}]
 	if l == nil {
-		slots, bytes := int64(a.rooms[c].slots), a.rooms[c].bytes
+		slots, bytes := int64(a.limits[c].slots), a.limits[c].bytes
 		l = &lane{
 			slots: share.Pool{Size: slots, Spare: slots / 4}, bytes: &share.Pool{Size: bytes, Spare: bytes / 8},
 			announced: share.Pool{Size: 1 << 62}, perCaller: map[identity.NodeID]int{},
@@ -106,10 +106,10 @@ type ticket struct {
 func (a *admission) enter(c class, who identity.Identity) (*ticket, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	room, l, party := a.rooms[c], a.lane(c, who.Role), partyOf(who)
+	limits, l, party := a.limits[c], a.lane(c, who.Role), partyOf(who)
 	switch {
-	case room.perCaller > 0 && l.perCaller[who.ID] >= room.perCaller:
-		return nil, overload("this caller already has %d calls of this class in progress", room.perCaller)
+	case limits.perCaller > 0 && l.perCaller[who.ID] >= limits.perCaller:
+		return nil, overload("this caller already has %d calls of this class in progress", limits.perCaller)
 	case party != share.Privileged && l.slots.Held(party) >= l.slots.Size/2:
 		return nil, overload("this tenant already has %d calls of this class in progress", l.slots.Held(party))
 	case !l.slots.Take(party, 1):

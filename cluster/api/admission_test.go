@@ -184,13 +184,13 @@ func TestStreamsOfOneCaller(t *testing.T) {
 }
 
 func TestSlotsOfEveryClass(t *testing.T) {
-	for c, room := range rooms(1 << 20) {
+	for c, limits := range limitsByClass(1 << 20) {
 		a := newAdmission(1 << 20)
 		tickets := takeSlots(a, class(c), identity.Operator, "")
-		if len(tickets) != room.slots {
-			t.Errorf("class %d: %d calls entered, want %d", c, len(tickets), room.slots)
+		if len(tickets) != limits.slots {
+			t.Errorf("class %d: %d calls entered, want %d", c, len(tickets), limits.slots)
 		}
-		if err := tickets[0].arrive(room.bytes); err != nil {
+		if err := tickets[0].arrive(limits.bytes); err != nil {
 			t.Errorf("class %d: %v", c, err)
 		}
 		if err := tickets[1].arrive(1); !fault.Is(err, fault.CodeOverload) {

@@ -46,7 +46,7 @@ func TestTenantsCannotStarveOthers(t *testing.T) {
 			ticket, err := a.enter(c, who)
 			if err == nil {
 				defer ticket.leave()
-				err = ticket.arrive(a.rooms[c].bytes / 64)
+				err = ticket.arrive(a.limits[c].bytes / 64)
 			}
 			if err != nil {
 				t.Errorf("class %d: %s: %v", c, who.Role, err)
@@ -82,7 +82,7 @@ func TestDeclaredBytesCountAgainstTheirTenantOnly(t *testing.T) {
 	}
 }
 
-func TestOneTenantLeavesRoomForTheLargestRequest(t *testing.T) {
+func TestOneTenantLeavesCapacityForTheLargestRequest(t *testing.T) {
 	leader, follower := newAdmission(256<<20), newAdmission(256<<20)
 	passedOn := takeSlots(follower, peer, identity.Voter, "")
 	for _, ticket := range takeSlots(leader, large, identity.Validator, "hog") {
@@ -100,9 +100,9 @@ func TestOneTenantLeavesRoomForTheLargestRequest(t *testing.T) {
 	}
 }
 
-func TestLargestRequestsFitTheSmallestRoom(t *testing.T) {
-	for size, room := range map[int64]int64{witnessBodyMax: 80 << 20, circuitBodyMax: DefinitionBytesMax * 5 / 4} {
-		ticket := takeSlots(newAdmission(room), large, identity.Validator, "one")[0]
+func TestLargestRequestsFitTheSmallestCapacity(t *testing.T) {
+	for size, capacityBytes := range map[int64]int64{witnessBodyMax: 80 << 20, circuitBodyMax: DefinitionBytesMax * 5 / 4} {
+		ticket := takeSlots(newAdmission(capacityBytes), large, identity.Validator, "one")[0]
 		if err := ticket.arrive(size); err != nil {
 			t.Error(err)
 		}

@@ -82,7 +82,7 @@ func NewLargeCircuit(definitionFile []byte, commit func(s custom.Circuit, values
 // Commit gives a circuit its preprocessed values, and returns its body with their commitment. It fails if the circuit
 // already has another commitment.
 func Commit(s custom.Circuit, values []byte) (body []byte, err error) {
-	if err := checkRoom(int64(len(values))); err != nil {
+	if err := checkMemoryForCopy(int64(len(values))); err != nil {
 		return nil, err
 	}
 	if err := s.ReadValues(bytes.NewReader(values), int64(len(values))); err != nil {
@@ -107,8 +107,8 @@ func commitValues(s custom.Circuit) error {
 	return s.CommitValues(device.NewCPU(runtime.GOMAXPROCS(0)), rusage.AvailableBytes())
 }
 
-// checkRoom returns a *memory.ExhaustedError if a copy of so many bytes of values would end the program.
-func checkRoom(bytes int64) error {
+// checkMemoryForCopy returns a *memory.ExhaustedError if a copy of so many bytes of values would end the program.
+func checkMemoryForCopy(bytes int64) error {
 	const leastBytes, arenaBytes = 16 << 20, 64 << 20
 	if bytes < leastBytes {
 		return nil
@@ -139,7 +139,7 @@ func CircuitOf(s custom.Circuit) (*Circuit, error) {
 			return nil, err
 		}
 	}
-	if err := checkRoom(s.ValuesBytes()); err != nil {
+	if err := checkMemoryForCopy(s.ValuesBytes()); err != nil {
 		return nil, err
 	}
 	if stated {
@@ -158,7 +158,7 @@ func RecalledCircuit(s custom.Circuit, recall Recall) (*Circuit, error) {
 	if !s.LacksCommitment() || s.LacksValues() || s.ValuesBytes() < recalledBytesMin {
 		return CircuitOf(s)
 	}
-	if err := checkRoom(s.ValuesBytes()); err != nil {
+	if err := checkMemoryForCopy(s.ValuesBytes()); err != nil {
 		return nil, err
 	}
 	values := s.Values()

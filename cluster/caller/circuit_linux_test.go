@@ -30,10 +30,10 @@ func limitData(t *testing.T, more int64) {
 func TestNewCircuitUnderALimitOfTheSystem(t *testing.T) {
 	testenv.FullOnly(t, "the race detector and emulators do not work under a limit on data")
 	for _, c := range []struct {
-		name   string
-		file   []byte
-		room   int64
-		enough bool
+		name     string
+		file     []byte
+		headroom int64
+		enough   bool
 	}{
 		{"an extension of 256 MiB", bareFile(64, 13, 7, 50), 128 << 20, true},
 		{"no room to decode the values", bareFile(128, 17, 5, 50), 32 << 20, false},
@@ -42,7 +42,7 @@ func TestNewCircuitUnderALimitOfTheSystem(t *testing.T) {
 		{"no room to copy a large file", bareFile(160, 17, 1, 50), 64 << 20, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			limitData(t, c.room)
+			limitData(t, c.headroom)
 			_, err := NewCircuit(c.file)
 			if c.enough && err != nil || !c.enough && (!errors.Is(err, syscall.ENOMEM) || fault.Is(err, fault.CodeCircuit)) {
 				t.Errorf("got %v", err)

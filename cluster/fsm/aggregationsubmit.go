@@ -28,7 +28,7 @@ func (c *SubmitAggregation) apply(t *change) *fault.Error {
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(c.checkTree(), t.checkRoom(&c.Layout)); err != nil {
+	if err := cmp.Or(c.checkTree(), t.checkAggregationLimits(&c.Layout)); err != nil {
 		return err
 	}
 	if t.inForce() >= TenantsVersion {
@@ -67,7 +67,7 @@ func (s *State) Prepare(l *Layout) (repeated *Aggregation, specs [][]byte, err *
 	if _, err := s.admitRequest(l, id); err != nil {
 		return nil, nil, err
 	}
-	return nil, s.InputSpecs(l), cmp.Or(s.checkWanted(l), s.checkRoom(l))
+	return nil, s.InputSpecs(l), cmp.Or(s.checkWanted(l), s.checkAggregationLimits(l))
 }
 
 // InputSpecs returns the specs of the inputs of a live aggregation. They are shared, and must not be modified.
@@ -112,8 +112,8 @@ func (s *State) admitRequest(l *Layout, id AggregationID) ([]*Job, *fault.Error)
 	return inputs, s.checkLeaves(familiesOf(inputs))
 }
 
-// checkRoom applies the limits on live aggregations.
-func (s *State) checkRoom(l *Layout) *fault.Error {
+// checkAggregationLimits applies the limits on live aggregations.
+func (s *State) checkAggregationLimits(l *Layout) *fault.Error {
 	count, places := 1, l.Places()
 	ownCount, ownPlaces := count, places
 	for _, a := range s.LiveAggregations() {

@@ -26,12 +26,12 @@ func (s *State) holdings() map[string]holding {
 	return all
 }
 
-// roomFor returns the circuits to evict so that a registration of that size stays within the quotas.
+// circuitsToEvict returns the circuits to evict so that a registration of that size stays within the quotas.
 //
 // At its own quota, a tenant evicts only its own circuits. At the cluster's quota, the tenant with
 // the most circuits loses a circuit, but never to a tenant that has as many. A tenant can therefore
 // claim an equal share of the circuits that no job needs, and cannot take more from the other tenants.
-func (s *State) roomFor(key circuitKey, bytes uint64) ([]*Circuit, *fault.Error) {
+func (s *State) circuitsToEvict(key circuitKey, bytes uint64) ([]*Circuit, *fault.Error) {
 	held := s.holdings()
 	own, total := holding{held[key.tenant].count + 1, held[key.tenant].bytes + bytes}, len(s.circuits)+1
 	if replaced := s.circuits[key]; replaced != nil {

@@ -90,7 +90,7 @@ func (c *Contain) apply(t *change) *fault.Error {
 		return fault.New(fault.CodeField, "incident %s already exists for family %s: choose another name", c.ID, old.Family)
 	case old != nil && old.LiftedMS != 0:
 		return fault.New(fault.CodeField, "incident %s has already been lifted: choose another name", c.ID)
-	case old == nil && !t.roomForIncident():
+	case old == nil && !t.evictIncidentIfFull():
 		return fault.New(fault.CodeTooBig, "the limit of %d incidents is reached: lift an incident", maxIncidents)
 	}
 	freeze := FreezeFamily{Family: c.Family, Reason: frozenBy + c.ID}
@@ -109,8 +109,8 @@ func (c *Contain) apply(t *change) *fault.Error {
 	return nil
 }
 
-// roomForIncident forgets the oldest incident that is over, if there are too many.
-func (t *change) roomForIncident() bool {
+// evictIncidentIfFull forgets the oldest incident that is over, if there are too many.
+func (t *change) evictIncidentIfFull() bool {
 	if len(t.incidents) < maxIncidents {
 		return true
 	}

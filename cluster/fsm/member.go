@@ -137,7 +137,7 @@ func (t *change) putMember(c *PutMember, pool string) *fault.Error {
 		return fault.New(fault.CodeField, "public key: does not match the ID of node %s", c.NodeID)
 	case old != nil && old.Role != c.Role && t.inForce() >= 4:
 		return fault.New(fault.CodeNameTaken, "the key belongs to the member %s, which is a %s", old.Name, old.Role)
-	case old == nil && !t.HasRoom(c.Role):
+	case old == nil && !t.HasCapacityFor(c.Role):
 		return fault.New(fault.CodeTooBig, "the limit of %d members is reached: remove some members", maxMembers)
 	}
 	for id, m := range t.members { // any order: names are unique
@@ -173,9 +173,9 @@ func (c *UpdateMember) apply(t *change) *fault.Error {
 	return t.putMember(&c.PutMember, "")
 }
 
-// HasRoom reports whether one more member of a role fits. From version 4 on, workers are
+// HasCapacityFor reports whether one more member of a role fits. From version 4 on, workers are
 // counted apart from the other members, so that no fleet keeps a voter or a person out.
-func (s *State) HasRoom(role Role) bool {
+func (s *State) HasCapacityFor(role Role) bool {
 	if s.CommandVersion() < 4 {
 		return len(s.members) < maxMembers
 	}

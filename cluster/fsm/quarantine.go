@@ -108,7 +108,7 @@ func (c *QuarantineSpec) apply(t *change) *fault.Error {
 	}
 	key := specKey(c.Tenant, id)
 	if t.quarantine[key] == nil {
-		t.makeRoom(c.Tenant)
+		t.evictOldestQuarantine(c.Tenant)
 	}
 	if err := t.quarantined(&Quarantine{Kind: QuarantinedSpec, Subject: key.subject, Tenant: c.Tenant, Reason: c.Reason}); err != nil {
 		return err
@@ -228,10 +228,10 @@ func (c *LiftQuarantine) apply(t *change) *fault.Error {
 	return nil
 }
 
-// makeRoom forgets the oldest quarantined spec of a tenant that has too many, so that a
+// evictOldestQuarantine forgets the oldest quarantined spec of a tenant that has too many, so that a
 // tenant can fill only its own part of the list. Under dual control what operators add neither makes
 // room nor is forgotten: that would be a way to lift an entry alone.
-func (t *change) makeRoom(tenant string) {
+func (t *change) evictOldestQuarantine(tenant string) {
 	exempt := func(actor string) bool {
 		return len(t.control.Approvers) > 0 && strings.HasPrefix(actor, "rpp://"+t.cluster+"/operator/")
 	}

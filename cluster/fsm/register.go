@@ -60,7 +60,7 @@ func (c *PutCircuit) plan(s *State) ([]*Circuit, *fault.Error) {
 	if err := s.checkIdle(key); err != nil {
 		return nil, err
 	}
-	return s.roomFor(key, c.QuotaBytes())
+	return s.circuitsToEvict(key, c.QuotaBytes())
 }
 
 func (c *PutCircuit) apply(t *change) *fault.Error {

@@ -62,7 +62,7 @@ func (d *delegate) NotifyAlive(n *memberlist.Node) error {
 		d.stats.rejected.Add(1)
 		return fmt.Errorf("%w: the metadata has %d bytes and the name has %d", ErrMeta, len(n.Meta), len(n.Name))
 	}
-	if !d.table.room(n.Name) {
+	if !d.table.hasCapacityFor(n.Name) {
 		d.stats.rejected.Add(1)
 		return fmt.Errorf("gossip: more than %d members", MemberCountMax)
 	}

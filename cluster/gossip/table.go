@@ -65,8 +65,8 @@ func newTable(c *Config) *table {
 	}
 }
 
-// room says whether a member may be added or updated; those that are gone make room.
-func (t *table) room(name string) bool {
+// hasCapacityFor says whether a member may be added or updated; those that are gone make room.
+func (t *table) hasCapacityFor(name string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if _, known := t.members[name]; known || len(t.members) < MemberCountMax {
@@ -248,15 +248,15 @@ func (t *table) merge(list []NodeStatus) []ID {
 			}
 			continue
 		}
-		t.makeRoom(s)
+		t.evictOldestStatuses(s)
 		t.put(s, now)
 		news = append(news, s.ID)
 	}
 	return news
 }
 
-// makeRoom drops the statuses that were heard longest ago until one more fits.
-func (t *table) makeRoom(s NodeStatus) {
+// evictOldestStatuses drops the statuses that were heard longest ago until one more fits.
+func (t *table) evictOldestStatuses(s NodeStatus) {
 	t.dropStatus(s.ID)
 	for len(t.statuses) >= MemberCountMax || stateHeaderBytes+t.bytes+statusFixedBytes+len(s.Payload) > StateBytesMax {
 		var oldest *Status

@@ -109,21 +109,21 @@ func TestMemberLimits(t *testing.T) {
 	tb := tableOf(ID{1})
 	name := func(i int) string { return fmt.Sprint("n", i) }
 	for i := range MemberCountMax {
-		if !tb.room(name(i)) {
+		if !tb.hasCapacityFor(name(i)) {
 			t.Fatalf("no room for %d", i)
 		}
 		tb.join(name(i), "x", nil)
 	}
-	if tb.room("more") {
+	if tb.hasCapacityFor("more") {
 		t.Error("room for one too many")
 	}
-	if !tb.room(name(3)) {
+	if !tb.hasCapacityFor(name(3)) {
 		t.Error("no room for one that is known")
 	}
 	tb.leave(name(7))
 	advance(t, time.Second)
 	tb.leave(name(8))
-	if !tb.room("more") {
+	if !tb.hasCapacityFor("more") {
 		t.Error("no room although two are gone")
 	}
 	tb.join("more", "x", nil)

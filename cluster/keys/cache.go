@@ -111,7 +111,7 @@ func (c *Cache) blob(ctx context.Context, fingerprint fsm.Digest, kind keycache.
 	if !ok {
 		return nil, fault.New(fault.CodeKeyMissing, "key %s is not registered in the cluster", fingerprint)
 	}
-	if err := c.pull(ctx, k); artifact.NoRoom(err) {
+	if err := c.pull(ctx, k); artifact.IsOutOfSpace(err) {
 		return c.derivedInMemory(ctx, k, kind)
 	} else if err != nil {
 		return nil, err
@@ -213,7 +213,7 @@ func (c *Cache) Follow(ctx context.Context) {
 			}
 			if err := c.pull(ctx, k); err != nil {
 				c.cfg.Log.Warn("could not download key", "target", "plonky3", "key", k.VariantID, "fingerprint", k.Fingerprint, "error", err)
-				if !artifact.NoRoom(err) {
+				if !artifact.IsOutOfSpace(err) {
 					pause = retryPause
 				}
 			}

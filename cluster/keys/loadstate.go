@@ -12,7 +12,7 @@ const (
 	Loading     = "loading"
 	NotLoaded   = "not-loaded"
 	Evicted     = "evicted" // for a job, or by a restart of the device's process
-	NoRoom      = "no-room"
+	NoCapacity  = "no-room"
 	LoadFailed  = "failed"
 	LoadUnknown = "unknown"
 )

@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/ballast"
 )
 
-func TestVoterHasRoomForGarbage(t *testing.T) {
+func TestVoterHasSpaceForGarbage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		found(t).open("voter-1")
 		runtime.GC()

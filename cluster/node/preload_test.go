@@ -15,7 +15,7 @@ func TestPreloadOutlivesARestartOfAllNodes(t *testing.T) {
 		for _, name := range w.names {
 			w.kill(name)
 		}
-		restarted := &keyHolder{standIn: standIn{w, "worker-1/0"}, room: 100}
+		restarted := &keyHolder{standIn: standIn{w, "worker-1/0"}, capacity: 100}
 		w.device = restarted
 		for _, name := range w.names {
 			if name != asked {

@@ -24,9 +24,9 @@ type keyHolder struct {
 	standIn
 	failsOnce atomic.Bool
 
-	mu          sync.Mutex // guards the rest
-	use         worker.KeyUse
-	room, tries int
+	mu              sync.Mutex // guards the rest
+	use             worker.KeyUse
+	capacity, tries int
 }
 
 func (d *keyHolder) Keep(_ context.Context, t *worker.Task) error {
@@ -36,10 +36,10 @@ func (d *keyHolder) Keep(_ context.Context, t *worker.Task) error {
 	if d.failsOnce.Swap(false) {
 		return errors.New("the device was killed")
 	}
-	if t.Beside != nil && len(d.use.Held) >= d.room {
+	if t.Beside != nil && len(d.use.Held) >= d.capacity {
 		d.use.Held = slices.DeleteFunc(slices.Clone(d.use.Held), func(k device.HeldKey) bool { return !slices.Contains(t.Beside, k) })
 	}
-	if key := device.KeyOf(t.Spec); len(d.use.Held) < d.room {
+	if key := device.KeyOf(t.Spec); len(d.use.Held) < d.capacity {
 		d.use.Loads++
 		d.use.Held = append(d.use.Held, key)
 		d.use.Lost = slices.DeleteFunc(slices.Clone(d.use.Lost), func(k device.HeldKey) bool { return k == key })
@@ -54,24 +54,24 @@ func (d *keyHolder) Keys() worker.KeyUse {
 }
 
 // restart loses all keys, and returns the number of calls of Keep since the last restart.
-func (d *keyHolder) restart(room int) (tries int) {
+func (d *keyHolder) restart(capacity int) (tries int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.use = worker.KeyUse{Lost: slices.Concat(d.use.Lost, d.use.Held), Loads: d.use.Loads}
-	d.room = room
+	d.capacity = capacity
 	tries, d.tries = d.tries, 0
 	return tries
 }
 
 // addPreloadedWorker adds a worker with room for so many keys, and returns the number of keys that it has preloaded.
-func addPreloadedWorker(ctx context.Context, t *testing.T, w *world, room int) (d *keyHolder, loaded int) {
+func addPreloadedWorker(ctx context.Context, t *testing.T, w *world, capacity int) (d *keyHolder, loaded int) {
 	t.Helper()
-	d = &keyHolder{standIn: standIn{w, "worker-1/0"}, room: room}
+	d = &keyHolder{standIn: standIn{w, "worker-1/0"}, capacity: capacity}
 	w.device = d
 	w.add("worker-1")
 	resp, err := w.op.Keys.Preload(ctx, connect.NewRequest(&rppv1.PreloadRequest{Families: []string{"pruning"}, Wait: true}))
 	check(t, err)
-	loaded = min(room, len(resp.Msg.Keys))
+	loaded = min(capacity, len(resp.Msg.Keys))
 	poll.True(t, "the keys are loaded", func() bool { return len(d.Keys().Held) == loaded })
 	return d, loaded
 }

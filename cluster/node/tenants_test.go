@@ -21,7 +21,7 @@ func (w *world) stores(witness []byte) bool {
 	return held
 }
 
-func TestTenantAtItsLimitMakesRoomByDeleting(t *testing.T) {
+func TestTenantAtItsLimitFreesSpaceByDeleting(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 1, 1)
 		one, two, operator := w.validator("one"), w.validator("two"), w.callAt(w.operatorDir())

@@ -141,15 +141,15 @@ func (w *Worker) trimValues() {
 	for _, p := range w.parts {
 		used[p.values] = true
 	}
-	room := w.spareBytes()
+	freeBytes := w.spareBytes()
 	idle := 0
 	w.values = slices.DeleteFunc(w.values, func(v *largeValues) bool {
 		if used[v] {
 			return false
 		}
-		if idle < maxIdleValues && v.file.size <= room {
+		if idle < maxIdleValues && v.file.size <= freeBytes {
 			idle++
-			room -= v.file.size
+			freeBytes -= v.file.size
 			return false
 		}
 		w.tasks.Go(func() { v.file.Close() }) // To free gigabytes takes too long for the lock.

@@ -60,8 +60,8 @@ func TestCatalog(t *testing.T) {
 		now.Programs = append(now.Programs, l)
 		t.Logf("%s: %v, %.2f bits", l.Name, made.Code.Counts(), l.Bits)
 		for u, n := range made.Code.Counts() {
-			if room := machine.Unit(u).Lanes() << made.logRows; 100*n > mostPercent*room {
-				t.Errorf("%s uses %d of %d operations of unit %s", l.Name, n, room, machine.Unit(u))
+			if capacity := machine.Unit(u).Lanes() << made.logRows; 100*n > mostPercent*capacity {
+				t.Errorf("%s uses %d of %d operations of unit %s", l.Name, n, capacity, machine.Unit(u))
 			}
 		}
 		if l.Bits < soundness.DefaultFloor {

@@ -101,7 +101,7 @@ func (p *Prover) Prove(w Witness, children [][]byte, o stark.Options) (*File, er
 		p.limited.Lock()
 		defer p.limited.Unlock()
 		want := driver.Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil}
-		if err := p.makeRoom(t.program, o.Device.Workers(), want); err != nil {
+		if err := p.freeMemoryFor(t.program, o.Device.Workers(), want); err != nil {
 			return nil, err
 		}
 	}

@@ -8,9 +8,9 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// makeRoom refuses a program whose nodes cannot fit the memory limit, before its key takes any memory. It releases the keys of
+// freeMemoryFor refuses a program whose nodes cannot fit the memory limit, before its key takes any memory. It releases the keys of
 // the other programs unless a node fits beside them in the wanted mode.
-func (p *Prover) makeRoom(next *listing, workers int, want driver.Mode) error {
+func (p *Prover) freeMemoryFor(next *listing, workers int, want driver.Mode) error {
 	shape := p.set.scheme.layerOf(next).shape(workers)
 	shape.OtherBytes += p.OtherBytes
 	plans := shape.Plans(want)

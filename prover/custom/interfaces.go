@@ -29,7 +29,7 @@ type Reader interface {
 	// Open, Split and Load are the functions of package registered.
 	Open(body []byte) (Circuit, error)
 	Split(file []byte) (body, values []byte, err error)
-	Load(body []byte, values driver.KeyValues, kind driver.KeyKind, cpu *CPU, room func(bytes int64) error,
+	Load(body []byte, values driver.KeyValues, kind driver.KeyKind, cpu *CPU, checkMemory func(bytes int64) error,
 		progress func(done, begun float64),
 	) (JobKey, error)
 }

@@ -65,10 +65,10 @@ func Split(file []byte) (body, values []byte, err error) {
 }
 
 // JobKey makes the key with which a device proves a registered circuit.
-func JobKey(body []byte, values driver.KeyValues, kind driver.KeyKind, cpu *custom.CPU, room func(bytes int64) error,
+func JobKey(body []byte, values driver.KeyValues, kind driver.KeyKind, cpu *custom.CPU, checkMemory func(bytes int64) error,
 	progress func(done, begun float64),
 ) (custom.JobKey, error) {
-	return readerOf(bytes.NewReader(body)).Load(body, values, kind, cpu, room, progress)
+	return readerOf(bytes.NewReader(body)).Load(body, values, kind, cpu, checkMemory, progress)
 }
 
 // Statement reads a statement file from memory.

@@ -109,7 +109,7 @@ func TestCrownIsConfirmedInEveryKindOfGroup(t *testing.T) {
 		"no table is cut":          func(m *team) { m.plan.LogCrown = 12 },
 		"a relay without any cut":  func(m *team) { m.plan.LogCrown, m.relayed = 12, true },
 		"GPUs":                     func(m *team) { m.eachMember(0, func(of *member) { of.gpu = emulatedGPU{} }) },
-		"little memory":            func(m *team) { m.eachMember(0, func(of *member) { of.room = 1 }) },
+		"little memory":            func(m *team) { m.eachMember(0, func(of *member) { of.maxBlocks = 1 }) },
 		"helpers that start late":  func(m *team) { m.eachMember(1, func(of *member) { of.startsIn = 5 * time.Second }) },
 		"a helper that hangs":      func(m *team) { m.members[1].delay = time.Hour },
 		"a helper that is lost":    func(m *team) { m.members[1].lostAt = 2 },

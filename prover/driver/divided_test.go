@@ -261,8 +261,8 @@ func TestFrugalProofCanBeJoined(t *testing.T) {
 		m := dividedTeam(t, 2)
 		m.plan.LogShards = 4
 		m.shape = &Shape{Sys: m.key.Sys, Statement: m.design.Statement(), Workers: 1, Keys: KeyDivided}
-		m.members[0].room = 3
-		m.members[1].room = 4
+		m.members[0].maxBlocks = 3
+		m.members[1].maxBlocks = 4
 		err := m.proveOpen(t, time.Millisecond, func(g *openGroup, s stark.Stage) {
 			if s == joinsAt {
 				g.join(1, 8, 8)

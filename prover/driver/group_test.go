@@ -59,14 +59,14 @@ type team struct {
 
 type member struct {
 	SplitState
-	room     int           // 0 for no limit
-	delay    time.Duration // of each write but the first
-	startsIn time.Duration // before the first write, which answers the invitation
-	lostAt   int           // the write at which its stream breaks, from 1
-	expanded func([]matrix.Matrix)
-	key      *stark.Key    // if it is set, it replaces the key of the team
-	device   device.Device // nil for a CPU
-	gpu      shard.Accelerator
+	maxBlocks int           // 0 for no limit
+	delay     time.Duration // of each write but the first
+	startsIn  time.Duration // before the first write, which answers the invitation
+	lostAt    int           // the write at which its stream breaks, from 1
+	expanded  func([]matrix.Matrix)
+	key       *stark.Key    // if it is set, it replaces the key of the team
+	device    device.Device // nil for a CPU
+	gpu       shard.Accelerator
 }
 
 func newTeam(t *testing.T, d shapetest.Design, members int) *team {
@@ -92,7 +92,7 @@ func (m *team) job(of *member) *Job {
 		j.Key = cmp.Or(of.key, m.key)
 		j.Shape = m.shape
 		j.Group = &Group{State: &of.SplitState, Expanded: of.expanded, Clock: &split.Clock{Now: time.Now, After: time.After}}
-		j.MemoryLimit = int64(of.room) << 30
+		j.MemoryLimit = int64(of.maxBlocks) << 30
 		j.ParticipantMemory = func(logShards int) ParticipantMemory {
 			return ParticipantMemory{Blocks: 1 << min(logShards, m.design.LogBlowup), Rows: 1 << 30}
 		}
@@ -210,7 +210,7 @@ func TestRandomSplitsGiveTheWholeProof(t *testing.T) {
 		}
 		for i := range m.members {
 			m.members[i].delay = time.Duration(random.IntN(2)*random.IntN(40)*random.IntN(40)) * time.Millisecond
-			m.members[i].room = random.IntN(2) * (1 + blocks/len(m.members))
+			m.members[i].maxBlocks = random.IntN(2) * (1 + blocks/len(m.members))
 		}
 		var got []byte
 		var err error
@@ -273,7 +273,7 @@ func TestTooManyLostHelpersEndTheProof(t *testing.T) {
 		m := newTeam(t, hidingDesign, 8)
 		m.plan = shard.Plan{LogCrown: 3, LogGather: 3}
 		for i := range m.members {
-			if m.members[i].room = 1; i >= len(m.members)-lost {
+			if m.members[i].maxBlocks = 1; i >= len(m.members)-lost {
 				m.members[i].lostAt = 4
 			}
 		}
@@ -289,7 +289,7 @@ func TestHelpersThatAnswerLateAreNotOverloaded(t *testing.T) {
 		m := newTeam(t, hidingDesign, 8)
 		m.plan = shard.Plan{LogCrown: 3, LogGather: 3}
 		for i := range m.members {
-			if m.members[i].room, m.members[i].startsIn = 1, time.Duration(i)*time.Millisecond; i >= len(m.members)-lost {
+			if m.members[i].maxBlocks, m.members[i].startsIn = 1, time.Duration(i)*time.Millisecond; i >= len(m.members)-lost {
 				m.members[i].lostAt = 1
 			}
 		}

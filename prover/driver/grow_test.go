@@ -214,7 +214,7 @@ func TestPausedHelperGetsItsShardsBack(t *testing.T) {
 func TestGroupWaitsForTheReplacementOfALostHelper(t *testing.T) {
 	for delay, want := range map[time.Duration]error{3 * time.Second: nil, 10 * time.Minute: nil, 2 * time.Hour: split.ErrTooFew} {
 		m := newTeam(t, hidingDesign, 3)
-		m.plan, m.members[0].room = eightShards, 2
+		m.plan, m.members[0].maxBlocks = eightShards, 2
 		err := m.proveOpen(t, time.Millisecond, func(g *openGroup, s stark.Stage) {
 			switch s {
 			case stark.StageTrace:

@@ -91,8 +91,8 @@ func (p Plans) Least() Plan { return p[len(p)-1] }
 // Index returns the position of the first plan that fits all limits. The limits are in bytes, and 0 is no limit. If no plan
 // fits, the result is the first plan that needs no more than Least, and the caller decides whether to refuse it.
 func (p Plans) Index(limits ...int64) int {
-	room := leastLimit(limits)
-	if i := slices.IndexFunc(p, func(plan Plan) bool { return Fits(plan.Footprint.Peak, room) }); i >= 0 {
+	available := leastLimit(limits)
+	if i := slices.IndexFunc(p, func(plan Plan) bool { return Fits(plan.Footprint.Peak, available) }); i >= 0 {
 		return i
 	}
 	least := Mebibytes(p.Least().Footprint.Peak) << 20
@@ -101,20 +101,20 @@ func (p Plans) Index(limits ...int64) int {
 
 // Choose returns the plan at Index, with a notice that says what the limits have cost.
 func (p Plans) Choose(limits ...int64) Plan {
-	chosen, room := p[p.Index(limits...)], leastLimit(limits)>>20
+	chosen, available := p[p.Index(limits...)], leastLimit(limits)>>20
 	var notices []string
 	if chosen.Notice != "" {
 		notices = append(notices, chosen.Notice)
 	}
 	if p[0].GPU && !chosen.GPU {
 		notices = append(notices, OnCPU(fmt.Sprintf("a proof on the GPU needs %d MiB of main memory, but only %d MiB are available",
-			Mebibytes(p[0].Footprint.Peak), room)))
+			Mebibytes(p[0].Footprint.Peak), available)))
 	}
 	normal := p[slices.IndexFunc(p, func(plan Plan) bool { return !plan.GPU && !plan.Split })]
 	if chosen.Frugal && !chosen.Split && !normal.Frugal {
 		notices = append(notices, fmt.Sprintf(
 			"the proof needs %d MiB, but only %d MiB are available, so it is made in frugal mode, which needs %d MiB and takes longer",
-			Mebibytes(normal.Footprint.Peak), room, Mebibytes(chosen.Footprint.Peak)))
+			Mebibytes(normal.Footprint.Peak), available, Mebibytes(chosen.Footprint.Peak)))
 	}
 	chosen.Notice = strings.Join(notices, "; ")
 	return chosen

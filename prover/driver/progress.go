@@ -95,8 +95,8 @@ func (j *Job) recomputes(o stark.Options) bool {
 	if o.Frugal || j.Group == nil {
 		return o.Frugal
 	}
-	room := j.room(o.Plan)
-	return room > 0 && room*(1+len(j.Group.Helpers)) < 1<<min(o.Plan.LogShards, j.Key.Sys.FRI.LogBlowup)
+	maxBlocks := j.maxBlocks(o.Plan)
+	return maxBlocks > 0 && maxBlocks*(1+len(j.Group.Helpers)) < 1<<min(o.Plan.LogShards, j.Key.Sys.FRI.LogBlowup)
 }
 
 // begin reports the start of a stage.

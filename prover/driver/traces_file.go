@@ -22,8 +22,8 @@ func (f File) Supply(m Mode) (Loan, error) {
 }
 
 // read returns a new copy of the traces, with or without room for their whole extension.
-func (f File) read(room bool) ([]matrix.Matrix, error) {
-	f.Source.NoRoom = !room
+func (f File) read(reserveExtension bool) ([]matrix.Matrix, error) {
+	f.Source.NoRoom = !reserveExtension
 	traces, err := f.Source.Read(f.Sys, f.LogHeights, f.Each)
 	if err != nil {
 		return nil, &TracesError{Err: err}

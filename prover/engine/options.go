@@ -31,8 +31,8 @@ type Options struct {
 
 	// MemoryLimit refuses a proof that needs more bytes, and keeps the process below that size. 0 means no limit.
 	MemoryLimit int64
-	// MakeRoom, if set, is called before each attempt is admitted, with its mode and its predicted peak.
-	MakeRoom func(m driver.Mode, peakBytes int64)
+	// FreeMemory, if set, is called before each attempt is admitted, with its mode and its predicted peak.
+	FreeMemory func(m driver.Mode, peakBytes int64)
 	// KeepMemory keeps the buffers that the next proof can use, within MemoryLimit.
 	KeepMemory bool
 	// Group is nil unless the proof is split.

@@ -184,8 +184,8 @@ func (r *Order) addPlanning(job *driver.Job, workers int, o *Options) {
 // admit makes room for an attempt.
 func (r *Order) admit(m driver.Mode, shape *driver.Shape, o *Options) (driver.StageHook, error) {
 	f := shape.Footprint(m)
-	if o.MakeRoom != nil {
-		o.MakeRoom(m, f.Peak)
+	if o.FreeMemory != nil {
+		o.FreeMemory(m, f.Peak)
 	}
 	var file int64 // The heap must leave room for the files that are mapped.
 	if cache := driver.KeyCache(r.Key.Key); cache != nil {

@@ -13,7 +13,7 @@ func TestLayout(t *testing.T) {
 
 // checkLayout takes the size of an element, the offsets of the addend and of the room for the
 // kernels' vectors, and the number of those vectors.
-func checkLayout[T Element](t *testing.T, size, add, room, slots uintptr) {
+func checkLayout[T Element](t *testing.T, size, add, scratch, slots uintptr) {
 	var s extState[T]
 	for _, c := range []struct {
 		what      string
@@ -35,7 +35,7 @@ func checkLayout[T Element](t *testing.T, size, add, room, slots uintptr) {
 		}
 	}
 	// The vectors have 64 bytes each, and begin at an address that 64 divides.
-	if left := unsafe.Sizeof(s) - room; left < slots*64+63 {
+	if left := unsafe.Sizeof(s) - scratch; left < slots*64+63 {
 		t.Errorf("room of %d bytes for %d vectors", left, slots)
 	}
 }

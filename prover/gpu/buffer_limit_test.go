@@ -10,7 +10,7 @@ import (
 	"rpp-node/prover/shard"
 )
 
-// A worker announces SlotRoom as the memory of its card, and the leader sends it every job whose planned footprint fits.
+// A worker announces SlotUsableBytes as the memory of its card, and the leader sends it every job whose planned footprint fits.
 // The device must not leave such a job to the CPU.
 func TestDeviceTakesWhatItsWorkerAnnounces(t *testing.T) {
 	key := newScene(field.KoalaBear4, 5, 250, false).order(t).Key
@@ -22,7 +22,7 @@ func TestDeviceTakesWhatItsWorkerAnnounces(t *testing.T) {
 		d := newDevice(card, &watched{free: math.MaxInt64})
 		for logRows := 14; logRows <= 22; logRows++ {
 			heights := []int{logRows}
-			planned, announced := gpusize.Planned(key.Sys, heights), SlotRoom(card, 1)
+			planned, announced := gpusize.Planned(key.Sys, heights), SlotUsableBytes(card, 1)
 			if planned > announced {
 				continue
 			}

@@ -36,7 +36,7 @@ type Device struct {
 func newDevice(info Info, d driver.Driver) *Device {
 	return &Device{
 		Info: info, driver: d, programs: map[source.Program]driver.Program{}, kernels: map[kernelKey]driver.Kernel{},
-		pool: newPool(Room(info)), stripWords: gpusize.StripWords, passed: map[*field.Field]bool{},
+		pool: newPool(UsableBytes(info)), stripWords: gpusize.StripWords, passed: map[*field.Field]bool{},
 	}
 }
 

@@ -19,14 +19,14 @@ type pool struct {
 	residents            map[residentKey]*resident // those that no job has claimed
 	liveBytes, idleBytes int64                     // idleBytes includes these residents
 
-	slots int   // the number of Devices that share the card
-	room  int64 // the pool frees its idle buffers rather than grow beyond so many bytes
+	slots         int   // the number of Devices that share the card
+	capacityBytes int64 // the pool frees its idle buffers rather than grow beyond so many bytes
 }
 
-func newPool(room int64) pool {
+func newPool(capacityBytes int64) pool {
 	return pool{
 		live: map[driver.Buffer]int{}, idle: map[int][]driver.Buffer{}, busy: map[driver.Buffer]bool{}, unwiped: map[driver.Buffer]bool{},
-		residents: map[residentKey]*resident{}, slots: 1, room: room,
+		residents: map[residentKey]*resident{}, slots: 1, capacityBytes: capacityBytes,
 	}
 }
 
@@ -39,22 +39,22 @@ const (
 	contextBytes = 512 << 20
 )
 
-// Room is the memory that jobs may take on a card that nobody else uses. It leaves out what the driver needs for
+// UsableBytes is the memory that jobs may take on a card that nobody else uses. It leaves out what the driver needs for
 // its context and the kernels, and is small enough for Admits to keep each commitment within one buffer.
-func Room(i Info) int64 {
+func UsableBytes(i Info) int64 {
 	return min(i.MemoryBytes-min(i.MemoryBytes/8, 1<<30), cmp.Or(2*i.BufferBytes, i.MemoryBytes))
 }
 
-// SlotRoom is the largest footprint with which any job fits each of so many processes when all of them use the card.
+// SlotUsableBytes is the largest footprint with which any job fits each of so many processes when all of them use the card.
 // It is at most one of the driver's buffers, because one commitment can be nearly the whole footprint.
-func SlotRoom(i Info, slots int) int64 {
+func SlotUsableBytes(i Info, slots int) int64 {
 	return min(SlotShare(i, slots), cmp.Or(i.BufferBytes, i.MemoryBytes))
 }
 
 // SlotShare is the memory that each of so many processes may take when all of them use the card.
 func SlotShare(i Info, slots int) int64 {
 	n := int64(slots)
-	return max(Room(i)-(n-1)*contextBytes, 0) / n
+	return max(UsableBytes(i)-(n-1)*contextBytes, 0) / n
 }
 
 // share is the most that the pool keeps between jobs.
@@ -73,7 +73,7 @@ func (d *Device) available() (int64, error) {
 // Usable returns the memory that a job could take now, beside the other programs on the card.
 func (d *Device) Usable() (int64, error) {
 	free, err := d.available()
-	return max(min(Room(d.Info), d.liveBytes+d.idleBytes+min(free, d.MemoryBytes)-spareBytes), 0), err
+	return max(min(UsableBytes(d.Info), d.liveBytes+d.idleBytes+min(free, d.MemoryBytes)-spareBytes), 0), err
 }
 
 // plan sets the room for a job with the given Footprint, from what the pool holds and what is free now. It fails
@@ -81,10 +81,10 @@ func (d *Device) Usable() (int64, error) {
 func (d *Device) plan(need int64) {
 	free, err := d.available()
 	held := d.liveBytes + d.idleBytes
-	available := held + min(Room(d.Info)-held, free)
-	d.room = min(max(d.share(), need), held+min(Room(d.Info)-held, free-spareBytes))
+	available := held + min(UsableBytes(d.Info)-held, free)
+	d.capacityBytes = min(max(d.share(), need), held+min(UsableBytes(d.Info)-held, free-spareBytes))
 	d.usage.Predicted = max(d.usage.Predicted, need)
-	if err == nil && (need > Room(d.Info) || need-gpusize.AllowanceBytes > available) {
+	if err == nil && (need > UsableBytes(d.Info) || need-gpusize.AllowanceBytes > available) {
 		err = fmt.Errorf("the proof needs %d MiB, but only %d MiB of %s are available", need>>20+1, available>>20, d.Name)
 	}
 	d.err = cmp.Or(d.err, err)
@@ -124,7 +124,7 @@ func (d *Device) alloc(words int) (b driver.Buffer) {
 // grow asks the driver for a buffer. The idle buffers are given back first if the pool would outgrow its room.
 // They are also given back if the driver refuses, because another program may have taken what was free.
 func (d *Device) grow(words int) (b driver.Buffer) {
-	if d.idleBytes > 0 && d.liveBytes+d.idleBytes+4*int64(words) > d.room {
+	if d.idleBytes > 0 && d.liveBytes+d.idleBytes+4*int64(words) > d.capacityBytes {
 		d.freeIdle()
 	}
 	for d.err == nil {
@@ -214,4 +214,6 @@ func (d *Device) Trim() {
 
 // Admits is the most that a proof may take on a processor, if it is to fit a GPU with that room, and a host
 // that may have to finish it; 0 for a host without a bound.
-func Admits(room, host int64) int64 { return min(room/2, cmp.Or(host/5*2, room)) }
+func Admits(capacityBytes, host int64) int64 {
+	return min(capacityBytes/2, cmp.Or(host/5*2, capacityBytes))
+}

@@ -59,7 +59,7 @@ func TestAdmits(t *testing.T) {
 
 func TestSlotsShareTheCostOfTheirContexts(t *testing.T) {
 	for slots, want := range map[int]int64{1: 7168 << 20, 4: 1408 << 20, 16: 0} {
-		if got := SlotRoom(Info{MemoryBytes: 8 << 30}, slots); got != want {
+		if got := SlotUsableBytes(Info{MemoryBytes: 8 << 30}, slots); got != want {
 			t.Errorf("%d slots have %d bytes each, want %d", slots, got, want)
 		}
 	}

@@ -200,7 +200,7 @@ func TestWipe(t *testing.T) {
 }
 
 // Idle buffers make room for a proof, whether or not the driver has said how little is free.
-func TestIdleBuffersMakeRoom(t *testing.T) {
+func TestIdleBuffersAreFreedForNewBuffers(t *testing.T) {
 	prove := examProver(t, 0)
 	for _, claimed := range []int64{0, 1 << 30} {
 		d := open(t)
@@ -224,7 +224,7 @@ func TestShare(t *testing.T) {
 	if prove(d); d.idleBytes == 0 {
 		t.Error("a device that has the card to itself keeps nothing")
 	}
-	d.Share(int(Room(d.Info)/d.idleBytes)*2, nil)
+	d.Share(int(UsableBytes(d.Info)/d.idleBytes)*2, nil)
 	if prove(d); d.usage.Fallbacks > 0 || d.idleBytes > 0 {
 		t.Errorf("%d bytes are kept: %+v", d.idleBytes, d.usage)
 	}

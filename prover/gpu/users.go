@@ -43,7 +43,7 @@ func (d *Device) userLimit(j *shard.Job) int64 {
 	const leastBytes = 2 * gpusize.AllowanceBytes
 	limit := d.share()
 	if gpusize.Planned(j.Sys, j.LogHeights) > limit {
-		limit = Room(d.Info)
+		limit = UsableBytes(d.Info)
 	}
 	if free, err := d.available(); err == nil { // plan reports the error
 		free = min(free, d.MemoryBytes) // a driver that does not know gives the largest number

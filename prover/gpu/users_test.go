@@ -382,7 +382,7 @@ func TestUserLimitWithoutBound(t *testing.T) {
 	j := shard.NewJob(o.Key.Sys, nil, o.Key.Programs, o.Statement.LogHeights, nil, lowCrown)
 	d := newDevice(Info{MemoryBytes: 8 << 30}, &watched{free: math.MaxInt64})
 	d.idleBytes = 1 << 30
-	if got, want := d.userLimit(j), Room(d.Info); got != want {
+	if got, want := d.userLimit(j), UsableBytes(d.Info); got != want {
 		t.Errorf("the limit is %d bytes, want %d", got, want)
 	}
 }

@@ -31,9 +31,9 @@ const (
 type states struct {
 	set  kernels.Set
 	mode mode
-	// room holds the words of the states, from index skip on.
-	room [stateWords + lineWords - 1]uint64
-	skip int
+	// storage holds the words of the states, from index skip on.
+	storage [stateWords + lineWords - 1]uint64
+	skip    int
 	// block holds a block of each leaf, one leaf after the other.
 	block [maxStates * blockWords]uint32
 }
@@ -46,11 +46,11 @@ const (
 
 // align makes the words begin on a cache line, so that no vector straddles two lines. It
 // is called before the first use, and only affects speed.
-func (s *states) align() { s.skip = int(-uintptr(unsafe.Pointer(&s.room)) / 8 % lineWords) }
+func (s *states) align() { s.skip = int(-uintptr(unsafe.Pointer(&s.storage)) / 8 % lineWords) }
 
 // words are the states in the kernels' layout: lane after lane, each with one element for
 // every state. With AVX2, each lane is bit-sliced instead.
-func (s *states) words() *[stateWords]uint64 { return (*[stateWords]uint64)(s.room[s.skip:]) }
+func (s *states) words() *[stateWords]uint64 { return (*[stateWords]uint64)(s.storage[s.skip:]) }
 
 // count is the number of states.
 func (s *states) count() int {

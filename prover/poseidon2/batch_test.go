@@ -91,7 +91,7 @@ func TestConstantsBeyondTheLimits(t *testing.T) {
 	useKernel(t, kernels.Float)
 	for name, p := range instances {
 		cramped := *p.arranged
-		cramped.Room = int64(p.f.Modulus() / 4)
+		cramped.Headroom = int64(p.f.Modulus() / 4)
 		q := build(p.f, &cramped, p.kernels, p.choice, p.constants)
 		if got := q.Kernel(); got != "avx512-integer" {
 			t.Errorf("%s has the kernel %s", name, got)
@@ -122,7 +122,7 @@ func TestFloatTableIsWithinTheLimits(t *testing.T) {
 			full := 2 * p.width * fullRoundsHalf
 			for round := range slices.Chunk(offsets(slices.Concat(table[p.width:][:full], table[len(table)-full:])), p.width) {
 				y := image(round)
-				if max(slices.Max(y[:]), -slices.Min(y[:])) > p.arranged.Room || max(slices.Max(round), -slices.Min(round)) > p.arranged.MostOffset() {
+				if max(slices.Max(y[:]), -slices.Min(y[:])) > p.arranged.Headroom || max(slices.Max(round), -slices.Min(round)) > p.arranged.MostOffset() {
 					t.Errorf("%s: the offsets %d are too large", name, round)
 				}
 			}

@@ -105,7 +105,7 @@ func image(x []int64) (y [MaxWidth]int64) {
 
 func withinLimits(p *plan.Plan, offsets []int64) bool {
 	for i, y := range image(offsets) {
-		if i < len(offsets) && (max(y, -y) > p.Room || max(offsets[i], -offsets[i]) > p.MostOffset()) {
+		if i < len(offsets) && (max(y, -y) > p.Headroom || max(offsets[i], -offsets[i]) > p.MostOffset()) {
 			return false
 		}
 	}

@@ -38,12 +38,12 @@ type Device interface {
 // Member is a participant of a proof. The caller sets the exported fields.
 type Member struct {
 	*Results
-	Device Device
-	Rank   int           // its position in the group; 0 for the coordinator
-	Whole  time.Duration // for the whole proof on its device, when nothing slows it
-	Room   int           // in blocks
-	Share  int           // the number of shards that it should own, at least 1
-	Serial Serial
+	Device    Device
+	Rank      int           // its position in the group; 0 for the coordinator
+	Whole     time.Duration // for the whole proof on its device, when nothing slows it
+	MaxBlocks int           // in blocks
+	Share     int           // the number of shards that it should own, at least 1
+	Serial    Serial
 	// NeedsConfirmation is for a GPU in a hiding proof. If it leaves, other members build its whole subtrees again.
 	NeedsConfirmation bool
 

@@ -36,7 +36,7 @@ func (r *rig) begin(results []*Results, resumes bool, delay time.Duration) {
 	r.proof.Open = true
 	for rank, held := range results {
 		from := r.now + delay*time.Duration(min(rank, 1))
-		r.proof.Join(&Member{Results: held, Device: rigDevice{r, from}, Rank: rank, Whole: whole, Room: shapeH.Blocks, Share: 4})
+		r.proof.Join(&Member{Results: held, Device: rigDevice{r, from}, Rank: rank, Whole: whole, MaxBlocks: shapeH.Blocks, Share: 4})
 	}
 	r.proof.Begin(resumes)
 }

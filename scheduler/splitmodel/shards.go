@@ -17,7 +17,7 @@ const (
 
 // fits reports whether a member's shards and some more lie in at most so many times the blocks that it has room for.
 func (p *Proof) fits(m *Member, more set, load int) bool {
-	return p.Shape.blocksOf(m.owned|more).count() <= load*m.Room
+	return p.Shape.blocksOf(m.owned|more).count() <= load*m.MaxBlocks
 }
 
 // give makes a member the only owner of some shards.
@@ -123,7 +123,7 @@ func (p *Proof) spareShards(m *Member) (taking set) {
 			}
 			if near := spare & p.Shape.shardsOf(blocks); near != 0 {
 				spare, score = near, score+shardsMost
-			} else if blocks.count() >= m.Room {
+			} else if blocks.count() >= m.MaxBlocks {
 				continue
 			}
 			if spare != 0 && score >= bestScore {

@@ -23,5 +23,7 @@ var (
 	ErrVersion  = errors.New("unsupported format version")
 )
 
-// NoRoom reports whether an error means that the disk or the quota has no room for an artifact.
-func NoRoom(err error) bool { return errors.Is(err, store.ErrDiskFull) || errors.Is(err, ErrQuota) }
+// IsOutOfSpace reports whether an error means that the disk or the quota has no room for an artifact.
+func IsOutOfSpace(err error) bool {
+	return errors.Is(err, store.ErrDiskFull) || errors.Is(err, ErrQuota)
+}

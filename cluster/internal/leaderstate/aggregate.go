@@ -132,12 +132,12 @@ func (t *Term) submitReady(g *aggregation) {
 			return
 		}
 		work.Tenant, work.Class = a.Tenant, scheduler.Class(a.Class)
-		room := liveNodesMax - s.Progress(a).NodesLive - len(g.proposing)
+		nodesAllowed := liveNodesMax - s.Progress(a).NodesLive - len(g.proposing)
 		for i, job := range a.Jobs {
 			if job == (fsm.JobID{}) {
 				work.Cells += g.tree.Nodes[i].Cells
 			}
-			if len(ready) < room && !g.proposing[uint32(i)] && s.Ready(a, i) {
+			if len(ready) < nodesAllowed && !g.proposing[uint32(i)] && s.Ready(a, i) {
 				ready = append(ready, uint32(i))
 			}
 		}

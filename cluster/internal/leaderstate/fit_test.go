@@ -210,8 +210,8 @@ func (j *fitJob) begin(state *workerstate.State, g *internalv1.Grant, memory int
 	if err != nil {
 		return err
 	}
-	room := func(need int64) error { return engine.CheckMemory(need, memory) }
-	key, err := registered.Load(definition.EncodeBody(j.Sys), driver.KeyValues{Bytes: values}, part.KeyKind(), cpu, room, nil)
+	checkMemory := func(need int64) error { return engine.CheckMemory(need, memory) }
+	key, err := registered.Load(definition.EncodeBody(j.Sys), driver.KeyValues{Bytes: values}, part.KeyKind(), cpu, checkMemory, nil)
 	if err != nil {
 		return fmt.Errorf("the device refuses the key of %v: %w", g.Plan, err)
 	}

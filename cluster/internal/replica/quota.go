@@ -26,7 +26,7 @@ type reservation struct {
 	files []fsm.File
 }
 
-// freeSpace is the result of Replica.room.
+// freeSpace is the result of Replica.localFreeSpace.
 type freeSpace struct {
 	bytes uint64
 	known bool
@@ -37,40 +37,40 @@ type freeSpace struct {
 // The default limit is a part of the space that the tenant has or that is still free. However much the other
 // tenants store, some space therefore remains for a tenant that has stored little.
 func (rep *Replica) Allowance(tenant string) (a Allowance) {
-	room := rep.sharedRoom()
+	space := rep.clusterFreeSpace()
 	rep.withAccount(tenant, func(t *tenantLedger, s *fsm.State, account *fsm.Account) {
-		a = allowanceOf(tenant, s, account.Space, t.unused(account), room)
+		a = allowanceOf(tenant, s, account.Space, t.unused(account), space)
 	})
 	return a
 }
 
-func allowanceOf(tenant string, s *fsm.State, used, unused fsm.Space, room freeSpace) Allowance {
+func allowanceOf(tenant string, s *fsm.State, used, unused fsm.Space, space freeSpace) Allowance {
 	a := Allowance{Space: used, Unused: unused.Total(), LimitBytes: s.LimitsOf(tenant).StoredBytes}
 	a.Witnesses += unused.Witnesses
 	a.Proofs += unused.Proofs
 	a.Circuits += unused.Circuits
 	a.Default = a.LimitBytes == 0
-	if a.Default && room.known {
+	if a.Default && space.known {
 		share := defaultShare
 		if s.SoleTenant(tenant) {
 			share = soleTenantShare
 		}
-		a.LimitBytes = max(uint64(share*float64(a.Total()+room.bytes)), 1)
+		a.LimitBytes = max(uint64(share*float64(a.Total()+space.bytes)), 1)
 	}
 	return a
 }
 
-// room returns the bytes that new work may take, if anything is known to limit them.
-func (rep *Replica) room() freeSpace {
-	room := freeSpace{bytes: math.MaxInt64}
+// localFreeSpace returns the bytes that new work may take, if anything is known to limit them.
+func (rep *Replica) localFreeSpace() freeSpace {
+	space := freeSpace{bytes: math.MaxInt64}
 	if disk, err := rep.Data.Space(); err == nil && disk.TotalBytes != 0 {
-		room = freeSpace{disk.FreeBytes - min(disk.KeptBytes, disk.FreeBytes), true}
+		space = freeSpace{disk.FreeBytes - min(disk.KeptBytes, disk.FreeBytes), true}
 	}
 	if u := rep.Artifacts.Usage(); u.QuotaBytes < noQuotaBytes {
-		room = freeSpace{min(room.bytes, uint64(max(u.QuotaBytes-u.HeldBytes-u.ReservedBytes, 0))), true}
+		space = freeSpace{min(space.bytes, uint64(max(u.QuotaBytes-u.HeldBytes-u.ReservedBytes, 0))), true}
 	}
-	room.bytes -= min(rep.reserved(), room.bytes)
-	return room
+	space.bytes -= min(rep.reserved(), space.bytes)
+	return space
 }
 
 func (rep *Replica) reserved() (bytes uint64) {
@@ -89,21 +89,21 @@ func (rep *Replica) Admit(bytes int64) error {
 	return err
 }
 
-// RoomBytes returns the space that new jobs may take, or 0 if nothing is known to limit it.
-func (rep *Replica) RoomBytes() uint64 {
-	if room := rep.room(); room.known {
-		return room.bytes
+// AvailableBytes returns the space that new jobs may take, or 0 if nothing is known to limit it.
+func (rep *Replica) AvailableBytes() uint64 {
+	if space := rep.localFreeSpace(); space.known {
+		return space.bytes
 	}
 	return 0
 }
 
-// CheckRoom returns an error if the disk or store.quota leaves no space even for a small job.
-func (rep *Replica) CheckRoom() error {
+// CheckSpace returns an error if the disk or store.quota leaves no space even for a small job.
+func (rep *Replica) CheckSpace() error {
 	if err := rep.Admit(0); err != nil {
 		return err
 	}
-	if room := rep.room(); room.bytes < smallProofBytes {
-		return fmt.Errorf("%w: only %s of store.quota are neither in use nor reserved for accepted jobs", store.ErrDiskFull, mebibytes(room.bytes))
+	if space := rep.localFreeSpace(); space.bytes < smallProofBytes {
+		return fmt.Errorf("%w: only %s of store.quota are neither in use nor reserved for accepted jobs", store.ErrDiskFull, mebibytes(space.bytes))
 	}
 	return nil
 }
@@ -113,16 +113,16 @@ func (rep *Replica) CheckRoom() error {
 // stored and the command that refers to them was applied, or after a failure.
 func (rep *Replica) Reserve(tenant string, bytes uint64, files ...fsm.File) (done func(), err error) {
 	r := &reservation{bytes, files}
-	room, shared := rep.room(), rep.sharedRoom()
-	if shared.bytes < room.bytes { // A majority of the voters must store the files too.
-		room = shared
+	space, shared := rep.localFreeSpace(), rep.clusterFreeSpace()
+	if shared.bytes < space.bytes { // A majority of the voters must store the files too.
+		space = shared
 	}
 	rep.withAccount(tenant, func(t *tenantLedger, s *fsm.State, account *fsm.Account) {
 		a := allowanceOf(tenant, s, account.Space, t.unused(account), shared)
 		arriving, needed := t.growth(account, r)
-		if room.known && needed > room.bytes {
+		if space.known && needed > space.bytes {
 			err = rep.DiskError(fmt.Errorf("%w: %s are requested, but only %s are neither in use nor reserved for accepted jobs",
-				store.ErrDiskFull, mebibytes(needed), mebibytes(room.bytes)))
+				store.ErrDiskFull, mebibytes(needed), mebibytes(space.bytes)))
 			return
 		}
 		a.Reserved += arriving
@@ -175,9 +175,9 @@ func (a Allowance) check(tenant string, needed uint64) error {
 // only other voters have, so a voter with such files applies the tenant's limit itself. It refuses only from a current state.
 func (rep *Replica) checkSent(ctx context.Context, tenant string, files ...fsm.File) error {
 	check := func() (err error) {
-		room := rep.sharedRoom()
+		space := rep.clusterFreeSpace()
 		rep.withAccount(tenant, func(t *tenantLedger, s *fsm.State, account *fsm.Account) {
-			if a := allowanceOf(tenant, s, account.Space, t.unused(account), room); a.Unused > 0 {
+			if a := allowanceOf(tenant, s, account.Space, t.unused(account), space); a.Unused > 0 {
 				_, needed := t.growth(account, &reservation{files: files})
 				err = a.check(tenant, needed)
 			}

@@ -11,8 +11,8 @@ import (
 	"rpp-node/store/artifact"
 )
 
-// wantRoom checks that a tenant can reserve exactly so many further bytes, and that one byte more gives the code.
-func (v *voter) wantRoom(when, tenant string, bytes uint64, code fault.Code) {
+// wantAvailableBytes checks that a tenant can reserve exactly so many further bytes, and that one byte more gives the code.
+func (v *voter) wantAvailableBytes(when, tenant string, bytes uint64, code fault.Code) {
 	v.t.Helper()
 	if done, err := v.Reserve(tenant, bytes+1); !fault.Is(err, code) {
 		v.t.Errorf("%s: %d bytes give %v, want %s", when, bytes+1, err, code)
@@ -45,16 +45,16 @@ func TestParallelUploadsCountBesideAcceptedJobs(t *testing.T) {
 	v.limit("b", 5000)
 	_, err := v.submit("a", 100)
 	v.check(err)
-	v.wantRoom("a job", "a", 3900, fault.CodeStorageQuota)
+	v.wantAvailableBytes("a job", "a", 3900, fault.CodeStorageQuota)
 	first := v.reserve("a", 300)
-	v.wantRoom("a job and an upload", "a", 3600, fault.CodeStorageQuota)
+	v.wantAvailableBytes("a job and an upload", "a", 3600, fault.CodeStorageQuota)
 	second := v.reserve("a", 2000)
-	v.wantRoom("a job and two uploads", "a", 1600, fault.CodeStorageQuota)
-	v.wantRoom("another tenant", "b", 5000, fault.CodeStorageQuota)
+	v.wantAvailableBytes("a job and two uploads", "a", 1600, fault.CodeStorageQuota)
+	v.wantAvailableBytes("another tenant", "b", 5000, fault.CodeStorageQuota)
 	first()
-	v.wantRoom("a job and the second upload", "a", 1900, fault.CodeStorageQuota)
+	v.wantAvailableBytes("a job and the second upload", "a", 1900, fault.CodeStorageQuota)
 	second()
-	v.wantRoom("the job alone", "a", 3900, fault.CodeStorageQuota)
+	v.wantAvailableBytes("the job alone", "a", 3900, fault.CodeStorageQuota)
 }
 
 func circuitFile(letter byte, bytes uint64) fsm.File {
@@ -81,10 +81,10 @@ func TestFileThatSeveralUploadsBringCountsOnce(t *testing.T) {
 		{"a file twice in one upload", 0, []fsm.File{circuitFile('z', 45), circuitFile('z', 45)}, 700},
 	} {
 		defer v.reserve("a", c.bytes, c.files...)()
-		v.wantRoom(c.name, "a", c.left, fault.CodeStorageQuota)
+		v.wantAvailableBytes(c.name, "a", c.left, fault.CodeStorageQuota)
 	}
 	v.limit("a", 1)
-	v.wantRoom("beyond a lowered limit", "a", 0, fault.CodeStorageQuota)
+	v.wantAvailableBytes("beyond a lowered limit", "a", 0, fault.CodeStorageQuota)
 }
 
 func TestSpaceForAcceptedJobsGoesToNoUpload(t *testing.T) {
@@ -92,14 +92,14 @@ func TestSpaceForAcceptedJobsGoesToNoUpload(t *testing.T) {
 	v.limit(fsm.DefaultTenant, 1<<30)
 	_, err := v.submit("a", 100)
 	v.check(err)
-	v.wantRoom("a witness and the space for its proof", "b", 8900, fault.CodeDiskFull)
+	v.wantAvailableBytes("a witness and the space for its proof", "b", 8900, fault.CodeDiskFull)
 	w, err := v.Artifacts.NewWriter(artifact.Proof, artifact.Digest{1}, 8000)
 	v.check(err)
 	defer w.Abort()
-	v.wantRoom("a download in progress", "b", 900, fault.CodeDiskFull)
+	v.wantAvailableBytes("a download in progress", "b", 900, fault.CodeDiskFull)
 	d, witness := blob('w', 1500)
 	v.check(v.StoreWitness(d, witness))
-	v.wantRoom("less space than the proof needs", "b", 0, fault.CodeDiskFull)
+	v.wantAvailableBytes("less space than the proof needs", "b", 0, fault.CodeDiskFull)
 	v.limit(fsm.DefaultTenant, 0)
 	if a := v.Allowance("b"); !a.Default || a.LimitBytes != 1 { // Zero would mean no limit.
 		t.Errorf("on a full voter, a new tenant has %+v", a)
@@ -108,11 +108,11 @@ func TestSpaceForAcceptedJobsGoesToNoUpload(t *testing.T) {
 
 func TestDefaultLimitIsAShareOfTheOwnAndTheFreeSpace(t *testing.T) {
 	v := finalised(t, 10_000)
-	v.wantRoom("the only tenant", "a", 9000, fault.CodeStorageQuota)
+	v.wantAvailableBytes("the only tenant", "a", 9000, fault.CodeStorageQuota)
 	_, err := v.submit("a", 1000)
 	v.check(err)
-	v.wantRoom("the only tenant, with a job", "a", 7000, fault.CodeStorageQuota)
-	v.wantRoom("a second tenant", "b", 4000, fault.CodeStorageQuota)
+	v.wantAvailableBytes("the only tenant, with a job", "a", 7000, fault.CodeStorageQuota)
+	v.wantAvailableBytes("a second tenant", "b", 4000, fault.CodeStorageQuota)
 }
 
 // Other programs change the free space meanwhile, so the test reserves far more than any disk has.
@@ -125,13 +125,13 @@ func TestDiskKeepsItsHeadroomAndTheSpaceForProofs(t *testing.T) {
 		if _, err := v.Reserve("a", 1<<58); !fault.Is(err, fault.CodeDiskFull) {
 			t.Errorf("more than the disk has: %v", err)
 		}
-		roomy := v.Data
+		largeStore := v.Data
 		full, err := store.Open(store.Options{Dir: t.TempDir(), Headroom: store.Headroom{MinFreeBytes: 1 << 58}})
 		v.check(err)
 		v.Data = full
-		v.wantRoom("less than the headroom is free", "a", 0, fault.CodeDiskFull)
+		v.wantAvailableBytes("less than the headroom is free", "a", 0, fault.CodeDiskFull)
 		v.check(full.Close())
-		v.Data = roomy
+		v.Data = largeStore
 		v.commit(&fsm.SubmitJob{
 			Tenant: "a", IdempotencyKey: "key", Demand: fsm.Demand{ProofBytesMax: 1 << 58},
 			Statement: fsm.Statement{Spec: []byte("spec"), VariantID: variant, WitnessDigest: fsm.Digest{1}, WitnessBytes: 1},

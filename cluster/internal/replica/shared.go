@@ -26,21 +26,21 @@ func (rep *Replica) CapacityBytes() uint64 {
 	return max(free+uint64(rep.Artifacts.Usage().HeldBytes), 1)
 }
 
-// sharedRoom returns the bytes that new work may take on a majority of the voters, within the cluster's quota.
-func (rep *Replica) sharedRoom() freeSpace {
+// clusterFreeSpace returns the bytes that new work may take on a majority of the voters, within the cluster's quota.
+func (rep *Replica) clusterFreeSpace() freeSpace {
 	policy, usage := rep.Policy(), rep.Artifacts.Usage()
 	held := uint64(usage.HeldBytes)
-	room := freeSpace{bytes: math.MaxInt64}
+	space := freeSpace{bytes: math.MaxInt64}
 	if own := rep.CapacityBytes(); own > 0 {
 		capacities := slices.Sorted(slices.Values(append(policy.OtherCapacities, own)))
 		majority := capacities[(len(capacities)-1)/2]
-		room = freeSpace{majority - min(held, majority), true}
+		space = freeSpace{majority - min(held, majority), true}
 	}
 	if quota := policy.QuotaBytes; quota > 0 {
-		room = freeSpace{min(room.bytes, quota-min(held+uint64(usage.ReservedBytes), quota)), true}
+		space = freeSpace{min(space.bytes, quota-min(held+uint64(usage.ReservedBytes), quota)), true}
 	}
-	room.bytes -= min(rep.reserved(), room.bytes)
-	return room
+	space.bytes -= min(rep.reserved(), space.bytes)
+	return space
 }
 
 // UsedBytes returns the bytes that count against store.quota: the artifacts, and the space that is reserved for more.

@@ -81,7 +81,7 @@ func (rep *Replica) StoreWitness(digest fsm.Digest, b []byte) error {
 
 // DiskError adds the error code for users to an error about a full disk or an exceeded quota.
 func (rep *Replica) DiskError(err error) error {
-	if artifact.NoRoom(err) {
+	if artifact.IsOutOfSpace(err) {
 		return fault.New(fault.CodeDiskFull, "node %s: %w", rep.Name, err).After(5 * time.Second)
 	}
 	return err
@@ -140,7 +140,7 @@ func (rep *Replica) read(ctx context.Context, kind artifact.Kind, digest fsm.Dig
 	if !errors.Is(err, artifact.ErrNotFound) && !errors.Is(err, artifact.ErrCorrupt) {
 		return nil, err
 	}
-	if err := rep.Fetch(ctx, kind, digest); artifact.NoRoom(err) {
+	if err := rep.Fetch(ctx, kind, digest); artifact.IsOutOfSpace(err) {
 		return rep.readRemote(ctx, digest, rep.DiskError(err))
 	} else if err != nil {
 		rep.Inventory.suspect(digest)

@@ -52,7 +52,7 @@ type Setting struct {
 var All = []Setting{
 	{Key: KeepProofs, safer: longer, Max: uint64(fsm.MaxRetention), Guarded: true},
 	{Key: KeepWitnesses, safer: longer, PerNode: true},
-	{Key: Quota, safer: moreRoom, PerNode: true},
+	{Key: Quota, safer: higherLimit, PerNode: true},
 	{Key: queueJobs, safer: larger, partner: tenantJobs},
 	{Key: tenantJobs, safer: larger, partner: queueJobs},
 	{Key: "limits.queue_wait", safer: longer},
@@ -95,8 +95,8 @@ var (
 	shorter = order{"shorter", func(a, b uint64) bool { return a < b }}
 	neither = order{"none", func(_, _ uint64) bool { return false }}
 
-	moreRoom  = order{"larger, or `0`", func(a, b uint64) bool { return b != 0 && (a == 0 || a > b) }}
-	moreOften = order{"more frequent", func(a, b uint64) bool { return a != 0 && (b == 0 || a < b) }}
+	higherLimit = order{"larger, or `0`", func(a, b uint64) bool { return b != 0 && (a == 0 || a > b) }}
+	moreOften   = order{"more frequent", func(a, b uint64) bool { return a != 0 && (b == 0 || a < b) }}
 
 	// A wait of 0 refuses new jobs, but never fails an accepted job, so it is neither safer nor less safe than another value.
 	longerWait = order{"longer, except from or to `0s`", func(a, b uint64) bool { return a > b && b != 0 }}

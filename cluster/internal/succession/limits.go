@@ -24,10 +24,10 @@ const (
 	// retryTicks is the time between two attempts to hand over.
 	retryTicks = 10
 
-	// roomBytesMin is the least space that a successor must have above its reserve.
-	roomBytesMin = 4 << 20
-	// roomFactor is how many times more space a successor must have than a leader that refuses only large jobs.
-	roomFactor = 2
+	// availableBytesMin is the least space that a successor must have above its reserve.
+	availableBytesMin = 4 << 20
+	// spaceFactor is how many times more space a successor must have than a leader that refuses only large jobs.
+	spaceFactor = 2
 )
 
 // blockedAfter is how long the probes of a link must fail before the link counts as blocked.

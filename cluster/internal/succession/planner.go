@@ -125,7 +125,7 @@ func (p *Planner) Rank(voters []Voter) []Voter {
 			trueFirst(a.Obstacle == nil, b.Obstacle == nil),
 			trueFirst(p.steady(a), p.steady(b)),
 			cmp.Compare(a.Level, b.Level),
-			trueFirst(a.hasRoom(), b.hasRoom()),
+			trueFirst(a.hasSpace(), b.hasSpace()),
 			cmp.Compare(b.LastIndex, a.LastIndex),
 		)
 	})
@@ -142,7 +142,7 @@ func trueFirst(a, b bool) int {
 	return 1
 }
 
-func (v Voter) hasRoom() bool { return v.RoomBytes == 0 || v.RoomBytes >= roomBytesMin }
+func (v Voter) hasSpace() bool { return v.AvailableBytes == 0 || v.AvailableBytes >= availableBytesMin }
 
 // Handover is the decision to transfer the leadership.
 type Handover struct {
@@ -157,20 +157,20 @@ func (p *Planner) Decide(voters []Voter) *Handover {
 		return nil
 	}
 	leader := voters[i]
-	because, roomNeeded := leader.Obstacle, uint64(0)
+	because, bytesNeeded := leader.Obstacle, uint64(0)
 	switch {
 	case because != nil && because.Cause == health.DiskStalled: // A transfer needs the disk, so Raft resigns instead.
 		return nil
 	case because != nil && p.strain >= strainLimit:
-	case because == nil && p.refusing && leader.RoomBytes > 0:
+	case because == nil && p.refusing && leader.AvailableBytes > 0:
 		because = &Obstacle{Cause: health.DiskFull, Reason: "it has refused a job for lack of disk space"}
-		roomNeeded = roomFactor * leader.RoomBytes
+		bytesNeeded = spaceFactor * leader.AvailableBytes
 	default:
 		return nil
 	}
 	for _, v := range p.Rank(voters) {
 		known := v.Reported || because.Cause == health.CannotReplicate // Reports may not pass the leader's link either.
-		able := v.Prompt && v.Obstacle == nil && v.Level != health.Unhealthy && v.hasRoom() && v.RoomBytes >= roomNeeded
+		able := v.Prompt && v.Obstacle == nil && v.Level != health.Unhealthy && v.hasSpace() && v.AvailableBytes >= bytesNeeded
 		if known && able && p.steady(v) {
 			p.pause = retryTicks
 			return &Handover{To: v, Because: *because}

@@ -80,7 +80,7 @@ func TestDecide(t *testing.T) {
 		{"a full follower", func(_ *cluster, _, b, _ *Voter) { b.Findings = full }, "a", 0},
 		{"one voter has room", func(_ *cluster, a, _, c *Voter) { a.Findings, c.Findings = full, full }, "b", 0},
 		{"all are full", func(_ *cluster, a, b, c *Voter) { a.Findings, b.Findings, c.Findings = full, full, full }, "a", 0},
-		{"the others have no margin", func(_ *cluster, a, b, c *Voter) { a.Findings, b.RoomBytes, c.RoomBytes = full, 1<<20, 1<<20 }, "a", 0},
+		{"the others have no margin", func(_ *cluster, a, b, c *Voter) { a.Findings, b.AvailableBytes, c.AvailableBytes = full, 1<<20, 1<<20 }, "a", 0},
 		{"no reports", func(_ *cluster, a, b, c *Voter) { a.Findings, b.Reported, c.Reported = full, false, false }, "a", 0},
 		{"a silent follower", func(_ *cluster, _, _, c *Voter) { c.Heard, c.Prompt = false, false }, "a", 0},
 		{"a blocked follower", func(_ *cluster, a, _, c *Voter) { a.Findings, c.Blocked = full, true }, "b", 0},
@@ -95,9 +95,9 @@ func TestDecide(t *testing.T) {
 			a.Findings, b.Level, c.Level = isolated, health.Unhealthy, health.Unhealthy
 		}, "a", 0},
 		{"large jobs fit elsewhere", func(k *cluster, a, b, c *Voter) {
-			k.extra, a.RoomBytes, b.RoomBytes, c.RoomBytes = refusals, 1<<30, 1<<31, 1<<30
+			k.extra, a.AvailableBytes, b.AvailableBytes, c.AvailableBytes = refusals, 1<<30, 1<<31, 1<<30
 		}, "b", 1},
-		{"large jobs fit nowhere", func(k *cluster, a, b, _ *Voter) { k.extra, a.RoomBytes, b.RoomBytes = refusals, 1<<30, 3<<29 }, "a", 1},
+		{"large jobs fit nowhere", func(k *cluster, a, b, _ *Voter) { k.extra, a.AvailableBytes, b.AvailableBytes = refusals, 1<<30, 3<<29 }, "a", 1},
 	} {
 		c := newCluster()
 		test.arrange(c, &c.voters[0], &c.voters[1], &c.voters[2])
@@ -129,23 +129,23 @@ func TestOnlyALastingOrFrequentProblemCausesAHandover(t *testing.T) {
 
 // One disk after the other has room for a while.
 func TestHoveringDisksStopMovingTheLeadership(t *testing.T) {
-	for _, ticksWithRoom := range []int{1, 5, 15, 30, steadyAgainTicks - 1} {
+	for _, ticksWithSpace := range []int{1, 5, 15, 30, steadyAgainTicks - 1} {
 		c, early := newCluster(), 0
 		for turn := range 120 {
 			for i := range c.voters {
 				c.voters[i].Findings = full
 			}
 			c.voters[turn%3].Findings = nil
-			if c.run(ticksWithRoom); turn < 12 {
+			if c.run(ticksWithSpace); turn < 12 {
 				early = c.handovers
 			}
 		}
-		if c.handovers != early || ticksWithRoom < steadyTicks && early > 0 {
-			t.Errorf("room for %d ticks: %d handovers, of which %d were in the first rounds", ticksWithRoom, c.handovers, early)
+		if c.handovers != early || ticksWithSpace < steadyTicks && early > 0 {
+			t.Errorf("room for %d ticks: %d handovers, of which %d were in the first rounds", ticksWithSpace, c.handovers, early)
 		}
 		c.voters[0].Findings, c.voters[1].Findings, c.voters[2].Findings = full, nil, full
 		if c.run(steadyAgainTicks + 1); c.leader() != "b" {
-			t.Errorf("room for %d ticks: the voter that was repaired does not lead", ticksWithRoom)
+			t.Errorf("room for %d ticks: the voter that was repaired does not lead", ticksWithSpace)
 		}
 	}
 }

@@ -24,8 +24,8 @@ type Voter struct {
 	Findings []health.Finding
 	// Reported means that the voter's latest report is on time.
 	Reported bool
-	// RoomBytes is the space for new jobs. It is 0 if it is not known.
-	RoomBytes uint64
+	// AvailableBytes is the space for new jobs. It is 0 if it is not known.
+	AvailableBytes uint64
 
 	// Obstacle says why the voter cannot store a job or lead. Planner.Judge sets it, and leaves it nil for an able voter.
 	Obstacle *Obstacle

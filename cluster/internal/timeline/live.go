@@ -138,7 +138,7 @@ func pieceOf(s *internalv1.PartStep, lease *rppv1.Span, participants []*internal
 }
 
 func (r *Recorder) keep(l *liveSteps, p piece) {
-	if r.room(Step) <= 0 {
+	if r.spansLeft(Step) <= 0 {
 		r.line.Dropped++
 		return
 	}

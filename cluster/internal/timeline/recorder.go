@@ -43,19 +43,19 @@ type leaseState struct {
 	live     *liveSteps // nil before the first heartbeat, and after a report with steps
 }
 
-// room is the number of spans of a kind that may still be added.
-func (r *Recorder) room(kind string) int {
-	room := MaxSpans - len(r.line.Spans) - r.liveCount
+// spansLeft is the number of spans of a kind that may still be added.
+func (r *Recorder) spansLeft(kind string) int {
+	left := MaxSpans - len(r.line.Spans) - r.liveCount
 	if kind == Step || kind == Pause {
-		room -= keptFromSteps
+		left -= keptFromSteps
 	}
-	return room
+	return left
 }
 
 // Add adds a span from one time to another. It stays the recorder's.
 func (r *Recorder) Add(s *rppv1.Span, from, to time.Time) *rppv1.Span {
 	s.StartUs, s.DurationUs = from.UnixMicro(), max(to.UnixMicro()-from.UnixMicro(), 0)
-	if r.room(s.Kind) <= 0 {
+	if r.spansLeft(s.Kind) <= 0 {
 		r.line.Dropped++
 		return s
 	}

@@ -185,14 +185,14 @@ func (c *Coder) fill(n int) error {
 	}
 	c.buf = c.buf[:rest]
 	for empty := 0; len(c.buf) < n; {
-		room := c.buf[len(c.buf):cap(c.buf)]
-		if int64(len(room)) > c.left {
-			room = room[:c.left]
+		unused := c.buf[len(c.buf):cap(c.buf)]
+		if int64(len(unused)) > c.left {
+			unused = unused[:c.left]
 		}
-		if len(room) == 0 {
+		if len(unused) == 0 {
 			return ErrLimit
 		}
-		k, err := c.src.Read(room)
+		k, err := c.src.Read(unused)
 		if k > 0 {
 			empty = 0
 		} else if empty++; empty == 100 && err == nil {

@@ -60,20 +60,20 @@ func (s *snapshot) addSteps(h *internalv1.Heartbeat, taken map[Fence]int, now ti
 	if len(s.parts) == 0 {
 		return nil
 	}
-	sent, room := make(map[Fence]int, len(s.parts)), maxBeatSteps
+	sent, stepsLeft := make(map[Fence]int, len(s.parts)), maxBeatSteps
 	for _, p := range s.parts {
 		t := p.timeline.Load()
 		if t == nil {
 			t = fetching
 		}
 		first := min(taken[p.fence], len(t.ended))
-		last := min(first+room, len(t.ended))
+		last := min(first+stepsLeft, len(t.ended))
 		h.Parts = append(h.Parts, &internalv1.PartSteps{
 			Fence: p.fence.Message(), AgeUs: p.sinceGrant(now), First: uint32(first),
 			Ended: t.ended[first:last:last], UnderWay: t.underWay, More: last < len(t.ended),
 		})
 		sent[p.fence] = last
-		room -= last - first
+		stepsLeft -= last - first
 	}
 	return sent
 }

@@ -126,11 +126,11 @@ func randomTables(d dice, s scheme) []table {
 // statementOf fills the limit of a statement with periodic columns, or with the start of the transcript.
 func statementOf(d dice, s scheme, tables []table) []byte {
 	b := words(append([]byte("RPPSTMT"), byte(s.wordBytes()/4)), len(tables))
-	room := d.extreme(0, registered.MaxStatementBytes-1<<10)
+	capacity := d.extreme(0, registered.MaxStatementBytes-1<<10)
 	for _, t := range tables {
 		b = words(b, t.logRows, 0, t.periodic)
 		period := 1 << t.logRows
-		for period > 1 && t.periodic*(4+period*s.wordBytes()) > room/len(tables) {
+		for period > 1 && t.periodic*(4+period*s.wordBytes()) > capacity/len(tables) {
 			period /= 2
 		}
 		for range t.periodic {
@@ -139,7 +139,7 @@ func statementOf(d dice, s scheme, tables []table) []byte {
 	}
 	input := 0
 	if s.leafWidth() == 0 {
-		input = max(room-len(b), 0)
+		input = max(capacity-len(b), 0)
 	}
 	return words(append(words(b, 0, input), make([]byte, input)...), 0)
 }

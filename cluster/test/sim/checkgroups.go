@@ -159,8 +159,8 @@ func (s *watch) needsAll(sp *spec, participants []scheduler.Participant) bool {
 		if uint64(s.slot(at.Device).memory) >= sp.demand.MemoryBytes {
 			return false
 		}
-		room := min(sp.room(uint64(s.slot(at.Device).memory)), int(sp.demand.Shape.Blocks)-1)
-		total, least = total+room, min(least, room)
+		maxBlocks := min(sp.maxBlocks(uint64(s.slot(at.Device).memory)), int(sp.demand.Shape.Blocks)-1)
+		total, least = total+maxBlocks, min(least, maxBlocks)
 	}
 	return total-least < int(sp.demand.Shape.Blocks)
 }
@@ -173,14 +173,14 @@ func (s *watch) checkParticipantsFit(sp *spec, g scheduler.Grant) {
 	shards := 1 << g.Division.LogShards
 	first, total := 0, 0
 	for _, at := range g.Participants {
-		room, needed := sp.room(uint64(s.slot(at.Device).memory)), 1
+		maxBlocks, needed := sp.maxBlocks(uint64(s.slot(at.Device).memory)), 1
 		if !g.Resumes {
 			needed = (first+at.Shards-1)*blocks/shards - first*blocks/shards + 1
 		}
 		first = first + at.Shards
-		total = total + room
-		if needed > room {
-			w.violate("%s: a seat of job %x has %d blocks, but %s has the memory for %d", s.t.v.name, g.Job[:4], needed, at.Device, room)
+		total = total + maxBlocks
+		if needed > maxBlocks {
+			w.violate("%s: a seat of job %x has %d blocks, but %s has the memory for %d", s.t.v.name, g.Job[:4], needed, at.Device, maxBlocks)
 		}
 	}
 	if g.Resumes && !g.Open && 2*total < blocks || !g.Resumes && first != shards {

@@ -173,13 +173,13 @@ func (s *watch) helpFor(v scheduler.View, idle []scheduler.DeviceView, at *outlo
 	}
 	slices.SortStableFunc(able, func(a, b *slot) int { return cmp.Compare(b.rate/b.slow, a.rate/a.slow) })
 	for more = 1; more <= min(most, len(able)); more++ {
-		roomy := 0
+		withCapacity := 0
 		for _, d := range able {
 			if sp.blocksOn(d) < divideUp(at.shape.Blocks, at.participantCount+more) {
 				continue
 			}
-			roomy++
-			if roomy < more {
+			withCapacity++
+			if withCapacity < more {
 				continue
 			}
 			with = at.remaining(more, sp.timeOn(d))

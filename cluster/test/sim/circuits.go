@@ -97,7 +97,7 @@ func (w *world) register(c *circuit) {
 		if err := v.state.AdmitCircuit(put); err != nil {
 			if err.Code == fault.CodeCircuitQuota {
 				w.hit(seenCircuitRefusal)
-				w.makeRoom(v, c.tenant)
+				w.freeCircuitSpace(v, c.tenant)
 			}
 			return
 		}
@@ -124,9 +124,9 @@ func (w *world) register(c *circuit) {
 	})
 }
 
-// makeRoom follows the remedy of a refused registration. The tenant fetches its proofs, and sometimes removes a
+// freeCircuitSpace follows the remedy of a refused registration. The tenant fetches its proofs, and sometimes removes a
 // circuit, because the run is too short to wait until failed jobs have expired.
-func (w *world) makeRoom(v *voter, tenant string) {
+func (w *world) freeCircuitSpace(v *voter, tenant string) {
 	released, _ := v.state.Jobs(fsm.Filter{Tenant: tenant, State: fsm.Released}, 0, fsm.MaxFetched)
 	fetched := &fsm.NoteFetched{}
 	for _, j := range released {

@@ -82,7 +82,7 @@ func (w *worker) addToGroup(p *workerstate.Part) {
 		}
 	}
 	m := &member{group: c, worker: w, life: w.life, slot: s, part: p, calledBy: world.now + coordinatorWait}
-	m.Member = splitmodel.Member{Device: m, Rank: int(p.Group.Seat), Room: c.job.blocksOn(s), Results: &splitmodel.Results{Shape: c.proof.Shape}}
+	m.Member = splitmodel.Member{Device: m, Rank: int(p.Group.Seat), MaxBlocks: c.job.blocksOn(s), Results: &splitmodel.Results{Shape: c.proof.Shape}}
 	m.Serial = c.job.serial()
 	w.members[p], c.parts = m, append(c.parts, m)
 	if !p.Helps() {
@@ -126,7 +126,7 @@ func (m *member) begin() {
 	m.running, m.Whole = true, w.wholeTime(p)
 	if c.job.frugal && len(p.Group.Seats) == 1 && !p.Group.Resumes {
 		m.Whole = w.w.frugalTime(c.job, m.Whole)
-		m.Room = c.proof.Shape.Blocks
+		m.MaxBlocks = c.proof.Shape.Blocks
 	}
 	p.Pulses.Add(1)
 	course := failing(p.TimeLimit, device.TimeLimit)

@@ -94,8 +94,8 @@ func (w *world) memories() (list []uint64) {
 	return list
 }
 
-// room is how many blocks of the job a device with that memory holds.
-func (s *spec) room(memory uint64) int {
+// maxBlocks is how many blocks of the job a device with that memory holds.
+func (s *spec) maxBlocks(memory uint64) int {
 	h := s.demand.Shape
 	return int(min((memory-min(memory, h.BaseBytes))/h.BlockBytes, uint64(h.Blocks)))
 }
@@ -108,7 +108,7 @@ func (s *spec) groupHolds(memories []uint64, most int) bool {
 	}
 	memories, total := slices.Sorted(slices.Values(memories)), 0
 	for _, memory := range memories[max(len(memories)-most, 0):] {
-		total += min(s.room(memory), int(s.demand.Shape.Blocks)-1)
+		total += min(s.maxBlocks(memory), int(s.demand.Shape.Blocks)-1)
 	}
 	return total >= int(s.demand.Shape.Blocks)
 }

@@ -40,7 +40,7 @@ func (s *spec) blocksOn(d *slot) int {
 	case d.gpu && s.demand.MemoryBytes > uint64(d.memory):
 		return 0
 	case s.shaped():
-		return s.room(uint64(d.memory))
+		return s.maxBlocks(uint64(d.memory))
 	case proving.SeatBytes(int64(s.demand.MemoryBytes), s.demand.Cells) <= d.memory:
 		return s.blocks()
 	}

@@ -26,14 +26,14 @@ func FitMemory(wanted int64, threads int) (int64, error) {
 	if mappable == rusage.Unlimited {
 		return wanted, nil
 	}
-	room := (mappable - fixedBytes(threads)) / (reservedPart + 1) * reservedPart
+	usableBytes := (mappable - fixedBytes(threads)) / (reservedPart + 1) * reservedPart
 	switch {
-	case wanted > 0 && wanted <= room:
+	case wanted > 0 && wanted <= usableBytes:
 		return wanted, nil
-	case room < leastBytes:
+	case usableBytes < leastBytes:
 		return 0, fmt.Errorf("a device with %d threads has no memory for proofs, because %s; raise the limit", threads, rusage.UnusualLimits())
 	}
-	return room, nil
+	return usableBytes, nil
 }
 
 // fixedBytes is the memory that a process maps whatever the size of its proofs.

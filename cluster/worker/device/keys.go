@@ -151,7 +151,7 @@ func (s *server) advanceKey(done, begun float64) {
 func (s *server) admitKey(need int64) error {
 	err := cmp.Or(s.stop(), proving.CheckMemory(need, s.o.MemoryLimit))
 	if err == nil && s.o.MemoryLimit > 0 {
-		s.makeRoom(need, 0)
+		s.freeMemory(need, 0)
 		debug.FreeOSMemory() // An evicted key may lie in the Go heap.
 		if mapped, _ := memory.Mapped(); mapped > s.o.MemoryLimit-need {
 			memory.Trim()
@@ -160,9 +160,9 @@ func (s *server) admitKey(need int64) error {
 	return err
 }
 
-// makeRoom shrinks and then evicts keys until work that needs so many bytes fits the memory limit beside those that
+// freeMemory shrinks and then evicts keys until work that needs so many bytes fits the memory limit beside those that
 // are left. The last inUse keys are part of the work, and stay.
-func (s *server) makeRoom(need int64, inUse int) {
+func (s *server) freeMemory(need int64, inUse int) {
 	var evicted []HeldKey
 	for len(s.keys) > inUse {
 		others := s.keys[:len(s.keys)-inUse]
@@ -179,14 +179,14 @@ func (s *server) makeRoom(need int64, inUse int) {
 	}
 }
 
-// makeRoomInMode is makeRoom for a whole proof that has no memory to spare in normal mode. The choice of the mode ignores
+// freeMemoryForMode is freeMemory for a whole proof that has no memory to spare in normal mode. The choice of the mode ignores
 // the other keys, so they never make a proof frugal.
-func (s *server) makeRoomInMode(m driver.Mode, peakBytes int64) {
+func (s *server) freeMemoryForMode(m driver.Mode, peakBytes int64) {
 	need := s.o.MemoryLimit
 	if spare := need - peakBytes; m.Frugal && spare > 0 {
 		need = peakBytes + spare/4 // The keys that stay let the Go heap gather more garbage.
 	}
-	s.makeRoom(need, 1)
+	s.freeMemory(need, 1)
 }
 
 func (s *server) evict(index int) {

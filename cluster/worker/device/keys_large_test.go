@@ -39,14 +39,14 @@ func TestLargeKeyStaysUntilAJobNeedsItsMemory(t *testing.T) {
 		{5 * gib, growing{values: gib}},
 		{8 * gib, growing{values: gib, released: true}},
 	} {
-		s.makeRoom(step.need, 1)
+		s.freeMemory(step.need, 1)
 		if *large != step.want || newer.released {
 			t.Fatalf("beside a job of %d GiB, the large key is %+v", step.need/gib, large)
 		}
 	}
 }
 
-func TestQueueHasRoomForItsQuotient(t *testing.T) {
+func TestQueueHasMemoryForItsQuotient(t *testing.T) {
 	const size = 5 << 30
 	piece := make([]byte, MaxPieceBytes)
 	for announced, overflows := range map[int64]bool{0: true, size: false} {

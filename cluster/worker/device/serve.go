@@ -257,9 +257,9 @@ func (s *server) attempt(t *Task, links *links, reports *reporter, o engine.Opti
 			need += witness
 		}
 		if t.Role == Whole && need > s.o.MemoryLimit {
-			o.MakeRoom = s.makeRoomInMode
+			o.FreeMemory = s.freeMemoryForMode
 		} else {
-			s.makeRoom(need, 1)
+			s.freeMemory(need, 1)
 		}
 	}
 	if s.o.Started != nil {

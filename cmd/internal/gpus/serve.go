@@ -100,7 +100,7 @@ func (s served) Kind() string { return s.Name }
 
 func (s served) Tally() (tasks int, failure string) {
 	u := s.Usage()
-	if u.Failure != "" && u.Predicted > gpu.Room(s.Info) { // A job that could never fit says nothing against the GPU.
+	if u.Failure != "" && u.Predicted > gpu.UsableBytes(s.Info) { // A job that could never fit says nothing against the GPU.
 		fmt.Fprintln(os.Stderr, "the CPU has made a proof that is too large for the GPU:", u.Failure)
 		return u.Tasks, ""
 	}

@@ -75,8 +75,8 @@ func (p *Permutations) Chunks(n, size int, do func(from, to int, own *Permutatio
 // record adds a question on one of the two buses.
 func (p *Permutations) record(in *State, bus int) {
 	if n := len(p.lists); n == 0 || len(p.lists[n-1]) == listLen {
-		room := min(p.expected, listLen)
-		p.lists, p.expected = append(p.lists, make([]question, 0, room)), p.expected-room
+		capacity := min(p.expected, listLen)
+		p.lists, p.expected = append(p.lists, make([]question, 0, capacity)), p.expected-capacity
 	}
 	q := question{in: *in}
 	q.answers[bus] = Field.One()

@@ -93,10 +93,10 @@ const (
 	memorySpare   = 12 << 20
 )
 
-// listRoom is how many items a list has room for before any has been read. More would
+// listCapacityMax is how many items a list has room for before any has been read. More would
 // let one claimed length after another, nested, multiply the memory of an input that
 // holds none of the items.
-const listRoom = 256
+const listCapacityMax = 256
 
 // list reads a length and that many items of at least size bytes each.
 func list[T field.Element, V any](d *decoder[T], size int, item func(*decoder[T]) V) []V {
@@ -113,15 +113,15 @@ func listIn[T field.Element, V any](d *decoder[T], size int, item func(*decoder[
 	out := []V{}
 	for range n {
 		if len(out) == cap(out) {
-			room := int(n)
+			capacity := int(n)
 			if len(out) == 0 {
-				room = min(room, listRoom)
+				capacity = min(capacity, listCapacityMax)
 			}
-			if d.memory -= room * int(reflect.TypeFor[V]().Size()); d.memory < 0 {
+			if d.memory -= capacity * int(reflect.TypeFor[V]().Size()); d.memory < 0 {
 				d.fail(fmt.Errorf("%w: too many small lists", ErrTooLarge))
 				return nil
 			}
-			out = append(in.Take(room, piece)[:0], out...)
+			out = append(in.Take(capacity, piece)[:0], out...)
 		}
 		out = append(out, item(d))
 		if d.err != nil {

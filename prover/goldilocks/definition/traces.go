@@ -106,14 +106,14 @@ func (f TraceFile) Read(s *system.System, logHeights []int, each func(n int, bod
 	if err != nil {
 		return nil, err
 	}
-	room := s.LogRoom()
+	logExtension := s.LogRoom()
 	if f.NoRoom || s.Circuit.HasLookups() { // the lookup columns are made from the traces after their extension
-		room = 0
+		logExtension = 0
 	}
 	var traces []matrix.Matrix
 	for i, h := range logHeights {
 		t := &s.Circuit.Tables[i]
-		trace, mapped := f.buffer(offsets[i], offsets[i+1], 1<<h, 1<<(h+room), t.Width)
+		trace, mapped := f.buffer(offsets[i], offsets[i+1], 1<<h, 1<<(h+logExtension), t.Width)
 		traces = append(traces, trace)
 		if mapped {
 			continue

@@ -59,7 +59,7 @@ func ReadValues(src io.Reader, size int64, s *system.System) (err error) {
 	if want := ValuesBytes(s); size != want {
 		return fmt.Errorf("%w: there are %d bytes of preprocessed values, but the tables need %d", ErrFile, size, want)
 	}
-	if err := checkRoom(size); err != nil {
+	if err := checkHeapGrowth(size); err != nil {
 		return err
 	}
 	tables := s.Circuit.Tables
@@ -93,8 +93,8 @@ func readWords(src io.Reader, s *system.System, table, n int) ([]field.Elem, err
 	return values, nil
 }
 
-// checkRoom returns a *memory.ExhaustedError if the Go heap cannot grow by so many bytes, which would end the program.
-func checkRoom(bytes int64) error {
+// checkHeapGrowth returns a *memory.ExhaustedError if the Go heap cannot grow by so many bytes, which would end the program.
+func checkHeapGrowth(bytes int64) error {
 	const leastBytes, arenaBytes = 16 << 20, 64 << 20
 	if bytes < leastBytes {
 		return nil

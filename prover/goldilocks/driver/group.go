@@ -97,14 +97,14 @@ func (j *Job) LoadState(o stark.Options) (*stark.Witness, error) {
 	return w, nil
 }
 
-// room is the number of blocks of rows that this participant may hold under a plan, or 0 for any number.
-func (j *Job) room(p shard.Plan) int { return j.splitMode(Mode{}, p).Blocks }
+// maxBlocks is the number of blocks of rows that this participant may hold under a plan, or 0 for any number.
+func (j *Job) maxBlocks(p shard.Plan) int { return j.splitMode(Mode{}, p).Blocks }
 
 // splitMode completes the mode of a split with its plan.
 func (j *Job) splitMode(m Mode, p shard.Plan) Mode {
 	m.LogShards = p.LogShards
 	if j.ParticipantMemory != nil && j.MemoryLimit != 0 {
-		m.Blocks = j.ParticipantMemory(p.LogShards).Room(j.MemoryLimit)
+		m.Blocks = j.ParticipantMemory(p.LogShards).MaxBlocks(j.MemoryLimit)
 		if m.Frugal { // The remaining memory lets an urgent job pause this proof instead of killing it.
 			m.Blocks = 1
 		}
@@ -119,7 +119,7 @@ func (j *Job) beginsFrugally(p shard.Plan) bool {
 	if j.Shape == nil || len(g.Helpers) > 0 || g.State.Listener == nil || g.State.Job != nil {
 		return false
 	}
-	blocks := j.room(p)
+	blocks := j.maxBlocks(p)
 	return blocks > 0 && blocks < j.ParticipantMemory(p.LogShards).Blocks && j.fitsAlone()
 }
 
@@ -161,8 +161,8 @@ func (j *Job) sendHelpersAway(p shard.Plan) {
 
 // Accept waits for an invitation to a proof with the group's key and chain.
 // room returns the capacity, as for split.ParticipantState.Accept.
-func (g *Group) Accept(l *split.Link, maxWitnessBytes int, room func(shard.Plan) int) (*split.Invitation, error) {
-	in, err := g.State.Accept(l, maxWitnessBytes, room)
+func (g *Group) Accept(l *split.Link, maxWitnessBytes int, maxBlocks func(shard.Plan) int) (*split.Invitation, error) {
+	in, err := g.State.Accept(l, maxWitnessBytes, maxBlocks)
 	if err == nil && (in.Fingerprint != g.Invitation.Fingerprint || in.ChainID != g.Invitation.ChainID) {
 		err = fmt.Errorf("%w: the coordinator asked for key %x on chain %d", ErrKey, in.Fingerprint, in.ChainID)
 	}
@@ -172,7 +172,7 @@ func (g *Group) Accept(l *split.Link, maxWitnessBytes int, room func(shard.Plan)
 // Help takes part in the proof that the other end of a stream makes with Prove. The coordinator chooses the shards.
 func (j *Job) Help(stream io.ReadWriteCloser, o stark.Options) error {
 	link := &split.Link{Stream: stream}
-	in, err := j.Group.Accept(link, 0, j.room)
+	in, err := j.Group.Accept(link, 0, j.maxBlocks)
 	if err != nil {
 		return err
 	}

@@ -49,9 +49,9 @@ func (v variant) poly(dst, at, y *Elem, n int, s *extConstants) {
 
 func (v variant) fold(dst, word, inv *Elem, n int, s *extConstants) {
 	means, pairs, factors := unsafe.Slice(dst, n*v.stride), unsafe.Slice(word, 2*n*v.stride), unsafe.Slice(inv, n)
-	for i := 0; i < n; i += roomElements {
-		mean, count := &means[i*v.stride], min(n-i, roomElements)
-		v.halves(mean, &s.room[0], &pairs[2*i*v.stride], &factors[i], count)
-		v.scaleAdd(mean, &s.room[0], count, s)
+	for i := 0; i < n; i += scratchElements {
+		mean, count := &means[i*v.stride], min(n-i, scratchElements)
+		v.halves(mean, &s.scratch[0], &pairs[2*i*v.stride], &factors[i], count)
+		v.scaleAdd(mean, &s.scratch[0], count, s)
 	}
 }

@@ -5,14 +5,14 @@ type extState[T Element] struct{ extConstants }
 
 // extConstants is the content of an extState, for every element type.
 type extConstants struct {
-	matrix [WideDegree * WideDegree]prepared // D columns of D rows
-	addend [vectorWords * WideDegree]Elem    // a vector that repeats one element
-	room   [roomElements * WideDegree]Elem   // for intermediate results
+	matrix  [WideDegree * WideDegree]prepared  // D columns of D rows
+	addend  [vectorWords * WideDegree]Elem     // a vector that repeats one element
+	scratch [scratchElements * WideDegree]Elem // for intermediate results
 }
 
 const (
-	vectorWords  = 8  // elements in the largest vector
-	roomElements = 32 // extension elements in the room of a state
+	vectorWords     = 8  // elements in the largest vector
+	scratchElements = 32 // extension elements in the room of a state
 
 	// extStretch is the number of elements that one call of a kernel works on, in less than 100 µs.
 	extStretch = 1 << 10

@@ -94,9 +94,9 @@ func (v variant) step() int { return v.lanes * v.stride * WordBytes }
 
 func (v variant) product(dst, add *Elem, addStep int, a, b *Elem, n int, s *extConstants) {
 	if v.lanes == lanesAVX512 {
-		extMulAVX512(v.d, dst, add, addStep, a, b, n, &s.room[0])
+		extMulAVX512(v.d, dst, add, addStep, a, b, n, &s.scratch[0])
 	} else {
-		extMulAVX2(v.d, dst, add, addStep, a, b, n, &s.room[0])
+		extMulAVX2(v.d, dst, add, addStep, a, b, n, &s.scratch[0])
 	}
 }
 

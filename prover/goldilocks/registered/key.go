@@ -38,7 +38,7 @@ type Key struct {
 //
 // Before it extends the preprocessed columns, Load calls room with the most memory that the process
 // needs for loading. An error from room is returned as it is. progress, unless it is nil, is called as by driver.FollowKey.
-func Load(body []byte, values driver.KeyValues, kind driver.KeyKind, dev device.Device, room func(bytes int64) error,
+func Load(body []byte, values driver.KeyValues, kind driver.KeyKind, dev device.Device, checkMemory func(bytes int64) error,
 	progress func(done, begun float64),
 ) (*Key, error) {
 	s, err := Open(body)
@@ -51,7 +51,7 @@ func Load(body []byte, values driver.KeyValues, kind driver.KeyKind, dev device.
 	if kind.ReadsInPlace() && !driver.CanBorrow(values.Bytes) {
 		need += int64(len(values.Bytes))
 	}
-	if err := room(need); err != nil {
+	if err := checkMemory(need); err != nil {
 		return nil, err
 	}
 	if progress != nil && values.Stream != nil {

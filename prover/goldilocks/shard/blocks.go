@@ -168,7 +168,7 @@ func (p *participant[T]) placeBlocks(k system.RoundKind, mat int, numbers []int)
 	m := &p.job.Round(k).Mats[mat]
 	height := p.job.blockHeight(m)
 	if k == system.Preprocessed {
-		p.makeRoomInKey(mat, numbers)
+		p.evictCachedRows(mat, numbers)
 	}
 	e = p.origin(k, mat, height)
 	for _, number := range numbers {

@@ -51,11 +51,11 @@ func (p *participant[T]) takeCachedBlock(key slotKey, number int) {
 	}
 }
 
-// makeRoomInKey frees cached rows for those of the blocks that need a new buffer.
-func (p *participant[T]) makeRoomInKey(mat int, numbers []int) {
+// evictCachedRows frees cached rows for those of the blocks that need a new buffer.
+func (p *participant[T]) evictCachedRows(mat int, numbers []int) {
 	for _, number := range numbers {
 		if _, full := p.blocks[slotKey{system.Preprocessed, mat, p.slotOf(number)}]; !full {
-			p.job.keyCache().MakeRoom(p.job.keyBlock(mat, number))
+			p.job.keyCache().EvictFor(p.job.keyBlock(mat, number))
 		}
 	}
 }

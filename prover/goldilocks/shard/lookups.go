@@ -75,7 +75,7 @@ func (p *participant[T]) permutation(i int) (matrix.Matrix, T, error) {
 	s := p.job.Sys
 	x, l := p.x, &s.Layout.Tables[i]
 	log, d := p.job.LogHeights[i], s.Ext.D
-	columns := matrix.GetWithin(1<<log, p.room(log), l.Width()*d)
+	columns := matrix.GetWithin(1<<log, p.rowCapacity(log), l.Width()*d)
 	memory.ReadyOn(p.dev.For, field.Words(columns.Values))
 	e := fractions(p.job, i, &p.ch)
 	periodic := p.job.PeriodicMatrix(i)

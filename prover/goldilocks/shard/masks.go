@@ -161,11 +161,11 @@ func (p *participant[T]) masked(kind system.RoundKind) []matrix.Matrix {
 		if away(i) {
 			continue
 		}
-		room := 1 << mats[i].LogHeight
+		rowCapacity := 1 << mats[i].LogHeight
 		if p.alone {
-			room = 1 << p.job.LDELog(&mats[i])
+			rowCapacity = 1 << p.job.LDELog(&mats[i])
 		}
-		out[i] = matrix.GetWithin(1<<mats[i].LogHeight, room, mats[i].Width)
+		out[i] = matrix.GetWithin(1<<mats[i].LogHeight, rowCapacity, mats[i].Width)
 	}
 	device.Each(p.dev, len(out), func(i int) { memory.ReadyOn(p.dev.For, field.Words(out[i].Values)) })
 	for i, m := range mats {

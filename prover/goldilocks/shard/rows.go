@@ -20,8 +20,8 @@ func (p *participant[T]) extendsWhole(k system.RoundKind) bool {
 	return p.alone && k != system.Preprocessed
 }
 
-// room is the number of rows for which a buffer with 2^log unmasked values needs room, to be extended in place.
-func (p *participant[T]) room(log int) int {
+// rowCapacity is the number of rows for which a buffer with 2^log unmasked values needs room, to be extended in place.
+func (p *participant[T]) rowCapacity(log int) int {
 	if p.alone {
 		log += p.job.Sys.LogRoom()
 	}

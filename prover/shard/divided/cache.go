@@ -39,9 +39,9 @@ func (c *Cache) Take(b Block) (matrix.Matrix, bool) {
 	return rows, ok
 }
 
-// MakeRoom frees as many rows of a matrix as a new block has, so that the key does not grow when a participant gets
+// EvictFor frees as many rows of a matrix as a new block has, so that the key does not grow when a participant gets
 // other shards than in its previous proof.
-func (c *Cache) MakeRoom(b Block) {
+func (c *Cache) EvictFor(b Block) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	lastFirst := func(x, y Block) int { return y.First - x.First }

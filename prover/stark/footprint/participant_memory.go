@@ -52,8 +52,8 @@ func (z ParticipantMemory) treesBytes(blocks int) int64 {
 // WithGarbage adds what the collector's pace lets the Go heap hold beside live bytes.
 func WithGarbage(live int64) int64 { return live + live/4 }
 
-// Room is the most blocks that fit a limit, and at least 1. A limit of 0 is no limit.
-func (z ParticipantMemory) Room(limit int64) int {
+// MaxBlocks is the most blocks that fit a limit, and at least 1. A limit of 0 is no limit.
+func (z ParticipantMemory) MaxBlocks(limit int64) int {
 	blocks := z.Blocks
 	for blocks > 1 && !Fits(z.Bytes(blocks), limit) {
 		blocks--

@@ -28,7 +28,7 @@ type preloader struct {
 	device    worker.Device // as NewDevice returned it
 	index     int           // among the worker's devices
 	spell     idleSpell     // it belongs to run
-	refusedAt keyRoom       // when a lost key last had no room; it belongs to run
+	refusedAt keyCapacity   // when a lost key last had no room; it belongs to run
 	retryAt   time.Time     // after a lost key has failed to load; it belongs to run
 	retryWait time.Duration // the latest such wait; it belongs to run
 
@@ -148,7 +148,7 @@ func (p *preloader) load(ctx context.Context, k fsm.Key, staying []fsm.Key) keyS
 	case p.holds(k):
 		return keyState{state: keys.Loaded}
 	}
-	return keyState{state: keys.NoRoom}
+	return keyState{state: keys.NoCapacity}
 }
 
 func (p *preloader) holds(k fsm.Key) bool {

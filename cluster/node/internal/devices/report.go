@@ -88,7 +88,7 @@ func (dh *Host) stateOf(k fsm.Key, d deviceKeys, requests view.Preloads) keyStat
 		return keyState{state: keys.Loaded}
 	case requests[k.Family] > d.done[k.Family]:
 		return keyState{state: keys.Loading}
-	case outcome.state == keys.NoRoom || outcome.state == keys.LoadFailed:
+	case outcome.state == keys.NoCapacity || outcome.state == keys.LoadFailed:
 		return outcome
 	case slices.Contains(d.use.Lost, dh.heldKey(k)):
 		return keyState{state: keys.Evicted}

@@ -19,20 +19,20 @@ const retryAfter, retryAfterMax = time.Minute, 24 * time.Hour
 // take long to build, so it must survive the pause between two of its jobs.
 const displaceAfter = 5 * time.Minute
 
-// keyRoom describes the room that a device has for a key.
-type keyRoom struct {
+// keyCapacity describes the room that a device has for a key.
+type keyCapacity struct {
 	loads     uint64
 	held      int
 	preloaded int // A retired key no longer has to stay.
 	displace  bool
 }
 
-func roomOf(use worker.KeyUse, preloaded []fsm.Key, displace bool) keyRoom {
-	return keyRoom{loads: use.Loads, held: len(use.Held), preloaded: len(preloaded), displace: displace}
+func keyCapacityOf(use worker.KeyUse, preloaded []fsm.Key, displace bool) keyCapacity {
+	return keyCapacity{loads: use.Loads, held: len(use.Held), preloaded: len(preloaded), displace: displace}
 }
 
 // mayExceed reports whether a key may fit that did not fit into an earlier room.
-func (r keyRoom) mayExceed(earlier keyRoom) bool {
+func (r keyCapacity) mayExceed(earlier keyCapacity) bool {
 	return r.loads != earlier.loads || r.held != earlier.held || r.preloaded != earlier.preloaded || r.displace && !earlier.displace
 }
 
@@ -56,7 +56,7 @@ func (p *preloader) restore(ctx context.Context) {
 	}
 	displace := now.Sub(p.spell.since) >= displaceAfter
 	preloaded := p.preloaded()
-	if !roomOf(use, preloaded, displace).mayExceed(p.refusedAt) || now.Before(p.retryAt) {
+	if !keyCapacityOf(use, preloaded, displace).mayExceed(p.refusedAt) || now.Before(p.retryAt) {
 		return
 	}
 	var staying []fsm.Key
@@ -72,7 +72,7 @@ func (p *preloader) restore(ctx context.Context) {
 			return
 		}
 		switch p.load(ctx, k, staying).state {
-		case keys.NoRoom:
+		case keys.NoCapacity:
 			refused = true
 		case keys.LoadFailed:
 			failed = true
@@ -86,7 +86,7 @@ func (p *preloader) restore(ctx context.Context) {
 	p.retryWait = 0
 	if refused {
 		use, _ = worker.KeysOf(p.device)
-		p.refusedAt = roomOf(use, preloaded, displace)
+		p.refusedAt = keyCapacityOf(use, preloaded, displace)
 	}
 }
 

@@ -31,7 +31,7 @@ const (
 // Local is the part of status.Local that this package uses.
 type Local interface {
 	Health() health.Health
-	RoomBytes() uint64
+	AvailableBytes() uint64
 }
 
 // Recorder is the part of auditlog.Recorder that this package uses.
@@ -82,7 +82,7 @@ func (w *Watch) tick() *succession.Handover {
 	cluster, _ := w.Monitor.Cluster()
 	s := succession.Sight{CommitIndex: w.Raft.CommitIndex(), Own: w.Local.Health().Findings, Cluster: cluster.Findings}
 	if w.Raft.State() == raft.Leader {
-		s.Voters = w.gather(s.Own, w.Local.RoomBytes())
+		s.Voters = w.gather(s.Own, w.Local.AvailableBytes())
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -143,7 +143,7 @@ func (w *Watch) Successors() []succession.Voter {
 }
 
 // gather collects what this leader sees of each voter that has a vote.
-func (w *Watch) gather(own []health.Finding, roomBytes uint64) (voters []succession.Voter) {
+func (w *Watch) gather(own []health.Finding, availableBytes uint64) (voters []succession.Voter) {
 	members := w.Raft.Members()
 	now := w.Self.Now()
 	reports := w.Reports.Fresh(now)
@@ -159,9 +159,9 @@ func (w *Watch) gather(own []health.Finding, roomBytes uint64) (voters []success
 		}
 		w.addGossip(&v, gossip.ID(id))
 		if r := reports[fsm.NodeID(id)]; v.Leads {
-			v.Findings, v.RoomBytes = own, roomBytes
+			v.Findings, v.AvailableBytes = own, availableBytes
 		} else if r.HasHealth {
-			v.Findings, v.RoomBytes, v.Reported = health.FromMessages(r.Findings), r.RoomBytes, now.Sub(r.At) < reportDue
+			v.Findings, v.AvailableBytes, v.Reported = health.FromMessages(r.Findings), r.AvailableBytes, now.Sub(r.At) < reportDue
 			v.Level = health.Worst(v.Findings)
 		}
 		voters = append(voters, v)

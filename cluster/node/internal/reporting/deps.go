@@ -15,7 +15,7 @@ type Health interface {
 	Describe(h health.Health) []byte
 	Health() health.Health
 	Ready() (missing []string)
-	RoomBytes() uint64
+	AvailableBytes() uint64
 }
 
 // Devices is the part of devices.Host that this package uses.

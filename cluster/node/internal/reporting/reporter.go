@@ -155,7 +155,7 @@ func (rp *Reporter) send(ctx context.Context) bool {
 	record := rp.View.Trust()
 	if rp.Self.Role == identity.Voter {
 		req.Operator = rp.Self.Operator()
-		req.RoomBytes = rp.Local.RoomBytes()
+		req.RoomBytes = rp.Local.AvailableBytes()
 		req.Settings = rp.Settings.Proposal()
 		req.CapacityBytes = rp.Capacity()
 	} else {

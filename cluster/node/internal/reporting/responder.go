@@ -37,7 +37,7 @@ func (rs *Responder) Report(_ context.Context, caller api.Caller, req *internalv
 	}
 	rep := Report{At: rs.Self.Now(), Held: map[fsm.Digest]bool{}, LogVersion: req.CommandVersion, AuditSequence: req.AuditSequence,
 		Release: req.Version, APIAddress: req.ApiAddress, GossipAddress: req.GossipAddress, HasHealth: req.Health != "", Findings: req.Findings, Status: req.Status,
-		Devices: req.Devices, Operator: req.Operator, RoomBytes: req.RoomBytes, CapacityBytes: req.CapacityBytes}
+		Devices: req.Devices, Operator: req.Operator, AvailableBytes: req.RoomBytes, CapacityBytes: req.CapacityBytes}
 	for _, k := range req.Keys {
 		if len(k) != 32 {
 			return nil, fault.New(fault.CodeField, "keys: a fingerprint has %d bytes instead of 32", len(k))

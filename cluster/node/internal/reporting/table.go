@@ -28,18 +28,18 @@ type Table struct {
 
 // Report is what a node has reported about itself.
 type Report struct {
-	At            time.Time
-	Held          map[fsm.Digest]bool
-	LogVersion    uint32
-	AuditSequence uint64
-	AuditHead     fsm.Digest
-	Release       string // the software version
-	Settled       bool   // no clone of the node can be running, so its addresses are reliable
-	APIAddress    string // empty if the node does not report its addresses
-	GossipAddress string
-	RoomBytes     uint64 // a voter's space for new jobs; 0 if it is not known
-	Operator      []byte // see self.Self.Operator
-	CapacityBytes uint64 // see replica.Replica.CapacityBytes
+	At             time.Time
+	Held           map[fsm.Digest]bool
+	LogVersion     uint32
+	AuditSequence  uint64
+	AuditHead      fsm.Digest
+	Release        string // the software version
+	Settled        bool   // no clone of the node can be running, so its addresses are reliable
+	APIAddress     string // empty if the node does not report its addresses
+	GossipAddress  string
+	AvailableBytes uint64 // a voter's space for new jobs; 0 if it is not known
+	Operator       []byte // see self.Self.Operator
+	CapacityBytes  uint64 // see replica.Replica.CapacityBytes
 
 	HasHealth bool // false for older releases, which do not report their health
 	Findings  []*rppv1.HealthFinding

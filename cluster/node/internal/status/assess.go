@@ -144,7 +144,7 @@ func (cl *Cluster) admission(v *leaderstate.View) *rppv1.Admission {
 		}
 		a.Closed[i].Families = append(a.Closed[i].Families, family)
 	}
-	disk := cl.Replica.DiskError(cl.Replica.CheckRoom())
+	disk := cl.Replica.DiskError(cl.Replica.CheckSpace())
 	for _, family := range a.Families {
 		if err := v.Refusal(keys.ClassOf(family)); err != nil {
 			closed(err, family)

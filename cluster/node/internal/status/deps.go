@@ -61,8 +61,8 @@ type Policy interface {
 
 // Replica is the part of replica.Replica that this package uses.
 type Replica interface {
-	CheckRoom() error
-	RoomBytes() uint64
+	CheckSpace() error
+	AvailableBytes() uint64
 	Allowance(tenant string) replica.Allowance
 	DiskError(err error) error
 }

@@ -182,7 +182,7 @@ func (loc *Local) spaceFindings() []health.Finding {
 	}
 	err := loc.Stores.Data.Admit(0)
 	if loc.Machine != nil {
-		err = loc.Replica.CheckRoom() // A voter also keeps room for the proofs of the accepted jobs.
+		err = loc.Replica.CheckSpace() // A voter also keeps room for the proofs of the accepted jobs.
 	}
 	switch {
 	case err == nil:
@@ -193,12 +193,12 @@ func (loc *Local) spaceFindings() []health.Finding {
 	return []health.Finding{{Level: health.Unhealthy, Cause: health.DataMissing, Reason: "its data directory cannot be read: " + err.Error()}}
 }
 
-// RoomBytes returns the space that a voter has for new jobs, or 0 if it is not known.
-func (loc *Local) RoomBytes() uint64 {
+// AvailableBytes returns the space that a voter has for new jobs, or 0 if it is not known.
+func (loc *Local) AvailableBytes() uint64 {
 	if loc.Stores.Disks.Stalled() {
 		return 0
 	}
-	return loc.Replica.RoomBytes()
+	return loc.Replica.AvailableBytes()
 }
 
 // Families returns the names of all circuit families.

@@ -109,11 +109,11 @@ func longestStop() float64 {
 }
 
 // emptyTraces are matrices for the traces of c, with room for their extension or without.
-func emptyTraces(c *air.Circuit, logHeights []int, logBlowup int, room bool) []matrix.Matrix {
+func emptyTraces(c *air.Circuit, logHeights []int, logBlowup int, reserveExtension bool) []matrix.Matrix {
 	traces := make([]matrix.Matrix, len(logHeights))
 	for i, h := range logHeights {
 		capacity := h
-		if room {
+		if reserveExtension {
 			capacity += logBlowup
 		}
 		traces[i] = matrix.GetWithin(1<<h, 1<<capacity, c.Tables[i].Width)
@@ -183,9 +183,9 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 	}
 	// Lookup columns are made from the traces after these are extended, so that traces with
 	// lookups cannot be extended where they lie, and room would be of no use.
-	room := !built.HasLookups() && !mode.GPU && !mode.Frugal
+	reserveExtension := !built.HasLookups() && !mode.GPU && !mode.Frugal
 	start = time.Now()
-	w := &stark.Witness{Traces: emptyTraces(&built, heights, profile.LogBlowup, room), Publics: make([][]field.Elem, len(heights))}
+	w := &stark.Witness{Traces: emptyTraces(&built, heights, profile.LogBlowup, reserveExtension), Publics: make([][]field.Elem, len(heights))}
 	if b.Defer != nil && shard.FillsPermutations(accelerator, f) {
 		w.Deferred = b.Defer(f, w.Traces, dev.For)
 	} else {

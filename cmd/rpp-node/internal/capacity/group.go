@@ -39,14 +39,14 @@ func (r *run) addToGroup(p *part) {
 	}
 	p.group = g
 	p.member = splitmodel.Member{
-		Device: p, Whole: p.whole, Room: max(h.Room(d.memory, d.threads), 1), Results: &splitmodel.Results{Shape: g.proof.Shape},
+		Device: p, Whole: p.whole, MaxBlocks: max(h.MaxBlocks(d.memory, d.threads), 1), Results: &splitmodel.Results{Shape: g.proof.Shape},
 		Rank:   slices.IndexFunc(p.Participants, func(s scheduler.Participant) bool { return s.Fence == p.Fence }),
 		Serial: splitmodel.Serial(p.job.job.SerialOn(d.threads)),
 
 		NeedsConfirmation: p.job.job.Hides && scheduler.IsGPU(d.kernels),
 	}
 	if len(p.Participants) == 1 && !p.Resumes { // It has the memory for all blocks, or is in frugal mode.
-		p.member.Room = h.Blocks
+		p.member.MaxBlocks = h.Blocks
 	}
 	if p.takesOver() && d.former != nil && d.former.Job == p.Job && d.former.member.Shape == g.proof.Shape {
 		p.member.Results = d.former.member.Results

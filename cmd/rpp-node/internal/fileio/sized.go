@@ -108,7 +108,7 @@ func (f Format) checkLarge(file *Sized) error {
 		return nil
 	}
 	if f.Announced != nil {
-		if err := checkRoomToDecode(file.Size); err != nil {
+		if err := checkMemoryToDecode(file.Size); err != nil {
 			return err
 		}
 		announced, err := f.Announced(file)

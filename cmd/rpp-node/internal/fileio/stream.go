@@ -53,7 +53,7 @@ func (s *stream) fillGradually(n int64) (err error) {
 // ReadAt implements io.ReaderAt, but is not safe for concurrent use.
 func (s *stream) ReadAt(p []byte, offset int64) (int, error) {
 	if end := offset + int64(len(p)); !s.ended && end > int64(len(s.kept)) {
-		if err := checkRoomToDecode(end); err != nil {
+		if err := checkMemoryToDecode(end); err != nil {
 			return 0, err
 		}
 		if err := s.fill(end); err != nil {
@@ -74,9 +74,9 @@ const (
 	heapSlackBytes = 128 << 20
 )
 
-// checkRoomToDecode returns an error if the address space is too small for the copies that a decoder makes of the
+// checkMemoryToDecode returns an error if the address space is too small for the copies that a decoder makes of the
 // fields in the first n bytes of a file.
-func checkRoomToDecode(n int64) error {
+func checkMemoryToDecode(n int64) error {
 	const copies = 4
 	return checkMemory(copies*min(n, definition.MaxStatementBytes), func() int64 { return 0 })
 }

@@ -81,9 +81,9 @@ func (m *Manifest) Add(name string, content []byte) {
 	m.Files = append(m.Files, File{Name: name, Bytes: len(content), SHA256: hex.EncodeToString(sum[:]), Content: content})
 }
 
-// Room returns the size of the largest file that can still be added. It is negative if the bundle
+// FreeBytes returns the size of the largest file that can still be added. It is negative if the bundle
 // is full.
-func (m *Manifest) Room() int64 {
+func (m *Manifest) FreeBytes() int64 {
 	if len(m.Files) >= maxFiles {
 		return -1
 	}

@@ -218,7 +218,7 @@ func (r *latencyReport) find(coverage []*rppv1.KeyCoverage) {
 		}
 	}
 	for _, g := range keycmd.Gaps(coverage) {
-		if g.State == keys.Evicted || g.State == keys.NoRoom || g.State == keys.LoadFailed {
+		if g.State == keys.Evicted || g.State == keys.NoCapacity || g.State == keys.LoadFailed {
 			add("%s", g)
 		}
 	}

@@ -180,11 +180,11 @@ func addPath(m *Manifest, path string) error {
 		if err != nil || !d.Type().IsRegular() {
 			return err
 		}
-		room := m.Room()
-		if room < 0 {
+		freeBytes := m.FreeBytes()
+		if freeBytes < 0 {
 			return exit.UsageError(fmt.Errorf("%s: the bundle is full; name fewer files", name))
 		}
-		b, err := fileio.Read(name, room)
+		b, err := fileio.Read(name, freeBytes)
 		if err != nil {
 			return err
 		}

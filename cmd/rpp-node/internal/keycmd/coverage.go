@@ -94,7 +94,7 @@ func (g Gap) String() string {
 	switch g.State {
 	case keys.LoadUnknown:
 		return fmt.Sprintf("%s: it is unknown which keys are loaded, because %s", g.Where, g.Reason)
-	case keys.NoRoom:
+	case keys.NoCapacity:
 		return fmt.Sprintf("%s: no room for %s; raise store.key_cache or the device's memory, or preload fewer families", g.Where, list)
 	case keys.LoadFailed:
 		return fmt.Sprintf("%s: failed to load %s: %s", g.Where, list, g.Reason)

@@ -25,13 +25,13 @@ var userHeapLimit = sync.OnceValue(func() int64 { return debug.SetMemoryLimit(-1
 type budget struct {
 	available func() int64
 
-	mu        sync.Mutex // guards the following, and every claim
-	ledger    ledger
-	waiting   map[*claim]chan<- grant
-	room      int64
-	measured  time.Time // when room was measured
-	heapLimit int64
-	timer     *time.Timer
+	mu             sync.Mutex // guards the following, and every claim
+	ledger         ledger
+	waiting        map[*claim]chan<- grant
+	availableBytes int64
+	measured       time.Time // when room was measured
+	heapLimit      int64
+	timer          *time.Timer
 }
 
 // newBudget returns a budget with a fixed limit, or without one if the limit is 0.
@@ -73,7 +73,7 @@ func (b *budget) rename(c *claim, id keyID) (renamed bool) {
 func (b *budget) holdEarly(bytes int64) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.ledger.holdEarly(bytes, b.read().room)
+	return b.ledger.holdEarly(bytes, b.read().availableBytes)
 }
 
 func (b *budget) endEarly() {
@@ -87,7 +87,7 @@ func (b *budget) endEarly() {
 func (b *budget) capacity(traces int64) int64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.ledger.capacity(b.room, traces)
+	return b.ledger.capacity(b.availableBytes, traces)
 }
 
 // willMap announces how much memory a running call needs outside the Go heap from now on.
@@ -99,7 +99,7 @@ func (b *budget) willMap(c *claim, bytes int64) {
 func (b *budget) keep(bytes int64) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if !b.ledger.mayKeep(b.room) {
+	if !b.ledger.mayKeep(b.availableBytes) {
 		return false
 	}
 	memory.Keep(bytes)
@@ -110,7 +110,7 @@ func (b *budget) keep(bytes int64) bool {
 func (b *budget) plentiful() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.ledger.mayKeep(b.room)
+	return b.ledger.mayKeep(b.availableBytes)
 }
 
 func (b *budget) leave(c *claim) {
@@ -155,16 +155,16 @@ func (b *budget) update(event func()) {
 func (b *budget) read() reading {
 	r := reading{now: time.Now(), held: heapBytes()}
 	if r.now.Sub(b.measured) >= tick || b.ledger.wanted() > largeBytes {
-		b.room, b.measured = b.available(), r.now
+		b.availableBytes, b.measured = b.available(), r.now
 	}
 	mapped, _ := memory.Mapped()
-	r.room, r.held = b.room, r.held+mapped
+	r.availableBytes, r.held = b.availableBytes, r.held+mapped
 	return r
 }
 
 // limitHeap makes the collector keep the garbage of running calls within the budget.
 func (b *budget) limitHeap() {
-	limit := b.ledger.heapLimit(b.room)
+	limit := b.ledger.heapLimit(b.availableBytes)
 	if limit == b.heapLimit {
 		return
 	}

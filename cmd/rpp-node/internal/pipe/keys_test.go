@@ -96,8 +96,8 @@ func TestNestedCallsDoNotDeadlock(t *testing.T) {
 func TestCompactKey(t *testing.T) {
 	testenv.Long(t)
 	j := newJobWithKey(15, 2, 70, 0, 2, system.Hiding{})
-	roomy, tight := start(t), startWith(t, 100*mib, 0)
-	if roomy.server.usualKey(j.circuit()) != driver.KeyOrdinary || tight.server.usualKey(j.circuit()) != driver.KeyCompact {
+	ample, tight := start(t), startWith(t, 100*mib, 0)
+	if ample.server.usualKey(j.circuit()) != driver.KeyOrdinary || tight.server.usualKey(j.circuit()) != driver.KeyCompact {
 		t.Fatal("only the key under the tight limit should be compact")
 	}
 	wrong := *j
@@ -105,7 +105,7 @@ func TestCompactKey(t *testing.T) {
 	if a := tight.call(&wrong, j.request(actionProve)); !strings.Contains(string(a.payload), "do not match") {
 		t.Errorf("other values: frame %d, %.200q", a.last, a.payload)
 	}
-	if !bytes.Equal(roomy.prove(j).payload, tight.prove(j).payload) {
+	if !bytes.Equal(ample.prove(j).payload, tight.prove(j).payload) {
 		t.Error("the compact key makes another proof")
 	}
 	j.trace.Row(12345)[0] = 0

@@ -114,9 +114,9 @@ type grant struct {
 
 // reading is a measurement of time and memory.
 type reading struct {
-	now  time.Time
-	room int64 // the memory that the machine has for the engine, including what the engine holds; 0 if unknown
-	held int64 // the heap and the buffers, including garbage and free buffers
+	now            time.Time
+	availableBytes int64 // the memory that the machine has for the engine, including what the engine holds; 0 if unknown
+	held           int64 // the heap and the buffers, including garbage and free buffers
 }
 
 // decisions are carried out in the order of the fields.
@@ -144,8 +144,8 @@ func (l *ledger) rename(c *claim, id keyID) bool {
 
 // holdEarly sets memory aside for an early commitment, if the engine has no other work and memory is plentiful. It never
 // waits, and a call that is alone always runs, so the commitment cannot cause a deadlock.
-func (l *ledger) holdEarly(bytes, room int64) bool {
-	if len(l.claims) > 0 || l.early > 0 || l.used()+bytes >= l.capacity(room, 0)/4 {
+func (l *ledger) holdEarly(bytes, availableBytes int64) bool {
+	if len(l.claims) > 0 || l.early > 0 || l.used()+bytes >= l.capacity(availableBytes, 0)/4 {
 		return false
 	}
 	l.early = bytes
@@ -220,7 +220,7 @@ func (l *ledger) needsSupplier(id keyID, now time.Time) bool {
 // The call gets the fastest mode that would fit without other calls. Each proof uses all cores, so waiting costs
 // less than frugal mode. A shortage on the machine may pass, so a call that is alone always runs.
 func (l *ledger) admit(c *claim, key *entry, r reading, d *decisions) bool {
-	capacity, mode := l.capacity(r.room, c.traces), 0
+	capacity, mode := l.capacity(r.availableBytes, c.traces), 0
 	for mode < len(c.modes)-1 && baseBytes+c.key+c.modes[mode] > capacity {
 		mode++
 	}
@@ -234,10 +234,10 @@ func (l *ledger) admit(c *claim, key *entry, r reading, d *decisions) bool {
 	case alone:
 		awaited = without(awaited, key)
 		spare = append(spare, awaited...)
-	case r.room != 0 && r.now.Sub(c.arrived) < settleTime && l.used()-totalBytes(spare)+work+newKey > r.room/3:
+	case r.availableBytes != 0 && r.now.Sub(c.arrived) < settleTime && l.used()-totalBytes(spare)+work+newKey > r.availableBytes/3:
 		return false
 	default:
-		capacity = l.capacity(r.room-r.room/8, c.traces) // the client's other threads need memory too
+		capacity = l.capacity(r.availableBytes-r.availableBytes/8, c.traces) // the client's other threads need memory too
 	}
 	excess := l.used() + work + newKey - capacity
 	if !alone && excess > totalBytes(spare) {
@@ -283,7 +283,7 @@ func (l *ledger) shrinkCache(r reading, d *decisions) {
 			maps.DeleteFunc(l.expired, func(_ keyID, lastUse time.Time) bool { return r.now.Sub(lastUse) >= maxLifetime })
 			l.expired[e.id] = e.lastUse
 			l.evict(e, d)
-		case len(l.keys) > maxCached, r.room != 0 && (totalBytes(spare[i:len(spare)-1]) > r.room/3 || e.bytes > r.room-r.room/16):
+		case len(l.keys) > maxCached, r.availableBytes != 0 && (totalBytes(spare[i:len(spare)-1]) > r.availableBytes/3 || e.bytes > r.availableBytes-r.availableBytes/16):
 			l.evict(e, d)
 		}
 	}
@@ -295,14 +295,14 @@ func (l *ledger) evict(e *entry, d *decisions) {
 }
 
 // mayKeep reports whether the only call may leave buffers mapped for the next call, which saves that call its page faults.
-func (l *ledger) mayKeep(room int64) bool {
-	return len(l.claims) == 1 && l.used()+mostSpareBytes < l.capacity(room, 0)/4
+func (l *ledger) mayKeep(availableBytes int64) bool {
+	return len(l.claims) == 1 && l.used()+mostSpareBytes < l.capacity(availableBytes, 0)/4
 }
 
 // heapLimit is the memory that the buffers of keys and running calls leave for the Go heap. It is math.MaxInt64
 // if memory is plentiful.
-func (l *ledger) heapLimit(room int64) int64 {
-	capacity, used := l.capacity(room, 0), l.used()
+func (l *ledger) heapLimit(availableBytes int64) int64 {
+	capacity, used := l.capacity(availableBytes, 0), l.used()
 	if len(l.claims) == 0 || used < capacity/4 {
 		return math.MaxInt64
 	}
@@ -318,11 +318,11 @@ func (l *ledger) heapLimit(room int64) int64 {
 }
 
 // capacity is the memory that the engine may use, if it takes over traces of the given size.
-func (l *ledger) capacity(room, traces int64) int64 {
-	if room == 0 {
+func (l *ledger) capacity(availableBytes, traces int64) int64 {
+	if availableBytes == 0 {
 		return l.limit
 	}
-	return min(l.limit, room+traces)
+	return min(l.limit, availableBytes+traces)
 }
 
 func (l *ledger) used() int64 {

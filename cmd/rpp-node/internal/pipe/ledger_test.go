@@ -138,11 +138,11 @@ func TestRepeatedSetUpReplacesTheUnusedKey(t *testing.T) {
 
 func TestAdmissionFollowsTheMachine(t *testing.T) {
 	r := newLedgerRig(1000)
-	r.room = 50 * mib
+	r.availableBytes = 50 * mib
 	r.start(0, 1, 100)
 	r.start(0, 1, 100)
 	r.want(t, running, queued)
-	r.room = 300 * mib
+	r.availableBytes = 300 * mib
 	r.pass(settleTime - 1)
 	r.want(t, running, queued)
 	r.pass(1)
@@ -230,7 +230,7 @@ func TestCacheEviction(t *testing.T) {
 	}
 	r.end(first)
 	r.end(second)
-	r.room = 1500 * mib
+	r.availableBytes = 1500 * mib
 	if r.pass(tick); *older != 1 || len(r.keys) != 1 {
 		t.Errorf("%d keys are kept when memory is short, want only the newest", len(r.keys))
 	}
@@ -284,7 +284,7 @@ func TestRandomCallsStayWithinTheLimit(t *testing.T) {
 			case event < 4:
 				r.end(r.claims[random.IntN(len(r.claims))])
 			case event < 5:
-				r.room = random.Int64N(300) * mib
+				r.availableBytes = random.Int64N(300) * mib
 				r.pass(time.Duration(random.IntN(5)) * time.Second)
 			default:
 				r.step(r.claims[random.IntN(len(r.claims))])

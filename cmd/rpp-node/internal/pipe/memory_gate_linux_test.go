@@ -107,7 +107,7 @@ func startLimited(t *testing.T, bin string, limit int64) *engineProcess {
 
 // startInContainer shows the engine the files of a cgroup in which other processes leave it the given room.
 // The kernel does not enforce that limit, so the peak shows any excess.
-func startInContainer(t *testing.T, bin string, room int64) *engineProcess {
+func startInContainer(t *testing.T, bin string, availableBytes int64) *engineProcess {
 	const others = 1 << 30
 	dir := t.TempDir()
 	inContainer := func(command ...string) *exec.Cmd {
@@ -119,7 +119,7 @@ func startInContainer(t *testing.T, bin string, room int64) *engineProcess {
 		testenv.SkipMissing(t, "a mount namespace, which needs root: %v", err)
 	}
 	must(0, os.Symlink(".", filepath.Join(dir, "unified")))
-	must(0, os.WriteFile(filepath.Join(dir, "memory.max"), fmt.Append(nil, others+room), 0o600))
+	must(0, os.WriteFile(filepath.Join(dir, "memory.max"), fmt.Append(nil, others+availableBytes), 0o600))
 	// Each reader of memory.stat gets a FIFO of its own, so the usage is measured during the read, as in the kernel.
 	stat := filepath.Join(dir, "memory.stat")
 	renew := func() {

@@ -21,8 +21,8 @@ const compactBytes = 128 << 20
 
 // The crate prints each distinct notice once, so these notices contain no sizes.
 const (
-	frugalNotice = "the proof needs more memory than is available or than RPP_MEMORY_LIMIT allows, so it is made in frugal mode, which takes longer"
-	noRoomForGPU = "a proof on the GPU needs more main memory than is available or than RPP_MEMORY_LIMIT allows"
+	frugalNotice   = "the proof needs more memory than is available or than RPP_MEMORY_LIMIT allows, so it is made in frugal mode, which takes longer"
+	noMemoryForGPU = "a proof on the GPU needs more main memory than is available or than RPP_MEMORY_LIMIT allows"
 )
 
 // usualKey is the kind of key that the engine makes unless a proof fits only with a leaner kind. A key stays in the
@@ -95,7 +95,7 @@ func (c *call) plan(q *request, s custom.Circuit, want driver.Mode) (plans drive
 	// A plan counts neither the decoded definition nor a second copy of the traces. That is no reason to refuse
 	// a call whose plan fits: such a call runs alone.
 	other := decodedBytes(q.body) + copied
-	limit, room := remainder(c.limit(), other), remainder(c.budget.capacity(taken), other)
+	limit, availableBytes := remainder(c.limit(), other), remainder(c.budget.capacity(taken), other)
 	kind := c.keyKind(s)
 	plans = st.Plans(c.dev.Workers(), kind, want)
 	granted, refusal := systemLimit(plans)
@@ -103,10 +103,10 @@ func (c *call) plan(q *request, s custom.Circuit, want driver.Mode) (plans drive
 	if c.foundKey { // Another key would cost more time than a slower mode.
 		adequate = plans.Least()
 	}
-	if c.leanKey == 0 && exceeds(adequate, limit, room, granted) {
+	if c.leanKey == 0 && exceeds(adequate, limit, availableBytes, granted) {
 		all := st.Plans(c.dev.Workers(), kind|driver.KeyCompact|driver.KeyDivided, want)
 		grantedOfAll, _ := systemLimit(all) // The next call of plan gives the refusal.
-		if lean := all.Choose(limit, room, grantedOfAll).Key; lean != kind {
+		if lean := all.Choose(limit, availableBytes, grantedOfAll).Key; lean != kind {
 			c.leanKey = lean
 			return nil, d, errLeanKey
 		}
@@ -173,7 +173,7 @@ func workingBytes(p driver.Plan) int64 {
 func noticeOf(p driver.Plan, want driver.Mode) string {
 	var notices []string
 	if want.GPU && !p.GPU {
-		notices = append(notices, cmp.Or(p.Notice, driver.OnCPU(noRoomForGPU)))
+		notices = append(notices, cmp.Or(p.Notice, driver.OnCPU(noMemoryForGPU)))
 	}
 	if p.Frugal {
 		notices = append(notices, frugalNotice)

@@ -21,8 +21,8 @@ func (c *Code) Columns(logRows int) ([]field.Elem, error) {
 	w := &wiring{columns: make([]field.Elem, PrepWidth<<logRows), readers: make([]int, c.Cells), writer: make([]*field.Elem, c.Cells)}
 	counts := c.Counts()
 	for u := range Units {
-		if room := u.Lanes() << logRows; counts[u] > room {
-			return nil, fmt.Errorf("%w: %d operations of unit %s, but there is room for %d", ErrCode, counts[u], u, room)
+		if capacity := u.Lanes() << logRows; counts[u] > capacity {
+			return nil, fmt.Errorf("%w: %d operations of unit %s, but there is room for %d", ErrCode, counts[u], u, capacity)
 		}
 	}
 	wire(w, UnitALU, logRows, c.ALU, w.alu)

@@ -30,7 +30,7 @@ type ext struct {
 
 	words                         int // in an element: 5 or 8
 	elementBytes                  int
-	stateAdd, stateRoom           int
+	stateAdd, stateScratch        int
 	slotAddend, slotResult, slotM int // only degree 5 has slotM
 }
 
@@ -38,7 +38,7 @@ func newExt(k *kernel, suffix string, d int, trinomial bool) *ext {
 	n := max(d, 5)
 	e := &ext{kernel: k, suffix: suffix, d: d, trinomial: trinomial, words: n, elementBytes: 4 * n}
 	e.stateAdd = stateMat + 4*n*n
-	e.stateRoom = e.stateAdd + 4*n
+	e.stateScratch = e.stateAdd + 4*n
 	e.slotAddend = slotMat + 2*(2*n-1)
 	e.slotResult = e.slotAddend + n
 	e.slotM = e.slotResult + n
@@ -72,7 +72,7 @@ func (e *ext) start(name, dst, a, b string) {
 	e.I("MOVQ %s+16(FP), DX", b)
 	e.I("MOVQ n+24(FP), CX")
 	e.I("MOVQ s+32(FP), R8")
-	e.I("LEAQ %d(R8), R9", e.stateRoom+slotBytes-1)
+	e.I("LEAQ %d(R8), R9", e.stateScratch+slotBytes-1)
 	e.I("ANDQ $-%d, R9", slotBytes)
 	e.P, e.MU = e.V(14), e.V(15)
 	e.broadcast(at("R8", stateP), e.P)

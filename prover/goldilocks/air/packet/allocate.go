@@ -87,9 +87,9 @@ func (a *allocator) forward() {
 }
 
 // reads returns the values that an operation reads from registers, in room.
-func (a *allocator) reads(id int32, room *[2]int32) []int32 {
+func (a *allocator) reads(id int32, buf *[2]int32) []int32 {
 	x, y, n := a.values[id].operands()
-	out := room[:0]
+	out := buf[:0]
 	if n > 0 && a.flags[id]&op.AccA == 0 {
 		out = append(out, x)
 	}
@@ -106,9 +106,9 @@ func (a *allocator) lifetimes() {
 			a.group[groupOf(v)] = max(a.group[groupOf(v)], time)
 		}
 	}
-	var room [2]int32
+	var buf [2]int32
 	for i, id := range a.order {
-		for _, x := range a.reads(id, &room) {
+		for _, x := range a.reads(id, &buf) {
 			read(x, operationTime(i))
 		}
 	}
@@ -123,8 +123,8 @@ func (a *allocator) lifetimes() {
 func (a *allocator) operation(id int32, time int) {
 	in := instr{code: uint32(a.values[id].kind) | a.flags[id]}
 	v := a.values[id]
-	var room [2]int32
-	reads := a.reads(id, &room)
+	var buf [2]int32
+	reads := a.reads(id, &buf)
 	for _, x := range reads {
 		a.fetch(x)
 	}

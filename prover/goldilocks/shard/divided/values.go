@@ -14,12 +14,12 @@ import (
 // Values returns a copy of the values that a table's preprocessed matrix extends, in a buffer with room for so many rows.
 // In a hiding circuit, a row of zeros follows each row: the columns are public and need no masks, but they must have the
 // height of the masked trace. The caller puts the copy back.
-func Values(s *system.System, table, room int, each tree.For) matrix.Matrix {
+func Values(s *system.System, table, rowCapacity int, each tree.For) matrix.Matrix {
 	const pieceRows = 1 << 10
 	t, step := &s.Circuit.Tables[table], 1<<s.LogMasking()
 	values := matrix.Matrix{Width: t.PrepWidth, Values: t.Prep}
 	height := step * values.Height()
-	out := matrix.GetWithin(height, max(height, room), values.Width)
+	out := matrix.GetWithin(height, max(height, rowCapacity), values.Width)
 	memory.ReadyOn(each, field.Words(out.Values))
 	parallel.Blocks(each, values.Height(), pieceRows, func(from, to int) {
 		for r := from; r < to; r++ {

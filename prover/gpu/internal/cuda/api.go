@@ -19,7 +19,7 @@ var cu struct {
 	errorName  func(s status, name **byte) status
 	count      func(n *int32) status
 	device     func(d *int32, ordinal int32) status
-	name       func(text *byte, room, d int32) status
+	name       func(text *byte, capacity, d int32) status
 	memory     func(bytes *int64, d int32) status
 	attribute  func(value *int32, what, d int32) status
 	retain     func(context *handle, d int32) status

@@ -31,14 +31,14 @@ const (
 )
 
 var cl struct {
-	platforms  func(room uint32, ids *handle, count *uint32) status
-	devices    func(platform handle, kind uint64, room uint32, ids *handle, count *uint32) status
-	deviceInfo func(device handle, what uint32, room int, value, size pointer) status
+	platforms  func(capacity uint32, ids *handle, count *uint32) status
+	devices    func(platform handle, kind uint64, capacity uint32, ids *handle, count *uint32) status
+	deviceInfo func(device handle, what uint32, capacity int, value, size pointer) status
 	context    func(properties pointer, count uint32, devices *handle, notify, data pointer, s *status) handle
 	queue      func(context, device handle, properties uint64, s *status) handle
 	program    func(context handle, count uint32, texts **byte, lengths *int, s *status) handle
 	build      func(program handle, count uint32, devices *handle, options string, notify, data pointer) status
-	buildInfo  func(program, device handle, what uint32, room int, value *byte, size pointer) status
+	buildInfo  func(program, device handle, what uint32, capacity int, value *byte, size pointer) status
 	kernel     func(program handle, name string, s *status) handle
 	buffer     func(context handle, flags uint64, bytes int, host pointer, s *status) handle
 	setArg     func(kernel handle, index uint32, bytes int, value *uint64) status

@@ -108,8 +108,8 @@ func (n *narrow) rotate(k int, b string) {
 	}
 }
 
-// room emits R12 and R13 from the address of two states.
-func (n *narrow) room(arg string) {
+// stateAddresses emits R12 and R13 from the address of two states.
+func (n *narrow) stateAddresses(arg string) {
 	n.I("MOVQ %s, R12", arg)
 	n.I("LEAQ %d(R12), R13", stateBytes)
 }
@@ -117,7 +117,7 @@ func (n *narrow) room(arg string) {
 // permute emits func(state *uint64): four states.
 func (n *narrow) permute() {
 	n.Text("permute", 0, 8)
-	n.room("state+0(FP)")
+	n.stateAddresses("state+0(FP)")
 	n.Call("permute")
 	n.Return()
 }

@@ -98,7 +98,7 @@ func widened(x number, bound float64) number {
 // element finishes the external matrix. Between full rounds, the rows lack the four sums over the blocks, which follow them.
 func (p floatPass) element(i int, base string) number {
 	x := p.plus(p.get(i, base), 1, p.get(p.k.Width+i%4, floatRows))
-	x.offset = min(x.offset, float64(p.k.Room))
+	x.offset = min(x.offset, float64(p.k.Headroom))
 	return widened(x, p.k.mostInput())
 }
 

@@ -20,11 +20,11 @@ func refusal(proof func()) (reason string) {
 	return ""
 }
 
-func TestProofRefusesMoreRoom(t *testing.T) {
+func TestProofRefusesMoreHeadroom(t *testing.T) {
 	for name, p := range plan.Instances {
-		roomy := *p
-		roomy.Room *= 2
-		got := refusal(newFloatKernel(asm.NewFile(asm.AVX512), name, &roomy).rounds)
+		widened := *p
+		widened.Headroom *= 2
+		got := refusal(newFloatKernel(asm.NewFile(asm.AVX512), name, &widened).rounds)
 		if !strings.Contains(got, "input is within its bound") {
 			t.Errorf("%s: the refusal is %q", name, got)
 		}

@@ -18,9 +18,9 @@ const GroupLen = 8
 // MostOffset is the largest magnitude of an offset.
 func (p *Plan) MostOffset() int64 { return 16 * int64(p.P()) }
 
-// room returns Plan.Room. With the cubic S-box, it admits any offsets of up to p/2, because a row of the matrix
+// headroom returns Plan.Headroom. With the cubic S-box, it admits any offsets of up to p/2, because a row of the matrix
 // adds up to at most 49.
-func (p *Plan) room() int64 {
+func (p *Plan) headroom() int64 {
 	multiple := int64(25)
 	switch {
 	case p.Degree > 3 && p.Width == 16:

@@ -60,7 +60,7 @@ type Plan struct {
 	Width, Rounds int // partial rounds
 	Diagonal      []Ratio
 	Lanes         []Lane
-	Room          int64 // the largest magnitude of an element of the external matrix times a round's offsets
+	Headroom      int64 // the largest magnitude of an element of the external matrix times a round's offsets
 	Layout
 }
 
@@ -93,7 +93,7 @@ func New(prime Prime, diagonal []Ratio, rounds int) *Plan {
 			panic(fmt.Sprintf("plan: no way to multiply by %d/2^%d", d.Num, d.Shift))
 		}
 	}
-	p.Layout, p.Room = p.layout(), p.room()
+	p.Layout, p.Headroom = p.layout(), p.headroom()
 	return p
 }
 
