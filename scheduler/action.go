@@ -152,7 +152,7 @@ type QuarantineDevice struct {
 	Device DeviceID
 	Worker WorkerID
 	Reason string
-	Card   DeviceID // see DeviceView.Card
+	GPUID  DeviceID // see DeviceView.GPUID
 }
 
 // QuarantineNode: propose it.

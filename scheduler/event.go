@@ -315,7 +315,7 @@ type Audited struct {
 }
 
 // DeviceQuarantined: Raft holds the quarantine, ours or an operator's. Device is the name of a device or of a
-// card (see DeviceView.Card). The quarantine covers every slot of the same GPU.
+// card (see DeviceView.GPUID). The quarantine covers every slot of the same GPU.
 type DeviceQuarantined struct{ Device DeviceID }
 
 // DeviceLifted ends it.

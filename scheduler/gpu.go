@@ -69,16 +69,16 @@ func (l *lease) behindNeighbour() bool {
 	})
 }
 
-// card names the device's GPU by its UUID, or is "". The name includes the worker, because only that worker
+// gpuID names the device's GPU by its UUID, or is "". The name includes the worker, because only that worker
 // vouches for the UUID, and it must not be able to have the GPU of another worker quarantined.
-func (d *device) card() DeviceID {
+func (d *device) gpuID() DeviceID {
 	if d.uuid == "" {
 		return ""
 	}
 	return DeviceID(string(d.worker.id) + "/" + d.uuid)
 }
 
-func (id DeviceID) isCardOf(w WorkerID) bool {
+func (id DeviceID) isGPUOf(w WorkerID) bool {
 	return strings.HasPrefix(string(id), string(w)+"/"+UUIDPrefix)
 }
 

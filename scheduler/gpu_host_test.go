@@ -6,7 +6,7 @@ import "testing"
 func TestGPUWorkerOffersItsMainMemoryToAJobForTheCPU(t *testing.T) {
 	const goldilocks = 1 << 14
 	l := newLive(t, 0)
-	l.joinGPU(GPUMemory{CardBytes: 23 << 30, HostBytes: 172 << 30})
+	l.joinGPU(GPUMemory{GPUBytes: 23 << 30, HostBytes: 172 << 30})
 	if v := l.Admit(l.at, Ask{Tenant: "acme", Class: State, MemoryBytes: 20 << 30, Needs: goldilocks}); !v.OK {
 		t.Errorf("a worker with 172 GiB for its device refuses a job of 20 GiB: %+v", v)
 	}
@@ -36,7 +36,7 @@ func (l *live) joinOpenCL(hostBytes uint64) {
 	hello := joinOf("g", 1)
 	hello.Devices[0].Kind = "opencl:0"
 	hello.Devices[0].MemoryBytes = 4 << 30
-	hello.Devices[0].GPU = GPUMemory{CardBytes: 4 << 30, HostBytes: hostBytes}
+	hello.Devices[0].GPU = GPUMemory{GPUBytes: 4 << 30, HostBytes: hostBytes}
 	l.Step(l.at, hello)
 }
 
@@ -44,12 +44,12 @@ func TestJobThatMayExceedABufferGoesToAGPUAsALastResort(t *testing.T) {
 	large := lengthy(1, "acme")
 	large.Job.MemoryBytes = 6 << 30
 	for _, c := range []struct {
-		cardBytes, hostBytes uint64
-		granted              bool
+		gpuBytes, hostBytes uint64
+		granted             bool
 	}{{5 << 30, 64 << 30, true}, {5 << 30, 7 << 30, false}, {9 << 30, 64 << 30, false}} {
 		l := newLive(t, 0)
 		l.joinOpenCL(c.hostBytes)
-		large.Job.Plans = gpuPlan(c.cardBytes, 8<<30)
+		large.Job.Plans = gpuPlan(c.gpuBytes, 8<<30)
 		l.Step(l.at, large)
 		if granted := len(l.jobs[large.Job.ID].leases) > 0; granted != c.granted {
 			t.Errorf("%+v: granted is %v", c, granted)

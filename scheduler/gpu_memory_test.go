@@ -11,7 +11,7 @@ func (l *live) joinGPU(slots ...GPUMemory) {
 	hello := WorkerJoined{Worker: "g"}
 	for i, m := range slots {
 		hello.Devices = append(hello.Devices, Device{
-			ID: DeviceID(fmt.Sprint("g/", i)), Kind: "cuda:0", Threads: 1, MemoryBytes: min(m.CardBytes/2, m.HostBytes/5*2), GPU: m,
+			ID: DeviceID(fmt.Sprint("g/", i)), Kind: "cuda:0", Threads: 1, MemoryBytes: min(m.GPUBytes/2, m.HostBytes/5*2), GPU: m,
 		})
 	}
 	l.workers["g"] = &liveWorker{hello: hello}

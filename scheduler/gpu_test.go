@@ -168,8 +168,8 @@ func TestGPUJoinsTheProofOfACPU(t *testing.T) {
 		l := newLive(t, 1)
 		l.step(lengthy(1, "t"))
 		l.pass(after)
-		card := Device{ID: "b/0", Kind: "cuda:0", Threads: 1, MemoryBytes: 2 << 30, Rates: map[string]float64{"": 2e8}}
-		l.workers["b"] = &liveWorker{hello: WorkerJoined{Worker: "b", Devices: []Device{card}}}
+		gpu := Device{ID: "b/0", Kind: "cuda:0", Threads: 1, MemoryBytes: 2 << 30, Rates: map[string]float64{"": 2e8}}
+		l.workers["b"] = &liveWorker{hello: WorkerJoined{Worker: "b", Devices: []Device{gpu}}}
 		l.step(l.workers["b"].hello)
 		if g := l.grants[len(l.grants)-1]; g.Joins != joins || joins && (g.Participants[1].Shards < 28 || g.Division.Accelerated) {
 			t.Errorf("after %v: %+v", after, g)

@@ -11,14 +11,14 @@ import (
 
 // GPUMemory is what a GPU device has, or what a plan needs of it. It is zero if that is unknown.
 type GPUMemory struct {
-	CardBytes uint64
+	GPUBytes  uint64
 	HostBytes uint64 // of a device, 0 means no limit
 }
 
 // placeByFootprint returns the first plan whose footprint is known and fits some slot of the device's GPU. A job with a
 // feature that no GPU has never touches the GPU, so its plans for a CPU count with the main memory alone.
 func (j *Job) placeByFootprint(d *device) (placement, bool) {
-	if !d.gpu || d.gpuMemory.CardBytes == 0 {
+	if !d.gpu || d.gpuMemory.GPUBytes == 0 {
 		return placement{}, false
 	}
 	use := OnGPU
@@ -55,7 +55,7 @@ func (j *Job) slotBytes(p *Plan, d *device) (bytes uint64, fits bool) {
 // scaledFootprint is slotBytes without regard to other slots. A worker also requires its memory to hold an attached witness.
 func (j *Job) scaledFootprint(p *Plan, d *device) uint64 {
 	need := j.footprintOn(p, d)
-	fraction := float64(need.CardBytes) / float64(max(d.gpuMemory.CardBytes, 1))
+	fraction := float64(need.GPUBytes) / float64(max(d.gpuMemory.GPUBytes, 1))
 	if d.gpuMemory.HostBytes > 0 {
 		fraction = max(fraction, float64(need.HostBytes)/float64(d.gpuMemory.HostBytes))
 	}
@@ -65,17 +65,17 @@ func (j *Job) scaledFootprint(p *Plan, d *device) uint64 {
 // footprintOn returns what a plan needs of a GPU device's two memories. A job that may exceed a buffer reserves the whole
 // device, and the CPU proves it if a commitment does not fit.
 func (j *Job) footprintOn(p *Plan, d *device) GPUMemory {
-	need := GPUMemory{CardBytes: p.GPUBytes, HostBytes: j.hostBytesOn(p, d)}
+	need := GPUMemory{GPUBytes: p.GPUBytes, HostBytes: j.hostBytesOn(p, d)}
 	if j.exceedsBuffer(d) {
-		need.CardBytes = d.gpuMemory.CardBytes
+		need.GPUBytes = d.gpuMemory.GPUBytes
 	}
 	return need
 }
 
 // exceedsBuffer reports whether the job fits the GPU, but may need a larger buffer than an OpenCL driver allows. Such a
-// device offers only one buffer as its CardBytes, and any GPU has room for twice Device.MemoryBytes.
+// device offers only one buffer as its GPUBytes, and any GPU has room for twice Device.MemoryBytes.
 func (j *Job) exceedsBuffer(d *device) bool {
-	offered := d.gpuMemory.CardBytes
+	offered := d.gpuMemory.GPUBytes
 	if offered == 0 || !strings.HasPrefix(d.kind, "opencl") {
 		return false
 	}

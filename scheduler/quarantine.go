@@ -66,8 +66,8 @@ func (p *quarantine) entry(d *device) DeviceID {
 	if p.devices[d.id] {
 		return d.id
 	}
-	if card := d.card(); card != "" && p.devices[card] {
-		return card
+	if gpuID := d.gpuID(); gpuID != "" && p.devices[gpuID] {
+		return gpuID
 	}
 	for _, e := range d.worker.devices {
 		if d.sharesGPU(e) && p.devices[e.id] {
@@ -92,7 +92,7 @@ func (p *quarantine) accuse(id DeviceID, w WorkerID, reason string) {
 	p.s.note(Decision{Kind: "quarantine-device", Device: id, Reason: reason})
 	a := QuarantineDevice{Device: id, Worker: w, Reason: reason}
 	if d := p.s.byID[id]; d != nil {
-		a.Card = d.card()
+		a.GPUID = d.gpuID()
 	}
 	p.s.do(a)
 	p.addDevice(id)
@@ -117,8 +117,8 @@ func (p *quarantine) countDevices(id WorkerID) int {
 			n++
 		}
 	}
-	for card := range p.devices { // a sum: any order
-		if card.isCardOf(id) && !slices.ContainsFunc(w.devices, func(d *device) bool { return d.card() == card }) {
+	for gpuID := range p.devices { // a sum: any order
+		if gpuID.isGPUOf(id) && !slices.ContainsFunc(w.devices, func(d *device) bool { return d.gpuID() == gpuID }) {
 			n++
 		}
 	}

@@ -7,13 +7,13 @@ import (
 	"time"
 )
 
-// withCards is the hello of worker a. Each of its GPUs has two slots, and the first slots come first.
-func withCards(uuids ...string) WorkerJoined {
+// withGPUSlots is the hello of worker a. Each of its GPUs has two slots, and the first slots come first.
+func withGPUSlots(uuids ...string) WorkerJoined {
 	e := WorkerJoined{Worker: "a"}
 	for i := range 2 * len(uuids) {
-		card := i % len(uuids)
+		gpu := i % len(uuids)
 		e.Devices = append(e.Devices, Device{
-			ID: DeviceID(fmt.Sprint("a/", i)), Kind: fmt.Sprint("cuda:", card), UUID: uuids[card], Threads: 1, MemoryBytes: 2 << 30,
+			ID: DeviceID(fmt.Sprint("a/", i)), Kind: fmt.Sprint("cuda:", gpu), UUID: uuids[gpu], Threads: 1, MemoryBytes: 2 << 30,
 		})
 	}
 	return e
@@ -32,40 +32,40 @@ func (l *live) wantQuarantined(t *testing.T, when string, want ...DeviceID) {
 	}
 }
 
-func TestQuarantineCoversTheSlotsOfACardAndFollowsIt(t *testing.T) {
+func TestQuarantineCoversTheSlotsOfAGPUAndFollowsIt(t *testing.T) {
 	f := newFleet(t, 0, nil)
-	f.step(withCards("GPU-x", "GPU-y"))
+	f.step(withGPUSlots("GPU-x", "GPU-y"))
 	f.step(DeviceQuarantined{"a/2"})
 	f.wantQuarantined(t, "by the name of a slot", "a/0", "a/2")
 	f.step(DeviceLifted{"a/2"})
 	f.step(DeviceQuarantined{"a/GPU-x"})
 	f.step(DeviceQuarantined{"b/GPU-y"})
 	f.wantQuarantined(t, "by UUID", "a/0", "a/2")
-	f.step(withCards("GPU-y", "GPU-x"))
+	f.step(withGPUSlots("GPU-y", "GPU-x"))
 	f.wantQuarantined(t, "after the cards have changed places", "a/1", "a/3")
 	f.step(DeviceLifted{"a/GPU-x"})
 	f.wantQuarantined(t, "after the lift")
 }
 
-func TestNodeIsQuarantinedForTwoCardsAndNotForTwoSlots(t *testing.T) {
+func TestNodeIsQuarantinedForTwoGPUsAndNotForTwoSlots(t *testing.T) {
 	for _, uuids := range [][]string{{"GPU-x", "GPU-y"}, {"GPU-y"}} {
 		f := newFleet(t, 0, nil)
-		f.step(withCards("GPU-x", "GPU-y"))
+		f.step(withGPUSlots("GPU-x", "GPU-y"))
 		f.step(DeviceQuarantined{"a/GPU-x"})
 		if f.quarantine.accuse("a/2", "a", "wrong"); f.quarantine.workers["a"] || f.quarantine.countDevices("a") != 1 {
 			t.Errorf("one card counts as %d devices", f.quarantine.countDevices("a"))
 		}
-		f.step(withCards(uuids...))
+		f.step(withGPUSlots(uuids...))
 		if f.quarantine.accuse("a/1", "a", "wrong"); !f.quarantine.workers["a"] {
 			t.Errorf("with the cards %v, a second wrong card does not quarantine the node", uuids)
 		}
 	}
 }
 
-func TestSlotsOfACardDoNotSplitHedgeOrRepeatAProof(t *testing.T) {
+func TestSlotsOfAGPUDoNotSplitHedgeOrRepeatAProof(t *testing.T) {
 	f := newFleet(t, 0, nil)
 	f.config.RepeatEvery = 1
-	f.step(withCards("GPU-x"))
+	f.step(withGPUSlots("GPU-x"))
 	grants := f.step(cuttable(1, State, 40e6))
 	wantGrants(t, grants, 1, "no idle device can help")
 	wantGrants(t, grants, 1, "is a slot of the same GPU")
@@ -80,13 +80,13 @@ func TestSlotsOfACardDoNotSplitHedgeOrRepeatAProof(t *testing.T) {
 	}
 }
 
-func TestRatesChangeWhenACardIsSetAside(t *testing.T) {
+func TestRatesChangeWhenAGPUIsSetAside(t *testing.T) {
 	f := newFleet(t, 0, nil)
 	for _, c := range []struct {
 		aside         bool
 		offered, want float64
 	}{{false, 1e8, 1e8}, {false, 2e8, 1e8}, {true, 1e7, 1e7}, {false, 2e8, 2e8}} {
-		e := withCards("GPU-x")
+		e := withGPUSlots("GPU-x")
 		e.Devices[0].SetAside, e.Devices[0].Rates = c.aside, map[string]float64{"state": c.offered}
 		f.step(e)
 		if got := f.View().Devices[0].Rates["state"]; got != c.want {

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// cardAndCPU is a fleet in which a/0 announces nothing, b/0 is a fast card with feature 1, and c/0 is a CPU with the features 1 and 2.
-func cardAndCPU(t *testing.T) *live {
+// gpuAndCPU is a fleet in which a/0 announces nothing, b/0 is a fast card with feature 1, and c/0 is a CPU with the features 1 and 2.
+func gpuAndCPU(t *testing.T) *live {
 	return newFleet(t, 3, func(_ *Config, e *WorkerJoined) {
 		d := &e.Devices[0]
 		if d.Supports, d.Rates = 3, map[string]float64{registeredFamily: 1e6}; e.Worker == "b" {
@@ -22,7 +22,7 @@ func needing(id byte, needs uint64) JobAccepted {
 }
 
 func TestJobGoesOnlyToDevicesThatSupportIt(t *testing.T) {
-	f := cardAndCPU(t)
+	f := gpuAndCPU(t)
 	var grants []Grant
 	for id := range byte(6) {
 		grants = append(grants, f.step(needing(id+1, 3))...)
@@ -41,20 +41,20 @@ func TestJobGoesOnlyToDevicesThatSupportIt(t *testing.T) {
 }
 
 func TestHostProvesWhatNoDeviceSupports(t *testing.T) {
-	f := cardAndCPU(t)
+	f := gpuAndCPU(t)
 	f.step(DeviceQuarantined{"a/0"})
 	f.step(DeviceQuarantined{"c/0"})
 	grants := f.step(needing(1, 3))
 	if len(grants) != 1 || grants[0].Device != "b/0" {
 		t.Fatalf("grants: %+v", grants)
 	}
-	card, j := f.byID["b/0"], f.jobs[JobID{1}]
-	if want := scale(1e9 * float64(j.Cells) / f.config.RateDefault); card.run(j) != want {
-		t.Errorf("the prediction is %s, want that of one thread, %s", card.run(j), want)
+	gpu, j := f.byID["b/0"], f.jobs[JobID{1}]
+	if want := scale(1e9 * float64(j.Cells) / f.config.RateDefault); gpu.run(j) != want {
+		t.Errorf("the prediction is %s, want that of one thread, %s", gpu.run(j), want)
 	}
-	before, report := card.cellTime(j.rate), reportOf(grants[0], Proved)
+	before, report := gpu.cellTime(j.rate), reportOf(grants[0], Proved)
 	report.Wall, f.at = time.Second, f.at.Add(time.Second)
-	if f.step(report); j.state.unproved() || card.cellTime(j.rate) != before {
-		t.Errorf("the job is %s, and the card's time for a cell went from %v to %v ns", j.state, before, card.cellTime(j.rate))
+	if f.step(report); j.state.unproved() || gpu.cellTime(j.rate) != before {
+		t.Errorf("the job is %s, and the card's time for a cell went from %v to %v ns", j.state, before, gpu.cellTime(j.rate))
 	}
 }

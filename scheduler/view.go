@@ -59,8 +59,8 @@ type DeviceView struct {
 	Build   string
 	Threads int
 	// UUID is that of its GPU, and Card is the worker's name, a slash and the UUID. Both may be empty.
-	UUID string
-	Card DeviceID
+	UUID  string
+	GPUID DeviceID
 	// QuarantinedAs is the name in the entry that quarantines the device or its GPU, if there is one.
 	QuarantinedAs DeviceID
 	// Standing says why it gets no work, "" if it does.
@@ -192,7 +192,7 @@ func (s *Scheduler) View() View {
 func (s *Scheduler) viewDevice(d *device) DeviceView {
 	v := DeviceView{
 		ID: d.id, Worker: d.worker.id, Kind: d.kind, Build: d.build, Threads: d.threads,
-		UUID: d.uuid, Card: d.card(), QuarantinedAs: s.quarantine.entry(d),
+		UUID: d.uuid, GPUID: d.gpuID(), QuarantinedAs: s.quarantine.entry(d),
 		Standing: s.standingReason(d), FreeAt: s.freeAt(d), Proved: d.proved, Rates: map[string]float64{},
 	}
 	if j := s.groups.heldFor(d); j != nil {

@@ -143,14 +143,14 @@ func (c *QuarantineDevice) apply(t *change) *fault.Error {
 	return t.quarantined(&Quarantine{Kind: QuarantinedDevice, Subject: c.Device, Node: c.Node, Reason: c.Reason})
 }
 
-// cardVersion is the first version whose leaders understand the quarantine of a GPU by its UUID.
-const cardVersion = 5
+// gpuQuarantineVersion is the first version whose leaders understand the quarantine of a GPU by its UUID.
+const gpuQuarantineVersion = 5
 
 // DeviceSubject returns the subject under which a device is to be quarantined. That is card, the name of its node
 // and the UUID of its GPU, if it has one and no leader of an earlier release can follow. Otherwise it is device.
-func (s *State) DeviceSubject(device, card string) string {
-	if card != "" && s.CommandVersion() >= cardVersion {
-		return card
+func (s *State) DeviceSubject(device, gpuID string) string {
+	if gpuID != "" && s.CommandVersion() >= gpuQuarantineVersion {
+		return gpuID
 	}
 	return device
 }

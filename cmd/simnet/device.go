@@ -28,16 +28,16 @@ type deviceCmd struct {
 func (c *deviceCmd) Run(*env) error {
 	// When it ends is for the worker to say: it closes the pipe.
 	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
-	card := ""
+	gpuName := ""
 	if c.GPU {
 		all, err := gpu.List()
-		cards := gpus.Cards(all, err == nil)
-		if len(cards) == 0 {
+		gpuNames := gpus.DefaultNames(all, err == nil)
+		if len(gpuNames) == 0 {
 			return fmt.Errorf("consensus.use_gpu: %w", cmp.Or(err, gpu.ErrAbsent))
 		}
-		card = cards[0]
+		gpuName = gpuNames[0]
 	}
-	return gpus.Serve(card, 1, nil, device.Options{Threads: c.Threads, Now: time.Now})
+	return gpus.Serve(gpuName, 1, nil, device.Options{Threads: c.Threads, Now: time.Now})
 }
 
 // openDevice starts a device process, which is this program.

@@ -14,15 +14,15 @@ import (
 // The device must not leave such a job to the CPU.
 func TestDeviceTakesWhatItsWorkerAnnounces(t *testing.T) {
 	key := newScene(field.KoalaBear4, 5, 250, false).order(t).Key
-	for _, card := range []Info{
+	for _, info := range []Info{
 		{Name: "CUDA", MemoryBytes: 24 << 30},
 		{Name: "OpenCL with buffers of a quarter", MemoryBytes: 24 << 30, BufferBytes: 6 << 30},
 		{Name: "OpenCL with buffers of 4 GiB", MemoryBytes: 16 << 30, BufferBytes: 4 << 30},
 	} {
-		d := newDevice(card, &watched{free: math.MaxInt64})
+		d := newDevice(info, &watched{free: math.MaxInt64})
 		for logRows := 14; logRows <= 22; logRows++ {
 			heights := []int{logRows}
-			planned, announced := gpusize.Planned(key.Sys, heights), SlotUsableBytes(card, 1)
+			planned, announced := gpusize.Planned(key.Sys, heights), SlotUsableBytes(info, 1)
 			if planned > announced {
 				continue
 			}

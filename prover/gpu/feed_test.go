@@ -48,7 +48,7 @@ const (
 // feeding makes one proof over and over on the stand-in.
 type feeding struct {
 	*testing.T
-	card    *Device
+	gpu     *Device
 	keys    *proving.Keys
 	spec    *spec.Spec
 	witness []byte
@@ -61,7 +61,7 @@ type feeding struct {
 }
 
 func newFeeding(t *testing.T) *feeding {
-	f := &feeding{T: t, card: open(t), plan: shard.DefaultPlan()}
+	f := &feeding{T: t, gpu: open(t), plan: shard.DefaultPlan()}
 	must(t, driver.Bind("libcuda.so.1", map[string]any{"standInHostTime": &f.hostTime, "standInTrace": &f.trace, "standInTape": &f.tape}))
 	var s sample
 	if testenv.FullSize(t) {
@@ -110,16 +110,16 @@ func (f *feeding) measure(want []byte) (p feed.Proof) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // Work on other goroutines then counts as serial.
 	path, clock := filepath.Join(f.TempDir(), "trace"), &loopClock{now: f.hostTime}
 	var got []byte
-	f.card.samples = 0 // A replay must audit the same leaves as the recorded proof.
+	f.gpu.samples = 0 // A replay must audit the same leaves as the recorded proof.
 	var turns []feed.Call
-	f.card.Share(proofsInFlight, func() func() {
+	f.gpu.Share(proofsInFlight, func() func() {
 		turns = append(turns, feed.Call{At: f.hostTime(), Kind: feed.TakeTurn})
 		return func() { turns = append(turns, feed.Call{At: f.hostTime(), Kind: feed.GiveTurn}) }
 	})
 	f.trace(path)
 	p.Host = span.Record(f.hostTime, func(r *span.Recorder) {
 		clock.Recorder = r
-		got = f.prove(device.NewRecorded(hostCores, clock), f.card)
+		got = f.prove(device.NewRecorded(hostCores, clock), f.gpu)
 		p.Ends = append(clock.begins, f.hostTime())
 	}).Whole()
 	f.trace("")
@@ -129,7 +129,7 @@ func (f *feeding) measure(want []byte) (p feed.Proof) {
 	must(f.T, err)
 	p.Calls = append(p.Calls, turns...)
 	slices.SortStableFunc(p.Calls, func(a, b feed.Call) int { return cmp.Compare(a.At, b.At) })
-	u, n := f.card.Usage(), feed.Count(p.Calls, nil)
+	u, n := f.gpu.Usage(), feed.Count(p.Calls, nil)
 	if !bytes.Equal(got, want) || u.Tasks == 0 || u.Fallbacks > 0 {
 		f.Fatalf("the card has not made the CPU's proof: %+v", u)
 	}
@@ -185,8 +185,8 @@ func (f *feeding) release() func() time.Duration {
 // the recording. warmUp returns the proof.
 func (f *feeding) warmUp() (want []byte) {
 	tape := filepath.Join(f.TempDir(), "tape")
-	want = f.prove(cpu, residentsOnly{f.card}) // The recorded proof then has the launches of a warm proof.
-	f.card.Usage()
+	want = f.prove(cpu, residentsOnly{f.gpu}) // The recorded proof then has the launches of a warm proof.
+	f.gpu.Usage()
 	f.tape(tape, 0)
 	f.Cleanup(func() { f.tape("", 0) })
 	f.measure(want)

@@ -48,7 +48,7 @@ func TestListPassesOnTheErrorOfAnInstalledDriver(t *testing.T) {
 	}
 }
 
-func TestCardThatIsTooOldForCUDAIsLeftToOpenCL(t *testing.T) {
+func TestGPUThatIsTooOldForCUDAIsLeftToOpenCL(t *testing.T) {
 	recent, old := Info{NVIDIA: true, UUID: someUUID[:len(someUUID)-1] + "6"}, Info{NVIDIA: true, UUID: someUUID}
 	listing(t, "opencl", nil, recent, old)
 	old.Unsupported = "too old"

@@ -28,18 +28,18 @@ func (f *inFlight) Wait() error {
 
 func TestHaltLeavesNoWorkInFlightAndWipesIfItHasTime(t *testing.T) {
 	d := open(t)
-	card := &inFlight{Driver: d.guard.driver}
-	d.guard.driver = card
+	tracked := &inFlight{Driver: d.guard.driver}
+	d.guard.driver = tracked
 	defer d.reclaim()
 	late, cancel := context.WithCancel(t.Context())
 	cancel()
 	secret := d.newColumns(pageWords, 2)
 	for wiping, want := range map[context.Context]uint32{t.Context(): 0, late: 7} {
-		if d.set(secret, 7); !card.busy {
+		if d.set(secret, 7); !tracked.busy {
 			t.Fatalf("no work is queued: %v", d.err)
 		}
-		if d.Halt(wiping); card.busy || d.guard.mu.TryLock() {
-			t.Errorf("work is in flight (%v), or the driver can still be called", card.busy)
+		if d.Halt(wiping); tracked.busy || d.guard.mu.TryLock() {
+			t.Errorf("work is in flight (%v), or the driver can still be called", tracked.busy)
 		}
 		d.guard.mu.Unlock()
 		words := d.download(secret.buffer, 0, 2*pageWords)

@@ -70,24 +70,24 @@ func (m oneMask) Fill(dst []field.Elem, s mask.Stream, from int) {
 	}
 }
 
-// blankCard runs a small hiding circuit with lookups on a blank driver.
-type blankCard struct {
+// blankGPU runs a small hiding circuit with lookups on a blank driver.
+type blankGPU struct {
 	*shard.Job
 	driver blank
 	first  *Device // Later devices use its programs, whose text takes long to write.
 	trace  matrix.Matrix
 }
 
-func newBlankCard(t *testing.T) *blankCard {
+func newBlankGPU(t *testing.T) *blankGPU {
 	sc := newScene(field.KoalaBear4, 5, gpusize.Strip+3, true)
 	sc.protocol.Hiding = system.Hiding{RandomCodewords: 4, Salt: 4, FoldSalt: 4}
 	o := sc.order(t)
 	j := shard.NewJob(o.Key.Sys, o.Key.Prep, o.Key.Programs, o.Statement.LogHeights, o.Statement.Publics, shard.Plan{LogCrown: 2})
-	return &blankCard{Job: j, trace: matrix.New(1<<sc.logRows, sc.trace.Width)}
+	return &blankGPU{Job: j, trace: matrix.New(1<<sc.logRows, sc.trace.Width)}
 }
 
 // commit returns a run that has uploaded the masks and salts of all commitments.
-func (c *blankCard) commit(masks oneMask) *run {
+func (c *blankGPU) commit(masks oneMask) *run {
 	c.Masks = masks
 	d := newDevice(Info{MemoryBytes: 1 << 32}, &c.driver)
 	c.first = cmp.Or(c.first, d)
@@ -110,7 +110,7 @@ func (r *run) verdict() error {
 }
 
 // streamWidths gives the elements in a row of each stream that masks a matrix.
-func (c *blankCard) streamWidths(k system.RoundKind, m system.Mat) map[mask.Purpose]int {
+func (c *blankGPU) streamWidths(k system.RoundKind, m system.Mat) map[mask.Purpose]int {
 	widths := map[mask.Purpose]int{mask.Salts: gpusize.SaltOf(c.Job, k)}
 	switch k {
 	case system.Preprocessed:
@@ -135,7 +135,7 @@ func edges(width int) []int {
 }
 
 func TestEveryMaskAndTheTraceAreChecked(t *testing.T) {
-	c := newBlankCard(t)
+	c := newBlankGPU(t)
 	check := func(name string, masks oneMask, want error) {
 		r := c.commit(masks)
 		r.checkInputs()
@@ -163,7 +163,7 @@ func TestEveryMaskAndTheTraceAreChecked(t *testing.T) {
 
 // The GPU computes the mask of a table's last chunk, so the masks of the chunks must be seen to cancel.
 func TestMaskOfTheLastChunkIsChecked(t *testing.T) {
-	c := newBlankCard(t)
+	c := newBlankGPU(t)
 	last := len(c.Round(system.Quotient).Mats) - 1
 	first := oneMask{stream: mask.Stream{Purpose: mask.Quotient, Commitment: uint8(system.Quotient)}}
 	for masks, want := range map[oneMask]error{noMask: nil, first: shard.ErrWrong} {
@@ -177,7 +177,7 @@ func TestMaskOfTheLastChunkIsChecked(t *testing.T) {
 
 // Shards move between participants, so any step after the commitments may be the first that a GPU sees.
 func TestEveryLaterStepChecksTheMasks(t *testing.T) {
-	c := newBlankCard(t)
+	c := newBlankGPU(t)
 	lost := oneMask{stream: mask.Stream{Purpose: mask.Rows, Commitment: uint8(system.Main)}}
 	for _, s := range []shard.Step{
 		{Kind: shard.Open}, {Kind: shard.Reduce}, {Kind: shard.Fold}, {Kind: shard.CommitFold}, {Kind: shard.Gather},
@@ -195,7 +195,7 @@ func TestEveryLaterStepChecksTheMasks(t *testing.T) {
 }
 
 func TestSaltsOfACodewordAreChecked(t *testing.T) {
-	c := newBlankCard(t)
+	c := newBlankGPU(t)
 	for masks, want := range map[oneMask]error{noMask: nil, {stream: mask.Stream{Purpose: mask.Salts, Commitment: mask.Folding}}: shard.ErrWrong} {
 		r := c.commit(masks)
 		_, done := r.saltedRows(r.newColumns(16, 8), shard.TreeID{Folding: true}, shardRange{0, 1})
@@ -207,7 +207,7 @@ func TestSaltsOfACodewordAreChecked(t *testing.T) {
 }
 
 func TestSubtreeIsHashedTwiceAndSampled(t *testing.T) {
-	c, id := newBlankCard(t), shard.TreeID{Round: system.Main}
+	c, id := newBlankGPU(t), shard.TreeID{Round: system.Main}
 	for first, want := range map[merkle.Digest]error{{}: nil, {7: 1}: shard.ErrWrong} {
 		r := c.commit(noMask)
 		r.hashAgain(&subtree{leaves: 8, top: []merkle.Digest{{}, first}}, id, 2)

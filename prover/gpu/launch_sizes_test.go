@@ -70,7 +70,7 @@ func launchSizesOf(t *testing.T, s *system.System, logRows, logShards, owned int
 	return g.threads
 }
 
-func TestEachLaunchFillsACard(t *testing.T) {
+func TestEachLaunchFillsAGPU(t *testing.T) {
 	const logRows = 17
 	leastThreads := int(feed.H200.Instructions / feed.H200.ThreadInstructions)
 	for _, name := range []string{"poseidon2", "keccak-f"} {

@@ -47,9 +47,9 @@ func TestAdmits(t *testing.T) {
 				s, err := derive.Check(&v, profile, merkle.Keccak)
 				must(t, err)
 				for _, heights := range v.Heights {
-					card, host := gpusize.Footprint(shard.NewJob(s, nil, nil, heights, nil, shard.DefaultPlan())), proving.SeatBytes(cost.PeakBytes, cost.Cells)
-					if Admits(card, 0) > cost.PeakBytes || Admits(1<<50, host) > cost.PeakBytes {
-						t.Errorf("%s/%s, %s: %d bytes on a processor, %d on a GPU, %d on its host", f.Name, v.Name, profile.Name, cost.PeakBytes, card, host)
+					gpuBytes, host := gpusize.Footprint(shard.NewJob(s, nil, nil, heights, nil, shard.DefaultPlan())), proving.SeatBytes(cost.PeakBytes, cost.Cells)
+					if Admits(gpuBytes, 0) > cost.PeakBytes || Admits(1<<50, host) > cost.PeakBytes {
+						t.Errorf("%s/%s, %s: %d bytes on a processor, %d on a GPU, %d on its host", f.Name, v.Name, profile.Name, cost.PeakBytes, gpuBytes, host)
 					}
 				}
 			}

@@ -107,7 +107,7 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 		e.Devices = append(e.Devices, scheduler.Device{
 			ID: deviceName(w, i), Kind: d.Kind, Threads: int(d.Threads), MemoryBytes: memory, Supports: d.Supports, Rates: claimed(d),
 			Reported: reported(d), UUID: d.Uuid, SetAside: d.SetAside, Pauses: d.Pauses,
-			GPU: scheduler.GPUMemory{CardBytes: d.CardBytes, HostBytes: d.HostBytes},
+			GPU: scheduler.GPUMemory{GPUBytes: d.CardBytes, HostBytes: d.HostBytes},
 		})
 	}
 	seen := map[scheduler.Fence]bool{}

@@ -107,10 +107,10 @@ func (t *Term) performProposal(a scheduler.Action) {
 // noted the device's name. It must hold the name in the entry instead, because a lift will give that name.
 func (t *Term) quarantineDevice(a scheduler.QuarantineDevice) {
 	c := &fsm.QuarantineDevice{Node: t.nodeOf(a.Worker), Reason: a.Reason}
-	t.cfg.State.View(func(s *fsm.State) { c.Device = s.DeviceSubject(string(a.Device), string(a.Card)) })
+	t.cfg.State.View(func(s *fsm.State) { c.Device = s.DeviceSubject(string(a.Device), string(a.GPUID)) })
 	if c.Device != string(a.Device) {
 		c.Reason = fsm.ClipReason(fmt.Sprintf("as device %s: %s", a.Device, a.Reason))
-		t.step(scheduler.DeviceQuarantined{Device: a.Card})
+		t.step(scheduler.DeviceQuarantined{Device: a.GPUID})
 		t.step(scheduler.DeviceLifted{Device: a.Device})
 	}
 	t.propose(c)

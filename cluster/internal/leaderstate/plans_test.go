@@ -60,10 +60,10 @@ func registeredSubmission(t *testing.T) (*rig, *fsm.SubmitJob) {
 func TestGPUIsGrantedAJobByItsFootprint(t *testing.T) {
 	r, c := registeredSubmission(t)
 	r.NotePlans(c, scheduler.Plans{{Use: scheduler.OnGPU, GPUBytes: 150, HostBytes: []uint64{400}}})
-	join := func(cardBytes, hostBytes uint64) *Session {
+	join := func(gpuBytes, hostBytes uint64) *Session {
 		h := hello("a")
 		h.CommandVersion = fsm.CommandVersion
-		h.Devices = []*internalv1.DeviceOffer{{Name: "a/0", Kind: "cuda:0", Threads: 1, MemoryBytes: 100, CardBytes: cardBytes, HostBytes: hostBytes}}
+		h.Devices = []*internalv1.DeviceOffer{{Name: "a/0", Kind: "cuda:0", Threads: 1, MemoryBytes: 100, CardBytes: gpuBytes, HostBytes: hostBytes}}
 		return r.open("a", "a", h)
 	}
 	for name, offer := range map[string][2]uint64{"an older worker": {}, "a small card": {149, 800}, "a small host": {200, 399}} {

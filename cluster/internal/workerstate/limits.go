@@ -47,11 +47,11 @@ const (
 	// doubles it up to PauseMax, and half of each pause is chance.
 	pauseMin = 50 * time.Millisecond
 	PauseMax = time.Second
-	// cardPauseMin and cardPauseMax bound the pause before a GPU that has failed is tested. It is the shortest
-	// again once the GPU has been in service for cardTrustedAfter.
-	cardPauseMin     = 30 * time.Second
-	cardPauseMax     = 15 * time.Minute
-	cardTrustedAfter = 30 * time.Minute
+	// gpuPauseMin and gpuPauseMax bound the pause before a GPU that has failed is tested. It is the shortest
+	// again once the GPU has been in service for gpuTrustedAfter.
+	gpuPauseMin     = 30 * time.Second
+	gpuPauseMax     = 15 * time.Minute
+	gpuTrustedAfter = 30 * time.Minute
 	// ReportWait is how long a draining worker that has finished its parts waits for a leader.
 	ReportWait = time.Minute
 	// ReclaimMargin is how long before a reclaim a running part is handed back.

@@ -77,8 +77,8 @@ type Info struct {
 	Threads int
 	// MemoryBytes is the most that a task may take, 0 for no limit.
 	MemoryBytes int64
-	// CardBytes and HostBytes are 0 unless it is a GPU. See scheduler.Device.GPU.
-	CardBytes, HostBytes int64
+	// GPUMemoryBytes and HostBytes are 0 unless it is a GPU. See scheduler.Device.GPU.
+	GPUMemoryBytes, HostBytes int64
 	// UUID identifies its GPU, if it has one whose driver reports that.
 	UUID string
 	// ShareBytes is 0 unless its GPU has several slots, which are the devices with the same Kind. A task that

@@ -40,7 +40,7 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 	o := &internalv1.DeviceOffer{
 		Name: d.Name, Kind: d.Kind, Threads: uint32(d.Threads), MemoryBytes: uint64(max(d.MemoryBytes, 0)),
 		Rates: map[string]float64{}, VariantRates: map[string]float64{}, Uuid: d.UUID, SetAside: d.aside, Pauses: d.Pauses,
-		CardBytes: uint64(d.CardBytes), HostBytes: uint64(d.HostBytes),
+		CardBytes: uint64(d.GPUMemoryBytes), HostBytes: uint64(d.HostBytes),
 	}
 	if o.Supports = uint64(capability.CPU); scheduler.IsGPU(d.Kind) {
 		o.Supports = uint64(capability.GPU)

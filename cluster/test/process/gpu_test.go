@@ -146,8 +146,8 @@ func cpuTicks(pid int) (ticks int) {
 	return ticks
 }
 
-// useBusyCard restarts a worker on a card whose memory another program holds: the known answers fit, but no proof does.
-func (s *sharing) useBusyCard(p *process) {
+// useBusyGPU restarts a worker on a card whose memory another program holds: the known answers fit, but no proof does.
+func (s *sharing) useBusyGPU(p *process) {
 	libraries := os.Getenv("LD_LIBRARY_PATH")
 	s.t.Setenv("LD_LIBRARY_PATH", testenv.CUDAStandIn(s.t))
 	s.t.Setenv("FREE_MIB", "3")
@@ -173,26 +173,26 @@ func (s *sharing) proveOn(p *process, jobs int) time.Duration {
 	return time.Duration(cpuTicks(pid)-before) * tick
 }
 
-// busyCard checks that a card which is set aside costs a job nothing: no job tries the card, or restarts the device.
-func (s *sharing) busyCard(p *process) {
-	s.useBusyCard(p)
+// checkBusyGPU checks that a card which is set aside costs a job nothing: no job tries the card, or restarts the device.
+func (s *sharing) checkBusyGPU(p *process) {
+	s.useBusyGPU(p)
 	s.proveOn(p, testenv.Scaled(s.t, 100))
 	if d := s.gpuOf(p).Devices[0]; d.UUID == "" || d.PCI == "" || d.SetAside == "" || d.Fallbacks > 0 {
 		s.t.Errorf("a busy card: %+v", d)
 	}
 }
 
-// TestMeasureBusyCard compares the CPU time of a worker whose card is set aside with that of a CPU worker.
-func TestMeasureBusyCard(t *testing.T) {
+// TestMeasureBusyGPU compares the CPU time of a worker whose card is set aside with that of a CPU worker.
+func TestMeasureBusyGPU(t *testing.T) {
 	paired.Only(t)
 	const jobs = 20 // Grinding takes a random time.
 	s := newSharing(t, &shardTally{})
-	card, cpu := s.workers()[0], s.workers()[1]
-	s.useBusyCard(card)
-	s.proveOn(card, 1)
+	gpuWorker, cpu := s.workers()[0], s.workers()[1]
+	s.useBusyGPU(gpuWorker)
+	s.proveOn(gpuWorker, 1)
 	s.proveOn(cpu, 1)
 	paired.Run(t,
-		func() paired.Times { return paired.Times{"cpu": s.proveOn(card, jobs)} },
+		func() paired.Times { return paired.Times{"cpu": s.proveOn(gpuWorker, jobs)} },
 		func() paired.Times { return paired.Times{"cpu": s.proveOn(cpu, jobs)} })
 	if s.n.wrong > 0 {
 		t.Errorf("%d proofs differ from local proofs", s.n.wrong)
@@ -228,26 +228,26 @@ func TestGPUWorkerGate(t *testing.T) {
 		testenv.SkipToStep(t, "make gate-gpu")
 	}
 	s := newSharing(t, &shardTally{digests: 1})
-	card, waits := s.workers()[0], filepath.Join(s.notes, "waits")
+	gpuWorker, waits := s.workers()[0], filepath.Join(s.notes, "waits")
 	note := func(name string) { s.must(os.WriteFile(filepath.Join(s.notes, name), nil, 0o600)) }
 	s.only(1)
 	noise := newNoiseCircuit(t, turnLogRows, merkle.Poseidon2)
 	onCPU := s.submitCircuit(noise, "cpu", caller.Stored)()
-	s.busyCard(card)
-	s.twoSlots(card, gpu, noise, onCPU)
-	s.restartOnGPU(card, gpu)
-	joined := s.joinCPU(card, noise, onCPU)
-	tasks := s.gpuOf(card).Devices[0].Tasks
+	s.checkBusyGPU(gpuWorker)
+	s.twoSlots(gpuWorker, gpu, noise, onCPU)
+	s.restartOnGPU(gpuWorker, gpu)
+	joined := s.joinCPU(gpuWorker, noise, onCPU)
+	tasks := s.gpuOf(gpuWorker).Devices[0].Tasks
 	for _, workers := range []int{1, 2} {
 		s.only(workers)
 		leases := s.leases(s.prove("pruning", nil))
-		d := s.gpuOf(card).Devices[0]
+		d := s.gpuOf(gpuWorker).Devices[0]
 		if len(leases) != workers || d.Tasks <= tasks || d.Fallbacks > 0 || d.Utilisation <= 0 {
 			t.Errorf("%d workers: %+v, %v", workers, d, leases)
 		}
 		tasks = d.Tasks
 	}
-	counted := s.metricsOf(card)
+	counted := s.metricsOf(gpuWorker)
 	if !strings.Contains(counted, fmt.Sprintf(`rpp_cluster_gpu_tasks_total{gpu="0"} %d`+"\n", tasks)) ||
 		!regexp.MustCompile(`rpp_cluster_gpu_utilisation_ratio\{gpu="0"\} (0\.|[1-9])`).MatchString(counted) {
 		t.Errorf("the metrics do not show the GPU's %d tasks and its utilisation: %s", tasks, regexp.MustCompile(`(?m)^rpp_cluster_gpu.*`).FindAllString(counted, -1))
@@ -258,15 +258,15 @@ func TestGPUWorkerGate(t *testing.T) {
 	leases := s.leases(s.prove("pruning", nil))["prove"]
 	// The worker opens a new session when it sets the GPU aside, so the timeline may show the lease once for each session.
 	survived := len(leases) > 0 && len(leases) <= 2 && !strings.HasPrefix(leases[0].Outcome, "crashed") && leases[len(leases)-1].Outcome == "proved"
-	if !survived || !strings.Contains(s.metricsOf(card), `rpp_cluster_gpu_fallbacks_total{gpu="0"} 1`+"\n") {
-		t.Errorf("a failure: %+v, %v", s.gpuOf(card), leases)
+	if !survived || !strings.Contains(s.metricsOf(gpuWorker), `rpp_cluster_gpu_fallbacks_total{gpu="0"} 1`+"\n") {
+		t.Errorf("a failure: %+v, %v", s.gpuOf(gpuWorker), leases)
 	}
-	if lines := strings.Count(card.words(), "the device has fallen back to the CPU"); lines != 1 {
+	if lines := strings.Count(gpuWorker.words(), "the device has fallen back to the CPU"); lines != 1 {
 		t.Errorf("%d log lines are about the failure, want 1", lines)
 	}
-	s.awaitAside(card, true)
+	s.awaitAside(gpuWorker, true)
 	note("retest")
-	s.awaitAside(card, false)
+	s.awaitAside(gpuWorker, false)
 
 	note("kill")
 	leases = s.leases(s.prove("pruning", func([]byte) {
@@ -293,16 +293,16 @@ func TestGPUWorkerGate(t *testing.T) {
 			}
 		})
 	}
-	tasks = s.gpuOf(card).Devices[0].Tasks
+	tasks = s.gpuOf(gpuWorker).Devices[0].Tasks
 	s.prove("pruning", nil)
-	if q := s.quarantined(); len(q) != 1 || q[0].Subject != "worker-1/"+cmp.Or(s.gpuOf(card).Devices[0].UUID, "0") || s.gpuOf(card).Devices[0].Tasks != tasks || s.n.wrong != before || right != 1 {
-		t.Errorf("wrong nodes: %v, %+v", q, s.gpuOf(card))
+	if q := s.quarantined(); len(q) != 1 || q[0].Subject != "worker-1/"+cmp.Or(s.gpuOf(gpuWorker).Devices[0].UUID, "0") || s.gpuOf(gpuWorker).Devices[0].Tasks != tasks || s.n.wrong != before || right != 1 {
+		t.Errorf("wrong nodes: %v, %+v", q, s.gpuOf(gpuWorker))
 	}
 
 	t.Setenv(health.GPUSwitch, "1")
-	s.restartOnGPU(card, gpu)
-	if strings.Contains(s.metricsOf(card), "gpu") || !strings.Contains(s.gpuOf(card).Reason, health.GPUSwitch) {
-		t.Errorf("switched off: %+v", s.gpuOf(card))
+	s.restartOnGPU(gpuWorker, gpu)
+	if strings.Contains(s.metricsOf(gpuWorker), "gpu") || !strings.Contains(s.gpuOf(gpuWorker).Reason, health.GPUSwitch) {
+		t.Errorf("switched off: %+v", s.gpuOf(gpuWorker))
 	}
 	fmt.Printf("gpu-worker jobs=%d digests=%d quarantined_after=%d released_wrong_after=%d joined_tasks=%d\n",
 		s.n.runs, right, jobs, s.n.wrong-before, joined)

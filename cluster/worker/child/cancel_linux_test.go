@@ -50,8 +50,8 @@ func TestExclusiveTaskEndsOtherSlotsOnlyIfItNeedsTheirMemory(t *testing.T) {
 		"nearly the whole GPU":    {gpuBytes - gpuBytes/20, 64 << 30, false},
 		"half of a small machine": {gpuBytes / 2, 1 << 20, false},
 	} {
-		card := newTestedCard()
-		first, second := card.slot(t), card.slot(t)
+		sharedGPU := newTestedGPU()
+		first, second := sharedGPU.slot(t), sharedGPU.slot(t)
 		first.o.GPUBytes, first.o.MemoryBytes, first.o.ContextFraction = gpuBytes, c.hostBytes, 0.05
 		second.o.stopTimeout = time.Hour
 		pid, large := second.PID(), *small(t)

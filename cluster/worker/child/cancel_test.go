@@ -108,7 +108,7 @@ func newSilentLink() silentLink { return silentLink{newScriptedLink(nil)} }
 func (silentLink) Send(*internalv1.Piece) error { return nil }
 
 func TestInterruptedTaskKeepsItsProcessAndKeys(t *testing.T) {
-	for kind, r := range map[string]*rig{"CPU": open(t, nil), "GPU": newTestedCard().slot(t)} {
+	for kind, r := range map[string]*rig{"CPU": open(t, nil), "GPU": newTestedGPU().slot(t)} {
 		r.o.stopTimeout = time.Hour
 		r.proves(t, small(t))
 		pid := r.PID()
@@ -159,7 +159,7 @@ func (r *rig) cancelInStep(t *testing.T, needed <-chan struct{}) <-chan struct{}
 }
 
 func TestLongStepLosesItsProcessOnceTheDeviceIsNeeded(t *testing.T) {
-	r := newTestedCard().slot(t)
+	r := newTestedGPU().slot(t)
 	r.o.stopTimeout, r.o.idleStopTimeout = time.Millisecond, time.Hour
 	p, needed := r.current, make(chan struct{})
 	ended := r.cancelInStep(t, needed)

@@ -33,12 +33,12 @@ type Options struct {
 	// GPUBytes, for a GPU, is offered in place of MemoryBytes: the peak on a processor of the largest proof
 	// that fits. Its process has time to compile kernels, and no RLIMIT_DATA, which counts what drivers map.
 	GPUBytes int64
-	// CardBytes is what a job may take of that GPU.
-	CardBytes int64
+	// GPUMemoryBytes is what a job may take of that GPU.
+	GPUMemoryBytes int64
 	// ContextFraction is the fraction of the GPU's memory that the driver takes for the processes of the other slots.
 	ContextFraction float64
-	// Card, if set, makes the device a slot of a GPU. While that is set aside, CPUCommand replaces Command.
-	Card       *Card
+	// SharedGPU, if set, makes the device a slot of a GPU. While that is set aside, CPUCommand replaces Command.
+	SharedGPU  *SharedGPU
 	CPUCommand []string
 	// UsesGPU says that Command uses a GPU although the device has no Card.
 	UsesGPU bool
@@ -111,13 +111,13 @@ func openWith(ctx context.Context, o Options, limits *allowances, start func(*De
 	d.own(p)
 	d.info = worker.Info{
 		Name: o.Name, Kind: o.Kind, Threads: int(p.ready.Threads), MemoryBytes: cmp.Or(o.GPUBytes, o.MemoryBytes),
-		Pauses: o.Card == nil && o.GPUBytes == 0, // A stopped process would keep its GPU's memory and turn.
+		Pauses: o.SharedGPU == nil && o.GPUBytes == 0, // A stopped process would keep its GPU's memory and turn.
 	}
 	if d.info.Kind == "" {
 		d.info.Kind = p.ready.Kernels
 	}
-	if o.Card != nil {
-		o.Card.add(d)
+	if o.SharedGPU != nil {
+		o.SharedGPU.add(d)
 	}
 	d.turn <- struct{}{}
 	return d, nil

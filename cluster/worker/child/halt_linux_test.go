@@ -13,7 +13,7 @@ import (
 func TestGPUProcessHaltsWhenItsWorkerDies(t *testing.T) {
 	const workerVariable = "RPP_TEST_DYING_WORKER"
 	if os.Getenv(workerVariable) != "" {
-		r := newTestedCard().slot(t)
+		r := newTestedGPU().slot(t)
 		r.plant(t, "hang")
 		task := small(t).task
 		_, _ = r.Run(t.Context(), &task, func(string) {

@@ -28,7 +28,7 @@ func (r *rig) hasHalted() bool { return r.hasNoted(haltedSuffix) }
 
 func TestGPUProcessIsHaltedInsteadOfKilled(t *testing.T) {
 	for _, reason := range []string{"cancelled", "time limit", "closed"} {
-		r := newTestedCard().slot(t)
+		r := newTestedGPU().slot(t)
 		r.o.haltTimeout = time.Hour // The process is in the middle of a task that never ends, and must not need this time.
 		r.plant(t, "hang")
 		ctx, cancel := context.WithCancel(t.Context())
@@ -55,7 +55,7 @@ func TestGPUProcessIsHaltedInsteadOfKilled(t *testing.T) {
 }
 
 func TestGPUProcessThatDoesNotHaltIsKilled(t *testing.T) {
-	r := newTestedCard().slot(t)
+	r := newTestedGPU().slot(t)
 	r.o.haltTimeout = time.Millisecond
 	r.plant(t, "deaf")
 	ctx, cancel := context.WithCancel(t.Context())

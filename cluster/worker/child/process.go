@@ -26,7 +26,7 @@ type process struct {
 	files *os.File // the socket on which it receives memory files
 	words *words
 	ready device.Ready
-	onGPU bool // it uses the GPU of Options.Card
+	onGPU bool // it uses the GPU of Options.SharedGPU
 	ahead
 	// writing is held while a frame is written. A process always reads, unless it is paused or hangs.
 	writing    sync.Mutex
@@ -61,7 +61,7 @@ func (d *Device) start(ctx context.Context, onGPU bool) (_ *process, err error) 
 		}
 	}()
 	o := d.o
-	if o.Card != nil && !onGPU {
+	if o.SharedGPU != nil && !onGPU {
 		o.Command, o.GPUBytes = o.CPUCommand, 0
 	}
 	p := &process{words: &words{log: o.Log}, onGPU: onGPU, device: d, done: make(chan struct{}), abandoned: make(chan struct{}), starved: kills()}
@@ -76,7 +76,7 @@ func (d *Device) start(ctx context.Context, onGPU bool) (_ *process, err error) 
 	}
 	var turn *os.File // Without a GPU, its descriptor stays closed.
 	if onGPU {
-		if turn, err = o.Card.turnFile(); err != nil {
+		if turn, err = o.SharedGPU.turnFile(); err != nil {
 			return nil, err
 		}
 	}

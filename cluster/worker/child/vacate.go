@@ -19,7 +19,7 @@ func (d *Device) vacate(ctx context.Context, peakBytes int64) error {
 }
 
 func (d *Device) otherSlots() []*Device {
-	c := d.o.Card
+	c := d.o.SharedGPU
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(c.slots), func(slot *Device) bool { return slot == d })

@@ -159,18 +159,18 @@ func (*decliningGPU) Do(*shard.Step, int) (shard.Result, error) {
 	return shard.Result{}, errors.New("declined")
 }
 
-func TestGPUDeviceOffersItsCardOnlySupportedCircuits(t *testing.T) {
+func TestDeviceOffersItsGPUOnlySupportedCircuits(t *testing.T) {
 	for name, offers := range map[string]int32{withValues: 1, "07-batch-koalabear-keccak": 0} { // its quotient is too wide
-		card := new(decliningGPU)
-		wantProvedOnCPU(t, goldenJob(t, name), card)
-		if n := card.offered.Load(); n != offers {
+		gpu := new(decliningGPU)
+		wantProvedOnCPU(t, goldenJob(t, name), gpu)
+		if n := gpu.offered.Load(); n != offers {
 			t.Errorf("%s was offered %d times, want %d", name, n, offers)
 		}
 	}
 }
 
-func wantProvedOnCPU(t *testing.T, j *circuitJob, card GPU) {
-	p := serve(t, Options{GPU: card})
+func wantProvedOnCPU(t *testing.T, j *circuitJob, gpu GPU) {
+	p := serve(t, Options{GPU: gpu})
 	p.hold(t, j.load())
 	if w, ok := p.ask(t, j.task(t, Whole, 0)).(*GPUWork); !ok || w.Tasks != 0 || w.Failure != "" {
 		t.Fatalf("%+v, want that the GPU has neither worked nor failed", w)

@@ -75,8 +75,8 @@ func (svc *Service) Quarantine(ctx context.Context, caller api.Caller, req *rppv
 		resp.Subject = w.Witness.String()
 	}
 	if q, ok := c.(*fsm.QuarantineDevice); ok {
-		card := svc.device(ctx, q.Device).Card
-		svc.Machine.View(func(s *fsm.State) { q.Device = s.DeviceSubject(q.Device, string(card)) })
+		gpuID := svc.device(ctx, q.Device).GPUID
+		svc.Machine.View(func(s *fsm.State) { q.Device = s.DeviceSubject(q.Device, string(gpuID)) })
 		resp.Subject = q.Device
 	}
 	ended := func() (total uint64) {
@@ -117,7 +117,7 @@ func (svc *Service) deviceEntry(ctx context.Context, name string) string {
 func (svc *Service) device(ctx context.Context, name string) scheduler.DeviceView {
 	view, _ := svc.Leader.View(ctx)
 	for _, d := range view.Devices {
-		if string(d.ID) == name || d.Card != "" && string(d.Card) == name {
+		if string(d.ID) == name || d.GPUID != "" && string(d.GPUID) == name {
 			return d
 		}
 	}

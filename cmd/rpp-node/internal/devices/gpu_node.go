@@ -96,7 +96,7 @@ func runPatiently(log *slog.Logger, limit time.Duration, program string, args ..
 
 // NodeGPUs returns the configured GPUs that pass the self-test, and the GPU section of the node's
 // health report. A node without a usable GPU proves on its CPU.
-func NodeGPUs(d config.Devices, log *slog.Logger) (cards []gpu.Info, about health.GPU) {
+func NodeGPUs(d config.Devices, log *slog.Logger) (gpuInfos []gpu.Info, about health.GPU) {
 	if off := os.Getenv(health.GPUSwitch); !d.UseGPU || health.GPUDisabled(off) {
 		return nil, health.NewGPU(d.UseGPU, off, nil)
 	}
@@ -111,19 +111,19 @@ func NodeGPUs(d config.Devices, log *slog.Logger) (cards []gpu.Info, about healt
 			reasons = append(reasons, name+": "+err.Error())
 			continue
 		}
-		if slices.ContainsFunc(cards, func(c gpu.Info) bool { return gpus.Same(c, i) }) {
+		if slices.ContainsFunc(gpuInfos, func(c gpu.Info) bool { return gpus.Same(c, i) }) {
 			log.Warn("devices.gpus names a GPU twice; it is used once", "gpu", name)
 			continue
 		}
 		log.Info("a GPU has passed its check", "gpu", i.Name, "uuid", i.UUID, "pci_address", i.PCI, "model", i.Model)
-		cards = append(cards, i)
+		gpuInfos = append(gpuInfos, i)
 		about.Devices = append(about.Devices, health.GPUDevice{Kind: i.Name, Model: i.Model, MemoryBytes: i.MemoryBytes, ECC: i.ECC, UUID: i.UUID, PCI: i.PCI})
 	}
-	if about.Enabled, about.Reason = len(cards) > 0, strings.Join(reasons, "; "); about.Reason != "" {
+	if about.Enabled, about.Reason = len(gpuInfos) > 0, strings.Join(reasons, "; "); about.Reason != "" {
 		about.Missing = about.Reason
 		log.Warn("the node is running without a GPU that it is configured to use", "reason", about.Reason)
 	}
-	return cards, about
+	return gpuInfos, about
 }
 
 // discover names the GPUs to use when the configuration lists none, and says why any may be missing.
@@ -135,7 +135,7 @@ func discover(log *slog.Logger) (names, reasons []string) {
 	if found.Reason != "" {
 		reasons = append(reasons, found.Reason)
 	}
-	if names = gpus.Cards(found.Devices, found.Reason == ""); len(names) > 0 {
+	if names = gpus.DefaultNames(found.Devices, found.Reason == ""); len(names) > 0 {
 		return names, reasons
 	}
 	for _, i := range found.Devices {

@@ -37,24 +37,24 @@ type Layout struct {
 }
 
 type slot struct {
-	*card
+	*slottedGPU
 	first bool
 }
 
-type card struct {
+type slottedGPU struct {
 	gpu.Info
 	slots  int
-	shared *child.Card
+	shared *child.SharedGPU
 }
 
 // NewLayout divides each GPU into the configured number of slots, or into the default number if that is 0.
 // A GPU gets fewer slots if there is no memory for them, and one slot if it accepts only one process.
-func NewLayout(node, cpuKernels string, s Share, cards []gpu.Info, configured int) *Layout {
+func NewLayout(node, cpuKernels string, s Share, gpuInfos []gpu.Info, configured int) *Layout {
 	l := &Layout{node: node, kernels: cpuKernels, wanted: s}
 	s, _ = s.withinLimits(slog.New(slog.DiscardHandler)) // Open reports the result.
 	l.share = s
 	var further []slot
-	for _, i := range cards {
+	for _, i := range gpuInfos {
 		wanted, least := configured, int64(slotBytesMin)
 		if wanted == 0 {
 			wanted, least = min(defaultSlotsMax, s.Threads/slotThreads), slotBytes
@@ -62,7 +62,7 @@ func NewLayout(node, cpuKernels string, s Share, cards []gpu.Info, configured in
 		if i.Exclusive {
 			wanted = 1
 		}
-		c := &card{Info: i, slots: max(min(wanted, (worker.MaxDevices-s.Count)/len(cards)), 1)}
+		c := &slottedGPU{Info: i, slots: max(min(wanted, (worker.MaxDevices-s.Count)/len(gpuInfos)), 1)}
 		for c.slots > 1 && s.admits(i, c.slots) < least {
 			c.slots--
 		}
@@ -70,7 +70,7 @@ func NewLayout(node, cpuKernels string, s Share, cards []gpu.Info, configured in
 		if c.slots > 1 {
 			shareBytes = s.admits(i, c.slots)
 		}
-		c.shared = child.NewCard(i.UUID, shareBytes)
+		c.shared = child.NewSharedGPU(i.UUID, shareBytes)
 		l.slots = append(l.slots, slot{c, true})
 		for range c.slots - 1 {
 			further = append(further, slot{c, false})
@@ -116,8 +116,8 @@ func (l *Layout) options(index int, log *slog.Logger) child.Options {
 	s.Memory /= int64(sharing)
 	o := s.options(l.Name(index), gpus.Handle(at.Info), log)
 	o.Command = append(o.Command, fmt.Sprint("--gpu-slots=", at.slots))
-	o.Kind, o.GPUBytes, o.Card, o.CPUCommand = at.Name, admits, at.shared, s.arguments(l.kernels)
-	o.CardBytes = gpu.SlotUsableBytes(at.Info, sharing)
+	o.Kind, o.GPUBytes, o.SharedGPU, o.CPUCommand = at.Name, admits, at.shared, s.arguments(l.kernels)
+	o.GPUMemoryBytes = gpu.SlotUsableBytes(at.Info, sharing)
 	o.ContextFraction = 1 - float64(int64(at.slots)*gpu.SlotShare(at.Info, at.slots))/float64(max(gpu.UsableBytes(at.Info), 1))
 	return o
 }
@@ -125,9 +125,9 @@ func (l *Layout) options(index int, log *slog.Logger) child.Options {
 // LocalLayout is the layout of a command that proves with so many processes and with so many threads in all. They are
 // the slots of the GPU that the command has opened, or else CPU devices.
 func LocalLayout(e *cli.Env, processes, threads int) *Layout {
-	d, cards := config.Devices{Count: processes, Threads: max(threads/processes, 1)}, []gpu.Info(nil)
+	d, gpuInfos := config.Devices{Count: processes, Threads: max(threads/processes, 1)}, []gpu.Info(nil)
 	if e.GPU != nil {
-		d, cards = config.Devices{Threads: threads}, []gpu.Info{e.GPU.Info}
+		d, gpuInfos = config.Devices{Threads: threads}, []gpu.Info{e.GPU.Info}
 	}
-	return NewLayout("local", e.CPUDevice(), Shares(d, true, len(cards)), cards, processes)
+	return NewLayout("local", e.CPUDevice(), Shares(d, true, len(gpuInfos)), gpuInfos, processes)
 }

@@ -58,8 +58,8 @@ type Share struct {
 
 // Shares divides the machine's cores and memory among a node's devices, except where the
 // configuration sets them.
-func Shares(d config.Devices, worker bool, cards int) Share {
-	return machine{cores: runtime.GOMAXPROCS(0), bytes: host.TotalMemory() / 4 * 3}.shares(d, worker, cards)
+func Shares(d config.Devices, worker bool, gpuCount int) Share {
+	return machine{cores: runtime.GOMAXPROCS(0), bytes: host.TotalMemory() / 4 * 3}.shares(d, worker, gpuCount)
 }
 
 // machine is what all devices of a node may use together.
@@ -82,15 +82,15 @@ func (m machine) defaultCount(d config.Devices) int {
 	return max(min(needed, fitting, worker.MaxDevices), 1)
 }
 
-func (m machine) shares(d config.Devices, worker bool, cards int) Share {
+func (m machine) shares(d config.Devices, worker bool, gpuCount int) Share {
 	s := Share{Count: d.Count, Threads: d.Threads, Memory: int64(d.Memory)}
 	if s.Count < 0 {
 		s.Count = 0
-		if worker && cards == 0 {
+		if worker && gpuCount == 0 {
 			s.Count = m.defaultCount(d)
 		}
 	}
-	n := max(s.Count+cards, 1)
+	n := max(s.Count+gpuCount, 1)
 	if s.Threads == 0 {
 		s.Threads = max(m.cores/n, 1)
 	}

@@ -12,7 +12,7 @@ func TestDefaultsUseTheWholeMachine(t *testing.T) {
 	for name, c := range map[string]struct {
 		machine
 		configured config.Devices
-		cards      int
+		gpuCount   int
 		want       Share
 	}{
 		"192 cores":          {large, unset, 0, Share{Count: 6, Threads: 32, Memory: 100 << 30}},
@@ -24,7 +24,7 @@ func TestDefaultsUseTheWholeMachine(t *testing.T) {
 		"configured count":   {large, config.Devices{Count: 1}, 0, Share{Count: 1, Threads: 192, Memory: 600 << 30}},
 		"GPUs":               {large, unset, 2, Share{Threads: 96, Memory: 300 << 30}},
 	} {
-		if got := c.shares(c.configured, true, c.cards); got != c.want {
+		if got := c.shares(c.configured, true, c.gpuCount); got != c.want {
 			t.Errorf("%s: %+v, want %+v", name, got, c.want)
 		}
 	}

@@ -39,7 +39,7 @@ func TestTryGPUChoosesSizesThatFit(t *testing.T) {
 		return gpusize.Footprint(shard.NewJob(s, nil, shard.NewPrograms(s), logHeights, nil, shard.DefaultPlan()))
 	}
 	const mib = 1 << 20
-	for name, card := range map[string]struct {
+	for name, model := range map[string]struct {
 		memory, buffer int64
 		benchRows      int
 	}{
@@ -52,10 +52,10 @@ func TestTryGPUChoosesSizesThatFit(t *testing.T) {
 		"2 GB through OpenCL":  {1990 * mib, 1990 * mib / 4, 15},
 		"H100":                 {81000 * mib, 0, 20},
 	} {
-		usableBytes := gpu.UsableBytes(gpu.Info{MemoryBytes: card.memory, BufferBytes: card.buffer})
+		usableBytes := gpu.UsableBytes(gpu.Info{MemoryBytes: model.memory, BufferBytes: model.buffer})
 		answer, largest := fmt.Sprintf("\"usable_memory_bytes\": %d\n", usableBytes), usableBytes
-		if card.buffer > 0 {
-			answer, largest = fmt.Sprintf("\"buffer_bytes\": %d,\n%s", card.buffer, answer), card.buffer
+		if model.buffer > 0 {
+			answer, largest = fmt.Sprintf("\"buffer_bytes\": %d,\n%s", model.buffer, answer), model.buffer
 		}
 		script := exec.Command("bash", "../../../../scripts/try_gpu.sh", "sizes")
 		script.Stdin = strings.NewReader(answer)
@@ -67,9 +67,9 @@ func TestTryGPUChoosesSizesThatFit(t *testing.T) {
 
 		need := footprint(benchSystem, benchmark.LogHeights(benchRows)...)
 		extension := 4 * int64(built.Tables[0].Width) << (benchRows + profile.LogBlowup)
-		if benchRows != card.benchRows || need > usableBytes || extension > largest {
+		if benchRows != model.benchRows || need > usableBytes || extension > largest {
 			t.Errorf("%s: the benchmark has 2^%d rows, want 2^%d; it needs %d of %d MiB, and a buffer of %d of %d MiB",
-				name, benchRows, card.benchRows, need/mib, usableBytes/mib, extension/mib, largest/mib)
+				name, benchRows, model.benchRows, need/mib, usableBytes/mib, extension/mib, largest/mib)
 		}
 		for columns, hiding := range map[int]bool{sampleColumns: false, sampleColumns / 2: true} {
 			sample, err := sampleSystem(field.BabyBear, columns, hiding)

@@ -140,9 +140,9 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 	}
 	c.notify(plan.Notice)
 	client := c.watchClient()
-	prove := func(card shard.Accelerator, beforeStep func() error) ([]byte, error) {
+	prove := func(dev shard.Accelerator, beforeStep func() error) ([]byte, error) {
 		return key.Prove(plan, traces, q.seed, engine.Options{
-			Device: c.dev, Accelerator: card, Plan: shard.DefaultPlan(), Stop: beforeStep,
+			Device: c.dev, Accelerator: dev, Plan: shard.DefaultPlan(), Stop: beforeStep,
 			Begin: func(stage stark.Stage) {
 				if stage != stark.StageDone {
 					c.report(stage)

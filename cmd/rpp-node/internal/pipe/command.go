@@ -58,7 +58,7 @@ func (c *Cmd) Run(e *cli.Env, ctx *kong.Context) error {
 		server.Cluster = &Cluster{Open: c.openCluster, MaxWorkers: uint32(c.MaxWorkers)}
 	}
 	if name := e.CircuitGPU(ctx); name != "" {
-		server.GPU = NewGPU(func() (Card, error) { return gpus.OpenChecked(name, host.AvailableMemory) })
+		server.GPU = NewGPU(func() (GPUDevice, error) { return gpus.OpenChecked(name, host.AvailableMemory) })
 		server.GPU.clientAge = parentAge()
 		defer server.GPU.Close()
 	}

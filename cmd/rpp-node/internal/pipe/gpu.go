@@ -15,8 +15,8 @@ import (
 	"rpp-node/prover/shard"
 )
 
-// Card is an open GPU, such as a *gpu.Device.
-type Card interface {
+// GPUDevice is an open GPU, such as a *gpu.Device.
+type GPUDevice interface {
 	shard.Accelerator
 	Usage() gpu.Usage
 	Wipe()
@@ -29,12 +29,12 @@ type Card interface {
 // GPU lets the calls of an engine use a card, one call at a time.
 type GPU struct {
 	startOpening func()
-	settled      chan struct{}         // closed when calls need no longer wait for the card to open
-	turn         chan Card             // holds the card while no call uses it; the card is nil until it is open
-	opened       atomic.Pointer[Card]  // the card, whichever call has it; nil until it is open
-	unusable     atomic.Pointer[error] // why calls prove on the CPU, or nil
-	hasProved    atomic.Bool           // the card has made a whole proof
-	lost         chan struct{}         // closed when the card's driver has failed for good
+	settled      chan struct{}             // closed when calls need no longer wait for the card to open
+	turn         chan GPUDevice            // holds the card while no call uses it; the card is nil until it is open
+	opened       atomic.Pointer[GPUDevice] // the card, whichever call has it; nil until it is open
+	unusable     atomic.Pointer[error]     // why calls prove on the CPU, or nil
+	hasProved    atomic.Bool               // the card has made a whole proof
+	lost         chan struct{}             // closed when the card's driver has failed for good
 	loseOnce     sync.Once
 	clientAge    time.Duration   // when the engine started
 	givenUp      context.Context // ends when the engine must exit, because the card hangs or is lost
@@ -43,9 +43,9 @@ type GPU struct {
 
 // NewGPU returns a GPU that the first call opens, because a driver may take longer than a client waits for the
 // engine's greeting. If open fails, every call tells the error to the client and proves on the CPU.
-func NewGPU(open func() (Card, error)) *GPU {
-	g := &GPU{settled: make(chan struct{}), lost: make(chan struct{}), turn: make(chan Card, 1)}
-	g.startOpening = sync.OnceFunc(func() { go g.openCard(open) })
+func NewGPU(open func() (GPUDevice, error)) *GPU {
+	g := &GPU{settled: make(chan struct{}), lost: make(chan struct{}), turn: make(chan GPUDevice, 1)}
+	g.startOpening = sync.OnceFunc(func() { go g.openDevice(open) })
 	g.givenUp, g.giveUp = context.WithCancelCause(context.Background())
 	g.turn <- nil
 	return g
@@ -68,8 +68,8 @@ var (
 	errSlowOpen = fmt.Errorf("the GPU has not opened within %v", openPatience)
 )
 
-func (g *GPU) openCard(open func() (Card, error)) {
-	card, result := <-g.turn, make(chan error, 1)
+func (g *GPU) openDevice(open func() (GPUDevice, error)) {
+	dev, result := <-g.turn, make(chan error, 1)
 	go func() {
 		defer func() {
 			if cause := recover(); cause != nil {
@@ -78,7 +78,7 @@ func (g *GPU) openCard(open func() (Card, error)) {
 		}()
 		opened, err := open()
 		if err == nil {
-			card = opened
+			dev = opened
 			g.opened.Store(&opened)
 		}
 		result <- err
@@ -97,7 +97,7 @@ func (g *GPU) openCard(open func() (Card, error)) {
 	} else {
 		g.unusable.Store(nil)
 	}
-	g.turn <- card
+	g.turn <- dev
 }
 
 // Close waits until no call uses the card, and closes it. If that takes too long, it halts the card, so that the engine
@@ -106,8 +106,8 @@ func (g *GPU) Close() error {
 	closed := make(chan error, 1)
 	go func() {
 		defer close(closed)
-		if card := <-g.turn; card != nil {
-			closed <- card.Close()
+		if dev := <-g.turn; dev != nil {
+			closed <- dev.Close()
 		}
 	}()
 	select {
@@ -115,14 +115,14 @@ func (g *GPU) Close() error {
 		return err
 	case <-time.After(closePatience):
 	}
-	card, halted := g.opened.Load(), make(chan struct{})
-	if card == nil {
+	dev, halted := g.opened.Load(), make(chan struct{})
+	if dev == nil {
 		return errGPUHangs
 	}
 	wiping, cancel := context.WithTimeout(context.Background(), closePatience/2)
 	defer cancel()
 	go func() {
-		(*card).Halt(wiping)
+		(*dev).Halt(wiping)
 		close(halted)
 	}()
 	select {
@@ -145,8 +145,8 @@ func (c *call) usable() bool {
 	return reason == nil
 }
 
-// takeCard waits for the call's turn. It returns nil if the card is unusable, or if the client has gone.
-func (c *call) takeCard(client context.Context) Card {
+// acquireGPU waits for the call's turn. It returns nil if the card is unusable, or if the client has gone.
+func (c *call) acquireGPU(client context.Context) GPUDevice {
 	c.GPU.startOpening()
 	select {
 	case <-c.GPU.settled:
@@ -157,11 +157,11 @@ func (c *call) takeCard(client context.Context) Card {
 		return nil
 	}
 	select {
-	case card := <-c.GPU.turn:
+	case dev := <-c.GPU.turn:
 		if c.usable() { // the card may have failed another call while this call waited
-			return card
+			return dev
 		}
-		c.GPU.turn <- card
+		c.GPU.turn <- dev
 	case <-c.GPU.lost: // The call that has the turn is finishing on the CPU.
 		c.usable()
 	case <-client.Done():
@@ -184,8 +184,8 @@ func (g *GPU) watch(client context.Context, proofBytes int64, secondsInStep *ato
 }
 
 // noteLoss sends all waiting and later calls to the CPU if the card's driver has failed for good, and reports whether it has.
-func (g *GPU) noteLoss(card Card) bool {
-	err := card.Lost()
+func (g *GPU) noteLoss(dev GPUDevice) bool {
+	err := dev.Lost()
 	if err != nil {
 		g.loseOnce.Do(func() {
 			reason := fmt.Errorf("the GPU is unusable until the engine has restarted: %w", err)
@@ -198,9 +198,9 @@ func (g *GPU) noteLoss(card Card) bool {
 
 // onGPU waits for the card, and proves with it. The card is wiped afterwards, because the next call may
 // never come. A card that has computed a wrong result is not chosen again.
-func (c *call) onGPU(client context.Context, proofBytes int64, prove func(card shard.Accelerator, beforeStep func() error) ([]byte, error)) ([]byte, error) {
-	card := c.takeCard(client)
-	if card == nil {
+func (c *call) onGPU(client context.Context, proofBytes int64, prove func(dev shard.Accelerator, beforeStep func() error) ([]byte, error)) ([]byte, error) {
+	dev := c.acquireGPU(client)
+	if dev == nil {
 		return prove(nil, client.Err) // without a client, it ends before its first step and gives the traces back
 	}
 	var secondsInStep atomic.Int64
@@ -208,22 +208,22 @@ func (c *call) onGPU(client context.Context, proofBytes int64, prove func(card s
 	go c.GPU.watch(client, proofBytes, &secondsInStep, done)
 	defer func() {
 		close(done)
-		c.GPU.turn <- card
+		c.GPU.turn <- dev
 	}()
 	defer func() {
-		if card.Wipe(); c.GPU.noteLoss(card) {
-			_ = card.Close() // It fails like every call of this driver, but may free the card's memory.
+		if dev.Wipe(); c.GPU.noteLoss(dev) {
+			_ = dev.Close() // It fails like every call of this driver, but may free the card's memory.
 		}
 	}()
-	proof, err := prove(card, func() error {
+	proof, err := prove(dev, func() error {
 		secondsInStep.Store(0)
-		c.GPU.noteLoss(card)
+		c.GPU.noteLoss(dev)
 		return client.Err()
 	})
 	if errors.Is(err, shard.ErrWrong) {
 		c.GPU.unusable.Store(&err)
 	}
-	if u := card.Usage(); u.Failure != "" || u.Declined != "" {
+	if u := dev.Usage(); u.Failure != "" || u.Declined != "" {
 		c.notify(driver.OnCPU(cmp.Or(u.Failure, u.Declined)))
 	} else if err == nil {
 		c.GPU.hasProved.Store(true)

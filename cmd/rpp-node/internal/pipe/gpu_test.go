@@ -17,8 +17,8 @@ import (
 	"rpp-node/prover/shard"
 )
 
-// fakeCard does its steps on the CPU. Like a real card, it takes one job at a time.
-type fakeCard struct {
+// fakeGPU does its steps on the CPU. Like a real card, it takes one job at a time.
+type fakeGPU struct {
 	t           *testing.T
 	lies        bool
 	busy, dirty atomic.Bool
@@ -26,12 +26,12 @@ type fakeCard struct {
 	part        *shard.Participant
 }
 
-func (c *fakeCard) open() (Card, error) {
+func (c *fakeGPU) open() (GPUDevice, error) {
 	c.opens.Add(1)
 	return c, nil
 }
 
-func (c *fakeCard) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
+func (c *fakeGPU) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
 	if c.busy.Swap(true) || c.dirty.Swap(true) {
 		c.t.Error("the card is in use, or has not been wiped")
 	}
@@ -40,7 +40,7 @@ func (c *fakeCard) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated 
 	return c
 }
 
-func (c *fakeCard) Do(s *shard.Step, at int) (shard.Result, error) {
+func (c *fakeGPU) Do(s *shard.Step, at int) (shard.Result, error) {
 	results, err := c.part.Do(s, at)
 	if err != nil {
 		return shard.Result{}, err
@@ -51,20 +51,20 @@ func (c *fakeCard) Do(s *shard.Step, at int) (shard.Result, error) {
 	return results[0], nil
 }
 
-func (c *fakeCard) Terminal(*shard.Challenges, int) (field.E, error) {
+func (c *fakeGPU) Terminal(*shard.Challenges, int) (field.E, error) {
 	return field.E{}, errors.New("the circuit has no lookups")
 }
 
-func (c *fakeCard) Release() {
+func (c *fakeGPU) Release() {
 	c.part.Release()
 	c.busy.Store(false)
 }
 
-func (c *fakeCard) Usage() gpu.Usage     { return gpu.Usage{} }
-func (c *fakeCard) Wipe()                { c.dirty.Store(false) }
-func (c *fakeCard) Close() error         { return nil }
-func (c *fakeCard) Lost() error          { return nil }
-func (c *fakeCard) Halt(context.Context) {}
+func (c *fakeGPU) Usage() gpu.Usage     { return gpu.Usage{} }
+func (c *fakeGPU) Wipe()                { c.dirty.Store(false) }
+func (c *fakeGPU) Close() error         { return nil }
+func (c *fakeGPU) Lost() error          { return nil }
+func (c *fakeGPU) Halt(context.Context) {}
 
 func startOnGPU(t *testing.T, g *GPU) *client {
 	c := serveWith(t, &Server{GPU: g, Available: func() int64 { return 0 }})
@@ -75,10 +75,10 @@ func startOnGPU(t *testing.T, g *GPU) *client {
 func proveRequest(j *job) []byte { return withSeed(j.request(actionProve), "") }
 
 func TestCallsTakeTurnsOnTheGPU(t *testing.T) {
-	card := &fakeCard{t: t}
-	g := NewGPU(card.open)
+	dev := &fakeGPU{t: t}
+	g := NewGPU(dev.open)
 	c, j := startOnGPU(t, g), newJob(12, 3, 0)
-	if card.opens.Load() != 0 {
+	if dev.opens.Load() != 0 {
 		t.Error("the card was opened before the greeting")
 	}
 	var calls sync.WaitGroup
@@ -90,11 +90,11 @@ func TestCallsTakeTurnsOnTheGPU(t *testing.T) {
 		})
 	}
 	calls.Wait()
-	if n := card.opens.Load(); n != 1 {
+	if n := dev.opens.Load(); n != 1 {
 		t.Errorf("the card was opened %d times", n)
 	}
-	if err := g.Close(); err != nil || card.jobs.Load() != 3 || card.dirty.Load() {
-		t.Errorf("%d jobs, wiped %v: %v", card.jobs.Load(), !card.dirty.Load(), err)
+	if err := g.Close(); err != nil || dev.jobs.Load() != 3 || dev.dirty.Load() {
+		t.Errorf("%d jobs, wiped %v: %v", dev.jobs.Load(), !dev.dirty.Load(), err)
 	}
 }
 
@@ -106,57 +106,57 @@ func wantNotice(t *testing.T, a answer, words string) {
 }
 
 func TestEngineWithoutItsGPUProvesOnTheCPU(t *testing.T) {
-	c, j := startOnGPU(t, NewGPU(func() (Card, error) { return nil, gpu.ErrAbsent })), newJob(4, 3, 0)
+	c, j := startOnGPU(t, NewGPU(func() (GPUDevice, error) { return nil, gpu.ErrAbsent })), newJob(4, 3, 0)
 	wantNotice(t, c.proveWith(j, proveRequest(j)), gpu.ErrAbsent.Error())
 }
 
 func TestWrongGPUIsNotUsedAgain(t *testing.T) {
-	card := &fakeCard{t: t, lies: true}
-	c, j := startOnGPU(t, NewGPU(card.open)), newJob(12, 3, 0)
+	dev := &fakeGPU{t: t, lies: true}
+	c, j := startOnGPU(t, NewGPU(dev.open)), newJob(12, 3, 0)
 	if a := c.call(j, proveRequest(j)); a.last != frameError || !strings.Contains(string(a.payload), shard.ErrWrong.Error()) {
 		t.Errorf("frame %d, %.200q", a.last, a.payload)
 	}
-	if wantNotice(t, c.proveWith(j, proveRequest(j)), shard.ErrWrong.Error()); card.jobs.Load() != 1 {
-		t.Errorf("the card has had %d jobs", card.jobs.Load())
+	if wantNotice(t, c.proveWith(j, proveRequest(j)), shard.ErrWrong.Error()); dev.jobs.Load() != 1 {
+		t.Errorf("the card has had %d jobs", dev.jobs.Load())
 	}
 }
 
 func TestWaitingCallsAvoidAWrongGPU(t *testing.T) {
-	card := &fakeCard{t: t, lies: true}
-	c, j := startOnGPU(t, NewGPU(card.open)), newJob(12, 3, 0)
+	dev := &fakeGPU{t: t, lies: true}
+	c, j := startOnGPU(t, NewGPU(dev.open)), newJob(12, 3, 0)
 	var calls sync.WaitGroup
 	for range 3 {
 		calls.Go(func() { c.call(j, proveRequest(j)) })
 	}
-	if calls.Wait(); card.jobs.Load() != 1 {
-		t.Errorf("the card has had %d jobs", card.jobs.Load())
+	if calls.Wait(); dev.jobs.Load() != 1 {
+		t.Errorf("the card has had %d jobs", dev.jobs.Load())
 	}
 }
 
 func TestCloseGivesUpOnAHungGPU(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := NewGPU(nil)
-		card := <-g.turn // as a call does
+		dev := <-g.turn // as a call does
 		if err := g.Close(); !errors.Is(err, errGPUHangs) {
 			t.Errorf("%v, want %v", err, errGPUHangs)
 		}
-		g.turn <- card
+		g.turn <- dev
 	})
 }
 
 func TestCallsUseTheCPUUntilASlowGPUIsOpen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &call{Server: &Server{GPU: NewGPU(func() (Card, error) {
+		c := &call{Server: &Server{GPU: NewGPU(func() (GPUDevice, error) {
 			time.Sleep(time.Hour)
-			return &fakeCard{}, nil
+			return &fakeGPU{}, nil
 		})}}
 		began := time.Now()
 		for range 2 {
-			if card := c.takeCard(t.Context()); card != nil || time.Since(began) != openPatience {
-				t.Errorf("the call has the card %v after %v", card, time.Since(began))
+			if dev := c.acquireGPU(t.Context()); dev != nil || time.Since(began) != openPatience {
+				t.Errorf("the call has the card %v after %v", dev, time.Since(began))
 			}
 		}
-		if time.Sleep(time.Hour); c.takeCard(t.Context()) == nil {
+		if time.Sleep(time.Hour); c.acquireGPU(t.Context()) == nil {
 			t.Error("the open card is not used")
 		}
 	})
@@ -175,7 +175,7 @@ func TestOnlyAHungProofGivesTheGPUUp(t *testing.T) {
 		"cancelled and hung": {time.Minute, time.Second, 0, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			c := &call{Server: &Server{GPU: NewGPU(new(fakeCard).open)}}
+			c := &call{Server: &Server{GPU: NewGPU(new(fakeGPU).open)}}
 			client, cancel := context.WithTimeout(t.Context(), test.clientStays)
 			defer cancel()
 			must(c.onGPU(client, test.bytes, func(_ shard.Accelerator, beforeStep func() error) ([]byte, error) {

@@ -16,50 +16,50 @@ import (
 
 var errSticky = errors.New("CUDA error 700")
 
-// losableCard is a card whose driver fails for good when the test says so.
-type losableCard struct {
-	fakeCard
+// losableGPU is a card whose driver fails for good when the test says so.
+type losableGPU struct {
+	fakeGPU
 	failed, closed, halted atomic.Bool
 }
 
-func (c *losableCard) open() (Card, error)  { return c, nil }
-func (c *losableCard) Halt(context.Context) { c.halted.Store(true) }
+func (c *losableGPU) open() (GPUDevice, error) { return c, nil }
+func (c *losableGPU) Halt(context.Context)     { c.halted.Store(true) }
 
-func (c *losableCard) Close() error {
+func (c *losableGPU) Close() error {
 	c.closed.Store(true)
 	return nil
 }
 
-func (c *losableCard) Lost() error {
+func (c *losableGPU) Lost() error {
 	if c.failed.Load() {
 		return errSticky
 	}
 	return nil
 }
 
-// useCard makes a call whose proof is a function.
-func useCard(t *testing.T, g *GPU, proof func(card shard.Accelerator, beforeStep func() error)) {
+// useGPU makes a call whose proof is a function.
+func useGPU(t *testing.T, g *GPU, proof func(dev shard.Accelerator, beforeStep func() error)) {
 	c := &call{Server: &Server{GPU: g}}
-	must(c.onGPU(t.Context(), 0, func(card shard.Accelerator, beforeStep func() error) ([]byte, error) {
-		proof(card, beforeStep)
+	must(c.onGPU(t.Context(), 0, func(dev shard.Accelerator, beforeStep func() error) ([]byte, error) {
+		proof(dev, beforeStep)
 		return nil, nil
 	}))
 }
 
 func TestCallsDoNotQueueForALostGPU(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		card, fail, finish := new(losableCard), make(chan struct{}), make(chan struct{})
-		g := NewGPU(card.open)
-		go useCard(t, g, func(_ shard.Accelerator, beforeStep func() error) {
+		dev, fail, finish := new(losableGPU), make(chan struct{}), make(chan struct{})
+		g := NewGPU(dev.open)
+		go useGPU(t, g, func(_ shard.Accelerator, beforeStep func() error) {
 			<-fail
-			card.failed.Store(true)
+			dev.failed.Store(true)
 			must(0, beforeStep())
 			<-finish // on the CPU, with the card's turn
 		})
 		var onCPU atomic.Int32
 		another := func() {
-			useCard(t, g, func(card shard.Accelerator, _ func() error) {
-				if card == nil {
+			useGPU(t, g, func(dev shard.Accelerator, _ func() error) {
+				if dev == nil {
 					onCPU.Add(1)
 				}
 				<-finish
@@ -75,7 +75,7 @@ func TestCallsDoNotQueueForALostGPU(t *testing.T) {
 			t.Errorf("%d calls prove on the CPU beside the failed call, want the waiting call and the later call", onCPU.Load())
 		}
 		close(finish)
-		if synctest.Wait(); !card.closed.Load() {
+		if synctest.Wait(); !dev.closed.Load() {
 			t.Error("the lost card keeps its memory")
 		}
 	})
@@ -95,16 +95,16 @@ func TestWhenTheEngineRestarts(t *testing.T) {
 		"a call is running":    {true, true, 0, time.Hour, time.Hour},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			card, calls, began := new(losableCard), new(activity), time.Now()
-			g := NewGPU(card.open)
+			dev, calls, began := new(losableGPU), new(activity), time.Now()
+			g := NewGPU(dev.open)
 			g.clientAge = test.clientAge
 			go g.restartWhenLost(calls, t.Context().Done())
 			calls.begin()
 			if test.proves {
-				useCard(t, g, func(shard.Accelerator, func() error) {})
+				useGPU(t, g, func(shard.Accelerator, func() error) {})
 			}
-			if card.failed.Store(test.lost); test.lost {
-				g.noteLoss(card)
+			if dev.failed.Store(test.lost); test.lost {
+				g.noteLoss(dev)
 			}
 			time.AfterFunc(test.busyFor, calls.end)
 			select {
@@ -135,15 +135,15 @@ func TestExitingEngineLeavesANewCallUnanswered(t *testing.T) {
 	}
 }
 
-func TestCloseHaltsACardThatACallStillUses(t *testing.T) {
+func TestCloseHaltsAGPUThatACallStillUses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		card, finish := new(losableCard), make(chan struct{})
+		dev, finish := new(losableGPU), make(chan struct{})
 		defer close(finish)
-		g := NewGPU(card.open)
-		go useCard(t, g, func(shard.Accelerator, func() error) { <-finish })
+		g := NewGPU(dev.open)
+		go useGPU(t, g, func(shard.Accelerator, func() error) { <-finish })
 		synctest.Wait()
-		if err := g.Close(); err != nil || !card.halted.Load() {
-			t.Errorf("halted %v: %v", card.halted.Load(), err)
+		if err := g.Close(); err != nil || !dev.halted.Load() {
+			t.Errorf("halted %v: %v", dev.halted.Load(), err)
 		}
 	})
 }

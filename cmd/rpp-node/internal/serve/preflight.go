@@ -223,12 +223,12 @@ func dirWritable(dir string) error {
 // checkMemory compares what devices and caches may take with what the machine has.
 func checkMemory(k config.Config) []check {
 	m, err := datadir.ReadMembership(identity.OS, k.Node.Data)
-	cards := 0 // as far as the configuration tells
+	gpuCount := 0 // as far as the configuration tells
 	if k.Devices.UseGPU {
-		cards = max(len(k.Devices.GPUs), 1)
+		gpuCount = max(len(k.Devices.GPUs), 1)
 	}
-	s := devices.Shares(k.Devices, err == nil && m.Role == identity.Worker.String(), cards)
-	s.Count += cards
+	s := devices.Shares(k.Devices, err == nil && m.Role == identity.Worker.String(), gpuCount)
+	s.Count += gpuCount
 	total := host.TotalMemory()
 	wanted := int64(k.Store.Cache) + int64(s.Count)*s.Memory
 	x := check{"memory", checkOK, fmt.Sprintf("%s of %s and a cache of %s; the machine has %s", output.Count(s.Count, "device"), output.Bytes(uint64(s.Memory)), k.Store.Cache, output.Bytes(uint64(total)))}

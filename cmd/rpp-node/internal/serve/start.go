@@ -275,11 +275,11 @@ func openNode(ctx context.Context, e *cli.Env, start *supervisor, k config.Confi
 	}
 	log := nodeLog(e, k.Log).With("node", m.Name)
 	start.begin("looking for GPUs", gpuStallTimeout)
-	cards, about := devices.NodeGPUs(k.Devices, log)
-	s := devices.Shares(k.Devices, m.Role == identity.Worker.String(), len(cards))
+	gpuInfos, about := devices.NodeGPUs(k.Devices, log)
+	s := devices.Shares(k.Devices, m.Role == identity.Worker.String(), len(gpuInfos))
 	s.Keys = int64(k.Store.KeyCache)
-	layout := devices.NewLayout(m.Name, e.CPUDevice(), s, cards, k.Devices.GPUSlots)
-	for i := range cards {
+	layout := devices.NewLayout(m.Name, e.CPUDevice(), s, gpuInfos, k.Devices.GPUSlots)
+	for i := range gpuInfos {
 		about.Devices[i].Name = layout.Name(s.Count + i)
 	}
 	n, err := node.Open(ctx, node.Config{

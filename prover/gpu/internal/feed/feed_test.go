@@ -53,7 +53,7 @@ func TestScaled(t *testing.T) {
 }
 
 // plain takes a millisecond for 1,000 instructions or bytes, and has no overheads.
-var plain = Card{Instructions: 1e6, ThreadInstructions: 1e3, MemoryBytes: 1e6, CopyBytes: 1e6}
+var plain = GPUModel{Instructions: 1e6, ThreadInstructions: 1e3, MemoryBytes: 1e6, CopyBytes: 1e6}
 
 func TestKernelTime(t *testing.T) {
 	for w, want := range map[Work]time.Duration{
@@ -88,7 +88,7 @@ func TestSimulate(t *testing.T) {
 	for _, c := range []struct {
 		name             string
 		proof            Proof
-		card             Card
+		gpu              GPUModel
 		cores, processes int
 		busy             float64
 	}{
@@ -107,7 +107,7 @@ func TestSimulate(t *testing.T) {
 		{"a loop on eight cores", loop, plain, 8, 1, 0.5},
 		{"a loop on two cores", loop, plain, 2, 1, 0.2},
 	} {
-		if r := Simulate(c.proof, c.card, c.cores, c.processes); math.Abs(r.Busy-c.busy) > 0.01 || r.Kernels.Round(ms) != 10*ms {
+		if r := Simulate(c.proof, c.gpu, c.cores, c.processes); math.Abs(r.Busy-c.busy) > 0.01 || r.Kernels.Round(ms) != 10*ms {
 			t.Errorf("%s: %+v, want a busy share of %.2f", c.name, r, c.busy)
 		}
 	}

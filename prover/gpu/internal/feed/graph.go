@@ -92,7 +92,7 @@ func (g *graph) loop(tasks []span.Task, after int) int {
 
 // graph places each call in the serial part of the host's work in which it was made. A call from within a
 // parallel loop is placed after the loop.
-func (p Proof) graph(card Card) graph {
+func (p Proof) graph(gpu GPUModel) graph {
 	var g graph
 	host, calls := g.add(delay, 0), p.Calls
 	operations, streams := map[int]int{}, map[int]int{} // activities; what is missing is the first activity
@@ -108,20 +108,20 @@ func (p Proof) graph(card Card) graph {
 		for ; len(calls) > 0 && (calls[0].At <= p.Ends[i] || i == len(p.Host)-1); calls = calls[1:] {
 			c := calls[0]
 			before := min(max(left-(p.Ends[i]-c.At), 0), left)
-			host, left = g.add(core, before+card.Call, host), left-before
+			host, left = g.add(core, before+gpu.Call, host), left-before
 			switch {
 			case c.Kind == TakeTurn:
-				host = g.add(delay, card.Wake, g.add(turn, 0, host))
+				host = g.add(delay, gpu.Wake, g.add(turn, 0, host))
 			case c.Kind == GiveTurn:
 				g[host].gives = true
 			case c.Kind == "wait":
-				host = g.add(delay, card.Wake, host, operations[c.Awaits])
+				host = g.add(delay, gpu.Wake, host, operations[c.Awaits])
 			case c.Blocks():
-				host = g.add(delay, card.Wake, everything()...)
+				host = g.add(delay, gpu.Wake, everything()...)
 			case c.Kind == "await":
 				streams[c.Stream] = g.add(delay, 0, host, streams[c.Stream], operations[c.Awaits])
 			default:
-				streams[c.Stream] = g.add(engines[c.Kind], card.Time(c), host, streams[c.Stream])
+				streams[c.Stream] = g.add(engines[c.Kind], gpu.Time(c), host, streams[c.Stream])
 			}
 			if c.ID != 0 {
 				operations[c.ID] = streams[c.Stream]

@@ -25,7 +25,7 @@ type instance struct {
 
 type simulation struct {
 	graph
-	card    Card
+	gpu     GPUModel
 	now     time.Duration
 	waits   [][]int // by process and activity
 	free    [resourceCount]int
@@ -39,8 +39,8 @@ type simulation struct {
 // Every resource serves the activity that has waited longest. The exception is that the card stays with
 // one process for as long as that process has a kernel ready. Kernels never overlap each other.
 // The processes share one turn, for which they wait without a limit.
-func Simulate(p Proof, card Card, cores, processes int) (r Result) {
-	s := &simulation{graph: p.graph(card), card: card, waits: make([][]int, processes)}
+func Simulate(p Proof, gpu GPUModel, cores, processes int) (r Result) {
+	s := &simulation{graph: p.graph(gpu), gpu: gpu, waits: make([][]int, processes)}
 	s.free = [...]int{delay: processes * len(s.graph), core: cores, kernels: 1, uploads: 1, downloads: 1, turn: 1}
 	for i := range processes {
 		s.begin(i)
@@ -117,7 +117,7 @@ func (s *simulation) start(r resource) {
 	copy(queue[1:], queue[:at])
 	s.ready[r], in.end = queue[1:], s.now+s.graph[in.activity].time
 	if r == kernels && in.process != s.owner {
-		s.owner, in.end = in.process, in.end+s.card.Switch
+		s.owner, in.end = in.process, in.end+s.gpu.Switch
 	}
 	s.running = slices.Insert(s.running, sort.Search(len(s.running), func(i int) bool { return s.running[i].end <= in.end }), in)
 }

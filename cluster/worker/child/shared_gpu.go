@@ -15,34 +15,34 @@ import (
 	"rpp-node/prover/circuit"
 )
 
-// Card is a GPU, which one or more devices share as its slots.
-type Card struct {
+// SharedGPU is a GPU, which one or more devices share as its slots.
+type SharedGPU struct {
 	uuid       string
 	shareBytes int64
 	after      func(time.Duration) <-chan time.Time // tests replace it
 
 	mu      sync.Mutex
-	state   workerstate.Card // guarded by mu
-	changed chan struct{}    // guarded by mu; closed when the GPU leaves or enters service
-	slots   []*Device        // guarded by mu; in the order in which they were opened
-	turn    *os.File         // guarded by mu; nil until a process needs it; the garbage collector closes it
+	state   workerstate.GPUHealth // guarded by mu
+	changed chan struct{}         // guarded by mu; closed when the GPU leaves or enters service
+	slots   []*Device             // guarded by mu; in the order in which they were opened
+	turn    *os.File              // guarded by mu; nil until a process needs it; the garbage collector closes it
 }
 
-// NewCard returns a GPU that is in service. The arguments become UUID and ShareBytes in the Info of its slots.
-func NewCard(uuid string, shareBytes int64) *Card {
-	return &Card{uuid: uuid, shareBytes: shareBytes, after: time.After, changed: make(chan struct{})}
+// NewSharedGPU returns a GPU that is in service. The arguments become UUID and ShareBytes in the Info of its slots.
+func NewSharedGPU(uuid string, shareBytes int64) *SharedGPU {
+	return &SharedGPU{uuid: uuid, shareBytes: shareBytes, after: time.After, changed: make(chan struct{})}
 }
 
-func (c *Card) add(d *Device) {
+func (c *SharedGPU) add(d *Device) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	d.info.UUID, d.info.ShareBytes, d.info.FurtherSlot = c.uuid, c.shareBytes, len(c.slots) > 0
-	d.info.CardBytes, d.info.HostBytes = d.o.CardBytes, d.o.MemoryBytes
+	d.info.GPUMemoryBytes, d.info.HostBytes = d.o.GPUMemoryBytes, d.o.MemoryBytes
 	c.slots = append(c.slots, d)
 }
 
 // turnFile returns the file by which the processes of the slots take turns on the GPU.
-func (c *Card) turnFile() (_ *os.File, err error) {
+func (c *SharedGPU) turnFile() (_ *os.File, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.turn == nil {
@@ -52,7 +52,7 @@ func (c *Card) turnFile() (_ *os.File, err error) {
 }
 
 // update changes the state of the GPU, and returns the pause before its next test.
-func (c *Card) update(change func(*workerstate.Card)) time.Duration {
+func (c *SharedGPU) update(change func(*workerstate.GPUHealth)) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	inService := c.state.Failure() == ""
@@ -65,7 +65,7 @@ func (c *Card) update(change func(*workerstate.Card)) time.Duration {
 
 // SetAside implements worker.Fallible.
 func (d *Device) SetAside() (reason string, changed <-chan struct{}) {
-	c := d.o.Card
+	c := d.o.SharedGPU
 	if c == nil {
 		return "", nil
 	}
@@ -77,7 +77,7 @@ func (d *Device) SetAside() (reason string, changed <-chan struct{}) {
 // wantsGPU reports whether the device is a slot of a GPU that is in service.
 func (d *Device) wantsGPU() bool {
 	reason, _ := d.SetAside()
-	return d.o.Card != nil && reason == ""
+	return d.o.SharedGPU != nil && reason == ""
 }
 
 // startProcess starts the process that the device needs now. If the process of a GPU does not become ready, the GPU
@@ -95,15 +95,15 @@ func (d *Device) startProcess(ctx context.Context) (*process, error) {
 
 // setAside takes the device's GPU out of service, until it passes a test with a sample like the one that it has failed on.
 func (d *Device) setAside(reason, sample string) {
-	if d.o.Card == nil {
+	if d.o.SharedGPU == nil {
 		return
 	}
 	var first bool
-	pause := d.o.Card.update(func(c *workerstate.Card) { first = c.Failed(d.o.Now(), reason) })
+	pause := d.o.SharedGPU.update(func(c *workerstate.GPUHealth) { first = c.Failed(d.o.Now(), reason) })
 	if !first {
 		return
 	}
-	log := d.o.Log.With("gpu", d.o.Kind, "uuid", d.o.Card.uuid)
+	log := d.o.Log.With("gpu", d.o.Kind, "uuid", d.o.SharedGPU.uuid)
 	log.Warn("a GPU has failed and is set aside; its devices prove on the CPU", "error", reason, "next_test_in", pause)
 	family, _, _ := strings.Cut(sample, "/")
 	if _, err := circuit.ByName(family); err != nil {
@@ -116,7 +116,7 @@ func (d *Device) setAside(reason, sample string) {
 func (d *Device) retest(sample string, pause time.Duration, log *slog.Logger) {
 	for {
 		select {
-		case <-d.o.Card.after(pause):
+		case <-d.o.SharedGPU.after(pause):
 		case <-d.ctx.Done():
 			return
 		}
@@ -126,10 +126,10 @@ func (d *Device) retest(sample string, pause time.Duration, log *slog.Logger) {
 		}
 		if err == nil {
 			log.Info("a GPU has passed its test and is in service again")
-			d.o.Card.update(func(c *workerstate.Card) { c.TestPassed(d.o.Now()) })
+			d.o.SharedGPU.update(func(c *workerstate.GPUHealth) { c.TestPassed(d.o.Now()) })
 			return
 		}
-		pause = d.o.Card.update(func(c *workerstate.Card) { c.TestFailed(err.Error()) })
+		pause = d.o.SharedGPU.update(func(c *workerstate.GPUHealth) { c.TestFailed(err.Error()) })
 		log.Warn("a GPU has failed its test and stays set aside", "error", err, "next_test_in", pause)
 	}
 }

@@ -14,8 +14,8 @@ func TestSlotsOfOneGPUShareATurn(t *testing.T) {
 		}
 		return info
 	}
-	c := newTestedCard()
-	first, second, other := turn(c.slot(t)), turn(c.slot(t)), turn(newTestedCard().slot(t))
+	c := newTestedGPU()
+	first, second, other := turn(c.slot(t)), turn(c.slot(t)), turn(newTestedGPU().slot(t))
 	if !os.SameFile(first, second) || os.SameFile(first, other) {
 		t.Error("the slots of a GPU do not share one file, or another GPU has it too")
 	}

@@ -2,29 +2,29 @@ package workerstate
 
 import "time"
 
-// Card decides whether a GPU is in service. The first failure sets it aside, because every further attempt would
+// GPUHealth decides whether a GPU is in service. The first failure sets it aside, because every further attempt would
 // cost a job a new process and a proof that is begun twice. The GPU is then tested after a pause, and returns to
 // service when it passes. The pause doubles with each failure, until the GPU has worked for a while.
 //
 // The zero value is a GPU in service.
-type Card struct {
+type GPUHealth struct {
 	failure  string
 	pause    time.Duration
 	returned time.Time // to service, the last time
 }
 
 // Failure says why the GPU is set aside. It is empty while the GPU is in service.
-func (c *Card) Failure() string { return c.failure }
+func (c *GPUHealth) Failure() string { return c.failure }
 
 // Pause is the time from the latest failure to the next test.
-func (c *Card) Pause() time.Duration { return c.pause }
+func (c *GPUHealth) Pause() time.Duration { return c.pause }
 
 // Failed sets the GPU aside. It returns false if another slot has done that already.
-func (c *Card) Failed(now time.Time, reason string) bool {
+func (c *GPUHealth) Failed(now time.Time, reason string) bool {
 	if c.failure != "" {
 		return false
 	}
-	if now.Sub(c.returned) >= cardTrustedAfter {
+	if now.Sub(c.returned) >= gpuTrustedAfter {
 		c.pause = 0
 	}
 	c.TestFailed(reason)
@@ -32,9 +32,9 @@ func (c *Card) Failed(now time.Time, reason string) bool {
 }
 
 // TestFailed keeps the GPU set aside for a longer pause.
-func (c *Card) TestFailed(reason string) {
-	c.failure, c.pause = reason, min(max(2*c.pause, cardPauseMin), cardPauseMax)
+func (c *GPUHealth) TestFailed(reason string) {
+	c.failure, c.pause = reason, min(max(2*c.pause, gpuPauseMin), gpuPauseMax)
 }
 
 // TestPassed returns the GPU to service.
-func (c *Card) TestPassed(now time.Time) { c.failure, c.returned = "", now }
+func (c *GPUHealth) TestPassed(now time.Time) { c.failure, c.returned = "", now }

@@ -7,7 +7,7 @@ import (
 	"rpp-node/prover/gpu"
 )
 
-func TestCardsThatAreUsedUnasked(t *testing.T) {
+func TestGPUsThatAreUsedByDefault(t *testing.T) {
 	integrated := gpu.Info{Name: "opencl:0", Integrated: true}
 	for what, c := range map[string]struct {
 		all      []gpu.Info
@@ -22,7 +22,7 @@ func TestCardsThatAreUsedUnasked(t *testing.T) {
 		"MIG instances":                   {[]gpu.Info{{Name: "cuda:0", PCI: "1", UUID: "a"}, {Name: "cuda:1", PCI: "1", UUID: "b"}}, true, "cuda:0 cuda:1"},
 		"cards without an identity":       {[]gpu.Info{{Name: "opencl:0"}, {Name: "opencl:1"}}, true, "opencl:0 opencl:1"},
 	} {
-		if got := strings.Join(Cards(c.all, c.complete), " "); got != c.want {
+		if got := strings.Join(DefaultNames(c.all, c.complete), " "); got != c.want {
 			t.Errorf("%s: %q, want %q", what, got, c.want)
 		}
 	}

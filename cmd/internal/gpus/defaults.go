@@ -7,10 +7,10 @@ import (
 	"rpp-node/prover/gpu"
 )
 
-// Cards names the devices that are used when the configuration names none. It leaves out emulations, which are
+// DefaultNames names the devices that are used when the configuration names none. It leaves out emulations, which are
 // slower than the CPU's own kernels, and it takes each card once. It takes an integrated GPU only if the list has
 // no other card and is complete, which it is not if a driver has failed.
-func Cards(all []gpu.Info, complete bool) (names []string) {
+func DefaultNames(all []gpu.Info, complete bool) (names []string) {
 	all = slices.DeleteFunc(slices.Clone(all), func(i gpu.Info) bool { return i.Emulated || i.Unsupported != "" })
 	integrated := complete && !slices.ContainsFunc(all, func(i gpu.Info) bool { return !i.Integrated })
 	for at, i := range all {

@@ -57,15 +57,15 @@ func (plantedGPU) Tally() (int, string) {
 	return 1, ""
 }
 
-// testedCard is a GPU whose pauses end when the test says so.
-type testedCard struct {
-	*Card
+// testedGPU is a GPU whose pauses end when the test says so.
+type testedGPU struct {
+	*SharedGPU
 	pauses chan time.Duration // that have begun
 	over   chan time.Time
 }
 
-func newTestedCard() *testedCard {
-	c := &testedCard{NewCard("GPU-x", 1<<20), make(chan time.Duration, 8), make(chan time.Time)}
+func newTestedGPU() *testedGPU {
+	c := &testedGPU{NewSharedGPU("GPU-x", 1<<20), make(chan time.Duration, 8), make(chan time.Time)}
 	c.after = func(d time.Duration) <-chan time.Time {
 		c.pauses <- d
 		return c.over
@@ -73,9 +73,9 @@ func newTestedCard() *testedCard {
 	return c
 }
 
-func (c *testedCard) slot(t *testing.T) *rig {
+func (c *testedGPU) slot(t *testing.T) *rig {
 	return open(t, func(o *Options) {
-		o.Kind, o.Card, o.CPUCommand, o.Command = "cuda:0", c.Card, o.Command, slices.Concat(o.Command, []string{gpuArgument})
+		o.Kind, o.SharedGPU, o.CPUCommand, o.Command = "cuda:0", c.SharedGPU, o.Command, slices.Concat(o.Command, []string{gpuArgument})
 	})
 }
 
@@ -87,7 +87,7 @@ func (r *rig) provesOnGPU(t *testing.T) bool {
 func TestFailingGPUIsSetAsideUntilItPassesATest(t *testing.T) {
 	testenv.Long(t)
 	const sample = "pruning/block-16"
-	c := newTestedCard()
+	c := newTestedGPU()
 	first, second := c.slot(t), c.slot(t)
 	if !second.provesOnGPU(t) || first.Info().FurtherSlot || !second.Info().FurtherSlot || second.Info().UUID != "GPU-x" {
 		t.Fatalf("the slots are %+v and %+v, or the GPU is not used", first.Info(), second.Info())
@@ -118,7 +118,7 @@ func TestFailingGPUIsSetAsideUntilItPassesATest(t *testing.T) {
 
 func TestGPUWhoseProcessesDieIsSetAside(t *testing.T) {
 	for how, crashes := range map[string]int{"no start": 0, "panic": gpuCrashesMax} {
-		r := newTestedCard().slot(t)
+		r := newTestedGPU().slot(t)
 		r.plant(t, how)
 		task := small(t).task
 		task.Alone = true // so it needs a new process
@@ -141,7 +141,7 @@ func TestGPUWhoseProcessesDieIsSetAside(t *testing.T) {
 }
 
 func TestCrashesOfATenantsCircuitDoNotSetTheGPUAside(t *testing.T) {
-	r := newTestedCard().slot(t)
+	r := newTestedGPU().slot(t)
 	r.plant(t, "panic")
 	task, _ := circuitTask(t)
 	for range gpuCrashesMax {
@@ -156,7 +156,7 @@ func TestCrashesOfATenantsCircuitDoNotSetTheGPUAside(t *testing.T) {
 }
 
 func TestHangingGPUIsSetAside(t *testing.T) {
-	r := newTestedCard().slot(t)
+	r := newTestedGPU().slot(t)
 	r.plant(t, "hang")
 	tenants, _ := circuitTask(t)
 	builtIn := small(t).task
@@ -173,7 +173,7 @@ func TestHangingGPUIsSetAside(t *testing.T) {
 }
 
 func TestHangingGPUIsSetAsideIfNobodyHasJoinedItsProof(t *testing.T) {
-	r := newTestedCard().slot(t)
+	r := newTestedGPU().slot(t)
 	r.plant(t, "hang")
 	task := small(t).task
 	task.Role, task.TimeLimit = device.Coordinates|device.Open, 50*time.Millisecond
@@ -184,7 +184,7 @@ func TestHangingGPUIsSetAsideIfNobodyHasJoinedItsProof(t *testing.T) {
 }
 
 func TestExclusiveTaskOfUnknownSizeEndsTheProcessesOfOtherSlots(t *testing.T) {
-	c := newTestedCard()
+	c := newTestedGPU()
 	first, second := c.slot(t), c.slot(t)
 	if first.proves(t, small(t)); second.pid.Load() == 0 {
 		t.Fatal("an ordinary task has ended the process of another slot")
