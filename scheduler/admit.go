@@ -25,8 +25,8 @@ type Ask struct {
 	Shape        Shape
 	DevicesMax   int
 	More         bool // jobs are about to come, so that this one is not split
-	// Impatient refuses the job while there is no device, even though the leader is new.
-	Impatient bool
+	// RefuseWithoutDevice refuses the job while there is no device, even though the leader is new.
+	RefuseWithoutDevice bool
 }
 
 // Ask describes the job before it is accepted.
@@ -121,7 +121,7 @@ func (s *Scheduler) verdict(a Ask) Verdict {
 	if until := s.quarantine.closed[a.Tenant]; s.now.Before(until) {
 		return Verdict{Code: CodeIntakeClosed, Reason: "several specs of this tenant were quarantined", RetryAfter: until.Sub(s.now)}
 	}
-	expected := s.now.Before(s.joinUntil) && !a.Impatient || s.config.DeviceWait > 0
+	expected := s.now.Before(s.joinUntil) && !a.RefuseWithoutDevice || s.config.DeviceWait > 0
 	if n := s.Need(a); n.strands() && !n.upgrading && (n.Obstacles != NoDevice || !expected) {
 		return Verdict{Code: CodeNoDevice, Reason: n.Reason, RetryAfter: min(s.config.Lease, noDeviceRetryMax), Oversized: n.Obstacles&workerFaults == 0}
 	}

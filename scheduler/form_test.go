@@ -16,8 +16,8 @@ func whole(id byte, c Class, took time.Duration) JobAccepted {
 	return JobAccepted{Job: Job{ID: JobID{id}, Spec: JobID{id}, Tenant: "other", Class: c, Cells: uint64(took / 100), MemoryBytes: 1 << 20, Accepted: start}}
 }
 
-// patient needs no heartbeats.
-func patient(c *Config, _ *WorkerJoined) { c.Lease, c.SilentAfter = time.Hour, time.Hour }
+// withoutHeartbeats needs no heartbeats.
+func withoutHeartbeats(c *Config, _ *WorkerJoined) { c.Lease, c.SilentAfter = time.Hour, time.Hour }
 
 // finish has every device of a group report, the helpers last.
 func (l *live) finish(group []Grant) (next []Grant) {
@@ -69,7 +69,7 @@ func TestPlanFollowsTheShapeAndTheLink(t *testing.T) {
 
 	large := func(j *Job) { j.Shape.WireBytes = 4 << 30 }
 	wantGrants(t, newFleet(t, 16, nil).step(job(1, large)), 1, "the network")
-	f := newFleet(t, 16, patient)
+	f := newFleet(t, 16, withoutHeartbeats)
 	group := f.step(job(1, func(*Job) {}))
 	wantGrants(t, group, 16, "assumed: 1000 Mbit/s")
 	f.at = f.at.Add(group[0].Predicted)
@@ -83,7 +83,7 @@ func TestPlanFollowsTheShapeAndTheLink(t *testing.T) {
 
 // Busy devices are held as they become free. They take short jobs meanwhile, and the second group waits for the first.
 func TestGroupsFormOneAtATimeWhileJobsWait(t *testing.T) {
-	f := newFleet(t, 4, patient)
+	f := newFleet(t, 4, withoutHeartbeats)
 	var running []Grant
 	for i, took := range []time.Duration{10 * time.Second, 20 * time.Second, 30 * time.Second, 40 * time.Second} {
 		running = append(running, f.step(whole(byte(10+i), State, took))...)
@@ -167,7 +167,7 @@ func TestOnlyTheCoordinatorOfAnAttachedJobIsFed(t *testing.T) {
 }
 
 func TestGroupDoesNotWaitForAnAbsentCaller(t *testing.T) {
-	f, job := newFleet(t, 4, patient), heavy(1, "t")
+	f, job := newFleet(t, 4, withoutHeartbeats), heavy(1, "t")
 	job.Job.AttachedBytes = 64 << 20
 	f.step(job)
 	wantGrants(t, f.step(CallerSeen{JobID{1}}), 4, "split over 4")

@@ -31,7 +31,7 @@ func (l *live) limit(tenant string, devices int) {
 }
 
 func TestNothingIsHeldWhileTheTenantIsAtItsLimit(t *testing.T) {
-	f := newFleet(t, 6, patient)
+	f := newFleet(t, 6, withoutHeartbeats)
 	f.limit("t", 4)
 	own := f.step(owned("t", whole(10, State, time.Minute)))
 	if f.step(heavy(1, "t")); f.heldDevices() != nil {
@@ -45,7 +45,7 @@ func TestNothingIsHeldWhileTheTenantIsAtItsLimit(t *testing.T) {
 }
 
 func TestFormingGroupLeavesTheRestOfTheLimit(t *testing.T) {
-	f := newFleet(t, 5, func(c *Config, w *WorkerJoined) { patient(c, w); w.NoSplits = w.Worker == "e" })
+	f := newFleet(t, 5, func(c *Config, w *WorkerJoined) { withoutHeartbeats(c, w); w.NoSplits = w.Worker == "e" })
 	f.limit("t", 5)
 	f.step(whole(10, State, time.Minute))
 	f.step(heavy(1, "t"))
@@ -55,7 +55,10 @@ func TestFormingGroupLeavesTheRestOfTheLimit(t *testing.T) {
 }
 
 func TestFormingGroupKeepsAFeed(t *testing.T) {
-	f := newFleet(t, 6, func(c *Config, w *WorkerJoined) { patient(c, w); c.CallerWait, w.NoSplits = time.Hour, w.Worker >= "e" })
+	f := newFleet(t, 6, func(c *Config, w *WorkerJoined) {
+		withoutHeartbeats(c, w)
+		c.CallerWait, w.NoSplits = time.Hour, w.Worker >= "e"
+	})
 	busy := f.step(whole(10, State, time.Minute))
 	var fed []Grant
 	for _, e := range []JobAccepted{heavy(1, "t"), owned("t", whole(2, State, time.Second)), owned("t", whole(3, State, time.Second))} {
@@ -69,7 +72,7 @@ func TestFormingGroupKeepsAFeed(t *testing.T) {
 
 // Each consensus job arrives before the one before it has ended.
 func TestConsensusJobsDoNotStarveAGroup(t *testing.T) {
-	f := newFleet(t, 4, patient)
+	f := newFleet(t, 4, withoutHeartbeats)
 	running := f.step(whole(10, State, 4*time.Second))
 	f.step(heavy(1, "t"))
 	for id := byte(20); len(running) == 1; id++ {
@@ -84,7 +87,7 @@ func TestConsensusJobsDoNotStarveAGroup(t *testing.T) {
 
 // Devices that take turns at being the earliest would each be given more work in between.
 func TestBusyDeviceDoesNotReplaceAHeldDevice(t *testing.T) {
-	f := newFleet(t, 5, patient)
+	f := newFleet(t, 5, withoutHeartbeats)
 	f.step(whole(10, State, 10*time.Second))
 	second := f.step(whole(11, State, 30*time.Second))
 	f.step(heavy(1, "t"))
@@ -97,7 +100,7 @@ func TestBusyDeviceDoesNotReplaceAHeldDevice(t *testing.T) {
 }
 
 func TestSuspectedJobReservesNoHeldDevice(t *testing.T) {
-	f := newFleet(t, 5, func(c *Config, w *WorkerJoined) { patient(c, w); w.NoSplits = w.Worker == "b" })
+	f := newFleet(t, 5, func(c *Config, w *WorkerJoined) { withoutHeartbeats(c, w); w.NoSplits = w.Worker == "b" })
 	busy := f.step(whole(10, State, time.Minute))
 	suspected := f.step(whole(11, State, time.Hour))
 	f.step(heavy(1, "t"))
@@ -117,7 +120,7 @@ func TestSuspectedJobReservesNoHeldDevice(t *testing.T) {
 }
 
 func TestSuspectedConsensusJobRunsBeforeAFormingGroup(t *testing.T) {
-	f := newFleet(t, 5, func(c *Config, w *WorkerJoined) { patient(c, w); w.NoSplits = w.Worker == "b" })
+	f := newFleet(t, 5, func(c *Config, w *WorkerJoined) { withoutHeartbeats(c, w); w.NoSplits = w.Worker == "b" })
 	first := f.step(whole(10, State, time.Minute))
 	suspected := f.step(whole(11, Consensus, time.Hour))
 	for id := range byte(3) {
@@ -135,7 +138,7 @@ func TestSuspectedConsensusJobRunsBeforeAFormingGroup(t *testing.T) {
 
 func TestSmallDevicesTakeAJobFromBehindAJobThatMayNotBeSplit(t *testing.T) {
 	f := newFleet(t, 5, func(c *Config, w *WorkerJoined) {
-		if patient(c, w); w.Worker == "e" {
+		if withoutHeartbeats(c, w); w.Worker == "e" {
 			w.Devices[0].MemoryBytes = 1 << 40
 		}
 	})
@@ -169,7 +172,7 @@ func TestTakeOverKeepsALoweredLimit(t *testing.T) {
 
 // The survey of stranded jobs runs in the step in which the coordinator is lost.
 func TestJobIsNotParkedBeforeItsHelpersTakeOver(t *testing.T) {
-	f := newFleet(t, 4, patient)
+	f := newFleet(t, 4, withoutHeartbeats)
 	first := f.step(heavy(1, "t"))
 	f.at = f.at.Add(time.Minute)
 	f.step(Tick{})
@@ -235,7 +238,7 @@ func TestLateCoordinatorKeepsTheHelpersThatItNeeds(t *testing.T) {
 }
 
 func TestRejectedProofOfAnOversizedJobIsBlamed(t *testing.T) {
-	f := newFleet(t, 4, patient)
+	f := newFleet(t, 4, withoutHeartbeats)
 	first := f.step(heavy(1, "t"))
 	f.finish(first)
 	second := f.step(ProofRejected{Job: JobID{1}})
@@ -263,7 +266,7 @@ func TestNoVoterChecksTheWitnessOfAnOversizedJob(t *testing.T) {
 }
 
 func TestNoVoterSettlesADisputeWithAHeavyGroup(t *testing.T) {
-	f := newFleet(t, 4, patient)
+	f := newFleet(t, 4, withoutHeartbeats)
 	group := f.step(cuttable(1, State, 2*AuditCellsMax))
 	f.finish(group)
 	f.step(ProofLost{Job: JobID{1}})
@@ -285,7 +288,7 @@ func TestHoldsEndWhileAJobAwaitsItsEarlierGroup(t *testing.T) {
 }
 
 func TestGroupKeepsTheDeviceThatItsTenantUses(t *testing.T) {
-	f := newFleet(t, 5, patient)
+	f := newFleet(t, 5, withoutHeartbeats)
 	f.limit("t", 4)
 	f.step(owned("t", whole(10, State, time.Minute)))
 	other := f.step(whole(11, State, 2*time.Minute))
@@ -299,7 +302,7 @@ func TestGroupKeepsTheDeviceThatItsTenantUses(t *testing.T) {
 // Both jobs are in one flow. The first needs a busy device, because it may have only two.
 func TestOversizedJobPassesAJobThatWaitsForOtherDevices(t *testing.T) {
 	f := newFleet(t, 6, func(c *Config, w *WorkerJoined) {
-		if patient(c, w); w.Worker >= "e" {
+		if withoutHeartbeats(c, w); w.Worker >= "e" {
 			w.Devices[0].MemoryBytes = 4 << 30
 		}
 	})

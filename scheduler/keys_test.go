@@ -20,7 +20,7 @@ func keyed(id, circuit byte) JobAccepted {
 }
 
 func TestKeyDelaysOnlyTheFirstProofAndNeverShrinksTheGroup(t *testing.T) {
-	f := newFleet(t, 16, patient)
+	f := newFleet(t, 16, withoutHeartbeats)
 	prove := func(e JobAccepted) time.Duration {
 		group := f.step(e)
 		wantGrants(t, group, 16, "split over 16")
@@ -43,7 +43,7 @@ func TestKeyDelaysOnlyTheFirstProofAndNeverShrinksTheGroup(t *testing.T) {
 }
 
 func TestNextGroupIsPredictedAtThePaceOfTheLast(t *testing.T) {
-	f := newFleet(t, 16, patient)
+	f := newFleet(t, 16, withoutHeartbeats)
 	job := func(id byte) JobAccepted {
 		e := heavy(id, "t")
 		e.Job.MemoryBytes = 1 << 30
@@ -64,7 +64,7 @@ func TestNextGroupIsPredictedAtThePaceOfTheLast(t *testing.T) {
 
 func TestJoinedProofCorrectsARateThatWasTooFast(t *testing.T) {
 	f := newFleet(t, 2, func(c *Config, w *WorkerJoined) {
-		patient(c, w)
+		withoutHeartbeats(c, w)
 		w.NoSplits = true
 	})
 	e := heavy(1, "t")
@@ -82,7 +82,7 @@ func TestJoinedProofCorrectsARateThatWasTooFast(t *testing.T) {
 }
 
 func TestGroupThatHasLostAHelperCorrectsNoHelpersRate(t *testing.T) {
-	f := newFleet(t, 4, patient)
+	f := newFleet(t, 4, withoutHeartbeats)
 	e := heavy(1, "t")
 	e.Job.MemoryBytes = 1 << 30
 	group := f.step(e)

@@ -77,7 +77,7 @@ func wantWaiting(t *testing.T, f *live, id byte, reason string) {
 }
 
 func TestWaitingJobsSayWhatTheyWaitFor(t *testing.T) {
-	f := newFleet(t, 4, patient)
+	f := newFleet(t, 4, withoutHeartbeats)
 	f.step(TenantsChanged{Own: map[string]TenantLimits{"other": {Devices: 1}}})
 	f.step(whole(1, State, time.Minute))
 	f.step(whole(2, State, time.Minute))
@@ -102,18 +102,18 @@ func wantWorkers(t *testing.T, f *live, busy, needed int) {
 }
 
 func TestAutoscalerKeepsOnlyTheHelpersThatAGroupNeeds(t *testing.T) {
-	f := newFleet(t, 16, patient)
+	f := newFleet(t, 16, withoutHeartbeats)
 	wantGrants(t, f.step(heavy(1, "t")), 16, "")
 	wantWorkers(t, f, 4, 4)
 
-	f, job := newFleet(t, 16, patient), heavy(1, "t")
+	f, job := newFleet(t, 16, withoutHeartbeats), heavy(1, "t")
 	job.Job.MemoryBytes = 1 << 30
 	wantGrants(t, f.step(job), 16, "")
 	wantWorkers(t, f, 1, 1)
 }
 
 func TestAutoscalerRebuildsAGroup(t *testing.T) {
-	f := newFleet(t, 4, patient)
+	f := newFleet(t, 4, withoutHeartbeats)
 	group := f.step(heavy(1, "t"))
 	f.step(WorkerLost{Worker: group[3].Worker, Dead: true})
 	wantWorkers(t, f, 3, 4)
@@ -137,7 +137,7 @@ func TestNeedCountsWorkersWithSeveralDevices(t *testing.T) {
 
 func TestNeedNamesWorkersThatCannotConnect(t *testing.T) {
 	for workers, want := range map[int]Obstacle{4: NoConnection, 5: 0} {
-		f, job := newFleet(t, workers, patient), heavy(1, "t").Job
+		f, job := newFleet(t, workers, withoutHeartbeats), heavy(1, "t").Job
 		job.DevicesMax = 4
 		group := f.step(JobAccepted{Job: job})
 		r := reportOf(group[0], Declined)
@@ -151,7 +151,7 @@ func TestNeedNamesWorkersThatCannotConnect(t *testing.T) {
 }
 
 func TestRefusedGroupIsDemandForAWhile(t *testing.T) {
-	f, ask := newFleet(t, 2, patient), new(heavy(1, "t").Job).Ask()
+	f, ask := newFleet(t, 2, withoutHeartbeats), new(heavy(1, "t").Job).Ask()
 	limited := ask
 	limited.DevicesMax = 3
 	f.Admit(f.at, limited)
@@ -194,7 +194,7 @@ func TestJobWaitsForAnUpgrade(t *testing.T) {
 	for builds, accepted := range map[string]bool{"rr": true, "rrx": true, "r": false, "rx": false, "xx": false} {
 		var others []WorkerJoined
 		f := newFleet(t, 2+len(builds), func(c *Config, e *WorkerJoined) {
-			if patient(c, e); e.Worker != "b" {
+			if withoutHeartbeats(c, e); e.Worker != "b" {
 				others = append(others, *e)
 				e.Build = string(builds[e.Worker[0]-'c'])
 				e.OtherRelease = e.Build == "r"
@@ -240,7 +240,7 @@ func TestMemoryIsThatOfTheDevicesThreads(t *testing.T) {
 
 func TestJobRunsWhenItsPlansArrive(t *testing.T) {
 	for _, wait := range []time.Duration{0, time.Minute} { // After a minute, the job is parked.
-		f, job := newFleet(t, 2, patient), whole(1, State, time.Second)
+		f, job := newFleet(t, 2, withoutHeartbeats), whole(1, State, time.Second)
 		job.Job.MemoryBytes, job.Job.PlansPending = 5<<30, true
 		f.at = f.at.Add(wait)
 		if grants := f.step(job); grants != nil {

@@ -16,7 +16,7 @@ const (
 func fleetKnowing(t *testing.T, workers int, known KnownPlans) *live {
 	c := DefaultConfig()
 	c.HoldOff = 0
-	patient(&c, nil)
+	withoutHeartbeats(&c, nil)
 	l := emptyLive(t, c)
 	for i := range workers {
 		hello := helloOf(WorkerID(rune('a'+i)), 2<<30)
@@ -101,7 +101,7 @@ func TestMembersShareTheMakingOfAKeyThatTheyLack(t *testing.T) {
 		f.finish(group)
 		return group
 	}
-	older := prove(newFleet(t, 16, patient), 1)
+	older := prove(newFleet(t, 16, withoutHeartbeats), 1)
 	f := fleetKnowing(t, 16, AllPlans)
 	first, later := prove(f, 1), prove(f, 2)
 	for i := range first {
@@ -130,7 +130,7 @@ func TestMemberKeepsItsWholeKey(t *testing.T) {
 func TestGroupFormsWithTheOnlyKeyThatFits(t *testing.T) {
 	e := withPlans(1, 9<<30, 8<<30)
 	e.Job.Plans.first(AsMember).HostBytes = []uint64{3 << 30}
-	if g := newFleet(t, 4, patient).step(e); g != nil {
+	if g := newFleet(t, 4, withoutHeartbeats).step(e); g != nil {
 		t.Errorf("older workers are granted %+v", g)
 	}
 	group := fleetKnowing(t, 4, AllPlans).step(e)

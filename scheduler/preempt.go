@@ -221,7 +221,7 @@ func (p *preemption) killFor(j *job, victim *lease) {
 // it takes far too long. Another part was granted ahead, because the long part seemed about to end.
 func (p *preemption) watchConsensus(d *device) {
 	if l := d.preemptor(); l != nil {
-		if held := p.s.now.Sub(l.granted) - longPart - l.job.valuesTime(); held > l.timeLimit || held > p.s.patience(l.predict()) && p.s.another(l.job) {
+		if held := p.s.now.Sub(l.granted) - longPart - l.job.valuesTime(); held > l.timeLimit || held > p.s.lateAfter(l.predict()) && p.s.another(l.job) {
 			reason := fmt.Sprintf("%s has not finished the job in %s", d.id, brief(p.s.now.Sub(l.granted)))
 			p.s.note(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
 			l.job.blame.avoid(d)

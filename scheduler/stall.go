@@ -87,7 +87,7 @@ func (p *groups) watch(l *lease, state DeviceState) {
 	l.job.group.longestStep = max(l.job.group.longestStep, seen.longest)
 	switch {
 	case seen.pulses == 0: // The device may be loading the key, which can take as long as a whole proof.
-		if l.coordinates() && seen.silent > p.stepLimit(l)+p.s.patience(l.device.run(l.job))+l.job.valuesTime() {
+		if l.coordinates() && seen.silent > p.stepLimit(l)+p.s.lateAfter(l.device.run(l.job))+l.job.valuesTime() {
 			p.hung(l, fmt.Sprintf("the coordinator %s has not begun the proof in %s", l.device.id, brief(seen.silent)))
 		}
 	case seen.silent > p.s.config.Lease:
@@ -285,12 +285,12 @@ func (l *lease) limitStall(most time.Duration) {
 // stepLimit is the longest time between two steps of a coordinator, which may also wait for a lost helper.
 // The limit doubles with each failure, in case the prediction is wrong.
 func (p *groups) stepLimit(c *lease) time.Duration {
-	return backoff(p.s.patience(p.stepWork(c))+stepLeases*p.s.config.Lease, c.job.group.failures+1, durationMax)
+	return backoff(p.s.lateAfter(p.stepWork(c))+stepLeases*p.s.config.Lease, c.job.group.failures+1, durationMax)
 }
 
 // unaidedLimit is how long helpers wait for the end of a step that began without them. Such a step waits for no lost helper.
 func (p *groups) unaidedLimit(c *lease) time.Duration {
-	return backoff(p.s.patience(c.progress.unaidedWork)+p.s.config.Lease, c.job.group.failures+1, durationMax)
+	return backoff(p.s.lateAfter(c.progress.unaidedWork)+p.s.config.Lease, c.job.group.failures+1, durationMax)
 }
 
 // excuseStall gives a coordinator the time for its work again, because the other members must repeat the work of
@@ -325,7 +325,7 @@ func (p *groups) disbandIfLate(l *lease) {
 	if !l.coordinates() || !p.s.late(l) || !d.fits(j) {
 		return
 	}
-	if p.s.now.Sub(l.start) > p.s.patience(d.run(j))+p.s.config.Lease && p.s.idleFor(j) == nil {
+	if p.s.now.Sub(l.start) > p.s.lateAfter(d.run(j))+p.s.config.Lease && p.s.idleFor(j) == nil {
 		p.disband(j, "the coordinator is late")
 	}
 }

@@ -76,9 +76,9 @@ type Client struct {
 	Shards     internalv1connect.ShardServiceClient
 	Health     *grpchealth.Client
 
-	http    *http.Client
-	patient bool
-	once    bool
+	http            *http.Client
+	waitsOnOverload bool
+	once            bool
 
 	retrying func(*fault.Error)
 	retryFor time.Duration
@@ -97,7 +97,7 @@ func NewClient(c ClientConfig) *Client {
 	if c.Rand == nil {
 		c.Rand = rand.New(rand.NewSource(rand.Int63()))
 	}
-	client := &Client{http: c.HTTP, patient: c.Patient, once: c.Once, retrying: c.Retrying, retryFor: c.RetryFor, rand: c.Rand}
+	client := &Client{http: c.HTTP, waitsOnOverload: c.Patient, once: c.Once, retrying: c.Retrying, retryFor: c.RetryFor, rand: c.Rand}
 	client.stallLimit = c.StallLimit
 	if c.StallLimit.After <= 0 {
 		client.stallLimit = StallLimit{After: retrySpan}

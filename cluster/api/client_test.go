@@ -55,11 +55,11 @@ func refusing(n int, err error) *answers {
 }
 
 // virtual runs a client in a bubble, where waiting takes no time.
-func virtual(t *testing.T, a *answers, patient bool, test func(c *Client)) {
+func virtual(t *testing.T, a *answers, waitsOnOverload bool, test func(c *Client)) {
 	synctest.Test(t, func(t *testing.T) {
 		test(NewClient(ClientConfig{
 			HTTP: &http.Client{Transport: a}, Addresses: []string{"a:1", "b:1", "c:1"},
-			Rand: mathrand.New(mathrand.NewSource(1)), Patient: patient,
+			Rand: mathrand.New(mathrand.NewSource(1)), Patient: waitsOnOverload,
 		}))
 	})
 }
@@ -78,11 +78,11 @@ func TestClientTriesAgain(t *testing.T) {
 		return err
 	}
 	for _, c := range []struct {
-		name    string
-		call    func(*Client) error
-		code    fault.Code
-		patient bool
-		again   bool
+		name            string
+		call            func(*Client) error
+		code            fault.Code
+		waitsOnOverload bool
+		again           bool
 	}{
 		{"read without a leader", get, fault.CodeNoLeader, false, true},
 		{"read of unknown outcome", get, fault.CodeNoQuorum, false, true},
@@ -101,7 +101,7 @@ func TestClientTriesAgain(t *testing.T) {
 		{"no right", get, fault.CodeDenied, true, false},
 	} {
 		a := refusing(3, fault.New(c.code, "x").After(5*time.Second))
-		virtual(t, a, c.patient, func(client *Client) {
+		virtual(t, a, c.waitsOnOverload, func(client *Client) {
 			started := time.Now()
 			err := c.call(client)
 			took := time.Since(started)

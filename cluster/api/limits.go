@@ -144,9 +144,9 @@ const (
 
 // How long things may take. The time of a call starts when its request has arrived.
 const (
-	smallTimeout   = 30 * time.Second
-	largeTimeout   = 2 * time.Minute  // parses and replicates up to 72 MiB
-	patientTimeout = 10 * time.Minute // waits for other nodes on purpose
+	smallTimeout    = 30 * time.Second
+	largeTimeout    = 2 * time.Minute  // parses and replicates up to 72 MiB
+	longWaitTimeout = 10 * time.Minute // waits for other nodes on purpose
 
 	// readTimeout is for each step of a body.
 	readTimeout = 15 * time.Second

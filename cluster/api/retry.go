@@ -262,7 +262,7 @@ func (r *retry) again(e *fault.Error, err error) bool {
 	case fault.CodeNoLeader, fault.CodeStarting, fault.CodeNoQuorum, fault.CodeUnreachable:
 		return r.effect != unrepeatable || !leavesDoubt(e, err)
 	}
-	return isBusy(e) && r.client.patient
+	return isBusy(e) && r.client.waitsOnOverload
 }
 
 // isBusy reports whether an error is a refusal after which a patient client waits.

@@ -82,7 +82,7 @@ func short(where place, e effect) route {
 
 func long(where place, e effect) route {
 	r := short(where, e)
-	r.timeout = patientTimeout
+	r.timeout = longWaitTimeout
 	return r
 }
 

@@ -103,13 +103,13 @@ func overSlowLinks(t *testing.T, test func(*testing.T, *slowCluster), change ...
 	})
 }
 
-func (c *slowCluster) clientAt(at *node, rate int, patient bool) *Client {
+func (c *slowCluster) clientAt(at *node, rate int, waitsOnOverload bool) *Client {
 	dialer := transport.NewDialer(transport.DialerConfig{
 		Base: c.net.dialAt(rate), Verifier: c.verifier, Credentials: fixed{c.credential(identity.Operator, "")},
 	})
 	client := dialer.HTTPClient(nil)
 	c.t.Cleanup(client.CloseIdleConnections)
-	return NewClient(ClientConfig{HTTP: client, Addresses: []string{at.address}, StallLimit: testLimit, Patient: patient})
+	return NewClient(ClientConfig{HTTP: client, Addresses: []string{at.address}, StallLimit: testLimit, Patient: waitsOnOverload})
 }
 
 func submitBytes(c *Client, size int) error {

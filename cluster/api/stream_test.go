@@ -235,7 +235,7 @@ func TestSlowBody(t *testing.T) {
 func TestCallsEndInTheirTime(t *testing.T) {
 	bubble(t, func(t *testing.T, d *desk, p *pipes, s *Server) {
 		d.gate = make(chan struct{})
-		for path, want := range map[string]time.Duration{"ClusterService/Members": smallTimeout, "KeyService/Preload": patientTimeout} {
+		for path, want := range map[string]time.Duration{"ClusterService/Members": smallTimeout, "KeyService/Preload": longWaitTimeout} {
 			c := p.dial()
 			fmt.Fprintf(c, "POST /rpp.v1.%s HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}", path)
 			started := time.Now()

@@ -166,7 +166,7 @@ func (j Joining) ask(ctx context.Context, req *internalv1.JoinRequest) (*interna
 	// A node accepts a limited number of unauthenticated connections and drops the rest, and an election may
 	// interrupt the call. The token is bound to the new member's key when it is used, so a retry is safe whatever
 	// the outcome of the first attempt.
-	end, stop := context.WithTimeout(ctx, joinPatience)
+	end, stop := context.WithTimeout(ctx, joinRetryTimeout)
 	defer stop()
 	for {
 		resp, err := client.Join.Join(ctx, connect.NewRequest(req))

@@ -47,16 +47,16 @@ type Caller struct {
 
 // Options configures a Caller.
 type Options struct {
-	Dir       string   // the directory that holds the identity
-	Addresses []string // node addresses that replace those in the directory
-	Patient   bool     // wait and retry when the cluster is overloaded
-	Expired   bool     // allow an expired certificate, which can be used only to renew itself
-	Disk      identity.FS
-	Now       func() time.Time
-	Rand      io.Reader
-	Dial      func(ctx context.Context, address string) (net.Conn, error)
-	Retrying  func(*fault.Error) // as in api.ClientConfig
-	RetryFor  time.Duration      // as in api.ClientConfig
+	Dir            string   // the directory that holds the identity
+	Addresses      []string // node addresses that replace those in the directory
+	WaitOnOverload bool     // wait and retry when the cluster is overloaded
+	Expired        bool     // allow an expired certificate, which can be used only to renew itself
+	Disk           identity.FS
+	Now            func() time.Time
+	Rand           io.Reader
+	Dial           func(ctx context.Context, address string) (net.Conn, error)
+	Retrying       func(*fault.Error) // as in api.ClientConfig
+	RetryFor       time.Duration      // as in api.ClientConfig
 
 	StallLimit api.StallLimit // as in api.ClientConfig
 
@@ -127,7 +127,7 @@ func Open(o Options) (*Caller, error) {
 	current.Store(&addresses)
 	voters := votersOnly(dialer, jitter.New(o.Rand))
 	client := api.NewClient(api.ClientConfig{
-		HTTP: voters, Addresses: addresses, Rand: jitter.New(o.Rand), Patient: o.Patient, Retrying: o.Retrying, RetryFor: o.RetryFor,
+		HTTP: voters, Addresses: addresses, Rand: jitter.New(o.Rand), Patient: o.WaitOnOverload, Retrying: o.Retrying, RetryFor: o.RetryFor,
 		StallLimit: o.StallLimit,
 	})
 	learning := &learningVoters{RoundTripper: voters.Transport, known: m.Voters, peers: peers, followRecovered: o.FollowRecovered, ignored: o.NotFollowed}

@@ -24,7 +24,7 @@ type Client struct{ caller *caller.Caller }
 // the directory. Open renews an expired certificate, which is possible for 30 days after expiry.
 func Open(identityDir string, addresses ...string) (*Client, error) {
 	c, err := caller.OpenRenewed(context.Background(), caller.Options{
-		Dir: identityDir, Addresses: addresses, Patient: true,
+		Dir: identityDir, Addresses: addresses, WaitOnOverload: true,
 		Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP,
 	})
 	if err != nil {

@@ -73,7 +73,7 @@ func (a *assessment) overriddenFiles(s *rppv1.Setting) {
 // operator may rely on either value.
 func (a *assessment) differingFiles(s *rppv1.Setting, now time.Time) {
 	level := Healthy
-	if s.Key == settings.KeepProofs && a.lasted(SettingsDiffer, s.Key, now) >= disagreementPatience {
+	if s.Key == settings.KeepProofs && a.lasted(SettingsDiffer, s.Key, now) >= disagreementGracePeriod {
 		level = Degraded
 	}
 	if s.Proposed != "" {

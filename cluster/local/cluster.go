@@ -367,7 +367,7 @@ func (c *Cluster) Operator() (*caller.Caller, error) {
 
 func (c *Cluster) caller(dir string) (*caller.Caller, error) {
 	return caller.Open(caller.Options{
-		Dir: dir, Addresses: c.Addresses(), Patient: true, Disk: identity.OS, Now: c.opt.Now, Rand: rand.Reader, Dial: transport.TCP,
+		Dir: dir, Addresses: c.Addresses(), WaitOnOverload: true, Disk: identity.OS, Now: c.opt.Now, Rand: rand.Reader, Dial: transport.TCP,
 	})
 }
 

@@ -72,8 +72,8 @@ func TestTenantHoldsAllItCan(t *testing.T) {
 		}
 	}
 
-	impatient := w.callAt(t, w.validatorDir("other"), address)
-	if _, _, err := proofOf(ctx, impatient, w.witness(t)); err != nil {
+	nonWaiting := w.callAt(t, w.validatorDir("other"), address)
+	if _, _, err := proofOf(ctx, nonWaiting, w.witness(t)); err != nil {
 		t.Errorf("another tenant's job: %v", err)
 	}
 	remove := &rppv1.RemoveRequest{Node: credential.Identity().ID.String()}

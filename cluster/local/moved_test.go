@@ -96,7 +96,7 @@ func TestAllVotersMove(t *testing.T) {
 	var mu sync.Mutex
 	var dialled []string // guarded by mu
 	o, err := caller.Open(caller.Options{
-		Dir: datadir.OperatorDir(home), Patient: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader,
+		Dir: datadir.OperatorDir(home), WaitOnOverload: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader,
 		Dial: func(ctx context.Context, address string) (net.Conn, error) {
 			mu.Lock()
 			dialled = append(dialled, address)

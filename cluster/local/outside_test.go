@@ -80,7 +80,7 @@ func TestWorkerBehindNATAndLoadBalancer(t *testing.T) {
 
 	me := w.validatorDir("acme")
 	join(identity.Validator, "acme", bootstrap.Joining{Data: me})
-	validator, err := caller.Open(caller.Options{Dir: me, Patient: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: outside})
+	validator, err := caller.Open(caller.Options{Dir: me, WaitOnOverload: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: outside})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -35,19 +35,19 @@ func TestOverload(t *testing.T) {
 	t.Parallel()
 	ctx, w := start(t, 1, 1, narrow)
 	v := w.validator(ctx, t, "acme")
-	impatient := w.callAt(t, w.validatorDir("acme"), w.Addresses()...)
+	nonWaiting := w.callAt(t, w.validatorDir("acme"), w.Addresses()...)
 	letGo := w.held(t)
 	var all, ids [][]byte
 	for i := range narrowJobs {
 		b := w.witness(t)
-		resp, err := submit(ctx, impatient, b, "")
+		resp, err := submit(ctx, nonWaiting, b, "")
 		if err != nil {
 			t.Fatalf("job %d: %v", i, err)
 		}
 		all, ids = append(all, b), append(ids, resp.Job.Id)
 	}
 	for range 3 {
-		_, err := submit(ctx, impatient, w.witness(t), "")
+		_, err := submit(ctx, nonWaiting, w.witness(t), "")
 		wantCode(t, "one too many", err, fault.CodeQueueFull)
 		if connect.CodeOf(fault.Of(err).Err) != connect.CodeResourceExhausted || fault.Of(err).RetryAfter <= 0 {
 			t.Errorf("one too many: %v, again after %v", fault.Of(err).Err, fault.Of(err).RetryAfter)
@@ -58,7 +58,7 @@ func TestOverload(t *testing.T) {
 		t.Errorf("over HTTP: %d, Retry-After %q", status, after)
 	}
 	for i, b := range all {
-		if resp, err := submit(ctx, impatient, b, ""); err != nil || !resp.Existing || !bytes.Equal(resp.Job.Id, ids[i]) {
+		if resp, err := submit(ctx, nonWaiting, b, ""); err != nil || !resp.Existing || !bytes.Equal(resp.Job.Id, ids[i]) {
 			t.Errorf("a known job when the queue is full: %v, %v", resp, err)
 		}
 	}
@@ -70,12 +70,12 @@ func TestOverload(t *testing.T) {
 		}
 	}
 	for _, b := range all { // they are released: to ask for them again reserves nothing
-		if _, err := submit(ctx, impatient, b, ""); err != nil {
+		if _, err := submit(ctx, nonWaiting, b, ""); err != nil {
 			t.Error(err)
 		}
 	}
 	for range narrowJobs {
-		if _, err := submit(ctx, impatient, w.witness(t), ""); err != nil {
+		if _, err := submit(ctx, nonWaiting, w.witness(t), ""); err != nil {
 			t.Errorf("after the load: %v", err)
 		}
 	}

@@ -50,7 +50,7 @@ func prove(ctx context.Context, t *testing.T, v *caller.Caller, seed uint64) *rp
 
 // callAt calls single nodes.
 func callAt(dir string, addresses ...string) (*caller.Caller, error) {
-	return caller.Open(caller.Options{Dir: dir, Addresses: addresses, Patient: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP})
+	return caller.Open(caller.Options{Dir: dir, Addresses: addresses, WaitOnOverload: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP})
 }
 
 // TestVotersComeAndGo: a voter that was away, and comes back at other addresses, serves what

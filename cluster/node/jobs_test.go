@@ -152,7 +152,7 @@ func TestCrashingSpecs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 1, 2)
 		rogue, acme := w.validator("rogue"), w.validator("acme")
-		impatient := w.callAt(w.data("rogue"))
+		nonWaiting := w.callAt(w.data("rogue"))
 		all := [][]byte{w.witness(), w.witness(), w.witness()}
 		w.setRule(func(_ context.Context, _ string, k *worker.Task) (*worker.Result, error) {
 			if !slices.ContainsFunc(all, func(b []byte) bool { return bytes.Equal(b, k.Witness) }) {
@@ -169,12 +169,12 @@ func TestCrashingSpecs(t *testing.T) {
 				t.Errorf("spec %d is %s: %s %q", i, j.State, j.Code, j.Reason)
 			}
 			if i == 0 {
-				_, err := submit(ctx, impatient, b, "")
+				_, err := submit(ctx, nonWaiting, b, "")
 				wantCode(t, "the quarantined spec again", err, fault.CodeQuarantined)
 			}
 		}
 		poll.Until(ctx, t, "the intake closes", 10*time.Second, func() error {
-			_, err := submit(ctx, impatient, w.witness(), "")
+			_, err := submit(ctx, nonWaiting, w.witness(), "")
 			if !fault.Is(err, fault.CodeIntakeClosed) {
 				return fmt.Errorf("submit: %v", err)
 			}
@@ -261,11 +261,11 @@ func TestQueueWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 1, 1, func(c *config.Config) { c.Limits.QueueWait = config.Duration(time.Second) })
 		w.validator("acme")
-		impatient := w.callAt(w.data("acme"))
+		nonWaiting := w.callAt(w.data("acme"))
 		w.held()
 		var err error
 		for err == nil {
-			_, err = submit(ctx, impatient, w.witness(), "")
+			_, err = submit(ctx, nonWaiting, w.witness(), "")
 		}
 		if !fault.Is(err, fault.CodeOverload) || !strings.Contains(err.Error(), "the limit is 1s") || fault.Of(err).RetryAfter <= 0 {
 			t.Errorf("%v, again after %v", err, fault.Of(err).RetryAfter)

@@ -116,7 +116,7 @@ func (l *life) calling(dir string) caller.Options {
 			addresses = append(addresses, n.APIAddress())
 		}
 	}
-	return caller.Options{Dir: dir, Addresses: addresses, Patient: true, Disk: identity.OS, Now: l.now, Rand: rand.Reader, Dial: l.dialer()}
+	return caller.Options{Dir: dir, Addresses: addresses, WaitOnOverload: true, Disk: identity.OS, Now: l.now, Rand: rand.Reader, Dial: l.dialer()}
 }
 
 // person calls as whoever is in a directory, as the commands do: a certificate that has ended

@@ -274,10 +274,10 @@ func (w *world) callAt(dir string, addresses ...string) *caller.Caller {
 	return w.caller(dir, false, addresses...)
 }
 
-func (w *world) caller(dir string, patient bool, addresses ...string) *caller.Caller {
+func (w *world) caller(dir string, waitOnOverload bool, addresses ...string) *caller.Caller {
 	w.t.Helper()
 	c, err := caller.Open(caller.Options{
-		Dir: dir, Addresses: addresses, Patient: patient, Disk: identity.OS, Now: w.now, Rand: rand.Reader, Dial: w.dialer(),
+		Dir: dir, Addresses: addresses, WaitOnOverload: waitOnOverload, Disk: identity.OS, Now: w.now, Rand: rand.Reader, Dial: w.dialer(),
 	})
 	check(w.t, err)
 	w.t.Cleanup(c.Close)

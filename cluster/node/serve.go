@@ -41,8 +41,8 @@ import (
 // other callers. Earlier releases allowed a lower setting.
 const leastRequestBytes = api.DefinitionBytesMax * 5 / 4
 
-// closePatience is how long requests in progress may take when the node closes.
-const closePatience = 300 * time.Millisecond
+// closeGracePeriod is how long requests in progress may take when the node closes.
+const closeGracePeriod = 300 * time.Millisecond
 
 // Some services of the API are implemented by several parts together. The aliases give embedded
 // types that are all called Service distinct field names.
@@ -182,7 +182,7 @@ func (n *Node) serve(name string, s httpServer, l net.Listener) {
 	}()
 	n.onClose(name, func() error {
 		// Streams end with the node's context; other requests get a moment to finish.
-		ctx, cancel := context.WithTimeout(context.Background(), closePatience)
+		ctx, cancel := context.WithTimeout(context.Background(), closeGracePeriod)
 		defer cancel()
 		err := s.Shutdown(ctx)
 		if err != nil {

@@ -32,13 +32,13 @@ type contact struct {
 // another one has gone, would leave the cluster without one for so long.
 type contacts struct {
 	hraft.Transport
-	now      func() time.Time
-	patience time.Duration // how long a peer is silent before entries wait for it
-	failed   func() bool   // this member has
-	raft     atomic.Pointer[hraft.Raft]
-	end      logEnd
-	stall    *stall
-	election electionTimer
+	now            func() time.Time
+	silenceTimeout time.Duration // how long a peer is silent before entries wait for it
+	failed         func() bool   // this member has
+	raft           atomic.Pointer[hraft.Raft]
+	end            logEnd
+	stall          *stall
+	election       electionTimer
 
 	mu    sync.Mutex
 	peers map[hraft.ServerID]contact
@@ -51,7 +51,7 @@ var (
 
 func newContacts(t hraft.Transport, c *Config, failed func() bool) *contacts {
 	return &contacts{
-		Transport: t, now: c.Now, patience: c.HeartbeatTimeout, failed: failed, peers: map[hraft.ServerID]contact{},
+		Transport: t, now: c.Now, silenceTimeout: c.HeartbeatTimeout, failed: failed, peers: map[hraft.ServerID]contact{},
 		stall: newStall(c.Disk), election: electionTimer{configured: c.ElectionTimeout},
 	}
 }
@@ -112,10 +112,10 @@ func (c *contacts) send(id hraft.ServerID, to hraft.ServerAddress, req *hraft.Ap
 func (c *contacts) awaitLife(id hraft.ServerID, to hraft.ServerAddress, beat *hraft.AppendEntriesRequest) (waited bool) {
 	for tried := c.now(); ; waited = true {
 		p, now := c.of(string(id)), c.now()
-		if p.silent.IsZero() || p.term != beat.Term || now.Sub(p.silent) < c.patience || !c.serves(id, beat.Term) {
+		if p.silent.IsZero() || p.term != beat.Term || now.Sub(p.silent) < c.silenceTimeout || !c.serves(id, beat.Term) {
 			return waited
 		}
-		if now.Sub(tried) >= c.patience/2 {
+		if now.Sub(tried) >= c.silenceTimeout/2 {
 			_ = c.send(id, to, beat, new(hraft.AppendEntriesResponse))
 			tried = c.now()
 			continue

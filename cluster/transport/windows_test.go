@@ -99,8 +99,8 @@ func TestUnreadStreamBlocksNoOtherCall(t *testing.T) {
 		for _, g := range []identity.Grant{worker, userOf("acme")} {
 			client := s.connect(g)
 			s.uploadMiB(client)
-			impatient := http.Client{Transport: client.Transport, Timeout: time.Second}
-			must(impatient.Post("https://"+s.address, "", strings.NewReader("a small call")))(s.t).Body.Close()
+			shortTimeoutClient := http.Client{Transport: client.Transport, Timeout: time.Second}
+			must(shortTimeoutClient.Post("https://"+s.address, "", strings.NewReader("a small call")))(s.t).Body.Close()
 		}
 	})
 }

@@ -53,7 +53,7 @@ func (w *Worker) limitLastStep(p *part) {
 	case <-p.ctx.Done():
 	case <-p.displaced:
 	}
-	for patient := true; patient; {
+	for keepWaiting := true; keepWaiting; {
 		pulses := p.Pulses.Load()
 		select {
 		case <-time.After(workerstate.TakeoverWait):
@@ -63,7 +63,7 @@ func (w *Worker) limitLastStep(p *part) {
 			return
 		}
 		w.mu.Lock()
-		patient = p.MayEndStep(pulses)
+		keepWaiting = p.MayEndStep(pulses)
 		w.mu.Unlock()
 	}
 }

@@ -2,9 +2,9 @@ package gpu
 
 import "rpp-node/prover/system"
 
-// TurnPatienceMillis is the longest that a Device should wait for its turn. Turns only improve the throughput, so a process
+// TurnTimeoutMillis is the longest that a Device should wait for its turn. Turns only improve the throughput, so a process
 // that hangs or has a very large proof must not hold up the others.
-const TurnPatienceMillis = 100
+const TurnTimeoutMillis = 100
 
 // turnLevels is how many levels a job's tallest tree must have below the crown if the job is to take turns. The first
 // steps of a smaller job are mostly the host's work.

@@ -167,8 +167,8 @@ func (p *Proof) Advance(now time.Duration) State {
 	}
 	state := Working
 	if !p.assignOrphans() {
-		patience := min(max(p.members[0].Device.Clock()/2, shortageMin), shortageMax)
-		if !p.Open || now-p.short >= patience {
+		timeout := min(max(p.members[0].Device.Clock()/2, shortageMin), shortageMax)
+		if !p.Open || now-p.short >= timeout {
 			return GivenUp
 		}
 		state = Short

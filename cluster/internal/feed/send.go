@@ -170,10 +170,10 @@ func send(c net.Conn, r Request, b Blob) error {
 			b.Progress(sent)
 		}
 	}
-	patience := sendTimeout
+	timeout := sendTimeout
 	if err != nil {
-		patience = time.Second
+		timeout = time.Second
 	}
-	_ = c.SetReadDeadline(time.Now().Add(patience)) // as above
+	_ = c.SetReadDeadline(time.Now().Add(timeout)) // as above
 	return <-verdict
 }

@@ -17,7 +17,7 @@ func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 	ask := t.askFor(c)
 	ask.More = more
 	// No worker is about to reconnect, and any future worker is unlikely to suit a heavy job by chance.
-	ask.Impatient = ask.Level >= fsm.HeavyVersion && !t.hasWorkers
+	ask.RefuseWithoutDevice = ask.Level >= fsm.HeavyVersion && !t.hasWorkers
 	v := t.scheduler.Admit(t.cfg.Now(), ask)
 	if v.OK {
 		t.reserve(job, v.Reservation)

@@ -18,7 +18,7 @@ import (
 )
 
 // countTimeout limits the wait for one voter's count.
-const countTimeout = 2 * countPatience
+const countTimeout = 2 * countWaitMax
 
 // Census lets the leader ask the voters which files they lack, before it changes the set of voters. It implements
 // PeerService.CountFiles.

@@ -45,8 +45,8 @@ const (
 	lostBatch = 64
 	// overdueAfter is how long a voter may lack a new artifact before its health says so.
 	overdueAfter = 10 * time.Second
-	// countPatience is how long a count waits for the repair, and countPause the time between two looks.
-	countPatience, countPause = 5 * time.Second, 50 * time.Millisecond
+	// countWaitMax is how long a count waits for the repair, and countPause the time between two looks.
+	countWaitMax, countPause = 5 * time.Second, 50 * time.Millisecond
 	// eventBuffer is the number of events that may wait before the inventory must read the whole state again.
 	eventBuffer = 4096
 	// receiptBuildBytes limits the name of a voter's build to what a command can carry.

@@ -142,11 +142,11 @@ func (rep *Replica) Count(ctx context.Context) (Shortfall, error) {
 	case <-ctx.Done():
 		return Shortfall{}, ctx.Err()
 	}
-	patience := countPatience
+	timeout := countWaitMax
 	if deadline, ok := ctx.Deadline(); ok {
-		patience = min(patience, time.Until(deadline)/2)
+		timeout = min(timeout, time.Until(deadline)/2)
 	}
-	for newest, end := rep.Inventory.newest(), time.After(patience); ; {
+	for newest, end := rep.Inventory.newest(), time.After(timeout); ; {
 		s := rep.Inventory.shortfallUpTo(newest, rep.Now())
 		if s.Missing == 0 {
 			return s, nil

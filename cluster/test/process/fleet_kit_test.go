@@ -199,7 +199,7 @@ func (f *fleet) call(dir string, addresses ...string) (*caller.Caller, error) {
 			addresses = append(addresses, v.listen.API)
 		}
 	}
-	return caller.Open(caller.Options{Dir: dir, Addresses: addresses, Patient: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP})
+	return caller.Open(caller.Options{Dir: dir, Addresses: addresses, WaitOnOverload: true, Disk: identity.OS, Now: time.Now, Rand: rand.Reader, Dial: transport.TCP})
 }
 
 func (f *fleet) token(req *rppv1.CreateTokenRequest) string {

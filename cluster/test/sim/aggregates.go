@@ -24,10 +24,10 @@ const (
 
 // order is a client's request for an aggregation. It is repeated until it is answered, or given up.
 type order struct {
-	layout   fsm.Layout // without the head and the nodes
-	patient  bool       // it was made after the faults, so it is never given up and must be released
-	tries    int
-	answered bool
+	layout       fsm.Layout // without the head and the nodes
+	neverGivesUp bool       // it was made after the faults, so it is never given up and must be released
+	tries        int
+	answered     bool
 }
 
 // drawAggregates adds tenants who aggregate their jobs, often into histories. Finished jobs are forgotten so
@@ -90,7 +90,7 @@ func (w *world) probeAggregates(probes []*request) {
 		return
 	}
 	for _, inputs := range [][]*request{probes, probes[1:]} {
-		o := &order{layout: fsm.Layout{Tenant: "probe", Set: aggregateSet, History: historyName}, patient: true}
+		o := &order{layout: fsm.Layout{Tenant: "probe", Set: aggregateSet, History: historyName}, neverGivesUp: true}
 		for _, q := range inputs {
 			o.layout.Inputs = append(o.layout.Inputs, fsm.Input{Job: q.spec.id})
 		}
@@ -129,7 +129,7 @@ func (w *world) tryOrder(o *order) {
 			return
 		}
 		over = true
-		o.answered = !again || !o.patient && o.tries >= 2*clientTries
+		o.answered = !again || !o.neverGivesUp && o.tries >= 2*clientTries
 		if !o.answered {
 			w.client.after(w.between(time.Second/2, 2*time.Second), func() { w.tryOrder(o) })
 		}

@@ -35,7 +35,7 @@ func (o *oracle) ordered(q *order, r fsm.Result, err error) (again bool) {
 		o.w.hit(seenHistoryBusy)
 	}
 	again = f.Kind == fault.Unavailable || f.Kind == fault.Exhausted || f.Code == fault.CodeHistoryBusy || f.Code == fault.CodeFrozen
-	if !again && q.patient && f.Code != fault.CodeNoJob { // an input may have been forgotten before the order arrived
+	if !again && q.neverGivesUp && f.Code != fault.CodeNoJob { // an input may have been forgotten before the order arrived
 		o.w.violate("an aggregation after the faults is refused: %v", err)
 	}
 	return again

@@ -28,7 +28,7 @@ func (w *world) stuck() (n int) {
 			w.violate("stuck: a submit of %s under %s has no answer", q.tenant, q.key)
 			continue
 		}
-		if !q.patient {
+		if !q.neverGivesUp {
 			continue
 		}
 		if j, ok := v.state.ByKey(q.tenant, q.key); ok && !j.Live() && j.State != fsm.Released {

@@ -14,13 +14,13 @@ import (
 
 // request is a client's wish: a submit that is tried until it is answered, or given up.
 type request struct {
-	tenant, key string
-	spec        *spec
-	patient     bool // never gives up: it was made after the faults
-	tries       int
-	answered    bool
-	accepted    bool
-	caller      *caller // of an attached job
+	tenant, key  string
+	spec         *spec
+	neverGivesUp bool // never gives up: it was made after the faults
+	tries        int
+	answered     bool
+	accepted     bool
+	caller       *caller // of an attached job
 }
 
 const (
@@ -49,7 +49,7 @@ func (w *world) submit(r *request) {
 	over := false
 	again := func(pause time.Duration) {
 		over = true
-		if r.tries >= clientTries && !r.patient {
+		if r.tries >= clientTries && !r.neverGivesUp {
 			r.answered = true
 			return
 		}
@@ -101,12 +101,12 @@ func (w *world) heard(r *request, a answer, again func(time.Duration)) {
 	case fault.Exhausted, fault.NoSpace:
 		again(min(max(f.RetryAfter, time.Second), 5*time.Second))
 	default:
-		if r.patient && f.Code == fault.CodeFrozen {
+		if r.neverGivesUp && f.Code == fault.CodeFrozen {
 			again(time.Second)
 			return
 		}
 		r.answered = true
-		if r.patient {
+		if r.neverGivesUp {
 			w.violate("a submit after the faults is refused: %v", a.err)
 		}
 	}

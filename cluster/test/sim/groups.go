@@ -159,7 +159,7 @@ func (w *world) probeGroups() {
 		for gib := uint64(128); gib == 128 || !s.groupHolds(w.memories(), 0); gib-- {
 			s.shape(32, (gib-1)<<30)
 		}
-		q := &request{tenant: fmt.Sprint("probe-", i), key: key(i), spec: s, patient: true}
+		q := &request{tenant: fmt.Sprint("probe-", i), key: key(i), spec: s, neverGivesUp: true}
 		w.addSpec(s)
 		w.requests = append(w.requests, q)
 		w.client.after(settleTime, func() { w.submit(q) })

@@ -111,7 +111,7 @@ func (w *world) probe() {
 		if w.seams.Circuits && i > 0 {
 			s = s.forCircuit(newCircuit("probe", i))
 		}
-		q := &request{tenant: "probe", key: key(i), spec: s, patient: true}
+		q := &request{tenant: "probe", key: key(i), spec: s, neverGivesUp: true}
 		if w.seams.Circuits && w.seams.Attached && i == 2 {
 			q.spec, q.caller = s.attached(), w.newCaller(q)
 		}

@@ -65,7 +65,7 @@ func (c sharedCluster) run(t *testing.T) (latency, used time.Duration) {
 				for range c.burst {
 					q := w.request("other", w.nextSpec(3, c.takes, c.burstGiB<<30))
 					q.spec.workersMax = 1
-					q.patient = true
+					q.neverGivesUp = true
 					short = append(short, q.spec)
 				}
 			})

@@ -35,7 +35,7 @@ func TestLongProofSurvivesOutages(t *testing.T) {
 				long := newSpec("long", good, 1, 3, 180*5e6, 1<<30)
 				o := Run(seed, Seams{Basic: true, scenario: func(w *world) {
 					w.config.TimeLimitMax, w.config.SplitMax, w.noise, w.swarm.healAt = time.Hour, 1, 0, 7*time.Minute
-					q := &request{tenant: "t", key: "long", spec: long, patient: true}
+					q := &request{tenant: "t", key: "long", spec: long, neverGivesUp: true}
 					w.addSpec(long)
 					w.requests = append(w.requests, q)
 					w.client.after(10*time.Second, func() { w.submit(q) })

@@ -39,7 +39,7 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 			return Seams{Gather: func(g *release.Gather) leaderstate.Gather { return hasty{g} }, Apply: fewReceipts}
 		}, unverified},
 		{"one receipt is enough for the leader", 0, func() Seams {
-			return Seams{Gather: func(g *release.Gather) leaderstate.Gather { return impatient{g} }}
+			return Seams{Gather: func(g *release.Gather) leaderstate.Gather { return noRecheckGather{g} }}
 		}, stuck},
 		{"a release counts twice", 0, func() Seams { return Seams{Apply: releasedTwice()} }, duplicated},
 		{"one voter applies by its own clock", 0, func() Seams { return Seams{Apply: ownClock} }, diverged},
@@ -152,15 +152,15 @@ func (g hasty) Signed(r fsm.Receipt) release.Verdict {
 	return release.Released
 }
 
-// impatient does so once, and does not look again.
-type impatient struct{ *release.Gather }
+// noRecheckGather does so once, and does not look again.
+type noRecheckGather struct{ *release.Gather }
 
-func (g impatient) Signed(r fsm.Receipt) release.Verdict {
+func (g noRecheckGather) Signed(r fsm.Receipt) release.Verdict {
 	g.Gather.Signed(r)
 	return release.Released
 }
 
-func (impatient) Verdict() release.Verdict { return release.Pending }
+func (noRecheckGather) Verdict() release.Verdict { return release.Pending }
 
 // fewReceipts takes the voters that signed for all that there are.
 func fewReceipts(_ int, s *fsm.State, index uint64, c fsm.Command) fsm.Result {

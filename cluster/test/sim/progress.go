@@ -137,13 +137,13 @@ type eagerJob struct {
 
 // eagerJobs lists the queued jobs, without those that have a reason of their own to wait.
 func (s *watch) eagerJobs(v scheduler.View) (list []eagerJob) {
-	patient := map[string]bool{} // tenants whose next job finishes earlier on a faster device, or on a worker that may reconnect
+	mayWait := map[string]bool{} // tenants whose next job finishes earlier on a faster device, or on a worker that may reconnect
 	live := s.liveJobs()
 	for _, j := range live {
 		job, _ := s.Job(scheduler.JobID(j.ID))
 		switch job.Wait {
 		case scheduler.WaitFasterDevice, scheduler.WaitAllottedDevice, scheduler.WaitEarlierWorker, scheduler.WaitCoordinator, scheduler.WaitGroupRetry, scheduler.WaitRecruits:
-			patient[job.Tenant] = true
+			mayWait[job.Tenant] = true
 		}
 		// A job that has failed may avoid a device, also after a later attempt was pre-empted. Only the mixed runs know
 		// why each attempt has ended.
@@ -157,7 +157,7 @@ func (s *watch) eagerJobs(v scheduler.View) (list []eagerJob) {
 			list = append(list, eagerJob{j, s, job.Tenant, job.Decision})
 		}
 	}
-	return slices.DeleteFunc(list, func(j eagerJob) bool { return patient[j.tenant] })
+	return slices.DeleteFunc(list, func(j eagerJob) bool { return mayWait[j.tenant] })
 }
 
 // mayHave reports whether the device's release accepts the job, and all its measured rates keep the job within the time limit.

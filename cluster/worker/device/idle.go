@@ -22,8 +22,8 @@ const (
 	cpuKeptBytes = 1 << 30
 )
 
-// patience is how long the device waits for another message before it gives up its seat and becomes idle.
-func (s *server) patience() time.Duration {
+// idleTimeout is how long the device waits for another message before it gives up its seat and becomes idle.
+func (s *server) idleTimeout() time.Duration {
 	switch {
 	case s.witnessOwner.taken() != nil:
 		return witnessKept

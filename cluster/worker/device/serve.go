@@ -95,7 +95,7 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 				}
 			}
 			wiped = false
-			idle.Reset(s.patience())
+			idle.Reset(s.idleTimeout())
 		case <-idle.C:
 			s.leave()
 			s.wipe()

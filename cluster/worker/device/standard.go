@@ -10,11 +10,11 @@ import (
 // them takes no processor from the task that runs: a blocking read keeps the only one of a
 // device with one thread until the runtime notices, which can be 10 ms later.
 func Standard() (in, out *os.File) {
-	return patient(os.Stdin, int(syscall.Stdin)), patient(os.Stdout, int(syscall.Stdout))
+	return reopenNonblocking(os.Stdin, int(syscall.Stdin)), reopenNonblocking(os.Stdout, int(syscall.Stdout))
 }
 
-// patient opens a file anew that the runtime would block on.
-func patient(f *os.File, fd int) *os.File {
+// reopenNonblocking opens a file anew that the runtime would block on.
+func reopenNonblocking(f *os.File, fd int) *os.File {
 	if f.SetDeadline(time.Time{}) == nil { // only files that do not block have deadlines
 		return f
 	}

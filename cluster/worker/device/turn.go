@@ -26,13 +26,13 @@ func NewTurnFile() (*os.File, error) {
 
 // Turn is one process's access to the turn.
 type Turn struct {
-	file     uintptr
-	patience time.Duration
-	asked    sync.Mutex // held from the request for the file's lock until that lock is released
+	file    uintptr
+	timeout time.Duration
+	asked   sync.Mutex // held from the request for the file's lock until that lock is released
 }
 
 // StandardTurn returns the turn on the file that the worker has passed to this process. Take waits for at most the given time.
-func StandardTurn(patience time.Duration) *Turn { return &Turn{file: standardTurn, patience: patience} }
+func StandardTurn(timeout time.Duration) *Turn { return &Turn{file: standardTurn, timeout: timeout} }
 
 // Take waits until the process has the turn, or has waited for too long. It does not wait while a request
 // that took too long is still unanswered. The caller must call give once.
@@ -53,7 +53,7 @@ func (t *Turn) Take() (give func()) {
 	select {
 	case <-granted:
 		return release
-	case <-time.After(t.patience):
+	case <-time.After(t.timeout):
 		go release()
 		return func() {}
 	}

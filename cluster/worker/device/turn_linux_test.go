@@ -15,13 +15,13 @@ type rival struct {
 	file *os.File
 }
 
-func newRival(t *testing.T, patience time.Duration) (rival, *Turn) {
+func newRival(t *testing.T, timeout time.Duration) (rival, *Turn) {
 	file, err := NewTurnFile()
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { file.Close() })
-	return rival{t, file}, &Turn{file: file.Fd(), patience: patience}
+	return rival{t, file}, &Turn{file: file.Fd(), timeout: timeout}
 }
 
 // try reports whether the rival could lock or unlock the file at once.
@@ -55,7 +55,7 @@ func TestTurnOfAHangingProcess(t *testing.T) {
 	other, turn := newRival(t, time.Millisecond)
 	other.try(syscall.F_WRLCK)
 	turn.Take()()
-	turn.patience = time.Hour
+	turn.timeout = time.Hour
 	turn.Take()() // the first request is unanswered, so this call does not wait
 
 	other.try(syscall.F_UNLCK)

@@ -186,13 +186,13 @@ func TestGivingUp(t *testing.T) {
 			}
 		}
 		var group sync.WaitGroup
-		ask := func(patience time.Duration, want error) {
+		ask := func(timeout time.Duration, want error) {
 			group.Go(func() {
-				ctx, cancel := context.WithTimeout(t.Context(), patience)
+				ctx, cancel := context.WithTimeout(t.Context(), timeout)
 				defer cancel()
 				_, release, err := c.Acquire(ctx, 1, slow)
 				if !errors.Is(err, want) {
-					t.Errorf("patience %v: %v, want %v", patience, err, want)
+					t.Errorf("patience %v: %v, want %v", timeout, err, want)
 				}
 				if err == nil {
 					release()

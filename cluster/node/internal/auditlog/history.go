@@ -61,7 +61,7 @@ func (h *History) isMember() (member bool) {
 
 // CatchUp copies the newest records, and reports whether this voter has the history of every voter that answers.
 func (h *History) CatchUp(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, catchUpPatience)
+	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
 	h.copyFromAll(ctx)
 	return !slices.ContainsFunc(h.peers.View.OtherVoters(), func(m *fsm.Member) bool {

@@ -9,8 +9,8 @@ const (
 	copyPause = 5 * time.Second
 	// copyTimeout limits the transfer of one page of records.
 	copyTimeout = 30 * time.Second
-	// catchUpPatience is how long a census waits for the newest records.
-	catchUpPatience = time.Second
+	// catchUpTimeout is how long a census waits for the newest records.
+	catchUpTimeout = time.Second
 	// pruneLook is the time between two checks for expired records.
 	pruneLook = 10 * time.Second
 	// prunePause is the shortest time between two deletions, each of which adds a record.

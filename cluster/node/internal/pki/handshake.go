@@ -37,7 +37,7 @@ func (own *Identity) refreshView() (ok, shared bool) {
 	if refresh == nil {
 		return false, false
 	}
-	ctx, cancel := context.WithTimeout(own.Tasks.Context(), newsPatience)
+	ctx, cancel := context.WithTimeout(own.Tasks.Context(), memberCatchUpTimeout)
 	defer cancel()
 	call := &refreshCall{done: make(chan struct{})}
 	for !own.refreshing.CompareAndSwap(nil, call) {

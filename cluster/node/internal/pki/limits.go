@@ -14,9 +14,9 @@ const (
 	// issuerLook is the time between two checks for a new issuer certificate in the identity
 	// directory.
 	issuerLook = 2 * time.Second
-	// issuerPatience is how long another voter may take to sign the issuer certificate of a joining
+	// issuerSignTimeout is how long another voter may take to sign the issuer certificate of a joining
 	// voter.
-	issuerPatience = 2 * time.Second
+	issuerSignTimeout = 2 * time.Second
 	// offerTimeout is how long another voter may take to fetch and store a new issuer.
 	offerTimeout = 5 * time.Second
 	// trustPause is the time between two checks whether the trust record must be fetched or saved.
@@ -31,7 +31,7 @@ const (
 	// renewHeadStart is how long a voter may take to renew a certificate before another voter is asked
 	// too.
 	renewHeadStart = time.Second
-	// newsPatience is how long an unknown caller waits while this node catches up with the list of
+	// memberCatchUpTimeout is how long an unknown caller waits while this node catches up with the list of
 	// members.
-	newsPatience = 2 * time.Second
+	memberCatchUpTimeout = 2 * time.Second
 )

@@ -140,7 +140,7 @@ func (auth *Authority) mayRenew(ctx context.Context, id identity.Identity) error
 	if auth.View.Trust().Lists(id) || id.Role == identity.Voter && auth.View.ExpectsVoter(id.ID) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, newsPatience)
+	ctx, cancel := context.WithTimeout(ctx, memberCatchUpTimeout)
 	defer cancel()
 	upToDate := auth.Commit.CatchUp(ctx) == nil
 	switch {

@@ -130,7 +130,7 @@ func (auth *Authority) IssuerFor(ctx context.Context, id fsm.NodeID, csr []byte)
 		if m.ID == id || !ok {
 			continue
 		}
-		ctx, cancel := context.WithTimeout(ctx, issuerPatience)
+		ctx, cancel := context.WithTimeout(ctx, issuerSignTimeout)
 		resp, failed := c.Peer.RenewIssuer(ctx, connect.NewRequest(&internalv1.RenewIssuerRequest{Csr: csr, Owner: id[:]}))
 		cancel()
 		if failed == nil {

@@ -54,8 +54,8 @@ func (lr *LoadRecorder) machines() usage.Machines {
 const (
 	// loadPause is the interval between writes. A leader may lose that much of its records when its term ends.
 	loadPause = time.Second
-	// loadPatience is how long to wait for the next message of another voter's records.
-	loadPatience = 5 * time.Second
+	// loadMessageTimeout is how long to wait for the next message of another voter's records.
+	loadMessageTimeout = 5 * time.Second
 	// loadMessageBytes is the size of the records that are sent in one message.
 	loadMessageBytes = 256 << 10
 )
@@ -116,14 +116,14 @@ func (lr *LoadRecorder) relayLoad(ctx context.Context, voter fsm.NodeID, req *rp
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	silence := time.AfterFunc(loadPatience, cancel)
+	silence := time.AfterFunc(loadMessageTimeout, cancel)
 	defer silence.Stop()
 	stream, err := c.Capacity.ReadLoad(ctx, connect.NewRequest(&rppv1.ReadLoadRequest{SinceMs: req.SinceMs, UntilMs: req.UntilMs, Own: true, Splits: req.Splits}))
 	if err != nil {
 		return false
 	}
 	defer stream.Close()
-	for ; stream.Receive(); silence.Reset(loadPatience) {
+	for ; stream.Receive(); silence.Reset(loadMessageTimeout) {
 		if silence.Stop(); send(stream.Msg()) != nil {
 			return false
 		}

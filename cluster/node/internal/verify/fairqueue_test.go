@@ -71,21 +71,21 @@ func TestTurnsOfWhoGivesUp(t *testing.T) {
 
 func TestOneTenantCannotTakeTheSpareSlot(t *testing.T) {
 	turns := NewFairQueueWithSpare(2)
-	impatient, cancel := context.WithCancel(t.Context())
+	cancelable, cancel := context.WithCancel(t.Context())
 	cancel()
 	for i, c := range []struct {
 		tenant string
 		served bool
 	}{{"loud", true}, {"loud", true}, {"loud", false}, {"quiet", true}, {"third", false}} {
-		if _, err := turns.Acquire(impatient, c.tenant); (err == nil) != c.served {
+		if _, err := turns.Acquire(cancelable, c.tenant); (err == nil) != c.served {
 			t.Errorf("call %d of tenant %s: %v", i, c.tenant, err)
 		}
 	}
 	turns.release("quiet")
-	if _, err := turns.Acquire(impatient, "loud"); err == nil {
+	if _, err := turns.Acquire(cancelable, "loud"); err == nil {
 		t.Error("the tenant with all regular slots has got the released spare slot")
 	}
-	if _, err := turns.Acquire(impatient, ""); err != nil {
+	if _, err := turns.Acquire(cancelable, ""); err != nil {
 		t.Errorf("the node's own work: %v", err)
 	}
 }

@@ -50,17 +50,17 @@ type part struct {
 func (p *part) helps() bool { return len(p.Participants) > 0 && p.Participants[0].Fence != p.Fence }
 
 // way is what the grant takes, and the report.
-func (p *part) way() time.Duration { return min(p.job.transit.Duration(), patience/4) / 2 }
+func (p *part) way() time.Duration { return min(p.job.transit.Duration(), longTimeout/4) / 2 }
 
 func (r *run) hire(s stint) *device {
 	name := fmt.Sprintf("%06d", len(r.devices))
 	d := &device{stint: s, run: r, id: scheduler.DeviceID(name + "/0"), worker: scheduler.WorkerID(name)}
 	r.devices, r.named[d.id] = append(r.devices, d), d
-	r.changes = max(r.changes, s.from+patience/4)
+	r.changes = max(r.changes, s.from+longTimeout/4)
 	r.at(s.from, d.join)
 	if s.until > 0 {
 		r.at(s.until, func() { r.step(scheduler.Drain{Worker: d.worker, On: true}) })
-		r.at(s.until+patience, func() { r.step(scheduler.WorkerLost{Worker: d.worker, Dead: true}) })
+		r.at(s.until+longTimeout, func() { r.step(scheduler.WorkerLost{Worker: d.worker, Dead: true}) })
 	}
 	return d
 }
@@ -105,7 +105,7 @@ func (d *device) granted(g scheduler.Grant) {
 		fedAt = max(fedAt, d.downloadsEnd+transfer)
 		d.downloadsEnd = fedAt
 	}
-	r.changes = max(r.changes, r.now+patience/4)
+	r.changes = max(r.changes, r.now+longTimeout/4)
 	d.post(p.way(), func() {
 		if d.queue = append(d.queue, p); fedAt <= r.now {
 			d.receive(p)
@@ -126,7 +126,7 @@ func (d *device) receive(p *part) {
 
 // await keeps the lease of a part whose feed is long.
 func (d *device) await(p *part) {
-	d.run.after(patience/4, func() {
+	d.run.after(longTimeout/4, func() {
 		if !p.fed && slices.Contains(d.queue, p) {
 			d.beat()
 			d.run.rollCall()
@@ -260,7 +260,7 @@ func (d *device) report(f scheduler.Fence, o scheduler.Outcome) {
 
 // pulse beats while a part runs: after a second, and then ever more rarely, since nothing new is said.
 func (d *device) pulse(p *part) {
-	d.run.after(min(max(time.Second, p.Clock()), patience/4), func() {
+	d.run.after(min(max(time.Second, p.Clock()), longTimeout/4), func() {
 		if p.Running() {
 			d.beat()
 			d.run.rollCall()

@@ -40,9 +40,9 @@ var (
 	ofBoth     = luck{true, true}
 )
 
-// patience replaces the scheduler's time-outs: no worker falls silent here, and so idle ones need not
+// longTimeout replaces the scheduler's time-outs: no worker falls silent here, and so idle ones need not
 // beat every second.
-const patience = time.Hour
+const longTimeout = time.Hour
 
 // run stands where the leader does.
 type run struct {
@@ -78,8 +78,8 @@ func (s *setup) play(ctx context.Context, l luck, seed, number uint64) outcome {
 	// It is a cluster that has been running: its term is not new, and its devices are known.
 	c.HoldOff, c.JoinGrace, c.TrustClaims = 0, 0, true
 	c.RebalanceGain = c.Lease
-	c.Lease, c.SilentAfter, c.DeliveryGrace, c.TimeLimitMin, c.TimeLimitMax = patience, patience, patience, 2*proofMax, 2*proofMax
-	c.CallerWait, c.RepeatEvery = patience, 0
+	c.Lease, c.SilentAfter, c.DeliveryGrace, c.TimeLimitMin, c.TimeLimitMax = longTimeout, longTimeout, longTimeout, 2*proofMax, 2*proofMax
+	c.CallerWait, c.RepeatEvery = longTimeout, 0
 	r := &run{
 		setup: s, scheduler: scheduler.New(c, 1, epoch), luck: l, random: rand.New(rand.NewPCG(seed, 1+number)), off: deviate(number),
 		named: map[scheduler.DeviceID]*device{}, jobs: map[scheduler.JobID]*job{}, groups: map[scheduler.Fence]*group{},
@@ -146,7 +146,7 @@ func (r *run) submit(a arrival, number int) {
 func (r *run) attend(id scheduler.JobID) {
 	r.rollCall()
 	r.step(scheduler.CallerSeen{Job: id})
-	r.after(patience/5, func() {
+	r.after(longTimeout/5, func() {
 		if r.jobs[id] != nil && (r.now <= r.changes || slices.ContainsFunc(r.devices, (*device).occupied)) {
 			r.attend(id)
 		}
@@ -201,7 +201,7 @@ func (r *run) step(e scheduler.Event) {
 
 // rollCall keeps idle workers from counting as silent.
 func (r *run) rollCall() {
-	if r.now-r.heard > patience/2 {
+	if r.now-r.heard > longTimeout/2 {
 		r.heard = r.now
 		for _, d := range r.devices {
 			d.beat()

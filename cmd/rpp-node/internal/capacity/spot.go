@@ -74,7 +74,7 @@ func (d *device) planLoss(random *rand.Rand) {
 	r.at(notice+reclaimNotice, d.vanish)
 	r.at(notice+reclaimNotice+d.replaceAfter, func() {
 		d.absent = false
-		r.changes = max(r.changes, r.now+patience/4)
+		r.changes = max(r.changes, r.now+longTimeout/4)
 		d.join()
 		r.review()
 		d.planLoss(random)

@@ -24,8 +24,8 @@ import (
 	"rpp-node/prover/gpu"
 )
 
-// gpuPatience bounds a question to a driver, with the compiling of its kernels.
-const gpuPatience = 5 * time.Minute
+// gpuQueryTimeout bounds a question to a driver, with the compiling of its kernels.
+const gpuQueryTimeout = 5 * time.Minute
 
 // ChooseGPUs lets --device override the configured GPUs, and normalises their names.
 func ChooseGPUs(d *config.Devices, flag string) error {
@@ -46,13 +46,13 @@ func askGPUs(log *slog.Logger, answer any, args ...string) error {
 	if err != nil {
 		return err
 	}
-	out, err := runPatiently(log, gpuPatience, self, slices.Concat([]string{"gpu"}, args, []string{"--json"})...)
+	out, err := runWithTimeout(log, gpuQueryTimeout, self, slices.Concat([]string{"gpu"}, args, []string{"--json"})...)
 	return cmp.Or(err, json.Unmarshal(out, answer))
 }
 
-// runPatiently returns the output of a program that asks a GPU's driver. It logs that it is still waiting after each
+// runWithTimeout returns the output of a program that asks a GPU's driver. It logs that it is still waiting after each
 // tenth of the time limit. Time in which the program waits for a busy CPU does not count toward that limit.
-func runPatiently(log *slog.Logger, limit time.Duration, program string, args ...string) ([]byte, error) {
+func runWithTimeout(log *slog.Logger, limit time.Duration, program string, args ...string) ([]byte, error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var progress sync.WaitGroup
 	defer progress.Wait()

@@ -51,7 +51,7 @@ func (c *call) serve() {
 	t, answer, err := c.run()
 	if err != nil {
 		if c.GPU != nil && c.calls.begin() {
-			time.AfterFunc(followUpPatience, c.calls.end)
+			time.AfterFunc(followUpTimeout, c.calls.end)
 		}
 		t, answer = frameError, encodeFailure(err, c.Code(err))
 	}

@@ -52,20 +52,20 @@ func NewGPU(open func() (GPUDevice, error)) *GPU {
 }
 
 const (
-	// openPatience is how long calls wait for the card to open. They then use the CPU until it is open.
-	openPatience = 10 * time.Second
-	// One step of a proof may take stepPatience, plus a second for each bytesPerSecond of the proof's memory.
+	// gpuOpenTimeout is how long calls wait for the card to open. They then use the CPU until it is open.
+	gpuOpenTimeout = 10 * time.Second
+	// One step of a proof may take gpuStepTimeout, plus a second for each bytesPerSecond of the proof's memory.
 	// That leaves time to compile kernels, and for the CPU to take over from a card that has failed.
-	stepPatience   = 2 * time.Minute
+	gpuStepTimeout = 2 * time.Minute
 	bytesPerSecond = 16 << 20
-	// closePatience is the time in which a running call must end, and the card must be wiped and closed. Otherwise the
+	// gpuCloseTimeout is the time in which a running call must end, and the card must be wiped and closed. Otherwise the
 	// card gets as long again to halt. The crate kills an engine that has not exited after five seconds.
-	closePatience = 2 * time.Second
+	gpuCloseTimeout = 2 * time.Second
 )
 
 var (
 	errGPUHangs = errors.New("the GPU does not respond; test it with 'rpp-node gpu check', or unset RPP_GPU")
-	errSlowOpen = fmt.Errorf("the GPU has not opened within %v", openPatience)
+	errSlowOpen = fmt.Errorf("the GPU has not opened within %v", gpuOpenTimeout)
 )
 
 func (g *GPU) openDevice(open func() (GPUDevice, error)) {
@@ -87,7 +87,7 @@ func (g *GPU) openDevice(open func() (GPUDevice, error)) {
 	select {
 	case err = <-result:
 		defer close(g.settled)
-	case <-time.After(openPatience):
+	case <-time.After(gpuOpenTimeout):
 		g.unusable.Store(&errSlowOpen)
 		close(g.settled)
 		err = <-result
@@ -113,13 +113,13 @@ func (g *GPU) Close() error {
 	select {
 	case err := <-closed:
 		return err
-	case <-time.After(closePatience):
+	case <-time.After(gpuCloseTimeout):
 	}
 	dev, halted := g.opened.Load(), make(chan struct{})
 	if dev == nil {
 		return errGPUHangs
 	}
-	wiping, cancel := context.WithTimeout(context.Background(), closePatience/2)
+	wiping, cancel := context.WithTimeout(context.Background(), gpuCloseTimeout/2)
 	defer cancel()
 	go func() {
 		(*dev).Halt(wiping)
@@ -128,7 +128,7 @@ func (g *GPU) Close() error {
 	select {
 	case <-halted:
 		return nil
-	case <-time.After(closePatience):
+	case <-time.After(gpuCloseTimeout):
 		return errGPUHangs
 	}
 }
@@ -172,7 +172,7 @@ func (c *call) acquireGPU(client context.Context) GPUDevice {
 // watch ends the engine if a step exceeds its time, because nothing else interrupts a call into the driver.
 // After the client has gone, a quarter of that time applies. Counting ticks omits the time of a suspension.
 func (g *GPU) watch(client context.Context, proofBytes int64, secondsInStep *atomic.Int64, done <-chan struct{}) {
-	most, secondsAbandoned := int64(stepPatience/time.Second)+proofBytes/bytesPerSecond, int64(0)
+	most, secondsAbandoned := int64(gpuStepTimeout/time.Second)+proofBytes/bytesPerSecond, int64(0)
 	everySecond(done, func() {
 		if client.Err() != nil {
 			secondsAbandoned++

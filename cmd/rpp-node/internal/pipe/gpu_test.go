@@ -152,7 +152,7 @@ func TestCallsUseTheCPUUntilASlowGPUIsOpen(t *testing.T) {
 		})}}
 		began := time.Now()
 		for range 2 {
-			if dev := c.acquireGPU(t.Context()); dev != nil || time.Since(began) != openPatience {
+			if dev := c.acquireGPU(t.Context()); dev != nil || time.Since(began) != gpuOpenTimeout {
 				t.Errorf("the call has the card %v after %v", dev, time.Since(began))
 			}
 		}

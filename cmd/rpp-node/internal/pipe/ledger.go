@@ -28,10 +28,10 @@ const (
 	// maxLifetime is how long an unused key is kept at most, even by a busy engine.
 	maxLifetime = 5 * time.Minute
 
-	// valuesPatience is how long calls wait for another call's preprocessed values, before one of them asks its own
+	// valuesTimeout is how long calls wait for another call's preprocessed values, before one of them asks its own
 	// client. It doubles with each client that has been asked. Waiting without a limit could deadlock: while a rayon
 	// thread computes the values, it can steal a task that makes another call with the same definition.
-	valuesPatience = 3 * time.Second
+	valuesTimeout = 3 * time.Second
 
 	// settleTime is how long after its arrival a call distrusts the machine's room. When calls arrive in a burst,
 	// the client's other threads are still allocating and copying their traces.
@@ -202,15 +202,15 @@ func (l *ledger) decide(r reading) decisions {
 
 // needsSupplier reports whether one more client should be asked for the values of a missing key.
 func (l *ledger) needsSupplier(id keyID, now time.Time) bool {
-	patience := valuesPatience
+	timeout := valuesTimeout
 	for _, c := range l.claims {
 		if c.id != id || c.asked.IsZero() {
 			continue
 		}
-		if c.state == queued || now.Sub(c.asked) < patience {
+		if c.state == queued || now.Sub(c.asked) < timeout {
 			return false
 		}
-		patience = min(2*patience, time.Minute)
+		timeout = min(2*timeout, time.Minute)
 	}
 	return true
 }

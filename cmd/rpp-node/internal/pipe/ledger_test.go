@@ -200,7 +200,7 @@ func TestAnotherCallSuppliesTheKey(t *testing.T) {
 	cancelled, _, nested, _ := r.arrive(0, 10, 1), r.arrive(0, 10, 1), r.arrive(0, 10, 1), r.arrive(0, 10, 1)
 	r.want(t, preparing, awaitingKey, awaitingKey, awaitingKey)
 	r.end(cancelled)
-	r.pass(valuesPatience - 1)
+	r.pass(valuesTimeout - 1)
 	r.want(t, preparing, awaitingKey, awaitingKey)
 	r.pass(1) // the client that was asked does not answer
 	r.want(t, preparing, preparing, awaitingKey)

@@ -19,9 +19,9 @@ const (
 	maxRestartAge = 15 * time.Minute
 	// idlePoll is how often an engine that wants to exit looks for a moment without calls.
 	idlePoll = 20 * time.Millisecond
-	// followUpPatience is how long a failed call keeps the engine. The crate then asks which row is wrong, and it
+	// followUpTimeout is how long a failed call keeps the engine. The crate then asks which row is wrong, and it
 	// does not repeat that request.
-	followUpPatience = 10 * time.Second
+	followUpTimeout = 10 * time.Second
 )
 
 var errRestart = errors.New("the engine exits to recover its GPU, and the next call starts a new engine")

@@ -82,12 +82,12 @@ func (f *Flags) IdentityFiles() (files []overwrite.File) {
 func (f *Flags) Open() (*caller.Caller, error) { return f.OpenWith(false) }
 
 // OpenWith is like Open. If patient is true, the client waits while the cluster is overloaded.
-func (f *Flags) OpenWith(patient bool) (*caller.Caller, error) {
+func (f *Flags) OpenWith(waitOnOverload bool) (*caller.Caller, error) {
 	with, err := f.Options()
 	if err != nil {
 		return nil, err
 	}
-	with.Patient = patient
+	with.WaitOnOverload = waitOnOverload
 	with.Retrying = f.noteRetry
 	with.NotFollowed = f.noteRecovered
 	with.RetryFor = f.retryFor

@@ -22,7 +22,7 @@ import (
 var retryNoted, stopNoted, selectionNoted, recoveredNoted sync.Once
 
 // quietUntil ends the time in which retries are normal, because the nodes may have started just before the command.
-var quietUntil = time.Now().Add(startPatience)
+var quietUntil = time.Now().Add(startTimeout)
 
 // NoteRetry prints one line to standard error when the command first retries a call.
 func NoteRetry(e *fault.Error) { new(Flags).noteRetry(e) }
@@ -82,10 +82,10 @@ func (f *Flags) stoppedNode() string {
 	return fmt.Sprintf("the node in %s is not running; start it with 'rpp-node %s --data %s'", data, command, cli.ShellQuote(data))
 }
 
-// A node that was started just before the command has startPatience to lock its data directory.
+// A node that was started just before the command has startTimeout to lock its data directory.
 const (
-	startPatience = 2 * time.Second
-	startPause    = 50 * time.Millisecond
+	startTimeout = 2 * time.Second
+	startPause   = 50 * time.Millisecond
 )
 
 // noteStoppedNode says that the node is not running, unless the node starts soon. The command goes on, because other
@@ -95,16 +95,16 @@ func (f *Flags) noteStoppedNode() {
 		return
 	}
 	stopNoted.Do(func() {
-		if advice := awaitStart(f.stoppedNode, min(startPatience, f.Timeout)); advice != "" {
+		if advice := awaitStart(f.stoppedNode, min(startTimeout, f.Timeout)); advice != "" {
 			note(advice)
 		}
 	})
 }
 
 // awaitStart calls stopped until it returns no advice or the patience ends, and returns the last advice.
-func awaitStart(stopped func() string, patience time.Duration) string {
+func awaitStart(stopped func() string, timeout time.Duration) string {
 	advice := stopped()
-	for ; advice != "" && patience > 0; patience -= startPause {
+	for ; advice != "" && timeout > 0; timeout -= startPause {
 		time.Sleep(startPause)
 		advice = stopped()
 	}

@@ -63,18 +63,18 @@ func Select(ctx *kong.Context) {
 	}
 	onlyReads := slices.Contains(readingCommands, command[strings.LastIndex(command, " ")+1:])
 	if !(cli.HasFlag(ctx, "as") && f.As != "" || cli.HasFlag(ctx, "data") && f.Data != "") {
-		patience := LongTimeout
+		timeout := LongTimeout
 		if cli.HasFlag(ctx, "timeout") {
-			patience = f.Timeout
+			timeout = f.Timeout
 		}
 		actsAsTenant := strings.HasPrefix(command, "validator ") && command != "validator proofs preload" && !cli.HasFlag(ctx, "tenant")
 		isOffline := slices.ContainsFunc(offlineGroups, func(group string) bool { return strings.HasPrefix(command, group) })
 		if optional, ok := c.(optionalCluster); ok && !optional.NeedsCluster(ctx) {
-			patience = 0
+			timeout = 0
 		} else if cli.HasFlag(ctx, "cluster") || !isOffline {
 			f.ExpectDev()
 		}
-		chosen, others := f.SelectDefault(actsAsTenant, patience)
+		chosen, others := f.SelectDefault(actsAsTenant, timeout)
 		f.selected.notice = noticeOf(chosen, others, onlyReads)
 	} else if !cli.HasFlag(ctx, "as") && f.As != "" {
 		f.selected.source = fromIdentityVariable // It also outranks --data.
@@ -98,7 +98,7 @@ func (f *Flags) ExpectDev() {
 
 // SelectDefault applies the first available identity, and returns it with the identities that it outranks. Its source
 // is empty if there is none. A development cluster has a validator for commands that act as a tenant, and an operator.
-func (f *Flags) SelectDefault(actsAsTenant bool, patience time.Duration) (chosen Default, others []Default) {
+func (f *Flags) SelectDefault(actsAsTenant bool, timeout time.Duration) (chosen Default, others []Default) {
 	list := f.Defaults()
 	if stateOfDev() != remembered.DevStopped {
 		list = append(list, Default{Source: fromDev})
@@ -115,7 +115,7 @@ func (f *Flags) SelectDefault(actsAsTenant bool, patience time.Duration) (chosen
 		}
 	case fromDev:
 		var dev remembered.Dev
-		dev, chosen.Err = awaitDev(patience)
+		dev, chosen.Err = awaitDev(timeout)
 		if chosen.Dir = dev.Operator; actsAsTenant {
 			chosen.Dir = dev.Validator
 		}
@@ -128,21 +128,21 @@ func (f *Flags) SelectDefault(actsAsTenant bool, patience time.Duration) (chosen
 }
 
 // awaitDev waits until the development cluster is ready, so that a command may follow 'rpp-node dev &' at once.
-func awaitDev(patience time.Duration) (remembered.Dev, error) {
+func awaitDev(timeout time.Duration) (remembered.Dev, error) {
 	if stateOfDev() == remembered.DevStarting {
-		if patience == 0 {
+		if timeout == 0 {
 			return remembered.Dev{}, exit.UsageError(errors.New("the development cluster is still starting"))
 		}
 		note("waiting for the development cluster to start")
 	}
-	for end := time.Now().Add(patience); ; time.Sleep(devPause) {
+	for end := time.Now().Add(timeout); ; time.Sleep(devPause) {
 		switch state := stateOfDev(); {
 		case state == remembered.DevReady:
 			return remembered.ReadDev()
 		case state == remembered.DevStopped:
 			return remembered.Dev{}, exit.UsageError(errors.New("the development cluster has stopped; read the output of 'rpp-node dev', and start it again"))
 		case time.Now().After(end):
-			return remembered.Dev{}, exit.UsageError(fmt.Errorf("the development cluster has not started within %s; read the output of 'rpp-node dev', or raise --timeout", patience))
+			return remembered.Dev{}, exit.UsageError(fmt.Errorf("the development cluster has not started within %s; read the output of 'rpp-node dev', or raise --timeout", timeout))
 		}
 	}
 }

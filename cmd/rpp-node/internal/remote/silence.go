@@ -10,8 +10,8 @@ import (
 	"rpp-node/cluster/transport"
 )
 
-// silencePatience is how long a new connection may stay silent before the command says so.
-const silencePatience = 2 * time.Second
+// silenceWarningDelay is how long a new connection may stay silent before the command says so.
+const silenceWarningDelay = 2 * time.Second
 
 var silenceNoted sync.Once
 
@@ -21,13 +21,13 @@ type dialFunc = func(ctx context.Context, address string) (net.Conn, error)
 // long time, so Dial prints one line to standard error if the node does not answer soon.
 func Dial(ctx context.Context, address string) (net.Conn, error) {
 	return dialWatched(ctx, transport.TCP, address, func() {
-		silenceNoted.Do(func() { note(fmt.Sprintf("%s has not answered for %s; still waiting", address, silencePatience)) })
+		silenceNoted.Do(func() { note(fmt.Sprintf("%s has not answered for %s; still waiting", address, silenceWarningDelay)) })
 	})
 }
 
-// dialWatched calls silent if the connection has neither received a byte nor ended within silencePatience.
+// dialWatched calls silent if the connection has neither received a byte nor ended within silenceWarningDelay.
 func dialWatched(ctx context.Context, dial dialFunc, address string, silent func()) (net.Conn, error) {
-	timer := time.AfterFunc(silencePatience, silent)
+	timer := time.AfterFunc(silenceWarningDelay, silent)
 	c, err := dial(ctx, address)
 	if err != nil {
 		timer.Stop()

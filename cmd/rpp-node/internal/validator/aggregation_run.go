@@ -46,8 +46,8 @@ type aggregationResult struct {
 }
 
 // runAggregation connects to the cluster, and runs do until it returns or a signal arrives.
-func runAggregation(e *cli.Env, f *remote.Flags, patient bool, do func(context.Context, *aggregationRun) error) error {
-	to, err := f.OpenWith(patient)
+func runAggregation(e *cli.Env, f *remote.Flags, waitOnOverload bool, do func(context.Context, *aggregationRun) error) error {
+	to, err := f.OpenWith(waitOnOverload)
 	if err != nil {
 		return err
 	}
