@@ -28,13 +28,13 @@ func sampleCircuit(t *testing.T) (body, values []byte) {
 	return definition.EncodeBody(s), definition.EncodeValues(s)
 }
 
-// shelf is a CircuitSource that counts its reads.
-type shelf struct {
+// countingSource is a CircuitSource that counts its reads.
+type countingSource struct {
 	blobs map[fsm.Digest][]byte
 	reads int
 }
 
-func (s *shelf) Stored(_ context.Context, d fsm.Digest) ([]byte, error) {
+func (s *countingSource) Stored(_ context.Context, d fsm.Digest) ([]byte, error) {
 	s.reads++
 	if b := s.blobs[d]; b != nil {
 		return b, nil
@@ -42,7 +42,7 @@ func (s *shelf) Stored(_ context.Context, d fsm.Digest) ([]byte, error) {
 	return nil, fault.New(fault.CodeNotFound, "blob %s", d)
 }
 
-func (s *shelf) Leased(ctx context.Context, _ *internalv1.Grant, d fsm.Digest) ([]byte, error) {
+func (s *countingSource) Leased(ctx context.Context, _ *internalv1.Grant, d fsm.Digest) ([]byte, error) {
 	return s.Stored(ctx, d)
 }
 
@@ -81,12 +81,12 @@ func TestOpenCircuit(t *testing.T) {
 
 func TestSystemIsDecodedOnce(t *testing.T) {
 	body, _ := sampleCircuit(t)
-	source := &shelf{}
+	source := &countingSource{}
 	c := NewCircuits(source)
 	if _, err := c.System(t.Context(), fsm.DigestOf(body)); !fault.Is(err, fault.CodeNotFound) {
 		t.Fatalf("a missing circuit: %v", err)
 	}
-	*source = shelf{blobs: map[fsm.Digest][]byte{fsm.DigestOf(body): body}}
+	*source = countingSource{blobs: map[fsm.Digest][]byte{fsm.DigestOf(body): body}}
 	first, err := c.System(t.Context(), fsm.DigestOf(body))
 	if again, _ := c.System(t.Context(), fsm.DigestOf(body)); err != nil || first != again || source.reads != 1 {
 		t.Errorf("%d reads, %v", source.reads, err)
@@ -96,7 +96,7 @@ func TestSystemIsDecodedOnce(t *testing.T) {
 func TestLeasedBlobsAreChecked(t *testing.T) {
 	body, values := []byte("body"), []byte("values")
 	fingerprint, digest := fsm.DigestOf(body), fsm.DigestOf(values)
-	source := &shelf{blobs: map[fsm.Digest][]byte{fingerprint: body, digest: []byte("other values")}}
+	source := &countingSource{blobs: map[fsm.Digest][]byte{fingerprint: body, digest: []byte("other values")}}
 	c, g := NewCircuits(source), grantFor(fingerprint, digest[:])
 	if _, _, err := c.Leased(t.Context(), g); !fault.Is(err, fault.CodeCorrupt) {
 		t.Errorf("wrong values: %v", err)
@@ -113,7 +113,7 @@ func TestLeasedBlobsAreChecked(t *testing.T) {
 }
 
 func TestLeasedBlobsStayBounded(t *testing.T) {
-	source := &shelf{blobs: map[fsm.Digest][]byte{}}
+	source := &countingSource{blobs: map[fsm.Digest][]byte{}}
 	c := NewCircuits(source)
 	use := func(i uint32) {
 		body := binary.LittleEndian.AppendUint32(nil, i)

@@ -32,8 +32,8 @@ type Config struct {
 	Since        func(fsm.VariantID) uint32 // as in leaderstate.Config
 	OutboundOnly func(fsm.NodeID) bool      // as in leaderstate.Config
 	Quota        Quota
-	// Shelve stores the timeline of a job that has ended.
-	Shelve func(*fsm.Job, *rppv1.Timeline)
+	// StoreTimeline stores the timeline of a job that has ended.
+	StoreTimeline func(*fsm.Job, *rppv1.Timeline)
 	// ListPlans computes the plans of a job from its circuit and its record.
 	ListPlans func(context.Context, *fsm.Job) (scheduler.Plans, error)
 	// Settings replaces Scheduler and Heartbeat at the beginning of each term.

@@ -104,11 +104,11 @@ func (t *term) perform() time.Duration {
 				tree, err := planTree(aggregate.SetOf(t.cfg.ChainID), e.Layout, e.Specs)
 				t.do(t.ctx, func(t *term) { t.Planned(e, tree, err) })
 			})
-		case leaderstate.Shelve:
-			if t.cfg.Shelve != nil {
+		case leaderstate.StoreTimeline:
+			if t.cfg.StoreTimeline != nil {
 				t.shelving.Store(e.Job.ID, e.Timeline)
 				t.workers.Go(func() {
-					t.cfg.Shelve(e.Job, e.Timeline)
+					t.cfg.StoreTimeline(e.Job, e.Timeline)
 					t.shelving.CompareAndDelete(e.Job.ID, e.Timeline)
 				})
 			}

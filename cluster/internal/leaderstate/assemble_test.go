@@ -36,7 +36,7 @@ func TestQuorumOfReceiptsReleases(t *testing.T) {
 	if !one(t, told[scheduler.JobFinished](r)).Released || r.Attempts(c.Job) != 1 {
 		t.Errorf("not finished as released, or %d attempts", r.Attempts(c.Job))
 	}
-	if s := one(t, take[Shelve](r)); len(s.Timeline.Spans) != 3 {
+	if s := one(t, take[StoreTimeline](r)); len(s.Timeline.Spans) != 3 {
 		t.Errorf("timeline: %v", s.Timeline)
 	}
 	for _, what := range []string{"granted consensus", "decided grant", "counted a grant", "decided assembled", "span queue", "span lease", "span release", "span job"} {

@@ -61,18 +61,18 @@ type Plan struct {
 // ListPlans has the plans of a job computed from its circuit and its record. Term.PlansListed hears of it once.
 type ListPlans struct{ Job *fsm.Job }
 
-// Shelve stores the timeline of a job that has ended.
-type Shelve struct {
+// StoreTimeline stores the timeline of a job that has ended.
+type StoreTimeline struct {
 	Job      *fsm.Job
 	Timeline *rppv1.Timeline
 }
 
-func (Audit) effect()     {}
-func (ListPlans) effect() {}
-func (Plan) effect()      {}
-func (Shelve) effect()    {}
-func (Send) effect()      {}
-func (Close) effect()     {}
-func (Question) effect()  {}
-func (Propose) effect()   {}
-func (Reference) effect() {}
+func (Audit) effect()         {}
+func (ListPlans) effect()     {}
+func (Plan) effect()          {}
+func (StoreTimeline) effect() {}
+func (Send) effect()          {}
+func (Close) effect()         {}
+func (Question) effect()      {}
+func (Propose) effect()       {}
+func (Reference) effect()     {}

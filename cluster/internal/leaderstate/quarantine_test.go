@@ -153,7 +153,7 @@ func TestOperatorQuarantinesASpecForOneTenant(t *testing.T) {
 		t.Error("the quarantine for another tenant has ended the lease")
 	}
 	r.commit(&fsm.QuarantineSpec{Tenant: "t", Spec: fsm.Digest(g.Job)})
-	one(t, take[Shelve](r)) // nobody else wants it: it ends as usual
+	one(t, take[StoreTimeline](r)) // nobody else wants it: it ends as usual
 	r.wantState("job", 0)
 
 	r, _, g = running(t)

@@ -170,7 +170,7 @@ func (t *Term) over(id fsm.JobID, j *fsm.Job) {
 	if j != nil {
 		t.span(id, SpanJob, time.UnixMilli(j.AcceptedMS), "family", j.Family, "state", j.State.String())
 	}
-	t.shelve(id, j)
+	t.storeTimeline(id, j)
 	delete(t.callers, id)
 	delete(t.audits, id)
 	delete(t.assemblies, id)

@@ -28,7 +28,7 @@ func TestFrozenFamilyBeginsNothing(t *testing.T) {
 	b := r.join("b")
 	r.hand(a, ending(g, internalv1.Outcome_OUTCOME_UNAVAILABLE))
 	none(t, sent(r, b, grants))
-	none(t, take[Shelve](r))
+	none(t, take[StoreTimeline](r))
 	r.wantState("job", 0)
 	r.commit(&fsm.UnfreezeFamily{Family: variant.Family})
 	r.granted(b)
@@ -76,8 +76,8 @@ func TestGrantOfAForgottenJobIsWithdrawn(t *testing.T) {
 func TestEndOfAJob(t *testing.T) {
 	job := fsm.JobIDOf([]byte("job"))
 	for name, c := range map[string]struct {
-		end                func(*rig)
-		cancelled, shelved int
+		end                        func(*rig)
+		cancelled, storedTimelines int
 	}{
 		"cancelled": {func(r *rig) { r.commit(cancellation("job")) }, 1, 1},
 		"failed":    {func(r *rig) { r.commit(&fsm.FailJob{Job: job, Code: fault.CodeAttempts}) }, 0, 1},
@@ -91,7 +91,7 @@ func TestEndOfAJob(t *testing.T) {
 			if n := len(told[scheduler.JobCancelled](r)); n != c.cancelled || len(finished) != 1-n || n == 0 && finished[0].Released {
 				t.Errorf("%d times cancelled, finished: %v", n, finished)
 			}
-			if n := len(take[Shelve](r)); n != c.shelved {
+			if n := len(take[StoreTimeline](r)); n != c.storedTimelines {
 				t.Errorf("%d timelines are stored", n)
 			}
 			r.wantObserved("span release", 0)
@@ -122,7 +122,7 @@ func TestReleaseByAnEarlierLeader(t *testing.T) {
 	c, _ := proposal[*fsm.ReleaseJob](r)
 	r.elect()
 	r.commit(c)
-	none(t, take[Shelve](r))
+	none(t, take[StoreTimeline](r))
 	r.wantState("job", 0)
 }
 
@@ -247,5 +247,5 @@ func TestFrozenJobStoresNoTimeline(t *testing.T) {
 	r.hand(a, ending(g, internalv1.Outcome_OUTCOME_UNAVAILABLE))
 	r.commit(freezing())
 	r.wantState("job", 0)
-	none(t, take[Shelve](r))
+	none(t, take[StoreTimeline](r))
 }

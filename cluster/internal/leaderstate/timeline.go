@@ -81,10 +81,10 @@ func (t *Term) reported(p *part, e scheduler.Report, m *internalv1.PartReport) {
 	}
 }
 
-// shelve lets the timeline of a job go that the scheduler has no more.
-func (t *Term) shelve(id fsm.JobID, j *fsm.Job) {
+// storeTimeline lets the timeline of a job go that the scheduler has no more.
+func (t *Term) storeTimeline(id fsm.JobID, j *fsm.Job) {
 	if r := t.timelines[id]; r != nil && j != nil && !j.Live() {
-		t.do(Shelve{j, r.Timeline(t.cfg.Now(), timeline.NotReported)})
+		t.do(StoreTimeline{j, r.Timeline(t.cfg.Now(), timeline.NotReported)})
 		t.stream.Add(r.Work(id, t.cfg.Now()))
 	}
 	delete(t.timelines, id)

@@ -28,7 +28,7 @@ func TestJobOfAGroupIsRecorded(t *testing.T) {
 	}
 }
 
-func TestShelfServesBothForms(t *testing.T) {
+func TestStoreServesBothForms(t *testing.T) {
 	must := func(err error) {
 		if t.Helper(); err != nil {
 			t.Fatal(err)
@@ -45,11 +45,11 @@ func TestShelfServesBothForms(t *testing.T) {
 		basic, _ := l.Basic().Encode()
 		lines, want[true], want[false] = append(lines, l), append(want[true], full...), append(want[false], basic...)
 	}
-	must(Shelf{db}.Put(lines))
+	must(Store{db}.Put(lines))
 	for splits, want := range want {
 		for _, size := range []int{1, 1 << 20} {
 			var got []byte
-			must(Shelf{db}.Read(0, 9, splits, size, func(lines []byte) error { got = append(got, lines...); return nil }))
+			must(Store{db}.Read(0, 9, splits, size, func(lines []byte) error { got = append(got, lines...); return nil }))
 			if !bytes.Equal(got, want) {
 				t.Errorf("splits %v, size %d:\n%s", splits, size, got)
 			}

@@ -164,7 +164,7 @@ func TestCapacityOfAGPUIsWhatItsSlotsHaveShown(t *testing.T) {
 	}
 }
 
-func TestShelf(t *testing.T) {
+func TestStore(t *testing.T) {
 	must := func(err error) {
 		if t.Helper(); err != nil {
 			t.Fatal(err)
@@ -173,7 +173,7 @@ func TestShelf(t *testing.T) {
 	db, err := store.Open(store.Options{Dir: t.TempDir(), CacheBytes: 1 << 20, MemTableBytes: 1 << 18})
 	must(err)
 	defer db.Close()
-	s, damage := Shelf{db}, db.NewBatch()
+	s, damage := Store{db}, db.NewBatch()
 	var lines []load.Line
 	for _, at := range []int64{9, 5, 5, 5, 1} {
 		lines = append(lines, load.Line{Shed: &load.Shed{AtMS: at}})

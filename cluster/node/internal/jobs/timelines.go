@@ -23,12 +23,12 @@ type Timelines struct {
 	workers workerCache
 }
 
-func (tl *Timelines) shelf() timeline.Shelf { return timeline.Shelf{DB: tl.Stores.Data} }
+func (tl *Timelines) timelineStore() timeline.Store { return timeline.Store{DB: tl.Stores.Data} }
 
 // Store saves the timeline of a finished job. A failure is only logged.
 func (tl *Timelines) Store(j *fsm.Job, t *rppv1.Timeline) {
 	tl.workers.put(j, timeline.Workers(t), tl.Self.Now())
-	if err := tl.shelf().Put(j.ID, j.FinishedMS, t); err != nil {
+	if err := tl.timelineStore().Put(j.ID, j.FinishedMS, t); err != nil {
 		tl.Self.Log.Warn("failed to store a job's timeline", "job", j.ID, "error", err)
 	}
 }
@@ -37,7 +37,7 @@ func (tl *Timelines) Store(j *fsm.Job, t *rppv1.Timeline) {
 func (tl *Timelines) stored(id fsm.JobID) (b []byte) {
 	var j *fsm.Job
 	if tl.Machine.View(func(s *fsm.State) { j, _ = s.Job(id) }); j != nil && !j.Live() {
-		b, _ = tl.shelf().Get(id, j.FinishedMS)
+		b, _ = tl.timelineStore().Get(id, j.FinishedMS)
 	}
 	return b
 }
@@ -54,5 +54,5 @@ func (tl *Timelines) Timeline(_ context.Context, _ api.Caller, req *internalv1.T
 func (tl *Timelines) Expire(now time.Time) error {
 	var retention int64
 	tl.Machine.View(func(s *fsm.State) { retention = s.Configuration().RetentionMS })
-	return tl.shelf().Expire(now.UnixMilli() - retention)
+	return tl.timelineStore().Expire(now.UnixMilli() - retention)
 }

@@ -60,7 +60,7 @@ const (
 	loadMessageBytes = 256 << 10
 )
 
-func (lr *LoadRecorder) shelf() usage.Shelf { return usage.Shelf{DB: lr.Stores.Data} }
+func (lr *LoadRecorder) usageStore() usage.Store { return usage.Store{DB: lr.Stores.Data} }
 
 // Run writes the leader's load records to disk periodically, until ctx is done.
 func (lr *LoadRecorder) Run(ctx context.Context) {
@@ -85,7 +85,7 @@ func (lr *LoadRecorder) store(ctx context.Context) {
 	if len(lines) == 0 || lr.Stores.Data.Admit(0) != nil { // the remaining disk space is reserved for accepted jobs
 		return
 	}
-	if err := lr.shelf().Put(lines); err != nil {
+	if err := lr.usageStore().Put(lines); err != nil {
 		lr.Self.Log.Warn("failed to store the load records", "error", err)
 	}
 }
@@ -94,7 +94,7 @@ func (lr *LoadRecorder) store(ctx context.Context) {
 // names each voter whose records could not be read completely.
 func (lr *LoadRecorder) ReadLoad(ctx context.Context, _ api.Caller, req *rppv1.ReadLoadRequest, send func(*rppv1.ReadLoadResponse) error) error {
 	lr.store(ctx)
-	err := lr.shelf().Read(req.SinceMs, cmp.Or(req.UntilMs, math.MaxInt64), req.Splits, loadMessageBytes, func(lines []byte) error {
+	err := lr.usageStore().Read(req.SinceMs, cmp.Or(req.UntilMs, math.MaxInt64), req.Splits, loadMessageBytes, func(lines []byte) error {
 		return send(&rppv1.ReadLoadResponse{Lines: lines})
 	})
 	if req.Own {
@@ -132,4 +132,4 @@ func (lr *LoadRecorder) relayLoad(ctx context.Context, voter fsm.NodeID, req *rp
 }
 
 // Expire deletes the records whose retention period has ended.
-func (lr *LoadRecorder) Expire(now time.Time) error { return lr.shelf().Expire(now) }
+func (lr *LoadRecorder) Expire(now time.Time) error { return lr.usageStore().Expire(now) }

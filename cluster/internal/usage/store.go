@@ -17,14 +17,14 @@ import (
 // Kept is how long lines are: a week can be read for a day.
 const Kept = 8 * 24 * time.Hour
 
-// shelfVersion is in every key, so that lines of another format are never met.
-const shelfVersion = 1
+// storeVersion is in every key, so that lines of another format are never met.
+const storeVersion = 1
 
-// Shelf holds the lines that a voter wrote while it led, by their time.
-type Shelf struct{ DB *store.DB }
+// Store holds the lines that a voter wrote while it led, by their time.
+type Store struct{ DB *store.DB }
 
 func keyAt(ms int64) []byte {
-	return binary.BigEndian.AppendUint64([]byte{store.KeyspaceLoad, shelfVersion}, uint64(max(ms, 0)))
+	return binary.BigEndian.AppendUint64([]byte{store.KeyspaceLoad, storeVersion}, uint64(max(ms, 0)))
 }
 
 func checksum(line []byte) []byte {
@@ -44,7 +44,7 @@ func fullChecksum(line []byte) []byte {
 
 // Put stores lines without waiting for the disk: all but those that the format does not hold. It stores the basic form
 // of each line, which a voter can still serve after a downgrade, and the full form if that differs.
-func (s Shelf) Put(lines []load.Line) (err error) {
+func (s Store) Put(lines []load.Line) (err error) {
 	b := s.DB.NewBatch()
 	for i, l := range lines {
 		full, wrong := l.Encode()
@@ -65,7 +65,7 @@ func (s Shelf) Put(lines []load.Line) (err error) {
 
 // Read hands over the lines of a time, about so many bytes at once, and holds nothing of the store
 // meanwhile. One that is damaged counts as missing. Without splits, the lines are in their basic form.
-func (s Shelf) Read(fromMS, toMS int64, splits bool, size int, each func(lines []byte) error) error {
+func (s Store) Read(fromMS, toMS int64, splits bool, size int, each func(lines []byte) error) error {
 	full := errors.New("the batch is full")
 	for from := keyAt(fromMS); ; {
 		var lines, lastKey []byte
@@ -100,6 +100,6 @@ func (s Shelf) Read(fromMS, toMS int64, splits bool, size int, each func(lines [
 }
 
 // Expire deletes what is older than Kept.
-func (s Shelf) Expire(now time.Time) error {
+func (s Store) Expire(now time.Time) error {
 	return s.DB.Clear(keyAt(0), keyAt(now.Add(-Kept).UnixMilli()))
 }

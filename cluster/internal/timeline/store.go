@@ -40,15 +40,15 @@ func Decode(b []byte) (*rppv1.Timeline, error) {
 	return t, nil
 }
 
-// Shelf holds the timelines of jobs that have ended, by the time of their end.
-type Shelf struct{ DB *store.DB }
+// Store holds the timelines of jobs that have ended, by the time of their end.
+type Store struct{ DB *store.DB }
 
 func keyAt(ms int64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{store.KeyspaceTimeline}, uint64(max(ms, 0)))
 }
 
 // Put stores one without waiting for the disk.
-func (s Shelf) Put(job [32]byte, endedMS int64, t *rppv1.Timeline) error {
+func (s Store) Put(job [32]byte, endedMS int64, t *rppv1.Timeline) error {
 	encoded, err := Encode(t)
 	if err != nil {
 		return err
@@ -59,11 +59,11 @@ func (s Shelf) Put(job [32]byte, endedMS int64, t *rppv1.Timeline) error {
 }
 
 // Get returns one as it is stored.
-func (s Shelf) Get(job [32]byte, endedMS int64) ([]byte, error) {
+func (s Store) Get(job [32]byte, endedMS int64) ([]byte, error) {
 	return s.DB.Get(append(keyAt(endedMS), job[:]...))
 }
 
 // Expire deletes those of jobs that ended before a time.
-func (s Shelf) Expire(beforeMS int64) error {
+func (s Store) Expire(beforeMS int64) error {
 	return s.DB.Clear(keyAt(0), keyAt(beforeMS))
 }
