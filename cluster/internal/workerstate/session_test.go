@@ -3,9 +3,9 @@ package workerstate
 import "testing"
 
 func TestPausesAreBounded(t *testing.T) {
-	var unlucky, lucky State
+	var highDraw, lowDraw State
 	for n := range 100 {
-		if low, high := lucky.Broken(0), unlucky.Broken(1); low < pauseMin/2 || high > PauseMax || high != 2*low {
+		if low, high := lowDraw.Broken(0), highDraw.Broken(1); low < pauseMin/2 || high > PauseMax || high != 2*low {
 			t.Errorf("after %d failures: %v to %v", n, low, high)
 		}
 	}

@@ -86,8 +86,8 @@ func (d *device) granted(g scheduler.Grant) {
 	p := &part{Grant: g, job: r.jobs[g.Job], device: d}
 	t := &d.times[p.job.shape]
 	p.whole = duration(t.mean)
-	if r.luck.service {
-		p.whole = duration(t.draw(p.job.luck, r.off))
+	if r.randomness.service {
+		p.whole = duration(t.draw(p.job.quantile, r.off))
 	}
 	if len(g.Participants) <= 1 && driver.ModeBits(g.Plan.Mode).Frugal() {
 		p.whole = splitmodel.FrugalTime(p.whole)

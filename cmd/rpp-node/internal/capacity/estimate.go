@@ -142,7 +142,7 @@ func (d recorded) borrowed(s shape, own []observation, guess timing, others []re
 		t, _ := other.proved(s)
 		c, compared := compare(s, own, other.observations(s))
 		if kind == KindOf(d.Device) && alike(c, compared, guess.mean, t.mean) {
-			c, compared = comparison{slowdown: 1, error: luckyNoise, source: "the same speed is assumed"}, true
+			c, compared = comparison{slowdown: 1, error: chanceNoiseThreshold, source: "the same speed is assumed"}, true
 		}
 		if sum := c.error + other.observedProofs(other.matching(s)).noise; compared && sum < least {
 			t.mean, t.basis = t.mean*c.slowdown, OtherDevice
@@ -181,7 +181,7 @@ func compare(s shape, own, other []observation) (best comparison, found bool) {
 // alike reports whether no observation shows that two devices of one kind differ in speed.
 func alike(c comparison, compared bool, guess, otherMean float64) bool {
 	if compared {
-		return c.noise > luckyNoise && math.Abs(math.Log(c.slowdown)) <= c.noise/2
+		return c.noise > chanceNoiseThreshold && math.Abs(math.Log(c.slowdown)) <= c.noise/2
 	}
 	return guess == 0 || withinFactor(3, guess, otherMean)
 }

@@ -19,11 +19,11 @@ const schedulerFloor = 1e6
 
 // The rough relative errors of observations. They only decide which observation an estimate uses.
 const (
-	timerNoise   = 0.1  // of any measurement
-	preciseNoise = 0.35 // the most for a point of a line
-	speedNoise   = 0.4  // of a device's general speed, which its fastest sample gives
-	luckyNoise   = 0.5  // above it, luck can explain a clear difference between two devices
-	vagueNoise   = 2    // of a rate whose variant is not known
+	timerNoise           = 0.1  // of any measurement
+	preciseNoise         = 0.35 // the most for a point of a line
+	speedNoise           = 0.4  // of a device's general speed, which its fastest sample gives
+	chanceNoiseThreshold = 0.5  // above it, luck can explain a clear difference between two devices
+	vagueNoise           = 2    // of a rate whose variant is not known
 )
 
 // observation is the mean time that a device took for some work.

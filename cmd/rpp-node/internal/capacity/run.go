@@ -31,13 +31,13 @@ type stint struct {
 	spot
 }
 
-// luck says what a run leaves to chance. The rest is as recorded, or at its mean.
-type luck struct{ arrivals, service bool }
+// randomness says what a run leaves to chance. The rest is as recorded, or at its mean.
+type randomness struct{ arrivals, service bool }
 
 var (
-	ofArrivals = luck{arrivals: true}
-	ofService  = luck{service: true}
-	ofBoth     = luck{true, true}
+	ofArrivals = randomness{arrivals: true}
+	ofService  = randomness{service: true}
+	ofBoth     = randomness{true, true}
 )
 
 // longTimeout replaces the scheduler's time-outs: no worker falls silent here, and so idle ones need not
@@ -48,32 +48,32 @@ const longTimeout = time.Hour
 type run struct {
 	*setup
 	clock
-	scheduler *scheduler.Scheduler
-	luck      luck
-	random    *rand.Rand
-	off       float64 // by how many standard errors the measured means are wrong
-	devices   []*device
-	named     map[scheduler.DeviceID]*device
-	jobs      map[scheduler.JobID]*job
-	groups    map[scheduler.Fence]*group // by the fence of the coordinator
-	reviewed  time.Duration              // the last tick that review has planned
-	open      int                        // jobs that have not ended, those to come included
-	woken     int                        // counts the WakeAts: only the last holds
-	heard     time.Duration              // when all workers last beat
-	changes   time.Duration              // until when a device may still join, or a grant may be on its way
-	tally     tally
+	scheduler  *scheduler.Scheduler
+	randomness randomness
+	random     *rand.Rand
+	off        float64 // by how many standard errors the measured means are wrong
+	devices    []*device
+	named      map[scheduler.DeviceID]*device
+	jobs       map[scheduler.JobID]*job
+	groups     map[scheduler.Fence]*group // by the fence of the coordinator
+	reviewed   time.Duration              // the last tick that review has planned
+	open       int                        // jobs that have not ended, those to come included
+	woken      int                        // counts the WakeAts: only the last holds
+	heard      time.Duration              // when all workers last beat
+	changes    time.Duration              // until when a device may still join, or a grant may be on its way
+	tally      tally
 }
 
 type job struct {
 	arrival
 	delays
-	luck  float64 // the same on every device, as that of grinding is
-	begun bool
+	quantile float64 // the same on every device, as that of grinding is
+	begun    bool
 }
 
 // play makes one run. Under one seed a job has the same luck on every fleet, so that fleets differ by
 // what they are.
-func (s *setup) play(ctx context.Context, l luck, seed, number uint64) outcome {
+func (s *setup) play(ctx context.Context, l randomness, seed, number uint64) outcome {
 	c := s.limits.Config()
 	// It is a cluster that has been running: its term is not new, and its devices are known.
 	c.HoldOff, c.JoinGrace, c.TrustClaims = 0, 0, true
@@ -81,7 +81,7 @@ func (s *setup) play(ctx context.Context, l luck, seed, number uint64) outcome {
 	c.Lease, c.SilentAfter, c.DeliveryGrace, c.TimeLimitMin, c.TimeLimitMax = longTimeout, longTimeout, longTimeout, 2*proofMax, 2*proofMax
 	c.CallerWait, c.RepeatEvery = longTimeout, 0
 	r := &run{
-		setup: s, scheduler: scheduler.New(c, 1, epoch), luck: l, random: rand.New(rand.NewPCG(seed, 1+number)), off: deviate(number),
+		setup: s, scheduler: scheduler.New(c, 1, epoch), randomness: l, random: rand.New(rand.NewPCG(seed, 1+number)), off: deviate(number),
 		named: map[scheduler.DeviceID]*device{}, jobs: map[scheduler.JobID]*job{}, groups: map[scheduler.Fence]*group{},
 	}
 	for i, st := range s.stints {
@@ -116,8 +116,8 @@ func (r *run) expect(arrivals []arrival) {
 
 func (r *run) submit(a arrival, number int) {
 	r.rollCall()
-	j, s := &job{arrival: a, luck: r.random.Float64()}, a.job
-	if r.luck.service && len(r.delays) > 0 {
+	j, s := &job{arrival: a, quantile: r.random.Float64()}, a.job
+	if r.randomness.service && len(r.delays) > 0 {
 		j.delays = r.delays[r.random.IntN(len(r.delays))]
 	}
 	binary.BigEndian.PutUint64(s.ID[:], uint64(number))

@@ -197,9 +197,9 @@ func (s *study) addLosses(kind int, p *OneProof, targetMS float64) {
 	for i := range set.stints {
 		set.stints[i].from = 0
 	}
-	calm := set.withoutLosses().play(s.ctx, luck{}, s.Seed, 0).classes[all].P50
+	calm := set.withoutLosses().play(s.ctx, randomness{}, s.Seed, 0).classes[all].P50
 	var latencies []float64
-	for _, o := range s.extend(s.ctx, nil, s.Seeds, set, luck{}) {
+	for _, o := range s.extend(s.ctx, nil, s.Seeds, set, randomness{}) {
 		if c := o.classes[all]; c.Released > 0 {
 			latencies = append(latencies, p.Latency+max(c.P50-calm, 0))
 		}

@@ -34,7 +34,7 @@ func (c Chance) check(jobs int) error {
 }
 
 // extend adds runs until there are so many.
-func (c Chance) extend(ctx context.Context, runs []outcome, count int, s *setup, l luck) []outcome {
+func (c Chance) extend(ctx context.Context, runs []outcome, count int, s *setup, l randomness) []outcome {
 	var playing sync.WaitGroup
 	more, cores := make([]outcome, max(count-len(runs), 0)), make(chan struct{}, runtime.GOMAXPROCS(0))
 	for i := range more {
@@ -172,10 +172,10 @@ func (s *study) cost(counts []int) (sum float64) {
 	return sum / 1e6
 }
 
-func runKey(counts []int, l luck) string { return fmt.Sprint(counts, l) }
+func runKey(counts []int, l randomness) string { return fmt.Sprint(counts, l) }
 
 // runs are the first so many of a fleet. None is played twice.
-func (s *study) runs(counts []int, l luck, count int) []outcome {
+func (s *study) runs(counts []int, l randomness, count int) []outcome {
 	key := runKey(counts, l)
 	if len(s.played[key]) < count {
 		if l == ofBoth && len(s.played[key]) == 0 {

@@ -40,11 +40,11 @@ func timed(took []float64) timing {
 }
 
 // draw is a proof's time by its luck, from 0 to 1, if the mean is off by so many standard errors.
-func (t *timing) draw(luck, off float64) float64 {
+func (t *timing) draw(quantile, off float64) float64 {
 	if len(t.scatter) == 0 {
 		return t.mean
 	}
-	return t.mean * t.scatter[int(luck*float64(len(t.scatter)))] * math.Exp(off*t.doubt)
+	return t.mean * t.scatter[int(quantile*float64(len(t.scatter)))] * math.Exp(off*t.doubt)
 }
 
 func compareShapes(a, b shape) int {
