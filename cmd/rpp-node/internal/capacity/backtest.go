@@ -53,7 +53,7 @@ func backtest(ctx context.Context, r *load.Recording, m *measured, c Chance) *Ba
 	}
 	set := &setup{demand: d, delays: m.delays, limits: recordedLimits(r)}
 	for _, s := range stays(r) {
-		set.stints = append(set.stints, stint{model: models[s.device], from: s.from, until: s.until})
+		set.lifetimes = append(set.lifetimes, deviceLifetime{model: models[s.device], from: s.from, until: s.until})
 	}
 	runs := c.extend(ctx, nil, min(c.Seeds, workMax/len(r.Jobs)), set, ofService)
 	b.SimulatedP95, b.SimulatedRefused = p95(all).median(runs), refused(all).median(runs)

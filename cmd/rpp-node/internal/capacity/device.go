@@ -14,7 +14,7 @@ import (
 // device is a worker with one device, which does its parts in the order of their grants. A part whose traces are
 // still on their way lets the others pass.
 type device struct {
-	stint
+	deviceLifetime
 	run       *run
 	id        scheduler.DeviceID
 	worker    scheduler.WorkerID
@@ -52,9 +52,9 @@ func (p *part) helps() bool { return len(p.Participants) > 0 && p.Participants[0
 // way is what the grant takes, and the report.
 func (p *part) way() time.Duration { return min(p.job.transit.Duration(), longTimeout/4) / 2 }
 
-func (r *run) hire(s stint) *device {
+func (r *run) hire(s deviceLifetime) *device {
 	name := fmt.Sprintf("%06d", len(r.devices))
-	d := &device{stint: s, run: r, id: scheduler.DeviceID(name + "/0"), worker: scheduler.WorkerID(name)}
+	d := &device{deviceLifetime: s, run: r, id: scheduler.DeviceID(name + "/0"), worker: scheduler.WorkerID(name)}
 	r.devices, r.named[d.id] = append(r.devices, d), d
 	r.changes = max(r.changes, s.from+longTimeout/4)
 	r.at(s.from, d.join)

@@ -69,7 +69,7 @@ func TestEveryJobOfAGroupEnds(t *testing.T) {
 			}
 		}
 		for range 16 + random.IntN(8) {
-			s.stints = append(s.stints, stint{model: m})
+			s.lifetimes = append(s.lifetimes, deviceLifetime{model: m})
 		}
 		if got := s.play(t.Context(), ofService, seed, 0).classes[all]; got.Released != got.Jobs {
 			t.Errorf("seed %d: %+v", seed, got)
@@ -82,7 +82,7 @@ func TestCallerDoesNotWaitForEver(t *testing.T) {
 	m := &model{memory: math.MaxInt64, times: []timing{{mean: 100}}}
 	s := &setup{
 		demand: must(demandOf(must(c.AddTo(nil, "5/s", time.Second, 1)))), limits: load.LimitsOf(scheduler.DefaultConfig()),
-		stints: []stint{{model: m, until: 10 * time.Second}},
+		lifetimes: []deviceLifetime{{model: m, until: 10 * time.Second}},
 	}
 	if got := s.play(t.Context(), ofService, 1, 0).classes[all]; got.Released != 1 || got.Refused != 0.8 {
 		t.Errorf("%+v", got)

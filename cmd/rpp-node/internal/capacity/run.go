@@ -17,15 +17,15 @@ import (
 // setup is all of a run but its luck.
 type setup struct {
 	*demand
-	delays []delays
-	limits load.Limits
-	stints []stint
+	delays    []delays
+	limits    load.Limits
+	lifetimes []deviceLifetime
 	// linkRate is the bytes a second that workers report for their links, or 0 if the scheduler has to assume it.
 	linkRate float64
 }
 
-// stint is a device for a time; until is 0 if it stays.
-type stint struct {
+// deviceLifetime is a device for a time; until is 0 if it stays.
+type deviceLifetime struct {
 	*model
 	from, until time.Duration
 	spot
@@ -84,7 +84,7 @@ func (s *setup) play(ctx context.Context, l randomness, seed, number uint64) out
 		setup: s, scheduler: scheduler.New(c, 1, epoch), randomness: l, random: rand.New(rand.NewPCG(seed, 1+number)), off: deviate(number),
 		named: map[scheduler.DeviceID]*device{}, jobs: map[scheduler.JobID]*job{}, groups: map[scheduler.Fence]*group{},
 	}
-	for i, st := range s.stints {
+	for i, st := range s.lifetimes {
 		r.hire(st).planLoss(rand.New(rand.NewPCG(seed+uint64(1+i)<<32, number)))
 	}
 	arrivals := s.arrivals
@@ -96,7 +96,7 @@ func (s *setup) play(ctx context.Context, l randomness, seed, number uint64) out
 	for r.open > 0 && ctx.Err() == nil && r.now < r.horizon() && r.advance() {
 	}
 	end := max(r.now, s.span)
-	for _, st := range s.stints {
+	for _, st := range s.lifetimes {
 		r.tally.present += max(cmp.Or(st.until, end)-st.from, 0).Seconds()
 	}
 	for _, j := range r.jobs { // Its devices have left, or are always lost too soon.

@@ -21,7 +21,7 @@ func TestEveryJobEnds(t *testing.T) {
 		s := &setup{demand: d, limits: load.LimitsOf(scheduler.DefaultConfig()), delays: []delays{{5, 20, 30}, {0, 900, 0}}[:seed%3]}
 		s.limits.QueueWait = load.Millis(proofMax)
 		for i := range 1 + random.IntN(6) {
-			st, speed := stint{model: &model{memory: math.MaxInt64, splits: true}}, math.Pow(20, random.Float64()*float64(seed%2))
+			st, speed := deviceLifetime{model: &model{memory: math.MaxInt64, splits: true}}, math.Pow(20, random.Float64()*float64(seed%2))
 			for range d.shapes {
 				took := (1 + 4*random.Float64()) / speed
 				st.times = append(st.times, timed([]float64{took / 2, took, took, took, 6 * took}))
@@ -29,7 +29,7 @@ func TestEveryJobEnds(t *testing.T) {
 			if i%3 == 2 {
 				st.from, st.until = 10*time.Second, 40*time.Second
 			}
-			s.stints = append(s.stints, st)
+			s.lifetimes = append(s.lifetimes, st)
 		}
 		if c := s.play(t.Context(), ofBoth, seed, 0).classes[all]; c.Released != c.Jobs || c.P99 > float64(load.Millis(longTimeout)) {
 			t.Errorf("seed %d: %+v", seed, c)

@@ -42,7 +42,7 @@ func compareWithSimulator(t *testing.T, readyAt []time.Duration, jobs ...sim.Arr
 		m.times = append(m.times, timing{mean: float64(shape.cells) / sim.ReplayRate})
 	}
 	for _, at := range readyAt {
-		s.stints = append(s.stints, stint{model: m, from: at})
+		s.lifetimes = append(s.lifetimes, deviceLifetime{model: m, from: at})
 	}
 	planned := s.play(t.Context(), ofService, 1, 0).classes[scheduler.Transaction]
 	median, p95 := latencies[len(jobs)/2].Seconds(), latencies[len(jobs)*95/100].Seconds()

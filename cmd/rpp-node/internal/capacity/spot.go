@@ -128,9 +128,9 @@ func (q *Question) lossesOf(k *Kind) *KindLosses {
 
 // withoutLosses returns the same fleet with devices that stay.
 func (s setup) withoutLosses() *setup {
-	s.stints = slices.Clone(s.stints)
-	for i := range s.stints {
-		s.stints[i].spot = spot{}
+	s.lifetimes = slices.Clone(s.lifetimes)
+	for i := range s.lifetimes {
+		s.lifetimes[i].spot = spot{}
 	}
 	return &s
 }
@@ -194,8 +194,8 @@ func (s *study) addLosses(kind int, p *OneProof, targetMS float64) {
 	one := &demand{shapes: []shape{shapeOf(job)}, arrivals: []arrival{{request: &request{job: schedulerJob(job)}}}}
 	s.Circuit.completeAll(one)
 	set := s.setup(one, counts)
-	for i := range set.stints {
-		set.stints[i].from = 0
+	for i := range set.lifetimes {
+		set.lifetimes[i].from = 0
 	}
 	calm := set.withoutLosses().play(s.ctx, randomness{}, s.Seed, 0).classes[all].P50
 	var latencies []float64

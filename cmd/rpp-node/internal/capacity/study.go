@@ -192,7 +192,7 @@ func (s *study) setup(d *demand, counts []int) *setup {
 	set := &setup{demand: d, delays: s.measured.delays, limits: s.limits(), linkRate: connectionBytes(s.WorkerLink / 8)}
 	for i, k := range s.Fleet.Kinds {
 		for range counts[i] {
-			set.stints = append(set.stints, stint{model: s.models[i], from: time.Duration(k.ReadyAfter), spot: s.spotOf(&k)})
+			set.lifetimes = append(set.lifetimes, deviceLifetime{model: s.models[i], from: time.Duration(k.ReadyAfter), spot: s.spotOf(&k)})
 		}
 	}
 	return set
