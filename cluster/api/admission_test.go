@@ -27,7 +27,7 @@ import (
 // another call ends.
 func TestBodyBytesAreBounded(t *testing.T) {
 	w, n := solo(t, func(c *Config) { c.BodyBytes = 3 << 20 })
-	n.desk.gate = make(chan struct{})
+	n.backend.gate = make(chan struct{})
 	client := w.client(identity.Validator, "one", n)
 	big := func() error {
 		_, err := client.Jobs.Submit(ctx, connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Witness: make([]byte, 2<<20)}))
@@ -35,7 +35,7 @@ func TestBodyBytesAreBounded(t *testing.T) {
 	}
 	first := make(chan error)
 	go func() { first <- big() }()
-	poll.True(t, "the first call's arrival", func() bool { return n.desk.count() == 1 })
+	poll.True(t, "the first call's arrival", func() bool { return n.backend.count() == 1 })
 	if held := n.BodyBytesHeld(); held < 2<<20 || held > 2<<20+100 {
 		t.Errorf("%d bytes held", held)
 	}
@@ -49,7 +49,7 @@ func TestBodyBytesAreBounded(t *testing.T) {
 	if status != http.StatusTooManyRequests || code != string(fault.CodeOverload) {
 		t.Errorf("JSON: status %d, code %s", status, code)
 	}
-	close(n.desk.gate)
+	close(n.backend.gate)
 	if err := <-first; err != nil {
 		t.Fatal(err)
 	}
@@ -129,7 +129,7 @@ func TestBodiesThatAreTooLong(t *testing.T) {
 			}
 		}
 	}
-	if n.desk.count() != 0 {
+	if n.backend.count() != 0 {
 		t.Error("the backend was called")
 	}
 }
@@ -151,8 +151,8 @@ func TestWitnessOfTheGreatestSizePasses(t *testing.T) {
 // One caller has at most its share of streams; others are not affected.
 func TestStreamsOfOneCaller(t *testing.T) {
 	w, n := solo(t)
-	n.desk.tenants[job(1)] = []string{"one", "two"}
-	n.desk.watch = make(chan *rppv1.WatchResponse)
+	n.backend.tenants[job(1)] = []string{"one", "two"}
+	n.backend.watch = make(chan *rppv1.WatchResponse)
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	var ends sync.WaitGroup
@@ -169,7 +169,7 @@ func TestStreamsOfOneCaller(t *testing.T) {
 	}
 	poll.True(t, "opening the streams", func() bool { return n.admission.count(stream) == streamSlotsPerCaller })
 	// HTTP/2 itself bounds the streams of one connection: ask for the same caller directly.
-	if _, err := n.admission.enter(stream, n.desk.lastCaller().Identity); !fault.Is(err, fault.CodeOverload) {
+	if _, err := n.admission.enter(stream, n.backend.lastCaller().Identity); !fault.Is(err, fault.CodeOverload) {
 		t.Errorf("one stream more: %v", err)
 	}
 	watch(w.client(identity.Validator, "two", n))
@@ -177,7 +177,7 @@ func TestStreamsOfOneCaller(t *testing.T) {
 	cancel()
 	ends.Wait()
 	poll.True(t, "ending the streams", func() bool { return n.admission.count(stream) == 0 })
-	n.desk.watched.Wait()
+	n.backend.watched.Wait()
 	if callers := n.admission.lane(stream, identity.Validator).perCaller; len(callers) != 0 {
 		t.Errorf("%d callers are remembered", len(callers))
 	}

@@ -17,43 +17,43 @@ import (
 	"rpp-node/prover/aggregate"
 )
 
-// aggregateDesk answers with the tenant that reached the backend.
-type aggregateDesk struct{ *desk }
+// aggregateBackend answers with the tenant that reached the backend.
+type aggregateBackend struct{ *fakeBackend }
 
-func (d aggregateDesk) Submit(ctx context.Context, c Caller, r *rppv1.SubmitAggregationRequest) (*rppv1.SubmitAggregationResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.SubmitAggregationResponse{})
+func (d aggregateBackend) Submit(ctx context.Context, c Caller, r *rppv1.SubmitAggregationRequest) (*rppv1.SubmitAggregationResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.SubmitAggregationResponse{})
 }
 
-func (d aggregateDesk) Get(ctx context.Context, c Caller, r *rppv1.GetAggregationRequest) (*rppv1.GetAggregationResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.GetAggregationResponse{Aggregation: &rppv1.Aggregation{Tenant: r.Tenant}})
+func (d aggregateBackend) Get(ctx context.Context, c Caller, r *rppv1.GetAggregationRequest) (*rppv1.GetAggregationResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.GetAggregationResponse{Aggregation: &rppv1.Aggregation{Tenant: r.Tenant}})
 }
 
-func (d aggregateDesk) List(ctx context.Context, c Caller, r *rppv1.ListAggregationsRequest) (*rppv1.ListAggregationsResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.ListAggregationsResponse{})
+func (d aggregateBackend) List(ctx context.Context, c Caller, r *rppv1.ListAggregationsRequest) (*rppv1.ListAggregationsResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.ListAggregationsResponse{})
 }
 
-func (d aggregateDesk) Cancel(ctx context.Context, c Caller, r *rppv1.CancelAggregationRequest) (*rppv1.CancelAggregationResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.CancelAggregationResponse{Aggregation: &rppv1.Aggregation{Tenant: r.Tenant}})
+func (d aggregateBackend) Cancel(ctx context.Context, c Caller, r *rppv1.CancelAggregationRequest) (*rppv1.CancelAggregationResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.CancelAggregationResponse{Aggregation: &rppv1.Aggregation{Tenant: r.Tenant}})
 }
 
-func (d aggregateDesk) Import(ctx context.Context, c Caller, r *rppv1.ImportAggregateRequest) (*rppv1.ImportAggregateResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.ImportAggregateResponse{})
+func (d aggregateBackend) Import(ctx context.Context, c Caller, r *rppv1.ImportAggregateRequest) (*rppv1.ImportAggregateResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.ImportAggregateResponse{})
 }
 
-func (d aggregateDesk) ListHistories(ctx context.Context, c Caller, r *rppv1.ListHistoriesRequest) (*rppv1.ListHistoriesResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.ListHistoriesResponse{})
+func (d aggregateBackend) ListHistories(ctx context.Context, c Caller, r *rppv1.ListHistoriesRequest) (*rppv1.ListHistoriesResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.ListHistoriesResponse{})
 }
 
-func (d aggregateDesk) GetHistory(ctx context.Context, c Caller, r *rppv1.GetHistoryRequest) (*rppv1.GetHistoryResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.GetHistoryResponse{})
+func (d aggregateBackend) GetHistory(ctx context.Context, c Caller, r *rppv1.GetHistoryRequest) (*rppv1.GetHistoryResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.GetHistoryResponse{})
 }
 
-func (d aggregateDesk) RemoveHistory(ctx context.Context, c Caller, r *rppv1.RemoveHistoryRequest) (*rppv1.RemoveHistoryResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.RemoveHistoryResponse{})
+func (d aggregateBackend) RemoveHistory(ctx context.Context, c Caller, r *rppv1.RemoveHistoryRequest) (*rppv1.RemoveHistoryResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.RemoveHistoryResponse{})
 }
 
-func (d aggregateDesk) RewindHistory(ctx context.Context, c Caller, r *rppv1.RewindHistoryRequest) (*rppv1.RewindHistoryResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.RewindHistoryResponse{})
+func (d aggregateBackend) RewindHistory(ctx context.Context, c Caller, r *rppv1.RewindHistoryRequest) (*rppv1.RewindHistoryResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.RewindHistoryResponse{})
 }
 
 func TestAggregateCallsStayWithTheirTenant(t *testing.T) {
@@ -74,7 +74,7 @@ func TestAggregateCallsStayWithTheirTenant(t *testing.T) {
 		t.Errorf("an operator's Get: %v, %v", got, err)
 	}
 
-	before, inputs := n.desk.count(), []*rppv1.AggregationInput{{Job: digest(1)}}
+	before, inputs := n.backend.count(), []*rppv1.AggregationInput{{Job: digest(1)}}
 	denied := func(_ any, err error) {
 		t.Helper()
 		if !fault.Is(err, fault.CodeDenied) {
@@ -93,7 +93,7 @@ func TestAggregateCallsStayWithTheirTenant(t *testing.T) {
 	if _, err := operator.Submit(ctx, connect.NewRequest(&rppv1.SubmitAggregationRequest{Inputs: inputs})); !fault.Is(err, fault.CodeField) {
 		t.Errorf("an operator who names no tenant: %v", err)
 	}
-	if n.desk.count() != before {
+	if n.backend.count() != before {
 		t.Error("a refused call reached the backend")
 	}
 }

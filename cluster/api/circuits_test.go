@@ -12,31 +12,31 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// circuitDesk answers with the tenant that reached the backend.
-type circuitDesk struct{ *desk }
+// circuitBackend answers with the tenant that reached the backend.
+type circuitBackend struct{ *fakeBackend }
 
-func (d circuitDesk) Register(ctx context.Context, c Caller, r *rppv1.RegisterCircuitRequest) (*rppv1.RegisterCircuitResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.RegisterCircuitResponse{Circuit: &rppv1.Circuit{Tenant: r.Tenant}})
+func (d circuitBackend) Register(ctx context.Context, c Caller, r *rppv1.RegisterCircuitRequest) (*rppv1.RegisterCircuitResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.RegisterCircuitResponse{Circuit: &rppv1.Circuit{Tenant: r.Tenant}})
 }
 
-func (d circuitDesk) StorePiece(ctx context.Context, c Caller, r *rppv1.StorePieceRequest) (*rppv1.StorePieceResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.StorePieceResponse{})
+func (d circuitBackend) StorePiece(ctx context.Context, c Caller, r *rppv1.StorePieceRequest) (*rppv1.StorePieceResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.StorePieceResponse{})
 }
 
-func (d circuitDesk) Get(ctx context.Context, c Caller, r *rppv1.GetCircuitRequest) (*rppv1.GetCircuitResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.GetCircuitResponse{Circuit: &rppv1.Circuit{Tenant: r.Tenant}})
+func (d circuitBackend) Get(ctx context.Context, c Caller, r *rppv1.GetCircuitRequest) (*rppv1.GetCircuitResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.GetCircuitResponse{Circuit: &rppv1.Circuit{Tenant: r.Tenant}})
 }
 
-func (d circuitDesk) List(ctx context.Context, c Caller, r *rppv1.ListCircuitsRequest) (*rppv1.ListCircuitsResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.ListCircuitsResponse{Circuits: []*rppv1.Circuit{{Tenant: r.Tenant}}})
+func (d circuitBackend) List(ctx context.Context, c Caller, r *rppv1.ListCircuitsRequest) (*rppv1.ListCircuitsResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.ListCircuitsResponse{Circuits: []*rppv1.Circuit{{Tenant: r.Tenant}}})
 }
 
-func (d circuitDesk) Remove(ctx context.Context, c Caller, r *rppv1.RemoveCircuitRequest) (*rppv1.RemoveCircuitResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.RemoveCircuitResponse{Circuit: &rppv1.Circuit{Tenant: r.Tenant}})
+func (d circuitBackend) Remove(ctx context.Context, c Caller, r *rppv1.RemoveCircuitRequest) (*rppv1.RemoveCircuitResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.RemoveCircuitResponse{Circuit: &rppv1.Circuit{Tenant: r.Tenant}})
 }
 
-func (d circuitDesk) Configure(ctx context.Context, c Caller, r *rppv1.ConfigureCircuitsRequest) (*rppv1.ConfigureCircuitsResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.ConfigureCircuitsResponse{Settings: r.Settings})
+func (d circuitBackend) Configure(ctx context.Context, c Caller, r *rppv1.ConfigureCircuitsRequest) (*rppv1.ConfigureCircuitsResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.ConfigureCircuitsResponse{Settings: r.Settings})
 }
 
 func TestCircuitCallsStayWithTheirTenant(t *testing.T) {
@@ -57,7 +57,7 @@ func TestCircuitCallsStayWithTheirTenant(t *testing.T) {
 		t.Errorf("an operator's list: %v, %v", all, err)
 	}
 
-	before := n.desk.count()
+	before := n.backend.count()
 	denied := func(_ any, err error) {
 		t.Helper()
 		if !fault.Is(err, fault.CodeDenied) {
@@ -72,7 +72,7 @@ func TestCircuitCallsStayWithTheirTenant(t *testing.T) {
 	if _, err := operator.Get(ctx, connect.NewRequest(&rppv1.GetCircuitRequest{Fingerprint: digest(1)})); !fault.Is(err, fault.CodeField) {
 		t.Errorf("an operator who names no tenant: %v", err)
 	}
-	if n.desk.count() != before {
+	if n.backend.count() != before {
 		t.Error("a refused call reached the backend")
 	}
 }

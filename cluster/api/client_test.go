@@ -214,11 +214,11 @@ func TestClientWithoutAddresses(t *testing.T) {
 func TestClientWatch(t *testing.T) {
 	w, n := solo(t)
 	other := w.node(identity.Voter)
-	n.desk.tenants[job(1)] = nil
+	n.backend.tenants[job(1)] = nil
 	state := func(s rppv1.JobState) *rppv1.WatchResponse {
 		return &rppv1.WatchResponse{Job: &rppv1.Job{Id: digest(1), State: s}}
 	}
-	n.desk.watch = make(chan *rppv1.WatchResponse)
+	n.backend.watch = make(chan *rppv1.WatchResponse)
 	var seen []rppv1.JobState
 	done := make(chan error, 1)
 	client := w.client(identity.Operator, "", n, other)
@@ -232,13 +232,13 @@ func TestClientWatch(t *testing.T) {
 		}
 		done <- err
 	}()
-	n.desk.watch <- state(rppv1.JobState_JOB_STATE_ACCEPTED)
-	n.desk.watch <- state(rppv1.JobState_JOB_STATE_RUNNING)
-	close(n.desk.watch) // the node closes down
+	n.backend.watch <- state(rppv1.JobState_JOB_STATE_ACCEPTED)
+	n.backend.watch <- state(rppv1.JobState_JOB_STATE_RUNNING)
+	close(n.backend.watch) // the node closes down
 	next := make(chan *rppv1.WatchResponse, 2)
 	next <- state(rppv1.JobState_JOB_STATE_RUNNING) // what it has seen already
 	next <- state(rppv1.JobState_JOB_STATE_RELEASED)
-	n.desk.set(func(d *desk) { d.watch = next })
+	n.backend.set(func(d *fakeBackend) { d.watch = next })
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
@@ -246,7 +246,7 @@ func TestClientWatch(t *testing.T) {
 		t.Errorf("saw %v", seen)
 	}
 	stop := errors.New("enough")
-	n.desk.set(func(d *desk) { d.watch = nil })
+	n.backend.set(func(d *fakeBackend) { d.watch = nil })
 	if _, err := client.Watch(ctx, job(1), func(*rppv1.Job) error { return stop }); !errors.Is(err, stop) {
 		t.Errorf("ended with %v", err)
 	}

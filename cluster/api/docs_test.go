@@ -34,8 +34,8 @@ var example = regexp.MustCompile("(?s)```sh\ncurl \\$SELF \\$PIN (.*?)\n```\n```
 // Every example of docs/api.md is run, and answers with at least what is written there.
 func TestExamplesOfTheDocs(t *testing.T) {
 	w, n := solo(t)
-	n.desk.tenants[job(1)] = []string{"one"}
-	n.desk.tenants[job(2)] = []string{"two"}
+	n.backend.tenants[job(1)] = []string{"one"}
+	n.backend.tenants[job(2)] = []string{"two"}
 	client := w.http(identity.Validator, "one")
 	all := example.FindAllStringSubmatch(docs(t), -1)
 	if len(all) < 5 {

@@ -31,13 +31,13 @@ var protocols = map[string]connect.ClientOption{
 // Every code comes back whole through every protocol, from a call and from a stream.
 func TestErrorsCrossTheWire(t *testing.T) {
 	w, n := solo(t)
-	n.desk.tenants[job(1)] = nil
+	n.backend.tenants[job(1)] = nil
 	client := w.http(identity.Operator, "")
 	for name, option := range protocols {
 		jobs := rppv1connect.NewJobServiceClient(client, "https://"+n.address, option)
 		for _, code := range fault.Codes() {
 			sent := fault.New(code, "what happened to %s", "ünïcode").After(1500 * time.Millisecond)
-			n.desk.set(func(d *desk) { d.fail = fmt.Errorf("wrapped: %w", sent) })
+			n.backend.set(func(d *fakeBackend) { d.fail = fmt.Errorf("wrapped: %w", sent) })
 
 			_, err := jobs.Get(context.Background(), connect.NewRequest(&rppv1.GetRequest{Id: digest(1)}))
 			same(t, name+" call", FromError(err), sent)
@@ -72,14 +72,14 @@ func same(t *testing.T, where string, got, want *fault.Error) {
 
 func TestStatusOfErrors(t *testing.T) {
 	w, n := solo(t)
-	n.desk.tenants[job(1)] = nil
+	n.backend.tenants[job(1)] = nil
 	client := w.http(identity.Operator, "")
 	want := map[fault.Kind]int{
 		fault.Invalid: 400, fault.Unauthenticated: 401, fault.Denied: 403, fault.NotFound: 404, fault.Conflict: 409,
 		fault.Exhausted: 429, fault.NoSpace: 507, fault.Unavailable: 503, fault.Rejected: 422, fault.Corrupt: 500, fault.Internal: 500,
 	}
 	for _, code := range fault.Codes() {
-		n.desk.set(func(d *desk) { d.fail = fault.New(code, "x") })
+		n.backend.set(func(d *fakeBackend) { d.fail = fault.New(code, "x") })
 		status, got, body := post(t, client, n, string(identity.ClusterMembers), "{}")
 		expected := want[fault.KindOf(code)]
 		if code == fault.CodeTooBig {
@@ -95,7 +95,7 @@ func TestStatusOfErrors(t *testing.T) {
 func TestForeignErrorsAreNotShown(t *testing.T) {
 	w, n := solo(t)
 	client := w.client(identity.Operator, "", n)
-	n.desk.set(func(d *desk) { d.fail = errors.New("pebble: /secret/path: broken") })
+	n.backend.set(func(d *fakeBackend) { d.fail = errors.New("pebble: /secret/path: broken") })
 	_, err := client.Cluster.Members(context.Background(), connect.NewRequest(&rppv1.MembersRequest{}))
 	wantFault(t, err, fault.CodeInternal)
 	if strings.Contains(err.Error(), "secret") {

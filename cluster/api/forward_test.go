@@ -30,14 +30,14 @@ func submit(family string) *connect.Request[rppv1.SubmitRequest] {
 func TestFollowerPassesOn(t *testing.T) {
 	w, leader := solo(t)
 	follower := w.node(identity.Voter)
-	leader.desk.tenants[job(1)] = []string{"one"}
+	leader.backend.tenants[job(1)] = []string{"one"}
 	client := w.http(identity.Validator, "one")
 	for name, option := range protocols {
 		jobs := rppv1connect.NewJobServiceClient(client, "https://"+follower.address, option)
 		if _, err := jobs.Submit(context.Background(), submit("pruning")); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		c := leader.desk.lastCaller()
+		c := leader.backend.lastCaller()
 		if !c.Forwarded || c.Role != identity.Validator || c.Tenant != "one" || c.Via == (identity.NodeID{}) || c.Via == c.ID {
 			t.Errorf("%s: the leader saw %+v", name, c)
 		}
@@ -61,7 +61,7 @@ func TestFollowerPassesOn(t *testing.T) {
 		_, err = jobs.Submit(context.Background(), submit("nothing"))
 		wantFault(t, FromError(err), fault.CodeFamily)
 	}
-	if follower.desk.count() != 0 {
+	if follower.backend.count() != 0 {
 		t.Error("the follower acted itself")
 	}
 }
@@ -73,7 +73,7 @@ func TestFollowerAnswersWhatItCan(t *testing.T) {
 	if _, err := client.Cluster.Status(context.Background(), connect.NewRequest(&rppv1.StatusRequest{})); err != nil {
 		t.Fatal(err)
 	}
-	if follower.desk.count() != 1 || leader.desk.count() != 0 {
+	if follower.backend.count() != 1 || leader.backend.count() != 0 {
 		t.Error("the status was not answered where it was asked")
 	}
 }
@@ -94,8 +94,8 @@ func TestFollowerPassesOnStreamsOfRequests(t *testing.T) {
 		}
 	}
 	res, err := stream.CloseAndReceive()
-	if err != nil || res.Msg.Jobs != 7 || string(leader.desk.blob) != "abcd" {
-		t.Errorf("answer %v, %v; received %q", res, err, leader.desk.blob)
+	if err != nil || res.Msg.Jobs != 7 || string(leader.backend.blob) != "abcd" {
+		t.Errorf("answer %v, %v; received %q", res, err, leader.backend.blob)
 	}
 }
 
@@ -107,7 +107,7 @@ func TestFollowerPassesOnAJoin(t *testing.T) {
 	if _, err := client.Join.Join(context.Background(), connect.NewRequest(goodJoin)); err != nil {
 		t.Fatal(err)
 	}
-	if c := leader.desk.lastCaller(); !c.Forwarded || c.Role != identity.Anonymous {
+	if c := leader.backend.lastCaller(); !c.Forwarded || c.Role != identity.Anonymous {
 		t.Errorf("the leader saw %+v", c)
 	}
 }
@@ -133,7 +133,7 @@ func TestForgedForwardingIsRefused(t *testing.T) {
 			_, code, _ := post(t, client, n, path, "{}", header...)
 			switch {
 			case role == identity.Voter && whole:
-				if code != "" || n.desk.lastCaller().Role != identity.Operator {
+				if code != "" || n.backend.lastCaller().Role != identity.Operator {
 					t.Errorf("a voter passes an operator's call on: %s", code)
 				}
 			case code != string(fault.CodeDenied) && code != string(fault.CodeUnauthenticated):
@@ -152,8 +152,8 @@ func TestVoterWithAnExpiredCertificateCannotForward(t *testing.T) {
 		c.Now = func() time.Time { return time.Now().Add(identity.NodeLifetimeMax + time.Hour) }
 	})
 	_, code, _ := post(t, w.http(identity.Voter, ""), n, string(identity.ClusterListTokens), "{}", headerForwarded, "1", headerChain, operator)
-	if code != string(fault.CodeNoLeader) || n.desk.count() != 0 {
-		t.Errorf("code %q after %d calls of the backend, want %s and no call", code, n.desk.count(), fault.CodeNoLeader)
+	if code != string(fault.CodeNoLeader) || n.backend.count() != 0 {
+		t.Errorf("code %q after %d calls of the backend, want %s and no call", code, n.backend.count(), fault.CodeNoLeader)
 	}
 }
 
@@ -200,7 +200,7 @@ func TestNobodySpeaksForANode(t *testing.T) {
 			}
 		}
 	}
-	if n.desk.count() != 0 {
+	if n.backend.count() != 0 {
 		t.Error("the backend was called")
 	}
 }
@@ -214,7 +214,7 @@ func TestNodesCallTheLeaderThemselves(t *testing.T) {
 		if _, err := client.Peer.Report(context.Background(), connect.NewRequest(&internalv1.ReportRequest{Version: "v1"})); err != nil {
 			t.Fatal(err)
 		}
-		if c := leader.desk.lastCaller(); c.Forwarded || c.Role != role {
+		if c := leader.backend.lastCaller(); c.Forwarded || c.Role != role {
 			t.Errorf("the leader saw %+v", c)
 		}
 	}
@@ -259,7 +259,7 @@ func TestBadForwardedCertificates(t *testing.T) {
 	if code != string(fault.CodeUnauthenticated) {
 		t.Errorf("second hop: code %q", code)
 	}
-	if n.desk.count() != 0 {
+	if n.backend.count() != 0 {
 		t.Error("the backend was called")
 	}
 }
@@ -364,8 +364,8 @@ func TestWatchOutlivesItsLeader(t *testing.T) {
 	leads := func(c *Config) { c.Leader = func() (string, bool) { return "", true } }
 	first, second := w.node(identity.Voter, leads), w.node(identity.Voter, leads)
 	for _, n := range []*node{first, second} {
-		n.desk.tenants[job(1)] = nil
-		n.desk.watch = make(chan *rppv1.WatchResponse, 1)
+		n.backend.tenants[job(1)] = nil
+		n.backend.watch = make(chan *rppv1.WatchResponse, 1)
 	}
 	var next atomic.Bool
 	follower := w.node(identity.Voter, func(c *Config) {
@@ -376,8 +376,8 @@ func TestWatchOutlivesItsLeader(t *testing.T) {
 			return first.address, false
 		}
 	})
-	first.desk.watch <- &rppv1.WatchResponse{Job: &rppv1.Job{Id: digest(1), State: rppv1.JobState_JOB_STATE_RUNNING}}
-	second.desk.watch <- &rppv1.WatchResponse{Job: &rppv1.Job{Id: digest(1), State: rppv1.JobState_JOB_STATE_RELEASED}}
+	first.backend.watch <- &rppv1.WatchResponse{Job: &rppv1.Job{Id: digest(1), State: rppv1.JobState_JOB_STATE_RUNNING}}
+	second.backend.watch <- &rppv1.WatchResponse{Job: &rppv1.Job{Id: digest(1), State: rppv1.JobState_JOB_STATE_RELEASED}}
 	last, err := w.client(identity.Operator, "", follower).Watch(context.Background(), job(1), func(*rppv1.Job) error {
 		next.Store(true)
 		return nil
@@ -395,7 +395,7 @@ func TestWorkerSendsCallersToTheLeader(t *testing.T) {
 	if _, err := client.Jobs.Submit(context.Background(), submit("pruning")); err != nil {
 		t.Fatal(err)
 	}
-	if c := leader.desk.lastCaller(); c.Forwarded || c.Tenant != "one" {
+	if c := leader.backend.lastCaller(); c.Forwarded || c.Tenant != "one" {
 		t.Errorf("the leader saw %+v", c)
 	}
 	if client.Address() != leader.address {

@@ -37,11 +37,11 @@ func TestProfilesNeedAnOperator(t *testing.T) {
 func TestClientsBoundTheSizeOfProfiles(t *testing.T) {
 	w, n := solo(t)
 	c := w.client(identity.Voter, "", n)
-	n.desk.set(func(d *desk) { d.profile = make([]byte, profiling.MaxBytes) })
+	n.backend.set(func(d *fakeBackend) { d.profile = make([]byte, profiling.MaxBytes) })
 	if _, err := c.Peer.TakeProfile(t.Context(), heapRequest()); err != nil {
 		t.Fatal(err)
 	}
-	n.desk.set(func(d *desk) { d.profile = make([]byte, profileBodyMax) })
+	n.backend.set(func(d *fakeBackend) { d.profile = make([]byte, profileBodyMax) })
 	_, err := c.Peer.TakeProfile(t.Context(), heapRequest())
 	wantFault(t, err, fault.CodeTooBig)
 }

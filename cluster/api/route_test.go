@@ -77,7 +77,7 @@ func TestEveryRouteAsksForTheRight(t *testing.T) {
 		}
 		client := w.http(role, tenant)
 		for path, r := range routes {
-			before := n.desk.count()
+			before := n.backend.count()
 			header := []string{}
 			if r.class == stream {
 				header = []string{"Content-Type", "application/connect+json"}
@@ -87,7 +87,7 @@ func TestEveryRouteAsksForTheRight(t *testing.T) {
 			if may := identity.ScopeOf(role, r.action) != identity.None; may == refused {
 				t.Errorf("%s by %s: code %q, the table says %v", path, role, code, may)
 			}
-			if n.desk.count() != before {
+			if n.backend.count() != before {
 				t.Errorf("%s by %s: the backend was called", path, role)
 			}
 		}

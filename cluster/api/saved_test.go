@@ -76,7 +76,7 @@ func TestRetryAfterIsOneNumber(t *testing.T) {
 // JSON arrives as the caller's editor or shell has saved it.
 func TestSavedJSON(t *testing.T) {
 	w, n := solo(t)
-	n.desk.tenants[job(1)] = nil
+	n.backend.tenants[job(1)] = nil
 	client := w.http(identity.Operator, "")
 	const text = "{\r\n  \"limit\": 5\r\n}\r\n"
 	var little, big []byte
@@ -109,7 +109,7 @@ func TestAnswersRepeatLittle(t *testing.T) {
 		`{"limit":` + long + `}`, `{"limit":"` + long + `"}`, `{"` + long + `":1}`, `{"state":"` + long + `"}`, `{"family":"` + long + `"}`, long, `{"tenant":"` + long + `"}`,
 		`{"family":"\u001b[31mRED\u0007"}`, `{"tenant":"\u001b[31mRED\u0007"}`,
 	} {
-		n.desk.set(func(d *desk) { d.fail = fault.New(fault.CodeField, "%s", body) })
+		n.backend.set(func(d *fakeBackend) { d.fail = fault.New(fault.CodeField, "%s", body) })
 		_, _, answer := post(t, client, n, string(identity.JobList), body)
 		if len(answer) > 3*messageBytesMax || strings.Contains(answer, `\u001b`) || strings.Contains(answer, "\x1b") {
 			t.Errorf("%.40s: an answer of %d bytes: %.100s", body, len(answer), answer)

@@ -111,7 +111,7 @@ func TestLargestRequestsFitTheSmallestCapacity(t *testing.T) {
 
 func TestMinimumUploadRate(t *testing.T) {
 	for step, want := range map[int]time.Duration{1: readTimeout, uploadStepBytes: 19*14*time.Second + readTimeout} {
-		bubble(t, func(t *testing.T, _ *desk, p *pipes, _ *Server) {
+		bubble(t, func(t *testing.T, _ *fakeBackend, p *pipes, _ *Server) {
 			c := p.dial()
 			io.WriteString(c, "POST /rpp.v1.JobService/Submit HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 9000000\r\n\r\n")
 			started, sent := time.Now(), make(chan struct{})

@@ -130,7 +130,7 @@ func (l largeProofs) FetchProof(context.Context, Caller, *rppv1.FetchProofReques
 func withLargeProofs(c *Config) { c.Jobs = largeProofs{c.Jobs, 4 << 20} }
 
 func fetchProof(c *slowCluster, client *Client) error {
-	c.leader.desk.set(func(d *desk) { d.tenants[job(1)] = nil })
+	c.leader.backend.set(func(d *fakeBackend) { d.tenants[job(1)] = nil })
 	resp, err := client.Jobs.FetchProof(ctx, connect.NewRequest(&rppv1.FetchProofRequest{Id: digest(1)}))
 	if err == nil && len(resp.Msg.ProofFile) != 4<<20 {
 		err = io.ErrUnexpectedEOF
@@ -186,8 +186,8 @@ func TestSlowTransfersFinish(t *testing.T) {
 	eachTransfer(t, func(t *testing.T, c *slowCluster, transfer func() error) {
 		began := time.Now()
 		err := transfer()
-		if took := time.Since(began); err != nil || took < largeTimeout || c.leader.desk.count() > 1 {
-			t.Errorf("after %s and %d calls: %v", took, c.leader.desk.count(), err)
+		if took := time.Since(began); err != nil || took < largeTimeout || c.leader.backend.count() > 1 {
+			t.Errorf("after %s and %d calls: %v", took, c.leader.backend.count(), err)
 		}
 	})
 }
@@ -214,7 +214,7 @@ func TestStalledTransfersEnd(t *testing.T) {
 // The pings of a connection are no progress.
 func TestSilentBackendEndsTheCall(t *testing.T) {
 	overSlowLinks(t, func(t *testing.T, c *slowCluster) {
-		c.leader.desk.gate = make(chan struct{})
+		c.leader.backend.gate = make(chan struct{})
 		request := connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Tenant: "acme", Witness: make([]byte, 1<<20)})
 		began := time.Now()
 		_, err := c.clientAt(c.leader, 1<<30, false).Jobs.Submit(WithStallLimit(ctx, StallLimit{After: time.Minute}), request)
@@ -226,7 +226,7 @@ func TestSilentBackendEndsTheCall(t *testing.T) {
 
 func TestNodeNamesItsOwnLimit(t *testing.T) {
 	overSlowLinks(t, func(t *testing.T, c *slowCluster) {
-		c.leader.desk.gate = make(chan struct{})
+		c.leader.backend.gate = make(chan struct{})
 		for _, at := range []*node{c.leader, c.follower} {
 			client := c.clientAt(at, 1<<30, false)
 			client.once = true
@@ -257,10 +257,10 @@ func TestSmallCallWaitsBehindAnUpload(t *testing.T) {
 // A repeated upload may take its time, but repetition alone is no progress.
 func TestRefusedUploadsEnd(t *testing.T) {
 	overSlowLinks(t, func(t *testing.T, c *slowCluster) {
-		c.leader.desk.fail = fault.New(fault.CodeNoDevice, "no worker is connected")
+		c.leader.backend.fail = fault.New(fault.CodeNoDevice, "no worker is connected")
 		err := submitBytes(c.clientAt(c.leader, 16<<10, true), 1<<20)
 		wantFault(t, err, fault.CodeNoDevice)
-		if calls := c.leader.desk.count(); calls != 2 || !strings.Contains(err.Error(), "5s (--timeout)") {
+		if calls := c.leader.backend.count(); calls != 2 || !strings.Contains(err.Error(), "5s (--timeout)") {
 			t.Errorf("after %d calls: %v", calls, err)
 		}
 	})

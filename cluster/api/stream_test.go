@@ -29,17 +29,17 @@ import (
 func TestWatchEndsWithItsCaller(t *testing.T) {
 	w, n := solo(t)
 	follower := w.node(identity.Voter)
-	n.desk.tenants[job(1)] = nil
-	n.desk.watch = make(chan *rppv1.WatchResponse, 1)
+	n.backend.tenants[job(1)] = nil
+	n.backend.watch = make(chan *rppv1.WatchResponse, 1)
 	for _, at := range []*node{n, follower} {
 		ctx, cancel := context.WithCancel(context.Background())
-		n.desk.watch <- &rppv1.WatchResponse{Sequence: 1}
+		n.backend.watch <- &rppv1.WatchResponse{Sequence: 1}
 		s, err := w.client(identity.Operator, "", at).Jobs.Watch(ctx, connect.NewRequest(&rppv1.WatchRequest{Id: digest(1)}))
 		if err != nil || !s.Receive() {
 			t.Fatal(err, s.Err())
 		}
 		cancel()
-		n.desk.watched.Wait()
+		n.backend.watched.Wait()
 		s.Close()
 	}
 }
@@ -62,8 +62,8 @@ func TestSessionChecksEveryMessage(t *testing.T) {
 	wantFault(t, err, fault.CodeField)
 	s.CloseRequest()
 	s.CloseResponse()
-	if n.desk.count() != 1 {
-		t.Errorf("%d messages reached the backend", n.desk.count())
+	if n.backend.count() != 1 {
+		t.Errorf("%d messages reached the backend", n.backend.count())
 	}
 }
 
@@ -122,9 +122,9 @@ func (p *pipes) dial() net.Conn {
 }
 
 // bubble serves one node in virtual time, to an operator whose certificate lasts an hour.
-func bubble(t *testing.T, test func(t *testing.T, d *desk, p *pipes, s *Server)) {
+func bubble(t *testing.T, test func(t *testing.T, d *fakeBackend, p *pipes, s *Server)) {
 	synctest.Test(t, func(t *testing.T) {
-		d := newDesk()
+		d := newFakeBackend()
 		expires := time.Now().Add(time.Hour)
 		s, err := New(Config{
 			Role: identity.Voter, Families: []string{"pruning"},
@@ -159,7 +159,7 @@ func watchHTTP1(c net.Conn) {
 
 // A reader that stands still loses its stream; the backend is not held up any longer.
 func TestSlowReaderLosesItsStream(t *testing.T) {
-	bubble(t, func(t *testing.T, d *desk, p *pipes, s *Server) {
+	bubble(t, func(t *testing.T, d *fakeBackend, p *pipes, s *Server) {
 		d.tenants[job(1)] = nil
 		d.watch = make(chan *rppv1.WatchResponse)
 		c := p.dial()
@@ -186,7 +186,7 @@ func TestSlowReaderLosesItsStream(t *testing.T) {
 
 // A stream lives no longer than the certificate of its caller.
 func TestStreamEndsWithTheCertificate(t *testing.T) {
-	bubble(t, func(t *testing.T, d *desk, p *pipes, s *Server) {
+	bubble(t, func(t *testing.T, d *fakeBackend, p *pipes, s *Server) {
 		d.tenants[job(1)] = nil
 		d.watch = make(chan *rppv1.WatchResponse)
 		c := p.dial()
@@ -219,7 +219,7 @@ func (r readUntil) Read(p []byte) (int, error) {
 
 // A body that does not come ends the call in its time, not later.
 func TestSlowBody(t *testing.T) {
-	bubble(t, func(t *testing.T, d *desk, p *pipes, s *Server) {
+	bubble(t, func(t *testing.T, d *fakeBackend, p *pipes, s *Server) {
 		c := p.dial()
 		defer c.Close()
 		io.WriteString(c, "POST /rpp.v1.JobService/List HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 9\r\n\r\n{")
@@ -233,7 +233,7 @@ func TestSlowBody(t *testing.T) {
 
 // A backend that does not answer is left when the route's time is over.
 func TestCallsEndInTheirTime(t *testing.T) {
-	bubble(t, func(t *testing.T, d *desk, p *pipes, s *Server) {
+	bubble(t, func(t *testing.T, d *fakeBackend, p *pipes, s *Server) {
 		d.gate = make(chan struct{})
 		for path, want := range map[string]time.Duration{"ClusterService/Members": smallTimeout, "KeyService/Preload": longWaitTimeout} {
 			c := p.dial()

@@ -43,7 +43,7 @@ func TestTenantOfARequest(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s by %s for %q: %v", what, c.role, c.asked, err)
 			}
-			if got := seen(n.desk.request); got != want {
+			if got := seen(n.backend.request); got != want {
 				t.Errorf("%s by %s for %q: the backend saw tenant %q, want %q", what, c.role, c.asked, got, want)
 			}
 		}
@@ -66,15 +66,15 @@ func TestTenantOfARequest(t *testing.T) {
 // The backend reads an empty tenant as all tenants, so no call of a tenant may reach it without one.
 func TestBackendGetsTheCallersTenant(t *testing.T) {
 	w, n := solo(t)
-	n.desk.tenants[job(1)] = []string{"one", "two"}
+	n.backend.tenants[job(1)] = []string{"one", "two"}
 	one := w.client(identity.Validator, "one", n)
 	own := func(_ any, err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := n.desk.request.(interface{ GetTenant() string }).GetTenant(); got != "one" {
-			t.Errorf("%T has the tenant %q", n.desk.request, got)
+		if got := n.backend.request.(interface{ GetTenant() string }).GetTenant(); got != "one" {
+			t.Errorf("%T has the tenant %q", n.backend.request, got)
 		}
 	}
 	own(one.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: digest(1)})))
@@ -93,8 +93,8 @@ func TestBackendGetsTheCallersTenant(t *testing.T) {
 // route that takes an identifier.
 func TestAnotherTenantsJobDoesNotExist(t *testing.T) {
 	w, n := solo(t)
-	n.desk.tenants[job(1)] = []string{"two", "three"}
-	n.desk.tenants[job(3)] = []string{"one", "three"}
+	n.backend.tenants[job(1)] = []string{"two", "three"}
+	n.backend.tenants[job(3)] = []string{"one", "three"}
 	operator := w.client(identity.Operator, "", n)
 	routes := map[string]func(*Client, []byte) error{
 		"get": func(c *Client, id []byte) error {
@@ -139,7 +139,7 @@ func TestAnotherTenantsJobDoesNotExist(t *testing.T) {
 	stranger := w.client(identity.Validator, "one", n)
 	owner := w.client(identity.Validator, "three", n)
 	for name, call := range routes {
-		before := n.desk.count()
+		before := n.backend.count()
 		theirs, none := call(stranger, digest(1)), call(stranger, digest(2))
 		wantFault(t, theirs, fault.CodeNoJob)
 		wantFault(t, none, fault.CodeNoJob)
@@ -147,7 +147,7 @@ func TestAnotherTenantsJobDoesNotExist(t *testing.T) {
 		if a.Remedy != b.Remedy || a.RetryAfter != b.RetryAfter || len(a.Message) != len(b.Message) {
 			t.Errorf("%s: %v and %v differ", name, a, b)
 		}
-		if n.desk.count() != before {
+		if n.backend.count() != before {
 			t.Errorf("%s: the backend was asked", name)
 		}
 		if err := call(owner, digest(1)); err != nil {
@@ -163,8 +163,8 @@ func TestAnotherTenantsJobDoesNotExist(t *testing.T) {
 // Status and quarantine are cut down to the caller's own.
 func TestAnswersAreCutToTheTenant(t *testing.T) {
 	w, n := solo(t)
-	n.desk.tenants[job(1)] = []string{"one"}
-	n.desk.tenants[job(2)] = []string{"two"}
+	n.backend.tenants[job(1)] = []string{"one"}
+	n.backend.tenants[job(2)] = []string{"two"}
 	status := &rppv1.StatusResponse{
 		Decisions: []*rppv1.Decision{{Job: digest(1)}, {Job: digest(2)}, {Job: digest(3)}, {Kind: "quarantine"}},
 		Members:   []*rppv1.Member{{Devices: []*rppv1.Device{{Running: digest(1)}, {Running: digest(2)}, {}}}},
@@ -177,7 +177,7 @@ func TestAnswersAreCutToTheTenant(t *testing.T) {
 		{w.client(identity.Validator, "one", n), 1, 1, 1},
 		{w.client(identity.Operator, "", n), 4, 2, 3},
 	} {
-		n.desk.set(func(d *desk) { d.status = proto.Clone(status).(*rppv1.StatusResponse) })
+		n.backend.set(func(d *fakeBackend) { d.status = proto.Clone(status).(*rppv1.StatusResponse) })
 		res, err := c.client.Cluster.Status(ctx, connect.NewRequest(&rppv1.StatusRequest{}))
 		if err != nil {
 			t.Fatal(err)
@@ -202,7 +202,7 @@ func TestAnswersAreCutToTheTenant(t *testing.T) {
 func TestOnlyANodeWithTheFilterGetsTheOtherJobOfADecision(t *testing.T) {
 	w, n := solo(t)
 	for header, want := range map[string]int{"": 0, "1": digestBytes} {
-		n.desk.set(func(d *desk) {
+		n.backend.set(func(d *fakeBackend) {
 			d.status = &rppv1.StatusResponse{Decisions: []*rppv1.Decision{{Job: digest(1), OtherJob: digest(2)}}}
 		})
 		req := connect.NewRequest(&rppv1.StatusRequest{})

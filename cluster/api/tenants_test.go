@@ -11,31 +11,31 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// tenantDesk gives an empty answer to every call that reaches the backend.
-type tenantDesk struct{ *desk }
+// tenantBackend gives an empty answer to every call that reaches the backend.
+type tenantBackend struct{ *fakeBackend }
 
-func (d tenantDesk) List(ctx context.Context, c Caller, r *rppv1.ListTenantsRequest) (*rppv1.ListTenantsResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.ListTenantsResponse{})
+func (d tenantBackend) List(ctx context.Context, c Caller, r *rppv1.ListTenantsRequest) (*rppv1.ListTenantsResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.ListTenantsResponse{})
 }
 
-func (d tenantDesk) Set(ctx context.Context, c Caller, r *rppv1.SetTenantRequest) (*rppv1.SetTenantResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.SetTenantResponse{})
+func (d tenantBackend) Set(ctx context.Context, c Caller, r *rppv1.SetTenantRequest) (*rppv1.SetTenantResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.SetTenantResponse{})
 }
 
-func (d tenantDesk) Suspend(ctx context.Context, c Caller, r *rppv1.SuspendTenantRequest) (*rppv1.SuspendTenantResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.SuspendTenantResponse{})
+func (d tenantBackend) Suspend(ctx context.Context, c Caller, r *rppv1.SuspendTenantRequest) (*rppv1.SuspendTenantResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.SuspendTenantResponse{})
 }
 
-func (d tenantDesk) CancelJobs(ctx context.Context, c Caller, r *rppv1.CancelTenantJobsRequest) (*rppv1.CancelTenantJobsResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.CancelTenantJobsResponse{})
+func (d tenantBackend) CancelJobs(ctx context.Context, c Caller, r *rppv1.CancelTenantJobsRequest) (*rppv1.CancelTenantJobsResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.CancelTenantJobsResponse{})
 }
 
-func (d tenantDesk) DeleteJobs(ctx context.Context, c Caller, r *rppv1.DeleteJobsRequest) (*rppv1.DeleteJobsResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.DeleteJobsResponse{})
+func (d tenantBackend) DeleteJobs(ctx context.Context, c Caller, r *rppv1.DeleteJobsRequest) (*rppv1.DeleteJobsResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.DeleteJobsResponse{})
 }
 
-func (d tenantDesk) Usage(ctx context.Context, c Caller, r *rppv1.UsageRequest) (*rppv1.UsageResponse, error) {
-	return note(ctx, d.desk, c, r, &rppv1.UsageResponse{})
+func (d tenantBackend) Usage(ctx context.Context, c Caller, r *rppv1.UsageRequest) (*rppv1.UsageResponse, error) {
+	return note(ctx, d.fakeBackend, c, r, &rppv1.UsageResponse{})
 }
 
 func TestTenantCallsAreRefusedAtTheEdge(t *testing.T) {
@@ -69,7 +69,7 @@ func TestTenantCallsAreRefusedAtTheEdge(t *testing.T) {
 	invalid(one.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{{1}}})))
 	invalid(one.Usage(ctx, connect.NewRequest(&rppv1.UsageRequest{Period: "week"})))
 	invalid(one.Usage(ctx, connect.NewRequest(&rppv1.UsageRequest{SinceMs: 2, UntilMs: 1})))
-	if calls := n.desk.count(); calls != 0 {
+	if calls := n.backend.count(); calls != 0 {
 		t.Errorf("%d refused calls reached the backend", calls)
 	}
 }

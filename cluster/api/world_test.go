@@ -74,7 +74,7 @@ func (w *world) credential(role identity.Role, tenant string) *identity.Credenti
 // node is a server on a port of its own.
 type node struct {
 	*Server
-	desk     *desk
+	backend  *fakeBackend
 	address  string
 	observed *observer
 }
@@ -89,7 +89,7 @@ func (w *world) node(role identity.Role, change ...func(*Config)) *node {
 	listener := transport.Listen(base, transport.Config{
 		Credentials: fixed{credential}, Verifier: w.verifier, Now: time.Now, Log: quiet,
 	})
-	n := &node{desk: newDesk(), address: listener.Addr().String(), observed: &observer{}}
+	n := &node{backend: newFakeBackend(), address: listener.Addr().String(), observed: &observer{}}
 	away := transport.NewDialer(transport.DialerConfig{Base: w.dial, Credentials: fixed{credential}, Verifier: w.verifier}).
 		HTTPClient(transport.WantRole(identity.Voter))
 	config := Config{
@@ -103,7 +103,7 @@ func (w *world) node(role identity.Role, change ...func(*Config)) *node {
 			}
 			return w.leader.address, w.leader == n
 		},
-		Jobs: n.desk, Cluster: n.desk, Keys: n.desk, Circuits: circuitDesk{n.desk}, Aggregates: aggregateDesk{n.desk}, Tenants: tenantDesk{n.desk}, Incidents: n.desk, Control: n.desk, Audit: n.desk, Capacity: n.desk, Joiner: n.desk, Peer: n.desk, Workers: n.desk, Shards: n.desk,
+		Jobs: n.backend, Cluster: n.backend, Keys: n.backend, Circuits: circuitBackend{n.backend}, Aggregates: aggregateBackend{n.backend}, Tenants: tenantBackend{n.backend}, Incidents: n.backend, Control: n.backend, Audit: n.backend, Capacity: n.backend, Joiner: n.backend, Peer: n.backend, Workers: n.backend, Shards: n.backend,
 		Health: grpchealth.NewStaticChecker(), Log: quiet, Observer: n.observed,
 	}
 	for _, c := range change {
