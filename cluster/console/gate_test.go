@@ -49,13 +49,13 @@ func browserEnv(t *testing.T, shots string) []string {
 
 // simulate serves the console of a simulated cluster, and returns its address.
 func simulate(t *testing.T, status Status, workers int) string {
-	door := Door{Name: "operator", Status: status, Calls: map[string]Call{
+	endpoint := Endpoint{Name: "operator", Status: status, Calls: map[string]Call{
 		"Job/List": Answer(crowdList), "Aggregate/List": Answer(crowdAggregations), "Aggregate/Get": Answer(crowdAggregation), "Aggregate/ListHistories": Answer(crowdHistories),
 		"Aggregate/GetHistory": Answer(crowdHeads), "Tenant/List": Answer(crowdTenants), "Tenant/Usage": Answer(crowdUsage),
 		"Job/Get": Answer(crowdJob), "Job/GetActivity": Answer(activityOf(workers)), "Console/Statement": Answer(crowdStatement),
 	}}
-	WithHistory(crowdHistory)(&door)
-	simulated := httptest.NewServer(door.routes(t.Context(), "", func(h http.Handler) http.Handler { return h }))
+	WithHistory(crowdHistory)(&endpoint)
+	simulated := httptest.NewServer(endpoint.routes(t.Context(), "", func(h http.Handler) http.Handler { return h }))
 	t.Cleanup(simulated.Close)
 	return simulated.URL
 }

@@ -30,7 +30,7 @@ type session struct {
 
 // Private serves a door to whoever opens the path that invite is given. That works once. When no page has been in
 // view for so long, the session ends and invite is given another.
-func (d Door) Private(ctx context.Context, idle time.Duration, invite func(path string)) http.Handler {
+func (d Endpoint) Private(ctx context.Context, idle time.Duration, invite func(path string)) http.Handler {
 	s := &session{ctx: ctx, idle: idle, invite: invite, base: "/" + rand.Text()}
 	mux := d.routes(ctx, s.base, s.admit)
 	mux.Handle("GET /enter/{ticket}", guarded(http.HandlerFunc(s.enter)))

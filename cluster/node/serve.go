@@ -148,7 +148,7 @@ func (n *Node) openPages() error {
 	n.httpAddress = l.Addr().String()
 	pages := health.Handler(n.pageSources(), health.Loopback)
 	n.serve("http", &http.Server{
-		Handler:           console.NodeDoor(n.tasks.Context(), n.ClusterStatus, pages, console.WithHistory(n.services.status.RecentHistory)),
+		Handler:           console.NodeEndpoint(n.tasks.Context(), n.ClusterStatus, pages, console.WithHistory(n.services.status.RecentHistory)),
 		ReadHeaderTimeout: 10 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: time.Minute,
 		MaxHeaderBytes: 16 << 10, ErrorLog: crash.ServerLog(n.self.Log, slog.LevelWarn),
 	}, l)

@@ -42,9 +42,9 @@ func prompt[Req, Resp any](call func(context.Context, Req) (Resp, error)) func(c
 }
 
 // handler has the calls that the page makes, as far as the person has the right. The cluster asks again.
-func (v *viewer) handler() console.Door {
+func (v *viewer) handler() console.Endpoint {
 	id := v.Identity
-	d := console.Door{
+	d := console.Endpoint{
 		Name: strings.TrimSpace(id.Role.String() + " " + id.Tenant), Tenant: id.Tenant, Flags: v.flags.ShellArgs(),
 		Status: v.status, Calls: map[string]console.Call{},
 	}

@@ -28,21 +28,21 @@ const policy = "default-src 'none'; script-src 'self'; style-src 'self'; connect
 // Status returns the status of a cluster. The caller may modify the result.
 type Status func(context.Context) (*rppv1.StatusResponse, error)
 
-// Door is an endpoint of the console. It defines what the page can see and do.
-type Door struct {
+// Endpoint is an endpoint of the console. It defines what the page can see and do.
+type Endpoint struct {
 	Name, Tenant, Flags string // as in consolev1.Viewer
 	Status              Status
 	Calls               map[string]Call
 }
 
 // WithHistory gives a door the call that the plots of the last hour need.
-func WithHistory(history func(context.Context, *rppv1.HistoryQuery) (*rppv1.History, error)) func(*Door) {
-	return func(d *Door) { d.Calls["Console/History"] = Answer(history) }
+func WithHistory(history func(context.Context, *rppv1.HistoryQuery) (*rppv1.History, error)) func(*Endpoint) {
+	return func(d *Endpoint) { d.Calls["Console/History"] = Answer(history) }
 }
 
-// NodeDoor serves the console beside a node's other pages. Its streams end with ctx.
-func NodeDoor(ctx context.Context, status Status, others http.Handler, options ...func(*Door)) http.Handler {
-	d := Door{Calls: map[string]Call{}, Status: func(ctx context.Context) (*rppv1.StatusResponse, error) {
+// NodeEndpoint serves the console beside a node's other pages. Its streams end with ctx.
+func NodeEndpoint(ctx context.Context, status Status, others http.Handler, options ...func(*Endpoint)) http.Handler {
+	d := Endpoint{Calls: map[string]Call{}, Status: func(ctx context.Context) (*rppv1.StatusResponse, error) {
 		s, err := status(ctx)
 		for _, m := range s.GetMembers() {
 			for _, d := range m.Devices {
@@ -60,7 +60,7 @@ func NodeDoor(ctx context.Context, status Status, others http.Handler, options .
 }
 
 // routes serves the page below a path. All but its files, which are no secret, goes through admit.
-func (d Door) routes(ctx context.Context, base string, admit func(http.Handler) http.Handler) *http.ServeMux {
+func (d Endpoint) routes(ctx context.Context, base string, admit func(http.Handler) http.Handler) *http.ServeMux {
 	mux := http.NewServeMux()
 	for path, name := range pageFiles {
 		mux.Handle("GET "+base+path, guarded(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

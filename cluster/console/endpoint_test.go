@@ -33,7 +33,7 @@ func ask(h http.Handler, method, path string, headers ...string) *httptest.Respo
 }
 
 func TestOtherSitesStayOut(t *testing.T) {
-	h := NodeDoor(t.Context(), nil, http.NotFoundHandler())
+	h := NodeEndpoint(t.Context(), nil, http.NotFoundHandler())
 	for request, want := range map[string]int{
 		"GET /": 200, "GET /console.js Host LocalHost:9": 200, "GET / Host [::1]:7402": 200,
 		"GET / Sec-Fetch-Site cross-site Sec-Fetch-Dest document": 200,
@@ -52,7 +52,7 @@ func TestOtherSitesStayOut(t *testing.T) {
 }
 
 func TestEveryPathChecksTheHost(t *testing.T) {
-	h := NodeDoor(t.Context(), nil, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	h := NodeEndpoint(t.Context(), nil, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	for _, path := range []string{"/status/cluster", "/status/node", "/metrics", "/health", "/health/ready", "/unknown"} {
 		for host, want := range map[string]int{
 			"127.0.0.1:7402": 200, "localhost": 200, "[::1]:7402": 200, "rebound.example:7402": 403, "localhost.example": 403, "0.0.0.0:7402": 403,
@@ -67,7 +67,7 @@ func TestEveryPathChecksTheHost(t *testing.T) {
 func TestSession(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		invited := make(chan string, 3)
-		h := Door{Status: crowd}.Private(t.Context(), time.Second, func(path string) { invited <- path })
+		h := Endpoint{Status: crowd}.Private(t.Context(), time.Second, func(path string) { invited <- path })
 		ticket := <-invited
 		entered := ask(h, "GET", ticket)
 		c, base := entered.Result().Cookies()[0], entered.Header().Get("Location")
@@ -94,10 +94,10 @@ func TestSession(t *testing.T) {
 }
 
 // A node's door names no job and no tenant, sends a node again only if it has changed, and asks once for all pages.
-func TestNodeDoorsStream(t *testing.T) {
+func TestNodeEndpointStreams(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		asked := 0
-		h := NodeDoor(t.Context(), func(ctx context.Context) (*rppv1.StatusResponse, error) {
+		h := NodeEndpoint(t.Context(), func(ctx context.Context) (*rppv1.StatusResponse, error) {
 			asked++
 			return crowd(ctx)
 		}, http.NotFoundHandler())
