@@ -74,7 +74,7 @@ func TestFailedLookupOfTenantsIsAnError(t *testing.T) {
 	}
 }
 
-func TestCallerOutsideTheEdgeIsAnonymous(t *testing.T) {
+func TestCallerOutsideTheMiddlewareIsAnonymous(t *testing.T) {
 	if c := CallerOf(context.Background()); c.Role != identity.Anonymous {
 		t.Errorf("%+v", c)
 	}

@@ -38,7 +38,7 @@ func (d tenantBackend) Usage(ctx context.Context, c Caller, r *rppv1.UsageReques
 	return note(ctx, d.fakeBackend, c, r, &rppv1.UsageResponse{})
 }
 
-func TestTenantCallsAreRefusedAtTheEdge(t *testing.T) {
+func TestTenantCallsAreRefusedByTheMiddleware(t *testing.T) {
 	w, n := solo(t)
 	ctx := t.Context()
 	one, operator := w.client(identity.Validator, "one", n).Tenants, w.client(identity.Operator, "", n).Tenants
