@@ -426,7 +426,7 @@ type noSync struct{ *Log }
 func (l noSync) StoreLog(e *raft.Log) error { return l.StoreLogs([]*raft.Log{e}) }
 
 func (l noSync) StoreLogs(entries []*raft.Log) error {
-	first, _ := l.edges()
+	first, _ := l.bounds()
 	b := l.db.NewBatch()
 	for _, e := range entries {
 		v, err := appendEntry(nil, e)
@@ -441,7 +441,7 @@ func (l noSync) StoreLogs(entries []*raft.Log) error {
 	if first == 0 {
 		first = entries[0].Index
 	}
-	l.setEdges(first, entries[len(entries)-1].Index)
+	l.setBounds(first, entries[len(entries)-1].Index)
 	return nil
 }
 

@@ -87,7 +87,7 @@ func faultScript(l *Log, p *promised) error {
 // keeps says whether a log that was opened again has what was promised, or what the failed
 // operation would have made of it.
 func (p *promised) keeps(l *Log) error {
-	first, last := l.edges()
+	first, last := l.bounds()
 	if first != p.first && first != p.mayFirst || last != p.last && last != p.mayLast {
 		return fmt.Errorf("log is %d to %d, want %d or %d to %d or %d", first, last, p.first, p.mayFirst, p.last, p.mayLast)
 	}

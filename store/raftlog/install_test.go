@@ -40,7 +40,7 @@ func TestSnapshotOlderThanTheLog(t *testing.T) {
 				t.Errorf("entries %d to %d: %+v, %v", a.from, a.to, appended, err)
 			}
 		}
-		if first, last := l.edges(); first > 11 || last != 23 {
+		if first, last := l.bounds(); first > 11 || last != 23 {
 			t.Errorf("log is %d to %d", first, last)
 		}
 		v.stop()

@@ -99,7 +99,7 @@ func TestRefusals(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if first, last := l.edges(); first != 1 || last != 20 {
+	if first, last := l.bounds(); first != 1 || last != 20 {
 		t.Errorf("log is %d to %d", first, last)
 	}
 	if err := l.StoreLogs(nil); err != nil {
@@ -185,7 +185,7 @@ func TestGapAfterSnapshot(t *testing.T) {
 	if err := l.StoreLogs(entries(101, 103, 3)); err != nil {
 		t.Fatal(err)
 	}
-	if first, last := l.edges(); first != 101 || last != 103 {
+	if first, last := l.bounds(); first != 101 || last != 103 {
 		t.Errorf("log is %d to %d", first, last)
 	}
 	if err := l.GetLog(3, new(raft.Log)); !errors.Is(err, raft.ErrLogNotFound) {

@@ -20,7 +20,7 @@ type Log struct {
 
 	mu          sync.Mutex // held while the log is changed, so that first and last fit it
 	first, last uint64     // guarded by edge; both 0 if the log is empty
-	edge        sync.RWMutex
+	boundsMu    sync.RWMutex
 }
 
 var (
@@ -92,38 +92,38 @@ func (l *Log) load() error {
 	})
 }
 
-func (l *Log) edges() (first, last uint64) {
-	l.edge.RLock()
-	defer l.edge.RUnlock()
+func (l *Log) bounds() (first, last uint64) {
+	l.boundsMu.RLock()
+	defer l.boundsMu.RUnlock()
 	return l.first, l.last
 }
 
-func (l *Log) setEdges(first, last uint64) {
-	l.edge.Lock()
+func (l *Log) setBounds(first, last uint64) {
+	l.boundsMu.Lock()
 	l.first, l.last = first, last
-	l.edge.Unlock()
+	l.boundsMu.Unlock()
 }
 
 // FirstIndex is the index of the first entry, 0 if there is none.
 func (l *Log) FirstIndex() (uint64, error) {
-	first, _ := l.edges()
+	first, _ := l.bounds()
 	return first, nil
 }
 
 // LastIndex is the index of the last entry, 0 if there is none.
 func (l *Log) LastIndex() (uint64, error) {
-	_, last := l.edges()
+	_, last := l.bounds()
 	return last, nil
 }
 
 // GetLog reads an entry; raft.ErrLogNotFound if it is not there.
 func (l *Log) GetLog(index uint64, entry *raft.Log) error {
-	if first, last := l.edges(); index < first || index > last || index == 0 {
+	if first, last := l.bounds(); index < first || index > last || index == 0 {
 		return raft.ErrLogNotFound
 	}
 	v, err := l.db.Get(logKey(index))
 	if errors.Is(err, store.ErrNotFound) {
-		if first, last := l.edges(); index < first || index > last {
+		if first, last := l.bounds(); index < first || index > last {
 			return raft.ErrLogNotFound // deleted meanwhile
 		}
 		return fmt.Errorf("%w: entry %d is missing", store.ErrCorrupt, index)
@@ -144,7 +144,7 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	first, last := l.edges()
+	first, last := l.bounds()
 	b := l.db.NewBatch()
 	if next := entries[0].Index; last == 0 || next != last+1 {
 		if next <= last || !l.snapshots.covers(next-1) {
@@ -172,7 +172,7 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 	if first == 0 {
 		first = entries[0].Index
 	}
-	l.setEdges(first, entries[len(entries)-1].Index)
+	l.setBounds(first, entries[len(entries)-1].Index)
 	return nil
 }
 
@@ -185,7 +185,7 @@ func (l *Log) DeleteRange(min, max uint64) error {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	first, last := l.edges()
+	first, last := l.bounds()
 	if last == 0 || max < first || min > last {
 		return nil
 	}
@@ -207,6 +207,6 @@ func (l *Log) DeleteRange(min, max uint64) error {
 	if err := b.Commit(true); err != nil {
 		return err
 	}
-	l.setEdges(first, last)
+	l.setBounds(first, last)
 	return nil
 }

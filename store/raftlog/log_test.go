@@ -155,7 +155,7 @@ func TestDeleteFromAnEmptyLog(t *testing.T) {
 	if err := l.DeleteRange(0, 20); err != nil {
 		t.Errorf("begun anew: %v", err)
 	}
-	if first, last := l.edges(); first != 26 || last != 30 {
+	if first, last := l.bounds(); first != 26 || last != 30 {
 		t.Errorf("log is %d to %d", first, last)
 	}
 }
