@@ -92,8 +92,8 @@ func partyOf(who identity.Identity) string {
 	return share.Privileged
 }
 
-// ticket is what one call holds until it leaves.
-type ticket struct {
+// permit is what one call holds until it leaves.
+type permit struct {
 	admission *admission
 	lane      *lane
 	caller    identity.NodeID
@@ -103,7 +103,7 @@ type ticket struct {
 }
 
 // enter takes a slot.
-func (a *admission) enter(c class, who identity.Identity) (*ticket, error) {
+func (a *admission) enter(c class, who identity.Identity) (*permit, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	limits, l, party := a.limits[c], a.lane(c, who.Role), partyOf(who)
@@ -116,11 +116,11 @@ func (a *admission) enter(c class, who identity.Identity) (*ticket, error) {
 		return nil, overload("%d calls of this class are already in progress", l.slots.Used())
 	}
 	l.perCaller[who.ID]++
-	return &ticket{admission: a, lane: l, caller: who.ID, party: party}, nil
+	return &permit{admission: a, lane: l, caller: who.ID, party: party}, nil
 }
 
 // leave gives back the slot and the bytes.
-func (t *ticket) leave() {
+func (t *permit) leave() {
 	t.admission.mu.Lock()
 	defer t.admission.mu.Unlock()
 	l := t.lane
@@ -133,7 +133,7 @@ func (t *ticket) leave() {
 }
 
 // announce takes the declared length of the body, and refuses a body that would not fit now.
-func (t *ticket) announce(bytes int64) error {
+func (t *permit) announce(bytes int64) error {
 	t.admission.mu.Lock()
 	defer t.admission.mu.Unlock()
 	if !t.lane.bytes.Fits(t.party, bytes) {
@@ -143,7 +143,7 @@ func (t *ticket) announce(bytes int64) error {
 }
 
 // arrive takes room for bytes that have been read.
-func (t *ticket) arrive(bytes int64) error {
+func (t *permit) arrive(bytes int64) error {
 	t.admission.mu.Lock()
 	defer t.admission.mu.Unlock()
 	if undeclared := t.arrived + bytes - t.announced; undeclared > 0 {
@@ -159,7 +159,7 @@ func (t *ticket) arrive(bytes int64) error {
 }
 
 // claim counts bytes against the party's half. A party's only body may be larger than that.
-func (t *ticket) claim(bytes int64) error {
+func (t *permit) claim(bytes int64) error {
 	held, half := t.lane.announced.Held(t.party), t.lane.bytes.Size/2
 	if t.party != share.Privileged && held > t.announced && held+bytes > half {
 		return overload("this tenant's request bodies fill its share of %d MiB", half>>20)
@@ -169,7 +169,7 @@ func (t *ticket) claim(bytes int64) error {
 	return nil
 }
 
-func (t *ticket) full() error {
+func (t *permit) full() error {
 	return overload("request bodies fill the %d MiB that are reserved for them", t.lane.bytes.Size>>20)
 }
 

@@ -186,14 +186,14 @@ func TestStreamsOfOneCaller(t *testing.T) {
 func TestSlotsOfEveryClass(t *testing.T) {
 	for c, limits := range limitsByClass(1 << 20) {
 		a := newAdmission(1 << 20)
-		tickets := takeSlots(a, class(c), identity.Operator, "")
-		if len(tickets) != limits.slots {
-			t.Errorf("class %d: %d calls entered, want %d", c, len(tickets), limits.slots)
+		permits := takeSlots(a, class(c), identity.Operator, "")
+		if len(permits) != limits.slots {
+			t.Errorf("class %d: %d calls entered, want %d", c, len(permits), limits.slots)
 		}
-		if err := tickets[0].arrive(limits.bytes); err != nil {
+		if err := permits[0].arrive(limits.bytes); err != nil {
 			t.Errorf("class %d: %v", c, err)
 		}
-		if err := tickets[1].arrive(1); !fault.Is(err, fault.CodeOverload) {
+		if err := permits[1].arrive(1); !fault.Is(err, fault.CodeOverload) {
 			t.Errorf("class %d: a byte too many: %v", c, err)
 		}
 	}
@@ -209,8 +209,8 @@ func TestSlotsOfATenant(t *testing.T) {
 	if _, err := a.enter(large, identity.Identity{Role: identity.Validator, Tenant: "quiet"}); err != nil {
 		t.Errorf("another tenant: %v", err)
 	}
-	for _, ticket := range loud {
-		ticket.leave()
+	for _, permit := range loud {
+		permit.leave()
 	}
 	if n := a.count(large); n != 1 {
 		t.Errorf("%d calls are counted, want 1", n)

@@ -58,7 +58,7 @@ func (r *route) bodyLimit(contentType string) int64 {
 }
 
 // limitBody wraps the body of a call that is not a stream of requests. The ticket holds its bytes.
-func limitBody(w *response, r *http.Request, rt *route, t *ticket) error {
+func limitBody(w *response, r *http.Request, rt *route, t *permit) error {
 	limit := rt.bodyLimit(r.Header.Get("Content-Type"))
 	if r.ContentLength > limit {
 		return tooBig(limit)

@@ -35,7 +35,7 @@ type call struct {
 	passedOn bool // to the leader; ended is then set only if forwarding has failed
 
 	admission *admission
-	large     *ticket // see AdmitLargeAnswer
+	large     *permit // see AdmitLargeAnswer
 	bulk      []byte  // see readBulk
 	recycle   func()  // see BodyRecycler; nil without bulk
 }

@@ -68,11 +68,11 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 		return identity.Allow(caller.Identity, rt.action, "")
 	}
 	who := caller.Identity
-	ticket, err := s.admission.enter(rt.class, who)
+	permit, err := s.admission.enter(rt.class, who)
 	if err != nil {
 		return err
 	}
-	defer ticket.leave()
+	defer permit.leave()
 	c.admission = s.admission
 	defer c.leaveLarge()
 
@@ -107,7 +107,7 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 	}
 	single := !rt.manyRequests()
 	if single {
-		if err := limitBody(w, r, rt, ticket); err != nil {
+		if err := limitBody(w, r, rt, permit); err != nil {
 			return err
 		}
 	}

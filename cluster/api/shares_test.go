@@ -16,15 +16,15 @@ import (
 )
 
 // takeSlots takes all slots that callers of a role and tenant can get, each for another caller.
-func takeSlots(a *admission, c class, role identity.Role, tenant string) (tickets []*ticket) {
+func takeSlots(a *admission, c class, role identity.Role, tenant string) (permits []*permit) {
 	for {
-		who := identity.Identity{Role: role, Tenant: tenant, ID: identity.NodeID{byte(len(tickets)), byte(len(tickets) >> 8)}}
+		who := identity.Identity{Role: role, Tenant: tenant, ID: identity.NodeID{byte(len(permits)), byte(len(permits) >> 8)}}
 		copy(who.ID[2:], tenant)
 		t, err := a.enter(c, who)
 		if err != nil {
-			return tickets
+			return permits
 		}
-		tickets = append(tickets, t)
+		permits = append(permits, t)
 	}
 }
 
@@ -35,18 +35,18 @@ func TestTenantsCannotStarveOthers(t *testing.T) {
 		a := newAdmission(256 << 20)
 		hog := func(from, to int) {
 			for i := from; i < to; i++ {
-				for _, ticket := range takeSlots(a, c, identity.Validator, fmt.Sprint("hog-", i)) {
-					for ticket.arrive(32<<10) == nil {
+				for _, permit := range takeSlots(a, c, identity.Validator, fmt.Sprint("hog-", i)) {
+					for permit.arrive(32<<10) == nil {
 					}
 				}
 			}
 		}
 		served := func(who identity.Identity) {
 			t.Helper()
-			ticket, err := a.enter(c, who)
+			permit, err := a.enter(c, who)
 			if err == nil {
-				defer ticket.leave()
-				err = ticket.arrive(a.limits[c].bytes / 64)
+				defer permit.leave()
+				err = permit.arrive(a.limits[c].bytes / 64)
 			}
 			if err != nil {
 				t.Errorf("class %d: %s: %v", c, who.Role, err)
@@ -68,8 +68,8 @@ func TestDeclaredBytesCountAgainstTheirTenantOnly(t *testing.T) {
 	a := newAdmission(256 << 20)
 	for i := range 8 {
 		accepted := 0
-		for _, ticket := range takeSlots(a, large, identity.Validator, fmt.Sprint("stalled-", i)) {
-			if ticket.announce(64<<20) == nil {
+		for _, permit := range takeSlots(a, large, identity.Validator, fmt.Sprint("stalled-", i)) {
+			if permit.announce(64<<20) == nil {
 				accepted++
 			}
 		}
@@ -85,8 +85,8 @@ func TestDeclaredBytesCountAgainstTheirTenantOnly(t *testing.T) {
 func TestOneTenantLeavesCapacityForTheLargestRequest(t *testing.T) {
 	leader, follower := newAdmission(256<<20), newAdmission(256<<20)
 	passedOn := takeSlots(follower, peer, identity.Voter, "")
-	for _, ticket := range takeSlots(leader, large, identity.Validator, "hog") {
-		for ticket.arrived < DefinitionBytesMax && ticket.arrive(1<<20) == nil {
+	for _, permit := range takeSlots(leader, large, identity.Validator, "hog") {
+		for permit.arrived < DefinitionBytesMax && permit.arrive(1<<20) == nil {
 			if err := passedOn[0].arrive(1 << 20); err != nil {
 				t.Fatal(err)
 			}
@@ -102,8 +102,8 @@ func TestOneTenantLeavesCapacityForTheLargestRequest(t *testing.T) {
 
 func TestLargestRequestsFitTheSmallestCapacity(t *testing.T) {
 	for size, capacityBytes := range map[int64]int64{witnessBodyMax: 80 << 20, circuitBodyMax: DefinitionBytesMax * 5 / 4} {
-		ticket := takeSlots(newAdmission(capacityBytes), large, identity.Validator, "one")[0]
-		if err := ticket.arrive(size); err != nil {
+		permit := takeSlots(newAdmission(capacityBytes), large, identity.Validator, "one")[0]
+		if err := permit.arrive(size); err != nil {
 			t.Error(err)
 		}
 	}
