@@ -133,7 +133,7 @@ func (j *job) feedTime() time.Duration {
 func (p *attachments) feedLimit(j *job) time.Duration {
 	limit := p.s.config.callerWait() + scale(float64(j.AttachedBytes)/feedRateMin*1e9)
 	for _, c := range p.s.classes {
-		if c.lanes.len() > 1 || c.lanes.len() == 1 && c.lanes.first().tenant != j.owner {
+		if c.tenantQueues.len() > 1 || c.tenantQueues.len() == 1 && c.tenantQueues.first().tenant != j.owner {
 			return limit
 		}
 	}

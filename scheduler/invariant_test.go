@@ -117,7 +117,7 @@ func checkAll(s *Scheduler) {
 	for c, q := range s.classes {
 		n := 0
 		for _, t := range s.fairness.tenants {
-			if l := t.lanes[c]; l != nil {
+			if l := t.queues[c]; l != nil {
 				n += l.count
 				must((l.heapAt >= 0) == (l.count > 0), "lane %s of class %d: %d jobs at %d", t.name, c, l.count, l.heapAt)
 				in := 0

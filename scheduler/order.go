@@ -33,7 +33,7 @@ func (j *job) rank() int64 {
 
 // overtake notes that a queued job is about to be granted, and promotes the lane's oldest job if it is time.
 func (p *fairness) overtake(j *job) {
-	l := j.owner.lanes[j.Class]
+	l := j.owner.queues[j.Class]
 	if j.Priority <= l.lowest {
 		return
 	}
@@ -82,7 +82,7 @@ func (p *fairness) served(first Class) {
 // yields reports whether class a lets the less urgent class b go first. Both must have a lane to offer.
 func (p *fairness) yields(a, b Class) bool {
 	x, y := p.s.classes[a], p.s.classes[b]
-	t, u := x.lanes.first().tenant, y.lanes.first().tenant
+	t, u := x.tenantQueues.first().tenant, y.tenantQueues.first().tenant
 	lead := p.s.config.AgeStep.Seconds() * float64(b-a) * float64(len(p.s.devices))
 	switch {
 	case a == Consensus && t != u && !p.urgent(t):
@@ -96,12 +96,12 @@ func (p *fairness) yields(a, b Class) bool {
 	return y.jobs.first().before(x.jobs.first())
 }
 
-// nextLane is the lane to serve next among the classes up to last, or nil.
-func (p *fairness) nextLane(last Class) *lane {
-	var next *lane
+// nextTenantQueue is the lane to serve next among the classes up to last, or nil.
+func (p *fairness) nextTenantQueue(last Class) *tenantQueue {
+	var next *tenantQueue
 	for c := range last + 1 {
-		if lanes := &p.s.classes[c].lanes; lanes.len() > 0 && (next == nil || p.yields(next.class, c)) {
-			next = lanes.first()
+		if queues := &p.s.classes[c].tenantQueues; queues.len() > 0 && (next == nil || p.yields(next.class, c)) {
+			next = queues.first()
 		}
 	}
 	return next

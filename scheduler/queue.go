@@ -12,14 +12,14 @@ import (
 
 // class is the queue of one class.
 type class struct {
-	jobs   heap[*job]  // all queued, least key first
-	lanes  heap[*lane] // of tenants that have queued jobs
-	passed time.Time   // when another class first went before its jobs; zero if none has
-	waits  waits
+	jobs         heap[*job]         // all queued, least key first
+	tenantQueues heap[*tenantQueue] // of tenants that have queued jobs
+	passed       time.Time          // when another class first went before its jobs; zero if none has
+	waits        waits
 }
 
-// lane is what a tenant has queued in one class.
-type lane struct {
+// tenantQueue is what a tenant has queued in one class.
+type tenantQueue struct {
 	tenant *tenant
 	class  Class
 	flows  []*flow
@@ -55,7 +55,7 @@ type flow struct {
 	blocked uint64 // the pass that found that none of its jobs can be placed
 }
 
-func (l *lane) tag() float64 {
+func (l *tenantQueue) tag() float64 {
 	if l.class == Consensus {
 		return l.tenant.consensusTag
 	}
@@ -72,25 +72,25 @@ func (j *job) before(k *job) bool {
 func newClass() *class {
 	return &class{
 		jobs: heap[*job]{less: (*job).before, at: func(j *job) *int { return &j.position.classAt }},
-		lanes: heap[*lane]{
-			less: func(a, b *lane) bool {
+		tenantQueues: heap[*tenantQueue]{
+			less: func(a, b *tenantQueue) bool {
 				if a.tag() != b.tag() {
 					return a.tag() < b.tag()
 				}
 				return a.tenant.name < b.tenant.name
 			},
-			at: func(l *lane) *int { return &l.heapAt },
+			at: func(l *tenantQueue) *int { return &l.heapAt },
 		},
 	}
 }
 
-// lane finds or makes the lane of the job's tenant and class.
-func (j *job) lane() *lane {
+// tenantQueue finds or makes the lane of the job's tenant and class.
+func (j *job) tenantQueue() *tenantQueue {
 	t := j.owner
-	if t.lanes[j.Class] == nil {
-		t.lanes[j.Class] = &lane{tenant: t, class: j.Class, heapAt: -1}
+	if t.queues[j.Class] == nil {
+		t.queues[j.Class] = &tenantQueue{tenant: t, class: j.Class, heapAt: -1}
 	}
-	return t.lanes[j.Class]
+	return t.queues[j.Class]
 }
 
 // enqueue lets the job wait for a device; it keeps its place by age. An attached job whose caller is
@@ -107,11 +107,11 @@ func (s *Scheduler) enqueue(j *job, reason explanation) {
 		j.decision = waiting(WaitCaller)
 		return
 	}
-	c, l := s.classes[j.Class], j.lane()
+	c, l := s.classes[j.Class], j.tenantQueue()
 	if l.count == 0 {
 		s.fairness.arrive(j.owner, j.Class)
 		l.lowest, l.overtakes = j.Priority, 0
-		c.lanes.push(l)
+		c.tenantQueues.push(l)
 	}
 	f := l.flow(j)
 	j.queued, j.position.flow = true, f
@@ -133,7 +133,7 @@ func (s *Scheduler) dequeue(j *job) {
 	if !j.queued {
 		return
 	}
-	c, l := s.classes[j.Class], j.lane()
+	c, l := s.classes[j.Class], j.tenantQueue()
 	j.position.flow.jobs.remove(j)
 	j.position.flow.cells -= j.Cells
 	if j.position.flow.jobs.len() == 0 {
@@ -145,12 +145,12 @@ func (s *Scheduler) dequeue(j *job) {
 	j.queued, j.position.flow = false, nil
 	l.count--
 	if l.count == 0 {
-		c.lanes.remove(l)
+		c.tenantQueues.remove(l)
 	}
 }
 
 // flow finds or makes the job's flow.
-func (l *lane) flow(j *job) *flow {
+func (l *tenantQueue) flow(j *job) *flow {
 	like := likeness{j.blame.alone, j.attached(), len(j.blame.avoided) > 0 || j.checks.wanted > 1, bits.Len64(j.MemoryBytes + j.keptWitnessBytes()), bits.Len64(j.leastBytes()), j.Level, j.Needs, j.rate}
 	if at := slices.IndexFunc(l.flows, func(f *flow) bool { return f.likeness == like }); at >= 0 {
 		return l.flows[at]
@@ -161,7 +161,7 @@ func (l *lane) flow(j *job) *flow {
 }
 
 // next is the first flow, by its first job, that this pass has not found blocked.
-func (l *lane) next(pass uint64) *flow {
+func (l *tenantQueue) next(pass uint64) *flow {
 	var best *flow
 	for _, f := range l.flows {
 		if f.blocked != pass && (best == nil || f.jobs.first().precedes(best.jobs.first())) {

@@ -11,11 +11,11 @@ import (
 // waitingJobs returns the first job of each flow, by class and by the turns of the tenants. It returns at most visitedMax jobs.
 func (p *groups) waitingJobs() (jobs []*job) {
 	for _, c := range p.s.classes {
-		lanes := slices.Clone(c.lanes.items)
-		slices.SortFunc(lanes, func(a, b *lane) int {
+		queues := slices.Clone(c.tenantQueues.items)
+		slices.SortFunc(queues, func(a, b *tenantQueue) int {
 			return cmp.Or(cmp.Compare(a.tag(), b.tag()), cmp.Compare(a.tenant.name, b.tenant.name))
 		})
-		for _, l := range lanes {
+		for _, l := range queues {
 			for _, f := range l.flows {
 				if len(jobs) < visitedMax {
 					jobs = append(jobs, f.jobs.first())

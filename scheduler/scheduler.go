@@ -64,9 +64,9 @@ type Scheduler struct {
 	allotted *allotment // nil among devices that are alike
 	arrived  time.Time  // the latest job
 
-	pass      uint64    // stamps what one round of placing has found blocked
-	opened    []*device // the buffer of assign
-	aside     []*lane   // the blocked lanes, while assign has taken them out of their classes
+	pass      uint64         // stamps what one round of placing has found blocked
+	opened    []*device      // the buffer of assign
+	aside     []*tenantQueue // the blocked lanes, while assign has taken them out of their classes
 	wakeAt    time.Time
 	out       []Action
 	counters  Counters

@@ -45,7 +45,7 @@ type tenant struct {
 	jobs, reserved int
 	consensusJobs  int // a part of jobs
 	parkedNodes    int // of aggregations
-	lanes          [classCount]*lane
+	queues         [classCount]*tenantQueue
 	coming         map[workKey]uint64 // the cells of its reservations
 	devices        map[*device]int    // its live leases on each device that has some
 	// prepaid is the sum over its leases, and consensusPrepaid over those of its consensus jobs.

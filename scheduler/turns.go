@@ -47,13 +47,13 @@ func (p *fairness) arrive(t *tenant, c Class) {
 	if c == Consensus {
 		t.consensusTag = max(t.consensusTag, p.virtual.consensusTag)
 	}
-	if !waitsIn(t.lanes[State:]...) {
+	if !waitsIn(t.queues[State:]...) {
 		t.tag = max(t.tag, p.virtual.tag)
 	}
 }
 
-func waitsIn(lanes ...*lane) bool {
-	return slices.ContainsFunc(lanes, func(l *lane) bool { return l != nil && l.count > 0 })
+func waitsIn(queues ...*tenantQueue) bool {
+	return slices.ContainsFunc(queues, func(l *tenantQueue) bool { return l != nil && l.count > 0 })
 }
 
 // cost is how far some device time moves the tenant's tags.
@@ -86,9 +86,9 @@ func (p *fairness) charge(j *job, d time.Duration) {
 	if j.Class == Consensus {
 		t.consensusTag += cost
 	}
-	for c, l := range t.lanes {
+	for c, l := range t.queues {
 		if l != nil {
-			p.s.classes[c].lanes.moved(l)
+			p.s.classes[c].tenantQueues.moved(l)
 		}
 	}
 }
@@ -121,10 +121,10 @@ func (p *fairness) credit(j *job, d time.Duration) {
 	t := j.owner
 	p.charge(j, -d)
 	follow := func(virtual, tag float64) float64 { return min(virtual, max(tag, virtual-t.cost(d))) }
-	if waitsIn(t.lanes[State:]...) {
+	if waitsIn(t.queues[State:]...) {
 		p.virtual.tag = follow(p.virtual.tag, t.tag)
 	}
-	if j.Class == Consensus && waitsIn(t.lanes[Consensus]) {
+	if j.Class == Consensus && waitsIn(t.queues[Consensus]) {
 		p.virtual.consensusTag = follow(p.virtual.consensusTag, t.consensusTag)
 	}
 }

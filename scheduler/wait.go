@@ -52,7 +52,7 @@ func (d *device) unused() bool {
 // smallest suitable device are not in the new job's way there.
 func (s *Scheduler) queuedBefore(t *tenant, c Class, smallest *device) (total time.Duration) {
 	add := func(d time.Duration) { total = min(total+d, durationMax) } // a sum: any order
-	for _, l := range t.lanes[:c+1] {
+	for _, l := range t.queues[:c+1] {
 		if l == nil {
 			continue
 		}
@@ -94,7 +94,7 @@ func (s *Scheduler) withOthers(t *tenant, c Class, own time.Duration) time.Durat
 	total := own
 	for _, u := range s.fairness.tenants { // a sum: any order
 		var queued time.Duration
-		for _, l := range u.lanes[:c+1] {
+		for _, l := range u.queues[:c+1] {
 			if l == nil || u == t {
 				continue
 			}

@@ -30,15 +30,15 @@ func limitsByClass(largeBytes int64) [classCount]classLimits {
 	}
 }
 
-// lane is the room of one role in one class.
-type lane struct {
+// pool is the room of one role in one class.
+type pool struct {
 	slots     share.Pool
 	bytes     *share.Pool             // that have arrived
 	announced share.Pool              // bytes that calls have declared or sent; only counts
 	perCaller map[identity.NodeID]int // only callers with calls
 }
 
-type laneKey struct {
+type poolKey struct {
 	class class
 	role  identity.Role
 }
@@ -53,29 +53,29 @@ type admission struct {
 	limits [classCount]classLimits
 
 	mu    sync.Mutex // guards the rest, and every ticket
-	lanes map[laneKey]*lane
+	pools map[poolKey]*pool
 	large share.Pool // the bytes of the large class, which the configuration bounds for all roles together
 }
 
 func newAdmission(largeBytes int64) *admission {
 	return &admission{
-		limits: limitsByClass(largeBytes), lanes: map[laneKey]*lane{},
+		limits: limitsByClass(largeBytes), pools: map[poolKey]*pool{},
 		large: share.Pool{Size: largeBytes, Reserved: largeBytes / 16, Spare: largeBytes / 8},
 	}
 }
 
-func (a *admission) lane(c class, role identity.Role) *lane {
-	l := a.lanes[laneKey{c, role}]
+func (a *admission) poolFor(c class, role identity.Role) *pool {
+	l := a.pools[poolKey{c, role}]
 	if l == nil {
 		slots, bytes := int64(a.limits[c].slots), a.limits[c].bytes
-		l = &lane{
+		l = &pool{
 			slots: share.Pool{Size: slots, Spare: slots / 4}, bytes: &share.Pool{Size: bytes, Spare: bytes / 8},
 			announced: share.Pool{Size: 1 << 62}, perCaller: map[identity.NodeID]int{},
 		}
 		if c == large {
 			l.bytes = &a.large
 		}
-		a.lanes[laneKey{c, role}] = l
+		a.pools[poolKey{c, role}] = l
 	}
 	return l
 }
@@ -95,7 +95,7 @@ func partyOf(who identity.Identity) string {
 // permit is what one call holds until it leaves.
 type permit struct {
 	admission *admission
-	lane      *lane
+	pool      *pool
 	caller    identity.NodeID
 	party     string
 
@@ -106,7 +106,7 @@ type permit struct {
 func (a *admission) enter(c class, who identity.Identity) (*permit, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	limits, l, party := a.limits[c], a.lane(c, who.Role), partyOf(who)
+	limits, l, party := a.limits[c], a.poolFor(c, who.Role), partyOf(who)
 	switch {
 	case limits.perCaller > 0 && l.perCaller[who.ID] >= limits.perCaller:
 		return nil, overload("this caller already has %d calls of this class in progress", limits.perCaller)
@@ -116,14 +116,14 @@ func (a *admission) enter(c class, who identity.Identity) (*permit, error) {
 		return nil, overload("%d calls of this class are already in progress", l.slots.Used())
 	}
 	l.perCaller[who.ID]++
-	return &permit{admission: a, lane: l, caller: who.ID, party: party}, nil
+	return &permit{admission: a, pool: l, caller: who.ID, party: party}, nil
 }
 
 // leave gives back the slot and the bytes.
 func (t *permit) leave() {
 	t.admission.mu.Lock()
 	defer t.admission.mu.Unlock()
-	l := t.lane
+	l := t.pool
 	l.slots.Release(t.party, 1)
 	l.bytes.Release(t.party, t.arrived)
 	l.announced.Release(t.party, t.announced)
@@ -136,7 +136,7 @@ func (t *permit) leave() {
 func (t *permit) announce(bytes int64) error {
 	t.admission.mu.Lock()
 	defer t.admission.mu.Unlock()
-	if !t.lane.bytes.Fits(t.party, bytes) {
+	if !t.pool.bytes.Fits(t.party, bytes) {
 		return t.full()
 	}
 	return t.claim(bytes)
@@ -151,7 +151,7 @@ func (t *permit) arrive(bytes int64) error {
 			return err
 		}
 	}
-	if !t.lane.bytes.Take(t.party, bytes) {
+	if !t.pool.bytes.Take(t.party, bytes) {
 		return t.full()
 	}
 	t.arrived += bytes
@@ -160,17 +160,17 @@ func (t *permit) arrive(bytes int64) error {
 
 // claim counts bytes against the party's half. A party's only body may be larger than that.
 func (t *permit) claim(bytes int64) error {
-	held, half := t.lane.announced.Held(t.party), t.lane.bytes.Size/2
+	held, half := t.pool.announced.Held(t.party), t.pool.bytes.Size/2
 	if t.party != share.Privileged && held > t.announced && held+bytes > half {
 		return overload("this tenant's request bodies fill its share of %d MiB", half>>20)
 	}
-	t.lane.announced.Take(t.party, bytes)
+	t.pool.announced.Take(t.party, bytes)
 	t.announced += bytes
 	return nil
 }
 
 func (t *permit) full() error {
-	return overload("request bodies fill the %d MiB that are reserved for them", t.lane.bytes.Size>>20)
+	return overload("request bodies fill the %d MiB that are reserved for them", t.pool.bytes.Size>>20)
 }
 
 // held is how many bytes of bodies are in memory.
@@ -178,7 +178,7 @@ func (a *admission) held() int64 {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	sum := a.large.Used()
-	for key, l := range a.lanes {
+	for key, l := range a.pools {
 		if key.class != large {
 			sum += l.bytes.Used()
 		}

@@ -178,7 +178,7 @@ func TestStreamsOfOneCaller(t *testing.T) {
 	ends.Wait()
 	poll.True(t, "ending the streams", func() bool { return n.admission.count(stream) == 0 })
 	n.backend.watched.Wait()
-	if callers := n.admission.lane(stream, identity.Validator).perCaller; len(callers) != 0 {
+	if callers := n.admission.poolFor(stream, identity.Validator).perCaller; len(callers) != 0 {
 		t.Errorf("%d callers are remembered", len(callers))
 	}
 }

@@ -226,7 +226,7 @@ func (a *admission) count(c class) int {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	sum := 0
-	for key, l := range a.lanes {
+	for key, l := range a.pools {
 		if key.class == c {
 			sum += int(l.slots.Used())
 		}
