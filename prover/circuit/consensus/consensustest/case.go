@@ -33,11 +33,11 @@ const (
 // lie is a recipe. Its functions run in this order; nil ones are left out.
 type lie struct {
 	name, caught string
-	world        func(*world)          // who is there, and what he votes for
-	filled       func(*tables.Sheet)   // what the rows say
-	tallied      func(*tables.Sheet)   // what they make together
-	bound        func(*tables.Sheet)   // digests and public values
-	rendered     func([]matrix.Matrix) // single cells
+	world        func(*world)             // who is there, and what he votes for
+	filled       func(*tables.Assignment) // what the rows say
+	tallied      func(*tables.Assignment) // what they make together
+	bound        func(*tables.Assignment) // digests and public values
+	rendered     func([]matrix.Matrix)    // single cells
 }
 
 // NegativeCases makes every case anew.
@@ -178,25 +178,25 @@ func honestRecords() []field.Elem {
 }
 
 // honestSet publishes the digest of the honest set.
-func honestSet(s *tables.Sheet) {
+func honestSet(s *tables.Assignment) {
 	d := gadget.Hash(gadget.ValidatorSet, honestRecords())
 	publish(tables.PublicSet, d[:]...)(s)
 }
 
 // honestMessage publishes it too, and has Sponge absorb that set, whatever the rows say.
-func honestMessage(s *tables.Sheet) {
+func honestMessage(s *tables.Assignment) {
 	honestSet(s)
 	*circuittest.Message(s.Messages, tables.MessageSet) = gadget.NewMessage(tables.MessageSet, gadget.ValidatorSet, honestRecords())
 }
 
 // publish overwrites public values from at on.
-func publish(at int, values ...field.Elem) func(*tables.Sheet) {
-	return func(s *tables.Sheet) { copy(s.Publics[at:], values) }
+func publish(at int, values ...field.Elem) func(*tables.Assignment) {
+	return func(s *tables.Assignment) { copy(s.Publics[at:], values) }
 }
 
 // rewrite has Sponge absorb something else, and publishes the digest of that.
-func rewrite(id uint64, public int, change func(m *gadget.Message)) func(*tables.Sheet) {
-	return func(s *tables.Sheet) {
+func rewrite(id uint64, public int, change func(m *gadget.Message)) func(*tables.Assignment) {
+	return func(s *tables.Assignment) {
 		m := circuittest.Message(s.Messages, id)
 		change(m)
 		d := circuittest.Absorb(m)

@@ -90,7 +90,7 @@ func (w *world) ballots() (a, b *tables.Ballot) {
 }
 
 // voted are the rows of the first two who voted.
-func voted(s *tables.Sheet) (a, b *tables.Row) {
+func voted(s *tables.Assignment) (a, b *tables.Row) {
 	for i := range s.Set() {
 		switch r := &s.Rows[i]; {
 		case r.Voted == 0:

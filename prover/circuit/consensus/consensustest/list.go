@@ -14,7 +14,7 @@ func listLies() []lie {
 	lies := []lie{
 		{
 			name: "the public values claim one more vote", caught: "table vote",
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				i := slices.IndexFunc(s.Set(), func(r tables.Row) bool { return r.Real != 0 && r.Voted == 0 })
 				at := tables.PublicVoters + i%tables.VoterWords
 				publish(at, gadget.Field.Add(s.Publics[at], num(1<<(i/tables.VoterWords))))(s)
@@ -22,11 +22,13 @@ func listLies() []lie {
 		},
 		{
 			name: "voters from the beginning", caught: "table vote",
-			tallied: func(s *tables.Sheet) { s.Tally(0, tables.Tally{Voters: [tables.VoterWords]field.Elem{absent: num(2)}}) },
+			tallied: func(s *tables.Assignment) {
+				s.Tally(0, tables.Tally{Voters: [tables.VoterWords]field.Elem{absent: num(2)}})
+			},
 		},
 		{
 			name: "voters from nowhere", caught: "table vote",
-			tallied: func(s *tables.Sheet) {
+			tallied: func(s *tables.Assignment) {
 				t := s.Rows[5].Before
 				t.Voters[absent] = gadget.Field.Add(t.Voters[absent], one)
 				s.Tally(5, t)
@@ -54,10 +56,10 @@ func listLies() []lie {
 		name    string
 		message uint64
 		public  int
-		places  func(s *tables.Sheet) []tables.Row
+		places  func(s *tables.Assignment) []tables.Row
 	}{
-		{"commitment", tables.MessageCommitments, tables.PublicWitnesses, (*tables.Sheet).Commitments},
-		{"root", tables.MessageReputation, tables.PublicReputation, (*tables.Sheet).Roots},
+		{"commitment", tables.MessageCommitments, tables.PublicWitnesses, (*tables.Assignment).Commitments},
+		{"root", tables.MessageReputation, tables.PublicReputation, (*tables.Assignment).Roots},
 	} {
 		lies = append(lies,
 			lie{
@@ -73,22 +75,22 @@ func listLies() []lie {
 			},
 			lie{
 				name: "another digest for a " + l.name, caught: "bus hash",
-				bound: func(s *tables.Sheet) { d := circuittest.Foreign(); publish(l.public, d[:]...)(s) },
+				bound: func(s *tables.Assignment) { d := circuittest.Foreign(); publish(l.public, d[:]...)(s) },
 			},
 			lie{
 				name: "a " + l.name + " after a free place", caught: "table vote",
-				filled: func(s *tables.Sheet) { l.places(s)[1].Real = 0 },
-				bound:  func(s *tables.Sheet) {},
+				filled: func(s *tables.Assignment) { l.places(s)[1].Real = 0 },
+				bound:  func(s *tables.Assignment) {},
 			},
 			lie{
 				name: "a " + l.name + " that counts for two", caught: "table vote",
-				filled: func(s *tables.Sheet) { clearList(l.places(s)); l.places(s)[0].Real = num(2) },
+				filled: func(s *tables.Assignment) { clearList(l.places(s)); l.places(s)[0].Real = num(2) },
 				bound:  rewrite(l.message, l.public, func(m *gadget.Message) { m.Length = 2 * gadget.Rate }),
 			})
 		lies = append(lies, each(gadget.DigestLen, "a "+l.name+" in an empty list", func(i int) lie {
 			return lie{
 				caught: "table vote",
-				filled: func(s *tables.Sheet) { clearList(l.places(s)); l.places(s)[0].Entry[i] = one },
+				filled: func(s *tables.Assignment) { clearList(l.places(s)); l.places(s)[0].Entry[i] = one },
 				bound:  rewrite(l.message, l.public, func(m *gadget.Message) { m.Blocks[0][i] = one }),
 			}
 		})...)

@@ -21,7 +21,7 @@ func outputLies() []lie {
 	return []lie{
 		{
 			name: "two validators swap their outputs", caught: "bus hash",
-			filled: func(s *tables.Sheet) { a, b := voted(s); a.Output, b.Output = b.Output, a.Output },
+			filled: func(s *tables.Assignment) { a, b := voted(s); a.Output, b.Output = b.Output, a.Output },
 		},
 		{
 			name: "two validators swap their secrets", caught: "bus path",
@@ -38,7 +38,7 @@ func outputLies() []lie {
 		},
 		{
 			name: "a secret that the validator has not committed to", caught: "bus perm",
-			filled: func(s *tables.Sheet) {
+			filled: func(s *tables.Assignment) {
 				r, _ := voted(s)
 				b := *r.Ballot
 				b.VRF.Secret = circuittest.Foreign()
@@ -52,7 +52,7 @@ func outputLies() []lie {
 				circuittest.Must("another round", err)
 				w.in.Set[0].Ballot.VRF = *p
 			},
-			filled: func(s *tables.Sheet) { s.Rows[0].Leaf++ },
+			filled: func(s *tables.Assignment) { s.Rows[0].Leaf++ },
 		},
 		{
 			name: "the secret of another slot", caught: "bus path",
@@ -61,11 +61,11 @@ func outputLies() []lie {
 				circuittest.Must("another slot", err)
 				w.in.Set[0].Ballot.VRF = *p
 			},
-			filled: func(s *tables.Sheet) { s.Rows[0].Leaf = vrf.Index(s.Vote.Slot+1, s.Vote.Round) },
+			filled: func(s *tables.Assignment) { s.Rows[0].Leaf = vrf.Index(s.Vote.Slot+1, s.Vote.Round) },
 		},
 		{
 			name: "one validator's output for another randomness", caught: "table vote",
-			filled: func(s *tables.Sheet) {
+			filled: func(s *tables.Assignment) {
 				r, _ := voted(s)
 				row := []tables.Row{*r}
 				otherInput(row)
@@ -74,11 +74,11 @@ func outputLies() []lie {
 		},
 		{
 			name: "all outputs for another randomness", caught: "bus hash",
-			filled: func(s *tables.Sheet) { otherInput(s.Rows) },
+			filled: func(s *tables.Assignment) { otherInput(s.Rows) },
 		},
 		{
 			name: "the public values name another randomness", caught: "bus feed",
-			bound: func(s *tables.Sheet) { d := circuittest.Foreign(); publish(tables.PublicRandomness, d[:]...)(s) },
+			bound: func(s *tables.Assignment) { d := circuittest.Foreign(); publish(tables.PublicRandomness, d[:]...)(s) },
 		},
 	}
 }

@@ -28,25 +28,25 @@ func quorumLies() []lie {
 		{name: "half", caught: "table vote", world: onlyFirst(3)},
 		{
 			name: "exactly two thirds, with carries that are no bytes", caught: "bus range8", world: onlyFirst(4),
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				congruent(s, tables.Margin, marginOf(s), tables.MarginBias, 0)
 			},
 		},
 		{
 			name: "more support than the voters have, modulo p", caught: "bus range8", world: onlyFirst(4),
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				republish(s, tables.PublicSupport, congruent(s, tables.Support, s.All().Support, 0, 17*unit))
 			},
 		},
 		{
 			name: "less power in all, modulo p", caught: "bus range8", world: onlyFirst(3),
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				republish(s, tables.PublicTotal, congruent(s, tables.Total, s.All().Total, 0, 10*unit))
 			},
 		},
 	},
 		each(gadget.LimbsU64, "exactly two thirds are more if a limb is wrong", func(i int) lie {
-			return lie{caught: "table vote", world: onlyFirst(4), bound: func(s *tables.Sheet) {
+			return lie{caught: "table vote", world: onlyFirst(4), bound: func(s *tables.Assignment) {
 				// -1 and one in that limb
 				margin := marginOf(s)
 				bump(&margin[i])
@@ -56,7 +56,7 @@ func quorumLies() []lie {
 			}}
 		}),
 		each(2*gadget.LimbsU64, "exactly two thirds are more if a byte is negative", func(i int) lie {
-			return lie{caught: "bus range8", world: onlyFirst(4), bound: func(s *tables.Sheet) {
+			return lie{caught: "bus range8", world: onlyFirst(4), bound: func(s *tables.Assignment) {
 				// -1 = 2^8i - 1 - 2^8i
 				value, carries := s.Sum(tables.Margin)
 				*value = tables.BytesOf(uint64(1)<<(8*i) - 1)
@@ -73,7 +73,7 @@ func quorumLies() []lie {
 func sumLies(name string, which tables.Sum, public int, change func(limb *field.Elem)) []lie {
 	return slices.Concat(
 		each(gadget.LimbsU64, name+" with a wrong limb", func(i int) lie {
-			return lie{caught: "table vote", bound: func(s *tables.Sheet) {
+			return lie{caught: "table vote", bound: func(s *tables.Assignment) {
 				change(&s.Publics[public+i])
 				sum, _ := gadget.U64OfLimbs(s.Publics[public:])
 				value, _ := s.Sum(which)
@@ -82,7 +82,7 @@ func sumLies(name string, which tables.Sum, public int, change func(limb *field.
 			}}
 		}),
 		each(gadget.LimbsU64, name+" with another limb in public", func(i int) lie {
-			return lie{caught: "table vote", bound: func(s *tables.Sheet) {
+			return lie{caught: "table vote", bound: func(s *tables.Assignment) {
 				change(&s.Publics[public+i])
 				sum, _ := gadget.U64OfLimbs(s.Publics[public:])
 				republish(s, public, sum)
@@ -101,7 +101,7 @@ func overflowLies() []lie {
 }
 
 // republish publishes a sum, and says what follows for the margin.
-func republish(s *tables.Sheet, at int, sum uint64) {
+func republish(s *tables.Assignment, at int, sum uint64) {
 	limbs := gadget.LimbsOfU64(sum)
 	publish(at, limbs[:]...)(s)
 	total, _ := gadget.U64OfLimbs(s.Publics[tables.PublicTotal:])
@@ -110,7 +110,7 @@ func republish(s *tables.Sheet, at int, sum uint64) {
 }
 
 // marginOf is 3·support - 2·total - 1, limb by limb.
-func marginOf(s *tables.Sheet) (margin [gadget.LimbsU64]field.Elem) {
+func marginOf(s *tables.Assignment) (margin [gadget.LimbsU64]field.Elem) {
 	f := gadget.Field
 	for i := range margin {
 		support, total := s.Publics[tables.PublicSupport+i], s.Publics[tables.PublicTotal+i]
@@ -134,7 +134,7 @@ func carry(value, carries *[2 * gadget.LimbsU64]field.Elem, sum [gadget.LimbsU64
 
 // congruent writes a value on a sum's row that is right modulo p only, at least least, and
 // the carries with which the row's equations hold, which are no bytes. It returns the value.
-func congruent(s *tables.Sheet, which tables.Sum, sums [gadget.LimbsU64]field.Elem, bias, least uint64) uint64 {
+func congruent(s *tables.Assignment, which tables.Sum, sums [gadget.LimbsU64]field.Elem, bias, least uint64) uint64 {
 	f := gadget.Field
 	value := field.Elem(0)
 	for i := range sums {

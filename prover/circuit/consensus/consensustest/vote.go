@@ -38,11 +38,11 @@ func voteLies() []lie {
 			},
 			lie{
 				name: "a message for another " + f.name, caught: caught("bus hash"),
-				filled: func(s *tables.Sheet) { f.change(&s.Vote) },
+				filled: func(s *tables.Assignment) { f.change(&s.Vote) },
 			},
 			lie{
 				name: "another " + f.name + ", in public only", caught: caught("bus feed"),
-				bound: func(s *tables.Sheet) {
+				bound: func(s *tables.Assignment) {
 					vote := s.Vote
 					f.change(&vote)
 					publish(0, vote.Elements()...)(s)
@@ -58,7 +58,7 @@ func voteLies() []lie {
 				circuittest.Must("another message", err)
 				w.in.Set[0].Ballot.Signature = *b
 			},
-			filled: func(s *tables.Sheet) { bump(&s.Rows[0].Message[i]) },
+			filled: func(s *tables.Assignment) { bump(&s.Rows[0].Message[i]) },
 		}
 	})...)
 	return append(lies,

@@ -19,7 +19,7 @@ func twiceLies() []lie {
 	return []lie{
 		{
 			name: "a vote that counts for two", caught: "table vote",
-			filled: func(s *tables.Sheet) { s.Rows[0].Voted = num(2) },
+			filled: func(s *tables.Assignment) { s.Rows[0].Voted = num(2) },
 		},
 		{
 			name: "one validator in two places", caught: "bus hash",
@@ -40,11 +40,11 @@ func twiceLies() []lie {
 		},
 		{
 			name: "two voters change places in the lists", caught: "table vote",
-			tallied: func(s *tables.Sheet) {
+			tallied: func(s *tables.Assignment) {
 				a, b := &s.Rows[0].Before, &s.Rows[1].Before
 				a.Count, b.Count = b.Count, a.Count
 			},
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				swap := func(m *gadget.Message) { m.Blocks[0], m.Blocks[1] = m.Blocks[1], m.Blocks[0] }
 				rewrite(tables.MessageSignatures, tables.PublicSignatures, swap)(s)
 				rewrite(tables.MessageOutputs, tables.PublicOutputs, swap)(s)
@@ -69,12 +69,12 @@ func outsiderLies() []lie {
 		{
 			name: "an outsider in the free place, who is not there", caught: "table vote",
 			world:  func(w *world) { w.join(free, w.voter(unit)) },
-			filled: func(s *tables.Sheet) { s.Rows[free].Real = 0 },
+			filled: func(s *tables.Assignment) { s.Rows[free].Real = 0 },
 		},
 		{
 			name: "an outsider beside the commitments", caught: "table vote",
 			world: func(w *world) { w.join(free, w.voter(unit)) },
-			filled: func(s *tables.Sheet) {
+			filled: func(s *tables.Assignment) {
 				from, to := s.Rows[free], &s.Rows[s.Shape.Validators+s.Shape.Witnesses-1]
 				s.Rows[free].Real, s.Rows[free].Voted = 0, 0
 				to.Voted, to.Ballot, to.Record, to.Leaf, to.Commitment, to.Output =
@@ -167,7 +167,7 @@ func weightLies() []lie {
 	lies := []lie{
 		{
 			name: "more power than the set says", caught: "bus feed",
-			filled: func(s *tables.Sheet) { _, r := voted(s); r.Power = tables.BytesOf(5 * unit) },
+			filled: func(s *tables.Assignment) { _, r := voted(s); r.Power = tables.BytesOf(5 * unit) },
 		},
 		{
 			name: "a voter of more power in the set", caught: "bus hash",
@@ -176,7 +176,7 @@ func weightLies() []lie {
 		},
 		{
 			name: "a byte that is none", caught: "bus range8",
-			filled: func(s *tables.Sheet) {
+			filled: func(s *tables.Assignment) {
 				p := &s.Rows[1].Power
 				p[0], p[1] = gadget.Field.Add(p[0], num(1<<8)), gadget.Field.Sub(p[1], one)
 			},
@@ -197,8 +197,8 @@ func weightLies() []lie {
 }
 
 // jump changes what the validators before a row make, and all that follows.
-func jump(row int, change func(t *tables.Tally)) func(*tables.Sheet) {
-	return func(s *tables.Sheet) {
+func jump(row int, change func(t *tables.Tally)) func(*tables.Assignment) {
+	return func(s *tables.Assignment) {
 		t := s.Rows[row].Before
 		change(&t)
 		s.Tally(row, t)

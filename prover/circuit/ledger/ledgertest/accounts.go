@@ -39,7 +39,7 @@ func staleLies() []lie {
 		},
 		{
 			name: "a root from before the payment", caught: "table access",
-			filled: func(w *world, s *tables.Sheet) { s.Rows[1].Root = s.Rows[0].Root },
+			filled: func(w *world, s *tables.Assignment) { s.Rows[1].Root = s.Rows[0].Root },
 		},
 	}
 }
@@ -105,7 +105,7 @@ func accountLies() []lie {
 			world: func(w *world) {
 				w.edit[place{toNewcomer, receives}] = func(c *change) { c.slot++ }
 			},
-			filled: func(_ *world, s *tables.Sheet) { s.Rows[toNewcomer*rowsOf+2].Before = tree.Empty },
+			filled: func(_ *world, s *tables.Assignment) { s.Rows[toNewcomer*rowsOf+2].Before = tree.Empty },
 		},
 		{
 			name: "a new account fills a gap", caught: "bus empty", block: true, only: 2,
@@ -113,7 +113,7 @@ func accountLies() []lie {
 		},
 		{
 			name: "an account is opened, but not linked", caught: "table access", block: true,
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				r := &s.Rows[toNewcomer*rowsOf+1]
 				*r = tables.Row{Skip: one, Count: r.Count, To: r.To, Amount: r.Amount, Fees: r.Fees}
 				w.retrace(s)
@@ -127,7 +127,7 @@ func accountLies() []lie {
 		},
 		{
 			name: "an account is credited that does not exist", caught: "bus update", block: true,
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				link, open := &s.Rows[toNewcomer*rowsOf+1], &s.Rows[toNewcomer*rowsOf+2]
 				*link = tables.Row{Skip: one, Count: link.Count, To: link.To, Amount: link.Amount, Fees: link.Fees}
 				open.Open, open.Credit, open.Last = 0, one, nil
@@ -137,7 +137,7 @@ func accountLies() []lie {
 		},
 		{
 			name: "a leaf that is another record's", caught: "bus hash",
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				r := &s.Rows[2]
 				r.Old, r.New = append(r.Old[:0:0], r.Old...), append(r.New[:0:0], r.New...)
 				for _, record := range [][]field.Elem{r.Old, r.New} {
@@ -152,29 +152,29 @@ func listLies() []lie {
 	return []lie{
 		{
 			name: "the digest of another list, in public only", caught: "bus hash",
-			concluded: func(s *tables.Sheet) { d := circuittest.Foreign(); publish(s, tables.List, d[:]...) },
+			concluded: func(s *tables.Assignment) { d := circuittest.Foreign(); publish(s, tables.List, d[:]...) },
 		},
 		{
 			name: "the digest of another list", caught: "bus feed",
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				d := circuittest.Foreign()
 				copy(s.List[len(s.List)-gadget.DigestLen:], d[:])
 			},
 		},
 		{
 			name: "two transactions change places", caught: "bus feed", block: true,
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				ids := s.List[len(s.List)-2*gadget.DigestLen:]
 				copy(ids, append(append(ids[:0:0], ids[gadget.DigestLen:]...), ids[:gadget.DigestLen]...))
 			},
 		},
 		{
 			name: "a transaction on the list is not applied", caught: "bus feed", block: true,
-			filled: func(w *world, s *tables.Sheet) { d := circuittest.Foreign(); s.List = append(s.List, d[:]...) },
+			filled: func(w *world, s *tables.Assignment) { d := circuittest.Foreign(); s.List = append(s.List, d[:]...) },
 		},
 		{
 			name: "a transaction is applied that is not on the list", caught: "bus feed",
-			filled: func(w *world, s *tables.Sheet) { s.List = s.List[:len(s.List)-gadget.DigestLen] },
+			filled: func(w *world, s *tables.Assignment) { s.List = s.List[:len(s.List)-gadget.DigestLen] },
 		},
 		{
 			name: "a transaction of another chain", caught: "bus feed",
@@ -182,11 +182,11 @@ func listLies() []lie {
 		},
 		{
 			name: "one transaction more, in public", caught: "table access",
-			concluded: func(s *tables.Sheet) { publish(s, tables.Count, num(uint64(len(s.List)))) },
+			concluded: func(s *tables.Assignment) { publish(s, tables.Count, num(uint64(len(s.List)))) },
 		},
 		{
 			name: "one transaction more", caught: "table access",
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				for i := rowsOf; i < len(s.Rows); i++ {
 					add(&s.Rows[i].Count, 1)
 				}
@@ -194,18 +194,18 @@ func listLies() []lie {
 		},
 		{
 			name: "another height", caught: "bus feed", block: true,
-			concluded: func(s *tables.Sheet) { publish(s, tables.Height, one) },
+			concluded: func(s *tables.Assignment) { publish(s, tables.Height, one) },
 		},
 		{
 			name: "another proposer than the one who receives the fees", caught: "bus feed", block: true,
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				d := w.address(bob)
 				copy(s.List[gadget.DigestLen:], d[:])
 			},
 		},
 		{
 			name: "fewer fees, in public", caught: "table access",
-			concluded: func(s *tables.Sheet) { publish(s, tables.Fees, one) },
+			concluded: func(s *tables.Assignment) { publish(s, tables.Fees, one) },
 		},
 	}
 }
@@ -214,15 +214,15 @@ func rootLies() []lie {
 	return []lie{
 		{
 			name: "the accounts before were others", caught: "table access",
-			concluded: func(s *tables.Sheet) { d := tree.Empty; publish(s, tables.Before, d[:]...) },
+			concluded: func(s *tables.Assignment) { d := tree.Empty; publish(s, tables.Before, d[:]...) },
 		},
 		{
 			name: "the accounts after are others", caught: "table access",
-			concluded: func(s *tables.Sheet) { d := tree.Empty; publish(s, tables.After, d[:]...) },
+			concluded: func(s *tables.Assignment) { d := tree.Empty; publish(s, tables.After, d[:]...) },
 		},
 		{
 			name: "the root changes where no account does", caught: "table access",
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				for i := 2; i < len(s.Rows); i++ {
 					s.Rows[i].Root = circuittest.Foreign()
 				}
@@ -230,7 +230,7 @@ func rootLies() []lie {
 		},
 		{
 			name: "a change that leads to another root", caught: "bus update",
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				for i := 3; i < len(s.Rows); i++ {
 					s.Rows[i].Root = circuittest.Foreign()
 				}
@@ -238,7 +238,7 @@ func rootLies() []lie {
 		},
 		{
 			name: "the list ends without the proposer's receipt", caught: "table access", block: true,
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				at := end(s)
 				for i := at + 1; i < at+rowsOf; i++ {
 					s.Rows[i] = tables.Row{Done: one, Count: s.Rows[at].Count, Fees: s.Rows[at].Fees}
@@ -248,7 +248,7 @@ func rootLies() []lie {
 		},
 		{
 			name: "no list ends", caught: "table access",
-			concluded: func(s *tables.Sheet) { s.Rows[end(s)].Close = 0 },
+			concluded: func(s *tables.Assignment) { s.Rows[end(s)].Close = 0 },
 		},
 	}
 }

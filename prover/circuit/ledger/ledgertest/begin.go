@@ -19,7 +19,7 @@ func beginLies() []lie {
 				w.list = w.list[transfer : transfer+1]
 				w.list[0].Fee = 0
 			},
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				copy(s.Rows, s.Rows[missing:])
 				for i := range s.Rows {
 					s.Rows[i].Count = 0
@@ -33,7 +33,7 @@ func beginLies() []lie {
 	nothing := func(name string, done func(row int) field.Elem) lie {
 		return lie{
 			name: name, caught: "table access", block: true,
-			concluded: func(s *tables.Sheet) {
+			concluded: func(s *tables.Assignment) {
 				root := s.Rows[0].Root
 				for i := range s.Rows {
 					s.Rows[i] = tables.Row{Root: root, Done: done(i)}
@@ -54,17 +54,17 @@ func beginLies() []lie {
 		{
 			name: "an empty list that counts transactions", caught: "table access", block: true,
 			world: func(w *world) { w.list = nil },
-			filled: func(_ *world, s *tables.Sheet) {
+			filled: func(_ *world, s *tables.Assignment) {
 				for i := range s.Rows {
 					s.Rows[i].Count = num(5)
 				}
 			},
-			concluded: func(s *tables.Sheet) { lengthen(s, 5) },
+			concluded: func(s *tables.Assignment) { lengthen(s, 5) },
 		},
 		{
 			name: "a transaction after the end of the list", caught: "table access", block: true,
 			world: func(w *world) { w.list[toSelf].Fee = 0 },
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				const last, receipt = toSelf * rowsOf, (toSelf + 1) * rowsOf
 				s.Rows = slices.Concat(s.Rows[:last], s.Rows[receipt:receipt+rowsOf], s.Rows[last:receipt], s.Rows[receipt+rowsOf:])
 				for i := range rowsOf {
@@ -73,13 +73,13 @@ func beginLies() []lie {
 				}
 				w.retrace(s)
 			},
-			concluded: func(s *tables.Sheet) { lengthen(s, -1) },
+			concluded: func(s *tables.Assignment) { lengthen(s, -1) },
 		},
 		{
 			// By itself it does no harm. But where transfers could begin anywhere they could
 			// overlap, and two messages have one id.
 			name: "a gap between two transactions", caught: "table access", block: true,
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				next := &s.Rows[rowsOf]
 				gap := tables.Row{Count: next.Count, Fees: next.Fees}
 				s.Rows = slices.Insert(s.Rows, rowsOf, gap)[:len(s.Rows)]
@@ -90,7 +90,7 @@ func beginLies() []lie {
 }
 
 // lengthen has the list claim so many transactions more than it has.
-func lengthen(s *tables.Sheet, n int) {
+func lengthen(s *tables.Assignment, n int) {
 	list := &s.Messages[0]
 	list.Length += n * gadget.DigestLen
 	d := circuittest.Absorb(list)

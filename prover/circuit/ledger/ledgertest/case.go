@@ -31,14 +31,14 @@ const (
 // lie is a recipe. Its functions run in this order; nil ones are left out.
 type lie struct {
 	name, caught string
-	former       string                      // where version 1 catches it, if elsewhere
-	only         uint32                      // version that it is about, if not all
-	block        bool                        // it takes more than one transaction, or the fees' receipt
-	world        func(*world)                // what is signed and recorded
-	filled       func(*world, *tables.Sheet) // what the rows say
-	concluded    func(*tables.Sheet)         // the public values
-	rendered     func(access matrix.Matrix)  // what Render finds by itself
-	unanswered   bool                        // false questions about limbs stay where they are asked
+	former       string                           // where version 1 catches it, if elsewhere
+	only         uint32                           // version that it is about, if not all
+	block        bool                             // it takes more than one transaction, or the fees' receipt
+	world        func(*world)                     // what is signed and recorded
+	filled       func(*world, *tables.Assignment) // what the rows say
+	concluded    func(*tables.Assignment)         // the public values
+	rendered     func(access matrix.Matrix)       // what Render finds by itself
+	unanswered   bool                             // false questions about limbs stay where they are asked
 }
 
 // NegativeCases makes every case of a family anew.
@@ -106,7 +106,7 @@ var (
 )
 
 // publish overwrites a public value.
-func publish(s *tables.Sheet, name string, values ...field.Elem) {
+func publish(s *tables.Assignment, name string, values ...field.Elem) {
 	at := 0
 	for _, f := range s.Shape.PublicFields() {
 		if f.Name == name {

@@ -19,12 +19,12 @@ const (
 )
 
 // each makes a lie for each of n elements: all else is as it should be.
-func each(name string, block bool, n int, tell func(w *world, s *tables.Sheet, i int)) []lie {
+func each(name string, block bool, n int, tell func(w *world, s *tables.Assignment, i int)) []lie {
 	lies := make([]lie, n)
 	for i := range lies {
 		lies[i] = lie{
 			name: fmt.Sprintf("%s, element %d", name, i), caught: "table access", block: block,
-			filled: func(w *world, s *tables.Sheet) { tell(w, s, i); w.retrace(s) },
+			filled: func(w *world, s *tables.Assignment) { tell(w, s, i); w.retrace(s) },
 		}
 	}
 	return lies
@@ -46,15 +46,15 @@ func elementLies() []lie {
 		link           = toNewcomer*rowsOf + 1
 		open           = toNewcomer*rowsOf + 2
 	)
-	kept := func(from int) func(w *world, s *tables.Sheet, i int) {
-		return func(w *world, s *tables.Sheet, i int) { add(&s.Rows[rowOfBob].New[from+i], 1) }
+	kept := func(from int) func(w *world, s *tables.Assignment, i int) {
+		return func(w *world, s *tables.Assignment, i int) { add(&s.Rows[rowOfBob].New[from+i], 1) }
 	}
 	// begin has the row's old record, as it is now, in the tree that the list starts from.
 	begin := func(w *world, r *tables.Row) {
 		r.Before = gadget.Hash(gadget.AccountLeaf, r.Old)
 		w.begin(slices.Replace(slices.Clone(w.first), int(r.Slot), int(r.Slot)+1, r.Before))
 	}
-	almostBob := func(w *world, s *tables.Sheet, i int) {
+	almostBob := func(w *world, s *tables.Assignment, i int) {
 		r := &s.Rows[rowOfBob]
 		add(&r.Old[i], 1)
 		add(&r.New[i], 1)
@@ -65,52 +65,52 @@ func elementLies() []lie {
 		each("a receiver's nonce", false, gadget.LimbsU64, kept(recordNonce)),
 		each("a receiver's next leaf", false, 1, kept(recordNextLeaf)),
 		each("a receiver's key", false, gadget.DigestLen, kept(recordKey)),
-		each("a neighbour's balance", true, gadget.LimbsU128, func(w *world, s *tables.Sheet, i int) {
+		each("a neighbour's balance", true, gadget.LimbsU128, func(w *world, s *tables.Assignment, i int) {
 			add(&s.Rows[link].New[recordBalance+i], 1)
 		}),
-		each("a neighbour's new next", true, gadget.DigestLen, func(w *world, s *tables.Sheet, i int) {
+		each("a neighbour's new next", true, gadget.DigestLen, func(w *world, s *tables.Assignment, i int) {
 			add(&s.Rows[link].New[recordNext+i], 1)
 		}),
-		each("a new account's next", true, gadget.DigestLen, func(w *world, s *tables.Sheet, i int) {
+		each("a new account's next", true, gadget.DigestLen, func(w *world, s *tables.Assignment, i int) {
 			add(&s.Rows[open].Old[recordNext+i], 1)
 			add(&s.Rows[open].New[recordNext+i], 1)
 		}),
-		each("what a new account begins with", true, account.RecordLen-recordBalance, func(w *world, s *tables.Sheet, i int) {
+		each("what a new account begins with", true, account.RecordLen-recordBalance, func(w *world, s *tables.Assignment, i int) {
 			add(&s.Rows[open].Old[recordBalance+i], 1)
 			add(&s.Rows[open].New[recordBalance+i], 1)
 		}),
-		former(each("a slot that is almost empty", true, gadget.DigestLen, func(w *world, s *tables.Sheet, i int) {
+		former(each("a slot that is almost empty", true, gadget.DigestLen, func(w *world, s *tables.Assignment, i int) {
 			almost := tree.Empty
 			add(&almost[i], 1)
 			s.Rows[open].Before = almost
 			w.begin(append(slices.Clone(w.first), almost))
 		})),
-		each("a receiver who is almost the one named", false, gadget.DigestLen, func(w *world, s *tables.Sheet, i int) {
+		each("a receiver who is almost the one named", false, gadget.DigestLen, func(w *world, s *tables.Assignment, i int) {
 			almostBob(w, s, i)
 			add(&s.Rows[neighbourOfBob].To[i], 1)
 		}),
 		each("a receiver who is almost the one found", false, gadget.DigestLen, almostBob),
-		each("a signer's key that is almost the sender's", false, gadget.DigestLen, func(w *world, s *tables.Sheet, i int) {
+		each("a signer's key that is almost the sender's", false, gadget.DigestLen, func(w *world, s *tables.Assignment, i int) {
 			r := &s.Rows[toBob*rowsOf]
 			add(&r.Old[recordKey+i], 1)
 			begin(w, r)
 		}),
-		each("an amount on its way", false, gadget.LimbsU128, func(w *world, s *tables.Sheet, i int) {
+		each("an amount on its way", false, gadget.LimbsU128, func(w *world, s *tables.Assignment, i int) {
 			add(&s.Rows[neighbourOfBob].Amount[i], 1)
 			add(&s.Rows[rowOfBob].Amount[i], 1)
 			add(&s.Rows[rowOfBob].New[recordBalance+i], 1)
 		}),
-		each("fees before the first transaction", false, gadget.LimbsU64, func(w *world, s *tables.Sheet, i int) {
+		each("fees before the first transaction", false, gadget.LimbsU64, func(w *world, s *tables.Assignment, i int) {
 			w.found(s, 0, i)
 		}),
-		each("fees that nobody pays", false, gadget.LimbsU64, func(w *world, s *tables.Sheet, i int) {
+		each("fees that nobody pays", false, gadget.LimbsU64, func(w *world, s *tables.Assignment, i int) {
 			w.found(s, neighbourOfBob, i)
 		}),
 	)
 }
 
 // found adds to the fees from a row on, and to what becomes of them.
-func (w *world) found(s *tables.Sheet, from, limb int) {
+func (w *world) found(s *tables.Assignment, from, limb int) {
 	for i := from; i < len(s.Rows); i++ {
 		add(&s.Rows[i].Fees[limb], 1)
 	}
@@ -122,13 +122,13 @@ func publicLies() (lies []lie) {
 	for i := range gadget.DigestLen {
 		lies = append(lies, lie{
 			name: fmt.Sprintf("a root that changes after the list, element %d", i), caught: "table access", block: true,
-			filled: func(_ *world, s *tables.Sheet) { add(&s.Rows[len(s.Rows)-1].Root[i], 1) },
+			filled: func(_ *world, s *tables.Assignment) { add(&s.Rows[len(s.Rows)-1].Root[i], 1) },
 		})
 	}
 	for i := range gadget.LimbsU128 {
 		lies = append(lies, lie{
 			name: fmt.Sprintf("other fees in public, element %d", i), caught: "table access", block: true,
-			concluded: func(s *tables.Sheet) {
+			concluded: func(s *tables.Assignment) {
 				fees := s.Rows[end(s)].Amount
 				add(&fees[i], 1)
 				publish(s, tables.Fees, fees[:]...)
@@ -141,7 +141,7 @@ func publicLies() (lies []lie) {
 // scheduleLies leave rows out, or have some that nothing asks for.
 func scheduleLies() []lie {
 	// lost has the fees' receipt end with the neighbour's row.
-	lost := func(w *world, s *tables.Sheet) {
+	lost := func(w *world, s *tables.Assignment) {
 		r := &s.Rows[end(s)+2]
 		r.Open, r.Credit, r.New = 0, 0, r.Old
 		w.retrace(s)
@@ -155,7 +155,7 @@ func scheduleLies() []lie {
 		},
 		{
 			name: "a receipt after the end of the list", caught: "table access", block: true,
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				at := end(s) + rowsOf
 				for i := range rowsOf - 1 {
 					s.Rows[at+i] = s.Rows[at-rowsOf+1+i]
@@ -170,7 +170,7 @@ func scheduleLies() []lie {
 		},
 		{
 			name: "two transactions are applied in another order than they are counted", caught: "table access", block: true,
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				for i, count := range []uint64{2, 3, 3, 1, 2, 2} {
 					s.Rows[toNewcomer*rowsOf+i].Count = num(count)
 				}

@@ -25,7 +25,7 @@ func moduloLies() []lie {
 				w.list[toBob].Fee = fee
 				w.edit[place{fees, receives}] = func(c *change) { c.new.Balance, _ = c.old.Balance.Add(gadget.U128{Lo: claimed}) }
 			},
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				for i := range rowsOf {
 					s.Rows[end(s)+i].Amount = gadget.LimbsOfU128(gadget.U128{Lo: claimed})
 				}
@@ -33,12 +33,12 @@ func moduloLies() []lie {
 		}
 	}
 	return slices.Concat(
-		each("a sum that is right modulo p", false, gadget.LimbsU128-1, func(w *world, s *tables.Sheet, i int) {
+		each("a sum that is right modulo p", false, gadget.LimbsU128-1, func(w *world, s *tables.Assignment, i int) {
 			balance := s.Rows[rowOfBob].New[recordBalance:]
 			add(&balance[i], 1)
 			add(&balance[i+1], wrap)
 		}),
-		each("fees that are right modulo p", false, gadget.LimbsU64, func(w *world, s *tables.Sheet, i int) {
+		each("fees that are right modulo p", false, gadget.LimbsU64, func(w *world, s *tables.Assignment, i int) {
 			if s.Shape.Block { // the lower limbs have carries: see below
 				i += gadget.LimbsU64
 			}
@@ -59,7 +59,7 @@ func moduloLies() []lie {
 						r.Balance, _ = p.Amount.Add(gadget.U128{Lo: p.Fee + 1 + (wrap-1)<<gadget.LimbBits})
 					})
 				},
-				filled: func(w *world, s *tables.Sheet) {
+				filled: func(w *world, s *tables.Assignment) {
 					rest := s.Rows[toBob].New[recordBalance:]
 					rest[0], rest[1], rest[2] = 0, 0, num(wrap)
 					w.retrace(s)
@@ -68,7 +68,7 @@ func moduloLies() []lie {
 			{
 				name: "a limb of a fee passes 2^16", caught: "bus limbs", block: true, unanswered: true,
 				world: func(w *world) { first(w); w.list[toBob].Amount = gadget.U128{Lo: 1} },
-				filled: func(w *world, s *tables.Sheet) {
+				filled: func(w *world, s *tables.Assignment) {
 					r := &s.Rows[toBob]
 					passes := func(fee []field.Elem) { add(&fee[0], 1<<gadget.LimbBits); add(&fee[1], -1) }
 					passes(r.Fee[:])
@@ -85,7 +85,7 @@ func moduloLies() []lie {
 
 // collect adds to a limb of the fees that the list's end makes an amount of, and to what
 // becomes of them.
-func (w *world) collect(s *tables.Sheet, limb int, v int64) {
+func (w *world) collect(s *tables.Assignment, limb int, v int64) {
 	at := end(s)
 	add(&s.Rows[at].Amount[limb], v)
 	if s.Shape.Block {

@@ -51,7 +51,7 @@ func overspendLies() []lie {
 				w.edit[place{toBob, pays}] = plus(5)
 				w.edit[place{toBob, receives}] = func(c *change) { c.new.Balance, _ = c.new.Balance.Sub(gadget.U128{Lo: 5}) }
 			},
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				w.amount(s, toBob, [gadget.LimbsU128]field.Elem{gadget.Field.FromInt(-5)})
 			},
 		},
@@ -74,7 +74,7 @@ func wrapLies() []lie {
 		},
 		{
 			name: "a limb of a balance passes 2^16", caught: "bus range8",
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				balance := s.Rows[toBob*rowsOf+2].New[recordBalance:]
 				add(&balance[0], 1<<gadget.LimbBits)
 				add(&balance[1], -1)
@@ -101,7 +101,7 @@ func mintLies() []lie {
 		{
 			name: "the amount grows on its way", caught: "table access",
 			world:  func(w *world) { w.edit[place{toBob, receives}] = plus(1 << 48) },
-			filled: func(w *world, s *tables.Sheet) { add(&s.Rows[toBob*rowsOf+2].Amount[3], 1) },
+			filled: func(w *world, s *tables.Assignment) { add(&s.Rows[toBob*rowsOf+2].Amount[3], 1) },
 		},
 		{
 			name: "the neighbour of a new account gets a coin", caught: "table access", block: true,
@@ -131,7 +131,7 @@ func mintLies() []lie {
 		{
 			name: "the proposer gets more than the fees, and the total says so", caught: "table access", block: true,
 			world: func(w *world) { w.edit[place{fees, receives}] = plus(1) },
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				for i := range rowsOf {
 					add(&s.Rows[end(s)+i].Amount[0], 1)
 				}
@@ -140,7 +140,7 @@ func mintLies() []lie {
 		{
 			name: "a fee counts twice", caught: "table access",
 			world: func(w *world) { w.edit[place{fees, receives}] = plus(1 << 32) },
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				for i := rowsOf; i < len(s.Rows); i++ {
 					add(&s.Rows[i].Fees[2], 1)
 				}
@@ -151,7 +151,7 @@ func mintLies() []lie {
 		},
 		{
 			name: "a receipt without a payment", caught: "table access",
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				row := &s.Rows[0]
 				*row = tables.Row{To: row.To, Amount: row.Amount}
 				s.List = s.List[:len(s.List)-gadget.DigestLen]
@@ -160,7 +160,7 @@ func mintLies() []lie {
 		},
 		{
 			name: "the list ends twice", caught: "table access", block: true,
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				at := end(s) + rowsOf
 				again := s.Rows[end(s)]
 				again.Done = one

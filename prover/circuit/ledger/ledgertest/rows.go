@@ -28,13 +28,13 @@ const (
 )
 
 // end is the row of the list's end.
-func end(s *tables.Sheet) int {
+func end(s *tables.Assignment) int {
 	return slices.IndexFunc(s.Rows, func(r tables.Row) bool { return r.Close != 0 })
 }
 
 // retrace makes leaves, paths and roots follow from the records of the rows. Who is
 // touched again is found as he was left.
-func (w *world) retrace(s *tables.Sheet) {
+func (w *world) retrace(s *tables.Assignment) {
 	accounts := tree.Build(w.first, account.Depth)
 	left := map[uint32][]field.Elem{}
 	for i := range s.Rows {
@@ -61,7 +61,7 @@ func (w *world) retrace(s *tables.Sheet) {
 }
 
 // resign signs the elements of transaction n as they are.
-func (w *world) resign(s *tables.Sheet, n int, by *signature.Key) {
+func (w *world) resign(s *tables.Assignment, n int, by *signature.Key) {
 	r := &s.Rows[n*rowsOf]
 	r.ID = gadget.Hash(gadget.TransactionID, r.Transaction)
 	r.Signature = sign(by, r.Signature.Leaf, r.ID)
@@ -69,7 +69,7 @@ func (w *world) resign(s *tables.Sheet, n int, by *signature.Key) {
 }
 
 // amount gives transaction n limbs of an amount, which need not be any.
-func (w *world) amount(s *tables.Sheet, n int, limbs [gadget.LimbsU128]field.Elem) {
+func (w *world) amount(s *tables.Assignment, n int, limbs [gadget.LimbsU128]field.Elem) {
 	copy(s.Rows[n*rowsOf].Transaction[transactionAmount:], limbs[:])
 	for i := range rowsOf {
 		s.Rows[n*rowsOf+i].Amount = limbs

@@ -25,7 +25,7 @@ func replayLies() []lie {
 		{
 			name: "a limb of a nonce passes 2^16", caught: "bus range8",
 			world: first,
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				r := &s.Rows[toBob]
 				for _, nonce := range [][]field.Elem{r.New[recordNonce:], r.Transaction[transactionNonce:]} {
 					add(&nonce[0], 1<<gadget.LimbBits)
@@ -47,7 +47,7 @@ func replayLies() []lie {
 		{
 			name: "a leaf that was used before, behind a gap below zero", caught: "bus range8",
 			world:  func(w *world) { w.own(alice, func(r *account.Record) { r.NextLeaf = leaf + 1 }) },
-			filled: func(w *world, s *tables.Sheet) { s.Rows[toBob].Gap = gadget.Field.FromInt(-1) },
+			filled: func(w *world, s *tables.Assignment) { s.Rows[toBob].Gap = gadget.Field.FromInt(-1) },
 		},
 		{
 			name: "a leaf again", caught: "bus range8", block: true,
@@ -87,7 +87,7 @@ func signerLies() []lie {
 		{
 			name: "a first key for an account that has one", caught: "table access",
 			world:  func(w *world) { w.list[toBob].signer = key(77, signature.Leaves, 100) },
-			filled: func(w *world, s *tables.Sheet) { s.Rows[toBob].Fresh = one },
+			filled: func(w *world, s *tables.Assignment) { s.Rows[toBob].Fresh = one },
 		},
 		{
 			name: "a new key that the sender has not named", caught: "bus feed",
@@ -113,7 +113,7 @@ func tierLies() []lie {
 		},
 		{
 			name: "a tier below zero", caught: "bus range8",
-			filled: func(w *world, s *tables.Sheet) {
+			filled: func(w *world, s *tables.Assignment) {
 				r := &s.Rows[toBob]
 				r.Required = gadget.Field.FromInt(-1)
 				r.Transaction[len(r.Transaction)-1] = r.Required

@@ -25,9 +25,9 @@ type lie struct {
 	name, caught string
 	variant      string // block-16 if empty
 	input        func(*tables.Input)
-	beforeChain  func(*tables.Sheet)
-	afterChain   func(*tables.Sheet)
-	bound        func(*tables.Sheet)
+	beforeChain  func(*tables.Assignment)
+	afterChain   func(*tables.Assignment)
+	bound        func(*tables.Assignment)
 	rendered     func(traces []matrix.Matrix)
 }
 
@@ -95,11 +95,11 @@ var (
 )
 
 // pruned is the leaves of the pruned tree of the only block.
-func pruned(s *tables.Sheet) []gadget.Digest { return s.Leaves[s.Shape.Blocks] }
+func pruned(s *tables.Assignment) []gadget.Digest { return s.Leaves[s.Shape.Blocks] }
 
 // recount makes everything that follows from the flags of the only block follow from
 // them again: counters, the removed list and the pruned tree.
-func recount(s *tables.Sheet) {
+func recount(s *tables.Assignment) {
 	rank, gone := 0, 0
 	s.RemovedIDs = nil
 	leaves := pruned(s)
@@ -122,20 +122,20 @@ func recount(s *tables.Sheet) {
 }
 
 // removeID takes the i-th id out of the removed list.
-func removeID(s *tables.Sheet, i int) {
+func removeID(s *tables.Assignment, i int) {
 	s.RemovedIDs = slices.Delete(s.RemovedIDs, i*gadget.DigestLen, (i+1)*gadget.DigestLen)
 }
 
 // forget takes the message with that id out.
-func forget(s *tables.Sheet, id uint64) {
+func forget(s *tables.Assignment, id uint64) {
 	s.Messages = slices.DeleteFunc(s.Messages, func(m gadget.Message) bool { return m.ID == id })
 }
 
 // publish overwrites public values from at on.
-func publish(s *tables.Sheet, at int, values ...field.Elem) { copy(s.Publics[at:], values) }
+func publish(s *tables.Assignment, at int, values ...field.Elem) { copy(s.Publics[at:], values) }
 
 // republish makes d the removed digest and draws the conclusions again.
-func republish(s *tables.Sheet, d gadget.Digest) {
+func republish(s *tables.Assignment, d gadget.Digest) {
 	conclude(s, segmentRemoved, tables.PublicRemovedDigest, d)
 }
 
@@ -147,7 +147,7 @@ const (
 
 // conclude publishes d at a place of the public values and of the segment, and draws the
 // conclusions again.
-func conclude(s *tables.Sheet, block, public int, d gadget.Digest) {
+func conclude(s *tables.Assignment, block, public int, d gadget.Digest) {
 	last := &s.Chain[len(s.Chain)-1]
 	segment := circuittest.Message(s.Messages, tables.MessageSegment)
 	segment.Blocks[block] = d

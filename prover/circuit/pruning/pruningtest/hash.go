@@ -14,14 +14,14 @@ func hashLies() []lie {
 	return []lie{
 		{
 			name: "a leaf that is no hash of its id", caught: "bus perm",
-			beforeChain: func(s *tables.Sheet) {
+			beforeChain: func(s *tables.Assignment) {
 				s.Slots[slot].Leaf = circuittest.Foreign()
 				s.Leaves[0][slot] = circuittest.Foreign()
 			},
 		},
 		{
 			name: "an id as its own leaf", caught: "bus perm",
-			beforeChain: func(s *tables.Sheet) {
+			beforeChain: func(s *tables.Assignment) {
 				s.Slots[slot].Leaf = s.Slots[slot].ID
 				s.Leaves[0][slot] = s.Slots[slot].ID
 			},
@@ -30,7 +30,7 @@ func hashLies() []lie {
 			name: "an inner node's children as a leaf's id", caught: "bus perm",
 			// node(l, r) = perm(l ‖ r) would be the leaf of id l if r were the initial
 			// capacity; it is not.
-			beforeChain: func(s *tables.Sheet) {
+			beforeChain: func(s *tables.Assignment) {
 				s.Slots[slot].ID = s.Leaves[0][0]
 				s.Slots[slot].Leaf = gadget.Node(s.Leaves[0][0], s.Leaves[0][1])
 				s.Leaves[0][slot] = s.Slots[slot].Leaf
@@ -43,7 +43,7 @@ func hashLies() []lie {
 		},
 		{
 			name: "a root that is not perm of its children, claimed by the chain", caught: "bus perm",
-			afterChain: func(s *tables.Sheet) { bump(s.Chain[0].Pruned[:], -1) },
+			afterChain: func(s *tables.Assignment) { bump(s.Chain[0].Pruned[:], -1) },
 			rendered: func(traces []matrix.Matrix) {
 				tree := traces[tables.TableTree]
 				bump(tree.Row(tree.Height()/2+1), -1) // the second tree's root
@@ -51,7 +51,7 @@ func hashLies() []lie {
 		},
 		{
 			name: "a permutation with another output", caught: "table p2",
-			beforeChain: func(s *tables.Sheet) {
+			beforeChain: func(s *tables.Assignment) {
 				s.Slots[0].Leaf = bumped(s.Slots[0].Leaf)
 				s.Leaves[0][0] = s.Slots[0].Leaf
 				pruned(s)[0] = s.Slots[0].Leaf

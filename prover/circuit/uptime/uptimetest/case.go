@@ -31,12 +31,12 @@ const (
 // lie is a recipe. Its functions run in this order; nil ones are left out.
 type lie struct {
 	name, caught string
-	variant      string                // hour-3 if empty
-	plan         func(*scene.Plan)     // what happens
-	scene        func(*scene.Scene)    // what the liar has
-	filled       func(*tables.Sheet)   // what the rows say, digits included
-	bound        func(*tables.Sheet)   // digests and public values
-	rendered     func([]matrix.Matrix) // single cells
+	variant      string                   // hour-3 if empty
+	plan         func(*scene.Plan)        // what happens
+	scene        func(*scene.Scene)       // what the liar has
+	filled       func(*tables.Assignment) // what the rows say, digits included
+	bound        func(*tables.Assignment) // digests and public values
+	rendered     func([]matrix.Matrix)    // single cells
 }
 
 // NegativeCases makes every case anew.
@@ -67,11 +67,11 @@ func (l *lie) tell() circuittest.Case {
 	s, err := scene.New(plan, witness.NewStream("uptimetest", name, 0, 1))
 	circuittest.Must(l.name, err)
 	circuittest.Step(l.scene, s)
-	sheet := tables.Fill(tables.Shape{Windows: v.Windows, Rows: v.Heartbeats + 1}, s.Input)
-	circuittest.Step(l.filled, sheet)
-	sheet.Bind()
-	circuittest.Step(l.bound, sheet)
-	traces, publics, err := sheet.Render(gadget.Tracer{})
+	assignment := tables.Fill(tables.Shape{Windows: v.Windows, Rows: v.Heartbeats + 1}, s.Input)
+	circuittest.Step(l.filled, assignment)
+	assignment.Bind()
+	circuittest.Step(l.bound, assignment)
+	traces, publics, err := assignment.Render(gadget.Tracer{})
 	circuittest.Must(l.name, err)
 	circuittest.Step(l.rendered, traces)
 	return circuittest.Case{Name: l.name, Caught: l.caught, Variant: name, Traces: traces, Publics: publics}
@@ -131,14 +131,14 @@ func stranger(s *scene.Scene) *signature.Key {
 }
 
 // settled lets the rows say something, and sets the digits that go with it.
-func settled(f func(rows []tables.Row)) func(*tables.Sheet) {
-	return func(s *tables.Sheet) {
+func settled(f func(rows []tables.Row)) func(*tables.Assignment) {
+	return func(s *tables.Assignment) {
 		f(s.Rows)
 		s.Settle()
 	}
 }
 
 // publish overwrites public values from at on.
-func publish(at int, values ...field.Elem) func(*tables.Sheet) {
-	return func(s *tables.Sheet) { copy(s.Publics[at:], values) }
+func publish(at int, values ...field.Elem) func(*tables.Assignment) {
+	return func(s *tables.Assignment) { copy(s.Publics[at:], values) }
 }

@@ -48,11 +48,11 @@ func headerLies() []lie {
 		},
 		{
 			name: "another accumulator", caught: "bus path",
-			bound: func(s *tables.Sheet) { d := circuittest.Foreign(); publish(tables.PublicAccumulator, d[:]...)(s) },
+			bound: func(s *tables.Assignment) { d := circuittest.Foreign(); publish(tables.PublicAccumulator, d[:]...)(s) },
 		},
 		{
 			name: "an old anchor for a new header", caught: "bus hash",
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				s.Rows[2].Anchor, s.Rows[2].Heartbeat = s.Rows[1].Anchor, s.Rows[1].Heartbeat
 				s.Settle()
 			},
@@ -69,7 +69,7 @@ func validatorLies() []lie {
 		circuittest.Must("sign", s.Sign())
 		key = s.Keys[0].Public()
 	}
-	under := func(s *tables.Sheet) {
+	under := func(s *tables.Assignment) {
 		for i := range s.Rows {
 			s.Rows[i].Key = key
 		}
@@ -112,19 +112,19 @@ func validatorLies() []lie {
 				circuittest.Must("sign", s.SignWith(stranger(s), h, h.Signature.Leaf))
 				key = stranger(s).Public()
 			},
-			filled: func(s *tables.Sheet) { s.Rows[2].Key = key },
+			filled: func(s *tables.Assignment) { s.Rows[2].Key = key },
 		},
 		{
 			name: "all heartbeats under a stranger's key", caught: "table beat",
 			scene:  all,
 			filled: under,
-			bound:  func(s *tables.Sheet) { publish(tables.PublicKey, s.Input.Windows[0].Key[:]...)(s) },
+			bound:  func(s *tables.Assignment) { publish(tables.PublicKey, s.Input.Windows[0].Key[:]...)(s) },
 		},
 		{
 			name: "all heartbeats under a stranger's key, in a batch", caught: "bus feed", variant: batch,
 			scene:  all,
-			filled: func(s *tables.Sheet) { under(&tables.Sheet{Rows: s.Rows[:4]}) },
-			bound: func(s *tables.Sheet) {
+			filled: func(s *tables.Assignment) { under(&tables.Assignment{Rows: s.Rows[:4]}) },
+			bound: func(s *tables.Assignment) {
 				circuittest.Message(s.Messages, s.Shape.List()).Blocks[1] = s.Input.Windows[0].Key
 				relist(s)
 			},
@@ -185,7 +185,7 @@ func slotLies() []lie {
 		lies = append(lies, lie{
 			name: fmt.Sprintf("a slot past the epoch's end, by digit %d", i), caught: "table beat",
 			plan: late,
-			filled: func(s *tables.Sheet) {
+			filled: func(s *tables.Assignment) {
 				s.Rows[3].Slot = [3]field.Elem{}
 				s.Rows[3].Slot[i] = num(digit)
 			},

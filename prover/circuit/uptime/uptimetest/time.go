@@ -90,7 +90,7 @@ func gapLies() []lie {
 		lies = append(lies, lie{
 			name: fmt.Sprintf("a gap of two hours, by digit %d", i), caught: "table beat",
 			plan: func(p *scene.Plan) { p.Times[2] = p.Times[1] + digit*430 },
-			filled: func(s *tables.Sheet) {
+			filled: func(s *tables.Assignment) {
 				s.Rows[2].Gap = [2]field.Elem{}
 				s.Rows[2].Gap[i] = num(digit * 430 / weight)
 			},
@@ -126,7 +126,7 @@ func hourLies() []lie {
 		},
 		{
 			name: "two hours for one", caught: "table beat",
-			filled: func(s *tables.Sheet) { s.Rows[3].Balance = num(102) },
+			filled: func(s *tables.Assignment) { s.Rows[3].Balance = num(102) },
 		},
 		{
 			name: "an hour too early", caught: "table beat",
@@ -134,7 +134,7 @@ func hourLies() []lie {
 		},
 		{
 			name: "another end, in public only", caught: "table beat",
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				publish(tables.PublicEnd, num(at(12, 0, 0).Hours()), num(2))(s)
 			},
 		},
@@ -186,11 +186,11 @@ func capLies() []lie {
 		},
 		{
 			name: "one more than the cap, with an inverse", caught: "table beat", plan: full,
-			filled: func(s *tables.Sheet) { s.Rows[3].Balance, s.Rows[2].Inverse = num(timetoke.Cap+1), one },
+			filled: func(s *tables.Assignment) { s.Rows[3].Balance, s.Rows[2].Inverse = num(timetoke.Cap+1), one },
 		},
 		{
 			name: "the balance falls at the cap", caught: "table beat", plan: full,
-			filled: func(s *tables.Sheet) { s.Rows[3].Balance = num(timetoke.Cap - 1) },
+			filled: func(s *tables.Assignment) { s.Rows[3].Balance = num(timetoke.Cap - 1) },
 		},
 	}
 }

@@ -18,7 +18,7 @@ const batch = "batch-2x3"
 
 // windowLies start elsewhere than the validator's record ends, or take another's.
 func windowLies() []lie {
-	start := func(t header.Time) func(*tables.Sheet) {
+	start := func(t header.Time) func(*tables.Assignment) {
 		return settled(func(rows []tables.Row) { rows[0].Time = t.Elements() })
 	}
 	lies := []lie{
@@ -34,11 +34,11 @@ func windowLies() []lie {
 		},
 		{
 			name: "another's record", caught: "bus update",
-			filled: func(s *tables.Sheet) { s.Rows[0].Header = circuittest.Foreign() },
+			filled: func(s *tables.Assignment) { s.Rows[0].Header = circuittest.Foreign() },
 		},
 		{
 			name: "the record goes to another place", caught: "bus update",
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				in := &s.Input.Windows[0]
 				d := tree.RootOf(uint64(in.Place)+1, s.Windows[0].New, in.Path[:])
 				publish(tables.PublicAfter, d[:]...)(s)
@@ -53,7 +53,7 @@ func windowLies() []lie {
 		{
 			name: "a start of choice, the record's digest all the same", caught: "bus feed",
 			filled: start(at(10, 32, 0)),
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				record := s.Input.Windows[0].Record.Elements()
 				copy(circuittest.Message(s.Messages, s.Shape.OldRecord(0)).Blocks[1][:], record[gadget.DigestLen:])
 				s.Windows[0].Old = s.Input.Windows[0].Record.Leaf()
@@ -61,8 +61,8 @@ func windowLies() []lie {
 		},
 		{
 			name: "a start for another's address", caught: "bus feed",
-			filled: func(s *tables.Sheet) { s.Rows[len(s.Rows)-s.Shape.Rows].Header = circuittest.Foreign() },
-			bound: func(s *tables.Sheet) {
+			filled: func(s *tables.Assignment) { s.Rows[len(s.Rows)-s.Shape.Rows].Header = circuittest.Foreign() },
+			bound: func(s *tables.Assignment) {
 				i := len(s.Windows) - 1
 				record := &s.Input.Windows[i].Record
 				old, next := circuittest.Message(s.Messages, s.Shape.OldRecord(i*s.Shape.Rows)), circuittest.Message(s.Messages, s.Shape.NewRecord(i*s.Shape.Rows))
@@ -73,7 +73,7 @@ func windowLies() []lie {
 		},
 		{
 			name: "a record for another's address", caught: "bus feed",
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				i := len(s.Windows) - 1
 				m := circuittest.Message(s.Messages, s.Shape.NewRecord(i*s.Shape.Rows))
 				m.Blocks[0] = circuittest.Foreign()
@@ -83,7 +83,7 @@ func windowLies() []lie {
 		},
 		{
 			name: "a record that keeps its time", caught: "bus feed",
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				i := len(s.Windows) - 1
 				m := circuittest.Message(s.Messages, s.Shape.NewRecord(i*s.Shape.Rows))
 				m.Blocks[1] = circuittest.Message(s.Messages, s.Shape.OldRecord(i*s.Shape.Rows)).Blocks[1]
@@ -94,7 +94,7 @@ func windowLies() []lie {
 		},
 		{
 			name: "a record that is no hash", caught: "bus hash",
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				i := len(s.Windows) - 1
 				s.Windows[i].New = circuittest.Foreign()
 				rewrite(s, i)
@@ -102,7 +102,7 @@ func windowLies() []lie {
 		},
 		{
 			name: "an old record that is no hash", caught: "bus hash",
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				s.Windows[0].Old = circuittest.Foreign()
 				s.Windows[0].Before = tree.RootOf(uint64(s.Input.Windows[0].Place), circuittest.Foreign(), s.Input.Windows[0].Path[:])
 				publish(tables.PublicBefore, s.Windows[0].Before[:]...)(s)
@@ -132,7 +132,7 @@ func capacity(m *gadget.Message) []field.Elem {
 }
 
 // relist publishes the digest of the list as it now is.
-func relist(s *tables.Sheet) {
+func relist(s *tables.Assignment) {
 	var elems []field.Elem
 	for _, block := range circuittest.Message(s.Messages, s.Shape.List()).Blocks {
 		elems = append(elems, block[:]...)
@@ -143,7 +143,7 @@ func relist(s *tables.Sheet) {
 
 // rewrite makes the root after a window's new record. Only the last window's can change
 // without those that follow.
-func rewrite(s *tables.Sheet, i int) {
+func rewrite(s *tables.Assignment, i int) {
 	in := &s.Input.Windows[i]
 	s.Windows[i].After = tree.RootOf(uint64(in.Place), s.Windows[i].New, in.Path[:])
 	if i == len(s.Windows)-1 {
@@ -153,7 +153,7 @@ func rewrite(s *tables.Sheet, i int) {
 
 // conclusionLies say in public what the rows do not.
 func conclusionLies() []lie {
-	foreignAt := func(place int) func(*tables.Sheet) {
+	foreignAt := func(place int) func(*tables.Assignment) {
 		d := circuittest.Foreign()
 		return publish(place, d[:]...)
 	}
@@ -169,7 +169,7 @@ func conclusionLies() []lie {
 		{name: "another list", caught: "bus hash", variant: batch, bound: foreignAt(tables.PublicWindows)},
 		{
 			name: "a list in another order", caught: "bus feed", variant: batch,
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				b := circuittest.Message(s.Messages, s.Shape.List()).Blocks
 				b[0], b[1], b[2], b[3], b[4], b[5] = b[3], b[4], b[5], b[0], b[1], b[2]
 				relist(s)
@@ -178,7 +178,7 @@ func conclusionLies() []lie {
 		{
 			name: "a window that is none changes the records", caught: "table beat", variant: batch,
 			scene: func(s *scene.Scene) { s.Input.Windows = s.Input.Windows[:1] },
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				s.Windows[1].After = circuittest.Foreign()
 				foreignAt(tables.PublicAfter)(s)
 			},
@@ -187,7 +187,7 @@ func conclusionLies() []lie {
 			name: "a window that is none in its last row", caught: "table beat", variant: batch,
 			// Nobody feeds the second block of the new record, so it is the hash of the first,
 			// and not one full hour has to be credited.
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				m := circuittest.Message(s.Messages, s.Shape.NewRecord(4))
 				m.Blocks = m.Blocks[:1]
 				out := gadget.Permute(gadget.State(slices.Concat(m.Blocks[0][:], capacity(m))))
@@ -201,14 +201,14 @@ func conclusionLies() []lie {
 		},
 		{
 			name: "the records change between two windows", caught: "table beat", variant: batch,
-			bound: func(s *tables.Sheet) { s.Windows[1].Before = circuittest.Foreign() },
+			bound: func(s *tables.Assignment) { s.Windows[1].Before = circuittest.Foreign() },
 		},
 	}
 	for i := range gadget.DigestLen {
 		lies = append(lies, lie{
 			name: fmt.Sprintf("a window that is none claims a validator, by element %d", i), caught: "table beat", variant: batch,
 			scene: func(s *scene.Scene) { s.Input.Windows = s.Input.Windows[:1] },
-			bound: func(s *tables.Sheet) {
+			bound: func(s *tables.Assignment) {
 				s.Rows[4].Header[i] = one
 				circuittest.Message(s.Messages, s.Shape.List()).Blocks[3][i] = one
 				relist(s)

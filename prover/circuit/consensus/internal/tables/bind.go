@@ -9,13 +9,13 @@ import (
 )
 
 // Bind draws the conclusions from the rows.
-func (s *Sheet) Bind() {
+func (s *Assignment) Bind() {
 	s.Tally(0, Tally{})
 	s.Conclude()
 }
 
 // Tally adds the validators up from a row on, given what those before it make.
-func (s *Sheet) Tally(from int, t Tally) {
+func (s *Assignment) Tally(from int, t Tally) {
 	f := gadget.Field
 	highest := f.FromUint(1 << (s.Shape.Validators/VoterWords - 1))
 	for i := from; i < len(s.Rows); i++ {
@@ -37,7 +37,7 @@ func (s *Sheet) Tally(from int, t Tally) {
 }
 
 // Conclude makes messages, sums and public values from the rows and their tallies.
-func (s *Sheet) Conclude() {
+func (s *Assignment) Conclude() {
 	s.Messages = nil
 	var records []field.Elem
 	for i := range s.Set() {
@@ -73,7 +73,7 @@ func (s *Sheet) Conclude() {
 }
 
 // list says the entries of a list and returns their digest.
-func (s *Sheet) list(id uint64, d gadget.Domain, places []Row) gadget.Digest {
+func (s *Assignment) list(id uint64, d gadget.Domain, places []Row) gadget.Digest {
 	var entries []field.Elem
 	for i := range places {
 		if places[i].Real != 0 {
@@ -84,13 +84,13 @@ func (s *Sheet) list(id uint64, d gadget.Domain, places []Row) gadget.Digest {
 }
 
 // Say adds a message to those of Sponge and returns its digest.
-func (s *Sheet) Say(id uint64, d gadget.Domain, elems []field.Elem) gadget.Digest {
+func (s *Assignment) Say(id uint64, d gadget.Domain, elems []field.Elem) gadget.Digest {
 	s.Messages = append(s.Messages, gadget.NewMessage(id, d, elems))
 	return gadget.Hash(d, elems)
 }
 
 // add writes a sum of limbs and its carries, and returns it modulo 2^64.
-func (s *Sheet) add(which Sum, limbs [gadget.LimbsU64]field.Elem) (sum uint64) {
+func (s *Assignment) add(which Sum, limbs [gadget.LimbsU64]field.Elem) (sum uint64) {
 	value, carries := s.Sum(which)
 	carry := uint64(0)
 	for i, limb := range limbs {
@@ -106,7 +106,7 @@ func (s *Sheet) add(which Sum, limbs [gadget.LimbsU64]field.Elem) (sum uint64) {
 }
 
 // Margin writes 3·support - 2·total - 1, modulo 2^64, and its carries.
-func (s *Sheet) Margin(total, support uint64) {
+func (s *Assignment) Margin(total, support uint64) {
 	value, carries := s.Sum(Margin)
 	margin := 3*support - 2*total - 1
 	*value = BytesOf(margin)

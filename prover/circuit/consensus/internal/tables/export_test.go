@@ -7,7 +7,7 @@ import (
 
 // Free reports whether nothing binds a cell of vote: the entry of a place without one, the
 // record of nobody, the vote of who did not vote.
-func (s *Sheet) Free(row, column int) bool {
+func (s *Assignment) Free(row, column int) bool {
 	r := &s.Rows[row]
 	within := func(at, n int) bool { return column >= at && column < at+n }
 	isPlace := row < s.Shape.Validators+s.Shape.Witnesses+s.Shape.Reputation

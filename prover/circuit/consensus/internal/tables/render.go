@@ -10,7 +10,7 @@ import (
 
 // Render writes the tables and the public values. What the rows of other tables ask of the
 // shared ones is answered by these, true or not: a false claim has no answer there.
-func (s *Sheet) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
+func (s *Assignment) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
 	heights := s.Shape.LogHeights()
 	p := &gadget.Permutations{Tracer: t}
 	var bytes gadget.Bytes
@@ -39,7 +39,7 @@ func (s *Sheet) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error)
 	return traces, publics, nil
 }
 
-func (s *Sheet) renderVote(logHeight int, rec *xmss.Recorder) matrix.Matrix {
+func (s *Assignment) renderVote(logHeight int, rec *xmss.Recorder) matrix.Matrix {
 	m := matrix.GetZero(1<<logHeight, voteWidth)
 	for i := range m.Height() {
 		row := m.Row(i)

@@ -46,14 +46,14 @@ func TestEveryCell(t *testing.T) {
 			for range c.reputation {
 				in.Reputation = append(in.Reputation, stream.Digest())
 			}
-			sheet := tables.Fill(shape, in)
-			sheet.Bind()
-			traces, publics, err := sheet.Render(gadget.Tracer{})
+			assignment := tables.Fill(shape, in)
+			assignment.Bind()
+			traces, publics, err := assignment.Render(gadget.Tracer{})
 			if err != nil {
 				t.Fatal(err)
 			}
 			circuittest.CheckFree(t, circuit, traces, publics, map[int]func(row, column int) bool{
-				tables.TableVote: sheet.Free, tables.TableP2: nil,
+				tables.TableVote: assignment.Free, tables.TableP2: nil,
 			})
 		})
 	}

@@ -33,7 +33,7 @@ const rowsTogether = 64
 
 // Render writes the tables and the public values. Questions are answered by the tables of
 // the gadgets, true or not: a false claim has no answer there.
-func (s *Sheet) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
+func (s *Assignment) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
 	heights, carried := s.Shape.LogHeights(), s.carried()
 	traces := make([]matrix.Matrix, s.Shape.Tables())
 	access := t.Zeros(1<<heights[TableAccess], accessWidth)
@@ -61,7 +61,7 @@ func (s *Sheet) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error)
 
 // answerHashes makes the traces of the tables that hash, from the questions of all tasks. The paths of the
 // signatures start from the ends of their chains, and P2 answers all other tables.
-func (s *Sheet) answerHashes(traces []matrix.Matrix, parts []*recorders, t gadget.Tracer) error {
+func (s *Assignment) answerHashes(traces []matrix.Matrix, parts []*recorders, t gadget.Tracer) error {
 	heights, r := s.Shape.LogHeights(), newRecorders(t)
 	for _, part := range parts {
 		r.p2.Join(&part.p2)
@@ -94,7 +94,7 @@ func (s *Sheet) answerHashes(traces []matrix.Matrix, parts []*recorders, t gadge
 }
 
 // answerRanges makes the traces of the range checks, from the questions of all tasks.
-func (s *Sheet) answerRanges(traces []matrix.Matrix, parts []*recorders) (err error) {
+func (s *Assignment) answerRanges(traces []matrix.Matrix, parts []*recorders) (err error) {
 	var bytes gadget.Bytes
 	var limbs integer.Recorder
 	for _, part := range parts {

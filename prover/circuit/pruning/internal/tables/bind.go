@@ -8,13 +8,13 @@ import (
 )
 
 // Bind draws the conclusions from the slots.
-func (s *Sheet) Bind() {
+func (s *Assignment) Bind() {
 	s.BindChain()
 	s.Conclude()
 }
 
 // BindChain makes the headers from heights and trees.
-func (s *Sheet) BindChain() {
+func (s *Assignment) BindChain() {
 	num := gadget.Field.FromUint
 	s.Messages = nil
 	s.Chain = make([]ChainRow, s.Shape.Blocks)
@@ -38,7 +38,7 @@ func (s *Sheet) BindChain() {
 }
 
 // Conclude makes digests and public values from the headers and the removed ids.
-func (s *Sheet) Conclude() {
+func (s *Assignment) Conclude() {
 	var previous, pruned []field.Elem
 	for _, row := range s.Chain {
 		previous = append(previous, row.Previous[:]...)
@@ -61,7 +61,7 @@ func (s *Sheet) Conclude() {
 }
 
 // Say adds a message to those of Sponge and returns its digest.
-func (s *Sheet) Say(id uint64, d gadget.Domain, elems []field.Elem) gadget.Digest {
+func (s *Assignment) Say(id uint64, d gadget.Domain, elems []field.Elem) gadget.Digest {
 	s.Messages = append(s.Messages, gadget.NewMessage(id, d, elems))
 	return gadget.Hash(d, elems)
 }

@@ -8,7 +8,7 @@ import (
 
 // Render writes the tables and the public values. What the rows of other tables ask of
 // P2 and Range8 is answered by these, true or not: a false claim has no answer there.
-func (s *Sheet) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
+func (s *Assignment) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
 	heights := s.Shape.LogHeights()
 	p := &gadget.Permutations{Tracer: t}
 	var bytes gadget.Bytes
@@ -31,7 +31,7 @@ func (s *Sheet) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error)
 	return traces, publics, nil
 }
 
-func (s *Sheet) renderChain(logHeight int, bytes *gadget.Bytes) matrix.Matrix {
+func (s *Assignment) renderChain(logHeight int, bytes *gadget.Bytes) matrix.Matrix {
 	m := matrix.GetZero(1<<logHeight, chainWidth)
 	for i := range s.Chain {
 		c, row := &s.Chain[i], m.Row(i)
@@ -49,7 +49,7 @@ func (s *Sheet) renderChain(logHeight int, bytes *gadget.Bytes) matrix.Matrix {
 	return m
 }
 
-func (s *Sheet) renderSlots(logHeight int, p *gadget.Permutations) matrix.Matrix {
+func (s *Assignment) renderSlots(logHeight int, p *gadget.Permutations) matrix.Matrix {
 	m := p.Tracer.Zeros(1<<logHeight, slotWidth)
 	p.Expect(len(s.Slots))
 	for i := range s.Slots {

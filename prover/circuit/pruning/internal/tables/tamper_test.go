@@ -56,9 +56,9 @@ func TestEveryCell(t *testing.T) {
 	}{{block, 11, 6}, {block, 5, 0}, {block, 16, 16}, {blocks, 9, 4}, {blocks, 3, 0}} {
 		t.Run(fmt.Sprintf("%d blocks, %d of %d removed", c.shape.Blocks, c.removed, c.size), func(t *testing.T) {
 			circuit := Circuit("tampered", c.shape)
-			sheet := Fill(c.shape, instance(c.shape, c.size, c.removed))
-			sheet.Bind()
-			traces, publics, err := sheet.Render(gadget.Tracer{})
+			assignment := Fill(c.shape, instance(c.shape, c.size, c.removed))
+			assignment.Bind()
+			traces, publics, err := assignment.Render(gadget.Tracer{})
 			if err != nil {
 				t.Fatal(err)
 			}

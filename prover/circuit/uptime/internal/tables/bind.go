@@ -9,7 +9,7 @@ import (
 )
 
 // Bind makes all digests from the rows, and the public values.
-func (s *Sheet) Bind() {
+func (s *Assignment) Bind() {
 	s.Messages = nil
 	for i := range s.Rows {
 		if r := &s.Rows[i]; r.Heartbeat != nil {
@@ -28,12 +28,12 @@ func (s *Sheet) Bind() {
 	s.Publish()
 }
 
-func (s *Sheet) chain() []field.Elem {
+func (s *Assignment) chain() []field.Elem {
 	chain := gadget.LimbsOfU64(s.Input.Chain)
 	return chain[:]
 }
 
-func (s *Sheet) bindWindow(i int) {
+func (s *Assignment) bindWindow(i int) {
 	at := i * s.Shape.Rows
 	first, last := &s.Rows[at], &s.Rows[at+s.Shape.Rows-1]
 	w, in := &s.Windows[i], &s.Input.Windows[i]
@@ -46,7 +46,7 @@ func (s *Sheet) bindWindow(i int) {
 }
 
 // Publish makes the public values from what the windows say.
-func (s *Sheet) Publish() {
+func (s *Assignment) Publish() {
 	last := &s.Windows[len(s.Windows)-1]
 	common := slices.Concat(s.chain(), []field.Elem{gadget.Field.FromUint(uint64(s.Input.Epoch))},
 		s.Input.Accumulator[:], s.Windows[0].Before[:], last.After[:])
@@ -69,7 +69,7 @@ func (s *Sheet) Publish() {
 }
 
 // Say adds a message to those of Sponge and returns its digest.
-func (s *Sheet) Say(id uint64, d gadget.Domain, elems []field.Elem) gadget.Digest {
+func (s *Assignment) Say(id uint64, d gadget.Domain, elems []field.Elem) gadget.Digest {
 	s.Messages = append(s.Messages, gadget.NewMessage(id, d, elems))
 	return gadget.Hash(d, elems)
 }

@@ -8,7 +8,7 @@ import (
 
 // Free reports whether nothing binds a cell of beat: what a heartbeat would say where there
 // is none, and what a row owes to a next one that it has not.
-func (s *Sheet) Free(row, column int) bool {
+func (s *Assignment) Free(row, column int) bool {
 	r, first, last := &s.Rows[row], row%s.Shape.Rows == 0, (row+1)%s.Shape.Rows == 0
 	used := s.Windows[row/s.Shape.Rows].Used != 0
 	full := r.Balance == gadget.Field.FromUint(timetoke.Cap)

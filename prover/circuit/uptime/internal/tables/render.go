@@ -10,7 +10,7 @@ import (
 
 // Render writes the tables and the public values. What the rows of beat ask of the shared
 // tables is answered by these, true or not: a false claim has no answer there.
-func (s *Sheet) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
+func (s *Assignment) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
 	heights := s.Shape.LogHeights()
 	p := &gadget.Permutations{Tracer: t}
 	var bytes gadget.Bytes
@@ -44,7 +44,7 @@ func (s *Sheet) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error)
 	return traces, publics, nil
 }
 
-func (s *Sheet) renderBeats(signatures *xmss.Recorder) matrix.Matrix {
+func (s *Assignment) renderBeats(signatures *xmss.Recorder) matrix.Matrix {
 	m := matrix.GetZero(len(s.Rows), s.Shape.width())
 	for i := range s.Rows {
 		r, row := &s.Rows[i], m.Row(i)
@@ -73,7 +73,7 @@ func (s *Sheet) renderBeats(signatures *xmss.Recorder) matrix.Matrix {
 }
 
 // renderWindow writes what stands on the first row, and what a batch has in columns.
-func (s *Sheet) renderWindow(w *Entry, rows matrix.Matrix) {
+func (s *Assignment) renderWindow(w *Entry, rows matrix.Matrix) {
 	first := rows.Row(0)
 	copy(first[windowOld:], w.Old[:])
 	copy(first[windowNew:], w.New[:])

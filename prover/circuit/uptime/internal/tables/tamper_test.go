@@ -39,15 +39,15 @@ func TestEveryCell(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			sheet := tables.Fill(c.shape, made.Input)
-			sheet.Bind()
-			traces, publics, err := sheet.Render(gadget.Tracer{})
+			assignment := tables.Fill(c.shape, made.Input)
+			assignment.Bind()
+			traces, publics, err := assignment.Render(gadget.Tracer{})
 			if err != nil {
 				t.Fatal(err)
 			}
 			circuit := tables.Circuit("tampered", c.shape)
 			circuittest.CheckFree(t, circuit, traces, publics, map[int]func(row, column int) bool{
-				tables.TableBeat: sheet.Free, tables.TableP2: nil, tables.TableRange8: nil,
+				tables.TableBeat: assignment.Free, tables.TableP2: nil, tables.TableRange8: nil,
 			})
 		})
 	}

@@ -29,9 +29,9 @@ type Ballot struct {
 	VRF       vrf.Proof
 }
 
-// Sheet is what the rows will say. Fill sets the first group of fields, Bind the second
+// Assignment is what the rows will say. Fill sets the first group of fields, Bind the second
 // from the first.
-type Sheet struct {
+type Assignment struct {
 	Shape      Shape
 	Vote       validator.Vote // what is stated
 	Randomness gadget.Digest
@@ -67,8 +67,8 @@ type Tally struct {
 }
 
 // Fill says of each row what the witness says of it.
-func Fill(shape Shape, in *Input) *Sheet {
-	s := &Sheet{
+func Fill(shape Shape, in *Input) *Assignment {
+	s := &Assignment{
 		Shape:      shape,
 		Vote:       in.Vote,
 		Randomness: in.Randomness,
@@ -108,19 +108,19 @@ func BytesOf(v uint64) (b [bytesOfU64]field.Elem) {
 }
 
 // Set is the places of validators.
-func (s *Sheet) Set() []Row { return s.Rows[:s.Shape.Validators] }
+func (s *Assignment) Set() []Row { return s.Rows[:s.Shape.Validators] }
 
 // Commitments are the places of witness commitments.
-func (s *Sheet) Commitments() []Row { return s.Rows[s.Shape.witnessRow():][:s.Shape.Witnesses] }
+func (s *Assignment) Commitments() []Row { return s.Rows[s.Shape.witnessRow():][:s.Shape.Witnesses] }
 
 // Roots are the places of reputation roots.
-func (s *Sheet) Roots() []Row { return s.Rows[s.Shape.reputationRow():][:s.Shape.Reputation] }
+func (s *Assignment) Roots() []Row { return s.Rows[s.Shape.reputationRow():][:s.Shape.Reputation] }
 
 // Sum is where the bytes of a sum stand, and its carries.
-func (s *Sheet) Sum(which Sum) (value, carries *[bytesOfU64]field.Elem) {
+func (s *Assignment) Sum(which Sum) (value, carries *[bytesOfU64]field.Elem) {
 	row := s.Shape.sumRow(which)
 	return &s.Rows[row].Power, &s.Rows[row+1].Power
 }
 
 // All is what all validators make.
-func (s *Sheet) All() *Tally { return &s.Rows[s.Shape.Validators].Before }
+func (s *Assignment) All() *Tally { return &s.Rows[s.Shape.Validators].Before }

@@ -8,9 +8,9 @@ import (
 	"rpp-node/prover/field"
 )
 
-// Sheet is what the rows will say. Fill sets the rows and what the windows say of
+// Assignment is what the rows will say. Fill sets the rows and what the windows say of
 // themselves, Settle what a row owes to the next, Bind all digests.
-type Sheet struct {
+type Assignment struct {
 	Shape   Shape
 	Input   *Input
 	Rows    []Row // of beat
@@ -45,8 +45,8 @@ type Entry struct {
 }
 
 // Fill says of each row what the witness says of it.
-func Fill(shape Shape, in *Input) *Sheet {
-	s := &Sheet{Shape: shape, Input: in, Rows: make([]Row, shape.height()), Windows: make([]Entry, shape.Windows)}
+func Fill(shape Shape, in *Input) *Assignment {
+	s := &Assignment{Shape: shape, Input: in, Rows: make([]Row, shape.height()), Windows: make([]Entry, shape.Windows)}
 	for i := range in.Windows {
 		w := &in.Windows[i]
 		s.Windows[i] = Entry{Used: gadget.Field.One()}
@@ -56,7 +56,7 @@ func Fill(shape Shape, in *Input) *Sheet {
 	return s
 }
 
-func (s *Sheet) fillRows(w *Window, rows []Row) {
+func (s *Assignment) fillRows(w *Window, rows []Row) {
 	at := w.Record
 	for i := range rows {
 		r := &rows[i]
@@ -76,7 +76,7 @@ func (s *Sheet) fillRows(w *Window, rows []Row) {
 
 // Settle sets, from the times, balances and leaves of the rows, the digits and inverses
 // by which they are in range, if they are.
-func (s *Sheet) Settle() {
+func (s *Assignment) Settle() {
 	for i := range s.Rows {
 		r := &s.Rows[i]
 		if r.Heartbeat != nil {
@@ -92,7 +92,7 @@ func (s *Sheet) Settle() {
 }
 
 // credit sets a last row's digits to those of the hours credited, less one.
-func (s *Sheet) credit(first, last *Row) {
+func (s *Assignment) credit(first, last *Row) {
 	f := gadget.Field
 	hours := f.Uint(f.Sub(last.Hours(), first.Hours()))
 	for k := range last.Gap {

@@ -20,9 +20,9 @@ type Transaction struct {
 	Removed bool
 }
 
-// Sheet is what the rows will say. Fill sets the first group of fields, Bind the second
+// Assignment is what the rows will say. Fill sets the first group of fields, Bind the second
 // from the first.
-type Sheet struct {
+type Assignment struct {
 	Shape      Shape
 	Heights    []uint64
 	Parent     gadget.Digest // digest of the header before the range
@@ -54,8 +54,8 @@ type ChainRow struct {
 }
 
 // Fill says of each slot what the witness says of it.
-func Fill(shape Shape, in *Input) *Sheet {
-	s := &Sheet{
+func Fill(shape Shape, in *Input) *Assignment {
+	s := &Assignment{
 		Shape:   shape,
 		Parent:  in.Parent,
 		FoldIn:  in.FoldIn,
@@ -70,7 +70,7 @@ func Fill(shape Shape, in *Input) *Sheet {
 	return s
 }
 
-func (s *Sheet) fillBlock(block int, transactions []Transaction) {
+func (s *Assignment) fillBlock(block int, transactions []Transaction) {
 	num, one := gadget.Field.FromUint, gadget.Field.One()
 	original := make([]gadget.Digest, s.Shape.Capacity())
 	pruned := make([]gadget.Digest, s.Shape.Capacity())

@@ -77,8 +77,8 @@ type Row struct {
 	LastSiblings []gadget.Digest
 }
 
-// Sheet is what the rows of access will say. The other tables follow from it.
-type Sheet struct {
+// Assignment is what the rows of access will say. The other tables follow from it.
+type Assignment struct {
 	Shape         Shape
 	Chain, Height uint64
 	Segment       Segment
@@ -99,8 +99,8 @@ var (
 const transfersTogether = poseidon2.Lanes
 
 // Fill says of each row what the input says of it, whether that is allowed or not.
-func Fill(s Shape, in *Input, loop gadget.Loop) *Sheet {
-	w := &Sheet{Shape: s, Chain: in.Chain, Height: in.Height, Segment: in.Segment}
+func Fill(s Shape, in *Input, loop gadget.Loop) *Assignment {
+	w := &Assignment{Shape: s, Chain: in.Chain, Height: in.Height, Segment: in.Segment}
 	chain, height := gadget.LimbsOfU64(in.Chain), gadget.LimbsOfU64(in.Height)
 	proposer := in.Proposer
 	if in.Fees != nil {
@@ -126,7 +126,7 @@ func Fill(s Shape, in *Input, loop gadget.Loop) *Sheet {
 	filled, rows := len(in.Transfers)*rowsOfTransfer, 1<<s.LogHeights()[TableAccess]
 	w.Rows = make([]Row, filled, max(filled, rows))
 	for _, ids := range gadget.Collect(loop, len(in.Transfers), transfersTogether, func(from, to int) []gadget.Digest {
-		part, at := Sheet{Shape: s, Rows: w.Rows[from*rowsOfTransfer:][:0]}, starts[from/transfersTogether]
+		part, at := Assignment{Shape: s, Rows: w.Rows[from*rowsOfTransfer:][:0]}, starts[from/transfersTogether]
 		ids := account.IDs(to-from, func(i int) *account.Transaction { return &in.Transfers[from+i].Transaction })
 		for i, id := range ids {
 			part.transfer(&at, &in.Transfers[from+i], id)
@@ -194,7 +194,7 @@ func hashLeaves(all []Row) {
 }
 
 // Conclude gives the public values that the rows and the list ask for.
-func (s *Sheet) Conclude() {
+func (s *Assignment) Conclude() {
 	end := &s.Rows[slices.IndexFunc(s.Rows, func(r Row) bool { return r.Close != 0 })]
 	chain, height := gadget.LimbsOfU64(s.Chain), gadget.LimbsOfU64(s.Height)
 	domain, _ := s.Shape.list()
@@ -215,13 +215,13 @@ func (s *Sheet) Conclude() {
 }
 
 // carried is the limbs of the fees before, if the list is a segment.
-func (s *Sheet) carried() []field.Elem {
+func (s *Assignment) carried() []field.Elem {
 	limbs := gadget.LimbsOfU128(s.Segment.Carried)
 	_, n := s.Shape.place(Carried)
 	return limbs[:n]
 }
 
-func (s *Sheet) transfer(at *Row, t *Transfer, id gadget.Digest) {
+func (s *Assignment) transfer(at *Row, t *Transfer, id gadget.Digest) {
 	tx := &t.Transaction
 	at.To, at.Amount = tx.To, gadget.LimbsOfU128(tx.Amount)
 	row := *at
@@ -239,7 +239,7 @@ func (s *Sheet) transfer(at *Row, t *Transfer, id gadget.Digest) {
 	s.receive(at, &t.Receipt)
 }
 
-func (s *Sheet) receive(at *Row, r *Receipt) {
+func (s *Assignment) receive(at *Row, r *Receipt) {
 	neighbour, receiver := *at, *at
 	if r.Neighbour != nil {
 		neighbour.Link, receiver.Open = one, one
@@ -253,7 +253,7 @@ func (s *Sheet) receive(at *Row, r *Receipt) {
 }
 
 // change appends a row that changes the accounts.
-func (s *Sheet) change(at *Row, row Row, c *Change) {
+func (s *Assignment) change(at *Row, row Row, c *Change) {
 	old := c.Old
 	if c.Added() {
 		old = account.Record{Address: c.New.Address, Next: c.New.Next}
