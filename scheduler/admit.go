@@ -9,8 +9,8 @@ import (
 // ErrOversized is for callers to wrap in the error of an Oversized verdict.
 var ErrOversized = errors.New("the job needs more memory than any device has")
 
-// Ask is a job that a client would like to submit.
-type Ask struct {
+// AdmissionRequest is a job that a client would like to submit.
+type AdmissionRequest struct {
 	Tenant      string
 	Spec        [32]byte
 	RateKey     string
@@ -29,16 +29,16 @@ type Ask struct {
 	RefuseWithoutDevice bool
 }
 
-// Ask describes the job before it is accepted.
-func (j *Job) Ask() Ask {
-	return Ask{
+// AdmissionRequest describes the job before it is accepted.
+func (j *Job) AdmissionRequest() AdmissionRequest {
+	return AdmissionRequest{
 		Tenant: j.Tenant, Spec: j.Spec, RateKey: j.RateKey, Class: j.Class, Cells: j.Cells, MemoryBytes: j.MemoryBytes, Plans: j.Plans,
 		WitnessBytes: j.witnessBytes(), Level: j.Level, Needs: j.Needs, Shape: j.Shape, DevicesMax: j.DevicesMax,
 	}
 }
 
 // job returns the fields of the job that decide which devices can prove it.
-func (a *Ask) job() *Job {
+func (a *AdmissionRequest) job() *Job {
 	j := &Job{
 		Tenant: a.Tenant, MemoryBytes: a.MemoryBytes, Plans: a.Plans, InputBytes: a.WitnessBytes,
 		Level: a.Level, Needs: a.Needs, Shape: a.Shape, DevicesMax: a.DevicesMax,
@@ -63,7 +63,7 @@ type Verdict struct {
 // Admit decides whether a job may be accepted: nothing of it is quarantined, some device or group
 // can hold it (at least after an upgrade that is under way), counts are within bounds, and its tenant's
 // work before it leaves it a bearable wait. A job of a tenant's own circuit may wait for any time.
-func (s *Scheduler) Admit(now time.Time, a Ask) Verdict {
+func (s *Scheduler) Admit(now time.Time, a AdmissionRequest) Verdict {
 	v := s.Consider(now, a)
 	if v.OK {
 		a.Class, a.Cells = min(a.Class, classCount-1), min(max(a.Cells, 1), cellsLimit)
@@ -74,7 +74,7 @@ func (s *Scheduler) Admit(now time.Time, a Ask) Verdict {
 }
 
 // Consider is Admit without a reservation. It is for an aggregation, whose work WorkAhead announces.
-func (s *Scheduler) Consider(now time.Time, a Ask) Verdict {
+func (s *Scheduler) Consider(now time.Time, a AdmissionRequest) Verdict {
 	s.advance(now)
 	s.reservations.purge(s)
 	a.Class = min(a.Class, classCount-1)
@@ -103,18 +103,18 @@ func (s *Scheduler) Full(now time.Time, tenant string, c Class) Verdict {
 }
 
 // Need states what a job would need. It counts no refusal.
-func (s *Scheduler) Need(a Ask) Need { return s.groups.need(a.job()) }
+func (s *Scheduler) Need(a AdmissionRequest) Need { return s.groups.need(a.job()) }
 
 // Holds tells whether some device has that memory and that software level.
 func (s *Scheduler) Holds(memory uint64, level uint32) bool {
-	a := Ask{MemoryBytes: memory, Level: level}
+	a := AdmissionRequest{MemoryBytes: memory, Level: level}
 	return s.groups.holder(s.candidate(a.job())) >= 0
 }
 
 // Release gives a reservation back: the job was not accepted after all.
 func (s *Scheduler) Release(reservation uint64) { s.reservations.release(s, reservation) }
 
-func (s *Scheduler) verdict(a Ask) Verdict {
+func (s *Scheduler) verdict(a AdmissionRequest) Verdict {
 	if _, bad := s.quarantine.specs[specKey{a.Tenant, a.Spec}]; bad {
 		return Verdict{Code: CodeQuarantined, Reason: "this spec is quarantined for this tenant"}
 	}

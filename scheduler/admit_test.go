@@ -20,7 +20,7 @@ func TestOverload(t *testing.T) {
 	w.run(2*time.Second, nil)
 	n, refused, latest := 0, 0, time.Duration(0)
 	for range 600 { // 20 a second, where 2 a second can be done
-		v := w.s.Admit(w.now, Ask{Tenant: "t", RateKey: "k", Class: Transaction, Cells: 1000, MemoryBytes: 1})
+		v := w.s.Admit(w.now, AdmissionRequest{Tenant: "t", RateKey: "k", Class: Transaction, Cells: 1000, MemoryBytes: 1})
 		if v.OK {
 			j := jobNumber(n)
 			n++
@@ -71,7 +71,7 @@ func TestReservations(t *testing.T) {
 			class := Class(rapid.IntRange(0, 3).Draw(t, "class"))
 			switch rapid.IntRange(0, 4).Draw(t, "what") {
 			case 0, 1, 2:
-				if v := s.Admit(now, Ask{Tenant: tenant, RateKey: "k", Class: class, Cells: 1}); v.OK {
+				if v := s.Admit(now, AdmissionRequest{Tenant: tenant, RateKey: "k", Class: class, Cells: 1}); v.OK {
 					open = append(open, v.Reservation)
 					owner[v.Reservation] = tenant
 				}
@@ -125,7 +125,7 @@ func TestBacklogByClass(t *testing.T) {
 		s.Step(start, JobAccepted{Job: jobNumber(i)})
 	}
 	for class, want := range []bool{true, true, true, false} {
-		v := s.Admit(start, Ask{Tenant: jobNumber(0).Tenant, RateKey: "k", Class: Class(class), Cells: 1000, Spec: named(fmt.Sprint(class))})
+		v := s.Admit(start, AdmissionRequest{Tenant: jobNumber(0).Tenant, RateKey: "k", Class: Class(class), Cells: 1000, Spec: named(fmt.Sprint(class))})
 		if v.OK != want {
 			t.Errorf("%s: %+v", Class(class), v)
 		}
@@ -182,7 +182,7 @@ func TestFull(t *testing.T) {
 				t.Fatalf("job %d: %+v", i, v)
 			}
 		}
-		if v := s.Admit(now, Ask{Tenant: tenant, Spec: [32]byte{byte(i)}, Class: Transaction, Cells: 1}); !v.OK {
+		if v := s.Admit(now, AdmissionRequest{Tenant: tenant, Spec: [32]byte{byte(i)}, Class: Transaction, Cells: 1}); !v.OK {
 			t.Fatalf("job %d: %+v", i, v)
 		}
 	}
@@ -196,7 +196,7 @@ func TestFull(t *testing.T) {
 			t.Errorf("%+v: %+v", q, v)
 		}
 	}
-	if v := s.Admit(now, Ask{Tenant: "a", Spec: [32]byte{100}, Class: Consensus, Cells: 1}); !v.OK {
+	if v := s.Admit(now, AdmissionRequest{Tenant: "a", Spec: [32]byte{100}, Class: Consensus, Cells: 1}); !v.OK {
 		t.Fatalf("the last place: %+v", v)
 	}
 	if v := s.Full(now, "a", Consensus); v.OK || v.Code != CodeQueueFull {
@@ -205,7 +205,7 @@ func TestFull(t *testing.T) {
 	c.JobsMax = 100
 	s = New(c, 1, now)
 	for i := range 4 {
-		s.Admit(now, Ask{Tenant: "a", Spec: [32]byte{byte(i)}, Class: Transaction, Cells: 1})
+		s.Admit(now, AdmissionRequest{Tenant: "a", Spec: [32]byte{byte(i)}, Class: Transaction, Cells: 1})
 	}
 	if v := s.Full(now, "a", Transaction); v.OK || v.Code != CodeTenantQuota || v.RetryAfter <= 0 {
 		t.Errorf("%+v", v)

@@ -72,7 +72,7 @@ func BenchmarkStep(b *testing.B) {
 func BenchmarkAdmit(b *testing.B) {
 	s, now := busy(5_000, 64)
 	for b.Loop() {
-		if v := s.Admit(now, Ask{Tenant: "new", RateKey: "k", Cells: 1, MemoryBytes: 100}); v.OK {
+		if v := s.Admit(now, AdmissionRequest{Tenant: "new", RateKey: "k", Cells: 1, MemoryBytes: 100}); v.OK {
 			s.Release(v.Reservation)
 		}
 	}

@@ -19,7 +19,7 @@ type dispute struct {
 func (p *checks) compare(j *job, r result) {
 	for _, old := range j.checks.results {
 		if old.digest != r.digest && old.build == r.build && !slices.Contains(j.checks.rejected, old.digest) {
-			p.askReference(j, old, r)
+			p.requestReference(j, old, r)
 		}
 	}
 	if j.checks.verified {
@@ -60,8 +60,8 @@ func (p *checks) likelier(j *job) result {
 	return first
 }
 
-// askReference requests a reference proof to decide between results. It returns false if no voter can make that proof.
-func (p *checks) askReference(j *job, disputed ...result) bool {
+// requestReference requests a reference proof to decide between results. It returns false if no voter can make that proof.
+func (p *checks) requestReference(j *job, disputed ...result) bool {
 	if j.attached() {
 		p.s.note(Decision{Kind: "dispute", Job: j.ID, Reason: "two proofs differ, but no voter has the witness, so no reference proof was requested"})
 		return false
@@ -211,7 +211,7 @@ func (p *checks) judge(j *job) bool {
 	}
 	p.s.setState(j, JobDisputed)
 	j.decision = decided("two devices disagree: a reference proof will decide")
-	if !p.askReference(j, a, b) {
+	if !p.requestReference(j, a, b) {
 		p.conclude(j, p.likelier(j))
 	}
 	return true

@@ -45,7 +45,7 @@ func playBytes(data []byte) string {
 	for len(b) > 0 {
 		now = now.Add(time.Duration(b.next()) * 20 * time.Millisecond)
 		if b.next()%8 == 0 {
-			v := s.Admit(now, Ask{Tenant: b.tenant(), Spec: b.id(), RateKey: "k", Class: Class(b.next()), Cells: b.number(), MemoryBytes: b.number(), Shape: b.shape()})
+			v := s.Admit(now, AdmissionRequest{Tenant: b.tenant(), Spec: b.id(), RateKey: "k", Class: Class(b.next()), Cells: b.number(), MemoryBytes: b.number(), Shape: b.shape()})
 			out += fmt.Sprintf("%+v\n", v)
 			continue // it lets time pass, and leaves what that ends to the next step
 		}

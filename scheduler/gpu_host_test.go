@@ -7,7 +7,7 @@ func TestGPUWorkerOffersItsMainMemoryToAJobForTheCPU(t *testing.T) {
 	const goldilocks = 1 << 14
 	l := newLive(t, 0)
 	l.joinGPU(GPUMemory{GPUBytes: 23 << 30, HostBytes: 172 << 30})
-	if v := l.Admit(l.at, Ask{Tenant: "acme", Class: State, MemoryBytes: 20 << 30, Needs: goldilocks}); !v.OK {
+	if v := l.Admit(l.at, AdmissionRequest{Tenant: "acme", Class: State, MemoryBytes: 20 << 30, Needs: goldilocks}); !v.OK {
 		t.Errorf("a worker with 172 GiB for its device refuses a job of 20 GiB: %+v", v)
 	}
 }

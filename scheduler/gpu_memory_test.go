@@ -35,7 +35,7 @@ func TestGPUIsScheduledByItsFootprint(t *testing.T) {
 		l := newLive(t, 0)
 		l.joinGPU(slot)
 		e := wideJob()
-		if v := l.Admit(l.at, Ask{Tenant: "acme", Class: e.Job.Class, MemoryBytes: e.Job.MemoryBytes, Plans: e.Job.Plans}); v.OK != fits {
+		if v := l.Admit(l.at, AdmissionRequest{Tenant: "acme", Class: e.Job.Class, MemoryBytes: e.Job.MemoryBytes, Plans: e.Job.Plans}); v.OK != fits {
 			t.Errorf("%+v: %+v", slot, v)
 		}
 		l.step(e)

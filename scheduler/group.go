@@ -68,7 +68,7 @@ type jobGroup struct {
 
 	closed          bool // a group has failed, so only an oversized job gets another group
 	declined        bool // a coordinator has declined for an unknown reason; the next such decline closes the job
-	moreComing      bool // see Ask.More
+	moreComing      bool // see AdmissionRequest.More
 	hadInvalidProof bool // a group has given an invalid proof; never reset
 	holds           bool // true whenever a device is held for the job
 }

@@ -49,7 +49,7 @@ func TestPlan(t *testing.T) {
 func TestNothingIsSplitWhileJobsWait(t *testing.T) {
 	for _, more := range []bool{false, true} {
 		f, job := newFleet(t, 4, nil), cuttable(1, State, 40e6)
-		if r := f.Admit(f.at, Ask{More: more}).Reservation; more {
+		if r := f.Admit(f.at, AdmissionRequest{More: more}).Reservation; more {
 			job.Reservation = r
 		}
 		wantGrants(t, f.step(job), 1, "other jobs are waiting")

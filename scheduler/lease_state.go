@@ -79,8 +79,8 @@ func (l *lease) revoking() bool { return l.revocation == askedBack || l.relieved
 func (l *lease) relieved() bool { return l.revocation == askedLate }
 func (l *lease) over() bool     { return l.revocation == cancelled }
 
-// askBack begins to take an unstarted part back. The thief may be nil.
-func (l *lease) askBack(thief *device) {
+// requestReturn begins to take an unstarted part back. The thief may be nil.
+func (l *lease) requestReturn(thief *device) {
 	l.revocation = askedBack
 	l.thief = thief
 	if thief != nil {
@@ -88,8 +88,8 @@ func (l *lease) askBack(thief *device) {
 	}
 }
 
-// askBackLate begins to take an unstarted part from a late device.
-func (l *lease) askBackLate() { l.revocation = askedLate }
+// requestReturnFromLate begins to take an unstarted part from a late device.
+func (l *lease) requestReturnFromLate() { l.revocation = askedLate }
 
 // stay leaves a part that was asked back on its device.
 func (l *lease) stay() {

@@ -55,7 +55,7 @@ func TestLimits(t *testing.T) {
 		s := quiet()
 		s.config.TenantJobsMax = rateKeysMax + 1
 		for i := range rateKeysMax + 1 {
-			s.Admit(start, Ask{Tenant: "t", RateKey: fmt.Sprint(i)})
+			s.Admit(start, AdmissionRequest{Tenant: "t", RateKey: fmt.Sprint(i)})
 		}
 		if n := len(s.rates.byName); n != rateKeysMax {
 			t.Errorf("%d rate keys", n)

@@ -49,12 +49,12 @@ func TestNeedNamesTheObstacle(t *testing.T) {
 				c.job(&job.Job)
 			}
 			f.step(TenantsChanged{Default: TenantLimits{Devices: c.tenantDevices}})
-			n := f.Need(job.Job.Ask())
+			n := f.Need(job.Job.AdmissionRequest())
 			if n.Obstacles != c.want || n.Workers != c.needed || n.MoreWorkers != c.more || !strings.Contains(n.Reason, c.reason) {
 				t.Fatalf("%+v", n)
 			}
 			f.at = f.at.Add(f.config.JoinGrace)
-			v := f.Admit(f.at, job.Job.Ask())
+			v := f.Admit(f.at, job.Job.AdmissionRequest())
 			if v.OK != (c.want == 0) || v.Reason != n.Reason || v.Oversized != (c.want != 0 && c.want&workerFaults == 0) {
 				t.Errorf("the verdict is %+v", v)
 			}
@@ -130,7 +130,7 @@ func TestAutoscalerRebuildsAGroup(t *testing.T) {
 func TestNeedCountsWorkersWithSeveralDevices(t *testing.T) {
 	f, job := newFleet(t, 0, nil), heavy(1, "t").Job
 	f.step(WorkerJoined{Worker: "a", Devices: []Device{{ID: "a/0", MemoryBytes: 2 << 30}, {ID: "a/1", MemoryBytes: 2 << 30}}})
-	if n := f.Need(job.Ask()); n.Devices != 4 || n.Workers != 2 || n.MoreWorkers != 1 {
+	if n := f.Need(job.AdmissionRequest()); n.Devices != 4 || n.Workers != 2 || n.MoreWorkers != 1 {
 		t.Errorf("%+v", n)
 	}
 }
@@ -143,20 +143,20 @@ func TestNeedNamesWorkersThatCannotConnect(t *testing.T) {
 		r := reportOf(group[0], Declined)
 		r.Unreached = []DeviceID{group[1].Device, group[2].Device, group[3].Device}
 		f.step(r)
-		n := f.Need(job.Ask())
-		if n.Obstacles != want || want != 0 && !strings.Contains(n.Reason, "from a to b, a to c, a to d") || !f.Admit(f.at, job.Ask()).OK {
+		n := f.Need(job.AdmissionRequest())
+		if n.Obstacles != want || want != 0 && !strings.Contains(n.Reason, "from a to b, a to c, a to d") || !f.Admit(f.at, job.AdmissionRequest()).OK {
 			t.Errorf("%d workers: %+v", workers, n)
 		}
 	}
 }
 
 func TestRefusedGroupIsDemandForAWhile(t *testing.T) {
-	f, ask := newFleet(t, 2, withoutHeartbeats), new(heavy(1, "t").Job).Ask()
-	limited := ask
+	f, request := newFleet(t, 2, withoutHeartbeats), new(heavy(1, "t").Job).AdmissionRequest()
+	limited := request
 	limited.DevicesMax = 3
 	f.Admit(f.at, limited)
 	wantWorkers(t, f, 0, 0)
-	f.Admit(f.at, ask)
+	f.Admit(f.at, request)
 	wantWorkers(t, f, 0, 4)
 	f.at = f.at.Add(refusalMemory)
 	f.step(Tick{})
@@ -182,7 +182,7 @@ func TestGroupsHaveOneBuild(t *testing.T) {
 		for _, g := range f.step(job) {
 			got += string(g.Worker)
 		}
-		if n := f.Need(job.Job.Ask()); got != c.want || (n.Obstacles == OtherBuild) != (c.want == "") {
+		if n := f.Need(job.Job.AdmissionRequest()); got != c.want || (n.Obstacles == OtherBuild) != (c.want == "") {
 			t.Errorf("%s: the group is %q, want %q; %+v", name, got, c.want, n)
 		}
 	}
@@ -202,7 +202,7 @@ func TestJobWaitsForAnUpgrade(t *testing.T) {
 		})
 		f.at = f.at.Add(f.config.JoinGrace)
 		job := heavy(1, "t")
-		v := f.Admit(f.at, job.Job.Ask())
+		v := f.Admit(f.at, job.Job.AdmissionRequest())
 		if v.OK != accepted || !accepted && v.Code != CodeNoDevice {
 			t.Fatalf("%s: the verdict is %+v", builds, v)
 		}
@@ -223,7 +223,7 @@ func TestJobWaitsForAnUpgrade(t *testing.T) {
 func TestMemoryIsThatOfTheDevicesThreads(t *testing.T) {
 	job := whole(1, State, time.Second)
 	job.Job.MemoryBytes, job.Job.Plans = 5<<30, Plans{{HostBytes: []uint64{2 << 30, 3 << 30, 5 << 30}}}
-	ask := job.Job.Ask()
+	request := job.Job.AdmissionRequest()
 	for _, c := range []struct {
 		kind    string
 		threads int
@@ -232,7 +232,7 @@ func TestMemoryIsThatOfTheDevicesThreads(t *testing.T) {
 		f := newFleet(t, 0, nil)
 		f.step(WorkerJoined{Worker: "a", Devices: []Device{{ID: "a/0", Kind: c.kind, Threads: c.threads, MemoryBytes: 2 << 30}}})
 		fits := c.mib == 2048
-		if n := f.Need(ask); n.MemoryBytes != c.mib<<20 || f.Consider(f.at, ask).OK != fits || (f.step(job) != nil) != fits {
+		if n := f.Need(request); n.MemoryBytes != c.mib<<20 || f.Consider(f.at, request).OK != fits || (f.step(job) != nil) != fits {
 			t.Errorf("%+v: %+v", c, n)
 		}
 	}
@@ -274,7 +274,7 @@ func TestNeedObeysEveryLastingRule(t *testing.T) {
 		job      JobAccepted
 		stranded bool
 	}{{1, lengthy(1, "t"), true}, {2, lengthy(1, "t"), false}, {4, heavy(1, "t"), true}, {5, heavy(1, "t"), false}} {
-		n := newFleet(t, c.workers, nil).Need(c.job.Job.Ask())
+		n := newFleet(t, c.workers, nil).Need(c.job.Job.AdmissionRequest())
 		if n.strands() != c.stranded || strings.Contains(n.Reason, "a/0 is ruled out") != c.stranded {
 			t.Errorf("%d workers: %+v", c.workers, n)
 		}

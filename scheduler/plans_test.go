@@ -73,13 +73,13 @@ func TestWorkerGetsNoPlanThatItDoesNotKnow(t *testing.T) {
 	e := unsplit(withPlans(1, 5<<30, 4<<30))
 	for _, known := range []KnownPlans{{}, {Keys: ordinaryKey | compactKey, Modes: frugalMode}, {Keys: dividedKey}} {
 		f := fleetKnowing(t, 1, known)
-		n := f.Need(e.Job.Ask())
+		n := f.Need(e.Job.AdmissionRequest())
 		if g := f.step(e); g != nil || !n.strands() {
 			t.Errorf("%+v: granted %+v, with the need %+v", known, g, n)
 		}
 	}
 	e.Job.Shape = Shape{}
-	if n := newFleet(t, 1, nil).Need(e.Job.Ask()); !strings.Contains(n.Reason, "5120 MiB") || !strings.Contains(n.Reason, "then needs only 2048 MiB") {
+	if n := newFleet(t, 1, nil).Need(e.Job.AdmissionRequest()); !strings.Contains(n.Reason, "5120 MiB") || !strings.Contains(n.Reason, "then needs only 2048 MiB") {
 		t.Errorf("the reason does not offer the upgrade: %s", n.Reason)
 	}
 }
@@ -170,7 +170,7 @@ func TestGPUUsesALeanPlanOfItsCPUOnlyAsALastResort(t *testing.T) {
 	hello := helloOf("g", 2<<30)
 	hello.Plans, hello.Devices[0].Kind = AllPlans, "cuda:0"
 	l.Step(l.at, hello)
-	if v := l.Consider(l.at, e.Job.Ask()); !v.OK {
+	if v := l.Consider(l.at, e.Job.AdmissionRequest()); !v.OK {
 		t.Fatalf("a fleet of GPUs refuses the job: %+v", v)
 	}
 	cpu := helloOf("c", 2<<30)

@@ -70,9 +70,9 @@ func TestHelpersDoNotCountAsABacklog(t *testing.T) {
 	l := newLive(t, 8)
 	l.step(lengthy(1, "t"))
 	job := whole(2, State, 5*time.Minute).Job
-	ask := Ask{Tenant: "other", Class: job.Class, RateKey: job.RateKey, Cells: job.Cells, MemoryBytes: job.MemoryBytes}
+	request := AdmissionRequest{Tenant: "other", Class: job.Class, RateKey: job.RateKey, Cells: job.Cells, MemoryBytes: job.MemoryBytes}
 	for i := range 8 {
-		if v := l.Admit(l.at, ask); v.OK != (i < 7) {
+		if v := l.Admit(l.at, request); v.OK != (i < 7) {
 			t.Errorf("job %d of a burst beside seven helpers: %+v", i+1, v)
 		}
 	}

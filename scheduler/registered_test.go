@@ -10,7 +10,7 @@ func TestRegisteredWorkOverloadsOnlyItsTenant(t *testing.T) {
 	s.Step(start.Add(s.config.HoldOff), JobAccepted{Job: j})
 	for _, key := range []string{"k", j.RateKey} {
 		for _, tenant := range []string{"t", "u"} {
-			v := s.Admit(start, Ask{Tenant: tenant, RateKey: key, Class: j.Class, Cells: 1})
+			v := s.Admit(start, AdmissionRequest{Tenant: tenant, RateKey: key, Class: j.Class, Cells: 1})
 			if v.OK != (tenant == "u" || key == j.RateKey) || !v.OK && v.Code != CodeOverload {
 				t.Errorf("tenant %s, %s: %+v", tenant, key, v)
 			}

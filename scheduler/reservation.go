@@ -27,7 +27,7 @@ func newReservations() reservations {
 
 func (r *reservations) count() int { return len(r.live) }
 
-func (r *reservations) add(s *Scheduler, a Ask) uint64 {
+func (r *reservations) add(s *Scheduler, a AdmissionRequest) uint64 {
 	r.next++
 	x := &reservation{
 		id: r.next, tenant: a.Tenant, class: a.Class, rate: s.rates.index(a.RateKey), cells: a.Cells, more: a.More,

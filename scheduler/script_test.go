@@ -109,7 +109,7 @@ func (p *player) line(fields []string) (err error) {
 	verb, o := fields[1], operands(fields[2:])
 	switch verb {
 	case "admit":
-		v := p.s.Admit(now, Ask{
+		v := p.s.Admit(now, AdmissionRequest{
 			Tenant: o.text("tenant", "t"), RateKey: "k", Spec: named(o.text("spec", "new")), Class: o.class(),
 			Cells: uint64(o.number("cells", 1000)), MemoryBytes: uint64(o.number("mem", 1)), Level: uint32(o.number("level", 0)),
 		})

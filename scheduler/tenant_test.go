@@ -33,25 +33,25 @@ func worldOf(rates ...float64) *world {
 	return w
 }
 
-func (w *world) ask(tenant, rateKey string) Verdict {
-	return w.s.Consider(w.now, Ask{Tenant: tenant, RateKey: rateKey, Class: Transaction, Cells: 1000, MemoryBytes: 1})
+func (w *world) admit(tenant, rateKey string) Verdict {
+	return w.s.Consider(w.now, AdmissionRequest{Tenant: tenant, RateKey: rateKey, Class: Transaction, Cells: 1000, MemoryBytes: 1})
 }
 
 func TestAdmissionLooksForAFreeDevice(t *testing.T) {
 	w := worldOf(1000, 1000)
 	w.queue(1, "t", 30*time.Minute)
-	if v := w.ask("t", "k"); !v.OK {
+	if v := w.admit("t", "k"); !v.OK {
 		t.Errorf("beside an idle device: %+v", v)
 	}
 	w.queue(20, "t", time.Second, builtIn(Transaction))
-	if v := w.ask("t", "k"); !v.OK {
+	if v := w.admit("t", "k"); !v.OK {
 		t.Errorf("20 s before a device is free: %+v", v)
 	}
 	w.queue(20, "t", time.Second, builtIn(Transaction))
-	if v := w.ask("t", "k"); v.Code != CodeOverload || v.RetryAfter != 10*time.Second {
+	if v := w.admit("t", "k"); v.Code != CodeOverload || v.RetryAfter != 10*time.Second {
 		t.Errorf("40 s before a device is free: %+v", v)
 	}
-	if v := w.ask("u", "k"); !v.OK {
+	if v := w.admit("u", "k"); !v.OK {
 		t.Errorf("another tenant: %+v", v)
 	}
 }
@@ -62,7 +62,7 @@ func TestThousandLongJobsAreAccepted(t *testing.T) {
 	for i := range 1000 {
 		j := jobNumber(i)
 		j.RateKey, j.Cells = "registered/f/h", 1e6
-		v := s.Admit(start.Add(time.Second), Ask{Tenant: j.Tenant, RateKey: j.RateKey, Class: j.Class, Cells: j.Cells})
+		v := s.Admit(start.Add(time.Second), AdmissionRequest{Tenant: j.Tenant, RateKey: j.RateKey, Class: j.Class, Cells: j.Cells})
 		if !v.OK {
 			t.Fatalf("job %d: %+v", i, v)
 		}
@@ -84,7 +84,7 @@ func TestOneTenantCannotFillTheQueue(t *testing.T) {
 			s.Step(start, JobAccepted{Job: j})
 		}
 		for i := range 7 {
-			if v := s.Admit(start, Ask{Tenant: "u", Class: Transaction}); !v.OK {
+			if v := s.Admit(start, AdmissionRequest{Tenant: "u", Class: Transaction}); !v.OK {
 				t.Errorf("job %d beside a flood of class %s: %+v", i, class, v)
 			}
 		}

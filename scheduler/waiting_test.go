@@ -52,7 +52,7 @@ func TestStrandedAggregationDoesNotLockItsTenantOut(t *testing.T) {
 	node.RateKey, node.Level = "aggregate/lift", LevelAggregates
 	s.Step(now, JobAccepted{Job: node})
 	s.Step(now, WorkAhead{Tenant: node.Tenant, RateKey: node.RateKey, Class: node.Class, Cells: 1000 * node.Cells})
-	if v := s.Admit(now, Ask{Tenant: node.Tenant, RateKey: "k", Class: classCount - 1}); !v.OK {
+	if v := s.Admit(now, AdmissionRequest{Tenant: node.Tenant, RateKey: "k", Class: classCount - 1}); !v.OK {
 		t.Errorf("refused: %s", v.Reason)
 	}
 }

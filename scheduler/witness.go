@@ -32,12 +32,12 @@ func (p *checks) invalidWitness(j *job, d *device, r Report) {
 	case p.s.groups.oversized(j):
 		p.s.fail(j, CodeInvalidWitness, reason+"; no other worker has coordinated the job, and it is too heavy for a voter")
 	default:
-		p.askAboutWitness(j, d, reason)
+		p.requestWitnessCheck(j, d, reason)
 	}
 }
 
-// askAboutWitness asks a voter whether the witness is invalid, because no other worker can check it.
-func (p *checks) askAboutWitness(j *job, d *device, reason string) {
+// requestWitnessCheck asks a voter whether the witness is invalid, because no other worker can check it.
+func (p *checks) requestWitnessCheck(j *job, d *device, reason string) {
 	if p.disputes[j.ID] != nil || len(p.disputes) >= disputesMax {
 		p.s.blame.countAttempt(j)
 		p.witnessUndecided(j, reason, "the voter is busy with other jobs")

@@ -123,7 +123,7 @@ func isForwarded(h http.Header) bool {
 // forward passes a call on to the leader, streams and trailers as they come.
 func (s *Server) forward(w *response, r *http.Request, rt *route, c Caller, address string) error {
 	if s.Role != identity.Voter { // nobody would believe it
-		return askLeader("this node cannot forward calls", address)
+		return redirectToLeader("this node cannot forward calls", address)
 	}
 	var chain []*x509.Certificate
 	if r.TLS != nil {
@@ -166,9 +166,9 @@ func (s *Server) forward(w *response, r *http.Request, rt *route, c Caller, addr
 	return nil
 }
 
-// askLeader sends a caller to the leader. There is one, so the usual remedy of the code, to wait
+// redirectToLeader sends a caller to the leader. There is one, so the usual remedy of the code, to wait
 // for an election, would be wrong.
-func askLeader(why, address string) error {
+func redirectToLeader(why, address string) error {
 	e := fault.New(fault.CodeNoLeader, "%s: ask %s", why, address)
 	e.Remedy = "send the call to the leader at " + address
 	return e

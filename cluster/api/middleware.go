@@ -175,7 +175,7 @@ func (s *Server) destination(rt *route, c Caller) (address string, away bool, er
 	case address == "":
 		return "", false, fault.New(fault.CodeNoLeader, "no leader is known").After(electionRetry)
 	case rt.where == direct || c.Role.Node(): // no voter speaks for another node: see forwarded
-		return "", false, askLeader("only the leader handles this call", address)
+		return "", false, redirectToLeader("only the leader handles this call", address)
 	}
 	return address, true, nil
 }

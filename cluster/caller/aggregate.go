@@ -21,8 +21,8 @@ import (
 const (
 	// The pause between two questions about an aggregation doubles within these bounds while nothing changes.
 	leastAggregationPause, mostAggregationPause = 50 * time.Millisecond, 500 * time.Millisecond
-	// askTimeout bounds one such question, so that the next question can go to another node.
-	askTimeout = 10 * time.Second
+	// queryTimeout bounds one such question, so that the next question can go to another node.
+	queryTimeout = 10 * time.Second
 )
 
 // Aggregation is an aggregation that the cluster has accepted, and whose root the caller has computed too.
@@ -141,7 +141,7 @@ func SameAggregation(id []byte, a *rppv1.Aggregation) error {
 func (c *Caller) WatchAggregation(ctx context.Context, id []byte, see func(*rppv1.Aggregation) error) (*rppv1.Aggregation, error) {
 	var last *rppv1.Aggregation
 	for pause := leastAggregationPause; ; pause = min(2*pause, mostAggregationPause) {
-		asking := api.WithStallLimit(ctx, api.StallLimit{After: askTimeout})
+		asking := api.WithStallLimit(ctx, api.StallLimit{After: queryTimeout})
 		resp, err := c.Aggregates.Get(asking, connect.NewRequest(&rppv1.GetAggregationRequest{Id: id}))
 		switch {
 		case ctx.Err() != nil:

@@ -228,7 +228,7 @@ func readValues(read func()) error {
 func (c *Circuit) LacksValues() bool { return len(c.values) == 0 && c.decoded.ValuesBytes() > 0 }
 
 // SlowToRegister reports whether the preprocessed values may take longer to check and send than an ordinary call may take.
-func (c *Circuit) SlowToRegister() bool { return len(c.values) >= askFirstBytes }
+func (c *Circuit) SlowToRegister() bool { return len(c.values) >= checkFirstBytes }
 
 // openCircuit returns a circuit without its preprocessed values, which is enough to verify proofs.
 func openCircuit(body []byte) (*Circuit, error) {

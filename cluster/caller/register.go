@@ -71,7 +71,7 @@ func (c *Caller) checkRegistration(ctx context.Context, circuit *Circuit, tenant
 }
 
 func (c *Caller) register(ctx context.Context, req *rppv1.RegisterCircuitRequest) (*rppv1.RegisterCircuitResponse, error) {
-	if _, limited := ctx.Deadline(); !limited && len(req.Values) >= askFirstBytes {
+	if _, limited := ctx.Deadline(); !limited && len(req.Values) >= checkFirstBytes {
 		ctx = api.WithStallLimit(ctx, c.stallLimit.AtLeast(sendTimeout))
 	}
 	resp, err := c.Circuits.Register(ctx, connect.NewRequest(req))

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// askFirstBytes is the size of a witness from which it pays to ask whether the circuit is registered, instead of
+	// checkFirstBytes is the size of a witness from which it pays to ask whether the circuit is registered, instead of
 	// perhaps sending the witness twice.
-	askFirstBytes = 1 << 20
+	checkFirstBytes = 1 << 20
 	// registerTries is how often one submission registers its circuit. Other registrations can evict the circuit
 	// before its job is accepted.
 	registerTries = 3
@@ -45,7 +45,7 @@ func (j *CircuitJob) submitRegistering(ctx context.Context) (*rppv1.SubmitRespon
 		return nil, err
 	}
 	missing := false
-	if !j.valuesSent && !j.Attached() && j.size >= askFirstBytes {
+	if !j.valuesSent && !j.Attached() && j.size >= checkFirstBytes {
 		// After any other error, Submit decides.
 		_, err := j.registration(ctx)
 		missing = fault.Is(err, fault.CodeNoCircuit)

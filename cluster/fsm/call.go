@@ -111,8 +111,8 @@ func (c *Call) apply(t *change) *fault.Error {
 
 // repeats reports whether an earlier attempt has completed the call, or has used the approval that this attempt asks for.
 func (c *Call) repeats(o Outcome) bool {
-	ask, asks := c.Command.(*AskApproval)
-	return o.Done || asks && o.approvedAct == DigestOf([]byte(ask.Act))
+	request, isRequest := c.Command.(*AskApproval)
+	return o.Done || isRequest && o.approvedAct == DigestOf([]byte(request.Act))
 }
 
 func (c *Call) firstOutcome() Outcome {

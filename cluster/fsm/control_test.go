@@ -37,9 +37,9 @@ func controlled() *lab {
 	return l
 }
 
-func asks(who int) Command   { return &AskApproval{By: n(who), Act: "rotate"} }
-func agrees(who int) Command { return &Approve{ID: firstRequest, By: n(who)} }
-func closes(who int) Command { return &CloseRequest{ID: firstRequest, By: n(who)} }
+func askApprovalBy(who int) Command { return &AskApproval{By: n(who), Act: "rotate"} }
+func agrees(who int) Command        { return &Approve{ID: firstRequest, By: n(who)} }
+func closes(who int) Command        { return &CloseRequest{ID: firstRequest, By: n(who)} }
 
 // An act is approved by two of the people whom the policy names, or by the root, for one person,
 // once and for a day.
@@ -51,7 +51,7 @@ func TestDualControl(t *testing.T) {
 			}
 		}
 	}
-	both := func(more ...Command) []Command { return append([]Command{asks(ann), agrees(bob)}, more...) }
+	both := func(more ...Command) []Command { return append([]Command{askApprovalBy(ann), agrees(bob)}, more...) }
 	root := &Approve{ID: firstRequest, By: n(eve), Root: true}
 	tomorrow := Header{NowMS: newLab().nowMS + requestLifetimeMS}
 	var many []Command
@@ -59,30 +59,30 @@ func TestDualControl(t *testing.T) {
 		many = append(many, &AskApproval{By: n(eve), Act: fmt.Sprint(i)})
 	}
 	rows := []row{
-		{name: "one approver", when: asks(ann), then: approved(false)},
-		{name: "two", given: both(), when: asks(ann), then: approved(true)},
-		{name: "one twice", given: []Command{asks(ann)}, when: agrees(ann), want: fault.CodeNoApprover},
-		{name: "an operator who is not named", given: []Command{asks(ann)}, when: agrees(eve), want: fault.CodeNoApprover},
-		{name: "an approver for his second self", given: []Command{asks(eve), agrees(ann)}, when: agrees(ann), then: approved(false)},
-		{name: "two for a third", given: []Command{asks(eve), agrees(ann)}, when: agrees(bob), then: approved(true)},
-		{name: "the root", given: []Command{asks(eve)}, when: root, then: approved(true)},
-		{name: "nobody overrules the root", given: []Command{asks(eve), root}, when: closes(ann), want: fault.CodeDenied},
-		{name: "another's approval", given: both(), when: asks(eve), then: approved(false)},
+		{name: "one approver", when: askApprovalBy(ann), then: approved(false)},
+		{name: "two", given: both(), when: askApprovalBy(ann), then: approved(true)},
+		{name: "one twice", given: []Command{askApprovalBy(ann)}, when: agrees(ann), want: fault.CodeNoApprover},
+		{name: "an operator who is not named", given: []Command{askApprovalBy(ann)}, when: agrees(eve), want: fault.CodeNoApprover},
+		{name: "an approver for his second self", given: []Command{askApprovalBy(eve), agrees(ann)}, when: agrees(ann), then: approved(false)},
+		{name: "two for a third", given: []Command{askApprovalBy(eve), agrees(ann)}, when: agrees(bob), then: approved(true)},
+		{name: "the root", given: []Command{askApprovalBy(eve)}, when: root, then: approved(true)},
+		{name: "nobody overrules the root", given: []Command{askApprovalBy(eve), root}, when: closes(ann), want: fault.CodeDenied},
+		{name: "another's approval", given: both(), when: askApprovalBy(eve), then: approved(false)},
 		{name: "another act", given: both(), when: &AskApproval{By: n(ann), Act: "restore"}, then: approved(false)},
 		{name: "used twice", given: both(closes(ann)), when: closes(ann), want: fault.CodeNoEntry},
-		{name: "rejected", given: both(closes(bob)), when: asks(ann), then: approved(false)},
+		{name: "rejected", given: both(closes(bob)), when: askApprovalBy(ann), then: approved(false)},
 		{name: "rejected by a bystander", given: both(), when: closes(eve), want: fault.CodeNoApprover},
 		{name: "lapsed", given: both(), when: &AskApproval{Header: tomorrow, By: n(ann), Act: "rotate"}, then: approved(false)},
-		{name: "other approvers", given: both(approvers(ann, eve)), when: asks(ann), then: approved(false)},
-		{name: "too many", given: many, when: asks(eve), want: fault.CodeTooBig},
-		{name: "too many of another", given: many, when: asks(ann)},
+		{name: "other approvers", given: both(approvers(ann, eve)), when: askApprovalBy(ann), then: approved(false)},
+		{name: "too many", given: many, when: askApprovalBy(eve), want: fault.CodeTooBig},
+		{name: "too many of another", given: many, when: askApprovalBy(ann)},
 		{name: "a policy of one", when: approvers(ann), want: fault.CodeField},
 		{name: "a policy of one twice", when: approvers(ann, ann), want: fault.CodeField},
 		{name: "a policy with a node", when: approvers(ann, 0), want: fault.CodeField},
-		{name: "a removed approver's consent", given: both(&RemoveMember{NodeID: n(bob)}), when: asks(ann), then: approved(false)},
+		{name: "a removed approver's consent", given: both(&RemoveMember{NodeID: n(bob)}), when: askApprovalBy(ann), then: approved(false)},
 		{name: "a removed approver agrees", given: both(&RemoveMember{NodeID: n(bob)}), when: agrees(bob), want: fault.CodeNoApprover},
-		{name: "all approvers are removed", given: both(&RemoveMember{NodeID: n(bob)}, &RemoveMember{NodeID: n(ann)}), when: asks(eve), then: approved(false)},
-		{name: "off", given: []Command{approvers()}, when: asks(ann), then: func(t *testing.T, _ *lab, r Result) {
+		{name: "all approvers are removed", given: both(&RemoveMember{NodeID: n(bob)}, &RemoveMember{NodeID: n(ann)}), when: askApprovalBy(eve), then: approved(false)},
+		{name: "off", given: []Command{approvers()}, when: askApprovalBy(ann), then: func(t *testing.T, _ *lab, r Result) {
 			if r.Request != nil {
 				t.Errorf("%+v", r.Request)
 			}
@@ -98,7 +98,7 @@ func TestDualControl(t *testing.T) {
 func TestDualControlOutlivesBackups(t *testing.T) {
 	approved := func() *State {
 		l := controlled()
-		l.must(t, asks(ann))
+		l.must(t, askApprovalBy(ann))
 		l.must(t, agrees(bob))
 		return l.s
 	}

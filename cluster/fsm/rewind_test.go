@@ -28,7 +28,7 @@ func TestRewind(t *testing.T) {
 	}
 	present := l.nowMS + minute
 	l.nowMS += 2 * day
-	must(&Expire{}, &Expire{}, newToken("future"), current(8), fail(8), current(9), asks(ann),
+	must(&Expire{}, &Expire{}, newToken("future"), current(8), fail(8), current(9), askApprovalBy(ann),
 		&CloseIntake{Tenant: "acme", UntilMS: l.nowMS + 5*minute}, &RotateKeys{Family: "pruning", Epoch: 3, GraceUntilMS: l.nowMS})
 
 	l.nowMS = present

@@ -70,7 +70,7 @@ type Raft interface {
 // answer is about what was asked.
 type Voters interface {
 	// Receipt returns a *release.Rejection if the voter's verifier refuses the proof.
-	Receipt(ctx context.Context, voter fsm.NodeID, ask release.Ask) (fsm.Receipt, error)
+	Receipt(ctx context.Context, voter fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error)
 }
 
 // Witnesses reads a witness, from this node's store or another voter's.

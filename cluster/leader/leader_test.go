@@ -116,11 +116,11 @@ func (l *lab) Term() uint64                  { return 1 }
 func (l *lab) Leadership() <-chan bool       { return l.leads }
 func (l *lab) Voters() []fsm.NodeID          { return []fsm.NodeID{voter} }
 
-func (l *lab) Receipt(_ context.Context, _ fsm.NodeID, ask release.Ask) (fsm.Receipt, error) {
-	if err := l.verify(ask.File); err != nil {
+func (l *lab) Receipt(_ context.Context, _ fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error) {
+	if err := l.verify(request.File); err != nil {
 		return fsm.Receipt{}, err
 	}
-	return fsm.SignReceipt(key, voter, fsm.ReceiptClaim{Cluster: cluster, Job: ask.Job, Spec: fsm.Digest(ask.Job), Proof: ask.Digest, Build: "b"}), nil
+	return fsm.SignReceipt(key, voter, fsm.ReceiptClaim{Cluster: cluster, Job: request.Job, Spec: fsm.Digest(request.Job), Proof: request.Digest, Build: "b"}), nil
 }
 
 func (l *lab) Witness(context.Context, fsm.Digest) ([]byte, error) { return bytes.Clone(witness), nil }

@@ -22,7 +22,7 @@ import (
 type log struct {
 	machine *fsm.Machine
 	changes chan bool
-	asked   chan release.Ask
+	asked   chan release.ReceiptRequest
 	voter   fsm.NodeID
 
 	mu    sync.Mutex // guards the rest
@@ -42,10 +42,10 @@ func (r *log) Leadership() <-chan bool       { return r.changes }
 func (r *log) Voters() []fsm.NodeID          { return []fsm.NodeID{r.voter} }
 
 // silence answers no question.
-type silence struct{ asked chan<- release.Ask }
+type silence struct{ asked chan<- release.ReceiptRequest }
 
-func (s silence) Receipt(ctx context.Context, _ fsm.NodeID, ask release.Ask) (fsm.Receipt, error) {
-	s.asked <- ask
+func (s silence) Receipt(ctx context.Context, _ fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error) {
+	s.asked <- request
 	<-ctx.Done()
 	return fsm.Receipt{}, ctx.Err()
 }
@@ -84,7 +84,7 @@ func leading(t *testing.T) (*Leader, *log) {
 	t.Helper()
 	key := ed25519.NewKeyFromSeed(make([]byte, 32))
 	r := &log{machine: fsm.NewMachine("test", func(error) {}), changes: make(chan bool, 1), voter: fsm.NodeIDOf(fsm.SPKI(key.Public().(ed25519.PublicKey)))}
-	r.asked = make(chan release.Ask, 1)
+	r.asked = make(chan release.ReceiptRequest, 1)
 	c := scheduler.DefaultConfig()
 	c.HoldOff = 0
 	l := New(Config{
@@ -210,8 +210,8 @@ func TestWorkersMayOnlyClaimWhatTheyHold(t *testing.T) {
 		t.Errorf("%d proofs are kept of who holds nothing", n)
 	}
 	good.up <- proof("good/0", job, g.Fence, "genuine")
-	if ask := <-r.asked; string(ask.File) != "genuine" || kept() != 0 {
-		t.Errorf("assembled is %q, and %d proofs wait", ask.File, kept())
+	if request := <-r.asked; string(request.File) != "genuine" || kept() != 0 {
+		t.Errorf("assembled is %q, and %d proofs wait", request.File, kept())
 	}
 }
 

@@ -84,7 +84,7 @@ func (t *term) perform() time.Duration {
 			t.streams[e.Session].cancel(e.Why)
 		case leaderstate.Question:
 			t.workers.Go(func() {
-				r, err := t.cfg.Voters.Receipt(t.ctx, e.Voter, e.Ask)
+				r, err := t.cfg.Voters.Receipt(t.ctx, e.Voter, e.Request)
 				t.do(t.ctx, func(t *term) { t.Answered(e, r, err) })
 			})
 		case leaderstate.Propose:

@@ -21,8 +21,8 @@ func TestClientOfPrograms(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	ask := client.Request{Family: "pruning", Witness: w.witness(t), Key: "program-1"}
-	file, err := c.Prove(ctx, ask)
+	request := client.Request{Family: "pruning", Witness: w.witness(t), Key: "program-1"}
+	file, err := c.Prove(ctx, request)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,7 +30,7 @@ func TestClientOfPrograms(t *testing.T) {
 	if err != nil || p.Family != "pruning" {
 		t.Errorf("%+v, %v", p, err)
 	}
-	id, err := c.Submit(ctx, ask)
+	id, err := c.Submit(ctx, request)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,8 +59,8 @@ func TestClientProvesBundle(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	ask, chain := client.Request{Family: "pruning"}, chainOf(t, "pruning", 2, w.nonce.Add(1))
-	file, err := c.ProveBundle(ctx, ask, chain)
+	request, chain := client.Request{Family: "pruning"}, chainOf(t, "pruning", 2, w.nonce.Add(1))
+	file, err := c.ProveBundle(ctx, request, chain)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -77,7 +77,7 @@ func TestClientProvesBundle(t *testing.T) {
 			t.Errorf("proof %d of the bundle is not the proof of its witness: %v", i+1, err)
 		}
 	}
-	_, err = c.ProveBundle(ctx, ask, append(chain, w.witness(t)))
+	_, err = c.ProveBundle(ctx, request, append(chain, w.witness(t)))
 	if named := new(bundle.ChildError); !errors.As(err, &named) || named.Child != 3 || !fault.Is(err, fault.CodeLink) {
 		t.Errorf("a third witness that does not continue the second: %v", err)
 	}

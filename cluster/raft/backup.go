@@ -50,7 +50,7 @@ func (n *Node) snapshot(ctx context.Context) (*hraft.SnapshotMeta, io.ReadCloser
 		meta *hraft.SnapshotMeta
 		r    io.ReadCloser
 	}
-	a, err := n.ask(ctx, false, func() answer {
+	a, err := n.callAndWait(ctx, false, func() answer {
 		var o opened
 		f := n.raft.Snapshot()
 		err := f.Error()
@@ -149,7 +149,7 @@ func (n *Node) Restore(ctx context.Context, r io.Reader) error {
 		}
 		meta.Size = int64(len(state))
 	}
-	_, err = n.ask(ctx, true, func() answer {
+	_, err = n.callAndWait(ctx, true, func() answer {
 		return answer{err: n.raft.Restore(meta, bytes.NewReader(state), untilDeadline(ctx)), proposed: true}
 	})
 	return err

@@ -70,10 +70,10 @@ type answer struct {
 	proposed bool
 }
 
-// ask runs a call to the library in a goroutine of its own and waits for the answer, the
+// callAndWait runs a call to the library in a goroutine of its own and waits for the answer, the
 // context, a fault, a resignation or the end of Close, whichever is first. mayPropose says what to think of an
 // answer that did not come.
-func (n *Node) ask(ctx context.Context, mayPropose bool, call func() answer) (answer, error) {
+func (n *Node) callAndWait(ctx context.Context, mayPropose bool, call func() answer) (answer, error) {
 	if n.guard.failed() {
 		return answer{}, n.faulted(false)
 	}

@@ -40,7 +40,7 @@ func (n *Node) confirm(ctx context.Context, term uint64) error {
 	}
 	defer n.calls.end()
 	c := n.confirmations
-	question := c.ask(term)
+	question := c.request(term)
 	t := time.NewTicker(lifePause)
 	defer t.Stop()
 	for {
@@ -94,7 +94,7 @@ func (n *Node) beat(s Server, term uint64) {
 	})
 }
 
-func (c *confirmations) ask(term uint64) uint64 {
+func (c *confirmations) request(term uint64) uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.term < term {

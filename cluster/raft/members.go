@@ -247,7 +247,7 @@ func (n *Node) exclusive(ctx context.Context, f func() error) error {
 }
 
 func (n *Node) change(ctx context.Context, f func(time.Duration) hraft.IndexFuture) error {
-	_, err := n.ask(ctx, true, func() answer {
+	_, err := n.callAndWait(ctx, true, func() answer {
 		future := f(untilDeadline(ctx))
 		err := future.Error()
 		return answer{index: future.Index(), err: err, proposed: future.Index() > 0}
@@ -276,7 +276,7 @@ func (n *Node) TransferLeadership(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	a, err := n.ask(ctx, false, func() answer {
+	a, err := n.callAndWait(ctx, false, func() answer {
 		return answer{err: n.raft.LeadershipTransferToServer(hraft.ServerID(s.ID), hraft.ServerAddress(s.Address)).Error()}
 	})
 	if err != nil && a.err != nil && !errors.Is(err, ErrNotLeader) {

@@ -18,7 +18,7 @@ func (n *Node) Apply(ctx context.Context, data []byte) (index uint64, result any
 		return 0, nil, fault.New(fault.CodeTooBig, "%w: %d bytes, but the limit is %d", ErrTooBig, len(data), EntryBytesMax)
 	}
 	data = bytes.Clone(data)
-	a, err := n.ask(ctx, true, func() answer {
+	a, err := n.callAndWait(ctx, true, func() answer {
 		f := n.raft.Apply(data, untilDeadline(ctx))
 		err := f.Error()
 		return answer{index: f.Index(), value: f.Response(), err: err, proposed: f.Index() > 0}
@@ -44,7 +44,7 @@ func untilDeadline(ctx context.Context) time.Duration {
 // Barrier waits until the Machine has executed everything that was in the leader's log
 // before. Leader only.
 func (n *Node) Barrier(ctx context.Context) error {
-	_, err := n.ask(ctx, false, func() answer {
+	_, err := n.callAndWait(ctx, false, func() answer {
 		return answer{err: n.raft.Barrier(untilDeadline(ctx)).Error()}
 	})
 	return err

@@ -59,19 +59,19 @@ func TestQuorum(t *testing.T) {
 func TestAsksAgainLater(t *testing.T) {
 	now := time.Unix(1, 0)
 	g := NewGather(id(9), ids(3))
-	if ask, _ := g.Next(now); len(ask) != 3 {
-		t.Fatalf("asks %v, want three voters", ask)
+	if toAsk, _ := g.Next(now); len(toAsk) != 3 {
+		t.Fatalf("asks %v, want three voters", toAsk)
 	}
-	if ask, _ := g.Next(now); len(ask) != 0 {
-		t.Fatalf("asks %v while all are being asked", ask)
+	if toAsk, _ := g.Next(now); len(toAsk) != 0 {
+		t.Fatalf("asks %v while all are being asked", toAsk)
 	}
 	g.Failed(id(1), now)
-	ask, wake := g.Next(now)
-	if len(ask) != 0 || !wake.After(now) {
-		t.Fatalf("asks %v, wakes at %v", ask, wake)
+	toAsk, wake := g.Next(now)
+	if len(toAsk) != 0 || !wake.After(now) {
+		t.Fatalf("asks %v, wakes at %v", toAsk, wake)
 	}
-	if ask, _ = g.Next(wake); len(ask) != 1 || ask[0] != (Asking{id(1), 2}) {
-		t.Fatalf("asks %v, want voter 1 again", ask)
+	if toAsk, _ = g.Next(wake); len(toAsk) != 1 || toAsk[0] != (Asking{id(1), 2}) {
+		t.Fatalf("asks %v, want voter 1 again", toAsk)
 	}
 	for range 40 { // the pause is bounded
 		g.Failed(id(1), now)
@@ -145,8 +145,8 @@ func TestFirstAnswerOfAVoterStands(t *testing.T) {
 	if code, reason := g.Rejection(); code != "V001" || reason != "voter 02000000: V001; voter 03000000: V002; " {
 		t.Errorf("rejection: %s, %s", code, reason)
 	}
-	if ask, _ := g.Next(time.Unix(1, 0)); len(ask) != 1 || ask[0].Voter != id(4) {
-		t.Errorf("asks %v, want only the voter that has not answered", ask)
+	if toAsk, _ := g.Next(time.Unix(1, 0)); len(toAsk) != 1 || toAsk[0].Voter != id(4) {
+		t.Errorf("asks %v, want only the voter that has not answered", toAsk)
 	}
 }
 

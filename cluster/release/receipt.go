@@ -11,8 +11,8 @@ import (
 const jobWait = 5 * time.Second
 
 // Receipt takes a ballot to its end in real time.
-func (v Voter) Receipt(ctx context.Context, m *fsm.Machine, ask Ask, store func() error, verify func(*fsm.Job) error) (fsm.Receipt, error) {
-	b, err := v.await(ctx, m, ask)
+func (v Voter) Receipt(ctx context.Context, m *fsm.Machine, request ReceiptRequest, store func() error, verify func(*fsm.Job) error) (fsm.Receipt, error) {
+	b, err := v.await(ctx, m, request)
 	if err != nil {
 		return fsm.Receipt{}, err
 	}
@@ -23,13 +23,13 @@ func (v Voter) Receipt(ctx context.Context, m *fsm.Machine, ask Ask, store func(
 	return b.Receipt()
 }
 
-func (v Voter) await(ctx context.Context, m *fsm.Machine, ask Ask) (b *Ballot, err error) {
+func (v Voter) await(ctx context.Context, m *fsm.Machine, request ReceiptRequest) (b *Ballot, err error) {
 	ctx, cancel := context.WithTimeout(ctx, jobWait)
 	defer cancel()
-	events := m.SubscribeJob(ask.Job)
+	events := m.SubscribeJob(request.Job)
 	defer events.Close()
 	for {
-		if m.View(func(s *fsm.State) { b, err = v.Open(s, ask) }); err == nil {
+		if m.View(func(s *fsm.State) { b, err = v.Open(s, request) }); err == nil {
 			return b, nil
 		}
 		select {

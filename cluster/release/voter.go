@@ -12,8 +12,8 @@ import (
 	"rpp-node/cluster/fsm"
 )
 
-// Ask is the question to a voter.
-type Ask struct {
+// ReceiptRequest is the question to a voter.
+type ReceiptRequest struct {
 	Job    fsm.JobID
 	File   []byte // proof file
 	Digest fsm.Digest
@@ -25,7 +25,7 @@ type Rejection struct{ Code, Reason string }
 func (r *Rejection) Error() string { return r.Code + ": " + r.Reason }
 
 // Check refuses a question from another node whose file is not what its digest says.
-func (a Ask) Check() error {
+func (a ReceiptRequest) Check() error {
 	if got := fsm.Digest(blake3.Sum256(a.File)); got != a.Digest {
 		return fault.New(fault.CodeCorrupt, "the proof file has digest %s, but %s was announced", got, a.Digest)
 	}
@@ -53,12 +53,12 @@ type Ballot struct {
 var ErrPending = errors.New("release: the proof is not yet stored and verified")
 
 // Open begins the work on a question that is checked, if the state has a job that wants a proof, or had one.
-func (v Voter) Open(s *fsm.State, ask Ask) (*Ballot, error) {
-	j, ok := s.Job(ask.Job)
+func (v Voter) Open(s *fsm.State, request ReceiptRequest) (*Ballot, error) {
+	j, ok := s.Job(request.Job)
 	if !ok || !j.Live() && j.State != fsm.Released {
-		return nil, fault.New(fault.CodeNoJob, "this voter has no job %s that is waiting for a proof", ask.Job)
+		return nil, fault.New(fault.CodeNoJob, "this voter has no job %s that is waiting for a proof", request.Job)
 	}
-	return &Ballot{Job: j, voter: v, claim: Claim(s.Cluster(), j, ask.Digest, v.Build), stored: ErrPending, verified: ErrPending}, nil
+	return &Ballot{Job: j, voter: v, claim: Claim(s.Cluster(), j, request.Digest, v.Build), stored: ErrPending, verified: ErrPending}, nil
 }
 
 // Stored takes the disk's word, after its sync.
@@ -81,11 +81,11 @@ func Claim(cluster string, j *fsm.Job, proof fsm.Digest, build string) fsm.Recei
 }
 
 // CheckReceipt believes a voter's answer only if it is signed and about the question.
-func CheckReceipt(s *fsm.State, ask Ask, r fsm.Receipt) error {
-	j, known := s.Job(ask.Job)
+func CheckReceipt(s *fsm.State, request ReceiptRequest, r fsm.Receipt) error {
+	j, known := s.Job(request.Job)
 	if m, member := s.Member(r.Voter); known && member {
 		key, _ := x509.ParsePKIXPublicKey(m.PublicKey) // nil is no Ed25519 key either
-		if public, ok := key.(ed25519.PublicKey); ok && fsm.VerifyReceipt(public, Claim(s.Cluster(), j, ask.Digest, r.Build), r.Signature) {
+		if public, ok := key.(ed25519.PublicKey); ok && fsm.VerifyReceipt(public, Claim(s.Cluster(), j, request.Digest, r.Build), r.Signature) {
 			return nil
 		}
 	}

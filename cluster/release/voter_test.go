@@ -51,32 +51,32 @@ func (c *cluster) commit(command fsm.Command) {
 	}
 }
 
-func askOf(name, file string) Ask {
-	return Ask{Job: fsm.JobIDOf([]byte(name)), File: []byte(file), Digest: blake3.Sum256([]byte(file))}
+func requestOf(name, file string) ReceiptRequest {
+	return ReceiptRequest{Job: fsm.JobIDOf([]byte(name)), File: []byte(file), Digest: blake3.Sum256([]byte(file))}
 }
 
-func (c *cluster) submit(name string) Ask {
+func (c *cluster) submit(name string) ReceiptRequest {
 	c.commit(&fsm.SubmitJob{Tenant: "t", IdempotencyKey: name, Statement: fsm.Statement{Spec: []byte(name)}})
-	return askOf(name, "proof")
+	return requestOf(name, "proof")
 }
 
-func (c *cluster) open(ask Ask) (b *Ballot, err error) {
-	c.View(func(s *fsm.State) { b, err = c.voter.Open(s, ask) })
+func (c *cluster) open(request ReceiptRequest) (b *Ballot, err error) {
+	c.View(func(s *fsm.State) { b, err = c.voter.Open(s, request) })
 	return b, err
 }
 
-func (c *cluster) receipt(ask Ask) (fsm.Receipt, error) {
-	return c.voter.Receipt(context.Background(), c.Machine, ask, func() error { return nil }, func(*fsm.Job) error { return nil })
+func (c *cluster) receipt(request ReceiptRequest) (fsm.Receipt, error) {
+	return c.voter.Receipt(context.Background(), c.Machine, request, func() error { return nil }, func(*fsm.Job) error { return nil })
 }
 
-func (c *cluster) check(ask Ask, r fsm.Receipt) (err error) {
-	c.View(func(s *fsm.State) { err = CheckReceipt(s, ask, r) })
+func (c *cluster) check(request ReceiptRequest, r fsm.Receipt) (err error) {
+	c.View(func(s *fsm.State) { err = CheckReceipt(s, request, r) })
 	return err
 }
 
 func TestVoterSignsOnlyWhatIsStoredAndVerified(t *testing.T) {
 	c := newCluster(t)
-	ask, rejection := c.submit("job"), &Rejection{Code: "V001"}
+	request, rejection := c.submit("job"), &Rejection{Code: "V001"}
 	for name, x := range map[string]struct {
 		tell func(*Ballot)
 		want error
@@ -88,13 +88,13 @@ func TestVoterSignsOnlyWhatIsStoredAndVerified(t *testing.T) {
 		"a false proof": {func(b *Ballot) { b.Stored(nil); b.Verified(rejection) }, rejection},
 		"both":          {func(b *Ballot) { b.Stored(nil); b.Verified(nil) }, nil},
 	} {
-		b, err := c.open(ask)
+		b, err := c.open(request)
 		if err != nil {
 			t.Fatal(err)
 		}
 		x.tell(b)
-		if r, err := b.Receipt(); !errors.Is(err, x.want) || (c.check(ask, r) == nil) != (x.want == nil) {
-			t.Errorf("%s: %v, want %v; the receipt: %v", name, err, x.want, c.check(ask, r))
+		if r, err := b.Receipt(); !errors.Is(err, x.want) || (c.check(request, r) == nil) != (x.want == nil) {
+			t.Errorf("%s: %v, want %v; the receipt: %v", name, err, x.want, c.check(request, r))
 		}
 	}
 }
@@ -111,17 +111,17 @@ func TestVoterJudgesOnlyLiveAndReleasedJobs(t *testing.T) {
 	if _, err := c.open(released); err != nil {
 		t.Errorf("a released job: %v", err)
 	}
-	for _, ask := range []Ask{cancelled, askOf("unknown", "proof")} {
-		if _, err := c.open(ask); !fault.Is(err, fault.CodeNoJob) {
-			t.Errorf("job %s: %v", ask.Job, err)
+	for _, request := range []ReceiptRequest{cancelled, requestOf("unknown", "proof")} {
+		if _, err := c.open(request); !fault.Is(err, fault.CodeNoJob) {
+			t.Errorf("job %s: %v", request.Job, err)
 		}
 	}
 }
 
 func TestForgedReceiptsAreRefused(t *testing.T) {
 	c := newCluster(t)
-	ask, other := c.submit("job"), c.submit("other")
-	good, err := c.receipt(ask)
+	request, other := c.submit("job"), c.submit("other")
+	good, err := c.receipt(request)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -134,15 +134,15 @@ func TestForgedReceiptsAreRefused(t *testing.T) {
 	keyless := []byte("no Ed25519 key")
 	c.commit(&fsm.PutMember{NodeID: fsm.NodeIDOf(keyless), Name: "w", Role: fsm.RoleWorker, PublicKey: keyless})
 	c.voter.Key = stranger.Key
-	foreign, _ := c.receipt(ask)
+	foreign, _ := c.receipt(request)
 	for name, err := range map[string]error{
-		"of another proof":        c.check(askOf("job", "another proof"), good),
+		"of another proof":        c.check(requestOf("job", "another proof"), good),
 		"of another job":          c.check(other, good),
-		"of an unknown job":       c.check(askOf("unknown", "proof"), good),
-		"of another build":        c.check(ask, as(func(r *fsm.Receipt) { r.Build = "other" })),
-		"by no member":            c.check(ask, as(func(r *fsm.Receipt) { r.Voter = stranger.ID })),
-		"by a member without key": c.check(ask, as(func(r *fsm.Receipt) { r.Voter = fsm.NodeIDOf(keyless) })),
-		"signed by another key":   c.check(ask, foreign),
+		"of an unknown job":       c.check(requestOf("unknown", "proof"), good),
+		"of another build":        c.check(request, as(func(r *fsm.Receipt) { r.Build = "other" })),
+		"by no member":            c.check(request, as(func(r *fsm.Receipt) { r.Voter = stranger.ID })),
+		"by a member without key": c.check(request, as(func(r *fsm.Receipt) { r.Voter = fsm.NodeIDOf(keyless) })),
+		"signed by another key":   c.check(request, foreign),
 	} {
 		if !fault.Is(err, fault.CodeReceipts) {
 			t.Errorf("a receipt %s: %v", name, err)
@@ -151,12 +151,12 @@ func TestForgedReceiptsAreRefused(t *testing.T) {
 }
 
 func TestFileMustMatchItsDigest(t *testing.T) {
-	ask := askOf("job", "proof")
-	if err := ask.Check(); err != nil {
+	request := requestOf("job", "proof")
+	if err := request.Check(); err != nil {
 		t.Error(err)
 	}
-	if ask.File[0]++; !fault.Is(ask.Check(), fault.CodeCorrupt) {
-		t.Errorf("a changed file: %v", ask.Check())
+	if request.File[0]++; !fault.Is(request.Check(), fault.CodeCorrupt) {
+		t.Errorf("a changed file: %v", request.Check())
 	}
 }
 
@@ -165,10 +165,10 @@ func TestVoterWaitsForTheJob(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
 		time.AfterFunc(time.Second, func() { c.submit("late") })
-		if _, err := c.receipt(askOf("late", "proof")); err != nil {
+		if _, err := c.receipt(requestOf("late", "proof")); err != nil {
 			t.Error(err)
 		}
-		if _, err := c.receipt(askOf("never", "proof")); !fault.Is(err, fault.CodeNoJob) {
+		if _, err := c.receipt(requestOf("never", "proof")); !fault.Is(err, fault.CodeNoJob) {
 			t.Errorf("a job that never comes: %v", err)
 		}
 	})

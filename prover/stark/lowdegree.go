@@ -226,10 +226,10 @@ func (c *coordinator[T]) answer(p *codec.FRIProofOf[T], rounds []*foldRound[T], 
 	j := c.job
 	var queries []*treeQuery[T]
 	for _, round := range j.Rounds {
-		queries = append(queries, c.ask(c.trees[round.Kind], shard.TreeID{Round: round.Kind}, indices))
+		queries = append(queries, c.startTreeQuery(c.trees[round.Kind], shard.TreeID{Round: round.Kind}, indices))
 	}
 	for k, r := range rounds {
-		queries = append(queries, c.ask(&r.cutTree, shard.TreeID{Folding: true, Index: k}, indices))
+		queries = append(queries, c.startTreeQuery(&r.cutTree, shard.TreeID{Folding: true, Index: k}, indices))
 	}
 	p.Inputs = make([]codec.BatchOpening, len(j.Rounds))
 	for _, r := range c.answerOrder() {
@@ -305,8 +305,8 @@ type treeQuery[T field.Element] struct {
 	step           shard.StepOf[T]
 }
 
-// ask finds the leaves and nodes of a tree that the queries open, and starts the step that fetches them.
-func (c *coordinator[T]) ask(ct *cutTree, id shard.TreeID, indices []int) *treeQuery[T] {
+// startTreeQuery finds the leaves and nodes of a tree that the queries open, and starts the step that fetches them.
+func (c *coordinator[T]) startTreeQuery(ct *cutTree, id shard.TreeID, indices []int) *treeQuery[T] {
 	q := &treeQuery[T]{tree: ct, leaves: make([]int, len(indices))}
 	shift := c.job.LogMax() - ct.logMax
 	for k, i := range indices {

@@ -14,23 +14,23 @@ func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 	if t.known[job] != 0 { // it is on its way: a further subscription costs nothing
 		return nil
 	}
-	ask := t.askFor(c)
-	ask.More = more
+	request := t.admissionRequest(c)
+	request.More = more
 	// No worker is about to reconnect, and any future worker is unlikely to suit a heavy job by chance.
-	ask.RefuseWithoutDevice = ask.Level >= fsm.HeavyVersion && !t.hasWorkers
-	v := t.scheduler.Admit(t.cfg.Now(), ask)
+	request.RefuseWithoutDevice = request.Level >= fsm.HeavyVersion && !t.hasWorkers
+	v := t.scheduler.Admit(t.cfg.Now(), request)
 	if v.OK {
 		t.reserve(job, v.Reservation)
 	}
 	return refusal(v)
 }
 
-// askFor describes a submission to the scheduler.
-func (t *Term) askFor(c *fsm.SubmitJob) scheduler.Ask {
+// admissionRequest describes a submission to the scheduler.
+func (t *Term) admissionRequest(c *fsm.SubmitJob) scheduler.AdmissionRequest {
 	j := proposed(c)
 	shape, needs := t.shapeOf(j)
 	plans, _ := t.plansOf(j)
-	return scheduler.Ask{
+	return scheduler.AdmissionRequest{
 		Shape: shape, Needs: needs, DevicesMax: int(c.WorkersMax),
 		Tenant: c.Tenant, Spec: fsm.JobIDOf(c.Spec), RateKey: rateKey(&c.Statement), Class: scheduler.Class(c.Class),
 		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Plans: plans, WitnessBytes: largeWitnessBytes(&c.Statement), Level: t.levelOf(j),
@@ -51,9 +51,9 @@ func (t *Term) FitMemory(c *fsm.SubmitJob, frugalBytes uint64) {
 	if frugalBytes == 0 {
 		return
 	}
-	ask := t.askFor(c)
-	ask.Plans = ask.Plans.Fastest()
-	if n := t.scheduler.Need(ask); n.Devices != 1 || n.Obstacles != 0 {
+	request := t.admissionRequest(c)
+	request.Plans = request.Plans.Fastest()
+	if n := t.scheduler.Need(request); n.Devices != 1 || n.Obstacles != 0 {
 		c.MemoryBytes = min(c.MemoryBytes, frugalBytes)
 	}
 }

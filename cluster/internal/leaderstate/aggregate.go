@@ -27,14 +27,14 @@ func (t *Term) AdmitAggregation(l *fsm.Layout, tree *Tree) error {
 	if len(tree.Nodes) == 0 {
 		return nil
 	}
-	ask := scheduler.Ask{Tenant: l.Tenant, RateKey: joinRateKey, Class: scheduler.Class(l.Class), Level: t.level(tree.Nodes[0].VariantID)}
+	request := scheduler.AdmissionRequest{Tenant: l.Tenant, RateKey: joinRateKey, Class: scheduler.Class(l.Class), Level: t.level(tree.Nodes[0].VariantID)}
 	for _, n := range tree.Nodes {
 		t.notePlans(&fsm.Job{Statement: n.Statement}, n.Plans)
-		if n.MemoryBytes > ask.MemoryBytes {
-			ask.MemoryBytes, ask.Plans = n.MemoryBytes, n.Plans
+		if n.MemoryBytes > request.MemoryBytes {
+			request.MemoryBytes, request.Plans = n.MemoryBytes, n.Plans
 		}
 	}
-	return refusal(t.scheduler.Consider(t.cfg.Now(), ask))
+	return refusal(t.scheduler.Consider(t.cfg.Now(), request))
 }
 
 // readAggregations makes the term's aggregations those of the state, whatever was missed.

@@ -46,8 +46,8 @@ func (t *Term) assembled(a scheduler.Assembled) {
 	}
 }
 
-// ask puts the questions that are due to the voters.
-func (t *Term) ask() {
+// requestReceipts puts the questions that are due to the voters.
+func (t *Term) requestReceipts() {
 	now := t.cfg.Now()
 	t.asking = time.Time{}
 	for _, id := range jobsOf(t.assemblies) {
@@ -63,7 +63,7 @@ func (t *Term) ask() {
 				t.judge(a, a.gather.Verdict())
 			}
 			for _, q := range list {
-				t.do(Question{q.Voter, release.Ask{Job: a.job, File: a.file, Digest: a.digest}, a})
+				t.do(Question{q.Voter, release.ReceiptRequest{Job: a.job, File: a.file, Digest: a.digest}, a})
 			}
 		}
 		if !a.again.IsZero() && (t.asking.IsZero() || a.again.Before(t.asking)) {

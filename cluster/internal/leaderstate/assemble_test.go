@@ -109,7 +109,7 @@ func TestVotersGetTheProofThatWasChosen(t *testing.T) {
 	choose(1)
 	choose(1)
 	none(t, told[scheduler.ProofLost](r))
-	if q := take[Question](r); len(q) != 3 || q[0].Ask.Digest != (fsm.Digest{1}) {
+	if q := take[Question](r); len(q) != 3 || q[0].Request.Digest != (fsm.Digest{1}) {
 		t.Errorf("%v", q)
 	}
 	choose(2) // its bytes were let go

@@ -28,9 +28,9 @@ type Close struct {
 
 // Question asks a voter for a receipt. Term.Answered hears of it once.
 type Question struct {
-	Voter fsm.NodeID
-	Ask   release.Ask
-	about *assembly
+	Voter   fsm.NodeID
+	Request release.ReceiptRequest
+	about   *assembly
 }
 
 // Propose makes one attempt to commit a command, after a pause. Term.Proposed hears of it once,

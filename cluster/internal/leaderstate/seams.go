@@ -12,9 +12,9 @@ import (
 // Scheduler is what a leader uses of scheduler.Scheduler.
 type Scheduler interface {
 	Step(now time.Time, e scheduler.Event) []scheduler.Action
-	Admit(now time.Time, a scheduler.Ask) scheduler.Verdict
-	Consider(now time.Time, a scheduler.Ask) scheduler.Verdict
-	Need(a scheduler.Ask) scheduler.Need
+	Admit(now time.Time, a scheduler.AdmissionRequest) scheduler.Verdict
+	Consider(now time.Time, a scheduler.AdmissionRequest) scheduler.Verdict
+	Need(a scheduler.AdmissionRequest) scheduler.Need
 	Full(now time.Time, tenant string, c scheduler.Class) scheduler.Verdict
 	Release(reservation uint64)
 	Job(id scheduler.JobID) (scheduler.JobView, bool)

@@ -113,7 +113,7 @@ func (t *Term) Tick() {
 // Effects takes what is to be done, in order, and says when a Tick is due.
 func (t *Term) Effects() (list []Effect, tick time.Duration) {
 	t.aggregate()
-	t.ask()
+	t.requestReceipts()
 	list, t.effects, tick = t.effects, nil, tickMost
 	for _, at := range []time.Time{t.wake, t.asking} {
 		if !at.IsZero() {

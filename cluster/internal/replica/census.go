@@ -52,7 +52,7 @@ type tally struct {
 	older                bool // the voter runs a release that cannot count
 }
 
-func (c *Census) ask(ctx context.Context, voter fsm.NodeID) tally {
+func (c *Census) queryVoter(ctx context.Context, voter fsm.NodeID) tally {
 	timeout := countTimeout
 	if deadline, ok := ctx.Deadline(); ok { // A silent voter must leave time for the decision.
 		timeout = min(timeout, time.Until(deadline)/2)
@@ -92,7 +92,7 @@ func (c *Census) MayVote(ctx context.Context, server string) bool {
 	if err != nil || c.Raft.ReadBarrier(ctx) != nil {
 		return false
 	}
-	t := c.ask(ctx, fsm.NodeID(id))
+	t := c.queryVoter(ctx, fsm.NodeID(id))
 	own := c.Replica.Inventory.Shortfall(c.Replica.Now())
 	return !t.silent && t.missing == t.unavailable && t.missing <= uint64(own.Unavailable+own.Lost)
 }
@@ -125,13 +125,13 @@ func (c *Census) MayLeave(ctx context.Context, leaving *fsm.Member) error {
 	tallies := make([]tally, len(remaining))
 	var asking sync.WaitGroup
 	for i, voter := range remaining {
-		asking.Go(func() { tallies[i] = c.ask(ctx, voter) })
+		asking.Go(func() { tallies[i] = c.queryVoter(ctx, voter) })
 	}
 	asking.Wait()
 	if judgeRemoval(d, tallies) == nil { // The rule for a running voter is the stricter rule.
 		return nil
 	}
-	d.answers = !c.ask(ctx, leaving.ID).silent
+	d.answers = !c.queryVoter(ctx, leaving.ID).silent
 	return judgeRemoval(d, tallies)
 }
 

@@ -22,36 +22,36 @@ type Collector struct {
 }
 
 // Receipt asks a voter to store and verify a proof, and returns the voter's checked receipt.
-func (col *Collector) Receipt(ctx context.Context, voter fsm.NodeID, ask release.Ask) (r fsm.Receipt, err error) {
+func (col *Collector) Receipt(ctx context.Context, voter fsm.NodeID, request release.ReceiptRequest) (r fsm.Receipt, err error) {
 	defer func() {
 		var rejection *release.Rejection
 		switch {
 		case err == nil:
-			col.Signer.Observer.ReceiptCame(ask.Job, voter, "signed")
+			col.Signer.Observer.ReceiptCame(request.Job, voter, "signed")
 		case errors.As(err, &rejection):
-			col.Signer.Observer.ReceiptCame(ask.Job, voter, "rejected")
+			col.Signer.Observer.ReceiptCame(request.Job, voter, "rejected")
 		case !errors.Is(ctx.Err(), context.Canceled): // The leader no longer needs the answer to a cancelled request.
-			col.Signer.Observer.ReceiptCame(ask.Job, voter, "unavailable")
+			col.Signer.Observer.ReceiptCame(request.Job, voter, "unavailable")
 		}
 	}()
 	if voter == col.Signer.ID { // the leader compared the digest when the worker reported
-		return col.Signer.sign(ctx, ask)
+		return col.Signer.sign(ctx, request)
 	}
 	c, ok := col.Peers.Of(voter)
 	if !ok {
 		return r, fault.New(fault.CodeNoMember, "voter %s has no address", voter)
 	}
 	resp, err := c.Peer.Receipt(replicating(ctx), connect.NewRequest(&internalv1.ReceiptRequest{
-		Job: ask.Job[:], ProofFile: ask.File, ProofDigest: ask.Digest[:], AppliedIndex: col.Raft.AppliedIndex(),
+		Job: request.Job[:], ProofFile: request.File, ProofDigest: request.Digest[:], AppliedIndex: col.Raft.AppliedIndex(),
 	}))
 	if err != nil {
 		return r, api.FromError(err)
 	}
-	return col.checkReceipt(voter, ask, resp.Msg)
+	return col.checkReceipt(voter, request, resp.Msg)
 }
 
 // checkReceipt converts a voter's answer to a receipt, and verifies the receipt.
-func (col *Collector) checkReceipt(voter fsm.NodeID, ask release.Ask, m *internalv1.ReceiptResponse) (fsm.Receipt, error) {
+func (col *Collector) checkReceipt(voter fsm.NodeID, request release.ReceiptRequest, m *internalv1.ReceiptResponse) (fsm.Receipt, error) {
 	if m.Rejected != "" {
 		return fsm.Receipt{}, &release.Rejection{Code: m.Rejected, Reason: m.Reason}
 	}
@@ -60,6 +60,6 @@ func (col *Collector) checkReceipt(voter fsm.NodeID, ask release.Ask, m *interna
 	}
 	r := fsm.Receipt{Voter: voter, Signature: [64]byte(m.Signature), Build: m.Build}
 	var err error
-	col.Signer.Machine.View(func(s *fsm.State) { err = release.CheckReceipt(s, ask, r) })
+	col.Signer.Machine.View(func(s *fsm.State) { err = release.CheckReceipt(s, request, r) })
 	return r, err
 }

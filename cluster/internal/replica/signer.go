@@ -39,12 +39,12 @@ func (sg *Signer) Receipt(ctx context.Context, caller api.Caller, req *internalv
 	if sg.Machine == nil {
 		return nil, fault.New(fault.CodeDenied, "only voters sign receipts")
 	}
-	ask := release.Ask{Job: fsm.JobID(req.Job), File: req.ProofFile, Digest: fsm.Digest(req.ProofDigest)}
-	if err := ask.Check(); err != nil {
+	request := release.ReceiptRequest{Job: fsm.JobID(req.Job), File: req.ProofFile, Digest: fsm.Digest(req.ProofDigest)}
+	if err := request.Check(); err != nil {
 		sg.Observer.Refused("proof", "", "digest mismatch")
 		return nil, err
 	}
-	r, err := sg.sign(ctx, ask)
+	r, err := sg.sign(ctx, request)
 	var rejection *release.Rejection
 	if errors.As(err, &rejection) {
 		return &internalv1.ReceiptResponse{Rejected: rejection.Code, Reason: rejection.Reason, Voter: sg.ID[:]}, nil
@@ -56,15 +56,15 @@ func (sg *Signer) Receipt(ctx context.Context, caller api.Caller, req *internalv
 }
 
 // sign stores and verifies the proof, and signs a receipt. The caller has checked the proof's digest.
-func (sg *Signer) sign(ctx context.Context, ask release.Ask) (fsm.Receipt, error) {
+func (sg *Signer) sign(ctx context.Context, request release.ReceiptRequest) (fsm.Receipt, error) {
 	store := func() error {
-		f := fsm.File{Kind: fsm.ProofArtifact, Digest: ask.Digest, Bytes: uint64(len(ask.File)), Job: ask.Job}
-		return sg.Replica.storeCharged(sg.payerOf(ask.Job), f, func() error {
-			return sg.Artifacts.PutChecked(artifact.Proof, artifact.Digest(ask.Digest), ask.File)
+		f := fsm.File{Kind: fsm.ProofArtifact, Digest: request.Digest, Bytes: uint64(len(request.File)), Job: request.Job}
+		return sg.Replica.storeCharged(sg.payerOf(request.Job), f, func() error {
+			return sg.Artifacts.PutChecked(artifact.Proof, artifact.Digest(request.Digest), request.File)
 		})
 	}
-	return release.Voter{ID: sg.ID, Key: sg.Key, Build: sg.Build}.Receipt(ctx, sg.Machine, ask, store, func(j *fsm.Job) error {
-		return sg.Verifier.VerifyProof(ctx, j, ask.Digest, ask.File)
+	return release.Voter{ID: sg.ID, Key: sg.Key, Build: sg.Build}.Receipt(ctx, sg.Machine, request, store, func(j *fsm.Job) error {
+		return sg.Verifier.VerifyProof(ctx, j, request.Digest, request.File)
 	})
 }
 

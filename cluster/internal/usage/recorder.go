@@ -11,11 +11,11 @@ import (
 )
 
 const (
-	// linesMax wait to be taken, and asksMax to be accepted.
-	linesMax = 1 << 14
-	asksMax  = 1 << 14
-	// askKept is how long after its Retry-After a job that is asked for again is the same demand.
-	askKept = time.Minute
+	// linesMax wait to be taken, and pendingMax to be accepted.
+	linesMax   = 1 << 14
+	pendingMax = 1 << 14
+	// pendingRetention is how long after its Retry-After a job that is asked for again is the same demand.
+	pendingRetention = time.Minute
 )
 
 // Recorder is a scheduler that writes down what passes through it.
@@ -24,7 +24,7 @@ type Recorder struct {
 	limits load.Limits
 	began  time.Time
 
-	asks    map[scheduler.JobID]*ask
+	pending map[scheduler.JobID]*pendingRequest
 	jobs    map[scheduler.JobID]*job
 	leases  map[scheduler.Fence]*lease
 	devices map[scheduler.DeviceID]*device
@@ -34,8 +34,8 @@ type Recorder struct {
 	recent  window
 }
 
-// ask is a job that is not accepted yet.
-type ask struct {
+// pendingRequest is a job that is not accepted yet.
+type pendingRequest struct {
 	load.Job
 	until time.Time
 }
@@ -50,14 +50,14 @@ type job struct {
 func NewRecorder(s *scheduler.Scheduler, c scheduler.Config, now time.Time) *Recorder {
 	return &Recorder{
 		Scheduler: s, limits: load.LimitsOf(c), began: now,
-		asks: map[scheduler.JobID]*ask{}, jobs: map[scheduler.JobID]*job{},
+		pending: map[scheduler.JobID]*pendingRequest{}, jobs: map[scheduler.JobID]*job{},
 		leases: map[scheduler.Fence]*lease{}, devices: map[scheduler.DeviceID]*device{},
 	}
 }
 
 // demand is a job's line before anything came of it. A tenant has the same number under every leader.
 // Its memory is that with the threads of the present devices.
-func (r *Recorder) demand(at time.Time, a scheduler.Ask) load.Job {
+func (r *Recorder) demand(at time.Time, a scheduler.AdmissionRequest) load.Job {
 	if a.Plans != nil {
 		a.MemoryBytes = r.Need(a).MemoryBytes
 	}
@@ -72,20 +72,20 @@ func (r *Recorder) demand(at time.Time, a scheduler.Ask) load.Job {
 }
 
 // Admit is the scheduler's. A job has one line, however often it is refused.
-func (r *Recorder) Admit(now time.Time, a scheduler.Ask) scheduler.Verdict {
+func (r *Recorder) Admit(now time.Time, a scheduler.AdmissionRequest) scheduler.Verdict {
 	v := r.Scheduler.Admit(now, a)
 	if v.Code == scheduler.CodeQuarantined || v.Code == scheduler.CodeIntakeClosed { // no fleet would take it
 		return v
 	}
-	k := r.asks[a.Spec]
+	k := r.pending[a.Spec]
 	if k == nil {
-		if len(r.asks) == asksMax {
+		if len(r.pending) == pendingMax {
 			return r.count(v)
 		}
-		k = &ask{Job: r.demand(now, a)}
-		r.asks[a.Spec] = k
+		k = &pendingRequest{Job: r.demand(now, a)}
+		r.pending[a.Spec] = k
 	}
-	if k.until = now.Add(v.RetryAfter + askKept); !v.OK {
+	if k.until = now.Add(v.RetryAfter + pendingRetention); !v.OK {
 		k.Outcome = load.Refused
 	}
 	return v
@@ -135,14 +135,14 @@ func (r *Recorder) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 }
 
 func (r *Recorder) accepted(now time.Time, a scheduler.Job) {
-	j := &job{accepted: a.Accepted, Job: r.demand(a.Accepted, a.Ask())}
+	j := &job{accepted: a.Accepted, Job: r.demand(a.Accepted, a.AdmissionRequest())}
 	j.Split.StoredBytes, j.Split.AttachedBytes = a.InputBytes, a.AttachedBytes
-	if k := r.asks[a.Spec]; k != nil { // others come from an earlier term, or were held
+	if k := r.pending[a.Spec]; k != nil { // others come from an earlier term, or were held
 		j.More, j.Commit = k.More, load.Millis(now.Sub(a.Accepted))
 		if k.Outcome == load.Refused {
 			j.AtMS, j.Retried = k.AtMS, load.Millis(a.Accepted.Sub(time.UnixMilli(k.AtMS)))
 		}
-		delete(r.asks, a.Spec)
+		delete(r.pending, a.Spec)
 	}
 	r.jobs[a.ID] = j
 }
@@ -175,9 +175,9 @@ func (r *Recorder) write(l load.Line) {
 // Take returns the lines since it was called last. It is also when a change of the fleet is seen.
 func (r *Recorder) Take(now time.Time, on Machines) []load.Line {
 	r.muster(now, on)
-	for id, k := range r.asks {
+	for id, k := range r.pending {
 		if now.After(k.until) {
-			if delete(r.asks, id); k.Outcome == load.Refused {
+			if delete(r.pending, id); k.Outcome == load.Refused {
 				r.write(load.Line{Job: &k.Job})
 			}
 		}

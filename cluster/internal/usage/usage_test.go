@@ -40,13 +40,13 @@ func (r *rig) join(w string) {
 	}})
 }
 
-func (r *rig) ask(id byte) scheduler.Verdict {
-	return r.Admit(r.now, scheduler.Ask{Spec: [32]byte{id}, RateKey: "state/x", Class: scheduler.State, Cells: 1e6})
+func (r *rig) admit(id byte) scheduler.Verdict {
+	return r.Admit(r.now, scheduler.AdmissionRequest{Spec: [32]byte{id}, RateKey: "state/x", Class: scheduler.State, Cells: 1e6})
 }
 
 func (r *rig) submit(id byte) scheduler.Grant {
 	j := scheduler.Job{ID: [32]byte{id}, Spec: [32]byte{id}, RateKey: "state/x", Class: scheduler.State, Cells: 1e6, Accepted: r.now}
-	return r.after(5, scheduler.JobAccepted{Job: j, Reservation: r.ask(id).Reservation})[0].(scheduler.Grant)
+	return r.after(5, scheduler.JobAccepted{Job: j, Reservation: r.admit(id).Reservation})[0].(scheduler.Grant)
 }
 
 func (r *rig) prove(g scheduler.Grant, ms time.Duration) {
@@ -68,8 +68,8 @@ func (r *rig) taken() (jobs []load.Job, fleets int) {
 func TestAJobHasOneLine(t *testing.T) {
 	r := newRig()
 	for range 3 {
-		r.ask(1)
-		r.ask(2)
+		r.admit(1)
+		r.admit(2)
 		r.after(1000, scheduler.Tick{})
 	}
 	r.join("a")
@@ -97,7 +97,7 @@ func TestNothingStaysOfWhatIsLost(t *testing.T) {
 	if jobs, _ := r.taken(); !reflect.DeepEqual(jobs[0].Attempts, want) {
 		t.Errorf("%+v", jobs)
 	}
-	if len(r.jobs)+len(r.leases)+len(r.asks)+len(r.recent.total(r.now)) > 0 || len(r.devices) != 1 {
+	if len(r.jobs)+len(r.leases)+len(r.pending)+len(r.recent.total(r.now)) > 0 || len(r.devices) != 1 {
 		t.Errorf("%+v", r.Recorder)
 	}
 }

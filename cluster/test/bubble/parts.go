@@ -57,10 +57,10 @@ type ownReceipts struct {
 	leader.Voters
 }
 
-func (v ownReceipts) Receipt(ctx context.Context, voter fsm.NodeID, ask release.Ask) (fsm.Receipt, error) {
-	r, err := v.Voters.Receipt(ctx, voter, ask)
+func (v ownReceipts) Receipt(ctx context.Context, voter fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error) {
+	r, err := v.Voters.Receipt(ctx, voter, request)
 	if err == nil && voter == v.l.id {
-		v.l.c.oracle.signed(v.l.name, ask.Job, ask.File, r)
+		v.l.c.oracle.signed(v.l.name, request.Job, request.File, r)
 	}
 	return r, err
 }

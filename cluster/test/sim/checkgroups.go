@@ -189,7 +189,7 @@ func (s *watch) checkParticipantsFit(sp *spec, g scheduler.Grant) {
 }
 
 // checkRefusal says that a job is not refused for its memory if a group holds it.
-func (s *watch) checkRefusal(a scheduler.Ask, verdict scheduler.Verdict) {
+func (s *watch) checkRefusal(a scheduler.AdmissionRequest, verdict scheduler.Verdict) {
 	w := s.t.w
 	if sp := w.spec(a.Spec); sp != nil && sp.shaped() {
 		w.hit(seenTooLarge)

@@ -77,7 +77,7 @@ func (d stealingDay) run(t *testing.T, shape dayShape, joins bool) dayResult {
 			})
 		}
 		w.reclaimHourly(m)
-		w.client.after(20*time.Second, w.askEverySecond)
+		w.client.after(20*time.Second, w.submitEverySecond)
 	}
 	o := Run(*seedFlag, Seams{mixed: m}, nil)
 	for _, v := range o.complaints() {
@@ -105,11 +105,11 @@ func (d stealingDay) longProofs(w *world) (list []longProof) {
 	return list
 }
 
-// askEverySecond submits jobs of 10 ms to a second.
-func (w *world) askEverySecond() {
+// submitEverySecond submits jobs of 10 ms to a second.
+func (w *world) submitEverySecond() {
 	if w.now < w.swarm.healAt {
-		w.ask("short", 3, w.between(shortestJob, time.Second), 1<<30)
-		w.client.after(time.Second, w.askEverySecond)
+		w.submitBuiltIn("short", 3, w.between(shortestJob, time.Second), 1<<30)
+		w.client.after(time.Second, w.submitEverySecond)
 	}
 }
 

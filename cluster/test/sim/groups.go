@@ -42,7 +42,7 @@ func (w *world) drawGroups() *mix {
 				w.swarm.faults = append(w.swarm.faults, f)
 			}
 		}
-		w.every(w.between(10*time.Second, 40*time.Second), w.askShaped)
+		w.every(w.between(10*time.Second, 40*time.Second), w.submitSplittable)
 		w.every(w.between(10*time.Second, time.Minute), func() {
 			c := pick(w, w.swarm.oldCircuits)
 			for range 1 + w.rng.IntN(m.workers/2) {
@@ -129,8 +129,8 @@ func (s *spec) shape(blocks uint8, bytes uint64) {
 	s.demand.Shape, s.demand.MemoryBytes = h, h.BaseBytes+bytes
 }
 
-// askShaped submits a job with a shape. If nothing in the cluster can ever hold it, its tenant cancels it in the end.
-func (w *world) askShaped() {
+// submitSplittable submits a job with a shape. If nothing in the cluster can ever hold it, its tenant cancels it in the end.
+func (w *world) submitSplittable() {
 	at := w.rng.IntN(len(w.mixed.tenants))
 	c, limit := w.swarm.oldCircuits[at], int(w.mixed.tenants[at].Devices)
 	s := w.nextSpec(pick(w, []int{0, 1, 2, 3, 3, 3}), w.between(3*time.Second, pick(w, []time.Duration{13 * time.Second, 4 * time.Minute, 8 * time.Minute})), 0).forCircuit(c)

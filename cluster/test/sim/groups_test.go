@@ -234,7 +234,7 @@ func (s possessive) View() scheduler.View {
 
 type solitary struct{ *scheduler.Scheduler }
 
-func (s solitary) Admit(now time.Time, a scheduler.Ask) scheduler.Verdict {
+func (s solitary) Admit(now time.Time, a scheduler.AdmissionRequest) scheduler.Verdict {
 	a.Shape = scheduler.Shape{}
 	return s.Scheduler.Admit(now, a)
 }

@@ -60,10 +60,10 @@ func (w *world) drawMix() *mix {
 		}
 		w.addGPUs()
 		w.drawOlderWorkers()
-		w.every(m.length/20, func() { w.ask("modest", 1+w.rng.IntN(3), w.upTo(5*time.Second), 1<<30) })
+		w.every(m.length/20, func() { w.submitBuiltIn("modest", 1+w.rng.IntN(3), w.upTo(5*time.Second), 1<<30) })
 		w.every(m.length/5, func() {
 			for range 12 {
-				w.ask("bursty", 3, 20*time.Second, 1<<30)
+				w.submitBuiltIn("bursty", 3, 20*time.Second, 1<<30)
 			}
 		})
 	}
@@ -103,7 +103,7 @@ func (w *world) setUpMix() {
 		}
 	}
 	w.every(m.urgent, func() {
-		w.ask(greedyName(w.rng.IntN(len(m.tenants))), 0, w.between(shortestJob, 2*time.Second), 1<<30)
+		w.submitBuiltIn(greedyName(w.rng.IntN(len(m.tenants))), 0, w.between(shortestJob, 2*time.Second), 1<<30)
 	})
 	m.setUp(w)
 }
@@ -115,8 +115,8 @@ func (w *world) every(mean time.Duration, do func()) {
 	}
 }
 
-// ask submits a job of a built-in family, which takes that long on a worker of the middle size.
-func (w *world) ask(tenant string, class int, takes time.Duration, memory uint64) {
+// submitBuiltIn submits a job of a built-in family, which takes that long on a worker of the middle size.
+func (w *world) submitBuiltIn(tenant string, class int, takes time.Duration, memory uint64) {
 	w.request(tenant, w.nextSpec(class, takes, memory))
 }
 

@@ -32,7 +32,7 @@ func TestModestTenantWaitsBriefly(t *testing.T) {
 				}
 			})
 			for i := range time.Duration(60) {
-				at(25*time.Second+i*100*time.Millisecond, func() { w.ask("cancels", 3, 5*time.Second, 1<<30) })
+				at(25*time.Second+i*100*time.Millisecond, func() { w.submitBuiltIn("cancels", 3, 5*time.Second, 1<<30) })
 			}
 			at(45*time.Second, func() { modest = w.request("modest", w.nextSpec(3, time.Second, 1<<30)) })
 			at(75*time.Second, func() {

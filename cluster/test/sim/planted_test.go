@@ -323,7 +323,7 @@ func mixed(seams func() Seams) func() Seams {
 // anxious refuses a job if all unproved work would take too long, wherever that work is.
 type anxious struct{ *scheduler.Scheduler }
 
-func (s anxious) Admit(now time.Time, a scheduler.Ask) scheduler.Verdict {
+func (s anxious) Admit(now time.Time, a scheduler.AdmissionRequest) scheduler.Verdict {
 	if s.View().Backlog > 30*time.Second {
 		return scheduler.Verdict{Code: scheduler.CodeOverload}
 	}
@@ -333,7 +333,7 @@ func (s anxious) Admit(now time.Time, a scheduler.Ask) scheduler.Verdict {
 // collective judges every submission as one of the tenant with the longest queue.
 type collective struct{ *scheduler.Scheduler }
 
-func (s collective) Admit(now time.Time, a scheduler.Ask) scheduler.Verdict {
+func (s collective) Admit(now time.Time, a scheduler.AdmissionRequest) scheduler.Verdict {
 	if tenants := s.View().Tenants; len(tenants) > 0 {
 		a.Tenant = slices.MaxFunc(tenants, func(t, u scheduler.TenantView) int { return t.Queued - u.Queued }).Name
 	}

@@ -23,7 +23,7 @@ import (
 // An idle device and discarded progress are findings. A refusal, starvation and a breach of rule 4 are violations.
 
 // Admit holds a refusal against rules 1 and 2.
-func (s *watch) Admit(now time.Time, a scheduler.Ask) scheduler.Verdict {
+func (s *watch) Admit(now time.Time, a scheduler.AdmissionRequest) scheduler.Verdict {
 	verdict, w := s.Scheduler.Admit(now, a), s.t.w
 	if verdict.Code == scheduler.CodeNoDevice {
 		s.checkRefusal(a, verdict)

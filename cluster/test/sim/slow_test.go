@@ -20,7 +20,7 @@ func batchTime(t *testing.T, seed uint64, slowdown float64) time.Duration {
 		}
 		w.client.after(begin, func() {
 			for range jobs {
-				w.ask("acme", 3, time.Second, 1<<30)
+				w.submitBuiltIn("acme", 3, time.Second, 1<<30)
 			}
 		})
 		w.client.after(begin+jobs*time.Second/workers/4, func() {

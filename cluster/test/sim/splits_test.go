@@ -56,14 +56,14 @@ func stealingCases() []splitCase {
 	// occupy gives so many workers a whole job of that length, from just before the long proof.
 	occupy := func(w *world, workers int, takes time.Duration) {
 		for range workers {
-			w.at(19*time.Second, func() { w.ask("other", 3, takes, 7<<30) })
+			w.at(19*time.Second, func() { w.submitBuiltIn("other", 3, takes, 7<<30) })
 		}
 	}
 	return []splitCase{
 		{"workers become idle", func(w *world, _ *spec) { occupy(w, 3, 25*time.Second) }, rewritten(withoutGrowth), "devices stay idle"},
 		{"other jobs take the helpers", func(w *world, _ *spec) {
 			for range 3 {
-				w.at(30*time.Second, func() { w.ask("other", 2, 20*time.Second, 7<<30) })
+				w.at(30*time.Second, func() { w.submitBuiltIn("other", 2, 20*time.Second, 7<<30) })
 			}
 		}, rewritten(withoutGrowth), "devices stay idle"},
 		{"a job with a limit loses a helper", func(w *world, long *spec) {

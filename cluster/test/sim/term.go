@@ -108,7 +108,7 @@ func (t *term) propose(p leaderstate.Propose) {
 
 func (t *term) question(q leaderstate.Question) {
 	o := t.w.voterNamed(q.Voter)
-	call(t.v.node, o.node, receiptTimeout, func(reply func(fsm.Receipt, error)) { o.receipt(q.Ask, reply) }, func(r fsm.Receipt, err error) {
+	call(t.v.node, o.node, receiptTimeout, func(reply func(fsm.Receipt, error)) { o.receipt(q.Request, reply) }, func(r fsm.Receipt, err error) {
 		t.input(func() { t.Answered(q, r, err) })
 	})
 }

@@ -126,24 +126,24 @@ func (v *voter) restore(index, term uint64, snapshot []byte) {
 func (v *voter) View(read func(*fsm.State)) { read(v.state) }
 
 // receipt gives a release.Ballot this voter's disk, and a verifier that knows the only proof.
-func (v *voter) receipt(ask release.Ask, reply func(fsm.Receipt, error)) {
-	b, err := release.Voter{ID: v.id, Key: v.key, Build: build}.Open(v.state, ask)
-	err = cmp.Or(ask.Check(), err)
+func (v *voter) receipt(req release.ReceiptRequest, reply func(fsm.Receipt, error)) {
+	b, err := release.Voter{ID: v.id, Key: v.key, Build: build}.Open(v.state, req)
+	err = cmp.Or(req.Check(), err)
 	if err != nil {
 		reply(fsm.Receipt{}, err)
 		return
 	}
-	honest := bytes.Equal(ask.File, proofOf(ask.Job))
+	honest := bytes.Equal(req.File, proofOf(req.Job))
 	stored, verified := false, false
 	answer := func() {
 		if stored && verified {
-			v.w.oracle.verified(v.index, ask.Job)
+			v.w.oracle.verified(v.index, req.Job)
 		}
 		if r, err := b.Receipt(); err != release.ErrPending {
 			reply(r, err)
 		}
 	}
-	v.disk.put(ask.File, false, func(err error) {
+	v.disk.put(req.File, false, func(err error) {
 		stored = err == nil
 		b.Stored(err)
 		answer()

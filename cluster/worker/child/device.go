@@ -195,9 +195,9 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 	}
 	var m device.Message
 	cancelled, err := d.converse(limited, p, needed, func() (err error) {
-		m, err = d.ask(ctx, p, t, begin, clock)
+		m, err = d.runTask(ctx, p, t, begin, clock)
 		if err == nil && p.lostKey(t, m) {
-			m, err = d.ask(ctx, p, t, begin, clock)
+			m, err = d.runTask(ctx, p, t, begin, clock)
 		}
 		return err
 	})
@@ -252,8 +252,8 @@ func (d *Device) Next(t *worker.Task) {
 	}
 }
 
-// ask hands a task to a process, with its key if need be, and waits for the answer.
-func (d *Device) ask(ctx context.Context, p *process, t *worker.Task, begin func(stage string), clock *taskClock) (device.Message, error) {
+// runTask hands a task to a process, with its key if need be, and waits for the answer.
+func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, begin func(stage string), clock *taskClock) (device.Message, error) {
 	if p.progress = t.Progress; t.Progress != nil {
 		t.Progress(device.Progress{}) // From now on, the process must show that it runs.
 	}

@@ -105,7 +105,7 @@ func TestKeyCountsAsProgress(t *testing.T) {
 	task.KeyProgress = func(done, _ uint32) { shares = append(shares, done) }
 	task.Progress = func(m device.Progress) { steps = m.Steps }
 	p, clock := r.current, newTaskClock(&r.pauses, task)
-	answer, err := r.ask(t.Context(), p, task, nil, clock)
+	answer, err := r.runTask(t.Context(), p, task, nil, clock)
 	if f, ok := answer.(*device.Failed); !ok || f.Outcome != device.InvalidWitness {
 		t.Fatalf("the answer is %v (%v)", answer, err)
 	}

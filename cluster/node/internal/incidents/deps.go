@@ -9,7 +9,7 @@ import (
 
 // Receipts is the part of replica.Collector that this package uses.
 type Receipts interface {
-	Receipt(ctx context.Context, voter fsm.NodeID, ask release.Ask) (r fsm.Receipt, err error)
+	Receipt(ctx context.Context, voter fsm.NodeID, request release.ReceiptRequest) (r fsm.Receipt, err error)
 }
 
 // Replica is the part of replica.Replica that this package uses.

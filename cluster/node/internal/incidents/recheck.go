@@ -118,7 +118,7 @@ func (svc *Service) recheckJob(ctx context.Context, j *fsm.Job) verdict {
 		return v
 	}
 	for _, voter := range svc.Commit.Voters() {
-		_, err := svc.Receipts.Receipt(ctx, voter, release.Ask{Job: j.ID, File: file, Digest: d})
+		_, err := svc.Receipts.Receipt(ctx, voter, release.ReceiptRequest{Job: j.ID, File: file, Digest: d})
 		var rejection *release.Rejection
 		switch {
 		case err == nil:

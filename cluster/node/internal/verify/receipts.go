@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// registeredAsks is how many proofs of registered circuits the leader has at one voter at a time. That leaves most
+	// registeredRequestsMax is how many proofs of registered circuits the leader has at one voter at a time. That leaves most
 	// of the voter's slots, and at least a third of its memory for request bodies, to witnesses and built-in families.
-	registeredAsks = 4
+	registeredRequestsMax = 4
 	// turnTimeout limits the wait for a turn, so that a voter that hangs does not keep proof files in the leader's
 	// memory. The leader asks again if it still needs the receipt.
 	turnTimeout = 30 * time.Second
@@ -21,7 +21,7 @@ const (
 
 // Voters is the part of receipts.Collector that this package uses.
 type Voters interface {
-	Receipt(ctx context.Context, voter fsm.NodeID, ask release.Ask) (fsm.Receipt, error)
+	Receipt(ctx context.Context, voter fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error)
 }
 
 // FairReceipts asks voters for receipts. The jobs of built-in families are passed on at once. The jobs of registered
@@ -36,18 +36,18 @@ type FairReceipts struct {
 }
 
 // Receipt asks a voter to store and verify a proof, and returns the voter's checked receipt.
-func (f *FairReceipts) Receipt(ctx context.Context, voter fsm.NodeID, ask release.Ask) (fsm.Receipt, error) {
+func (f *FairReceipts) Receipt(ctx context.Context, voter fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error) {
 	tenant := ""
 	f.Machine.View(func(s *fsm.State) {
-		if j, ok := s.Job(ask.Job); ok {
+		if j, ok := s.Job(request.Job); ok {
 			tenant = j.Owner()
 		}
 	})
-	return f.inTurn(ctx, tenant, voter, ask)
+	return f.inTurn(ctx, tenant, voter, request)
 }
 
 // inTurn asks when it is the tenant's turn. An empty tenant means a built-in family.
-func (f *FairReceipts) inTurn(ctx context.Context, tenant string, voter fsm.NodeID, ask release.Ask) (fsm.Receipt, error) {
+func (f *FairReceipts) inTurn(ctx context.Context, tenant string, voter fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error) {
 	if tenant != "" {
 		waiting, cancel := context.WithTimeout(ctx, turnTimeout)
 		defer cancel()
@@ -57,7 +57,7 @@ func (f *FairReceipts) inTurn(ctx context.Context, tenant string, voter fsm.Node
 		}
 		defer done()
 	}
-	return f.Voters.Receipt(ctx, voter, ask)
+	return f.Voters.Receipt(ctx, voter, request)
 }
 
 func (f *FairReceipts) queueOf(voter fsm.NodeID) *FairQueue {
@@ -67,7 +67,7 @@ func (f *FairReceipts) queueOf(voter fsm.NodeID) *FairQueue {
 		f.queues = map[fsm.NodeID]*FairQueue{}
 	}
 	if f.queues[voter] == nil {
-		f.queues[voter] = NewFairQueue(registeredAsks)
+		f.queues[voter] = NewFairQueue(registeredRequestsMax)
 	}
 	return f.queues[voter]
 }

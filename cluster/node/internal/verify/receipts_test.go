@@ -18,8 +18,8 @@ type slowVoters struct {
 	answer chan struct{}
 }
 
-func (v slowVoters) Receipt(_ context.Context, _ fsm.NodeID, ask release.Ask) (fsm.Receipt, error) {
-	v.asked <- string(ask.File)
+func (v slowVoters) Receipt(_ context.Context, _ fsm.NodeID, request release.ReceiptRequest) (fsm.Receipt, error) {
+	v.asked <- string(request.File)
 	<-v.answer
 	return fsm.Receipt{}, nil
 }
@@ -32,7 +32,7 @@ func TestSlowProofsOfOneTenantDoNotStopOthers(t *testing.T) {
 		fair, failed := &FairReceipts{Voters: voters}, make(chan error, 2*backlog)
 		ask := func(tenant string, voter byte) {
 			go func() {
-				if _, err := fair.inTurn(t.Context(), tenant, fsm.NodeID{voter}, release.Ask{File: []byte(tenant)}); err != nil {
+				if _, err := fair.inTurn(t.Context(), tenant, fsm.NodeID{voter}, release.ReceiptRequest{File: []byte(tenant)}); err != nil {
 					failed <- err
 				}
 			}()
@@ -51,7 +51,7 @@ func TestSlowProofsOfOneTenantDoNotStopOthers(t *testing.T) {
 		for range backlog {
 			ask("loud", 1)
 		}
-		want("a backlog", slices.Repeat([]string{"loud"}, registeredAsks)...)
+		want("a backlog", slices.Repeat([]string{"loud"}, registeredRequestsMax)...)
 		ask("", 1)
 		want("a built-in family", "")
 		ask("quiet", 2)
@@ -63,7 +63,7 @@ func TestSlowProofsOfOneTenantDoNotStopOthers(t *testing.T) {
 		}
 		time.Sleep(turnTimeout) // in virtual time
 		synctest.Wait()
-		if n := len(failed); n != backlog-registeredAsks-1 || !fault.Is(<-failed, fault.CodeOverload) {
+		if n := len(failed); n != backlog-registeredRequestsMax-1 || !fault.Is(<-failed, fault.CodeOverload) {
 			t.Errorf("%d calls gave up waiting", n)
 		}
 	})

@@ -122,9 +122,9 @@ func (r *run) submit(a arrival, number int) {
 	}
 	binary.BigEndian.PutUint64(s.ID[:], uint64(number))
 	s.Spec, s.Accepted = s.ID, r.time()
-	ask := s.Ask()
-	ask.More = a.more
-	v := r.scheduler.Admit(r.time(), ask)
+	request := s.AdmissionRequest()
+	request.More = a.more
+	v := r.scheduler.Admit(r.time(), request)
 	if r.tally.classes[s.Class].asked++; !v.OK {
 		r.tally.classes[s.Class].refused++
 		r.open--

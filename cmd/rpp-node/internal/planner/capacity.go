@@ -72,8 +72,8 @@ type questionFlags struct {
 	answerFlags
 }
 
-// ask reads what the flags name and has it answered.
-func ask[T any](e *cli.Env, line *kong.Context, f *questionFlags, fleet string, answer func(context.Context, capacity.Question) (*T, error)) (_ *T, err error) {
+// answerQuestion reads what the flags name and has it answered.
+func answerQuestion[T any](e *cli.Env, line *kong.Context, f *questionFlags, fleet string, answer func(context.Context, capacity.Question) (*T, error)) (_ *T, err error) {
 	q := capacity.Question{Chance: f.chance(), Link: f.Link.bitsPerSecond, WorkerLink: f.WorkerLink.bitsPerSecond, LossRate: f.Losses.share}
 	if q.Fleet, err = readFleet(fleet); err != nil {
 		return nil, err
@@ -146,7 +146,7 @@ func (c *capacitySimulateCmd) Run(e *cli.Env, line *kong.Context) error {
 			return err
 		}
 	}
-	s, err := ask(e, line, &c.questionFlags, c.Fleet, capacity.Simulate)
+	s, err := answerQuestion(e, line, &c.questionFlags, c.Fleet, capacity.Simulate)
 	if err != nil {
 		return err
 	}
@@ -187,7 +187,7 @@ func (c *capacityPlanCmd) Run(e *cli.Env, line *kong.Context) error {
 	if err := cli.RequireFlags(line, required...); err != nil {
 		return fmt.Errorf("%w; --help shows examples and a sample file of prices", err)
 	}
-	p, err := ask(e, line, &c.questionFlags, c.Prices, func(ctx context.Context, q capacity.Question) (*capacity.Plan, error) {
+	p, err := answerQuestion(e, line, &c.questionFlags, c.Prices, func(ctx context.Context, q capacity.Question) (*capacity.Plan, error) {
 		return capacity.Choose(ctx, q, capacity.Target{Class: c.Class, P95: float64(load.Millis(c.P95)), Refused: c.Refused.share})
 	})
 	if err != nil {
@@ -205,7 +205,7 @@ func (c *capacityPlanCmd) planOneProof(e *cli.Env, line *kong.Context) error {
 	if err := cli.RefuseFlags(line, why, "load", "for", "class", "refused"); err != nil {
 		return err
 	}
-	s, err := ask(e, line, &c.questionFlags, c.Prices, func(ctx context.Context, q capacity.Question) (*capacity.Sizing, error) {
+	s, err := answerQuestion(e, line, &c.questionFlags, c.Prices, func(ctx context.Context, q capacity.Question) (*capacity.Sizing, error) {
 		if q.HasLosses() {
 			return capacity.SizeWithLosses(ctx, q, float64(load.Millis(c.P95)))
 		}
