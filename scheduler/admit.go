@@ -22,7 +22,7 @@ type AdmissionRequest struct {
 	WitnessBytes uint64
 	Level        uint32
 	Needs        uint64
-	Shape        Shape
+	SplitProfile SplitProfile
 	DevicesMax   int
 	More         bool // jobs are about to come, so that this one is not split
 	// RefuseWithoutDevice refuses the job while there is no device, even though the leader is new.
@@ -33,7 +33,7 @@ type AdmissionRequest struct {
 func (j *Job) AdmissionRequest() AdmissionRequest {
 	return AdmissionRequest{
 		Tenant: j.Tenant, Spec: j.Spec, RateKey: j.RateKey, Class: j.Class, Cells: j.Cells, MemoryBytes: j.MemoryBytes, Plans: j.Plans,
-		WitnessBytes: j.witnessBytes(), Level: j.Level, Needs: j.Needs, Shape: j.Shape, DevicesMax: j.DevicesMax,
+		WitnessBytes: j.witnessBytes(), Level: j.Level, Needs: j.Needs, SplitProfile: j.SplitProfile, DevicesMax: j.DevicesMax,
 	}
 }
 
@@ -41,7 +41,7 @@ func (j *Job) AdmissionRequest() AdmissionRequest {
 func (a *AdmissionRequest) job() *Job {
 	j := &Job{
 		Tenant: a.Tenant, MemoryBytes: a.MemoryBytes, Plans: a.Plans, InputBytes: a.WitnessBytes,
-		Level: a.Level, Needs: a.Needs, Shape: a.Shape, DevicesMax: a.DevicesMax,
+		Level: a.Level, Needs: a.Needs, SplitProfile: a.SplitProfile, DevicesMax: a.DevicesMax,
 	}
 	j.complete()
 	return j

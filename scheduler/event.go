@@ -17,8 +17,8 @@ type Job struct {
 	Class   Class
 	Cells   uint64
 	// MemoryBytes and Shape are what the log records. The memory is that of the whole proof with any number of threads.
-	MemoryBytes uint64
-	Shape       Shape
+	MemoryBytes  uint64
+	SplitProfile SplitProfile
 	// Plans lists the ways to prove the job. RecordedPlans supplies what the list lacks, so it may be nil. PlansPending says
 	// that the list will follow in the event PlansKnown.
 	Plans        Plans

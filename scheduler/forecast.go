@@ -71,7 +71,7 @@ func (s *Scheduler) forecastOf(grant Grant) Forecast {
 	computing := g.cut.Time*devices[0].slowdown(j) + j.SerialOn(devices[0].threads).PerShard*float64(further)
 	return Forecast{
 		Devices: len(devices), Shards: 1 << g.cut.LogShards, MostShards: slices.Max(g.cut.Shares),
-		MemoryBytes: j.memberShape(j.memberPlan(devices[0], false), devices[0]).ParticipantBytesOf(g.cut, 1), Computing: computing, Wire: wire,
+		MemoryBytes: j.memberSplitProfile(j.memberPlan(devices[0], false), devices[0]).ParticipantBytesOf(g.cut, 1), Computing: computing, Wire: wire,
 	}
 }
 
@@ -86,7 +86,7 @@ func (s *Scheduler) forecastAlone(l *lease) Forecast {
 		return f
 	}
 	l.startClock(s.now, d.run(j))
-	l.firstShards /= j.Shape.Blocks // It extends one block at a time, so joiners do not wait for its other blocks.
+	l.firstShards /= j.SplitProfile.Blocks // It extends one block at a time, so joiners do not wait for its other blocks.
 	g := s.groups.bestGrowth(l, s.devices, ParticipantsMax)
 	if g == nil {
 		return f
@@ -98,17 +98,17 @@ func (s *Scheduler) forecastAlone(l *lease) Forecast {
 }
 
 // Valid tells whether the scheduler can split a job of this shape.
-func (h Shape) Valid() bool { return h.bounded().Blocks > 0 }
+func (h SplitProfile) Valid() bool { return h.bounded().Blocks > 0 }
 
 // EvenCut is Cut for so many equal devices, each of which has room for all blocks. The shape must be valid, and the
 // number must be from 1 to ParticipantsMax.
-func (h Shape) EvenCut(devices int) Cut {
+func (h SplitProfile) EvenCut(devices int) Cut {
 	c, _ := h.Cut(slices.Repeat([]Member{{MaxBlocks: h.Blocks, Slowness: 1}}, devices))
 	return c
 }
 
 // ParticipantBytesOf is the most memory that a member of the cut needs with so many threads.
-func (h Shape) ParticipantBytesOf(c Cut, threads int) uint64 {
+func (h SplitProfile) ParticipantBytesOf(c Cut, threads int) uint64 {
 	perBlock := (1 << c.LogShards) / h.Blocks
 	first := 0
 	blocks := 0

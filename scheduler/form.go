@@ -62,7 +62,7 @@ func (p *groups) chooseCoordinator(j *job, group []*device) {
 	}
 	maxBlocks := totalMaxBlocks(j, group)
 	for i, d := range group {
-		if overload*(maxBlocks-d.maxBlocks(j)) < j.Shape.Blocks && !p.troubled(j, d) {
+		if overload*(maxBlocks-d.maxBlocks(j)) < j.SplitProfile.Blocks && !p.troubled(j, d) {
 			group[0], group[i] = d, group[0]
 		}
 	}
@@ -231,7 +231,7 @@ func (p *groups) placeBehind(f *flow, open []*device) bool {
 	prospects := map[demand]prospect{}
 	var next, shortest *job
 	for _, j := range f.jobs.items {
-		if j == first || j.Shape.Blocks < 2 || j.DevicesMax == 1 {
+		if j == first || j.SplitProfile.Blocks < 2 || j.DevicesMax == 1 {
 			continue
 		}
 		like := p.s.demand(j)

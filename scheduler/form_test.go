@@ -8,8 +8,8 @@ import (
 
 // heavy takes 100 s and 8 GiB on one device. A device of a fleet has room for 4 of its 16 blocks.
 func heavy(id byte, tenant string) JobAccepted {
-	shape := Shape{Blocks: 16, BaseBytes: 256 << 20, BlockBytes: 400 << 20, Repeated: 0.05, Extension: 0.3, WireBytes: 8 << 20}
-	return JobAccepted{Job: Job{ID: JobID{id}, Spec: JobID{id}, Tenant: tenant, Class: State, Cells: 1e9, MemoryBytes: 8 << 30, Shape: shape, Accepted: start}}
+	profile := SplitProfile{Blocks: 16, BaseBytes: 256 << 20, BlockBytes: 400 << 20, Repeated: 0.05, Extension: 0.3, WireBytes: 8 << 20}
+	return JobAccepted{Job: Job{ID: JobID{id}, Spec: JobID{id}, Tenant: tenant, Class: State, Cells: 1e9, MemoryBytes: 8 << 30, SplitProfile: profile, Accepted: start}}
 }
 
 func whole(id byte, c Class, took time.Duration) JobAccepted {
@@ -33,28 +33,28 @@ func (l *live) finish(group []Grant) (next []Grant) {
 }
 
 func TestCut(t *testing.T) {
-	cosets := Shape{Blocks: 4, Repeated: 0.1, Extension: 0.2}
+	cosets := SplitProfile{Blocks: 4, Repeated: 0.1, Extension: 0.2}
 	equal := func(n int) []Member { return slices.Repeat([]Member{{MaxBlocks: 4, Slowness: 1}}, n) }
 	for name, c := range map[string]struct {
-		shape   Shape
+		profile SplitProfile
 		members []Member
 		want    []int
 	}{
 		"a shard for each coset":        {cosets, equal(2), []int{2, 2}},
 		"three workers on four cosets":  {cosets, equal(3), []int{10, 11, 11}},
 		"more workers than cosets":      {cosets, equal(8), slices.Repeat([]int{1}, 8)},
-		"smaller shards would not help": {Shape{Blocks: 4, Extension: 1}, equal(3), []int{1, 1, 2}},
-		"a GPU beside four CPUs":        {Shape{Blocks: 16}, append([]Member{{MaxBlocks: 16, Slowness: 1}}, slices.Repeat([]Member{{MaxBlocks: 16, Slowness: 4}}, 4)...), []int{8, 2, 2, 2, 2}},
-		"a member with little memory":   {Shape{Blocks: 8}, []Member{{MaxBlocks: 8, Slowness: 1}, {MaxBlocks: 1, Slowness: 1}}, []int{7, 1}},
+		"smaller shards would not help": {SplitProfile{Blocks: 4, Extension: 1}, equal(3), []int{1, 1, 2}},
+		"a GPU beside four CPUs":        {SplitProfile{Blocks: 16}, append([]Member{{MaxBlocks: 16, Slowness: 1}}, slices.Repeat([]Member{{MaxBlocks: 16, Slowness: 4}}, 4)...), []int{8, 2, 2, 2, 2}},
+		"a member with little memory":   {SplitProfile{Blocks: 8}, []Member{{MaxBlocks: 8, Slowness: 1}, {MaxBlocks: 1, Slowness: 1}}, []int{7, 1}},
 		"too little memory":             {cosets, []Member{{MaxBlocks: 2, Slowness: 1}, {MaxBlocks: 1, Slowness: 1}}, nil},
 	} {
-		if got, _ := c.shape.Cut(c.members); !slices.Equal(got.Shares, c.want) {
+		if got, _ := c.profile.Cut(c.members); !slices.Equal(got.Shares, c.want) {
 			t.Errorf("%s: %+v, want the shares %v", name, got, c.want)
 		}
 	}
 }
 
-func TestPlanFollowsTheShapeAndTheLink(t *testing.T) {
+func TestPlanFollowsTheSplitProfileAndTheLink(t *testing.T) {
 	job := func(id byte, change func(*Job)) JobAccepted {
 		e := heavy(id, "t")
 		e.Job.MemoryBytes = 1 << 30
@@ -64,10 +64,10 @@ func TestPlanFollowsTheShapeAndTheLink(t *testing.T) {
 	wantGrants(t, newFleet(t, 20, nil).step(job(1, func(*Job) {})), 16, "32 shards, at most 2 on one device; 5 % repeated work")
 	wantGrants(t, newFleet(t, 16, nil).step(job(1, func(j *Job) { j.DevicesMax = 4 })), 4, "split over 4")
 	wantGrants(t, newFleet(t, 16, nil).step(job(1, func(j *Job) { j.DevicesMax = 1 })), 1, "its tenant allows only one worker")
-	wantGrants(t, newFleet(t, 16, nil).step(job(1, func(j *Job) { j.Shape.Repeated = 0.7 })), 1, "70 % repeated work")
-	wantGrants(t, newFleet(t, 16, nil).step(job(1, func(j *Job) { j.Shape.Blocks, j.Shape.Extension = 4, 0.9 })), 4, "split over 4")
+	wantGrants(t, newFleet(t, 16, nil).step(job(1, func(j *Job) { j.SplitProfile.Repeated = 0.7 })), 1, "70 % repeated work")
+	wantGrants(t, newFleet(t, 16, nil).step(job(1, func(j *Job) { j.SplitProfile.Blocks, j.SplitProfile.Extension = 4, 0.9 })), 4, "split over 4")
 
-	large := func(j *Job) { j.Shape.WireBytes = 4 << 30 }
+	large := func(j *Job) { j.SplitProfile.WireBytes = 4 << 30 }
 	wantGrants(t, newFleet(t, 16, nil).step(job(1, large)), 1, "the network")
 	f := newFleet(t, 16, withoutHeartbeats)
 	group := f.step(job(1, func(*Job) {}))

@@ -20,7 +20,7 @@ func frugalJob(id byte) JobAccepted {
 	e := heavy(id, "t")
 	e.Job.Cells = 1e10
 	e.Job.MemoryBytes = 1 << 30
-	e.Job.Plans = frugalPlans(8<<30, 1<<30, e.Job.Shape.BaseBytes+1<<30)
+	e.Job.Plans = frugalPlans(8<<30, 1<<30, e.Job.SplitProfile.BaseBytes+1<<30)
 	return e
 }
 

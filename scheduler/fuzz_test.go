@@ -45,7 +45,7 @@ func playBytes(data []byte) string {
 	for len(b) > 0 {
 		now = now.Add(time.Duration(b.next()) * 20 * time.Millisecond)
 		if b.next()%8 == 0 {
-			v := s.Admit(now, AdmissionRequest{Tenant: b.tenant(), Spec: b.id(), RateKey: "k", Class: Class(b.next()), Cells: b.number(), MemoryBytes: b.number(), Shape: b.shape()})
+			v := s.Admit(now, AdmissionRequest{Tenant: b.tenant(), Spec: b.id(), RateKey: "k", Class: Class(b.next()), Cells: b.number(), MemoryBytes: b.number(), SplitProfile: b.splitProfile()})
 			out += fmt.Sprintf("%+v\n", v)
 			continue // it lets time pass, and leaves what that ends to the next step
 		}
@@ -97,13 +97,13 @@ func (b *bytesOf) duration() time.Duration {
 	return time.Duration(b.number()) * time.Millisecond
 }
 
-// shape is mostly valid, and then a device of a usual size has room for some of its blocks.
-func (b *bytesOf) shape() Shape {
+// splitProfile is mostly valid, and then a device of a usual size has room for some of its blocks.
+func (b *bytesOf) splitProfile() SplitProfile {
 	if b.next()%4 == 0 {
-		return Shape{Blocks: int(b.next() % 40), BaseBytes: b.number(), BlockBytes: b.number(), ThreadBytes: b.number(), Repeated: float64(b.next()) / 200}
+		return SplitProfile{Blocks: int(b.next() % 40), BaseBytes: b.number(), BlockBytes: b.number(), ThreadBytes: b.number(), Repeated: float64(b.next()) / 200}
 	}
 	blocks := 2 << (b.next() % 5)
-	return Shape{Blocks: blocks, BaseBytes: uint64(b.next() % 16), BlockBytes: uint64(b.next()) / uint64(blocks), Extension: 0.5}
+	return SplitProfile{Blocks: blocks, BaseBytes: uint64(b.next() % 16), BlockBytes: uint64(b.next()) / uint64(blocks), Extension: 0.5}
 }
 
 // aim mostly points an event about a lease at a lease that exists.
@@ -129,7 +129,7 @@ func (b *bytesOf) event(now time.Time) Event {
 		return JobAccepted{Reservation: b.number(), Job: Job{
 			ID: id, Tenant: b.tenant(), Spec: b.id(), RateKey: string(rune('j' + b.next()%3)), Class: Class(b.next() % 6),
 			Cells: b.number(), MemoryBytes: b.number(), Accepted: now.Add(-b.duration()), Revived: uint32(b.next() % 3),
-			AttachedBytes: uint64(id[0]%2) * max(b.number(), 1), Shape: b.shape(), DevicesMax: int(b.next() % 5),
+			AttachedBytes: uint64(id[0]%2) * max(b.number(), 1), SplitProfile: b.splitProfile(), DevicesMax: int(b.next() % 5),
 			Hides: id[0]%3 == 0,
 		}}
 	case 3:

@@ -65,7 +65,7 @@ func TestGPUJoinsAGroupByItsFootprint(t *testing.T) {
 	l.join("a", 32<<30)
 	l.joinGPU(GPUMemory{13 << 30, 64 << 30})
 	e := wideJob()
-	e.Job.Shape.BaseBytes = 8 << 30
+	e.Job.SplitProfile.BaseBytes = 8 << 30
 	l.step(e)
 	l.wantMembers(1, 2)
 }

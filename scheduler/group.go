@@ -138,7 +138,7 @@ func (r *role) whole(took time.Duration) time.Duration {
 // splittable reports whether the job's next attempt may have helpers, although a single device could prove it.
 func (p *groups) splittable(j *job) bool {
 	closed := j.group.closed || j.blame.vanishedOpen && j.killsWorkers()
-	return p.sizeLimit(&j.Job) > 1 && j.Shape.Blocks > 1 && !closed && j.checks.wanted == 1
+	return p.sizeLimit(&j.Job) > 1 && j.SplitProfile.Blocks > 1 && !closed && j.checks.wanted == 1
 }
 
 // joinable reports whether other devices could join the job if it began on this device alone. That is true for a long
@@ -149,7 +149,7 @@ func (p *groups) joinable(j *job, d *device) bool {
 		return false
 	}
 	maxBlocks := p.maxBlocksOf(d, &j.Job)
-	return maxBlocks >= j.Shape.Blocks || maxBlocks > 0 && d.opensFrugally(j)
+	return maxBlocks >= j.SplitProfile.Blocks || maxBlocks > 0 && d.opensFrugally(j)
 }
 
 // attachAlone leases the whole job to one device. A joinable job becomes an open group with one seat.
@@ -159,7 +159,7 @@ func (p *groups) attachAlone(j *job, d *device) *lease {
 	}
 	r := &group{division: Division{logShardsMax, d.accelerated()}, open: true, confirmed: true}
 	r.share = 1 + j.SerialOn(d.threads).with(1<<logShardsMax, 1)
-	if d.maxBlocks(j) < j.Shape.Blocks {
+	if d.maxBlocks(j) < j.SplitProfile.Blocks {
 		plan, _ := j.frugalPlan(d)
 		r.frugal = true
 		r.division.Accelerated = !plan.Even // A successor and an audit need the plan that the device chooses.

@@ -145,7 +145,7 @@ func (l *lease) isOverCapacity() bool { return l.spareBlocks() < 0 }
 
 // spareBlocks is the number of blocks for which a coordinator's group has room beyond its own.
 func (l *lease) spareBlocks() int {
-	spare := -l.job.Shape.Blocks
+	spare := -l.job.SplitProfile.Blocks
 	for _, m := range l.members() {
 		spare += m.maxBlocks()
 	}
@@ -164,17 +164,17 @@ func devicesOf(leases []*lease) []*device {
 func participantBytes(j *job, d *device, as role, shards int) uint64 {
 	plan := j.planOf(d, as)
 	if plan.Use == AsFrugalCoordinator { // It holds the rows of one block.
-		return min(j.memberShape(plan, d).BaseBytes, d.memory)
+		return min(j.memberSplitProfile(plan, d).BaseBytes, d.memory)
 	}
 	if onGPU, ok := j.placeByFootprint(d); ok {
 		return onGPU.bytes
 	}
-	blocks := j.Shape.Blocks
+	blocks := j.SplitProfile.Blocks
 	if all := 1 << as.group.division.LogShards; shards > 0 {
 		blocks = (shards*blocks + all - 1) / all
 	}
 	blocks = max(min(blocks, d.maxBlocks(j)), 1)
-	bytes := min(j.memberShape(plan, d).Bytes(blocks, 1), j.allBlocksBytes(plan, d))
+	bytes := min(j.memberSplitProfile(plan, d).Bytes(blocks, 1), j.allBlocksBytes(plan, d))
 	if d.accelerated() { // A GPU extends whole matrices.
 		return max(bytes, j.bytesOn(d))
 	}

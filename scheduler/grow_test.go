@@ -76,9 +76,9 @@ func TestProofIsJoinableWithoutCapacityForAnOverload(t *testing.T) {
 	const memory = 2 << 30
 	for shortage, want := range map[uint64]int{0: 2, 1: 1} {
 		l, job := newLive(t, 1), lengthy(1, "t")
-		job.Job.Shape.BlockBytes = 150 << 20
-		job.Job.Plans = RecordedPlans(job.Job.MemoryBytes, job.Job.Shape)
-		job.Job.Plans.first(AsMember).AllBlocksBytes = memory + shortage - job.Job.Shape.BaseBytes
+		job.Job.SplitProfile.BlockBytes = 150 << 20
+		job.Job.Plans = RecordedPlans(job.Job.MemoryBytes, job.Job.SplitProfile)
+		job.Job.Plans.first(AsMember).AllBlocksBytes = memory + shortage - job.Job.SplitProfile.BaseBytes
 		l.step(job)
 		l.pass(2 * time.Second)
 		l.join("b", memory)
@@ -94,7 +94,7 @@ func TestNobodyJoinsWhenThatDoesNotPay(t *testing.T) {
 		change func(*Job)
 	}{
 		"the proof is almost finished": {1170 * time.Second, func(*Job) {}},
-		"the work is mostly repeated":  {time.Minute, func(j *Job) { j.Shape.Repeated, j.Shape.Extension = 0.9, 0 }},
+		"the work is mostly repeated":  {time.Minute, func(j *Job) { j.SplitProfile.Repeated, j.SplitProfile.Extension = 0.9, 0 }},
 		"the witness takes too long":   {time.Minute, func(j *Job) { j.InputBytes = 1 << 40 }},
 		"one worker may see it":        {time.Minute, func(j *Job) { j.DevicesMax = 1 }},
 	} {
@@ -436,7 +436,7 @@ func TestIdleSmallWorkersReplaceABusyLargeWorker(t *testing.T) {
 		l, job := newLive(t, 4), heavy(2, "t")
 		l.join("z", 16<<30)
 		if wait == 0 {
-			job.Job.Shape.Repeated, job.Job.Shape.Extension = 0.95, 0
+			job.Job.SplitProfile.Repeated, job.Job.SplitProfile.Extension = 0.95, 0
 		}
 		busy := whole(1, State, wait+10*time.Second)
 		busy.Job.MemoryBytes = 10 << 30

@@ -167,7 +167,7 @@ func checkHolds(s *Scheduler, must func(bool, string, ...any)) {
 		maxBlocks += s.groups.maxBlocksOf(d, &j.Job)
 	}
 	must(j.group.holds && j.group.needs == len(group) && s.groups.oversized(j), "job %s holds %d devices, and needs %d", j.ID, len(group), j.group.needs)
-	must(maxBlocks >= j.Shape.Blocks, "the devices that are held for job %s have room for %d of %d blocks", j.ID, maxBlocks, j.Shape.Blocks)
+	must(maxBlocks >= j.SplitProfile.Blocks, "the devices that are held for job %s have room for %d of %d blocks", j.ID, maxBlocks, j.SplitProfile.Blocks)
 	must(slices.ContainsFunc(group, func(d *device) bool { return d.held() > 0 }), "all devices that are held for job %s are idle", j.ID)
 }
 
@@ -190,9 +190,9 @@ func checkGroups(s *Scheduler, actions []Action) {
 			}
 			maxBlocks := s.groups.maxBlocksOf(d, &j.Job)
 			if g.Frugal && at == g.Participants[0] && d.opensFrugally(j) {
-				maxBlocks = j.Shape.Blocks
+				maxBlocks = j.SplitProfile.Blocks
 			}
-			if at.Fence == g.Fence && (maxBlocks == 0 || at.Shards*j.Shape.Blocks > load*maxBlocks<<g.Division.LogShards) {
+			if at.Fence == g.Fence && (maxBlocks == 0 || at.Shards*j.SplitProfile.Blocks > load*maxBlocks<<g.Division.LogShards) {
 				panic(fmt.Sprintf("invariant: %s has room for %d blocks, and the seat %+v", at.Device, maxBlocks, at))
 			}
 			members, shards = members+1, shards+at.Shards

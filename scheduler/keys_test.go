@@ -12,7 +12,7 @@ func keyed(id, circuit byte) JobAccepted {
 	e := heavy(id, "t")
 	e.Job.MemoryBytes = 1 << 30
 	e.Job.Key = Key{Circuit: [32]byte{circuit}, Bytes: 1 << 20}
-	e.Job.Plans = RecordedPlans(e.Job.MemoryBytes, e.Job.Shape)
+	e.Job.Plans = RecordedPlans(e.Job.MemoryBytes, e.Job.SplitProfile)
 	for i := range e.Job.Plans {
 		e.Job.Plans[i].KeyCells = e.Job.Cells / 5
 	}
@@ -47,7 +47,7 @@ func TestNextGroupIsPredictedAtThePaceOfTheLast(t *testing.T) {
 	job := func(id byte) JobAccepted {
 		e := heavy(id, "t")
 		e.Job.MemoryBytes = 1 << 30
-		e.Job.Shape.WireBytes = 0
+		e.Job.SplitProfile.WireBytes = 0
 		return e
 	}
 	group := f.step(job(1))
@@ -69,7 +69,7 @@ func TestJoinedProofCorrectsARateThatWasTooFast(t *testing.T) {
 	})
 	e := heavy(1, "t")
 	e.Job.MemoryBytes = 1 << 30
-	e.Job.Shape.BlockBytes = 1 << 20
+	e.Job.SplitProfile.BlockBytes = 1 << 20
 	first := f.step(e)[0]
 	c := f.leases[first.Fence]
 	c.promote()

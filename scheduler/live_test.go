@@ -219,6 +219,6 @@ func (l *live) wantMembers(job byte, want int) JobView {
 // lengthy takes 20 minutes on one device, which can hold all its blocks.
 func lengthy(id byte, tenant string) JobAccepted {
 	e := heavy(id, tenant)
-	e.Job.Cells, e.Job.MemoryBytes, e.Job.Shape.BlockBytes = 12e9, 1<<30, 40<<20
+	e.Job.Cells, e.Job.MemoryBytes, e.Job.SplitProfile.BlockBytes = 12e9, 1<<30, 40<<20
 	return e
 }

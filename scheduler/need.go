@@ -212,7 +212,7 @@ func (p *groups) holder(j *job) int {
 }
 
 // oversized reports whether the job can run only in a group.
-func (p *groups) oversized(j *job) bool { return j.Shape.Blocks > 1 && p.holder(j) < 0 }
+func (p *groups) oversized(j *job) bool { return j.SplitProfile.Blocks > 1 && p.holder(j) < 0 }
 
 // sizeMax is the size of the largest group for a job with that Job.DevicesMax.
 func (p *groups) sizeMax(devicesMax int) int {
@@ -285,7 +285,7 @@ func (p *groups) firstGroupThatFits(j *Job, candidates []*device, limit int) []*
 func (p *groups) firstWaiving(waived Obstacle, j *Job, candidates []*device, limit int) []*device {
 	var selections []selection
 	for _, d := range candidates {
-		maxBlocks := min(d.capacity(j), j.Shape.Blocks-1)
+		maxBlocks := min(d.capacity(j), j.SplitProfile.Blocks-1)
 		if maxBlocks <= 0 || p.exclusions(d, j)&^waived != 0 {
 			continue
 		}
@@ -294,8 +294,8 @@ func (p *groups) firstWaiving(waived Obstacle, j *Job, candidates []*device, lim
 			at, selections = len(selections), append(selections, selection{build: d.build, devices: make([]*device, 0, ParticipantsMax), maxBlocks: make([]int, 0, ParticipantsMax)})
 		}
 		s := &selections[at]
-		s.add(d, maxBlocks, j.Shape.Blocks, limit)
-		if s.total >= j.Shape.Blocks {
+		s.add(d, maxBlocks, j.SplitProfile.Blocks, limit)
+		if s.total >= j.SplitProfile.Blocks {
 			return s.devices
 		}
 	}

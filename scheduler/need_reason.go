@@ -96,16 +96,16 @@ func (n Need) describeLinks(pairs []Unreachable) string {
 // limits allow, if its devices need less memory than a single device.
 func (p *groups) describeMemory(j *Job, n Need) string {
 	text := fmt.Sprintf("no device has the %d MiB that the job needs: add a worker with more memory", n.MemoryBytes>>20)
-	devices := min(p.sizeLimit(j), j.Shape.Blocks)
+	devices := min(p.sizeLimit(j), j.SplitProfile.Blocks)
 	if devices < 2 {
 		return text
 	}
-	blocks, each := (j.Shape.Blocks+devices-1)/devices, uint64(0)
+	blocks, each := (j.SplitProfile.Blocks+devices-1)/devices, uint64(0)
 	for _, d := range p.s.devices {
 		each = max(each, j.leastMemberBytes(d, blocks))
 	}
 	if each < n.MemoryBytes {
-		text += fmt.Sprintf(", or have %d workers with at least %d MiB each", (j.Shape.Blocks+blocks-1)/blocks, each>>20+1)
+		text += fmt.Sprintf(", or have %d workers with at least %d MiB each", (j.SplitProfile.Blocks+blocks-1)/blocks, each>>20+1)
 	}
 	return text
 }

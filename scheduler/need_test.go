@@ -39,7 +39,7 @@ func TestNeedNamesTheObstacle(t *testing.T) {
 		"a feature": {workers: 4, job: func(j *Job) { j.Needs = 1 }, want: MissingFeature, reason: "lacks a feature"},
 		"a level":   {workers: 4, job: func(j *Job) { j.Level = 9 }, want: OldVersion, reason: "lacks the job's circuit"},
 		"memory": {
-			workers: 4, fleet: func(_ *Config, e *WorkerJoined) { e.Devices[0].Threads = 8 }, job: func(j *Job) { j.Shape.BaseBytes, j.Shape.ThreadBytes = 2<<30, 10<<20 },
+			workers: 4, fleet: func(_ *Config, e *WorkerJoined) { e.Devices[0].Threads = 8 }, job: func(j *Job) { j.SplitProfile.BaseBytes, j.SplitProfile.ThreadBytes = 2<<30, 10<<20 },
 			want: TooLittleMemory, reason: "no device has the 8192 MiB that the job needs: add a worker with more memory, or have 16 workers with at least 2519 MiB each",
 		},
 	} {

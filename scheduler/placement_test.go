@@ -42,7 +42,7 @@ func TestOversizedJobSpreadsOverIdleServers(t *testing.T) {
 	l.joinServers(4, 6)
 	e := lengthy(1, "acme")
 	e.Job.MemoryBytes = 200 << 30
-	e.Job.Shape.BlockBytes = e.Job.MemoryBytes / uint64(e.Job.Shape.Blocks)
+	e.Job.SplitProfile.BlockBytes = e.Job.MemoryBytes / uint64(e.Job.SplitProfile.Blocks)
 	e.Job.DevicesMax = 4
 	l.step(e)
 	v, _ := l.Job(JobID{1})

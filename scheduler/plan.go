@@ -29,7 +29,7 @@ type groupPlan struct {
 // job stays whole. The text is for the grant's reason.
 func (p *groups) plan(j *job, first *device) (_ *groupPlan, why string) {
 	switch {
-	case p.s.config.SplitMax < 2 || j.Shape.Blocks < 2:
+	case p.s.config.SplitMax < 2 || j.SplitProfile.Blocks < 2:
 		return nil, ""
 	case j.DevicesMax == 1:
 		return nil, "its tenant allows only one worker"
@@ -154,7 +154,7 @@ func (p *groups) pays(j *job, larger, smaller *groupPlan) bool {
 
 // divide divides the job among the devices of a new group. It returns nil if they lack the memory.
 func (p *groups) divide(j *job, devices []*device) *groupPlan {
-	cut, ok := j.Shape.Cut(membersOf(j, devices))
+	cut, ok := j.SplitProfile.Cut(membersOf(j, devices))
 	if !ok {
 		return nil
 	}
@@ -206,7 +206,7 @@ func (p *groups) explain(j *job, g *groupPlan) string {
 	return text
 }
 
-func repeats(j *job) string { return fmt.Sprintf("%.0f %% repeated work", 100*j.Shape.Repeated) }
+func repeats(j *job) string { return fmt.Sprintf("%.0f %% repeated work", 100*j.SplitProfile.Repeated) }
 
 // slowness is a member's time in normal mode, divided by the time that the coordinator would need alone.
 func slowness(d, coordinator *device, j *job) float64 {

@@ -101,7 +101,7 @@ func (p *Plan) bytesWith(threads int) uint64 {
 
 // RecordedPlans converts what the log records of a job into plans. The record is all that a leader knows until it has the
 // job's own plans. Its memory does for any number of threads, with the key and the mode that a device chooses by itself.
-func RecordedPlans(memoryBytes uint64, h Shape) Plans {
+func RecordedPlans(memoryBytes uint64, h SplitProfile) Plans {
 	member := Plan{Use: AsMember, TakesWitness: true, BlockBytes: h.BlockBytes, AllBlocksBytes: uint64(h.Blocks) * h.BlockBytes}
 	member.HostBytes = []uint64{h.BaseBytes}
 	for threads := 2; threads <= threadsMax && h.ThreadBytes > 0; threads++ {
@@ -113,9 +113,9 @@ func RecordedPlans(memoryBytes uint64, h Shape) Plans {
 // complete bounds a job's shape, and takes the plans that its list lacks from its record. Afterwards, every worker knows a
 // plan for OnCPU and a plan for AsMember.
 func (j *Job) complete() {
-	j.Shape = j.Shape.bounded()
+	j.SplitProfile = j.SplitProfile.bounded()
 	j.plans = j.Plans
-	for _, recorded := range RecordedPlans(j.MemoryBytes, j.Shape) {
+	for _, recorded := range RecordedPlans(j.MemoryBytes, j.SplitProfile) {
 		knownToAll := func(p Plan) bool { return p.Use == recorded.Use && KnownPlans{}.includes(p.Name) }
 		if !slices.ContainsFunc(j.plans, knownToAll) {
 			j.plans = append(slices.Clip(j.plans), recorded)

@@ -5,9 +5,9 @@ package scheduler
 // sharingCellsPerThread is the serial work of the steps with which a group shares the making of a key.
 const sharingCellsPerThread = 5e4
 
-// memberShape is the job's shape with the memory that a member with that plan needs on the device.
-func (j *Job) memberShape(p *Plan, d *device) Shape {
-	h := p.MemberShape(j.Shape, d.threads)
+// memberSplitProfile is the job's shape with the memory that a member with that plan needs on the device.
+func (j *Job) memberSplitProfile(p *Plan, d *device) SplitProfile {
+	h := p.MemberSplitProfile(j.SplitProfile, d.threads)
 	if !d.worker.keepsWitness || j.witnessBytes() == 0 {
 		return h
 	}
@@ -21,15 +21,15 @@ func (j *Job) memberShape(p *Plan, d *device) Shape {
 	return h
 }
 
-// MemberShape returns a job's shape with the memory of a plan for AsMember. Its BaseBytes include so many threads.
-func (p *Plan) MemberShape(h Shape, threads int) Shape {
+// MemberSplitProfile returns a job's shape with the memory of a plan for AsMember. Its BaseBytes include so many threads.
+func (p *Plan) MemberSplitProfile(h SplitProfile, threads int) SplitProfile {
 	h.BaseBytes, h.BlockBytes, h.ThreadBytes = p.bytesWith(max(threads, 1)), p.BlockBytes, 0
 	return h
 }
 
 // allBlocksBytes is the memory of a member with all blocks. GPUs and older releases leave room for an overload even then.
 func (j *Job) allBlocksBytes(p *Plan, d *device) uint64 {
-	h := j.memberShape(p, d)
+	h := j.memberSplitProfile(p, d)
 	if !d.worker.link.grows || d.gpu {
 		return h.Bytes(h.Blocks, 1)
 	}
@@ -39,13 +39,13 @@ func (j *Job) allBlocksBytes(p *Plan, d *device) uint64 {
 // maxBlocksWith is the number of the job's blocks that fit the device's memory under a plan.
 func (j *Job) maxBlocksWith(p *Plan, d *device) int {
 	if j.allBlocksBytes(p, d) <= d.memory {
-		return j.Shape.Blocks
+		return j.SplitProfile.Blocks
 	}
 	hostBytes := d.memory
 	if d.gpu {
 		hostBytes = j.placeOn(d).hostBytes
 	}
-	return j.memberShape(p, d).MaxBlocks(hostBytes, 1)
+	return j.memberSplitProfile(p, d).MaxBlocks(hostBytes, 1)
 }
 
 // mayJoinWith reports whether the device can follow a plan as a member. A GPU keeps the key with which it fits the job.
@@ -101,10 +101,10 @@ func (j *job) memberPlan(d *device, alone bool) *Plan {
 
 // leastMemberBytes is the least memory in which the device holds so many blocks.
 func (j *Job) leastMemberBytes(d *device, blocks int) uint64 {
-	least := j.memberShape(j.plans.first(AsMember), d).Bytes(blocks, 1)
+	least := j.memberSplitProfile(j.plans.first(AsMember), d).Bytes(blocks, 1)
 	for i := range j.plans {
 		if p := &j.plans[i]; j.mayJoinWith(p, d) {
-			least = min(least, j.memberShape(p, d).Bytes(blocks, 1))
+			least = min(least, j.memberSplitProfile(p, d).Bytes(blocks, 1))
 		}
 	}
 	return least
@@ -119,7 +119,7 @@ func (j *Job) frugalPlan(d *device) (plan *Plan, bytes uint64) {
 			continue
 		}
 		// The device begins in frugal mode only if it could also finish without a group.
-		need := max(j.memberShape(p, d).BaseBytes, j.leastBytesWithKey(p.Name.Key, d))
+		need := max(j.memberSplitProfile(p, d).BaseBytes, j.leastBytesWithKey(p.Name.Key, d))
 		if plan == nil || need < bytes {
 			plan, bytes = p, need
 		}
@@ -163,7 +163,7 @@ func (r *role) frugal() bool { return r.group != nil && r.group.frugal && r.func
 // maxBlocks is the number of blocks that a member of a group can own without an overload.
 func (l *lease) maxBlocks() int {
 	if l.frugal() {
-		return l.job.Shape.Blocks
+		return l.job.SplitProfile.Blocks
 	}
 	return l.device.maxBlocks(l.job)
 }

@@ -31,7 +31,7 @@ func fleetKnowing(t *testing.T, workers int, known KnownPlans) *live {
 func withPlans(id byte, ordinary, compact uint64) JobAccepted {
 	e := heavy(id, "t")
 	e.Job.MemoryBytes, e.Job.Key = ordinary, Key{Circuit: [32]byte{1}, Bytes: 1 << 20}
-	member := *RecordedPlans(0, e.Job.Shape).first(AsMember)
+	member := *RecordedPlans(0, e.Job.SplitProfile).first(AsMember)
 	sharing := member
 	member.Name = PlanName{Key: ordinaryKey, Mode: splitMode, Implied: true}
 	sharing.Name, sharing.SharesKey = PlanName{Key: dividedKey, Mode: splitMode}, true
@@ -78,7 +78,7 @@ func TestWorkerGetsNoPlanThatItDoesNotKnow(t *testing.T) {
 			t.Errorf("%+v: granted %+v, with the need %+v", known, g, n)
 		}
 	}
-	e.Job.Shape = Shape{}
+	e.Job.SplitProfile = SplitProfile{}
 	if n := newFleet(t, 1, nil).Need(e.Job.AdmissionRequest()); !strings.Contains(n.Reason, "5120 MiB") || !strings.Contains(n.Reason, "then needs only 2048 MiB") {
 		t.Errorf("the reason does not offer the upgrade: %s", n.Reason)
 	}

@@ -66,7 +66,7 @@ func (p *groups) priceOf(lost ...*lease) (cost price) {
 // inheritance predicts how long a member needs to catch up with a further fraction of the proof's shards. It extends their whole
 // blocks, and computes the shards in the present step. It does not hash their earlier commitments again.
 func (p *groups) inheritance(c *lease, fraction float64, left time.Duration) time.Duration {
-	h := c.job.Shape
+	h := c.job.SplitProfile
 	wholeParts := func(parts int) float64 { return math.Ceil(fraction*float64(parts)) / float64(parts) }
 	extension := h.Extension * p.extended(c, left) * wholeParts(h.Blocks)
 	step := (1 - h.Repeated - h.Extension) * commitShare * wholeParts(1<<c.group.division.LogShards)

@@ -24,7 +24,7 @@ func (s Serial) with(shards, members int) float64 {
 
 // SerialOn returns the serial work of a member with so many threads.
 func (j *Job) SerialOn(threads int) Serial {
-	cells := serialCells + float64(serialCellsPerWireByte*float64(j.Shape.WireBytes))
+	cells := serialCells + float64(serialCellsPerWireByte*float64(j.SplitProfile.WireBytes))
 	whole := float64(max(j.Cells-min(j.keyCells(), j.Cells), 1))
 	waiting, messages := min(max(threads, 1), threadsMax), cellsPerMember
 	if j.Cells < defaultSplitCells { // The operator has lowered the limit, and so accepts the costs that the limit stands for.

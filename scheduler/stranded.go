@@ -58,15 +58,15 @@ func (s *Scheduler) strandedLimit(j *job) (wait time.Duration, code string) {
 
 // demand is what decides whether a device or a group holds a job.
 type demand struct {
-	memory     uint64
-	plans      *Plan // the first of a list that jobs share
-	witness    uint64
-	level      uint32
-	needs      uint64
-	shape      Shape
-	devicesMax int
-	tenant     string // whose limit on devices applies, and which any rule may look at
-	suspects   *Suspects
+	memory       uint64
+	plans        *Plan // the first of a list that jobs share
+	witness      uint64
+	level        uint32
+	needs        uint64
+	splitProfile SplitProfile
+	devicesMax   int
+	tenant       string // whose limit on devices applies, and which any rule may look at
+	suspects     *Suspects
 }
 
 func (s *Scheduler) demand(j *job) demand {
@@ -74,7 +74,7 @@ func (s *Scheduler) demand(j *job) demand {
 	if len(j.Plans) > 0 {
 		plans = &j.Plans[0]
 	}
-	return demand{j.MemoryBytes, plans, j.witnessBytes(), j.Level, j.Needs, j.Shape, j.DevicesMax, j.Tenant, j.Suspects}
+	return demand{j.MemoryBytes, plans, j.witnessBytes(), j.Level, j.Needs, j.SplitProfile, j.DevicesMax, j.Tenant, j.Suspects}
 }
 
 // strandedJobs returns the queued jobs that are or were stranded, in the order of the queue. For each demand, it also says

@@ -152,7 +152,7 @@ func (p *groups) successors(j *job, as purpose) (devices []*device) {
 	if allGrow(devices) {
 		all = p.withinLimits(j, j.group.last, p.withIdle(j, slices.Clone(devices)), len(devices))
 	}
-	if overload*totalMaxBlocks(j, all[:min(len(all), limit)]) < j.Shape.Blocks {
+	if overload*totalMaxBlocks(j, all[:min(len(all), limit)]) < j.SplitProfile.Blocks {
 		return nil
 	}
 	return devices
@@ -186,5 +186,5 @@ func (p *groups) resume(j *job, devices []*device, open bool, reason string) {
 // participants cannot outvote each other, and no voter repeats an attached or heavy job.
 func (p *groups) arbitrates(j *job, d *device) bool {
 	return j.group.hadInvalidProof && j.group.closed && len(j.group.last.workers()) == 2 && !j.blame.avoids(d) && (j.attached() || j.Cells > AuditCellsMax) &&
-		!j.blame.alone && j.checks.wanted == 1 && p.s.allows(forParticipant, j, d) && d.maxBlocks(j) == j.Shape.Blocks
+		!j.blame.alone && j.checks.wanted == 1 && p.s.allows(forParticipant, j, d) && d.maxBlocks(j) == j.SplitProfile.Blocks
 }

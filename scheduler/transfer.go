@@ -86,6 +86,6 @@ func (p *groups) quotientSeconds(j *job, devices []*device) float64 {
 	if len(devices) == 1 {
 		return 0
 	}
-	helpers, quotient := float64(len(devices)-1), float64(j.Shape.WireBytes)
+	helpers, quotient := float64(len(devices)-1), float64(j.SplitProfile.WireBytes)
 	return float64(quotient/p.rate(devices[0], j)*(helpers/(helpers+1))) + quotient/p.pipelineRate(j, devices)
 }

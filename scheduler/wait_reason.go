@@ -128,7 +128,7 @@ func (p *groups) whyNotJoined(l *lease) string {
 		return p.whyNoCapacity(d, &j.Job)
 	case !d.worker.link.grows:
 		return fmt.Sprintf("%s runs a release whose proofs cannot be joined", d.id)
-	case l.open() || d.maxBlocks(j) == j.Shape.Blocks || d.opensFrugally(j):
+	case l.open() || d.maxBlocks(j) == j.SplitProfile.Blocks || d.opensFrugally(j):
 	case d.gpu || j.plans.first(AsFrugalCoordinator) == nil:
 		return fmt.Sprintf("the proof cannot be joined, because %s lacks the memory for all its blocks", d.id)
 	case !d.worker.link.growsFrugally:

@@ -88,7 +88,7 @@ type Demand struct {
 	ProvenBits, ConjecturedBits float64
 	// ProofBytesMax bounds the size of the proof file, unless it is zero.
 	ProofBytesMax uint64
-	Shape         Shape
+	SplitProfile  StoredSplitProfile
 }
 
 func (d *Demand) hasSecurity() bool { return d.ProvenBits != 0 || d.ConjecturedBits != 0 }
@@ -221,7 +221,7 @@ func (j *Job) walk(w *wire.Coder, version uint32) {
 	if version >= TenantsVersion {
 		lastInterest = WithdrawnByDeadline
 		w.U64(&j.ProofBytesMax, "proof bytes")
-		j.Shape.walk(w)
+		j.SplitProfile.walk(w)
 		walkViolation(w, &j.Violation)
 	}
 	if version >= suspectsVersion {

@@ -127,7 +127,7 @@ func aggregateSamples() []Command {
 func tenantSamples() []Command {
 	urgent, bounded := submit(40, "zeta", "urgent"), submitCircuit(41, "zeta", 1)
 	urgent.Family, urgent.Urgency, bounded.ProofBytesMax = "state", Urgency{DeadlineMS: 9_000_000, Priority: -3, WorkersMax: 4}, 75_000
-	urgent.Shape = Shape{Blocks: 4, BaseBytes: 300 << 20, BlockBytes: 200 << 20, ThreadBytes: 16 << 20, Repeated: 110_000, Extension: 250_000, WireBytes: 12 << 20}
+	urgent.SplitProfile = StoredSplitProfile{Blocks: 4, BaseBytes: 300 << 20, BlockBytes: 200 << 20, ThreadBytes: 16 << 20, Repeated: 110_000, Extension: 250_000, WireBytes: 12 << 20}
 	late, first, second := submit(42, "omega", "late"), submit(43, "omega", "first"), submit(44, "omega", "second")
 	late.Family, first.Family, second.Family, late.DeadlineMS = "state", "state", "state", 1
 	start := Layout{Tenant: "zeta", Set: d(9), History: "chain", Inputs: []Input{{Job: job(30)}}, Root: job(30), Leaves: 7}

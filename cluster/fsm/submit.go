@@ -24,7 +24,7 @@ type SubmitJob struct {
 // kind chooses the oldest encoding that has room for the command. The first lacks the security of a job and
 // Attached, and the second lacks the urgency, the shape and the bound on the proof's size.
 func (c *SubmitJob) kind() kind {
-	if c.Urgency != (Urgency{}) || c.ProofBytesMax != 0 || c.Shape != (Shape{}) {
+	if c.Urgency != (Urgency{}) || c.ProofBytesMax != 0 || c.SplitProfile != (StoredSplitProfile{}) {
 		return kindSubmitExtended
 	}
 	if c.Attached || c.IsRegistered() && c.hasSecurity() {
@@ -56,7 +56,7 @@ func (c *SubmitJob) walkAs(w *wire.Coder, k kind) {
 	if k == kindSubmitExtended {
 		w.U64(&c.ProofBytesMax, "proof bytes")
 		c.Urgency.walk(w)
-		c.Shape.walk(w)
+		c.SplitProfile.walk(w)
 	}
 	switch {
 	case k == kindSubmitRegistered && (c.kind() != k || !c.IsRegistered()), c.Attached && !c.IsRegistered():

@@ -26,20 +26,20 @@ func (p *BuiltInPlanner) Plans(sp *spec.Spec) (scheduler.Plans, error) {
 	if list, known := p.lists.Load(name); known {
 		return list.(scheduler.Plans), nil
 	}
-	shapeOf := p.Shape
+	dimensionsOf := p.Dimensions
 	switch KindOf(sp).Key {
 	case NoKey:
 		return nil, nil
 	case CompiledKey:
-		shapeOf = aggregatejob.Shape
+		dimensionsOf = aggregatejob.Dimensions
 	}
-	shape, err := shapeOf(sp, 1)
+	dims, err := dimensionsOf(sp, 1)
 	if err != nil {
 		return nil, err
 	}
-	workload := driver.Workload{Splits: KindOf(sp).Splittable, Shape: func(workers int, _ driver.KeyKind) driver.Shape {
-		shape.Workers = workers
-		return shape
+	workload := driver.Workload{Splits: KindOf(sp).Splittable, Dimensions: func(workers int, _ driver.KeyKind) driver.Dimensions {
+		dims.Workers = workers
+		return dims
 	}}
 	list, _ := p.lists.LoadOrStore(name, SchedulerPlans(workload.Plans()))
 	return list.(scheduler.Plans), nil

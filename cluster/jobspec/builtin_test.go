@@ -23,7 +23,7 @@ func TestPlansOfAFamilyCoverLargeDevices(t *testing.T) {
 				t.Errorf("%s has the plan %+v, but a worker of 0.7.0 has all modes except frugal mode", family, p.Name)
 			}
 			for _, threads := range []int{32, 64, 256} {
-				shape, _ := planner.Shape(sp, threads)
+				shape, _ := planner.Dimensions(sp, threads)
 				mode := driver.Mode{Frugal: frugal, Split: p.Use != scheduler.OnCPU, LogShards: driver.MaxLogShards, Blocks: 1}
 				need, planned := shape.Footprint(mode).Peak, p.HostBytes[min(threads, len(p.HostBytes))-1]+p.BlockBytes
 				if driver.Mebibytes(need) != driver.Mebibytes(int64(planned)) {

@@ -15,7 +15,7 @@ const (
 // VersionOfJob returns the log version that a worker must know to take part in a job of this size. It is 0 if the size
 // is no obstacle for any release.
 func VersionOfJob(j *fsm.Job) uint32 {
-	if j.IsRegistered() && isHeavy(j.Cells, j.WitnessBytes) || j.Shape.WireBytes > lightWireBytes {
+	if j.IsRegistered() && isHeavy(j.Cells, j.WitnessBytes) || j.SplitProfile.WireBytes > lightWireBytes {
 		return fsm.HeavyVersion
 	}
 	return 0
@@ -35,8 +35,8 @@ func FitVersion(c *fsm.SubmitJob, inForce uint32) error {
 		return fault.New(fault.CodeNotFinalised, "the cluster uses log version %d, but a job with more than %d cells or %d GiB of traces requires version %d",
 			inForce, lightCells, lightWitnessBytes>>30, fsm.HeavyVersion)
 	}
-	if c.Shape.WireBytes > lightWireBytes {
-		c.Shape = fsm.Shape{Blocks: 1}
+	if c.SplitProfile.WireBytes > lightWireBytes {
+		c.SplitProfile = fsm.StoredSplitProfile{Blocks: 1}
 	}
 	return nil
 }

@@ -20,13 +20,13 @@ func TestHeavyJobsWaitForTheUpgrade(t *testing.T) {
 	} {
 		job := &fsm.SubmitJob{
 			Statement: fsm.Statement{VariantID: fsm.VariantID{Family: fsm.RegisteredFamily}, WitnessBytes: c.traces},
-			Demand:    fsm.Demand{Cells: c.cells, Shape: fsm.Shape{Blocks: 16, WireBytes: c.quotient}},
+			Demand:    fsm.Demand{Cells: c.cells, SplitProfile: fsm.StoredSplitProfile{Blocks: 16, WireBytes: c.quotient}},
 		}
-		if err := FitVersion(job, fsm.HeavyVersion); err != nil || job.Shape.Blocks != 16 {
-			t.Errorf("%s, after the upgrade: %d blocks, %v", name, job.Shape.Blocks, err)
+		if err := FitVersion(job, fsm.HeavyVersion); err != nil || job.SplitProfile.Blocks != 16 {
+			t.Errorf("%s, after the upgrade: %d blocks, %v", name, job.SplitProfile.Blocks, err)
 		}
-		if err := FitVersion(job, fsm.HeavyVersion-1); fault.Is(err, fault.CodeNotFinalised) != c.refused || job.Shape.Blocks != c.blocks {
-			t.Errorf("%s, before the upgrade: %d blocks, %v", name, job.Shape.Blocks, err)
+		if err := FitVersion(job, fsm.HeavyVersion-1); fault.Is(err, fault.CodeNotFinalised) != c.refused || job.SplitProfile.Blocks != c.blocks {
+			t.Errorf("%s, before the upgrade: %d blocks, %v", name, job.SplitProfile.Blocks, err)
 		}
 	}
 }

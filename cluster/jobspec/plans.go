@@ -9,7 +9,7 @@ import (
 
 // RecordOf returns what the log has recorded about the memory of a registered job.
 func RecordOf(j *fsm.Job) registered.Record {
-	return registered.Record{WitnessBytes: int64(j.WitnessBytes), MemoryBytes: int64(j.MemoryBytes), BaseBytes: int64(j.Shape.BaseBytes)}
+	return registered.Record{WitnessBytes: int64(j.WitnessBytes), MemoryBytes: int64(j.MemoryBytes), BaseBytes: int64(j.SplitProfile.BaseBytes)}
 }
 
 // SchedulerPlans returns the planner's list for the scheduler.

@@ -51,15 +51,15 @@ func registrationOf(body []byte, s custom.Circuit) fsm.CircuitBlobs {
 	blobs := fsm.CircuitBlobs{
 		Fingerprint: fsm.DigestOf(body), BodyBytes: uint64(len(body)), ValuesBytes: uint64(s.ValuesBytes()), Shards: 1, Needs: uint64(s.Needs()),
 	}
-	if splitsWithoutShape(s) {
+	if splitsWithoutProfile(s) {
 		blobs.Shards = 1 << s.Scheme().FRI.LogBlowup
 	}
 	return blobs
 }
 
-// splitsWithoutShape reports whether release 0.3.0 can split a circuit's proofs. The record's shards apply only to jobs
+// splitsWithoutProfile reports whether release 0.3.0 can split a circuit's proofs. The record's shards apply only to jobs
 // that were accepted without a shape, and a leader of that release may still read them.
-func splitsWithoutShape(s custom.Circuit) bool {
+func splitsWithoutProfile(s custom.Circuit) bool {
 	return s.Needs()&(capability.Hiding|capability.Degree8|capability.WideQuotient|^capability.Original) == 0
 }
 

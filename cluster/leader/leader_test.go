@@ -242,7 +242,7 @@ func TestJobForAGroupIsRefusedBeforeFinalising(t *testing.T) {
 		time.Sleep(time.Second)
 		_, err := l.leader.Submit(t.Context(), leader.Submission{Command: &fsm.SubmitJob{
 			Tenant: "a", Statement: fsm.Statement{Spec: spec, VariantID: variant},
-			Demand: fsm.Demand{Cells: 1000, MemoryBytes: 1 << 40, Shape: fsm.Shape{Blocks: 4, BaseBytes: 1, BlockBytes: 1 << 29}},
+			Demand: fsm.Demand{Cells: 1000, MemoryBytes: 1 << 40, SplitProfile: fsm.StoredSplitProfile{Blocks: 4, BaseBytes: 1, BlockBytes: 1 << 29}},
 		}})
 		if !errors.Is(err, scheduler.ErrOversized) {
 			t.Errorf("%v, want a refusal for the job's memory", err)

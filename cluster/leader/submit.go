@@ -85,7 +85,7 @@ func (l *Leader) admit(ctx context.Context, job Submission, released bool) (unre
 	c := job.Command
 	l.cfg.Machine.View(func(s *fsm.State) {
 		if s.CommandVersion() < fsm.TenantsVersion { // The scheduler must judge the job as the log will hold it.
-			c.ProofBytesMax, c.Shape = 0, fsm.Shape{}
+			c.ProofBytesMax, c.SplitProfile = 0, fsm.StoredSplitProfile{}
 		}
 	})
 	err = l.try(ctx, func(t *term) error {

@@ -8,16 +8,16 @@ import (
 
 // Split is what the scheduler knew about dividing a job among workers.
 type Split struct {
-	// Shape is absent for a built-in family, because the job's key determines it.
-	Shape      Shape `json:"shape,omitzero"`
-	WorkersMax int   `json:"workers_max,omitempty"` // that its tenant allowed
+	// Profile is absent for a built-in family, because the job's key determines it.
+	Profile    RecordedSplitProfile `json:"shape,omitzero"`
+	WorkersMax int                  `json:"workers_max,omitempty"` // that its tenant allowed
 	// The size of a registered circuit's witness is in one of these fields.
 	StoredBytes   uint64 `json:"stored_bytes,omitempty"`
 	AttachedBytes uint64 `json:"attached_bytes,omitempty"`
 }
 
-// Shape is a scheduler.Shape.
-type Shape struct {
+// RecordedSplitProfile is a scheduler.SplitProfile.
+type RecordedSplitProfile struct {
 	Blocks      int     `json:"blocks"`
 	BaseBytes   uint64  `json:"seat_bytes"`
 	BlockBytes  uint64  `json:"block_bytes"`
@@ -27,24 +27,24 @@ type Shape struct {
 	WireBytes   uint64  `json:"wire_bytes"`
 }
 
-// ShapeOf returns the zero Shape for a job that the scheduler never splits.
-func ShapeOf(h scheduler.Shape) Shape {
+// SplitProfileOf returns the zero Shape for a job that the scheduler never splits.
+func SplitProfileOf(h scheduler.SplitProfile) RecordedSplitProfile {
 	if !h.Valid() {
-		return Shape{}
+		return RecordedSplitProfile{}
 	}
-	return Shape(h)
+	return RecordedSplitProfile(h)
 }
 
 // Describe sets the fields of a job that decide how it is split.
 func (s Split) Describe(j *scheduler.Job) {
-	j.Shape, j.DevicesMax, j.InputBytes, j.AttachedBytes = scheduler.Shape(s.Shape), s.WorkersMax, s.StoredBytes, s.AttachedBytes
+	j.SplitProfile, j.DevicesMax, j.InputBytes, j.AttachedBytes = scheduler.SplitProfile(s.Profile), s.WorkersMax, s.StoredBytes, s.AttachedBytes
 }
 
 func (s Split) check() error {
 	const witnessBytesMax = 1 << 40
 	err := errors.Join(within("workers_max", s.WorkersMax, 0, MaxDevices),
 		within("stored_bytes", s.StoredBytes, 0, witnessBytesMax), within("attached_bytes", s.AttachedBytes, 0, witnessBytesMax))
-	if s.Shape != (Shape{}) && !scheduler.Shape(s.Shape).Valid() {
+	if s.Profile != (RecordedSplitProfile{}) && !scheduler.SplitProfile(s.Profile).Valid() {
 		err = errors.Join(err, errors.New("shape: blocks must be a power of two from 2 to 32, repeated and extension must be fractions "+
 			"whose sum is at most 1, and no size may exceed 2^50 bytes"))
 	}

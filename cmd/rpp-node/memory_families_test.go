@@ -135,7 +135,7 @@ func (g *familyRun) prepare(v *circuit.Variant, w circuit.Witness, profile sound
 	p := &proving.Prepared{Variant: v, Witness: w}
 	g.task.Spec, g.task.Witness, err = p.Spec(vk, 0)
 	g.must(err)
-	shape, err := new(family.Predictor).Shape(g.task.Spec, g.threads)
+	shape, err := new(family.Predictor).Dimensions(g.task.Spec, g.threads)
 	g.must(err)
 	g.files = map[[32]byte][]byte{}
 	g.plans = shape.Plans(driver.Mode{})

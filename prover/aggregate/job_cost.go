@@ -43,17 +43,19 @@ func (s *Set) Cost(sp *spec.Spec, workers int) (proving.Cost, error) {
 
 func (l *layer) cells() uint64 { return driver.Cells(l.system(), []int{l.logRows}) }
 
-// programShape implements aggregatejob.ProgramShape.
-func (s *Set) programShape(name string, workers int) driver.Shape {
-	return s.scheme.layerOf(&listing{Name: name}).shape(workers)
+// programDimensions implements aggregatejob.ProgramDimensions.
+func (s *Set) programDimensions(name string, workers int) driver.Dimensions {
+	return s.scheme.layerOf(&listing{Name: name}).dimensions(workers)
 }
 
-// shape describes a node of the layer in a process that holds no other key.
-func (l *layer) shape(workers int) driver.Shape {
-	shape := driver.BuiltInShape(l.system(), []int{l.logRows}, workers)
-	shape.OtherBytes = nodeBytes
-	return shape
+// dimensions describes a node of the layer in a process that holds no other key.
+func (l *layer) dimensions(workers int) driver.Dimensions {
+	dims := driver.BuiltInDimensions(l.system(), []int{l.logRows}, workers)
+	dims.OtherBytes = nodeBytes
+	return dims
 }
 
 // peakBytes is the memory of that process in normal mode.
-func (l *layer) peakBytes(workers int) int64 { return l.shape(workers).Footprint(driver.Mode{}).Peak }
+func (l *layer) peakBytes(workers int) int64 {
+	return l.dimensions(workers).Footprint(driver.Mode{}).Peak
+}

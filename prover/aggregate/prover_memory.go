@@ -11,9 +11,9 @@ import (
 // freeMemoryFor refuses a program whose nodes cannot fit the memory limit, before its key takes any memory. It releases the keys of
 // the other programs unless a node fits beside them in the wanted mode.
 func (p *Prover) freeMemoryFor(next *listing, workers int, want driver.Mode) error {
-	shape := p.set.scheme.layerOf(next).shape(workers)
-	shape.OtherBytes += p.OtherBytes
-	plans := shape.Plans(want)
+	dims := p.set.scheme.layerOf(next).dimensions(workers)
+	dims.OtherBytes += p.OtherBytes
+	plans := dims.Plans(want)
 	if err := engine.CheckMemory(plans.Least().Footprint.Peak, p.MemoryLimit); err != nil {
 		return err
 	}

@@ -34,7 +34,7 @@ type Set struct {
 	bits      float64 // of the weakest key that a node can depend on
 
 	//lint:ignore U1000 The package hidden reaches it through a promoted method.
-	forJobs // holds programShape
+	forJobs // holds programDimensions
 }
 
 // forJobs keeps the name of an embedded field unexported. The field holds a method for package aggregatejob.
@@ -60,7 +60,7 @@ func newSet(sc *scheme, catalog []edition, chainID uint64) (s *Set) {
 	var earlier []*Set
 	for _, e := range catalog {
 		s = &Set{scheme: sc, chainID: chainID, programs: e.Programs, earlier: slices.Clone(earlier), bits: math.Inf(1)}
-		hidden.Set(s, s.programShape)
+		hidden.Set(s, s.programDimensions)
 		for i := range s.programs {
 			l := &s.programs[i]
 			if sc.layerOf(l) != sc.inner {

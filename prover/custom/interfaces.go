@@ -128,7 +128,7 @@ type Statement interface {
 	// Convert06 returns a proof in the encoding of Plonky3 0.6.
 	Convert06(proof []byte) ([]byte, error)
 
-	// Plans is driver.Shape.Plans for a proof on this machine, by so many threads and with one of these kinds of key.
+	// Plans is driver.Dimensions.Plans for a proof on this machine, by so many threads and with one of these kinds of key.
 	Plans(workers int, keys driver.KeyKind, want driver.Mode) driver.Plans
 	// ProofBytes estimates the size of a proof, and ProofTime estimates its time from a trial proof.
 	ProofBytes() int64

@@ -40,7 +40,7 @@ func (t *statement) Convert06(proof []byte) ([]byte, error) {
 }
 
 func (t *statement) Plans(workers int, keys driver.KeyKind, want driver.Mode) driver.Plans {
-	return driver.Shape{Sys: t.s, Statement: t.st, Workers: workers, Keys: keys}.Plans(want)
+	return driver.Dimensions{Sys: t.s, Statement: t.st, Workers: workers, Keys: keys}.Plans(want)
 }
 
 func (t *statement) ProofBytes() int64 { return estimate.ProofBytes(t.s, t.st.LogHeights) }

@@ -260,7 +260,7 @@ func TestFrugalProofCanBeJoined(t *testing.T) {
 	for _, joinsAt := range []stark.Stage{"never", stark.StageTrace, stark.StageLookup} {
 		m := dividedTeam(t, 2)
 		m.plan.LogShards = 4
-		m.shape = &Shape{Sys: m.key.Sys, Statement: m.design.Statement(), Workers: 1, Keys: KeyDivided}
+		m.dims = &Dimensions{Sys: m.key.Sys, Statement: m.design.Statement(), Workers: 1, Keys: KeyDivided}
 		m.members[0].maxBlocks = 3
 		m.members[1].maxBlocks = 4
 		err := m.proveOpen(t, time.Millisecond, func(g *openGroup, s stark.Stage) {

@@ -5,7 +5,7 @@
 //     from another process.
 //   - Traces is the owner of the traces. It supplies them for each attempt, takes them back, and states their memory.
 //   - Policy holds the only rules that differ between built-in circuits, local users and tenants.
-//   - Shape.Plans lists the ways to make a proof, each with its Mode, its kind of key and its memory. Cells predicts the work.
+//   - Dimensions.Plans lists the ways to make a proof, each with its Mode, its kind of key and its memory. Cells predicts the work.
 //   - KeyPlan predicts the memory of a key, and CompactKey trades time for less of that memory. The participants of
 //     a proof share a key from NewDividedKey. These keys and the set-ups commit to their values with one cosetWalk.
 //

@@ -50,7 +50,7 @@ type team struct {
 	traces []matrix.Matrix
 	plan   shard.Plan
 
-	shape   *Shape
+	dims    *Dimensions
 	device  device.Device     // of the coordinator of an open proof
 	begin   func(stark.Stage) // of the coordinator of a closed group; may be nil
 	relayed bool
@@ -90,7 +90,7 @@ func (m *team) job(of *member) *Job {
 	})}
 	if of != nil {
 		j.Key = cmp.Or(of.key, m.key)
-		j.Shape = m.shape
+		j.Dimensions = m.dims
 		j.Group = &Group{State: &of.SplitState, Expanded: of.expanded, Clock: &split.Clock{Now: time.Now, After: time.After}}
 		j.MemoryLimit = int64(of.maxBlocks) << 30
 		j.ParticipantMemory = func(logShards int) ParticipantMemory {

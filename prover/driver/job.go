@@ -21,9 +21,9 @@ type Job struct {
 	Key    *stark.Key
 	Policy Policy
 	Group  *Group // nil unless the proof is split
-	// Shape, if set, lets each attempt give up the GPU or the group, or become frugal, as the circuit and
+	// Dimensions, if set, lets each attempt give up the GPU or the group, or become frugal, as the circuit and
 	// MemoryLimit require. Without a shape, the caller has chosen the mode.
-	Shape       *Shape
+	Dimensions  *Dimensions
 	MemoryLimit int64
 	// ParticipantMemory, if set, predicts all memory of a participant for a plan with 2^logShards shards. The participant
 	// then holds only as many rows as MemoryLimit allows.
@@ -95,10 +95,10 @@ func ExceedsBlowup(s *system.System) bool {
 }
 
 func (j *Job) choose(want Mode) Mode {
-	if j.Shape == nil {
+	if j.Dimensions == nil {
 		return want
 	}
-	return j.Shape.Plans(want).Choose(j.MemoryLimit).Mode
+	return j.Dimensions.Plans(want).Choose(j.MemoryLimit).Mode
 }
 
 // outcome is the result of an attempt that could read its inputs and was not stopped.

@@ -79,7 +79,7 @@ func (c trial) prove(t *testing.T, k *stark.Key, policy Policy) (proof []byte, m
 		return NewWitness(k.Sys, st, []matrix.Matrix{matrix.New(1<<6, testWidth)}, nil), nil
 	}
 	job := Job{
-		Key: k, Policy: policy, Shape: &Shape{Sys: k.Sys, Statement: st, Workers: 1}, MemoryLimit: c.limit,
+		Key: k, Policy: policy, Dimensions: &Dimensions{Sys: k.Sys, Statement: st, Workers: 1}, MemoryLimit: c.limit,
 		Admit: func(m Mode) (StageHook, error) {
 			modes = append(modes, Mode{GPU: m.GPU, Split: m.Split}) // TestChoose covers frugal mode
 			return func(s stark.Stage) {

@@ -13,13 +13,13 @@ import (
 )
 
 func TestKeyReportsItsProgressAndKeepsItsCommitment(t *testing.T) {
-	shape := shapetest.Copy{LogRows: 12, Width: 8, PrepWidth: 256, LogBlowup: 2}
-	plain := stark.NewKey(shape.System(t), device.NewCPU(1))
+	dims := shapetest.Copy{LogRows: 12, Width: 8, PrepWidth: 256, LogBlowup: 2}
+	plain := stark.NewKey(dims.System(t), device.NewCPU(1))
 	defer plain.Release()
 	for workers, kind := range map[int]driver.KeyKind{1: driver.KeyOrdinary, 3: driver.KeyCompact, 4: driver.KeyOrdinary} {
 		var mu sync.Mutex
 		var shares []float64
-		s := shape.System(t)
+		s := dims.System(t)
 		k, err := engine.BuildKey(s, kind, driver.FollowKey(s, device.NewCPU(workers), func(done, _ float64) {
 			mu.Lock()
 			defer mu.Unlock()

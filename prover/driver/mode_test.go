@@ -28,8 +28,8 @@ func testSystem(t *testing.T) *system.System {
 }
 
 func TestChoose(t *testing.T) {
-	shape := Shape{Sys: testSystem(t), Statement: &verifier.Statement{LogHeights: []int{16}}, Workers: 1}
-	enough := Mebibytes(shape.Footprint(Mode{}).Peak) << 20
+	dims := Dimensions{Sys: testSystem(t), Statement: &verifier.Statement{LogHeights: []int{16}}, Workers: 1}
+	enough := Mebibytes(dims.Footprint(Mode{}).Peak) << 20
 	for _, c := range []struct {
 		name    string
 		logRows int
@@ -42,9 +42,9 @@ func TestChoose(t *testing.T) {
 		{"neither mode fits", 16, []int64{1}, true},
 		{"frugal mode saves nothing", 1, []int64{1}, false},
 	} {
-		shape.Statement.LogHeights[0] = c.logRows
-		got := shape.Plans(Mode{}).Choose(c.limits...)
-		if got.Frugal != c.frugal || (got.Notice != "") != c.frugal || got.Footprint.Peak != shape.Footprint(Mode{Frugal: c.frugal}).Peak {
+		dims.Statement.LogHeights[0] = c.logRows
+		got := dims.Plans(Mode{}).Choose(c.limits...)
+		if got.Frugal != c.frugal || (got.Notice != "") != c.frugal || got.Footprint.Peak != dims.Footprint(Mode{Frugal: c.frugal}).Peak {
 			t.Errorf("%s: %+v, want frugal: %t", c.name, got, c.frugal)
 		}
 	}

@@ -38,8 +38,8 @@ func TestEachPlanNeedsLessThanThePreviousPlan(t *testing.T) {
 func TestPlanCountsTheValuesOfAnOrdinaryKey(t *testing.T) {
 	c := shapetest.Copy{LogRows: 18, Width: 1, PrepWidth: 256, LogBlowup: 1}
 	const valuesBytes = 4 * 256 << 18
-	shape := driver.Shape{Sys: c.Body(t), Statement: c.Statement(), Workers: 2, Keys: driver.AnyKey}
-	if p := shape.Plans(driver.Mode{})[0]; p.Key != driver.KeyOrdinary || p.Footprint.Peak < 3*valuesBytes {
+	dims := driver.Dimensions{Sys: c.Body(t), Statement: c.Statement(), Workers: 2, Keys: driver.AnyKey}
+	if p := dims.Plans(driver.Mode{})[0]; p.Key != driver.KeyOrdinary || p.Footprint.Peak < 3*valuesBytes {
 		t.Errorf("key %d needs only %d MiB", p.Key, p.Footprint.Peak>>20)
 	}
 }
@@ -48,8 +48,8 @@ func TestPlanCountsTheValuesOfAnOrdinaryKey(t *testing.T) {
 func TestMakingADividedKeyNeedsNoMoreThanItsFrugalProof(t *testing.T) {
 	for _, workers := range []int{2, 8, 64} {
 		c := shapetest.Copy{LogRows: 20, Width: 9, PrepWidth: 484, LogBlowup: 1}
-		shape := driver.Shape{Sys: c.Body(t), Statement: c.Statement(), Workers: workers, Keys: driver.KeyDivided}
-		least, proof := shape.Plans(driver.Mode{}).Least().Footprint.Peak, shape.Footprint(driver.Mode{Frugal: true}).Peak
+		dims := driver.Dimensions{Sys: c.Body(t), Statement: c.Statement(), Workers: workers, Keys: driver.KeyDivided}
+		least, proof := dims.Plans(driver.Mode{}).Least().Footprint.Peak, dims.Footprint(driver.Mode{Frugal: true}).Peak
 		if least > proof {
 			t.Errorf("%d threads: the least plan needs %d MiB, but its proof only %d MiB", workers, least>>20, proof>>20)
 		}

@@ -82,7 +82,7 @@ type Plan struct {
 	Notice string
 }
 
-// Plans is the result of Shape.Plans. It is never empty, and the fastest plan is the first.
+// Plans is the result of Dimensions.Plans. It is never empty, and the fastest plan is the first.
 type Plans []Plan
 
 // Least returns the plan without a split that needs the least memory.

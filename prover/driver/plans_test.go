@@ -41,8 +41,8 @@ func TestPlanCoversEveryPhaseOfItsProcess(t *testing.T) {
 	} {
 		sys := c.Body(t)
 		for _, kind := range []driver.KeyKind{driver.KeyOrdinary, driver.KeyCompact, driver.KeyDivided} {
-			shape := driver.Shape{Sys: sys, Statement: c.Statement(), Workers: 2, Keys: kind, OtherBytes: otherBytes}
-			for _, p := range shape.Plans(driver.Mode{}) {
+			dims := driver.Dimensions{Sys: sys, Statement: c.Statement(), Workers: 2, Keys: kind, OtherBytes: otherBytes}
+			for _, p := range dims.Plans(driver.Mode{}) {
 				for phase, need := range map[string]int64{
 					"loading":  otherBytes + footprint.LoadedBytes + definition.ValuesBytes(sys),
 					"building": otherBytes + footprint.ProcessBytes + p.KeyMemory.Bytes() + p.KeyMemory.Building,
@@ -94,12 +94,12 @@ func TestWantedModeComesFirstIfItIsPossible(t *testing.T) {
 		{driver.Mode{Split: true, GPU: true}, driver.KeyOrdinary, "split-gpu-ordinary gpu-ordinary ordinary frugal-ordinary"},
 		{driver.Mode{Split: true, Frugal: true}, driver.KeyOrdinary, "split-frugal-ordinary ordinary frugal-ordinary"},
 	} {
-		plans := driver.Shape{Sys: c.Body(t), Statement: c.Statement(), Workers: 2, Keys: row.keys}.Plans(row.want)
+		plans := driver.Dimensions{Sys: c.Body(t), Statement: c.Statement(), Workers: 2, Keys: row.keys}.Plans(row.want)
 		if got := modesOf(plans); got != row.plans || plans.Choose().Notice != "" {
 			t.Errorf("%+v: the plans are %q, want %q; the notice is %q", row.want, got, row.plans, plans.Choose().Notice)
 		}
 	}
-	unsupported := driver.Shape{Sys: shapetest.B.System(t), Statement: shapetest.B.Statement(), Workers: 2}
+	unsupported := driver.Dimensions{Sys: shapetest.B.System(t), Statement: shapetest.B.Statement(), Workers: 2}
 	if p := unsupported.Plans(driver.Mode{GPU: true}).Choose(); p.GPU || !strings.Contains(p.Notice, "degree 8") {
 		t.Errorf("a circuit that no GPU supports has the plan %+v with the notice %q", p.Mode, p.Notice)
 	}
@@ -177,13 +177,13 @@ func keyed(t *testing.T, hides bool) (*system.System, *verifier.Statement) {
 // Only real proofs show that a prediction is right, and they take minutes. This test notices that a prediction has changed.
 // After an intended change, run 'make gate-memory', and then this test with -update.
 func TestPredictionsAreUnchanged(t *testing.T) {
-	shapes := map[string]driver.Shape{}
+	shapes := map[string]driver.Dimensions{}
 	for _, hides := range []bool{false, true} {
 		sys, st := keyed(t, hides)
-		shapes[fmt.Sprint("four tables, hiding: ", hides)] = driver.Shape{Sys: sys, Statement: st, Workers: 2}
+		shapes[fmt.Sprint("four tables, hiding: ", hides)] = driver.Dimensions{Sys: sys, Statement: st, Workers: 2}
 	}
 	for _, c := range []shapetest.Copy{{LogRows: 22, Width: 1, PrepWidth: 64, LogBlowup: 2}, {LogRows: 16, Width: 900, LogBlowup: 1, Hides: true}} {
-		shapes[fmt.Sprintf("%+v", c)] = driver.Shape{Sys: c.Body(t), Statement: c.Statement(), Workers: 2}
+		shapes[fmt.Sprintf("%+v", c)] = driver.Dimensions{Sys: c.Body(t), Statement: c.Statement(), Workers: 2}
 	}
 	var out bytes.Buffer
 	out.WriteString("All numbers are bytes. A key lists the fields of KeyMemory in their order.\n")
@@ -194,7 +194,7 @@ func TestPredictionsAreUnchanged(t *testing.T) {
 	testenv.Golden(t, "testdata/predictions.txt", out.Bytes(), *update)
 }
 
-func describePredictions(out io.Writer, base driver.Shape) {
+func describePredictions(out io.Writer, base driver.Dimensions) {
 	describe := func(f stark.Footprint) string {
 		return fmt.Sprintf("peak %d, buffers %d, heap %d, mapped in the fold %d", f.Peak, f.Buffers, f.Heap, f.Mapped[stark.StageFold])
 	}
@@ -211,10 +211,10 @@ func describePredictions(out io.Writer, base driver.Shape) {
 			}
 		}
 	}
-	fmt.Fprintf(out, "  in a cluster: built-in seat %+v\n", driver.BuiltInShape(base.Sys, base.Statement.LogHeights, base.Workers).ParticipantMemory(3))
+	fmt.Fprintf(out, "  in a cluster: built-in seat %+v\n", driver.BuiltInDimensions(base.Sys, base.Statement.LogHeights, base.Workers).ParticipantMemory(3))
 	base.OtherBytes, base.CountsValues = 1<<20, true
 	for _, m := range []driver.Mode{{}, {Frugal: true}, {GPU: true}, {Split: true, LogShards: 3, Blocks: 1}, {Split: true, Frugal: true, LogShards: 3}} {
-		builtIn := driver.BuiltInShape(base.Sys, base.Statement.LogHeights, base.Workers).Footprint(m)
+		builtIn := driver.BuiltInDimensions(base.Sys, base.Statement.LogHeights, base.Workers).Footprint(m)
 		fmt.Fprintf(out, "  %+v: built-in peak %d, blocks of the key %d\n", m, builtIn.Peak, base.KeyBytes(m))
 		for _, traces := range []driver.TraceMemory{{}, {InPlace: true}, {HeldBytes: 4 << 30}, {HeldBytes: 4 << 30, FreesLate: true}} {
 			base.Traces = traces

@@ -7,10 +7,10 @@ import "errors"
 // TraceMemory is what the owner of the traces adds to the memory of a proof. The zero value stands for traces of which the
 // proof has the only copy.
 type TraceMemory struct {
-	// InPlace says that a participant of a split reads the traces from memory that Shape.OtherBytes includes.
+	// InPlace says that a participant of a split reads the traces from memory that Dimensions.OtherBytes includes.
 	InPlace bool
 	// HeldBytes is the size of a witness that a split or frugal proof takes over, and that other proofs keep beside
-	// their own memory. Shape.OtherBytes does not include it.
+	// their own memory. Dimensions.OtherBytes does not include it.
 	HeldBytes int64
 	// FreesLate says that such a witness is freed only when all of it has been copied.
 	FreesLate bool

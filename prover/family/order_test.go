@@ -22,7 +22,7 @@ import (
 func TestLimitChoosesThePlan(t *testing.T) {
 	defer debug.SetMemoryLimit(math.MaxInt64)
 	f := medium()
-	plans := must(new(Predictor).Shape(f.spec, cpu.Workers())).Plans(driver.Mode{})
+	plans := must(new(Predictor).Dimensions(f.spec, cpu.Workers())).Plans(driver.Mode{})
 	normal, frugal := plans[0].Footprint, plans.Least().Footprint
 	normalLimit, frugalLimit := driver.Mebibytes(normal.Peak)<<20, driver.Mebibytes(frugal.Peak)<<20
 	for _, c := range []struct {
@@ -97,7 +97,7 @@ func TestBrokenAndOfAnotherStatement(t *testing.T) {
 
 func TestPredictorKeepsNoUnknownName(t *testing.T) {
 	var p Predictor
-	_, err := p.Shape(&spec.Spec{Family: "state", Variant: "block-4", Profile: "fast", Hash: "md5"}, 1)
+	_, err := p.Dimensions(&spec.Spec{Family: "state", Variant: "block-4", Profile: "fast", Hash: "md5"}, 1)
 	if !errors.Is(err, circuit.ErrUnknown) || len(p.known) != 0 {
 		t.Errorf("%v, and %d names are kept", err, len(p.known))
 	}

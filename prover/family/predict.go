@@ -33,14 +33,14 @@ type model struct {
 	bits    float64
 }
 
-// Shape describes the largest proof of the spec on a device with that many workers. Its Plans are those from which that
+// Dimensions describes the largest proof of the spec on a device with that many workers. Its Plans are those from which that
 // device chooses. The errors wrap circuit.ErrUnknown for names that this release does not know.
-func (p *Predictor) Shape(s *spec.Spec, workers int) (driver.Shape, error) {
+func (p *Predictor) Dimensions(s *spec.Spec, workers int) (driver.Dimensions, error) {
 	m, err := p.model(s)
 	if err != nil {
-		return driver.Shape{}, err
+		return driver.Dimensions{}, err
 	}
-	return m.shape(workers), nil
+	return m.dimensions(workers), nil
 }
 
 // Cost predicts the most that a proof of the spec takes in normal mode.
@@ -49,7 +49,7 @@ func (p *Predictor) Cost(s *spec.Spec, workers int) (engine.Cost, error) {
 	if err != nil {
 		return engine.Cost{}, err
 	}
-	c := engine.Cost{Bits: m.bits, PeakBytes: m.shape(workers).Footprint(driver.Mode{}).Peak}
+	c := engine.Cost{Bits: m.bits, PeakBytes: m.dimensions(workers).Footprint(driver.Mode{}).Peak}
 	for i, h := range tallest(m.variant.Heights) {
 		c.Cells += uint64(m.sys.Circuit.Tables[i].Width) << h
 	}
@@ -63,15 +63,17 @@ func (p *Predictor) Split(s *spec.Spec) (driver.Split, error) {
 		return driver.Split{}, err
 	}
 	return driver.SplitOf(m.sys, tallest(m.variant.Heights), func(workers, logShards int) driver.ParticipantMemory {
-		return m.shape(workers).ParticipantMemory(logShards)
+		return m.dimensions(workers).ParticipantMemory(logShards)
 	}), nil
 }
 
-func (m *model) shape(workers int) driver.Shape { return ShapeOf(m.sys, m.variant, workers) }
+func (m *model) dimensions(workers int) driver.Dimensions {
+	return DimensionsOf(m.sys, m.variant, workers)
+}
 
-// ShapeOf is Predictor.Shape for a caller that has the system of a variant.
-func ShapeOf(s *system.System, v *circuit.Variant, workers int) driver.Shape {
-	return driver.BuiltInShape(s, tallest(v.Heights), workers)
+// DimensionsOf is Predictor.Dimensions for a caller that has the system of a variant.
+func DimensionsOf(s *system.System, v *circuit.Variant, workers int) driver.Dimensions {
+	return driver.BuiltInDimensions(s, tallest(v.Heights), workers)
 }
 
 // tallest returns each table's greatest log height among those that a variant may have.

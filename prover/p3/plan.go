@@ -15,7 +15,7 @@ import (
 // plans lists the ways to make a proof, from the first whose whole process fits Config.MemoryLimit on. That limit bounds
 // only what a call adds, so the faster plans are listed too if the call would otherwise be refused.
 func (c *Config) plans(s *system.System, st *Statement, keys driver.KeyKind, need func(driver.Plan) demand) driver.Plans {
-	all := driver.Shape{Sys: s, Statement: st, Workers: c.cpu().Workers(), Keys: keys}.Plans(driver.Mode{})
+	all := driver.Dimensions{Sys: s, Statement: st, Workers: c.cpu().Workers(), Keys: keys}.Plans(driver.Mode{})
 	lean := all[all.Index(c.MemoryLimit):]
 	allowed := func(p driver.Plan) bool { return c.allows(need(p)) }
 	if !slices.ContainsFunc(lean, allowed) && slices.ContainsFunc(all, allowed) {

@@ -29,7 +29,7 @@ func Accelerate[T any](o Options, attempt func(Options) (T, error)) (none T, _ e
 // AcceleratedFootprint is CustomFootprint for a proof on an accelerator. The CPU may have to finish that
 // proof, and it then keeps the values from which each commitment is extended.
 func AcceleratedFootprint(s *system.System, st *verifier.Statement, workers int) stark.Footprint {
-	return driver.Shape{Sys: s, Statement: st, Workers: workers}.Footprint(driver.Mode{GPU: true})
+	return driver.Dimensions{Sys: s, Statement: st, Workers: workers}.Footprint(driver.Mode{GPU: true})
 }
 
 // Splittable reports whether helpers can share the proofs of a user's circuit.

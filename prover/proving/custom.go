@@ -46,14 +46,14 @@ func KeyBytes(s *system.System) (n int64) { return engine.KeyBytes(s) }
 // CustomFootprint predicts the memory of Custom.Prove from the shapes alone. Unlike the proofs of
 // the built-in families, these can have long periodic columns, and can themselves be large.
 func CustomFootprint(s *system.System, st *verifier.Statement, workers int, frugal bool) stark.Footprint {
-	return driver.Shape{Sys: s, Statement: st, Workers: workers}.Footprint(driver.Mode{Frugal: frugal})
+	return driver.Dimensions{Sys: s, Statement: st, Workers: workers}.Footprint(driver.Mode{Frugal: frugal})
 }
 
 // ChooseMode selects frugal mode if the normal mode exceeds the limit and frugal mode needs less
 // memory. The process needs otherBytes beside CustomFootprint, and the returned footprint includes
 // them. A limit of 0 is no limit.
 func ChooseMode(s *system.System, st *verifier.Statement, workers int, otherBytes, limit int64) (f stark.Footprint, frugal bool) {
-	c := driver.Shape{Sys: s, Statement: st, Workers: workers, OtherBytes: otherBytes, CountsValues: true}.Plans(driver.Mode{}).Choose(limit)
+	c := driver.Dimensions{Sys: s, Statement: st, Workers: workers, OtherBytes: otherBytes, CountsValues: true}.Plans(driver.Mode{}).Choose(limit)
 	return c.Footprint, c.Frugal
 }
 

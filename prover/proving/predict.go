@@ -30,5 +30,5 @@ func SeatBytes(alone int64, cells uint64) int64 { return driver.ParticipantBytes
 // PeakBytes predicts the memory of a process that proves a system alone and in normal mode, from traces that lie
 // outside the Go heap as those of the families do.
 func PeakBytes(s *system.System, heights []int, workers int) int64 {
-	return driver.BuiltInShape(s, heights, workers).Footprint(driver.Mode{}).Peak
+	return driver.BuiltInDimensions(s, heights, workers).Footprint(driver.Mode{}).Peak
 }

@@ -74,15 +74,15 @@ func plannedBytes(s *system.System, in *outline, o overhead) (normal, least int6
 // splitOf models the split of a job.
 func splitOf(s *system.System, in *outline, o overhead) driver.Split {
 	return driver.SplitOf(s, in.statement.LogHeights, func(workers, logShards int) driver.ParticipantMemory {
-		shape := shapeOf(s, in, workers, driver.ClusterKey(s))
-		shape.OtherBytes += o.impliedBytes(workers)
-		return shape.ParticipantMemory(logShards)
+		dims := dimensionsOf(s, in, workers, driver.ClusterKey(s))
+		dims.OtherBytes += o.impliedBytes(workers)
+		return dims.ParticipantMemory(logShards)
 	})
 }
 
 // proverBytes is peakBytes without the overhead.
 func proverBytes(s *system.System, in *outline, workers int, key driver.KeyKind) (normal, least int64) {
-	plans := shapeOf(s, in, workers, key).Plans(driver.Mode{})
+	plans := dimensionsOf(s, in, workers, key).Plans(driver.Mode{})
 	return admission.KeptPeak(plans[0].Footprint) + previousBytes(in.witnessBytes), plans.Least().Footprint.Peak
 }
 
@@ -90,17 +90,17 @@ func proverBytes(s *system.System, in *outline, workers int, key driver.KeyKind)
 // A split or frugal proof first frees all that it can.
 func previousBytes(witnessBytes int64) int64 { return min(witnessBytes, MaxWitnessBytes) }
 
-// shapeOf describes a job and its witness on a device of a cluster. The device can take the witness over, unless that is so small
+// dimensionsOf describes a job and its witness on a device of a cluster. The device can take the witness over, unless that is so small
 // that it may lie in the heap.
-func shapeOf(s *system.System, in *outline, workers int, key driver.KeyKind) driver.Shape {
-	shape := driver.Shape{
+func dimensionsOf(s *system.System, in *outline, workers int, key driver.KeyKind) driver.Dimensions {
+	dims := driver.Dimensions{
 		Sys: s, Statement: in.statement, Workers: workers, Keys: key, CountsValues: true,
 		Traces: driver.TraceMemory{HeldBytes: in.witnessBytes}, OtherBytes: driver.DeviceValuesBytes(s, key),
 	}
 	if in.witnessBytes <= MaxInlineBytes {
-		shape.OtherBytes += in.witnessBytes
+		dims.OtherBytes += in.witnessBytes
 	}
-	return shape
+	return dims
 }
 
 // overhead is the memory that a job needs beside the footprint of its proof, its witness and the preprocessed values.

@@ -207,7 +207,7 @@ func TestFrugalProofTakesTheWitnessOver(t *testing.T) {
 // frugalLimit is a memory limit that is just too low for the normal mode of one thread.
 func frugalLimit(t *task) int64 {
 	in := must(readWitness(t.sys, t.witness))
-	shape := shapeOf(t.sys, &in.outline, 1, driver.KeyOrdinary)
+	shape := dimensionsOf(t.sys, &in.outline, 1, driver.KeyOrdinary)
 	shape.OtherBytes = overheadOf(t.sys, &in.outline).bytes(1) // the device has no copy in its heap
 	return shape.Footprint(driver.Mode{}).Peak - 1<<20
 }

@@ -14,7 +14,7 @@ import (
 
 // deviceBytes is what a device predicts for itself under a plan. It knows the statement.
 func deviceBytes(s *system.System, in *outline, p *driver.ClusterPlan, threads int) int64 {
-	shape := shapeOf(s, in, threads, p.Key)
+	shape := dimensionsOf(s, in, threads, p.Key)
 	if other := overheadOf(s, in); p.Implied {
 		shape.OtherBytes += other.impliedBytes(threads)
 	} else {

@@ -33,7 +33,7 @@ func (p *Proof) beginStep(step int) {
 			p.byGPUs[step] |= m.made[step]
 		}
 		if step < m.crowns {
-			p.done = p.Shape.everyShard()
+			p.done = p.Fractions.everyShard()
 			p.byGPUs[step] |= m.byGPUs[step]
 		}
 	}
@@ -53,7 +53,7 @@ func (p *Proof) unanswered(step int, asker *Member) set {
 	if !proofSteps[step].commits {
 		return 0
 	}
-	missing := p.Shape.everyShard() &^ asker.made[step]
+	missing := p.Fractions.everyShard() &^ asker.made[step]
 	for _, m := range p.members {
 		if missing&m.made[step] != 0 && m.Device.Answers() {
 			missing &^= m.made[step]
@@ -85,8 +85,8 @@ func (p *Proof) collect() {
 func (p *Proof) handOver(shards set, to *Member) {
 	for _, m := range p.members {
 		if m != to {
-			blocks := m.extended[traceStep] | p.Shape.blocksOf(m.task.shards|m.task.further)
-			m.stillComputes |= shards & m.owned & p.Shape.shardsOf(blocks)
+			blocks := m.extended[traceStep] | p.Fractions.blocksOf(m.task.shards|m.task.further)
+			m.stillComputes |= shards & m.owned & p.Fractions.shardsOf(blocks)
 		}
 	}
 	p.give(shards, to)
@@ -206,7 +206,7 @@ func (p *Proof) request(m *Member, pending set) {
 	case p.step == evaluateStep && took > longStep:
 		shards = firstPart(pending)
 	case p.step != evaluateStep && took > longCommit:
-		shards = pending & p.Shape.shardsOf(p.Shape.blocksOf(firstPart(pending)))
+		shards = pending & p.Fractions.shardsOf(p.Fractions.blocksOf(firstPart(pending)))
 	}
 	m.assign(shards, p.worthExtending(m, pending), requested)
 }
@@ -218,7 +218,7 @@ func (p *Proof) worthExtending(m *Member, pending set) set {
 	if p.step != traceStep || !p.Open || !p.beganAlone || m != p.members[0] {
 		return worth
 	}
-	for _, end := range [...]int{p.Shape.Shards / 8, p.Shape.Shards / 2} {
+	for _, end := range [...]int{p.Fractions.Shards / 8, p.Fractions.Shards / 2} {
 		if pending.first() < end {
 			return worth & (1<<end - 1)
 		}

@@ -82,9 +82,9 @@ func (m *Member) EndTask() {
 
 // Proof is the progress of one attempt of a group.
 type Proof struct {
-	Shape Shape
-	Open  bool          // Members that join later may take shards over.
-	Wire  time.Duration // The quotient takes this long to reach a member.
+	Fractions WorkFractions
+	Open      bool          // Members that join later may take shards over.
+	Wire      time.Duration // The quotient takes this long to reach a member.
 
 	host       Host
 	members    []*Member // The coordinator is first.
@@ -100,7 +100,7 @@ type Proof struct {
 }
 
 // New returns a proof without members. The first member to join is its coordinator.
-func New(h Shape, host Host) *Proof { return &Proof{Shape: h, host: host} }
+func New(h WorkFractions, host Host) *Proof { return &Proof{Fractions: h, host: host} }
 
 // Join adds a member.
 func (p *Proof) Join(m *Member) {
@@ -129,7 +129,7 @@ func (p *Proof) Begun() bool { return p.begun }
 
 // Progress returns the present step, and the fraction of its shards that have no result yet.
 func (p *Proof) Progress() (step int, left float64) {
-	return p.step, 1 - float64(p.done.count())/float64(p.Shape.Shards)
+	return p.step, 1 - float64(p.done.count())/float64(p.Fractions.Shards)
 }
 
 // State is the result of Advance.
@@ -159,7 +159,7 @@ func (p *Proof) Advance(now time.Duration) State {
 		p.allot()
 		p.beginStep(traceStep)
 	}
-	for p.done == p.Shape.everyShard() && !p.members[0].task.busy {
+	for p.done == p.Fractions.everyShard() && !p.members[0].task.busy {
 		if p.step == QueryStep {
 			return Finished
 		}

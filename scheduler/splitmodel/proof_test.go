@@ -28,7 +28,7 @@ func (*rig) Observe(Event, *Member)     {}
 
 const whole = 20 * time.Hour
 
-var shapeH = Shape{Blocks: 16, Shards: 32, Repeated: 0.01, Extension: 0.15}
+var shapeH = WorkFractions{Blocks: 16, Shards: 32, Repeated: 0.01, Extension: 0.15}
 
 // begin starts an attempt whose members have these results. The helpers answer after a delay.
 func (r *rig) begin(results []*Results, resumes bool, delay time.Duration) {
@@ -60,7 +60,7 @@ func (r *rig) finish() time.Duration {
 func eightWorkers() (*rig, []*Results) {
 	r, results := new(rig), make([]*Results, 8)
 	for i := range results {
-		results[i] = &Results{Shape: shapeH}
+		results[i] = &Results{Fractions: shapeH}
 	}
 	r.begin(results, false, 0)
 	return r, results
@@ -117,7 +117,7 @@ func TestTakeoverRepeatsNoCommitment(t *testing.T) {
 	if d := delay(slices.Clone, 0); d < blockRows+evaluation || d > blockRows+shardWork/3 {
 		t.Errorf("a takeover costs %v, but the rows of a block take %v, and the evaluation takes %v", d, blockRows, evaluation)
 	}
-	withNewcomer := func(helpers []*Results) []*Results { return append([]*Results{{Shape: shapeH}}, helpers...) }
+	withNewcomer := func(helpers []*Results) []*Results { return append([]*Results{{Fractions: shapeH}}, helpers...) }
 	if d := delay(withNewcomer, 5*time.Minute); d > calmTime()/2 {
 		t.Errorf("a takeover by a newcomer costs %v, as if its helpers had no results", d)
 	}

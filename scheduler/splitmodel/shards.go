@@ -17,7 +17,7 @@ const (
 
 // fits reports whether a member's shards and some more lie in at most so many times the blocks that it has room for.
 func (p *Proof) fits(m *Member, more set, load int) bool {
-	return p.Shape.blocksOf(m.owned|more).count() <= load*m.MaxBlocks
+	return p.Fractions.blocksOf(m.owned|more).count() <= load*m.MaxBlocks
 }
 
 // give makes a member the only owner of some shards.
@@ -48,9 +48,9 @@ func (p *Proof) allot() {
 		total += m.Share
 	}
 	for _, m := range p.members {
-		from := sum * p.Shape.Shards / total
+		from := sum * p.Fractions.Shards / total
 		sum += m.Share
-		for i := from; i < sum*p.Shape.Shards/total && p.fits(m, 1<<i, overload); i++ {
+		for i := from; i < sum*p.Fractions.Shards/total && p.fits(m, 1<<i, overload); i++ {
 			m.owned |= 1 << i
 		}
 	}
@@ -58,7 +58,7 @@ func (p *Proof) allot() {
 
 // assignOrphans gives out the shards that have no owner, and reports whether the members have the memory for all of them.
 func (p *Proof) assignOrphans() bool {
-	orphans := p.Shape.everyShard()
+	orphans := p.Fractions.everyShard()
 	for _, m := range p.members {
 		orphans &^= m.owned
 	}
@@ -95,7 +95,7 @@ func (p *Proof) newOwner(shard, load int, cold bool) (best *Member) {
 
 // inheritedShards returns the shards of a member whose rows it lacks, if it has room for them.
 func (p *Proof) inheritedShards(m *Member) set {
-	lacking := m.owned &^ p.Shape.shardsOf(m.extended[traceStep])
+	lacking := m.owned &^ p.Fractions.shardsOf(m.extended[traceStep])
 	if lacking == 0 || p.step == QueryStep || !p.fits(m, 0, 1) {
 		return 0
 	}
@@ -113,7 +113,7 @@ func (p *Proof) spareShards(m *Member) (taking set) {
 	}
 	promised := p.promised()
 	for (m.owned | taking).count() < m.Share {
-		blocks := m.extended[0] | p.Shape.blocksOf(m.owned|taking)
+		blocks := m.extended[0] | p.Fractions.blocksOf(m.owned|taking)
 		best, bestScore := set(0), 0
 		for _, owner := range p.members {
 			spare := owner.owned &^ promised &^ taking
@@ -121,7 +121,7 @@ func (p *Proof) spareShards(m *Member) (taking set) {
 			if owner == m || score <= 0 {
 				continue
 			}
-			if near := spare & p.Shape.shardsOf(blocks); near != 0 {
+			if near := spare & p.Fractions.shardsOf(blocks); near != 0 {
 				spare, score = near, score+shardsMost
 			} else if blocks.count() >= m.MaxBlocks {
 				continue
@@ -149,7 +149,7 @@ func (p *Proof) promised() (shards set) {
 // wasLate keeps a member from taking shards for a while, because another member has had to compute one of its shards.
 func (m *Member) wasLate() {
 	if now := m.proof.now; now >= m.regainAt {
-		m.regainAt = now + (regainAfter+m.Whole/time.Duration(m.Shape.Shards))<<min(m.lapses, 16)
+		m.regainAt = now + (regainAfter+m.Whole/time.Duration(m.Fractions.Shards))<<min(m.lapses, 16)
 		m.lapses++
 	}
 }

@@ -28,10 +28,10 @@ func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 // admissionRequest describes a submission to the scheduler.
 func (t *Term) admissionRequest(c *fsm.SubmitJob) scheduler.AdmissionRequest {
 	j := proposed(c)
-	shape, needs := t.shapeOf(j)
+	splitProfile, needs := t.splitProfileOf(j)
 	plans, _ := t.plansOf(j)
 	return scheduler.AdmissionRequest{
-		Shape: shape, Needs: needs, DevicesMax: int(c.WorkersMax),
+		SplitProfile: splitProfile, Needs: needs, DevicesMax: int(c.WorkersMax),
 		Tenant: c.Tenant, Spec: fsm.JobIDOf(c.Spec), RateKey: rateKey(&c.Statement), Class: scheduler.Class(c.Class),
 		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Plans: plans, WitnessBytes: largeWitnessBytes(&c.Statement), Level: t.levelOf(j),
 	}

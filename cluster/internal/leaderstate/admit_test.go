@@ -71,7 +71,7 @@ func TestNewLeaderAwaitsOnlyMembersForAHeavyJob(t *testing.T) {
 		r.commit(&fsm.RemoveMember{NodeID: idOf(name)})
 	}
 	heavy := submission("t", "heavy")
-	heavy.Shape.WireBytes = 2 << 30
+	heavy.SplitProfile.WireBytes = 2 << 30
 	wantCode(t, "without a worker", r.Admit(heavy, false), fault.CodeNoDevice)
 	r.enrol("d", "d")
 	if err := r.Admit(heavy, false); err != nil {

@@ -199,7 +199,7 @@ func TestNodeGoesWholeToAWorkerWithTheSet(t *testing.T) {
 	}
 	told[scheduler.JobAccepted](r)
 	one(t, r.settle())
-	if job := one(t, told[scheduler.JobAccepted](r)).Job; job.Shape.Blocks != 0 || r.granted(a).Crew != nil {
+	if job := one(t, told[scheduler.JobAccepted](r)).Job; job.SplitProfile.Blocks != 0 || r.granted(a).Crew != nil {
 		t.Errorf("the node can be split: %+v", job)
 	}
 	for _, s := range others {

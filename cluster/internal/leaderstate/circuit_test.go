@@ -120,7 +120,7 @@ func TestGroupOfAHeavyJobHasNoOlderWorker(t *testing.T) {
 		light:              func(*fsm.SubmitJob, *fsm.CircuitBlobs) {},
 		"much work":        func(c *fsm.SubmitJob, _ *fsm.CircuitBlobs) { c.Cells++ },
 		"large traces":     func(c *fsm.SubmitJob, _ *fsm.CircuitBlobs) { c.WitnessBytes = 17 << 30 },
-		"a large quotient": func(c *fsm.SubmitJob, _ *fsm.CircuitBlobs) { c.Shape.WireBytes = 1<<30 + 1 },
+		"a large quotient": func(c *fsm.SubmitJob, _ *fsm.CircuitBlobs) { c.SplitProfile.WireBytes = 1<<30 + 1 },
 		"values in pieces": func(_ *fsm.SubmitJob, b *fsm.CircuitBlobs) {
 			b.Pieces = fsm.PiecesOf(make([]byte, b.ValuesBytes))
 			b.ValuesDigest = b.Pieces.Digest()
@@ -135,7 +135,7 @@ func TestGroupOfAHeavyJobHasNoOlderWorker(t *testing.T) {
 		}
 		r.submitUnder(fsm.HeavyVersion, fsm.CircuitBlobs{ValuesBytes: 20, Shards: 1}, false, func(c *fsm.SubmitJob, b *fsm.CircuitBlobs) {
 			c.Cells = 1 << 31
-			c.Shape = fsm.Shape{Blocks: 16, BaseBytes: 1, BlockBytes: 1}
+			c.SplitProfile = fsm.StoredSplitProfile{Blocks: 16, BaseBytes: 1, BlockBytes: 1}
 			change(c, b)
 		})
 		if got := one(t, told[scheduler.JobAccepted](r)).Job.ValuesBytes; (got == 20) != (name == "values in pieces") {

@@ -230,7 +230,7 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 		Accepted: time.UnixMilli(j.AcceptedMS), OrderedAt: t.orderedAt(j), Revived: j.Revived, Priority: j.UrgencyFor(tenantOf(j)).Priority,
 		DevicesMax: int(j.WorkersMax()),
 	}
-	job.Shape, job.Needs = t.shapeOf(j)
+	job.SplitProfile, job.Needs = t.splitProfileOf(j)
 	job.Hides = job.Needs&uint64(capability.Hiding) != 0
 	job.Suspects = suspectsOf(j)
 	job.Level = t.levelOf(j)
@@ -251,18 +251,18 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	return job
 }
 
-// shapeOf says how a job divides among devices, and which features they need.
-func (t *Term) shapeOf(j *fsm.Job) (_ scheduler.Shape, needs uint64) {
+// splitProfileOf says how a job divides among devices, and which features they need.
+func (t *Term) splitProfileOf(j *fsm.Job) (_ scheduler.SplitProfile, needs uint64) {
 	kind, circuit := jobspec.KindOfJob(&j.Statement), t.circuitOf(j)
 	switch {
-	case j.Shape != fsm.Shape{}:
-		return jobspec.SchedulerShape(j.Shape), circuit.Needs
+	case j.SplitProfile != fsm.StoredSplitProfile{}:
+		return jobspec.SchedulerSplitProfile(j.SplitProfile), circuit.Needs
 	case !kind.Splittable || kind.Witness == jobspec.FromCaller: // its caller could not limit the workers
-		return scheduler.Shape{}, circuit.Needs
+		return scheduler.SplitProfile{}, circuit.Needs
 	}
 	profile, _ := soundness.ProfileByName(j.Profile) // an unknown profile has one block
 	blocks := cmp.Or(int(circuit.Shards), 1<<profile.LogBlowup)
-	return scheduler.AssumedShape(blocks, uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)), j.Cells), circuit.Needs
+	return scheduler.AssumedSplitProfile(blocks, uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)), j.Cells), circuit.Needs
 }
 
 // level is what a worker's release must know to prove a job of that key.

@@ -69,7 +69,7 @@ func (t *Term) grant(a scheduler.Grant) {
 		g.CircuitValuesDigest = c.ValuesDigest[:]
 		g.CircuitPieces, g.CircuitValuesBytes = []byte(c.Pieces), c.ValuesBytes
 	}
-	g.QuotientBytes = j.Shape.WireBytes
+	g.QuotientBytes = j.SplitProfile.WireBytes
 	kind := jobspec.KindOfJob(&j.Statement)
 	if kind.Key == jobspec.RegisteredKey {
 		g.PeakBytes = j.MemoryBytes

@@ -37,7 +37,7 @@ func plansKey(j *fsm.Job) (fsm.JobID, bool) {
 	if err != nil {
 		return fsm.JobID{}, false
 	}
-	return blake3.Sum256(fmt.Append(j.Fingerprint[:], sp.LogHeights, j.WitnessBytes, j.Shape.BaseBytes)), true
+	return blake3.Sum256(fmt.Append(j.Fingerprint[:], sp.LogHeights, j.WitnessBytes, j.SplitProfile.BaseBytes)), true
 }
 
 // NotePlans keeps the plans of a job that is about to be admitted.

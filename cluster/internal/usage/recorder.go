@@ -66,7 +66,7 @@ func (r *Recorder) demand(at time.Time, a scheduler.AdmissionRequest) load.Job {
 		Cells: a.Cells, MemoryBytes: a.MemoryBytes, More: a.More, Split: load.Split{WorkersMax: a.DevicesMax},
 	}
 	if strings.HasPrefix(a.RateKey, spec.Registered+"/") {
-		j.Split.Shape = load.ShapeOf(a.Shape)
+		j.Split.Profile = load.SplitProfileOf(a.SplitProfile)
 	}
 	return j
 }

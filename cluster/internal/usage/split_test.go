@@ -15,12 +15,12 @@ func TestJobOfAGroupIsRecorded(t *testing.T) {
 	for _, w := range []scheduler.WorkerID{"a", "b"} {
 		r.after(0, scheduler.WorkerJoined{Worker: w, Devices: []scheduler.Device{{ID: scheduler.DeviceID(w + "/0"), Threads: 1, MemoryBytes: 100}}})
 	}
-	shape := scheduler.Shape{Blocks: 2, BlockBytes: 100, WireBytes: 1 << 30}
+	splitProfile := scheduler.SplitProfile{Blocks: 2, BlockBytes: 100, WireBytes: 1 << 30}
 	r.prove(r.after(0, scheduler.JobAccepted{Job: scheduler.Job{
-		ID: [32]byte{1}, RateKey: "registered/koalabear/keccak", Cells: 1e6, MemoryBytes: 200, Shape: shape, DevicesMax: 3, InputBytes: 7, Accepted: r.now,
+		ID: [32]byte{1}, RateKey: "registered/koalabear/keccak", Cells: 1e6, MemoryBytes: 200, SplitProfile: splitProfile, DevicesMax: 3, InputBytes: 7, Accepted: r.now,
 	}})[0].(scheduler.Grant), 1000)
 	jobs, _ := r.taken()
-	if len(jobs) != 1 || jobs[0].Split != (load.Split{Shape: load.Shape(shape), WorkersMax: 3, StoredBytes: 7}) {
+	if len(jobs) != 1 || jobs[0].Split != (load.Split{Profile: load.RecordedSplitProfile(splitProfile), WorkersMax: 3, StoredBytes: 7}) {
 		t.Fatalf("%+v", jobs)
 	}
 	if _, err := (load.Line{Job: &jobs[0]}).Encode(); err != nil {

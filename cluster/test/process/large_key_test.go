@@ -30,7 +30,7 @@ func TestLargeKeyGate(t *testing.T) {
 	}
 	shape := shapetest.H.WithLogRows(logRows)
 	s := shape.Body(t)
-	if whole := (driver.Shape{Sys: s, Statement: shape.Statement(), Workers: 1, Keys: driver.KeyDivided}).Footprint(driver.Mode{}); whole.Peak <= workerBytes {
+	if whole := (driver.Dimensions{Sys: s, Statement: shape.Statement(), Workers: 1, Keys: driver.KeyDivided}).Footprint(driver.Mode{}); whole.Peak <= workerBytes {
 		t.Fatalf("one worker can hold the %d MiB of the whole proof", whole.Peak>>20)
 	}
 	h := newHeavyFleet(t, program(t))

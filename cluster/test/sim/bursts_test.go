@@ -65,9 +65,9 @@ func runLongProof(t *testing.T, prepare func(w *world, long *spec)) longRun {
 		}
 		long = w.nextSpec(3, burstProof, 0).forCircuit(w.swarm.oldCircuits[0]).attached()
 		long.statement.WitnessBytes = 1 << 30
-		long.shape(16, 48<<30)
-		long.demand.Shape.Repeated = fsm.WholeTime / 100
-		long.demand.Shape.Extension = fsm.WholeTime * 27 / 100
+		long.setSplitProfile(16, 48<<30)
+		long.demand.SplitProfile.Repeated = fsm.WholeTime / 100
+		long.demand.SplitProfile.Extension = fsm.WholeTime * 27 / 100
 		w.at(20*time.Second, func() { w.request(greedyName(0), long) })
 		prepare(w, long)
 	}

@@ -102,7 +102,7 @@ func (s *watch) checkAttachedAction(now time.Time, action scheduler.Action) {
 		if !p.seen || now.Sub(p.since) > w.config.CallerWait/4 {
 			w.violate("%s: job %x is granted without its caller", name, a.Job[:4])
 		}
-		if v, _ := s.Job(a.Job); a.Participants != nil && !w.spec(fsm.JobID(a.Job)).shaped() || len(v.Devices) > 1 || strings.HasPrefix(a.Reason, "stolen") {
+		if v, _ := s.Job(a.Job); a.Participants != nil && !w.spec(fsm.JobID(a.Job)).hasSplitProfile() || len(v.Devices) > 1 || strings.HasPrefix(a.Reason, "stolen") {
 			w.violate("%s: attached job %x is split without a shape, hedged or stolen: %s", name, a.Job[:4], a.Reason)
 		}
 	case scheduler.RunReference:
@@ -140,7 +140,7 @@ func (s *watch) device(id scheduler.DeviceID) scheduler.DeviceView {
 func (s *watch) checkMemory(g scheduler.Grant) {
 	var witnesses, working uint64
 	id, d := g.Device, s.device(g.Device)
-	if jobs := remove(append(slices.Clone(d.Waiting), d.Running, d.Paused), scheduler.JobID{}); (len(g.Participants) > 1 || g.Resumes) && s.t.w.spec(fsm.JobID(g.Job)).shaped() {
+	if jobs := remove(append(slices.Clone(d.Waiting), d.Running, d.Paused), scheduler.JobID{}); (len(g.Participants) > 1 || g.Resumes) && s.t.w.spec(fsm.JobID(g.Job)).hasSplitProfile() {
 		if d.Paused == g.Job { // It has got a guest in the same step.
 			jobs = remove(jobs, d.Running)
 		}

@@ -38,7 +38,7 @@ func (s *watch) accepts(d *slot, sp *spec) bool {
 
 // oversized tells whether the job has a shape, and none of those devices holds it.
 func (s *watch) oversized(v scheduler.View, sp *spec) bool {
-	return sp.shaped() && !slices.ContainsFunc(s.available(v), func(d *slot) bool { return uint64(d.memory) >= sp.demand.MemoryBytes && s.accepts(d, sp) })
+	return sp.hasSplitProfile() && !slices.ContainsFunc(s.available(v), func(d *slot) bool { return uint64(d.memory) >= sp.demand.MemoryBytes && s.accepts(d, sp) })
 }
 
 // oneBuildHolds tells whether a group of at most so many of these devices holds the job, all of them with the same build.
@@ -92,7 +92,7 @@ func (s *watch) checkGroupGrant(g scheduler.Grant, step []scheduler.Action) {
 		s.checkRivals(v, g, g.Participants[1:])
 	}
 	s.checkLimits(v, g)
-	if !sp.shaped() {
+	if !sp.hasSplitProfile() {
 		return
 	}
 	s.checkParticipantsFit(sp, g)
@@ -154,22 +154,22 @@ func (s *watch) checkRivals(v scheduler.View, g scheduler.Grant, helpers []sched
 
 // needsAll tells whether the job would lack memory without any one of the seats.
 func (s *watch) needsAll(sp *spec, participants []scheduler.Participant) bool {
-	total, least := 0, int(sp.demand.Shape.Blocks)
+	total, least := 0, int(sp.demand.SplitProfile.Blocks)
 	for _, at := range participants {
 		if uint64(s.slot(at.Device).memory) >= sp.demand.MemoryBytes {
 			return false
 		}
-		maxBlocks := min(sp.maxBlocks(uint64(s.slot(at.Device).memory)), int(sp.demand.Shape.Blocks)-1)
+		maxBlocks := min(sp.maxBlocks(uint64(s.slot(at.Device).memory)), int(sp.demand.SplitProfile.Blocks)-1)
 		total, least = total+maxBlocks, min(least, maxBlocks)
 	}
-	return total-least < int(sp.demand.Shape.Blocks)
+	return total-least < int(sp.demand.SplitProfile.Blocks)
 }
 
 // checkParticipantsFit says that every seat fits its device. A new group has all shards. A group that resumes holds half of the
 // blocks, unless others can join it.
 func (s *watch) checkParticipantsFit(sp *spec, g scheduler.Grant) {
 	w := s.t.w
-	blocks := int(sp.demand.Shape.Blocks)
+	blocks := int(sp.demand.SplitProfile.Blocks)
 	shards := 1 << g.Division.LogShards
 	first, total := 0, 0
 	for _, at := range g.Participants {
@@ -191,7 +191,7 @@ func (s *watch) checkParticipantsFit(sp *spec, g scheduler.Grant) {
 // checkRefusal says that a job is not refused for its memory if a group holds it.
 func (s *watch) checkRefusal(a scheduler.AdmissionRequest, verdict scheduler.Verdict) {
 	w := s.t.w
-	if sp := w.spec(a.Spec); sp != nil && sp.shaped() {
+	if sp := w.spec(a.Spec); sp != nil && sp.hasSplitProfile() {
 		w.hit(seenTooLarge)
 		if s.oneBuildHolds(sp, s.available(s.View()), s.deviceLimit(a.Tenant)) {
 			w.violate("%s: job %x is refused, though a group holds it: %s", s.t.v.name, sp.id[:4], verdict.Reason)

@@ -127,7 +127,7 @@ func (s *watch) savesForGroup(v scheduler.View, tenant string, id fsm.JobID) boo
 		other := s.t.w.spec(j.ID)
 		job, _ := s.Job(scheduler.JobID(j.ID))
 		return other != sp && job.Tenant == tenant && job.State == scheduler.JobQueued && s.oversized(v, other) &&
-			(oversized || s.spareDevices(v, tenant) <= lowest(int(other.demand.Shape.Blocks), int(other.workersMax)))
+			(oversized || s.spareDevices(v, tenant) <= lowest(int(other.demand.SplitProfile.Blocks), int(other.workersMax)))
 	})
 }
 
@@ -135,7 +135,7 @@ func (s *watch) savesForGroup(v scheduler.View, tenant string, id fsm.JobID) boo
 // device can hold the job, it must be busy for so long that the group would finish clearly sooner.
 func (s *watch) idleGroupFor(v scheduler.View, idle []scheduler.DeviceView, j eagerJob) bool {
 	w, sp := s.t.w, s.t.w.spec(j.ID)
-	if !sp.shaped() || sp.distrusted && !s.oversized(v, sp) {
+	if !sp.hasSplitProfile() || sp.distrusted && !s.oversized(v, sp) {
 		return false
 	}
 	var able []*slot

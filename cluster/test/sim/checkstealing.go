@@ -21,12 +21,12 @@ const (
 
 // outlook is the state of a running proof.
 type outlook struct {
-	job    *spec
-	shape  splitmodel.Shape
-	lead   *worker
-	device *slot // of the coordinator
-	step   int
-	left   float64 // the fraction of that step
+	job       *spec
+	fractions splitmodel.WorkFractions
+	lead      *worker
+	device    *slot // of the coordinator
+	step      int
+	left      float64 // the fraction of that step
 	// participantCount counts the devices that have the proof, and witnesses the workers that have ever had a seat.
 	participantCount, witnesses int
 	// fastest and slowest are the seats' times for the whole proof.
@@ -50,9 +50,9 @@ func (w *world) outlookOf(o *worker, d *slot) (_ outlook, ok bool) {
 		return outlook{}, false
 	}
 	whole := d.ending.result.Usage.Wall
-	at := outlook{job: sp, shape: sp.workShape(5), lead: o, device: d, participantCount: 1, witnesses: 1, fastest: whole, slowest: whole}
+	at := outlook{job: sp, fractions: sp.workFractions(5), lead: o, device: d, participantCount: 1, witnesses: 1, fastest: whole, slowest: whole}
 	for done := 1 - float64(d.ends-w.now)/float64(whole); at.step < splitmodel.QueryStep; at.step++ {
-		part := at.shape.EvenPart(at.step, 1)
+		part := at.fractions.EvenPart(at.step, 1)
 		at.left = 1 - done/part
 		if done < part {
 			break
@@ -64,7 +64,7 @@ func (w *world) outlookOf(o *worker, d *slot) (_ outlook, ok bool) {
 
 func (c *group) outlook() outlook {
 	at := outlook{
-		job: c.job, shape: c.proof.Shape, lead: c.lead.worker, device: c.lead.slot,
+		job: c.job, fractions: c.proof.Fractions, lead: c.lead.worker, device: c.lead.slot,
 		witnesses: max(len(c.lead.part.Participants()), len(c.witnesses)), fastest: c.lead.Whole,
 	}
 	at.step, at.left = c.proof.Progress()
@@ -84,15 +84,15 @@ func (c *group) outlook() outlook {
 func (at *outlook) remaining(more int, whole time.Duration) time.Duration {
 	participantCount, slowest := at.participantCount+more, float64(max(whole, at.slowest))
 	warm := float64(at.device.transferTime(at.job.statement.WitnessBytes))
-	warm += slowest * (at.shape.Repeated + at.shape.Extension*float64(divideUp(at.shape.Blocks, participantCount))/float64(at.shape.Blocks))
-	total := float64(at.fastest) * at.left * at.shape.EvenPart(at.step, at.participantCount)
+	warm += slowest * (at.fractions.Repeated + at.fractions.Extension*float64(divideUp(at.fractions.Blocks, participantCount))/float64(at.fractions.Blocks))
+	total := float64(at.fastest) * at.left * at.fractions.EvenPart(at.step, at.participantCount)
 	shared := false
 	for step := at.step + 1; step < splitmodel.QueryStep; step++ {
 		shared = shared || total >= warm && step < splitmodel.SettledStep
 		if more > 0 && shared {
-			total += slowest * at.shape.EvenPart(step, participantCount)
+			total += slowest * at.fractions.EvenPart(step, participantCount)
 		} else {
-			total += float64(at.fastest) * at.shape.EvenPart(step, at.participantCount)
+			total += float64(at.fastest) * at.fractions.EvenPart(step, at.participantCount)
 		}
 	}
 	return time.Duration(total)
@@ -175,7 +175,7 @@ func (s *watch) helpFor(v scheduler.View, idle []scheduler.DeviceView, at *outlo
 	for more = 1; more <= min(most, len(able)); more++ {
 		withCapacity := 0
 		for _, d := range able {
-			if sp.blocksOn(d) < divideUp(at.shape.Blocks, at.participantCount+more) {
+			if sp.blocksOn(d) < divideUp(at.fractions.Blocks, at.participantCount+more) {
 				continue
 			}
 			withCapacity++
@@ -200,7 +200,7 @@ func (s *watch) keptForGroups(v scheduler.View, tenant string) (devices int) {
 	for _, j := range s.liveJobs() {
 		sp := s.t.w.spec(j.ID)
 		if job, _ := s.Job(scheduler.JobID(j.ID)); job.Tenant == tenant && job.State == scheduler.JobQueued && s.oversized(v, sp) {
-			devices = max(devices, lowest(int(sp.demand.Shape.Blocks), int(sp.workersMax)))
+			devices = max(devices, lowest(int(sp.demand.SplitProfile.Blocks), int(sp.workersMax)))
 		}
 	}
 	return devices

@@ -70,9 +70,9 @@ func (d stealingDay) run(t *testing.T, shape dayShape, joins bool) dayResult {
 					s = s.attached()
 					s.statement.WitnessBytes = 1 << 30
 				}
-				s.shape(shape.blocks, 8<<30)
-				s.demand.Shape.Repeated = fsm.WholeTime * shape.repeated / 100
-				s.demand.Shape.Extension = fsm.WholeTime * shape.extension / 100
+				s.setSplitProfile(shape.blocks, 8<<30)
+				s.demand.SplitProfile.Repeated = fsm.WholeTime * shape.repeated / 100
+				s.demand.SplitProfile.Extension = fsm.WholeTime * shape.extension / 100
 				long = append(long, w.request(greedyName(0), s).spec)
 			})
 		}

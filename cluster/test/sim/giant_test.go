@@ -53,7 +53,7 @@ func TestGiantProofEndsUnderFaults(t *testing.T) {
 		giant.statement.WitnessBytes = uint64(job.WitnessBytes)
 		giant.demand.Cells = job.Cost.Cells
 		giant.demand.MemoryBytes = uint64(job.Cost.PeakBytes)
-		giant.demand.Shape = jobspec.ShapeOf(job.Split)
+		giant.demand.SplitProfile = jobspec.SplitProfileOf(job.Split)
 		w.at(20*time.Second, func() { w.request(greedyName(0), giant) })
 		for i, fault := range faults {
 			w.at(time.Duration(i+1)*4*time.Minute, func() { fault(w) })

@@ -73,16 +73,16 @@ func (w *worker) addToGroup(p *workerstate.Part) {
 	if c == nil {
 		sp := world.spec(p.Job)
 		c = &group{w: world, job: sp}
-		c.proof = splitmodel.New(sp.workShape(int(p.Group.LogShards)), c)
+		c.proof = splitmodel.New(sp.workFractions(int(p.Group.LogShards)), c)
 		c.proof.Open = p.Group.Open
-		c.proof.Wire = s.transferTime(sp.demand.Shape.WireBytes)
+		c.proof.Wire = s.transferTime(sp.demand.SplitProfile.WireBytes)
 		world.groups[f] = c
 		if len(p.Group.Seats) > 1 && !p.Group.Resumes && !p.Group.Joins { // A takeover now continues this group, even if nobody gets the witness.
 			sp.witnesses = nil
 		}
 	}
 	m := &member{group: c, worker: w, life: w.life, slot: s, part: p, calledBy: world.now + coordinatorWait}
-	m.Member = splitmodel.Member{Device: m, Rank: int(p.Group.Seat), MaxBlocks: c.job.blocksOn(s), Results: &splitmodel.Results{Shape: c.proof.Shape}}
+	m.Member = splitmodel.Member{Device: m, Rank: int(p.Group.Seat), MaxBlocks: c.job.blocksOn(s), Results: &splitmodel.Results{Fractions: c.proof.Fractions}}
 	m.Serial = c.job.serial()
 	w.members[p], c.parts = m, append(c.parts, m)
 	if !p.Helps() {
@@ -126,7 +126,7 @@ func (m *member) begin() {
 	m.running, m.Whole = true, w.wholeTime(p)
 	if c.job.frugal && len(p.Group.Seats) == 1 && !p.Group.Resumes {
 		m.Whole = w.w.frugalTime(c.job, m.Whole)
-		m.MaxBlocks = c.proof.Shape.Blocks
+		m.MaxBlocks = c.proof.Fractions.Blocks
 	}
 	p.Pulses.Add(1)
 	course := failing(p.TimeLimit, device.TimeLimit)

@@ -96,21 +96,21 @@ func (w *world) memories() (list []uint64) {
 
 // maxBlocks is how many blocks of the job a device with that memory holds.
 func (s *spec) maxBlocks(memory uint64) int {
-	h := s.demand.Shape
+	h := s.demand.SplitProfile
 	return int(min((memory-min(memory, h.BaseBytes))/h.BlockBytes, uint64(h.Blocks)))
 }
 
 // groupHolds tells whether a group of at most so many of these devices holds the job. Zero is no limit.
 func (s *spec) groupHolds(memories []uint64, most int) bool {
 	most = lowest(participantsMax, most, int(s.workersMax))
-	if !s.shaped() || min(most, len(memories)) < 2 {
+	if !s.hasSplitProfile() || min(most, len(memories)) < 2 {
 		return false
 	}
 	memories, total := slices.Sorted(slices.Values(memories)), 0
 	for _, memory := range memories[max(len(memories)-most, 0):] {
-		total += min(s.maxBlocks(memory), int(s.demand.Shape.Blocks)-1)
+		total += min(s.maxBlocks(memory), int(s.demand.SplitProfile.Blocks)-1)
 	}
-	return total >= int(s.demand.Shape.Blocks)
+	return total >= int(s.demand.SplitProfile.Blocks)
 }
 
 // lowest is the strictest of some limits, of which zero is no limit.
@@ -118,15 +118,15 @@ func lowest(first int, others ...int) int {
 	return slices.Min(append(remove(others, 0), first))
 }
 
-func (s *spec) shaped() bool { return s.demand.Shape.Blocks > 0 }
+func (s *spec) hasSplitProfile() bool { return s.demand.SplitProfile.Blocks > 0 }
 
-// shape divides a job into blocks that need so much memory together.
-func (s *spec) shape(blocks uint8, bytes uint64) {
-	h := fsm.Shape{Blocks: blocks, BaseBytes: 1 << 29, BlockBytes: bytes / uint64(blocks), Repeated: fsm.WholeTime / 20, Extension: fsm.WholeTime / 2, WireBytes: 1 << 20}
+// setSplitProfile divides a job into blocks that need so much memory together.
+func (s *spec) setSplitProfile(blocks uint8, bytes uint64) {
+	h := fsm.StoredSplitProfile{Blocks: blocks, BaseBytes: 1 << 29, BlockBytes: bytes / uint64(blocks), Repeated: fsm.WholeTime / 20, Extension: fsm.WholeTime / 2, WireBytes: 1 << 20}
 	if s.statement.Attached {
 		h.BaseBytes += s.statement.WitnessBytes
 	}
-	s.demand.Shape, s.demand.MemoryBytes = h, h.BaseBytes+bytes
+	s.demand.SplitProfile, s.demand.MemoryBytes = h, h.BaseBytes+bytes
 }
 
 // submitSplittable submits a job with a shape. If nothing in the cluster can ever hold it, its tenant cancels it in the end.
@@ -143,7 +143,7 @@ func (w *world) submitSplittable() {
 		return s.demand.MemoryBytes <= w.largestMemory() || s.groupHolds(w.memories(), limit)
 	}
 	for tries := 0; tries == 0 || tries < 3 && !holds(); tries++ {
-		s.shape(2<<w.rng.IntN(5), pick(w, []uint64{2, 6, 12, 17, 20, 24, 32, 48, 64})<<30)
+		s.setSplitProfile(2<<w.rng.IntN(5), pick(w, []uint64{2, 6, 12, 17, 20, 24, 32, 48, 64})<<30)
 	}
 	w.mayBeFrugal(s)
 	q := w.request(c.tenant, s)
@@ -157,7 +157,7 @@ func (w *world) probeGroups() {
 	for i := range 2 {
 		s := newSpec(fmt.Sprint("group-probe-", i), good, byte(110+i), 3, 20*middleRate, 0)
 		for gib := uint64(128); gib == 128 || !s.groupHolds(w.memories(), 0); gib-- {
-			s.shape(32, (gib-1)<<30)
+			s.setSplitProfile(32, (gib-1)<<30)
 		}
 		q := &request{tenant: fmt.Sprint("probe-", i), key: key(i), spec: s, neverGivesUp: true}
 		w.addSpec(s)

@@ -116,23 +116,23 @@ func TestRareSituations(t *testing.T) {
 // TestOracleNoticesBugsOfGroups plants one bug at a time.
 func TestOracleNoticesBugsOfGroups(t *testing.T) {
 	testenv.Long(t)
-	shapeless := misread(func(j *scheduler.Job) { j.Shape = scheduler.Shape{} })
+	withoutSplitProfile := misread(func(j *scheduler.Job) { j.SplitProfile = scheduler.SplitProfile{} })
 	for _, c := range []struct {
 		name  string
 		seams func() Seams
 		words string
 	}{
 		{"two oversized jobs wait for each other", wrapped(func(s *scheduler.Scheduler) leaderstate.Scheduler { return &deadlocking{Scheduler: s} }), "stuck: job"},
-		{"an oversized job waits for a large device", shapeless, "while a group is idle"},
+		{"an oversized job waits for a large device", withoutSplitProfile, "while a group is idle"},
 		{"a job that fits a device is split while others wait", misread(func(j *scheduler.Job) {
-			if j.Shape.BlockBytes > 0 {
+			if j.SplitProfile.BlockBytes > 0 {
 				j.MemoryBytes = 1 << 40
 			}
 		}), "jobs wait"},
 		{"a hold never ends", wrapped(func(s *scheduler.Scheduler) leaderstate.Scheduler {
 			return possessive{s, map[scheduler.DeviceID]bool{}}
 		}), "is held idle"},
-		{"blocks seem smaller than they are", misread(func(j *scheduler.Job) { j.Shape.BlockBytes /= 2 }), "has the memory for"},
+		{"blocks seem smaller than they are", misread(func(j *scheduler.Job) { j.SplitProfile.BlockBytes /= 2 }), "has the memory for"},
 		{"a job's limit is ignored", rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
 			switch e := e.(type) {
 			case scheduler.JobAccepted:
@@ -235,7 +235,7 @@ func (s possessive) View() scheduler.View {
 type solitary struct{ *scheduler.Scheduler }
 
 func (s solitary) Admit(now time.Time, a scheduler.AdmissionRequest) scheduler.Verdict {
-	a.Shape = scheduler.Shape{}
+	a.SplitProfile = scheduler.SplitProfile{}
 	return s.Scheduler.Admit(now, a)
 }
 

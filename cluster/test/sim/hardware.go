@@ -62,7 +62,7 @@ func (w *worker) blocked(s *slot, memory uint64) bool {
 // addsGPU reports whether an idle slot could begin a part of the job now, on a GPU that neither the job nor the chosen slots have.
 func (w *worker) addsGPU(s *slot, sp *spec, chosen []*slot) bool {
 	memory := sp.demand.MemoryBytes
-	if !sp.shaped() {
+	if !sp.hasSplitProfile() {
 		memory = uint64(proving.SeatBytes(int64(memory), sp.demand.Cells))
 	}
 	if p := w.neighbour(s); w.blocked(s, memory) || p != nil && p.Job == sp.id {
@@ -112,7 +112,7 @@ func (s *spec) plans() scheduler.Plans {
 		return nil
 	}
 	const frugalSlowdown = 1.3
-	h := jobspec.SchedulerShape(s.demand.Shape)
+	h := jobspec.SchedulerSplitProfile(s.demand.SplitProfile)
 	coordinator := scheduler.Plan{Use: scheduler.AsFrugalCoordinator}
 	for threads := 1; threads <= driver.PlannedWorkers; threads++ {
 		coordinator.HostBytes = append(coordinator.HostBytes, h.Bytes(0, threads)+s.frugalBlocksBytes())
@@ -126,13 +126,13 @@ func (s *spec) plans() scheduler.Plans {
 
 // frugalBlocksBytes is what a frugal coordinator needs in place of its blocks.
 func (s *spec) frugalBlocksBytes() uint64 {
-	h := s.demand.Shape
+	h := s.demand.SplitProfile
 	return max(uint64(h.Blocks)*h.BlockBytes/openDivisor, h.BlockBytes)
 }
 
 // closedOn reports whether the device has only the memory for a frugal proof that nobody can join.
 func (s *spec) closedOn(d *slot) bool {
-	return s.frugal && uint64(d.memory) < s.demand.Shape.BaseBytes+s.frugalBlocksBytes()
+	return s.frugal && uint64(d.memory) < s.demand.SplitProfile.BaseBytes+s.frugalBlocksBytes()
 }
 
 func (w *world) largestMemory() (most uint64) {

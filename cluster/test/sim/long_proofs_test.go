@@ -50,9 +50,9 @@ func (c sharedCluster) run(t *testing.T) (latency, used time.Duration) {
 		}
 		long = w.nextSpec(3, c.proof, 0).forCircuit(w.swarm.oldCircuits[0]).attached()
 		long.statement.WitnessBytes = 1 << 30
-		long.shape(16, 48<<30)
-		long.demand.Shape.Repeated = fsm.WholeTime / 100
-		long.demand.Shape.Extension = fsm.WholeTime * 27 / 100
+		long.setSplitProfile(16, 48<<30)
+		long.demand.SplitProfile.Repeated = fsm.WholeTime / 100
+		long.demand.SplitProfile.Extension = fsm.WholeTime * 27 / 100
 		if c.oneWorker {
 			long.workersMax = 1
 		}

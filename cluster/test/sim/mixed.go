@@ -11,17 +11,17 @@ import (
 
 // mix is a workload of jobs from 10 ms to an hour, on workers of three sizes. Its greedy tenants always have a queue.
 type mix struct {
-	workers  int
-	voters   int                // 3 if it is zero
-	noJoins  bool               // no worker can join a running proof
-	needsAll bool               // the repair must keep all workers
-	groups   bool               // the oracle applies its rules for groups, which take time
-	tenants  []fsm.TenantLimits // of the greedy tenants
-	backlog  int                // the unfinished jobs that each of them keeps
-	shaped   float64            // the fraction of those jobs that have a shape
-	length   time.Duration
-	longest  time.Duration // of a job on a worker of the middle size
-	urgent   time.Duration // the mean time between two consensus jobs
+	workers    int
+	voters     int                // 3 if it is zero
+	noJoins    bool               // no worker can join a running proof
+	needsAll   bool               // the repair must keep all workers
+	groups     bool               // the oracle applies its rules for groups, which take time
+	tenants    []fsm.TenantLimits // of the greedy tenants
+	backlog    int                // the unfinished jobs that each of them keeps
+	splittable float64            // the fraction of those jobs that have a shape
+	length     time.Duration
+	longest    time.Duration // of a job on a worker of the middle size
+	urgent     time.Duration // the mean time between two consensus jobs
 	// heartbeat and audit are how often workers report, and how often the oracle looks at everything.
 	heartbeat, audit time.Duration
 	// setUp adds the faults, and may change the configuration.
@@ -39,7 +39,7 @@ func (w *world) drawMix() *mix {
 		workers: 3 + w.rng.IntN(4), backlog: 1 + w.rng.IntN(12), longest: pick(w, []time.Duration{time.Minute, 10 * time.Minute, time.Hour}),
 		urgent: w.between(10*time.Second, 3*time.Minute), heartbeat: 2 * time.Second, audit: 5 * time.Second, groups: true,
 	}
-	m.shaped = pick(w, []float64{0, 0.3, 0.8})
+	m.splittable = pick(w, []float64{0, 0.3, 0.8})
 	m.length = 5*time.Minute + w.upTo(m.longest)
 	for range 1 + w.rng.IntN(3) {
 		m.tenants = append(m.tenants, fsm.TenantLimits{Weight: 1 + w.rng.Uint32N(3), Devices: pick(w, []uint32{0, 0, 2})})
@@ -160,7 +160,7 @@ func (w *world) greedySpec(c *circuit) *spec {
 	takes := float64(shortestJob) * math.Pow(float64(w.mixed.longest/shortestJob), math.Sqrt(w.rng.Float64()))
 	gib := pick(w, []uint64{1, 1, 2, 2, 3, 4, 5, 6, 7, 8, 12, 24})
 	s := w.nextSpec(3, time.Duration(takes), gib<<30).forCircuit(c)
-	if w.mixed.shaped == 0 || !w.chance(w.mixed.shaped) {
+	if w.mixed.splittable == 0 || !w.chance(w.mixed.splittable) {
 		return s
 	}
 	if w.chance(0.25) {
@@ -168,9 +168,9 @@ func (w *world) greedySpec(c *circuit) *spec {
 		s.statement.WitnessBytes = 1 << 28
 	}
 	blocks := uint8(4) << w.rng.IntN(3)
-	s.shape(blocks, 36<<30)
+	s.setSplitProfile(blocks, 36<<30)
 	if !w.chance(0.1) || !s.groupHolds(w.memories(), 0) {
-		s.shape(blocks, gib<<30)
+		s.setSplitProfile(blocks, gib<<30)
 	}
 	w.mayBeFrugal(s)
 	return s

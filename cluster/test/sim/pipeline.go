@@ -29,11 +29,11 @@ func (w *worker) keeps(p *workerstate.Part) bool {
 }
 
 // keptResults returns the results with which a part of a group begins.
-func (w *worker) keptResults(p *workerstate.Part, shape splitmodel.Shape) *splitmodel.Results {
-	if r := w.slots[p.Device.Index].kept.results; w.keeps(p) && p.Group.Resumes && r.Shape == shape {
+func (w *worker) keptResults(p *workerstate.Part, shape splitmodel.WorkFractions) *splitmodel.Results {
+	if r := w.slots[p.Device.Index].kept.results; w.keeps(p) && p.Group.Resumes && r.Fractions == shape {
 		return r
 	}
-	return &splitmodel.Results{Shape: shape}
+	return &splitmodel.Results{Fractions: shape}
 }
 
 // keepWitness is for a part that ends without a proof.
@@ -62,7 +62,7 @@ func (w *worker) getWitness(p *workerstate.Part) {
 		return
 	}
 	if m := w.members[p]; m != nil {
-		m.Results = w.keptResults(p, m.Shape)
+		m.Results = w.keptResults(p, m.Fractions)
 	}
 	kept := w.keeps(p)
 	w.slots[p.Device.Index].kept = keptWitness{}

@@ -48,7 +48,7 @@ var longProofs = map[string]func(*spec){
 	"4 hours": func(*spec) {},
 	"20 hours with less extension": func(long *spec) {
 		long.demand.Cells *= 5
-		long.demand.Shape.Extension = fsm.WholeTime * 15 / 100
+		long.demand.SplitProfile.Extension = fsm.WholeTime * 15 / 100
 	},
 }
 

@@ -9,10 +9,10 @@ import (
 
 // Arrival is a job for Replay.
 type Arrival struct {
-	At    time.Duration
-	Takes time.Duration // on one worker
-	Class scheduler.Class
-	Shape fsm.Shape // zero for a job that cannot be split
+	At           time.Duration
+	Takes        time.Duration // on one worker
+	Class        scheduler.Class
+	SplitProfile fsm.StoredSplitProfile // zero for a job that cannot be split
 }
 
 // The speed and memory of each worker of Replay.
@@ -46,7 +46,7 @@ func Replay(readyAt []time.Duration, jobs []Arrival) (latencies []time.Duration,
 		for _, j := range jobs {
 			w.client.after(begins+j.At, func() {
 				s := w.nextSpec(int(j.Class), j.Takes, j.MemoryBytes()).forCircuit(w.swarm.oldCircuits[0])
-				s.demand.Shape = j.Shape
+				s.demand.SplitProfile = j.SplitProfile
 				w.request(greedyName(0), s)
 			})
 		}
@@ -57,5 +57,5 @@ func Replay(readyAt []time.Duration, jobs []Arrival) (latencies []time.Duration,
 
 // MemoryBytes is the memory of the job's whole proof.
 func (a Arrival) MemoryBytes() uint64 {
-	return max(a.Shape.BaseBytes+uint64(a.Shape.Blocks)*a.Shape.BlockBytes, 1<<20)
+	return max(a.SplitProfile.BaseBytes+uint64(a.SplitProfile.Blocks)*a.SplitProfile.BlockBytes, 1<<20)
 }

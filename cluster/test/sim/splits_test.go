@@ -27,7 +27,7 @@ func (c splitCase) run(seams Seams) (Outcome, *spec) {
 			o.slots[0].memory, o.slots[0].rate = deviceMemory, middleRate
 		}
 		long = w.nextSpec(3, 10*time.Minute, 0).forCircuit(w.swarm.oldCircuits[0])
-		long.shape(16, 4<<30)
+		long.setSplitProfile(16, 4<<30)
 		w.at(20*time.Second, func() { w.request(greedyName(0), long) })
 		c.prepare(w, long)
 	}
@@ -71,7 +71,7 @@ func stealingCases() []splitCase {
 			w.at(time.Minute, func() { w.reclaim(w.runningMembers(true)[0].worker, 3*time.Second) })
 		}, wrapped(func(s *scheduler.Scheduler) leaderstate.Scheduler { return lenient{s} }), "have seen the witness"},
 		{"a job arrives while a group forms", func(w *world, long *spec) {
-			long.shape(16, 24<<30)
+			long.setSplitProfile(16, 24<<30)
 			occupy(w, 1, 29*time.Second)
 			w.at(25*time.Second, func() { w.request(greedyName(0), w.nextSpec(3, 5*time.Minute, 1<<30).forCircuit(long.circuit)) })
 		}, misread(func(j *scheduler.Job) { j.Class = scheduler.Consensus }), "keeps the held device"},
@@ -92,7 +92,7 @@ func safetyCases() []splitCase {
 		{"the coordinator's process is stopped", hangs(stopped), unwatched, "the hung coordinator"},
 		{"the coordinator makes no step", hangs(stepless), unwatched, "the hung coordinator"},
 		{"the workers cannot connect", func(w *world, long *spec) {
-			long.shape(16, 24<<30)
+			long.setSplitProfile(16, 24<<30)
 			workers := w.nodes()[len(w.voters):]
 			w.at(4*time.Minute, w.net.sever(workers, workers, true))
 		}, rewritten(withoutUnreached), "the network fails job"},

@@ -44,9 +44,9 @@ func (c spot) run() time.Duration {
 		}
 		long = w.nextSpec(3, 20*time.Hour, 0).forCircuit(w.swarm.oldCircuits[0]).attached()
 		long.statement.WitnessBytes = 1 << 30
-		long.shape(16, 48<<30)
-		long.demand.Shape.Repeated = fsm.WholeTime / 100
-		long.demand.Shape.Extension = fsm.WholeTime * 15 / 100
+		long.setSplitProfile(16, 48<<30)
+		long.demand.SplitProfile.Repeated = fsm.WholeTime / 100
+		long.demand.SplitProfile.Extension = fsm.WholeTime * 15 / 100
 		w.at(20*time.Second, func() { w.request(greedyName(0), long) })
 		c.planLosses(w)
 	}

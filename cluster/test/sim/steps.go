@@ -45,9 +45,9 @@ func (c *group) reportWork() {
 	step, left := c.proof.Progress()
 	begun := 0.0
 	for k := range step + 1 {
-		begun += c.proof.Shape.EvenPart(k, 1)
+		begun += c.proof.Fractions.EvenPart(k, 1)
 	}
-	done := max(begun-left*c.proof.Shape.EvenPart(step, 1), 0)
+	done := max(begun-left*c.proof.Fractions.EvenPart(step, 1), 0)
 	c.lead.part.Advance(uint32(done*millionths), uint32(begun*millionths), c.lead.worker.wall())
 }
 

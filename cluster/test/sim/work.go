@@ -16,11 +16,11 @@ import (
 // linkRate is the bytes per second between two workers.
 const linkRate = 125e6
 
-// workShape cuts the job into shards. A job without a shape is divided by its cosets.
-func (s *spec) workShape(logShards int) splitmodel.Shape {
-	h := splitmodel.Shape{Blocks: s.blocks(), Shards: 1 << logShards, Repeated: 0.16, Extension: 0.84}
-	if s.shaped() {
-		h.Repeated, h.Extension = float64(s.demand.Shape.Repeated)/fsm.WholeTime, float64(s.demand.Shape.Extension)/fsm.WholeTime
+// workFractions cuts the job into shards. A job without a shape is divided by its cosets.
+func (s *spec) workFractions(logShards int) splitmodel.WorkFractions {
+	h := splitmodel.WorkFractions{Blocks: s.blocks(), Shards: 1 << logShards, Repeated: 0.16, Extension: 0.84}
+	if s.hasSplitProfile() {
+		h.Repeated, h.Extension = float64(s.demand.SplitProfile.Repeated)/fsm.WholeTime, float64(s.demand.SplitProfile.Extension)/fsm.WholeTime
 	}
 	h.Blocks = min(h.Blocks, h.Shards)
 	return h
@@ -28,10 +28,10 @@ func (s *spec) workShape(logShards int) splitmodel.Shape {
 
 func (s *spec) blocks() int {
 	if s.circuit != nil {
-		return int(cmp.Or(uint64(s.demand.Shape.Blocks), uint64(s.circuit.blobs.Shards)))
+		return int(cmp.Or(uint64(s.demand.SplitProfile.Blocks), uint64(s.circuit.blobs.Shards)))
 	}
 	profile, _ := soundness.ProfileByName(s.statement.Profile)
-	return cmp.Or(int(s.demand.Shape.Blocks), 1<<profile.LogBlowup)
+	return cmp.Or(int(s.demand.SplitProfile.Blocks), 1<<profile.LogBlowup)
 }
 
 // blocksOn is how many of the job's blocks a device can keep.
@@ -39,7 +39,7 @@ func (s *spec) blocksOn(d *slot) int {
 	switch {
 	case d.gpu && s.demand.MemoryBytes > uint64(d.memory):
 		return 0
-	case s.shaped():
+	case s.hasSplitProfile():
 		return s.maxBlocks(uint64(d.memory))
 	case proving.SeatBytes(int64(s.demand.MemoryBytes), s.demand.Cells) <= d.memory:
 		return s.blocks()
@@ -63,7 +63,7 @@ func (d *slot) transferTime(bytes uint64) time.Duration {
 
 // serial is the work that a member of a group has beyond its part of the whole proof.
 func (s *spec) serial() splitmodel.Serial {
-	j := scheduler.Job{Cells: s.demand.Cells, Shape: scheduler.Shape{WireBytes: s.demand.Shape.WireBytes}}
+	j := scheduler.Job{Cells: s.demand.Cells, SplitProfile: scheduler.SplitProfile{WireBytes: s.demand.SplitProfile.WireBytes}}
 	return splitmodel.Serial(j.SerialOn(1))
 }
 

@@ -79,7 +79,7 @@ func TestNodeMemoryGate(t *testing.T) {
 		for _, place := range j.Children {
 			witness = device.AppendChild(witness, files[place])
 		}
-		plans := must(aggregatejob.Shape(j.Spec, 1)).Plans(driver.Mode{})
+		plans := must(aggregatejob.Dimensions(j.Spec, 1)).Plans(driver.Mode{})
 		file := prove(j.Spec, witness, plans[0])
 		if !bytes.Equal(prove(j.Spec, witness, plans.Least()), file) {
 			t.Errorf("%s has other bytes with the least memory", j.Spec.Variant)

@@ -58,7 +58,7 @@ func (s *server) loadProgram(l *Load) error {
 	loaded := loadedKey{fingerprint: l.Fingerprint, chainID: l.ChainID}
 	k, err := set.LoadKey(l.Variant, s.cpu, func(peakBytes int64) error {
 		loaded.peak = peakBytes // Other keys give way before a node switches to frugal mode.
-		plans := aggregatejob.ProgramShape(set, l.Variant, s.cpu.Workers()).Plans(driver.Mode{})
+		plans := aggregatejob.ProgramDimensions(set, l.Variant, s.cpu.Workers()).Plans(driver.Mode{})
 		return s.admitKey(plans.Choose(s.o.MemoryLimit).Footprint.Peak)
 	})
 	if err != nil {

@@ -8,18 +8,18 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// Shape describes the proof of a node job on a device with that many workers. Its Plans are those from which that device
+// Dimensions describes the proof of a node job on a device with that many workers. Its Plans are those from which that device
 // chooses. An import has no proof to make, so only aggregate.Set.Cost describes it.
-func Shape(sp *spec.Spec, workers int) (driver.Shape, error) {
+func Dimensions(sp *spec.Spec, workers int) (driver.Dimensions, error) {
 	if _, err := aggregate.RecordOf(sp); err != nil {
-		return driver.Shape{}, err
+		return driver.Dimensions{}, err
 	}
-	return ProgramShape(aggregate.SetOf(sp.ChainID), sp.Variant, workers), nil
+	return ProgramDimensions(aggregate.SetOf(sp.ChainID), sp.Variant, workers), nil
 }
 
-// ProgramShape is Shape for any node of a program.
-func ProgramShape(s *aggregate.Set, program string, workers int) driver.Shape {
-	return hidden.Of(s).(func(string, int) driver.Shape)(program, workers)
+// ProgramDimensions is Shape for any node of a program.
+func ProgramDimensions(s *aggregate.Set, program string, workers int) driver.Dimensions {
+	return hidden.Of(s).(func(string, int) driver.Dimensions)(program, workers)
 }
 
 // Make is aggregate.Key.Make with the options of package engine. The key must come from aggregate.Set.LoadKey.

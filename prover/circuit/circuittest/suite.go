@@ -136,14 +136,14 @@ func (s *Suite[V, W, P]) BindsPublics(tb testing.TB, v V, w W, offsets ...uint64
 	}
 }
 
-// Shape is the size of a table. Lookups counts its lookup columns, and LogChunks is log2 of its quotient chunks.
-type Shape struct {
+// TableSize is the size of a table. Lookups counts its lookup columns, and LogChunks is log2 of its quotient chunks.
+type TableSize struct {
 	Name                                             string
 	Width, Prep, Publics, Degree, Lookups, LogChunks int
 }
 
-// HasShape checks the log2 heights and the shapes of a variant's tables.
-func (s *Suite[V, W, P]) HasShape(tb testing.TB, v V, heights []int, want []Shape) {
+// HasTableSizes checks the log2 heights and the shapes of a variant's tables.
+func (s *Suite[V, W, P]) HasTableSizes(tb testing.TB, v V, heights []int, want []TableSize) {
 	tb.Helper()
 	if got := s.LogHeights(v); len(got) != 1 || !slices.Equal(got[0], heights) {
 		tb.Fatalf("%v: heights %v, want %v", v, got, heights)
@@ -153,7 +153,7 @@ func (s *Suite[V, W, P]) HasShape(tb testing.TB, v V, heights []int, want []Shap
 	noError(tb, layout.CheckHeights(c.Field, heights))
 	for i, w := range want {
 		t, l := &c.Tables[i], &layout.Tables[i]
-		got := Shape{t.Name, t.Width, t.PrepWidth, t.Publics, t.BaseDegree(t.Degrees(c.Field)), len(l.Columns), l.LogChunks}
+		got := TableSize{t.Name, t.Width, t.PrepWidth, t.Publics, t.BaseDegree(t.Degrees(c.Field)), len(l.Columns), l.LogChunks}
 		if got != w {
 			tb.Errorf("%v: table %d is %+v, want %+v", v, i, got, w)
 		}

@@ -27,7 +27,7 @@ func TestShape(t *testing.T) {
 		"validators-8":   {8, 10, 8, 8, 9},
 		"validators-128": {9, 14, 12, 12, 13},
 	}
-	want := []circuittest.Shape{
+	want := []circuittest.TableSize{
 		{Name: "vote", Width: 114, Prep: 9, Publics: 87, Degree: 3, Lookups: 15, LogChunks: 1},
 		{Name: "chains", Width: 178, Prep: 1, Degree: 3, Lookups: 1, LogChunks: 1},
 		{Name: "path", Width: 29, Degree: 2, Lookups: 2, LogChunks: 1},
@@ -35,7 +35,7 @@ func TestShape(t *testing.T) {
 		{Name: "p2", Width: 166, Degree: 3, Lookups: 2, LogChunks: 1},
 	}
 	for _, v := range Variants() {
-		suite.HasShape(t, v, heights[v.Name], want)
+		suite.HasTableSizes(t, v, heights[v.Name], want)
 		c, columns := Circuit(v), 0
 		for i, l := range lookup.New(c).Tables {
 			tb := &c.Tables[i]

@@ -95,7 +95,7 @@ func (p *Publics) Encode() []field.Elem {
 // Lists gives p in the form in which prover and verifier take public values: one list
 // for each table.
 func (p *Publics) Lists(v Variant) [][]field.Elem {
-	lists := make([][]field.Elem, len(v.shape().LogHeights()))
+	lists := make([][]field.Elem, len(v.size().LogHeights()))
 	lists[PublicTable] = p.Encode()
 	return lists
 }

@@ -23,7 +23,7 @@ func TracesOfChecked(v Variant, w *Witness) ([]matrix.Matrix, [][]field.Elem, er
 
 // TracesOfCheckedOn is TracesOfChecked, made as the tracer says.
 func TracesOfCheckedOn(v Variant, w *Witness, t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
-	s := tables.Fill(v.shape(), w.input())
+	s := tables.Fill(v.size(), w.input())
 	s.Bind()
 	return s.Render(t)
 }

@@ -20,8 +20,8 @@ type Variant struct {
 	Reputation int // reputation roots, at most
 }
 
-func (v Variant) shape() tables.Shape {
-	return tables.Shape{Validators: v.Validators, Witnesses: v.Witnesses, Reputation: v.Reputation}
+func (v Variant) size() tables.ConsensusSize {
+	return tables.ConsensusSize{Validators: v.Validators, Witnesses: v.Witnesses, Reputation: v.Reputation}
 }
 
 // variants has no other sizes than these. The first is for tests and trials.
@@ -57,9 +57,9 @@ func VariantByName(name string) (Variant, error) {
 
 // Circuit is the circuit of v, validated.
 func Circuit(v Variant) *air.Circuit {
-	return air.Must(tables.Circuit(Family+"/"+v.Name, v.shape()))
+	return air.Must(tables.Circuit(Family+"/"+v.Name, v.size()))
 }
 
 // LogHeights lists the vectors of log2 heights that a proof of v may have, tables in the
 // circuit's order. There is one: every honest trace of a variant has the same heights.
-func LogHeights(v Variant) [][]int { return [][]int{v.shape().LogHeights()} }
+func LogHeights(v Variant) [][]int { return [][]int{v.size().LogHeights()} }

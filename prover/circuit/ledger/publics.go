@@ -29,10 +29,12 @@ const PublicTable = tables.TableAccess
 type PublicField = tables.PublicField
 
 // PublicFields lists the public values of PublicTable, in order.
-func (f *Family) PublicFields() []PublicField { return tables.Shape{Block: f.Block}.PublicFields() }
+func (f *Family) PublicFields() []PublicField {
+	return tables.LedgerSize{Block: f.Block}.PublicFields()
+}
 
 // PublicFields is the family's, and what a segment has beyond them.
-func (v Variant) PublicFields() []PublicField { return v.shape().PublicFields() }
+func (v Variant) PublicFields() []PublicField { return v.size().PublicFields() }
 
 // ErrPublics is wrapped by every error about public values.
 var ErrPublics = errors.New("ledger: invalid public values")
@@ -65,7 +67,7 @@ func (f *Family) Lists(p *Publics) [][]field.Elem { return f.Variants[0].Lists(p
 
 // Lists is the family's Lists for the version of v.
 func (v Variant) Lists(p *Publics) [][]field.Elem {
-	lists := make([][]field.Elem, v.shape().Tables())
+	lists := make([][]field.Elem, v.size().Tables())
 	lists[PublicTable] = encode(v.PublicFields(), p)
 	return lists
 }

@@ -14,7 +14,7 @@ import (
 
 // The sizes that docs/chain/circuits promises.
 func TestShape(t *testing.T) {
-	want := []circuittest.Shape{
+	want := []circuittest.TableSize{
 		{Name: "access", Width: 164, Degree: 3, Lookups: 26, LogChunks: 1},
 		{Name: "chains", Width: 178, Prep: 1, Degree: 3, Lookups: 1, LogChunks: 1},
 		{Name: "update", Width: 57, Degree: 3, Lookups: 5, LogChunks: 1},
@@ -40,7 +40,7 @@ func TestShape(t *testing.T) {
 		if c.v.Name == transaction.Default {
 			access.Lookups -= 2 // no block's head is fed
 		}
-		suite.HasShape(t, c.v, c.heights, want)
+		suite.HasTableSizes(t, c.v, c.heights, want)
 	}
 }
 

@@ -78,7 +78,7 @@ func (v Variant) TracesOn(w *Witness, t gadget.Tracer) ([]matrix.Matrix, [][]fie
 	if err != nil {
 		return nil, nil, err
 	}
-	s := tables.Fill(v.shape(), in, t.Loop)
+	s := tables.Fill(v.size(), in, t.Loop)
 	s.Conclude()
 	return s.Render(t)
 }

@@ -65,15 +65,15 @@ func (f *Family) Variant(name string) (Variant, error) {
 // appends says that a new account takes the next free slot.
 func (v Variant) appends() bool { return v.Version > 1 }
 
-func (v Variant) shape() tables.Shape {
-	return tables.Shape{Transactions: v.Transactions, Block: v.family.Block, Appends: v.appends(), Segment: v.Segment}
+func (v Variant) size() tables.LedgerSize {
+	return tables.LedgerSize{Transactions: v.Transactions, Block: v.family.Block, Appends: v.appends(), Segment: v.Segment}
 }
 
 // Circuit is the circuit of v, validated.
 func (v Variant) Circuit() *air.Circuit {
-	return air.Must(tables.Circuit(v.family.Name+"/"+v.Name, v.shape()))
+	return air.Must(tables.Circuit(v.family.Name+"/"+v.Name, v.size()))
 }
 
 // LogHeights lists the vectors of log2 heights that a proof of v may have, tables in the
 // circuit's order. There is one: every honest trace of a variant has the same heights.
-func (v Variant) LogHeights() [][]int { return [][]int{v.shape().LogHeights()} }
+func (v Variant) LogHeights() [][]int { return [][]int{v.size().LogHeights()} }

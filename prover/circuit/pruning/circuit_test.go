@@ -25,7 +25,7 @@ func TestShape(t *testing.T) {
 		"block-512":   {0, 9, 10, 10, 11, 8},
 		"range-4x512": {2, 11, 12, 12, 13, 8},
 	}
-	want := []circuittest.Shape{
+	want := []circuittest.TableSize{
 		{Name: "chain", Width: 51, Publics: 58, Degree: 3, Lookups: 9, LogChunks: 1},
 		{Name: "slot", Width: 21, Prep: 4, Degree: 3, Lookups: 5, LogChunks: 1},
 		{Name: "tree", Width: 24, Prep: 3, Lookups: 4},
@@ -38,7 +38,7 @@ func TestShape(t *testing.T) {
 		if v.Blocks > 1 {
 			want[0].Lookups++ // the lists of roots are messages of their own
 		}
-		suite.HasShape(t, v, heights[v.Name], want)
+		suite.HasTableSizes(t, v, heights[v.Name], want)
 		if v.Blocks > maxBlocks || v.Capacity() > maxTransactions {
 			t.Errorf("%s is larger than the decoders' limits", v.Name)
 		}

@@ -22,7 +22,9 @@ type Variant struct {
 // Capacity is the largest number of transactions of a block.
 func (v Variant) Capacity() int { return 1 << v.Depth }
 
-func (v Variant) shape() tables.Shape { return tables.Shape{Blocks: v.Blocks, Depth: v.Depth} }
+func (v Variant) size() tables.PruningSize {
+	return tables.PruningSize{Blocks: v.Blocks, Depth: v.Depth}
+}
 
 // variants has no other sizes than these. The ones of 16 transactions are for tests and
 // trials: no header has a tree so shallow. A longer range is one line more.
@@ -59,9 +61,9 @@ func VariantByName(name string) (Variant, error) {
 
 // Circuit is the circuit of v, validated.
 func Circuit(v Variant) *air.Circuit {
-	return air.Must(tables.Circuit(Family+"/"+v.Name, v.shape()))
+	return air.Must(tables.Circuit(Family+"/"+v.Name, v.size()))
 }
 
 // LogHeights lists the vectors of log2 heights that a proof of v may have, tables in the
 // circuit's order. There is one: every honest trace of a variant has the same heights.
-func LogHeights(v Variant) [][]int { return [][]int{v.shape().LogHeights()} }
+func LogHeights(v Variant) [][]int { return [][]int{v.size().LogHeights()} }

@@ -23,7 +23,7 @@ func TestShape(t *testing.T) {
 		"batch-2x3":   {3, 10, 9, 5, 9, 8},
 		"batch-128x7": {10, 17, 16, 12, 16, 8},
 	}
-	want := []circuittest.Shape{
+	want := []circuittest.TableSize{
 		{Name: "beat", Width: 57, Prep: 3, Publics: 48, Degree: 3, Lookups: 11, LogChunks: 1},
 		{Name: "chains", Width: 178, Prep: 1, Degree: 3, Lookups: 1, LogChunks: 1},
 		{Name: "update", Width: 46, Degree: 2, Lookups: 4, LogChunks: 1},
@@ -34,9 +34,9 @@ func TestShape(t *testing.T) {
 	for _, v := range Variants() {
 		want := slices.Clone(want)
 		if v.Batch() {
-			want[0] = circuittest.Shape{Name: "beat", Width: 67, Prep: 5, Publics: 37, Degree: 3, Lookups: 13, LogChunks: 1}
+			want[0] = circuittest.TableSize{Name: "beat", Width: 67, Prep: 5, Publics: 37, Degree: 3, Lookups: 13, LogChunks: 1}
 		}
-		suite.HasShape(t, v, heights[v.Name], want)
+		suite.HasTableSizes(t, v, heights[v.Name], want)
 		if v.Windows > maxWindows || v.Heartbeats > maxHeartbeats || v.capacity() > maxWindows*7 {
 			t.Errorf("%s is larger than the decoders' limits", v.Name)
 		}

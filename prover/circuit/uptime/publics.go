@@ -54,7 +54,7 @@ var ErrPublics = errors.New("uptime: invalid public values")
 // Encode lays p out as the public values of PublicTable.
 func (p *Publics) Encode(v Variant) []field.Elem {
 	num := gadget.Field.FromUint
-	out := make([]field.Elem, v.shape().Publics())
+	out := make([]field.Elem, v.size().Publics())
 	chain := gadget.LimbsOfU64(p.Chain)
 	copy(out[tables.PublicChain:], chain[:])
 	out[tables.PublicEpoch] = num(uint64(p.Epoch))
@@ -75,7 +75,7 @@ func (p *Publics) Encode(v Variant) []field.Elem {
 // Lists gives p in the form in which prover and verifier take public values: one list
 // for each table.
 func (p *Publics) Lists(v Variant) [][]field.Elem {
-	lists := make([][]field.Elem, len(v.shape().LogHeights()))
+	lists := make([][]field.Elem, len(v.size().LogHeights()))
 	lists[PublicTable] = p.Encode(v)
 	return lists
 }
@@ -85,8 +85,8 @@ func DecodePublics(v Variant, values []field.Elem) (Publics, error) {
 	fail := func(format string, a ...any) (Publics, error) {
 		return Publics{}, fmt.Errorf("%w: %s", ErrPublics, fmt.Sprintf(format, a...))
 	}
-	if len(values) != v.shape().Publics() {
-		return fail("%d elements, want %d", len(values), v.shape().Publics())
+	if len(values) != v.size().Publics() {
+		return fail("%d elements, want %d", len(values), v.size().Publics())
 	}
 	for i, e := range values {
 		if uint32(e) >= gadget.Field.Modulus() {

@@ -62,7 +62,7 @@ func TracesOn(v Variant, w *Witness, t gadget.Tracer) ([]matrix.Matrix, [][]fiel
 	if err := w.Check(v); err != nil {
 		return nil, nil, err
 	}
-	s := tables.Fill(v.shape(), w.input())
+	s := tables.Fill(v.size(), w.input())
 	s.Bind()
 	return s.Render(t)
 }

@@ -20,10 +20,10 @@ type Variant struct {
 }
 
 // Batch reports whether a proof of v is of a list of windows.
-func (v Variant) Batch() bool { return v.shape().Batch() }
+func (v Variant) Batch() bool { return v.size().Batch() }
 
-func (v Variant) shape() tables.Shape {
-	return tables.Shape{Windows: v.Windows, Rows: v.Heartbeats + 1}
+func (v Variant) size() tables.UptimeSize {
+	return tables.UptimeSize{Windows: v.Windows, Rows: v.Heartbeats + 1}
 }
 
 // variants has no other sizes than these. The ones of three heartbeats are for tests and
@@ -61,9 +61,9 @@ func VariantByName(name string) (Variant, error) {
 
 // Circuit is the circuit of v, validated.
 func Circuit(v Variant) *air.Circuit {
-	return air.Must(tables.Circuit(Family+"/"+v.Name, v.shape()))
+	return air.Must(tables.Circuit(Family+"/"+v.Name, v.size()))
 }
 
 // LogHeights lists the vectors of log2 heights that a proof of v may have, tables in the
 // circuit's order. There is one: every honest trace of a variant has the same heights.
-func LogHeights(v Variant) [][]int { return [][]int{v.shape().LogHeights()} }
+func LogHeights(v Variant) [][]int { return [][]int{v.size().LogHeights()} }

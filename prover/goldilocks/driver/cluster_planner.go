@@ -10,8 +10,8 @@ import (
 
 // Workload describes a job of a cluster to the planner.
 type Workload struct {
-	// Shape returns the shape from which a device with so many threads and such a key chooses its mode.
-	Shape func(workers int, key KeyKind) Shape
+	// Dimensions returns the shape from which a device with so many threads and such a key chooses its mode.
+	Dimensions func(workers int, key KeyKind) Dimensions
 	// ImpliedBytes, if set, is what a worker of 0.7.0 predicts beyond Shape. The implied plans include it.
 	ImpliedBytes func(workers int) int64
 	// LoadBytes, if set, is the memory of such a device while it makes the key.
@@ -28,10 +28,10 @@ type Workload struct {
 
 // Plans lists the plans of the job. The leader, the capacity planner and 'circuits inspect' all use this list.
 //
-// The plans for a whole proof on a CPU are first, in the order of Shape.Plans. A device that has the key of the first such
+// The plans for a whole proof on a CPU are first, in the order of Dimensions.Plans. A device that has the key of the first such
 // plan that fits therefore chooses that plan's mode. Among the plans for a GPU or for a split, the implied key is first.
 func (w Workload) Plans() []ClusterPlan {
-	base := w.Shape(1, KeyOrdinary)
+	base := w.Dimensions(1, KeyOrdinary)
 	keys := base.clusterKeys()
 	var plans []ClusterPlan
 	for _, m := range CPUModes() {
@@ -69,13 +69,13 @@ func (w Workload) cpuPlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 	return plans
 }
 
-// shapeOf returns the shape from which the memory of a plan is predicted.
-func (w Workload) shapeOf(p *ClusterPlan, workers int) Shape {
-	shape := w.Shape(workers, p.Key)
+// dimensionsOf returns the shape from which the memory of a plan is predicted.
+func (w Workload) dimensionsOf(p *ClusterPlan, workers int) Dimensions {
+	dims := w.Dimensions(workers, p.Key)
 	if p.Implied && w.ImpliedBytes != nil {
-		shape.OtherBytes += w.ImpliedBytes(workers)
+		dims.OtherBytes += w.ImpliedBytes(workers)
 	}
-	return shape
+	return dims
 }
 
 // savesMemory reports whether a plan needs less memory than all earlier plans, with some number of threads.
@@ -90,7 +90,7 @@ func savesMemory(p *ClusterPlan, earlier []ClusterPlan) bool {
 
 // clusterKeys lists the keys that a device may make, beginning with the implied key. A key that is too large to be an
 // implied ordinary key is never ordinary.
-func (s Shape) clusterKeys() []KeyPlan {
+func (s Dimensions) clusterKeys() []KeyPlan {
 	implied := PlanKey(s.Sys, s.impliedKey())
 	if s.BuiltIn { // The key comes from the cluster.
 		return []KeyPlan{implied}
@@ -100,7 +100,7 @@ func (s Shape) clusterKeys() []KeyPlan {
 	return append([]KeyPlan{implied}, others...)
 }
 
-func (s Shape) impliedKey() KeyKind {
+func (s Dimensions) impliedKey() KeyKind {
 	if s.BuiltIn {
 		return KeyOrdinary
 	}
@@ -108,7 +108,7 @@ func (s Shape) impliedKey() KeyKind {
 }
 
 // mostWorkers is the most threads for which a device is planned.
-func (s Shape) mostWorkers() int {
+func (s Dimensions) mostWorkers() int {
 	if s.BuiltIn {
 		return BuiltInWorkers
 	}
@@ -116,7 +116,7 @@ func (s Shape) mostWorkers() int {
 }
 
 // clusterPlan returns a plan without its memory.
-func (s Shape) clusterPlan(m Mode, key KeyKind) ClusterPlan {
+func (s Dimensions) clusterPlan(m Mode, key KeyKind) ClusterPlan {
 	p := ClusterPlan{Key: key, Mode: m, Slowdown: m.Slowdown(), SharesKey: key.Traits().Shared}
 	p.Implied = key == s.impliedKey() && m.Implied(s.BuiltIn)
 	if !s.BuiltIn {
@@ -128,11 +128,11 @@ func (s Shape) clusterPlan(m Mode, key KeyKind) ClusterPlan {
 // wholePlans completes a plan for a whole proof. If the proof can use spare memory, a plan with that memory comes first.
 // The memory is in whole mebibytes, as a device compares it with its limit.
 func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
-	workers := w.Shape(1, p.Key).mostWorkers()
+	workers := w.Dimensions(1, p.Key).mostWorkers()
 	generous := p
 	p.HostBytes, generous.HostBytes = make([]int64, workers), make([]int64, workers)
 	for i := range workers {
-		f := w.shapeOf(&p, i+1).plan(p.Mode, key).Footprint
+		f := w.dimensionsOf(&p, i+1).plan(p.Mode, key).Footprint
 		var load, spare int64
 		if w.LoadBytes != nil {
 			load = w.LoadBytes(i+1, p.Key)
@@ -150,12 +150,12 @@ func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 }
 
 // splitPlans returns the plans of a member in normal mode, and of a coordinator that begins alone in frugal mode.
-func (w Workload) splitPlans(base Shape, key KeyKind) []ClusterPlan {
+func (w Workload) splitPlans(base Dimensions, key KeyKind) []ClusterPlan {
 	member := base.clusterPlan(Mode{Split: true}, key)
 	frugal := base.clusterPlan(Mode{Split: true, Frugal: true}, key)
 	frugal.Even = ExceedsBlowup(base.Sys)
 	for workers := 1; workers <= base.mostWorkers(); workers++ {
-		z := w.shapeOf(&member, workers).ParticipantMemory(MaxLogShards) // The smallest shards have the most memory in their trees.
+		z := w.dimensionsOf(&member, workers).ParticipantMemory(MaxLogShards) // The smallest shards have the most memory in their trees.
 		z.Other += w.MemberBytes
 		member.HostBytes = append(member.HostBytes, z.Bytes(0))
 		// The memory of a block does not depend on the threads.

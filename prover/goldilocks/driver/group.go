@@ -116,7 +116,7 @@ func (j *Job) splitMode(m Mode, p shard.Plan) Mode {
 // but could finish the proof by itself.
 func (j *Job) beginsFrugally(p shard.Plan) bool {
 	g := j.Group
-	if j.Shape == nil || len(g.Helpers) > 0 || g.State.Listener == nil || g.State.Job != nil {
+	if j.Dimensions == nil || len(g.Helpers) > 0 || g.State.Listener == nil || g.State.Job != nil {
 		return false
 	}
 	blocks := j.maxBlocks(p)

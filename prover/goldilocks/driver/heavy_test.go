@@ -8,7 +8,7 @@ import (
 )
 
 func TestMemoryOfShapeHDivides(t *testing.T) {
-	shape := driver.Shape{Sys: shapetest.H.Body(t), Statement: shapetest.H.Statement(), Workers: 16, Keys: driver.KeyDivided}
+	shape := driver.Dimensions{Sys: shapetest.H.Body(t), Statement: shapetest.H.Statement(), Workers: 16, Keys: driver.KeyDivided}
 	whole := shape.Footprint(driver.Mode{}).Peak
 	for mode, most := range map[driver.Mode]float64{
 		{Frugal: true}: 0.3,

@@ -16,7 +16,7 @@ import (
 //
 // The wanted split is first, and then the wanted GPU if it supports the circuit. Each further plan is for this CPU alone,
 // and needs less memory than the previous plan. A wish for frugal mode leaves only the least of the frugal plans.
-func (s Shape) Plans(want Mode) Plans {
+func (s Dimensions) Plans(want Mode) Plans {
 	keys := s.keyPlans()
 	var plans Plans
 	var notice string
@@ -46,7 +46,7 @@ func (s Shape) Plans(want Mode) Plans {
 }
 
 // cpuPlans lists every mode with every key, the fastest first. Frugal mode costs more time than any key.
-func (s Shape) cpuPlans(keys []KeyPlan) (plans Plans) {
+func (s Dimensions) cpuPlans(keys []KeyPlan) (plans Plans) {
 	for _, m := range CPUModes() {
 		for _, k := range keys {
 			plans = append(plans, s.plan(m, k))
@@ -67,7 +67,7 @@ func improving(all Plans) Plans {
 }
 
 // keyPlans lists the keys that the shape permits, the fastest first. It is never empty.
-func (s Shape) keyPlans() (keys []KeyPlan) {
+func (s Dimensions) keyPlans() (keys []KeyPlan) {
 	for kind := KeyOrdinary; kind&AnyKey != 0; kind <<= 1 {
 		if s.Keys&kind == 0 {
 			continue
@@ -83,7 +83,7 @@ func (s Shape) keyPlans() (keys []KeyPlan) {
 }
 
 // plan predicts the memory of a mode with a key.
-func (s Shape) plan(m Mode, key KeyPlan) Plan {
+func (s Dimensions) plan(m Mode, key KeyPlan) Plan {
 	s.Keys = key.Kind()
 	k := key.Memory(s.Workers)
 	if s.CountsValues || !s.Sys.HasPreprocessed() {

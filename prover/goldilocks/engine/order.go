@@ -175,30 +175,30 @@ func (r *Order) planningJob(o *Options) *driver.Job {
 
 // addPlanning lets the driver choose and admit a plan for each attempt. Of the options, it reads those about memory.
 func (r *Order) addPlanning(job *driver.Job, workers int, o *Options) {
-	shape := &driver.Shape{
+	dims := &driver.Dimensions{
 		Sys: r.Key.Sys, Statement: r.Statement, Workers: workers, Keys: r.Key.Kind(),
 		Traces: r.Traces.Memory(), OtherBytes: r.OtherBytes, CountsValues: true, BuiltIn: r.BuiltIn,
 	}
-	job.Shape, job.ParticipantMemory, job.MemoryLimit = shape, shape.ParticipantMemory, o.MemoryLimit
-	job.Admit = func(m driver.Mode) (driver.StageHook, error) { return r.admit(m, shape, o) }
+	job.Dimensions, job.ParticipantMemory, job.MemoryLimit = dims, dims.ParticipantMemory, o.MemoryLimit
+	job.Admit = func(m driver.Mode) (driver.StageHook, error) { return r.admit(m, dims, o) }
 }
 
 // admit makes room for an attempt.
-func (r *Order) admit(m driver.Mode, shape *driver.Shape, o *Options) (driver.StageHook, error) {
-	f := shape.Footprint(m)
+func (r *Order) admit(m driver.Mode, dims *driver.Dimensions, o *Options) (driver.StageHook, error) {
+	f := dims.Footprint(m)
 	if o.FreeMemory != nil {
 		o.FreeMemory(m, f.Peak)
 	}
 	var file int64 // The heap must leave room for the files that are mapped.
 	if cache := driver.KeyCache(r.Key.Key); cache != nil {
 		file = definition.ValuesBytes(r.Key.Sys)
-		if cache.Bytes() > shape.KeyBytes(m) {
+		if cache.Bytes() > dims.KeyBytes(m) {
 			cache.Shrink()
 		}
 	}
-	takesOver := shape.Traces.TakenOver(m)
+	takesOver := dims.Traces.TakenOver(m)
 	if !takesOver {
-		file += shape.Traces.MappedBytes
+		file += dims.Traces.MappedBytes
 	}
 	// Most built-in proofs are so short that the collections which hold a process to its predicted peak would slow them down.
 	holdsPeak := o.KeepMemory && !m.Lean() && !r.BuiltIn
@@ -215,7 +215,7 @@ func (r *Order) admit(m driver.Mode, shape *driver.Shape, o *Options) (driver.St
 		return nil, err
 	}
 	if o.KeepMemory && !m.Frugal {
-		return admission.Recycle(f, shape.Traces.HeldBytes, o.MemoryLimit), nil
+		return admission.Recycle(f, dims.Traces.HeldBytes, o.MemoryLimit), nil
 	}
 	return admission.ResetAndMinimize(f, o.MemoryLimit), nil
 }

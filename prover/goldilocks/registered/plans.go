@@ -19,10 +19,10 @@ func Plans(s *system.System, logHeights []int, r Record) []driver.ClusterPlan {
 	other.fixed += whole
 	loading := loadingOf(s, len(definition.EncodeBody(s)))
 	return driver.Workload{
-		Shape: func(workers int, key driver.KeyKind) driver.Shape {
-			shape := shapeOf(s, in, workers, key)
-			shape.OtherBytes += other.bytes(workers)
-			return shape
+		Dimensions: func(workers int, key driver.KeyKind) driver.Dimensions {
+			dims := dimensionsOf(s, in, workers, key)
+			dims.OtherBytes += other.bytes(workers)
+			return dims
 		},
 		ImpliedBytes: func(workers int) int64 { return other.impliedBytes(workers) - other.bytes(workers) },
 		LoadBytes:    loading.bytes,

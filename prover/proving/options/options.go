@@ -73,9 +73,9 @@ func (o *Options) AdmitTraces(pk *stark.Key, heights []int, otherBytes int64) (s
 	if err := required.NonZero("proving key", pk); err != nil {
 		return stark.Options{}, err
 	}
-	shape := driver.BuiltInShape(pk.Sys, heights, o.Device.Workers())
-	shape.OtherBytes = otherBytes
-	plans := shape.Plans(driver.Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: o.Seat != nil})
+	dims := driver.BuiltInDimensions(pk.Sys, heights, o.Device.Workers())
+	dims.OtherBytes = otherBytes
+	plans := dims.Plans(driver.Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: o.Seat != nil})
 	plan := plans[0]
 	if !plan.Split { // The result could not tell the caller to give up its group.
 		plan = plans.Choose(o.MemoryLimit)

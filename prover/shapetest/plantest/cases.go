@@ -40,7 +40,7 @@ func Cases(tb testing.TB) (cases []Case) {
 
 // Plans lists the plans of the case that have one of these kinds of key.
 func (c Case) Plans(keys driver.KeyKind) driver.Plans {
-	return driver.Shape{Sys: c.Sys, Statement: c.Statement(), Workers: c.Workers, Keys: keys}.Plans(driver.Mode{})
+	return driver.Dimensions{Sys: c.Sys, Statement: c.Statement(), Workers: c.Workers, Keys: keys}.Plans(driver.Mode{})
 }
 
 // Want returns the first of those plans that fits the limit, or false.

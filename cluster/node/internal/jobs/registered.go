@@ -49,7 +49,7 @@ func (js *Service) resolveRegistered(ctx context.Context, req *rppv1.SubmitReque
 		variant: fsm.VariantID{Family: s.Family, Variant: s.Variant, Profile: s.Profile, Hash: s.Hash},
 		spec:    s, witness: witness, witnessBytes: uint64(job.WitnessBytes), frugalBytes: job.FrugalBytes, cost: job.Cost, class: keys.ClassOf(s.Family),
 		security: verify.Security{Proven: job.Cost.Bits, Conjectured: job.ConjecturedBits}, proofBytesMax: uint64(job.ProofBytesMax),
-		shape: jobspec.ShapeOf(job.Split), plans: jobspec.SchedulerPlans(sys.ClusterPlans(s.LogHeights, job.Record())),
+		splitProfile: jobspec.SplitProfileOf(job.Split), plans: jobspec.SchedulerPlans(sys.ClusterPlans(s.LogHeights, job.Record())),
 	}
 	o.belowFloor = jobspec.CheckFloors(&job.Soundness, policy.ConjecturedBits, policy.ProvenBits)
 	if sys.Scheme().Hides() && !s.Attached {

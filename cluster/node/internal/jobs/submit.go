@@ -133,7 +133,7 @@ type order struct {
 	plans         scheduler.Plans
 	proofBytesMax uint64 // for a registered circuit, the largest proof file that the job can have
 	cost          proving.Cost
-	shape         fsm.Shape
+	splitProfile  fsm.StoredSplitProfile
 	class         scheduler.Class
 	security      verify.Security // recorded only for a registered circuit
 	secret        *secretRequest  // the request that holds the witness, if it must be wiped
@@ -203,7 +203,7 @@ func (js *Service) resolve(ctx context.Context, req *rppv1.SubmitRequest) (*orde
 	if err != nil {
 		return nil, err
 	}
-	o.shape = jobspec.ShapeOf(split)
+	o.splitProfile = jobspec.SplitProfileOf(split)
 	if o.plans, err = js.predictor.Plans(o.spec); err != nil {
 		return nil, err
 	}
@@ -254,7 +254,7 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 		},
 		Demand: fsm.Demand{
 			Class: uint8(o.class), Cells: o.cost.Cells, MemoryBytes: uint64(o.cost.PeakBytes),
-			ProvenBits: o.security.Proven, ConjecturedBits: o.security.Conjectured, ProofBytesMax: o.proofBytesMax, Shape: o.shape,
+			ProvenBits: o.security.Proven, ConjecturedBits: o.security.Conjectured, ProofBytesMax: o.proofBytesMax, SplitProfile: o.splitProfile,
 		},
 		Urgency: urgency,
 	}

@@ -20,9 +20,9 @@ type Backtest struct {
 
 // backtest is nil if the recording has too little to go by.
 func backtest(ctx context.Context, r *load.Recording, m *measured, c Chance) *Backtest {
-	r, _ = withoutHopeless(r, func(job shape) bool {
+	r, _ = withoutHopeless(r, func(job jobKind) bool {
 		return !slices.ContainsFunc(m.devices, func(d recorded) bool {
-			_, err := d.model(&Kind{}, []shape{job}, m.devices)
+			_, err := d.model(&Kind{}, []jobKind{job}, m.devices)
 			return err != nil
 		})
 	})
@@ -40,11 +40,11 @@ func backtest(ctx context.Context, r *load.Recording, m *measured, c Chance) *Ba
 				own.proofs[s] = p
 			}
 		}
-		model, err := own.model(&Kind{}, d.shapes, m.devices)
+		model, err := own.model(&Kind{}, d.jobKinds, m.devices)
 		if err != nil {
 			return nil
 		}
-		for number, job := range d.shapes {
+		for number, job := range d.jobKinds {
 			if model.addFeed(number, job, feed{d.attachedBytes[number], m.callerBits(0)}) != nil {
 				return nil
 			}

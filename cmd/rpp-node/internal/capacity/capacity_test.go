@@ -104,21 +104,21 @@ func TestMeasuredTimes(t *testing.T) {
 func TestAssumedTimes(t *testing.T) {
 	r := past()
 	r.Jobs[0].Key, r.Jobs[0].Cells, r.Jobs[0].Attempts[0].Wall = "state/small/production/keccak", 1e7, 1600
-	large := shapeOf(&r.Jobs[1])
+	large := jobKindOf(&r.Jobs[1])
 	for _, c := range []struct {
 		more    string
-		of      shape
+		of      jobKind
 		seconds float64
 		assumed bool
 	}{
 		{"", large, 3.6, false},
 		{"factor = 8", large, 0.45, true},
 		{"time.State = {fixed = '300ms', cells_per_second = 300_000_000}", large, 0.4, true},
-		{"", shape{"state/huge/production/keccak", 9e7}, 9.6, true},
-		{"", shape{"state/tiny/production/poseidon2", 500}, 0.5, true},
+		{"", jobKind{"state/huge/production/keccak", 9e7}, 9.6, true},
+		{"", jobKind{"state/tiny/production/poseidon2", 500}, 0.5, true},
 	} {
 		f := must(ReadFleet([]byte("\ufeff[[Kind]]\r\nName = 'x'\r\nlike = ' A '\r\n" + c.more)))
-		got := must(measure(r).model(&f.Kinds[0], []shape{c.of})).times[0]
+		got := must(measure(r).model(&f.Kinds[0], []jobKind{c.of})).times[0]
 		if near(t, got.source, got.mean, c.seconds, 1e-9); got.assumed() != c.assumed {
 			t.Errorf("%+v", got)
 		}
@@ -235,7 +235,7 @@ func TestJobsThatWereNeverProvedCannotEndASimulation(t *testing.T) {
 		}
 	}
 	r := past()
-	for i := range uint64(shapesMax + 9) {
+	for i := range uint64(jobKindsMax + 9) {
 		r.Jobs = append(r.Jobs, load.Job{AtMS: 195_000, Key: "registered/koalabear/keccak", Class: "state", Cells: 1e6 + i, Outcome: load.Refused})
 	}
 	if s := must(newStudy(t.Context(), question(r, ""))); s.omitted != 10 {

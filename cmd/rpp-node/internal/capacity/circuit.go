@@ -28,14 +28,14 @@ type Circuit struct {
 	// Plans are those that a leader has for the jobs.
 	Plans scheduler.Plans `json:"-"`
 	Hides bool            `json:"-"`
-	// Shape is zero if the jobs are never split.
-	Shape           load.Shape `json:"shape,omitzero"`
-	TraceBytes      int64      `json:"trace_bytes"`
-	ProvenBits      float64    `json:"proven_bits"`
-	ConjecturedBits float64    `json:"conjectured_bits"`
-	SecurityWarning string     `json:"security_warning,omitempty"`
-	JobsPerSecond   float64    `json:"jobs_per_second"`
-	Attached        bool       `json:"attached"`
+	// SplitProfile is zero if the jobs are never split.
+	SplitProfile    load.RecordedSplitProfile `json:"shape,omitzero"`
+	TraceBytes      int64                     `json:"trace_bytes"`
+	ProvenBits      float64                   `json:"proven_bits"`
+	ConjecturedBits float64                   `json:"conjectured_bits"`
+	SecurityWarning string                    `json:"security_warning,omitempty"`
+	JobsPerSecond   float64                   `json:"jobs_per_second"`
+	Attached        bool                      `json:"attached"`
 	// Link is the speed of the connection from a caller to a worker, or 0 if the question states none.
 	Link float64 `json:"link_bits_per_second"`
 	// Feed is the time for which a device waits for the traces of one job.
@@ -67,7 +67,7 @@ func (c *Circuit) AddTo(r *load.Recording, rate string, span time.Duration, seed
 
 // Job is one job of the circuit, as a recording has it.
 func (c *Circuit) Job() *load.Job {
-	j := &load.Job{Key: c.Key, Class: keys.ClassOf(spec.Registered).String(), Cells: c.Cells, MemoryBytes: c.MemoryBytes, Split: load.Split{Shape: c.Shape}}
+	j := &load.Job{Key: c.Key, Class: keys.ClassOf(spec.Registered).String(), Cells: c.Cells, MemoryBytes: c.MemoryBytes, Split: load.Split{Profile: c.SplitProfile}}
 	if c.Attached {
 		j.Split.AttachedBytes = uint64(c.TraceBytes)
 	} else {
@@ -138,7 +138,7 @@ func (c *Circuit) omission() string {
 }
 
 // labels has the known names of users' circuits. Circuits with equal work share a shape.
-type labels map[shape][]string
+type labels map[jobKind][]string
 
 // labelsOf collects the names in recordings, which may be nil.
 func labelsOf(recordings ...*load.Recording) labels {
@@ -149,7 +149,7 @@ func labelsOf(recordings ...*load.Recording) labels {
 		}
 		for i := range r.Jobs {
 			j := &r.Jobs[i]
-			if s := shapeOf(j); j.Label != "" && len(l[s]) < keysListed && !slices.Contains(l[s], j.Label) {
+			if s := jobKindOf(j); j.Label != "" && len(l[s]) < keysListed && !slices.Contains(l[s], j.Label) {
 				l[s] = append(l[s], j.Label)
 			}
 		}
@@ -161,15 +161,15 @@ func labelsOf(recordings ...*load.Recording) labels {
 func (q *Question) knownLabels() labels {
 	l := labelsOf(q.Load, q.Rates)
 	if c := q.Circuit; c != nil {
-		l[shapeOf(c.Job())] = []string{c.Label}
+		l[jobKindOf(c.Job())] = []string{c.Label}
 	}
 	return l
 }
 
-func (l labels) of(s shape) string { return cmp.Or(listed(l[s]), s.describe()) }
+func (l labels) of(s jobKind) string { return cmp.Or(listed(l[s]), s.describe()) }
 
 // describe names a job without a label. The key of a user's circuit does not determine the size, as a built-in variant does.
-func (s shape) describe() string {
+func (s jobKind) describe() string {
 	if p := s.parts(); p[0] == spec.Registered {
 		return fmt.Sprintf("a circuit of %d cells (%s, %s)", s.cells, p[1], p[2])
 	}

@@ -15,7 +15,7 @@ import (
 // demand is a load as runs take it.
 type demand struct {
 	span     time.Duration
-	shapes   []shape
+	jobKinds []jobKind
 	arrivals []arrival
 	// attachedBytes has the size of the attached traces for each shape, or 0 if the jobs of the shape have none.
 	attachedBytes []uint64
@@ -27,50 +27,50 @@ type arrival struct {
 }
 
 type request struct {
-	job   scheduler.Job // without name and time
-	more  bool
-	shape int
+	job     scheduler.Job // without name and time
+	more    bool
+	jobKind int
 }
 
 func demandOf(r *load.Recording) (*demand, error) {
 	if len(r.Jobs) == 0 {
 		return nil, refuse("the load contains no jobs: choose a longer period")
 	}
-	d, numbers := &demand{span: r.Span()}, map[shape]int{}
-	var ofFamily []load.Shape // by number
+	d, numbers := &demand{span: r.Span()}, map[jobKind]int{}
+	var ofFamily []load.RecordedSplitProfile // by number
 	for _, j := range r.Jobs {
-		s := shapeOf(&j)
+		s := jobKindOf(&j)
 		if _, known := numbers[s]; !known {
-			if len(d.shapes) == shapesMax {
-				return nil, refuse("the load has more than %d different combinations of key and cell count", shapesMax)
+			if len(d.jobKinds) == jobKindsMax {
+				return nil, refuse("the load has more than %d different combinations of key and cell count", jobKindsMax)
 			}
-			numbers[s], d.shapes = len(d.shapes), append(d.shapes, s)
-			ofFamily = append(ofFamily, familyShape(s))
+			numbers[s], d.jobKinds = len(d.jobKinds), append(d.jobKinds, s)
+			ofFamily = append(ofFamily, familySplitProfile(s))
 			d.attachedBytes = append(d.attachedBytes, 0)
 		}
 		d.attachedBytes[numbers[s]] = max(d.attachedBytes[numbers[s]], j.Split.AttachedBytes)
-		if j.Split.Shape == (load.Shape{}) {
-			j.Split.Shape = ofFamily[numbers[s]]
+		if j.Split.Profile == (load.RecordedSplitProfile{}) {
+			j.Split.Profile = ofFamily[numbers[s]]
 		}
-		d.arrivals = append(d.arrivals, arrival{r.Offset(j.AtMS), &request{more: j.More, shape: numbers[s], job: schedulerJob(&j)}})
+		d.arrivals = append(d.arrivals, arrival{r.Offset(j.AtMS), &request{more: j.More, jobKind: numbers[s], job: schedulerJob(&j)}})
 	}
 	return d, nil
 }
 
 // withoutHopeless leaves out the jobs of each shape that the cluster has never released, if hasTime finds no usable time
 // for that shape or the load has too many shapes. Any tenant can have an absurd job refused, which must not end a simulation.
-func withoutHopeless(r *load.Recording, hasTime func(shape) bool) (rest *load.Recording, omitted int) {
-	keep := map[shape]bool{}
+func withoutHopeless(r *load.Recording, hasTime func(jobKind) bool) (rest *load.Recording, omitted int) {
+	keep := map[jobKind]bool{}
 	for _, j := range r.Jobs {
 		if j.Outcome == "" || j.Outcome == load.Released {
-			keep[shapeOf(&j)] = true
+			keep[jobKindOf(&j)] = true
 		}
 	}
 	kept := len(keep)
 	jobs := slices.DeleteFunc(slices.Clone(r.Jobs), func(j load.Job) bool {
-		s := shapeOf(&j)
+		s := jobKindOf(&j)
 		if _, decided := keep[s]; !decided {
-			keep[s] = kept < shapesMax && hasTime(s)
+			keep[s] = kept < jobKindsMax && hasTime(s)
 			if keep[s] {
 				kept++
 			}
@@ -89,7 +89,7 @@ func schedulerJob(j *load.Job) scheduler.Job {
 	class, _ := scheduler.ClassNamed(j.Class)
 	job := scheduler.Job{Tenant: strconv.Itoa(int(j.Tenant)), RateKey: j.Key, Class: class, Cells: j.Cells, MemoryBytes: j.MemoryBytes}
 	j.Split.Describe(&job)
-	job.Plans = familyPlans(shapeOf(j))
+	job.Plans = familyPlans(jobKindOf(j))
 	return job
 }
 

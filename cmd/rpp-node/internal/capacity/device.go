@@ -67,7 +67,7 @@ func (r *run) hire(s deviceLifetime) *device {
 
 func (d *device) join() {
 	d.run.step(scheduler.WorkerJoined{
-		Worker: d.worker, Process: d.losses, NoSplits: !d.splits, Plans: scheduler.AllPlans, Devices: []scheduler.Device{d.offer(d.id, d.run.shapes)},
+		Worker: d.worker, Process: d.losses, NoSplits: !d.splits, Plans: scheduler.AllPlans, Devices: []scheduler.Device{d.offer(d.id, d.run.jobKinds)},
 	})
 }
 
@@ -84,7 +84,7 @@ func (d *device) post(after time.Duration, do func()) {
 func (d *device) granted(g scheduler.Grant) {
 	r := d.run
 	p := &part{Grant: g, job: r.jobs[g.Job], device: d}
-	t := &d.times[p.job.shape]
+	t := &d.times[p.job.jobKind]
 	p.whole = duration(t.mean)
 	if r.randomness.service {
 		p.whole = duration(t.draw(p.job.quantile, r.off))

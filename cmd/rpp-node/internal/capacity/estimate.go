@@ -23,7 +23,7 @@ const (
 )
 
 // timing is the best time that is known for a job on the device. It may use the proofs of the other devices.
-func (d recorded) timing(s shape, others []recorded) (timing, bool) {
+func (d recorded) timing(s jobKind, others []recorded) (timing, bool) {
 	if t, ok := d.proved(s); ok {
 		return t, true
 	}
@@ -46,7 +46,7 @@ func (d recorded) timing(s shape, others []recorded) (timing, bool) {
 }
 
 // proved is the time of the device's own proofs of the job.
-func (d recorded) proved(s shape) (timing, bool) {
+func (d recorded) proved(s jobKind) (timing, bool) {
 	same := d.matching(s)
 	took := d.proofs[same].best()
 	if len(took) == 0 {
@@ -65,7 +65,7 @@ func (d recorded) proved(s shape) (timing, bool) {
 
 // estimated is a time for which there are no proofs. It varies only by the luck of grinding, whose time is
 // exponentially distributed.
-func estimated(s shape, seconds float64, basis Basis, source string) timing {
+func estimated(s jobKind, seconds float64, basis Basis, source string) timing {
 	const quantiles = 100
 	w := workOf(s)
 	t := timing{mean: seconds, fixed: seconds * w.FixedShare(), basis: basis, source: source}
@@ -79,7 +79,7 @@ func estimated(s shape, seconds float64, basis Basis, source string) timing {
 }
 
 // calibrated is the time of the calibration that proved the job itself.
-func calibrated(s shape, own []observation) (timing, bool) {
+func calibrated(s jobKind, own []observation) (timing, bool) {
 	for _, o := range own {
 		if o.calibration && o.noise <= preciseNoise && o.cells == s.cells && o.withoutVersion() == s.withoutVersion() {
 			return estimated(s, o.seconds, Calibrated, o.source), true
@@ -90,7 +90,7 @@ func calibrated(s shape, own []observation) (timing, bool) {
 
 // scaled multiplies the most similar observation by the ratio of the computed work. Because the work
 // counts the fixed costs once, only the rest of the time grows with the trace.
-func scaled(s shape, own []observation) (timing, bool) {
+func scaled(s jobKind, own []observation) (timing, bool) {
 	if len(own) == 0 {
 		return timing{}, false
 	}
@@ -103,7 +103,7 @@ const leverageMax = 3
 
 // fitted lays a line through two sizes of the job's family, with the same profile and hash. The line
 // measures the fixed cost of the device, which differs most from the computed cost on a GPU.
-func fitted(s shape, own []observation) (timing, bool) {
+func fitted(s jobKind, own []observation) (timing, bool) {
 	points := slices.DeleteFunc(slices.Clone(own), func(o observation) bool {
 		p, q := s.parts(), o.parts()
 		return o.noise > preciseNoise || p[0] != q[0] || p[2] != q[2] || p[3] != q[3]
@@ -129,7 +129,7 @@ func fitted(s shape, own []observation) (timing, bool) {
 
 // borrowed is the time of the job on the other devices that compare best with d, converted to the speed of d.
 // guess is what the observations of d alone give, or zero.
-func (d recorded) borrowed(s shape, own []observation, guess timing, others []recorded) (best timing, found bool) {
+func (d recorded) borrowed(s jobKind, own []observation, guess timing, others []recorded) (best timing, found bool) {
 	kinds := map[string]recorded{}
 	for _, other := range others {
 		if kind := KindOf(other.Device); len(other.proofs[other.matching(s)].best()) > 0 {
@@ -161,13 +161,13 @@ type comparison struct {
 }
 
 // compare uses the observation that both devices have, and that is most similar to the job.
-func compare(s shape, own, other []observation) (best comparison, found bool) {
-	byShape := map[shape][]observation{}
+func compare(s jobKind, own, other []observation) (best comparison, found bool) {
+	byJobKind := map[jobKind][]observation{}
 	for _, o := range other {
-		byShape[o.shape] = append(byShape[o.shape], o)
+		byJobKind[o.jobKind] = append(byJobKind[o.jobKind], o)
 	}
 	for _, a := range own {
-		for _, b := range byShape[a.shape] {
+		for _, b := range byJobKind[a.jobKind] {
 			c := comparison{slowdown: a.seconds / b.seconds, noise: math.Hypot(a.noise, b.noise)}
 			if c.error = a.errorFor(s) - a.noise + c.noise; c.noise < vagueNoise && (!found || c.error < best.error) {
 				c.source = fmt.Sprintf("times %.3g, by the %s", c.slowdown, a.source)

@@ -10,7 +10,7 @@ import (
 	"rpp-node/scheduler"
 )
 
-func shapeNamed(key string) shape { return shapeOf(new(must(jobOf(key)))) }
+func jobKindNamed(key string) jobKind { return jobKindOf(new(must(jobOf(key)))) }
 
 // worker describes a recorded device. Its times are in seconds, by the names that --load takes.
 type worker struct {
@@ -29,7 +29,7 @@ func recordingOf(workers ...worker) *load.Recording {
 			d.Rates[name] = rate
 		}
 		for key, seconds := range w.calibrated {
-			s := shapeNamed(key)
+			s := jobKindNamed(key)
 			d.Rates[strings.TrimSuffix(s.key, calibrationSuffix)] = float64(s.cells) / seconds
 		}
 		r.Fleets[0].Devices = append(r.Fleets[0].Devices, d)
@@ -44,8 +44,8 @@ func recordingOf(workers ...worker) *load.Recording {
 	return r
 }
 
-func timeOn(r *load.Recording, name string, s shape) timing {
-	return must(measure(r).model(&Kind{Name: name}, []shape{s})).times[0]
+func timeOn(r *load.Recording, name string, s jobKind) timing {
+	return must(measure(r).model(&Kind{Name: name}, []jobKind{s})).times[0]
 }
 
 func often(seconds float64) []float64 { return slices.Repeat([]float64{seconds}, 25) }
@@ -66,7 +66,7 @@ func TestExtrapolationMatchesRealTimes(t *testing.T) {
 			)
 			for to, want := range machine {
 				for _, name := range []string{"a", "b"} {
-					got := timeOn(r, name, shapeNamed(to))
+					got := timeOn(r, name, jobKindNamed(to))
 					if !withinFactor(2, got.mean, want) || (got.basis == Extrapolated) != (from != to) {
 						t.Errorf("%s from %s: %.3g s (%s), want about %.3g s", to, from, got.mean, got.basis, want)
 					}
@@ -78,18 +78,18 @@ func TestExtrapolationMatchesRealTimes(t *testing.T) {
 
 func TestOnlyTheTraceCostGrows(t *testing.T) {
 	r := recordingOf(worker{name: "a", calibrated: map[string]float64{"pruning/block-16": 1}})
-	small, large := timeOn(r, "a", shapeNamed("pruning/block-16")), timeOn(r, "a", shapeNamed("pruning/range-4x512"))
+	small, large := timeOn(r, "a", jobKindNamed("pruning/block-16")), timeOn(r, "a", jobKindNamed("pruning/range-4x512"))
 	near(t, "fixed cost", large.fixed, small.fixed, 0.02)
 	// Luck adds the same time to both, because they grind equally.
 	near(t, "p95 less the mean", large.draw(0.95, 0)-large.mean, small.draw(0.95, 0)-small.mean, 0.01)
 	near(t, "p95 of a proof that is mostly grinding", small.draw(0.95, 0), 3, 0.15) // -ln(0.05) times the mean
 
 	// The profile fast grinds 16 bits instead of 20.
-	fast := timeOn(r, "a", shapeNamed("pruning/block-16/fast"))
+	fast := timeOn(r, "a", jobKindNamed("pruning/block-16/fast"))
 	if fast.basis != Extrapolated || fast.mean < 1.0/16 || fast.mean > 1.0/4 {
 		t.Errorf("the profile fast takes %.3g s (%s), want a sixteenth of the grinding and the other costs", fast.mean, fast.basis)
 	}
-	back := timeOn(recordingOf(worker{name: "a", proved: map[string][]float64{"pruning/block-16/fast": often(fast.mean)}}), "a", shapeNamed("pruning/block-16"))
+	back := timeOn(recordingOf(worker{name: "a", proved: map[string][]float64{"pruning/block-16/fast": often(fast.mean)}}), "a", jobKindNamed("pruning/block-16"))
 	near(t, "production from fast", back.mean, 1, 1e-3)
 }
 
@@ -97,10 +97,10 @@ func TestChoiceOfEvidence(t *testing.T) {
 	const small, middle, large, largest = "pruning/block-16", "pruning/range-4x16", "pruning/block-512", "pruning/range-4x512"
 	type times = map[string]float64
 	type proofs = map[string][]float64
-	cells := func(key string) float64 { return float64(shapeNamed(key).cells) }
+	cells := func(key string) float64 { return float64(jobKindNamed(key).cells) }
 	onLine := func(key string) float64 { return 0.5 + 1e-7*cells(key) }
-	growth := workOf(shapeNamed(large)).Total() / workOf(shapeNamed(small)).Total()
-	speed := workOf(shapeNamed(large)).Total() / 2 // of a device that takes 2 s for the large job
+	growth := workOf(jobKindNamed(large)).Total() / workOf(jobKindNamed(small)).Total()
+	speed := workOf(jobKindNamed(large)).Total() / 2 // of a device that takes 2 s for the large job
 	for name, c := range map[string]struct {
 		workers []worker
 		job     string
@@ -130,7 +130,7 @@ func TestChoiceOfEvidence(t *testing.T) {
 		"a line upwards":                 {[]worker{{calibrated: times{small: onLine(small), large: onLine(large)}}}, largest, onLine(largest), Extrapolated},
 		"a line downwards":               {[]worker{{calibrated: times{large: onLine(large), largest: onLine(largest)}}}, small, onLine(small), Extrapolated},
 		"two sizes too close for a line": {
-			[]worker{{calibrated: times{small: 0.7, middle: workOf(shapeNamed(middle)).Total() / workOf(shapeNamed(small)).Total()}}}, large, growth, Extrapolated,
+			[]worker{{calibrated: times{small: 0.7, middle: workOf(jobKindNamed(middle)).Total() / workOf(jobKindNamed(small)).Total()}}}, large, growth, Extrapolated,
 		},
 		"the scheduler's floor":      {[]worker{{rates: times{"pruning": 1e6, "registered": 1e6}, proved: proofs{small: {2}}}}, large, 2 * growth, Extrapolated},
 		"a family's rate":            {[]worker{{rates: times{"pruning": cells(large) / 3, "registered": speed}}}, large, 3, Calibrated},
@@ -143,7 +143,7 @@ func TestChoiceOfEvidence(t *testing.T) {
 				c.workers[i].name = string(rune('a' + i))
 			}
 		}
-		got := timeOn(recordingOf(c.workers...), "a", shapeNamed(c.job))
+		got := timeOn(recordingOf(c.workers...), "a", jobKindNamed(c.job))
 		if near(t, name, got.mean, c.seconds, 1e-6); got.basis != c.basis {
 			t.Errorf("%s: the basis is %s (%s), want %s", name, got.basis, got.source, c.basis)
 		}
@@ -155,8 +155,8 @@ func TestUsersCircuitIsNotScaledFromATinyOne(t *testing.T) {
 	const key = "registered/koalabear/poseidon2"
 	r := recordingOf(worker{name: "a", rates: map[string]float64{"registered": 1e7}})
 	r.Jobs = []load.Job{{Key: key, Cells: 70_000, Attempts: []load.Attempt{{Device: "a/0", Outcome: load.Proved, Wall: 100, Share: 1}}}}
-	near(t, "a large circuit", timeOn(r, "a", shape{key, 1e9}).mean, 100, 1e-9)
-	near(t, "a similar circuit", timeOn(r, "a", shape{key, 140_000}).mean, 0.2, 1e-9)
+	near(t, "a large circuit", timeOn(r, "a", jobKind{key, 1e9}).mean, 100, 1e-9)
+	near(t, "a similar circuit", timeOn(r, "a", jobKind{key, 140_000}).mean, 0.2, 1e-9)
 }
 
 func TestJoinedProofIsNotCalledAnotherCircuit(t *testing.T) {
@@ -167,7 +167,7 @@ func TestJoinedProofIsNotCalledAnotherCircuit(t *testing.T) {
 		{Key: key, Cells: 1e9, Attempts: []load.Attempt{{Device: "a/0", Outcome: load.Proved, Wall: 1e5}}},
 	}
 	for cells, want := range map[uint64]string{1e9: adviceSplit, 1e8: adviceOtherSize} {
-		if got := measure(r).advice(shape{key, cells}); got != want {
+		if got := measure(r).advice(jobKind{key, cells}); got != want {
 			t.Errorf("%d cells: %s", cells, got)
 		}
 	}
@@ -176,7 +176,7 @@ func TestJoinedProofIsNotCalledAnotherCircuit(t *testing.T) {
 func TestSplitProofsAreNoMeasurementOfAWholeProof(t *testing.T) {
 	r := recordingOf(worker{name: "a", proved: map[string][]float64{"state": {2}}})
 	r.Jobs[0].Attempts[0].Share = 0.5
-	if got := timeOn(r, "a", shapeNamed("state")); got.mean != 4 || !got.assumed() {
+	if got := timeOn(r, "a", jobKindNamed("state")); got.mean != 4 || !got.assumed() {
 		t.Errorf("%+v", got)
 	}
 }
@@ -192,6 +192,6 @@ func TestAnswersNameWhatWasNotMeasured(t *testing.T) {
 
 func TestRatesOfOtherNames(t *testing.T) {
 	r := recordingOf(worker{name: "a", rates: map[string]float64{"aggregate": 2e6, "state/block-4/fast/keccak": 4e6}})
-	near(t, "a node of an aggregation", timeOn(r, "a", shape{"aggregate/join", 8e6}).mean, 4, 1e-9)
-	near(t, "a rate for a whole key", timeOn(r, "a", shape{"state/block-4/fast/keccak", 8e6}).mean, 2, 1e-9)
+	near(t, "a node of an aggregation", timeOn(r, "a", jobKind{"aggregate/join", 8e6}).mean, 4, 1e-9)
+	near(t, "a rate for a whole key", timeOn(r, "a", jobKind{"state/block-4/fast/keccak", 8e6}).mean, 2, 1e-9)
 }

@@ -67,10 +67,10 @@ func TestKeysWithoutVersion(t *testing.T) {
 	}{
 		"state/large/production/keccak":    {3.6, false},
 		"state/large/production/poseidon2": {3.6, false},
-		"state/large-v3/production/keccak": {3.6 * workOf(shape{r.Jobs[1].Key, 2000}).Total() / workOf(shapeOf(&r.Jobs[1])).Total(), true},
+		"state/large-v3/production/keccak": {3.6 * workOf(jobKind{r.Jobs[1].Key, 2000}).Total() / workOf(jobKindOf(&r.Jobs[1])).Total(), true},
 		"state/tiny/production/poseidon2":  {2, true},
 	} {
-		got := must(measure(r).model(&Kind{Name: "a"}, []shape{{key, 2000}})).times[0]
+		got := must(measure(r).model(&Kind{Name: "a"}, []jobKind{{key, 2000}})).times[0]
 		if near(t, key, got.mean, want.seconds, 1e-9); got.assumed() != want.assumed {
 			t.Errorf("%s: %+v", key, got)
 		}

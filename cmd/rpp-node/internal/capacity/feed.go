@@ -53,7 +53,7 @@ func (m *measured) callerBits(statedLink float64) float64 {
 }
 
 // addFeed adds the time of a feed to the device's time for the shape with this number.
-func (m *model) addFeed(number int, job shape, f feed) error {
+func (m *model) addFeed(number int, job jobKind, f feed) error {
 	if f.bytes == 0 {
 		return nil
 	}
@@ -68,10 +68,10 @@ func (m *model) addFeed(number int, job shape, f feed) error {
 }
 
 // feedOf returns the feed of the jobs of the shape with this number.
-func (s *study) feedOf(number int, job shape) feed {
+func (s *study) feedOf(number int, job jobKind) feed {
 	c, callerBits := s.Circuit, s.measured.callerBits(s.Link)
 	switch {
-	case c == nil || job != (shape{c.Key, c.Cells}):
+	case c == nil || job != (jobKind{c.Key, c.Cells}):
 		return feed{s.demand.attachedBytes[number], callerBits}
 	case c.Attached:
 		return feed{uint64(c.TraceBytes), callerBits}
@@ -82,10 +82,10 @@ func (s *study) feedOf(number int, job shape) feed {
 }
 
 // feedNotes says which speed the feeds are assumed to have, and which kinds wait for them longer than they compute.
-func (s *study) feedNotes(shapes []shape) (notes []string) {
+func (s *study) feedNotes(jobKinds []jobKind) (notes []string) {
 	attached := false
-	for number, job := range shapes {
-		stored := s.Circuit != nil && !s.Circuit.Attached && job == shape{s.Circuit.Key, s.Circuit.Cells}
+	for number, job := range jobKinds {
+		stored := s.Circuit != nil && !s.Circuit.Attached && job == jobKind{s.Circuit.Key, s.Circuit.Cells}
 		attached = attached || !stored && s.feedOf(number, job).bytes > 0
 	}
 	switch {
@@ -101,7 +101,7 @@ func (s *study) feedNotes(shapes []shape) (notes []string) {
 			if t.feed > t.mean {
 				notes = append(notes, fmt.Sprintf("The network limits kind %s: the traces of %s take %.3g s to arrive, and their proof takes %.3g s. "+
 					"The device is busy for at most %.0f %% of the time, so a faster device gains little.",
-					k.Name, s.labels.of(shapes[number]), t.feed, t.mean, 100*t.mean/t.feed))
+					k.Name, s.labels.of(jobKinds[number]), t.feed, t.mean, 100*t.mean/t.feed))
 				break
 			}
 		}

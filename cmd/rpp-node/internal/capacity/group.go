@@ -27,11 +27,11 @@ type group struct {
 
 // addToGroup adds a part to its group. The coordinator's grant comes first.
 func (r *run) addToGroup(p *part) {
-	h, d := p.job.job.Shape, p.device
+	h, d := p.job.job.SplitProfile, p.device
 	g := r.groups[p.Participants[0].Fence]
 	if g == nil {
 		g = &group{run: r}
-		g.proof = splitmodel.New(splitmodel.Shape{Blocks: h.Blocks, Shards: 1 << p.Division.LogShards, Repeated: h.Repeated, Extension: h.Extension}, g)
+		g.proof = splitmodel.New(splitmodel.WorkFractions{Blocks: h.Blocks, Shards: 1 << p.Division.LogShards, Repeated: h.Repeated, Extension: h.Extension}, g)
 		g.proof.Open = p.Open
 		if !p.helps() { // Otherwise the coordinator has just ended, and the scheduler has yet to hear of it.
 			r.groups[p.Fence] = g
@@ -39,7 +39,7 @@ func (r *run) addToGroup(p *part) {
 	}
 	p.group = g
 	p.member = splitmodel.Member{
-		Device: p, Whole: p.whole, MaxBlocks: max(h.MaxBlocks(d.memory, d.threads), 1), Results: &splitmodel.Results{Shape: g.proof.Shape},
+		Device: p, Whole: p.whole, MaxBlocks: max(h.MaxBlocks(d.memory, d.threads), 1), Results: &splitmodel.Results{Fractions: g.proof.Fractions},
 		Rank:   slices.IndexFunc(p.Participants, func(s scheduler.Participant) bool { return s.Fence == p.Fence }),
 		Serial: splitmodel.Serial(p.job.job.SerialOn(d.threads)),
 
@@ -48,7 +48,7 @@ func (r *run) addToGroup(p *part) {
 	if len(p.Participants) == 1 && !p.Resumes { // It has the memory for all blocks, or is in frugal mode.
 		p.member.MaxBlocks = h.Blocks
 	}
-	if p.takesOver() && d.former != nil && d.former.Job == p.Job && d.former.member.Shape == g.proof.Shape {
+	if p.takesOver() && d.former != nil && d.former.Job == p.Job && d.former.member.Fractions == g.proof.Fractions {
 		p.member.Results = d.former.member.Results
 	}
 	g.parts = append(g.parts, p)

@@ -36,12 +36,12 @@ func TestSimulationAgreesWithSize(t *testing.T) {
 	}
 }
 
-func TestFamiliesHaveTheirOwnShapes(t *testing.T) {
-	want := ShapeOf(must(costs.Split(&spec.Spec{Family: "state", Variant: "block-512", Profile: "production", Hash: "poseidon2"})))
+func TestFamiliesHaveTheirOwnSplitProfiles(t *testing.T) {
+	want := SplitProfileOf(must(costs.Split(&spec.Spec{Family: "state", Variant: "block-512", Profile: "production", Hash: "poseidon2"})))
 	r := must(Generate("state/block-512=1/m", time.Minute, 1))
 	r.Jobs = append(r.Jobs, load.Job{Key: "registered/koalabear/keccak", Class: "state", Cells: 1})
-	if a := must(demandOf(r)).arrivals; want.BlockBytes == 0 || load.Shape(a[0].job.Shape) != want || a[1].job.Shape.Valid() {
-		t.Errorf("%+v and %+v, want %+v and none", a[0].job.Shape, a[1].job.Shape, want)
+	if a := must(demandOf(r)).arrivals; want.BlockBytes == 0 || load.RecordedSplitProfile(a[0].job.SplitProfile) != want || a[1].job.SplitProfile.Valid() {
+		t.Errorf("%+v and %+v, want %+v and none", a[0].job.SplitProfile, a[1].job.SplitProfile, want)
 	}
 }
 
@@ -54,8 +54,8 @@ func TestEveryJobOfAGroupEnds(t *testing.T) {
 		d := must(demandOf(must(c.AddTo(must(Generate("pruning=2/m,consensus=1/m", 5*time.Minute, seed)), "1/m", 0, seed))))
 		s := &setup{demand: d, limits: load.LimitsOf(scheduler.DefaultConfig()), delays: []delays{{5, 20, 30}, {0, 900, 0}}[:seed%3], linkRate: 1e9}
 		s.limits.QueueWait = load.Millis(proofMax)
-		m := &model{memory: []uint64{math.MaxInt64, c.Shape.BaseBytes + 2*c.Shape.BlockBytes}[random.IntN(2)], splits: true}
-		for _, shape := range d.shapes {
+		m := &model{memory: []uint64{math.MaxInt64, c.SplitProfile.BaseBytes + 2*c.SplitProfile.BlockBytes}[random.IntN(2)], splits: true}
+		for _, shape := range d.jobKinds {
 			took := timed([]float64{1, 2, 6})
 			if shape.key == c.Key {
 				took = timed([]float64{100, 200, 300})

@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	kindsMax   = 8    // of a file
-	devicesMax = 1024 // of a fleet: each is a worker, of which a scheduler takes no more
-	shapesMax  = 512  // of the jobs of a load
+	kindsMax    = 8    // of a file
+	devicesMax  = 1024 // of a fleet: each is a worker, of which a scheduler takes no more
+	jobKindsMax = 512  // of the jobs of a load
 	// proofMax bounds a proof on one device. A tenant's full queue of such proofs still fits a time.Duration.
 	proofMax = 14 * 24 * time.Hour
 	// seedsMin runs are the fewest whose extremes enclose 80 %.

@@ -15,16 +15,16 @@ import (
 // enough proofs speak for themselves; fewer borrow from what is like them.
 const enough = 10
 
-// shape is what a proof's time depends on.
-type shape struct {
+// jobKind is what a proof's time depends on.
+type jobKind struct {
 	key   string
 	cells uint64
 }
 
-func shapeOf(j *load.Job) shape { return shape{j.Key, j.Cells} }
+func jobKindOf(j *load.Job) jobKind { return jobKind{j.Key, j.Cells} }
 
 // parts are family, variant, profile and hash.
-func (s shape) parts() (p [4]string) {
+func (s jobKind) parts() (p [4]string) {
 	copy(p[:], strings.SplitN(s.key, "/", len(p)))
 	return p
 }
@@ -41,7 +41,7 @@ func splitVersion(variant string) (name string, version int) {
 
 // matching is the shape whose proofs give the time of s. That is s itself if it was recorded. Otherwise a key
 // without a version suffix matches the latest recorded version of its variant.
-func (d recorded) matching(s shape) shape {
+func (d recorded) matching(s jobKind) jobKind {
 	if len(d.proofs[s].best()) > 0 {
 		return s
 	}
@@ -56,7 +56,7 @@ func (d recorded) matching(s shape) shape {
 }
 
 // calibratedName names the rate of the variant of s, by the same rule. It is empty if there is none.
-func (d recorded) calibratedName(s shape) (best string) {
+func (d recorded) calibratedName(s jobKind) (best string) {
 	p := s.parts()
 	own, latest := p[0]+"/"+p[1], 0
 	if d.cellTime(own) > 0 {
@@ -71,7 +71,7 @@ func (d recorded) calibratedName(s shape) (best string) {
 }
 
 // withoutVersion is the parts of the key, without the variant's version suffix.
-func (s shape) withoutVersion() [4]string {
+func (s jobKind) withoutVersion() [4]string {
 	p := s.parts()
 	p[1], _ = splitVersion(p[1])
 	return p
@@ -100,21 +100,21 @@ type measured struct {
 	downloadBytes uint64
 	// feedBits is the median speed of the recorded feeds in bits a second, or 0 if no feed was large enough to show it.
 	feedBits float64
-	last     load.Fleet     // that had devices
-	untimed  map[shape]bool // the jobs with a proof whose duration says nothing about a whole proof
+	last     load.Fleet       // that had devices
+	untimed  map[jobKind]bool // the jobs with a proof whose duration says nothing about a whole proof
 }
 
 // recorded is a device while it was of one kind.
 type recorded struct {
 	load.Device
-	proofs map[shape]proofs
+	proofs map[jobKind]proofs
 	// cellTimes are the seconds for one cell by the name of a calibrated rate, from each device of a pool.
 	cellTimes map[string][]float64
 	floored   bool // A rate was recorded as schedulerFloor.
 }
 
 func newRecorded(d load.Device) recorded {
-	r := recorded{Device: d, proofs: map[shape]proofs{}, cellTimes: map[string][]float64{}}
+	r := recorded{Device: d, proofs: map[jobKind]proofs{}, cellTimes: map[string][]float64{}}
 	for name, rate := range d.Rates {
 		if rate == schedulerFloor {
 			r.floored = true
@@ -167,7 +167,7 @@ func eachAttempt(r *load.Recording, do func(*load.Job, load.Attempt, load.Device
 }
 
 func measure(r *load.Recording) *measured {
-	m := &measured{kinds: map[string]recorded{}, untimed: map[shape]bool{}}
+	m := &measured{kinds: map[string]recorded{}, untimed: map[jobKind]bool{}}
 	seen := map[string]recorded{}
 	for _, f := range r.Fleets {
 		for _, d := range f.Devices {
@@ -176,19 +176,19 @@ func measure(r *load.Recording) *measured {
 	}
 	eachAttempt(r, func(j *load.Job, a load.Attempt, d load.Device) {
 		if a.Outcome == load.Proved && a.Share == 0 {
-			m.untimed[shapeOf(j)] = true
+			m.untimed[jobKindOf(j)] = true
 		}
 		if a.Outcome != load.Proved || a.Share == 0 || a.Wall < 0.001 {
 			return
 		}
 		own := seen[identity(d)].proofs
-		p, took := own[shapeOf(j)], a.Wall.Duration().Seconds()/a.Share
+		p, took := own[jobKindOf(j)], a.Wall.Duration().Seconds()/a.Share
 		if a.Share == 1 {
 			p.whole = append(p.whole, took)
 		} else {
 			p.split = append(p.split, took)
 		}
-		own[shapeOf(j)] = p
+		own[jobKindOf(j)] = p
 	})
 	for _, id := range slices.Sorted(maps.Keys(seen)) {
 		kind := KindOf(seen[id].Device)
@@ -222,7 +222,7 @@ func (m *measured) measureDelays(r *load.Recording) {
 // plus pools devices, beginning with the zero one. A pool has the least memory of them.
 func (d recorded) plus(other recorded) recorded {
 	if d.proofs == nil {
-		d = recorded{Device: other.Device, proofs: map[shape]proofs{}, cellTimes: map[string][]float64{}}
+		d = recorded{Device: other.Device, proofs: map[jobKind]proofs{}, cellTimes: map[string][]float64{}}
 	}
 	d.floored = d.floored || other.floored
 	for name, times := range other.cellTimes {

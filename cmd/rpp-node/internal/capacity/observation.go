@@ -28,7 +28,7 @@ const (
 
 // observation is the mean time that a device took for some work.
 type observation struct {
-	shape
+	jobKind
 	work    workcost.Work
 	seconds float64
 	noise   float64
@@ -38,7 +38,7 @@ type observation struct {
 }
 
 // errorFor rates how well the observation predicts a job. Less is better.
-func (o observation) errorFor(s shape) float64 {
+func (o observation) errorFor(s jobKind) float64 {
 	w, p, q := workOf(s), s.parts(), o.parts()
 	sum := o.noise + 0.15*math.Abs(math.Log(w.Total()/o.work.Total())) + 0.3*math.Abs(w.FixedShare()-o.work.FixedShare())
 	if p[0] != q[0] {
@@ -50,8 +50,8 @@ func (o observation) errorFor(s shape) float64 {
 }
 
 // observations are all proofs and calibrations of the device, for an estimate of the target.
-func (d recorded) observations(target shape) (list []observation) {
-	for _, s := range slices.SortedFunc(maps.Keys(d.proofs), compareShapes) {
+func (d recorded) observations(target jobKind) (list []observation) {
+	for _, s := range slices.SortedFunc(maps.Keys(d.proofs), compareJobKinds) {
 		list = append(list, d.observedProofs(s))
 	}
 	for _, name := range slices.Sorted(maps.Keys(d.cellTimes)) {
@@ -64,17 +64,17 @@ func (d recorded) observations(target shape) (list []observation) {
 }
 
 // observedProofs describes the proofs of a shape. The standard deviation of the time of grinding equals its mean.
-func (d recorded) observedProofs(s shape) observation {
+func (d recorded) observedProofs(s jobKind) observation {
 	took, w := d.proofs[s].best(), workOf(s)
 	noise := timerNoise + w.GrindingShare()/math.Sqrt(float64(len(took)))
-	return observation{shape: s, work: w, seconds: mean(took), noise: noise, source: "proofs of " + s.describe()}
+	return observation{jobKind: s, work: w, seconds: mean(took), noise: noise, source: "proofs of " + s.describe()}
 }
 
 // cellTime is the calibrated time of one cell in seconds, or 0.
 func (d recorded) cellTime(name string) float64 { return mean(d.cellTimes[name]) }
 
 // calibration interprets one of the device's rates.
-func (d recorded) calibration(name string, target shape) (observation, bool) {
+func (d recorded) calibration(name string, target jobKind) (observation, bool) {
 	o := observation{noise: timerNoise, source: "calibration of " + name}
 	v, known := workcost.Variants()[name]
 	switch {
@@ -86,7 +86,7 @@ func (d recorded) calibration(name string, target shape) (observation, bool) {
 	case !strings.Contains(name, "/"):
 		return d.familyCalibration(name)
 	case name == target.key:
-		o.shape, o.work, o.seconds = target, workOf(target), float64(target.cells)*d.cellTime(name)
+		o.jobKind, o.work, o.seconds = target, workOf(target), float64(target.cells)*d.cellTime(name)
 		return o, true
 	case name == d.calibratedName(target):
 		o.cells = target.cells
@@ -96,7 +96,7 @@ func (d recorded) calibration(name string, target shape) (observation, bool) {
 		return o, false
 	}
 	o.key = name + calibrationSuffix
-	o.work, o.seconds = workOf(o.shape), float64(o.cells)*d.cellTime(name)
+	o.work, o.seconds = workOf(o.jobKind), float64(o.cells)*d.cellTime(name)
 	return o, !d.copiesRate(name, o.cells)
 }
 
@@ -126,8 +126,8 @@ func (d recorded) familyCalibration(family string) (observation, bool) {
 			return observation{}, false
 		}
 	}
-	s := shape{family + "/" + v.KeyName() + calibrationSuffix, v.CellCount()}
-	o := observation{shape: s, work: workOf(s), seconds: float64(s.cells) * d.cellTime(family), noise: vagueNoise, source: "calibration of " + family}
+	s := jobKind{family + "/" + v.KeyName() + calibrationSuffix, v.CellCount()}
+	o := observation{jobKind: s, work: workOf(s), seconds: float64(s.cells) * d.cellTime(family), noise: vagueNoise, source: "calibration of " + family}
 	if withinFactor(2, o.seconds, o.work.Total()*d.cellTime(spec.Registered)) {
 		o.noise = 2 * timerNoise
 	}
@@ -136,4 +136,4 @@ func (d recorded) familyCalibration(family string) (observation, bool) {
 
 func withinFactor(factor, a, b float64) bool { return a <= factor*b && b <= factor*a }
 
-func workOf(s shape) workcost.Work { return workcost.Of(s.parts(), s.cells) }
+func workOf(s jobKind) workcost.Work { return workcost.Of(s.parts(), s.cells) }

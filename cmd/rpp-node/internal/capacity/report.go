@@ -65,7 +65,7 @@ func Review(ctx context.Context, r *load.Recording, prices *Fleet, c Chance) (*R
 	}
 	names := labelsOf(r)
 	for _, kind := range slices.Sorted(maps.Keys(m.kinds)) {
-		for _, s := range slices.SortedFunc(maps.Keys(m.kinds[kind].proofs), compareShapes) {
+		for _, s := range slices.SortedFunc(maps.Keys(m.kinds[kind].proofs), compareJobKinds) {
 			t, _ := m.kinds[kind].proved(s)
 			out.Times = append(out.Times, t.shown(kind, s, names))
 		}
@@ -103,7 +103,7 @@ func reviewDevices(r *load.Recording, m *measured, prices *Fleet) []*Device {
 		d.Cost = d.Hours * prices.price(m.devices[i].Device)
 		d.CostPerProof = ratio(d.Cost, float64(d.Proofs))
 		var errors, sizes []float64
-		for _, s := range slices.SortedFunc(maps.Keys(m.devices[i].proofs), compareShapes) {
+		for _, s := range slices.SortedFunc(maps.Keys(m.devices[i].proofs), compareJobKinds) {
 			expected := mean(m.kinds[d.Kind].proofs[s].best())
 			for _, took := range m.devices[i].proofs[s].best() {
 				errors, sizes = append(errors, took/expected-1), append(sizes, math.Abs(took/expected-1))

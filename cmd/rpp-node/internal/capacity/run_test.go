@@ -22,7 +22,7 @@ func TestEveryJobEnds(t *testing.T) {
 		s.limits.QueueWait = load.Millis(proofMax)
 		for i := range 1 + random.IntN(6) {
 			st, speed := deviceLifetime{model: &model{memory: math.MaxInt64, splits: true}}, math.Pow(20, random.Float64()*float64(seed%2))
-			for range d.shapes {
+			for range d.jobKinds {
 				took := (1 + 4*random.Float64()) / speed
 				st.times = append(st.times, timed([]float64{took / 2, took, took, took, 6 * took}))
 			}

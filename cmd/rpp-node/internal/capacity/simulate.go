@@ -46,7 +46,7 @@ type Time struct {
 	Fixed float64 `json:"fixed_ms,omitempty"`
 }
 
-func (t timing) shown(kind string, s shape, names labels) Time {
+func (t timing) shown(kind string, s jobKind, names labels) Time {
 	return Time{
 		Kind: kind, Key: s.key, Label: names.of(s), Cells: s.cells, Mean: 1000 * t.total(), P95: 1000 * (t.feed + t.draw(0.95, 0)),
 		Assumed: t.assumed(), Source: t.source, Basis: t.basis, Fixed: 1000 * t.fixed,
@@ -70,7 +70,7 @@ func Simulate(ctx context.Context, q Question) (*Simulation, error) {
 func (s *study) simulation(counts []int, class int) *Simulation {
 	out := &Simulation{Seconds: s.demand.span.Seconds(), Seeds: s.Seeds, Fleet: s.forecast(counts), Notes: gaps(s.Load), Circuit: s.Circuit}
 	out.Losses = s.losses(counts)
-	out.Assumptions = s.assumptions(s.demand.shapes)
+	out.Assumptions = s.assumptions(s.demand.jobKinds)
 	out.Notes = append(out.Notes, out.Assumptions...)
 	note := func(format string, args ...any) { out.Notes = append(out.Notes, fmt.Sprintf(format, args...)) }
 	if s.omitted > 0 {
@@ -81,7 +81,7 @@ func (s *study) simulation(counts []int, class int) *Simulation {
 		out.Curves = append(out.Curves, s.curve(counts, i, class))
 		m := s.models[i]
 		for n, t := range m.times {
-			out.Times = append(out.Times, t.shown(k.Name, s.demand.shapes[n], s.labels))
+			out.Times = append(out.Times, t.shown(k.Name, s.demand.jobKinds[n], s.labels))
 		}
 		if m.sharesCores {
 			note("%s was measured on devices that share cores, but the simulation gives each device its own cores.", k.Name)
@@ -91,7 +91,7 @@ func (s *study) simulation(counts []int, class int) *Simulation {
 		}
 	}
 	out.Notes = append(out.Notes, s.linkNotes()...)
-	out.Notes = append(out.Notes, s.feedNotes(s.demand.shapes)...)
+	out.Notes = append(out.Notes, s.feedNotes(s.demand.jobKinds)...)
 	if s.Circuit != nil {
 		out.Notes = append(out.Notes, s.Circuit.note())
 		out.Caller = s.caller(counts, out.Fleet)
@@ -104,7 +104,7 @@ func (s *study) simulation(counts []int, class int) *Simulation {
 // proof is assumed to build its key on as few devices as hold the job.
 func (s *study) caller(counts []int, f *Forecast) []callercost.Figures {
 	job, m := s.Circuit.Job(), s.models[slices.Index(counts, slices.Max(counts))]
-	number := slices.Index(s.demand.shapes, shapeOf(job))
+	number := slices.Index(s.demand.jobKinds, jobKindOf(job))
 	class := slices.IndexFunc(f.Classes, func(c Class) bool { return c.Class == job.Class })
 	if number < 0 || class < 0 { // The rate is so low that no job has arrived.
 		return nil
@@ -176,7 +176,7 @@ const (
 )
 
 // advice says how to get a measurement of a job. It names 'capacity measure' only if that command can prove the job.
-func (m *measured) advice(job shape) string {
+func (m *measured) advice(job jobKind) string {
 	if job.parts()[0] != spec.Registered {
 		if strings.HasSuffix(job.key, calibrationSuffix) {
 			return adviceBuiltIn
@@ -197,8 +197,8 @@ func (m *measured) advice(job shape) string {
 }
 
 // assumptions lists the times that the answer needs, but that nobody has measured.
-func (s *study) assumptions(shapes []shape) []string {
-	notes := s.caveats(shapes)
+func (s *study) assumptions(jobKinds []jobKind) []string {
+	notes := s.caveats(jobKinds)
 	if len(s.measured.delays) == 0 {
 		notes = append(notes, noDelays)
 	}
@@ -207,15 +207,15 @@ func (s *study) assumptions(shapes []shape) []string {
 
 // caveats says which times of the kinds were not measured, or were measured too seldom. Kinds with the
 // same caveat share a note.
-func (s *study) caveats(shapes []shape) (notes []string) {
+func (s *study) caveats(jobKinds []jobKind) (notes []string) {
 	type caveat struct{ before, after string }
 	var order []caveat
 	kinds := map[caveat][]string{}
 	for i, k := range s.Fleet.Kinds {
-		add := func(applies func(timing, shape) bool, format string) {
+		add := func(applies func(timing, jobKind) bool, format string) {
 			var keys []string
 			for n, t := range s.models[i].times {
-				if name := s.labels.of(shapes[n]); applies(t, shapes[n]) && !slices.Contains(keys, name) {
+				if name := s.labels.of(jobKinds[n]); applies(t, jobKinds[n]) && !slices.Contains(keys, name) {
 					keys = append(keys, name)
 				}
 			}
@@ -230,12 +230,12 @@ func (s *study) caveats(shapes []shape) (notes []string) {
 			kinds[c] = append(kinds[c], k.Name)
 		}
 		for _, advice := range []string{adviceOwn, adviceOtherSize, adviceSplit, adviceBuiltIn, adviceRecording} {
-			add(func(t timing, job shape) bool { return t.basis == Extrapolated && s.measured.advice(job) == advice },
+			add(func(t timing, job jobKind) bool { return t.basis == Extrapolated && s.measured.advice(job) == advice },
 				"There is no measurement of KEYS on KINDS. The time is extrapolated from other jobs, and may be wrong by a factor of two or more. "+advice)
 		}
-		add(func(t timing, _ shape) bool { return t.basis == Interpolated },
+		add(func(t timing, _ jobKind) bool { return t.basis == Interpolated },
 			"There is no measurement of KEYS on KINDS. The time is interpolated between a smaller and a larger job.")
-		add(func(t timing, _ shape) bool { return t.basis == OtherDevice },
+		add(func(t timing, _ jobKind) bool { return t.basis == OtherDevice },
 			"There is no measurement of KEYS on KINDS. The time comes from another device's proofs.")
 	}
 	for _, c := range order {

@@ -15,8 +15,8 @@ import (
 
 // longProof has 16 blocks, 5 % of repeated work, and 50 % of extension.
 func longProof(at, takes time.Duration) sim.Arrival {
-	shape := fsm.Shape{Blocks: 16, BaseBytes: 1 << 29, BlockBytes: 1 << 29, Repeated: fsm.WholeTime / 20, Extension: fsm.WholeTime / 2, WireBytes: 1 << 20}
-	return sim.Arrival{At: at, Takes: takes, Class: scheduler.Transaction, Shape: shape}
+	shape := fsm.StoredSplitProfile{Blocks: 16, BaseBytes: 1 << 29, BlockBytes: 1 << 29, Repeated: fsm.WholeTime / 20, Extension: fsm.WholeTime / 2, WireBytes: 1 << 20}
+	return sim.Arrival{At: at, Takes: takes, Class: scheduler.Transaction, SplitProfile: shape}
 }
 
 // compareWithSimulator gives the same workers and jobs to the planner, and to the simulator of the leader and the workers.
@@ -28,8 +28,8 @@ func compareWithSimulator(t *testing.T, readyAt []time.Duration, jobs ...sim.Arr
 	r := new(load.Recording)
 	for _, j := range jobs {
 		job := load.Job{AtMS: j.At.Milliseconds(), Key: "registered/koalabear/keccak", Class: j.Class.String(), Cells: uint64(j.Takes.Seconds() * sim.ReplayRate), MemoryBytes: j.MemoryBytes()}
-		h := j.Shape
-		job.Split.Shape = load.Shape{
+		h := j.SplitProfile
+		job.Split.Profile = load.RecordedSplitProfile{
 			Blocks: int(h.Blocks), BaseBytes: h.BaseBytes, BlockBytes: h.BlockBytes, WireBytes: h.WireBytes,
 			Repeated: float64(h.Repeated) / fsm.WholeTime, Extension: float64(h.Extension) / fsm.WholeTime,
 		}
@@ -38,7 +38,7 @@ func compareWithSimulator(t *testing.T, readyAt []time.Duration, jobs ...sim.Arr
 	}
 	s := &setup{demand: must(demandOf(r)), limits: load.LimitsOf(scheduler.DefaultConfig())}
 	m := &model{memory: sim.ReplayBytes, splits: true}
-	for _, shape := range s.shapes {
+	for _, shape := range s.jobKinds {
 		m.times = append(m.times, timing{mean: float64(shape.cells) / sim.ReplayRate})
 	}
 	for _, at := range readyAt {

@@ -101,13 +101,13 @@ func (s *study) size(targetMS float64, revise func(kind int, p *OneProof, target
 	q := &s.Question
 	s.measured = measure(q.Rates)
 	job := q.Circuit.Job()
-	if err := s.settleKinds([]shape{shapeOf(job)}); err != nil {
+	if err := s.settleKinds([]jobKind{jobKindOf(job)}); err != nil {
 		return nil, err
 	}
 	limits := s.limits()
 	out := &Sizing{Target: targetMS, Computed: true, WorkerLink: 8 * limits.SplitBytes, Circuit: q.Circuit}
-	out.Assumptions = s.sizingAssumptions(shapeOf(job))
-	out.Notes = append([]string{}, slices.Concat(out.Assumptions, s.sizingWarnings(shapeOf(job)))...)
+	out.Assumptions = s.sizingAssumptions(jobKindOf(job))
+	out.Notes = append([]string{}, slices.Concat(out.Assumptions, s.sizingWarnings(jobKindOf(job)))...)
 	var chosen *KindSizing
 	for i, k := range s.Fleet.Kinds {
 		m := s.models[i]
@@ -126,13 +126,13 @@ func (s *study) size(targetMS float64, revise func(kind int, p *OneProof, target
 		if answer.Least > 0 && (chosen == nil || cmp.Or(cmp.Compare(answer.CostPerHour, chosen.CostPerHour), answer.Least-chosen.Least) < 0) {
 			chosen, out.Wanted = &answer, Devices{k.Name: answer.Least}
 		}
-		out.Kinds, out.Times = append(out.Kinds, answer), append(out.Times, c.time.shown(k.Name, shapeOf(job), s.labels))
+		out.Kinds, out.Times = append(out.Kinds, answer), append(out.Times, c.time.shown(k.Name, jobKindOf(job), s.labels))
 	}
 	return out, nil
 }
 
-func (s *study) sizingAssumptions(job shape) []string {
-	notes := s.assumptions([]shape{job})
+func (s *study) sizingAssumptions(job jobKind) []string {
+	notes := s.assumptions([]jobKind{job})
 	if s.WorkerLink == 0 {
 		notes = append(notes, "The speed between workers is assumed: state it with --worker-link.")
 	}
@@ -143,8 +143,8 @@ func (s *study) sizingAssumptions(job shape) []string {
 }
 
 // sizingWarnings returns the notes that even a short answer has.
-func (s *study) sizingWarnings(job shape) []string {
-	notes := append(s.linkNotes(), s.feedNotes([]shape{job})...)
+func (s *study) sizingWarnings(job jobKind) []string {
+	notes := append(s.linkNotes(), s.feedNotes([]jobKind{job})...)
 	priced := slices.ContainsFunc(s.Fleet.Kinds, func(k Kind) bool { return k.Price > 0 })
 	for i, k := range s.Fleet.Kinds {
 		if s.models[i].memory == math.MaxInt64 {
@@ -216,7 +216,7 @@ func (m *model) need(limits load.Limits, job scheduler.Job) scheduler.Need {
 }
 
 func (c idleCluster) with(workers int) OneProof {
-	f, fits := scheduler.ForecastOn(c.model.config(c.limits), c.job, c.model.offer("", []shape{{c.job.RateKey, c.job.Cells}}), workers)
+	f, fits := scheduler.ForecastOn(c.model.config(c.limits), c.job, c.model.offer("", []jobKind{{c.job.RateKey, c.job.Cells}}), workers)
 	p := OneProof{Workers: workers, Used: f.Devices, Shards: f.Shards, MostShards: f.MostShards, MemoryBytes: f.MemoryBytes, Frugal: f.Frugal}
 	if fits {
 		relayRate := c.model.host(c.job.Cells, c.time.mean).RelayRate(c.limits.SplitBytes)
@@ -234,7 +234,7 @@ func (c idleCluster) with(workers int) OneProof {
 // obstacle lifts one restriction after another, until the target is met.
 func (c idleCluster) obstacle(need scheduler.Need) Obstacle {
 	const instantLink = 1e15 // bytes a second
-	h := c.job.Shape
+	h := c.job.SplitProfile
 	switch {
 	case need.Obstacles == scheduler.TooLittleMemory:
 		return Memory

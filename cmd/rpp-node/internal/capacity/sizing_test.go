@@ -22,7 +22,7 @@ func circuitOf(t *testing.T, d shapetest.Design) Circuit {
 	}
 	return Circuit{
 		Key: "registered/koalabear/" + d.Hash.String(), Cells: job.Cost.Cells, MemoryBytes: uint64(job.Cost.PeakBytes),
-		FrugalBytes: uint64(job.FrugalBytes), TraceBytes: job.WitnessBytes, Shape: ShapeOf(job.Split), Attached: true,
+		FrugalBytes: uint64(job.FrugalBytes), TraceBytes: job.WitnessBytes, SplitProfile: SplitProfileOf(job.Split), Attached: true,
 	}
 }
 
@@ -33,7 +33,7 @@ func slowKind(name, more string) string {
 
 // memoryFor is the line of a kind that holds so many blocks of the circuit.
 func memoryFor(c Circuit, blocks uint64) string {
-	return fmt.Sprintf("memory = '%dKiB'", (c.Shape.BaseBytes+blocks*c.Shape.BlockBytes)>>10+1)
+	return fmt.Sprintf("memory = '%dKiB'", (c.SplitProfile.BaseBytes+blocks*c.SplitProfile.BlockBytes)>>10+1)
 }
 
 func circuitQuestion(c Circuit, kinds string, link float64) Question {
@@ -68,7 +68,7 @@ func TestObstacles(t *testing.T) {
 	a := circuitOf(t, shapetest.A)
 	small, divisible, slowCaller := a, a, a
 	small.Cells, slowCaller.Link = 1000, 10e6
-	divisible.Shape.Blocks, divisible.Shape.Repeated = 32, 0
+	divisible.SplitProfile.Blocks, divisible.SplitProfile.Repeated = 32, 0
 	for _, c := range []struct {
 		circuit       Circuit
 		kind          string
@@ -104,7 +104,7 @@ func TestJobFitsOnlyAGroup(t *testing.T) {
 
 func TestFrugalProofIsSizedAndSimulated(t *testing.T) {
 	c := circuitOf(t, shapetest.A)
-	record := registered.Record{WitnessBytes: c.TraceBytes, MemoryBytes: int64(c.FrugalBytes), BaseBytes: int64(c.Shape.BaseBytes)}
+	record := registered.Record{WitnessBytes: c.TraceBytes, MemoryBytes: int64(c.FrugalBytes), BaseBytes: int64(c.SplitProfile.BaseBytes)}
 	c.Plans = jobspec.SchedulerPlans(registered.Plans(shapetest.A.System(t), shapetest.A.Statement().LogHeights, record))
 	q := circuitQuestion(c, slowKind("x", memoryFor(c, 5)), 10e9)
 	p := must(Size(q, 100e3)).Kinds[0].Points
@@ -136,8 +136,8 @@ func TestSizingStatesTheSmallestGroup(t *testing.T) {
 	c := circuitOf(t, shapetest.A)
 	c.FrugalBytes = c.MemoryBytes
 	k := must(Size(circuitQuestion(c, slowKind("x", memoryFor(c, 2)), 10e9), 1e6)).Kinds[0]
-	if k.Needed != c.Shape.Blocks/2 || k.Needed != k.Least || k.Lack != "" {
-		t.Errorf("%d workers are needed and %d meet any target, for %d blocks: %s", k.Needed, k.Least, c.Shape.Blocks, k.Lack)
+	if k.Needed != c.SplitProfile.Blocks/2 || k.Needed != k.Least || k.Lack != "" {
+		t.Errorf("%d workers are needed and %d meet any target, for %d blocks: %s", k.Needed, k.Least, c.SplitProfile.Blocks, k.Lack)
 	}
 	k = must(Size(circuitQuestion(c, slowKind("x", memoryFor(c, 2)+"; [limits]; split_max = 2"), 10e9), 1e6)).Kinds[0]
 	if k.Needed != 0 || k.Obstacle != SplitMax || !strings.Contains(k.Lack, "split_max is 2") {

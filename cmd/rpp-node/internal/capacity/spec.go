@@ -79,7 +79,7 @@ func rateOf(text string) (perSecond float64, err error) {
 
 // jobOf is what a leader would make of a submission. A key may end after any part.
 func jobOf(key string) (load.Job, error) {
-	p := shape{key: key}.parts()
+	p := jobKind{key: key}.parts()
 	f, err := circuit.ByName(p[0])
 	if err != nil {
 		return load.Job{}, err
@@ -101,14 +101,14 @@ func jobOf(key string) (load.Job, error) {
 }
 
 // familySpec names the circuit of a built-in family, without its version.
-func (s shape) familySpec() *spec.Spec {
+func (s jobKind) familySpec() *spec.Spec {
 	p := s.parts()
 	variant, _ := splitVersion(p[1])
 	return &spec.Spec{Family: p[0], Variant: variant, Profile: p[2], Hash: p[3]}
 }
 
 // familyPlans returns the plans that a leader has for a job of a built-in family. It is nil for any other key.
-func familyPlans(s shape) scheduler.Plans {
+func familyPlans(s jobKind) scheduler.Plans {
 	sp := s.familySpec()
 	if jobspec.KindOf(sp).Key != jobspec.DerivedKey {
 		return nil
@@ -117,17 +117,17 @@ func familyPlans(s shape) scheduler.Plans {
 	return plans
 }
 
-// familyShape says how this software splits a job of a built-in family, whichever version of the circuit the key names. It
+// familySplitProfile says how this software splits a job of a built-in family, whichever version of the circuit the key names. It
 // is zero for any other key.
-func familyShape(s shape) load.Shape {
+func familySplitProfile(s jobKind) load.RecordedSplitProfile {
 	split, err := costs.Split(s.familySpec())
 	if err != nil {
-		return load.Shape{}
+		return load.RecordedSplitProfile{}
 	}
-	return ShapeOf(split)
+	return SplitProfileOf(split)
 }
 
-// ShapeOf is the shape that a leader would give to the scheduler.
-func ShapeOf(split driver.Split) load.Shape {
-	return load.ShapeOf(jobspec.SchedulerShape(jobspec.ShapeOf(split)))
+// SplitProfileOf is the shape that a leader would give to the scheduler.
+func SplitProfileOf(split driver.Split) load.RecordedSplitProfile {
+	return load.SplitProfileOf(jobspec.SchedulerSplitProfile(jobspec.SplitProfileOf(split)))
 }

@@ -191,7 +191,7 @@ func (s *study) addLosses(kind int, p *OneProof, targetMS float64) {
 	counts := with(make([]int, len(s.Fleet.Kinds)), kind, p.Workers)
 	s.Trying(s.devices(counts).String())
 	job := s.Circuit.Job()
-	one := &demand{shapes: []shape{shapeOf(job)}, arrivals: []arrival{{request: &request{job: schedulerJob(job)}}}}
+	one := &demand{jobKinds: []jobKind{jobKindOf(job)}, arrivals: []arrival{{request: &request{job: schedulerJob(job)}}}}
 	s.Circuit.completeAll(one)
 	set := s.setup(one, counts)
 	for i := range set.lifetimes {

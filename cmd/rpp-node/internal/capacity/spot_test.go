@@ -13,7 +13,7 @@ import (
 func spotQuestion(kinds string, lossRate float64) Question {
 	c := Circuit{
 		Key: "registered/goldilocks/poseidon2", Cells: 1 << 40, MemoryBytes: 48 << 30, FrugalBytes: 48 << 30, TraceBytes: 1 << 30, Attached: true,
-		Shape: load.Shape{Blocks: 16, BaseBytes: 1 << 30, BlockBytes: 2 << 30, Repeated: 0.01, Extension: 0.15, WireBytes: 1 << 20},
+		SplitProfile: load.RecordedSplitProfile{Blocks: 16, BaseBytes: 1 << 30, BlockBytes: 2 << 30, Repeated: 0.01, Extension: 0.15, WireBytes: 1 << 20},
 	}
 	q := circuitQuestion(c, kinds, 1e9)
 	q.LossRate = lossRate

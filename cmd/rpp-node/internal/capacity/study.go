@@ -92,22 +92,22 @@ func newStudy(ctx context.Context, q Question) (s *study, err error) {
 	if q.Circuit != nil {
 		q.Circuit.completeAll(s.demand)
 	}
-	if err := s.settleKinds(s.demand.shapes); err != nil {
+	if err := s.settleKinds(s.demand.jobKinds); err != nil {
 		return nil, err
 	}
 	return s, s.checkLosses()
 }
 
 // hasTime reports whether every kind of the fleet has a usable time for a shape.
-func (s *study) hasTime(job shape) bool {
+func (s *study) hasTime(job jobKind) bool {
 	return !slices.ContainsFunc(cmp.Or(s.Fleet, s.measured.fleet()).Kinds, func(k Kind) bool {
-		_, err := s.measured.model(&k, []shape{job})
+		_, err := s.measured.model(&k, []jobKind{job})
 		return err != nil
 	})
 }
 
 // settleKinds finds the fleet's kinds, and the times and labels of the shapes.
-func (s *study) settleKinds(shapes []shape) error {
+func (s *study) settleKinds(jobKinds []jobKind) error {
 	s.labels = s.knownLabels()
 	if s.Fleet == nil {
 		s.Fleet = s.measured.fleet()
@@ -122,11 +122,11 @@ func (s *study) settleKinds(shapes []shape) error {
 		s.Circuit.settleFeed(s.Link, s.measured.callerBits(s.Link))
 	}
 	for _, k := range s.Fleet.Kinds {
-		m, err := s.measured.model(&k, shapes)
+		m, err := s.measured.model(&k, jobKinds)
 		if err != nil {
 			return err
 		}
-		for number, job := range shapes {
+		for number, job := range jobKinds {
 			if err := m.addFeed(number, job, s.feedOf(number, job)); err != nil {
 				return err
 			}

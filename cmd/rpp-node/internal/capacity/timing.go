@@ -47,7 +47,7 @@ func (t *timing) draw(quantile, off float64) float64 {
 	return t.mean * t.scatter[int(quantile*float64(len(t.scatter)))] * math.Exp(off*t.doubt)
 }
 
-func compareShapes(a, b shape) int {
+func compareJobKinds(a, b jobKind) int {
 	return cmp.Or(cmp.Compare(a.key, b.key), cmp.Compare(a.cells, b.cells))
 }
 
@@ -70,9 +70,9 @@ func (m *model) host(cells uint64, seconds float64) scheduler.Host {
 }
 
 // offer is the device as its worker announces it.
-func (m *model) offer(id scheduler.DeviceID, shapes []shape) scheduler.Device {
+func (m *model) offer(id scheduler.DeviceID, jobKinds []jobKind) scheduler.Device {
 	d := scheduler.Device{ID: id, Kind: m.kernels, Threads: max(m.threads, 1), MemoryBytes: m.memory, Pauses: !scheduler.IsGPU(m.kernels), Rates: map[string]float64{}}
-	for i, s := range shapes {
+	for i, s := range jobKinds {
 		d.Rates[s.key] = float64(s.cells) / m.times[i].mean
 	}
 	return d
@@ -88,7 +88,7 @@ func (t *timing) feedTo(devices int, j *scheduler.Job, bandwidth float64) float6
 }
 
 // model settles the times of a kind.
-func (m *measured) model(k *Kind, shapes []shape) (*model, error) {
+func (m *measured) model(k *Kind, jobKinds []jobKind) (*model, error) {
 	name := cmp.Or(k.Like, k.Name)
 	like, found := m.named(name)
 	if !found && (k.Like != "" || len(k.Time) == 0) {
@@ -100,15 +100,15 @@ func (m *measured) model(k *Kind, shapes []shape) (*model, error) {
 			plaintext.Quote(k.Name), plaintext.Quote(name), m.kindNames())
 	}
 	like.Splits = like.Splits || !found
-	return like.model(k, shapes, m.devices)
+	return like.model(k, jobKinds, m.devices)
 }
 
-func (d recorded) model(k *Kind, shapes []shape, others []recorded) (*model, error) {
+func (d recorded) model(k *Kind, jobKinds []jobKind, others []recorded) (*model, error) {
 	o := &model{
 		memory: cmp.Or(uint64(k.Memory), d.MemoryBytes, math.MaxInt64), kernels: d.Kernels, threads: given(k.Threads, d.Threads),
 		splits: given(k.Splits, d.Splits), sharesCores: d.SharesCores,
 	}
-	for _, s := range shapes {
+	for _, s := range jobKinds {
 		t, known := d.timing(s, others)
 		if factor := given(k.Factor, 1); factor != 1 {
 			t.mean, t.fixed = t.mean/factor, t.fixed/factor

@@ -99,7 +99,7 @@ func ownCircuit(c *capacity.Circuit) Section {
 	s.row("rows", strings.Join(heights, ", "))
 	s.row("work", fmt.Sprintf("%d cells", c.Cells))
 	s.row("memory", output.Bytes(c.MemoryBytes))
-	if h := c.Shape; h.Blocks > 0 {
+	if h := c.SplitProfile; h.Blocks > 0 {
 		s.row("split", fmt.Sprintf("%s, %s repeated work, %s to each helper", output.Count(h.Blocks, "block"), percent(h.Repeated), output.Bytes(h.WireBytes)))
 	}
 	s.row("traces", output.Bytes(uint64(c.TraceBytes))+", "+traces)

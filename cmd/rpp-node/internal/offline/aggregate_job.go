@@ -140,9 +140,9 @@ func (j *aggregateJob) largestPlans(nodes []aggregate.Node, otherBytes int64) (l
 			continue
 		}
 		planned[n.Program] = true
-		shape := aggregatejob.ProgramShape(j.Set, n.Program, j.Device.Workers())
-		shape.OtherBytes += otherBytes
-		plans := shape.Plans(driver.Mode{})
+		dims := aggregatejob.ProgramDimensions(j.Set, n.Program, j.Device.Workers())
+		dims.OtherBytes += otherBytes
+		plans := dims.Plans(driver.Mode{})
 		if largest == nil || plans.Least().Footprint.Peak > largest.Least().Footprint.Peak {
 			largest = plans
 		}

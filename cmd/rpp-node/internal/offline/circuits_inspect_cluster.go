@@ -79,7 +79,7 @@ func (c inspectedCluster) String() string {
 
 // inspectSplit returns nil if a cluster would keep the job whole.
 func inspectSplit(job registered.Job, plans []driver.ClusterPlan, threads int) *inspectedSplit {
-	h := jobspec.SchedulerShape(jobspec.ShapeOf(job.Split))
+	h := jobspec.SchedulerSplitProfile(jobspec.SplitProfileOf(job.Split))
 	if !h.Valid() {
 		return nil
 	}
@@ -87,7 +87,7 @@ func inspectSplit(job registered.Job, plans []driver.ClusterPlan, threads int) *
 		least := uint64(math.MaxInt64)
 		for _, p := range jobspec.SchedulerPlans(plans) {
 			if p.Use == scheduler.AsMember {
-				least = min(least, p.MemberShape(h, threads).ParticipantBytesOf(h.EvenCut(workers), 1))
+				least = min(least, p.MemberSplitProfile(h, threads).ParticipantBytesOf(h.EvenCut(workers), 1))
 			}
 		}
 		return int64(least)

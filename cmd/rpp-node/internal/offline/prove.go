@@ -190,7 +190,7 @@ func (j *ProofJob) chooseMode(s *system.System) (driver.Mode, error) {
 	if len(j.helpers) > 0 {
 		return want, nil
 	}
-	plans := family.ShapeOf(s, j.Input.Variant, j.Dev.Workers()).Plans(want)
+	plans := family.DimensionsOf(s, j.Input.Variant, j.Dev.Workers()).Plans(want)
 	plan, err := memorylimit.ChoosePlan(plans, j.memory, 0, cmp.Or(j.notes, j.Show))
 	return plan.Mode, err
 }

@@ -64,7 +64,7 @@ func (c *client) keyKinds() (kinds []driver.KeyKind) {
 func TestDividedKeyIsCheckedAndCached(t *testing.T) {
 	testenv.Long(t)
 	j := newJobWithKey(15, 2, 24, 0, 4, system.Hiding{})
-	plans := driver.Shape{Sys: j.sys, Statement: j.st, Workers: 2, Keys: driver.AnyKey}.Plans(driver.Mode{})
+	plans := driver.Dimensions{Sys: j.sys, Statement: j.st, Workers: 2, Keys: driver.AnyKey}.Plans(driver.Mode{})
 	tight := startWith(t, driver.Mebibytes(plans.Least().Footprint.Peak)*mib, 0)
 	wrong := *j
 	wrong.values = make([]byte, len(j.values))

@@ -67,7 +67,7 @@ func (l *lie) tell() circuittest.Case {
 // tellOf tells the lie about a world, which is lost.
 func (l *lie) tellOf(v consensus.Variant, w *world) circuittest.Case {
 	circuittest.Step(l.world, w)
-	s := tables.Fill(tables.Shape{Validators: v.Validators, Witnesses: v.Witnesses, Reputation: v.Reputation}, w.in)
+	s := tables.Fill(tables.ConsensusSize{Validators: v.Validators, Witnesses: v.Witnesses, Reputation: v.Reputation}, w.in)
 	circuittest.Step(l.filled, s)
 	s.Tally(0, tables.Tally{})
 	circuittest.Step(l.tallied, s)

@@ -75,7 +75,7 @@ func outsiderLies() []lie {
 			name: "an outsider beside the commitments", caught: "table vote",
 			world: func(w *world) { w.join(free, w.voter(unit)) },
 			filled: func(s *tables.Assignment) {
-				from, to := s.Rows[free], &s.Rows[s.Shape.Validators+s.Shape.Witnesses-1]
+				from, to := s.Rows[free], &s.Rows[s.Size.Validators+s.Size.Witnesses-1]
 				s.Rows[free].Real, s.Rows[free].Voted = 0, 0
 				to.Voted, to.Ballot, to.Record, to.Leaf, to.Commitment, to.Output =
 					one, from.Ballot, from.Record, from.Leaf, from.Commitment, from.Output

@@ -81,9 +81,9 @@ func CasesOf(f *ledger.Family, v ledger.Variant) []circuittest.Case {
 }
 
 func (l *lie) tell(f *ledger.Family, v ledger.Variant) circuittest.Case {
-	w := honest(tables.Shape{Transactions: v.Transactions, Block: f.Block, Appends: v.Version > 1})
+	w := honest(tables.LedgerSize{Transactions: v.Transactions, Block: f.Block, Appends: v.Version > 1})
 	circuittest.Step(l.world, w)
-	s := tables.Fill(w.shape, w.play(), nil)
+	s := tables.Fill(w.size, w.play(), nil)
 	if l.filled != nil {
 		l.filled(w, s)
 	}
@@ -108,7 +108,7 @@ var (
 // publish overwrites a public value.
 func publish(s *tables.Assignment, name string, values ...field.Elem) {
 	at := 0
-	for _, f := range s.Shape.PublicFields() {
+	for _, f := range s.Size.PublicFields() {
 		if f.Name == name {
 			copy(s.Publics[at:at+f.Elements], values)
 			return

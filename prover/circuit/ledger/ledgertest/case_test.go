@@ -40,7 +40,7 @@ func TestEveryLieIsCaught(t *testing.T) {
 
 // What the lies start from can be proven, so that it is the lie that each case fails by.
 func TestHonestWorld(t *testing.T) {
-	w := honest(tables.Shape{Transactions: 3, Block: true, Appends: true})
+	w := honest(tables.LedgerSize{Transactions: 3, Block: true, Appends: true})
 	if w.play().Transfers[toNewcomer].Neighbour.Slot != nobody {
 		t.Error("the newcomer has another neighbour than nobody: lies about him would be others about the neighbour")
 	}

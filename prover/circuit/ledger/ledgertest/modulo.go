@@ -39,7 +39,7 @@ func moduloLies() []lie {
 			add(&balance[i+1], wrap)
 		}),
 		each("fees that are right modulo p", false, gadget.LimbsU64, func(w *world, s *tables.Assignment, i int) {
-			if s.Shape.Block { // the lower limbs have carries: see below
+			if s.Size.Block { // the lower limbs have carries: see below
 				i += gadget.LimbsU64
 			}
 			w.collect(s, i, 1)
@@ -88,7 +88,7 @@ func moduloLies() []lie {
 func (w *world) collect(s *tables.Assignment, limb int, v int64) {
 	at := end(s)
 	add(&s.Rows[at].Amount[limb], v)
-	if s.Shape.Block {
+	if s.Size.Block {
 		add(&s.Rows[at+1].Amount[limb], v)
 		add(&s.Rows[at+2].Amount[limb], v)
 		add(&s.Rows[at+2].New[recordBalance+limb], v)

@@ -31,7 +31,7 @@ const (
 
 // world is what the liar has: the accounts, their keys, and a list that he signs.
 type world struct {
-	shape    tables.Shape
+	size     tables.LedgerSize
 	keys     [newcomer + 1]*signature.Key
 	next     *signature.Key // alice's next
 	records  []account.Record
@@ -81,8 +81,8 @@ const (
 )
 
 // honest is the world of an honest list, as long as the shape takes.
-func honest(s tables.Shape) *world {
-	w := &world{shape: s, height: 1<<33 + 5, edit: map[place]func(*change){}}
+func honest(s tables.LedgerSize) *world {
+	w := &world{size: s, height: 1<<33 + 5, edit: map[place]func(*change){}}
 	accounts := account.New()
 	for who := alice; who <= newcomer; who++ {
 		switch who {
@@ -183,7 +183,7 @@ func (w *world) play() *tables.Input {
 			Receipt: w.receive(i, p.To, p.Amount, p.opens),
 		})
 	}
-	if w.shape.Block {
+	if w.size.Block {
 		r := w.receive(fees, w.receives, total, false)
 		in.Fees = &r
 	}

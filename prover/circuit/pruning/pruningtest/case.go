@@ -51,7 +51,7 @@ func (l *lie) tell() circuittest.Case {
 	circuittest.Must(l.name, err)
 	in := honest(v)
 	circuittest.Step(l.input, in)
-	shape := tables.Shape{Blocks: v.Blocks, Depth: v.Depth}
+	shape := tables.PruningSize{Blocks: v.Blocks, Depth: v.Depth}
 	truth := tables.Fill(shape, in)
 	truth.Bind()
 
@@ -95,7 +95,7 @@ var (
 )
 
 // pruned is the leaves of the pruned tree of the only block.
-func pruned(s *tables.Assignment) []gadget.Digest { return s.Leaves[s.Shape.Blocks] }
+func pruned(s *tables.Assignment) []gadget.Digest { return s.Leaves[s.Size.Blocks] }
 
 // recount makes everything that follows from the flags of the only block follow from
 // them again: counters, the removed list and the pruned tree.

@@ -66,7 +66,7 @@ func orderLies() []lie {
 		{
 			name: "a kept leaf moves to the next block", caught: "bus node", variant: "range-4x16",
 			beforeChain: func(s *tables.Assignment) {
-				from, to := s.Leaves[s.Shape.Blocks], s.Leaves[s.Shape.Blocks+1]
+				from, to := s.Leaves[s.Size.Blocks], s.Leaves[s.Size.Blocks+1]
 				to[5] = from[4]
 				from[4] = gadget.Hash(gadget.EmptyLeaf, nil)
 			},

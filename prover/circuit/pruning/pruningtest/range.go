@@ -182,7 +182,7 @@ func rangeLies() []lie {
 
 // swapBlocks exchanges the trees of blocks 1 and 2.
 func swapBlocks(s *tables.Assignment) {
-	for _, first := range []int{1, s.Shape.Blocks + 1} {
+	for _, first := range []int{1, s.Size.Blocks + 1} {
 		s.Leaves[first], s.Leaves[first+1] = s.Leaves[first+1], s.Leaves[first]
 	}
 }

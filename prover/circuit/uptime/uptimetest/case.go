@@ -67,7 +67,7 @@ func (l *lie) tell() circuittest.Case {
 	s, err := scene.New(plan, witness.NewStream("uptimetest", name, 0, 1))
 	circuittest.Must(l.name, err)
 	circuittest.Step(l.scene, s)
-	assignment := tables.Fill(tables.Shape{Windows: v.Windows, Rows: v.Heartbeats + 1}, s.Input)
+	assignment := tables.Fill(tables.UptimeSize{Windows: v.Windows, Rows: v.Heartbeats + 1}, s.Input)
 	circuittest.Step(l.filled, assignment)
 	assignment.Bind()
 	circuittest.Step(l.bound, assignment)

@@ -125,7 +125,7 @@ func validatorLies() []lie {
 			scene:  all,
 			filled: func(s *tables.Assignment) { under(&tables.Assignment{Rows: s.Rows[:4]}) },
 			bound: func(s *tables.Assignment) {
-				circuittest.Message(s.Messages, s.Shape.List()).Blocks[1] = s.Input.Windows[0].Key
+				circuittest.Message(s.Messages, s.Size.List()).Blocks[1] = s.Input.Windows[0].Key
 				relist(s)
 			},
 		},
@@ -146,7 +146,7 @@ func walked(s *scene.Scene) matrix.Matrix {
 		}
 		r.Fill(row, 0, key.Public(), anchor.Leaf(), &h.Signature)
 	}
-	m, err := r.Trace(tables.Shape{Windows: 1, Rows: 4}.LogHeights()[tables.TableChains])
+	m, err := r.Trace(tables.UptimeSize{Windows: 1, Rows: 4}.LogHeights()[tables.TableChains])
 	circuittest.Must("chains", err)
 	return m
 }

@@ -55,17 +55,17 @@ func windowLies() []lie {
 			filled: start(at(10, 32, 0)),
 			bound: func(s *tables.Assignment) {
 				record := s.Input.Windows[0].Record.Elements()
-				copy(circuittest.Message(s.Messages, s.Shape.OldRecord(0)).Blocks[1][:], record[gadget.DigestLen:])
+				copy(circuittest.Message(s.Messages, s.Size.OldRecord(0)).Blocks[1][:], record[gadget.DigestLen:])
 				s.Windows[0].Old = s.Input.Windows[0].Record.Leaf()
 			},
 		},
 		{
 			name: "a start for another's address", caught: "bus feed",
-			filled: func(s *tables.Assignment) { s.Rows[len(s.Rows)-s.Shape.Rows].Header = circuittest.Foreign() },
+			filled: func(s *tables.Assignment) { s.Rows[len(s.Rows)-s.Size.Rows].Header = circuittest.Foreign() },
 			bound: func(s *tables.Assignment) {
 				i := len(s.Windows) - 1
 				record := &s.Input.Windows[i].Record
-				old, next := circuittest.Message(s.Messages, s.Shape.OldRecord(i*s.Shape.Rows)), circuittest.Message(s.Messages, s.Shape.NewRecord(i*s.Shape.Rows))
+				old, next := circuittest.Message(s.Messages, s.Size.OldRecord(i*s.Size.Rows)), circuittest.Message(s.Messages, s.Size.NewRecord(i*s.Size.Rows))
 				old.Blocks[0], next.Blocks[0] = record.Address, record.Address
 				s.Windows[i].Old, s.Windows[i].New = record.Leaf(), absorb(next)
 				rewrite(s, i)
@@ -75,7 +75,7 @@ func windowLies() []lie {
 			name: "a record for another's address", caught: "bus feed",
 			bound: func(s *tables.Assignment) {
 				i := len(s.Windows) - 1
-				m := circuittest.Message(s.Messages, s.Shape.NewRecord(i*s.Shape.Rows))
+				m := circuittest.Message(s.Messages, s.Size.NewRecord(i*s.Size.Rows))
 				m.Blocks[0] = circuittest.Foreign()
 				s.Windows[i].New = absorb(m)
 				rewrite(s, i)
@@ -85,8 +85,8 @@ func windowLies() []lie {
 			name: "a record that keeps its time", caught: "bus feed",
 			bound: func(s *tables.Assignment) {
 				i := len(s.Windows) - 1
-				m := circuittest.Message(s.Messages, s.Shape.NewRecord(i*s.Shape.Rows))
-				m.Blocks[1] = circuittest.Message(s.Messages, s.Shape.OldRecord(i*s.Shape.Rows)).Blocks[1]
+				m := circuittest.Message(s.Messages, s.Size.NewRecord(i*s.Size.Rows))
+				m.Blocks[1] = circuittest.Message(s.Messages, s.Size.OldRecord(i*s.Size.Rows)).Blocks[1]
 				m.Blocks[1][3] = gadget.Field.Add(m.Blocks[1][3], one)
 				s.Windows[i].New = absorb(m)
 				rewrite(s, i)
@@ -134,7 +134,7 @@ func capacity(m *gadget.Message) []field.Elem {
 // relist publishes the digest of the list as it now is.
 func relist(s *tables.Assignment) {
 	var elems []field.Elem
-	for _, block := range circuittest.Message(s.Messages, s.Shape.List()).Blocks {
+	for _, block := range circuittest.Message(s.Messages, s.Size.List()).Blocks {
 		elems = append(elems, block[:]...)
 	}
 	d := gadget.Hash(tables.Windows, elems)
@@ -170,7 +170,7 @@ func conclusionLies() []lie {
 		{
 			name: "a list in another order", caught: "bus feed", variant: batch,
 			bound: func(s *tables.Assignment) {
-				b := circuittest.Message(s.Messages, s.Shape.List()).Blocks
+				b := circuittest.Message(s.Messages, s.Size.List()).Blocks
 				b[0], b[1], b[2], b[3], b[4], b[5] = b[3], b[4], b[5], b[0], b[1], b[2]
 				relist(s)
 			},
@@ -188,7 +188,7 @@ func conclusionLies() []lie {
 			// Nobody feeds the second block of the new record, so it is the hash of the first,
 			// and not one full hour has to be credited.
 			bound: func(s *tables.Assignment) {
-				m := circuittest.Message(s.Messages, s.Shape.NewRecord(4))
+				m := circuittest.Message(s.Messages, s.Size.NewRecord(4))
 				m.Blocks = m.Blocks[:1]
 				out := gadget.Permute(gadget.State(slices.Concat(m.Blocks[0][:], capacity(m))))
 				s.Windows[1].New = gadget.Digest(out[:])
@@ -210,7 +210,7 @@ func conclusionLies() []lie {
 			scene: func(s *scene.Scene) { s.Input.Windows = s.Input.Windows[:1] },
 			bound: func(s *tables.Assignment) {
 				s.Rows[4].Header[i] = one
-				circuittest.Message(s.Messages, s.Shape.List()).Blocks[3][i] = one
+				circuittest.Message(s.Messages, s.Size.List()).Blocks[3][i] = one
 				relist(s)
 			},
 		})

@@ -32,7 +32,7 @@ type Ballot struct {
 // Assignment is what the rows will say. Fill sets the first group of fields, Bind the second
 // from the first.
 type Assignment struct {
-	Shape      Shape
+	Size       ConsensusSize
 	Vote       validator.Vote // what is stated
 	Randomness gadget.Digest
 	Rows       []Row
@@ -67,12 +67,12 @@ type Tally struct {
 }
 
 // Fill says of each row what the witness says of it.
-func Fill(shape Shape, in *Input) *Assignment {
+func Fill(size ConsensusSize, in *Input) *Assignment {
 	s := &Assignment{
-		Shape:      shape,
+		Size:       size,
 		Vote:       in.Vote,
 		Randomness: in.Randomness,
-		Rows:       make([]Row, 1<<shape.LogHeights()[TableVote]),
+		Rows:       make([]Row, 1<<size.LogHeights()[TableVote]),
 	}
 	message, input := in.Vote.Message(), vrf.Input(in.Randomness, in.Vote.Slot, in.Vote.Round)
 	for i := range s.Rows {
@@ -108,19 +108,19 @@ func BytesOf(v uint64) (b [bytesOfU64]field.Elem) {
 }
 
 // Set is the places of validators.
-func (s *Assignment) Set() []Row { return s.Rows[:s.Shape.Validators] }
+func (s *Assignment) Set() []Row { return s.Rows[:s.Size.Validators] }
 
 // Commitments are the places of witness commitments.
-func (s *Assignment) Commitments() []Row { return s.Rows[s.Shape.witnessRow():][:s.Shape.Witnesses] }
+func (s *Assignment) Commitments() []Row { return s.Rows[s.Size.witnessRow():][:s.Size.Witnesses] }
 
 // Roots are the places of reputation roots.
-func (s *Assignment) Roots() []Row { return s.Rows[s.Shape.reputationRow():][:s.Shape.Reputation] }
+func (s *Assignment) Roots() []Row { return s.Rows[s.Size.reputationRow():][:s.Size.Reputation] }
 
 // Sum is where the bytes of a sum stand, and its carries.
 func (s *Assignment) Sum(which Sum) (value, carries *[bytesOfU64]field.Elem) {
-	row := s.Shape.sumRow(which)
+	row := s.Size.sumRow(which)
 	return &s.Rows[row].Power, &s.Rows[row+1].Power
 }
 
 // All is what all validators make.
-func (s *Assignment) All() *Tally { return &s.Rows[s.Shape.Validators].Before }
+func (s *Assignment) All() *Tally { return &s.Rows[s.Size.Validators].Before }

@@ -17,7 +17,7 @@ func (s *Assignment) Bind() {
 // Tally adds the validators up from a row on, given what those before it make.
 func (s *Assignment) Tally(from int, t Tally) {
 	f := gadget.Field
-	highest := f.FromUint(1 << (s.Shape.Validators/VoterWords - 1))
+	highest := f.FromUint(1 << (s.Size.Validators/VoterWords - 1))
 	for i := from; i < len(s.Rows); i++ {
 		r := &s.Rows[i]
 		r.Before = t
@@ -25,7 +25,7 @@ func (s *Assignment) Tally(from int, t Tally) {
 		first := f.Add(f.Mul(t.Voters[0], f.Half()), f.Mul(r.Voted, highest))
 		copy(t.Voters[:], t.Voters[1:])
 		t.Voters[VoterWords-1] = first
-		if i >= s.Shape.Validators {
+		if i >= s.Size.Validators {
 			continue
 		}
 		for k := range t.Total {

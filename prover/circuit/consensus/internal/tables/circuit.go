@@ -8,7 +8,7 @@ import (
 )
 
 // Circuit is the circuit of that shape.
-func Circuit(name string, s Shape) *air.Circuit {
+func Circuit(name string, s ConsensusSize) *air.Circuit {
 	tables := make([]air.Table, tableCount)
 	tables[TableVote] = voteTable(s)
 	tables[TableChains] = xmss.Chains(s.LogHeights()[TableChains])

@@ -10,9 +10,9 @@ import (
 func (s *Assignment) Free(row, column int) bool {
 	r := &s.Rows[row]
 	within := func(at, n int) bool { return column >= at && column < at+n }
-	isPlace := row < s.Shape.Validators+s.Shape.Witnesses+s.Shape.Reputation
-	isFirst := row == 0 || row == s.Shape.witnessRow() || row == s.Shape.reputationRow()
-	isMember := row < s.Shape.Validators && r.Real != 0
+	isPlace := row < s.Size.Validators+s.Size.Witnesses+s.Size.Reputation
+	isFirst := row == 0 || row == s.Size.witnessRow() || row == s.Size.reputationRow()
+	isMember := row < s.Size.Validators && r.Real != 0
 	switch {
 	case column == voteReal:
 		return !isPlace // boolean, no more

@@ -11,7 +11,7 @@ import (
 // Render writes the tables and the public values. What the rows of other tables ask of the
 // shared ones is answered by these, true or not: a false claim has no answer there.
 func (s *Assignment) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
-	heights := s.Shape.LogHeights()
+	heights := s.Size.LogHeights()
 	p := &gadget.Permutations{Tracer: t}
 	var bytes gadget.Bytes
 	var paths path.Recorder
@@ -48,7 +48,7 @@ func (s *Assignment) renderVote(logHeight int, rec *xmss.Recorder) matrix.Matrix
 		copy(row[voteInput:], r.Input[:])
 		copy(row[voteSignature+xmss.MessageAt:], r.Message[:])
 		copy(row[voteEntry:], r.Entry[:])
-		if i < s.Shape.Validators {
+		if i < s.Size.Validators {
 			copy(row[voteEntry:], r.Record.Address[:])
 		}
 		copy(row[voteSignature+xmss.KeyAt:], r.Record.Key[:])

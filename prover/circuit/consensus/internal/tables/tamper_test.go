@@ -18,8 +18,8 @@ import (
 // The free cells of vote are exactly those that Free lists, and P2 has none. The packages of the
 // other shared tables test their own free cells.
 func TestEveryCell(t *testing.T) {
-	shape := tables.Shape{Validators: 8, Witnesses: 8, Reputation: 4}
-	circuit := tables.Circuit("tampered", shape)
+	size := tables.ConsensusSize{Validators: 8, Witnesses: 8, Reputation: 4}
+	circuit := tables.Circuit("tampered", size)
 	for _, c := range []struct{ validators, votes, witnesses, reputation int }{{1, 1, 0, 0}, {6, 5, 3, 4}, {8, 8, 8, 1}} {
 		t.Run(fmt.Sprintf("%d of %d voted", c.votes, c.validators), func(t *testing.T) {
 			if c.validators != 6 {
@@ -46,7 +46,7 @@ func TestEveryCell(t *testing.T) {
 			for range c.reputation {
 				in.Reputation = append(in.Reputation, stream.Digest())
 			}
-			assignment := tables.Fill(shape, in)
+			assignment := tables.Fill(size, in)
 			assignment.Bind()
 			traces, publics, err := assignment.Render(gadget.Tracer{})
 			if err != nil {

@@ -47,15 +47,15 @@ const (
 // or a sum; which, is preprocessed.
 type vote struct {
 	*air.Builder
-	shape  Shape
+	size   ConsensusSize
 	real   air.Expr
 	voted  air.Expr
 	member air.Expr // 1 on the row of a validator, of degree 2
 	claim  xmss.Claim
 }
 
-func voteTable(s Shape) air.Table {
-	v := vote{Builder: air.NewBuilder(gadget.Field, "vote", voteWidth, PublicCount), shape: s}
+func voteTable(s ConsensusSize) air.Table {
+	v := vote{Builder: air.NewBuilder(gadget.Field, "vote", voteWidth, PublicCount), size: s}
 	v.SetPreprocessed(prepWidth, s.preprocessed())
 	v.real, v.voted = v.Main(voteReal), v.Main(voteVoted)
 	v.member = v.Prep(prepSet).Mul(v.real)
@@ -197,7 +197,7 @@ func (v *vote) voters() {
 			v.AssertZero(w)
 		}
 	})
-	highest := v.voted.Scale(1 << (v.shape.Validators/VoterWords - 1))
+	highest := v.voted.Scale(1 << (v.size.Validators/VoterWords - 1))
 	moved := append(words[1:VoterWords:VoterWords], words[0].Mul(v.Elem(gadget.Field.Half())).Add(highest))
 	v.When(v.Transition(), func() { v.assertEqual(gadget.NextColumns(v.Builder, voteVoters, VoterWords), moved) })
 	v.When(v.Prep(prepSum), func() { v.assertEqual(words, v.publics(PublicVoters, VoterWords)) })

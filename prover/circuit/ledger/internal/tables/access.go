@@ -18,7 +18,7 @@ const rowsOfTransfer = 3
 // list's end has a row too; in a block, the receipt of the fees follows it.
 type access struct {
 	*air.Builder
-	shape Shape
+	size LedgerSize
 
 	spend, end, link, skip, open, credit, done, count air.Expr
 	begins                                            air.Expr // neighbour and receiver follow
@@ -27,9 +27,9 @@ type access struct {
 	amount                                            []air.Expr
 }
 
-func accessTable(s Shape) air.Table {
+func accessTable(s LedgerSize) air.Table {
 	publics, _ := s.place("")
-	a := access{Builder: air.NewBuilder(gadget.Field, "access", accessWidth, publics), shape: s}
+	a := access{Builder: air.NewBuilder(gadget.Field, "access", accessWidth, publics), size: s}
 	a.spend, a.end, a.link, a.skip = a.Main(colSpend), a.Main(colClose), a.Main(colLink), a.Main(colSkip)
 	a.open, a.credit, a.done, a.count = a.Main(colOpen), a.Main(colCredit), a.Main(colDone), a.Main(colCount)
 	a.begins = a.spend // §T1: nobody receives the fee, but in a block the proposer does
@@ -59,7 +59,7 @@ func (a *access) nextDigest(at int) []air.Expr {
 }
 
 func (a *access) public(name string) []air.Expr {
-	at, elements := a.shape.place(name)
+	at, elements := a.size.place(name)
 	return gadget.Publics(a.Builder, at, elements)
 }
 
@@ -83,7 +83,7 @@ func (a *access) schedule() {
 		for _, v := range []air.Expr{a.link, a.skip, a.open, a.credit, a.done, a.count} {
 			a.AssertZero(v)
 		}
-		if !a.shape.Block {
+		if !a.size.Block {
 			a.AssertZero(a.spend.Not()) // §T3
 		}
 	})
@@ -98,7 +98,7 @@ func (a *access) schedule() {
 	a.When(a.Last(), func() { // §S3
 		a.AssertZero(a.changes)
 		a.AssertZero(a.skip)
-		if a.shape.Block {
+		if a.size.Block {
 			a.AssertZero(a.done.Not())
 		} else {
 			a.AssertZero(a.end.Not()) // §T3
@@ -112,7 +112,7 @@ func (a *access) roots() {
 	before, after := a.digest(colBefore), a.digest(colAfter)
 	root, next := a.digest(colRoot), a.nextDigest(colRoot)
 	// §S6
-	if depth := a.Const(account.Depth); a.shape.Appends {
+	if depth := a.Const(account.Depth); a.size.Appends {
 		path.AskChange(a.Builder, a.changes, a.open, depth, before, after, root, next) // §S25
 	} else {
 		path.AskUpdate(a.Builder, a.changes, depth, before, after, root, next)
@@ -146,7 +146,7 @@ func (a *access) records() {
 	known := a.changes.Sub(a.open)
 	// §S8
 	gadget.FeedAll(a.Builder, known, id, old)
-	if a.shape.Appends { // §S25
+	if a.size.Appends { // §S25
 		gadget.FeedAll(a.Builder, a.open, id, gadget.Columns(a.Builder, colLast, account.RecordLen))
 		known = a.changes
 	}
@@ -156,7 +156,7 @@ func (a *access) records() {
 	gadget.TakeHash(a.Builder, a.changes, id, gadget.AccountLeaf, length, a.digest(colAfter))
 
 	a.When(a.open, func() { // §S9
-		if !a.shape.Appends {
+		if !a.size.Appends {
 			a.assertEqual(a.digest(colBefore), gadget.Constants(a.Builder, tree.Empty))
 		}
 		for column := colBalance; column < colNewNext; column++ {

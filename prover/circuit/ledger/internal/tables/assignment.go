@@ -79,7 +79,7 @@ type Row struct {
 
 // Assignment is what the rows of access will say. The other tables follow from it.
 type Assignment struct {
-	Shape         Shape
+	Size          LedgerSize
 	Chain, Height uint64
 	Segment       Segment
 	Rows          []Row        // as many as the table has
@@ -99,8 +99,8 @@ var (
 const transfersTogether = poseidon2.Lanes
 
 // Fill says of each row what the input says of it, whether that is allowed or not.
-func Fill(s Shape, in *Input, loop gadget.Loop) *Assignment {
-	w := &Assignment{Shape: s, Chain: in.Chain, Height: in.Height, Segment: in.Segment}
+func Fill(s LedgerSize, in *Input, loop gadget.Loop) *Assignment {
+	w := &Assignment{Size: s, Chain: in.Chain, Height: in.Height, Segment: in.Segment}
 	chain, height := gadget.LimbsOfU64(in.Chain), gadget.LimbsOfU64(in.Height)
 	proposer := in.Proposer
 	if in.Fees != nil {
@@ -126,7 +126,7 @@ func Fill(s Shape, in *Input, loop gadget.Loop) *Assignment {
 	filled, rows := len(in.Transfers)*rowsOfTransfer, 1<<s.LogHeights()[TableAccess]
 	w.Rows = make([]Row, filled, max(filled, rows))
 	for _, ids := range gadget.Collect(loop, len(in.Transfers), transfersTogether, func(from, to int) []gadget.Digest {
-		part, at := Assignment{Shape: s, Rows: w.Rows[from*rowsOfTransfer:][:0]}, starts[from/transfersTogether]
+		part, at := Assignment{Size: s, Rows: w.Rows[from*rowsOfTransfer:][:0]}, starts[from/transfersTogether]
 		ids := account.IDs(to-from, func(i int) *account.Transaction { return &in.Transfers[from+i].Transaction })
 		for i, id := range ids {
 			part.transfer(&at, &in.Transfers[from+i], id)
@@ -197,7 +197,7 @@ func hashLeaves(all []Row) {
 func (s *Assignment) Conclude() {
 	end := &s.Rows[slices.IndexFunc(s.Rows, func(r Row) bool { return r.Close != 0 })]
 	chain, height := gadget.LimbsOfU64(s.Chain), gadget.LimbsOfU64(s.Height)
-	domain, _ := s.Shape.list()
+	domain, _ := s.Size.list()
 	list := gadget.Hash(domain, s.List)
 	s.Messages = []gadget.Message{gadget.NewMessage(messageList, domain, s.List)}
 	publics := map[string][]field.Elem{
@@ -209,7 +209,7 @@ func (s *Assignment) Conclude() {
 		publics[Last][0] = one
 	}
 	s.Publics = nil
-	for _, f := range s.Shape.PublicFields() {
+	for _, f := range s.Size.PublicFields() {
 		s.Publics = append(s.Publics, publics[f.Name][:f.Elements]...)
 	}
 }
@@ -217,7 +217,7 @@ func (s *Assignment) Conclude() {
 // carried is the limbs of the fees before, if the list is a segment.
 func (s *Assignment) carried() []field.Elem {
 	limbs := gadget.LimbsOfU128(s.Segment.Carried)
-	_, n := s.Shape.place(Carried)
+	_, n := s.Size.place(Carried)
 	return limbs[:n]
 }
 
@@ -260,7 +260,7 @@ func (s *Assignment) change(at *Row, row Row, c *Change) {
 	}
 	row.Old, row.New = old.Elements(), c.New.Elements()
 	row.Slot, row.Siblings = c.Slot, c.Siblings
-	if s.Shape.Appends && c.Added() {
+	if s.Size.Appends && c.Added() {
 		row.Last, row.LastSiblings = c.Last.Elements(), c.LastSiblings
 	}
 	s.Rows = append(s.Rows, row)

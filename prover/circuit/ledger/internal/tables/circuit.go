@@ -9,7 +9,7 @@ import (
 )
 
 // Circuit is the circuit of that shape.
-func Circuit(name string, s Shape) *air.Circuit {
+func Circuit(name string, s LedgerSize) *air.Circuit {
 	tables := make([]air.Table, s.Tables())
 	tables[TableAccess] = accessTable(s)
 	tables[TableChains] = xmss.Chains(s.LogHeights()[TableChains])

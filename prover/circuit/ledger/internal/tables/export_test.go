@@ -7,7 +7,7 @@ import (
 )
 
 // Free reports whether a cell of access binds nothing, by what its row is.
-func Free(s Shape, row []field.Elem, column int) bool {
+func Free(s LedgerSize, row []field.Elem, column int) bool {
 	is := func(flag int) bool { return row[flag] != 0 }
 	in := func(from, to int) bool { return column >= from && column < to }
 	changes := is(colSpend) || is(colLink) || is(colOpen) || is(colCredit)

@@ -25,9 +25,9 @@ const (
 )
 
 // PublicFields lists the public values, all of table access, in order.
-func (s Shape) PublicFields() []PublicField {
+func (s LedgerSize) PublicFields() []PublicField {
 	if s.Segment {
-		return append(Shape{Block: true}.PublicFields(), PublicField{Prior, gadget.DigestLen}, PublicField{Carried, gadget.LimbsU128}, PublicField{Last, 1})
+		return append(LedgerSize{Block: true}.PublicFields(), PublicField{Prior, gadget.DigestLen}, PublicField{Carried, gadget.LimbsU128}, PublicField{Last, 1})
 	}
 	if s.Block {
 		return []PublicField{
@@ -43,7 +43,7 @@ func (s Shape) PublicFields() []PublicField {
 
 // place is where a public value begins, and how many elements it has. Without a name, it
 // is the end of all.
-func (s Shape) place(name string) (at, elements int) {
+func (s LedgerSize) place(name string) (at, elements int) {
 	for _, f := range s.PublicFields() {
 		if f.Name == name {
 			return at, f.Elements
@@ -64,7 +64,7 @@ var (
 const headBlocks = 2
 
 // list is the domain of the list's digest, and the number of blocks before its ids.
-func (s Shape) list() (d gadget.Domain, head uint64) {
+func (s LedgerSize) list() (d gadget.Domain, head uint64) {
 	if s.Segment {
 		return SegmentList, headBlocks + 1
 	}

@@ -34,15 +34,15 @@ const rowsTogether = 64
 // Render writes the tables and the public values. Questions are answered by the tables of
 // the gadgets, true or not: a false claim has no answer there.
 func (s *Assignment) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
-	heights, carried := s.Shape.LogHeights(), s.carried()
-	traces := make([]matrix.Matrix, s.Shape.Tables())
+	heights, carried := s.Size.LogHeights(), s.carried()
+	traces := make([]matrix.Matrix, s.Size.Tables())
 	access := t.Zeros(1<<heights[TableAccess], accessWidth)
 	traces[TableAccess] = access
 	parts := gadget.Collect(t.Loop, len(s.Rows), rowsTogether, func(from, to int) *recorders {
 		own := newRecorders(t)
 		for i := from; i < to; i++ {
 			s.Rows[i].write(access.Row(i))
-			own.ask(access.Row(i), &s.Rows[i], s.Shape, carried)
+			own.ask(access.Row(i), &s.Rows[i], s.Size, carried)
 		}
 		return own
 	})
@@ -54,7 +54,7 @@ func (s *Assignment) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, e
 	if err := cmp.Or(hashErr, rangeErr); err != nil {
 		return nil, nil, err
 	}
-	publics := make([][]field.Elem, s.Shape.Tables())
+	publics := make([][]field.Elem, s.Size.Tables())
 	publics[TableAccess] = s.Publics
 	return traces, publics, nil
 }
@@ -62,14 +62,14 @@ func (s *Assignment) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, e
 // answerHashes makes the traces of the tables that hash, from the questions of all tasks. The paths of the
 // signatures start from the ends of their chains, and P2 answers all other tables.
 func (s *Assignment) answerHashes(traces []matrix.Matrix, parts []*recorders, t gadget.Tracer) error {
-	heights, r := s.Shape.LogHeights(), newRecorders(t)
+	heights, r := s.Size.LogHeights(), newRecorders(t)
 	for _, part := range parts {
 		r.p2.Join(&part.p2)
 		r.updates.Join(&part.updates)
 		r.signatures.Join(&part.signatures)
 	}
 	updates := r.updates.UpdateRecorder.Trace
-	if s.Shape.Appends {
+	if s.Size.Appends {
 		updates, traces[TableEmpty] = r.updates.Trace, r.updates.Empties()
 	}
 	absorbed := &gadget.Permutations{Tracer: t}
@@ -101,7 +101,7 @@ func (s *Assignment) answerRanges(traces []matrix.Matrix, parts []*recorders) (e
 		bytes.Join(&part.bytes)
 		limbs.Join(&part.limbs)
 	}
-	traces[TableLimbs], err = limbs.Trace(s.Shape.LogHeights()[TableLimbs], &bytes)
+	traces[TableLimbs], err = limbs.Trace(s.Size.LogHeights()[TableLimbs], &bytes)
 	traces[TableRange8] = bytes.Trace()
 	return err
 }
@@ -131,7 +131,7 @@ func (c *Row) write(row []field.Elem) {
 }
 
 // ask records the questions of a row, and writes the cells that follow from them.
-func (r *recorders) ask(row []field.Elem, c *Row, s Shape, carried []field.Elem) {
+func (r *recorders) ask(row []field.Elem, c *Row, s LedgerSize, carried []field.Elem) {
 	if c.Spend != 0 {
 		r.spend(row, c)
 	}

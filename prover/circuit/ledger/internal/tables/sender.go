@@ -43,7 +43,7 @@ func (a *access) sender() {
 		a.digest(colAddress), a.digest(colTo), a.digest(colNewKey), a.amount, a.public(Chain),
 		gadget.Columns(a.Builder, colFee, gadget.LimbsU64), nonce, []air.Expr{signature.Leaf, required}))
 	gadget.TakeHash(a.Builder, a.spend, id, gadget.TransactionID, a.Const(account.TransactionLen), signature.Message)
-	_, head := a.shape.list()
+	_, head := a.size.list()
 	// §S21, §T2
 	gadget.Feed(a.Builder, a.spend, a.Const(messageList), a.count.AddConst(head), signature.Message)
 }
@@ -51,10 +51,10 @@ func (a *access) sender() {
 // list: its end has its length and, in a block, feeds what it begins with. The proposer
 // receives the fees as others receive an amount.
 func (a *access) list() {
-	domain, head := a.shape.list()
+	domain, head := a.size.list()
 	id := a.Const(messageList)
 	// §S22, §T2
-	if a.shape.Block {
+	if a.size.Block {
 		gadget.FeedAll(a.Builder, a.end, id, gadget.Exprs(a.public(Height), a.public(Chain), a.digest(colTo), a.public(Prior))) // §S27
 	}
 	gadget.TakeHash(a.Builder, a.end, id, domain, a.count.AddConst(head).Scale(gadget.Rate), a.public(List))
@@ -63,7 +63,7 @@ func (a *access) list() {
 
 // total is the relation of the fees, limb by limb, to their sum. The last term is the fees that a
 // segment carries on; other lists have no limbs of it.
-func (s Shape) total() integer.Relation {
+func (s LedgerSize) total() integer.Relation {
 	return integer.Relation{Terms: []integer.Term{{Weight: 1, Rows: int64(s.Transactions)}, {Weight: -1}, {Weight: 1}}}
 }
 
@@ -83,6 +83,6 @@ func (a *access) fees() {
 		}
 	})
 	// §S24
-	a.shape.total().Assert(a.Builder, a.end, sums, a.amount, a.public(Carried)) // §S28
+	a.size.total().Assert(a.Builder, a.end, sums, a.amount, a.public(Carried)) // §S28
 	a.When(a.end, func() { a.assertEqual(a.public(Fees), a.amount) })
 }

@@ -44,8 +44,8 @@ func TestEveryCell(t *testing.T) {
 		}
 		access := traces[tables.TableAccess]
 		opened += tables.Opens(access.Values)
-		shape := tables.Shape{Transactions: v.Transactions, Block: c.f.Block, Appends: true}
-		free := func(row, column int) bool { return tables.Free(shape, access.Row(row), column) }
+		size := tables.LedgerSize{Transactions: v.Transactions, Block: c.f.Block, Appends: true}
+		free := func(row, column int) bool { return tables.Free(size, access.Row(row), column) }
 		t.Run(name, func(t *testing.T) {
 			circuittest.CheckFree(t, v.Circuit(), traces, publics, map[int]func(row, column int) bool{
 				tables.TableAccess: free, tables.TableP2: nil, tables.TableRange8: nil,

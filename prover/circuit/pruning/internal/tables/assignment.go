@@ -23,7 +23,7 @@ type Transaction struct {
 // Assignment is what the rows will say. Fill sets the first group of fields, Bind the second
 // from the first.
 type Assignment struct {
-	Shape      Shape
+	Size       PruningSize
 	Heights    []uint64
 	Parent     gadget.Digest // digest of the header before the range
 	FoldIn     gadget.Digest
@@ -54,14 +54,14 @@ type ChainRow struct {
 }
 
 // Fill says of each slot what the witness says of it.
-func Fill(shape Shape, in *Input) *Assignment {
+func Fill(size PruningSize, in *Input) *Assignment {
 	s := &Assignment{
-		Shape:   shape,
+		Size:    size,
 		Parent:  in.Parent,
 		FoldIn:  in.FoldIn,
-		Slots:   make([]SlotRow, 0, shape.Slots()),
-		Leaves:  make([][]gadget.Digest, 2*shape.Blocks),
-		Heights: make([]uint64, shape.Blocks),
+		Slots:   make([]SlotRow, 0, size.Slots()),
+		Leaves:  make([][]gadget.Digest, 2*size.Blocks),
+		Heights: make([]uint64, size.Blocks),
 	}
 	for b, transactions := range in.Blocks {
 		s.Heights[b] = in.FirstHeight + uint64(b)
@@ -72,8 +72,8 @@ func Fill(shape Shape, in *Input) *Assignment {
 
 func (s *Assignment) fillBlock(block int, transactions []Transaction) {
 	num, one := gadget.Field.FromUint, gadget.Field.One()
-	original := make([]gadget.Digest, s.Shape.Capacity())
-	pruned := make([]gadget.Digest, s.Shape.Capacity())
+	original := make([]gadget.Digest, s.Size.Capacity())
+	pruned := make([]gadget.Digest, s.Size.Capacity())
 	rank := 0
 	for i := range original {
 		pruned[i] = emptyLeaf // until a kept leaf is compacted to it
@@ -95,5 +95,5 @@ func (s *Assignment) fillBlock(block int, transactions []Transaction) {
 		original[i] = row.Leaf
 		s.Slots = append(s.Slots, row)
 	}
-	s.Leaves[block], s.Leaves[s.Shape.Blocks+block] = original, pruned
+	s.Leaves[block], s.Leaves[s.Size.Blocks+block] = original, pruned
 }

@@ -17,14 +17,14 @@ func (s *Assignment) Bind() {
 func (s *Assignment) BindChain() {
 	num := gadget.Field.FromUint
 	s.Messages = nil
-	s.Chain = make([]ChainRow, s.Shape.Blocks)
+	s.Chain = make([]ChainRow, s.Size.Blocks)
 	parent := s.Parent
 	for b := range s.Chain {
 		row := &s.Chain[b]
 		row.Block = num(uint64(b))
 		row.Parent = parent
 		row.Previous = root(s.Leaves[b])
-		row.Pruned = root(s.Leaves[s.Shape.Blocks+b])
+		row.Pruned = root(s.Leaves[s.Size.Blocks+b])
 		for i := range row.Height {
 			row.Height[i] = num(s.Heights[b] >> (8 * i) & 0xff)
 		}
@@ -44,7 +44,7 @@ func (s *Assignment) Conclude() {
 		previous = append(previous, row.Previous[:]...)
 		pruned = append(pruned, row.Pruned[:]...)
 	}
-	if s.Shape.Blocks > 1 {
+	if s.Size.Blocks > 1 {
 		a := s.Say(MessagePreviousRoots, PreviousRoots, previous)
 		b := s.Say(MessagePrunedRoots, PrunedRoots, pruned)
 		previous, pruned = a[:], b[:]

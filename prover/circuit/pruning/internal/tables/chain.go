@@ -25,12 +25,12 @@ const (
 // last row draws the conclusions for the range.
 type chain struct {
 	*air.Builder
-	shape Shape
-	end   air.Expr
+	size PruningSize
+	end  air.Expr
 }
 
-func chainTable(s Shape) air.Table {
-	c := chain{Builder: air.NewBuilder(gadget.Field, "chain", chainWidth, PublicCount), shape: s}
+func chainTable(s PruningSize) air.Table {
+	c := chain{Builder: air.NewBuilder(gadget.Field, "chain", chainWidth, PublicCount), size: s}
 	c.end = c.Main(chainEnd)
 	c.numbers()
 	c.heights()
@@ -119,12 +119,12 @@ func (c *chain) headers() {
 // roots: those of the block's two trees. The public values are the roots of the one
 // block, or digests of the roots of several.
 func (c *chain) roots() {
-	forest := c.shape.forest()
+	forest := c.size.forest()
 	block := c.Main(chainBlock)
 	key := block.Scale(uint64(forest.Stride())).AddConst(uint64(forest.Root(0)))
 	// §P20
 	gadget.TakeNode(c.Builder, c.Const(1), key, c.digest(chainPrevious))
-	gadget.TakeNode(c.Builder, c.Const(1), key.AddConst(uint64(c.shape.prunedOffset())), c.digest(chainPruned))
+	gadget.TakeNode(c.Builder, c.Const(1), key.AddConst(uint64(c.size.prunedOffset())), c.digest(chainPruned))
 	for _, list := range []struct {
 		id             uint64
 		domain         gadget.Domain
@@ -135,11 +135,11 @@ func (c *chain) roots() {
 	} {
 		root, public := c.digest(list.column), c.publicDigest(list.public)
 		// §P21
-		if c.shape.Blocks == 1 {
+		if c.size.Blocks == 1 {
 			c.When(c.Last(), func() { c.assertEqual(root, public) })
 			continue
 		}
-		length := c.Const(uint64(c.shape.Blocks * gadget.DigestLen))
+		length := c.Const(uint64(c.size.Blocks * gadget.DigestLen))
 		gadget.Feed(c.Builder, c.Const(1), c.Const(list.id), block, root)
 		gadget.TakeHash(c.Builder, c.end, c.Const(list.id), list.domain, length, public)
 	}

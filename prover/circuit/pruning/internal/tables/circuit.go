@@ -6,7 +6,7 @@ import (
 )
 
 // Circuit is the circuit of that shape.
-func Circuit(name string, s Shape) *air.Circuit {
+func Circuit(name string, s PruningSize) *air.Circuit {
 	tables := make([]air.Table, tableCount)
 	tables[TableChain] = chainTable(s)
 	tables[TableSlot] = slotTable(s)

@@ -9,14 +9,14 @@ import (
 // Render writes the tables and the public values. What the rows of other tables ask of
 // P2 and Range8 is answered by these, true or not: a false claim has no answer there.
 func (s *Assignment) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
-	heights := s.Shape.LogHeights()
+	heights := s.Size.LogHeights()
 	p := &gadget.Permutations{Tracer: t}
 	var bytes gadget.Bytes
 	traces := make([]matrix.Matrix, tableCount)
 	traces[TableChain] = s.renderChain(heights[TableChain], &bytes)
 	traces[TableSlot] = s.renderSlots(heights[TableSlot], p)
 	var err error
-	if traces[TableTree], err = s.Shape.forest().Trace(s.Leaves, p); err != nil {
+	if traces[TableTree], err = s.Size.forest().Trace(s.Leaves, p); err != nil {
 		return nil, nil, err
 	}
 	if traces[TableSponge], err = gadget.SpongeTrace(s.Messages, p, heights[TableSponge]); err != nil {

@@ -28,7 +28,7 @@ const (
 	slotPrepWidth
 )
 
-func (s Shape) slotPreprocessed() []field.Elem {
+func (s PruningSize) slotPreprocessed() []field.Elem {
 	values := make([]field.Elem, 0, s.Slots()*slotPrepWidth)
 	flag := func(v bool) field.Elem {
 		if v {
@@ -52,7 +52,7 @@ func (s Shape) slotPreprocessed() []field.Elem {
 var emptyLeaf = gadget.Hash(gadget.EmptyLeaf, nil)
 
 // slotTable has one row for each slot of the range, in order.
-func slotTable(s Shape) air.Table {
+func slotTable(s PruningSize) air.Table {
 	b := air.NewBuilder(gadget.Field, "slot", slotWidth, 0)
 	b.SetPreprocessed(slotPrepWidth, s.slotPreprocessed())
 	id := gadget.Columns(b, slotID, gadget.DigestLen)

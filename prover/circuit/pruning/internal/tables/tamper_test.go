@@ -12,7 +12,7 @@ import (
 // free lists, by table, the cells that no constraint and no message binds: those of rows
 // that stand for nothing, and the inverse of a count that is 0. That they are free is
 // tested, so the list is exact.
-func free(s Shape, traces []matrix.Matrix, removed int) map[int]func(row, col int) bool {
+func free(s PruningSize, traces []matrix.Matrix, removed int) map[int]func(row, col int) bool {
 	return map[int]func(row, col int) bool{
 		TableChain: func(row, col int) bool {
 			segment := col >= chainSegment && col < chainInverse
@@ -34,7 +34,7 @@ func free(s Shape, traces []matrix.Matrix, removed int) map[int]func(row, col in
 
 // instance is a range whose blocks have size transactions each, of which the first so
 // many are removed.
-func instance(s Shape, size, removed int) *Input {
+func instance(s PruningSize, size, removed int) *Input {
 	in := &Input{FirstHeight: 0xfffe, Parent: gadget.Digest{1}, FoldIn: gadget.Digest{2}}
 	for b := range s.Blocks {
 		var block []Transaction
@@ -49,20 +49,20 @@ func instance(s Shape, size, removed int) *Input {
 
 // Every cell of every table is changed, one at a time. Exactly those on the list are free.
 func TestEveryCell(t *testing.T) {
-	block, blocks := Shape{Blocks: 1, Depth: 4}, Shape{Blocks: 4, Depth: 4}
+	block, blocks := PruningSize{Blocks: 1, Depth: 4}, PruningSize{Blocks: 4, Depth: 4}
 	for _, c := range []struct {
-		shape         Shape
+		circuitSize   PruningSize
 		size, removed int
 	}{{block, 11, 6}, {block, 5, 0}, {block, 16, 16}, {blocks, 9, 4}, {blocks, 3, 0}} {
-		t.Run(fmt.Sprintf("%d blocks, %d of %d removed", c.shape.Blocks, c.removed, c.size), func(t *testing.T) {
-			circuit := Circuit("tampered", c.shape)
-			assignment := Fill(c.shape, instance(c.shape, c.size, c.removed))
+		t.Run(fmt.Sprintf("%d blocks, %d of %d removed", c.circuitSize.Blocks, c.removed, c.size), func(t *testing.T) {
+			circuit := Circuit("tampered", c.circuitSize)
+			assignment := Fill(c.circuitSize, instance(c.circuitSize, c.size, c.removed))
 			assignment.Bind()
 			traces, publics, err := assignment.Render(gadget.Tracer{})
 			if err != nil {
 				t.Fatal(err)
 			}
-			circuittest.CheckFree(t, circuit, traces, publics, free(c.shape, traces, c.removed))
+			circuittest.CheckFree(t, circuit, traces, publics, free(c.circuitSize, traces, c.removed))
 		})
 	}
 }

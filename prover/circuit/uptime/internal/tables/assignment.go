@@ -11,7 +11,7 @@ import (
 // Assignment is what the rows will say. Fill sets the rows and what the windows say of
 // themselves, Settle what a row owes to the next, Bind all digests.
 type Assignment struct {
-	Shape   Shape
+	Size    UptimeSize
 	Input   *Input
 	Rows    []Row // of beat
 	Windows []Entry
@@ -45,12 +45,12 @@ type Entry struct {
 }
 
 // Fill says of each row what the witness says of it.
-func Fill(shape Shape, in *Input) *Assignment {
-	s := &Assignment{Shape: shape, Input: in, Rows: make([]Row, shape.height()), Windows: make([]Entry, shape.Windows)}
+func Fill(size UptimeSize, in *Input) *Assignment {
+	s := &Assignment{Size: size, Input: in, Rows: make([]Row, size.height()), Windows: make([]Entry, size.Windows)}
 	for i := range in.Windows {
 		w := &in.Windows[i]
 		s.Windows[i] = Entry{Used: gadget.Field.One()}
-		s.fillRows(w, s.Rows[i*shape.Rows:][:shape.Rows])
+		s.fillRows(w, s.Rows[i*size.Rows:][:size.Rows])
 	}
 	s.Settle()
 	return s
@@ -83,8 +83,8 @@ func (s *Assignment) Settle() {
 			slot := uint64(r.Heartbeat.Signature.Leaf) / uint64(validator.Duties)
 			split(slot, slotWeights[:], r.Slot[:])
 		}
-		if i%s.Shape.Rows == s.Shape.Rows-1 {
-			s.credit(&s.Rows[i+1-s.Shape.Rows], r)
+		if i%s.Size.Rows == s.Size.Rows-1 {
+			s.credit(&s.Rows[i+1-s.Size.Rows], r)
 		} else {
 			r.settle(&s.Rows[i+1])
 		}

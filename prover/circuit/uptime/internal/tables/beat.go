@@ -53,7 +53,7 @@ var (
 // the balance is there; a heartbeat is what moves it on.
 type beat struct {
 	*air.Builder
-	shape       Shape
+	size        UptimeSize
 	first, last air.Expr // preprocessed
 	real        air.Expr
 
@@ -62,15 +62,15 @@ type beat struct {
 	before, after []air.Expr // on the first row
 }
 
-func (s Shape) width() int {
+func (s UptimeSize) width() int {
 	if s.Batch() {
 		return batchWidth
 	}
 	return beatWidth
 }
 
-func beatTable(s Shape) air.Table {
-	c := beat{Builder: air.NewBuilder(gadget.Field, "beat", s.width(), s.Publics()), shape: s}
+func beatTable(s UptimeSize) air.Table {
+	c := beat{Builder: air.NewBuilder(gadget.Field, "beat", s.width(), s.Publics()), size: s}
 	c.SetPreprocessed(s.prepWidth(), s.preprocessed())
 	c.first, c.last, c.real = c.Prep(prepFirst), c.Prep(prepLast), c.Main(beatReal)
 	if s.Batch() {
@@ -174,9 +174,9 @@ func (c *beat) heartbeats() {
 
 // Ids of the messages of Sponge: that of an anchor is the row's number, those of a
 // window's records follow from its first row's.
-func (s Shape) OldRecord(row int) uint64 { return uint64(s.height() + row) }
-func (s Shape) NewRecord(row int) uint64 { return uint64(2*s.height() + row) }
-func (s Shape) List() uint64             { return uint64(3 * s.height()) }
+func (s UptimeSize) OldRecord(row int) uint64 { return uint64(s.height() + row) }
+func (s UptimeSize) NewRecord(row int) uint64 { return uint64(2*s.height() + row) }
+func (s UptimeSize) List() uint64             { return uint64(3 * s.height()) }
 
 // window: the first row has the validator's record, whose time and balance those of the
 // last row replace.
@@ -185,14 +185,14 @@ func (c *beat) window() {
 	row, zero, one := c.Prep(prepRow), c.Const(0), c.Const(1)
 	address := c.digest(beatHeader)
 	state := gadget.Exprs(gadget.Columns(b, beatTime, header.TimeLen), []air.Expr{c.Main(beatBalance)})
-	oldRecord, newRecord := row.AddConst(c.shape.OldRecord(0)), row.AddConst(c.shape.NewRecord(0))
+	oldRecord, newRecord := row.AddConst(c.size.OldRecord(0)), row.AddConst(c.size.NewRecord(0))
 
 	// §U9
 	gadget.Feed(b, opens, oldRecord, zero, address)
 	gadget.Feed(b, opens, oldRecord, one, state)
 	gadget.TakeHash(b, opens, oldRecord, gadget.TimetokeLeaf, c.Const(timetoke.RecordLen), c.digest(windowOld))
 	gadget.Feed(b, opens, newRecord, zero, address)
-	gadget.Feed(b, closes, newRecord.SubConst(uint64(c.shape.Rows-1)), one, state)
+	gadget.Feed(b, closes, newRecord.SubConst(uint64(c.size.Rows-1)), one, state)
 	gadget.TakeHash(b, opens, newRecord, gadget.TimetokeLeaf, c.Const(timetoke.RecordLen), c.digest(windowNew))
 	path.AskUpdate(b, opens, c.Const(timetoke.Depth), c.digest(windowOld), c.digest(windowNew), c.before, c.after)
 
@@ -221,7 +221,7 @@ func (c *beat) single() {
 // batch: windows update the records one after another, and are listed. A place without a
 // window changes nothing and is listed without a validator.
 func (c *beat) batch() {
-	b, list := c.Builder, c.Const(c.shape.List())
+	b, list := c.Builder, c.Const(c.size.List())
 	// §U13
 	c.AssertBool(c.used)
 	c.When(c.inside(), func() {
@@ -239,5 +239,5 @@ func (c *beat) batch() {
 	gadget.Feed(b, c.first, list, block, c.digest(beatHeader))
 	gadget.Feed(b, c.first, list, block.AddConst(1), c.digest(beatKey))
 	gadget.Feed(b, c.last, list, block.AddConst(2), []air.Expr{c.start, c.hours()})
-	gadget.TakeHash(b, c.Prep(prepEnd), list, Windows, c.Const(uint64(c.shape.Windows*entryLen)), c.public(PublicWindows))
+	gadget.TakeHash(b, c.Prep(prepEnd), list, Windows, c.Const(uint64(c.size.Windows*entryLen)), c.public(PublicWindows))
 }

@@ -34,14 +34,14 @@ func (s *Assignment) chain() []field.Elem {
 }
 
 func (s *Assignment) bindWindow(i int) {
-	at := i * s.Shape.Rows
-	first, last := &s.Rows[at], &s.Rows[at+s.Shape.Rows-1]
+	at := i * s.Size.Rows
+	first, last := &s.Rows[at], &s.Rows[at+s.Size.Rows-1]
 	w, in := &s.Windows[i], &s.Input.Windows[i]
 	w.Address, w.Key, w.Start, w.End = first.Header, first.Key, first.Hours(), last.Hours()
 	record := func(id uint64, r *Row) gadget.Digest {
 		return s.Say(id, gadget.TimetokeLeaf, slices.Concat(first.Header[:], r.Time[:], []field.Elem{r.Balance}))
 	}
-	w.Old, w.New = record(s.Shape.OldRecord(at), first), record(s.Shape.NewRecord(at), last)
+	w.Old, w.New = record(s.Size.OldRecord(at), first), record(s.Size.NewRecord(at), last)
 	w.After = tree.RootOf(uint64(in.Place), w.New, in.Path[:])
 }
 
@@ -50,7 +50,7 @@ func (s *Assignment) Publish() {
 	last := &s.Windows[len(s.Windows)-1]
 	common := slices.Concat(s.chain(), []field.Elem{gadget.Field.FromUint(uint64(s.Input.Epoch))},
 		s.Input.Accumulator[:], s.Windows[0].Before[:], last.After[:])
-	if !s.Shape.Batch() {
+	if !s.Size.Batch() {
 		hours := gadget.Field.Sub(last.End, last.Start)
 		s.Publics = slices.Concat(common, last.Address[:], last.Key[:], []field.Elem{last.Start, last.End, hours})
 		return
@@ -64,7 +64,7 @@ func (s *Assignment) Publish() {
 		entry[2*gadget.DigestLen], entry[2*gadget.DigestLen+1] = w.Start, w.End
 		entries = append(entries, entry...)
 	}
-	list := s.Say(s.Shape.List(), Windows, entries)
+	list := s.Say(s.Size.List(), Windows, entries)
 	s.Publics = slices.Concat(common, list[:])
 }
 

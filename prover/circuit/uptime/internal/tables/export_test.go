@@ -9,8 +9,8 @@ import (
 // Free reports whether nothing binds a cell of beat: what a heartbeat would say where there
 // is none, and what a row owes to a next one that it has not.
 func (s *Assignment) Free(row, column int) bool {
-	r, first, last := &s.Rows[row], row%s.Shape.Rows == 0, (row+1)%s.Shape.Rows == 0
-	used := s.Windows[row/s.Shape.Rows].Used != 0
+	r, first, last := &s.Rows[row], row%s.Size.Rows == 0, (row+1)%s.Size.Rows == 0
+	used := s.Windows[row/s.Size.Rows].Used != 0
 	full := r.Balance == gadget.Field.FromUint(timetoke.Cap)
 	within := func(at, n int) bool { return column >= at && column < at+n }
 	records := windowNew + gadget.DigestLen - windowOld

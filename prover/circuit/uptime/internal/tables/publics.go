@@ -32,7 +32,7 @@ var Windows = gadget.Domain{Family: gadget.FamilyUptime, Tag: 1}
 const entryLen = 3 * gadget.Rate
 
 // Publics is the number of public values.
-func (s Shape) Publics() int {
+func (s UptimeSize) Publics() int {
 	if s.Batch() {
 		return PublicBatchCount
 	}

@@ -11,7 +11,7 @@ import (
 // Render writes the tables and the public values. What the rows of beat ask of the shared
 // tables is answered by these, true or not: a false claim has no answer there.
 func (s *Assignment) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, error) {
-	heights := s.Shape.LogHeights()
+	heights := s.Size.LogHeights()
 	p := &gadget.Permutations{Tracer: t}
 	var bytes gadget.Bytes
 	var updates path.UpdateRecorder
@@ -45,7 +45,7 @@ func (s *Assignment) Render(t gadget.Tracer) ([]matrix.Matrix, [][]field.Elem, e
 }
 
 func (s *Assignment) renderBeats(signatures *xmss.Recorder) matrix.Matrix {
-	m := matrix.GetZero(len(s.Rows), s.Shape.width())
+	m := matrix.GetZero(len(s.Rows), s.Size.width())
 	for i := range s.Rows {
 		r, row := &s.Rows[i], m.Row(i)
 		copy(row[beatHeader:], r.Header[:])
@@ -61,13 +61,13 @@ func (s *Assignment) renderBeats(signatures *xmss.Recorder) matrix.Matrix {
 		}
 	}
 	for i := range s.Rows {
-		if i%s.Shape.Rows != s.Shape.Rows-1 {
+		if i%s.Size.Rows != s.Size.Rows-1 {
 			r := &s.Rows[i]
 			signatures.Bytes.Ask(rest(r.secondsTo(&s.Rows[i+1]), r.Gap[:], gapWeights[:]))
 		}
 	}
 	for i := range s.Windows {
-		s.renderWindow(&s.Windows[i], m.Rows(i*s.Shape.Rows, (i+1)*s.Shape.Rows))
+		s.renderWindow(&s.Windows[i], m.Rows(i*s.Size.Rows, (i+1)*s.Size.Rows))
 	}
 	return m
 }
@@ -77,7 +77,7 @@ func (s *Assignment) renderWindow(w *Entry, rows matrix.Matrix) {
 	first := rows.Row(0)
 	copy(first[windowOld:], w.Old[:])
 	copy(first[windowNew:], w.New[:])
-	if !s.Shape.Batch() {
+	if !s.Size.Batch() {
 		return
 	}
 	for i := range rows.Height() {

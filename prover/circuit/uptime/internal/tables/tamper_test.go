@@ -17,13 +17,13 @@ import (
 // The free cells of beat are exactly those that Free lists, and P2 and Range8 have none. The packages of the
 // other shared tables test their own free cells.
 func TestEveryCell(t *testing.T) {
-	single, batch := tables.Shape{Windows: 1, Rows: 4}, tables.Shape{Windows: 2, Rows: 4}
+	single, batch := tables.UptimeSize{Windows: 1, Rows: 4}, tables.UptimeSize{Windows: 2, Rows: 4}
 	for _, c := range []struct {
-		shape               tables.Shape
+		size                tables.UptimeSize
 		windows, heartbeats int
 		balance             uint32
 	}{{single, 1, 3, 10}, {single, 1, 1, timetoke.Cap - 1}, {single, 1, 2, timetoke.Cap}, {batch, 2, 2, 0}, {batch, 1, 3, 0}} {
-		t.Run(fmt.Sprintf("%d of %d windows, %d heartbeats", c.windows, c.shape.Windows, c.heartbeats), func(t *testing.T) {
+		t.Run(fmt.Sprintf("%d of %d windows, %d heartbeats", c.windows, c.size.Windows, c.heartbeats), func(t *testing.T) {
 			if c.heartbeats != 2 {
 				testenv.FullOnly(t, "full rows are left to the long tests")
 			}
@@ -39,13 +39,13 @@ func TestEveryCell(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			assignment := tables.Fill(c.shape, made.Input)
+			assignment := tables.Fill(c.size, made.Input)
 			assignment.Bind()
 			traces, publics, err := assignment.Render(gadget.Tracer{})
 			if err != nil {
 				t.Fatal(err)
 			}
-			circuit := tables.Circuit("tampered", c.shape)
+			circuit := tables.Circuit("tampered", c.size)
 			circuittest.CheckFree(t, circuit, traces, publics, map[int]func(row, column int) bool{
 				tables.TableBeat: assignment.Free, tables.TableP2: nil, tables.TableRange8: nil,
 			})

@@ -2,9 +2,9 @@ package scheduler
 
 import "math/bits"
 
-// Shape says how the work and the memory of a job divide among the devices of a group. A job with the zero
+// SplitProfile says how the work and the memory of a job divide among the devices of a group. A job with the zero
 // Shape is never split.
-type Shape struct {
+type SplitProfile struct {
 	// Blocks is the number of independent parts of the proof's extension. A shard is a block or a part of a block.
 	Blocks int
 	// A device with n blocks needs BaseBytes + n·BlockBytes, and ThreadBytes for each thread after the first.
@@ -16,11 +16,11 @@ type Shape struct {
 	WireBytes uint64
 }
 
-// AssumedShape stands in for the shape of a job that was accepted without a shape, by measurements of state/block-512.
+// AssumedSplitProfile stands in for the shape of a job that was accepted without a shape, by measurements of state/block-512.
 // Each device must be able to hold all blocks, in seatBytes.
-func AssumedShape(blocks int, baseBytes, cells uint64) Shape {
+func AssumedSplitProfile(blocks int, baseBytes, cells uint64) SplitProfile {
 	const repeated = 0.16
-	return Shape{Blocks: min(blocks, 1<<logShardsMax), BaseBytes: baseBytes, Repeated: repeated, Extension: 1 - repeated, WireBytes: cells / 3}
+	return SplitProfile{Blocks: min(blocks, 1<<logShardsMax), BaseBytes: baseBytes, Repeated: repeated, Extension: 1 - repeated, WireBytes: cells / 3}
 }
 
 const (
@@ -35,12 +35,12 @@ const (
 )
 
 // Bytes is the memory of a device with so many blocks and threads.
-func (h Shape) Bytes(blocks, threads int) uint64 {
+func (h SplitProfile) Bytes(blocks, threads int) uint64 {
 	return h.BaseBytes + uint64(blocks)*h.BlockBytes + uint64(min(max(threads, 1), threadsMax)-1)*h.ThreadBytes
 }
 
 // MaxBlocks is the number of blocks that a device can hold.
-func (h Shape) MaxBlocks(memory uint64, threads int) int {
+func (h SplitProfile) MaxBlocks(memory uint64, threads int) int {
 	fixed := h.Bytes(0, threads)
 	switch {
 	case memory < fixed:
@@ -66,7 +66,7 @@ type Cut struct {
 }
 
 // Cut returns the division with which the members finish first, and whether they have room for the proof.
-func (h Shape) Cut(members []Member) (best Cut, ok bool) {
+func (h SplitProfile) Cut(members []Member) (best Cut, ok bool) {
 	for log := bits.Len(uint(max(h.Blocks, len(members)) - 1)); log <= logShardsMax; log++ {
 		if c, fits := h.cutInto(log, members); fits && (!ok || c.Time < (1-finerGain)*best.Time) {
 			best, ok = c, true
@@ -76,7 +76,7 @@ func (h Shape) Cut(members []Member) (best Cut, ok bool) {
 }
 
 // recut is Cut for a fixed number of shards. If the best shares straddle more blocks than fit, it gives out larger pieces.
-func (h Shape) recut(logShards int, members []Member) (c Cut, fits bool) {
+func (h SplitProfile) recut(logShards int, members []Member) (c Cut, fits bool) {
 	for log := logShards; log >= 0 && 1<<log >= max(h.Blocks, len(members)); log-- {
 		c, fits = h.cutInto(log, members)
 		if fits {
@@ -96,7 +96,7 @@ func (c Cut) refined(logShards int) Cut {
 }
 
 // cutInto gives each member a shard, and each further shard to the member that would finish first with it.
-func (h Shape) cutInto(logShards int, members []Member) (c Cut, fits bool) {
+func (h SplitProfile) cutInto(logShards int, members []Member) (c Cut, fits bool) {
 	shards := 1 << logShards
 	perBlock := shards / h.Blocks
 	timeOf := func(m Member, blocks, n int) float64 {
@@ -135,11 +135,11 @@ func (h Shape) cutInto(logShards int, members []Member) (c Cut, fits bool) {
 }
 
 // bounded returns the shape if it is valid, and otherwise the zero Shape.
-func (h Shape) bounded() Shape {
+func (h SplitProfile) bounded() SplitProfile {
 	const mostBytes = 1 << 50
 	if h.Blocks < 2 || h.Blocks > 1<<logShardsMax || h.Blocks&(h.Blocks-1) != 0 || max(h.BaseBytes, h.BlockBytes, h.ThreadBytes, h.WireBytes) > mostBytes ||
 		!(h.Repeated >= 0 && h.Extension >= 0 && h.Repeated+h.Extension <= 1+1e-6) {
-		return Shape{}
+		return SplitProfile{}
 	}
 	return h
 }

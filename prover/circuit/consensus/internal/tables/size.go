@@ -11,8 +11,8 @@ import (
 	"rpp-node/prover/field"
 )
 
-// Shape is what a variant fixes of the circuit: how much there is room for.
-type Shape struct {
+// ConsensusSize is what a variant fixes of the circuit: how much there is room for.
+type ConsensusSize struct {
 	Validators int // of the set, a multiple of VoterWords; all may vote
 	Witnesses  int // witness commitments
 	Reputation int // reputation roots
@@ -32,7 +32,7 @@ const (
 //
 // The low-degree test stops at every height that a table has. So sponge, which could be half
 // as tall, is as tall as path; from there to vote it folds by eight at once.
-func (s Shape) LogHeights() []int {
+func (s ConsensusSize) LogHeights() []int {
 	path := max(ceilLog2(s.Validators*pathRows), ceilLog2(s.spongeRows()))
 	return []int{
 		TableVote:   max(ceilLog2(s.Validators+s.Witnesses+s.Reputation), gadget.Range8LogHeight),
@@ -52,21 +52,21 @@ const pathRows = signature.Depth + 1 + vrf.Depth + 1
 func blocks(elements int) int { return (elements + gadget.Rate - 1) / gadget.Rate }
 
 // spongeRows bounds the blocks that Sponge absorbs.
-func (s Shape) spongeRows() int {
+func (s ConsensusSize) spongeRows() int {
 	const vote = 2 + outputLen/gadget.Rate
 	return s.Validators*(validator.RecordBlocks+vote) + max(s.Witnesses, 1) + max(s.Reputation, 1) + blocks(voteLen) + blocks(inputLen)
 }
 
 // permutations bounds the different permutations of any witness: beside those of Sponge, a
 // vote needs its signature's digest, its VRF commitment and the nodes of two paths.
-func (s Shape) permutations() int {
+func (s ConsensusSize) permutations() int {
 	return s.spongeRows() + s.Validators*(2+signature.Depth+vrf.Depth)
 }
 
 // Rows of vote: the set, the witness commitments, the reputation roots. Where the set ends,
 // three sums stand beside the commitments.
-func (s Shape) witnessRow() int    { return s.Validators }
-func (s Shape) reputationRow() int { return s.witnessRow() + s.Witnesses }
+func (s ConsensusSize) witnessRow() int    { return s.Validators }
+func (s ConsensusSize) reputationRow() int { return s.witnessRow() + s.Witnesses }
 
 // Sum is one of the three sums.
 type Sum int
@@ -80,7 +80,7 @@ const (
 )
 
 // sumRow is the row with a sum's bytes; the next one has the carries.
-func (s Shape) sumRow(which Sum) int { return s.Validators + 2*int(which) }
+func (s ConsensusSize) sumRow(which Sum) int { return s.Validators + 2*int(which) }
 
 // bytes is how many there are.
 const bytes = 1 << gadget.Range8LogHeight
@@ -97,7 +97,7 @@ const (
 	prepWidth      = prepSum + int(sums)
 )
 
-func (s Shape) preprocessed() []field.Elem {
+func (s ConsensusSize) preprocessed() []field.Elem {
 	one := gadget.Field.One()
 	values := make([]field.Elem, prepWidth<<s.LogHeights()[TableVote])
 	for i := range len(values) / prepWidth {

@@ -11,22 +11,22 @@ import (
 	"rpp-node/prover/field"
 )
 
-// Shape is what a variant fixes of the circuit: so many windows, each of so many rows, both
+// UptimeSize is what a variant fixes of the circuit: so many windows, each of so many rows, both
 // powers of two. A window's first row is where it starts; the others have room for a
 // heartbeat each.
-type Shape struct {
+type UptimeSize struct {
 	Windows int
 	Rows    int
 }
 
 // Heartbeats is the largest number of heartbeats of a window.
-func (s Shape) Heartbeats() int { return s.Rows - 1 }
+func (s UptimeSize) Heartbeats() int { return s.Rows - 1 }
 
 // Batch reports whether the circuit is of several windows. They share what the public
 // values say of the chain, and a list says the rest.
-func (s Shape) Batch() bool { return s.Windows > 1 }
+func (s UptimeSize) Batch() bool { return s.Windows > 1 }
 
-func (s Shape) height() int { return s.Windows * s.Rows }
+func (s UptimeSize) height() int { return s.Windows * s.Rows }
 
 // The tables, in the order of the circuit.
 const (
@@ -40,7 +40,7 @@ const (
 )
 
 // LogHeights is the log2 of every table's height. A variant has one vector.
-func (s Shape) LogHeights() []int {
+func (s UptimeSize) LogHeights() []int {
 	return []int{
 		TableBeat:   ceilLog2(s.height()),
 		TableChains: ceilLog2(s.height() * xmss.RunRows),
@@ -55,7 +55,7 @@ func ceilLog2(n int) int { return bits.Len(uint(n - 1)) }
 
 // updateRows is the number of rows of paths: of a signature's leaf and of an anchor for
 // each heartbeat, of a record for each window.
-func (s Shape) updateRows() int {
+func (s UptimeSize) updateRows() int {
 	return s.Windows * (s.Heartbeats()*(signature.Depth+1+header.Depth+1) + timetoke.Depth + 1)
 }
 
@@ -68,7 +68,7 @@ var (
 
 func blocks(elements int) int { return (elements + gadget.Rate - 1) / gadget.Rate }
 
-func (s Shape) spongeRows() int {
+func (s UptimeSize) spongeRows() int {
 	n := s.Windows * (s.Heartbeats()*anchorBlocks + 2*recordBlocks)
 	if s.Batch() {
 		n += s.Windows * entryBlocks
@@ -78,7 +78,7 @@ func (s Shape) spongeRows() int {
 
 // permutations bounds the different permutations of any witness: no two heartbeats need
 // share a node.
-func (s Shape) permutations() int {
+func (s UptimeSize) permutations() int {
 	nodes := s.Heartbeats()*(signature.Depth+header.Depth) + 2*timetoke.Depth
 	const encodings = 1 // of a signature's message
 	return s.Windows*(nodes+s.Heartbeats()*encodings) + s.spongeRows()
@@ -95,14 +95,14 @@ const (
 	prepWidth = prepWindow // of a single window's table
 )
 
-func (s Shape) prepWidth() int {
+func (s UptimeSize) prepWidth() int {
 	if s.Batch() {
 		return prepBatchWidth
 	}
 	return prepWidth
 }
 
-func (s Shape) preprocessed() []field.Elem {
+func (s UptimeSize) preprocessed() []field.Elem {
 	flag := func(v bool) field.Elem {
 		if v {
 			return gadget.Field.One()

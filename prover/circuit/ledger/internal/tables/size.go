@@ -10,8 +10,8 @@ import (
 	"rpp-node/prover/circuit/gadget/xmss"
 )
 
-// Shape is what a variant fixes of the circuit.
-type Shape struct {
+// LedgerSize is what a variant fixes of the circuit.
+type LedgerSize struct {
 	Transactions int // at most; exactly one, if Block is not set
 	// Block says that the list is a block's: it begins with the block's height and
 	// proposer, and the proposer receives the fees.
@@ -38,7 +38,7 @@ const (
 )
 
 // Tables is how many tables the circuit has.
-func (s Shape) Tables() int {
+func (s LedgerSize) Tables() int {
 	if s.Appends {
 		return tablesOfAll
 	}
@@ -60,7 +60,7 @@ const (
 
 // LogHeights is the log2 of every table's height. A variant has one vector: it has room for
 // lists of which every transaction opens an account.
-func (s Shape) LogHeights() []int {
+func (s LedgerSize) LogHeights() []int {
 	n := s.Transactions
 	receipts, credits := n, 0
 	if s.Block {

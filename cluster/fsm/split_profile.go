@@ -5,18 +5,18 @@ import "rpp-node/cluster/internal/wire"
 // WholeTime is the time of a whole proof, in the unit of a Shape's fractions.
 const WholeTime = 1_000_000
 
-// Shape says how the work and the memory of a job divide among devices. The fields are those of scheduler.Shape.
+// StoredSplitProfile says how the work and the memory of a job divide among devices. The fields are those of scheduler.SplitProfile.
 // It is zero if the job was accepted before TenantsVersion, or cannot be split.
-type Shape struct {
+type StoredSplitProfile struct {
 	Blocks                             uint8
 	BaseBytes, BlockBytes, ThreadBytes uint64
 	Repeated, Extension                uint32 // fractions of WholeTime
 	WireBytes                          uint64
 }
 
-func (h *Shape) walk(w *wire.Coder) {
+func (h *StoredSplitProfile) walk(w *wire.Coder) {
 	if w.U8(&h.Blocks, "blocks"); h.Blocks == 0 {
-		if *h != (Shape{}) {
+		if *h != (StoredSplitProfile{}) {
 			w.Fail("blocks", "missing")
 		}
 		return

@@ -6,26 +6,28 @@ import (
 	"rpp-node/prover/circuit/gadget"
 )
 
-// Shape is what a variant fixes of the circuit: a range of exactly Blocks blocks, a power
+// PruningSize is what a variant fixes of the circuit: a range of exactly Blocks blocks, a power
 // of two, each with 2^Depth slots.
-type Shape struct {
+type PruningSize struct {
 	Blocks int
 	Depth  int
 }
 
 // Capacity is the number of slots of a block.
-func (s Shape) Capacity() int { return 1 << s.Depth }
+func (s PruningSize) Capacity() int { return 1 << s.Depth }
 
 // Slots is the number of slots of the range.
-func (s Shape) Slots() int { return s.Blocks << s.Depth }
+func (s PruningSize) Slots() int { return s.Blocks << s.Depth }
 
 // forest holds two trees for each block: the original one of block b is tree b, the
 // pruned one tree Blocks + b.
-func (s Shape) forest() gadget.Forest { return gadget.Forest{Trees: 2 * s.Blocks, Depth: s.Depth} }
+func (s PruningSize) forest() gadget.Forest {
+	return gadget.Forest{Trees: 2 * s.Blocks, Depth: s.Depth}
+}
 
 // prunedOffset is the distance from a key of a block's original tree to the same key of
 // its pruned tree.
-func (s Shape) prunedOffset() int { return s.Blocks * s.forest().Stride() }
+func (s PruningSize) prunedOffset() int { return s.Blocks * s.forest().Stride() }
 
 // The tables, in the order of the circuit.
 const (
@@ -39,7 +41,7 @@ const (
 )
 
 // LogHeights is the log2 of every table's height. A variant has one vector.
-func (s Shape) LogHeights() []int {
+func (s PruningSize) LogHeights() []int {
 	return []int{
 		TableChain:  ceilLog2(s.Blocks),
 		TableSlot:   ceilLog2(s.Slots()),
@@ -61,7 +63,7 @@ const (
 
 // spongeRows bounds the blocks that Sponge absorbs: a removed list of all slots is the
 // longest (an empty one still takes one block).
-func (s Shape) spongeRows() int {
+func (s PruningSize) spongeRows() int {
 	n := s.Slots() + s.Blocks*headerBlocks + segmentBlocks + foldBlocks
 	if s.Blocks > 1 {
 		n += 2 * s.Blocks // the lists of roots
@@ -73,7 +75,7 @@ func (s Shape) spongeRows() int {
 // costs a block of the removed list, one that is kept costs inner nodes of the pruned
 // tree; subtrees without a transaction cost one permutation for each level, however many
 // there are.
-func (s Shape) permutations() int {
+func (s PruningSize) permutations() int {
 	worst := 0
 	for kept := range s.Capacity() + 1 {
 		n := s.Capacity() - kept

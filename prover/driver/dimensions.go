@@ -9,8 +9,8 @@ import (
 	"rpp-node/prover/verifier"
 )
 
-// Shape is all that the memory of a proof depends on.
-type Shape struct {
+// Dimensions is all that the memory of a proof depends on.
+type Dimensions struct {
 	Sys        *system.System
 	Statement  *verifier.Statement
 	Workers    int
@@ -30,7 +30,7 @@ type Shape struct {
 }
 
 // proof describes the shape to the memory model.
-func (s Shape) proof() footprint.Proof {
+func (s Dimensions) proof() footprint.Proof {
 	if unknownKind := s.Keys.Name() != "" && !s.Keys.Traits().InFootprint; unknownKind && s.CountsValues {
 		s.moreKeyBytes = PlanKey(s.Sys, s.Keys).Memory(s.Workers).BeyondFootprint(s.Keys)
 	}
@@ -40,7 +40,7 @@ func (s Shape) proof() footprint.Proof {
 }
 
 // KeyBytes is the part of a mode's footprint that the blocks of a divided key may take.
-func (s Shape) KeyBytes(m Mode) int64 {
+func (s Dimensions) KeyBytes(m Mode) int64 {
 	switch p := s.proof(); {
 	case m.Split && m.Blocks > 0:
 		return p.KeyBytes(m.LogShards, m.Blocks)
@@ -53,7 +53,7 @@ func (s Shape) KeyBytes(m Mode) int64 {
 
 // Footprint predicts the memory of the process. Unlike the proofs of built-in circuits, a user's proof
 // can have long periodic columns, and can itself be large.
-func (s Shape) Footprint(m Mode) stark.Footprint {
+func (s Dimensions) Footprint(m Mode) stark.Footprint {
 	if m.Split {
 		return participantFootprint(m, s.ParticipantMemory(m.LogShards))
 	}
@@ -80,7 +80,7 @@ func (s Shape) Footprint(m Mode) stark.Footprint {
 }
 
 // ParticipantMemory is Footprint for any number of blocks of a split with 2^logShards shards.
-func (s Shape) ParticipantMemory(logShards int) ParticipantMemory {
+func (s Dimensions) ParticipantMemory(logShards int) ParticipantMemory {
 	z := s.proof().Participant(logShards)
 	if s.BuiltIn {
 		z.Other += builtInWitnessBytes + s.OtherBytes
@@ -96,7 +96,7 @@ func (s Shape) ParticipantMemory(logShards int) ParticipantMemory {
 }
 
 // loadingBytes is the memory of the process while it takes a witness over, if that can be its peak.
-func (s Shape) loadingBytes() int64 {
+func (s Dimensions) loadingBytes() int64 {
 	if !s.Traces.FreesLate {
 		return 0
 	}
@@ -104,7 +104,7 @@ func (s Shape) loadingBytes() int64 {
 }
 
 // panelBytes is the memory in which a participant recovers the witness for a participant that joins it.
-func (s Shape) panelBytes() (most int64) {
+func (s Dimensions) panelBytes() (most int64) {
 	if s.Traces.HeldBytes == 0 {
 		return 0
 	}
@@ -116,7 +116,7 @@ func (s Shape) panelBytes() (most int64) {
 }
 
 // extraBytes is the memory of the periodic columns and of the proof itself, outside the Go heap and inside it.
-func (s Shape) extraBytes(split bool) (extended, heap int64) {
+func (s Dimensions) extraBytes(split bool) (extended, heap int64) {
 	var periods int64
 	for i, columns := range s.Statement.Periodic {
 		longest := 0
@@ -136,7 +136,7 @@ func (s Shape) extraBytes(split bool) (extended, heap int64) {
 
 // takeoverBytes is the size of the values from which the commitments are extended. The CPU keeps these
 // values if it has to finish the proof of a GPU.
-func (s Shape) takeoverBytes() (n int64) {
+func (s Dimensions) takeoverBytes() (n int64) {
 	for _, r := range s.Sys.Rounds(s.Statement.LogHeights) {
 		if r.Kind == system.Preprocessed || r.Kind == system.Main && !s.Sys.Hides() { // counted by baseFootprint
 			continue
@@ -155,9 +155,9 @@ func (s Shape) takeoverBytes() (n int64) {
 // are made from.
 const builtInWitnessBytes = 22 << 20
 
-// BuiltInShape returns the shape of a family's or an aggregate's proof.
-func BuiltInShape(s *system.System, logHeights []int, workers int) Shape {
-	return Shape{Sys: s, Statement: &verifier.Statement{LogHeights: logHeights}, Workers: workers, CountsValues: true, BuiltIn: true}
+// BuiltInDimensions returns the shape of a family's or an aggregate's proof.
+func BuiltInDimensions(s *system.System, logHeights []int, workers int) Dimensions {
+	return Dimensions{Sys: s, Statement: &verifier.Statement{LogHeights: logHeights}, Workers: workers, CountsValues: true, BuiltIn: true}
 }
 
 // baseFootprint predicts the memory that the proof of any circuit takes without a split.
