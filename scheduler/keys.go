@@ -28,9 +28,9 @@ func (j *Job) keyOf(n PlanName) heldKey {
 }
 
 // hasKey reports whether the device has the very key of a plan. Another kind of key for the circuit saves it no work.
-func (d *device) hasKey(j *job, p *Plan) bool { return slices.Contains(d.keys, j.keyOf(p.Name)) }
+func (d *device) hasKey(j *job, p *DevicePlan) bool { return slices.Contains(d.keys, j.keyOf(p.Name)) }
 
-func (d *device) lacksKey(j *job, p *Plan) bool { return j.Key.Bytes > 0 && !d.hasKey(j, p) }
+func (d *device) lacksKey(j *job, p *DevicePlan) bool { return j.Key.Bytes > 0 && !d.hasKey(j, p) }
 
 // lacksValues reports whether the device's worker must download the preprocessed values.
 func (d *device) lacksValues(j *job) bool {
@@ -57,7 +57,7 @@ func (j *Job) keyCells() uint64 {
 }
 
 // keyShare is the time in which the device makes all of a plan's key, as a fraction of its time for a proof that has the key.
-func (d *device) keyShare(j *job, p *Plan) float64 {
+func (d *device) keyShare(j *job, p *DevicePlan) float64 {
 	if !d.lacksKey(j, p) || p.KeyCells >= j.Cells {
 		return 0
 	}

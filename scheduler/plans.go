@@ -2,9 +2,9 @@ package scheduler
 
 import "slices"
 
-// Plan is one way in which a device makes a job's proof, or its part of a split proof. The prover's planner lists a job's
+// DevicePlan is one way in which a device makes a job's proof, or its part of a split proof. The prover's planner lists a job's
 // plans, and the scheduler chooses among them without knowing what their keys and modes mean.
-type Plan struct {
+type DevicePlan struct {
 	Name PlanName
 	Use  Use
 	// HostBytes is the main memory of a device with 1, 2, … threads. The last entry is also for more threads. For AsMember,
@@ -61,7 +61,7 @@ const (
 
 // Plans is the list of a job. Among the plans with one Use, an earlier plan is preferred. Many jobs share one list, so
 // nobody may change it.
-type Plans []Plan
+type Plans []DevicePlan
 
 // PlansKnown supplies the plans of jobs that were accepted with PlansPending.
 type PlansKnown struct {
@@ -82,7 +82,7 @@ func (list Plans) Fastest() (fastest Plans) {
 }
 
 // first returns nil if no plan has that use.
-func (list Plans) first(use Use) *Plan {
+func (list Plans) first(use Use) *DevicePlan {
 	for i := range list {
 		if list[i].Use == use {
 			return &list[i]
@@ -92,7 +92,7 @@ func (list Plans) first(use Use) *Plan {
 }
 
 // bytesWith returns HostBytes for a number of threads. If that number is unknown, the result does for any number.
-func (p *Plan) bytesWith(threads int) uint64 {
+func (p *DevicePlan) bytesWith(threads int) uint64 {
 	if threads < 1 {
 		return slices.Max(p.HostBytes)
 	}
@@ -102,7 +102,7 @@ func (p *Plan) bytesWith(threads int) uint64 {
 // RecordedPlans converts what the log records of a job into plans. The record is all that a leader knows until it has the
 // job's own plans. Its memory does for any number of threads, with the key and the mode that a device chooses by itself.
 func RecordedPlans(memoryBytes uint64, h SplitProfile) Plans {
-	member := Plan{Use: AsMember, TakesWitness: true, BlockBytes: h.BlockBytes, AllBlocksBytes: uint64(h.Blocks) * h.BlockBytes}
+	member := DevicePlan{Use: AsMember, TakesWitness: true, BlockBytes: h.BlockBytes, AllBlocksBytes: uint64(h.Blocks) * h.BlockBytes}
 	member.HostBytes = []uint64{h.BaseBytes}
 	for threads := 2; threads <= threadsMax && h.ThreadBytes > 0; threads++ {
 		member.HostBytes = append(member.HostBytes, h.Bytes(0, threads))
@@ -116,7 +116,7 @@ func (j *Job) complete() {
 	j.SplitProfile = j.SplitProfile.bounded()
 	j.plans = j.Plans
 	for _, recorded := range RecordedPlans(j.MemoryBytes, j.SplitProfile) {
-		knownToAll := func(p Plan) bool { return p.Use == recorded.Use && KnownPlans{}.includes(p.Name) }
+		knownToAll := func(p DevicePlan) bool { return p.Use == recorded.Use && KnownPlans{}.includes(p.Name) }
 		if !slices.ContainsFunc(j.plans, knownToAll) {
 			j.plans = append(slices.Clip(j.plans), recorded)
 		}

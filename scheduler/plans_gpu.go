@@ -38,7 +38,7 @@ func (j *Job) placeByFootprint(d *device) (placement, bool) {
 }
 
 // slotBytes returns a plan's footprint in the measure of the device's memory, and whether it fits any slot of the GPU.
-func (j *Job) slotBytes(p *Plan, d *device) (bytes uint64, fits bool) {
+func (j *Job) slotBytes(p *DevicePlan, d *device) (bytes uint64, fits bool) {
 	bytes = j.scaledFootprint(p, d)
 	for _, slot := range d.worker.devices {
 		switch {
@@ -53,7 +53,7 @@ func (j *Job) slotBytes(p *Plan, d *device) (bytes uint64, fits bool) {
 }
 
 // scaledFootprint is slotBytes without regard to other slots. A worker also requires its memory to hold an attached witness.
-func (j *Job) scaledFootprint(p *Plan, d *device) uint64 {
+func (j *Job) scaledFootprint(p *DevicePlan, d *device) uint64 {
 	need := j.footprintOn(p, d)
 	fraction := float64(need.GPUBytes) / float64(max(d.gpuMemory.GPUBytes, 1))
 	if d.gpuMemory.HostBytes > 0 {
@@ -64,7 +64,7 @@ func (j *Job) scaledFootprint(p *Plan, d *device) uint64 {
 
 // footprintOn returns what a plan needs of a GPU device's two memories. A job that may exceed a buffer reserves the whole
 // device, and the CPU proves it if a commitment does not fit.
-func (j *Job) footprintOn(p *Plan, d *device) GPUMemory {
+func (j *Job) footprintOn(p *DevicePlan, d *device) GPUMemory {
 	need := GPUMemory{GPUBytes: p.GPUBytes, HostBytes: j.hostBytesOn(p, d)}
 	if j.exceedsBuffer(d) {
 		need.GPUBytes = d.gpuMemory.GPUBytes

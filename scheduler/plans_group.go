@@ -6,7 +6,7 @@ package scheduler
 const sharingCellsPerThread = 5e4
 
 // memberSplitProfile is the job's shape with the memory that a member with that plan needs on the device.
-func (j *Job) memberSplitProfile(p *Plan, d *device) SplitProfile {
+func (j *Job) memberSplitProfile(p *DevicePlan, d *device) SplitProfile {
 	h := p.MemberSplitProfile(j.SplitProfile, d.threads)
 	if !d.worker.keepsWitness || j.witnessBytes() == 0 {
 		return h
@@ -22,13 +22,13 @@ func (j *Job) memberSplitProfile(p *Plan, d *device) SplitProfile {
 }
 
 // MemberSplitProfile returns a job's shape with the memory of a plan for AsMember. Its BaseBytes include so many threads.
-func (p *Plan) MemberSplitProfile(h SplitProfile, threads int) SplitProfile {
+func (p *DevicePlan) MemberSplitProfile(h SplitProfile, threads int) SplitProfile {
 	h.BaseBytes, h.BlockBytes, h.ThreadBytes = p.bytesWith(max(threads, 1)), p.BlockBytes, 0
 	return h
 }
 
 // allBlocksBytes is the memory of a member with all blocks. GPUs and older releases leave room for an overload even then.
-func (j *Job) allBlocksBytes(p *Plan, d *device) uint64 {
+func (j *Job) allBlocksBytes(p *DevicePlan, d *device) uint64 {
 	h := j.memberSplitProfile(p, d)
 	if !d.worker.link.grows || d.gpu {
 		return h.Bytes(h.Blocks, 1)
@@ -37,7 +37,7 @@ func (j *Job) allBlocksBytes(p *Plan, d *device) uint64 {
 }
 
 // maxBlocksWith is the number of the job's blocks that fit the device's memory under a plan.
-func (j *Job) maxBlocksWith(p *Plan, d *device) int {
+func (j *Job) maxBlocksWith(p *DevicePlan, d *device) int {
 	if j.allBlocksBytes(p, d) <= d.memory {
 		return j.SplitProfile.Blocks
 	}
@@ -49,7 +49,7 @@ func (j *Job) maxBlocksWith(p *Plan, d *device) int {
 }
 
 // mayJoinWith reports whether the device can follow a plan as a member. A GPU keeps the key with which it fits the job.
-func (j *Job) mayJoinWith(p *Plan, d *device) bool {
+func (j *Job) mayJoinWith(p *DevicePlan, d *device) bool {
 	if p.Use != AsMember || !d.knows(p) {
 		return false
 	}
@@ -74,8 +74,8 @@ func (j *Job) maxBlocksOn(d *device) (most int) {
 
 // memberPlan is the plan that the grant of a member names. It always has the room of maxBlocksOn, on which the group relies.
 // Among such plans, a key that the device has is best. Otherwise a member with partners shares the making of the key.
-func (j *job) memberPlan(d *device, alone bool) *Plan {
-	rank := func(p *Plan) int {
+func (j *job) memberPlan(d *device, alone bool) *DevicePlan {
+	rank := func(p *DevicePlan) int {
 		sharingPays := p.SharesKey && float64(p.KeyCells) > sharingCellsPerThread*float64(min(d.threads, threadsMax))
 		switch {
 		case d.hasKey(j, p) && !(alone && p.SharesKey): // A device that works alone has only a part of a shared key.
@@ -85,7 +85,7 @@ func (j *job) memberPlan(d *device, alone bool) *Plan {
 		}
 		return 0
 	}
-	var best *Plan
+	var best *DevicePlan
 	maxBlocks := j.maxBlocksOn(d)
 	for i := range j.plans {
 		p := &j.plans[i]
@@ -112,7 +112,7 @@ func (j *Job) leastMemberBytes(d *device, blocks int) uint64 {
 
 // frugalPlan returns the first plan with which the device can coordinate the job in frugal mode, and its memory. If none
 // fits, it returns the plan that needs least. The plan is nil if the job has none.
-func (j *Job) frugalPlan(d *device) (plan *Plan, bytes uint64) {
+func (j *Job) frugalPlan(d *device) (plan *DevicePlan, bytes uint64) {
 	for i := range j.plans {
 		p := &j.plans[i]
 		if p.Use != AsFrugalCoordinator || !d.knows(p) {
@@ -147,7 +147,7 @@ func (d *device) opensFrugally(j *job) bool {
 }
 
 // planOf returns the plan for a new lease in a role.
-func (j *job) planOf(d *device, as role) *Plan {
+func (j *job) planOf(d *device, as role) *DevicePlan {
 	if as.group == nil {
 		return j.wholePlan(d)
 	}

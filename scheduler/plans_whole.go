@@ -7,7 +7,7 @@ import (
 
 // placement is the plan with which a device would make a whole proof.
 type placement struct {
-	plan *Plan
+	plan *DevicePlan
 	// bytes is the plan's memory in the measure of device.memory. It exceeds that memory if no plan fits.
 	bytes uint64
 	// hostBytes is the main memory that the device has for the job.
@@ -40,14 +40,14 @@ func (j *Job) placeOn(d *device) placement {
 	return least
 }
 
-func (d *device) knows(p *Plan) bool { return d.worker.plans.includes(p.Name) }
+func (d *device) knows(p *DevicePlan) bool { return d.worker.plans.includes(p.Name) }
 
 // bytesOn is the memory that the whole proof needs on the device.
 func (j *Job) bytesOn(d *device) uint64 { return j.placeOn(d).bytes }
 
 // hostBytesOn is the plan's HostBytes on a device. A device that cannot free a witness while it copies it needs memory
 // for the copy, and would decline the work without that memory.
-func (j *Job) hostBytesOn(p *Plan, d *device) uint64 {
+func (j *Job) hostBytesOn(p *DevicePlan, d *device) uint64 {
 	bytes := p.bytesWith(d.threads)
 	if p.TakesWitness && d.worker.keepsWitness {
 		bytes += j.keptWitnessBytes()
@@ -85,7 +85,7 @@ func (d *device) slowdown(j *job) float64 {
 
 // wholePlan is the plan that a grant of the whole proof names. That is the plan of placeOn, unless a later plan is as fast
 // with a key that the device has. The later plan needs less memory, so the bytes of placeOn also do for it.
-func (j *job) wholePlan(d *device) *Plan {
+func (j *job) wholePlan(d *device) *DevicePlan {
 	at := j.placeOn(d)
 	if d.gpu || j.Key.Bytes == 0 || d.hasKey(j, at.plan) {
 		return at.plan

@@ -59,7 +59,7 @@ func (s *Scheduler) strandedLimit(j *job) (wait time.Duration, code string) {
 // demand is what decides whether a device or a group holds a job.
 type demand struct {
 	memory       uint64
-	plans        *Plan // the first of a list that jobs share
+	plans        *DevicePlan // the first of a list that jobs share
 	witness      uint64
 	level        uint32
 	needs        uint64
@@ -70,7 +70,7 @@ type demand struct {
 }
 
 func (s *Scheduler) demand(j *job) demand {
-	var plans *Plan
+	var plans *DevicePlan
 	if len(j.Plans) > 0 {
 		plans = &j.Plans[0]
 	}

@@ -8,8 +8,8 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// Plan says what restoring a backup does to a cluster. The leader and the client compute it in the same way.
-type Plan struct {
+// RestorePlan says what restoring a backup does to a cluster. The leader and the client compute it in the same way.
+type RestorePlan struct {
 	// Foreign is true if the backup comes from another cluster with the same name.
 	Foreign bool
 	// CopiedMS is the time of the recovery that has made a second cluster with the same root, if the backup comes from there.
@@ -23,9 +23,9 @@ type Plan struct {
 	Absent    int           // the backup's released jobs whose proof is neither in the file nor in the cluster
 }
 
-// NewPlan compares the state of a backup with a cluster's present state and root keys.
-func NewPlan(backup, present *fsm.State, roots []fsm.RootKey) *Plan {
-	p := &Plan{Foreign: !backup.SameCluster(present, roots), Root: RootID(backup.Roots()), ClusterRoot: RootID(roots)}
+// NewRestorePlan compares the state of a backup with a cluster's present state and root keys.
+func NewRestorePlan(backup, present *fsm.State, roots []fsm.RootKey) *RestorePlan {
+	p := &RestorePlan{Foreign: !backup.SameCluster(present, roots), Root: RootID(backup.Roots()), ClusterRoot: RootID(roots)}
 	p.Loss = lossOf(backup, present, p.Foreign)
 	if !p.Foreign && backup.RecoveredMS() > present.RecoveredMS() {
 		p.CopiedMS = backup.RecoveredMS()
@@ -43,7 +43,7 @@ func RootID(roots []fsm.RootKey) string {
 }
 
 // CheckOrigin refuses to discard anything for the backup of another cluster, unless the operator has allowed that.
-func (p *Plan) CheckOrigin(otherCluster bool) error {
+func (p *RestorePlan) CheckOrigin(otherCluster bool) error {
 	if !p.Foreign || otherCluster || p.Loss == (Loss{}) {
 		return nil
 	}
@@ -57,7 +57,7 @@ func (p *Plan) CheckOrigin(otherCluster bool) error {
 }
 
 // Succeed prepares the state of the backup to replace the present state.
-func (p *Plan) Succeed(backup, present *fsm.State) error {
+func (p *RestorePlan) Succeed(backup, present *fsm.State) error {
 	succeed := backup.Succeed
 	if p.Foreign {
 		succeed = backup.SucceedForeign
@@ -79,7 +79,7 @@ func Returning(backup, present *fsm.State) func(fsm.JobID) bool {
 }
 
 // predict adds what the leader does with the proofs that the present state lacks.
-func (p *Plan) predict(r *Report, present *fsm.State) error {
+func (p *RestorePlan) predict(r *Report, present *fsm.State) error {
 	next, err := decodeState(r.file.State) // Succeed changes the state.
 	if err != nil {
 		return err
@@ -102,7 +102,7 @@ func (p *Plan) predict(r *Report, present *fsm.State) error {
 
 // withoutExtension adapts the plan to a leader of 0.7.0 or earlier, under which the expired proofs go at once. It
 // refuses a restore that would discard jobs and leave no proof.
-func (p *Plan) withoutExtension(r *Report, nowMS int64) error {
+func (p *RestorePlan) withoutExtension(r *Report, nowMS int64) error {
 	p.Extension.UntilMS = nowMS
 	if due := len(p.Extension.Jobs); due == 0 || p.Loss.Jobs == 0 || due < len(r.IntactProofs())+r.LeftOut {
 		return nil

@@ -20,7 +20,7 @@ func SchedulerPlans(list []driver.ClusterPlan) (plans scheduler.Plans) {
 		for k, bytes := range p.HostBytes {
 			hostBytes[k] = uint64(bytes)
 		}
-		plans = append(plans, scheduler.Plan{
+		plans = append(plans, scheduler.DevicePlan{
 			Name: scheduler.PlanName{Key: uint32(p.Key), Mode: uint32(p.Mode.Bits()), Implied: p.Implied},
 			Use:  useOf(p.Mode), TakesWitness: p.Mode.Lean(), Slowdown: p.Slowdown, Even: p.Even,
 			HostBytes: hostBytes, GPUBytes: uint64(p.GPUBytes), BlockBytes: uint64(p.BlockBytes), AllBlocksBytes: uint64(p.AllBlocksBytes),

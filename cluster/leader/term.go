@@ -99,7 +99,7 @@ func (t *term) perform() time.Duration {
 			})
 		case leaderstate.ListPlans:
 			t.workers.Go(func() { t.listPlans(e) })
-		case leaderstate.Plan:
+		case leaderstate.PlanAggregation:
 			t.workers.Go(func() {
 				tree, err := planTree(aggregate.SetOf(t.cfg.ChainID), e.Layout, e.Specs)
 				t.do(t.ctx, func(t *term) { t.Planned(e, tree, err) })

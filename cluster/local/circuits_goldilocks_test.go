@@ -30,7 +30,7 @@ func goldilocks(t *testing.T, design shapetest.Goldilocks) (g golden) {
 	defer key.Release()
 	file := custom.TraceFile{Data: bytes.NewReader(g.Traces), Size: int64(len(g.Traces))}
 	traces := must(must(decode.Statement(g.Statement, c))(t).ReadTraces(file, cpu))(t)
-	g.proof = must(key.Prove(driver.Plan{}, traces, g.Seed, engine.Options{Device: cpu, Plan: shard.DefaultPlan()}))(t)
+	g.proof = must(key.Prove(driver.ProvingPlan{}, traces, g.Seed, engine.Options{Device: cpu, Plan: shard.DefaultPlan()}))(t)
 	return g
 }
 

@@ -88,13 +88,13 @@ type familyRun struct {
 	name     string
 	threads  int
 	task     worker.Task
-	plans    driver.Plans
+	plans    driver.ProvingPlans
 	limit    int64               // of the runs at hand
 	files    map[[32]byte][]byte // the latest proof under each key
 }
 
 // prove runs the job on a device and by the command, with exactly the memory of a plan.
-func (g *familyRun) prove(found *familyMemory, v *circuit.Variant, hash merkle.Kind, jobs int, plan driver.Plan) {
+func (g *familyRun) prove(found *familyMemory, v *circuit.Variant, hash merkle.Kind, jobs int, plan driver.ProvingPlan) {
 	g.limit = driver.Mebibytes(plan.Footprint.Peak) << 20
 	for _, peak := range append(g.onDevice(jobs), g.byCommand(v, hash)) {
 		part := float64(peak) / float64(g.limit)

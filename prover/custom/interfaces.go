@@ -129,7 +129,7 @@ type Statement interface {
 	Convert06(proof []byte) ([]byte, error)
 
 	// Plans is driver.Dimensions.Plans for a proof on this machine, by so many threads and with one of these kinds of key.
-	Plans(workers int, keys driver.KeyKind, want driver.Mode) driver.Plans
+	Plans(workers int, keys driver.KeyKind, want driver.Mode) driver.ProvingPlans
 	// ProofBytes estimates the size of a proof, and ProofTime estimates its time from a trial proof.
 	ProofBytes() int64
 	ProofTime(cpu *CPU, now func() time.Time) (time.Duration, error)
@@ -164,7 +164,7 @@ type Key interface {
 	// CheckValues is engine.Key.CheckValues.
 	CheckValues(cpu *CPU) error
 	// Prove is engine.Order.Make for a plan with the key's kind. The caller has made room for the plan.
-	Prove(p driver.Plan, t Traces, seed *Seed, o engine.Options) ([]byte, error)
+	Prove(p driver.ProvingPlan, t Traces, seed *Seed, o engine.Options) ([]byte, error)
 	// Diagnose is engine.Diagnose.
 	Diagnose(t Traces, cpu *CPU, stop func() error) error
 	Release()

@@ -39,7 +39,7 @@ func (t *statement) Convert06(proof []byte) ([]byte, error) {
 	return format06.Convert(t.s, t.st, proof)
 }
 
-func (t *statement) Plans(workers int, keys driver.KeyKind, want driver.Mode) driver.Plans {
+func (t *statement) Plans(workers int, keys driver.KeyKind, want driver.Mode) driver.ProvingPlans {
 	return driver.Dimensions{Sys: t.s, Statement: t.st, Workers: workers, Keys: keys}.Plans(want)
 }
 

@@ -92,7 +92,7 @@ func (f files) prove(frugal bool) ([]byte, error) {
 	}
 	key := must(c.NewKey(driver.KeyOrdinary, cpu))
 	defer key.Release()
-	return key.Prove(driver.Plan{Mode: driver.Mode{Frugal: frugal}}, traces, f.seed, engine.Options{Device: cpu, Plan: shard.DefaultPlan()})
+	return key.Prove(driver.ProvingPlan{Mode: driver.Mode{Frugal: frugal}}, traces, f.seed, engine.Options{Device: cpu, Plan: shard.DefaultPlan()})
 }
 
 func TestProofsEqualThoseOfPlonky3(t *testing.T) {

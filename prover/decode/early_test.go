@@ -71,7 +71,7 @@ func TestEarlyCommitmentGivesTheSameProof(t *testing.T) {
 			if !fits {
 				t.Fatalf("%s: the commitment does not fit", name)
 			}
-			proof, err := key.Prove(driver.Plan{Mode: driver.Mode{Frugal: frugal}}, traces, nil, engine.Options{Device: cpu, Plan: shard.DefaultPlan()})
+			proof, err := key.Prove(driver.ProvingPlan{Mode: driver.Mode{Frugal: frugal}}, traces, nil, engine.Options{Device: cpu, Plan: shard.DefaultPlan()})
 			if err != nil || !bytes.Equal(proof, want) {
 				t.Errorf("%s, frugal: %t: the proof differs (%v)", name, frugal, err)
 			}

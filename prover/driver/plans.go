@@ -71,8 +71,8 @@ type KeyValues struct {
 	Stream io.Reader
 }
 
-// Plan is one way to make a proof.
-type Plan struct {
+// ProvingPlan is one way to make a proof.
+type ProvingPlan struct {
 	Mode
 	Key KeyKind
 	// Footprint is the memory of a process that makes the key and the proof.
@@ -82,25 +82,25 @@ type Plan struct {
 	Notice string
 }
 
-// Plans is the result of Dimensions.Plans. It is never empty, and the fastest plan is the first.
-type Plans []Plan
+// ProvingPlans is the result of Dimensions.Plans. It is never empty, and the fastest plan is the first.
+type ProvingPlans []ProvingPlan
 
 // Least returns the plan without a split that needs the least memory.
-func (p Plans) Least() Plan { return p[len(p)-1] }
+func (p ProvingPlans) Least() ProvingPlan { return p[len(p)-1] }
 
 // Index returns the position of the first plan that fits all limits. The limits are in bytes, and 0 is no limit. If no plan
 // fits, the result is the first plan that needs no more than Least, and the caller decides whether to refuse it.
-func (p Plans) Index(limits ...int64) int {
+func (p ProvingPlans) Index(limits ...int64) int {
 	available := leastLimit(limits)
-	if i := slices.IndexFunc(p, func(plan Plan) bool { return Fits(plan.Footprint.Peak, available) }); i >= 0 {
+	if i := slices.IndexFunc(p, func(plan ProvingPlan) bool { return Fits(plan.Footprint.Peak, available) }); i >= 0 {
 		return i
 	}
 	least := Mebibytes(p.Least().Footprint.Peak) << 20
-	return slices.IndexFunc(p, func(plan Plan) bool { return !plan.Split && Fits(plan.Footprint.Peak, least) })
+	return slices.IndexFunc(p, func(plan ProvingPlan) bool { return !plan.Split && Fits(plan.Footprint.Peak, least) })
 }
 
 // Choose returns the plan at Index, with a notice that says what the limits have cost.
-func (p Plans) Choose(limits ...int64) Plan {
+func (p ProvingPlans) Choose(limits ...int64) ProvingPlan {
 	chosen, available := p[p.Index(limits...)], leastLimit(limits)>>20
 	var notices []string
 	if chosen.Notice != "" {
@@ -110,7 +110,7 @@ func (p Plans) Choose(limits ...int64) Plan {
 		notices = append(notices, OnCPU(fmt.Sprintf("a proof on the GPU needs %d MiB of main memory, but only %d MiB are available",
 			Mebibytes(p[0].Footprint.Peak), available)))
 	}
-	normal := p[slices.IndexFunc(p, func(plan Plan) bool { return !plan.GPU && !plan.Split })]
+	normal := p[slices.IndexFunc(p, func(plan ProvingPlan) bool { return !plan.GPU && !plan.Split })]
 	if chosen.Frugal && !chosen.Split && !normal.Frugal {
 		notices = append(notices, fmt.Sprintf(
 			"the proof needs %d MiB, but only %d MiB are available, so it is made in frugal mode, which needs %d MiB and takes longer",

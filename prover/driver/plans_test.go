@@ -63,7 +63,7 @@ func TestPlanCoversEveryPhaseOfItsProcess(t *testing.T) {
 }
 
 // modesOf names the plans of a list.
-func modesOf(plans driver.Plans) string {
+func modesOf(plans driver.ProvingPlans) string {
 	var names []string
 	for _, p := range plans {
 		name := map[driver.KeyKind]string{driver.KeyOrdinary: "ordinary", driver.KeyCompact: "compact", driver.KeyDivided: "divided"}[p.Key]
@@ -106,23 +106,23 @@ func TestWantedModeComesFirstIfItIsPossible(t *testing.T) {
 }
 
 func TestChoiceSaysWhatTheLimitHasCost(t *testing.T) {
-	plan := func(m driver.Mode, mebibytes int64) driver.Plan {
-		return driver.Plan{Mode: m, Footprint: stark.Footprint{Peak: mebibytes << 20}}
+	plan := func(m driver.Mode, mebibytes int64) driver.ProvingPlan {
+		return driver.ProvingPlan{Mode: m, Footprint: stark.Footprint{Peak: mebibytes << 20}}
 	}
 	gpu, normal, frugal := plan(driver.Mode{GPU: true}, 400), plan(driver.Mode{}, 300), plan(driver.Mode{Frugal: true}, 200)
 	split := plan(driver.Mode{Split: true, Frugal: true}, 100)
 	for _, c := range []struct {
-		plans driver.Plans
+		plans driver.ProvingPlans
 		limit int64
-		want  driver.Plan
+		want  driver.ProvingPlan
 		costs []string
 	}{
-		{driver.Plans{gpu, normal, frugal}, 400, gpu, nil},
-		{driver.Plans{gpu, normal, frugal}, 399, normal, []string{"GPU needs 400 MiB"}},
-		{driver.Plans{gpu, normal, frugal}, 299, frugal, []string{"GPU needs 400 MiB", "proof needs 300 MiB"}},
-		{driver.Plans{frugal}, 299, frugal, nil},
-		{driver.Plans{split, normal, frugal}, 100, split, nil},
-		{driver.Plans{split, normal, frugal}, 99, frugal, []string{"proof needs 300 MiB"}},
+		{driver.ProvingPlans{gpu, normal, frugal}, 400, gpu, nil},
+		{driver.ProvingPlans{gpu, normal, frugal}, 399, normal, []string{"GPU needs 400 MiB"}},
+		{driver.ProvingPlans{gpu, normal, frugal}, 299, frugal, []string{"GPU needs 400 MiB", "proof needs 300 MiB"}},
+		{driver.ProvingPlans{frugal}, 299, frugal, nil},
+		{driver.ProvingPlans{split, normal, frugal}, 100, split, nil},
+		{driver.ProvingPlans{split, normal, frugal}, 99, frugal, []string{"proof needs 300 MiB"}},
 	} {
 		got := c.plans.Choose(c.limit<<20, 0, 1<<40)
 		said := !slices.ContainsFunc(c.costs, func(cost string) bool { return !strings.Contains(got.Notice, cost) })

@@ -21,7 +21,7 @@ func CheckMemory(need, limit int64) error {
 // SystemLimit returns a limit that excludes the plans for which the operating system would refuse memory, for example because of
 // 'ulimit -v'. The limit is 0 if no plan is excluded. If all are, there is also a *memory.ExhaustedError. The process already
 // has heldBytes of each plan's memory. Callers ask in advance, because Go ends a program whose heap cannot grow.
-func SystemLimit(plans driver.Plans, heldBytes int64) (limit int64, err error) {
+func SystemLimit(plans driver.ProvingPlans, heldBytes int64) (limit int64, err error) {
 	const arenaBytes = 64 << 20 // the step in which the Go heap takes address space
 	for i, p := range plans {
 		more := p.Footprint.Peak - heldBytes

@@ -14,10 +14,10 @@ import (
 
 // plans lists the ways to make a proof, from the first whose whole process fits Config.MemoryLimit on. That limit bounds
 // only what a call adds, so the faster plans are listed too if the call would otherwise be refused.
-func (c *Config) plans(s *system.System, st *Statement, keys driver.KeyKind, need func(driver.Plan) demand) driver.Plans {
+func (c *Config) plans(s *system.System, st *Statement, keys driver.KeyKind, need func(driver.ProvingPlan) demand) driver.ProvingPlans {
 	all := driver.Dimensions{Sys: s, Statement: st, Workers: c.cpu().Workers(), Keys: keys}.Plans(driver.Mode{})
 	lean := all[all.Index(c.MemoryLimit):]
-	allowed := func(p driver.Plan) bool { return c.allows(need(p)) }
+	allowed := func(p driver.ProvingPlan) bool { return c.allows(need(p)) }
 	if !slices.ContainsFunc(lean, allowed) && slices.ContainsFunc(all, allowed) {
 		return all
 	}
@@ -33,9 +33,9 @@ func (c *Config) keyKinds(s *system.System) []driver.KeyKind {
 		return []driver.KeyKind{driver.KeyOrdinary}
 	}
 	if st := onlyShape(s); st != nil && !c.BlindBuses {
-		need := func(p driver.Plan) demand { return proofDemand(s, st, p) }
+		need := func(p driver.ProvingPlan) demand { return proofDemand(s, st, p) }
 		plans := c.plans(s, st, driver.KeyOrdinary|driver.KeyDivided, need)
-		allowed := func(p driver.Plan) bool { return p.Key == driver.KeyDivided && c.allows(need(p)) }
+		allowed := func(p driver.ProvingPlan) bool { return p.Key == driver.KeyDivided && c.allows(need(p)) }
 		if plans[0].Key == driver.KeyDivided && slices.ContainsFunc(plans, allowed) {
 			return []driver.KeyKind{driver.KeyDivided, driver.KeyOrdinary}
 		}
@@ -79,7 +79,7 @@ func (c *Config) newKey(s *system.System) (key *engine.Key, err error) {
 
 // proofDemand is the memory that a proof adds to its key and its traces. At the collector's default pace, the Go
 // heap has as much garbage as live data.
-func proofDemand(s *system.System, st *Statement, p driver.Plan) demand {
+func proofDemand(s *system.System, st *Statement, p driver.ProvingPlan) demand {
 	var constants int64
 	for _, h := range st.LogHeights {
 		constants += 2 * ntt.ConstantBytes(h+s.LogCosets())

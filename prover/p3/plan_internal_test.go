@@ -10,18 +10,18 @@ import (
 )
 
 // plansOf returns the plans that Prove tries for a case, and whether the limit allows any of them.
-func plansOf(c plantest.Case) (_ driver.Plans, allowed bool) {
+func plansOf(c plantest.Case) (_ driver.ProvingPlans, allowed bool) {
 	config := Config{Threads: c.Workers, MemoryLimit: c.Limit}
-	need := func(p driver.Plan) demand { return proofDemand(c.Sys, c.Statement(), p) }
+	need := func(p driver.ProvingPlan) demand { return proofDemand(c.Sys, c.Statement(), p) }
 	plans := config.plans(c.Sys, c.Statement(), config.keyKinds(c.Sys)[0], need)
-	return plans, slices.ContainsFunc(plans, func(p driver.Plan) bool { return config.allows(need(p)) })
+	return plans, slices.ContainsFunc(plans, func(p driver.ProvingPlan) bool { return config.allows(need(p)) })
 }
 
 func TestCompileAndProveGetTheCommonPlan(t *testing.T) {
 	const keys = driver.KeyOrdinary | driver.KeyDivided
 	for _, c := range plantest.Cases(t) {
 		config := Config{Threads: c.Workers, MemoryLimit: c.Limit}
-		allows := func(p driver.Plan) bool { return config.allows(proofDemand(c.Sys, c.Statement(), p)) }
+		allows := func(p driver.ProvingPlan) bool { return config.allows(proofDemand(c.Sys, c.Statement(), p)) }
 		all := c.Plans(keys)
 		common := all.Index(c.Limit)
 		plans, allowed := plansOf(c)

@@ -44,19 +44,19 @@ func (c *Circuit) Prove(ctx context.Context, st Statement, traces ...matrix.Matr
 		return nil, err
 	}
 	var proof []byte
-	need := func(p driver.Plan) demand {
+	need := func(p driver.ProvingPlan) demand {
 		d := proofDemand(l.key.Sys, &st, p)
 		d.heap += circuit.blindingBytes(&st)
 		return d
 	}
-	err = withFirst(ctx, &circuit.config, circuit.config.plans(l.key.Sys, &st, l.key.Kind(), need), need, func(p driver.Plan) (err error) {
+	err = withFirst(ctx, &circuit.config, circuit.config.plans(l.key.Sys, &st, l.key.Kind(), need), need, func(p driver.ProvingPlan) (err error) {
 		proof, err = circuit.prove(ctx, l.key, p, &st, traces)
 		return err
 	})
 	return proof, err
 }
 
-func (c *compiled) prove(ctx context.Context, key *engine.Key, p driver.Plan, st *Statement, traces []matrix.Matrix) ([]byte, error) {
+func (c *compiled) prove(ctx context.Context, key *engine.Key, p driver.ProvingPlan, st *Statement, traces []matrix.Matrix) ([]byte, error) {
 	var seed [mask.SeedBytes]byte
 	rand.Read(seed[:]) // It never returns an error.
 	defer clear(seed[:])

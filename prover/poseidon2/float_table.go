@@ -103,7 +103,7 @@ func image(x []int64) (y [MaxWidth]int64) {
 	return y
 }
 
-func withinLimits(p *plan.Plan, offsets []int64) bool {
+func withinLimits(p *plan.Instance, offsets []int64) bool {
 	for i, y := range image(offsets) {
 		if i < len(offsets) && (max(y, -y) > p.Headroom || max(offsets[i], -offsets[i]) > p.MostOffset()) {
 			return false

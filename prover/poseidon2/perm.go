@@ -33,7 +33,7 @@ type Perm struct {
 	internal  []field.Elem
 	diagonal  []field.Elem
 	digest    [32]byte
-	arranged  *plan.Plan
+	arranged  *plan.Instance
 	table     []uint64  // constants of the IFMA kernel
 	flat      []uint32  // constants of the narrow kernels
 	kernels   kernelSet // those that support the numbers of rounds
@@ -101,7 +101,7 @@ func newPerm(f *field.Field, rc *roundConstants, name plan.Name) *Perm {
 }
 
 // build makes a permutation from valid constants, which it keeps.
-func build(f *field.Field, arranged *plan.Plan, k kernelSet, faster *choice, c Constants) *Perm {
+func build(f *field.Field, arranged *plan.Instance, k kernelSet, faster *choice, c Constants) *Perm {
 	p := &Perm{f: f, width: arranged.Width, arranged: arranged, constants: c, internal: c.Internal, choice: faster}
 	p.external[0] = slices.Collect(slices.Chunk(c.Initial, p.width))
 	p.external[1] = slices.Collect(slices.Chunk(c.Terminal, p.width))

@@ -11,7 +11,7 @@ import (
 // used). The kernel's elements carry a factor, the same for the whole state; its products
 // are divided by r = 2^52.
 type tableBuilder struct {
-	*plan.Plan
+	*plan.Instance
 	f     *field.Field
 	perm  *Perm
 	words []uint64
@@ -22,7 +22,7 @@ const lowBits = 1<<52 - 1
 
 // newTable makes the table.
 func newTable(p *Perm) []uint64 {
-	t := &tableBuilder{Plan: p.arranged, f: p.f, perm: p, words: make([]uint64, p.arranged.Words), r: p.f.FromUint(1 << 52)}
+	t := &tableBuilder{Instance: p.arranged, f: p.f, perm: p, words: make([]uint64, p.arranged.Words), r: p.f.FromUint(1 << 52)}
 	t.head()
 	f := t.f
 	factor := f.FromUint(1 << 33) // Montgomery words, doubled

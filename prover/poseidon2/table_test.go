@@ -23,7 +23,7 @@ func (s span) within(lo, hi float64) bool { return lo <= s.lo && s.hi <= hi }
 // range, so the bounds hold for any constants.
 func TestKernelBounds(t *testing.T) {
 	for name, perm := range instances {
-		k := &kernelBounds{T: t, name: name, Plan: perm.arranged, table: perm.table, p: float64(perm.f.Modulus())}
+		k := &kernelBounds{T: t, name: name, Instance: perm.arranged, table: perm.table, p: float64(perm.f.Modulus())}
 		k.folded = span{0, 2 * k.p}
 		x := k.full(span{0, 4 * k.p}, true) // doubled words and constants
 		k.full(k.partial(x), false)
@@ -54,7 +54,7 @@ func (k *kernelBounds) partialWords(j int) (recover, nextSum span) {
 
 type kernelBounds struct {
 	*testing.T
-	*plan.Plan
+	*plan.Instance
 	name   string
 	table  []uint64
 	p      float64

@@ -65,7 +65,7 @@ func BenchmarkFindings(b *testing.B) {
 	defer key.Release()
 	traces := must(st.ReadTraces(custom.TraceFile{Data: bytes.NewReader(files[2]), Size: int64(len(files[2]))}, cpu))
 	start = cpuTime(b)
-	must(key.Prove(driver.Plan{}, traces, new(custom.Seed), engine.Options{Device: cpu, Plan: shard.DefaultPlan()}))
+	must(key.Prove(driver.ProvingPlan{}, traces, new(custom.Seed), engine.Options{Device: cpu, Plan: shard.DefaultPlan()}))
 	b.ReportMetric(1000*check.Seconds(), "cpu-ms/op")
 	b.ReportMetric(100*check.Seconds()/(cpuTime(b)-start).Seconds(), "%-of-proof")
 }

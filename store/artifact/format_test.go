@@ -47,8 +47,8 @@ func sampleSealedRecord() *record {
 	return r
 }
 
-func samplePlan() Plan {
-	return Plan{CreatedMS: start.UnixMilli(), Items: []Item{
+func samplePlan() CollectionPlan {
+	return CollectionPlan{CreatedMS: start.UnixMilli(), Items: []Item{
 		{Digest: Digest{1}, Instance: 7, Kind: Witness, Reason: Unreferenced, SizeBytes: 1000},
 		{Digest: Digest{2}, Instance: 1 << 40, Kind: Key, Reason: SetAside, SizeBytes: MaxKeyBytes},
 		{Digest: Digest{3}, Kind: Other, Reason: Incomplete},

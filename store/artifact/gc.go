@@ -13,13 +13,13 @@ import (
 // Plan lists what may be deleted at a time, and why, up to MaxPlanItems. referenced says whether
 // a live job, a released proof within retention or a current key needs an artifact; it is asked
 // from this call only. Nothing is changed.
-func (s *Store) Plan(now time.Time, referenced func(Digest) bool) (Plan, error) {
+func (s *Store) Plan(now time.Time, referenced func(Digest) bool) (CollectionPlan, error) {
 	old := now.Add(-s.opt.Grace).UnixMilli()
 	plans, err := s.Plans(now, func(info Info) bool {
 		return info.Created.UnixMilli() <= old && info.PinnedUntil.Before(now) && !referenced(info.Digest)
 	})
 	if len(plans) == 0 {
-		return Plan{CreatedMS: now.UnixMilli()}, err
+		return CollectionPlan{CreatedMS: now.UnixMilli()}, err
 	}
 	return plans[0], nil
 }
@@ -27,8 +27,8 @@ func (s *Store) Plan(now time.Time, referenced func(Digest) bool) (Plan, error) 
 // Plans reads the store once and returns as many plans as it takes to delete the artifacts for
 // which due returns true, incomplete ones, and damaged ones whose grace is over. Nothing is
 // changed. Execute skips an artifact that is still pinned: see Unpin.
-func (s *Store) Plans(now time.Time, due func(Info) bool) ([]Plan, error) {
-	var p Plan
+func (s *Store) Plans(now time.Time, due func(Info) bool) ([]CollectionPlan, error) {
+	var p CollectionPlan
 	old := now.Add(-s.opt.Grace).UnixMilli()
 	items, err := s.incomplete()
 	if err == nil {
@@ -60,9 +60,9 @@ func (s *Store) Plans(now time.Time, due func(Info) bool) ([]Plan, error) {
 	if err != nil {
 		return nil, fmt.Errorf("artifact: planning garbage collection: %w", err)
 	}
-	var plans []Plan
+	var plans []CollectionPlan
 	for items := range slices.Chunk(p.Items, MaxPlanItems) {
-		plans = append(plans, Plan{CreatedMS: now.UnixMilli(), Items: items})
+		plans = append(plans, CollectionPlan{CreatedMS: now.UnixMilli(), Items: items})
 	}
 	return plans, nil
 }
@@ -83,7 +83,7 @@ type Collected struct {
 // When it returns, the keys of the witnesses that it deleted are no longer in the tables
 // of the store. Copies in a log that Pebble has not reused yet, and in free blocks of the
 // disk, are as safe as the store key.
-func (s *Store) Execute(ctx context.Context, p Plan, referenced func(Digest) bool) (Collected, error) {
+func (s *Store) Execute(ctx context.Context, p CollectionPlan, referenced func(Digest) bool) (Collected, error) {
 	var done Collected
 	select {
 	case s.executing <- struct{}{}:
@@ -131,7 +131,7 @@ func (s *Store) Execute(ctx context.Context, p Plan, referenced func(Digest) boo
 	return done, nil
 }
 
-func (s *Store) writePlan(p Plan) error {
+func (s *Store) writePlan(p CollectionPlan) error {
 	batch := s.db.NewBatch()
 	batch.Set([]byte(tablePlan), p.Encode())
 	if err := batch.Commit(true); err != nil {
@@ -143,7 +143,7 @@ func (s *Store) writePlan(p Plan) error {
 // removeFiles deletes the files of artifacts whose records a plan has deleted. A file must outlive
 // its record, so the store is synced first: once for the whole plan, which makes deleting much
 // faster than storing. New removes the files that a crash leaves behind.
-func (s *Store) removeFiles(p Plan, files []Item) error {
+func (s *Store) removeFiles(p CollectionPlan, files []Item) error {
 	if len(files) == 0 {
 		return nil
 	}

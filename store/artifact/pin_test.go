@@ -129,7 +129,7 @@ func TestCollectionLeavesAnArtifactThatIsBeingWritten(t *testing.T) {
 	w, err := n.NewWriter(Proof, digestOf(b), int64(len(b)))
 	n.must(err)
 	n.must(w.WriteChunk(0, b))
-	done, err := n.Execute(t.Context(), Plan{Items: []Item{{Digest: digestOf(b), Instance: w.instance, Kind: Proof, Reason: Incomplete}}}, nothing)
+	done, err := n.Execute(t.Context(), CollectionPlan{Items: []Item{{Digest: digestOf(b), Instance: w.instance, Kind: Proof, Reason: Incomplete}}}, nothing)
 	if err != nil || done.DeletedCount > 0 {
 		t.Fatalf("the plan gives %+v: %v", done, err)
 	}

@@ -44,9 +44,9 @@ type Item struct {
 	SizeBytes int64
 }
 
-// Plan is what a collection will delete. It is written down before it is executed, can be
+// CollectionPlan is what a collection will delete. It is written down before it is executed, can be
 // executed twice, and names copies, so that it does no harm when it is old.
-type Plan struct {
+type CollectionPlan struct {
 	CreatedMS int64
 	Items     []Item
 }
@@ -59,7 +59,7 @@ const (
 )
 
 // Encode writes a plan.
-func (p Plan) Encode() []byte {
+func (p CollectionPlan) Encode() []byte {
 	b := make([]byte, 0, planHeader+len(p.Items)*itemBytes+32)
 	b = append(b, planMagic...)
 	b = append(b, planVersion)
@@ -76,23 +76,23 @@ func (p Plan) Encode() []byte {
 }
 
 // DecodePlan accepts exactly what Encode writes. Its error wraps ErrPlan.
-func DecodePlan(b []byte) (Plan, error) {
+func DecodePlan(b []byte) (CollectionPlan, error) {
 	if len(b) < planHeader+32 || string(b[:len(planMagic)]) != planMagic {
-		return Plan{}, fmt.Errorf("artifact: %w: the data is not a plan", ErrPlan)
+		return CollectionPlan{}, fmt.Errorf("artifact: %w: the data is not a plan", ErrPlan)
 	}
 	body := b[:len(b)-32]
 	if blake3.Sum256(body) != [32]byte(b[len(body):]) {
-		return Plan{}, fmt.Errorf("artifact: %w: checksum mismatch", ErrPlan)
+		return CollectionPlan{}, fmt.Errorf("artifact: %w: checksum mismatch", ErrPlan)
 	}
 	if v := body[len(planMagic)]; v != planVersion {
-		return Plan{}, fmt.Errorf("artifact: %w: version %d, but this software version reads version %d", ErrPlan, v, planVersion)
+		return CollectionPlan{}, fmt.Errorf("artifact: %w: version %d, but this software version reads version %d", ErrPlan, v, planVersion)
 	}
 	rest := body[len(planMagic)+1:]
-	p := Plan{CreatedMS: int64(binary.LittleEndian.Uint64(rest))}
+	p := CollectionPlan{CreatedMS: int64(binary.LittleEndian.Uint64(rest))}
 	count := binary.LittleEndian.Uint32(rest[8:])
 	rest = rest[12:]
 	if count > MaxPlanItems || len(rest) != int(count)*itemBytes {
-		return Plan{}, fmt.Errorf("artifact: %w: %d items in %d bytes; the limit is %d items", ErrPlan, count, len(rest), MaxPlanItems)
+		return CollectionPlan{}, fmt.Errorf("artifact: %w: %d items in %d bytes; the limit is %d items", ErrPlan, count, len(rest), MaxPlanItems)
 	}
 	for ; len(rest) > 0; rest = rest[itemBytes:] {
 		it := Item{
@@ -104,7 +104,7 @@ func DecodePlan(b []byte) (Plan, error) {
 		}
 		if it.Kind.MaxBytes() == 0 || it.Reason < Unreferenced || it.Reason > Incomplete ||
 			it.SizeBytes < 0 || it.SizeBytes > it.Kind.MaxBytes() {
-			return Plan{}, fmt.Errorf("artifact: %w: invalid item (%v, %v, %d bytes)", ErrPlan, it.Kind, it.Reason, it.SizeBytes)
+			return CollectionPlan{}, fmt.Errorf("artifact: %w: invalid item (%v, %v, %d bytes)", ErrPlan, it.Kind, it.Reason, it.SizeBytes)
 		}
 		p.Items = append(p.Items, it)
 	}
@@ -113,15 +113,15 @@ func DecodePlan(b []byte) (Plan, error) {
 
 // PendingPlan is the plan whose execution has begun and not ended, if there is one: the
 // process was stopped meanwhile. Executing it again ends it.
-func (s *Store) PendingPlan() (Plan, bool, error) {
+func (s *Store) PendingPlan() (CollectionPlan, bool, error) {
 	b, err := s.db.Get([]byte(tablePlan))
 	switch {
 	case errors.Is(err, store.ErrNotFound):
-		return Plan{}, false, nil
+		return CollectionPlan{}, false, nil
 	case store.IsCorruption(err):
-		return Plan{}, false, fmt.Errorf("artifact: %w: %w", ErrPlan, err)
+		return CollectionPlan{}, false, fmt.Errorf("artifact: %w: %w", ErrPlan, err)
 	case err != nil:
-		return Plan{}, false, fmt.Errorf("artifact: %w", err)
+		return CollectionPlan{}, false, fmt.Errorf("artifact: %w", err)
 	}
 	p, err := DecodePlan(b)
 	return p, err == nil, err

@@ -27,20 +27,20 @@ type Removal struct {
 	Digest [32]byte
 }
 
-// Plan is what garbage collection would do. It changes nothing by itself.
-type Plan struct{ Removals []Removal }
+// RemovalPlan is what garbage collection would do. It changes nothing by itself.
+type RemovalPlan struct{ Removals []Removal }
 
 // Plan reads every key and lists what to remove: what writes left over, damaged keys,
 // those set aside, and every sound key that keep does not want. Keys of other format
 // versions, unreadable files and files of unknown name are not in it.
-func (d *Dir) Plan(keep func(Info) bool) (Plan, error) {
+func (d *Dir) Plan(keep func(Info) bool) (RemovalPlan, error) {
 	d.changing.Lock()
 	defer d.changing.Unlock()
 	files, err := d.Verify()
 	if err != nil {
-		return Plan{}, err
+		return RemovalPlan{}, err
 	}
-	var p Plan
+	var p RemovalPlan
 	for _, info := range files {
 		r := Removal{File: info.File, Bytes: info.Bytes}
 		switch info.State {
@@ -70,7 +70,7 @@ func (d *Dir) Plan(keep func(Info) bool) (Plan, error) {
 //
 // Another process that is writing a key just now can lose its temporary file to the plan.
 // Its write fails with an error, and nothing else comes of it.
-func (d *Dir) Execute(p Plan) ([]Removal, error) {
+func (d *Dir) Execute(p RemovalPlan) ([]Removal, error) {
 	d.changing.Lock()
 	defer d.changing.Unlock()
 	var done []Removal

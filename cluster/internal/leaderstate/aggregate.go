@@ -84,10 +84,10 @@ func (t *Term) aggregate() {
 
 // beginAggregation asks for the tree of an aggregation, if it is live.
 func (t *Term) beginAggregation(id fsm.AggregationID) {
-	var p Plan
+	var p PlanAggregation
 	t.cfg.State.View(func(s *fsm.State) {
 		if a, ok := s.Aggregation(id); ok && a.Live() {
-			p = Plan{&a.Layout, s.InputSpecs(&a.Layout), &aggregation{id: id, acceptIndex: a.AcceptIndex, proposing: map[uint32]bool{}}}
+			p = PlanAggregation{&a.Layout, s.InputSpecs(&a.Layout), &aggregation{id: id, acceptIndex: a.AcceptIndex, proposing: map[uint32]bool{}}}
 		}
 	})
 	if p.of == nil {
@@ -102,7 +102,7 @@ func (t *Term) beginAggregation(id fsm.AggregationID) {
 }
 
 // Planned takes the tree of an aggregation, or why there is none.
-func (t *Term) Planned(p Plan, tree *Tree, err error) {
+func (t *Term) Planned(p PlanAggregation, tree *Tree, err error) {
 	g := p.of
 	switch {
 	case t.aggregations[g.id] != g: // it has ended

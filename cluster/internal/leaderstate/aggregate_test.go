@@ -56,7 +56,7 @@ func aggregating(t *testing.T, leaves int) (*rig, *fsm.Layout, *Tree) {
 
 func (r *rig) plan(tree *Tree) {
 	r.t.Helper()
-	r.Planned(one(r.t, take[Plan](r)), tree, nil)
+	r.Planned(one(r.t, take[PlanAggregation](r)), tree, nil)
 }
 
 // proved releases a job without a worker.
@@ -167,7 +167,7 @@ func TestAggregationThatTheLeaderCannotContinue(t *testing.T) {
 			r.plan(&Tree{Nodes: tree.Nodes})
 		}, fault.CodeAggregateSet},
 		"no plan": {func(r *rig, _ *fsm.Layout, _ *Tree) {
-			r.Planned(one(r.t, take[Plan](r)), nil, fault.New(fault.CodeAggregateInput, "input 1"))
+			r.Planned(one(r.t, take[PlanAggregation](r)), nil, fault.New(fault.CodeAggregateInput, "input 1"))
 		}, fault.CodeAggregateInput},
 		"a quarantined node": {func(r *rig, l *fsm.Layout, tree *Tree) {
 			r.commit(&fsm.QuarantineSpec{Tenant: "t", Spec: fsm.Digest(tree.Root)})

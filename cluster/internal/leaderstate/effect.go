@@ -51,8 +51,8 @@ type Audit struct {
 	of    *audit
 }
 
-// Plan has the tree of an aggregation planned from the specs of its inputs. Term.Planned hears of it once.
-type Plan struct {
+// PlanAggregation has the tree of an aggregation planned from the specs of its inputs. Term.Planned hears of it once.
+type PlanAggregation struct {
 	Layout *fsm.Layout
 	Specs  [][]byte
 	of     *aggregation
@@ -67,12 +67,12 @@ type StoreTimeline struct {
 	Timeline *rppv1.Timeline
 }
 
-func (Audit) effect()         {}
-func (ListPlans) effect()     {}
-func (Plan) effect()          {}
-func (StoreTimeline) effect() {}
-func (Send) effect()          {}
-func (Close) effect()         {}
-func (Question) effect()      {}
-func (Propose) effect()       {}
-func (Reference) effect()     {}
+func (Audit) effect()           {}
+func (ListPlans) effect()       {}
+func (PlanAggregation) effect() {}
+func (StoreTimeline) effect()   {}
+func (Send) effect()            {}
+func (Close) effect()           {}
+func (Question) effect()        {}
+func (Propose) effect()         {}
+func (Reference) effect()       {}

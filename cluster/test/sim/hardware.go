@@ -113,7 +113,7 @@ func (s *spec) plans() scheduler.Plans {
 	}
 	const frugalSlowdown = 1.3
 	h := jobspec.SchedulerSplitProfile(s.demand.SplitProfile)
-	coordinator := scheduler.Plan{Use: scheduler.AsFrugalCoordinator}
+	coordinator := scheduler.DevicePlan{Use: scheduler.AsFrugalCoordinator}
 	for threads := 1; threads <= driver.PlannedWorkers; threads++ {
 		coordinator.HostBytes = append(coordinator.HostBytes, h.Bytes(0, threads)+s.frugalBlocksBytes())
 	}

@@ -86,7 +86,7 @@ func (t *term) perform(e leaderstate.Effect) {
 			t.input(func() { t.Audited(e, journal(e.Group, true), nil) })
 			t.w.oracle.referring = false
 		})
-	case leaderstate.Plan:
+	case leaderstate.PlanAggregation:
 		t.v.after(t.w.upTo(200*time.Millisecond), func() { t.input(func() { t.Planned(e, t.w.planTree(e.Layout), nil) }) })
 	case leaderstate.Reference:
 		t.reference(e)

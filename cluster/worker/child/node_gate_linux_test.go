@@ -55,7 +55,7 @@ func TestNodeMemoryGate(t *testing.T) {
 		inputs, files = append(inputs, aggregate.JobInput{Spec: sp}), append(files, file)
 	}
 	set, devices := aggregate.SetOf(0), map[int64]*rig{}
-	prove := func(sp *spec.Spec, witness []byte, plan driver.Plan) []byte {
+	prove := func(sp *spec.Spec, witness []byte, plan driver.ProvingPlan) []byte {
 		limit := proving.Mebibytes(plan.Footprint.Peak) << 20
 		if devices[limit] == nil {
 			devices[limit] = open(t, func(o *Options) { o.MemoryBytes, o.Env = limit, append(o.Env, fmt.Sprint(limitVariable, "=", limit)) })

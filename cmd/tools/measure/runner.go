@@ -30,7 +30,7 @@ type runner struct {
 
 // planOf fixes the bounds and the looks of a measurement. All comparisons with the base share one risk, and every
 // other measurement has its own, because it can afford only a few pairs. On a busy machine, only a ratio can contradict the manual.
-func (r *runner) planOf(m measurement, busy bool) (plan, error) {
+func (r *runner) planOf(m measurement, busy bool) (samplingPlan, error) {
 	bounds := map[string][]bound{}
 	for _, f := range m.Figures {
 		if m.ofBase {
@@ -41,7 +41,7 @@ func (r *runner) planOf(m measurement, busy bool) (plan, error) {
 		}
 		published, comparable, err := r.page.bound(f, r.machine)
 		if err != nil {
-			return plan{}, err
+			return samplingPlan{}, err
 		}
 		if comparable && !r.Write && (!busy || f.holdsAnywhere()) {
 			bounds[f.Name] = append(bounds[f.Name], published)
@@ -53,7 +53,7 @@ func (r *runner) planOf(m measurement, busy bool) (plan, error) {
 			groupSize += len(other.Figures)
 		}
 	}
-	p := newPlan(m.Figures, bounds, looksOf(m, r.Pairs, r.MaxPairs), groupSize)
+	p := newSamplingPlan(m.Figures, bounds, looksOf(m, r.Pairs, r.MaxPairs), groupSize)
 	p.lastIfWorse = m.ofBase && r.MaxPairs == 0
 	return p, nil
 }

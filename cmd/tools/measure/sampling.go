@@ -15,7 +15,7 @@ const defaultPairs = 6
 type sampler func(done, count int) ([]paired.Sample, error)
 
 // A plan says when the samples of a measurement are looked at, and how they are judged. It is fixed before the first pair.
-type plan struct {
+type samplingPlan struct {
 	figures []figure
 	bounds  map[string][]bound // by the figure's name
 	looks   []int              // the total number of pairs at each look
@@ -39,10 +39,10 @@ func looksOf(m measurement, pairs, maxPairs int) []int {
 	return looks
 }
 
-// newPlan divides the risk among the looks and among a group of figures (Bonferroni's correction). Taking more pairs
+// newSamplingPlan divides the risk among the looks and among a group of figures (Bonferroni's correction). Taking more pairs
 // until a figure is decided therefore does not raise the chance of a false alarm above the risk.
-func newPlan(figures []figure, bounds map[string][]bound, looks []int, groupSize int) plan {
-	return plan{figures: figures, bounds: bounds, looks: looks, alpha: risk / float64(len(looks)*max(groupSize, 1))}
+func newSamplingPlan(figures []figure, bounds map[string][]bound, looks []int, groupSize int) samplingPlan {
+	return samplingPlan{figures: figures, bounds: bounds, looks: looks, alpha: risk / float64(len(looks)*max(groupSize, 1))}
 }
 
 // A finding is the estimate of a figure, with a verdict for each of its bounds.
@@ -77,7 +77,7 @@ func intervalIsBeyond(f finding, c check) bool { return c.contradicts(f.estimate
 
 // collect takes samples until a bound is missed, all bounds are met, or the looks are used up. With an error, it also
 // returns the findings so far.
-func (p plan) collect(sample sampler) ([]finding, error) {
+func (p samplingPlan) collect(sample sampler) ([]finding, error) {
 	values := map[string][]float64{}
 	done := 0
 	var findings []finding
@@ -114,7 +114,7 @@ func (p plan) collect(sample sampler) ([]finding, error) {
 }
 
 // judge returns the findings, and the names of the figures that lack samples.
-func (p plan) judge(values map[string][]float64, lastLook bool) (findings []finding, lacking []string) {
+func (p samplingPlan) judge(values map[string][]float64, lastLook bool) (findings []finding, lacking []string) {
 	for _, fig := range p.figures {
 		samples := values[fig.Name]
 		if len(samples) == 0 {

@@ -122,7 +122,7 @@ func TestPairsAreAddedUntilTheFigureIsDecided(t *testing.T) {
 		"a high throughput agrees with the manual": {manual, lower, []int{10}, []float64{2}, met, 10},
 	} {
 		pairs := 0
-		p := newPlan([]figure{{Name: "x", Worse: c.worse}}, map[string][]bound{"x": {c.bound}}, c.looks, 1)
+		p := newSamplingPlan([]figure{{Name: "x", Worse: c.worse}}, map[string][]bound{"x": {c.bound}}, c.looks, 1)
 		findings, err := p.collect(func(done, count int) (samples []paired.Sample, _ error) {
 			for pairs = done; pairs < done+count; pairs++ {
 				samples = append(samples, paired.Sample{Name: "x", Value: c.values[pairs%len(c.values)]})
@@ -137,7 +137,7 @@ func TestPairsAreAddedUntilTheFigureIsDecided(t *testing.T) {
 
 func TestFailureKeepsTheEarlierSamples(t *testing.T) {
 	broken := errors.New("broken")
-	p := newPlan([]figure{{Name: "x"}, {Name: "y"}}, nil, []int{4}, 0)
+	p := newSamplingPlan([]figure{{Name: "x"}, {Name: "y"}}, nil, []int{4}, 0)
 	for _, cause := range []error{broken, nil} {
 		findings, err := p.collect(func(int, int) ([]paired.Sample, error) { return []paired.Sample{{Name: "x", Value: 2}}, cause })
 		if err == nil || (cause != nil && !errors.Is(err, cause)) || len(findings) != 1 || findings[0].Median != 2 {

@@ -60,7 +60,7 @@ func (v Variant) SampleChain(size, count int, seed uint64, chain *uint64) (all [
 	headers := size / windows
 	s := witness.NewStream(sampleDomain, v.Name, size, seed)
 	draw := func(from, to uint64) uint64 { return from + s.Uint64()%(to-from+1) }
-	plan := &scene.Plan{
+	scenario := &scene.Scenario{
 		Chain: witness.Chain(chain, s.Uint64()),
 		Epoch: uint32(draw(0, EpochLimit/20)), // some nine years of 5 s slots
 		Slot:  uint16(draw(0, uint64(validator.SlotsPerEpoch-headers))),
@@ -70,16 +70,16 @@ func (v Variant) SampleChain(size, count int, seed uint64, chain *uint64) (all [
 	at := header.Time(draw(56*365*24, 65*365*24) * header.Hour)
 	at += header.Time(draw(0, 239))
 	for i := range headers {
-		plan.Times[headers-1-i] = at
+		scenario.Times[headers-1-i] = at
 		at -= header.Time(draw(240, timetoke.GapMax/2))
 	}
 	for range windows * count {
-		plan.Windows = append(plan.Windows, scene.Window{
+		scenario.Windows = append(scenario.Windows, scene.Window{
 			Proven:  at - header.Time(draw(0, timetoke.GapMax/2)),
 			Balance: uint32(draw(0, timetoke.Cap)),
 		})
 	}
-	made, err := scene.New(plan, s)
+	made, err := scene.New(scenario, s)
 	if err != nil {
 		return nil, err
 	}

@@ -54,7 +54,7 @@ func (k localKey) Circuit() Circuit { return circuit{k.Sys} }
 
 func (k localKey) CheckValues(cpu *CPU) error { return k.Key.CheckValues(ownCPU(cpu)) }
 
-func (k localKey) Prove(p driver.Plan, t Traces, seed *Seed, o engine.Options) ([]byte, error) {
+func (k localKey) Prove(p driver.ProvingPlan, t Traces, seed *Seed, o engine.Options) ([]byte, error) {
 	own := t.(traces)
 	defer own.Release()
 	order := engine.Order{Key: k.Key, Statement: own.st, Traces: own.Traces, Seed: seed, Plan: &p}

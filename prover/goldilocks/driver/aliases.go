@@ -33,8 +33,8 @@ const AnyKey = shared.AnyKey
 
 type KeyTraits = shared.KeyTraits
 type KeyValues = shared.KeyValues
-type Plan = shared.Plan
-type Plans = shared.Plans
+type ProvingPlan = shared.ProvingPlan
+type ProvingPlans = shared.ProvingPlans
 type Policy = shared.Policy
 
 const BuiltIn = shared.BuiltIn

@@ -16,9 +16,9 @@ import (
 //
 // The wanted split is first, and then the wanted GPU if it supports the circuit. Each further plan is for this CPU alone,
 // and needs less memory than the previous plan. A wish for frugal mode leaves only the least of the frugal plans.
-func (s Dimensions) Plans(want Mode) Plans {
+func (s Dimensions) Plans(want Mode) ProvingPlans {
 	keys := s.keyPlans()
-	var plans Plans
+	var plans ProvingPlans
 	var notice string
 	if want.GPU {
 		if err := capability.GPU.Check(capability.Needs(s.Sys)); err != nil {
@@ -33,9 +33,9 @@ func (s Dimensions) Plans(want Mode) Plans {
 		plans = append(plans, s.plan(Mode{GPU: true}, keys[0]))
 	}
 	alone := s.cpuPlans(keys)
-	frugal := slices.DeleteFunc(slices.Clone(alone), func(p Plan) bool { return !p.Frugal })
+	frugal := slices.DeleteFunc(slices.Clone(alone), func(p ProvingPlan) bool { return !p.Frugal })
 	if want.Frugal && !want.Split && len(frugal) > 0 {
-		plans = Plans{improving(frugal).Least()}
+		plans = ProvingPlans{improving(frugal).Least()}
 	} else {
 		plans = append(plans, improving(alone)...)
 	}
@@ -46,7 +46,7 @@ func (s Dimensions) Plans(want Mode) Plans {
 }
 
 // cpuPlans lists every mode with every key, the fastest first. Frugal mode costs more time than any key.
-func (s Dimensions) cpuPlans(keys []KeyPlan) (plans Plans) {
+func (s Dimensions) cpuPlans(keys []KeyPlan) (plans ProvingPlans) {
 	for _, m := range CPUModes() {
 		for _, k := range keys {
 			plans = append(plans, s.plan(m, k))
@@ -56,8 +56,8 @@ func (s Dimensions) cpuPlans(keys []KeyPlan) (plans Plans) {
 }
 
 // improving omits each plan that is slower than another plan without needing less memory.
-func improving(all Plans) Plans {
-	plans := Plans{all[0]}
+func improving(all ProvingPlans) ProvingPlans {
+	plans := ProvingPlans{all[0]}
 	for _, p := range all[1:] {
 		if p.Footprint.Peak < plans.Least().Footprint.Peak {
 			plans = append(plans, p)
@@ -83,11 +83,11 @@ func (s Dimensions) keyPlans() (keys []KeyPlan) {
 }
 
 // plan predicts the memory of a mode with a key.
-func (s Dimensions) plan(m Mode, key KeyPlan) Plan {
+func (s Dimensions) plan(m Mode, key KeyPlan) ProvingPlan {
 	s.Keys = key.Kind()
 	k := key.Memory(s.Workers)
 	if s.CountsValues || !s.Sys.HasPreprocessed() {
-		return Plan{Mode: m, Key: s.Keys, Footprint: s.Footprint(m), KeyMemory: k}
+		return ProvingPlan{Mode: m, Key: s.Keys, Footprint: s.Footprint(m), KeyMemory: k}
 	}
 	s.moreKeyBytes = k.BeyondFootprint(s.Keys)
 	k.InFootprint += s.moreKeyBytes
@@ -95,7 +95,7 @@ func (s Dimensions) plan(m Mode, key KeyPlan) Plan {
 	loading := footprint.LoadedBytes + definition.ValuesBytes(s.Sys)
 	building := footprint.ProcessBytes + k.Bytes() + k.Building
 	f.Peak = max(f.Peak, s.OtherBytes+max(loading, building))
-	return Plan{Mode: m, Key: s.Keys, Footprint: f, KeyMemory: k}
+	return ProvingPlan{Mode: m, Key: s.Keys, Footprint: f, KeyMemory: k}
 }
 
 // DeviceValuesBytes is the memory of the preprocessed values that a worker's device has beside the footprint of a proof.

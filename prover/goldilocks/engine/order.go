@@ -25,7 +25,7 @@ type Order struct {
 	Seed      *[mask.SeedBytes]byte // of the masks, if the circuit hides; it must be secret and random
 	// Plan is set on the user's machine, where the caller has chosen it for the key and has made room for it. The policy is
 	// then driver.Local. Without a plan, each attempt chooses its own within Options.MemoryLimit.
-	Plan *driver.Plan
+	Plan *driver.ProvingPlan
 	// Explain, if set, searches for the fault of invalid traces before Diagnose does. It returns nil if it finds none.
 	Explain func() error
 

@@ -39,22 +39,22 @@ func Cases(tb testing.TB) (cases []Case) {
 }
 
 // Plans lists the plans of the case that have one of these kinds of key.
-func (c Case) Plans(keys driver.KeyKind) driver.Plans {
+func (c Case) Plans(keys driver.KeyKind) driver.ProvingPlans {
 	return driver.Dimensions{Sys: c.Sys, Statement: c.Statement(), Workers: c.Workers, Keys: keys}.Plans(driver.Mode{})
 }
 
 // Want returns the first of those plans that fits the limit, or false.
-func (c Case) Want(keys driver.KeyKind) (driver.Plan, bool) {
+func (c Case) Want(keys driver.KeyKind) (driver.ProvingPlan, bool) {
 	for _, p := range c.Plans(keys) {
 		if driver.Fits(p.Footprint.Peak, c.Limit) {
 			return p, true
 		}
 	}
-	return driver.Plan{}, false
+	return driver.ProvingPlan{}, false
 }
 
 // Check compares the choice of an entry point, or its refusal, with Want.
-func (c Case) Check(t *testing.T, keys driver.KeyKind, got driver.Plan, refusal error) {
+func (c Case) Check(t *testing.T, keys driver.KeyKind, got driver.ProvingPlan, refusal error) {
 	t.Helper()
 	want, fits := c.Want(keys)
 	if fits != (refusal == nil) || fits && (got.Mode != want.Mode || got.Key != want.Key) {

@@ -148,7 +148,7 @@ func (bs *Service) Adapt(state []byte) ([]byte, error) {
 }
 
 func (bs *Service) succeed(s, present *fsm.State) error {
-	plan := backup.NewPlan(s, present, bs.Authority.RootKeys())
+	plan := backup.NewRestorePlan(s, present, bs.Authority.RootKeys())
 	if err := plan.CheckOrigin(bs.restoring.otherCluster); err != nil {
 		return err
 	}

@@ -67,10 +67,10 @@ func (k *Keeper) ApplySettings(ctx context.Context, caller api.Caller, req *rppv
 	}
 	defer release()
 	present, proposals := k.Applied(), k.proposals()
-	var plans []plan
+	var plans []settingChange
 	for _, s := range settings.All {
 		if value, ok := proposed(&s, present, proposals); ok {
-			plans = append(plans, k.plan(&s, present.Values[s.Key], value))
+			plans = append(plans, k.planChange(&s, present.Values[s.Key], value))
 		}
 	}
 	for _, p := range plans { // A refusal must change nothing.

@@ -133,7 +133,7 @@ func (k *Keeper) removedSince(ms int64) (removed bool) {
 func (k *Keeper) decide(present settings.Applied, proposals []settings.Proposal) settings.Values {
 	next := settings.Decide(present, proposals)
 	former := present.Values[settings.KeepProofs]
-	if k.plan(settings.Named(settings.KeepProofs), former, next[settings.KeepProofs]).proofs > 0 {
+	if k.planChange(settings.Named(settings.KeepProofs), former, next[settings.KeepProofs]).proofs > 0 {
 		next[settings.KeepProofs] = former
 	}
 	return next

@@ -34,7 +34,7 @@ func (k *Keeper) Describe() (list []*rppv1.Setting) {
 		d := l.describe(&s)
 		if value, ok := proposed(&s, l.applied, l.proposals); ok {
 			d.Proposed = s.Text(value)
-			d.ProposedDeletedProofs = uint32(k.plan(&s, l.applied.Values[s.Key], value).proofs)
+			d.ProposedDeletedProofs = uint32(k.planChange(&s, l.applied.Values[s.Key], value).proofs)
 		}
 		list = append(list, d)
 	}

@@ -18,16 +18,16 @@ const (
 	deletionHorizon = time.Hour
 )
 
-// plan is a change of one setting that an operator has asked for.
-type plan struct {
+// settingChange is a change of one setting that an operator has asked for.
+type settingChange struct {
 	setting       *settings.Setting
 	former, value uint64
 	// The change deletes these finished jobs and proofs within the deletionHorizon, and proofsAtOnce of them at once.
 	jobs, proofs, proofsAtOnce int
 }
 
-func (k *Keeper) plan(s *settings.Setting, former, value uint64) plan {
-	p := plan{setting: s, former: former, value: value}
+func (k *Keeper) planChange(s *settings.Setting, former, value uint64) settingChange {
+	p := settingChange{setting: s, former: former, value: value}
 	if s.Key == settings.KeepProofs && value < former {
 		k.Machine.View(func(state *fsm.State) {
 			nowMS := max(k.Self.Now().UnixMilli(), state.NowMS())
@@ -40,7 +40,7 @@ func (k *Keeper) plan(s *settings.Setting, former, value uint64) plan {
 
 // permit refuses a plan that lacks its confirmation or its approval. The confirmation comes first, because an approval
 // can be used only once.
-func (k *Keeper) permit(ctx context.Context, caller api.Caller, p plan, confirmed bool) error {
+func (k *Keeper) permit(ctx context.Context, caller api.Caller, p settingChange, confirmed bool) error {
 	s := p.setting
 	if p.proofs > 0 && !confirmed {
 		refusal := fault.New(fault.CodeUnconfirmed, "changing %s from %s to %s would delete %s", s.Key, s.Text(p.former), s.Text(p.value), p.deletions())
@@ -53,7 +53,7 @@ func (k *Keeper) permit(ctx context.Context, caller api.Caller, p plan, confirme
 	return nil
 }
 
-func (p plan) deletions() string {
+func (p settingChange) deletions() string {
 	proofs := fmt.Sprintf("%d proofs", p.proofs)
 	if p.proofs == 1 {
 		proofs = "1 proof"

@@ -39,7 +39,7 @@ func (k *Keeper) SetSetting(ctx context.Context, caller api.Caller, req *rppv1.S
 		return &rppv1.SetSettingResponse{Setting: l.describe(s), Former: s.Text(former)}, nil
 	}
 
-	p := k.plan(s, former, value)
+	p := k.planChange(s, former, value)
 	command := &fsm.OverrideSetting{Setting: fsm.Setting{Key: s.Key, Value: value}, Reset: req.ToDefault}
 	command.Header = fsm.Header{NowMS: k.Self.Now().UnixMilli(), Actor: commit.Actor(caller)}
 	resp := &rppv1.SetSettingResponse{

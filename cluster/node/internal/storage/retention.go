@@ -117,7 +117,7 @@ func (c *Retention) observe(r Round) {
 
 // plan returns the plan that was interrupted, if any, and plans for everything that is due. It
 // removes the pins of those artifacts, and forgets the uses that no longer matter.
-func (c *Retention) plan(r Round, needed map[artifact.Digest]bool) ([]artifact.Plan, error) {
+func (c *Retention) plan(r Round, needed map[artifact.Digest]bool) ([]artifact.CollectionPlan, error) {
 	var pinned, postdated []artifact.Info
 	kept := map[artifact.Digest]use{}
 	plans, err := r.Store.Plans(r.Now, func(info artifact.Info) bool {
@@ -156,7 +156,7 @@ func (c *Retention) plan(r Round, needed map[artifact.Digest]bool) ([]artifact.P
 	}
 	interrupted, found, err := r.Store.PendingPlan()
 	if found {
-		plans = append([]artifact.Plan{interrupted}, plans...)
+		plans = append([]artifact.CollectionPlan{interrupted}, plans...)
 	}
 	return plans, err
 }

@@ -27,7 +27,7 @@ type planResult struct {
 	Extension
 }
 
-func planResultOf(p *backup.Plan, r *backup.Report) *planResult {
+func planResultOf(p *backup.RestorePlan, r *backup.Report) *planResult {
 	result := &planResult{
 		Taken: time.UnixMilli(r.State.NowMS()).UTC(), Root: p.Root, ClusterRoot: p.ClusterRoot, OtherCluster: p.Foreign,
 		Jobs: p.Loss.Jobs, Unfinished: p.Loss.Unfinished, Proofs: p.Loss.Proofs, Unfetched: p.Loss.Unfetched, Circuits: p.Loss.Circuits,

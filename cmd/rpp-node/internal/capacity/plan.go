@@ -17,9 +17,9 @@ type Target struct {
 	Refused float64 `json:"refused"` // the share of all jobs
 }
 
-// Plan is the cheapest fleet that meets a target. If none does, Wanted is nil and the simulation
+// FleetPlan is the cheapest fleet that meets a target. If none does, Wanted is nil and the simulation
 // is that of the largest.
-type Plan struct {
+type FleetPlan struct {
 	Target Target  `json:"target"`
 	Wanted Devices `json:"wanted"`
 	*Simulation
@@ -43,12 +43,12 @@ type search struct {
 }
 
 // Choose makes a plan.
-func Choose(ctx context.Context, q Question, t Target) (*Plan, error) {
+func Choose(ctx context.Context, q Question, t Target) (*FleetPlan, error) {
 	s, err := newSearch(ctx, q, t)
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{Target: s.Target, Misses: []Miss{}}
+	p := &FleetPlan{Target: s.Target, Misses: []Miss{}}
 	best := s.first()
 	if best == nil {
 		p.Simulation = s.judged(s.most)

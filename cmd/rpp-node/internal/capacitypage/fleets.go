@@ -10,7 +10,7 @@ import (
 )
 
 // fleets compares the cost and the latency of all fleets that a plan has tried.
-func fleets(plan *capacity.Plan) Section {
+func fleets(plan *capacity.FleetPlan) Section {
 	s := Section{
 		Title: "Cost against latency", Heads: []string{"fleet", "cost per hour", "p95", "interval", "refused", "runs", "target", "note"},
 		Text: []string{"These fleets were simulated. A fleet meets the target only if the upper ends of its intervals for p95 and for refusals meet it. " +

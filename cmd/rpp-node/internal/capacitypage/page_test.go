@@ -41,7 +41,7 @@ func TestNamesStayText(t *testing.T) {
 func TestPlanLeadsWithItsAnswerAndOnePlot(t *testing.T) {
 	fleet := &capacity.Forecast{Devices: capacity.Devices{"card": 1}, CostPerHour: 3.8}
 	missed := []capacity.Miss{{What: "p95_ms", High: 9000}}
-	html := string(OfPlan(&capacity.Plan{Target: capacity.Target{Class: "all", P95: 5000}, Wanted: fleet.Devices, Simulation: &capacity.Simulation{Fleet: fleet}, Tried: []capacity.Trial{
+	html := string(OfPlan(&capacity.FleetPlan{Target: capacity.Target{Class: "all", P95: 5000}, Wanted: fleet.Devices, Simulation: &capacity.Simulation{Fleet: fleet}, Tried: []capacity.Trial{
 		{Devices: capacity.Devices{"cpu": 1}, CostPerHour: 0.5, Verdict: capacity.Verdict{Misses: missed}},
 		{Devices: capacity.Devices{"<b>": 2}, CostPerHour: 1, P95: 2500, Verdict: capacity.Verdict{P95: capacity.Interval{Low: 2000, High: 9000}, Misses: missed}},
 		{Devices: fleet.Devices, CostPerHour: 3.8, P95: 400, Verdict: capacity.Verdict{P95: capacity.Interval{Low: 300, High: 500}}},
@@ -71,7 +71,7 @@ func TestEveryAnswerSaysThatATimeIsExtrapolated(t *testing.T) {
 	for basis, want := range map[capacity.Basis]bool{capacity.Extrapolated: true, capacity.Calibrated: false} {
 		times := []capacity.Time{{Kind: "cpu", Mean: 1100, Fixed: 800, Assumed: true, Basis: basis}}
 		s := &capacity.Simulation{Fleet: &capacity.Forecast{Assumed: true}, Times: times}
-		for _, p := range []*Page{OfSimulation(s), OfPlan(&capacity.Plan{Simulation: s}), OfSizing(&capacity.Sizing{Times: times, Circuit: &capacity.Circuit{}})} {
+		for _, p := range []*Page{OfSimulation(s), OfPlan(&capacity.FleetPlan{Simulation: s}), OfSizing(&capacity.Sizing{Times: times, Circuit: &capacity.Circuit{}})} {
 			inTable := strings.Contains(string(p.HTML()), "extrapolated, with a fixed cost of 800 ms")
 			if strings.Contains(p.Headline, "extrapolated") != want || inTable != want {
 				t.Errorf("%s, by a %s time: %s", p.Title, basis, p.HTML())

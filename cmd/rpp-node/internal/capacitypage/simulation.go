@@ -21,7 +21,7 @@ func OfSimulation(s *capacity.Simulation) *Page {
 }
 
 // OfPlan says which fleet to have.
-func OfPlan(plan *capacity.Plan) *Page {
+func OfPlan(plan *capacity.FleetPlan) *Page {
 	t := plan.Target
 	text := []string{fmt.Sprintf("Target: in 9 of 10 runs, the p95 latency of %s jobs is at most %s, and at most %s of jobs are refused.", t.Class, millis(t.P95), percent(t.Refused))}
 	p := &Page{Title: "Capacity plan", Headline: "Use " + plan.Fleet.Devices.String() + "."}

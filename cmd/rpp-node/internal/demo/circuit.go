@@ -120,5 +120,5 @@ func (j *ownJob) prove(dev *device.CPU) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return key.Prove(driver.Plan{}, traces, nil, engine.Options{Device: dev, Plan: shard.DefaultPlan()})
+	return key.Prove(driver.ProvingPlan{}, traces, nil, engine.Options{Device: dev, Plan: shard.DefaultPlan()})
 }

@@ -133,7 +133,7 @@ func (j *aggregateJob) limitMemory(p *aggregate.Prover, nodes []aggregate.Node) 
 }
 
 // largestPlans returns the plans of the node whose leanest plan needs the most memory.
-func (j *aggregateJob) largestPlans(nodes []aggregate.Node, otherBytes int64) (largest driver.Plans) {
+func (j *aggregateJob) largestPlans(nodes []aggregate.Node, otherBytes int64) (largest driver.ProvingPlans) {
 	planned := map[string]bool{}
 	for _, n := range nodes {
 		if planned[n.Program] {

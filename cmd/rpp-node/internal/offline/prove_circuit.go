@@ -157,12 +157,12 @@ func (c *ProveCmd) seed(e *cli.Env, s custom.Circuit) (*secrecy.Seed, error) {
 
 // choosePlan chooses the mode and the kind of key. The prediction needs only the shapes, so a proof that is too large is
 // refused before any work.
-func (c *ProveCmd) choosePlan(e *cli.Env, s custom.Circuit, st custom.Statement, workers int, keys driver.KeyKind) (driver.Plan, error) {
+func (c *ProveCmd) choosePlan(e *cli.Env, s custom.Circuit, st custom.Statement, workers int, keys driver.KeyKind) (driver.ProvingPlan, error) {
 	plans := st.Plans(workers, keys, driver.Mode{Frugal: c.Frugal, GPU: e.GPU != nil})
 	return memorylimit.ChoosePlan(plans, c.Memory, s.ValuesBytes(), e.Err)
 }
 
-func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed *secrecy.Seed, plan driver.Plan, o engine.Options, watch *Stages) (_ []byte, err error) {
+func (c *ProveCmd) makeCircuitProof(s custom.Circuit, st custom.Statement, seed *secrecy.Seed, plan driver.ProvingPlan, o engine.Options, watch *Stages) (_ []byte, err error) {
 	defer watch.run()()
 	defer func() {
 		if cause := recover(); cause != nil {

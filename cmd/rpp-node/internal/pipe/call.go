@@ -118,7 +118,7 @@ func (c *call) proveOrCheck(q *request) ([]byte, error) {
 		return nil, err
 	}
 	c.endEarlyHold() // The reservation includes the commitment.
-	key, st, plan := r.key, r.statement, r.Plan
+	key, st, plan := r.key, r.statement, r.ProvingPlan
 	if key.Circuit().Scheme().Hides() {
 		c.hasHidden.Store(true)
 	}

@@ -48,7 +48,7 @@ var errLeanKey = errors.New("the proof needs a leaner key")
 
 // reservation is what a call needs for a proof or a check on this machine.
 type reservation struct {
-	driver.Plan
+	driver.ProvingPlan
 	key       custom.Key
 	statement custom.Statement
 }
@@ -60,7 +60,7 @@ func keyDemand(body []byte, m driver.KeyMemory) demand {
 
 // reserve waits for the key and the memory of a proof or a check.
 func (c *call) reserve(q *request, want driver.Mode) (r reservation, err error) {
-	var plans driver.Plans
+	var plans driver.ProvingPlans
 	plan := func(s custom.Circuit) (d demand, err error) {
 		plans, d, err = c.plan(q, s, want)
 		return d, err
@@ -73,8 +73,8 @@ func (c *call) reserve(q *request, want driver.Mode) (r reservation, err error) 
 	if err != nil {
 		return r, err
 	}
-	r.key, r.Plan = g.key.(custom.Key), plans[g.mode]
-	r.Notice = noticeOf(r.Plan, want)
+	r.key, r.ProvingPlan = g.key.(custom.Key), plans[g.mode]
+	r.Notice = noticeOf(r.ProvingPlan, want)
 	// The plan's statement is not kept, because its circuit may have been evicted while the call waited.
 	r.statement, err = decode.Statement(q.statement, r.key.Circuit())
 	return r, err
@@ -82,7 +82,7 @@ func (c *call) reserve(q *request, want driver.Mode) (r reservation, err error) 
 
 // plan returns the plans among which the ledger chooses when it admits the call, and their demand. They all have the
 // call's kind of key. If another kind is better, the error is errLeanKey.
-func (c *call) plan(q *request, s custom.Circuit, want driver.Mode) (plans driver.Plans, d demand, err error) {
+func (c *call) plan(q *request, s custom.Circuit, want driver.Mode) (plans driver.ProvingPlans, d demand, err error) {
 	st, err := decode.Statement(q.statement, s)
 	if err != nil {
 		return nil, d, err
@@ -138,12 +138,12 @@ func remainder(limit, bytes int64) int64 {
 }
 
 // exceeds reports whether a plan needs more than one of the limits.
-func exceeds(p driver.Plan, limits ...int64) bool {
+func exceeds(p driver.ProvingPlan, limits ...int64) bool {
 	return slices.ContainsFunc(limits, func(limit int64) bool { return !driver.Fits(p.Footprint.Peak, limit) })
 }
 
 // systemLimit is engine.SystemLimit for this process. It spares a small proof the system calls.
-func systemLimit(plans driver.Plans) (int64, error) {
+func systemLimit(plans driver.ProvingPlans) (int64, error) {
 	if plans[0].Footprint.Peak <= largeBytes {
 		return 0, nil
 	}
@@ -156,7 +156,7 @@ func systemLimit(plans driver.Plans) (int64, error) {
 }
 
 // workingBytes is the memory of a proof, without the process and the key.
-func workingBytes(p driver.Plan) int64 {
+func workingBytes(p driver.ProvingPlan) int64 {
 	f := p.Footprint
 	working := f.Peak - baseBytes - p.KeyMemory.InFootprint
 	if f.Stage != stark.StagePrepare || p.GPU {
@@ -170,7 +170,7 @@ func workingBytes(p driver.Plan) int64 {
 }
 
 // noticeOf tells the client why its proof is not made as it was wanted.
-func noticeOf(p driver.Plan, want driver.Mode) string {
+func noticeOf(p driver.ProvingPlan, want driver.Mode) string {
 	var notices []string
 	if want.GPU && !p.GPU {
 		notices = append(notices, cmp.Or(p.Notice, driver.OnCPU(noMemoryForGPU)))

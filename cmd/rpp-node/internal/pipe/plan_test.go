@@ -17,7 +17,7 @@ import (
 )
 
 // admittedPlan returns the plan with which an idle engine admits the proof of a case, and the kinds of key that it considers.
-func admittedPlan(c plantest.Case) (_ driver.Plan, keys driver.KeyKind, _ error) {
+func admittedPlan(c plantest.Case) (_ driver.ProvingPlan, keys driver.KeyKind, _ error) {
 	q := &request{action: actionProve, body: definition.EncodeBody(c.Sys), statement: definition.EncodeStatement(c.Statement())}
 	s := (&job{sys: c.Sys}).circuit()
 	_, copied := traceBytes(s, must(s.ZeroStatement(c.Statement().LogHeights)))
@@ -30,7 +30,7 @@ func admittedPlan(c plantest.Case) (_ driver.Plan, keys driver.KeyKind, _ error)
 		plans, d, err = call.plan(q, s, driver.Mode{})
 	}
 	if err != nil {
-		return driver.Plan{}, keys, err
+		return driver.ProvingPlan{}, keys, err
 	}
 	l, now := &server.budget.ledger, time.Unix(1, 0)
 	waiting := &claim{asked: now}

@@ -187,7 +187,7 @@ func (c *capacityPlanCmd) Run(e *cli.Env, line *kong.Context) error {
 	if err := cli.RequireFlags(line, required...); err != nil {
 		return fmt.Errorf("%w; --help shows examples and a sample file of prices", err)
 	}
-	p, err := answerQuestion(e, line, &c.questionFlags, c.Prices, func(ctx context.Context, q capacity.Question) (*capacity.Plan, error) {
+	p, err := answerQuestion(e, line, &c.questionFlags, c.Prices, func(ctx context.Context, q capacity.Question) (*capacity.FleetPlan, error) {
 		return capacity.Choose(ctx, q, capacity.Target{Class: c.Class, P95: float64(load.Millis(c.P95)), Refused: c.Refused.share})
 	})
 	if err != nil {

@@ -32,7 +32,7 @@ const (
 type lie struct {
 	name, caught string
 	variant      string                   // hour-3 if empty
-	plan         func(*scene.Plan)        // what happens
+	scenario     func(*scene.Scenario)    // what happens
 	scene        func(*scene.Scene)       // what the liar has
 	filled       func(*tables.Assignment) // what the rows say, digits included
 	bound        func(*tables.Assignment) // digests and public values
@@ -62,9 +62,9 @@ func (l *lie) tell() circuittest.Case {
 	}
 	v, err := uptime.VariantByName(name)
 	circuittest.Must(l.name, err)
-	plan := honest(v)
-	circuittest.Step(l.plan, plan)
-	s, err := scene.New(plan, witness.NewStream("uptimetest", name, 0, 1))
+	scenario := honest(v)
+	circuittest.Step(l.scenario, scenario)
+	s, err := scene.New(scenario, witness.NewStream("uptimetest", name, 0, 1))
 	circuittest.Must(l.name, err)
 	circuittest.Step(l.scene, s)
 	assignment := tables.Fill(tables.UptimeSize{Windows: v.Windows, Rows: v.Heartbeats + 1}, s.Input)
@@ -89,8 +89,8 @@ const honestChain = 0x1_0002_0003
 
 // honest is the plan that the lies start from: every ten minutes a heartbeat, of which the
 // third is the first after eleven o'clock.
-func honest(v uptime.Variant) *scene.Plan {
-	p := &scene.Plan{
+func honest(v uptime.Variant) *scene.Scenario {
+	p := &scene.Scenario{
 		Chain: honestChain, Epoch: 3000, Slot: 100,
 		Times: []header.Time{at(10, 41, 0), at(10, 51, 0), at(11, 1, 0)},
 	}
@@ -101,8 +101,8 @@ func honest(v uptime.Variant) *scene.Plan {
 }
 
 // shift moves the whole plan in time, back too.
-func shift(seconds int) func(*scene.Plan) {
-	return func(p *scene.Plan) {
+func shift(seconds int) func(*scene.Scenario) {
+	return func(p *scene.Scenario) {
 		for i := range p.Times {
 			p.Times[i] += header.Time(seconds)
 		}

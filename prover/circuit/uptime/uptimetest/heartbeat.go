@@ -156,7 +156,7 @@ func bump(v *field.Elem) { *v = gadget.Field.Add(*v, one) }
 
 // slotLies take the leaf of another time or duty.
 func slotLies() []lie {
-	late := func(p *scene.Plan) { p.Slot = validator.SlotsPerEpoch - 2 } // the third is the next epoch's first
+	late := func(p *scene.Scenario) { p.Slot = validator.SlotsPerEpoch - 2 } // the third is the next epoch's first
 	leaf := func(leafOf func(slot uint16) uint32) func(*scene.Scene) {
 		return func(s *scene.Scene) {
 			h := &s.Input.Windows[0].Heartbeats[1]
@@ -174,7 +174,7 @@ func slotLies() []lie {
 		},
 		{
 			name: "a slot past the epoch's end", caught: "bus range8",
-			plan: late,
+			scenario: late,
 		},
 		{
 			name: "another epoch, in public only", caught: "bus path",
@@ -184,7 +184,7 @@ func slotLies() []lie {
 	for i, digit := range []uint64{8, 4, 2} {
 		lies = append(lies, lie{
 			name: fmt.Sprintf("a slot past the epoch's end, by digit %d", i), caught: "table beat",
-			plan: late,
+			scenario: late,
 			filled: func(s *tables.Assignment) {
 				s.Rows[3].Slot = [3]field.Elem{}
 				s.Rows[3].Slot[i] = num(digit)

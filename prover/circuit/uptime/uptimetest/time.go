@@ -19,23 +19,23 @@ func gapLies() []lie {
 	lies := []lie{
 		{
 			name: "a second too long between two heartbeats", caught: "bus range8",
-			plan: func(p *scene.Plan) { p.Times[2] = p.Times[1] + timetoke.GapMax + 1 },
+			scenario: func(p *scene.Scenario) { p.Times[2] = p.Times[1] + timetoke.GapMax + 1 },
 		},
 		{
 			name: "a second too long before the first heartbeat", caught: "bus range8",
-			plan: func(p *scene.Plan) { p.Windows[0].Proven = p.Times[0] - timetoke.GapMax - 1 },
+			scenario: func(p *scene.Scenario) { p.Windows[0].Proven = p.Times[0] - timetoke.GapMax - 1 },
 		},
 		{
 			name: "an hour between two heartbeats", caught: "bus range8",
-			plan: func(p *scene.Plan) { p.Times[2] = p.Times[1] + header.Hour },
+			scenario: func(p *scene.Scenario) { p.Times[2] = p.Times[1] + header.Hour },
 		},
 		{
 			name: "a gap of the modulus in seconds", caught: "table beat",
-			plan: func(p *scene.Plan) { p.Times[2] = p.Times[1] + header.Time(gadget.Field.Modulus()) },
+			scenario: func(p *scene.Scenario) { p.Times[2] = p.Times[1] + header.Time(gadget.Field.Modulus()) },
 		},
 		{
 			name: "a gap of the modulus in seconds, forth and back", caught: "table beat",
-			plan: func(p *scene.Plan) {
+			scenario: func(p *scene.Scenario) {
 				shift(10 * 60)(p) // the second heartbeat, which comes last, is after eleven
 				p.Times[2] = p.Times[1] + header.Time(gadget.Field.Modulus())
 			},
@@ -59,14 +59,14 @@ func gapLies() []lie {
 		},
 		{
 			name: "seconds pass without a heartbeat", caught: "table beat",
-			plan:   shift(9 * 60), // eleven o'clock has passed
-			scene:  silent,
-			filled: settled(func(rows []tables.Row) { rows[3].Time[2] = gadget.Field.Add(rows[3].Time[2], one) }),
+			scenario: shift(9 * 60), // eleven o'clock has passed
+			scene:    silent,
+			filled:   settled(func(rows []tables.Row) { rows[3].Time[2] = gadget.Field.Add(rows[3].Time[2], one) }),
 		},
 		{
 			// By itself it would go on to the next heartbeat, half an hour after the last.
 			name: "a quarter of an hour passes without a heartbeat, by a part of the hour", caught: "table beat",
-			plan: func(p *scene.Plan) { p.Times[1] = p.Times[0] + 2*timetoke.GapMax; p.Times = p.Times[:2] },
+			scenario: func(p *scene.Scenario) { p.Times[1] = p.Times[0] + 2*timetoke.GapMax; p.Times = p.Times[:2] },
 			filled: settled(func(rows []tables.Row) {
 				quarter := gadget.Field.Inv(num(4))
 				rows[3] = rows[2]
@@ -89,7 +89,7 @@ func gapLies() []lie {
 		const digit = 17 // for the second, twice that for the first
 		lies = append(lies, lie{
 			name: fmt.Sprintf("a gap of two hours, by digit %d", i), caught: "table beat",
-			plan: func(p *scene.Plan) { p.Times[2] = p.Times[1] + digit*430 },
+			scenario: func(p *scene.Scenario) { p.Times[2] = p.Times[1] + digit*430 },
 			filled: func(s *tables.Assignment) {
 				s.Rows[2].Gap = [2]field.Elem{}
 				s.Rows[2].Gap[i] = num(digit * 430 / weight)
@@ -113,11 +113,11 @@ func passed(from, to tables.Row) field.Elem {
 
 // hourLies credit an hour that is not over.
 func hourLies() []lie {
-	early := func(p *scene.Plan) { shift(-2 * 60)(p) } // the last heartbeat is at 10:59
-	return append(both([]lie{{name: "59 minutes after the hour", caught: "table beat", plan: early}}), []lie{
+	early := func(p *scene.Scenario) { shift(-2 * 60)(p) } // the last heartbeat is at 10:59
+	return append(both([]lie{{name: "59 minutes after the hour", caught: "table beat", scenario: early}}), []lie{
 		{
 			name: "the last heartbeat says it is eleven", caught: "bus path",
-			plan: early,
+			scenario: early,
 			scene: func(s *scene.Scene) {
 				h := &s.Input.Windows[0].Heartbeats[2]
 				h.Time = at(11, 0, 0)
@@ -161,11 +161,11 @@ func orderLies() []lie {
 		},
 		{
 			name: "a heartbeat before the record's end", caught: "bus range8",
-			plan: func(p *scene.Plan) { p.Windows[0].Proven = p.Times[0] + 1 },
+			scenario: func(p *scene.Scenario) { p.Windows[0].Proven = p.Times[0] + 1 },
 		},
 		{
 			name: "back over midnight", caught: "table beat",
-			plan: func(p *scene.Plan) {
+			scenario: func(p *scene.Scenario) {
 				shift(int(midnight - at(10, 45, 0)))(p) // between the first and the second heartbeat
 			},
 			scene: func(s *scene.Scene) {
@@ -178,18 +178,18 @@ func orderLies() []lie {
 
 // capLies have more than the cap.
 func capLies() []lie {
-	full := func(p *scene.Plan) { p.Windows[0].Balance = timetoke.Cap }
+	full := func(p *scene.Scenario) { p.Windows[0].Balance = timetoke.Cap }
 	return []lie{
 		{
-			name: "one more than the cap", caught: "table beat", plan: full,
+			name: "one more than the cap", caught: "table beat", scenario: full,
 			filled: settled(func(rows []tables.Row) { rows[3].Balance = num(timetoke.Cap + 1) }),
 		},
 		{
-			name: "one more than the cap, with an inverse", caught: "table beat", plan: full,
+			name: "one more than the cap, with an inverse", caught: "table beat", scenario: full,
 			filled: func(s *tables.Assignment) { s.Rows[3].Balance, s.Rows[2].Inverse = num(timetoke.Cap+1), one },
 		},
 		{
-			name: "the balance falls at the cap", caught: "table beat", plan: full,
+			name: "the balance falls at the cap", caught: "table beat", scenario: full,
 			filled: func(s *tables.Assignment) { s.Rows[3].Balance = num(timetoke.Cap - 1) },
 		},
 	}
@@ -201,15 +201,15 @@ func decayLies() []lie {
 	var key *signature.Key
 	return []lie{
 		{
-			name: "midnight adds an hour", caught: "table beat", plan: over,
+			name: "midnight adds an hour", caught: "table beat", scenario: over,
 			filled: settled(func(rows []tables.Row) { rows[3].Balance = num(101) }),
 		},
 		{
-			name: "midnight takes an hour and adds none", caught: "table beat", plan: over,
+			name: "midnight takes an hour and adds none", caught: "table beat", scenario: over,
 			filled: settled(func(rows []tables.Row) { rows[3].Balance = num(99) }),
 		},
 		{
-			name: "midnight is the 24th hour of the day before", caught: "bus path", plan: over,
+			name: "midnight is the 24th hour of the day before", caught: "bus path", scenario: over,
 			scene: func(s *scene.Scene) { key = s.Keys[0] },
 			filled: settled(func(rows []tables.Row) {
 				last := &rows[3]

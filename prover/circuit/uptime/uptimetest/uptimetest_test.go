@@ -20,7 +20,7 @@ func TestEveryLieIsCaught(t *testing.T) {
 }
 
 // What the lies start from can be proven, so that it is the lie that each case fails by.
-func TestHonestPlan(t *testing.T) {
+func TestHonestScenario(t *testing.T) {
 	for _, v := range uptime.Variants()[:3] {
 		l := lie{name: "none", variant: v.Name}
 		c := l.tell()

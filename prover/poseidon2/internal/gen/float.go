@@ -23,7 +23,7 @@ import (
 // at that point, which proves that this call is exact, and it checks that the instructions are still the same.
 type floatKernel struct {
 	*asm.File
-	*plan.Plan
+	*plan.Instance
 	name     plan.Name
 	literals *literals
 	lanes    []floatLane
@@ -98,9 +98,9 @@ func writeFloat(path string) {
 	f.Write(path)
 }
 
-func newFloatKernel(f *asm.File, name plan.Name, p *plan.Plan) *floatKernel {
+func newFloatKernel(f *asm.File, name plan.Name, p *plan.Instance) *floatKernel {
 	k := &floatKernel{
-		File: f, Plan: p, name: name, literals: newLiterals(),
+		File: f, Instance: p, name: name, literals: newLiterals(),
 		sizes: map[int]size{}, graphs: map[string]string{},
 	}
 	k.lanes, k.pairs = floatLanes(p)

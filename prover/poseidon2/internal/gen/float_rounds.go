@@ -26,7 +26,7 @@ const (
 )
 
 // floatLanes returns the single lanes, and then the pairs.
-func floatLanes(p *plan.Plan) (lanes []floatLane, pairs int) {
+func floatLanes(p *plan.Instance) (lanes []floatLane, pairs int) {
 	for _, l := range p.Lanes {
 		d := math.Ldexp(float64(l.D.Num), -int(l.D.Shift))
 		if l.D.Shift == p.Adicity { // 2^-Adicity is -Odd.

@@ -31,7 +31,7 @@ import (
 // passes the S-box and the others do not.
 type kernel struct {
 	*asm.File
-	*plan.Plan
+	*plan.Instance
 	halves []string // their scratch: both, or that of the even words
 }
 

@@ -14,7 +14,7 @@ import (
 // With AVX-512 a row is one vector, so nothing hides the delay from a store to its load. That kernel
 // keeps in registers the two rows for which each partial round waits.
 type narrow struct {
-	*plan.Plan
+	*plan.Instance
 	f      *asm.File
 	m      asm.Modular // of the flow in the making
 	fixed  *asm.Pool
@@ -44,7 +44,7 @@ const (
 	sigmaRow   = growingRow + 4
 )
 
-func primeOf(p *plan.Plan) asm.Prime {
+func primeOf(p *plan.Instance) asm.Prime {
 	for _, prime := range asm.Primes {
 		if uint64(prime.P) == p.P() {
 			return prime
@@ -60,7 +60,7 @@ func primeOf(p *plan.Plan) asm.Prime {
 // full is the number of full rounds on each side of the partial rounds, and partial is the
 // number of partial rounds. Both are at least 1, and a search needs a value of full above 1.
 func permuteNarrow(f *asm.File, name plan.Name) {
-	n := &narrow{Plan: plan.Instances[name], f: f, at: f.R(0), constants: f.R(1), lanes: f.R(3), count: f.R(4), half: f.R(5)}
+	n := &narrow{Instance: plan.Instances[name], f: f, at: f.R(0), constants: f.R(1), lanes: f.R(3), count: f.R(4), half: f.R(5)}
 	n.rounds = reduced{n}
 	if n.estimates() {
 		n.rounds = wrapped{n}
@@ -70,7 +70,7 @@ func permuteNarrow(f *asm.File, name plan.Name) {
 	}
 	f.Text("permute"+string(name), 0, 48)
 	f.Pool("fixed"+string(name), f.R(2), func(p *asm.Pool) {
-		prime := primeOf(n.Plan)
+		prime := primeOf(n.Instance)
 		n.fixed, n.m.P, n.m.MU = p, p.Keep(prime.P, 0), p.Keep(prime.MU, 1)
 		n.reserved = 2
 		if f.ISA == asm.AVX512 {

@@ -16,11 +16,11 @@ const GroupLen = 8
 // and the code that fills the table checks these two limits.
 
 // MostOffset is the largest magnitude of an offset.
-func (p *Plan) MostOffset() int64 { return 16 * int64(p.P()) }
+func (p *Instance) MostOffset() int64 { return 16 * int64(p.P()) }
 
-// headroom returns Plan.Headroom. With the cubic S-box, it admits any offsets of up to p/2, because a row of the matrix
+// headroom returns Instance.Headroom. With the cubic S-box, it admits any offsets of up to p/2, because a row of the matrix
 // adds up to at most 49.
-func (p *Plan) headroom() int64 {
+func (p *Instance) headroom() int64 {
 	multiple := int64(25)
 	switch {
 	case p.Degree > 3 && p.Width == 16:

@@ -62,7 +62,7 @@ const (
 // MontgomeryWords is the size of a Montgomery constant.
 const MontgomeryWords = 2
 
-func (p *Plan) layout() (l Layout) {
+func (p *Instance) layout() (l Layout) {
 	at := headWords
 	take := func(n int) int {
 		from := at

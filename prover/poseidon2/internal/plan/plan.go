@@ -54,8 +54,8 @@ type Lane struct {
 // Pair reports whether the lane is a pair.
 func (l *Lane) Pair() bool { return l.Minus >= 0 }
 
-// Plan is one instance of the permutation.
-type Plan struct {
+// Instance is one instance of the permutation.
+type Instance struct {
 	Prime
 	Width, Rounds int // partial rounds
 	Diagonal      []Ratio
@@ -65,8 +65,8 @@ type Plan struct {
 }
 
 // New makes the plan for a diagonal, whose first entry is always -2.
-func New(prime Prime, diagonal []Ratio, rounds int) *Plan {
-	p := &Plan{Prime: prime, Width: len(diagonal), Rounds: rounds, Diagonal: diagonal}
+func New(prime Prime, diagonal []Ratio, rounds int) *Instance {
+	p := &Instance{Prime: prime, Width: len(diagonal), Rounds: rounds, Diagonal: diagonal}
 	for i, d := range diagonal[1:] {
 		if at := p.partner(d); at != nil {
 			at.Minus = i + 1
@@ -98,7 +98,7 @@ func New(prime Prime, diagonal []Ratio, rounds int) *Plan {
 }
 
 // partner finds the lane of the element whose entry is -d, if it has no partner yet.
-func (p *Plan) partner(d Ratio) *Lane {
+func (p *Instance) partner(d Ratio) *Lane {
 	for i := range p.Lanes {
 		if l := &p.Lanes[i]; !l.Pair() && l.D == (Ratio{-d.Num, d.Shift}) {
 			return l
@@ -110,7 +110,7 @@ func (p *Plan) partner(d Ratio) *Lane {
 // Excess is the word by which the kernels of 32-bit words miss a lane's product. With
 // c = (p-1)/2^k, x/2^k is x>>k less c times its low k bits. They add c times the complement of
 // these bits instead: that is (2^k - 1)·c more, and lies in [0, p) without a correction.
-func (p *Plan) Excess(l *Lane) uint64 {
+func (p *Instance) Excess(l *Lane) uint64 {
 	if l.Kind != Shift {
 		return 0
 	}

@@ -11,8 +11,8 @@ import (
 	"rpp-node/prover/circuit/witness"
 )
 
-// Plan says what happens.
-type Plan struct {
+// Scenario says what happens.
+type Scenario struct {
 	Chain   uint64
 	Epoch   uint32
 	Slot    uint16        // of the first header, in the epoch
@@ -28,19 +28,19 @@ type Window struct {
 
 // Scene is a plan carried out.
 type Scene struct {
-	Input *tables.Input
-	Keys  []*signature.Key // of the windows' validators
-	plan  *Plan
+	Input    *tables.Input
+	Keys     []*signature.Key // of the windows' validators
+	scenario *Scenario
 }
 
 // New carries out a plan. What it leaves open is drawn from random.
-func New(plan *Plan, random witness.Stream) (*Scene, error) {
-	s := &Scene{Input: &tables.Input{Chain: plan.Chain, Epoch: plan.Epoch}, plan: plan}
-	headers := make([]tables.Heartbeat, len(plan.Times))
-	for i, at := range plan.Times {
-		headers[i] = tables.Heartbeat{Slot: plan.Slot + uint16(i), Time: at, Header: random.Digest()}
+func New(scenario *Scenario, random witness.Stream) (*Scene, error) {
+	s := &Scene{Input: &tables.Input{Chain: scenario.Chain, Epoch: scenario.Epoch}, scenario: scenario}
+	headers := make([]tables.Heartbeat, len(scenario.Times))
+	for i, at := range scenario.Times {
+		headers[i] = tables.Heartbeat{Slot: scenario.Slot + uint16(i), Time: at, Header: random.Digest()}
 	}
-	for _, w := range plan.Windows {
+	for _, w := range scenario.Windows {
 		key, err := s.newKey(random)
 		if err != nil {
 			return nil, err
@@ -65,17 +65,17 @@ func New(plan *Plan, random witness.Stream) (*Scene, error) {
 func (s *Scene) newKey(random witness.Stream) (*signature.Key, error) {
 	var seed [32]byte
 	random.Read(seed[:])
-	first := validator.LeafOf(s.plan.Slot, validator.DutyHeartbeat)
-	last := validator.LeafOf(s.plan.Slot+uint16(max(len(s.plan.Times), 1)-1), validator.DutyHeartbeat)
+	first := validator.LeafOf(s.scenario.Slot, validator.DutyHeartbeat)
+	last := validator.LeafOf(s.scenario.Slot+uint16(max(len(s.scenario.Times), 1)-1), validator.DutyHeartbeat)
 	return signature.Generate(seed, 0, signature.Window{First: int(first), Count: int(last-first) + 1})
 }
 
 // Anchor makes the accumulator of these headers, and the heartbeats' paths in it.
 func (s *Scene) Anchor(headers []tables.Heartbeat) error {
-	a := header.NewAccumulator(s.plan.Chain)
+	a := header.NewAccumulator(s.scenario.Chain)
 	for i := range headers {
 		h := &headers[i]
-		if err := a.Append(h.Position(s.plan.Epoch), s.anchor(h)); err != nil {
+		if err := a.Append(h.Position(s.scenario.Epoch), s.anchor(h)); err != nil {
 			return err
 		}
 	}
@@ -83,7 +83,7 @@ func (s *Scene) Anchor(headers []tables.Heartbeat) error {
 	for i := range s.Input.Windows {
 		for k := range s.Input.Windows[i].Heartbeats {
 			h := &s.Input.Windows[i].Heartbeats[k]
-			copy(h.Path[:], a.Path(h.Position(s.plan.Epoch)))
+			copy(h.Path[:], a.Path(h.Position(s.scenario.Epoch)))
 		}
 	}
 	return nil

@@ -28,14 +28,14 @@ func TestEveryCell(t *testing.T) {
 				testenv.FullOnly(t, "full rows are left to the long tests")
 			}
 			t.Parallel()
-			plan := &scene.Plan{Chain: 7, Epoch: 3000, Slot: 700}
+			scenario := &scene.Scenario{Chain: 7, Epoch: 3000, Slot: 700}
 			for i := range c.heartbeats {
-				plan.Times = append(plan.Times, header.Time(20500*header.Day+header.Hour+i*600))
+				scenario.Times = append(scenario.Times, header.Time(20500*header.Day+header.Hour+i*600))
 			}
 			for range c.windows {
-				plan.Windows = append(plan.Windows, scene.Window{Proven: plan.Times[0] - 5, Balance: c.balance})
+				scenario.Windows = append(scenario.Windows, scene.Window{Proven: scenario.Times[0] - 5, Balance: c.balance})
 			}
-			made, err := scene.New(plan, witness.NewStream("tables", "", 0, 1))
+			made, err := scene.New(scenario, witness.NewStream("tables", "", 0, 1))
 			if err != nil {
 				t.Fatal(err)
 			}
