@@ -66,7 +66,7 @@ type Verdict struct {
 func (s *Scheduler) Admit(now time.Time, a AdmissionRequest) Verdict {
 	v := s.Consider(now, a)
 	if v.OK {
-		a.Class, a.Cells = min(a.Class, classCount-1), min(max(a.Cells, 1), cellsLimit)
+		a.Class, a.Cells = min(a.Class, classCount-1), min(max(a.Cells, 1), cellsMax)
 		v.Reservation = s.reservations.add(s, a)
 		s.counters.Admitted++
 	}
@@ -75,7 +75,7 @@ func (s *Scheduler) Admit(now time.Time, a AdmissionRequest) Verdict {
 
 // Consider is Admit without a reservation. It is for an aggregation, whose work WorkAhead announces.
 func (s *Scheduler) Consider(now time.Time, a AdmissionRequest) Verdict {
-	s.advance(now)
+	s.advanceClock(now)
 	s.reservations.purge(s)
 	a.Class = min(a.Class, classCount-1)
 	v := s.verdict(a)
@@ -84,7 +84,7 @@ func (s *Scheduler) Consider(now time.Time, a AdmissionRequest) Verdict {
 			s.refusedGroups.add(s.Need(a), s.now)
 		}
 		s.counters.Refused++
-		s.noteAboutTenant("refuse", a.Tenant, kind(a.RateKey, a.Class)+": "+v.Reason)
+		s.recordTenantDecision("refuse", a.Tenant, jobKind(a.RateKey, a.Class)+": "+v.Reason)
 	}
 	return v
 }
@@ -93,7 +93,7 @@ func (s *Scheduler) Consider(now time.Time, a AdmissionRequest) Verdict {
 // unfinished ones. It is asked before it is known what the job is, which costs far more,
 // and reserves nothing.
 func (s *Scheduler) Full(now time.Time, tenant string, c Class) Verdict {
-	s.advance(now)
+	s.advanceClock(now)
 	s.reservations.purge(s)
 	v := s.counts(tenant, min(c, classCount-1))
 	if !v.OK {
@@ -121,7 +121,7 @@ func (s *Scheduler) verdict(a AdmissionRequest) Verdict {
 	if until := s.quarantine.closed[a.Tenant]; s.now.Before(until) {
 		return Verdict{Code: CodeIntakeClosed, Reason: "several specs of this tenant were quarantined", RetryAfter: until.Sub(s.now)}
 	}
-	expected := s.now.Before(s.joinUntil) && !a.RefuseWithoutDevice || s.config.DeviceWait > 0
+	expected := s.now.Before(s.joinGraceUntil) && !a.RefuseWithoutDevice || s.config.DeviceWait > 0
 	if n := s.Need(a); n.strands() && !n.upgrading && (n.Obstacles != NoDevice || !expected) {
 		return Verdict{Code: CodeNoDevice, Reason: n.Reason, RetryAfter: min(s.config.Lease, noDeviceRetryMax), Oversized: n.Obstacles&workerFaults == 0}
 	}
@@ -133,7 +133,7 @@ func (s *Scheduler) verdict(a AdmissionRequest) Verdict {
 	}
 	if wait := s.predictWait(a); wait > s.config.WaitMax {
 		return Verdict{
-			Code: CodeOverload, Reason: fmt.Sprintf("the job would wait %s, but the limit is %s", brief(wait), s.config.WaitMax),
+			Code: CodeOverload, Reason: fmt.Sprintf("the job would wait %s, but the limit is %s", roundDuration(wait), s.config.WaitMax),
 			RetryAfter: retryAfter(wait - s.config.WaitMax),
 		}
 	}

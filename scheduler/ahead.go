@@ -4,21 +4,21 @@ package scheduler
 // which are the workers with the leader's set of aggregation programs.
 const LevelAggregates uint32 = 1 << 31
 
-// reaches reports whether a worker of the first level can prove a job of the second level.
-func reaches(worker, job uint32) bool {
+// levelSupports reports whether a worker of the first level can prove a job of the second level.
+func levelSupports(worker, job uint32) bool {
 	return job&LevelAggregates <= worker&LevelAggregates && job&^LevelAggregates <= worker&^LevelAggregates
 }
 
-// workAhead replaces what is known of the work that is still to come under an ID.
-func (s *Scheduler) workAhead(e WorkAhead) {
-	if old, ok := s.ahead[e.ID]; ok {
+// handleWorkAhead replaces what is known of the work that is still to come under an ID.
+func (s *Scheduler) handleWorkAhead(e WorkAhead) {
+	if old, ok := s.announcedWork[e.ID]; ok {
 		s.accountAhead(old, false)
-		delete(s.ahead, e.ID)
+		delete(s.announcedWork, e.ID)
 	}
 	if e.Cells > 0 {
-		e.Class, e.Cells = min(e.Class, classCount-1), min(e.Cells, cellsLimit)
+		e.Class, e.Cells = min(e.Class, classCount-1), min(e.Cells, cellsMax)
 		s.accountAhead(e, true)
-		s.ahead[e.ID] = e
+		s.announcedWork[e.ID] = e
 	}
 }
 

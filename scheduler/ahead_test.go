@@ -20,8 +20,8 @@ func TestWorkAheadOverloadsOnlyItsTenant(t *testing.T) {
 		}
 	}
 	s.Step(start, JobFinished{ID: jobNumber(0).ID})
-	if len(s.ahead) != 0 || s.View().Backlog != 0 {
-		t.Errorf("left: %v", s.ahead)
+	if len(s.announcedWork) != 0 || s.View().Backlog != 0 {
+		t.Errorf("left: %v", s.announcedWork)
 	}
 }
 
@@ -53,7 +53,7 @@ func TestReaches(t *testing.T) {
 		{5, 5, true}, {4, 5, false}, {6, 5 | LevelAggregates, false},
 		{5 | LevelAggregates, 5 | LevelAggregates, true}, {5 | LevelAggregates, 4, true}, {5 | LevelAggregates, 6, false},
 	} {
-		if got := reaches(c.worker, c.job); got != c.want {
+		if got := levelSupports(c.worker, c.job); got != c.want {
 			t.Errorf("worker %#x, job %#x: %v", c.worker, c.job, got)
 		}
 	}

@@ -53,12 +53,12 @@ func (s *Scheduler) ordinary(j *job) bool {
 	if j.special() || len(j.blame.avoided) > 0 || j.Priority != 0 || j.owner.limits.Devices > 0 {
 		return false
 	}
-	return j.allotment.passed.IsZero() || s.arrived.Sub(j.allotment.passed) < passedFor
+	return j.allotment.passed.IsZero() || s.lastArrivalAt.Sub(j.allotment.passed) < passedFor
 }
 
 // left is how many more such jobs the device is to have; nil if the allotment does not say.
 func (s *Scheduler) left(d *device, j *job) *int {
-	if a := s.allotted; a != nil && s.ordinary(j) {
+	if a := s.allotment; a != nil && s.ordinary(j) {
 		if i, k := slices.Index(a.devices, d), slices.Index(a.lots, lotOf(j)); i >= 0 && k >= 0 {
 			return &a.shares[i].count[k]
 		}
@@ -68,8 +68,8 @@ func (s *Scheduler) left(d *device, j *job) *int {
 
 // allot makes the step's allotment, and asks for the parts back that are better elsewhere.
 func (s *Scheduler) allot() {
-	s.allotted = nil
-	if s.now.Before(s.holdUntil) || len(s.devices) > allotDevices || s.waiting() > allotJobs {
+	s.allotment = nil
+	if s.now.Before(s.holdOffUntil) || len(s.devices) > allotDevices || s.waiting() > allotJobs {
 		return
 	}
 	a := new(allotment)
@@ -96,7 +96,7 @@ func (s *Scheduler) allot() {
 	if len(free)+len(ahead) < 2 || !s.survey(a, free, ahead) {
 		return
 	}
-	s.allotted = a
+	s.allotment = a
 	var counts [allotLots]int
 	for _, j := range free {
 		counts[slices.Index(a.lots, lotOf(j))]++
@@ -163,7 +163,7 @@ func (s *Scheduler) reallot(ahead []*lease) {
 			*left--
 		default:
 			const reason = "the waiting jobs finish earlier if another device runs this job"
-			s.note(Decision{Kind: "steal-asked", Job: l.job.ID, From: l.device.id, Fence: l.fence, Reason: reason})
+			s.recordDecision(Decision{Kind: "steal-asked", Job: l.job.ID, From: l.device.id, Fence: l.fence, Reason: reason})
 			s.withdraw(l, nil, "steal: "+reason)
 			l.job.allotment.moves++
 			l.job.allotment.passed = cmp.Or(l.job.allotment.passed, s.now)

@@ -19,7 +19,7 @@ type jobBlame struct {
 	// avoided has at most avoidedMax devices on which the job has failed, latest last. The job avoids their whole
 	// workers, unless no other worker is left.
 	avoided []DeviceID
-	// failedOn has at most suspectMax workers on which the job crashed or ran out of time, each once.
+	// failedOn has at most failedWorkersMax workers on which the job crashed or ran out of time, each once.
 	failedOn []WorkerID
 	// lostWorkers has an entry for each time that a worker vanished while it ran the job, until that process reconnects or
 	// a report exceeds furthest. That is the largest fraction of the proof that any attempt has reported as done.
@@ -55,7 +55,7 @@ func (b *jobBlame) avoid(d *device) {
 
 // addWorker records that the job has crashed or run out of time on the worker.
 func (b *jobBlame) addWorker(w WorkerID) {
-	if !slices.Contains(b.failedOn, w) && len(b.failedOn) < suspectMax {
+	if !slices.Contains(b.failedOn, w) && len(b.failedOn) < failedWorkersMax {
 		b.failedOn = append(b.failedOn, w)
 	}
 }
@@ -72,24 +72,24 @@ func (p *blame) countAttempt(j *job) (exhausted bool) {
 // is unknown. A suspected job runs alone in its next attempt. If it fails on enough workers, its spec is quarantined
 // for its tenant, but its witness is not. One worker is not enough, however many devices it has, because it may be
 // broken or dishonest.
-func (p *blame) suspect(j *job, d *device, o Outcome, said string) {
+func (p *blame) suspect(j *job, d *device, o Outcome, reportedReason string) {
 	reason := fmt.Sprintf("%s on %s", o, d.id)
-	if said != "" {
-		reason += ": " + clip(said)
+	if reportedReason != "" {
+		reason += ": " + truncateReason(reportedReason)
 	}
 	for _, l := range slices.Clone(d.queue) {
 		if l.running() && !l.over() && !l.split() && l.paused == 0 { // A guest has a process of its own.
 			p.isolate(l.job)
 			l.job.blame.addWorker(d.worker.id)
-			p.s.note(Decision{Kind: "suspect", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: "ran at the same time as another job, whose outcome was: " + o.String()})
+			p.s.recordDecision(Decision{Kind: "suspect", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: "ran at the same time as another job, whose outcome was: " + o.String()})
 		}
 	}
 	j.blame.addWorker(d.worker.id)
 	p.s.counters.Suspicions++
-	p.s.note(Decision{Kind: "suspect", Job: j.ID, Device: d.id, Reason: reason})
+	p.s.recordDecision(Decision{Kind: "suspect", Job: j.ID, Device: d.id, Reason: reason})
 	p.countFailure(j, d)
 	limit := p.s.config.SuspicionsMax
-	if !p.s.now.Before(p.s.joinUntil) { // Before that time, most workers may still be reconnecting.
+	if !p.s.now.Before(p.s.joinGraceUntil) { // Before that time, most workers may still be reconnecting.
 		limit = min(limit, p.workingCount())
 	}
 	limit = max(limit, 2)
@@ -103,7 +103,7 @@ func (p *blame) suspect(j *job, d *device, o Outcome, said string) {
 	case len(j.blame.failedOn) >= limit && !wasOpen:
 		p.quarantineSpec(j, fmt.Sprintf("%s; the job has failed on %s, and the limit is %d", reason, plural(len(j.blame.failedOn), "worker"), limit))
 	case j.blame.attempts >= p.s.config.AttemptsMax && len(j.blame.failedOn) == 1:
-		p.s.fail(j, CodeAttempts, fmt.Sprintf("%s, attempt %d of %d; no other worker has tried the job, so the worker may be at fault", reason, j.blame.attempts, p.s.config.AttemptsMax))
+		p.s.failJob(j, CodeAttempts, fmt.Sprintf("%s, attempt %d of %d; no other worker has tried the job, so the worker may be at fault", reason, j.blame.attempts, p.s.config.AttemptsMax))
 	case j.blame.attempts >= p.s.config.AttemptsMax:
 		p.quarantineSpec(j, fmt.Sprintf("%s, attempt %d of %d, on %s", reason, j.blame.attempts, p.s.config.AttemptsMax, plural(len(j.blame.failedOn), "worker")))
 	default:
@@ -139,18 +139,18 @@ func (p *blame) countFailure(j *job, d *device) {
 // outOfMemory handles a device that ran out of memory although the job was predicted to fit. The cause is the
 // prediction or the machine's other load, so nothing is quarantined. The job next runs alone, on a device with more
 // memory if there is one, and otherwise on another worker.
-func (p *blame) outOfMemory(j *job, d *device, said string) {
+func (p *blame) outOfMemory(j *job, d *device, reportedReason string) {
 	reason := fmt.Sprintf("%s on %s, although the job was predicted to need %d MiB", OutOfMemory, d.id, j.bytesOn(d)>>20)
-	if said != "" {
-		reason += ": " + clip(said)
+	if reportedReason != "" {
+		reason += ": " + truncateReason(reportedReason)
 	}
 	p.s.counters.Shortages++
-	p.s.note(Decision{Kind: "short", Job: j.ID, Device: d.id, Reason: reason})
+	p.s.recordDecision(Decision{Kind: "short", Job: j.ID, Device: d.id, Reason: reason})
 	j.group.endSplitting() // A proof that can be joined needs more memory.
 	j.blame.outgrown = max(j.blame.outgrown, d.memory)
 	p.countFailure(j, d)
 	if j.blame.attempts >= p.s.config.AttemptsMax {
-		p.s.fail(j, CodeAttempts, fmt.Sprintf("%s, attempt %d of %d: the job needs a device with more memory", reason, j.blame.attempts, p.s.config.AttemptsMax))
+		p.s.failJob(j, CodeAttempts, fmt.Sprintf("%s, attempt %d of %d: the job needs a device with more memory", reason, j.blame.attempts, p.s.config.AttemptsMax))
 		return
 	}
 	p.s.again(j, reason+"; the next attempt runs alone")
@@ -182,8 +182,8 @@ func (p *blame) workingCount() int {
 
 // quarantineSpec proposes the quarantine of the job's spec, and ends the job.
 func (p *blame) quarantineSpec(j *job, reason string) {
-	p.s.end(j, reason)
+	p.s.endJob(j, reason)
 	p.s.counters.SpecsQuarantined++
-	p.s.note(Decision{Kind: "quarantine-spec", Job: j.ID, Reason: reason})
-	p.s.do(QuarantineSpec{Job: j.ID, Tenant: j.Tenant, Spec: j.Spec, Reason: reason})
+	p.s.recordDecision(Decision{Kind: "quarantine-spec", Job: j.ID, Reason: reason})
+	p.s.emit(QuarantineSpec{Job: j.ID, Tenant: j.Tenant, Spec: j.Spec, Reason: reason})
 }

@@ -23,7 +23,7 @@ type attachments struct {
 }
 
 func newAttachments(s *Scheduler) attachments {
-	return attachments{s: s, callers: heap[*job]{less: (*job).checkedBefore, at: func(j *job) *int { return &j.caller.heapAt }}}
+	return attachments{s: s, callers: heap[*job]{less: (*job).checkedBefore, indexOf: func(j *job) *int { return &j.caller.heapIndex }}}
 }
 
 // forget stops following the caller of a job that has ended. It does nothing for a job that is not attached.
@@ -33,10 +33,10 @@ func (p *attachments) forget(j *job) { p.callers.remove(j) }
 type caller struct {
 	absent bool
 	// excused says that the caller is not present, but that the job is queued so that its helpers can take over.
-	excused bool
-	seen    time.Time // or when this term learned of the job
-	due     time.Time // of the next check
-	heapAt  int
+	excused   bool
+	seen      time.Time // or when this term learned of the job
+	due       time.Time // of the next check
+	heapIndex int
 }
 
 func (c Config) callerWait() time.Duration { return cmp.Or(c.CallerWait, time.Minute) }
@@ -62,13 +62,13 @@ func (p *attachments) awaitCaller(j *job) {
 
 func (p *attachments) checkCallerAt(j *job, due time.Time) {
 	j.caller.due = due
-	p.callers.moved(j)
+	p.callers.update(j)
 }
 
 // callerSeen records that a job's caller is present, and queues the job if it waited for the caller.
 func (p *attachments) callerSeen(id JobID) {
 	j := p.s.jobs[id]
-	if j == nil || j.caller.heapAt < 0 {
+	if j == nil || j.caller.heapIndex < 0 {
 		return
 	}
 	j.caller.absent = false
@@ -82,7 +82,7 @@ func (p *attachments) callerSeen(id JobID) {
 
 // excuseCaller lets a job do without its absent caller for a while, because its helpers have the traces.
 func (p *attachments) excuseCaller(j *job, most time.Duration) {
-	if (j.caller.absent || j.caller.excused) && j.caller.heapAt >= 0 && j.need() > 0 {
+	if (j.caller.absent || j.caller.excused) && j.caller.heapIndex >= 0 && j.need() > 0 {
 		j.caller.absent, j.caller.excused = false, true
 		p.checkCallerAt(j, p.s.now.Add(most))
 		if j.state == JobQueued { // A job that is just losing its lease may be ending. Otherwise it is queued afterwards.
@@ -126,7 +126,7 @@ func (p *attachments) checkCallers() {
 			p.checkCallerAt(j, p.heardAgainBy())
 		case j.needsCaller():
 			p.s.counters.AbsentCallers++
-			p.s.fail(j, CodeCallerAbsent, fmt.Sprintf("the caller has been absent for %s, and no worker has the traces", wait))
+			p.s.failJob(j, CodeCallerAbsent, fmt.Sprintf("the caller has been absent for %s, and no worker has the traces", wait))
 		default: // it needs its caller again if its worker or its proof is lost
 			p.checkCallerAt(j, p.s.now.Add(p.s.config.CallerInterval()))
 		}
@@ -142,7 +142,7 @@ func (p *attachments) surelyUnfed(l *lease) bool {
 
 // heardAgainBy is when the callers and the workers should have reached a leader that was suspended.
 func (p *attachments) heardAgainBy() time.Time {
-	return p.s.resumed.Add(max(p.s.config.callerWait(), p.s.config.JoinGrace))
+	return p.s.resumedAt.Add(max(p.s.config.callerWait(), p.s.config.JoinGrace))
 }
 
 // needsCaller tells whether an attached job has neither a proof nor a worker with its witness.

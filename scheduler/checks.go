@@ -31,7 +31,7 @@ type jobChecks struct {
 	// repeatedOnce is set if a single attempt repeats a rejected proof. The release of a different proof then shows
 	// which device to blame.
 	repeatedOnce bool
-	// invalidOn has at most invalidMax devices that have reported the witness as invalid.
+	// invalidOn has at most invalidReportsMax devices that have reported the witness as invalid.
 	invalidOn []DeviceID
 }
 
@@ -86,8 +86,8 @@ func (p *checks) assemble(j *job, r result, reason string) {
 	j.checks.assembled = r
 	j.decision = decided(reason)
 	p.s.counters.Assembled++
-	p.s.note(Decision{Kind: "assembled", Job: j.ID, Device: r.device, Fence: r.fence, Reason: reason})
-	p.s.do(Assembled{Job: j.ID, Device: r.device, Fence: r.fence, ProofDigest: r.digest, Reason: reason})
+	p.s.recordDecision(Decision{Kind: "assembled", Job: j.ID, Device: r.device, Fence: r.fence, Reason: reason})
+	p.s.emit(Assembled{Job: j.ID, Device: r.device, Fence: r.fence, ProofDigest: r.digest, Reason: reason})
 }
 
 // lost proves a job again whose proof bytes are lost. No device is blamed.
@@ -96,7 +96,7 @@ func (p *checks) lost(e ProofLost) {
 	if j == nil || j.state != JobAssembled || j.checks.assembled.digest != e.ProofDigest {
 		return
 	}
-	p.newRound(j, 1, "the proof was lost: "+clip(e.Reason))
+	p.newRound(j, 1, "the proof was lost: "+truncateReason(e.Reason))
 }
 
 // newRound queues the job for another round, which needs the given number of proofs.
@@ -108,7 +108,7 @@ func (p *checks) newRound(j *job, wanted int, reason string) {
 
 // released trusts the device whose proof the voters have released, and blames the devices that the release shows to be wrong.
 func (p *checks) released(j *job) {
-	if d := p.s.byID[j.checks.assembled.device]; d != nil {
+	if d := p.s.deviceByID[j.checks.assembled.device]; d != nil {
 		d.verified = true
 	}
 	p.blameFalseAlarms(j)

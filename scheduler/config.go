@@ -208,12 +208,12 @@ func (c Config) Validate() error {
 		name            string
 		value, min, max float64
 	}{
-		{"RateDefault", c.RateDefault, 1, rateLimit},
+		{"RateDefault", c.RateDefault, 1, rateMax},
 		{"RateWeight", c.RateWeight, 0.01, 1},
 		{"StealGain", c.StealGain, 0, 1},
 		{"HedgeFactor", c.HedgeFactor, 1.1, 100},
 		{"HedgeShare", c.HedgeShare, 0, 1},
-		{"SplitBandwidth", c.SplitBandwidth, 1, rateLimit},
+		{"SplitBandwidth", c.SplitBandwidth, 1, rateMax},
 		{"TimeLimitFactor", c.TimeLimitFactor, 2, 1000},
 	}
 	for _, f := range factors {

@@ -22,15 +22,15 @@ type Decision struct {
 	Other  JobID // see OtherJob
 }
 
-// decisions is a ring of the latest.
-type decisions struct {
+// decisionLog is a ring of the latest.
+type decisionLog struct {
 	ring []Decision
 	next int
 	// untaken counts the decisions since the last call of TakeDecisions.
 	untaken int
 }
 
-func (s *Scheduler) note(d Decision) {
+func (s *Scheduler) recordDecision(d Decision) {
 	d.At = s.now
 	r := &s.decisions
 	r.untaken = min(r.untaken+1, s.config.DecisionsMax)
@@ -42,16 +42,16 @@ func (s *Scheduler) note(d Decision) {
 	r.next = (r.next + 1) % len(r.ring)
 }
 
-// noteAboutTenant notes a decision that names a tenant. It has no job, so no tenant is shown it.
-func (s *Scheduler) noteAboutTenant(kind, tenant, reason string) {
-	s.note(Decision{Kind: kind, Reason: fmt.Sprintf("tenant %s: %s", clip(tenant), reason)})
+// recordTenantDecision notes a decision that names a tenant. It has no job, so no tenant is shown it.
+func (s *Scheduler) recordTenantDecision(kind, tenant, reason string) {
+	s.recordDecision(Decision{Kind: kind, Reason: fmt.Sprintf("tenant %s: %s", truncateReason(tenant), reason)})
 }
 
 // latest is the decision that was noted last. There must be one.
-func (r *decisions) latest() *Decision { return &r.ring[(r.next+len(r.ring)-1)%len(r.ring)] }
+func (r *decisionLog) latest() *Decision { return &r.ring[(r.next+len(r.ring)-1)%len(r.ring)] }
 
 // newestFirst copies the ring.
-func (r *decisions) newestFirst() []Decision {
+func (r *decisionLog) newestFirst() []Decision {
 	out := make([]Decision, 0, len(r.ring))
 	for i := len(r.ring) - 1; i >= 0; i-- {
 		out = append(out, r.ring[(r.next+i)%len(r.ring)])

@@ -63,25 +63,25 @@ func (p *checks) likelier(j *job) result {
 // requestReference requests a reference proof to decide between results. It returns false if no voter can make that proof.
 func (p *checks) requestReference(j *job, disputed ...result) bool {
 	if j.attached() {
-		p.s.note(Decision{Kind: "dispute", Job: j.ID, Reason: "two proofs differ, but no voter has the witness, so no reference proof was requested"})
+		p.s.recordDecision(Decision{Kind: "dispute", Job: j.ID, Reason: "two proofs differ, but no voter has the witness, so no reference proof was requested"})
 		return false
 	}
 	if j.Cells > AuditCellsMax && slices.ContainsFunc(disputed, func(r result) bool { return r.split }) || p.s.groups.oversized(j) {
-		p.s.note(Decision{Kind: "dispute", Job: j.ID, Reason: "two proofs differ, but the job is too heavy for a voter, so no reference proof was requested"})
+		p.s.recordDecision(Decision{Kind: "dispute", Job: j.ID, Reason: "two proofs differ, but the job is too heavy for a voter, so no reference proof was requested"})
 		return false
 	}
 	d := p.disputes[j.ID]
 	if d == nil {
 		if len(p.disputes) >= disputesMax {
-			p.s.note(Decision{Kind: "dispute", Job: j.ID, Reason: "too many disputes are open, so no reference proof was requested"})
+			p.s.recordDecision(Decision{Kind: "dispute", Job: j.ID, Reason: "too many disputes are open, so no reference proof was requested"})
 			return false
 		}
 		d = &dispute{}
 		p.disputes[j.ID] = d
 		p.s.counters.Disputes++
 		reason := fmt.Sprintf("%s and %s made different proofs with the same build", disputed[0].device, disputed[1].device)
-		p.s.note(Decision{Kind: "dispute", Job: j.ID, Device: disputed[1].device, From: disputed[0].device, Reason: reason})
-		p.s.do(RunReference{Job: j.ID, Reason: reason})
+		p.s.recordDecision(Decision{Kind: "dispute", Job: j.ID, Device: disputed[1].device, From: disputed[0].device, Reason: reason})
+		p.s.emit(RunReference{Job: j.ID, Reason: reason})
 	}
 	for _, r := range disputed {
 		if len(d.results) < resultsMax && !slices.ContainsFunc(d.results, func(known result) bool { return known.fence == r.fence }) {
@@ -107,7 +107,7 @@ func (p *checks) referenceAnswered(e ReferenceResult) {
 		return
 	}
 	if e.Err != "" {
-		p.s.note(Decision{Kind: "reference", Job: e.Job, Reason: "no reference proof was made, so no device is blamed: " + clip(e.Err)})
+		p.s.recordDecision(Decision{Kind: "reference", Job: e.Job, Reason: "no reference proof was made, so no device is blamed: " + truncateReason(e.Err)})
 		if waiting {
 			p.conclude(j, p.likelier(j))
 		}
@@ -133,7 +133,7 @@ func (p *checks) referenceAnswered(e ReferenceResult) {
 		p.conclude(j, d.results[winner])
 	default:
 		if p.s.blame.countAttempt(j) {
-			p.s.fail(j, CodeAttempts, fmt.Sprintf("no device reproduced the reference proof in %s", plural(j.blame.attempts, "attempt")))
+			p.s.failJob(j, CodeAttempts, fmt.Sprintf("no device reproduced the reference proof in %s", plural(j.blame.attempts, "attempt")))
 			return
 		}
 		p.newRound(j, 1, "no device reproduced the reference proof")
@@ -148,15 +148,15 @@ func (p *checks) rejected(e ProofRejected) {
 		return
 	}
 	p.s.counters.Rejections++
-	if d := p.s.byID[j.checks.assembled.device]; d != nil {
+	if d := p.s.deviceByID[j.checks.assembled.device]; d != nil {
 		d.verified = false
 	}
-	reason := fmt.Sprintf("the voters rejected the proof from %s (%s): %s", j.checks.assembled.device, clip(e.Code), clip(e.Reason))
-	p.s.note(Decision{Kind: "rejected", Job: j.ID, Device: j.checks.assembled.device, Reason: reason})
+	reason := fmt.Sprintf("the voters rejected the proof from %s (%s): %s", j.checks.assembled.device, truncateReason(e.Code), truncateReason(e.Reason))
+	p.s.recordDecision(Decision{Kind: "rejected", Job: j.ID, Device: j.checks.assembled.device, Reason: reason})
 	if len(j.checks.rejected) > 0 {
 		j.checks.rejected = append(j.checks.rejected[:1], e.ProofDigest)
 		if !p.retryElsewhere(j, j.checks.assembled, reason) {
-			p.s.fail(j, CodeProofRejected, reason+"; an earlier proof was also rejected")
+			p.s.failJob(j, CodeProofRejected, reason+"; an earlier proof was also rejected")
 		}
 		return
 	}
@@ -164,7 +164,7 @@ func (p *checks) rejected(e ProofRejected) {
 	j.checks.rejected = append(j.checks.rejected, e.ProofDigest)
 	if j.attached() || p.s.groups.oversized(j) { // Such a job has only one attempt at a time.
 		j.checks.repeatedOnce = true
-		if d := p.s.byID[j.checks.assembled.device]; d != nil {
+		if d := p.s.deviceByID[j.checks.assembled.device]; d != nil {
 			j.blame.avoid(d)
 		}
 		p.newRound(j, 1, reason)
@@ -179,7 +179,7 @@ func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
 	if r.worker != j.checks.rejectedFrom {
 		return false
 	}
-	if d := p.s.byID[r.device]; d != nil {
+	if d := p.s.deviceByID[r.device]; d != nil {
 		j.blame.avoid(d)
 	}
 	j.checks.round = nil
@@ -234,7 +234,7 @@ func (p *checks) conclude(j *job, r result) {
 		reason := fmt.Sprintf("%s made the same proof that the voters rejected", r.device)
 		confirmed := slices.ContainsFunc(j.checks.round, func(other result) bool { return other.worker != r.worker && other.digest == r.digest })
 		if confirmed || !p.retryElsewhere(j, r, reason) {
-			p.s.fail(j, CodeProofRejected, reason)
+			p.s.failJob(j, CodeProofRejected, reason)
 		}
 		return
 	}

@@ -53,9 +53,9 @@ type Job struct {
 	plans Plans // see complete
 }
 
-// kind says what a job is, for people: the family that its rate's key names, or, if that
+// jobKind says what a job is, for people: the family that its rate's key names, or, if that
 // names none, its class, which several families share. A tenant's own circuit has no family.
-func kind(rateKey string, c Class) string {
+func jobKind(rateKey string, c Class) string {
 	if isRegistered(rateKey) {
 		return "user circuit"
 	}

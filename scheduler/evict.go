@@ -4,8 +4,8 @@ import (
 	"slices"
 )
 
-// drain is an operator's word about a worker.
-func (s *Scheduler) drain(e Drain) {
+// handleDrain is an operator's word about a worker.
+func (s *Scheduler) handleDrain(e Drain) {
 	w := s.workers[e.Worker]
 	if w == nil || w.drained == e.On {
 		return
@@ -48,7 +48,7 @@ func (s *Scheduler) evict(w *worker) {
 			if why == "" || l.running() || l.revoking() || l.feed != feedAwaited || l.preempts() {
 				continue
 			}
-			s.note(Decision{Kind: "move", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: why})
+			s.recordDecision(Decision{Kind: "move", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: why})
 			s.withdraw(l, nil, why)
 		}
 	}

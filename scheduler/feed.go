@@ -80,7 +80,7 @@ func (p *attachments) hasCapacityFor(d *device, j *job) bool {
 	if d.unfed() != nil {
 		return !j.attached() && d.fitsBeside(j)
 	}
-	return d.fitsBeside(j) && d.crowded != p.s.pass
+	return d.fitsBeside(j) && d.crowded != p.s.placementPass
 }
 
 // fed records that the worker has the witness of an attached part.
@@ -110,7 +110,7 @@ func (p *attachments) followFeeds(d *device, state DeviceState) {
 		}
 		switch held := p.s.now.Sub(l.granted); {
 		case l.unfed() && held > p.feedLimit(l.job):
-			reason := fmt.Sprintf("the traces have not reached %s in %s", d.id, brief(held))
+			reason := fmt.Sprintf("the traces have not reached %s in %s", d.id, roundDuration(held))
 			p.s.cancel(l, reason)
 			if !l.helps() {
 				p.stalled(l, reason)
@@ -126,12 +126,12 @@ func (j *job) feedTime() time.Duration {
 	if !j.attached() {
 		return 0
 	}
-	return time.Second + scale(float64(j.AttachedBytes)/feedRateMin*1e9)
+	return time.Second + clampDuration(float64(j.AttachedBytes)/feedRateMin*1e9)
 }
 
 // feedLimit is how long a lease of the job may stay unfed.
 func (p *attachments) feedLimit(j *job) time.Duration {
-	limit := p.s.config.callerWait() + scale(float64(j.AttachedBytes)/feedRateMin*1e9)
+	limit := p.s.config.callerWait() + clampDuration(float64(j.AttachedBytes)/feedRateMin*1e9)
 	for _, c := range p.s.classes {
 		if c.tenantQueues.len() > 1 || c.tenantQueues.len() == 1 && c.tenantQueues.first().tenant != j.owner {
 			return limit
@@ -142,13 +142,13 @@ func (p *attachments) feedLimit(j *job) time.Duration {
 
 // feedFailed handles the report that a witness did not arrive intact.
 func (p *attachments) feedFailed(l *lease, r Report) {
-	reason := fmt.Sprintf("%s on %s: %s", r.Outcome, l.device.id, clip(r.Reason))
+	reason := fmt.Sprintf("%s on %s: %s", r.Outcome, l.device.id, truncateReason(r.Reason))
 	switch {
 	case !l.job.attached():
-		p.s.unavailable(l.job, l.device, r)
+		p.s.handleUnavailable(l.job, l.device, r)
 	case r.Outcome == BadFeed:
 		p.s.counters.FailedFeeds++
-		p.s.fail(l.job, CodeBadFeed, reason)
+		p.s.failJob(l.job, CodeBadFeed, reason)
 	default:
 		p.stalled(l, reason)
 	}
@@ -158,11 +158,11 @@ func (p *attachments) feedFailed(l *lease, r Report) {
 // is at fault, but the device is neither blamed nor rested.
 func (p *attachments) stalled(l *lease, reason string) {
 	j := l.job
-	p.s.note(Decision{Kind: "lost", Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
+	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
 	p.s.counters.FailedFeeds++
 	j.blame.avoid(l.device)
 	if p.s.blame.countAttempt(j) {
-		p.s.fail(j, CodeFeedStalled, fmt.Sprintf("%s, attempt %d of %d", reason, j.blame.attempts, p.s.config.AttemptsMax))
+		p.s.failJob(j, CodeFeedStalled, fmt.Sprintf("%s, attempt %d of %d", reason, j.blame.attempts, p.s.config.AttemptsMax))
 		return
 	}
 	p.s.again(j, reason)

@@ -63,11 +63,11 @@ func (s *Scheduler) forecastOf(grant Grant) Forecast {
 	}
 	var devices []*device
 	for _, participant := range grant.Participants {
-		devices = append(devices, s.byID[participant.Device])
+		devices = append(devices, s.deviceByID[participant.Device])
 	}
 	g := s.groups.divide(j, devices)
 	further := slices.Max(g.cut.refined(grant.Division.LogShards).Shares) - slices.Max(g.cut.Shares) // An open group has smaller shards.
-	wire := scale((s.groups.downloadSeconds(j, len(devices)-1) + s.groups.quotientSeconds(j, devices)) * 1e9)
+	wire := clampDuration((s.groups.downloadSeconds(j, len(devices)-1) + s.groups.quotientSeconds(j, devices)) * 1e9)
 	computing := g.cut.Time*devices[0].slowdown(j) + j.SerialOn(devices[0].threads).PerShard*float64(further)
 	return Forecast{
 		Devices: len(devices), Shards: 1 << g.cut.LogShards, MostShards: slices.Max(g.cut.Shares),

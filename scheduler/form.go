@@ -223,7 +223,9 @@ func (p *groups) placeBehind(f *flow, open []*device) bool {
 		return false
 	}
 	idle := slices.DeleteFunc(slices.Clone(open), func(d *device) bool { return !p.s.idle(d) || !d.worker.reclaimAt.IsZero() })
-	holdsAll := func(d *device) bool { return d.memory >= 1<<min(f.memoryBits, 63) && reaches(d.worker.level, f.level) }
+	holdsAll := func(d *device) bool {
+		return d.memory >= 1<<min(f.memoryBits, 63) && levelSupports(d.worker.level, f.level)
+	}
 	if len(idle) < 2 || slices.ContainsFunc(idle, holdsAll) {
 		return false
 	}
@@ -268,7 +270,7 @@ func (p *groups) grantOversized(j *job, devices []*device) {
 		j.checks.repeatOnce()
 	}
 	p.start(j, g, fmt.Sprintf("%s, split over %d devices, because no single device has the %d MiB: predicted %s; %s",
-		kind(j.RateKey, j.Class), len(g.devices), j.bytesOn(devices[0])>>20, brief(p.firstLatency(j, g)), p.explain(j, g)))
+		jobKind(j.RateKey, j.Class), len(g.devices), j.bytesOn(devices[0])>>20, roundDuration(p.firstLatency(j, g)), p.explain(j, g)))
 	p.s.dequeue(j)
 }
 

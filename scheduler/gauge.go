@@ -127,7 +127,7 @@ func (l *lease) adoptedGauge(w Work, ran time.Duration) gauge {
 // proofTime predicts the whole proof for the attempt's present devices.
 func (l *lease) proofTime() time.Duration {
 	if r := l.group; r != nil && r.share > 0 && r.share < stuckShare {
-		return scale(float64(l.device.run(l.job)) * (r.share + r.keyDelay))
+		return clampDuration(float64(l.device.run(l.job)) * (r.share + r.keyDelay))
 	}
 	return l.predict()
 }
@@ -142,7 +142,7 @@ func (l *lease) shownProgress() Progress {
 	return l.loading.show(Progress{
 		Stage:  g.stage,
 		Done:   g.done,
-		Left:   max(scale((1-g.done)*float64(whole)/g.speed()), g.overrun/2, time.Second),
+		Left:   max(clampDuration((1-g.done)*float64(whole)/g.speed()), g.overrun/2, time.Second),
 		Late:   g.stage != StageLoad && g.overrun > max(overrunMin, whole/overrunParts),
 		Paused: l.running() && l.device.preemptor() != nil && l.device.preemptor() != l,
 	})

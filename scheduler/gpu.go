@@ -93,7 +93,7 @@ func (p *checks) takeSample(j *job, r result) bool {
 	due := binary.LittleEndian.Uint64(j.ID[:])%every == 0
 	var gpus []*device
 	for _, id := range r.participants() {
-		if d := p.s.byID[id]; d != nil && IsGPU(d.kind) && (due || d.owesSample) {
+		if d := p.s.deviceByID[id]; d != nil && IsGPU(d.kind) && (due || d.owesSample) {
 			gpus = append(gpus, d)
 		}
 	}

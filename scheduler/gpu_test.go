@@ -35,7 +35,7 @@ func TestSampledProofs(t *testing.T) {
 func TestSampleThatIsNotRepeated(t *testing.T) {
 	for _, quarantined := range []bool{false, true} {
 		f := newFleet(t, 2, func(c *Config, _ *WorkerJoined) { c.RepeatEvery = 1 })
-		f.byID["a/0"].kind = "cuda:0"
+		f.deviceByID["a/0"].kind = "cuda:0"
 		repeat := f.step(reportOf(f.step(cuttable(1, State, 1000))[0], Proved))[0]
 		if quarantined {
 			f.step(DeviceQuarantined{"a/0"})
@@ -53,7 +53,7 @@ func TestSampleMovesToALaterProofWhileOtherWorkersHaveLongParts(t *testing.T) {
 	for _, every := range []int{1, 2} {
 		f := newFleet(t, 2, func(c *Config, _ *WorkerJoined) { c.RepeatEvery, c.SplitMax = every, 1 })
 		long := f.step(cuttable(1, State, 1e9))[0]
-		f.byID["b/0"].kind = "cuda:0"
+		f.deviceByID["b/0"].kind = "cuda:0"
 		waits := func(id byte) bool {
 			f.step(reportOf(f.step(cuttable(id, State, 1000))[0], Proved))
 			return f.jobs[JobID{id}].sampling()
@@ -78,7 +78,7 @@ func TestSampleMovesToALaterProofWhileOtherWorkersHaveLongParts(t *testing.T) {
 func TestOnlyOneSampleIsPutOff(t *testing.T) {
 	f := newFleet(t, 2, func(c *Config, _ *WorkerJoined) { c.RepeatEvery, c.SplitMax = 2, 1 })
 	f.step(cuttable(1, State, 1e9))
-	f.byID["b/0"].kind = "cuda:0"
+	f.deviceByID["b/0"].kind = "cuda:0"
 	for id := byte(2); id <= 4; id++ {
 		f.step(reportOf(f.step(cuttable(id, State, 1000))[0], Proved))
 		if waits := f.jobs[JobID{id}].sampling(); waits != (id == 4) {

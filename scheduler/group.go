@@ -132,7 +132,7 @@ func (r *role) whole(took time.Duration) time.Duration {
 	case r.share == 0:
 		return 0
 	}
-	return scale(float64(took) / r.share)
+	return clampDuration(float64(took) / r.share)
 }
 
 // splittable reports whether the job's next attempt may have helpers, although a single device could prove it.
@@ -218,7 +218,7 @@ func (p *groups) announce(leases []*lease, resumes bool, reason string) {
 		g.Fence = l.fence
 		g.Plan = l.plan
 		g.PeakBytes = l.peakBytes
-		p.s.do(g)
+		p.s.emit(g)
 		g.First = false
 	}
 	p.s.counters.Splits++
@@ -266,7 +266,7 @@ func (p *groups) helperLost(l *lease) {
 // regroup sends a member of an open group the present seats.
 func (p *groups) regroup(l *lease) {
 	if l.device.worker.connected {
-		p.s.do(Regroup{Worker: l.device.worker.id, Fence: l.fence, Participants: l.group.copyParticipants()})
+		p.s.emit(Regroup{Worker: l.device.worker.id, Fence: l.fence, Participants: l.group.copyParticipants()})
 	}
 }
 
@@ -279,7 +279,7 @@ func (p *groups) disband(j *job, reason string) {
 
 // exclude gives the device only whole jobs for a while.
 func (p *groups) exclude(id DeviceID) {
-	if d := p.s.byID[id]; d != nil {
+	if d := p.s.deviceByID[id]; d != nil {
 		d.excludedUntil = p.s.now.Add(excludedFor)
 	}
 }

@@ -10,7 +10,7 @@ import (
 // a whole proof.
 func (p *groups) coordinatorReported(l *lease, r Report) bool {
 	j := l.job
-	reason := fmt.Sprintf("%s on %s, the coordinator: %s", r.Outcome, l.device.id, clip(r.Reason))
+	reason := fmt.Sprintf("%s on %s, the coordinator: %s", r.Outcome, l.device.id, truncateReason(r.Reason))
 	p.s.counters.StolenShards += uint64(max(r.StolenShards, 0))
 	if r.Moved { // The time depends on a slow helper, so it says little about this device.
 		l.share = 0
@@ -97,7 +97,7 @@ func (p *groups) helperVanished(l *lease) {
 // fault, so it costs no attempt. A worker that has vanished counts as it does for a whole job.
 func (p *groups) lackedHelpers(c *lease, reason string) {
 	j, lost := c.job, c.group.vanished
-	p.s.note(Decision{Kind: "lost", Job: j.ID, Device: c.device.id, Fence: c.fence, Reason: reason})
+	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: c.device.id, Fence: c.fence, Reason: reason})
 	j.group.heirs = nil
 	if c.group.severed {
 		j.group.shortages++
@@ -130,7 +130,7 @@ func (p *groups) groupFailed(l *lease, r Report, reason string) {
 	if r.InvalidProof {
 		j.group.hadInvalidProof, j.group.last = true, l.group
 		for _, id := range l.group.helpers() {
-			if d := p.s.byID[id]; d != nil {
+			if d := p.s.deviceByID[id]; d != nil {
 				j.blame.avoid(d)
 				p.exclude(id)
 			}
@@ -145,9 +145,9 @@ func (p *groups) attemptFailed(l *lease, reason string) {
 	j := l.job
 	j.blame.avoid(l.device)
 	p.exclude(l.device.id)
-	p.s.note(Decision{Kind: "lost", Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
+	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
 	if p.oversized(j) && p.s.blame.countAttempt(j) {
-		p.s.fail(j, CodeAttempts, fmt.Sprintf("%s; attempt %d of %d in a group, and no single device has the memory", reason, j.blame.attempts, p.s.config.AttemptsMax))
+		p.s.failJob(j, CodeAttempts, fmt.Sprintf("%s; attempt %d of %d in a group, and no single device has the memory", reason, j.blame.attempts, p.s.config.AttemptsMax))
 		return
 	}
 	p.s.again(j, reason)
@@ -197,7 +197,7 @@ func (p *groups) orphaned(l *lease) {
 		c.unreachable, c.group.severed = true, true
 		p.holdHeirs(j, p.s.config.SilentAfter) // the leader may be about to lose the coordinator too
 		p.endIfUnreachable(c)
-		p.s.releaseWorker(c.device.worker)
+		p.s.removeWorkerIfUnused(c.device.worker)
 	case l.group == j.group.last && len(j.leases) == 0 && !slices.ContainsFunc(j.group.helpers, func(h *lease) bool { return !h.over() }):
 		j.group.deserted = l.group
 	}
@@ -218,7 +218,7 @@ func (p *groups) audited(e Audited) {
 		p.s.quarantine.accuse(id, id.worker(), "its result for a step differs from the reference result of the same build")
 	}
 	for _, id := range e.Participants {
-		if d := p.s.byID[id]; d != nil && len(e.False) > 0 {
+		if d := p.s.deviceByID[id]; d != nil && len(e.False) > 0 {
 			d.excludedUntil = time.Time{}
 		}
 	}

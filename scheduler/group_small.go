@@ -51,7 +51,7 @@ func (p *groups) placeOnSmall(j *job) bool {
 	p.s.fairness.takeTurn(j)
 	p.s.fairness.served(j.Class)
 	p.start(j, g, fmt.Sprintf("%s, split over %d devices, because every device with the %d MiB is busy: predicted %s; %s",
-		kind(j.RateKey, j.Class), len(g.devices), j.bytesOn(g.devices[0])>>20, brief(p.firstLatency(j, g)), p.explain(j, g)))
+		jobKind(j.RateKey, j.Class), len(g.devices), j.bytesOn(g.devices[0])>>20, roundDuration(p.firstLatency(j, g)), p.explain(j, g)))
 	p.s.dequeue(j)
 	return true
 }

@@ -3,9 +3,9 @@ package scheduler
 // heap is a binary heap whose items know where they lie, so that any of them can be
 // moved or removed in O(log n). at points to an item's place, -1 when it is not inside.
 type heap[T any] struct {
-	items []T
-	less  func(a, b T) bool
-	at    func(T) *int
+	items   []T
+	less    func(a, b T) bool
+	indexOf func(T) *int
 }
 
 func (h *heap[T]) len() int { return len(h.items) }
@@ -14,14 +14,14 @@ func (h *heap[T]) len() int { return len(h.items) }
 func (h *heap[T]) first() T { return h.items[0] }
 
 func (h *heap[T]) push(x T) {
-	*h.at(x) = len(h.items)
+	*h.indexOf(x) = len(h.items)
 	h.items = append(h.items, x)
 	h.up(len(h.items) - 1)
 }
 
 // remove takes x out; nothing happens if it is not inside.
 func (h *heap[T]) remove(x T) {
-	i := *h.at(x)
+	i := *h.indexOf(x)
 	if i < 0 {
 		return
 	}
@@ -30,15 +30,15 @@ func (h *heap[T]) remove(x T) {
 	var zero T
 	h.items[last] = zero
 	h.items = h.items[:last]
-	*h.at(x) = -1
+	*h.indexOf(x) = -1
 	if i < last {
 		h.fix(i)
 	}
 }
 
-// moved restores the order after x's key has changed.
-func (h *heap[T]) moved(x T) {
-	if i := *h.at(x); i >= 0 {
+// update restores the order after x's key has changed.
+func (h *heap[T]) update(x T) {
+	if i := *h.indexOf(x); i >= 0 {
 		h.fix(i)
 	}
 }
@@ -51,8 +51,8 @@ func (h *heap[T]) fix(i int) {
 
 func (h *heap[T]) swap(i, j int) {
 	h.items[i], h.items[j] = h.items[j], h.items[i]
-	*h.at(h.items[i]) = i
-	*h.at(h.items[j]) = j
+	*h.indexOf(h.items[i]) = i
+	*h.indexOf(h.items[j]) = j
 }
 
 func (h *heap[T]) up(i int) {

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// heartbeat renews what the worker lists and queues again what it should list.
-func (s *Scheduler) heartbeat(e Heartbeat) {
+// handleHeartbeat renews what the worker lists and queues again what it should list.
+func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 	w := s.workers[e.Worker]
 	if w == nil || !w.connected {
 		return
@@ -25,7 +25,7 @@ func (s *Scheduler) heartbeat(e Heartbeat) {
 		}
 		renewed = s.beat(d, state, renewed)
 	}
-	s.do(Renew{Worker: w.id, Fences: renewed, Reason: "heartbeat"})
+	s.emit(Renew{Worker: w.id, Fences: renewed, Reason: "heartbeat"})
 	s.evict(w)
 }
 
@@ -80,7 +80,7 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 func (s *Scheduler) extend(l *lease) {
 	l.expires, l.unreachable = s.now.Add(s.config.Lease), false
 	l.wasHost, l.wasPreemptor = false, false
-	s.expiries.moved(l)
+	s.expiries.update(l)
 }
 
 // started corrects when a part began; it moves to the front of its device.

@@ -179,7 +179,7 @@ func TestJobIsNotParkedBeforeItsHelpersTakeOver(t *testing.T) {
 	for _, g := range first[1:] {
 		f.step(reportOf(g, Orphaned))
 	}
-	f.at = f.at.Add(surveyEvery)
+	f.at = f.at.Add(strandedCheckInterval)
 	wantGrants(t, f.step(WorkerLost{Worker: first[0].Worker, Dead: true}), 3, "the helpers continue")
 }
 
@@ -245,7 +245,7 @@ func TestRejectedProofOfAnOversizedJobIsBlamed(t *testing.T) {
 	r := reportOf(second[0], Proved)
 	r.ProofDigest[0] = 1
 	f.step(r)
-	if f.step(JobFinished{ID: JobID{1}, Released: true}); !f.byID[first[0].Device].quarantined {
+	if f.step(JobFinished{ID: JobID{1}, Released: true}); !f.deviceByID[first[0].Device].quarantined {
 		t.Errorf("%s is not blamed", first[0].Device)
 	}
 }

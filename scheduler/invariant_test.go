@@ -58,7 +58,7 @@ func checkAll(s *Scheduler) {
 		}
 		returned := len(j.leases) == 2 && j.leases[1].adopted && j.leases[0].fed() && j.leases[1].fed()
 		must(!j.attached() || (len(j.leases) <= 1 || returned) && s.checks.disputes[id] == nil, "attached job %s is repeated", id)
-		must((j.caller.heapAt >= 0) == (j.attached() && j.state != JobEnded), "job %s is %s: its caller is at %d", id, j.state, j.caller.heapAt)
+		must((j.caller.heapIndex >= 0) == (j.attached() && j.state != JobEnded), "job %s is %s: its caller is at %d", id, j.state, j.caller.heapIndex)
 		must(j.queued == (j.need() > 0 && !j.caller.absent && !j.parked), "job %s is %s: queued %v, needs %d", id, j.state, j.queued, j.need())
 		must((len(j.leases) > 0) == (j.state == JobLeased) || j.queued, "job %s is %s with %d leases", id, j.state, len(j.leases))
 		must(j.checks.wanted == 1 || j.checks.wanted == 2, "job %s wants %d", id, j.checks.wanted)
@@ -77,8 +77,8 @@ func checkAll(s *Scheduler) {
 			}
 		}
 	}
-	must(parked == s.parked, "%d parked jobs, counted %d", parked, s.parked)
-	must(hedges == s.hedges, "%d hedges, counted %d", hedges, s.hedges)
+	must(parked == s.parkedCount, "%d parked jobs, counted %d", parked, s.parkedCount)
+	must(hedges == s.hedgeCount, "%d hedges, counted %d", hedges, s.hedgeCount)
 	weights := 0
 	for name, t := range s.fairness.tenants {
 		weights += t.limits.Weight
@@ -103,11 +103,11 @@ func checkAll(s *Scheduler) {
 	for _, r := range s.reservations.live {
 		work[r.class][r.rate] += r.cells
 	}
-	for _, e := range s.ahead {
+	for _, e := range s.announcedWork {
 		work[e.Class][s.rates.index(e.RateKey)] += e.Cells
 	}
 	for c := range work {
-		for rate, cells := range s.work[c] {
+		for rate, cells := range s.unprovedCells[c] {
 			must(cells == work[c][rate], "class %d rate %d: %d cells of work, counted %d", c, rate, cells, work[c][rate])
 		}
 	}
@@ -119,7 +119,7 @@ func checkAll(s *Scheduler) {
 		for _, t := range s.fairness.tenants {
 			if l := t.queues[c]; l != nil {
 				n += l.count
-				must((l.heapAt >= 0) == (l.count > 0), "lane %s of class %d: %d jobs at %d", t.name, c, l.count, l.heapAt)
+				must((l.heapIndex >= 0) == (l.count > 0), "lane %s of class %d: %d jobs at %d", t.name, c, l.count, l.heapIndex)
 				in := 0
 				for _, f := range l.flows {
 					must(f.jobs.len() > 0, "an empty flow")
@@ -184,7 +184,7 @@ func checkGroups(s *Scheduler, actions []Action) {
 			load = overload
 		}
 		for _, at := range g.Participants {
-			d := s.byID[at.Device]
+			d := s.deviceByID[at.Device]
 			if at.Left || d == nil || !slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job == j }) {
 				continue
 			}
@@ -206,7 +206,7 @@ func checkGroups(s *Scheduler, actions []Action) {
 func checkDevices(s *Scheduler, must func(bool, string, ...any), leases int) {
 	must(len(s.leases) == s.expiries.len(), "%d leases, %d expiries", len(s.leases), s.expiries.len())
 	for i, l := range s.expiries.items {
-		must(l.heapAt == i && s.leases[l.fence] == l, "lease %s is not where it says", l.fence)
+		must(l.heapIndex == i && s.leases[l.fence] == l, "lease %s is not where it says", l.fence)
 		must(l.expires.After(s.now), "lease %s has expired", l.fence)
 		must(slices.Contains(l.device.queue, l), "lease %s is not in its device", l.fence)
 	}
@@ -216,10 +216,10 @@ func checkDevices(s *Scheduler, must func(bool, string, ...any), leases int) {
 		}
 		return 1
 	}), "devices out of order")
-	must(len(s.devices) == len(s.byID), "%d devices, %d by name", len(s.devices), len(s.byID))
+	must(len(s.devices) == len(s.deviceByID), "%d devices, %d by name", len(s.devices), len(s.deviceByID))
 	queued, live := 0, 0
 	for _, d := range s.devices {
-		must(s.byID[d.id] == d && s.workers[d.worker.id] == d.worker && slices.Contains(d.worker.devices, d), "device %s is adrift", d.id)
+		must(s.deviceByID[d.id] == d && s.workers[d.worker.id] == d.worker && slices.Contains(d.worker.devices, d), "device %s is adrift", d.id)
 		must(d.held() <= s.config.QueueDepth, "device %s holds %d", d.id, d.held())
 		must(d.quarantined == s.quarantine.holds(d), "device %s: quarantined %v", d.id, d.quarantined)
 		queued += len(d.queue)

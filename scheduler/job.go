@@ -142,18 +142,18 @@ func (s *Scheduler) accountJob(j *job, add bool) {
 	s.account(j.Class, j.rate, j.Cells, add)
 }
 
-func (s *Scheduler) accepted(e JobAccepted) {
+func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 	asked := s.reservations.live[e.Reservation]
 	s.reservations.release(s, e.Reservation)
 	spec := e.Job
 	spec.Class = min(spec.Class, classCount-1)
-	spec.Cells = min(max(spec.Cells, 1), cellsLimit)
+	spec.Cells = min(max(spec.Cells, 1), cellsMax)
 	spec.complete()
 	if old := s.jobs[spec.ID]; old != nil {
 		if spec.Revived <= old.Revived {
 			return // replayed
 		}
-		s.forget(old, "the job was started again after it had ended")
+		s.removeJob(old, "the job was started again after it had ended")
 	}
 	if spec.OrderedAt.IsZero() {
 		spec.OrderedAt = spec.Accepted
@@ -165,28 +165,28 @@ func (s *Scheduler) accepted(e JobAccepted) {
 		position: position{flowAt: -1, classAt: -1},
 		group:    jobGroup{moreComing: asked != nil && asked.more},
 		checks:   jobChecks{wanted: 1},
-		caller:   caller{heapAt: -1},
+		caller:   caller{heapIndex: -1},
 	}
 	j.waitBegan = spec.Accepted
-	if asked == nil && s.now.Before(s.holdUntil) { // An earlier leader may have granted it.
+	if asked == nil && s.now.Before(s.holdOffUntil) { // An earlier leader may have granted it.
 		j.orphaned, j.inherited = s.now, true
 		j.waitBegan = s.now
 	}
 	if j.attached() {
 		s.attachments.awaitCaller(j)
 	}
-	s.jobs[spec.ID], s.arrived = j, s.now
+	s.jobs[spec.ID], s.lastArrivalAt = j, s.now
 	s.fairness.own(j)
 	s.suspicion.track(j)
 	s.counters.Accepted++
 	if _, bad := s.quarantine.specs[specKey{spec.Tenant, spec.Spec}]; bad {
-		s.fail(j, CodeQuarantined, "its spec is quarantined for this tenant")
+		s.failJob(j, CodeQuarantined, "its spec is quarantined for this tenant")
 		return
 	}
 	s.enqueue(j, arrival(j))
 }
 
-func (s *Scheduler) finished(e JobFinished) {
+func (s *Scheduler) handleJobFinished(e JobFinished) {
 	j := s.jobs[e.ID]
 	if j == nil {
 		return
@@ -195,18 +195,18 @@ func (s *Scheduler) finished(e JobFinished) {
 		s.counters.Released++
 		s.checks.released(j)
 	}
-	s.removed(e.ID, "the job has ended")
+	s.removeJobByID(e.ID, "the job has ended")
 }
 
-// removed forgets a job for good.
-func (s *Scheduler) removed(id JobID, reason string) {
+// removeJobByID forgets a job for good.
+func (s *Scheduler) removeJobByID(id JobID, reason string) {
 	if j := s.jobs[id]; j != nil {
-		s.forget(j, reason)
+		s.removeJob(j, reason)
 	}
 }
 
-func (s *Scheduler) forget(j *job, reason string) {
-	s.end(j, reason)
+func (s *Scheduler) removeJob(j *job, reason string) {
+	s.endJob(j, reason)
 	delete(s.jobs, j.ID)
 	s.fairness.disown(j)
 }

@@ -19,20 +19,20 @@ const (
 	quarantinesMax      = 65_536 // of devices, workers and specs, each
 	decisionsMax        = 65_536
 
-	invalidMax  = 4    // times that devices call a witness invalid
-	avoidedMax  = 8    // devices that a job would rather not meet again
-	holdersMax  = 8    // former holders of a job that may bring it back
-	suspectMax  = 100  // workers on which a job crashed
-	resultsMax  = 4    // digests kept of one job
-	reasonBytes = 256  // of what workers and voters say
-	waitsMax    = 512  // waits per class behind the quantiles
-	overdueMax  = 1024 // stranded jobs that one survey fails: each is a command of the log
-	visitedMax  = 64   // flows that one step tries to place in vain while no device is idle
+	invalidReportsMax   = 4    // times that devices call a witness invalid
+	avoidedMax          = 8    // devices that a job would rather not meet again
+	holdersMax          = 8    // former holders of a job that may bring it back
+	failedWorkersMax    = 100  // workers on which a job crashed
+	resultsMax          = 4    // digests kept of one job
+	reasonBytesMax      = 256  // of what workers and voters say
+	waitSamplesMax      = 512  // waits per class behind the quantiles
+	strandedFailuresMax = 1024 // stranded jobs that one survey fails: each is a command of the log
+	flowsTriedMax       = 64   // flows that one step tries to place in vain while no device is idle
 
 	wallSlack   = 2 * time.Second // between what a worker and we say that a part took
 	durationMax = 365 * 24 * time.Hour
-	rateLimit   = 1e15    // cells a second
-	cellsLimit  = 1 << 46 // about 2,000 CPU hours
+	rateMax     = 1e15    // cells a second
+	cellsMax    = 1 << 46 // about 2,000 CPU hours
 )
 
 // ParticipantsMax bounds the devices that share one proof at a time.
@@ -44,10 +44,10 @@ const RanksMax = 240
 // AuditCellsMax is the most work that a voter repeats to find the wrong participant of a split.
 const AuditCellsMax = 1 << 26
 
-// clip bounds what somebody else wrote.
-func clip(reason string) string {
-	if len(reason) > reasonBytes {
-		return strings.ToValidUTF8(reason[:reasonBytes], "")
+// truncateReason bounds what somebody else wrote.
+func truncateReason(reason string) string {
+	if len(reason) > reasonBytesMax {
+		return strings.ToValidUTF8(reason[:reasonBytesMax], "")
 	}
 	return reason
 }

@@ -67,7 +67,7 @@ func TestLimits(t *testing.T) {
 		j := jobNumber(0)
 		s.Step(start, JobAccepted{Job: j})
 		s.Step(start, Report{Worker: "w", Device: "w/0", Job: j.ID, Fence: Fence{1, 1}, Outcome: Unavailable, Reason: strings.Repeat("x", 1<<16)})
-		if n := len(s.View().Decisions[1].Reason); n > reasonBytes+100 {
+		if n := len(s.View().Decisions[1].Reason); n > reasonBytesMax+100 {
 			t.Errorf("a reason of %d bytes", n)
 		}
 	})
@@ -127,11 +127,11 @@ func TestLimits(t *testing.T) {
 		}
 	})
 	t.Run("waits", func(t *testing.T) {
-		var w waits
-		for i := range waitsMax + 1 {
+		var w waitSamples
+		for i := range waitSamplesMax + 1 {
 			w.add(time.Duration(i) * time.Second)
 		}
-		if len(w.ring) != waitsMax || w.quantiles(0)[0] != time.Second {
+		if len(w.ring) != waitSamplesMax || w.quantiles(0)[0] != time.Second {
 			t.Errorf("%d waits from %v", len(w.ring), w.quantiles(0)[0])
 		}
 	})
@@ -146,7 +146,7 @@ func TestLimits(t *testing.T) {
 		if at := s.View().Devices[0].FreeAt; at.After(start.Add(durationMax)) || at.Before(start.Add(time.Hour)) {
 			t.Errorf("free at %v", at)
 		}
-		if got := s.jobs[j.ID].Cells; got != cellsLimit {
+		if got := s.jobs[j.ID].Cells; got != cellsMax {
 			t.Errorf("%d cells", got)
 		}
 	})
@@ -165,7 +165,7 @@ func TestLimits(t *testing.T) {
 			s.Step(start.Add(time.Minute), ReferenceResult{Job: j.ID, Err: "no memory"})
 			s.Step(start.Add(time.Minute), Heartbeat{Worker: "w"})
 		}
-		if j := s.jobs[jobNumber(0).ID]; j.state != JobEnded || len(j.checks.invalidOn) > invalidMax {
+		if j := s.jobs[jobNumber(0).ID]; j.state != JobEnded || len(j.checks.invalidOn) > invalidReportsMax {
 			t.Errorf("%s, %d words kept", j.state, len(j.checks.invalidOn))
 		}
 	})

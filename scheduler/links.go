@@ -141,7 +141,7 @@ func (p *groups) linkMeasured(w *worker) bool {
 
 // measureLink records the speed that a worker reports for its link.
 func (p *groups) measureLink(w *worker, bytesPerSecond float64) {
-	if !(bytesPerSecond >= 1 && bytesPerSecond <= rateLimit) {
+	if !(bytesPerSecond >= 1 && bytesPerSecond <= rateMax) {
 		return
 	}
 	if p.linkMeasured(w) {

@@ -64,7 +64,7 @@ func (g *loading) left() time.Duration {
 	if gained < loadingGainMin {
 		return elapsed
 	}
-	return scale(float64(elapsed) * (1 - g.done) / gained)
+	return clampDuration(float64(elapsed) * (1 - g.done) / gained)
 }
 
 // show puts the stage before the progress of a proof that has not begun.

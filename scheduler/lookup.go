@@ -33,4 +33,4 @@ func (s *Scheduler) Working() (list []DeviceID) {
 }
 
 // Knows tells whether a device is there, working or not.
-func (s *Scheduler) Knows(id DeviceID) bool { return s.byID[id] != nil }
+func (s *Scheduler) Knows(id DeviceID) bool { return s.deviceByID[id] != nil }

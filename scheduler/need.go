@@ -253,7 +253,7 @@ func (p *groups) exclusions(d *device, j *Job) (rules Obstacle) {
 	}
 	add(NoSplits, !d.worker.shares)
 	add(MissingFeature, j.Needs&^d.features != 0)
-	add(OldVersion, !reaches(d.worker.level, j.Level))
+	add(OldVersion, !levelSupports(d.worker.level, j.Level))
 	add(OutboundOnly, d.worker.outbound)
 	add(OtherBuild, d.build != p.s.config.Build && !d.worker.otherRelease)
 	return rules

@@ -63,7 +63,7 @@ func (p *groups) excludedBy(rule Obstacle, j *Job, group []*device) string {
 			names, named[d.worker.id] = append(names, string(d.worker.id)), true
 		}
 	}
-	return abridged(names)
+	return joinAbridged(names)
 }
 
 // describeRejected says why a filter rejects some of the devices, and then what the other devices lack.
@@ -75,9 +75,9 @@ func (n Need) describeRejected(f filter, devices []*device) string {
 		}
 	}
 	if n.Reason == "" {
-		return abridged(reasons) + ": add a worker that the job may use"
+		return joinAbridged(reasons) + ": add a worker that the job may use"
 	}
-	return abridged(reasons) + "; among the other devices, " + n.Reason
+	return joinAbridged(reasons) + "; among the other devices, " + n.Reason
 }
 
 func (n Need) describeGroup(devices int) string {
@@ -89,7 +89,7 @@ func (n Need) describeLinks(pairs []Unreachable) string {
 	for _, u := range pairs {
 		names = append(names, fmt.Sprintf("%s to %s", u.From, u.To))
 	}
-	return fmt.Sprintf("%s, but connections have failed from %s: let the workers connect to each other's API ports", n.describeGroup(n.Devices), abridged(names))
+	return fmt.Sprintf("%s, but connections have failed from %s: let the workers connect to each other's API ports", n.describeGroup(n.Devices), joinAbridged(names))
 }
 
 // describeMemory is for a job that no group of the present workers' size holds. It mentions the largest group that the
@@ -120,8 +120,8 @@ func describeUpgrade(j *Job, present []*device) string {
 	return ""
 }
 
-// abridged joins the first namedMax names, and counts the rest.
-func abridged(names []string) string {
+// joinAbridged joins the first namedMax names, and counts the rest.
+func joinAbridged(names []string) string {
 	if more := len(names) - namedMax; more > 0 {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:namedMax], ", "), more)
 	}

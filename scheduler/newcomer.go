@@ -31,8 +31,8 @@ func (s *Scheduler) disbelieve() {
 		if l == nil || !s.disbelieved(l) {
 			continue
 		}
-		reason := fmt.Sprintf("%s has run the job for %s, but %s was predicted, and the device has not made any proof yet", d.id, brief(s.now.Sub(l.unblockedAt())), brief(l.predicted))
-		s.note(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
+		reason := fmt.Sprintf("%s has run the job for %s, but %s was predicted, and the device has not made any proof yet", d.id, roundDuration(s.now.Sub(l.unblockedAt())), roundDuration(l.predicted))
+		s.recordDecision(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
 		l.job.blame.avoid(d)
 		s.cancel(l, reason)
 		s.rest(d)

@@ -29,7 +29,7 @@ func TestNewDevicesCannotHoldALongPartForEver(t *testing.T) {
 				p.since, p.run = w.now, -1
 			}
 		}
-		hedged = hedged || w.s.hedges > 0
+		hedged = hedged || w.s.hedgeCount > 0
 		return j.done
 	})
 	if !hedged || !j.released {

@@ -54,7 +54,7 @@ func (p *fairness) overtake(j *job) {
 		}
 	}
 	oldest.promoted = true
-	oldest.position.flow.jobs.moved(oldest)
+	oldest.position.flow.jobs.update(oldest)
 }
 
 // claim is the key with which a class competes. It is that of its oldest job: the time of acceptance, plus AgeStep for

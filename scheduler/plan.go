@@ -55,11 +55,11 @@ func (p *groups) plan(j *job, first *device) (_ *groupPlan, why string) {
 	}
 	g := p.enlarge(j, idle, &groupPlan{devices: idle[:1], share: 1})
 	if len(g.devices) == 1 {
-		return nil, fmt.Sprintf("the job is predicted to take %s, and %s, serial work, the network, slower devices or their memory would cancel the gain", brief(first.run(j)), repeats(j))
+		return nil, fmt.Sprintf("the job is predicted to take %s, and %s, serial work, the network, slower devices or their memory would cancel the gain", roundDuration(first.run(j)), repeats(j))
 	}
 	alone := p.latency(j, first, 1)
 	return g, fmt.Sprintf("%s, split over %d devices: predicted %s instead of %s alone; %s",
-		kind(j.RateKey, j.Class), len(g.devices), brief(p.firstLatency(j, g)), brief(alone), p.explain(j, g))
+		jobKind(j.RateKey, j.Class), len(g.devices), roundDuration(p.firstLatency(j, g)), roundDuration(alone), p.explain(j, g))
 }
 
 const noHelper = "no idle device can help"
@@ -172,10 +172,12 @@ func membersOf(j *job, devices []*device) []Member {
 // withNetwork returns the group with a cut, and adds the time of the quotient to so many seconds on the network.
 func (p *groups) withNetwork(j *job, devices []*device, cut Cut, seconds float64) *groupPlan {
 	seconds += p.quotientSeconds(j, devices)
-	return &groupPlan{devices: devices, cut: cut, wire: scale(seconds * 1e9), share: cut.Time + seconds/devices[0].run(j).Seconds()}
+	return &groupPlan{devices: devices, cut: cut, wire: clampDuration(seconds * 1e9), share: cut.Time + seconds/devices[0].run(j).Seconds()}
 }
 
-func (g *groupPlan) time(j *job) time.Duration { return scale(float64(g.devices[0].run(j)) * g.share) }
+func (g *groupPlan) time(j *job) time.Duration {
+	return clampDuration(float64(g.devices[0].run(j)) * g.share)
+}
 
 // The work in cells of a client, which reads and hashes the witness, and verifies the proof.
 const clientCells, clientCellsPerByte = 1e6, 0.012
@@ -184,7 +186,7 @@ const clientCells, clientCellsPerByte = 1e6, 0.012
 // is assumed to have a core like those of the device's worker.
 func (p *groups) latency(j *job, d *device, share float64) time.Duration {
 	client := float64((clientCells + float64(clientCellsPerByte*float64(j.witnessBytes()))) * d.host(j).coreCellTime())
-	return scale(client + float64(p.uploadSeconds(j, d)*1e9) + float64(float64(d.run(j))*share))
+	return clampDuration(client + float64(p.uploadSeconds(j, d)*1e9) + float64(float64(d.run(j))*share))
 }
 
 func (p *groups) firstLatency(j *job, g *groupPlan) time.Duration {
@@ -199,7 +201,7 @@ func (p *groups) explain(j *job, g *groupPlan) string {
 	}
 	cut := g.firstCut(j)
 	text := fmt.Sprintf("%d shards, at most %d on one device; %s, and a predicted %s on the network (%s: %.0f Mbit/s)",
-		1<<cut.LogShards, slices.Max(cut.Shares), repeats(j), brief(g.wire), source, p.bandwidth(w)*8/1e6)
+		1<<cut.LogShards, slices.Max(cut.Shares), repeats(j), roundDuration(g.wire), source, p.bandwidth(w)*8/1e6)
 	if slices.ContainsFunc(g.devices, func(d *device) bool { return d.lacksKey(j, j.memberPlan(d, false)) }) {
 		text += "; this includes making the key"
 	}
@@ -249,7 +251,7 @@ func (p *groups) othersWait(j *job) bool {
 			others = append(others, k)
 		}
 	}
-	for _, l := range p.s.aside {
+	for _, l := range p.s.blockedQueues {
 		for _, f := range l.flows {
 			if l.tenant.spareDevices() <= 0 { // It may have been blocked only by that limit.
 				others = append(others, f.jobs.first())

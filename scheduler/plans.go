@@ -123,8 +123,8 @@ func (j *Job) complete() {
 	}
 }
 
-// plansKnown replaces the recorded plans of jobs. A queued job moves to the flow of jobs with its new memory.
-func (s *Scheduler) plansKnown(e PlansKnown) {
+// handlePlansKnown replaces the recorded plans of jobs. A queued job moves to the flow of jobs with its new memory.
+func (s *Scheduler) handlePlansKnown(e PlansKnown) {
 	for _, id := range e.Jobs {
 		j := s.jobs[id]
 		if j == nil || !j.PlansPending {

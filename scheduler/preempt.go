@@ -184,7 +184,7 @@ func (p *preemption) pauseFor(j *job, host *lease) {
 	d.queue = slices.DeleteFunc(d.queue, func(x *lease) bool { return x == l })
 	d.queue = slices.Insert(d.queue, slices.Index(d.queue, host)+1, l)
 	p.s.countWait(j, p.s.now)
-	p.s.do(p.s.attempt(l, "pause", fmt.Sprintf("%s: %s is paused for this job", kind(j.RateKey, j.Class), OtherJob)))
+	p.s.emit(p.s.attempt(l, "pause", fmt.Sprintf("%s: %s is paused for this job", jobKind(j.RateKey, j.Class), OtherJob)))
 }
 
 const reasonPreempted = "pre-empted by a consensus job"
@@ -192,8 +192,8 @@ const reasonPreempted = "pre-empted by a consensus job"
 // countKill records that a part is killed for a consensus job, whose tenant pays for it.
 func (p *preemption) countKill(j *job, victim *lease, ran time.Duration) {
 	p.s.counters.Preemptions++
-	reason := fmt.Sprintf("%s after %s", reasonPreempted, brief(ran))
-	p.s.note(Decision{Kind: "preempt", Job: victim.job.ID, Device: victim.device.id, Fence: victim.fence, Reason: reason})
+	reason := fmt.Sprintf("%s after %s", reasonPreempted, roundDuration(ran))
+	p.s.recordDecision(Decision{Kind: "preempt", Job: victim.job.ID, Device: victim.device.id, Fence: victim.fence, Reason: reason})
 	p.s.fairness.compensate(victim, j)
 }
 
@@ -214,7 +214,7 @@ func (p *preemption) killFor(j *job, victim *lease) {
 	}
 	l := p.s.groups.attachAlone(j, d)
 	l.displaces = victim.job.ID
-	p.s.do(p.s.attempt(l, "grant", "consensus: "+OtherJob+" was stopped for this job"))
+	p.s.emit(p.s.attempt(l, "grant", "consensus: "+OtherJob+" was stopped for this job"))
 }
 
 // watchConsensus takes back the consensus parts that a long part holds up. A guest is never hedged, so it ends here if
@@ -222,8 +222,8 @@ func (p *preemption) killFor(j *job, victim *lease) {
 func (p *preemption) watchConsensus(d *device) {
 	if l := d.preemptor(); l != nil {
 		if held := p.s.now.Sub(l.granted) - longPart - l.job.valuesTime(); held > l.timeLimit || held > p.s.lateAfter(l.predict()) && p.s.another(l.job) {
-			reason := fmt.Sprintf("%s has not finished the job in %s", d.id, brief(p.s.now.Sub(l.granted)))
-			p.s.note(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
+			reason := fmt.Sprintf("%s has not finished the job in %s", d.id, roundDuration(p.s.now.Sub(l.granted)))
+			p.s.recordDecision(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
 			l.job.blame.avoid(d)
 			p.s.cancel(l, reason)
 			p.s.rest(d)
@@ -236,7 +236,7 @@ func (p *preemption) watchConsensus(d *device) {
 	for _, l := range d.queue {
 		if l.job.Class == Consensus && l.unstarted() && !l.revoking() {
 			const reason = "a long job holds up this consensus job"
-			p.s.note(Decision{Kind: "move", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
+			p.s.recordDecision(Decision{Kind: "move", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
 			p.s.withdraw(l, nil, reason)
 		}
 	}

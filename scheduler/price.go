@@ -59,7 +59,7 @@ func (p *groups) priceOf(lost ...*lease) (cost price) {
 	if g := p.redivide(j, devicesOf(staying), r); g != nil {
 		slowdown = max(g.share/p.shareOf(c)-1, 0)
 	}
-	cost.slower = scale(float64(shared) * slowdown)
+	cost.slower = clampDuration(float64(shared) * slowdown)
 	return cost
 }
 
@@ -70,7 +70,7 @@ func (p *groups) inheritance(c *lease, fraction float64, left time.Duration) tim
 	wholeParts := func(parts int) float64 { return math.Ceil(fraction*float64(parts)) / float64(parts) }
 	extension := h.Extension * p.extended(c, left) * wholeParts(h.Blocks)
 	step := (1 - h.Repeated - h.Extension) * commitShare * wholeParts(1<<c.group.division.LogShards)
-	return scale(float64(c.device.run(c.job)) * (extension + step))
+	return clampDuration(float64(c.device.run(c.job)) * (extension + step))
 }
 
 // workLeft is the time that a coordinator's group still needs. The pauses of its helpers have not stopped the coordinator's clock.
@@ -125,9 +125,9 @@ func (p *groups) pausePays(helper *lease, pause time.Duration) bool {
 
 	// The other members work on until the next barrier, so brief pauses of different helpers do not add up.
 	interval := float64(c.device.run(c.job)) * p.shareOf(c) / barriers
-	delayed := helper.paused + scale(float64(helper.progress.heldUp-helper.paused)*min(float64(pause)/interval, 1))
+	delayed := helper.paused + clampDuration(float64(helper.progress.heldUp-helper.paused)*min(float64(pause)/interval, 1))
 	worked := max(helper.ran(p.s.now)+helper.paused-delayed, pause)
-	further := scale(float64(max(c.workLeft(p.s.now), pause)) * float64(delayed) / float64(worked))
+	further := clampDuration(float64(max(c.workLeft(p.s.now), pause)) * float64(delayed) / float64(worked))
 	return max(pause-underWay, 0)+further <= p.priceOf(append(others[:together-1], helper)...).total()
 }
 

@@ -79,7 +79,7 @@ func (p *quarantine) entry(d *device) DeviceID {
 
 // bars reports whether a device is quarantined, even if its worker no longer offers it.
 func (p *quarantine) bars(id DeviceID, w WorkerID) bool {
-	d := p.s.byID[id]
+	d := p.s.deviceByID[id]
 	return p.devices[id] || p.workers[w] || d != nil && d.quarantined
 }
 
@@ -89,17 +89,17 @@ func (p *quarantine) accuse(id DeviceID, w WorkerID, reason string) {
 		return
 	}
 	p.s.counters.DevicesQuarantined++
-	p.s.note(Decision{Kind: "quarantine-device", Device: id, Reason: reason})
+	p.s.recordDecision(Decision{Kind: "quarantine-device", Device: id, Reason: reason})
 	a := QuarantineDevice{Device: id, Worker: w, Reason: reason}
-	if d := p.s.byID[id]; d != nil {
+	if d := p.s.deviceByID[id]; d != nil {
 		a.GPUID = d.gpuID()
 	}
-	p.s.do(a)
+	p.s.emit(a)
 	p.addDevice(id)
 	if n := p.countDevices(w); n >= p.s.config.NodeDevices {
 		reason := fmt.Sprintf("the node has %s in quarantine", plural(n, "device"))
-		p.s.note(Decision{Kind: "quarantine-node", Device: DeviceID(w), Reason: reason})
-		p.s.do(QuarantineNode{Worker: w, Reason: reason})
+		p.s.recordDecision(Decision{Kind: "quarantine-node", Device: DeviceID(w), Reason: reason})
+		p.s.emit(QuarantineNode{Worker: w, Reason: reason})
 		p.addWorker(w)
 	}
 }
@@ -172,14 +172,14 @@ func (p *quarantine) review(d *device) {
 // drainDevice gives no new work to the device that made a result, without blaming it. A device that now runs another
 // build is left alone.
 func (p *quarantine) drainDevice(r result, reason string) {
-	d := p.s.byID[r.device]
+	d := p.s.deviceByID[r.device]
 	if d == nil || d.drained || d.build != r.build {
 		return
 	}
 	d.drained = true
 	p.s.rates.recount = true
-	p.s.note(Decision{Kind: "drain-device", Device: d.id, Reason: reason})
-	p.s.do(DrainDevice{Device: d.id, Worker: d.worker.id, Reason: reason})
+	p.s.recordDecision(Decision{Kind: "drain-device", Device: d.id, Reason: reason})
+	p.s.emit(DrainDevice{Device: d.id, Worker: d.worker.id, Reason: reason})
 	p.s.evict(d.worker)
 }
 
@@ -197,7 +197,7 @@ func (p *quarantine) addSpec(e SpecQuarantined) {
 	}
 	for _, j := range p.jobs[key] {
 		if j.state != JobEnded {
-			p.s.fail(j, CodeQuarantined, "its spec was quarantined for this tenant")
+			p.s.failJob(j, CodeQuarantined, "its spec was quarantined for this tenant")
 		}
 	}
 }
@@ -226,8 +226,8 @@ func (p *quarantine) countSpec(tenant string, at time.Time) {
 	p.closed[tenant] = until
 	reason := fmt.Sprintf("the tenant had %s quarantined within %v", plural(len(recent), "spec"), p.s.config.IntakeWindow)
 	p.s.counters.IntakesClosed++
-	p.s.noteAboutTenant("close-intake", tenant, reason)
-	p.s.do(CloseIntake{Tenant: tenant, Until: until, Reason: reason})
+	p.s.recordTenantDecision("close-intake", tenant, reason)
+	p.s.emit(CloseIntake{Tenant: tenant, Until: until, Reason: reason})
 }
 
 func (p *quarantine) intakeClosed(e IntakeClosed) {

@@ -15,16 +15,16 @@ type class struct {
 	jobs         heap[*job]         // all queued, least key first
 	tenantQueues heap[*tenantQueue] // of tenants that have queued jobs
 	passed       time.Time          // when another class first went before its jobs; zero if none has
-	waits        waits
+	waits        waitSamples
 }
 
 // tenantQueue is what a tenant has queued in one class.
 type tenantQueue struct {
-	tenant *tenant
-	class  Class
-	flows  []*flow
-	count  int
-	heapAt int
+	tenant    *tenant
+	class     Class
+	flows     []*flow
+	count     int
+	heapIndex int
 	// lowest is the least priority since the lane was empty. overtakes jobs above it were granted since overtaken.
 	lowest    int32
 	overtakes int
@@ -71,7 +71,7 @@ func (j *job) before(k *job) bool {
 
 func newClass() *class {
 	return &class{
-		jobs: heap[*job]{less: (*job).before, at: func(j *job) *int { return &j.position.classAt }},
+		jobs: heap[*job]{less: (*job).before, indexOf: func(j *job) *int { return &j.position.classAt }},
 		tenantQueues: heap[*tenantQueue]{
 			less: func(a, b *tenantQueue) bool {
 				if a.tag() != b.tag() {
@@ -79,7 +79,7 @@ func newClass() *class {
 				}
 				return a.tenant.name < b.tenant.name
 			},
-			at: func(l *tenantQueue) *int { return &l.heapAt },
+			indexOf: func(l *tenantQueue) *int { return &l.heapIndex },
 		},
 	}
 }
@@ -88,7 +88,7 @@ func newClass() *class {
 func (j *job) tenantQueue() *tenantQueue {
 	t := j.owner
 	if t.queues[j.Class] == nil {
-		t.queues[j.Class] = &tenantQueue{tenant: t, class: j.Class, heapAt: -1}
+		t.queues[j.Class] = &tenantQueue{tenant: t, class: j.Class, heapIndex: -1}
 	}
 	return t.queues[j.Class]
 }
@@ -155,7 +155,7 @@ func (l *tenantQueue) flow(j *job) *flow {
 	if at := slices.IndexFunc(l.flows, func(f *flow) bool { return f.likeness == like }); at >= 0 {
 		return l.flows[at]
 	}
-	f := &flow{likeness: like, jobs: heap[*job]{less: (*job).precedes, at: func(j *job) *int { return &j.position.flowAt }}}
+	f := &flow{likeness: like, jobs: heap[*job]{less: (*job).precedes, indexOf: func(j *job) *int { return &j.position.flowAt }}}
 	l.flows = append(l.flows, f)
 	return f
 }

@@ -100,7 +100,7 @@ func (p *groups) gainOverWaiting(c *claim, g *growth, claims []*claim) time.Dura
 			wait = min(wait, other.left(p.s.now))
 		}
 	}
-	return scale(float64(wait) * (1 - g.share/share))
+	return clampDuration(float64(wait) * (1 - g.share/share))
 }
 
 // surplusOf returns the surplus of all groups, beginning with the group that has the most members for its weight.

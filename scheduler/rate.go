@@ -57,19 +57,19 @@ func (d *device) setCellTime(rate int, ns float64) {
 	for len(d.cellTimes) <= rate {
 		d.cellTimes = append(d.cellTimes, 0)
 	}
-	d.cellTimes[rate] = min(max(ns, 1e9/rateLimit), 1e9)
+	d.cellTimes[rate] = min(max(ns, 1e9/rateMax), 1e9)
 }
 
 // run predicts how long the device takes for the job.
 func (d *device) run(j *job) time.Duration {
 	if !d.supports(j) {
-		return scale(float64(j.Cells) * d.hostCellTime)
+		return clampDuration(float64(j.Cells) * d.hostCellTime)
 	}
-	return scale(float64(j.Cells) * d.cellTime(j.rate) * d.slowdown(j))
+	return clampDuration(float64(j.Cells) * d.cellTime(j.rate) * d.slowdown(j))
 }
 
-// scale turns nanoseconds into a duration between a microsecond and durationMax.
-func scale(ns float64) time.Duration {
+// clampDuration turns nanoseconds into a duration between a microsecond and durationMax.
+func clampDuration(ns float64) time.Duration {
 	if !(ns < float64(durationMax)) {
 		return durationMax
 	}
@@ -80,7 +80,7 @@ func scale(ns float64) time.Duration {
 func (s *Scheduler) calibrate(d *device, offer Device) {
 	keys := make([]string, 0, len(offer.Rates))
 	for key, rate := range offer.Rates {
-		if rate >= 1 && rate <= rateLimit {
+		if rate >= 1 && rate <= rateMax {
 			keys = append(keys, key)
 		}
 	}
@@ -163,8 +163,8 @@ func (s *Scheduler) learnHelpers(c *lease, whole time.Duration) {
 	}
 	factor := float64(whole) / float64(c.device.run(c.job))
 	for _, id := range c.group.helpers() {
-		if d := s.byID[id]; d != nil && d != c.device && !d.doubted {
-			s.learn(d, c.job, scale(float64(d.run(c.job))*factor))
+		if d := s.deviceByID[id]; d != nil && d != c.device && !d.doubted {
+			s.learn(d, c.job, clampDuration(float64(d.run(c.job))*factor))
 		}
 	}
 }
@@ -207,18 +207,18 @@ func (s *Scheduler) drainTime(cells uint64, rate int) time.Duration {
 	if capacity < 1 {
 		capacity = s.config.RateDefault
 	}
-	return scale(float64(cells) / capacity * 1e9)
+	return clampDuration(float64(cells) / capacity * 1e9)
 }
 
 // account adds or takes away unproved work.
 func (s *Scheduler) account(c Class, rate int, cells uint64, add bool) {
-	for len(s.work[c]) <= rate {
-		s.work[c] = append(s.work[c], 0)
+	for len(s.unprovedCells[c]) <= rate {
+		s.unprovedCells[c] = append(s.unprovedCells[c], 0)
 	}
 	if add {
-		s.work[c][rate] += cells
+		s.unprovedCells[c][rate] += cells
 	} else {
-		s.work[c][rate] -= cells
+		s.unprovedCells[c][rate] -= cells
 	}
 }
 
@@ -226,7 +226,7 @@ func (s *Scheduler) account(c Class, rate int, cells uint64, add bool) {
 func (s *Scheduler) backlog(c Class) time.Duration {
 	var total time.Duration
 	for i := range int(c) + 1 {
-		for rate, cells := range s.work[i] {
+		for rate, cells := range s.unprovedCells[i] {
 			total = min(total+s.drainTime(cells, rate), durationMax)
 		}
 	}

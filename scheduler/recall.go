@@ -8,7 +8,7 @@ import (
 // A helper has its device only because no other job wanted it. It therefore makes way for a job that finds no device. It
 // is paused if that costs less than its price (price.go), and then continues. Otherwise it is recalled, and may join again later.
 
-// waitingJobs returns the first job of each flow, by class and by the turns of the tenants. It returns at most visitedMax jobs.
+// waitingJobs returns the first job of each flow, by class and by the turns of the tenants. It returns at most flowsTriedMax jobs.
 func (p *groups) waitingJobs() (jobs []*job) {
 	for _, c := range p.s.classes {
 		queues := slices.Clone(c.tenantQueues.items)
@@ -17,7 +17,7 @@ func (p *groups) waitingJobs() (jobs []*job) {
 		})
 		for _, l := range queues {
 			for _, f := range l.flows {
-				if len(jobs) < visitedMax {
+				if len(jobs) < flowsTriedMax {
 					jobs = append(jobs, f.jobs.first())
 				}
 			}
@@ -53,7 +53,7 @@ func helperOn(d *device) *lease {
 
 // makeWay pauses or recalls helpers for the jobs that have found no device, and for a hedge.
 func (p *groups) makeWay() {
-	if p.s.now.Before(p.s.holdUntil) {
+	if p.s.now.Before(p.s.holdOffUntil) {
 		return
 	}
 	var helpers []*lease
@@ -257,7 +257,7 @@ func (p *groups) recallForHedge(helpers []*lease) {
 // recall takes a helper out of its group.
 func (p *groups) recall(l *lease, reason string) {
 	p.s.counters.Recalls++
-	p.s.note(Decision{Kind: "recall", Job: l.job.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
+	p.s.recordDecision(Decision{Kind: "recall", Job: l.job.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
 	p.s.cancel(l, reason)
 	l.job.group.disinherit(l.device.id)
 	l.device.joinsAt = p.s.now.Add(settleFor)

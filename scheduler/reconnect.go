@@ -17,10 +17,10 @@ func (s *Scheduler) mayBeLong(j *job, d *device) bool { return d.run(j) > s.conf
 // so the others get their time to reconnect from now on. The time for adoption likewise begins with the first worker.
 func (s *Scheduler) noteReachable() {
 	if !slices.ContainsFunc(s.devices, func(d *device) bool { return s.now.Sub(d.worker.seen) <= s.config.SilentAfter }) {
-		if s.reachable.IsZero() {
+		if s.reachableSince.IsZero() {
 			s.adoptUntil = s.now.Add(max(s.config.HoldOff, s.config.JoinGrace, s.config.Lease))
 		}
-		s.reachable = s.now
+		s.reachableSince = s.now
 	}
 }
 
@@ -30,15 +30,15 @@ func (s *Scheduler) awaitsWorker(j *job, d *device) bool {
 		return false
 	}
 	since := j.orphaned
-	if s.reachable.After(since) {
-		since = s.reachable
+	if s.reachableSince.After(since) {
+		since = s.reachableSince
 	}
-	until := since.Add(min(s.config.JoinGrace, scale(float64(d.run(j))*reconnectShare)))
+	until := since.Add(min(s.config.JoinGrace, clampDuration(float64(d.run(j))*reconnectShare)))
 	if !s.now.Before(until) {
 		return false
 	}
-	if !s.orphanDue.After(s.now) || until.Before(s.orphanDue) {
-		s.orphanDue = until
+	if !s.reconnectWaitDue.After(s.now) || until.Before(s.reconnectWaitDue) {
+		s.reconnectWaitDue = until
 	}
 	j.decision = waiting(WaitEarlierWorker)
 	return true

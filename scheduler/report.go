@@ -4,16 +4,16 @@ import (
 	"fmt"
 )
 
-// report ends an attempt. One that does not match a living lease changes nothing, except
+// handleReport ends an attempt. One that does not match a living lease changes nothing, except
 // that a second digest of one job is evidence.
-func (s *Scheduler) report(r Report) {
+func (s *Scheduler) handleReport(r Report) {
 	l := s.leases[r.Fence]
 	switch {
 	case l == nil:
-		s.discard(r.Fence, "no lease has this fence: the lease expired, was revoked, or is from another term")
+		s.discardReport(r.Fence, "no lease has this fence: the lease expired, was revoked, or is from another term")
 		return
 	case l.device.worker.id != r.Worker || l.device.id != r.Device || l.job.ID != r.Job:
-		s.discard(r.Fence, "the lease belongs to another device or job")
+		s.discardReport(r.Fence, "the lease belongs to another device or job")
 		return
 	}
 	j, d := l.job, l.device
@@ -32,13 +32,13 @@ func (s *Scheduler) report(r Report) {
 		d.keys = nil
 	}
 	if r.Wrong { // a worker's word is enough against its own device
-		s.quarantine.accuse(d.id, d.worker.id, "its worker reports: "+clip(r.Reason))
+		s.quarantine.accuse(d.id, d.worker.id, "its worker reports: "+truncateReason(r.Reason))
 	}
 	if l.over() {
 		if r.Outcome == Proved && !l.helps() {
 			s.checks.compare(j, resultOf(l, r))
 		}
-		s.discard(r.Fence, "late: "+l.overReason)
+		s.discardReport(r.Fence, "late: "+l.overReason)
 		return
 	}
 	if l.helps() {
@@ -50,7 +50,7 @@ func (s *Scheduler) report(r Report) {
 		return
 	}
 	if j.sampling() && r.Outcome != Proved { // nothing is held against a job that has a proof
-		s.unavailable(j, d, r)
+		s.handleUnavailable(j, d, r)
 		return
 	}
 	switch r.Outcome {
@@ -75,7 +75,7 @@ func (s *Scheduler) report(r Report) {
 	case BadFeed, FeedStalled:
 		s.attachments.feedFailed(l, r)
 	default:
-		s.unavailable(j, d, r)
+		s.handleUnavailable(j, d, r)
 	}
 }
 
@@ -88,27 +88,27 @@ func resultOf(l *lease, r Report) result {
 	return made
 }
 
-func (s *Scheduler) discard(f Fence, reason string) {
+func (s *Scheduler) discardReport(f Fence, reason string) {
 	s.counters.Discards++
-	s.note(Decision{Kind: "discard", Fence: f, Reason: reason})
-	s.do(Discard{Fence: f, Reason: reason})
+	s.recordDecision(Decision{Kind: "discard", Fence: f, Reason: reason})
+	s.emit(Discard{Fence: f, Reason: reason})
 }
 
 // ReasonDraining is the reason with which a draining worker declines a part. It says nothing about the job.
 const ReasonDraining = "the worker is draining"
 
-// unavailable is an infrastructure outcome: no attempt is used up, the device rests, and
+// handleUnavailable is an infrastructure outcome: no attempt is used up, the device rests, and
 // the job prefers another.
-func (s *Scheduler) unavailable(j *job, d *device, r Report) {
+func (s *Scheduler) handleUnavailable(j *job, d *device, r Report) {
 	reason := fmt.Sprintf("%s on %s", r.Outcome, d.id)
 	if r.Reason != "" {
-		reason += ": " + clip(r.Reason)
+		reason += ": " + truncateReason(r.Reason)
 	}
 	s.counters.Unavailable++
 	if r.Reason != ReasonDraining {
 		j.blame.avoid(d)
 	}
 	s.rest(d)
-	s.note(Decision{Kind: "unavailable", Job: j.ID, Device: d.id, Fence: r.Fence, Reason: reason})
+	s.recordDecision(Decision{Kind: "unavailable", Job: j.ID, Device: d.id, Fence: r.Fence, Reason: reason})
 	s.again(j, reason)
 }

@@ -11,23 +11,23 @@ type Scheduler struct {
 	term     uint64
 	sequence uint64
 	// now is the greatest time that was handed in.
-	now       time.Time
-	holdUntil time.Time
-	joinUntil time.Time
+	now            time.Time
+	holdOffUntil   time.Time
+	joinGraceUntil time.Time
 	// adoptUntil ends the time in which parts of earlier terms are adopted.
 	adoptUntil time.Time
-	// surveyAt is when queued jobs are next compared with the devices.
-	surveyAt time.Time
-	// orphanDue is when the next job stops waiting for its earlier worker.
-	orphanDue time.Time
-	// reachable is when a worker last joined while no other worker was heard.
-	reachable time.Time
-	// resumed is the time of the latest Resumed.
-	resumed time.Time
+	// strandedCheckAt is when queued jobs are next compared with the devices.
+	strandedCheckAt time.Time
+	// reconnectWaitDue is when the next job stops waiting for its earlier worker.
+	reconnectWaitDue time.Time
+	// reachableSince is when a worker last joined while no other worker was heard.
+	reachableSince time.Time
+	// resumedAt is the time of the latest Resumed.
+	resumedAt time.Time
 
-	jobs    map[JobID]*job
-	classes [classCount]*class
-	parked  int // the number of parked jobs
+	jobs        map[JobID]*job
+	classes     [classCount]*class
+	parkedCount int // the number of parked jobs
 
 	// Each policy owns a part of the state. See "Policies" in the package's comment.
 	groups      groups
@@ -39,18 +39,18 @@ type Scheduler struct {
 	attachments attachments
 	preemption  preemption
 
-	workers map[WorkerID]*worker
-	greeted map[WorkerID]bool // the members of the term's beginning that have had a session
-	byID    map[DeviceID]*device
+	workers    map[WorkerID]*worker
+	hadSession map[WorkerID]bool // the members of the term's beginning that have had a session
+	deviceByID map[DeviceID]*device
 	// devices is in the order of their IDs: whatever looks at all of them walks it.
 	devices []*device
 
 	leases   map[Fence]*lease
 	expiries heap[*lease]
 
-	rates rates
-	work  [classCount][]uint64   // cells not yet proved, by class and rate key
-	ahead map[[32]byte]WorkAhead // also a part of work
+	rates         rates
+	unprovedCells [classCount][]uint64   // cells not yet proved, by class and rate key
+	announcedWork map[[32]byte]WorkAhead // also a part of work
 	// queuedCells are those that wait for a device, by rate key.
 	queuedCells []uint64
 
@@ -58,19 +58,19 @@ type Scheduler struct {
 	refusedGroups refusedGroups
 
 	// Of hedges: how many run now, and the cells granted in all and for hedges.
-	hedges                    int
+	hedgeCount                int
 	grantedCells, hedgedCells uint64
 
-	allotted *allotment // nil among devices that are alike
-	arrived  time.Time  // the latest job
+	allotment     *allotment // nil among devices that are alike
+	lastArrivalAt time.Time  // the latest job
 
-	pass      uint64         // stamps what one round of placing has found blocked
-	opened    []*device      // the buffer of assign
-	aside     []*tenantQueue // the blocked lanes, while assign has taken them out of their classes
-	wakeAt    time.Time
-	out       []Action
-	counters  Counters
-	decisions decisions
+	placementPass   uint64         // stamps what one round of placing has found blocked
+	availableBuffer []*device      // the buffer of assign
+	blockedQueues   []*tenantQueue // the blocked lanes, while assign has taken them out of their classes
+	wakeAt          time.Time
+	actions         []Action
+	counters        Counters
+	decisions       decisionLog
 }
 
 // New starts a term at now. The configuration must be valid.
@@ -80,18 +80,18 @@ func New(c Config, term uint64, now time.Time) *Scheduler {
 	}
 	s := &Scheduler{
 		config: c, term: term, now: now,
-		holdUntil:    now.Add(c.HoldOff),
-		joinUntil:    now.Add(max(c.HoldOff, c.JoinGrace)),
-		jobs:         map[JobID]*job{},
-		workers:      map[WorkerID]*worker{},
-		greeted:      map[WorkerID]bool{},
-		byID:         map[DeviceID]*device{},
-		leases:       map[Fence]*lease{},
-		rates:        newRates(),
-		reservations: newReservations(),
-		ahead:        map[[32]byte]WorkAhead{},
+		holdOffUntil:   now.Add(c.HoldOff),
+		joinGraceUntil: now.Add(max(c.HoldOff, c.JoinGrace)),
+		jobs:           map[JobID]*job{},
+		workers:        map[WorkerID]*worker{},
+		hadSession:     map[WorkerID]bool{},
+		deviceByID:     map[DeviceID]*device{},
+		leases:         map[Fence]*lease{},
+		rates:          newRates(),
+		reservations:   newReservations(),
+		announcedWork:  map[[32]byte]WorkAhead{},
 	}
-	s.expiries = heap[*lease]{less: (*lease).expiresBefore, at: func(l *lease) *int { return &l.heapAt }}
+	s.expiries = heap[*lease]{less: (*lease).expiresBefore, indexOf: func(l *lease) *int { return &l.heapIndex }}
 	s.groups = groups{s: s}
 	s.checks = checks{s: s, disputes: map[JobID]*dispute{}}
 	s.blame = blame{s: s}
@@ -108,11 +108,11 @@ func New(c Config, term uint64, now time.Time) *Scheduler {
 
 // Step lets time pass until now, lets e happen, and says what follows.
 func (s *Scheduler) Step(now time.Time, e Event) []Action {
-	s.advance(now)
+	s.advanceClock(now)
 	s.expire()
-	s.handle(e)
+	s.handleEvent(e)
 	s.attachments.checkCallers()
-	s.findStranded(e)
+	s.checkStranded(e)
 	s.groups.form()
 	s.allot()
 	s.assign()
@@ -121,47 +121,47 @@ func (s *Scheduler) Step(now time.Time, e Event) []Action {
 	s.steal()
 	s.hedge()
 	s.groups.grow()
-	s.wake()
-	out := s.out
-	s.out = nil
+	s.scheduleTick()
+	out := s.actions
+	s.actions = nil
 	return out
 }
 
-func (s *Scheduler) advance(now time.Time) {
+func (s *Scheduler) advanceClock(now time.Time) {
 	if now.After(s.now) {
 		s.now = now
 	}
 }
 
-func (s *Scheduler) handle(e Event) {
+func (s *Scheduler) handleEvent(e Event) {
 	switch e := e.(type) {
 	case JobAccepted:
-		s.accepted(e)
+		s.handleJobAccepted(e)
 	case JobChanged:
 		s.fairness.jobChanged(e)
 	case PlansKnown:
-		s.plansKnown(e)
+		s.handlePlansKnown(e)
 	case TenantsChanged:
 		s.fairness.tenantsChanged(e)
 	case WorkAhead:
-		s.workAhead(e)
+		s.handleWorkAhead(e)
 	case CallerSeen:
 		s.attachments.callerSeen(e.Job)
 	case JobCancelled:
-		s.removed(e.ID, "the job was cancelled")
+		s.removeJobByID(e.ID, "the job was cancelled")
 	case JobFinished:
-		s.finished(e)
+		s.handleJobFinished(e)
 	case WorkerJoined:
-		s.joined(e)
+		s.handleWorkerJoined(e)
 	case WorkerLost:
-		s.workerLost(e)
+		s.handleWorkerLost(e)
 	case Heartbeat:
-		s.heartbeat(e)
+		s.handleHeartbeat(e)
 	case Dropped:
-		s.dropped(e)
+		s.handleDropped(e)
 	case Report:
 		failed := s.suspicion.inReport(e)
-		s.report(e)
+		s.handleReport(e)
 		s.suspicion.suspect(failed)
 	case ProofRejected:
 		failed := s.suspicion.inRejection(e)
@@ -186,36 +186,36 @@ func (s *Scheduler) handle(e Event) {
 	case IntakeClosed:
 		s.quarantine.intakeClosed(e)
 	case Drain:
-		s.drain(e)
+		s.handleDrain(e)
 	case Audited:
 		s.groups.audited(e)
 		s.suspicion.audited(e)
 	case Configured:
-		s.config, s.surveyAt = e.Config, s.now
+		s.config, s.strandedCheckAt = e.Config, s.now
 	case Resumed:
-		s.resumed = s.now
+		s.resumedAt = s.now
 	case Tick:
 	}
 }
 
-func (s *Scheduler) do(a Action) { s.out = append(s.out, a) }
+func (s *Scheduler) emit(a Action) { s.actions = append(s.actions, a) }
 
-// fence makes the next one.
-func (s *Scheduler) fence() Fence {
+// nextFence makes the next one.
+func (s *Scheduler) nextFence() Fence {
 	s.sequence++
 	return Fence{s.term, s.sequence}
 }
 
-// fail proposes the job's failure and takes it out of all work.
-func (s *Scheduler) fail(j *job, code, reason string) {
-	s.end(j, reason)
+// failJob proposes the job's failure and takes it out of all work.
+func (s *Scheduler) failJob(j *job, code, reason string) {
+	s.endJob(j, reason)
 	s.counters.Failed++
-	s.note(Decision{Kind: "fail", Job: j.ID, Reason: reason})
-	s.do(Fail{Job: j.ID, Code: code, Reason: reason})
+	s.recordDecision(Decision{Kind: "fail", Job: j.ID, Reason: reason})
+	s.emit(Fail{Job: j.ID, Code: code, Reason: reason})
 }
 
-// end leaves the job to Raft: it waits for JobFinished or for a revival.
-func (s *Scheduler) end(j *job, reason string) {
+// endJob leaves the job to Raft: it waits for JobFinished or for a revival.
+func (s *Scheduler) endJob(j *job, reason string) {
 	s.dequeue(j)
 	s.cancelAll(j, reason)
 	s.groups.disband(j, reason)

@@ -88,10 +88,10 @@ func (p *groups) watch(l *lease, state DeviceState) {
 	switch {
 	case seen.pulses == 0: // The device may be loading the key, which can take as long as a whole proof.
 		if l.coordinates() && seen.silent > p.stepLimit(l)+p.s.lateAfter(l.device.run(l.job))+l.job.valuesTime() {
-			p.hung(l, fmt.Sprintf("the coordinator %s has not begun the proof in %s", l.device.id, brief(seen.silent)))
+			p.hung(l, fmt.Sprintf("the coordinator %s has not begun the proof in %s", l.device.id, roundDuration(seen.silent)))
 		}
 	case seen.silent > p.s.config.Lease:
-		p.hung(l, fmt.Sprintf("the process of %s has not responded for %s", l.device.id, brief(seen.silent)))
+		p.hung(l, fmt.Sprintf("the process of %s has not responded for %s", l.device.id, roundDuration(seen.silent)))
 	case !l.coordinates():
 	case seen.unaidedWork > 0: // Without helpers, nothing but the time limit would have ended this step.
 		if seen.stepless-seen.excused > p.unaidedLimit(l) {
@@ -105,7 +105,7 @@ func (p *groups) watch(l *lease, state DeviceState) {
 // stepTimedOut ends the part that holds a group up. That is the coordinator, unless it only waits for the helper at a position,
 // whose shards the other members lack the memory to compute.
 func (p *groups) stepTimedOut(c *lease, awaited int) {
-	stalled := brief(c.progress.stepless)
+	stalled := roundDuration(c.progress.stepless)
 	helpers := c.members()[1:]
 	at := slices.IndexFunc(helpers, func(h *lease) bool { return h.rank == awaited })
 	if at < 0 {
@@ -125,7 +125,7 @@ func (p *groups) noteIfAlone(c *lease) {
 		return
 	}
 	if !slices.ContainsFunc(c.group.participants[1:], func(at participantRecord) bool { return !at.Left }) {
-		seen.unaidedWork = max(scale(float64(c.device.run(c.job))*sharedStepMax), seen.work, seen.longest)
+		seen.unaidedWork = max(clampDuration(float64(c.device.run(c.job))*sharedStepMax), seen.work, seen.longest)
 	}
 }
 
@@ -144,7 +144,7 @@ func (p *groups) stepOverdue(c *lease) {
 		p.recall(h, "the coordinator has made no step since its helpers joined")
 	}
 	if (hasHeir || p.needsRestart(c)) && (seen.stepless-seen.excused)/overdueFactor > p.stepLimit(c) {
-		p.hung(c, fmt.Sprintf("the coordinator %s has made no step for %s", c.device.id, brief(seen.stepless)))
+		p.hung(c, fmt.Sprintf("the coordinator %s has made no step for %s", c.device.id, roundDuration(seen.stepless)))
 	}
 }
 
@@ -209,7 +209,7 @@ func (p *groups) keepStepLimit(c *lease) {
 
 // stepWork is how long a coordinator's present step may be expected to take. One step may be most of the group's work.
 func (p *groups) stepWork(c *lease) time.Duration {
-	return max(scale(float64(c.device.run(c.job))*p.stepShare(c)), c.progress.work, c.progress.longest)
+	return max(clampDuration(float64(c.device.run(c.job))*p.stepShare(c)), c.progress.work, c.progress.longest)
 }
 
 // stepShare is the largest fraction of the whole proof's time that one step should take. An overloaded group takes longer than
@@ -229,7 +229,7 @@ func (p *groups) pairTime(c *lease) time.Duration {
 		slow := slowness(h.device, c.device, c.job)
 		share = max(share, slow/(1+slow))
 	}
-	return scale(float64(c.device.run(c.job)) * share)
+	return clampDuration(float64(c.device.run(c.job)) * share)
 }
 
 // watchSuccessor is for a helper that has taken over, but still waits for its device to end the last step of its former part, or its key.
@@ -307,7 +307,7 @@ func (p *groups) hung(l *lease, reason string) {
 	p.s.cancel(l, reason)
 	switch {
 	case l.helps():
-		p.s.note(Decision{Kind: "lost", Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
+		p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
 		j.group.disinherit(d.id)
 		p.exclude(d.id)
 	case l.coordinates():

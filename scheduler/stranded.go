@@ -13,21 +13,21 @@ import (
 // If there are devices, but they cannot prove it (see Need), the job is also parked. A parked job is neither in the queue
 // nor in the predicted wait, so it holds back no job that those devices can prove.
 
-// surveyEvery is the longest time between two surveys.
-const surveyEvery = 5 * time.Second
+// strandedCheckInterval is the longest time between two surveys.
+const strandedCheckInterval = 5 * time.Second
 
-// findStranded surveys the queue. That walks over all jobs, so it runs only when it is due, or when the event may
+// checkStranded surveys the queue. That walks over all jobs, so it runs only when it is due, or when the event may
 // have brought a device for a parked job.
-func (s *Scheduler) findStranded(e Event) {
-	due := !s.now.Before(s.surveyAt) && (s.config.DeviceWait > 0 || !s.now.Before(s.joinUntil))
+func (s *Scheduler) checkStranded(e Event) {
+	due := !s.now.Before(s.strandedCheckAt) && (s.config.DeviceWait > 0 || !s.now.Before(s.joinGraceUntil))
 	switch e.(type) {
 	case WorkerJoined, Drain, DeviceLifted, WorkerLifted, TenantsChanged, PlansKnown:
-		due = due || s.parked > 0
+		due = due || s.parkedCount > 0
 	}
 	if !due {
 		return
 	}
-	s.surveyAt = s.now.Add(min(cmp.Or(s.config.DeviceWait, surveyEvery), surveyEvery))
+	s.strandedCheckAt = s.now.Add(min(cmp.Or(s.config.DeviceWait, strandedCheckInterval), strandedCheckInterval))
 	anyDevice := s.Holds(0, 0)
 	affected, lacks := s.strandedJobs()
 	failed := 0
@@ -41,9 +41,9 @@ func (s *Scheduler) findStranded(e Event) {
 		}
 		s.enqueue(j, explanation{wait: WaitWorker, detail: lack})
 		j.stranded = cmp.Or(j.stranded, s.now)
-		if wait, code := s.strandedLimit(j); wait > 0 && s.now.Sub(j.stranded) >= wait && failed < overdueMax {
+		if wait, code := s.strandedLimit(j); wait > 0 && s.now.Sub(j.stranded) >= wait && failed < strandedFailuresMax {
 			failed++
-			s.fail(j, code, fmt.Sprintf("the job has waited %s for a worker: %s", wait, lack))
+			s.failJob(j, code, fmt.Sprintf("the job has waited %s for a worker: %s", wait, lack))
 		}
 	}
 }
@@ -117,7 +117,7 @@ func (s *Scheduler) park(j *job, parked bool) {
 		change = 1
 		s.dequeue(j)
 	}
-	s.parked += change
+	s.parkedCount += change
 	if j.Level&LevelAggregates != 0 {
 		j.owner.parkedNodes += change
 	}
@@ -125,7 +125,7 @@ func (s *Scheduler) park(j *job, parked bool) {
 
 // viewParked adds the parked jobs to a view.
 func (s *Scheduler) viewParked(v *View) {
-	if s.parked == 0 {
+	if s.parkedCount == 0 {
 		return
 	}
 	var oldest *job
@@ -140,5 +140,5 @@ func (s *Scheduler) viewParked(v *View) {
 			oldest = j
 		}
 	}
-	v.Stranded, v.StrandedReason = s.parked, s.groups.need(&oldest.Job).Reason
+	v.Stranded, v.StrandedReason = s.parkedCount, s.groups.need(&oldest.Job).Reason
 }

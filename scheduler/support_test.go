@@ -48,8 +48,8 @@ func TestHostProvesWhatNoDeviceSupports(t *testing.T) {
 	if len(grants) != 1 || grants[0].Device != "b/0" {
 		t.Fatalf("grants: %+v", grants)
 	}
-	gpu, j := f.byID["b/0"], f.jobs[JobID{1}]
-	if want := scale(1e9 * float64(j.Cells) / f.config.RateDefault); gpu.run(j) != want {
+	gpu, j := f.deviceByID["b/0"], f.jobs[JobID{1}]
+	if want := clampDuration(1e9 * float64(j.Cells) / f.config.RateDefault); gpu.run(j) != want {
 		t.Errorf("the prediction is %s, want that of one thread, %s", gpu.run(j), want)
 	}
 	before, report := gpu.cellTime(j.rate), reportOf(grants[0], Proved)

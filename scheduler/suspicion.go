@@ -73,11 +73,11 @@ func (p *suspicion) inRejection(e ProofRejected) failedCheck {
 
 // inResident reads a part that a reconnecting worker must drop, so that its report never arrives.
 func (p *suspicion) inResident(w *worker, r Resident) failedCheck {
-	j, d := p.s.jobs[r.Job], p.s.byID[r.Device]
+	j, d := p.s.jobs[r.Job], p.s.deviceByID[r.Device]
 	if !r.InvalidProof || r.Helps || !r.hasValidRank() || j == nil || d == nil || d.worker != w {
 		return failedCheck{}
 	}
-	if !j.wasWith(d) && (r.Fence.Term >= p.s.term || w.newcomer || p.s.greeted[w.id]) {
+	if !j.wasWith(d) && (r.Fence.Term >= p.s.term || w.newcomer || p.s.hadSession[w.id]) {
 		return failedCheck{}
 	}
 	check := failedCheck{job: j}
@@ -148,9 +148,9 @@ func (p *suspicion) revise(j *job, workers []WorkerID, report Fence, reason stri
 		next.Revision += j.Suspects.Revision
 	}
 	j.Suspects = next
-	p.s.surveyAt = p.s.now
-	p.s.note(Decision{Kind: "suspect", Job: j.ID, Reason: reason})
-	p.s.do(RecordSuspects{Job: j.ID, Suspects: *next, Report: report, Reason: reason})
+	p.s.strandedCheckAt = p.s.now
+	p.s.recordDecision(Decision{Kind: "suspect", Job: j.ID, Reason: reason})
+	p.s.emit(RecordSuspects{Job: j.ID, Suspects: *next, Report: report, Reason: reason})
 }
 
 // track takes over the suspects with which a job is accepted.
@@ -185,5 +185,5 @@ func namesOf(workers []WorkerID) string {
 	for i, w := range workers {
 		names[i] = string(w)
 	}
-	return abridged(names)
+	return joinAbridged(names)
 }

@@ -45,7 +45,7 @@ func TestJobFailsIfOnlySuspectsCouldProveIt(t *testing.T) {
 		}
 		wantGrants(t, l.step(cuttable(2, State, 1e6)), 1, "")
 		l.prove(2)
-		actions := l.Step(l.at.Add(surveyEvery+time.Second), Tick{})
+		actions := l.Step(l.at.Add(strandedCheckInterval+time.Second), Tick{})
 		if !slices.ContainsFunc(actions, func(a Action) bool { f, ok := a.(Fail); return ok && f.Code == CodeSuspectWorkers }) {
 			t.Errorf("the job has not failed: %+v", actions)
 		}

@@ -24,7 +24,7 @@ func (p *groups) holdHeirs(j *job, most time.Duration) {
 		p.s.attachments.excuseCaller(j, most)
 	}
 	for _, id := range j.group.heirs {
-		d := p.s.byID[id]
+		d := p.s.deviceByID[id]
 		if d == nil || !p.mayTakeOver(j) || !p.worthHolding(j, d) || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job != j && !l.preempts() }) {
 			continue
 		}
@@ -58,9 +58,9 @@ func (p *groups) awaitsCoordinator(j *job) bool {
 		return false
 	}
 	if j.group.deserted == r { // No helper can reach it. It gets only the time that any worker needs after the leader's own outage.
-		return p.s.now.Sub(p.s.reachable) < p.s.config.SilentAfter
+		return p.s.now.Sub(p.s.reachableSince) < p.s.config.SilentAfter
 	}
-	if !r.confirmed && p.s.now.Before(p.s.joinUntil) {
+	if !r.confirmed && p.s.now.Before(p.s.joinGraceUntil) {
 		return true
 	}
 	timed := p.s.devices[0]
@@ -98,7 +98,7 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 	if !p.mayTakeOver(j) {
 		return false, false
 	}
-	worthIt := func(id DeviceID) bool { return p.s.byID[id] != nil && p.worthHolding(j, p.s.byID[id]) }
+	worthIt := func(id DeviceID) bool { return p.s.deviceByID[id] != nil && p.worthHolding(j, p.s.deviceByID[id]) }
 	if p.othersWait(j) && !slices.ContainsFunc(j.group.heirs, worthIt) {
 		return false, false
 	}
@@ -123,7 +123,7 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 
 // rescue tries the takeover of the jobs whose only traces are on a busy device. assign tries a job only if some device is open.
 func (p *groups) rescue() {
-	if p.s.now.Before(p.s.holdUntil) {
+	if p.s.now.Before(p.s.holdOffUntil) {
 		return
 	}
 	for _, d := range p.s.devices {
@@ -138,7 +138,7 @@ func (p *groups) rescue() {
 func (p *groups) successors(j *job, as purpose) (devices []*device) {
 	limit := min(p.sizeMax(j.DevicesMax), j.owner.spareDevices(), ParticipantsMax-len(j.group.helpers))
 	for _, id := range j.group.heirs {
-		if d := p.s.byID[id]; d != nil && len(devices) < limit && p.s.allows(as, j, d) && (devices == nil || p.compatible(devices[0], d)) {
+		if d := p.s.deviceByID[id]; d != nil && len(devices) < limit && p.s.allows(as, j, d) && (devices == nil || p.compatible(devices[0], d)) {
 			devices = append(devices, d)
 		}
 	}

@@ -175,13 +175,13 @@ func TestIdleDeviceFindsTheJobThatFits(t *testing.T) {
 	large.Devices[0].MemoryBytes = 200
 	s.Step(start, large)
 	s.Step(start, joinOf("small", 1))
-	for i := range 2 * visitedMax {
+	for i := range 2 * flowsTriedMax {
 		j := jobNumber(i)
 		j.Tenant, j.MemoryBytes, j.Cells = fmt.Sprintf("t%03d", i), 120, 1e6
 		s.Step(start, JobAccepted{Job: j})
 	}
 	j := jobNumber(999)
-	j.Tenant, j.MemoryBytes, j.Accepted = fmt.Sprintf("t%03d", 2*visitedMax-1), 90, start
+	j.Tenant, j.MemoryBytes, j.Accepted = fmt.Sprintf("t%03d", 2*flowsTriedMax-1), 90, start
 	s.Step(start, JobAccepted{Job: j})
 	if v, _ := s.Job(j.ID); v.State != JobLeased {
 		t.Errorf("%+v", v)

@@ -90,7 +90,7 @@ func (j *job) valuesTime() time.Duration {
 	if j.ValuesBytes == 0 {
 		return 0
 	}
-	return scale(float64(j.ValuesBytes) / feedRateMin * 1e9)
+	return clampDuration(float64(j.ValuesBytes) / feedRateMin * 1e9)
 }
 
 // heldLimit is the time limit by the leader's clock, which already runs while the worker downloads the values.
@@ -98,7 +98,7 @@ func (l *lease) heldLimit() time.Duration { return l.timeLimit + l.job.valuesTim
 
 // timeFor is the time limit for a prediction in nanoseconds, before any maximum applies.
 func (c *Config) timeFor(predicted float64) time.Duration {
-	return max(scale(predicted*c.TimeLimitFactor), c.TimeLimitMin)
+	return max(clampDuration(predicted*c.TimeLimitFactor), c.TimeLimitMin)
 }
 
 func (c Config) circuitTimeLimit() time.Duration { return cmp.Or(c.CircuitTimeLimit, c.TimeLimitMax) }
@@ -127,25 +127,25 @@ func (p *blame) overran(l *lease) {
 // A tenant's circuit is more likely too much work for the device, and each attempt is expensive. It gets one more attempt
 // if more time or another worker could help, and then fails. It is not quarantined, so that it can be submitted again
 // with a higher limit.
-func (p *blame) outOfTime(l *lease, said string) {
+func (p *blame) outOfTime(l *lease, reportedReason string) {
 	j, d := l.job, l.device
 	if !j.registered() {
 		j.blame.noteTimeout()
-		p.suspect(j, d, TimeLimit, said)
+		p.suspect(j, d, TimeLimit, reportedReason)
 		return
 	}
 	reason := fmt.Sprintf("%s on %s", TimeLimit, d.id)
-	if said != "" {
-		reason += ": " + clip(said)
+	if reportedReason != "" {
+		reason += ": " + truncateReason(reportedReason)
 	}
-	p.s.note(Decision{Kind: "lost", Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
+	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
 	p.countFailure(j, d)
-	sole := !p.s.another(j) && !p.s.now.Before(p.s.joinUntil) // after an election, other workers may have yet to join
+	sole := !p.s.another(j) && !p.s.now.Before(p.s.joinGraceUntil) // after an election, other workers may have yet to join
 	hadLongest := l.stallLimit >= p.s.config.circuitTimeLimit() || l.timeLimit >= l.totalLimit
 	hopeless := hadLongest && len(j.leases) == 0 && (j.blame.timedOut || sole)
 	j.blame.noteTimeout()
 	if hopeless || j.blame.attempts >= p.s.config.AttemptsMax {
-		p.s.fail(j, CodeTimeLimit, reason)
+		p.s.failJob(j, CodeTimeLimit, reason)
 		return
 	}
 	p.s.again(j, reason+"; the next attempt runs alone, with the longest time limit")

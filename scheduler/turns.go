@@ -64,11 +64,11 @@ func (p *fairness) takeTurn(j *job) {
 	t := j.owner
 	if j.Class == Consensus {
 		p.virtual.consensusTag = max(p.virtual.consensusTag, t.consensusTag-t.cost(t.consensusPrepaid))
-		debt := max(t.consensusPaid.Sub(p.s.now), 0) + scale(float64(p.s.nominal(j))*float64(p.weights)/float64(t.limits.Weight))
+		debt := max(t.consensusPaid.Sub(p.s.now), 0) + clampDuration(float64(p.s.nominal(j))*float64(p.weights)/float64(t.limits.Weight))
 		t.consensusPaid = p.s.now.Add(min(debt, 2*burstSteps*p.s.config.AgeStep))
 	} else {
 		p.virtual.tag = max(p.virtual.tag, t.tag-t.cost(t.prepaid))
-		p.charge(j, scale(max(p.virtual.tag-creditMax.Seconds()-t.tag, 0)*float64(t.limits.Weight)*1e9).Truncate(time.Second))
+		p.charge(j, clampDuration(max(p.virtual.tag-creditMax.Seconds()-t.tag, 0)*float64(t.limits.Weight)*1e9).Truncate(time.Second))
 	}
 	p.overtake(j)
 }
@@ -88,7 +88,7 @@ func (p *fairness) charge(j *job, d time.Duration) {
 	}
 	for c, l := range t.queues {
 		if l != nil {
-			p.s.classes[c].tenantQueues.moved(l)
+			p.s.classes[c].tenantQueues.update(l)
 		}
 	}
 }

@@ -44,7 +44,7 @@ func (p *blame) workerVanished(l *lease, reason string) {
 func (p *blame) countLostWorker(j *job, process workerProcess) {
 	j.blame.lostWorkers, p.counted = append(j.blame.lostWorkers, process), true
 	if lost := len(j.blame.lostWorkers); lost >= max(p.s.config.AttemptsMax, isolateAfter+1) && len(j.leases) == 0 {
-		p.s.fail(j, CodeAttempts, fmt.Sprintf("a worker has vanished %d times while it ran the job, most recently %s; the job may exceed the memory of a worker's machine or container", lost, process.worker))
+		p.s.failJob(j, CodeAttempts, fmt.Sprintf("a worker has vanished %d times while it ran the job, most recently %s; the job may exceed the memory of a worker's machine or container", lost, process.worker))
 	}
 }
 

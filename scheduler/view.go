@@ -136,7 +136,7 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 // View copies the present state, as of the last step. It walks over all jobs.
 func (s *Scheduler) View() View {
 	v := View{
-		Term: s.term, Now: s.now, HeldOff: s.now.Before(s.holdUntil),
+		Term: s.term, Now: s.now, HeldOff: s.now.Before(s.holdOffUntil),
 		Reserved: s.reservations.count(), Leases: len(s.leases), Backlog: s.backlog(classCount - 1),
 		Decisions: s.decisions.newestFirst(), Counters: s.counters, Tenants: s.fairness.view(),
 	}
@@ -244,24 +244,24 @@ func (s *Scheduler) standingReason(d *device) string {
 	return ""
 }
 
-// waits is a ring of the latest waits of a class.
-type waits struct {
+// waitSamples is a ring of the latest waits of a class.
+type waitSamples struct {
 	ring []time.Duration
 	next int
 }
 
-func (w *waits) add(d time.Duration) {
+func (w *waitSamples) add(d time.Duration) {
 	d = max(d, 0)
-	if len(w.ring) < waitsMax {
+	if len(w.ring) < waitSamplesMax {
 		w.ring = append(w.ring, d)
 		return
 	}
 	w.ring[w.next] = d
-	w.next = (w.next + 1) % waitsMax
+	w.next = (w.next + 1) % waitSamplesMax
 }
 
 // quantiles are nearest-rank, zero without a sample.
-func (w *waits) quantiles(qs ...float64) []time.Duration {
+func (w *waitSamples) quantiles(qs ...float64) []time.Duration {
 	sorted := slices.Clone(w.ring)
 	slices.Sort(sorted)
 	out := make([]time.Duration, len(qs))

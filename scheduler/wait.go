@@ -32,13 +32,13 @@ func (s *Scheduler) predictWait(a AdmissionRequest) time.Duration {
 			}
 		}
 	}
-	if idle > t.reserved && !s.now.Before(s.holdUntil) || len(suitable) == 0 {
+	if idle > t.reserved && !s.now.Before(s.holdOffUntil) || len(suitable) == 0 {
 		return 0
 	}
 	own := s.queuedBefore(t, a.Class, slices.MinFunc(suitable, func(d, e *device) int { return cmp.Compare(d.memory, e.memory) }))
 	work := s.withOthers(t, a.Class, own)
 	if limit := t.limits.Devices; limit > 0 && limit < len(suitable) {
-		work = max(work, scale(float64(own)*float64(len(suitable))/float64(limit)))
+		work = max(work, clampDuration(float64(own)*float64(len(suitable))/float64(limit)))
 	}
 	return s.fill(suitable, t, a.Class, work)
 }
@@ -58,7 +58,7 @@ func (s *Scheduler) queuedBefore(t *tenant, c Class, smallest *device) (total ti
 		}
 		for _, f := range l.flows {
 			if j := f.jobs.first(); s.allows(forCapacity, j, smallest) {
-				add(scale(float64(f.cells) / s.capacityFor(j) * 1e9))
+				add(clampDuration(float64(f.cells) / s.capacityFor(j) * 1e9))
 			}
 		}
 	}
@@ -67,7 +67,7 @@ func (s *Scheduler) queuedBefore(t *tenant, c Class, smallest *device) (total ti
 			add(s.drainTime(cells, k.rate))
 		}
 	}
-	for _, e := range s.ahead {
+	for _, e := range s.announcedWork {
 		if e.Tenant == t.name && e.Class <= c && t.parkedNodes == 0 { // The later nodes cannot run while a node is parked.
 			add(s.drainTime(e.Cells, s.rates.index(e.RateKey)))
 		}
@@ -102,7 +102,7 @@ func (s *Scheduler) withOthers(t *tenant, c Class, own time.Duration) time.Durat
 				queued = min(queued+s.drainTime(f.cells, f.rate), durationMax)
 			}
 		}
-		total = min(total+min(queued, scale(float64(own)*float64(u.limits.Weight)/float64(t.limits.Weight))), durationMax)
+		total = min(total+min(queued, clampDuration(float64(own)*float64(u.limits.Weight)/float64(t.limits.Weight))), durationMax)
 	}
 	return total
 }
@@ -127,5 +127,5 @@ func (s *Scheduler) fill(devices []*device, t *tenant, c Class, work time.Durati
 	for n == 0 || n < len(busy) && float64(busy[n]) < sum/float64(n) {
 		sum, n = sum+float64(busy[n]), n+1
 	}
-	return scale(sum / float64(n))
+	return clampDuration(sum / float64(n))
 }

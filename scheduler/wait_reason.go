@@ -99,7 +99,9 @@ func waitingf(w Wait, format string, args ...any) explanation {
 }
 
 // arrival is the first decision about a job.
-func arrival(j *job) explanation { return explanation{wait: WaitNew, detail: kind(j.RateKey, j.Class)} }
+func arrival(j *job) explanation {
+	return explanation{wait: WaitNew, detail: jobKind(j.RateKey, j.Class)}
+}
 
 // waitingForGroup is for an oversized job whose devices are chosen.
 func waitingForGroup(w Wait, j *job, devices []*device) explanation {

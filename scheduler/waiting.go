@@ -21,7 +21,7 @@ func (s *Scheduler) waitingWork() time.Duration {
 	if total == 0 {
 		return 0
 	}
-	return scale(float64(total) * float64(max(len(working), 1)))
+	return clampDuration(float64(total) * float64(max(len(working), 1)))
 }
 
 // busyWorkers counts the workers that an autoscaler must keep. A draining worker is already being removed, and

@@ -2,57 +2,57 @@ package scheduler
 
 import "time"
 
-// wake asks for a Tick when time alone will change something: a lease ends, the hold-off or
+// scheduleTick asks for a Tick when time alone will change something: a lease ends, the hold-off or
 // a rest is over, a part becomes late while a device is idle. It speaks up only if that is
 // earlier than what it has asked for.
-func (s *Scheduler) wake() {
+func (s *Scheduler) scheduleTick() {
 	var at time.Time
 	var reason string
-	sooner := func(t time.Time, why string) {
+	considerWake := func(t time.Time, why string) {
 		if t.After(s.now) && (at.IsZero() || t.Before(at)) {
 			at, reason = t, why
 		}
 	}
 	waiting := s.waiting() > 0
 	if s.expiries.len() > 0 {
-		sooner(s.expiries.first().expires, "a lease expires")
+		considerWake(s.expiries.first().expires, "a lease expires")
 	}
 	if s.attachments.callers.len() > 0 {
-		sooner(s.attachments.callers.first().caller.due, "a caller may be absent")
+		considerWake(s.attachments.callers.first().caller.due, "a caller may be absent")
 	}
 	if waiting {
-		sooner(s.holdUntil, "grants begin")
-		sooner(s.orphanDue, "a job stops waiting for its earlier worker")
+		considerWake(s.holdOffUntil, "grants begin")
+		considerWake(s.reconnectWaitDue, "a job stops waiting for its earlier worker")
 	}
-	if (waiting || s.parked > 0) && (s.config.DeviceWait > 0 || len(s.suspicion.cases) > 0) {
-		sooner(s.surveyAt, "jobs may lack a device")
+	if (waiting || s.parkedCount > 0) && (s.config.DeviceWait > 0 || len(s.suspicion.cases) > 0) {
+		considerWake(s.strandedCheckAt, "jobs may lack a device")
 	}
-	idle := !s.now.Before(s.holdUntil) && s.anyIdle()
+	idle := !s.now.Before(s.holdOffUntil) && s.anyIdle()
 	for _, d := range s.devices {
 		if waiting {
-			sooner(d.hold.expires, "a device is no longer held for a group")
+			considerWake(d.hold.expires, "a device is no longer held for a group")
 		}
 		if d.failures > 0 {
-			sooner(d.restUntil, "a device's pause after a failure ends")
+			considerWake(d.restUntil, "a device's pause after a failure ends")
 		}
 		if waiting && len(d.queue) > 0 && len(d.queue) < s.depth(d) {
-			sooner(s.freeAt(d).Add(-s.config.AheadTime), "a device will soon be free")
+			considerWake(s.freeAt(d).Add(-s.config.AheadTime), "a device will soon be free")
 		}
 		if waiting && len(d.queue) > 1 {
 			if head := d.head(); head != nil {
-				sooner(s.lateAt(head), "a part is late")
+				considerWake(s.lateAt(head), "a part is late")
 			}
 		}
 		if l := d.head(); l != nil && s.replaceable(l) {
-			sooner(s.disbelieveAt(l), "a new device is late")
+			considerWake(s.disbelieveAt(l), "a new device is late")
 		}
 		if idle {
 			if l := d.head(); l != nil && l.open() && !l.helps() {
-				sooner(s.groups.joinableAt(l), "idle devices may join a proof")
+				considerWake(s.groups.joinableAt(l), "idle devices may join a proof")
 			}
 			// hedgeAt looks at all devices, and is never earlier than lateAt.
 			if l := d.head(); l != nil && len(l.job.leases) == 1 && (at.IsZero() || s.lateAt(l).Before(at)) {
-				sooner(s.hedgeAt(l), "a part is late")
+				considerWake(s.hedgeAt(l), "a part is late")
 			}
 		}
 	}
@@ -60,7 +60,7 @@ func (s *Scheduler) wake() {
 		return
 	}
 	s.wakeAt = at
-	s.do(WakeAt{At: at, Reason: reason})
+	s.emit(WakeAt{At: at, Reason: reason})
 }
 
 // hedgeAt is when an idle device starts to be the better one for a late part.

@@ -10,27 +10,27 @@ import (
 // witness, so in that case one worker's report fails the job.
 func (p *checks) invalidWitness(j *job, d *device, r Report) {
 	others := slices.ContainsFunc(j.checks.invalidOn, func(id DeviceID) bool { return id.worker() != d.worker.id })
-	if len(j.checks.invalidOn) < invalidMax {
+	if len(j.checks.invalidOn) < invalidReportsMax {
 		j.checks.invalidOn = append(j.checks.invalidOn, d.id)
 	}
 	j.blame.avoid(d)
 	reason := fmt.Sprintf("invalid witness, reported by %s", d.id)
 	if r.Reason != "" {
-		reason += ": " + clip(r.Reason)
+		reason += ": " + truncateReason(r.Reason)
 	}
 	p.s.counters.InvalidWitnesses++
-	p.s.note(Decision{Kind: "invalid-witness", Job: j.ID, Device: d.id, Fence: r.Fence, Reason: reason})
+	p.s.recordDecision(Decision{Kind: "invalid-witness", Job: j.ID, Device: d.id, Fence: r.Fence, Reason: reason})
 	switch {
 	case others:
-		p.s.fail(j, CodeInvalidWitness, reason+"; a second worker agrees")
+		p.s.failJob(j, CodeInvalidWitness, reason+"; a second worker agrees")
 	case j.need() == 0 && slices.ContainsFunc(j.leases, func(l *lease) bool { return !j.blame.avoids(l.device) }):
 		// Another worker is already proving the job.
-	case p.s.another(j) || p.s.groups.oversized(j) && len(j.checks.invalidOn) < invalidMax:
+	case p.s.another(j) || p.s.groups.oversized(j) && len(j.checks.invalidOn) < invalidReportsMax:
 		p.s.again(j, reason+"; another worker will check the witness")
 	case j.attached():
-		p.s.fail(j, CodeInvalidWitness, reason+"; there is no other worker to ask, and no voter has the witness")
+		p.s.failJob(j, CodeInvalidWitness, reason+"; there is no other worker to ask, and no voter has the witness")
 	case p.s.groups.oversized(j):
-		p.s.fail(j, CodeInvalidWitness, reason+"; no other worker has coordinated the job, and it is too heavy for a voter")
+		p.s.failJob(j, CodeInvalidWitness, reason+"; no other worker has coordinated the job, and it is too heavy for a voter")
 	default:
 		p.requestWitnessCheck(j, d, reason)
 	}
@@ -49,22 +49,22 @@ func (p *checks) requestWitnessCheck(j *job, d *device, reason string) {
 	j.decision = decided(reason + "; a voter will check the witness, because there is no other worker")
 	p.disputes[j.ID] = &dispute{witness: reason}
 	p.s.counters.Disputes++
-	p.s.note(Decision{Kind: "dispute", Job: j.ID, Device: d.id, Reason: j.decision.String()})
-	p.s.do(RunReference{Job: j.ID, Reason: j.decision.String()})
+	p.s.recordDecision(Decision{Kind: "dispute", Job: j.ID, Device: d.id, Reason: j.decision.String()})
+	p.s.emit(RunReference{Job: j.ID, Reason: j.decision.String()})
 }
 
 // witnessJudged handles the voter's answer about a witness.
 func (p *checks) witnessJudged(j *job, d *dispute, e ReferenceResult) {
 	switch {
 	case e.InvalidWitness:
-		p.s.fail(j, CodeInvalidWitness, d.witness+"; a voter agrees")
+		p.s.failJob(j, CodeInvalidWitness, d.witness+"; a voter agrees")
 	case e.TooHeavy && !p.s.another(j):
-		p.s.fail(j, CodeInvalidWitness, d.witness+"; there is no other worker to ask, and the job is too heavy for a voter")
+		p.s.failJob(j, CodeInvalidWitness, d.witness+"; there is no other worker to ask, and the job is too heavy for a voter")
 	case e.Err != "":
 		p.s.blame.countAttempt(j)
-		p.witnessUndecided(j, d.witness, clip(e.Err))
+		p.witnessUndecided(j, d.witness, truncateReason(e.Err))
 	default:
-		p.s.note(Decision{Kind: "reference", Job: j.ID, Reason: "the witness is valid: a voter has made a proof from it"})
+		p.s.recordDecision(Decision{Kind: "reference", Job: j.ID, Reason: "the witness is valid: a voter has made a proof from it"})
 		for _, id := range slices.Clone(j.checks.invalidOn) {
 			p.s.quarantine.accuse(id, id.worker(), "it reported a witness as invalid, but a voter made a proof from that witness")
 		}
@@ -74,18 +74,18 @@ func (p *checks) witnessJudged(j *job, d *dispute, e ReferenceResult) {
 }
 
 // witnessUndecided queues a job again whose witness only one worker has checked, until its attempts are used up.
-func (p *checks) witnessUndecided(j *job, said, why string) {
+func (p *checks) witnessUndecided(j *job, reportedReason, why string) {
 	if j.blame.attempts >= p.s.config.AttemptsMax {
-		p.s.fail(j, CodeAttempts, fmt.Sprintf("%s; there is no other worker to ask, and no voter could check the witness: %s", said, why))
+		p.s.failJob(j, CodeAttempts, fmt.Sprintf("%s; there is no other worker to ask, and no voter could check the witness: %s", reportedReason, why))
 		return
 	}
-	p.newRound(j, 1, said+"; no voter could check the witness: "+why)
+	p.newRound(j, 1, reportedReason+"; no voter could check the witness: "+why)
 }
 
 // blameFalseAlarms blames the devices that called the witness of a released proof invalid.
 func (p *checks) blameFalseAlarms(j *job) {
 	for _, id := range j.checks.invalidOn {
-		d := p.s.byID[id]
+		d := p.s.deviceByID[id]
 		switch {
 		case d == nil:
 		case d.build == j.checks.assembled.build, d.build == p.s.config.Build:

@@ -26,8 +26,8 @@ type worker struct {
 // leaving tells whether the worker's shutdown is announced.
 func (w *worker) leaving() bool { return w.drained || w.draining || !w.reclaimAt.IsZero() }
 
-// workerLost ends a session.
-func (s *Scheduler) workerLost(e WorkerLost) {
+// handleWorkerLost ends a session.
+func (s *Scheduler) handleWorkerLost(e WorkerLost) {
 	w := s.workers[e.Worker]
 	if w == nil {
 		return
@@ -36,9 +36,9 @@ func (s *Scheduler) workerLost(e WorkerLost) {
 	s.rates.recount = true
 	reason := "the worker's session ended"
 	if e.Reason != "" {
-		reason += ": " + clip(e.Reason)
+		reason += ": " + truncateReason(e.Reason)
 	}
-	s.note(Decision{Kind: "worker-lost", Device: DeviceID(w.id), Reason: reason})
+	s.recordDecision(Decision{Kind: "worker-lost", Device: DeviceID(w.id), Reason: reason})
 	for _, d := range w.devices {
 		for len(d.incoming) > 0 {
 			d.incoming[0].forgetThief()
@@ -49,11 +49,11 @@ func (s *Scheduler) workerLost(e WorkerLost) {
 			s.groups.endIfUnreachable(l)
 		}
 	}
-	s.releaseWorker(w)
+	s.removeWorkerIfUnused(w)
 }
 
-// releaseWorker forgets a worker without session and leases.
-func (s *Scheduler) releaseWorker(w *worker) {
+// removeWorkerIfUnused forgets a worker without session and leases.
+func (s *Scheduler) removeWorkerIfUnused(w *worker) {
 	if w.connected || s.workers[w.id] != w {
 		return
 	}

@@ -7,13 +7,13 @@ import (
 	"time"
 )
 
-// joined opens a session: what the worker still has is kept or cancelled, what it should
+// handleWorkerJoined opens a session: what the worker still has is kept or cancelled, what it should
 // have and has not is lost.
-func (s *Scheduler) joined(e WorkerJoined) {
+func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 	w := s.workers[e.Worker]
 	if w == nil {
 		if len(s.workers) >= workersMax {
-			s.note(Decision{Kind: "refuse", Reason: fmt.Sprintf("worker %s is refused: the limit is %d workers", e.Worker, workersMax)})
+			s.recordDecision(Decision{Kind: "refuse", Reason: fmt.Sprintf("worker %s is refused: the limit is %d workers", e.Worker, workersMax)})
 			return
 		}
 		w = &worker{id: e.Worker, link: link{cutOff: map[WorkerID]cutOff{}}}
@@ -66,10 +66,10 @@ func (s *Scheduler) joined(e WorkerJoined) {
 		}
 	}
 	if !w.newcomer {
-		s.greeted[w.id] = true
+		s.hadSession[w.id] = true
 	}
 	if idle {
-		s.do(Directive{Worker: w.id, Order: Idle, Reason: "none of the worker's current work is needed"})
+		s.emit(Directive{Worker: w.id, Order: Idle, Reason: "none of the worker's current work is needed"})
 	}
 	s.evict(w)
 }
@@ -79,7 +79,7 @@ func (s *Scheduler) offer(w *worker, e WorkerJoined) {
 	offered := map[DeviceID]bool{}
 	for _, o := range e.Devices[:min(len(e.Devices), devicesPerWorkerMax)] {
 		if !strings.HasPrefix(string(o.ID), string(w.id)+"/") || offered[o.ID] {
-			s.note(Decision{Kind: "refuse", Device: DeviceID(clip(string(o.ID))), Reason: fmt.Sprintf("worker %s may not offer this device", w.id)})
+			s.recordDecision(Decision{Kind: "refuse", Device: DeviceID(truncateReason(string(o.ID))), Reason: fmt.Sprintf("worker %s may not offer this device", w.id)})
 			continue
 		}
 		offered[o.ID] = true
@@ -87,7 +87,7 @@ func (s *Scheduler) offer(w *worker, e WorkerJoined) {
 		if build == "" {
 			build = e.Build
 		}
-		d := s.byID[o.ID]
+		d := s.deviceByID[o.ID]
 		if d == nil {
 			d = &device{id: o.ID, worker: w, rates: &s.rates}
 			s.addDevice(d)
@@ -135,18 +135,18 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		l := s.leases[r.Fence]
 		s.keep(l, "the job had already started")
 		delete(s.leases, l.fence)
-		l.fence = s.fence()
+		l.fence = s.nextFence()
 		s.leases[l.fence] = l
 		s.resume(l, r, "the lease is still valid")
 		return true
 	}
-	j, d := s.jobs[r.Job], s.byID[r.Device]
+	j, d := s.jobs[r.Job], s.deviceByID[r.Device]
 	why := s.unfit(w, r)
 	if why == "" {
 		why = s.unwanted(j, d, r)
 	}
 	if why != "" {
-		s.do(Directive{Worker: w.id, Fence: r.Fence, Order: CancelStale, Reason: why})
+		s.emit(Directive{Worker: w.id, Fence: r.Fence, Order: CancelStale, Reason: why})
 		s.suspicion.suspect(s.suspicion.inResident(w, r))
 		return false
 	}
@@ -181,10 +181,10 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	why = "no other device has the job"
 	if j.need() < 0 {
 		l.hedge, why = true, "this attempt began before the job's other attempt"
-		s.hedges++
+		s.hedgeCount++
 	}
 	j.decision = decided("adopted from " + string(d.id))
-	s.note(Decision{Kind: "adopt", Job: j.ID, Device: d.id, Fence: l.fence, Reason: why})
+	s.recordDecision(Decision{Kind: "adopt", Job: j.ID, Device: d.id, Fence: l.fence, Reason: why})
 	s.resume(l, r, "adopted, because "+why)
 	return true
 }
@@ -201,7 +201,7 @@ func (s *Scheduler) resume(l *lease, r Resident, reason string) {
 	if (r.Started || r.Finished) && !l.unfed() && l != l.device.preemptor() {
 		s.started(l, 0)
 	}
-	s.do(Directive{Worker: l.device.worker.id, Fence: r.Fence, Order: KeepComputing, Renewed: l.fence, Reason: reason})
+	s.emit(Directive{Worker: l.device.worker.id, Fence: r.Fence, Order: KeepComputing, Renewed: l.fence, Reason: reason})
 	s.groups.reconnected(l, r)
 }
 
@@ -223,7 +223,7 @@ func (r Resident) isPreemptorOn(d *device, j *job) bool {
 
 // unfit says why a resident part that has no lease cannot be adopted, whichever other attempts its job has, or returns "".
 func (s *Scheduler) unfit(w *worker, r Resident) string {
-	j, d := s.jobs[r.Job], s.byID[r.Device]
+	j, d := s.jobs[r.Job], s.deviceByID[r.Device]
 	switch {
 	case j == nil:
 		return "the job is unknown or has ended"
@@ -271,6 +271,6 @@ func (s *Scheduler) unwanted(j *job, d *device, r Resident) string {
 // while workers are reconnecting after the election. A worker that was cut off for longer may still bring the progress
 // of a long job of that time, in its first session.
 func (s *Scheduler) fromEarlierTerm(j *job, d *device, r Resident) bool {
-	late := j.inherited && (r.Started || r.Finished) && s.mayBeLong(j, d) && !s.greeted[d.worker.id]
+	late := j.inherited && (r.Started || r.Finished) && s.mayBeLong(j, d) && !s.hadSession[d.worker.id]
 	return r.Fence.Term < s.term && !d.worker.newcomer && (s.now.Before(s.adoptUntil) || late)
 }
