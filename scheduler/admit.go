@@ -43,7 +43,7 @@ func (a *AdmissionRequest) job() *Job {
 		Tenant: a.Tenant, MemoryBytes: a.MemoryBytes, Plans: a.Plans, InputBytes: a.WitnessBytes,
 		Level: a.Level, Needs: a.Needs, SplitProfile: a.SplitProfile, DevicesMax: a.DevicesMax,
 	}
-	j.complete()
+	j.normalize()
 	return j
 }
 

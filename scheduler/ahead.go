@@ -23,5 +23,5 @@ func (s *Scheduler) handleWorkAhead(e WorkAhead) {
 }
 
 func (s *Scheduler) accountAhead(e WorkAhead, add bool) {
-	s.account(e.Class, s.rates.index(e.RateKey), e.Cells, add)
+	s.accountWork(e.Class, s.rates.index(e.RateKey), e.Cells, add)
 }

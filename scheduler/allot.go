@@ -33,7 +33,7 @@ type lot struct {
 	needs         uint64
 }
 
-func lotOf(j *job) lot { return lot{j.rate, j.Cells, j.MemoryBytes, j.Level, j.Needs} }
+func lotOf(j *job) lot { return lot{j.rateIndex, j.Cells, j.MemoryBytes, j.Level, j.Needs} }
 
 // allotment is that of one step.
 type allotment struct {
@@ -50,7 +50,7 @@ type jobAllotment struct {
 
 // ordinary tells whether the job goes where an allotment says.
 func (s *Scheduler) ordinary(j *job) bool {
-	if j.special() || len(j.blame.avoided) > 0 || j.Priority != 0 || j.owner.limits.Devices > 0 {
+	if j.needsSpecialPlacement() || len(j.blame.avoided) > 0 || j.Priority != 0 || j.tenant.limits.Devices > 0 {
 		return false
 	}
 	return j.allotment.passed.IsZero() || s.lastArrivalAt.Sub(j.allotment.passed) < passedFor

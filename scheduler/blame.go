@@ -97,7 +97,7 @@ func (p *blame) suspect(j *job, d *device, o Outcome, reportedReason string) {
 	wasOpen := p.s.groups.joinable(j, d)
 	lastChance := len(j.blame.failedOn)+1 >= limit || j.blame.attempts+1 >= p.s.config.AttemptsMax
 	if lastChance || !p.onlyWorkerAtFault(j, d.worker) {
-		j.group.endSplitting()
+		j.groupState.endSplitting()
 	}
 	switch {
 	case len(j.blame.failedOn) >= limit && !wasOpen:
@@ -146,7 +146,7 @@ func (p *blame) outOfMemory(j *job, d *device, reportedReason string) {
 	}
 	p.s.counters.Shortages++
 	p.s.recordDecision(Decision{Kind: "short", Job: j.ID, Device: d.id, Reason: reason})
-	j.group.endSplitting() // A proof that can be joined needs more memory.
+	j.groupState.endSplitting() // A proof that can be joined needs more memory.
 	j.blame.outgrown = max(j.blame.outgrown, d.memory)
 	p.countFailure(j, d)
 	if j.blame.attempts >= p.s.config.AttemptsMax {

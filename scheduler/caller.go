@@ -23,7 +23,7 @@ type attachments struct {
 }
 
 func newAttachments(s *Scheduler) attachments {
-	return attachments{s: s, callers: heap[*job]{less: (*job).checkedBefore, indexOf: func(j *job) *int { return &j.caller.heapIndex }}}
+	return attachments{s: s, callers: heap[*job]{less: (*job).callerCheckDueBefore, indexOf: func(j *job) *int { return &j.caller.heapIndex }}}
 }
 
 // forget stops following the caller of a job that has ended. It does nothing for a job that is not attached.
@@ -45,13 +45,13 @@ func (c Config) callerWait() time.Duration { return cmp.Or(c.CallerWait, time.Mi
 // two turns before the job gets no new lease.
 func (c Config) CallerInterval() time.Duration { return c.callerWait() / 12 }
 
-func (j *job) attached() bool { return j.AttachedBytes > 0 }
+func (j *job) isAttached() bool { return j.AttachedBytes > 0 }
 
-func (j *job) checkedBefore(k *job) bool {
+func (j *job) callerCheckDueBefore(k *job) bool {
 	if !j.caller.due.Equal(k.caller.due) {
 		return j.caller.due.Before(k.caller.due)
 	}
-	return j.before(k)
+	return j.isOlderThan(k)
 }
 
 // awaitCaller begins to wait for the caller of a job that is new in this term.
@@ -75,14 +75,14 @@ func (p *attachments) callerSeen(id JobID) {
 	j.caller.excused = false
 	j.caller.seen = p.s.now
 	p.checkCallerAt(j, p.s.now.Add(p.s.config.callerWait()/4))
-	if !j.queued && !j.parked && j.need() > 0 {
-		p.s.enqueue(j, arrival(j))
+	if !j.queued && !j.parked && j.leasesNeeded() > 0 {
+		p.s.enqueue(j, newJobExplanation(j))
 	}
 }
 
 // excuseCaller lets a job do without its absent caller for a while, because its helpers have the traces.
 func (p *attachments) excuseCaller(j *job, most time.Duration) {
-	if (j.caller.absent || j.caller.excused) && j.caller.heapIndex >= 0 && j.need() > 0 {
+	if (j.caller.absent || j.caller.excused) && j.caller.heapIndex >= 0 && j.leasesNeeded() > 0 {
 		j.caller.absent, j.caller.excused = false, true
 		p.checkCallerAt(j, p.s.now.Add(most))
 		if j.state == JobQueued { // A job that is just losing its lease may be ending. Otherwise it is queued afterwards.
@@ -94,7 +94,7 @@ func (p *attachments) excuseCaller(j *job, most time.Duration) {
 // withdrawExcuse is for a job whose helpers cannot take over. It leaves the queue in the next step.
 func (p *attachments) withdrawExcuse(j *job) {
 	p.checkCallerAt(j, p.s.now)
-	j.decision = waiting(WaitCaller)
+	j.decision = waitingFor(WaitCaller)
 }
 
 // checkCallers takes the jobs of absent callers out of the queue, and fails those that have waited too long.
@@ -110,18 +110,18 @@ func (p *attachments) checkCallers() {
 			p.checkCallerAt(j, j.caller.seen.Add(wait))
 			if j.queued {
 				p.s.dequeue(j)
-				j.decision = waiting(WaitCaller)
+				j.decision = waitingFor(WaitCaller)
 			}
-			if len(j.group.helpers) > 0 && len(j.leases) > 0 && p.surelyUnfed(j.leases[0]) { // A whole group would wait for the traces.
+			if len(j.groupState.helpers) > 0 && len(j.leases) > 0 && p.surelyUnfed(j.leases[0]) { // A whole group would wait for the traces.
 				l, reason := j.leases[0], "the caller left before it had sent the traces"
 				if l.group == nil || !l.group.resumed {
-					j.group.startOver() // The helpers have no results, so they do not take over.
+					j.groupState.startOver() // The helpers have no results, so they do not take over.
 				}
 				p.s.cancel(l, reason)
 				p.stalled(l, reason)
 			}
-		case j.needsCaller() && p.s.now.Sub(j.orphaned) < p.s.config.JoinGrace: // Its worker may return with the traces.
-			p.checkCallerAt(j, j.orphaned.Add(p.s.config.JoinGrace))
+		case j.needsCaller() && p.s.now.Sub(j.orphanedSince) < p.s.config.JoinGrace: // Its worker may return with the traces.
+			p.checkCallerAt(j, j.orphanedSince.Add(p.s.config.JoinGrace))
 		case j.needsCaller() && len(j.leases) == 0 && p.s.now.Before(p.heardAgainBy()):
 			p.checkCallerAt(j, p.heardAgainBy())
 		case j.needsCaller():
@@ -148,12 +148,12 @@ func (p *attachments) heardAgainBy() time.Time {
 // needsCaller tells whether an attached job has neither a proof nor a worker with its witness.
 func (j *job) needsCaller() bool {
 	if len(j.leases) > 0 {
-		return j.state.unproved() && j.leases[0].unfed()
+		return j.state.isUnproved() && j.leases[0].unfed()
 	}
-	return j.state.unproved() && !slices.ContainsFunc(j.group.helpers, func(h *lease) bool { return h.fed() && !h.over() })
+	return j.state.isUnproved() && !slices.ContainsFunc(j.groupState.helpers, func(h *lease) bool { return h.fed() && !h.over() })
 }
 
 // waitsForCaller tells whether the job is held up by its caller, and not by the cluster.
 func (j *job) waitsForCaller() bool {
-	return j.attached() && j.needsCaller() && !j.queued && (!j.parked || j.caller.absent)
+	return j.isAttached() && j.needsCaller() && !j.queued && (!j.parked || j.caller.absent)
 }

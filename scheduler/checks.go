@@ -84,7 +84,7 @@ func (p *checks) assemble(j *job, r result, reason string) {
 	p.s.cancelAll(j, "another attempt has proved the job")
 	p.s.setState(j, JobAssembled)
 	j.checks.assembled = r
-	j.decision = decided(reason)
+	j.decision = decisionText(reason)
 	p.s.counters.Assembled++
 	p.s.recordDecision(Decision{Kind: "assembled", Job: j.ID, Device: r.device, Fence: r.fence, Reason: reason})
 	p.s.emit(Assembled{Job: j.ID, Device: r.device, Fence: r.fence, ProofDigest: r.digest, Reason: reason})
@@ -103,7 +103,7 @@ func (p *checks) lost(e ProofLost) {
 func (p *checks) newRound(j *job, wanted int, reason string) {
 	j.checks.round, j.checks.wanted = nil, wanted
 	p.s.setState(j, JobQueued)
-	p.s.enqueue(j, decided(reason))
+	p.s.enqueue(j, decisionText(reason))
 }
 
 // released trusts the device whose proof the voters have released, and blames the devices that the release shows to be wrong.

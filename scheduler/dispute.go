@@ -48,7 +48,7 @@ func (p *checks) judgeOtherBuild(j *job, r result) {
 // whose proof was rejected, then a build that is not the cluster's, and then the GPU whose proof is sampled.
 func (p *checks) likelier(j *job) result {
 	first, last := j.checks.round[0], j.checks.round[len(j.checks.round)-1]
-	if j.sampling() {
+	if j.isSampleCheck() {
 		first, last = last, first
 	}
 	switch {
@@ -62,7 +62,7 @@ func (p *checks) likelier(j *job) result {
 
 // requestReference requests a reference proof to decide between results. It returns false if no voter can make that proof.
 func (p *checks) requestReference(j *job, disputed ...result) bool {
-	if j.attached() {
+	if j.isAttached() {
 		p.s.recordDecision(Decision{Kind: "dispute", Job: j.ID, Reason: "two proofs differ, but no voter has the witness, so no reference proof was requested"})
 		return false
 	}
@@ -162,7 +162,7 @@ func (p *checks) rejected(e ProofRejected) {
 	}
 	j.checks.rejectedFrom = j.checks.assembled.worker
 	j.checks.rejected = append(j.checks.rejected, e.ProofDigest)
-	if j.attached() || p.s.groups.oversized(j) { // Such a job has only one attempt at a time.
+	if j.isAttached() || p.s.groups.oversized(j) { // Such a job has only one attempt at a time.
 		j.checks.repeatedOnce = true
 		if d := p.s.deviceByID[j.checks.assembled.device]; d != nil {
 			j.blame.avoid(d)
@@ -210,7 +210,7 @@ func (p *checks) judge(j *job) bool {
 		return true
 	}
 	p.s.setState(j, JobDisputed)
-	j.decision = decided("two devices disagree: a reference proof will decide")
+	j.decision = decisionText("two devices disagree: a reference proof will decide")
 	if !p.requestReference(j, a, b) {
 		p.conclude(j, p.likelier(j))
 	}
@@ -225,7 +225,7 @@ func (p *checks) judgeAlone(j *job) bool {
 // conclude ends a comparison with the result r, and blames the device that made the rejected proof. If r equals that
 // proof, all devices agree, so the job fails and no device is blamed.
 func (p *checks) conclude(j *job, r result) {
-	if j.sampling() && p.s.quarantine.bars(r.device, r.worker) {
+	if j.isSampleCheck() && p.s.quarantine.bars(r.device, r.worker) {
 		p.newRound(j, 1, "the device was quarantined while its proof waited for the sample check")
 		return
 	}

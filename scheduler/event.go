@@ -50,7 +50,7 @@ type Job struct {
 	// Revived counts how often the job was taken up again after its end.
 	Revived uint32
 
-	plans Plans // see complete
+	effectivePlans Plans // see complete
 }
 
 // jobKind says what a job is, for people: the family that its rate's key names, or, if that

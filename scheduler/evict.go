@@ -67,7 +67,7 @@ func (s *Scheduler) purge(d *device, reason string) {
 		d.incoming[0].forgetThief()
 	}
 	if d.reserved != nil {
-		d.reserved.reserved = nil
+		d.reserved.reservedDevice = nil
 		d.reserved = nil
 	}
 }

@@ -122,19 +122,19 @@ func jobRules() []rule {
 	}, {
 		name:     "tenant's limit",
 		waived:   outlooks | inGroup, // The limit bounds the size of a group instead.
-		concerns: func(j *job) bool { return j.owner.limits.Devices > 0 },
-		rejects:  func(_ *Scheduler, j *job, d *device) bool { return !j.owner.mayUse(d) },
+		concerns: func(j *job) bool { return j.tenant.limits.Devices > 0 },
+		rejects:  func(_ *Scheduler, j *job, d *device) bool { return !j.tenant.mayUse(d) },
 		reason:   says("would exceed the tenant's limit on devices"),
 	}, {
 		name:     "one attempt",
 		waived:   outlooks | inGroup, // The members of a group share one attempt.
 		concerns: func(j *job) bool { return len(j.leases)+len(j.checks.round) > 0 },
-		rejects:  func(_ *Scheduler, j *job, d *device) bool { return j.on(d) },
+		rejects:  func(_ *Scheduler, j *job, d *device) bool { return j.hasAttemptOn(d) },
 		reason:   says("cannot check the proof of its own worker"),
 	}, {
 		name:    "other worker",
 		waived:  allBut(forHedge), // The cause of a delay is often the machine.
-		rejects: func(_ *Scheduler, j *job, d *device) bool { return j.with(d.worker) },
+		rejects: func(_ *Scheduler, j *job, d *device) bool { return j.hasLeaseOnWorker(d.worker) },
 		reason:  says("belongs to the worker that is late"),
 	}, {
 		name:     "best retry",
@@ -151,8 +151,8 @@ func jobRules() []rule {
 	}, {
 		name:     "suspects apart",
 		waived:   outlooks,
-		concerns: (*job).killsWorkers,
-		rejects:  func(_ *Scheduler, j *job, d *device) bool { return j.meetsSuspect(d.worker) },
+		concerns: (*job).isSuspectedOfKillingWorkers,
+		rejects:  func(_ *Scheduler, j *job, d *device) bool { return j.workerHasOtherSuspect(d.worker) },
 		reason:   says("belongs to a worker with another job that is suspected of killing workers"),
 	}}
 }
@@ -299,7 +299,7 @@ func (s *Scheduler) worseRetry(j *job, d *device) bool {
 // hasAlternative reports whether a device that is not excluded could make a further attempt at the job, now or soon.
 func (s *Scheduler) hasAlternative(j *job, excluded func(*device) bool) bool {
 	later := s.filter(j, forLater)
-	return slices.ContainsFunc(s.devices, func(d *device) bool { return !excluded(d) && !j.on(d) && later.allows(d) })
+	return slices.ContainsFunc(s.devices, func(d *device) bool { return !excluded(d) && !j.hasAttemptOn(d) && later.allows(d) })
 }
 
 // another reports whether the job has an alternative on a worker on which it has not failed.

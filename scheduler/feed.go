@@ -16,7 +16,7 @@ const feedRateMin = 4 << 20
 // too many at once would all be ended as too slow.
 const tenantFeedsMax = 2
 
-func (l *lease) unfed() bool { return l.job.attached() && !l.fed() && !l.over() }
+func (l *lease) unfed() bool { return l.job.isAttached() && !l.fed() && !l.over() }
 
 // unfed is the device's lease that waits for its witness, or nil.
 func (d *device) unfed() *lease {
@@ -34,12 +34,12 @@ func (p *attachments) mayFeed(j *job) bool {
 		if k == j {
 			break
 		}
-		if k.owner == j.owner && k.attached() {
+		if k.tenant == j.tenant && k.isAttached() {
 			feeds++
 		}
 	}
 	for _, d := range p.s.devices {
-		if l := d.unfed(); l != nil && !l.helps() && l.job.owner == j.owner {
+		if l := d.unfed(); l != nil && !l.helps() && l.job.tenant == j.tenant {
 			feeds++
 		}
 	}
@@ -78,7 +78,7 @@ func (j *job) workingBytes(d *device) uint64 {
 // does not stay idle during a feed.
 func (p *attachments) hasCapacityFor(d *device, j *job) bool {
 	if d.unfed() != nil {
-		return !j.attached() && d.fitsBeside(j)
+		return !j.isAttached() && d.fitsBeside(j)
 	}
 	return d.fitsBeside(j) && d.crowded != p.s.placementPass
 }
@@ -101,7 +101,7 @@ func (p *attachments) fed(l *lease) {
 // followFeeds reads a heartbeat for the attached parts of a device. Such a part is never hedged, so it is ended here if
 // it takes far too long, whatever the worker reports.
 func (p *attachments) followFeeds(d *device, state DeviceState) {
-	if !slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job.attached() }) {
+	if !slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job.isAttached() }) {
 		return
 	}
 	for _, l := range slices.Clone(d.queue) {
@@ -123,7 +123,7 @@ func (p *attachments) followFeeds(d *device, state DeviceState) {
 
 // feedTime is a cautious prediction of how long the job's feed takes. It is 0 unless the job is attached.
 func (j *job) feedTime() time.Duration {
-	if !j.attached() {
+	if !j.isAttached() {
 		return 0
 	}
 	return time.Second + clampDuration(float64(j.AttachedBytes)/feedRateMin*1e9)
@@ -133,7 +133,7 @@ func (j *job) feedTime() time.Duration {
 func (p *attachments) feedLimit(j *job) time.Duration {
 	limit := p.s.config.callerWait() + clampDuration(float64(j.AttachedBytes)/feedRateMin*1e9)
 	for _, c := range p.s.classes {
-		if c.tenantQueues.len() > 1 || c.tenantQueues.len() == 1 && c.tenantQueues.first().tenant != j.owner {
+		if c.tenantQueues.len() > 1 || c.tenantQueues.len() == 1 && c.tenantQueues.first().tenant != j.tenant {
 			return limit
 		}
 	}
@@ -144,7 +144,7 @@ func (p *attachments) feedLimit(j *job) time.Duration {
 func (p *attachments) feedFailed(l *lease, r Report) {
 	reason := fmt.Sprintf("%s on %s: %s", r.Outcome, l.device.id, truncateReason(r.Reason))
 	switch {
-	case !l.job.attached():
+	case !l.job.isAttached():
 		p.s.handleUnavailable(l.job, l.device, r)
 	case r.Outcome == BadFeed:
 		p.s.counters.FailedFeeds++

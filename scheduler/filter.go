@@ -44,7 +44,7 @@ func (s *Scheduler) candidate(j *Job) *job {
 	if t == nil {
 		t = &tenant{name: j.Tenant, limits: s.fairness.limitsOf(j.Tenant)}
 	}
-	return &job{Job: *j, owner: t}
+	return &job{Job: *j, tenant: t}
 }
 
 // obstacle returns the first rule that keeps the job off the device, or nil.

@@ -38,7 +38,7 @@ func ForecastOn(c Config, spec Job, offer Device, workers int) (Forecast, bool) 
 // NeedOn states what a job needs of workers that each offer one such device. It judges the largest number of workers
 // that a group can have, so the obstacles are those that no further worker removes.
 func NeedOn(c Config, spec Job, offer Device) Need {
-	spec.complete()
+	spec.normalize()
 	return idleCluster(c, spec.Level, offer, ParticipantsMax).groups.need(&spec)
 }
 

@@ -116,11 +116,11 @@ func (p *groups) candidates(j *job) (devices []*device, empty int) {
 func (p *groups) earliestOf(j *job, candidates []*device, empty int) []*device {
 	limit := p.sizeLimit(&j.Job)
 	spread(nil, candidates[:empty])
-	if group := p.firstGroupThatFits(&j.Job, candidates[:empty], min(limit, j.owner.spareDevices())); group != nil {
+	if group := p.firstGroupThatFits(&j.Job, candidates[:empty], min(limit, j.tenant.spareDevices())); group != nil {
 		return group
 	}
 	group := p.firstGroupThatFits(&j.Job, candidates, limit)
-	if !j.owner.mayUseAll(group) { // An empty device may have replaced a held device that the tenant already uses.
+	if !j.tenant.mayUseAll(group) { // An empty device may have replaced a held device that the tenant already uses.
 		held := slices.DeleteFunc(slices.Clone(candidates), func(d *device) bool { return d.hold.job != j })
 		held = p.firstGroupThatFits(&j.Job, held, limit)
 		if held != nil {
@@ -140,19 +140,19 @@ func (p *groups) place(j *job) bool {
 	case devices == nil:
 		p.endHolds(j)
 		j.decision = p.whyNoGroup(j)
-	case p.s.now.Before(j.group.retryAt):
+	case p.s.now.Before(j.groupState.retryAt):
 		p.endHolds(j)
-		j.decision = waiting(WaitGroupRetry)
-	case len(j.group.helpers) > 0:
-		j.decision = waiting(WaitOldHelpers)
-		for _, l := range j.group.helpers {
+		j.decision = waitingFor(WaitGroupRetry)
+	case len(j.groupState.helpers) > 0:
+		j.decision = waitingFor(WaitOldHelpers)
+		for _, l := range j.groupState.helpers {
 			if !l.dismissed { // The journal of a dismissed helper may show who has spoiled the proof.
 				p.s.cancel(l, "the job starts again")
 			}
 		}
 	case p.s.awaitsWorker(j, devices[0]):
 		p.endHolds(j)
-	case !j.owner.mayUseAll(devices) || j.attached() && !p.s.attachments.mayFeed(j):
+	case !j.tenant.mayUseAll(devices) || j.isAttached() && !p.s.attachments.mayFeed(j):
 		p.releaseDevices(j)
 		p.gather(j, len(devices))
 		p.recallOwnHelpers(j, len(devices))
@@ -166,7 +166,7 @@ func (p *groups) place(j *job) bool {
 		p.clearHeld(devices)
 		j.decision = waitingForGroup(WaitGroup, j, devices)
 	default:
-		j.decision = p.behindForming()
+		j.decision = p.explainBehindForming()
 	}
 	return false
 }
@@ -203,13 +203,13 @@ func (p *groups) clearHeld(devices []*device) {
 
 // recallOwnHelpers recalls the optional helpers of the job's tenant, if its limit then has room for so many devices.
 func (p *groups) recallOwnHelpers(j *job, devices int) {
-	own := func(d *device) bool { l := p.optionalHelper(d); return l != nil && l.job.owner == j.owner }
+	own := func(d *device) bool { l := p.optionalHelper(d); return l != nil && l.job.tenant == j.tenant }
 	optional := slices.DeleteFunc(slices.Clone(p.s.devices), func(d *device) bool { return !own(d) })
-	if j.owner.spareDevices()+len(optional) < devices {
+	if j.tenant.spareDevices()+len(optional) < devices {
 		return
 	}
 	for _, d := range optional {
-		if j.owner.spareDevices() < devices && own(d) {
+		if j.tenant.spareDevices() < devices && own(d) {
 			p.recall(helperOn(d), "another job of the tenant needs a group")
 		}
 	}
@@ -219,7 +219,7 @@ func (p *groups) recallOwnHelpers(j *job, devices int) {
 // tries the first job, and then the shortest job whose suitable devices are all busy.
 func (p *groups) placeBehind(f *flow, open []*device) bool {
 	first := f.jobs.first()
-	if f.jobs.len() < 2 || first.owner.spareDevices() < 2 {
+	if f.jobs.len() < 2 || first.tenant.spareDevices() < 2 {
 		return false
 	}
 	idle := slices.DeleteFunc(slices.Clone(open), func(d *device) bool { return !p.s.idle(d) || !d.worker.reclaimAt.IsZero() })
@@ -230,24 +230,24 @@ func (p *groups) placeBehind(f *flow, open []*device) bool {
 		return false
 	}
 	type prospect struct{ grouped, oversized bool }
-	prospects := map[demand]prospect{}
+	prospects := map[requirements]prospect{}
 	var next, shortest *job
 	for _, j := range f.jobs.items {
 		if j == first || j.SplitProfile.Blocks < 2 || j.DevicesMax == 1 {
 			continue
 		}
-		like := p.s.demand(j)
+		like := p.s.requirementsOf(j)
 		its, known := prospects[like]
 		if !known {
 			fits := func(d *device) bool { return d.fits(j) }
-			its.grouped = !slices.ContainsFunc(idle, fits) && p.firstGroupThatFits(&j.Job, idle, min(p.sizeLimit(&j.Job), j.owner.spareDevices())) != nil
+			its.grouped = !slices.ContainsFunc(idle, fits) && p.firstGroupThatFits(&j.Job, idle, min(p.sizeLimit(&j.Job), j.tenant.spareDevices())) != nil
 			its.oversized = p.oversized(j)
 			prospects[like] = its
 		}
 		if !its.grouped || !its.oversized && !p.splittable(j) {
 			continue
 		}
-		if (next == nil || j.precedes(next)) && like != p.s.demand(first) {
+		if (next == nil || j.precedes(next)) && like != p.s.requirementsOf(first) {
 			next = j
 		}
 		if !its.oversized && (shortest == nil || j.shorterThan(shortest)) {
@@ -260,12 +260,12 @@ func (p *groups) placeBehind(f *flow, open []*device) bool {
 // grantOversized grants an oversized job to the devices, and to further idle devices if no other job waits.
 func (p *groups) grantOversized(j *job, devices []*device) {
 	g := p.divide(j, devices)
-	if !j.group.moreComing && !p.othersWait(j) {
+	if !j.groupState.moreComing && !p.othersWait(j) {
 		g = p.enlarge(j, p.withIdle(j, devices), g)
 	}
 	p.s.fairness.takeTurn(j)
 	p.s.fairness.served(j.Class)
-	j.group.startOver()      // This group may also lose its coordinator.
+	j.groupState.startOver() // This group may also lose its coordinator.
 	if j.checks.wanted > 1 { // No second group repeats a rejected proof.
 		j.checks.repeatOnce()
 	}
@@ -278,7 +278,7 @@ func (p *groups) grantOversized(j *job, devices []*device) {
 // earlier group has reconnected goes back to its place in the queue.
 func (p *groups) form() {
 	for _, j := range slices.Clone(p.gathering) {
-		if p.needed(j) && len(j.group.helpers) == 0 {
+		if p.needed(j) && len(j.groupState.helpers) == 0 {
 			p.place(j)
 		} else {
 			p.endHolds(j)

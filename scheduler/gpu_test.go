@@ -56,7 +56,7 @@ func TestSampleMovesToALaterProofWhileOtherWorkersHaveLongParts(t *testing.T) {
 		f.deviceByID["b/0"].kind = "cuda:0"
 		waits := func(id byte) bool {
 			f.step(reportOf(f.step(cuttable(id, State, 1000))[0], Proved))
-			return f.jobs[JobID{id}].sampling()
+			return f.jobs[JobID{id}].isSampleCheck()
 		}
 		if got := waits(2); got != (every == 1) {
 			t.Fatalf("one sample in %d: the proof waits for the long part: %v", every, got)
@@ -81,7 +81,7 @@ func TestOnlyOneSampleIsPutOff(t *testing.T) {
 	f.deviceByID["b/0"].kind = "cuda:0"
 	for id := byte(2); id <= 4; id++ {
 		f.step(reportOf(f.step(cuttable(id, State, 1000))[0], Proved))
-		if waits := f.jobs[JobID{id}].sampling(); waits != (id == 4) {
+		if waits := f.jobs[JobID{id}].isSampleCheck(); waits != (id == 4) {
 			t.Errorf("job %d waits for a sample: %v", id, waits)
 		}
 	}

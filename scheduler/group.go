@@ -19,12 +19,12 @@ const (
 // jobs (recall.go). A long proof on one such worker is an open group with one seat. It is treated as a whole proof
 // until its first helper joins.
 //
-// The policy owns jobGroup, every roster, a device's hold and excludedUntil, and a worker's link. These
+// The policy owns jobGroupState, every roster, a device's hold and excludedUntil, and a worker's link. These
 // invariants hold after each step:
 //
-//   - All live helpers of a job that are not dismissed have the roster jobGroup.last.
+//   - All live helpers of a job that are not dismissed have the roster jobGroupState.last.
 //   - At most one group is forming. Its job is queued, and is in gathering.
-//   - A job is in gathering if and only if its jobGroup.needs is not zero.
+//   - A job is in gathering if and only if its jobGroupState.needs is not zero.
 //   - A device is held either for the forming job, or until a time at most two lease periods away.
 //   - delayed is zero while no group is forming.
 type groups struct {
@@ -41,8 +41,8 @@ type groups struct {
 	reviewAt time.Time
 }
 
-// jobGroup is a job's state in the policy groups.
-type jobGroup struct {
+// jobGroupState is a job's state in the policy groups.
+type jobGroupState struct {
 	// helpers are the leases beside the coordinator's lease, including cancelled leases that a worker still has.
 	// There are fewer than ParticipantsMax.
 	helpers []*lease
@@ -73,7 +73,7 @@ type jobGroup struct {
 	holds           bool // true whenever a device is held for the job
 }
 
-func (g *jobGroup) addHelper(l *lease) {
+func (g *jobGroupState) addHelper(l *lease) {
 	if g.last != l.group {
 		g.last, g.heirs = l.group, nil
 	}
@@ -86,23 +86,23 @@ func (g *jobGroup) addHelper(l *lease) {
 }
 
 // removeHelper does nothing if the lease is not a helper's.
-func (g *jobGroup) removeHelper(l *lease) {
+func (g *jobGroupState) removeHelper(l *lease) {
 	g.helpers = slices.DeleteFunc(g.helpers, func(x *lease) bool { return x == l })
 }
 
 // disinherit records that the device no longer has results of the job.
-func (g *jobGroup) disinherit(id DeviceID) {
+func (g *jobGroupState) disinherit(id DeviceID) {
 	g.heirs = slices.DeleteFunc(g.heirs, func(x DeviceID) bool { return x == id })
 }
 
 // disinheritAll keeps the former helpers from taking over.
-func (g *jobGroup) disinheritAll() { g.heirs = nil }
+func (g *jobGroupState) disinheritAll() { g.heirs = nil }
 
 // startOver lets the job be split as if it had had no group. Its former helpers do not take over.
-func (g *jobGroup) startOver() { g.closed, g.heirs = false, nil }
+func (g *jobGroupState) startOver() { g.closed, g.heirs = false, nil }
 
 // endSplitting makes the next attempt whole, if a single device can prove the job.
-func (g *jobGroup) endSplitting() { g.closed, g.heirs = true, nil }
+func (g *jobGroupState) endSplitting() { g.closed, g.heirs = true, nil }
 
 // role is a lease's position in a group. It is zero for a whole proof.
 type role struct {
@@ -137,7 +137,7 @@ func (r *role) whole(took time.Duration) time.Duration {
 
 // splittable reports whether the job's next attempt may have helpers, although a single device could prove it.
 func (p *groups) splittable(j *job) bool {
-	closed := j.group.closed || j.blame.vanishedOpen && j.killsWorkers()
+	closed := j.groupState.closed || j.blame.vanishedOpen && j.isSuspectedOfKillingWorkers()
 	return p.sizeLimit(&j.Job) > 1 && j.SplitProfile.Blocks > 1 && !closed && j.checks.wanted == 1
 }
 
@@ -197,7 +197,7 @@ func allGrow(devices []*device) bool {
 
 // addParticipants gives each device a lease with a seat of a new roster. The first device coordinates.
 func (p *groups) addParticipants(j *job, r *group, devices []*device, shares []int) (leases []*lease) {
-	j.group.last, j.group.heirs = r, nil
+	j.groupState.last, j.groupState.heirs = r, nil
 	for i, d := range devices {
 		as := role{function: asHelper, group: r, share: r.share + r.keyDelay}
 		if i == 0 {
@@ -230,10 +230,10 @@ func (p *groups) leaseLost(l *lease, reason string) {
 	case l.helps():
 		p.helperLost(l)
 	case l.coordinates():
-		if l.job.need() > 0 { // A hedge may go on.
+		if l.job.leasesNeeded() > 0 { // A hedge may go on.
 			p.holdHeirs(l.job, 2*p.s.config.Lease)
 		}
-		if l.group == l.job.group.last && (l.group.participants[0].missing.IsZero() || l.job.need() <= 0) {
+		if l.group == l.job.groupState.last && (l.group.participants[0].missing.IsZero() || l.job.leasesNeeded() <= 0) {
 			p.disband(l.job, "the coordinator is gone: "+reason)
 		}
 	}
@@ -244,8 +244,8 @@ func (p *groups) helperLost(l *lease) {
 	at := &l.group.participants[l.rank]
 	l.group.disturbed, at.Left = true, at.missing.IsZero()
 	at.worked = l.progress.steps > 0 && !p.s.now.Before(l.warmAt)
-	if l.job.attached() && !l.fed() { // It has nothing to take over with.
-		l.job.group.disinherit(l.device.id)
+	if l.job.isAttached() && !l.fed() { // It has nothing to take over with.
+		l.job.groupState.disinherit(l.device.id)
 	}
 	c := l.job.coordinator(l.group)
 	if c == nil {
@@ -272,7 +272,7 @@ func (p *groups) regroup(l *lease) {
 
 // disband cancels the leases of all helpers of the job.
 func (p *groups) disband(j *job, reason string) {
-	for _, l := range j.group.helpers {
+	for _, l := range j.groupState.helpers {
 		p.s.cancel(l, reason)
 	}
 }

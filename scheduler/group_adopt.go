@@ -15,7 +15,7 @@ func (p *groups) leaseExpired(l *lease) {
 		l.group.participants[l.rank].missing = p.s.now
 		l.group.participants[l.rank].leased = true
 		if l.unreachable && !l.job.hasHelpers(l.group) { // Its former helpers keep their traces only briefly.
-			l.job.group.deserted = l.group
+			l.job.groupState.deserted = l.group
 		}
 	}
 }
@@ -35,7 +35,7 @@ func (r Resident) hasValidRank() bool {
 
 // groupOf returns the roster of the attempt to which a resident part belongs, or nil if this leader does not know it.
 func (j *job) groupOf(r Resident) *group {
-	if last := j.group.last; last != nil && len(r.Participants) > 0 && last.participants[0].Fence == r.Participants[0].Fence {
+	if last := j.groupState.last; last != nil && len(r.Participants) > 0 && last.participants[0].Fence == r.Participants[0].Fence {
 		return last
 	}
 	return nil
@@ -48,12 +48,12 @@ func (l *lease) hasRankOf(r Resident) bool {
 
 // hasHelpers reports whether the job has live helpers with this roster.
 func (j *job) hasHelpers(r *group) bool {
-	return slices.ContainsFunc(j.group.helpers, func(l *lease) bool { return !l.over() && l.group == r })
+	return slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return !l.over() && l.group == r })
 }
 
 // hasOtherGroup reports whether the job has live helpers with another roster.
 func (j *job) hasOtherGroup(r *group) bool {
-	return slices.ContainsFunc(j.group.helpers, func(l *lease) bool { return !l.over() && l.group != r })
+	return slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return !l.over() && l.group != r })
 }
 
 // hasConnectedAttempt reports whether a worker with a session proves or coordinates the job. Any other attempt may have crashed.
@@ -79,9 +79,9 @@ func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {
 		return "the job has another group"
 	case !r.Helps:
 		return ""
-	case !j.state.unproved() || len(j.group.helpers) >= ParticipantsMax-1 || otherGroup || !j.owner.mayUse(d):
+	case !j.state.isUnproved() || len(j.groupState.helpers) >= ParticipantsMax-1 || otherGroup || !j.tenant.mayUse(d):
 		return "the job does not need this helper"
-	case known == nil && (j.group.last != nil || j.hasConnectedAttempt() || r.Fence.Term == p.s.term):
+	case known == nil && (j.groupState.last != nil || j.hasConnectedAttempt() || r.Fence.Term == p.s.term):
 		return "the helper's group has ended"
 	case known == nil:
 	case known.participants[0].missing.IsZero() && j.coordinator(known) == nil:
@@ -102,18 +102,18 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	at := &known.participants[r.Rank]
 	at.missing = time.Time{}
 	at.Left = false
-	j.group.deserted = nil
+	j.groupState.deserted = nil
 	if r.IsCoordinator && j.hasOtherGroup(known) { // It continues alone, as a hedge.
 		for i := 1; i < len(known.participants); i++ {
 			known.participants[i].Left, known.participants[i].missing = true, time.Time{}
 		}
-	} else if r.IsCoordinator && j.group.last != known {
-		j.group.last, j.group.heirs = known, nil
+	} else if r.IsCoordinator && j.groupState.last != known {
+		j.groupState.last, j.groupState.heirs = known, nil
 	}
 	does := asWhole
 	if r.Helps {
 		does = asHelper
-	} else if r.IsCoordinator || j.group.last == known { // A helper may have joined a coordinator that has not heard of it yet.
+	} else if r.IsCoordinator || j.groupState.last == known { // A helper may have joined a coordinator that has not heard of it yet.
 		does = asCoordinator
 	}
 	as := role{function: does, group: known, rank: r.Rank}
@@ -124,8 +124,8 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 		known.paced = 1
 	}
 	known.share = 0
-	if r.Helps && !j.hasConnectedAttempt() && (j.orphaned.IsZero() || len(j.leases) > 0) {
-		j.orphaned = p.s.now
+	if r.Helps && !j.hasConnectedAttempt() && (j.orphanedSince.IsZero() || len(j.leases) > 0) {
+		j.orphanedSince = p.s.now
 	}
 	if !r.Helps {
 		for _, h := range l.members()[1:] {

@@ -132,7 +132,7 @@ func (j *job) coordinator(r *group) *lease {
 // members returns the live leases of a coordinator's group, beginning with its own.
 func (l *lease) members() []*lease {
 	members := []*lease{l}
-	for _, h := range l.job.group.helpers {
+	for _, h := range l.job.groupState.helpers {
 		if !h.over() && h.group == l.group {
 			members = append(members, h)
 		}

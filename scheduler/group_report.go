@@ -30,20 +30,20 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 	}
 	switch {
 	case r.Outcome == Crashed && !r.InvalidProof:
-		j.group.crashes++
+		j.groupState.crashes++
 		p.coordinatorFailed(l, reason)
 	case r.Outcome == Crashed, r.Outcome == OutOfMemory, r.Outcome == TimeLimit:
 		p.groupFailed(l, r, reason)
 	case r.Outcome == Declined:
 		return p.coordinatorDeclined(l, r, lostHelper, reason)
 	case r.Outcome == InvalidWitness:
-		j.group.endSplitting()
+		j.groupState.endSplitting()
 		return false
 	case l.group.resumed && (r.Outcome == Unavailable || r.Outcome == FeedStalled): // It has lost the traces, but other helpers have them.
 		p.holdHeirs(j, 2*p.s.config.Lease)
 		return false
 	default:
-		j.group.heirs = nil
+		j.groupState.heirs = nil
 		return false
 	}
 	return true
@@ -60,12 +60,12 @@ func (p *groups) coordinatorDeclined(l *lease, r Report, lostHelper bool, reason
 		p.lackedHelpers(l, reason)
 	case p.oversized(j):
 		p.groupFailed(l, r, reason)
-	case j.group.declined:
-		j.group.endSplitting()
+	case j.groupState.declined:
+		j.groupState.endSplitting()
 		return false
 	default: // The cause may be a join that never came, or a lost connection that an older release does not report.
-		j.group.declined = true
-		j.group.heirs = nil
+		j.groupState.declined = true
+		j.groupState.heirs = nil
 		return false
 	}
 	return true
@@ -98,10 +98,10 @@ func (p *groups) helperVanished(l *lease) {
 func (p *groups) lackedHelpers(c *lease, reason string) {
 	j, lost := c.job, c.group.vanished
 	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: c.device.id, Fence: c.fence, Reason: reason})
-	j.group.heirs = nil
+	j.groupState.heirs = nil
 	if c.group.severed {
-		j.group.shortages++
-		j.group.retryAt = p.s.now.Add(backoff(time.Second, j.group.shortages, time.Minute) - time.Second) // Other workers may be tried at once.
+		j.groupState.shortages++
+		j.groupState.retryAt = p.s.now.Add(backoff(time.Second, j.groupState.shortages, time.Minute) - time.Second) // Other workers may be tried at once.
 	}
 	p.s.again(j, reason)
 	if w := p.s.workers[lost.worker]; lost.worker != "" && (w == nil || !w.connected || w.process != lost.number) {
@@ -112,9 +112,9 @@ func (p *groups) lackedHelpers(c *lease, reason string) {
 // coordinatorFailed handles a coordinator that has crashed or hung. The helpers take over, unless that has happened too often.
 func (p *groups) coordinatorFailed(l *lease, reason string) {
 	j := l.job
-	j.group.failures++
-	if j.group.crashes >= crashesMax || j.group.failures >= p.s.config.AttemptsMax {
-		j.group.endSplitting()
+	j.groupState.failures++
+	if j.groupState.crashes >= crashesMax || j.groupState.failures >= p.s.config.AttemptsMax {
+		j.groupState.endSplitting()
 	}
 	p.holdHeirs(j, 2*p.s.config.Lease)
 	p.attemptFailed(l, reason)
@@ -123,12 +123,12 @@ func (p *groups) coordinatorFailed(l *lease, reason string) {
 // groupFailed handles a failure after which the results of the helpers are of no use.
 func (p *groups) groupFailed(l *lease, r Report, reason string) {
 	j := l.job
-	j.group.endSplitting()
+	j.groupState.endSplitting()
 	if r.Outcome == TimeLimit {
 		j.blame.noteTimeout()
 	}
 	if r.InvalidProof {
-		j.group.hadInvalidProof, j.group.last = true, l.group
+		j.groupState.hadInvalidProof, j.groupState.last = true, l.group
 		for _, id := range l.group.helpers() {
 			if d := p.s.deviceByID[id]; d != nil {
 				j.blame.avoid(d)
@@ -159,7 +159,7 @@ func (p *groups) helperReported(l *lease, r Report) {
 	p.setback(l.group)
 	if r.Outcome == Helped {
 		l.group.participants[l.rank].Left = true
-		j.group.disinherit(l.device.id)
+		j.groupState.disinherit(l.device.id)
 		return
 	}
 	p.helperLost(l)
@@ -169,7 +169,7 @@ func (p *groups) helperReported(l *lease, r Report) {
 	case o == Crashed, o == OutOfMemory, o == Declined:
 		l.group.faulted = l.group.faulted || !l.device.worker.leaving()
 		p.exclude(l.device.id)
-		j.group.disinherit(l.device.id)
+		j.groupState.disinherit(l.device.id)
 	case o == Orphaned:
 		p.orphaned(l)
 	}
@@ -186,9 +186,9 @@ func (p *groups) setback(r *group) {
 // orphaned handles a helper that has lost the connection to its coordinator.
 func (p *groups) orphaned(l *lease) {
 	j := l.job
-	if slices.Contains(j.group.heirs, l.device.id) { // A helper that is still in a step keeps its traces longer.
-		j.group.disinherit(l.device.id)
-		j.group.heirs = append(j.group.heirs, l.device.id)
+	if slices.Contains(j.groupState.heirs, l.device.id) { // A helper that is still in a step keeps its traces longer.
+		j.groupState.disinherit(l.device.id)
+		j.groupState.heirs = append(j.groupState.heirs, l.device.id)
 	}
 	switch c := j.coordinator(l.group); {
 	case c != nil && !l.running() && slices.ContainsFunc(c.members()[1:], func(h *lease) bool { return h.running() }):
@@ -198,8 +198,8 @@ func (p *groups) orphaned(l *lease) {
 		p.holdHeirs(j, p.s.config.SilentAfter) // the leader may be about to lose the coordinator too
 		p.endIfUnreachable(c)
 		p.s.removeWorkerIfUnused(c.device.worker)
-	case l.group == j.group.last && len(j.leases) == 0 && !slices.ContainsFunc(j.group.helpers, func(h *lease) bool { return !h.over() }):
-		j.group.deserted = l.group
+	case l.group == j.groupState.last && len(j.leases) == 0 && !slices.ContainsFunc(j.groupState.helpers, func(h *lease) bool { return !h.over() }):
+		j.groupState.deserted = l.group
 	}
 }
 

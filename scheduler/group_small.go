@@ -10,7 +10,7 @@ import (
 
 // mayUseSmall reports whether such a group may begin the job now.
 func (p *groups) mayUseSmall(j *job) bool {
-	return p.splittable(j) && len(j.leases)+len(j.group.helpers) == 0 && !p.s.now.Before(j.group.retryAt)
+	return p.splittable(j) && len(j.leases)+len(j.groupState.helpers) == 0 && !p.s.now.Before(j.groupState.retryAt)
 }
 
 // smallGroup returns the first of the candidates that hold the job together, at most so many. It returns nil if there are none.
@@ -38,7 +38,7 @@ func (p *groups) placeOnSmall(j *job) bool {
 	if !p.mayUseSmall(j) {
 		return false
 	}
-	g := p.smallGroup(j, p.s.filter(j, forParticipant).among(p.s.devices), j.owner.spareDevices())
+	g := p.smallGroup(j, p.s.filter(j, forParticipant).among(p.s.devices), j.tenant.spareDevices())
 	if g == nil {
 		return false
 	}
@@ -77,7 +77,7 @@ func (p *groups) recallForSmall(j *job, helpers []*lease) bool {
 			candidates = append(candidates, d)
 		}
 	}
-	g := p.smallGroup(j, candidates, j.owner.spareDevices())
+	g := p.smallGroup(j, candidates, j.tenant.spareDevices())
 	if g == nil || !p.beatsWaiting(j, g.time(j)+recruitWait) {
 		return false
 	}

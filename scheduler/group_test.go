@@ -128,7 +128,7 @@ func TestHelperThatDeclinesForADrainIsNotExcluded(t *testing.T) {
 		l.step(r)
 		l.pass(10 * time.Second)
 		l.wantMembers(1, want)
-		if faulted := l.jobs[JobID{1}].group.last.faulted; faulted != (want == 1) {
+		if faulted := l.jobs[JobID{1}].groupState.last.faulted; faulted != (want == 1) {
 			t.Errorf("%s: the decline counts against the job: %t", reason, faulted)
 		}
 	}

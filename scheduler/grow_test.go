@@ -190,7 +190,7 @@ func TestProofsShareDevicesByWeight(t *testing.T) {
 	l.pass(2 * time.Second)
 	l.step(lengthy(2, "heavy"))
 	l.pass(20 * time.Second)
-	if light, heavy := l.jobs[JobID{1}].owner, l.jobs[JobID{2}].owner; len(light.devices) > 5 || len(heavy.devices) < 11 {
+	if light, heavy := l.jobs[JobID{1}].tenant, l.jobs[JobID{2}].tenant; len(light.devices) > 5 || len(heavy.devices) < 11 {
 		t.Errorf("the tenants have %d and %d devices, want about 4 and 12", len(light.devices), len(heavy.devices))
 	}
 	recalls := l.View().Counters.Recalls
@@ -218,7 +218,7 @@ func TestHelpersDoNotMoveShortlyBeforeASplitEnds(t *testing.T) {
 		before := l.View().Counters.Recalls
 		first := l.jobs[JobID{1}].leases[0]
 		first.predicted = first.ran(l.at) + left
-		lost := l.jobs[JobID{3}].group.helpers[0].device.worker.id
+		lost := l.jobs[JobID{3}].groupState.helpers[0].device.worker.id
 		l.step(WorkerLost{Worker: lost, Dead: true})
 		delete(l.workers, lost)
 		l.pass(6 * time.Second)

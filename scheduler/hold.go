@@ -52,7 +52,7 @@ func (p *groups) holdDevices(j *job, devices []*device) {
 	}
 	p.forming = j
 	p.formedAt = p.s.now
-	j.group.holds = true
+	j.groupState.holds = true
 	earlier := false // some device has a part from before its hold
 	for _, d := range devices {
 		if d.hold.job != j {
@@ -84,7 +84,7 @@ func (p *groups) emptyAt(d *device) time.Time {
 
 // releaseDevices frees the devices that are held for the job.
 func (p *groups) releaseDevices(j *job) {
-	if !j.group.holds {
+	if !j.groupState.holds {
 		return
 	}
 	for _, d := range p.s.devices {
@@ -92,7 +92,7 @@ func (p *groups) releaseDevices(j *job) {
 			d.hold = hold{}
 		}
 	}
-	j.group.holds = false
+	j.groupState.holds = false
 	if p.forming == j {
 		p.forming, p.delayed = nil, time.Time{}
 	}
@@ -101,27 +101,27 @@ func (p *groups) releaseDevices(j *job) {
 // endHolds frees the devices that are held for the job, and the part of its tenant's limit that is kept for it.
 func (p *groups) endHolds(j *job) {
 	p.releaseDevices(j)
-	if j.group.needs > 0 {
-		j.group.needs, p.gathering = 0, slices.DeleteFunc(p.gathering, func(k *job) bool { return k == j })
+	if j.groupState.needs > 0 {
+		j.groupState.needs, p.gathering = 0, slices.DeleteFunc(p.gathering, func(k *job) bool { return k == j })
 	}
 }
 
 // gather records that the job's turn has come, and how many devices its group needs.
 func (p *groups) gather(j *job, devices int) {
-	if j.group.needs == 0 {
+	if j.groupState.needs == 0 {
 		p.gathering = append(p.gathering, j)
 	}
-	j.group.needs = devices
+	j.groupState.needs = devices
 }
 
 // starvesOwnGroup reports whether the job would take a device that its tenant's limit must leave to another job's group.
 func (p *groups) starvesOwnGroup(j *job) bool {
-	return j.owner.limits.Devices > 0 && j.Class != Consensus && j.group.needs == 0 && slices.ContainsFunc(p.gathering, func(k *job) bool {
-		return k.owner == j.owner && (j.owner.spareDevices() <= k.group.needs || p.oversized(j))
+	return j.tenant.limits.Devices > 0 && j.Class != Consensus && j.groupState.needs == 0 && slices.ContainsFunc(p.gathering, func(k *job) bool {
+		return k.tenant == j.tenant && (j.tenant.spareDevices() <= k.groupState.needs || p.oversized(j))
 	})
 }
 
 // awaitsTakeOver reports whether some former helper is held to take over from the job's coordinator.
 func (p *groups) awaitsTakeOver(j *job) bool {
-	return j.group.holds && j != p.forming && slices.ContainsFunc(p.s.devices, func(d *device) bool { return p.heldFor(d) == j })
+	return j.groupState.holds && j != p.forming && slices.ContainsFunc(p.s.devices, func(d *device) bool { return p.heldFor(d) == j })
 }

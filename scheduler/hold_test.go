@@ -281,7 +281,7 @@ func TestHoldsEndWhileAJobAwaitsItsEarlierGroup(t *testing.T) {
 	f := newFleet(t, 4, func(c *Config, _ *WorkerJoined) { c.Lease, c.SilentAfter = time.Minute, time.Minute })
 	f.step(whole(10, State, 30*time.Second))
 	f.step(heavy(1, "t"))
-	f.jobs[JobID{1}].orphaned = f.at
+	f.jobs[JobID{1}].orphanedSince = f.at
 	if f.step(Tick{}); f.heldDevices() != nil {
 		t.Errorf("%v are held", f.heldDevices())
 	}

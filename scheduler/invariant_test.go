@@ -30,36 +30,36 @@ func checkAll(s *Scheduler) {
 		must(j.ID == id, "job %s lies under %s", j.ID, id)
 		tenants[j.Tenant]++
 		leases += len(j.leases)
-		for _, l := range j.group.helpers {
+		for _, l := range j.groupState.helpers {
 			must(l.job == j && l.helps() && s.leases[l.fence] == l, "job %s has a foreign helper", id)
 			if !l.over() {
 				leases++
 				at := l.group.participants[l.rank]
-				must((l.group == j.group.last || l.dismissed) && at.Device == l.device.id && !at.Left, "job %s: helper %s has the seat %+v", id, l.device.id, at)
+				must((l.group == j.groupState.last || l.dismissed) && at.Device == l.device.id && !at.Left, "job %s: helper %s has the seat %+v", id, l.device.id, at)
 			}
 		}
-		must(len(j.group.helpers) < ParticipantsMax && len(j.group.heirs) < ParticipantsMax, "job %s has %d helpers", id, len(j.group.helpers))
-		for _, l := range slices.Concat(j.leases, j.group.helpers) {
+		must(len(j.groupState.helpers) < ParticipantsMax && len(j.groupState.heirs) < ParticipantsMax, "job %s has %d helpers", id, len(j.groupState.helpers))
+		for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
 			must(l.over() || l.dismissed || !j.Suspects.has(l.device.worker.id), "job %s has a part on the suspect %s", id, l.device.id)
 		}
 		tracked := slices.ContainsFunc(s.suspicion.cases, func(c *inquiry) bool { return c.job == j })
 		must(tracked == (j.Suspects != nil && j.state != JobEnded), "job %s is %s, and its suspects are tracked: %v", id, j.state, tracked)
 		if j.parked {
 			parked++
-			must(j.state == JobQueued && !j.stranded.IsZero(), "job %s is parked and %s", id, j.state)
-		} else if j.state.unproved() {
-			work[j.Class][j.rate] += j.Cells
+			must(j.state == JobQueued && !j.strandedSince.IsZero(), "job %s is parked and %s", id, j.state)
+		} else if j.state.isUnproved() {
+			work[j.Class][j.rateIndex] += j.Cells
 		}
-		must(j.queued == (j.position.flowAt >= 0) && j.queued == (j.position.classAt >= 0), "job %s: queued %v, places %d %d", id, j.queued, j.position.flowAt, j.position.classAt)
+		must(j.queued == (j.queuePosition.flowAt >= 0) && j.queued == (j.queuePosition.classAt >= 0), "job %s: queued %v, places %d %d", id, j.queued, j.queuePosition.flowAt, j.queuePosition.classAt)
 		if j.queued {
-			queuedCells[j.rate] += j.Cells
-			must(j.position.flow.jobs.items[j.position.flowAt] == j && s.classes[j.Class].jobs.items[j.position.classAt] == j, "job %s is not where it says", id)
-			must(j.position.flow.alone == j.blame.alone, "job %s lies in the wrong flow", id)
+			queuedCells[j.rateIndex] += j.Cells
+			must(j.queuePosition.flow.jobs.items[j.queuePosition.flowAt] == j && s.classes[j.Class].jobs.items[j.queuePosition.classAt] == j, "job %s is not where it says", id)
+			must(j.queuePosition.flow.alone == j.blame.alone, "job %s lies in the wrong flow", id)
 		}
 		returned := len(j.leases) == 2 && j.leases[1].adopted && j.leases[0].fed() && j.leases[1].fed()
-		must(!j.attached() || (len(j.leases) <= 1 || returned) && s.checks.disputes[id] == nil, "attached job %s is repeated", id)
-		must((j.caller.heapIndex >= 0) == (j.attached() && j.state != JobEnded), "job %s is %s: its caller is at %d", id, j.state, j.caller.heapIndex)
-		must(j.queued == (j.need() > 0 && !j.caller.absent && !j.parked), "job %s is %s: queued %v, needs %d", id, j.state, j.queued, j.need())
+		must(!j.isAttached() || (len(j.leases) <= 1 || returned) && s.checks.disputes[id] == nil, "attached job %s is repeated", id)
+		must((j.caller.heapIndex >= 0) == (j.isAttached() && j.state != JobEnded), "job %s is %s: its caller is at %d", id, j.state, j.caller.heapIndex)
+		must(j.queued == (j.leasesNeeded() > 0 && !j.caller.absent && !j.parked), "job %s is %s: queued %v, needs %d", id, j.state, j.queued, j.leasesNeeded())
 		must((len(j.leases) > 0) == (j.state == JobLeased) || j.queued, "job %s is %s with %d leases", id, j.state, len(j.leases))
 		must(j.checks.wanted == 1 || j.checks.wanted == 2, "job %s wants %d", id, j.checks.wanted)
 		must(len(j.leases) <= 2 && len(j.checks.rejected) <= 2 && len(j.checks.results) <= resultsMax && len(j.blame.avoided) <= avoidedMax, "job %s has grown", id)
@@ -67,8 +67,8 @@ func checkAll(s *Scheduler) {
 			must(j.leases[0].device != j.leases[1].device, "job %s has two leases on one device", id)
 			must(j.checks.wanted == 2 || j.leases[0].hedge || j.leases[1].hedge, "job %s has two leases, neither a hedge", id)
 		}
-		if j.reserved != nil {
-			must(j.reserved.reserved == j && j.queued && j.blame.alone, "job %s: reservation of %s", id, j.reserved.id)
+		if j.reservedDevice != nil {
+			must(j.reservedDevice.reserved == j && j.queued && j.blame.alone, "job %s: reservation of %s", id, j.reservedDevice.id)
 		}
 		for _, l := range j.leases {
 			must(l.job == j && !l.over(), "job %s holds a foreign lease", id)
@@ -88,7 +88,7 @@ func checkAll(s *Scheduler) {
 		held := map[*device]int{}
 		var prepaid, consensusPrepaid time.Duration
 		for _, l := range s.leases {
-			if !l.over() && l.job.owner == t {
+			if !l.over() && l.job.tenant == t {
 				held[l.device]++
 				if prepaid += l.prepaid; l.job.Class == Consensus {
 					consensusPrepaid += l.prepaid
@@ -138,13 +138,13 @@ func checkAll(s *Scheduler) {
 func checkHolds(s *Scheduler, must func(bool, string, ...any)) {
 	gathering := 0
 	for _, j := range s.jobs {
-		if j.group.needs > 0 {
+		if j.groupState.needs > 0 {
 			gathering++
 		}
 	}
 	must(gathering == len(s.groups.gathering), "%d jobs gather a group, counted %d", len(s.groups.gathering), gathering)
 	for _, j := range s.groups.gathering {
-		must(s.jobs[j.ID] == j && j.queued && j.group.needs >= 2 && j.group.needs <= s.groups.sizeLimit(&j.Job), "job %s gathers %d devices, and is %s", j.ID, j.group.needs, j.state)
+		must(s.jobs[j.ID] == j && j.queued && j.groupState.needs >= 2 && j.groupState.needs <= s.groups.sizeLimit(&j.Job), "job %s gathers %d devices, and is %s", j.ID, j.groupState.needs, j.state)
 	}
 	var group []*device
 	for _, d := range s.devices {
@@ -153,7 +153,7 @@ func checkHolds(s *Scheduler, must func(bool, string, ...any)) {
 		case j == s.groups.forming:
 			group = append(group, d)
 		default:
-			must(s.jobs[j.ID] == j && j.group.holds && j.state.unproved(), "device %s is held for job %s, which is %s", d.id, j.ID, j.state)
+			must(s.jobs[j.ID] == j && j.groupState.holds && j.state.isUnproved(), "device %s is held for job %s, which is %s", d.id, j.ID, j.state)
 			must(!d.hold.expires.IsZero() && d.hold.expires.Sub(s.now) <= 2*s.config.Lease, "device %s is held until %v", d.id, d.hold.expires)
 		}
 	}
@@ -166,7 +166,7 @@ func checkHolds(s *Scheduler, must func(bool, string, ...any)) {
 	for _, d := range group {
 		maxBlocks += s.groups.maxBlocksOf(d, &j.Job)
 	}
-	must(j.group.holds && j.group.needs == len(group) && s.groups.oversized(j), "job %s holds %d devices, and needs %d", j.ID, len(group), j.group.needs)
+	must(j.groupState.holds && j.groupState.needs == len(group) && s.groups.oversized(j), "job %s holds %d devices, and needs %d", j.ID, len(group), j.groupState.needs)
 	must(maxBlocks >= j.SplitProfile.Blocks, "the devices that are held for job %s have room for %d of %d blocks", j.ID, maxBlocks, j.SplitProfile.Blocks)
 	must(slices.ContainsFunc(group, func(d *device) bool { return d.held() > 0 }), "all devices that are held for job %s are idle", j.ID)
 }
@@ -197,7 +197,7 @@ func checkGroups(s *Scheduler, actions []Action) {
 			}
 			members, shards = members+1, shards+at.Shards
 		}
-		if members > s.groups.sizeLimit(&j.Job) || j.owner.spareDevices() < 0 || !g.Resumes && shards != 1<<g.Division.LogShards {
+		if members > s.groups.sizeLimit(&j.Job) || j.tenant.spareDevices() < 0 || !g.Resumes && shards != 1<<g.Division.LogShards {
 			panic(fmt.Sprintf("invariant: the group %+v exceeds a limit, or lacks shards", g))
 		}
 	}
@@ -230,7 +230,7 @@ func checkDevices(s *Scheduler, must func(bool, string, ...any), leases int) {
 				continue
 			}
 			live++
-			must(s.jobs[l.job.ID] == l.job && (slices.Contains(l.job.leases, l) || slices.Contains(l.job.group.helpers, l)), "lease %s of no job", l.fence)
+			must(s.jobs[l.job.ID] == l.job && (slices.Contains(l.job.leases, l) || slices.Contains(l.job.groupState.helpers, l)), "lease %s of no job", l.fence)
 			must(!first || l.begun() || l.unfed() || d.queue[0].over(), "device %s: the first part has not begun", d.id)
 			must(!l.alone || d.held() == 1, "device %s: %s is not alone", d.id, l.fence)
 			first = false
@@ -239,7 +239,7 @@ func checkDevices(s *Scheduler, must func(bool, string, ...any), leases int) {
 			must(l.thief == d && l.revoking() && !l.over() && l.device != d, "device %s: incoming %s", d.id, l.fence)
 		}
 		if d.reserved != nil {
-			must(d.reserved.reserved == d, "device %s is reserved for a job that does not know", d.id)
+			must(d.reserved.reservedDevice == d, "device %s is reserved for a job that does not know", d.id)
 		}
 	}
 	must(queued == len(s.leases), "%d leases in devices of %d", queued, len(s.leases))

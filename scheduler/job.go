@@ -26,81 +26,81 @@ func (s JobState) String() string { return jobStateNames[s] }
 // job is an accepted job and its history in this term.
 type job struct {
 	Job
-	owner *tenant
-	key   int64 // place in the order of its class and of all: accepted, plus the class's handicap
-	rate  int   // index of RateKey
-	state JobState
+	tenant    *tenant
+	orderKey  int64 // place in the order of its class and of all: accepted, plus the class's handicap
+	rateIndex int   // index of RateKey
+	state     JobState
 
-	queued   bool
-	position position // valid while it is queued
+	queued        bool
+	queuePosition queuePosition // valid while it is queued
 	// promoted: it has been overtaken for so long that it goes before all priorities.
 	promoted bool
 
 	// leases are its live attempts: whole proofs and coordinators, but no helpers.
 	leases []*lease
-	// holders are the devices that have had a lease of it in this term, latest last.
-	holders []holder
-	// stranded is since when no device can hold it; zero if one can.
-	stranded time.Time
-	parked   bool
-	// orphaned is since when a worker without a lease may be proving it; zero if none can be.
-	orphaned time.Time
+	// pastHolders are the devices that have had a lease of it in this term, latest last.
+	pastHolders []leaseHolder
+	// strandedSince is since when no device can hold it; zero if one can.
+	strandedSince time.Time
+	parked        bool
+	// orphanedSince is since when a worker without a lease may be proving it; zero if none can be.
+	orphanedSince time.Time
 	// inherited: it was accepted before this term.
 	inherited bool
 	// waitBegan is the start of its queue wait. An inherited job may have run until the election, so its wait begins there.
 	waitBegan time.Time
 
-	grants      int
-	reserved    *device
-	allotment   jobAllotment
-	waitCounted bool
-	decision    explanation
-	groupGauge  gauge // of its latest coordinator, for a successor
+	grantCount     int
+	reservedDevice *device
+	allotment      jobAllotment
+	waitCounted    bool
+	decision       explanation
+	groupGauge     gauge // of its latest coordinator, for a successor
 
 	// The policies own the remaining fields.
-	group  jobGroup
-	checks jobChecks
-	blame  jobBlame
-	caller caller // of an attached job
-	// killed is the progress that kills for consensus jobs have cost it. It only grows.
-	killed time.Duration
+	groupState jobGroupState
+	checks     jobChecks
+	blame      jobBlame
+	caller     caller // of an attached job
+	// progressLost is the progress that kills for consensus jobs have cost it. It only grows.
+	progressLost time.Duration
 	// cancelling is true while cancelAll ends its leases, each of which may end others.
 	cancelling bool
 }
 
-// holder is a device of one worker, not of a later worker with the same name.
-type holder struct {
+// leaseHolder is a device of one worker, not of a later worker with the same name.
+type leaseHolder struct {
 	device   DeviceID
 	identity [32]byte
 }
 
-// wasWith tells whether the device has had a lease of the job in this term.
-func (j *job) wasWith(d *device) bool {
-	return slices.Contains(j.holders, holder{d.id, d.worker.identity})
+// wasLeasedTo tells whether the device has had a lease of the job in this term.
+func (j *job) wasLeasedTo(d *device) bool {
+	return slices.Contains(j.pastHolders, leaseHolder{d.id, d.worker.identity})
 }
 
-// give records a lease for wasWith.
-func (j *job) give(d *device) {
-	if j.wasWith(d) {
+// recordHolder records a lease for wasLeasedTo.
+func (j *job) recordHolder(d *device) {
+	if j.wasLeasedTo(d) {
 		return
 	}
-	if len(j.holders) == holdersMax {
-		j.holders = slices.Delete(j.holders, 0, 1)
+	if len(j.pastHolders) == holdersMax {
+		j.pastHolders = slices.Delete(j.pastHolders, 0, 1)
 	}
-	j.holders = append(j.holders, holder{d.id, d.worker.identity})
+	j.pastHolders = append(j.pastHolders, leaseHolder{d.id, d.worker.identity})
 }
 
-// need is how many more leases the job should have.
-func (j *job) need() int {
+// leasesNeeded is how many more leases the job should have.
+func (j *job) leasesNeeded() int {
 	if j.state != JobQueued && j.state != JobLeased {
 		return 0
 	}
 	return j.checks.wanted - len(j.leases) - len(j.checks.round)
 }
 
-// on tells whether the device holds the job, or proved it in this round. A proof that is
+// hasAttemptOn tells whether the device holds the job, or proved it in this round. A proof that is
 // repeated is repeated by another worker: one could make the same wrong one twice.
-func (j *job) on(d *device) bool {
+func (j *job) hasAttemptOn(d *device) bool {
 	same := func(e *device) bool { return e == d || j.checks.wanted > 1 && e.worker == d.worker }
 	for _, l := range j.leases {
 		if same(l.device) {
@@ -115,23 +115,23 @@ func (j *job) on(d *device) bool {
 	return false
 }
 
-// with tells whether the worker of the device holds the job.
-func (j *job) with(w *worker) bool {
+// hasLeaseOnWorker tells whether the worker of the device holds the job.
+func (j *job) hasLeaseOnWorker(w *worker) bool {
 	return slices.ContainsFunc(j.leases, func(l *lease) bool { return l.device.worker == w })
 }
 
-// unproved tells whether the job still takes capacity.
-func (s JobState) unproved() bool { return s == JobQueued || s == JobLeased }
+// isUnproved tells whether the job still takes capacity.
+func (s JobState) isUnproved() bool { return s == JobQueued || s == JobLeased }
 
 // setState keeps the sum of unproved work.
 func (s *Scheduler) setState(j *job, state JobState) {
 	if state != JobQueued {
-		s.park(j, false)
+		s.setParked(j, false)
 	}
-	if !state.unproved() {
+	if !state.isUnproved() {
 		s.groups.endHolds(j)
 	}
-	if was, is := j.state.unproved(), state.unproved(); was != is {
+	if was, is := j.state.isUnproved(), state.isUnproved(); was != is {
 		s.accountJob(j, is)
 	}
 	j.state = state
@@ -139,7 +139,7 @@ func (s *Scheduler) setState(j *job, state JobState) {
 
 // accountJob adds the job to the unproved work, or takes it away.
 func (s *Scheduler) accountJob(j *job, add bool) {
-	s.account(j.Class, j.rate, j.Cells, add)
+	s.accountWork(j.Class, j.rateIndex, j.Cells, add)
 }
 
 func (s *Scheduler) handleJobAccepted(e JobAccepted) {
@@ -148,7 +148,7 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 	spec := e.Job
 	spec.Class = min(spec.Class, classCount-1)
 	spec.Cells = min(max(spec.Cells, 1), cellsMax)
-	spec.complete()
+	spec.normalize()
 	if old := s.jobs[spec.ID]; old != nil {
 		if spec.Revived <= old.Revived {
 			return // replayed
@@ -159,20 +159,20 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 		spec.OrderedAt = spec.Accepted
 	}
 	j := &job{
-		Job:      spec,
-		key:      spec.OrderedAt.UnixNano() + int64(spec.Class)*int64(s.config.AgeStep),
-		rate:     s.rates.index(spec.RateKey),
-		position: position{flowAt: -1, classAt: -1},
-		group:    jobGroup{moreComing: asked != nil && asked.more},
-		checks:   jobChecks{wanted: 1},
-		caller:   caller{heapIndex: -1},
+		Job:           spec,
+		orderKey:      spec.OrderedAt.UnixNano() + int64(spec.Class)*int64(s.config.AgeStep),
+		rateIndex:     s.rates.index(spec.RateKey),
+		queuePosition: queuePosition{flowAt: -1, classAt: -1},
+		groupState:    jobGroupState{moreComing: asked != nil && asked.more},
+		checks:        jobChecks{wanted: 1},
+		caller:        caller{heapIndex: -1},
 	}
 	j.waitBegan = spec.Accepted
 	if asked == nil && s.now.Before(s.holdOffUntil) { // An earlier leader may have granted it.
-		j.orphaned, j.inherited = s.now, true
+		j.orphanedSince, j.inherited = s.now, true
 		j.waitBegan = s.now
 	}
-	if j.attached() {
+	if j.isAttached() {
 		s.attachments.awaitCaller(j)
 	}
 	s.jobs[spec.ID], s.lastArrivalAt = j, s.now
@@ -183,7 +183,7 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 		s.failJob(j, CodeQuarantined, "its spec is quarantined for this tenant")
 		return
 	}
-	s.enqueue(j, arrival(j))
+	s.enqueue(j, newJobExplanation(j))
 }
 
 func (s *Scheduler) handleJobFinished(e JobFinished) {

@@ -50,7 +50,7 @@ func (p *groups) unreached(c *lease, rank int) {
 	for _, h := range c.members()[1:] {
 		if h.rank == rank {
 			p.s.cancel(h, "the coordinator cannot connect to this worker")
-			c.job.group.disinherit(h.device.id)
+			c.job.groupState.disinherit(h.device.id)
 		}
 	}
 }

@@ -47,7 +47,7 @@ func (s *Scheduler) disbelieved(l *lease) bool {
 // disbelieveAt is when an untrusted device loses its part. A tenant's circuit may be far from its prediction on any
 // device, and a long part has much to lose, so both get their whole time limit, by the leader's clock.
 func (s *Scheduler) disbelieveAt(l *lease) time.Time {
-	if l.job.registered() || l.costly() {
+	if l.job.isRegistered() || l.costly() {
 		return l.unblockedAt().Add(l.heldLimit() + s.config.Lease)
 	}
 	return s.lateAt(l).Add(l.blocked + s.config.Lease)
@@ -59,7 +59,7 @@ func (l *lease) costly() bool { return max(l.predicted, l.earlier) > longPart }
 // replaceable tells whether the part is with a device that is not trusted, and a trusted device could have it.
 // A short part must be nowhere else. A long part may have a hedge, whose device may be lying too.
 func (s *Scheduler) replaceable(l *lease) bool {
-	if s.trusted(l.device) || len(l.job.leases) != 1 && !l.costly() || l.job.checks.wanted != 1 || l.helps() || l.job.attached() {
+	if s.trusted(l.device) || len(l.job.leases) != 1 && !l.costly() || l.job.checks.wanted != 1 || l.helps() || l.job.isAttached() {
 		return false
 	}
 	for _, d := range s.devices {
@@ -77,6 +77,6 @@ func (s *Scheduler) doubt(l *lease) {
 	if s.trusted(d) || !l.begun() || l.helps() || ran <= l.predicted {
 		return
 	}
-	d.setCellTime(l.job.rate, float64(ran)/float64(l.job.Cells))
+	d.setCellTime(l.job.rateIndex, float64(ran)/float64(l.job.Cells))
 	d.doubted, s.rates.recount = true, true
 }

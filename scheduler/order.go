@@ -18,13 +18,13 @@ const (
 
 // precedes orders the jobs of one lane.
 func (j *job) precedes(k *job) bool {
-	if a, b := j.rank(), k.rank(); a != b {
+	if a, b := j.effectivePriority(), k.effectivePriority(); a != b {
 		return a > b
 	}
-	return j.before(k)
+	return j.isOlderThan(k)
 }
 
-func (j *job) rank() int64 {
+func (j *job) effectivePriority() int64 {
 	if j.promoted {
 		return math.MaxInt64
 	}
@@ -33,7 +33,7 @@ func (j *job) rank() int64 {
 
 // overtake notes that a queued job is about to be granted, and promotes the lane's oldest job if it is time.
 func (p *fairness) overtake(j *job) {
-	l := j.owner.queues[j.Class]
+	l := j.tenant.queues[j.Class]
 	if j.Priority <= l.lowest {
 		return
 	}
@@ -48,13 +48,13 @@ func (p *fairness) overtake(j *job) {
 	oldest := j
 	for _, f := range l.flows {
 		for _, k := range f.jobs.items {
-			if !k.promoted && k.before(oldest) {
+			if !k.promoted && k.isOlderThan(oldest) {
 				oldest = k
 			}
 		}
 	}
 	oldest.promoted = true
-	oldest.position.flow.jobs.update(oldest)
+	oldest.queuePosition.flow.jobs.update(oldest)
 }
 
 // claim is the key with which a class competes. It is that of its oldest job: the time of acceptance, plus AgeStep for
@@ -62,10 +62,10 @@ func (p *fairness) overtake(j *job) {
 // therefore counts only from when another class went first.
 func (p *fairness) claim(c *class) int64 {
 	j := c.jobs.first()
-	if !j.registered() {
-		return j.key
+	if !j.isRegistered() {
+		return j.orderKey
 	}
-	return max(j.key, cmp.Or(c.passed, p.s.now).UnixNano()+int64(j.Class)*int64(p.s.config.AgeStep))
+	return max(j.orderKey, cmp.Or(c.passed, p.s.now).UnixNano()+int64(j.Class)*int64(p.s.config.AgeStep))
 }
 
 // served notes that a class has got a device before the others.
@@ -93,7 +93,7 @@ func (p *fairness) yields(a, b Class) bool {
 	if claimA, claimB := p.claim(x), p.claim(y); claimA != claimB {
 		return claimB < claimA
 	}
-	return y.jobs.first().before(x.jobs.first())
+	return y.jobs.first().isOlderThan(x.jobs.first())
 }
 
 // nextTenantQueue is the lane to serve next among the classes up to last, or nil.

@@ -33,15 +33,15 @@ func (p *groups) plan(j *job, first *device) (_ *groupPlan, why string) {
 		return nil, ""
 	case j.DevicesMax == 1:
 		return nil, "its tenant allows only one worker"
-	case j.owner.spareDevices() < 2:
-		return nil, fmt.Sprintf("the tenant's limit on devices is %d", j.owner.limits.Devices)
+	case j.tenant.spareDevices() < 2:
+		return nil, fmt.Sprintf("the tenant's limit on devices is %d", j.tenant.limits.Devices)
 	case j.Cells < p.s.config.SplitCells:
 		return nil, fmt.Sprintf("the job has %d cells of work, and limits.split_cells is %d", j.Cells, p.s.config.SplitCells)
-	case j.killed > 0 && j.group.last != nil && !j.group.last.open: // Such a group cannot be paused, so it would be killed again.
+	case j.progressLost > 0 && j.groupState.last != nil && !j.groupState.last.open: // Such a group cannot be paused, so it would be killed again.
 		return nil, "its last group was pre-empted"
-	case j.group.closed || j.blame.alone || j.checks.wanted > 1 || len(j.blame.avoided) > 0 || len(j.group.helpers) > 0:
+	case j.groupState.closed || j.blame.alone || j.checks.wanted > 1 || len(j.blame.avoided) > 0 || len(j.groupState.helpers) > 0:
 		return nil, "an attempt has failed"
-	case j.group.moreComing || p.othersWait(j):
+	case j.groupState.moreComing || p.othersWait(j):
 		return nil, "other jobs are waiting"
 	case !p.s.allows(forParticipant, j, first):
 		return nil, p.s.filter(j, forParticipant).why(first)
@@ -132,7 +132,7 @@ func spread(chosen, candidates []*device) {
 
 // enlarge returns the best group that is a prefix of the devices. It returns g if no larger group pays.
 func (p *groups) enlarge(j *job, devices []*device, g *groupPlan) *groupPlan {
-	for k := len(g.devices) + 1; k <= min(len(devices), p.sizeMax(j.DevicesMax), j.owner.spareDevices()); k++ {
+	for k := len(g.devices) + 1; k <= min(len(devices), p.sizeMax(j.DevicesMax), j.tenant.spareDevices()); k++ {
 		if larger := p.divide(j, devices[:k]); larger != nil && p.pays(j, larger, g) {
 			g = larger
 		}
@@ -218,7 +218,7 @@ func slowness(d, coordinator *device, j *job) float64 {
 // rateRatio is the coordinator's rate divided by a helper's rate. A helper is never timed alone, so it uses whichever of the
 // rates for such jobs and the devices' general rates makes the devices more alike.
 func rateRatio(d, coordinator *device, j *job) float64 {
-	specific, general := d.cellTime(j.rate)/coordinator.cellTime(j.rate), d.fallback/coordinator.fallback
+	specific, general := d.cellTime(j.rateIndex)/coordinator.cellTime(j.rateIndex), d.fallback/coordinator.fallback
 	switch {
 	case min(specific, general) > alike:
 		return min(specific, general)
@@ -241,13 +241,13 @@ func (p *groups) othersWait(j *job) bool {
 			idle = append(idle, d)
 		}
 		for _, l := range slices.Concat(d.queue, d.incoming) {
-			if !l.over() && !l.begun() && !l.preempts() && !l.helps() && !l.job.attached() || l == d.head() && p.s.disbelieved(l) {
+			if !l.over() && !l.begun() && !l.preempts() && !l.helps() && !l.job.isAttached() || l == d.head() && p.s.disbelieved(l) {
 				others = append(others, l.job)
 			}
 		}
 	}
 	for _, k := range p.waitingJobs() {
-		if k != j || k.position.flow.jobs.len() > 1 {
+		if k != j || k.queuePosition.flow.jobs.len() > 1 {
 			others = append(others, k)
 		}
 	}
@@ -259,7 +259,7 @@ func (p *groups) othersWait(j *job) bool {
 		}
 	}
 	return slices.ContainsFunc(others, func(k *job) bool {
-		if k.owner.spareDevices() <= 0 && !p.displacesOwnHelper(k) {
+		if k.tenant.spareDevices() <= 0 && !p.displacesOwnHelper(k) {
 			return false
 		}
 		return len(idle) == 0 || p.oversized(k) || slices.ContainsFunc(idle, p.s.filter(k, forCapacity).allows)

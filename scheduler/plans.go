@@ -110,15 +110,15 @@ func RecordedPlans(memoryBytes uint64, h SplitProfile) Plans {
 	return Plans{{Use: OnCPU, TakesWitness: true, HostBytes: []uint64{memoryBytes}}, member}
 }
 
-// complete bounds a job's shape, and takes the plans that its list lacks from its record. Afterwards, every worker knows a
+// normalize bounds a job's shape, and takes the plans that its list lacks from its record. Afterwards, every worker knows a
 // plan for OnCPU and a plan for AsMember.
-func (j *Job) complete() {
+func (j *Job) normalize() {
 	j.SplitProfile = j.SplitProfile.bounded()
-	j.plans = j.Plans
+	j.effectivePlans = j.Plans
 	for _, recorded := range RecordedPlans(j.MemoryBytes, j.SplitProfile) {
 		knownToAll := func(p DevicePlan) bool { return p.Use == recorded.Use && KnownPlans{}.includes(p.Name) }
-		if !slices.ContainsFunc(j.plans, knownToAll) {
-			j.plans = append(slices.Clip(j.plans), recorded)
+		if !slices.ContainsFunc(j.effectivePlans, knownToAll) {
+			j.effectivePlans = append(slices.Clip(j.effectivePlans), recorded)
 		}
 	}
 }
@@ -135,7 +135,7 @@ func (s *Scheduler) handlePlansKnown(e PlansKnown) {
 			s.dequeue(j)
 		}
 		j.Plans, j.PlansPending = e.Plans, false
-		j.complete()
+		j.normalize()
 		if queued {
 			s.enqueue(j, j.decision)
 		}

@@ -22,11 +22,11 @@ func (j *Job) placeByFootprint(d *device) (placement, bool) {
 		return placement{}, false
 	}
 	use := OnGPU
-	if unsupported := j.Needs&^d.features != 0; unsupported && !j.PlansPending && j.plans.first(OnGPU) == nil {
+	if unsupported := j.Needs&^d.features != 0; unsupported && !j.PlansPending && j.effectivePlans.first(OnGPU) == nil {
 		use = OnCPU
 	}
-	for i := range j.plans {
-		p := &j.plans[i]
+	for i := range j.effectivePlans {
+		p := &j.effectivePlans[i]
 		if p.Use != use || !d.knows(p) {
 			continue
 		}
@@ -79,7 +79,7 @@ func (j *Job) exceedsBuffer(d *device) bool {
 	if offered == 0 || !strings.HasPrefix(d.kind, "opencl") {
 		return false
 	}
-	p := j.plans.first(OnGPU)
+	p := j.effectivePlans.first(OnGPU)
 	return p != nil && p.GPUBytes > offered && p.GPUBytes <= 2*d.memory
 }
 
@@ -89,5 +89,5 @@ func (j *Job) fallsBackToCPU(d *device) bool {
 		return false
 	}
 	at := j.placeOn(d)
-	return at.bytes <= d.memory && at.plan.Use == OnCPU && at.plan != j.plans.first(OnCPU)
+	return at.bytes <= d.memory && at.plan.Use == OnCPU && at.plan != j.effectivePlans.first(OnCPU)
 }

@@ -64,8 +64,8 @@ func (j *Job) mayJoinWith(p *DevicePlan, d *device) bool {
 
 // maxBlocksOn is the most blocks of the job that fit the device's memory under any plan.
 func (j *Job) maxBlocksOn(d *device) (most int) {
-	for i := range j.plans {
-		if p := &j.plans[i]; j.mayJoinWith(p, d) {
+	for i := range j.effectivePlans {
+		if p := &j.effectivePlans[i]; j.mayJoinWith(p, d) {
 			most = max(most, j.maxBlocksWith(p, d))
 		}
 	}
@@ -87,23 +87,23 @@ func (j *job) memberPlan(d *device, alone bool) *DevicePlan {
 	}
 	var best *DevicePlan
 	maxBlocks := j.maxBlocksOn(d)
-	for i := range j.plans {
-		p := &j.plans[i]
+	for i := range j.effectivePlans {
+		p := &j.effectivePlans[i]
 		if j.mayJoinWith(p, d) && j.maxBlocksWith(p, d) == maxBlocks && (best == nil || rank(p) > rank(best)) {
 			best = p
 		}
 	}
 	if best == nil {
-		return j.plans.first(AsMember)
+		return j.effectivePlans.first(AsMember)
 	}
 	return best
 }
 
 // leastMemberBytes is the least memory in which the device holds so many blocks.
 func (j *Job) leastMemberBytes(d *device, blocks int) uint64 {
-	least := j.memberSplitProfile(j.plans.first(AsMember), d).Bytes(blocks, 1)
-	for i := range j.plans {
-		if p := &j.plans[i]; j.mayJoinWith(p, d) {
+	least := j.memberSplitProfile(j.effectivePlans.first(AsMember), d).Bytes(blocks, 1)
+	for i := range j.effectivePlans {
+		if p := &j.effectivePlans[i]; j.mayJoinWith(p, d) {
 			least = min(least, j.memberSplitProfile(p, d).Bytes(blocks, 1))
 		}
 	}
@@ -113,8 +113,8 @@ func (j *Job) leastMemberBytes(d *device, blocks int) uint64 {
 // frugalPlan returns the first plan with which the device can coordinate the job in frugal mode, and its memory. If none
 // fits, it returns the plan that needs least. The plan is nil if the job has none.
 func (j *Job) frugalPlan(d *device) (plan *DevicePlan, bytes uint64) {
-	for i := range j.plans {
-		p := &j.plans[i]
+	for i := range j.effectivePlans {
+		p := &j.effectivePlans[i]
 		if p.Use != AsFrugalCoordinator || !d.knows(p) {
 			continue
 		}
@@ -132,8 +132,8 @@ func (j *Job) frugalPlan(d *device) (plan *DevicePlan, bytes uint64) {
 
 // leastBytesWithKey is the least memory of a whole proof with one kind of key, or 0 if the list has no such plan.
 func (j *Job) leastBytesWithKey(key uint32, d *device) (least uint64) {
-	for i := range j.plans {
-		if p := &j.plans[i]; p.Use == OnCPU && p.Name.Key == key {
+	for i := range j.effectivePlans {
+		if p := &j.effectivePlans[i]; p.Use == OnCPU && p.Name.Key == key {
 			least = j.hostBytesOn(p, d) // A later plan needs less.
 		}
 	}

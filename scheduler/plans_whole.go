@@ -21,8 +21,8 @@ func (j *Job) placeOn(d *device) placement {
 		return onGPU
 	}
 	least := placement{bytes: math.MaxUint64, hostBytes: d.memory}
-	for i := range j.plans {
-		p := &j.plans[i]
+	for i := range j.effectivePlans {
+		p := &j.effectivePlans[i]
 		if p.Use != OnCPU || !d.knows(p) {
 			continue
 		}
@@ -67,8 +67,8 @@ func (d *device) mayFit(j *job) bool { return d.fits(j) || j.PlansPending && d.h
 // leastBytes is the least that bytesOn returns for any CPU device.
 func (j *Job) leastBytes() uint64 {
 	least := uint64(math.MaxUint64)
-	for i := range j.plans {
-		if p := &j.plans[i]; p.Use == OnCPU {
+	for i := range j.effectivePlans {
+		if p := &j.effectivePlans[i]; p.Use == OnCPU {
 			least = min(least, slices.Min(p.HostBytes))
 		}
 	}
@@ -90,8 +90,8 @@ func (j *job) wholePlan(d *device) *DevicePlan {
 	if d.gpu || j.Key.Bytes == 0 || d.hasKey(j, at.plan) {
 		return at.plan
 	}
-	for i := range j.plans {
-		p := &j.plans[i]
+	for i := range j.effectivePlans {
+		p := &j.effectivePlans[i]
 		// The members of a group have made a shared key, so a single device has only a part of it.
 		hasWholeKey := d.hasKey(j, p) && !p.SharesKey
 		asFast := p.Use == OnCPU && p.Slowdown <= at.plan.Slowdown

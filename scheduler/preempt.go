@@ -41,7 +41,7 @@ func (l *lease) pausableFor(j *job) bool {
 	if l.preempts() || l.job.blame.alone { // A guest may have outlasted the part that it has paused.
 		return false
 	}
-	if l.job.attached() && l.split() && l.group.resumed && !l.running() { // Its worker would kill the former part, which has the traces.
+	if l.job.isAttached() && l.split() && l.group.resumed && !l.running() { // Its worker would kill the former part, which has the traces.
 		return false
 	}
 	d := l.device
@@ -64,7 +64,7 @@ func (l *lease) length(now time.Time) time.Duration {
 
 // loss is the progress that a kill of the part counts as. An attached job also loses its feed.
 func (l *lease) loss(now time.Time) time.Duration {
-	if l.job.attached() {
+	if l.job.isAttached() {
 		return max(l.ran(now), (l.length(now)+1)/2)
 	}
 	return max(l.ran(now), killMin)
@@ -73,8 +73,8 @@ func (l *lease) loss(now time.Time) time.Duration {
 // killable tells whether the part may be killed, which ends when its job has lost as much as the part takes. The job
 // thus loses less than two whole attempts. An attached job needs its caller for another feed.
 func (l *lease) killable(now time.Time) bool {
-	return l.job.killed < l.length(now) && !l.job.caller.absent && !l.job.caller.excused && !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
-		return other != l && !other.over() && (other.job.attached() || other.job.Class == Consensus)
+	return l.job.progressLost < l.length(now) && !l.job.caller.absent && !l.job.caller.excused && !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
+		return other != l && !other.over() && (other.job.isAttached() || other.job.Class == Consensus)
 	})
 }
 
@@ -89,14 +89,14 @@ func (p *preemption) mayHost(helper *lease, j *job) bool {
 		return false
 	}
 	forgoesHelpers := d.run(j) > recruitFrom && p.s.groups.joinable(j, d) && p.s.groups.displaces(j, helper) // No helper can join a guest.
-	if j.Class == Consensus && !j.attached() {
+	if j.Class == Consensus && !j.isAttached() {
 		return !forgoesHelpers && p.mayPause(helper)
 	}
 	pause := d.run(j) + j.feedTime()
 	switch {
 	case max(pause, helper.paused) <= longPart:
 		return true
-	case pause > longPart && j.killed > 0: // It could not make way for a consensus job again.
+	case pause > longPart && j.progressLost > 0: // It could not make way for a consensus job again.
 		return false
 	case forgoesHelpers && pause > helper.ran(p.s.now): // The job has more to lose than the helper.
 		return false
@@ -115,7 +115,7 @@ func (p *preemption) preemptible(d *device) bool {
 
 // preempt grants a consensus job the device of a long part, unless another device is free soon enough.
 func (p *preemption) preempt(j *job) bool {
-	if j.blame.alone || j.checks.wanted > 1 || j.attached() || !p.s.fairness.urgent(j.owner) || !p.s.groups.ready(j) {
+	if j.blame.alone || j.checks.wanted > 1 || j.isAttached() || !p.s.fairness.urgent(j.tenant) || !p.s.groups.ready(j) {
 		return false
 	}
 	// The end of a long part is hard to predict, so only other parts count toward sure.
@@ -146,7 +146,7 @@ func (p *preemption) preempt(j *job) bool {
 			likely = min(likely, d.preemptor().predict())
 		case d.held() >= p.s.config.QueueDepth, p.s.awaitsWorker(j, d):
 		case l.pausableFor(j):
-			if p.mayPause(l) && (pause == nil || cmp.Or(len(l.job.group.helpers)-len(pause.job.group.helpers), cmp.Compare(d.run(j), pause.device.run(j))) < 0) {
+			if p.mayPause(l) && (pause == nil || cmp.Or(len(l.job.groupState.helpers)-len(pause.job.groupState.helpers), cmp.Compare(d.run(j), pause.device.run(j))) < 0) {
 				pause = l
 			}
 		case l.killable(p.s.now) && (kill == nil || l.ran(p.s.now) < kill.ran(p.s.now)):
@@ -201,9 +201,9 @@ func (p *preemption) countKill(j *job, victim *lease, ran time.Duration) {
 func (p *preemption) killFor(j *job, victim *lease) {
 	d := victim.device
 	p.s.fairness.takeTurn(j)
-	victim.job.killed += victim.loss(p.s.now)
+	victim.job.progressLost += victim.loss(p.s.now)
 	if victim.coordinates() && !victim.open() {
-		victim.job.group.disinheritAll()
+		victim.job.groupState.disinheritAll()
 	}
 	p.countKill(j, victim, victim.ran(p.s.now))
 	for _, l := range slices.Backward(slices.Clone(d.queue)) { // The worker must not begin the next part instead.
@@ -221,7 +221,7 @@ func (p *preemption) killFor(j *job, victim *lease) {
 // it takes far too long. Another part was granted ahead, because the long part seemed about to end.
 func (p *preemption) watchConsensus(d *device) {
 	if l := d.preemptor(); l != nil {
-		if held := p.s.now.Sub(l.granted) - longPart - l.job.valuesTime(); held > l.timeLimit || held > p.s.lateAfter(l.predict()) && p.s.another(l.job) {
+		if held := p.s.now.Sub(l.granted) - longPart - l.job.valuesDownloadTime(); held > l.timeLimit || held > p.s.lateAfter(l.predict()) && p.s.another(l.job) {
 			reason := fmt.Sprintf("%s has not finished the job in %s", d.id, roundDuration(p.s.now.Sub(l.granted)))
 			p.s.recordDecision(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
 			l.job.blame.avoid(d)

@@ -53,6 +53,6 @@ func TestAttachedJobIsKilledAtMostTwice(t *testing.T) {
 		if got := l.killable(start); got != (kills < 2) {
 			t.Errorf("after %d kills, killable is %v", kills, got)
 		}
-		l.job.killed += l.loss(start)
+		l.job.progressLost += l.loss(start)
 	}
 }

@@ -45,7 +45,7 @@ func (p *preemption) killablePreemptor(d *device) *lease {
 	if g == nil || g.job.Class == Consensus || p.preemptorTimeLeft(d) <= longPart {
 		return nil
 	}
-	if g.job.killed > 0 || g.job.caller.absent {
+	if g.job.progressLost > 0 || g.job.caller.absent {
 		return nil
 	}
 	return g
@@ -63,7 +63,7 @@ func (p *preemption) yieldsAfterPreemptor(helper *lease, j *job) bool {
 // killPreemptor cancels a guest for a consensus job, which stays queued.
 func (p *preemption) killPreemptor(j *job, preemptor *lease) {
 	ran := p.s.now.Sub(preemptor.granted)
-	preemptor.job.killed += max(ran, killMin)
+	preemptor.job.progressLost += max(ran, killMin)
 	p.countKill(j, preemptor, ran)
 	p.s.cancel(preemptor, reasonPreempted)
 	p.s.again(preemptor.job, reasonPreempted)

@@ -98,7 +98,7 @@ func (p *groups) priceOfMove(helpers []*lease, to *job) (delay time.Duration) {
 		}
 		cost := p.priceOf(group...)
 		delay += cost.repeated
-		if h.job.owner == to.owner {
+		if h.job.tenant == to.tenant {
 			delay += cost.slower
 		}
 	}

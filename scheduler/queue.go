@@ -31,8 +31,8 @@ type tenantQueue struct {
 	overtaken time.Time
 }
 
-// position is where a queued job is in its flow and in its class. The indices are -1 for other jobs.
-type position struct {
+// queuePosition is where a queued job is in its flow and in its class. The indices are -1 for other jobs.
+type queuePosition struct {
 	flow            *flow
 	flowAt, classAt int
 }
@@ -62,16 +62,16 @@ func (l *tenantQueue) tag() float64 {
 	return l.tenant.tag
 }
 
-func (j *job) before(k *job) bool {
-	if j.key != k.key {
-		return j.key < k.key
+func (j *job) isOlderThan(k *job) bool {
+	if j.orderKey != k.orderKey {
+		return j.orderKey < k.orderKey
 	}
 	return bytes.Compare(j.ID[:], k.ID[:]) < 0
 }
 
 func newClass() *class {
 	return &class{
-		jobs: heap[*job]{less: (*job).before, indexOf: func(j *job) *int { return &j.position.classAt }},
+		jobs: heap[*job]{less: (*job).isOlderThan, indexOf: func(j *job) *int { return &j.queuePosition.classAt }},
 		tenantQueues: heap[*tenantQueue]{
 			less: func(a, b *tenantQueue) bool {
 				if a.tag() != b.tag() {
@@ -86,7 +86,7 @@ func newClass() *class {
 
 // tenantQueue finds or makes the lane of the job's tenant and class.
 func (j *job) tenantQueue() *tenantQueue {
-	t := j.owner
+	t := j.tenant
 	if t.queues[j.Class] == nil {
 		t.queues[j.Class] = &tenantQueue{tenant: t, class: j.Class, heapIndex: -1}
 	}
@@ -104,17 +104,17 @@ func (s *Scheduler) enqueue(j *job, reason explanation) {
 		return
 	}
 	if j.caller.absent {
-		j.decision = waiting(WaitCaller)
+		j.decision = waitingFor(WaitCaller)
 		return
 	}
 	c, l := s.classes[j.Class], j.tenantQueue()
 	if l.count == 0 {
-		s.fairness.arrive(j.owner, j.Class)
+		s.fairness.arrive(j.tenant, j.Class)
 		l.lowest, l.overtakes = j.Priority, 0
 		c.tenantQueues.push(l)
 	}
 	f := l.flow(j)
-	j.queued, j.position.flow = true, f
+	j.queued, j.queuePosition.flow = true, f
 	f.jobs.push(j)
 	c.jobs.push(j)
 	s.countQueued(j, true)
@@ -125,24 +125,24 @@ func (s *Scheduler) enqueue(j *job, reason explanation) {
 
 // dequeue takes the job out of its queue and gives back the device held for it.
 func (s *Scheduler) dequeue(j *job) {
-	if j.reserved != nil {
-		j.reserved.reserved = nil
-		j.reserved = nil
+	if j.reservedDevice != nil {
+		j.reservedDevice.reserved = nil
+		j.reservedDevice = nil
 	}
 	s.groups.endHolds(j)
 	if !j.queued {
 		return
 	}
 	c, l := s.classes[j.Class], j.tenantQueue()
-	j.position.flow.jobs.remove(j)
-	j.position.flow.cells -= j.Cells
-	if j.position.flow.jobs.len() == 0 {
-		f := j.position.flow
+	j.queuePosition.flow.jobs.remove(j)
+	j.queuePosition.flow.cells -= j.Cells
+	if j.queuePosition.flow.jobs.len() == 0 {
+		f := j.queuePosition.flow
 		l.flows = slices.DeleteFunc(l.flows, func(x *flow) bool { return x == f })
 	}
 	c.jobs.remove(j)
 	s.countQueued(j, false)
-	j.queued, j.position.flow = false, nil
+	j.queued, j.queuePosition.flow = false, nil
 	l.count--
 	if l.count == 0 {
 		c.tenantQueues.remove(l)
@@ -151,11 +151,11 @@ func (s *Scheduler) dequeue(j *job) {
 
 // flow finds or makes the job's flow.
 func (l *tenantQueue) flow(j *job) *flow {
-	like := likeness{j.blame.alone, j.attached(), len(j.blame.avoided) > 0 || j.checks.wanted > 1, bits.Len64(j.MemoryBytes + j.keptWitnessBytes()), bits.Len64(j.leastBytes()), j.Level, j.Needs, j.rate}
+	like := likeness{j.blame.alone, j.isAttached(), len(j.blame.avoided) > 0 || j.checks.wanted > 1, bits.Len64(j.MemoryBytes + j.keptWitnessBytes()), bits.Len64(j.leastBytes()), j.Level, j.Needs, j.rateIndex}
 	if at := slices.IndexFunc(l.flows, func(f *flow) bool { return f.likeness == like }); at >= 0 {
 		return l.flows[at]
 	}
-	f := &flow{likeness: like, jobs: heap[*job]{less: (*job).precedes, indexOf: func(j *job) *int { return &j.position.flowAt }}}
+	f := &flow{likeness: like, jobs: heap[*job]{less: (*job).precedes, indexOf: func(j *job) *int { return &j.queuePosition.flowAt }}}
 	l.flows = append(l.flows, f)
 	return f
 }
@@ -182,12 +182,12 @@ func (s *Scheduler) waiting() int {
 
 // countQueued keeps the sum of queued cells by rate key.
 func (s *Scheduler) countQueued(j *job, add bool) {
-	for len(s.queuedCells) <= j.rate {
+	for len(s.queuedCells) <= j.rateIndex {
 		s.queuedCells = append(s.queuedCells, 0)
 	}
 	if add {
-		s.queuedCells[j.rate] += j.Cells
+		s.queuedCells[j.rateIndex] += j.Cells
 	} else {
-		s.queuedCells[j.rate] -= j.Cells
+		s.queuedCells[j.rateIndex] -= j.Cells
 	}
 }

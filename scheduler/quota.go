@@ -24,11 +24,11 @@ func (c *claim) load(members int) float64 { return float64(members) / c.weight }
 func (p *groups) claims(running []*lease, idle int) []*claim {
 	proofs := map[*tenant]int{}
 	for _, l := range running {
-		proofs[l.job.owner]++
+		proofs[l.job.tenant]++
 	}
 	claims, spare := make([]*claim, len(running)), idle
 	for i, l := range running {
-		t, size := l.job.owner, len(l.members())
+		t, size := l.job.tenant, len(l.members())
 		claims[i] = &claim{lease: l, weight: float64(t.limits.Weight) / float64(proofs[t]), size: size, quota: 1, most: p.sizeLimit(&l.job.Job)}
 		if l.left(p.s.now) < 2*gainMin && p.shareOf(l) < stuckShare {
 			claims[i].most = size

@@ -65,7 +65,7 @@ func (d *device) run(j *job) time.Duration {
 	if !d.supports(j) {
 		return clampDuration(float64(j.Cells) * d.hostCellTime)
 	}
-	return clampDuration(float64(j.Cells) * d.cellTime(j.rate) * d.slowdown(j))
+	return clampDuration(float64(j.Cells) * d.cellTime(j.rateIndex) * d.slowdown(j))
 }
 
 // clampDuration turns nanoseconds into a duration between a microsecond and durationMax.
@@ -116,7 +116,7 @@ func (s *Scheduler) believable(l *lease, wall time.Duration) time.Duration {
 		return 0
 	}
 	least := s.now.Sub(l.unblockedAt())/2 - wallSlack
-	if l.job.attached() && !l.begun() { // the end of the feed is not known
+	if l.job.isAttached() && !l.begun() { // the end of the feed is not known
 		least = 0
 	}
 	return min(max(wall, least), max(s.now.Sub(l.granted), time.Microsecond))
@@ -129,14 +129,14 @@ func (s *Scheduler) learn(d *device, j *job, wall time.Duration) {
 		return
 	}
 	ns := float64(wall) / float64(j.Cells) / d.slowdown(j)
-	if j.rate < len(d.cellTimes) && d.cellTimes[j.rate] > 0 && !d.doubted {
+	if j.rateIndex < len(d.cellTimes) && d.cellTimes[j.rateIndex] > 0 && !d.doubted {
 		w := s.config.RateWeight
-		ns = float64(w*ns) + float64((1-w)*d.cellTimes[j.rate])
+		ns = float64(w*ns) + float64((1-w)*d.cellTimes[j.rateIndex])
 	}
-	d.setCellTime(j.rate, ns)
+	d.setCellTime(j.rateIndex, ns)
 	d.doubted = false
-	if !s.rates.recount && j.rate < len(s.rates.capacity) {
-		s.rates.capacity[j.rate] = s.sumRates(j.rate)
+	if !s.rates.recount && j.rateIndex < len(s.rates.capacity) {
+		s.rates.capacity[j.rateIndex] = s.sumRates(j.rateIndex)
 	}
 }
 
@@ -196,7 +196,7 @@ func (s *Scheduler) capacity(rate int) float64 {
 
 // nominal is the time that all devices together would need for the job.
 func (s *Scheduler) nominal(j *job) time.Duration {
-	return s.drainTime(j.Cells, j.rate)
+	return s.drainTime(j.Cells, j.rateIndex)
 }
 
 func (s *Scheduler) drainTime(cells uint64, rate int) time.Duration {
@@ -210,8 +210,8 @@ func (s *Scheduler) drainTime(cells uint64, rate int) time.Duration {
 	return clampDuration(float64(cells) / capacity * 1e9)
 }
 
-// account adds or takes away unproved work.
-func (s *Scheduler) account(c Class, rate int, cells uint64, add bool) {
+// accountWork adds or takes away unproved work.
+func (s *Scheduler) accountWork(c Class, rate int, cells uint64, add bool) {
 	for len(s.unprovedCells[c]) <= rate {
 		s.unprovedCells[c] = append(s.unprovedCells[c], 0)
 	}

@@ -33,7 +33,7 @@ func (p *groups) wants(j *job, d *device) bool {
 
 // ready reports whether a waiting job lacks nothing but devices.
 func (p *groups) ready(j *job) bool {
-	if j.attached() && !p.s.attachments.mayFeed(j) {
+	if j.isAttached() && !p.s.attachments.mayFeed(j) {
 		return false
 	}
 	return !p.starvesOwnGroup(j) && !p.awaitsCoordinator(j) && !p.awaitsTakeOver(j)
@@ -72,7 +72,7 @@ func (p *groups) makeWay() {
 		return
 	}
 	for _, j := range p.waitingJobs() {
-		f := j.position.flow
+		f := j.queuePosition.flow
 		if f.jobs.len() <= p.endingFor(j) {
 			continue
 		}
@@ -92,7 +92,7 @@ func (p *groups) makeWay() {
 	recalling := slices.ContainsFunc(p.s.devices, p.freeing)
 	// No device may be open, so that an oversized job has not been tried.
 	for _, j := range p.waitingJobs() {
-		if p.forming == nil && j.group.needs == 0 && p.needed(j) && slices.ContainsFunc(helpers, func(h *lease) bool { return p.optionalHelper(h.device) != nil }) {
+		if p.forming == nil && j.groupState.needs == 0 && p.needed(j) && slices.ContainsFunc(helpers, func(h *lease) bool { return p.optionalHelper(h.device) != nil }) {
 			p.s.place(j)
 		}
 		if !recalling && j.queued {
@@ -130,8 +130,8 @@ func (p *groups) pauseFor(j *job, helpers []*lease) bool {
 		if h.over() || h.job == j || !p.s.preemption.mayHost(h, j) || !p.wants(j, h.device) || p.s.awaitsWorker(j, h.device) {
 			continue
 		}
-		cost := len(h.job.group.helpers)
-		if slices.ContainsFunc(h.job.group.helpers, func(l *lease) bool { return l.device.preemptor() != nil }) {
+		cost := len(h.job.groupState.helpers)
+		if slices.ContainsFunc(h.job.groupState.helpers, func(l *lease) bool { return l.device.preemptor() != nil }) {
 			cost = 0
 		}
 		if best == nil || cmp.Or(cost-bestCost, cmp.Compare(h.device.run(j), best.device.run(j)), cmp.Compare(h.paused, best.paused)) < 0 {
@@ -149,7 +149,7 @@ func (p *groups) pauseFor(j *job, helpers []*lease) bool {
 // recallFor recalls helpers for so many jobs that are like j. Devices that are already being freed count first, and the
 // others of them are returned.
 func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device) []*device {
-	spare := j.owner.spareDevices()
+	spare := j.tenant.spareDevices()
 	freeing = slices.DeleteFunc(freeing, func(d *device) bool {
 		if jobs == 0 || spare <= 0 || !p.wants(j, d) {
 			return false
@@ -160,14 +160,14 @@ func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device
 	for ; jobs > 0; jobs-- {
 		var best *lease
 		for _, h := range helpers {
-			if (spare > 0 || h.job.owner == j.owner) && p.displaces(j, h) && (best == nil || p.cheaper(h, best)) {
+			if (spare > 0 || h.job.tenant == j.tenant) && p.displaces(j, h) && (best == nil || p.cheaper(h, best)) {
 				best = h
 			}
 		}
 		if best == nil || p.prefersToWait(j, best.device) {
 			break
 		}
-		if best.job.owner != j.owner {
+		if best.job.tenant != j.tenant {
 			spare--
 		}
 		p.chargeRecall(best)
@@ -188,7 +188,7 @@ func (p *groups) displaces(j *job, helper *lease) bool {
 func (p *groups) displacesOwnHelper(j *job) bool {
 	return j.queued && slices.ContainsFunc(p.s.devices, func(d *device) bool {
 		h := helperOn(d)
-		return h != nil && h.job.owner == j.owner && p.displaces(j, h)
+		return h != nil && h.job.tenant == j.tenant && p.displaces(j, h)
 	})
 }
 
@@ -208,12 +208,12 @@ func (p *groups) prefersToWait(j *job, d *device) bool {
 func (p *groups) cheaper(a, b *lease) bool {
 	load := func(l *lease) float64 {
 		live := 0
-		for _, h := range l.job.group.helpers {
+		for _, h := range l.job.groupState.helpers {
 			if !h.over() {
 				live++
 			}
 		}
-		return float64(live) / float64(l.job.owner.limits.Weight)
+		return float64(live) / float64(l.job.tenant.limits.Weight)
 	}
 	if load(a) != load(b) {
 		return load(a) > load(b)
@@ -225,7 +225,7 @@ func (p *groups) cheaper(a, b *lease) bool {
 // is overloaded only for an urgent job.
 func (p *groups) spares(helper *lease, urgent bool) bool {
 	j, maxBlocks := helper.job, 0
-	for _, l := range slices.Concat(j.leases, j.group.helpers) {
+	for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
 		if l != helper && l.group == helper.group && !l.over() {
 			maxBlocks += l.maxBlocks()
 		}
@@ -259,6 +259,6 @@ func (p *groups) recall(l *lease, reason string) {
 	p.s.counters.Recalls++
 	p.s.recordDecision(Decision{Kind: "recall", Job: l.job.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
 	p.s.cancel(l, reason)
-	l.job.group.disinherit(l.device.id)
+	l.job.groupState.disinherit(l.device.id)
 	l.device.joinsAt = p.s.now.Add(settleFor)
 }

@@ -26,10 +26,10 @@ func (s *Scheduler) noteReachable() {
 
 // awaitsWorker tells whether a job must not start on the device yet, because a worker that is proving it may reconnect.
 func (s *Scheduler) awaitsWorker(j *job, d *device) bool {
-	if j.orphaned.IsZero() || !s.long(j, d) {
+	if j.orphanedSince.IsZero() || !s.long(j, d) {
 		return false
 	}
-	since := j.orphaned
+	since := j.orphanedSince
 	if s.reachableSince.After(since) {
 		since = s.reachableSince
 	}
@@ -40,7 +40,7 @@ func (s *Scheduler) awaitsWorker(j *job, d *device) bool {
 	if !s.reconnectWaitDue.After(s.now) || until.Before(s.reconnectWaitDue) {
 		s.reconnectWaitDue = until
 	}
-	j.decision = waiting(WaitEarlierWorker)
+	j.decision = waitingFor(WaitEarlierWorker)
 	return true
 }
 
@@ -49,7 +49,7 @@ func (s *Scheduler) awaitsWorker(j *job, d *device) bool {
 // attached part must have its witness, and ends an attempt that has none yet, so that the caller need not feed again.
 // A coordinator must still have helpers, or be able to finish without them.
 func (s *Scheduler) hasHeadStart(j *job, d *device, r Resident) bool {
-	if len(j.leases) != 1 || j.checks.wanted != 1 || j.with(d.worker) || !s.mayBeLong(j, d) {
+	if len(j.leases) != 1 || j.checks.wanted != 1 || j.hasLeaseOnWorker(d.worker) || !s.mayBeLong(j, d) {
 		return false
 	}
 	return r.hasProgress(j) && (r.finishesAlone(j, d) || j.hasHelpers(j.groupOf(r)))
@@ -57,7 +57,7 @@ func (s *Scheduler) hasHeadStart(j *job, d *device, r Resident) bool {
 
 // hasProgress reports whether the part has begun to prove. An attached part needs its witness for that.
 func (r Resident) hasProgress(j *job) bool {
-	return r.Finished || r.Started && (!j.attached() || r.Fed)
+	return r.Finished || r.Started && (!j.isAttached() || r.Fed)
 }
 
 // finishesAlone reports whether the part can make the proof without helpers.

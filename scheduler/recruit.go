@@ -18,19 +18,19 @@ const (
 // recruit is for a job that is about to be granted to a device. It recalls the helpers that the job should begin with,
 // and reports whether the job must wait for devices to become free.
 func (p *groups) recruit(j *job, first *device) (wait bool) {
-	if first.run(j) < recruitFrom || !p.joinable(j, first) || len(j.leases)+len(j.group.helpers)+len(j.blame.avoided) > 0 {
+	if first.run(j) < recruitFrom || !p.joinable(j, first) || len(j.leases)+len(j.groupState.helpers)+len(j.blame.avoided) > 0 {
 		return false
 	}
-	if p.s.now.Sub(j.group.recruited) > p.s.config.rebalanceGain() {
-		if j.group.moreComing || p.othersWait(j) || !p.recallShare(j, first) {
+	if p.s.now.Sub(j.groupState.recruited) > p.s.config.rebalanceGain() {
+		if j.groupState.moreComing || p.othersWait(j) || !p.recallShare(j, first) {
 			return false
 		}
-		j.group.recruited = p.s.now
+		j.groupState.recruited = p.s.now
 	}
-	if p.s.now.Sub(j.group.recruited) > p.s.config.AheadTime+recruitWait || first.held() == 0 && !slices.ContainsFunc(p.s.devices, p.freeing) {
+	if p.s.now.Sub(j.groupState.recruited) > p.s.config.AheadTime+recruitWait || first.held() == 0 && !slices.ContainsFunc(p.s.devices, p.freeing) {
 		return false
 	}
-	j.decision = waiting(WaitRecruits)
+	j.decision = waitingFor(WaitRecruits)
 	return true
 }
 
@@ -72,14 +72,14 @@ func (p *groups) offers(j *job, idle []*device) (helpers []*lease, quota int) {
 	claims := p.claims(append(running, prospect), len(idle)-1)
 	quota = claims[slices.IndexFunc(claims, func(c *claim) bool { return c.lease == prospect })].quota
 	for _, c := range claims {
-		if c.job.owner == j.owner {
+		if c.job.tenant == j.tenant {
 			c.quota = 1
 		}
 	}
 	helpers = slices.DeleteFunc(p.surplusOf(claims), func(h *lease) bool {
 		return !p.s.allows(forJoin, j, h.device) || !p.compatible(idle[0], h.device)
 	})
-	return helpers, min(quota, j.owner.spareDevices())
+	return helpers, min(quota, j.tenant.spareDevices())
 }
 
 // cheapestOffer returns the index of the helper whose move costs least after the moves of others.

@@ -10,5 +10,5 @@ func isRegistered(rateKey string) bool {
 	return family == registeredFamily
 }
 
-// registered reports whether the job is of a tenant's own circuit.
-func (j *job) registered() bool { return isRegistered(j.RateKey) }
+// isRegistered reports whether the job is of a tenant's own circuit.
+func (j *job) isRegistered() bool { return isRegistered(j.RateKey) }

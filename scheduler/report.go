@@ -49,7 +49,7 @@ func (s *Scheduler) handleReport(r Report) {
 	if l.coordinates() && s.groups.coordinatorReported(l, r) {
 		return
 	}
-	if j.sampling() && r.Outcome != Proved { // nothing is held against a job that has a proof
+	if j.isSampleCheck() && r.Outcome != Proved { // nothing is held against a job that has a proof
 		s.handleUnavailable(j, d, r)
 		return
 	}

@@ -38,7 +38,7 @@ func (r *reservations) add(s *Scheduler, a AdmissionRequest) uint64 {
 	t := s.fairness.tenant(a.Tenant)
 	t.reserved++
 	t.coming[workKey{x.class, x.rate}] += x.cells
-	s.account(x.class, x.rate, x.cells, true)
+	s.accountWork(x.class, x.rate, x.cells, true)
 	return x.id
 }
 
@@ -49,7 +49,7 @@ func (r *reservations) release(s *Scheduler, id uint64) {
 		return
 	}
 	delete(r.live, id)
-	s.account(x.class, x.rate, x.cells, false)
+	s.accountWork(x.class, x.rate, x.cells, false)
 	t := s.fairness.tenants[x.tenant]
 	t.reserved--
 	t.coming[workKey{x.class, x.rate}] -= x.cells

@@ -222,7 +222,7 @@ func (s *Scheduler) endJob(j *job, reason string) {
 	s.attachments.forget(j)
 	s.suspicion.untrack(j)
 	s.setState(j, JobEnded)
-	j.decision = decided(reason)
+	j.decision = decisionText(reason)
 }
 
 func plural(n int, one string) string {

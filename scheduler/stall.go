@@ -84,10 +84,10 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		l.stepped(state.Steps, p.s.now)
 	}
 	p.noteIfAlone(l)
-	l.job.group.longestStep = max(l.job.group.longestStep, seen.longest)
+	l.job.groupState.longestStep = max(l.job.groupState.longestStep, seen.longest)
 	switch {
 	case seen.pulses == 0: // The device may be loading the key, which can take as long as a whole proof.
-		if l.coordinates() && seen.silent > p.stepLimit(l)+p.s.lateAfter(l.device.run(l.job))+l.job.valuesTime() {
+		if l.coordinates() && seen.silent > p.stepLimit(l)+p.s.lateAfter(l.device.run(l.job))+l.job.valuesDownloadTime() {
 			p.hung(l, fmt.Sprintf("the coordinator %s has not begun the proof in %s", l.device.id, roundDuration(seen.silent)))
 		}
 	case seen.silent > p.s.config.Lease:
@@ -113,7 +113,7 @@ func (p *groups) stepTimedOut(c *lease, awaited int) {
 		return
 	}
 	p.hung(helpers[at], fmt.Sprintf("the group has waited for the results of %s for %s", helpers[at].device.id, stalled))
-	c.job.group.failures++
+	c.job.groupState.failures++
 	c.group.faulted = true
 	c.limitStall(0)
 }
@@ -243,7 +243,7 @@ func (p *groups) watchSuccessor(d *device, state DeviceState) {
 		l.progress.silent = 0
 		l.extendIfAdvanced(DeviceState{Key: state.Key, RunningFor: l.ran(p.s.now)}, p.s.now)
 	}
-	if !l.job.attached() || slices.ContainsFunc(l.members()[1:], (*lease).fed) {
+	if !l.job.isAttached() || slices.ContainsFunc(l.members()[1:], (*lease).fed) {
 		p.watch(l, DeviceState{})
 	}
 }
@@ -261,7 +261,7 @@ func (p *groups) awaitStep(l *lease, elapsed time.Duration) {
 		if heldUp {
 			h.progress.heldUp += elapsed
 		}
-		downloads := h.progress.pulses == 0 && h.progress.excused < l.job.valuesTime()
+		downloads := h.progress.pulses == 0 && h.progress.excused < l.job.valuesDownloadTime()
 		// A coordinator that is still making its own key waits for no helper.
 		loads := l.loading.stage == "" && h.loading.advancedWithin(p.s.config.Lease, p.s.now)
 		if h.device.preemptor() != nil || downloads || loads {
@@ -285,12 +285,12 @@ func (l *lease) limitStall(most time.Duration) {
 // stepLimit is the longest time between two steps of a coordinator, which may also wait for a lost helper.
 // The limit doubles with each failure, in case the prediction is wrong.
 func (p *groups) stepLimit(c *lease) time.Duration {
-	return backoff(p.s.lateAfter(p.stepWork(c))+stepLeases*p.s.config.Lease, c.job.group.failures+1, durationMax)
+	return backoff(p.s.lateAfter(p.stepWork(c))+stepLeases*p.s.config.Lease, c.job.groupState.failures+1, durationMax)
 }
 
 // unaidedLimit is how long helpers wait for the end of a step that began without them. Such a step waits for no lost helper.
 func (p *groups) unaidedLimit(c *lease) time.Duration {
-	return backoff(p.s.lateAfter(c.progress.unaidedWork)+p.s.config.Lease, c.job.group.failures+1, durationMax)
+	return backoff(p.s.lateAfter(c.progress.unaidedWork)+p.s.config.Lease, c.job.groupState.failures+1, durationMax)
 }
 
 // excuseStall gives a coordinator the time for its work again, because the other members must repeat the work of
@@ -308,7 +308,7 @@ func (p *groups) hung(l *lease, reason string) {
 	switch {
 	case l.helps():
 		p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
-		j.group.disinherit(d.id)
+		j.groupState.disinherit(d.id)
 		p.exclude(d.id)
 	case l.coordinates():
 		p.coordinatorFailed(l, reason)

@@ -32,16 +32,16 @@ func (s *Scheduler) checkStranded(e Event) {
 	affected, lacks := s.strandedJobs()
 	failed := 0
 	for _, j := range affected {
-		lack := lacks[s.demand(j)]
-		s.park(j, lack != "" && anyDevice && len(j.checks.round) == 0 && len(j.group.helpers) == 0 && !s.groups.awaitsTakeOver(j))
+		lack := lacks[s.requirementsOf(j)]
+		s.setParked(j, lack != "" && anyDevice && len(j.checks.round) == 0 && len(j.groupState.helpers) == 0 && !s.groups.awaitsTakeOver(j))
 		if lack == "" {
-			j.stranded = time.Time{}
-			s.enqueue(j, waiting(WaitTurn))
+			j.strandedSince = time.Time{}
+			s.enqueue(j, waitingFor(WaitTurn))
 			continue
 		}
 		s.enqueue(j, explanation{wait: WaitWorker, detail: lack})
-		j.stranded = cmp.Or(j.stranded, s.now)
-		if wait, code := s.strandedLimit(j); wait > 0 && s.now.Sub(j.stranded) >= wait && failed < strandedFailuresMax {
+		j.strandedSince = cmp.Or(j.strandedSince, s.now)
+		if wait, code := s.strandedLimit(j); wait > 0 && s.now.Sub(j.strandedSince) >= wait && failed < strandedFailuresMax {
 			failed++
 			s.failJob(j, code, fmt.Sprintf("the job has waited %s for a worker: %s", wait, lack))
 		}
@@ -56,8 +56,8 @@ func (s *Scheduler) strandedLimit(j *job) (wait time.Duration, code string) {
 	return s.config.DeviceWait, CodeNoDevice
 }
 
-// demand is what decides whether a device or a group holds a job.
-type demand struct {
+// requirements is what decides whether a device or a group holds a job.
+type requirements struct {
 	memory       uint64
 	plans        *DevicePlan // the first of a list that jobs share
 	witness      uint64
@@ -69,35 +69,35 @@ type demand struct {
 	suspects     *Suspects
 }
 
-func (s *Scheduler) demand(j *job) demand {
+func (s *Scheduler) requirementsOf(j *job) requirements {
 	var plans *DevicePlan
 	if len(j.Plans) > 0 {
 		plans = &j.Plans[0]
 	}
-	return demand{j.MemoryBytes, plans, j.witnessBytes(), j.Level, j.Needs, j.SplitProfile, j.DevicesMax, j.Tenant, j.Suspects}
+	return requirements{j.MemoryBytes, plans, j.witnessBytes(), j.Level, j.Needs, j.SplitProfile, j.DevicesMax, j.Tenant, j.Suspects}
 }
 
 // strandedJobs returns the queued jobs that are or were stranded, in the order of the queue. For each demand, it also says
 // why no device holds it; that text is empty if a device does.
-func (s *Scheduler) strandedJobs() (affected []*job, lacks map[demand]string) {
-	lacks = map[demand]string{}
+func (s *Scheduler) strandedJobs() (affected []*job, lacks map[requirements]string) {
+	lacks = map[requirements]string{}
 	for _, j := range s.jobs {
 		if j.state != JobQueued {
 			continue
 		}
-		lack, known := lacks[s.demand(j)]
+		lack, known := lacks[s.requirementsOf(j)]
 		if !known {
 			if n := s.groups.need(&j.Job); n.strands() {
 				lack = n.Reason
 			}
-			lacks[s.demand(j)] = lack
+			lacks[s.requirementsOf(j)] = lack
 		}
-		if lack != "" || !j.stranded.IsZero() {
+		if lack != "" || !j.strandedSince.IsZero() {
 			affected = append(affected, j)
 		}
 	}
 	slices.SortFunc(affected, func(a, b *job) int {
-		if a.before(b) {
+		if a.isOlderThan(b) {
 			return -1
 		}
 		return 1
@@ -105,8 +105,8 @@ func (s *Scheduler) strandedJobs() (affected []*job, lacks map[demand]string) {
 	return affected, lacks
 }
 
-// park sets whether a queued job is parked. The caller queues a job that is no longer parked.
-func (s *Scheduler) park(j *job, parked bool) {
+// setParked sets whether a queued job is parked. The caller queues a job that is no longer parked.
+func (s *Scheduler) setParked(j *job, parked bool) {
 	if j.parked == parked {
 		return
 	}
@@ -119,7 +119,7 @@ func (s *Scheduler) park(j *job, parked bool) {
 	}
 	s.parkedCount += change
 	if j.Level&LevelAggregates != 0 {
-		j.owner.parkedNodes += change
+		j.tenant.parkedAggregationJobs += change
 	}
 }
 
@@ -136,7 +136,7 @@ func (s *Scheduler) viewParked(v *View) {
 		if !j.caller.absent {
 			v.Classes[j.Class].Queued++
 		}
-		if oldest == nil || j.before(oldest) {
+		if oldest == nil || j.isOlderThan(oldest) {
 			oldest = j
 		}
 	}

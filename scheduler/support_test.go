@@ -52,9 +52,9 @@ func TestHostProvesWhatNoDeviceSupports(t *testing.T) {
 	if want := clampDuration(1e9 * float64(j.Cells) / f.config.RateDefault); gpu.run(j) != want {
 		t.Errorf("the prediction is %s, want that of one thread, %s", gpu.run(j), want)
 	}
-	before, report := gpu.cellTime(j.rate), reportOf(grants[0], Proved)
+	before, report := gpu.cellTime(j.rateIndex), reportOf(grants[0], Proved)
 	report.Wall, f.at = time.Second, f.at.Add(time.Second)
-	if f.step(report); j.state.unproved() || gpu.cellTime(j.rate) != before {
-		t.Errorf("the job is %s, and the card's time for a cell went from %v to %v ns", j.state, before, gpu.cellTime(j.rate))
+	if f.step(report); j.state.isUnproved() || gpu.cellTime(j.rateIndex) != before {
+		t.Errorf("the job is %s, and the card's time for a cell went from %v to %v ns", j.state, before, gpu.cellTime(j.rateIndex))
 	}
 }

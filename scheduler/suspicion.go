@@ -51,7 +51,7 @@ func (p *suspicion) inReport(r Report) failedCheck {
 	if !r.InvalidProof || j == nil {
 		return failedCheck{}
 	}
-	group := j.group.last
+	group := j.groupState.last
 	if l := p.s.leases[r.Fence]; l != nil && l.job == j {
 		group = l.group
 	}
@@ -77,7 +77,7 @@ func (p *suspicion) inResident(w *worker, r Resident) failedCheck {
 	if !r.InvalidProof || r.Helps || !r.hasValidRank() || j == nil || d == nil || d.worker != w {
 		return failedCheck{}
 	}
-	if !j.wasWith(d) && (r.Fence.Term >= p.s.term || w.newcomer || p.s.hadSession[w.id]) {
+	if !j.wasLeasedTo(d) && (r.Fence.Term >= p.s.term || w.newcomer || p.s.hadSession[w.id]) {
 		return failedCheck{}
 	}
 	check := failedCheck{job: j}
@@ -108,8 +108,8 @@ func (p *suspicion) suspect(c failedCheck) {
 	}
 	p.untrack(j)
 	p.cases = append(p.cases, &inquiry{job: j, latest: added})
-	j.group.disinheritAll()
-	for _, l := range slices.Concat(j.leases, j.group.helpers) {
+	j.groupState.disinheritAll()
+	for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
 		if !l.dismissed && j.Suspects.has(l.device.worker.id) {
 			p.s.cancel(l, reason)
 			p.s.again(j, reason)

@@ -14,7 +14,7 @@ const crashesMax = 2
 
 // mayTakeOver reports whether the job's helpers may still replace a lost coordinator.
 func (p *groups) mayTakeOver(j *job) bool {
-	return len(j.group.heirs) > 0 && j.checks.wanted == 1
+	return len(j.groupState.heirs) > 0 && j.checks.wanted == 1
 }
 
 // holdHeirs keeps other jobs off the devices that may take over from a coordinator, for at most the given time. A takeover
@@ -23,13 +23,13 @@ func (p *groups) holdHeirs(j *job, most time.Duration) {
 	if p.mayTakeOver(j) {
 		p.s.attachments.excuseCaller(j, most)
 	}
-	for _, id := range j.group.heirs {
+	for _, id := range j.groupState.heirs {
 		d := p.s.deviceByID[id]
 		if d == nil || !p.mayTakeOver(j) || !p.worthHolding(j, d) || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job != j && !l.preempts() }) {
 			continue
 		}
 		if k := p.heldFor(d); k == nil || k == j {
-			d.hold, j.group.holds = hold{job: j, expires: p.s.now.Add(most)}, true
+			d.hold, j.groupState.holds = hold{job: j, expires: p.s.now.Add(most)}, true
 		}
 	}
 }
@@ -38,7 +38,7 @@ func (p *groups) holdHeirs(j *job, most time.Duration) {
 func (p *groups) disinheritWorker(w *worker) {
 	for _, d := range w.devices { // A worker that is new to this leader has no devices yet.
 		for _, j := range p.s.jobs { // any order
-			j.group.disinherit(d.id)
+			j.groupState.disinherit(d.id)
 		}
 		if d.hold.job != p.forming {
 			d.hold = hold{}
@@ -53,19 +53,19 @@ func (p *groups) worthHolding(j *job, helper *device) bool {
 
 // awaitsCoordinator reports whether the coordinator of the job's latest group may still reconnect.
 func (p *groups) awaitsCoordinator(j *job) bool {
-	r := j.group.last
+	r := j.groupState.last
 	if r == nil || r.participants[0].missing.IsZero() || len(p.s.devices) == 0 {
 		return false
 	}
-	if j.group.deserted == r { // No helper can reach it. It gets only the time that any worker needs after the leader's own outage.
+	if j.groupState.deserted == r { // No helper can reach it. It gets only the time that any worker needs after the leader's own outage.
 		return p.s.now.Sub(p.s.reachableSince) < p.s.config.SilentAfter
 	}
 	if !r.confirmed && p.s.now.Before(p.s.joinGraceUntil) {
 		return true
 	}
 	timed := p.s.devices[0]
-	if len(j.group.helpers) > 0 {
-		timed = j.group.helpers[0].device
+	if len(j.groupState.helpers) > 0 {
+		timed = j.groupState.helpers[0].device
 	}
 	return p.s.awaitsWorker(j, timed)
 }
@@ -73,16 +73,16 @@ func (p *groups) awaitsCoordinator(j *job) bool {
 // endIfAbandoned cancels the helpers of a coordinator that has not reconnected in time. The helpers also keep waiting if
 // an earlier attempt has reconnected first, because the order in which workers reconnect says nothing about their progress.
 func (p *groups) endIfAbandoned(j *job) {
-	r := j.group.last
+	r := j.groupState.last
 	replaced := slices.ContainsFunc(j.leases, func(l *lease) bool { return !l.adopted && l.device.worker.connected })
 	if r == nil || r.participants[0].missing.IsZero() || !replaced && p.awaitsCoordinator(j) {
 		return
 	}
 	r.participants[0].missing = time.Time{}
-	if j.group.deserted == r {
-		j.orphaned = time.Time{}
+	if j.groupState.deserted == r {
+		j.orphanedSince = time.Time{}
 	}
-	if j.need() > 0 {
+	if j.leasesNeeded() > 0 {
 		p.holdHeirs(j, 2*p.s.config.Lease)
 	}
 	p.disband(j, "the coordinator did not reconnect")
@@ -92,17 +92,17 @@ func (p *groups) endIfAbandoned(j *job) {
 func (p *groups) takeOver(j *job) (placed, wait bool) {
 	p.endIfAbandoned(j)
 	if p.awaitsCoordinator(j) {
-		j.decision = waiting(WaitCoordinator)
+		j.decision = waitingFor(WaitCoordinator)
 		return false, true
 	}
 	if !p.mayTakeOver(j) {
 		return false, false
 	}
 	worthIt := func(id DeviceID) bool { return p.s.deviceByID[id] != nil && p.worthHolding(j, p.s.deviceByID[id]) }
-	if p.othersWait(j) && !slices.ContainsFunc(j.group.heirs, worthIt) {
+	if p.othersWait(j) && !slices.ContainsFunc(j.groupState.heirs, worthIt) {
 		return false, false
 	}
-	if slices.ContainsFunc(j.group.helpers, func(l *lease) bool { return p.s.usable(l.device) }) {
+	if slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return p.s.usable(l.device) }) {
 		return false, true
 	}
 	successors := p.successors(j, forParticipant)
@@ -110,7 +110,7 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 		successors = p.successors(j, forRescue)
 	}
 	if successors == nil {
-		j.group.heirs = nil // The helpers would drop their results before the next chance.
+		j.groupState.heirs = nil // The helpers would drop their results before the next chance.
 		if p.forming != j {
 			p.releaseDevices(j)
 		}
@@ -136,8 +136,8 @@ func (p *groups) rescue() {
 // successors returns the former helpers that can continue the job, or nil if they lack the memory for it. Idle devices
 // count toward that memory if they can join the group afterwards.
 func (p *groups) successors(j *job, as purpose) (devices []*device) {
-	limit := min(p.sizeMax(j.DevicesMax), j.owner.spareDevices(), ParticipantsMax-len(j.group.helpers))
-	for _, id := range j.group.heirs {
+	limit := min(p.sizeMax(j.DevicesMax), j.tenant.spareDevices(), ParticipantsMax-len(j.groupState.helpers))
+	for _, id := range j.groupState.heirs {
 		if d := p.s.deviceByID[id]; d != nil && len(devices) < limit && p.s.allows(as, j, d) && (devices == nil || p.compatible(devices[0], d)) {
 			devices = append(devices, d)
 		}
@@ -145,12 +145,12 @@ func (p *groups) successors(j *job, as purpose) (devices []*device) {
 	if devices == nil {
 		return nil
 	}
-	if i := slices.IndexFunc(devices, j.group.last.hasResults); i > 0 { // A newcomer would begin the proof again.
+	if i := slices.IndexFunc(devices, j.groupState.last.hasResults); i > 0 { // A newcomer would begin the proof again.
 		devices[0], devices[i] = devices[i], devices[0]
 	}
 	all := devices
 	if allGrow(devices) {
-		all = p.withinLimits(j, j.group.last, p.withIdle(j, slices.Clone(devices)), len(devices))
+		all = p.withinLimits(j, j.groupState.last, p.withIdle(j, slices.Clone(devices)), len(devices))
 	}
 	if overload*totalMaxBlocks(j, all[:min(len(all), limit)]) < j.SplitProfile.Blocks {
 		return nil
@@ -168,14 +168,14 @@ func totalMaxBlocks(j *job, devices []*device) (blocks int) {
 // resume grants the job to devices that keep the division of its last group, and any results that they have of it.
 // An open group remembers the workers of the last group, because they have seen the same witness.
 func (p *groups) resume(j *job, devices []*device, open bool, reason string) {
-	last := j.group.last
+	last := j.groupState.last
 	r, shares := &group{division: last.division, open: open, resumed: true, confirmed: true}, make([]int, len(devices))
 	r.predecessors = last.contributors()
 	if g := p.redivide(j, devices, r); g != nil && open {
 		shares = g.cut.Shares
 	}
 	leases := p.addParticipants(j, r, devices, shares)
-	leases[0].progress.longest = j.group.longestStep
+	leases[0].progress.longest = j.groupState.longestStep
 	if open {
 		r.remember(last.participants)
 	}
@@ -185,6 +185,6 @@ func (p *groups) resume(j *job, devices []*device, open bool, reason string) {
 // arbitrates reports whether the device must repeat a spoiled proof with the same steps, to get a third journal. Two
 // participants cannot outvote each other, and no voter repeats an attached or heavy job.
 func (p *groups) arbitrates(j *job, d *device) bool {
-	return j.group.hadInvalidProof && j.group.closed && len(j.group.last.workers()) == 2 && !j.blame.avoids(d) && (j.attached() || j.Cells > AuditCellsMax) &&
+	return j.groupState.hadInvalidProof && j.groupState.closed && len(j.groupState.last.workers()) == 2 && !j.blame.avoids(d) && (j.isAttached() || j.Cells > AuditCellsMax) &&
 		!j.blame.alone && j.checks.wanted == 1 && p.s.allows(forParticipant, j, d) && d.maxBlocks(j) == j.SplitProfile.Blocks
 }

@@ -40,14 +40,14 @@ func newFairness(s *Scheduler) fairness {
 
 // tenant is kept while it has jobs or reservations.
 type tenant struct {
-	name           string
-	limits         TenantLimits
-	jobs, reserved int
-	consensusJobs  int // a part of jobs
-	parkedNodes    int // of aggregations
-	queues         [classCount]*tenantQueue
-	coming         map[workKey]uint64 // the cells of its reservations
-	devices        map[*device]int    // its live leases on each device that has some
+	name                  string
+	limits                TenantLimits
+	jobs, reserved        int
+	consensusJobs         int // a part of jobs
+	parkedAggregationJobs int // of aggregations
+	queues                [classCount]*tenantQueue
+	coming                map[workKey]uint64 // the cells of its reservations
+	devices               map[*device]int    // its live leases on each device that has some
 	// prepaid is the sum over its leases, and consensusPrepaid over those of its consensus jobs.
 	prepaid, consensusPrepaid time.Duration
 	turns
@@ -121,7 +121,7 @@ func (t *tenant) hold(d *device, n int) {
 
 // own makes the job count against its tenant.
 func (p *fairness) own(j *job) {
-	j.owner = p.tenant(j.Tenant)
+	j.tenant = p.tenant(j.Tenant)
 	p.s.quarantine.track(j)
 	p.countJob(j, 1)
 }
@@ -130,21 +130,21 @@ func (p *fairness) own(j *job) {
 func (p *fairness) disown(j *job) {
 	p.s.quarantine.untrack(j)
 	p.countJob(j, -1)
-	p.releaseTenant(j.owner)
+	p.releaseTenant(j.tenant)
 }
 
 // countJob adds the job to its tenant's counts, or removes it if n is -1.
 func (p *fairness) countJob(j *job, n int) {
-	j.owner.jobs += n
+	j.tenant.jobs += n
 	if j.Class == Consensus {
-		j.owner.consensusJobs += n
+		j.tenant.consensusJobs += n
 	}
 	if j.parked && j.Level&LevelAggregates != 0 {
-		j.owner.parkedNodes += n
+		j.tenant.parkedAggregationJobs += n
 	}
-	for _, l := range slices.Concat(j.leases, j.group.helpers) {
+	for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
 		if !l.over() {
-			j.owner.hold(l.device, n)
+			j.tenant.hold(l.device, n)
 		}
 	}
 }
@@ -163,7 +163,7 @@ func (p *fairness) jobChanged(e JobChanged) {
 	p.s.dequeue(j)
 	j.Priority = e.Priority
 	if j.Tenant != e.Tenant {
-		for _, l := range slices.Concat(j.leases, j.group.helpers) {
+		for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
 			p.meter(l.device)
 			p.refund(l)
 			l.used = 0
@@ -194,9 +194,9 @@ func (p *fairness) view() []TenantView {
 	for _, j := range p.s.jobs { // sums: any order
 		switch j.state {
 		case JobQueued:
-			list[at[j.owner]].Queued++
+			list[at[j.tenant]].Queued++
 		case JobLeased:
-			list[at[j.owner]].Running++
+			list[at[j.tenant]].Running++
 		}
 	}
 	return list

@@ -25,9 +25,9 @@ type attemptLimit struct {
 func (s *Scheduler) firstLimit(j *job, d *device) attemptLimit {
 	total := s.config.TimeLimitMax
 	switch {
-	case j.registered() && s.config.LongCircuits:
+	case j.isRegistered() && s.config.LongCircuits:
 		total = durationMax
-	case j.registered():
+	case j.isRegistered():
 		total = s.config.circuitTimeLimit()
 	}
 	limit := s.timeLimit(j, d)
@@ -68,14 +68,14 @@ func (l *lease) extendIfAdvanced(state DeviceState, now time.Time) {
 // rate of one thread. Every job has the longest time if it has run out of time before, because its device may only have been slow.
 func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
 	predicted := float64(d.run(j))
-	if !j.registered() {
+	if !j.isRegistered() {
 		if j.blame.timedOut {
 			return s.config.TimeLimitMax
 		}
 		return min(s.config.timeFor(predicted), s.config.TimeLimitMax)
 	}
 	limit := s.config.timeFor(max(predicted, float64(j.Cells)/s.config.RateDefault*1e9))
-	limit += j.valuesTime() // A running member of a group may wait for the download of another member.
+	limit += j.valuesDownloadTime() // A running member of a group may wait for the download of another member.
 	if j.blame.timedOut {
 		limit = max(limit, s.config.circuitTimeLimit())
 	}
@@ -85,8 +85,8 @@ func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
 	return min(limit, s.config.circuitTimeLimit())
 }
 
-// valuesTime is a cautious prediction of how long a worker downloads the job's preprocessed values.
-func (j *job) valuesTime() time.Duration {
+// valuesDownloadTime is a cautious prediction of how long a worker downloads the job's preprocessed values.
+func (j *job) valuesDownloadTime() time.Duration {
 	if j.ValuesBytes == 0 {
 		return 0
 	}
@@ -94,7 +94,7 @@ func (j *job) valuesTime() time.Duration {
 }
 
 // heldLimit is the time limit by the leader's clock, which already runs while the worker downloads the values.
-func (l *lease) heldLimit() time.Duration { return l.timeLimit + l.job.valuesTime() }
+func (l *lease) heldLimit() time.Duration { return l.timeLimit + l.job.valuesDownloadTime() }
 
 // timeFor is the time limit for a prediction in nanoseconds, before any maximum applies.
 func (c *Config) timeFor(predicted float64) time.Duration {
@@ -113,7 +113,7 @@ func (s *Scheduler) tooSlow(d *device, j *job) bool {
 func (p *blame) overran(l *lease) {
 	p.s.cancel(l, "the job exceeded its time limit")
 	if l.split() {
-		l.job.group.endSplitting()
+		l.job.groupState.endSplitting()
 		l.job.blame.noteTimeout()
 		if l.coordinates() {
 			p.s.groups.attemptFailed(l, "the coordinator exceeded its time limit")
@@ -129,7 +129,7 @@ func (p *blame) overran(l *lease) {
 // with a higher limit.
 func (p *blame) outOfTime(l *lease, reportedReason string) {
 	j, d := l.job, l.device
-	if !j.registered() {
+	if !j.isRegistered() {
 		j.blame.noteTimeout()
 		p.suspect(j, d, TimeLimit, reportedReason)
 		return

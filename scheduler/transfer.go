@@ -43,7 +43,7 @@ func (d *device) host(j *job) Host {
 	if d.gpu {
 		return Host{Threads: d.threads}
 	}
-	return Host{Threads: d.threads, CellTime: d.cellTime(j.rate)}
+	return Host{Threads: d.threads, CellTime: d.cellTime(j.rateIndex)}
 }
 
 // rate is the bytes per second that a device's worker receives or sends.
@@ -55,7 +55,7 @@ func (p *groups) pipelineRate(j *job, devices []*device) float64 {
 	for _, d := range devices {
 		host := d.host(j)
 		if first := devices[0]; !d.gpu && !first.gpu { // The slowest of many noisy rates would be too slow.
-			host.CellTime = first.cellTime(j.rate) * rateRatio(d, first, j)
+			host.CellTime = first.cellTime(j.rateIndex) * rateRatio(d, first, j)
 		}
 		slowest = min(slowest, host.RelayRate(p.bandwidth(d.worker)))
 	}

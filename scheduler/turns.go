@@ -61,7 +61,7 @@ func (t *tenant) cost(d time.Duration) float64 { return d.Seconds() / float64(t.
 
 // takeTurn records that a queued job is about to be granted.
 func (p *fairness) takeTurn(j *job) {
-	t := j.owner
+	t := j.tenant
 	if j.Class == Consensus {
 		p.virtual.consensusTag = max(p.virtual.consensusTag, t.consensusTag-t.cost(t.consensusPrepaid))
 		debt := max(t.consensusPaid.Sub(p.s.now), 0) + clampDuration(float64(p.s.nominal(j))*float64(p.weights)/float64(t.limits.Weight))
@@ -80,7 +80,7 @@ func (p *fairness) urgent(t *tenant) bool {
 
 // charge moves the job's tenant behind the others by some device time, which is negative for a refund.
 func (p *fairness) charge(j *job, d time.Duration) {
-	t := j.owner
+	t := j.tenant
 	cost := t.cost(d)
 	t.tag += cost
 	if j.Class == Consensus {
@@ -101,7 +101,7 @@ func (p *fairness) prepay(l *lease) {
 
 // addPrepaid changes what is paid in advance for the lease, and its tenant's sums.
 func (p *fairness) addPrepaid(l *lease, d time.Duration) {
-	t := l.job.owner
+	t := l.job.tenant
 	l.prepaid += d
 	t.prepaid += d
 	if l.job.Class == Consensus {
@@ -118,7 +118,7 @@ func (p *fairness) refund(l *lease) {
 // credit gives device time back to the job's tenant. If that tenant has a queue, the virtual tags follow it down, so
 // that a tenant that arrives does not wait until the credit is spent.
 func (p *fairness) credit(j *job, d time.Duration) {
-	t := j.owner
+	t := j.tenant
 	p.charge(j, -d)
 	follow := func(virtual, tag float64) float64 { return min(virtual, max(tag, virtual-t.cost(d))) }
 	if waitsIn(t.queues[State:]...) {
@@ -138,7 +138,7 @@ func (p *fairness) settle(l *lease) {
 	}
 	p.chargeFeed(l)
 	p.refund(l)
-	l.job.owner.hold(l.device, -1)
+	l.job.tenant.hold(l.device, -1)
 }
 
 // meter accounts the device's time since the last call. It is called with every heartbeat, and before the device's
@@ -174,7 +174,7 @@ func (p *fairness) addDeviceTime(j *job, d time.Duration) { p.deviceTime[j.Tenan
 func (p *fairness) compensate(victim *lease, j *job) {
 	lost := []*lease{victim}
 	if victim.coordinates() {
-		lost = append(lost, victim.job.group.helpers...)
+		lost = append(lost, victim.job.groupState.helpers...)
 	}
 	for _, l := range lost {
 		if !l.over() {

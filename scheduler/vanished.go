@@ -21,7 +21,7 @@ func (p *blame) workerVanished(l *lease, reason string) {
 	if preemptor := d.preemptor(); preemptor != nil {          // The two leases end separately, and the pause ends with the first.
 		d.head().wasHost, preemptor.wasPreemptor = true, true
 	}
-	counts := (ran || l.wasPreemptor) && !l.wasHost && !l.over() && !l.revoking() && !l.helps() && !l.finished && !w.leaving() && !j.sampling()
+	counts := (ran || l.wasPreemptor) && !l.wasHost && !l.over() && !l.revoking() && !l.helps() && !l.finished && !w.leaving() && !j.isSampleCheck()
 	if l.helps() && !l.over() {
 		p.s.groups.helperVanished(l)
 	}
@@ -73,22 +73,22 @@ func (p *blame) workerReappeared(process workerProcess) {
 	}
 }
 
-// killsWorkers reports whether the job is suspected of killing its workers.
-func (j *job) killsWorkers() bool { return len(j.blame.lostWorkers) >= isolateAfter }
+// isSuspectedOfKillingWorkers reports whether the job is suspected of killing its workers.
+func (j *job) isSuspectedOfKillingWorkers() bool { return len(j.blame.lostWorkers) >= isolateAfter }
 
 // exhaustedBytes is the memory of the largest device that may have been too small for the job. Kubernetes kills a whole
 // worker whose device exhausts the container's memory, so a job that kills workers may also lack memory.
 func (j *job) exhaustedBytes() uint64 {
-	if j.killsWorkers() {
+	if j.isSuspectedOfKillingWorkers() {
 		return max(j.blame.outgrown, j.blame.vanishedOn)
 	}
 	return j.blame.outgrown
 }
 
-// meetsSuspect tells whether the worker holds another job that is suspected of killing workers. Two such jobs
+// workerHasOtherSuspect tells whether the worker holds another job that is suspected of killing workers. Two such jobs
 // stay apart, so that an innocent job does not fail together with the cause.
-func (j *job) meetsSuspect(w *worker) bool {
+func (j *job) workerHasOtherSuspect(w *worker) bool {
 	return slices.ContainsFunc(w.devices, func(d *device) bool {
-		return slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job != j && l.job.killsWorkers() })
+		return slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job != j && l.job.isSuspectedOfKillingWorkers() })
 	})
 }

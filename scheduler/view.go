@@ -116,7 +116,7 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 		return JobView{}, false
 	}
 	why := s.explain(j)
-	v := JobView{State: j.state, Tenant: j.Tenant, Priority: j.Priority, DevicesMax: j.DevicesMax, Attempts: j.grants, Alone: j.blame.alone, Decision: why.String(), Wait: why.wait}
+	v := JobView{State: j.state, Tenant: j.Tenant, Priority: j.Priority, DevicesMax: j.DevicesMax, Attempts: j.grantCount, Alone: j.blame.alone, Decision: why.String(), Wait: why.wait}
 	v.Other = why.other
 	v.Progress = j.shownProgress(s.now)
 	for _, l := range j.leases {
@@ -125,7 +125,7 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 			v.Unfed, v.UnfedOn = l.fence, l.device.worker.id
 		}
 	}
-	for _, l := range j.group.helpers {
+	for _, l := range j.groupState.helpers {
 		if !l.over() {
 			v.Helpers = append(v.Helpers, l.device.id)
 		}
@@ -157,13 +157,13 @@ func (s *Scheduler) View() View {
 		case JobEnded:
 			v.Ended++
 		}
-		if !j.state.unproved() || j.waitsForCaller() {
+		if !j.state.isUnproved() || j.waitsForCaller() {
 			continue
 		}
 		if j.Accepted.Before(oldest) {
 			oldest = j.Accepted
 		}
-		if j.Accepted.Before(unserved) && (!j.registered() || j.parked || len(j.owner.devices) == 0) {
+		if j.Accepted.Before(unserved) && (!j.isRegistered() || j.parked || len(j.tenant.devices) == 0) {
 			unserved = j.Accepted
 		}
 	}

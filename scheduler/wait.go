@@ -19,7 +19,7 @@ type workKey struct {
 // are idle whatever waits for them. Less urgent classes do not count.
 func (s *Scheduler) predictWait(a AdmissionRequest) time.Duration {
 	j := s.candidate(a.job())
-	t := j.owner
+	t := j.tenant
 	capable := s.filter(j, forCapacity)
 	var suitable []*device
 	idle := 0
@@ -68,7 +68,7 @@ func (s *Scheduler) queuedBefore(t *tenant, c Class, smallest *device) (total ti
 		}
 	}
 	for _, e := range s.announcedWork {
-		if e.Tenant == t.name && e.Class <= c && t.parkedNodes == 0 { // The later nodes cannot run while a node is parked.
+		if e.Tenant == t.name && e.Class <= c && t.parkedAggregationJobs == 0 { // The later nodes cannot run while a node is parked.
 			add(s.drainTime(e.Cells, s.rates.index(e.RateKey)))
 		}
 	}
@@ -80,7 +80,7 @@ func (s *Scheduler) capacityFor(j *job) (sum float64) {
 	capable := s.filter(j, forCapacity)
 	for _, d := range s.devices {
 		if capable.allows(d) {
-			sum += 1e9 / d.cellTime(j.rate)
+			sum += 1e9 / d.cellTime(j.rateIndex)
 		}
 	}
 	return sum
@@ -114,7 +114,7 @@ func (s *Scheduler) fill(devices []*device, t *tenant, c Class, work time.Durati
 	for i, d := range devices {
 		for _, l := range d.queue {
 			switch {
-			case l.over() || l.job.owner != t || l.job.Class > c || l.helps():
+			case l.over() || l.job.tenant != t || l.job.Class > c || l.helps():
 			case l.begun():
 				busy[i] += l.remaining(s.now)
 			default:

@@ -64,42 +64,42 @@ var waitTexts = [...]string{
 
 // explanation is the latest decision about a job, or the reason why it waits.
 type explanation struct {
-	wait    Wait
-	detail  string
-	unsplit string // why a proof has begun on one device
-	other   JobID  // see OtherJob
+	wait        Wait
+	detail      string
+	whyNotSplit string // why a proof has begun on one device
+	other       JobID  // see OtherJob
 }
 
 func (e explanation) String() string {
-	if e.unsplit != "" {
-		return e.detail + "; not split: " + e.unsplit
+	if e.whyNotSplit != "" {
+		return e.detail + "; not split: " + e.whyNotSplit
 	}
 	return waitTexts[e.wait] + e.detail
 }
 
-// and appends a further clause, unless that is empty.
-func (e explanation) and(clause string) explanation {
+// withClause appends a further clause, unless that is empty.
+func (e explanation) withClause(clause string) explanation {
 	if clause != "" {
 		e.detail += "; " + clause
 	}
 	return e
 }
 
-// about says which job the text calls OtherJob.
-func (e explanation) about(other JobID) explanation {
+// withOtherJob says which job the text calls OtherJob.
+func (e explanation) withOtherJob(other JobID) explanation {
 	e.other = other
 	return e
 }
 
-func decided(text string) explanation { return explanation{detail: text} }
-func waiting(w Wait) explanation      { return explanation{wait: w} }
+func decisionText(text string) explanation { return explanation{detail: text} }
+func waitingFor(w Wait) explanation        { return explanation{wait: w} }
 
 func waitingf(w Wait, format string, args ...any) explanation {
 	return explanation{wait: w, detail: fmt.Sprintf(format, args...)}
 }
 
-// arrival is the first decision about a job.
-func arrival(j *job) explanation {
+// newJobExplanation is the first decision about a job.
+func newJobExplanation(j *job) explanation {
 	return explanation{wait: WaitNew, detail: jobKind(j.RateKey, j.Class)}
 }
 
@@ -114,8 +114,8 @@ func (s *Scheduler) explain(j *job) explanation {
 		return s.whyWaiting(j)
 	}
 	e := j.decision
-	if e.unsplit != "" && len(j.leases) == 1 {
-		e.unsplit = cmp.Or(s.groups.whyNotJoined(j.leases[0]), e.unsplit)
+	if e.whyNotSplit != "" && len(j.leases) == 1 {
+		e.whyNotSplit = cmp.Or(s.groups.whyNotJoined(j.leases[0]), e.whyNotSplit)
 	}
 	return e
 }
@@ -131,7 +131,7 @@ func (p *groups) whyNotJoined(l *lease) string {
 	case !d.worker.link.grows:
 		return fmt.Sprintf("%s runs a release whose proofs cannot be joined", d.id)
 	case l.open() || d.maxBlocks(j) == j.SplitProfile.Blocks || d.opensFrugally(j):
-	case d.gpu || j.plans.first(AsFrugalCoordinator) == nil:
+	case d.gpu || j.effectivePlans.first(AsFrugalCoordinator) == nil:
 		return fmt.Sprintf("the proof cannot be joined, because %s lacks the memory for all its blocks", d.id)
 	case !d.worker.link.growsFrugally:
 		return fmt.Sprintf("%s runs a release whose frugal proofs cannot be joined", d.id)
@@ -148,10 +148,10 @@ func (p *groups) whyNotJoined(l *lease) string {
 // whyWaiting returns the present reason why a queued job has no device. A step does not look at a job that no free
 // device could take, so the job's latest decision may be older than that reason.
 func (s *Scheduler) whyWaiting(j *job) explanation {
-	if j.caller.absent || !j.stranded.IsZero() {
+	if j.caller.absent || !j.strandedSince.IsZero() {
 		return j.decision
 	}
-	n, t := s.groups.need(&j.Job), j.owner
+	n, t := s.groups.need(&j.Job), j.tenant
 	switch forming := s.groups.forming; {
 	case n.Obstacles == NoDevice && j.decision.wait == WaitNew:
 		return explanation{wait: WaitWorker, detail: n.Reason}
@@ -159,22 +159,22 @@ func (s *Scheduler) whyWaiting(j *job) explanation {
 		return j.decision
 	case n.Obstacles != 0:
 		return explanation{wait: WaitBlocked, detail: n.Reason}
-	case len(j.group.helpers) > 0:
+	case len(j.groupState.helpers) > 0:
 		return j.decision
 	case t.limits.Devices > 0 && t.spareDevices() < n.Devices:
 		return waitingf(WaitTenantLimit, "%s: its other jobs use %d, and this job needs %d", plural(t.limits.Devices, "device"), len(t.devices), n.Devices)
 	case n.Devices == 1:
 		return s.whyNoGrant(j)
 	case forming != nil && forming != j:
-		return waitingf(WaitOtherGroup, "%s, for whose group devices are being held: %s", OtherJob, n.describeGroup(n.Devices)).about(forming.ID)
-	case j.grants == 0 && j.group.needs == 0:
-		return explanation{wait: WaitGroupDevices, detail: n.describeGroup(n.Devices)}.and(s.whyNotGathered(j))
+		return waitingf(WaitOtherGroup, "%s, for whose group devices are being held: %s", OtherJob, n.describeGroup(n.Devices)).withOtherJob(forming.ID)
+	case j.grantCount == 0 && j.groupState.needs == 0:
+		return explanation{wait: WaitGroupDevices, detail: n.describeGroup(n.Devices)}.withClause(s.whyNotInGroup(j))
 	}
 	return j.decision
 }
 
-// whyNotGathered names a rule that keeps a working device out of the job's group, or returns "".
-func (s *Scheduler) whyNotGathered(j *job) string {
+// whyNotInGroup names a rule that keeps a working device out of the job's group, or returns "".
+func (s *Scheduler) whyNotInGroup(j *job) string {
 	feasible := s.filter(j, forGather)
 	for _, d := range s.devices {
 		if d.standing() && s.groups.maxBlocksOf(d, &j.Job) > 0 && !feasible.allows(d) {
@@ -214,20 +214,20 @@ func (s *Scheduler) whyNoGrant(j *job) explanation {
 	}
 	switch {
 	case j.decision.wait == WaitRetry:
-		return j.decision.and(obstacle)
+		return j.decision.withClause(obstacle)
 	case held > 0:
-		return waitingf(WaitDevice, "another job needs a group, and has reserved %s", plural(held, "idle device")).and(obstacle)
+		return waitingf(WaitDevice, "another job needs a group, and has reserved %s", plural(held, "idle device")).withClause(obstacle)
 	case len(busy) > 0:
-		return s.whenFree(busy).and(obstacle)
+		return s.explainBusyDevices(busy).withClause(obstacle)
 	case obstacle != "":
 		return explanation{wait: WaitBlocked, detail: obstacle}
 	}
 	return j.decision
 }
 
-// whenFree says when the first of some busy devices should be free. The time is in whole minutes, because each change of
+// explainBusyDevices says when the first of some busy devices should be free. The time is in whole minutes, because each change of
 // the reason is sent to the job's watchers.
-func (s *Scheduler) whenFree(busy []*device) explanation {
+func (s *Scheduler) explainBusyDevices(busy []*device) explanation {
 	wait := durationMax
 	for _, d := range busy {
 		wait = min(wait, s.freeAt(d).Sub(s.now))
@@ -248,11 +248,11 @@ func (p *groups) whyNoGroup(j *job) explanation {
 		return explanation{wait: WaitBlocked, detail: n.Reason}
 	}
 	if p.forming != nil && p.forming != j {
-		return p.behindForming()
+		return p.explainBehindForming()
 	}
-	return waitingf(WaitBlocked, "no single device has the memory, and too few devices are available for a group").and(p.s.whyNotGathered(j))
+	return waitingf(WaitBlocked, "no single device has the memory, and too few devices are available for a group").withClause(p.s.whyNotInGroup(j))
 }
 
-func (p *groups) behindForming() explanation {
-	return waitingf(WaitBlocked, "no single device has the memory, and devices are being held for the group of %s", OtherJob).about(p.forming.ID)
+func (p *groups) explainBehindForming() explanation {
+	return waitingf(WaitBlocked, "no single device has the memory, and devices are being held for the group of %s", OtherJob).withOtherJob(p.forming.ID)
 }

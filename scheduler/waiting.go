@@ -14,7 +14,7 @@ func (s *Scheduler) waitingWork() time.Duration {
 	}
 	var total time.Duration
 	for _, j := range s.jobs { // a sum: any order
-		if j.state == JobQueued && !j.caller.absent && !j.parked && j.owner.spareDevices() > 0 {
+		if j.state == JobQueued && !j.caller.absent && !j.parked && j.tenant.spareDevices() > 0 {
 			total = min(total+s.nominal(j), durationMax)
 		}
 	}
@@ -55,7 +55,7 @@ func (p *groups) neededMembers(l *lease) []*device {
 		return nil
 	}
 	members := []*device{l.device}
-	for _, h := range j.group.helpers {
+	for _, h := range j.groupState.helpers {
 		if !h.over() {
 			members = append(members, h.device)
 		}
@@ -69,18 +69,18 @@ func (p *groups) neededMembers(l *lease) []*device {
 // neededWorkers adds to the busy workers the most workers that one job lacks: a waiting job, or a job whose group has
 // lost members. Adding up all jobs would start a group for each of them, however short they are.
 func (p *groups) neededWorkers(busy int) int {
-	most, needs := 0, map[demand]Need{}
+	most, needs := 0, map[requirements]Need{}
 	for _, j := range p.s.jobs { // a maximum: any order
-		if !j.state.unproved() || j.state == JobQueued && j.caller.absent {
+		if !j.state.isUnproved() || j.state == JobQueued && j.caller.absent {
 			continue
 		}
-		key := p.s.demand(j)
+		key := p.s.requirementsOf(j)
 		n, known := needs[key]
 		if !known {
 			n = p.need(&j.Job)
 			needs[key] = n
 		}
-		if j.state == JobQueued && j.owner.spareDevices() >= n.Devices {
+		if j.state == JobQueued && j.tenant.spareDevices() >= n.Devices {
 			most = max(most, n.Workers)
 		}
 		for _, l := range j.leases {

@@ -23,11 +23,11 @@ func (p *checks) invalidWitness(j *job, d *device, r Report) {
 	switch {
 	case others:
 		p.s.failJob(j, CodeInvalidWitness, reason+"; a second worker agrees")
-	case j.need() == 0 && slices.ContainsFunc(j.leases, func(l *lease) bool { return !j.blame.avoids(l.device) }):
+	case j.leasesNeeded() == 0 && slices.ContainsFunc(j.leases, func(l *lease) bool { return !j.blame.avoids(l.device) }):
 		// Another worker is already proving the job.
 	case p.s.another(j) || p.s.groups.oversized(j) && len(j.checks.invalidOn) < invalidReportsMax:
 		p.s.again(j, reason+"; another worker will check the witness")
-	case j.attached():
+	case j.isAttached():
 		p.s.failJob(j, CodeInvalidWitness, reason+"; there is no other worker to ask, and no voter has the witness")
 	case p.s.groups.oversized(j):
 		p.s.failJob(j, CodeInvalidWitness, reason+"; no other worker has coordinated the job, and it is too heavy for a voter")
@@ -46,7 +46,7 @@ func (p *checks) requestWitnessCheck(j *job, d *device, reason string) {
 	p.s.dequeue(j)
 	p.s.cancelAll(j, "a voter is checking whether the witness is invalid")
 	p.s.setState(j, JobDisputed)
-	j.decision = decided(reason + "; a voter will check the witness, because there is no other worker")
+	j.decision = decisionText(reason + "; a voter will check the witness, because there is no other worker")
 	p.disputes[j.ID] = &dispute{witness: reason}
 	p.s.counters.Disputes++
 	p.s.recordDecision(Decision{Kind: "dispute", Job: j.ID, Device: d.id, Reason: j.decision.String()})

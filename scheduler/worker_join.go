@@ -174,16 +174,16 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	}
 	s.counters.Adoptions++
 	s.grantedCells += j.Cells
-	if j.need() == 0 {
+	if j.leasesNeeded() == 0 {
 		s.dequeue(j)
 	}
 	s.again(j, "a second device must repeat the proof") // A parked job was not in the queue.
 	why = "no other device has the job"
-	if j.need() < 0 {
+	if j.leasesNeeded() < 0 {
 		l.hedge, why = true, "this attempt began before the job's other attempt"
 		s.hedgeCount++
 	}
-	j.decision = decided("adopted from " + string(d.id))
+	j.decision = decisionText("adopted from " + string(d.id))
 	s.recordDecision(Decision{Kind: "adopt", Job: j.ID, Device: d.id, Fence: l.fence, Reason: why})
 	s.resume(l, r, "adopted, because "+why)
 	return true
@@ -241,7 +241,7 @@ func (s *Scheduler) unfit(w *worker, r Resident) string {
 		return "the job does not fit the device"
 	case d.held() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over() }) || j.blame.alone && d.held() > 0 && !r.Started:
 		return "the device's queue is full"
-	case !r.Finished && !j.attached() && !(r.isPreemptorOn(d, j) && d.preemptor() == nil) && d.unfinishedStored() >= s.depth(d): // only its caller could replace an attached witness
+	case !r.Finished && !j.isAttached() && !(r.isPreemptorOn(d, j) && d.preemptor() == nil) && d.unfinishedStored() >= s.depth(d): // only its caller could replace an attached witness
 		return "the device is limited to one job at a time until one of its proofs is released"
 	}
 	return ""
@@ -249,7 +249,7 @@ func (s *Scheduler) unfit(w *worker, r Resident) string {
 
 // unwanted says why the job does not need a resident part that has no lease, or returns "".
 func (s *Scheduler) unwanted(j *job, d *device, r Resident) string {
-	granted := j.wasWith(d) && !r.Helps || s.fromEarlierTerm(j, d, r)
+	granted := j.wasLeasedTo(d) && !r.Helps || s.fromEarlierTerm(j, d, r)
 	if r.grouped() {
 		if why := s.groups.unwanted(j, d, r, granted); why != "" {
 			return why
@@ -258,9 +258,9 @@ func (s *Scheduler) unwanted(j *job, d *device, r Resident) string {
 		return "the job was not granted to this device"
 	}
 	switch {
-	case !r.Helps && j.need() <= 0 && !s.hasHeadStart(j, d, r):
+	case !r.Helps && j.leasesNeeded() <= 0 && !s.hasHeadStart(j, d, r):
 		return "the job is " + j.state.String() + " without this device"
-	case j.on(d):
+	case j.hasAttemptOn(d):
 		return "the device already has the job"
 	}
 	return ""
