@@ -76,10 +76,10 @@ func (s *Scheduler) allot() {
 	var free []*job
 	var ahead []*lease
 	for _, d := range s.devices {
-		if !s.usable(d) || s.groups.heldFor(d) != nil || s.crowdedOut(d) {
+		if !s.isUsable(d) || s.groups.heldFor(d) != nil || s.isGPUTakenByOtherSlot(d) {
 			continue
 		}
-		if !s.trusted(d) || s.behind(d) || d.reserved != nil || !d.worker.reclaimAt.IsZero() {
+		if !s.trusted(d) || s.isRunningLate(d) || d.reservedFor != nil || !d.worker.reclaimAt.IsZero() {
 			return // nobody waits for such a one
 		}
 		a.devices = append(a.devices, d)
@@ -104,7 +104,7 @@ func (s *Scheduler) allot() {
 	loosen := func(shares []share, revoking bool) {
 		for _, l := range ahead {
 			if k := slices.Index(a.lots, lotOf(l.job)); l.revoking() == revoking {
-				shares[slices.Index(a.devices, l.device)].end -= float64(l.device.run(l.job))
+				shares[slices.Index(a.devices, l.device)].end -= float64(l.device.predictRunTime(l.job))
 				counts[k]++
 			}
 		}
@@ -136,11 +136,11 @@ func (s *Scheduler) survey(a *allotment, jobs []*job, ahead []*lease) (differ bo
 		least, most := durationMax, time.Duration(0)
 		for _, d := range a.devices {
 			if s.allows(forLater, j, d) {
-				least, most = min(least, d.run(j)), max(most, d.run(j))
+				least, most = min(least, d.predictRunTime(j)), max(most, d.predictRunTime(j))
 			}
 		}
 		for i, d := range a.devices {
-			each := d.run(j)
+			each := d.predictRunTime(j)
 			if !s.allows(forLater, j, d) || j.Class == Consensus && each > least+urgentLoss {
 				each = durationMax
 			}

@@ -130,9 +130,9 @@ func (p *blame) countFailure(j *job, d *device) {
 		d.failures++
 	case repeated:
 		// This does not count against the device, or a few bad jobs could keep the only device paused.
-		p.s.pause(d, j.blame.attempts)
+		p.s.setBackoff(d, j.blame.attempts)
 	default:
-		p.s.rest(d) // After several failures in a row, the device may be the cause.
+		p.s.backOffDevice(d) // After several failures in a row, the device may be the cause.
 	}
 }
 
@@ -147,7 +147,7 @@ func (p *blame) outOfMemory(j *job, d *device, reportedReason string) {
 	p.s.counters.Shortages++
 	p.s.recordDecision(Decision{Kind: "short", Job: j.ID, Device: d.id, Reason: reason})
 	j.groupState.endSplitting() // A proof that can be joined needs more memory.
-	j.blame.outgrown = max(j.blame.outgrown, d.memory)
+	j.blame.outgrown = max(j.blame.outgrown, d.memoryBytes)
 	p.countFailure(j, d)
 	if j.blame.attempts >= p.s.config.AttemptsMax {
 		p.s.failJob(j, CodeAttempts, fmt.Sprintf("%s, attempt %d of %d: the job needs a device with more memory", reason, j.blame.attempts, p.s.config.AttemptsMax))
@@ -173,7 +173,7 @@ func (p *blame) isolate(j *job) {
 func (p *blame) workingCount() int {
 	n := 0
 	for _, w := range p.s.workers { // a sum: any order
-		if slices.ContainsFunc(w.devices, (*device).standing) {
+		if slices.ContainsFunc(w.devices, (*device).isInService) {
 			n++
 		}
 	}

@@ -137,7 +137,7 @@ func (p *attachments) checkCallers() {
 // have received the traces.
 func (p *attachments) surelyUnfed(l *lease) bool {
 	w := l.device.worker
-	return l.unfed() && w.connected && p.s.now.Sub(w.seen) <= p.s.config.SilentAfter
+	return l.unfed() && w.connected && p.s.now.Sub(w.lastSeen) <= p.s.config.SilentAfter
 }
 
 // heardAgainBy is when the callers and the workers should have reached a leader that was suspended.

@@ -7,26 +7,26 @@ import (
 // handleDrain is an operator's word about a worker.
 func (s *Scheduler) handleDrain(e Drain) {
 	w := s.workers[e.Worker]
-	if w == nil || w.drained == e.On {
+	if w == nil || w.drainedByOperator == e.On {
 		return
 	}
-	w.drained = e.On
+	w.drainedByOperator = e.On
 	s.groups.reviewNow()
 	s.rates.recount = true
-	s.evict(w)
+	s.evictUnstarted(w)
 }
 
-// evict moves unstarted parts away from a worker that should not, or will not, come to
+// evictUnstarted moves unstarted parts away from a worker that should not, or will not, come to
 // them.
-func (s *Scheduler) evict(w *worker) {
+func (s *Scheduler) evictUnstarted(w *worker) {
 	for _, d := range w.devices {
 		if d.quarantined {
-			s.purge(d, "the device is quarantined")
+			s.cancelDeviceLeases(d, "the device is quarantined")
 			continue
 		}
 		reason := ""
 		switch {
-		case w.drained || w.draining:
+		case w.drainedByOperator || w.draining:
 			reason = "the worker is draining"
 		case d.drained:
 			reason = "the device is drained"
@@ -39,10 +39,10 @@ func (s *Scheduler) evict(w *worker) {
 			if l.begun() {
 				at = at.Add(l.remaining(s.now))
 			} else {
-				at = at.Add(d.run(l.job))
+				at = at.Add(d.predictRunTime(l.job))
 			}
 			why := reason
-			if why == "" && !d.inTime(at) {
+			if why == "" && !d.isBeforeReclaim(at) {
 				why = "the node will be reclaimed before the job would finish"
 			}
 			if why == "" || l.running() || l.revoking() || l.feed != feedAwaited || l.preempts() {
@@ -54,9 +54,9 @@ func (s *Scheduler) evict(w *worker) {
 	}
 }
 
-// purge takes everything from a device that is no longer trusted; the jobs are queued
+// cancelDeviceLeases takes everything from a device that is no longer trusted; the jobs are queued
 // again at once.
-func (s *Scheduler) purge(d *device, reason string) {
+func (s *Scheduler) cancelDeviceLeases(d *device, reason string) {
 	for _, l := range slices.Clone(d.queue) {
 		if !l.over() {
 			s.cancel(l, reason)
@@ -66,8 +66,8 @@ func (s *Scheduler) purge(d *device, reason string) {
 	for len(d.incoming) > 0 {
 		d.incoming[0].forgetThief()
 	}
-	if d.reserved != nil {
-		d.reserved.reservedDevice = nil
-		d.reserved = nil
+	if d.reservedFor != nil {
+		d.reservedFor.reservedDevice = nil
+		d.reservedFor = nil
 	}
 }

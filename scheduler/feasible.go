@@ -67,9 +67,9 @@ const (
 func deviceRules() []rule {
 	return []rule{{
 		name:    inService,
-		rejects: func(_ *Scheduler, _ *job, d *device) bool { return !d.standing() },
+		rejects: func(_ *Scheduler, _ *job, d *device) bool { return !d.isInService() },
 		reason: func(s *Scheduler, _ *job, d *device) string {
-			return fmt.Sprintf("%s takes no work (%s)", d.id, s.standingReason(d))
+			return fmt.Sprintf("%s takes no work (%s)", d.id, s.whyNoWork(d))
 		},
 	}, {
 		name:    wholeProof,
@@ -79,9 +79,9 @@ func deviceRules() []rule {
 	}, {
 		name:    "responsive",
 		waived:  outlooks,
-		rejects: func(s *Scheduler, _ *job, d *device) bool { return !s.responsive(d) },
+		rejects: func(s *Scheduler, _ *job, d *device) bool { return !s.isResponsive(d) },
 		reason: func(s *Scheduler, _ *job, d *device) string {
-			if s.now.Before(d.restUntil) {
+			if s.now.Before(d.backoffUntil) {
 				return fmt.Sprintf("%s is pausing after a failure", d.id)
 			}
 			return fmt.Sprintf("%s does not answer", d.id)
@@ -94,13 +94,13 @@ func deviceRules() []rule {
 	}, {
 		name:    "free GPU",
 		waived:  outlooks | forGather, // A group that is being gathered waits for busy devices anyway.
-		rejects: func(s *Scheduler, _ *job, d *device) bool { return s.crowdedOut(d) },
+		rejects: func(s *Scheduler, _ *job, d *device) bool { return s.isGPUTakenByOtherSlot(d) },
 		reason:  says("is a slot of a GPU that a long job needs for itself"),
 	}, {
 		name:   "ends in time",
 		waived: outlooks | forPreempt | inGroup, // See the next rule.
 		rejects: func(s *Scheduler, j *job, d *device) bool {
-			return !d.worker.reclaimAt.IsZero() && !d.inTime(s.finishWithoutHelper(d, j))
+			return !d.worker.reclaimAt.IsZero() && !d.isBeforeReclaim(s.predictFinishWithoutHelper(d, j))
 		},
 		reason: says("will be reclaimed before the job would finish"),
 	}, {
@@ -170,10 +170,12 @@ func groupMemberRules() []rule {
 		rejects: func(s *Scheduler, _ *job, d *device) bool { return s.now.Before(d.excludedUntil) },
 		reason:  says("has recently failed in a group"),
 	}, {
-		name:    "whole GPU",
-		waived:  allBut(forParticipant | forJoin), // The predicted end of a whole job includes this wait.
-		rejects: func(s *Scheduler, j *job, d *device) bool { return s.waitForGPU(d, j) > 0 || d.overtakesNeighbour(j) },
-		reason:  says("needs its whole GPU for the job, but another slot has a job"),
+		name:   "whole GPU",
+		waived: allBut(forParticipant | forJoin), // The predicted end of a whole job includes this wait.
+		rejects: func(s *Scheduler, j *job, d *device) bool {
+			return s.waitForGPU(d, j) > 0 || d.wouldOvertakeOtherSlot(j)
+		},
+		reason: says("needs its whole GPU for the job, but another slot has a job"),
 	}, {
 		name:    "can join",
 		waived:  allBut(forJoin),
@@ -209,18 +211,18 @@ func occupancyRules() []rule {
 	}, {
 		name:    "room in queue",
 		waived:  allBut(forGrant | forSteal), // Only these queue the job behind other parts.
-		rejects: func(s *Scheduler, j *job, d *device) bool { return d.held() > 0 && !s.queuesBehind(j, d) },
+		rejects: func(s *Scheduler, j *job, d *device) bool { return d.leaseCount() > 0 && !s.queuesBehind(j, d) },
 		reason:  says("is busy"),
 	}, {
 		name:    "empty",
 		waived:  allBut(forParticipant), // The other members would wait for it.
-		rejects: func(_ *Scheduler, _ *job, d *device) bool { return d.held() > 0 },
+		rejects: func(_ *Scheduler, _ *job, d *device) bool { return d.leaseCount() > 0 },
 		reason:  says("is still busy"),
 	}, {
 		name:   "only a guest",
 		waived: allBut(forRescue), // A guest has its own process, but any other part would replace the traces.
 		rejects: func(_ *Scheduler, _ *job, d *device) bool {
-			return d.held() > 1 || d.held() == 1 && !slices.ContainsFunc(d.queue, (*lease).preempts)
+			return d.leaseCount() > 1 || d.leaseCount() == 1 && !slices.ContainsFunc(d.queue, (*lease).preempts)
 		},
 		reason: says("is busy with another job"),
 	}}
@@ -229,7 +231,7 @@ func occupancyRules() []rule {
 // reservedForAnother reports whether the device is being emptied for another job. A group that is already forming yields only
 // to a consensus job, because it would lose all its holds if it could not replace a device.
 func (s *Scheduler) reservedForAnother(j *job, d *device) bool {
-	k := d.reserved
+	k := d.reservedFor
 	return k != nil && k != j && (j != s.groups.forming || k.Class == Consensus)
 }
 
@@ -241,18 +243,18 @@ func (s *Scheduler) heldForAnother(j *job, d *device) bool {
 // queuesBehind reports whether the job may wait behind the device's parts. A device that is late takes no job that another
 // device could prove, because relieve would ask for that job back at once.
 func (s *Scheduler) queuesBehind(j *job, d *device) bool {
-	if j.blame.alone || !s.open(d) {
+	if j.blame.alone || !s.canTakeLease(d) {
 		return false
 	}
-	return !(s.behind(d) && s.elsewhere(j, d)) && s.attachments.hasCapacityFor(d, j)
+	return !(s.isRunningLate(d) && s.elsewhere(j, d)) && s.attachments.hasCapacityFor(d, j)
 }
 
-// finishWithoutHelper is like finish, but assumes that a helper makes way for the job.
-func (s *Scheduler) finishWithoutHelper(d *device, j *job) time.Time {
+// predictFinishWithoutHelper is like finish, but assumes that a helper makes way for the job.
+func (s *Scheduler) predictFinishWithoutHelper(d *device, j *job) time.Time {
 	if helperOn(d) != nil {
-		return s.now.Add(d.run(j))
+		return s.now.Add(d.predictRunTime(j))
 	}
-	return s.finish(d, j)
+	return s.predictFinish(d, j)
 }
 
 // supports reports whether the device's own hardware has every feature that the job needs, and enough memory in large enough buffers.
@@ -279,7 +281,7 @@ func (s *Scheduler) outclassed(j *job, d *device) bool {
 // more memory than it has exhausted, then the worker whose proof was rejected, then the workers on which it has failed, and
 // at last only the very devices.
 func (s *Scheduler) worseRetry(j *job, d *device) bool {
-	small := func(e *device) bool { return j.exhaustedBytes() > 0 && e.memory <= j.exhaustedBytes() }
+	small := func(e *device) bool { return j.exhaustedBytes() > 0 && e.memoryBytes <= j.exhaustedBytes() }
 	failed := func(e *device) bool { return slices.Contains(j.blame.avoided, e.id) }
 	forged := func(e *device) bool { return e.worker.id == j.checks.rejectedFrom }
 	hasBetter := func(worse func(*device) bool) bool {

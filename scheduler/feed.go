@@ -18,8 +18,8 @@ const tenantFeedsMax = 2
 
 func (l *lease) unfed() bool { return l.job.isAttached() && !l.fed() && !l.over() }
 
-// unfed is the device's lease that waits for its witness, or nil.
-func (d *device) unfed() *lease {
+// unfedLease is the device's lease that waits for its witness, or nil.
+func (d *device) unfedLease() *lease {
 	if at := slices.IndexFunc(d.queue, (*lease).unfed); at >= 0 {
 		return d.queue[at]
 	}
@@ -39,15 +39,15 @@ func (p *attachments) mayFeed(j *job) bool {
 		}
 	}
 	for _, d := range p.s.devices {
-		if l := d.unfed(); l != nil && !l.helps() && l.job.tenant == j.tenant {
+		if l := d.unfedLease(); l != nil && !l.helps() && l.job.tenant == j.tenant {
 			feeds++
 		}
 	}
 	return feeds < tenantFeedsMax
 }
 
-// push adds a lease to the queue, before any that is unfed.
-func (d *device) push(l *lease) {
+// enqueueLease adds a lease to the queue, before any that is unfed.
+func (d *device) enqueueLease(l *lease) {
 	at := slices.IndexFunc(d.queue, (*lease).unfed)
 	if at < 0 {
 		at = len(d.queue)
@@ -64,7 +64,7 @@ func (d *device) fitsBeside(j *job) bool {
 			witnesses, rest = witnesses+l.job.AttachedBytes, max(rest, l.job.workingBytes(d))
 		}
 	}
-	return witnesses == 0 || witnesses <= d.memory && rest <= d.memory-witnesses
+	return witnesses == 0 || witnesses <= d.memoryBytes && rest <= d.memoryBytes-witnesses
 }
 
 // workingBytes is the memory that the job needs only while it runs on the device.
@@ -77,10 +77,10 @@ func (j *job) workingBytes(d *device) uint64 {
 // earlier job did not fit, the device must become empty first, or later jobs could delay that job for ever. The device
 // does not stay idle during a feed.
 func (p *attachments) hasCapacityFor(d *device, j *job) bool {
-	if d.unfed() != nil {
+	if d.unfedLease() != nil {
 		return !j.isAttached() && d.fitsBeside(j)
 	}
-	return d.fitsBeside(j) && d.crowded != p.s.placementPass
+	return d.fitsBeside(j) && d.noSpaceInPass != p.s.placementPass
 }
 
 // fed records that the worker has the witness of an attached part.
@@ -94,7 +94,7 @@ func (p *attachments) fed(l *lease) {
 	l.advanceFeed(feedComplete)
 	p.s.counters.Feeds++
 	d.queue = slices.DeleteFunc(d.queue, func(x *lease) bool { return x == l })
-	d.push(l)
+	d.enqueueLease(l)
 	p.s.begin(d)
 }
 
@@ -115,7 +115,7 @@ func (p *attachments) followFeeds(d *device, state DeviceState) {
 			if !l.helps() {
 				p.stalled(l, reason)
 			}
-		case l.fed() && l == d.head() && p.s.now.Sub(l.unblockedAt()) > l.heldLimit()+2*p.s.config.Lease:
+		case l.fed() && l == d.currentLease() && p.s.now.Sub(l.unblockedAt()) > l.heldLimit()+2*p.s.config.Lease:
 			p.s.blame.overran(l)
 		}
 	}

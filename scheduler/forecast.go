@@ -85,7 +85,7 @@ func (s *Scheduler) forecastAlone(l *lease) Forecast {
 	if !l.frugal() {
 		return f
 	}
-	l.startClock(s.now, d.run(j))
+	l.startClock(s.now, d.predictRunTime(j))
 	l.firstShards /= j.SplitProfile.Blocks // It extends one block at a time, so joiners do not wait for its other blocks.
 	g := s.groups.bestGrowth(l, s.devices, ParticipantsMax)
 	if g == nil {

@@ -89,14 +89,14 @@ func (p *groups) candidates(j *job) (devices []*device, empty int) {
 	for _, d := range p.s.filter(j, forGather).among(p.s.devices) {
 		c := candidate{d, rankBusy, p.emptyAt(d)}
 		switch troubled := p.troubled(j, d); {
-		case !troubled && d.held() == 0:
+		case !troubled && d.leaseCount() == 0:
 			c.rank = rankEmpty
 		case p.heldFor(d) == j && j == p.forming:
 			c.rank = rankHeld
 		case troubled:
 			c.rank = rankTroubled
 		}
-		if d.held() > 0 { // after an empty device, even if its parts are about to end
+		if d.leaseCount() > 0 { // after an empty device, even if its parts are about to end
 			c.free = c.free.Add(1)
 		}
 		list = append(list, c)
@@ -157,7 +157,7 @@ func (p *groups) place(j *job) bool {
 		p.gather(j, len(devices))
 		p.recallOwnHelpers(j, len(devices))
 		j.decision = waitingForGroup(WaitGroupLimit, j, devices)
-	case !slices.ContainsFunc(devices, func(d *device) bool { return d.held() > 0 }):
+	case !slices.ContainsFunc(devices, func(d *device) bool { return d.leaseCount() > 0 }):
 		p.grantOversized(j, devices)
 		return true
 	case p.forming == nil || p.forming == j:
@@ -173,7 +173,7 @@ func (p *groups) place(j *job) bool {
 
 // optionalHelper returns the device's only lease if that is a helper which its group can do without, and otherwise nil.
 func (p *groups) optionalHelper(d *device) *lease {
-	if l := helperOn(d); l != nil && d.held() == 1 && l.open() && p.spares(l, false) {
+	if l := helperOn(d); l != nil && d.leaseCount() == 1 && l.open() && p.spares(l, false) {
 		return l
 	}
 	return nil
@@ -193,7 +193,7 @@ func (p *groups) clearHeld(devices []*device) {
 	for _, d := range devices {
 		if l := p.optionalHelper(d); l != nil {
 			p.recall(l, "a job that fits no single device needs a group")
-		} else if l := d.unfed(); l != nil && overdue(l) {
+		} else if l := d.unfedLease(); l != nil && overdue(l) {
 			const reason = "the traces have not arrived in time, and the device is held for a group"
 			p.s.cancel(l, reason)
 			p.s.again(l.job, reason)
@@ -222,9 +222,9 @@ func (p *groups) placeBehind(f *flow, open []*device) bool {
 	if f.jobs.len() < 2 || first.tenant.spareDevices() < 2 {
 		return false
 	}
-	idle := slices.DeleteFunc(slices.Clone(open), func(d *device) bool { return !p.s.idle(d) || !d.worker.reclaimAt.IsZero() })
+	idle := slices.DeleteFunc(slices.Clone(open), func(d *device) bool { return !p.s.isIdle(d) || !d.worker.reclaimAt.IsZero() })
 	holdsAll := func(d *device) bool {
-		return d.memory >= 1<<min(f.memoryBits, 63) && levelSupports(d.worker.level, f.level)
+		return d.memoryBytes >= 1<<min(f.memoryBits, 63) && levelSupports(d.worker.level, f.level)
 	}
 	if len(idle) < 2 || slices.ContainsFunc(idle, holdsAll) {
 		return false

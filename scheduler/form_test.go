@@ -172,7 +172,7 @@ func TestGroupDoesNotWaitForAnAbsentCaller(t *testing.T) {
 	f.step(job)
 	wantGrants(t, f.step(CallerSeen{JobID{1}}), 4, "split over 4")
 	f.at = f.at.Add(3 * f.config.CallerInterval())
-	if grants := f.step(Tick{}); len(grants) > 0 || slices.ContainsFunc(f.devices, func(d *device) bool { return d.held() > 0 }) || len(f.heldDevices()) > 0 {
+	if grants := f.step(Tick{}); len(grants) > 0 || slices.ContainsFunc(f.devices, func(d *device) bool { return d.leaseCount() > 0 }) || len(f.heldDevices()) > 0 {
 		t.Errorf("the group still waits, or was granted again: %+v", grants)
 	}
 	wantGrants(t, f.step(CallerSeen{JobID{1}}), 4, "split over 4")

@@ -127,7 +127,7 @@ func (l *lease) adoptedGauge(w Work, ran time.Duration) gauge {
 // proofTime predicts the whole proof for the attempt's present devices.
 func (l *lease) proofTime() time.Duration {
 	if r := l.group; r != nil && r.share > 0 && r.share < stuckShare {
-		return clampDuration(float64(l.device.run(l.job)) * (r.share + r.keyDelay))
+		return clampDuration(float64(l.device.predictRunTime(l.job)) * (r.share + r.keyDelay))
 	}
 	return l.predict()
 }

@@ -18,53 +18,53 @@ const UUIDPrefix = "GPU-"
 // sharesGPU tells whether two devices are slots of one GPU. They then have the same worker, so they never check
 // each other: hedges, samples and disputes all ask another worker.
 func (d *device) sharesGPU(e *device) bool {
-	return d.gpu && d.worker == e.worker && d.kind == e.kind
+	return d.isGPU && d.worker == e.worker && d.kind == e.kind
 }
 
-// longNeighbour returns the long part that runs on e, if e is another slot of the device's GPU. Otherwise it returns nil.
+// longLeaseOnOtherSlot returns the long part that runs on e, if e is another slot of the device's GPU. Otherwise it returns nil.
 // An adopted part counts as long until its age is known.
-func (s *Scheduler) longNeighbour(d, e *device) *lease {
+func (s *Scheduler) longLeaseOnOtherSlot(d, e *device) *lease {
 	if e == d || !d.sharesGPU(e) {
 		return nil
 	}
-	if l := e.head(); l != nil && !l.finished && (l.ageUnknown || l.long(s.now)) {
+	if l := e.currentLease(); l != nil && !l.finished && (l.ageUnknown || l.long(s.now)) {
 		return l
 	}
 	return nil
 }
 
-// crowdedOut reports whether the device is a slot of a GPU that a long part on another slot needs for itself.
-func (s *Scheduler) crowdedOut(d *device) bool {
-	return d.gpu && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
-		l := s.longNeighbour(d, e)
-		return l != nil && max(l.peakBytes, l.job.bytesOn(e)) > d.memory
+// isGPUTakenByOtherSlot reports whether the device is a slot of a GPU that a long part on another slot needs for itself.
+func (s *Scheduler) isGPUTakenByOtherSlot(d *device) bool {
+	return d.isGPU && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
+		l := s.longLeaseOnOtherSlot(d, e)
+		return l != nil && max(l.peakBytes, l.job.bytesOn(e)) > d.memoryBytes
 	})
 }
 
 // waitForGPU predicts how long a job that needs the device's whole GPU waits for the long parts of the other slots.
 func (s *Scheduler) waitForGPU(d *device, j *job) (wait time.Duration) {
 	for _, e := range d.worker.devices {
-		if l := s.longNeighbour(d, e); l != nil && j.bytesOn(d) > e.memory {
+		if l := s.longLeaseOnOtherSlot(d, e); l != nil && j.bytesOn(d) > e.memoryBytes {
 			wait = max(wait, l.left(s.now))
 		}
 	}
 	return wait
 }
 
-// overtakesNeighbour reports whether the job would take the device's whole GPU while another slot still downloads a witness.
-func (d *device) overtakesNeighbour(j *job) bool {
-	return d.gpu && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
-		l := e.head()
-		return e != d && d.sharesGPU(e) && l != nil && !l.running() && j.bytesOn(d) > e.memory
+// wouldOvertakeOtherSlot reports whether the job would take the device's whole GPU while another slot still downloads a witness.
+func (d *device) wouldOvertakeOtherSlot(j *job) bool {
+	return d.isGPU && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
+		l := e.currentLease()
+		return e != d && d.sharesGPU(e) && l != nil && !l.running() && j.bytesOn(d) > e.memoryBytes
 	})
 }
 
-// behindNeighbour reports whether a part that should be running may be waiting for another slot of its GPU. Later parts do not
+// waitsForOtherSlot reports whether a part that should be running may be waiting for another slot of its GPU. Later parts do not
 // overtake it, so a worker cannot use this excuse for ever.
-func (l *lease) behindNeighbour() bool {
+func (l *lease) waitsForOtherSlot() bool {
 	d := l.device
-	return d.gpu && !l.running() && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
-		other := e.head()
+	return d.isGPU && !l.running() && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
+		other := e.currentLease()
 		return d.sharesGPU(e) && other != nil && other.running() && !other.granted.After(l.start)
 	})
 }
@@ -93,23 +93,23 @@ func (p *checks) takeSample(j *job, r result) bool {
 	due := binary.LittleEndian.Uint64(j.ID[:])%every == 0
 	var gpus []*device
 	for _, id := range r.participants() {
-		if d := p.s.deviceByID[id]; d != nil && IsGPU(d.kind) && (due || d.owesSample) {
+		if d := p.s.deviceByID[id]; d != nil && IsGPU(d.kind) && (due || d.sampleDeferred) {
 			gpus = append(gpus, d)
 		}
 	}
 	if gpus == nil {
 		return false
 	}
-	soon := p.s.now.Add(max(longPart, gpus[0].run(j)))
+	soon := p.s.now.Add(max(longPart, gpus[0].predictRunTime(j)))
 	unavailable := func(d *device) bool {
 		return d.worker.id == r.worker || j.blame.avoids(d) || p.s.groups.emptyAt(d).After(soon)
 	}
 	taken := every == 1 || p.s.hasAlternative(j, unavailable)
-	if !taken && due && slices.ContainsFunc(gpus, func(d *device) bool { return d.owesSample }) {
+	if !taken && due && slices.ContainsFunc(gpus, func(d *device) bool { return d.sampleDeferred }) {
 		return true // The earlier sample is still owed.
 	}
 	for _, d := range gpus {
-		d.owesSample = !taken
+		d.sampleDeferred = !taken
 	}
 	return taken
 }

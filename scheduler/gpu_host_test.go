@@ -63,7 +63,7 @@ func TestJobThatMayExceedABufferGoesToAGPUAsALastResort(t *testing.T) {
 	cpu.Devices[0].MemoryBytes = 64 << 30
 	l.Step(l.at, cpu)
 	l.Step(l.at, large)
-	if leases := l.jobs[large.Job.ID].leases; len(leases) != 1 || leases[0].device.gpu {
+	if leases := l.jobs[large.Job.ID].leases; len(leases) != 1 || leases[0].device.isGPU {
 		t.Error("the job is not on the CPU worker, which leaves the GPU free")
 	}
 }

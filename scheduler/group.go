@@ -144,7 +144,7 @@ func (p *groups) splittable(j *job) bool {
 // joinable reports whether other devices could join the job if it began on this device alone. That is true for a long
 // job, if the device can hold all its blocks or can coordinate it in frugal mode.
 func (p *groups) joinable(j *job, d *device) bool {
-	long := j.Cells >= p.s.config.SplitCells && d.run(j) >= joinableFrom
+	long := j.Cells >= p.s.config.SplitCells && d.predictRunTime(j) >= joinableFrom
 	if !long || !d.worker.link.grows || !p.splittable(j) {
 		return false
 	}
@@ -157,7 +157,7 @@ func (p *groups) attachAlone(j *job, d *device) *lease {
 	if !p.joinable(j, d) {
 		return p.s.attach(j, d, role{})
 	}
-	r := &group{division: Division{logShardsMax, d.accelerated()}, open: true, confirmed: true}
+	r := &group{division: Division{logShardsMax, d.usesGPU()}, open: true, confirmed: true}
 	r.share = 1 + j.SerialOn(d.threads).with(1<<logShardsMax, 1)
 	if d.maxBlocks(j) < j.SplitProfile.Blocks {
 		plan, _ := j.frugalPlan(d)
@@ -179,13 +179,13 @@ func (p *groups) addParticipant(j *job, d *device, as role, shards int) *lease {
 func (p *groups) start(j *job, g *groupPlan, reason string) {
 	r := &group{open: allGrow(g.devices), confirmed: true, share: g.share, keyDelay: max(p.firstShare(j, g)-g.share, 0)}
 	cut := g.firstCut(j)
-	r.division = Division{cut.LogShards, slices.ContainsFunc(g.devices, (*device).accelerated)}
+	r.division = Division{cut.LogShards, slices.ContainsFunc(g.devices, (*device).usesGPU)}
 	p.announce(p.addParticipants(j, r, g.devices, cut.Shares), false, reason)
 }
 
 // firstCut is the cut with which a new group begins. An open group with a long proof has smaller shards, for joiners.
 func (g *groupPlan) firstCut(j *job) Cut {
-	if allGrow(g.devices) && g.devices[0].run(j) >= joinableFrom {
+	if allGrow(g.devices) && g.devices[0].predictRunTime(j) >= joinableFrom {
 		return g.cut.refined(logShardsMax)
 	}
 	return g.cut
@@ -253,7 +253,7 @@ func (p *groups) helperLost(l *lease) {
 	}
 	if !c.open() { // It may take as long as it would alone.
 		c.share = 0
-		c.startClock(c.start, c.device.run(c.job))
+		c.startClock(c.start, c.device.predictRunTime(c.job))
 		return
 	}
 	p.excuseStall(c, l)

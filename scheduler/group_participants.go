@@ -164,7 +164,7 @@ func devicesOf(leases []*lease) []*device {
 func participantBytes(j *job, d *device, as role, shards int) uint64 {
 	plan := j.planOf(d, as)
 	if plan.Use == AsFrugalCoordinator { // It holds the rows of one block.
-		return min(j.memberSplitProfile(plan, d).BaseBytes, d.memory)
+		return min(j.memberSplitProfile(plan, d).BaseBytes, d.memoryBytes)
 	}
 	if onGPU, ok := j.placeByFootprint(d); ok {
 		return onGPU.bytes
@@ -175,7 +175,7 @@ func participantBytes(j *job, d *device, as role, shards int) uint64 {
 	}
 	blocks = max(min(blocks, d.maxBlocks(j)), 1)
 	bytes := min(j.memberSplitProfile(plan, d).Bytes(blocks, 1), j.allBlocksBytes(plan, d))
-	if d.accelerated() { // A GPU extends whole matrices.
+	if d.usesGPU() { // A GPU extends whole matrices.
 		return max(bytes, j.bytesOn(d))
 	}
 	return bytes

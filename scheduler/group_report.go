@@ -56,7 +56,7 @@ func (p *groups) coordinatorDeclined(l *lease, r Report, lostHelper bool, reason
 	case lostHelper && !l.group.faulted:
 		p.lackedHelpers(l, reason)
 	case r.Reason == ReasonDraining: // The leader does not know of the drain yet.
-		p.s.rest(l.device)
+		p.s.backOffDevice(l.device)
 		p.lackedHelpers(l, reason)
 	case p.oversized(j):
 		p.groupFailed(l, r, reason)
@@ -77,18 +77,18 @@ func (p *groups) lostHelper(c *lease) bool {
 	for _, h := range c.members()[1:] {
 		if w := h.device.worker; !w.connected {
 			p.helperVanished(h)
-		} else if w.leaving() {
+		} else if w.isLeaving() {
 			c.group.disturbed = true
 		}
 	}
 	inherited := c.adopted && len(c.members()) < len(c.group.participants) // An earlier leader may have seen the loss.
-	return inherited || c.group.disturbed || c.device.worker.leaving()
+	return inherited || c.group.disturbed || c.device.worker.isLeaving()
 }
 
 // helperVanished records that a helper's worker has disappeared.
 func (p *groups) helperVanished(l *lease) {
 	l.group.disturbed = true
-	if !l.device.worker.leaving() {
+	if !l.device.worker.isLeaving() {
 		l.group.vanished = workerProcess{l.device.worker.id, l.device.worker.process}
 	}
 }
@@ -165,9 +165,9 @@ func (p *groups) helperReported(l *lease, r Report) {
 	p.helperLost(l)
 	switch o := r.Outcome; {
 	case o == Unavailable, o == Declined && r.Reason == ReasonDraining: // The leader may not know of the drain yet.
-		p.s.rest(l.device)
+		p.s.backOffDevice(l.device)
 	case o == Crashed, o == OutOfMemory, o == Declined:
-		l.group.faulted = l.group.faulted || !l.device.worker.leaving()
+		l.group.faulted = l.group.faulted || !l.device.worker.isLeaving()
 		p.exclude(l.device.id)
 		j.groupState.disinherit(l.device.id)
 	case o == Orphaned:

@@ -29,7 +29,7 @@ func (p *groups) smallGroup(j *job, candidates []*device, most int) *groupPlan {
 func (p *groups) beatsWaiting(j *job, takes time.Duration) bool {
 	capable := p.s.filter(j, forCapacity)
 	return !slices.ContainsFunc(p.s.devices, func(d *device) bool {
-		return capable.allows(d) && p.s.responsive(d) && float64(takes) > (1-SplitGain)*float64(p.s.finish(d, j).Sub(p.s.now))
+		return capable.allows(d) && p.s.isResponsive(d) && float64(takes) > (1-SplitGain)*float64(p.s.predictFinish(d, j).Sub(p.s.now))
 	})
 }
 
@@ -62,7 +62,7 @@ func (p *groups) recallForSmall(j *job, helpers []*lease) bool {
 		return false
 	}
 	feasible := p.s.filter(j, forJoin)
-	candidates := slices.DeleteFunc(feasible.among(p.s.devices), func(d *device) bool { return d.held() > 0 })
+	candidates := slices.DeleteFunc(feasible.among(p.s.devices), func(d *device) bool { return d.leaseCount() > 0 })
 	spare := map[*group]int{} // the blocks for which a group has room beyond its own
 	for _, h := range helpers {
 		d, c := h.device, h.job.coordinator(h.group)

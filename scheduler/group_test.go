@@ -109,7 +109,7 @@ func TestWorkersOutOfReachGetWholeJobs(t *testing.T) {
 func TestWholeGrantNamesTheDeviceThatCannotHelp(t *testing.T) {
 	for reason, change := range map[string]func(*live){
 		"b/0 has recently failed in a group": func(f *live) { f.groups.exclude("b/0") },
-		"b/0 is pausing after a failure":     func(f *live) { f.rest(f.deviceByID["b/0"]) },
+		"b/0 is pausing after a failure":     func(f *live) { f.backOffDevice(f.deviceByID["b/0"]) },
 		"b will soon be reclaimed":           func(f *live) { f.Scheduler.workers["b"].reclaimAt = f.at.Add(time.Minute) },
 	} {
 		f := newFleet(t, 2, nil)

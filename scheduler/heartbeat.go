@@ -11,12 +11,12 @@ func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 	if w == nil || !w.connected {
 		return
 	}
-	w.seen = s.now
+	w.lastSeen = s.now
 	if w.draining != e.Draining {
 		w.draining = e.Draining
 		s.rates.recount = true
 	}
-	w.reclaimAt, w.outbound = e.ReclaimAt, e.OutboundOnly
+	w.reclaimAt, w.outboundOnly = e.ReclaimAt, e.OutboundOnly
 	var renewed []Fence
 	for _, d := range w.devices {
 		var state DeviceState // of a device that is not mentioned: it has nothing
@@ -26,7 +26,7 @@ func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 		renewed = s.beat(d, state, renewed)
 	}
 	s.emit(Renew{Worker: w.id, Fences: renewed, Reason: "heartbeat"})
-	s.evict(w)
+	s.evictUnstarted(w)
 }
 
 // beat goes through the leases of one device: first what the worker has not, from the back
@@ -42,7 +42,7 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 			s.lose(l, "the worker no longer lists the lease")
 		}
 	}
-	if l := d.head(); l != nil && l.fence != state.Running && l.behindNeighbour() {
+	if l := d.currentLease(); l != nil && l.fence != state.Running && l.waitsForOtherSlot() {
 		l.stillBlocked(s.now)
 	}
 	s.attachments.followFeeds(d, state)

@@ -37,7 +37,7 @@ func (p *groups) admitsDespiteHold(d *device, j *job) bool {
 
 // endsBeforeGroup reports whether a held device would finish the job while another device of the forming group is still busy.
 func (p *groups) endsBeforeGroup(d *device, j *job) bool {
-	end := p.s.finish(d, j).Add(j.feedTime())
+	end := p.s.predictFinish(d, j).Add(j.feedTime())
 	return !end.After(p.formedAt) && slices.ContainsFunc(p.s.devices, func(e *device) bool {
 		return e.hold.job == p.forming && !p.s.freeAt(e).Before(end) && p.optionalHelper(e) == nil
 	})
@@ -76,7 +76,7 @@ func (p *groups) emptyAt(d *device) time.Time {
 		return p.s.now
 	}
 	at := p.s.freeAt(d)
-	if l := d.unfed(); l != nil {
+	if l := d.unfedLease(); l != nil {
 		return at.Add(l.predict())
 	}
 	return at

@@ -227,7 +227,7 @@ func TestLateCoordinatorKeepsTheHelpersThatItNeeds(t *testing.T) {
 	f.step(WorkerJoined{Worker: "large", Devices: []Device{{ID: "large/0", Threads: 1, MemoryBytes: 16 << 30}}})
 	for range 10 { // The large device falls silent, so it takes no hedge.
 		f.at = f.at.Add(30 * time.Second)
-		f.Scheduler.workers["large"].seen = start.Add(-time.Hour)
+		f.Scheduler.workers["large"].lastSeen = start.Add(-time.Hour)
 		for _, g := range group {
 			f.step(Heartbeat{Worker: g.Worker, Devices: []DeviceState{{Device: g.Device, Running: g.Fence, RunningFor: f.at.Sub(start)}}})
 		}

@@ -68,7 +68,7 @@ func checkAll(s *Scheduler) {
 			must(j.checks.wanted == 2 || j.leases[0].hedge || j.leases[1].hedge, "job %s has two leases, neither a hedge", id)
 		}
 		if j.reservedDevice != nil {
-			must(j.reservedDevice.reserved == j && j.queued && j.blame.alone, "job %s: reservation of %s", id, j.reservedDevice.id)
+			must(j.reservedDevice.reservedFor == j && j.queued && j.blame.alone, "job %s: reservation of %s", id, j.reservedDevice.id)
 		}
 		for _, l := range j.leases {
 			must(l.job == j && !l.over(), "job %s holds a foreign lease", id)
@@ -168,7 +168,7 @@ func checkHolds(s *Scheduler, must func(bool, string, ...any)) {
 	}
 	must(j.groupState.holds && j.groupState.needs == len(group) && s.groups.oversized(j), "job %s holds %d devices, and needs %d", j.ID, len(group), j.groupState.needs)
 	must(maxBlocks >= j.SplitProfile.Blocks, "the devices that are held for job %s have room for %d of %d blocks", j.ID, maxBlocks, j.SplitProfile.Blocks)
-	must(slices.ContainsFunc(group, func(d *device) bool { return d.held() > 0 }), "all devices that are held for job %s are idle", j.ID)
+	must(slices.ContainsFunc(group, func(d *device) bool { return d.leaseCount() > 0 }), "all devices that are held for job %s are idle", j.ID)
 }
 
 // checkGroups checks the groups that a step has granted.
@@ -220,7 +220,7 @@ func checkDevices(s *Scheduler, must func(bool, string, ...any), leases int) {
 	queued, live := 0, 0
 	for _, d := range s.devices {
 		must(s.deviceByID[d.id] == d && s.workers[d.worker.id] == d.worker && slices.Contains(d.worker.devices, d), "device %s is adrift", d.id)
-		must(d.held() <= s.config.QueueDepth, "device %s holds %d", d.id, d.held())
+		must(d.leaseCount() <= s.config.QueueDepth, "device %s holds %d", d.id, d.leaseCount())
 		must(d.quarantined == s.quarantine.holds(d), "device %s: quarantined %v", d.id, d.quarantined)
 		queued += len(d.queue)
 		first := true
@@ -232,14 +232,14 @@ func checkDevices(s *Scheduler, must func(bool, string, ...any), leases int) {
 			live++
 			must(s.jobs[l.job.ID] == l.job && (slices.Contains(l.job.leases, l) || slices.Contains(l.job.groupState.helpers, l)), "lease %s of no job", l.fence)
 			must(!first || l.begun() || l.unfed() || d.queue[0].over(), "device %s: the first part has not begun", d.id)
-			must(!l.alone || d.held() == 1, "device %s: %s is not alone", d.id, l.fence)
+			must(!l.alone || d.leaseCount() == 1, "device %s: %s is not alone", d.id, l.fence)
 			first = false
 		}
 		for _, l := range d.incoming {
 			must(l.thief == d && l.revoking() && !l.over() && l.device != d, "device %s: incoming %s", d.id, l.fence)
 		}
-		if d.reserved != nil {
-			must(d.reserved.reservedDevice == d, "device %s is reserved for a job that does not know", d.id)
+		if d.reservedFor != nil {
+			must(d.reservedFor.reservedDevice == d, "device %s is reserved for a job that does not know", d.id)
 		}
 	}
 	must(queued == len(s.leases), "%d leases in devices of %d", queued, len(s.leases))

@@ -5,8 +5,8 @@ import "slices"
 // A device's first job of a circuit downloads the preprocessed values and makes the key. That delays a group once, and the
 // circuit's later jobs gain from it. The delay is therefore part of a prediction, but not of the choice of a group's size.
 
-// keysKept is how many keys a device is assumed to keep.
-const keysKept = 4
+// cachedKeysMax is how many keys a device is assumed to keep.
+const cachedKeysMax = 4
 
 // Key describes the key of a user's circuit. It is zero if the circuit has no preprocessed values.
 type Key struct {
@@ -14,17 +14,17 @@ type Key struct {
 	Bytes   uint64 // of the values
 }
 
-// heldKey is a key that a device has. Its kind is a PlanName.Key, or 0 for the kind that the circuit implies.
-type heldKey struct {
+// cachedKey is a key that a device has. Its kind is a PlanName.Key, or 0 for the kind that the circuit implies.
+type cachedKey struct {
 	circuit [32]byte
 	kind    uint32
 }
 
-func (j *Job) keyOf(n PlanName) heldKey {
+func (j *Job) keyOf(n PlanName) cachedKey {
 	if n.Implied {
-		return heldKey{circuit: j.Key.Circuit}
+		return cachedKey{circuit: j.Key.Circuit}
 	}
-	return heldKey{j.Key.Circuit, n.Key}
+	return cachedKey{j.Key.Circuit, n.Key}
 }
 
 // hasKey reports whether the device has the very key of a plan. Another kind of key for the circuit saves it no work.
@@ -37,15 +37,15 @@ func (d *device) lacksValues(j *job) bool {
 	return j.Key.Bytes > 0 && !slices.ContainsFunc(d.keys, j.isOwnKey)
 }
 
-func (j *Job) isOwnKey(k heldKey) bool { return k.circuit == j.Key.Circuit }
+func (j *Job) isOwnKey(k cachedKey) bool { return k.circuit == j.Key.Circuit }
 
-// keepKey records that the device has finished a part of the job under a plan.
-func (d *device) keepKey(j *job, plan PlanName) {
+// recordKey records that the device has finished a part of the job under a plan.
+func (d *device) recordKey(j *job, plan PlanName) {
 	if j.Key.Bytes == 0 {
 		return
 	}
 	d.keys = slices.DeleteFunc(d.keys, j.isOwnKey)
-	d.keys = append(d.keys[max(len(d.keys)+1-keysKept, 0):], j.keyOf(plan))
+	d.keys = append(d.keys[max(len(d.keys)+1-cachedKeysMax, 0):], j.keyOf(plan))
 }
 
 // keyCells is the part of the job's work that its Shape leaves out.
@@ -85,5 +85,5 @@ func (p *groups) firstShare(j *job, g *groupPlan) float64 {
 			downloads += float64(j.Key.Bytes) / p.s.config.SplitBandwidth // They share the leader's link.
 		}
 	}
-	return (g.share+making)/(1+first.keyShare(j, j.memberPlan(first, false))) + downloads/first.run(j).Seconds()
+	return (g.share+making)/(1+first.keyShare(j, j.memberPlan(first, false))) + downloads/first.predictRunTime(j).Seconds()
 }

@@ -34,7 +34,7 @@ func TestKeyDelaysOnlyTheFirstProofAndNeverShrinksTheGroup(t *testing.T) {
 	if first < 28*time.Second || later > 13*time.Second || other < 28*time.Second {
 		t.Errorf("predicted %v for the first proof, %v for a later proof, and %v for another circuit", first, later, other)
 	}
-	for circuit := range byte(keysKept - 1) {
+	for circuit := range byte(cachedKeysMax - 1) {
 		prove(keyed(10+circuit, 10+circuit))
 	}
 	if evicted := prove(keyed(4, 1)); evicted < 28*time.Second {
@@ -76,7 +76,7 @@ func TestJoinedProofCorrectsARateThatWasTooFast(t *testing.T) {
 	c.share = 0 // Helpers have come and gone.
 	first.Predicted *= 3
 	f.finish([]Grant{first})
-	if next := c.device.run(c.job); next < first.Predicted {
+	if next := c.device.predictRunTime(c.job); next < first.Predicted {
 		t.Errorf("the last proof took %v, but %v is predicted for the next", first.Predicted, next)
 	}
 }
@@ -87,11 +87,11 @@ func TestGroupThatHasLostAHelperCorrectsNoHelpersRate(t *testing.T) {
 	e.Job.MemoryBytes = 1 << 30
 	group := f.step(e)
 	helper := f.leases[group[1].Fence]
-	before := helper.device.run(helper.job)
+	before := helper.device.predictRunTime(helper.job)
 	f.step(reportOf(group[3], Crashed))
 	group[0].Predicted *= 5
 	f.finish(group[:3])
-	if after := helper.device.run(helper.job); after != before {
+	if after := helper.device.predictRunTime(helper.job); after != before {
 		t.Errorf("the prediction has changed from %v to %v", before, after)
 	}
 }

@@ -25,7 +25,7 @@ func ClassNamed(name string) (Class, bool) {
 // Working lists the devices that take work, if only after a rest, in the order of their IDs.
 func (s *Scheduler) Working() (list []DeviceID) {
 	for _, d := range s.devices {
-		if d.standing() {
+		if d.isInService() {
 			list = append(list, d.id)
 		}
 	}

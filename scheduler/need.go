@@ -61,7 +61,7 @@ func (p *groups) need(j *Job) Need {
 		d := p.s.devices[i]
 		return Need{MemoryBytes: j.bytesOn(d), Slowed: d.slowdown(candidate) > 1, Devices: 1, Workers: 1}
 	}
-	present := slices.DeleteFunc(slices.Clone(p.s.devices), (*device).withdrawn)
+	present := slices.DeleteFunc(slices.Clone(p.s.devices), (*device).isWithdrawn)
 	if len(present) == 0 {
 		return Need{MemoryBytes: j.MemoryBytes, Devices: 1, Workers: 1, MoreWorkers: 1, Obstacles: NoDevice, Reason: p.s.whyNoDevice()}
 	}
@@ -83,7 +83,7 @@ func (p *groups) need(j *Job) Need {
 
 // needOfGroup is need for a job that none of the present devices holds alone. It reorders those devices.
 func (p *groups) needOfGroup(j *Job, present []*device) Need {
-	largest := slices.MaxFunc(present, func(a, b *device) int { return cmp.Compare(a.memory, b.memory) })
+	largest := slices.MaxFunc(present, func(a, b *device) int { return cmp.Compare(a.memoryBytes, b.memoryBytes) })
 	n := Need{MemoryBytes: j.bytesOn(largest)}
 	sortByCapacity(j, present)
 	if group := p.firstGroupThatFits(j, present, p.sizeLimit(j)); group != nil {
@@ -93,7 +93,7 @@ func (p *groups) needOfGroup(j *Job, present []*device) Need {
 		}
 		return n
 	}
-	if slices.ContainsFunc(present, func(d *device) bool { return j.bytesOn(d) <= d.memory }) {
+	if slices.ContainsFunc(present, func(d *device) bool { return j.bytesOn(d) <= d.memoryBytes }) {
 		n.Obstacles, n.Reason = OldVersion, "every worker with enough memory runs a software version that lacks the job's circuit: upgrade a worker"
 		return n
 	}
@@ -153,7 +153,7 @@ func (p *groups) addedDevices(j *Job, present []*device) (added []*device) {
 	for range ParticipantsMax {
 		w := *model
 		for _, d := range model.devices {
-			if copied := *d; !d.withdrawn() {
+			if copied := *d; !d.isWithdrawn() {
 				copied.worker = &w
 				added = append(added, &copied)
 			}
@@ -208,7 +208,7 @@ func (p *groups) blockingPairs(j *Job, devices []*device) []Unreachable {
 // holder returns the index of a device that takes work and holds the whole job, or -1. Its worker need not have a session.
 func (p *groups) holder(j *job) int {
 	capable := p.s.filter(j, forCapacity).without(inService)
-	return slices.IndexFunc(p.s.devices, func(d *device) bool { return !d.withdrawn() && capable.allows(d) })
+	return slices.IndexFunc(p.s.devices, func(d *device) bool { return !d.isWithdrawn() && capable.allows(d) })
 }
 
 // oversized reports whether the job can run only in a group.
@@ -251,10 +251,10 @@ func (p *groups) exclusions(d *device, j *Job) (rules Obstacle) {
 			rules |= rule
 		}
 	}
-	add(NoSplits, !d.worker.shares)
+	add(NoSplits, !d.worker.supportsSplits)
 	add(MissingFeature, j.Needs&^d.features != 0)
 	add(OldVersion, !levelSupports(d.worker.level, j.Level))
-	add(OutboundOnly, d.worker.outbound)
+	add(OutboundOnly, d.worker.outboundOnly)
 	add(OtherBuild, d.build != p.s.config.Build && !d.worker.otherRelease)
 	return rules
 }
@@ -269,7 +269,7 @@ func (p *groups) maxBlocksOf(d *device, j *Job) int {
 
 // capacity is the number of the job's blocks for which the device has the memory.
 func (d *device) capacity(j *Job) int {
-	if d.accelerated() && (j.bytesOn(d) > d.memory || j.fallsBackToCPU(d)) { // A GPU extends whole matrices.
+	if d.usesGPU() && (j.bytesOn(d) > d.memoryBytes || j.fallsBackToCPU(d)) { // A GPU extends whole matrices.
 		return 0
 	}
 	return j.maxBlocksOn(d)

@@ -13,9 +13,9 @@ import (
 // trusted tells whether the device's speed is more than its worker's word.
 func (s *Scheduler) trusted(d *device) bool { return d.verified || s.config.TrustClaims }
 
-// depth is how many leases the device may hold. Attached parts may exceed it, up to Config.QueueDepth: another
+// queueDepthOf is how many leases the device may hold. Attached parts may exceed it, up to Config.QueueDepth: another
 // part may overtake an unfed one, and a new leader adopts all of them.
-func (s *Scheduler) depth(d *device) int {
+func (s *Scheduler) queueDepthOf(d *device) int {
 	if s.trusted(d) {
 		return s.config.QueueDepth
 	}
@@ -27,7 +27,7 @@ func (s *Scheduler) depth(d *device) int {
 // lease's time beyond what makes others late.
 func (s *Scheduler) disbelieve() {
 	for _, d := range s.devices {
-		l := d.head()
+		l := d.currentLease()
 		if l == nil || !s.disbelieved(l) {
 			continue
 		}
@@ -35,7 +35,7 @@ func (s *Scheduler) disbelieve() {
 		s.recordDecision(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
 		l.job.blame.avoid(d)
 		s.cancel(l, reason)
-		s.rest(d)
+		s.backOffDevice(d)
 		s.again(l.job, reason)
 	}
 }

@@ -55,7 +55,7 @@ func (p *groups) plan(j *job, first *device) (_ *groupPlan, why string) {
 	}
 	g := p.enlarge(j, idle, &groupPlan{devices: idle[:1], share: 1})
 	if len(g.devices) == 1 {
-		return nil, fmt.Sprintf("the job is predicted to take %s, and %s, serial work, the network, slower devices or their memory would cancel the gain", roundDuration(first.run(j)), repeats(j))
+		return nil, fmt.Sprintf("the job is predicted to take %s, and %s, serial work, the network, slower devices or their memory would cancel the gain", roundDuration(first.predictRunTime(j)), repeats(j))
 	}
 	alone := p.latency(j, first, 1)
 	return g, fmt.Sprintf("%s, split over %d devices: predicted %s instead of %s alone; %s",
@@ -68,7 +68,7 @@ const noHelper = "no idle device can help"
 func (p *groups) whyNoHelper(coordinator *device, j *job, as purpose) string {
 	filter := p.s.filter(j, as)
 	for _, d := range p.s.devices {
-		if d == coordinator || d.held() > 0 || !d.standing() {
+		if d == coordinator || d.leaseCount() > 0 || !d.isInService() {
 			continue
 		}
 		if why := cmp.Or(filter.why(d), p.whyIncompatible(coordinator, d)); why != "" {
@@ -119,7 +119,7 @@ func spread(chosen, candidates []*device) {
 	for _, d := range candidates {
 		if _, counted := inUse[d.worker]; !counted {
 			for _, e := range d.worker.devices {
-				if slices.Contains(chosen, e) || e.held() > 0 && !slices.Contains(candidates, e) {
+				if slices.Contains(chosen, e) || e.leaseCount() > 0 && !slices.Contains(candidates, e) {
 					inUse[d.worker]++
 				}
 			}
@@ -144,7 +144,7 @@ func (p *groups) enlarge(j *job, devices []*device, g *groupPlan) *groupPlan {
 // witness, which no group shortens.
 func (p *groups) pays(j *job, larger, smaller *groupPlan) bool {
 	first := smaller.devices[0]
-	upload := p.uploadSeconds(j, first) / first.run(j).Seconds()
+	upload := p.uploadSeconds(j, first) / first.predictRunTime(j).Seconds()
 	gain := GrowthGain
 	if len(smaller.devices) == 1 {
 		gain = SplitGain
@@ -172,11 +172,11 @@ func membersOf(j *job, devices []*device) []Member {
 // withNetwork returns the group with a cut, and adds the time of the quotient to so many seconds on the network.
 func (p *groups) withNetwork(j *job, devices []*device, cut Cut, seconds float64) *groupPlan {
 	seconds += p.quotientSeconds(j, devices)
-	return &groupPlan{devices: devices, cut: cut, wire: clampDuration(seconds * 1e9), share: cut.Time + seconds/devices[0].run(j).Seconds()}
+	return &groupPlan{devices: devices, cut: cut, wire: clampDuration(seconds * 1e9), share: cut.Time + seconds/devices[0].predictRunTime(j).Seconds()}
 }
 
 func (g *groupPlan) time(j *job) time.Duration {
-	return clampDuration(float64(g.devices[0].run(j)) * g.share)
+	return clampDuration(float64(g.devices[0].predictRunTime(j)) * g.share)
 }
 
 // The work in cells of a client, which reads and hashes the witness, and verifies the proof.
@@ -186,7 +186,7 @@ const clientCells, clientCellsPerByte = 1e6, 0.012
 // is assumed to have a core like those of the device's worker.
 func (p *groups) latency(j *job, d *device, share float64) time.Duration {
 	client := float64((clientCells + float64(clientCellsPerByte*float64(j.witnessBytes()))) * d.host(j).coreCellTime())
-	return clampDuration(client + float64(p.uploadSeconds(j, d)*1e9) + float64(float64(d.run(j))*share))
+	return clampDuration(client + float64(p.uploadSeconds(j, d)*1e9) + float64(float64(d.predictRunTime(j))*share))
 }
 
 func (p *groups) firstLatency(j *job, g *groupPlan) time.Duration {
@@ -218,7 +218,7 @@ func slowness(d, coordinator *device, j *job) float64 {
 // rateRatio is the coordinator's rate divided by a helper's rate. A helper is never timed alone, so it uses whichever of the
 // rates for such jobs and the devices' general rates makes the devices more alike.
 func rateRatio(d, coordinator *device, j *job) float64 {
-	specific, general := d.cellTime(j.rateIndex)/coordinator.cellTime(j.rateIndex), d.fallback/coordinator.fallback
+	specific, general := d.cellTime(j.rateIndex)/coordinator.cellTime(j.rateIndex), d.defaultCellTime/coordinator.defaultCellTime
 	switch {
 	case min(specific, general) > alike:
 		return min(specific, general)
@@ -237,11 +237,11 @@ func (p *groups) othersWait(j *job) bool {
 	var idle []*device
 	var others []*job
 	for _, d := range p.s.devices {
-		if d.held() == 0 && p.s.usable(d) {
+		if d.leaseCount() == 0 && p.s.isUsable(d) {
 			idle = append(idle, d)
 		}
 		for _, l := range slices.Concat(d.queue, d.incoming) {
-			if !l.over() && !l.begun() && !l.preempts() && !l.helps() && !l.job.isAttached() || l == d.head() && p.s.disbelieved(l) {
+			if !l.over() && !l.begun() && !l.preempts() && !l.helps() && !l.job.isAttached() || l == d.currentLease() && p.s.disbelieved(l) {
 				others = append(others, l.job)
 			}
 		}
@@ -268,4 +268,4 @@ func (p *groups) othersWait(j *job) bool {
 
 func (d *device) maxBlocks(j *job) int { return j.maxBlocksOn(d) }
 
-func (d *device) accelerated() bool { return d.gpu && !d.aside }
+func (d *device) usesGPU() bool { return d.isGPU && !d.gpuSetAside }

@@ -18,7 +18,7 @@ type GPUMemory struct {
 // placeByFootprint returns the first plan whose footprint is known and fits some slot of the device's GPU. A job with a
 // feature that no GPU has never touches the GPU, so its plans for a CPU count with the main memory alone.
 func (j *Job) placeByFootprint(d *device) (placement, bool) {
-	if !d.gpu || d.gpuMemory.GPUBytes == 0 {
+	if !d.isGPU || d.gpuMemory.GPUBytes == 0 {
 		return placement{}, false
 	}
 	use := OnGPU
@@ -27,7 +27,7 @@ func (j *Job) placeByFootprint(d *device) (placement, bool) {
 	}
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
-		if p.Use != use || !d.knows(p) {
+		if p.Use != use || !d.knowsPlan(p) {
 			continue
 		}
 		if bytes, fits := j.slotBytes(p, d); fits {
@@ -43,10 +43,10 @@ func (j *Job) slotBytes(p *DevicePlan, d *device) (bytes uint64, fits bool) {
 	for _, slot := range d.worker.devices {
 		switch {
 		case !d.sharesGPU(slot):
-		case j.scaledFootprint(p, slot) <= slot.memory:
+		case j.scaledFootprint(p, slot) <= slot.memoryBytes:
 			fits = true
 		default: // The worker empties the other slots for a job that exceeds their memory.
-			bytes = max(bytes, slot.memory+1)
+			bytes = max(bytes, slot.memoryBytes+1)
 		}
 	}
 	return bytes, fits
@@ -59,7 +59,7 @@ func (j *Job) scaledFootprint(p *DevicePlan, d *device) uint64 {
 	if d.gpuMemory.HostBytes > 0 {
 		fraction = max(fraction, float64(need.HostBytes)/float64(d.gpuMemory.HostBytes))
 	}
-	return max(uint64(min(math.Ceil(fraction*float64(d.memory)), math.MaxInt64)), j.AttachedBytes)
+	return max(uint64(min(math.Ceil(fraction*float64(d.memoryBytes)), math.MaxInt64)), j.AttachedBytes)
 }
 
 // footprintOn returns what a plan needs of a GPU device's two memories. A job that may exceed a buffer reserves the whole
@@ -80,14 +80,14 @@ func (j *Job) exceedsBuffer(d *device) bool {
 		return false
 	}
 	p := j.effectivePlans.first(OnGPU)
-	return p != nil && p.GPUBytes > offered && p.GPUBytes <= 2*d.memory
+	return p != nil && p.GPUBytes > offered && p.GPUBytes <= 2*d.memoryBytes
 }
 
 // fallsBackToCPU reports whether a GPU device holds the job only with a plan that saves memory, which its CPU then follows.
 func (j *Job) fallsBackToCPU(d *device) bool {
-	if !d.gpu {
+	if !d.isGPU {
 		return false
 	}
 	at := j.placeOn(d)
-	return at.bytes <= d.memory && at.plan.Use == OnCPU && at.plan != j.effectivePlans.first(OnCPU)
+	return at.bytes <= d.memoryBytes && at.plan.Use == OnCPU && at.plan != j.effectivePlans.first(OnCPU)
 }

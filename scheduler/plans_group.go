@@ -30,7 +30,7 @@ func (p *DevicePlan) MemberSplitProfile(h SplitProfile, threads int) SplitProfil
 // allBlocksBytes is the memory of a member with all blocks. GPUs and older releases leave room for an overload even then.
 func (j *Job) allBlocksBytes(p *DevicePlan, d *device) uint64 {
 	h := j.memberSplitProfile(p, d)
-	if !d.worker.link.grows || d.gpu {
+	if !d.worker.link.grows || d.isGPU {
 		return h.Bytes(h.Blocks, 1)
 	}
 	return h.BaseBytes + p.AllBlocksBytes
@@ -38,11 +38,11 @@ func (j *Job) allBlocksBytes(p *DevicePlan, d *device) uint64 {
 
 // maxBlocksWith is the number of the job's blocks that fit the device's memory under a plan.
 func (j *Job) maxBlocksWith(p *DevicePlan, d *device) int {
-	if j.allBlocksBytes(p, d) <= d.memory {
+	if j.allBlocksBytes(p, d) <= d.memoryBytes {
 		return j.SplitProfile.Blocks
 	}
-	hostBytes := d.memory
-	if d.gpu {
+	hostBytes := d.memoryBytes
+	if d.isGPU {
 		hostBytes = j.placeOn(d).hostBytes
 	}
 	return j.memberSplitProfile(p, d).MaxBlocks(hostBytes, 1)
@@ -50,10 +50,10 @@ func (j *Job) maxBlocksWith(p *DevicePlan, d *device) int {
 
 // mayJoinWith reports whether the device can follow a plan as a member. A GPU keeps the key with which it fits the job.
 func (j *Job) mayJoinWith(p *DevicePlan, d *device) bool {
-	if p.Use != AsMember || !d.knows(p) {
+	if p.Use != AsMember || !d.knowsPlan(p) {
 		return false
 	}
-	if !d.gpu || p.Name.Key == 0 {
+	if !d.isGPU || p.Name.Key == 0 {
 		return true
 	}
 	if whole := j.placeOn(d).plan; whole.Use == OnGPU {
@@ -115,7 +115,7 @@ func (j *Job) leastMemberBytes(d *device, blocks int) uint64 {
 func (j *Job) frugalPlan(d *device) (plan *DevicePlan, bytes uint64) {
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
-		if p.Use != AsFrugalCoordinator || !d.knows(p) {
+		if p.Use != AsFrugalCoordinator || !d.knowsPlan(p) {
 			continue
 		}
 		// The device begins in frugal mode only if it could also finish without a group.
@@ -123,7 +123,7 @@ func (j *Job) frugalPlan(d *device) (plan *DevicePlan, bytes uint64) {
 		if plan == nil || need < bytes {
 			plan, bytes = p, need
 		}
-		if need <= d.memory {
+		if need <= d.memoryBytes {
 			break
 		}
 	}
@@ -143,7 +143,7 @@ func (j *Job) leastBytesWithKey(key uint32, d *device) (least uint64) {
 // opensFrugally reports whether other devices can join a frugal proof of the job on this device.
 func (d *device) opensFrugally(j *job) bool {
 	plan, bytes := j.frugalPlan(d)
-	return d.worker.link.growsFrugally && !d.gpu && plan != nil && bytes <= d.memory
+	return d.worker.link.growsFrugally && !d.isGPU && plan != nil && bytes <= d.memoryBytes
 }
 
 // planOf returns the plan for a new lease in a role.

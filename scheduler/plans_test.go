@@ -177,7 +177,7 @@ func TestGPUUsesALeanPlanOfItsCPUOnlyAsALastResort(t *testing.T) {
 	cpu.Plans = AllPlans
 	l.Step(l.at, cpu)
 	l.Step(l.at, e)
-	if leases := l.jobs[e.Job.ID].leases; len(leases) != 1 || leases[0].device.gpu {
+	if leases := l.jobs[e.Job.ID].leases; len(leases) != 1 || leases[0].device.isGPU {
 		t.Error("the job is not on the CPU worker, which leaves the GPU free")
 	}
 }

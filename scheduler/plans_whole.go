@@ -8,7 +8,7 @@ import (
 // placement is the plan with which a device would make a whole proof.
 type placement struct {
 	plan *DevicePlan
-	// bytes is the plan's memory in the measure of device.memory. It exceeds that memory if no plan fits.
+	// bytes is the plan's memory in the measure of device.memoryBytes. It exceeds that memory if no plan fits.
 	bytes uint64
 	// hostBytes is the main memory that the device has for the job.
 	hostBytes uint64
@@ -20,27 +20,27 @@ func (j *Job) placeOn(d *device) placement {
 	if onGPU, ok := j.placeByFootprint(d); ok {
 		return onGPU
 	}
-	least := placement{bytes: math.MaxUint64, hostBytes: d.memory}
+	least := placement{bytes: math.MaxUint64, hostBytes: d.memoryBytes}
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
-		if p.Use != OnCPU || !d.knows(p) {
+		if p.Use != OnCPU || !d.knowsPlan(p) {
 			continue
 		}
 		bytes := j.hostBytesOn(p, d)
-		if d.gpu { // A GPU offers its memory as that of a recorded job, which does for any number of threads.
+		if d.isGPU { // A GPU offers its memory as that of a recorded job, which does for any number of threads.
 			bytes = max(p.bytesWith(d.threads), min(p.bytesWith(0), j.MemoryBytes))
 		}
 		if least.plan == nil || bytes < least.bytes {
 			least.plan, least.bytes = p, bytes
 		}
-		if bytes <= d.memory {
+		if bytes <= d.memoryBytes {
 			break
 		}
 	}
 	return least
 }
 
-func (d *device) knows(p *DevicePlan) bool { return d.worker.plans.includes(p.Name) }
+func (d *device) knowsPlan(p *DevicePlan) bool { return d.worker.plans.includes(p.Name) }
 
 // bytesOn is the memory that the whole proof needs on the device.
 func (j *Job) bytesOn(d *device) uint64 { return j.placeOn(d).bytes }
@@ -62,7 +62,9 @@ func (j *Job) keptWitnessBytes() uint64 {
 }
 
 // mayFit is fits, but believes a device for as long as the job's plans are pending. An earlier leader may have known them.
-func (d *device) mayFit(j *job) bool { return d.fits(j) || j.PlansPending && d.holds(0, j.Level) }
+func (d *device) mayFit(j *job) bool {
+	return d.fits(j) || j.PlansPending && d.hasMemoryAndLevel(0, j.Level)
+}
 
 // leastBytes is the least that bytesOn returns for any CPU device.
 func (j *Job) leastBytes() uint64 {
@@ -77,7 +79,7 @@ func (j *Job) leastBytes() uint64 {
 
 // slowdown is the device's time for the whole job, divided by its time in normal mode.
 func (d *device) slowdown(j *job) float64 {
-	if at := j.placeOn(d); at.bytes <= d.memory {
+	if at := j.placeOn(d); at.bytes <= d.memoryBytes {
 		return max(at.plan.Slowdown, 1)
 	}
 	return 1
@@ -87,7 +89,7 @@ func (d *device) slowdown(j *job) float64 {
 // with a key that the device has. The later plan needs less memory, so the bytes of placeOn also do for it.
 func (j *job) wholePlan(d *device) *DevicePlan {
 	at := j.placeOn(d)
-	if d.gpu || j.Key.Bytes == 0 || d.hasKey(j, at.plan) {
+	if d.isGPU || j.Key.Bytes == 0 || d.hasKey(j, at.plan) {
 		return at.plan
 	}
 	for i := range j.effectivePlans {
@@ -107,7 +109,7 @@ func (j *Job) bytesAfterUpgrade(d *device) uint64 {
 	w, upgraded := *d.worker, *d
 	w.plans = AllPlans
 	upgraded.worker = &w
-	if bytes := j.bytesOn(&upgraded); bytes <= d.memory {
+	if bytes := j.bytesOn(&upgraded); bytes <= d.memoryBytes {
 		return bytes
 	}
 	return 0

@@ -30,7 +30,7 @@ type preemption struct{ s *Scheduler }
 
 // longHead is the device's running part if that is long and less urgent than consensus, and otherwise nil.
 func (p *preemption) longHead(d *device) *lease {
-	if l := d.head(); l != nil && l.job.Class != Consensus && !l.helps() && !l.finished && l.long(p.s.now) {
+	if l := d.currentLease(); l != nil && l.job.Class != Consensus && !l.helps() && !l.finished && l.long(p.s.now) {
 		return l
 	}
 	return nil
@@ -54,7 +54,7 @@ func (l *lease) pausableFor(j *job) bool {
 			need += other.job.AttachedBytes
 		}
 	}
-	return d.pauses && (!l.split() || l.open()) && need <= d.memory-d.memory/preemptorMargin
+	return d.canPause && (!l.split() || l.open()) && need <= d.memoryBytes-d.memoryBytes/preemptorMargin
 }
 
 // length is how long the whole part takes, as far as is known.
@@ -85,14 +85,14 @@ func (p *preemption) mayPause(l *lease) bool { return l.paused < max(pausedMin, 
 // recall, unless all its pauses are brief.
 func (p *preemption) mayHost(helper *lease, j *job) bool {
 	d := helper.device
-	if helper != d.head() || d.held() >= min(p.s.config.QueueDepth, 2) || helper.remaining(p.s.now) <= pauseAfter || !helper.pausableFor(j) {
+	if helper != d.currentLease() || d.leaseCount() >= min(p.s.config.QueueDepth, 2) || helper.remaining(p.s.now) <= pauseAfter || !helper.pausableFor(j) {
 		return false
 	}
-	forgoesHelpers := d.run(j) > recruitFrom && p.s.groups.joinable(j, d) && p.s.groups.displaces(j, helper) // No helper can join a guest.
+	forgoesHelpers := d.predictRunTime(j) > recruitFrom && p.s.groups.joinable(j, d) && p.s.groups.displaces(j, helper) // No helper can join a guest.
 	if j.Class == Consensus && !j.isAttached() {
 		return !forgoesHelpers && p.mayPause(helper)
 	}
-	pause := d.run(j) + j.feedTime()
+	pause := d.predictRunTime(j) + j.feedTime()
 	switch {
 	case max(pause, helper.paused) <= longPart:
 		return true
@@ -110,7 +110,7 @@ func (p *preemption) preemptible(d *device) bool {
 		return true
 	}
 	l := p.longHead(d)
-	return l != nil && d.preemptor() == nil && (d.pauses && p.mayPause(l) || l.killable(p.s.now))
+	return l != nil && d.preemptor() == nil && (d.canPause && p.mayPause(l) || l.killable(p.s.now))
 }
 
 // preempt grants a consensus job the device of a long part, unless another device is free soon enough.
@@ -128,7 +128,7 @@ func (p *preemption) preempt(j *job) bool {
 			continue
 		}
 		l, wait := p.longHead(d), max(p.s.freeAt(d).Sub(p.s.now), p.s.waitForGPU(d, j))
-		switch head := d.head(); {
+		switch head := d.currentLease(); {
 		case head != nil && head.helps():
 			helperYields = helperYields || p.mayHost(head, j) || p.s.groups.displaces(j, head)
 			if p.yieldsAfterPreemptor(head, j) {
@@ -144,9 +144,9 @@ func (p *preemption) preempt(j *job) bool {
 			}
 		case d.preemptor() != nil:
 			likely = min(likely, d.preemptor().predict())
-		case d.held() >= p.s.config.QueueDepth, p.s.awaitsWorker(j, d):
+		case d.leaseCount() >= p.s.config.QueueDepth, p.s.awaitsWorker(j, d):
 		case l.pausableFor(j):
-			if p.mayPause(l) && (pause == nil || cmp.Or(len(l.job.groupState.helpers)-len(pause.job.groupState.helpers), cmp.Compare(d.run(j), pause.device.run(j))) < 0) {
+			if p.mayPause(l) && (pause == nil || cmp.Or(len(l.job.groupState.helpers)-len(pause.job.groupState.helpers), cmp.Compare(d.predictRunTime(j), pause.device.predictRunTime(j))) < 0) {
 				pause = l
 			}
 		case l.killable(p.s.now) && (kill == nil || l.ran(p.s.now) < kill.ran(p.s.now)):
@@ -226,7 +226,7 @@ func (p *preemption) watchConsensus(d *device) {
 			p.s.recordDecision(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
 			l.job.blame.avoid(d)
 			p.s.cancel(l, reason)
-			p.s.rest(d)
+			p.s.backOffDevice(d)
 			p.s.again(l.job, reason)
 		}
 	}

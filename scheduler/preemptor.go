@@ -11,7 +11,7 @@ import (
 // preemptor is the part for which the device's running part is paused, or nil.
 func (d *device) preemptor() *lease {
 	if len(d.queue) > 1 {
-		if head := d.head(); head != nil {
+		if head := d.currentLease(); head != nil {
 			if at := slices.IndexFunc(d.queue, func(l *lease) bool { return l.preempts() && !l.over() && l != head }); at >= 0 {
 				return d.queue[at]
 			}
@@ -26,7 +26,7 @@ func (s *Scheduler) PausedFor(preemptor Fence) (Fence, bool) {
 	if l == nil || l != l.device.preemptor() {
 		return Fence{}, false
 	}
-	return l.device.head().fence, true
+	return l.device.currentLease().fence, true
 }
 
 // preemptorTimeLeft predicts how long the device's guest still takes. It is 0 if there is no guest.

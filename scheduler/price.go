@@ -70,7 +70,7 @@ func (p *groups) inheritance(c *lease, fraction float64, left time.Duration) tim
 	wholeParts := func(parts int) float64 { return math.Ceil(fraction*float64(parts)) / float64(parts) }
 	extension := h.Extension * p.extended(c, left) * wholeParts(h.Blocks)
 	step := (1 - h.Repeated - h.Extension) * commitShare * wholeParts(1<<c.group.division.LogShards)
-	return clampDuration(float64(c.device.run(c.job)) * (extension + step))
+	return clampDuration(float64(c.device.predictRunTime(c.job)) * (extension + step))
 }
 
 // workLeft is the time that a coordinator's group still needs. The pauses of its helpers have not stopped the coordinator's clock.
@@ -84,7 +84,7 @@ func (l *lease) workLeft(now time.Time) time.Duration {
 
 // extended is the part of a block's extension that a member must have made, if its group still needs so much time.
 func (p *groups) extended(c *lease, left time.Duration) float64 {
-	return max(1-float64(left)/(float64(c.device.run(c.job))*p.shareOf(c)), traceShare)
+	return max(1-float64(left)/(float64(c.device.predictRunTime(c.job))*p.shareOf(c)), traceShare)
 }
 
 // priceOfMove is the delay of all groups that give helpers up to a job. Only the job's own tenant is paid for becoming slower,
@@ -124,7 +124,7 @@ func (p *groups) pausePays(helper *lease, pause time.Duration) bool {
 	together := min(max(int(math.Ceil(float64(paused)/float64(heldUp)-overlapByChance)), 1), len(others)+1)
 
 	// The other members work on until the next barrier, so brief pauses of different helpers do not add up.
-	interval := float64(c.device.run(c.job)) * p.shareOf(c) / barriers
+	interval := float64(c.device.predictRunTime(c.job)) * p.shareOf(c) / barriers
 	delayed := helper.paused + clampDuration(float64(helper.progress.heldUp-helper.paused)*min(float64(pause)/interval, 1))
 	worked := max(helper.ran(p.s.now)+helper.paused-delayed, pause)
 	further := clampDuration(float64(max(c.workLeft(p.s.now), pause)) * float64(delayed) / float64(worked))

@@ -165,7 +165,7 @@ func (p *quarantine) review(d *device) {
 	d.quarantined = !d.quarantined
 	p.s.rates.recount = true
 	if d.quarantined {
-		p.s.purge(d, "the device is quarantined")
+		p.s.cancelDeviceLeases(d, "the device is quarantined")
 	}
 }
 
@@ -180,7 +180,7 @@ func (p *quarantine) drainDevice(r result, reason string) {
 	p.s.rates.recount = true
 	p.s.recordDecision(Decision{Kind: "drain-device", Device: d.id, Reason: reason})
 	p.s.emit(DrainDevice{Device: d.id, Worker: d.worker.id, Reason: reason})
-	p.s.evict(d.worker)
+	p.s.evictUnstarted(d.worker)
 }
 
 // addSpec fails the jobs of a quarantined spec, and closes the tenant's intake if several of its specs were quarantined

@@ -126,7 +126,7 @@ func (s *Scheduler) enqueue(j *job, reason explanation) {
 // dequeue takes the job out of its queue and gives back the device held for it.
 func (s *Scheduler) dequeue(j *job) {
 	if j.reservedDevice != nil {
-		j.reservedDevice.reserved = nil
+		j.reservedDevice.reservedFor = nil
 		j.reservedDevice = nil
 	}
 	s.groups.endHolds(j)

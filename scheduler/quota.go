@@ -81,7 +81,7 @@ func (p *groups) rebalance(claims []*claim) {
 		for _, h := range moved {
 			p.recall(h, "another proof has less than its share of the devices")
 			h.group.growAt = c.group.promisedUntil
-			h.device.joinsAt = time.Time{}
+			h.device.mayJoinAt = time.Time{}
 		}
 		return
 	}
@@ -117,7 +117,7 @@ func (p *groups) surplus(c *claim) (helpers []*lease) {
 	spare := c.spareBlocks()
 	for _, h := range slices.Backward(members[1:]) {
 		d := h.device
-		if len(members)-len(helpers) > c.quota && h.maxBlocks() <= spare && d.held() == 1 && p.s.usable(d) && !d.worker.leaving() && p.heldFor(d) == nil {
+		if len(members)-len(helpers) > c.quota && h.maxBlocks() <= spare && d.leaseCount() == 1 && p.s.isUsable(d) && !d.worker.isLeaving() && p.heldFor(d) == nil {
 			helpers = append(helpers, h)
 			spare -= h.maxBlocks()
 		}

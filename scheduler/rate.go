@@ -50,7 +50,7 @@ func (d *device) cellTime(rate int) float64 {
 			return d.cellTimes[r]
 		}
 	}
-	return d.fallback
+	return d.defaultCellTime
 }
 
 func (d *device) setCellTime(rate int, ns float64) {
@@ -60,8 +60,8 @@ func (d *device) setCellTime(rate int, ns float64) {
 	d.cellTimes[rate] = min(max(ns, 1e9/rateMax), 1e9)
 }
 
-// run predicts how long the device takes for the job.
-func (d *device) run(j *job) time.Duration {
+// predictRunTime predicts how long the device takes for the job.
+func (d *device) predictRunTime(j *job) time.Duration {
 	if !d.supports(j) {
 		return clampDuration(float64(j.Cells) * d.hostCellTime)
 	}
@@ -100,9 +100,9 @@ func (s *Scheduler) calibrate(d *device, offer Device) {
 	d.features, d.hostCellTime = offer.Supports, 1e9/(s.config.RateDefault*float64(max(1, d.threads)))
 	if len(keys) > 0 {
 		// What was not measured is large: of small proofs a good part is grinding.
-		d.fallback = least
+		d.defaultCellTime = least
 	} else {
-		d.fallback = d.hostCellTime
+		d.defaultCellTime = d.hostCellTime
 	}
 	s.rates.recount = true
 }
@@ -146,7 +146,7 @@ func (s *Scheduler) learnFrom(l *lease, r Report) {
 	whole := l.whole(took)
 	switch beganAlone := l.firstShards == 1<<logShardsMax; {
 	case !l.coordinates():
-	case beganAlone && took > l.device.run(l.job):
+	case beganAlone && took > l.device.predictRunTime(l.job):
 		// It would have taken still longer alone. A device that seems too fast for any helper would otherwise stay so.
 		whole = took
 	case r.StolenShards == 0:
@@ -161,10 +161,10 @@ func (s *Scheduler) learnHelpers(c *lease, whole time.Duration) {
 	if whole <= 0 { // That includes every group that a helper has left or joined.
 		return
 	}
-	factor := float64(whole) / float64(c.device.run(c.job))
+	factor := float64(whole) / float64(c.device.predictRunTime(c.job))
 	for _, id := range c.group.helpers() {
 		if d := s.deviceByID[id]; d != nil && d != c.device && !d.doubted {
-			s.learn(d, c.job, clampDuration(float64(d.run(c.job))*factor))
+			s.learn(d, c.job, clampDuration(float64(d.predictRunTime(c.job))*factor))
 		}
 	}
 }
@@ -172,7 +172,7 @@ func (s *Scheduler) learnHelpers(c *lease, whole time.Duration) {
 func (s *Scheduler) sumRates(rate int) float64 {
 	sum := 0.0
 	for _, d := range s.devices {
-		if d.standing() {
+		if d.isInService() {
 			sum += 1e9 / d.cellTime(rate)
 		}
 	}

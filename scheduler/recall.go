@@ -41,9 +41,9 @@ func (p *groups) ready(j *job) bool {
 
 // helperOn returns the live helper that is first on the device, or nil.
 func helperOn(d *device) *lease {
-	l := d.head()
+	l := d.currentLease()
 	if l == nil {
-		l = d.unfed()
+		l = d.unfedLease()
 	}
 	if l == nil || !l.helps() || l.dismissed {
 		return nil
@@ -59,7 +59,7 @@ func (p *groups) makeWay() {
 	var helpers []*lease
 	var freeing []*device // whose helper is already recalled
 	for _, d := range p.s.devices {
-		if len(d.queue) == 0 || !p.s.usable(d) {
+		if len(d.queue) == 0 || !p.s.isUsable(d) {
 			continue
 		}
 		if l := helperOn(d); l != nil {
@@ -105,10 +105,10 @@ func (p *groups) makeWay() {
 func (p *groups) endingFor(j *job) (devices int) {
 	for _, d := range p.s.devices {
 		last := d.preemptor()
-		if d.held() == 1 {
-			last = d.head()
+		if d.leaseCount() == 1 {
+			last = d.currentLease()
 		}
-		if last == nil || last.split() || d.run(j) <= longPart {
+		if last == nil || last.split() || d.predictRunTime(j) <= longPart {
 			continue
 		}
 		if left := last.predict() - p.s.now.Sub(last.granted); left.Abs() <= pauseAfter && p.wants(j, d) {
@@ -134,7 +134,7 @@ func (p *groups) pauseFor(j *job, helpers []*lease) bool {
 		if slices.ContainsFunc(h.job.groupState.helpers, func(l *lease) bool { return l.device.preemptor() != nil }) {
 			cost = 0
 		}
-		if best == nil || cmp.Or(cost-bestCost, cmp.Compare(h.device.run(j), best.device.run(j)), cmp.Compare(h.paused, best.paused)) < 0 {
+		if best == nil || cmp.Or(cost-bestCost, cmp.Compare(h.device.predictRunTime(j), best.device.predictRunTime(j)), cmp.Compare(h.paused, best.paused)) < 0 {
 			best, bestCost = h, cost
 		}
 	}
@@ -178,7 +178,7 @@ func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device
 
 // displaces reports whether a waiting job should get a helper's device.
 func (p *groups) displaces(j *job, helper *lease) bool {
-	if helper.over() || helper.job == j || helper.device.held() > 1 || !p.spares(helper, j.Class == Consensus) {
+	if helper.over() || helper.job == j || helper.device.leaseCount() > 1 || !p.spares(helper, j.Class == Consensus) {
 		return false
 	}
 	return p.yieldsTo(helper, j) && p.wants(j, helper.device) && !p.s.awaitsWorker(j, helper.device)
@@ -200,7 +200,7 @@ func (p *groups) yieldsTo(helper *lease, j *job) bool {
 // prefersToWait reports whether the job would wait for a faster device even if this device were idle.
 func (p *groups) prefersToWait(j *job, d *device) bool {
 	_, _, busyAt := p.s.choose(j)
-	return p.s.betterToWait(j, d, p.s.now.Add(d.run(j)), busyAt)
+	return p.s.betterToWait(j, d, p.s.now.Add(d.predictRunTime(j)), busyAt)
 }
 
 // cheaper orders helpers for a recall: those of the group with the most members for its tenant's weight go first, and of
@@ -236,17 +236,17 @@ func (p *groups) spares(helper *lease, urgent bool) bool {
 // recallForHedge recalls a helper if a proof without helpers is late, and no device is idle for its hedge.
 func (p *groups) recallForHedge(helpers []*lease) {
 	for _, d := range p.s.devices {
-		l := d.head()
-		if l == nil || l.split() && !l.progress.overdue || !p.s.late(l) || !p.s.affordable(l.job) || p.s.idleFor(l.job) != nil {
+		l := d.currentLease()
+		if l == nil || l.split() && !l.progress.overdue || !p.s.late(l) || !p.s.affordable(l.job) || p.s.bestHedgeDevice(l.job) != nil {
 			continue
 		}
 		j := l.job
 		for _, h := range helpers {
 			e := h.device
-			if h.over() || e.held() > 1 || h.remaining(p.s.now) <= longPart || !p.spares(h, false) {
+			if h.over() || e.leaseCount() > 1 || h.remaining(p.s.now) <= longPart || !p.spares(h, false) {
 				continue
 			}
-			if e.run(j) < l.remaining(p.s.now) && p.s.allows(forHedge, j, e) && p.wants(j, e) {
+			if e.predictRunTime(j) < l.remaining(p.s.now) && p.s.allows(forHedge, j, e) && p.wants(j, e) {
 				p.recall(h, "a late job needs the device for a second attempt")
 				return
 			}
@@ -260,5 +260,5 @@ func (p *groups) recall(l *lease, reason string) {
 	p.s.recordDecision(Decision{Kind: "recall", Job: l.job.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
 	p.s.cancel(l, reason)
 	l.job.groupState.disinherit(l.device.id)
-	l.device.joinsAt = p.s.now.Add(settleFor)
+	l.device.mayJoinAt = p.s.now.Add(settleFor)
 }

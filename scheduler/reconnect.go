@@ -8,15 +8,17 @@ import "slices"
 const reconnectShare = 0.1
 
 // long tells whether repeating the job on the device would cost more than a lease period.
-func (s *Scheduler) long(j *job, d *device) bool { return d.run(j) > s.config.Lease }
+func (s *Scheduler) long(j *job, d *device) bool { return d.predictRunTime(j) > s.config.Lease }
 
 // mayBeLong is long for a part that is already running, which may take half as long again as predicted.
-func (s *Scheduler) mayBeLong(j *job, d *device) bool { return d.run(j) > s.config.Lease*2/3 }
+func (s *Scheduler) mayBeLong(j *job, d *device) bool {
+	return d.predictRunTime(j) > s.config.Lease*2/3
+}
 
 // noteReachable is called before a worker joins. If the leader hears no other worker, it may have been cut off itself,
 // so the others get their time to reconnect from now on. The time for adoption likewise begins with the first worker.
 func (s *Scheduler) noteReachable() {
-	if !slices.ContainsFunc(s.devices, func(d *device) bool { return s.now.Sub(d.worker.seen) <= s.config.SilentAfter }) {
+	if !slices.ContainsFunc(s.devices, func(d *device) bool { return s.now.Sub(d.worker.lastSeen) <= s.config.SilentAfter }) {
 		if s.reachableSince.IsZero() {
 			s.adoptUntil = s.now.Add(max(s.config.HoldOff, s.config.JoinGrace, s.config.Lease))
 		}
@@ -33,7 +35,7 @@ func (s *Scheduler) awaitsWorker(j *job, d *device) bool {
 	if s.reachableSince.After(since) {
 		since = s.reachableSince
 	}
-	until := since.Add(min(s.config.JoinGrace, clampDuration(float64(d.run(j))*reconnectShare)))
+	until := since.Add(min(s.config.JoinGrace, clampDuration(float64(d.predictRunTime(j))*reconnectShare)))
 	if !s.now.Before(until) {
 		return false
 	}

@@ -18,7 +18,7 @@ const (
 // recruit is for a job that is about to be granted to a device. It recalls the helpers that the job should begin with,
 // and reports whether the job must wait for devices to become free.
 func (p *groups) recruit(j *job, first *device) (wait bool) {
-	if first.run(j) < recruitFrom || !p.joinable(j, first) || len(j.leases)+len(j.groupState.helpers)+len(j.blame.avoided) > 0 {
+	if first.predictRunTime(j) < recruitFrom || !p.joinable(j, first) || len(j.leases)+len(j.groupState.helpers)+len(j.blame.avoided) > 0 {
 		return false
 	}
 	if p.s.now.Sub(j.groupState.recruited) > p.s.config.rebalanceGain() {
@@ -27,7 +27,7 @@ func (p *groups) recruit(j *job, first *device) (wait bool) {
 		}
 		j.groupState.recruited = p.s.now
 	}
-	if p.s.now.Sub(j.groupState.recruited) > p.s.config.AheadTime+recruitWait || first.held() == 0 && !slices.ContainsFunc(p.s.devices, p.freeing) {
+	if p.s.now.Sub(j.groupState.recruited) > p.s.config.AheadTime+recruitWait || first.leaseCount() == 0 && !slices.ContainsFunc(p.s.devices, p.freeing) {
 		return false
 	}
 	j.decision = waitingFor(WaitRecruits)
@@ -36,7 +36,7 @@ func (p *groups) recruit(j *job, first *device) (wait bool) {
 
 // freeing reports whether the device has nothing but a helper that was recalled.
 func (p *groups) freeing(d *device) bool {
-	return d.held() == 1 && len(d.queue) == 1 && d.queue[0].helps() && d.queue[0].over() && p.s.usable(d)
+	return d.leaseCount() == 1 && len(d.queue) == 1 && d.queue[0].helps() && d.queue[0].over() && p.s.isUsable(d)
 }
 
 // recallShare recalls helpers for a new job, as far as the job gains more than their groups lose. It reports whether the
@@ -68,7 +68,7 @@ func (p *groups) recallShare(j *job, first *device) bool {
 // tenants have beyond their quotas. idle has the devices that the job gets anyway.
 func (p *groups) offers(j *job, idle []*device) (helpers []*lease, quota int) {
 	running, _ := p.survey()
-	prospect := &lease{job: j, device: idle[0], leaseClock: leaseClock{start: p.s.now, predicted: idle[0].run(j)}}
+	prospect := &lease{job: j, device: idle[0], leaseClock: leaseClock{start: p.s.now, predicted: idle[0].predictRunTime(j)}}
 	claims := p.claims(append(running, prospect), len(idle)-1)
 	quota = claims[slices.IndexFunc(claims, func(c *claim) bool { return c.lease == prospect })].quota
 	for _, c := range claims {

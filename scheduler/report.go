@@ -27,7 +27,7 @@ func (s *Scheduler) handleReport(r Report) {
 	}
 	switch r.Outcome {
 	case Proved, Helped:
-		d.keepKey(j, l.plan)
+		d.recordKey(j, l.plan)
 	case Crashed, OutOfMemory, TimeLimit: // Its process has ended.
 		d.keys = nil
 	}
@@ -56,7 +56,7 @@ func (s *Scheduler) handleReport(r Report) {
 	switch r.Outcome {
 	case Proved:
 		d.failures = 0
-		d.proved++
+		d.provedCount++
 		if l.unfed() { // the proof came before the next heartbeat
 			s.counters.Feeds++
 		}
@@ -108,7 +108,7 @@ func (s *Scheduler) handleUnavailable(j *job, d *device, r Report) {
 	if r.Reason != ReasonDraining {
 		j.blame.avoid(d)
 	}
-	s.rest(d)
+	s.backOffDevice(d)
 	s.recordDecision(Decision{Kind: "unavailable", Job: j.ID, Device: d.id, Fence: r.Fence, Reason: reason})
 	s.again(j, reason)
 }

@@ -87,7 +87,7 @@ func (p *groups) watch(l *lease, state DeviceState) {
 	l.job.groupState.longestStep = max(l.job.groupState.longestStep, seen.longest)
 	switch {
 	case seen.pulses == 0: // The device may be loading the key, which can take as long as a whole proof.
-		if l.coordinates() && seen.silent > p.stepLimit(l)+p.s.lateAfter(l.device.run(l.job))+l.job.valuesDownloadTime() {
+		if l.coordinates() && seen.silent > p.stepLimit(l)+p.s.lateAfter(l.device.predictRunTime(l.job))+l.job.valuesDownloadTime() {
 			p.hung(l, fmt.Sprintf("the coordinator %s has not begun the proof in %s", l.device.id, roundDuration(seen.silent)))
 		}
 	case seen.silent > p.s.config.Lease:
@@ -125,7 +125,7 @@ func (p *groups) noteIfAlone(c *lease) {
 		return
 	}
 	if !slices.ContainsFunc(c.group.participants[1:], func(at participantRecord) bool { return !at.Left }) {
-		seen.unaidedWork = max(clampDuration(float64(c.device.run(c.job))*sharedStepMax), seen.work, seen.longest)
+		seen.unaidedWork = max(clampDuration(float64(c.device.predictRunTime(c.job))*sharedStepMax), seen.work, seen.longest)
 	}
 }
 
@@ -177,7 +177,7 @@ func (l *lease) stepped(steps uint64, now time.Time) {
 // inheritStep reads the first counters of an adopted part. Its longest step took at most as long as all its finished steps.
 // The group that began the present step is unknown, so the step gets at least the time of the smallest possible group.
 func (p *groups) inheritStep(l *lease, state DeviceState) {
-	seen, alone := &l.progress, l.device.run(l.job)
+	seen, alone := &l.progress, l.device.predictRunTime(l.job)
 	stepless := max(state.SteplessFor, 0)
 	seen.steps = state.Steps
 	seen.steppedAt = p.s.now
@@ -201,7 +201,7 @@ func (p *groups) keepStepLimit(c *lease) {
 	p.noteIfAlone(c)
 	seen.work = p.stepWork(c)
 	if !c.coordinates() {
-		seen.unaidedWork = max(c.device.run(c.job), seen.longest, seen.unaidedWork)
+		seen.unaidedWork = max(c.device.predictRunTime(c.job), seen.longest, seen.unaidedWork)
 		seen.longest = max(seen.longest, seen.stepless)
 		c.limitStall(0)
 	}
@@ -209,7 +209,7 @@ func (p *groups) keepStepLimit(c *lease) {
 
 // stepWork is how long a coordinator's present step may be expected to take. One step may be most of the group's work.
 func (p *groups) stepWork(c *lease) time.Duration {
-	return max(clampDuration(float64(c.device.run(c.job))*p.stepShare(c)), c.progress.work, c.progress.longest)
+	return max(clampDuration(float64(c.device.predictRunTime(c.job))*p.stepShare(c)), c.progress.work, c.progress.longest)
 }
 
 // stepShare is the largest fraction of the whole proof's time that one step should take. An overloaded group takes longer than
@@ -229,13 +229,13 @@ func (p *groups) pairTime(c *lease) time.Duration {
 		slow := slowness(h.device, c.device, c.job)
 		share = max(share, slow/(1+slow))
 	}
-	return clampDuration(float64(c.device.run(c.job)) * share)
+	return clampDuration(float64(c.device.predictRunTime(c.job)) * share)
 }
 
 // watchSuccessor is for a helper that has taken over, but still waits for its device to end the last step of its former part, or its key.
 // If it has the only copy of the traces, nobody can replace it, so only the time limit applies.
 func (p *groups) watchSuccessor(d *device, state DeviceState) {
-	l := d.head()
+	l := d.currentLease()
 	if l == nil || !l.coordinates() || !l.group.resumed || l.running() {
 		return
 	}
@@ -325,7 +325,7 @@ func (p *groups) disbandIfLate(l *lease) {
 	if !l.coordinates() || !p.s.late(l) || !d.fits(j) {
 		return
 	}
-	if p.s.now.Sub(l.start) > p.s.lateAfter(d.run(j))+p.s.config.Lease && p.s.idleFor(j) == nil {
+	if p.s.now.Sub(l.start) > p.s.lateAfter(d.predictRunTime(j))+p.s.config.Lease && p.s.bestHedgeDevice(j) == nil {
 		p.disband(j, "the coordinator is late")
 	}
 }

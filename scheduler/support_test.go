@@ -49,8 +49,8 @@ func TestHostProvesWhatNoDeviceSupports(t *testing.T) {
 		t.Fatalf("grants: %+v", grants)
 	}
 	gpu, j := f.deviceByID["b/0"], f.jobs[JobID{1}]
-	if want := clampDuration(1e9 * float64(j.Cells) / f.config.RateDefault); gpu.run(j) != want {
-		t.Errorf("the prediction is %s, want that of one thread, %s", gpu.run(j), want)
+	if want := clampDuration(1e9 * float64(j.Cells) / f.config.RateDefault); gpu.predictRunTime(j) != want {
+		t.Errorf("the prediction is %s, want that of one thread, %s", gpu.predictRunTime(j), want)
 	}
 	before, report := gpu.cellTime(j.rateIndex), reportOf(grants[0], Proved)
 	report.Wall, f.at = time.Second, f.at.Add(time.Second)

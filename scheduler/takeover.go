@@ -102,7 +102,7 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 	if p.othersWait(j) && !slices.ContainsFunc(j.groupState.heirs, worthIt) {
 		return false, false
 	}
-	if slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return p.s.usable(l.device) }) {
+	if slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return p.s.isUsable(l.device) }) {
 		return false, true
 	}
 	successors := p.successors(j, forParticipant)
@@ -127,7 +127,7 @@ func (p *groups) rescue() {
 		return
 	}
 	for _, d := range p.s.devices {
-		if j := p.heldFor(d); j != nil && j.queued && j.caller.excused && d.held() > 0 && p.s.allows(forRescue, j, d) {
+		if j := p.heldFor(d); j != nil && j.queued && j.caller.excused && d.leaseCount() > 0 && p.s.allows(forRescue, j, d) {
 			p.takeOver(j)
 		}
 	}

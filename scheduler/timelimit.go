@@ -67,7 +67,7 @@ func (l *lease) extendIfAdvanced(state DeviceState, now time.Time) {
 // circuits can make it too high for this one. Such a job therefore has at least the time for its work at the default
 // rate of one thread. Every job has the longest time if it has run out of time before, because its device may only have been slow.
 func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
-	predicted := float64(d.run(j))
+	predicted := float64(d.predictRunTime(j))
 	if !j.isRegistered() {
 		if j.blame.timedOut {
 			return s.config.TimeLimitMax
@@ -105,7 +105,7 @@ func (c Config) circuitTimeLimit() time.Duration { return cmp.Or(c.CircuitTimeLi
 
 // tooSlow tells whether the job is predicted to need more than the longest time limit on the device.
 func (s *Scheduler) tooSlow(d *device, j *job) bool {
-	run := d.run(j)
+	run := d.predictRunTime(j)
 	return run > min(s.config.TimeLimitMax, s.config.circuitTimeLimit()) && run > s.timeLimit(j, d)
 }
 

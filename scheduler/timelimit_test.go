@@ -110,8 +110,8 @@ func TestAdoptedProofDoesNotRaiseTheRate(t *testing.T) {
 	s.Step(start, join)
 	j, d := s.jobs[spec.ID], s.devices[0]
 	s.Step(start.Add(time.Second), Report{Worker: "w", Device: d.id, Job: j.ID, Fence: j.leases[0].fence, Outcome: Proved, Wall: 10 * time.Minute})
-	if j.state != JobAssembled || d.run(j) != 10*time.Minute {
-		t.Errorf("the job is %s, and is now predicted to take %s", j.state, d.run(j))
+	if j.state != JobAssembled || d.predictRunTime(j) != 10*time.Minute {
+		t.Errorf("the job is %s, and is now predicted to take %s", j.state, d.predictRunTime(j))
 	}
 }
 

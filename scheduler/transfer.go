@@ -40,7 +40,7 @@ func (h Host) cores() float64 { return float64(min(max(h.Threads, 1), threadsMax
 func (h Host) coreCellTime() float64 { return cmp.Or(h.CellTime*h.cores(), referenceCellTime) }
 
 func (d *device) host(j *job) Host {
-	if d.gpu {
+	if d.isGPU {
 		return Host{Threads: d.threads}
 	}
 	return Host{Threads: d.threads, CellTime: d.cellTime(j.rateIndex)}
@@ -54,7 +54,7 @@ func (p *groups) pipelineRate(j *job, devices []*device) float64 {
 	slowest := p.rate(devices[0], j)
 	for _, d := range devices {
 		host := d.host(j)
-		if first := devices[0]; !d.gpu && !first.gpu { // The slowest of many noisy rates would be too slow.
+		if first := devices[0]; !d.isGPU && !first.isGPU { // The slowest of many noisy rates would be too slow.
 			host.CellTime = first.cellTime(j.rateIndex) * rateRatio(d, first, j)
 		}
 		slowest = min(slowest, host.RelayRate(p.bandwidth(d.worker)))

@@ -144,9 +144,9 @@ func (p *fairness) settle(l *lease) {
 // meter accounts the device's time since the last call. It is called with every heartbeat, and before the device's
 // leases change. The start of a paused part moves on, so that the pause makes it neither late nor slow.
 func (p *fairness) meter(d *device) {
-	elapsed := p.s.now.Sub(d.metered)
-	d.metered = p.s.now
-	switch head, preemptor := d.head(), d.preemptor(); {
+	elapsed := p.s.now.Sub(d.meteredUntil)
+	d.meteredUntil = p.s.now
+	switch head, preemptor := d.currentLease(), d.preemptor(); {
 	case head == nil || elapsed <= 0:
 	case preemptor != nil:
 		head.addPause(elapsed)

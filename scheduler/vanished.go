@@ -19,9 +19,9 @@ func (p *blame) workerVanished(l *lease, reason string) {
 	w := l.device.worker
 	ran := l.running() || l.begun() && l.start.Before(p.s.now) // The next part seems to begin when the running part expires.
 	if preemptor := d.preemptor(); preemptor != nil {          // The two leases end separately, and the pause ends with the first.
-		d.head().wasHost, preemptor.wasPreemptor = true, true
+		d.currentLease().wasHost, preemptor.wasPreemptor = true, true
 	}
-	counts := (ran || l.wasPreemptor) && !l.wasHost && !l.over() && !l.revoking() && !l.helps() && !l.finished && !w.leaving() && !j.isSampleCheck()
+	counts := (ran || l.wasPreemptor) && !l.wasHost && !l.over() && !l.revoking() && !l.helps() && !l.finished && !w.isLeaving() && !j.isSampleCheck()
 	if l.helps() && !l.over() {
 		p.s.groups.helperVanished(l)
 	}
@@ -29,7 +29,7 @@ func (p *blame) workerVanished(l *lease, reason string) {
 	if !counts {
 		return
 	}
-	j.blame.vanishedOn = max(j.blame.vanishedOn, d.memory)
+	j.blame.vanishedOn = max(j.blame.vanishedOn, d.memoryBytes)
 	p.countLostWorker(j, workerProcess{w.id, w.process})
 	if len(j.blame.lostWorkers) >= isolateAfter && j.state != JobEnded {
 		j.blame.avoid(d)

@@ -77,15 +77,15 @@ type DeviceView struct {
 
 // The standings that end by themselves within moments.
 const (
-	standingRests   = "rests after a failure"
-	standingEmpties = "empties for a suspected job"
+	standingBackoff  = "rests after a failure"
+	standingReserved = "empties for a suspected job"
 	// StandingHeld is that of a device that is held for a proving group.
 	StandingHeld = "held for a proving group"
 )
 
 // Usable reports whether the device gets work, now or after a short pause.
 func (v DeviceView) Usable() bool {
-	return v.Standing == "" || v.Standing == standingRests || v.Standing == standingEmpties || v.Standing == StandingHeld
+	return v.Standing == "" || v.Standing == standingBackoff || v.Standing == standingReserved || v.Standing == StandingHeld
 }
 
 // JobView is what is known of one job.
@@ -182,7 +182,7 @@ func (s *Scheduler) View() View {
 	v.Unreachable = s.groups.unreachable()
 	for _, d := range s.devices {
 		v.Devices = append(v.Devices, s.viewDevice(d))
-		if d.unfed() != nil {
+		if d.unfedLease() != nil {
 			v.Unfed++
 		}
 	}
@@ -193,7 +193,7 @@ func (s *Scheduler) viewDevice(d *device) DeviceView {
 	v := DeviceView{
 		ID: d.id, Worker: d.worker.id, Kind: d.kind, Build: d.build, Threads: d.threads,
 		UUID: d.uuid, GPUID: d.gpuID(), QuarantinedAs: s.quarantine.entry(d),
-		Standing: s.standingReason(d), FreeAt: s.freeAt(d), Proved: d.proved, Rates: map[string]float64{},
+		Standing: s.whyNoWork(d), FreeAt: s.freeAt(d), Proved: d.provedCount, Rates: map[string]float64{},
 	}
 	if j := s.groups.heldFor(d); j != nil {
 		v.HeldFor = j.ID
@@ -205,7 +205,7 @@ func (s *Scheduler) viewDevice(d *device) DeviceView {
 			v.Paused, v.Running, v.Left = v.Running, l.job.ID, max(l.predict()-s.now.Sub(l.granted), 0)
 		case l.begun():
 			v.Running, v.Left = l.job.ID, l.shownLeft(s.now)
-		case l.split() && l.group.resumed && d.queue[0].preempts() && d.queue[0] == d.head(): // It succeeds a paused helper.
+		case l.split() && l.group.resumed && d.queue[0].preempts() && d.queue[0] == d.currentLease(): // It succeeds a paused helper.
 			v.Paused = l.job.ID
 		default:
 			v.Waiting = append(v.Waiting, l.job.ID)
@@ -219,7 +219,7 @@ func (s *Scheduler) viewDevice(d *device) DeviceView {
 	return v
 }
 
-func (s *Scheduler) standingReason(d *device) string {
+func (s *Scheduler) whyNoWork(d *device) string {
 	w := d.worker
 	switch {
 	case d.quarantined:
@@ -228,16 +228,16 @@ func (s *Scheduler) standingReason(d *device) string {
 		return "drained: another build"
 	case !w.connected:
 		return "its worker is gone"
-	case w.drained || w.draining:
+	case w.drainedByOperator || w.draining:
 		return "draining"
 	case !w.reclaimAt.IsZero():
 		return "reclaimed soon"
-	case s.now.Sub(w.seen) > s.config.SilentAfter:
+	case s.now.Sub(w.lastSeen) > s.config.SilentAfter:
 		return "silent"
-	case s.now.Before(d.restUntil):
-		return standingRests
-	case d.reserved != nil:
-		return standingEmpties
+	case s.now.Before(d.backoffUntil):
+		return standingBackoff
+	case d.reservedFor != nil:
+		return standingReserved
 	case s.groups.heldFor(d) != nil:
 		return StandingHeld
 	}

@@ -26,8 +26,8 @@ func (s *Scheduler) predictWait(a AdmissionRequest) time.Duration {
 	for _, d := range s.devices {
 		if capable.allows(d) {
 			suitable = append(suitable, d)
-			free := d.unused() || s.groups.optionalHelper(d) != nil
-			if free && s.usable(d) && t.mayUse(d) && s.groups.heldFor(d) == nil {
+			free := d.isUnused() || s.groups.optionalHelper(d) != nil
+			if free && s.isUsable(d) && t.mayUse(d) && s.groups.heldFor(d) == nil {
 				idle++
 			}
 		}
@@ -35,7 +35,7 @@ func (s *Scheduler) predictWait(a AdmissionRequest) time.Duration {
 	if idle > t.reserved && !s.now.Before(s.holdOffUntil) || len(suitable) == 0 {
 		return 0
 	}
-	own := s.queuedBefore(t, a.Class, slices.MinFunc(suitable, func(d, e *device) int { return cmp.Compare(d.memory, e.memory) }))
+	own := s.queuedBefore(t, a.Class, slices.MinFunc(suitable, func(d, e *device) int { return cmp.Compare(d.memoryBytes, e.memoryBytes) }))
 	work := s.withOthers(t, a.Class, own)
 	if limit := t.limits.Devices; limit > 0 && limit < len(suitable) {
 		work = max(work, clampDuration(float64(own)*float64(len(suitable))/float64(limit)))
@@ -43,9 +43,9 @@ func (s *Scheduler) predictWait(a AdmissionRequest) time.Duration {
 	return s.fill(suitable, t, a.Class, work)
 }
 
-// unused tells whether the device has no live lease, and is not kept for a job.
-func (d *device) unused() bool {
-	return d.reserved == nil && !slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.over() })
+// isUnused tells whether the device has no live lease, and is not kept for a job.
+func (d *device) isUnused() bool {
+	return d.reservedFor == nil && !slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.over() })
 }
 
 // queuedBefore is how long the devices need for the tenant's work that no device has yet. Jobs that do not fit the

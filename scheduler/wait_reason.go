@@ -131,7 +131,7 @@ func (p *groups) whyNotJoined(l *lease) string {
 	case !d.worker.link.grows:
 		return fmt.Sprintf("%s runs a release whose proofs cannot be joined", d.id)
 	case l.open() || d.maxBlocks(j) == j.SplitProfile.Blocks || d.opensFrugally(j):
-	case d.gpu || j.effectivePlans.first(AsFrugalCoordinator) == nil:
+	case d.isGPU || j.effectivePlans.first(AsFrugalCoordinator) == nil:
 		return fmt.Sprintf("the proof cannot be joined, because %s lacks the memory for all its blocks", d.id)
 	case !d.worker.link.growsFrugally:
 		return fmt.Sprintf("%s runs a release whose frugal proofs cannot be joined", d.id)
@@ -177,7 +177,7 @@ func (s *Scheduler) whyWaiting(j *job) explanation {
 func (s *Scheduler) whyNotInGroup(j *job) string {
 	feasible := s.filter(j, forGather)
 	for _, d := range s.devices {
-		if d.standing() && s.groups.maxBlocksOf(d, &j.Job) > 0 && !feasible.allows(d) {
+		if d.isInService() && s.groups.maxBlocksOf(d, &j.Job) > 0 && !feasible.allows(d) {
 			return feasible.why(d)
 		}
 	}
@@ -191,14 +191,14 @@ func (s *Scheduler) whyNoGrant(j *job) explanation {
 		return j.decision
 	}
 	eligible, grantable := s.filter(j, forQueue), s.filter(j, forGrant)
-	available := func(d *device) bool { return d.held() == 0 || helperOn(d) != nil }
+	available := func(d *device) bool { return d.leaseCount() == 0 || helperOn(d) != nil }
 	var busy []*device
 	var refusing *device
 	held := 0
 	for _, d := range s.devices {
 		switch {
-		case !d.standing() || !d.fits(j):
-		case eligible.allows(d) && d.held() > 0:
+		case !d.isInService() || !d.fits(j):
+		case eligible.allows(d) && d.leaseCount() > 0:
 			busy = append(busy, d)
 		case grantable.allows(d):
 			return j.decision

@@ -8,7 +8,7 @@ import "time"
 func (s *Scheduler) waitingWork() time.Duration {
 	working := map[*worker]bool{}
 	for _, d := range s.devices {
-		if d.standing() {
+		if d.isInService() {
 			working[d.worker] = true
 		}
 	}

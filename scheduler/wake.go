@@ -33,25 +33,25 @@ func (s *Scheduler) scheduleTick() {
 			considerWake(d.hold.expires, "a device is no longer held for a group")
 		}
 		if d.failures > 0 {
-			considerWake(d.restUntil, "a device's pause after a failure ends")
+			considerWake(d.backoffUntil, "a device's pause after a failure ends")
 		}
-		if waiting && len(d.queue) > 0 && len(d.queue) < s.depth(d) {
+		if waiting && len(d.queue) > 0 && len(d.queue) < s.queueDepthOf(d) {
 			considerWake(s.freeAt(d).Add(-s.config.AheadTime), "a device will soon be free")
 		}
 		if waiting && len(d.queue) > 1 {
-			if head := d.head(); head != nil {
+			if head := d.currentLease(); head != nil {
 				considerWake(s.lateAt(head), "a part is late")
 			}
 		}
-		if l := d.head(); l != nil && s.replaceable(l) {
+		if l := d.currentLease(); l != nil && s.replaceable(l) {
 			considerWake(s.disbelieveAt(l), "a new device is late")
 		}
 		if idle {
-			if l := d.head(); l != nil && l.open() && !l.helps() {
+			if l := d.currentLease(); l != nil && l.open() && !l.helps() {
 				considerWake(s.groups.joinableAt(l), "idle devices may join a proof")
 			}
 			// hedgeAt looks at all devices, and is never earlier than lateAt.
-			if l := d.head(); l != nil && len(l.job.leases) == 1 && (at.IsZero() || s.lateAt(l).Before(at)) {
+			if l := d.currentLease(); l != nil && len(l.job.leases) == 1 && (at.IsZero() || s.lateAt(l).Before(at)) {
 				considerWake(s.hedgeAt(l), "a part is late")
 			}
 		}
@@ -66,8 +66,8 @@ func (s *Scheduler) scheduleTick() {
 // hedgeAt is when an idle device starts to be the better one for a late part.
 func (s *Scheduler) hedgeAt(l *lease) time.Time {
 	at := s.lateAt(l)
-	if d := s.idleFor(l.job); d != nil {
-		if worth := l.start.Add(l.predicted + d.run(l.job) + time.Millisecond); worth.After(at) {
+	if d := s.bestHedgeDevice(l.job); d != nil {
+		if worth := l.start.Add(l.predicted + d.predictRunTime(l.job) + time.Millisecond); worth.After(at) {
 			at = worth
 		}
 	}

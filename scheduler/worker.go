@@ -4,27 +4,27 @@ import "time"
 
 // worker is a node's process, kept while it has a session or leases.
 type worker struct {
-	id           WorkerID
-	identity     [32]byte
-	process      uint64
-	newcomer     bool
-	level        uint32
-	shares       bool
-	keepsWitness bool // see WorkerJoined.KeepsWitness
-	plans        KnownPlans
-	outbound     bool // other nodes cannot connect to it
-	otherRelease bool // see WorkerJoined
-	link         link
-	connected    bool
-	seen         time.Time
-	devices      []*device
+	id             WorkerID
+	identity       [32]byte
+	process        uint64
+	newcomer       bool
+	level          uint32
+	supportsSplits bool
+	keepsWitness   bool // see WorkerJoined.KeepsWitness
+	plans          KnownPlans
+	outboundOnly   bool // other nodes cannot connect to it
+	otherRelease   bool // see WorkerJoined
+	link           link
+	connected      bool
+	lastSeen       time.Time
+	devices        []*device
 	// Draining by an operator's word, and by its own.
-	drained, draining bool
-	reclaimAt         time.Time
+	drainedByOperator, draining bool
+	reclaimAt                   time.Time
 }
 
-// leaving tells whether the worker's shutdown is announced.
-func (w *worker) leaving() bool { return w.drained || w.draining || !w.reclaimAt.IsZero() }
+// isLeaving tells whether the worker's shutdown is announced.
+func (w *worker) isLeaving() bool { return w.drainedByOperator || w.draining || !w.reclaimAt.IsZero() }
 
 // handleWorkerLost ends a session.
 func (s *Scheduler) handleWorkerLost(e WorkerLost) {
@@ -44,8 +44,8 @@ func (s *Scheduler) handleWorkerLost(e WorkerLost) {
 			d.incoming[0].forgetThief()
 		}
 		if e.Dead {
-			s.clear(d, reason)
-		} else if l := d.head(); l != nil {
+			s.loseAllLeases(d, reason)
+		} else if l := d.currentLease(); l != nil {
 			s.groups.endIfUnreachable(l)
 		}
 	}

@@ -24,10 +24,10 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 	w.connected = true
 	w.level = e.Level
 	w.otherRelease = e.OtherRelease
-	w.seen = s.now
+	w.lastSeen = s.now
 	s.groups.workerJoined(w, e)
-	w.shares = !e.NoSplits
-	w.outbound = e.OutboundOnly
+	w.supportsSplits = !e.NoSplits
+	w.outboundOnly = e.OutboundOnly
 	w.identity = e.Identity
 	w.newcomer = e.Newcomer
 	w.keepsWitness = e.KeepsWitness
@@ -71,7 +71,7 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 	if idle {
 		s.emit(Directive{Worker: w.id, Order: Idle, Reason: "none of the worker's current work is needed"})
 	}
-	s.evict(w)
+	s.evictUnstarted(w)
 }
 
 // offer brings the worker's devices up to date.
@@ -95,7 +95,7 @@ func (s *Scheduler) offer(w *worker, e WorkerJoined) {
 		if d.build != build {
 			d.drained, d.verified = false, false // it may agree now
 		}
-		if d.uuid != o.UUID || d.aside != o.SetAside {
+		if d.uuid != o.UUID || d.gpuSetAside != o.SetAside {
 			d.cellTimes = nil // they were measured on other hardware
 		}
 		if e.Process != w.process {
@@ -104,14 +104,14 @@ func (s *Scheduler) offer(w *worker, e WorkerJoined) {
 		d.kind = o.Kind
 		d.build = build
 		d.threads = o.Threads
-		d.memory = o.MemoryBytes
+		d.memoryBytes = o.MemoryBytes
 		d.uuid = o.UUID
-		d.aside = o.SetAside
+		d.gpuSetAside = o.SetAside
 		d.gpuMemory = o.GPU
 		d.failures = 0
-		d.restUntil = time.Time{}
-		d.pauses = o.Pauses
-		d.gpu = IsGPU(o.Kind)
+		d.backoffUntil = time.Time{}
+		d.canPause = o.Pauses
+		d.isGPU = IsGPU(o.Kind)
 		s.calibrate(d, o)
 	}
 	for _, d := range slices.Clone(w.devices) {
@@ -162,7 +162,7 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	} else {
 		l = s.attach(j, d, role{})
 	}
-	l.alone = l.alone && d.held() == 1 && !r.Finished // The part began before its job was isolated.
+	l.alone = l.alone && d.leaseCount() == 1 && !r.Finished // The part began before its job was isolated.
 	l.adopted = true
 	l.plan = r.Plan
 	if r.Started {
@@ -239,9 +239,9 @@ func (s *Scheduler) unfit(w *worker, r Resident) string {
 		return "the part's seat is invalid"
 	case !d.mayFit(j) && !(r.grouped() && s.groups.maxBlocksOf(d, &j.Job) > 0):
 		return "the job does not fit the device"
-	case d.held() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over() }) || j.blame.alone && d.held() > 0 && !r.Started:
+	case d.leaseCount() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over() }) || j.blame.alone && d.leaseCount() > 0 && !r.Started:
 		return "the device's queue is full"
-	case !r.Finished && !j.isAttached() && !(r.isPreemptorOn(d, j) && d.preemptor() == nil) && d.unfinishedStored() >= s.depth(d): // only its caller could replace an attached witness
+	case !r.Finished && !j.isAttached() && !(r.isPreemptorOn(d, j) && d.preemptor() == nil) && d.unfinishedStoredCount() >= s.queueDepthOf(d): // only its caller could replace an attached witness
 		return "the device is limited to one job at a time until one of its proofs is released"
 	}
 	return ""
