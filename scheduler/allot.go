@@ -84,7 +84,7 @@ func (s *Scheduler) allot() {
 		}
 		a.devices = append(a.devices, d)
 		for _, l := range d.queue {
-			if l.unstarted() && l.thief == nil && len(l.job.leases) == 1 && s.ordinary(l.job) && (l.revoking() || l.job.allotment.moves < movesMax) {
+			if l.isMovable() && l.thief == nil && len(l.job.leases) == 1 && s.ordinary(l.job) && (l.isBeingRevoked() || l.job.allotment.moves < movesMax) {
 				ahead = append(ahead, l)
 			}
 		}
@@ -103,7 +103,7 @@ func (s *Scheduler) allot() {
 	}
 	loosen := func(shares []share, revoking bool) {
 		for _, l := range ahead {
-			if k := slices.Index(a.lots, lotOf(l.job)); l.revoking() == revoking {
+			if k := slices.Index(a.lots, lotOf(l.job)); l.isBeingRevoked() == revoking {
 				shares[slices.Index(a.devices, l.device)].end -= float64(l.device.predictRunTime(l.job))
 				counts[k]++
 			}
@@ -158,13 +158,13 @@ func (s *Scheduler) survey(a *allotment, jobs []*job, ahead []*lease) (differ bo
 func (s *Scheduler) reallot(ahead []*lease) {
 	for _, l := range ahead {
 		switch left := s.left(l.device, l.job); {
-		case l.revoking():
+		case l.isBeingRevoked():
 		case *left > 0:
 			*left--
 		default:
 			const reason = "the waiting jobs finish earlier if another device runs this job"
 			s.recordDecision(Decision{Kind: "steal-asked", Job: l.job.ID, From: l.device.id, Fence: l.fence, Reason: reason})
-			s.withdraw(l, nil, "steal: "+reason)
+			s.revokeIfUnstarted(l, nil, "steal: "+reason)
 			l.job.allotment.moves++
 			l.job.allotment.passed = cmp.Or(l.job.allotment.passed, s.now)
 		}

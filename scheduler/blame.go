@@ -78,7 +78,7 @@ func (p *blame) suspect(j *job, d *device, o Outcome, reportedReason string) {
 		reason += ": " + truncateReason(reportedReason)
 	}
 	for _, l := range slices.Clone(d.queue) {
-		if l.running() && !l.over() && !l.split() && l.paused == 0 { // A guest has a process of its own.
+		if l.isRunning() && !l.isCancelled() && !l.isSplit() && l.pausedFor == 0 { // A guest has a process of its own.
 			p.isolate(l.job)
 			l.job.blame.addWorker(d.worker.id)
 			p.s.recordDecision(Decision{Kind: "suspect", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: "ran at the same time as another job, whose outcome was: " + o.String()})
@@ -107,7 +107,7 @@ func (p *blame) suspect(j *job, d *device, o Outcome, reportedReason string) {
 	case j.blame.attempts >= p.s.config.AttemptsMax:
 		p.quarantineSpec(j, fmt.Sprintf("%s, attempt %d of %d, on %s", reason, j.blame.attempts, p.s.config.AttemptsMax, plural(len(j.blame.failedOn), "worker")))
 	default:
-		p.s.again(j, reason+"; the next attempt runs alone")
+		p.s.requeueIfNeeded(j, reason+"; the next attempt runs alone")
 	}
 }
 
@@ -153,7 +153,7 @@ func (p *blame) outOfMemory(j *job, d *device, reportedReason string) {
 		p.s.failJob(j, CodeAttempts, fmt.Sprintf("%s, attempt %d of %d: the job needs a device with more memory", reason, j.blame.attempts, p.s.config.AttemptsMax))
 		return
 	}
-	p.s.again(j, reason+"; the next attempt runs alone")
+	p.s.requeueIfNeeded(j, reason+"; the next attempt runs alone")
 }
 
 // isolate makes a job run alone, and moves it to the matching flow if it is queued.

@@ -86,7 +86,7 @@ func (p *attachments) excuseCaller(j *job, most time.Duration) {
 		j.caller.absent, j.caller.excused = false, true
 		p.checkCallerAt(j, p.s.now.Add(most))
 		if j.state == JobQueued { // A job that is just losing its lease may be ending. Otherwise it is queued afterwards.
-			p.s.again(j, "the helpers have the traces")
+			p.s.requeueIfNeeded(j, "the helpers have the traces")
 		}
 	}
 }
@@ -117,7 +117,7 @@ func (p *attachments) checkCallers() {
 				if l.group == nil || !l.group.resumed {
 					j.groupState.startOver() // The helpers have no results, so they do not take over.
 				}
-				p.s.cancel(l, reason)
+				p.s.cancelLease(l, reason)
 				p.stalled(l, reason)
 			}
 		case j.needsCaller() && p.s.now.Sub(j.orphanedSince) < p.s.config.JoinGrace: // Its worker may return with the traces.
@@ -137,7 +137,7 @@ func (p *attachments) checkCallers() {
 // have received the traces.
 func (p *attachments) surelyUnfed(l *lease) bool {
 	w := l.device.worker
-	return l.unfed() && w.connected && p.s.now.Sub(w.lastSeen) <= p.s.config.SilentAfter
+	return l.isUnfed() && w.connected && p.s.now.Sub(w.lastSeen) <= p.s.config.SilentAfter
 }
 
 // heardAgainBy is when the callers and the workers should have reached a leader that was suspended.
@@ -148,9 +148,9 @@ func (p *attachments) heardAgainBy() time.Time {
 // needsCaller tells whether an attached job has neither a proof nor a worker with its witness.
 func (j *job) needsCaller() bool {
 	if len(j.leases) > 0 {
-		return j.state.isUnproved() && j.leases[0].unfed()
+		return j.state.isUnproved() && j.leases[0].isUnfed()
 	}
-	return j.state.isUnproved() && !slices.ContainsFunc(j.groupState.helpers, func(h *lease) bool { return h.fed() && !h.over() })
+	return j.state.isUnproved() && !slices.ContainsFunc(j.groupState.helpers, func(h *lease) bool { return h.isFed() && !h.isCancelled() })
 }
 
 // waitsForCaller tells whether the job is held up by its caller, and not by the cluster.

@@ -70,7 +70,7 @@ func (p *checks) proved(j *job, r result) {
 	}
 	if j.checks.wanted > 1 {
 		if !p.judge(j) {
-			p.s.again(j, "a second device must repeat the proof")
+			p.s.requeueIfNeeded(j, "a second device must repeat the proof")
 		}
 		return
 	}
@@ -81,7 +81,7 @@ func (p *checks) proved(j *job, r result) {
 // assemble chooses the job's proof, and sends it to the voters.
 func (p *checks) assemble(j *job, r result, reason string) {
 	p.s.dequeue(j)
-	p.s.cancelAll(j, "another attempt has proved the job")
+	p.s.cancelJobLeases(j, "another attempt has proved the job")
 	p.s.setState(j, JobAssembled)
 	j.checks.assembled = r
 	j.decision = decisionText(reason)

@@ -199,7 +199,7 @@ func (p *checks) judge(j *job) bool {
 		return false
 	}
 	p.s.dequeue(j)
-	p.s.cancelAll(j, "the comparison is done")
+	p.s.cancelJobLeases(j, "the comparison is done")
 	if len(j.checks.round) < 2 || j.checks.round[0].digest == j.checks.round[1].digest {
 		p.conclude(j, p.likelier(j))
 		return true

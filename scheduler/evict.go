@@ -33,11 +33,11 @@ func (s *Scheduler) evictUnstarted(w *worker) {
 		}
 		at := s.now
 		for _, l := range d.queue {
-			if l.over() {
+			if l.isCancelled() {
 				continue
 			}
-			if l.begun() {
-				at = at.Add(l.remaining(s.now))
+			if l.hasBegun() {
+				at = at.Add(l.remainingSinceStart(s.now))
 			} else {
 				at = at.Add(d.predictRunTime(l.job))
 			}
@@ -45,11 +45,11 @@ func (s *Scheduler) evictUnstarted(w *worker) {
 			if why == "" && !d.isBeforeReclaim(at) {
 				why = "the node will be reclaimed before the job would finish"
 			}
-			if why == "" || l.running() || l.revoking() || l.feed != feedAwaited || l.preempts() {
+			if why == "" || l.isRunning() || l.isBeingRevoked() || l.feed != feedAwaited || l.isPreemptor() {
 				continue
 			}
 			s.recordDecision(Decision{Kind: "move", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: why})
-			s.withdraw(l, nil, why)
+			s.revokeIfUnstarted(l, nil, why)
 		}
 	}
 }
@@ -58,13 +58,13 @@ func (s *Scheduler) evictUnstarted(w *worker) {
 // again at once.
 func (s *Scheduler) cancelDeviceLeases(d *device, reason string) {
 	for _, l := range slices.Clone(d.queue) {
-		if !l.over() {
-			s.cancel(l, reason)
-			s.again(l.job, reason)
+		if !l.isCancelled() {
+			s.cancelLease(l, reason)
+			s.requeueIfNeeded(l.job, reason)
 		}
 	}
 	for len(d.incoming) > 0 {
-		d.incoming[0].forgetThief()
+		d.incoming[0].clearThief()
 	}
 	if d.reservedFor != nil {
 		d.reservedFor.reservedDevice = nil

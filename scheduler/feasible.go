@@ -222,7 +222,7 @@ func occupancyRules() []rule {
 		name:   "only a guest",
 		waived: allBut(forRescue), // A guest has its own process, but any other part would replace the traces.
 		rejects: func(_ *Scheduler, _ *job, d *device) bool {
-			return d.leaseCount() > 1 || d.leaseCount() == 1 && !slices.ContainsFunc(d.queue, (*lease).preempts)
+			return d.leaseCount() > 1 || d.leaseCount() == 1 && !slices.ContainsFunc(d.queue, (*lease).isPreemptor)
 		},
 		reason: says("is busy with another job"),
 	}}
@@ -265,7 +265,7 @@ func (d *device) supports(j *job) bool {
 // outclassed reports whether the device does not support the job, or would reach the longest time limit, while another device does
 // not. Without such a device, a GPU may prove the job on the CPU of its host, so that a fleet of GPUs strands no job.
 func (s *Scheduler) outclassed(j *job, d *device) bool {
-	if d.supports(j) && !s.tooSlow(d, j) {
+	if d.supports(j) && !s.exceedsLongestLimit(d, j) {
 		return false
 	}
 	capable := s.filter(j, forCapacity)
@@ -273,7 +273,7 @@ func (s *Scheduler) outclassed(j *job, d *device) bool {
 		if !e.supports(j) || !capable.allows(e) || j.blame.avoids(e) {
 			return false
 		}
-		return !d.supports(j) || s.trusted(e) && !s.tooSlow(e, j)
+		return !d.supports(j) || s.trusted(e) && !s.exceedsLongestLimit(e, j)
 	})
 }
 

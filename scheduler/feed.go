@@ -16,11 +16,11 @@ const feedRateMin = 4 << 20
 // too many at once would all be ended as too slow.
 const tenantFeedsMax = 2
 
-func (l *lease) unfed() bool { return l.job.isAttached() && !l.fed() && !l.over() }
+func (l *lease) isUnfed() bool { return l.job.isAttached() && !l.isFed() && !l.isCancelled() }
 
 // unfedLease is the device's lease that waits for its witness, or nil.
 func (d *device) unfedLease() *lease {
-	if at := slices.IndexFunc(d.queue, (*lease).unfed); at >= 0 {
+	if at := slices.IndexFunc(d.queue, (*lease).isUnfed); at >= 0 {
 		return d.queue[at]
 	}
 	return nil
@@ -39,7 +39,7 @@ func (p *attachments) mayFeed(j *job) bool {
 		}
 	}
 	for _, d := range p.s.devices {
-		if l := d.unfedLease(); l != nil && !l.helps() && l.job.tenant == j.tenant {
+		if l := d.unfedLease(); l != nil && !l.isHelper() && l.job.tenant == j.tenant {
 			feeds++
 		}
 	}
@@ -48,7 +48,7 @@ func (p *attachments) mayFeed(j *job) bool {
 
 // enqueueLease adds a lease to the queue, before any that is unfed.
 func (d *device) enqueueLease(l *lease) {
-	at := slices.IndexFunc(d.queue, (*lease).unfed)
+	at := slices.IndexFunc(d.queue, (*lease).isUnfed)
 	if at < 0 {
 		at = len(d.queue)
 	}
@@ -85,7 +85,7 @@ func (p *attachments) hasCapacityFor(d *device, j *job) bool {
 
 // fed records that the worker has the witness of an attached part.
 func (p *attachments) fed(l *lease) {
-	if !l.unfed() {
+	if !l.isUnfed() {
 		return
 	}
 	p.s.fairness.chargeFeed(l)
@@ -95,7 +95,7 @@ func (p *attachments) fed(l *lease) {
 	p.s.counters.Feeds++
 	d.queue = slices.DeleteFunc(d.queue, func(x *lease) bool { return x == l })
 	d.enqueueLease(l)
-	p.s.begin(d)
+	p.s.startNextLease(d)
 }
 
 // followFeeds reads a heartbeat for the attached parts of a device. Such a part is never hedged, so it is ended here if
@@ -108,14 +108,14 @@ func (p *attachments) followFeeds(d *device, state DeviceState) {
 		if l.fence == state.Running || slices.Contains(state.Fed, l.fence) {
 			p.fed(l)
 		}
-		switch held := p.s.now.Sub(l.granted); {
-		case l.unfed() && held > p.feedLimit(l.job):
+		switch held := p.s.now.Sub(l.grantedAt); {
+		case l.isUnfed() && held > p.feedLimit(l.job):
 			reason := fmt.Sprintf("the traces have not reached %s in %s", d.id, roundDuration(held))
-			p.s.cancel(l, reason)
-			if !l.helps() {
+			p.s.cancelLease(l, reason)
+			if !l.isHelper() {
 				p.stalled(l, reason)
 			}
-		case l.fed() && l == d.currentLease() && p.s.now.Sub(l.unblockedAt()) > l.heldLimit()+2*p.s.config.Lease:
+		case l.isFed() && l == d.currentLease() && p.s.now.Sub(l.unblockedAt()) > l.timeLimitWithDownload()+2*p.s.config.Lease:
 			p.s.blame.overran(l)
 		}
 	}
@@ -165,5 +165,5 @@ func (p *attachments) stalled(l *lease, reason string) {
 		p.s.failJob(j, CodeFeedStalled, fmt.Sprintf("%s, attempt %d of %d", reason, j.blame.attempts, p.s.config.AttemptsMax))
 		return
 	}
-	p.s.again(j, reason)
+	p.s.requeueIfNeeded(j, reason)
 }

@@ -79,14 +79,14 @@ func (s *Scheduler) forecastOf(grant Grant) Forecast {
 func (s *Scheduler) forecastAlone(l *lease) Forecast {
 	j, d := l.job, l.device
 	f := Forecast{Devices: 1, Shards: 1, MostShards: 1, MemoryBytes: j.bytesOn(d), Computing: d.slowdown(j), Frugal: d.slowdown(j) > 1}
-	if l.open() {
+	if l.isInOpenGroup() {
 		f.Computing *= l.group.share
 	}
-	if !l.frugal() {
+	if !l.isFrugal() {
 		return f
 	}
 	l.startClock(s.now, d.predictRunTime(j))
-	l.firstShards /= j.SplitProfile.Blocks // It extends one block at a time, so joiners do not wait for its other blocks.
+	l.initialShards /= j.SplitProfile.Blocks // It extends one block at a time, so joiners do not wait for its other blocks.
 	g := s.groups.bestGrowth(l, s.devices, ParticipantsMax)
 	if g == nil {
 		return f

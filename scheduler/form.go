@@ -147,7 +147,7 @@ func (p *groups) place(j *job) bool {
 		j.decision = waitingFor(WaitOldHelpers)
 		for _, l := range j.groupState.helpers {
 			if !l.dismissed { // The journal of a dismissed helper may show who has spoiled the proof.
-				p.s.cancel(l, "the job starts again")
+				p.s.cancelLease(l, "the job starts again")
 			}
 		}
 	case p.s.awaitsWorker(j, devices[0]):
@@ -173,7 +173,7 @@ func (p *groups) place(j *job) bool {
 
 // optionalHelper returns the device's only lease if that is a helper which its group can do without, and otherwise nil.
 func (p *groups) optionalHelper(d *device) *lease {
-	if l := helperOn(d); l != nil && d.leaseCount() == 1 && l.open() && p.spares(l, false) {
+	if l := helperOn(d); l != nil && d.leaseCount() == 1 && l.isInOpenGroup() && p.spares(l, false) {
 		return l
 	}
 	return nil
@@ -183,10 +183,10 @@ func (p *groups) optionalHelper(d *device) *lease {
 // the hold and whose traces are overdue.
 func (p *groups) clearHeld(devices []*device) {
 	overdue := func(l *lease) bool {
-		return l.backfills && l.unfed() && p.s.now.Sub(l.granted) > l.job.feedTime()
+		return l.isBackfill && l.isUnfed() && p.s.now.Sub(l.grantedAt) > l.job.feedTime()
 	}
 	for _, d := range devices {
-		if p.optionalHelper(d) == nil && slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.over() && !overdue(l) }) {
+		if p.optionalHelper(d) == nil && slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.isCancelled() && !overdue(l) }) {
 			return
 		}
 	}
@@ -195,8 +195,8 @@ func (p *groups) clearHeld(devices []*device) {
 			p.recall(l, "a job that fits no single device needs a group")
 		} else if l := d.unfedLease(); l != nil && overdue(l) {
 			const reason = "the traces have not arrived in time, and the device is held for a group"
-			p.s.cancel(l, reason)
-			p.s.again(l.job, reason)
+			p.s.cancelLease(l, reason)
+			p.s.requeueIfNeeded(l.job, reason)
 		}
 	}
 }

@@ -24,7 +24,7 @@ func (l *live) finish(group []Grant) (next []Grant) {
 	for i, g := range group {
 		r := reportOf(g, []Outcome{Proved, Helped}[min(i, 1)])
 		r.Wall = g.Predicted
-		if end := l.leases[g.Fence].granted.Add(r.Wall); end.After(l.at) {
+		if end := l.leases[g.Fence].grantedAt.Add(r.Wall); end.After(l.at) {
 			l.at = end
 		}
 		next = append(next, l.step(r)...)

@@ -90,7 +90,7 @@ func TestConsensusJobPausesAFrugalProof(t *testing.T) {
 	l.pass(time.Minute)
 	l.step(whole(2, Consensus, time.Second))
 	l.pass(2 * time.Second)
-	if last := l.grants[len(l.grants)-1]; first.over() || !last.Preempts {
+	if last := l.grants[len(l.grants)-1]; first.isCancelled() || !last.Preempts {
 		t.Errorf("the frugal proof was not paused: %+v", l.grants)
 	}
 }

@@ -79,7 +79,7 @@ func (g *gauge) advance(w Work, ran, whole time.Duration) {
 
 // followWork reads the heartbeat of a running part.
 func (l *lease) followWork(state DeviceState) {
-	if l.helps() {
+	if l.isHelper() {
 		return
 	}
 	ran := min(max(state.RunningFor, 0), durationMax)
@@ -94,7 +94,7 @@ func (l *lease) followWork(state DeviceState) {
 	if l.loading.stage != "" { // That stage has its own estimate.
 		l.gauge.overrun = 0
 	}
-	if l.coordinates() {
+	if l.isCoordinator() {
 		l.job.groupGauge = l.gauge
 	}
 }
@@ -118,7 +118,7 @@ func (l *lease) adoptedGauge(w Work, ran time.Duration) gauge {
 	}
 	g := gauge{done: min(w.Done, shownMax), ran: ran - min(max(w.DoneAgo, 0), ran)}
 	g.firstSpeed = (g.done + firstSpeedWeight) / (float64(g.ran)/float64(l.proofTime()) + firstSpeedWeight)
-	if l.coordinates() { // It may have inherited the work.
+	if l.isCoordinator() { // It may have inherited the work.
 		g.firstSpeed = min(g.firstSpeed, 1)
 	}
 	return g
@@ -129,7 +129,7 @@ func (l *lease) proofTime() time.Duration {
 	if r := l.group; r != nil && r.share > 0 && r.share < stuckShare {
 		return clampDuration(float64(l.device.predictRunTime(l.job)) * (r.share + r.keyDelay))
 	}
-	return l.predict()
+	return l.predictRunTime()
 }
 
 // shownProgress describes an attempt. A step that has overrun is expected to need half of its overrun again.
@@ -144,7 +144,7 @@ func (l *lease) shownProgress() Progress {
 		Done:   g.done,
 		Left:   max(clampDuration((1-g.done)*float64(whole)/g.speed()), g.overrun/2, time.Second),
 		Late:   g.stage != StageLoad && g.overrun > max(overrunMin, whole/overrunParts),
-		Paused: l.running() && l.device.preemptor() != nil && l.device.preemptor() != l,
+		Paused: l.isRunning() && l.device.preemptor() != nil && l.device.preemptor() != l,
 	})
 }
 
@@ -168,18 +168,18 @@ func (j *job) shownProgress(now time.Time) (best Progress) {
 
 // shownWait is the time that the device needs for the parts before this part. It is 0 once this part has begun.
 func (l *lease) shownWait(now time.Time) (wait time.Duration) {
-	if l.begun() {
+	if l.hasBegun() {
 		return 0
 	}
 	for _, earlier := range l.device.queue {
 		switch {
 		case earlier == l:
 			return wait
-		case earlier.over():
-		case earlier.begun():
+		case earlier.isCancelled():
+		case earlier.hasBegun():
 			wait += max(earlier.shownLeft(now), time.Second)
 		default:
-			wait += earlier.predict()
+			wait += earlier.predictRunTime()
 		}
 	}
 	return wait
@@ -188,11 +188,11 @@ func (l *lease) shownWait(now time.Time) (wait time.Duration) {
 // shownLeft is the time left of a part that has begun. It agrees with the job's progress once the prover runs.
 func (l *lease) shownLeft(now time.Time) time.Duration {
 	attempt := l
-	if l.helps() {
+	if l.isHelper() {
 		attempt = l.job.coordinator(l.group)
 	}
 	if attempt == nil || attempt.gauge.done == 0 && attempt.loading.stage == "" {
-		return l.remaining(now)
+		return l.remainingSinceStart(now)
 	}
 	return attempt.shownProgress().Left
 }

@@ -27,7 +27,7 @@ func (s *Scheduler) longLeaseOnOtherSlot(d, e *device) *lease {
 	if e == d || !d.sharesGPU(e) {
 		return nil
 	}
-	if l := e.currentLease(); l != nil && !l.finished && (l.ageUnknown || l.long(s.now)) {
+	if l := e.currentLease(); l != nil && !l.finished && (l.ageUnknown || l.isLong(s.now)) {
 		return l
 	}
 	return nil
@@ -45,7 +45,7 @@ func (s *Scheduler) isGPUTakenByOtherSlot(d *device) bool {
 func (s *Scheduler) waitForGPU(d *device, j *job) (wait time.Duration) {
 	for _, e := range d.worker.devices {
 		if l := s.longLeaseOnOtherSlot(d, e); l != nil && j.bytesOn(d) > e.memoryBytes {
-			wait = max(wait, l.left(s.now))
+			wait = max(wait, l.timeLeft(s.now))
 		}
 	}
 	return wait
@@ -55,7 +55,7 @@ func (s *Scheduler) waitForGPU(d *device, j *job) (wait time.Duration) {
 func (d *device) wouldOvertakeOtherSlot(j *job) bool {
 	return d.isGPU && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
 		l := e.currentLease()
-		return e != d && d.sharesGPU(e) && l != nil && !l.running() && j.bytesOn(d) > e.memoryBytes
+		return e != d && d.sharesGPU(e) && l != nil && !l.isRunning() && j.bytesOn(d) > e.memoryBytes
 	})
 }
 
@@ -63,9 +63,9 @@ func (d *device) wouldOvertakeOtherSlot(j *job) bool {
 // overtake it, so a worker cannot use this excuse for ever.
 func (l *lease) waitsForOtherSlot() bool {
 	d := l.device
-	return d.isGPU && !l.running() && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
+	return d.isGPU && !l.isRunning() && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
 		other := e.currentLease()
-		return d.sharesGPU(e) && other != nil && other.running() && !other.granted.After(l.start)
+		return d.sharesGPU(e) && other != nil && other.isRunning() && !other.grantedAt.After(l.start)
 	})
 }
 
@@ -100,7 +100,7 @@ func (p *checks) takeSample(j *job, r result) bool {
 	if gpus == nil {
 		return false
 	}
-	soon := p.s.now.Add(max(longPart, gpus[0].predictRunTime(j)))
+	soon := p.s.now.Add(max(longPartThreshold, gpus[0].predictRunTime(j)))
 	unavailable := func(d *device) bool {
 		return d.worker.id == r.worker || j.blame.avoids(d) || p.s.groups.emptyAt(d).After(soon)
 	}

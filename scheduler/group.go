@@ -106,33 +106,33 @@ func (g *jobGroupState) endSplitting() { g.closed, g.heirs = true, nil }
 
 // role is a lease's position in a group. It is zero for a whole proof.
 type role struct {
-	function    function
-	group       *group
-	rank        int
-	warmAt      time.Time     // for a helper that has joined: when it should own its shards
-	debtBefore  time.Duration // for a helper that has joined: the debt of its group at that time
-	firstShards int           // with which it began; 0 if that is unknown
-	// share is the fraction of the whole proof's time that the part should take. It is 0 if that is unknown, or
+	roleKind      roleKind
+	group         *group
+	rank          int
+	warmAt        time.Time     // for a helper that has joined: when it should own its shards
+	debtBefore    time.Duration // for a helper that has joined: the debt of its group at that time
+	initialShards int           // with which it began; 0 if that is unknown
+	// timeFraction is the fraction of the whole proof's time that the part should take. It is 0 if that is unknown, or
 	// if the group has changed.
-	share       float64
-	peakBytes   uint64 // predicted, as in its grant
-	dismissed   bool   // for a helper: its coordinator has reported, so it has one lease period to report too
-	unreachable bool   // for a coordinator: a helper has lost the connection to it
-	progress    progress
+	timeFraction float64
+	peakBytes    uint64 // predicted, as in its grant
+	dismissed    bool   // for a helper: its coordinator has reported, so it has one lease period to report too
+	unreachable  bool   // for a coordinator: a helper has lost the connection to it
+	progress     progress
 }
 
-// open reports whether the lease belongs to a group that can grow.
-func (r *role) open() bool { return r.group != nil && r.group.open }
+// isInOpenGroup reports whether the lease belongs to a group that can grow.
+func (r *role) isInOpenGroup() bool { return r.group != nil && r.group.open }
 
-// whole converts the time of a part to the time that its device would have taken alone. It returns 0 if that is unknown.
-func (r *role) whole(took time.Duration) time.Duration {
+// wholeProofTime converts the time of a part to the time that its device would have taken alone. It returns 0 if that is unknown.
+func (r *role) wholeProofTime(took time.Duration) time.Duration {
 	switch {
-	case !r.split():
+	case !r.isSplit():
 		return took
-	case r.share == 0:
+	case r.timeFraction == 0:
 		return 0
 	}
-	return clampDuration(float64(took) / r.share)
+	return clampDuration(float64(took) / r.timeFraction)
 }
 
 // splittable reports whether the job's next attempt may have helpers, although a single device could prove it.
@@ -152,10 +152,10 @@ func (p *groups) joinable(j *job, d *device) bool {
 	return maxBlocks >= j.SplitProfile.Blocks || maxBlocks > 0 && d.opensFrugally(j)
 }
 
-// attachAlone leases the whole job to one device. A joinable job becomes an open group with one seat.
-func (p *groups) attachAlone(j *job, d *device) *lease {
+// createSoloLease leases the whole job to one device. A joinable job becomes an open group with one seat.
+func (p *groups) createSoloLease(j *job, d *device) *lease {
 	if !p.joinable(j, d) {
-		return p.s.attach(j, d, role{})
+		return p.s.createLease(j, d, role{})
 	}
 	r := &group{division: Division{logShardsMax, d.usesGPU()}, open: true, confirmed: true}
 	r.share = 1 + j.SerialOn(d.threads).with(1<<logShardsMax, 1)
@@ -168,10 +168,10 @@ func (p *groups) attachAlone(j *job, d *device) *lease {
 }
 
 // addParticipant gives a device the next seat of the role's roster.
-func (p *groups) addParticipant(j *job, d *device, as role, shards int) *lease {
-	as.peakBytes, as.firstShards = participantBytes(j, d, as, shards), shards
-	l := p.s.attach(j, d, as)
-	as.group.add(l, shards)
+func (p *groups) addParticipant(j *job, d *device, leaseRole role, shards int) *lease {
+	leaseRole.peakBytes, leaseRole.initialShards = participantBytes(j, d, leaseRole, shards), shards
+	l := p.s.createLease(j, d, leaseRole)
+	leaseRole.group.add(l, shards)
 	return l
 }
 
@@ -199,18 +199,18 @@ func allGrow(devices []*device) bool {
 func (p *groups) addParticipants(j *job, r *group, devices []*device, shares []int) (leases []*lease) {
 	j.groupState.last, j.groupState.heirs = r, nil
 	for i, d := range devices {
-		as := role{function: asHelper, group: r, share: r.share + r.keyDelay}
+		leaseRole := role{roleKind: asHelper, group: r, timeFraction: r.share + r.keyDelay}
 		if i == 0 {
-			as.promote()
+			leaseRole.promoteToCoordinator()
 		}
-		leases = append(leases, p.addParticipant(j, d, as, shares[i]))
+		leases = append(leases, p.addParticipant(j, d, leaseRole, shares[i]))
 	}
 	return leases
 }
 
 // announce sends the grants of a new group, and counts the attempt as a split.
 func (p *groups) announce(leases []*lease, resumes bool, reason string) {
-	g := p.s.attempt(leases[0], "split", reason)
+	g := p.s.recordAttempt(leases[0], "split", reason)
 	g.Resumes = resumes
 	for _, l := range leases {
 		g.Worker = l.device.worker.id
@@ -227,9 +227,9 @@ func (p *groups) announce(leases []*lease, resumes bool, reason string) {
 // leaseLost updates a group after one of its leases has ended without a result.
 func (p *groups) leaseLost(l *lease, reason string) {
 	switch {
-	case l.helps():
+	case l.isHelper():
 		p.helperLost(l)
-	case l.coordinates():
+	case l.isCoordinator():
 		if l.job.leasesNeeded() > 0 { // A hedge may go on.
 			p.holdHeirs(l.job, 2*p.s.config.Lease)
 		}
@@ -244,15 +244,15 @@ func (p *groups) helperLost(l *lease) {
 	at := &l.group.participants[l.rank]
 	l.group.disturbed, at.Left = true, at.missing.IsZero()
 	at.worked = l.progress.steps > 0 && !p.s.now.Before(l.warmAt)
-	if l.job.isAttached() && !l.fed() { // It has nothing to take over with.
+	if l.job.isAttached() && !l.isFed() { // It has nothing to take over with.
 		l.job.groupState.disinherit(l.device.id)
 	}
 	c := l.job.coordinator(l.group)
 	if c == nil {
 		return
 	}
-	if !c.open() { // It may take as long as it would alone.
-		c.share = 0
+	if !c.isInOpenGroup() { // It may take as long as it would alone.
+		c.timeFraction = 0
 		c.startClock(c.start, c.device.predictRunTime(c.job))
 		return
 	}
@@ -273,7 +273,7 @@ func (p *groups) regroup(l *lease) {
 // disband cancels the leases of all helpers of the job.
 func (p *groups) disband(j *job, reason string) {
 	for _, l := range j.groupState.helpers {
-		p.s.cancel(l, reason)
+		p.s.cancelLease(l, reason)
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 
 // leaseExpired keeps the seat of a long part whose lease is about to end although its worker may still be proving.
 func (p *groups) leaseExpired(l *lease) {
-	if l.group != nil && l.mayRun(p.s.now) && !l.dismissed && p.s.mayBeLong(l.job, l.device) {
+	if l.group != nil && l.mayBeRunning(p.s.now) && !l.dismissed && p.s.mayBeLong(l.job, l.device) {
 		l.group.participants[l.rank].missing = p.s.now
 		l.group.participants[l.rank].leased = true
 		if l.unreachable && !l.job.hasHelpers(l.group) { // Its former helpers keep their traces only briefly.
@@ -43,17 +43,17 @@ func (j *job) groupOf(r Resident) *group {
 
 // hasRankOf reports whether a resident part belongs to the lease's seat in a group.
 func (l *lease) hasRankOf(r Resident) bool {
-	return l.split() && r.Job == l.job.ID && l.job.groupOf(r) == l.group && r.Rank == l.rank
+	return l.isSplit() && r.Job == l.job.ID && l.job.groupOf(r) == l.group && r.Rank == l.rank
 }
 
 // hasHelpers reports whether the job has live helpers with this roster.
 func (j *job) hasHelpers(r *group) bool {
-	return slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return !l.over() && l.group == r })
+	return slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return !l.isCancelled() && l.group == r })
 }
 
 // hasOtherGroup reports whether the job has live helpers with another roster.
 func (j *job) hasOtherGroup(r *group) bool {
-	return slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return !l.over() && l.group != r })
+	return slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return !l.isCancelled() && l.group != r })
 }
 
 // hasConnectedAttempt reports whether a worker with a session proves or coordinates the job. Any other attempt may have crashed.
@@ -116,9 +116,9 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	} else if r.IsCoordinator || j.groupState.last == known { // A helper may have joined a coordinator that has not heard of it yet.
 		does = asCoordinator
 	}
-	as := role{function: does, group: known, rank: r.Rank}
-	as.peakBytes = participantBytes(j, d, as, at.Shards)
-	l := p.s.attach(j, d, as)
+	leaseRole := role{roleKind: does, group: known, rank: r.Rank}
+	leaseRole.peakBytes = participantBytes(j, d, leaseRole, at.Shards)
+	l := p.s.createLease(j, d, leaseRole)
 	known.paced = cmp.Or(known.paced, known.share)
 	if !r.Helps { // Its prediction is that of the whole proof.
 		known.paced = 1
@@ -130,7 +130,7 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	if !r.Helps {
 		for _, h := range l.members()[1:] {
 			if at := known.participants[h.rank]; at.Left || at.Device != h.device.id {
-				p.s.cancel(h, "the coordinator does not know this helper")
+				p.s.cancelLease(h, "the coordinator does not know this helper")
 			}
 		}
 	}
@@ -166,7 +166,7 @@ func (p *groups) learnParticipants(known *group, r Resident) {
 func (p *groups) reconnected(l *lease, r Resident) {
 	l.progress.at = p.s.now
 	sameLeftFlag := func(a, b Participant) bool { return a.Left == b.Left }
-	if l.open() && l.group.confirmed && !slices.EqualFunc(l.group.copyParticipants(), r.Participants, sameLeftFlag) {
+	if l.isInOpenGroup() && l.group.confirmed && !slices.EqualFunc(l.group.copyParticipants(), r.Participants, sameLeftFlag) {
 		p.regroup(l)
 	}
 }

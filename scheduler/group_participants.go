@@ -133,7 +133,7 @@ func (j *job) coordinator(r *group) *lease {
 func (l *lease) members() []*lease {
 	members := []*lease{l}
 	for _, h := range l.job.groupState.helpers {
-		if !h.over() && h.group == l.group {
+		if !h.isCancelled() && h.group == l.group {
 			members = append(members, h)
 		}
 	}
@@ -161,8 +161,8 @@ func devicesOf(leases []*lease) []*device {
 }
 
 // participantBytes predicts the memory of a device that owns so many shards of the job.
-func participantBytes(j *job, d *device, as role, shards int) uint64 {
-	plan := j.planOf(d, as)
+func participantBytes(j *job, d *device, leaseRole role, shards int) uint64 {
+	plan := j.planOf(d, leaseRole)
 	if plan.Use == AsFrugalCoordinator { // It holds the rows of one block.
 		return min(j.memberSplitProfile(plan, d).BaseBytes, d.memoryBytes)
 	}
@@ -170,7 +170,7 @@ func participantBytes(j *job, d *device, as role, shards int) uint64 {
 		return onGPU.bytes
 	}
 	blocks := j.SplitProfile.Blocks
-	if all := 1 << as.group.division.LogShards; shards > 0 {
+	if all := 1 << leaseRole.group.division.LogShards; shards > 0 {
 		blocks = (shards*blocks + all - 1) / all
 	}
 	blocks = max(min(blocks, d.maxBlocks(j)), 1)

@@ -13,10 +13,10 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 	reason := fmt.Sprintf("%s on %s, the coordinator: %s", r.Outcome, l.device.id, truncateReason(r.Reason))
 	p.s.counters.StolenShards += uint64(max(r.StolenShards, 0))
 	if r.Moved { // The time depends on a slow helper, so it says little about this device.
-		l.share = 0
+		l.timeFraction = 0
 	}
 	for rank, at := range l.group.participants {
-		if slices.Contains(r.Unreached, at.Device) && (!at.Left || !l.open()) {
+		if slices.Contains(r.Unreached, at.Device) && (!at.Left || !l.isInOpenGroup()) {
 			p.unreached(l, rank)
 		}
 	}
@@ -25,7 +25,7 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 		// Their reports are on the way, with their journals.
 		h.dismissed = r.Outcome == Proved || r.InvalidProof
 		if !h.dismissed {
-			p.s.cancel(h, "the coordinator has stopped")
+			p.s.cancelLease(h, "the coordinator has stopped")
 		}
 	}
 	switch {
@@ -103,7 +103,7 @@ func (p *groups) lackedHelpers(c *lease, reason string) {
 		j.groupState.shortages++
 		j.groupState.retryAt = p.s.now.Add(backoff(time.Second, j.groupState.shortages, time.Minute) - time.Second) // Other workers may be tried at once.
 	}
-	p.s.again(j, reason)
+	p.s.requeueIfNeeded(j, reason)
 	if w := p.s.workers[lost.worker]; lost.worker != "" && (w == nil || !w.connected || w.process != lost.number) {
 		p.s.blame.countLostWorker(j, lost)
 	}
@@ -150,7 +150,7 @@ func (p *groups) attemptFailed(l *lease, reason string) {
 		p.s.failJob(j, CodeAttempts, fmt.Sprintf("%s; attempt %d of %d in a group, and no single device has the memory", reason, j.blame.attempts, p.s.config.AttemptsMax))
 		return
 	}
-	p.s.again(j, reason)
+	p.s.requeueIfNeeded(j, reason)
 }
 
 // helperReported handles a helper's report.
@@ -191,14 +191,14 @@ func (p *groups) orphaned(l *lease) {
 		j.groupState.heirs = append(j.groupState.heirs, l.device.id)
 	}
 	switch c := j.coordinator(l.group); {
-	case c != nil && !l.running() && slices.ContainsFunc(c.members()[1:], func(h *lease) bool { return h.running() }):
+	case c != nil && !l.isRunning() && slices.ContainsFunc(c.members()[1:], func(h *lease) bool { return h.isRunning() }):
 		c.group.severed = true // A newcomer that was never called says nothing about the helpers that are at work.
 	case c != nil:
 		c.unreachable, c.group.severed = true, true
 		p.holdHeirs(j, p.s.config.SilentAfter) // the leader may be about to lose the coordinator too
 		p.endIfUnreachable(c)
 		p.s.removeWorkerIfUnused(c.device.worker)
-	case l.group == j.groupState.last && len(j.leases) == 0 && !slices.ContainsFunc(j.groupState.helpers, func(h *lease) bool { return !h.over() }):
+	case l.group == j.groupState.last && len(j.leases) == 0 && !slices.ContainsFunc(j.groupState.helpers, func(h *lease) bool { return !h.isCancelled() }):
 		j.groupState.deserted = l.group
 	}
 }

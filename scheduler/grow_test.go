@@ -217,7 +217,7 @@ func TestHelpersDoNotMoveShortlyBeforeASplitEnds(t *testing.T) {
 		l.wantMembers(3, 2)
 		before := l.View().Counters.Recalls
 		first := l.jobs[JobID{1}].leases[0]
-		first.predicted = first.ran(l.at) + left
+		first.predicted = first.runTime(l.at) + left
 		lost := l.jobs[JobID{3}].groupState.helpers[0].device.worker.id
 		l.step(WorkerLost{Worker: lost, Dead: true})
 		delete(l.workers, lost)
@@ -367,8 +367,8 @@ func TestPausesOfHelpersDoNotHideAHungCoordinator(t *testing.T) {
 		l.prove(2 + id)
 	}
 	l.pass(limit / 3)
-	if pauses := l.View().Counters.Pauses; pauses != 3 || !coordinator.over() {
-		t.Errorf("after %d pauses, the coordinator's lease has ended: %t", pauses, coordinator.over())
+	if pauses := l.View().Counters.Pauses; pauses != 3 || !coordinator.isCancelled() {
+		t.Errorf("after %d pauses, the coordinator's lease has ended: %t", pauses, coordinator.isCancelled())
 	}
 }
 
@@ -378,7 +378,7 @@ func TestOnlyTheLongestPauseOfAHelperDelaysATakeover(t *testing.T) {
 	l.pass(3 * time.Second)
 	coordinator := l.jobs[JobID{1}].leases[0]
 	for _, h := range coordinator.members()[1:] {
-		h.device.queue = append(h.device.queue, &lease{role: role{function: asPreemptor}})
+		h.device.queue = append(h.device.queue, &lease{role: role{roleKind: asPreemptor}})
 		l.groups.awaitStep(coordinator, time.Minute)
 		h.device.queue = h.device.queue[:1]
 		h.markCancelled("")

@@ -23,34 +23,34 @@ func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 		if at := slices.IndexFunc(e.Devices, func(x DeviceState) bool { return x.Device == d.id }); at >= 0 {
 			state = e.Devices[at]
 		}
-		renewed = s.beat(d, state, renewed)
+		renewed = s.handleDeviceState(d, state, renewed)
 	}
 	s.emit(Renew{Worker: w.id, Fences: renewed, Reason: "heartbeat"})
 	s.evictUnstarted(w)
 }
 
-// beat goes through the leases of one device: first what the worker has not, from the back
+// handleDeviceState goes through the leases of one device: first what the worker has not, from the back
 // so that nothing seems to begin, then what it has.
-func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence {
+func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fence) []Fence {
 	s.fairness.meter(d)
 	for i := len(d.queue) - 1; i >= 0; i-- {
 		l := d.queue[i]
 		if l.fence == state.Running || slices.Contains(state.Waiting, l.fence) {
 			l.listed = true
 			l.followLoading(state, s.now)
-		} else if l.listed || s.now.Sub(l.granted) > s.config.DeliveryGrace {
-			s.lose(l, "the worker no longer lists the lease")
+		} else if l.listed || s.now.Sub(l.grantedAt) > s.config.DeliveryGrace {
+			s.loseLease(l, "the worker no longer lists the lease")
 		}
 	}
 	if l := d.currentLease(); l != nil && l.fence != state.Running && l.waitsForOtherSlot() {
-		l.stillBlocked(s.now)
+		l.markBlockedUntil(s.now)
 	}
 	s.attachments.followFeeds(d, state)
-	if l := s.leases[state.Running]; l != nil && l.device == d && !l.over() {
-		s.started(l, state.RunningFor)
-		s.keep(l, "the job had already started")
+	if l := s.leases[state.Running]; l != nil && l.device == d && !l.isCancelled() {
+		s.markRunning(l, state.RunningFor)
+		s.abandonRevocation(l, "the job had already started")
 		if l.adopted {
-			l.ranEarlier(min(max(state.RunningFor-s.now.Sub(l.start), 0), l.timeLimit))
+			l.setRanBeforeStart(min(max(state.RunningFor-s.now.Sub(l.start), 0), l.timeLimit))
 		}
 		l.followWork(state)
 		s.blame.advanced(l, state.Work)
@@ -63,13 +63,13 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 	s.groups.watchSuccessor(d, state)
 	s.preemption.watchConsensus(d)
 	for i, l := range d.queue {
-		if i > 0 && !l.over() && slices.Contains(state.Waiting, l.fence) {
-			l.stillWaits()
+		if i > 0 && !l.isCancelled() && slices.Contains(state.Waiting, l.fence) {
+			l.markWaiting()
 		}
 		// What was revoked and not yet answered is not renewed: it ends in any case.
-		if l.listed && !l.over() && !l.revoking() {
+		if l.listed && !l.isCancelled() && !l.isBeingRevoked() {
 			if !l.dismissed {
-				s.extend(l)
+				s.renewLease(l)
 			}
 			renewed = append(renewed, l.fence)
 		}
@@ -77,18 +77,18 @@ func (s *Scheduler) beat(d *device, state DeviceState, renewed []Fence) []Fence 
 	return renewed
 }
 
-func (s *Scheduler) extend(l *lease) {
-	l.expires, l.unreachable = s.now.Add(s.config.Lease), false
-	l.wasHost, l.wasPreemptor = false, false
+func (s *Scheduler) renewLease(l *lease) {
+	l.expiresAt, l.unreachable = s.now.Add(s.config.Lease), false
+	l.wasPaused, l.wasPreemptor = false, false
 	s.expiries.update(l)
 }
 
-// started corrects when a part began; it moves to the front of its device.
-func (s *Scheduler) started(l *lease, runningFor time.Duration) {
+// markRunning corrects when a part began; it moves to the front of its device.
+func (s *Scheduler) markRunning(l *lease, runningFor time.Duration) {
 	s.fairness.meter(l.device)
 	start := s.now.Add(-min(max(runningFor, 0), durationMax))
-	if !l.begun() {
-		s.begun(l, start)
+	if !l.hasBegun() {
+		s.markBegun(l, start)
 	}
 	l.confirmRunning(start)
 	d := l.device

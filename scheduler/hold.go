@@ -61,7 +61,7 @@ func (p *groups) holdDevices(j *job, devices []*device) {
 		if at := p.s.freeAt(d); at.After(p.formedAt) && p.optionalHelper(d) == nil { // A part that waits for its witness may never run.
 			p.formedAt = at
 		}
-		earlier = earlier || slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.granted.After(d.hold.since) })
+		earlier = earlier || slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.grantedAt.After(d.hold.since) })
 	}
 	if earlier {
 		p.delayed = time.Time{}
@@ -77,7 +77,7 @@ func (p *groups) emptyAt(d *device) time.Time {
 	}
 	at := p.s.freeAt(d)
 	if l := d.unfedLease(); l != nil {
-		return at.Add(l.predict())
+		return at.Add(l.predictRunTime())
 	}
 	return at
 }

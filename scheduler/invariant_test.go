@@ -31,8 +31,8 @@ func checkAll(s *Scheduler) {
 		tenants[j.Tenant]++
 		leases += len(j.leases)
 		for _, l := range j.groupState.helpers {
-			must(l.job == j && l.helps() && s.leases[l.fence] == l, "job %s has a foreign helper", id)
-			if !l.over() {
+			must(l.job == j && l.isHelper() && s.leases[l.fence] == l, "job %s has a foreign helper", id)
+			if !l.isCancelled() {
 				leases++
 				at := l.group.participants[l.rank]
 				must((l.group == j.groupState.last || l.dismissed) && at.Device == l.device.id && !at.Left, "job %s: helper %s has the seat %+v", id, l.device.id, at)
@@ -40,7 +40,7 @@ func checkAll(s *Scheduler) {
 		}
 		must(len(j.groupState.helpers) < ParticipantsMax && len(j.groupState.heirs) < ParticipantsMax, "job %s has %d helpers", id, len(j.groupState.helpers))
 		for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
-			must(l.over() || l.dismissed || !j.Suspects.has(l.device.worker.id), "job %s has a part on the suspect %s", id, l.device.id)
+			must(l.isCancelled() || l.dismissed || !j.Suspects.has(l.device.worker.id), "job %s has a part on the suspect %s", id, l.device.id)
 		}
 		tracked := slices.ContainsFunc(s.suspicion.cases, func(c *inquiry) bool { return c.job == j })
 		must(tracked == (j.Suspects != nil && j.state != JobEnded), "job %s is %s, and its suspects are tracked: %v", id, j.state, tracked)
@@ -56,7 +56,7 @@ func checkAll(s *Scheduler) {
 			must(j.queuePosition.flow.jobs.items[j.queuePosition.flowAt] == j && s.classes[j.Class].jobs.items[j.queuePosition.classAt] == j, "job %s is not where it says", id)
 			must(j.queuePosition.flow.alone == j.blame.alone, "job %s lies in the wrong flow", id)
 		}
-		returned := len(j.leases) == 2 && j.leases[1].adopted && j.leases[0].fed() && j.leases[1].fed()
+		returned := len(j.leases) == 2 && j.leases[1].adopted && j.leases[0].isFed() && j.leases[1].isFed()
 		must(!j.isAttached() || (len(j.leases) <= 1 || returned) && s.checks.disputes[id] == nil, "attached job %s is repeated", id)
 		must((j.caller.heapIndex >= 0) == (j.isAttached() && j.state != JobEnded), "job %s is %s: its caller is at %d", id, j.state, j.caller.heapIndex)
 		must(j.queued == (j.leasesNeeded() > 0 && !j.caller.absent && !j.parked), "job %s is %s: queued %v, needs %d", id, j.state, j.queued, j.leasesNeeded())
@@ -65,14 +65,14 @@ func checkAll(s *Scheduler) {
 		must(len(j.leases) <= 2 && len(j.checks.rejected) <= 2 && len(j.checks.results) <= resultsMax && len(j.blame.avoided) <= avoidedMax, "job %s has grown", id)
 		if len(j.leases) == 2 {
 			must(j.leases[0].device != j.leases[1].device, "job %s has two leases on one device", id)
-			must(j.checks.wanted == 2 || j.leases[0].hedge || j.leases[1].hedge, "job %s has two leases, neither a hedge", id)
+			must(j.checks.wanted == 2 || j.leases[0].isHedge || j.leases[1].isHedge, "job %s has two leases, neither a hedge", id)
 		}
 		if j.reservedDevice != nil {
 			must(j.reservedDevice.reservedFor == j && j.queued && j.blame.alone, "job %s: reservation of %s", id, j.reservedDevice.id)
 		}
 		for _, l := range j.leases {
-			must(l.job == j && !l.over(), "job %s holds a foreign lease", id)
-			if l.hedge {
+			must(l.job == j && !l.isCancelled(), "job %s holds a foreign lease", id)
+			if l.isHedge {
 				hedges++
 			}
 		}
@@ -88,7 +88,7 @@ func checkAll(s *Scheduler) {
 		held := map[*device]int{}
 		var prepaid, consensusPrepaid time.Duration
 		for _, l := range s.leases {
-			if !l.over() && l.job.tenant == t {
+			if !l.isCancelled() && l.job.tenant == t {
 				held[l.device]++
 				if prepaid += l.prepaid; l.job.Class == Consensus {
 					consensusPrepaid += l.prepaid
@@ -207,7 +207,7 @@ func checkDevices(s *Scheduler, must func(bool, string, ...any), leases int) {
 	must(len(s.leases) == s.expiries.len(), "%d leases, %d expiries", len(s.leases), s.expiries.len())
 	for i, l := range s.expiries.items {
 		must(l.heapIndex == i && s.leases[l.fence] == l, "lease %s is not where it says", l.fence)
-		must(l.expires.After(s.now), "lease %s has expired", l.fence)
+		must(l.expiresAt.After(s.now), "lease %s has expired", l.fence)
 		must(slices.Contains(l.device.queue, l), "lease %s is not in its device", l.fence)
 	}
 	must(slices.IsSortedFunc(s.devices, func(a, b *device) int {
@@ -226,17 +226,17 @@ func checkDevices(s *Scheduler, must func(bool, string, ...any), leases int) {
 		first := true
 		for _, l := range d.queue {
 			must(l.device == d && s.leases[l.fence] == l, "device %s holds a foreign lease", d.id)
-			if l.over() {
+			if l.isCancelled() {
 				continue
 			}
 			live++
 			must(s.jobs[l.job.ID] == l.job && (slices.Contains(l.job.leases, l) || slices.Contains(l.job.groupState.helpers, l)), "lease %s of no job", l.fence)
-			must(!first || l.begun() || l.unfed() || d.queue[0].over(), "device %s: the first part has not begun", d.id)
-			must(!l.alone || d.leaseCount() == 1, "device %s: %s is not alone", d.id, l.fence)
+			must(!first || l.hasBegun() || l.isUnfed() || d.queue[0].isCancelled(), "device %s: the first part has not begun", d.id)
+			must(!l.exclusive || d.leaseCount() == 1, "device %s: %s is not alone", d.id, l.fence)
 			first = false
 		}
 		for _, l := range d.incoming {
-			must(l.thief == d && l.revoking() && !l.over() && l.device != d, "device %s: incoming %s", d.id, l.fence)
+			must(l.thief == d && l.isBeingRevoked() && !l.isCancelled() && l.device != d, "device %s: incoming %s", d.id, l.fence)
 		}
 		if d.reservedFor != nil {
 			must(d.reservedFor.reservedDevice == d, "device %s is reserved for a job that does not know", d.id)

@@ -64,7 +64,7 @@ type job struct {
 	caller     caller // of an attached job
 	// progressLost is the progress that kills for consensus jobs have cost it. It only grows.
 	progressLost time.Duration
-	// cancelling is true while cancelAll ends its leases, each of which may end others.
+	// cancelling is true while cancelJobLeases ends its leases, each of which may end others.
 	cancelling bool
 }
 

@@ -72,8 +72,8 @@ func TestJoinedProofCorrectsARateThatWasTooFast(t *testing.T) {
 	e.Job.SplitProfile.BlockBytes = 1 << 20
 	first := f.step(e)[0]
 	c := f.leases[first.Fence]
-	c.promote()
-	c.share = 0 // Helpers have come and gone.
+	c.promoteToCoordinator()
+	c.timeFraction = 0 // Helpers have come and gone.
 	first.Predicted *= 3
 	f.finish([]Grant{first})
 	if next := c.device.predictRunTime(c.job); next < first.Predicted {

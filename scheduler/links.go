@@ -45,11 +45,11 @@ func (p *groups) unreached(c *lease, rank int) {
 	at.unreached = true
 	c.group.disturbed = true
 	c.group.severed = true
-	c.share = 0
+	c.timeFraction = 0
 	p.connectionFailed(c.device.worker, at.Worker)
 	for _, h := range c.members()[1:] {
 		if h.rank == rank {
-			p.s.cancel(h, "the coordinator cannot connect to this worker")
+			p.s.cancelLease(h, "the coordinator cannot connect to this worker")
 			c.job.groupState.disinherit(h.device.id)
 		}
 	}

@@ -58,7 +58,7 @@ func TestSuccessorMayFinishItsKey(t *testing.T) {
 	}
 	successor := l.jobs[JobID{1}].leases[0]
 	l.makeKeys(0.1, 0.9, 2*time.Hour)
-	if v := l.wantMembers(1, 3); successor.over() || v.Progress.Stage != StageKey {
+	if v := l.wantMembers(1, 3); successor.isCancelled() || v.Progress.Stage != StageKey {
 		t.Errorf("%+v", v)
 	}
 }

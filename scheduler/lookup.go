@@ -6,8 +6,8 @@ func (s *Scheduler) Share(f Fence) float64 {
 	switch l := s.leases[f]; {
 	case l == nil:
 		return 0
-	case l.split():
-		return l.share
+	case l.isSplit():
+		return l.timeFraction
 	}
 	return 1
 }

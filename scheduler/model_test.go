@@ -316,7 +316,7 @@ func (w *world) connect(x *modelWorker) {
 		maps.Copy(rates, d.byKey)
 		e.Devices = append(e.Devices, Device{ID: d.id, Kind: d.kind, Threads: 1, MemoryBytes: 100, Rates: rates})
 		for _, p := range d.parts {
-			e.Resident = append(e.Resident, Resident{Job: p.job, Fence: p.fence, Device: d.id, Started: p.started, Finished: p.finished, Helps: p.helps(), IsCoordinator: p.coordinates()})
+			e.Resident = append(e.Resident, Resident{Job: p.job, Fence: p.fence, Device: d.id, Started: p.started, Finished: p.finished, Helps: p.isHelper(), IsCoordinator: p.isCoordinator()})
 		}
 	}
 	w.tell(x, e)
@@ -362,9 +362,9 @@ func (w *world) take(x *modelWorker, g Grant) {
 	isCoordinator := g.Participants != nil && g.Participants[0].Fence == g.Fence
 	var as role
 	if isCoordinator {
-		as.function = asCoordinator
+		as.roleKind = asCoordinator
 	} else if g.Participants != nil {
-		as.function = asHelper
+		as.roleKind = asHelper
 	}
 	d.parts = append(d.parts, &modelPart{fence: g.Fence, job: g.Job, limit: g.TimeLimit, role: as})
 	w.next(x, d)
@@ -405,7 +405,7 @@ func (w *world) ended(x *modelWorker, d *modelDevice, p *modelPart, o Outcome, t
 	if d.liar {
 		digest = wrong(p.job, d.id)
 	}
-	if o == Proved && p.helps() {
+	if o == Proved && p.isHelper() {
 		o = Helped
 	}
 	if o == Proved {

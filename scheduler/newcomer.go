@@ -34,9 +34,9 @@ func (s *Scheduler) disbelieve() {
 		reason := fmt.Sprintf("%s has run the job for %s, but %s was predicted, and the device has not made any proof yet", d.id, roundDuration(s.now.Sub(l.unblockedAt())), roundDuration(l.predicted))
 		s.recordDecision(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
 		l.job.blame.avoid(d)
-		s.cancel(l, reason)
+		s.cancelLease(l, reason)
 		s.backOffDevice(d)
-		s.again(l.job, reason)
+		s.requeueIfNeeded(l.job, reason)
 	}
 }
 
@@ -48,18 +48,18 @@ func (s *Scheduler) disbelieved(l *lease) bool {
 // device, and a long part has much to lose, so both get their whole time limit, by the leader's clock.
 func (s *Scheduler) disbelieveAt(l *lease) time.Time {
 	if l.job.isRegistered() || l.costly() {
-		return l.unblockedAt().Add(l.heldLimit() + s.config.Lease)
+		return l.unblockedAt().Add(l.timeLimitWithDownload() + s.config.Lease)
 	}
-	return s.lateAt(l).Add(l.blocked + s.config.Lease)
+	return s.lateAt(l).Add(l.blockedFor + s.config.Lease)
 }
 
 // costly tells whether the part is predicted to be long, or was long when this leader adopted it.
-func (l *lease) costly() bool { return max(l.predicted, l.earlier) > longPart }
+func (l *lease) costly() bool { return max(l.predicted, l.ranBeforeStart) > longPartThreshold }
 
 // replaceable tells whether the part is with a device that is not trusted, and a trusted device could have it.
 // A short part must be nowhere else. A long part may have a hedge, whose device may be lying too.
 func (s *Scheduler) replaceable(l *lease) bool {
-	if s.trusted(l.device) || len(l.job.leases) != 1 && !l.costly() || l.job.checks.wanted != 1 || l.helps() || l.job.isAttached() {
+	if s.trusted(l.device) || len(l.job.leases) != 1 && !l.costly() || l.job.checks.wanted != 1 || l.isHelper() || l.job.isAttached() {
 		return false
 	}
 	for _, d := range s.devices {
@@ -74,7 +74,7 @@ func (s *Scheduler) replaceable(l *lease) bool {
 // had for longer than it should take. Its next proof says better.
 func (s *Scheduler) doubt(l *lease) {
 	d, ran := l.device, s.now.Sub(l.unblockedAt())
-	if s.trusted(d) || !l.begun() || l.helps() || ran <= l.predicted {
+	if s.trusted(d) || !l.hasBegun() || l.isHelper() || ran <= l.predicted {
 		return
 	}
 	d.setCellTime(l.job.rateIndex, float64(ran)/float64(l.job.Cells))

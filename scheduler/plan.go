@@ -65,8 +65,8 @@ func (p *groups) plan(j *job, first *device) (_ *groupPlan, why string) {
 const noHelper = "no idle device can help"
 
 // whyNoHelper names an idle device that cannot help a coordinator, and says why. It returns "" if there is none.
-func (p *groups) whyNoHelper(coordinator *device, j *job, as purpose) string {
-	filter := p.s.filter(j, as)
+func (p *groups) whyNoHelper(coordinator *device, j *job, usedFor purpose) string {
+	filter := p.s.filter(j, usedFor)
 	for _, d := range p.s.devices {
 		if d == coordinator || d.leaseCount() > 0 || !d.isInService() {
 			continue
@@ -241,7 +241,7 @@ func (p *groups) othersWait(j *job) bool {
 			idle = append(idle, d)
 		}
 		for _, l := range slices.Concat(d.queue, d.incoming) {
-			if !l.over() && !l.begun() && !l.preempts() && !l.helps() && !l.job.isAttached() || l == d.currentLease() && p.s.disbelieved(l) {
+			if !l.isCancelled() && !l.hasBegun() && !l.isPreemptor() && !l.isHelper() && !l.job.isAttached() || l == d.currentLease() && p.s.disbelieved(l) {
 				others = append(others, l.job)
 			}
 		}

@@ -147,22 +147,22 @@ func (d *device) opensFrugally(j *job) bool {
 }
 
 // planOf returns the plan for a new lease in a role.
-func (j *job) planOf(d *device, as role) *DevicePlan {
-	if as.group == nil {
+func (j *job) planOf(d *device, leaseRole role) *DevicePlan {
+	if leaseRole.group == nil {
 		return j.wholePlan(d)
 	}
-	if plan, _ := j.frugalPlan(d); plan != nil && as.frugal() {
+	if plan, _ := j.frugalPlan(d); plan != nil && leaseRole.isFrugal() {
 		return plan
 	}
-	return j.memberPlan(d, as.function == asWhole)
+	return j.memberPlan(d, leaseRole.roleKind == asWhole)
 }
 
-// frugal reports whether the lease is that of a frugal coordinator. Helpers and successors are never frugal.
-func (r *role) frugal() bool { return r.group != nil && r.group.frugal && r.function != asHelper }
+// isFrugal reports whether the lease is that of a frugal coordinator. Helpers and successors are never frugal.
+func (r *role) isFrugal() bool { return r.group != nil && r.group.frugal && r.roleKind != asHelper }
 
 // maxBlocks is the number of blocks that a member of a group can own without an overload.
 func (l *lease) maxBlocks() int {
-	if l.frugal() {
+	if l.isFrugal() {
 		return l.job.SplitProfile.Blocks
 	}
 	return l.device.maxBlocks(l.job)

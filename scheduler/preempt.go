@@ -12,8 +12,8 @@ import (
 // as waiting. Otherwise the long part is killed, and its job is queued again. The policy groups decides about helpers (recall.go).
 
 const (
-	// longPart is the time above which a part is long. No part is killed to save less waiting than this.
-	longPart = 10 * time.Second
+	// longPartThreshold is the time above which a part is long. No part is killed to save less waiting than this.
+	longPartThreshold = 10 * time.Second
 	// pauseAfter is the wait above which a long part is paused.
 	pauseAfter = 500 * time.Millisecond
 	// A part may be paused for as long as it has run, and for at least pausedMin.
@@ -30,7 +30,7 @@ type preemption struct{ s *Scheduler }
 
 // longHead is the device's running part if that is long and less urgent than consensus, and otherwise nil.
 func (p *preemption) longHead(d *device) *lease {
-	if l := d.currentLease(); l != nil && l.job.Class != Consensus && !l.helps() && !l.finished && l.long(p.s.now) {
+	if l := d.currentLease(); l != nil && l.job.Class != Consensus && !l.isHelper() && !l.finished && l.isLong(p.s.now) {
 		return l
 	}
 	return nil
@@ -38,15 +38,15 @@ func (p *preemption) longHead(d *device) *lease {
 
 // pausableFor tells whether the part's device could run the job while the part is paused.
 func (l *lease) pausableFor(j *job) bool {
-	if l.preempts() || l.job.blame.alone { // A guest may have outlasted the part that it has paused.
+	if l.isPreemptor() || l.job.blame.alone { // A guest may have outlasted the part that it has paused.
 		return false
 	}
-	if l.job.isAttached() && l.split() && l.group.resumed && !l.running() { // Its worker would kill the former part, which has the traces.
+	if l.job.isAttached() && l.isSplit() && l.group.resumed && !l.isRunning() { // Its worker would kill the former part, which has the traces.
 		return false
 	}
 	d := l.device
 	need := j.bytesOn(d) + l.job.bytesOn(d)
-	if l.open() {
+	if l.isInOpenGroup() {
 		need = j.bytesOn(d) + max(l.peakBytes, l.progress.residentBytes)
 	}
 	for _, other := range d.queue {
@@ -54,38 +54,38 @@ func (l *lease) pausableFor(j *job) bool {
 			need += other.job.AttachedBytes
 		}
 	}
-	return d.canPause && (!l.split() || l.open()) && need <= d.memoryBytes-d.memoryBytes/preemptorMargin
+	return d.canPause && (!l.isSplit() || l.isInOpenGroup()) && need <= d.memoryBytes-d.memoryBytes/preemptorMargin
 }
 
 // length is how long the whole part takes, as far as is known.
 func (l *lease) length(now time.Time) time.Duration {
-	return max(min(l.predicted, l.timeLimit), l.ran(now))
+	return max(min(l.predicted, l.timeLimit), l.runTime(now))
 }
 
 // loss is the progress that a kill of the part counts as. An attached job also loses its feed.
 func (l *lease) loss(now time.Time) time.Duration {
 	if l.job.isAttached() {
-		return max(l.ran(now), (l.length(now)+1)/2)
+		return max(l.runTime(now), (l.length(now)+1)/2)
 	}
-	return max(l.ran(now), killMin)
+	return max(l.runTime(now), killMin)
 }
 
 // killable tells whether the part may be killed, which ends when its job has lost as much as the part takes. The job
 // thus loses less than two whole attempts. An attached job needs its caller for another feed.
 func (l *lease) killable(now time.Time) bool {
 	return l.job.progressLost < l.length(now) && !l.job.caller.absent && !l.job.caller.excused && !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
-		return other != l && !other.over() && (other.job.isAttached() || other.job.Class == Consensus)
+		return other != l && !other.isCancelled() && (other.job.isAttached() || other.job.Class == Consensus)
 	})
 }
 
 // mayPause reports whether the part has been paused for less than its limit.
-func (p *preemption) mayPause(l *lease) bool { return l.paused < max(pausedMin, l.ran(p.s.now)) }
+func (p *preemption) mayPause(l *lease) bool { return l.pausedFor < max(pausedMin, l.runTime(p.s.now)) }
 
 // mayHost reports whether a helper may be paused for the job. For jobs other than consensus jobs, that must cost less than a
 // recall, unless all its pauses are brief.
 func (p *preemption) mayHost(helper *lease, j *job) bool {
 	d := helper.device
-	if helper != d.currentLease() || d.leaseCount() >= min(p.s.config.QueueDepth, 2) || helper.remaining(p.s.now) <= pauseAfter || !helper.pausableFor(j) {
+	if helper != d.currentLease() || d.leaseCount() >= min(p.s.config.QueueDepth, 2) || helper.remainingSinceStart(p.s.now) <= pauseAfter || !helper.pausableFor(j) {
 		return false
 	}
 	forgoesHelpers := d.predictRunTime(j) > recruitFrom && p.s.groups.joinable(j, d) && p.s.groups.displaces(j, helper) // No helper can join a guest.
@@ -94,11 +94,11 @@ func (p *preemption) mayHost(helper *lease, j *job) bool {
 	}
 	pause := d.predictRunTime(j) + j.feedTime()
 	switch {
-	case max(pause, helper.paused) <= longPart:
+	case max(pause, helper.pausedFor) <= longPartThreshold:
 		return true
-	case pause > longPart && j.progressLost > 0: // It could not make way for a consensus job again.
+	case pause > longPartThreshold && j.progressLost > 0: // It could not make way for a consensus job again.
 		return false
-	case forgoesHelpers && pause > helper.ran(p.s.now): // The job has more to lose than the helper.
+	case forgoesHelpers && pause > helper.runTime(p.s.now): // The job has more to lose than the helper.
 		return false
 	}
 	return p.s.groups.pausePays(helper, pause)
@@ -129,12 +129,12 @@ func (p *preemption) preempt(j *job) bool {
 		}
 		l, wait := p.longHead(d), max(p.s.freeAt(d).Sub(p.s.now), p.s.waitForGPU(d, j))
 		switch head := d.currentLease(); {
-		case head != nil && head.helps():
+		case head != nil && head.isHelper():
 			helperYields = helperYields || p.mayHost(head, j) || p.s.groups.displaces(j, head)
 			if p.yieldsAfterPreemptor(head, j) {
 				if g := p.killablePreemptor(d); g == nil {
 					likely = min(likely, p.preemptorTimeLeft(d))
-				} else if preemptor == nil || g.granted.After(preemptor.granted) {
+				} else if preemptor == nil || g.grantedAt.After(preemptor.grantedAt) {
 					preemptor = g
 				}
 			}
@@ -143,23 +143,23 @@ func (p *preemption) preempt(j *job) bool {
 				sure = min(sure, wait)
 			}
 		case d.preemptor() != nil:
-			likely = min(likely, d.preemptor().predict())
+			likely = min(likely, d.preemptor().predictRunTime())
 		case d.leaseCount() >= p.s.config.QueueDepth, p.s.awaitsWorker(j, d):
 		case l.pausableFor(j):
 			if p.mayPause(l) && (pause == nil || cmp.Or(len(l.job.groupState.helpers)-len(pause.job.groupState.helpers), cmp.Compare(d.predictRunTime(j), pause.device.predictRunTime(j))) < 0) {
 				pause = l
 			}
-		case l.killable(p.s.now) && (kill == nil || l.ran(p.s.now) < kill.ran(p.s.now)):
+		case l.killable(p.s.now) && (kill == nil || l.runTime(p.s.now) < kill.runTime(p.s.now)):
 			kill = l
 		}
 		if l != nil {
-			likely = min(likely, l.left(p.s.now))
+			likely = min(likely, l.timeLeft(p.s.now))
 		}
 	}
 	switch {
-	case pause != nil && sure > pauseAfter && !(helperYields && pause.coordinates()):
+	case pause != nil && sure > pauseAfter && !(helperYields && pause.isCoordinator()):
 		p.pauseFor(j, pause)
-	case helperYields || min(sure, likely) <= longPart:
+	case helperYields || min(sure, likely) <= longPartThreshold:
 		return false
 	case preemptor != nil:
 		p.killPreemptor(j, preemptor)
@@ -178,13 +178,13 @@ func (p *preemption) pauseFor(j *job, host *lease) {
 	d := host.device
 	p.s.fairness.takeTurn(j)
 	p.s.counters.Pauses++
-	l := p.s.attach(j, d, role{})
+	l := p.s.createLease(j, d, role{})
 	l.setPreemptor(true)
-	l.displaces = host.job.ID
+	l.displacedJob = host.job.ID
 	d.queue = slices.DeleteFunc(d.queue, func(x *lease) bool { return x == l })
 	d.queue = slices.Insert(d.queue, slices.Index(d.queue, host)+1, l)
-	p.s.countWait(j, p.s.now)
-	p.s.emit(p.s.attempt(l, "pause", fmt.Sprintf("%s: %s is paused for this job", jobKind(j.RateKey, j.Class), OtherJob)))
+	p.s.recordQueueWait(j, p.s.now)
+	p.s.emit(p.s.recordAttempt(l, "pause", fmt.Sprintf("%s: %s is paused for this job", jobKind(j.RateKey, j.Class), OtherJob)))
 }
 
 const reasonPreempted = "pre-empted by a consensus job"
@@ -202,42 +202,42 @@ func (p *preemption) killFor(j *job, victim *lease) {
 	d := victim.device
 	p.s.fairness.takeTurn(j)
 	victim.job.progressLost += victim.loss(p.s.now)
-	if victim.coordinates() && !victim.open() {
+	if victim.isCoordinator() && !victim.isInOpenGroup() {
 		victim.job.groupState.disinheritAll()
 	}
-	p.countKill(j, victim, victim.ran(p.s.now))
+	p.countKill(j, victim, victim.runTime(p.s.now))
 	for _, l := range slices.Backward(slices.Clone(d.queue)) { // The worker must not begin the next part instead.
-		if !l.over() {
-			p.s.cancel(l, reasonPreempted)
-			p.s.again(l.job, reasonPreempted)
+		if !l.isCancelled() {
+			p.s.cancelLease(l, reasonPreempted)
+			p.s.requeueIfNeeded(l.job, reasonPreempted)
 		}
 	}
-	l := p.s.groups.attachAlone(j, d)
-	l.displaces = victim.job.ID
-	p.s.emit(p.s.attempt(l, "grant", "consensus: "+OtherJob+" was stopped for this job"))
+	l := p.s.groups.createSoloLease(j, d)
+	l.displacedJob = victim.job.ID
+	p.s.emit(p.s.recordAttempt(l, "grant", "consensus: "+OtherJob+" was stopped for this job"))
 }
 
 // watchConsensus takes back the consensus parts that a long part holds up. A guest is never hedged, so it ends here if
 // it takes far too long. Another part was granted ahead, because the long part seemed about to end.
 func (p *preemption) watchConsensus(d *device) {
 	if l := d.preemptor(); l != nil {
-		if held := p.s.now.Sub(l.granted) - longPart - l.job.valuesDownloadTime(); held > l.timeLimit || held > p.s.lateAfter(l.predict()) && p.s.another(l.job) {
-			reason := fmt.Sprintf("%s has not finished the job in %s", d.id, roundDuration(p.s.now.Sub(l.granted)))
+		if held := p.s.now.Sub(l.grantedAt) - longPartThreshold - l.job.valuesDownloadTime(); held > l.timeLimit || held > p.s.lateAfter(l.predictRunTime()) && p.s.another(l.job) {
+			reason := fmt.Sprintf("%s has not finished the job in %s", d.id, roundDuration(p.s.now.Sub(l.grantedAt)))
 			p.s.recordDecision(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
 			l.job.blame.avoid(d)
-			p.s.cancel(l, reason)
+			p.s.cancelLease(l, reason)
 			p.s.backOffDevice(d)
-			p.s.again(l.job, reason)
+			p.s.requeueIfNeeded(l.job, reason)
 		}
 	}
-	if head := p.longHead(d); head == nil || head.remaining(p.s.now) <= p.s.config.AheadTime {
+	if head := p.longHead(d); head == nil || head.remainingSinceStart(p.s.now) <= p.s.config.AheadTime {
 		return
 	}
 	for _, l := range d.queue {
-		if l.job.Class == Consensus && l.unstarted() && !l.revoking() {
+		if l.job.Class == Consensus && l.isMovable() && !l.isBeingRevoked() {
 			const reason = "a long job holds up this consensus job"
 			p.s.recordDecision(Decision{Kind: "move", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
-			p.s.withdraw(l, nil, reason)
+			p.s.revokeIfUnstarted(l, nil, reason)
 		}
 	}
 }

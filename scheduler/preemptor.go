@@ -12,7 +12,7 @@ import (
 func (d *device) preemptor() *lease {
 	if len(d.queue) > 1 {
 		if head := d.currentLease(); head != nil {
-			if at := slices.IndexFunc(d.queue, func(l *lease) bool { return l.preempts() && !l.over() && l != head }); at >= 0 {
+			if at := slices.IndexFunc(d.queue, func(l *lease) bool { return l.isPreemptor() && !l.isCancelled() && l != head }); at >= 0 {
 				return d.queue[at]
 			}
 		}
@@ -35,14 +35,14 @@ func (p *preemption) preemptorTimeLeft(d *device) time.Duration {
 	if g == nil {
 		return 0
 	}
-	return (g.predict() - p.s.now.Sub(g.granted)).Abs()
+	return (g.predictRunTime() - p.s.now.Sub(g.grantedAt)).Abs()
 }
 
 // killablePreemptor returns the device's guest if a consensus job should not wait for it, and otherwise nil. Only a job that has
 // never been killed qualifies, so no guest starves.
 func (p *preemption) killablePreemptor(d *device) *lease {
 	g := d.preemptor()
-	if g == nil || g.job.Class == Consensus || p.preemptorTimeLeft(d) <= longPart {
+	if g == nil || g.job.Class == Consensus || p.preemptorTimeLeft(d) <= longPartThreshold {
 		return nil
 	}
 	if g.job.progressLost > 0 || g.job.caller.absent {
@@ -54,7 +54,7 @@ func (p *preemption) killablePreemptor(d *device) *lease {
 // yieldsAfterPreemptor reports whether only a guest, which may be cancelled, keeps a helper from making way for a consensus job.
 func (p *preemption) yieldsAfterPreemptor(helper *lease, j *job) bool {
 	d := helper.device
-	if len(d.queue) != 2 || !d.queue[1].preempts() || !p.s.groups.wants(j, d) {
+	if len(d.queue) != 2 || !d.queue[1].isPreemptor() || !p.s.groups.wants(j, d) {
 		return false
 	}
 	return helper.pausableFor(j) && p.mayPause(helper) || p.s.groups.spares(helper, true)
@@ -62,9 +62,9 @@ func (p *preemption) yieldsAfterPreemptor(helper *lease, j *job) bool {
 
 // killPreemptor cancels a guest for a consensus job, which stays queued.
 func (p *preemption) killPreemptor(j *job, preemptor *lease) {
-	ran := p.s.now.Sub(preemptor.granted)
+	ran := p.s.now.Sub(preemptor.grantedAt)
 	preemptor.job.progressLost += max(ran, killMin)
 	p.countKill(j, preemptor, ran)
-	p.s.cancel(preemptor, reasonPreempted)
-	p.s.again(preemptor.job, reasonPreempted)
+	p.s.cancelLease(preemptor, reasonPreempted)
+	p.s.requeueIfNeeded(preemptor.job, reasonPreempted)
 }

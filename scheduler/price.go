@@ -46,9 +46,9 @@ func (p *groups) priceOf(lost ...*lease) (cost price) {
 	var shared time.Duration // the part of left in which the helpers would have owned shards
 	for _, h := range lost {
 		shared = max(shared, left-max(h.warmAt.Sub(p.s.now), 0))
-		if h.begun() && !p.s.now.Before(h.warmAt) {
+		if h.hasBegun() && !p.s.now.Before(h.warmAt) {
 			orphaned += r.participants[h.rank].Shards
-			worked += h.ran(p.s.now)
+			worked += h.runTime(p.s.now)
 		}
 	}
 	if orphaned > 0 {
@@ -77,9 +77,9 @@ func (p *groups) inheritance(c *lease, fraction float64, left time.Duration) tim
 func (l *lease) workLeft(now time.Time) time.Duration {
 	var paused time.Duration
 	for _, h := range l.members()[1:] {
-		paused = max(paused, h.paused)
+		paused = max(paused, h.pausedFor)
 	}
-	return l.left(now.Add(-paused))
+	return l.timeLeft(now.Add(-paused))
 }
 
 // extended is the part of a block's extension that a member must have made, if its group still needs so much time.
@@ -113,20 +113,20 @@ func (p *groups) pausePays(helper *lease, pause time.Duration) bool {
 		return false
 	}
 	others := slices.DeleteFunc(c.members()[1:], func(h *lease) bool { return h == helper })
-	// heldUp is the time in which some helper was paused. Heartbeats measure less than longPart too coarsely.
-	paused, heldUp := helper.paused, max(helper.progress.heldUp, helper.paused, longPart)
+	// heldUp is the time in which some helper was paused. Heartbeats measure less than longPartThreshold too coarsely.
+	paused, heldUp := helper.pausedFor, max(helper.progress.heldUp, helper.pausedFor, longPartThreshold)
 	var underWay time.Duration // A pause adds no delay while the group waits for another helper anyway.
 	for _, h := range others {
 		underWay = max(underWay, p.s.preemption.preemptorTimeLeft(h.device))
-		paused += min(h.paused, heldUp)
+		paused += min(h.pausedFor, heldUp)
 	}
 	// The number is rounded up, because the pauses continue if fewer helpers are recalled.
 	together := min(max(int(math.Ceil(float64(paused)/float64(heldUp)-overlapByChance)), 1), len(others)+1)
 
 	// The other members work on until the next barrier, so brief pauses of different helpers do not add up.
 	interval := float64(c.device.predictRunTime(c.job)) * p.shareOf(c) / barriers
-	delayed := helper.paused + clampDuration(float64(helper.progress.heldUp-helper.paused)*min(float64(pause)/interval, 1))
-	worked := max(helper.ran(p.s.now)+helper.paused-delayed, pause)
+	delayed := helper.pausedFor + clampDuration(float64(helper.progress.heldUp-helper.pausedFor)*min(float64(pause)/interval, 1))
+	worked := max(helper.runTime(p.s.now)+helper.pausedFor-delayed, pause)
 	further := clampDuration(float64(max(c.workLeft(p.s.now), pause)) * float64(delayed) / float64(worked))
 	return max(pause-underWay, 0)+further <= p.priceOf(append(others[:together-1], helper)...).total()
 }
@@ -135,7 +135,7 @@ func (p *groups) pausePays(helper *lease, pause time.Duration) bool {
 // have joined together count once. The group then admits only devices that have been free for as long as the debt. One recall
 // says little about the next, so the latest increase does not count yet.
 func (p *groups) chargeRecall(helper *lease) {
-	stay := p.s.now.Sub(helper.granted)
+	stay := p.s.now.Sub(helper.grantedAt)
 	useful := max(min(stay, p.s.now.Sub(helper.warmAt))-p.priceOf(helper).repeated, 0)
 	wasted := stay - useful
 	r := helper.group

@@ -30,7 +30,7 @@ func (p *groups) claims(running []*lease, idle int) []*claim {
 	for i, l := range running {
 		t, size := l.job.tenant, len(l.members())
 		claims[i] = &claim{lease: l, weight: float64(t.limits.Weight) / float64(proofs[t]), size: size, quota: 1, most: p.sizeLimit(&l.job.Job)}
-		if l.left(p.s.now) < 2*gainMin && p.shareOf(l) < stuckShare {
+		if l.timeLeft(p.s.now) < 2*gainMin && p.shareOf(l) < stuckShare {
 			claims[i].most = size
 		}
 		spare += size - 1
@@ -62,7 +62,7 @@ func (p *groups) rebalance(claims []*claim) {
 		return
 	}
 	for _, c := range claims {
-		if len(c.members()) >= c.quota || p.s.now.Sub(c.granted) < joinAfter || p.s.now.Before(c.group.growAt) || p.s.now.Before(c.group.promisedUntil) {
+		if len(c.members()) >= c.quota || p.s.now.Sub(c.grantedAt) < joinAfter || p.s.now.Before(c.group.growAt) || p.s.now.Before(c.group.promisedUntil) {
 			continue
 		}
 		g := p.bestGrowth(c.lease, devicesOf(surplus), c.quota)
@@ -94,10 +94,10 @@ func (p *groups) gainOverWaiting(c *claim, g *growth, claims []*claim) time.Dura
 	if share >= stuckShare {
 		return g.gain
 	}
-	wait := c.left(p.s.now)
+	wait := c.timeLeft(p.s.now)
 	for _, other := range claims {
 		if other.size > 1 { // A proof on one device may belong to a stream of jobs that keeps the device.
-			wait = min(wait, other.left(p.s.now))
+			wait = min(wait, other.timeLeft(p.s.now))
 		}
 	}
 	return clampDuration(float64(wait) * (1 - g.share/share))

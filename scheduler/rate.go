@@ -112,14 +112,14 @@ func (s *Scheduler) calibrate(d *device, offer Device) {
 // and the parts before it may have taken. It is zero if the part began before it was adopted,
 // because our clock has then seen only the end of the work.
 func (s *Scheduler) believable(l *lease, wall time.Duration) time.Duration {
-	if l.adopted && wall > s.now.Sub(l.granted) {
+	if l.adopted && wall > s.now.Sub(l.grantedAt) {
 		return 0
 	}
 	least := s.now.Sub(l.unblockedAt())/2 - wallSlack
-	if l.job.isAttached() && !l.begun() { // the end of the feed is not known
+	if l.job.isAttached() && !l.hasBegun() { // the end of the feed is not known
 		least = 0
 	}
-	return min(max(wall, least), max(s.now.Sub(l.granted), time.Microsecond))
+	return min(max(wall, least), max(s.now.Sub(l.grantedAt), time.Microsecond))
 }
 
 // learn corrects the device's rate by what a part took. The mean is one of times, not of
@@ -143,9 +143,9 @@ func (s *Scheduler) learn(d *device, j *job, wall time.Duration) {
 // learnFrom corrects the rates of the devices that have made a proof.
 func (s *Scheduler) learnFrom(l *lease, r Report) {
 	took := s.believable(l, r.Wall)
-	whole := l.whole(took)
-	switch beganAlone := l.firstShards == 1<<logShardsMax; {
-	case !l.coordinates():
+	whole := l.wholeProofTime(took)
+	switch beganAlone := l.initialShards == 1<<logShardsMax; {
+	case !l.isCoordinator():
 	case beganAlone && took > l.device.predictRunTime(l.job):
 		// It would have taken still longer alone. A device that seems too fast for any helper would otherwise stay so.
 		whole = took

@@ -45,7 +45,7 @@ func helperOn(d *device) *lease {
 	if l == nil {
 		l = d.unfedLease()
 	}
-	if l == nil || !l.helps() || l.dismissed {
+	if l == nil || !l.isHelper() || l.dismissed {
 		return nil
 	}
 	return l
@@ -108,10 +108,10 @@ func (p *groups) endingFor(j *job) (devices int) {
 		if d.leaseCount() == 1 {
 			last = d.currentLease()
 		}
-		if last == nil || last.split() || d.predictRunTime(j) <= longPart {
+		if last == nil || last.isSplit() || d.predictRunTime(j) <= longPartThreshold {
 			continue
 		}
-		if left := last.predict() - p.s.now.Sub(last.granted); left.Abs() <= pauseAfter && p.wants(j, d) {
+		if left := last.predictRunTime() - p.s.now.Sub(last.grantedAt); left.Abs() <= pauseAfter && p.wants(j, d) {
 			devices++
 		}
 	}
@@ -127,14 +127,14 @@ func (p *groups) pauseFor(j *job, helpers []*lease) bool {
 	var best *lease
 	bestCost := 0
 	for _, h := range helpers {
-		if h.over() || h.job == j || !p.s.preemption.mayHost(h, j) || !p.wants(j, h.device) || p.s.awaitsWorker(j, h.device) {
+		if h.isCancelled() || h.job == j || !p.s.preemption.mayHost(h, j) || !p.wants(j, h.device) || p.s.awaitsWorker(j, h.device) {
 			continue
 		}
 		cost := len(h.job.groupState.helpers)
 		if slices.ContainsFunc(h.job.groupState.helpers, func(l *lease) bool { return l.device.preemptor() != nil }) {
 			cost = 0
 		}
-		if best == nil || cmp.Or(cost-bestCost, cmp.Compare(h.device.predictRunTime(j), best.device.predictRunTime(j)), cmp.Compare(h.paused, best.paused)) < 0 {
+		if best == nil || cmp.Or(cost-bestCost, cmp.Compare(h.device.predictRunTime(j), best.device.predictRunTime(j)), cmp.Compare(h.pausedFor, best.pausedFor)) < 0 {
 			best, bestCost = h, cost
 		}
 	}
@@ -178,7 +178,7 @@ func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device
 
 // displaces reports whether a waiting job should get a helper's device.
 func (p *groups) displaces(j *job, helper *lease) bool {
-	if helper.over() || helper.job == j || helper.device.leaseCount() > 1 || !p.spares(helper, j.Class == Consensus) {
+	if helper.isCancelled() || helper.job == j || helper.device.leaseCount() > 1 || !p.spares(helper, j.Class == Consensus) {
 		return false
 	}
 	return p.yieldsTo(helper, j) && p.wants(j, helper.device) && !p.s.awaitsWorker(j, helper.device)
@@ -194,7 +194,7 @@ func (p *groups) displacesOwnHelper(j *job) bool {
 
 // yieldsTo is false if the helper is about to finish, unless the job is more urgent.
 func (p *groups) yieldsTo(helper *lease, j *job) bool {
-	return j.Class < helper.job.Class || !helper.begun() || helper.remaining(p.s.now) > min(helper.predicted/2, longPart)
+	return j.Class < helper.job.Class || !helper.hasBegun() || helper.remainingSinceStart(p.s.now) > min(helper.predicted/2, longPartThreshold)
 }
 
 // prefersToWait reports whether the job would wait for a faster device even if this device were idle.
@@ -209,7 +209,7 @@ func (p *groups) cheaper(a, b *lease) bool {
 	load := func(l *lease) float64 {
 		live := 0
 		for _, h := range l.job.groupState.helpers {
-			if !h.over() {
+			if !h.isCancelled() {
 				live++
 			}
 		}
@@ -218,7 +218,7 @@ func (p *groups) cheaper(a, b *lease) bool {
 	if load(a) != load(b) {
 		return load(a) > load(b)
 	}
-	return cmp.Or(cmp.Compare(p.priceOf(a).repeated, p.priceOf(b).repeated), b.granted.Compare(a.granted)) < 0
+	return cmp.Or(cmp.Compare(p.priceOf(a).repeated, p.priceOf(b).repeated), b.grantedAt.Compare(a.grantedAt)) < 0
 }
 
 // spares reports whether the rest of a group has the memory to finish without a helper. A job that fits no single device
@@ -226,7 +226,7 @@ func (p *groups) cheaper(a, b *lease) bool {
 func (p *groups) spares(helper *lease, urgent bool) bool {
 	j, maxBlocks := helper.job, 0
 	for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
-		if l != helper && l.group == helper.group && !l.over() {
+		if l != helper && l.group == helper.group && !l.isCancelled() {
 			maxBlocks += l.maxBlocks()
 		}
 	}
@@ -237,16 +237,16 @@ func (p *groups) spares(helper *lease, urgent bool) bool {
 func (p *groups) recallForHedge(helpers []*lease) {
 	for _, d := range p.s.devices {
 		l := d.currentLease()
-		if l == nil || l.split() && !l.progress.overdue || !p.s.late(l) || !p.s.affordable(l.job) || p.s.bestHedgeDevice(l.job) != nil {
+		if l == nil || l.isSplit() && !l.progress.overdue || !p.s.late(l) || !p.s.affordable(l.job) || p.s.bestHedgeDevice(l.job) != nil {
 			continue
 		}
 		j := l.job
 		for _, h := range helpers {
 			e := h.device
-			if h.over() || e.leaseCount() > 1 || h.remaining(p.s.now) <= longPart || !p.spares(h, false) {
+			if h.isCancelled() || e.leaseCount() > 1 || h.remainingSinceStart(p.s.now) <= longPartThreshold || !p.spares(h, false) {
 				continue
 			}
-			if e.predictRunTime(j) < l.remaining(p.s.now) && p.s.allows(forHedge, j, e) && p.wants(j, e) {
+			if e.predictRunTime(j) < l.remainingSinceStart(p.s.now) && p.s.allows(forHedge, j, e) && p.wants(j, e) {
 				p.recall(h, "a late job needs the device for a second attempt")
 				return
 			}
@@ -258,7 +258,7 @@ func (p *groups) recallForHedge(helpers []*lease) {
 func (p *groups) recall(l *lease, reason string) {
 	p.s.counters.Recalls++
 	p.s.recordDecision(Decision{Kind: "recall", Job: l.job.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
-	p.s.cancel(l, reason)
+	p.s.cancelLease(l, reason)
 	l.job.groupState.disinherit(l.device.id)
 	l.device.mayJoinAt = p.s.now.Add(settleFor)
 }

@@ -36,7 +36,7 @@ func (p *groups) recruit(j *job, first *device) (wait bool) {
 
 // freeing reports whether the device has nothing but a helper that was recalled.
 func (p *groups) freeing(d *device) bool {
-	return d.leaseCount() == 1 && len(d.queue) == 1 && d.queue[0].helps() && d.queue[0].over() && p.s.isUsable(d)
+	return d.leaseCount() == 1 && len(d.queue) == 1 && d.queue[0].isHelper() && d.queue[0].isCancelled() && p.s.isUsable(d)
 }
 
 // recallShare recalls helpers for a new job, as far as the job gains more than their groups lose. It reports whether the

@@ -17,12 +17,12 @@ func (s *Scheduler) handleReport(r Report) {
 		return
 	}
 	j, d := l.job, l.device
-	if l.unfed() { // The part may have run between two heartbeats.
+	if l.isUnfed() { // The part may have run between two heartbeats.
 		s.fairness.addDeviceTime(j, s.believable(l, r.Wall))
 	}
-	s.free(l)
+	s.removeLease(l)
 	s.groups.measureLink(d.worker, r.LinkRate)
-	if l.helps() {
+	if l.isHelper() {
 		s.groups.noteHelperLink(l, r)
 	}
 	switch r.Outcome {
@@ -34,19 +34,19 @@ func (s *Scheduler) handleReport(r Report) {
 	if r.Wrong { // a worker's word is enough against its own device
 		s.quarantine.accuse(d.id, d.worker.id, "its worker reports: "+truncateReason(r.Reason))
 	}
-	if l.over() {
-		if r.Outcome == Proved && !l.helps() {
+	if l.isCancelled() {
+		if r.Outcome == Proved && !l.isHelper() {
 			s.checks.compare(j, resultOf(l, r))
 		}
-		s.discardReport(r.Fence, "late: "+l.overReason)
+		s.discardReport(r.Fence, "late: "+l.cancelReason)
 		return
 	}
-	if l.helps() {
+	if l.isHelper() {
 		s.groups.helperReported(l, r)
 		return
 	}
 	s.counters.Reports++
-	if l.coordinates() && s.groups.coordinatorReported(l, r) {
+	if l.isCoordinator() && s.groups.coordinatorReported(l, r) {
 		return
 	}
 	if j.isSampleCheck() && r.Outcome != Proved { // nothing is held against a job that has a proof
@@ -57,10 +57,10 @@ func (s *Scheduler) handleReport(r Report) {
 	case Proved:
 		d.failures = 0
 		d.provedCount++
-		if l.unfed() { // the proof came before the next heartbeat
+		if l.isUnfed() { // the proof came before the next heartbeat
 			s.counters.Feeds++
 		}
-		if !l.preempts() { // A guest also starts a process and loads its key.
+		if !l.isPreemptor() { // A guest also starts a process and loads its key.
 			s.learnFrom(l, r)
 		}
 		s.checks.proved(j, resultOf(l, r))
@@ -82,7 +82,7 @@ func (s *Scheduler) handleReport(r Report) {
 func resultOf(l *lease, r Report) result {
 	d := l.device
 	made := result{device: d.id, worker: d.worker.id, build: d.build, fence: r.Fence, digest: r.ProofDigest}
-	if l.coordinates() {
+	if l.isCoordinator() {
 		made.split, made.helpers = true, l.group.helpers()
 	}
 	return made
@@ -110,5 +110,5 @@ func (s *Scheduler) handleUnavailable(j *job, d *device, r Report) {
 	}
 	s.backOffDevice(d)
 	s.recordDecision(Decision{Kind: "unavailable", Job: j.ID, Device: d.id, Fence: r.Fence, Reason: reason})
-	s.again(j, reason)
+	s.requeueIfNeeded(j, reason)
 }

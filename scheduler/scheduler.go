@@ -109,7 +109,7 @@ func New(c Config, term uint64, now time.Time) *Scheduler {
 // Step lets time pass until now, lets e happen, and says what follows.
 func (s *Scheduler) Step(now time.Time, e Event) []Action {
 	s.advanceClock(now)
-	s.expire()
+	s.expireLeases()
 	s.handleEvent(e)
 	s.attachments.checkCallers()
 	s.checkStranded(e)
@@ -217,7 +217,7 @@ func (s *Scheduler) failJob(j *job, code, reason string) {
 // endJob leaves the job to Raft: it waits for JobFinished or for a revival.
 func (s *Scheduler) endJob(j *job, reason string) {
 	s.dequeue(j)
-	s.cancelAll(j, reason)
+	s.cancelJobLeases(j, reason)
 	s.groups.disband(j, reason)
 	s.attachments.forget(j)
 	s.suspicion.untrack(j)

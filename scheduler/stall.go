@@ -46,10 +46,10 @@ type progress struct {
 
 // watch reads the heartbeat of a running part, and ends the part if it hangs.
 func (p *groups) watch(l *lease, state DeviceState) {
-	if l.group == nil || l.over() {
+	if l.group == nil || l.isCancelled() {
 		return
 	}
-	if l.helps() {
+	if l.isHelper() {
 		p.reached(l)
 		p.endIfAbandoned(l.job)
 	} else {
@@ -57,15 +57,15 @@ func (p *groups) watch(l *lease, state DeviceState) {
 			p.unreached(l, rank)
 		}
 	}
-	if l.over() {
+	if l.isCancelled() {
 		return
 	}
-	if !l.open() {
+	if !l.isInOpenGroup() {
 		p.disbandIfLate(l)
 		return
 	}
 	seen := &l.progress
-	elapsed := min(p.s.now.Sub(cmp.Or(seen.at, l.start, l.granted)), p.s.config.SilentAfter)
+	elapsed := min(p.s.now.Sub(cmp.Or(seen.at, l.start, l.grantedAt)), p.s.config.SilentAfter)
 	seen.at = p.s.now
 	seen.residentBytes = state.ResidentBytes
 	if l.device.preemptor() != nil {
@@ -87,12 +87,12 @@ func (p *groups) watch(l *lease, state DeviceState) {
 	l.job.groupState.longestStep = max(l.job.groupState.longestStep, seen.longest)
 	switch {
 	case seen.pulses == 0: // The device may be loading the key, which can take as long as a whole proof.
-		if l.coordinates() && seen.silent > p.stepLimit(l)+p.s.lateAfter(l.device.predictRunTime(l.job))+l.job.valuesDownloadTime() {
+		if l.isCoordinator() && seen.silent > p.stepLimit(l)+p.s.lateAfter(l.device.predictRunTime(l.job))+l.job.valuesDownloadTime() {
 			p.hung(l, fmt.Sprintf("the coordinator %s has not begun the proof in %s", l.device.id, roundDuration(seen.silent)))
 		}
 	case seen.silent > p.s.config.Lease:
 		p.hung(l, fmt.Sprintf("the process of %s has not responded for %s", l.device.id, roundDuration(seen.silent)))
-	case !l.coordinates():
+	case !l.isCoordinator():
 	case seen.unaidedWork > 0: // Without helpers, nothing but the time limit would have ended this step.
 		if seen.stepless-seen.excused > p.unaidedLimit(l) {
 			p.stepOverdue(l)
@@ -121,7 +121,7 @@ func (p *groups) stepTimedOut(c *lease, awaited int) {
 // noteIfAlone makes the present step an unaided step, if all helpers have left a coordinator that has the memory to continue.
 func (p *groups) noteIfAlone(c *lease) {
 	seen := &c.progress
-	if !c.coordinates() || seen.unaidedWork > 0 || p.shareOf(c) >= stuckShare {
+	if !c.isCoordinator() || seen.unaidedWork > 0 || p.shareOf(c) >= stuckShare {
 		return
 	}
 	if !slices.ContainsFunc(c.group.participants[1:], func(at participantRecord) bool { return !at.Left }) {
@@ -137,7 +137,7 @@ func (p *groups) stepOverdue(c *lease) {
 	j := c.job
 	hasHeir := false
 	for _, h := range c.members()[1:] {
-		if j.caller.absent && !hasHeir && !h.unfed() {
+		if j.caller.absent && !hasHeir && !h.isUnfed() {
 			hasHeir = true
 			continue
 		}
@@ -181,16 +181,16 @@ func (p *groups) inheritStep(l *lease, state DeviceState) {
 	stepless := max(state.SteplessFor, 0)
 	seen.steps = state.Steps
 	seen.steppedAt = p.s.now
-	unaided := state.StepUnaided || !l.split()
+	unaided := state.StepUnaided || !l.isSplit()
 	smallest := alone
-	if !unaided && l.coordinates() && !slices.ContainsFunc(l.group.participants, func(at participantRecord) bool { return at.Left }) {
+	if !unaided && l.isCoordinator() && !slices.ContainsFunc(l.group.participants, func(at participantRecord) bool { return at.Left }) {
 		smallest = p.pairTime(l)
 	}
 	seen.work = max(smallest, min(state.RunningFor-stepless, l.timeLimit))
 	if unaided {
 		seen.unaidedWork = seen.work
 		seen.work = max(alone, min(state.RunningFor, l.timeLimit))
-	} else if l.coordinates() { // It may have waited for its helpers, so it gets the time for its work again.
+	} else if l.isCoordinator() { // It may have waited for its helpers, so it gets the time for its work again.
 		seen.stepless = max(seen.stepless, min(stepless, stepLeases*p.s.config.Lease))
 	}
 }
@@ -200,7 +200,7 @@ func (p *groups) keepStepLimit(c *lease) {
 	seen := &c.progress
 	p.noteIfAlone(c)
 	seen.work = p.stepWork(c)
-	if !c.coordinates() {
+	if !c.isCoordinator() {
 		seen.unaidedWork = max(c.device.predictRunTime(c.job), seen.longest, seen.unaidedWork)
 		seen.longest = max(seen.longest, seen.stepless)
 		c.limitStall(0)
@@ -236,14 +236,14 @@ func (p *groups) pairTime(c *lease) time.Duration {
 // If it has the only copy of the traces, nobody can replace it, so only the time limit applies.
 func (p *groups) watchSuccessor(d *device, state DeviceState) {
 	l := d.currentLease()
-	if l == nil || !l.coordinates() || !l.group.resumed || l.running() {
+	if l == nil || !l.isCoordinator() || !l.group.resumed || l.isRunning() {
 		return
 	}
 	if l.loading.stage == StageKey && l.loading.advancedWithin(p.s.config.Lease, p.s.now) {
 		l.progress.silent = 0
-		l.extendIfAdvanced(DeviceState{Key: state.Key, RunningFor: l.ran(p.s.now)}, p.s.now)
+		l.extendIfAdvanced(DeviceState{Key: state.Key, RunningFor: l.runTime(p.s.now)}, p.s.now)
 	}
-	if !l.job.isAttached() || slices.ContainsFunc(l.members()[1:], (*lease).fed) {
+	if !l.job.isAttached() || slices.ContainsFunc(l.members()[1:], (*lease).isFed) {
 		p.watch(l, DeviceState{})
 	}
 }
@@ -251,7 +251,7 @@ func (p *groups) watchSuccessor(d *device, state DeviceState) {
 // awaitStep adds to a coordinator's time without a step. The helpers work in parallel, so the pauses of different helpers
 // do not add up.
 func (p *groups) awaitStep(l *lease, elapsed time.Duration) {
-	if l.helps() {
+	if l.isHelper() {
 		return
 	}
 	l.progress.stepless += elapsed
@@ -273,7 +273,7 @@ func (p *groups) awaitStep(l *lease, elapsed time.Duration) {
 
 // limitStall forgets the pauses of a coordinator's helpers, and its other time without a step beyond the given time.
 func (l *lease) limitStall(most time.Duration) {
-	if l.helps() {
+	if l.isHelper() {
 		return
 	}
 	l.progress.stepless = min(l.progress.stepless-l.progress.excused, most)
@@ -296,7 +296,7 @@ func (p *groups) unaidedLimit(c *lease) time.Duration {
 // excuseStall gives a coordinator the time for its work again, because the other members must repeat the work of
 // a lost helper. A helper that has joined since the last step is no excuse, or else new helpers could hide a hung coordinator.
 func (p *groups) excuseStall(c, helper *lease) {
-	if !helper.granted.After(c.granted) || !helper.granted.After(c.progress.steppedAt) {
+	if !helper.grantedAt.After(c.grantedAt) || !helper.grantedAt.After(c.progress.steppedAt) {
 		c.limitStall(stepLeases * p.s.config.Lease)
 	}
 }
@@ -304,13 +304,13 @@ func (p *groups) excuseStall(c, helper *lease) {
 // hung cancels a part whose device hangs. The other members of its group continue without it.
 func (p *groups) hung(l *lease, reason string) {
 	j, d := l.job, l.device
-	p.s.cancel(l, reason)
+	p.s.cancelLease(l, reason)
 	switch {
-	case l.helps():
+	case l.isHelper():
 		p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
 		j.groupState.disinherit(d.id)
 		p.exclude(d.id)
-	case l.coordinates():
+	case l.isCoordinator():
 		p.coordinatorFailed(l, reason)
 	default:
 		p.s.blame.suspect(j, d, Crashed, reason)
@@ -322,7 +322,7 @@ func (p *groups) hung(l *lease, reason string) {
 // one more lease period, because a first prediction can be far off.
 func (p *groups) disbandIfLate(l *lease) {
 	j, d := l.job, l.device
-	if !l.coordinates() || !p.s.late(l) || !d.fits(j) {
+	if !l.isCoordinator() || !p.s.late(l) || !d.fits(j) {
 		return
 	}
 	if p.s.now.Sub(l.start) > p.s.lateAfter(d.predictRunTime(j))+p.s.config.Lease && p.s.bestHedgeDevice(j) == nil {

@@ -111,8 +111,8 @@ func (p *suspicion) suspect(c failedCheck) {
 	j.groupState.disinheritAll()
 	for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
 		if !l.dismissed && j.Suspects.has(l.device.worker.id) {
-			p.s.cancel(l, reason)
-			p.s.again(j, reason)
+			p.s.cancelLease(l, reason)
+			p.s.requeueIfNeeded(j, reason)
 		}
 	}
 }

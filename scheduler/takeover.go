@@ -25,7 +25,7 @@ func (p *groups) holdHeirs(j *job, most time.Duration) {
 	}
 	for _, id := range j.groupState.heirs {
 		d := p.s.deviceByID[id]
-		if d == nil || !p.mayTakeOver(j) || !p.worthHolding(j, d) || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job != j && !l.preempts() }) {
+		if d == nil || !p.mayTakeOver(j) || !p.worthHolding(j, d) || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job != j && !l.isPreemptor() }) {
 			continue
 		}
 		if k := p.heldFor(d); k == nil || k == j {
@@ -135,10 +135,10 @@ func (p *groups) rescue() {
 
 // successors returns the former helpers that can continue the job, or nil if they lack the memory for it. Idle devices
 // count toward that memory if they can join the group afterwards.
-func (p *groups) successors(j *job, as purpose) (devices []*device) {
+func (p *groups) successors(j *job, usedFor purpose) (devices []*device) {
 	limit := min(p.sizeMax(j.DevicesMax), j.tenant.spareDevices(), ParticipantsMax-len(j.groupState.helpers))
 	for _, id := range j.groupState.heirs {
-		if d := p.s.deviceByID[id]; d != nil && len(devices) < limit && p.s.allows(as, j, d) && (devices == nil || p.compatible(devices[0], d)) {
+		if d := p.s.deviceByID[id]; d != nil && len(devices) < limit && p.s.allows(usedFor, j, d) && (devices == nil || p.compatible(devices[0], d)) {
 			devices = append(devices, d)
 		}
 	}

@@ -143,7 +143,7 @@ func (p *fairness) countJob(j *job, n int) {
 		j.tenant.parkedAggregationJobs += n
 	}
 	for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
-		if !l.over() {
+		if !l.isCancelled() {
 			j.tenant.hold(l.device, n)
 		}
 	}

@@ -19,10 +19,10 @@ type attemptLimit struct {
 	totalLimit   time.Duration // the operator's limit
 	milestone    int           // the number of milestones that the proof has reached
 	keyMilestone int           // the same for its key
-	reported     bool          // a heartbeat has shown the part as running
+	seenRunning  bool          // a heartbeat has shown the part as running
 }
 
-func (s *Scheduler) firstLimit(j *job, d *device) attemptLimit {
+func (s *Scheduler) initialLimit(j *job, d *device) attemptLimit {
 	total := s.config.TimeLimitMax
 	switch {
 	case j.isRegistered() && s.config.LongCircuits:
@@ -34,8 +34,8 @@ func (s *Scheduler) firstLimit(j *job, d *device) attemptLimit {
 	return attemptLimit{timeLimit: limit, stallLimit: limit, totalLimit: total}
 }
 
-// restart gives the attempt its time without progress again, from the given running time on.
-func (a *attemptLimit) restart(ran time.Duration) {
+// restartLimit gives the attempt its time without progress again, from the given running time on.
+func (a *attemptLimit) restartLimit(ran time.Duration) {
 	a.timeLimit = min(max(a.timeLimit, min(ran, durationMax)+a.stallLimit), a.totalLimit)
 }
 
@@ -43,22 +43,22 @@ func (a *attemptLimit) restart(ran time.Duration) {
 // progress also counts for its helpers.
 func (l *lease) extendIfAdvanced(state DeviceState, now time.Time) {
 	// A new leader cannot know when the part last advanced. The worker knows, and applies the limit itself.
-	if l.adopted && !l.reported {
-		l.restart(state.RunningFor)
+	if l.adopted && !l.seenRunning {
+		l.restartLimit(state.RunningFor)
 	}
-	l.reported = true
+	l.seenRunning = true
 	key, proof := milestoneOf(state.Key), milestoneOf(state.Work)
-	if key <= l.keyMilestone && (l.helps() || proof <= l.milestone) {
+	if key <= l.keyMilestone && (l.isHelper() || proof <= l.milestone) {
 		return
 	}
 	l.keyMilestone, l.milestone = max(l.keyMilestone, key), max(l.milestone, proof)
-	l.restart(state.RunningFor)
-	if !l.coordinates() {
+	l.restartLimit(state.RunningFor)
+	if !l.isCoordinator() {
 		return
 	}
 	for _, helper := range l.members()[1:] {
-		if helper.running() {
-			helper.restart(helper.ran(now))
+		if helper.isRunning() {
+			helper.restartLimit(helper.runTime(now))
 		}
 	}
 }
@@ -72,9 +72,9 @@ func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
 		if j.blame.timedOut {
 			return s.config.TimeLimitMax
 		}
-		return min(s.config.timeFor(predicted), s.config.TimeLimitMax)
+		return min(s.config.timeLimitFor(predicted), s.config.TimeLimitMax)
 	}
-	limit := s.config.timeFor(max(predicted, float64(j.Cells)/s.config.RateDefault*1e9))
+	limit := s.config.timeLimitFor(max(predicted, float64(j.Cells)/s.config.RateDefault*1e9))
 	limit += j.valuesDownloadTime() // A running member of a group may wait for the download of another member.
 	if j.blame.timedOut {
 		limit = max(limit, s.config.circuitTimeLimit())
@@ -93,29 +93,31 @@ func (j *job) valuesDownloadTime() time.Duration {
 	return clampDuration(float64(j.ValuesBytes) / feedRateMin * 1e9)
 }
 
-// heldLimit is the time limit by the leader's clock, which already runs while the worker downloads the values.
-func (l *lease) heldLimit() time.Duration { return l.timeLimit + l.job.valuesDownloadTime() }
+// timeLimitWithDownload is the time limit by the leader's clock, which already runs while the worker downloads the values.
+func (l *lease) timeLimitWithDownload() time.Duration {
+	return l.timeLimit + l.job.valuesDownloadTime()
+}
 
-// timeFor is the time limit for a prediction in nanoseconds, before any maximum applies.
-func (c *Config) timeFor(predicted float64) time.Duration {
+// timeLimitFor is the time limit for a prediction in nanoseconds, before any maximum applies.
+func (c *Config) timeLimitFor(predicted float64) time.Duration {
 	return max(clampDuration(predicted*c.TimeLimitFactor), c.TimeLimitMin)
 }
 
 func (c Config) circuitTimeLimit() time.Duration { return cmp.Or(c.CircuitTimeLimit, c.TimeLimitMax) }
 
-// tooSlow tells whether the job is predicted to need more than the longest time limit on the device.
-func (s *Scheduler) tooSlow(d *device, j *job) bool {
+// exceedsLongestLimit tells whether the job is predicted to need more than the longest time limit on the device.
+func (s *Scheduler) exceedsLongestLimit(d *device, j *job) bool {
 	run := d.predictRunTime(j)
 	return run > min(s.config.TimeLimitMax, s.config.circuitTimeLimit()) && run > s.timeLimit(j, d)
 }
 
 // overran ends a part that has exceeded its time limit although its worker should have stopped it.
 func (p *blame) overran(l *lease) {
-	p.s.cancel(l, "the job exceeded its time limit")
-	if l.split() {
+	p.s.cancelLease(l, "the job exceeded its time limit")
+	if l.isSplit() {
 		l.job.groupState.endSplitting()
 		l.job.blame.noteTimeout()
-		if l.coordinates() {
+		if l.isCoordinator() {
 			p.s.groups.attemptFailed(l, "the coordinator exceeded its time limit")
 		}
 		return
@@ -148,5 +150,5 @@ func (p *blame) outOfTime(l *lease, reportedReason string) {
 		p.s.failJob(j, CodeTimeLimit, reason)
 		return
 	}
-	p.s.again(j, reason+"; the next attempt runs alone, with the longest time limit")
+	p.s.requeueIfNeeded(j, reason+"; the next attempt runs alone, with the longest time limit")
 }

@@ -137,7 +137,7 @@ func TestTimeLimitCountsTimeWithoutProgress(t *testing.T) {
 		s.Step(start, JobAccepted{Job: spec})
 		l := s.jobs[spec.ID].leases[0]
 		var ran time.Duration
-		for !l.over() && ran < time.Hour {
+		for !l.isCancelled() && ran < time.Hour {
 			ran += time.Second
 			done := min(c.donePerMinute*ran.Minutes(), c.upTo)
 			state := DeviceState{Device: l.device.id, Running: l.fence, RunningFor: ran, Work: Work{Stage: "commit", Done: done, Begun: done}}

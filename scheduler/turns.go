@@ -95,7 +95,7 @@ func (p *fairness) charge(j *job, d time.Duration) {
 
 // prepay charges a new lease's predicted time.
 func (p *fairness) prepay(l *lease) {
-	p.addPrepaid(l, min(l.predict(), l.timeLimit))
+	p.addPrepaid(l, min(l.predictRunTime(), l.timeLimit))
 	p.charge(l.job, l.prepaid)
 }
 
@@ -133,7 +133,7 @@ func (p *fairness) credit(j *job, d time.Duration) {
 // turns.
 func (p *fairness) settle(l *lease) {
 	p.meter(l.device)
-	if l.over() {
+	if l.isCancelled() {
 		return
 	}
 	p.chargeFeed(l)
@@ -173,11 +173,11 @@ func (p *fairness) addDeviceTime(j *job, d time.Duration) { p.deviceTime[j.Tenan
 // compensate moves the cost of a part that is about to be killed from its tenant to the tenant of the consensus job.
 func (p *fairness) compensate(victim *lease, j *job) {
 	lost := []*lease{victim}
-	if victim.coordinates() {
+	if victim.isCoordinator() {
 		lost = append(lost, victim.job.groupState.helpers...)
 	}
 	for _, l := range lost {
-		if !l.over() {
+		if !l.isCancelled() {
 			p.meter(l.device)
 			p.charge(j, l.used)
 			p.credit(l.job, l.used)
@@ -189,8 +189,8 @@ func (p *fairness) compensate(victim *lease, j *job) {
 // chargeFeed moves a tenant behind the others by the time that its lease was unfed. It is called just before
 // a lease is fed or ends, and does nothing for other leases.
 func (p *fairness) chargeFeed(l *lease) {
-	if l.unfed() {
-		p.charge(l.job, p.s.now.Sub(l.granted))
+	if l.isUnfed() {
+		p.charge(l.job, p.s.now.Sub(l.grantedAt))
 	}
 }
 

@@ -20,7 +20,7 @@ func TestDownloadOfValuesHasItsOwnTime(t *testing.T) {
 	l.step(CallerSeen{e.Job.ID})
 	l.workers["a"].ending = true // Its part is fed, but waits.
 	first := l.leases[l.grants[0].Fence]
-	for !first.over() && l.at.Sub(start) < time.Hour {
+	for !first.isCancelled() && l.at.Sub(start) < time.Hour {
 		l.pass(time.Second)
 		l.step(CallerSeen{e.Job.ID})
 	}
@@ -37,7 +37,7 @@ func TestCoordinatorMayWaitForAHelperThatLoadsValues(t *testing.T) {
 		first := l.leases[l.step(e)[0].Fence]
 		l.workers["a"].stuck = true
 		l.workers["d"].ending = true
-		for !first.over() && l.at.Sub(start) < time.Hour {
+		for !first.isCancelled() && l.at.Sub(start) < time.Hour {
 			l.pass(time.Second)
 		}
 		return l.at.Sub(start)

@@ -17,15 +17,15 @@ func (p *blame) workerVanished(l *lease, reason string) {
 	j := l.job
 	d := l.device
 	w := l.device.worker
-	ran := l.running() || l.begun() && l.start.Before(p.s.now) // The next part seems to begin when the running part expires.
-	if preemptor := d.preemptor(); preemptor != nil {          // The two leases end separately, and the pause ends with the first.
-		d.currentLease().wasHost, preemptor.wasPreemptor = true, true
+	ran := l.isRunning() || l.hasBegun() && l.start.Before(p.s.now) // The next part seems to begin when the running part expires.
+	if preemptor := d.preemptor(); preemptor != nil {               // The two leases end separately, and the pause ends with the first.
+		d.currentLease().wasPaused, preemptor.wasPreemptor = true, true
 	}
-	counts := (ran || l.wasPreemptor) && !l.wasHost && !l.over() && !l.revoking() && !l.helps() && !l.finished && !w.isLeaving() && !j.isSampleCheck()
-	if l.helps() && !l.over() {
+	counts := (ran || l.wasPreemptor) && !l.wasPaused && !l.isCancelled() && !l.isBeingRevoked() && !l.isHelper() && !l.finished && !w.isLeaving() && !j.isSampleCheck()
+	if l.isHelper() && !l.isCancelled() {
 		p.s.groups.helperVanished(l)
 	}
-	p.s.lose(l, reason)
+	p.s.loseLease(l, reason)
 	if !counts {
 		return
 	}
@@ -34,7 +34,7 @@ func (p *blame) workerVanished(l *lease, reason string) {
 	if len(j.blame.lostWorkers) >= isolateAfter && j.state != JobEnded {
 		j.blame.avoid(d)
 		p.isolate(j)
-		if l.open() && !l.coordinates() && !p.onlyWorkerAtFault(j, w) { // A proof that can be joined needs more memory.
+		if l.isInOpenGroup() && !l.isCoordinator() && !p.onlyWorkerAtFault(j, w) { // A proof that can be joined needs more memory.
 			j.blame.vanishedOpen = true
 		}
 	}
@@ -51,7 +51,7 @@ func (p *blame) countLostWorker(j *job, process workerProcess) {
 // advanced forgets one of a job's lost workers whenever an attempt reports more than all earlier reports. An advancing proof soon
 // forgets them all. A job that kills every worker in the same step gains little if a report happens to come later in that step.
 func (p *blame) advanced(l *lease, w Work) {
-	if b := &l.job.blame; !l.helps() && w.Done > b.furthest {
+	if b := &l.job.blame; !l.isHelper() && w.Done > b.furthest {
 		b.furthest = w.Done
 		b.lostWorkers = b.lostWorkers[min(len(b.lostWorkers), 1):]
 	}

@@ -121,12 +121,12 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 	v.Progress = j.shownProgress(s.now)
 	for _, l := range j.leases {
 		v.Devices = append(v.Devices, l.device.id)
-		if l.unfed() {
+		if l.isUnfed() {
 			v.Unfed, v.UnfedOn = l.fence, l.device.worker.id
 		}
 	}
 	for _, l := range j.groupState.helpers {
-		if !l.over() {
+		if !l.isCancelled() {
 			v.Helpers = append(v.Helpers, l.device.id)
 		}
 	}
@@ -200,12 +200,12 @@ func (s *Scheduler) viewDevice(d *device) DeviceView {
 	}
 	for _, l := range d.queue {
 		switch {
-		case l.over():
+		case l.isCancelled():
 		case l == d.preemptor():
-			v.Paused, v.Running, v.Left = v.Running, l.job.ID, max(l.predict()-s.now.Sub(l.granted), 0)
-		case l.begun():
+			v.Paused, v.Running, v.Left = v.Running, l.job.ID, max(l.predictRunTime()-s.now.Sub(l.grantedAt), 0)
+		case l.hasBegun():
 			v.Running, v.Left = l.job.ID, l.shownLeft(s.now)
-		case l.split() && l.group.resumed && d.queue[0].preempts() && d.queue[0] == d.currentLease(): // It succeeds a paused helper.
+		case l.isSplit() && l.group.resumed && d.queue[0].isPreemptor() && d.queue[0] == d.currentLease(): // It succeeds a paused helper.
 			v.Paused = l.job.ID
 		default:
 			v.Waiting = append(v.Waiting, l.job.ID)

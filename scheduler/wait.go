@@ -45,7 +45,7 @@ func (s *Scheduler) predictWait(a AdmissionRequest) time.Duration {
 
 // isUnused tells whether the device has no live lease, and is not kept for a job.
 func (d *device) isUnused() bool {
-	return d.reservedFor == nil && !slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.over() })
+	return d.reservedFor == nil && !slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.isCancelled() })
 }
 
 // queuedBefore is how long the devices need for the tenant's work that no device has yet. Jobs that do not fit the
@@ -114,11 +114,11 @@ func (s *Scheduler) fill(devices []*device, t *tenant, c Class, work time.Durati
 	for i, d := range devices {
 		for _, l := range d.queue {
 			switch {
-			case l.over() || l.job.tenant != t || l.job.Class > c || l.helps():
-			case l.begun():
-				busy[i] += l.remaining(s.now)
+			case l.isCancelled() || l.job.tenant != t || l.job.Class > c || l.isHelper():
+			case l.hasBegun():
+				busy[i] += l.remainingSinceStart(s.now)
 			default:
-				busy[i] += l.predict()
+				busy[i] += l.predictRunTime()
 			}
 		}
 	}

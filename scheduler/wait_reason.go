@@ -124,13 +124,13 @@ func (s *Scheduler) explain(j *job) explanation {
 func (p *groups) whyNotJoined(l *lease) string {
 	j, d := l.job, l.device
 	switch {
-	case !p.splittable(j) || j.Cells < p.s.config.SplitCells || l.predict() < joinableFrom || !p.s.anyIdle():
+	case !p.splittable(j) || j.Cells < p.s.config.SplitCells || l.predictRunTime() < joinableFrom || !p.s.anyIdle():
 		return ""
 	case p.exclusions(d, &j.Job) != 0:
 		return p.whyNoCapacity(d, &j.Job)
 	case !d.worker.link.grows:
 		return fmt.Sprintf("%s runs a release whose proofs cannot be joined", d.id)
-	case l.open() || d.maxBlocks(j) == j.SplitProfile.Blocks || d.opensFrugally(j):
+	case l.isInOpenGroup() || d.maxBlocks(j) == j.SplitProfile.Blocks || d.opensFrugally(j):
 	case d.isGPU || j.effectivePlans.first(AsFrugalCoordinator) == nil:
 		return fmt.Sprintf("the proof cannot be joined, because %s lacks the memory for all its blocks", d.id)
 	case !d.worker.link.growsFrugally:

@@ -35,7 +35,7 @@ func (s *Scheduler) busyWorkers() int {
 	}
 	for _, d := range s.devices {
 		for _, l := range d.queue {
-			if l.over() || l.helps() {
+			if l.isCancelled() || l.isHelper() {
 				continue
 			}
 			keep(d)
@@ -51,12 +51,12 @@ func (s *Scheduler) busyWorkers() int {
 // lease's device holds the whole job.
 func (p *groups) neededMembers(l *lease) []*device {
 	j := l.job
-	if !l.coordinates() || l.device.fits(j) {
+	if !l.isCoordinator() || l.device.fits(j) {
 		return nil
 	}
 	members := []*device{l.device}
 	for _, h := range j.groupState.helpers {
-		if !h.over() {
+		if !h.isCancelled() {
 			members = append(members, h.device)
 		}
 	}

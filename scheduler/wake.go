@@ -15,7 +15,7 @@ func (s *Scheduler) scheduleTick() {
 	}
 	waiting := s.waiting() > 0
 	if s.expiries.len() > 0 {
-		considerWake(s.expiries.first().expires, "a lease expires")
+		considerWake(s.expiries.first().expiresAt, "a lease expires")
 	}
 	if s.attachments.callers.len() > 0 {
 		considerWake(s.attachments.callers.first().caller.due, "a caller may be absent")
@@ -47,7 +47,7 @@ func (s *Scheduler) scheduleTick() {
 			considerWake(s.disbelieveAt(l), "a new device is late")
 		}
 		if idle {
-			if l := d.currentLease(); l != nil && l.open() && !l.helps() {
+			if l := d.currentLease(); l != nil && l.isInOpenGroup() && !l.isHelper() {
 				considerWake(s.groups.joinableAt(l), "idle devices may join a proof")
 			}
 			// hedgeAt looks at all devices, and is never earlier than lateAt.

@@ -26,7 +26,7 @@ func (p *checks) invalidWitness(j *job, d *device, r Report) {
 	case j.leasesNeeded() == 0 && slices.ContainsFunc(j.leases, func(l *lease) bool { return !j.blame.avoids(l.device) }):
 		// Another worker is already proving the job.
 	case p.s.another(j) || p.s.groups.oversized(j) && len(j.checks.invalidOn) < invalidReportsMax:
-		p.s.again(j, reason+"; another worker will check the witness")
+		p.s.requeueIfNeeded(j, reason+"; another worker will check the witness")
 	case j.isAttached():
 		p.s.failJob(j, CodeInvalidWitness, reason+"; there is no other worker to ask, and no voter has the witness")
 	case p.s.groups.oversized(j):
@@ -44,7 +44,7 @@ func (p *checks) requestWitnessCheck(j *job, d *device, reason string) {
 		return
 	}
 	p.s.dequeue(j)
-	p.s.cancelAll(j, "a voter is checking whether the witness is invalid")
+	p.s.cancelJobLeases(j, "a voter is checking whether the witness is invalid")
 	p.s.setState(j, JobDisputed)
 	j.decision = decisionText(reason + "; a voter will check the witness, because there is no other worker")
 	p.disputes[j.ID] = &dispute{witness: reason}

@@ -41,7 +41,7 @@ func (s *Scheduler) handleWorkerLost(e WorkerLost) {
 	s.recordDecision(Decision{Kind: "worker-lost", Device: DeviceID(w.id), Reason: reason})
 	for _, d := range w.devices {
 		for len(d.incoming) > 0 {
-			d.incoming[0].forgetThief()
+			d.incoming[0].clearThief()
 		}
 		if e.Dead {
 			s.loseAllLeases(d, reason)

@@ -49,11 +49,11 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 			case kept[l.fence]:
 			case e.Process != w.process:
 				s.blame.workerVanished(l, reason)
-			case !l.over() && slices.ContainsFunc(resident, l.hasRankOf): // The worker has missed its renewed fence.
+			case !l.isCancelled() && slices.ContainsFunc(resident, l.hasRankOf): // The worker has missed its renewed fence.
 				s.groups.leaseExpired(l)
-				s.lose(l, "the worker reconnected with an earlier fence")
+				s.loseLease(l, "the worker reconnected with an earlier fence")
 			default:
-				s.lose(l, reason)
+				s.loseLease(l, reason)
 			}
 		}
 	}
@@ -124,8 +124,8 @@ func (s *Scheduler) offer(w *worker, e WorkerJoined) {
 
 // resumes tells whether a resident part goes on under its lease.
 func (s *Scheduler) resumes(l *lease, w *worker, r Resident) bool {
-	return !l.over() && !l.dismissed && l.device.worker == w && l.device.id == r.Device && l.job.ID == r.Job &&
-		!l.device.quarantined && (!l.revoking() || r.Started || r.Finished)
+	return !l.isCancelled() && !l.dismissed && l.device.worker == w && l.device.id == r.Device && l.job.ID == r.Job &&
+		!l.device.quarantined && (!l.isBeingRevoked() || r.Started || r.Finished)
 }
 
 // direct answers one resident part, and tells whether it is kept.
@@ -133,7 +133,7 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	if kept[r.Fence] {
 		delete(kept, r.Fence)
 		l := s.leases[r.Fence]
-		s.keep(l, "the job had already started")
+		s.abandonRevocation(l, "the job had already started")
 		delete(s.leases, l.fence)
 		l.fence = s.nextFence()
 		s.leases[l.fence] = l
@@ -150,8 +150,8 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		s.suspicion.suspect(s.suspicion.inResident(w, r))
 		return false
 	}
-	if !r.Helps && len(j.leases) > 0 && j.leases[0].unfed() { // This comes first, so that a coordinator keeps its helpers.
-		s.cancel(j.leases[0], "an earlier worker is back, and has the traces")
+	if !r.Helps && len(j.leases) > 0 && j.leases[0].isUnfed() { // This comes first, so that a coordinator keeps its helpers.
+		s.cancelLease(j.leases[0], "an earlier worker is back, and has the traces")
 	}
 	if r.Started || r.Finished { // The job's wait in the queue ended under an earlier lease.
 		j.waitCounted = true
@@ -160,13 +160,13 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	if r.grouped() {
 		l = s.groups.adopt(j, d, r)
 	} else {
-		l = s.attach(j, d, role{})
+		l = s.createLease(j, d, role{})
 	}
-	l.alone = l.alone && d.leaseCount() == 1 && !r.Finished // The part began before its job was isolated.
+	l.exclusive = l.exclusive && d.leaseCount() == 1 && !r.Finished // The part began before its job was isolated.
 	l.adopted = true
 	l.plan = r.Plan
 	if r.Started {
-		l.awaitAge()
+		l.markAgeUnknown()
 	}
 	if r.Helps {
 		s.resume(l, r, "the device is a helper for a job that has no proof yet")
@@ -177,10 +177,10 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	if j.leasesNeeded() == 0 {
 		s.dequeue(j)
 	}
-	s.again(j, "a second device must repeat the proof") // A parked job was not in the queue.
+	s.requeueIfNeeded(j, "a second device must repeat the proof") // A parked job was not in the queue.
 	why = "no other device has the job"
 	if j.leasesNeeded() < 0 {
-		l.hedge, why = true, "this attempt began before the job's other attempt"
+		l.isHedge, why = true, "this attempt began before the job's other attempt"
 		s.hedgeCount++
 	}
 	j.decision = decisionText("adopted from " + string(d.id))
@@ -190,7 +190,7 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 }
 
 func (s *Scheduler) resume(l *lease, r Resident, reason string) {
-	s.extend(l)
+	s.renewLease(l)
 	s.fairness.meter(l.device)
 	l.listed = true
 	l.finished = r.Finished
@@ -198,8 +198,8 @@ func (s *Scheduler) resume(l *lease, r Resident, reason string) {
 	if r.Fed || r.Finished && !r.Helps { // A helper may have ended because its witness never came.
 		s.attachments.fed(l)
 	}
-	if (r.Started || r.Finished) && !l.unfed() && l != l.device.preemptor() {
-		s.started(l, 0)
+	if (r.Started || r.Finished) && !l.isUnfed() && l != l.device.preemptor() {
+		s.markRunning(l, 0)
 	}
 	s.emit(Directive{Worker: l.device.worker.id, Fence: r.Fence, Order: KeepComputing, Renewed: l.fence, Reason: reason})
 	s.groups.reconnected(l, r)
@@ -216,7 +216,7 @@ func (r Resident) rank() int {
 // isPreemptorOn tells whether the part may run while another part of the device is paused. Only a helper is paused for a job
 // of another class than consensus. A guest that has outlasted its helper stays a guest, because its worker cannot pause it.
 func (r Resident) isPreemptorOn(d *device, j *job) bool {
-	hosts := func(l *lease) bool { return l.job != j && l.running() && !l.over() }
+	hosts := func(l *lease) bool { return l.job != j && l.isRunning() && !l.isCancelled() }
 	outlasted := r.Started && !slices.ContainsFunc(d.queue, hosts)
 	return r.Preempts && !r.Finished && (j.Class == Consensus || helperOn(d) != nil || outlasted)
 }
@@ -239,7 +239,7 @@ func (s *Scheduler) unfit(w *worker, r Resident) string {
 		return "the part's seat is invalid"
 	case !d.mayFit(j) && !(r.grouped() && s.groups.maxBlocksOf(d, &j.Job) > 0):
 		return "the job does not fit the device"
-	case d.leaseCount() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.alone && !l.over() }) || j.blame.alone && d.leaseCount() > 0 && !r.Started:
+	case d.leaseCount() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.exclusive && !l.isCancelled() }) || j.blame.alone && d.leaseCount() > 0 && !r.Started:
 		return "the device's queue is full"
 	case !r.Finished && !j.isAttached() && !(r.isPreemptorOn(d, j) && d.preemptor() == nil) && d.unfinishedStoredCount() >= s.queueDepthOf(d): // only its caller could replace an attached witness
 		return "the device is limited to one job at a time until one of its proofs is released"
