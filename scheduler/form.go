@@ -150,7 +150,7 @@ func (p *groups) place(j *job) bool {
 				p.s.cancelLease(l, "the job starts again")
 			}
 		}
-	case p.s.awaitsWorker(j, devices[0]):
+	case p.s.shouldWaitForEarlierWorker(j, devices[0]):
 		p.endHolds(j)
 	case !j.tenant.mayUseAll(devices) || j.isAttached() && !p.s.attachments.mayFeed(j):
 		p.releaseDevices(j)

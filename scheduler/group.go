@@ -233,7 +233,7 @@ func (p *groups) leaseLost(l *lease, reason string) {
 		if l.job.leasesNeeded() > 0 { // A hedge may go on.
 			p.holdHeirs(l.job, 2*p.s.config.Lease)
 		}
-		if l.group == l.job.groupState.last && (l.group.participants[0].missing.IsZero() || l.job.leasesNeeded() <= 0) {
+		if l.group == l.job.groupState.last && (l.group.participants[0].missingSince.IsZero() || l.job.leasesNeeded() <= 0) {
 			p.disband(l.job, "the coordinator is gone: "+reason)
 		}
 	}
@@ -242,8 +242,8 @@ func (p *groups) leaseLost(l *lease, reason string) {
 // helperLost frees the seat of a helper, unless its worker may return, and predicts the group's end again.
 func (p *groups) helperLost(l *lease) {
 	at := &l.group.participants[l.rank]
-	l.group.disturbed, at.Left = true, at.missing.IsZero()
-	at.worked = l.progress.steps > 0 && !p.s.now.Before(l.warmAt)
+	l.group.disturbed, at.Left = true, at.missingSince.IsZero()
+	at.hasResults = l.progress.steps > 0 && !p.s.now.Before(l.warmAt)
 	if l.job.isAttached() && !l.isFed() { // It has nothing to take over with.
 		l.job.groupState.disinherit(l.device.id)
 	}

@@ -9,11 +9,11 @@ import (
 // A part of a group outlives its lease like a whole proof does. When its worker reconnects, the part gets its seat back,
 // from the same leader or from the next leader.
 
-// leaseExpired keeps the seat of a long part whose lease is about to end although its worker may still be proving.
-func (p *groups) leaseExpired(l *lease) {
+// keepRankAfterExpiry keeps the seat of a long part whose lease is about to end although its worker may still be proving.
+func (p *groups) keepRankAfterExpiry(l *lease) {
 	if l.group != nil && l.mayBeRunning(p.s.now) && !l.dismissed && p.s.mayBeLong(l.job, l.device) {
-		l.group.participants[l.rank].missing = p.s.now
-		l.group.participants[l.rank].leased = true
+		l.group.participants[l.rank].missingSince = p.s.now
+		l.group.participants[l.rank].leaseExpiredHere = true
 		if l.unreachable && !l.job.hasHelpers(l.group) { // Its former helpers keep their traces only briefly.
 			l.job.groupState.deserted = l.group
 		}
@@ -22,11 +22,11 @@ func (p *groups) leaseExpired(l *lease) {
 
 // awaitsCoordinator reports whether the lease belongs to a group whose coordinator has not reconnected yet.
 func (l *lease) awaitsCoordinator() bool {
-	return l.group != nil && len(l.job.leases) == 0 && !l.group.participants[0].missing.IsZero()
+	return l.group != nil && len(l.job.leases) == 0 && !l.group.participants[0].missingSince.IsZero()
 }
 
-// grouped reports whether the part belongs to a group, which may have only one seat.
-func (r Resident) grouped() bool { return r.Helps || r.IsCoordinator || r.Open }
+// isInGroup reports whether the part belongs to a group, which may have only one seat.
+func (r Resident) isInGroup() bool { return r.Helps || r.IsCoordinator || r.Open }
 
 // hasValidRank reports whether the part's own list of seats has the part at its position.
 func (r Resident) hasValidRank() bool {
@@ -61,21 +61,21 @@ func (j *job) hasConnectedAttempt() bool {
 	return slices.ContainsFunc(j.leases, func(l *lease) bool { return l.device.worker.connected })
 }
 
-// awaits reports whether the roster keeps a seat for the resident part.
-func (r *group) awaits(part Resident) bool {
-	return part.Rank < len(r.participants) && r.participants[part.Rank].Device == part.Device && !r.participants[part.Rank].missing.IsZero()
+// expectsReturnOf reports whether the roster keeps a seat for the resident part.
+func (r *group) expectsReturnOf(part Resident) bool {
+	return part.Rank < len(r.participants) && r.participants[part.Rank].Device == part.Device && !r.participants[part.Rank].missingSince.IsZero()
 }
 
-// unwanted says why a resident part of a group is not adopted, or returns "". granted says whether the part can have
+// whyNotNeeded says why a resident part of a group is not adopted, or returns "". granted says whether the part can have
 // been granted to the device, if the leader does not know its group.
-func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {
+func (p *groups) whyNotNeeded(j *job, d *device, r Resident, granted bool) string {
 	known := j.groupOf(r)
-	awaited := known != nil && known.awaits(r)
+	awaited := known != nil && known.expectsReturnOf(r)
 	otherGroup := j.hasOtherGroup(known)
 	switch {
-	case !granted && !(awaited && (known.confirmed || known.participants[r.Rank].leased)):
+	case !granted && !(awaited && (known.confirmed || known.participants[r.Rank].leaseExpiredHere)):
 		return "the job was not granted to this device"
-	case otherGroup && len(j.leases) == 0 && r.IsCoordinator && !(r.hasProgress(j) && r.finishesAlone(j, d)):
+	case otherGroup && len(j.leases) == 0 && r.IsCoordinator && !(r.hasProgress(j) && r.canFinishAlone(j, d)):
 		return "the job has another group"
 	case !r.Helps:
 		return ""
@@ -84,7 +84,7 @@ func (p *groups) unwanted(j *job, d *device, r Resident, granted bool) string {
 	case known == nil && (j.groupState.last != nil || j.hasConnectedAttempt() || r.Fence.Term == p.s.term):
 		return "the helper's group has ended"
 	case known == nil:
-	case known.participants[0].missing.IsZero() && j.coordinator(known) == nil:
+	case known.participants[0].missingSince.IsZero() && j.coordinator(known) == nil:
 		return "the coordinator is gone"
 	case !awaited && (known.confirmed || r.Rank < len(known.participants)):
 		return "the helper's seat is no longer kept"
@@ -100,12 +100,12 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	}
 	p.learnParticipants(known, r)
 	at := &known.participants[r.Rank]
-	at.missing = time.Time{}
+	at.missingSince = time.Time{}
 	at.Left = false
 	j.groupState.deserted = nil
 	if r.IsCoordinator && j.hasOtherGroup(known) { // It continues alone, as a hedge.
 		for i := 1; i < len(known.participants); i++ {
-			known.participants[i].Left, known.participants[i].missing = true, time.Time{}
+			known.participants[i].Left, known.participants[i].missingSince = true, time.Time{}
 		}
 	} else if r.IsCoordinator && j.groupState.last != known {
 		j.groupState.last, j.groupState.heirs = known, nil
@@ -141,29 +141,29 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 // that the coordinator does not know count as having left, because their workers may have seen the witness.
 func (p *groups) learnParticipants(known *group, r Resident) {
 	confirms := !known.confirmed && !r.Helps
-	for i, said := range r.Participants {
-		at := participantRecord{Participant: said}
-		at.Left = said.Left || known.confirmed
+	for i, announced := range r.Participants {
+		at := participantRecord{Participant: announced}
+		at.Left = announced.Left || known.confirmed
 		if !at.Left {
-			at.missing = p.s.now
+			at.missingSince = p.s.now
 		}
 		switch {
 		case i == len(known.participants):
 			known.participants = append(known.participants, at)
-		case confirms && (known.participants[i].Device != said.Device || said.Left):
+		case confirms && (known.participants[i].Device != announced.Device || announced.Left):
 			known.participants[i] = at
 		}
 	}
 	if confirms {
 		for i := len(r.Participants); i < len(known.participants); i++ {
-			known.participants[i].Left, known.participants[i].missing = true, time.Time{}
+			known.participants[i].Left, known.participants[i].missingSince = true, time.Time{}
 		}
 		known.confirmed = true
 	}
 }
 
-// reconnected brings a member of an open group up to date, because a Regroup may have been lost with its session.
-func (p *groups) reconnected(l *lease, r Resident) {
+// resyncAfterReconnect brings a member of an open group up to date, because a Regroup may have been lost with its session.
+func (p *groups) resyncAfterReconnect(l *lease, r Resident) {
 	l.progress.at = p.s.now
 	sameLeftFlag := func(a, b Participant) bool { return a.Left == b.Left }
 	if l.isInOpenGroup() && l.group.confirmed && !slices.EqualFunc(l.group.copyParticipants(), r.Participants, sameLeftFlag) {

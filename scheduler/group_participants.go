@@ -47,11 +47,11 @@ type group struct {
 // participantRecord is a Seat and what the leader knows about it.
 type participantRecord struct {
 	Participant
-	// missing is since when the seat has had no lease although its worker may still be proving. It is zero otherwise.
-	missing   time.Time
-	leased    bool // a lease of this leader has expired in the seat
-	worked    bool // the helper had warmed up and made a step when its lease ended
-	unreached bool // the coordinator has said that it cannot connect to the worker
+	// missingSince is since when the seat has had no lease although its worker may still be proving. It is zero otherwise.
+	missingSince     time.Time
+	leaseExpiredHere bool // a lease of this leader has expired in the seat
+	hasResults       bool // the helper had warmed up and made a step when its lease ended
+	unreached        bool // the coordinator has said that it cannot connect to the worker
 }
 
 // add gives a new lease the next position.
@@ -97,7 +97,7 @@ func (r *group) hasSeen(w WorkerID) bool {
 func (r *group) hasResults(d *device) bool {
 	for _, at := range slices.Backward(r.participants) {
 		if at.Device == d.id {
-			return at.worked
+			return at.hasResults
 		}
 	}
 	return false
@@ -186,7 +186,7 @@ func (r *group) markDeviceLeft(id DeviceID) {
 	for i := range r.participants {
 		if at := &r.participants[i]; at.Device == id {
 			at.Left = true
-			at.missing = time.Time{}
+			at.missingSince = time.Time{}
 		}
 	}
 }

@@ -19,7 +19,7 @@ func (p *groups) smallGroup(j *job, candidates []*device, most int) *groupPlan {
 	spread(nil, candidates)
 	devices := p.firstGroupThatFits(&j.Job, candidates, min(p.sizeLimit(&j.Job), most))
 	p.chooseCoordinator(j, devices)
-	if devices == nil || !p.connected(devices) || p.s.awaitsWorker(j, devices[0]) {
+	if devices == nil || !p.connected(devices) || p.s.shouldWaitForEarlierWorker(j, devices[0]) {
 		return nil
 	}
 	return p.divide(j, devices)

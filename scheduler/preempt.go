@@ -144,7 +144,7 @@ func (p *preemption) preempt(j *job) bool {
 			}
 		case d.preemptor() != nil:
 			likely = min(likely, d.preemptor().predictRunTime())
-		case d.leaseCount() >= p.s.config.QueueDepth, p.s.awaitsWorker(j, d):
+		case d.leaseCount() >= p.s.config.QueueDepth, p.s.shouldWaitForEarlierWorker(j, d):
 		case l.pausableFor(j):
 			if p.mayPause(l) && (pause == nil || cmp.Or(len(l.job.groupState.helpers)-len(pause.job.groupState.helpers), cmp.Compare(d.predictRunTime(j), pause.device.predictRunTime(j))) < 0) {
 				pause = l

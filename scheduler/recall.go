@@ -127,7 +127,7 @@ func (p *groups) pauseFor(j *job, helpers []*lease) bool {
 	var best *lease
 	bestCost := 0
 	for _, h := range helpers {
-		if h.isCancelled() || h.job == j || !p.s.preemption.mayHost(h, j) || !p.wants(j, h.device) || p.s.awaitsWorker(j, h.device) {
+		if h.isCancelled() || h.job == j || !p.s.preemption.mayHost(h, j) || !p.wants(j, h.device) || p.s.shouldWaitForEarlierWorker(j, h.device) {
 			continue
 		}
 		cost := len(h.job.groupState.helpers)
@@ -181,7 +181,7 @@ func (p *groups) displaces(j *job, helper *lease) bool {
 	if helper.isCancelled() || helper.job == j || helper.device.leaseCount() > 1 || !p.spares(helper, j.Class == Consensus) {
 		return false
 	}
-	return p.yieldsTo(helper, j) && p.wants(j, helper.device) && !p.s.awaitsWorker(j, helper.device)
+	return p.yieldsTo(helper, j) && p.wants(j, helper.device) && !p.s.shouldWaitForEarlierWorker(j, helper.device)
 }
 
 // displacesOwnHelper reports whether a job can make room within its tenant's limit by a recall.

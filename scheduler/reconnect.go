@@ -4,11 +4,11 @@ import "slices"
 
 // A worker that is only cut off from the leader is still proving, and its progress is worth keeping.
 
-// reconnectShare is the share of its predicted time for which a long job waits for its earlier worker.
-const reconnectShare = 0.1
+// reconnectWaitFraction is the share of its predicted time for which a long job waits for its earlier worker.
+const reconnectWaitFraction = 0.1
 
-// long tells whether repeating the job on the device would cost more than a lease period.
-func (s *Scheduler) long(j *job, d *device) bool { return d.predictRunTime(j) > s.config.Lease }
+// isLongOn tells whether repeating the job on the device would cost more than a lease period.
+func (s *Scheduler) isLongOn(j *job, d *device) bool { return d.predictRunTime(j) > s.config.Lease }
 
 // mayBeLong is long for a part that is already running, which may take half as long again as predicted.
 func (s *Scheduler) mayBeLong(j *job, d *device) bool {
@@ -26,16 +26,16 @@ func (s *Scheduler) noteReachable() {
 	}
 }
 
-// awaitsWorker tells whether a job must not start on the device yet, because a worker that is proving it may reconnect.
-func (s *Scheduler) awaitsWorker(j *job, d *device) bool {
-	if j.orphanedSince.IsZero() || !s.long(j, d) {
+// shouldWaitForEarlierWorker tells whether a job must not start on the device yet, because a worker that is proving it may reconnect.
+func (s *Scheduler) shouldWaitForEarlierWorker(j *job, d *device) bool {
+	if j.orphanedSince.IsZero() || !s.isLongOn(j, d) {
 		return false
 	}
 	since := j.orphanedSince
 	if s.reachableSince.After(since) {
 		since = s.reachableSince
 	}
-	until := since.Add(min(s.config.JoinGrace, clampDuration(float64(d.predictRunTime(j))*reconnectShare)))
+	until := since.Add(min(s.config.JoinGrace, clampDuration(float64(d.predictRunTime(j))*reconnectWaitFraction)))
 	if !s.now.Before(until) {
 		return false
 	}
@@ -54,7 +54,7 @@ func (s *Scheduler) hasHeadStart(j *job, d *device, r Resident) bool {
 	if len(j.leases) != 1 || j.checks.wanted != 1 || j.hasLeaseOnWorker(d.worker) || !s.mayBeLong(j, d) {
 		return false
 	}
-	return r.hasProgress(j) && (r.finishesAlone(j, d) || j.hasHelpers(j.groupOf(r)))
+	return r.hasProgress(j) && (r.canFinishAlone(j, d) || j.hasHelpers(j.groupOf(r)))
 }
 
 // hasProgress reports whether the part has begun to prove. An attached part needs its witness for that.
@@ -62,7 +62,7 @@ func (r Resident) hasProgress(j *job) bool {
 	return r.Finished || r.Started && (!j.isAttached() || r.Fed)
 }
 
-// finishesAlone reports whether the part can make the proof without helpers.
-func (r Resident) finishesAlone(j *job, d *device) bool {
+// canFinishAlone reports whether the part can make the proof without helpers.
+func (r Resident) canFinishAlone(j *job, d *device) bool {
 	return !r.IsCoordinator || r.Finished || r.Open && d.fits(j)
 }

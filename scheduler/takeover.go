@@ -48,13 +48,13 @@ func (p *groups) disinheritWorker(w *worker) {
 
 // worthHolding reports whether a helper's results are worth more than its device is to the waiting jobs.
 func (p *groups) worthHolding(j *job, helper *device) bool {
-	return p.s.long(j, helper) || p.oversized(j) || j.caller.excused
+	return p.s.isLongOn(j, helper) || p.oversized(j) || j.caller.excused
 }
 
 // awaitsCoordinator reports whether the coordinator of the job's latest group may still reconnect.
 func (p *groups) awaitsCoordinator(j *job) bool {
 	r := j.groupState.last
-	if r == nil || r.participants[0].missing.IsZero() || len(p.s.devices) == 0 {
+	if r == nil || r.participants[0].missingSince.IsZero() || len(p.s.devices) == 0 {
 		return false
 	}
 	if j.groupState.deserted == r { // No helper can reach it. It gets only the time that any worker needs after the leader's own outage.
@@ -67,7 +67,7 @@ func (p *groups) awaitsCoordinator(j *job) bool {
 	if len(j.groupState.helpers) > 0 {
 		timed = j.groupState.helpers[0].device
 	}
-	return p.s.awaitsWorker(j, timed)
+	return p.s.shouldWaitForEarlierWorker(j, timed)
 }
 
 // endIfAbandoned cancels the helpers of a coordinator that has not reconnected in time. The helpers also keep waiting if
@@ -75,10 +75,10 @@ func (p *groups) awaitsCoordinator(j *job) bool {
 func (p *groups) endIfAbandoned(j *job) {
 	r := j.groupState.last
 	replaced := slices.ContainsFunc(j.leases, func(l *lease) bool { return !l.adopted && l.device.worker.connected })
-	if r == nil || r.participants[0].missing.IsZero() || !replaced && p.awaitsCoordinator(j) {
+	if r == nil || r.participants[0].missingSince.IsZero() || !replaced && p.awaitsCoordinator(j) {
 		return
 	}
-	r.participants[0].missing = time.Time{}
+	r.participants[0].missingSince = time.Time{}
 	if j.groupState.deserted == r {
 		j.orphanedSince = time.Time{}
 	}

@@ -32,13 +32,13 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 	w.newcomer = e.Newcomer
 	w.keepsWitness = e.KeepsWitness
 	w.plans = e.Plans
-	s.offer(w, e)
+	s.updateDevices(w, e)
 
 	kept := map[Fence]bool{}
 	resident := slices.Clone(e.Resident[:min(len(e.Resident), residentsMax)])
-	slices.SortStableFunc(resident, func(a, b Resident) int { return a.rank() - b.rank() })
+	slices.SortStableFunc(resident, func(a, b Resident) int { return a.adoptionOrder() - b.adoptionOrder() })
 	for _, r := range resident {
-		if l := s.leases[r.Fence]; l != nil && s.resumes(l, w, r) {
+		if l := s.leases[r.Fence]; l != nil && s.canKeepLease(l, w, r) {
 			kept[r.Fence] = true
 		}
 	}
@@ -50,7 +50,7 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 			case e.Process != w.process:
 				s.blame.workerVanished(l, reason)
 			case !l.isCancelled() && slices.ContainsFunc(resident, l.hasRankOf): // The worker has missed its renewed fence.
-				s.groups.leaseExpired(l)
+				s.groups.keepRankAfterExpiry(l)
 				s.loseLease(l, "the worker reconnected with an earlier fence")
 			default:
 				s.loseLease(l, reason)
@@ -61,7 +61,7 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 	s.rates.recount = true
 	idle := true
 	for _, r := range resident {
-		if s.direct(w, r, kept) {
+		if s.keepAdoptOrCancel(w, r, kept) {
 			idle = false
 		}
 	}
@@ -74,8 +74,8 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 	s.evictUnstarted(w)
 }
 
-// offer brings the worker's devices up to date.
-func (s *Scheduler) offer(w *worker, e WorkerJoined) {
+// updateDevices brings the worker's devices up to date.
+func (s *Scheduler) updateDevices(w *worker, e WorkerJoined) {
 	offered := map[DeviceID]bool{}
 	for _, o := range e.Devices[:min(len(e.Devices), devicesPerWorkerMax)] {
 		if !strings.HasPrefix(string(o.ID), string(w.id)+"/") || offered[o.ID] {
@@ -122,14 +122,14 @@ func (s *Scheduler) offer(w *worker, e WorkerJoined) {
 	s.quarantine.offered(w)
 }
 
-// resumes tells whether a resident part goes on under its lease.
-func (s *Scheduler) resumes(l *lease, w *worker, r Resident) bool {
+// canKeepLease tells whether a resident part goes on under its lease.
+func (s *Scheduler) canKeepLease(l *lease, w *worker, r Resident) bool {
 	return !l.isCancelled() && !l.dismissed && l.device.worker == w && l.device.id == r.Device && l.job.ID == r.Job &&
 		!l.device.quarantined && (!l.isBeingRevoked() || r.Started || r.Finished)
 }
 
-// direct answers one resident part, and tells whether it is kept.
-func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
+// keepAdoptOrCancel answers one resident part, and tells whether it is kept.
+func (s *Scheduler) keepAdoptOrCancel(w *worker, r Resident, kept map[Fence]bool) bool {
 	if kept[r.Fence] {
 		delete(kept, r.Fence)
 		l := s.leases[r.Fence]
@@ -137,13 +137,13 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		delete(s.leases, l.fence)
 		l.fence = s.nextFence()
 		s.leases[l.fence] = l
-		s.resume(l, r, "the lease is still valid")
+		s.resumeLease(l, r, "the lease is still valid")
 		return true
 	}
 	j, d := s.jobs[r.Job], s.deviceByID[r.Device]
-	why := s.unfit(w, r)
+	why := s.whyNotAdoptable(w, r)
 	if why == "" {
-		why = s.unwanted(j, d, r)
+		why = s.whyNotNeeded(j, d, r)
 	}
 	if why != "" {
 		s.emit(Directive{Worker: w.id, Fence: r.Fence, Order: CancelStale, Reason: why})
@@ -157,7 +157,7 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		j.waitCounted = true
 	}
 	var l *lease
-	if r.grouped() {
+	if r.isInGroup() {
 		l = s.groups.adopt(j, d, r)
 	} else {
 		l = s.createLease(j, d, role{})
@@ -169,7 +169,7 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 		l.markAgeUnknown()
 	}
 	if r.Helps {
-		s.resume(l, r, "the device is a helper for a job that has no proof yet")
+		s.resumeLease(l, r, "the device is a helper for a job that has no proof yet")
 		return true
 	}
 	s.counters.Adoptions++
@@ -185,11 +185,11 @@ func (s *Scheduler) direct(w *worker, r Resident, kept map[Fence]bool) bool {
 	}
 	j.decision = decisionText("adopted from " + string(d.id))
 	s.recordDecision(Decision{Kind: "adopt", Job: j.ID, Device: d.id, Fence: l.fence, Reason: why})
-	s.resume(l, r, "adopted, because "+why)
+	s.resumeLease(l, r, "adopted, because "+why)
 	return true
 }
 
-func (s *Scheduler) resume(l *lease, r Resident, reason string) {
+func (s *Scheduler) resumeLease(l *lease, r Resident, reason string) {
 	s.renewLease(l)
 	s.fairness.meter(l.device)
 	l.listed = true
@@ -202,11 +202,11 @@ func (s *Scheduler) resume(l *lease, r Resident, reason string) {
 		s.markRunning(l, 0)
 	}
 	s.emit(Directive{Worker: l.device.worker.id, Fence: r.Fence, Order: KeepComputing, Renewed: l.fence, Reason: reason})
-	s.groups.reconnected(l, r)
+	s.groups.resyncAfterReconnect(l, r)
 }
 
-// rank orders the parts of a worker for adoption. A device may keep only one, which must be the one with the progress.
-func (r Resident) rank() int {
+// adoptionOrder orders the parts of a worker for adoption. A device may keep only one, which must be the one with the progress.
+func (r Resident) adoptionOrder() int {
 	if r.Finished || r.Started && !r.Preempts {
 		return 0
 	}
@@ -221,8 +221,8 @@ func (r Resident) isPreemptorOn(d *device, j *job) bool {
 	return r.Preempts && !r.Finished && (j.Class == Consensus || helperOn(d) != nil || outlasted)
 }
 
-// unfit says why a resident part that has no lease cannot be adopted, whichever other attempts its job has, or returns "".
-func (s *Scheduler) unfit(w *worker, r Resident) string {
+// whyNotAdoptable says why a resident part that has no lease cannot be adopted, whichever other attempts its job has, or returns "".
+func (s *Scheduler) whyNotAdoptable(w *worker, r Resident) string {
 	j, d := s.jobs[r.Job], s.deviceByID[r.Device]
 	switch {
 	case j == nil:
@@ -235,9 +235,9 @@ func (s *Scheduler) unfit(w *worker, r Resident) string {
 		return "the worker may have caused a failed check of this hiding proof"
 	case r.Fence.Term > s.term:
 		return "the fence is from a later term"
-	case r.grouped() && !r.hasValidRank():
+	case r.isInGroup() && !r.hasValidRank():
 		return "the part's seat is invalid"
-	case !d.mayFit(j) && !(r.grouped() && s.groups.maxBlocksOf(d, &j.Job) > 0):
+	case !d.mayFit(j) && !(r.isInGroup() && s.groups.maxBlocksOf(d, &j.Job) > 0):
 		return "the job does not fit the device"
 	case d.leaseCount() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.exclusive && !l.isCancelled() }) || j.blame.alone && d.leaseCount() > 0 && !r.Started:
 		return "the device's queue is full"
@@ -247,11 +247,11 @@ func (s *Scheduler) unfit(w *worker, r Resident) string {
 	return ""
 }
 
-// unwanted says why the job does not need a resident part that has no lease, or returns "".
-func (s *Scheduler) unwanted(j *job, d *device, r Resident) string {
-	granted := j.wasLeasedTo(d) && !r.Helps || s.fromEarlierTerm(j, d, r)
-	if r.grouped() {
-		if why := s.groups.unwanted(j, d, r, granted); why != "" {
+// whyNotNeeded says why the job does not need a resident part that has no lease, or returns "".
+func (s *Scheduler) whyNotNeeded(j *job, d *device, r Resident) string {
+	granted := j.wasLeasedTo(d) && !r.Helps || s.mayBeFromEarlierTerm(j, d, r)
+	if r.isInGroup() {
+		if why := s.groups.whyNotNeeded(j, d, r, granted); why != "" {
 			return why
 		}
 	} else if !granted {
@@ -266,11 +266,11 @@ func (s *Scheduler) unwanted(j *job, d *device, r Resident) string {
 	return ""
 }
 
-// fromEarlierTerm tells whether an earlier leader can have granted the part. This leader has only
+// mayBeFromEarlierTerm tells whether an earlier leader can have granted the part. This leader has only
 // the worker's word for that, so it accepts the word only from members of that time, and only
 // while workers are reconnecting after the election. A worker that was cut off for longer may still bring the progress
 // of a long job of that time, in its first session.
-func (s *Scheduler) fromEarlierTerm(j *job, d *device, r Resident) bool {
+func (s *Scheduler) mayBeFromEarlierTerm(j *job, d *device, r Resident) bool {
 	late := j.inherited && (r.Started || r.Finished) && s.mayBeLong(j, d) && !s.hadSession[d.worker.id]
 	return r.Fence.Term < s.term && !d.worker.newcomer && (s.now.Before(s.adoptUntil) || late)
 }
