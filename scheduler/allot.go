@@ -79,7 +79,7 @@ func (s *Scheduler) allot() {
 		if !s.isUsable(d) || s.groups.heldFor(d) != nil || s.isGPUTakenByOtherSlot(d) {
 			continue
 		}
-		if !s.trusted(d) || s.isRunningLate(d) || d.reservedFor != nil || !d.worker.reclaimAt.IsZero() {
+		if !s.isTrusted(d) || s.isRunningLate(d) || d.reservedFor != nil || !d.worker.reclaimAt.IsZero() {
 			return // nobody waits for such a one
 		}
 		a.devices = append(a.devices, d)

@@ -12,7 +12,7 @@ func (s *Scheduler) handleDrain(e Drain) {
 	}
 	w.drainedByOperator = e.On
 	s.groups.reviewNow()
-	s.rates.recount = true
+	s.rates.capacityStale = true
 	s.evictUnstarted(w)
 }
 

@@ -18,12 +18,12 @@ func TestFamilysRateServesItsVariants(t *testing.T) {
 		"pruning/block-512/production/poseidon2": 2e6,
 		"state/block/production/keccak":          1e6,
 	} {
-		if got := s.capacity(s.rates.index(key)); got < want*0.999 || got > want*1.001 {
+		if got := s.totalRate(s.rates.index(key)); got < want*0.999 || got > want*1.001 {
 			t.Errorf("%s: %.0f cells a second, want %.0f", key, got, want)
 		}
 	}
 	// A family that nobody has measured counts as the fastest.
-	if got, want := s.capacity(s.rates.index("uptime/hour/production/poseidon2")), 2e6; got < want*0.999 || got > want*1.001 {
+	if got, want := s.totalRate(s.rates.index("uptime/hour/production/poseidon2")), 2e6; got < want*0.999 || got > want*1.001 {
 		t.Errorf("uptime: %.0f cells a second, want %.0f", got, want)
 	}
 }

@@ -273,7 +273,7 @@ func (s *Scheduler) outclassed(j *job, d *device) bool {
 		if !e.supports(j) || !capable.allows(e) || j.blame.avoids(e) {
 			return false
 		}
-		return !d.supports(j) || s.trusted(e) && !s.exceedsLongestLimit(e, j)
+		return !d.supports(j) || s.isTrusted(e) && !s.exceedsLongestLimit(e, j)
 	})
 }
 

@@ -14,7 +14,7 @@ func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 	w.lastSeen = s.now
 	if w.draining != e.Draining {
 		w.draining = e.Draining
-		s.rates.recount = true
+		s.rates.capacityStale = true
 	}
 	w.reclaimAt, w.outboundOnly = e.ReclaimAt, e.OutboundOnly
 	var renewed []Fence

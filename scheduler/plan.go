@@ -241,7 +241,7 @@ func (p *groups) othersWait(j *job) bool {
 			idle = append(idle, d)
 		}
 		for _, l := range slices.Concat(d.queue, d.incoming) {
-			if !l.isCancelled() && !l.hasBegun() && !l.isPreemptor() && !l.isHelper() && !l.job.isAttached() || l == d.currentLease() && p.s.disbelieved(l) {
+			if !l.isCancelled() && !l.hasBegun() && !l.isPreemptor() && !l.isHelper() && !l.job.isAttached() || l == d.currentLease() && p.s.isUntrustedAndLate(l) {
 				others = append(others, l.job)
 			}
 		}

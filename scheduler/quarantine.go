@@ -163,7 +163,7 @@ func (p *quarantine) review(d *device) {
 		return
 	}
 	d.quarantined = !d.quarantined
-	p.s.rates.recount = true
+	p.s.rates.capacityStale = true
 	if d.quarantined {
 		p.s.cancelDeviceLeases(d, "the device is quarantined")
 	}
@@ -177,7 +177,7 @@ func (p *quarantine) drainDevice(r result, reason string) {
 		return
 	}
 	d.drained = true
-	p.s.rates.recount = true
+	p.s.rates.capacityStale = true
 	p.s.recordDecision(Decision{Kind: "drain-device", Device: d.id, Reason: reason})
 	p.s.emit(DrainDevice{Device: d.id, Worker: d.worker.id, Reason: reason})
 	p.s.evictUnstarted(d.worker)

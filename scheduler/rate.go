@@ -9,16 +9,16 @@ import (
 // rates numbers the rate keys and sums what all devices can do.
 type rates struct {
 	byName map[string]int
-	// wider is, by key, the one whose rate is the best guess for it: family/variant for
+	// parentKey is, by key, the one whose rate is the best guess for it: family/variant for
 	// family/variant/profile/hash, the family for that, and for a family itself.
-	wider []int
+	parentKey []int
 	// capacity is cells a second of all devices that take work, by key; recount says that
 	// devices have come, gone or changed their standing since.
-	capacity []float64
-	recount  bool
+	capacity      []float64
+	capacityStale bool
 }
 
-func newRates() rates { return rates{byName: map[string]int{}, recount: true} }
+func newRates() rates { return rates{byName: map[string]int{}, capacityStale: true} }
 
 // index numbers a key. Beyond rateKeysMax all share the first.
 func (r *rates) index(key string) int {
@@ -28,24 +28,24 @@ func (r *rates) index(key string) int {
 	if len(r.byName) == rateKeysMax {
 		return 0
 	}
-	wider := len(r.byName)
+	parent := len(r.byName)
 	if names := strings.SplitN(key, "/", 3); len(names) > 1 {
-		wider = r.index(strings.Join(names[:len(names)-1], "/"))
+		parent = r.index(strings.Join(names[:len(names)-1], "/"))
 		if len(r.byName) == rateKeysMax {
 			return 0
 		}
 	}
 	i := len(r.byName)
 	r.byName[key] = i
-	r.wider = append(r.wider, wider)
-	r.recount = true
+	r.parentKey = append(r.parentKey, parent)
+	r.capacityStale = true
 	return i
 }
 
 // cellTime is nanoseconds a cell on the device.
 func (d *device) cellTime(rate int) float64 {
-	wider := d.rates.wider
-	for _, r := range [...]int{rate, wider[rate], wider[wider[rate]]} {
+	parent := d.rates.parentKey
+	for _, r := range [...]int{rate, parent[rate], parent[parent[rate]]} {
 		if r < len(d.cellTimes) && d.cellTimes[r] > 0 {
 			return d.cellTimes[r]
 		}
@@ -76,8 +76,8 @@ func clampDuration(ns float64) time.Duration {
 	return max(time.Duration(ns), time.Microsecond)
 }
 
-// calibrate takes over the features and the rates that a worker offers, keeping what was measured here.
-func (s *Scheduler) calibrate(d *device, offer Device) {
+// applyOfferedRates takes over the features and the rates that a worker offers, keeping what was measured here.
+func (s *Scheduler) applyOfferedRates(d *device, offer Device) {
 	keys := make([]string, 0, len(offer.Rates))
 	for key, rate := range offer.Rates {
 		if rate >= 1 && rate <= rateMax {
@@ -104,14 +104,14 @@ func (s *Scheduler) calibrate(d *device, offer Device) {
 	} else {
 		d.defaultCellTime = d.hostCellTime
 	}
-	s.rates.recount = true
+	s.rates.capacityStale = true
 }
 
-// believable is how long a part took, by its worker's word as far as our own clock bears it
+// plausibleRunTime is how long a part took, by its worker's word as far as our own clock bears it
 // out: no longer than since its grant, and no shorter than since it began, less what messages
 // and the parts before it may have taken. It is zero if the part began before it was adopted,
 // because our clock has then seen only the end of the work.
-func (s *Scheduler) believable(l *lease, wall time.Duration) time.Duration {
+func (s *Scheduler) plausibleRunTime(l *lease, wall time.Duration) time.Duration {
 	if l.adopted && wall > s.now.Sub(l.grantedAt) {
 		return 0
 	}
@@ -122,27 +122,27 @@ func (s *Scheduler) believable(l *lease, wall time.Duration) time.Duration {
 	return min(max(wall, least), max(s.now.Sub(l.grantedAt), time.Microsecond))
 }
 
-// learn corrects the device's rate by what a part took. The mean is one of times, not of
+// updateRate corrects the device's rate by what a part took. The mean is one of times, not of
 // rates, so that a device that has become slow is believed at once.
-func (s *Scheduler) learn(d *device, j *job, wall time.Duration) {
+func (s *Scheduler) updateRate(d *device, j *job, wall time.Duration) {
 	if wall <= 0 || !d.supports(j) { // the time of its host says nothing about a GPU
 		return
 	}
 	ns := float64(wall) / float64(j.Cells) / d.slowdown(j)
-	if j.rateIndex < len(d.cellTimes) && d.cellTimes[j.rateIndex] > 0 && !d.doubted {
+	if j.rateIndex < len(d.cellTimes) && d.cellTimes[j.rateIndex] > 0 && !d.rateOverridden {
 		w := s.config.RateWeight
 		ns = float64(w*ns) + float64((1-w)*d.cellTimes[j.rateIndex])
 	}
 	d.setCellTime(j.rateIndex, ns)
-	d.doubted = false
-	if !s.rates.recount && j.rateIndex < len(s.rates.capacity) {
+	d.rateOverridden = false
+	if !s.rates.capacityStale && j.rateIndex < len(s.rates.capacity) {
 		s.rates.capacity[j.rateIndex] = s.sumRates(j.rateIndex)
 	}
 }
 
-// learnFrom corrects the rates of the devices that have made a proof.
-func (s *Scheduler) learnFrom(l *lease, r Report) {
-	took := s.believable(l, r.Wall)
+// updateRatesFromReport corrects the rates of the devices that have made a proof.
+func (s *Scheduler) updateRatesFromReport(l *lease, r Report) {
+	took := s.plausibleRunTime(l, r.Wall)
 	whole := l.wholeProofTime(took)
 	switch beganAlone := l.initialShards == 1<<logShardsMax; {
 	case !l.isCoordinator():
@@ -150,21 +150,21 @@ func (s *Scheduler) learnFrom(l *lease, r Report) {
 		// It would have taken still longer alone. A device that seems too fast for any helper would otherwise stay so.
 		whole = took
 	case r.StolenShards == 0:
-		s.learnHelpers(l, whole)
+		s.updateHelperRates(l, whole)
 	}
-	s.learn(l.device, l.job, whole)
+	s.updateRate(l.device, l.job, whole)
 }
 
-// learnHelpers corrects the rates of a coordinator's helpers by the same factor as its own rate, because all of them have kept
+// updateHelperRates corrects the rates of a coordinator's helpers by the same factor as its own rate, because all of them have kept
 // one pace. Otherwise the next group would get a coordinator that only seems faster, and whose rate is still a guess.
-func (s *Scheduler) learnHelpers(c *lease, whole time.Duration) {
+func (s *Scheduler) updateHelperRates(c *lease, whole time.Duration) {
 	if whole <= 0 { // That includes every group that a helper has left or joined.
 		return
 	}
 	factor := float64(whole) / float64(c.device.predictRunTime(c.job))
 	for _, id := range c.group.helpers() {
-		if d := s.deviceByID[id]; d != nil && d != c.device && !d.doubted {
-			s.learn(d, c.job, clampDuration(float64(d.predictRunTime(c.job))*factor))
+		if d := s.deviceByID[id]; d != nil && d != c.device && !d.rateOverridden {
+			s.updateRate(d, c.job, clampDuration(float64(d.predictRunTime(c.job))*factor))
 		}
 	}
 }
@@ -179,14 +179,14 @@ func (s *Scheduler) sumRates(rate int) float64 {
 	return sum
 }
 
-// capacity is cells a second of all devices that take work, zero without any.
-func (s *Scheduler) capacity(rate int) float64 {
-	if s.rates.recount {
+// totalRate is cells a second of all devices that take work, zero without any.
+func (s *Scheduler) totalRate(rate int) float64 {
+	if s.rates.capacityStale {
 		s.rates.capacity = slices.Grow(s.rates.capacity[:0], len(s.rates.byName))[:len(s.rates.byName)]
 		for i := range s.rates.capacity {
 			s.rates.capacity[i] = s.sumRates(i)
 		}
-		s.rates.recount = false
+		s.rates.capacityStale = false
 	}
 	if rate >= len(s.rates.capacity) {
 		return 0
@@ -194,16 +194,16 @@ func (s *Scheduler) capacity(rate int) float64 {
 	return s.rates.capacity[rate]
 }
 
-// nominal is the time that all devices together would need for the job.
-func (s *Scheduler) nominal(j *job) time.Duration {
-	return s.drainTime(j.Cells, j.rateIndex)
+// clusterTimeFor is the time that all devices together would need for the job.
+func (s *Scheduler) clusterTimeFor(j *job) time.Duration {
+	return s.clusterTime(j.Cells, j.rateIndex)
 }
 
-func (s *Scheduler) drainTime(cells uint64, rate int) time.Duration {
+func (s *Scheduler) clusterTime(cells uint64, rate int) time.Duration {
 	if cells == 0 {
 		return 0
 	}
-	capacity := s.capacity(rate)
+	capacity := s.totalRate(rate)
 	if capacity < 1 {
 		capacity = s.config.RateDefault
 	}
@@ -227,7 +227,7 @@ func (s *Scheduler) backlog(c Class) time.Duration {
 	var total time.Duration
 	for i := range int(c) + 1 {
 		for rate, cells := range s.unprovedCells[i] {
-			total = min(total+s.drainTime(cells, rate), durationMax)
+			total = min(total+s.clusterTime(cells, rate), durationMax)
 		}
 	}
 	return total

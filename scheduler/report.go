@@ -18,7 +18,7 @@ func (s *Scheduler) handleReport(r Report) {
 	}
 	j, d := l.job, l.device
 	if l.isUnfed() { // The part may have run between two heartbeats.
-		s.fairness.addDeviceTime(j, s.believable(l, r.Wall))
+		s.fairness.addDeviceTime(j, s.plausibleRunTime(l, r.Wall))
 	}
 	s.removeLease(l)
 	s.groups.measureLink(d.worker, r.LinkRate)
@@ -61,7 +61,7 @@ func (s *Scheduler) handleReport(r Report) {
 			s.counters.Feeds++
 		}
 		if !l.isPreemptor() { // A guest also starts a process and loads its key.
-			s.learnFrom(l, r)
+			s.updateRatesFromReport(l, r)
 		}
 		s.checks.proved(j, resultOf(l, r))
 	case InvalidWitness:

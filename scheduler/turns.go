@@ -64,7 +64,7 @@ func (p *fairness) takeTurn(j *job) {
 	t := j.tenant
 	if j.Class == Consensus {
 		p.virtual.consensusTag = max(p.virtual.consensusTag, t.consensusTag-t.cost(t.consensusPrepaid))
-		debt := max(t.consensusPaid.Sub(p.s.now), 0) + clampDuration(float64(p.s.nominal(j))*float64(p.weights)/float64(t.limits.Weight))
+		debt := max(t.consensusPaid.Sub(p.s.now), 0) + clampDuration(float64(p.s.clusterTimeFor(j))*float64(p.weights)/float64(t.limits.Weight))
 		t.consensusPaid = p.s.now.Add(min(debt, 2*burstSteps*p.s.config.AgeStep))
 	} else {
 		p.virtual.tag = max(p.virtual.tag, t.tag-t.cost(t.prepaid))

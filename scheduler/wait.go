@@ -58,25 +58,25 @@ func (s *Scheduler) queuedBefore(t *tenant, c Class, smallest *device) (total ti
 		}
 		for _, f := range l.flows {
 			if j := f.jobs.first(); s.allows(forCapacity, j, smallest) {
-				add(clampDuration(float64(f.cells) / s.capacityFor(j) * 1e9))
+				add(clampDuration(float64(f.cells) / s.totalRateFor(j) * 1e9))
 			}
 		}
 	}
 	for k, cells := range t.coming {
 		if k.class <= c {
-			add(s.drainTime(cells, k.rate))
+			add(s.clusterTime(cells, k.rate))
 		}
 	}
 	for _, e := range s.announcedWork {
 		if e.Tenant == t.name && e.Class <= c && t.parkedAggregationJobs == 0 { // The later nodes cannot run while a node is parked.
-			add(s.drainTime(e.Cells, s.rates.index(e.RateKey)))
+			add(s.clusterTime(e.Cells, s.rates.index(e.RateKey)))
 		}
 	}
 	return total
 }
 
-// capacityFor is cells a second of the devices that take work and hold the job.
-func (s *Scheduler) capacityFor(j *job) (sum float64) {
+// totalRateFor is cells a second of the devices that take work and hold the job.
+func (s *Scheduler) totalRateFor(j *job) (sum float64) {
 	capable := s.filter(j, forCapacity)
 	for _, d := range s.devices {
 		if capable.allows(d) {
@@ -99,7 +99,7 @@ func (s *Scheduler) withOthers(t *tenant, c Class, own time.Duration) time.Durat
 				continue
 			}
 			for _, f := range l.flows {
-				queued = min(queued+s.drainTime(f.cells, f.rate), durationMax)
+				queued = min(queued+s.clusterTime(f.cells, f.rate), durationMax)
 			}
 		}
 		total = min(total+min(queued, clampDuration(float64(own)*float64(u.limits.Weight)/float64(t.limits.Weight))), durationMax)

@@ -15,7 +15,7 @@ func (s *Scheduler) waitingWork() time.Duration {
 	var total time.Duration
 	for _, j := range s.jobs { // a sum: any order
 		if j.state == JobQueued && !j.caller.absent && !j.parked && j.tenant.spareDevices() > 0 {
-			total = min(total+s.nominal(j), durationMax)
+			total = min(total+s.clusterTimeFor(j), durationMax)
 		}
 	}
 	if total == 0 {

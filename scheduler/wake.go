@@ -43,8 +43,8 @@ func (s *Scheduler) scheduleTick() {
 				considerWake(s.lateAt(head), "a part is late")
 			}
 		}
-		if l := d.currentLease(); l != nil && s.replaceable(l) {
-			considerWake(s.disbelieveAt(l), "a new device is late")
+		if l := d.currentLease(); l != nil && s.hasTrustedAlternative(l) {
+			considerWake(s.untrustedDeadline(l), "a new device is late")
 		}
 		if idle {
 			if l := d.currentLease(); l != nil && l.isInOpenGroup() && !l.isHelper() {

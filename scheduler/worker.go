@@ -33,7 +33,7 @@ func (s *Scheduler) handleWorkerLost(e WorkerLost) {
 		return
 	}
 	w.connected = false
-	s.rates.recount = true
+	s.rates.capacityStale = true
 	reason := "the worker's session ended"
 	if e.Reason != "" {
 		reason += ": " + truncateReason(e.Reason)

@@ -58,7 +58,7 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 		}
 	}
 	w.process, w.draining, w.reclaimAt = e.Process, e.Draining, time.Time{} // The loop above needs those of the last session.
-	s.rates.recount = true
+	s.rates.capacityStale = true
 	idle := true
 	for _, r := range resident {
 		if s.keepAdoptOrCancel(w, r, kept) {
@@ -112,7 +112,7 @@ func (s *Scheduler) updateDevices(w *worker, e WorkerJoined) {
 		d.backoffUntil = time.Time{}
 		d.canPause = o.Pauses
 		d.isGPU = IsGPU(o.Kind)
-		s.calibrate(d, o)
+		s.applyOfferedRates(d, o)
 	}
 	for _, d := range slices.Clone(w.devices) {
 		if !offered[d.id] {
