@@ -76,9 +76,9 @@ func (s *Scheduler) Admit(now time.Time, a AdmissionRequest) Verdict {
 // Consider is Admit without a reservation. It is for an aggregation, whose work WorkAhead announces.
 func (s *Scheduler) Consider(now time.Time, a AdmissionRequest) Verdict {
 	s.advanceClock(now)
-	s.reservations.purge(s)
+	s.reservations.removeExpired(s)
 	a.Class = min(a.Class, classCount-1)
-	v := s.verdict(a)
+	v := s.admissionVerdict(a)
 	if !v.OK {
 		if v.Code == CodeNoDevice {
 			s.refusedGroups.add(s.Need(a), s.now)
@@ -94,8 +94,8 @@ func (s *Scheduler) Consider(now time.Time, a AdmissionRequest) Verdict {
 // and reserves nothing.
 func (s *Scheduler) Full(now time.Time, tenant string, c Class) Verdict {
 	s.advanceClock(now)
-	s.reservations.purge(s)
-	v := s.counts(tenant, min(c, classCount-1))
+	s.reservations.removeExpired(s)
+	v := s.checkJobLimits(tenant, min(c, classCount-1))
 	if !v.OK {
 		s.counters.Refused++
 	}
@@ -108,13 +108,13 @@ func (s *Scheduler) Need(a AdmissionRequest) Need { return s.groups.need(a.job()
 // Holds tells whether some device has that memory and that software level.
 func (s *Scheduler) Holds(memory uint64, level uint32) bool {
 	a := AdmissionRequest{MemoryBytes: memory, Level: level}
-	return s.groups.holder(s.candidate(a.job())) >= 0
+	return s.groups.firstCapableDevice(s.candidate(a.job())) >= 0
 }
 
 // Release gives a reservation back: the job was not accepted after all.
 func (s *Scheduler) Release(reservation uint64) { s.reservations.release(s, reservation) }
 
-func (s *Scheduler) verdict(a AdmissionRequest) Verdict {
+func (s *Scheduler) admissionVerdict(a AdmissionRequest) Verdict {
 	if _, bad := s.quarantine.specs[specKey{a.Tenant, a.Spec}]; bad {
 		return Verdict{Code: CodeQuarantined, Reason: "this spec is quarantined for this tenant"}
 	}
@@ -122,10 +122,10 @@ func (s *Scheduler) verdict(a AdmissionRequest) Verdict {
 		return Verdict{Code: CodeIntakeClosed, Reason: "several specs of this tenant were quarantined", RetryAfter: until.Sub(s.now)}
 	}
 	expected := s.now.Before(s.joinGraceUntil) && !a.RefuseWithoutDevice || s.config.DeviceWait > 0
-	if n := s.Need(a); n.strands() && !n.upgrading && (n.Obstacles != NoDevice || !expected) {
+	if n := s.Need(a); n.isStranded() && !n.upgrading && (n.Obstacles != NoDevice || !expected) {
 		return Verdict{Code: CodeNoDevice, Reason: n.Reason, RetryAfter: min(s.config.Lease, noDeviceRetryMax), Oversized: n.Obstacles&workerFaults == 0}
 	}
-	if v := s.counts(a.Tenant, a.Class); !v.OK {
+	if v := s.checkJobLimits(a.Tenant, a.Class); !v.OK {
 		return v
 	}
 	if isRegistered(a.RateKey) {
@@ -147,16 +147,16 @@ const noDeviceRetryMax = 10 * time.Second
 // of its own jobs.
 const jobsPerFreePlace = 10
 
-// counts refuses what would be one job too many.
-func (s *Scheduler) counts(tenant string, c Class) Verdict {
-	n, own := s.unfinished(), s.unfinishedOf(tenant)
+// checkJobLimits refuses what would be one job too many.
+func (s *Scheduler) checkJobLimits(tenant string, c Class) Verdict {
+	n, own := s.unfinishedCount(), s.unfinishedCountOf(tenant)
 	switch limit := s.fairness.limitsOf(tenant).Jobs; {
-	case n >= s.jobsLimit(c) && !(own == 0 && n < s.config.JobsMax && s.monopolised()):
-		return Verdict{Code: CodeQueueFull, Reason: fmt.Sprintf("%d jobs are unfinished, and the limit for class %s is %d", n, c, s.jobsLimit(c)), RetryAfter: s.perJob(n)}
+	case n >= s.jobsLimit(c) && !(own == 0 && n < s.config.JobsMax && s.oneTenantHasAllJobs()):
+		return Verdict{Code: CodeQueueFull, Reason: fmt.Sprintf("%d jobs are unfinished, and the limit for class %s is %d", n, c, s.jobsLimit(c)), RetryAfter: s.retryAfterOneJob(n)}
 	case own >= limit:
-		return Verdict{Code: CodeTenantQuota, Reason: fmt.Sprintf("the tenant has %d unfinished jobs, and its limit is %d", own, limit), RetryAfter: s.perJob(n)}
-	case s.crowds(tenant, c), own == s.config.JobsMax-1 && s.monopolised():
-		return Verdict{Code: CodeQueueFull, Reason: fmt.Sprintf("%d jobs are unfinished, and the last places are kept for tenants with fewer jobs", n), RetryAfter: s.perJob(n)}
+		return Verdict{Code: CodeTenantQuota, Reason: fmt.Sprintf("the tenant has %d unfinished jobs, and its limit is %d", own, limit), RetryAfter: s.retryAfterOneJob(n)}
+	case s.exceedsQueueShare(tenant, c), own == s.config.JobsMax-1 && s.oneTenantHasAllJobs():
+		return Verdict{Code: CodeQueueFull, Reason: fmt.Sprintf("%d jobs are unfinished, and the last places are kept for tenants with fewer jobs", n), RetryAfter: s.retryAfterOneJob(n)}
 	}
 	return Verdict{OK: true}
 }
@@ -188,39 +188,39 @@ func (s *Scheduler) jobsLimit(c Class) int {
 	return s.config.JobsMax - s.config.JobsMax/10
 }
 
-// monopolised reports whether one tenant has all unfinished jobs. In a small queue, its consensus jobs can
+// oneTenantHasAllJobs reports whether one tenant has all unfinished jobs. In a small queue, its consensus jobs can
 // take the places that crowds keeps free. The last place is then kept for the first job of another tenant.
-func (s *Scheduler) monopolised() bool {
-	n := s.unfinished()
+func (s *Scheduler) oneTenantHasAllJobs() bool {
+	n := s.unfinishedCount()
 	for name := range s.fairness.tenants { // At most one tenant matches.
-		if n > jobsPerFreePlace && s.unfinishedOf(name) == n {
+		if n > jobsPerFreePlace && s.unfinishedCountOf(name) == n {
 			return true
 		}
 	}
 	return false
 }
 
-// crowds tells whether another job of the tenant would take one of the places that are kept for tenants with few jobs.
+// exceedsQueueShare tells whether another job of the tenant would take one of the places that are kept for tenants with few jobs.
 // A consensus job is judged by the tenant's consensus jobs alone.
-func (s *Scheduler) crowds(tenant string, c Class) bool {
-	own := s.unfinishedOf(tenant)
+func (s *Scheduler) exceedsQueueShare(tenant string, c Class) bool {
+	own := s.unfinishedCountOf(tenant)
 	if t := s.fairness.tenants[tenant]; t != nil && c == Consensus {
 		own = t.consensusJobs
 	}
-	return own >= jobsPerFreePlace*max(s.jobsLimit(Transaction)-s.unfinished(), 1)
+	return own >= jobsPerFreePlace*max(s.jobsLimit(Transaction)-s.unfinishedCount(), 1)
 }
 
-func (s *Scheduler) unfinished() int { return len(s.jobs) + s.reservations.count() }
+func (s *Scheduler) unfinishedCount() int { return len(s.jobs) + s.reservations.count() }
 
-func (s *Scheduler) unfinishedOf(tenant string) int {
+func (s *Scheduler) unfinishedCountOf(tenant string) int {
 	if t := s.fairness.tenants[tenant]; t != nil {
-		return t.jobs + t.reserved
+		return t.jobCount + t.reservationCount
 	}
 	return 0
 }
 
-// perJob is how long the devices need for one of n jobs, on average.
-func (s *Scheduler) perJob(n int) time.Duration {
+// retryAfterOneJob is how long the devices need for one of n jobs, on average.
+func (s *Scheduler) retryAfterOneJob(n int) time.Duration {
 	return retryAfter(s.backlog(classCount-1) / time.Duration(max(n, 1)))
 }
 

@@ -91,11 +91,11 @@ func TestReservations(t *testing.T) {
 				}
 			}
 			checkAll(s)
-			if got := s.unfinished(); got > c.JobsMax {
+			if got := s.unfinishedCount(); got > c.JobsMax {
 				t.Fatalf("%d unfinished of %d", got, c.JobsMax)
 			}
 			for _, name := range []string{"t", "u", "large"} {
-				if got := s.unfinishedOf(name); got > s.fairness.limitsOf(name).Jobs {
+				if got := s.unfinishedCountOf(name); got > s.fairness.limitsOf(name).Jobs {
 					t.Fatalf("tenant %s has %d of %d", name, got, s.fairness.limitsOf(name).Jobs)
 				}
 			}

@@ -66,7 +66,7 @@ func (p *checks) requestReference(j *job, disputed ...result) bool {
 		p.s.recordDecision(Decision{Kind: "dispute", Job: j.ID, Reason: "two proofs differ, but no voter has the witness, so no reference proof was requested"})
 		return false
 	}
-	if j.Cells > AuditCellsMax && slices.ContainsFunc(disputed, func(r result) bool { return r.split }) || p.s.groups.oversized(j) {
+	if j.Cells > AuditCellsMax && slices.ContainsFunc(disputed, func(r result) bool { return r.split }) || p.s.groups.isOversized(j) {
 		p.s.recordDecision(Decision{Kind: "dispute", Job: j.ID, Reason: "two proofs differ, but the job is too heavy for a voter, so no reference proof was requested"})
 		return false
 	}
@@ -162,7 +162,7 @@ func (p *checks) rejected(e ProofRejected) {
 	}
 	j.checks.rejectedFrom = j.checks.assembled.worker
 	j.checks.rejected = append(j.checks.rejected, e.ProofDigest)
-	if j.isAttached() || p.s.groups.oversized(j) { // Such a job has only one attempt at a time.
+	if j.isAttached() || p.s.groups.isOversized(j) { // Such a job has only one attempt at a time.
 		j.checks.repeatedOnce = true
 		if d := p.s.deviceByID[j.checks.assembled.device]; d != nil {
 			j.blame.avoid(d)
@@ -184,7 +184,7 @@ func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
 	}
 	j.checks.round = nil
 	others := p.s.hasAlternative(j, func(d *device) bool { return d.worker.id == r.worker })
-	if !others && !p.s.groups.oversized(j) || p.s.blame.countAttempt(j) {
+	if !others && !p.s.groups.isOversized(j) || p.s.blame.countAttempt(j) {
 		return false
 	}
 	j.checks.repeatOnce()

@@ -131,7 +131,9 @@ func (p *groups) earliestOf(j *job, candidates []*device, empty int) []*device {
 }
 
 // needed reports whether the job is oversized, and has neither an attempt nor a proof.
-func (p *groups) needed(j *job) bool { return len(j.leases)+len(j.checks.round) == 0 && p.oversized(j) }
+func (p *groups) needed(j *job) bool {
+	return len(j.leases)+len(j.checks.round) == 0 && p.isOversized(j)
+}
 
 // place grants an oversized job to a group, or else holds devices for it if no other group is forming.
 func (p *groups) place(j *job) bool {
@@ -241,7 +243,7 @@ func (p *groups) placeBehind(f *flow, open []*device) bool {
 		if !known {
 			fits := func(d *device) bool { return d.fits(j) }
 			its.grouped = !slices.ContainsFunc(idle, fits) && p.firstGroupThatFits(&j.Job, idle, min(p.sizeLimit(&j.Job), j.tenant.spareDevices())) != nil
-			its.oversized = p.oversized(j)
+			its.oversized = p.isOversized(j)
 			prospects[like] = its
 		}
 		if !its.grouped || !its.oversized && !p.splittable(j) {

@@ -58,7 +58,7 @@ func (p *groups) coordinatorDeclined(l *lease, r Report, lostHelper bool, reason
 	case r.Reason == ReasonDraining: // The leader does not know of the drain yet.
 		p.s.backOffDevice(l.device)
 		p.lackedHelpers(l, reason)
-	case p.oversized(j):
+	case p.isOversized(j):
 		p.groupFailed(l, r, reason)
 	case j.groupState.declined:
 		j.groupState.endSplitting()
@@ -146,7 +146,7 @@ func (p *groups) attemptFailed(l *lease, reason string) {
 	j.blame.avoid(l.device)
 	p.exclude(l.device.id)
 	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
-	if p.oversized(j) && p.s.blame.countAttempt(j) {
+	if p.isOversized(j) && p.s.blame.countAttempt(j) {
 		p.s.failJob(j, CodeAttempts, fmt.Sprintf("%s; attempt %d of %d in a group, and no single device has the memory", reason, j.blame.attempts, p.s.config.AttemptsMax))
 		return
 	}

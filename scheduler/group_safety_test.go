@@ -387,7 +387,7 @@ func TestRuleAgainstTheOnlyLargeWorkerMakesAJobOversized(t *testing.T) {
 	l := newLive(t, 4)
 	l.join("large", 16<<30)
 	l.step(heavy(1, "t"))
-	if v := l.wantMembers(1, 4); !l.groups.oversized(l.jobs[JobID{1}]) {
+	if v := l.wantMembers(1, 4); !l.groups.isOversized(l.jobs[JobID{1}]) {
 		t.Errorf("the job is not oversized: %+v", v)
 	}
 }

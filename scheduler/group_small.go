@@ -58,7 +58,7 @@ func (p *groups) placeOnSmall(j *job) bool {
 
 // recallForSmall recalls the helpers that placeOnSmall lacks for the job, and reports whether there are enough.
 func (p *groups) recallForSmall(j *job, helpers []*lease) bool {
-	if !p.mayUseSmall(j) || p.oversized(j) || !p.ready(j) {
+	if !p.mayUseSmall(j) || p.isOversized(j) || !p.ready(j) {
 		return false
 	}
 	feasible := p.s.filter(j, forJoin)

@@ -84,7 +84,7 @@ func checkAll(s *Scheduler) {
 		weights += t.limits.Weight
 		_, inDebt := s.fairness.debts[name]
 		must(!inDebt, "tenant %s has jobs and a debt", name)
-		must(t.jobs == tenants[name], "tenant %s has %d jobs, counted %d", name, t.jobs, tenants[name])
+		must(t.jobCount == tenants[name], "tenant %s has %d jobs, counted %d", name, t.jobCount, tenants[name])
 		held := map[*device]int{}
 		var prepaid, consensusPrepaid time.Duration
 		for _, l := range s.leases {
@@ -97,7 +97,7 @@ func checkAll(s *Scheduler) {
 		}
 		must(prepaid == t.prepaid && consensusPrepaid == t.consensusPrepaid, "tenant %s has prepaid %v, counted %v", name, t.prepaid, prepaid)
 		must(maps.Equal(held, t.devices), "tenant %s is on %d devices, counted %d", name, len(t.devices), len(held))
-		must(t.jobs+t.reserved > 0, "tenant %s is empty", name)
+		must(t.jobCount+t.reservationCount > 0, "tenant %s is empty", name)
 	}
 	must(weights == s.fairness.weights, "the weights sum to %d, counted %d", weights, s.fairness.weights)
 	for _, r := range s.reservations.live {
@@ -166,7 +166,7 @@ func checkHolds(s *Scheduler, must func(bool, string, ...any)) {
 	for _, d := range group {
 		maxBlocks += s.groups.maxBlocksOf(d, &j.Job)
 	}
-	must(j.groupState.holds && j.groupState.needs == len(group) && s.groups.oversized(j), "job %s holds %d devices, and needs %d", j.ID, len(group), j.groupState.needs)
+	must(j.groupState.holds && j.groupState.needs == len(group) && s.groups.isOversized(j), "job %s holds %d devices, and needs %d", j.ID, len(group), j.groupState.needs)
 	must(maxBlocks >= j.SplitProfile.Blocks, "the devices that are held for job %s have room for %d of %d blocks", j.ID, maxBlocks, j.SplitProfile.Blocks)
 	must(slices.ContainsFunc(group, func(d *device) bool { return d.leaseCount() > 0 }), "all devices that are held for job %s are idle", j.ID)
 }

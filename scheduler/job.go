@@ -163,7 +163,7 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 		orderKey:      spec.OrderedAt.UnixNano() + int64(spec.Class)*int64(s.config.AgeStep),
 		rateIndex:     s.rates.index(spec.RateKey),
 		queuePosition: queuePosition{flowAt: -1, classAt: -1},
-		groupState:    jobGroupState{moreComing: asked != nil && asked.more},
+		groupState:    jobGroupState{moreComing: asked != nil && asked.moreComing},
 		checks:        jobChecks{wanted: 1},
 		caller:        caller{heapIndex: -1},
 	}

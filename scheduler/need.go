@@ -50,14 +50,14 @@ const (
 	workerFaults = NoSplits | MissingFeature | OldVersion | OutboundOnly | OtherBuild | NoDevice
 )
 
-// strands reports whether the job cannot run until a worker or a limit changes.
-func (n Need) strands() bool { return n.Obstacles&^NoConnection != 0 }
+// isStranded reports whether the job cannot run until a worker or a limit changes.
+func (n Need) isStranded() bool { return n.Obstacles&^NoConnection != 0 }
 
 // need compares a job with the devices that take work, whatever they do at the moment. The devices of a worker whose
 // session has ended count while their leases run.
 func (p *groups) need(j *Job) Need {
 	candidate := p.s.candidate(j)
-	if i := p.holder(candidate); i >= 0 {
+	if i := p.firstCapableDevice(candidate); i >= 0 {
 		d := p.s.devices[i]
 		return Need{MemoryBytes: j.bytesOn(d), Slowed: d.slowdown(candidate) > 1, Devices: 1, Workers: 1}
 	}
@@ -71,7 +71,7 @@ func (p *groups) need(j *Job) Need {
 	if len(allowed) > 0 {
 		n = p.needOfGroup(j, allowed)
 	}
-	if n.strands() && len(allowed) < len(present) {
+	if n.isStranded() && len(allowed) < len(present) {
 		n.Obstacles |= OtherRule
 		n.Reason = n.describeRejected(lasting, present)
 		if p.s.suspicion.blocks(j) {
@@ -97,13 +97,13 @@ func (p *groups) needOfGroup(j *Job, present []*device) Need {
 		n.Obstacles, n.Reason = OldVersion, "every worker with enough memory runs a software version that lacks the job's circuit: upgrade a worker"
 		return n
 	}
-	added := p.addedDevices(j, present)
+	added := p.hypotheticalDevices(j, present)
 	groupWithout := func(waived Obstacle) []*device {
 		candidates := present
 		if waived&TooFewWorkers != 0 {
 			candidates = slices.Concat(present, added)
 		}
-		return p.firstWaiving(waived, j, candidates, p.limitWaiving(waived, j))
+		return p.selectGroupIgnoring(waived, j, candidates, p.sizeLimitIgnoring(waived, j))
 	}
 	if groupWithout(groupRules) == nil {
 		n.Obstacles, n.Reason = TooLittleMemory, p.describeMemory(j, n)+describeUpgrade(j, present)
@@ -116,7 +116,7 @@ func (p *groups) needOfGroup(j *Job, present []*device) Need {
 		}
 	}
 	if group := groupWithout(TooFewWorkers); group != nil {
-		n.Devices, n.Workers, n.MoreWorkers = len(group), len(workersOf(group)), len(p.addedWorkers(group))
+		n.Devices, n.Workers, n.MoreWorkers = len(group), len(workersOf(group)), len(p.hypotheticalWorkers(group))
 	}
 	n.Reason = p.describeRules(j, n, groupWithout(n.Obstacles))
 	n.upgrading = n.Obstacles == OtherBuild && p.fitsAfterUpgrade(j, present)
@@ -142,13 +142,13 @@ func sortByCapacity(j *Job, devices []*device) {
 // fitsAfterUpgrade reports whether the devices would hold the job if all had one release. It does not count the workers
 // that have another build of the leader's release.
 func (p *groups) fitsAfterUpgrade(j *Job, devices []*device) bool {
-	able := slices.DeleteFunc(slices.Clone(devices), func(d *device) bool { return p.exclusions(d, j) != 0 })
-	return p.firstWaiving(OtherBuild, j, able, p.sizeLimit(j)) != nil
+	able := slices.DeleteFunc(slices.Clone(devices), func(d *device) bool { return p.excludingRules(d, j) != 0 })
+	return p.selectGroupIgnoring(OtherBuild, j, able, p.sizeLimit(j)) != nil
 }
 
-// addedDevices returns the devices of enough imaginary workers for the largest group. They are copies of the worker
+// hypotheticalDevices returns the devices of enough imaginary workers for the largest group. They are copies of the worker
 // that could contribute most. The present devices must be sorted by their capacity.
-func (p *groups) addedDevices(j *Job, present []*device) (added []*device) {
+func (p *groups) hypotheticalDevices(j *Job, present []*device) (added []*device) {
 	model := present[max(0, slices.IndexFunc(present, func(d *device) bool { return p.maxBlocksOf(d, j) > 0 }))].worker
 	for range ParticipantsMax {
 		w := *model
@@ -162,8 +162,8 @@ func (p *groups) addedDevices(j *Job, present []*device) (added []*device) {
 	return added
 }
 
-// addedWorkers returns the imaginary workers of a group.
-func (p *groups) addedWorkers(group []*device) []*worker {
+// hypotheticalWorkers returns the imaginary workers of a group.
+func (p *groups) hypotheticalWorkers(group []*device) []*worker {
 	return slices.DeleteFunc(workersOf(group), func(w *worker) bool { return p.s.workers[w.id] == w })
 }
 
@@ -205,36 +205,38 @@ func (p *groups) blockingPairs(j *Job, devices []*device) []Unreachable {
 	return pairs
 }
 
-// holder returns the index of a device that takes work and holds the whole job, or -1. Its worker need not have a session.
-func (p *groups) holder(j *job) int {
+// firstCapableDevice returns the index of a device that takes work and holds the whole job, or -1. Its worker need not have a session.
+func (p *groups) firstCapableDevice(j *job) int {
 	capable := p.s.filter(j, forCapacity).without(inService)
 	return slices.IndexFunc(p.s.devices, func(d *device) bool { return !d.isWithdrawn() && capable.allows(d) })
 }
 
-// oversized reports whether the job can run only in a group.
-func (p *groups) oversized(j *job) bool { return j.SplitProfile.Blocks > 1 && p.holder(j) < 0 }
+// isOversized reports whether the job can run only in a group.
+func (p *groups) isOversized(j *job) bool {
+	return j.SplitProfile.Blocks > 1 && p.firstCapableDevice(j) < 0
+}
 
-// sizeMax is the size of the largest group for a job with that Job.DevicesMax.
-func (p *groups) sizeMax(devicesMax int) int {
+// configuredSizeLimit is the size of the largest group for a job with that Job.DevicesMax.
+func (p *groups) configuredSizeLimit(devicesMax int) int {
 	return min(p.s.config.SplitMax, cmp.Or(devicesMax, ParticipantsMax))
 }
 
 // sizeLimit is the most devices that can ever share the job, also by its tenant's limit.
-func (p *groups) sizeLimit(j *Job) int { return p.limitWaiving(0, j) }
+func (p *groups) sizeLimit(j *Job) int { return p.sizeLimitIgnoring(0, j) }
 
-// limitWaiving is sizeLimit without the waived limits.
-func (p *groups) limitWaiving(waived Obstacle, j *Job) int {
+// sizeLimitIgnoring is sizeLimit without the waived limits.
+func (p *groups) sizeLimitIgnoring(waived Obstacle, j *Job) int {
 	size := ParticipantsMax
 	for _, rule := range [...]Obstacle{MaxWorkers, TenantDevices, SplitMax} {
 		if waived&rule == 0 {
-			size = min(size, p.limit(rule, j))
+			size = min(size, p.sizeLimitByRule(rule, j))
 		}
 	}
 	return size
 }
 
-// limit is the most devices that one of the three limits allows the job.
-func (p *groups) limit(rule Obstacle, j *Job) int {
+// sizeLimitByRule is the most devices that one of the three limits allows the job.
+func (p *groups) sizeLimitByRule(rule Obstacle, j *Job) int {
 	switch rule {
 	case MaxWorkers:
 		return cmp.Or(j.DevicesMax, ParticipantsMax)
@@ -244,8 +246,8 @@ func (p *groups) limit(rule Obstacle, j *Job) int {
 	return p.s.config.SplitMax
 }
 
-// exclusions returns the rules that keep a device out of every group for the job.
-func (p *groups) exclusions(d *device, j *Job) (rules Obstacle) {
+// excludingRules returns the rules that keep a device out of every group for the job.
+func (p *groups) excludingRules(d *device, j *Job) (rules Obstacle) {
 	add := func(rule Obstacle, broken bool) {
 		if broken {
 			rules |= rule
@@ -261,7 +263,7 @@ func (p *groups) exclusions(d *device, j *Job) (rules Obstacle) {
 
 // maxBlocksOf is the number of the job's blocks that the device can hold in a group, whatever it does at the moment.
 func (p *groups) maxBlocksOf(d *device, j *Job) int {
-	if p.exclusions(d, j) != 0 {
+	if p.excludingRules(d, j) != 0 {
 		return 0
 	}
 	return d.capacity(j)
@@ -278,15 +280,15 @@ func (d *device) capacity(j *Job) int {
 // firstGroupThatFits returns the first candidates of one build that have room for the job together, without any that the
 // others make unnecessary. It returns nil if no group of at most limit devices has that room.
 func (p *groups) firstGroupThatFits(j *Job, candidates []*device, limit int) []*device {
-	return p.firstWaiving(0, j, candidates, limit)
+	return p.selectGroupIgnoring(0, j, candidates, limit)
 }
 
-// firstWaiving is firstGroupThatFits as if the waived rules did not exist.
-func (p *groups) firstWaiving(waived Obstacle, j *Job, candidates []*device, limit int) []*device {
+// selectGroupIgnoring is firstGroupThatFits as if the waived rules did not exist.
+func (p *groups) selectGroupIgnoring(waived Obstacle, j *Job, candidates []*device, limit int) []*device {
 	var selections []selection
 	for _, d := range candidates {
 		maxBlocks := min(d.capacity(j), j.SplitProfile.Blocks-1)
-		if maxBlocks <= 0 || p.exclusions(d, j)&^waived != 0 {
+		if maxBlocks <= 0 || p.excludingRules(d, j)&^waived != 0 {
 			continue
 		}
 		at := slices.IndexFunc(selections, func(s selection) bool { return s.build == d.build || waived&OtherBuild != 0 })

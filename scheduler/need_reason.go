@@ -30,13 +30,13 @@ func (p *groups) describeRules(j *Job, n Need, group []*device) string {
 		if n.Obstacles&text.rule == 0 {
 			continue
 		}
-		var subject any = p.limit(text.rule, j)
+		var subject any = p.sizeLimitByRule(text.rule, j)
 		if text.rule&workerFaults != 0 {
 			subject = p.excludedBy(text.rule, j, group)
 		}
 		clauses, remedies = append(clauses, fmt.Sprintf(text.clause, subject)), append(remedies, text.remedy)
 	}
-	if more := len(p.addedWorkers(group)); more > 0 {
+	if more := len(p.hypotheticalWorkers(group)); more > 0 {
 		clauses = append(clauses, "there are too few workers")
 		remedies = append(remedies, "add "+plural(more, "more worker")+" of the present size")
 	}
@@ -46,7 +46,7 @@ func (p *groups) describeRules(j *Job, n Need, group []*device) string {
 // whyNoCapacity says why the device can be in no group for the job.
 func (p *groups) whyNoCapacity(d *device, j *Job) string {
 	for _, text := range ruleTexts {
-		if p.exclusions(d, j)&text.rule != 0 {
+		if p.excludingRules(d, j)&text.rule != 0 {
 			return fmt.Sprintf(text.clause, d.worker.id)
 		}
 	}
@@ -58,7 +58,7 @@ func (p *groups) excludedBy(rule Obstacle, j *Job, group []*device) string {
 	var names []string
 	named := map[WorkerID]bool{}
 	for _, d := range group {
-		excluded := p.exclusions(d, j)&rule != 0 || rule == OtherBuild && d.build != p.s.config.Build
+		excluded := p.excludingRules(d, j)&rule != 0 || rule == OtherBuild && d.build != p.s.config.Build
 		if excluded && !named[d.worker.id] {
 			names, named[d.worker.id] = append(names, string(d.worker.id)), true
 		}

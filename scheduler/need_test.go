@@ -158,7 +158,7 @@ func TestRefusedGroupIsDemandForAWhile(t *testing.T) {
 	wantWorkers(t, f, 0, 0)
 	f.Admit(f.at, request)
 	wantWorkers(t, f, 0, 4)
-	f.at = f.at.Add(refusalMemory)
+	f.at = f.at.Add(refusalRetention)
 	f.step(Tick{})
 	wantWorkers(t, f, 0, 0)
 }
@@ -275,7 +275,7 @@ func TestNeedObeysEveryLastingRule(t *testing.T) {
 		stranded bool
 	}{{1, lengthy(1, "t"), true}, {2, lengthy(1, "t"), false}, {4, heavy(1, "t"), true}, {5, heavy(1, "t"), false}} {
 		n := newFleet(t, c.workers, nil).Need(c.job.Job.AdmissionRequest())
-		if n.strands() != c.stranded || strings.Contains(n.Reason, "a/0 is ruled out") != c.stranded {
+		if n.isStranded() != c.stranded || strings.Contains(n.Reason, "a/0 is ruled out") != c.stranded {
 			t.Errorf("%d workers: %+v", c.workers, n)
 		}
 	}

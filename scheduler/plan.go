@@ -132,7 +132,7 @@ func spread(chosen, candidates []*device) {
 
 // enlarge returns the best group that is a prefix of the devices. It returns g if no larger group pays.
 func (p *groups) enlarge(j *job, devices []*device, g *groupPlan) *groupPlan {
-	for k := len(g.devices) + 1; k <= min(len(devices), p.sizeMax(j.DevicesMax), j.tenant.spareDevices()); k++ {
+	for k := len(g.devices) + 1; k <= min(len(devices), p.configuredSizeLimit(j.DevicesMax), j.tenant.spareDevices()); k++ {
 		if larger := p.divide(j, devices[:k]); larger != nil && p.pays(j, larger, g) {
 			g = larger
 		}
@@ -230,7 +230,7 @@ func rateRatio(d, coordinator *device, j *job) float64 {
 
 // othersWait reports whether another job than j has yet to begin, and could use a device that is idle now.
 func (p *groups) othersWait(j *job) bool {
-	p.s.reservations.purge(p.s)
+	p.s.reservations.removeExpired(p.s)
 	if p.s.reservations.count() > 0 {
 		return true
 	}
@@ -262,7 +262,7 @@ func (p *groups) othersWait(j *job) bool {
 		if k.tenant.spareDevices() <= 0 && !p.displacesOwnHelper(k) {
 			return false
 		}
-		return len(idle) == 0 || p.oversized(k) || slices.ContainsFunc(idle, p.s.filter(k, forCapacity).allows)
+		return len(idle) == 0 || p.isOversized(k) || slices.ContainsFunc(idle, p.s.filter(k, forCapacity).allows)
 	})
 }
 

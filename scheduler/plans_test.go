@@ -74,7 +74,7 @@ func TestWorkerGetsNoPlanThatItDoesNotKnow(t *testing.T) {
 	for _, known := range []KnownPlans{{}, {Keys: ordinaryKey | compactKey, Modes: frugalMode}, {Keys: dividedKey}} {
 		f := fleetKnowing(t, 1, known)
 		n := f.Need(e.Job.AdmissionRequest())
-		if g := f.step(e); g != nil || !n.strands() {
+		if g := f.step(e); g != nil || !n.isStranded() {
 			t.Errorf("%+v: granted %+v, with the need %+v", known, g, n)
 		}
 	}

@@ -230,7 +230,7 @@ func (p *groups) spares(helper *lease, urgent bool) bool {
 			maxBlocks += l.maxBlocks()
 		}
 	}
-	return maxBlocks >= j.SplitProfile.Blocks || (urgent || !p.oversized(j)) && (maxBlocks == 0 || overload*maxBlocks >= j.SplitProfile.Blocks)
+	return maxBlocks >= j.SplitProfile.Blocks || (urgent || !p.isOversized(j)) && (maxBlocks == 0 || overload*maxBlocks >= j.SplitProfile.Blocks)
 }
 
 // recallForHedge recalls a helper if a proof without helpers is late, and no device is idle for its hedge.

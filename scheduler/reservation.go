@@ -12,13 +12,13 @@ type reservations struct {
 }
 
 type reservation struct {
-	id      uint64
-	tenant  string
-	class   Class
-	rate    int
-	cells   uint64
-	more    bool
-	expires time.Time
+	id         uint64
+	tenant     string
+	class      Class
+	rate       int
+	cells      uint64
+	moreComing bool
+	expires    time.Time
 }
 
 func newReservations() reservations {
@@ -30,14 +30,14 @@ func (r *reservations) count() int { return len(r.live) }
 func (r *reservations) add(s *Scheduler, a AdmissionRequest) uint64 {
 	r.next++
 	x := &reservation{
-		id: r.next, tenant: a.Tenant, class: a.Class, rate: s.rates.index(a.RateKey), cells: a.Cells, more: a.More,
+		id: r.next, tenant: a.Tenant, class: a.Class, rate: s.rates.index(a.RateKey), cells: a.Cells, moreComing: a.More,
 		expires: s.now.Add(s.config.ReservationTTL),
 	}
 	r.live[x.id] = x
 	r.order = append(r.order, x)
 	t := s.fairness.tenant(a.Tenant)
-	t.reserved++
-	t.coming[workKey{x.class, x.rate}] += x.cells
+	t.reservationCount++
+	t.reservedCells[workKey{x.class, x.rate}] += x.cells
 	s.accountWork(x.class, x.rate, x.cells, true)
 	return x.id
 }
@@ -51,13 +51,13 @@ func (r *reservations) release(s *Scheduler, id uint64) {
 	delete(r.live, id)
 	s.accountWork(x.class, x.rate, x.cells, false)
 	t := s.fairness.tenants[x.tenant]
-	t.reserved--
-	t.coming[workKey{x.class, x.rate}] -= x.cells
+	t.reservationCount--
+	t.reservedCells[workKey{x.class, x.rate}] -= x.cells
 	s.fairness.releaseTenant(t)
 }
 
-// purge ends those that nobody used in time.
-func (r *reservations) purge(s *Scheduler) {
+// removeExpired ends those that nobody used in time.
+func (r *reservations) removeExpired(s *Scheduler) {
 	gone := 0
 	for _, x := range r.order {
 		if r.live[x.id] != nil {

@@ -159,7 +159,7 @@ func (p *groups) needsRestart(c *lease) bool {
 		return j.neverHedged()
 	}
 	others := slices.DeleteFunc(p.s.filter(j, forGather).among(p.s.devices), sameWorker)
-	return p.oversized(j) || totalMaxBlocks(j, others) >= j.SplitProfile.Blocks
+	return p.isOversized(j) || totalMaxBlocks(j, others) >= j.SplitProfile.Blocks
 }
 
 // stepped begins the wait for the next step.

@@ -87,7 +87,7 @@ func (s *Scheduler) strandedJobs() (affected []*job, lacks map[requirements]stri
 		}
 		lack, known := lacks[s.requirementsOf(j)]
 		if !known {
-			if n := s.groups.need(&j.Job); n.strands() {
+			if n := s.groups.need(&j.Job); n.isStranded() {
 				lack = n.Reason
 			}
 			lacks[s.requirementsOf(j)] = lack

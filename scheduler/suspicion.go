@@ -171,7 +171,7 @@ func (p *suspicion) blocks(j *Job) bool {
 	}
 	unsuspected := *j
 	unsuspected.Suspects = nil
-	return !p.s.groups.need(&unsuspected).strands()
+	return !p.s.groups.need(&unsuspected).isStranded()
 }
 
 // describe says why a job that its suspects block cannot run.

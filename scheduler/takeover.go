@@ -48,7 +48,7 @@ func (p *groups) disinheritWorker(w *worker) {
 
 // worthHolding reports whether a helper's results are worth more than its device is to the waiting jobs.
 func (p *groups) worthHolding(j *job, helper *device) bool {
-	return p.s.isLongOn(j, helper) || p.oversized(j) || j.caller.excused
+	return p.s.isLongOn(j, helper) || p.isOversized(j) || j.caller.excused
 }
 
 // awaitsCoordinator reports whether the coordinator of the job's latest group may still reconnect.
@@ -136,7 +136,7 @@ func (p *groups) rescue() {
 // successors returns the former helpers that can continue the job, or nil if they lack the memory for it. Idle devices
 // count toward that memory if they can join the group afterwards.
 func (p *groups) successors(j *job, usedFor purpose) (devices []*device) {
-	limit := min(p.sizeMax(j.DevicesMax), j.tenant.spareDevices(), ParticipantsMax-len(j.groupState.helpers))
+	limit := min(p.configuredSizeLimit(j.DevicesMax), j.tenant.spareDevices(), ParticipantsMax-len(j.groupState.helpers))
 	for _, id := range j.groupState.heirs {
 		if d := p.s.deviceByID[id]; d != nil && len(devices) < limit && p.s.allows(usedFor, j, d) && (devices == nil || p.compatible(devices[0], d)) {
 			devices = append(devices, d)

@@ -40,14 +40,14 @@ func newFairness(s *Scheduler) fairness {
 
 // tenant is kept while it has jobs or reservations.
 type tenant struct {
-	name                  string
-	limits                TenantLimits
-	jobs, reserved        int
-	consensusJobs         int // a part of jobs
-	parkedAggregationJobs int // of aggregations
-	queues                [classCount]*tenantQueue
-	coming                map[workKey]uint64 // the cells of its reservations
-	devices               map[*device]int    // its live leases on each device that has some
+	name                       string
+	limits                     TenantLimits
+	jobCount, reservationCount int
+	consensusJobs              int // a part of jobs
+	parkedAggregationJobs      int // of aggregations
+	queues                     [classCount]*tenantQueue
+	reservedCells              map[workKey]uint64 // the cells of its reservations
+	devices                    map[*device]int    // its live leases on each device that has some
 	// prepaid is the sum over its leases, and consensusPrepaid over those of its consensus jobs.
 	prepaid, consensusPrepaid time.Duration
 	turns
@@ -57,7 +57,7 @@ type tenant struct {
 func (p *fairness) tenant(name string) *tenant {
 	t := p.tenants[name]
 	if t == nil {
-		t = &tenant{name: name, limits: p.limitsOf(name), turns: p.debts[name], coming: map[workKey]uint64{}, devices: map[*device]int{}}
+		t = &tenant{name: name, limits: p.limitsOf(name), turns: p.debts[name], reservedCells: map[workKey]uint64{}, devices: map[*device]int{}}
 		delete(p.debts, name)
 		p.tenants[name] = t
 		p.weights += t.limits.Weight
@@ -67,7 +67,7 @@ func (p *fairness) tenant(name string) *tenant {
 
 // releaseTenant forgets a tenant that has neither jobs nor reservations.
 func (p *fairness) releaseTenant(t *tenant) {
-	if t.jobs == 0 && t.reserved == 0 {
+	if t.jobCount == 0 && t.reservationCount == 0 {
 		delete(p.tenants, t.name)
 		p.weights -= t.limits.Weight
 		p.keepDebt(t)
@@ -135,7 +135,7 @@ func (p *fairness) disown(j *job) {
 
 // countJob adds the job to its tenant's counts, or removes it if n is -1.
 func (p *fairness) countJob(j *job, n int) {
-	j.tenant.jobs += n
+	j.tenant.jobCount += n
 	if j.Class == Consensus {
 		j.tenant.consensusJobs += n
 	}

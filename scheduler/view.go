@@ -174,7 +174,7 @@ func (s *Scheduler) View() View {
 		q := c.waits.quantiles(0.50, 0.95, 0.99)
 		v.Classes = append(v.Classes, ClassView{
 			Class: Class(i), Queued: c.jobs.len(), WaitP50: q[0], WaitP95: q[1], WaitP99: q[2],
-			Admission: s.verdict(AdmissionRequest{Class: Class(i), Cells: 1}),
+			Admission: s.admissionVerdict(AdmissionRequest{Class: Class(i), Cells: 1}),
 		})
 	}
 	s.viewParked(&v)

@@ -126,7 +126,7 @@ func (p *groups) whyNotJoined(l *lease) string {
 	switch {
 	case !p.splittable(j) || j.Cells < p.s.config.SplitCells || l.predictRunTime() < joinableFrom || !p.s.anyIdle():
 		return ""
-	case p.exclusions(d, &j.Job) != 0:
+	case p.excludingRules(d, &j.Job) != 0:
 		return p.whyNoCapacity(d, &j.Job)
 	case !d.worker.link.grows:
 		return fmt.Sprintf("%s runs a release whose proofs cannot be joined", d.id)

@@ -25,11 +25,11 @@ func (p *checks) invalidWitness(j *job, d *device, r Report) {
 		p.s.failJob(j, CodeInvalidWitness, reason+"; a second worker agrees")
 	case j.leasesNeeded() == 0 && slices.ContainsFunc(j.leases, func(l *lease) bool { return !j.blame.avoids(l.device) }):
 		// Another worker is already proving the job.
-	case p.s.another(j) || p.s.groups.oversized(j) && len(j.checks.invalidOn) < invalidReportsMax:
+	case p.s.another(j) || p.s.groups.isOversized(j) && len(j.checks.invalidOn) < invalidReportsMax:
 		p.s.requeueIfNeeded(j, reason+"; another worker will check the witness")
 	case j.isAttached():
 		p.s.failJob(j, CodeInvalidWitness, reason+"; there is no other worker to ask, and no voter has the witness")
-	case p.s.groups.oversized(j):
+	case p.s.groups.isOversized(j):
 		p.s.failJob(j, CodeInvalidWitness, reason+"; no other worker has coordinated the job, and it is too heavy for a voter")
 	default:
 		p.requestWitnessCheck(j, d, reason)

@@ -32,15 +32,15 @@ func (s *Scheduler) predictWait(a AdmissionRequest) time.Duration {
 			}
 		}
 	}
-	if idle > t.reserved && !s.now.Before(s.holdOffUntil) || len(suitable) == 0 {
+	if idle > t.reservationCount && !s.now.Before(s.holdOffUntil) || len(suitable) == 0 {
 		return 0
 	}
-	own := s.queuedBefore(t, a.Class, slices.MinFunc(suitable, func(d, e *device) int { return cmp.Compare(d.memoryBytes, e.memoryBytes) }))
-	work := s.withOthers(t, a.Class, own)
+	own := s.tenantBacklog(t, a.Class, slices.MinFunc(suitable, func(d, e *device) int { return cmp.Compare(d.memoryBytes, e.memoryBytes) }))
+	work := s.addOtherTenantsTurns(t, a.Class, own)
 	if limit := t.limits.Devices; limit > 0 && limit < len(suitable) {
 		work = max(work, clampDuration(float64(own)*float64(len(suitable))/float64(limit)))
 	}
-	return s.fill(suitable, t, a.Class, work)
+	return s.timeUntilDeviceFree(suitable, t, a.Class, work)
 }
 
 // isUnused tells whether the device has no live lease, and is not kept for a job.
@@ -48,9 +48,9 @@ func (d *device) isUnused() bool {
 	return d.reservedFor == nil && !slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.isCancelled() })
 }
 
-// queuedBefore is how long the devices need for the tenant's work that no device has yet. Jobs that do not fit the
+// tenantBacklog is how long the devices need for the tenant's work that no device has yet. Jobs that do not fit the
 // smallest suitable device are not in the new job's way there.
-func (s *Scheduler) queuedBefore(t *tenant, c Class, smallest *device) (total time.Duration) {
+func (s *Scheduler) tenantBacklog(t *tenant, c Class, smallest *device) (total time.Duration) {
 	add := func(d time.Duration) { total = min(total+d, durationMax) } // a sum: any order
 	for _, l := range t.queues[:c+1] {
 		if l == nil {
@@ -62,7 +62,7 @@ func (s *Scheduler) queuedBefore(t *tenant, c Class, smallest *device) (total ti
 			}
 		}
 	}
-	for k, cells := range t.coming {
+	for k, cells := range t.reservedCells {
 		if k.class <= c {
 			add(s.clusterTime(cells, k.rate))
 		}
@@ -86,8 +86,8 @@ func (s *Scheduler) totalRateFor(j *job) (sum float64) {
 	return sum
 }
 
-// withOthers adds to a tenant's own queued work the turns that the other tenants get meanwhile.
-func (s *Scheduler) withOthers(t *tenant, c Class, own time.Duration) time.Duration {
+// addOtherTenantsTurns adds to a tenant's own queued work the turns that the other tenants get meanwhile.
+func (s *Scheduler) addOtherTenantsTurns(t *tenant, c Class, own time.Duration) time.Duration {
 	if own == 0 {
 		return 0
 	}
@@ -107,9 +107,9 @@ func (s *Scheduler) withOthers(t *tenant, c Class, own time.Duration) time.Durat
 	return total
 }
 
-// fill is when the devices have done some work, and one of them is free. The work is the time that they need together,
+// timeUntilDeviceFree is when the devices have done some work, and one of them is free. The work is the time that they need together,
 // and each joins in when it has finished the tenant's own parts.
-func (s *Scheduler) fill(devices []*device, t *tenant, c Class, work time.Duration) time.Duration {
+func (s *Scheduler) timeUntilDeviceFree(devices []*device, t *tenant, c Class, work time.Duration) time.Duration {
 	busy := make([]time.Duration, len(devices))
 	for i, d := range devices {
 		for _, l := range d.queue {

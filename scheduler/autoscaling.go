@@ -92,13 +92,13 @@ func (p *groups) neededWorkers(busy int) int {
 	return max(busy+most, p.s.refusedGroups.largest(p.s.now))
 }
 
-// refusalMemory is how long a refused job counts as demand. An autoscaler needs a few minutes to start a group.
-const refusalMemory = 5 * time.Minute
+// refusalRetention is how long a refused job counts as demand. An autoscaler needs a few minutes to start a group.
+const refusalRetention = 5 * time.Minute
 
 // refusedGroups has, for each number of workers, until when a job that was refused for lack of them counts as demand.
 type refusedGroups [ParticipantsMax + 1]time.Time
 
-func (r *refusedGroups) add(n Need, now time.Time) { r[n.Workers] = now.Add(refusalMemory) }
+func (r *refusedGroups) add(n Need, now time.Time) { r[n.Workers] = now.Add(refusalRetention) }
 
 func (r *refusedGroups) largest(now time.Time) int {
 	workers := len(r) - 1
