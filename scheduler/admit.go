@@ -108,7 +108,7 @@ func (s *Scheduler) Need(a AdmissionRequest) Need { return s.groups.need(a.job()
 // Holds tells whether some device has that memory and that software level.
 func (s *Scheduler) Holds(memory uint64, level uint32) bool {
 	a := AdmissionRequest{MemoryBytes: memory, Level: level}
-	return s.groups.firstCapableDevice(s.candidate(a.job())) >= 0
+	return s.groups.firstCapableDevice(s.candidateJob(a.job())) >= 0
 }
 
 // Release gives a reservation back: the job was not accepted after all.

@@ -69,7 +69,7 @@ func (s *Scheduler) remainingAllotment(d *device, j *job) *int {
 // allot makes the step's allotment, and asks for the parts back that are better elsewhere.
 func (s *Scheduler) allot() {
 	s.allotment = nil
-	if s.now.Before(s.holdOffUntil) || len(s.devices) > allotDevicesMax || s.waiting() > allotJobsMax {
+	if s.now.Before(s.holdOffUntil) || len(s.devices) > allotDevicesMax || s.queuedCount() > allotJobsMax {
 		return
 	}
 	a := new(allotment)

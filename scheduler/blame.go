@@ -115,7 +115,7 @@ func (p *blame) suspect(j *job, d *device, o Outcome, reportedReason string) {
 func (p *blame) onlyWorkerAtFault(j *job, w *worker) bool {
 	failedElsewhere := slices.ContainsFunc(j.blame.failedOn, func(id WorkerID) bool { return id != w.id })
 	vanishedElsewhere := slices.ContainsFunc(j.blame.lostWorkers, func(lost workerProcess) bool { return lost.worker != w.id })
-	return !failedElsewhere && !vanishedElsewhere && p.s.another(j)
+	return !failedElsewhere && !vanishedElsewhere && p.s.hasUntriedWorker(j)
 }
 
 // countFailure counts an attempt, and makes the job run alone on another device. A device that fails repeatedly gets a

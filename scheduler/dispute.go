@@ -195,7 +195,7 @@ func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
 // judge compares the proofs of a round that repeats a rejected or sampled proof. It returns false while a second proof
 // may still arrive.
 func (p *checks) judge(j *job) bool {
-	if len(j.checks.round) < j.checks.wanted && (len(j.leases) > 0 || p.s.another(j)) {
+	if len(j.checks.round) < j.checks.wanted && (len(j.leases) > 0 || p.s.hasUntriedWorker(j)) {
 		return false
 	}
 	p.s.dequeue(j)

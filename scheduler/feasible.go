@@ -13,24 +13,24 @@ import (
 type purpose uint16
 
 const (
-	forCapacity    purpose = 1 << iota // The device could hold the whole job, even if another device is better.
-	forLater                           // It could prove the job, now or after a while.
-	forQueue                           // The job could wait for the parts that it has.
-	forGrant                           // It gets the job now.
-	forSteal                           // It takes the unstarted job from another device.
-	forHedge                           // It makes a second attempt.
-	forReserve                         // It is emptied for a suspected job.
-	forPreempt                         // Its long part is paused or killed for the job.
-	forDisplace                        // Its helper is paused or recalled for the job.
-	forGather                          // It is held for the group of a job that fits no single device.
-	forParticipant                     // It begins a part in a group now.
-	forJoin                            // It could help with the running proof, once it is empty.
-	forRescue                          // It takes over from a coordinator, because only former helpers have the traces.
+	forCapacity     purpose = 1 << iota // The device could hold the whole job, even if another device is better.
+	forLater                            // It could prove the job, now or after a while.
+	forQueue                            // The job could wait for the parts that it has.
+	forGrant                            // It gets the job now.
+	forSteal                            // It takes the unstarted job from another device.
+	forHedge                            // It makes a second attempt.
+	forReserve                          // It is emptied for a suspected job.
+	forPreempt                          // Its long part is paused or killed for the job.
+	forDisplace                         // Its helper is paused or recalled for the job.
+	forGroupHold                        // It is held for the group of a job that fits no single device.
+	forParticipant                      // It begins a part in a group now.
+	forJoin                             // It could help with the running proof, once it is empty.
+	forBusyTakeover                     // It takes over from a coordinator, because only former helpers have the traces.
 
-	// outlooks ignore the conditions that end by themselves.
-	outlooks = forCapacity | forLater
+	// ignoringTransient ignore the conditions that end by themselves.
+	ignoringTransient = forCapacity | forLater
 	// inGroup are the purposes that give the device only a share of the proof.
-	inGroup = forGather | forParticipant | forJoin | forRescue
+	inGroup = forGroupHold | forParticipant | forJoin | forBusyTakeover
 )
 
 // allBut is for a rule that only some purposes need.
@@ -38,16 +38,16 @@ func allBut(p purpose) purpose { return ^p }
 
 // rule is one condition that keeps a job off a device.
 type rule struct {
-	name   string // as in the manual's table
-	waived purpose
-	// concerns, which may be nil, reports whether the rule applies to the job at all.
-	concerns func(*job) bool
-	rejects  func(*Scheduler, *job, *device) bool
-	reason   func(*Scheduler, *job, *device) string
+	name           string // as in the manual's table
+	exemptPurposes purpose
+	// appliesTo, which may be nil, reports whether the rule applies to the job at all.
+	appliesTo func(*job) bool
+	rejects   func(*Scheduler, *job, *device) bool
+	reason    func(*Scheduler, *job, *device) string
 }
 
-// says returns a reason that consists of the device's name and a text.
-func says(text string) func(*Scheduler, *job, *device) string {
+// reasonWithDevice returns a reason that consists of the device's name and a text.
+func reasonWithDevice(text string) func(*Scheduler, *job, *device) string {
 	return func(_ *Scheduler, _ *job, d *device) string { return string(d.id) + " " + text }
 }
 
@@ -59,27 +59,27 @@ func init() { rules = slices.Concat(deviceRules(), jobRules(), groupMemberRules(
 
 // These rules have constants for their names, because Need judges their subjects in more detail.
 const (
-	inService  = "in service"
-	wholeProof = "whole proof"
+	ruleInService  = "in service"
+	ruleWholeProof = "whole proof"
 )
 
 // deviceRules are about the device's condition and abilities.
 func deviceRules() []rule {
 	return []rule{{
-		name:    inService,
+		name:    ruleInService,
 		rejects: func(_ *Scheduler, _ *job, d *device) bool { return !d.isInService() },
 		reason: func(s *Scheduler, _ *job, d *device) string {
 			return fmt.Sprintf("%s takes no work (%s)", d.id, s.whyNoWork(d))
 		},
 	}, {
-		name:    wholeProof,
-		waived:  inGroup, // See the rule "share of a proof".
-		rejects: func(_ *Scheduler, j *job, d *device) bool { return !d.fits(j) },
-		reason:  says("lacks the memory or the software version for the job"),
+		name:           ruleWholeProof,
+		exemptPurposes: inGroup, // See the rule "share of a proof".
+		rejects:        func(_ *Scheduler, j *job, d *device) bool { return !d.fits(j) },
+		reason:         reasonWithDevice("lacks the memory or the software version for the job"),
 	}, {
-		name:    "responsive",
-		waived:  outlooks,
-		rejects: func(s *Scheduler, _ *job, d *device) bool { return !s.isResponsive(d) },
+		name:           "responsive",
+		exemptPurposes: ignoringTransient,
+		rejects:        func(s *Scheduler, _ *job, d *device) bool { return !s.isResponsive(d) },
 		reason: func(s *Scheduler, _ *job, d *device) string {
 			if s.now.Before(d.backoffUntil) {
 				return fmt.Sprintf("%s is pausing after a failure", d.id)
@@ -87,27 +87,27 @@ func deviceRules() []rule {
 			return fmt.Sprintf("%s does not answer", d.id)
 		},
 	}, {
-		name:    "hardware",
-		waived:  forCapacity | inGroup, // A slow member of a group gets fewer shards.
-		rejects: (*Scheduler).outclassed,
-		reason:  says("lacks a feature that the circuit needs, or would exceed the time limit"),
+		name:           "hardware",
+		exemptPurposes: forCapacity | inGroup, // A slow member of a group gets fewer shards.
+		rejects:        (*Scheduler).hasMoreCapableDevice,
+		reason:         reasonWithDevice("lacks a feature that the circuit needs, or would exceed the time limit"),
 	}, {
-		name:    "free GPU",
-		waived:  outlooks | forGather, // A group that is being gathered waits for busy devices anyway.
-		rejects: func(s *Scheduler, _ *job, d *device) bool { return s.isGPUTakenByOtherSlot(d) },
-		reason:  says("is a slot of a GPU that a long job needs for itself"),
+		name:           "free GPU",
+		exemptPurposes: ignoringTransient | forGroupHold, // A group that is being gathered waits for busy devices anyway.
+		rejects:        func(s *Scheduler, _ *job, d *device) bool { return s.isGPUTakenByOtherSlot(d) },
+		reason:         reasonWithDevice("is a slot of a GPU that a long job needs for itself"),
 	}, {
-		name:   "ends in time",
-		waived: outlooks | forPreempt | inGroup, // See the next rule.
+		name:           "ends in time",
+		exemptPurposes: ignoringTransient | forPreempt | inGroup, // See the next rule.
 		rejects: func(s *Scheduler, j *job, d *device) bool {
 			return !d.worker.reclaimAt.IsZero() && !d.isBeforeReclaim(s.predictFinishWithoutHelper(d, j))
 		},
-		reason: says("will be reclaimed before the job would finish"),
+		reason: reasonWithDevice("will be reclaimed before the job would finish"),
 	}, {
-		name:    "not reclaimed",
-		waived:  allBut(forPreempt | inGroup), // Only these put other work at risk.
-		rejects: func(_ *Scheduler, _ *job, d *device) bool { return !d.worker.reclaimAt.IsZero() },
-		reason:  func(_ *Scheduler, _ *job, d *device) string { return string(d.worker.id) + " will soon be reclaimed" },
+		name:           "not reclaimed",
+		exemptPurposes: allBut(forPreempt | inGroup), // Only these put other work at risk.
+		rejects:        func(_ *Scheduler, _ *job, d *device) bool { return !d.worker.reclaimAt.IsZero() },
+		reason:         func(_ *Scheduler, _ *job, d *device) string { return string(d.worker.id) + " will soon be reclaimed" },
 	}}
 }
 
@@ -115,116 +115,116 @@ func deviceRules() []rule {
 func jobRules() []rule {
 	hasFailed := func(j *job) bool { return len(j.blame.avoided) > 0 }
 	return []rule{{
-		name:     "no failed check",
-		concerns: func(j *job) bool { return j.Suspects != nil },
-		rejects:  func(_ *Scheduler, j *job, d *device) bool { return j.Suspects.has(d.worker.id) },
-		reason:   says("belongs to a worker that may have caused a failed check of this hiding proof"),
+		name:      "no failed check",
+		appliesTo: func(j *job) bool { return j.Suspects != nil },
+		rejects:   func(_ *Scheduler, j *job, d *device) bool { return j.Suspects.has(d.worker.id) },
+		reason:    reasonWithDevice("belongs to a worker that may have caused a failed check of this hiding proof"),
 	}, {
-		name:     "tenant's limit",
-		waived:   outlooks | inGroup, // The limit bounds the size of a group instead.
-		concerns: func(j *job) bool { return j.tenant.limits.Devices > 0 },
-		rejects:  func(_ *Scheduler, j *job, d *device) bool { return !j.tenant.mayUse(d) },
-		reason:   says("would exceed the tenant's limit on devices"),
+		name:           "tenant's limit",
+		exemptPurposes: ignoringTransient | inGroup, // The limit bounds the size of a group instead.
+		appliesTo:      func(j *job) bool { return j.tenant.limits.Devices > 0 },
+		rejects:        func(_ *Scheduler, j *job, d *device) bool { return !j.tenant.mayUse(d) },
+		reason:         reasonWithDevice("would exceed the tenant's limit on devices"),
 	}, {
-		name:     "one attempt",
-		waived:   outlooks | inGroup, // The members of a group share one attempt.
-		concerns: func(j *job) bool { return len(j.leases)+len(j.checks.round) > 0 },
-		rejects:  func(_ *Scheduler, j *job, d *device) bool { return j.hasAttemptOn(d) },
-		reason:   says("cannot check the proof of its own worker"),
+		name:           "one attempt",
+		exemptPurposes: ignoringTransient | inGroup, // The members of a group share one attempt.
+		appliesTo:      func(j *job) bool { return len(j.leases)+len(j.checks.round) > 0 },
+		rejects:        func(_ *Scheduler, j *job, d *device) bool { return j.hasAttemptOn(d) },
+		reason:         reasonWithDevice("cannot check the proof of its own worker"),
 	}, {
-		name:    "other worker",
-		waived:  allBut(forHedge), // The cause of a delay is often the machine.
-		rejects: func(_ *Scheduler, j *job, d *device) bool { return j.hasLeaseOnWorker(d.worker) },
-		reason:  says("belongs to the worker that is late"),
+		name:           "other worker",
+		exemptPurposes: allBut(forHedge), // The cause of a delay is often the machine.
+		rejects:        func(_ *Scheduler, j *job, d *device) bool { return j.hasLeaseOnWorker(d.worker) },
+		reason:         reasonWithDevice("belongs to the worker that is late"),
 	}, {
-		name:     "best retry",
-		waived:   outlooks | inGroup, // A group ranks such devices last.
-		concerns: hasFailed,
-		rejects:  (*Scheduler).worseRetry,
-		reason:   says("is likely to repeat the failure of an earlier attempt"),
+		name:           "best retry",
+		exemptPurposes: ignoringTransient | inGroup, // A group ranks such devices last.
+		appliesTo:      hasFailed,
+		rejects:        (*Scheduler).hasBetterRetryDevice,
+		reason:         reasonWithDevice("is likely to repeat the failure of an earlier attempt"),
 	}, {
-		name:     "no failure",
-		waived:   allBut(forSteal | forHedge | forJoin), // The job can do without these, so it takes no risk.
-		concerns: hasFailed,
-		rejects:  func(_ *Scheduler, j *job, d *device) bool { return j.blame.avoids(d) },
-		reason:   says("belongs to a worker on which the job has failed"),
+		name:           "no failure",
+		exemptPurposes: allBut(forSteal | forHedge | forJoin), // The job can do without these, so it takes no risk.
+		appliesTo:      hasFailed,
+		rejects:        func(_ *Scheduler, j *job, d *device) bool { return j.blame.avoids(d) },
+		reason:         reasonWithDevice("belongs to a worker on which the job has failed"),
 	}, {
-		name:     "suspects apart",
-		waived:   outlooks,
-		concerns: (*job).isSuspectedOfKillingWorkers,
-		rejects:  func(_ *Scheduler, j *job, d *device) bool { return j.workerHasOtherSuspect(d.worker) },
-		reason:   says("belongs to a worker with another job that is suspected of killing workers"),
+		name:           "suspects apart",
+		exemptPurposes: ignoringTransient,
+		appliesTo:      (*job).isSuspectedOfKillingWorkers,
+		rejects:        func(_ *Scheduler, j *job, d *device) bool { return j.workerHasOtherSuspect(d.worker) },
+		reason:         reasonWithDevice("belongs to a worker with another job that is suspected of killing workers"),
 	}}
 }
 
 // groupMemberRules apply only to the members of groups.
 func groupMemberRules() []rule {
 	return []rule{{
-		name:    "share of a proof",
-		waived:  allBut(inGroup),
-		rejects: func(s *Scheduler, j *job, d *device) bool { return s.groups.maxBlocksOf(d, &j.Job) == 0 },
-		reason:  func(s *Scheduler, j *job, d *device) string { return s.groups.whyNoCapacity(d, &j.Job) },
+		name:           "share of a proof",
+		exemptPurposes: allBut(inGroup),
+		rejects:        func(s *Scheduler, j *job, d *device) bool { return s.groups.maxBlocksOf(d, &j.Job) == 0 },
+		reason:         func(s *Scheduler, j *job, d *device) string { return s.groups.whyNoCapacity(d, &j.Job) },
 	}, {
-		name:    "reliable member",
-		waived:  allBut(forParticipant | forJoin), // A job that needs a group may have no other devices.
-		rejects: func(s *Scheduler, _ *job, d *device) bool { return s.now.Before(d.excludedUntil) },
-		reason:  says("has recently failed in a group"),
+		name:           "reliable member",
+		exemptPurposes: allBut(forParticipant | forJoin), // A job that needs a group may have no other devices.
+		rejects:        func(s *Scheduler, _ *job, d *device) bool { return s.now.Before(d.excludedUntil) },
+		reason:         reasonWithDevice("has recently failed in a group"),
 	}, {
-		name:   "whole GPU",
-		waived: allBut(forParticipant | forJoin), // The predicted end of a whole job includes this wait.
+		name:           "whole GPU",
+		exemptPurposes: allBut(forParticipant | forJoin), // The predicted end of a whole job includes this wait.
 		rejects: func(s *Scheduler, j *job, d *device) bool {
 			return s.waitForGPU(d, j) > 0 || d.wouldOvertakeOtherSlot(j)
 		},
-		reason: says("needs its whole GPU for the job, but another slot has a job"),
+		reason: reasonWithDevice("needs its whole GPU for the job, but another slot has a job"),
 	}, {
-		name:    "can join",
-		waived:  allBut(forJoin),
-		rejects: func(_ *Scheduler, _ *job, d *device) bool { return !d.worker.link.grows },
-		reason:  says("runs a release that cannot join a running proof"),
+		name:           "can join",
+		exemptPurposes: allBut(forJoin),
+		rejects:        func(_ *Scheduler, _ *job, d *device) bool { return !d.worker.link.grows },
+		reason:         reasonWithDevice("runs a release that cannot join a running proof"),
 	}}
 }
 
 // occupancyRules are about the other jobs that have the device, or wait for it.
 func occupancyRules() []rule {
-	held := says("is held for the group of another job")
+	held := reasonWithDevice("is held for the group of another job")
 	return []rule{{
-		name:    "not reserved",
-		waived:  outlooks | forQueue | forReserve, // An older suspected job takes a reservation over.
-		rejects: (*Scheduler).reservedForAnother,
-		reason:  says("is being emptied for a suspected job"),
+		name:           "not reserved",
+		exemptPurposes: ignoringTransient | forQueue | forReserve, // An older suspected job takes a reservation over.
+		rejects:        (*Scheduler).reservedForAnother,
+		reason:         reasonWithDevice("is being emptied for a suspected job"),
 	}, {
-		name:    "not held",
-		waived:  allBut(inGroup), // Whole jobs may use a held device, within the next two rules.
-		rejects: (*Scheduler).heldForAnother,
-		reason:  held,
+		name:           "not held",
+		exemptPurposes: allBut(inGroup), // Whole jobs may use a held device, within the next two rules.
+		rejects:        (*Scheduler).heldForAnother,
+		reason:         held,
 	}, {
-		name:     "urgent on held",
-		waived:   allBut(forReserve | forDisplace), // The group would lose the device.
-		concerns: func(j *job) bool { return j.Class != Consensus },
-		rejects:  (*Scheduler).heldForAnother,
-		reason:   held,
+		name:           "urgent on held",
+		exemptPurposes: allBut(forReserve | forDisplace), // The group would lose the device.
+		appliesTo:      func(j *job) bool { return j.Class != Consensus },
+		rejects:        (*Scheduler).heldForAnother,
+		reason:         held,
 	}, {
-		name:    "backfill",
-		waived:  outlooks | inGroup | forQueue | forPreempt | forDisplace, // These add nothing to the end of the device's queue.
-		rejects: func(s *Scheduler, j *job, d *device) bool { return !s.groups.admitsDespiteHold(d, j) },
-		reason:  held,
+		name:           "backfill",
+		exemptPurposes: ignoringTransient | inGroup | forQueue | forPreempt | forDisplace, // These add nothing to the end of the device's queue.
+		rejects:        func(s *Scheduler, j *job, d *device) bool { return !s.groups.admitsDespiteHold(d, j) },
+		reason:         held,
 	}, {
-		name:    "room in queue",
-		waived:  allBut(forGrant | forSteal), // Only these queue the job behind other parts.
-		rejects: func(s *Scheduler, j *job, d *device) bool { return d.leaseCount() > 0 && !s.queuesBehind(j, d) },
-		reason:  says("is busy"),
+		name:           "room in queue",
+		exemptPurposes: allBut(forGrant | forSteal), // Only these queue the job behind other parts.
+		rejects:        func(s *Scheduler, j *job, d *device) bool { return d.leaseCount() > 0 && !s.canQueueOn(j, d) },
+		reason:         reasonWithDevice("is busy"),
 	}, {
-		name:    "empty",
-		waived:  allBut(forParticipant), // The other members would wait for it.
-		rejects: func(_ *Scheduler, _ *job, d *device) bool { return d.leaseCount() > 0 },
-		reason:  says("is still busy"),
+		name:           "empty",
+		exemptPurposes: allBut(forParticipant), // The other members would wait for it.
+		rejects:        func(_ *Scheduler, _ *job, d *device) bool { return d.leaseCount() > 0 },
+		reason:         reasonWithDevice("is still busy"),
 	}, {
-		name:   "only a guest",
-		waived: allBut(forRescue), // A guest has its own process, but any other part would replace the traces.
+		name:           "only a guest",
+		exemptPurposes: allBut(forBusyTakeover), // A guest has its own process, but any other part would replace the traces.
 		rejects: func(_ *Scheduler, _ *job, d *device) bool {
 			return d.leaseCount() > 1 || d.leaseCount() == 1 && !slices.ContainsFunc(d.queue, (*lease).isPreemptor)
 		},
-		reason: says("is busy with another job"),
+		reason: reasonWithDevice("is busy with another job"),
 	}}
 }
 
@@ -240,13 +240,13 @@ func (s *Scheduler) heldForAnother(j *job, d *device) bool {
 	return k != nil && k != j
 }
 
-// queuesBehind reports whether the job may wait behind the device's parts. A device that is late takes no job that another
+// canQueueOn reports whether the job may wait behind the device's parts. A device that is late takes no job that another
 // device could prove, because relieve would ask for that job back at once.
-func (s *Scheduler) queuesBehind(j *job, d *device) bool {
+func (s *Scheduler) canQueueOn(j *job, d *device) bool {
 	if j.blame.alone || !s.canTakeLease(d) {
 		return false
 	}
-	return !(s.isRunningLate(d) && s.elsewhere(j, d)) && s.attachments.hasCapacityFor(d, j)
+	return !(s.isRunningLate(d) && s.hasUntriedDeviceBesides(j, d)) && s.attachments.hasCapacityFor(d, j)
 }
 
 // predictFinishWithoutHelper is like finish, but assumes that a helper makes way for the job.
@@ -262,9 +262,9 @@ func (d *device) supports(j *job) bool {
 	return j.Needs&^d.features == 0 && !j.exceedsBuffer(d) && !j.fallsBackToCPU(d)
 }
 
-// outclassed reports whether the device does not support the job, or would reach the longest time limit, while another device does
+// hasMoreCapableDevice reports whether the device does not support the job, or would reach the longest time limit, while another device does
 // not. Without such a device, a GPU may prove the job on the CPU of its host, so that a fleet of GPUs strands no job.
-func (s *Scheduler) outclassed(j *job, d *device) bool {
+func (s *Scheduler) hasMoreCapableDevice(j *job, d *device) bool {
 	if d.supports(j) && !s.exceedsLongestLimit(d, j) {
 		return false
 	}
@@ -277,13 +277,13 @@ func (s *Scheduler) outclassed(j *job, d *device) bool {
 	})
 }
 
-// worseRetry reports whether a job that has failed has a better device than this device. It first avoids the devices with no
+// hasBetterRetryDevice reports whether a job that has failed has a better device than this device. It first avoids the devices with no
 // more memory than it has exhausted, then the worker whose proof was rejected, then the workers on which it has failed, and
 // at last only the very devices.
-func (s *Scheduler) worseRetry(j *job, d *device) bool {
+func (s *Scheduler) hasBetterRetryDevice(j *job, d *device) bool {
 	small := func(e *device) bool { return j.exhaustedBytes() > 0 && e.memoryBytes <= j.exhaustedBytes() }
 	failed := func(e *device) bool { return slices.Contains(j.blame.avoided, e.id) }
-	forged := func(e *device) bool { return e.worker.id == j.checks.rejectedFrom }
+	madeRejectedProof := func(e *device) bool { return e.worker.id == j.checks.rejectedFrom }
 	hasBetter := func(worse func(*device) bool) bool {
 		return s.hasAlternative(j, func(e *device) bool { return worse(e) || small(e) && !small(d) })
 	}
@@ -292,10 +292,10 @@ func (s *Scheduler) worseRetry(j *job, d *device) bool {
 		return true
 	case !j.blame.avoids(d):
 		return false
-	case forged(d) && hasBetter(forged):
+	case madeRejectedProof(d) && hasBetter(madeRejectedProof):
 		return true
 	}
-	return hasBetter(j.blame.avoids) || failed(d) && hasBetter(func(e *device) bool { return failed(e) || forged(e) && !forged(d) })
+	return hasBetter(j.blame.avoids) || failed(d) && hasBetter(func(e *device) bool { return failed(e) || madeRejectedProof(e) && !madeRejectedProof(d) })
 }
 
 // hasAlternative reports whether a device that is not excluded could make a further attempt at the job, now or soon.
@@ -304,10 +304,10 @@ func (s *Scheduler) hasAlternative(j *job, excluded func(*device) bool) bool {
 	return slices.ContainsFunc(s.devices, func(d *device) bool { return !excluded(d) && !j.hasAttemptOn(d) && later.allows(d) })
 }
 
-// another reports whether the job has an alternative on a worker on which it has not failed.
-func (s *Scheduler) another(j *job) bool { return s.hasAlternative(j, j.blame.avoids) }
+// hasUntriedWorker reports whether the job has an alternative on a worker on which it has not failed.
+func (s *Scheduler) hasUntriedWorker(j *job) bool { return s.hasAlternative(j, j.blame.avoids) }
 
-// elsewhere is like another, but also excludes one device.
-func (s *Scheduler) elsewhere(j *job, this *device) bool {
+// hasUntriedDeviceBesides is like another, but also excludes one device.
+func (s *Scheduler) hasUntriedDeviceBesides(j *job, this *device) bool {
 	return s.hasAlternative(j, func(d *device) bool { return d == this || j.blame.avoids(d) })
 }

@@ -11,7 +11,7 @@ import (
 func (r *rule) describe() string {
 	var applied, waived []string
 	for i, name := range strings.Fields("capacity later queue grant steal hedge reserve pre-empt displace gather seat join rescue") {
-		if r.waived&(1<<i) == 0 {
+		if r.exemptPurposes&(1<<i) == 0 {
 			applied = append(applied, name)
 		} else {
 			waived = append(waived, name)

@@ -16,7 +16,7 @@ type filter struct {
 func (s *Scheduler) filter(j *job, p purpose) filter {
 	f := filter{s: s, j: j}
 	for i := range rules {
-		if r := &rules[i]; r.waived&p == 0 && (r.concerns == nil || r.concerns(j)) {
+		if r := &rules[i]; r.exemptPurposes&p == 0 && (r.appliesTo == nil || r.appliesTo(j)) {
 			f.active |= 1 << i
 		}
 	}
@@ -26,20 +26,20 @@ func (s *Scheduler) filter(j *job, p purpose) filter {
 // allows reports whether the job may use the device for the purpose.
 func (s *Scheduler) allows(p purpose, j *job, d *device) bool { return s.filter(j, p).allows(d) }
 
-// beyond leaves out the rules that another filter has already checked.
-func (f filter) beyond(checked filter) filter {
+// withoutRulesOf leaves out the rules that another filter has already checked.
+func (f filter) withoutRulesOf(checked filter) filter {
 	f.active &^= checked.active
 	return f
 }
 
-// without leaves out the rule with that name, which must exist.
-func (f filter) without(name string) filter {
+// withoutRule leaves out the rule with that name, which must exist.
+func (f filter) withoutRule(name string) filter {
 	f.active &^= 1 << slices.IndexFunc(rules, func(r rule) bool { return r.name == name })
 	return f
 }
 
-// candidate returns a job without a history, so that the rules for capacity can judge it before it is accepted.
-func (s *Scheduler) candidate(j *Job) *job {
+// candidateJob returns a job without a history, so that the rules for capacity can judge it before it is accepted.
+func (s *Scheduler) candidateJob(j *Job) *job {
 	t := s.fairness.tenants[j.Tenant]
 	if t == nil {
 		t = &tenant{name: j.Tenant, limits: s.fairness.limitsOf(j.Tenant)}
@@ -47,8 +47,8 @@ func (s *Scheduler) candidate(j *Job) *job {
 	return &job{Job: *j, tenant: t}
 }
 
-// obstacle returns the first rule that keeps the job off the device, or nil.
-func (f filter) obstacle(d *device) *rule {
+// rejectingRule returns the first rule that keeps the job off the device, or nil.
+func (f filter) rejectingRule(d *device) *rule {
 	for left := f.active; left != 0; left &= left - 1 {
 		if r := &rules[bits.TrailingZeros64(left)]; r.rejects(f.s, f.j, d) {
 			return r
@@ -57,10 +57,10 @@ func (f filter) obstacle(d *device) *rule {
 	return nil
 }
 
-func (f filter) allows(d *device) bool { return f.obstacle(d) == nil }
+func (f filter) allows(d *device) bool { return f.rejectingRule(d) == nil }
 
-// among returns the allowed devices of a list, in a new slice.
-func (f filter) among(devices []*device) []*device {
+// allowedDevices returns the allowed devices of a list, in a new slice.
+func (f filter) allowedDevices(devices []*device) []*device {
 	allowed := make([]*device, 0, len(devices))
 	for _, d := range devices {
 		if f.allows(d) {
@@ -70,9 +70,9 @@ func (f filter) among(devices []*device) []*device {
 	return allowed
 }
 
-// why says what keeps the job off the device. It returns "" if nothing does.
-func (f filter) why(d *device) string {
-	if r := f.obstacle(d); r != nil {
+// whyRejected says what keeps the job off the device. It returns "" if nothing does.
+func (f filter) whyRejected(d *device) string {
+	if r := f.rejectingRule(d); r != nil {
 		return r.reason(f.s, f.j, d)
 	}
 	return ""

@@ -86,7 +86,7 @@ func (p *groups) candidates(j *job) (devices []*device, empty int) {
 		free time.Time
 	}
 	list := make([]candidate, 0, len(p.s.devices))
-	for _, d := range p.s.filter(j, forGather).among(p.s.devices) {
+	for _, d := range p.s.filter(j, forGroupHold).allowedDevices(p.s.devices) {
 		c := candidate{d, rankBusy, p.emptyAt(d)}
 		switch troubled := p.troubled(j, d); {
 		case !troubled && d.leaseCount() == 0:
@@ -217,9 +217,9 @@ func (p *groups) recallOwnHelpers(j *job, devices int) {
 	}
 }
 
-// placeBehind is for a flow whose first job stays queued. Among the jobs that the idle devices hold only as a group, it
+// placeLaterJob is for a flow whose first job stays queued. Among the jobs that the idle devices hold only as a group, it
 // tries the first job, and then the shortest job whose suitable devices are all busy.
-func (p *groups) placeBehind(f *flow, open []*device) bool {
+func (p *groups) placeLaterJob(f *flow, open []*device) bool {
 	first := f.jobs.first()
 	if f.jobs.len() < 2 || first.tenant.spareDevices() < 2 {
 		return false
@@ -256,7 +256,7 @@ func (p *groups) placeBehind(f *flow, open []*device) bool {
 			shortest = j
 		}
 	}
-	return next != nil && p.s.place(next) || shortest != nil && shortest != next && p.s.place(shortest)
+	return next != nil && p.s.placeJob(next) || shortest != nil && shortest != next && p.s.placeJob(shortest)
 }
 
 // grantOversized grants an oversized job to the devices, and to further idle devices if no other job waits.

@@ -382,7 +382,7 @@ func TestRuleAgainstTheOnlyLargeWorkerMakesAJobOversized(t *testing.T) {
 	t.Cleanup(func() { rules = original })
 	rules = append(slices.Clone(rules), rule{
 		rejects: func(_ *Scheduler, j *job, d *device) bool { return j.Tenant == "t" && d.worker.id == "large" },
-		reason:  says("is closed to the tenant"),
+		reason:  reasonWithDevice("is closed to the tenant"),
 	})
 	l := newLive(t, 4)
 	l.join("large", 16<<30)

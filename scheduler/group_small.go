@@ -38,7 +38,7 @@ func (p *groups) placeOnSmall(j *job) bool {
 	if !p.mayUseSmall(j) {
 		return false
 	}
-	g := p.smallGroup(j, p.s.filter(j, forParticipant).among(p.s.devices), j.tenant.spareDevices())
+	g := p.smallGroup(j, p.s.filter(j, forParticipant).allowedDevices(p.s.devices), j.tenant.spareDevices())
 	if g == nil {
 		return false
 	}
@@ -62,7 +62,7 @@ func (p *groups) recallForSmall(j *job, helpers []*lease) bool {
 		return false
 	}
 	feasible := p.s.filter(j, forJoin)
-	candidates := slices.DeleteFunc(feasible.among(p.s.devices), func(d *device) bool { return d.leaseCount() > 0 })
+	candidates := slices.DeleteFunc(feasible.allowedDevices(p.s.devices), func(d *device) bool { return d.leaseCount() > 0 })
 	spare := map[*group]int{} // the blocks for which a group has room beyond its own
 	for _, h := range helpers {
 		d, c := h.device, h.job.coordinator(h.group)

@@ -50,10 +50,10 @@ func checkAll(s *Scheduler) {
 		} else if j.state.isUnproved() {
 			work[j.Class][j.rateIndex] += j.Cells
 		}
-		must(j.queued == (j.queuePosition.flowAt >= 0) && j.queued == (j.queuePosition.classAt >= 0), "job %s: queued %v, places %d %d", id, j.queued, j.queuePosition.flowAt, j.queuePosition.classAt)
+		must(j.queued == (j.queuePosition.flowIndex >= 0) && j.queued == (j.queuePosition.classIndex >= 0), "job %s: queued %v, places %d %d", id, j.queued, j.queuePosition.flowIndex, j.queuePosition.classIndex)
 		if j.queued {
 			queuedCells[j.rateIndex] += j.Cells
-			must(j.queuePosition.flow.jobs.items[j.queuePosition.flowAt] == j && s.classes[j.Class].jobs.items[j.queuePosition.classAt] == j, "job %s is not where it says", id)
+			must(j.queuePosition.flow.jobs.items[j.queuePosition.flowIndex] == j && s.classes[j.Class].jobs.items[j.queuePosition.classIndex] == j, "job %s is not where it says", id)
 			must(j.queuePosition.flow.alone == j.blame.alone, "job %s lies in the wrong flow", id)
 		}
 		returned := len(j.leases) == 2 && j.leases[1].adopted && j.leases[0].isFed() && j.leases[1].isFed()

@@ -162,7 +162,7 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 		Job:           spec,
 		orderKey:      spec.OrderedAt.UnixNano() + int64(spec.Class)*int64(s.config.AgeStep),
 		rateIndex:     s.rates.index(spec.RateKey),
-		queuePosition: queuePosition{flowAt: -1, classAt: -1},
+		queuePosition: queuePosition{flowIndex: -1, classIndex: -1},
 		groupState:    jobGroupState{moreComing: asked != nil && asked.moreComing},
 		checks:        jobChecks{wanted: 1},
 		caller:        caller{heapIndex: -1},

@@ -56,7 +56,7 @@ func (n Need) isStranded() bool { return n.Obstacles&^NoConnection != 0 }
 // need compares a job with the devices that take work, whatever they do at the moment. The devices of a worker whose
 // session has ended count while their leases run.
 func (p *groups) need(j *Job) Need {
-	candidate := p.s.candidate(j)
+	candidate := p.s.candidateJob(j)
 	if i := p.firstCapableDevice(candidate); i >= 0 {
 		d := p.s.devices[i]
 		return Need{MemoryBytes: j.bytesOn(d), Slowed: d.slowdown(candidate) > 1, Devices: 1, Workers: 1}
@@ -65,8 +65,8 @@ func (p *groups) need(j *Job) Need {
 	if len(present) == 0 {
 		return Need{MemoryBytes: j.MemoryBytes, Devices: 1, Workers: 1, MoreWorkers: 1, Obstacles: NoDevice, Reason: p.s.whyNoDevice()}
 	}
-	lasting := p.s.filter(candidate, forCapacity).without(inService).without(wholeProof)
-	allowed := lasting.among(present)
+	lasting := p.s.filter(candidate, forCapacity).withoutRule(ruleInService).withoutRule(ruleWholeProof)
+	allowed := lasting.allowedDevices(present)
 	n := Need{MemoryBytes: j.MemoryBytes, Obstacles: OtherRule}
 	if len(allowed) > 0 {
 		n = p.needOfGroup(j, allowed)
@@ -207,7 +207,7 @@ func (p *groups) blockingPairs(j *Job, devices []*device) []Unreachable {
 
 // firstCapableDevice returns the index of a device that takes work and holds the whole job, or -1. Its worker need not have a session.
 func (p *groups) firstCapableDevice(j *job) int {
-	capable := p.s.filter(j, forCapacity).without(inService)
+	capable := p.s.filter(j, forCapacity).withoutRule(ruleInService)
 	return slices.IndexFunc(p.s.devices, func(d *device) bool { return !d.isWithdrawn() && capable.allows(d) })
 }
 

@@ -70,7 +70,7 @@ func (p *groups) excludedBy(rule Obstacle, j *Job, group []*device) string {
 func (n Need) describeRejected(f filter, devices []*device) string {
 	var reasons []string
 	for _, d := range devices {
-		if why := f.why(d); why != "" {
+		if why := f.whyRejected(d); why != "" {
 			reasons = append(reasons, why)
 		}
 	}

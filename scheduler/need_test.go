@@ -267,7 +267,7 @@ func TestNeedObeysEveryLastingRule(t *testing.T) {
 	defer func(table []rule) { rules = table }(rules)
 	rules = append(slices.Clone(rules), rule{
 		rejects: func(_ *Scheduler, _ *job, d *device) bool { return d.id == "a/0" },
-		reason:  says("is ruled out"),
+		reason:  reasonWithDevice("is ruled out"),
 	})
 	for _, c := range []struct {
 		workers  int

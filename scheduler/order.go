@@ -34,14 +34,14 @@ func (j *job) effectivePriority() int64 {
 // overtake notes that a queued job is about to be granted, and promotes the lane's oldest job if it is time.
 func (p *fairness) overtake(j *job) {
 	l := j.tenant.queues[j.Class]
-	if j.Priority <= l.lowest {
+	if j.Priority <= l.lowestPriority {
 		return
 	}
 	l.overtakes++
 	if l.overtakes == 1 {
-		l.overtaken = p.s.now
+		l.overtakenSince = p.s.now
 	}
-	if l.overtakes < overtakesMax || p.s.now.Sub(l.overtaken) < overtakenFor {
+	if l.overtakes < overtakesMax || p.s.now.Sub(l.overtakenSince) < overtakenFor {
 		return
 	}
 	l.overtakes = 0
@@ -60,21 +60,21 @@ func (p *fairness) overtake(j *job) {
 // claim is the key with which a class competes. It is that of its oldest job: the time of acceptance, plus AgeStep for
 // each class below consensus. Jobs of tenants' own circuits may be queued for days, and would then always win. Their age
 // therefore counts only from when another class went first.
-func (p *fairness) claim(c *class) int64 {
+func (p *fairness) claim(c *classQueue) int64 {
 	j := c.jobs.first()
 	if !j.isRegistered() {
 		return j.orderKey
 	}
-	return max(j.orderKey, cmp.Or(c.passed, p.s.now).UnixNano()+int64(j.Class)*int64(p.s.config.AgeStep))
+	return max(j.orderKey, cmp.Or(c.overtakenSince, p.s.now).UnixNano()+int64(j.Class)*int64(p.s.config.AgeStep))
 }
 
 // served notes that a class has got a device before the others.
 func (p *fairness) served(first Class) {
 	for i, c := range p.s.classes {
 		if Class(i) == first || c.jobs.len() == 0 {
-			c.passed = time.Time{}
-		} else if c.passed.IsZero() {
-			c.passed = p.s.now
+			c.overtakenSince = time.Time{}
+		} else if c.overtakenSince.IsZero() {
+			c.overtakenSince = p.s.now
 		}
 	}
 }

@@ -44,7 +44,7 @@ func (p *groups) plan(j *job, first *device) (_ *groupPlan, why string) {
 	case j.groupState.moreComing || p.othersWait(j):
 		return nil, "other jobs are waiting"
 	case !p.s.allows(forParticipant, j, first):
-		return nil, p.s.filter(j, forParticipant).why(first)
+		return nil, p.s.filter(j, forParticipant).whyRejected(first)
 	}
 	idle := p.withIdle(j, []*device{first})
 	if len(idle) == 1 {
@@ -71,7 +71,7 @@ func (p *groups) whyNoHelper(coordinator *device, j *job, usedFor purpose) strin
 		if d == coordinator || d.leaseCount() > 0 || !d.isInService() {
 			continue
 		}
-		if why := cmp.Or(filter.why(d), p.whyIncompatible(coordinator, d)); why != "" {
+		if why := cmp.Or(filter.whyRejected(d), p.whyIncompatible(coordinator, d)); why != "" {
 			return why
 		}
 	}
@@ -93,7 +93,7 @@ func (p *groups) whyIncompatible(coordinator, d *device) string {
 
 // withIdle appends the idle devices that could help the first device, beginning with the fastest and largest.
 func (p *groups) withIdle(j *job, devices []*device) []*device {
-	return p.withCandidates(j, devices, p.s.filter(j, forParticipant).among(p.s.devices))
+	return p.withCandidates(j, devices, p.s.filter(j, forParticipant).allowedDevices(p.s.devices))
 }
 
 // withCandidates is withIdle for any candidates.

@@ -221,7 +221,7 @@ func (p *preemption) killFor(j *job, victim *lease) {
 // it takes far too long. Another part was granted ahead, because the long part seemed about to end.
 func (p *preemption) watchConsensus(d *device) {
 	if l := d.preemptor(); l != nil {
-		if held := p.s.now.Sub(l.grantedAt) - longPartThreshold - l.job.valuesDownloadTime(); held > l.timeLimit || held > p.s.lateAfter(l.predictRunTime()) && p.s.another(l.job) {
+		if held := p.s.now.Sub(l.grantedAt) - longPartThreshold - l.job.valuesDownloadTime(); held > l.timeLimit || held > p.s.lateAfter(l.predictRunTime()) && p.s.hasUntriedWorker(l.job) {
 			reason := fmt.Sprintf("%s has not finished the job in %s", d.id, roundDuration(p.s.now.Sub(l.grantedAt)))
 			p.s.recordDecision(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
 			l.job.blame.avoid(d)

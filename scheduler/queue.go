@@ -10,12 +10,12 @@ import (
 // The queue has a class for each urgency, and each class a lane for each tenant. Inside a lane, jobs lie in flows of
 // like demand, so that a job which no device can take now holds back only its like. order.go says which goes first.
 
-// class is the queue of one class.
-type class struct {
-	jobs         heap[*job]         // all queued, least key first
-	tenantQueues heap[*tenantQueue] // of tenants that have queued jobs
-	passed       time.Time          // when another class first went before its jobs; zero if none has
-	waits        waitSamples
+// classQueue is the queue of one class.
+type classQueue struct {
+	jobs           heap[*job]         // all queued, least key first
+	tenantQueues   heap[*tenantQueue] // of tenants that have queued jobs
+	overtakenSince time.Time          // when another class first went before its jobs; zero if none has
+	waits          waitSamples
 }
 
 // tenantQueue is what a tenant has queued in one class.
@@ -25,20 +25,20 @@ type tenantQueue struct {
 	flows     []*flow
 	count     int
 	heapIndex int
-	// lowest is the least priority since the lane was empty. overtakes jobs above it were granted since overtaken.
-	lowest    int32
-	overtakes int
-	overtaken time.Time
+	// lowestPriority is the least priority since the lane was empty. overtakes jobs above it were granted since overtaken.
+	lowestPriority int32
+	overtakes      int
+	overtakenSince time.Time
 }
 
 // queuePosition is where a queued job is in its flow and in its class. The indices are -1 for other jobs.
 type queuePosition struct {
-	flow            *flow
-	flowAt, classAt int
+	flow                  *flow
+	flowIndex, classIndex int
 }
 
-// likeness is what the jobs of a flow have in common.
-type likeness struct {
+// flowKey is what the jobs of a flow have in common.
+type flowKey struct {
 	alone, attached, retried bool
 	// The memory on any device has at most memoryBits bits, and at least leastBits.
 	memoryBits, leastBits int
@@ -49,10 +49,10 @@ type likeness struct {
 
 // flow holds a lane's queued jobs that are alike.
 type flow struct {
-	likeness
-	jobs    heap[*job]
-	cells   uint64
-	blocked uint64 // the pass that found that none of its jobs can be placed
+	flowKey
+	jobs          heap[*job]
+	cells         uint64
+	blockedInPass uint64 // the pass that found that none of its jobs can be placed
 }
 
 func (l *tenantQueue) tag() float64 {
@@ -69,9 +69,9 @@ func (j *job) isOlderThan(k *job) bool {
 	return bytes.Compare(j.ID[:], k.ID[:]) < 0
 }
 
-func newClass() *class {
-	return &class{
-		jobs: heap[*job]{less: (*job).isOlderThan, indexOf: func(j *job) *int { return &j.queuePosition.classAt }},
+func newClassQueue() *classQueue {
+	return &classQueue{
+		jobs: heap[*job]{less: (*job).isOlderThan, indexOf: func(j *job) *int { return &j.queuePosition.classIndex }},
 		tenantQueues: heap[*tenantQueue]{
 			less: func(a, b *tenantQueue) bool {
 				if a.tag() != b.tag() {
@@ -110,16 +110,16 @@ func (s *Scheduler) enqueue(j *job, reason explanation) {
 	c, l := s.classes[j.Class], j.tenantQueue()
 	if l.count == 0 {
 		s.fairness.arrive(j.tenant, j.Class)
-		l.lowest, l.overtakes = j.Priority, 0
+		l.lowestPriority, l.overtakes = j.Priority, 0
 		c.tenantQueues.push(l)
 	}
-	f := l.flow(j)
+	f := l.flowFor(j)
 	j.queued, j.queuePosition.flow = true, f
 	f.jobs.push(j)
 	c.jobs.push(j)
-	s.countQueued(j, true)
+	s.accountQueued(j, true)
 	l.count = l.count + 1
-	l.lowest = min(l.lowest, j.Priority)
+	l.lowestPriority = min(l.lowestPriority, j.Priority)
 	f.cells = f.cells + j.Cells
 }
 
@@ -141,7 +141,7 @@ func (s *Scheduler) dequeue(j *job) {
 		l.flows = slices.DeleteFunc(l.flows, func(x *flow) bool { return x == f })
 	}
 	c.jobs.remove(j)
-	s.countQueued(j, false)
+	s.accountQueued(j, false)
 	j.queued, j.queuePosition.flow = false, nil
 	l.count--
 	if l.count == 0 {
@@ -149,30 +149,30 @@ func (s *Scheduler) dequeue(j *job) {
 	}
 }
 
-// flow finds or makes the job's flow.
-func (l *tenantQueue) flow(j *job) *flow {
-	like := likeness{j.blame.alone, j.isAttached(), len(j.blame.avoided) > 0 || j.checks.wanted > 1, bits.Len64(j.MemoryBytes + j.keptWitnessBytes()), bits.Len64(j.leastBytes()), j.Level, j.Needs, j.rateIndex}
-	if at := slices.IndexFunc(l.flows, func(f *flow) bool { return f.likeness == like }); at >= 0 {
+// flowFor finds or makes the job's flow.
+func (l *tenantQueue) flowFor(j *job) *flow {
+	like := flowKey{j.blame.alone, j.isAttached(), len(j.blame.avoided) > 0 || j.checks.wanted > 1, bits.Len64(j.MemoryBytes + j.keptWitnessBytes()), bits.Len64(j.leastBytes()), j.Level, j.Needs, j.rateIndex}
+	if at := slices.IndexFunc(l.flows, func(f *flow) bool { return f.flowKey == like }); at >= 0 {
 		return l.flows[at]
 	}
-	f := &flow{likeness: like, jobs: heap[*job]{less: (*job).precedes, indexOf: func(j *job) *int { return &j.queuePosition.flowAt }}}
+	f := &flow{flowKey: like, jobs: heap[*job]{less: (*job).precedes, indexOf: func(j *job) *int { return &j.queuePosition.flowIndex }}}
 	l.flows = append(l.flows, f)
 	return f
 }
 
-// next is the first flow, by its first job, that this pass has not found blocked.
-func (l *tenantQueue) next(pass uint64) *flow {
+// nextFlow is the first flow, by its first job, that this pass has not found blocked.
+func (l *tenantQueue) nextFlow(pass uint64) *flow {
 	var best *flow
 	for _, f := range l.flows {
-		if f.blocked != pass && (best == nil || f.jobs.first().precedes(best.jobs.first())) {
+		if f.blockedInPass != pass && (best == nil || f.jobs.first().precedes(best.jobs.first())) {
 			best = f
 		}
 	}
 	return best
 }
 
-// waiting counts queued jobs.
-func (s *Scheduler) waiting() int {
+// queuedCount counts queued jobs.
+func (s *Scheduler) queuedCount() int {
 	n := 0
 	for _, c := range s.classes {
 		n += c.jobs.len()
@@ -180,8 +180,8 @@ func (s *Scheduler) waiting() int {
 	return n
 }
 
-// countQueued keeps the sum of queued cells by rate key.
-func (s *Scheduler) countQueued(j *job, add bool) {
+// accountQueued keeps the sum of queued cells by rate key.
+func (s *Scheduler) accountQueued(j *job, add bool) {
 	for len(s.queuedCells) <= j.rateIndex {
 		s.queuedCells = append(s.queuedCells, 0)
 	}

@@ -93,7 +93,7 @@ func (p *groups) makeWay() {
 	// No device may be open, so that an oversized job has not been tried.
 	for _, j := range p.waitingJobs() {
 		if p.forming == nil && j.groupState.needs == 0 && p.needed(j) && slices.ContainsFunc(helpers, func(h *lease) bool { return p.optionalHelper(h.device) != nil }) {
-			p.s.place(j)
+			p.s.placeJob(j)
 		}
 		if !recalling && j.queued {
 			recalling = p.recallForSmall(j, helpers)
@@ -199,7 +199,7 @@ func (p *groups) yieldsTo(helper *lease, j *job) bool {
 
 // prefersToWait reports whether the job would wait for a faster device even if this device were idle.
 func (p *groups) prefersToWait(j *job, d *device) bool {
-	_, _, busyAt := p.s.choose(j)
+	_, _, busyAt := p.s.chooseDevice(j)
 	return p.s.betterToWait(j, d, p.s.now.Add(d.predictRunTime(j)), busyAt)
 }
 
@@ -237,7 +237,7 @@ func (p *groups) spares(helper *lease, urgent bool) bool {
 func (p *groups) recallForHedge(helpers []*lease) {
 	for _, d := range p.s.devices {
 		l := d.currentLease()
-		if l == nil || l.isSplit() && !l.progress.overdue || !p.s.late(l) || !p.s.affordable(l.job) || p.s.bestHedgeDevice(l.job) != nil {
+		if l == nil || l.isSplit() && !l.progress.overdue || !p.s.needsHedge(l) || !p.s.isWithinHedgeBudget(l.job) || p.s.bestHedgeDevice(l.job) != nil {
 			continue
 		}
 		j := l.job

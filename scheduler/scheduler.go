@@ -26,7 +26,7 @@ type Scheduler struct {
 	resumedAt time.Time
 
 	jobs        map[JobID]*job
-	classes     [classCount]*class
+	classes     [classCount]*classQueue
 	parkedCount int // the number of parked jobs
 
 	// Each policy owns a part of the state. See "Policies" in the package's comment.
@@ -101,7 +101,7 @@ func New(c Config, term uint64, now time.Time) *Scheduler {
 	s.attachments = newAttachments(s)
 	s.preemption = preemption{s: s}
 	for i := range s.classes {
-		s.classes[i] = newClass()
+		s.classes[i] = newClassQueue()
 	}
 	return s
 }
@@ -115,7 +115,7 @@ func (s *Scheduler) Step(now time.Time, e Event) []Action {
 	s.checkStranded(e)
 	s.groups.form()
 	s.allot()
-	s.assign()
+	s.placeQueuedJobs()
 	s.groups.rescue()
 	s.groups.makeWay()
 	s.steal()

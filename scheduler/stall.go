@@ -156,9 +156,9 @@ func (p *groups) needsRestart(c *lease) bool {
 	}
 	sameWorker := func(d *device) bool { return d.worker == c.device.worker }
 	if p.s.hasAlternative(j, sameWorker) {
-		return j.neverHedged()
+		return j.isNeverHedged()
 	}
-	others := slices.DeleteFunc(p.s.filter(j, forGather).among(p.s.devices), sameWorker)
+	others := slices.DeleteFunc(p.s.filter(j, forGroupHold).allowedDevices(p.s.devices), sameWorker)
 	return p.isOversized(j) || totalMaxBlocks(j, others) >= j.SplitProfile.Blocks
 }
 
@@ -322,7 +322,7 @@ func (p *groups) hung(l *lease, reason string) {
 // one more lease period, because a first prediction can be far off.
 func (p *groups) disbandIfLate(l *lease) {
 	j, d := l.job, l.device
-	if !l.isCoordinator() || !p.s.late(l) || !d.fits(j) {
+	if !l.isCoordinator() || !p.s.needsHedge(l) || !d.fits(j) {
 		return
 	}
 	if p.s.now.Sub(l.start) > p.s.lateAfter(d.predictRunTime(j))+p.s.config.Lease && p.s.bestHedgeDevice(j) == nil {

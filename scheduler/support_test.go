@@ -32,8 +32,8 @@ func TestJobGoesOnlyToDevicesThatSupportIt(t *testing.T) {
 			t.Errorf("%s does not support the job", g.Device)
 		}
 	}
-	if len(grants) == 0 || f.waiting() == 0 {
-		t.Fatalf("%d grants, and %d jobs wait", len(grants), f.waiting())
+	if len(grants) == 0 || f.queuedCount() == 0 {
+		t.Fatalf("%d grants, and %d jobs wait", len(grants), f.queuedCount())
 	}
 	if next := f.step(needing(9, 1)); len(next) != 1 || next[0].Device != "b/0" {
 		t.Errorf("a job that the card supports, behind jobs that wait for the CPU: %+v", next)

@@ -107,7 +107,7 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 	}
 	successors := p.successors(j, forParticipant)
 	if successors == nil && j.caller.excused {
-		successors = p.successors(j, forRescue)
+		successors = p.successors(j, forBusyTakeover)
 	}
 	if successors == nil {
 		j.groupState.heirs = nil // The helpers would drop their results before the next chance.
@@ -127,7 +127,7 @@ func (p *groups) rescue() {
 		return
 	}
 	for _, d := range p.s.devices {
-		if j := p.heldFor(d); j != nil && j.queued && j.caller.excused && d.leaseCount() > 0 && p.s.allows(forRescue, j, d) {
+		if j := p.heldFor(d); j != nil && j.queued && j.caller.excused && d.leaseCount() > 0 && p.s.allows(forBusyTakeover, j, d) {
 			p.takeOver(j)
 		}
 	}

@@ -142,7 +142,7 @@ func (p *blame) outOfTime(l *lease, reportedReason string) {
 	}
 	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
 	p.countFailure(j, d)
-	sole := !p.s.another(j) && !p.s.now.Before(p.s.joinGraceUntil) // after an election, other workers may have yet to join
+	sole := !p.s.hasUntriedWorker(j) && !p.s.now.Before(p.s.joinGraceUntil) // after an election, other workers may have yet to join
 	hadLongest := l.stallLimit >= p.s.config.circuitTimeLimit() || l.timeLimit >= l.totalLimit
 	hopeless := hadLongest && len(j.leases) == 0 && (j.blame.timedOut || sole)
 	j.blame.noteTimeout()

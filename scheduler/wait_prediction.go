@@ -18,7 +18,7 @@ type workKey struct {
 // predictWait is zero if a suitable device is idle or has a helper that makes way, except before grants begin, when all devices
 // are idle whatever waits for them. Less urgent classes do not count.
 func (s *Scheduler) predictWait(a AdmissionRequest) time.Duration {
-	j := s.candidate(a.job())
+	j := s.candidateJob(a.job())
 	t := j.tenant
 	capable := s.filter(j, forCapacity)
 	var suitable []*device

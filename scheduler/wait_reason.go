@@ -175,10 +175,10 @@ func (s *Scheduler) whyWaiting(j *job) explanation {
 
 // whyNotInGroup names a rule that keeps a working device out of the job's group, or returns "".
 func (s *Scheduler) whyNotInGroup(j *job) string {
-	feasible := s.filter(j, forGather)
+	feasible := s.filter(j, forGroupHold)
 	for _, d := range s.devices {
 		if d.isInService() && s.groups.maxBlocksOf(d, &j.Job) > 0 && !feasible.allows(d) {
-			return feasible.why(d)
+			return feasible.whyRejected(d)
 		}
 	}
 	return ""
@@ -210,7 +210,7 @@ func (s *Scheduler) whyNoGrant(j *job) explanation {
 	}
 	obstacle := ""
 	if refusing != nil && (available(refusing) || len(busy) == 0) {
-		obstacle = cmp.Or(eligible.why(refusing), grantable.why(refusing))
+		obstacle = cmp.Or(eligible.whyRejected(refusing), grantable.whyRejected(refusing))
 	}
 	switch {
 	case j.decision.wait == WaitRetry:

@@ -13,7 +13,7 @@ func (s *Scheduler) scheduleTick() {
 			at, reason = t, why
 		}
 	}
-	waiting := s.waiting() > 0
+	waiting := s.queuedCount() > 0
 	if s.expiries.len() > 0 {
 		considerWake(s.expiries.first().expiresAt, "a lease expires")
 	}

@@ -25,7 +25,7 @@ func (p *checks) invalidWitness(j *job, d *device, r Report) {
 		p.s.failJob(j, CodeInvalidWitness, reason+"; a second worker agrees")
 	case j.leasesNeeded() == 0 && slices.ContainsFunc(j.leases, func(l *lease) bool { return !j.blame.avoids(l.device) }):
 		// Another worker is already proving the job.
-	case p.s.another(j) || p.s.groups.isOversized(j) && len(j.checks.invalidOn) < invalidReportsMax:
+	case p.s.hasUntriedWorker(j) || p.s.groups.isOversized(j) && len(j.checks.invalidOn) < invalidReportsMax:
 		p.s.requeueIfNeeded(j, reason+"; another worker will check the witness")
 	case j.isAttached():
 		p.s.failJob(j, CodeInvalidWitness, reason+"; there is no other worker to ask, and no voter has the witness")
@@ -58,7 +58,7 @@ func (p *checks) witnessJudged(j *job, d *dispute, e ReferenceResult) {
 	switch {
 	case e.InvalidWitness:
 		p.s.failJob(j, CodeInvalidWitness, d.witness+"; a voter agrees")
-	case e.TooHeavy && !p.s.another(j):
+	case e.TooHeavy && !p.s.hasUntriedWorker(j):
 		p.s.failJob(j, CodeInvalidWitness, d.witness+"; there is no other worker to ask, and the job is too heavy for a voter")
 	case e.Err != "":
 		p.s.blame.countAttempt(j)
