@@ -14,7 +14,7 @@ func (s *Scheduler) waitingWork() time.Duration {
 	}
 	var total time.Duration
 	for _, j := range s.jobs { // a sum: any order
-		if j.state == JobQueued && !j.caller.absent && !j.parked && j.tenant.spareDevices() > 0 {
+		if j.state == JobQueued && !j.caller.absent && !j.parked && j.tenant.remainingDevices() > 0 {
 			total = min(total+s.clusterTimeFor(j), durationMax)
 		}
 	}
@@ -80,7 +80,7 @@ func (p *groups) neededWorkers(busy int) int {
 			n = p.need(&j.Job)
 			needs[key] = n
 		}
-		if j.state == JobQueued && j.tenant.spareDevices() >= n.Devices {
+		if j.state == JobQueued && j.tenant.remainingDevices() >= n.Devices {
 			most = max(most, n.Workers)
 		}
 		for _, l := range j.leases {

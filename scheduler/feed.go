@@ -90,7 +90,7 @@ func (p *attachments) fed(l *lease) {
 	}
 	p.s.fairness.chargeFeed(l)
 	d := l.device
-	p.s.fairness.meter(d)
+	p.s.fairness.meterDevice(d)
 	l.advanceFeed(feedComplete)
 	p.s.counters.Feeds++
 	d.queue = slices.DeleteFunc(d.queue, func(x *lease) bool { return x == l })

@@ -116,7 +116,7 @@ func (p *groups) candidates(j *job) (devices []*device, empty int) {
 func (p *groups) earliestOf(j *job, candidates []*device, empty int) []*device {
 	limit := p.sizeLimit(&j.Job)
 	spread(nil, candidates[:empty])
-	if group := p.firstGroupThatFits(&j.Job, candidates[:empty], min(limit, j.tenant.spareDevices())); group != nil {
+	if group := p.firstGroupThatFits(&j.Job, candidates[:empty], min(limit, j.tenant.remainingDevices())); group != nil {
 		return group
 	}
 	group := p.firstGroupThatFits(&j.Job, candidates, limit)
@@ -207,11 +207,11 @@ func (p *groups) clearHeld(devices []*device) {
 func (p *groups) recallOwnHelpers(j *job, devices int) {
 	own := func(d *device) bool { l := p.optionalHelper(d); return l != nil && l.job.tenant == j.tenant }
 	optional := slices.DeleteFunc(slices.Clone(p.s.devices), func(d *device) bool { return !own(d) })
-	if j.tenant.spareDevices()+len(optional) < devices {
+	if j.tenant.remainingDevices()+len(optional) < devices {
 		return
 	}
 	for _, d := range optional {
-		if j.tenant.spareDevices() < devices && own(d) {
+		if j.tenant.remainingDevices() < devices && own(d) {
 			p.recall(helperOn(d), "another job of the tenant needs a group")
 		}
 	}
@@ -221,7 +221,7 @@ func (p *groups) recallOwnHelpers(j *job, devices int) {
 // tries the first job, and then the shortest job whose suitable devices are all busy.
 func (p *groups) placeLaterJob(f *flow, open []*device) bool {
 	first := f.jobs.first()
-	if f.jobs.len() < 2 || first.tenant.spareDevices() < 2 {
+	if f.jobs.len() < 2 || first.tenant.remainingDevices() < 2 {
 		return false
 	}
 	idle := slices.DeleteFunc(slices.Clone(open), func(d *device) bool { return !p.s.isIdle(d) || !d.worker.reclaimAt.IsZero() })
@@ -242,7 +242,7 @@ func (p *groups) placeLaterJob(f *flow, open []*device) bool {
 		its, known := prospects[like]
 		if !known {
 			fits := func(d *device) bool { return d.fits(j) }
-			its.grouped = !slices.ContainsFunc(idle, fits) && p.firstGroupThatFits(&j.Job, idle, min(p.sizeLimit(&j.Job), j.tenant.spareDevices())) != nil
+			its.grouped = !slices.ContainsFunc(idle, fits) && p.firstGroupThatFits(&j.Job, idle, min(p.sizeLimit(&j.Job), j.tenant.remainingDevices())) != nil
 			its.oversized = p.isOversized(j)
 			prospects[like] = its
 		}
@@ -265,8 +265,8 @@ func (p *groups) grantOversized(j *job, devices []*device) {
 	if !j.groupState.moreComing && !p.othersWait(j) {
 		g = p.enlarge(j, p.withIdle(j, devices), g)
 	}
-	p.s.fairness.takeTurn(j)
-	p.s.fairness.served(j.Class)
+	p.s.fairness.recordGrant(j)
+	p.s.fairness.recordClassServed(j.Class)
 	j.groupState.startOver() // This group may also lose its coordinator.
 	if j.checks.wanted > 1 { // No second group repeats a rejected proof.
 		j.checks.repeatOnce()

@@ -38,7 +38,7 @@ func (p *groups) placeOnSmall(j *job) bool {
 	if !p.mayUseSmall(j) {
 		return false
 	}
-	g := p.smallGroup(j, p.s.filter(j, forParticipant).allowedDevices(p.s.devices), j.tenant.spareDevices())
+	g := p.smallGroup(j, p.s.filter(j, forParticipant).allowedDevices(p.s.devices), j.tenant.remainingDevices())
 	if g == nil {
 		return false
 	}
@@ -48,8 +48,8 @@ func (p *groups) placeOnSmall(j *job) bool {
 	if !p.beatsWaiting(j, g.time(j)) {
 		return false
 	}
-	p.s.fairness.takeTurn(j)
-	p.s.fairness.served(j.Class)
+	p.s.fairness.recordGrant(j)
+	p.s.fairness.recordClassServed(j.Class)
 	p.start(j, g, fmt.Sprintf("%s, split over %d devices, because every device with the %d MiB is busy: predicted %s; %s",
 		jobKind(j.RateKey, j.Class), len(g.devices), j.bytesOn(g.devices[0])>>20, roundDuration(p.firstLatency(j, g)), p.explain(j, g)))
 	p.s.dequeue(j)
@@ -77,7 +77,7 @@ func (p *groups) recallForSmall(j *job, helpers []*lease) bool {
 			candidates = append(candidates, d)
 		}
 	}
-	g := p.smallGroup(j, candidates, j.tenant.spareDevices())
+	g := p.smallGroup(j, candidates, j.tenant.remainingDevices())
 	if g == nil || !p.beatsWaiting(j, g.time(j)+recruitWait) {
 		return false
 	}

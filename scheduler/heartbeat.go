@@ -32,7 +32,7 @@ func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 // handleDeviceState goes through the leases of one device: first what the worker has not, from the back
 // so that nothing seems to begin, then what it has.
 func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fence) []Fence {
-	s.fairness.meter(d)
+	s.fairness.meterDevice(d)
 	for i := len(d.queue) - 1; i >= 0; i-- {
 		l := d.queue[i]
 		if l.fence == state.Running || slices.Contains(state.Waiting, l.fence) {
@@ -85,7 +85,7 @@ func (s *Scheduler) renewLease(l *lease) {
 
 // markRunning corrects when a part began; it moves to the front of its device.
 func (s *Scheduler) markRunning(l *lease, runningFor time.Duration) {
-	s.fairness.meter(l.device)
+	s.fairness.meterDevice(l.device)
 	start := s.now.Add(-min(max(runningFor, 0), durationMax))
 	if !l.hasBegun() {
 		s.markBegun(l, start)

@@ -117,7 +117,7 @@ func (p *groups) gather(j *job, devices int) {
 // starvesOwnGroup reports whether the job would take a device that its tenant's limit must leave to another job's group.
 func (p *groups) starvesOwnGroup(j *job) bool {
 	return j.tenant.limits.Devices > 0 && j.Class != Consensus && j.groupState.needs == 0 && slices.ContainsFunc(p.gathering, func(k *job) bool {
-		return k.tenant == j.tenant && (j.tenant.spareDevices() <= k.groupState.needs || p.isOversized(j))
+		return k.tenant == j.tenant && (j.tenant.remainingDevices() <= k.groupState.needs || p.isOversized(j))
 	})
 }
 

@@ -99,7 +99,7 @@ func checkAll(s *Scheduler) {
 		must(maps.Equal(held, t.devices), "tenant %s is on %d devices, counted %d", name, len(t.devices), len(held))
 		must(t.jobCount+t.reservationCount > 0, "tenant %s is empty", name)
 	}
-	must(weights == s.fairness.weights, "the weights sum to %d, counted %d", weights, s.fairness.weights)
+	must(weights == s.fairness.totalWeight, "the weights sum to %d, counted %d", weights, s.fairness.totalWeight)
 	for _, r := range s.reservations.live {
 		work[r.class][r.rate] += r.cells
 	}
@@ -197,7 +197,7 @@ func checkGroups(s *Scheduler, actions []Action) {
 			}
 			members, shards = members+1, shards+at.Shards
 		}
-		if members > s.groups.sizeLimit(&j.Job) || j.tenant.spareDevices() < 0 || !g.Resumes && shards != 1<<g.Division.LogShards {
+		if members > s.groups.sizeLimit(&j.Job) || j.tenant.remainingDevices() < 0 || !g.Resumes && shards != 1<<g.Division.LogShards {
 			panic(fmt.Sprintf("invariant: the group %+v exceeds a limit, or lacks shards", g))
 		}
 	}

@@ -176,7 +176,7 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 		s.attachments.awaitCaller(j)
 	}
 	s.jobs[spec.ID], s.lastArrivalAt = j, s.now
-	s.fairness.own(j)
+	s.fairness.addJob(j)
 	s.suspicion.track(j)
 	s.counters.Accepted++
 	if _, bad := s.quarantine.specs[specKey{spec.Tenant, spec.Spec}]; bad {
@@ -208,5 +208,5 @@ func (s *Scheduler) removeJobByID(id JobID, reason string) {
 func (s *Scheduler) removeJob(j *job, reason string) {
 	s.endJob(j, reason)
 	delete(s.jobs, j.ID)
-	s.fairness.disown(j)
+	s.fairness.removeJob(j)
 }

@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// The order of waiting jobs has three levels. Each class offers the tenant whose turn it is (turns.go). Of those offers,
+// The order of waiting jobs has three levels. Each class offers the tenant whose turn it is (fair_queueing.go). Of those offers,
 // the class with the oldest claim wins, unless that would take a tenant too far beyond its share. Within a tenant's
 // class, the highest priority goes first, and then the oldest job.
 
-// A tenant's oldest job goes first once overtakesMax jobs of higher priority have passed, over at least overtakenFor.
+// A tenant's oldest job goes first once overtakesMax jobs of higher priority have passed, over at least overtakenTimeMin.
 const (
-	overtakesMax = 10
-	overtakenFor = 10 * time.Minute
+	overtakesMax     = 10
+	overtakenTimeMin = 10 * time.Minute
 )
 
 // precedes orders the jobs of one lane.
@@ -31,8 +31,8 @@ func (j *job) effectivePriority() int64 {
 	return int64(j.Priority)
 }
 
-// overtake notes that a queued job is about to be granted, and promotes the lane's oldest job if it is time.
-func (p *fairness) overtake(j *job) {
+// recordOvertake notes that a queued job is about to be granted, and promotes the lane's oldest job if it is time.
+func (p *fairness) recordOvertake(j *job) {
 	l := j.tenant.queues[j.Class]
 	if j.Priority <= l.lowestPriority {
 		return
@@ -41,7 +41,7 @@ func (p *fairness) overtake(j *job) {
 	if l.overtakes == 1 {
 		l.overtakenSince = p.s.now
 	}
-	if l.overtakes < overtakesMax || p.s.now.Sub(l.overtakenSince) < overtakenFor {
+	if l.overtakes < overtakesMax || p.s.now.Sub(l.overtakenSince) < overtakenTimeMin {
 		return
 	}
 	l.overtakes = 0
@@ -57,10 +57,10 @@ func (p *fairness) overtake(j *job) {
 	oldest.queuePosition.flow.jobs.update(oldest)
 }
 
-// claim is the key with which a class competes. It is that of its oldest job: the time of acceptance, plus AgeStep for
+// classOrderKey is the key with which a class competes. It is that of its oldest job: the time of acceptance, plus AgeStep for
 // each class below consensus. Jobs of tenants' own circuits may be queued for days, and would then always win. Their age
 // therefore counts only from when another class went first.
-func (p *fairness) claim(c *classQueue) int64 {
+func (p *fairness) classOrderKey(c *classQueue) int64 {
 	j := c.jobs.first()
 	if !j.isRegistered() {
 		return j.orderKey
@@ -68,8 +68,8 @@ func (p *fairness) claim(c *classQueue) int64 {
 	return max(j.orderKey, cmp.Or(c.overtakenSince, p.s.now).UnixNano()+int64(j.Class)*int64(p.s.config.AgeStep))
 }
 
-// served notes that a class has got a device before the others.
-func (p *fairness) served(first Class) {
+// recordClassServed notes that a class has got a device before the others.
+func (p *fairness) recordClassServed(first Class) {
 	for i, c := range p.s.classes {
 		if Class(i) == first || c.jobs.len() == 0 {
 			c.overtakenSince = time.Time{}
@@ -79,18 +79,18 @@ func (p *fairness) served(first Class) {
 	}
 }
 
-// yields reports whether class a lets the less urgent class b go first. Both must have a lane to offer.
-func (p *fairness) yields(a, b Class) bool {
+// shouldYield reports whether class a lets the less urgent class b go first. Both must have a lane to offer.
+func (p *fairness) shouldYield(a, b Class) bool {
 	x, y := p.s.classes[a], p.s.classes[b]
 	t, u := x.tenantQueues.first().tenant, y.tenantQueues.first().tenant
 	lead := p.s.config.AgeStep.Seconds() * float64(b-a) * float64(len(p.s.devices))
 	switch {
-	case a == Consensus && t != u && !p.urgent(t):
+	case a == Consensus && t != u && !p.isWithinConsensusShare(t):
 		return true
-	case a != Consensus && math.Abs(t.tag-u.tag) > lead:
-		return t.tag > u.tag
+	case a != Consensus && math.Abs(t.virtualTime-u.virtualTime) > lead:
+		return t.virtualTime > u.virtualTime
 	}
-	if claimA, claimB := p.claim(x), p.claim(y); claimA != claimB {
+	if claimA, claimB := p.classOrderKey(x), p.classOrderKey(y); claimA != claimB {
 		return claimB < claimA
 	}
 	return y.jobs.first().isOlderThan(x.jobs.first())
@@ -100,7 +100,7 @@ func (p *fairness) yields(a, b Class) bool {
 func (p *fairness) nextTenantQueue(last Class) *tenantQueue {
 	var next *tenantQueue
 	for c := range last + 1 {
-		if queues := &p.s.classes[c].tenantQueues; queues.len() > 0 && (next == nil || p.yields(next.class, c)) {
+		if queues := &p.s.classes[c].tenantQueues; queues.len() > 0 && (next == nil || p.shouldYield(next.class, c)) {
 			next = queues.first()
 		}
 	}

@@ -33,7 +33,7 @@ func (p *groups) plan(j *job, first *device) (_ *groupPlan, why string) {
 		return nil, ""
 	case j.DevicesMax == 1:
 		return nil, "its tenant allows only one worker"
-	case j.tenant.spareDevices() < 2:
+	case j.tenant.remainingDevices() < 2:
 		return nil, fmt.Sprintf("the tenant's limit on devices is %d", j.tenant.limits.Devices)
 	case j.Cells < p.s.config.SplitCells:
 		return nil, fmt.Sprintf("the job has %d cells of work, and limits.split_cells is %d", j.Cells, p.s.config.SplitCells)
@@ -132,7 +132,7 @@ func spread(chosen, candidates []*device) {
 
 // enlarge returns the best group that is a prefix of the devices. It returns g if no larger group pays.
 func (p *groups) enlarge(j *job, devices []*device, g *groupPlan) *groupPlan {
-	for k := len(g.devices) + 1; k <= min(len(devices), p.configuredSizeLimit(j.DevicesMax), j.tenant.spareDevices()); k++ {
+	for k := len(g.devices) + 1; k <= min(len(devices), p.configuredSizeLimit(j.DevicesMax), j.tenant.remainingDevices()); k++ {
 		if larger := p.divide(j, devices[:k]); larger != nil && p.pays(j, larger, g) {
 			g = larger
 		}
@@ -253,13 +253,13 @@ func (p *groups) othersWait(j *job) bool {
 	}
 	for _, l := range p.s.blockedQueues {
 		for _, f := range l.flows {
-			if l.tenant.spareDevices() <= 0 { // It may have been blocked only by that limit.
+			if l.tenant.remainingDevices() <= 0 { // It may have been blocked only by that limit.
 				others = append(others, f.jobs.first())
 			}
 		}
 	}
 	return slices.ContainsFunc(others, func(k *job) bool {
-		if k.tenant.spareDevices() <= 0 && !p.displacesOwnHelper(k) {
+		if k.tenant.remainingDevices() <= 0 && !p.displacesOwnHelper(k) {
 			return false
 		}
 		return len(idle) == 0 || p.isOversized(k) || slices.ContainsFunc(idle, p.s.filter(k, forCapacity).allows)

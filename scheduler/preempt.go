@@ -115,7 +115,7 @@ func (p *preemption) preemptible(d *device) bool {
 
 // preempt grants a consensus job the device of a long part, unless another device is free soon enough.
 func (p *preemption) preempt(j *job) bool {
-	if j.blame.alone || j.checks.wanted > 1 || j.isAttached() || !p.s.fairness.urgent(j.tenant) || !p.s.groups.ready(j) {
+	if j.blame.alone || j.checks.wanted > 1 || j.isAttached() || !p.s.fairness.isWithinConsensusShare(j.tenant) || !p.s.groups.ready(j) {
 		return false
 	}
 	// The end of a long part is hard to predict, so only other parts count toward sure.
@@ -176,7 +176,7 @@ func (p *preemption) preempt(j *job) bool {
 // pauseFor pauses a part, and grants the job its device.
 func (p *preemption) pauseFor(j *job, host *lease) {
 	d := host.device
-	p.s.fairness.takeTurn(j)
+	p.s.fairness.recordGrant(j)
 	p.s.counters.Pauses++
 	l := p.s.createLease(j, d, role{})
 	l.setPreemptor(true)
@@ -194,13 +194,13 @@ func (p *preemption) countKill(j *job, victim *lease, ran time.Duration) {
 	p.s.counters.Preemptions++
 	reason := fmt.Sprintf("%s after %s", reasonPreempted, roundDuration(ran))
 	p.s.recordDecision(Decision{Kind: "preempt", Job: victim.job.ID, Device: victim.device.id, Fence: victim.fence, Reason: reason})
-	p.s.fairness.compensate(victim, j)
+	p.s.fairness.transferKillCost(victim, j)
 }
 
 // killFor cancels a long part, and grants the consensus job its device.
 func (p *preemption) killFor(j *job, victim *lease) {
 	d := victim.device
-	p.s.fairness.takeTurn(j)
+	p.s.fairness.recordGrant(j)
 	victim.job.progressLost += victim.loss(p.s.now)
 	if victim.isCoordinator() && !victim.isInOpenGroup() {
 		victim.job.groupState.disinheritAll()

@@ -12,8 +12,8 @@ func TestKillIsPaidByTheTenantThatPreempts(t *testing.T) {
 	w.run(5*time.Minute, nil)
 	w.queue(1, "killer", time.Second, builtIn(Consensus))
 	victim, killer := w.s.fairness.tenants["victim"], w.s.fairness.tenants["killer"]
-	if paid := victim.tag - victim.cost(victim.prepaid); math.Abs(paid) > 5 || math.Abs(killer.tag-300) > 5 {
-		t.Errorf("the victim has paid %.0f s and the killer %.0f s, want 0 and 300", paid, killer.tag)
+	if paid := victim.virtualTime - victim.virtualCost(victim.prepaid); math.Abs(paid) > 5 || math.Abs(killer.virtualTime-300) > 5 {
+		t.Errorf("the victim has paid %.0f s and the killer %.0f s, want 0 and 300", paid, killer.virtualTime)
 	}
 }
 

@@ -55,11 +55,11 @@ type flow struct {
 	blockedInPass uint64 // the pass that found that none of its jobs can be placed
 }
 
-func (l *tenantQueue) tag() float64 {
+func (l *tenantQueue) virtualTime() float64 {
 	if l.class == Consensus {
-		return l.tenant.consensusTag
+		return l.tenant.consensusVirtualTime
 	}
-	return l.tenant.tag
+	return l.tenant.virtualTime
 }
 
 func (j *job) isOlderThan(k *job) bool {
@@ -74,8 +74,8 @@ func newClassQueue() *classQueue {
 		jobs: heap[*job]{less: (*job).isOlderThan, indexOf: func(j *job) *int { return &j.queuePosition.classIndex }},
 		tenantQueues: heap[*tenantQueue]{
 			less: func(a, b *tenantQueue) bool {
-				if a.tag() != b.tag() {
-					return a.tag() < b.tag()
+				if a.virtualTime() != b.virtualTime() {
+					return a.virtualTime() < b.virtualTime()
 				}
 				return a.tenant.name < b.tenant.name
 			},
@@ -109,7 +109,7 @@ func (s *Scheduler) enqueue(j *job, reason explanation) {
 	}
 	c, l := s.classes[j.Class], j.tenantQueue()
 	if l.count == 0 {
-		s.fairness.arrive(j.tenant, j.Class)
+		s.fairness.catchUpToBaseline(j.tenant, j.Class)
 		l.lowestPriority, l.overtakes = j.Priority, 0
 		c.tenantQueues.push(l)
 	}

@@ -13,7 +13,7 @@ func (p *groups) waitingJobs() (jobs []*job) {
 	for _, c := range p.s.classes {
 		queues := slices.Clone(c.tenantQueues.items)
 		slices.SortFunc(queues, func(a, b *tenantQueue) int {
-			return cmp.Or(cmp.Compare(a.tag(), b.tag()), cmp.Compare(a.tenant.name, b.tenant.name))
+			return cmp.Or(cmp.Compare(a.virtualTime(), b.virtualTime()), cmp.Compare(a.tenant.name, b.tenant.name))
 		})
 		for _, l := range queues {
 			for _, f := range l.flows {
@@ -149,7 +149,7 @@ func (p *groups) pauseFor(j *job, helpers []*lease) bool {
 // recallFor recalls helpers for so many jobs that are like j. Devices that are already being freed count first, and the
 // others of them are returned.
 func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device) []*device {
-	spare := j.tenant.spareDevices()
+	spare := j.tenant.remainingDevices()
 	freeing = slices.DeleteFunc(freeing, func(d *device) bool {
 		if jobs == 0 || spare <= 0 || !p.wants(j, d) {
 			return false

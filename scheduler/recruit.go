@@ -79,7 +79,7 @@ func (p *groups) offers(j *job, idle []*device) (helpers []*lease, quota int) {
 	helpers = slices.DeleteFunc(p.surplusOf(claims), func(h *lease) bool {
 		return !p.s.allows(forJoin, j, h.device) || !p.compatible(idle[0], h.device)
 	})
-	return helpers, min(quota, j.tenant.spareDevices())
+	return helpers, min(quota, j.tenant.remainingDevices())
 }
 
 // cheapestOffer returns the index of the helper whose move costs least after the moves of others.

@@ -35,7 +35,7 @@ func (r *reservations) add(s *Scheduler, a AdmissionRequest) uint64 {
 	}
 	r.live[x.id] = x
 	r.order = append(r.order, x)
-	t := s.fairness.tenant(a.Tenant)
+	t := s.fairness.ensureTenant(a.Tenant)
 	t.reservationCount++
 	t.reservedCells[workKey{x.class, x.rate}] += x.cells
 	s.accountWork(x.class, x.rate, x.cells, true)
@@ -53,7 +53,7 @@ func (r *reservations) release(s *Scheduler, id uint64) {
 	t := s.fairness.tenants[x.tenant]
 	t.reservationCount--
 	t.reservedCells[workKey{x.class, x.rate}] -= x.cells
-	s.fairness.releaseTenant(t)
+	s.fairness.removeTenantIfUnused(t)
 }
 
 // removeExpired ends those that nobody used in time.

@@ -138,11 +138,11 @@ func (s *Scheduler) handleEvent(e Event) {
 	case JobAccepted:
 		s.handleJobAccepted(e)
 	case JobChanged:
-		s.fairness.jobChanged(e)
+		s.fairness.handleJobChanged(e)
 	case PlansKnown:
 		s.handlePlansKnown(e)
 	case TenantsChanged:
-		s.fairness.tenantsChanged(e)
+		s.fairness.handleTenantsChanged(e)
 	case WorkAhead:
 		s.handleWorkAhead(e)
 	case CallerSeen:

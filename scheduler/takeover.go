@@ -136,7 +136,7 @@ func (p *groups) rescue() {
 // successors returns the former helpers that can continue the job, or nil if they lack the memory for it. Idle devices
 // count toward that memory if they can join the group afterwards.
 func (p *groups) successors(j *job, usedFor purpose) (devices []*device) {
-	limit := min(p.configuredSizeLimit(j.DevicesMax), j.tenant.spareDevices(), ParticipantsMax-len(j.groupState.helpers))
+	limit := min(p.configuredSizeLimit(j.DevicesMax), j.tenant.remainingDevices(), ParticipantsMax-len(j.groupState.helpers))
 	for _, id := range j.groupState.heirs {
 		if d := p.s.deviceByID[id]; d != nil && len(devices) < limit && p.s.allows(usedFor, j, d) && (devices == nil || p.compatible(devices[0], d)) {
 			devices = append(devices, d)

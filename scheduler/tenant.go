@@ -14,7 +14,7 @@ type TenantLimits struct {
 	Devices int // in use at a time
 }
 
-// fairness is the policy that applies the tenants' limits, and shares device time by their weights (turns.go). It also
+// fairness is the policy that applies the tenants' limits, and shares device time by their weights (fair_queueing.go). It also
 // decides which waiting job goes first (order.go).
 //
 // It owns each tenant's limits and turns, a job's owner and promoted, and a lease's prepaid and used. These invariants
@@ -24,18 +24,18 @@ type TenantLimits struct {
 //   - A tenant's devices and prepaid times are sums over its live leases.
 //   - debts has at most debtsMax entries, and no entry for a member of tenants.
 type fairness struct {
-	s        *Scheduler
-	settings TenantsChanged
-	tenants  map[string]*tenant
-	weights  int
-	virtual  turns // the tags at which a tenant that arrives starts
+	s           *Scheduler
+	settings    TenantsChanged
+	tenants     map[string]*tenant
+	totalWeight int
+	baseline    fairShare // the tags at which a tenant that arrives starts
 	// debts has the turns of tenants that were ahead when their last job ended.
-	debts      map[string]turns
+	debts      map[string]fairShare
 	deviceTime map[string]time.Duration // by tenant, since TakeDeviceTime
 }
 
 func newFairness(s *Scheduler) fairness {
-	return fairness{s: s, tenants: map[string]*tenant{}, debts: map[string]turns{}, deviceTime: map[string]time.Duration{}}
+	return fairness{s: s, tenants: map[string]*tenant{}, debts: map[string]fairShare{}, deviceTime: map[string]time.Duration{}}
 }
 
 // tenant is kept while it has jobs or reservations.
@@ -50,27 +50,27 @@ type tenant struct {
 	devices                    map[*device]int    // its live leases on each device that has some
 	// prepaid is the sum over its leases, and consensusPrepaid over those of its consensus jobs.
 	prepaid, consensusPrepaid time.Duration
-	turns
+	fairShare
 }
 
-// tenant finds or adds a tenant.
-func (p *fairness) tenant(name string) *tenant {
+// ensureTenant finds or adds a tenant.
+func (p *fairness) ensureTenant(name string) *tenant {
 	t := p.tenants[name]
 	if t == nil {
-		t = &tenant{name: name, limits: p.limitsOf(name), turns: p.debts[name], reservedCells: map[workKey]uint64{}, devices: map[*device]int{}}
+		t = &tenant{name: name, limits: p.limitsOf(name), fairShare: p.debts[name], reservedCells: map[workKey]uint64{}, devices: map[*device]int{}}
 		delete(p.debts, name)
 		p.tenants[name] = t
-		p.weights += t.limits.Weight
+		p.totalWeight += t.limits.Weight
 	}
 	return t
 }
 
-// releaseTenant forgets a tenant that has neither jobs nor reservations.
-func (p *fairness) releaseTenant(t *tenant) {
+// removeTenantIfUnused forgets a tenant that has neither jobs nor reservations.
+func (p *fairness) removeTenantIfUnused(t *tenant) {
 	if t.jobCount == 0 && t.reservationCount == 0 {
 		delete(p.tenants, t.name)
-		p.weights -= t.limits.Weight
-		p.keepDebt(t)
+		p.totalWeight -= t.limits.Weight
+		p.rememberDebt(t)
 	}
 }
 
@@ -83,17 +83,17 @@ func (p *fairness) limitsOf(name string) TenantLimits {
 	return TenantLimits{Weight: max(l.Weight, 1), Jobs: cmp.Or(l.Jobs, p.s.config.TenantJobsMax), Devices: l.Devices}
 }
 
-// tenantsChanged applies new settings. A tenant above a new limit keeps its jobs and leases.
-func (p *fairness) tenantsChanged(e TenantsChanged) {
-	p.settings, p.weights = e, 0
+// handleTenantsChanged applies new settings. A tenant above a new limit keeps its jobs and leases.
+func (p *fairness) handleTenantsChanged(e TenantsChanged) {
+	p.settings, p.totalWeight = e, 0
 	for _, t := range p.tenants { // a sum: any order
 		t.limits = p.limitsOf(t.name)
-		p.weights += t.limits.Weight
+		p.totalWeight += t.limits.Weight
 	}
 }
 
 // mayUse tells whether the tenant's limit on devices allows it a lease on the device.
-func (t *tenant) mayUse(d *device) bool { return t.spareDevices() > 0 || t.devices[d] > 0 }
+func (t *tenant) mayUse(d *device) bool { return t.remainingDevices() > 0 || t.devices[d] > 0 }
 
 // mayUseAll tells whether the limit allows the tenant these devices beside the others that it has.
 func (t *tenant) mayUseAll(devices []*device) bool {
@@ -103,34 +103,34 @@ func (t *tenant) mayUseAll(devices []*device) bool {
 			further++
 		}
 	}
-	return further <= t.spareDevices()
+	return further <= t.remainingDevices()
 }
 
-// spareDevices is how many further devices the tenant may use.
-func (t *tenant) spareDevices() int {
+// remainingDevices is how many further devices the tenant may use.
+func (t *tenant) remainingDevices() int {
 	return cmp.Or(t.limits.Devices, workersMax*devicesPerWorkerMax) - len(t.devices)
 }
 
-// hold counts a live lease on the device, or with -1 its end.
-func (t *tenant) hold(d *device, n int) {
+// countLease counts a live lease on the device, or with -1 its end.
+func (t *tenant) countLease(d *device, n int) {
 	t.devices[d] += n
 	if t.devices[d] == 0 {
 		delete(t.devices, d)
 	}
 }
 
-// own makes the job count against its tenant.
-func (p *fairness) own(j *job) {
-	j.tenant = p.tenant(j.Tenant)
+// addJob makes the job count against its tenant.
+func (p *fairness) addJob(j *job) {
+	j.tenant = p.ensureTenant(j.Tenant)
 	p.s.quarantine.track(j)
 	p.countJob(j, 1)
 }
 
-// disown undoes own.
-func (p *fairness) disown(j *job) {
+// removeJob undoes own.
+func (p *fairness) removeJob(j *job) {
 	p.s.quarantine.untrack(j)
 	p.countJob(j, -1)
-	p.releaseTenant(j.tenant)
+	p.removeTenantIfUnused(j.tenant)
 }
 
 // countJob adds the job to its tenant's counts, or removes it if n is -1.
@@ -144,13 +144,13 @@ func (p *fairness) countJob(j *job, n int) {
 	}
 	for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
 		if !l.isCancelled() {
-			j.tenant.hold(l.device, n)
+			j.tenant.countLease(l.device, n)
 		}
 	}
 }
 
-// jobChanged gives a job another tenant or priority. Its leases continue.
-func (p *fairness) jobChanged(e JobChanged) {
+// handleJobChanged gives a job another tenant or priority. Its leases continue.
+func (p *fairness) handleJobChanged(e JobChanged) {
 	j := p.s.jobs[e.ID]
 	if j == nil {
 		return
@@ -164,13 +164,13 @@ func (p *fairness) jobChanged(e JobChanged) {
 	j.Priority = e.Priority
 	if j.Tenant != e.Tenant {
 		for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
-			p.meter(l.device)
+			p.meterDevice(l.device)
 			p.refund(l)
 			l.used = 0
 		}
-		p.disown(j)
+		p.removeJob(j)
 		j.Tenant = e.Tenant
-		p.own(j)
+		p.addJob(j)
 	}
 	if queued {
 		p.s.enqueue(j, j.decision)

@@ -148,7 +148,7 @@ func TestPriorityGoesFirstButStarvesNothing(t *testing.T) {
 	high := w.queue(30, "t", time.Minute, func(j *Job) { j.Priority = 5 })
 	w.step(JobChanged{ID: raised, Tenant: "t", Priority: 6})
 	w.run(time.Hour, w.allDone)
-	for id, want := range map[JobID]int{raised: 0, low: int(overtakenFor/time.Minute) + 1} {
+	for id, want := range map[JobID]int{raised: 0, low: int(overtakenTimeMin/time.Minute) + 1} {
 		later := slices.DeleteFunc(slices.Clone(high), func(h JobID) bool { return w.jobs[h].end.Before(w.jobs[id].end) })
 		if before := len(high) - len(later); before != want {
 			t.Errorf("%d jobs of priority 5 ended before %s, want %d", before, short(id), want)

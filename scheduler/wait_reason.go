@@ -161,7 +161,7 @@ func (s *Scheduler) whyWaiting(j *job) explanation {
 		return explanation{wait: WaitBlocked, detail: n.Reason}
 	case len(j.groupState.helpers) > 0:
 		return j.decision
-	case t.limits.Devices > 0 && t.spareDevices() < n.Devices:
+	case t.limits.Devices > 0 && t.remainingDevices() < n.Devices:
 		return waitingf(WaitTenantLimit, "%s: its other jobs use %d, and this job needs %d", plural(t.limits.Devices, "device"), len(t.devices), n.Devices)
 	case n.Devices == 1:
 		return s.whyNoGrant(j)

@@ -191,7 +191,7 @@ func (s *Scheduler) keepAdoptOrCancel(w *worker, r Resident, kept map[Fence]bool
 
 func (s *Scheduler) resumeLease(l *lease, r Resident, reason string) {
 	s.renewLease(l)
-	s.fairness.meter(l.device)
+	s.fairness.meterDevice(l.device)
 	l.listed = true
 	l.finished = r.Finished
 	l.setPreemptor(r.isPreemptorOn(l.device, l.job))

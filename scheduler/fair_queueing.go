@@ -21,70 +21,72 @@ const (
 	burstSteps = 3
 )
 
-// turns is a tenant's standing among the others.
-type turns struct {
-	// tag counts all of its work. consensusTag counts and orders only its consensus jobs, so that they do not wait
+// fairShare is a tenant's standing among the others.
+type fairShare struct {
+	// virtualTime counts all of its work. consensusVirtualTime counts and orders only its consensus jobs, so that they do not wait
 	// for what the tenant's long jobs have used.
-	tag, consensusTag float64
-	// consensusPaid is when its share of the devices has paid for the consensus jobs that it was granted.
-	consensusPaid time.Time
+	virtualTime, consensusVirtualTime float64
+	// consensusPaidUntil is when its share of the devices has paid for the consensus jobs that it was granted.
+	consensusPaidUntil time.Time
 }
 
-// keepDebt remembers a tenant without jobs if it is ahead of the others. It could otherwise gain by submitting one
+// rememberDebt remembers a tenant without jobs if it is ahead of the others. It could otherwise gain by submitting one
 // job at a time.
-func (p *fairness) keepDebt(t *tenant) {
-	paid := func(_ string, t turns) bool { return t.tag <= p.virtual.tag && !t.consensusPaid.After(p.s.now) }
+func (p *fairness) rememberDebt(t *tenant) {
+	paid := func(_ string, t fairShare) bool {
+		return t.virtualTime <= p.baseline.virtualTime && !t.consensusPaidUntil.After(p.s.now)
+	}
 	if len(p.debts) >= debtsMax {
 		maps.DeleteFunc(p.debts, paid)
 	}
-	if len(p.debts) < debtsMax && !paid(t.name, t.turns) {
-		p.debts[t.name] = t.turns
+	if len(p.debts) < debtsMax && !paid(t.name, t.fairShare) {
+		p.debts[t.name] = t.fairShare
 	}
 }
 
-// arrive is called before a job enters an empty lane. A tenant saves no turns while none of its jobs wait.
-func (p *fairness) arrive(t *tenant, c Class) {
+// catchUpToBaseline is called before a job enters an empty lane. A tenant saves no turns while none of its jobs wait.
+func (p *fairness) catchUpToBaseline(t *tenant, c Class) {
 	if c == Consensus {
-		t.consensusTag = max(t.consensusTag, p.virtual.consensusTag)
+		t.consensusVirtualTime = max(t.consensusVirtualTime, p.baseline.consensusVirtualTime)
 	}
-	if !waitsIn(t.queues[State:]...) {
-		t.tag = max(t.tag, p.virtual.tag)
+	if !anyQueued(t.queues[State:]...) {
+		t.virtualTime = max(t.virtualTime, p.baseline.virtualTime)
 	}
 }
 
-func waitsIn(queues ...*tenantQueue) bool {
+func anyQueued(queues ...*tenantQueue) bool {
 	return slices.ContainsFunc(queues, func(l *tenantQueue) bool { return l != nil && l.count > 0 })
 }
 
-// cost is how far some device time moves the tenant's tags.
-func (t *tenant) cost(d time.Duration) float64 { return d.Seconds() / float64(t.limits.Weight) }
+// virtualCost is how far some device time moves the tenant's tags.
+func (t *tenant) virtualCost(d time.Duration) float64 { return d.Seconds() / float64(t.limits.Weight) }
 
-// takeTurn records that a queued job is about to be granted.
-func (p *fairness) takeTurn(j *job) {
+// recordGrant records that a queued job is about to be granted.
+func (p *fairness) recordGrant(j *job) {
 	t := j.tenant
 	if j.Class == Consensus {
-		p.virtual.consensusTag = max(p.virtual.consensusTag, t.consensusTag-t.cost(t.consensusPrepaid))
-		debt := max(t.consensusPaid.Sub(p.s.now), 0) + clampDuration(float64(p.s.clusterTimeFor(j))*float64(p.weights)/float64(t.limits.Weight))
-		t.consensusPaid = p.s.now.Add(min(debt, 2*burstSteps*p.s.config.AgeStep))
+		p.baseline.consensusVirtualTime = max(p.baseline.consensusVirtualTime, t.consensusVirtualTime-t.virtualCost(t.consensusPrepaid))
+		debt := max(t.consensusPaidUntil.Sub(p.s.now), 0) + clampDuration(float64(p.s.clusterTimeFor(j))*float64(p.totalWeight)/float64(t.limits.Weight))
+		t.consensusPaidUntil = p.s.now.Add(min(debt, 2*burstSteps*p.s.config.AgeStep))
 	} else {
-		p.virtual.tag = max(p.virtual.tag, t.tag-t.cost(t.prepaid))
-		p.charge(j, clampDuration(max(p.virtual.tag-creditMax.Seconds()-t.tag, 0)*float64(t.limits.Weight)*1e9).Truncate(time.Second))
+		p.baseline.virtualTime = max(p.baseline.virtualTime, t.virtualTime-t.virtualCost(t.prepaid))
+		p.charge(j, clampDuration(max(p.baseline.virtualTime-creditMax.Seconds()-t.virtualTime, 0)*float64(t.limits.Weight)*1e9).Truncate(time.Second))
 	}
-	p.overtake(j)
+	p.recordOvertake(j)
 }
 
-// urgent reports whether the tenant's consensus jobs are within its share, so that they go before other tenants' jobs.
-func (p *fairness) urgent(t *tenant) bool {
-	return t.consensusPaid.Sub(p.s.now) <= burstSteps*p.s.config.AgeStep
+// isWithinConsensusShare reports whether the tenant's consensus jobs are within its share, so that they go before other tenants' jobs.
+func (p *fairness) isWithinConsensusShare(t *tenant) bool {
+	return t.consensusPaidUntil.Sub(p.s.now) <= burstSteps*p.s.config.AgeStep
 }
 
 // charge moves the job's tenant behind the others by some device time, which is negative for a refund.
 func (p *fairness) charge(j *job, d time.Duration) {
 	t := j.tenant
-	cost := t.cost(d)
-	t.tag += cost
+	cost := t.virtualCost(d)
+	t.virtualTime += cost
 	if j.Class == Consensus {
-		t.consensusTag += cost
+		t.consensusVirtualTime += cost
 	}
 	for c, l := range t.queues {
 		if l != nil {
@@ -120,44 +122,44 @@ func (p *fairness) refund(l *lease) {
 func (p *fairness) credit(j *job, d time.Duration) {
 	t := j.tenant
 	p.charge(j, -d)
-	follow := func(virtual, tag float64) float64 { return min(virtual, max(tag, virtual-t.cost(d))) }
-	if waitsIn(t.queues[State:]...) {
-		p.virtual.tag = follow(p.virtual.tag, t.tag)
+	follow := func(virtual, tag float64) float64 { return min(virtual, max(tag, virtual-t.virtualCost(d))) }
+	if anyQueued(t.queues[State:]...) {
+		p.baseline.virtualTime = follow(p.baseline.virtualTime, t.virtualTime)
 	}
-	if j.Class == Consensus && waitsIn(t.queues[Consensus]) {
-		p.virtual.consensusTag = follow(p.virtual.consensusTag, t.consensusTag)
+	if j.Class == Consensus && anyQueued(t.queues[Consensus]) {
+		p.baseline.consensusVirtualTime = follow(p.baseline.consensusVirtualTime, t.consensusVirtualTime)
 	}
 }
 
-// settle closes the accounts of a lease that is about to end. The time of a feed is not device time, but it costs
+// settleLease closes the accounts of a lease that is about to end. The time of a feed is not device time, but it costs
 // turns.
-func (p *fairness) settle(l *lease) {
-	p.meter(l.device)
+func (p *fairness) settleLease(l *lease) {
+	p.meterDevice(l.device)
 	if l.isCancelled() {
 		return
 	}
 	p.chargeFeed(l)
 	p.refund(l)
-	l.job.tenant.hold(l.device, -1)
+	l.job.tenant.countLease(l.device, -1)
 }
 
-// meter accounts the device's time since the last call. It is called with every heartbeat, and before the device's
+// meterDevice accounts the device's time since the last call. It is called with every heartbeat, and before the device's
 // leases change. The start of a paused part moves on, so that the pause makes it neither late nor slow.
-func (p *fairness) meter(d *device) {
+func (p *fairness) meterDevice(d *device) {
 	elapsed := p.s.now.Sub(d.meteredUntil)
 	d.meteredUntil = p.s.now
 	switch head, preemptor := d.currentLease(), d.preemptor(); {
 	case head == nil || elapsed <= 0:
 	case preemptor != nil:
 		head.addPause(elapsed)
-		p.use(preemptor, elapsed)
+		p.accountUsage(preemptor, elapsed)
 	case !head.finished:
-		p.use(head, elapsed)
+		p.accountUsage(head, elapsed)
 	}
 }
 
-// use accounts time that a live lease has had on its device.
-func (p *fairness) use(l *lease, d time.Duration) {
+// accountUsage accounts time that a live lease has had on its device.
+func (p *fairness) accountUsage(l *lease, d time.Duration) {
 	p.addDeviceTime(l.job, d)
 	l.used += d
 	covered := min(d, l.prepaid)
@@ -170,15 +172,15 @@ func (p *fairness) use(l *lease, d time.Duration) {
 // addDeviceTime adds to the usage that is reported for the job's tenant. It costs no turns.
 func (p *fairness) addDeviceTime(j *job, d time.Duration) { p.deviceTime[j.Tenant] += d }
 
-// compensate moves the cost of a part that is about to be killed from its tenant to the tenant of the consensus job.
-func (p *fairness) compensate(victim *lease, j *job) {
+// transferKillCost moves the cost of a part that is about to be killed from its tenant to the tenant of the consensus job.
+func (p *fairness) transferKillCost(victim *lease, j *job) {
 	lost := []*lease{victim}
 	if victim.isCoordinator() {
 		lost = append(lost, victim.job.groupState.helpers...)
 	}
 	for _, l := range lost {
 		if !l.isCancelled() {
-			p.meter(l.device)
+			p.meterDevice(l.device)
 			p.charge(j, l.used)
 			p.credit(l.job, l.used)
 			l.used = 0
