@@ -118,7 +118,7 @@ func (s *Scheduler) admissionVerdict(a AdmissionRequest) Verdict {
 	if _, bad := s.quarantine.specs[specKey{a.Tenant, a.Spec}]; bad {
 		return Verdict{Code: CodeQuarantined, Reason: "this spec is quarantined for this tenant"}
 	}
-	if until := s.quarantine.closed[a.Tenant]; s.now.Before(until) {
+	if until := s.quarantine.intakeClosedUntil[a.Tenant]; s.now.Before(until) {
 		return Verdict{Code: CodeIntakeClosed, Reason: "several specs of this tenant were quarantined", RetryAfter: until.Sub(s.now)}
 	}
 	expected := s.now.Before(s.joinGraceUntil) && !a.RefuseWithoutDevice || s.config.DeviceWait > 0

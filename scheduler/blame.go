@@ -8,8 +8,8 @@ import (
 // blame is the policy that decides whether a job or a device has caused a failure, and when a job has had enough attempts.
 // Its state is in jobBlame.
 type blame struct {
-	s       *Scheduler
-	counted bool // some job has had an entry in lostWorkers
+	s              *Scheduler
+	anyLostWorkers bool // some job has had an entry in lostWorkers
 }
 
 // jobBlame is a job's state in the policy blame. It lasts for one term.
@@ -23,18 +23,18 @@ type jobBlame struct {
 	failedOn []WorkerID
 	// lostWorkers has an entry for each time that a worker vanished while it ran the job, until that process reconnects or
 	// a report exceeds furthest. That is the largest fraction of the proof that any attempt has reported as done.
-	lostWorkers []workerProcess
-	furthest    float64
-	// vanishedOpen says that a worker has vanished while it proved the job in the form that others can join. The job is
+	lostWorkers      []workerProcess
+	furthestProgress float64
+	// vanishedInOpenGroup says that a worker has vanished while it proved the job in the form that others can join. The job is
 	// then proved whole, for as long as it is suspected of killing workers.
-	vanishedOpen bool
-	// outgrown is the memory of the largest device on which the job ran out of memory.
-	outgrown uint64
-	// vanishedOn is the memory of the largest device whose worker has vanished while it ran the job.
-	vanishedOn uint64
+	vanishedInOpenGroup bool
+	// outOfMemoryBytes is the memory of the largest device on which the job ran out of memory.
+	outOfMemoryBytes uint64
+	// vanishedOnBytes is the memory of the largest device whose worker has vanished while it ran the job.
+	vanishedOnBytes uint64
 
-	timedOut bool // an attempt has reached its time limit; never reset
-	alone    bool // the job is suspected, so nothing runs beside it; never reset
+	timedOut     bool // an attempt has reached its time limit; never reset
+	mustRunAlone bool // the job is suspected, so nothing runs beside it; never reset
 }
 
 // avoids reports whether the job has failed on the device's worker.
@@ -53,8 +53,8 @@ func (b *jobBlame) avoid(d *device) {
 	b.avoided = append(b.avoided, d.id)
 }
 
-// addWorker records that the job has crashed or run out of time on the worker.
-func (b *jobBlame) addWorker(w WorkerID) {
+// addFailedWorker records that the job has crashed or run out of time on the worker.
+func (b *jobBlame) addFailedWorker(w WorkerID) {
 	if !slices.Contains(b.failedOn, w) && len(b.failedOn) < failedWorkersMax {
 		b.failedOn = append(b.failedOn, w)
 	}
@@ -68,11 +68,11 @@ func (p *blame) countAttempt(j *job) (exhausted bool) {
 	return j.blame.attempts >= p.s.config.AttemptsMax
 }
 
-// suspect counts a crash or an exceeded time limit against every job that was running on the device, because the cause
+// handleCrashOrTimeout counts a crash or an exceeded time limit against every job that was running on the device, because the cause
 // is unknown. A suspected job runs alone in its next attempt. If it fails on enough workers, its spec is quarantined
 // for its tenant, but its witness is not. One worker is not enough, however many devices it has, because it may be
 // broken or dishonest.
-func (p *blame) suspect(j *job, d *device, o Outcome, reportedReason string) {
+func (p *blame) handleCrashOrTimeout(j *job, d *device, o Outcome, reportedReason string) {
 	reason := fmt.Sprintf("%s on %s", o, d.id)
 	if reportedReason != "" {
 		reason += ": " + truncateReason(reportedReason)
@@ -80,17 +80,17 @@ func (p *blame) suspect(j *job, d *device, o Outcome, reportedReason string) {
 	for _, l := range slices.Clone(d.queue) {
 		if l.isRunning() && !l.isCancelled() && !l.isSplit() && l.pausedFor == 0 { // A guest has a process of its own.
 			p.isolate(l.job)
-			l.job.blame.addWorker(d.worker.id)
+			l.job.blame.addFailedWorker(d.worker.id)
 			p.s.recordDecision(Decision{Kind: "suspect", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: "ran at the same time as another job, whose outcome was: " + o.String()})
 		}
 	}
-	j.blame.addWorker(d.worker.id)
+	j.blame.addFailedWorker(d.worker.id)
 	p.s.counters.Suspicions++
 	p.s.recordDecision(Decision{Kind: "suspect", Job: j.ID, Device: d.id, Reason: reason})
 	p.countFailure(j, d)
 	limit := p.s.config.SuspicionsMax
 	if !p.s.now.Before(p.s.joinGraceUntil) { // Before that time, most workers may still be reconnecting.
-		limit = min(limit, p.workingCount())
+		limit = min(limit, p.workersInServiceCount())
 	}
 	limit = max(limit, 2)
 	// The cause may be in the code for shards, so the job must get a plain proof before it can be given up.
@@ -136,10 +136,10 @@ func (p *blame) countFailure(j *job, d *device) {
 	}
 }
 
-// outOfMemory handles a device that ran out of memory although the job was predicted to fit. The cause is the
+// handleOutOfMemory handles a device that ran out of memory although the job was predicted to fit. The cause is the
 // prediction or the machine's other load, so nothing is quarantined. The job next runs alone, on a device with more
 // memory if there is one, and otherwise on another worker.
-func (p *blame) outOfMemory(j *job, d *device, reportedReason string) {
+func (p *blame) handleOutOfMemory(j *job, d *device, reportedReason string) {
 	reason := fmt.Sprintf("%s on %s, although the job was predicted to need %d MiB", OutOfMemory, d.id, j.bytesOn(d)>>20)
 	if reportedReason != "" {
 		reason += ": " + truncateReason(reportedReason)
@@ -147,7 +147,7 @@ func (p *blame) outOfMemory(j *job, d *device, reportedReason string) {
 	p.s.counters.Shortages++
 	p.s.recordDecision(Decision{Kind: "short", Job: j.ID, Device: d.id, Reason: reason})
 	j.groupState.endSplitting() // A proof that can be joined needs more memory.
-	j.blame.outgrown = max(j.blame.outgrown, d.memoryBytes)
+	j.blame.outOfMemoryBytes = max(j.blame.outOfMemoryBytes, d.memoryBytes)
 	p.countFailure(j, d)
 	if j.blame.attempts >= p.s.config.AttemptsMax {
 		p.s.failJob(j, CodeAttempts, fmt.Sprintf("%s, attempt %d of %d: the job needs a device with more memory", reason, j.blame.attempts, p.s.config.AttemptsMax))
@@ -158,19 +158,19 @@ func (p *blame) outOfMemory(j *job, d *device, reportedReason string) {
 
 // isolate makes a job run alone, and moves it to the matching flow if it is queued.
 func (p *blame) isolate(j *job) {
-	if j.blame.alone {
+	if j.blame.mustRunAlone {
 		return
 	}
 	queued, reason := j.queued, j.decision
 	p.s.dequeue(j)
-	j.blame.alone = true
+	j.blame.mustRunAlone = true
 	if queued {
 		p.s.enqueue(j, reason)
 	}
 }
 
-// workingCount counts the workers with a device that takes work.
-func (p *blame) workingCount() int {
+// workersInServiceCount counts the workers with a device that takes work.
+func (p *blame) workersInServiceCount() int {
 	n := 0
 	for _, w := range p.s.workers { // a sum: any order
 		if slices.ContainsFunc(w.devices, (*device).isInService) {

@@ -16,14 +16,14 @@ type checks struct {
 
 // jobChecks is a job's state in the policy checks. A round begins whenever the job is queued to be proved anew.
 type jobChecks struct {
-	// wanted is the number of proofs that this round needs: 2 after a rejection and for a sample, and otherwise 1.
-	wanted int
-	// round has the results of this round, and results has the latest resultsMax results of all rounds.
-	round, results []result
+	// proofsWanted is the number of proofs that this round needs: 2 after a rejection and for a sample, and otherwise 1.
+	proofsWanted int
+	// roundResults has the results of this round, and results has the latest resultsMax results of all rounds.
+	roundResults, results []result
 	// assembled is the result that was last sent to the voters.
 	assembled result
-	// rejected has the digests of the first and the latest proof that the voters have refused.
-	rejected [][32]byte
+	// rejectedDigests has the digests of the first and the latest proof that the voters have refused.
+	rejectedDigests [][32]byte
 	// rejectedFrom is the worker that made the first of those proofs.
 	rejectedFrom WorkerID
 	// verified is set once the voters have released the assembled proof.
@@ -48,7 +48,7 @@ type result struct {
 
 func (r result) participants() []DeviceID { return append(slices.Clip(r.helpers), r.device) }
 
-func (c *jobChecks) remember(r result) {
+func (c *jobChecks) recordResult(r result) {
 	if len(c.results) == resultsMax {
 		c.results = slices.Delete(c.results, 0, 1)
 	}
@@ -56,25 +56,25 @@ func (c *jobChecks) remember(r result) {
 }
 
 // repeatOnce lets a single attempt repeat a rejected proof, instead of two.
-func (c *jobChecks) repeatOnce() { c.wanted, c.repeatedOnce = 1, true }
+func (c *jobChecks) repeatOnce() { c.proofsWanted, c.repeatedOnce = 1, true }
 
-// proved handles a proof. The first proof of a round goes to the voters, unless the round repeats a rejected or sampled
+// handleProof handles a proof. The first proof of a round goes to the voters, unless the round repeats a rejected or sampled
 // proof. In that case, it waits for the second proof.
-func (p *checks) proved(j *job, r result) {
-	j.checks.round = append(j.checks.round, r)
+func (p *checks) handleProof(j *job, r result) {
+	j.checks.roundResults = append(j.checks.roundResults, r)
 	if p.takeSample(j, r) {
-		p.compare(j, r)
-		j.checks.wanted = 2
-	} else if j.checks.wanted > 1 {
-		j.checks.remember(r)
+		p.compareWithEarlier(j, r)
+		j.checks.proofsWanted = 2
+	} else if j.checks.proofsWanted > 1 {
+		j.checks.recordResult(r)
 	}
-	if j.checks.wanted > 1 {
-		if !p.judge(j) {
+	if j.checks.proofsWanted > 1 {
+		if !p.tryResolveRound(j) {
 			p.s.requeueIfNeeded(j, "a second device must repeat the proof")
 		}
 		return
 	}
-	p.compare(j, r)
+	p.compareWithEarlier(j, r)
 	p.assemble(j, r, "proved by "+string(r.device))
 }
 
@@ -90,8 +90,8 @@ func (p *checks) assemble(j *job, r result, reason string) {
 	p.s.emit(Assembled{Job: j.ID, Device: r.device, Fence: r.fence, ProofDigest: r.digest, Reason: reason})
 }
 
-// lost proves a job again whose proof bytes are lost. No device is blamed.
-func (p *checks) lost(e ProofLost) {
+// handleProofLost proves a job again whose proof bytes are lost. No device is blamed.
+func (p *checks) handleProofLost(e ProofLost) {
 	j := p.s.jobs[e.Job]
 	if j == nil || j.state != JobAssembled || j.checks.assembled.digest != e.ProofDigest {
 		return
@@ -101,18 +101,18 @@ func (p *checks) lost(e ProofLost) {
 
 // newRound queues the job for another round, which needs the given number of proofs.
 func (p *checks) newRound(j *job, wanted int, reason string) {
-	j.checks.round, j.checks.wanted = nil, wanted
+	j.checks.roundResults, j.checks.proofsWanted = nil, wanted
 	p.s.setState(j, JobQueued)
 	p.s.enqueue(j, decisionText(reason))
 }
 
-// released trusts the device whose proof the voters have released, and blames the devices that the release shows to be wrong.
-func (p *checks) released(j *job) {
+// handleReleased trusts the device whose proof the voters have released, and blames the devices that the release shows to be wrong.
+func (p *checks) handleReleased(j *job) {
 	if d := p.s.deviceByID[j.checks.assembled.device]; d != nil {
 		d.verified = true
 	}
-	p.blameFalseAlarms(j)
-	if j.state != JobAssembled || slices.Contains(j.checks.rejected, j.checks.assembled.digest) {
+	p.blameFalseInvalidReports(j)
+	if j.state != JobAssembled || slices.Contains(j.checks.rejectedDigests, j.checks.assembled.digest) {
 		return
 	}
 	j.checks.verified = true
@@ -120,6 +120,6 @@ func (p *checks) released(j *job) {
 		p.blameRejected(j, j.checks.assembled)
 	}
 	for _, r := range j.checks.results {
-		p.judgeOtherBuild(j, r)
+		p.compareAcrossBuilds(j, r)
 	}
 }

@@ -11,31 +11,31 @@ import (
 
 // dispute is a question that waits for a reference result. It outlives its job.
 type dispute struct {
-	results []result
-	witness string // a worker's report of an invalid witness, if the question is about the witness
+	results       []result
+	witnessReport string // a worker's report of an invalid witness, if the question is about the witness
 }
 
-// compare compares a new result with the job's earlier results, and remembers it.
-func (p *checks) compare(j *job, r result) {
+// compareWithEarlier compares a new result with the job's earlier results, and remembers it.
+func (p *checks) compareWithEarlier(j *job, r result) {
 	for _, old := range j.checks.results {
-		if old.digest != r.digest && old.build == r.build && !slices.Contains(j.checks.rejected, old.digest) {
+		if old.digest != r.digest && old.build == r.build && !slices.Contains(j.checks.rejectedDigests, old.digest) {
 			p.requestReference(j, old, r)
 		}
 	}
 	if j.checks.verified {
-		p.judgeOtherBuild(j, r)
+		p.compareAcrossBuilds(j, r)
 	}
-	j.checks.remember(r)
+	j.checks.recordResult(r)
 }
 
-// judgeOtherBuild compares a result with the released proof, if another build has made that proof.
-func (p *checks) judgeOtherBuild(j *job, r result) {
-	released, rejected := j.checks.assembled, slices.Contains(j.checks.rejected, r.digest)
+// compareAcrossBuilds compares a result with the released proof, if another build has made that proof.
+func (p *checks) compareAcrossBuilds(j *job, r result) {
+	released, rejected := j.checks.assembled, slices.Contains(j.checks.rejectedDigests, r.digest)
 	switch {
 	case r.build == released.build || r.digest == released.digest:
 	case r.build == p.s.config.Build:
 		if rejected {
-			p.s.quarantine.accuse(r.device, r.worker, "the voters rejected its proof, and released the proof of another device")
+			p.s.quarantine.proposeDevice(r.device, r.worker, "the voters rejected its proof, and released the proof of another device")
 		}
 	case rejected:
 		p.s.quarantine.drainDevice(r, "the device runs a different build, and the voters rejected its proof")
@@ -44,10 +44,10 @@ func (p *checks) judgeOtherBuild(j *job, r result) {
 	}
 }
 
-// likelier returns the proof of this round that goes to the voters if no reference proof decides. It distrusts a worker
+// mostTrustedResult returns the proof of this round that goes to the voters if no reference proof decides. It distrusts a worker
 // whose proof was rejected, then a build that is not the cluster's, and then the GPU whose proof is sampled.
-func (p *checks) likelier(j *job) result {
-	first, last := j.checks.round[0], j.checks.round[len(j.checks.round)-1]
+func (p *checks) mostTrustedResult(j *job) result {
+	first, last := j.checks.roundResults[0], j.checks.roundResults[len(j.checks.roundResults)-1]
 	if j.isSampleCheck() {
 		first, last = last, first
 	}
@@ -91,8 +91,8 @@ func (p *checks) requestReference(j *job, disputed ...result) bool {
 	return true
 }
 
-// referenceAnswered handles the result of a voter's reference device.
-func (p *checks) referenceAnswered(e ReferenceResult) {
+// handleReferenceResult handles the result of a voter's reference device.
+func (p *checks) handleReferenceResult(e ReferenceResult) {
 	d := p.disputes[e.Job]
 	if d == nil {
 		return
@@ -100,16 +100,16 @@ func (p *checks) referenceAnswered(e ReferenceResult) {
 	delete(p.disputes, e.Job)
 	j := p.s.jobs[e.Job]
 	waiting := j != nil && j.state == JobDisputed
-	if d.witness != "" {
+	if d.witnessReport != "" {
 		if waiting {
-			p.witnessJudged(j, d, e)
+			p.handleWitnessResult(j, d, e)
 		}
 		return
 	}
 	if e.Err != "" {
 		p.s.recordDecision(Decision{Kind: "reference", Job: e.Job, Reason: "no reference proof was made, so no device is blamed: " + truncateReason(e.Err)})
 		if waiting {
-			p.conclude(j, p.likelier(j))
+			p.concludeRound(j, p.mostTrustedResult(j))
 		}
 		return
 	}
@@ -125,12 +125,12 @@ func (p *checks) referenceAnswered(e ReferenceResult) {
 			}
 			continue
 		}
-		p.s.quarantine.accuse(r.device, r.worker, "its proof differs from the reference proof of the same build")
+		p.s.quarantine.proposeDevice(r.device, r.worker, "its proof differs from the reference proof of the same build")
 	}
 	switch {
 	case !waiting:
 	case winner >= 0:
-		p.conclude(j, d.results[winner])
+		p.concludeRound(j, d.results[winner])
 	default:
 		if p.s.blame.countAttempt(j) {
 			p.s.failJob(j, CodeAttempts, fmt.Sprintf("no device reproduced the reference proof in %s", plural(j.blame.attempts, "attempt")))
@@ -140,9 +140,9 @@ func (p *checks) referenceAnswered(e ReferenceResult) {
 	}
 }
 
-// rejected handles a proof that the voters have refused. The job runs again on two devices at once, and their proofs
+// handleProofRejected handles a proof that the voters have refused. The job runs again on two devices at once, and their proofs
 // show which device is at fault. The rejection of a second worker's proof fails the job.
-func (p *checks) rejected(e ProofRejected) {
+func (p *checks) handleProofRejected(e ProofRejected) {
 	j := p.s.jobs[e.Job]
 	if j == nil || j.state != JobAssembled || j.checks.assembled.digest != e.ProofDigest {
 		return
@@ -153,15 +153,15 @@ func (p *checks) rejected(e ProofRejected) {
 	}
 	reason := fmt.Sprintf("the voters rejected the proof from %s (%s): %s", j.checks.assembled.device, truncateReason(e.Code), truncateReason(e.Reason))
 	p.s.recordDecision(Decision{Kind: "rejected", Job: j.ID, Device: j.checks.assembled.device, Reason: reason})
-	if len(j.checks.rejected) > 0 {
-		j.checks.rejected = append(j.checks.rejected[:1], e.ProofDigest)
+	if len(j.checks.rejectedDigests) > 0 {
+		j.checks.rejectedDigests = append(j.checks.rejectedDigests[:1], e.ProofDigest)
 		if !p.retryElsewhere(j, j.checks.assembled, reason) {
 			p.s.failJob(j, CodeProofRejected, reason+"; an earlier proof was also rejected")
 		}
 		return
 	}
 	j.checks.rejectedFrom = j.checks.assembled.worker
-	j.checks.rejected = append(j.checks.rejected, e.ProofDigest)
+	j.checks.rejectedDigests = append(j.checks.rejectedDigests, e.ProofDigest)
 	if j.isAttached() || p.s.groups.isOversized(j) { // Such a job has only one attempt at a time.
 		j.checks.repeatedOnce = true
 		if d := p.s.deviceByID[j.checks.assembled.device]; d != nil {
@@ -182,7 +182,7 @@ func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
 	if d := p.s.deviceByID[r.device]; d != nil {
 		j.blame.avoid(d)
 	}
-	j.checks.round = nil
+	j.checks.roundResults = nil
 	others := p.s.hasAlternative(j, func(d *device) bool { return d.worker.id == r.worker })
 	if !others && !p.s.groups.isOversized(j) || p.s.blame.countAttempt(j) {
 		return false
@@ -192,47 +192,47 @@ func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
 	return true
 }
 
-// judge compares the proofs of a round that repeats a rejected or sampled proof. It returns false while a second proof
+// tryResolveRound compares the proofs of a round that repeats a rejected or sampled proof. It returns false while a second proof
 // may still arrive.
-func (p *checks) judge(j *job) bool {
-	if len(j.checks.round) < j.checks.wanted && (len(j.leases) > 0 || p.s.hasUntriedWorker(j)) {
+func (p *checks) tryResolveRound(j *job) bool {
+	if len(j.checks.roundResults) < j.checks.proofsWanted && (len(j.leases) > 0 || p.s.hasUntriedWorker(j)) {
 		return false
 	}
 	p.s.dequeue(j)
 	p.s.cancelJobLeases(j, "the comparison is done")
-	if len(j.checks.round) < 2 || j.checks.round[0].digest == j.checks.round[1].digest {
-		p.conclude(j, p.likelier(j))
+	if len(j.checks.roundResults) < 2 || j.checks.roundResults[0].digest == j.checks.roundResults[1].digest {
+		p.concludeRound(j, p.mostTrustedResult(j))
 		return true
 	}
-	a, b := j.checks.round[0], j.checks.round[1]
+	a, b := j.checks.roundResults[0], j.checks.roundResults[1]
 	if a.build != b.build {
-		p.conclude(j, p.likelier(j))
+		p.concludeRound(j, p.mostTrustedResult(j))
 		return true
 	}
 	p.s.setState(j, JobDisputed)
 	j.decision = decisionText("two devices disagree: a reference proof will decide")
 	if !p.requestReference(j, a, b) {
-		p.conclude(j, p.likelier(j))
+		p.concludeRound(j, p.mostTrustedResult(j))
 	}
 	return true
 }
 
-// judgeAlone ends the wait for a second proof if no second device exists.
-func (p *checks) judgeAlone(j *job) bool {
-	return j.checks.wanted > 1 && len(j.checks.round) == 1 && p.judge(j)
+// tryResolveWithOneProof ends the wait for a second proof if no second device exists.
+func (p *checks) tryResolveWithOneProof(j *job) bool {
+	return j.checks.proofsWanted > 1 && len(j.checks.roundResults) == 1 && p.tryResolveRound(j)
 }
 
-// conclude ends a comparison with the result r, and blames the device that made the rejected proof. If r equals that
+// concludeRound ends a comparison with the result r, and blames the device that made the rejected proof. If r equals that
 // proof, all devices agree, so the job fails and no device is blamed.
-func (p *checks) conclude(j *job, r result) {
-	if j.isSampleCheck() && p.s.quarantine.bars(r.device, r.worker) {
+func (p *checks) concludeRound(j *job, r result) {
+	if j.isSampleCheck() && p.s.quarantine.isQuarantined(r.device, r.worker) {
 		p.newRound(j, 1, "the device was quarantined while its proof waited for the sample check")
 		return
 	}
-	j.checks.wanted = 1
-	if slices.Contains(j.checks.rejected, r.digest) {
+	j.checks.proofsWanted = 1
+	if slices.Contains(j.checks.rejectedDigests, r.digest) {
 		reason := fmt.Sprintf("%s made the same proof that the voters rejected", r.device)
-		confirmed := slices.ContainsFunc(j.checks.round, func(other result) bool { return other.worker != r.worker && other.digest == r.digest })
+		confirmed := slices.ContainsFunc(j.checks.roundResults, func(other result) bool { return other.worker != r.worker && other.digest == r.digest })
 		if confirmed || !p.retryElsewhere(j, r, reason) {
 			p.s.failJob(j, CodeProofRejected, reason)
 		}
@@ -240,8 +240,8 @@ func (p *checks) conclude(j *job, r result) {
 	}
 	p.blameRejected(j, r)
 	reason := "repeated after a rejection"
-	if len(j.checks.rejected) == 0 {
-		reason = fmt.Sprintf("sample check, proved by %s", plural(len(j.checks.round), "device"))
+	if len(j.checks.rejectedDigests) == 0 {
+		reason = fmt.Sprintf("sample check, proved by %s", plural(len(j.checks.roundResults), "device"))
 	}
 	p.assemble(j, r, reason)
 }
@@ -249,8 +249,8 @@ func (p *checks) conclude(j *job, r result) {
 // blameRejected blames the devices whose proofs the voters rejected, given the different proof r of the same build.
 func (p *checks) blameRejected(j *job, r result) {
 	for _, old := range j.checks.results {
-		if old.build == r.build && slices.Contains(j.checks.rejected, old.digest) {
-			p.s.quarantine.accuse(old.device, old.worker, "the voters rejected its proof, and the same build made a different proof on another device")
+		if old.build == r.build && slices.Contains(j.checks.rejectedDigests, old.digest) {
+			p.s.quarantine.proposeDevice(old.device, old.worker, "the voters rejected its proof, and the same build made a different proof on another device")
 		}
 	}
 }

@@ -128,7 +128,7 @@ func jobRules() []rule {
 	}, {
 		name:           "one attempt",
 		exemptPurposes: ignoringTransient | inGroup, // The members of a group share one attempt.
-		appliesTo:      func(j *job) bool { return len(j.leases)+len(j.checks.round) > 0 },
+		appliesTo:      func(j *job) bool { return len(j.leases)+len(j.checks.roundResults) > 0 },
 		rejects:        func(_ *Scheduler, j *job, d *device) bool { return j.hasAttemptOn(d) },
 		reason:         reasonWithDevice("cannot check the proof of its own worker"),
 	}, {
@@ -243,7 +243,7 @@ func (s *Scheduler) heldForAnother(j *job, d *device) bool {
 // canQueueOn reports whether the job may wait behind the device's parts. A device that is late takes no job that another
 // device could prove, because relieve would ask for that job back at once.
 func (s *Scheduler) canQueueOn(j *job, d *device) bool {
-	if j.blame.alone || !s.canTakeLease(d) {
+	if j.blame.mustRunAlone || !s.canTakeLease(d) {
 		return false
 	}
 	return !(s.isRunningLate(d) && s.hasUntriedDeviceBesides(j, d)) && s.attachments.hasCapacityFor(d, j)

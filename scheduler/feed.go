@@ -116,7 +116,7 @@ func (p *attachments) followFeeds(d *device, state DeviceState) {
 				p.stalled(l, reason)
 			}
 		case l.isFed() && l == d.currentLease() && p.s.now.Sub(l.unblockedAt()) > l.timeLimitWithDownload()+2*p.s.config.Lease:
-			p.s.blame.overran(l)
+			p.s.blame.cancelOverdue(l)
 		}
 	}
 }

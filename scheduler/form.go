@@ -132,7 +132,7 @@ func (p *groups) earliestOf(j *job, candidates []*device, empty int) []*device {
 
 // needed reports whether the job is oversized, and has neither an attempt nor a proof.
 func (p *groups) needed(j *job) bool {
-	return len(j.leases)+len(j.checks.round) == 0 && p.isOversized(j)
+	return len(j.leases)+len(j.checks.roundResults) == 0 && p.isOversized(j)
 }
 
 // place grants an oversized job to a group, or else holds devices for it if no other group is forming.
@@ -267,8 +267,8 @@ func (p *groups) grantOversized(j *job, devices []*device) {
 	}
 	p.s.fairness.recordGrant(j)
 	p.s.fairness.recordClassServed(j.Class)
-	j.groupState.startOver() // This group may also lose its coordinator.
-	if j.checks.wanted > 1 { // No second group repeats a rejected proof.
+	j.groupState.startOver()       // This group may also lose its coordinator.
+	if j.checks.proofsWanted > 1 { // No second group repeats a rejected proof.
 		j.checks.repeatOnce()
 	}
 	p.start(j, g, fmt.Sprintf("%s, split over %d devices, because no single device has the %d MiB: predicted %s; %s",

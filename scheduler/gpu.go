@@ -87,7 +87,7 @@ func (id DeviceID) isGPUOf(w WorkerID) bool {
 // sample moves to the GPU's next proof, but only until another sample is due.
 func (p *checks) takeSample(j *job, r result) bool {
 	every := uint64(p.s.config.RepeatEvery)
-	if every == 0 || j.checks.wanted > 1 || j.isAttached() {
+	if every == 0 || j.checks.proofsWanted > 1 || j.isAttached() {
 		return false
 	}
 	due := binary.LittleEndian.Uint64(j.ID[:])%every == 0
@@ -115,4 +115,6 @@ func (p *checks) takeSample(j *job, r result) bool {
 }
 
 // isSampleCheck tells whether the job has a proof, and is only being repeated.
-func (j *job) isSampleCheck() bool { return j.checks.wanted > 1 && len(j.checks.rejected) == 0 }
+func (j *job) isSampleCheck() bool {
+	return j.checks.proofsWanted > 1 && len(j.checks.rejectedDigests) == 0
+}

@@ -137,8 +137,8 @@ func (r *role) wholeProofTime(took time.Duration) time.Duration {
 
 // splittable reports whether the job's next attempt may have helpers, although a single device could prove it.
 func (p *groups) splittable(j *job) bool {
-	closed := j.groupState.closed || j.blame.vanishedOpen && j.isSuspectedOfKillingWorkers()
-	return p.sizeLimit(&j.Job) > 1 && j.SplitProfile.Blocks > 1 && !closed && j.checks.wanted == 1
+	closed := j.groupState.closed || j.blame.vanishedInOpenGroup && j.isSuspectedOfKillingWorkers()
+	return p.sizeLimit(&j.Job) > 1 && j.SplitProfile.Blocks > 1 && !closed && j.checks.proofsWanted == 1
 }
 
 // joinable reports whether other devices could join the job if it began on this device alone. That is true for a long

@@ -207,7 +207,7 @@ func (p *groups) orphaned(l *lease) {
 // it to expire.
 func (p *groups) endIfUnreachable(l *lease) {
 	if l.unreachable && !l.device.worker.connected {
-		p.s.blame.workerVanished(l, "neither the leader nor any helper can reach the coordinator")
+		p.s.blame.handleWorkerVanished(l, "neither the leader nor any helper can reach the coordinator")
 	}
 }
 
@@ -215,7 +215,7 @@ func (p *groups) endIfUnreachable(l *lease) {
 // join groups again.
 func (p *groups) audited(e Audited) {
 	for _, id := range e.False {
-		p.s.quarantine.accuse(id, id.worker(), "its result for a step differs from the reference result of the same build")
+		p.s.quarantine.proposeDevice(id, id.worker(), "its result for a step differs from the reference result of the same build")
 	}
 	for _, id := range e.Participants {
 		if d := p.s.deviceByID[id]; d != nil && len(e.False) > 0 {

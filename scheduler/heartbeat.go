@@ -53,10 +53,10 @@ func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fe
 			l.setRanBeforeStart(min(max(state.RunningFor-s.now.Sub(l.start), 0), l.timeLimit))
 		}
 		l.followWork(state)
-		s.blame.advanced(l, state.Work)
+		s.blame.recordProgress(l, state.Work)
 		l.extendIfAdvanced(state, s.now)
 		if state.RunningFor > l.timeLimit+s.config.Lease {
-			s.blame.overran(l)
+			s.blame.cancelOverdue(l)
 		}
 		s.groups.watch(l, state)
 	}

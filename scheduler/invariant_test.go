@@ -42,7 +42,7 @@ func checkAll(s *Scheduler) {
 		for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
 			must(l.isCancelled() || l.dismissed || !j.Suspects.has(l.device.worker.id), "job %s has a part on the suspect %s", id, l.device.id)
 		}
-		tracked := slices.ContainsFunc(s.suspicion.cases, func(c *inquiry) bool { return c.job == j })
+		tracked := slices.ContainsFunc(s.suspicion.jobs, func(c *suspectedJob) bool { return c.job == j })
 		must(tracked == (j.Suspects != nil && j.state != JobEnded), "job %s is %s, and its suspects are tracked: %v", id, j.state, tracked)
 		if j.parked {
 			parked++
@@ -54,21 +54,21 @@ func checkAll(s *Scheduler) {
 		if j.queued {
 			queuedCells[j.rateIndex] += j.Cells
 			must(j.queuePosition.flow.jobs.items[j.queuePosition.flowIndex] == j && s.classes[j.Class].jobs.items[j.queuePosition.classIndex] == j, "job %s is not where it says", id)
-			must(j.queuePosition.flow.alone == j.blame.alone, "job %s lies in the wrong flow", id)
+			must(j.queuePosition.flow.alone == j.blame.mustRunAlone, "job %s lies in the wrong flow", id)
 		}
 		returned := len(j.leases) == 2 && j.leases[1].adopted && j.leases[0].isFed() && j.leases[1].isFed()
 		must(!j.isAttached() || (len(j.leases) <= 1 || returned) && s.checks.disputes[id] == nil, "attached job %s is repeated", id)
 		must((j.caller.heapIndex >= 0) == (j.isAttached() && j.state != JobEnded), "job %s is %s: its caller is at %d", id, j.state, j.caller.heapIndex)
 		must(j.queued == (j.leasesNeeded() > 0 && !j.caller.absent && !j.parked), "job %s is %s: queued %v, needs %d", id, j.state, j.queued, j.leasesNeeded())
 		must((len(j.leases) > 0) == (j.state == JobLeased) || j.queued, "job %s is %s with %d leases", id, j.state, len(j.leases))
-		must(j.checks.wanted == 1 || j.checks.wanted == 2, "job %s wants %d", id, j.checks.wanted)
-		must(len(j.leases) <= 2 && len(j.checks.rejected) <= 2 && len(j.checks.results) <= resultsMax && len(j.blame.avoided) <= avoidedMax, "job %s has grown", id)
+		must(j.checks.proofsWanted == 1 || j.checks.proofsWanted == 2, "job %s wants %d", id, j.checks.proofsWanted)
+		must(len(j.leases) <= 2 && len(j.checks.rejectedDigests) <= 2 && len(j.checks.results) <= resultsMax && len(j.blame.avoided) <= avoidedMax, "job %s has grown", id)
 		if len(j.leases) == 2 {
 			must(j.leases[0].device != j.leases[1].device, "job %s has two leases on one device", id)
-			must(j.checks.wanted == 2 || j.leases[0].isHedge || j.leases[1].isHedge, "job %s has two leases, neither a hedge", id)
+			must(j.checks.proofsWanted == 2 || j.leases[0].isHedge || j.leases[1].isHedge, "job %s has two leases, neither a hedge", id)
 		}
 		if j.reservedDevice != nil {
-			must(j.reservedDevice.reservedFor == j && j.queued && j.blame.alone, "job %s: reservation of %s", id, j.reservedDevice.id)
+			must(j.reservedDevice.reservedFor == j && j.queued && j.blame.mustRunAlone, "job %s: reservation of %s", id, j.reservedDevice.id)
 		}
 		for _, l := range j.leases {
 			must(l.job == j && !l.isCancelled(), "job %s holds a foreign lease", id)
@@ -221,7 +221,7 @@ func checkDevices(s *Scheduler, must func(bool, string, ...any), leases int) {
 	for _, d := range s.devices {
 		must(s.deviceByID[d.id] == d && s.workers[d.worker.id] == d.worker && slices.Contains(d.worker.devices, d), "device %s is adrift", d.id)
 		must(d.leaseCount() <= s.config.QueueDepth, "device %s holds %d", d.id, d.leaseCount())
-		must(d.quarantined == s.quarantine.holds(d), "device %s: quarantined %v", d.id, d.quarantined)
+		must(d.quarantined == s.quarantine.covers(d), "device %s: quarantined %v", d.id, d.quarantined)
 		queued += len(d.queue)
 		first := true
 		for _, l := range d.queue {

@@ -95,20 +95,20 @@ func (j *job) leasesNeeded() int {
 	if j.state != JobQueued && j.state != JobLeased {
 		return 0
 	}
-	return j.checks.wanted - len(j.leases) - len(j.checks.round)
+	return j.checks.proofsWanted - len(j.leases) - len(j.checks.roundResults)
 }
 
 // hasAttemptOn tells whether the device holds the job, or proved it in this round. A proof that is
 // repeated is repeated by another worker: one could make the same wrong one twice.
 func (j *job) hasAttemptOn(d *device) bool {
-	same := func(e *device) bool { return e == d || j.checks.wanted > 1 && e.worker == d.worker }
+	same := func(e *device) bool { return e == d || j.checks.proofsWanted > 1 && e.worker == d.worker }
 	for _, l := range j.leases {
 		if same(l.device) {
 			return true
 		}
 	}
-	for _, r := range j.checks.round {
-		if r.device == d.id || j.checks.wanted > 1 && r.worker == d.worker.id {
+	for _, r := range j.checks.roundResults {
+		if r.device == d.id || j.checks.proofsWanted > 1 && r.worker == d.worker.id {
 			return true
 		}
 	}
@@ -164,7 +164,7 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 		rateIndex:     s.rates.index(spec.RateKey),
 		queuePosition: queuePosition{flowIndex: -1, classIndex: -1},
 		groupState:    jobGroupState{moreComing: asked != nil && asked.moreComing},
-		checks:        jobChecks{wanted: 1},
+		checks:        jobChecks{proofsWanted: 1},
 		caller:        caller{heapIndex: -1},
 	}
 	j.waitBegan = spec.Accepted
@@ -193,7 +193,7 @@ func (s *Scheduler) handleJobFinished(e JobFinished) {
 	}
 	if e.Released {
 		s.counters.Released++
-		s.checks.released(j)
+		s.checks.handleReleased(j)
 	}
 	s.removeJobByID(e.ID, "the job has ended")
 }

@@ -89,7 +89,7 @@ func TestLimits(t *testing.T) {
 		for i := range disputesMax + 1 {
 			j := &job{Job: jobNumber(i)}
 			for n := range resultsMax + 1 {
-				s.checks.compare(j, result{digest: [32]byte{byte(n)}})
+				s.checks.compareWithEarlier(j, result{digest: [32]byte{byte(n)}})
 			}
 			if len(j.checks.results) != resultsMax {
 				t.Fatalf("%d results", len(j.checks.results))
@@ -113,8 +113,8 @@ func TestLimits(t *testing.T) {
 			s.Step(start, IntakeClosed{Tenant: fmt.Sprint(i), Until: start.Add(time.Hour)})
 		}
 		q := &s.quarantine
-		if len(q.devices) != quarantinesMax || len(q.workers) != quarantinesMax || len(q.specs) != quarantinesMax || len(q.closed) != quarantinesMax {
-			t.Errorf("%d, %d, %d, %d", len(q.devices), len(q.workers), len(q.specs), len(q.closed))
+		if len(q.devices) != quarantinesMax || len(q.workers) != quarantinesMax || len(q.specs) != quarantinesMax || len(q.intakeClosedUntil) != quarantinesMax {
+			t.Errorf("%d, %d, %d, %d", len(q.devices), len(q.workers), len(q.specs), len(q.intakeClosedUntil))
 		}
 	})
 	t.Run("decisions", func(t *testing.T) {

@@ -74,7 +74,7 @@ func (p *groups) need(j *Job) Need {
 	if n.isStranded() && len(allowed) < len(present) {
 		n.Obstacles |= OtherRule
 		n.Reason = n.describeRejected(lasting, present)
-		if p.s.suspicion.blocks(j) {
+		if p.s.suspicion.isBlockedBySuspects(j) {
 			n.Reason = j.Suspects.describe()
 		}
 	}

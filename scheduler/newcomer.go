@@ -61,7 +61,7 @@ func (l *lease) isCostlyToRepeat() bool {
 // hasTrustedAlternative tells whether the part is with a device that is not trusted, and a trusted device could have it.
 // A short part must be nowhere else. A long part may have a hedge, whose device may be lying too.
 func (s *Scheduler) hasTrustedAlternative(l *lease) bool {
-	if s.isTrusted(l.device) || len(l.job.leases) != 1 && !l.isCostlyToRepeat() || l.job.checks.wanted != 1 || l.isHelper() || l.job.isAttached() {
+	if s.isTrusted(l.device) || len(l.job.leases) != 1 && !l.isCostlyToRepeat() || l.job.checks.proofsWanted != 1 || l.isHelper() || l.job.isAttached() {
 		return false
 	}
 	for _, d := range s.devices {

@@ -39,7 +39,7 @@ func (p *groups) plan(j *job, first *device) (_ *groupPlan, why string) {
 		return nil, fmt.Sprintf("the job has %d cells of work, and limits.split_cells is %d", j.Cells, p.s.config.SplitCells)
 	case j.progressLost > 0 && j.groupState.last != nil && !j.groupState.last.open: // Such a group cannot be paused, so it would be killed again.
 		return nil, "its last group was pre-empted"
-	case j.groupState.closed || j.blame.alone || j.checks.wanted > 1 || len(j.blame.avoided) > 0 || len(j.groupState.helpers) > 0:
+	case j.groupState.closed || j.blame.mustRunAlone || j.checks.proofsWanted > 1 || len(j.blame.avoided) > 0 || len(j.groupState.helpers) > 0:
 		return nil, "an attempt has failed"
 	case j.groupState.moreComing || p.othersWait(j):
 		return nil, "other jobs are waiting"

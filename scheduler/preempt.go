@@ -38,7 +38,7 @@ func (p *preemption) longHead(d *device) *lease {
 
 // pausableFor tells whether the part's device could run the job while the part is paused.
 func (l *lease) pausableFor(j *job) bool {
-	if l.isPreemptor() || l.job.blame.alone { // A guest may have outlasted the part that it has paused.
+	if l.isPreemptor() || l.job.blame.mustRunAlone { // A guest may have outlasted the part that it has paused.
 		return false
 	}
 	if l.job.isAttached() && l.isSplit() && l.group.resumed && !l.isRunning() { // Its worker would kill the former part, which has the traces.
@@ -115,7 +115,7 @@ func (p *preemption) preemptible(d *device) bool {
 
 // preempt grants a consensus job the device of a long part, unless another device is free soon enough.
 func (p *preemption) preempt(j *job) bool {
-	if j.blame.alone || j.checks.wanted > 1 || j.isAttached() || !p.s.fairness.isWithinConsensusShare(j.tenant) || !p.s.groups.ready(j) {
+	if j.blame.mustRunAlone || j.checks.proofsWanted > 1 || j.isAttached() || !p.s.fairness.isWithinConsensusShare(j.tenant) || !p.s.groups.ready(j) {
 		return false
 	}
 	// The end of a long part is hard to predict, so only other parts count toward sure.

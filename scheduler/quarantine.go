@@ -25,15 +25,15 @@ type quarantine struct {
 	specs   map[specKey]time.Time
 	// jobs has all jobs, by the key under which their spec would be quarantined.
 	jobs map[specKey][]*job
-	// recent has the times of each tenant's latest quarantined specs, and closed has the time when its intake opens again.
-	recent map[string][]time.Time
-	closed map[string]time.Time
+	// recentSpecs has the times of each tenant's latest quarantined specs, and closed has the time when its intake opens again.
+	recentSpecs       map[string][]time.Time
+	intakeClosedUntil map[string]time.Time
 }
 
 func newQuarantine(s *Scheduler) quarantine {
 	return quarantine{
 		s: s, devices: map[DeviceID]bool{}, workers: map[WorkerID]bool{}, specs: map[specKey]time.Time{},
-		jobs: map[specKey][]*job{}, recent: map[string][]time.Time{}, closed: map[string]time.Time{},
+		jobs: map[specKey][]*job{}, recentSpecs: map[string][]time.Time{}, intakeClosedUntil: map[string]time.Time{},
 	}
 }
 
@@ -50,19 +50,19 @@ func (p *quarantine) untrack(j *job) {
 	}
 }
 
-// holds reports whether an entry quarantines the device, its GPU or its worker.
-func (p *quarantine) holds(d *device) bool { return p.entry(d) != "" || p.workers[d.worker.id] }
+// covers reports whether an entry quarantines the device, its GPU or its worker.
+func (p *quarantine) covers(d *device) bool { return p.entryFor(d) != "" || p.workers[d.worker.id] }
 
-// offered updates the devices of a worker that has joined. Its parts are checked afterwards.
-func (p *quarantine) offered(w *worker) {
+// refreshJoinedWorker updates the devices of a worker that has joined. Its parts are checked afterwards.
+func (p *quarantine) refreshJoinedWorker(w *worker) {
 	for _, d := range w.devices {
-		d.quarantined = p.holds(d)
+		d.quarantined = p.covers(d)
 	}
 }
 
-// entry returns the name under which a device is quarantined: its own, that of its card, or that of another
+// entryFor returns the name under which a device is quarantined: its own, that of its card, or that of another
 // slot of its GPU. It returns "" if there is none.
-func (p *quarantine) entry(d *device) DeviceID {
+func (p *quarantine) entryFor(d *device) DeviceID {
 	if p.devices[d.id] {
 		return d.id
 	}
@@ -77,15 +77,15 @@ func (p *quarantine) entry(d *device) DeviceID {
 	return ""
 }
 
-// bars reports whether a device is quarantined, even if its worker no longer offers it.
-func (p *quarantine) bars(id DeviceID, w WorkerID) bool {
+// isQuarantined reports whether a device is quarantined, even if its worker no longer offers it.
+func (p *quarantine) isQuarantined(id DeviceID, w WorkerID) bool {
 	d := p.s.deviceByID[id]
 	return p.devices[id] || p.workers[w] || d != nil && d.quarantined
 }
 
-// accuse proposes a device's quarantine, and its node's quarantine if enough of the node's devices are quarantined.
-func (p *quarantine) accuse(id DeviceID, w WorkerID, reason string) {
-	if p.bars(id, w) {
+// proposeDevice proposes a device's quarantine, and its node's quarantine if enough of the node's devices are quarantined.
+func (p *quarantine) proposeDevice(id DeviceID, w WorkerID, reason string) {
+	if p.isQuarantined(id, w) {
 		return
 	}
 	p.s.counters.DevicesQuarantined++
@@ -129,37 +129,37 @@ func (p *quarantine) addDevice(id DeviceID) {
 	if len(p.devices) < quarantinesMax {
 		p.devices[id] = true
 	}
-	p.reviewWorker(id.worker())
+	p.refreshWorker(id.worker())
 }
 
 func (p *quarantine) liftDevice(id DeviceID) {
 	delete(p.devices, id)
-	p.reviewWorker(id.worker())
+	p.refreshWorker(id.worker())
 }
 
 func (p *quarantine) addWorker(id WorkerID) {
 	if len(p.workers) < quarantinesMax {
 		p.workers[id] = true
 	}
-	p.reviewWorker(id)
+	p.refreshWorker(id)
 }
 
 func (p *quarantine) liftWorker(id WorkerID) {
 	delete(p.workers, id)
-	p.reviewWorker(id)
+	p.refreshWorker(id)
 }
 
-func (p *quarantine) reviewWorker(id WorkerID) {
+func (p *quarantine) refreshWorker(id WorkerID) {
 	if w := p.s.workers[id]; w != nil {
 		for _, d := range w.devices {
-			p.review(d)
+			p.refreshDevice(d)
 		}
 	}
 }
 
-// review updates whether a device is quarantined, and takes its work away if so.
-func (p *quarantine) review(d *device) {
-	if d.quarantined == p.holds(d) {
+// refreshDevice updates whether a device is quarantined, and takes its work away if so.
+func (p *quarantine) refreshDevice(d *device) {
+	if d.quarantined == p.covers(d) {
 		return
 	}
 	d.quarantined = !d.quarantined
@@ -207,33 +207,33 @@ func (p *quarantine) liftSpec(key specKey) { delete(p.specs, key) }
 // countSpec counts a quarantined spec against its tenant, and closes the tenant's intake at the limit.
 func (p *quarantine) countSpec(tenant string, at time.Time) {
 	since := p.s.now.Add(-p.s.config.IntakeWindow)
-	recent := slices.DeleteFunc(p.recent[tenant], func(t time.Time) bool { return t.Before(since) })
+	recent := slices.DeleteFunc(p.recentSpecs[tenant], func(t time.Time) bool { return t.Before(since) })
 	if !at.Before(since) {
 		recent = append(recent, at)
 	}
-	p.recent[tenant] = recent
+	p.recentSpecs[tenant] = recent
 	if len(recent) < p.s.config.IntakeSpecs {
 		if len(recent) == 0 {
-			delete(p.recent, tenant)
+			delete(p.recentSpecs, tenant)
 		}
 		return
 	}
-	delete(p.recent, tenant)
-	if p.s.now.Before(p.closed[tenant]) {
+	delete(p.recentSpecs, tenant)
+	if p.s.now.Before(p.intakeClosedUntil[tenant]) {
 		return
 	}
 	until := p.s.now.Add(p.s.config.IntakeClosedFor)
-	p.closed[tenant] = until
+	p.intakeClosedUntil[tenant] = until
 	reason := fmt.Sprintf("the tenant had %s quarantined within %v", plural(len(recent), "spec"), p.s.config.IntakeWindow)
 	p.s.counters.IntakesClosed++
 	p.s.recordTenantDecision("close-intake", tenant, reason)
 	p.s.emit(CloseIntake{Tenant: tenant, Until: until, Reason: reason})
 }
 
-func (p *quarantine) intakeClosed(e IntakeClosed) {
+func (p *quarantine) handleIntakeClosed(e IntakeClosed) {
 	if !e.Until.After(p.s.now) {
-		delete(p.closed, e.Tenant)
-	} else if len(p.closed) < quarantinesMax {
-		p.closed[e.Tenant] = e.Until
+		delete(p.intakeClosedUntil, e.Tenant)
+	} else if len(p.intakeClosedUntil) < quarantinesMax {
+		p.intakeClosedUntil[e.Tenant] = e.Until
 	}
 }

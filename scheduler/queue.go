@@ -151,7 +151,7 @@ func (s *Scheduler) dequeue(j *job) {
 
 // flowFor finds or makes the job's flow.
 func (l *tenantQueue) flowFor(j *job) *flow {
-	like := flowKey{j.blame.alone, j.isAttached(), len(j.blame.avoided) > 0 || j.checks.wanted > 1, bits.Len64(j.MemoryBytes + j.keptWitnessBytes()), bits.Len64(j.leastBytes()), j.Level, j.Needs, j.rateIndex}
+	like := flowKey{j.blame.mustRunAlone, j.isAttached(), len(j.blame.avoided) > 0 || j.checks.proofsWanted > 1, bits.Len64(j.MemoryBytes + j.keptWitnessBytes()), bits.Len64(j.leastBytes()), j.Level, j.Needs, j.rateIndex}
 	if at := slices.IndexFunc(l.flows, func(f *flow) bool { return f.flowKey == like }); at >= 0 {
 		return l.flows[at]
 	}

@@ -121,7 +121,7 @@ func (p *groups) endingFor(j *job) (devices int) {
 // pauseFor pauses a helper for a job, and reports whether it has done so. A pause holds the whole
 // group up, so it prefers a group that is already held up, and then the smallest group.
 func (p *groups) pauseFor(j *job, helpers []*lease) bool {
-	if j.blame.alone || j.checks.wanted > 1 {
+	if j.blame.mustRunAlone || j.checks.proofsWanted > 1 {
 		return false
 	}
 	var best *lease

@@ -51,7 +51,7 @@ func (s *Scheduler) shouldWaitForEarlierWorker(j *job, d *device) bool {
 // attached part must have its witness, and ends an attempt that has none yet, so that the caller need not feed again.
 // A coordinator must still have helpers, or be able to finish without them.
 func (s *Scheduler) hasHeadStart(j *job, d *device, r Resident) bool {
-	if len(j.leases) != 1 || j.checks.wanted != 1 || j.hasLeaseOnWorker(d.worker) || !s.mayBeLong(j, d) {
+	if len(j.leases) != 1 || j.checks.proofsWanted != 1 || j.hasLeaseOnWorker(d.worker) || !s.mayBeLong(j, d) {
 		return false
 	}
 	return r.hasProgress(j) && (r.canFinishAlone(j, d) || j.hasHelpers(j.groupOf(r)))

@@ -32,11 +32,11 @@ func (s *Scheduler) handleReport(r Report) {
 		d.keys = nil
 	}
 	if r.Wrong { // a worker's word is enough against its own device
-		s.quarantine.accuse(d.id, d.worker.id, "its worker reports: "+truncateReason(r.Reason))
+		s.quarantine.proposeDevice(d.id, d.worker.id, "its worker reports: "+truncateReason(r.Reason))
 	}
 	if l.isCancelled() {
 		if r.Outcome == Proved && !l.isHelper() {
-			s.checks.compare(j, resultOf(l, r))
+			s.checks.compareWithEarlier(j, resultOf(l, r))
 		}
 		s.discardReport(r.Fence, "late: "+l.cancelReason)
 		return
@@ -63,15 +63,15 @@ func (s *Scheduler) handleReport(r Report) {
 		if !l.isPreemptor() { // A guest also starts a process and loads its key.
 			s.updateRatesFromReport(l, r)
 		}
-		s.checks.proved(j, resultOf(l, r))
+		s.checks.handleProof(j, resultOf(l, r))
 	case InvalidWitness:
-		s.checks.invalidWitness(j, d, r)
+		s.checks.handleInvalidWitness(j, d, r)
 	case OutOfMemory:
-		s.blame.outOfMemory(j, d, r.Reason)
+		s.blame.handleOutOfMemory(j, d, r.Reason)
 	case Crashed:
-		s.blame.suspect(j, d, r.Outcome, r.Reason)
+		s.blame.handleCrashOrTimeout(j, d, r.Outcome, r.Reason)
 	case TimeLimit:
-		s.blame.outOfTime(l, r.Reason)
+		s.blame.handleTimeLimit(l, r.Reason)
 	case BadFeed, FeedStalled:
 		s.attachments.feedFailed(l, r)
 	default:

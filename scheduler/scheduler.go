@@ -160,17 +160,17 @@ func (s *Scheduler) handleEvent(e Event) {
 	case Dropped:
 		s.handleDropped(e)
 	case Report:
-		failed := s.suspicion.inReport(e)
+		failed := s.suspicion.failedCheckInReport(e)
 		s.handleReport(e)
-		s.suspicion.suspect(failed)
+		s.suspicion.addSuspects(failed)
 	case ProofRejected:
-		failed := s.suspicion.inRejection(e)
-		s.checks.rejected(e)
-		s.suspicion.suspect(failed)
+		failed := s.suspicion.failedCheckInRejection(e)
+		s.checks.handleProofRejected(e)
+		s.suspicion.addSuspects(failed)
 	case ProofLost:
-		s.checks.lost(e)
+		s.checks.handleProofLost(e)
 	case ReferenceResult:
-		s.checks.referenceAnswered(e)
+		s.checks.handleReferenceResult(e)
 	case DeviceQuarantined:
 		s.quarantine.addDevice(e.Device)
 	case DeviceLifted:
@@ -184,12 +184,12 @@ func (s *Scheduler) handleEvent(e Event) {
 	case SpecLifted:
 		s.quarantine.liftSpec(specKey{e.Tenant, e.Spec})
 	case IntakeClosed:
-		s.quarantine.intakeClosed(e)
+		s.quarantine.handleIntakeClosed(e)
 	case Drain:
 		s.handleDrain(e)
 	case Audited:
 		s.groups.audited(e)
-		s.suspicion.audited(e)
+		s.suspicion.handleAudited(e)
 	case Configured:
 		s.config, s.strandedCheckAt = e.Config, s.now
 	case Resumed:

@@ -52,11 +52,11 @@ func TestNodeIsQuarantinedForTwoGPUsAndNotForTwoSlots(t *testing.T) {
 		f := newFleet(t, 0, nil)
 		f.step(withGPUSlots("GPU-x", "GPU-y"))
 		f.step(DeviceQuarantined{"a/GPU-x"})
-		if f.quarantine.accuse("a/2", "a", "wrong"); f.quarantine.workers["a"] || f.quarantine.countDevices("a") != 1 {
+		if f.quarantine.proposeDevice("a/2", "a", "wrong"); f.quarantine.workers["a"] || f.quarantine.countDevices("a") != 1 {
 			t.Errorf("one card counts as %d devices", f.quarantine.countDevices("a"))
 		}
 		f.step(withGPUSlots(uuids...))
-		if f.quarantine.accuse("a/1", "a", "wrong"); !f.quarantine.workers["a"] {
+		if f.quarantine.proposeDevice("a/1", "a", "wrong"); !f.quarantine.workers["a"] {
 			t.Errorf("with the cards %v, a second wrong card does not quarantine the node", uuids)
 		}
 	}

@@ -313,7 +313,7 @@ func (p *groups) hung(l *lease, reason string) {
 	case l.isCoordinator():
 		p.coordinatorFailed(l, reason)
 	default:
-		p.s.blame.suspect(j, d, Crashed, reason)
+		p.s.blame.handleCrashOrTimeout(j, d, Crashed, reason)
 	}
 }
 

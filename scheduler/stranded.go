@@ -33,7 +33,7 @@ func (s *Scheduler) checkStranded(e Event) {
 	failed := 0
 	for _, j := range affected {
 		lack := lacks[s.requirementsOf(j)]
-		s.setParked(j, lack != "" && anyDevice && len(j.checks.round) == 0 && len(j.groupState.helpers) == 0 && !s.groups.awaitsTakeOver(j))
+		s.setParked(j, lack != "" && anyDevice && len(j.checks.roundResults) == 0 && len(j.groupState.helpers) == 0 && !s.groups.awaitsTakeOver(j))
 		if lack == "" {
 			j.strandedSince = time.Time{}
 			s.enqueue(j, waitingFor(WaitTurn))
@@ -50,7 +50,7 @@ func (s *Scheduler) checkStranded(e Event) {
 
 // strandedLimit returns how long a job may be stranded, or 0 for no limit, and the code with which it then fails.
 func (s *Scheduler) strandedLimit(j *job) (wait time.Duration, code string) {
-	if s.suspicion.blocks(&j.Job) {
+	if s.suspicion.isBlockedBySuspects(&j.Job) {
 		return suspectsWait, CodeSuspectWorkers
 	}
 	return s.config.DeviceWait, CodeNoDevice

@@ -27,15 +27,15 @@ func (s *Suspects) has(w WorkerID) bool { return s != nil && slices.Contains(s.W
 //   - No suspect of a job has a live lease of it, except for a dismissed helper, whose journal is awaited.
 //   - cases has an entry for each job that has Job.Suspects and has not ended.
 type suspicion struct {
-	s     *Scheduler
-	cases []*inquiry
+	s    *Scheduler
+	jobs []*suspectedJob
 }
 
-// inquiry is a job's state in the policy suspicion.
-type inquiry struct {
+// suspectedJob is a job's state in the policy suspicion.
+type suspectedJob struct {
 	job *job
-	// latest has the suspects of the latest failed check of this term. An audit can clear only those.
-	latest []WorkerID
+	// latestSuspects has the suspects of the latest failed check of this term. An audit can clear only those.
+	latestSuspects []WorkerID
 }
 
 // failedCheck names the workers that may have spoiled an attempt. It is empty if no check of a hiding split has failed.
@@ -45,8 +45,8 @@ type failedCheck struct {
 	report  Fence // of the report that says so, if any
 }
 
-// inReport reads a report, which must not have been handled yet. The report counts even if its lease is over.
-func (p *suspicion) inReport(r Report) failedCheck {
+// failedCheckInReport reads a report, which must not have been handled yet. The report counts even if its lease is over.
+func (p *suspicion) failedCheckInReport(r Report) failedCheck {
 	j := p.s.jobs[r.Job]
 	if !r.InvalidProof || j == nil {
 		return failedCheck{}
@@ -61,9 +61,9 @@ func (p *suspicion) inReport(r Report) failedCheck {
 	return failedCheck{job: j, workers: group.contributors(), report: r.Fence}
 }
 
-// inRejection reads a rejection, which must not have been handled yet. A coordinator verifies its proof, so that worker is
+// failedCheckInRejection reads a rejection, which must not have been handled yet. A coordinator verifies its proof, so that worker is
 // at fault if the voters reject the proof.
-func (p *suspicion) inRejection(e ProofRejected) failedCheck {
+func (p *suspicion) failedCheckInRejection(e ProofRejected) failedCheck {
 	j := p.s.jobs[e.Job]
 	if j == nil || j.state != JobAssembled || j.checks.assembled.digest != e.ProofDigest || !j.checks.assembled.split {
 		return failedCheck{}
@@ -71,8 +71,8 @@ func (p *suspicion) inRejection(e ProofRejected) failedCheck {
 	return failedCheck{job: j, workers: []WorkerID{j.checks.assembled.worker}}
 }
 
-// inResident reads a part that a reconnecting worker must drop, so that its report never arrives.
-func (p *suspicion) inResident(w *worker, r Resident) failedCheck {
+// failedCheckInResident reads a part that a reconnecting worker must drop, so that its report never arrives.
+func (p *suspicion) failedCheckInResident(w *worker, r Resident) failedCheck {
 	j, d := p.s.jobs[r.Job], p.s.deviceByID[r.Device]
 	if !r.InvalidProof || r.Helps || !r.hasValidRank() || j == nil || d == nil || d.worker != w {
 		return failedCheck{}
@@ -87,8 +87,8 @@ func (p *suspicion) inResident(w *worker, r Resident) failedCheck {
 	return check
 }
 
-// suspect adds the workers of a failed check to the job's suspects, and takes the job away from them.
-func (p *suspicion) suspect(c failedCheck) {
+// addSuspects adds the workers of a failed check to the job's suspects, and takes the job away from them.
+func (p *suspicion) addSuspects(c failedCheck) {
 	j := c.job
 	if j == nil || !j.Hides {
 		return
@@ -102,12 +102,12 @@ func (p *suspicion) suspect(c failedCheck) {
 		all = slices.Sorted(slices.Values(slices.Concat(j.Suspects.Workers, added)))
 	}
 	reason := fmt.Sprintf("a split has failed a check, so the job is kept from %s", namesOf(added))
-	p.revise(j, all, c.report, reason)
+	p.setSuspects(j, all, c.report, reason)
 	if j.state == JobEnded {
 		return
 	}
 	p.untrack(j)
-	p.cases = append(p.cases, &inquiry{job: j, latest: added})
+	p.jobs = append(p.jobs, &suspectedJob{job: j, latestSuspects: added})
 	j.groupState.disinheritAll()
 	for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
 		if !l.dismissed && j.Suspects.has(l.device.worker.id) {
@@ -117,32 +117,32 @@ func (p *suspicion) suspect(c failedCheck) {
 	}
 }
 
-// audited clears the other participants of a failed check once the faulty participant is known.
-func (p *suspicion) audited(e Audited) {
+// handleAudited clears the other participants of a failed check once the faulty participant is known.
+func (p *suspicion) handleAudited(e Audited) {
 	among := func(devices []DeviceID) func(WorkerID) bool {
 		return func(w WorkerID) bool {
 			return slices.ContainsFunc(devices, func(id DeviceID) bool { return id.worker() == w })
 		}
 	}
 	faulty, audited := among(e.False), among(e.Participants)
-	for _, c := range p.cases {
+	for _, c := range p.jobs {
 		sameJob := e.Job == c.job.ID || e.Job == JobID{}
-		if !sameJob || !slices.ContainsFunc(c.latest, faulty) {
+		if !sameJob || !slices.ContainsFunc(c.latestSuspects, faulty) {
 			continue
 		}
-		cleared := slices.DeleteFunc(slices.Clone(c.latest), func(w WorkerID) bool { return faulty(w) || !audited(w) })
+		cleared := slices.DeleteFunc(slices.Clone(c.latestSuspects), func(w WorkerID) bool { return faulty(w) || !audited(w) })
 		if len(cleared) == 0 {
 			continue
 		}
 		isCleared := func(w WorkerID) bool { return slices.Contains(cleared, w) }
-		c.latest = slices.DeleteFunc(slices.Clone(c.latest), isCleared)
+		c.latestSuspects = slices.DeleteFunc(slices.Clone(c.latestSuspects), isCleared)
 		left := slices.DeleteFunc(slices.Clone(c.job.Suspects.Workers), isCleared)
-		p.revise(c.job, left, Fence{}, fmt.Sprintf("the faulty participant is known, so %s may prove the job again", namesOf(cleared)))
+		p.setSuspects(c.job, left, Fence{}, fmt.Sprintf("the faulty participant is known, so %s may prove the job again", namesOf(cleared)))
 	}
 }
 
-// revise replaces the job's suspects, and has the change recorded.
-func (p *suspicion) revise(j *job, workers []WorkerID, report Fence, reason string) {
+// setSuspects replaces the job's suspects, and has the change recorded.
+func (p *suspicion) setSuspects(j *job, workers []WorkerID, report Fence, reason string) {
 	next := &Suspects{Revision: 1, Workers: workers}
 	if j.Suspects != nil {
 		next.Revision += j.Suspects.Revision
@@ -156,16 +156,16 @@ func (p *suspicion) revise(j *job, workers []WorkerID, report Fence, reason stri
 // track takes over the suspects with which a job is accepted.
 func (p *suspicion) track(j *job) {
 	if j.Suspects != nil {
-		p.cases = append(p.cases, &inquiry{job: j})
+		p.jobs = append(p.jobs, &suspectedJob{job: j})
 	}
 }
 
 func (p *suspicion) untrack(j *job) {
-	p.cases = slices.DeleteFunc(p.cases, func(c *inquiry) bool { return c.job == j })
+	p.jobs = slices.DeleteFunc(p.jobs, func(c *suspectedJob) bool { return c.job == j })
 }
 
-// blocks reports whether a job that the other workers cannot prove could be proved with its suspects.
-func (p *suspicion) blocks(j *Job) bool {
+// isBlockedBySuspects reports whether a job that the other workers cannot prove could be proved with its suspects.
+func (p *suspicion) isBlockedBySuspects(j *Job) bool {
 	if j.Suspects == nil {
 		return false
 	}

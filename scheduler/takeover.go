@@ -14,7 +14,7 @@ const crashesMax = 2
 
 // mayTakeOver reports whether the job's helpers may still replace a lost coordinator.
 func (p *groups) mayTakeOver(j *job) bool {
-	return len(j.groupState.heirs) > 0 && j.checks.wanted == 1
+	return len(j.groupState.heirs) > 0 && j.checks.proofsWanted == 1
 }
 
 // holdHeirs keeps other jobs off the devices that may take over from a coordinator, for at most the given time. A takeover
@@ -186,5 +186,5 @@ func (p *groups) resume(j *job, devices []*device, open bool, reason string) {
 // participants cannot outvote each other, and no voter repeats an attached or heavy job.
 func (p *groups) arbitrates(j *job, d *device) bool {
 	return j.groupState.hadInvalidProof && j.groupState.closed && len(j.groupState.last.workers()) == 2 && !j.blame.avoids(d) && (j.isAttached() || j.Cells > AuditCellsMax) &&
-		!j.blame.alone && j.checks.wanted == 1 && p.s.allows(forParticipant, j, d) && d.maxBlocks(j) == j.SplitProfile.Blocks
+		!j.blame.mustRunAlone && j.checks.proofsWanted == 1 && p.s.allows(forParticipant, j, d) && d.maxBlocks(j) == j.SplitProfile.Blocks
 }

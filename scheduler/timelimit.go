@@ -111,8 +111,8 @@ func (s *Scheduler) exceedsLongestLimit(d *device, j *job) bool {
 	return run > min(s.config.TimeLimitMax, s.config.circuitTimeLimit()) && run > s.timeLimit(j, d)
 }
 
-// overran ends a part that has exceeded its time limit although its worker should have stopped it.
-func (p *blame) overran(l *lease) {
+// cancelOverdue ends a part that has exceeded its time limit although its worker should have stopped it.
+func (p *blame) cancelOverdue(l *lease) {
 	p.s.cancelLease(l, "the job exceeded its time limit")
 	if l.isSplit() {
 		l.job.groupState.endSplitting()
@@ -122,18 +122,18 @@ func (p *blame) overran(l *lease) {
 		}
 		return
 	}
-	p.outOfTime(l, "the worker did not stop the job")
+	p.handleTimeLimit(l, "the worker did not stop the job")
 }
 
-// outOfTime handles an attempt that has ended at its time limit. A job of a built-in family is then suspected of hanging.
+// handleTimeLimit handles an attempt that has ended at its time limit. A job of a built-in family is then suspected of hanging.
 // A tenant's circuit is more likely too much work for the device, and each attempt is expensive. It gets one more attempt
 // if more time or another worker could help, and then fails. It is not quarantined, so that it can be submitted again
 // with a higher limit.
-func (p *blame) outOfTime(l *lease, reportedReason string) {
+func (p *blame) handleTimeLimit(l *lease, reportedReason string) {
 	j, d := l.job, l.device
 	if !j.isRegistered() {
 		j.blame.noteTimeout()
-		p.suspect(j, d, TimeLimit, reportedReason)
+		p.handleCrashOrTimeout(j, d, TimeLimit, reportedReason)
 		return
 	}
 	reason := fmt.Sprintf("%s on %s", TimeLimit, d.id)
@@ -142,11 +142,11 @@ func (p *blame) outOfTime(l *lease, reportedReason string) {
 	}
 	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
 	p.countFailure(j, d)
-	sole := !p.s.hasUntriedWorker(j) && !p.s.now.Before(p.s.joinGraceUntil) // after an election, other workers may have yet to join
+	isOnlyWorker := !p.s.hasUntriedWorker(j) && !p.s.now.Before(p.s.joinGraceUntil) // after an election, other workers may have yet to join
 	hadLongest := l.stallLimit >= p.s.config.circuitTimeLimit() || l.timeLimit >= l.totalLimit
-	hopeless := hadLongest && len(j.leases) == 0 && (j.blame.timedOut || sole)
+	retryIsUseless := hadLongest && len(j.leases) == 0 && (j.blame.timedOut || isOnlyWorker)
 	j.blame.noteTimeout()
-	if hopeless || j.blame.attempts >= p.s.config.AttemptsMax {
+	if retryIsUseless || j.blame.attempts >= p.s.config.AttemptsMax {
 		p.s.failJob(j, CodeTimeLimit, reason)
 		return
 	}

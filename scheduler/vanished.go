@@ -11,9 +11,9 @@ import (
 // isolateAfter is the number of workers that must vanish during a job before the job runs alone.
 const isolateAfter = 2
 
-// workerVanished ends a lease whose worker has disappeared, and counts that against the job. An announced shutdown does not count.
+// handleWorkerVanished ends a lease whose worker has disappeared, and counts that against the job. An announced shutdown does not count.
 // During a pause, it counts against the guest and not against the paused part.
-func (p *blame) workerVanished(l *lease, reason string) {
+func (p *blame) handleWorkerVanished(l *lease, reason string) {
 	j := l.job
 	d := l.device
 	w := l.device.worker
@@ -21,38 +21,38 @@ func (p *blame) workerVanished(l *lease, reason string) {
 	if preemptor := d.preemptor(); preemptor != nil {               // The two leases end separately, and the pause ends with the first.
 		d.currentLease().wasPaused, preemptor.wasPreemptor = true, true
 	}
-	counts := (ran || l.wasPreemptor) && !l.wasPaused && !l.isCancelled() && !l.isBeingRevoked() && !l.isHelper() && !l.finished && !w.isLeaving() && !j.isSampleCheck()
+	countsAgainstJob := (ran || l.wasPreemptor) && !l.wasPaused && !l.isCancelled() && !l.isBeingRevoked() && !l.isHelper() && !l.finished && !w.isLeaving() && !j.isSampleCheck()
 	if l.isHelper() && !l.isCancelled() {
 		p.s.groups.helperVanished(l)
 	}
 	p.s.loseLease(l, reason)
-	if !counts {
+	if !countsAgainstJob {
 		return
 	}
-	j.blame.vanishedOn = max(j.blame.vanishedOn, d.memoryBytes)
+	j.blame.vanishedOnBytes = max(j.blame.vanishedOnBytes, d.memoryBytes)
 	p.countLostWorker(j, workerProcess{w.id, w.process})
 	if len(j.blame.lostWorkers) >= isolateAfter && j.state != JobEnded {
 		j.blame.avoid(d)
 		p.isolate(j)
 		if l.isInOpenGroup() && !l.isCoordinator() && !p.onlyWorkerAtFault(j, w) { // A proof that can be joined needs more memory.
-			j.blame.vanishedOpen = true
+			j.blame.vanishedInOpenGroup = true
 		}
 	}
 }
 
 // countLostWorker counts a worker that has vanished against the job, and fails the job if too many have.
 func (p *blame) countLostWorker(j *job, process workerProcess) {
-	j.blame.lostWorkers, p.counted = append(j.blame.lostWorkers, process), true
+	j.blame.lostWorkers, p.anyLostWorkers = append(j.blame.lostWorkers, process), true
 	if lost := len(j.blame.lostWorkers); lost >= max(p.s.config.AttemptsMax, isolateAfter+1) && len(j.leases) == 0 {
 		p.s.failJob(j, CodeAttempts, fmt.Sprintf("a worker has vanished %d times while it ran the job, most recently %s; the job may exceed the memory of a worker's machine or container", lost, process.worker))
 	}
 }
 
-// advanced forgets one of a job's lost workers whenever an attempt reports more than all earlier reports. An advancing proof soon
+// recordProgress forgets one of a job's lost workers whenever an attempt reports more than all earlier reports. An advancing proof soon
 // forgets them all. A job that kills every worker in the same step gains little if a report happens to come later in that step.
-func (p *blame) advanced(l *lease, w Work) {
-	if b := &l.job.blame; !l.isHelper() && w.Done > b.furthest {
-		b.furthest = w.Done
+func (p *blame) recordProgress(l *lease, w Work) {
+	if b := &l.job.blame; !l.isHelper() && w.Done > b.furthestProgress {
+		b.furthestProgress = w.Done
 		b.lostWorkers = b.lostWorkers[min(len(b.lostWorkers), 1):]
 	}
 }
@@ -63,9 +63,9 @@ type workerProcess struct {
 	number uint64
 }
 
-// workerReappeared takes back the counts of a process that reconnects, because that process was only cut off.
-func (p *blame) workerReappeared(process workerProcess) {
-	if !p.counted { // This saves a new leader a walk for each worker.
+// handleWorkerReappeared takes back the counts of a process that reconnects, because that process was only cut off.
+func (p *blame) handleWorkerReappeared(process workerProcess) {
+	if !p.anyLostWorkers { // This saves a new leader a walk for each worker.
 		return
 	}
 	for _, j := range p.s.jobs { // any order
@@ -80,9 +80,9 @@ func (j *job) isSuspectedOfKillingWorkers() bool { return len(j.blame.lostWorker
 // worker whose device exhausts the container's memory, so a job that kills workers may also lack memory.
 func (j *job) exhaustedBytes() uint64 {
 	if j.isSuspectedOfKillingWorkers() {
-		return max(j.blame.outgrown, j.blame.vanishedOn)
+		return max(j.blame.outOfMemoryBytes, j.blame.vanishedOnBytes)
 	}
-	return j.blame.outgrown
+	return j.blame.outOfMemoryBytes
 }
 
 // workerHasOtherSuspect tells whether the worker holds another job that is suspected of killing workers. Two such jobs

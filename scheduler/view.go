@@ -116,7 +116,7 @@ func (s *Scheduler) Job(id JobID) (JobView, bool) {
 		return JobView{}, false
 	}
 	why := s.explain(j)
-	v := JobView{State: j.state, Tenant: j.Tenant, Priority: j.Priority, DevicesMax: j.DevicesMax, Attempts: j.grantCount, Alone: j.blame.alone, Decision: why.String(), Wait: why.wait}
+	v := JobView{State: j.state, Tenant: j.Tenant, Priority: j.Priority, DevicesMax: j.DevicesMax, Attempts: j.grantCount, Alone: j.blame.mustRunAlone, Decision: why.String(), Wait: why.wait}
 	v.Other = why.other
 	v.Progress = j.shownProgress(s.now)
 	for _, l := range j.leases {
@@ -192,7 +192,7 @@ func (s *Scheduler) View() View {
 func (s *Scheduler) viewDevice(d *device) DeviceView {
 	v := DeviceView{
 		ID: d.id, Worker: d.worker.id, Kind: d.kind, Build: d.build, Threads: d.threads,
-		UUID: d.uuid, GPUID: d.gpuID(), QuarantinedAs: s.quarantine.entry(d),
+		UUID: d.uuid, GPUID: d.gpuID(), QuarantinedAs: s.quarantine.entryFor(d),
 		Standing: s.whyNoWork(d), FreeAt: s.freeAt(d), Proved: d.provedCount, Rates: map[string]float64{},
 	}
 	if j := s.groups.heldFor(d); j != nil {

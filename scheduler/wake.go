@@ -24,7 +24,7 @@ func (s *Scheduler) scheduleTick() {
 		considerWake(s.holdOffUntil, "grants begin")
 		considerWake(s.reconnectWaitDue, "a job stops waiting for its earlier worker")
 	}
-	if (waiting || s.parkedCount > 0) && (s.config.DeviceWait > 0 || len(s.suspicion.cases) > 0) {
+	if (waiting || s.parkedCount > 0) && (s.config.DeviceWait > 0 || len(s.suspicion.jobs) > 0) {
 		considerWake(s.strandedCheckAt, "jobs may lack a device")
 	}
 	idle := !s.now.Before(s.holdOffUntil) && s.anyIdle()

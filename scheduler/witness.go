@@ -5,10 +5,10 @@ import (
 	"slices"
 )
 
-// invalidWitness handles a device's report that the witness violates a constraint. The job fails once a device of
+// handleInvalidWitness handles a device's report that the witness violates a constraint. The job fails once a device of
 // another worker agrees. If there is no other worker, a voter checks a stored witness. No voter has an attached
 // witness, so in that case one worker's report fails the job.
-func (p *checks) invalidWitness(j *job, d *device, r Report) {
+func (p *checks) handleInvalidWitness(j *job, d *device, r Report) {
 	others := slices.ContainsFunc(j.checks.invalidOn, func(id DeviceID) bool { return id.worker() != d.worker.id })
 	if len(j.checks.invalidOn) < invalidReportsMax {
 		j.checks.invalidOn = append(j.checks.invalidOn, d.id)
@@ -40,41 +40,41 @@ func (p *checks) invalidWitness(j *job, d *device, r Report) {
 func (p *checks) requestWitnessCheck(j *job, d *device, reason string) {
 	if p.disputes[j.ID] != nil || len(p.disputes) >= disputesMax {
 		p.s.blame.countAttempt(j)
-		p.witnessUndecided(j, reason, "the voter is busy with other jobs")
+		p.retryUncheckedWitness(j, reason, "the voter is busy with other jobs")
 		return
 	}
 	p.s.dequeue(j)
 	p.s.cancelJobLeases(j, "a voter is checking whether the witness is invalid")
 	p.s.setState(j, JobDisputed)
 	j.decision = decisionText(reason + "; a voter will check the witness, because there is no other worker")
-	p.disputes[j.ID] = &dispute{witness: reason}
+	p.disputes[j.ID] = &dispute{witnessReport: reason}
 	p.s.counters.Disputes++
 	p.s.recordDecision(Decision{Kind: "dispute", Job: j.ID, Device: d.id, Reason: j.decision.String()})
 	p.s.emit(RunReference{Job: j.ID, Reason: j.decision.String()})
 }
 
-// witnessJudged handles the voter's answer about a witness.
-func (p *checks) witnessJudged(j *job, d *dispute, e ReferenceResult) {
+// handleWitnessResult handles the voter's answer about a witness.
+func (p *checks) handleWitnessResult(j *job, d *dispute, e ReferenceResult) {
 	switch {
 	case e.InvalidWitness:
-		p.s.failJob(j, CodeInvalidWitness, d.witness+"; a voter agrees")
+		p.s.failJob(j, CodeInvalidWitness, d.witnessReport+"; a voter agrees")
 	case e.TooHeavy && !p.s.hasUntriedWorker(j):
-		p.s.failJob(j, CodeInvalidWitness, d.witness+"; there is no other worker to ask, and the job is too heavy for a voter")
+		p.s.failJob(j, CodeInvalidWitness, d.witnessReport+"; there is no other worker to ask, and the job is too heavy for a voter")
 	case e.Err != "":
 		p.s.blame.countAttempt(j)
-		p.witnessUndecided(j, d.witness, truncateReason(e.Err))
+		p.retryUncheckedWitness(j, d.witnessReport, truncateReason(e.Err))
 	default:
 		p.s.recordDecision(Decision{Kind: "reference", Job: j.ID, Reason: "the witness is valid: a voter has made a proof from it"})
 		for _, id := range slices.Clone(j.checks.invalidOn) {
-			p.s.quarantine.accuse(id, id.worker(), "it reported a witness as invalid, but a voter made a proof from that witness")
+			p.s.quarantine.proposeDevice(id, id.worker(), "it reported a witness as invalid, but a voter made a proof from that witness")
 		}
 		j.checks.invalidOn = nil
 		p.newRound(j, 1, "a voter found that the witness is valid")
 	}
 }
 
-// witnessUndecided queues a job again whose witness only one worker has checked, until its attempts are used up.
-func (p *checks) witnessUndecided(j *job, reportedReason, why string) {
+// retryUncheckedWitness queues a job again whose witness only one worker has checked, until its attempts are used up.
+func (p *checks) retryUncheckedWitness(j *job, reportedReason, why string) {
 	if j.blame.attempts >= p.s.config.AttemptsMax {
 		p.s.failJob(j, CodeAttempts, fmt.Sprintf("%s; there is no other worker to ask, and no voter could check the witness: %s", reportedReason, why))
 		return
@@ -82,14 +82,14 @@ func (p *checks) witnessUndecided(j *job, reportedReason, why string) {
 	p.newRound(j, 1, reportedReason+"; no voter could check the witness: "+why)
 }
 
-// blameFalseAlarms blames the devices that called the witness of a released proof invalid.
-func (p *checks) blameFalseAlarms(j *job) {
+// blameFalseInvalidReports blames the devices that called the witness of a released proof invalid.
+func (p *checks) blameFalseInvalidReports(j *job) {
 	for _, id := range j.checks.invalidOn {
 		d := p.s.deviceByID[id]
 		switch {
 		case d == nil:
 		case d.build == j.checks.assembled.build, d.build == p.s.config.Build:
-			p.s.quarantine.accuse(d.id, d.worker.id, "it reported a witness as invalid, but a proof from that witness was released")
+			p.s.quarantine.proposeDevice(d.id, d.worker.id, "it reported a witness as invalid, but a proof from that witness was released")
 		default:
 			p.s.quarantine.drainDevice(result{device: d.id, worker: d.worker.id, build: d.build}, "the device runs a different build and reported a witness as invalid, but a proof from that witness was released")
 		}

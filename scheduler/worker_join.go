@@ -20,7 +20,7 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 		s.workers[e.Worker] = w
 	}
 	s.noteReachable()
-	s.blame.workerReappeared(workerProcess{w.id, e.Process})
+	s.blame.handleWorkerReappeared(workerProcess{w.id, e.Process})
 	w.connected = true
 	w.level = e.Level
 	w.otherRelease = e.OtherRelease
@@ -48,7 +48,7 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 			switch l := d.queue[i]; {
 			case kept[l.fence]:
 			case e.Process != w.process:
-				s.blame.workerVanished(l, reason)
+				s.blame.handleWorkerVanished(l, reason)
 			case !l.isCancelled() && slices.ContainsFunc(resident, l.hasRankOf): // The worker has missed its renewed fence.
 				s.groups.keepRankAfterExpiry(l)
 				s.loseLease(l, "the worker reconnected with an earlier fence")
@@ -119,7 +119,7 @@ func (s *Scheduler) updateDevices(w *worker, e WorkerJoined) {
 			s.dropDevice(d, "the worker reconnected without the device")
 		}
 	}
-	s.quarantine.offered(w)
+	s.quarantine.refreshJoinedWorker(w)
 }
 
 // canKeepLease tells whether a resident part goes on under its lease.
@@ -147,7 +147,7 @@ func (s *Scheduler) keepAdoptOrCancel(w *worker, r Resident, kept map[Fence]bool
 	}
 	if why != "" {
 		s.emit(Directive{Worker: w.id, Fence: r.Fence, Order: CancelStale, Reason: why})
-		s.suspicion.suspect(s.suspicion.inResident(w, r))
+		s.suspicion.addSuspects(s.suspicion.failedCheckInResident(w, r))
 		return false
 	}
 	if !r.Helps && len(j.leases) > 0 && j.leases[0].isUnfed() { // This comes first, so that a coordinator keeps its helpers.
@@ -239,7 +239,7 @@ func (s *Scheduler) whyNotAdoptable(w *worker, r Resident) string {
 		return "the part's seat is invalid"
 	case !d.mayFit(j) && !(r.isInGroup() && s.groups.maxBlocksOf(d, &j.Job) > 0):
 		return "the job does not fit the device"
-	case d.leaseCount() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.exclusive && !l.isCancelled() }) || j.blame.alone && d.leaseCount() > 0 && !r.Started:
+	case d.leaseCount() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.exclusive && !l.isCancelled() }) || j.blame.mustRunAlone && d.leaseCount() > 0 && !r.Started:
 		return "the device's queue is full"
 	case !r.Finished && !j.isAttached() && !(r.isPreemptorOn(d, j) && d.preemptor() == nil) && d.unfinishedStoredCount() >= s.queueDepthOf(d): // only its caller could replace an attached witness
 		return "the device is limited to one job at a time until one of its proofs is released"
