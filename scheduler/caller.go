@@ -26,17 +26,17 @@ func newAttachments(s *Scheduler) attachments {
 	return attachments{s: s, callers: heap[*job]{less: (*job).callerCheckDueBefore, indexOf: func(j *job) *int { return &j.caller.heapIndex }}}
 }
 
-// forget stops following the caller of a job that has ended. It does nothing for a job that is not attached.
-func (p *attachments) forget(j *job) { p.callers.remove(j) }
+// untrack stops following the caller of a job that has ended. It does nothing for a job that is not attached.
+func (p *attachments) untrack(j *job) { p.callers.remove(j) }
 
-// caller is what the scheduler knows of the caller of an attached job.
-type caller struct {
+// callerState is what the scheduler knows of the caller of an attached job.
+type callerState struct {
 	absent bool
-	// excused says that the caller is not present, but that the job is queued so that its helpers can take over.
-	excused   bool
-	seen      time.Time // or when this term learned of the job
-	due       time.Time // of the next check
-	heapIndex int
+	// absenceAllowed says that the caller is not present, but that the job is queued so that its helpers can take over.
+	absenceAllowed bool
+	lastSeen       time.Time // or when this term learned of the job
+	checkAt        time.Time // of the next check
+	heapIndex      int
 }
 
 func (c Config) callerWait() time.Duration { return cmp.Or(c.CallerWait, time.Minute) }
@@ -48,42 +48,42 @@ func (c Config) CallerInterval() time.Duration { return c.callerWait() / 12 }
 func (j *job) isAttached() bool { return j.AttachedBytes > 0 }
 
 func (j *job) callerCheckDueBefore(k *job) bool {
-	if !j.caller.due.Equal(k.caller.due) {
-		return j.caller.due.Before(k.caller.due)
+	if !j.caller.checkAt.Equal(k.caller.checkAt) {
+		return j.caller.checkAt.Before(k.caller.checkAt)
 	}
 	return j.isOlderThan(k)
 }
 
 // awaitCaller begins to wait for the caller of a job that is new in this term.
 func (p *attachments) awaitCaller(j *job) {
-	j.caller.absent, j.caller.seen, j.caller.due = true, p.s.now, p.s.now.Add(p.s.config.callerWait())
+	j.caller.absent, j.caller.lastSeen, j.caller.checkAt = true, p.s.now, p.s.now.Add(p.s.config.callerWait())
 	p.callers.push(j)
 }
 
 func (p *attachments) checkCallerAt(j *job, due time.Time) {
-	j.caller.due = due
+	j.caller.checkAt = due
 	p.callers.update(j)
 }
 
-// callerSeen records that a job's caller is present, and queues the job if it waited for the caller.
-func (p *attachments) callerSeen(id JobID) {
+// handleCallerSeen records that a job's caller is present, and queues the job if it waited for the caller.
+func (p *attachments) handleCallerSeen(id JobID) {
 	j := p.s.jobs[id]
 	if j == nil || j.caller.heapIndex < 0 {
 		return
 	}
 	j.caller.absent = false
-	j.caller.excused = false
-	j.caller.seen = p.s.now
+	j.caller.absenceAllowed = false
+	j.caller.lastSeen = p.s.now
 	p.checkCallerAt(j, p.s.now.Add(p.s.config.callerWait()/4))
 	if !j.queued && !j.parked && j.leasesNeeded() > 0 {
 		p.s.enqueue(j, newJobExplanation(j))
 	}
 }
 
-// excuseCaller lets a job do without its absent caller for a while, because its helpers have the traces.
-func (p *attachments) excuseCaller(j *job, most time.Duration) {
-	if (j.caller.absent || j.caller.excused) && j.caller.heapIndex >= 0 && j.leasesNeeded() > 0 {
-		j.caller.absent, j.caller.excused = false, true
+// allowAbsence lets a job do without its absent caller for a while, because its helpers have the traces.
+func (p *attachments) allowAbsence(j *job, most time.Duration) {
+	if (j.caller.absent || j.caller.absenceAllowed) && j.caller.heapIndex >= 0 && j.leasesNeeded() > 0 {
+		j.caller.absent, j.caller.absenceAllowed = false, true
 		p.checkCallerAt(j, p.s.now.Add(most))
 		if j.state == JobQueued { // A job that is just losing its lease may be ending. Otherwise it is queued afterwards.
 			p.s.requeueIfNeeded(j, "the helpers have the traces")
@@ -91,8 +91,8 @@ func (p *attachments) excuseCaller(j *job, most time.Duration) {
 	}
 }
 
-// withdrawExcuse is for a job whose helpers cannot take over. It leaves the queue in the next step.
-func (p *attachments) withdrawExcuse(j *job) {
+// disallowAbsence is for a job whose helpers cannot take over. It leaves the queue in the next step.
+func (p *attachments) disallowAbsence(j *job) {
 	p.checkCallerAt(j, p.s.now)
 	j.decision = waitingFor(WaitCaller)
 }
@@ -100,30 +100,30 @@ func (p *attachments) withdrawExcuse(j *job) {
 // checkCallers takes the jobs of absent callers out of the queue, and fails those that have waited too long.
 func (p *attachments) checkCallers() {
 	wait := p.s.config.callerWait()
-	for p.callers.len() > 0 && !p.callers.first().caller.due.After(p.s.now) {
+	for p.callers.len() > 0 && !p.callers.first().caller.checkAt.After(p.s.now) {
 		switch j := p.callers.first(); {
-		case !j.caller.absent && !j.caller.excused && j.state == JobQueued && p.s.groups.mayTakeOver(j):
-			j.caller.excused = true
+		case !j.caller.absent && !j.caller.absenceAllowed && j.state == JobQueued && p.s.groups.mayTakeOver(j):
+			j.caller.absenceAllowed = true
 			p.checkCallerAt(j, p.s.now.Add(2*p.s.config.Lease))
 		case !j.caller.absent:
-			j.caller.absent, j.caller.excused = true, false
-			p.checkCallerAt(j, j.caller.seen.Add(wait))
+			j.caller.absent, j.caller.absenceAllowed = true, false
+			p.checkCallerAt(j, j.caller.lastSeen.Add(wait))
 			if j.queued {
 				p.s.dequeue(j)
 				j.decision = waitingFor(WaitCaller)
 			}
-			if len(j.groupState.helpers) > 0 && len(j.leases) > 0 && p.surelyUnfed(j.leases[0]) { // A whole group would wait for the traces.
+			if len(j.groupState.helpers) > 0 && len(j.leases) > 0 && p.isKnownUnfed(j.leases[0]) { // A whole group would wait for the traces.
 				l, reason := j.leases[0], "the caller left before it had sent the traces"
 				if l.group == nil || !l.group.resumed {
 					j.groupState.startOver() // The helpers have no results, so they do not take over.
 				}
 				p.s.cancelLease(l, reason)
-				p.stalled(l, reason)
+				p.requeueStalled(l, reason)
 			}
 		case j.needsCaller() && p.s.now.Sub(j.orphanedSince) < p.s.config.JoinGrace: // Its worker may return with the traces.
 			p.checkCallerAt(j, j.orphanedSince.Add(p.s.config.JoinGrace))
-		case j.needsCaller() && len(j.leases) == 0 && p.s.now.Before(p.heardAgainBy()):
-			p.checkCallerAt(j, p.heardAgainBy())
+		case j.needsCaller() && len(j.leases) == 0 && p.s.now.Before(p.reconnectDeadline()):
+			p.checkCallerAt(j, p.reconnectDeadline())
 		case j.needsCaller():
 			p.s.counters.AbsentCallers++
 			p.s.failJob(j, CodeCallerAbsent, fmt.Sprintf("the caller has been absent for %s, and no worker has the traces", wait))
@@ -133,15 +133,15 @@ func (p *attachments) checkCallers() {
 	}
 }
 
-// surelyUnfed reports whether a lease is known to be unfed. A worker that is cut off from the leader may
+// isKnownUnfed reports whether a lease is known to be unfed. A worker that is cut off from the leader may
 // have received the traces.
-func (p *attachments) surelyUnfed(l *lease) bool {
+func (p *attachments) isKnownUnfed(l *lease) bool {
 	w := l.device.worker
 	return l.isUnfed() && w.connected && p.s.now.Sub(w.lastSeen) <= p.s.config.SilentAfter
 }
 
-// heardAgainBy is when the callers and the workers should have reached a leader that was suspended.
-func (p *attachments) heardAgainBy() time.Time {
+// reconnectDeadline is when the callers and the workers should have reached a leader that was suspended.
+func (p *attachments) reconnectDeadline() time.Time {
 	return p.s.resumedAt.Add(max(p.s.config.callerWait(), p.s.config.JoinGrace))
 }
 

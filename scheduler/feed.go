@@ -55,9 +55,9 @@ func (d *device) enqueueLease(l *lease) {
 	d.queue = slices.Insert(d.queue, at, l)
 }
 
-// fitsBeside tells whether the job, and each part that the device holds, has its memory while the
+// fitsBesideWitnesses tells whether the job, and each part that the device holds, has its memory while the
 // witnesses of all other attached parts wait in the device.
-func (d *device) fitsBeside(j *job) bool {
+func (d *device) fitsBesideWitnesses(j *job) bool {
 	witnesses, rest := j.AttachedBytes, j.workingBytes(d)
 	for _, leases := range [...][]*lease{d.queue, d.incoming} {
 		for _, l := range leases {
@@ -78,13 +78,13 @@ func (j *job) workingBytes(d *device) uint64 {
 // does not stay idle during a feed.
 func (p *attachments) hasCapacityFor(d *device, j *job) bool {
 	if d.unfedLease() != nil {
-		return !j.isAttached() && d.fitsBeside(j)
+		return !j.isAttached() && d.fitsBesideWitnesses(j)
 	}
-	return d.fitsBeside(j) && d.noSpaceInPass != p.s.placementPass
+	return d.fitsBesideWitnesses(j) && d.noSpaceInPass != p.s.placementPass
 }
 
-// fed records that the worker has the witness of an attached part.
-func (p *attachments) fed(l *lease) {
+// markFed records that the worker has the witness of an attached part.
+func (p *attachments) markFed(l *lease) {
 	if !l.isUnfed() {
 		return
 	}
@@ -98,22 +98,22 @@ func (p *attachments) fed(l *lease) {
 	p.s.startNextLease(d)
 }
 
-// followFeeds reads a heartbeat for the attached parts of a device. Such a part is never hedged, so it is ended here if
+// updateFeeds reads a heartbeat for the attached parts of a device. Such a part is never hedged, so it is ended here if
 // it takes far too long, whatever the worker reports.
-func (p *attachments) followFeeds(d *device, state DeviceState) {
+func (p *attachments) updateFeeds(d *device, state DeviceState) {
 	if !slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job.isAttached() }) {
 		return
 	}
 	for _, l := range slices.Clone(d.queue) {
 		if l.fence == state.Running || slices.Contains(state.Fed, l.fence) {
-			p.fed(l)
+			p.markFed(l)
 		}
 		switch held := p.s.now.Sub(l.grantedAt); {
-		case l.isUnfed() && held > p.feedLimit(l.job):
+		case l.isUnfed() && held > p.feedTimeout(l.job):
 			reason := fmt.Sprintf("the traces have not reached %s in %s", d.id, roundDuration(held))
 			p.s.cancelLease(l, reason)
 			if !l.isHelper() {
-				p.stalled(l, reason)
+				p.requeueStalled(l, reason)
 			}
 		case l.isFed() && l == d.currentLease() && p.s.now.Sub(l.unblockedAt()) > l.timeLimitWithDownload()+2*p.s.config.Lease:
 			p.s.blame.cancelOverdue(l)
@@ -129,8 +129,8 @@ func (j *job) feedTime() time.Duration {
 	return time.Second + clampDuration(float64(j.AttachedBytes)/feedRateMin*1e9)
 }
 
-// feedLimit is how long a lease of the job may stay unfed.
-func (p *attachments) feedLimit(j *job) time.Duration {
+// feedTimeout is how long a lease of the job may stay unfed.
+func (p *attachments) feedTimeout(j *job) time.Duration {
 	limit := p.s.config.callerWait() + clampDuration(float64(j.AttachedBytes)/feedRateMin*1e9)
 	for _, c := range p.s.classes {
 		if c.tenantQueues.len() > 1 || c.tenantQueues.len() == 1 && c.tenantQueues.first().tenant != j.tenant {
@@ -140,8 +140,8 @@ func (p *attachments) feedLimit(j *job) time.Duration {
 	return limit + max(p.s.config.TimeLimitMax, p.s.config.circuitTimeLimit())
 }
 
-// feedFailed handles the report that a witness did not arrive intact.
-func (p *attachments) feedFailed(l *lease, r Report) {
+// handleFeedFailed handles the report that a witness did not arrive intact.
+func (p *attachments) handleFeedFailed(l *lease, r Report) {
 	reason := fmt.Sprintf("%s on %s: %s", r.Outcome, l.device.id, truncateReason(r.Reason))
 	switch {
 	case !l.job.isAttached():
@@ -150,13 +150,13 @@ func (p *attachments) feedFailed(l *lease, r Report) {
 		p.s.counters.FailedFeeds++
 		p.s.failJob(l.job, CodeBadFeed, reason)
 	default:
-		p.stalled(l, reason)
+		p.requeueStalled(l, reason)
 	}
 }
 
-// stalled queues a job again whose lease has ended unfed. The job prefers another worker, in case the network
+// requeueStalled queues a job again whose lease has ended unfed. The job prefers another worker, in case the network
 // is at fault, but the device is neither blamed nor rested.
-func (p *attachments) stalled(l *lease, reason string) {
+func (p *attachments) requeueStalled(l *lease, reason string) {
 	j := l.job
 	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
 	p.s.counters.FailedFeeds++

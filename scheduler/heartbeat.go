@@ -45,7 +45,7 @@ func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fe
 	if l := d.currentLease(); l != nil && l.fence != state.Running && l.waitsForOtherSlot() {
 		l.markBlockedUntil(s.now)
 	}
-	s.attachments.followFeeds(d, state)
+	s.attachments.updateFeeds(d, state)
 	if l := s.leases[state.Running]; l != nil && l.device == d && !l.isCancelled() {
 		s.markRunning(l, state.RunningFor)
 		s.abandonRevocation(l, "the job had already started")

@@ -61,7 +61,7 @@ type job struct {
 	groupState jobGroupState
 	checks     jobChecks
 	blame      jobBlame
-	caller     caller // of an attached job
+	caller     callerState // of an attached job
 	// progressLost is the progress that kills for consensus jobs have cost it. It only grows.
 	progressLost time.Duration
 	// cancelling is true while cancelJobLeases ends its leases, each of which may end others.
@@ -165,7 +165,7 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 		queuePosition: queuePosition{flowIndex: -1, classIndex: -1},
 		groupState:    jobGroupState{moreComing: asked != nil && asked.moreComing},
 		checks:        jobChecks{proofsWanted: 1},
-		caller:        caller{heapIndex: -1},
+		caller:        callerState{heapIndex: -1},
 	}
 	j.waitBegan = spec.Accepted
 	if asked == nil && s.now.Before(s.holdOffUntil) { // An earlier leader may have granted it.

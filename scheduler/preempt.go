@@ -73,7 +73,7 @@ func (l *lease) loss(now time.Time) time.Duration {
 // killable tells whether the part may be killed, which ends when its job has lost as much as the part takes. The job
 // thus loses less than two whole attempts. An attached job needs its caller for another feed.
 func (l *lease) killable(now time.Time) bool {
-	return l.job.progressLost < l.length(now) && !l.job.caller.absent && !l.job.caller.excused && !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
+	return l.job.progressLost < l.length(now) && !l.job.caller.absent && !l.job.caller.absenceAllowed && !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
 		return other != l && !other.isCancelled() && (other.job.isAttached() || other.job.Class == Consensus)
 	})
 }

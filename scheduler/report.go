@@ -73,7 +73,7 @@ func (s *Scheduler) handleReport(r Report) {
 	case TimeLimit:
 		s.blame.handleTimeLimit(l, r.Reason)
 	case BadFeed, FeedStalled:
-		s.attachments.feedFailed(l, r)
+		s.attachments.handleFeedFailed(l, r)
 	default:
 		s.handleUnavailable(j, d, r)
 	}

@@ -146,7 +146,7 @@ func (s *Scheduler) handleEvent(e Event) {
 	case WorkAhead:
 		s.handleWorkAhead(e)
 	case CallerSeen:
-		s.attachments.callerSeen(e.Job)
+		s.attachments.handleCallerSeen(e.Job)
 	case JobCancelled:
 		s.removeJobByID(e.ID, "the job was cancelled")
 	case JobFinished:
@@ -219,7 +219,7 @@ func (s *Scheduler) endJob(j *job, reason string) {
 	s.dequeue(j)
 	s.cancelJobLeases(j, reason)
 	s.groups.disband(j, reason)
-	s.attachments.forget(j)
+	s.attachments.untrack(j)
 	s.suspicion.untrack(j)
 	s.setState(j, JobEnded)
 	j.decision = decisionText(reason)

@@ -21,7 +21,7 @@ func (p *groups) mayTakeOver(j *job) bool {
 // needs no caller.
 func (p *groups) holdHeirs(j *job, most time.Duration) {
 	if p.mayTakeOver(j) {
-		p.s.attachments.excuseCaller(j, most)
+		p.s.attachments.allowAbsence(j, most)
 	}
 	for _, id := range j.groupState.heirs {
 		d := p.s.deviceByID[id]
@@ -48,7 +48,7 @@ func (p *groups) disinheritWorker(w *worker) {
 
 // worthHolding reports whether a helper's results are worth more than its device is to the waiting jobs.
 func (p *groups) worthHolding(j *job, helper *device) bool {
-	return p.s.isLongOn(j, helper) || p.isOversized(j) || j.caller.excused
+	return p.s.isLongOn(j, helper) || p.isOversized(j) || j.caller.absenceAllowed
 }
 
 // awaitsCoordinator reports whether the coordinator of the job's latest group may still reconnect.
@@ -106,7 +106,7 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 		return false, true
 	}
 	successors := p.successors(j, forParticipant)
-	if successors == nil && j.caller.excused {
+	if successors == nil && j.caller.absenceAllowed {
 		successors = p.successors(j, forBusyTakeover)
 	}
 	if successors == nil {
@@ -127,7 +127,7 @@ func (p *groups) rescue() {
 		return
 	}
 	for _, d := range p.s.devices {
-		if j := p.heldFor(d); j != nil && j.queued && j.caller.excused && d.leaseCount() > 0 && p.s.allows(forBusyTakeover, j, d) {
+		if j := p.heldFor(d); j != nil && j.queued && j.caller.absenceAllowed && d.leaseCount() > 0 && p.s.allows(forBusyTakeover, j, d) {
 			p.takeOver(j)
 		}
 	}

@@ -18,7 +18,7 @@ func (s *Scheduler) scheduleTick() {
 		considerWake(s.expiries.first().expiresAt, "a lease expires")
 	}
 	if s.attachments.callers.len() > 0 {
-		considerWake(s.attachments.callers.first().caller.due, "a caller may be absent")
+		considerWake(s.attachments.callers.first().caller.checkAt, "a caller may be absent")
 	}
 	if waiting {
 		considerWake(s.holdOffUntil, "grants begin")

@@ -196,7 +196,7 @@ func (s *Scheduler) resumeLease(l *lease, r Resident, reason string) {
 	l.finished = r.Finished
 	l.setPreemptor(r.isPreemptorOn(l.device, l.job))
 	if r.Fed || r.Finished && !r.Helps { // A helper may have ended because its witness never came.
-		s.attachments.fed(l)
+		s.attachments.markFed(l)
 	}
 	if (r.Started || r.Finished) && !l.isUnfed() && l != l.device.preemptor() {
 		s.markRunning(l, 0)
