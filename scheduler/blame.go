@@ -94,10 +94,10 @@ func (p *blame) handleCrashOrTimeout(j *job, d *device, o Outcome, reportedReaso
 	}
 	limit = max(limit, 2)
 	// The cause may be in the code for shards, so the job must get a plain proof before it can be given up.
-	wasOpen := p.s.groups.joinable(j, d)
+	wasOpen := p.s.groups.isJoinable(j, d)
 	lastChance := len(j.blame.failedOn)+1 >= limit || j.blame.attempts+1 >= p.s.config.AttemptsMax
 	if lastChance || !p.onlyWorkerAtFault(j, d.worker) {
-		j.groupState.endSplitting()
+		j.groupState.disableSplitting()
 	}
 	switch {
 	case len(j.blame.failedOn) >= limit && !wasOpen:
@@ -146,7 +146,7 @@ func (p *blame) handleOutOfMemory(j *job, d *device, reportedReason string) {
 	}
 	p.s.counters.Shortages++
 	p.s.recordDecision(Decision{Kind: "short", Job: j.ID, Device: d.id, Reason: reason})
-	j.groupState.endSplitting() // A proof that can be joined needs more memory.
+	j.groupState.disableSplitting() // A proof that can be joined needs more memory.
 	j.blame.outOfMemoryBytes = max(j.blame.outOfMemoryBytes, d.memoryBytes)
 	p.countFailure(j, d)
 	if j.blame.attempts >= p.s.config.AttemptsMax {

@@ -115,7 +115,7 @@ func (p *attachments) checkCallers() {
 			if len(j.groupState.helpers) > 0 && len(j.leases) > 0 && p.isKnownUnfed(j.leases[0]) { // A whole group would wait for the traces.
 				l, reason := j.leases[0], "the caller left before it had sent the traces"
 				if l.group == nil || !l.group.resumed {
-					j.groupState.startOver() // The helpers have no results, so they do not take over.
+					j.groupState.resetSplitting() // The helpers have no results, so they do not take over.
 				}
 				p.s.cancelLease(l, reason)
 				p.requeueStalled(l, reason)

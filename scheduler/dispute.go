@@ -121,7 +121,7 @@ func (p *checks) handleReferenceResult(e ReferenceResult) {
 		}
 		if r.split { // A helper may have skipped a smaller nonce.
 			for _, id := range r.participants() {
-				p.s.groups.exclude(id)
+				p.s.groups.excludeFromGroups(id)
 			}
 			continue
 		}

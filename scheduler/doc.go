@@ -68,7 +68,7 @@
 //   - A job has at most one live attempt. It may have two during a hedge, or while two devices
 //     repeat a proof that the voters rejected. The two attempts are never on the same device.
 //   - A proving group begins on idle devices, in one step. Further idle devices may join it later (grow.go). A
-//     device that a waiting job could use helps only a job that fits no single device (form.go).
+//     device that a waiting job could use helps only a job that fits no single device (group_form.go).
 //   - A report is accepted only with the fence of its lease and from the device of its lease.
 //   - A part that a worker announces is adopted only if the job was leased to that device in this
 //     term, or if the worker was already a member and is reconnecting after the election.

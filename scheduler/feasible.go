@@ -179,7 +179,7 @@ func groupMemberRules() []rule {
 	}, {
 		name:           "can join",
 		exemptPurposes: allBut(forJoin),
-		rejects:        func(_ *Scheduler, _ *job, d *device) bool { return !d.worker.link.grows },
+		rejects:        func(_ *Scheduler, _ *job, d *device) bool { return !d.worker.link.supportsJoins },
 		reason:         reasonWithDevice("runs a release that cannot join a running proof"),
 	}}
 }
@@ -232,7 +232,7 @@ func occupancyRules() []rule {
 // to a consensus job, because it would lose all its holds if it could not replace a device.
 func (s *Scheduler) reservedForAnother(j *job, d *device) bool {
 	k := d.reservedFor
-	return k != nil && k != j && (j != s.groups.forming || k.Class == Consensus)
+	return k != nil && k != j && (j != s.groups.formingJob || k.Class == Consensus)
 }
 
 func (s *Scheduler) heldForAnother(j *job, d *device) bool {

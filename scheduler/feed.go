@@ -30,7 +30,7 @@ func (d *device) unfedLease() *lease {
 // turn for a group has come earlier.
 func (p *attachments) mayFeed(j *job) bool {
 	feeds := 0
-	for _, k := range p.s.groups.gathering {
+	for _, k := range p.s.groups.pendingJobs {
 		if k == j {
 			break
 		}

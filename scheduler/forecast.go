@@ -65,7 +65,7 @@ func (s *Scheduler) forecastOf(grant Grant) Forecast {
 	for _, participant := range grant.Participants {
 		devices = append(devices, s.deviceByID[participant.Device])
 	}
-	g := s.groups.divide(j, devices)
+	g := s.groups.planGroup(j, devices)
 	further := slices.Max(g.cut.refined(grant.Division.LogShards).Shares) - slices.Max(g.cut.Shares) // An open group has smaller shards.
 	wire := clampDuration((s.groups.downloadSeconds(j, len(devices)-1) + s.groups.quotientSeconds(j, devices)) * 1e9)
 	computing := g.cut.Time*devices[0].slowdown(j) + j.SerialOn(devices[0].threads).PerShard*float64(further)
@@ -80,7 +80,7 @@ func (s *Scheduler) forecastAlone(l *lease) Forecast {
 	j, d := l.job, l.device
 	f := Forecast{Devices: 1, Shards: 1, MostShards: 1, MemoryBytes: j.bytesOn(d), Computing: d.slowdown(j), Frugal: d.slowdown(j) > 1}
 	if l.isInOpenGroup() {
-		f.Computing *= l.group.share
+		f.Computing *= l.group.timeFraction
 	}
 	if !l.isFrugal() {
 		return f

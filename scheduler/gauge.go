@@ -126,8 +126,8 @@ func (l *lease) adoptedGauge(w Work, ran time.Duration) gauge {
 
 // proofTime predicts the whole proof for the attempt's present devices.
 func (l *lease) proofTime() time.Duration {
-	if r := l.group; r != nil && r.share > 0 && r.share < stuckShare {
-		return clampDuration(float64(l.device.predictRunTime(l.job)) * (r.share + r.keyDelay))
+	if r := l.group; r != nil && r.timeFraction > 0 && r.timeFraction < stuckShare {
+		return clampDuration(float64(l.device.predictRunTime(l.job)) * (r.timeFraction + r.keyFraction))
 	}
 	return l.predictRunTime()
 }

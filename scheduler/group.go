@@ -6,10 +6,10 @@ import (
 )
 
 const (
-	// excludedFor is how long a device that has failed in a group gets only whole jobs.
-	excludedFor = 10 * time.Minute
-	// joinableFrom is the predicted time from which a proof is cut so finely that any number of devices can join it.
-	joinableFrom = 4 * time.Second
+	// groupExclusionTime is how long a device that has failed in a group gets only whole jobs.
+	groupExclusionTime = 10 * time.Minute
+	// joinableTimeMin is the predicted time from which a proof is cut so finely that any number of devices can join it.
+	joinableTimeMin = 4 * time.Second
 )
 
 // groups is the policy that splits proofs. It leases the devices of a group, and the coordinator decides which device
@@ -22,21 +22,21 @@ const (
 // The policy owns jobGroupState, every roster, a device's hold and excludedUntil, and a worker's link. These
 // invariants hold after each step:
 //
-//   - All live helpers of a job that are not dismissed have the roster jobGroupState.last.
+//   - All live helpers of a job that are not dismissed have the roster jobGroupState.latest.
 //   - At most one group is forming. Its job is queued, and is in gathering.
-//   - A job is in gathering if and only if its jobGroupState.needs is not zero.
+//   - A job is in gathering if and only if its jobGroupState.devicesNeeded is not zero.
 //   - A device is held either for the forming job, or until a time at most two lease periods away.
 //   - delayed is zero while no group is forming.
 type groups struct {
 	s *Scheduler
 
-	// forming is the oversized job for whose group devices are held, and formedAt is when all of them should be free.
-	forming  *job
-	formedAt time.Time
-	// delayed is since when that group waits only for parts that came after its holds. It is zero if it does not.
-	delayed time.Time
-	// gathering has the oversized jobs whose turn has come: the forming job, and those that wait for their tenant's limits.
-	gathering []*job
+	// formingJob is the oversized job for whose group devices are held, and formingReadyAt is when all of them should be free.
+	formingJob     *job
+	formingReadyAt time.Time
+	// formingDelayedSince is since when that group waits only for parts that came after its holds. It is zero if it does not.
+	formingDelayedSince time.Time
+	// pendingJobs has the oversized jobs whose turn has come: the forming job, and those that wait for their tenant's limits.
+	pendingJobs []*job
 	// reviewAt is when the idle devices are next offered to the open groups.
 	reviewAt time.Time
 }
@@ -46,36 +46,36 @@ type jobGroupState struct {
 	// helpers are the leases beside the coordinator's lease, including cancelled leases that a worker still has.
 	// There are fewer than ParticipantsMax.
 	helpers []*lease
-	// last is the roster of the latest attempt that has had helpers, or nil.
-	last *group
+	// latest is the roster of the latest attempt that has had helpers, or nil.
+	latest *group
 	// deserted is last if all helpers have lost its coordinator, which has no lease.
 	deserted *group
 	// heirs are the helpers' devices that may have results of that attempt, and could take over from its coordinator.
 	// There are fewer than ParticipantsMax.
 	heirs []DeviceID
-	// needs is the number of devices that the group needs while the job is in groups.gathering, and otherwise 0.
-	needs int
+	// devicesNeeded is the number of devices that the group needs while the job is in groups.pendingJobs, and otherwise 0.
+	devicesNeeded int
 	// failures counts the coordinators that have crashed or hung, and the helpers that have held a step up beyond its limit.
 	// crashes counts only the crashed coordinators. Both only grow.
 	failures, crashes int
-	// shortages counts the groups that have ended because connections to their helpers failed. No group is formed before retryAt.
-	shortages int
-	retryAt   time.Time
-	// recruited is when the job last began to wait for the devices of a new group.
-	recruited time.Time
+	// connectionFailures counts the groups that have ended because connections to their helpers failed. No group is formed before retryAt.
+	connectionFailures int
+	retryAt            time.Time
+	// recruitedAt is when the job last began to wait for the devices of a new group.
+	recruitedAt time.Time
 	// longestStep is the longest time that a coordinator's step is known to have taken. A successor inherits it.
 	longestStep time.Duration
 
-	closed          bool // a group has failed, so only an oversized job gets another group
+	splitDisabled   bool // a group has failed, so only an oversized job gets another group
 	declined        bool // a coordinator has declined for an unknown reason; the next such decline closes the job
 	moreComing      bool // see AdmissionRequest.More
 	hadInvalidProof bool // a group has given an invalid proof; never reset
-	holds           bool // true whenever a device is held for the job
+	holdsDevices    bool // true whenever a device is held for the job
 }
 
 func (g *jobGroupState) addHelper(l *lease) {
-	if g.last != l.group {
-		g.last, g.heirs = l.group, nil
+	if g.latest != l.group {
+		g.latest, g.heirs = l.group, nil
 	}
 	g.helpers = append(g.helpers, l)
 	g.disinherit(l.device.id)
@@ -98,20 +98,20 @@ func (g *jobGroupState) disinherit(id DeviceID) {
 // disinheritAll keeps the former helpers from taking over.
 func (g *jobGroupState) disinheritAll() { g.heirs = nil }
 
-// startOver lets the job be split as if it had had no group. Its former helpers do not take over.
-func (g *jobGroupState) startOver() { g.closed, g.heirs = false, nil }
+// resetSplitting lets the job be split as if it had had no group. Its former helpers do not take over.
+func (g *jobGroupState) resetSplitting() { g.splitDisabled, g.heirs = false, nil }
 
-// endSplitting makes the next attempt whole, if a single device can prove the job.
-func (g *jobGroupState) endSplitting() { g.closed, g.heirs = true, nil }
+// disableSplitting makes the next attempt whole, if a single device can prove the job.
+func (g *jobGroupState) disableSplitting() { g.splitDisabled, g.heirs = true, nil }
 
 // role is a lease's position in a group. It is zero for a whole proof.
 type role struct {
-	roleKind      roleKind
-	group         *group
-	rank          int
-	warmAt        time.Time     // for a helper that has joined: when it should own its shards
-	debtBefore    time.Duration // for a helper that has joined: the debt of its group at that time
-	initialShards int           // with which it began; 0 if that is unknown
+	roleKind         roleKind
+	group            *group
+	rank             int
+	warmAt           time.Time     // for a helper that has joined: when it should own its shards
+	wastedTimeAtJoin time.Duration // for a helper that has joined: the debt of its group at that time
+	initialShards    int           // with which it began; 0 if that is unknown
 	// timeFraction is the fraction of the whole proof's time that the part should take. It is 0 if that is unknown, or
 	// if the group has changed.
 	timeFraction float64
@@ -135,30 +135,30 @@ func (r *role) wholeProofTime(took time.Duration) time.Duration {
 	return clampDuration(float64(took) / r.timeFraction)
 }
 
-// splittable reports whether the job's next attempt may have helpers, although a single device could prove it.
-func (p *groups) splittable(j *job) bool {
-	closed := j.groupState.closed || j.blame.vanishedInOpenGroup && j.isSuspectedOfKillingWorkers()
+// isSplittable reports whether the job's next attempt may have helpers, although a single device could prove it.
+func (p *groups) isSplittable(j *job) bool {
+	closed := j.groupState.splitDisabled || j.blame.vanishedInOpenGroup && j.isSuspectedOfKillingWorkers()
 	return p.sizeLimit(&j.Job) > 1 && j.SplitProfile.Blocks > 1 && !closed && j.checks.proofsWanted == 1
 }
 
-// joinable reports whether other devices could join the job if it began on this device alone. That is true for a long
+// isJoinable reports whether other devices could join the job if it began on this device alone. That is true for a long
 // job, if the device can hold all its blocks or can coordinate it in frugal mode.
-func (p *groups) joinable(j *job, d *device) bool {
-	long := j.Cells >= p.s.config.SplitCells && d.predictRunTime(j) >= joinableFrom
-	if !long || !d.worker.link.grows || !p.splittable(j) {
+func (p *groups) isJoinable(j *job, d *device) bool {
+	long := j.Cells >= p.s.config.SplitCells && d.predictRunTime(j) >= joinableTimeMin
+	if !long || !d.worker.link.supportsJoins || !p.isSplittable(j) {
 		return false
 	}
 	maxBlocks := p.maxBlocksOf(d, &j.Job)
-	return maxBlocks >= j.SplitProfile.Blocks || maxBlocks > 0 && d.opensFrugally(j)
+	return maxBlocks >= j.SplitProfile.Blocks || maxBlocks > 0 && d.canCoordinateFrugally(j)
 }
 
 // createSoloLease leases the whole job to one device. A joinable job becomes an open group with one seat.
 func (p *groups) createSoloLease(j *job, d *device) *lease {
-	if !p.joinable(j, d) {
+	if !p.isJoinable(j, d) {
 		return p.s.createLease(j, d, role{})
 	}
 	r := &group{division: Division{logShardsMax, d.usesGPU()}, open: true, confirmed: true}
-	r.share = 1 + j.SerialOn(d.threads).with(1<<logShardsMax, 1)
+	r.timeFraction = 1 + j.SerialOn(d.threads).with(1<<logShardsMax, 1)
 	if d.maxBlocks(j) < j.SplitProfile.Blocks {
 		plan, _ := j.frugalPlan(d)
 		r.frugal = true
@@ -175,31 +175,31 @@ func (p *groups) addParticipant(j *job, d *device, leaseRole role, shards int) *
 	return l
 }
 
-// start grants the job to a new group.
-func (p *groups) start(j *job, g *groupPlan, reason string) {
-	r := &group{open: allGrow(g.devices), confirmed: true, share: g.share, keyDelay: max(p.firstShare(j, g)-g.share, 0)}
-	cut := g.firstCut(j)
+// startGroup grants the job to a new group.
+func (p *groups) startGroup(j *job, g *groupPlan, reason string) {
+	r := &group{open: allSupportJoins(g.devices), confirmed: true, timeFraction: g.timeFraction, keyFraction: max(p.timeFractionWithKey(j, g)-g.timeFraction, 0)}
+	cut := g.initialCut(j)
 	r.division = Division{cut.LogShards, slices.ContainsFunc(g.devices, (*device).usesGPU)}
-	p.announce(p.addParticipants(j, r, g.devices, cut.Shares), false, reason)
+	p.sendGrants(p.addParticipants(j, r, g.devices, cut.Shares), false, reason)
 }
 
-// firstCut is the cut with which a new group begins. An open group with a long proof has smaller shards, for joiners.
-func (g *groupPlan) firstCut(j *job) Cut {
-	if allGrow(g.devices) && g.devices[0].predictRunTime(j) >= joinableFrom {
+// initialCut is the cut with which a new group begins. An open group with a long proof has smaller shards, for joiners.
+func (g *groupPlan) initialCut(j *job) Cut {
+	if allSupportJoins(g.devices) && g.devices[0].predictRunTime(j) >= joinableTimeMin {
 		return g.cut.refined(logShardsMax)
 	}
 	return g.cut
 }
 
-func allGrow(devices []*device) bool {
-	return !slices.ContainsFunc(devices, func(d *device) bool { return !d.worker.link.grows })
+func allSupportJoins(devices []*device) bool {
+	return !slices.ContainsFunc(devices, func(d *device) bool { return !d.worker.link.supportsJoins })
 }
 
 // addParticipants gives each device a lease with a seat of a new roster. The first device coordinates.
 func (p *groups) addParticipants(j *job, r *group, devices []*device, shares []int) (leases []*lease) {
-	j.groupState.last, j.groupState.heirs = r, nil
+	j.groupState.latest, j.groupState.heirs = r, nil
 	for i, d := range devices {
-		leaseRole := role{roleKind: asHelper, group: r, timeFraction: r.share + r.keyDelay}
+		leaseRole := role{roleKind: asHelper, group: r, timeFraction: r.timeFraction + r.keyFraction}
 		if i == 0 {
 			leaseRole.promoteToCoordinator()
 		}
@@ -208,8 +208,8 @@ func (p *groups) addParticipants(j *job, r *group, devices []*device, shares []i
 	return leases
 }
 
-// announce sends the grants of a new group, and counts the attempt as a split.
-func (p *groups) announce(leases []*lease, resumes bool, reason string) {
+// sendGrants sends the grants of a new group, and counts the attempt as a split.
+func (p *groups) sendGrants(leases []*lease, resumes bool, reason string) {
 	g := p.s.recordAttempt(leases[0], "split", reason)
 	g.Resumes = resumes
 	for _, l := range leases {
@@ -233,8 +233,8 @@ func (p *groups) leaseLost(l *lease, reason string) {
 		if l.job.leasesNeeded() > 0 { // A hedge may go on.
 			p.holdHeirs(l.job, 2*p.s.config.Lease)
 		}
-		if l.group == l.job.groupState.last && (l.group.participants[0].missingSince.IsZero() || l.job.leasesNeeded() <= 0) {
-			p.disband(l.job, "the coordinator is gone: "+reason)
+		if l.group == l.job.groupState.latest && (l.group.participants[0].missingSince.IsZero() || l.job.leasesNeeded() <= 0) {
+			p.cancelHelpers(l.job, "the coordinator is gone: "+reason)
 		}
 	}
 }
@@ -242,7 +242,7 @@ func (p *groups) leaseLost(l *lease, reason string) {
 // helperLost frees the seat of a helper, unless its worker may return, and predicts the group's end again.
 func (p *groups) helperLost(l *lease) {
 	at := &l.group.participants[l.rank]
-	l.group.disturbed, at.Left = true, at.missingSince.IsZero()
+	l.group.helperWasLost, at.Left = true, at.missingSince.IsZero()
 	at.hasResults = l.progress.steps > 0 && !p.s.now.Before(l.warmAt)
 	if l.job.isAttached() && !l.isFed() { // It has nothing to take over with.
 		l.job.groupState.disinherit(l.device.id)
@@ -259,36 +259,36 @@ func (p *groups) helperLost(l *lease) {
 	p.excuseStall(c, l)
 	p.repace(c, max(l.warmAt.Sub(p.s.now), 0), p.priceOf(l).repeated)
 	if at.Left {
-		p.regroup(c)
+		p.sendRegroup(c)
 	}
 }
 
-// regroup sends a member of an open group the present seats.
-func (p *groups) regroup(l *lease) {
+// sendRegroup sends a member of an open group the present seats.
+func (p *groups) sendRegroup(l *lease) {
 	if l.device.worker.connected {
 		p.s.emit(Regroup{Worker: l.device.worker.id, Fence: l.fence, Participants: l.group.copyParticipants()})
 	}
 }
 
-// disband cancels the leases of all helpers of the job.
-func (p *groups) disband(j *job, reason string) {
+// cancelHelpers cancels the leases of all helpers of the job.
+func (p *groups) cancelHelpers(j *job, reason string) {
 	for _, l := range j.groupState.helpers {
 		p.s.cancelLease(l, reason)
 	}
 }
 
-// exclude gives the device only whole jobs for a while.
-func (p *groups) exclude(id DeviceID) {
+// excludeFromGroups gives the device only whole jobs for a while.
+func (p *groups) excludeFromGroups(id DeviceID) {
 	if d := p.s.deviceByID[id]; d != nil {
-		d.excludedUntil = p.s.now.Add(excludedFor)
+		d.excludedUntil = p.s.now.Add(groupExclusionTime)
 	}
 }
 
 // backoff is a wait that doubles with each setback after the first, up to a limit.
-func backoff(first time.Duration, setbacks int, most time.Duration) time.Duration {
-	doublings := min(max(setbacks-1, 0), 16)
-	if first > most>>doublings {
-		return most
+func backoff(initial time.Duration, failures int, limit time.Duration) time.Duration {
+	doublings := min(max(failures-1, 0), 16)
+	if initial > limit>>doublings {
+		return limit
 	}
-	return first << doublings
+	return initial << doublings
 }

@@ -35,7 +35,7 @@ func (r Resident) hasValidRank() bool {
 
 // groupOf returns the roster of the attempt to which a resident part belongs, or nil if this leader does not know it.
 func (j *job) groupOf(r Resident) *group {
-	if last := j.groupState.last; last != nil && len(r.Participants) > 0 && last.participants[0].Fence == r.Participants[0].Fence {
+	if last := j.groupState.latest; last != nil && len(r.Participants) > 0 && last.participants[0].Fence == r.Participants[0].Fence {
 		return last
 	}
 	return nil
@@ -81,7 +81,7 @@ func (p *groups) whyNotNeeded(j *job, d *device, r Resident, granted bool) strin
 		return ""
 	case !j.state.isUnproved() || len(j.groupState.helpers) >= ParticipantsMax-1 || otherGroup || !j.tenant.mayUse(d):
 		return "the job does not need this helper"
-	case known == nil && (j.groupState.last != nil || j.hasConnectedAttempt() || r.Fence.Term == p.s.term):
+	case known == nil && (j.groupState.latest != nil || j.hasConnectedAttempt() || r.Fence.Term == p.s.term):
 		return "the helper's group has ended"
 	case known == nil:
 	case known.participants[0].missingSince.IsZero() && j.coordinator(known) == nil:
@@ -107,28 +107,28 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 		for i := 1; i < len(known.participants); i++ {
 			known.participants[i].Left, known.participants[i].missingSince = true, time.Time{}
 		}
-	} else if r.IsCoordinator && j.groupState.last != known {
-		j.groupState.last, j.groupState.heirs = known, nil
+	} else if r.IsCoordinator && j.groupState.latest != known {
+		j.groupState.latest, j.groupState.heirs = known, nil
 	}
 	does := asWhole
 	if r.Helps {
 		does = asHelper
-	} else if r.IsCoordinator || j.groupState.last == known { // A helper may have joined a coordinator that has not heard of it yet.
+	} else if r.IsCoordinator || j.groupState.latest == known { // A helper may have joined a coordinator that has not heard of it yet.
 		does = asCoordinator
 	}
 	leaseRole := role{roleKind: does, group: known, rank: r.Rank}
 	leaseRole.peakBytes = participantBytes(j, d, leaseRole, at.Shards)
 	l := p.s.createLease(j, d, leaseRole)
-	known.paced = cmp.Or(known.paced, known.share)
+	known.predictedFraction = cmp.Or(known.predictedFraction, known.timeFraction)
 	if !r.Helps { // Its prediction is that of the whole proof.
-		known.paced = 1
+		known.predictedFraction = 1
 	}
-	known.share = 0
+	known.timeFraction = 0
 	if r.Helps && !j.hasConnectedAttempt() && (j.orphanedSince.IsZero() || len(j.leases) > 0) {
 		j.orphanedSince = p.s.now
 	}
 	if !r.Helps {
-		for _, h := range l.members()[1:] {
+		for _, h := range l.groupLeases()[1:] {
 			if at := known.participants[h.rank]; at.Left || at.Device != h.device.id {
 				p.s.cancelLease(h, "the coordinator does not know this helper")
 			}
@@ -167,6 +167,6 @@ func (p *groups) resyncAfterReconnect(l *lease, r Resident) {
 	l.progress.at = p.s.now
 	sameLeftFlag := func(a, b Participant) bool { return a.Left == b.Left }
 	if l.isInOpenGroup() && l.group.confirmed && !slices.EqualFunc(l.group.copyParticipants(), r.Participants, sameLeftFlag) {
-		p.regroup(l)
+		p.sendRegroup(l)
 	}
 }

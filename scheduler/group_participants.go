@@ -21,27 +21,27 @@ type group struct {
 	predecessors []WorkerID
 	// confirmed is false while the seats are known only from a helper's word.
 	confirmed bool
-	// share is the fraction of the coordinator's time for the whole proof that the present members are predicted to
+	// timeFraction is the fraction of the coordinator's time for the whole proof that the present members are predicted to
 	// need. It is 0 if that is not known.
-	share float64
-	// keyDelay is what its first members add to that share, because some of them lacked the job's key.
-	keyDelay float64
-	// paced is the share on which the coordinator's predicted end rests, if members have been adopted since that prediction.
-	paced float64
+	timeFraction float64
+	// keyFraction is what its first members add to that share, because some of them lacked the job's key.
+	keyFraction float64
+	// predictedFraction is the share on which the coordinator's predicted end rests, if members have been adopted since that prediction.
+	predictedFraction float64
 
-	// setbacks counts the helpers that have ended although nobody asked them to. No seat is added before growAt.
-	setbacks int
-	growAt   time.Time
-	// debt is the time that recalled helpers have wasted beyond their useful time. A device may join only if it has been
-	// free for freeFor. See chargeRecall.
-	debt, freeFor time.Duration
-	// promisedUntil is how long the group waits for the helpers that were recalled for it.
-	promisedUntil time.Time
-	disturbed     bool // a helper was lost
-	severed       bool // a connection between the coordinator and a helper has failed
-	faulted       bool // a helper's device has failed, perhaps because of the job
-	// vanished is the latest helper whose worker has disappeared without notice.
-	vanished workerProcess
+	// helperDropouts counts the helpers that have ended although nobody asked them to. No seat is added before mayGrowAt.
+	helperDropouts int
+	mayGrowAt      time.Time
+	// wastedTime is the time that recalled helpers have wasted beyond their useful time. A device may join only if it has been
+	// free for joinerIdleMin. See chargeRecall.
+	wastedTime, joinerIdleMin time.Duration
+	// rebalancingUntil is how long the group waits for the helpers that were recalled for it.
+	rebalancingUntil   time.Time
+	helperWasLost      bool // a helper was lost
+	connectionFailed   bool // a connection between the coordinator and a helper has failed
+	helperDeviceFailed bool // a helper's device has failed, perhaps because of the job
+	// vanishedHelper is the latest helper whose worker has disappeared without notice.
+	vanishedHelper workerProcess
 }
 
 // participantRecord is a Seat and what the leader knows about it.
@@ -60,10 +60,10 @@ func (r *group) add(l *lease, shards int) {
 	r.participants = append(r.participants, participantRecord{Participant: Participant{Worker: l.device.worker.id, Device: l.device.id, Fence: l.fence, Shards: shards}})
 }
 
-// remember adds seats that have left for the workers of other seats, unless those workers are already listed.
-func (r *group) remember(others []participantRecord) {
+// addFormerParticipants adds seats that have left for the workers of other seats, unless those workers are already listed.
+func (r *group) addFormerParticipants(others []participantRecord) {
 	for _, other := range others {
-		if !r.hasSeen(other.Worker) && len(r.participants) < RanksMax {
+		if !r.hasWorker(other.Worker) && len(r.participants) < RanksMax {
 			r.participants = append(r.participants, participantRecord{Participant: Participant{Worker: other.Worker, Device: other.Device, Left: true}})
 		}
 	}
@@ -88,8 +88,8 @@ func (r *group) helpers() (devices []DeviceID) {
 	return devices
 }
 
-// hasSeen reports whether the worker has had a seat, and so the witness.
-func (r *group) hasSeen(w WorkerID) bool {
+// hasWorker reports whether the worker has had a seat, and so the witness.
+func (r *group) hasWorker(w WorkerID) bool {
 	return slices.ContainsFunc(r.participants, func(at participantRecord) bool { return at.Worker == w })
 }
 
@@ -129,8 +129,8 @@ func (j *job) coordinator(r *group) *lease {
 	return nil
 }
 
-// members returns the live leases of a coordinator's group, beginning with its own.
-func (l *lease) members() []*lease {
+// groupLeases returns the live leases of a coordinator's group, beginning with its own.
+func (l *lease) groupLeases() []*lease {
 	members := []*lease{l}
 	for _, h := range l.job.groupState.helpers {
 		if !h.isCancelled() && h.group == l.group {
@@ -146,7 +146,7 @@ func (l *lease) isOverCapacity() bool { return l.spareBlocks() < 0 }
 // spareBlocks is the number of blocks for which a coordinator's group has room beyond its own.
 func (l *lease) spareBlocks() int {
 	spare := -l.job.SplitProfile.Blocks
-	for _, m := range l.members() {
+	for _, m := range l.groupLeases() {
 		spare += m.maxBlocks()
 	}
 	return spare

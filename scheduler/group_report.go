@@ -21,7 +21,7 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 		}
 	}
 	lostHelper := p.lostHelper(l)
-	for _, h := range l.members()[1:] {
+	for _, h := range l.groupLeases()[1:] {
 		// Their reports are on the way, with their journals.
 		h.dismissed = r.Outcome == Proved || r.InvalidProof
 		if !h.dismissed {
@@ -37,7 +37,7 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 	case r.Outcome == Declined:
 		return p.coordinatorDeclined(l, r, lostHelper, reason)
 	case r.Outcome == InvalidWitness:
-		j.groupState.endSplitting()
+		j.groupState.disableSplitting()
 		return false
 	case l.group.resumed && (r.Outcome == Unavailable || r.Outcome == FeedStalled): // It has lost the traces, but other helpers have them.
 		p.holdHeirs(j, 2*p.s.config.Lease)
@@ -53,7 +53,7 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 func (p *groups) coordinatorDeclined(l *lease, r Report, lostHelper bool, reason string) bool {
 	j := l.job
 	switch {
-	case lostHelper && !l.group.faulted:
+	case lostHelper && !l.group.helperDeviceFailed:
 		p.lackedHelpers(l, reason)
 	case r.Reason == ReasonDraining: // The leader does not know of the drain yet.
 		p.s.backOffDevice(l.device)
@@ -61,7 +61,7 @@ func (p *groups) coordinatorDeclined(l *lease, r Report, lostHelper bool, reason
 	case p.isOversized(j):
 		p.groupFailed(l, r, reason)
 	case j.groupState.declined:
-		j.groupState.endSplitting()
+		j.groupState.disableSplitting()
 		return false
 	default: // The cause may be a join that never came, or a lost connection that an older release does not report.
 		j.groupState.declined = true
@@ -74,34 +74,34 @@ func (p *groups) coordinatorDeclined(l *lease, r Report, lostHelper bool, reason
 // lostHelper reports whether a coordinator's group has lost a helper, or its own worker is shutting down. It notes a
 // helper whose worker has just lost its session, because that worker may have died.
 func (p *groups) lostHelper(c *lease) bool {
-	for _, h := range c.members()[1:] {
+	for _, h := range c.groupLeases()[1:] {
 		if w := h.device.worker; !w.connected {
 			p.helperVanished(h)
 		} else if w.isLeaving() {
-			c.group.disturbed = true
+			c.group.helperWasLost = true
 		}
 	}
-	inherited := c.adopted && len(c.members()) < len(c.group.participants) // An earlier leader may have seen the loss.
-	return inherited || c.group.disturbed || c.device.worker.isLeaving()
+	inherited := c.adopted && len(c.groupLeases()) < len(c.group.participants) // An earlier leader may have seen the loss.
+	return inherited || c.group.helperWasLost || c.device.worker.isLeaving()
 }
 
 // helperVanished records that a helper's worker has disappeared.
 func (p *groups) helperVanished(l *lease) {
-	l.group.disturbed = true
+	l.group.helperWasLost = true
 	if !l.device.worker.isLeaving() {
-		l.group.vanished = workerProcess{l.device.worker.id, l.device.worker.process}
+		l.group.vanishedHelper = workerProcess{l.device.worker.id, l.device.worker.process}
 	}
 }
 
 // lackedHelpers queues the job of a group that had too few helpers left. A network fault or a shutdown is not the job's
 // fault, so it costs no attempt. A worker that has vanished counts as it does for a whole job.
 func (p *groups) lackedHelpers(c *lease, reason string) {
-	j, lost := c.job, c.group.vanished
+	j, lost := c.job, c.group.vanishedHelper
 	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: c.device.id, Fence: c.fence, Reason: reason})
 	j.groupState.heirs = nil
-	if c.group.severed {
-		j.groupState.shortages++
-		j.groupState.retryAt = p.s.now.Add(backoff(time.Second, j.groupState.shortages, time.Minute) - time.Second) // Other workers may be tried at once.
+	if c.group.connectionFailed {
+		j.groupState.connectionFailures++
+		j.groupState.retryAt = p.s.now.Add(backoff(time.Second, j.groupState.connectionFailures, time.Minute) - time.Second) // Other workers may be tried at once.
 	}
 	p.s.requeueIfNeeded(j, reason)
 	if w := p.s.workers[lost.worker]; lost.worker != "" && (w == nil || !w.connected || w.process != lost.number) {
@@ -114,7 +114,7 @@ func (p *groups) coordinatorFailed(l *lease, reason string) {
 	j := l.job
 	j.groupState.failures++
 	if j.groupState.crashes >= crashesMax || j.groupState.failures >= p.s.config.AttemptsMax {
-		j.groupState.endSplitting()
+		j.groupState.disableSplitting()
 	}
 	p.holdHeirs(j, 2*p.s.config.Lease)
 	p.attemptFailed(l, reason)
@@ -123,16 +123,16 @@ func (p *groups) coordinatorFailed(l *lease, reason string) {
 // groupFailed handles a failure after which the results of the helpers are of no use.
 func (p *groups) groupFailed(l *lease, r Report, reason string) {
 	j := l.job
-	j.groupState.endSplitting()
+	j.groupState.disableSplitting()
 	if r.Outcome == TimeLimit {
 		j.blame.noteTimeout()
 	}
 	if r.InvalidProof {
-		j.groupState.hadInvalidProof, j.groupState.last = true, l.group
+		j.groupState.hadInvalidProof, j.groupState.latest = true, l.group
 		for _, id := range l.group.helpers() {
 			if d := p.s.deviceByID[id]; d != nil {
 				j.blame.avoid(d)
-				p.exclude(id)
+				p.excludeFromGroups(id)
 			}
 		}
 	}
@@ -144,7 +144,7 @@ func (p *groups) groupFailed(l *lease, r Report, reason string) {
 func (p *groups) attemptFailed(l *lease, reason string) {
 	j := l.job
 	j.blame.avoid(l.device)
-	p.exclude(l.device.id)
+	p.excludeFromGroups(l.device.id)
 	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
 	if p.isOversized(j) && p.s.blame.countAttempt(j) {
 		p.s.failJob(j, CodeAttempts, fmt.Sprintf("%s; attempt %d of %d in a group, and no single device has the memory", reason, j.blame.attempts, p.s.config.AttemptsMax))
@@ -167,8 +167,8 @@ func (p *groups) helperReported(l *lease, r Report) {
 	case o == Unavailable, o == Declined && r.Reason == ReasonDraining: // The leader may not know of the drain yet.
 		p.s.backOffDevice(l.device)
 	case o == Crashed, o == OutOfMemory, o == Declined:
-		l.group.faulted = l.group.faulted || !l.device.worker.isLeaving()
-		p.exclude(l.device.id)
+		l.group.helperDeviceFailed = l.group.helperDeviceFailed || !l.device.worker.isLeaving()
+		p.excludeFromGroups(l.device.id)
 		j.groupState.disinherit(l.device.id)
 	case o == Orphaned:
 		p.orphaned(l)
@@ -177,9 +177,9 @@ func (p *groups) helperReported(l *lease, r Report) {
 
 // setback keeps further devices out of a group for a while, after a helper has ended by itself.
 func (p *groups) setback(r *group) {
-	if !p.s.now.Before(r.growAt) {
-		r.setbacks++
-		r.growAt = p.s.now.Add(backoff(time.Second, r.setbacks, time.Minute))
+	if !p.s.now.Before(r.mayGrowAt) {
+		r.helperDropouts++
+		r.mayGrowAt = p.s.now.Add(backoff(time.Second, r.helperDropouts, time.Minute))
 	}
 }
 
@@ -191,14 +191,14 @@ func (p *groups) orphaned(l *lease) {
 		j.groupState.heirs = append(j.groupState.heirs, l.device.id)
 	}
 	switch c := j.coordinator(l.group); {
-	case c != nil && !l.isRunning() && slices.ContainsFunc(c.members()[1:], func(h *lease) bool { return h.isRunning() }):
-		c.group.severed = true // A newcomer that was never called says nothing about the helpers that are at work.
+	case c != nil && !l.isRunning() && slices.ContainsFunc(c.groupLeases()[1:], func(h *lease) bool { return h.isRunning() }):
+		c.group.connectionFailed = true // A newcomer that was never called says nothing about the helpers that are at work.
 	case c != nil:
-		c.unreachable, c.group.severed = true, true
+		c.unreachable, c.group.connectionFailed = true, true
 		p.holdHeirs(j, p.s.config.SilentAfter) // the leader may be about to lose the coordinator too
 		p.endIfUnreachable(c)
 		p.s.removeWorkerIfUnused(c.device.worker)
-	case l.group == j.groupState.last && len(j.leases) == 0 && !slices.ContainsFunc(j.groupState.helpers, func(h *lease) bool { return !h.isCancelled() }):
+	case l.group == j.groupState.latest && len(j.leases) == 0 && !slices.ContainsFunc(j.groupState.helpers, func(h *lease) bool { return !h.isCancelled() }):
 		j.groupState.deserted = l.group
 	}
 }

@@ -242,7 +242,7 @@ func TestUnreliableHelperTakesOverWithTheOnlyTraces(t *testing.T) {
 	l := newLive(t, 2)
 	attachedLengthy(l)
 	l.pass(2 * time.Minute)
-	l.groups.exclude("b/0")
+	l.groups.excludeFromGroups("b/0")
 	l.workers["a"].mute = true
 	l.pass(2 * time.Minute)
 	if v := l.wantMembers(1, 1); v.Devices[0] != "b/0" {

@@ -8,21 +8,21 @@ import (
 
 // A job whose suitable devices are all busy may finish earlier on a group of smaller devices.
 
-// mayUseSmall reports whether such a group may begin the job now.
-func (p *groups) mayUseSmall(j *job) bool {
-	return p.splittable(j) && len(j.leases)+len(j.groupState.helpers) == 0 && !p.s.now.Before(j.groupState.retryAt)
+// mayUseSmallDevices reports whether such a group may begin the job now.
+func (p *groups) mayUseSmallDevices(j *job) bool {
+	return p.isSplittable(j) && len(j.leases)+len(j.groupState.helpers) == 0 && !p.s.now.Before(j.groupState.retryAt)
 }
 
-// smallGroup returns the first of the candidates that hold the job together, at most so many. It returns nil if there are none.
-func (p *groups) smallGroup(j *job, candidates []*device, most int) *groupPlan {
+// planOnSmallDevices returns the first of the candidates that hold the job together, at most so many. It returns nil if there are none.
+func (p *groups) planOnSmallDevices(j *job, candidates []*device, most int) *groupPlan {
 	candidates = slices.DeleteFunc(candidates, func(d *device) bool { return d.fits(j) || j.blame.avoids(d) })
-	spread(nil, candidates)
+	spreadOverWorkers(nil, candidates)
 	devices := p.firstGroupThatFits(&j.Job, candidates, min(p.sizeLimit(&j.Job), most))
 	p.chooseCoordinator(j, devices)
-	if devices == nil || !p.connected(devices) || p.s.shouldWaitForEarlierWorker(j, devices[0]) {
+	if devices == nil || !p.allReachCoordinator(devices) || p.s.shouldWaitForEarlierWorker(j, devices[0]) {
 		return nil
 	}
-	return p.divide(j, devices)
+	return p.planGroup(j, devices)
 }
 
 // beatsWaiting reports whether a group that needs so much time finishes clearly before any single device would.
@@ -33,32 +33,32 @@ func (p *groups) beatsWaiting(j *job, takes time.Duration) bool {
 	})
 }
 
-// placeOnSmall grants the job to a group of smaller, idle devices, if that beats waiting.
-func (p *groups) placeOnSmall(j *job) bool {
-	if !p.mayUseSmall(j) {
+// placeOnSmallDevices grants the job to a group of smaller, idle devices, if that beats waiting.
+func (p *groups) placeOnSmallDevices(j *job) bool {
+	if !p.mayUseSmallDevices(j) {
 		return false
 	}
-	g := p.smallGroup(j, p.s.filter(j, forParticipant).allowedDevices(p.s.devices), j.tenant.remainingDevices())
+	g := p.planOnSmallDevices(j, p.s.filter(j, forParticipant).allowedDevices(p.s.devices), j.tenant.remainingDevices())
 	if g == nil {
 		return false
 	}
-	if !p.othersWait(j) {
-		g = p.enlarge(j, p.withIdle(j, g.devices), g)
+	if !p.otherJobsWait(j) {
+		g = p.bestEnlargement(j, p.appendIdleHelpers(j, g.devices), g)
 	}
-	if !p.beatsWaiting(j, g.time(j)) {
+	if !p.beatsWaiting(j, g.predictRunTime(j)) {
 		return false
 	}
 	p.s.fairness.recordGrant(j)
 	p.s.fairness.recordClassServed(j.Class)
-	p.start(j, g, fmt.Sprintf("%s, split over %d devices, because every device with the %d MiB is busy: predicted %s; %s",
-		jobKind(j.RateKey, j.Class), len(g.devices), j.bytesOn(g.devices[0])>>20, roundDuration(p.firstLatency(j, g)), p.explain(j, g)))
+	p.startGroup(j, g, fmt.Sprintf("%s, split over %d devices, because every device with the %d MiB is busy: predicted %s; %s",
+		jobKind(j.RateKey, j.Class), len(g.devices), j.bytesOn(g.devices[0])>>20, roundDuration(p.latencyWithKey(j, g)), p.describePrediction(j, g)))
 	p.s.dequeue(j)
 	return true
 }
 
-// recallForSmall recalls the helpers that placeOnSmall lacks for the job, and reports whether there are enough.
-func (p *groups) recallForSmall(j *job, helpers []*lease) bool {
-	if !p.mayUseSmall(j) || p.isOversized(j) || !p.ready(j) {
+// recallSmallDevices recalls the helpers that placeOnSmallDevices lacks for the job, and reports whether there are enough.
+func (p *groups) recallSmallDevices(j *job, helpers []*lease) bool {
+	if !p.mayUseSmallDevices(j) || p.isOversized(j) || !p.ready(j) {
 		return false
 	}
 	feasible := p.s.filter(j, forJoin)
@@ -77,8 +77,8 @@ func (p *groups) recallForSmall(j *job, helpers []*lease) bool {
 			candidates = append(candidates, d)
 		}
 	}
-	g := p.smallGroup(j, candidates, j.tenant.remainingDevices())
-	if g == nil || !p.beatsWaiting(j, g.time(j)+recruitWait) {
+	g := p.planOnSmallDevices(j, candidates, j.tenant.remainingDevices())
+	if g == nil || !p.beatsWaiting(j, g.predictRunTime(j)+recruitWait) {
 		return false
 	}
 	for _, d := range g.devices {

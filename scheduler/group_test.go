@@ -108,7 +108,7 @@ func TestWorkersOutOfReachGetWholeJobs(t *testing.T) {
 
 func TestWholeGrantNamesTheDeviceThatCannotHelp(t *testing.T) {
 	for reason, change := range map[string]func(*live){
-		"b/0 has recently failed in a group": func(f *live) { f.groups.exclude("b/0") },
+		"b/0 has recently failed in a group": func(f *live) { f.groups.excludeFromGroups("b/0") },
 		"b/0 is pausing after a failure":     func(f *live) { f.backOffDevice(f.deviceByID["b/0"]) },
 		"b will soon be reclaimed":           func(f *live) { f.Scheduler.workers["b"].reclaimAt = f.at.Add(time.Minute) },
 	} {
@@ -128,7 +128,7 @@ func TestHelperThatDeclinesForADrainIsNotExcluded(t *testing.T) {
 		l.step(r)
 		l.pass(10 * time.Second)
 		l.wantMembers(1, want)
-		if faulted := l.jobs[JobID{1}].groupState.last.faulted; faulted != (want == 1) {
+		if faulted := l.jobs[JobID{1}].groupState.latest.helperDeviceFailed; faulted != (want == 1) {
 			t.Errorf("%s: the decline counts against the job: %t", reason, faulted)
 		}
 	}

@@ -377,7 +377,7 @@ func TestOnlyTheLongestPauseOfAHelperDelaysATakeover(t *testing.T) {
 	l.step(lengthy(1, "t"))
 	l.pass(3 * time.Second)
 	coordinator := l.jobs[JobID{1}].leases[0]
-	for _, h := range coordinator.members()[1:] {
+	for _, h := range coordinator.groupLeases()[1:] {
 		h.device.queue = append(h.device.queue, &lease{role: role{roleKind: asPreemptor}})
 		l.groups.awaitStep(coordinator, time.Minute)
 		h.device.queue = h.device.queue[:1]

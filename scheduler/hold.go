@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// hold keeps a device for a job. See form.go for the bounds.
+// hold keeps a device for a job. See group_form.go for the bounds.
 type hold struct {
 	job     *job
 	since   time.Time // of a forming group: when the device was chosen
@@ -14,7 +14,7 @@ type hold struct {
 
 // heldFor returns the job for which the device is held, or nil.
 func (p *groups) heldFor(d *device) *job {
-	if h := d.hold; h.job != nil && (h.job == p.forming || p.s.now.Before(h.expires)) {
+	if h := d.hold; h.job != nil && (h.job == p.formingJob || p.s.now.Before(h.expires)) {
 		return h.job
 	}
 	return nil
@@ -26,47 +26,47 @@ func (p *groups) admitsDespiteHold(d *device, j *job) bool {
 	if k == nil || k == j {
 		return true
 	}
-	if k != p.forming {
+	if k != p.formingJob {
 		return j.Class == Consensus
 	}
 	if j.Class == Consensus {
-		return p.delayed.IsZero() || p.s.now.Sub(p.delayed) < p.s.config.AgeStep || p.endsBeforeGroup(d, j)
+		return p.formingDelayedSince.IsZero() || p.s.now.Sub(p.formingDelayedSince) < p.s.config.AgeStep || p.endsBeforeGroup(d, j)
 	}
-	return p.delayed.IsZero() && p.endsBeforeGroup(d, j)
+	return p.formingDelayedSince.IsZero() && p.endsBeforeGroup(d, j)
 }
 
 // endsBeforeGroup reports whether a held device would finish the job while another device of the forming group is still busy.
 func (p *groups) endsBeforeGroup(d *device, j *job) bool {
 	end := p.s.predictFinish(d, j).Add(j.feedTime())
-	return !end.After(p.formedAt) && slices.ContainsFunc(p.s.devices, func(e *device) bool {
-		return e.hold.job == p.forming && !p.s.freeAt(e).Before(end) && p.optionalHelper(e) == nil
+	return !end.After(p.formingReadyAt) && slices.ContainsFunc(p.s.devices, func(e *device) bool {
+		return e.hold.job == p.formingJob && !p.s.freeAt(e).Before(end) && p.optionalHelper(e) == nil
 	})
 }
 
 // holdDevices holds the devices for the job's group, which becomes the forming group.
 func (p *groups) holdDevices(j *job, devices []*device) {
 	for _, d := range p.s.devices {
-		if d.hold.job == j && (p.forming != j || !slices.Contains(devices, d)) {
+		if d.hold.job == j && (p.formingJob != j || !slices.Contains(devices, d)) {
 			d.hold = hold{}
 		}
 	}
-	p.forming = j
-	p.formedAt = p.s.now
-	j.groupState.holds = true
+	p.formingJob = j
+	p.formingReadyAt = p.s.now
+	j.groupState.holdsDevices = true
 	earlier := false // some device has a part from before its hold
 	for _, d := range devices {
 		if d.hold.job != j {
 			d.hold = hold{job: j, since: p.s.now}
 		}
-		if at := p.s.freeAt(d); at.After(p.formedAt) && p.optionalHelper(d) == nil { // A part that waits for its witness may never run.
-			p.formedAt = at
+		if at := p.s.freeAt(d); at.After(p.formingReadyAt) && p.optionalHelper(d) == nil { // A part that waits for its witness may never run.
+			p.formingReadyAt = at
 		}
 		earlier = earlier || slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.grantedAt.After(d.hold.since) })
 	}
 	if earlier {
-		p.delayed = time.Time{}
-	} else if p.delayed.IsZero() {
-		p.delayed = p.s.now
+		p.formingDelayedSince = time.Time{}
+	} else if p.formingDelayedSince.IsZero() {
+		p.formingDelayedSince = p.s.now
 	}
 }
 
@@ -84,7 +84,7 @@ func (p *groups) emptyAt(d *device) time.Time {
 
 // releaseDevices frees the devices that are held for the job.
 func (p *groups) releaseDevices(j *job) {
-	if !j.groupState.holds {
+	if !j.groupState.holdsDevices {
 		return
 	}
 	for _, d := range p.s.devices {
@@ -92,36 +92,36 @@ func (p *groups) releaseDevices(j *job) {
 			d.hold = hold{}
 		}
 	}
-	j.groupState.holds = false
-	if p.forming == j {
-		p.forming, p.delayed = nil, time.Time{}
+	j.groupState.holdsDevices = false
+	if p.formingJob == j {
+		p.formingJob, p.formingDelayedSince = nil, time.Time{}
 	}
 }
 
 // endHolds frees the devices that are held for the job, and the part of its tenant's limit that is kept for it.
 func (p *groups) endHolds(j *job) {
 	p.releaseDevices(j)
-	if j.groupState.needs > 0 {
-		j.groupState.needs, p.gathering = 0, slices.DeleteFunc(p.gathering, func(k *job) bool { return k == j })
+	if j.groupState.devicesNeeded > 0 {
+		j.groupState.devicesNeeded, p.pendingJobs = 0, slices.DeleteFunc(p.pendingJobs, func(k *job) bool { return k == j })
 	}
 }
 
-// gather records that the job's turn has come, and how many devices its group needs.
-func (p *groups) gather(j *job, devices int) {
-	if j.groupState.needs == 0 {
-		p.gathering = append(p.gathering, j)
+// addPending records that the job's turn has come, and how many devices its group needs.
+func (p *groups) addPending(j *job, devices int) {
+	if j.groupState.devicesNeeded == 0 {
+		p.pendingJobs = append(p.pendingJobs, j)
 	}
-	j.groupState.needs = devices
+	j.groupState.devicesNeeded = devices
 }
 
-// starvesOwnGroup reports whether the job would take a device that its tenant's limit must leave to another job's group.
-func (p *groups) starvesOwnGroup(j *job) bool {
-	return j.tenant.limits.Devices > 0 && j.Class != Consensus && j.groupState.needs == 0 && slices.ContainsFunc(p.gathering, func(k *job) bool {
-		return k.tenant == j.tenant && (j.tenant.remainingDevices() <= k.groupState.needs || p.isOversized(j))
+// wouldStarveTenantGroup reports whether the job would take a device that its tenant's limit must leave to another job's group.
+func (p *groups) wouldStarveTenantGroup(j *job) bool {
+	return j.tenant.limits.Devices > 0 && j.Class != Consensus && j.groupState.devicesNeeded == 0 && slices.ContainsFunc(p.pendingJobs, func(k *job) bool {
+		return k.tenant == j.tenant && (j.tenant.remainingDevices() <= k.groupState.devicesNeeded || p.isOversized(j))
 	})
 }
 
 // awaitsTakeOver reports whether some former helper is held to take over from the job's coordinator.
 func (p *groups) awaitsTakeOver(j *job) bool {
-	return j.groupState.holds && j != p.forming && slices.ContainsFunc(p.s.devices, func(d *device) bool { return p.heldFor(d) == j })
+	return j.groupState.holdsDevices && j != p.formingJob && slices.ContainsFunc(p.s.devices, func(d *device) bool { return p.heldFor(d) == j })
 }

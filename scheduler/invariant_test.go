@@ -35,7 +35,7 @@ func checkAll(s *Scheduler) {
 			if !l.isCancelled() {
 				leases++
 				at := l.group.participants[l.rank]
-				must((l.group == j.groupState.last || l.dismissed) && at.Device == l.device.id && !at.Left, "job %s: helper %s has the seat %+v", id, l.device.id, at)
+				must((l.group == j.groupState.latest || l.dismissed) && at.Device == l.device.id && !at.Left, "job %s: helper %s has the seat %+v", id, l.device.id, at)
 			}
 		}
 		must(len(j.groupState.helpers) < ParticipantsMax && len(j.groupState.heirs) < ParticipantsMax, "job %s has %d helpers", id, len(j.groupState.helpers))
@@ -134,39 +134,39 @@ func checkAll(s *Scheduler) {
 	checkHolds(s, must)
 }
 
-// checkHolds checks what form.go promises.
+// checkHolds checks what group_form.go promises.
 func checkHolds(s *Scheduler, must func(bool, string, ...any)) {
 	gathering := 0
 	for _, j := range s.jobs {
-		if j.groupState.needs > 0 {
+		if j.groupState.devicesNeeded > 0 {
 			gathering++
 		}
 	}
-	must(gathering == len(s.groups.gathering), "%d jobs gather a group, counted %d", len(s.groups.gathering), gathering)
-	for _, j := range s.groups.gathering {
-		must(s.jobs[j.ID] == j && j.queued && j.groupState.needs >= 2 && j.groupState.needs <= s.groups.sizeLimit(&j.Job), "job %s gathers %d devices, and is %s", j.ID, j.groupState.needs, j.state)
+	must(gathering == len(s.groups.pendingJobs), "%d jobs gather a group, counted %d", len(s.groups.pendingJobs), gathering)
+	for _, j := range s.groups.pendingJobs {
+		must(s.jobs[j.ID] == j && j.queued && j.groupState.devicesNeeded >= 2 && j.groupState.devicesNeeded <= s.groups.sizeLimit(&j.Job), "job %s gathers %d devices, and is %s", j.ID, j.groupState.devicesNeeded, j.state)
 	}
 	var group []*device
 	for _, d := range s.devices {
 		switch j := d.hold.job; {
 		case j == nil:
-		case j == s.groups.forming:
+		case j == s.groups.formingJob:
 			group = append(group, d)
 		default:
-			must(s.jobs[j.ID] == j && j.groupState.holds && j.state.isUnproved(), "device %s is held for job %s, which is %s", d.id, j.ID, j.state)
+			must(s.jobs[j.ID] == j && j.groupState.holdsDevices && j.state.isUnproved(), "device %s is held for job %s, which is %s", d.id, j.ID, j.state)
 			must(!d.hold.expires.IsZero() && d.hold.expires.Sub(s.now) <= 2*s.config.Lease, "device %s is held until %v", d.id, d.hold.expires)
 		}
 	}
-	j := s.groups.forming
+	j := s.groups.formingJob
 	if j == nil {
-		must(s.groups.delayed.IsZero(), "no group forms, but one is delayed")
+		must(s.groups.formingDelayedSince.IsZero(), "no group forms, but one is delayed")
 		return
 	}
 	maxBlocks := 0
 	for _, d := range group {
 		maxBlocks += s.groups.maxBlocksOf(d, &j.Job)
 	}
-	must(j.groupState.holds && j.groupState.needs == len(group) && s.groups.isOversized(j), "job %s holds %d devices, and needs %d", j.ID, len(group), j.groupState.needs)
+	must(j.groupState.holdsDevices && j.groupState.devicesNeeded == len(group) && s.groups.isOversized(j), "job %s holds %d devices, and needs %d", j.ID, len(group), j.groupState.devicesNeeded)
 	must(maxBlocks >= j.SplitProfile.Blocks, "the devices that are held for job %s have room for %d of %d blocks", j.ID, maxBlocks, j.SplitProfile.Blocks)
 	must(slices.ContainsFunc(group, func(d *device) bool { return d.leaseCount() > 0 }), "all devices that are held for job %s are idle", j.ID)
 }
@@ -189,7 +189,7 @@ func checkGroups(s *Scheduler, actions []Action) {
 				continue
 			}
 			maxBlocks := s.groups.maxBlocksOf(d, &j.Job)
-			if g.Frugal && at == g.Participants[0] && d.opensFrugally(j) {
+			if g.Frugal && at == g.Participants[0] && d.canCoordinateFrugally(j) {
 				maxBlocks = j.SplitProfile.Blocks
 			}
 			if at.Fence == g.Fence && (maxBlocks == 0 || at.Shards*j.SplitProfile.Blocks > load*maxBlocks<<g.Division.LogShards) {

@@ -74,9 +74,9 @@ func (g *groupPlan) keyShareOf(j *job, member int) float64 {
 	return d.keyShare(j, plan) * float64(g.cut.Shares[member]) / float64(int(1)<<g.cut.LogShards)
 }
 
-// firstShare is the share of a new group, including the time until all its members have the key. The coordinator's time
+// timeFractionWithKey is the share of a new group, including the time until all its members have the key. The coordinator's time
 // for the whole proof includes the key if the coordinator lacks it.
-func (p *groups) firstShare(j *job, g *groupPlan) float64 {
+func (p *groups) timeFractionWithKey(j *job, g *groupPlan) float64 {
 	first := g.devices[0]
 	var making, downloads float64
 	for i, d := range g.devices {
@@ -85,5 +85,5 @@ func (p *groups) firstShare(j *job, g *groupPlan) float64 {
 			downloads += float64(j.Key.Bytes) / p.s.config.SplitBandwidth // They share the leader's link.
 		}
 	}
-	return (g.share+making)/(1+first.keyShare(j, j.memberPlan(first, false))) + downloads/first.predictRunTime(j).Seconds()
+	return (g.timeFraction+making)/(1+first.keyShare(j, j.memberPlan(first, false))) + downloads/first.predictRunTime(j).Seconds()
 }

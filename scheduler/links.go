@@ -18,8 +18,8 @@ const (
 
 // link is what is known about a worker's connections to other workers.
 type link struct {
-	grows         bool // the opposite of WorkerJoined.NoJoins
-	growsFrugally bool // the opposite of WorkerJoined.NoFrugalJoins
+	supportsJoins       bool // the opposite of WorkerJoined.NoJoins
+	supportsFrugalJoins bool // the opposite of WorkerJoined.NoFrugalJoins
 	// rate is the bytes per second that the worker has sent to other workers, as of measured.
 	rate     float64
 	measured time.Time
@@ -43,11 +43,11 @@ func (p *groups) unreached(c *lease, rank int) {
 	}
 	at := &c.group.participants[rank]
 	at.unreached = true
-	c.group.disturbed = true
-	c.group.severed = true
+	c.group.helperWasLost = true
+	c.group.connectionFailed = true
 	c.timeFraction = 0
 	p.connectionFailed(c.device.worker, at.Worker)
-	for _, h := range c.members()[1:] {
+	for _, h := range c.groupLeases()[1:] {
 		if h.rank == rank {
 			p.s.cancelLease(h, "the coordinator cannot connect to this worker")
 			c.job.groupState.disinherit(h.device.id)
@@ -75,7 +75,7 @@ func (p *groups) noteHelperLink(helper *lease, r Report) {
 	case r.Outcome == Helped:
 		delete(w.link.cutOff, coordinator.Worker)
 	case slices.Contains(r.Unreached, coordinator.Device):
-		helper.group.severed = true
+		helper.group.connectionFailed = true
 		p.connectionFailed(w, coordinator.Worker)
 	}
 }
@@ -114,8 +114,8 @@ func (p *groups) unreachable() (pairs []Unreachable) {
 // workerJoined has the worker's devices offered to the groups at once. If its process is new, the failures to connect to
 // the worker are forgotten, because the old process may have been dead.
 func (p *groups) workerJoined(w *worker, e WorkerJoined) {
-	w.link.grows = !e.NoJoins
-	w.link.growsFrugally = !e.NoFrugalJoins
+	w.link.supportsJoins = !e.NoJoins
+	w.link.supportsFrugalJoins = !e.NoFrugalJoins
 	p.reviewNow()
 	if e.Process == w.process {
 		return

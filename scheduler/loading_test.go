@@ -73,7 +73,7 @@ func TestHelperStaysInItsGroupWhileItLoads(t *testing.T) {
 	} {
 		l, coordinator := newKeyGroup(t)
 		first := l.jobs[JobID{1}].leases[0]
-		helper, limit := l.workers[first.members()[1].device.worker.id], l.groups.stepLimit(first)
+		helper, limit := l.workers[first.groupLeases()[1].device.worker.id], l.groups.stepLimit(first)
 		coordinator.stuck, coordinator.awaited = true, 1
 		for second := range 3 * limit / time.Second {
 			set(helper, float64(second+1)/(4*limit.Seconds()))

@@ -125,15 +125,15 @@ func (p *groups) needOfGroup(j *Job, present []*device) Need {
 
 // sortByCapacity puts the devices that hold the most blocks first.
 func sortByCapacity(j *Job, devices []*device) {
-	type ranked struct {
+	type deviceBlocks struct {
 		*device
 		blocks int
 	}
-	list := make([]ranked, len(devices))
+	list := make([]deviceBlocks, len(devices))
 	for i, d := range devices {
-		list[i] = ranked{d, d.capacity(j)}
+		list[i] = deviceBlocks{d, d.capacity(j)}
 	}
-	slices.SortStableFunc(list, func(a, b ranked) int { return b.blocks - a.blocks })
+	slices.SortStableFunc(list, func(a, b deviceBlocks) int { return b.blocks - a.blocks })
 	for i := range list {
 		devices[i] = list[i].device
 	}

@@ -12,7 +12,7 @@ func (j *Job) memberSplitProfile(p *DevicePlan, d *device) SplitProfile {
 		return h
 	}
 	h.BaseBytes += j.keptWitnessBytes()
-	if !d.worker.link.grows {
+	if !d.worker.link.supportsJoins {
 		// An older release also reserves more for the constants of transforms, for the quotient and for the Merkle trees.
 		const mostConstantsBytes = 80 << 20
 		h.BaseBytes += min(5*h.WireBytes*uint64(h.Blocks), mostConstantsBytes) + 4*h.WireBytes
@@ -30,7 +30,7 @@ func (p *DevicePlan) MemberSplitProfile(h SplitProfile, threads int) SplitProfil
 // allBlocksBytes is the memory of a member with all blocks. GPUs and older releases leave room for an overload even then.
 func (j *Job) allBlocksBytes(p *DevicePlan, d *device) uint64 {
 	h := j.memberSplitProfile(p, d)
-	if !d.worker.link.grows || d.isGPU {
+	if !d.worker.link.supportsJoins || d.isGPU {
 		return h.Bytes(h.Blocks, 1)
 	}
 	return h.BaseBytes + p.AllBlocksBytes
@@ -75,7 +75,7 @@ func (j *Job) maxBlocksOn(d *device) (most int) {
 // memberPlan is the plan that the grant of a member names. It always has the room of maxBlocksOn, on which the group relies.
 // Among such plans, a key that the device has is best. Otherwise a member with partners shares the making of the key.
 func (j *job) memberPlan(d *device, alone bool) *DevicePlan {
-	rank := func(p *DevicePlan) int {
+	preference := func(p *DevicePlan) int {
 		sharingPays := p.SharesKey && float64(p.KeyCells) > sharingCellsPerThread*float64(min(d.threads, threadsMax))
 		switch {
 		case d.hasKey(j, p) && !(alone && p.SharesKey): // A device that works alone has only a part of a shared key.
@@ -89,7 +89,7 @@ func (j *job) memberPlan(d *device, alone bool) *DevicePlan {
 	maxBlocks := j.maxBlocksOn(d)
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
-		if j.mayJoinWith(p, d) && j.maxBlocksWith(p, d) == maxBlocks && (best == nil || rank(p) > rank(best)) {
+		if j.mayJoinWith(p, d) && j.maxBlocksWith(p, d) == maxBlocks && (best == nil || preference(p) > preference(best)) {
 			best = p
 		}
 	}
@@ -140,10 +140,10 @@ func (j *Job) leastBytesWithKey(key uint32, d *device) (least uint64) {
 	return least
 }
 
-// opensFrugally reports whether other devices can join a frugal proof of the job on this device.
-func (d *device) opensFrugally(j *job) bool {
+// canCoordinateFrugally reports whether other devices can join a frugal proof of the job on this device.
+func (d *device) canCoordinateFrugally(j *job) bool {
 	plan, bytes := j.frugalPlan(d)
-	return d.worker.link.growsFrugally && !d.isGPU && plan != nil && bytes <= d.memoryBytes
+	return d.worker.link.supportsFrugalJoins && !d.isGPU && plan != nil && bytes <= d.memoryBytes
 }
 
 // planOf returns the plan for a new lease in a role.

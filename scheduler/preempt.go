@@ -88,7 +88,7 @@ func (p *preemption) mayHost(helper *lease, j *job) bool {
 	if helper != d.currentLease() || d.leaseCount() >= min(p.s.config.QueueDepth, 2) || helper.remainingSinceStart(p.s.now) <= pauseAfter || !helper.pausableFor(j) {
 		return false
 	}
-	forgoesHelpers := d.predictRunTime(j) > recruitFrom && p.s.groups.joinable(j, d) && p.s.groups.displaces(j, helper) // No helper can join a guest.
+	forgoesHelpers := d.predictRunTime(j) > recruitFrom && p.s.groups.isJoinable(j, d) && p.s.groups.displaces(j, helper) // No helper can join a guest.
 	if j.Class == Consensus && !j.isAttached() {
 		return !forgoesHelpers && p.mayPause(helper)
 	}

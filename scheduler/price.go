@@ -36,7 +36,7 @@ func (p *groups) priceOf(lost ...*lease) (cost price) {
 	if c == nil {
 		return price{}
 	}
-	staying := slices.DeleteFunc(c.members(), func(l *lease) bool { return slices.Contains(lost, l) })
+	staying := slices.DeleteFunc(c.groupLeases(), func(l *lease) bool { return slices.Contains(lost, l) })
 	var kept, orphaned int // shards
 	var worked time.Duration
 	for _, l := range staying {
@@ -56,8 +56,8 @@ func (p *groups) priceOf(lost ...*lease) (cost price) {
 		cost.repeated = min(p.inheritance(c, each, left), worked)
 	}
 	slowdown := float64(len(lost)) / float64(len(staying))
-	if g := p.redivide(j, devicesOf(staying), r); g != nil {
-		slowdown = max(g.share/p.shareOf(c)-1, 0)
+	if g := p.planWithDivision(j, devicesOf(staying), r); g != nil {
+		slowdown = max(g.timeFraction/p.shareOf(c)-1, 0)
 	}
 	cost.slower = clampDuration(float64(shared) * slowdown)
 	return cost
@@ -76,7 +76,7 @@ func (p *groups) inheritance(c *lease, fraction float64, left time.Duration) tim
 // workLeft is the time that a coordinator's group still needs. The pauses of its helpers have not stopped the coordinator's clock.
 func (l *lease) workLeft(now time.Time) time.Duration {
 	var paused time.Duration
-	for _, h := range l.members()[1:] {
+	for _, h := range l.groupLeases()[1:] {
 		paused = max(paused, h.pausedFor)
 	}
 	return l.timeLeft(now.Add(-paused))
@@ -112,7 +112,7 @@ func (p *groups) pausePays(helper *lease, pause time.Duration) bool {
 	if c == nil {
 		return false
 	}
-	others := slices.DeleteFunc(c.members()[1:], func(h *lease) bool { return h == helper })
+	others := slices.DeleteFunc(c.groupLeases()[1:], func(h *lease) bool { return h == helper })
 	// heldUp is the time in which some helper was paused. Heartbeats measure less than longPartThreshold too coarsely.
 	paused, heldUp := helper.pausedFor, max(helper.progress.heldUp, helper.pausedFor, longPartThreshold)
 	var underWay time.Duration // A pause adds no delay while the group waits for another helper anyway.
@@ -139,6 +139,6 @@ func (p *groups) chargeRecall(helper *lease) {
 	useful := max(min(stay, p.s.now.Sub(helper.warmAt))-p.priceOf(helper).repeated, 0)
 	wasted := stay - useful
 	r := helper.group
-	r.debt = max(helper.debtBefore+wasted-useful, 0)
-	r.freeFor = min(helper.debtBefore, r.debt)
+	r.wastedTime = max(helper.wastedTimeAtJoin+wasted-useful, 0)
+	r.joinerIdleMin = min(helper.wastedTimeAtJoin, r.wastedTime)
 }

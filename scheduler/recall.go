@@ -36,7 +36,7 @@ func (p *groups) ready(j *job) bool {
 	if j.isAttached() && !p.s.attachments.mayFeed(j) {
 		return false
 	}
-	return !p.starvesOwnGroup(j) && !p.awaitsCoordinator(j) && !p.awaitsTakeOver(j)
+	return !p.wouldStarveTenantGroup(j) && !p.awaitsCoordinator(j) && !p.awaitsTakeOver(j)
 }
 
 // helperOn returns the live helper that is first on the device, or nil.
@@ -92,11 +92,11 @@ func (p *groups) makeWay() {
 	recalling := slices.ContainsFunc(p.s.devices, p.freeing)
 	// No device may be open, so that an oversized job has not been tried.
 	for _, j := range p.waitingJobs() {
-		if p.forming == nil && j.groupState.needs == 0 && p.needed(j) && slices.ContainsFunc(helpers, func(h *lease) bool { return p.optionalHelper(h.device) != nil }) {
+		if p.formingJob == nil && j.groupState.devicesNeeded == 0 && p.needsGroup(j) && slices.ContainsFunc(helpers, func(h *lease) bool { return p.optionalHelper(h.device) != nil }) {
 			p.s.placeJob(j)
 		}
 		if !recalling && j.queued {
-			recalling = p.recallForSmall(j, helpers)
+			recalling = p.recallSmallDevices(j, helpers)
 		}
 	}
 }

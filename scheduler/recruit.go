@@ -18,16 +18,16 @@ const (
 // recruit is for a job that is about to be granted to a device. It recalls the helpers that the job should begin with,
 // and reports whether the job must wait for devices to become free.
 func (p *groups) recruit(j *job, first *device) (wait bool) {
-	if first.predictRunTime(j) < recruitFrom || !p.joinable(j, first) || len(j.leases)+len(j.groupState.helpers)+len(j.blame.avoided) > 0 {
+	if first.predictRunTime(j) < recruitFrom || !p.isJoinable(j, first) || len(j.leases)+len(j.groupState.helpers)+len(j.blame.avoided) > 0 {
 		return false
 	}
-	if p.s.now.Sub(j.groupState.recruited) > p.s.config.rebalanceGain() {
-		if j.groupState.moreComing || p.othersWait(j) || !p.recallShare(j, first) {
+	if p.s.now.Sub(j.groupState.recruitedAt) > p.s.config.rebalanceGain() {
+		if j.groupState.moreComing || p.otherJobsWait(j) || !p.recallShare(j, first) {
 			return false
 		}
-		j.groupState.recruited = p.s.now
+		j.groupState.recruitedAt = p.s.now
 	}
-	if p.s.now.Sub(j.groupState.recruited) > p.s.config.AheadTime+recruitWait || first.leaseCount() == 0 && !slices.ContainsFunc(p.s.devices, p.freeing) {
+	if p.s.now.Sub(j.groupState.recruitedAt) > p.s.config.AheadTime+recruitWait || first.leaseCount() == 0 && !slices.ContainsFunc(p.s.devices, p.freeing) {
 		return false
 	}
 	j.decision = waitingFor(WaitRecruits)
@@ -42,19 +42,19 @@ func (p *groups) freeing(d *device) bool {
 // recallShare recalls helpers for a new job, as far as the job gains more than their groups lose. It reports whether the
 // job will have any helper.
 func (p *groups) recallShare(j *job, first *device) bool {
-	idle := p.withIdle(j, []*device{first})
-	without := p.enlarge(j, idle, &groupPlan{devices: idle[:1], share: 1})
+	idle := p.appendIdleHelpers(j, []*device{first})
+	without := p.bestEnlargement(j, idle, &groupPlan{devices: idle[:1], timeFraction: 1})
 	offers, quota := p.offers(j, idle)
 	var taken, best []*lease
 	var bar time.Duration
 	for len(offers) > 0 && len(idle)+len(taken) < quota {
 		at := p.cheapestOffer(j, offers, taken)
 		taken, offers = append(taken, offers[at]), slices.Delete(offers, at, at+1)
-		g := p.divide(j, p.withCandidates(j, slices.Clone(idle), devicesOf(taken)))
-		if g == nil || !p.pays(j, g, without) {
+		g := p.planGroup(j, p.appendHelpers(j, slices.Clone(idle), devicesOf(taken)))
+		if g == nil || !p.isWorthEnlarging(j, g, without) {
 			continue
 		}
-		if gain := without.time(j) - g.time(j) - p.priceOfMove(taken, j); gain > bar {
+		if gain := without.predictRunTime(j) - g.predictRunTime(j) - p.priceOfMove(taken, j); gain > bar {
 			best, bar = taken, gain
 		}
 	}

@@ -113,7 +113,7 @@ func (s *Scheduler) Step(now time.Time, e Event) []Action {
 	s.handleEvent(e)
 	s.attachments.checkCallers()
 	s.checkStranded(e)
-	s.groups.form()
+	s.groups.formGroups()
 	s.allot()
 	s.placeQueuedJobs()
 	s.groups.rescue()
@@ -218,7 +218,7 @@ func (s *Scheduler) failJob(j *job, code, reason string) {
 func (s *Scheduler) endJob(j *job, reason string) {
 	s.dequeue(j)
 	s.cancelJobLeases(j, reason)
-	s.groups.disband(j, reason)
+	s.groups.cancelHelpers(j, reason)
 	s.attachments.untrack(j)
 	s.suspicion.untrack(j)
 	s.setState(j, JobEnded)

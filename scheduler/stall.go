@@ -106,7 +106,7 @@ func (p *groups) watch(l *lease, state DeviceState) {
 // whose shards the other members lack the memory to compute.
 func (p *groups) stepTimedOut(c *lease, awaited int) {
 	stalled := roundDuration(c.progress.stepless)
-	helpers := c.members()[1:]
+	helpers := c.groupLeases()[1:]
 	at := slices.IndexFunc(helpers, func(h *lease) bool { return h.rank == awaited })
 	if at < 0 {
 		p.hung(c, fmt.Sprintf("the coordinator %s has made no step for %s", c.device.id, stalled))
@@ -114,7 +114,7 @@ func (p *groups) stepTimedOut(c *lease, awaited int) {
 	}
 	p.hung(helpers[at], fmt.Sprintf("the group has waited for the results of %s for %s", helpers[at].device.id, stalled))
 	c.job.groupState.failures++
-	c.group.faulted = true
+	c.group.helperDeviceFailed = true
 	c.limitStall(0)
 }
 
@@ -136,7 +136,7 @@ func (p *groups) stepOverdue(c *lease) {
 	seen.overdue = true
 	j := c.job
 	hasHeir := false
-	for _, h := range c.members()[1:] {
+	for _, h := range c.groupLeases()[1:] {
 		if j.caller.absent && !hasHeir && !h.isUnfed() {
 			hasHeir = true
 			continue
@@ -215,17 +215,17 @@ func (p *groups) stepWork(c *lease) time.Duration {
 // stepShare is the largest fraction of the whole proof's time that one step should take. An overloaded group takes longer than
 // one device, but only because it repeats work in every step.
 func (p *groups) stepShare(c *lease) float64 {
-	if len(c.members()) == 1 && p.shareOf(c) < stuckShare {
+	if len(c.groupLeases()) == 1 && p.shareOf(c) < stuckShare {
 		return min(p.shareOf(c), 1)
 	}
-	return min(p.shareOf(c)+c.group.keyDelay, sharedStepMax)
+	return min(p.shareOf(c)+c.group.keyFraction, sharedStepMax)
 }
 
 // pairTime is a cautious prediction of the whole proof on a coordinator and its slowest helper. Two equal members gain at least
 // half as much as all members. Without helpers, it is the time on the coordinator's device.
 func (p *groups) pairTime(c *lease) time.Duration {
 	share := (1 + p.stepShare(c)) / 2
-	for _, h := range c.members()[1:] {
+	for _, h := range c.groupLeases()[1:] {
 		slow := slowness(h.device, c.device, c.job)
 		share = max(share, slow/(1+slow))
 	}
@@ -243,7 +243,7 @@ func (p *groups) watchSuccessor(d *device, state DeviceState) {
 		l.progress.silent = 0
 		l.extendIfAdvanced(DeviceState{Key: state.Key, RunningFor: l.runTime(p.s.now)}, p.s.now)
 	}
-	if !l.job.isAttached() || slices.ContainsFunc(l.members()[1:], (*lease).isFed) {
+	if !l.job.isAttached() || slices.ContainsFunc(l.groupLeases()[1:], (*lease).isFed) {
 		p.watch(l, DeviceState{})
 	}
 }
@@ -255,7 +255,7 @@ func (p *groups) awaitStep(l *lease, elapsed time.Duration) {
 		return
 	}
 	l.progress.stepless += elapsed
-	helpers := l.members()[1:]
+	helpers := l.groupLeases()[1:]
 	heldUp := slices.ContainsFunc(helpers, func(h *lease) bool { return h.device.preemptor() != nil })
 	for _, h := range helpers {
 		if heldUp {
@@ -277,7 +277,7 @@ func (l *lease) limitStall(most time.Duration) {
 		return
 	}
 	l.progress.stepless = min(l.progress.stepless-l.progress.excused, most)
-	for _, m := range l.members() {
+	for _, m := range l.groupLeases() {
 		m.progress.excused = 0
 	}
 }
@@ -309,7 +309,7 @@ func (p *groups) hung(l *lease, reason string) {
 	case l.isHelper():
 		p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
 		j.groupState.disinherit(d.id)
-		p.exclude(d.id)
+		p.excludeFromGroups(d.id)
 	case l.isCoordinator():
 		p.coordinatorFailed(l, reason)
 	default:
@@ -326,6 +326,6 @@ func (p *groups) disbandIfLate(l *lease) {
 		return
 	}
 	if p.s.now.Sub(l.start) > p.s.lateAfter(d.predictRunTime(j))+p.s.config.Lease && p.s.bestHedgeDevice(j) == nil {
-		p.disband(j, "the coordinator is late")
+		p.cancelHelpers(j, "the coordinator is late")
 	}
 }

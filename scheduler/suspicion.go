@@ -51,7 +51,7 @@ func (p *suspicion) failedCheckInReport(r Report) failedCheck {
 	if !r.InvalidProof || j == nil {
 		return failedCheck{}
 	}
-	group := j.groupState.last
+	group := j.groupState.latest
 	if l := p.s.leases[r.Fence]; l != nil && l.job == j {
 		group = l.group
 	}

@@ -29,7 +29,7 @@ func (p *groups) holdHeirs(j *job, most time.Duration) {
 			continue
 		}
 		if k := p.heldFor(d); k == nil || k == j {
-			d.hold, j.groupState.holds = hold{job: j, expires: p.s.now.Add(most)}, true
+			d.hold, j.groupState.holdsDevices = hold{job: j, expires: p.s.now.Add(most)}, true
 		}
 	}
 }
@@ -40,7 +40,7 @@ func (p *groups) disinheritWorker(w *worker) {
 		for _, j := range p.s.jobs { // any order
 			j.groupState.disinherit(d.id)
 		}
-		if d.hold.job != p.forming {
+		if d.hold.job != p.formingJob {
 			d.hold = hold{}
 		}
 	}
@@ -53,7 +53,7 @@ func (p *groups) worthHolding(j *job, helper *device) bool {
 
 // awaitsCoordinator reports whether the coordinator of the job's latest group may still reconnect.
 func (p *groups) awaitsCoordinator(j *job) bool {
-	r := j.groupState.last
+	r := j.groupState.latest
 	if r == nil || r.participants[0].missingSince.IsZero() || len(p.s.devices) == 0 {
 		return false
 	}
@@ -73,7 +73,7 @@ func (p *groups) awaitsCoordinator(j *job) bool {
 // endIfAbandoned cancels the helpers of a coordinator that has not reconnected in time. The helpers also keep waiting if
 // an earlier attempt has reconnected first, because the order in which workers reconnect says nothing about their progress.
 func (p *groups) endIfAbandoned(j *job) {
-	r := j.groupState.last
+	r := j.groupState.latest
 	replaced := slices.ContainsFunc(j.leases, func(l *lease) bool { return !l.adopted && l.device.worker.connected })
 	if r == nil || r.participants[0].missingSince.IsZero() || !replaced && p.awaitsCoordinator(j) {
 		return
@@ -85,7 +85,7 @@ func (p *groups) endIfAbandoned(j *job) {
 	if j.leasesNeeded() > 0 {
 		p.holdHeirs(j, 2*p.s.config.Lease)
 	}
-	p.disband(j, "the coordinator did not reconnect")
+	p.cancelHelpers(j, "the coordinator did not reconnect")
 }
 
 // takeOver grants a job whose coordinator is lost to its helpers. The job waits until they have released their former leases.
@@ -99,7 +99,7 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 		return false, false
 	}
 	worthIt := func(id DeviceID) bool { return p.s.deviceByID[id] != nil && p.worthHolding(j, p.s.deviceByID[id]) }
-	if p.othersWait(j) && !slices.ContainsFunc(j.groupState.heirs, worthIt) {
+	if p.otherJobsWait(j) && !slices.ContainsFunc(j.groupState.heirs, worthIt) {
 		return false, false
 	}
 	if slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return p.s.isUsable(l.device) }) {
@@ -111,12 +111,12 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 	}
 	if successors == nil {
 		j.groupState.heirs = nil // The helpers would drop their results before the next chance.
-		if p.forming != j {
+		if p.formingJob != j {
 			p.releaseDevices(j)
 		}
 		return false, false
 	}
-	p.resume(j, successors, allGrow(successors), "the coordinator is lost: the helpers continue with the results that they have")
+	p.resume(j, successors, allSupportJoins(successors), "the coordinator is lost: the helpers continue with the results that they have")
 	p.s.dequeue(j)
 	return true, false
 }
@@ -145,12 +145,12 @@ func (p *groups) successors(j *job, usedFor purpose) (devices []*device) {
 	if devices == nil {
 		return nil
 	}
-	if i := slices.IndexFunc(devices, j.groupState.last.hasResults); i > 0 { // A newcomer would begin the proof again.
+	if i := slices.IndexFunc(devices, j.groupState.latest.hasResults); i > 0 { // A newcomer would begin the proof again.
 		devices[0], devices[i] = devices[i], devices[0]
 	}
 	all := devices
-	if allGrow(devices) {
-		all = p.withinLimits(j, j.groupState.last, p.withIdle(j, slices.Clone(devices)), len(devices))
+	if allSupportJoins(devices) {
+		all = p.withinLimits(j, j.groupState.latest, p.appendIdleHelpers(j, slices.Clone(devices)), len(devices))
 	}
 	if overload*totalMaxBlocks(j, all[:min(len(all), limit)]) < j.SplitProfile.Blocks {
 		return nil
@@ -168,23 +168,23 @@ func totalMaxBlocks(j *job, devices []*device) (blocks int) {
 // resume grants the job to devices that keep the division of its last group, and any results that they have of it.
 // An open group remembers the workers of the last group, because they have seen the same witness.
 func (p *groups) resume(j *job, devices []*device, open bool, reason string) {
-	last := j.groupState.last
+	last := j.groupState.latest
 	r, shares := &group{division: last.division, open: open, resumed: true, confirmed: true}, make([]int, len(devices))
 	r.predecessors = last.contributors()
-	if g := p.redivide(j, devices, r); g != nil && open {
+	if g := p.planWithDivision(j, devices, r); g != nil && open {
 		shares = g.cut.Shares
 	}
 	leases := p.addParticipants(j, r, devices, shares)
 	leases[0].progress.longest = j.groupState.longestStep
 	if open {
-		r.remember(last.participants)
+		r.addFormerParticipants(last.participants)
 	}
-	p.announce(leases, true, reason)
+	p.sendGrants(leases, true, reason)
 }
 
 // arbitrates reports whether the device must repeat a spoiled proof with the same steps, to get a third journal. Two
 // participants cannot outvote each other, and no voter repeats an attached or heavy job.
 func (p *groups) arbitrates(j *job, d *device) bool {
-	return j.groupState.hadInvalidProof && j.groupState.closed && len(j.groupState.last.workers()) == 2 && !j.blame.avoids(d) && (j.isAttached() || j.Cells > AuditCellsMax) &&
+	return j.groupState.hadInvalidProof && j.groupState.splitDisabled && len(j.groupState.latest.workers()) == 2 && !j.blame.avoids(d) && (j.isAttached() || j.Cells > AuditCellsMax) &&
 		!j.blame.mustRunAlone && j.checks.proofsWanted == 1 && p.s.allows(forParticipant, j, d) && d.maxBlocks(j) == j.SplitProfile.Blocks
 }

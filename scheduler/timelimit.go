@@ -56,7 +56,7 @@ func (l *lease) extendIfAdvanced(state DeviceState, now time.Time) {
 	if !l.isCoordinator() {
 		return
 	}
-	for _, helper := range l.members()[1:] {
+	for _, helper := range l.groupLeases()[1:] {
 		if helper.isRunning() {
 			helper.restartLimit(helper.runTime(now))
 		}
@@ -115,7 +115,7 @@ func (s *Scheduler) exceedsLongestLimit(d *device, j *job) bool {
 func (p *blame) cancelOverdue(l *lease) {
 	p.s.cancelLease(l, "the job exceeded its time limit")
 	if l.isSplit() {
-		l.job.groupState.endSplitting()
+		l.job.groupState.disableSplitting()
 		l.job.blame.noteTimeout()
 		if l.isCoordinator() {
 			p.s.groups.attemptFailed(l, "the coordinator exceeded its time limit")

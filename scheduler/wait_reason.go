@@ -124,23 +124,23 @@ func (s *Scheduler) explain(j *job) explanation {
 func (p *groups) whyNotJoined(l *lease) string {
 	j, d := l.job, l.device
 	switch {
-	case !p.splittable(j) || j.Cells < p.s.config.SplitCells || l.predictRunTime() < joinableFrom || !p.s.anyIdle():
+	case !p.isSplittable(j) || j.Cells < p.s.config.SplitCells || l.predictRunTime() < joinableTimeMin || !p.s.anyIdle():
 		return ""
 	case p.excludingRules(d, &j.Job) != 0:
 		return p.whyNoCapacity(d, &j.Job)
-	case !d.worker.link.grows:
+	case !d.worker.link.supportsJoins:
 		return fmt.Sprintf("%s runs a release whose proofs cannot be joined", d.id)
-	case l.isInOpenGroup() || d.maxBlocks(j) == j.SplitProfile.Blocks || d.opensFrugally(j):
+	case l.isInOpenGroup() || d.maxBlocks(j) == j.SplitProfile.Blocks || d.canCoordinateFrugally(j):
 	case d.isGPU || j.effectivePlans.first(AsFrugalCoordinator) == nil:
 		return fmt.Sprintf("the proof cannot be joined, because %s lacks the memory for all its blocks", d.id)
-	case !d.worker.link.growsFrugally:
+	case !d.worker.link.supportsFrugalJoins:
 		return fmt.Sprintf("%s runs a release whose frugal proofs cannot be joined", d.id)
 	default:
 		_, bytes := j.frugalPlan(d)
 		return fmt.Sprintf("the proof cannot be joined, because %s would need %d MiB for that", d.id, (bytes-1)>>20+1)
 	}
 	if why := p.whyNoHelper(d, j, forJoin); why != "" {
-		return noHelper + ": " + why
+		return reasonNoHelper + ": " + why
 	}
 	return ""
 }
@@ -152,7 +152,7 @@ func (s *Scheduler) whyWaiting(j *job) explanation {
 		return j.decision
 	}
 	n, t := s.groups.need(&j.Job), j.tenant
-	switch forming := s.groups.forming; {
+	switch forming := s.groups.formingJob; {
 	case n.Obstacles == NoDevice && j.decision.wait == WaitNew:
 		return explanation{wait: WaitWorker, detail: n.Reason}
 	case n.Obstacles == NoDevice: // Workers may be about to reconnect. The survey reports it if they do not.
@@ -167,7 +167,7 @@ func (s *Scheduler) whyWaiting(j *job) explanation {
 		return s.whyNoGrant(j)
 	case forming != nil && forming != j:
 		return waitingf(WaitOtherGroup, "%s, for whose group devices are being held: %s", OtherJob, n.describeGroup(n.Devices)).withOtherJob(forming.ID)
-	case j.grantCount == 0 && j.groupState.needs == 0:
+	case j.grantCount == 0 && j.groupState.devicesNeeded == 0:
 		return explanation{wait: WaitGroupDevices, detail: n.describeGroup(n.Devices)}.withClause(s.whyNotInGroup(j))
 	}
 	return j.decision
@@ -247,12 +247,12 @@ func (p *groups) whyNoGroup(j *job) explanation {
 	if n := p.need(&j.Job); n.Obstacles != 0 {
 		return explanation{wait: WaitBlocked, detail: n.Reason}
 	}
-	if p.forming != nil && p.forming != j {
+	if p.formingJob != nil && p.formingJob != j {
 		return p.explainBehindForming()
 	}
 	return waitingf(WaitBlocked, "no single device has the memory, and too few devices are available for a group").withClause(p.s.whyNotInGroup(j))
 }
 
 func (p *groups) explainBehindForming() explanation {
-	return waitingf(WaitBlocked, "no single device has the memory, and devices are being held for the group of %s", OtherJob).withOtherJob(p.forming.ID)
+	return waitingf(WaitBlocked, "no single device has the memory, and devices are being held for the group of %s", OtherJob).withOtherJob(p.formingJob.ID)
 }

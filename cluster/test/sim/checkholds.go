@@ -8,7 +8,7 @@ import (
 	"rpp-node/scheduler"
 )
 
-// The oracle's rules for the devices that are held for a proving group, and for the jobs that wait for one. See scheduler/form.go.
+// The oracle's rules for the devices that are held for a proving group, and for the jobs that wait for one. See scheduler/group_form.go.
 
 func busy(d scheduler.DeviceView) bool { return d.Running != (scheduler.JobID{}) || len(d.Waiting) > 0 }
 

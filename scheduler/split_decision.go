@@ -11,23 +11,23 @@ const (
 	// SplitGain is the fraction of the latency that a split must save. GrowthGain is the fraction of a group's latency that
 	// a larger group must save.
 	SplitGain, GrowthGain = 0.3, 0.08
-	// alike is how many times slower a device may seem before that counts: rates are noisy, and a
+	// similarSpeedFactor is how many times slower a device may seem before that counts: rates are noisy, and a
 	// device that is never chosen is never measured again. Equal cores whose other threads are busy differ by
 	// half; a helper that does take twice as long has a shard stolen.
-	alike = 2
+	similarSpeedFactor = 2
 )
 
 // groupPlan is the devices that are to share a job, the coordinator first.
 type groupPlan struct {
-	devices []*device
-	cut     Cut
-	wire    time.Duration
-	share   float64 // of the coordinator's time for the whole proof; 0 if that is not known
+	devices      []*device
+	cut          Cut
+	networkTime  time.Duration
+	timeFraction float64 // of the coordinator's time for the whole proof; 0 if that is not known
 }
 
-// plan chooses the devices that should share a job which would otherwise be granted to first. The group is nil if the
+// planSplit chooses the devices that should share a job which would otherwise be granted to first. The group is nil if the
 // job stays whole. The text is for the grant's reason.
-func (p *groups) plan(j *job, first *device) (_ *groupPlan, why string) {
+func (p *groups) planSplit(j *job, first *device) (_ *groupPlan, why string) {
 	switch {
 	case p.s.config.SplitMax < 2 || j.SplitProfile.Blocks < 2:
 		return nil, ""
@@ -37,32 +37,32 @@ func (p *groups) plan(j *job, first *device) (_ *groupPlan, why string) {
 		return nil, fmt.Sprintf("the tenant's limit on devices is %d", j.tenant.limits.Devices)
 	case j.Cells < p.s.config.SplitCells:
 		return nil, fmt.Sprintf("the job has %d cells of work, and limits.split_cells is %d", j.Cells, p.s.config.SplitCells)
-	case j.progressLost > 0 && j.groupState.last != nil && !j.groupState.last.open: // Such a group cannot be paused, so it would be killed again.
+	case j.progressLost > 0 && j.groupState.latest != nil && !j.groupState.latest.open: // Such a group cannot be paused, so it would be killed again.
 		return nil, "its last group was pre-empted"
-	case j.groupState.closed || j.blame.mustRunAlone || j.checks.proofsWanted > 1 || len(j.blame.avoided) > 0 || len(j.groupState.helpers) > 0:
+	case j.groupState.splitDisabled || j.blame.mustRunAlone || j.checks.proofsWanted > 1 || len(j.blame.avoided) > 0 || len(j.groupState.helpers) > 0:
 		return nil, "an attempt has failed"
-	case j.groupState.moreComing || p.othersWait(j):
+	case j.groupState.moreComing || p.otherJobsWait(j):
 		return nil, "other jobs are waiting"
 	case !p.s.allows(forParticipant, j, first):
 		return nil, p.s.filter(j, forParticipant).whyRejected(first)
 	}
-	idle := p.withIdle(j, []*device{first})
+	idle := p.appendIdleHelpers(j, []*device{first})
 	if len(idle) == 1 {
 		if why := p.whyNoHelper(first, j, forParticipant); why != "" {
-			return nil, noHelper + ": " + why
+			return nil, reasonNoHelper + ": " + why
 		}
-		return nil, noHelper
+		return nil, reasonNoHelper
 	}
-	g := p.enlarge(j, idle, &groupPlan{devices: idle[:1], share: 1})
+	g := p.bestEnlargement(j, idle, &groupPlan{devices: idle[:1], timeFraction: 1})
 	if len(g.devices) == 1 {
-		return nil, fmt.Sprintf("the job is predicted to take %s, and %s, serial work, the network, slower devices or their memory would cancel the gain", roundDuration(first.predictRunTime(j)), repeats(j))
+		return nil, fmt.Sprintf("the job is predicted to take %s, and %s, serial work, the network, slower devices or their memory would cancel the gain", roundDuration(first.predictRunTime(j)), describeRepeatedWork(j))
 	}
 	alone := p.latency(j, first, 1)
 	return g, fmt.Sprintf("%s, split over %d devices: predicted %s instead of %s alone; %s",
-		jobKind(j.RateKey, j.Class), len(g.devices), roundDuration(p.firstLatency(j, g)), roundDuration(alone), p.explain(j, g))
+		jobKind(j.RateKey, j.Class), len(g.devices), roundDuration(p.latencyWithKey(j, g)), roundDuration(alone), p.describePrediction(j, g))
 }
 
-const noHelper = "no idle device can help"
+const reasonNoHelper = "no idle device can help"
 
 // whyNoHelper names an idle device that cannot help a coordinator, and says why. It returns "" if there is none.
 func (p *groups) whyNoHelper(coordinator *device, j *job, usedFor purpose) string {
@@ -91,29 +91,29 @@ func (p *groups) whyIncompatible(coordinator, d *device) string {
 	return ""
 }
 
-// withIdle appends the idle devices that could help the first device, beginning with the fastest and largest.
-func (p *groups) withIdle(j *job, devices []*device) []*device {
-	return p.withCandidates(j, devices, p.s.filter(j, forParticipant).allowedDevices(p.s.devices))
+// appendIdleHelpers appends the idle devices that could help the first device, beginning with the fastest and largest.
+func (p *groups) appendIdleHelpers(j *job, devices []*device) []*device {
+	return p.appendHelpers(j, devices, p.s.filter(j, forParticipant).allowedDevices(p.s.devices))
 }
 
-// withCandidates is withIdle for any candidates.
-func (p *groups) withCandidates(j *job, devices, candidates []*device) []*device {
+// appendHelpers is appendIdleHelpers for any candidates.
+func (p *groups) appendHelpers(j *job, devices, candidates []*device) []*device {
 	first, given := devices[0], len(devices)
 	for _, d := range candidates {
 		if !slices.Contains(devices, d) && p.compatible(first, d) && !slices.ContainsFunc(devices, d.sharesGPU) {
 			devices = append(devices, d)
 		}
 	}
-	spread(devices[:given], devices[given:])
+	spreadOverWorkers(devices[:given], devices[given:])
 	slices.SortStableFunc(devices[given:], func(a, b *device) int {
 		return cmp.Or(cmp.Compare(slowness(a, first, j), slowness(b, first, j)), cmp.Compare(b.maxBlocks(j), a.maxBlocks(j)))
 	})
 	return devices
 }
 
-// spread orders the candidates so that each comes from the worker with the fewest busy or chosen devices. The devices of a
+// spreadOverWorkers orders the candidates so that each comes from the worker with the fewest busy or chosen devices. The devices of a
 // worker share its cores and its memory bandwidth, and they fail together.
-func spread(chosen, candidates []*device) {
+func spreadOverWorkers(chosen, candidates []*device) {
 	inUse := map[*worker]int{}
 	neighbours := make(map[*device]int, len(candidates))
 	for _, d := range candidates {
@@ -130,35 +130,35 @@ func spread(chosen, candidates []*device) {
 	slices.SortStableFunc(candidates, func(a, b *device) int { return cmp.Compare(neighbours[a], neighbours[b]) })
 }
 
-// enlarge returns the best group that is a prefix of the devices. It returns g if no larger group pays.
-func (p *groups) enlarge(j *job, devices []*device, g *groupPlan) *groupPlan {
+// bestEnlargement returns the best group that is a prefix of the devices. It returns g if no larger group pays.
+func (p *groups) bestEnlargement(j *job, devices []*device, g *groupPlan) *groupPlan {
 	for k := len(g.devices) + 1; k <= min(len(devices), p.configuredSizeLimit(j.DevicesMax), j.tenant.remainingDevices()); k++ {
-		if larger := p.divide(j, devices[:k]); larger != nil && p.pays(j, larger, g) {
+		if larger := p.planGroup(j, devices[:k]); larger != nil && p.isWorthEnlarging(j, larger, g) {
 			g = larger
 		}
 	}
 	return g
 }
 
-// pays reports whether a larger group saves enough of a smaller group's latency. That latency includes the upload of the
+// isWorthEnlarging reports whether a larger group saves enough of a smaller group's latency. That latency includes the upload of the
 // witness, which no group shortens.
-func (p *groups) pays(j *job, larger, smaller *groupPlan) bool {
+func (p *groups) isWorthEnlarging(j *job, larger, smaller *groupPlan) bool {
 	first := smaller.devices[0]
 	upload := p.uploadSeconds(j, first) / first.predictRunTime(j).Seconds()
 	gain := GrowthGain
 	if len(smaller.devices) == 1 {
 		gain = SplitGain
 	}
-	return upload+larger.share <= (1-gain)*(upload+smaller.share)
+	return upload+larger.timeFraction <= (1-gain)*(upload+smaller.timeFraction)
 }
 
-// divide divides the job among the devices of a new group. It returns nil if they lack the memory.
-func (p *groups) divide(j *job, devices []*device) *groupPlan {
+// planGroup divides the job among the devices of a new group. It returns nil if they lack the memory.
+func (p *groups) planGroup(j *job, devices []*device) *groupPlan {
 	cut, ok := j.SplitProfile.Cut(membersOf(j, devices))
 	if !ok {
 		return nil
 	}
-	return p.withNetwork(j, devices, cut, p.relaySeconds(j, devices)+p.downloadSeconds(j, len(devices)-1))
+	return p.planWithNetworkTime(j, devices, cut, p.relaySeconds(j, devices)+p.downloadSeconds(j, len(devices)-1))
 }
 
 func membersOf(j *job, devices []*device) []Member {
@@ -169,14 +169,14 @@ func membersOf(j *job, devices []*device) []Member {
 	return members
 }
 
-// withNetwork returns the group with a cut, and adds the time of the quotient to so many seconds on the network.
-func (p *groups) withNetwork(j *job, devices []*device, cut Cut, seconds float64) *groupPlan {
+// planWithNetworkTime returns the group with a cut, and adds the time of the quotient to so many seconds on the network.
+func (p *groups) planWithNetworkTime(j *job, devices []*device, cut Cut, seconds float64) *groupPlan {
 	seconds += p.quotientSeconds(j, devices)
-	return &groupPlan{devices: devices, cut: cut, wire: clampDuration(seconds * 1e9), share: cut.Time + seconds/devices[0].predictRunTime(j).Seconds()}
+	return &groupPlan{devices: devices, cut: cut, networkTime: clampDuration(seconds * 1e9), timeFraction: cut.Time + seconds/devices[0].predictRunTime(j).Seconds()}
 }
 
-func (g *groupPlan) time(j *job) time.Duration {
-	return clampDuration(float64(g.devices[0].predictRunTime(j)) * g.share)
+func (g *groupPlan) predictRunTime(j *job) time.Duration {
+	return clampDuration(float64(g.devices[0].predictRunTime(j)) * g.timeFraction)
 }
 
 // The work in cells of a client, which reads and hashes the witness, and verifies the proof.
@@ -189,26 +189,28 @@ func (p *groups) latency(j *job, d *device, share float64) time.Duration {
 	return clampDuration(client + float64(p.uploadSeconds(j, d)*1e9) + float64(float64(d.predictRunTime(j))*share))
 }
 
-func (p *groups) firstLatency(j *job, g *groupPlan) time.Duration {
-	return p.latency(j, g.devices[0], p.firstShare(j, g))
+func (p *groups) latencyWithKey(j *job, g *groupPlan) time.Duration {
+	return p.latency(j, g.devices[0], p.timeFractionWithKey(j, g))
 }
 
-// explain gives the terms of a group's predicted time.
-func (p *groups) explain(j *job, g *groupPlan) string {
+// describePrediction gives the terms of a group's predicted time.
+func (p *groups) describePrediction(j *job, g *groupPlan) string {
 	w, source := g.devices[0].worker, "assumed"
 	if p.linkMeasured(w) {
 		source = "measured"
 	}
-	cut := g.firstCut(j)
+	cut := g.initialCut(j)
 	text := fmt.Sprintf("%d shards, at most %d on one device; %s, and a predicted %s on the network (%s: %.0f Mbit/s)",
-		1<<cut.LogShards, slices.Max(cut.Shares), repeats(j), roundDuration(g.wire), source, p.bandwidth(w)*8/1e6)
+		1<<cut.LogShards, slices.Max(cut.Shares), describeRepeatedWork(j), roundDuration(g.networkTime), source, p.bandwidth(w)*8/1e6)
 	if slices.ContainsFunc(g.devices, func(d *device) bool { return d.lacksKey(j, j.memberPlan(d, false)) }) {
 		text += "; this includes making the key"
 	}
 	return text
 }
 
-func repeats(j *job) string { return fmt.Sprintf("%.0f %% repeated work", 100*j.SplitProfile.Repeated) }
+func describeRepeatedWork(j *job) string {
+	return fmt.Sprintf("%.0f %% repeated work", 100*j.SplitProfile.Repeated)
+}
 
 // slowness is a member's time in normal mode, divided by the time that the coordinator would need alone.
 func slowness(d, coordinator *device, j *job) float64 {
@@ -220,16 +222,16 @@ func slowness(d, coordinator *device, j *job) float64 {
 func rateRatio(d, coordinator *device, j *job) float64 {
 	specific, general := d.cellTime(j.rateIndex)/coordinator.cellTime(j.rateIndex), d.defaultCellTime/coordinator.defaultCellTime
 	switch {
-	case min(specific, general) > alike:
+	case min(specific, general) > similarSpeedFactor:
 		return min(specific, general)
-	case max(specific, general) < 1.0/alike:
+	case max(specific, general) < 1.0/similarSpeedFactor:
 		return max(specific, general)
 	}
 	return 1
 }
 
-// othersWait reports whether another job than j has yet to begin, and could use a device that is idle now.
-func (p *groups) othersWait(j *job) bool {
+// otherJobsWait reports whether another job than j has yet to begin, and could use a device that is idle now.
+func (p *groups) otherJobsWait(j *job) bool {
 	p.s.reservations.removeExpired(p.s)
 	if p.s.reservations.count() > 0 {
 		return true

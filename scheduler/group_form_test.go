@@ -91,7 +91,7 @@ func TestGroupsFormOneAtATimeWhileJobsWait(t *testing.T) {
 	f.step(heavy(1, "t"))
 	f.step(heavy(2, "u"))
 	f.step(whole(20, State, time.Minute))
-	if next := f.finish(running[:1]); next != nil || f.groups.forming == nil {
+	if next := f.finish(running[:1]); next != nil || f.groups.formingJob == nil {
 		t.Fatalf("a long job has taken a held device: %+v", next)
 	}
 	short := f.step(whole(21, Consensus, time.Second))

@@ -28,7 +28,7 @@ func (p *groups) claims(running []*lease, idle int) []*claim {
 	}
 	claims, spare := make([]*claim, len(running)), idle
 	for i, l := range running {
-		t, size := l.job.tenant, len(l.members())
+		t, size := l.job.tenant, len(l.groupLeases())
 		claims[i] = &claim{lease: l, weight: float64(t.limits.Weight) / float64(proofs[t]), size: size, quota: 1, most: p.sizeLimit(&l.job.Job)}
 		if l.timeLeft(p.s.now) < 2*gainMin && p.shareOf(l) < stuckShare {
 			claims[i].most = size
@@ -62,7 +62,7 @@ func (p *groups) rebalance(claims []*claim) {
 		return
 	}
 	for _, c := range claims {
-		if len(c.members()) >= c.quota || p.s.now.Sub(c.grantedAt) < joinAfter || p.s.now.Before(c.group.growAt) || p.s.now.Before(c.group.promisedUntil) {
+		if len(c.groupLeases()) >= c.quota || p.s.now.Sub(c.grantedAt) < joinAfter || p.s.now.Before(c.group.mayGrowAt) || p.s.now.Before(c.group.rebalancingUntil) {
 			continue
 		}
 		g := p.bestGrowth(c.lease, devicesOf(surplus), c.quota)
@@ -77,10 +77,10 @@ func (p *groups) rebalance(claims []*claim) {
 		if p.priceOfMove(moved, c.job) > gain {
 			continue
 		}
-		c.group.promisedUntil = p.s.now.Add(p.s.config.rebalanceGain())
+		c.group.rebalancingUntil = p.s.now.Add(p.s.config.rebalanceGain())
 		for _, h := range moved {
 			p.recall(h, "another proof has less than its share of the devices")
-			h.group.growAt = c.group.promisedUntil
+			h.group.mayGrowAt = c.group.rebalancingUntil
 			h.device.mayJoinAt = time.Time{}
 		}
 		return
@@ -100,7 +100,7 @@ func (p *groups) gainOverWaiting(c *claim, g *growth, claims []*claim) time.Dura
 			wait = min(wait, other.timeLeft(p.s.now))
 		}
 	}
-	return clampDuration(float64(wait) * (1 - g.share/share))
+	return clampDuration(float64(wait) * (1 - g.timeFraction/share))
 }
 
 // surplusOf returns the surplus of all groups, beginning with the group that has the most members for its weight.
@@ -113,7 +113,7 @@ func (p *groups) surplusOf(claims []*claim) (helpers []*lease) {
 
 // surplus returns the helpers that a group has beyond its quota and can do without, beginning with the latest.
 func (p *groups) surplus(c *claim) (helpers []*lease) {
-	members := c.members()
+	members := c.groupLeases()
 	spare := c.spareBlocks()
 	for _, h := range slices.Backward(members[1:]) {
 		d := h.device

@@ -25,28 +25,28 @@ import (
 
 // The order in which devices are chosen for a group.
 const (
-	rankEmpty = iota
-	rankHeld
-	rankBusy
-	rankTroubled
+	tierEmpty = iota
+	tierHeld
+	tierBusy
+	tierRecentlyFailed
 )
 
-// earliest returns the devices with which the job can begin first, or nil. The first device can connect to all others.
-func (p *groups) earliest(j *job) []*device {
+// earliestGroup returns the devices with which the job can begin first, or nil. The first device can connect to all others.
+func (p *groups) earliestGroup(j *job) []*device {
 	candidates, empty := p.candidates(j)
-	group := p.earliestOf(j, candidates, empty)
+	group := p.earliestGroupAmong(j, candidates, empty)
 	p.chooseCoordinator(j, group)
-	if group == nil || p.connected(group) {
+	if group == nil || p.allReachCoordinator(group) {
 		return group
 	}
 	for _, coordinator := range candidates {
 		unfit := func(d *device) bool { return !p.compatible(coordinator, d) }
 		others := slices.DeleteFunc(slices.Clone(candidates), unfit)
-		group = p.earliestOf(j, others, len(slices.DeleteFunc(slices.Clone(candidates[:empty]), unfit)))
+		group = p.earliestGroupAmong(j, others, len(slices.DeleteFunc(slices.Clone(candidates[:empty]), unfit)))
 		if at := slices.Index(group, coordinator); at > 0 {
 			group[0], group[at] = group[at], group[0]
 		}
-		if group != nil && p.connected(group) {
+		if group != nil && p.allReachCoordinator(group) {
 			return group
 		}
 	}
@@ -62,18 +62,18 @@ func (p *groups) chooseCoordinator(j *job, group []*device) {
 	}
 	maxBlocks := totalMaxBlocks(j, group)
 	for i, d := range group {
-		if overload*(maxBlocks-d.maxBlocks(j)) < j.SplitProfile.Blocks && !p.troubled(j, d) {
+		if overload*(maxBlocks-d.maxBlocks(j)) < j.SplitProfile.Blocks && !p.hasRecentlyFailed(j, d) {
 			group[0], group[i] = d, group[0]
 		}
 	}
 }
 
-// troubled reports whether the device has recently failed in a group, or with this job.
-func (p *groups) troubled(j *job, d *device) bool {
+// hasRecentlyFailed reports whether the device has recently failed in a group, or with this job.
+func (p *groups) hasRecentlyFailed(j *job, d *device) bool {
 	return p.s.now.Before(d.excludedUntil) || j.blame.avoids(d)
 }
 
-func (p *groups) connected(group []*device) bool {
+func (p *groups) allReachCoordinator(group []*device) bool {
 	return !slices.ContainsFunc(group, func(d *device) bool { return !p.compatible(group[0], d) })
 }
 
@@ -82,40 +82,40 @@ func (p *groups) connected(group []*device) bool {
 func (p *groups) candidates(j *job) (devices []*device, empty int) {
 	type candidate struct {
 		*device
-		rank int
-		free time.Time
+		tier    int
+		emptyAt time.Time
 	}
 	list := make([]candidate, 0, len(p.s.devices))
 	for _, d := range p.s.filter(j, forGroupHold).allowedDevices(p.s.devices) {
-		c := candidate{d, rankBusy, p.emptyAt(d)}
-		switch troubled := p.troubled(j, d); {
-		case !troubled && d.leaseCount() == 0:
-			c.rank = rankEmpty
-		case p.heldFor(d) == j && j == p.forming:
-			c.rank = rankHeld
-		case troubled:
-			c.rank = rankTroubled
+		c := candidate{d, tierBusy, p.emptyAt(d)}
+		switch recentlyFailed := p.hasRecentlyFailed(j, d); {
+		case !recentlyFailed && d.leaseCount() == 0:
+			c.tier = tierEmpty
+		case p.heldFor(d) == j && j == p.formingJob:
+			c.tier = tierHeld
+		case recentlyFailed:
+			c.tier = tierRecentlyFailed
 		}
 		if d.leaseCount() > 0 { // after an empty device, even if its parts are about to end
-			c.free = c.free.Add(1)
+			c.emptyAt = c.emptyAt.Add(1)
 		}
 		list = append(list, c)
 	}
-	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Or(a.rank-b.rank, a.free.Compare(b.free)) })
+	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Or(a.tier-b.tier, a.emptyAt.Compare(b.emptyAt)) })
 	devices = make([]*device, 0, len(list))
 	for _, c := range list {
 		devices = append(devices, c.device)
-		if c.rank == rankEmpty {
+		if c.tier == tierEmpty {
 			empty++
 		}
 	}
 	return devices, empty
 }
 
-// earliestOf chooses a group among candidates, of which so many at the front are empty.
-func (p *groups) earliestOf(j *job, candidates []*device, empty int) []*device {
+// earliestGroupAmong chooses a group among candidates, of which so many at the front are empty.
+func (p *groups) earliestGroupAmong(j *job, candidates []*device, empty int) []*device {
 	limit := p.sizeLimit(&j.Job)
-	spread(nil, candidates[:empty])
+	spreadOverWorkers(nil, candidates[:empty])
 	if group := p.firstGroupThatFits(&j.Job, candidates[:empty], min(limit, j.tenant.remainingDevices())); group != nil {
 		return group
 	}
@@ -130,14 +130,14 @@ func (p *groups) earliestOf(j *job, candidates []*device, empty int) []*device {
 	return group
 }
 
-// needed reports whether the job is oversized, and has neither an attempt nor a proof.
-func (p *groups) needed(j *job) bool {
+// needsGroup reports whether the job is oversized, and has neither an attempt nor a proof.
+func (p *groups) needsGroup(j *job) bool {
 	return len(j.leases)+len(j.checks.roundResults) == 0 && p.isOversized(j)
 }
 
-// place grants an oversized job to a group, or else holds devices for it if no other group is forming.
-func (p *groups) place(j *job) bool {
-	devices := p.earliest(j)
+// placeOversized grants an oversized job to a group, or else holds devices for it if no other group is forming.
+func (p *groups) placeOversized(j *job) bool {
+	devices := p.earliestGroup(j)
 	switch {
 	case devices == nil:
 		p.endHolds(j)
@@ -156,16 +156,16 @@ func (p *groups) place(j *job) bool {
 		p.endHolds(j)
 	case !j.tenant.mayUseAll(devices) || j.isAttached() && !p.s.attachments.mayFeed(j):
 		p.releaseDevices(j)
-		p.gather(j, len(devices))
+		p.addPending(j, len(devices))
 		p.recallOwnHelpers(j, len(devices))
 		j.decision = waitingForGroup(WaitGroupLimit, j, devices)
 	case !slices.ContainsFunc(devices, func(d *device) bool { return d.leaseCount() > 0 }):
 		p.grantOversized(j, devices)
 		return true
-	case p.forming == nil || p.forming == j:
+	case p.formingJob == nil || p.formingJob == j:
 		p.holdDevices(j, devices)
-		p.gather(j, len(devices))
-		p.clearHeld(devices)
+		p.addPending(j, len(devices))
+		p.freeHeldDevices(devices)
 		j.decision = waitingForGroup(WaitGroup, j, devices)
 	default:
 		j.decision = p.explainBehindForming()
@@ -181,9 +181,9 @@ func (p *groups) optionalHelper(d *device) *lease {
 	return nil
 }
 
-// clearHeld frees the devices of a forming group once they have only optional helpers, and attached jobs that came after
+// freeHeldDevices frees the devices of a forming group once they have only optional helpers, and attached jobs that came after
 // the hold and whose traces are overdue.
-func (p *groups) clearHeld(devices []*device) {
+func (p *groups) freeHeldDevices(devices []*device) {
 	overdue := func(l *lease) bool {
 		return l.isBackfill && l.isUnfed() && p.s.now.Sub(l.grantedAt) > l.job.feedTime()
 	}
@@ -231,28 +231,28 @@ func (p *groups) placeLaterJob(f *flow, open []*device) bool {
 	if len(idle) < 2 || slices.ContainsFunc(idle, holdsAll) {
 		return false
 	}
-	type prospect struct{ grouped, oversized bool }
-	prospects := map[requirements]prospect{}
+	type feasibility struct{ grouped, oversized bool }
+	byRequirements := map[requirements]feasibility{}
 	var next, shortest *job
 	for _, j := range f.jobs.items {
 		if j == first || j.SplitProfile.Blocks < 2 || j.DevicesMax == 1 {
 			continue
 		}
-		like := p.s.requirementsOf(j)
-		its, known := prospects[like]
+		key := p.s.requirementsOf(j)
+		jobFeasibility, known := byRequirements[key]
 		if !known {
 			fits := func(d *device) bool { return d.fits(j) }
-			its.grouped = !slices.ContainsFunc(idle, fits) && p.firstGroupThatFits(&j.Job, idle, min(p.sizeLimit(&j.Job), j.tenant.remainingDevices())) != nil
-			its.oversized = p.isOversized(j)
-			prospects[like] = its
+			jobFeasibility.grouped = !slices.ContainsFunc(idle, fits) && p.firstGroupThatFits(&j.Job, idle, min(p.sizeLimit(&j.Job), j.tenant.remainingDevices())) != nil
+			jobFeasibility.oversized = p.isOversized(j)
+			byRequirements[key] = jobFeasibility
 		}
-		if !its.grouped || !its.oversized && !p.splittable(j) {
+		if !jobFeasibility.grouped || !jobFeasibility.oversized && !p.isSplittable(j) {
 			continue
 		}
-		if (next == nil || j.precedes(next)) && like != p.s.requirementsOf(first) {
+		if (next == nil || j.precedes(next)) && key != p.s.requirementsOf(first) {
 			next = j
 		}
-		if !its.oversized && (shortest == nil || j.shorterThan(shortest)) {
+		if !jobFeasibility.oversized && (shortest == nil || j.shorterThan(shortest)) {
 			shortest = j
 		}
 	}
@@ -261,27 +261,27 @@ func (p *groups) placeLaterJob(f *flow, open []*device) bool {
 
 // grantOversized grants an oversized job to the devices, and to further idle devices if no other job waits.
 func (p *groups) grantOversized(j *job, devices []*device) {
-	g := p.divide(j, devices)
-	if !j.groupState.moreComing && !p.othersWait(j) {
-		g = p.enlarge(j, p.withIdle(j, devices), g)
+	g := p.planGroup(j, devices)
+	if !j.groupState.moreComing && !p.otherJobsWait(j) {
+		g = p.bestEnlargement(j, p.appendIdleHelpers(j, devices), g)
 	}
 	p.s.fairness.recordGrant(j)
 	p.s.fairness.recordClassServed(j.Class)
-	j.groupState.startOver()       // This group may also lose its coordinator.
+	j.groupState.resetSplitting()  // This group may also lose its coordinator.
 	if j.checks.proofsWanted > 1 { // No second group repeats a rejected proof.
 		j.checks.repeatOnce()
 	}
-	p.start(j, g, fmt.Sprintf("%s, split over %d devices, because no single device has the %d MiB: predicted %s; %s",
-		jobKind(j.RateKey, j.Class), len(g.devices), j.bytesOn(devices[0])>>20, roundDuration(p.firstLatency(j, g)), p.explain(j, g)))
+	p.startGroup(j, g, fmt.Sprintf("%s, split over %d devices, because no single device has the %d MiB: predicted %s; %s",
+		jobKind(j.RateKey, j.Class), len(g.devices), j.bytesOn(devices[0])>>20, roundDuration(p.latencyWithKey(j, g)), p.describePrediction(j, g)))
 	p.s.dequeue(j)
 }
 
-// form brings the groups of the jobs whose turn has come up to date, and grants each job as soon as it can. A job whose
+// formGroups brings the groups of the jobs whose turn has come up to date, and grants each job as soon as it can. A job whose
 // earlier group has reconnected goes back to its place in the queue.
-func (p *groups) form() {
-	for _, j := range slices.Clone(p.gathering) {
-		if p.needed(j) && len(j.groupState.helpers) == 0 {
-			p.place(j)
+func (p *groups) formGroups() {
+	for _, j := range slices.Clone(p.pendingJobs) {
+		if p.needsGroup(j) && len(j.groupState.helpers) == 0 {
+			p.placeOversized(j)
 		} else {
 			p.endHolds(j)
 		}
