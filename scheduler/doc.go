@@ -30,7 +30,7 @@
 // The Scheduler itself keeps the jobs, the queue, the devices and the leases, and places and steals whole jobs. Each
 // other decision belongs to a policy:
 //
-//   - groups splits proofs, holds devices for them, and lets idle devices join them. price.go says what a helper is worth.
+//   - groups splits proofs, holds devices for them, and lets idle devices join them. helper_cost.go says what a helper is worth.
 //   - checks compares proofs, and decides whether a witness is invalid.
 //   - blame counts failures against jobs and devices.
 //   - suspicion keeps a hiding job from the workers that may have caused a failed check of its split.

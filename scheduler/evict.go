@@ -11,7 +11,7 @@ func (s *Scheduler) handleDrain(e Drain) {
 		return
 	}
 	w.drainedByOperator = e.On
-	s.groups.reviewNow()
+	s.groups.scheduleGrowthNow()
 	s.rates.capacityStale = true
 	s.evictUnstarted(w)
 }

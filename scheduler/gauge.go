@@ -126,7 +126,7 @@ func (l *lease) adoptedGauge(w Work, ran time.Duration) gauge {
 
 // proofTime predicts the whole proof for the attempt's present devices.
 func (l *lease) proofTime() time.Duration {
-	if r := l.group; r != nil && r.timeFraction > 0 && r.timeFraction < stuckShare {
+	if r := l.group; r != nil && r.timeFraction > 0 && r.timeFraction < stuckTimeFraction {
 		return clampDuration(float64(l.device.predictRunTime(l.job)) * (r.timeFraction + r.keyFraction))
 	}
 	return l.predictRunTime()

@@ -37,8 +37,8 @@ type groups struct {
 	formingDelayedSince time.Time
 	// pendingJobs has the oversized jobs whose turn has come: the forming job, and those that wait for their tenant's limits.
 	pendingJobs []*job
-	// reviewAt is when the idle devices are next offered to the open groups.
-	reviewAt time.Time
+	// growthCheckAt is when the idle devices are next offered to the open groups.
+	growthCheckAt time.Time
 }
 
 // jobGroupState is a job's state in the policy groups.
@@ -257,7 +257,7 @@ func (p *groups) helperLost(l *lease) {
 		return
 	}
 	p.excuseStall(c, l)
-	p.repace(c, max(l.warmAt.Sub(p.s.now), 0), p.priceOf(l).repeated)
+	p.updatePredictedEnd(c, max(l.warmAt.Sub(p.s.now), 0), p.costOfLosing(l).catchUp)
 	if at.Left {
 		p.sendRegroup(c)
 	}

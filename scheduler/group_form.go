@@ -62,7 +62,7 @@ func (p *groups) chooseCoordinator(j *job, group []*device) {
 	}
 	maxBlocks := totalMaxBlocks(j, group)
 	for i, d := range group {
-		if overload*(maxBlocks-d.maxBlocks(j)) < j.SplitProfile.Blocks && !p.hasRecentlyFailed(j, d) {
+		if overloadFactor*(maxBlocks-d.maxBlocks(j)) < j.SplitProfile.Blocks && !p.hasRecentlyFailed(j, d) {
 			group[0], group[i] = d, group[0]
 		}
 	}
@@ -175,7 +175,7 @@ func (p *groups) placeOversized(j *job) bool {
 
 // optionalHelper returns the device's only lease if that is a helper which its group can do without, and otherwise nil.
 func (p *groups) optionalHelper(d *device) *lease {
-	if l := helperOn(d); l != nil && d.leaseCount() == 1 && l.isInOpenGroup() && p.spares(l, false) {
+	if l := helperOn(d); l != nil && d.leaseCount() == 1 && l.isInOpenGroup() && p.canFinishWithout(l, false) {
 		return l
 	}
 	return nil
@@ -194,7 +194,7 @@ func (p *groups) freeHeldDevices(devices []*device) {
 	}
 	for _, d := range devices {
 		if l := p.optionalHelper(d); l != nil {
-			p.recall(l, "a job that fits no single device needs a group")
+			p.recallHelper(l, "a job that fits no single device needs a group")
 		} else if l := d.unfedLease(); l != nil && overdue(l) {
 			const reason = "the traces have not arrived in time, and the device is held for a group"
 			p.s.cancelLease(l, reason)
@@ -212,7 +212,7 @@ func (p *groups) recallOwnHelpers(j *job, devices int) {
 	}
 	for _, d := range optional {
 		if j.tenant.remainingDevices() < devices && own(d) {
-			p.recall(helperOn(d), "another job of the tenant needs a group")
+			p.recallHelper(helperOn(d), "another job of the tenant needs a group")
 		}
 	}
 }

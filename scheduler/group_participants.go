@@ -33,7 +33,7 @@ type group struct {
 	helperDropouts int
 	mayGrowAt      time.Time
 	// wastedTime is the time that recalled helpers have wasted beyond their useful time. A device may join only if it has been
-	// free for joinerIdleMin. See chargeRecall.
+	// free for joinerIdleMin. See recordWastedTime.
 	wastedTime, joinerIdleMin time.Duration
 	// rebalancingUntil is how long the group waits for the helpers that were recalled for it.
 	rebalancingUntil   time.Time

@@ -58,7 +58,7 @@ func (p *groups) placeOnSmallDevices(j *job) bool {
 
 // recallSmallDevices recalls the helpers that placeOnSmallDevices lacks for the job, and reports whether there are enough.
 func (p *groups) recallSmallDevices(j *job, helpers []*lease) bool {
-	if !p.mayUseSmallDevices(j) || p.isOversized(j) || !p.ready(j) {
+	if !p.mayUseSmallDevices(j) || p.isOversized(j) || !p.lacksOnlyDevices(j) {
 		return false
 	}
 	feasible := p.s.filter(j, forJoin)
@@ -72,7 +72,7 @@ func (p *groups) recallSmallDevices(j *job, helpers []*lease) bool {
 		if _, known := spare[h.group]; !known {
 			spare[h.group] = c.spareBlocks()
 		}
-		if maxBlocks := d.maxBlocks(h.job); maxBlocks <= spare[h.group] && p.yieldsTo(h, j) {
+		if maxBlocks := d.maxBlocks(h.job); maxBlocks <= spare[h.group] && p.isWorthInterrupting(h, j) {
 			spare[h.group] -= maxBlocks
 			candidates = append(candidates, d)
 		}
@@ -83,7 +83,7 @@ func (p *groups) recallSmallDevices(j *job, helpers []*lease) bool {
 	}
 	for _, d := range g.devices {
 		if h := helperOn(d); h != nil {
-			p.recall(h, "another job needs a group, because every device that holds it is busy")
+			p.recallHelper(h, "another job needs a group, because every device that holds it is busy")
 		}
 	}
 	return true

@@ -25,7 +25,7 @@ func TestNewWorkersJoinAProofThatBeganAlone(t *testing.T) {
 }
 
 func TestAvailableWorkerJoinsWithoutAHeartbeat(t *testing.T) {
-	for _, after := range []time.Duration{joinAfter * 9 / 10, joinAfter * 11 / 10} {
+	for _, after := range []time.Duration{joinDelay * 9 / 10, joinDelay * 11 / 10} {
 		l := newLive(t, 2)
 		l.step(Drain{Worker: "b", On: true})
 		l.step(lengthy(1, "t"))
@@ -33,13 +33,13 @@ func TestAvailableWorkerJoinsWithoutAHeartbeat(t *testing.T) {
 		l.at = began.Add(after)
 		l.step(Tick{})
 		l.step(Drain{Worker: "b"})
-		if after < joinAfter {
+		if after < joinDelay {
 			l.wantMembers(1, 1)
 			l.at = l.wakeAt
 			l.step(Tick{})
 		}
 		l.wantMembers(1, 2)
-		if waited := l.at.Sub(began); waited != max(after, joinAfter) {
+		if waited := l.at.Sub(began); waited != max(after, joinDelay) {
 			t.Errorf("the worker was available after %v, and joined after %v", after, waited)
 		}
 	}
@@ -51,8 +51,8 @@ func TestShortProofIsJoinedSoonerUnlessJobsAreComing(t *testing.T) {
 		want        time.Duration
 	}{
 		"no job is coming":             {want: 400 * time.Millisecond},
-		"the job is part of a batch":   {more: true, want: joinAfter},
-		"another job is being written": {other: true, want: joinAfter},
+		"the job is part of a batch":   {more: true, want: joinDelay},
+		"another job is being written": {other: true, want: joinDelay},
 	} {
 		l, job := newLive(t, 2), lengthy(1, "t")
 		job.Job.Cells = 80e6 // eight seconds
@@ -179,7 +179,7 @@ func TestHelperMakesWayForAStreamOfShortJobs(t *testing.T) {
 	if k := l.View().Counters; k.Recalls != 1 || k.Joins != 0 {
 		t.Errorf("%+v", k)
 	}
-	l.pass(settleFor + time.Second)
+	l.pass(joinCooldown + time.Second)
 	l.wantMembers(1, 4)
 }
 

@@ -61,7 +61,7 @@ func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fe
 		s.groups.watch(l, state)
 	}
 	s.groups.watchSuccessor(d, state)
-	s.preemption.watchConsensus(d)
+	s.preemption.revokeDelayedConsensus(d)
 	for i, l := range d.queue {
 		if i > 0 && !l.isCancelled() && slices.Contains(state.Waiting, l.fence) {
 			l.markWaiting()

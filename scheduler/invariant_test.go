@@ -181,7 +181,7 @@ func checkGroups(s *Scheduler, actions []Action) {
 		j, shards := s.jobs[g.Job], 0
 		members, load := 0, 1
 		if g.Resumes {
-			load = overload
+			load = overloadFactor
 		}
 		for _, at := range g.Participants {
 			d := s.deviceByID[at.Device]

@@ -116,7 +116,7 @@ func (p *groups) unreachable() (pairs []Unreachable) {
 func (p *groups) workerJoined(w *worker, e WorkerJoined) {
 	w.link.supportsJoins = !e.NoJoins
 	w.link.supportsFrugalJoins = !e.NoFrugalJoins
-	p.reviewNow()
+	p.scheduleGrowthNow()
 	if e.Process == w.process {
 		return
 	}

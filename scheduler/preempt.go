@@ -16,10 +16,10 @@ const (
 	longPartThreshold = 10 * time.Second
 	// pauseAfter is the wait above which a long part is paused.
 	pauseAfter = 500 * time.Millisecond
-	// A part may be paused for as long as it has run, and for at least pausedMin.
-	pausedMin = time.Minute
-	// killMin is the least progress that a kill counts as, so that the number of kills is bounded too.
-	killMin = time.Second
+	// A part may be paused for as long as it has run, and for at least pauseBudgetMin.
+	pauseBudgetMin = time.Minute
+	// killCostMin is the least progress that a kill counts as, so that the number of kills is bounded too.
+	killCostMin = time.Second
 	// preemptorMargin is the share of a device's memory, as a divisor, that stays free for the guest's own process.
 	preemptorMargin = 16
 )
@@ -28,16 +28,16 @@ const (
 // below twice the length of an attempt.
 type preemption struct{ s *Scheduler }
 
-// longHead is the device's running part if that is long and less urgent than consensus, and otherwise nil.
-func (p *preemption) longHead(d *device) *lease {
+// longRunningLease is the device's running part if that is long and less urgent than consensus, and otherwise nil.
+func (p *preemption) longRunningLease(d *device) *lease {
 	if l := d.currentLease(); l != nil && l.job.Class != Consensus && !l.isHelper() && !l.finished && l.isLong(p.s.now) {
 		return l
 	}
 	return nil
 }
 
-// pausableFor tells whether the part's device could run the job while the part is paused.
-func (l *lease) pausableFor(j *job) bool {
+// canPauseFor tells whether the part's device could run the job while the part is paused.
+func (l *lease) canPauseFor(j *job) bool {
 	if l.isPreemptor() || l.job.blame.mustRunAlone { // A guest may have outlasted the part that it has paused.
 		return false
 	}
@@ -57,38 +57,40 @@ func (l *lease) pausableFor(j *job) bool {
 	return d.canPause && (!l.isSplit() || l.isInOpenGroup()) && need <= d.memoryBytes-d.memoryBytes/preemptorMargin
 }
 
-// length is how long the whole part takes, as far as is known.
-func (l *lease) length(now time.Time) time.Duration {
+// totalRunTime is how long the whole part takes, as far as is known.
+func (l *lease) totalRunTime(now time.Time) time.Duration {
 	return max(min(l.predicted, l.timeLimit), l.runTime(now))
 }
 
-// loss is the progress that a kill of the part counts as. An attached job also loses its feed.
-func (l *lease) loss(now time.Time) time.Duration {
+// progressLostByKill is the progress that a kill of the part counts as. An attached job also loses its feed.
+func (l *lease) progressLostByKill(now time.Time) time.Duration {
 	if l.job.isAttached() {
-		return max(l.runTime(now), (l.length(now)+1)/2)
+		return max(l.runTime(now), (l.totalRunTime(now)+1)/2)
 	}
-	return max(l.runTime(now), killMin)
+	return max(l.runTime(now), killCostMin)
 }
 
-// killable tells whether the part may be killed, which ends when its job has lost as much as the part takes. The job
+// isKillable tells whether the part may be killed, which ends when its job has lost as much as the part takes. The job
 // thus loses less than two whole attempts. An attached job needs its caller for another feed.
-func (l *lease) killable(now time.Time) bool {
-	return l.job.progressLost < l.length(now) && !l.job.caller.absent && !l.job.caller.absenceAllowed && !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
+func (l *lease) isKillable(now time.Time) bool {
+	return l.job.progressLost < l.totalRunTime(now) && !l.job.caller.absent && !l.job.caller.absenceAllowed && !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
 		return other != l && !other.isCancelled() && (other.job.isAttached() || other.job.Class == Consensus)
 	})
 }
 
 // mayPause reports whether the part has been paused for less than its limit.
-func (p *preemption) mayPause(l *lease) bool { return l.pausedFor < max(pausedMin, l.runTime(p.s.now)) }
+func (p *preemption) mayPause(l *lease) bool {
+	return l.pausedFor < max(pauseBudgetMin, l.runTime(p.s.now))
+}
 
-// mayHost reports whether a helper may be paused for the job. For jobs other than consensus jobs, that must cost less than a
+// mayPauseHelperFor reports whether a helper may be paused for the job. For jobs other than consensus jobs, that must cost less than a
 // recall, unless all its pauses are brief.
-func (p *preemption) mayHost(helper *lease, j *job) bool {
+func (p *preemption) mayPauseHelperFor(helper *lease, j *job) bool {
 	d := helper.device
-	if helper != d.currentLease() || d.leaseCount() >= min(p.s.config.QueueDepth, 2) || helper.remainingSinceStart(p.s.now) <= pauseAfter || !helper.pausableFor(j) {
+	if helper != d.currentLease() || d.leaseCount() >= min(p.s.config.QueueDepth, 2) || helper.remainingSinceStart(p.s.now) <= pauseAfter || !helper.canPauseFor(j) {
 		return false
 	}
-	forgoesHelpers := d.predictRunTime(j) > recruitFrom && p.s.groups.isJoinable(j, d) && p.s.groups.displaces(j, helper) // No helper can join a guest.
+	forgoesHelpers := d.predictRunTime(j) > recruitTimeMin && p.s.groups.isJoinable(j, d) && p.s.groups.shouldDisplace(j, helper) // No helper can join a guest.
 	if j.Class == Consensus && !j.isAttached() {
 		return !forgoesHelpers && p.mayPause(helper)
 	}
@@ -101,71 +103,71 @@ func (p *preemption) mayHost(helper *lease, j *job) bool {
 	case forgoesHelpers && pause > helper.runTime(p.s.now): // The job has more to lose than the helper.
 		return false
 	}
-	return p.s.groups.pausePays(helper, pause)
+	return p.s.groups.isPauseCheaperThanRecall(helper, pause)
 }
 
-// preemptible reports whether some consensus job might pre-empt the device's running part.
-func (p *preemption) preemptible(d *device) bool {
+// isPreemptible reports whether some consensus job might pre-empt the device's running part.
+func (p *preemption) isPreemptible(d *device) bool {
 	if p.killablePreemptor(d) != nil {
 		return true
 	}
-	l := p.longHead(d)
-	return l != nil && d.preemptor() == nil && (d.canPause && p.mayPause(l) || l.killable(p.s.now))
+	l := p.longRunningLease(d)
+	return l != nil && d.preemptor() == nil && (d.canPause && p.mayPause(l) || l.isKillable(p.s.now))
 }
 
 // preempt grants a consensus job the device of a long part, unless another device is free soon enough.
 func (p *preemption) preempt(j *job) bool {
-	if j.blame.mustRunAlone || j.checks.proofsWanted > 1 || j.isAttached() || !p.s.fairness.isWithinConsensusShare(j.tenant) || !p.s.groups.ready(j) {
+	if j.blame.mustRunAlone || j.checks.proofsWanted > 1 || j.isAttached() || !p.s.fairness.isWithinConsensusShare(j.tenant) || !p.s.groups.lacksOnlyDevices(j) {
 		return false
 	}
 	// The end of a long part is hard to predict, so only other parts count toward sure.
-	sure, likely := durationMax, durationMax
-	var pause, kill, preemptor *lease
+	certainWait, likelyWait := durationMax, durationMax
+	var toPause, toKill, preemptor *lease
 	helperYields := false
 	feasible := p.s.filter(j, forPreempt)
 	for _, d := range p.s.devices {
 		if !feasible.allows(d) {
 			continue
 		}
-		l, wait := p.longHead(d), max(p.s.freeAt(d).Sub(p.s.now), p.s.waitForGPU(d, j))
+		l, wait := p.longRunningLease(d), max(p.s.freeAt(d).Sub(p.s.now), p.s.waitForGPU(d, j))
 		switch head := d.currentLease(); {
 		case head != nil && head.isHelper():
-			helperYields = helperYields || p.mayHost(head, j) || p.s.groups.displaces(j, head)
+			helperYields = helperYields || p.mayPauseHelperFor(head, j) || p.s.groups.shouldDisplace(j, head)
 			if p.yieldsAfterPreemptor(head, j) {
 				if g := p.killablePreemptor(d); g == nil {
-					likely = min(likely, p.preemptorTimeLeft(d))
+					likelyWait = min(likelyWait, p.preemptorTimeLeft(d))
 				} else if preemptor == nil || g.grantedAt.After(preemptor.grantedAt) {
 					preemptor = g
 				}
 			}
 		case l == nil:
 			if p.s.groups.admitsDespiteHold(d, j) {
-				sure = min(sure, wait)
+				certainWait = min(certainWait, wait)
 			}
 		case d.preemptor() != nil:
-			likely = min(likely, d.preemptor().predictRunTime())
+			likelyWait = min(likelyWait, d.preemptor().predictRunTime())
 		case d.leaseCount() >= p.s.config.QueueDepth, p.s.shouldWaitForEarlierWorker(j, d):
-		case l.pausableFor(j):
-			if p.mayPause(l) && (pause == nil || cmp.Or(len(l.job.groupState.helpers)-len(pause.job.groupState.helpers), cmp.Compare(d.predictRunTime(j), pause.device.predictRunTime(j))) < 0) {
-				pause = l
+		case l.canPauseFor(j):
+			if p.mayPause(l) && (toPause == nil || cmp.Or(len(l.job.groupState.helpers)-len(toPause.job.groupState.helpers), cmp.Compare(d.predictRunTime(j), toPause.device.predictRunTime(j))) < 0) {
+				toPause = l
 			}
-		case l.killable(p.s.now) && (kill == nil || l.runTime(p.s.now) < kill.runTime(p.s.now)):
-			kill = l
+		case l.isKillable(p.s.now) && (toKill == nil || l.runTime(p.s.now) < toKill.runTime(p.s.now)):
+			toKill = l
 		}
 		if l != nil {
-			likely = min(likely, l.timeLeft(p.s.now))
+			likelyWait = min(likelyWait, l.timeLeft(p.s.now))
 		}
 	}
 	switch {
-	case pause != nil && sure > pauseAfter && !(helperYields && pause.isCoordinator()):
-		p.pauseFor(j, pause)
-	case helperYields || min(sure, likely) <= longPartThreshold:
+	case toPause != nil && certainWait > pauseAfter && !(helperYields && toPause.isCoordinator()):
+		p.pauseFor(j, toPause)
+	case helperYields || min(certainWait, likelyWait) <= longPartThreshold:
 		return false
 	case preemptor != nil:
 		p.killPreemptor(j, preemptor)
 		return false
-	case kill != nil:
-		p.killFor(j, kill)
+	case toKill != nil:
+		p.killFor(j, toKill)
 	default:
 		return false
 	}
@@ -174,15 +176,15 @@ func (p *preemption) preempt(j *job) bool {
 }
 
 // pauseFor pauses a part, and grants the job its device.
-func (p *preemption) pauseFor(j *job, host *lease) {
-	d := host.device
+func (p *preemption) pauseFor(j *job, paused *lease) {
+	d := paused.device
 	p.s.fairness.recordGrant(j)
 	p.s.counters.Pauses++
 	l := p.s.createLease(j, d, role{})
 	l.setPreemptor(true)
-	l.displacedJob = host.job.ID
+	l.displacedJob = paused.job.ID
 	d.queue = slices.DeleteFunc(d.queue, func(x *lease) bool { return x == l })
-	d.queue = slices.Insert(d.queue, slices.Index(d.queue, host)+1, l)
+	d.queue = slices.Insert(d.queue, slices.Index(d.queue, paused)+1, l)
 	p.s.recordQueueWait(j, p.s.now)
 	p.s.emit(p.s.recordAttempt(l, "pause", fmt.Sprintf("%s: %s is paused for this job", jobKind(j.RateKey, j.Class), OtherJob)))
 }
@@ -201,7 +203,7 @@ func (p *preemption) countKill(j *job, victim *lease, ran time.Duration) {
 func (p *preemption) killFor(j *job, victim *lease) {
 	d := victim.device
 	p.s.fairness.recordGrant(j)
-	victim.job.progressLost += victim.loss(p.s.now)
+	victim.job.progressLost += victim.progressLostByKill(p.s.now)
 	if victim.isCoordinator() && !victim.isInOpenGroup() {
 		victim.job.groupState.disinheritAll()
 	}
@@ -217,9 +219,9 @@ func (p *preemption) killFor(j *job, victim *lease) {
 	p.s.emit(p.s.recordAttempt(l, "grant", "consensus: "+OtherJob+" was stopped for this job"))
 }
 
-// watchConsensus takes back the consensus parts that a long part holds up. A guest is never hedged, so it ends here if
+// revokeDelayedConsensus takes back the consensus parts that a long part holds up. A guest is never hedged, so it ends here if
 // it takes far too long. Another part was granted ahead, because the long part seemed about to end.
-func (p *preemption) watchConsensus(d *device) {
+func (p *preemption) revokeDelayedConsensus(d *device) {
 	if l := d.preemptor(); l != nil {
 		if held := p.s.now.Sub(l.grantedAt) - longPartThreshold - l.job.valuesDownloadTime(); held > l.timeLimit || held > p.s.lateAfter(l.predictRunTime()) && p.s.hasUntriedWorker(l.job) {
 			reason := fmt.Sprintf("%s has not finished the job in %s", d.id, roundDuration(p.s.now.Sub(l.grantedAt)))
@@ -230,7 +232,7 @@ func (p *preemption) watchConsensus(d *device) {
 			p.s.requeueIfNeeded(l.job, reason)
 		}
 	}
-	if head := p.longHead(d); head == nil || head.remainingSinceStart(p.s.now) <= p.s.config.AheadTime {
+	if head := p.longRunningLease(d); head == nil || head.remainingSinceStart(p.s.now) <= p.s.config.AheadTime {
 		return
 	}
 	for _, l := range d.queue {

@@ -50,9 +50,9 @@ func TestKillsStarveNoJob(t *testing.T) {
 func TestAttachedJobIsKilledAtMostTwice(t *testing.T) {
 	l := &lease{job: &job{Job: Job{AttachedBytes: 1}}, device: &device{}, leaseClock: leaseClock{start: start, predicted: time.Minute + 1}, attemptLimit: attemptLimit{timeLimit: time.Hour}}
 	for kills := range 3 {
-		if got := l.killable(start); got != (kills < 2) {
+		if got := l.isKillable(start); got != (kills < 2) {
 			t.Errorf("after %d kills, killable is %v", kills, got)
 		}
-		l.job.progressLost += l.loss(start)
+		l.job.progressLost += l.progressLostByKill(start)
 	}
 }

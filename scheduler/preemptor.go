@@ -54,16 +54,16 @@ func (p *preemption) killablePreemptor(d *device) *lease {
 // yieldsAfterPreemptor reports whether only a guest, which may be cancelled, keeps a helper from making way for a consensus job.
 func (p *preemption) yieldsAfterPreemptor(helper *lease, j *job) bool {
 	d := helper.device
-	if len(d.queue) != 2 || !d.queue[1].isPreemptor() || !p.s.groups.wants(j, d) {
+	if len(d.queue) != 2 || !d.queue[1].isPreemptor() || !p.s.groups.wouldTakeDevice(j, d) {
 		return false
 	}
-	return helper.pausableFor(j) && p.mayPause(helper) || p.s.groups.spares(helper, true)
+	return helper.canPauseFor(j) && p.mayPause(helper) || p.s.groups.canFinishWithout(helper, true)
 }
 
 // killPreemptor cancels a guest for a consensus job, which stays queued.
 func (p *preemption) killPreemptor(j *job, preemptor *lease) {
 	ran := p.s.now.Sub(preemptor.grantedAt)
-	preemptor.job.progressLost += max(ran, killMin)
+	preemptor.job.progressLost += max(ran, killCostMin)
 	p.countKill(j, preemptor, ran)
 	p.s.cancelLease(preemptor, reasonPreempted)
 	p.s.requeueIfNeeded(preemptor.job, reasonPreempted)

@@ -6,7 +6,7 @@ import (
 )
 
 // A helper has its device only because no other job wanted it. It therefore makes way for a job that finds no device. It
-// is paused if that costs less than its price (price.go), and then continues. Otherwise it is recalled, and may join again later.
+// is paused if that costs less than its price (helper_cost.go), and then continues. Otherwise it is recalled, and may join again later.
 
 // waitingJobs returns the first job of each flow, by class and by the turns of the tenants. It returns at most flowsTriedMax jobs.
 func (p *groups) waitingJobs() (jobs []*job) {
@@ -26,13 +26,13 @@ func (p *groups) waitingJobs() (jobs []*job) {
 	return jobs
 }
 
-// wants reports whether a waiting job would be granted the device if that were idle.
-func (p *groups) wants(j *job, d *device) bool {
-	return p.s.allows(forDisplace, j, d) && p.ready(j)
+// wouldTakeDevice reports whether a waiting job would be granted the device if that were idle.
+func (p *groups) wouldTakeDevice(j *job, d *device) bool {
+	return p.s.allows(forDisplace, j, d) && p.lacksOnlyDevices(j)
 }
 
-// ready reports whether a waiting job lacks nothing but devices.
-func (p *groups) ready(j *job) bool {
+// lacksOnlyDevices reports whether a waiting job lacks nothing but devices.
+func (p *groups) lacksOnlyDevices(j *job) bool {
 	if j.isAttached() && !p.s.attachments.mayFeed(j) {
 		return false
 	}
@@ -51,8 +51,8 @@ func helperOn(d *device) *lease {
 	return l
 }
 
-// makeWay pauses or recalls helpers for the jobs that have found no device, and for a hedge.
-func (p *groups) makeWay() {
+// displaceHelpers pauses or recalls helpers for the jobs that have found no device, and for a hedge.
+func (p *groups) displaceHelpers() {
 	if p.s.now.Before(p.s.holdOffUntil) {
 		return
 	}
@@ -64,7 +64,7 @@ func (p *groups) makeWay() {
 		}
 		if l := helperOn(d); l != nil {
 			helpers = append(helpers, l)
-		} else if p.freeing(d) {
+		} else if p.isBeingFreed(d) {
 			freeing = append(freeing, d)
 		}
 	}
@@ -73,10 +73,10 @@ func (p *groups) makeWay() {
 	}
 	for _, j := range p.waitingJobs() {
 		f := j.queuePosition.flow
-		if f.jobs.len() <= p.endingFor(j) {
+		if f.jobs.len() <= p.finishingSoonCount(j) {
 			continue
 		}
-		for j != nil && p.pauseFor(j, helpers) {
+		for j != nil && p.tryPauseHelper(j, helpers) {
 			j = nil
 			if f.jobs.len() > 0 {
 				j = f.jobs.first()
@@ -89,7 +89,7 @@ func (p *groups) makeWay() {
 	if len(freeing) == 0 {
 		p.recallForHedge(helpers)
 	}
-	recalling := slices.ContainsFunc(p.s.devices, p.freeing)
+	recalling := slices.ContainsFunc(p.s.devices, p.isBeingFreed)
 	// No device may be open, so that an oversized job has not been tried.
 	for _, j := range p.waitingJobs() {
 		if p.formingJob == nil && j.groupState.devicesNeeded == 0 && p.needsGroup(j) && slices.ContainsFunc(helpers, func(h *lease) bool { return p.optionalHelper(h.device) != nil }) {
@@ -101,8 +101,8 @@ func (p *groups) makeWay() {
 	}
 }
 
-// endingFor counts the devices for which a long job should wait, because they are about to become free. Short jobs pause a helper at once.
-func (p *groups) endingFor(j *job) (devices int) {
+// finishingSoonCount counts the devices for which a long job should wait, because they are about to become free. Short jobs pause a helper at once.
+func (p *groups) finishingSoonCount(j *job) (devices int) {
 	for _, d := range p.s.devices {
 		last := d.preemptor()
 		if d.leaseCount() == 1 {
@@ -111,23 +111,23 @@ func (p *groups) endingFor(j *job) (devices int) {
 		if last == nil || last.isSplit() || d.predictRunTime(j) <= longPartThreshold {
 			continue
 		}
-		if left := last.predictRunTime() - p.s.now.Sub(last.grantedAt); left.Abs() <= pauseAfter && p.wants(j, d) {
+		if left := last.predictRunTime() - p.s.now.Sub(last.grantedAt); left.Abs() <= pauseAfter && p.wouldTakeDevice(j, d) {
 			devices++
 		}
 	}
 	return devices
 }
 
-// pauseFor pauses a helper for a job, and reports whether it has done so. A pause holds the whole
+// tryPauseHelper pauses a helper for a job, and reports whether it has done so. A pause holds the whole
 // group up, so it prefers a group that is already held up, and then the smallest group.
-func (p *groups) pauseFor(j *job, helpers []*lease) bool {
+func (p *groups) tryPauseHelper(j *job, helpers []*lease) bool {
 	if j.blame.mustRunAlone || j.checks.proofsWanted > 1 {
 		return false
 	}
 	var best *lease
 	bestCost := 0
 	for _, h := range helpers {
-		if h.isCancelled() || h.job == j || !p.s.preemption.mayHost(h, j) || !p.wants(j, h.device) || p.s.shouldWaitForEarlierWorker(j, h.device) {
+		if h.isCancelled() || h.job == j || !p.s.preemption.mayPauseHelperFor(h, j) || !p.wouldTakeDevice(j, h.device) || p.s.shouldWaitForEarlierWorker(j, h.device) {
 			continue
 		}
 		cost := len(h.job.groupState.helpers)
@@ -151,7 +151,7 @@ func (p *groups) pauseFor(j *job, helpers []*lease) bool {
 func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device) []*device {
 	spare := j.tenant.remainingDevices()
 	freeing = slices.DeleteFunc(freeing, func(d *device) bool {
-		if jobs == 0 || spare <= 0 || !p.wants(j, d) {
+		if jobs == 0 || spare <= 0 || !p.wouldTakeDevice(j, d) {
 			return false
 		}
 		jobs, spare = jobs-1, spare-1
@@ -160,7 +160,7 @@ func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device
 	for ; jobs > 0; jobs-- {
 		var best *lease
 		for _, h := range helpers {
-			if (spare > 0 || h.job.tenant == j.tenant) && p.displaces(j, h) && (best == nil || p.cheaper(h, best)) {
+			if (spare > 0 || h.job.tenant == j.tenant) && p.shouldDisplace(j, h) && (best == nil || p.isCheaperToRecall(h, best)) {
 				best = h
 			}
 		}
@@ -170,30 +170,30 @@ func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device
 		if best.job.tenant != j.tenant {
 			spare--
 		}
-		p.chargeRecall(best)
-		p.recall(best, "another job is waiting for the device")
+		p.recordWastedTime(best)
+		p.recallHelper(best, "another job is waiting for the device")
 	}
 	return freeing
 }
 
-// displaces reports whether a waiting job should get a helper's device.
-func (p *groups) displaces(j *job, helper *lease) bool {
-	if helper.isCancelled() || helper.job == j || helper.device.leaseCount() > 1 || !p.spares(helper, j.Class == Consensus) {
+// shouldDisplace reports whether a waiting job should get a helper's device.
+func (p *groups) shouldDisplace(j *job, helper *lease) bool {
+	if helper.isCancelled() || helper.job == j || helper.device.leaseCount() > 1 || !p.canFinishWithout(helper, j.Class == Consensus) {
 		return false
 	}
-	return p.yieldsTo(helper, j) && p.wants(j, helper.device) && !p.s.shouldWaitForEarlierWorker(j, helper.device)
+	return p.isWorthInterrupting(helper, j) && p.wouldTakeDevice(j, helper.device) && !p.s.shouldWaitForEarlierWorker(j, helper.device)
 }
 
-// displacesOwnHelper reports whether a job can make room within its tenant's limit by a recall.
-func (p *groups) displacesOwnHelper(j *job) bool {
+// canDisplaceOwnHelper reports whether a job can make room within its tenant's limit by a recall.
+func (p *groups) canDisplaceOwnHelper(j *job) bool {
 	return j.queued && slices.ContainsFunc(p.s.devices, func(d *device) bool {
 		h := helperOn(d)
-		return h != nil && h.job.tenant == j.tenant && p.displaces(j, h)
+		return h != nil && h.job.tenant == j.tenant && p.shouldDisplace(j, h)
 	})
 }
 
-// yieldsTo is false if the helper is about to finish, unless the job is more urgent.
-func (p *groups) yieldsTo(helper *lease, j *job) bool {
+// isWorthInterrupting is false if the helper is about to finish, unless the job is more urgent.
+func (p *groups) isWorthInterrupting(helper *lease, j *job) bool {
 	return j.Class < helper.job.Class || !helper.hasBegun() || helper.remainingSinceStart(p.s.now) > min(helper.predicted/2, longPartThreshold)
 }
 
@@ -203,9 +203,9 @@ func (p *groups) prefersToWait(j *job, d *device) bool {
 	return p.s.betterToWait(j, d, p.s.now.Add(d.predictRunTime(j)), busyAt)
 }
 
-// cheaper orders helpers for a recall: those of the group with the most members for its tenant's weight go first, and of
+// isCheaperToRecall orders helpers for a recall: those of the group with the most members for its tenant's weight go first, and of
 // them the helper with the least work to repeat.
-func (p *groups) cheaper(a, b *lease) bool {
+func (p *groups) isCheaperToRecall(a, b *lease) bool {
 	load := func(l *lease) float64 {
 		live := 0
 		for _, h := range l.job.groupState.helpers {
@@ -218,19 +218,19 @@ func (p *groups) cheaper(a, b *lease) bool {
 	if load(a) != load(b) {
 		return load(a) > load(b)
 	}
-	return cmp.Or(cmp.Compare(p.priceOf(a).repeated, p.priceOf(b).repeated), b.grantedAt.Compare(a.grantedAt)) < 0
+	return cmp.Or(cmp.Compare(p.costOfLosing(a).catchUp, p.costOfLosing(b).catchUp), b.grantedAt.Compare(a.grantedAt)) < 0
 }
 
-// spares reports whether the rest of a group has the memory to finish without a helper. A job that fits no single device
+// canFinishWithout reports whether the rest of a group has the memory to finish without a helper. A job that fits no single device
 // is overloaded only for an urgent job.
-func (p *groups) spares(helper *lease, urgent bool) bool {
+func (p *groups) canFinishWithout(helper *lease, urgent bool) bool {
 	j, maxBlocks := helper.job, 0
 	for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
 		if l != helper && l.group == helper.group && !l.isCancelled() {
 			maxBlocks += l.maxBlocks()
 		}
 	}
-	return maxBlocks >= j.SplitProfile.Blocks || (urgent || !p.isOversized(j)) && (maxBlocks == 0 || overload*maxBlocks >= j.SplitProfile.Blocks)
+	return maxBlocks >= j.SplitProfile.Blocks || (urgent || !p.isOversized(j)) && (maxBlocks == 0 || overloadFactor*maxBlocks >= j.SplitProfile.Blocks)
 }
 
 // recallForHedge recalls a helper if a proof without helpers is late, and no device is idle for its hedge.
@@ -243,22 +243,22 @@ func (p *groups) recallForHedge(helpers []*lease) {
 		j := l.job
 		for _, h := range helpers {
 			e := h.device
-			if h.isCancelled() || e.leaseCount() > 1 || h.remainingSinceStart(p.s.now) <= longPartThreshold || !p.spares(h, false) {
+			if h.isCancelled() || e.leaseCount() > 1 || h.remainingSinceStart(p.s.now) <= longPartThreshold || !p.canFinishWithout(h, false) {
 				continue
 			}
-			if e.predictRunTime(j) < l.remainingSinceStart(p.s.now) && p.s.allows(forHedge, j, e) && p.wants(j, e) {
-				p.recall(h, "a late job needs the device for a second attempt")
+			if e.predictRunTime(j) < l.remainingSinceStart(p.s.now) && p.s.allows(forHedge, j, e) && p.wouldTakeDevice(j, e) {
+				p.recallHelper(h, "a late job needs the device for a second attempt")
 				return
 			}
 		}
 	}
 }
 
-// recall takes a helper out of its group.
-func (p *groups) recall(l *lease, reason string) {
+// recallHelper takes a helper out of its group.
+func (p *groups) recallHelper(l *lease, reason string) {
 	p.s.counters.Recalls++
 	p.s.recordDecision(Decision{Kind: "recall", Job: l.job.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
 	p.s.cancelLease(l, reason)
 	l.job.groupState.disinherit(l.device.id)
-	l.device.mayJoinAt = p.s.now.Add(settleFor)
+	l.device.mayJoinAt = p.s.now.Add(joinCooldown)
 }

@@ -9,88 +9,88 @@ import (
 // work instead of sharing it. A long job therefore gets its share of the devices before it begins.
 
 const (
-	// recruitFrom is the predicted time from which a job waits for its helpers.
-	recruitFrom = 30 * time.Second
+	// recruitTimeMin is the predicted time from which a job waits for its helpers.
+	recruitTimeMin = 30 * time.Second
 	// recruitWait is how long it waits for them, beyond the time for which its own device may still be busy.
 	recruitWait = time.Second
 )
 
-// recruit is for a job that is about to be granted to a device. It recalls the helpers that the job should begin with,
+// recruitHelpers is for a job that is about to be granted to a device. It recalls the helpers that the job should begin with,
 // and reports whether the job must wait for devices to become free.
-func (p *groups) recruit(j *job, first *device) (wait bool) {
-	if first.predictRunTime(j) < recruitFrom || !p.isJoinable(j, first) || len(j.leases)+len(j.groupState.helpers)+len(j.blame.avoided) > 0 {
+func (p *groups) recruitHelpers(j *job, first *device) (wait bool) {
+	if first.predictRunTime(j) < recruitTimeMin || !p.isJoinable(j, first) || len(j.leases)+len(j.groupState.helpers)+len(j.blame.avoided) > 0 {
 		return false
 	}
 	if p.s.now.Sub(j.groupState.recruitedAt) > p.s.config.rebalanceGain() {
-		if j.groupState.moreComing || p.otherJobsWait(j) || !p.recallShare(j, first) {
+		if j.groupState.moreComing || p.otherJobsWait(j) || !p.recallFairShare(j, first) {
 			return false
 		}
 		j.groupState.recruitedAt = p.s.now
 	}
-	if p.s.now.Sub(j.groupState.recruitedAt) > p.s.config.AheadTime+recruitWait || first.leaseCount() == 0 && !slices.ContainsFunc(p.s.devices, p.freeing) {
+	if p.s.now.Sub(j.groupState.recruitedAt) > p.s.config.AheadTime+recruitWait || first.leaseCount() == 0 && !slices.ContainsFunc(p.s.devices, p.isBeingFreed) {
 		return false
 	}
 	j.decision = waitingFor(WaitRecruits)
 	return true
 }
 
-// freeing reports whether the device has nothing but a helper that was recalled.
-func (p *groups) freeing(d *device) bool {
+// isBeingFreed reports whether the device has nothing but a helper that was recalled.
+func (p *groups) isBeingFreed(d *device) bool {
 	return d.leaseCount() == 1 && len(d.queue) == 1 && d.queue[0].isHelper() && d.queue[0].isCancelled() && p.s.isUsable(d)
 }
 
-// recallShare recalls helpers for a new job, as far as the job gains more than their groups lose. It reports whether the
+// recallFairShare recalls helpers for a new job, as far as the job gains more than their groups lose. It reports whether the
 // job will have any helper.
-func (p *groups) recallShare(j *job, first *device) bool {
+func (p *groups) recallFairShare(j *job, first *device) bool {
 	idle := p.appendIdleHelpers(j, []*device{first})
 	without := p.bestEnlargement(j, idle, &groupPlan{devices: idle[:1], timeFraction: 1})
-	offers, quota := p.offers(j, idle)
+	candidates, quota := p.recallCandidates(j, idle)
 	var taken, best []*lease
-	var bar time.Duration
-	for len(offers) > 0 && len(idle)+len(taken) < quota {
-		at := p.cheapestOffer(j, offers, taken)
-		taken, offers = append(taken, offers[at]), slices.Delete(offers, at, at+1)
+	var gainThreshold time.Duration
+	for len(candidates) > 0 && len(idle)+len(taken) < quota {
+		at := p.cheapestCandidate(j, candidates, taken)
+		taken, candidates = append(taken, candidates[at]), slices.Delete(candidates, at, at+1)
 		g := p.planGroup(j, p.appendHelpers(j, slices.Clone(idle), devicesOf(taken)))
 		if g == nil || !p.isWorthEnlarging(j, g, without) {
 			continue
 		}
-		if gain := without.predictRunTime(j) - g.predictRunTime(j) - p.priceOfMove(taken, j); gain > bar {
-			best, bar = taken, gain
+		if gain := without.predictRunTime(j) - g.predictRunTime(j) - p.costOfMove(taken, j); gain > gainThreshold {
+			best, gainThreshold = taken, gain
 		}
 	}
 	for _, h := range best {
-		p.recall(h, "another proof gains more from the device")
+		p.recallHelper(h, "another proof gains more from the device")
 	}
 	return len(best) > 0 || len(without.devices) > 1
 }
 
-// offers returns the quota of a new job, and the helpers that it may take: those of its own tenant, and those that other
+// recallCandidates returns the quota of a new job, and the helpers that it may take: those of its own tenant, and those that other
 // tenants have beyond their quotas. idle has the devices that the job gets anyway.
-func (p *groups) offers(j *job, idle []*device) (helpers []*lease, quota int) {
-	running, _ := p.survey()
-	prospect := &lease{job: j, device: idle[0], leaseClock: leaseClock{start: p.s.now, predicted: idle[0].predictRunTime(j)}}
-	claims := p.claims(append(running, prospect), len(idle)-1)
-	quota = claims[slices.IndexFunc(claims, func(c *claim) bool { return c.lease == prospect })].quota
-	for _, c := range claims {
+func (p *groups) recallCandidates(j *job, idle []*device) (helpers []*lease, quota int) {
+	running, _ := p.growableAndIdle()
+	hypothetical := &lease{job: j, device: idle[0], leaseClock: leaseClock{start: p.s.now, predicted: idle[0].predictRunTime(j)}}
+	quotas := p.computeQuotas(append(running, hypothetical), len(idle)-1)
+	quota = quotas[slices.IndexFunc(quotas, func(c *groupQuota) bool { return c.lease == hypothetical })].quota
+	for _, c := range quotas {
 		if c.job.tenant == j.tenant {
 			c.quota = 1
 		}
 	}
-	helpers = slices.DeleteFunc(p.surplusOf(claims), func(h *lease) bool {
+	helpers = slices.DeleteFunc(p.allSurplusHelpers(quotas), func(h *lease) bool {
 		return !p.s.allows(forJoin, j, h.device) || !p.compatible(idle[0], h.device)
 	})
 	return helpers, min(quota, j.tenant.remainingDevices())
 }
 
-// cheapestOffer returns the index of the helper whose move costs least after the moves of others.
-func (p *groups) cheapestOffer(j *job, offers, taken []*lease) int {
+// cheapestCandidate returns the index of the helper whose move costs least after the moves of others.
+func (p *groups) cheapestCandidate(j *job, candidates, taken []*lease) int {
 	best, least := -1, durationMax
-	for i, h := range offers {
-		if i > 0 && offers[i-1].group == h.group { // A group gives up its latest helper first.
+	for i, h := range candidates {
+		if i > 0 && candidates[i-1].group == h.group { // A group gives up its latest helper first.
 			continue
 		}
 		same := slices.DeleteFunc(slices.Clone(taken), func(l *lease) bool { return l.group != h.group })
-		if cost := p.priceOfMove(append(same, h), j) - p.priceOfMove(same, j); best < 0 || cost < least {
+		if cost := p.costOfMove(append(same, h), j) - p.costOfMove(same, j); best < 0 || cost < least {
 			best, least = i, cost
 		}
 	}

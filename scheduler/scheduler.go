@@ -117,10 +117,10 @@ func (s *Scheduler) Step(now time.Time, e Event) []Action {
 	s.allot()
 	s.placeQueuedJobs()
 	s.groups.rescue()
-	s.groups.makeWay()
+	s.groups.displaceHelpers()
 	s.steal()
 	s.hedge()
-	s.groups.grow()
+	s.groups.growGroups()
 	s.scheduleTick()
 	out := s.actions
 	s.actions = nil

@@ -261,7 +261,7 @@ func (p *groups) otherJobsWait(j *job) bool {
 		}
 	}
 	return slices.ContainsFunc(others, func(k *job) bool {
-		if k.tenant.remainingDevices() <= 0 && !p.displacesOwnHelper(k) {
+		if k.tenant.remainingDevices() <= 0 && !p.canDisplaceOwnHelper(k) {
 			return false
 		}
 		return len(idle) == 0 || p.isOversized(k) || slices.ContainsFunc(idle, p.s.filter(k, forCapacity).allows)

@@ -28,8 +28,8 @@ const (
 	logShardsMax = 5
 	// threadsMax is the most threads with which a device proves a tenant's circuit. A recorded Shape covers no more.
 	threadsMax = 32
-	// overload is how many times its room a device can own after others are lost. It computes the excess again in every step.
-	overload = 2
+	// overloadFactor is how many times its room a device can own after others are lost. It computes the excess again in every step.
+	overloadFactor = 2
 	// finerGain is the fraction of the time that smaller shards must save.
 	finerGain = 0.03
 )

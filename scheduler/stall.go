@@ -121,7 +121,7 @@ func (p *groups) stepTimedOut(c *lease, awaited int) {
 // noteIfAlone makes the present step an unaided step, if all helpers have left a coordinator that has the memory to continue.
 func (p *groups) noteIfAlone(c *lease) {
 	seen := &c.progress
-	if !c.isCoordinator() || seen.unaidedWork > 0 || p.shareOf(c) >= stuckShare {
+	if !c.isCoordinator() || seen.unaidedWork > 0 || p.timeFractionOf(c) >= stuckTimeFraction {
 		return
 	}
 	if !slices.ContainsFunc(c.group.participants[1:], func(at participantRecord) bool { return !at.Left }) {
@@ -141,7 +141,7 @@ func (p *groups) stepOverdue(c *lease) {
 			hasHeir = true
 			continue
 		}
-		p.recall(h, "the coordinator has made no step since its helpers joined")
+		p.recallHelper(h, "the coordinator has made no step since its helpers joined")
 	}
 	if (hasHeir || p.needsRestart(c)) && (seen.stepless-seen.excused)/overdueFactor > p.stepLimit(c) {
 		p.hung(c, fmt.Sprintf("the coordinator %s has made no step for %s", c.device.id, roundDuration(seen.stepless)))
@@ -215,10 +215,10 @@ func (p *groups) stepWork(c *lease) time.Duration {
 // stepShare is the largest fraction of the whole proof's time that one step should take. An overloaded group takes longer than
 // one device, but only because it repeats work in every step.
 func (p *groups) stepShare(c *lease) float64 {
-	if len(c.groupLeases()) == 1 && p.shareOf(c) < stuckShare {
-		return min(p.shareOf(c), 1)
+	if len(c.groupLeases()) == 1 && p.timeFractionOf(c) < stuckTimeFraction {
+		return min(p.timeFractionOf(c), 1)
 	}
-	return min(p.shareOf(c)+c.group.keyFraction, sharedStepMax)
+	return min(p.timeFractionOf(c)+c.group.keyFraction, sharedStepMax)
 }
 
 // pairTime is a cautious prediction of the whole proof on a coordinator and its slowest helper. Two equal members gain at least

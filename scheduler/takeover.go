@@ -150,9 +150,9 @@ func (p *groups) successors(j *job, usedFor purpose) (devices []*device) {
 	}
 	all := devices
 	if allSupportJoins(devices) {
-		all = p.withinLimits(j, j.groupState.latest, p.appendIdleHelpers(j, slices.Clone(devices)), len(devices))
+		all = p.limitToMaxWorkers(j, j.groupState.latest, p.appendIdleHelpers(j, slices.Clone(devices)), len(devices))
 	}
-	if overload*totalMaxBlocks(j, all[:min(len(all), limit)]) < j.SplitProfile.Blocks {
+	if overloadFactor*totalMaxBlocks(j, all[:min(len(all), limit)]) < j.SplitProfile.Blocks {
 		return nil
 	}
 	return devices

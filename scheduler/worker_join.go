@@ -216,8 +216,8 @@ func (r Resident) adoptionOrder() int {
 // isPreemptorOn tells whether the part may run while another part of the device is paused. Only a helper is paused for a job
 // of another class than consensus. A guest that has outlasted its helper stays a guest, because its worker cannot pause it.
 func (r Resident) isPreemptorOn(d *device, j *job) bool {
-	hosts := func(l *lease) bool { return l.job != j && l.isRunning() && !l.isCancelled() }
-	outlasted := r.Started && !slices.ContainsFunc(d.queue, hosts)
+	isPausedPart := func(l *lease) bool { return l.job != j && l.isRunning() && !l.isCancelled() }
+	outlasted := r.Started && !slices.ContainsFunc(d.queue, isPausedPart)
 	return r.Preempts && !r.Finished && (j.Class == Consensus || helperOn(d) != nil || outlasted)
 }
 

@@ -10,31 +10,31 @@ import (
 // chosen by that price, a group's predicted end follows it, and a group that has paid it in vain becomes slow to admit devices.
 
 const (
-	// traceShare is the part of a proof's extension that is assumed to be for the traces.
-	traceShare = 0.6
-	// commitShare is the part of the work on a shard that a large commitment takes. Most of a proof's time is spent in such steps.
-	commitShare = 0.4
-	// barriers is about how often the members of a group wait for each other during a proof.
-	barriers = 6
-	// overlapByChance is the part of the time in which a further helper may be paused without counting as a regular loss.
-	overlapByChance = 0.25
+	// traceFraction is the part of a proof's extension that is assumed to be for the traces.
+	traceFraction = 0.6
+	// commitFraction is the part of the work on a shard that a large commitment takes. Most of a proof's time is spent in such steps.
+	commitFraction = 0.4
+	// barrierCount is about how often the members of a group wait for each other during a proof.
+	barrierCount = 6
+	// pauseOverlapTolerance is the part of the time in which a further helper may be paused without counting as a regular loss.
+	pauseOverlapTolerance = 0.25
 )
 
-// price is the delay of a group that loses some helpers.
-type price struct {
-	repeated time.Duration // The other members catch up with the shards of those helpers.
-	slower   time.Duration // Fewer members share the remaining work.
+// helperLossCost is the delay of a group that loses some helpers.
+type helperLossCost struct {
+	catchUp  time.Duration // The other members catch up with the shards of those helpers.
+	slowdown time.Duration // Fewer members share the remaining work.
 }
 
-func (c price) total() time.Duration { return c.repeated + c.slower }
+func (c helperLossCost) total() time.Duration { return c.catchUp + c.slowdown }
 
-// priceOf predicts the delay of a group that loses these helpers, which all have one roster. It does not count on their return,
+// costOfLosing predicts the delay of a group that loses these helpers, which all have one roster. It does not count on their return,
 // because other jobs may keep their devices, and the last steps admit no newcomers.
-func (p *groups) priceOf(lost ...*lease) (cost price) {
+func (p *groups) costOfLosing(lost ...*lease) (cost helperLossCost) {
 	j, r := lost[0].job, lost[0].group
 	c := j.coordinator(r)
 	if c == nil {
-		return price{}
+		return helperLossCost{}
 	}
 	staying := slices.DeleteFunc(c.groupLeases(), func(l *lease) bool { return slices.Contains(lost, l) })
 	var kept, orphaned int // shards
@@ -53,23 +53,23 @@ func (p *groups) priceOf(lost ...*lease) (cost price) {
 	}
 	if orphaned > 0 {
 		each := float64(orphaned) / float64((kept+orphaned)*len(staying))
-		cost.repeated = min(p.inheritance(c, each, left), worked)
+		cost.catchUp = min(p.catchUpTime(c, each, left), worked)
 	}
 	slowdown := float64(len(lost)) / float64(len(staying))
 	if g := p.planWithDivision(j, devicesOf(staying), r); g != nil {
-		slowdown = max(g.timeFraction/p.shareOf(c)-1, 0)
+		slowdown = max(g.timeFraction/p.timeFractionOf(c)-1, 0)
 	}
-	cost.slower = clampDuration(float64(shared) * slowdown)
+	cost.slowdown = clampDuration(float64(shared) * slowdown)
 	return cost
 }
 
-// inheritance predicts how long a member needs to catch up with a further fraction of the proof's shards. It extends their whole
+// catchUpTime predicts how long a member needs to catch up with a further fraction of the proof's shards. It extends their whole
 // blocks, and computes the shards in the present step. It does not hash their earlier commitments again.
-func (p *groups) inheritance(c *lease, fraction float64, left time.Duration) time.Duration {
+func (p *groups) catchUpTime(c *lease, fraction float64, left time.Duration) time.Duration {
 	h := c.job.SplitProfile
 	wholeParts := func(parts int) float64 { return math.Ceil(fraction*float64(parts)) / float64(parts) }
-	extension := h.Extension * p.extended(c, left) * wholeParts(h.Blocks)
-	step := (1 - h.Repeated - h.Extension) * commitShare * wholeParts(1<<c.group.division.LogShards)
+	extension := h.Extension * p.extendedFraction(c, left) * wholeParts(h.Blocks)
+	step := (1 - h.Repeated - h.Extension) * commitFraction * wholeParts(1<<c.group.division.LogShards)
 	return clampDuration(float64(c.device.predictRunTime(c.job)) * (extension + step))
 }
 
@@ -82,32 +82,32 @@ func (l *lease) workLeft(now time.Time) time.Duration {
 	return l.timeLeft(now.Add(-paused))
 }
 
-// extended is the part of a block's extension that a member must have made, if its group still needs so much time.
-func (p *groups) extended(c *lease, left time.Duration) float64 {
-	return max(1-float64(left)/(float64(c.device.predictRunTime(c.job))*p.shareOf(c)), traceShare)
+// extendedFraction is the part of a block's extension that a member must have made, if its group still needs so much time.
+func (p *groups) extendedFraction(c *lease, left time.Duration) float64 {
+	return max(1-float64(left)/(float64(c.device.predictRunTime(c.job))*p.timeFractionOf(c)), traceFraction)
 }
 
-// priceOfMove is the delay of all groups that give helpers up to a job. Only the job's own tenant is paid for becoming slower,
+// costOfMove is the delay of all groups that give helpers up to a job. Only the job's own tenant is paid for becoming slower,
 // because no other tenant has a right to the devices.
-func (p *groups) priceOfMove(helpers []*lease, to *job) (delay time.Duration) {
+func (p *groups) costOfMove(helpers []*lease, to *job) (delay time.Duration) {
 	for i, h := range helpers {
 		ofOtherGroup := func(l *lease) bool { return l.group != h.group }
 		group := slices.DeleteFunc(slices.Clone(helpers), ofOtherGroup)
 		if slices.Index(helpers, group[0]) < i {
 			continue
 		}
-		cost := p.priceOf(group...)
-		delay += cost.repeated
+		cost := p.costOfLosing(group...)
+		delay += cost.catchUp
 		if h.job.tenant == to.tenant {
-			delay += cost.slower
+			delay += cost.slowdown
 		}
 	}
 	return delay
 }
 
-// pausePays reports whether a pause of that length delays a helper's group less than a recall. Pauses are expected to continue
+// isPauseCheaperThanRecall reports whether a pause of that length delays a helper's group less than a recall. Pauses are expected to continue
 // as they have come so far. They are therefore compared with the price of as many helpers as are usually paused together.
-func (p *groups) pausePays(helper *lease, pause time.Duration) bool {
+func (p *groups) isPauseCheaperThanRecall(helper *lease, pause time.Duration) bool {
 	c := helper.job.coordinator(helper.group)
 	if c == nil {
 		return false
@@ -121,22 +121,22 @@ func (p *groups) pausePays(helper *lease, pause time.Duration) bool {
 		paused += min(h.pausedFor, heldUp)
 	}
 	// The number is rounded up, because the pauses continue if fewer helpers are recalled.
-	together := min(max(int(math.Ceil(float64(paused)/float64(heldUp)-overlapByChance)), 1), len(others)+1)
+	together := min(max(int(math.Ceil(float64(paused)/float64(heldUp)-pauseOverlapTolerance)), 1), len(others)+1)
 
 	// The other members work on until the next barrier, so brief pauses of different helpers do not add up.
-	interval := float64(c.device.predictRunTime(c.job)) * p.shareOf(c) / barriers
+	interval := float64(c.device.predictRunTime(c.job)) * p.timeFractionOf(c) / barrierCount
 	delayed := helper.pausedFor + clampDuration(float64(helper.progress.heldUp-helper.pausedFor)*min(float64(pause)/interval, 1))
 	worked := max(helper.runTime(p.s.now)+helper.pausedFor-delayed, pause)
 	further := clampDuration(float64(max(c.workLeft(p.s.now), pause)) * float64(delayed) / float64(worked))
-	return max(pause-underWay, 0)+further <= p.priceOf(append(others[:together-1], helper)...).total()
+	return max(pause-underWay, 0)+further <= p.costOfLosing(append(others[:together-1], helper)...).total()
 }
 
-// chargeRecall adds the wasted part of a recalled helper's time to its group's debt, and subtracts the useful part. Helpers that
+// recordWastedTime adds the wasted part of a recalled helper's time to its group's debt, and subtracts the useful part. Helpers that
 // have joined together count once. The group then admits only devices that have been free for as long as the debt. One recall
 // says little about the next, so the latest increase does not count yet.
-func (p *groups) chargeRecall(helper *lease) {
+func (p *groups) recordWastedTime(helper *lease) {
 	stay := p.s.now.Sub(helper.grantedAt)
-	useful := max(min(stay, p.s.now.Sub(helper.warmAt))-p.priceOf(helper).repeated, 0)
+	useful := max(min(stay, p.s.now.Sub(helper.warmAt))-p.costOfLosing(helper).catchUp, 0)
 	wasted := stay - useful
 	r := helper.group
 	r.wastedTime = max(helper.wastedTimeAtJoin+wasted-useful, 0)
