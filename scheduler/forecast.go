@@ -51,7 +51,7 @@ func idleCluster(c Config, level uint32, offer Device, workers int) *Scheduler {
 		id := WorkerID(fmt.Sprintf("%04d", i))
 		offer.ID = DeviceID(id + "/0")
 		s.Step(s.now, WorkerJoined{Worker: id, Build: c.Build, Level: level, Plans: AllPlans, Devices: []Device{offer}})
-		s.groups.measureLink(s.workers[id], c.SplitBandwidth)
+		s.groups.recordLinkRate(s.workers[id], c.SplitBandwidth)
 	}
 	return s
 }

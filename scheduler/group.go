@@ -48,11 +48,11 @@ type jobGroupState struct {
 	helpers []*lease
 	// latest is the roster of the latest attempt that has had helpers, or nil.
 	latest *group
-	// deserted is last if all helpers have lost its coordinator, which has no lease.
-	deserted *group
-	// heirs are the helpers' devices that may have results of that attempt, and could take over from its coordinator.
+	// coordinatorLost is last if all helpers have lost its coordinator, which has no lease.
+	coordinatorLost *group
+	// takeoverCandidates are the helpers' devices that may have results of that attempt, and could take over from its coordinator.
 	// There are fewer than ParticipantsMax.
-	heirs []DeviceID
+	takeoverCandidates []DeviceID
 	// devicesNeeded is the number of devices that the group needs while the job is in groups.pendingJobs, and otherwise 0.
 	devicesNeeded int
 	// failures counts the coordinators that have crashed or hung, and the helpers that have held a step up beyond its limit.
@@ -75,14 +75,14 @@ type jobGroupState struct {
 
 func (g *jobGroupState) addHelper(l *lease) {
 	if g.latest != l.group {
-		g.latest, g.heirs = l.group, nil
+		g.latest, g.takeoverCandidates = l.group, nil
 	}
 	g.helpers = append(g.helpers, l)
-	g.disinherit(l.device.id)
-	if len(g.heirs) == ParticipantsMax-1 {
-		g.heirs = slices.Delete(g.heirs, 0, 1)
+	g.removeTakeoverCandidate(l.device.id)
+	if len(g.takeoverCandidates) == ParticipantsMax-1 {
+		g.takeoverCandidates = slices.Delete(g.takeoverCandidates, 0, 1)
 	}
-	g.heirs = append(g.heirs, l.device.id)
+	g.takeoverCandidates = append(g.takeoverCandidates, l.device.id)
 }
 
 // removeHelper does nothing if the lease is not a helper's.
@@ -90,19 +90,19 @@ func (g *jobGroupState) removeHelper(l *lease) {
 	g.helpers = slices.DeleteFunc(g.helpers, func(x *lease) bool { return x == l })
 }
 
-// disinherit records that the device no longer has results of the job.
-func (g *jobGroupState) disinherit(id DeviceID) {
-	g.heirs = slices.DeleteFunc(g.heirs, func(x DeviceID) bool { return x == id })
+// removeTakeoverCandidate records that the device no longer has results of the job.
+func (g *jobGroupState) removeTakeoverCandidate(id DeviceID) {
+	g.takeoverCandidates = slices.DeleteFunc(g.takeoverCandidates, func(x DeviceID) bool { return x == id })
 }
 
-// disinheritAll keeps the former helpers from taking over.
-func (g *jobGroupState) disinheritAll() { g.heirs = nil }
+// clearTakeoverCandidates keeps the former helpers from taking over.
+func (g *jobGroupState) clearTakeoverCandidates() { g.takeoverCandidates = nil }
 
 // resetSplitting lets the job be split as if it had had no group. Its former helpers do not take over.
-func (g *jobGroupState) resetSplitting() { g.splitDisabled, g.heirs = false, nil }
+func (g *jobGroupState) resetSplitting() { g.splitDisabled, g.takeoverCandidates = false, nil }
 
 // disableSplitting makes the next attempt whole, if a single device can prove the job.
-func (g *jobGroupState) disableSplitting() { g.splitDisabled, g.heirs = true, nil }
+func (g *jobGroupState) disableSplitting() { g.splitDisabled, g.takeoverCandidates = true, nil }
 
 // role is a lease's position in a group. It is zero for a whole proof.
 type role struct {
@@ -197,7 +197,7 @@ func allSupportJoins(devices []*device) bool {
 
 // addParticipants gives each device a lease with a seat of a new roster. The first device coordinates.
 func (p *groups) addParticipants(j *job, r *group, devices []*device, shares []int) (leases []*lease) {
-	j.groupState.latest, j.groupState.heirs = r, nil
+	j.groupState.latest, j.groupState.takeoverCandidates = r, nil
 	for i, d := range devices {
 		leaseRole := role{roleKind: asHelper, group: r, timeFraction: r.timeFraction + r.keyFraction}
 		if i == 0 {
@@ -224,14 +224,14 @@ func (p *groups) sendGrants(leases []*lease, resumes bool, reason string) {
 	p.s.counters.Splits++
 }
 
-// leaseLost updates a group after one of its leases has ended without a result.
-func (p *groups) leaseLost(l *lease, reason string) {
+// handleLeaseLost updates a group after one of its leases has ended without a result.
+func (p *groups) handleLeaseLost(l *lease, reason string) {
 	switch {
 	case l.isHelper():
-		p.helperLost(l)
+		p.handleHelperLost(l)
 	case l.isCoordinator():
 		if l.job.leasesNeeded() > 0 { // A hedge may go on.
-			p.holdHeirs(l.job, 2*p.s.config.Lease)
+			p.holdTakeoverCandidates(l.job, 2*p.s.config.Lease)
 		}
 		if l.group == l.job.groupState.latest && (l.group.participants[0].missingSince.IsZero() || l.job.leasesNeeded() <= 0) {
 			p.cancelHelpers(l.job, "the coordinator is gone: "+reason)
@@ -239,13 +239,13 @@ func (p *groups) leaseLost(l *lease, reason string) {
 	}
 }
 
-// helperLost frees the seat of a helper, unless its worker may return, and predicts the group's end again.
-func (p *groups) helperLost(l *lease) {
+// handleHelperLost frees the seat of a helper, unless its worker may return, and predicts the group's end again.
+func (p *groups) handleHelperLost(l *lease) {
 	at := &l.group.participants[l.rank]
 	l.group.helperWasLost, at.Left = true, at.missingSince.IsZero()
 	at.hasResults = l.progress.steps > 0 && !p.s.now.Before(l.warmAt)
 	if l.job.isAttached() && !l.isFed() { // It has nothing to take over with.
-		l.job.groupState.disinherit(l.device.id)
+		l.job.groupState.removeTakeoverCandidate(l.device.id)
 	}
 	c := l.job.coordinator(l.group)
 	if c == nil {

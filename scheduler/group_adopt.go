@@ -15,7 +15,7 @@ func (p *groups) keepRankAfterExpiry(l *lease) {
 		l.group.participants[l.rank].missingSince = p.s.now
 		l.group.participants[l.rank].leaseExpiredHere = true
 		if l.unreachable && !l.job.hasHelpers(l.group) { // Its former helpers keep their traces only briefly.
-			l.job.groupState.deserted = l.group
+			l.job.groupState.coordinatorLost = l.group
 		}
 	}
 }
@@ -102,13 +102,13 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	at := &known.participants[r.Rank]
 	at.missingSince = time.Time{}
 	at.Left = false
-	j.groupState.deserted = nil
+	j.groupState.coordinatorLost = nil
 	if r.IsCoordinator && j.hasOtherGroup(known) { // It continues alone, as a hedge.
 		for i := 1; i < len(known.participants); i++ {
 			known.participants[i].Left, known.participants[i].missingSince = true, time.Time{}
 		}
 	} else if r.IsCoordinator && j.groupState.latest != known {
-		j.groupState.latest, j.groupState.heirs = known, nil
+		j.groupState.latest, j.groupState.takeoverCandidates = known, nil
 	}
 	does := asWhole
 	if r.Helps {

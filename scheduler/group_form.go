@@ -40,7 +40,7 @@ func (p *groups) earliestGroup(j *job) []*device {
 		return group
 	}
 	for _, coordinator := range candidates {
-		unfit := func(d *device) bool { return !p.compatible(coordinator, d) }
+		unfit := func(d *device) bool { return !p.canHelp(coordinator, d) }
 		others := slices.DeleteFunc(slices.Clone(candidates), unfit)
 		group = p.earliestGroupAmong(j, others, len(slices.DeleteFunc(slices.Clone(candidates[:empty]), unfit)))
 		if at := slices.Index(group, coordinator); at > 0 {
@@ -74,7 +74,7 @@ func (p *groups) hasRecentlyFailed(j *job, d *device) bool {
 }
 
 func (p *groups) allReachCoordinator(group []*device) bool {
-	return !slices.ContainsFunc(group, func(d *device) bool { return !p.compatible(group[0], d) })
+	return !slices.ContainsFunc(group, func(d *device) bool { return !p.canHelp(group[0], d) })
 }
 
 // candidates returns the devices that a group for the job may have, in the order of their ranks, and how many of them

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// coordinatorReported handles a coordinator's report. It returns false if the report must also be handled like that of
+// handleCoordinatorReport handles a coordinator's report. It returns false if the report must also be handled like that of
 // a whole proof.
-func (p *groups) coordinatorReported(l *lease, r Report) bool {
+func (p *groups) handleCoordinatorReport(l *lease, r Report) bool {
 	j := l.job
 	reason := fmt.Sprintf("%s on %s, the coordinator: %s", r.Outcome, l.device.id, truncateReason(r.Reason))
 	p.s.counters.StolenShards += uint64(max(r.StolenShards, 0))
@@ -17,10 +17,10 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 	}
 	for rank, at := range l.group.participants {
 		if slices.Contains(r.Unreached, at.Device) && (!at.Left || !l.isInOpenGroup()) {
-			p.unreached(l, rank)
+			p.handleUnreachedHelper(l, rank)
 		}
 	}
-	lostHelper := p.lostHelper(l)
+	lostHelper := p.detectLostHelper(l)
 	for _, h := range l.groupLeases()[1:] {
 		// Their reports are on the way, with their journals.
 		h.dismissed = r.Outcome == Proved || r.InvalidProof
@@ -31,52 +31,52 @@ func (p *groups) coordinatorReported(l *lease, r Report) bool {
 	switch {
 	case r.Outcome == Crashed && !r.InvalidProof:
 		j.groupState.crashes++
-		p.coordinatorFailed(l, reason)
+		p.handleCoordinatorFailure(l, reason)
 	case r.Outcome == Crashed, r.Outcome == OutOfMemory, r.Outcome == TimeLimit:
-		p.groupFailed(l, r, reason)
+		p.handleGroupFailure(l, r, reason)
 	case r.Outcome == Declined:
-		return p.coordinatorDeclined(l, r, lostHelper, reason)
+		return p.handleCoordinatorDeclined(l, r, lostHelper, reason)
 	case r.Outcome == InvalidWitness:
 		j.groupState.disableSplitting()
 		return false
 	case l.group.resumed && (r.Outcome == Unavailable || r.Outcome == FeedStalled): // It has lost the traces, but other helpers have them.
-		p.holdHeirs(j, 2*p.s.config.Lease)
+		p.holdTakeoverCandidates(j, 2*p.s.config.Lease)
 		return false
 	default:
-		j.groupState.heirs = nil
+		j.groupState.takeoverCandidates = nil
 		return false
 	}
 	return true
 }
 
-// coordinatorDeclined is coordinatorReported for a coordinator that has given the job back.
-func (p *groups) coordinatorDeclined(l *lease, r Report, lostHelper bool, reason string) bool {
+// handleCoordinatorDeclined is handleCoordinatorReport for a coordinator that has given the job back.
+func (p *groups) handleCoordinatorDeclined(l *lease, r Report, lostHelper bool, reason string) bool {
 	j := l.job
 	switch {
 	case lostHelper && !l.group.helperDeviceFailed:
-		p.lackedHelpers(l, reason)
+		p.requeueAfterHelperLoss(l, reason)
 	case r.Reason == ReasonDraining: // The leader does not know of the drain yet.
 		p.s.backOffDevice(l.device)
-		p.lackedHelpers(l, reason)
+		p.requeueAfterHelperLoss(l, reason)
 	case p.isOversized(j):
-		p.groupFailed(l, r, reason)
+		p.handleGroupFailure(l, r, reason)
 	case j.groupState.declined:
 		j.groupState.disableSplitting()
 		return false
 	default: // The cause may be a join that never came, or a lost connection that an older release does not report.
 		j.groupState.declined = true
-		j.groupState.heirs = nil
+		j.groupState.takeoverCandidates = nil
 		return false
 	}
 	return true
 }
 
-// lostHelper reports whether a coordinator's group has lost a helper, or its own worker is shutting down. It notes a
+// detectLostHelper reports whether a coordinator's group has lost a helper, or its own worker is shutting down. It notes a
 // helper whose worker has just lost its session, because that worker may have died.
-func (p *groups) lostHelper(c *lease) bool {
+func (p *groups) detectLostHelper(c *lease) bool {
 	for _, h := range c.groupLeases()[1:] {
 		if w := h.device.worker; !w.connected {
-			p.helperVanished(h)
+			p.recordHelperVanished(h)
 		} else if w.isLeaving() {
 			c.group.helperWasLost = true
 		}
@@ -85,20 +85,20 @@ func (p *groups) lostHelper(c *lease) bool {
 	return inherited || c.group.helperWasLost || c.device.worker.isLeaving()
 }
 
-// helperVanished records that a helper's worker has disappeared.
-func (p *groups) helperVanished(l *lease) {
+// recordHelperVanished records that a helper's worker has disappeared.
+func (p *groups) recordHelperVanished(l *lease) {
 	l.group.helperWasLost = true
 	if !l.device.worker.isLeaving() {
 		l.group.vanishedHelper = workerProcess{l.device.worker.id, l.device.worker.process}
 	}
 }
 
-// lackedHelpers queues the job of a group that had too few helpers left. A network fault or a shutdown is not the job's
+// requeueAfterHelperLoss queues the job of a group that had too few helpers left. A network fault or a shutdown is not the job's
 // fault, so it costs no attempt. A worker that has vanished counts as it does for a whole job.
-func (p *groups) lackedHelpers(c *lease, reason string) {
+func (p *groups) requeueAfterHelperLoss(c *lease, reason string) {
 	j, lost := c.job, c.group.vanishedHelper
 	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: c.device.id, Fence: c.fence, Reason: reason})
-	j.groupState.heirs = nil
+	j.groupState.takeoverCandidates = nil
 	if c.group.connectionFailed {
 		j.groupState.connectionFailures++
 		j.groupState.retryAt = p.s.now.Add(backoff(time.Second, j.groupState.connectionFailures, time.Minute) - time.Second) // Other workers may be tried at once.
@@ -109,19 +109,19 @@ func (p *groups) lackedHelpers(c *lease, reason string) {
 	}
 }
 
-// coordinatorFailed handles a coordinator that has crashed or hung. The helpers take over, unless that has happened too often.
-func (p *groups) coordinatorFailed(l *lease, reason string) {
+// handleCoordinatorFailure handles a coordinator that has crashed or hung. The helpers take over, unless that has happened too often.
+func (p *groups) handleCoordinatorFailure(l *lease, reason string) {
 	j := l.job
 	j.groupState.failures++
 	if j.groupState.crashes >= crashesMax || j.groupState.failures >= p.s.config.AttemptsMax {
 		j.groupState.disableSplitting()
 	}
-	p.holdHeirs(j, 2*p.s.config.Lease)
-	p.attemptFailed(l, reason)
+	p.holdTakeoverCandidates(j, 2*p.s.config.Lease)
+	p.requeueFailedAttempt(l, reason)
 }
 
-// groupFailed handles a failure after which the results of the helpers are of no use.
-func (p *groups) groupFailed(l *lease, r Report, reason string) {
+// handleGroupFailure handles a failure after which the results of the helpers are of no use.
+func (p *groups) handleGroupFailure(l *lease, r Report, reason string) {
 	j := l.job
 	j.groupState.disableSplitting()
 	if r.Outcome == TimeLimit {
@@ -136,12 +136,12 @@ func (p *groups) groupFailed(l *lease, r Report, reason string) {
 			}
 		}
 	}
-	p.attemptFailed(l, reason)
+	p.requeueFailedAttempt(l, reason)
 }
 
-// attemptFailed queues the job of a failed coordinator again, for other devices. The attempt counts only if the job is
+// requeueFailedAttempt queues the job of a failed coordinator again, for other devices. The attempt counts only if the job is
 // oversized. Any other job is proved whole in the end, and has the usual limits then.
-func (p *groups) attemptFailed(l *lease, reason string) {
+func (p *groups) requeueFailedAttempt(l *lease, reason string) {
 	j := l.job
 	j.blame.avoid(l.device)
 	p.excludeFromGroups(l.device.id)
@@ -153,53 +153,53 @@ func (p *groups) attemptFailed(l *lease, reason string) {
 	p.s.requeueIfNeeded(j, reason)
 }
 
-// helperReported handles a helper's report.
-func (p *groups) helperReported(l *lease, r Report) {
+// handleHelperReport handles a helper's report.
+func (p *groups) handleHelperReport(l *lease, r Report) {
 	j := l.job
-	p.setback(l.group)
+	p.backOffGrowth(l.group)
 	if r.Outcome == Helped {
 		l.group.participants[l.rank].Left = true
-		j.groupState.disinherit(l.device.id)
+		j.groupState.removeTakeoverCandidate(l.device.id)
 		return
 	}
-	p.helperLost(l)
+	p.handleHelperLost(l)
 	switch o := r.Outcome; {
 	case o == Unavailable, o == Declined && r.Reason == ReasonDraining: // The leader may not know of the drain yet.
 		p.s.backOffDevice(l.device)
 	case o == Crashed, o == OutOfMemory, o == Declined:
 		l.group.helperDeviceFailed = l.group.helperDeviceFailed || !l.device.worker.isLeaving()
 		p.excludeFromGroups(l.device.id)
-		j.groupState.disinherit(l.device.id)
+		j.groupState.removeTakeoverCandidate(l.device.id)
 	case o == Orphaned:
-		p.orphaned(l)
+		p.handleOrphanedHelper(l)
 	}
 }
 
-// setback keeps further devices out of a group for a while, after a helper has ended by itself.
-func (p *groups) setback(r *group) {
+// backOffGrowth keeps further devices out of a group for a while, after a helper has ended by itself.
+func (p *groups) backOffGrowth(r *group) {
 	if !p.s.now.Before(r.mayGrowAt) {
 		r.helperDropouts++
 		r.mayGrowAt = p.s.now.Add(backoff(time.Second, r.helperDropouts, time.Minute))
 	}
 }
 
-// orphaned handles a helper that has lost the connection to its coordinator.
-func (p *groups) orphaned(l *lease) {
+// handleOrphanedHelper handles a helper that has lost the connection to its coordinator.
+func (p *groups) handleOrphanedHelper(l *lease) {
 	j := l.job
-	if slices.Contains(j.groupState.heirs, l.device.id) { // A helper that is still in a step keeps its traces longer.
-		j.groupState.disinherit(l.device.id)
-		j.groupState.heirs = append(j.groupState.heirs, l.device.id)
+	if slices.Contains(j.groupState.takeoverCandidates, l.device.id) { // A helper that is still in a step keeps its traces longer.
+		j.groupState.removeTakeoverCandidate(l.device.id)
+		j.groupState.takeoverCandidates = append(j.groupState.takeoverCandidates, l.device.id)
 	}
 	switch c := j.coordinator(l.group); {
 	case c != nil && !l.isRunning() && slices.ContainsFunc(c.groupLeases()[1:], func(h *lease) bool { return h.isRunning() }):
 		c.group.connectionFailed = true // A newcomer that was never called says nothing about the helpers that are at work.
 	case c != nil:
 		c.unreachable, c.group.connectionFailed = true, true
-		p.holdHeirs(j, p.s.config.SilentAfter) // the leader may be about to lose the coordinator too
+		p.holdTakeoverCandidates(j, p.s.config.SilentAfter) // the leader may be about to lose the coordinator too
 		p.endIfUnreachable(c)
 		p.s.removeWorkerIfUnused(c.device.worker)
 	case l.group == j.groupState.latest && len(j.leases) == 0 && !slices.ContainsFunc(j.groupState.helpers, func(h *lease) bool { return !h.isCancelled() }):
-		j.groupState.deserted = l.group
+		j.groupState.coordinatorLost = l.group
 	}
 }
 
@@ -211,9 +211,9 @@ func (p *groups) endIfUnreachable(l *lease) {
 	}
 }
 
-// audited quarantines the participants whose results an audit has shown to be wrong. The other participants may then
+// handleAudited quarantines the participants whose results an audit has shown to be wrong. The other participants may then
 // join groups again.
-func (p *groups) audited(e Audited) {
+func (p *groups) handleAudited(e Audited) {
 	for _, id := range e.False {
 		p.s.quarantine.proposeDevice(id, id.worker(), "its result for a step differs from the reference result of the same build")
 	}

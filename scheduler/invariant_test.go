@@ -38,7 +38,7 @@ func checkAll(s *Scheduler) {
 				must((l.group == j.groupState.latest || l.dismissed) && at.Device == l.device.id && !at.Left, "job %s: helper %s has the seat %+v", id, l.device.id, at)
 			}
 		}
-		must(len(j.groupState.helpers) < ParticipantsMax && len(j.groupState.heirs) < ParticipantsMax, "job %s has %d helpers", id, len(j.groupState.helpers))
+		must(len(j.groupState.helpers) < ParticipantsMax && len(j.groupState.takeoverCandidates) < ParticipantsMax, "job %s has %d helpers", id, len(j.groupState.helpers))
 		for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
 			must(l.isCancelled() || l.dismissed || !j.Suspects.has(l.device.worker.id), "job %s has a part on the suspect %s", id, l.device.id)
 		}

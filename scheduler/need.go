@@ -179,14 +179,14 @@ func workersOf(devices []*device) (workers []*worker) {
 // blockingPairs returns the failed connections between the devices' workers, if they leave no coordinator a group
 // that holds the job.
 func (p *groups) blockingPairs(j *Job, devices []*device) []Unreachable {
-	if !slices.ContainsFunc(devices, func(d *device) bool { return len(d.worker.link.cutOff) > 0 }) {
+	if !slices.ContainsFunc(devices, func(d *device) bool { return len(d.worker.link.backoffs) > 0 }) {
 		return nil
 	}
 	able := map[WorkerID]bool{}
 	for _, d := range devices {
 		able[d.worker.id] = able[d.worker.id] || p.maxBlocksOf(d, j) > 0
 	}
-	pairs := slices.DeleteFunc(p.unreachable(), func(u Unreachable) bool { return !able[u.From] || !able[u.To] })
+	pairs := slices.DeleteFunc(p.unreachablePairs(), func(u Unreachable) bool { return !able[u.From] || !able[u.To] })
 	if len(pairs) == 0 {
 		return nil
 	}

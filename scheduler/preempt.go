@@ -205,7 +205,7 @@ func (p *preemption) killFor(j *job, victim *lease) {
 	p.s.fairness.recordGrant(j)
 	victim.job.progressLost += victim.progressLostByKill(p.s.now)
 	if victim.isCoordinator() && !victim.isInOpenGroup() {
-		victim.job.groupState.disinheritAll()
+		victim.job.groupState.clearTakeoverCandidates()
 	}
 	p.countKill(j, victim, victim.runTime(p.s.now))
 	for _, l := range slices.Backward(slices.Clone(d.queue)) { // The worker must not begin the next part instead.

@@ -259,6 +259,6 @@ func (p *groups) recallHelper(l *lease, reason string) {
 	p.s.counters.Recalls++
 	p.s.recordDecision(Decision{Kind: "recall", Job: l.job.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
 	p.s.cancelLease(l, reason)
-	l.job.groupState.disinherit(l.device.id)
+	l.job.groupState.removeTakeoverCandidate(l.device.id)
 	l.device.mayJoinAt = p.s.now.Add(joinCooldown)
 }

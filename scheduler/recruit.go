@@ -77,7 +77,7 @@ func (p *groups) recallCandidates(j *job, idle []*device) (helpers []*lease, quo
 		}
 	}
 	helpers = slices.DeleteFunc(p.allSurplusHelpers(quotas), func(h *lease) bool {
-		return !p.s.allows(forJoin, j, h.device) || !p.compatible(idle[0], h.device)
+		return !p.s.allows(forJoin, j, h.device) || !p.canHelp(idle[0], h.device)
 	})
 	return helpers, min(quota, j.tenant.remainingDevices())
 }

@@ -21,7 +21,7 @@ func (s *Scheduler) handleReport(r Report) {
 		s.fairness.addDeviceTime(j, s.plausibleRunTime(l, r.Wall))
 	}
 	s.removeLease(l)
-	s.groups.measureLink(d.worker, r.LinkRate)
+	s.groups.recordLinkRate(d.worker, r.LinkRate)
 	if l.isHelper() {
 		s.groups.noteHelperLink(l, r)
 	}
@@ -42,11 +42,11 @@ func (s *Scheduler) handleReport(r Report) {
 		return
 	}
 	if l.isHelper() {
-		s.groups.helperReported(l, r)
+		s.groups.handleHelperReport(l, r)
 		return
 	}
 	s.counters.Reports++
-	if l.isCoordinator() && s.groups.coordinatorReported(l, r) {
+	if l.isCoordinator() && s.groups.handleCoordinatorReport(l, r) {
 		return
 	}
 	if j.isSampleCheck() && r.Outcome != Proved { // nothing is held against a job that has a proof

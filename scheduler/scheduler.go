@@ -116,7 +116,7 @@ func (s *Scheduler) Step(now time.Time, e Event) []Action {
 	s.groups.formGroups()
 	s.allot()
 	s.placeQueuedJobs()
-	s.groups.rescue()
+	s.groups.takeOverOnBusyDevices()
 	s.groups.displaceHelpers()
 	s.steal()
 	s.hedge()
@@ -188,7 +188,7 @@ func (s *Scheduler) handleEvent(e Event) {
 	case Drain:
 		s.handleDrain(e)
 	case Audited:
-		s.groups.audited(e)
+		s.groups.handleAudited(e)
 		s.suspicion.handleAudited(e)
 	case Configured:
 		s.config, s.strandedCheckAt = e.Config, s.now

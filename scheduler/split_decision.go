@@ -83,7 +83,7 @@ func (p *groups) whyIncompatible(coordinator, d *device) string {
 	switch {
 	case d.build != coordinator.build:
 		return fmt.Sprintf("%s runs another build", d.worker.id)
-	case !p.linked(coordinator.worker, d.worker):
+	case !p.canConnect(coordinator.worker, d.worker):
 		return fmt.Sprintf("%s and %s could not connect", coordinator.worker.id, d.worker.id)
 	case d.sharesGPU(coordinator):
 		return fmt.Sprintf("%s is a slot of the same GPU", d.id)
@@ -100,7 +100,7 @@ func (p *groups) appendIdleHelpers(j *job, devices []*device) []*device {
 func (p *groups) appendHelpers(j *job, devices, candidates []*device) []*device {
 	first, given := devices[0], len(devices)
 	for _, d := range candidates {
-		if !slices.Contains(devices, d) && p.compatible(first, d) && !slices.ContainsFunc(devices, d.sharesGPU) {
+		if !slices.Contains(devices, d) && p.canHelp(first, d) && !slices.ContainsFunc(devices, d.sharesGPU) {
 			devices = append(devices, d)
 		}
 	}

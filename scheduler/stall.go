@@ -50,11 +50,11 @@ func (p *groups) watch(l *lease, state DeviceState) {
 		return
 	}
 	if l.isHelper() {
-		p.reached(l)
-		p.endIfAbandoned(l.job)
+		p.recordHelperReached(l)
+		p.cancelHelpersIfAbandoned(l.job)
 	} else {
 		for _, rank := range state.Unreached {
-			p.unreached(l, rank)
+			p.handleUnreachedHelper(l, rank)
 		}
 	}
 	if l.isCancelled() {
@@ -135,15 +135,15 @@ func (p *groups) stepOverdue(c *lease) {
 	seen := &c.progress
 	seen.overdue = true
 	j := c.job
-	hasHeir := false
+	hasTakeoverCandidate := false
 	for _, h := range c.groupLeases()[1:] {
-		if j.caller.absent && !hasHeir && !h.isUnfed() {
-			hasHeir = true
+		if j.caller.absent && !hasTakeoverCandidate && !h.isUnfed() {
+			hasTakeoverCandidate = true
 			continue
 		}
 		p.recallHelper(h, "the coordinator has made no step since its helpers joined")
 	}
-	if (hasHeir || p.needsRestart(c)) && (seen.stepless-seen.excused)/overdueFactor > p.stepLimit(c) {
+	if (hasTakeoverCandidate || p.needsRestart(c)) && (seen.stepless-seen.excused)/overdueFactor > p.stepLimit(c) {
 		p.hung(c, fmt.Sprintf("the coordinator %s has made no step for %s", c.device.id, roundDuration(seen.stepless)))
 	}
 }
@@ -308,10 +308,10 @@ func (p *groups) hung(l *lease, reason string) {
 	switch {
 	case l.isHelper():
 		p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: d.id, Fence: l.fence, Reason: reason})
-		j.groupState.disinherit(d.id)
+		j.groupState.removeTakeoverCandidate(d.id)
 		p.excludeFromGroups(d.id)
 	case l.isCoordinator():
-		p.coordinatorFailed(l, reason)
+		p.handleCoordinatorFailure(l, reason)
 	default:
 		p.s.blame.handleCrashOrTimeout(j, d, Crashed, reason)
 	}

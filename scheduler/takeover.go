@@ -14,18 +14,18 @@ const crashesMax = 2
 
 // mayTakeOver reports whether the job's helpers may still replace a lost coordinator.
 func (p *groups) mayTakeOver(j *job) bool {
-	return len(j.groupState.heirs) > 0 && j.checks.proofsWanted == 1
+	return len(j.groupState.takeoverCandidates) > 0 && j.checks.proofsWanted == 1
 }
 
-// holdHeirs keeps other jobs off the devices that may take over from a coordinator, for at most the given time. A takeover
+// holdTakeoverCandidates keeps other jobs off the devices that may take over from a coordinator, for at most the given time. A takeover
 // needs no caller.
-func (p *groups) holdHeirs(j *job, most time.Duration) {
+func (p *groups) holdTakeoverCandidates(j *job, most time.Duration) {
 	if p.mayTakeOver(j) {
 		p.s.attachments.allowAbsence(j, most)
 	}
-	for _, id := range j.groupState.heirs {
+	for _, id := range j.groupState.takeoverCandidates {
 		d := p.s.deviceByID[id]
-		if d == nil || !p.mayTakeOver(j) || !p.worthHolding(j, d) || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job != j && !l.isPreemptor() }) {
+		if d == nil || !p.mayTakeOver(j) || !p.isWorthHolding(j, d) || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job != j && !l.isPreemptor() }) {
 			continue
 		}
 		if k := p.heldFor(d); k == nil || k == j {
@@ -34,11 +34,11 @@ func (p *groups) holdHeirs(j *job, most time.Duration) {
 	}
 }
 
-// disinheritWorker records that a worker has restarted, so that its devices have no results with which they could take over.
-func (p *groups) disinheritWorker(w *worker) {
+// removeTakeoverCandidatesOn records that a worker has restarted, so that its devices have no results with which they could take over.
+func (p *groups) removeTakeoverCandidatesOn(w *worker) {
 	for _, d := range w.devices { // A worker that is new to this leader has no devices yet.
 		for _, j := range p.s.jobs { // any order
-			j.groupState.disinherit(d.id)
+			j.groupState.removeTakeoverCandidate(d.id)
 		}
 		if d.hold.job != p.formingJob {
 			d.hold = hold{}
@@ -46,8 +46,8 @@ func (p *groups) disinheritWorker(w *worker) {
 	}
 }
 
-// worthHolding reports whether a helper's results are worth more than its device is to the waiting jobs.
-func (p *groups) worthHolding(j *job, helper *device) bool {
+// isWorthHolding reports whether a helper's results are worth more than its device is to the waiting jobs.
+func (p *groups) isWorthHolding(j *job, helper *device) bool {
 	return p.s.isLongOn(j, helper) || p.isOversized(j) || j.caller.absenceAllowed
 }
 
@@ -57,7 +57,7 @@ func (p *groups) awaitsCoordinator(j *job) bool {
 	if r == nil || r.participants[0].missingSince.IsZero() || len(p.s.devices) == 0 {
 		return false
 	}
-	if j.groupState.deserted == r { // No helper can reach it. It gets only the time that any worker needs after the leader's own outage.
+	if j.groupState.coordinatorLost == r { // No helper can reach it. It gets only the time that any worker needs after the leader's own outage.
 		return p.s.now.Sub(p.s.reachableSince) < p.s.config.SilentAfter
 	}
 	if !r.confirmed && p.s.now.Before(p.s.joinGraceUntil) {
@@ -70,27 +70,27 @@ func (p *groups) awaitsCoordinator(j *job) bool {
 	return p.s.shouldWaitForEarlierWorker(j, timed)
 }
 
-// endIfAbandoned cancels the helpers of a coordinator that has not reconnected in time. The helpers also keep waiting if
+// cancelHelpersIfAbandoned cancels the helpers of a coordinator that has not reconnected in time. The helpers also keep waiting if
 // an earlier attempt has reconnected first, because the order in which workers reconnect says nothing about their progress.
-func (p *groups) endIfAbandoned(j *job) {
+func (p *groups) cancelHelpersIfAbandoned(j *job) {
 	r := j.groupState.latest
 	replaced := slices.ContainsFunc(j.leases, func(l *lease) bool { return !l.adopted && l.device.worker.connected })
 	if r == nil || r.participants[0].missingSince.IsZero() || !replaced && p.awaitsCoordinator(j) {
 		return
 	}
 	r.participants[0].missingSince = time.Time{}
-	if j.groupState.deserted == r {
+	if j.groupState.coordinatorLost == r {
 		j.orphanedSince = time.Time{}
 	}
 	if j.leasesNeeded() > 0 {
-		p.holdHeirs(j, 2*p.s.config.Lease)
+		p.holdTakeoverCandidates(j, 2*p.s.config.Lease)
 	}
 	p.cancelHelpers(j, "the coordinator did not reconnect")
 }
 
 // takeOver grants a job whose coordinator is lost to its helpers. The job waits until they have released their former leases.
 func (p *groups) takeOver(j *job) (placed, wait bool) {
-	p.endIfAbandoned(j)
+	p.cancelHelpersIfAbandoned(j)
 	if p.awaitsCoordinator(j) {
 		j.decision = waitingFor(WaitCoordinator)
 		return false, true
@@ -98,31 +98,31 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 	if !p.mayTakeOver(j) {
 		return false, false
 	}
-	worthIt := func(id DeviceID) bool { return p.s.deviceByID[id] != nil && p.worthHolding(j, p.s.deviceByID[id]) }
-	if p.otherJobsWait(j) && !slices.ContainsFunc(j.groupState.heirs, worthIt) {
+	worthIt := func(id DeviceID) bool { return p.s.deviceByID[id] != nil && p.isWorthHolding(j, p.s.deviceByID[id]) }
+	if p.otherJobsWait(j) && !slices.ContainsFunc(j.groupState.takeoverCandidates, worthIt) {
 		return false, false
 	}
 	if slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return p.s.isUsable(l.device) }) {
 		return false, true
 	}
-	successors := p.successors(j, forParticipant)
+	successors := p.chooseSuccessors(j, forParticipant)
 	if successors == nil && j.caller.absenceAllowed {
-		successors = p.successors(j, forBusyTakeover)
+		successors = p.chooseSuccessors(j, forBusyTakeover)
 	}
 	if successors == nil {
-		j.groupState.heirs = nil // The helpers would drop their results before the next chance.
+		j.groupState.takeoverCandidates = nil // The helpers would drop their results before the next chance.
 		if p.formingJob != j {
 			p.releaseDevices(j)
 		}
 		return false, false
 	}
-	p.resume(j, successors, allSupportJoins(successors), "the coordinator is lost: the helpers continue with the results that they have")
+	p.resumeGroup(j, successors, allSupportJoins(successors), "the coordinator is lost: the helpers continue with the results that they have")
 	p.s.dequeue(j)
 	return true, false
 }
 
-// rescue tries the takeover of the jobs whose only traces are on a busy device. assign tries a job only if some device is open.
-func (p *groups) rescue() {
+// takeOverOnBusyDevices tries the takeover of the jobs whose only traces are on a busy device. assign tries a job only if some device is open.
+func (p *groups) takeOverOnBusyDevices() {
 	if p.s.now.Before(p.s.holdOffUntil) {
 		return
 	}
@@ -133,12 +133,12 @@ func (p *groups) rescue() {
 	}
 }
 
-// successors returns the former helpers that can continue the job, or nil if they lack the memory for it. Idle devices
+// chooseSuccessors returns the former helpers that can continue the job, or nil if they lack the memory for it. Idle devices
 // count toward that memory if they can join the group afterwards.
-func (p *groups) successors(j *job, usedFor purpose) (devices []*device) {
+func (p *groups) chooseSuccessors(j *job, usedFor purpose) (devices []*device) {
 	limit := min(p.configuredSizeLimit(j.DevicesMax), j.tenant.remainingDevices(), ParticipantsMax-len(j.groupState.helpers))
-	for _, id := range j.groupState.heirs {
-		if d := p.s.deviceByID[id]; d != nil && len(devices) < limit && p.s.allows(usedFor, j, d) && (devices == nil || p.compatible(devices[0], d)) {
+	for _, id := range j.groupState.takeoverCandidates {
+		if d := p.s.deviceByID[id]; d != nil && len(devices) < limit && p.s.allows(usedFor, j, d) && (devices == nil || p.canHelp(devices[0], d)) {
 			devices = append(devices, d)
 		}
 	}
@@ -165,9 +165,9 @@ func totalMaxBlocks(j *job, devices []*device) (blocks int) {
 	return blocks
 }
 
-// resume grants the job to devices that keep the division of its last group, and any results that they have of it.
+// resumeGroup grants the job to devices that keep the division of its last group, and any results that they have of it.
 // An open group remembers the workers of the last group, because they have seen the same witness.
-func (p *groups) resume(j *job, devices []*device, open bool, reason string) {
+func (p *groups) resumeGroup(j *job, devices []*device, open bool, reason string) {
 	last := j.groupState.latest
 	r, shares := &group{division: last.division, open: open, resumed: true, confirmed: true}, make([]int, len(devices))
 	r.predecessors = last.contributors()
@@ -182,9 +182,9 @@ func (p *groups) resume(j *job, devices []*device, open bool, reason string) {
 	p.sendGrants(leases, true, reason)
 }
 
-// arbitrates reports whether the device must repeat a spoiled proof with the same steps, to get a third journal. Two
+// needsTieBreakRun reports whether the device must repeat a spoiled proof with the same steps, to get a third journal. Two
 // participants cannot outvote each other, and no voter repeats an attached or heavy job.
-func (p *groups) arbitrates(j *job, d *device) bool {
+func (p *groups) needsTieBreakRun(j *job, d *device) bool {
 	return j.groupState.hadInvalidProof && j.groupState.splitDisabled && len(j.groupState.latest.workers()) == 2 && !j.blame.avoids(d) && (j.isAttached() || j.Cells > AuditCellsMax) &&
 		!j.blame.mustRunAlone && j.checks.proofsWanted == 1 && p.s.allows(forParticipant, j, d) && d.maxBlocks(j) == j.SplitProfile.Blocks
 }

@@ -118,7 +118,7 @@ func (p *blame) cancelOverdue(l *lease) {
 		l.job.groupState.disableSplitting()
 		l.job.blame.noteTimeout()
 		if l.isCoordinator() {
-			p.s.groups.attemptFailed(l, "the coordinator exceeded its time limit")
+			p.s.groups.requeueFailedAttempt(l, "the coordinator exceeded its time limit")
 		}
 		return
 	}

@@ -46,12 +46,14 @@ func (d *device) host(j *job) Host {
 	return Host{Threads: d.threads, CellTime: d.cellTime(j.rateIndex)}
 }
 
-// rate is the bytes per second that a device's worker receives or sends.
-func (p *groups) rate(d *device, j *job) float64 { return d.host(j).Rate(p.bandwidth(d.worker)) }
+// transferRate is the bytes per second that a device's worker receives or sends.
+func (p *groups) transferRate(d *device, j *job) float64 {
+	return d.host(j).Rate(p.bandwidth(d.worker))
+}
 
 // pipelineRate is the bytes per second that pass through all members of a group.
 func (p *groups) pipelineRate(j *job, devices []*device) float64 {
-	slowest := p.rate(devices[0], j)
+	slowest := p.transferRate(devices[0], j)
 	for _, d := range devices {
 		host := d.host(j)
 		if first := devices[0]; !d.isGPU && !first.isGPU { // The slowest of many noisy rates would be too slow.
@@ -64,7 +66,7 @@ func (p *groups) pipelineRate(j *job, devices []*device) float64 {
 
 // uploadSeconds is the time in which the witness reaches a device. No group shortens it.
 func (p *groups) uploadSeconds(j *job, d *device) float64 {
-	return float64(j.witnessBytes()) / p.rate(d, j)
+	return float64(j.witnessBytes()) / p.transferRate(d, j)
 }
 
 // relaySeconds is the further time until attached traces have gone down the pipeline, which they do while they arrive.
@@ -73,7 +75,7 @@ func (p *groups) relaySeconds(j *job, devices []*device) float64 {
 		return 0
 	}
 	traces := float64(j.AttachedBytes)
-	return traces/p.pipelineRate(j, devices) - traces/p.rate(devices[0], j)
+	return traces/p.pipelineRate(j, devices) - traces/p.transferRate(devices[0], j)
 }
 
 // downloadSeconds is the time in which all helpers download a stored witness from the leader.
@@ -87,5 +89,5 @@ func (p *groups) quotientSeconds(j *job, devices []*device) float64 {
 		return 0
 	}
 	helpers, quotient := float64(len(devices)-1), float64(j.SplitProfile.WireBytes)
-	return float64(quotient/p.rate(devices[0], j)*(helpers/(helpers+1))) + quotient/p.pipelineRate(j, devices)
+	return float64(quotient/p.transferRate(devices[0], j)*(helpers/(helpers+1))) + quotient/p.pipelineRate(j, devices)
 }

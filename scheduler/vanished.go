@@ -23,7 +23,7 @@ func (p *blame) handleWorkerVanished(l *lease, reason string) {
 	}
 	countsAgainstJob := (ran || l.wasPreemptor) && !l.wasPaused && !l.isCancelled() && !l.isBeingRevoked() && !l.isHelper() && !l.finished && !w.isLeaving() && !j.isSampleCheck()
 	if l.isHelper() && !l.isCancelled() {
-		p.s.groups.helperVanished(l)
+		p.s.groups.recordHelperVanished(l)
 	}
 	p.s.loseLease(l, reason)
 	if !countsAgainstJob {

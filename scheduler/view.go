@@ -179,7 +179,7 @@ func (s *Scheduler) View() View {
 	}
 	s.viewParked(&v)
 	v.Devices = slices.Grow(v.Devices, len(s.devices))
-	v.Unreachable = s.groups.unreachable()
+	v.Unreachable = s.groups.unreachablePairs()
 	for _, d := range s.devices {
 		v.Devices = append(v.Devices, s.viewDevice(d))
 		if d.unfedLease() != nil {

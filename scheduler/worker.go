@@ -14,7 +14,7 @@ type worker struct {
 	plans          KnownPlans
 	outboundOnly   bool // other nodes cannot connect to it
 	otherRelease   bool // see WorkerJoined
-	link           link
+	link           linkState
 	connected      bool
 	lastSeen       time.Time
 	devices        []*device

@@ -16,7 +16,7 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 			s.recordDecision(Decision{Kind: "refuse", Reason: fmt.Sprintf("worker %s is refused: the limit is %d workers", e.Worker, workersMax)})
 			return
 		}
-		w = &worker{id: e.Worker, link: link{cutOff: map[WorkerID]cutOff{}}}
+		w = &worker{id: e.Worker, link: linkState{backoffs: map[WorkerID]connectionBackoff{}}}
 		s.workers[e.Worker] = w
 	}
 	s.noteReachable()
@@ -25,7 +25,7 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 	w.level = e.Level
 	w.otherRelease = e.OtherRelease
 	w.lastSeen = s.now
-	s.groups.workerJoined(w, e)
+	s.groups.handleWorkerJoined(w, e)
 	w.supportsSplits = !e.NoSplits
 	w.outboundOnly = e.OutboundOnly
 	w.identity = e.Identity
