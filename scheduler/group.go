@@ -118,7 +118,7 @@ type role struct {
 	peakBytes    uint64 // predicted, as in its grant
 	dismissed    bool   // for a helper: its coordinator has reported, so it has one lease period to report too
 	unreachable  bool   // for a coordinator: a helper has lost the connection to it
-	progress     progress
+	stall        stallTracker
 }
 
 // isInOpenGroup reports whether the lease belongs to a group that can grow.
@@ -243,7 +243,7 @@ func (p *groups) handleLeaseLost(l *lease, reason string) {
 func (p *groups) handleHelperLost(l *lease) {
 	at := &l.group.participants[l.rank]
 	l.group.helperWasLost, at.Left = true, at.missingSince.IsZero()
-	at.hasResults = l.progress.steps > 0 && !p.s.now.Before(l.warmAt)
+	at.hasResults = l.stall.steps > 0 && !p.s.now.Before(l.warmAt)
 	if l.job.isAttached() && !l.isFed() { // It has nothing to take over with.
 		l.job.groupState.removeTakeoverCandidate(l.device.id)
 	}
@@ -256,7 +256,7 @@ func (p *groups) handleHelperLost(l *lease) {
 		c.startClock(c.start, c.device.predictRunTime(c.job))
 		return
 	}
-	p.excuseStall(c, l)
+	p.extendStepAfterHelperLoss(c, l)
 	p.updatePredictedEnd(c, max(l.warmAt.Sub(p.s.now), 0), p.costOfLosing(l).catchUp)
 	if at.Left {
 		p.sendRegroup(c)

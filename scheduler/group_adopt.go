@@ -164,7 +164,7 @@ func (p *groups) learnParticipants(known *group, r Resident) {
 
 // resyncAfterReconnect brings a member of an open group up to date, because a Regroup may have been lost with its session.
 func (p *groups) resyncAfterReconnect(l *lease, r Resident) {
-	l.progress.at = p.s.now
+	l.stall.heartbeatAt = p.s.now
 	sameLeftFlag := func(a, b Participant) bool { return a.Left == b.Left }
 	if l.isInOpenGroup() && l.group.confirmed && !slices.EqualFunc(l.group.copyParticipants(), r.Participants, sameLeftFlag) {
 		p.sendRegroup(l)

@@ -379,12 +379,12 @@ func TestOnlyTheLongestPauseOfAHelperDelaysATakeover(t *testing.T) {
 	coordinator := l.jobs[JobID{1}].leases[0]
 	for _, h := range coordinator.groupLeases()[1:] {
 		h.device.queue = append(h.device.queue, &lease{role: role{roleKind: asPreemptor}})
-		l.groups.awaitStep(coordinator, time.Minute)
+		l.groups.accountStepWait(coordinator, time.Minute)
 		h.device.queue = h.device.queue[:1]
 		h.markCancelled("")
 	}
-	if seen := coordinator.progress; seen.stepless != 3*time.Minute || seen.excused != time.Minute {
-		t.Errorf("after three helpers were paused and have left, %v of %v are excused", seen.excused, seen.stepless)
+	if seen := coordinator.stall; seen.sinceLastStep != 3*time.Minute || seen.helperWait != time.Minute {
+		t.Errorf("after three helpers were paused and have left, %v of %v are excused", seen.helperWait, seen.sinceLastStep)
 	}
 }
 

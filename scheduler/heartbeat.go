@@ -37,7 +37,7 @@ func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fe
 		l := d.queue[i]
 		if l.fence == state.Running || slices.Contains(state.Waiting, l.fence) {
 			l.listed = true
-			l.followLoading(state, s.now)
+			l.updateLoading(state, s.now)
 		} else if l.listed || s.now.Sub(l.grantedAt) > s.config.DeliveryGrace {
 			s.loseLease(l, "the worker no longer lists the lease")
 		}
@@ -52,15 +52,15 @@ func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fe
 		if l.adopted {
 			l.setRanBeforeStart(min(max(state.RunningFor-s.now.Sub(l.start), 0), l.timeLimit))
 		}
-		l.followWork(state)
+		l.updateEstimator(state)
 		s.blame.recordProgress(l, state.Work)
 		l.extendIfAdvanced(state, s.now)
 		if state.RunningFor > l.timeLimit+s.config.Lease {
 			s.blame.cancelOverdue(l)
 		}
-		s.groups.watch(l, state)
+		s.groups.detectStall(l, state)
 	}
-	s.groups.watchSuccessor(d, state)
+	s.groups.detectSuccessorStall(d, state)
 	s.preemption.revokeDelayedConsensus(d)
 	for i, l := range d.queue {
 		if i > 0 && !l.isCancelled() && slices.Contains(state.Waiting, l.fence) {

@@ -114,7 +114,7 @@ func (p *groups) isPauseCheaperThanRecall(helper *lease, pause time.Duration) bo
 	}
 	others := slices.DeleteFunc(c.groupLeases()[1:], func(h *lease) bool { return h == helper })
 	// heldUp is the time in which some helper was paused. Heartbeats measure less than longPartThreshold too coarsely.
-	paused, heldUp := helper.pausedFor, max(helper.progress.heldUp, helper.pausedFor, longPartThreshold)
+	paused, heldUp := helper.pausedFor, max(helper.stall.groupPausedFor, helper.pausedFor, longPartThreshold)
 	var underWay time.Duration // A pause adds no delay while the group waits for another helper anyway.
 	for _, h := range others {
 		underWay = max(underWay, p.s.preemption.preemptorTimeLeft(h.device))
@@ -125,7 +125,7 @@ func (p *groups) isPauseCheaperThanRecall(helper *lease, pause time.Duration) bo
 
 	// The other members work on until the next barrier, so brief pauses of different helpers do not add up.
 	interval := float64(c.device.predictRunTime(c.job)) * p.timeFractionOf(c) / barrierCount
-	delayed := helper.pausedFor + clampDuration(float64(helper.progress.heldUp-helper.pausedFor)*min(float64(pause)/interval, 1))
+	delayed := helper.pausedFor + clampDuration(float64(helper.stall.groupPausedFor-helper.pausedFor)*min(float64(pause)/interval, 1))
 	worked := max(helper.runTime(p.s.now)+helper.pausedFor-delayed, pause)
 	further := clampDuration(float64(max(c.workLeft(p.s.now), pause)) * float64(delayed) / float64(worked))
 	return max(pause-underWay, 0)+further <= p.costOfLosing(append(others[:together-1], helper)...).total()

@@ -55,7 +55,7 @@ type job struct {
 	allotment      jobAllotment
 	waitCounted    bool
 	decision       explanation
-	groupGauge     gauge // of its latest coordinator, for a successor
+	groupEstimator progressEstimator // of its latest coordinator, for a successor
 
 	// The policies own the remaining fields.
 	groupState jobGroupState

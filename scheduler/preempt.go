@@ -47,7 +47,7 @@ func (l *lease) canPauseFor(j *job) bool {
 	d := l.device
 	need := j.bytesOn(d) + l.job.bytesOn(d)
 	if l.isInOpenGroup() {
-		need = j.bytesOn(d) + max(l.peakBytes, l.progress.residentBytes)
+		need = j.bytesOn(d) + max(l.peakBytes, l.stall.residentBytes)
 	}
 	for _, other := range d.queue {
 		if other != l {

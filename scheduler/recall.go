@@ -237,7 +237,7 @@ func (p *groups) canFinishWithout(helper *lease, urgent bool) bool {
 func (p *groups) recallForHedge(helpers []*lease) {
 	for _, d := range p.s.devices {
 		l := d.currentLease()
-		if l == nil || l.isSplit() && !l.progress.overdue || !p.s.needsHedge(l) || !p.s.isWithinHedgeBudget(l.job) || p.s.bestHedgeDevice(l.job) != nil {
+		if l == nil || l.isSplit() && !l.stall.overdue || !p.s.needsHedge(l) || !p.s.isWithinHedgeBudget(l.job) || p.s.bestHedgeDevice(l.job) != nil {
 			continue
 		}
 		j := l.job

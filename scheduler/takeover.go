@@ -175,7 +175,7 @@ func (p *groups) resumeGroup(j *job, devices []*device, open bool, reason string
 		shares = g.cut.Shares
 	}
 	leases := p.addParticipants(j, r, devices, shares)
-	leases[0].progress.longest = j.groupState.longestStep
+	leases[0].stall.longestStep = j.groupState.longestStep
 	if open {
 		r.addFormerParticipants(last.participants)
 	}

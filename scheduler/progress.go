@@ -14,11 +14,11 @@ const (
 	StageLoad = "load"
 	// shownMax is the largest fraction that an unfinished proof shows.
 	shownMax = 0.99
-	// firstSpeedWeight is the fraction of a proof after which the measured speed counts as much as the first guess.
-	firstSpeedWeight = 0.05
-	// An attempt is shown as late if its gauge has stood still for overrunMin, and for 1/overrunParts of its predicted time.
-	overrunMin   = 10 * time.Second
-	overrunParts = 10
+	// initialSpeedWeight is the fraction of a proof after which the measured speed counts as much as the first guess.
+	initialSpeedWeight = 0.05
+	// An attempt is shown as late if its gauge has stood still for overrunMin, and for 1/overrunDivisor of its predicted time.
+	overrunMin     = 10 * time.Second
+	overrunDivisor = 10
 )
 
 // Work is a worker's report on a running proof.
@@ -42,24 +42,24 @@ type Progress struct {
 	Queued    bool // the device first proves other jobs, whose time Left includes
 }
 
-// gauge estimates the progress of one attempt. The zero value has seen no report.
-type gauge struct {
+// progressEstimator estimates the progress of one attempt. The zero value has seen no report.
+type progressEstimator struct {
 	stage string
 	done  float64
 	ran   time.Duration // by the latest report
-	// gained is how far the gauge has moved, and due is how far the predictions would have moved it.
-	gained, due float64
-	firstSpeed  float64       // 0 stands for 1
-	overrun     time.Duration // for which the gauge has stood still
+	// actualGain is how far the gauge has moved, and due is how far the predictions would have moved it.
+	actualGain, predictedGain float64
+	initialSpeed              float64       // 0 stands for 1
+	overrun                   time.Duration // for which the gauge has stood still
 }
 
 // speed is 1 for a proof that runs as predicted.
-func (g *gauge) speed() float64 {
-	return (g.gained + firstSpeedWeight*cmp.Or(g.firstSpeed, 1)) / (g.due + firstSpeedWeight)
+func (g *progressEstimator) speed() float64 {
+	return (g.actualGain + initialSpeedWeight*cmp.Or(g.initialSpeed, 1)) / (g.predictedGain + initialSpeedWeight)
 }
 
 // advance takes a report of a part that has run for the given time. whole is the predicted time of the whole proof.
-func (g *gauge) advance(w Work, ran, whole time.Duration) {
+func (g *progressEstimator) advance(w Work, ran, whole time.Duration) {
 	elapsed := max(ran-g.ran, 0)
 	due := float64(elapsed) / float64(whole)
 	done := min(max(min(g.done+due*g.speed(), w.Begun), w.Done, g.done), shownMax)
@@ -69,41 +69,41 @@ func (g *gauge) advance(w Work, ran, whole time.Duration) {
 		g.overrun = 0
 	}
 	if stage != StageLoad { // Loading says nothing about the speed of the prover.
-		g.gained += done - g.done
-		g.due += due
+		g.actualGain += done - g.done
+		g.predictedGain += due
 	}
 	g.stage = stage
 	g.done = done
 	g.ran += elapsed
 }
 
-// followWork reads the heartbeat of a running part.
-func (l *lease) followWork(state DeviceState) {
+// updateEstimator reads the heartbeat of a running part.
+func (l *lease) updateEstimator(state DeviceState) {
 	if l.isHelper() {
 		return
 	}
 	ran := min(max(state.RunningFor, 0), durationMax)
 	switch {
-	case l.gauge.stage != "":
+	case l.estimator.stage != "":
 	case l.adopted:
-		l.gauge = l.adoptedGauge(state.Work, ran)
+		l.estimator = l.adoptedEstimator(state.Work, ran)
 	default:
-		l.gauge = l.firstGauge()
+		l.estimator = l.initialEstimator()
 	}
-	l.gauge.advance(state.Work, ran, l.proofTime())
+	l.estimator.advance(state.Work, ran, l.proofTime())
 	if l.loading.stage != "" { // That stage has its own estimate.
-		l.gauge.overrun = 0
+		l.estimator.overrun = 0
 	}
 	if l.isCoordinator() {
-		l.job.groupGauge = l.gauge
+		l.job.groupEstimator = l.estimator
 	}
 }
 
-// firstGauge is the gauge of a new lease. A successor continues the gauge of the lost coordinator, because the
+// initialEstimator is the gauge of a new lease. A successor continues the gauge of the lost coordinator, because the
 // group keeps most of its results. That gauge stands still until the successor has caught up.
-func (l *lease) firstGauge() (g gauge) {
+func (l *lease) initialEstimator() (g progressEstimator) {
 	if l.group != nil && l.group.resumed {
-		g = l.job.groupGauge
+		g = l.job.groupEstimator
 	}
 	g.stage = StageLoad
 	g.ran = 0
@@ -111,15 +111,15 @@ func (l *lease) firstGauge() (g gauge) {
 	return g
 }
 
-// adoptedGauge reconstructs a gauge as it was when the part last completed some work.
-func (l *lease) adoptedGauge(w Work, ran time.Duration) gauge {
+// adoptedEstimator reconstructs a gauge as it was when the part last completed some work.
+func (l *lease) adoptedEstimator(w Work, ran time.Duration) progressEstimator {
 	if w.Rough {
-		return gauge{}
+		return progressEstimator{}
 	}
-	g := gauge{done: min(w.Done, shownMax), ran: ran - min(max(w.DoneAgo, 0), ran)}
-	g.firstSpeed = (g.done + firstSpeedWeight) / (float64(g.ran)/float64(l.proofTime()) + firstSpeedWeight)
+	g := progressEstimator{done: min(w.Done, shownMax), ran: ran - min(max(w.DoneAgo, 0), ran)}
+	g.initialSpeed = (g.done + initialSpeedWeight) / (float64(g.ran)/float64(l.proofTime()) + initialSpeedWeight)
 	if l.isCoordinator() { // It may have inherited the work.
-		g.firstSpeed = min(g.firstSpeed, 1)
+		g.initialSpeed = min(g.initialSpeed, 1)
 	}
 	return g
 }
@@ -134,16 +134,16 @@ func (l *lease) proofTime() time.Duration {
 
 // shownProgress describes an attempt. A step that has overrun is expected to need half of its overrun again.
 func (l *lease) shownProgress() Progress {
-	g := l.gauge
+	g := l.estimator
 	if g.stage == "" {
-		g = l.firstGauge()
+		g = l.initialEstimator()
 	}
 	whole := l.proofTime()
-	return l.loading.show(Progress{
+	return l.loading.addTo(Progress{
 		Stage:  g.stage,
 		Done:   g.done,
 		Left:   max(clampDuration((1-g.done)*float64(whole)/g.speed()), g.overrun/2, time.Second),
-		Late:   g.stage != StageLoad && g.overrun > max(overrunMin, whole/overrunParts),
+		Late:   g.stage != StageLoad && g.overrun > max(overrunMin, whole/overrunDivisor),
 		Paused: l.isRunning() && l.device.preemptor() != nil && l.device.preemptor() != l,
 	})
 }
@@ -151,7 +151,7 @@ func (l *lease) shownProgress() Progress {
 // shownProgress describes the attempt that should end first.
 func (j *job) shownProgress(now time.Time) (best Progress) {
 	for _, l := range j.leases {
-		if l.adopted && l.gauge.stage == "" {
+		if l.adopted && l.estimator.stage == "" {
 			continue
 		}
 		p := l.shownProgress()
@@ -191,7 +191,7 @@ func (l *lease) shownLeft(now time.Time) time.Duration {
 	if l.isHelper() {
 		attempt = l.job.coordinator(l.group)
 	}
-	if attempt == nil || attempt.gauge.done == 0 && attempt.loading.stage == "" {
+	if attempt == nil || attempt.estimator.done == 0 && attempt.loading.stage == "" {
 		return l.remainingSinceStart(now)
 	}
 	return attempt.shownProgress().Left
