@@ -98,7 +98,7 @@ func (s *Scheduler) forecastAlone(l *lease) Forecast {
 }
 
 // Valid tells whether the scheduler can split a job of this shape.
-func (h SplitProfile) Valid() bool { return h.bounded().Blocks > 0 }
+func (h SplitProfile) Valid() bool { return h.validOrZero().Blocks > 0 }
 
 // EvenCut is Cut for so many equal devices, each of which has room for all blocks. The shape must be valid, and the
 // number must be from 1 to ParticipantsMax.

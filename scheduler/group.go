@@ -158,7 +158,7 @@ func (p *groups) createSoloLease(j *job, d *device) *lease {
 		return p.s.createLease(j, d, role{})
 	}
 	r := &group{division: Division{logShardsMax, d.usesGPU()}, open: true, confirmed: true}
-	r.timeFraction = 1 + j.SerialOn(d.threads).with(1<<logShardsMax, 1)
+	r.timeFraction = 1 + j.SerialOn(d.threads).total(1<<logShardsMax, 1)
 	if d.maxBlocks(j) < j.SplitProfile.Blocks {
 		plan, _ := j.frugalPlan(d)
 		r.frugal = true

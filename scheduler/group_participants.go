@@ -166,7 +166,7 @@ func participantBytes(j *job, d *device, leaseRole role, shards int) uint64 {
 	if plan.Use == AsFrugalCoordinator { // It holds the rows of one block.
 		return min(j.memberSplitProfile(plan, d).BaseBytes, d.memoryBytes)
 	}
-	if onGPU, ok := j.placeByFootprint(d); ok {
+	if onGPU, ok := j.choosePlanByFootprint(d); ok {
 		return onGPU.bytes
 	}
 	blocks := j.SplitProfile.Blocks

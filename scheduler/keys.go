@@ -56,22 +56,22 @@ func (j *Job) keyCells() uint64 {
 	return j.Plans[0].KeyCells
 }
 
-// keyShare is the time in which the device makes all of a plan's key, as a fraction of its time for a proof that has the key.
-func (d *device) keyShare(j *job, p *DevicePlan) float64 {
+// keyTimeFraction is the time in which the device makes all of a plan's key, as a fraction of its time for a proof that has the key.
+func (d *device) keyTimeFraction(j *job, p *DevicePlan) float64 {
 	if !d.lacksKey(j, p) || p.KeyCells >= j.Cells {
 		return 0
 	}
 	return float64(p.KeyCells) / float64(j.Cells-p.KeyCells)
 }
 
-// keyShareOf is keyShare for a member of the group, which makes only the part of a shared key that its shards need.
-func (g *groupPlan) keyShareOf(j *job, member int) float64 {
+// keyTimeFractionOf is keyTimeFraction for a member of the group, which makes only the part of a shared key that its shards need.
+func (g *groupPlan) keyTimeFractionOf(j *job, member int) float64 {
 	d := g.devices[member]
 	plan := j.memberPlan(d, false)
 	if !plan.SharesKey || member >= len(g.cut.Shares) {
-		return d.keyShare(j, plan)
+		return d.keyTimeFraction(j, plan)
 	}
-	return d.keyShare(j, plan) * float64(g.cut.Shares[member]) / float64(int(1)<<g.cut.LogShards)
+	return d.keyTimeFraction(j, plan) * float64(g.cut.Shares[member]) / float64(int(1)<<g.cut.LogShards)
 }
 
 // timeFractionWithKey is the share of a new group, including the time until all its members have the key. The coordinator's time
@@ -80,10 +80,10 @@ func (p *groups) timeFractionWithKey(j *job, g *groupPlan) float64 {
 	first := g.devices[0]
 	var making, downloads float64
 	for i, d := range g.devices {
-		making = max(making, float64(g.keyShareOf(j, i)*slowness(d, first, j)))
+		making = max(making, float64(g.keyTimeFractionOf(j, i)*slowness(d, first, j)))
 		if d.lacksValues(j) {
 			downloads += float64(j.Key.Bytes) / p.s.config.SplitBandwidth // They share the leader's link.
 		}
 	}
-	return (g.timeFraction+making)/(1+first.keyShare(j, j.memberPlan(first, false))) + downloads/first.predictRunTime(j).Seconds()
+	return (g.timeFraction+making)/(1+first.keyTimeFraction(j, j.memberPlan(first, false))) + downloads/first.predictRunTime(j).Seconds()
 }

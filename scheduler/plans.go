@@ -91,8 +91,8 @@ func (list Plans) first(use Use) *DevicePlan {
 	return nil
 }
 
-// bytesWith returns HostBytes for a number of threads. If that number is unknown, the result does for any number.
-func (p *DevicePlan) bytesWith(threads int) uint64 {
+// hostBytesWithThreads returns HostBytes for a number of threads. If that number is unknown, the result does for any number.
+func (p *DevicePlan) hostBytesWithThreads(threads int) uint64 {
 	if threads < 1 {
 		return slices.Max(p.HostBytes)
 	}
@@ -113,7 +113,7 @@ func RecordedPlans(memoryBytes uint64, h SplitProfile) Plans {
 // normalize bounds a job's shape, and takes the plans that its list lacks from its record. Afterwards, every worker knows a
 // plan for OnCPU and a plan for AsMember.
 func (j *Job) normalize() {
-	j.SplitProfile = j.SplitProfile.bounded()
+	j.SplitProfile = j.SplitProfile.validOrZero()
 	j.effectivePlans = j.Plans
 	for _, recorded := range RecordedPlans(j.MemoryBytes, j.SplitProfile) {
 		knownToAll := func(p DevicePlan) bool { return p.Use == recorded.Use && KnownPlans{}.includes(p.Name) }

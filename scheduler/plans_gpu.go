@@ -15,11 +15,11 @@ type GPUMemory struct {
 	HostBytes uint64 // of a device, 0 means no limit
 }
 
-// placeByFootprint returns the first plan whose footprint is known and fits some slot of the device's GPU. A job with a
+// choosePlanByFootprint returns the first plan whose footprint is known and fits some slot of the device's GPU. A job with a
 // feature that no GPU has never touches the GPU, so its plans for a CPU count with the main memory alone.
-func (j *Job) placeByFootprint(d *device) (placement, bool) {
+func (j *Job) choosePlanByFootprint(d *device) (planChoice, bool) {
 	if !d.isGPU || d.gpuMemory.GPUBytes == 0 {
-		return placement{}, false
+		return planChoice{}, false
 	}
 	use := OnGPU
 	if unsupported := j.Needs&^d.features != 0; unsupported && !j.PlansPending && j.effectivePlans.first(OnGPU) == nil {
@@ -31,10 +31,10 @@ func (j *Job) placeByFootprint(d *device) (placement, bool) {
 			continue
 		}
 		if bytes, fits := j.slotBytes(p, d); fits {
-			return placement{plan: p, bytes: bytes, hostBytes: max(d.gpuMemory.HostBytes, j.footprintOn(p, d).HostBytes)}, true
+			return planChoice{plan: p, bytes: bytes, hostBytes: max(d.gpuMemory.HostBytes, j.footprintOn(p, d).HostBytes)}, true
 		}
 	}
-	return placement{}, false
+	return planChoice{}, false
 }
 
 // slotBytes returns a plan's footprint in the measure of the device's memory, and whether it fits any slot of the GPU.
@@ -88,6 +88,6 @@ func (j *Job) fallsBackToCPU(d *device) bool {
 	if !d.isGPU {
 		return false
 	}
-	at := j.placeOn(d)
+	at := j.choosePlan(d)
 	return at.bytes <= d.memoryBytes && at.plan.Use == OnCPU && at.plan != j.effectivePlans.first(OnCPU)
 }

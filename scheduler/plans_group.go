@@ -23,7 +23,7 @@ func (j *Job) memberSplitProfile(p *DevicePlan, d *device) SplitProfile {
 
 // MemberSplitProfile returns a job's shape with the memory of a plan for AsMember. Its BaseBytes include so many threads.
 func (p *DevicePlan) MemberSplitProfile(h SplitProfile, threads int) SplitProfile {
-	h.BaseBytes, h.BlockBytes, h.ThreadBytes = p.bytesWith(max(threads, 1)), p.BlockBytes, 0
+	h.BaseBytes, h.BlockBytes, h.ThreadBytes = p.hostBytesWithThreads(max(threads, 1)), p.BlockBytes, 0
 	return h
 }
 
@@ -43,20 +43,20 @@ func (j *Job) maxBlocksWith(p *DevicePlan, d *device) int {
 	}
 	hostBytes := d.memoryBytes
 	if d.isGPU {
-		hostBytes = j.placeOn(d).hostBytes
+		hostBytes = j.choosePlan(d).hostBytes
 	}
 	return j.memberSplitProfile(p, d).MaxBlocks(hostBytes, 1)
 }
 
-// mayJoinWith reports whether the device can follow a plan as a member. A GPU keeps the key with which it fits the job.
-func (j *Job) mayJoinWith(p *DevicePlan, d *device) bool {
+// canUseAsMember reports whether the device can follow a plan as a member. A GPU keeps the key with which it fits the job.
+func (j *Job) canUseAsMember(p *DevicePlan, d *device) bool {
 	if p.Use != AsMember || !d.knowsPlan(p) {
 		return false
 	}
 	if !d.isGPU || p.Name.Key == 0 {
 		return true
 	}
-	if whole := j.placeOn(d).plan; whole.Use == OnGPU {
+	if whole := j.choosePlan(d).plan; whole.Use == OnGPU {
 		return p.Name.Key == whole.Name.Key
 	}
 	return p.Name.Implied
@@ -65,7 +65,7 @@ func (j *Job) mayJoinWith(p *DevicePlan, d *device) bool {
 // maxBlocksOn is the most blocks of the job that fit the device's memory under any plan.
 func (j *Job) maxBlocksOn(d *device) (most int) {
 	for i := range j.effectivePlans {
-		if p := &j.effectivePlans[i]; j.mayJoinWith(p, d) {
+		if p := &j.effectivePlans[i]; j.canUseAsMember(p, d) {
 			most = max(most, j.maxBlocksWith(p, d))
 		}
 	}
@@ -89,7 +89,7 @@ func (j *job) memberPlan(d *device, alone bool) *DevicePlan {
 	maxBlocks := j.maxBlocksOn(d)
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
-		if j.mayJoinWith(p, d) && j.maxBlocksWith(p, d) == maxBlocks && (best == nil || preference(p) > preference(best)) {
+		if j.canUseAsMember(p, d) && j.maxBlocksWith(p, d) == maxBlocks && (best == nil || preference(p) > preference(best)) {
 			best = p
 		}
 	}
@@ -103,7 +103,7 @@ func (j *job) memberPlan(d *device, alone bool) *DevicePlan {
 func (j *Job) leastMemberBytes(d *device, blocks int) uint64 {
 	least := j.memberSplitProfile(j.effectivePlans.first(AsMember), d).Bytes(blocks, 1)
 	for i := range j.effectivePlans {
-		if p := &j.effectivePlans[i]; j.mayJoinWith(p, d) {
+		if p := &j.effectivePlans[i]; j.canUseAsMember(p, d) {
 			least = min(least, j.memberSplitProfile(p, d).Bytes(blocks, 1))
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// placement is the plan with which a device would make a whole proof.
-type placement struct {
+// planChoice is the plan with which a device would make a whole proof.
+type planChoice struct {
 	plan *DevicePlan
 	// bytes is the plan's memory in the measure of device.memoryBytes. It exceeds that memory if no plan fits.
 	bytes uint64
@@ -14,13 +14,13 @@ type placement struct {
 	hostBytes uint64
 }
 
-// placeOn returns the first plan that the device's worker knows and that fits the device. If none fits, it returns the plan
+// choosePlan returns the first plan that the device's worker knows and that fits the device. If none fits, it returns the plan
 // that needs least.
-func (j *Job) placeOn(d *device) placement {
-	if onGPU, ok := j.placeByFootprint(d); ok {
+func (j *Job) choosePlan(d *device) planChoice {
+	if onGPU, ok := j.choosePlanByFootprint(d); ok {
 		return onGPU
 	}
-	least := placement{bytes: math.MaxUint64, hostBytes: d.memoryBytes}
+	least := planChoice{bytes: math.MaxUint64, hostBytes: d.memoryBytes}
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
 		if p.Use != OnCPU || !d.knowsPlan(p) {
@@ -28,7 +28,7 @@ func (j *Job) placeOn(d *device) placement {
 		}
 		bytes := j.hostBytesOn(p, d)
 		if d.isGPU { // A GPU offers its memory as that of a recorded job, which does for any number of threads.
-			bytes = max(p.bytesWith(d.threads), min(p.bytesWith(0), j.MemoryBytes))
+			bytes = max(p.hostBytesWithThreads(d.threads), min(p.hostBytesWithThreads(0), j.MemoryBytes))
 		}
 		if least.plan == nil || bytes < least.bytes {
 			least.plan, least.bytes = p, bytes
@@ -43,12 +43,12 @@ func (j *Job) placeOn(d *device) placement {
 func (d *device) knowsPlan(p *DevicePlan) bool { return d.worker.plans.includes(p.Name) }
 
 // bytesOn is the memory that the whole proof needs on the device.
-func (j *Job) bytesOn(d *device) uint64 { return j.placeOn(d).bytes }
+func (j *Job) bytesOn(d *device) uint64 { return j.choosePlan(d).bytes }
 
 // hostBytesOn is the plan's HostBytes on a device. A device that cannot free a witness while it copies it needs memory
 // for the copy, and would decline the work without that memory.
 func (j *Job) hostBytesOn(p *DevicePlan, d *device) uint64 {
-	bytes := p.bytesWith(d.threads)
+	bytes := p.hostBytesWithThreads(d.threads)
 	if p.TakesWitness && d.worker.keepsWitness {
 		bytes += j.keptWitnessBytes()
 	}
@@ -79,16 +79,16 @@ func (j *Job) leastBytes() uint64 {
 
 // slowdown is the device's time for the whole job, divided by its time in normal mode.
 func (d *device) slowdown(j *job) float64 {
-	if at := j.placeOn(d); at.bytes <= d.memoryBytes {
+	if at := j.choosePlan(d); at.bytes <= d.memoryBytes {
 		return max(at.plan.Slowdown, 1)
 	}
 	return 1
 }
 
-// wholePlan is the plan that a grant of the whole proof names. That is the plan of placeOn, unless a later plan is as fast
-// with a key that the device has. The later plan needs less memory, so the bytes of placeOn also do for it.
+// wholePlan is the plan that a grant of the whole proof names. That is the plan of choosePlan, unless a later plan is as fast
+// with a key that the device has. The later plan needs less memory, so the bytes of choosePlan also do for it.
 func (j *job) wholePlan(d *device) *DevicePlan {
-	at := j.placeOn(d)
+	at := j.choosePlan(d)
 	if d.isGPU || j.Key.Bytes == 0 || d.hasKey(j, at.plan) {
 		return at.plan
 	}

@@ -18,7 +18,7 @@ const defaultSplitCells = 1 << 23
 // Serial is the time that a member loses to serial work, as a fraction of its own time for the whole proof.
 type Serial struct{ Fixed, PerShard, PerMember float64 }
 
-func (s Serial) with(shards, members int) float64 {
+func (s Serial) total(shards, members int) float64 {
 	return s.Fixed + float64(s.PerShard*float64(shards)) + float64(s.PerMember*float64(members))
 }
 

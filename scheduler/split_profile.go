@@ -30,8 +30,8 @@ const (
 	threadsMax = 32
 	// overloadFactor is how many times its room a device can own after others are lost. It computes the excess again in every step.
 	overloadFactor = 2
-	// finerGain is the fraction of the time that smaller shards must save.
-	finerGain = 0.03
+	// finerCutGainMin is the fraction of the time that smaller shards must save.
+	finerCutGainMin = 0.03
 )
 
 // Bytes is the memory of a device with so many blocks and threads.
@@ -68,15 +68,15 @@ type Cut struct {
 // Cut returns the division with which the members finish first, and whether they have room for the proof.
 func (h SplitProfile) Cut(members []Member) (best Cut, ok bool) {
 	for log := bits.Len(uint(max(h.Blocks, len(members)) - 1)); log <= logShardsMax; log++ {
-		if c, fits := h.cutInto(log, members); fits && (!ok || c.Time < (1-finerGain)*best.Time) {
+		if c, fits := h.cutInto(log, members); fits && (!ok || c.Time < (1-finerCutGainMin)*best.Time) {
 			best, ok = c, true
 		}
 	}
 	return best, ok
 }
 
-// recut is Cut for a fixed number of shards. If the best shares straddle more blocks than fit, it gives out larger pieces.
-func (h SplitProfile) recut(logShards int, members []Member) (c Cut, fits bool) {
+// cutWithShardCount is Cut for a fixed number of shards. If the best shares straddle more blocks than fit, it gives out larger pieces.
+func (h SplitProfile) cutWithShardCount(logShards int, members []Member) (c Cut, fits bool) {
 	for log := logShards; log >= 0 && 1<<log >= max(h.Blocks, len(members)); log-- {
 		c, fits = h.cutInto(log, members)
 		if fits {
@@ -102,7 +102,7 @@ func (h SplitProfile) cutInto(logShards int, members []Member) (c Cut, fits bool
 	timeOf := func(m Member, blocks, n int) float64 {
 		extension := float64(h.Extension * (float64(blocks) / float64(h.Blocks)))
 		rest := float64((1 - h.Repeated - h.Extension) * (float64(n) / float64(shards)))
-		return m.Slowness * (h.Repeated + extension + rest + m.Serial.with(n, len(members)))
+		return m.Slowness * (h.Repeated + extension + rest + m.Serial.total(n, len(members)))
 	}
 	c = Cut{LogShards: logShards, Shares: make([]int, len(members))}
 	for given := range shards {
@@ -134,10 +134,10 @@ func (h SplitProfile) cutInto(logShards int, members []Member) (c Cut, fits bool
 	return c, true
 }
 
-// bounded returns the shape if it is valid, and otherwise the zero Shape.
-func (h SplitProfile) bounded() SplitProfile {
-	const mostBytes = 1 << 50
-	if h.Blocks < 2 || h.Blocks > 1<<logShardsMax || h.Blocks&(h.Blocks-1) != 0 || max(h.BaseBytes, h.BlockBytes, h.ThreadBytes, h.WireBytes) > mostBytes ||
+// validOrZero returns the shape if it is valid, and otherwise the zero Shape.
+func (h SplitProfile) validOrZero() SplitProfile {
+	const bytesMax = 1 << 50
+	if h.Blocks < 2 || h.Blocks > 1<<logShardsMax || h.Blocks&(h.Blocks-1) != 0 || max(h.BaseBytes, h.BlockBytes, h.ThreadBytes, h.WireBytes) > bytesMax ||
 		!(h.Repeated >= 0 && h.Extension >= 0 && h.Repeated+h.Extension <= 1+1e-6) {
 		return SplitProfile{}
 	}
