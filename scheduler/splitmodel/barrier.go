@@ -11,8 +11,8 @@ import (
 const (
 	// hedgeSlack is how long an idle participant waits for a shard, beyond the time in which it could compute the shard itself.
 	hedgeSlack = time.Second
-	// If a member's part of a step takes longer than longStep, each request has only 1/requestParts of its remaining shards.
-	longStep, requestParts = 2 * time.Second, 4
+	// If a member's part of a step takes longer than longStep, each request has only 1/batchDivisor of its remaining shards.
+	longStep, batchDivisor = 2 * time.Second, 4
 	// longCommit replaces longStep for a commitment, whose requests have whole blocks.
 	longCommit = 20 * time.Second
 )
@@ -23,77 +23,77 @@ func (p *Proof) beginStep(step int) {
 	p.step = step
 	p.done = 0
 	for _, m := range p.members {
-		m.idle = 0
+		m.idleSince = 0
 		m.stillComputes = 0
 		if !proofSteps[step].commits || !m.Device.Answers() {
 			continue
 		}
-		p.done |= m.made[step]
+		p.done |= m.computed[step]
 		if m.NeedsConfirmation {
-			p.byGPUs[step] |= m.made[step]
+			p.byGPUs[step] |= m.computed[step]
 		}
-		if step < m.crowns {
-			p.done = p.Fractions.everyShard()
+		if step < m.crownSteps {
+			p.done = p.Fractions.allShards()
 			p.byGPUs[step] |= m.byGPUs[step]
 		}
 	}
 	for _, m := range p.members {
-		m.trim()
+		m.evictBlocks()
 		if step < QueryStep || m.Device.Answers() {
 			continue
 		}
 		for k := range proofSteps { // A query waits for the participant that has built the subtree.
-			p.give(m.made[k]&p.unanswered(k, p.members[0]), m)
+			p.setOwner(m.computed[k]&p.unavailableSubtrees(k, p.members[0]), m)
 		}
 	}
 }
 
-// unanswered returns the shards whose subtree of a step neither this member nor any answering member has.
-func (p *Proof) unanswered(step int, asker *Member) set {
+// unavailableSubtrees returns the shards whose subtree of a step neither this member nor any answering member has.
+func (p *Proof) unavailableSubtrees(step int, requester *Member) bitSet {
 	if !proofSteps[step].commits {
 		return 0
 	}
-	missing := p.Fractions.everyShard() &^ asker.made[step]
+	missing := p.Fractions.allShards() &^ requester.computed[step]
 	for _, m := range p.members {
-		if missing&m.made[step] != 0 && m.Device.Answers() {
-			missing &^= m.made[step]
+		if missing&m.computed[step] != 0 && m.Device.Answers() {
+			missing &^= m.computed[step]
 		}
 	}
 	return missing
 }
 
-// collect takes the results of the tasks that are due.
-func (p *Proof) collect() {
+// collectResults takes the results of the tasks that are due.
+func (p *Proof) collectResults() {
 	for _, m := range p.members {
 		t := m.task
 		if !t.busy || !m.Device.Answers() || m.Device.Clock() < t.due {
 			continue
 		}
-		m.complete()
+		m.completeTask()
 		if first := t.shards &^ p.done; t.step == p.step && first != 0 {
-			p.take(m, first, t.kind)
+			p.acceptResults(m, first, t.kind)
 		}
-		if t.kind == warming && p.step < SettledStep && knownAt(t.step) == knownAt(p.step) {
+		if t.kind == warming && p.step < SettledStep && commitmentsKnownAt(t.step) == commitmentsKnownAt(p.step) {
 			p.host.Observe(ShardsStolen, m)
-			p.handOver(t.further, m)
+			p.handOver(t.toExtend, m)
 		}
 	}
 }
 
 // handOver gives a member the shards for which it has warmed up. In the running step, an earlier owner that has the rows of
 // such a shard still computes it, unless the new owner is idle first.
-func (p *Proof) handOver(shards set, to *Member) {
+func (p *Proof) handOver(shards bitSet, to *Member) {
 	for _, m := range p.members {
 		if m != to {
-			blocks := m.extended[traceStep] | p.Fractions.blocksOf(m.task.shards|m.task.further)
+			blocks := m.extended[traceStep] | p.Fractions.blocksOf(m.task.shards|m.task.toExtend)
 			m.stillComputes |= shards & m.owned & p.Fractions.shardsOf(blocks)
 		}
 	}
-	p.give(shards, to)
+	p.setOwner(shards, to)
 }
 
-// takeEarly lets an idle member compute one of its new shards that the earlier owner has not begun.
-func (p *Proof) takeEarly(to *Member) {
+// takeUnstartedShard lets an idle member compute one of its new shards that the earlier owner has not begun.
+func (p *Proof) takeUnstartedShard(to *Member) {
 	for _, m := range p.members {
 		if waiting := m.stillComputes & to.owned &^ p.done &^ m.task.shards; waiting != 0 {
 			m.stillComputes &^= 1 << waiting.last()
@@ -102,9 +102,9 @@ func (p *Proof) takeEarly(to *Member) {
 	}
 }
 
-// knownAt counts the commitments whose rows a participant can extend in a step. A member that has warmed up for fewer
+// commitmentsKnownAt counts the commitments whose rows a participant can extend in a step. A member that has warmed up for fewer
 // commitments must warm up again.
-func knownAt(step int) (commitments int) {
+func commitmentsKnownAt(step int) (commitments int) {
 	for _, s := range proofSteps[:step+1] {
 		if s.extension > 0 {
 			commitments++
@@ -113,15 +113,15 @@ func knownAt(step int) (commitments int) {
 	return commitments
 }
 
-// take keeps the first results of some shards. A hedged shard stays with the member that has computed it.
-func (p *Proof) take(m *Member, shards set, kind taskKind) {
+// acceptResults keeps the first results of some shards. A hedged shard stays with the member that has computed it.
+func (p *Proof) acceptResults(m *Member, shards bitSet, kind taskKind) {
 	if kind == hedged {
 		for _, late := range p.members {
 			if late.owned&shards != 0 {
-				late.wasLate()
+				late.backOffAfterLate()
 			}
 		}
-		p.give(shards, m)
+		p.setOwner(shards, m)
 	}
 	if m.NeedsConfirmation {
 		p.byGPUs[p.step] |= shards
@@ -130,8 +130,8 @@ func (p *Proof) take(m *Member, shards set, kind taskKind) {
 	p.host.Observe(ResultUsed, m)
 }
 
-// inWork returns the shards on which other members than m work in this step, for that reason.
-func (p *Proof) inWork(m *Member, kind taskKind) (shards set) {
+// shardsInProgress returns the shards on which other members than m work in this step, for that reason.
+func (p *Proof) shardsInProgress(m *Member, kind taskKind) (shards bitSet) {
 	for _, other := range p.members {
 		if t := other.task; other != m && t.step == p.step && t.kind == kind && (kind == requested || other.Device.Answers()) {
 			shards |= t.shards
@@ -140,15 +140,15 @@ func (p *Proof) inWork(m *Member, kind taskKind) (shards set) {
 	return shards
 }
 
-// pending returns the shards whose results this step expects from a member.
-func (p *Proof) pending(m *Member) set {
+// pendingShards returns the shards whose results this step expects from a member.
+func (p *Proof) pendingShards(m *Member) bitSet {
 	shards := m.owned
 	for _, other := range p.members {
 		shards &^= other.stillComputes
 	}
 	shards = (shards | m.stillComputes) &^ p.done
 	if shards != 0 {
-		shards &^= p.inWork(m, requested)
+		shards &^= p.shardsInProgress(m, requested)
 	}
 	if t := m.task; t.step == p.step && t.kind == requested {
 		shards |= t.shards &^ p.done
@@ -163,7 +163,7 @@ func (p *Proof) Awaited() (rank int) {
 	}
 	oldest := p.now
 	for _, m := range p.members[1:] {
-		if p.pending(m) != 0 && m.task.since <= oldest {
+		if p.pendingShards(m) != 0 && m.task.since <= oldest {
 			oldest = m.task.since
 			rank = m.Rank
 		}
@@ -177,15 +177,15 @@ func (p *Proof) dispatch(m *Member) {
 		return
 	}
 	if !m.task.busy {
-		if p.pending(m) == 0 {
-			p.takeEarly(m)
+		if p.pendingShards(m) == 0 {
+			p.takeUnstartedShard(m)
 		}
-		if shards := p.pending(m); shards != 0 {
+		if shards := p.pendingShards(m); shards != 0 {
 			p.request(m, shards)
 		} else if shards = p.inheritedShards(m); shards != 0 { // It extends their rows before a later step waits for them.
-			m.assign(0, shards, requested)
-		} else if shards = p.spareShards(m); shards != 0 {
-			m.assign(1<<shards.last(), shards, warming)
+			m.startTask(0, shards, requested)
+		} else if shards = p.shardsToSteal(m); shards != 0 {
+			m.startTask(1<<shards.last(), shards, warming)
 		} else {
 			p.hedge(m)
 		}
@@ -197,24 +197,24 @@ func (p *Proof) dispatch(m *Member) {
 
 // request has a member compute the first of its pending shards, so that the later shards can still move. All blocks of a
 // commitment share one interpolation, so the first request extends them all.
-func (p *Proof) request(m *Member, pending set) {
+func (p *Proof) request(m *Member, pending bitSet) {
 	shards := pending
-	switch took := m.cost(pending, 0); {
+	switch took := m.predictTime(pending, 0); {
 	case p.step == traceStep:
 		shards = 1 << pending.first()
 	case !p.Open || p.step >= SettledStep:
 	case p.step == evaluateStep && took > longStep:
-		shards = firstPart(pending)
+		shards = firstBatch(pending)
 	case p.step != evaluateStep && took > longCommit:
-		shards = pending & p.Fractions.shardsOf(p.Fractions.blocksOf(firstPart(pending)))
+		shards = pending & p.Fractions.shardsOf(p.Fractions.blocksOf(firstBatch(pending)))
 	}
-	m.assign(shards, p.worthExtending(m, pending), requested)
+	m.startTask(shards, p.shardsToExtend(m, pending), requested)
 }
 
-// worthExtending returns the pending shards that a member extends together. It leaves out those that joiners are about to
+// shardsToExtend returns the pending shards that a member extends together. It leaves out those that joiners are about to
 // take, and in the first step also those that they would take from a coordinator that has begun alone.
-func (p *Proof) worthExtending(m *Member, pending set) set {
-	worth := pending &^ p.promised()
+func (p *Proof) shardsToExtend(m *Member, pending bitSet) bitSet {
+	worth := pending &^ p.allWarmingShards()
 	if p.step != traceStep || !p.Open || !p.beganAlone || m != p.members[0] {
 		return worth
 	}
@@ -226,8 +226,8 @@ func (p *Proof) worthExtending(m *Member, pending set) set {
 	return worth
 }
 
-func firstPart(shards set) set {
-	for count := divideUp(shards.count(), requestParts); shards.count() > count; {
+func firstBatch(shards bitSet) bitSet {
+	for count := divideUp(shards.count(), batchDivisor); shards.count() > count; {
 		shards &^= 1 << shards.last()
 	}
 	return shards
@@ -235,22 +235,22 @@ func firstPart(shards set) set {
 
 // hedge lets an idle member compute a shard of a helper, once it has waited for as long as it needs for that helper's shards.
 func (p *Proof) hedge(m *Member) {
-	if m.idle == 0 {
-		m.idle = p.now
+	if m.idleSince == 0 {
+		m.idleSince = p.now
 	}
 	for _, late := range slices.Backward(p.members[1:]) {
-		owed := p.pending(late)
-		if late == m || owed == 0 {
+		pending := p.pendingShards(late)
+		if late == m || pending == 0 {
 			continue
 		}
-		if wait := m.idle + m.cost(late.owned|owed, 0) + hedgeSlack - p.now; wait > 0 {
+		if wait := m.idleSince + m.predictTime(late.owned|pending, 0) + hedgeSlack - p.now; wait > 0 {
 			p.host.Wake(wait)
 			continue
 		}
-		for i := range (owed &^ p.inWork(m, hedged)).all() {
-			if p.fits(m, 1<<i, overload) {
+		for i := range (pending &^ p.shardsInProgress(m, hedged)).all() {
+			if p.fits(m, 1<<i, overloadFactor) {
 				p.host.Observe(ShardHedged, m)
-				m.assign(1<<i, 0, hedged)
+				m.startTask(1<<i, 0, hedged)
 				return
 			}
 		}

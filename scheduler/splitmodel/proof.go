@@ -47,19 +47,19 @@ type Member struct {
 	// NeedsConfirmation is for a GPU in a hiding proof. If it leaves, other members build its whole subtrees again.
 	NeedsConfirmation bool
 
-	joins       bool // It has come after the shards were given out.
-	answered    bool // It has told a new coordinator which results it has.
-	hasQuotient bool // from this coordinator
+	joinedLate      bool // It has come after the shards were given out.
+	reportedResults bool // It has told a new coordinator which results it has.
+	hasQuotient     bool // from this coordinator
 
 	proof *Proof
-	owned set
+	owned bitSet
 	// stillComputes has the shards that have moved to another member during this step, but are left to this member.
-	stillComputes set
+	stillComputes bitSet
 	task          task
-	idle          time.Duration // since when it has had nothing to do in this step; zero otherwise
-	// lapses counts how often it was so late that it lost shards. It takes none before regainAt.
-	lapses   int
-	regainAt time.Duration
+	idleSince     time.Duration // since when it has had nothing to do in this step; zero otherwise
+	// lateCount counts how often it was so late that it lost shards. It takes none before mayStealAt.
+	lateCount  int
+	mayStealAt time.Duration
 }
 
 // FrugalTime is the time of a whole proof in frugal mode. A frugal coordinator has that time, and room for all blocks.
@@ -76,7 +76,7 @@ func (m *Member) TaskLeft() time.Duration {
 // EndTask adds the present task to the results of a member whose proof no longer advances.
 func (m *Member) EndTask() {
 	if m.task.busy {
-		m.complete()
+		m.completeTask()
 	}
 }
 
@@ -86,16 +86,16 @@ type Proof struct {
 	Open      bool          // Members that join later may take shards over.
 	Wire      time.Duration // The quotient takes this long to reach a member.
 
-	host       Host
-	members    []*Member // The coordinator is first.
-	now        time.Duration
-	begun      bool
-	beganAlone bool // It had no helper when it began.
-	allotted   bool // The shards have been given out.
-	step       int
-	done       set                  // the shards that have a result in this step
-	byGPUs     [len(proofSteps)]set // by step, the shards whose results come from a member with NeedsConfirmation
-	short      time.Duration        // since when some shard has had no owner; zero otherwise
+	host           Host
+	members        []*Member // The coordinator is first.
+	now            time.Duration
+	begun          bool
+	beganAlone     bool // It had no helper when it began.
+	shardsAssigned bool // The shards have been given out.
+	step           int
+	done           bitSet                  // the shards that have a result in this step
+	byGPUs         [len(proofSteps)]bitSet // by step, the shards whose results come from a member with NeedsConfirmation
+	ownerlessSince time.Duration           // since when some shard has had no owner; zero otherwise
 	takeover
 }
 
@@ -105,7 +105,7 @@ func New(h WorkFractions, host Host) *Proof { return &Proof{Fractions: h, host: 
 // Join adds a member.
 func (p *Proof) Join(m *Member) {
 	m.proof = p
-	m.joins = p.begun
+	m.joinedLate = p.begun
 	p.members = append(p.members, m)
 }
 
@@ -120,7 +120,7 @@ func (p *Proof) Members() []*Member { return p.members }
 // Begin lets Advance give out the shards. If the proof resumes, each shard stays with the member that has its results.
 func (p *Proof) Begin(resumes bool) {
 	p.begun = true
-	p.resumes = resumes
+	p.mayHaveResults = resumes
 	p.beganAlone = len(p.members) == 1
 }
 
@@ -150,25 +150,25 @@ const shortageMin, shortageMax = 5 * time.Second, 20 * time.Second
 // and whenever something has happened to a member.
 func (p *Proof) Advance(now time.Duration) State {
 	p.now = now
-	p.collect()
-	p.noteHolders()
-	if !p.allotted {
-		if p.awaitsHolders() {
+	p.collectResults()
+	p.detectEarlierResults()
+	if !p.shardsAssigned {
+		if p.awaitsEarlierResults() {
 			return Working
 		}
-		p.allot()
+		p.assignInitialShards()
 		p.beginStep(traceStep)
 	}
-	for p.done == p.Fractions.everyShard() && !p.members[0].task.busy {
+	for p.done == p.Fractions.allShards() && !p.members[0].task.busy {
 		if p.step == QueryStep {
 			return Finished
 		}
 		p.beginStep(p.step + 1)
 	}
 	state := Working
-	if !p.assignOrphans() {
+	if !p.assignOwnerless() {
 		timeout := min(max(p.members[0].Device.Clock()/2, shortageMin), shortageMax)
-		if !p.Open || now-p.short >= timeout {
+		if !p.Open || now-p.ownerlessSince >= timeout {
 			return GivenUp
 		}
 		state = Short

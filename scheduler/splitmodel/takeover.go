@@ -12,34 +12,34 @@ const resumeSlack = 10 * time.Second
 
 // takeover is the state of a coordinator whose members may have results.
 type takeover struct {
-	resumes    bool          // The members may have results.
-	resumed    bool          // A member has reported results.
-	answersDue time.Duration // until when the coordinator then waits for the other members
+	mayHaveResults bool          // The members may have results.
+	foundResults   bool          // A member has reported results.
+	answersDue     time.Duration // until when the coordinator then waits for the other members
 }
 
-// noteHolders has the shards given out again when the first member reports results. A coordinator that has no results
+// detectEarlierResults has the shards given out again when the first member reports results. A coordinator that has no results
 // of its own has begun the first step meanwhile.
-func (p *Proof) noteHolders() {
-	if !p.resumes || p.resumed || p.step > traceStep {
+func (p *Proof) detectEarlierResults() {
+	if !p.mayHaveResults || p.foundResults || p.step > traceStep {
 		return
 	}
 	for _, m := range p.members {
-		if m.joins || m.answered || !m.Device.Running() {
+		if m.joinedLate || m.reportedResults || !m.Device.Running() {
 			continue
 		}
-		m.answered = true
-		if m.repeated > 0 {
-			p.resumed = true
-			p.allotted = false
+		m.reportedResults = true
+		if m.repeatedSteps > 0 {
+			p.foundResults = true
+			p.shardsAssigned = false
 			p.answersDue = p.now + 2*m.longestTask + resumeSlack
 			return
 		}
 	}
 }
 
-// awaitsHolders reports whether the coordinator must still wait for its own task, or to hear which shards its helpers hold.
-func (p *Proof) awaitsHolders() bool {
-	silent := func(m *Member) bool { return !m.joins && !m.Device.Running() }
+// awaitsEarlierResults reports whether the coordinator must still wait for its own task, or to hear which shards its helpers hold.
+func (p *Proof) awaitsEarlierResults() bool {
+	silent := func(m *Member) bool { return !m.joinedLate && !m.Device.Running() }
 	switch own := p.members[0]; {
 	case own.task.busy:
 		p.host.Wake(own.TaskLeft())

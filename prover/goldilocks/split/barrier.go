@@ -10,7 +10,7 @@ import (
 
 const (
 	// longStep is the time from which a member of an open group gets the shards of a heavy step in several requests,
-	// so that the later shards can still move. Each request has 1/requestParts of the shards that are left,
+	// so that the later shards can still move. Each request has 1/batchDivisor of the shards that are left,
 	// rounded up to whole blocks if the step widens.
 	longStep     = 2 * time.Second
 	requestParts = 4
@@ -256,7 +256,7 @@ func (b *barrier) lackingRows(m *member) (shards []int) {
 	return shards
 }
 
-// firstPart returns the shards for one of several requests.
+// firstBatch returns the shards for one of several requests.
 func (b *barrier) firstPart(shards []int, wholeBlocks bool) []int {
 	n := (len(shards) + requestParts - 1) / requestParts
 	for wholeBlocks && n < len(shards) && b.blockOf(shards[n]) == b.blockOf(shards[n-1]) {

@@ -151,7 +151,7 @@ func (b *barrier) leaveWithOwners(joiner *member) {
 	}
 }
 
-// takeEarly gives an idle member one of its new shards that the earlier owner has not begun.
+// takeUnstartedShard gives an idle member one of its new shards that the earlier owner has not begun.
 func (b *barrier) takeEarly(m *member) {
 	if b.pinned || b.pending(m) != nil {
 		return
