@@ -24,7 +24,7 @@ type AdmissionRequest struct {
 	Needs        uint64
 	SplitProfile SplitProfile
 	DevicesMax   int
-	More         bool // jobs are about to come, so that this one is not split
+	MoreComing   bool // jobs are about to come, so that this one is not split
 	// RefuseWithoutDevice refuses the job while there is no device, even though the leader is new.
 	RefuseWithoutDevice bool
 }
@@ -64,7 +64,7 @@ type Verdict struct {
 // can hold it (at least after an upgrade that is under way), counts are within bounds, and its tenant's
 // work before it leaves it a bearable wait. A job of a tenant's own circuit may wait for any time.
 func (s *Scheduler) Admit(now time.Time, a AdmissionRequest) Verdict {
-	v := s.Consider(now, a)
+	v := s.CheckAdmission(now, a)
 	if v.OK {
 		a.Class, a.Cells = min(a.Class, classCount-1), min(max(a.Cells, 1), cellsMax)
 		v.Reservation = s.reservations.add(s, a)
@@ -73,8 +73,8 @@ func (s *Scheduler) Admit(now time.Time, a AdmissionRequest) Verdict {
 	return v
 }
 
-// Consider is Admit without a reservation. It is for an aggregation, whose work WorkAhead announces.
-func (s *Scheduler) Consider(now time.Time, a AdmissionRequest) Verdict {
+// CheckAdmission is Admit without a reservation. It is for an aggregation, whose work WorkAhead announces.
+func (s *Scheduler) CheckAdmission(now time.Time, a AdmissionRequest) Verdict {
 	s.advanceClock(now)
 	s.reservations.removeExpired(s)
 	a.Class = min(a.Class, classCount-1)
@@ -105,8 +105,8 @@ func (s *Scheduler) Full(now time.Time, tenant string, c Class) Verdict {
 // Need states what a job would need. It counts no refusal.
 func (s *Scheduler) Need(a AdmissionRequest) Need { return s.groups.need(a.job()) }
 
-// Holds tells whether some device has that memory and that software level.
-func (s *Scheduler) Holds(memory uint64, level uint32) bool {
+// HasDeviceFor tells whether some device has that memory and that software level.
+func (s *Scheduler) HasDeviceFor(memory uint64, level uint32) bool {
 	a := AdmissionRequest{MemoryBytes: memory, Level: level}
 	return s.groups.firstCapableDevice(s.candidateJob(a.job())) >= 0
 }

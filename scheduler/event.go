@@ -97,10 +97,10 @@ type Resident struct {
 	Started  bool
 	Finished bool
 	// Of a proof that is split: whether the part is a helper's, or else the conductor's.
-	Helps, IsCoordinator bool
-	Division             Division
-	Frugal               bool     // see Grant.Frugal
-	Plan                 PlanName // as in the part's Grant
+	IsHelper, IsCoordinator bool
+	Division                Division
+	Frugal                  bool     // see Grant.Frugal
+	Plan                    PlanName // as in the part's Grant
 	// Participants has the seats of its group, as far as the worker knows them, and Position is the part's own seat.
 	Participants []Participant
 	Rank         int
@@ -309,7 +309,7 @@ type ReferenceResult struct {
 // Audited: the steps of a proof that a crew has spoiled were made again. False are the devices whose own
 // journals are contradicted by the reference, or by two other workers.
 type Audited struct {
-	Participants, False []DeviceID
+	Participants, Faulty []DeviceID
 	// Job is the job whose other suspects are cleared. If it is zero, the verdict holds for every job of that crew.
 	Job JobID
 }

@@ -154,7 +154,7 @@ func (b *bytesOf) event(now time.Time) Event {
 		for range b.next() % 4 {
 			role := b.next() % 4
 			e.Resident = append(e.Resident, Resident{
-				Job: b.id(), Fence: b.fence(), Device: b.device(), Started: b.flag(), Finished: b.flag(), Helps: role == 0, IsCoordinator: role == 1, Fed: b.flag(), Preempts: b.flag(),
+				Job: b.id(), Fence: b.fence(), Device: b.device(), Started: b.flag(), Finished: b.flag(), IsHelper: role == 0, IsCoordinator: role == 1, Fed: b.flag(), Preempts: b.flag(),
 			})
 		}
 		return e
@@ -195,7 +195,7 @@ func (b *bytesOf) event(now time.Time) Event {
 	case 22:
 		return JobChanged{ID: b.id(), Tenant: b.tenant(), DevicesMax: int(b.next() % 5)}
 	case 23:
-		return Audited{Participants: []DeviceID{b.device(), b.device()}, False: []DeviceID{b.device()}[:b.next()%2]}
+		return Audited{Participants: []DeviceID{b.device(), b.device()}, Faulty: []DeviceID{b.device()}[:b.next()%2]}
 	}
 	return Tick{}
 }

@@ -68,7 +68,7 @@ type jobGroupState struct {
 
 	splitDisabled   bool // a group has failed, so only an oversized job gets another group
 	declined        bool // a coordinator has declined for an unknown reason; the next such decline closes the job
-	moreComing      bool // see AdmissionRequest.More
+	moreComing      bool // see AdmissionRequest.MoreComing
 	hadInvalidProof bool // a group has given an invalid proof; never reset
 	holdsDevices    bool // true whenever a device is held for the job
 }

@@ -26,11 +26,11 @@ func (l *lease) awaitsCoordinator() bool {
 }
 
 // isInGroup reports whether the part belongs to a group, which may have only one seat.
-func (r Resident) isInGroup() bool { return r.Helps || r.IsCoordinator || r.Open }
+func (r Resident) isInGroup() bool { return r.IsHelper || r.IsCoordinator || r.Open }
 
 // hasValidRank reports whether the part's own list of seats has the part at its position.
 func (r Resident) hasValidRank() bool {
-	return r.Rank < len(r.Participants) && len(r.Participants) <= RanksMax && r.Participants[r.Rank].Device == r.Device && r.Helps == (r.Rank > 0)
+	return r.Rank < len(r.Participants) && len(r.Participants) <= RanksMax && r.Participants[r.Rank].Device == r.Device && r.IsHelper == (r.Rank > 0)
 }
 
 // groupOf returns the roster of the attempt to which a resident part belongs, or nil if this leader does not know it.
@@ -77,7 +77,7 @@ func (p *groups) whyNotNeeded(j *job, d *device, r Resident, granted bool) strin
 		return "the job was not granted to this device"
 	case otherGroup && len(j.leases) == 0 && r.IsCoordinator && !(r.hasProgress(j) && r.canFinishAlone(j, d)):
 		return "the job has another group"
-	case !r.Helps:
+	case !r.IsHelper:
 		return ""
 	case !j.state.isUnproved() || len(j.groupState.helpers) >= ParticipantsMax-1 || otherGroup || !j.tenant.mayUse(d):
 		return "the job does not need this helper"
@@ -111,7 +111,7 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 		j.groupState.latest, j.groupState.takeoverCandidates = known, nil
 	}
 	does := asWhole
-	if r.Helps {
+	if r.IsHelper {
 		does = asHelper
 	} else if r.IsCoordinator || j.groupState.latest == known { // A helper may have joined a coordinator that has not heard of it yet.
 		does = asCoordinator
@@ -120,14 +120,14 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	leaseRole.peakBytes = participantBytes(j, d, leaseRole, at.Shards)
 	l := p.s.createLease(j, d, leaseRole)
 	known.predictedFraction = cmp.Or(known.predictedFraction, known.timeFraction)
-	if !r.Helps { // Its prediction is that of the whole proof.
+	if !r.IsHelper { // Its prediction is that of the whole proof.
 		known.predictedFraction = 1
 	}
 	known.timeFraction = 0
-	if r.Helps && !j.hasConnectedAttempt() && (j.orphanedSince.IsZero() || len(j.leases) > 0) {
+	if r.IsHelper && !j.hasConnectedAttempt() && (j.orphanedSince.IsZero() || len(j.leases) > 0) {
 		j.orphanedSince = p.s.now
 	}
-	if !r.Helps {
+	if !r.IsHelper {
 		for _, h := range l.groupLeases()[1:] {
 			if at := known.participants[h.rank]; at.Left || at.Device != h.device.id {
 				p.s.cancelLease(h, "the coordinator does not know this helper")
@@ -140,7 +140,7 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 // learnParticipants adds the seats that a worker announces to a roster. Only the coordinator's word makes a seat certain. Seats
 // that the coordinator does not know count as having left, because their workers may have seen the witness.
 func (p *groups) learnParticipants(known *group, r Resident) {
-	confirms := !known.confirmed && !r.Helps
+	confirms := !known.confirmed && !r.IsHelper
 	for i, announced := range r.Participants {
 		at := participantRecord{Participant: announced}
 		at.Left = announced.Left || known.confirmed

@@ -214,11 +214,11 @@ func (p *groups) endIfUnreachable(l *lease) {
 // handleAudited quarantines the participants whose results an audit has shown to be wrong. The other participants may then
 // join groups again.
 func (p *groups) handleAudited(e Audited) {
-	for _, id := range e.False {
+	for _, id := range e.Faulty {
 		p.s.quarantine.proposeDevice(id, id.worker(), "its result for a step differs from the reference result of the same build")
 	}
 	for _, id := range e.Participants {
-		if d := p.s.deviceByID[id]; d != nil && len(e.False) > 0 {
+		if d := p.s.deviceByID[id]; d != nil && len(e.Faulty) > 0 {
 			d.excludedUntil = time.Time{}
 		}
 	}

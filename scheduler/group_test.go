@@ -49,7 +49,7 @@ func TestPlan(t *testing.T) {
 func TestNothingIsSplitWhileJobsWait(t *testing.T) {
 	for _, more := range []bool{false, true} {
 		f, job := newFleet(t, 4, nil), cuttable(1, State, 40e6)
-		if r := f.Admit(f.at, AdmissionRequest{More: more}).Reservation; more {
+		if r := f.Admit(f.at, AdmissionRequest{MoreComing: more}).Reservation; more {
 			job.Reservation = r
 		}
 		wantGrants(t, f.step(job), 1, "other jobs are waiting")
@@ -155,7 +155,7 @@ func TestGroupIsAdopted(t *testing.T) {
 	for i, w := range []WorkerID{"b", "a"} {
 		d := DeviceID(w + "/0")
 		f.step(WorkerJoined{Worker: w, Devices: []Device{{ID: d, MemoryBytes: 2 << 30}}, Resident: []Resident{
-			{Job: JobID{1}, Fence: Fence{1, uint64(i + 1)}, Device: d, Started: true, Helps: i == 0, IsCoordinator: i == 1, Participants: members, Rank: 1 - i},
+			{Job: JobID{1}, Fence: Fence{1, uint64(i + 1)}, Device: d, Started: true, IsHelper: i == 0, IsCoordinator: i == 1, Participants: members, Rank: 1 - i},
 		}})
 		f.at = f.at.Add(2 * time.Second) // beyond the hold-off
 		f.step(Tick{})

@@ -56,7 +56,7 @@ func TestShortProofIsJoinedSoonerUnlessJobsAreComing(t *testing.T) {
 	} {
 		l, job := newLive(t, 2), lengthy(1, "t")
 		job.Job.Cells = 80e6 // eight seconds
-		job.Reservation = l.Admit(l.at, AdmissionRequest{Tenant: "t", More: c.more}).Reservation
+		job.Reservation = l.Admit(l.at, AdmissionRequest{Tenant: "t", MoreComing: c.more}).Reservation
 		l.step(Drain{Worker: "b", On: true})
 		l.step(job)
 		if c.other {

@@ -89,7 +89,7 @@ func (l *live) rejoin(id WorkerID) {
 	e := w.hello
 	for _, p := range w.parts {
 		e.Resident = append(e.Resident, Resident{
-			Job: p.Job, Fence: p.Fence, Device: p.Device, Started: true, Helps: p.rank > 0, IsCoordinator: p.rank == 0 && len(p.Participants) > 1,
+			Job: p.Job, Fence: p.Fence, Device: p.Device, Started: true, IsHelper: p.rank > 0, IsCoordinator: p.rank == 0 && len(p.Participants) > 1,
 			Division: p.Division, Participants: p.Participants, Rank: p.rank, Open: p.Open, Frugal: p.Frugal, Plan: p.Plan, Fed: true,
 		})
 	}

@@ -1,8 +1,8 @@
 package scheduler
 
-// Share is how much of a whole proof's time a lease should take: 1 unless the proof is split, 0 if
+// TimeFraction is how much of a whole proof's time a lease should take: 1 unless the proof is split, 0 if
 // that is not known.
-func (s *Scheduler) Share(f Fence) float64 {
+func (s *Scheduler) TimeFraction(f Fence) float64 {
 	switch l := s.leases[f]; {
 	case l == nil:
 		return 0
@@ -22,8 +22,8 @@ func ClassNamed(name string) (Class, bool) {
 	return 0, false
 }
 
-// Working lists the devices that take work, if only after a rest, in the order of their IDs.
-func (s *Scheduler) Working() (list []DeviceID) {
+// DevicesInService lists the devices that take work, if only after a rest, in the order of their IDs.
+func (s *Scheduler) DevicesInService() (list []DeviceID) {
 	for _, d := range s.devices {
 		if d.isInService() {
 			list = append(list, d.id)
@@ -32,5 +32,5 @@ func (s *Scheduler) Working() (list []DeviceID) {
 	return list
 }
 
-// Knows tells whether a device is there, working or not.
-func (s *Scheduler) Knows(id DeviceID) bool { return s.deviceByID[id] != nil }
+// HasDevice tells whether a device is there, working or not.
+func (s *Scheduler) HasDevice(id DeviceID) bool { return s.deviceByID[id] != nil }

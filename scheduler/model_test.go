@@ -316,7 +316,7 @@ func (w *world) connect(x *modelWorker) {
 		maps.Copy(rates, d.byKey)
 		e.Devices = append(e.Devices, Device{ID: d.id, Kind: d.kind, Threads: 1, MemoryBytes: 100, Rates: rates})
 		for _, p := range d.parts {
-			e.Resident = append(e.Resident, Resident{Job: p.job, Fence: p.fence, Device: d.id, Started: p.started, Finished: p.finished, Helps: p.isHelper(), IsCoordinator: p.isCoordinator()})
+			e.Resident = append(e.Resident, Resident{Job: p.job, Fence: p.fence, Device: d.id, Started: p.started, Finished: p.finished, IsHelper: p.isHelper(), IsCoordinator: p.isCoordinator()})
 		}
 	}
 	w.tell(x, e)

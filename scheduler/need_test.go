@@ -232,7 +232,7 @@ func TestMemoryIsThatOfTheDevicesThreads(t *testing.T) {
 		f := newFleet(t, 0, nil)
 		f.step(WorkerJoined{Worker: "a", Devices: []Device{{ID: "a/0", Kind: c.kind, Threads: c.threads, MemoryBytes: 2 << 30}}})
 		fits := c.mib == 2048
-		if n := f.Need(request); n.MemoryBytes != c.mib<<20 || f.Consider(f.at, request).OK != fits || (f.step(job) != nil) != fits {
+		if n := f.Need(request); n.MemoryBytes != c.mib<<20 || f.CheckAdmission(f.at, request).OK != fits || (f.step(job) != nil) != fits {
 			t.Errorf("%+v: %+v", c, n)
 		}
 	}

@@ -170,7 +170,7 @@ func TestGPUUsesALeanPlanOfItsCPUOnlyAsALastResort(t *testing.T) {
 	hello := helloOf("g", 2<<30)
 	hello.Plans, hello.Devices[0].Kind = AllPlans, "cuda:0"
 	l.Step(l.at, hello)
-	if v := l.Consider(l.at, e.Job.AdmissionRequest()); !v.OK {
+	if v := l.CheckAdmission(l.at, e.Job.AdmissionRequest()); !v.OK {
 		t.Fatalf("a fleet of GPUs refuses the job: %+v", v)
 	}
 	cpu := helloOf("c", 2<<30)

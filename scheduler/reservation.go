@@ -30,7 +30,7 @@ func (r *reservations) count() int { return len(r.live) }
 func (r *reservations) add(s *Scheduler, a AdmissionRequest) uint64 {
 	r.next++
 	x := &reservation{
-		id: r.next, tenant: a.Tenant, class: a.Class, rate: s.rates.index(a.RateKey), cells: a.Cells, moreComing: a.More,
+		id: r.next, tenant: a.Tenant, class: a.Class, rate: s.rates.index(a.RateKey), cells: a.Cells, moreComing: a.MoreComing,
 		expires: s.now.Add(s.config.ReservationTTL),
 	}
 	r.live[x.id] = x

@@ -28,7 +28,7 @@ func (s *Scheduler) checkStranded(e Event) {
 		return
 	}
 	s.strandedCheckAt = s.now.Add(min(cmp.Or(s.config.DeviceWait, strandedCheckInterval), strandedCheckInterval))
-	anyDevice := s.Holds(0, 0)
+	anyDevice := s.HasDeviceFor(0, 0)
 	affected, lacks := s.strandedJobs()
 	failed := 0
 	for _, j := range affected {

@@ -74,7 +74,7 @@ func (p *suspicion) failedCheckInRejection(e ProofRejected) failedCheck {
 // failedCheckInResident reads a part that a reconnecting worker must drop, so that its report never arrives.
 func (p *suspicion) failedCheckInResident(w *worker, r Resident) failedCheck {
 	j, d := p.s.jobs[r.Job], p.s.deviceByID[r.Device]
-	if !r.InvalidProof || r.Helps || !r.hasValidRank() || j == nil || d == nil || d.worker != w {
+	if !r.InvalidProof || r.IsHelper || !r.hasValidRank() || j == nil || d == nil || d.worker != w {
 		return failedCheck{}
 	}
 	if !j.wasLeasedTo(d) && (r.Fence.Term >= p.s.term || w.newcomer || p.s.hadSession[w.id]) {
@@ -124,7 +124,7 @@ func (p *suspicion) handleAudited(e Audited) {
 			return slices.ContainsFunc(devices, func(id DeviceID) bool { return id.worker() == w })
 		}
 	}
-	faulty, audited := among(e.False), among(e.Participants)
+	faulty, audited := among(e.Faulty), among(e.Participants)
 	for _, c := range p.jobs {
 		sameJob := e.Job == c.job.ID || e.Job == JobID{}
 		if !sameJob || !slices.ContainsFunc(c.latestSuspects, faulty) {

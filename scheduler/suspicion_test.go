@@ -70,10 +70,10 @@ func TestAuditClearsTheOtherSuspects(t *testing.T) {
 	l := newFleet(t, 2, nil)
 	l.failCheck(l.step(hiding(cuttable(1, State, 40e6))))
 	l.step(Audited{Participants: []DeviceID{"a/0", "b/0"}})
-	l.step(Audited{Participants: []DeviceID{"a/0", "b/0", "x/0"}, False: []DeviceID{"x/0"}})
-	l.step(Audited{Job: JobID{2}, Participants: []DeviceID{"a/0", "b/0"}, False: []DeviceID{"b/0"}})
+	l.step(Audited{Participants: []DeviceID{"a/0", "b/0", "x/0"}, Faulty: []DeviceID{"x/0"}})
+	l.step(Audited{Job: JobID{2}, Participants: []DeviceID{"a/0", "b/0"}, Faulty: []DeviceID{"b/0"}})
 	l.wantSuspects("a", "b")
-	grants := l.step(Audited{Job: JobID{1}, Participants: []DeviceID{"a/0", "b/0"}, False: []DeviceID{"b/0"}})
+	grants := l.step(Audited{Job: JobID{1}, Participants: []DeviceID{"a/0", "b/0"}, Faulty: []DeviceID{"b/0"}})
 	if l.wantSuspects("b"); len(grants) != 1 || grants[0].Worker != "a" {
 		t.Errorf("the grants are %+v", grants)
 	}

@@ -34,7 +34,7 @@ func worldOf(rates ...float64) *world {
 }
 
 func (w *world) admit(tenant, rateKey string) Verdict {
-	return w.s.Consider(w.now, AdmissionRequest{Tenant: tenant, RateKey: rateKey, Class: Transaction, Cells: 1000, MemoryBytes: 1})
+	return w.s.CheckAdmission(w.now, AdmissionRequest{Tenant: tenant, RateKey: rateKey, Class: Transaction, Cells: 1000, MemoryBytes: 1})
 }
 
 func TestAdmissionLooksForAFreeDevice(t *testing.T) {

@@ -13,7 +13,7 @@ func TestWorkAheadOverloadsOnlyItsTenant(t *testing.T) {
 	for _, ahead.Cells = range []uint64{1 << 36, 1, 1 << 37, 0} {
 		s.Step(start, ahead)
 		for _, tenant := range []string{"t", "u"} {
-			v := s.Consider(start, AdmissionRequest{Tenant: tenant, RateKey: "k", Class: ahead.Class})
+			v := s.CheckAdmission(start, AdmissionRequest{Tenant: tenant, RateKey: "k", Class: ahead.Class})
 			if v.OK != (tenant == "u" || ahead.Cells <= 1) || !v.OK && v.Code != CodeOverload || v.Reservation != 0 {
 				t.Errorf("tenant %s with %d cells ahead: %+v", tenant, ahead.Cells, v)
 			}

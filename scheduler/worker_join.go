@@ -150,7 +150,7 @@ func (s *Scheduler) keepAdoptOrCancel(w *worker, r Resident, kept map[Fence]bool
 		s.suspicion.addSuspects(s.suspicion.failedCheckInResident(w, r))
 		return false
 	}
-	if !r.Helps && len(j.leases) > 0 && j.leases[0].isUnfed() { // This comes first, so that a coordinator keeps its helpers.
+	if !r.IsHelper && len(j.leases) > 0 && j.leases[0].isUnfed() { // This comes first, so that a coordinator keeps its helpers.
 		s.cancelLease(j.leases[0], "an earlier worker is back, and has the traces")
 	}
 	if r.Started || r.Finished { // The job's wait in the queue ended under an earlier lease.
@@ -168,7 +168,7 @@ func (s *Scheduler) keepAdoptOrCancel(w *worker, r Resident, kept map[Fence]bool
 	if r.Started {
 		l.markAgeUnknown()
 	}
-	if r.Helps {
+	if r.IsHelper {
 		s.resumeLease(l, r, "the device is a helper for a job that has no proof yet")
 		return true
 	}
@@ -195,7 +195,7 @@ func (s *Scheduler) resumeLease(l *lease, r Resident, reason string) {
 	l.listed = true
 	l.finished = r.Finished
 	l.setPreemptor(r.isPreemptorOn(l.device, l.job))
-	if r.Fed || r.Finished && !r.Helps { // A helper may have ended because its witness never came.
+	if r.Fed || r.Finished && !r.IsHelper { // A helper may have ended because its witness never came.
 		s.attachments.markFed(l)
 	}
 	if (r.Started || r.Finished) && !l.isUnfed() && l != l.device.preemptor() {
@@ -249,7 +249,7 @@ func (s *Scheduler) whyNotAdoptable(w *worker, r Resident) string {
 
 // whyNotNeeded says why the job does not need a resident part that has no lease, or returns "".
 func (s *Scheduler) whyNotNeeded(j *job, d *device, r Resident) string {
-	granted := j.wasLeasedTo(d) && !r.Helps || s.mayBeFromEarlierTerm(j, d, r)
+	granted := j.wasLeasedTo(d) && !r.IsHelper || s.mayBeFromEarlierTerm(j, d, r)
 	if r.isInGroup() {
 		if why := s.groups.whyNotNeeded(j, d, r, granted); why != "" {
 			return why
@@ -258,7 +258,7 @@ func (s *Scheduler) whyNotNeeded(j *job, d *device, r Resident) string {
 		return "the job was not granted to this device"
 	}
 	switch {
-	case !r.Helps && j.leasesNeeded() <= 0 && !s.hasHeadStart(j, d, r):
+	case !r.IsHelper && j.leasesNeeded() <= 0 && !s.hasHeadStart(j, d, r):
 		return "the job is " + j.state.String() + " without this device"
 	case j.hasAttemptOn(d):
 		return "the device already has the job"

@@ -137,9 +137,9 @@ type State uint8
 
 // The states.
 const (
-	Working State = iota
-	Short         // The members lack the memory for all shards, and wait for a newcomer. Call Advance regularly.
-	GivenUp       // No newcomer has come in time.
+	Working     State = iota
+	LacksMemory       // The members lack the memory for all shards, and wait for a newcomer. Call Advance regularly.
+	GivenUp           // No newcomer has come in time.
 	Finished
 )
 
@@ -171,7 +171,7 @@ func (p *Proof) Advance(now time.Duration) State {
 		if !p.Open || now-p.ownerlessSince >= timeout {
 			return GivenUp
 		}
-		state = Short
+		state = LacksMemory
 	}
 	for _, m := range p.members {
 		p.dispatch(m)

@@ -15,7 +15,7 @@ func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 		return nil
 	}
 	request := t.admissionRequest(c)
-	request.More = more
+	request.MoreComing = more
 	// No worker is about to reconnect, and any future worker is unlikely to suit a heavy job by chance.
 	request.RefuseWithoutDevice = request.Level >= fsm.HeavyVersion && !t.hasWorkers
 	v := t.scheduler.Admit(t.cfg.Now(), request)

@@ -34,7 +34,7 @@ func (t *Term) AdmitAggregation(l *fsm.Layout, tree *Tree) error {
 			request.MemoryBytes, request.Plans = n.MemoryBytes, n.Plans
 		}
 	}
-	return refusal(t.scheduler.Consider(t.cfg.Now(), request))
+	return refusal(t.scheduler.CheckAdmission(t.cfg.Now(), request))
 }
 
 // readAggregations makes the term's aggregations those of the state, whatever was missed.

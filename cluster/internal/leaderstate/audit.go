@@ -100,7 +100,7 @@ func (t *Term) compareJournals(job fsm.JobID) {
 		}
 		return false
 	}
-	if e := a.verdict(outvoted); len(e.False) > 0 {
+	if e := a.verdict(outvoted); len(e.Faulty) > 0 {
 		t.step(e)
 	}
 }
@@ -128,7 +128,7 @@ func (a *audit) verdict(wrong func(*account) bool) scheduler.Audited {
 	e := scheduler.Audited{Job: scheduler.JobID(a.job), Participants: slices.Sorted(maps.Keys(a.journals))}
 	for _, d := range e.Participants {
 		if j := a.journals[d]; !j.accused && wrong(j) {
-			j.accused, e.False = true, append(e.False, d)
+			j.accused, e.Faulty = true, append(e.Faulty, d)
 		}
 	}
 	for _, participant := range a.group.GetSeats() { // A helper that has left sends no journal, but is suspected like the others.

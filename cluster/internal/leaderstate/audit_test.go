@@ -46,7 +46,7 @@ func TestNoWorkerIsJudgedByAnotherBuild(t *testing.T) {
 		r.hand(s, testimony(g, journal(result, g.Crew.Seat == 0, 0)))
 	}
 	r.Audited(one(t, take[Audit](r)), journal("the leader's", false, 0), nil)
-	if e := one(t, told[scheduler.Audited](r)); len(e.Participants) != 4 || len(e.False) > 0 {
+	if e := one(t, told[scheduler.Audited](r)); len(e.Participants) != 4 || len(e.Faulty) > 0 {
 		t.Errorf("%+v, want four journals and no blame", e)
 	}
 }
@@ -58,7 +58,7 @@ func TestVerdictClearsHelpersThatHaveLeft(t *testing.T) {
 		group:    &internalv1.Crew{Seats: []*internalv1.Seat{{Device: "a/0"}, {Device: "b/0", Left: true}, {Device: "c/0"}}},
 	}
 	e := a.verdict(func(j *account) bool { return j == liar })
-	if len(e.Participants) != 3 || !slices.Contains(e.Participants, "b/0") || !slices.Equal(e.False, []scheduler.DeviceID{"c/0"}) {
+	if len(e.Participants) != 3 || !slices.Contains(e.Participants, "b/0") || !slices.Equal(e.Faulty, []scheduler.DeviceID{"c/0"}) {
 		t.Errorf("%+v", e)
 	}
 }

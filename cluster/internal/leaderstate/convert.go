@@ -127,7 +127,7 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 		e.Resident = append(e.Resident, scheduler.Resident{
 			Participants: participantsOf(r.Crew), Rank: int(r.Crew.GetSeat()), Open: r.Crew.GetOpen(), Frugal: r.Crew.GetFrugal(), Plan: planNameOf(r.Plan),
 			Job: job, Fence: fenceOf(r.Fence), Device: scheduler.DeviceID(r.Device), Started: r.Started, Finished: r.Finished,
-			Helps: i >= len(h.Resident), IsCoordinator: i < len(h.Resident) && hasHadHelpers(r.Crew), Fed: r.Fed, Preempts: r.Preempts, InvalidProof: r.Spoiled,
+			IsHelper: i >= len(h.Resident), IsCoordinator: i < len(h.Resident) && hasHadHelpers(r.Crew), Fed: r.Fed, Preempts: r.Preempts, InvalidProof: r.Spoiled,
 			Division: scheduler.Division{LogShards: int(min(r.Crew.GetLogShards(), driver.MaxLogShards)), Accelerated: r.Crew.GetAccelerated()},
 		})
 	}

@@ -56,7 +56,7 @@ func TestHelloIsTranslated(t *testing.T) {
 		t.Errorf("devices: %+v", e.Devices)
 	}
 	for i, r := range e.Resident {
-		if r.IsCoordinator != (i == 1) || r.Helps != (i == 2) {
+		if r.IsCoordinator != (i == 1) || r.IsHelper != (i == 2) {
 			t.Errorf("part %d: %+v", i, r)
 		}
 	}

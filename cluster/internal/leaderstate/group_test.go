@@ -74,7 +74,7 @@ func TestAuditBlamesOnlyTheLiar(t *testing.T) {
 		s.hand(s.a, testimony(s.coordinates, c.coordinator))
 		s.hand(s.b, testimony(s.helps, c.helper))
 		s.Audited(one(t, take[Audit](s.rig)), journal("right", false, 0), nil)
-		if e := one(t, told[scheduler.Audited](s.rig)); len(e.Participants) != 2 || !slices.Equal(e.False, []scheduler.DeviceID{c.liar}) {
+		if e := one(t, told[scheduler.Audited](s.rig)); len(e.Participants) != 2 || !slices.Equal(e.Faulty, []scheduler.DeviceID{c.liar}) {
 			t.Errorf("%+v, want %s blamed", e, c.liar)
 		}
 	}
@@ -144,7 +144,7 @@ func TestJournalsOutvoteTheLiar(t *testing.T) {
 			}
 		}
 		for _, e := range told[scheduler.Audited](r) {
-			got = append(got, e.False...)
+			got = append(got, e.Faulty...)
 		}
 		if none(t, take[Audit](r)); !slices.Equal(got, want) {
 			t.Errorf("%s: %v are blamed, want %v", name, got, want)
@@ -161,8 +161,8 @@ func TestReferenceChecksOnlyTheInvalidAttempt(t *testing.T) {
 	steps := &internalv1.Journal{Entries: []*internalv1.JournalEntry{{Step: []byte("another step"), Conducted: true}}}
 	s.testify(&part{job: fsm.JobID(s.helps.Job), worker: "a", device: "a/1", group: later}, steps)
 	s.Audited(one(t, take[Audit](s.rig)), journal("right", false, 0), nil)
-	if e := one(t, told[scheduler.Audited](s.rig)); !slices.Equal(e.False, []scheduler.DeviceID{"b/0"}) {
-		t.Errorf("%v are blamed", e.False)
+	if e := one(t, told[scheduler.Audited](s.rig)); !slices.Equal(e.Faulty, []scheduler.DeviceID{"b/0"}) {
+		t.Errorf("%v are blamed", e.Faulty)
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 type Scheduler interface {
 	Step(now time.Time, e scheduler.Event) []scheduler.Action
 	Admit(now time.Time, a scheduler.AdmissionRequest) scheduler.Verdict
-	Consider(now time.Time, a scheduler.AdmissionRequest) scheduler.Verdict
+	CheckAdmission(now time.Time, a scheduler.AdmissionRequest) scheduler.Verdict
 	Need(a scheduler.AdmissionRequest) scheduler.Need
 	Full(now time.Time, tenant string, c scheduler.Class) scheduler.Verdict
 	Release(reservation uint64)

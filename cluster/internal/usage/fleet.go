@@ -61,7 +61,7 @@ func (r *Recorder) joined(now time.Time, e scheduler.WorkerJoined) {
 
 // working are the devices that take work, in the order of their names.
 func (r *Recorder) working() (list []*device) {
-	for _, id := range r.Working() {
+	for _, id := range r.DevicesInService() {
 		list = append(list, r.devices[id])
 	}
 	return list
@@ -80,7 +80,7 @@ func (r *Recorder) muster(now time.Time, on Machines) {
 		r.write(load.Line{Fleet: f})
 	}
 	for id, d := range r.devices {
-		if !r.Knows(id) && now.Sub(d.freed) > windowSpan {
+		if !r.HasDevice(id) && now.Sub(d.freed) > windowSpan {
 			delete(r.devices, id)
 		}
 	}

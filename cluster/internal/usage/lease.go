@@ -77,7 +77,7 @@ func (r *Recorder) reported(now time.Time, e scheduler.Report) {
 	switch e.Outcome {
 	case scheduler.Proved:
 		if a.Outcome, s.proofs = load.Proved, 1; !e.Moved && len(e.Unreached) == 0 {
-			a.Share = r.Share(e.Fence)
+			a.Share = r.TimeFraction(e.Fence)
 		}
 		if l.earlier > 0 && a.Share != 1 { // The group may have changed before the adoption.
 			a.Share = 0

@@ -63,7 +63,7 @@ func (r *Recorder) demand(at time.Time, a scheduler.AdmissionRequest) load.Job {
 	}
 	j := load.Job{
 		AtMS: at.UnixMilli(), Key: a.RateKey, Class: a.Class.String(), Tenant: crc32.ChecksumIEEE([]byte(a.Tenant)),
-		Cells: a.Cells, MemoryBytes: a.MemoryBytes, More: a.More, Split: load.Split{WorkersMax: a.DevicesMax},
+		Cells: a.Cells, MemoryBytes: a.MemoryBytes, More: a.MoreComing, Split: load.Split{WorkersMax: a.DevicesMax},
 	}
 	if strings.HasPrefix(a.RateKey, spec.Registered+"/") {
 		j.Split.Profile = load.SplitProfileOf(a.SplitProfile)

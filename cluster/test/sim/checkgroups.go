@@ -201,7 +201,7 @@ func (s *watch) checkRefusal(a scheduler.AdmissionRequest, verdict scheduler.Ver
 
 // audited says that only who has lied is blamed.
 func (o *oracle) audited(e scheduler.Audited) {
-	for _, d := range e.False {
+	for _, d := range e.Faulty {
 		if !o.referring {
 			o.w.hit(seenOutvoted)
 		}

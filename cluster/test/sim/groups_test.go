@@ -152,7 +152,7 @@ func TestOracleNoticesBugsOfGroups(t *testing.T) {
 		{"admission looks only at single devices", wrapped(func(s *scheduler.Scheduler) leaderstate.Scheduler { return solitary{s} }), "though a group holds it"},
 		{"the whole group is blamed", rewritten(func(e scheduler.Event, _ bool) scheduler.Event {
 			if a, ok := e.(scheduler.Audited); ok {
-				return scheduler.Audited{Participants: a.Participants, False: a.Participants}
+				return scheduler.Audited{Participants: a.Participants, Faulty: a.Participants}
 			}
 			return e
 		}), "has never lied"},
@@ -204,7 +204,7 @@ type deadlocking struct {
 }
 
 func (s *deadlocking) Step(now time.Time, e scheduler.Event) (actions []scheduler.Action) {
-	if a, ok := e.(scheduler.JobAccepted); ok && !s.Holds(a.Job.MemoryBytes, 0) {
+	if a, ok := e.(scheduler.JobAccepted); ok && !s.HasDeviceFor(a.Job.MemoryBytes, 0) {
 		_, unfinished := s.Job(s.last)
 		for i, d := range s.View().Devices {
 			if unfinished && i%2 == 0 {

@@ -84,7 +84,7 @@ func (o *oracle) stepped(t *term, e scheduler.Event, lives bool, actions []sched
 		case scheduler.Directive:
 			if a.Order == scheduler.CancelStale {
 				t.joined[a.Worker].revoked[workerstate.Fence(a.Fence)] = a.Reason
-				if r := residentOf(e, a.Fence); r.Helps {
+				if r := residentOf(e, a.Fence); r.IsHelper {
 					o.surplus[a.Fence] = watch.wasFull(r.Job, actions)
 				}
 			}

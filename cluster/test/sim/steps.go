@@ -33,7 +33,7 @@ func (c *group) advance() {
 	case state == splitmodel.GivenUp:
 		c.w.hit(seenTooFew)
 		c.lead.end(failing(0, device.Declined))
-	case state == splitmodel.Short, members > 1:
+	case state == splitmodel.LacksMemory, members > 1:
 		poll, _ := c.w.pace()
 		c.Wake(poll)
 	}

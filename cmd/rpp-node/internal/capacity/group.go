@@ -121,7 +121,7 @@ func (g *group) advance() {
 		g.proof.Begin(first.Resumes || len(g.proof.Members()) < len(g.parts))
 	}
 	switch g.proof.Advance(g.run.now) {
-	case splitmodel.Short:
+	case splitmodel.LacksMemory:
 		g.Wake(reviewEvery)
 	case splitmodel.GivenUp:
 		first.device.report(first.Fence, scheduler.Declined)

@@ -123,7 +123,7 @@ func (r *run) submit(a arrival, number int) {
 	binary.BigEndian.PutUint64(s.ID[:], uint64(number))
 	s.Spec, s.Accepted = s.ID, r.time()
 	request := s.AdmissionRequest()
-	request.More = a.more
+	request.MoreComing = a.more
 	v := r.scheduler.Admit(r.time(), request)
 	if r.tally.classes[s.Class].asked++; !v.OK {
 		r.tally.classes[s.Class].refused++
