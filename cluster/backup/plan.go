@@ -56,13 +56,13 @@ func (p *RestorePlan) CheckOrigin(otherCluster bool) error {
 	return refusal
 }
 
-// Succeed prepares the state of the backup to replace the present state.
-func (p *RestorePlan) Succeed(backup, present *fsm.State) error {
-	succeed := backup.Succeed
+// MergeForRestore prepares the state of the backup to replace the present state.
+func (p *RestorePlan) MergeForRestore(backup, present *fsm.State) error {
+	merge := backup.MergeForRestore
 	if p.Foreign {
-		succeed = backup.SucceedForeign
+		merge = backup.MergeForeignForRestore
 	}
-	if refused := succeed(present); refused != nil {
+	if refused := merge(present); refused != nil {
 		return refused
 	}
 	return nil
@@ -84,7 +84,7 @@ func (p *RestorePlan) predict(r *Report, present *fsm.State) error {
 	if err != nil {
 		return err
 	}
-	if err := p.Succeed(next, present); err != nil {
+	if err := p.MergeForRestore(next, present); err != nil {
 		return err
 	}
 	intact, returning := r.IntactProofs(), Returning(next, present)

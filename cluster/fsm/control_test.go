@@ -102,7 +102,7 @@ func TestDualControlOutlivesBackups(t *testing.T) {
 		l.must(t, agrees(bob))
 		return l.s
 	}
-	restore := func(s *State) *fault.Error { return s.Succeed(controlled().s) }
+	restore := func(s *State) *fault.Error { return s.MergeForRestore(controlled().s) }
 	salvage := func(s *State) *fault.Error {
 		_, err := s.Salvage(Salvage{Voter: NodeID{1}})
 		return err

@@ -73,8 +73,8 @@ func (s *State) checkEpochActive(j *Job) *fault.Error {
 	return nil
 }
 
-// succeedEpoch has a backup's family go on in the present epoch, with its keys and live jobs.
-func (s *State) succeedEpoch(present *Family) {
+// mergeEpoch has a backup's family go on in the present epoch, with its keys and live jobs.
+func (s *State) mergeEpoch(present *Family) {
 	old := s.families[present.Name]
 	switch {
 	case old == nil && len(s.families) >= maxFamilies || old != nil && old.Epoch >= present.Epoch:

@@ -94,7 +94,7 @@ func TestNoEpochComesAgain(t *testing.T) {
 	for _, c := range []Command{rotate(2, 0), putKey(1), rotate(3, 0), &FreezeFamily{Family: "pruning"}} {
 		l.must(t, c)
 	}
-	if err := backup.Succeed(l.s); err != nil {
+	if err := backup.MergeForRestore(l.s); err != nil {
 		t.Fatal(err)
 	}
 	if err := CheckInvariants(backup); err != nil {

@@ -197,7 +197,7 @@ func TestRestoreFailsTheAggregationOfAQuarantinedInput(t *testing.T) {
 	backup.accept(t, p.submit())
 	backup.accept(t, backup.node(p, 0))
 	present.accept(t, &QuarantineWitness{Witness: spec(0).WitnessDigest})
-	if err := backup.s.Succeed(present.s); err != nil {
+	if err := backup.s.MergeForRestore(present.s); err != nil {
 		t.Fatal(err)
 	}
 	backup.wantAggregation(t, p, Failed)

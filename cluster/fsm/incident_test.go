@@ -73,7 +73,7 @@ func TestIncidentOutlivesRestore(t *testing.T) {
 	before := laterLab(t)
 	present := laterLab(t)
 	present.must(t, &Contain{ID: "new", Family: "pruning"})
-	if err := before.s.Succeed(present.s); err != nil {
+	if err := before.s.MergeForRestore(present.s); err != nil {
 		t.Fatal(err)
 	}
 	if i, ok := before.s.Incident("new"); !ok || i.LiftedMS != 0 || before.s.notFrozen("pruning") == nil {

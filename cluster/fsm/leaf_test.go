@@ -29,7 +29,7 @@ func TestSpendLeaf(t *testing.T) {
 	l.must(t, spend("b", 3))
 
 	// A cluster that is restored forgets no leaf.
-	if err := backup.Succeed(l.s); err != nil {
+	if err := backup.MergeForRestore(l.s); err != nil {
 		t.Fatal(err)
 	}
 	restored := &lab{s: backup, index: 1000, nowMS: l.nowMS}
@@ -61,7 +61,7 @@ func TestLeavesOutliveAFullBackup(t *testing.T) {
 	l.must(t, register(newest))
 	spend := &SpendLeaf{ID: ValidatorID{1}, PublicKey: []byte{byte(newest)}, Leaf: 9}
 	l.must(t, spend)
-	if err := backup.Succeed(l.s); err != nil {
+	if err := backup.MergeForRestore(l.s); err != nil {
 		t.Fatal(err)
 	}
 	(&lab{s: backup, index: 1000, nowMS: l.nowMS}).refuses(t, spend, fault.CodeLeafSpent)

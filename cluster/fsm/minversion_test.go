@@ -31,7 +31,7 @@ func TestMinVersionSurvivesSnapshotAndRestore(t *testing.T) {
 	}
 	for _, versions := range [][2]uint32{{1, 2}, {2, 1}} {
 		backup, present := saved(versions[0]), saved(versions[1])
-		if err := backup.Succeed(present); err != nil || backup.MinCircuitVersion() != 2 {
+		if err := backup.MergeForRestore(present); err != nil || backup.MinCircuitVersion() != 2 {
 			t.Errorf("backup and cluster with %v: %v, minimum %d", versions, err, backup.MinCircuitVersion())
 		}
 	}

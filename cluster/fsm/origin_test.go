@@ -8,7 +8,7 @@ import (
 
 func restoredFrom(t *testing.T, backup *State, l *lab) *lab {
 	t.Helper()
-	if err := backup.Succeed(l.s); err != nil {
+	if err := backup.MergeForRestore(l.s); err != nil {
 		t.Fatal(err)
 	}
 	if err := CheckInvariants(backup); err != nil {

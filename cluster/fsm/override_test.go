@@ -67,7 +67,7 @@ func TestRestoreKeepsThePresentOverrides(t *testing.T) {
 	backup, present := newLab(), newLab()
 	backup.accept(t, override(RetentionKey, 9e9), override("a", 9))
 	present.accept(t, override(RetentionKey, 5e9))
-	if err := backup.s.Succeed(present.s); err != nil {
+	if err := backup.s.MergeForRestore(present.s); err != nil {
 		t.Fatal(err)
 	}
 	wantSettings(t, "restored", backup.s, Setting{RetentionKey, 5e9}, Setting{"a", 0})

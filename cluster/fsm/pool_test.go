@@ -117,7 +117,7 @@ func TestRestoreBringsNoRetiredWorkerBack(t *testing.T) {
 	backup, present := newLab(), newLab()
 	backup.must(t, poolToken(1))
 	backup.must(t, joinPool(0))
-	if err := backup.s.Succeed(present.s); err != nil {
+	if err := backup.s.MergeForRestore(present.s); err != nil {
 		t.Fatal(err)
 	}
 	if backup.s.PoolSize("spot") != 0 {

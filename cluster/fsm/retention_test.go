@@ -224,7 +224,7 @@ func TestRestoreKeepsTheLongerRetentionAndThePresentSettings(t *testing.T) {
 		present.configure(t, 20, retentions[1])
 		present.accept(t, &PutSettings{Settings: []Setting{{"a", 2}}}, &SetTenant{Name: "a", TenantLimits: TenantLimits{StoredBytes: 2}})
 		s := backup.s
-		if err := s.Succeed(present.s); err != nil {
+		if err := s.MergeForRestore(present.s); err != nil {
 			t.Fatal(err)
 		}
 		if c := s.Configuration(); c.RetentionMS != 9*dayMS || c.FinishedJobsMax != 20 || !slices.Equal(s.Settings(), []Setting{{"a", 2}}) {
@@ -247,7 +247,7 @@ func TestRestoreKeepsWhatOnlyTheBackupHasStopped(t *testing.T) {
 	backup.accept(t, &RegisterValidator{ID: ValidatorID{1}, PublicKey: []byte("public key"), VRFRoot: d(30), Epoch: 5})
 	present.accept(t, operator(4), &QuarantineWitness{Witness: d(2), Reason: "present"})
 	s := backup.s
-	if err := s.Succeed(present.s); err != nil {
+	if err := s.MergeForRestore(present.s); err != nil {
 		t.Fatal(err)
 	}
 	if !s.Revoked(n(3)) || s.Revoked(n(4)) || s.validators[ValidatorID{1}] == nil {
@@ -262,7 +262,7 @@ func TestRestoreEndsOnlyTheQuarantinedTenantsPartOfAJob(t *testing.T) {
 	backup, present := newLab(), newLab()
 	backup.accept(t, submit(0, "a", "k"), submit(0, "b", "k"), putKey(1))
 	present.accept(t, putKey(1), &QuarantineSpec{Tenant: "a", Spec: Digest(job(0)), Reason: "forged"})
-	if err := backup.s.Succeed(present.s); err != nil {
+	if err := backup.s.MergeForRestore(present.s); err != nil {
 		t.Fatal(err)
 	}
 	if j := backup.s.jobs[job(0)]; !j.Live() || j.Wanted("a") || !j.Wanted("b") {

@@ -85,9 +85,9 @@ func (t *change) putSettings(list ...Setting) *fault.Error {
 	return nil
 }
 
-// succeedSettings keeps the present settings. Unless the retention is overridden, the longer one applies, so that a
+// mergeSettings keeps the present settings. Unless the retention is overridden, the longer one applies, so that a
 // restore expires no proof that either state would have kept.
-func (s *State) succeedSettings(present *State) {
+func (s *State) mergeSettings(present *State) {
 	next := present.config
 	next.RetentionMS = max(next.RetentionMS, s.config.RetentionMS)
 	s.config = present.withOverrides(next)

@@ -51,7 +51,7 @@ func TestRestoreKeepsASuspensionAndTheUsage(t *testing.T) {
 	backup, present := newLab(), newLab()
 	backup.accept(t, &SetTenant{Name: "b", TenantLimits: TenantLimits{Weight: 2}}, submit(0, "a", "k"), submit(0, "b", "k"))
 	present.accept(t, submit(0, "a", "k"), submit(1, "a", "l"), &SuspendTenant{Name: "a"})
-	if err := backup.s.Succeed(present.s); err != nil {
+	if err := backup.s.MergeForRestore(present.s); err != nil {
 		t.Fatal(err)
 	}
 	backup.sound(t)

@@ -131,7 +131,7 @@ func (bs *Service) Adapt(state []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	bs.Machine.View(func(present *fsm.State) { err = bs.succeed(s, present) })
+	bs.Machine.View(func(present *fsm.State) { err = bs.mergeForRestore(s, present) })
 	if err != nil {
 		return nil, err
 	}
@@ -147,12 +147,12 @@ func (bs *Service) Adapt(state []byte) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-func (bs *Service) succeed(s, present *fsm.State) error {
+func (bs *Service) mergeForRestore(s, present *fsm.State) error {
 	plan := backup.NewRestorePlan(s, present, bs.Authority.RootKeys())
 	if err := plan.CheckOrigin(bs.restoring.otherCluster); err != nil {
 		return err
 	}
-	return plan.Succeed(s, present)
+	return plan.MergeForRestore(s, present)
 }
 
 // receiver is an io.Reader over a stream of messages.

@@ -190,7 +190,7 @@ func (h *history) anyBackup() *fsm.State {
 
 func (h *history) restore() {
 	s := h.anyBackup()
-	if err := s.Succeed(h.cluster.state); err != nil {
+	if err := s.MergeForRestore(h.cluster.state); err != nil {
 		h.t.Fatal(err)
 	}
 	h.cluster.state = s

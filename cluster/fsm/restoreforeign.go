@@ -24,14 +24,14 @@ func (s *State) SameCluster(present *State, roots []RootKey) bool {
 	})
 }
 
-// SucceedForeign is Succeed for the backup of another cluster. It takes none of that cluster's members, limits and
+// MergeForeignForRestore is Succeed for the backup of another cluster. It takes none of that cluster's members, limits and
 // usage, because a later restore of the right backup would not remove them again.
-func (s *State) SucceedForeign(present *State) *fault.Error {
+func (s *State) MergeForeignForRestore(present *State) *fault.Error {
 	clear(s.members)
 	clear(s.revoked)
 	clear(s.settings)
 	clear(s.usage)
 	s.minVersion = present.minVersion
 	s.config = present.config
-	return s.Succeed(present)
+	return s.MergeForRestore(present)
 }

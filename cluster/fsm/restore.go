@@ -8,13 +8,13 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// Succeed makes the state of a backup one that may take the place of a cluster's present
+// MergeForRestore makes the state of a backup one that may take the place of a cluster's present
 // state. Jobs, circuit keys and registered circuits are the backup's, but nothing that was stopped
 // since goes on because of it: who was removed stays so, no token can be spent again, voting keys,
 // incidents, frozen families, quarantine and dual control stay as they are, and no epoch of keys comes
 // again. Members, the heads of their audit chains and the gossip keyring belong to the nodes that
 // run, and are the present ones; those that only the backup knows are members again.
-func (s *State) Succeed(present *State) *fault.Error {
+func (s *State) MergeForRestore(present *State) *fault.Error {
 	if v := s.CommandVersion(); v > present.CommandVersion() {
 		return fault.New(fault.CodeNotFinalised, "the backup has log version %d, but this cluster uses version %d", v, present.CommandVersion())
 	}
@@ -31,13 +31,13 @@ func (s *State) Succeed(present *State) *fault.Error {
 	}
 	s.nowMS, s.jump = max(s.nowMS, present.nowMS), clockJump{}
 	s.keyring, s.control, s.tokens = present.keyring, present.control, maps.Clone(present.tokens)
-	if err := s.succeedMembers(present, recovered); err != nil {
+	if err := s.mergeMembers(present, recovered); err != nil {
 		return err
 	}
-	s.succeedValidators(present)
+	s.mergeValidators(present)
 	if present.CommandVersion() >= 2 {
 		for _, f := range present.families {
-			s.succeedEpoch(f)
+			s.mergeEpoch(f)
 		}
 	}
 	for name, f := range present.families {
@@ -50,22 +50,22 @@ func (s *State) Succeed(present *State) *fault.Error {
 		}
 		s.families[name] = &next
 	}
-	former := s.Incidents()
+	fromBackup := s.Incidents()
 	s.incidents = maps.Clone(present.incidents)
-	for _, i := range former {
+	for _, i := range fromBackup {
 		if s.incidents[i.ID] == nil && len(s.incidents) < maxIncidents {
 			s.incidents[i.ID] = i
 		}
 	}
-	s.succeedSettings(present)
-	s.succeedTenants(present)
-	s.succeedQuarantine(present)
+	s.mergeSettings(present)
+	s.mergeTenants(present)
+	s.mergeQuarantine(present)
 	return nil
 }
 
-// succeedTenants joins the settings and the usage of both states. The present record counts where both have a record.
+// mergeTenants joins the settings and the usage of both states. The present record counts where both have a record.
 // A tenant's usage comes from one state only, because the states may have merged its periods differently.
-func (s *State) succeedTenants(present *State) {
+func (s *State) mergeTenants(present *State) {
 	settings, usage, used := s.TenantSettings(), s.Usage(""), present.UsageTotals()
 	s.settings, s.usage, s.usageBatch = maps.Clone(present.settings), maps.Clone(present.usage), present.usageBatch
 	for _, v := range settings {
@@ -80,14 +80,14 @@ func (s *State) succeedTenants(present *State) {
 	}
 }
 
-// succeedMembers joins both lists of members; the present one counts where they differ. recovered says that
+// mergeMembers joins both lists of members; the present one counts where they differ. recovered says that
 // a recovery precedes one of the states.
-func (s *State) succeedMembers(present *State, recovered bool) *fault.Error {
+func (s *State) mergeMembers(present *State, recovered bool) *fault.Error {
 	names := map[string]bool{}
 	for _, m := range present.members {
 		names[m.Name] = true
 	}
-	former, removed := s.members, s.revoked
+	fromBackup, removed := s.members, s.revoked
 	s.members, s.revoked = maps.Clone(present.members), maps.Clone(present.revoked)
 	for id, r := range removed {
 		if s.members[id] == nil && s.revoked[id] == nil {
@@ -95,12 +95,12 @@ func (s *State) succeedMembers(present *State, recovered bool) *fault.Error {
 		}
 	}
 	lost := map[NodeID]bool{} // the voters on the other side of a recovery, and their operators
-	for _, m := range former {
+	for _, m := range fromBackup {
 		if m.Role == RoleVoter && recovered && s.members[m.ID] == nil {
 			lost[m.ID], lost[m.Operator] = true, true
 		}
 	}
-	for _, m := range slices.SortedFunc(maps.Values(former), compareMembers) {
+	for _, m := range slices.SortedFunc(maps.Values(fromBackup), compareMembers) {
 		switch {
 		case s.members[m.ID] != nil || s.revoked[m.ID] != nil:
 		case m.Pool != "": // it was retired since, which leaves no record
@@ -116,24 +116,24 @@ func (s *State) succeedMembers(present *State, recovered bool) *fault.Error {
 	return nil
 }
 
-// succeedValidators keeps the present registrations of every validator, because only they tell which
+// mergeValidators keeps the present registrations of every validator, because only they tell which
 // leaves are spent and which keys are revoked. The keys of a validator that only the backup knows
 // may have signed since the backup, so they sign no more.
-func (s *State) succeedValidators(present *State) {
-	former := s.Validators()
+func (s *State) mergeValidators(present *State) {
+	fromBackup := s.Validators()
 	s.validators = maps.Clone(present.validators)
-	for _, v := range former {
+	for _, v := range fromBackup {
 		if s.validators[v.ID] == nil && len(s.validators) < maxValidators {
 			s.validators[v.ID] = v.exhausted()
 		}
 	}
 }
 
-// succeedQuarantine keeps every present entry, and ends the backup's live jobs that an entry forbids.
-func (s *State) succeedQuarantine(present *State) {
-	former := s.Quarantine()
+// mergeQuarantine keeps every present entry, and ends the backup's live jobs that an entry forbids.
+func (s *State) mergeQuarantine(present *State) {
+	fromBackup := s.Quarantine()
 	s.quarantine = maps.Clone(present.quarantine)
-	for _, q := range former {
+	for _, q := range fromBackup {
 		if s.quarantine[q.key()] == nil && len(s.quarantine) < maxQuarantine {
 			s.quarantine[q.key()] = &q
 		}

@@ -39,7 +39,7 @@ func TestWhatOutlivesARestore(t *testing.T) {
 	} {
 		l.must(t, c)
 	}
-	if err := backup.Succeed(l.s); err != nil {
+	if err := backup.MergeForRestore(l.s); err != nil {
 		t.Fatal(err)
 	}
 	if err := CheckInvariants(backup); err != nil {
@@ -83,7 +83,7 @@ func TestRestoreIntoAFreshCluster(t *testing.T) {
 	first := member(5)
 	first.Name = "node-0"
 	fresh.must(t, first)
-	if err := backup.Succeed(fresh.s); err != nil {
+	if err := backup.MergeForRestore(fresh.s); err != nil {
 		t.Fatal(err)
 	}
 	if err := CheckInvariants(backup); err != nil {
@@ -96,16 +96,16 @@ func TestRestoreIntoAFreshCluster(t *testing.T) {
 
 func TestBackupsThatMayNotBeRestored(t *testing.T) {
 	old, l := oldLab(), newLab()
-	if err := backupOf(t, l).Succeed(old.s); !fault.Is(err, fault.CodeNotFinalised) {
+	if err := backupOf(t, l).MergeForRestore(old.s); !fault.Is(err, fault.CodeNotFinalised) {
 		t.Errorf("a later version: %v", err)
 	}
-	if err := backupOf(t, old).Succeed(l.s); err != nil {
+	if err := backupOf(t, old).MergeForRestore(l.s); err != nil {
 		t.Errorf("an earlier version: %v", err)
 	}
 	ahead := newLab()
 	ahead.must(t, told(l.nowMS+year))
 	ahead.must(t, told(l.nowMS+year))
-	if err := backupOf(t, ahead).Succeed(l.s); !fault.Is(err, fault.CodeBackup) {
+	if err := backupOf(t, ahead).MergeForRestore(l.s); !fault.Is(err, fault.CodeBackup) {
 		t.Errorf("one from the future: %v", err)
 	}
 }
