@@ -19,8 +19,8 @@ type RestorePlan struct {
 	Loss              Loss
 
 	// Only Client.Plan sets the following fields.
-	Extension fsm.Extension // of the returning proofs that would expire at once
-	Absent    int           // the backup's released jobs whose proof is neither in the file nor in the cluster
+	Extension fsm.RetentionExtension // of the returning proofs that would expire at once
+	Absent    int                    // the backup's released jobs whose proof is neither in the file nor in the cluster
 }
 
 // NewRestorePlan compares the state of a backup with a cluster's present state and root keys.

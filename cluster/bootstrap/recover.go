@@ -51,7 +51,7 @@ type Recovery struct {
 
 // Recovered reports what a recovery has restored and what is lost.
 type Recovered struct {
-	*fsm.Salvaged
+	*fsm.RecoveryResult
 	Backup  *backup.Report
 	ChainID uint64
 	TakenMS int64 // when the backup was taken, by the cluster's clock
@@ -208,7 +208,7 @@ func (r *Recovery) fillStores(l datadir.Dir, from survivors, out *Recovered) err
 	}
 	id := fsm.NodeID(own.Identity().ID)
 	var failed *fault.Error
-	if out.Salvaged, failed = state.Salvage(fsm.Salvage{
+	if out.RecoveryResult, failed = state.Recover(fsm.RecoveryOptions{
 		Header: fsm.Header{NowMS: r.Now().UnixMilli(), Actor: "rpp-node recover"}, Voter: id,
 		HasProof:      func(d fsm.Digest) bool { return stored[d] == artifact.Proof },
 		HasCircuit:    func(d fsm.Digest) bool { return stored[d] != 0 },

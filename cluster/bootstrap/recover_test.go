@@ -104,7 +104,7 @@ func TestRecoverIsRepeatable(t *testing.T) {
 				t.Fatalf("again, after %d files: %v", steps, err)
 			}
 		}
-		if got.Jobs != 3 || got.ChainID != 7 || len(got.Removed) != 3 || len(got.UnderWay) != 1 || len(got.Unproved) != 2 || len(got.Members) != 3 {
+		if got.Jobs != 3 || got.ChainID != 7 || len(got.Removed) != 3 || len(got.Unfinished) != 1 || len(got.MissingProof) != 2 || len(got.Members) != 3 {
 			t.Fatalf("recovered %+v", got)
 		}
 		checkRecovered(t, data, got)

@@ -366,7 +366,7 @@ func TestRestoredAggregations(t *testing.T) {
 	if want := []Digest{Digest(job(1)), Digest(job(2)), Digest(appended.Root), Digest(live.job(0))}; !slices.Equal(needed, want) {
 		t.Errorf("needed proofs %v, want %v", needed, want)
 	}
-	if _, err := l.s.Salvage(Salvage{Voter: n(3), HasProof: func(d Digest) bool { return slices.Contains(needed, d) }}); err != nil {
+	if _, err := l.s.Recover(RecoveryOptions{Voter: n(3), HasProof: func(d Digest) bool { return slices.Contains(needed, d) }}); err != nil {
 		t.Fatal(err)
 	}
 	l.wantAggregation(t, live, Accepted)

@@ -22,7 +22,7 @@ func TestAttachedJobHasNoStoredWitness(t *testing.T) {
 		}
 	})
 	l.s.JobArtifacts(func(d Digest, _ int64) { t.Errorf("the job keeps artifact %s", d) })
-	if lost := l.s.FailLost("test", func(kind ArtifactKind, _ Digest) bool { return kind != WitnessArtifact }); len(lost.UnderWay) != 0 {
+	if lost := l.s.FailLost("test", func(kind ArtifactKind, _ Digest) bool { return kind != WitnessArtifact }); len(lost.Unfinished) != 0 {
 		t.Error("a restore fails the job because its witness is not stored")
 	}
 	l.sound(t)

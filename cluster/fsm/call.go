@@ -125,9 +125,9 @@ func (c *Call) complete(o *Outcome) {
 	o.Answer = c.Answer
 }
 
-// NoteRestore completes a call in the state of a backup. A restore is no log entry, so the state itself must carry
+// RecordRestore completes a call in the state of a backup. A restore is no log entry, so the state itself must carry
 // the call's outcome and its audit record. index is the last index before the restore.
-func (s *State) NoteRestore(c *Call, index uint64) {
+func (s *State) RecordRestore(c *Call, index uint64) {
 	outcome := c.firstOutcome()
 	c.complete(&outcome)
 	s.remember(outcome)

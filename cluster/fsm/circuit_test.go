@@ -323,13 +323,13 @@ func TestBackupsKeepStoredCircuits(t *testing.T) {
 	}
 	values := putCircuit("a", 1).ValuesDigest
 	lost := l.s.FailLost("test", func(_ ArtifactKind, d Digest) bool { return d != values })
-	if len(lost.Circuits) != 0 || len(lost.UnderWay) != 1 || len(lost.Unproved) != 0 || !l.has("a", 1) {
+	if len(lost.Circuits) != 0 || len(lost.Unfinished) != 1 || len(lost.MissingProof) != 0 || !l.has("a", 1) {
 		t.Errorf("a circuit that lacks its values, but has a proof, has lost %+v", lost)
 	}
 	is(3, Released)(t, l, Result{})
 	l.sound(t)
 	lost = l.s.FailLost("test", func(kind ArtifactKind, d Digest) bool { return d != values && kind != ProofArtifact })
-	if len(lost.Circuits) != 1 || len(lost.UnderWay) != 0 || len(lost.Unproved) != 1 || l.has("a", 1) || !l.has("a", 2) {
+	if len(lost.Circuits) != 1 || len(lost.Unfinished) != 0 || len(lost.MissingProof) != 1 || l.has("a", 1) || !l.has("a", 2) {
 		t.Errorf("lost %+v", lost)
 	}
 	is(1, Accepted)(t, l, Result{})

@@ -104,7 +104,7 @@ func TestDualControlOutlivesBackups(t *testing.T) {
 	}
 	restore := func(s *State) *fault.Error { return s.MergeForRestore(controlled().s) }
 	salvage := func(s *State) *fault.Error {
-		_, err := s.Salvage(Salvage{Voter: NodeID{1}})
+		_, err := s.Recover(RecoveryOptions{Voter: NodeID{1}})
 		return err
 	}
 	for s, back := range map[*State]func(*State) *fault.Error{newLab().s: restore, approved(): restore, approved(): salvage} {

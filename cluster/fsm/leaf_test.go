@@ -67,7 +67,7 @@ func TestLeavesOutliveAFullBackup(t *testing.T) {
 	(&lab{s: backup, index: 1000, nowMS: l.nowMS}).refuses(t, spend, fault.CodeLeafSpent)
 
 	// A recovery knows no leaf that was spent after its backup.
-	if _, err := backup.Salvage(Salvage{Header: Header{NowMS: l.nowMS}, Voter: NodeID{99}, HasProof: func(Digest) bool { return true }}); err != nil {
+	if _, err := backup.Recover(RecoveryOptions{Header: Header{NowMS: l.nowMS}, Voter: NodeID{99}, HasProof: func(Digest) bool { return true }}); err != nil {
 		t.Fatal(err)
 	}
 	spend.Leaf = 1000

@@ -21,8 +21,8 @@ func (s *State) MergeForRestore(present *State) *fault.Error {
 	if present.nowMS != 0 && s.nowMS > present.latestMS()+maxJumpMS {
 		return fault.New(fault.CodeBackup, "the backup's timestamp is %d hours ahead of this cluster's clock", (s.nowMS-present.nowMS)/maxJumpMS)
 	}
-	recovered := s.origin.recoveredMS != 0 || present.origin.recoveredMS != 0
-	s.version, s.origin = present.version, present.origin
+	recovered := s.recovery.recoveredMS != 0 || present.recovery.recoveredMS != 0
+	s.version, s.recovery = present.version, present.recovery
 	s.issuer = present.issuer
 	s.outcomes = slices.Clone(present.outcomes)
 	s.minVersion = max(s.minVersion, present.minVersion)
@@ -142,11 +142,11 @@ func (s *State) mergeQuarantine(present *State) {
 		for _, sub := range live.Subscriptions {
 			q := cmp.Or(s.quarantine[witnessKey(live.WitnessDigest)], s.quarantine[specKey(sub.Tenant, live.ID)])
 			if j := s.jobs[live.ID]; q != nil && j != nil && j.Live() {
-				s.outsideLog().withdraw(j, WithdrawnByQuarantine, q.Reason, func(x Subscription) bool { return x.Tenant == sub.Tenant })
+				s.transitionOutsideLog().withdraw(j, WithdrawnByQuarantine, q.Reason, func(x Subscription) bool { return x.Tenant == sub.Tenant })
 			}
 		}
 	}
 	if len(s.LiveAggregations()) > 0 {
-		s.outsideLog().failTainted()
+		s.transitionOutsideLog().failTainted()
 	}
 }

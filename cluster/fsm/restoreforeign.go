@@ -9,13 +9,13 @@ import (
 // SameCluster reports whether the state of a backup comes from the cluster of the present state. roots are the keys of
 // that cluster's root certificates, including the roots that were replaced.
 func (s *State) SameCluster(present *State, roots []RootKey) bool {
-	roots = slices.Concat(roots, present.origin.roots)
+	roots = slices.Concat(roots, present.recovery.roots)
 	switch {
 	case s.cluster != present.cluster:
 		return false
-	case slices.ContainsFunc(s.origin.roots, func(k RootKey) bool { return slices.Contains(roots, k) }):
+	case slices.ContainsFunc(s.recovery.roots, func(k RootKey) bool { return slices.Contains(roots, k) }):
 		return true
-	case len(s.origin.roots) > 0: // A cluster forgets its oldest roots, but an ID belongs to one cluster only.
+	case len(s.recovery.roots) > 0: // A cluster forgets its oldest roots, but an ID belongs to one cluster only.
 		return slices.ContainsFunc(present.voters, func(id NodeID) bool { return slices.Contains(s.voters, id) })
 	}
 	// The backup is too old to record its roots.

@@ -348,7 +348,7 @@ func TestRecoveryKeepsExactlyWhatItsFilesSupport(t *testing.T) {
 	l.leaves(t, "a", 1, 2)
 	l.accept(t, p.submit())
 	l.prove(t, p, 0, 1, 2)
-	_, err := l.s.Salvage(Salvage{
+	_, err := l.s.Recover(RecoveryOptions{
 		Header: Header{NowMS: l.nowMS + minuteMS}, Voter: n(5),
 		HasProof:   func(d Digest) bool { return d != proofOf(1).Digest },
 		HasCircuit: func(d Digest) bool { return d != circuitID(2) },

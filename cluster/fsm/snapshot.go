@@ -32,7 +32,7 @@ type Frozen struct {
 	totals     Totals
 	keyring    GossipKeyring
 	control    DualControl
-	origin     origin
+	recovery   recoveryInfo
 	minVersion uint32
 	jobs       []*Job
 	families   []*Family
@@ -68,7 +68,7 @@ type Frozen struct {
 func (s *State) Freeze() *Frozen {
 	f := &Frozen{
 		cluster: s.cluster, applied: s.applied, nowMS: s.nowMS, jump: s.jump, peakMS: s.peakMS, version: s.CommandVersion(), config: s.config,
-		voters: s.voters, totals: s.totals, keyring: s.keyring, control: s.control, origin: s.origin, minVersion: s.minVersion,
+		voters: s.voters, totals: s.totals, keyring: s.keyring, control: s.control, recovery: s.recovery, minVersion: s.minVersion,
 		jobs:       values(s.jobs),
 		families:   values(s.families),
 		validators: values(s.validators),
@@ -249,7 +249,7 @@ func (f *Frozen) walk(c *wire.Coder) {
 	}
 	if f.version >= 4 {
 		c.U32(&f.minVersion, "minimum circuit version")
-		f.origin.walk(c)
+		f.recovery.walk(c)
 		c.Millis(&f.peakMS, "peak")
 	}
 	if f.version >= CircuitsVersion {

@@ -29,7 +29,7 @@ type State struct {
 	keyring    GossipKeyring
 	incidents  map[string]*Incident
 	control    DualControl
-	origin     origin
+	recovery   recoveryInfo
 	minVersion uint32 // of circuits; see SetMinVersion
 
 	circuits map[circuitKey]*Circuit

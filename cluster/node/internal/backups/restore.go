@@ -121,7 +121,7 @@ func (bs *Service) noteRestore(s *fsm.State) {
 			note = note.With("keep_proofs", (time.Duration(ms) * time.Millisecond).String())
 		}
 	})
-	s.NoteRestore(bs.Commit.FinalCall(r.caller, nil, note, r.answer), bs.Raft.AppliedIndex())
+	s.RecordRestore(bs.Commit.FinalCall(r.caller, nil, note, r.answer), bs.Raft.AppliedIndex())
 }
 
 // Adapt converts the state in a backup to the state that the cluster continues with. A job whose witness or proof

@@ -43,7 +43,7 @@ type Extension struct {
 }
 
 // ExtensionOf describes an extension.
-func ExtensionOf(e fsm.Extension) Extension {
+func ExtensionOf(e fsm.RetentionExtension) Extension {
 	if len(e.Jobs) == 0 {
 		return Extension{}
 	}

@@ -198,8 +198,8 @@ func (r *recoverResult) take(got *bootstrap.Recovered, keepOperators bool) {
 			r.Lost = append(r.Lost, lostJob{backups.JobOf(j), what})
 		}
 	}
-	add(got.UnderWay, "witness")
-	add(got.Unproved, "proof")
+	add(got.Unfinished, "witness")
+	add(got.MissingProof, "proof")
 	r.Continued, r.Extension = backups.JobsOf(got.Continued), backups.ExtensionOf(got.Extension)
 }
 

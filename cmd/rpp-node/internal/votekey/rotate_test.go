@@ -198,7 +198,7 @@ func (h *history) restore() {
 
 func (h *history) recover() {
 	s := h.anyBackup()
-	if _, err := s.Salvage(fsm.Salvage{Header: fsm.Header{NowMS: 1000}, Voter: fsm.NodeID{1}}); err != nil {
+	if _, err := s.Recover(fsm.RecoveryOptions{Header: fsm.Header{NowMS: 1000}, Voter: fsm.NodeID{1}}); err != nil {
 		h.t.Fatal(err)
 	}
 	h.cluster.state = s

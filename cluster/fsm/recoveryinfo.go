@@ -10,8 +10,8 @@ import (
 // maxRoots bounds the recorded root keys.
 const maxRoots = 8
 
-// origin is what a recovery from a backup needs to know, and what it leaves behind.
-type origin struct {
+// recoveryInfo is what a recovery from a backup needs to know, and what it leaves behind.
+type recoveryInfo struct {
 	roots       []RootKey // empty until the first backup under version 4
 	recoveredMS int64     // 0 if the cluster was never recovered
 }
@@ -23,16 +23,16 @@ func walkRoots(w *wire.Coder, roots *[]RootKey) {
 	wire.List(w, roots, maxRoots, "roots", func(k *RootKey) { w.Fixed(k[:], "root key") })
 }
 
-func (o *origin) walk(w *wire.Coder) {
+func (o *recoveryInfo) walk(w *wire.Coder) {
 	walkRoots(w, &o.roots)
 	w.Millis(&o.recoveredMS, "recovered at")
 }
 
 // Roots returns the keys of the cluster's root certificates, as recorded for the latest backup.
-func (s *State) Roots() []RootKey { return slices.Clone(s.origin.roots) }
+func (s *State) Roots() []RootKey { return slices.Clone(s.recovery.roots) }
 
 // RecoveredMS is when the cluster was last recovered from a backup, or 0 if it never was.
-func (s *State) RecoveredMS() int64 { return s.origin.recoveredMS }
+func (s *State) RecoveredMS() int64 { return s.recovery.recoveredMS }
 
 // RecordRoots records the keys of the cluster's root certificates. The leader proposes it before a
 // backup, so that a recovery can refuse the root of another cluster with the same name.
@@ -49,7 +49,7 @@ func (c *RecordRoots) apply(t *change) *fault.Error {
 	if len(c.Roots) == 0 {
 		return fault.New(fault.CodeField, "roots: must not be empty")
 	}
-	t.origin.roots = slices.Clone(c.Roots)
+	t.recovery.roots = slices.Clone(c.Roots)
 	return nil
 }
 

@@ -2,25 +2,25 @@ package fsm
 
 import "time"
 
-// maxExtension is how long a backup's expired proofs stay after a restore or a recovery. That is enough to fetch them,
+// maxRetentionExtension is how long a backup's expired proofs stay after a restore or a recovery. That is enough to fetch them,
 // or to raise the retention.
-const maxExtension = 24 * time.Hour
+const maxRetentionExtension = 24 * time.Hour
 
-// Extension describes the proofs of a backup that are past their retention, or nearly so.
-type Extension struct {
+// RetentionExtension describes the proofs of a backup that are past their retention, or nearly so.
+type RetentionExtension struct {
 	Jobs    []JobID
 	UntilMS int64 // when the proofs expire now
 }
 
-// ExtendExpired keeps the proofs of the returning jobs for at least maxExtension, or for one retention if that is
+// ExtendExpired keeps the proofs of the returning jobs for at least maxRetentionExtension, or for one retention if that is
 // shorter. It moves the end of those jobs forward, because expiry counts from there under every log version.
 // ExtendExpired must not be called on a state that is in use.
-func (s *State) ExtendExpired(returning func(JobID) bool) Extension {
-	e := Extension{UntilMS: s.nowMS + min(s.config.RetentionMS, maxExtension.Milliseconds())}
+func (s *State) ExtendExpired(isRestored func(JobID) bool) RetentionExtension {
+	e := RetentionExtension{UntilMS: s.nowMS + min(s.config.RetentionMS, maxRetentionExtension.Milliseconds())}
 	endMS := e.UntilMS - s.config.RetentionMS
 	var due []*Job
 	for j := range s.ended.jobs() {
-		if j.State == Released && !s.pinned(j.ID) && s.expiresSoon(j) && returning(j.ID) {
+		if j.State == Released && !s.pinned(j.ID) && s.expiresSoon(j) && isRestored(j.ID) {
 			due = append(due, j)
 		}
 	}
@@ -37,5 +37,5 @@ func (s *State) ExtendExpired(returning func(JobID) bool) Extension {
 // retention would change the end of every job.
 func (s *State) expiresSoon(j *Job) bool {
 	leftMS := j.FinishedMS + s.config.RetentionMS - s.nowMS
-	return leftMS < min(s.config.RetentionMS, maxExtension.Milliseconds())/2
+	return leftMS < min(s.config.RetentionMS, maxRetentionExtension.Milliseconds())/2
 }

@@ -43,12 +43,12 @@ func TestJobsWithoutArtifactsCanBeSubmittedAgain(t *testing.T) {
 	for _, c := range []Command{putKey(1), submit(0, "a", "k"), release(0, d(50), 0, 1), submit(1, "a", "l")} {
 		l.must(t, c)
 	}
-	if lost := l.s.FailLost("restored", func(ArtifactKind, Digest) bool { return true }); len(lost.UnderWay)+len(lost.Unproved) != 0 {
+	if lost := l.s.FailLost("restored", func(ArtifactKind, Digest) bool { return true }); len(lost.Unfinished)+len(lost.MissingProof) != 0 {
 		t.Fatalf("jobs whose artifacts are stored have failed: %+v", lost)
 	}
 	restored := restoredFrom(t, backupOf(t, l), l)
 	lost := restored.s.FailLost("restored", func(ArtifactKind, Digest) bool { return false })
-	if err := CheckInvariants(restored.s); err != nil || len(lost.UnderWay) != 1 || len(lost.Unproved) != 1 {
+	if err := CheckInvariants(restored.s); err != nil || len(lost.Unfinished) != 1 || len(lost.MissingProof) != 1 {
 		t.Fatalf("lost %+v: %v", lost, err)
 	}
 	for _, c := range []Command{submit(0, "a", "k"), submit(1, "a", "l")} {
@@ -63,7 +63,7 @@ func TestRestoreDoesNotUndoARecovery(t *testing.T) {
 	older := backupOf(t, l)
 	l.must(t, member(3))
 	newer := backupOf(t, l)
-	if _, err := older.Salvage(Salvage{Header: Header{NowMS: l.nowMS}, Voter: n(5)}); err != nil {
+	if _, err := older.Recover(RecoveryOptions{Header: Header{NowMS: l.nowMS}, Voter: n(5)}); err != nil {
 		t.Fatal(err)
 	}
 	s := restoredFrom(t, newer, &lab{s: older, nowMS: l.nowMS}).s

@@ -2,14 +2,14 @@ package fsm
 
 import "testing"
 
-func TestSalvageRemovesTheOperatorsOfLostVoters(t *testing.T) {
+func TestRecoveryRemovesTheOperatorsOfLostVoters(t *testing.T) {
 	for _, keep := range []bool{false, true} {
 		l := controlled()
 		l.must(t, &SetOperator{Voter: n(0), Operator: n(ann)})
 		l.must(t, &SetOperator{Voter: n(1), Operator: n(ann)})
 		l.must(t, &SetOperator{Voter: n(2), Operator: n(bob)}) // a false report: bob is an auditor
 		s := backupOf(t, l)
-		got, err := s.Salvage(Salvage{Header: Header{NowMS: l.nowMS}, Voter: NodeID{99}, KeepOperators: keep})
+		got, err := s.Recover(RecoveryOptions{Header: Header{NowMS: l.nowMS}, Voter: NodeID{99}, KeepOperators: keep})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -32,7 +32,7 @@ func TestRestoreDoesNotReviveTheOperatorOfALostVoter(t *testing.T) {
 	l.must(t, person(ann, RoleOperator))
 	l.must(t, person(eve, RoleOperator))
 	l.must(t, &SetOperator{Voter: n(0), Operator: n(ann)})
-	if _, err := older.Salvage(Salvage{Header: Header{NowMS: l.nowMS}, Voter: NodeID{99}}); err != nil {
+	if _, err := older.Recover(RecoveryOptions{Header: Header{NowMS: l.nowMS}, Voter: NodeID{99}}); err != nil {
 		t.Fatal(err)
 	}
 	s := restoredFrom(t, backupOf(t, l), &lab{s: older, nowMS: l.nowMS}).s

@@ -6,8 +6,8 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// Salvage says what is left of a cluster that has lost every voter.
-type Salvage struct {
+// RecoveryOptions says what is left of a cluster that has lost every voter.
+type RecoveryOptions struct {
 	Header
 	Voter    NodeID            // the only one, from here on
 	HasProof func(Digest) bool // whether a released proof is still there
@@ -21,38 +21,38 @@ type Salvage struct {
 	Isolated bool
 }
 
-func (by *Salvage) stored(kind ArtifactKind, d Digest) bool {
+func (opts *RecoveryOptions) isStored(kind ArtifactKind, d Digest) bool {
 	var has func(Digest) bool
 	switch kind {
 	case ProofArtifact:
-		has = by.HasProof
+		has = opts.HasProof
 	case CircuitArtifact:
-		has = by.HasCircuit
+		has = opts.HasCircuit
 	case WitnessArtifact:
-		has = by.HasWitness
+		has = opts.HasWitness
 	}
 	return has != nil && has(d)
 }
 
-// Salvaged says what that has meant.
-type Salvaged struct {
+// RecoveryResult says what that has meant.
+type RecoveryResult struct {
 	Removed []*Member // the former voters: their certificates count no more
-	// Operators have their keys in the former voters' data directories. They are removed, unless Salvage.KeepOperators is set.
+	// Operators have their keys in the former voters' data directories. They are removed, unless RecoveryOptions.KeepOperators is set.
 	Operators []*Member
 	// OperatorsKnown is false if the backup is too old to record the voters' operators.
 	OperatorsKnown bool
 	Lost
-	Extension Extension
+	Extension RetentionExtension
 }
 
-// Salvage makes the state of a backup that of the cluster which goes on from it. No log has
+// Recover makes the state of a backup that of the cluster which goes on from it. No log has
 // this step: it happens before the first entry of a new one, on the only node.
 //
 // Jobs whose bytes are lost end as failed. Submitting them again, under the same key, proves
 // them again.
-func (s *State) Salvage(by Salvage) (*Salvaged, *fault.Error) {
-	s.nowMS, s.jump = max(s.nowMS, by.NowMS), clockJump{}
-	s.voters = []NodeID{by.Voter}
+func (s *State) Recover(opts RecoveryOptions) (*RecoveryResult, *fault.Error) {
+	s.nowMS, s.jump = max(s.nowMS, opts.NowMS), clockJump{}
+	s.voters = []NodeID{opts.Voter}
 	// Nobody has the key that gossip was encrypted with, nor the tokens that were handed out.
 	s.keyring = GossipKeyring{}
 	for id, k := range s.tokens {
@@ -67,16 +67,16 @@ func (s *State) Salvage(by Salvage) (*Salvaged, *fault.Error) {
 	for id, v := range s.validators {
 		s.validators[id] = v.exhausted()
 	}
-	t := &change{State: s, actor: by.Actor}
-	out := &Salvaged{OperatorsKnown: s.CommandVersion() >= IssuerVersion}
+	t := &change{State: s, actor: opts.Actor}
+	out := &RecoveryResult{OperatorsKnown: s.CommandVersion() >= IssuerVersion}
 	out.Removed, out.Operators = s.votersAndTheirOperators()
 	leaving := out.Removed
-	if !by.KeepOperators {
+	if !opts.KeepOperators {
 		leaving = slices.Concat(out.Removed, out.Operators)
 	}
-	if by.Isolated {
+	if opts.Isolated {
 		leaving = s.Members()
-		s.origin.roots, s.control = nil, DualControl{}
+		s.recovery.roots, s.control = nil, DualControl{}
 	}
 	for _, m := range leaving {
 		t.applied++
@@ -84,9 +84,9 @@ func (s *State) Salvage(by Salvage) (*Salvaged, *fault.Error) {
 			return nil, err
 		}
 	}
-	out.Lost = s.FailLost("every voter was lost", by.stored)
+	out.Lost = s.FailLost("every voter was lost", opts.isStored)
 	out.Extension = s.ExtendExpired(func(JobID) bool { return true })
-	s.origin.recoveredMS = by.NowMS
+	s.recovery.recoveredMS = opts.NowMS
 	t.applied++
 	return out, (&Finalise{Version: CommandVersion}).apply(t)
 }
@@ -111,66 +111,66 @@ func (s *State) votersAndTheirOperators() (voters, operators []*Member) {
 
 // Lost lists the jobs of a backup that have failed because their artifacts are gone.
 type Lost struct {
-	UnderWay []*Job    // that had been accepted: their witnesses are gone
-	Unproved []*Job    // that had been released: their proofs are gone
-	Circuits []Circuit // that were removed: their blobs and all their proofs are gone
+	Unfinished   []*Job    // that had been accepted: their witnesses are gone
+	MissingProof []*Job    // that had been released: their proofs are gone
+	Circuits     []Circuit // that were removed: their blobs and all their proofs are gone
 }
 
 // FailLost ends the jobs of a backup whose witness or proof is not stored any more. Submitting such
 // a job again proves it again. It also ends the unfinished jobs of a registered circuit whose blobs
 // are not stored any more. An aggregation fails with a job that it needs.
 // FailLost must not be called on a state that is in use.
-func (s *State) FailLost(why string, stored func(ArtifactKind, Digest) bool) (lost Lost) {
+func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool) (lost Lost) {
 	incomplete := map[circuitKey]bool{}
 	for _, c := range s.Circuits("") {
-		if !slices.ContainsFunc(c.Files(), func(f File) bool { return !stored(CircuitArtifact, f.Digest) }) {
+		if !slices.ContainsFunc(c.Files(), func(f File) bool { return !isStored(CircuitArtifact, f.Digest) }) {
 			continue
 		}
 		incomplete[c.key()] = true
 		// A released job needs its registration. The tenant restores the blobs by registering the circuit again.
-		if !s.hasStoredProof(c, stored) {
+		if !s.hasStoredProof(c, isStored) {
 			delete(s.circuits, c.key())
 			lost.Circuits = append(lost.Circuits, c)
 		}
 	}
 	for _, j := range s.liveRecords() {
-		gone := "witness"
-		if !j.HasWitness() || stored(WitnessArtifact, j.WitnessDigest) { // the caller of an attached job may still be there
+		missing := "witness"
+		if !j.HasWitness() || isStored(WitnessArtifact, j.WitnessDigest) { // the caller of an attached job may still be there
 			if key, _ := j.circuitKey(); !incomplete[key] && !s.lacksCircuit(j) {
 				continue
 			}
-			gone = "circuit"
+			missing = "circuit"
 		}
 		next := *j
-		next.Code, next.Reason = fault.CodeLost, why+", and the "+gone+" is gone"
-		s.outsideLog().finish(j, &next, Failed)
-		lost.UnderWay = append(lost.UnderWay, j.clone())
+		next.Code, next.Reason = fault.CodeLost, cause+", and the "+missing+" is gone"
+		s.transitionOutsideLog().finish(j, &next, Failed)
+		lost.Unfinished = append(lost.Unfinished, j.clone())
 	}
 	for j := range s.ended.jobs() {
-		if j.State == Released && (!stored(ProofArtifact, j.Release.ProofDigest) || s.lacksCircuit(j)) {
-			lost.Unproved = append(lost.Unproved, j)
+		if j.State == Released && (!isStored(ProofArtifact, j.Release.ProofDigest) || s.lacksCircuit(j)) {
+			lost.MissingProof = append(lost.MissingProof, j)
 		}
 	}
-	for i, old := range lost.Unproved {
+	for i, old := range lost.MissingProof {
 		next := *old
 		next.State, next.Release, next.Fetched = Failed, nil, false
-		next.Code, next.Reason = fault.CodeLost, why+", and the proof is gone"
+		next.Code, next.Reason = fault.CodeLost, cause+", and the proof is gone"
 		s.replace(old, &next)
 		s.totals.Released--
 		s.totals.Failed++
-		lost.Unproved[i] = next.clone()
+		lost.MissingProof[i] = next.clone()
 	}
-	for _, j := range lost.Unproved {
-		s.outsideLog().jobEnded(j)
+	for _, j := range lost.MissingProof {
+		s.transitionOutsideLog().jobEnded(j)
 	}
-	s.failLostAggregations(why)
+	s.failLostAggregations(cause)
 	return lost
 }
 
 // hasStoredProof reports whether the proof of any released job of a circuit is still stored.
-func (s *State) hasStoredProof(c Circuit, stored func(ArtifactKind, Digest) bool) bool {
+func (s *State) hasStoredProof(c Circuit, isStored func(ArtifactKind, Digest) bool) bool {
 	for id := range s.ofCircuit[c.key()].finished { // a search: any order
-		if j := s.jobs[id]; j.State == Released && stored(ProofArtifact, j.Release.ProofDigest) {
+		if j := s.jobs[id]; j.State == Released && isStored(ProofArtifact, j.Release.ProofDigest) {
 			return true
 		}
 	}
@@ -179,20 +179,20 @@ func (s *State) hasStoredProof(c Circuit, stored func(ArtifactKind, Digest) bool
 
 // failLostAggregations fails the released aggregations whose root has lost its proof, so that they
 // can be submitted again. An append stays released, because it must not be appended twice.
-func (s *State) failLostAggregations(why string) {
+func (s *State) failLostAggregations(cause string) {
 	for _, a := range s.Aggregations("") {
 		if a.State == Released && a.History == "" && s.stateOf(a.Root) != Released {
-			next := a.failing(fault.CodeLost, why+", and the proof is gone", a.Root)
+			next := a.failing(fault.CodeLost, cause+", and the proof is gone", a.Root)
 			next.State = Failed
 			s.replaceAggregation(a.ID, &next)
 		}
 	}
 }
 
-// outsideLog returns a change that can end jobs of a backup without a log entry. A job ends at a
+// transitionOutsideLog returns a change that can end jobs of a backup without a log entry. A job ends at a
 // later index than it was accepted at, so the index may advance by one. That is safe: installing
 // the backup takes an index of its own.
-func (s *State) outsideLog() *change {
+func (s *State) transitionOutsideLog() *change {
 	if live := s.live.entries; len(live) > 0 {
 		s.applied = max(s.applied, live[len(live)-1].index+1)
 	}
