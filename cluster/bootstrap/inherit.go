@@ -56,7 +56,7 @@ func (r *Recovery) storeFixedSettings(state *fsm.State) error {
 		commands = append(commands, &fsm.OverrideSetting{Setting: fsm.Setting{Key: key, Value: own[key]}, Reset: !state.Overridden(key)})
 	}
 	for _, c := range commands {
-		*c.Stamp() = fsm.Header{NowMS: state.NowMS(), Actor: "rpp-node recover"}
+		*c.CommandHeader() = fsm.Header{NowMS: state.NowMS(), Actor: "rpp-node recover"}
 		if err := fsm.Apply(state, state.AppliedIndex()+1, c).Err; err != nil {
 			return err
 		}

@@ -61,17 +61,17 @@ func (a *Aggregation) placeOf(id JobID) int {
 	return -1
 }
 
-func (a *Aggregation) walk(w *wire.Coder) {
-	a.Layout.walk(w)
+func (a *Aggregation) serialize(w *wire.Coder) {
+	a.Layout.serialize(w)
 	wire.List(w, &a.Jobs, maxNodes, "jobs of nodes", func(id *JobID) { w.Fixed(id[:], "job") })
-	walkFamilies(w, &a.Families)
+	serializeFamilies(w, &a.Families)
 	wire.Enum(w, &a.State, Accepted, Cancelled, "aggregation's state")
 	w.Millis(&a.AcceptedMS, "accepted")
 	w.U64(&a.AcceptIndex, "accept index")
 	w.Millis(&a.FinishedMS, "finished")
 	w.U64(&a.FinishIndex, "finish index")
 	w.U32(&a.Revived, "revived")
-	walkVerdict(w, &a.Code, &a.Reason)
+	serializeFailure(w, &a.Code, &a.Reason)
 	w.Fixed(a.Culprit[:], "culprit")
 	if w.Reading() && w.Err() == nil {
 		a.ID = a.Layout.ID()

@@ -20,7 +20,7 @@ type CancelAggregation struct {
 
 func (*CancelAggregation) kind() kind { return kindCancelAggregation }
 
-func (c *CancelAggregation) walk(w *wire.Coder) {
+func (c *CancelAggregation) serialize(w *wire.Coder) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	w.Fixed(c.ID[:], "aggregation")
 }
@@ -50,10 +50,10 @@ type FailAggregation struct {
 
 func (*FailAggregation) kind() kind { return kindFailAggregation }
 
-func (c *FailAggregation) walk(w *wire.Coder) {
+func (c *FailAggregation) serialize(w *wire.Coder) {
 	w.Fixed(c.ID[:], "aggregation")
 	w.U64(&c.AcceptIndex, "accept index")
-	walkVerdict(w, &c.Code, &c.Reason)
+	serializeFailure(w, &c.Code, &c.Reason)
 }
 
 func (c *FailAggregation) apply(t *change) *fault.Error {

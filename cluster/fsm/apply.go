@@ -50,7 +50,7 @@ func (c *change) event(e Event) {
 // command changes only the index and the clock, one of a version that is not in force only
 // the index: releases that cannot read it do the same.
 func Apply(s *State, index uint64, c Command) Result {
-	h := c.Stamp()
+	h := c.CommandHeader()
 	s.applied = index
 	if err := s.Allows(c); err != nil {
 		return Result{Err: err}

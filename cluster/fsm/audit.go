@@ -43,7 +43,7 @@ func shorten(text string, limit int) string {
 	return strings.ToValidUTF8(text[:min(len(text), limit)], "")
 }
 
-func (n *Note) walk(w *wire.Coder) {
+func (n *Note) serialize(w *wire.Coder) {
 	w.Text(&n.Action, maxNameBytes, "action")
 	w.Text(&n.Subject, maxSubjectBytes, "subject")
 	wire.List(w, &n.Details, maxDetails, "details", func(d *Detail) {
@@ -61,9 +61,9 @@ type AuditEvent struct {
 	Term   uint64
 }
 
-func (e *AuditEvent) walk(w *wire.Coder) {
-	e.walkHeader(w)
-	e.Note.walk(w)
+func (e *AuditEvent) serialize(w *wire.Coder) {
+	e.serializeHeader(w)
+	e.Note.serialize(w)
 	w.U64(&e.Index, "index")
 	w.Fixed(e.Leader[:], "leader")
 	w.U64(&e.Term, "term")

@@ -31,17 +31,17 @@ func FitsCall(c Command) bool {
 
 func (*Call) kind() kind { return kindCall }
 
-func (c *Call) walk(w *wire.Coder) {
-	c.walkCommand(w)
+func (c *Call) serialize(w *wire.Coder) {
+	c.serializeWrapped(w)
 	w.Fixed(c.ID[:], "call")
 	w.Fixed(c.Leader[:], "leader")
 	w.U64(&c.Term, "term")
-	c.Note.walk(w)
+	c.Note.serialize(w)
 	w.Bool(&c.Final, "final")
-	c.Answer.walk(w)
+	c.Answer.serialize(w)
 }
 
-func (c *Call) walkCommand(w *wire.Coder) {
+func (c *Call) serializeWrapped(w *wire.Coder) {
 	var k uint8
 	if c.Command != nil {
 		k = uint8(c.Command.kind())
@@ -50,15 +50,15 @@ func (c *Call) walkCommand(w *wire.Coder) {
 	if k == 0 {
 		return
 	}
-	if empty, known := commands[kind(k)]; known && w.Reading() {
-		c.Command = empty()
+	if newCommand, known := commandConstructors[kind(k)]; known && w.Reading() {
+		c.Command = newCommand()
 	}
 	if c.Command == nil || !FitsCall(c.Command) {
 		w.Fail("wrapped kind", "a call cannot contain this kind")
 		return
 	}
-	c.Command.walk(w)
-	c.Command = decoded(c.Command)
+	c.Command.serialize(w)
+	c.Command = unwrapDecoded(c.Command)
 }
 
 // effectiveKind returns the kind of an encoded command, or the kind of the command that it wraps.
@@ -69,7 +69,7 @@ func effectiveKind(command []byte) kind {
 	k := command[1]
 	if kind(k) == kindCall {
 		r := wire.NewReader(command[2:])
-		new(Header).walkHeader(r)
+		new(Header).serializeHeader(r)
 		r.U8(&k, "wrapped kind")
 	}
 	return kind(k)
@@ -83,7 +83,7 @@ func (c *Call) apply(t *change) *fault.Error {
 	}
 	quarantined := t.totals.Quarantined
 	if c.Command != nil {
-		*c.Command.Stamp() = c.Header
+		*c.Command.CommandHeader() = c.Header
 		if err := c.Command.apply(t); err != nil {
 			return err
 		}

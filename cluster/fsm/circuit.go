@@ -81,7 +81,7 @@ func (b CircuitBlobs) QuotaBytes() uint64 {
 	return b.Bytes()
 }
 
-func (b *CircuitBlobs) walk(w *wire.Coder) {
+func (b *CircuitBlobs) serialize(w *wire.Coder) {
 	w.Fixed(b.Fingerprint[:], "fingerprint")
 	w.U64(&b.BodyBytes, "body bytes")
 	w.Fixed(b.ValuesDigest[:], "values digest")
@@ -150,10 +150,10 @@ func compareCircuits(a, b *Circuit) int {
 	return cmp.Or(cmp.Compare(a.Tenant, b.Tenant), bytes.Compare(a.Fingerprint[:], b.Fingerprint[:]))
 }
 
-func (c *Circuit) walk(w *wire.Coder) {
+func (c *Circuit) serialize(w *wire.Coder) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	w.Text(&c.Name, MaxCircuitNameBytes, "name")
-	c.CircuitBlobs.walk(w)
+	c.CircuitBlobs.serialize(w)
 	w.Millis(&c.RegisteredMS, "registered")
 	w.Millis(&c.LastUsedMS, "last used")
 	w.U64(&c.Index, "index")

@@ -14,7 +14,7 @@ type CircuitPolicy struct {
 	ProvenBits      uint32 // the least proven security of a job; 0 demands none
 }
 
-func (p *CircuitPolicy) walk(w *wire.Coder) {
+func (p *CircuitPolicy) serialize(w *wire.Coder) {
 	w.Bool(&p.Enabled, "enabled")
 	w.U32(&p.ConjecturedBits, "conjectured bits")
 	w.U32(&p.ProvenBits, "proven bits")
@@ -33,9 +33,9 @@ type circuitPolicy struct {
 	CircuitPolicy
 }
 
-func (p *circuitPolicy) walk(w *wire.Coder) {
+func (p *circuitPolicy) serialize(w *wire.Coder) {
 	if w.Bool(&p.set, "policy is set"); p.set {
-		p.CircuitPolicy.walk(w)
+		p.CircuitPolicy.serialize(w)
 	}
 }
 
@@ -68,7 +68,7 @@ type SetCircuitPolicy struct {
 
 func (*SetCircuitPolicy) kind() kind { return kindSetCircuitPolicy }
 
-func (c *SetCircuitPolicy) walk(w *wire.Coder) { c.CircuitPolicy.walk(w) }
+func (c *SetCircuitPolicy) serialize(w *wire.Coder) { c.CircuitPolicy.serialize(w) }
 
 func (c *SetCircuitPolicy) apply(t *change) *fault.Error {
 	if err := c.check(); err != nil {

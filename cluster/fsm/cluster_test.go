@@ -178,7 +178,7 @@ func token() *CreateToken {
 
 func TestTokens(t *testing.T) {
 	spend := func(node int) *SpendToken { return &SpendToken{ID: "tk1", SecretHash: d(7), Node: n(node)} }
-	late := func(c Command) Command { c.Stamp().NowMS = 1_600_000; return c }
+	late := func(c Command) Command { c.CommandHeader().NowMS = 1_600_000; return c }
 	given := []Command{token()}
 	spentBy := func(node int) func(*testing.T, *lab, Result) {
 		return func(t *testing.T, l *lab, r Result) {

@@ -23,10 +23,10 @@ const CommandVersion = 10
 
 // Command is a change that the cluster agrees on. The kinds are those of this package.
 type Command interface {
-	// Stamp is who asks, and when.
-	Stamp() *Header
+	// CommandHeader is who asks, and when.
+	CommandHeader() *Header
 	kind() kind
-	walk(*wire.Coder)
+	serialize(*wire.Coder)
 	apply(*change) *fault.Error
 }
 
@@ -36,8 +36,8 @@ type Header struct {
 	Actor string // who asked, as the certificate names them
 }
 
-// Stamp gives the header of a command, to be filled in by the leader.
-func (h *Header) Stamp() *Header { return h }
+// CommandHeader gives the header of a command, to be filled in by the leader.
+func (h *Header) CommandHeader() *Header { return h }
 
 // kind is a command's number in its encoding. Numbers are never reused.
 type kind uint8
@@ -116,8 +116,8 @@ const (
 	kindOverrideSetting   kind = 191
 )
 
-// later has the version that a kind came with, if that is not the first.
-var later = map[kind]uint8{
+// kindVersions has the version that a kind came with, if that is not the first.
+var kindVersions = map[kind]uint8{
 	kindFinalise: 2,
 
 	kindSpendLeaf:         2,
@@ -175,10 +175,10 @@ var later = map[kind]uint8{
 }
 
 // version is the one that a kind came with, in which its commands are written.
-func (k kind) version() uint8 { return max(1, later[k]) }
+func (k kind) version() uint8 { return max(1, kindVersions[k]) }
 
-// commands makes an empty command of each kind.
-var commands = map[kind]func() Command{
+// commandConstructors makes an empty command of each kind.
+var commandConstructors = map[kind]func() Command{
 	kindSubmitJob:         func() Command { return new(SubmitJob) },
 	kindCancelJob:         func() Command { return new(CancelJob) },
 	kindReleaseJob:        func() Command { return new(ReleaseJob) },
@@ -259,7 +259,7 @@ func Encode(c Command) ([]byte, error) {
 	version, k := c.kind().version(), uint8(c.kind())
 	w.U8(&version, "version")
 	w.U8(&k, "kind")
-	walkCommand(w, c)
+	serializeCommand(w, c)
 	if err := w.Err(); err != nil {
 		code := fault.CodeField
 		if errors.Is(err, wire.ErrLimit) {
@@ -295,22 +295,22 @@ func decode(b []byte) (Command, error) {
 		return nil, fmt.Errorf("%w: log version %d, but this program reads up to version %d", ErrUnknownCommand, b[0], CommandVersion)
 	}
 	k := kind(b[1])
-	empty, known := commands[k]
+	newCommand, known := commandConstructors[k]
 	if !known || b[0] != k.version() {
 		return nil, fmt.Errorf("%w: kind %d of version %d", ErrUnknownCommand, k, b[0])
 	}
-	c := empty()
+	c := newCommand()
 	r := wire.NewReader(b[2:])
-	walkCommand(r, c)
+	serializeCommand(r, c)
 	r.End()
 	if err := r.Err(); err != nil {
 		return nil, fmt.Errorf("%w: %T: %w", ErrMalformed, c, err)
 	}
-	return decoded(c), nil
+	return unwrapDecoded(c), nil
 }
 
-// decoded returns a command that was read, with the type that its proposer used.
-func decoded(c Command) Command {
+// unwrapDecoded returns a command that was read, with the type that its proposer used.
+func unwrapDecoded(c Command) Command {
 	switch encoded := c.(type) {
 	case *encodedSubmit:
 		return &encoded.SubmitJob
@@ -320,12 +320,12 @@ func decoded(c Command) Command {
 	return c
 }
 
-func walkCommand(w *wire.Coder, c Command) {
-	c.Stamp().walkHeader(w)
-	c.walk(w)
+func serializeCommand(w *wire.Coder, c Command) {
+	c.CommandHeader().serializeHeader(w)
+	c.serialize(w)
 }
 
-func (h *Header) walkHeader(w *wire.Coder) {
+func (h *Header) serializeHeader(w *wire.Coder) {
 	w.Millis(&h.NowMS, "now")
 	w.Text(&h.Actor, maxActorBytes, "actor")
 }

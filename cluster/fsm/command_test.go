@@ -22,7 +22,7 @@ func TestDecodeIsTheInverse(t *testing.T) {
 			t.Fatal(err)
 		}
 		want := all[i]
-		*want.Stamp() = *c.Stamp()
+		*want.CommandHeader() = *c.CommandHeader()
 		if !reflect.DeepEqual(c, want) {
 			t.Errorf("read %+v, written %+v", c, want)
 		}

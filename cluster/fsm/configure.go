@@ -17,7 +17,7 @@ type Configuration struct {
 	RetentionMS      int64  // how long a finished job and its proof are kept
 }
 
-func (c *Configuration) walk(w *wire.Coder) {
+func (c *Configuration) serialize(w *wire.Coder) {
 	w.U32(&c.JobsPerTenantMax, "jobs per tenant")
 	w.U32(&c.LiveJobsMax, "live jobs")
 	w.U32(&c.FinishedJobsMax, "finished jobs")
@@ -86,7 +86,7 @@ type Configure struct {
 
 func (*Configure) kind() kind { return kindConfigure }
 
-func (c *Configure) walk(w *wire.Coder) { c.Configuration.walk(w) }
+func (c *Configure) serialize(w *wire.Coder) { c.Configuration.serialize(w) }
 
 func (c *Configure) apply(t *change) *fault.Error {
 	if err := c.check(); err != nil {
@@ -118,7 +118,7 @@ type GossipKeyring struct {
 	KeyDigests []Digest
 }
 
-func (k *GossipKeyring) walk(w *wire.Coder) {
+func (k *GossipKeyring) serialize(w *wire.Coder) {
 	w.U64(&k.Version, "keyring version")
 	wire.Enum(w, &k.Step, 0, KeyRemoved, "keyring step")
 	wire.List(w, &k.KeyDigests, maxKeyDigests, "key digests", func(d *Digest) { w.Fixed(d[:], "key digest") })
@@ -132,7 +132,7 @@ type Keyring struct {
 
 func (*Keyring) kind() kind { return kindKeyring }
 
-func (c *Keyring) walk(w *wire.Coder) { c.GossipKeyring.walk(w) }
+func (c *Keyring) serialize(w *wire.Coder) { c.GossipKeyring.serialize(w) }
 
 func (c *Keyring) apply(t *change) *fault.Error {
 	k := t.keyring

@@ -43,18 +43,18 @@ func (s *State) DualControl() DualControl {
 	return c
 }
 
-func walkApprovers(w *wire.Coder, list *[]NodeID) {
+func serializeApprovers(w *wire.Coder, list *[]NodeID) {
 	wire.List(w, list, MaxApprovers, "approvers", func(id *NodeID) { w.Fixed(id[:], "approver") })
 }
 
-func (c *DualControl) walk(w *wire.Coder) {
-	walkApprovers(w, &c.Approvers)
+func (c *DualControl) serialize(w *wire.Coder) {
+	serializeApprovers(w, &c.Approvers)
 	wire.List(w, &c.Requests, maxRequests, "requests", func(r *Request) {
 		w.U64(&r.ID, "request")
 		w.Text(&r.Act, maxReasonBytes, "act")
 		w.Fixed(r.By[:], "by")
 		w.Millis(&r.UntilMS, "until")
-		walkApprovers(w, &r.Consents)
+		serializeApprovers(w, &r.Consents)
 		w.Bool(&r.Root, "root")
 	})
 }
@@ -99,7 +99,7 @@ type SetApprovers struct {
 
 func (*SetApprovers) kind() kind { return kindSetApprovers }
 
-func (c *SetApprovers) walk(w *wire.Coder) { walkApprovers(w, &c.Approvers) }
+func (c *SetApprovers) serialize(w *wire.Coder) { serializeApprovers(w, &c.Approvers) }
 
 func (c *SetApprovers) apply(t *change) *fault.Error {
 	if err := t.CheckApprovers(c.Approvers); err != nil {
@@ -169,7 +169,7 @@ type AskApproval struct {
 
 func (*AskApproval) kind() kind { return kindAskApproval }
 
-func (c *AskApproval) walk(w *wire.Coder) {
+func (c *AskApproval) serialize(w *wire.Coder) {
 	w.Fixed(c.By[:], "by")
 	w.Text(&c.Act, maxReasonBytes, "act")
 }
@@ -213,7 +213,7 @@ type Approve struct {
 
 func (*Approve) kind() kind { return kindApprove }
 
-func (c *Approve) walk(w *wire.Coder) {
+func (c *Approve) serialize(w *wire.Coder) {
 	w.U64(&c.ID, "request")
 	w.Fixed(c.By[:], "by")
 	w.Bool(&c.Root, "root")
@@ -253,7 +253,7 @@ type CloseRequest struct {
 
 func (*CloseRequest) kind() kind { return kindCloseRequest }
 
-func (c *CloseRequest) walk(w *wire.Coder) {
+func (c *CloseRequest) serialize(w *wire.Coder) {
 	w.U64(&c.ID, "request")
 	w.Fixed(c.By[:], "by")
 }

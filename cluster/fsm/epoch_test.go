@@ -9,7 +9,7 @@ import (
 // The same key is put in every epoch: it is a function of its circuit.
 func TestEpochs(t *testing.T) {
 	at := func(nowMS int64, c Command) Command { // a clock that is later
-		c.Stamp().NowMS, c.Stamp().Actor = nowMS, "test"
+		c.CommandHeader().NowMS, c.CommandHeader().Actor = nowMS, "test"
 		return c
 	}
 	epoch := func(want uint64) func(*testing.T, *lab, Result) {

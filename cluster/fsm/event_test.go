@@ -23,8 +23,8 @@ func kindsOf(events []Event) (kinds []EventKind) {
 // tell applies a command that only this machine hears of. Without a time it gets the lab's.
 func (f *followed) tell(t *testing.T, l *lab, index uint64, c Command) {
 	t.Helper()
-	if c.Stamp().NowMS == 0 {
-		c.Stamp().NowMS = l.nowMS
+	if c.CommandHeader().NowMS == 0 {
+		c.CommandHeader().NowMS = l.nowMS
 	}
 	b, err := Encode(c)
 	if err != nil {

@@ -11,7 +11,7 @@ type Expire struct{ Header }
 
 func (*Expire) kind() kind { return kindExpire }
 
-func (*Expire) walk(*wire.Coder) {}
+func (*Expire) serialize(*wire.Coder) {}
 
 func (c *Expire) apply(t *change) *fault.Error {
 	t.expireTokens()

@@ -14,7 +14,7 @@ type NoteFetched struct {
 
 func (*NoteFetched) kind() kind { return kindNoteFetched }
 
-func (c *NoteFetched) walk(w *wire.Coder) {
+func (c *NoteFetched) serialize(w *wire.Coder) {
 	wire.List(w, &c.Jobs, MaxFetched, "jobs", func(id *JobID) { w.Fixed(id[:], "job") })
 }
 

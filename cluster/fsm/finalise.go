@@ -83,7 +83,7 @@ type Finalise struct {
 
 func (*Finalise) kind() kind { return kindFinalise }
 
-func (c *Finalise) walk(w *wire.Coder) { w.U32(&c.Version, "version") }
+func (c *Finalise) serialize(w *wire.Coder) { w.U32(&c.Version, "version") }
 
 // checkSupported returns an error if the command enables a log version that this program does not
 // support. The node must then stop, because the other nodes follow rules that it does not know.

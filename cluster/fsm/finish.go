@@ -18,7 +18,7 @@ type CancelJob struct {
 
 func (*CancelJob) kind() kind { return kindCancelJob }
 
-func (c *CancelJob) walk(w *wire.Coder) {
+func (c *CancelJob) serialize(w *wire.Coder) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	w.Text(&c.IdempotencyKey, maxKeyBytes, "idempotency key")
 	w.Fixed(c.Job[:], "job")
@@ -56,10 +56,10 @@ type FailJob struct {
 
 func (*FailJob) kind() kind { return kindFailJob }
 
-func (c *FailJob) walk(w *wire.Coder) {
+func (c *FailJob) serialize(w *wire.Coder) {
 	w.Fixed(c.Job[:], "job")
 	w.U64(&c.AcceptIndex, "accept index")
-	walkVerdict(w, &c.Code, &c.Reason)
+	serializeFailure(w, &c.Code, &c.Reason)
 }
 
 func (c *FailJob) apply(t *change) *fault.Error { return c.fail(t, nil) }

@@ -60,7 +60,7 @@ func labOf(version uint32) *lab {
 // do applies a command as a node does: from its bytes. A command without a time gets the
 // lab's.
 func (l *lab) do(c Command) Result {
-	if h := c.Stamp(); h.NowMS == 0 {
+	if h := c.CommandHeader(); h.NowMS == 0 {
 		h.NowMS, h.Actor = l.nowMS, "rpp://cluster-1/operator/test"
 	}
 	b, err := Encode(c)

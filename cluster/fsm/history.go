@@ -30,7 +30,7 @@ type Head struct {
 	AtMS   int64
 }
 
-func (e *Head) walk(w *wire.Coder) {
+func (e *Head) serialize(w *wire.Coder) {
 	w.Fixed(e.Job[:], "head")
 	w.Fixed(e.Append[:], "append")
 	w.Millis(&e.AtMS, "appended")
@@ -54,7 +54,7 @@ func compareHistories(a, b *History) int {
 	return cmp.Or(cmp.Compare(a.Tenant, b.Tenant), cmp.Compare(a.Name, b.Name))
 }
 
-func (h *History) walk(w *wire.Coder) {
+func (h *History) serialize(w *wire.Coder) {
 	w.Text(&h.Tenant, maxNameBytes, "tenant")
 	w.Text(&h.Name, MaxHistoryNameBytes, "history")
 	w.Fixed(h.Head[:], "head")
@@ -163,7 +163,7 @@ type RemoveHistory struct {
 
 func (*RemoveHistory) kind() kind { return kindRemoveHistory }
 
-func (c *RemoveHistory) walk(w *wire.Coder) {
+func (c *RemoveHistory) serialize(w *wire.Coder) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	w.Text(&c.Name, MaxHistoryNameBytes, "history")
 }
@@ -194,7 +194,7 @@ type RewindHistory struct {
 
 func (*RewindHistory) kind() kind { return kindRewindHistory }
 
-func (c *RewindHistory) walk(w *wire.Coder) {
+func (c *RewindHistory) serialize(w *wire.Coder) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	w.Text(&c.Name, MaxHistoryNameBytes, "history")
 	w.Fixed(c.To[:], "head")

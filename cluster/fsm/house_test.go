@@ -112,7 +112,7 @@ func TestExpire(t *testing.T) {
 		}},
 	}
 	for i, r := range rows {
-		rows[i].given = append(slices.Clone(r.given), told(r.when.Stamp().NowMS))
+		rows[i].given = append(slices.Clone(r.given), told(r.when.CommandHeader().NowMS))
 	}
 	run(t, rows)
 }

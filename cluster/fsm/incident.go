@@ -42,7 +42,7 @@ func (i *Incident) clone() *Incident {
 	return &next
 }
 
-func (i *Incident) walk(w *wire.Coder) {
+func (i *Incident) serialize(w *wire.Coder) {
 	w.Text(&i.ID, maxNameBytes, "incident")
 	w.Text(&i.Family, maxNameBytes, "family")
 	w.Millis(&i.SinceMS, "since")
@@ -51,12 +51,12 @@ func (i *Incident) walk(w *wire.Coder) {
 	w.Millis(&i.AtMS, "at")
 	w.U64(&i.Index, "index")
 	w.Millis(&i.CheckedMS, "checked")
-	i.Check.walk(w)
+	i.Check.serialize(w)
 	w.Text(&i.LiftedBy, maxActorBytes, "lifted by")
 	w.Millis(&i.LiftedMS, "lifted")
 }
 
-func (c *Check) walk(w *wire.Coder) {
+func (c *Check) serialize(w *wire.Coder) {
 	w.U32(&c.Proofs, "proofs")
 	w.U32(&c.Unchecked, "unchecked")
 	wire.List(w, &c.Suspects, MaxSuspects, "suspects", func(id *JobID) { w.Fixed(id[:], "suspect") })
@@ -74,7 +74,7 @@ type Contain struct {
 
 func (*Contain) kind() kind { return kindContain }
 
-func (c *Contain) walk(w *wire.Coder) {
+func (c *Contain) serialize(w *wire.Coder) {
 	w.Text(&c.ID, maxNameBytes, "incident")
 	w.Text(&c.Family, maxNameBytes, "family")
 	w.Millis(&c.SinceMS, "since")
@@ -140,9 +140,9 @@ type RecordCheck struct {
 
 func (*RecordCheck) kind() kind { return kindRecordCheck }
 
-func (c *RecordCheck) walk(w *wire.Coder) {
+func (c *RecordCheck) serialize(w *wire.Coder) {
 	w.Text(&c.ID, maxNameBytes, "incident")
-	c.Check.walk(w)
+	c.Check.serialize(w)
 }
 
 func (c *RecordCheck) apply(t *change) *fault.Error {
@@ -172,7 +172,7 @@ type LiftIncident struct {
 
 func (*LiftIncident) kind() kind { return kindLiftIncident }
 
-func (c *LiftIncident) walk(w *wire.Coder) { w.Text(&c.ID, maxNameBytes, "incident") }
+func (c *LiftIncident) serialize(w *wire.Coder) { w.Text(&c.ID, maxNameBytes, "incident") }
 
 func (c *LiftIncident) apply(t *change) *fault.Error {
 	old := t.incidents[c.ID]

@@ -20,7 +20,7 @@ type Issuer struct {
 	SignedMS int64    // when a root signed the chain
 }
 
-func (i *Issuer) walk(w *wire.Coder) {
+func (i *Issuer) serialize(w *wire.Coder) {
 	certificate := func(der *[]byte) { w.Bytes(der, maxCertificateBytes, "certificate") }
 	wire.List(w, &i.Chain, maxCertificates, "issuer chain", certificate)
 	wire.List(w, &i.Roots, maxCertificates, "roots", certificate)

@@ -49,7 +49,7 @@ func (v VariantID) String() string {
 	return v.Family + "/" + v.Variant + "/" + v.Profile + "/" + v.Hash
 }
 
-func (v *VariantID) walk(w *wire.Coder) {
+func (v *VariantID) serialize(w *wire.Coder) {
 	w.Text(&v.Family, maxNameBytes, "family")
 	w.Text(&v.Variant, maxNameBytes, "variant")
 	w.Text(&v.Profile, maxNameBytes, "profile")
@@ -69,9 +69,9 @@ type Statement struct {
 	Attached bool
 }
 
-func (p *Statement) walk(w *wire.Coder) {
+func (p *Statement) serialize(w *wire.Coder) {
 	w.Bytes(&p.Spec, MaxSpecBytes, "spec")
-	p.VariantID.walk(w)
+	p.VariantID.serialize(w)
 	w.Fixed(p.Fingerprint[:], "fingerprint")
 	w.Fixed(p.WitnessDigest[:], "witness digest")
 	w.U64(&p.WitnessBytes, "witness bytes")
@@ -93,7 +93,7 @@ type Demand struct {
 
 func (d *Demand) hasSecurity() bool { return d.ProvenBits != 0 || d.ConjecturedBits != 0 }
 
-func (d *Demand) walkSecurity(w *wire.Coder) {
+func (d *Demand) serializeSecurity(w *wire.Coder) {
 	for _, p := range []*float64{&d.ProvenBits, &d.ConjecturedBits} {
 		bits := math.Float64bits(*p)
 		if w.U64(&bits, "security"); bits >= math.Float64bits(math.Inf(1)) {
@@ -104,7 +104,7 @@ func (d *Demand) walkSecurity(w *wire.Coder) {
 	}
 }
 
-func (d *Demand) walk(w *wire.Coder) {
+func (d *Demand) serialize(w *wire.Coder) {
 	w.U8(&d.Class, "class")
 	if d.Class > MaxClass {
 		w.Fail("class", "unknown")
@@ -216,29 +216,29 @@ func (j *Job) clone() *Job {
 	return &c
 }
 
-func (j *Job) walk(w *wire.Coder, version uint32) {
+func (j *Job) serialize(w *wire.Coder, version uint32) {
 	lastInterest := WithdrawnByQuarantine
 	if version >= TenantsVersion {
 		lastInterest = WithdrawnByDeadline
 		w.U64(&j.ProofBytesMax, "proof bytes")
-		j.SplitProfile.walk(w)
-		walkViolation(w, &j.Violation)
+		j.SplitProfile.serialize(w)
+		serializeViolation(w, &j.Violation)
 	}
 	if version >= suspectsVersion {
-		j.Suspects.walk(w)
+		j.Suspects.serialize(w)
 	}
-	j.Statement.walk(w)
-	j.Demand.walk(w)
+	j.Statement.serialize(w)
+	j.Demand.serialize(w)
 	wire.Enum(w, &j.State, Accepted, Quarantined, "job state")
 	w.Millis(&j.AcceptedMS, "accepted")
 	w.U64(&j.AcceptIndex, "accept index")
 	w.Millis(&j.FinishedMS, "finished")
 	w.U64(&j.FinishIndex, "finish index")
-	walkVerdict(w, &j.Code, &j.Reason)
+	serializeFailure(w, &j.Code, &j.Reason)
 	w.U32(&j.Revived, "revived")
 	wire.List(w, &j.Endings, maxEndings, "endings", func(e *Ending) {
 		wire.Enum(w, &e.State, Failed, Quarantined, "ending's state")
-		walkVerdict(w, &e.Code, &e.Reason)
+		serializeFailure(w, &e.Code, &e.Reason)
 		w.Millis(&e.AtMS, "ending's time")
 	})
 	wire.List(w, &j.Subscriptions, maxSubscriptions, "subscriptions", func(s *Subscription) {
@@ -248,21 +248,21 @@ func (j *Job) walk(w *wire.Coder, version uint32) {
 		wire.Enum(w, &s.Interest, Active, lastInterest, "interest")
 		if version >= TenantsVersion {
 			w.Millis(&s.EndedMS, "withdrawn")
-			s.Urgency.walk(w)
+			s.Urgency.serialize(w)
 		}
 	})
 	if j.State == Released {
 		if w.Reading() {
 			j.Release = new(Release)
 		}
-		j.Release.walk(w)
+		j.Release.serialize(w)
 	}
 	if w.Reading() {
 		j.ID = JobIDOf(j.Spec)
 	}
 }
 
-func walkVerdict(w *wire.Coder, code *fault.Code, reason *string) {
+func serializeFailure(w *wire.Coder, code *fault.Code, reason *string) {
 	w.Text((*string)(code), maxNameBytes, "code")
 	w.Text(reason, maxReasonBytes, "reason")
 }

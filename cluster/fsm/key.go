@@ -32,7 +32,7 @@ type Key struct {
 	GraceUntilMS   int64 // of a former epoch: it counts until then
 }
 
-func (f *Family) walk(w *wire.Coder) {
+func (f *Family) serialize(w *wire.Coder) {
 	w.Text(&f.Name, maxNameBytes, "family")
 	w.U64(&f.Epoch, "epoch")
 	w.Millis(&f.RotatedMS, "rotated")
@@ -41,8 +41,8 @@ func (f *Family) walk(w *wire.Coder) {
 	w.Millis(&f.FrozenMS, "frozen at")
 }
 
-func (k *Key) walk(w *wire.Coder) {
-	k.VariantID.walk(w)
+func (k *Key) serialize(w *wire.Coder) {
+	k.VariantID.serialize(w)
 	w.U64(&k.Epoch, "epoch")
 	w.Fixed(k.Fingerprint[:], "fingerprint")
 	w.Fixed(k.VerifyingBlob[:], "verifying blob")
@@ -69,8 +69,8 @@ type PutKey struct {
 
 func (*PutKey) kind() kind { return kindPutKey }
 
-func (c *PutKey) walk(w *wire.Coder) {
-	c.VariantID.walk(w)
+func (c *PutKey) serialize(w *wire.Coder) {
+	c.VariantID.serialize(w)
 	w.Fixed(c.Fingerprint[:], "fingerprint")
 	w.Fixed(c.VerifyingBlob[:], "verifying blob")
 	w.U64(&c.VerifyingBytes, "verifying bytes")
@@ -136,7 +136,7 @@ type RotateKeys struct {
 
 func (*RotateKeys) kind() kind { return kindRotateKeys }
 
-func (c *RotateKeys) walk(w *wire.Coder) {
+func (c *RotateKeys) serialize(w *wire.Coder) {
 	w.Text(&c.Family, maxNameBytes, "family")
 	w.U64(&c.Epoch, "epoch")
 	w.Millis(&c.GraceUntilMS, "grace until")
@@ -184,7 +184,7 @@ type FreezeFamily struct {
 
 func (*FreezeFamily) kind() kind { return kindFreezeFamily }
 
-func (c *FreezeFamily) walk(w *wire.Coder) {
+func (c *FreezeFamily) serialize(w *wire.Coder) {
 	w.Text(&c.Family, maxNameBytes, "family")
 	w.Text(&c.Reason, maxReasonBytes, "reason")
 }
@@ -215,7 +215,7 @@ type UnfreezeFamily struct {
 
 func (*UnfreezeFamily) kind() kind { return kindUnfreezeFamily }
 
-func (c *UnfreezeFamily) walk(w *wire.Coder) { w.Text(&c.Family, maxNameBytes, "family") }
+func (c *UnfreezeFamily) serialize(w *wire.Coder) { w.Text(&c.Family, maxNameBytes, "family") }
 
 func (c *UnfreezeFamily) apply(t *change) *fault.Error {
 	f := t.families[c.Family]

@@ -76,7 +76,7 @@ func (l *Layout) ID() AggregationID {
 	}
 	w := wire.NewWriter()
 	w.Fixed([]byte("rpp-aggregation-1"), "domain")
-	request.walkRequest(w)
+	request.serializeRequest(w)
 	return AggregationID(DigestOf(w.Written()))
 }
 
@@ -92,7 +92,7 @@ func (l *Layout) NamePlace(place int, job JobID) string {
 	return fmt.Sprintf("input %d (job %s)", place-head+1, job)
 }
 
-func (l *Layout) walkRequest(w *wire.Coder) {
+func (l *Layout) serializeRequest(w *wire.Coder) {
 	w.Text(&l.Tenant, maxNameBytes, "tenant")
 	w.Fixed(l.Set[:], "set")
 	w.Text(&l.Seal, maxNameBytes, "seal")
@@ -103,8 +103,8 @@ func (l *Layout) walkRequest(w *wire.Coder) {
 	})
 }
 
-func (l *Layout) walk(w *wire.Coder) {
-	l.walkRequest(w)
+func (l *Layout) serialize(w *wire.Coder) {
+	l.serializeRequest(w)
 	w.Bool(&l.OntoHead, "onto head")
 	wire.Enum(w, &l.Class, 0, MaxClass, "class")
 	wire.List(w, &l.Nodes, maxNodes, "nodes", func(n *Node) {

@@ -36,7 +36,7 @@ type SpendLeaf struct {
 
 func (*SpendLeaf) kind() kind { return kindSpendLeaf }
 
-func (c *SpendLeaf) walk(w *wire.Coder) {
+func (c *SpendLeaf) serialize(w *wire.Coder) {
 	w.Fixed(c.ID[:], "validator")
 	w.Bytes(&c.PublicKey, maxPublicBytes, "public key")
 	w.U32(&c.Leaf, "leaf")

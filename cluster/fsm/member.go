@@ -60,12 +60,12 @@ func (m *Member) clone() *Member {
 // equal compares every field.
 func (m *Member) equal(o *Member) bool {
 	a, b := wire.NewWriter(), wire.NewWriter()
-	m.walk(a)
-	o.walk(b)
+	m.serialize(a)
+	o.serialize(b)
 	return bytes.Equal(a.Written(), b.Written()) && m.Pool == o.Pool && m.Operator == o.Operator
 }
 
-func (m *Member) walk(w *wire.Coder) {
+func (m *Member) serialize(w *wire.Coder) {
 	w.Fixed(m.ID[:], "node")
 	w.Text(&m.Name, maxNameBytes, "name")
 	wire.Enum(w, &m.Role, RoleVoter, RoleAuditor, "role")
@@ -82,7 +82,7 @@ func (m *Member) walk(w *wire.Coder) {
 	w.Millis(&m.AuditMS, "audit time")
 }
 
-func (r *Revocation) walk(w *wire.Coder) {
+func (r *Revocation) serialize(w *wire.Coder) {
 	w.Fixed(r.ID[:], "node")
 	w.Text(&r.Name, maxNameBytes, "name")
 	w.Text(&r.By, maxActorBytes, "by")
@@ -106,7 +106,7 @@ type PutMember struct {
 
 func (*PutMember) kind() kind { return kindPutMember }
 
-func (c *PutMember) walk(w *wire.Coder) {
+func (c *PutMember) serialize(w *wire.Coder) {
 	w.Fixed(c.NodeID[:], "node")
 	w.Text(&c.Name, maxNameBytes, "name")
 	wire.Enum(w, &c.Role, RoleVoter, RoleAuditor, "role")
@@ -212,7 +212,7 @@ type RemoveMember struct {
 
 func (*RemoveMember) kind() kind { return kindRemoveMember }
 
-func (c *RemoveMember) walk(w *wire.Coder) { w.Fixed(c.NodeID[:], "node") }
+func (c *RemoveMember) serialize(w *wire.Coder) { w.Fixed(c.NodeID[:], "node") }
 
 func (c *RemoveMember) apply(t *change) *fault.Error {
 	m := t.members[c.NodeID]
@@ -253,7 +253,7 @@ type Drain struct {
 
 func (*Drain) kind() kind { return kindDrain }
 
-func (c *Drain) walk(w *wire.Coder) {
+func (c *Drain) serialize(w *wire.Coder) {
 	w.Fixed(c.NodeID[:], "node")
 	w.Bool(&c.Draining, "draining")
 }
@@ -274,7 +274,7 @@ type AnnounceVersion struct {
 
 func (*AnnounceVersion) kind() kind { return kindAnnounceVersion }
 
-func (c *AnnounceVersion) walk(w *wire.Coder) {
+func (c *AnnounceVersion) serialize(w *wire.Coder) {
 	w.Fixed(c.NodeID[:], "node")
 	w.U32(&c.CommandVersion, "command version")
 }
@@ -297,7 +297,7 @@ type AuditAnchor struct {
 
 func (*AuditAnchor) kind() kind { return kindAuditAnchor }
 
-func (c *AuditAnchor) walk(w *wire.Coder) {
+func (c *AuditAnchor) serialize(w *wire.Coder) {
 	w.Fixed(c.NodeID[:], "node")
 	w.U64(&c.Sequence, "sequence")
 	w.Fixed(c.Head[:], "head")

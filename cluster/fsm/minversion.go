@@ -18,7 +18,7 @@ type SetMinVersion struct {
 
 func (*SetMinVersion) kind() kind { return kindSetMinVersion }
 
-func (c *SetMinVersion) walk(w *wire.Coder) { w.U32(&c.Version, "circuit version") }
+func (c *SetMinVersion) serialize(w *wire.Coder) { w.U32(&c.Version, "circuit version") }
 
 func (c *SetMinVersion) apply(t *change) *fault.Error {
 	if c.Version == 0 {

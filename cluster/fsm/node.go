@@ -59,7 +59,7 @@ func familiesOf(jobs []*Job) (families []string) {
 	return slices.Clone(families) // without the spare capacity
 }
 
-func walkFamilies(w *wire.Coder, families *[]string) {
+func serializeFamilies(w *wire.Coder, families *[]string) {
 	wire.List(w, families, maxFamilies, "families of leaves", func(name *string) { w.Text(name, maxNameBytes, "family") })
 }
 
@@ -90,12 +90,12 @@ type SubmitNode struct {
 
 func (*SubmitNode) kind() kind { return kindSubmitNode }
 
-func (c *SubmitNode) walk(w *wire.Coder) {
+func (c *SubmitNode) serialize(w *wire.Coder) {
 	w.Fixed(c.Aggregation[:], "aggregation")
 	w.U64(&c.AcceptIndex, "accept index")
 	w.U32(&c.Node, "node")
-	c.Statement.walk(w)
-	c.Demand.walk(w)
+	c.Statement.serialize(w)
+	c.Demand.serialize(w)
 }
 
 func (c *SubmitNode) apply(t *change) *fault.Error {

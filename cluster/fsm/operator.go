@@ -13,7 +13,7 @@ type SetOperator struct {
 
 func (*SetOperator) kind() kind { return kindSetOperator }
 
-func (c *SetOperator) walk(w *wire.Coder) {
+func (c *SetOperator) serialize(w *wire.Coder) {
 	w.Fixed(c.Voter[:], "voter")
 	w.Fixed(c.Operator[:], "operator")
 }
@@ -38,7 +38,7 @@ type RemoveVoter struct {
 
 func (*RemoveVoter) kind() kind { return kindRemoveVoter }
 
-func (c *RemoveVoter) walk(w *wire.Coder) {
+func (c *RemoveVoter) serialize(w *wire.Coder) {
 	w.Fixed(c.Voter[:], "voter")
 	w.Fixed(c.Operator[:], "operator")
 	w.Bool(&c.KeepPoolTokens, "keep tokens")

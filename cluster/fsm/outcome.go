@@ -35,12 +35,12 @@ type Answer struct {
 	Message []byte
 }
 
-func (a *Answer) walk(w *wire.Coder) {
+func (a *Answer) serialize(w *wire.Coder) {
 	w.Bool(&a.Known, "answer known")
 	w.Bytes(&a.Message, MaxAnswerBytes, "answer")
 }
 
-func (o *Outcome) walk(w *wire.Coder) {
+func (o *Outcome) serialize(w *wire.Coder) {
 	w.Fixed(o.id[:], "call")
 	w.Text(&o.actor, maxActorBytes, "actor")
 	w.Millis(&o.atMS, "at")
@@ -49,7 +49,7 @@ func (o *Outcome) walk(w *wire.Coder) {
 	w.U32(&o.Count, "count")
 	w.Bool(&o.Done, "done")
 	w.Text(&o.Subject, maxSubjectBytes, "subject")
-	o.Answer.walk(w)
+	o.Answer.serialize(w)
 }
 
 // Outcome returns the outcome of a recent call. The caller must not modify its answer.

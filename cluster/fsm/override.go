@@ -21,7 +21,7 @@ type Override struct {
 
 func compareOverrides(a, b Override) int { return cmp.Compare(a.Key, b.Key) }
 
-func (o *Override) walk(w *wire.Coder) {
+func (o *Override) serialize(w *wire.Coder) {
 	w.Text(&o.Key, maxNameBytes, "key")
 	w.Text(&o.By, maxActorBytes, "by")
 	w.Millis(&o.AtMS, "at")
@@ -54,7 +54,7 @@ type OverrideSetting struct {
 
 func (*OverrideSetting) kind() kind { return kindOverrideSetting }
 
-func (c *OverrideSetting) walk(w *wire.Coder) {
+func (c *OverrideSetting) serialize(w *wire.Coder) {
 	w.Text(&c.Key, maxNameBytes, "key")
 	w.U64(&c.Value, "value")
 	w.Bool(&c.Reset, "reset")

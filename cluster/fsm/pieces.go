@@ -57,7 +57,7 @@ func PiecesOf(values []byte) Pieces {
 // PieceSize returns the size of a piece of values that have the given size.
 func PieceSize(size uint64, index int) uint64 { return min(PieceBytes, size-uint64(index)*PieceBytes) }
 
-func (p *Pieces) walk(w *wire.Coder) {
+func (p *Pieces) serialize(w *wire.Coder) {
 	digests := []byte(*p)
 	w.Bytes(&digests, MaxPieces*digestBytes, "pieces")
 	if w.Reading() {
@@ -81,9 +81,9 @@ type encodedPieces struct{ PutCircuit }
 
 func (*encodedPieces) kind() kind { return kindPutPieces }
 
-func (c *encodedPieces) walk(w *wire.Coder) {
-	c.PutCircuit.walk(w)
-	c.Pieces.walk(w)
+func (c *encodedPieces) serialize(w *wire.Coder) {
+	c.PutCircuit.serialize(w)
+	c.Pieces.serialize(w)
 	if c.Pieces == "" {
 		w.Fail("pieces", "missing")
 	}

@@ -25,7 +25,7 @@ type CreatePoolToken struct {
 
 func (*CreatePoolToken) kind() kind { return kindCreatePoolToken }
 
-func (c *CreatePoolToken) walk(w *wire.Coder) {
+func (c *CreatePoolToken) serialize(w *wire.Coder) {
 	w.Text(&c.ID, maxKeyBytes, "token")
 	w.Fixed(c.SecretHash[:], "secret hash")
 	w.Text(&c.Pool, maxNameBytes, "pool")
@@ -57,7 +57,7 @@ type JoinPool struct {
 
 func (*JoinPool) kind() kind { return kindJoinPool }
 
-func (c *JoinPool) walk(w *wire.Coder) {
+func (c *JoinPool) serialize(w *wire.Coder) {
 	w.Text(&c.Token, maxKeyBytes, "token")
 	w.Fixed(c.SecretHash[:], "secret hash")
 	w.Text(&c.Name, maxNameBytes, "name")
@@ -129,7 +129,7 @@ type RetireWorkers struct {
 
 func (*RetireWorkers) kind() kind { return kindRetireWorkers }
 
-func (c *RetireWorkers) walk(w *wire.Coder) {
+func (c *RetireWorkers) serialize(w *wire.Coder) {
 	wire.List(w, &c.Workers, MaxRetired, "workers", func(id *NodeID) { w.Fixed(id[:], "worker") })
 }
 

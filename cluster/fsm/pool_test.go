@@ -144,7 +144,7 @@ func TestTokensEndWithTheirCreator(t *testing.T) {
 	l := newLab()
 	l.must(t, person(ann, RoleOperator))
 	byAnn := func(c Command) Result {
-		*c.Stamp() = Header{NowMS: l.nowMS, Actor: "rpp://cluster-1/operator/" + n(ann).String()}
+		*c.CommandHeader() = Header{NowMS: l.nowMS, Actor: "rpp://cluster-1/operator/" + n(ann).String()}
 		l.index++
 		return Apply(l.s, l.index, c)
 	}

@@ -68,7 +68,7 @@ func specKey(tenant string, id JobID) quarantineKey {
 
 func tenantKey(tenant string) quarantineKey { return quarantineKey{ClosedTenant, tenant, ""} }
 
-func (q *Quarantine) walk(w *wire.Coder) {
+func (q *Quarantine) serialize(w *wire.Coder) {
 	wire.Enum(w, &q.Kind, QuarantinedSpec, ClosedTenant, "quarantine's kind")
 	w.Text(&q.Subject, maxDeviceBytes, "subject")
 	w.Text(&q.Tenant, maxNameBytes, "tenant")
@@ -91,7 +91,7 @@ type QuarantineSpec struct {
 
 func (*QuarantineSpec) kind() kind { return kindQuarantineSpec }
 
-func (c *QuarantineSpec) walk(w *wire.Coder) {
+func (c *QuarantineSpec) serialize(w *wire.Coder) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	w.Fixed(c.Spec[:], "spec")
 	w.Text(&c.Reason, maxReasonBytes, "reason")
@@ -130,7 +130,7 @@ type QuarantineDevice struct {
 
 func (*QuarantineDevice) kind() kind { return kindQuarantineDevice }
 
-func (c *QuarantineDevice) walk(w *wire.Coder) {
+func (c *QuarantineDevice) serialize(w *wire.Coder) {
 	w.Text(&c.Device, maxDeviceBytes, "device")
 	w.Fixed(c.Node[:], "node")
 	w.Text(&c.Reason, maxReasonBytes, "reason")
@@ -164,7 +164,7 @@ type QuarantineNode struct {
 
 func (*QuarantineNode) kind() kind { return kindQuarantineNode }
 
-func (c *QuarantineNode) walk(w *wire.Coder) {
+func (c *QuarantineNode) serialize(w *wire.Coder) {
 	w.Fixed(c.Node[:], "node")
 	w.Text(&c.Reason, maxReasonBytes, "reason")
 }
@@ -183,7 +183,7 @@ type CloseIntake struct {
 
 func (*CloseIntake) kind() kind { return kindCloseIntake }
 
-func (c *CloseIntake) walk(w *wire.Coder) {
+func (c *CloseIntake) serialize(w *wire.Coder) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	w.Millis(&c.UntilMS, "until")
 	w.Text(&c.Reason, maxReasonBytes, "reason")
@@ -212,7 +212,7 @@ type LiftQuarantine struct {
 
 func (*LiftQuarantine) kind() kind { return kindLiftQuarantine }
 
-func (c *LiftQuarantine) walk(w *wire.Coder) {
+func (c *LiftQuarantine) serialize(w *wire.Coder) {
 	wire.Enum(w, &c.Kind, QuarantinedSpec, ClosedTenant, "kind")
 	w.Text(&c.Subject, maxDeviceBytes, "subject")
 	w.Text(&c.Tenant, maxNameBytes, "tenant")

@@ -116,7 +116,7 @@ func draw(t *rapid.T, l *lab) Command {
 		}
 	})
 	c := commands[rapid.SampledFrom(names).Draw(t, "command")]()
-	c.Stamp().NowMS, c.Stamp().Actor = max(0, l.nowMS), "test"
+	c.CommandHeader().NowMS, c.CommandHeader().Actor = max(0, l.nowMS), "test"
 	return c
 }
 

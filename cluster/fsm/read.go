@@ -154,7 +154,7 @@ type Totals struct {
 	Accepted, Revived, Released, Failed, Cancelled, Quarantined uint64
 }
 
-func (t *Totals) walk(w *wire.Coder) {
+func (t *Totals) serialize(w *wire.Coder) {
 	for _, p := range []*uint64{&t.Accepted, &t.Revived, &t.Released, &t.Failed, &t.Cancelled, &t.Quarantined} {
 		w.U64(p, "totals")
 	}

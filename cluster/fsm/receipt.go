@@ -18,7 +18,7 @@ type Receipt struct {
 	Build     string // of the verifier
 }
 
-func (r *Receipt) walk(w *wire.Coder) {
+func (r *Receipt) serialize(w *wire.Coder) {
 	w.Fixed(r.Voter[:], "voter")
 	w.Fixed(r.Signature[:], "signature")
 	w.Text(&r.Build, maxBuildBytes, "build")

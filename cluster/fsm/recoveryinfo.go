@@ -19,12 +19,12 @@ type recoveryInfo struct {
 // RootKey is the Ed25519 public key of a root certificate.
 type RootKey = [32]byte
 
-func walkRoots(w *wire.Coder, roots *[]RootKey) {
+func serializeRoots(w *wire.Coder, roots *[]RootKey) {
 	wire.List(w, roots, maxRoots, "roots", func(k *RootKey) { w.Fixed(k[:], "root key") })
 }
 
-func (o *recoveryInfo) walk(w *wire.Coder) {
-	walkRoots(w, &o.roots)
+func (o *recoveryInfo) serialize(w *wire.Coder) {
+	serializeRoots(w, &o.roots)
 	w.Millis(&o.recoveredMS, "recovered at")
 }
 
@@ -43,7 +43,7 @@ type RecordRoots struct {
 
 func (*RecordRoots) kind() kind { return kindRecordRoots }
 
-func (c *RecordRoots) walk(w *wire.Coder) { walkRoots(w, &c.Roots) }
+func (c *RecordRoots) serialize(w *wire.Coder) { serializeRoots(w, &c.Roots) }
 
 func (c *RecordRoots) apply(t *change) *fault.Error {
 	if len(c.Roots) == 0 {
@@ -62,7 +62,7 @@ type RevokeStranger struct {
 
 func (*RevokeStranger) kind() kind { return kindRevokeStranger }
 
-func (c *RevokeStranger) walk(w *wire.Coder) { w.Fixed(c.NodeID[:], "node") }
+func (c *RevokeStranger) serialize(w *wire.Coder) { w.Fixed(c.NodeID[:], "node") }
 
 func (c *RevokeStranger) apply(t *change) *fault.Error {
 	switch {

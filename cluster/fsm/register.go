@@ -23,12 +23,12 @@ func (c *PutCircuit) kind() kind {
 	return kindPutCircuit
 }
 
-func (c *PutCircuit) walk(w *wire.Coder) {
+func (c *PutCircuit) serialize(w *wire.Coder) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	w.Text(&c.Name, MaxCircuitNameBytes, "name")
-	c.CircuitBlobs.walk(w)
+	c.CircuitBlobs.serialize(w)
 	if c.Pieces != "" {
-		c.Pieces.walk(w)
+		c.Pieces.serialize(w)
 	}
 }
 
@@ -91,7 +91,7 @@ type RenameCircuit struct {
 
 func (*RenameCircuit) kind() kind { return kindRenameCircuit }
 
-func (c *RenameCircuit) walk(w *wire.Coder) {
+func (c *RenameCircuit) serialize(w *wire.Coder) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	w.Text(&c.Name, MaxCircuitNameBytes, "name")
 	w.Fixed(c.Fingerprint[:], "fingerprint")
@@ -122,7 +122,7 @@ type DropCircuit struct {
 
 func (*DropCircuit) kind() kind { return kindDropCircuit }
 
-func (c *DropCircuit) walk(w *wire.Coder) {
+func (c *DropCircuit) serialize(w *wire.Coder) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	w.Fixed(c.Fingerprint[:], "fingerprint")
 }

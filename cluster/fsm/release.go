@@ -37,21 +37,21 @@ type SignedReceipt struct {
 
 func (*ReleaseJob) kind() kind { return kindReleaseJob }
 
-func (c *ReleaseJob) walk(w *wire.Coder) {
+func (c *ReleaseJob) serialize(w *wire.Coder) {
 	w.Fixed(c.Job[:], "job")
 	w.Fixed(c.ProofDigest[:], "proof digest")
 	w.U64(&c.ProofBytes, "proof bytes")
 	w.Fixed(c.Assembler[:], "assembler")
-	wire.List(w, &c.Receipts, MaxVoters, "receipts", func(r *Receipt) { r.walk(w) })
+	wire.List(w, &c.Receipts, MaxVoters, "receipts", func(r *Receipt) { r.serialize(w) })
 }
 
-func (r *Release) walk(w *wire.Coder) {
+func (r *Release) serialize(w *wire.Coder) {
 	w.Fixed(r.ProofDigest[:], "proof digest")
 	w.U64(&r.ProofBytes, "proof bytes")
 	w.Fixed(r.Assembler[:], "assembler")
 	w.U32(&r.VoterCount, "voters")
 	wire.List(w, &r.Receipts, MaxVoters, "receipts", func(s *SignedReceipt) {
-		s.Receipt.walk(w)
+		s.Receipt.serialize(w)
 		w.Fixed(s.PublicKey[:], "public key")
 	})
 }

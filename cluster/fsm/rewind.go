@@ -32,7 +32,7 @@ type Rewind struct{ Header }
 
 func (*Rewind) kind() kind { return kindRewind }
 
-func (*Rewind) walk(*wire.Coder) {}
+func (*Rewind) serialize(*wire.Coder) {}
 
 func (c *Rewind) apply(t *change) *fault.Error {
 	r := rewinding{change: t, toMS: max(c.NowMS, 1)}

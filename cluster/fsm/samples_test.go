@@ -223,8 +223,8 @@ func TestGoldenCommands(t *testing.T) {
 		}
 		testenv.Golden(t, fmt.Sprintf("testdata/commands.v%d.txt", v+1), []byte(text.String()), *update)
 	}
-	if len(kinds) != len(commands) {
-		t.Errorf("samples of %d kinds of %d", len(kinds), len(commands))
+	if len(kinds) != len(commandConstructors) {
+		t.Errorf("samples of %d kinds of %d", len(kinds), len(commandConstructors))
 	}
 }
 
@@ -271,7 +271,7 @@ func TestGoldenSnapshot(t *testing.T) {
 }
 
 func TestKindsAreTheirCommands(t *testing.T) {
-	for k, empty := range commands {
+	for k, empty := range commandConstructors {
 		if got := empty().kind(); got != k {
 			t.Errorf("%T has kind %d, decoded from %d", empty(), got, k)
 		}

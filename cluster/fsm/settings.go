@@ -24,7 +24,7 @@ type Setting struct {
 
 func compareSettings(a, b Setting) int { return cmp.Compare(a.Key, b.Key) }
 
-func walkSettings(w *wire.Coder, list *[]Setting) {
+func serializeSettings(w *wire.Coder, list *[]Setting) {
 	wire.List(w, list, maxSettings, "settings", func(s *Setting) {
 		w.Text(&s.Key, maxNameBytes, "key")
 		w.U64(&s.Value, "value")
@@ -60,7 +60,7 @@ type PutSettings struct {
 
 func (*PutSettings) kind() kind { return kindPutSettings }
 
-func (c *PutSettings) walk(w *wire.Coder) { walkSettings(w, &c.Settings) }
+func (c *PutSettings) serialize(w *wire.Coder) { serializeSettings(w, &c.Settings) }
 
 func (c *PutSettings) apply(t *change) *fault.Error {
 	return t.putSettings(slices.DeleteFunc(slices.Clone(c.Settings), func(s Setting) bool { return t.Overridden(s.Key) })...)

@@ -172,7 +172,7 @@ func (f *Frozen) Digest() Digest {
 func (f *Frozen) write(w io.Writer) (int64, Digest, error) {
 	f.once.Do(f.sort)
 	c := wire.NewStreamWriter(w)
-	f.walk(c)
+	f.serialize(c)
 	d := c.Seal()
 	return c.Count(), d, c.Err()
 }
@@ -183,7 +183,7 @@ func ReadSnapshot(r io.Reader) (*State, error) { return readSnapshot(r, maxSnaps
 func readSnapshot(r io.Reader, limit int64) (*State, error) {
 	f := &Frozen{}
 	c := wire.NewStreamReader(r, limit)
-	f.walk(c)
+	f.serialize(c)
 	c.Seal()
 	if err := c.Err(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrSnapshot, err)
@@ -195,7 +195,7 @@ func readSnapshot(r io.Reader, limit int64) (*State, error) {
 	return s, nil
 }
 
-func (f *Frozen) walk(c *wire.Coder) {
+func (f *Frozen) serialize(c *wire.Coder) {
 	magic := []byte(snapshotMagic)
 	c.Fixed(magic, "magic")
 	c.U32(&f.version, "version")
@@ -209,14 +209,14 @@ func (f *Frozen) walk(c *wire.Coder) {
 		c.Millis(&f.jump.toMS, "leap")
 		c.Millis(&f.jump.atMS, "leap at")
 	}
-	f.config.walk(c)
+	f.config.serialize(c)
 	wire.List(c, &f.voters, MaxVoters, "voters", func(v *NodeID) { c.Fixed(v[:], "voter") })
-	f.totals.walk(c)
-	f.keyring.walk(c)
-	records(c, &f.families, maxFamilies, "families", (*Family).walk)
-	records(c, &f.keys, maxVariants*maxEpochs, "keys", (*Key).walk)
-	records(c, &f.validators, maxValidators, "validators", func(v *Validator, c *wire.Coder) {
-		v.walk(c)
+	f.totals.serialize(c)
+	f.keyring.serialize(c)
+	serializeRecords(c, &f.families, maxFamilies, "families", (*Family).serialize)
+	serializeRecords(c, &f.keys, maxVariants*maxEpochs, "keys", (*Key).serialize)
+	serializeRecords(c, &f.validators, maxValidators, "validators", func(v *Validator, c *wire.Coder) {
+		v.serialize(c)
 		for i := range v.Registrations {
 			if r := &v.Registrations[i]; f.version >= 2 {
 				c.Millis(&r.AtMS, "registered")
@@ -224,79 +224,79 @@ func (f *Frozen) walk(c *wire.Coder) {
 			}
 		}
 	})
-	f.walkMembership(c)
-	records(c, &f.quarantine, maxQuarantine, "quarantine", (*Quarantine).walk)
-	records(c, &f.jobs, maxLiveJobs+MaxFinishedJobs+2*maxPinned, "jobs", func(j *Job, c *wire.Coder) {
-		j.walk(c, f.version)
+	f.serializeMembership(c)
+	serializeRecords(c, &f.quarantine, maxQuarantine, "quarantine", (*Quarantine).serialize)
+	serializeRecords(c, &f.jobs, maxLiveJobs+MaxFinishedJobs+2*maxPinned, "jobs", func(j *Job, c *wire.Coder) {
+		j.serialize(c, f.version)
 		if f.version >= 2 {
 			c.U64(&j.Epoch, "epoch")
 		}
 		if f.version >= CircuitsVersion && j.IsRegistered() {
-			j.walkSecurity(c)
+			j.serializeSecurity(c)
 			c.Bool(&j.Attached, "attached")
 			c.Bool(&j.Fetched, "fetched")
 		}
 		if f.version >= AggregatesVersion && j.IsAggregate() {
-			walkFamilies(c, &j.Families)
+			serializeFamilies(c, &j.Families)
 		}
 	})
 	if f.version >= 2 {
-		records(c, &f.incidents, maxIncidents, "incidents", (*Incident).walk)
-		records(c, &f.witnesses, maxQuarantine, "quarantined witnesses", (*Quarantine).walkWitness)
+		serializeRecords(c, &f.incidents, maxIncidents, "incidents", (*Incident).serialize)
+		serializeRecords(c, &f.witnesses, maxQuarantine, "quarantined witnesses", (*Quarantine).serializeWitness)
 	}
 	if f.version >= 3 {
-		f.control.walk(c)
+		f.control.serialize(c)
 	}
 	if f.version >= 4 {
 		c.U32(&f.minVersion, "minimum circuit version")
-		f.recovery.walk(c)
+		f.recovery.serialize(c)
 		c.Millis(&f.peakMS, "peak")
 	}
 	if f.version >= CircuitsVersion {
-		f.policy.walk(c)
-		records(c, &f.circuits, MaxCircuits, "circuits", func(circuit *Circuit, c *wire.Coder) {
-			circuit.walk(c)
+		f.policy.serialize(c)
+		serializeRecords(c, &f.circuits, MaxCircuits, "circuits", func(circuit *Circuit, c *wire.Coder) {
+			circuit.serialize(c)
 			if f.version >= HeavyVersion {
-				circuit.Pieces.walk(c)
+				circuit.Pieces.serialize(c)
 			}
 		})
 	}
 	if f.version >= AggregatesVersion {
-		records(c, &f.aggregations, maxLiveAggregations+maxFinishedAggregations, "aggregations", (*Aggregation).walk)
-		records(c, &f.histories, maxHistories, "histories", func(h *History, c *wire.Coder) {
-			if h.walk(c); f.version >= TenantsVersion {
-				wire.List(c, &h.Earlier, MaxEarlierHeads, "earlier heads", func(e *Head) { e.walk(c) })
+		serializeRecords(c, &f.aggregations, maxLiveAggregations+maxFinishedAggregations, "aggregations", (*Aggregation).serialize)
+		serializeRecords(c, &f.histories, maxHistories, "histories", func(h *History, c *wire.Coder) {
+			if h.serialize(c); f.version >= TenantsVersion {
+				wire.List(c, &h.Earlier, MaxEarlierHeads, "earlier heads", func(e *Head) { e.serialize(c) })
 			}
 		})
 	}
 	if f.version >= TenantsVersion {
-		records(c, &f.settings, maxTenantSettings, "tenants", (*Tenant).walk)
-		records(c, &f.usage, maxUsage, "usage", (*Usage).walk)
+		serializeRecords(c, &f.settings, maxTenantSettings, "tenants", (*Tenant).serialize)
+		serializeRecords(c, &f.usage, maxUsage, "usage", (*Usage).serialize)
 		c.U64(&f.usageBatch, "usage batch")
 	}
 	if f.version >= CallsVersion {
-		f.issuer.walk(c)
-		records(c, &f.outcomes, maxOutcomes, "outcomes", (*Outcome).walk)
-		records(c, &f.restores, 1, "latest restore", (*AuditEvent).walk)
+		f.issuer.serialize(c)
+		serializeRecords(c, &f.outcomes, maxOutcomes, "outcomes", (*Outcome).serialize)
+		serializeRecords(c, &f.restores, 1, "latest restore", (*AuditEvent).serialize)
 	}
 	if f.version >= SettingsVersion {
-		walkSettings(c, &f.clusterSettings)
+		serializeSettings(c, &f.clusterSettings)
 	}
 	if f.version >= OverridesVersion {
-		wire.List(c, &f.overrides, maxSettings, "overrides", func(o *Override) { o.walk(c) })
+		wire.List(c, &f.overrides, maxSettings, "overrides", func(o *Override) { o.serialize(c) })
 	}
 }
 
-func (f *Frozen) walkMembership(c *wire.Coder) {
-	records(c, &f.tokens, maxTokens, "tokens", func(k *Token, c *wire.Coder) {
-		k.walk(c)
+func (f *Frozen) serializeMembership(c *wire.Coder) {
+	serializeRecords(c, &f.tokens, maxTokens, "tokens", func(k *Token, c *wire.Coder) {
+		k.serialize(c)
 		if f.version >= 4 {
 			c.Text(&k.Pool, maxNameBytes, "pool")
 			c.U32(&k.Limit, "limit")
 		}
 	})
-	records(c, &f.members, membersMax(f.version), "members", func(m *Member, c *wire.Coder) {
-		m.walk(c)
+	serializeRecords(c, &f.members, membersMax(f.version), "members", func(m *Member, c *wire.Coder) {
+		m.serialize(c)
 		if f.version >= 4 {
 			c.Text(&m.Pool, maxNameBytes, "pool")
 		}
@@ -304,21 +304,21 @@ func (f *Frozen) walkMembership(c *wire.Coder) {
 			c.Fixed(m.Operator[:], "operator")
 		}
 	})
-	records(c, &f.revoked, maxRevoked, "revoked", (*Revocation).walk)
+	serializeRecords(c, &f.revoked, maxRevoked, "revoked", (*Revocation).serialize)
 }
 
 // MembershipBytes is the size of the tokens, members and revocations in the snapshot.
 func (f *Frozen) MembershipBytes() int {
 	c := wire.NewWriter()
-	f.walkMembership(c)
+	f.serializeMembership(c)
 	return len(c.Written())
 }
 
-func records[T any](c *wire.Coder, list *[]*T, limit int, what string, walk func(*T, *wire.Coder)) {
+func serializeRecords[T any](c *wire.Coder, list *[]*T, limit int, what string, serialize func(*T, *wire.Coder)) {
 	wire.List(c, list, limit, what, func(p **T) {
 		if c.Reading() {
 			*p = new(T)
 		}
-		walk(*p, c)
+		serialize(*p, c)
 	})
 }

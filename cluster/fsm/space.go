@@ -158,7 +158,7 @@ type DeleteJobs struct {
 
 func (*DeleteJobs) kind() kind { return kindDeleteJobs }
 
-func (c *DeleteJobs) walk(w *wire.Coder) {
+func (c *DeleteJobs) serialize(w *wire.Coder) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	wire.List(w, &c.Jobs, MaxDeleted, "jobs", func(id *JobID) { w.Fixed(id[:], "job") })
 }

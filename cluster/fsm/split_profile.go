@@ -14,7 +14,7 @@ type StoredSplitProfile struct {
 	WireBytes                          uint64
 }
 
-func (h *StoredSplitProfile) walk(w *wire.Coder) {
+func (h *StoredSplitProfile) serialize(w *wire.Coder) {
 	if w.U8(&h.Blocks, "blocks"); h.Blocks == 0 {
 		if *h != (StoredSplitProfile{}) {
 			w.Fail("blocks", "missing")

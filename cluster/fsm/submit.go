@@ -33,7 +33,7 @@ func (c *SubmitJob) kind() kind {
 	return kindSubmitJob
 }
 
-func (c *SubmitJob) walk(w *wire.Coder) { c.walkAs(w, c.kind()) }
+func (c *SubmitJob) serialize(w *wire.Coder) { c.serializeAs(w, c.kind()) }
 
 // encodedSubmit decodes a SubmitJob of a later encoding. An empty SubmitJob would read the first.
 type encodedSubmit struct {
@@ -41,22 +41,22 @@ type encodedSubmit struct {
 	as kind
 }
 
-func (c *encodedSubmit) kind() kind         { return c.as }
-func (c *encodedSubmit) walk(w *wire.Coder) { c.walkAs(w, c.as) }
+func (c *encodedSubmit) kind() kind              { return c.as }
+func (c *encodedSubmit) serialize(w *wire.Coder) { c.serializeAs(w, c.as) }
 
-func (c *SubmitJob) walkAs(w *wire.Coder, k kind) {
+func (c *SubmitJob) serializeAs(w *wire.Coder, k kind) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	w.Text(&c.IdempotencyKey, maxKeyBytes, "idempotency key")
-	c.Statement.walk(w)
-	c.Demand.walk(w)
+	c.Statement.serialize(w)
+	c.Demand.serialize(w)
 	if k == kindSubmitRegistered || k == kindSubmitExtended && c.IsRegistered() {
-		c.walkSecurity(w)
+		c.serializeSecurity(w)
 		w.Bool(&c.Attached, "attached")
 	}
 	if k == kindSubmitExtended {
 		w.U64(&c.ProofBytesMax, "proof bytes")
-		c.Urgency.walk(w)
-		c.SplitProfile.walk(w)
+		c.Urgency.serialize(w)
+		c.SplitProfile.serialize(w)
 	}
 	switch {
 	case k == kindSubmitRegistered && (c.kind() != k || !c.IsRegistered()), c.Attached && !c.IsRegistered():

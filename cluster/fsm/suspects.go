@@ -17,7 +17,7 @@ type Suspects struct {
 	Workers  []string // names
 }
 
-func (s *Suspects) walk(w *wire.Coder) {
+func (s *Suspects) serialize(w *wire.Coder) {
 	w.U32(&s.Revision, "revision of the suspects")
 	wire.List(w, &s.Workers, maxSuspectWorkers, "suspects", func(name *string) { w.Text(name, maxNameBytes, "suspect") })
 }
@@ -34,9 +34,9 @@ type SuspectWorkers struct {
 
 func (*SuspectWorkers) kind() kind { return kindSuspectWorkers }
 
-func (c *SuspectWorkers) walk(w *wire.Coder) {
+func (c *SuspectWorkers) serialize(w *wire.Coder) {
 	w.Fixed(c.Job[:], "job")
-	c.Suspects.walk(w)
+	c.Suspects.serialize(w)
 }
 
 func (c *SuspectWorkers) apply(t *change) *fault.Error {

@@ -24,7 +24,7 @@ type TenantLimits struct {
 	StoredBytes uint64 // stored and reserved on each voter
 }
 
-func (l *TenantLimits) walk(w *wire.Coder) {
+func (l *TenantLimits) serialize(w *wire.Coder) {
 	w.U32(&l.Weight, "weight")
 	w.U32(&l.Jobs, "jobs")
 	w.U32(&l.Devices, "devices")
@@ -56,9 +56,9 @@ type Suspension struct {
 	AtMS      int64
 }
 
-func (v *Tenant) walk(w *wire.Coder) {
+func (v *Tenant) serialize(w *wire.Coder) {
 	w.Text(&v.Name, maxNameBytes, "tenant")
-	v.TenantLimits.walk(w)
+	v.TenantLimits.serialize(w)
 	if w.Bool(&v.Suspended, "suspended"); v.Suspended {
 		w.Text(&v.Reason, maxReasonBytes, "reason")
 		w.Text(&v.By, maxActorBytes, "by")
@@ -164,9 +164,9 @@ type SetTenant struct {
 
 func (*SetTenant) kind() kind { return kindSetTenant }
 
-func (c *SetTenant) walk(w *wire.Coder) {
+func (c *SetTenant) serialize(w *wire.Coder) {
 	w.Text(&c.Name, maxNameBytes, "tenant")
-	c.TenantLimits.walk(w)
+	c.TenantLimits.serialize(w)
 }
 
 func (c *SetTenant) apply(t *change) *fault.Error {
@@ -188,7 +188,7 @@ type SuspendTenant struct {
 
 func (*SuspendTenant) kind() kind { return kindSuspendTenant }
 
-func (c *SuspendTenant) walk(w *wire.Coder) {
+func (c *SuspendTenant) serialize(w *wire.Coder) {
 	w.Text(&c.Name, maxNameBytes, "tenant")
 	w.Text(&c.Reason, maxReasonBytes, "reason")
 	w.Bool(&c.Resume, "resume")
@@ -218,7 +218,7 @@ type CancelTenantJobs struct {
 
 func (*CancelTenantJobs) kind() kind { return kindCancelTenantJobs }
 
-func (c *CancelTenantJobs) walk(w *wire.Coder) { w.Text(&c.Tenant, maxNameBytes, "tenant") }
+func (c *CancelTenantJobs) serialize(w *wire.Coder) { w.Text(&c.Tenant, maxNameBytes, "tenant") }
 
 func (c *CancelTenantJobs) apply(t *change) *fault.Error {
 	before := t.tenants[c.Tenant]

@@ -26,7 +26,7 @@ type Token struct {
 	Limit      uint32 // members that the pool may have
 }
 
-func (k *Token) walk(w *wire.Coder) {
+func (k *Token) serialize(w *wire.Coder) {
 	w.Text(&k.ID, maxKeyBytes, "token")
 	w.Fixed(k.SecretHash[:], "secret hash")
 	wire.Enum(w, &k.Role, RoleVoter, RoleAuditor, "role")
@@ -51,7 +51,7 @@ type CreateToken struct {
 
 func (*CreateToken) kind() kind { return kindCreateToken }
 
-func (c *CreateToken) walk(w *wire.Coder) {
+func (c *CreateToken) serialize(w *wire.Coder) {
 	w.Text(&c.ID, maxKeyBytes, "token")
 	w.Fixed(c.SecretHash[:], "secret hash")
 	wire.Enum(w, &c.Role, RoleVoter, RoleAuditor, "role")
@@ -149,7 +149,7 @@ type SpendToken struct {
 
 func (*SpendToken) kind() kind { return kindSpendToken }
 
-func (c *SpendToken) walk(w *wire.Coder) {
+func (c *SpendToken) serialize(w *wire.Coder) {
 	w.Text(&c.ID, maxKeyBytes, "token")
 	w.Fixed(c.SecretHash[:], "secret hash")
 	w.Fixed(c.Node[:], "node")
@@ -181,7 +181,7 @@ type RevokeToken struct {
 
 func (*RevokeToken) kind() kind { return kindRevokeToken }
 
-func (c *RevokeToken) walk(w *wire.Coder) { w.Text(&c.ID, maxKeyBytes, "token") }
+func (c *RevokeToken) serialize(w *wire.Coder) { w.Text(&c.ID, maxKeyBytes, "token") }
 
 func (c *RevokeToken) apply(t *change) *fault.Error {
 	if t.tokens[c.ID] == nil {

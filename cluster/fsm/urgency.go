@@ -18,7 +18,7 @@ type Urgency struct {
 	WorkersMax uint8 // that may share the proof; zero for no limit
 }
 
-func (u *Urgency) walk(w *wire.Coder) {
+func (u *Urgency) serialize(w *wire.Coder) {
 	w.Millis(&u.DeadlineMS, "deadline")
 	priority := uint32(u.Priority)
 	if w.U32(&priority, "priority"); w.Reading() {

@@ -48,7 +48,7 @@ func compareUsage(a, b *Usage) int {
 	return cmp.Or(cmp.Compare(a.Tenant, b.Tenant), cmp.Compare(a.StartMS, b.StartMS))
 }
 
-func (u *Usage) walk(w *wire.Coder) {
+func (u *Usage) serialize(w *wire.Coder) {
 	w.Text(&u.Tenant, maxNameBytes, "tenant")
 	w.Millis(&u.StartMS, "start")
 	for _, p := range []*uint64{&u.Jobs, &u.Proofs, &u.DeviceMS, &u.WitnessBytes, &u.ProofBytes} {
@@ -143,7 +143,7 @@ type RecordUsage struct {
 
 func (*RecordUsage) kind() kind { return kindRecordUsage }
 
-func (c *RecordUsage) walk(w *wire.Coder) {
+func (c *RecordUsage) serialize(w *wire.Coder) {
 	w.U64(&c.Batch, "batch")
 	wire.List(w, &c.Times, MaxUsageTimes, "times", func(d *DeviceTime) {
 		w.Text(&d.Tenant, maxNameBytes, "tenant")

@@ -49,7 +49,7 @@ func (v *Validator) clone() *Validator {
 	return &c
 }
 
-func (v *Validator) walk(w *wire.Coder) {
+func (v *Validator) serialize(w *wire.Coder) {
 	w.Fixed(v.ID[:], "validator")
 	wire.List(w, &v.Registrations, maxRegistrations, "registrations", func(r *Registration) {
 		w.U64(&r.Epoch, "epoch")
@@ -71,7 +71,7 @@ type RegisterValidator struct {
 
 func (*RegisterValidator) kind() kind { return kindRegisterValidator }
 
-func (c *RegisterValidator) walk(w *wire.Coder) {
+func (c *RegisterValidator) serialize(w *wire.Coder) {
 	w.Fixed(c.ID[:], "validator")
 	w.Bytes(&c.PublicKey, maxPublicBytes, "public key")
 	w.Fixed(c.VRFRoot[:], "vrf root")
@@ -143,7 +143,7 @@ type RevokeVRFRoot struct {
 
 func (*RevokeVRFRoot) kind() kind { return kindRevokeVRFRoot }
 
-func (c *RevokeVRFRoot) walk(w *wire.Coder) {
+func (c *RevokeVRFRoot) serialize(w *wire.Coder) {
 	w.Fixed(c.ID[:], "validator")
 	w.Fixed(c.VRFRoot[:], "vrf root")
 	w.Text(&c.Reason, maxReasonBytes, "reason")

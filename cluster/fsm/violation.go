@@ -12,7 +12,7 @@ type Violation struct {
 	Unbalanced      bool // the row has a message on Bus that does not balance; otherwise Constraint fails
 }
 
-func (v *Violation) walk(w *wire.Coder) {
+func (v *Violation) serialize(w *wire.Coder) {
 	for _, name := range []*string{&v.Table, &v.Bus} { // A tenant's names may contain control characters.
 		b := []byte(*name)
 		if w.Bytes(&b, maxReasonBytes, "name"); w.Reading() {
@@ -24,14 +24,14 @@ func (v *Violation) walk(w *wire.Coder) {
 	w.Bool(&v.Unbalanced, "unbalanced")
 }
 
-// walkViolation walks a violation that may be nil.
-func walkViolation(w *wire.Coder, v **Violation) {
+// serializeViolation walks a violation that may be nil.
+func serializeViolation(w *wire.Coder, v **Violation) {
 	known := *v != nil
 	if w.Bool(&known, "violation"); known && w.Reading() {
 		*v = new(Violation)
 	}
 	if known {
-		(*v).walk(w)
+		(*v).serialize(w)
 	}
 }
 
@@ -43,9 +43,9 @@ type FailInvalid struct {
 
 func (*FailInvalid) kind() kind { return kindFailInvalid }
 
-func (c *FailInvalid) walk(w *wire.Coder) {
-	c.FailJob.walk(w)
-	c.Violation.walk(w)
+func (c *FailInvalid) serialize(w *wire.Coder) {
+	c.FailJob.serialize(w)
+	c.Violation.serialize(w)
 }
 
 func (c *FailInvalid) apply(t *change) *fault.Error { return c.fail(t, &c.Violation) }

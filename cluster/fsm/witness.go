@@ -16,7 +16,7 @@ type QuarantineWitness struct {
 
 func (*QuarantineWitness) kind() kind { return kindQuarantineWitness }
 
-func (c *QuarantineWitness) walk(w *wire.Coder) {
+func (c *QuarantineWitness) serialize(w *wire.Coder) {
 	w.Fixed(c.Witness[:], "witness")
 	w.Text(&c.Reason, maxReasonBytes, "reason")
 	w.Bool(&c.Lift, "lift")
@@ -70,8 +70,8 @@ func (s *State) checkNotQuarantined(witness Digest) *fault.Error {
 	return nil
 }
 
-// walkWitness is walk for a quarantined witness, which version 1 does not know.
-func (q *Quarantine) walkWitness(w *wire.Coder) {
+// serializeWitness is walk for a quarantined witness, which version 1 does not know.
+func (q *Quarantine) serializeWitness(w *wire.Coder) {
 	q.Kind = QuarantinedWitness
 	w.Text(&q.Subject, maxDeviceBytes, "witness")
 	w.Text(&q.Reason, maxReasonBytes, "reason")

@@ -74,7 +74,7 @@ func within(t *testing.T, test func(*testing.T, *lab)) {
 
 func (l *lab) do(c fsm.Command) {
 	l.t.Helper()
-	*c.Stamp() = fsm.Header{NowMS: time.Now().UnixMilli(), Actor: "test"}
+	*c.CommandHeader() = fsm.Header{NowMS: time.Now().UnixMilli(), Actor: "test"}
 	b, err := fsm.Encode(c)
 	if err != nil {
 		l.t.Fatal(err)

@@ -137,7 +137,7 @@ func submit(t *testing.T, r *log, spec string) fsm.JobID {
 		Statement: fsm.Statement{Spec: []byte(spec), VariantID: fsm.VariantID{Family: "f", Variant: "v", Profile: "p", Hash: "h"}, WitnessBytes: 1},
 		Demand:    fsm.Demand{Cells: 1},
 	}
-	*c.Stamp() = fsm.Header{NowMS: 1, Actor: "test"}
+	*c.CommandHeader() = fsm.Header{NowMS: 1, Actor: "test"}
 	data, err := fsm.Encode(c)
 	if err != nil {
 		t.Fatal(err)

@@ -12,7 +12,7 @@ import (
 
 // Say proposes what it likes, dated as it likes.
 func (n *Node) Say(ctx context.Context, c fsm.Command, nowMS int64) error {
-	*c.Stamp() = fsm.Header{NowMS: nowMS, Actor: "a liar"}
+	*c.CommandHeader() = fsm.Header{NowMS: nowMS, Actor: "a liar"}
 	b, err := fsm.Encode(c)
 	if err != nil {
 		return err

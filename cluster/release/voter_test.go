@@ -40,7 +40,7 @@ func newCluster(t *testing.T) *cluster {
 
 func (c *cluster) commit(command fsm.Command) {
 	c.t.Helper()
-	*command.Stamp() = fsm.Header{NowMS: 1, Actor: "test"}
+	*command.CommandHeader() = fsm.Header{NowMS: 1, Actor: "test"}
 	data, err := fsm.Encode(command)
 	if err != nil {
 		c.t.Fatal(err)

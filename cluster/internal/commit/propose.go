@@ -36,7 +36,7 @@ type Log struct {
 
 // ProposeAs commits a command that needs no audit record, and returns the state machine's result.
 func (l *Log) ProposeAs(ctx context.Context, who string, c fsm.Command) (*fsm.Result, error) {
-	*c.Stamp() = fsm.Header{NowMS: l.Now().UnixMilli(), Actor: who}
+	*c.CommandHeader() = fsm.Header{NowMS: l.Now().UnixMilli(), Actor: who}
 	return l.propose(ctx, c)
 }
 

@@ -56,7 +56,7 @@ func (l *Log) commitUnwrapped(ctx context.Context, call *fsm.Call) (*fsm.Result,
 	if call.Command == nil {
 		return &fsm.Result{}, nil
 	}
-	*call.Command.Stamp() = call.Header
+	*call.Command.CommandHeader() = call.Header
 	entry, err := fsm.Encode(call.Command)
 	if err != nil {
 		return nil, err

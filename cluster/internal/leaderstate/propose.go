@@ -12,7 +12,7 @@ import (
 // are idempotent, so one whose fate is unknown is simply proposed again. What came of it
 // is learned from the state's changes, like everything else.
 func (t *Term) propose(c fsm.Command) {
-	*c.Stamp() = fsm.Header{NowMS: t.cfg.Now().UnixMilli(), Actor: t.cfg.Name}
+	*c.CommandHeader() = fsm.Header{NowMS: t.cfg.Now().UnixMilli(), Actor: t.cfg.Name}
 	data, err := fsm.Encode(c)
 	if err != nil { // a bound that nothing we propose reaches
 		t.cfg.Log.Error("could not propose a command", "error", err)

@@ -136,7 +136,7 @@ func (r *rig) wantObserved(what string, times int) {
 
 // apply executes a command, and tells the term what has changed.
 func (r *rig) apply(c fsm.Command) error {
-	*c.Stamp() = fsm.Header{NowMS: r.clock.UnixMilli(), Actor: "test"}
+	*c.CommandHeader() = fsm.Header{NowMS: r.clock.UnixMilli(), Actor: "test"}
 	r.index++
 	result := fsm.Apply(r.state, r.index, c)
 	if result.Err != nil {

@@ -48,7 +48,7 @@ func (v *voter) check(err error) {
 
 func (v *voter) commit(c fsm.Command) {
 	v.t.Helper()
-	c.Stamp().NowMS = time.Now().UnixMilli()
+	c.CommandHeader().NowMS = time.Now().UnixMilli()
 	command, err := fsm.Encode(c)
 	v.check(err)
 	v.index++

@@ -26,7 +26,7 @@ type sample struct {
 
 type color uint8
 
-func (s *sample) walk(c *Coder) {
+func (s *sample) serialize(c *Coder) {
 	c.U8(&s.U8, "u8")
 	c.U32(&s.U32, "u32")
 	c.U64(&s.U64, "u64")
@@ -49,7 +49,7 @@ func full() sample {
 func encode(t *testing.T, s sample) []byte {
 	t.Helper()
 	c := NewWriter()
-	s.walk(c)
+	s.serialize(c)
 	if c.Err() != nil {
 		t.Fatal(c.Err())
 	}
@@ -65,7 +65,7 @@ func TestWrittenIsRead(t *testing.T) {
 	for _, want := range []sample{full(), {Color: 1}} {
 		var got sample
 		c := NewReader(encode(t, want))
-		got.walk(c)
+		got.serialize(c)
 		c.End()
 		if c.Err() != nil || !equal(got, want) {
 			t.Errorf("read %+v, %v; want %+v", got, c.Err(), want)
@@ -93,7 +93,7 @@ func TestRefused(t *testing.T) {
 		s := full()
 		c.change(&s)
 		w := NewWriter()
-		s.walk(w)
+		s.serialize(w)
 		if !errors.Is(w.Err(), c.want) {
 			t.Errorf("%s: written with %v, want %v", c.name, w.Err(), c.want)
 		}
@@ -107,7 +107,7 @@ func TestMalformed(t *testing.T) {
 	for n := range good {
 		c := NewReader(good[:n])
 		var s sample
-		s.walk(c)
+		s.serialize(c)
 		c.End()
 		if !errors.Is(c.Err(), ErrForm) {
 			t.Fatalf("the first %d bytes of %d are read with %v", n, len(good), c.Err())
@@ -124,7 +124,7 @@ func TestMalformed(t *testing.T) {
 	} {
 		r := NewReader(c.b)
 		var s sample
-		s.walk(r)
+		s.serialize(r)
 		r.End()
 		if r.Err() == nil {
 			t.Errorf("%s is read", c.name)
@@ -136,7 +136,7 @@ func TestMalformed(t *testing.T) {
 func TestFirstErrorStays(t *testing.T) {
 	r := NewReader([]byte{1})
 	var s sample
-	s.walk(r)
+	s.serialize(r)
 	if s.U32 != 0 || s.Text != "" || s.List != nil || !strings.Contains(r.Err().Error(), "u32: truncated input") {
 		t.Errorf("%+v, %v", s, r.Err())
 	}
@@ -154,7 +154,7 @@ func stream(t *testing.T, count int) []byte {
 	w := NewStreamWriter(&b)
 	s := full()
 	for range count {
-		s.walk(w)
+		s.serialize(w)
 	}
 	w.Seal()
 	if w.Err() != nil || w.Count() != int64(b.Len()) {
@@ -167,7 +167,7 @@ func readStream(r io.Reader, limit int64, count int) error {
 	c := NewStreamReader(r, limit)
 	for range count {
 		var s sample
-		s.walk(c)
+		s.serialize(c)
 		if c.Err() == nil && !equal(s, full()) {
 			return errors.New("another value")
 		}
@@ -217,7 +217,7 @@ func TestStreamErrorsOfOthers(t *testing.T) {
 	w := NewStreamWriter(failing{broken})
 	s := full()
 	for range 3000 {
-		s.walk(w)
+		s.serialize(w)
 	}
 	w.Seal()
 	if !errors.Is(w.Err(), broken) {

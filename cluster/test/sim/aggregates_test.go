@@ -36,14 +36,14 @@ func TestPlantedBugsOfAggregationsAreCaught(t *testing.T) {
 		"a needed job expires": {Seams{Apply: func(_ int, s *fsm.State, index uint64, c fsm.Command) fsm.Result {
 			if _, ok := c.(*fsm.Expire); ok { // the pins go without an event
 				for _, a := range s.LiveAggregations() {
-					fsm.Apply(s, index, &fsm.CancelAggregation{Header: *c.Stamp(), Tenant: a.Tenant, ID: a.ID})
+					fsm.Apply(s, index, &fsm.CancelAggregation{Header: *c.CommandHeader(), Tenant: a.Tenant, ID: a.ID})
 				}
 			}
 			return fsm.Apply(s, index, c)
 		}}, says("is needed, but is gone")},
 		"a head expires": {instead(func(s *fsm.State, c fsm.Command) fsm.Command {
 			if _, ok := c.(*fsm.Expire); ok && len(s.Histories("")) > 0 {
-				return &fsm.RemoveHistory{Header: *c.Stamp(), Tenant: s.Histories("")[0].Tenant, Name: historyName}
+				return &fsm.RemoveHistory{Header: *c.CommandHeader(), Tenant: s.Histories("")[0].Tenant, Name: historyName}
 			}
 			return nil
 		}), says("takes the history")},

@@ -172,7 +172,7 @@ func (w *world) checkAdmissible(c *fsm.SubmitJob, logVersion uint32) {
 
 // order proposes a command for somebody who waits for what comes of it.
 func (v *voter) order(c fsm.Command, done func(fsm.Result, error)) {
-	*c.Stamp() = fsm.Header{NowMS: v.wall().UnixMilli(), Actor: "client"}
+	*c.CommandHeader() = fsm.Header{NowMS: v.wall().UnixMilli(), Actor: "client"}
 	if data, err := fsm.Encode(c); err != nil {
 		done(fsm.Result{}, err)
 	} else {

@@ -192,7 +192,7 @@ func releasedTwice() func(int, *fsm.State, uint64, fsm.Command) fsm.Result {
 
 func ownClock(voter int, s *fsm.State, index uint64, c fsm.Command) fsm.Result {
 	if voter == 1 {
-		c.Stamp().NowMS++
+		c.CommandHeader().NowMS++
 	}
 	return fsm.Apply(s, index, c)
 }

@@ -145,7 +145,7 @@ func (w *world) configure() {
 func (w *world) founding() (log []entry) {
 	now := epoch.Add(-w.swarm.age)
 	add := func(c fsm.Command) {
-		*c.Stamp() = fsm.Header{NowMS: now.UnixMilli(), Actor: "founder"}
+		*c.CommandHeader() = fsm.Header{NowMS: now.UnixMilli(), Actor: "founder"}
 		data, err := fsm.Encode(c)
 		if err != nil {
 			panic(err) // of what is written here

@@ -81,7 +81,7 @@ func TestVoterPrunesByTheAnchorInItsState(t *testing.T) {
 		&fsm.PutMember{NodeID: rec.Self.ID, Name: "a", Role: fsm.RoleVoter, PublicKey: key},
 		&fsm.AuditAnchor{NodeID: rec.Self.ID, Sequence: 4, Head: fsm.Digest(heads[4].Digest)},
 	} {
-		c.Stamp().NowMS = dayNumber(10).UnixMilli()
+		c.CommandHeader().NowMS = dayNumber(10).UnixMilli()
 		command, err := fsm.Encode(c)
 		if err == nil {
 			err = rec.Machine.Apply(uint64(1+i), command).(fsm.Result).Err

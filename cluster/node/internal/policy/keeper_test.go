@@ -92,7 +92,7 @@ func (c *cluster) ProposeAs(_ context.Context, _ string, command fsm.Command) (*
 	if c.refusal != nil {
 		return nil, c.refusal
 	}
-	command.Stamp().NowMS = c.now.UnixMilli()
+	command.CommandHeader().NowMS = c.now.UnixMilli()
 	encoded, err := fsm.Encode(command)
 	c.check(err)
 	c.index++

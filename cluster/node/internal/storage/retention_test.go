@@ -46,7 +46,7 @@ func (v *voter) must(err error) {
 
 func (v *voter) apply(c fsm.Command) {
 	v.t.Helper()
-	c.Stamp().NowMS = v.now.UnixMilli()
+	c.CommandHeader().NowMS = v.now.UnixMilli()
 	v.must(fsm.Apply(v.state, v.state.AppliedIndex()+1, c).Err)
 }
 

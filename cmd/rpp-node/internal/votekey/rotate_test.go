@@ -48,7 +48,7 @@ func newCluster(t *testing.T, version uint32) *cluster {
 }
 
 func (c *cluster) apply(command fsm.Command) error {
-	command.Stamp().NowMS = 1000
+	command.CommandHeader().NowMS = 1000
 	return fsm.Apply(c.state, c.state.AppliedIndex()+1, command).Err
 }
 
