@@ -152,7 +152,7 @@ func TestTenantThatHasCancelledPaysNoPartOfASharedJob(t *testing.T) {
 	l.accept(t, cancel("c", "k"), &DeleteJobs{Tenant: "c", Jobs: []JobID{job(0)}}, releaseOf(job(0)))
 	l.wantSpace(t, "released", "a", l.nowMS, Space{Witnesses: 500, Proofs: 70_000})
 	l.wantSpace(t, "released", "b", l.nowMS, Space{Witnesses: 500})
-	if r := l.must(t, &DeleteJobs{Tenant: "b", Jobs: []JobID{job(0), job(0)}}); r.Count != 1 || len(r.Changes) != 1 {
+	if r := l.must(t, &DeleteJobs{Tenant: "b", Jobs: []JobID{job(0), job(0)}}); r.Count != 1 || len(r.Events) != 1 {
 		t.Errorf("deleting a shared job gives %+v", r)
 	}
 	l.wantJobs(t, Released, job(0))

@@ -25,7 +25,7 @@ func (c *CancelAggregation) serialize(w *wire.Coder) {
 	w.Fixed(c.ID[:], "aggregation")
 }
 
-func (c *CancelAggregation) apply(t *change) *fault.Error {
+func (c *CancelAggregation) apply(t *transition) *fault.Error {
 	a := t.aggregations[c.ID]
 	switch {
 	case a == nil || a.Tenant != c.Tenant:
@@ -56,7 +56,7 @@ func (c *FailAggregation) serialize(w *wire.Coder) {
 	serializeFailure(w, &c.Code, &c.Reason)
 }
 
-func (c *FailAggregation) apply(t *change) *fault.Error {
+func (c *FailAggregation) apply(t *transition) *fault.Error {
 	a, err := t.liveAggregation(c.ID, c.AcceptIndex)
 	if err != nil {
 		return err
@@ -98,13 +98,13 @@ func (l *Layout) blame(place int, j *Job) string {
 	return text
 }
 
-// jobEnded releases or fails the live aggregations that have a job which has just ended.
-func (t *change) jobEnded(j *Job) {
+// propagateJobEnd releases or fails the live aggregations that have a job which has just ended.
+func (t *transition) propagateJobEnd(j *Job) {
 	if !t.pinned(j.ID) {
 		return
 	}
-	for _, was := range t.LiveAggregations() {
-		a := t.aggregations[was.ID] // the end of an earlier aggregation may have ended this one
+	for _, listed := range t.LiveAggregations() {
+		a := t.aggregations[listed.ID] // the end of an earlier aggregation may have ended this one
 		if a == nil || !a.Live() {
 			continue
 		}
@@ -121,38 +121,38 @@ func (t *change) jobEnded(j *Job) {
 }
 
 // releaseIfComplete releases a live aggregation whose root is released.
-func (t *change) releaseIfComplete(a *Aggregation) {
+func (t *transition) releaseIfComplete(a *Aggregation) {
 	if t.stateOf(a.JobAt(a.Places()-1)) == Released {
 		t.endAggregation(*a, Released)
 	}
 }
 
 // endAggregation ends a live aggregation, and returns its new record.
-func (t *change) endAggregation(a Aggregation, state JobState) *Aggregation {
+func (t *transition) endAggregation(a Aggregation, state JobState) *Aggregation {
 	a.State, a.FinishedMS, a.FinishIndex = state, max(t.nowMS, a.AcceptedMS), t.applied
 	t.setAggregation(&a)
 	t.endAppend(&a)
 	for _, id := range a.Jobs {
 		if t.stateOf(id) == Accepted {
-			t.abandonNode(t.jobs[id], a.Tenant)
+			t.withdrawFromNode(t.jobs[id], a.Tenant)
 		}
 	}
 	t.trimAggregations()
 	return &a
 }
 
-// abandonNode withdraws a tenant from a live node, unless another of its aggregations has that node.
+// withdrawFromNode withdraws a tenant from a live node, unless another of its aggregations has that node.
 // A node that no live aggregation has is cancelled, because nothing keeps its children from expiring.
-func (t *change) abandonNode(j *Job, tenant string) {
+func (t *transition) withdrawFromNode(j *Job, tenant string) {
 	others := t.aggregationsWhere(func(a *Aggregation) bool { return a.Live() && slices.Contains(a.Jobs, j.ID) })
 	if !slices.ContainsFunc(others, func(a *Aggregation) bool { return a.Tenant == tenant }) {
-		t.withdraw(j, WithdrawnByCancel, "", func(s Subscription) bool { return s.Tenant == tenant || len(others) == 0 })
+		t.withdrawSubscriptions(j, WithdrawnByCancel, "", func(s Subscription) bool { return s.Tenant == tenant || len(others) == 0 })
 	}
 }
 
 // trimAggregations forgets the finished aggregations that exceed the limits. The tenant that takes the
 // largest part of the exceeded limit loses its oldest aggregation, so no tenant can displace all others.
-func (t *change) trimAggregations() {
+func (t *transition) trimAggregations() {
 	for {
 		var count, places int
 		for _, a := range t.aggregations {
@@ -181,7 +181,7 @@ func (t *change) trimAggregations() {
 	}
 }
 
-func (t *change) expireAggregations() {
+func (t *transition) expireAggregations() {
 	for _, a := range t.aggregationsWhere(func(a *Aggregation) bool { return !a.Live() && a.FinishedMS+t.config.RetentionMS <= t.nowMS }) {
 		t.forgetAggregation(a)
 		t.result.Expired++

@@ -15,7 +15,7 @@ type SubmitAggregation struct {
 
 func (*SubmitAggregation) kind() kind { return kindSubmitAggregation }
 
-func (c *SubmitAggregation) apply(t *change) *fault.Error {
+func (c *SubmitAggregation) apply(t *transition) *fault.Error {
 	if err := c.checkRequest(); err != nil {
 		return err
 	}

@@ -29,21 +29,21 @@ type Result struct {
 	Audit *AuditEvent
 	// TrustChanged says that a member has joined or left, or that the rules for certificates have changed.
 	TrustChanged bool
-	// Changes are what subscribers are told.
-	Changes []Event
+	// Events are what subscribers are told.
+	Events []Event
 }
 
-// change is one command on its way into the state.
-type change struct {
+// transition is one command on its way into the state.
+type transition struct {
 	*State
-	actor  string
-	saidMS int64 // the command's own time, which may be beyond the clock
-	result Result
+	actor         string
+	commandTimeMS int64 // the command's own time, which may be beyond the clock
+	result        Result
 }
 
-func (c *change) event(e Event) {
-	e.Index = c.applied
-	c.result.Changes = append(c.result.Changes, e)
+func (t *transition) emit(e Event) {
+	e.Index = t.applied
+	t.result.Events = append(t.result.Events, e)
 }
 
 // Apply changes the state by one command, the one at that index of the log. A refused
@@ -56,7 +56,7 @@ func Apply(s *State, index uint64, c Command) Result {
 		return Result{Err: err}
 	}
 	s.advanceClock(h.NowMS)
-	t := &change{State: s, actor: h.Actor, saidMS: h.NowMS}
+	t := &transition{State: s, actor: h.Actor, commandTimeMS: h.NowMS}
 	if err := c.apply(t); err != nil {
 		return Result{Err: err}
 	}

@@ -72,7 +72,7 @@ func (e *AuditEvent) serialize(w *wire.Coder) {
 // AuditEvent returns the audit record for the result of the call's command, or nil. A command that is not final
 // gets a record only if it has done something new, because another attempt may propose it again.
 func (c *Call) AuditEvent(index uint64, r *Result) *AuditEvent {
-	isNew := len(r.Changes) > 0 && !r.Existing && !r.Partial
+	isNew := len(r.Events) > 0 && !r.Existing && !r.Partial
 	if c.Note.Action == "" || r.Err != nil || !c.Final && !isNew {
 		return nil
 	}

@@ -177,8 +177,8 @@ func BenchmarkDropCircuit(b *testing.B) {
 		l.finishJobs(b, 2, 0, MaxFinishedJobs-maxForgotten)
 		l.finishJobs(b, 1, MaxFinishedJobs-maxForgotten, MaxFinishedJobs)
 		b.StartTimer()
-		if r := l.must(b, &DropCircuit{Tenant: "a", Fingerprint: circuitID(1)}); r.Partial || len(r.Changes) <= maxForgotten {
-			b.Fatalf("%d changes", len(r.Changes))
+		if r := l.must(b, &DropCircuit{Tenant: "a", Fingerprint: circuitID(1)}); r.Partial || len(r.Events) <= maxForgotten {
+			b.Fatalf("%d changes", len(r.Events))
 		}
 	}
 }

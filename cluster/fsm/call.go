@@ -75,9 +75,9 @@ func effectiveKind(command []byte) kind {
 	return kind(k)
 }
 
-func (c *Call) apply(t *change) *fault.Error {
+func (c *Call) apply(t *transition) *fault.Error {
 	outcome, known := t.Outcome(c.ID)
-	if c.repeats(outcome) {
+	if c.isRepeat(outcome) {
 		t.result.Repeated = true
 		return nil
 	}
@@ -98,7 +98,7 @@ func (c *Call) apply(t *change) *fault.Error {
 	case *CloseRequest:
 		outcome.approvedAct = DigestOf([]byte(t.result.Request.Act))
 	case *RevokeVRFRoot:
-		if len(t.result.Changes) > 0 {
+		if len(t.result.Events) > 0 {
 			outcome.Count++
 		}
 	}
@@ -109,8 +109,8 @@ func (c *Call) apply(t *change) *fault.Error {
 	return nil
 }
 
-// repeats reports whether an earlier attempt has completed the call, or has used the approval that this attempt asks for.
-func (c *Call) repeats(o Outcome) bool {
+// isRepeat reports whether an earlier attempt has completed the call, or has used the approval that this attempt asks for.
+func (c *Call) isRepeat(o Outcome) bool {
 	request, isRequest := c.Command.(*AskApproval)
 	return o.Done || isRequest && o.approvedAct == DigestOf([]byte(request.Act))
 }

@@ -24,7 +24,7 @@ func (v VariantID) IsRegistered() bool { return v.Family == RegisteredFamily }
 
 // isRegistered is IsRegistered for the rules of commands. Earlier log versions treat the name
 // like that of any other family.
-func (t *change) isRegistered(v VariantID) bool {
+func (t *transition) isRegistered(v VariantID) bool {
 	return v.IsRegistered() && t.inForce() >= CircuitsVersion
 }
 

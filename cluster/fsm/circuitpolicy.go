@@ -70,13 +70,13 @@ func (*SetCircuitPolicy) kind() kind { return kindSetCircuitPolicy }
 
 func (c *SetCircuitPolicy) serialize(w *wire.Coder) { c.CircuitPolicy.serialize(w) }
 
-func (c *SetCircuitPolicy) apply(t *change) *fault.Error {
+func (c *SetCircuitPolicy) apply(t *transition) *fault.Error {
 	if err := c.check(); err != nil {
 		return err
 	}
 	if next := (circuitPolicy{true, c.CircuitPolicy}); t.policy != next {
 		t.policy = next
-		t.event(Event{Kind: ConfigurationChanged})
+		t.emit(Event{Kind: ConfigurationChanged})
 	}
 	return nil
 }

@@ -27,7 +27,7 @@ type Command interface {
 	CommandHeader() *Header
 	kind() kind
 	serialize(*wire.Coder)
-	apply(*change) *fault.Error
+	apply(*transition) *fault.Error
 }
 
 // Header begins every command.

@@ -88,7 +88,7 @@ func (*Configure) kind() kind { return kindConfigure }
 
 func (c *Configure) serialize(w *wire.Coder) { c.Configuration.serialize(w) }
 
-func (c *Configure) apply(t *change) *fault.Error {
+func (c *Configure) apply(t *transition) *fault.Error {
 	if err := c.check(); err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (c *Configure) apply(t *change) *fault.Error {
 		return nil
 	}
 	t.config = next
-	t.event(Event{Kind: ConfigurationChanged})
+	t.emit(Event{Kind: ConfigurationChanged})
 	return nil
 }
 
@@ -134,7 +134,7 @@ func (*Keyring) kind() kind { return kindKeyring }
 
 func (c *Keyring) serialize(w *wire.Coder) { c.GossipKeyring.serialize(w) }
 
-func (c *Keyring) apply(t *change) *fault.Error {
+func (c *Keyring) apply(t *transition) *fault.Error {
 	k := t.keyring
 	if c.Version == k.Version && c.Step == k.Step && slices.Equal(c.KeyDigests, k.KeyDigests) {
 		return nil
@@ -150,6 +150,6 @@ func (c *Keyring) apply(t *change) *fault.Error {
 		return fault.New(fault.CodeKeyring, "keyring: version %d step %d does not follow version %d step %d", c.Version, c.Step, k.Version, k.Step)
 	}
 	t.keyring = GossipKeyring{c.Version, c.Step, slices.Clone(c.KeyDigests)}
-	t.event(Event{Kind: KeyringChanged})
+	t.emit(Event{Kind: KeyringChanged})
 	return nil
 }

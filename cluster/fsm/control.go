@@ -101,7 +101,7 @@ func (*SetApprovers) kind() kind { return kindSetApprovers }
 
 func (c *SetApprovers) serialize(w *wire.Coder) { serializeApprovers(w, &c.Approvers) }
 
-func (c *SetApprovers) apply(t *change) *fault.Error {
+func (c *SetApprovers) apply(t *transition) *fault.Error {
 	if err := t.CheckApprovers(c.Approvers); err != nil {
 		return err
 	}
@@ -112,14 +112,14 @@ func (c *SetApprovers) apply(t *change) *fault.Error {
 	return nil
 }
 
-func (t *change) setRequests(list []Request) {
+func (t *transition) setRequests(list []Request) {
 	t.control.Requests = list
-	t.event(Event{Kind: ControlChanged})
+	t.emit(Event{Kind: ControlChanged})
 }
 
 // dropApprovals cancels the requests and approvals of a removed user. The policy still lists the user's
 // key, so that removing approvers never turns dual control off.
-func (t *change) dropApprovals(removed NodeID) {
+func (t *transition) dropApprovals(removed NodeID) {
 	var list []Request
 	for _, r := range t.control.Requests {
 		if r.By != removed {
@@ -135,12 +135,12 @@ func (s *State) approves(id NodeID) bool { return s.control.names(id) && s.membe
 
 // openRequests is a copy of the list without those that have lapsed. As with tokens, the
 // command's own time counts where it is the later one: the cluster may have been off.
-func (t *change) openRequests() []Request {
-	return slices.DeleteFunc(slices.Clone(t.control.Requests), func(r Request) bool { return r.UntilMS <= max(t.nowMS, t.saidMS) })
+func (t *transition) openRequests() []Request {
+	return slices.DeleteFunc(slices.Clone(t.control.Requests), func(r Request) bool { return r.UntilMS <= max(t.nowMS, t.commandTimeMS) })
 }
 
 // findRequest is openRequests, and where one of them stands.
-func (t *change) findRequest(id uint64) ([]Request, int, *fault.Error) {
+func (t *transition) findRequest(id uint64) ([]Request, int, *fault.Error) {
 	list := t.openRequests()
 	at := slices.IndexFunc(list, func(r Request) bool { return r.ID == id })
 	if at < 0 {
@@ -154,7 +154,7 @@ func NoRequest(id uint64) *fault.Error {
 	return fault.New(fault.CodeNoEntry, "request %d does not exist: it was used or rejected, or it has expired; see 'rpp-node cluster dual-control show'", id)
 }
 
-func (t *change) answerRequest(r Request) {
+func (t *transition) setResultRequest(r Request) {
 	r.Consents = slices.Clone(r.Consents)
 	t.result.Request = &r
 }
@@ -174,7 +174,7 @@ func (c *AskApproval) serialize(w *wire.Coder) {
 	w.Text(&c.Act, maxReasonBytes, "act")
 }
 
-func (c *AskApproval) apply(t *change) *fault.Error {
+func (c *AskApproval) apply(t *transition) *fault.Error {
 	if len(t.control.Approvers) == 0 {
 		return nil
 	}
@@ -185,7 +185,7 @@ func (c *AskApproval) apply(t *change) *fault.Error {
 		}
 		if r.Act == c.Act {
 			t.result.Existing = true
-			t.answerRequest(r)
+			t.setResultRequest(r)
 			return nil
 		}
 		own++
@@ -193,12 +193,12 @@ func (c *AskApproval) apply(t *change) *fault.Error {
 	if own >= maxOwnRequests || len(list) >= maxRequests {
 		return fault.New(fault.CodeTooBig, "the limit is %d open requests per user and %d in total: reject some requests", maxOwnRequests, maxRequests)
 	}
-	r := Request{ID: t.applied, Act: c.Act, By: c.By, UntilMS: min(max(t.nowMS, t.saidMS)+requestLifetimeMS, wire.MaxMillis)}
+	r := Request{ID: t.applied, Act: c.Act, By: c.By, UntilMS: min(max(t.nowMS, t.commandTimeMS)+requestLifetimeMS, wire.MaxMillis)}
 	if t.approves(c.By) {
 		r.Consents = []NodeID{c.By}
 	}
 	t.setRequests(append(list, r))
-	t.answerRequest(r)
+	t.setResultRequest(r)
 	return nil
 }
 
@@ -219,7 +219,7 @@ func (c *Approve) serialize(w *wire.Coder) {
 	w.Bool(&c.Root, "root")
 }
 
-func (c *Approve) apply(t *change) *fault.Error {
+func (c *Approve) apply(t *transition) *fault.Error {
 	list, at, err := t.findRequest(c.ID)
 	if err != nil {
 		return err
@@ -239,7 +239,7 @@ func (c *Approve) apply(t *change) *fault.Error {
 		slices.SortFunc(r.Consents, compareNodes)
 		t.setRequests(list)
 	}
-	t.answerRequest(*r)
+	t.setResultRequest(*r)
 	return nil
 }
 
@@ -258,7 +258,7 @@ func (c *CloseRequest) serialize(w *wire.Coder) {
 	w.Fixed(c.By[:], "by")
 }
 
-func (c *CloseRequest) apply(t *change) *fault.Error {
+func (c *CloseRequest) apply(t *transition) *fault.Error {
 	list, at, err := t.findRequest(c.ID)
 	if err != nil {
 		return err
@@ -270,7 +270,7 @@ func (c *CloseRequest) apply(t *change) *fault.Error {
 	case r.Root:
 		return fault.New(fault.CodeDenied, "request %d was approved with the root key and cannot be rejected", r.ID)
 	}
-	t.answerRequest(list[at])
+	t.setResultRequest(list[at])
 	t.setRequests(slices.Delete(list, at, at+1))
 	return nil
 }

@@ -83,8 +83,8 @@ func TestEventsTellWhatChanged(t *testing.T) {
 func TestJobEventsNameTheJob(t *testing.T) {
 	l := newLab()
 	r := l.do(submit(0, "a", "k"))
-	if want := (Event{Index: l.index, Kind: JobChanged, Job: job(0), State: Accepted}); len(r.Changes) != 1 || r.Changes[0] != want {
-		t.Errorf("%+v", r.Changes)
+	if want := (Event{Index: l.index, Kind: JobChanged, Job: job(0), State: Accepted}); len(r.Events) != 1 || r.Events[0] != want {
+		t.Errorf("%+v", r.Events)
 	}
 }
 

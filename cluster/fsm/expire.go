@@ -13,7 +13,7 @@ func (*Expire) kind() kind { return kindExpire }
 
 func (*Expire) serialize(*wire.Coder) {}
 
-func (c *Expire) apply(t *change) *fault.Error {
+func (c *Expire) apply(t *transition) *fault.Error {
 	t.expireTokens()
 	t.expireIntakes()
 	t.expireDeadlines()
@@ -25,7 +25,7 @@ func (c *Expire) apply(t *change) *fault.Error {
 	return nil
 }
 
-func (t *change) expireTokens() {
+func (t *transition) expireTokens() {
 	before := len(t.tokens)
 	for id, k := range t.tokens {
 		if k.ExpiresMS+tokenKeptMS <= t.nowMS {
@@ -34,11 +34,11 @@ func (t *change) expireTokens() {
 	}
 	if n := before - len(t.tokens); n > 0 {
 		t.result.Expired += n
-		t.event(Event{Kind: TokensChanged})
+		t.emit(Event{Kind: TokensChanged})
 	}
 }
 
-func (t *change) expireIntakes() {
+func (t *transition) expireIntakes() {
 	before := len(t.quarantine)
 	for k, q := range t.quarantine {
 		if q.Kind == ClosedTenant && q.UntilMS <= t.nowMS {
@@ -47,34 +47,34 @@ func (t *change) expireIntakes() {
 	}
 	if n := before - len(t.quarantine); n > 0 {
 		t.result.Expired += n
-		t.event(Event{Kind: QuarantineChanged})
+		t.emit(Event{Kind: QuarantineChanged})
 	}
 }
 
-func (t *change) expireJobs() {
-	var over []*Job
+func (t *transition) expireJobs() {
+	var expired []*Job
 	for j := range t.ended.jobs() {
 		if t.pinned(j.ID) {
 			continue
 		}
 		if j.FinishedMS+t.config.RetentionMS <= t.nowMS {
-			over = append(over, j)
+			expired = append(expired, j)
 		} else if t.peakMS == 0 || j.FinishedMS > t.peakMS {
 			break // the rest have finished later; up to the peak, a Rewind has mixed the dates
 		}
-		if len(over) == maxForgotten {
+		if len(expired) == maxForgotten {
 			break
 		}
 	}
-	for _, j := range over {
-		t.forget(j)
+	for _, j := range expired {
+		t.forgetJob(j)
 		t.result.Expired++
 	}
 }
 
 // expireKeys forgets keys of former epochs, before version 2 only those that no live job
 // needs. A variant stays known by its last key, whose grace may be over.
-func (t *change) expireKeys() {
+func (t *transition) expireKeys() {
 	expired := 0
 	for id, list := range t.keys {
 		kept := make([]*Key, 0, len(list))
@@ -90,6 +90,6 @@ func (t *change) expireKeys() {
 	}
 	if expired > 0 {
 		t.result.Expired += expired
-		t.event(Event{Kind: KeysChanged})
+		t.emit(Event{Kind: KeysChanged})
 	}
 }

@@ -18,13 +18,13 @@ func (c *NoteFetched) serialize(w *wire.Coder) {
 	wire.List(w, &c.Jobs, MaxFetched, "jobs", func(id *JobID) { w.Fixed(id[:], "job") })
 }
 
-func (c *NoteFetched) apply(t *change) *fault.Error {
+func (c *NoteFetched) apply(t *transition) *fault.Error {
 	for _, id := range c.Jobs {
 		if j := t.jobs[id]; j != nil && j.AwaitsFetch() {
 			next := *j
 			next.Fetched = true
 			t.replace(j, &next)
-			t.event(Event{Kind: JobChanged, Job: id, State: Released})
+			t.emit(Event{Kind: JobChanged, Job: id, State: Released})
 		}
 	}
 	return nil

@@ -14,7 +14,7 @@ func (s *State) CommandVersion() uint32 { return max(1, s.version) }
 
 // inForce is CommandVersion, for commands on their way into the state. What an earlier
 // release would do otherwise may be done only from the version on that brought it.
-func (c *change) inForce() uint32 { return c.CommandVersion() }
+func (t *transition) inForce() uint32 { return t.CommandVersion() }
 
 // Announced is the newest version that every voter can apply, by its own word. It is what
 // Finalise may put in force.
@@ -91,12 +91,12 @@ func (c *Finalise) checkSupported() error {
 	return fmt.Errorf("%w: the cluster enables log version %d, but this program reads up to version %d", ErrUnknownCommand, c.Version, CommandVersion)
 }
 
-func (c *Finalise) apply(t *change) *fault.Error {
+func (c *Finalise) apply(t *transition) *fault.Error {
 	if c.Version <= t.CommandVersion() {
 		return nil
 	}
 	t.version = c.Version
 	t.result.TrustChanged = true
-	t.event(Event{Kind: ConfigurationChanged})
+	t.emit(Event{Kind: ConfigurationChanged})
 	return nil
 }

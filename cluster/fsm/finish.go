@@ -24,7 +24,7 @@ func (c *CancelJob) serialize(w *wire.Coder) {
 	w.Fixed(c.Job[:], "job")
 }
 
-func (c *CancelJob) apply(t *change) *fault.Error {
+func (c *CancelJob) apply(t *transition) *fault.Error {
 	id := c.Job
 	if c.IdempotencyKey != "" {
 		id = t.byKey[subscriptionKey{c.Tenant, c.IdempotencyKey}]
@@ -36,7 +36,7 @@ func (c *CancelJob) apply(t *change) *fault.Error {
 	if j.State == Released {
 		return fault.New(fault.CodeFinal, "job %s is already released", id)
 	}
-	t.withdraw(j, WithdrawnByCancel, "", func(s Subscription) bool {
+	t.withdrawSubscriptions(j, WithdrawnByCancel, "", func(s Subscription) bool {
 		return s.Tenant == c.Tenant && (c.IdempotencyKey == "" || s.Key == c.IdempotencyKey)
 	})
 	t.result.Job = t.jobs[id].clone()
@@ -62,9 +62,9 @@ func (c *FailJob) serialize(w *wire.Coder) {
 	serializeFailure(w, &c.Code, &c.Reason)
 }
 
-func (c *FailJob) apply(t *change) *fault.Error { return c.fail(t, nil) }
+func (c *FailJob) apply(t *transition) *fault.Error { return c.fail(t, nil) }
 
-func (c *FailJob) fail(t *change, v *Violation) *fault.Error {
+func (c *FailJob) fail(t *transition, v *Violation) *fault.Error {
 	j := t.jobs[c.Job]
 	switch {
 	case j == nil:
@@ -83,20 +83,20 @@ func (c *FailJob) fail(t *change, v *Violation) *fault.Error {
 	}
 	next := *j
 	next.Code, next.Reason, next.Violation = c.Code, c.Reason, v
-	t.finish(j, &next, Failed)
+	t.finishJob(j, &next, Failed)
 	t.result.Job = t.jobs[c.Job].clone()
 	return nil
 }
 
-// withdraw ends the active subscriptions that match. If a live job then has none left,
+// withdrawSubscriptions ends the active subscriptions that match. If a live job then has none left,
 // it ends for the same reason.
-func (t *change) withdraw(j *Job, why Interest, reason string, match func(Subscription) bool) {
+func (t *transition) withdrawSubscriptions(j *Job, status Interest, reason string, match func(Subscription) bool) {
 	next := *j
 	next.Subscriptions = slices.Clone(j.Subscriptions)
 	changed := false
 	for i, s := range next.Subscriptions {
 		if s.Interest == Active && match(s) {
-			next.Subscriptions[i].Interest, changed = why, true
+			next.Subscriptions[i].Interest, changed = status, true
 			if t.inForce() >= TenantsVersion {
 				next.Subscriptions[i].EndedMS = max(t.nowMS, j.AcceptedMS)
 			}
@@ -106,22 +106,22 @@ func (t *change) withdraw(j *Job, why Interest, reason string, match func(Subscr
 	case !changed:
 	case next.Live() && len(next.active()) == 0:
 		state := Cancelled
-		switch why {
+		switch status {
 		case WithdrawnByQuarantine:
 			state, next.Code, next.Reason = Quarantined, fault.CodeQuarantined, reason
 		case WithdrawnByDeadline:
 			state, next.Code, next.Reason = Failed, fault.CodeDeadline, deadlineReason
 		}
-		t.finish(j, &next, state)
+		t.finishJob(j, &next, state)
 	default:
 		t.replace(j, &next)
-		t.event(Event{Kind: JobChanged, Job: j.ID, State: j.State})
-		t.failUnwanted(j, &next)
+		t.emit(Event{Kind: JobChanged, Job: j.ID, State: j.State})
+		t.failWithdrawnAggregations(j, &next)
 	}
 }
 
-// finish ends a live job and lets the longest finished one go if there are too many.
-func (t *change) finish(old, next *Job, state JobState) {
+// finishJob ends a live job and lets the longest finished one go if there are too many.
+func (t *transition) finishJob(old, next *Job, state JobState) {
 	next.State = state
 	next.FinishedMS, next.FinishIndex = max(t.nowMS, next.AcceptedMS), t.applied // it may be from before a Rewind
 	t.replace(old, next)
@@ -129,7 +129,7 @@ func (t *change) finish(old, next *Job, state JobState) {
 	case Released:
 		t.totals.Released++
 		for _, tenant := range next.active() {
-			t.use(tenant, Amounts{Proofs: 1, ProofBytes: next.Release.ProofBytes})
+			t.recordUsage(tenant, Amounts{Proofs: 1, ProofBytes: next.Release.ProofBytes})
 		}
 	case Failed:
 		t.totals.Failed++
@@ -138,8 +138,8 @@ func (t *change) finish(old, next *Job, state JobState) {
 	case Quarantined:
 		t.totals.Quarantined++
 	}
-	t.event(Event{Kind: JobChanged, Job: next.ID, State: state})
-	t.jobEnded(next)
+	t.emit(Event{Kind: JobChanged, Job: next.ID, State: state})
+	t.propagateJobEnd(next)
 	t.trimFinished()
 }
 
@@ -148,7 +148,7 @@ func (t *change) finish(old, next *Job, state JobState) {
 //
 // From TenantsVersion on, the jobs of a tenant that has less than an equal share of the number go last, so that no
 // tenant can displace another tenant's proofs. The search passes over those jobs, so it forgets a batch at a time.
-func (t *change) trimFinished() {
+func (t *transition) trimFinished() {
 	limit := int(t.config.FinishedJobsMax)
 	excess := min(t.unpinnedFinished()-limit, maxForgotten)
 	if excess > 0 && t.inForce() >= TenantsVersion {
@@ -164,7 +164,7 @@ func (t *change) trimFinished() {
 func (s *State) unpinnedFinished() int { return len(s.jobs) - s.count[Accepted] - len(s.pins) }
 
 // forgetOldest forgets up to that many of the chosen finished jobs, and returns their number.
-func (t *change) forgetOldest(count int, chosen func(*Job) bool) int {
+func (t *transition) forgetOldest(count int, chosen func(*Job) bool) int {
 	var oldest []*Job
 	for j := range t.ended.jobs() {
 		// The end of one job can cancel many nodes, and the command's result still needs that job.
@@ -176,13 +176,13 @@ func (t *change) forgetOldest(count int, chosen func(*Job) bool) int {
 		}
 	}
 	for _, j := range oldest {
-		t.forget(j)
+		t.forgetJob(j)
 	}
 	return len(oldest)
 }
 
-// forget removes a finished job.
-func (t *change) forget(j *Job) {
+// forgetJob removes a finished job.
+func (t *transition) forgetJob(j *Job) {
 	t.replace(j, nil)
-	t.event(Event{Kind: JobForgotten, Job: j.ID, State: j.State})
+	t.emit(Event{Kind: JobForgotten, Job: j.ID, State: j.State})
 }

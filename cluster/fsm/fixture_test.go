@@ -163,14 +163,14 @@ func run(t *testing.T, rows []row) {
 				if !fault.Is(res.Err, r.want) {
 					t.Fatalf("error %v, want %s", res.Err, r.want)
 				}
-				if body(l.s) != before || len(res.Changes) > 0 {
+				if body(l.s) != before || len(res.Events) > 0 {
 					t.Error("the refused command changed something")
 				}
 			} else if res.Err != nil {
 				t.Fatal(res.Err)
 			}
-			if (body(l.s) != before) != (len(res.Changes) > 0) {
-				t.Errorf("events %v do not tell whether something changed", res.Changes)
+			if (body(l.s) != before) != (len(res.Events) > 0) {
+				t.Errorf("events %v do not tell whether something changed", res.Events)
 			}
 			after := body(l.s)
 			if again := l.do(r.when); body(l.s) != after {

@@ -120,7 +120,7 @@ func (s *State) checkAppend(l *Layout, id AggregationID) *fault.Error {
 }
 
 // beginAppend reserves the history of an aggregation that has just been accepted, and creates it if necessary.
-func (t *change) beginAppend(a *Aggregation) {
+func (t *transition) beginAppend(a *Aggregation) {
 	if a.History == "" {
 		return
 	}
@@ -134,7 +134,7 @@ func (t *change) beginAppend(a *Aggregation) {
 
 // endAppend moves the head to the root of a released append. A history whose first append has ended
 // in another way is removed.
-func (t *change) endAppend(a *Aggregation) {
+func (t *transition) endAppend(a *Aggregation) {
 	h, exists := t.History(a.Tenant, a.History)
 	if !exists {
 		return
@@ -168,7 +168,7 @@ func (c *RemoveHistory) serialize(w *wire.Coder) {
 	w.Text(&c.Name, MaxHistoryNameBytes, "history")
 }
 
-func (c *RemoveHistory) apply(t *change) *fault.Error {
+func (c *RemoveHistory) apply(t *transition) *fault.Error {
 	h, exists := t.History(c.Tenant, c.Name)
 	if !exists {
 		return NoHistory(c.Tenant, c.Name)
@@ -200,7 +200,7 @@ func (c *RewindHistory) serialize(w *wire.Coder) {
 	w.Fixed(c.To[:], "head")
 }
 
-func (c *RewindHistory) apply(t *change) *fault.Error {
+func (c *RewindHistory) apply(t *transition) *fault.Error {
 	h, exists := t.History(c.Tenant, c.Name)
 	if !exists {
 		return NoHistory(c.Tenant, c.Name)

@@ -81,7 +81,7 @@ func (c *Contain) serialize(w *wire.Coder) {
 	w.Text(&c.Reason, maxReasonBytes, "reason")
 }
 
-func (c *Contain) apply(t *change) *fault.Error {
+func (c *Contain) apply(t *transition) *fault.Error {
 	old := t.incidents[c.ID]
 	switch {
 	case c.ID == "":
@@ -110,7 +110,7 @@ func (c *Contain) apply(t *change) *fault.Error {
 }
 
 // evictIncidentIfFull forgets the oldest incident that is over, if there are too many.
-func (t *change) evictIncidentIfFull() bool {
+func (t *transition) evictIncidentIfFull() bool {
 	if len(t.incidents) < maxIncidents {
 		return true
 	}
@@ -126,9 +126,9 @@ func (t *change) evictIncidentIfFull() bool {
 	return oldest != nil
 }
 
-func (t *change) setIncident(i *Incident) {
+func (t *transition) setIncident(i *Incident) {
 	t.incidents[i.ID] = i
-	t.event(Event{Kind: IncidentsChanged})
+	t.emit(Event{Kind: IncidentsChanged})
 }
 
 // RecordCheck keeps what verifying the proofs in doubt again has shown.
@@ -145,7 +145,7 @@ func (c *RecordCheck) serialize(w *wire.Coder) {
 	c.Check.serialize(w)
 }
 
-func (c *RecordCheck) apply(t *change) *fault.Error {
+func (c *RecordCheck) apply(t *transition) *fault.Error {
 	old := t.incidents[c.ID]
 	if old == nil {
 		return fault.New(fault.CodeNoEntry, "incident %q does not exist", c.ID)
@@ -174,7 +174,7 @@ func (*LiftIncident) kind() kind { return kindLiftIncident }
 
 func (c *LiftIncident) serialize(w *wire.Coder) { w.Text(&c.ID, maxNameBytes, "incident") }
 
-func (c *LiftIncident) apply(t *change) *fault.Error {
+func (c *LiftIncident) apply(t *transition) *fault.Error {
 	old := t.incidents[c.ID]
 	if old == nil {
 		return fault.New(fault.CodeNoEntry, "incident %q does not exist", c.ID)

@@ -39,7 +39,7 @@ type SetIssuer struct {
 
 func (*SetIssuer) kind() kind { return kindSetIssuer }
 
-func (c *SetIssuer) apply(t *change) *fault.Error {
+func (c *SetIssuer) apply(t *transition) *fault.Error {
 	if len(c.Chain) == 0 || len(c.Roots) == 0 {
 		return fault.New(fault.CodeField, "issuer chain, roots: must not be empty")
 	}

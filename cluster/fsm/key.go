@@ -79,7 +79,7 @@ func (c *PutKey) serialize(w *wire.Coder) {
 	w.Text(&c.Build, maxBuildBytes, "build")
 }
 
-func (c *PutKey) apply(t *change) *fault.Error {
+func (c *PutKey) apply(t *transition) *fault.Error {
 	if c.Family == "" || c.Variant == "" || c.Profile == "" || c.Hash == "" {
 		return fault.New(fault.CodeField, "key %s: family, variant, profile and hash must not be empty", c.VariantID)
 	}
@@ -121,7 +121,7 @@ func (c *PutKey) apply(t *change) *fault.Error {
 		Build: c.Build, PutMS: t.nowMS,
 	}
 	t.keys[c.VariantID] = append(slices.Clone(list), k)
-	t.event(Event{Kind: KeysChanged})
+	t.emit(Event{Kind: KeysChanged})
 	return nil
 }
 
@@ -142,7 +142,7 @@ func (c *RotateKeys) serialize(w *wire.Coder) {
 	w.Millis(&c.GraceUntilMS, "grace until")
 }
 
-func (c *RotateKeys) apply(t *change) *fault.Error {
+func (c *RotateKeys) apply(t *transition) *fault.Error {
 	f := t.families[c.Family]
 	switch {
 	case f == nil, t.isRegistered(VariantID{Family: c.Family}):
@@ -171,7 +171,7 @@ func (c *RotateKeys) apply(t *change) *fault.Error {
 		}
 		t.keys[id] = list
 	}
-	t.event(Event{Kind: KeysChanged})
+	t.emit(Event{Kind: KeysChanged})
 	return nil
 }
 
@@ -189,7 +189,7 @@ func (c *FreezeFamily) serialize(w *wire.Coder) {
 	w.Text(&c.Reason, maxReasonBytes, "reason")
 }
 
-func (c *FreezeFamily) apply(t *change) *fault.Error {
+func (c *FreezeFamily) apply(t *transition) *fault.Error {
 	next := Family{Name: c.Family, Epoch: 1}
 	if f := t.families[c.Family]; f != nil {
 		next = *f
@@ -203,7 +203,7 @@ func (c *FreezeFamily) apply(t *change) *fault.Error {
 	}
 	next.Frozen, next.Reason, next.FrozenMS = true, c.Reason, t.nowMS
 	t.families[c.Family] = &next
-	t.event(Event{Kind: KeysChanged})
+	t.emit(Event{Kind: KeysChanged})
 	return nil
 }
 
@@ -217,7 +217,7 @@ func (*UnfreezeFamily) kind() kind { return kindUnfreezeFamily }
 
 func (c *UnfreezeFamily) serialize(w *wire.Coder) { w.Text(&c.Family, maxNameBytes, "family") }
 
-func (c *UnfreezeFamily) apply(t *change) *fault.Error {
+func (c *UnfreezeFamily) apply(t *transition) *fault.Error {
 	f := t.families[c.Family]
 	if f == nil {
 		return fault.New(fault.CodeNoEntry, "family %q is not known to the cluster", c.Family)
@@ -228,7 +228,7 @@ func (c *UnfreezeFamily) apply(t *change) *fault.Error {
 	next := *f
 	next.Frozen, next.Reason, next.FrozenMS = false, "", 0
 	t.families[c.Family] = &next
-	t.event(Event{Kind: KeysChanged})
+	t.emit(Event{Kind: KeysChanged})
 	return nil
 }
 

@@ -42,7 +42,7 @@ func (c *SpendLeaf) serialize(w *wire.Coder) {
 	w.U32(&c.Leaf, "leaf")
 }
 
-func (c *SpendLeaf) apply(t *change) *fault.Error {
+func (c *SpendLeaf) apply(t *transition) *fault.Error {
 	v := t.validators[c.ID]
 	if v == nil {
 		return fault.New(fault.CodeNoEntry, "validator %s is not registered", c.ID)
@@ -69,6 +69,6 @@ func (c *SpendLeaf) apply(t *change) *fault.Error {
 		return fault.New(fault.CodeNoEntry, "validator %s has not registered this key", c.ID)
 	}
 	t.validators[c.ID] = next
-	t.event(Event{Kind: ValidatorsChanged})
+	t.emit(Event{Kind: ValidatorsChanged})
 	return nil
 }

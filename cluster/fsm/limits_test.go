@@ -67,8 +67,8 @@ func TestFinishedJobsAreLimited(t *testing.T) {
 	l.must(t, cancel("a", "1"))
 	l.must(t, cancel("a", "0"))
 	r := l.must(t, cancel("a", "2"))
-	if _, ok := l.s.Job(job(1)); ok || l.s.Counters().Finished != 2 || len(r.Changes) != 2 || r.Changes[1].Kind != JobForgotten {
-		t.Errorf("the oldest was not forgotten: %+v", r.Changes)
+	if _, ok := l.s.Job(job(1)); ok || l.s.Counters().Finished != 2 || len(r.Events) != 2 || r.Events[1].Kind != JobForgotten {
+		t.Errorf("the oldest was not forgotten: %+v", r.Events)
 	}
 }
 
@@ -140,7 +140,7 @@ func TestTablesAreLimited(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			l := newLab()
 			c.fill(l.s)
-			if r := l.do(c.next); !fault.Is(r.Err, fault.CodeTooBig) || len(r.Changes) > 0 {
+			if r := l.do(c.next); !fault.Is(r.Err, fault.CodeTooBig) || len(r.Events) > 0 {
 				t.Errorf("%v, want %s", r.Err, fault.CodeTooBig)
 			}
 		})

@@ -48,7 +48,7 @@ func (m *Machine) Apply(index uint64, data []byte) any {
 		return Result{Err: &Unreadable{index, unreadable}}
 	}
 	result := Apply(m.state, index, c)
-	m.publish(result.Changes)
+	m.publish(result.Events)
 	return result
 }
 

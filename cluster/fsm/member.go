@@ -117,10 +117,10 @@ func (c *PutMember) serialize(w *wire.Coder) {
 	w.Text(&c.Version, maxBuildBytes, "version")
 }
 
-func (c *PutMember) apply(t *change) *fault.Error { return t.putMember(c, "") }
+func (c *PutMember) apply(t *transition) *fault.Error { return t.putMember(c, "") }
 
 // putMember applies a PutMember. A newcomer enters the given pool; a member stays in its own.
-func (t *change) putMember(c *PutMember, pool string) *fault.Error {
+func (t *transition) putMember(c *PutMember, pool string) *fault.Error {
 	if t.revoked[c.NodeID] != nil {
 		return fault.New(fault.CodeRevoked, "node %s is not a member", c.NodeID)
 	}
@@ -155,7 +155,7 @@ func (t *change) putMember(c *PutMember, pool string) *fault.Error {
 	t.result.TrustChanged = old == nil || old.Role != next.Role || old.Tenant != next.Tenant
 	if old == nil || !next.equal(old) {
 		t.members[c.NodeID] = next
-		t.event(Event{Kind: MembersChanged})
+		t.emit(Event{Kind: MembersChanged})
 	}
 	return nil
 }
@@ -166,7 +166,7 @@ type UpdateMember struct{ PutMember }
 
 func (*UpdateMember) kind() kind { return kindUpdateMember }
 
-func (c *UpdateMember) apply(t *change) *fault.Error {
+func (c *UpdateMember) apply(t *transition) *fault.Error {
 	if t.members[c.NodeID] == nil {
 		return nil
 	}
@@ -214,7 +214,7 @@ func (*RemoveMember) kind() kind { return kindRemoveMember }
 
 func (c *RemoveMember) serialize(w *wire.Coder) { w.Fixed(c.NodeID[:], "node") }
 
-func (c *RemoveMember) apply(t *change) *fault.Error {
+func (c *RemoveMember) apply(t *transition) *fault.Error {
 	m := t.members[c.NodeID]
 	switch {
 	case t.revoked[c.NodeID] != nil:
@@ -230,12 +230,12 @@ func (c *RemoveMember) apply(t *change) *fault.Error {
 	return nil
 }
 
-func (t *change) removeMember(m *Member) {
+func (t *transition) removeMember(m *Member) {
 	delete(t.members, m.ID)
 	t.dropApprovals(m.ID)
 	t.revoked[m.ID] = &Revocation{ID: m.ID, Name: m.Name, By: t.actor, AtMS: t.nowMS}
 	t.result.TrustChanged = true
-	t.event(Event{Kind: MembersChanged})
+	t.emit(Event{Kind: MembersChanged})
 	if t.inForce() >= 4 {
 		t.dropOrphanedTokens()
 	}
@@ -258,7 +258,7 @@ func (c *Drain) serialize(w *wire.Coder) {
 	w.Bool(&c.Draining, "draining")
 }
 
-func (c *Drain) apply(t *change) *fault.Error {
+func (c *Drain) apply(t *transition) *fault.Error {
 	return t.editMember(c.NodeID, func(m *Member) *fault.Error {
 		m.Draining = c.Draining
 		return nil
@@ -279,7 +279,7 @@ func (c *AnnounceVersion) serialize(w *wire.Coder) {
 	w.U32(&c.CommandVersion, "command version")
 }
 
-func (c *AnnounceVersion) apply(t *change) *fault.Error {
+func (c *AnnounceVersion) apply(t *transition) *fault.Error {
 	return t.editMember(c.NodeID, func(m *Member) *fault.Error {
 		m.CommandVersion = c.CommandVersion
 		return nil
@@ -303,7 +303,7 @@ func (c *AuditAnchor) serialize(w *wire.Coder) {
 	w.Fixed(c.Head[:], "head")
 }
 
-func (c *AuditAnchor) apply(t *change) *fault.Error {
+func (c *AuditAnchor) apply(t *transition) *fault.Error {
 	return t.editMember(c.NodeID, func(m *Member) *fault.Error {
 		switch {
 		case c.Sequence == m.AuditSequence && c.Head == m.AuditHead:
@@ -317,7 +317,7 @@ func (c *AuditAnchor) apply(t *change) *fault.Error {
 }
 
 // editMember replaces a member's record if the edit changes it.
-func (t *change) editMember(id NodeID, edit func(*Member) *fault.Error) *fault.Error {
+func (t *transition) editMember(id NodeID, edit func(*Member) *fault.Error) *fault.Error {
 	old := t.members[id]
 	if old == nil {
 		return fault.New(fault.CodeNoMember, "node %s is not a member", id)
@@ -328,7 +328,7 @@ func (t *change) editMember(id NodeID, edit func(*Member) *fault.Error) *fault.E
 	}
 	if !next.equal(old) {
 		t.members[id] = &next
-		t.event(Event{Kind: MembersChanged})
+		t.emit(Event{Kind: MembersChanged})
 	}
 	return nil
 }

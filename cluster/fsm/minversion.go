@@ -20,13 +20,13 @@ func (*SetMinVersion) kind() kind { return kindSetMinVersion }
 
 func (c *SetMinVersion) serialize(w *wire.Coder) { w.U32(&c.Version, "circuit version") }
 
-func (c *SetMinVersion) apply(t *change) *fault.Error {
+func (c *SetMinVersion) apply(t *transition) *fault.Error {
 	if c.Version == 0 {
 		return fault.New(fault.CodeField, "circuit version: must be at least 1")
 	}
 	if c.Version != t.MinCircuitVersion() {
 		t.minVersion = c.Version
-		t.event(Event{Kind: ConfigurationChanged})
+		t.emit(Event{Kind: ConfigurationChanged})
 	}
 	return nil
 }

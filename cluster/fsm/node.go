@@ -20,7 +20,7 @@ func (v VariantID) IsAggregate() bool { return v.Family == AggregateFamily }
 
 // isAggregate is IsAggregate for the rules of commands. Earlier log versions treat the name like that
 // of any other family.
-func (t *change) isAggregate(v VariantID) bool {
+func (t *transition) isAggregate(v VariantID) bool {
 	return v.IsAggregate() && t.inForce() >= AggregatesVersion
 }
 
@@ -98,7 +98,7 @@ func (c *SubmitNode) serialize(w *wire.Coder) {
 	c.Demand.serialize(w)
 }
 
-func (c *SubmitNode) apply(t *change) *fault.Error {
+func (c *SubmitNode) apply(t *transition) *fault.Error {
 	a, err := t.liveAggregation(c.Aggregation, c.AcceptIndex)
 	if err != nil {
 		return err
@@ -113,19 +113,19 @@ func (c *SubmitNode) apply(t *change) *fault.Error {
 		return fault.New(fault.CodeNotReleased, "node %d of aggregation %s has another job, or a child that is not released", node+1, a.ID)
 	}
 	submit := SubmitJob{Tenant: a.Tenant, IdempotencyKey: AggregateFamily + ":" + id.String(), Statement: c.Statement, Demand: c.Demand}
-	old, err := submit.find(t, id)
+	old, err := submit.findJob(t, id)
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(t.AggregationHeld(a), submit.checkSpec(t, id), submit.checkSubscriptions(old)); err != nil {
+	if err := cmp.Or(t.AggregationHeld(a), submit.checkSpecNotQuarantined(t, id), submit.checkSubscriptions(old)); err != nil {
 		return err
 	}
-	if !submit.repeats(old) {
+	if !submit.isRepeat(old) {
 		var children []*Job
 		for _, place := range a.Nodes[node].Children {
 			children = append(children, t.jobs[a.JobAt(int(place))])
 		}
-		submit.enter(t, id, old, familiesOf(children))
+		submit.subscribeToJob(t, id, old, familiesOf(children))
 	}
 	next := *a
 	next.Jobs = slices.Clone(a.Jobs)

@@ -18,7 +18,7 @@ func (c *SetOperator) serialize(w *wire.Coder) {
 	w.Fixed(c.Operator[:], "operator")
 }
 
-func (c *SetOperator) apply(t *change) *fault.Error {
+func (c *SetOperator) apply(t *transition) *fault.Error {
 	return t.editMember(c.Voter, func(m *Member) *fault.Error {
 		if m.Role != RoleVoter {
 			return fault.New(fault.CodeNoMember, "%s is not a voter", m.Name)
@@ -44,7 +44,7 @@ func (c *RemoveVoter) serialize(w *wire.Coder) {
 	w.Bool(&c.KeepPoolTokens, "keep tokens")
 }
 
-func (c *RemoveVoter) apply(t *change) *fault.Error {
+func (c *RemoveVoter) apply(t *transition) *fault.Error {
 	if len(t.revoked)+2 > maxRevoked {
 		return fault.New(fault.CodeTooBig, "the limit of %d removed nodes is reached", maxRevoked)
 	}
@@ -62,7 +62,7 @@ func (c *RemoveVoter) apply(t *change) *fault.Error {
 	return nil
 }
 
-func (t *change) takeOverPoolTokens(from NodeID) {
+func (t *transition) takeOverPoolTokens(from NodeID) {
 	for id, k := range t.tokens { // any order
 		if creator, ok := k.Creator(); ok && creator == from && k.Pool != "" {
 			next := *k
@@ -70,5 +70,5 @@ func (t *change) takeOverPoolTokens(from NodeID) {
 			t.tokens[id] = &next
 		}
 	}
-	t.event(Event{Kind: TokensChanged})
+	t.emit(Event{Kind: TokensChanged})
 }

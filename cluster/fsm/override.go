@@ -60,7 +60,7 @@ func (c *OverrideSetting) serialize(w *wire.Coder) {
 	w.Bool(&c.Reset, "reset")
 }
 
-func (c *OverrideSetting) apply(t *change) *fault.Error {
+func (c *OverrideSetting) apply(t *transition) *fault.Error {
 	next := slices.DeleteFunc(t.Overrides(), func(o Override) bool { return o.Key == c.Key })
 	if !c.Reset {
 		next = append(next, Override{Key: c.Key, By: t.actor, AtMS: t.nowMS})
@@ -73,11 +73,11 @@ func (c *OverrideSetting) apply(t *change) *fault.Error {
 		return err
 	}
 	t.overrides = next
-	t.event(Event{Kind: ConfigurationChanged})
+	t.emit(Event{Kind: ConfigurationChanged})
 	return nil
 }
 
-func (c *OverrideSetting) store(t *change) *fault.Error {
+func (c *OverrideSetting) store(t *transition) *fault.Error {
 	next, isField := t.config.With(c.Key, c.Value)
 	if !isField {
 		return t.putSettings(c.Setting)

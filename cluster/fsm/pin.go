@@ -41,14 +41,14 @@ func (s *State) replaceAggregation(id AggregationID, next *Aggregation) {
 	}
 }
 
-func (t *change) setAggregation(a *Aggregation) {
+func (t *transition) setAggregation(a *Aggregation) {
 	t.replaceAggregation(a.ID, a)
-	t.event(Event{Kind: AggregationChanged, Aggregation: a.ID, State: a.State})
+	t.emit(Event{Kind: AggregationChanged, Aggregation: a.ID, State: a.State})
 }
 
-func (t *change) forgetAggregation(a *Aggregation) {
+func (t *transition) forgetAggregation(a *Aggregation) {
 	t.replaceAggregation(a.ID, nil)
-	t.event(Event{Kind: AggregationForgotten, Aggregation: a.ID, State: a.State})
+	t.emit(Event{Kind: AggregationForgotten, Aggregation: a.ID, State: a.State})
 }
 
 func (h *History) pinHeads(s *State, delta int) {
@@ -70,9 +70,9 @@ func (s *State) replaceHistory(key historyKey, next *History) {
 	}
 }
 
-func (t *change) setHistory(key historyKey, next *History) {
+func (t *transition) setHistory(key historyKey, next *History) {
 	t.replaceHistory(key, next)
-	t.event(Event{Kind: HistoriesChanged})
+	t.emit(Event{Kind: HistoriesChanged})
 }
 
 // NeededProofs lists the released jobs without which a live aggregation or a history cannot continue,

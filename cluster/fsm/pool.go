@@ -33,7 +33,7 @@ func (c *CreatePoolToken) serialize(w *wire.Coder) {
 	w.Millis(&c.ExpiresMS, "expires")
 }
 
-func (c *CreatePoolToken) apply(t *change) *fault.Error {
+func (c *CreatePoolToken) apply(t *transition) *fault.Error {
 	switch {
 	case c.Pool == "":
 		return fault.New(fault.CodeField, "pool: must not be empty")
@@ -67,9 +67,9 @@ func (c *JoinPool) serialize(w *wire.Coder) {
 	w.Text(&c.Version, maxBuildBytes, "version")
 }
 
-func (c *JoinPool) apply(t *change) *fault.Error {
+func (c *JoinPool) apply(t *transition) *fault.Error {
 	id := NodeIDOf(c.PublicKey)
-	k, err := t.UsableToken(c.Token, c.SecretHash, id, t.saidMS)
+	k, err := t.UsableToken(c.Token, c.SecretHash, id, t.commandTimeMS)
 	if err != nil {
 		return err
 	}
@@ -133,7 +133,7 @@ func (c *RetireWorkers) serialize(w *wire.Coder) {
 	wire.List(w, &c.Workers, MaxRetired, "workers", func(id *NodeID) { w.Fixed(id[:], "worker") })
 }
 
-func (c *RetireWorkers) apply(t *change) *fault.Error {
+func (c *RetireWorkers) apply(t *transition) *fault.Error {
 	before := len(t.members)
 	for _, id := range c.Workers {
 		m := t.members[id]
@@ -148,14 +148,14 @@ func (c *RetireWorkers) apply(t *change) *fault.Error {
 	}
 	if len(t.members) < before {
 		t.result.TrustChanged = true
-		t.event(Event{Kind: MembersChanged})
+		t.emit(Event{Kind: MembersChanged})
 	}
 	return nil
 }
 
 // forgetQuarantineOf removes the entries about a pool worker and its devices, which would
 // otherwise apply to the next machine with the same name. It reports whether there were any.
-func (t *change) forgetQuarantineOf(worker NodeID) (found bool) {
+func (t *transition) forgetQuarantineOf(worker NodeID) (found bool) {
 	for key, q := range t.quarantine {
 		if q.Node == worker && (q.Kind == QuarantinedDevice || q.Kind == QuarantinedNode) {
 			delete(t.quarantine, key)
@@ -163,7 +163,7 @@ func (t *change) forgetQuarantineOf(worker NodeID) (found bool) {
 		}
 	}
 	if found {
-		t.event(Event{Kind: QuarantineChanged})
+		t.emit(Event{Kind: QuarantineChanged})
 	}
 	return found
 }

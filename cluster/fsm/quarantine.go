@@ -97,7 +97,7 @@ func (c *QuarantineSpec) serialize(w *wire.Coder) {
 	w.Text(&c.Reason, maxReasonBytes, "reason")
 }
 
-func (c *QuarantineSpec) apply(t *change) *fault.Error {
+func (c *QuarantineSpec) apply(t *transition) *fault.Error {
 	if c.Tenant == "" {
 		return fault.New(fault.CodeField, "tenant: must not be empty")
 	}
@@ -110,11 +110,11 @@ func (c *QuarantineSpec) apply(t *change) *fault.Error {
 	if t.quarantine[key] == nil {
 		t.evictOldestQuarantine(c.Tenant)
 	}
-	if err := t.quarantined(&Quarantine{Kind: QuarantinedSpec, Subject: key.subject, Tenant: c.Tenant, Reason: c.Reason}); err != nil {
+	if err := t.addQuarantine(&Quarantine{Kind: QuarantinedSpec, Subject: key.subject, Tenant: c.Tenant, Reason: c.Reason}); err != nil {
 		return err
 	}
 	if j != nil {
-		t.withdraw(j, WithdrawnByQuarantine, c.Reason, func(s Subscription) bool { return s.Tenant == c.Tenant })
+		t.withdrawSubscriptions(j, WithdrawnByQuarantine, c.Reason, func(s Subscription) bool { return s.Tenant == c.Tenant })
 		t.result.Job = t.jobs[id].clone()
 	}
 	return nil
@@ -136,11 +136,11 @@ func (c *QuarantineDevice) serialize(w *wire.Coder) {
 	w.Text(&c.Reason, maxReasonBytes, "reason")
 }
 
-func (c *QuarantineDevice) apply(t *change) *fault.Error {
+func (c *QuarantineDevice) apply(t *transition) *fault.Error {
 	if c.Device == "" {
 		return fault.New(fault.CodeField, "device: must not be empty")
 	}
-	return t.quarantined(&Quarantine{Kind: QuarantinedDevice, Subject: c.Device, Node: c.Node, Reason: c.Reason})
+	return t.addQuarantine(&Quarantine{Kind: QuarantinedDevice, Subject: c.Device, Node: c.Node, Reason: c.Reason})
 }
 
 // gpuQuarantineVersion is the first version whose leaders understand the quarantine of a GPU by its UUID.
@@ -169,8 +169,8 @@ func (c *QuarantineNode) serialize(w *wire.Coder) {
 	w.Text(&c.Reason, maxReasonBytes, "reason")
 }
 
-func (c *QuarantineNode) apply(t *change) *fault.Error {
-	return t.quarantined(&Quarantine{Kind: QuarantinedNode, Subject: c.Node.String(), Node: c.Node, Reason: c.Reason})
+func (c *QuarantineNode) apply(t *transition) *fault.Error {
+	return t.addQuarantine(&Quarantine{Kind: QuarantinedNode, Subject: c.Node.String(), Node: c.Node, Reason: c.Reason})
 }
 
 // CloseIntake refuses new subscriptions of a tenant until then.
@@ -189,7 +189,7 @@ func (c *CloseIntake) serialize(w *wire.Coder) {
 	w.Text(&c.Reason, maxReasonBytes, "reason")
 }
 
-func (c *CloseIntake) apply(t *change) *fault.Error {
+func (c *CloseIntake) apply(t *transition) *fault.Error {
 	switch {
 	case c.Tenant == "":
 		return fault.New(fault.CodeField, "tenant: must not be empty")
@@ -199,7 +199,7 @@ func (c *CloseIntake) apply(t *change) *fault.Error {
 	if q := t.quarantine[tenantKey(c.Tenant)]; q != nil && q.UntilMS < c.UntilMS {
 		delete(t.quarantine, q.key()) // the longer one replaces it
 	}
-	return t.quarantined(&Quarantine{Kind: ClosedTenant, Subject: c.Tenant, Reason: c.Reason, UntilMS: c.UntilMS})
+	return t.addQuarantine(&Quarantine{Kind: ClosedTenant, Subject: c.Tenant, Reason: c.Reason, UntilMS: c.UntilMS})
 }
 
 // LiftQuarantine removes an entry.
@@ -218,20 +218,20 @@ func (c *LiftQuarantine) serialize(w *wire.Coder) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 }
 
-func (c *LiftQuarantine) apply(t *change) *fault.Error {
+func (c *LiftQuarantine) apply(t *transition) *fault.Error {
 	k := quarantineKey{c.Kind, c.Subject, c.Tenant}
 	if t.quarantine[k] == nil {
 		return fault.New(fault.CodeNoEntry, "%s %q is not quarantined", c.Kind, c.Subject)
 	}
 	delete(t.quarantine, k)
-	t.event(Event{Kind: QuarantineChanged})
+	t.emit(Event{Kind: QuarantineChanged})
 	return nil
 }
 
 // evictOldestQuarantine forgets the oldest quarantined spec of a tenant that has too many, so that a
 // tenant can fill only its own part of the list. Under dual control what operators add neither makes
 // room nor is forgotten: that would be a way to lift an entry alone.
-func (t *change) evictOldestQuarantine(tenant string) {
+func (t *transition) evictOldestQuarantine(tenant string) {
 	exempt := func(actor string) bool {
 		return len(t.control.Approvers) > 0 && strings.HasPrefix(actor, "rpp://"+t.cluster+"/operator/")
 	}
@@ -253,8 +253,8 @@ func (t *change) evictOldestQuarantine(tenant string) {
 	}
 }
 
-// quarantined adds an entry. One that exists stays as it is.
-func (t *change) quarantined(q *Quarantine) *fault.Error {
+// addQuarantine adds an entry. One that exists stays as it is.
+func (t *transition) addQuarantine(q *Quarantine) *fault.Error {
 	if t.quarantine[q.key()] != nil {
 		return nil
 	}
@@ -263,6 +263,6 @@ func (t *change) quarantined(q *Quarantine) *fault.Error {
 	}
 	q.By, q.AtMS, q.Index = t.actor, t.nowMS, t.applied
 	t.quarantine[q.key()] = q
-	t.event(Event{Kind: QuarantineChanged})
+	t.emit(Event{Kind: QuarantineChanged})
 	return nil
 }

@@ -180,8 +180,8 @@ func TestRandomLogs(t *testing.T) {
 			before := body(l.s)
 			c := draw(t, l)
 			r := l.do(c)
-			if changed := body(l.s) != before; changed != (len(r.Changes) > 0) || changed && r.Err != nil {
-				t.Fatalf("%T: changed %v, events %v, error %v", c, changed, r.Changes, r.Err)
+			if changed := body(l.s) != before; changed != (len(r.Events) > 0) || changed && r.Err != nil {
+				t.Fatalf("%T: changed %v, events %v, error %v", c, changed, r.Events, r.Err)
 			}
 			if r.Err != nil && fault.KindOf(fault.Of(r.Err).Code) == fault.Internal {
 				t.Fatalf("%T: %v", c, r.Err)

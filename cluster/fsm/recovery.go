@@ -67,7 +67,7 @@ func (s *State) Recover(opts RecoveryOptions) (*RecoveryResult, *fault.Error) {
 	for id, v := range s.validators {
 		s.validators[id] = v.exhausted()
 	}
-	t := &change{State: s, actor: opts.Actor}
+	t := &transition{State: s, actor: opts.Actor}
 	out := &RecoveryResult{OperatorsKnown: s.CommandVersion() >= IssuerVersion}
 	out.Removed, out.Operators = s.votersAndTheirOperators()
 	leaving := out.Removed
@@ -143,7 +143,7 @@ func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool)
 		}
 		next := *j
 		next.Code, next.Reason = fault.CodeLost, cause+", and the "+missing+" is gone"
-		s.transitionOutsideLog().finish(j, &next, Failed)
+		s.transitionOutsideLog().finishJob(j, &next, Failed)
 		lost.Unfinished = append(lost.Unfinished, j.clone())
 	}
 	for j := range s.ended.jobs() {
@@ -161,7 +161,7 @@ func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool)
 		lost.MissingProof[i] = next.clone()
 	}
 	for _, j := range lost.MissingProof {
-		s.transitionOutsideLog().jobEnded(j)
+		s.transitionOutsideLog().propagateJobEnd(j)
 	}
 	s.failLostAggregations(cause)
 	return lost
@@ -192,9 +192,9 @@ func (s *State) failLostAggregations(cause string) {
 // transitionOutsideLog returns a change that can end jobs of a backup without a log entry. A job ends at a
 // later index than it was accepted at, so the index may advance by one. That is safe: installing
 // the backup takes an index of its own.
-func (s *State) transitionOutsideLog() *change {
+func (s *State) transitionOutsideLog() *transition {
 	if live := s.live.entries; len(live) > 0 {
 		s.applied = max(s.applied, live[len(live)-1].index+1)
 	}
-	return &change{State: s}
+	return &transition{State: s}
 }

@@ -45,7 +45,7 @@ func (*RecordRoots) kind() kind { return kindRecordRoots }
 
 func (c *RecordRoots) serialize(w *wire.Coder) { serializeRoots(w, &c.Roots) }
 
-func (c *RecordRoots) apply(t *change) *fault.Error {
+func (c *RecordRoots) apply(t *transition) *fault.Error {
 	if len(c.Roots) == 0 {
 		return fault.New(fault.CodeField, "roots: must not be empty")
 	}
@@ -64,7 +64,7 @@ func (*RevokeStranger) kind() kind { return kindRevokeStranger }
 
 func (c *RevokeStranger) serialize(w *wire.Coder) { w.Fixed(c.NodeID[:], "node") }
 
-func (c *RevokeStranger) apply(t *change) *fault.Error {
+func (c *RevokeStranger) apply(t *transition) *fault.Error {
 	switch {
 	case t.revoked[c.NodeID] != nil:
 		return nil
@@ -76,6 +76,6 @@ func (c *RevokeStranger) apply(t *change) *fault.Error {
 	t.revoked[c.NodeID] = &Revocation{ID: c.NodeID, Name: "unknown-" + c.NodeID.String()[:16], By: t.actor, AtMS: t.nowMS}
 	t.dropOrphanedTokens()
 	t.result.TrustChanged = true
-	t.event(Event{Kind: MembersChanged})
+	t.emit(Event{Kind: MembersChanged})
 	return nil
 }

@@ -35,12 +35,12 @@ func (c *PutCircuit) serialize(w *wire.Coder) {
 // AdmitCircuit returns the error with which the command would be refused now. The leader asks
 // before it stores the blobs.
 func (s *State) AdmitCircuit(c *PutCircuit) *fault.Error {
-	_, err := c.plan(s)
+	_, err := c.planEvictions(s)
 	return err
 }
 
-// plan returns the circuits that must be evicted.
-func (c *PutCircuit) plan(s *State) ([]*Circuit, *fault.Error) {
+// planEvictions returns the circuits that must be evicted.
+func (c *PutCircuit) planEvictions(s *State) ([]*Circuit, *fault.Error) {
 	if err := s.CircuitsEnabled(); err != nil {
 		return nil, err
 	}
@@ -63,8 +63,8 @@ func (c *PutCircuit) plan(s *State) ([]*Circuit, *fault.Error) {
 	return s.circuitsToEvict(key, c.QuotaBytes())
 }
 
-func (c *PutCircuit) apply(t *change) *fault.Error {
-	evicted, err := c.plan(t.State)
+func (c *PutCircuit) apply(t *transition) *fault.Error {
+	evicted, err := c.planEvictions(t.State)
 	if err != nil {
 		return err
 	}
@@ -75,7 +75,7 @@ func (c *PutCircuit) apply(t *change) *fault.Error {
 	old := t.circuits[key]
 	if t.result.Existing = old != nil && old.CircuitBlobs == c.CircuitBlobs; !t.result.Existing {
 		t.circuits[key] = &Circuit{Tenant: c.Tenant, Name: c.Name, CircuitBlobs: c.CircuitBlobs, RegisteredMS: t.nowMS, LastUsedMS: t.nowMS, Index: t.applied}
-		t.event(Event{Kind: CircuitsChanged})
+		t.emit(Event{Kind: CircuitsChanged})
 	}
 	registered := *t.circuits[key]
 	t.result.Circuit = &registered
@@ -97,7 +97,7 @@ func (c *RenameCircuit) serialize(w *wire.Coder) {
 	w.Fixed(c.Fingerprint[:], "fingerprint")
 }
 
-func (c *RenameCircuit) apply(t *change) *fault.Error {
+func (c *RenameCircuit) apply(t *transition) *fault.Error {
 	next, ok := t.Circuit(c.Tenant, c.Fingerprint)
 	if !ok {
 		return NoCircuit(c.Tenant, c.Fingerprint)
@@ -106,7 +106,7 @@ func (c *RenameCircuit) apply(t *change) *fault.Error {
 		next.Name = c.Name
 		stored := next
 		t.circuits[next.key()] = &stored
-		t.event(Event{Kind: CircuitsChanged})
+		t.emit(Event{Kind: CircuitsChanged})
 	}
 	t.result.Circuit, t.result.Existing = &next, true
 	return nil
@@ -127,7 +127,7 @@ func (c *DropCircuit) serialize(w *wire.Coder) {
 	w.Fixed(c.Fingerprint[:], "fingerprint")
 }
 
-func (c *DropCircuit) apply(t *change) *fault.Error {
+func (c *DropCircuit) apply(t *transition) *fault.Error {
 	key := circuitKey{c.Tenant, c.Fingerprint}
 	if t.circuits[key] == nil {
 		return NoCircuit(c.Tenant, c.Fingerprint)
@@ -139,7 +139,7 @@ func (c *DropCircuit) apply(t *change) *fault.Error {
 		return err // an incident may have to recheck the proofs
 	}
 	if t.removeCircuits(t.circuits[key]) {
-		t.event(Event{Kind: CircuitsChanged})
+		t.emit(Event{Kind: CircuitsChanged})
 	}
 	return nil
 }
@@ -147,7 +147,7 @@ func (c *DropCircuit) apply(t *change) *fault.Error {
 // removeCircuits forgets circuits that have no live job, and reports whether it has done so. Their finished jobs go
 // first, because a voter could not verify their proofs without them. If there are more of these than one command may
 // forget, the oldest go, the circuits stay, and the result is Partial.
-func (t *change) removeCircuits(circuits ...*Circuit) bool {
+func (t *transition) removeCircuits(circuits ...*Circuit) bool {
 	keys, count := map[circuitKey]bool{}, 0
 	for _, c := range circuits {
 		keys[c.key()] = true
@@ -163,7 +163,7 @@ func (t *change) removeCircuits(circuits ...*Circuit) bool {
 		}
 	}
 	for _, j := range oldest {
-		t.discard(j, j.Owner())
+		t.discardJob(j, j.Owner())
 	}
 	if t.result.Partial = count > maxForgotten; t.result.Partial {
 		return false
@@ -181,15 +181,15 @@ func (s *State) checkIdle(key circuitKey) *fault.Error {
 	return nil
 }
 
-// useCircuit records that a job of a registered circuit was submitted.
-func (t *change) useCircuit(tenant string, fingerprint Digest) {
+// markCircuitUsed records that a job of a registered circuit was submitted.
+func (t *transition) markCircuitUsed(tenant string, fingerprint Digest) {
 	next := *t.circuits[circuitKey{tenant, fingerprint}]
 	next.LastUsedMS = max(next.LastUsedMS, t.nowMS)
 	t.circuits[next.key()] = &next
 }
 
 // expireCircuits forgets the circuits that have no jobs and were not used for CircuitLifetime.
-func (t *change) expireCircuits() {
+func (t *transition) expireCircuits() {
 	before := len(t.circuits)
 	for key, c := range t.circuits {
 		if c.LastUsedMS+CircuitLifetime.Milliseconds() <= t.nowMS && t.ofCircuit[key].none() {
@@ -198,6 +198,6 @@ func (t *change) expireCircuits() {
 	}
 	if n := before - len(t.circuits); n > 0 {
 		t.result.Expired += n
-		t.event(Event{Kind: CircuitsChanged})
+		t.emit(Event{Kind: CircuitsChanged})
 	}
 }

@@ -56,7 +56,7 @@ func (r *Release) serialize(w *wire.Coder) {
 	})
 }
 
-func (c *ReleaseJob) apply(t *change) *fault.Error {
+func (c *ReleaseJob) apply(t *transition) *fault.Error {
 	j := t.jobs[c.Job]
 	switch {
 	case j == nil:
@@ -93,7 +93,7 @@ func (c *ReleaseJob) apply(t *change) *fault.Error {
 	}
 	next := *j
 	next.Release = release
-	t.finish(j, &next, Released)
+	t.finishJob(j, &next, Released)
 	t.result.Job = next.clone()
 	return nil
 }

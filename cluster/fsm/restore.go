@@ -142,11 +142,11 @@ func (s *State) mergeQuarantine(present *State) {
 		for _, sub := range live.Subscriptions {
 			q := cmp.Or(s.quarantine[witnessKey(live.WitnessDigest)], s.quarantine[specKey(sub.Tenant, live.ID)])
 			if j := s.jobs[live.ID]; q != nil && j != nil && j.Live() {
-				s.transitionOutsideLog().withdraw(j, WithdrawnByQuarantine, q.Reason, func(x Subscription) bool { return x.Tenant == sub.Tenant })
+				s.transitionOutsideLog().withdrawSubscriptions(j, WithdrawnByQuarantine, q.Reason, func(x Subscription) bool { return x.Tenant == sub.Tenant })
 			}
 		}
 	}
 	if len(s.LiveAggregations()) > 0 {
-		s.transitionOutsideLog().failTainted()
+		s.transitionOutsideLog().failQuarantinedAggregations()
 	}
 }

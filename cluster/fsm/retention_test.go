@@ -117,7 +117,7 @@ func TestOnlyFetchedProofsAreOfferedForDeletion(t *testing.T) {
 	if got := l.s.FetchedJobs("a"); !slices.Equal(got, []JobID{job(0), job(3)}) {
 		t.Errorf("the tenant may delete %v", got)
 	}
-	if r := l.must(t, fetched(0)); len(r.Changes) > 0 {
+	if r := l.must(t, fetched(0)); len(r.Events) > 0 {
 		t.Error("a second download changes the job")
 	}
 }
@@ -295,8 +295,8 @@ func TestStoredSettingsAreLimited(t *testing.T) {
 	for i := range maxSettings {
 		all.Settings = append(all.Settings, Setting{Key: fmt.Sprint(i)})
 	}
-	if first, again := l.must(t, all), l.must(t, all); len(first.Changes) != 1 || len(again.Changes) != 0 {
-		t.Errorf("storing the settings twice gives the events %v and %v", first.Changes, again.Changes)
+	if first, again := l.must(t, all), l.must(t, all); len(first.Events) != 1 || len(again.Events) != 0 {
+		t.Errorf("storing the settings twice gives the events %v and %v", first.Events, again.Events)
 	}
 	l.refuses(t, &PutSettings{Settings: []Setting{{Key: "another"}}}, fault.CodeTooBig)
 }
@@ -308,7 +308,7 @@ func TestUnusedCircuitIsKeptForExactlyItsLifetime(t *testing.T) {
 	l.moveTo(t, l.nowMS)
 	for circuit := 1; circuit <= 2; circuit++ {
 		l.nowMS++
-		if r := l.must(t, &Expire{}); r.Expired != 1 || len(r.Changes) != 1 || l.has("a", circuit) {
+		if r := l.must(t, &Expire{}); r.Expired != 1 || len(r.Events) != 1 || l.has("a", circuit) {
 			t.Errorf("when circuit %d expires, the result is %+v", circuit, r)
 		}
 	}

@@ -34,8 +34,8 @@ func (*Rewind) kind() kind { return kindRewind }
 
 func (*Rewind) serialize(*wire.Coder) {}
 
-func (c *Rewind) apply(t *change) *fault.Error {
-	r := rewinding{change: t, toMS: max(c.NowMS, 1)}
+func (c *Rewind) apply(t *transition) *fault.Error {
+	r := rewinding{transition: t, toMS: max(c.NowMS, 1)}
 	if r.toMS >= t.nowMS {
 		return nil
 	}
@@ -52,7 +52,7 @@ func (c *Rewind) apply(t *change) *fault.Error {
 // rewinding is a change that sets the clock back. Records are replaced, never modified, because
 // snapshots in progress share them. The order of the maps does not matter.
 type rewinding struct {
-	*change
+	*transition
 	toMS int64
 }
 
@@ -67,7 +67,7 @@ func (r rewinding) tokens() {
 			r.State.tokens[id] = &next
 		}
 	}
-	r.event(Event{Kind: TokensChanged})
+	r.emit(Event{Kind: TokensChanged})
 }
 
 func (r rewinding) keys() {
@@ -82,7 +82,7 @@ func (r rewinding) keys() {
 		}
 		r.State.keys[id] = list
 	}
-	r.event(Event{Kind: KeysChanged})
+	r.emit(Event{Kind: KeysChanged})
 }
 
 func (r rewinding) intakes() {
@@ -93,7 +93,7 @@ func (r rewinding) intakes() {
 			r.quarantine[key] = &next
 		}
 	}
-	r.event(Event{Kind: QuarantineChanged})
+	r.emit(Event{Kind: QuarantineChanged})
 }
 
 func (r rewinding) requests() {

@@ -62,11 +62,11 @@ func (*PutSettings) kind() kind { return kindPutSettings }
 
 func (c *PutSettings) serialize(w *wire.Coder) { serializeSettings(w, &c.Settings) }
 
-func (c *PutSettings) apply(t *change) *fault.Error {
+func (c *PutSettings) apply(t *transition) *fault.Error {
 	return t.putSettings(slices.DeleteFunc(slices.Clone(c.Settings), func(s Setting) bool { return t.Overridden(s.Key) })...)
 }
 
-func (t *change) putSettings(list ...Setting) *fault.Error {
+func (t *transition) putSettings(list ...Setting) *fault.Error {
 	next := t.Settings()
 	for _, setting := range list {
 		if at, found := slices.BinarySearchFunc(next, setting, compareSettings); found {
@@ -80,7 +80,7 @@ func (t *change) putSettings(list ...Setting) *fault.Error {
 	}
 	if !slices.Equal(next, t.clusterSettings) {
 		t.clusterSettings = next
-		t.event(Event{Kind: ConfigurationChanged})
+		t.emit(Event{Kind: ConfigurationChanged})
 	}
 	return nil
 }

@@ -132,9 +132,9 @@ func (s *State) Discarded() []Discarded {
 	return slices.DeleteFunc(slices.Clone(s.discarded), func(d Discarded) bool { return d.AtMS+discardMS <= s.nowMS })
 }
 
-// discard forgets a finished job of a tenant early.
-func (t *change) discard(j *Job, tenant string) {
-	t.forget(j)
+// discardJob forgets a finished job of a tenant early.
+func (t *transition) discardJob(j *Job, tenant string) {
+	t.forgetJob(j)
 	for len(t.discarded) > 0 && (t.discarded[0].AtMS+discardMS <= t.nowMS || len(t.discarded) >= MaxFinishedJobs) {
 		t.discarded = t.discarded[1:]
 	}
@@ -163,7 +163,7 @@ func (c *DeleteJobs) serialize(w *wire.Coder) {
 	wire.List(w, &c.Jobs, MaxDeleted, "jobs", func(id *JobID) { w.Fixed(id[:], "job") })
 }
 
-func (c *DeleteJobs) apply(t *change) *fault.Error {
+func (c *DeleteJobs) apply(t *transition) *fault.Error {
 	for _, id := range c.Jobs {
 		if err := t.checkDeletable(c.Tenant, id); err != nil {
 			return err
@@ -178,11 +178,11 @@ func (c *DeleteJobs) apply(t *change) *fault.Error {
 		next := *j
 		next.Subscriptions = slices.DeleteFunc(slices.Clone(j.Subscriptions), func(s Subscription) bool { return s.Tenant == c.Tenant })
 		if len(next.Subscriptions) == 0 {
-			t.discard(j, c.Tenant)
+			t.discardJob(j, c.Tenant)
 			continue
 		}
 		t.replace(j, &next)
-		t.event(Event{Kind: JobChanged, Job: id, State: j.State})
+		t.emit(Event{Kind: JobChanged, Job: id, State: j.State})
 	}
 	return nil
 }

@@ -72,17 +72,17 @@ func (s *State) AdmitJob(c *SubmitJob, nowMS int64) *fault.Error {
 	if err := s.Allows(c); err != nil {
 		return err
 	}
-	then := *s
-	then.nowMS = max(s.nowMS, nowMS)
-	t, id := &change{State: &then}, JobIDOf(c.Spec)
-	old, err := c.find(t, id)
-	if err != nil || c.repeats(old) {
+	atTime := *s
+	atTime.nowMS = max(s.nowMS, nowMS)
+	t, id := &transition{State: &atTime}, JobIDOf(c.Spec)
+	old, err := c.findJob(t, id)
+	if err != nil || c.isRepeat(old) {
 		return err
 	}
 	return c.admit(t, id, old)
 }
 
-func (c *SubmitJob) apply(t *change) *fault.Error {
+func (c *SubmitJob) apply(t *transition) *fault.Error {
 	switch {
 	case c.Tenant == "" || c.IdempotencyKey == "":
 		return fault.New(fault.CodeField, "tenant, idempotency key: must not be empty")
@@ -90,14 +90,14 @@ func (c *SubmitJob) apply(t *change) *fault.Error {
 		return fault.New(fault.CodeField, "spec: must not be empty")
 	}
 	id := JobIDOf(c.Spec)
-	old, err := c.find(t, id)
+	old, err := c.findJob(t, id)
 	if err != nil {
 		return err
 	}
 	// A repeated submit finds its job whatever has been closed since.
-	if c.repeats(old) {
+	if c.isRepeat(old) {
 		if old.Fetched { // The tenant wants the proof again, so the job must protect its circuit again.
-			old = c.enter(t, id, old, nil)
+			old = c.subscribeToJob(t, id, old, nil)
 		}
 		t.result.Job, t.result.Existing = old.clone(), true
 		return nil
@@ -109,12 +109,12 @@ func (c *SubmitJob) apply(t *change) *fault.Error {
 	if t.isAggregate(c.VariantID) {
 		families = importedFamilies()
 	}
-	t.result.Job, t.result.Existing = c.enter(t, id, old, families).clone(), old != nil
+	t.result.Job, t.result.Existing = c.subscribeToJob(t, id, old, families).clone(), old != nil
 	return nil
 }
 
-// find returns the job that has the command's spec, or nil.
-func (c *SubmitJob) find(t *change, id JobID) (*Job, *fault.Error) {
+// findJob returns the job that has the command's spec, or nil.
+func (c *SubmitJob) findJob(t *transition, id JobID) (*Job, *fault.Error) {
 	if known, ok := t.byKey[subscriptionKey{c.Tenant, c.IdempotencyKey}]; ok && known != id {
 		return nil, fault.New(fault.CodeIdemKey, "idempotency key %q of tenant %s is already used for job %s", c.IdempotencyKey, c.Tenant, known)
 	}
@@ -125,19 +125,19 @@ func (c *SubmitJob) find(t *change, id JobID) (*Job, *fault.Error) {
 	return old, nil
 }
 
-// repeats reports whether a live or released job already has the command's subscription.
-func (c *SubmitJob) repeats(old *Job) bool {
+// isRepeat reports whether a live or released job already has the command's subscription.
+func (c *SubmitJob) isRepeat(old *Job) bool {
 	return old != nil && (old.Live() || old.State == Released) && old.hasActiveSubscription(c.Tenant, c.IdempotencyKey)
 }
 
-// enter adds the subscription, and creates or revives its job if necessary.
-func (c *SubmitJob) enter(t *change, id JobID, old *Job, families []string) *Job {
+// subscribeToJob adds the subscription, and creates or revives its job if necessary.
+func (c *SubmitJob) subscribeToJob(t *transition, id JobID, old *Job, families []string) *Job {
 	var j Job
 	switch {
 	case old == nil:
 		j = Job{ID: id, Statement: c.Statement, Demand: c.Demand, Families: families}
 		j.Spec = bytes.Clone(c.Spec)
-		t.accept(&j)
+		t.acceptJob(&j)
 		t.totals.Accepted++
 	case old.Live(), old.State == Released:
 		j = *old
@@ -149,25 +149,25 @@ func (c *SubmitJob) enter(t *change, id JobID, old *Job, families []string) *Job
 		if extra := len(j.Endings) - maxEndings; extra > 0 {
 			j.Endings = j.Endings[extra:]
 		}
-		t.accept(&j)
+		t.acceptJob(&j)
 		t.totals.Revived++
 	}
 	if t.isRegistered(c.VariantID) { // a registered circuit has no epochs
-		t.useCircuit(c.Tenant, c.Fingerprint)
+		t.markCircuitUsed(c.Tenant, c.Fingerprint)
 	} else if t.inForce() >= 2 && j.Live() && !t.isAggregate(c.VariantID) { // also one that was under way: it is wanted in this epoch
 		j.Epoch = t.epochOf(c.VariantID, c.Fingerprint)
 	}
-	if !c.repeats(old) {
+	if !c.isRepeat(old) {
 		t.countSubmission(&j, old, c.Tenant)
 	}
 	j.subscribe(Subscription{Tenant: c.Tenant, Key: c.IdempotencyKey, SinceMS: t.nowMS, Urgency: c.Urgency})
 	t.replace(old, &j)
-	t.event(Event{Kind: JobChanged, Job: id, State: j.State})
+	t.emit(Event{Kind: JobChanged, Job: id, State: j.State})
 	return &j
 }
 
 // countSubmission adds a job to its tenant's usage, unless the tenant already has it under another key.
-func (t *change) countSubmission(j, old *Job, tenant string) {
+func (t *transition) countSubmission(j, old *Job, tenant string) {
 	if old != nil && old.State == j.State && old.Wanted(tenant) {
 		return
 	}
@@ -175,12 +175,12 @@ func (t *change) countSubmission(j, old *Job, tenant string) {
 	if j.State == Released {
 		used.Proofs, used.ProofBytes = 1, j.Release.ProofBytes
 	}
-	t.use(tenant, used)
+	t.recordUsage(tenant, used)
 }
 
 // admit decides whether a subscription that does not exist yet may.
-func (c *SubmitJob) admit(t *change, id JobID, old *Job) *fault.Error {
-	if err := c.checkSpec(t, id); err != nil {
+func (c *SubmitJob) admit(t *transition, id JobID, old *Job) *fault.Error {
+	if err := c.checkSpecNotQuarantined(t, id); err != nil {
 		return err
 	}
 	if err := t.checkIntakeOpen(c.Tenant); err != nil {
@@ -199,15 +199,15 @@ func (c *SubmitJob) admit(t *change, id JobID, old *Job) *fault.Error {
 	if becomesLive && t.count[Accepted] >= int(t.config.LiveJobsMax) {
 		return fault.New(fault.CodeQueueFull, "%d jobs are already waiting or running", t.count[Accepted])
 	}
-	counts := becomesLive || old.Live() && !old.Wanted(c.Tenant)
-	if counts && t.tenants[c.Tenant] >= int(t.JobsLimit(c.Tenant)) {
+	countsAgainstQuota := becomesLive || old.Live() && !old.Wanted(c.Tenant)
+	if countsAgainstQuota && t.tenants[c.Tenant] >= int(t.JobsLimit(c.Tenant)) {
 		return fault.New(fault.CodeTenantQuota, "%d jobs of tenant %s are already waiting or running", t.tenants[c.Tenant], c.Tenant)
 	}
 	return c.checkSubscriptions(old)
 }
 
-// checkSpec refuses a spec that is quarantined for the tenant.
-func (c *SubmitJob) checkSpec(t *change, id JobID) *fault.Error {
+// checkSpecNotQuarantined refuses a spec that is quarantined for the tenant.
+func (c *SubmitJob) checkSpecNotQuarantined(t *transition, id JobID) *fault.Error {
 	if q := t.quarantine[specKey(c.Tenant, id)]; q != nil {
 		return fault.New(fault.CodeQuarantined, "spec %s of tenant %s: %s", id, c.Tenant, q.Reason)
 	}
@@ -244,7 +244,7 @@ func (s *State) checkIntakeOpen(tenant string) *fault.Error {
 
 // checkCircuit decides whether the tenant may use the job's circuit: a family's with a current key,
 // or a circuit that the tenant has registered. An import needs only that no family is frozen.
-func (c *SubmitJob) checkCircuit(t *change, old *Job) *fault.Error {
+func (c *SubmitJob) checkCircuit(t *transition, old *Job) *fault.Error {
 	if t.isAggregate(c.VariantID) {
 		if c.IsNode() || old != nil && old.IsNode() {
 			return fault.New(fault.CodeField, "family: only an aggregation can submit a node")
@@ -270,8 +270,8 @@ func (p *Statement) equal(q *Statement) bool {
 		p.Fingerprint == q.Fingerprint && p.WitnessDigest == q.WitnessDigest && p.Attached == q.Attached
 }
 
-// accept makes a job live.
-func (t *change) accept(j *Job) {
+// acceptJob makes a job live.
+func (t *transition) acceptJob(j *Job) {
 	j.State = Accepted
 	j.AcceptedMS, j.AcceptIndex = t.nowMS, t.applied
 	j.FinishedMS, j.FinishIndex = 0, 0

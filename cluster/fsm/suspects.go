@@ -39,7 +39,7 @@ func (c *SuspectWorkers) serialize(w *wire.Coder) {
 	c.Suspects.serialize(w)
 }
 
-func (c *SuspectWorkers) apply(t *change) *fault.Error {
+func (c *SuspectWorkers) apply(t *transition) *fault.Error {
 	j := t.jobs[c.Job]
 	if j == nil {
 		return fault.New(fault.CodeNoJob, "job %s does not exist", c.Job)
@@ -50,6 +50,6 @@ func (c *SuspectWorkers) apply(t *change) *fault.Error {
 	next := *j
 	next.Suspects = c.Suspects.clone()
 	t.replace(j, &next)
-	t.event(Event{Kind: JobChanged, Job: j.ID, State: j.State})
+	t.emit(Event{Kind: JobChanged, Job: j.ID, State: j.State})
 	return nil
 }

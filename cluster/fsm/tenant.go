@@ -129,7 +129,7 @@ func (s *State) SoleTenant(tenant string) bool {
 	return true
 }
 
-func (t *change) putTenant(next Tenant) *fault.Error {
+func (t *transition) putTenant(next Tenant) *fault.Error {
 	switch {
 	case next.Name == "":
 		return fault.New(fault.CodeField, "tenant: must not be empty")
@@ -142,7 +142,7 @@ func (t *change) putTenant(next Tenant) *fault.Error {
 	default:
 		t.settings[next.Name] = &next
 	}
-	t.event(Event{Kind: TenantsChanged})
+	t.emit(Event{Kind: TenantsChanged})
 	return nil
 }
 
@@ -169,7 +169,7 @@ func (c *SetTenant) serialize(w *wire.Coder) {
 	c.TenantLimits.serialize(w)
 }
 
-func (c *SetTenant) apply(t *change) *fault.Error {
+func (c *SetTenant) apply(t *transition) *fault.Error {
 	if err := c.check(); err != nil {
 		return err
 	}
@@ -194,7 +194,7 @@ func (c *SuspendTenant) serialize(w *wire.Coder) {
 	w.Bool(&c.Resume, "resume")
 }
 
-func (c *SuspendTenant) apply(t *change) *fault.Error {
+func (c *SuspendTenant) apply(t *transition) *fault.Error {
 	next := t.Tenant(c.Name)
 	switch {
 	case c.Name == DefaultTenant:
@@ -220,16 +220,16 @@ func (*CancelTenantJobs) kind() kind { return kindCancelTenantJobs }
 
 func (c *CancelTenantJobs) serialize(w *wire.Coder) { w.Text(&c.Tenant, maxNameBytes, "tenant") }
 
-func (c *CancelTenantJobs) apply(t *change) *fault.Error {
+func (c *CancelTenantJobs) apply(t *transition) *fault.Error {
 	before := t.tenants[c.Tenant]
-	for _, was := range t.LiveAggregations() {
-		if a := t.aggregations[was.ID]; was.Tenant == c.Tenant && a != nil && a.Live() {
+	for _, listed := range t.LiveAggregations() {
+		if a := t.aggregations[listed.ID]; listed.Tenant == c.Tenant && a != nil && a.Live() {
 			t.endAggregation(*a, Cancelled)
 		}
 	}
-	for _, was := range t.liveRecords() {
-		if j := t.jobs[was.ID]; j != nil && j.Live() && j.Wanted(c.Tenant) && before-t.tenants[c.Tenant] < maxForgotten {
-			t.withdraw(j, WithdrawnByCancel, "", func(s Subscription) bool { return s.Tenant == c.Tenant })
+	for _, listed := range t.liveRecords() {
+		if j := t.jobs[listed.ID]; j != nil && j.Live() && j.Wanted(c.Tenant) && before-t.tenants[c.Tenant] < maxForgotten {
+			t.withdrawSubscriptions(j, WithdrawnByCancel, "", func(s Subscription) bool { return s.Tenant == c.Tenant })
 		}
 	}
 	t.result.Count, t.result.Partial = before-t.tenants[c.Tenant], t.tenants[c.Tenant] > 0

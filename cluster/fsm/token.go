@@ -59,11 +59,11 @@ func (c *CreateToken) serialize(w *wire.Coder) {
 	w.Millis(&c.ExpiresMS, "expires")
 }
 
-func (c *CreateToken) apply(t *change) *fault.Error {
+func (c *CreateToken) apply(t *transition) *fault.Error {
 	return t.addToken(&Token{ID: c.ID, SecretHash: c.SecretHash, Role: c.Role, Tenant: c.Tenant, ExpiresMS: c.ExpiresMS})
 }
 
-func (t *change) addToken(k *Token) *fault.Error {
+func (t *transition) addToken(k *Token) *fault.Error {
 	if old := t.tokens[k.ID]; old != nil {
 		if old.SecretHash == k.SecretHash && old.Role == k.Role && old.Tenant == k.Tenant && old.Pool == k.Pool && old.Limit == k.Limit {
 			return nil
@@ -84,7 +84,7 @@ func (t *change) addToken(k *Token) *fault.Error {
 		return fault.New(fault.CodeRevoked, "the creator of the token was removed from the cluster")
 	}
 	t.tokens[k.ID] = k
-	t.event(Event{Kind: TokensChanged})
+	t.emit(Event{Kind: TokensChanged})
 	return nil
 }
 
@@ -106,11 +106,11 @@ func (s *State) Orphaned(k Token) bool {
 }
 
 // dropOrphanedTokens removes the tokens whose creators were removed.
-func (t *change) dropOrphanedTokens() {
+func (t *transition) dropOrphanedTokens() {
 	before := len(t.tokens)
 	maps.DeleteFunc(t.tokens, func(_ string, k *Token) bool { return t.Orphaned(*k) })
 	if len(t.tokens) < before {
-		t.event(Event{Kind: TokensChanged})
+		t.emit(Event{Kind: TokensChanged})
 	}
 }
 
@@ -155,8 +155,8 @@ func (c *SpendToken) serialize(w *wire.Coder) {
 	w.Fixed(c.Node[:], "node")
 }
 
-func (c *SpendToken) apply(t *change) *fault.Error {
-	k, err := t.UsableToken(c.ID, c.SecretHash, c.Node, t.saidMS)
+func (c *SpendToken) apply(t *transition) *fault.Error {
+	k, err := t.UsableToken(c.ID, c.SecretHash, c.Node, t.commandTimeMS)
 	if err != nil {
 		return err
 	}
@@ -167,7 +167,7 @@ func (c *SpendToken) apply(t *change) *fault.Error {
 		k.Spent, k.SpentBy, k.SpentMS = true, c.Node, t.nowMS
 		stored := k
 		t.tokens[c.ID] = &stored
-		t.event(Event{Kind: TokensChanged})
+		t.emit(Event{Kind: TokensChanged})
 	}
 	t.result.Token = &k
 	return nil
@@ -183,11 +183,11 @@ func (*RevokeToken) kind() kind { return kindRevokeToken }
 
 func (c *RevokeToken) serialize(w *wire.Coder) { w.Text(&c.ID, maxKeyBytes, "token") }
 
-func (c *RevokeToken) apply(t *change) *fault.Error {
+func (c *RevokeToken) apply(t *transition) *fault.Error {
 	if t.tokens[c.ID] == nil {
 		return fault.New(fault.CodeNoEntry, "token %s does not exist", c.ID)
 	}
 	delete(t.tokens, c.ID)
-	t.event(Event{Kind: TokensChanged})
+	t.emit(Event{Kind: TokensChanged})
 	return nil
 }

@@ -113,7 +113,7 @@ func (s *State) DeadlinePassed(nowMS int64) bool {
 }
 
 // expireDeadlines ends the subscriptions whose deadline has passed, for a bounded number of jobs.
-func (t *change) expireDeadlines() {
+func (t *transition) expireDeadlines() {
 	var due []*Job
 	for id, ms := range t.deadlines {
 		if ms <= t.nowMS {
@@ -121,9 +121,9 @@ func (t *change) expireDeadlines() {
 		}
 	}
 	slices.SortFunc(due, compareJobs)
-	for _, was := range due[:min(len(due), maxForgotten)] {
-		if j := t.jobs[was.ID]; j != nil && j.Live() {
-			t.withdraw(j, WithdrawnByDeadline, "", func(s Subscription) bool { return s.DeadlineMS != 0 && s.DeadlineMS <= t.nowMS })
+	for _, listed := range due[:min(len(due), maxForgotten)] {
+		if j := t.jobs[listed.ID]; j != nil && j.Live() {
+			t.withdrawSubscriptions(j, WithdrawnByDeadline, "", func(s Subscription) bool { return s.DeadlineMS != 0 && s.DeadlineMS <= t.nowMS })
 			t.result.Expired++
 		}
 	}

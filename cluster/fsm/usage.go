@@ -78,8 +78,8 @@ func (s *State) UsageTotals() map[string]Amounts {
 	return totals
 }
 
-// use adds to what a tenant has used in the present hour.
-func (t *change) use(tenant string, more Amounts) {
+// recordUsage adds to what a tenant has used in the present hour.
+func (t *transition) recordUsage(tenant string, more Amounts) {
 	if t.inForce() >= TenantsVersion {
 		t.addUsage(usageKey{tenant, t.nowMS - t.nowMS%hourMS}, more)
 	}
@@ -102,7 +102,7 @@ func (s *State) addUsage(key usageKey, more Amounts) {
 }
 
 // expireUsage merges old periods into longer periods.
-func (t *change) expireUsage() {
+func (t *transition) expireUsage() {
 	mergedStart := func(startMS int64) int64 {
 		switch day := startMS - startMS%dayMS; {
 		case day+dayMS+DailyUsage.Milliseconds() <= t.nowMS:
@@ -124,7 +124,7 @@ func (t *change) expireUsage() {
 		t.addUsage(usageKey{u.Tenant, mergedStart(u.StartMS)}, u.Amounts)
 	}
 	if len(old) > 0 {
-		t.event(Event{Kind: UsageChanged})
+		t.emit(Event{Kind: UsageChanged})
 	}
 }
 
@@ -151,7 +151,7 @@ func (c *RecordUsage) serialize(w *wire.Coder) {
 	})
 }
 
-func (c *RecordUsage) apply(t *change) *fault.Error {
+func (c *RecordUsage) apply(t *transition) *fault.Error {
 	if slices.ContainsFunc(c.Times, func(d DeviceTime) bool { return d.Tenant == "" }) {
 		return fault.New(fault.CodeField, "tenant: must not be empty")
 	}
@@ -160,8 +160,8 @@ func (c *RecordUsage) apply(t *change) *fault.Error {
 	}
 	t.usageBatch = c.Batch
 	for _, d := range c.Times {
-		t.use(d.Tenant, Amounts{DeviceMS: d.MS})
+		t.recordUsage(d.Tenant, Amounts{DeviceMS: d.MS})
 	}
-	t.event(Event{Kind: UsageChanged})
+	t.emit(Event{Kind: UsageChanged})
 	return nil
 }

@@ -78,7 +78,7 @@ func (c *RegisterValidator) serialize(w *wire.Coder) {
 	w.U64(&c.Epoch, "epoch")
 }
 
-func (c *RegisterValidator) apply(t *change) *fault.Error {
+func (c *RegisterValidator) apply(t *transition) *fault.Error {
 	next := &Validator{ID: c.ID}
 	if v := t.validators[c.ID]; v != nil {
 		next.Registrations = slices.Clone(v.Registrations)
@@ -117,7 +117,7 @@ func (c *RegisterValidator) apply(t *change) *fault.Error {
 		next.Registrations = next.Registrations[extra:]
 	}
 	t.validators[c.ID] = next
-	t.event(Event{Kind: ValidatorsChanged})
+	t.emit(Event{Kind: ValidatorsChanged})
 	return nil
 }
 
@@ -149,7 +149,7 @@ func (c *RevokeVRFRoot) serialize(w *wire.Coder) {
 	w.Text(&c.Reason, maxReasonBytes, "reason")
 }
 
-func (c *RevokeVRFRoot) apply(t *change) *fault.Error {
+func (c *RevokeVRFRoot) apply(t *transition) *fault.Error {
 	v := t.validators[c.ID]
 	if v == nil {
 		return fault.New(fault.CodeNoEntry, "validator %s is not registered", c.ID)
@@ -169,7 +169,7 @@ func (c *RevokeVRFRoot) apply(t *change) *fault.Error {
 	}
 	if changed {
 		t.validators[c.ID] = next
-		t.event(Event{Kind: ValidatorsChanged})
+		t.emit(Event{Kind: ValidatorsChanged})
 	}
 	return nil
 }

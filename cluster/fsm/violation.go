@@ -48,4 +48,4 @@ func (c *FailInvalid) serialize(w *wire.Coder) {
 	c.Violation.serialize(w)
 }
 
-func (c *FailInvalid) apply(t *change) *fault.Error { return c.fail(t, &c.Violation) }
+func (c *FailInvalid) apply(t *transition) *fault.Error { return c.fail(t, &c.Violation) }

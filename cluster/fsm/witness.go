@@ -24,25 +24,25 @@ func (c *QuarantineWitness) serialize(w *wire.Coder) {
 
 func witnessKey(d Digest) quarantineKey { return quarantineKey{QuarantinedWitness, d.String(), ""} }
 
-func (c *QuarantineWitness) apply(t *change) *fault.Error {
+func (c *QuarantineWitness) apply(t *transition) *fault.Error {
 	key := witnessKey(c.Witness)
 	if c.Lift {
 		if t.quarantine[key] == nil {
 			return fault.New(fault.CodeNoEntry, "witness %s is not quarantined", c.Witness)
 		}
 		delete(t.quarantine, key)
-		t.event(Event{Kind: QuarantineChanged})
+		t.emit(Event{Kind: QuarantineChanged})
 		return nil
 	}
-	if err := t.quarantined(&Quarantine{Kind: QuarantinedWitness, Subject: key.subject, Reason: c.Reason}); err != nil {
+	if err := t.addQuarantine(&Quarantine{Kind: QuarantinedWitness, Subject: key.subject, Reason: c.Reason}); err != nil {
 		return err
 	}
 	for _, j := range t.liveRecords() {
 		if j.WitnessDigest == c.Witness && !(t.isAggregate(j.VariantID) && j.IsNode()) {
-			t.withdraw(j, WithdrawnByQuarantine, c.Reason, func(Subscription) bool { return true })
+			t.withdrawSubscriptions(j, WithdrawnByQuarantine, c.Reason, func(Subscription) bool { return true })
 		}
 	}
-	t.failTainted()
+	t.failQuarantinedAggregations()
 	return nil
 }
 

@@ -142,7 +142,7 @@ func (r *rig) apply(c fsm.Command) error {
 	if result.Err != nil {
 		return result.Err
 	}
-	for _, e := range result.Changes {
+	for _, e := range result.Events {
 		if r.Term != nil && !r.deaf {
 			r.Changed(e)
 		}

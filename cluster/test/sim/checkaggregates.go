@@ -46,7 +46,7 @@ func (o *oracle) checkAggregates(v *voter, term uint64, c fsm.Command, r fsm.Res
 	w, seen := o.w, &o.aggregates
 	switch c := c.(type) {
 	case *fsm.SubmitAggregation:
-		if r.Err == nil && len(r.Changes) > 0 {
+		if r.Err == nil && len(r.Events) > 0 {
 			a := &liveAggregation{term: term}
 			for _, in := range c.Inputs {
 				a.jobs = append(a.jobs, in.Job)
@@ -58,7 +58,7 @@ func (o *oracle) checkAggregates(v *voter, term uint64, c fsm.Command, r fsm.Res
 	case *fsm.SubmitNode:
 		o.submittedNode(term, c, r)
 	}
-	for _, e := range r.Changes {
+	for _, e := range r.Events {
 		switch {
 		case e.Kind == fsm.AggregationChanged && e.State != fsm.Accepted:
 			o.aggregationEnded(v.state, e.Aggregation)
@@ -87,7 +87,7 @@ func (o *oracle) submittedNode(term uint64, c *fsm.SubmitNode, r fsm.Result) {
 			w.violate("node %x is submitted before its child %x is released", id[:4], child.id[:4])
 		}
 	}
-	if len(r.Changes) == 0 {
+	if len(r.Events) == 0 {
 		return
 	}
 	a.jobs = append(a.jobs, id)

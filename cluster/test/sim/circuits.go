@@ -192,7 +192,7 @@ func (o *oracle) checkForgotten(c fsm.Command, r fsm.Result) {
 	}
 	_, evicts := c.(*fsm.PutCircuit)
 	_, removes := c.(*fsm.DropCircuit)
-	for _, e := range r.Changes {
+	for _, e := range r.Events {
 		if e.Kind != fsm.JobForgotten {
 			continue
 		}

@@ -148,7 +148,7 @@ func (o *oracle) applied(v *voter, index uint64, e entry, c fsm.Command, r fsm.R
 			o.w.violate("%s: entry %d: %v", v.name, index, err)
 		}
 	}
-	for _, e := range r.Changes {
+	for _, e := range r.Events {
 		if e.Kind == fsm.QuarantineChanged {
 			o.w.hit(seenQuarantine)
 		}
@@ -175,7 +175,7 @@ func (o *oracle) judge(v *voter, index uint64, e entry, c fsm.Command, r fsm.Res
 			o.released(index, c)
 		}
 	case *fsm.FailJob:
-		if life := o.lives[hashOf(e.data)]; len(r.Changes) > 0 && life != 0 && life != r.Job.AcceptIndex {
+		if life := o.lives[hashOf(e.data)]; len(r.Events) > 0 && life != 0 && life != r.Job.AcceptIndex {
 			o.w.violate("%s: a verdict about an earlier life of job %x ends it", v.name, c.Job[:4])
 		}
 	case *fsm.CloseIntake:

@@ -318,7 +318,7 @@ func (o *oracle) checkMeasures(s *fsm.State, c fsm.Command, r fsm.Result) {
 		}
 	}
 	changed := false
-	for _, e := range r.Changes {
+	for _, e := range r.Events {
 		changed = changed || e.Kind == fsm.QuarantineChanged || e.Kind == fsm.MembersChanged
 		if e.Kind == fsm.JobChanged && e.State != fsm.Accepted {
 			o.w.spec(e.Job).ended = true

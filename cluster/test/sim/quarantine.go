@@ -57,7 +57,7 @@ func (s *watch) checkAccusation(r scheduler.Report, actions []scheduler.Action) 
 
 // checkCommand says that nothing quarantined is accepted or released.
 func (o *oracle) checkCommand(v *voter, c fsm.Command, r fsm.Result) {
-	if len(r.Changes) == 0 {
+	if len(r.Events) == 0 {
 		return
 	}
 	var job *spec

@@ -82,8 +82,8 @@ func (v *voter) apply(index uint64) {
 		delete(v.pending, index)
 		done(applied{result}, nil)
 	}
-	if v.term != nil && len(result.Changes) > 0 {
-		v.term.notify(result.Changes)
+	if v.term != nil && len(result.Events) > 0 {
+		v.term.notify(result.Events)
 	}
 	if v.compact > 0 && index >= v.log.base+v.compact {
 		v.snapshot()

@@ -52,7 +52,7 @@ func (ks *Service) RegisterValidator(ctx context.Context, caller api.Caller, req
 		if err != nil {
 			return nil, err
 		}
-		if revokes && len(done.Changes) > 0 { // A concurrent identical call may have performed this step first.
+		if revokes && len(done.Events) > 0 { // A concurrent identical call may have performed this step first.
 			resp.Revoked++
 		}
 	}

@@ -64,8 +64,8 @@ func (s *State) HistoriesWith(witness Digest) []History {
 	})
 }
 
-// failUnwanted fails the live aggregations of the tenants that have just withdrawn from a job.
-func (t *change) failUnwanted(before, after *Job) {
+// failWithdrawnAggregations fails the live aggregations of the tenants that have just withdrawn from a job.
+func (t *transition) failWithdrawnAggregations(before, after *Job) {
 	if t.inForce() < TenantsVersion || !t.pinned(after.ID) {
 		return
 	}
@@ -78,8 +78,8 @@ func (t *change) failUnwanted(before, after *Job) {
 	})
 }
 
-// failTainted fails the live aggregations that have a released input with a quarantined witness.
-func (t *change) failTainted() {
+// failQuarantinedAggregations fails the live aggregations that have a released input with a quarantined witness.
+func (t *transition) failQuarantinedAggregations() {
 	if t.inForce() < TenantsVersion {
 		return
 	}
@@ -95,9 +95,9 @@ func (t *change) failTainted() {
 }
 
 // failAggregations fails each live aggregation for which judge returns a culprit and an error.
-func (t *change) failAggregations(judge func(*Aggregation) (JobID, *fault.Error)) {
-	for _, was := range t.LiveAggregations() {
-		a := t.aggregations[was.ID] // The end of an earlier aggregation may have ended this aggregation.
+func (t *transition) failAggregations(judge func(*Aggregation) (JobID, *fault.Error)) {
+	for _, listed := range t.LiveAggregations() {
+		a := t.aggregations[listed.ID] // The end of an earlier aggregation may have ended this aggregation.
 		if a == nil || !a.Live() {
 			continue
 		}
