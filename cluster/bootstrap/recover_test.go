@@ -143,8 +143,8 @@ func checkRecovered(t *testing.T, data string, got *Recovered) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.AppliedIndex() != meta.Index || len(meta.Configuration.Servers) != 1 || s.CommandVersion() != fsm.CommandVersion {
-		t.Errorf("applied %d of %d, %d servers, version %d", s.AppliedIndex(), meta.Index, len(meta.Configuration.Servers), s.CommandVersion())
+	if s.AppliedIndex() != meta.Index || len(meta.Configuration.Servers) != 1 || s.LogVersion() != fsm.CommandVersion {
+		t.Errorf("applied %d of %d, %d servers, version %d", s.AppliedIndex(), meta.Index, len(meta.Configuration.Servers), s.LogVersion())
 	}
 	for _, m := range got.Removed {
 		if !s.Revoked(m.ID) {

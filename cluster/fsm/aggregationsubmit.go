@@ -31,7 +31,7 @@ func (c *SubmitAggregation) apply(t *transition) *fault.Error {
 	if err := cmp.Or(c.checkTree(), t.checkAggregationLimits(&c.Layout)); err != nil {
 		return err
 	}
-	if t.inForce() >= TenantsVersion {
+	if t.logVersion() >= TenantsVersion {
 		if err := t.checkWanted(&c.Layout); err != nil {
 			return err
 		}

@@ -52,7 +52,7 @@ func (t *transition) emit(e Event) {
 func Apply(s *State, index uint64, c Command) Result {
 	h := c.CommandHeader()
 	s.applied = index
-	if err := s.Allows(c); err != nil {
+	if err := s.CheckLogVersion(c); err != nil {
 		return Result{Err: err}
 	}
 	s.advanceClock(h.NowMS)

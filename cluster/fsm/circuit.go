@@ -25,7 +25,7 @@ func (v VariantID) IsRegistered() bool { return v.Family == RegisteredFamily }
 // isRegistered is IsRegistered for the rules of commands. Earlier log versions treat the name
 // like that of any other family.
 func (t *transition) isRegistered(v VariantID) bool {
-	return v.IsRegistered() && t.inForce() >= CircuitsVersion
+	return v.IsRegistered() && t.logVersion() >= CircuitsVersion
 }
 
 // CircuitBlobs names the stored parts of a registered circuit.
@@ -96,9 +96,9 @@ const LargeCircuitsVersion = 7
 
 const smallCircuitBytes = 64 << 20
 
-// VersionOfSize returns the log version that a node must know to hold these blobs. It is 0 if every release that
+// RequiredLogVersion returns the log version that a node must know to hold these blobs. It is 0 if every release that
 // has registered circuits can hold them.
-func (b CircuitBlobs) VersionOfSize() uint32 {
+func (b CircuitBlobs) RequiredLogVersion() uint32 {
 	switch {
 	case b.Pieces != "":
 		return HeavyVersion
@@ -109,10 +109,10 @@ func (b CircuitBlobs) VersionOfSize() uint32 {
 }
 
 // CheckSize refuses blobs that a voter might be unable to store, given the log version in force.
-func (b CircuitBlobs) CheckSize(inForce uint32) *fault.Error {
-	if version := b.VersionOfSize(); version > inForce {
+func (b CircuitBlobs) CheckSize(logVersion uint32) *fault.Error {
+	if version := b.RequiredLogVersion(); version > logVersion {
 		return fault.New(fault.CodeNotFinalised, "the cluster uses log version %d, but a definition of %d MiB requires version %d",
-			inForce, b.Bytes()>>20, version)
+			logVersion, b.Bytes()>>20, version)
 	}
 	return nil
 }

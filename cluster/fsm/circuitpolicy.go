@@ -50,7 +50,7 @@ func (s *State) CircuitPolicy() CircuitPolicy {
 
 // CircuitsEnabled returns an error unless tenants may register circuits and submit jobs for them.
 func (s *State) CircuitsEnabled() *fault.Error {
-	if v := s.CommandVersion(); v < CircuitsVersion {
+	if v := s.LogVersion(); v < CircuitsVersion {
 		return fault.New(fault.CodeNotFinalised, "the cluster uses log version %d, but registered circuits require version %d", v, CircuitsVersion)
 	}
 	if !s.policy.Enabled {

@@ -52,7 +52,7 @@ type clockJump struct {
 // clock therefore makes nothing expire, and does not stop the clock for later commands. A cluster that
 // was off for months has the right time again after its second command.
 func (s *State) advanceClock(nowMS int64) {
-	if s.CommandVersion() < 2 {
+	if s.LogVersion() < 2 {
 		s.nowMS = max(s.nowMS, nowMS)
 		return
 	}
@@ -71,5 +71,5 @@ func (s *State) advanceClock(nowMS int64) {
 // command may. If so, the proposer should first advance the clock with other commands, such as Expire.
 // Otherwise the records of the command would get the old time.
 func (s *State) Leaps(nowMS int64) bool {
-	return s.CommandVersion() >= 2 && s.nowMS != 0 && nowMS > s.nowMS+maxJumpMS
+	return s.LogVersion() >= 2 && s.nowMS != 0 && nowMS > s.nowMS+maxJumpMS
 }

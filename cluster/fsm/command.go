@@ -278,7 +278,7 @@ func Encode(c Command) ([]byte, error) {
 func Decode(b []byte) (Command, error) {
 	c, err := decode(b)
 	if f, ok := c.(*Finalise); ok && f.Version > CommandVersion {
-		return nil, f.checkSupported()
+		return nil, f.unsupportedError()
 	}
 	return c, err
 }

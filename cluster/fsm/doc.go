@@ -45,8 +45,8 @@
 // # Mixed versions
 //
 // A new kind of command, a new rule for an existing command, or a new field of the state requires
-// a new log version. State.Allows reports whether a command may be proposed. A rule checks
-// change.inForce, and a field is encoded only from its version on. Once every voter has announced
+// a new log version. State.CheckLogVersion reports whether a command may be proposed. A rule checks
+// change.logVersion, and a field is encoded only from its version on. Once every voter has announced
 // support for a version, an operator enables it with Finalise.
 //
 // docs/formats/command.md and docs/formats/snapshot.md describe the formats. The only goroutines

@@ -79,7 +79,7 @@ func (t *transition) expireKeys() {
 	for id, list := range t.keys {
 		kept := make([]*Key, 0, len(list))
 		for i, k := range list {
-			needed := t.inUse[k.Fingerprint] > 0 && t.inForce() < 2
+			needed := t.inUse[k.Fingerprint] > 0 && t.logVersion() < 2
 			if t.graceOver(k) && !needed && i < len(list)-1 {
 				expired++
 			} else {

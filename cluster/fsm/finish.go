@@ -78,7 +78,7 @@ func (c *FailJob) fail(t *transition, v *Violation) *fault.Error {
 		return fault.New(fault.CodeFinal, "job %s is %s", c.Job, j.State)
 	case c.Code == "":
 		return fault.New(fault.CodeField, "code: must not be empty")
-	case c.Code == fault.CodeKeyEpoch && t.inForce() >= 2 && t.checkEpochActive(j) == nil:
+	case c.Code == fault.CodeKeyEpoch && t.logVersion() >= 2 && t.checkEpochActive(j) == nil:
 		return fault.New(fault.CodeFinal, "job %s continues in key epoch %d", c.Job, j.Epoch)
 	}
 	next := *j
@@ -97,7 +97,7 @@ func (t *transition) withdrawSubscriptions(j *Job, status Interest, reason strin
 	for i, s := range next.Subscriptions {
 		if s.Interest == Active && match(s) {
 			next.Subscriptions[i].Interest, changed = status, true
-			if t.inForce() >= TenantsVersion {
+			if t.logVersion() >= TenantsVersion {
 				next.Subscriptions[i].EndedMS = max(t.nowMS, j.AcceptedMS)
 			}
 		}
@@ -151,7 +151,7 @@ func (t *transition) finishJob(old, next *Job, state JobState) {
 func (t *transition) trimFinished() {
 	limit := int(t.config.FinishedJobsMax)
 	excess := min(t.unpinnedFinished()-limit, maxForgotten)
-	if excess > 0 && t.inForce() >= TenantsVersion {
+	if excess > 0 && t.logVersion() >= TenantsVersion {
 		share := limit / len(t.space)
 		excess -= t.forgetOldest(excess+limit/trimBatches, func(j *Job) bool {
 			return !slices.ContainsFunc(j.Subscriptions, func(s Subscription) bool { return t.space[s.Tenant].jobs <= share })
@@ -168,7 +168,7 @@ func (t *transition) forgetOldest(count int, chosen func(*Job) bool) int {
 	var oldest []*Job
 	for j := range t.ended.jobs() {
 		// The end of one job can cancel many nodes, and the command's result still needs that job.
-		if len(oldest) >= min(count, maxForgotten) || j.FinishIndex == t.applied && t.inForce() >= AggregatesVersion {
+		if len(oldest) >= min(count, maxForgotten) || j.FinishIndex == t.applied && t.logVersion() >= AggregatesVersion {
 			break
 		}
 		if !t.pinned(j.ID) && chosen(j) {

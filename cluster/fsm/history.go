@@ -141,7 +141,7 @@ func (t *transition) endAppend(a *Aggregation) {
 	}
 	h.Appending = AggregationID{}
 	if a.State == Released {
-		if heads := h.Heads(); t.inForce() >= TenantsVersion {
+		if heads := h.Heads(); t.logVersion() >= TenantsVersion {
 			h.Earlier = heads[max(len(heads)-MaxEarlierHeads, 0):]
 		}
 		h.Head, h.Last, h.Appends, h.UpdatedMS = a.Root, a.ID, h.Appends+1, a.FinishedMS

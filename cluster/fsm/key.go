@@ -105,7 +105,7 @@ func (c *PutKey) apply(t *transition) *fault.Error {
 		}
 		return nil
 	}
-	if t.inForce() >= 2 {
+	if t.logVersion() >= 2 {
 		list = slices.DeleteFunc(slices.Clone(list), t.graceOver)
 	}
 	if len(list) >= maxEpochs {
@@ -163,7 +163,7 @@ func (c *RotateKeys) apply(t *transition) *fault.Error {
 		list = slices.Clone(list)
 		for i, k := range list {
 			// A shorter grace ends the earlier epochs with the former one.
-			if k.GraceUntilMS == 0 || k.GraceUntilMS > until && t.inForce() >= 2 {
+			if k.GraceUntilMS == 0 || k.GraceUntilMS > until && t.logVersion() >= 2 {
 				former := *k
 				former.GraceUntilMS = until
 				list[i] = &former

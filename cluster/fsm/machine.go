@@ -71,8 +71,8 @@ func (m *Machine) ready(index uint64, c Command) error {
 	if index <= m.state.applied {
 		return fmt.Errorf("%w: %d after %d", ErrOrder, index, m.state.applied)
 	}
-	if f, ok := c.(*Finalise); ok && f.Version > CommandVersion && m.state.Allows(f) == nil {
-		return fmt.Errorf("entry %d: %w", index, f.checkSupported())
+	if f, ok := c.(*Finalise); ok && f.Version > CommandVersion && m.state.CheckLogVersion(f) == nil {
+		return fmt.Errorf("entry %d: %w", index, f.unsupportedError())
 	}
 	return nil
 }

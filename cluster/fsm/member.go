@@ -133,9 +133,9 @@ func (t *transition) putMember(c *PutMember, pool string) *fault.Error {
 		return fault.New(fault.CodeField, "tenant: required for a validator, and not allowed for other roles")
 	case c.Role == RoleVoter && !isEd25519:
 		return fault.New(fault.CodeField, "public key: a voter needs an Ed25519 key")
-	case (old == nil || t.inForce() >= 2) && NodeIDOf(c.PublicKey) != c.NodeID:
+	case (old == nil || t.logVersion() >= 2) && NodeIDOf(c.PublicKey) != c.NodeID:
 		return fault.New(fault.CodeField, "public key: does not match the ID of node %s", c.NodeID)
-	case old != nil && old.Role != c.Role && t.inForce() >= 4:
+	case old != nil && old.Role != c.Role && t.logVersion() >= 4:
 		return fault.New(fault.CodeNameTaken, "the key belongs to the member %s, which is a %s", old.Name, old.Role)
 	case old == nil && !t.HasCapacityFor(c.Role):
 		return fault.New(fault.CodeTooBig, "the limit of %d members is reached: remove some members", maxMembers)
@@ -176,7 +176,7 @@ func (c *UpdateMember) apply(t *transition) *fault.Error {
 // HasCapacityFor reports whether one more member of a role fits. From version 4 on, workers are
 // counted apart from the other members, so that no fleet keeps a voter or a person out.
 func (s *State) HasCapacityFor(role Role) bool {
-	if s.CommandVersion() < 4 {
+	if s.LogVersion() < 4 {
 		return len(s.members) < maxMembers
 	}
 	workers := s.workerCount()
@@ -236,7 +236,7 @@ func (t *transition) removeMember(m *Member) {
 	t.revoked[m.ID] = &Revocation{ID: m.ID, Name: m.Name, By: t.actor, AtMS: t.nowMS}
 	t.result.TrustChanged = true
 	t.emit(Event{Kind: MembersChanged})
-	if t.inForce() >= 4 {
+	if t.logVersion() >= 4 {
 		t.dropOrphanedTokens()
 	}
 	if m.Pool != "" {

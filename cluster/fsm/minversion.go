@@ -7,7 +7,7 @@ import (
 
 // MinCircuitVersion is the version below which the cluster refuses superseded circuits.
 // It is 1, which refuses nothing, until an operator raises it.
-func (s *State) MinCircuitVersion() uint32 { return max(1, s.minVersion) }
+func (s *State) MinCircuitVersion() uint32 { return max(1, s.minCircuitVersion) }
 
 // SetMinVersion sets the minimum circuit version. The state machine only stores the minimum:
 // which versions are superseded depends on the release, so the nodes enforce it.
@@ -25,7 +25,7 @@ func (c *SetMinVersion) apply(t *transition) *fault.Error {
 		return fault.New(fault.CodeField, "circuit version: must be at least 1")
 	}
 	if c.Version != t.MinCircuitVersion() {
-		t.minVersion = c.Version
+		t.minCircuitVersion = c.Version
 		t.emit(Event{Kind: ConfigurationChanged})
 	}
 	return nil

@@ -9,7 +9,7 @@ import (
 
 func TestMinVersionNeedsItsLogVersion(t *testing.T) {
 	s := sampled(t, 3).s
-	if err := s.Allows(&SetMinVersion{Version: 2}); !fault.Is(err, fault.CodeNotFinalised) || s.MinCircuitVersion() != 1 {
+	if err := s.CheckLogVersion(&SetMinVersion{Version: 2}); !fault.Is(err, fault.CodeNotFinalised) || s.MinCircuitVersion() != 1 {
 		t.Errorf("%v, minimum %d", err, s.MinCircuitVersion())
 	}
 }

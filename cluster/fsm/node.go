@@ -21,7 +21,7 @@ func (v VariantID) IsAggregate() bool { return v.Family == AggregateFamily }
 // isAggregate is IsAggregate for the rules of commands. Earlier log versions treat the name like that
 // of any other family.
 func (t *transition) isAggregate(v VariantID) bool {
-	return v.IsAggregate() && t.inForce() >= AggregatesVersion
+	return v.IsAggregate() && t.logVersion() >= AggregatesVersion
 }
 
 // IsNode reports whether the statement is that of a node, which is proved from its children's proofs.
@@ -32,7 +32,7 @@ func (p *Statement) IsNode() bool { return p.IsAggregate() && p.WitnessBytes == 
 func (p *Statement) HasWitness() bool { return !p.Attached && !p.IsNode() }
 
 // AggregatesEnabled returns an error until the cluster uses the log version of aggregations.
-func (s *State) AggregatesEnabled() *fault.Error { return s.Allows(&SubmitAggregation{}) }
+func (s *State) AggregatesEnabled() *fault.Error { return s.CheckLogVersion(&SubmitAggregation{}) }
 
 // Has reports whether the job's proof is of a family, or may contain proofs of that family.
 func (j *Job) Has(family string) bool { return j.Family == family || mayContain(j.Families, family) }

@@ -149,7 +149,7 @@ const gpuQuarantineVersion = 5
 // DeviceSubject returns the subject under which a device is to be quarantined. That is card, the name of its node
 // and the UUID of its GPU, if it has one and no leader of an earlier release can follow. Otherwise it is device.
 func (s *State) DeviceSubject(device, gpuID string) string {
-	if gpuID != "" && s.CommandVersion() >= gpuQuarantineVersion {
+	if gpuID != "" && s.LogVersion() >= gpuQuarantineVersion {
 		return gpuID
 	}
 	return device

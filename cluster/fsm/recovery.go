@@ -68,7 +68,7 @@ func (s *State) Recover(opts RecoveryOptions) (*RecoveryResult, *fault.Error) {
 		s.validators[id] = v.exhausted()
 	}
 	t := &transition{State: s, actor: opts.Actor}
-	out := &RecoveryResult{OperatorsKnown: s.CommandVersion() >= IssuerVersion}
+	out := &RecoveryResult{OperatorsKnown: s.LogVersion() >= IssuerVersion}
 	out.Removed, out.Operators = s.votersAndTheirOperators()
 	leaving := out.Removed
 	if !opts.KeepOperators {

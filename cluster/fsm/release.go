@@ -81,7 +81,7 @@ func (c *ReleaseJob) apply(t *transition) *fault.Error {
 			return fault.New(fault.CodeReceipts, "node %s is not a voter", r.Voter)
 		}
 		key, ok := ed25519Key(m.PublicKey)
-		if !ok || t.inForce() >= 2 && NodeIDOf(m.PublicKey) != m.ID {
+		if !ok || t.logVersion() >= 2 && NodeIDOf(m.PublicKey) != m.ID {
 			return fault.New(fault.CodeReceipts, "voter %s has no Ed25519 key that matches its ID", m.Name)
 		}
 		release.Receipts = append(release.Receipts, SignedReceipt{Receipt: r, PublicKey: key})

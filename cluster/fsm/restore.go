@@ -15,8 +15,8 @@ import (
 // again. Members, the heads of their audit chains and the gossip keyring belong to the nodes that
 // run, and are the present ones; those that only the backup knows are members again.
 func (s *State) MergeForRestore(present *State) *fault.Error {
-	if v := s.CommandVersion(); v > present.CommandVersion() {
-		return fault.New(fault.CodeNotFinalised, "the backup has log version %d, but this cluster uses version %d", v, present.CommandVersion())
+	if v := s.LogVersion(); v > present.LogVersion() {
+		return fault.New(fault.CodeNotFinalised, "the backup has log version %d, but this cluster uses version %d", v, present.LogVersion())
 	}
 	if present.nowMS != 0 && s.nowMS > present.latestMS()+maxJumpMS {
 		return fault.New(fault.CodeBackup, "the backup's timestamp is %d hours ahead of this cluster's clock", (s.nowMS-present.nowMS)/maxJumpMS)
@@ -25,7 +25,7 @@ func (s *State) MergeForRestore(present *State) *fault.Error {
 	s.version, s.recovery = present.version, present.recovery
 	s.issuer = present.issuer
 	s.outcomes = slices.Clone(present.outcomes)
-	s.minVersion = max(s.minVersion, present.minVersion)
+	s.minCircuitVersion = max(s.minCircuitVersion, present.minCircuitVersion)
 	if present.policy.set {
 		s.policy = present.policy
 	}
@@ -35,7 +35,7 @@ func (s *State) MergeForRestore(present *State) *fault.Error {
 		return err
 	}
 	s.mergeValidators(present)
-	if present.CommandVersion() >= 2 {
+	if present.LogVersion() >= 2 {
 		for _, f := range present.families {
 			s.mergeEpoch(f)
 		}
@@ -110,7 +110,7 @@ func (s *State) mergeMembers(present *State, recovered bool) *fault.Error {
 			s.members[m.ID] = m
 		}
 	}
-	if len(s.members) > membersMax(s.CommandVersion()) || len(s.revoked) > maxRevoked {
+	if len(s.members) > membersMax(s.LogVersion()) || len(s.revoked) > maxRevoked {
 		return fault.New(fault.CodeTooBig, "after the restore, the cluster would have %d members and %d removed nodes", len(s.members), len(s.revoked))
 	}
 	return nil

@@ -31,7 +31,7 @@ func (s *State) MergeForeignForRestore(present *State) *fault.Error {
 	clear(s.revoked)
 	clear(s.settings)
 	clear(s.usage)
-	s.minVersion = present.minVersion
+	s.minCircuitVersion = present.minCircuitVersion
 	s.config = present.config
 	return s.MergeForRestore(present)
 }

@@ -264,7 +264,7 @@ func TestGoldenSnapshot(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if s.Digest() != l.s.Digest() || s.CommandVersion() != l.s.CommandVersion() {
+		if s.Digest() != l.s.Digest() || s.LogVersion() != l.s.LogVersion() {
 			t.Errorf("%s: the state that is read is another", name)
 		}
 	}

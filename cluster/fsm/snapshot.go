@@ -21,31 +21,31 @@ const snapshotMagic = "RPPSTATE"
 // Frozen is a state at one index. It shares its records with the state, which replaces
 // records and never writes to them.
 type Frozen struct {
-	cluster    string
-	applied    uint64
-	nowMS      int64
-	jump       clockJump
-	peakMS     int64
-	version    uint32 // of the log, and so of the snapshot
-	config     Configuration
-	voters     []NodeID
-	totals     Totals
-	keyring    GossipKeyring
-	control    DualControl
-	recovery   recoveryInfo
-	minVersion uint32
-	jobs       []*Job
-	families   []*Family
-	keys       []*Key
-	validators []*Validator
-	tokens     []*Token
-	members    []*Member
-	revoked    []*Revocation
-	quarantine []*Quarantine
-	incidents  []*Incident
-	witnesses  []*Quarantine // quarantined
-	circuits   []*Circuit
-	policy     circuitPolicy
+	cluster           string
+	applied           uint64
+	nowMS             int64
+	jump              clockJump
+	peakMS            int64
+	version           uint32 // of the log, and so of the snapshot
+	config            Configuration
+	voters            []NodeID
+	totals            Totals
+	keyring           GossipKeyring
+	control           DualControl
+	recovery          recoveryInfo
+	minCircuitVersion uint32
+	jobs              []*Job
+	families          []*Family
+	keys              []*Key
+	validators        []*Validator
+	tokens            []*Token
+	members           []*Member
+	revoked           []*Revocation
+	quarantine        []*Quarantine
+	incidents         []*Incident
+	witnesses         []*Quarantine // quarantined
+	circuits          []*Circuit
+	policy            circuitPolicy
 
 	aggregations []*Aggregation
 	histories    []*History
@@ -67,8 +67,8 @@ type Frozen struct {
 // Freeze is the state as it is now: a copy of pointers.
 func (s *State) Freeze() *Frozen {
 	f := &Frozen{
-		cluster: s.cluster, applied: s.applied, nowMS: s.nowMS, jump: s.jump, peakMS: s.peakMS, version: s.CommandVersion(), config: s.config,
-		voters: s.voters, totals: s.totals, keyring: s.keyring, control: s.control, recovery: s.recovery, minVersion: s.minVersion,
+		cluster: s.cluster, applied: s.applied, nowMS: s.nowMS, jump: s.jump, peakMS: s.peakMS, version: s.LogVersion(), config: s.config,
+		voters: s.voters, totals: s.totals, keyring: s.keyring, control: s.control, recovery: s.recovery, minCircuitVersion: s.minCircuitVersion,
 		jobs:       values(s.jobs),
 		families:   values(s.families),
 		validators: values(s.validators),
@@ -248,7 +248,7 @@ func (f *Frozen) serialize(c *wire.Coder) {
 		f.control.serialize(c)
 	}
 	if f.version >= 4 {
-		c.U32(&f.minVersion, "minimum circuit version")
+		c.U32(&f.minCircuitVersion, "minimum circuit version")
 		f.recovery.serialize(c)
 		c.Millis(&f.peakMS, "peak")
 	}

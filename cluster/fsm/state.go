@@ -19,18 +19,18 @@ type State struct {
 	jobs   map[JobID]*Job
 	totals Totals
 
-	families   map[string]*Family
-	keys       map[VariantID][]*Key // by epoch
-	validators map[ValidatorID]*Validator
-	tokens     map[string]*Token
-	members    map[NodeID]*Member
-	revoked    map[NodeID]*Revocation
-	quarantine map[quarantineKey]*Quarantine
-	keyring    GossipKeyring
-	incidents  map[string]*Incident
-	control    DualControl
-	recovery   recoveryInfo
-	minVersion uint32 // of circuits; see SetMinVersion
+	families          map[string]*Family
+	keys              map[VariantID][]*Key // by epoch
+	validators        map[ValidatorID]*Validator
+	tokens            map[string]*Token
+	members           map[NodeID]*Member
+	revoked           map[NodeID]*Revocation
+	quarantine        map[quarantineKey]*Quarantine
+	keyring           GossipKeyring
+	incidents         map[string]*Incident
+	control           DualControl
+	recovery          recoveryInfo
+	minCircuitVersion uint32 // of circuits; see SetMinVersion
 
 	circuits map[circuitKey]*Circuit
 	policy   circuitPolicy

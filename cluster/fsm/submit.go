@@ -69,7 +69,7 @@ func (c *SubmitJob) serializeAs(w *wire.Coder, k kind) {
 // AdmitJob returns the error with which the command would be refused at that time. The leader asks before it stores
 // the witness, so that a refused job takes no disk space.
 func (s *State) AdmitJob(c *SubmitJob, nowMS int64) *fault.Error {
-	if err := s.Allows(c); err != nil {
+	if err := s.CheckLogVersion(c); err != nil {
 		return err
 	}
 	atTime := *s
@@ -154,7 +154,7 @@ func (c *SubmitJob) subscribeToJob(t *transition, id JobID, old *Job, families [
 	}
 	if t.isRegistered(c.VariantID) { // a registered circuit has no epochs
 		t.markCircuitUsed(c.Tenant, c.Fingerprint)
-	} else if t.inForce() >= 2 && j.Live() && !t.isAggregate(c.VariantID) { // also one that was under way: it is wanted in this epoch
+	} else if t.logVersion() >= 2 && j.Live() && !t.isAggregate(c.VariantID) { // also one that was under way: it is wanted in this epoch
 		j.Epoch = t.epochOf(c.VariantID, c.Fingerprint)
 	}
 	if !c.isRepeat(old) {

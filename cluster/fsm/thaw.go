@@ -19,7 +19,7 @@ func (f *Frozen) toState() (*State, error) {
 		s.version = f.version
 	}
 	s.voters, s.totals, s.keyring, s.control = f.voters, f.totals, f.keyring, f.control
-	s.minVersion, s.recovery, s.peakMS = f.minVersion, f.recovery, f.peakMS
+	s.minCircuitVersion, s.recovery, s.peakMS = f.minCircuitVersion, f.recovery, f.peakMS
 	for _, k := range f.keys {
 		s.keys[k.VariantID] = append(s.keys[k.VariantID], k)
 	}

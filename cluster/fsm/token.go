@@ -80,7 +80,7 @@ func (t *transition) addToken(k *Token) *fault.Error {
 		return fault.New(fault.CodeField, "expires: must be in the future")
 	case len(t.tokens) >= maxTokens:
 		return fault.New(fault.CodeTooBig, "the limit of %d tokens is reached: revoke some tokens", maxTokens)
-	case t.inForce() >= 4 && t.Orphaned(*k):
+	case t.logVersion() >= 4 && t.Orphaned(*k):
 		return fault.New(fault.CodeRevoked, "the creator of the token was removed from the cluster")
 	}
 	t.tokens[k.ID] = k
@@ -121,7 +121,7 @@ func (s *State) UsableToken(id string, secretHash Digest, newcomer NodeID, atMS 
 	switch {
 	case k == nil || subtle.ConstantTimeCompare(k.SecretHash[:], secretHash[:]) != 1:
 		return Token{}, fault.New(fault.CodeToken, "no such token")
-	case s.CommandVersion() >= 4 && s.Orphaned(*k):
+	case s.LogVersion() >= 4 && s.Orphaned(*k):
 		return Token{}, OrphanedToken(id)
 	case s.revoked[newcomer] != nil:
 		return Token{}, fault.New(fault.CodeRevoked, "node %s was removed from the cluster", newcomer)

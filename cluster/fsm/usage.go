@@ -80,7 +80,7 @@ func (s *State) UsageTotals() map[string]Amounts {
 
 // recordUsage adds to what a tenant has used in the present hour.
 func (t *transition) recordUsage(tenant string, more Amounts) {
-	if t.inForce() >= TenantsVersion {
+	if t.logVersion() >= TenantsVersion {
 		t.addUsage(usageKey{tenant, t.nowMS - t.nowMS%hourMS}, more)
 	}
 }

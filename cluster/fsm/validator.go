@@ -95,13 +95,13 @@ func (c *RegisterValidator) apply(t *transition) *fault.Error {
 	if len(c.PublicKey) == 0 {
 		return fault.New(fault.CodeField, "public key: must not be empty")
 	}
-	if t.inForce() >= 4 {
+	if t.logVersion() >= 4 {
 		if err := c.checkUnused(next.Registrations); err != nil {
 			return err
 		}
 	}
 	r := Registration{Epoch: c.Epoch, PublicKey: bytes.Clone(c.PublicKey), VRFRoot: c.VRFRoot}
-	if t.inForce() >= 2 {
+	if t.logVersion() >= 2 {
 		if other := t.holderOf(c.PublicKey); other != nil && other.ID != c.ID {
 			return fault.New(fault.CodeField, "public key: validator %s has registered this key and may have used its leaves: move the folder 'validator' away and rotate again", other.ID)
 		}

@@ -66,7 +66,7 @@ func (s *State) HistoriesWith(witness Digest) []History {
 
 // failWithdrawnAggregations fails the live aggregations of the tenants that have just withdrawn from a job.
 func (t *transition) failWithdrawnAggregations(before, after *Job) {
-	if t.inForce() < TenantsVersion || !t.pinned(after.ID) {
+	if t.logVersion() < TenantsVersion || !t.pinned(after.ID) {
 		return
 	}
 	t.failAggregations(func(a *Aggregation) (JobID, *fault.Error) {
@@ -80,7 +80,7 @@ func (t *transition) failWithdrawnAggregations(before, after *Job) {
 
 // failQuarantinedAggregations fails the live aggregations that have a released input with a quarantined witness.
 func (t *transition) failQuarantinedAggregations() {
-	if t.inForce() < TenantsVersion {
+	if t.logVersion() < TenantsVersion {
 		return
 	}
 	tainted := t.containing(t.WitnessQuarantined)

@@ -84,7 +84,7 @@ func (l *Leader) submit(ctx context.Context, job Submission, released bool) (*fs
 func (l *Leader) admit(ctx context.Context, job Submission, released bool) (unreserve func(), err error) {
 	c := job.Command
 	l.cfg.Machine.View(func(s *fsm.State) {
-		if s.CommandVersion() < fsm.TenantsVersion { // The scheduler must judge the job as the log will hold it.
+		if s.LogVersion() < fsm.TenantsVersion { // The scheduler must judge the job as the log will hold it.
 			c.ProofBytesMax, c.SplitProfile = 0, fsm.StoredSplitProfile{}
 		}
 	})

@@ -83,7 +83,7 @@ func Completed() error {
 }
 
 func (l *Log) version() (v uint32) {
-	l.Machine.View(func(s *fsm.State) { v = s.CommandVersion() })
+	l.Machine.View(func(s *fsm.State) { v = s.LogVersion() })
 	return v
 }
 

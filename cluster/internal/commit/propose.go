@@ -46,7 +46,7 @@ func (l *Log) propose(ctx context.Context, c fsm.Command) (*fsm.Result, error) {
 		return nil, err
 	}
 	var refused *fault.Error
-	l.Machine.View(func(s *fsm.State) { refused = s.Allows(c) })
+	l.Machine.View(func(s *fsm.State) { refused = s.CheckLogVersion(c) })
 	if refused != nil {
 		return nil, refused
 	}

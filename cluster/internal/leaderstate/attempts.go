@@ -59,7 +59,7 @@ func (t *Term) noteViolation(id fsm.JobID, r *internalv1.PartReport) {
 // withViolation adds the reported place to the verdict on an invalid witness, if the log has room for it.
 func (t *Term) withViolation(c *fsm.FailJob) fsm.Command {
 	v, allowed := t.violations.of[c.Job], false
-	t.cfg.State.View(func(s *fsm.State) { allowed = s.Allows(&fsm.FailInvalid{}) == nil })
+	t.cfg.State.View(func(s *fsm.State) { allowed = s.CheckLogVersion(&fsm.FailInvalid{}) == nil })
 	if v == nil || !allowed || c.Code != fault.CodeInvalidWitness {
 		return c
 	}

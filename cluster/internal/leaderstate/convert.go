@@ -280,7 +280,7 @@ func (t *Term) level(k fsm.VariantID) (level uint32) {
 // It would call the witness of a heavy job invalid.
 func (t *Term) levelOf(j *fsm.Job) uint32 {
 	circuit := t.circuitOf(j)
-	return max(t.level(j.VariantID), jobspec.VersionOfNeeds(circuit.Needs), circuit.VersionOfSize(), jobspec.VersionOfJob(j))
+	return max(t.level(j.VariantID), jobspec.VersionOfNeeds(circuit.Needs), circuit.RequiredLogVersion(), jobspec.VersionOfJob(j))
 }
 
 // tenantOf is whose quota a job counts against: the first whose wish for it stands.

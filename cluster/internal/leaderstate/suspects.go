@@ -44,7 +44,7 @@ func (t *Term) checkRecordable(c fsm.Command) (refusal *fault.Error) {
 	if _, err := fsm.Encode(c); err != nil {
 		return fault.Of(err)
 	}
-	t.cfg.State.View(func(s *fsm.State) { refusal = s.Allows(c) })
+	t.cfg.State.View(func(s *fsm.State) { refusal = s.CheckLogVersion(c) })
 	return refusal
 }
 

@@ -56,7 +56,7 @@ func (t *Term) recordUsage() {
 	}
 	c := &fsm.RecordUsage{Times: slices.Clip(u.left[:min(len(u.left), fsm.MaxUsageTimes)])}
 	u.left = u.left[len(c.Times):]
-	t.cfg.State.View(func(s *fsm.State) { u.open = len(c.Times) > 0 && s.Allows(c) == nil })
+	t.cfg.State.View(func(s *fsm.State) { u.open = len(c.Times) > 0 && s.CheckLogVersion(c) == nil })
 	if u.open {
 		u.batches++
 		c.Batch = t.number<<32 + u.batches

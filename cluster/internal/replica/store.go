@@ -72,7 +72,7 @@ func (rep *Replica) StoreWitness(digest fsm.Digest, b []byte) error {
 		return rep.DiskError(err)
 	}
 	var version uint32
-	if rep.Machine.View(func(s *fsm.State) { version = s.CommandVersion() }); version >= fsm.CircuitsVersion {
+	if rep.Machine.View(func(s *fsm.State) { version = s.LogVersion() }); version >= fsm.CircuitsVersion {
 		return rep.DiskError(rep.Artifacts.PutWitness(artifact.Digest(digest), b))
 	}
 	// The node may still be downgraded to a release that needs the digests of the chunks.

@@ -113,7 +113,7 @@ func Command(s *fsm.State, key string, value uint64) fsm.Command {
 	if c, isField := s.Configuration().With(key, value); isField {
 		return &fsm.Configure{Configuration: c}
 	}
-	if s.CommandVersion() >= fsm.SettingsVersion {
+	if s.LogVersion() >= fsm.SettingsVersion {
 		return &fsm.PutSettings{Settings: []fsm.Setting{{Key: key, Value: value}}}
 	}
 	return nil

@@ -73,7 +73,7 @@ func Of(s *fsm.State, index uint64) *Record {
 		for _, id := range s.Voters() {
 			m.Voters = append(m.Voters, id[:])
 		}
-	case s.CommandVersion() >= fsm.IssuerVersion && lastRemovalMS != 0:
+	case s.LogVersion() >= fsm.IssuerVersion && lastRemovalMS != 0:
 		m.ExposedUntilMs = max(lastRemovalMS, issuer.SignedMS)
 	}
 	return New(m)

@@ -128,7 +128,7 @@ func (v *voter) submit(sp *spec, tenant, key string, reply func(answer)) {
 	do = func(next release.Next) {
 		switch next {
 		case release.Admit:
-			v.w.checkAdmissible(c, v.state.CommandVersion())
+			v.w.checkAdmissible(c, v.state.LogVersion())
 			err := t.Admit(c, false)
 			if err != nil {
 				v.w.hit(seenRefusal)

@@ -53,7 +53,7 @@ func (bs *Service) store(req *rppv1.RestoreProofRequest) error {
 	if req.CircuitBlob {
 		var refusal *fault.Error
 		blob := fsm.CircuitBlobs{ValuesBytes: uint64(len(req.ProofFile))}
-		bs.Machine.View(func(s *fsm.State) { refusal = blob.CheckSize(s.CommandVersion()) })
+		bs.Machine.View(func(s *fsm.State) { refusal = blob.CheckSize(s.LogVersion()) })
 		if refusal != nil {
 			return refusal
 		}

@@ -32,7 +32,7 @@ func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.
 	}
 	put := &fsm.PutCircuit{Tenant: req.Tenant, Name: req.Name, CircuitBlobs: blobs}
 	svc.Machine.View(func(s *fsm.State) {
-		refusal = cmp.Or(jobspec.CheckNeeds(blobs.Needs, s.CommandVersion()), blobs.CheckSize(s.CommandVersion()), s.AdmitCircuit(put))
+		refusal = cmp.Or(jobspec.CheckNeeds(blobs.Needs, s.LogVersion()), blobs.CheckSize(s.LogVersion()), s.AdmitCircuit(put))
 	})
 	if refusal != nil {
 		return nil, refusal

@@ -21,7 +21,7 @@ func (svc *Tenants) Usage(ctx context.Context, _ api.Caller, req *rppv1.UsageReq
 	}
 	var records []fsm.Usage
 	var refusal *fault.Error
-	svc.Machine.View(func(s *fsm.State) { records, refusal = s.Usage(req.Tenant), s.Allows(&fsm.RecordUsage{}) })
+	svc.Machine.View(func(s *fsm.State) { records, refusal = s.Usage(req.Tenant), s.CheckLogVersion(&fsm.RecordUsage{}) })
 	if refusal != nil {
 		return nil, refusal
 	}

@@ -19,7 +19,7 @@ func (mgr *Manager) Finalise(ctx context.Context, caller api.Caller, req *rppv1.
 		return nil, err
 	}
 	var former, readable uint32
-	mgr.Machine.View(func(s *fsm.State) { former, readable = s.CommandVersion(), s.Announced() })
+	mgr.Machine.View(func(s *fsm.State) { former, readable = s.LogVersion(), s.MinVoterVersion() })
 	// The other voters may support a higher version than this leader. A later leader then finalises that version.
 	next := max(former, min(readable, fsm.CommandVersion))
 	if next > former {
@@ -45,7 +45,7 @@ func (mgr *Manager) Finalise(ctx context.Context, caller api.Caller, req *rppv1.
 // the circuits that new jobs then use. Workers that are gone are ignored.
 func (mgr *Manager) LeavesBehind(version uint32) error {
 	var old []string
-	mgr.Machine.View(func(s *fsm.State) { old = s.Behind(version) })
+	mgr.Machine.View(func(s *fsm.State) { old = s.NonVotersBelow(version) })
 	said := mgr.Reports.Fresh(mgr.Self.Now())
 	for _, m := range mgr.View.Workers() {
 		r, reported := said[m.ID]

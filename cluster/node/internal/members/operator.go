@@ -53,7 +53,7 @@ func (mgr *Manager) operatorOf(voter *fsm.Member) *fsm.Member {
 func (mgr *Manager) reasonToKeep(caller api.Caller, voter, operator fsm.NodeID) (reason string) {
 	mgr.Machine.View(func(s *fsm.State) {
 		switch {
-		case s.CommandVersion() < fsm.IssuerVersion:
+		case s.LogVersion() < fsm.IssuerVersion:
 			reason = "the upgrade is not finalised"
 		case operator == fsm.NodeID(caller.ID):
 			reason = "you called as that operator"

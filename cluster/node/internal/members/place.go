@@ -132,7 +132,7 @@ func (adm *Admission) freeMemberCapacity(ctx context.Context, c *newcomer) error
 		_, member = s.Member(c.id)
 		poolFull = c.token.Pool != "" && s.PoolSize(c.token.Pool) >= int(c.token.Limit)
 		clusterFull = !s.HasCapacityFor(c.token.Role)
-		workersOnly = s.CommandVersion() >= 4 // from log version 4, only a worker can use a worker's slot
+		workersOnly = s.LogVersion() >= 4 // from log version 4, only a worker can use a worker's slot
 	})
 	if member || !poolFull && !clusterFull {
 		return nil

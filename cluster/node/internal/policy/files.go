@@ -125,7 +125,7 @@ func (k *Keeper) storeMissing(ctx context.Context, values settings.Values) error
 	var canStore bool
 	k.Machine.View(func(s *fsm.State) {
 		stored = settings.Stored(s)
-		canStore = s.CommandVersion() >= fsm.SettingsVersion
+		canStore = s.LogVersion() >= fsm.SettingsVersion
 	})
 	var missing []fsm.Setting
 	for _, s := range settings.All {

@@ -143,7 +143,7 @@ func (k *Keeper) decide(present settings.Applied, proposals []settings.Proposal)
 func (k *Keeper) founding() (isNew bool) {
 	k.Machine.View(func(s *fsm.State) {
 		jobs := s.Counters()
-		isNew = s.CommandVersion() >= fsm.SettingsVersion && len(s.Settings()) == 0 && jobs.Live+jobs.Finished == 0
+		isNew = s.LogVersion() >= fsm.SettingsVersion && len(s.Settings()) == 0 && jobs.Live+jobs.Finished == 0
 	})
 	return isNew
 }

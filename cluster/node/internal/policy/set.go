@@ -66,7 +66,7 @@ func (k *Keeper) awaitOverrides(ctx context.Context) error {
 		return err
 	}
 	var refusal *fault.Error
-	k.Machine.View(func(s *fsm.State) { refusal = s.Allows(&fsm.OverrideSetting{}) })
+	k.Machine.View(func(s *fsm.State) { refusal = s.CheckLogVersion(&fsm.OverrideSetting{}) })
 	if refusal != nil {
 		return refusal
 	}

@@ -129,7 +129,7 @@ func (cl *Cluster) replicated(resp *rppv1.StatusResponse) {
 		}
 	}
 	cl.Machine.View(func(s *fsm.State) {
-		resp.LogVersion, resp.LogVersionReadable = s.CommandVersion(), s.Announced()
+		resp.LogVersion, resp.LogVersionReadable = s.LogVersion(), s.MinVoterVersion()
 		resp.MinCircuitVersion = s.MinCircuitVersion()
 		bad := map[string]bool{}
 		for _, q := range s.Quarantine() {

@@ -27,7 +27,7 @@ func (vw *View) RotatedAt() (ms int64) {
 
 // LogVersion returns the version of the log's commands that the cluster currently uses.
 func (vw *View) LogVersion() (v uint32) {
-	vw.Machine.View(func(s *fsm.State) { v = s.CommandVersion() })
+	vw.Machine.View(func(s *fsm.State) { v = s.LogVersion() })
 	return v
 }
 
