@@ -20,7 +20,7 @@ func lossOf(backup, present *fsm.State, foreign bool) (l Loss) {
 		if !kept {
 			l.Jobs++
 		}
-		if !kept && j.Live() {
+		if !kept && j.IsLive() {
 			l.Unfinished++
 		}
 		if j.State != fsm.Released || kept && old.State == fsm.Released && old.Release.ProofDigest == j.Release.ProofDigest {

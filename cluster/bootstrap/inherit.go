@@ -53,7 +53,7 @@ func (r *Recovery) storeFixedSettings(state *fsm.State) error {
 		if key == settings.SecurityFloor {
 			commands = append(commands, settings.RememberFloor(state, math.Float64frombits(stored[key])))
 		}
-		commands = append(commands, &fsm.OverrideSetting{Setting: fsm.Setting{Key: key, Value: own[key]}, Reset: !state.Overridden(key)})
+		commands = append(commands, &fsm.OverrideSetting{Setting: fsm.Setting{Key: key, Value: own[key]}, Reset: !state.IsOverridden(key)})
 	}
 	for _, c := range commands {
 		*c.CommandHeader() = fsm.Header{NowMS: state.NowMS(), Actor: "rpp-node recover"}

@@ -147,7 +147,7 @@ func checkRecovered(t *testing.T, data string, got *Recovered) {
 		t.Errorf("applied %d of %d, %d servers, version %d", s.AppliedIndex(), meta.Index, len(meta.Configuration.Servers), s.LogVersion())
 	}
 	for _, m := range got.Removed {
-		if !s.Revoked(m.ID) {
+		if !s.IsRevoked(m.ID) {
 			t.Errorf("voter %s may come back", m.Name)
 		}
 	}

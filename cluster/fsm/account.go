@@ -104,10 +104,10 @@ func (a *Account) Includes(f File) bool { return a.blobs[f.Digest] || a.Includes
 func (a *Account) IncludesForJob(f File) bool {
 	j := a.state.jobs[f.Job]
 	switch {
-	case j == nil || !j.Known(a.tenant):
+	case j == nil || !j.IsKnownTo(a.tenant):
 		return false
 	case f.Kind == ProofArtifact:
-		return j.Live() || j.Release != nil && j.Release.ProofDigest == f.Digest
+		return j.IsLive() || j.Release != nil && j.Release.ProofDigest == f.Digest
 	}
-	return j.HasWitness() && j.WitnessDigest == f.Digest && (j.Live() || j.FinishedMS/minuteMS*minuteMS > a.keptAfterMS)
+	return j.HasWitness() && j.WitnessDigest == f.Digest && (j.IsLive() || j.FinishedMS/minuteMS*minuteMS > a.keptAfterMS)
 }

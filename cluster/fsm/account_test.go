@@ -174,7 +174,7 @@ func TestSoleTenant(t *testing.T) {
 	} {
 		l := newLab()
 		l.accept(t, c.given...)
-		if l.s.SoleTenant("a") != c.sole {
+		if l.s.IsSoleTenant("a") != c.sole {
 			t.Errorf("%s: want sole: %t", name, c.sole)
 		}
 	}

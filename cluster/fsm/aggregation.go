@@ -35,11 +35,11 @@ type Aggregation struct {
 	Culprit     JobID // the input or node that made it fail, if any
 }
 
-// Live reports whether the aggregation has not ended.
-func (a *Aggregation) Live() bool { return a.State == Accepted }
+// IsLive reports whether the aggregation has not ended.
+func (a *Aggregation) IsLive() bool { return a.State == Accepted }
 
-// Has reports whether the aggregation may contain proofs of a family.
-func (a *Aggregation) Has(family string) bool {
+// ContainsFamily reports whether the aggregation may contain proofs of a family.
+func (a *Aggregation) ContainsFamily(family string) bool {
 	return family == AggregateFamily || mayContain(a.Families, family)
 }
 
@@ -80,8 +80,8 @@ func (a *Aggregation) serialize(w *wire.Coder) {
 
 func compareAggregations(a, b *Aggregation) int { return cmp.Compare(a.AcceptIndex, b.AcceptIndex) }
 
-// NoAggregation is the error for an aggregation that does not exist, or belongs to another tenant.
-func NoAggregation(id AggregationID) *fault.Error {
+// NoAggregationError is the error for an aggregation that does not exist, or belongs to another tenant.
+func NoAggregationError(id AggregationID) *fault.Error {
 	return fault.New(fault.CodeNoAggregation, "aggregation %s does not exist", id)
 }
 
@@ -99,11 +99,11 @@ func (s *State) Aggregations(tenant string) []*Aggregation {
 }
 
 // LiveAggregations lists the live aggregations, oldest first.
-func (s *State) LiveAggregations() []*Aggregation { return s.aggregationsWhere((*Aggregation).Live) }
+func (s *State) LiveAggregations() []*Aggregation { return s.aggregationsWhere((*Aggregation).IsLive) }
 
-func (s *State) aggregationsWhere(chosen func(*Aggregation) bool) (list []*Aggregation) {
+func (s *State) aggregationsWhere(match func(*Aggregation) bool) (list []*Aggregation) {
 	for _, a := range s.aggregations {
-		if chosen(a) {
+		if match(a) {
 			list = append(list, a)
 		}
 	}
@@ -111,8 +111,10 @@ func (s *State) aggregationsWhere(chosen func(*Aggregation) bool) (list []*Aggre
 	return list
 }
 
-// AggregationHeld returns an error while a frozen family keeps an aggregation from going on.
-func (s *State) AggregationHeld(a *Aggregation) *fault.Error { return s.checkLeaves(a.Families) }
+// CheckAggregationRunnable returns an error while a frozen family keeps an aggregation from going on.
+func (s *State) CheckAggregationRunnable(a *Aggregation) *fault.Error {
+	return s.checkLeavesNotFrozen(a.Families)
+}
 
 // Progress counts the places of an aggregation by the state of their jobs.
 type Progress struct {
@@ -143,8 +145,8 @@ func (s *State) Progress(a *Aggregation) (p Progress) {
 	return p
 }
 
-// Ready reports whether a node has not been submitted yet, and all of its children are released.
-func (s *State) Ready(a *Aggregation, node int) bool {
+// IsNodeReady reports whether a node has not been submitted yet, and all of its children are released.
+func (s *State) IsNodeReady(a *Aggregation, node int) bool {
 	return a.Jobs[node] == JobID{} && s.childrenReleased(a, node)
 }
 

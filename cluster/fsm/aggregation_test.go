@@ -145,7 +145,7 @@ func TestSubmitAggregation(t *testing.T) {
 	good := plan("a", 0, 1)
 	run(t, []row{
 		{name: "unfinished inputs", given: given, when: good.submit(), then: func(t *testing.T, l *lab, r Result) {
-			if a := l.wantAggregation(t, good, Accepted); r.Existing || r.Aggregation != a || !a.Has("pruning") || a.Has("state") {
+			if a := l.wantAggregation(t, good, Accepted); r.Existing || r.Aggregation != a || !a.ContainsFamily("pruning") || a.ContainsFamily("state") {
 				t.Errorf("result %+v", r)
 			}
 		}},
@@ -256,8 +256,8 @@ func TestSharedNodeLivesWhileAnAggregationHasIt(t *testing.T) {
 	}{{first, []string{"a", "b"}}, {second, []string{"b"}}, {foreign, nil}} {
 		l.accept(t, step.ends.cancel())
 		l.wantAggregation(t, step.ends, Cancelled)
-		if j := l.s.jobs[first.Root]; !slices.Equal(j.active(), step.wanted) || j.Live() != (step.wanted != nil) {
-			t.Errorf("the node is %s and wanted by %v, want %v", j.State, j.active(), step.wanted)
+		if j := l.s.jobs[first.Root]; !slices.Equal(j.activeTenants(), step.wanted) || j.IsLive() != (step.wanted != nil) {
+			t.Errorf("the node is %s and wanted by %v, want %v", j.State, j.activeTenants(), step.wanted)
 		}
 	}
 
@@ -303,7 +303,7 @@ func TestFrozenFamilyHoldsItsAggregations(t *testing.T) {
 	l.refuse(t, importOf("b"), fault.CodeFrozen, "state")
 	l.prove(t, p, 0, 1, 2)
 	l.accept(t, &UnfreezeFamily{Family: "state"}, &FreezeFamily{Family: RegisteredFamily}, releaseOf(job(30)))
-	if root, imported := l.s.jobs[p.Root], l.s.jobs[job(30)]; !root.Has("pruning") || root.Has("state") || !imported.Has("state") || root.Epoch+imported.Epoch != 0 {
+	if root, imported := l.s.jobs[p.Root], l.s.jobs[job(30)]; !root.ContainsFamily("pruning") || root.ContainsFamily("state") || !imported.ContainsFamily("state") || root.Epoch+imported.Epoch != 0 {
 		t.Errorf("the root has %v, and the import has %v", root.Families, imported.Families)
 	}
 }

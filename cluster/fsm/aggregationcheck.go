@@ -15,7 +15,7 @@ func (s *State) checkAggregations() error {
 		if err := s.checkAggregation(a); err != nil {
 			return fmt.Errorf("aggregation %s: %w", a.ID, err)
 		}
-		if a.Live() {
+		if a.IsLive() {
 			live, livePlaces = live+1, livePlaces+a.Places()
 		} else {
 			finishedPlaces += a.Places()
@@ -29,7 +29,7 @@ func (s *State) checkAggregations() error {
 	for _, h := range s.histories {
 		a, hasHead := s.aggregations[h.Appending], h.Head != JobID{}
 		if h.Tenant == "" || h.Name == "" || hasHead != (h.Appends > 0) || !hasHead && a == nil || uint64(len(h.Earlier)) >= max(h.Appends, 1) ||
-			h.Appending != (AggregationID{}) && (a == nil || !a.Live() || a.historyKey() != h.key()) {
+			h.Appending != (AggregationID{}) && (a == nil || !a.IsLive() || a.historyKey() != h.key()) {
 			return fmt.Errorf("history %q: %+v", h.Name, *h)
 		}
 	}
@@ -49,13 +49,13 @@ func (s *State) checkAggregation(a *Aggregation) error {
 		return err
 	}
 	switch {
-	case !ascending(a.Families, cmp.Compare):
+	case !isStrictlyAscending(a.Families, cmp.Compare):
 		return fmt.Errorf("the families %q are not a sorted set", a.Families)
-	case !a.Live() && a.State != Released && a.State != Failed && a.State != Cancelled || (a.State == Failed) != (a.Code != ""):
+	case !a.IsLive() && a.State != Released && a.State != Failed && a.State != Cancelled || (a.State == Failed) != (a.Code != ""):
 		return fmt.Errorf("state %d with code %q", a.State, a.Code)
-	case a.AcceptIndex == 0 || max(a.AcceptIndex, a.FinishIndex) > s.applied || a.Live() != (a.FinishIndex == 0):
+	case a.AcceptIndex == 0 || max(a.AcceptIndex, a.FinishIndex) > s.applied || a.IsLive() != (a.FinishIndex == 0):
 		return fmt.Errorf("accepted at index %d and finished at %d, but the applied index is %d", a.AcceptIndex, a.FinishIndex, s.applied)
-	case a.Live():
+	case a.IsLive():
 		return s.checkLiveAggregation(a)
 	}
 	return nil

@@ -29,10 +29,10 @@ func (c *CancelAggregation) apply(t *transition) *fault.Error {
 	a := t.aggregations[c.ID]
 	switch {
 	case a == nil || a.Tenant != c.Tenant:
-		return NoAggregation(c.ID)
+		return NoAggregationError(c.ID)
 	case a.State == Released:
 		return fault.New(fault.CodeFinal, "aggregation %s is already released", a.ID)
-	case a.Live():
+	case a.IsLive():
 		a = t.endAggregation(*a, Cancelled)
 	}
 	t.result.Aggregation = a
@@ -71,7 +71,7 @@ func (c *FailAggregation) apply(t *transition) *fault.Error {
 // liveAggregation returns the aggregation that was accepted at an index, unless it has ended.
 func (s *State) liveAggregation(id AggregationID, acceptIndex uint64) (*Aggregation, *fault.Error) {
 	a := s.aggregations[id]
-	if a == nil || !a.Live() || a.AcceptIndex != acceptIndex {
+	if a == nil || !a.IsLive() || a.AcceptIndex != acceptIndex {
 		return nil, fault.New(fault.CodeFinal, "aggregation %s has ended", id)
 	}
 	return a, nil
@@ -100,12 +100,12 @@ func (l *Layout) blame(place int, j *Job) string {
 
 // propagateJobEnd releases or fails the live aggregations that have a job which has just ended.
 func (t *transition) propagateJobEnd(j *Job) {
-	if !t.pinned(j.ID) {
+	if !t.isPinned(j.ID) {
 		return
 	}
 	for _, listed := range t.LiveAggregations() {
 		a := t.aggregations[listed.ID] // the end of an earlier aggregation may have ended this one
-		if a == nil || !a.Live() {
+		if a == nil || !a.IsLive() {
 			continue
 		}
 		if j.State == Released {
@@ -144,7 +144,7 @@ func (t *transition) endAggregation(a Aggregation, state JobState) *Aggregation 
 // withdrawFromNode withdraws a tenant from a live node, unless another of its aggregations has that node.
 // A node that no live aggregation has is cancelled, because nothing keeps its children from expiring.
 func (t *transition) withdrawFromNode(j *Job, tenant string) {
-	others := t.aggregationsWhere(func(a *Aggregation) bool { return a.Live() && slices.Contains(a.Jobs, j.ID) })
+	others := t.aggregationsWhere(func(a *Aggregation) bool { return a.IsLive() && slices.Contains(a.Jobs, j.ID) })
 	if !slices.ContainsFunc(others, func(a *Aggregation) bool { return a.Tenant == tenant }) {
 		t.withdrawSubscriptions(j, WithdrawnByCancel, "", func(s Subscription) bool { return s.Tenant == tenant || len(others) == 0 })
 	}
@@ -156,7 +156,7 @@ func (t *transition) trimAggregations() {
 	for {
 		var count, places int
 		for _, a := range t.aggregations {
-			if !a.Live() {
+			if !a.IsLive() {
 				count, places = count+1, places+a.Places()
 			}
 		}
@@ -166,7 +166,7 @@ func (t *transition) trimAggregations() {
 		taken := map[string]int{}
 		var finished []*Aggregation
 		for _, a := range t.aggregations {
-			if a.Live() {
+			if a.IsLive() {
 				continue
 			}
 			if finished = append(finished, a); count > maxFinishedAggregations {
@@ -182,7 +182,7 @@ func (t *transition) trimAggregations() {
 }
 
 func (t *transition) expireAggregations() {
-	for _, a := range t.aggregationsWhere(func(a *Aggregation) bool { return !a.Live() && a.FinishedMS+t.config.RetentionMS <= t.nowMS }) {
+	for _, a := range t.aggregationsWhere(func(a *Aggregation) bool { return !a.IsLive() && a.FinishedMS+t.config.RetentionMS <= t.nowMS }) {
 		t.forgetAggregation(a)
 		t.result.Expired++
 	}

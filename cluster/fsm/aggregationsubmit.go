@@ -32,7 +32,7 @@ func (c *SubmitAggregation) apply(t *transition) *fault.Error {
 		return err
 	}
 	if t.logVersion() >= TenantsVersion {
-		if err := t.checkWanted(&c.Layout); err != nil {
+		if err := t.checkInputsNotWithdrawn(&c.Layout); err != nil {
 			return err
 		}
 	}
@@ -54,7 +54,7 @@ func (c *SubmitAggregation) apply(t *transition) *fault.Error {
 // live or released aggregation, Prepare returns that aggregation. Otherwise it puts the history's head
 // in front of the inputs, checks what can be checked without a plan, and returns the inputs' specs.
 func (s *State) Prepare(l *Layout) (repeated *Aggregation, specs [][]byte, err *fault.Error) {
-	if err := cmp.Or(s.AggregatesEnabled(), l.checkRequest()); err != nil {
+	if err := cmp.Or(s.CheckAggregatesEnabled(), l.checkRequest()); err != nil {
 		return nil, nil, err
 	}
 	id := l.ID()
@@ -67,7 +67,7 @@ func (s *State) Prepare(l *Layout) (repeated *Aggregation, specs [][]byte, err *
 	if _, err := s.admitRequest(l, id); err != nil {
 		return nil, nil, err
 	}
-	return nil, s.InputSpecs(l), cmp.Or(s.checkWanted(l), s.checkAggregationLimits(l))
+	return nil, s.InputSpecs(l), cmp.Or(s.checkInputsNotWithdrawn(l), s.checkAggregationLimits(l))
 }
 
 // InputSpecs returns the specs of the inputs of a live aggregation. They are shared, and must not be modified.
@@ -81,7 +81,7 @@ func (s *State) InputSpecs(l *Layout) [][]byte {
 
 // standing returns the aggregation with that ID if it is live or released.
 func (s *State) standing(id AggregationID) *Aggregation {
-	if a := s.aggregations[id]; a != nil && (a.Live() || a.State == Released) {
+	if a := s.aggregations[id]; a != nil && (a.IsLive() || a.State == Released) {
 		return a
 	}
 	return nil
@@ -96,11 +96,11 @@ func (s *State) admitRequest(l *Layout, id AggregationID) ([]*Job, *fault.Error)
 	for i, in := range l.Inputs {
 		j := s.jobs[in.Job]
 		switch {
-		case j == nil || !j.Known(l.Tenant):
+		case j == nil || !j.IsKnownTo(l.Tenant):
 			return nil, fault.New(fault.CodeNoJob, "%s: tenant %s has no such job", l.NamePlace(i, in.Job), l.Tenant)
 		case j.IsRegistered():
 			return nil, fault.New(fault.CodeAggregateInput, "%s: a proof of a registered circuit cannot be aggregated", l.NamePlace(i, in.Job))
-		case !j.Live() && j.State != Released:
+		case !j.IsLive() && j.State != Released:
 			err := fault.New(fault.CodeChildFailed, "%s", l.blame(i, j))
 			if i == 0 && l.OntoHead { // its proof was lost in a restore
 				err.Remedy = "remove the history, and start it again from a file of its head ('--onto FILE') or from its first proofs"
@@ -109,7 +109,7 @@ func (s *State) admitRequest(l *Layout, id AggregationID) ([]*Job, *fault.Error)
 		}
 		inputs[i] = j
 	}
-	return inputs, s.checkLeaves(familiesOf(inputs))
+	return inputs, s.checkLeavesNotFrozen(familiesOf(inputs))
 }
 
 // checkAggregationLimits applies the limits on live aggregations.

@@ -24,8 +24,8 @@ type Call struct {
 	Command Command
 }
 
-// FitsCall reports whether a Call may wrap a command. Voters inspect the other commands before they apply them.
-func FitsCall(c Command) bool {
+// CanWrapInCall reports whether a Call may wrap a command. Voters inspect the other commands before they apply them.
+func CanWrapInCall(c Command) bool {
 	return c == nil || !slices.Contains([]kind{kindCall, kindFinalise, kindRewind}, c.kind())
 }
 
@@ -53,7 +53,7 @@ func (c *Call) serializeWrapped(w *wire.Coder) {
 	if newCommand, known := commandConstructors[kind(k)]; known && w.Reading() {
 		c.Command = newCommand()
 	}
-	if c.Command == nil || !FitsCall(c.Command) {
+	if c.Command == nil || !CanWrapInCall(c.Command) {
 		w.Fail("wrapped kind", "a call cannot contain this kind")
 		return
 	}

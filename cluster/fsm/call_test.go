@@ -24,7 +24,7 @@ func TestLateAttemptDoesNotUndoALaterCall(t *testing.T) {
 	if l.s, err = ReadSnapshot(bytesOf(t, l.s)); err != nil {
 		t.Fatal(err)
 	}
-	if late := drain(1, true); !late.Repeated || late.Audit != nil || l.s.Restricted(n(1)) {
+	if late := drain(1, true); !late.Repeated || late.Audit != nil || l.s.IsRestricted(n(1)) {
 		t.Errorf("the late attempt had an effect: %+v", late)
 	}
 	for range 2 {
@@ -73,7 +73,7 @@ func TestBusyCallerDisplacesOnlyItsOwnCalls(t *testing.T) {
 func TestCallHidesNothingFromTheChecksOfAnEntry(t *testing.T) {
 	call := finalCall(d(1), &Drain{NodeID: n(1), Draining: true})
 	entry, err := Encode(call)
-	if err != nil || !Restricts(entry) {
+	if err != nil || !MayRestrictMember(entry) {
 		t.Errorf("a wrapped drain does not count as a restriction: %v", err)
 	}
 	for _, c := range []Command{call, &Finalise{Version: 9}, &Rewind{}} {

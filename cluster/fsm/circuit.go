@@ -159,9 +159,9 @@ func (c *Circuit) serialize(w *wire.Coder) {
 	w.U64(&c.Index, "index")
 }
 
-// NoCircuit is the error for a circuit that the tenant has not registered. It does not reveal
+// NoCircuitError is the error for a circuit that the tenant has not registered. It does not reveal
 // whether another tenant has.
-func NoCircuit(tenant string, fingerprint Digest) *fault.Error {
+func NoCircuitError(tenant string, fingerprint Digest) *fault.Error {
 	return fault.New(fault.CodeNoCircuit, "tenant %s has no registered circuit %s", tenant, fingerprint)
 }
 
@@ -218,7 +218,7 @@ type circuitJobs struct {
 	finished map[JobID]bool
 }
 
-func (n circuitJobs) none() bool { return n.live+len(n.finished) == 0 }
+func (n circuitJobs) isEmpty() bool { return n.live+len(n.finished) == 0 }
 
 func (n circuitJobs) equal(other circuitJobs) bool {
 	return n.live == other.live && maps.Equal(n.finished, other.finished)
@@ -245,7 +245,7 @@ func (s *State) countForCircuit(j *Job, delta int) {
 	}
 	n := s.ofCircuit[key]
 	switch {
-	case j.Live():
+	case j.IsLive():
 		n.live += delta
 	case delta < 0:
 		delete(n.finished, j.ID)
@@ -254,7 +254,7 @@ func (s *State) countForCircuit(j *Job, delta int) {
 	default:
 		n.finished[j.ID] = true
 	}
-	if s.ofCircuit[key] = n; n.none() {
+	if s.ofCircuit[key] = n; n.isEmpty() {
 		delete(s.ofCircuit, key)
 	}
 }
@@ -287,7 +287,7 @@ func (s *State) checkCircuitJobs() error {
 		key, ok := j.circuitKey()
 		switch {
 		case !ok:
-		case (j.Live() || j.State == Released) && s.lacksCircuit(j):
+		case (j.IsLive() || j.State == Released) && s.lacksCircuit(j):
 			return fmt.Errorf("job %s is %s, but its circuit is not registered", j.ID, j.State)
 		case j.Fetched && j.State != Released:
 			return fmt.Errorf("job %s is %s, but its proof was fetched", j.ID, j.State)

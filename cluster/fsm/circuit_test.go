@@ -313,12 +313,12 @@ func TestRewindLetsCircuitsExpire(t *testing.T) {
 func TestBackupsKeepStoredCircuits(t *testing.T) {
 	l := circuitLab()
 	l.accept(t, putCircuit("a", 1), putCircuit("a", 2), submitCircuit(1, "a", 2), submitCircuit(2, "a", 1), submitCircuit(3, "a", 1), release(3, d(9), 0, 1), &Expire{})
-	if err := l.s.MergeForRestore(newLab().s); err != nil || l.s.CircuitsEnabled() != nil {
+	if err := l.s.MergeForRestore(newLab().s); err != nil || l.s.CheckCircuitsEnabled() != nil {
 		t.Fatalf("a cluster without a policy does not take the backup's: %v", err)
 	}
 	stopped := newLab()
 	stopped.accept(t, &SetCircuitPolicy{})
-	if err := l.s.MergeForRestore(stopped.s); err != nil || l.s.CircuitsEnabled() == nil {
+	if err := l.s.MergeForRestore(stopped.s); err != nil || l.s.CheckCircuitsEnabled() == nil {
 		t.Fatalf("a restore enables what an operator has disabled: %v", err)
 	}
 	values := putCircuit("a", 1).ValuesDigest

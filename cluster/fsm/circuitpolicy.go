@@ -48,8 +48,8 @@ func (s *State) CircuitPolicy() CircuitPolicy {
 	return s.policy.CircuitPolicy
 }
 
-// CircuitsEnabled returns an error unless tenants may register circuits and submit jobs for them.
-func (s *State) CircuitsEnabled() *fault.Error {
+// CheckCircuitsEnabled returns an error unless tenants may register circuits and submit jobs for them.
+func (s *State) CheckCircuitsEnabled() *fault.Error {
 	if v := s.LogVersion(); v < CircuitsVersion {
 		return fault.New(fault.CodeNotFinalised, "the cluster uses log version %d, but registered circuits require version %d", v, CircuitsVersion)
 	}

@@ -90,7 +90,7 @@ func TestQuarantine(t *testing.T) {
 			return j.Code == fault.CodeQuarantined && j.Reason == "crashed three devices"
 		})},
 		{name: "spec of one tenant of two", given: []Command{submit(0, "a", "k"), submit(0, "b", "k")}, when: bad, then: is(0, Accepted, func(j *Job) bool {
-			return !j.Wanted("a") && j.Wanted("b") && j.Code == ""
+			return !j.IsWantedBy("a") && j.IsWantedBy("b") && j.Code == ""
 		})},
 		{name: "spec that is not known", when: bad, then: func(t *testing.T, l *lab, _ Result) {
 			q := l.s.Quarantine()[0]
@@ -98,7 +98,7 @@ func TestQuarantine(t *testing.T) {
 				t.Errorf("%+v", q)
 			}
 		}},
-		{name: "spec that failed", given: []Command{submit(0, "a", "k"), fail(0)}, when: bad, then: is(0, Failed, func(j *Job) bool { return j.Code == fault.CodeInvalidWitness && !j.Wanted("a") })},
+		{name: "spec that failed", given: []Command{submit(0, "a", "k"), fail(0)}, when: bad, then: is(0, Failed, func(j *Job) bool { return j.Code == fault.CodeInvalidWitness && !j.IsWantedBy("a") })},
 		{name: "spec that is released", given: []Command{submit(0, "a", "k"), release(0, d(50), 0, 1)}, when: bad, want: fault.CodeFinal},
 		{name: "spec of no tenant", when: &QuarantineSpec{Spec: Digest(job(0))}, want: fault.CodeField},
 		{name: "device", when: &QuarantineDevice{Device: "node-3/0", Node: n(3), Reason: "wrong digest"}, then: func(t *testing.T, l *lab, _ Result) {
@@ -264,7 +264,7 @@ func TestMembers(t *testing.T) {
 		{name: "removed node", given: []Command{&RemoveMember{NodeID: n(2)}}, when: member(2), want: fault.CodeRevoked},
 		{name: "name of a removed node", given: []Command{&RemoveMember{NodeID: n(2)}}, when: with(3, func(c *PutMember) { c.Name = "node-2" })},
 		{name: "remove", when: &RemoveMember{NodeID: n(2)}, then: func(t *testing.T, l *lab, _ Result) {
-			if _, ok := l.s.Member(n(2)); ok || !l.s.Revoked(n(2)) || l.s.Revoked(n(1)) || len(l.s.Revocations()) != 1 {
+			if _, ok := l.s.Member(n(2)); ok || !l.s.IsRevoked(n(2)) || l.s.IsRevoked(n(1)) || len(l.s.Revocations()) != 1 {
 				t.Error("not removed, or not revoked")
 			}
 		}},

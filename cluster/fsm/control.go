@@ -63,7 +63,7 @@ func (c *DualControl) names(id NodeID) bool { return slices.Contains(c.Approvers
 
 // CheckApprovers refuses a sorted list that could never agree to anything.
 func (s *State) CheckApprovers(list []NodeID) *fault.Error {
-	if len(list) > 0 && (len(list) < ConsentsNeeded || !ascending(list, compareNodes)) {
+	if len(list) > 0 && (len(list) < ConsentsNeeded || !isStrictlyAscending(list, compareNodes)) {
 		return fault.New(fault.CodeField, "approvers: name at least %d different users", ConsentsNeeded)
 	}
 	for _, id := range list {
@@ -79,11 +79,11 @@ func (s *State) CheckApprovers(list []NodeID) *fault.Error {
 
 func (s *State) checkControl() error {
 	c := &s.control
-	if !ascending(c.Approvers, compareNodes) || !ascending(c.Requests, func(a, b Request) int { return cmp.Compare(a.ID, b.ID) }) {
+	if !isStrictlyAscending(c.Approvers, compareNodes) || !isStrictlyAscending(c.Requests, func(a, b Request) int { return cmp.Compare(a.ID, b.ID) }) {
 		return errors.New("dual control: records are out of order or duplicated")
 	}
 	for _, r := range c.Requests {
-		if !ascending(r.Consents, compareNodes) || slices.ContainsFunc(r.Consents, func(id NodeID) bool { return !c.names(id) }) {
+		if !isStrictlyAscending(r.Consents, compareNodes) || slices.ContainsFunc(r.Consents, func(id NodeID) bool { return !c.names(id) }) {
 			return fmt.Errorf("request %d: the approvals are not a valid set of approvers", r.ID)
 		}
 	}
@@ -144,13 +144,13 @@ func (t *transition) findRequest(id uint64) ([]Request, int, *fault.Error) {
 	list := t.openRequests()
 	at := slices.IndexFunc(list, func(r Request) bool { return r.ID == id })
 	if at < 0 {
-		return nil, 0, NoRequest(id)
+		return nil, 0, NoRequestError(id)
 	}
 	return list, at, nil
 }
 
-// NoRequest is the answer to whoever names a request that is not open.
-func NoRequest(id uint64) *fault.Error {
+// NoRequestError is the answer to whoever names a request that is not open.
+func NoRequestError(id uint64) *fault.Error {
 	return fault.New(fault.CodeNoEntry, "request %d does not exist: it was used or rejected, or it has expired; see 'rpp-node cluster dual-control show'", id)
 }
 

@@ -15,7 +15,7 @@ import (
 // variant that the state does not know yet is in its family's.
 func (s *State) epochOf(id VariantID, fingerprint Digest) uint64 {
 	for _, k := range slices.Backward(s.keys[id]) {
-		if k.Fingerprint == fingerprint && !s.graceOver(k) {
+		if k.Fingerprint == fingerprint && !s.isGraceOver(k) {
 			return k.Epoch
 		}
 	}
@@ -25,16 +25,16 @@ func (s *State) epochOf(id VariantID, fingerprint Digest) uint64 {
 	return 1
 }
 
-// EpochOver says that work for a variant in an epoch counts for nothing any more. Epoch 0 is
+// IsEpochOver says that work for a variant in an epoch counts for nothing any more. Epoch 0 is
 // that of whoever does not say.
-func (s *State) EpochOver(id VariantID, epoch uint64) bool {
+func (s *State) IsEpochOver(id VariantID, epoch uint64) bool {
 	f := s.families[id.Family]
 	if epoch == 0 || f == nil || epoch >= f.Epoch {
 		return false
 	}
 	for _, k := range s.keys[id] {
 		if k.Epoch == epoch {
-			return s.graceOver(k)
+			return s.isGraceOver(k)
 		}
 	}
 	return true
@@ -58,7 +58,7 @@ func (s *State) OverdueJobs(limit int) (jobs []*Job) {
 		if len(jobs) == limit {
 			break
 		}
-		if s.EpochOver(j.VariantID, j.Epoch) {
+		if s.IsEpochOver(j.VariantID, j.Epoch) {
 			jobs = append(jobs, j.clone())
 		}
 	}
@@ -67,7 +67,7 @@ func (s *State) OverdueJobs(limit int) (jobs []*Job) {
 
 // checkEpochActive returns an error if the key epoch of a job has ended.
 func (s *State) checkEpochActive(j *Job) *fault.Error {
-	if s.EpochOver(j.VariantID, j.Epoch) {
+	if s.IsEpochOver(j.VariantID, j.Epoch) {
 		return fault.New(fault.CodeKeyEpoch, "job %s uses key epoch %d of family %s, which has ended", j.ID, j.Epoch, j.Family)
 	}
 	return nil

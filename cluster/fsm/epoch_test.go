@@ -15,7 +15,7 @@ func TestEpochs(t *testing.T) {
 	epoch := func(want uint64) func(*testing.T, *lab, Result) {
 		return func(t *testing.T, l *lab, _ Result) {
 			t.Helper()
-			if j := l.s.jobs[job(0)]; j.Epoch != want || !j.Live() {
+			if j := l.s.jobs[job(0)]; j.Epoch != want || !j.IsLive() {
 				t.Errorf("epoch %d, want %d; %s", j.Epoch, want, j.State)
 			}
 		}
@@ -50,7 +50,7 @@ func TestShorterGrace(t *testing.T) {
 	for _, c := range []Command{putKey(1), rotate(2, 2_000_000), putKey(1), rotate(3, 0), putKey(1)} {
 		l.must(t, c)
 	}
-	if !l.s.EpochOver(sampleVariant, 1) || !l.s.EpochOver(sampleVariant, 2) || l.s.EpochOver(sampleVariant, 3) {
+	if !l.s.IsEpochOver(sampleVariant, 1) || !l.s.IsEpochOver(sampleVariant, 2) || l.s.IsEpochOver(sampleVariant, 3) {
 		t.Errorf("keys: %+v", l.s.Keys())
 	}
 }
@@ -60,12 +60,12 @@ func TestEpochOver(t *testing.T) {
 	for _, c := range []Command{putKey(1), submit(0, "a", "k"), rotate(2, 1_000_100), putKey(1), submit(1, "a", "l")} {
 		l.must(t, c)
 	}
-	if len(l.s.OverdueJobs(10)) != 0 || l.s.EpochOver(sampleVariant, 1) {
+	if len(l.s.OverdueJobs(10)) != 0 || l.s.IsEpochOver(sampleVariant, 1) {
 		t.Error("over within its grace")
 	}
 	l.must(t, &Expire{Header{NowMS: 1_000_100}})
 	for epoch, over := range map[uint64]bool{0: false, 1: true, 2: false, 3: false} {
-		if l.s.EpochOver(sampleVariant, epoch) != over {
+		if l.s.IsEpochOver(sampleVariant, epoch) != over {
 			t.Errorf("epoch %d: over is %v", epoch, !over)
 		}
 	}

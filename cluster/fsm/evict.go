@@ -68,17 +68,17 @@ const (
 
 // evictable lists the chosen circuits that no job needs, in the order of eviction: by rank, and
 // within a rank the least recently used circuit first.
-func (s *State) evictable(chosen func(*Circuit) bool) []*Circuit {
+func (s *State) evictable(match func(*Circuit) bool) []*Circuit {
 	var ranks [rankFresh + 1][]*Circuit
 	for key, c := range s.circuits {
-		if !chosen(c) {
+		if !match(c) {
 			continue
 		}
 		rank := rankUnused
 		switch jobs := s.ofCircuit[key]; {
 		case s.needsCircuit(jobs):
 			continue
-		case !jobs.none():
+		case !jobs.isEmpty():
 			rank = rankFinished
 		case c.RegisteredMS+circuitFreshMS > s.nowMS:
 			rank = rankFresh
@@ -102,9 +102,9 @@ func (s *State) evictable(chosen func(*Circuit) bool) []*Circuit {
 // frozen, every job does, because an incident may have to recheck its proof.
 func (s *State) needsCircuit(jobs circuitJobs) bool {
 	for id := range jobs.finished {
-		if !s.expendable(s.jobs[id]) {
+		if !s.canForgetEarly(s.jobs[id]) {
 			return true
 		}
 	}
-	return jobs.live > 0 || !jobs.none() && s.notFrozen(RegisteredFamily) != nil
+	return jobs.live > 0 || !jobs.isEmpty() && s.checkNotFrozen(RegisteredFamily) != nil
 }

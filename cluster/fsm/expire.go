@@ -54,7 +54,7 @@ func (t *transition) expireIntakes() {
 func (t *transition) expireJobs() {
 	var expired []*Job
 	for j := range t.ended.jobs() {
-		if t.pinned(j.ID) {
+		if t.isPinned(j.ID) {
 			continue
 		}
 		if j.FinishedMS+t.config.RetentionMS <= t.nowMS {
@@ -80,7 +80,7 @@ func (t *transition) expireKeys() {
 		kept := make([]*Key, 0, len(list))
 		for i, k := range list {
 			needed := t.inUse[k.Fingerprint] > 0 && t.logVersion() < 2
-			if t.graceOver(k) && !needed && i < len(list)-1 {
+			if t.isGraceOver(k) && !needed && i < len(list)-1 {
 				expired++
 			} else {
 				kept = append(kept, k)

@@ -33,9 +33,9 @@ func (c *NoteFetched) apply(t *transition) *fault.Error {
 // AwaitsFetch reports whether the job has a proof of a registered circuit that its tenant has not fetched.
 func (j *Job) AwaitsFetch() bool { return j.State == Released && j.Owner() != "" && !j.Fetched }
 
-// expendable reports whether a finished job may be forgotten early, to make room for another circuit.
+// canForgetEarly reports whether a finished job may be forgotten early, to make room for another circuit.
 // Its tenant must have the proof, or must have had time to read why there is no proof.
-func (s *State) expendable(j *Job) bool {
+func (s *State) canForgetEarly(j *Job) bool {
 	if j.State == Released {
 		return j.Fetched
 	}

@@ -51,10 +51,10 @@ func TestTenantSeesNoProofOfAJobThatItHasCancelled(t *testing.T) {
 	cancelledMS := l.nowMS
 	l.accept(t, cancel("a", "k"), releaseOf(job(0)))
 	j := l.s.jobs[job(0)]
-	if seen := j.SeenBy("a"); seen.State != Cancelled || seen.Release != nil || seen.FinishedMS != cancelledMS {
+	if seen := j.ViewFor("a"); seen.State != Cancelled || seen.Release != nil || seen.FinishedMS != cancelledMS {
 		t.Errorf("the tenant sees %+v", seen)
 	}
-	if j.SeenBy("b").Release == nil || j.SeenBy("").Release == nil {
+	if j.ViewFor("b").Release == nil || j.ViewFor("").Release == nil {
 		t.Error("the other tenant or an operator sees no proof")
 	}
 }

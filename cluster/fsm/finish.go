@@ -30,7 +30,7 @@ func (c *CancelJob) apply(t *transition) *fault.Error {
 		id = t.byKey[subscriptionKey{c.Tenant, c.IdempotencyKey}]
 	}
 	j := t.jobs[id]
-	if j == nil || !j.Known(c.Tenant) {
+	if j == nil || !j.IsKnownTo(c.Tenant) {
 		return fault.New(fault.CodeNoJob, "tenant %s has no such job", c.Tenant)
 	}
 	if j.State == Released {
@@ -74,7 +74,7 @@ func (c *FailJob) fail(t *transition, v *Violation) *fault.Error {
 	case j.State == Failed: // the first verdict stands
 		t.result.Job = j.clone()
 		return nil
-	case !j.Live():
+	case !j.IsLive():
 		return fault.New(fault.CodeFinal, "job %s is %s", c.Job, j.State)
 	case c.Code == "":
 		return fault.New(fault.CodeField, "code: must not be empty")
@@ -104,7 +104,7 @@ func (t *transition) withdrawSubscriptions(j *Job, status Interest, reason strin
 	}
 	switch {
 	case !changed:
-	case next.Live() && len(next.active()) == 0:
+	case next.IsLive() && len(next.activeTenants()) == 0:
 		state := Cancelled
 		switch status {
 		case WithdrawnByQuarantine:
@@ -128,7 +128,7 @@ func (t *transition) finishJob(old, next *Job, state JobState) {
 	switch state {
 	case Released:
 		t.totals.Released++
-		for _, tenant := range next.active() {
+		for _, tenant := range next.activeTenants() {
 			t.recordUsage(tenant, Amounts{Proofs: 1, ProofBytes: next.Release.ProofBytes})
 		}
 	case Failed:
@@ -164,14 +164,14 @@ func (t *transition) trimFinished() {
 func (s *State) unpinnedFinished() int { return len(s.jobs) - s.count[Accepted] - len(s.pins) }
 
 // forgetOldest forgets up to that many of the chosen finished jobs, and returns their number.
-func (t *transition) forgetOldest(count int, chosen func(*Job) bool) int {
+func (t *transition) forgetOldest(count int, match func(*Job) bool) int {
 	var oldest []*Job
 	for j := range t.ended.jobs() {
 		// The end of one job can cancel many nodes, and the command's result still needs that job.
 		if len(oldest) >= min(count, maxForgotten) || j.FinishIndex == t.applied && t.logVersion() >= AggregatesVersion {
 			break
 		}
-		if !t.pinned(j.ID) && chosen(j) {
+		if !t.isPinned(j.ID) && match(j) {
 			oldest = append(oldest, j)
 		}
 	}

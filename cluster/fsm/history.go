@@ -65,8 +65,8 @@ func (h *History) serialize(w *wire.Coder) {
 	w.Millis(&h.UpdatedMS, "updated")
 }
 
-// NoHistory is the error for a name that is not a history of the tenant.
-func NoHistory(tenant, name string) *fault.Error {
+// NoHistoryError is the error for a name that is not a history of the tenant.
+func NoHistoryError(tenant, name string) *fault.Error {
 	return fault.New(fault.CodeNoHistory, "tenant %s has no history %q", tenant, name)
 }
 
@@ -171,7 +171,7 @@ func (c *RemoveHistory) serialize(w *wire.Coder) {
 func (c *RemoveHistory) apply(t *transition) *fault.Error {
 	h, exists := t.History(c.Tenant, c.Name)
 	if !exists {
-		return NoHistory(c.Tenant, c.Name)
+		return NoHistoryError(c.Tenant, c.Name)
 	}
 	if err := h.checkIdle(); err != nil {
 		return err
@@ -203,7 +203,7 @@ func (c *RewindHistory) serialize(w *wire.Coder) {
 func (c *RewindHistory) apply(t *transition) *fault.Error {
 	h, exists := t.History(c.Tenant, c.Name)
 	if !exists {
-		return NoHistory(c.Tenant, c.Name)
+		return NoHistoryError(c.Tenant, c.Name)
 	}
 	if err := h.checkIdle(); err != nil || h.Head == c.To {
 		return err

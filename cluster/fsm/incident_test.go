@@ -76,7 +76,7 @@ func TestIncidentOutlivesRestore(t *testing.T) {
 	if err := before.s.MergeForRestore(present.s); err != nil {
 		t.Fatal(err)
 	}
-	if i, ok := before.s.Incident("new"); !ok || i.LiftedMS != 0 || before.s.notFrozen("pruning") == nil {
-		t.Errorf("%+v, frozen: %v", i, before.s.notFrozen("pruning"))
+	if i, ok := before.s.Incident("new"); !ok || i.LiftedMS != 0 || before.s.checkNotFrozen("pruning") == nil {
+		t.Errorf("%+v, frozen: %v", i, before.s.checkNotFrozen("pruning"))
 	}
 }

@@ -28,7 +28,7 @@ func newIndex() index {
 		deadlines: map[JobID]int64{},
 		all:       timeline{place: func(j *Job) uint64 { return j.AcceptIndex }},
 		live: timeline{place: func(j *Job) uint64 {
-			if j.Live() {
+			if j.IsLive() {
 				return j.AcceptIndex
 			}
 			return 0
@@ -67,9 +67,9 @@ func (s *State) recount(j *Job) {
 	for _, sub := range j.Subscriptions {
 		s.byKey[subscriptionKey{sub.Tenant, sub.Key}] = j.ID
 	}
-	if j.Live() {
+	if j.IsLive() {
 		s.inUse[j.Fingerprint]++
-		for _, t := range j.active() {
+		for _, t := range j.activeTenants() {
 			s.tenants[t]++
 		}
 	}
@@ -83,11 +83,11 @@ func (s *State) uncount(j *Job) {
 	for _, sub := range j.Subscriptions {
 		delete(s.byKey, subscriptionKey{sub.Tenant, sub.Key})
 	}
-	if j.Live() {
+	if j.IsLive() {
 		if s.inUse[j.Fingerprint]--; s.inUse[j.Fingerprint] == 0 {
 			delete(s.inUse, j.Fingerprint)
 		}
-		for _, t := range j.active() {
+		for _, t := range j.activeTenants() {
 			if s.tenants[t]--; s.tenants[t] == 0 {
 				delete(s.tenants, t)
 			}

@@ -74,7 +74,7 @@ func (s *State) checkStructure() error {
 	if (s.keyring.Version == 0) != (s.keyring.Step == 0) || (s.keyring.Version == 0) != (len(s.keyring.KeyDigests) == 0) {
 		return fmt.Errorf("keyring: version %d, step %d, %d keys", s.keyring.Version, s.keyring.Step, len(s.keyring.KeyDigests))
 	}
-	for _, check := range []func() error{s.checkJobs, s.checkTotals, s.checkKeys, s.checkMembers, s.checkControl, s.checkCircuits, s.checkAggregations, s.checkTenants, s.checkSettings, s.checkRest} {
+	for _, check := range []func() error{s.checkJobs, s.checkTotals, s.checkKeys, s.checkMembers, s.checkControl, s.checkCircuits, s.checkAggregations, s.checkTenants, s.checkSettings, s.checkOtherRecords} {
 		if err := check(); err != nil {
 			return err
 		}
@@ -124,13 +124,13 @@ func (s *State) checkJob(id JobID, j *Job) error {
 		return fmt.Errorf("state %d", j.State)
 	case len(j.Subscriptions) == 0:
 		return fmt.Errorf("the job has no subscriptions")
-	case j.Live() && !wanted:
+	case j.IsLive() && !wanted:
 		return fmt.Errorf("the job is live, but has no active subscription")
 	case (j.State == Cancelled || j.State == Quarantined) && wanted:
 		return fmt.Errorf("the job is %s, but has an active subscription", j.State)
 	case j.AcceptIndex == 0 || j.AcceptIndex > s.applied || j.AcceptedMS > s.latestMS():
 		return fmt.Errorf("accepted at index %d, but the applied index is %d", j.AcceptIndex, s.applied)
-	case j.Live() == final || j.Live() && j.FinishedMS != 0:
+	case j.IsLive() == final || j.IsLive() && j.FinishedMS != 0:
 		return fmt.Errorf("%s, finished at %d", j.State, j.FinishIndex)
 	case final && (j.FinishIndex <= j.AcceptIndex || j.FinishIndex > s.applied || j.FinishedMS < j.AcceptedMS || j.FinishedMS > s.latestMS()):
 		return fmt.Errorf("accepted at index %d and finished at %d, but the applied index is %d", j.AcceptIndex, j.FinishIndex, s.applied)
@@ -247,7 +247,7 @@ func (s *State) checkMembers() error {
 	return nil
 }
 
-func (s *State) checkRest() error {
+func (s *State) checkOtherRecords() error {
 	for id, v := range s.validators {
 		if len(v.Registrations) == 0 {
 			return fmt.Errorf("validator %s: no registration", id)

@@ -174,23 +174,23 @@ type Subscription struct {
 	Urgency
 }
 
-// Live says that the job is to be proved.
-func (j *Job) Live() bool { return j.State == Accepted }
+// IsLive says that the job is to be proved.
+func (j *Job) IsLive() bool { return j.State == Accepted }
 
-// Wanted says whether the tenant has an active subscription.
-func (j *Job) Wanted(tenant string) bool {
+// IsWantedBy says whether the tenant has an active subscription.
+func (j *Job) IsWantedBy(tenant string) bool {
 	return slices.ContainsFunc(j.Subscriptions, func(s Subscription) bool {
 		return s.Tenant == tenant && s.Interest == Active
 	})
 }
 
-// Known says whether the tenant has, or had, a subscription.
-func (j *Job) Known(tenant string) bool {
+// IsKnownTo says whether the tenant has, or had, a subscription.
+func (j *Job) IsKnownTo(tenant string) bool {
 	return slices.ContainsFunc(j.Subscriptions, func(s Subscription) bool { return s.Tenant == tenant })
 }
 
-// active lists the tenants with an active subscription, each once.
-func (j *Job) active() (tenants []string) {
+// activeTenants lists the tenants with an active subscription, each once.
+func (j *Job) activeTenants() (tenants []string) {
 	for _, s := range j.Subscriptions {
 		if s.Interest == Active && !slices.Contains(tenants, s.Tenant) {
 			tenants = append(tenants, s.Tenant)

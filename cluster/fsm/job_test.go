@@ -31,12 +31,12 @@ func TestSubmit(t *testing.T) {
 		{name: "creates", when: submit(0, "a", "k"), then: func(t *testing.T, l *lab, r Result) {
 			existing(false)(t, l, r)
 			is(0, Accepted, func(j *Job) bool {
-				return j.equal(&submit(0, "", "").Statement) && j.Class == 2 && j.AcceptIndex == 5 && j.AcceptedMS == l.nowMS && j.Wanted("a") && !j.Known("b")
+				return j.equal(&submit(0, "", "").Statement) && j.Class == 2 && j.AcceptIndex == 5 && j.AcceptedMS == l.nowMS && j.IsWantedBy("a") && !j.IsKnownTo("b")
 			})(t, l, r)
 		}},
 		{name: "same key again", given: []Command{submit(0, "a", "k")}, when: submit(0, "a", "k"), then: existing(true)},
 		{name: "another key", given: []Command{submit(0, "a", "k")}, when: submit(0, "a", "l"), then: is(0, Accepted, func(j *Job) bool { return len(j.Subscriptions) == 2 })},
-		{name: "another tenant", given: []Command{submit(0, "a", "k")}, when: submit(0, "b", "k"), then: is(0, Accepted, func(j *Job) bool { return j.Wanted("a") && j.Wanted("b") })},
+		{name: "another tenant", given: []Command{submit(0, "a", "k")}, when: submit(0, "b", "k"), then: is(0, Accepted, func(j *Job) bool { return j.IsWantedBy("a") && j.IsWantedBy("b") })},
 		{name: "key of another spec", given: []Command{submit(1, "a", "k")}, when: submit(0, "a", "k"), want: fault.CodeIdemKey},
 		{name: "key of another spec that was cancelled", given: []Command{submit(1, "a", "k"), cancel("a", "k")}, when: submit(0, "a", "k"), want: fault.CodeIdemKey},
 		{name: "key of another tenant's spec", given: []Command{submit(1, "b", "k")}, when: submit(0, "a", "k")},
@@ -45,12 +45,12 @@ func TestSubmit(t *testing.T) {
 		{name: "no spec", when: fresh(func(c *SubmitJob) { c.Spec = nil }), want: fault.CodeField},
 		{name: "other fields for the same spec", given: []Command{submit(0, "b", "k")}, when: fresh(func(c *SubmitJob) { c.WitnessDigest = d(9) }), want: fault.CodeField},
 		{name: "other estimates for the same spec", given: []Command{submit(0, "b", "k")}, when: fresh(func(c *SubmitJob) { c.Cells = 9 }), then: is(0, Accepted, func(j *Job) bool { return j.Cells == 1<<20 })},
-		{name: "released", given: []Command{submit(0, "a", "k"), release(0, d(50), 0, 1)}, when: submit(0, "b", "k"), then: is(0, Released, func(j *Job) bool { return j.Wanted("b") && j.Revived == 0 })},
+		{name: "released", given: []Command{submit(0, "a", "k"), release(0, d(50), 0, 1)}, when: submit(0, "b", "k"), then: is(0, Released, func(j *Job) bool { return j.IsWantedBy("b") && j.Revived == 0 })},
 		{name: "revives a failed job", given: []Command{submit(0, "a", "k"), fail(0)}, when: submit(0, "a", "k"), then: is(0, Accepted, func(j *Job) bool {
 			return j.Revived == 1 && j.Code == "" && j.FinishIndex == 0 && len(j.Endings) == 1 && j.Endings[0].State == Failed && j.Endings[0].Code == fault.CodeInvalidWitness && j.AcceptIndex == 7
 		})},
 		{name: "revives a cancelled job for others", given: []Command{submit(0, "a", "k"), cancel("a", "k")}, when: submit(0, "b", "k"), then: is(0, Accepted, func(j *Job) bool {
-			return j.Revived == 1 && !j.Wanted("a") && j.Known("a") && j.Wanted("b")
+			return j.Revived == 1 && !j.IsWantedBy("a") && j.IsKnownTo("a") && j.IsWantedBy("b")
 		})},
 		{name: "quarantined", given: []Command{&QuarantineSpec{Tenant: "a", Spec: Digest(job(0)), Reason: "crashes"}}, when: submit(0, "a", "k"), want: fault.CodeQuarantined},
 		{name: "quarantined for another tenant", given: []Command{&QuarantineSpec{Tenant: "b", Spec: Digest(job(0))}}, when: submit(0, "a", "k")},
@@ -75,16 +75,16 @@ func TestSubmit(t *testing.T) {
 func TestCancel(t *testing.T) {
 	run(t, []row{
 		{name: "last subscription", given: []Command{submit(0, "a", "k")}, when: cancel("a", "k"), then: func(t *testing.T, l *lab, r Result) {
-			is(0, Cancelled, func(j *Job) bool { return j.FinishIndex == 6 && j.FinishedMS == l.nowMS && !j.Wanted("a") })(t, l, r)
+			is(0, Cancelled, func(j *Job) bool { return j.FinishIndex == 6 && j.FinishedMS == l.nowMS && !j.IsWantedBy("a") })(t, l, r)
 			if j, ok := l.s.ByKey("a", "k"); !ok || j.State != Cancelled || r.Job.State != Cancelled {
 				t.Errorf("its owner finds %v", j)
 			}
 		}},
-		{name: "one of two", given: []Command{submit(0, "a", "k"), submit(0, "b", "k")}, when: cancel("a", "k"), then: is(0, Accepted, func(j *Job) bool { return !j.Wanted("a") && j.Wanted("b") })},
-		{name: "one key of two", given: []Command{submit(0, "a", "k"), submit(0, "a", "l")}, when: cancel("a", "k"), then: is(0, Accepted, func(j *Job) bool { return j.Wanted("a") })},
+		{name: "one of two", given: []Command{submit(0, "a", "k"), submit(0, "b", "k")}, when: cancel("a", "k"), then: is(0, Accepted, func(j *Job) bool { return !j.IsWantedBy("a") && j.IsWantedBy("b") })},
+		{name: "one key of two", given: []Command{submit(0, "a", "k"), submit(0, "a", "l")}, when: cancel("a", "k"), then: is(0, Accepted, func(j *Job) bool { return j.IsWantedBy("a") })},
 		{name: "all of the tenant's", given: []Command{submit(0, "a", "k"), submit(0, "a", "l")}, when: &CancelJob{Tenant: "a", Job: job(0)}, then: is(0, Cancelled)},
 		{name: "all of the tenant's, not of others", given: []Command{submit(0, "a", "k"), submit(0, "b", "l")}, when: &CancelJob{Tenant: "a", Job: job(0)}, then: is(0, Accepted)},
-		{name: "failed", given: []Command{submit(0, "a", "k"), fail(0)}, when: cancel("a", "k"), then: is(0, Failed, func(j *Job) bool { return !j.Wanted("a") })},
+		{name: "failed", given: []Command{submit(0, "a", "k"), fail(0)}, when: cancel("a", "k"), then: is(0, Failed, func(j *Job) bool { return !j.IsWantedBy("a") })},
 		{name: "released", given: []Command{submit(0, "a", "k"), release(0, d(50), 0, 1)}, when: cancel("a", "k"), want: fault.CodeFinal},
 		{name: "unknown key", given: []Command{submit(0, "a", "k")}, when: cancel("a", "l"), want: fault.CodeNoJob},
 		{name: "another tenant's key", given: []Command{submit(0, "a", "k")}, when: cancel("b", "k"), want: fault.CodeNoJob},
@@ -96,7 +96,7 @@ func TestCancel(t *testing.T) {
 func TestFail(t *testing.T) {
 	run(t, []row{
 		{name: "live", given: []Command{submit(0, "a", "k")}, when: fail(0), then: is(0, Failed, func(j *Job) bool {
-			return j.Code == fault.CodeInvalidWitness && j.Reason == "constraint 7" && j.Wanted("a")
+			return j.Code == fault.CodeInvalidWitness && j.Reason == "constraint 7" && j.IsWantedBy("a")
 		})},
 		{name: "failed already", given: []Command{submit(0, "a", "k"), &FailJob{Job: job(0), Code: fault.CodeAttempts}}, when: fail(0), then: is(0, Failed, func(j *Job) bool { return j.Code == fault.CodeAttempts })},
 		{name: "a code of a later release", given: []Command{submit(0, "a", "k")}, when: &FailJob{Job: job(0), Code: "C499-of-tomorrow"}, then: is(0, Failed)},

@@ -106,7 +106,7 @@ func (c *PutKey) apply(t *transition) *fault.Error {
 		return nil
 	}
 	if t.logVersion() >= 2 {
-		list = slices.DeleteFunc(slices.Clone(list), t.graceOver)
+		list = slices.DeleteFunc(slices.Clone(list), t.isGraceOver)
 	}
 	if len(list) >= maxEpochs {
 		return fault.New(fault.CodeTooBig, "key %s: %d epochs are still in use", c.VariantID, len(list))
@@ -248,27 +248,27 @@ func newest(list []*Key) *Key {
 	return list[len(list)-1]
 }
 
-func (s *State) notFrozen(family string) *fault.Error {
+func (s *State) checkNotFrozen(family string) *fault.Error {
 	if f := s.families[family]; f != nil && f.Frozen {
 		return fault.New(fault.CodeFrozen, "family %s is frozen: %s", family, f.Reason)
 	}
 	return nil
 }
 
-// graceOver says that a key belongs to a former epoch and new jobs may not use it.
-func (s *State) graceOver(k *Key) bool {
+// isGraceOver says that a key belongs to a former epoch and new jobs may not use it.
+func (s *State) isGraceOver(k *Key) bool {
 	return k.GraceUntilMS != 0 && k.GraceUntilMS <= s.nowMS
 }
 
-// currentEpoch asks whether new jobs may use that key. A variant that the state does not
+// checkKeyCurrent asks whether new jobs may use that key. A variant that the state does not
 // know yet has any.
-func (s *State) currentEpoch(id VariantID, fingerprint Digest) *fault.Error {
+func (s *State) checkKeyCurrent(id VariantID, fingerprint Digest) *fault.Error {
 	list, known := s.keys[id]
 	if !known {
 		return nil
 	}
 	for _, k := range list {
-		if k.Fingerprint == fingerprint && !s.graceOver(k) {
+		if k.Fingerprint == fingerprint && !s.isGraceOver(k) {
 			return nil
 		}
 	}

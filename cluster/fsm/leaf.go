@@ -11,12 +11,12 @@ import (
 // maxLeaf is the end of the numbers that leaves of a signing key have.
 const maxLeaf = 1 << 24
 
-// Exhausted reports whether a key whose first unspent leaf is next can never sign again. A recovery
+// IsKeyExhausted reports whether a key whose first unspent leaf is next can never sign again. A recovery
 // or a restore leaves a key in that state when the cluster cannot know which leaves have signed.
-func Exhausted(next uint32) bool { return next >= maxLeaf }
+func IsKeyExhausted(next uint32) bool { return next >= maxLeaf }
 
-// exhausted returns a copy of the validator in which every leaf of every key is spent.
-func (v *Validator) exhausted() *Validator {
+// withAllLeavesSpent returns a copy of the validator in which every leaf of every key is spent.
+func (v *Validator) withAllLeavesSpent() *Validator {
 	next := &Validator{ID: v.ID, Registrations: slices.Clone(v.Registrations)}
 	for i := range next.Registrations {
 		next.Registrations[i].NextLeaf = maxLeaf
@@ -56,7 +56,7 @@ func (c *SpendLeaf) apply(t *transition) *fault.Error {
 			continue
 		case r.Revoked:
 			return fault.New(fault.CodeNoEntry, "the key of validator %s is revoked: %s", c.ID, r.Reason)
-		case Exhausted(r.NextLeaf):
+		case IsKeyExhausted(r.NextLeaf):
 			return fault.New(fault.CodeLeafSpent, "this key was restored from a backup, so all its leaves count as used: run 'rpp-node validator vrf rotate'")
 		case c.Leaf < r.NextLeaf:
 			return fault.New(fault.CodeLeafSpent, "leaf %d is used; the next unused leaf of this key is %d", c.Leaf, r.NextLeaf)

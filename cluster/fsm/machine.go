@@ -36,35 +36,35 @@ func NewMachine(cluster string, onFatal func(error)) *Machine {
 // version in force can read whatever counts, so it is unreadable for all of them, whatever
 // their release. What puts a later version in force stops this machine.
 func (m *Machine) Apply(index uint64, data []byte) any {
-	c, unreadable := decode(data)
+	c, decodeErr := decode(data)
 	m.mu.Lock()
-	if err := m.ready(index, c); err != nil {
+	if err := m.checkCanApply(index, c); err != nil {
 		m.mu.Unlock()
 		return Result{Err: m.stop(err)}
 	}
 	defer m.mu.Unlock()
-	if unreadable != nil {
+	if decodeErr != nil {
 		m.state.applied = index
-		return Result{Err: &Unreadable{index, unreadable}}
+		return Result{Err: &UnreadableError{index, decodeErr}}
 	}
 	result := Apply(m.state, index, c)
 	m.publish(result.Events)
 	return result
 }
 
-// Unreadable says that an entry was passed over, which changed nothing but the index.
-type Unreadable struct {
+// UnreadableError says that an entry was passed over, which changed nothing but the index.
+type UnreadableError struct {
 	Index uint64
 	Err   error
 }
 
-func (u *Unreadable) Error() string {
+func (u *UnreadableError) Error() string {
 	return fmt.Sprintf("log entry %d was skipped: %v", u.Index, u.Err)
 }
-func (u *Unreadable) Unwrap() error { return u.Err }
+func (u *UnreadableError) Unwrap() error { return u.Err }
 
-// ready asks whether the entry at an index may be applied. The lock is held.
-func (m *Machine) ready(index uint64, c Command) error {
+// checkCanApply asks whether the entry at an index may be applied. The lock is held.
+func (m *Machine) checkCanApply(index uint64, c Command) error {
 	if m.fatal != nil {
 		return m.fatal
 	}

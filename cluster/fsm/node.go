@@ -31,11 +31,13 @@ func (p *Statement) IsNode() bool { return p.IsAggregate() && p.WitnessBytes == 
 // HasWitness reports whether the voters store a witness for the job.
 func (p *Statement) HasWitness() bool { return !p.Attached && !p.IsNode() }
 
-// AggregatesEnabled returns an error until the cluster uses the log version of aggregations.
-func (s *State) AggregatesEnabled() *fault.Error { return s.CheckLogVersion(&SubmitAggregation{}) }
+// CheckAggregatesEnabled returns an error until the cluster uses the log version of aggregations.
+func (s *State) CheckAggregatesEnabled() *fault.Error { return s.CheckLogVersion(&SubmitAggregation{}) }
 
-// Has reports whether the job's proof is of a family, or may contain proofs of that family.
-func (j *Job) Has(family string) bool { return j.Family == family || mayContain(j.Families, family) }
+// ContainsFamily reports whether the job's proof is of a family, or may contain proofs of that family.
+func (j *Job) ContainsFamily(family string) bool {
+	return j.Family == family || mayContain(j.Families, family)
+}
 
 // mayContain reports whether an aggregate with those families of leaves may contain a proof of a family.
 func mayContain(families []string, family string) bool {
@@ -63,8 +65,8 @@ func serializeFamilies(w *wire.Coder, families *[]string) {
 	wire.List(w, families, maxFamilies, "families of leaves", func(name *string) { w.Text(name, maxNameBytes, "family") })
 }
 
-// checkLeaves returns an error if aggregates are frozen, or a family that an aggregate may contain.
-func (s *State) checkLeaves(families []string) *fault.Error {
+// checkLeavesNotFrozen returns an error if aggregates are frozen, or a family that an aggregate may contain.
+func (s *State) checkLeavesNotFrozen(families []string) *fault.Error {
 	var frozen []string
 	for name, f := range s.families {
 		if f.Frozen && (name == AggregateFamily || mayContain(families, name)) {
@@ -74,7 +76,7 @@ func (s *State) checkLeaves(families []string) *fault.Error {
 	if len(frozen) == 0 {
 		return nil
 	}
-	return s.notFrozen(slices.Min(frozen))
+	return s.checkNotFrozen(slices.Min(frozen))
 }
 
 // SubmitNode submits the job of a node whose children are released. Only the leader proposes it. The
@@ -109,7 +111,7 @@ func (c *SubmitNode) apply(t *transition) *fault.Error {
 		return fault.New(fault.CodeField, "job %s is not node %d of aggregation %s", id, uint64(c.Node)+1, a.ID)
 	case a.Jobs[node] == id:
 		return nil
-	case !t.Ready(a, node):
+	case !t.IsNodeReady(a, node):
 		return fault.New(fault.CodeNotReleased, "node %d of aggregation %s has another job, or a child that is not released", node+1, a.ID)
 	}
 	submit := SubmitJob{Tenant: a.Tenant, IdempotencyKey: AggregateFamily + ":" + id.String(), Statement: c.Statement, Demand: c.Demand}
@@ -117,7 +119,7 @@ func (c *SubmitNode) apply(t *transition) *fault.Error {
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(t.AggregationHeld(a), submit.checkSpecNotQuarantined(t, id), submit.checkSubscriptions(old)); err != nil {
+	if err := cmp.Or(t.CheckAggregationRunnable(a), submit.checkSpecNotQuarantined(t, id), submit.checkSubscriptions(old)); err != nil {
 		return err
 	}
 	if !submit.isRepeat(old) {

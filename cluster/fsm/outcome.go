@@ -58,14 +58,14 @@ func (s *State) Outcome(id Digest) (Outcome, bool) {
 		return Outcome{}, false
 	}
 	for _, o := range s.outcomes {
-		if o.id == id && !s.isForgotten(o) {
+		if o.id == id && !s.isOutcomeExpired(o) {
 			return *o, true
 		}
 	}
 	return Outcome{}, false
 }
 
-func (s *State) isForgotten(o *Outcome) bool { return s.nowMS-o.atMS > outcomeKeptMS }
+func (s *State) isOutcomeExpired(o *Outcome) bool { return s.nowMS-o.atMS > outcomeKeptMS }
 
 // remember stores an outcome as the newest outcome.
 func (s *State) remember(o Outcome) {
@@ -73,7 +73,7 @@ func (s *State) remember(o Outcome) {
 		return
 	}
 	o.atMS = s.nowMS
-	s.outcomes = slices.DeleteFunc(s.outcomes, func(old *Outcome) bool { return old.id == o.id || s.isForgotten(old) })
+	s.outcomes = slices.DeleteFunc(s.outcomes, func(old *Outcome) bool { return old.id == o.id || s.isOutcomeExpired(old) })
 	if len(s.outcomes) >= maxOutcomes {
 		s.forgetOneOfBusiestActor()
 	}

@@ -7,7 +7,7 @@ func (s *State) Expiring(retention time.Duration, atMS int64) (jobs, proofs int)
 	lastMS := atMS - retention.Milliseconds()
 	ending := New(s.cluster)           // has the pins that expire with their aggregations
 	for _, a := range s.aggregations { // a sum: any order
-		if !a.Live() && a.FinishedMS <= lastMS {
+		if !a.IsLive() && a.FinishedMS <= lastMS {
 			a.pinJobs(ending, 1)
 		}
 	}
@@ -41,7 +41,7 @@ func (s *State) Outlook(nowMS int64) Outlook {
 	}
 	maxMS := MaxRetention.Milliseconds()
 	for oldest := range s.ended.jobs() {
-		if !s.pinned(oldest.ID) {
+		if !s.isPinned(oldest.ID) {
 			spanMS := min(max(nowMS-oldest.FinishedMS, 0), maxMS)
 			o.Sustained = time.Duration(min(spanMS*int64(o.Limit)/int64(o.Finished), maxMS)) * time.Millisecond
 			break

@@ -30,8 +30,8 @@ func (o *Override) serialize(w *wire.Coder) {
 // Overrides lists the settings that an operator has set, sorted by key.
 func (s *State) Overrides() []Override { return slices.Clone(s.overrides) }
 
-// Overridden reports whether an operator has set a setting.
-func (s *State) Overridden(key string) bool {
+// IsOverridden reports whether an operator has set a setting.
+func (s *State) IsOverridden(key string) bool {
 	return slices.ContainsFunc(s.overrides, func(o Override) bool { return o.Key == key })
 }
 

@@ -71,7 +71,7 @@ func TestRestoreKeepsThePresentOverrides(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantSettings(t, "restored", backup.s, Setting{RetentionKey, 5e9}, Setting{"a", 0})
-	if !backup.s.Overridden(RetentionKey) || backup.s.Overridden("a") {
+	if !backup.s.IsOverridden(RetentionKey) || backup.s.IsOverridden("a") {
 		t.Errorf("the overrides are %v", backup.s.Overrides())
 	}
 }

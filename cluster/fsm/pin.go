@@ -3,7 +3,7 @@ package fsm
 // A pinned job is not forgotten, so its proof stays on the voters and in backups. A live aggregation
 // pins its inputs and nodes, a released aggregation pins its root, and a history pins its heads.
 
-func (s *State) pinned(id JobID) bool { return s.pins[id] > 0 }
+func (s *State) isPinned(id JobID) bool { return s.pins[id] > 0 }
 
 // pin adds delta to the number of pins of a job. It ignores the zero ID.
 func (s *State) pin(id JobID, delta int) {
@@ -86,7 +86,7 @@ func (s *State) NeededProofs() (jobs []*Job) {
 		needed.pin(h.Head, 1)
 	}
 	for j := range s.ended.jobs() {
-		if j.State == Released && needed.pinned(j.ID) {
+		if j.State == Released && needed.isPinned(j.ID) {
 			jobs = append(jobs, j.clone())
 		}
 	}

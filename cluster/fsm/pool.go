@@ -79,7 +79,7 @@ func (c *JoinPool) apply(t *transition) *fault.Error {
 	case old != nil && old.Pool != k.Pool:
 		return fault.New(fault.CodeNameTaken, "the key of this worker belongs to the member %s, which is not in pool %s", old.Name, k.Pool)
 	case old == nil && t.PoolSize(k.Pool) >= int(k.Limit):
-		return PoolFull(k)
+		return PoolFullError(k)
 	}
 	return t.putMember(&PutMember{
 		NodeID: id, Name: c.Name, Role: RoleWorker, PublicKey: c.PublicKey,
@@ -87,8 +87,8 @@ func (c *JoinPool) apply(t *transition) *fault.Error {
 	}, k.Pool)
 }
 
-// PoolFull is the refusal of a worker whose pool has reached the limit of the token.
-func PoolFull(k Token) *fault.Error {
+// PoolFullError is the refusal of a worker whose pool has reached the limit of the token.
+func PoolFullError(k Token) *fault.Error {
 	err := fault.New(fault.CodeTooBig, "pool %s has reached the token's limit of %d workers", k.Pool, k.Limit)
 	err.Remedy = "stop a worker of the pool, or create a pool token with a higher --limit"
 	return err
@@ -104,8 +104,8 @@ func (s *State) PoolSize(pool string) (count int) {
 	return count
 }
 
-// Restricted reports whether a member is drained or quarantined, or has a quarantined device.
-func (s *State) Restricted(id NodeID) bool {
+// IsRestricted reports whether a member is drained or quarantined, or has a quarantined device.
+func (s *State) IsRestricted(id NodeID) bool {
 	for _, q := range s.quarantine { // any order
 		if q.Node == id && (q.Kind == QuarantinedDevice || q.Kind == QuarantinedNode) {
 			return true
@@ -114,8 +114,8 @@ func (s *State) Restricted(id NodeID) bool {
 	return s.members[id] != nil && s.members[id].Draining
 }
 
-// Restricts reports whether an encoded command can make a member Restricted.
-func Restricts(command []byte) bool {
+// MayRestrictMember reports whether an encoded command can make a member Restricted.
+func MayRestrictMember(command []byte) bool {
 	k := effectiveKind(command)
 	return k == kindDrain || k == kindQuarantineDevice || k == kindQuarantineNode
 }

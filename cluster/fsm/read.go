@@ -58,13 +58,13 @@ type Filter struct {
 }
 
 func (f *Filter) matches(j *Job) bool {
-	return (f.State == 0 || j.SeenBy(f.Tenant).State == f.State) && (f.Family == "" || j.Family == f.Family) &&
-		j.AcceptedMS >= f.SinceMS && (f.UntilMS == 0 || j.AcceptedMS < f.UntilMS) && (!f.Ended || !j.Live()) &&
+	return (f.State == 0 || j.ViewFor(f.Tenant).State == f.State) && (f.Family == "" || j.Family == f.Family) &&
+		j.AcceptedMS >= f.SinceMS && (f.UntilMS == 0 || j.AcceptedMS < f.UntilMS) && (!f.Ended || !j.IsLive()) &&
 		(f.Circuit == Digest{} || j.IsRegistered() && j.Fingerprint == f.Circuit) &&
-		(f.Tenant == "" || j.Known(f.Tenant)) && (f.Search == "" || f.finds(j))
+		(f.Tenant == "" || j.IsKnownTo(f.Tenant)) && (f.Search == "" || f.matchesSearch(j))
 }
 
-func (f *Filter) finds(j *Job) bool {
+func (f *Filter) matchesSearch(j *Job) bool {
 	return strings.HasPrefix(j.ID.String(), f.Search) || slices.ContainsFunc(j.Subscriptions, func(s Subscription) bool {
 		return (f.Tenant == "" || s.Tenant == f.Tenant) && strings.Contains(strings.ToLower(s.Key), f.Search)
 	})
@@ -73,7 +73,7 @@ func (f *Filter) finds(j *Job) bool {
 // HasJobOf reports whether a job exists, and a tenant has submitted it. Unlike Job, it copies nothing.
 func (s *State) HasJobOf(tenant string, id JobID) bool {
 	j := s.jobs[id]
-	return j != nil && j.Known(tenant)
+	return j != nil && j.IsKnownTo(tenant)
 }
 
 // Jobs lists jobs, the one accepted last first. Page is 0 for the first page, then what
@@ -242,8 +242,8 @@ func (s *State) Members() []*Member {
 	return sorted(s.members, (*Member).clone, func(a, b *Member) int { return cmp.Compare(a.Name, b.Name) })
 }
 
-// Revoked says whether a node was removed.
-func (s *State) Revoked(id NodeID) bool { return s.revoked[id] != nil }
+// IsRevoked says whether a node was removed.
+func (s *State) IsRevoked(id NodeID) bool { return s.revoked[id] != nil }
 
 // Revocations lists the removed nodes.
 func (s *State) Revocations() []Revocation {

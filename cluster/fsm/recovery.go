@@ -65,7 +65,7 @@ func (s *State) Recover(opts RecoveryOptions) (*RecoveryResult, *fault.Error) {
 	s.control.Requests = nil // an approval may have been used after the backup
 	// The backup may know of fewer leaves than have signed.
 	for id, v := range s.validators {
-		s.validators[id] = v.exhausted()
+		s.validators[id] = v.withAllLeavesSpent()
 	}
 	t := &transition{State: s, actor: opts.Actor}
 	out := &RecoveryResult{OperatorsKnown: s.LogVersion() >= IssuerVersion}

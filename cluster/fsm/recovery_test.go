@@ -16,7 +16,7 @@ func TestRecoveryRemovesTheOperatorsOfLostVoters(t *testing.T) {
 		if len(got.Operators) != 1 || got.Operators[0].ID != n(ann) || !got.OperatorsKnown {
 			t.Errorf("keep %v: the voters' operators are %v", keep, got.Operators)
 		}
-		if s.Revoked(n(ann)) == keep || s.Revoked(n(bob)) || s.Revoked(n(eve)) {
+		if s.IsRevoked(n(ann)) == keep || s.IsRevoked(n(bob)) || s.IsRevoked(n(eve)) {
 			t.Errorf("keep %v: the revocations are %v", keep, s.Revocations())
 		}
 		if err := CheckInvariants(s); err != nil || len(s.DualControl().Approvers) != 2 {
@@ -36,7 +36,7 @@ func TestRestoreDoesNotReviveTheOperatorOfALostVoter(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := restoredFrom(t, backupOf(t, l), &lab{s: older, nowMS: l.nowMS}).s
-	if !s.Revoked(n(ann)) || s.Revoked(n(eve)) {
+	if !s.IsRevoked(n(ann)) || s.IsRevoked(n(eve)) {
 		t.Errorf("the revocations are %v", s.Revocations())
 	}
 }

@@ -52,7 +52,7 @@ func TestJobsWithoutArtifactsCanBeSubmittedAgain(t *testing.T) {
 		t.Fatalf("lost %+v: %v", lost, err)
 	}
 	for _, c := range []Command{submit(0, "a", "k"), submit(1, "a", "l")} {
-		if j := restored.must(t, c).Job; !j.Live() {
+		if j := restored.must(t, c).Job; !j.IsLive() {
 			t.Errorf("job %s is %s after it was submitted again", j.ID, j.State)
 		}
 	}
@@ -67,8 +67,8 @@ func TestRestoreDoesNotUndoARecovery(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := restoredFrom(t, newer, &lab{s: older, nowMS: l.nowMS}).s
-	if s.RecoveredMS() != l.nowMS || !s.Revoked(n(3)) {
-		t.Errorf("recovered at %d; the voter that only the newer backup knows is revoked: %v", s.RecoveredMS(), s.Revoked(n(3)))
+	if s.RecoveredMS() != l.nowMS || !s.IsRevoked(n(3)) {
+		t.Errorf("recovered at %d; the voter that only the newer backup knows is revoked: %v", s.RecoveredMS(), s.IsRevoked(n(3)))
 	}
 }
 

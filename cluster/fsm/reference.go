@@ -37,7 +37,7 @@ type Reference struct {
 func (j *Job) reference() (Reference, bool) {
 	switch {
 	case j == nil:
-	case j.Live() && j.HasWitness():
+	case j.IsLive() && j.HasWitness():
 		return Reference{WitnessArtifact, j.WitnessDigest, j.AcceptedMS}, true
 	case j.State == Released:
 		return Reference{ProofArtifact, j.Release.ProofDigest, j.FinishedMS}, true
@@ -61,7 +61,7 @@ func (s *State) JobReferences(visit func(JobID, Reference)) {
 func (s *State) SharedReferences(visit func(ArtifactKind, Digest)) {
 	for _, id := range slices.SortedFunc(maps.Keys(s.keys), compareVariants) {
 		for _, k := range s.keys[id] {
-			if !s.graceOver(k) || s.inUse[k.Fingerprint] > 0 {
+			if !s.isGraceOver(k) || s.inUse[k.Fingerprint] > 0 {
 				visit(VerifyingKeyArtifact, k.VerifyingBlob)
 				visit(ProvingKeyArtifact, k.ProvingBlob)
 			}
@@ -108,7 +108,7 @@ func (s *State) HasWitness(d Digest) bool {
 }
 
 // WitnessQuarantined reports whether the quarantine has an entry for that witness.
-func (s *State) WitnessQuarantined(d Digest) bool { return s.checkNotQuarantined(d) != nil }
+func (s *State) WitnessQuarantined(d Digest) bool { return s.checkWitnessNotQuarantined(d) != nil }
 
 // HasCircuitBlob reports whether any registered circuit has a blob with that digest.
 func (s *State) HasCircuitBlob(d Digest) bool {

@@ -41,7 +41,7 @@ func (s *State) AdmitCircuit(c *PutCircuit) *fault.Error {
 
 // planEvictions returns the circuits that must be evicted.
 func (c *PutCircuit) planEvictions(s *State) ([]*Circuit, *fault.Error) {
-	if err := s.CircuitsEnabled(); err != nil {
+	if err := s.CheckCircuitsEnabled(); err != nil {
 		return nil, err
 	}
 	if c.Tenant == "" {
@@ -57,7 +57,7 @@ func (c *PutCircuit) planEvictions(s *State) ([]*Circuit, *fault.Error) {
 	if err := s.checkIntakeOpen(c.Tenant); err != nil {
 		return nil, err
 	}
-	if err := s.checkIdle(key); err != nil {
+	if err := s.checkCircuitIdle(key); err != nil {
 		return nil, err
 	}
 	return s.circuitsToEvict(key, c.QuotaBytes())
@@ -100,7 +100,7 @@ func (c *RenameCircuit) serialize(w *wire.Coder) {
 func (c *RenameCircuit) apply(t *transition) *fault.Error {
 	next, ok := t.Circuit(c.Tenant, c.Fingerprint)
 	if !ok {
-		return NoCircuit(c.Tenant, c.Fingerprint)
+		return NoCircuitError(c.Tenant, c.Fingerprint)
 	}
 	if next.Name != c.Name {
 		next.Name = c.Name
@@ -130,12 +130,12 @@ func (c *DropCircuit) serialize(w *wire.Coder) {
 func (c *DropCircuit) apply(t *transition) *fault.Error {
 	key := circuitKey{c.Tenant, c.Fingerprint}
 	if t.circuits[key] == nil {
-		return NoCircuit(c.Tenant, c.Fingerprint)
+		return NoCircuitError(c.Tenant, c.Fingerprint)
 	}
-	if err := t.checkIdle(key); err != nil {
+	if err := t.checkCircuitIdle(key); err != nil {
 		return err
 	}
-	if err := t.notFrozen(RegisteredFamily); err != nil && !t.ofCircuit[key].none() {
+	if err := t.checkNotFrozen(RegisteredFamily); err != nil && !t.ofCircuit[key].isEmpty() {
 		return err // an incident may have to recheck the proofs
 	}
 	if t.removeCircuits(t.circuits[key]) {
@@ -174,7 +174,7 @@ func (t *transition) removeCircuits(circuits ...*Circuit) bool {
 	return true
 }
 
-func (s *State) checkIdle(key circuitKey) *fault.Error {
+func (s *State) checkCircuitIdle(key circuitKey) *fault.Error {
 	if live := s.ofCircuit[key].live; live > 0 {
 		return fault.New(fault.CodeCircuitInUse, "circuit %s of tenant %s has %d jobs that are waiting or running", key.fingerprint, key.tenant, live)
 	}
@@ -192,7 +192,7 @@ func (t *transition) markCircuitUsed(tenant string, fingerprint Digest) {
 func (t *transition) expireCircuits() {
 	before := len(t.circuits)
 	for key, c := range t.circuits {
-		if c.LastUsedMS+CircuitLifetime.Milliseconds() <= t.nowMS && t.ofCircuit[key].none() {
+		if c.LastUsedMS+CircuitLifetime.Milliseconds() <= t.nowMS && t.ofCircuit[key].isEmpty() {
 			delete(t.circuits, key)
 		}
 	}

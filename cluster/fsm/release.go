@@ -64,11 +64,11 @@ func (c *ReleaseJob) apply(t *transition) *fault.Error {
 	case j.State == Released && j.Release.ProofDigest == c.ProofDigest:
 		t.result.Job, t.result.Existing = j.clone(), true
 		return nil
-	case !j.Live():
+	case !j.IsLive():
 		return fault.New(fault.CodeFinal, "job %s is %s", c.Job, j.State)
 	}
 	// A frozen family's verifier is in doubt, and with it what receipts are worth.
-	if err := t.Held(j); err != nil {
+	if err := t.CheckJobRunnable(j); err != nil {
 		return err
 	}
 	if err := t.checkEpochActive(j); err != nil {

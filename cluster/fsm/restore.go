@@ -124,7 +124,7 @@ func (s *State) mergeValidators(present *State) {
 	s.validators = maps.Clone(present.validators)
 	for _, v := range fromBackup {
 		if s.validators[v.ID] == nil && len(s.validators) < maxValidators {
-			s.validators[v.ID] = v.exhausted()
+			s.validators[v.ID] = v.withAllLeavesSpent()
 		}
 	}
 }
@@ -141,7 +141,7 @@ func (s *State) mergeQuarantine(present *State) {
 	for _, live := range s.liveRecords() {
 		for _, sub := range live.Subscriptions {
 			q := cmp.Or(s.quarantine[witnessKey(live.WitnessDigest)], s.quarantine[specKey(sub.Tenant, live.ID)])
-			if j := s.jobs[live.ID]; q != nil && j != nil && j.Live() {
+			if j := s.jobs[live.ID]; q != nil && j != nil && j.IsLive() {
 				s.transitionOutsideLog().withdrawSubscriptions(j, WithdrawnByQuarantine, q.Reason, func(x Subscription) bool { return x.Tenant == sub.Tenant })
 			}
 		}

@@ -47,13 +47,13 @@ func TestWhatOutlivesARestore(t *testing.T) {
 	}
 	restored := &lab{s: backup, index: 1000, nowMS: l.nowMS}
 	for name, holds := range map[string]bool{
-		"who joined after the backup and was removed": backup.Revoked(n(4)),
-		"who was removed after it":                    backup.Revoked(n(3)),
+		"who joined after the backup and was removed": backup.IsRevoked(n(4)),
+		"who was removed after it":                    backup.IsRevoked(n(3)),
 		"who joined after it is a member":             backup.members[n(5)] != nil,
 		"a device stays quarantined":                  backup.DeviceQuarantined("node-1/0", n(1)),
 		"an anchor stands":                            backup.members[n(1)].AuditSequence == 17,
 		"the keyring is that of the nodes":            backup.Keyring().Version == 1,
-		"the job is the backup's":                     backup.jobs[job(0)].Live(),
+		"the job is the backup's":                     backup.jobs[job(0)].IsLive(),
 	} {
 		if !holds {
 			t.Errorf("not so: %s", name)
@@ -89,7 +89,7 @@ func TestRestoreIntoAFreshCluster(t *testing.T) {
 	if err := CheckInvariants(backup); err != nil {
 		t.Fatal(err)
 	}
-	if !backup.Revoked(n(0)) || backup.Revoked(n(1)) || backup.members[n(3)] == nil || backup.members[n(5)] == nil {
+	if !backup.IsRevoked(n(0)) || backup.IsRevoked(n(1)) || backup.members[n(3)] == nil || backup.members[n(5)] == nil {
 		t.Errorf("members %v, removed %v", backup.Members(), backup.Revocations())
 	}
 }

@@ -250,7 +250,7 @@ func TestRestoreKeepsWhatOnlyTheBackupHasStopped(t *testing.T) {
 	if err := s.MergeForRestore(present.s); err != nil {
 		t.Fatal(err)
 	}
-	if !s.Revoked(n(3)) || s.Revoked(n(4)) || s.validators[ValidatorID{1}] == nil {
+	if !s.IsRevoked(n(3)) || s.IsRevoked(n(4)) || s.validators[ValidatorID{1}] == nil {
 		t.Errorf("the removed members are %v, and the validators %v", s.Revocations(), s.Validators())
 	}
 	if !s.WitnessQuarantined(d(1)) || s.quarantine[witnessKey(d(2))].Reason != "present" {
@@ -265,7 +265,7 @@ func TestRestoreEndsOnlyTheQuarantinedTenantsPartOfAJob(t *testing.T) {
 	if err := backup.s.MergeForRestore(present.s); err != nil {
 		t.Fatal(err)
 	}
-	if j := backup.s.jobs[job(0)]; !j.Live() || j.Wanted("a") || !j.Wanted("b") {
+	if j := backup.s.jobs[job(0)]; !j.IsLive() || j.IsWantedBy("a") || !j.IsWantedBy("b") {
 		t.Errorf("the job is %+v", j)
 	}
 }

@@ -20,7 +20,7 @@ func (s *State) ExtendExpired(isRestored func(JobID) bool) RetentionExtension {
 	endMS := e.UntilMS - s.config.RetentionMS
 	var due []*Job
 	for j := range s.ended.jobs() {
-		if j.State == Released && !s.pinned(j.ID) && s.expiresSoon(j) && isRestored(j.ID) {
+		if j.State == Released && !s.isPinned(j.ID) && s.expiresSoon(j) && isRestored(j.ID) {
 			due = append(due, j)
 		}
 	}

@@ -74,7 +74,7 @@ func (r rewinding) keys() {
 	for id, list := range r.State.keys {
 		list = slices.Clone(list)
 		for i, k := range list {
-			if r.graceOver(k) || r.families[id.Family].RotatedMS > r.toMS {
+			if r.isGraceOver(k) || r.families[id.Family].RotatedMS > r.toMS {
 				next := *k
 				next.GraceUntilMS = r.deadline(k.GraceUntilMS)
 				list[i] = &next

@@ -50,7 +50,7 @@ func TestRewind(t *testing.T) {
 	}
 	for id, list := range l.s.keys {
 		for _, k := range list {
-			if !l.s.graceOver(k) {
+			if !l.s.isGraceOver(k) {
 				t.Errorf("the key of epoch %d of %s is valid again", k.Epoch, id)
 			}
 		}

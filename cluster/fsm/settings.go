@@ -46,7 +46,7 @@ func (s *State) Setting(key string) (value uint64, stored bool) {
 }
 
 func (s *State) checkSettings() error {
-	if !ascending(s.clusterSettings, compareSettings) || !ascending(s.overrides, compareOverrides) {
+	if !isStrictlyAscending(s.clusterSettings, compareSettings) || !isStrictlyAscending(s.overrides, compareOverrides) {
 		return errors.New("settings: records are out of order or duplicated")
 	}
 	return nil
@@ -63,7 +63,7 @@ func (*PutSettings) kind() kind { return kindPutSettings }
 func (c *PutSettings) serialize(w *wire.Coder) { serializeSettings(w, &c.Settings) }
 
 func (c *PutSettings) apply(t *transition) *fault.Error {
-	return t.putSettings(slices.DeleteFunc(slices.Clone(c.Settings), func(s Setting) bool { return t.Overridden(s.Key) })...)
+	return t.putSettings(slices.DeleteFunc(slices.Clone(c.Settings), func(s Setting) bool { return t.IsOverridden(s.Key) })...)
 }
 
 func (t *transition) putSettings(list ...Setting) *fault.Error {

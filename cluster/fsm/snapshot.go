@@ -127,14 +127,14 @@ func (f *Frozen) sort() {
 	slices.SortFunc(f.usage, compareUsage)
 }
 
-// sorted says that records stand in that order, each once.
-func (f *Frozen) sorted() bool {
-	return ascending(f.jobs, compareJobs) && ascending(f.families, compareFamilies) && ascending(f.keys, compareKeys) &&
-		ascending(f.validators, compareValidators) && ascending(f.tokens, compareTokens) && ascending(f.members, compareMembers) &&
-		ascending(f.revoked, compareRevoked) && ascending(f.quarantine, compareQuarantine) &&
-		ascending(f.incidents, compareIncidents) && ascending(f.witnesses, compareQuarantine) && ascending(f.circuits, compareCircuits) &&
-		ascending(f.aggregations, compareAggregations) && ascending(f.histories, compareHistories) &&
-		ascending(f.settings, compareTenants) && ascending(f.usage, compareUsage)
+// isSorted says that records stand in that order, each once.
+func (f *Frozen) isSorted() bool {
+	return isStrictlyAscending(f.jobs, compareJobs) && isStrictlyAscending(f.families, compareFamilies) && isStrictlyAscending(f.keys, compareKeys) &&
+		isStrictlyAscending(f.validators, compareValidators) && isStrictlyAscending(f.tokens, compareTokens) && isStrictlyAscending(f.members, compareMembers) &&
+		isStrictlyAscending(f.revoked, compareRevoked) && isStrictlyAscending(f.quarantine, compareQuarantine) &&
+		isStrictlyAscending(f.incidents, compareIncidents) && isStrictlyAscending(f.witnesses, compareQuarantine) && isStrictlyAscending(f.circuits, compareCircuits) &&
+		isStrictlyAscending(f.aggregations, compareAggregations) && isStrictlyAscending(f.histories, compareHistories) &&
+		isStrictlyAscending(f.settings, compareTenants) && isStrictlyAscending(f.usage, compareUsage)
 }
 
 func compareJobs(a, b *Job) int             { return cmp.Compare(a.AcceptIndex, b.AcceptIndex) }
@@ -144,7 +144,7 @@ func compareTokens(a, b *Token) int         { return cmp.Compare(a.ID, b.ID) }
 func compareMembers(a, b *Member) int       { return compareNodes(a.ID, b.ID) }
 func compareRevoked(a, b *Revocation) int   { return compareNodes(a.ID, b.ID) }
 
-func ascending[T any](list []T, compare func(a, b T) int) bool {
+func isStrictlyAscending[T any](list []T, compare func(a, b T) int) bool {
 	for i := 1; i < len(list); i++ {
 		if compare(list[i-1], list[i]) >= 0 {
 			return false

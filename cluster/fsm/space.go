@@ -50,7 +50,7 @@ func (p *Statement) StoredBytes() uint64 {
 
 // countSpace adds a job to the sums of its tenants if sign is 1, and takes it away if sign is -1.
 func (s *State) countSpace(j *Job, sign int) {
-	if j.Live() {
+	if j.IsLive() {
 		s.reserved += uint64(sign) * j.ReservedBytes(j.VariantID)
 	}
 	var known []string
@@ -59,7 +59,7 @@ func (s *State) countSpace(j *Job, sign int) {
 			known = append(known, sub.Tenant)
 		}
 	}
-	wanting := j.active()
+	wanting := j.activeTenants()
 	if len(wanting) == 0 { // The voters keep a proof for as long as any tenant knows its job.
 		wanting = known
 	}
@@ -71,13 +71,13 @@ func (s *State) countSpace(j *Job, sign int) {
 			s.space[tenant] = u
 		}
 		switch wanted := slices.Contains(wanting, tenant); {
-		case j.Live() && wanted:
+		case j.IsLive() && wanted:
 			u.Witnesses += part(j.StoredBytes(), wanting)
 			u.Reserved += part(j.ReservedBytes(j.VariantID), wanting)
 		case j.Release != nil && wanted:
 			u.Proofs += part(j.Release.ProofBytes, wanting)
 		}
-		if minute := j.FinishedMS / minuteMS; !j.Live() {
+		if minute := j.FinishedMS / minuteMS; !j.IsLive() {
 			if u.ended[minute] += part(j.StoredBytes(), known); u.ended[minute] == 0 {
 				delete(u.ended, minute)
 			}
@@ -95,7 +95,7 @@ func (u *jobSpace) equal(other *jobSpace) bool {
 // countNodesAhead adds the nodes that a live aggregation has not submitted yet, or takes them away if sign is -1.
 func (s *State) countNodesAhead(a *Aggregation, sign int) {
 	for _, id := range a.Jobs {
-		if a.Live() && id == (JobID{}) {
+		if a.IsLive() && id == (JobID{}) {
 			s.nodesAhead[a.Tenant] += sign
 		}
 	}
@@ -171,7 +171,7 @@ func (c *DeleteJobs) apply(t *transition) *fault.Error {
 	}
 	for _, id := range c.Jobs {
 		j := t.jobs[id]
-		if j == nil || !j.Known(c.Tenant) { // The list has it twice.
+		if j == nil || !j.IsKnownTo(c.Tenant) { // The list has it twice.
 			continue
 		}
 		t.result.Count++
@@ -191,19 +191,19 @@ func (s *State) checkDeletable(tenant string, id JobID) *fault.Error {
 	j := s.jobs[id]
 	var err *fault.Error
 	switch {
-	case j == nil || !j.Known(tenant):
+	case j == nil || !j.IsKnownTo(tenant):
 		return fault.New(fault.CodeNoJob, "tenant %s has no job %s", tenant, id)
-	case j.Live() && j.Wanted(tenant):
+	case j.IsLive() && j.IsWantedBy(tenant):
 		err = fault.New(fault.CodeFinal, "job %s has not ended", id)
 		err.Remedy = "wait for its proof, or cancel it first"
-	case s.pinned(id):
+	case s.isPinned(id):
 		err = fault.New(fault.CodeFinal, "an aggregation or a history needs job %s", id)
 		err.Remedy = "wait until the aggregation has expired, or remove the history"
 	case j.HasWitness() && s.WitnessQuarantined(j.WitnessDigest): // Only the job shows which aggregates cover the witness.
-		err = s.checkNotQuarantined(j.WitnessDigest)
+		err = s.checkWitnessNotQuarantined(j.WitnessDigest)
 	default: // An incident may have to recheck the proof.
-		if err = s.notFrozen(j.Family); err == nil && len(j.Families) > 0 {
-			err = s.checkLeaves(j.Families)
+		if err = s.checkNotFrozen(j.Family); err == nil && len(j.Families) > 0 {
+			err = s.checkLeavesNotFrozen(j.Families)
 		}
 	}
 	return err

@@ -127,7 +127,7 @@ func (c *SubmitJob) findJob(t *transition, id JobID) (*Job, *fault.Error) {
 
 // isRepeat reports whether a live or released job already has the command's subscription.
 func (c *SubmitJob) isRepeat(old *Job) bool {
-	return old != nil && (old.Live() || old.State == Released) && old.hasActiveSubscription(c.Tenant, c.IdempotencyKey)
+	return old != nil && (old.IsLive() || old.State == Released) && old.hasActiveSubscription(c.Tenant, c.IdempotencyKey)
 }
 
 // subscribeToJob adds the subscription, and creates or revives its job if necessary.
@@ -139,7 +139,7 @@ func (c *SubmitJob) subscribeToJob(t *transition, id JobID, old *Job, families [
 		j.Spec = bytes.Clone(c.Spec)
 		t.acceptJob(&j)
 		t.totals.Accepted++
-	case old.Live(), old.State == Released:
+	case old.IsLive(), old.State == Released:
 		j = *old
 	default:
 		j = *old
@@ -154,7 +154,7 @@ func (c *SubmitJob) subscribeToJob(t *transition, id JobID, old *Job, families [
 	}
 	if t.isRegistered(c.VariantID) { // a registered circuit has no epochs
 		t.markCircuitUsed(c.Tenant, c.Fingerprint)
-	} else if t.logVersion() >= 2 && j.Live() && !t.isAggregate(c.VariantID) { // also one that was under way: it is wanted in this epoch
+	} else if t.logVersion() >= 2 && j.IsLive() && !t.isAggregate(c.VariantID) { // also one that was under way: it is wanted in this epoch
 		j.Epoch = t.epochOf(c.VariantID, c.Fingerprint)
 	}
 	if !c.isRepeat(old) {
@@ -168,7 +168,7 @@ func (c *SubmitJob) subscribeToJob(t *transition, id JobID, old *Job, families [
 
 // countSubmission adds a job to its tenant's usage, unless the tenant already has it under another key.
 func (t *transition) countSubmission(j, old *Job, tenant string) {
-	if old != nil && old.State == j.State && old.Wanted(tenant) {
+	if old != nil && old.State == j.State && old.IsWantedBy(tenant) {
 		return
 	}
 	used := Amounts{Jobs: 1, WitnessBytes: j.WitnessBytes}
@@ -186,20 +186,20 @@ func (c *SubmitJob) admit(t *transition, id JobID, old *Job) *fault.Error {
 	if err := t.checkIntakeOpen(c.Tenant); err != nil {
 		return err
 	}
-	if err := t.notFrozen(c.Family); err != nil {
+	if err := t.checkNotFrozen(c.Family); err != nil {
 		return err
 	}
-	if err := t.checkNotQuarantined(c.WitnessDigest); err != nil {
+	if err := t.checkWitnessNotQuarantined(c.WitnessDigest); err != nil {
 		return err
 	}
 	if err := c.checkCircuit(t, old); err != nil {
 		return err
 	}
-	becomesLive := old == nil || !old.Live() && old.State != Released
+	becomesLive := old == nil || !old.IsLive() && old.State != Released
 	if becomesLive && t.count[Accepted] >= int(t.config.LiveJobsMax) {
 		return fault.New(fault.CodeQueueFull, "%d jobs are already waiting or running", t.count[Accepted])
 	}
-	countsAgainstQuota := becomesLive || old.Live() && !old.Wanted(c.Tenant)
+	countsAgainstQuota := becomesLive || old.IsLive() && !old.IsWantedBy(c.Tenant)
 	if countsAgainstQuota && t.tenants[c.Tenant] >= int(t.JobsLimit(c.Tenant)) {
 		return fault.New(fault.CodeTenantQuota, "%d jobs of tenant %s are already waiting or running", t.tenants[c.Tenant], c.Tenant)
 	}
@@ -216,7 +216,7 @@ func (c *SubmitJob) checkSpecNotQuarantined(t *transition, id JobID) *fault.Erro
 
 // checkSubscriptions applies the limits on the subscriptions of one job.
 func (c *SubmitJob) checkSubscriptions(old *Job) *fault.Error {
-	if old == nil || old.subscription(c.Tenant, c.IdempotencyKey) >= 0 {
+	if old == nil || old.subscriptionIndex(c.Tenant, c.IdempotencyKey) >= 0 {
 		return nil
 	}
 	ofTenant := 0
@@ -249,17 +249,17 @@ func (c *SubmitJob) checkCircuit(t *transition, old *Job) *fault.Error {
 		if c.IsNode() || old != nil && old.IsNode() {
 			return fault.New(fault.CodeField, "family: only an aggregation can submit a node")
 		}
-		return t.checkLeaves(importedFamilies())
+		return t.checkLeavesNotFrozen(importedFamilies())
 	}
 	if !t.isRegistered(c.VariantID) {
-		return t.currentEpoch(c.VariantID, c.Fingerprint)
+		return t.checkKeyCurrent(c.VariantID, c.Fingerprint)
 	}
-	if err := t.CircuitsEnabled(); err != nil {
+	if err := t.CheckCircuitsEnabled(); err != nil {
 		return err
 	}
 	// The spec names the tenant, so only a faulty leader proposes another tenant's job.
-	if t.circuits[circuitKey{c.Tenant, c.Fingerprint}] == nil || old != nil && !old.Known(c.Tenant) {
-		return NoCircuit(c.Tenant, c.Fingerprint)
+	if t.circuits[circuitKey{c.Tenant, c.Fingerprint}] == nil || old != nil && !old.IsKnownTo(c.Tenant) {
+		return NoCircuitError(c.Tenant, c.Fingerprint)
 	}
 	return nil
 }
@@ -278,19 +278,19 @@ func (t *transition) acceptJob(j *Job) {
 	j.Code, j.Reason, j.Violation = "", "", nil
 }
 
-// subscription finds a subscription's place, or -1.
-func (j *Job) subscription(tenant, key string) int {
+// subscriptionIndex finds a subscription's place, or -1.
+func (j *Job) subscriptionIndex(tenant, key string) int {
 	return slices.IndexFunc(j.Subscriptions, func(s Subscription) bool { return s.Tenant == tenant && s.Key == key })
 }
 
 func (j *Job) hasActiveSubscription(tenant, key string) bool {
-	i := j.subscription(tenant, key)
+	i := j.subscriptionIndex(tenant, key)
 	return i >= 0 && j.Subscriptions[i].Interest == Active
 }
 
 func (j *Job) subscribe(s Subscription) {
 	subs := slices.Clone(j.Subscriptions)
-	if i := j.subscription(s.Tenant, s.Key); i >= 0 {
+	if i := j.subscriptionIndex(s.Tenant, s.Key); i >= 0 {
 		subs[i] = s
 	} else {
 		subs = append(subs, s)

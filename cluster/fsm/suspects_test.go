@@ -17,7 +17,7 @@ func TestJobKeepsItsLatestSuspects(t *testing.T) {
 		&SuspectWorkers{Job: id, Suspects: Suspects{Revision: 1, Workers: []string{"a", "b"}}},
 		submitAttached(1, "a", 1))
 	l.sound(t)
-	if j, _ := l.s.Job(id); !j.Live() || j.Suspects.Revision != 2 || !slices.Equal(j.Suspects.Workers, []string{"b"}) {
+	if j, _ := l.s.Job(id); !j.IsLive() || j.Suspects.Revision != 2 || !slices.Equal(j.Suspects.Workers, []string{"b"}) {
 		t.Errorf("the job is %s, and has the suspects %+v", j.State, j.Suspects)
 	}
 	if r := l.do(&SuspectWorkers{Job: job(9), Suspects: Suspects{Revision: 1}}); !fault.Is(r.Err, fault.CodeNoJob) {

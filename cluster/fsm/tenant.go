@@ -116,8 +116,8 @@ func (s *State) TenantNames() (names []string) {
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" || name == DefaultTenant })
 }
 
-// SoleTenant reports whether no other tenant has a user or a job.
-func (s *State) SoleTenant(tenant string) bool {
+// IsSoleTenant reports whether no other tenant has a user or a job.
+func (s *State) IsSoleTenant(tenant string) bool {
 	if len(s.space) > 1 || len(s.space) == 1 && s.space[tenant] == nil {
 		return false
 	}
@@ -223,12 +223,12 @@ func (c *CancelTenantJobs) serialize(w *wire.Coder) { w.Text(&c.Tenant, maxNameB
 func (c *CancelTenantJobs) apply(t *transition) *fault.Error {
 	before := t.tenants[c.Tenant]
 	for _, listed := range t.LiveAggregations() {
-		if a := t.aggregations[listed.ID]; listed.Tenant == c.Tenant && a != nil && a.Live() {
+		if a := t.aggregations[listed.ID]; listed.Tenant == c.Tenant && a != nil && a.IsLive() {
 			t.endAggregation(*a, Cancelled)
 		}
 	}
 	for _, listed := range t.liveRecords() {
-		if j := t.jobs[listed.ID]; j != nil && j.Live() && j.Wanted(c.Tenant) && before-t.tenants[c.Tenant] < maxForgotten {
+		if j := t.jobs[listed.ID]; j != nil && j.IsLive() && j.IsWantedBy(c.Tenant) && before-t.tenants[c.Tenant] < maxForgotten {
 			t.withdrawSubscriptions(j, WithdrawnByCancel, "", func(s Subscription) bool { return s.Tenant == c.Tenant })
 		}
 	}

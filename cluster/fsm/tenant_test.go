@@ -80,7 +80,7 @@ func TestDeadlineEndsOnlyItsOwnSubscription(t *testing.T) {
 		state  JobState
 		code   fault.Code
 	}{{0, "a", Failed, fault.CodeDeadline}, {1, "a", Failed, fault.CodeDeadline}, {1, "b", Accepted, ""}, {2, "a", Released, ""}} {
-		if j := l.s.jobs[job(c.job)].SeenBy(c.tenant); j.State != c.state || j.Code != c.code || j.Live() != (j.FinishedMS == 0) {
+		if j := l.s.jobs[job(c.job)].ViewFor(c.tenant); j.State != c.state || j.Code != c.code || j.IsLive() != (j.FinishedMS == 0) {
 			t.Errorf("%+v: got %+v", c, j)
 		}
 	}
@@ -211,7 +211,7 @@ func TestDeleteJobs(t *testing.T) {
 	}
 	l.sound(t)
 	l.wantJobs(t, 0, job(0))
-	if j := l.s.jobs[job(1)]; j.Known("a") || !j.Wanted("b") || len(l.s.Discarded()) != 1 {
+	if j := l.s.jobs[job(1)]; j.IsKnownTo("a") || !j.IsWantedBy("b") || len(l.s.Discarded()) != 1 {
 		t.Errorf("the shared job is %+v, and %+v are discarded", j, l.s.Discarded())
 	}
 }

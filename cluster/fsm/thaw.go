@@ -10,7 +10,7 @@ import (
 // that are out of order or duplicated, and anything that CheckInvariants would find. It does not check
 // signatures, because that takes longer; see Machine.Restore.
 func (f *Frozen) toState() (*State, error) {
-	if !f.sorted() {
+	if !f.isSorted() {
 		return nil, errors.New("records are out of order or duplicated")
 	}
 	s := New(f.cluster)

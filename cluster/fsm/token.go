@@ -80,7 +80,7 @@ func (t *transition) addToken(k *Token) *fault.Error {
 		return fault.New(fault.CodeField, "expires: must be in the future")
 	case len(t.tokens) >= maxTokens:
 		return fault.New(fault.CodeTooBig, "the limit of %d tokens is reached: revoke some tokens", maxTokens)
-	case t.logVersion() >= 4 && t.Orphaned(*k):
+	case t.logVersion() >= 4 && t.IsOrphaned(*k):
 		return fault.New(fault.CodeRevoked, "the creator of the token was removed from the cluster")
 	}
 	t.tokens[k.ID] = k
@@ -99,8 +99,8 @@ func (k Token) Creator() (id NodeID, ok bool) {
 	return NodeID(b), true
 }
 
-// Orphaned reports whether the creator of a token was removed from the cluster.
-func (s *State) Orphaned(k Token) bool {
+// IsOrphaned reports whether the creator of a token was removed from the cluster.
+func (s *State) IsOrphaned(k Token) bool {
 	id, ok := k.Creator()
 	return ok && s.revoked[id] != nil
 }
@@ -108,7 +108,7 @@ func (s *State) Orphaned(k Token) bool {
 // dropOrphanedTokens removes the tokens whose creators were removed.
 func (t *transition) dropOrphanedTokens() {
 	before := len(t.tokens)
-	maps.DeleteFunc(t.tokens, func(_ string, k *Token) bool { return t.Orphaned(*k) })
+	maps.DeleteFunc(t.tokens, func(_ string, k *Token) bool { return t.IsOrphaned(*k) })
 	if len(t.tokens) < before {
 		t.emit(Event{Kind: TokensChanged})
 	}
@@ -121,8 +121,8 @@ func (s *State) UsableToken(id string, secretHash Digest, newcomer NodeID, atMS 
 	switch {
 	case k == nil || subtle.ConstantTimeCompare(k.SecretHash[:], secretHash[:]) != 1:
 		return Token{}, fault.New(fault.CodeToken, "no such token")
-	case s.LogVersion() >= 4 && s.Orphaned(*k):
-		return Token{}, OrphanedToken(id)
+	case s.LogVersion() >= 4 && s.IsOrphaned(*k):
+		return Token{}, OrphanedTokenError(id)
 	case s.revoked[newcomer] != nil:
 		return Token{}, fault.New(fault.CodeRevoked, "node %s was removed from the cluster", newcomer)
 	case k.Spent && k.SpentBy != newcomer:
@@ -133,8 +133,8 @@ func (s *State) UsableToken(id string, secretHash Digest, newcomer NodeID, atMS 
 	return *k, nil
 }
 
-// OrphanedToken is the refusal of a token whose creator was removed.
-func OrphanedToken(id string) *fault.Error {
+// OrphanedTokenError is the refusal of a token whose creator was removed.
+func OrphanedTokenError(id string) *fault.Error {
 	return fault.New(fault.CodeToken, "token %s is invalid, because its creator was removed from the cluster", id)
 }
 

@@ -46,8 +46,8 @@ func stricter(a, b uint8) uint8 { return min(cmp.Or(a, b), cmp.Or(b, a)) }
 // UrgencyFor returns the highest priority, the last deadline and the strictest limit of a tenant's active subscriptions. If none
 // is active, it returns those of the tenant's latest subscription.
 func (j *Job) UrgencyFor(tenant string) Urgency {
-	if !j.Wanted(tenant) {
-		return j.latestOf(tenant).Urgency
+	if !j.IsWantedBy(tenant) {
+		return j.latestSubscription(tenant).Urgency
 	}
 	u, endless := Urgency{Priority: -MaxPriority}, false
 	for _, s := range j.Subscriptions {
@@ -63,8 +63,8 @@ func (j *Job) UrgencyFor(tenant string) Urgency {
 	return u
 }
 
-// latestOf returns a tenant's latest subscription, or zero.
-func (j *Job) latestOf(tenant string) (latest Subscription) {
+// latestSubscription returns a tenant's latest subscription, or zero.
+func (j *Job) latestSubscription(tenant string) (latest Subscription) {
 	for _, s := range j.Subscriptions {
 		if s.Tenant == tenant && s.SinceMS >= latest.SinceMS {
 			latest = s
@@ -73,29 +73,29 @@ func (j *Job) latestOf(tenant string) (latest Subscription) {
 	return latest
 }
 
-// SeenBy returns the record that a tenant sees, which must not be modified. For a tenant whose subscriptions
+// ViewFor returns the record that a tenant sees, which must not be modified. For a tenant whose subscriptions
 // have all ended, the job has ended in the same way, even if it goes on for another tenant.
-func (j *Job) SeenBy(tenant string) *Job {
-	if j.Wanted(tenant) || !j.Known(tenant) {
+func (j *Job) ViewFor(tenant string) *Job {
+	if j.IsWantedBy(tenant) || !j.IsKnownTo(tenant) {
 		return j
 	}
-	last, seen := j.latestOf(tenant), *j
-	seen.Release, seen.Violation, seen.FinishedMS = nil, nil, cmp.Or(last.EndedMS, j.FinishedMS)
+	last, view := j.latestSubscription(tenant), *j
+	view.Release, view.Violation, view.FinishedMS = nil, nil, cmp.Or(last.EndedMS, j.FinishedMS)
 	switch {
 	case last.Interest == WithdrawnByCancel:
-		seen.State, seen.Code, seen.Reason = Cancelled, "", ""
+		view.State, view.Code, view.Reason = Cancelled, "", ""
 	case last.Interest == WithdrawnByDeadline:
-		seen.State, seen.Code, seen.Reason = Failed, fault.CodeDeadline, deadlineReason
+		view.State, view.Code, view.Reason = Failed, fault.CodeDeadline, deadlineReason
 	case j.State != Quarantined:
-		seen.State, seen.Code, seen.Reason = Quarantined, fault.CodeQuarantined, "the job was quarantined for this tenant"
+		view.State, view.Code, view.Reason = Quarantined, fault.CodeQuarantined, "the job was quarantined for this tenant"
 	}
-	return &seen
+	return &view
 }
 
 // firstDeadline returns the earliest deadline of a live job's active subscriptions, or zero.
 func (j *Job) firstDeadline() (ms int64) {
 	for _, s := range j.Subscriptions {
-		if j.Live() && s.Interest == Active && s.DeadlineMS != 0 && (ms == 0 || s.DeadlineMS < ms) {
+		if j.IsLive() && s.Interest == Active && s.DeadlineMS != 0 && (ms == 0 || s.DeadlineMS < ms) {
 			ms = s.DeadlineMS
 		}
 	}
@@ -122,7 +122,7 @@ func (t *transition) expireDeadlines() {
 	}
 	slices.SortFunc(due, compareJobs)
 	for _, listed := range due[:min(len(due), maxForgotten)] {
-		if j := t.jobs[listed.ID]; j != nil && j.Live() {
+		if j := t.jobs[listed.ID]; j != nil && j.IsLive() {
 			t.withdrawSubscriptions(j, WithdrawnByDeadline, "", func(s Subscription) bool { return s.DeadlineMS != 0 && s.DeadlineMS <= t.nowMS })
 			t.result.Expired++
 		}

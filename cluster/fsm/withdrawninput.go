@@ -8,14 +8,14 @@ import (
 
 // The rules in this file keep an input out of an aggregate after its tenant or an operator has withdrawn it.
 
-// checkWanted refuses the inputs that the tenant has cancelled, and those that contain a quarantined witness.
+// checkInputsNotWithdrawn refuses the inputs that the tenant has cancelled, and those that contain a quarantined witness.
 // The head of a history is exempt, because only a rewind can take a proof out of it.
-func (s *State) checkWanted(l *Layout) *fault.Error {
+func (s *State) checkInputsNotWithdrawn(l *Layout) *fault.Error {
 	var tainted map[JobID]Digest
 	for place := len(l.Inputs) - len(l.requested()); place < len(l.Inputs); place++ {
 		j := s.jobs[l.Inputs[place].Job]
-		if !j.Wanted(l.Tenant) {
-			return fault.New(fault.CodeChildFailed, "%s", l.blame(place, j.SeenBy(l.Tenant)))
+		if !j.IsWantedBy(l.Tenant) {
+			return fault.New(fault.CodeChildFailed, "%s", l.blame(place, j.ViewFor(l.Tenant)))
 		}
 		witness := j.WitnessDigest
 		if j.IsNode() {
@@ -24,7 +24,7 @@ func (s *State) checkWanted(l *Layout) *fault.Error {
 			}
 			witness = tainted[j.ID]
 		}
-		if err := s.checkNotQuarantined(witness); err != nil {
+		if err := s.checkWitnessNotQuarantined(witness); err != nil {
 			return fault.New(err.Code, "%s: %s", l.NamePlace(place, j.ID), err.Message)
 		}
 	}
@@ -33,10 +33,10 @@ func (s *State) checkWanted(l *Layout) *fault.Error {
 
 // containing returns the jobs whose proofs cover a chosen witness, each with such a witness. It follows
 // only the jobs and the aggregations that have not expired.
-func (s *State) containing(chosen func(Digest) bool) map[JobID]Digest {
+func (s *State) containing(match func(Digest) bool) map[JobID]Digest {
 	found := map[JobID]Digest{}
 	for j := range s.all.jobs() {
-		if j.HasWitness() && chosen(j.WitnessDigest) {
+		if j.HasWitness() && match(j.WitnessDigest) {
 			found[j.ID] = j.WitnessDigest
 		}
 	}
@@ -66,15 +66,15 @@ func (s *State) HistoriesWith(witness Digest) []History {
 
 // failWithdrawnAggregations fails the live aggregations of the tenants that have just withdrawn from a job.
 func (t *transition) failWithdrawnAggregations(before, after *Job) {
-	if t.logVersion() < TenantsVersion || !t.pinned(after.ID) {
+	if t.logVersion() < TenantsVersion || !t.isPinned(after.ID) {
 		return
 	}
 	t.failAggregations(func(a *Aggregation) (JobID, *fault.Error) {
 		place := a.placeOf(after.ID)
-		if place < 0 || !before.Wanted(a.Tenant) || after.Wanted(a.Tenant) {
+		if place < 0 || !before.IsWantedBy(a.Tenant) || after.IsWantedBy(a.Tenant) {
 			return JobID{}, nil
 		}
-		return after.ID, fault.New(fault.CodeChildFailed, "%s", a.blame(place, after.SeenBy(a.Tenant)))
+		return after.ID, fault.New(fault.CodeChildFailed, "%s", a.blame(place, after.ViewFor(a.Tenant)))
 	})
 }
 
@@ -95,13 +95,13 @@ func (t *transition) failQuarantinedAggregations() {
 }
 
 // failAggregations fails each live aggregation for which judge returns a culprit and an error.
-func (t *transition) failAggregations(judge func(*Aggregation) (JobID, *fault.Error)) {
+func (t *transition) failAggregations(findCulprit func(*Aggregation) (JobID, *fault.Error)) {
 	for _, listed := range t.LiveAggregations() {
 		a := t.aggregations[listed.ID] // The end of an earlier aggregation may have ended this aggregation.
-		if a == nil || !a.Live() {
+		if a == nil || !a.IsLive() {
 			continue
 		}
-		if culprit, err := judge(a); err != nil {
+		if culprit, err := findCulprit(a); err != nil {
 			t.endAggregation(a.failing(err.Code, err.Message, culprit), Failed)
 		}
 	}

@@ -46,21 +46,21 @@ func (c *QuarantineWitness) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// Held says why no device may prove a job and no proof of it may be released: its family or
+// CheckJobRunnable says why no device may prove a job and no proof of it may be released: its family or
 // a family of its leaves is frozen, or its witness is quarantined.
-func (s *State) Held(j *Job) *fault.Error {
-	if err := s.notFrozen(j.Family); err != nil {
+func (s *State) CheckJobRunnable(j *Job) *fault.Error {
+	if err := s.checkNotFrozen(j.Family); err != nil {
 		return err
 	}
 	if len(j.Families) > 0 {
-		if err := s.checkLeaves(j.Families); err != nil || j.IsNode() {
+		if err := s.checkLeavesNotFrozen(j.Families); err != nil || j.IsNode() {
 			return err
 		}
 	}
-	return s.checkNotQuarantined(j.WitnessDigest)
+	return s.checkWitnessNotQuarantined(j.WitnessDigest)
 }
 
-func (s *State) checkNotQuarantined(witness Digest) *fault.Error {
+func (s *State) checkWitnessNotQuarantined(witness Digest) *fault.Error {
 	if len(s.quarantine) == 0 {
 		return nil
 	}

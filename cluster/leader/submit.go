@@ -34,7 +34,7 @@ func (l *Leader) Submit(ctx context.Context, job Submission) (*fsm.Result, error
 		released = ok && old.State == fsm.Released
 	})
 	result, err := l.submit(ctx, job, released)
-	if released && err == nil && result.Job.Live() { // The released job was forgotten meanwhile, so the new job lacks its witness.
+	if released && err == nil && result.Job.IsLive() { // The released job was forgotten meanwhile, so the new job lacks its witness.
 		return l.submit(ctx, job, false)
 	}
 	return result, err

@@ -39,7 +39,7 @@ func TestLeaderLies(t *testing.T) {
 		now := func() int64 { return time.Now().UnixMilli() }
 
 		// An entry that nobody can read stops nobody.
-		var passed *fsm.Unreadable
+		var passed *fsm.UnreadableError
 		if err := w.leader().SayBytes(ctx, []byte{99, 99, 99}); !errors.As(err, &passed) {
 			t.Errorf("noise in the log: %v", err)
 		}

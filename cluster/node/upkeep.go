@@ -72,7 +72,7 @@ func (n *Node) failLostJobs(ctx context.Context) {
 	for _, id := range n.replica.Inventory.LostJobs(artifact.Witness) {
 		var j *fsm.Job
 		n.machine.View(func(s *fsm.State) { j, _ = s.Job(id) })
-		if j != nil && j.Live() && !n.replica.Has(j.WitnessDigest) { // A new submission may have brought the witness back.
+		if j != nil && j.IsLive() && !n.replica.Has(j.WitnessDigest) { // A new submission may have brought the witness back.
 			n.commit.Try(ctx, &fsm.FailJob{Job: id, AcceptIndex: j.AcceptIndex, Code: fault.CodeLost, Reason: "no voter has the witness"})
 		}
 	}

@@ -76,7 +76,7 @@ func (s *Submit) Abandon(why error) Next {
 
 // Proposed takes the state machine's answer. A job that was released long ago needs no place.
 func (s *Submit) Proposed(r *fsm.Result, err error) Next {
-	if s.result, s.err = r, err; err != nil || !r.Job.Live() {
+	if s.result, s.err = r, err; err != nil || !r.Job.IsLive() {
 		return Forget
 	}
 	return Answer

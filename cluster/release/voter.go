@@ -55,7 +55,7 @@ var ErrPending = errors.New("release: the proof is not yet stored and verified")
 // Open begins the work on a question that is checked, if the state has a job that wants a proof, or had one.
 func (v Voter) Open(s *fsm.State, request ReceiptRequest) (*Ballot, error) {
 	j, ok := s.Job(request.Job)
-	if !ok || !j.Live() && j.State != fsm.Released {
+	if !ok || !j.IsLive() && j.State != fsm.Released {
 		return nil, fault.New(fault.CodeNoJob, "this voter has no job %s that is waiting for a proof", request.Job)
 	}
 	return &Ballot{Job: j, voter: v, claim: Claim(s.Cluster(), j, request.Digest, v.Build), stored: ErrPending, verified: ErrPending}, nil

@@ -21,7 +21,7 @@ func ConsentText(control *rppv1.GetControlResponse, id uint64) (string, error) {
 			return fmt.Sprintf("%d %d %s %s", r.Id, r.UntilMs, r.By, r.Act), nil
 		}
 	}
-	return "", fsm.NoRequest(id)
+	return "", fsm.NoRequestError(id)
 }
 
 // KeyOfRequest checks the signature of a certificate signing request (CSR). It returns the Ed25519 public key,

@@ -67,7 +67,7 @@ func (l *Log) commitCall(ctx context.Context, call *fsm.Call) (*fsm.Result, erro
 			return nil, err
 		}
 	}
-	if !l.Remembers() || !fsm.FitsCall(call.Command) {
+	if !l.Remembers() || !fsm.CanWrapInCall(call.Command) {
 		return l.commitUnwrapped(ctx, call)
 	}
 	r, err := l.propose(ctx, call)

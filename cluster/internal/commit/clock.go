@@ -14,7 +14,7 @@ import (
 // command would get the old time, and whatever it finishes would expire at once. If the replicated clock is ahead,
 // because the voters' clocks were wrong, it is set back first.
 func (l *Log) apply(ctx context.Context, command []byte) (any, error) {
-	if fsm.Restricts(command) {
+	if fsm.MayRestrictMember(command) {
 		release, err := l.restrictions.acquire(ctx, exclusive)
 		if err != nil {
 			return nil, err

@@ -67,7 +67,7 @@ func (m Machine) Apply(index uint64, data []byte) any {
 	if err := m.Machine.Err(); err != nil {
 		return raft.Halt{Err: err}
 	}
-	if u := (*fsm.Unreadable)(nil); errors.As(r.(fsm.Result).Err, &u) {
+	if u := (*fsm.UnreadableError)(nil); errors.As(r.(fsm.Result).Err, &u) {
 		m.Logger.Error("the log has an entry that no voter can read", "index", u.Index, "error", u.Err)
 	}
 	return r

@@ -40,7 +40,7 @@ func (l *Log) Retire(ctx context.Context, workers []fsm.NodeID) (names []string,
 func (l *Log) retirable(workers []fsm.NodeID) (ids []fsm.NodeID, names []string) {
 	l.Machine.View(func(s *fsm.State) {
 		for _, id := range workers {
-			if m, ok := s.Member(id); ok && !s.Restricted(id) {
+			if m, ok := s.Member(id); ok && !s.IsRestricted(id) {
 				ids, names = append(ids, id), append(names, m.Name)
 			}
 		}

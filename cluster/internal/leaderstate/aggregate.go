@@ -69,7 +69,7 @@ func (t *Term) aggregate() {
 		var a *fsm.Aggregation
 		t.cfg.State.View(func(s *fsm.State) { a, _ = s.Aggregation(id) })
 		g := t.aggregations[id]
-		if g != nil && (a == nil || !a.Live() || a.AcceptIndex != g.acceptIndex) {
+		if g != nil && (a == nil || !a.IsLive() || a.AcceptIndex != g.acceptIndex) {
 			delete(t.aggregations, id)
 			t.step(scheduler.WorkAhead{ID: id})
 			g = nil
@@ -86,7 +86,7 @@ func (t *Term) aggregate() {
 func (t *Term) beginAggregation(id fsm.AggregationID) {
 	var p PlanAggregation
 	t.cfg.State.View(func(s *fsm.State) {
-		if a, ok := s.Aggregation(id); ok && a.Live() {
+		if a, ok := s.Aggregation(id); ok && a.IsLive() {
 			p = PlanAggregation{&a.Layout, s.InputSpecs(&a.Layout), &aggregation{id: id, acceptIndex: a.AcceptIndex, proposing: map[uint32]bool{}}}
 		}
 	})
@@ -128,7 +128,7 @@ func (t *Term) submitReady(g *aggregation) {
 	work := scheduler.WorkAhead{ID: g.id, RateKey: joinRateKey}
 	t.cfg.State.View(func(s *fsm.State) {
 		a, ok := s.Aggregation(g.id)
-		if !ok || !a.Live() || a.AcceptIndex != g.acceptIndex || s.AggregationHeld(a) != nil {
+		if !ok || !a.IsLive() || a.AcceptIndex != g.acceptIndex || s.CheckAggregationRunnable(a) != nil {
 			return
 		}
 		work.Tenant, work.Class = a.Tenant, scheduler.Class(a.Class)
@@ -137,7 +137,7 @@ func (t *Term) submitReady(g *aggregation) {
 			if job == (fsm.JobID{}) {
 				work.Cells += g.tree.Nodes[i].Cells
 			}
-			if len(ready) < nodesAllowed && !g.proposing[uint32(i)] && s.Ready(a, i) {
+			if len(ready) < nodesAllowed && !g.proposing[uint32(i)] && s.IsNodeReady(a, i) {
 				ready = append(ready, uint32(i))
 			}
 		}

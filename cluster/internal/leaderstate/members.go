@@ -50,7 +50,7 @@ func (t *Term) readMembers() {
 
 // removed tells whether a session's worker was removed, or its name belongs to another member by now.
 func (t *Term) removed(s *Session) (revoked bool) {
-	t.cfg.State.View(func(state *fsm.State) { revoked = state.Revoked(s.node) })
+	t.cfg.State.View(func(state *fsm.State) { revoked = state.IsRevoked(s.node) })
 	owner, taken := t.members[s.worker]
 	return revoked || taken && owner != s.node
 }

@@ -52,7 +52,7 @@ func (t *Term) settled(c fsm.Command) {
 		return
 	}
 	j := t.job(fsm.JobID(q.Spec))
-	if j == nil || !j.Live() || t.known[j.ID] != j.AcceptIndex {
+	if j == nil || !j.IsLive() || t.known[j.ID] != j.AcceptIndex {
 		return
 	}
 	if v, ok := t.scheduler.Job(scheduler.JobID(j.ID)); ok && v.State == scheduler.JobEnded {

@@ -74,7 +74,7 @@ func (t *Term) job(id fsm.JobID) (j *fsm.Job) {
 // epochOver says whether work for a job counts for nothing because its keys' epoch is over.
 func (t *Term) epochOver(j *fsm.Job, epoch uint64) (over bool) {
 	if j != nil {
-		t.cfg.State.View(func(s *fsm.State) { over = s.EpochOver(j.VariantID, epoch) })
+		t.cfg.State.View(func(s *fsm.State) { over = s.IsEpochOver(j.VariantID, epoch) })
 	}
 	return over
 }
@@ -83,7 +83,7 @@ func (t *Term) epochOver(j *fsm.Job, epoch uint64) (over bool) {
 func (t *Term) readJobs() {
 	var jobs []*fsm.Job
 	t.cfg.State.View(func(s *fsm.State) {
-		jobs = slices.DeleteFunc(s.LiveJobs(), func(j *fsm.Job) bool { return s.Held(j) != nil && !t.underWay(j.ID) })
+		jobs = slices.DeleteFunc(s.LiveJobs(), func(j *fsm.Job) bool { return s.CheckJobRunnable(j) != nil && !t.underWay(j.ID) })
 	})
 	live := map[fsm.JobID]bool{}
 	for _, j := range jobs {
@@ -99,7 +99,7 @@ func (t *Term) readJobs() {
 
 func (t *Term) readJob(id fsm.JobID) {
 	j := t.job(id)
-	if j != nil && j.Live() && (!t.held(j) || t.underWay(id)) {
+	if j != nil && j.IsLive() && (!t.held(j) || t.underWay(id)) {
 		if t.known[id] != j.AcceptIndex { // ended and revived since we looked
 			t.over(id, nil)
 		}
@@ -132,7 +132,7 @@ func (t *Term) underWay(id fsm.JobID) bool {
 // that wait: they come as new ones when they are let go. What is under way goes on, and is not
 // released until then.
 func (t *Term) held(j *fsm.Job) (is bool) {
-	t.cfg.State.View(func(s *fsm.State) { is = s.Held(j) != nil })
+	t.cfg.State.View(func(s *fsm.State) { is = s.CheckJobRunnable(j) != nil })
 	return is
 }
 
@@ -240,7 +240,7 @@ func (t *Term) ban(q fsm.Quarantine) {
 func (t *Term) banSpec(q fsm.Quarantine, spec [32]byte) {
 	j := t.job(spec)
 	v, _ := t.Job(spec)
-	spared := v.Tenant == q.Tenant && j != nil && j.Live()
+	spared := v.Tenant == q.Tenant && j != nil && j.IsLive()
 	if spared {
 		t.over(spec, nil)
 	}

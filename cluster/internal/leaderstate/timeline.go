@@ -83,7 +83,7 @@ func (t *Term) reported(p *part, e scheduler.Report, m *internalv1.PartReport) {
 
 // storeTimeline lets the timeline of a job go that the scheduler has no more.
 func (t *Term) storeTimeline(id fsm.JobID, j *fsm.Job) {
-	if r := t.timelines[id]; r != nil && j != nil && !j.Live() {
+	if r := t.timelines[id]; r != nil && j != nil && !j.IsLive() {
 		t.do(StoreTimeline{j, r.Timeline(t.cfg.Now(), timeline.NotReported)})
 		t.stream.Add(r.Work(id, t.cfg.Now()))
 	}

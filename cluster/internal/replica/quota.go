@@ -52,7 +52,7 @@ func allowanceOf(tenant string, s *fsm.State, used, unused fsm.Space, space free
 	a.Default = a.LimitBytes == 0
 	if a.Default && space.known {
 		share := defaultShare
-		if s.SoleTenant(tenant) {
+		if s.IsSoleTenant(tenant) {
 			share = soleTenantShare
 		}
 		a.LimitBytes = max(uint64(share*float64(a.Total()+space.bytes)), 1)

@@ -64,7 +64,7 @@ func (w *world) drawOrder() {
 	o := &order{layout: fsm.Layout{Tenant: pick(w, w.requests).tenant, Set: aggregateSet, Class: uint8(w.rng.IntN(4))}}
 	jobs, _ := v.state.Jobs(fsm.Filter{Tenant: o.layout.Tenant}, 0, 0)
 	if w.chance(0.9) {
-		jobs = slices.DeleteFunc(jobs, func(j *fsm.Job) bool { return !j.Live() && j.State != fsm.Released })
+		jobs = slices.DeleteFunc(jobs, func(j *fsm.Job) bool { return !j.IsLive() && j.State != fsm.Released })
 	}
 	if len(jobs) == 0 {
 		return

@@ -126,7 +126,7 @@ func (w *world) attend(q *request) {
 		switch {
 		case err != nil:
 			again()
-		case a.job != nil && a.job.Live():
+		case a.job != nil && a.job.IsLive():
 			w.offerFeed(q, a.feed)
 			again()
 		case a.job != nil && a.job.Code == fault.CodeCallerAbsent:

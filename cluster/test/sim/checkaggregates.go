@@ -117,7 +117,7 @@ func (o *oracle) aggregationEnded(s *fsm.State, id fsm.AggregationID) {
 		for _, in := range a.Inputs {
 			want = append(want, w.spec(in.Job).leaves()...)
 		}
-		if root, ok := s.Job(a.Root); !ok || root.State != fsm.Released || !root.Known(a.Tenant) || !slices.Equal(w.spec(a.Root).leaves(), want) {
+		if root, ok := s.Job(a.Root); !ok || root.State != fsm.Released || !root.IsKnownTo(a.Tenant) || !slices.Equal(w.spec(a.Root).leaves(), want) {
 			w.violate("aggregation %x is released, but its tenant has no proof of its inputs", id[:4])
 		}
 	}
@@ -162,9 +162,9 @@ func (o *oracle) checkNeeded(s *fsm.State, c fsm.Command) {
 	}
 	for _, id := range needed {
 		j, ok := s.Job(id)
-		if !ok || !j.Live() && !kept[fsm.DigestOf(proofOf(id))] {
+		if !ok || !j.IsLive() && !kept[fsm.DigestOf(proofOf(id))] {
 			o.w.violate("job %x is needed, but is gone after %T", id[:4], c)
-		} else if _, expiry := c.(*fsm.Expire); expiry && !j.Live() && j.FinishedMS+s.Configuration().RetentionMS <= s.NowMS() {
+		} else if _, expiry := c.(*fsm.Expire); expiry && !j.IsLive() && j.FinishedMS+s.Configuration().RetentionMS <= s.NowMS() {
 			o.w.hit(seenPinned)
 		}
 	}

@@ -31,7 +31,7 @@ func (w *world) stuck() (n int) {
 		if !q.neverGivesUp {
 			continue
 		}
-		if j, ok := v.state.ByKey(q.tenant, q.key); ok && !j.Live() && j.State != fsm.Released {
+		if j, ok := v.state.ByKey(q.tenant, q.key); ok && !j.IsLive() && j.State != fsm.Released {
 			n++
 			w.violate("job %x was asked for after the faults, and is %s: %s", j.ID[:4], j.State, j.Reason)
 		}

@@ -72,5 +72,5 @@ func (w *world) enrol(at int, next *worker, key []byte, remove bool) {
 // awaitsRestriction tells whether the log has a drain or a quarantine that the state lacks. A leader retires no worker
 // until it has applied such a command.
 func (v *voter) awaitsRestriction() bool {
-	return slices.ContainsFunc(v.log.entries[v.applied-v.log.base:], func(e entry) bool { return fsm.Restricts(e.data) })
+	return slices.ContainsFunc(v.log.entries[v.applied-v.log.base:], func(e entry) bool { return fsm.MayRestrictMember(e.data) })
 }

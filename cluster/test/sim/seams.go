@@ -70,7 +70,7 @@ func (s *Seams) apply(voter int, state *fsm.State, index uint64, c fsm.Command) 
 
 func (s *Seams) retires(state *fsm.State, id fsm.NodeID) bool {
 	if s.Retires == nil {
-		return !state.Restricted(id)
+		return !state.IsRestricted(id)
 	}
 	return s.Retires(state, id)
 }

@@ -69,7 +69,7 @@ func (ctl *Control) request(ctx context.Context, id uint64) (fsm.Request, error)
 			return r, nil
 		}
 	}
-	return fsm.Request{}, fsm.NoRequest(id)
+	return fsm.Request{}, fsm.NoRequestError(id)
 }
 
 func approvalNote(action string, m *rppv1.Approval) fsm.Note {

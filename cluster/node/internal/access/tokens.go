@@ -102,7 +102,7 @@ func (ctl *Control) revokeTokens(ctx context.Context, caller api.Caller, why str
 	ctl.Machine.View(func(s *fsm.State) {
 		tokens = slices.DeleteFunc(s.Tokens(), func(t fsm.Token) bool {
 			_, joined := s.Member(t.SpentBy)
-			return joined || !t.Spent && t.ExpiresMS <= s.NowMS() || s.Revoked(t.SpentBy) || !match(t)
+			return joined || !t.Spent && t.ExpiresMS <= s.NowMS() || s.IsRevoked(t.SpentBy) || !match(t)
 		})
 	})
 	for _, t := range tokens {

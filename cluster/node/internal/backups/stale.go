@@ -71,7 +71,7 @@ func (bs *Service) replay(caller api.Caller) (*backup.VoterState, error) {
 		return nil, err
 	}
 	// The admission of the call knows only the removals that this voter has applied.
-	if caller.Role != identity.Voter && state.Revoked(fsm.NodeID(caller.ID)) {
+	if caller.Role != identity.Voter && state.IsRevoked(fsm.NodeID(caller.ID)) {
 		return nil, fault.New(fault.CodeRevoked, "%s %s was removed from the cluster", caller.Role, caller.ID.Short())
 	}
 	bs.offered.files = state.Files()

@@ -23,7 +23,7 @@ func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.
 		return nil, err
 	}
 	var refusal *fault.Error
-	if svc.Machine.View(func(s *fsm.State) { refusal = s.CircuitsEnabled() }); refusal != nil {
+	if svc.Machine.View(func(s *fsm.State) { refusal = s.CheckCircuitsEnabled() }); refusal != nil {
 		return nil, refusal
 	}
 	blobs, err := svc.check(ctx, req)

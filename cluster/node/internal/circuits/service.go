@@ -91,7 +91,7 @@ func (svc *Service) find(ctx context.Context, tenant string, fingerprint fsm.Dig
 		if c, ok := s.Circuit(tenant, fingerprint); ok {
 			found = circuitMessage(s, c)
 		} else {
-			err = fsm.NoCircuit(tenant, fingerprint)
+			err = fsm.NoCircuitError(tenant, fingerprint)
 		}
 	})
 	return found, err

@@ -53,7 +53,7 @@ func (ref *Reference) admit(ctx context.Context, j *fsm.Job) (done func(), err e
 	live := false
 	ref.Machine.View(func(s *fsm.State) {
 		current, ok := s.Job(j.ID)
-		live = ok && current.Live()
+		live = ok && current.IsLive()
 	})
 	if !live {
 		done()

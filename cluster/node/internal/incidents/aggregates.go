@@ -11,7 +11,7 @@ func aggregatesInDoubt(s *fsm.State, i *fsm.Incident) (ids [][]byte) {
 			return
 		}
 		seen[id] = true
-		if j, ok := s.Job(id); ok && j.State == fsm.Released && j.FinishedMS >= i.SinceMS && j.Has(i.Family) {
+		if j, ok := s.Job(id); ok && j.State == fsm.Released && j.FinishedMS >= i.SinceMS && j.ContainsFamily(i.Family) {
 			ids = append(ids, id[:])
 		}
 	}

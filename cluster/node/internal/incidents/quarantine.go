@@ -140,7 +140,7 @@ func (svc *Service) unmatched(ctx context.Context, c fsm.Command) (warning strin
 				warning = "no job has this witness or this ID; 'rpp-node jobs show --verbose' shows the digest of a job's witness"
 			}
 		case *fsm.QuarantineSpec:
-			if j, ok := s.Job(fsm.JobID(c.Spec)); !ok || !j.Known(c.Tenant) {
+			if j, ok := s.Job(fsm.JobID(c.Spec)); !ok || !j.IsKnownTo(c.Tenant) {
 				warning = fmt.Sprintf("tenant %s has no job with this ID; 'rpp-node jobs list' lists the jobs", c.Tenant)
 			}
 		case *fsm.QuarantineNode:

@@ -76,7 +76,7 @@ func (svc *Aggregations) checkOffered(ctx context.Context) error {
 		return err
 	}
 	var refusal *fault.Error
-	if svc.Machine.View(func(s *fsm.State) { refusal = s.AggregatesEnabled() }); refusal != nil {
+	if svc.Machine.View(func(s *fsm.State) { refusal = s.CheckAggregatesEnabled() }); refusal != nil {
 		return refusal
 	}
 	floor := svc.Jobs.Policy.SecurityFloor()

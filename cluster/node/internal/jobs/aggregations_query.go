@@ -67,13 +67,13 @@ func (svc *Aggregations) find(ctx context.Context, tenant string, id []byte) (*f
 	var a *fsm.Aggregation
 	svc.Machine.View(func(s *fsm.State) { a, _ = s.Aggregation(fsm.AggregationID(id)) })
 	if a == nil || tenant != "" && a.Tenant != tenant {
-		return nil, fsm.NoAggregation(fsm.AggregationID(id))
+		return nil, fsm.NoAggregationError(fsm.AggregationID(id))
 	}
 	return a, nil
 }
 
 func stateOf(a *fsm.Aggregation) rppv1.JobState {
-	if a.Live() {
+	if a.IsLive() {
 		return rppv1.JobState_JOB_STATE_RUNNING
 	}
 	return rppv1.JobState(a.State)
@@ -91,7 +91,7 @@ func (svc *Aggregations) message(a *fsm.Aggregation) *rppv1.Aggregation {
 	svc.Machine.View(func(s *fsm.State) {
 		p := s.Progress(a)
 		m.InputsReleased, m.NodesReleased = uint32(p.InputsReleased), uint32(p.NodesReleased)
-		if why := s.AggregationHeld(a); why != nil && a.Live() {
+		if why := s.CheckAggregationRunnable(a); why != nil && a.IsLive() {
 			m.Held = why.Message
 		}
 	})

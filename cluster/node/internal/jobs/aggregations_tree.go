@@ -33,7 +33,7 @@ func (svc *Aggregations) tree(ctx context.Context, a *fsm.Aggregation, withSpecs
 	for place, e := range tree {
 		e.Job = optionalID(a.JobAt(place))
 		j := jobs[place]
-		if j == nil || !j.Known(a.Tenant) { // another tenant may have submitted the job again after it had expired
+		if j == nil || !j.IsKnownTo(a.Tenant) { // another tenant may have submitted the job again after it had expired
 			continue
 		}
 		m := svc.Jobs.StateMessage(ctx, j)

@@ -26,7 +26,7 @@ func (js *Service) GetBundle(ctx context.Context, caller api.Caller, req *rppv1.
 			return nil, err
 		}
 		stated, resp.Children = append(stated, s), append(resp.Children, js.messageFor(ctx, job, caller.Tenant))
-		state := job.SeenBy(caller.Tenant).State
+		state := job.ViewFor(caller.Tenant).State
 		if open := resp.State == rppv1.JobState_JOB_STATE_RELEASED || !api.Final(resp.State); open && state != fsm.Released {
 			resp.State = rppv1.JobState(state)
 		}

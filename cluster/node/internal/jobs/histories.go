@@ -72,7 +72,7 @@ func (svc *Aggregations) findHistory(ctx context.Context, tenant, name string) (
 	var h fsm.History
 	var found bool
 	if svc.Machine.View(func(s *fsm.State) { h, found = s.History(tenant, name) }); !found {
-		return nil, fsm.NoHistory(tenant, name)
+		return nil, fsm.NoHistoryError(tenant, name)
 	}
 	m := svc.historyMessage(ctx, h)
 	svc.Machine.View(func(s *fsm.State) {

@@ -43,7 +43,7 @@ func (js *Service) Message(ctx context.Context, j *fsm.Job) *rppv1.Job {
 			m.Receipts = append(m.Receipts, &rppv1.Receipt{Voter: receipt.Voter[:], Signature: receipt.Signature[:], Build: receipt.Build})
 		}
 	}
-	if !j.Live() && js.Leader != nil {
+	if !j.IsLive() && js.Leader != nil {
 		m.Attempts = uint32(js.Leader.Attempts(ctx, j.ID))
 	}
 	if v := j.Violation; v != nil {
@@ -52,12 +52,12 @@ func (js *Service) Message(ctx context.Context, j *fsm.Job) *rppv1.Job {
 	if j.State == fsm.Released {
 		m.Attempts = max(m.Attempts, 1) // the attempts may have run under another leader
 	}
-	if j.Live() && js.Leader != nil {
+	if j.IsLive() && js.Leader != nil {
 		if jobspec.KindOfJob(&j.Statement).Witness == jobspec.FromCaller {
 			m.Feed = js.Leader.Feed(ctx, j.ID)
 		}
 		var why *fault.Error
-		if js.Machine.View(func(s *fsm.State) { why = s.Held(j) }); why != nil {
+		if js.Machine.View(func(s *fsm.State) { why = s.CheckJobRunnable(j) }); why != nil {
 			m.Decision, m.OtherJob = "held: "+why.Message, nil
 		}
 	}
@@ -67,7 +67,7 @@ func (js *Service) Message(ctx context.Context, j *fsm.Job) *rppv1.Job {
 // messageFor is Message for a tenant, for which a shared job may have ended earlier than for the others. An empty tenant
 // stands for a caller who sees the job of all tenants.
 func (js *Service) messageFor(ctx context.Context, j *fsm.Job, tenant string) *rppv1.Job {
-	m := js.Message(ctx, j.SeenBy(tenant))
+	m := js.Message(ctx, j.ViewFor(tenant))
 	u := j.UrgencyFor(cmp.Or(tenant, soleTenant(j)))
 	m.DeadlineMs, m.Priority, m.MaxWorkers = u.DeadlineMS, u.Priority, uint32(u.WorkersMax)
 	return m
@@ -95,7 +95,7 @@ func (js *Service) StateMessage(ctx context.Context, j *fsm.Job) *rppv1.Job {
 			}
 		})
 	}
-	if j.Live() && js.Leader != nil {
+	if j.IsLive() && js.Leader != nil {
 		if v, ok, err := js.Leader.Job(ctx, j.ID); err == nil && ok {
 			running(m, v)
 		}

@@ -130,7 +130,7 @@ func (js *Service) Get(ctx context.Context, _ api.Caller, req *rppv1.GetRequest)
 		}
 	}
 	var line *rppv1.Timeline
-	if !req.Timeline && job.Live() {
+	if !req.Timeline && job.IsLive() {
 		line = js.Leader.Leases(ctx, job.ID)
 	}
 	if line == nil {
@@ -226,7 +226,7 @@ func (js *Service) Watch(ctx context.Context, caller api.Caller, req *rppv1.Watc
 	defer events.Close()
 	var job *fsm.Job
 	js.Machine.View(func(s *fsm.State) { job, _ = s.Job(fsm.JobID(req.Id)) })
-	if job == nil || !job.SeenBy(caller.Tenant).Live() {
+	if job == nil || !job.ViewFor(caller.Tenant).IsLive() {
 		// A job that is unfinished here may have ended under another leader. In that case this node is no longer
 		// the leader, and the stream ends. Every other answer needs a linearizable read.
 		var err error

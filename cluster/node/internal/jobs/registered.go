@@ -87,13 +87,13 @@ func (js *Service) mayUse(tenant string, fingerprint fsm.Digest) (policy fsm.Cir
 	var circuit fsm.Circuit
 	var known bool
 	js.Machine.View(func(s *fsm.State) {
-		policy, refusal = s.CircuitPolicy(), s.CircuitsEnabled()
+		policy, refusal = s.CircuitPolicy(), s.CheckCircuitsEnabled()
 		circuit, known = s.Circuit(tenant, fingerprint)
 	})
 	switch {
 	case refusal != nil:
 	case !known:
-		refusal = fsm.NoCircuit(tenant, fingerprint)
+		refusal = fsm.NoCircuitError(tenant, fingerprint)
 	case js.Replica.HasLost(circuit.CircuitBlobs): // After this code, a client registers the circuit, which restores the files.
 		refusal = fault.New(fault.CodeNoCircuit, "the cluster has lost a file of circuit %s of tenant %s", fingerprint, tenant)
 	}

@@ -37,9 +37,9 @@ func (js *Service) sorted(ctx context.Context, req *rppv1.ListRequest) (list []*
 			var found []*fsm.Job
 			found, page = s.Jobs(filterOf(req), page, sortedMax-len(all))
 			for _, j := range found {
-				seen := j.SeenBy(req.Tenant)
+				seen := j.ViewFor(req.Tenant)
 				m := &rppv1.Job{State: rppv1.JobState(seen.State)}
-				if v, ok := views[j.ID]; ok && seen.Live() {
+				if v, ok := views[j.ID]; ok && seen.IsLive() {
 					running(m, v)
 				}
 				if req.State == 0 || m.State == req.State {

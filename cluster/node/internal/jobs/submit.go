@@ -108,7 +108,7 @@ func (js *Service) shed(ctx context.Context, req *rppv1.SubmitRequest, family st
 func (js *Service) Submitted(ctx context.Context, id fsm.JobID, tenant, key string) (*fsm.Job, error) {
 	find := func() (found *fsm.Job) {
 		js.Machine.View(func(s *fsm.State) {
-			if j, ok := s.Job(id); ok && (j.Live() || j.State == fsm.Released) && !j.Fetched && slices.ContainsFunc(j.Subscriptions, func(x fsm.Subscription) bool {
+			if j, ok := s.Job(id); ok && (j.IsLive() || j.State == fsm.Released) && !j.Fetched && slices.ContainsFunc(j.Subscriptions, func(x fsm.Subscription) bool {
 				return x.Tenant == tenant && x.Key == key && x.Interest == fsm.Active
 			}) {
 				found = j

@@ -25,7 +25,7 @@ func (js *Service) timelineOf(ctx context.Context, j *fsm.Job) *rppv1.Timeline {
 	if t, err := timeline.Decode(js.Timelines.stored(j.ID)); err == nil {
 		return t
 	}
-	if j.Live() {
+	if j.IsLive() {
 		return &rppv1.Timeline{}
 	}
 	for _, voter := range js.Commit.Voters() {

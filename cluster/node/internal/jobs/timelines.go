@@ -36,7 +36,7 @@ func (tl *Timelines) Store(j *fsm.Job, t *rppv1.Timeline) {
 // stored returns a job's encoded timeline from this voter's disk, or nil if it is missing or unreadable.
 func (tl *Timelines) stored(id fsm.JobID) (b []byte) {
 	var j *fsm.Job
-	if tl.Machine.View(func(s *fsm.State) { j, _ = s.Job(id) }); j != nil && !j.Live() {
+	if tl.Machine.View(func(s *fsm.State) { j, _ = s.Job(id) }); j != nil && !j.IsLive() {
 		b, _ = tl.timelineStore().Get(id, j.FinishedMS)
 	}
 	return b

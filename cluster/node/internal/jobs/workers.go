@@ -24,7 +24,7 @@ func setWorkers(m *rppv1.Job, names []string) {
 // workersOf returns the workers of a job, as timeline.Workers does. After lookUntil, unless that is zero, it no longer
 // searches for the timeline of an ended job, because each search may wait for an unreachable voter.
 func (js *Service) workersOf(ctx context.Context, j *fsm.Job, lookUntil time.Time) []string {
-	if j.Live() {
+	if j.IsLive() {
 		return timeline.Workers(js.Leader.Leases(ctx, j.ID))
 	}
 	now := js.Self.Now()

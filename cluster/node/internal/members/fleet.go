@@ -109,7 +109,7 @@ func (mgr *Manager) Gone(m *fsm.Member) bool {
 // restricted reports whether a pool worker must stay a member while it is gone. Retiring it would delete its drain or
 // its quarantine.
 func (mgr *Manager) restricted(id fsm.NodeID) (yes bool) {
-	mgr.Machine.View(func(s *fsm.State) { yes = s.Restricted(id) })
+	mgr.Machine.View(func(s *fsm.State) { yes = s.IsRestricted(id) })
 	return yes
 }
 

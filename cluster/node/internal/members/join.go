@@ -113,15 +113,15 @@ func (adm *Admission) identify(ctx context.Context, req *internalv1.JoinRequest)
 	adm.Machine.View(func(s *fsm.State) {
 		_, member := s.Member(c.id)
 		switch {
-		case s.Revoked(c.id):
+		case s.IsRevoked(c.id):
 			refusal = fault.New(fault.CodeRevoked, "node %s was removed", c.id)
 		case req.Standing && t.Role == identity.Worker && !member:
 			refusal = fault.New(fault.CodeRetired, "worker %s is not a member", c.id)
 		default:
 			c.token, refusal = s.UsableToken(t.ID.String(), t.SecretHash(), c.id, adm.Self.Now().UnixMilli())
 		}
-		if refusal == nil && s.Orphaned(c.token) { // the state machine checks this only from log version 4
-			refusal = fsm.OrphanedToken(c.token.ID)
+		if refusal == nil && s.IsOrphaned(c.token) { // the state machine checks this only from log version 4
+			refusal = fsm.OrphanedTokenError(c.token.ID)
 		}
 	})
 	if refusal != nil {

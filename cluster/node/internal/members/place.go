@@ -148,7 +148,7 @@ func (adm *Admission) freeMemberCapacity(ctx context.Context, c *newcomer) error
 	})
 	switch {
 	case poolFull && len(gone) == 0:
-		return fsm.PoolFull(c.token).After(placePause)
+		return fsm.PoolFullError(c.token).After(placePause)
 	case poolFull: // remove them all, so that concurrent newcomers do not compete for one slot
 		ids = ids[:0]
 		for _, m := range gone {

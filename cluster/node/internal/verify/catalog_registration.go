@@ -67,7 +67,7 @@ func (r registration) Load(ctx context.Context, t *worker.Task) error {
 func (r registration) record() (c fsm.Circuit, err error) {
 	var found bool
 	if r.catalog.Machine.View(func(s *fsm.State) { c, found = s.CircuitOf(r.job) }); !found {
-		return c, fsm.NoCircuit(r.Owner(), r.job.Fingerprint)
+		return c, fsm.NoCircuitError(r.Owner(), r.job.Fingerprint)
 	}
 	return c, nil
 }

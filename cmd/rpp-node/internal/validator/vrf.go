@@ -162,7 +162,7 @@ func (c *vrfInspectCmd) Run(e *cli.Env) error {
 			}
 			if r.Revoked {
 				state = "revoked: " + r.Reason
-			} else if fsm.Exhausted(r.NextLeaf) {
+			} else if fsm.IsKeyExhausted(r.NextLeaf) {
 				state = "restored from a backup, cannot sign: rotate the keys"
 			}
 			t.Row(r.ServesFrom, output.ShortHex(r.PublicKey), output.ShortHex(r.VrfRoot), output.Timestamp(r.RegisteredMs), r.NextLeaf, secret, state)

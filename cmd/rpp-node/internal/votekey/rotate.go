@@ -49,7 +49,7 @@ func (d Dir) Rotate(ctx context.Context, registry Registry, epoch *uint64, revok
 		case epoch == nil || revokeReason != "" || next > last.Epoch:
 		case next < last.Epoch:
 			return nil, fmt.Errorf("%w: %d, but keys were already registered in epoch %d", ErrEpoch, next, last.Epoch)
-		case !last.Revoked && !fsm.Exhausted(last.NextLeaf):
+		case !last.Revoked && !fsm.IsKeyExhausted(last.NextLeaf):
 			return d.unchanged(list)
 		}
 		if last.Epoch == math.MaxUint64 {
