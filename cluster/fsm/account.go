@@ -49,7 +49,7 @@ func (s *State) AccountOf(tenant string, nowMS int64, keepWitnesses time.Duratio
 			}
 		}
 	}
-	a.Reserved += uint64(s.nodesAhead[tenant]) * NodeProofBytes
+	a.Reserved += uint64(s.unsubmittedNodes[tenant]) * NodeProofBytes
 	for d := range a.discarded() {
 		a.Proofs += d.proofBytes
 		a.Witnesses += d.witnessBytes

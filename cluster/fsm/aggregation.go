@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// AggregationID names an aggregation. It is a digest of the request: see Layout.ID.
+// AggregationID names an aggregation. It is a digest of the request: see AggregationLayout.ID.
 type AggregationID [32]byte
 
 func (id AggregationID) String() string { return hex.EncodeToString(id[:]) }
@@ -18,7 +18,7 @@ func (id AggregationID) String() string { return hex.EncodeToString(id[:]) }
 // Reads return the record itself, which is shared and must not be modified.
 type Aggregation struct {
 	ID AggregationID
-	Layout
+	AggregationLayout
 	// Jobs has the job of each node, or zero while the node has not been submitted.
 	Jobs []JobID
 	// Families lists the families of all leaves, in the same way as Job.Families.
@@ -44,25 +44,25 @@ func (a *Aggregation) ContainsFamily(family string) bool {
 }
 
 // JobAt returns the job at a place of the tree, or zero for a node that has not been submitted.
-func (a *Aggregation) JobAt(place int) JobID {
-	if place < len(a.Inputs) {
-		return a.Inputs[place].Job
+func (a *Aggregation) JobAt(position int) JobID {
+	if position < len(a.Inputs) {
+		return a.Inputs[position].Job
 	}
-	return a.Jobs[place-len(a.Inputs)]
+	return a.Jobs[position-len(a.Inputs)]
 }
 
-// placeOf returns the first place of a job in the tree, or -1.
-func (a *Aggregation) placeOf(id JobID) int {
-	for place := range a.Places() {
-		if a.JobAt(place) == id {
-			return place
+// positionOf returns the first place of a job in the tree, or -1.
+func (a *Aggregation) positionOf(id JobID) int {
+	for position := range a.PositionCount() {
+		if a.JobAt(position) == id {
+			return position
 		}
 	}
 	return -1
 }
 
 func (a *Aggregation) serialize(w *wire.Coder) {
-	a.Layout.serialize(w)
+	a.AggregationLayout.serialize(w)
 	wire.List(w, &a.Jobs, maxNodes, "jobs of nodes", func(id *JobID) { w.Fixed(id[:], "job") })
 	serializeFamilies(w, &a.Families)
 	wire.Enum(w, &a.State, Accepted, Cancelled, "aggregation's state")
@@ -74,7 +74,7 @@ func (a *Aggregation) serialize(w *wire.Coder) {
 	serializeFailure(w, &a.Code, &a.Reason)
 	w.Fixed(a.Culprit[:], "culprit")
 	if w.Reading() && w.Err() == nil {
-		a.ID = a.Layout.ID()
+		a.ID = a.AggregationLayout.ID()
 	}
 }
 
@@ -151,8 +151,8 @@ func (s *State) IsNodeReady(a *Aggregation, node int) bool {
 }
 
 func (s *State) childrenReleased(a *Aggregation, node int) bool {
-	return !slices.ContainsFunc(a.Nodes[node].Children, func(place uint16) bool {
-		return s.stateOf(a.JobAt(int(place))) != Released
+	return !slices.ContainsFunc(a.Nodes[node].Children, func(position uint16) bool {
+		return s.stateOf(a.JobAt(int(position))) != Released
 	})
 }
 

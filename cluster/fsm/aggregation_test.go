@@ -15,13 +15,13 @@ var nodeVariant = VariantID{Family: AggregateFamily, Variant: "join", Profile: A
 
 // planned is an aggregation with the statements of its nodes.
 type planned struct {
-	Layout
+	AggregationLayout
 	statements []Statement
 }
 
 // planFor lifts each of the numbered jobs, and joins the lifts from left to right, onto a head unless that is zero.
 func planFor(tenant, history string, head JobID, jobs ...int) *planned {
-	p := &planned{Layout: Layout{Tenant: tenant, Set: d(9), History: history, Class: 2, OntoHead: head != JobID{}, Leaves: uint32(len(jobs))}}
+	p := &planned{AggregationLayout: AggregationLayout{Tenant: tenant, Set: d(9), History: history, Class: 2, OntoHead: head != JobID{}, Leaves: uint32(len(jobs))}}
 	var ids []JobID
 	if p.OntoHead {
 		ids = append(ids, head)
@@ -34,16 +34,16 @@ func planFor(tenant, history string, head JobID, jobs ...int) *planned {
 	}
 	add := func(k NodeKind, children ...uint16) uint16 {
 		spec := fmt.Append(nil, k, ids[children[0]], ids[children[len(children)-1]])
-		p.Nodes, p.statements = append(p.Nodes, Node{k, children}), append(p.statements, Statement{Spec: spec, VariantID: nodeVariant, Fingerprint: d(1)})
+		p.Nodes, p.statements = append(p.Nodes, TreeNode{k, children}), append(p.statements, Statement{Spec: spec, VariantID: nodeVariant, Fingerprint: d(1)})
 		ids = append(ids, JobIDOf(spec))
 		return uint16(len(ids) - 1)
 	}
 	var left uint16
 	for place := len(p.Inputs) - len(jobs); place < len(p.Inputs); place++ {
-		if right := add(Lift, uint16(place)); place == 0 {
+		if right := add(LiftNode, uint16(place)); place == 0 {
 			left = right
 		} else {
-			left = add(Join, left, right)
+			left = add(JoinNode, left, right)
 		}
 	}
 	p.Root = ids[left]
@@ -52,7 +52,9 @@ func planFor(tenant, history string, head JobID, jobs ...int) *planned {
 
 func plan(tenant string, jobs ...int) *planned { return planFor(tenant, "", JobID{}, jobs...) }
 
-func (p *planned) submit() *SubmitAggregation { return &SubmitAggregation{Layout: p.Layout} }
+func (p *planned) submit() *SubmitAggregation {
+	return &SubmitAggregation{AggregationLayout: p.AggregationLayout}
+}
 
 func (p *planned) cancel() *CancelAggregation {
 	return &CancelAggregation{Tenant: p.Tenant, ID: p.ID()}
@@ -137,9 +139,9 @@ func (l *lab) wantJobs(t *testing.T, state JobState, ids ...JobID) {
 func TestSubmitAggregation(t *testing.T) {
 	given := []Command{submit(0, "a", "k"), submit(1, "a", "l"), submit(2, "b", "k")}
 	after := func(more ...Command) []Command { return slices.Concat(given, more) }
-	changed := func(change func(*Layout)) Command {
+	changed := func(change func(*AggregationLayout)) Command {
 		c := plan("a", 0, 1).submit()
-		change(&c.Layout)
+		change(&c.AggregationLayout)
 		return c
 	}
 	good := plan("a", 0, 1)
@@ -157,12 +159,12 @@ func TestSubmitAggregation(t *testing.T) {
 		{name: "frozen aggregates", given: after(&FreezeFamily{Family: AggregateFamily}), when: good.submit(), want: fault.CodeFrozen},
 		{name: "another frozen family", given: after(&FreezeFamily{Family: "state"}), when: good.submit()},
 		{name: "a closed intake", given: after(&CloseIntake{Tenant: "a", UntilMS: 2_000_000}), when: good.submit(), want: fault.CodeIntakeClosed},
-		{name: "no inputs", when: changed(func(l *Layout) { l.Inputs = nil }), want: fault.CodeField},
-		{name: "too many inputs", when: changed(func(l *Layout) { l.Inputs = make([]Input, MaxInputs+1) }), want: fault.CodeTooBig},
-		{name: "a sealed history", given: given, when: changed(func(l *Layout) { l.History, l.Seal = "h", "keccak" }), want: fault.CodeField},
-		{name: "two roots", given: given, when: changed(func(l *Layout) { l.Nodes = l.Nodes[:2] }), want: fault.CodeField},
-		{name: "a child with two parents", given: given, when: changed(func(l *Layout) { l.Nodes[1].Children[0] = 0 }), want: fault.CodeField},
-		{name: "a node as its own child", given: given, when: changed(func(l *Layout) { l.Nodes[2].Children[1] = 4 }), want: fault.CodeField},
+		{name: "no inputs", when: changed(func(l *AggregationLayout) { l.Inputs = nil }), want: fault.CodeField},
+		{name: "too many inputs", when: changed(func(l *AggregationLayout) { l.Inputs = make([]Input, MaxInputs+1) }), want: fault.CodeTooBig},
+		{name: "a sealed history", given: given, when: changed(func(l *AggregationLayout) { l.History, l.Seal = "h", "keccak" }), want: fault.CodeField},
+		{name: "two roots", given: given, when: changed(func(l *AggregationLayout) { l.Nodes = l.Nodes[:2] }), want: fault.CodeField},
+		{name: "a child with two parents", given: given, when: changed(func(l *AggregationLayout) { l.Nodes[1].Children[0] = 0 }), want: fault.CodeField},
+		{name: "a node as its own child", given: given, when: changed(func(l *AggregationLayout) { l.Nodes[2].Children[1] = 4 }), want: fault.CodeField},
 		{name: "a node without an aggregation", when: &SubmitJob{Tenant: "a", IdempotencyKey: "k", Statement: good.statements[0]}, want: fault.CodeField},
 		{name: "cancelled by another tenant", given: after(good.submit()), when: &CancelAggregation{Tenant: "b", ID: good.ID()}, want: fault.CodeNoAggregation},
 		{name: "cancelled", given: after(good.submit()), when: good.cancel(), then: is(0, Accepted)},
@@ -171,7 +173,7 @@ func TestSubmitAggregation(t *testing.T) {
 
 func TestLargestAggregationFitsAnEntry(t *testing.T) {
 	p := planFor(strings.Repeat("t", maxNameBytes), strings.Repeat("h", MaxHistoryNameBytes), JobID{1}, make([]int, MaxInputs)...)
-	p.Nodes = append(p.Nodes, Node{Adopt, []uint16{0}}, Node{Seal, []uint16{0}})
+	p.Nodes = append(p.Nodes, TreeNode{AdoptNode, []uint16{0}}, TreeNode{SealNode, []uint16{0}})
 	c := p.submit()
 	c.Actor = strings.Repeat("a", maxActorBytes)
 	if b, err := Encode(c); err != nil || len(b) > MaxEntryBytes || len(p.Nodes) != maxNodes {
@@ -323,7 +325,7 @@ func TestAggregationsAreBounded(t *testing.T) {
 	}
 	l.refuse(t, numbered("a", -1, 1).submit(), fault.CodeAggregateQuota, "tenant a")
 	large := numbered("b", 0, MaxInputs)
-	for i := range maxTenantPlaces / large.Places() {
+	for i := range maxTenantPositions / large.PositionCount() {
 		large.Set[0] = byte(i)
 		l.accept(t, large.submit())
 	}
@@ -336,7 +338,7 @@ func TestAggregationsAreBounded(t *testing.T) {
 		l.accept(t, &CancelAggregation{Tenant: "b", ID: a.ID})
 	}
 	oldest := l.s.Aggregations("b")[0].ID
-	for i := range maxFinishedPlaces / large.Places() {
+	for i := range maxFinishedPositions / large.PositionCount() {
 		large.Set = DigestOf(fmt.Append(nil, "finished", i))
 		l.accept(t, large.submit(), large.cancel())
 	}

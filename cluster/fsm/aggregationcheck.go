@@ -10,25 +10,25 @@ import (
 
 // checkAggregations checks the aggregations, the histories and their limits.
 func (s *State) checkAggregations() error {
-	var live, livePlaces, finishedPlaces int
+	var live, livePositions, finishedPositions int
 	for _, a := range s.aggregations {
 		if err := s.checkAggregation(a); err != nil {
 			return fmt.Errorf("aggregation %s: %w", a.ID, err)
 		}
 		if a.IsLive() {
-			live, livePlaces = live+1, livePlaces+a.Places()
+			live, livePositions = live+1, livePositions+a.PositionCount()
 		} else {
-			finishedPlaces += a.Places()
+			finishedPositions += a.PositionCount()
 		}
 	}
-	if finished := len(s.aggregations) - live; live > maxLiveAggregations || livePlaces > maxLivePlaces ||
-		finished > maxFinishedAggregations || finishedPlaces > maxFinishedPlaces || len(s.histories) > maxHistories {
+	if finished := len(s.aggregations) - live; live > maxLiveAggregations || livePositions > maxLivePositions ||
+		finished > maxFinishedAggregations || finishedPositions > maxFinishedPositions || len(s.histories) > maxHistories {
 		return fmt.Errorf("%d live aggregations with %d places, %d finished aggregations with %d places, and %d histories",
-			live, livePlaces, finished, finishedPlaces, len(s.histories))
+			live, livePositions, finished, finishedPositions, len(s.histories))
 	}
 	for _, h := range s.histories {
 		a, hasHead := s.aggregations[h.Appending], h.Head != JobID{}
-		if h.Tenant == "" || h.Name == "" || hasHead != (h.Appends > 0) || !hasHead && a == nil || uint64(len(h.Earlier)) >= max(h.Appends, 1) ||
+		if h.Tenant == "" || h.Name == "" || hasHead != (h.AppendCount > 0) || !hasHead && a == nil || uint64(len(h.EarlierHeads)) >= max(h.AppendCount, 1) ||
 			h.Appending != (AggregationID{}) && (a == nil || !a.IsLive() || a.historyKey() != h.key()) {
 			return fmt.Errorf("history %q: %+v", h.Name, *h)
 		}
@@ -62,20 +62,20 @@ func (s *State) checkAggregation(a *Aggregation) error {
 }
 
 func (s *State) checkLiveAggregation(a *Aggregation) error {
-	for place := range a.Places() {
-		id := a.JobAt(place)
-		if place >= len(a.Inputs) && id == (JobID{}) {
+	for position := range a.PositionCount() {
+		id := a.JobAt(position)
+		if position >= len(a.Inputs) && id == (JobID{}) {
 			continue
 		}
-		if state := s.stateOf(id); state != Accepted && (state != Released || place == a.Places()-1) {
-			return fmt.Errorf("it is live, but the state of %s is %s", a.NamePlace(place, id), state)
+		if state := s.stateOf(id); state != Accepted && (state != Released || position == a.PositionCount()-1) {
+			return fmt.Errorf("it is live, but the state of %s is %s", a.DescribePosition(position, id), state)
 		}
-		if node := place - len(a.Inputs); node >= 0 && !s.childrenReleased(a, node) {
-			return fmt.Errorf("%s was submitted before its children were released", a.NamePlace(place, id))
+		if node := position - len(a.Inputs); node >= 0 && !s.childrenReleased(a, node) {
+			return fmt.Errorf("%s was submitted before its children were released", a.DescribePosition(position, id))
 		}
 	}
 	h, _ := s.History(a.Tenant, a.History)
-	if a.History != "" && (h.Appending != a.ID || a.OntoHead != (h.Appends > 0) || a.OntoHead && a.Inputs[0].Job != h.Head) {
+	if a.History != "" && (h.Appending != a.ID || a.OntoHead != (h.AppendCount > 0) || a.OntoHead && a.Inputs[0].Job != h.Head) {
 		return errors.New("it does not continue the head of its history")
 	}
 	return nil
@@ -91,7 +91,7 @@ func (s *State) checkPins() error {
 	for key, h := range s.histories {
 		fresh.replaceHistory(key, h)
 	}
-	if !maps.Equal(fresh.pins, s.pins) || !maps.Equal(fresh.nodesAhead, s.nodesAhead) {
+	if !maps.Equal(fresh.pins, s.pins) || !maps.Equal(fresh.unsubmittedNodes, s.unsubmittedNodes) {
 		return errors.New("index: pinned jobs, or nodes that are not submitted")
 	}
 	live := s.LiveAggregations()

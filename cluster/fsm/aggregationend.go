@@ -64,7 +64,7 @@ func (c *FailAggregation) apply(t *transition) *fault.Error {
 	if c.Code == "" {
 		return fault.New(fault.CodeField, "code: must not be empty")
 	}
-	t.result.Aggregation = t.endAggregation(a.failing(c.Code, c.Reason, JobID{}), Failed)
+	t.result.Aggregation = t.endAggregation(a.withFailure(c.Code, c.Reason, JobID{}), Failed)
 	return nil
 }
 
@@ -77,8 +77,8 @@ func (s *State) liveAggregation(id AggregationID, acceptIndex uint64) (*Aggregat
 	return a, nil
 }
 
-// failing returns a copy of the record with a verdict.
-func (a *Aggregation) failing(code fault.Code, reason string, culprit JobID) Aggregation {
+// withFailure returns a copy of the record with a verdict.
+func (a *Aggregation) withFailure(code fault.Code, reason string, culprit JobID) Aggregation {
 	next := *a
 	next.Code, next.Reason, next.Culprit = code, ClipReason(reason), culprit
 	return next
@@ -89,9 +89,9 @@ func ClipReason(reason string) string {
 	return strings.ToValidUTF8(reason[:min(len(reason), maxReasonBytes)], "")
 }
 
-// blame says that the job at a place has ended without a proof.
-func (l *Layout) blame(place int, j *Job) string {
-	text := fmt.Sprintf("%s: the job's state is %s", l.NamePlace(place, j.ID), j.State)
+// describeFailure says that the job at a place has ended without a proof.
+func (l *AggregationLayout) describeFailure(position int, j *Job) string {
+	text := fmt.Sprintf("%s: the job's state is %s", l.DescribePosition(position, j.ID), j.State)
 	if j.Code != "" {
 		text += fmt.Sprintf(" (%s: %s)", j.Code, j.Reason)
 	}
@@ -110,19 +110,19 @@ func (t *transition) propagateJobEnd(j *Job) {
 		}
 		if j.State == Released {
 			t.releaseIfComplete(a)
-		} else if place := a.placeOf(j.ID); place >= 0 {
+		} else if position := a.positionOf(j.ID); position >= 0 {
 			code := fault.CodeChildFailed
 			if j.Code == fault.CodeVerifiersDisagree {
 				code = j.Code
 			}
-			t.endAggregation(a.failing(code, a.blame(place, j), j.ID), Failed)
+			t.endAggregation(a.withFailure(code, a.describeFailure(position, j), j.ID), Failed)
 		}
 	}
 }
 
 // releaseIfComplete releases a live aggregation whose root is released.
 func (t *transition) releaseIfComplete(a *Aggregation) {
-	if t.stateOf(a.JobAt(a.Places()-1)) == Released {
+	if t.stateOf(a.JobAt(a.PositionCount()-1)) == Released {
 		t.endAggregation(*a, Released)
 	}
 }
@@ -154,29 +154,29 @@ func (t *transition) withdrawFromNode(j *Job, tenant string) {
 // largest part of the exceeded limit loses its oldest aggregation, so no tenant can displace all others.
 func (t *transition) trimAggregations() {
 	for {
-		var count, places int
+		var count, positions int
 		for _, a := range t.aggregations {
 			if !a.IsLive() {
-				count, places = count+1, places+a.Places()
+				count, positions = count+1, positions+a.PositionCount()
 			}
 		}
-		if count <= maxFinishedAggregations && places <= maxFinishedPlaces {
+		if count <= maxFinishedAggregations && positions <= maxFinishedPositions {
 			return
 		}
-		taken := map[string]int{}
+		usedByTenant := map[string]int{}
 		var finished []*Aggregation
 		for _, a := range t.aggregations {
 			if a.IsLive() {
 				continue
 			}
 			if finished = append(finished, a); count > maxFinishedAggregations {
-				taken[a.Tenant]++
+				usedByTenant[a.Tenant]++
 			} else {
-				taken[a.Tenant] += a.Places()
+				usedByTenant[a.Tenant] += a.PositionCount()
 			}
 		}
 		t.forgetAggregation(slices.MinFunc(finished, func(a, b *Aggregation) int {
-			return cmp.Or(cmp.Compare(taken[b.Tenant], taken[a.Tenant]), cmp.Compare(a.FinishIndex, b.FinishIndex), compareAggregations(a, b))
+			return cmp.Or(cmp.Compare(usedByTenant[b.Tenant], usedByTenant[a.Tenant]), cmp.Compare(a.FinishIndex, b.FinishIndex), compareAggregations(a, b))
 		}))
 	}
 }

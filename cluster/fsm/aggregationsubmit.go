@@ -10,7 +10,7 @@ import (
 // if it has failed or was cancelled.
 type SubmitAggregation struct {
 	Header
-	Layout
+	AggregationLayout
 }
 
 func (*SubmitAggregation) kind() kind { return kindSubmitAggregation }
@@ -20,24 +20,24 @@ func (c *SubmitAggregation) apply(t *transition) *fault.Error {
 		return err
 	}
 	id := c.ID()
-	if a := t.standing(id); a != nil {
+	if a := t.liveOrReleased(id); a != nil {
 		t.result.Aggregation, t.result.Existing = a, true
 		return nil
 	}
-	inputs, err := t.admitRequest(&c.Layout, id)
+	inputs, err := t.admitAggregation(&c.AggregationLayout, id)
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(c.checkTree(), t.checkAggregationLimits(&c.Layout)); err != nil {
+	if err := cmp.Or(c.checkTree(), t.checkAggregationLimits(&c.AggregationLayout)); err != nil {
 		return err
 	}
 	if t.logVersion() >= TenantsVersion {
-		if err := t.checkInputsNotWithdrawn(&c.Layout); err != nil {
+		if err := t.checkInputsNotWithdrawn(&c.AggregationLayout); err != nil {
 			return err
 		}
 	}
 	a := &Aggregation{
-		ID: id, Layout: c.Layout, Jobs: make([]JobID, len(c.Nodes)), Families: familiesOf(inputs),
+		ID: id, AggregationLayout: c.AggregationLayout, Jobs: make([]JobID, len(c.Nodes)), Families: familiesOf(inputs),
 		State: Accepted, AcceptedMS: t.nowMS, AcceptIndex: t.applied,
 	}
 	if old := t.aggregations[id]; old != nil {
@@ -50,28 +50,28 @@ func (c *SubmitAggregation) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// Prepare is the leader's first step with a request, which has no nodes yet. If the request repeats a
+// PrepareAggregation is the leader's first step with a request, which has no nodes yet. If the request repeats a
 // live or released aggregation, Prepare returns that aggregation. Otherwise it puts the history's head
 // in front of the inputs, checks what can be checked without a plan, and returns the inputs' specs.
-func (s *State) Prepare(l *Layout) (repeated *Aggregation, specs [][]byte, err *fault.Error) {
+func (s *State) PrepareAggregation(l *AggregationLayout) (repeated *Aggregation, specs [][]byte, err *fault.Error) {
 	if err := cmp.Or(s.CheckAggregatesEnabled(), l.checkRequest()); err != nil {
 		return nil, nil, err
 	}
 	id := l.ID()
-	if a := s.standing(id); a != nil {
+	if a := s.liveOrReleased(id); a != nil {
 		return a, nil, nil
 	}
 	if h, _ := s.History(l.Tenant, l.History); h.Head != (JobID{}) {
 		l.Inputs, l.OntoHead = append([]Input{{Job: h.Head}}, l.Inputs...), true
 	}
-	if _, err := s.admitRequest(l, id); err != nil {
+	if _, err := s.admitAggregation(l, id); err != nil {
 		return nil, nil, err
 	}
 	return nil, s.InputSpecs(l), cmp.Or(s.checkInputsNotWithdrawn(l), s.checkAggregationLimits(l))
 }
 
 // InputSpecs returns the specs of the inputs of a live aggregation. They are shared, and must not be modified.
-func (s *State) InputSpecs(l *Layout) [][]byte {
+func (s *State) InputSpecs(l *AggregationLayout) [][]byte {
 	specs := make([][]byte, len(l.Inputs))
 	for i, in := range l.Inputs {
 		specs[i] = s.jobs[in.Job].Spec
@@ -79,16 +79,16 @@ func (s *State) InputSpecs(l *Layout) [][]byte {
 	return specs
 }
 
-// standing returns the aggregation with that ID if it is live or released.
-func (s *State) standing(id AggregationID) *Aggregation {
+// liveOrReleased returns the aggregation with that ID if it is live or released.
+func (s *State) liveOrReleased(id AggregationID) *Aggregation {
 	if a := s.aggregations[id]; a != nil && (a.IsLive() || a.State == Released) {
 		return a
 	}
 	return nil
 }
 
-// admitRequest decides whether the tenant may aggregate those inputs now, and returns their jobs.
-func (s *State) admitRequest(l *Layout, id AggregationID) ([]*Job, *fault.Error) {
+// admitAggregation decides whether the tenant may aggregate those inputs now, and returns their jobs.
+func (s *State) admitAggregation(l *AggregationLayout, id AggregationID) ([]*Job, *fault.Error) {
 	if err := cmp.Or(s.checkIntakeOpen(l.Tenant), s.checkAppend(l, id)); err != nil {
 		return nil, err
 	}
@@ -97,11 +97,11 @@ func (s *State) admitRequest(l *Layout, id AggregationID) ([]*Job, *fault.Error)
 		j := s.jobs[in.Job]
 		switch {
 		case j == nil || !j.IsKnownTo(l.Tenant):
-			return nil, fault.New(fault.CodeNoJob, "%s: tenant %s has no such job", l.NamePlace(i, in.Job), l.Tenant)
+			return nil, fault.New(fault.CodeNoJob, "%s: tenant %s has no such job", l.DescribePosition(i, in.Job), l.Tenant)
 		case j.IsRegistered():
-			return nil, fault.New(fault.CodeAggregateInput, "%s: a proof of a registered circuit cannot be aggregated", l.NamePlace(i, in.Job))
+			return nil, fault.New(fault.CodeAggregateInput, "%s: a proof of a registered circuit cannot be aggregated", l.DescribePosition(i, in.Job))
 		case !j.IsLive() && j.State != Released:
-			err := fault.New(fault.CodeChildFailed, "%s", l.blame(i, j))
+			err := fault.New(fault.CodeChildFailed, "%s", l.describeFailure(i, j))
 			if i == 0 && l.OntoHead { // its proof was lost in a restore
 				err.Remedy = "remove the history, and start it again from a file of its head ('--onto FILE') or from its first proofs"
 			}
@@ -113,22 +113,22 @@ func (s *State) admitRequest(l *Layout, id AggregationID) ([]*Job, *fault.Error)
 }
 
 // checkAggregationLimits applies the limits on live aggregations.
-func (s *State) checkAggregationLimits(l *Layout) *fault.Error {
-	count, places := 1, l.Places()
-	ownCount, ownPlaces := count, places
+func (s *State) checkAggregationLimits(l *AggregationLayout) *fault.Error {
+	count, positions := 1, l.PositionCount()
+	ownCount, ownPositions := count, positions
 	for _, a := range s.LiveAggregations() {
-		count, places = count+1, places+a.Places()
+		count, positions = count+1, positions+a.PositionCount()
 		if a.Tenant == l.Tenant {
-			ownCount, ownPlaces = ownCount+1, ownPlaces+a.Places()
+			ownCount, ownPositions = ownCount+1, ownPositions+a.PositionCount()
 		}
 	}
 	switch {
-	case ownCount > MaxTenantAggregations || ownPlaces > maxTenantPlaces:
+	case ownCount > MaxTenantAggregations || ownPositions > maxTenantPositions:
 		return fault.New(fault.CodeAggregateQuota, "tenant %s may have %d unfinished aggregations, with %d inputs and nodes in total",
-			l.Tenant, MaxTenantAggregations, maxTenantPlaces)
-	case count > maxLiveAggregations || places > maxLivePlaces:
+			l.Tenant, MaxTenantAggregations, maxTenantPositions)
+	case count > maxLiveAggregations || positions > maxLivePositions:
 		return fault.New(fault.CodeAggregateQuota, "the cluster may have %d unfinished aggregations, with %d inputs and nodes in total",
-			maxLiveAggregations, maxLivePlaces)
+			maxLiveAggregations, maxLivePositions)
 	}
 	return nil
 }

@@ -11,16 +11,16 @@ import (
 // History is a tenant's name for a running aggregate. Each append aggregates the head with further
 // jobs, and its root becomes the new head. A history takes one append at a time.
 type History struct {
-	Tenant    string
-	Name      string
-	Head      JobID         // zero during the first append
-	Last      AggregationID // the append that made the head
-	Appending AggregationID // the live append, or zero
-	Appends   uint64        // the number of released appends
-	CreatedMS int64
-	UpdatedMS int64 // when the head last moved
-	// Earlier lists the latest heads before Head, oldest first. It is shared, and must not be modified.
-	Earlier []Head
+	Tenant      string
+	Name        string
+	Head        JobID         // zero during the first append
+	LastAppend  AggregationID // the append that made the head
+	Appending   AggregationID // the live append, or zero
+	AppendCount uint64        // the number of released appends
+	CreatedMS   int64
+	UpdatedMS   int64 // when the head last moved
+	// EarlierHeads lists the latest heads before Head, oldest first. It is shared, and must not be modified.
+	EarlierHeads []Head
 }
 
 // Head is a head that a history has or had.
@@ -38,17 +38,17 @@ func (e *Head) serialize(w *wire.Coder) {
 
 // Heads returns the earlier heads and then the head, oldest first. The last has the number Appends.
 func (h *History) Heads() []Head {
-	if h.Appends == 0 {
+	if h.AppendCount == 0 {
 		return nil
 	}
-	return append(slices.Clone(h.Earlier), Head{h.Head, h.Last, h.UpdatedMS})
+	return append(slices.Clone(h.EarlierHeads), Head{h.Head, h.LastAppend, h.UpdatedMS})
 }
 
 type historyKey struct{ tenant, name string }
 
 func (h *History) key() historyKey { return historyKey{h.Tenant, h.Name} }
 
-func (l *Layout) historyKey() historyKey { return historyKey{l.Tenant, l.History} }
+func (l *AggregationLayout) historyKey() historyKey { return historyKey{l.Tenant, l.History} }
 
 func compareHistories(a, b *History) int {
 	return cmp.Or(cmp.Compare(a.Tenant, b.Tenant), cmp.Compare(a.Name, b.Name))
@@ -58,9 +58,9 @@ func (h *History) serialize(w *wire.Coder) {
 	w.Text(&h.Tenant, maxNameBytes, "tenant")
 	w.Text(&h.Name, MaxHistoryNameBytes, "history")
 	w.Fixed(h.Head[:], "head")
-	w.Fixed(h.Last[:], "last append")
+	w.Fixed(h.LastAppend[:], "last append")
 	w.Fixed(h.Appending[:], "live append")
-	w.U64(&h.Appends, "appends")
+	w.U64(&h.AppendCount, "appends")
 	w.Millis(&h.CreatedMS, "created")
 	w.Millis(&h.UpdatedMS, "updated")
 }
@@ -97,7 +97,7 @@ func (h *History) checkIdle() *fault.Error {
 }
 
 // checkAppend decides whether an aggregation may append to its history, if it names a history.
-func (s *State) checkAppend(l *Layout, id AggregationID) *fault.Error {
+func (s *State) checkAppend(l *AggregationLayout, id AggregationID) *fault.Error {
 	if l.History == "" {
 		return nil
 	}
@@ -109,9 +109,9 @@ func (s *State) checkAppend(l *Layout, id AggregationID) *fault.Error {
 	switch {
 	case !exists && (len(s.histories) >= maxHistories || len(s.Histories(l.Tenant)) >= MaxTenantHistories):
 		return fault.New(fault.CodeAggregateQuota, "a tenant may have %d histories, and the cluster may have %d", MaxTenantHistories, maxHistories)
-	case h.Last == id: // the aggregation itself has expired
+	case h.LastAppend == id: // the aggregation itself has expired
 		return fault.New(fault.CodeFinal, "these inputs are already the last append of history %q", h.Name)
-	case slices.ContainsFunc(h.Earlier, func(e Head) bool { return e.Append == id }):
+	case slices.ContainsFunc(h.EarlierHeads, func(e Head) bool { return e.Append == id }):
 		return fault.New(fault.CodeFinal, "these inputs are already an earlier append of history %q", h.Name)
 	case planned != h.Head:
 		return fault.New(fault.CodeHistoryBusy, "the head of history %q has just changed", l.History)
@@ -142,11 +142,11 @@ func (t *transition) endAppend(a *Aggregation) {
 	h.Appending = AggregationID{}
 	if a.State == Released {
 		if heads := h.Heads(); t.logVersion() >= TenantsVersion {
-			h.Earlier = heads[max(len(heads)-MaxEarlierHeads, 0):]
+			h.EarlierHeads = heads[max(len(heads)-MaxEarlierHeads, 0):]
 		}
-		h.Head, h.Last, h.Appends, h.UpdatedMS = a.Root, a.ID, h.Appends+1, a.FinishedMS
+		h.Head, h.LastAppend, h.AppendCount, h.UpdatedMS = a.Root, a.ID, h.AppendCount+1, a.FinishedMS
 	}
-	if h.Appends == 0 {
+	if h.AppendCount == 0 {
 		t.setHistory(h.key(), nil)
 	} else {
 		t.setHistory(h.key(), &h)
@@ -214,8 +214,8 @@ func (c *RewindHistory) apply(t *transition) *fault.Error {
 		return fault.New(fault.CodeHistoryHead, "job %s is not an earlier head of history %q whose proof is still stored", c.To, c.Name)
 	}
 	to, dropped := heads[at], heads[at+1:]
-	h.Head, h.Last, h.UpdatedMS, h.Earlier = to.Job, to.Append, to.AtMS, heads[:at]
-	h.Appends -= uint64(len(dropped))
+	h.Head, h.LastAppend, h.UpdatedMS, h.EarlierHeads = to.Job, to.Append, to.AtMS, heads[:at]
+	h.AppendCount -= uint64(len(dropped))
 	t.setHistory(h.key(), &h)
 	for _, e := range dropped {
 		if a := t.aggregations[e.Append]; a != nil {

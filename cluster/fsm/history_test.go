@@ -11,7 +11,7 @@ import (
 func (l *lab) wantHead(t *testing.T, head JobID, appends uint64) {
 	t.Helper()
 	l.sound(t)
-	if h, _ := l.s.History("a", "h"); h.Head != head || h.Appends != appends {
+	if h, _ := l.s.History("a", "h"); h.Head != head || h.AppendCount != appends {
 		t.Fatalf("history %+v, want head %s after %d appends", h, head, appends)
 	}
 }
@@ -60,7 +60,7 @@ func TestRepeatedAppendIsNotAppendedTwice(t *testing.T) {
 
 func TestHistoryStartsFromAnImportAgainAfterItsRemoval(t *testing.T) {
 	l := newLab()
-	start := &planned{Layout: Layout{Tenant: "a", History: "h", Inputs: []Input{{Job: job(30)}}, Root: job(30)}}
+	start := &planned{AggregationLayout: AggregationLayout{Tenant: "a", History: "h", Inputs: []Input{{Job: job(30)}}, Root: job(30)}}
 	l.accept(t, importOf("a"), start.submit())
 	l.wantHead(t, JobID{}, 0)
 	l.accept(t, releaseOf(job(30)))
@@ -83,16 +83,18 @@ func TestPreparePutsTheHeadInFront(t *testing.T) {
 	l.leaves(t, "a", 0, 1)
 	l.accept(t, p.submit())
 	l.prove(t, p, 0)
-	request := func(i int) *Layout { return &Layout{Tenant: "a", History: "h", Inputs: []Input{{Job: job(i)}}} }
+	request := func(i int) *AggregationLayout {
+		return &AggregationLayout{Tenant: "a", History: "h", Inputs: []Input{{Job: job(i)}}}
+	}
 
 	next := request(1)
-	if repeated, specs, err := l.s.Prepare(next); repeated != nil || err != nil || len(specs) != 2 || JobIDOf(specs[0]) != p.Root || !next.OntoHead {
+	if repeated, specs, err := l.s.PrepareAggregation(next); repeated != nil || err != nil || len(specs) != 2 || JobIDOf(specs[0]) != p.Root || !next.OntoHead {
 		t.Errorf("a new append: %v, %q, %v", repeated, specs, err)
 	}
-	if repeated, _, err := l.s.Prepare(request(0)); repeated == nil || err != nil {
+	if repeated, _, err := l.s.PrepareAggregation(request(0)); repeated == nil || err != nil {
 		t.Errorf("a repeated append: %v, %v", repeated, err)
 	}
-	if _, _, err := l.s.Prepare(request(2)); err == nil || err.Message != "input 1 (job "+job(2).String()+"): tenant a has no such job" {
+	if _, _, err := l.s.PrepareAggregation(request(2)); err == nil || err.Message != "input 1 (job "+job(2).String()+"): tenant a has no such job" {
 		t.Errorf("an unknown input: %v", err)
 	}
 }
@@ -172,9 +174,9 @@ func TestQuarantinedInputIsNotAppended(t *testing.T) {
 		t.Errorf("aggregation %+v", a)
 	}
 	l.refuse(t, live.submit(), fault.CodeQuarantined, "forged")
-	copied := Layout{Tenant: "a", History: "copy", Inputs: []Input{{Job: head}}, Root: head, Leaves: 2}
-	l.refuse(t, &SubmitAggregation{Layout: copied}, fault.CodeQuarantined, "forged")
-	if with := l.s.HistoriesWith(witness); len(with) != 1 || len(l.s.HistoriesWith(spec(2).WitnessDigest)) != 0 {
+	copied := AggregationLayout{Tenant: "a", History: "copy", Inputs: []Input{{Job: head}}, Root: head, Leaves: 2}
+	l.refuse(t, &SubmitAggregation{AggregationLayout: copied}, fault.CodeQuarantined, "forged")
+	if with := l.s.HistoriesCovering(witness); len(with) != 1 || len(l.s.HistoriesCovering(spec(2).WitnessDigest)) != 0 {
 		t.Errorf("the witness is in the histories %+v", with)
 	}
 	l.accept(t, planFor("a", "h", head, 2).submit())
@@ -185,7 +187,7 @@ func TestLeaderRefusesAQuarantinedInputBeforeTheUpgradeIsFinalised(t *testing.T)
 	l, p := labOf(TenantsVersion-1), plan("a", 0)
 	l.leaves(t, "a", 0)
 	l.accept(t, &QuarantineWitness{Witness: spec(0).WitnessDigest})
-	if _, _, err := l.s.Prepare(&Layout{Tenant: "a", Inputs: p.Inputs}); err == nil || err.Code != fault.CodeQuarantined {
+	if _, _, err := l.s.PrepareAggregation(&AggregationLayout{Tenant: "a", Inputs: p.Inputs}); err == nil || err.Code != fault.CodeQuarantined {
 		t.Errorf("Prepare: %v", err)
 	}
 	l.accept(t, p.submit())

@@ -104,15 +104,15 @@ const (
 	MaxEarlierHeads = 64
 
 	maxNodes                = 2 * (MaxInputs + 1) // a lift or an adopt for each input and the head, the joins, and a seal
-	maxTenantPlaces         = 1 << 14             // of one tenant's live aggregations
+	maxTenantPositions      = 1 << 14             // of one tenant's live aggregations
 	maxLiveAggregations     = 1024
-	maxLivePlaces           = 1 << 16
+	maxLivePositions        = 1 << 16
 	maxFinishedAggregations = 4096
-	maxFinishedPlaces       = 1 << 20
+	maxFinishedPositions    = 1 << 20
 	maxHistories            = 4096
 
 	// maxPinned bounds the jobs that the state may have beyond the limits on live and on finished jobs.
-	maxPinned = maxLivePlaces + maxFinishedAggregations + maxHistories*(1+MaxEarlierHeads)
+	maxPinned = maxLivePositions + maxFinishedAggregations + maxHistories*(1+MaxEarlierHeads)
 )
 
 // Bounds of tenants and their usage.

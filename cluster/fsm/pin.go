@@ -21,8 +21,8 @@ func (a *Aggregation) pinJobs(s *State, delta int) {
 	case Released:
 		s.pin(a.Root, delta)
 	case Accepted:
-		for place := range a.Places() {
-			s.pin(a.JobAt(place), delta)
+		for position := range a.PositionCount() {
+			s.pin(a.JobAt(position), delta)
 		}
 	}
 }
@@ -32,12 +32,12 @@ func (s *State) replaceAggregation(id AggregationID, next *Aggregation) {
 	if old := s.aggregations[id]; old != nil {
 		delete(s.aggregations, id)
 		old.pinJobs(s, -1)
-		s.countNodesAhead(old, -1)
+		s.countUnsubmittedNodes(old, -1)
 	}
 	if next != nil {
 		s.aggregations[id] = next
 		next.pinJobs(s, 1)
-		s.countNodesAhead(next, 1)
+		s.countUnsubmittedNodes(next, 1)
 	}
 }
 
@@ -53,7 +53,7 @@ func (t *transition) forgetAggregation(a *Aggregation) {
 
 func (h *History) pinHeads(s *State, delta int) {
 	s.pin(h.Head, delta)
-	for _, e := range h.Earlier {
+	for _, e := range h.EarlierHeads {
 		s.pin(e.Job, delta)
 	}
 }

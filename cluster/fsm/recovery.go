@@ -182,7 +182,7 @@ func (s *State) hasStoredProof(c Circuit, isStored func(ArtifactKind, Digest) bo
 func (s *State) failLostAggregations(cause string) {
 	for _, a := range s.Aggregations("") {
 		if a.State == Released && a.History == "" && s.stateOf(a.Root) != Released {
-			next := a.failing(fault.CodeLost, cause+", and the proof is gone", a.Root)
+			next := a.withFailure(fault.CodeLost, cause+", and the proof is gone", a.Root)
 			next.State = Failed
 			s.replaceAggregation(a.ID, &next)
 		}

@@ -105,7 +105,7 @@ func circuitSamples() []Command {
 // aggregateSamples is circuitSamples, followed by the other kinds of version 5.
 func aggregateSamples() []Command {
 	imported := importOf("zeta")
-	start := Layout{Tenant: "zeta", Set: d(9), History: "größe", Inputs: []Input{{Job: job(30)}}, Root: job(30), Leaves: 7}
+	start := AggregationLayout{Tenant: "zeta", Set: d(9), History: "größe", Inputs: []Input{{Job: job(30)}}, Root: job(30), Leaves: 7}
 	other := start
 	other.History = "removed"
 	leaf := submit(31, "zeta", "leaf")
@@ -114,7 +114,7 @@ func aggregateSamples() []Command {
 	cancelled.Seal, cancelled.Inputs[1].Loose = "keccak", true
 	list := append(circuitSamples(),
 		&LiftIncident{ID: "forged"}, &UnfreezeFamily{Family: "uptime"}, imported, releaseOf(job(30)), leaf, releaseOf(job(31)),
-		&SubmitAggregation{Layout: start}, &SubmitAggregation{Layout: other}, &RemoveHistory{Tenant: "zeta", Name: other.History},
+		&SubmitAggregation{AggregationLayout: start}, &SubmitAggregation{AggregationLayout: other}, &RemoveHistory{Tenant: "zeta", Name: other.History},
 	)
 	index := uint64(2 + len(samples()) + len(laterSamples()) + len(controlSamples()) + len(fleetSamples()) + len(list))
 	return append(list,
@@ -130,7 +130,7 @@ func tenantSamples() []Command {
 	urgent.SplitProfile = StoredSplitProfile{Blocks: 4, BaseBytes: 300 << 20, BlockBytes: 200 << 20, ThreadBytes: 16 << 20, Repeated: 110_000, Extension: 250_000, WireBytes: 12 << 20}
 	late, first, second := submit(42, "omega", "late"), submit(43, "omega", "first"), submit(44, "omega", "second")
 	late.Family, first.Family, second.Family, late.DeadlineMS = "state", "state", "state", 1
-	start := Layout{Tenant: "zeta", Set: d(9), History: "chain", Inputs: []Input{{Job: job(30)}}, Root: job(30), Leaves: 7}
+	start := AggregationLayout{Tenant: "zeta", Set: d(9), History: "chain", Inputs: []Input{{Job: job(30)}}, Root: job(30), Leaves: 7}
 	next := planFor("zeta", start.History, job(30), 31)
 	list := append(announce(6, 0, 1, 2), &Finalise{Version: 6},
 		&SetTenant{Name: DefaultTenant, TenantLimits: TenantLimits{Devices: 8}},
@@ -140,7 +140,7 @@ func tenantSamples() []Command {
 		submitCircuit(45, "zeta", 1), &FailInvalid{FailJob{Job: JobIDOf(submitCircuit(45, "zeta", 1).Spec), Code: fault.CodeInvalidWitness}, Violation{Table: "a\nb", Row: 7, Constraint: 2}},
 		&RecordUsage{Batch: 7, Times: []DeviceTime{{"zeta", 1500}}},
 		&RenameCircuit{Tenant: "zeta", Name: "fibonacci", Fingerprint: circuitID(1)},
-		&SubmitAggregation{Layout: start}, &RewindHistory{Tenant: "zeta", Name: start.History, To: job(30)},
+		&SubmitAggregation{AggregationLayout: start}, &RewindHistory{Tenant: "zeta", Name: start.History, To: job(30)},
 	)
 	index := uint64(2 + len(samples()) + len(laterSamples()) + len(controlSamples()) + len(fleetSamples()) + len(aggregateSamples()) + len(list))
 	list = append(list, next.submit())

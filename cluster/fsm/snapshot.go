@@ -265,7 +265,7 @@ func (f *Frozen) serialize(c *wire.Coder) {
 		serializeRecords(c, &f.aggregations, maxLiveAggregations+maxFinishedAggregations, "aggregations", (*Aggregation).serialize)
 		serializeRecords(c, &f.histories, maxHistories, "histories", func(h *History, c *wire.Coder) {
 			if h.serialize(c); f.version >= TenantsVersion {
-				wire.List(c, &h.Earlier, MaxEarlierHeads, "earlier heads", func(e *Head) { e.serialize(c) })
+				wire.List(c, &h.EarlierHeads, MaxEarlierHeads, "earlier heads", func(e *Head) { e.serialize(c) })
 			}
 		})
 	}

@@ -92,22 +92,22 @@ func (u *jobSpace) equal(other *jobSpace) bool {
 	return u.Space == other.Space && u.jobs == other.jobs && maps.Equal(u.ended, other.ended)
 }
 
-// countNodesAhead adds the nodes that a live aggregation has not submitted yet, or takes them away if sign is -1.
-func (s *State) countNodesAhead(a *Aggregation, sign int) {
+// countUnsubmittedNodes adds the nodes that a live aggregation has not submitted yet, or takes them away if sign is -1.
+func (s *State) countUnsubmittedNodes(a *Aggregation, sign int) {
 	for _, id := range a.Jobs {
 		if a.IsLive() && id == (JobID{}) {
-			s.nodesAhead[a.Tenant] += sign
+			s.unsubmittedNodes[a.Tenant] += sign
 		}
 	}
-	if s.nodesAhead[a.Tenant] == 0 {
-		delete(s.nodesAhead, a.Tenant)
+	if s.unsubmittedNodes[a.Tenant] == 0 {
+		delete(s.unsubmittedNodes, a.Tenant)
 	}
 }
 
 // ReservedBytes is the disk space for the proofs of all live jobs, and of the nodes that live aggregations will submit.
 func (s *State) ReservedBytes() uint64 {
 	bytes := s.reserved
-	for _, nodes := range s.nodesAhead { // a sum: any order
+	for _, nodes := range s.unsubmittedNodes { // a sum: any order
 		bytes += uint64(nodes) * NodeProofBytes
 	}
 	return bytes

@@ -35,10 +35,10 @@ type State struct {
 	circuits map[circuitKey]*Circuit
 	policy   circuitPolicy
 
-	aggregations map[AggregationID]*Aggregation
-	histories    map[historyKey]*History
-	pins         map[JobID]int  // computed from both; see pin.go
-	nodesAhead   map[string]int // by tenant; computed from the aggregations
+	aggregations     map[AggregationID]*Aggregation
+	histories        map[historyKey]*History
+	pins             map[JobID]int  // computed from both; see pin.go
+	unsubmittedNodes map[string]int // by tenant; computed from the aggregations
 
 	settings   map[string]*Tenant
 	usage      map[usageKey]*Usage
@@ -77,12 +77,12 @@ func New(cluster string) *State {
 		circuits:   map[circuitKey]*Circuit{},
 		index:      newIndex(),
 
-		aggregations: map[AggregationID]*Aggregation{},
-		histories:    map[historyKey]*History{},
-		pins:         map[JobID]int{},
-		nodesAhead:   map[string]int{},
-		settings:     map[string]*Tenant{},
-		usage:        map[usageKey]*Usage{},
+		aggregations:     map[AggregationID]*Aggregation{},
+		histories:        map[historyKey]*History{},
+		pins:             map[JobID]int{},
+		unsubmittedNodes: map[string]int{},
+		settings:         map[string]*Tenant{},
+		usage:            map[usageKey]*Usage{},
 	}
 }
 

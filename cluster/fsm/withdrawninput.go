@@ -10,30 +10,30 @@ import (
 
 // checkInputsNotWithdrawn refuses the inputs that the tenant has cancelled, and those that contain a quarantined witness.
 // The head of a history is exempt, because only a rewind can take a proof out of it.
-func (s *State) checkInputsNotWithdrawn(l *Layout) *fault.Error {
-	var tainted map[JobID]Digest
-	for place := len(l.Inputs) - len(l.requested()); place < len(l.Inputs); place++ {
-		j := s.jobs[l.Inputs[place].Job]
+func (s *State) checkInputsNotWithdrawn(l *AggregationLayout) *fault.Error {
+	var quarantinedWitnessOf map[JobID]Digest
+	for position := len(l.Inputs) - len(l.requestedInputs()); position < len(l.Inputs); position++ {
+		j := s.jobs[l.Inputs[position].Job]
 		if !j.IsWantedBy(l.Tenant) {
-			return fault.New(fault.CodeChildFailed, "%s", l.blame(place, j.ViewFor(l.Tenant)))
+			return fault.New(fault.CodeChildFailed, "%s", l.describeFailure(position, j.ViewFor(l.Tenant)))
 		}
 		witness := j.WitnessDigest
 		if j.IsNode() {
-			if tainted == nil {
-				tainted = s.containing(s.WitnessQuarantined)
+			if quarantinedWitnessOf == nil {
+				quarantinedWitnessOf = s.jobsCoveringWitness(s.WitnessQuarantined)
 			}
-			witness = tainted[j.ID]
+			witness = quarantinedWitnessOf[j.ID]
 		}
 		if err := s.checkWitnessNotQuarantined(witness); err != nil {
-			return fault.New(err.Code, "%s: %s", l.NamePlace(place, j.ID), err.Message)
+			return fault.New(err.Code, "%s: %s", l.DescribePosition(position, j.ID), err.Message)
 		}
 	}
 	return nil
 }
 
-// containing returns the jobs whose proofs cover a chosen witness, each with such a witness. It follows
+// jobsCoveringWitness returns the jobs whose proofs cover a chosen witness, each with such a witness. It follows
 // only the jobs and the aggregations that have not expired.
-func (s *State) containing(match func(Digest) bool) map[JobID]Digest {
+func (s *State) jobsCoveringWitness(match func(Digest) bool) map[JobID]Digest {
 	found := map[JobID]Digest{}
 	for j := range s.all.jobs() {
 		if j.HasWitness() && match(j.WitnessDigest) {
@@ -45,8 +45,8 @@ func (s *State) containing(match func(Digest) bool) map[JobID]Digest {
 	}
 	for _, a := range s.aggregationsWhere(func(*Aggregation) bool { return true }) { // An input is older than its aggregation.
 		for i, n := range a.Nodes {
-			for _, place := range n.Children {
-				if witness, ok := found[a.JobAt(int(place))]; ok && a.Jobs[i] != (JobID{}) {
+			for _, position := range n.Children {
+				if witness, ok := found[a.JobAt(int(position))]; ok && a.Jobs[i] != (JobID{}) {
 					found[a.Jobs[i]] = witness
 				}
 			}
@@ -55,9 +55,9 @@ func (s *State) containing(match func(Digest) bool) map[JobID]Digest {
 	return found
 }
 
-// HistoriesWith lists the histories whose heads are known to cover a witness.
-func (s *State) HistoriesWith(witness Digest) []History {
-	found := s.containing(func(d Digest) bool { return d == witness })
+// HistoriesCovering lists the histories whose heads are known to cover a witness.
+func (s *State) HistoriesCovering(witness Digest) []History {
+	found := s.jobsCoveringWitness(func(d Digest) bool { return d == witness })
 	return slices.DeleteFunc(s.Histories(""), func(h History) bool {
 		_, covers := found[h.Head]
 		return !covers
@@ -70,11 +70,11 @@ func (t *transition) failWithdrawnAggregations(before, after *Job) {
 		return
 	}
 	t.failAggregations(func(a *Aggregation) (JobID, *fault.Error) {
-		place := a.placeOf(after.ID)
-		if place < 0 || !before.IsWantedBy(a.Tenant) || after.IsWantedBy(a.Tenant) {
+		position := a.positionOf(after.ID)
+		if position < 0 || !before.IsWantedBy(a.Tenant) || after.IsWantedBy(a.Tenant) {
 			return JobID{}, nil
 		}
-		return after.ID, fault.New(fault.CodeChildFailed, "%s", a.blame(place, after.ViewFor(a.Tenant)))
+		return after.ID, fault.New(fault.CodeChildFailed, "%s", a.describeFailure(position, after.ViewFor(a.Tenant)))
 	})
 }
 
@@ -83,11 +83,11 @@ func (t *transition) failQuarantinedAggregations() {
 	if t.logVersion() < TenantsVersion {
 		return
 	}
-	tainted := t.containing(t.WitnessQuarantined)
+	quarantinedWitnessOf := t.jobsCoveringWitness(t.WitnessQuarantined)
 	t.failAggregations(func(a *Aggregation) (JobID, *fault.Error) {
-		for place := len(a.Inputs) - len(a.requested()); place < len(a.Inputs); place++ {
-			if id := a.JobAt(place); tainted[id] != (Digest{}) {
-				return id, fault.New(fault.CodeQuarantined, "%s: witness %s is quarantined", a.NamePlace(place, id), tainted[id])
+		for position := len(a.Inputs) - len(a.requestedInputs()); position < len(a.Inputs); position++ {
+			if id := a.JobAt(position); quarantinedWitnessOf[id] != (Digest{}) {
+				return id, fault.New(fault.CodeQuarantined, "%s: witness %s is quarantined", a.DescribePosition(position, id), quarantinedWitnessOf[id])
 			}
 		}
 		return JobID{}, nil
@@ -102,7 +102,7 @@ func (t *transition) failAggregations(findCulprit func(*Aggregation) (JobID, *fa
 			continue
 		}
 		if culprit, err := findCulprit(a); err != nil {
-			t.endAggregation(a.failing(err.Code, err.Message, culprit), Failed)
+			t.endAggregation(a.withFailure(err.Code, err.Message, culprit), Failed)
 		}
 	}
 }

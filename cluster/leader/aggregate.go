@@ -30,32 +30,32 @@ func (l *Leader) Aggregate(ctx context.Context, r Aggregate) (*fsm.Result, error
 		return nil, errNotLeading()
 	}
 	set := aggregate.SetOf(l.cfg.ChainID)
-	c := &fsm.SubmitAggregation{Layout: fsm.Layout{Tenant: r.Tenant, Set: set.ID(), Seal: r.Seal, History: r.History, Class: r.Class, Inputs: r.Inputs}}
+	c := &fsm.SubmitAggregation{AggregationLayout: fsm.AggregationLayout{Tenant: r.Tenant, Set: set.ID(), Seal: r.Seal, History: r.History, Class: r.Class, Inputs: r.Inputs}}
 	var (
 		repeated *fsm.Aggregation
 		specs    [][]byte
 		refused  *fault.Error
 	)
-	l.cfg.Machine.View(func(s *fsm.State) { repeated, specs, refused = s.Prepare(&c.Layout) })
+	l.cfg.Machine.View(func(s *fsm.State) { repeated, specs, refused = s.PrepareAggregation(&c.AggregationLayout) })
 	if refused != nil {
 		return nil, refused
 	}
 	if repeated != nil {
-		if err := r.checkHead(&repeated.Layout); err != nil {
+		if err := r.checkHead(&repeated.AggregationLayout); err != nil {
 			err.Message = "these inputs were submitted earlier, as aggregation " + repeated.ID.String() + "; " + err.Message
 			return nil, err
 		}
-		return r.commit(&fsm.SubmitAggregation{Layout: repeated.Layout})
+		return r.commit(&fsm.SubmitAggregation{AggregationLayout: repeated.AggregationLayout})
 	}
-	if err := r.checkHead(&c.Layout); err != nil {
+	if err := r.checkHead(&c.AggregationLayout); err != nil {
 		return nil, err
 	}
-	tree, err := planTree(set, &c.Layout, specs)
+	tree, err := planTree(set, &c.AggregationLayout, specs)
 	if err != nil {
 		return nil, err
 	}
-	tree.Fill(&c.Layout)
-	if err := l.try(ctx, func(t *term) error { return t.AdmitAggregation(&c.Layout, tree) }); err != nil {
+	tree.Fill(&c.AggregationLayout)
+	if err := l.try(ctx, func(t *term) error { return t.AdmitAggregation(&c.AggregationLayout, tree) }); err != nil {
 		return nil, err
 	}
 	unreserve, err := l.cfg.Quota.Reserve(r.Tenant, uint64(len(tree.Nodes))*fsm.NodeProofBytes)
@@ -68,7 +68,7 @@ func (l *Leader) Aggregate(ctx context.Context, r Aggregate) (*fsm.Result, error
 
 // checkHead compares the head in a layout with the request's condition. The condition need not enter the log, because
 // the state machine refuses a layout whose head is no longer the head of the history.
-func (r *Aggregate) checkHead(l *fsm.Layout) *fault.Error {
+func (r *Aggregate) checkHead(l *fsm.AggregationLayout) *fault.Error {
 	var head []byte
 	if l.OntoHead {
 		head = l.Inputs[0].Job[:]
@@ -82,7 +82,7 @@ func (r *Aggregate) commit(c *fsm.SubmitAggregation) (*fsm.Result, error) {
 	if err != nil {
 		return result, err
 	}
-	if err := r.checkHead(&result.Aggregation.Layout); err != nil {
+	if err := r.checkHead(&result.Aggregation.AggregationLayout); err != nil {
 		return nil, err
 	}
 	return result, nil

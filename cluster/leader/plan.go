@@ -14,26 +14,26 @@ import (
 )
 
 var nodeKinds = map[aggregate.Kind]fsm.NodeKind{
-	aggregate.Lift: fsm.Lift, aggregate.Join: fsm.Join, aggregate.Adopt: fsm.Adopt, aggregate.Seal: fsm.Seal,
+	aggregate.Lift: fsm.LiftNode, aggregate.Join: fsm.JoinNode, aggregate.Adopt: fsm.AdoptNode, aggregate.Seal: fsm.SealNode,
 }
 
 // nodePlanner keeps the few lists of plans that all nodes share.
 var nodePlanner jobspec.BuiltInPlanner
 
 // planTree plans an aggregation from the specs of its inputs. An error names the input that is at fault.
-func planTree(set *aggregate.Set, l *fsm.Layout, specs [][]byte) (*leaderstate.Tree, error) {
+func planTree(set *aggregate.Set, l *fsm.AggregationLayout, specs [][]byte) (*leaderstate.Tree, error) {
 	inputs := make([]aggregate.JobInput, len(specs))
 	for i, encoded := range specs {
 		sp, err := spec.Decode(encoded)
 		if err != nil {
-			return nil, fault.New(fault.CodeAggregateInput, "%s: %w", l.NamePlace(i, l.Inputs[i].Job), err)
+			return nil, fault.New(fault.CodeAggregateInput, "%s: %w", l.DescribePosition(i, l.Inputs[i].Job), err)
 		}
 		inputs[i] = aggregate.JobInput{Spec: sp, Loose: l.Inputs[i].Loose}
 	}
 	plan, err := set.PlanJobs(inputs, l.Seal)
 	if bad, ok := errors.AsType[*bundle.ChildError](err); ok {
 		why := fault.Of(jobspec.AggregateError(bad.Err))
-		named := fault.New(why.Code, "%s: %s", l.NamePlace(bad.Child-1, l.Inputs[bad.Child-1].Job), why.Message)
+		named := fault.New(why.Code, "%s: %s", l.DescribePosition(bad.Child-1, l.Inputs[bad.Child-1].Job), why.Message)
 		if named.Remedy = why.Remedy; why.Code == fault.CodeLink && l.OntoHead {
 			named.Remedy += "; if the chain has replaced a block of the history, first run 'rpp-node validator histories rewind'"
 		}
@@ -56,7 +56,7 @@ func planNode(set *aggregate.Set, job aggregate.Job, class uint8) (leaderstate.T
 	sp := job.Spec
 	cost, err := set.Cost(sp, runtime.GOMAXPROCS(0))
 	n := leaderstate.TreeNode{
-		Node: fsm.Node{Kind: nodeKinds[job.Kind]},
+		TreeNode: fsm.TreeNode{Kind: nodeKinds[job.Kind]},
 		Statement: fsm.Statement{
 			Spec: sp.Encode(), Fingerprint: sp.Fingerprint,
 			VariantID: fsm.VariantID{Family: sp.Family, Variant: sp.Variant, Profile: sp.Profile, Hash: sp.Hash},

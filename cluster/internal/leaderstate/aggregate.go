@@ -23,7 +23,7 @@ type aggregation struct {
 }
 
 // AdmitAggregation asks whether an aggregation may be proposed now. Its nodes are not asked about again.
-func (t *Term) AdmitAggregation(l *fsm.Layout, tree *Tree) error {
+func (t *Term) AdmitAggregation(l *fsm.AggregationLayout, tree *Tree) error {
 	if len(tree.Nodes) == 0 {
 		return nil
 	}
@@ -87,7 +87,7 @@ func (t *Term) beginAggregation(id fsm.AggregationID) {
 	var p PlanAggregation
 	t.cfg.State.View(func(s *fsm.State) {
 		if a, ok := s.Aggregation(id); ok && a.IsLive() {
-			p = PlanAggregation{&a.Layout, s.InputSpecs(&a.Layout), &aggregation{id: id, acceptIndex: a.AcceptIndex, proposing: map[uint32]bool{}}}
+			p = PlanAggregation{&a.AggregationLayout, s.InputSpecs(&a.AggregationLayout), &aggregation{id: id, acceptIndex: a.AcceptIndex, proposing: map[uint32]bool{}}}
 		}
 	})
 	if p.of == nil {

@@ -18,13 +18,13 @@ const nodeCells = 40e6
 
 // aggregating is a rig with a live aggregation of that many unfinished leaves. The tree has all lifts, and
 // then joins them from left to right. The term has been asked to plan it.
-func aggregating(t *testing.T, leaves int) (*rig, *fsm.Layout, *Tree) {
+func aggregating(t *testing.T, leaves int) (*rig, *fsm.AggregationLayout, *Tree) {
 	r := newRig(t)
 	for _, v := range r.voters {
 		r.commit(&fsm.AnnounceVersion{NodeID: v, CommandVersion: fsm.AggregatesVersion})
 	}
 	r.commit(&fsm.Finalise{Version: fsm.AggregatesVersion})
-	l, tree := &fsm.Layout{Tenant: "t", Class: 2}, &Tree{}
+	l, tree := &fsm.AggregationLayout{Tenant: "t", Class: 2}, &Tree{}
 	var ids []spec.ID
 	add := func(kind fsm.NodeKind, children ...uint16) uint16 {
 		sp := spec.NewNode(0, kind.String(), make([]byte, 32))
@@ -33,7 +33,7 @@ func aggregating(t *testing.T, leaves int) (*rig, *fsm.Layout, *Tree) {
 		}
 		ids, tree.Root = append(ids, sp.ID()), fsm.JobID(sp.ID())
 		tree.Nodes = append(tree.Nodes, TreeNode{
-			Node:      fsm.Node{Kind: kind, Children: children},
+			TreeNode:  fsm.TreeNode{Kind: kind, Children: children},
 			Statement: fsm.Statement{Spec: sp.Encode(), VariantID: fsm.VariantID{Family: sp.Family, Variant: sp.Variant, Profile: sp.Profile, Hash: sp.Hash}},
 			Demand:    fsm.Demand{Class: l.Class, Cells: nodeCells, MemoryBytes: 1},
 		})
@@ -44,13 +44,13 @@ func aggregating(t *testing.T, leaves int) (*rig, *fsm.Layout, *Tree) {
 		ids, l.Inputs = append(ids, spec.ID(id)), append(l.Inputs, fsm.Input{Job: id})
 	}
 	for i := range leaves {
-		add(fsm.Lift, uint16(i))
+		add(fsm.LiftNode, uint16(i))
 	}
 	for i, left := 1, uint16(leaves); i < leaves; i++ {
-		left = add(fsm.Join, left, uint16(leaves+i))
+		left = add(fsm.JoinNode, left, uint16(leaves+i))
 	}
 	tree.Fill(l)
-	r.commit(&fsm.SubmitAggregation{Layout: *l})
+	r.commit(&fsm.SubmitAggregation{AggregationLayout: *l})
 	return r, l, tree
 }
 
@@ -80,7 +80,7 @@ func (r *rig) settle() (nodes []fsm.JobID) {
 	return nodes
 }
 
-func (r *rig) wantAggregation(l *fsm.Layout, state fsm.JobState, code fault.Code) {
+func (r *rig) wantAggregation(l *fsm.AggregationLayout, state fsm.JobState, code fault.Code) {
 	r.t.Helper()
 	if a, _ := r.state.Aggregation(l.ID()); a.State != state || a.Code != code {
 		r.t.Errorf("the aggregation is %s with %q (%s), want %s with %q", a.State, a.Code, a.Reason, state, code)
@@ -159,17 +159,17 @@ func TestFrozenFamilyPausesAnAggregation(t *testing.T) {
 
 func TestAggregationThatTheLeaderCannotContinue(t *testing.T) {
 	for name, c := range map[string]struct {
-		do   func(*rig, *fsm.Layout, *Tree)
+		do   func(*rig, *fsm.AggregationLayout, *Tree)
 		want fault.Code
 	}{
-		"another set": {func(r *rig, _ *fsm.Layout, _ *Tree) { r.cfg.AggregateSet[0]++ }, fault.CodeAggregateSet},
-		"another tree": {func(r *rig, _ *fsm.Layout, tree *Tree) {
+		"another set": {func(r *rig, _ *fsm.AggregationLayout, _ *Tree) { r.cfg.AggregateSet[0]++ }, fault.CodeAggregateSet},
+		"another tree": {func(r *rig, _ *fsm.AggregationLayout, tree *Tree) {
 			r.plan(&Tree{Nodes: tree.Nodes})
 		}, fault.CodeAggregateSet},
-		"no plan": {func(r *rig, _ *fsm.Layout, _ *Tree) {
+		"no plan": {func(r *rig, _ *fsm.AggregationLayout, _ *Tree) {
 			r.Planned(one(r.t, take[PlanAggregation](r)), nil, fault.New(fault.CodeAggregateInput, "input 1"))
 		}, fault.CodeAggregateInput},
-		"a quarantined node": {func(r *rig, l *fsm.Layout, tree *Tree) {
+		"a quarantined node": {func(r *rig, l *fsm.AggregationLayout, tree *Tree) {
 			r.commit(&fsm.QuarantineSpec{Tenant: "t", Spec: fsm.Digest(tree.Root)})
 			r.proved(l.Inputs[0].Job)
 			r.plan(tree)

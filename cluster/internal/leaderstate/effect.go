@@ -53,7 +53,7 @@ type Audit struct {
 
 // PlanAggregation has the tree of an aggregation planned from the specs of its inputs. Term.Planned hears of it once.
 type PlanAggregation struct {
-	Layout *fsm.Layout
+	Layout *fsm.AggregationLayout
 	Specs  [][]byte
 	of     *aggregation
 }

@@ -15,16 +15,16 @@ type Tree struct {
 
 // TreeNode is a node of a Tree.
 type TreeNode struct {
-	fsm.Node
+	fsm.TreeNode
 	fsm.Statement
 	fsm.Demand
 	Plans scheduler.Plans
 }
 
 // Fill enters the shape of the tree into the layout that it was planned for.
-func (t *Tree) Fill(l *fsm.Layout) {
-	l.Root, l.Leaves, l.Nodes = t.Root, t.Leaves, make([]fsm.Node, len(t.Nodes))
+func (t *Tree) Fill(l *fsm.AggregationLayout) {
+	l.Root, l.Leaves, l.Nodes = t.Root, t.Leaves, make([]fsm.TreeNode, len(t.Nodes))
 	for i, n := range t.Nodes {
-		l.Nodes[i] = n.Node
+		l.Nodes[i] = n.TreeNode
 	}
 }

@@ -24,8 +24,8 @@ const (
 
 // order is a client's request for an aggregation. It is repeated until it is answered, or given up.
 type order struct {
-	layout       fsm.Layout // without the head and the nodes
-	neverGivesUp bool       // it was made after the faults, so it is never given up and must be released
+	layout       fsm.AggregationLayout // without the head and the nodes
+	neverGivesUp bool                  // it was made after the faults, so it is never given up and must be released
 	tries        int
 	answered     bool
 }
@@ -61,7 +61,7 @@ func (w *world) drawOrder() {
 	if v == nil {
 		return
 	}
-	o := &order{layout: fsm.Layout{Tenant: pick(w, w.requests).tenant, Set: aggregateSet, Class: uint8(w.rng.IntN(4))}}
+	o := &order{layout: fsm.AggregationLayout{Tenant: pick(w, w.requests).tenant, Set: aggregateSet, Class: uint8(w.rng.IntN(4))}}
 	jobs, _ := v.state.Jobs(fsm.Filter{Tenant: o.layout.Tenant}, 0, 0)
 	if w.chance(0.9) {
 		jobs = slices.DeleteFunc(jobs, func(j *fsm.Job) bool { return !j.IsLive() && j.State != fsm.Released })
@@ -90,7 +90,7 @@ func (w *world) probeAggregates(probes []*request) {
 		return
 	}
 	for _, inputs := range [][]*request{probes, probes[1:]} {
-		o := &order{layout: fsm.Layout{Tenant: "probe", Set: aggregateSet, History: historyName}, neverGivesUp: true}
+		o := &order{layout: fsm.AggregationLayout{Tenant: "probe", Set: aggregateSet, History: historyName}, neverGivesUp: true}
 		for _, q := range inputs {
 			o.layout.Inputs = append(o.layout.Inputs, fsm.Input{Job: q.spec.id})
 		}
@@ -109,7 +109,7 @@ func (w *world) disturbAggregation() {
 	case 0:
 		w.operate(&fsm.CancelAggregation{Tenant: a.Tenant, ID: a.ID})
 	case 1:
-		w.operate(&fsm.CancelJob{Tenant: a.Tenant, Job: a.JobAt(w.rng.IntN(a.Places()))})
+		w.operate(&fsm.CancelJob{Tenant: a.Tenant, Job: a.JobAt(w.rng.IntN(a.PositionCount()))})
 	default:
 		w.operate(&fsm.RemoveHistory{Tenant: a.Tenant, Name: historyName})
 	}
@@ -148,18 +148,18 @@ func (w *world) tryOrder(o *order) {
 }
 
 // aggregate takes a request through the same steps as leader.Leader.Aggregate.
-func (v *voter) aggregate(l fsm.Layout, done func(fsm.Result, error)) {
+func (v *voter) aggregate(l fsm.AggregationLayout, done func(fsm.Result, error)) {
 	if v.term == nil {
 		done(fsm.Result{}, fault.New(fault.CodeNoLeader, "this node does not lead"))
 		return
 	}
-	repeated, _, refused := v.state.Prepare(&l)
+	repeated, _, refused := v.state.PrepareAggregation(&l)
 	switch {
 	case refused != nil:
 		done(fsm.Result{}, refused)
 		return
 	case repeated != nil:
-		l = repeated.Layout
+		l = repeated.AggregationLayout
 	default:
 		tree := v.w.planTree(&l)
 		tree.Fill(&l)
@@ -171,11 +171,11 @@ func (v *voter) aggregate(l fsm.Layout, done func(fsm.Result, error)) {
 			return
 		}
 	}
-	v.order(&fsm.SubmitAggregation{Layout: l}, done)
+	v.order(&fsm.SubmitAggregation{AggregationLayout: l}, done)
 }
 
 // planTree models the planner. It lifts each leaf, and pairs neighbours level by level.
-func (w *world) planTree(l *fsm.Layout) *leaderstate.Tree {
+func (w *world) planTree(l *fsm.AggregationLayout) *leaderstate.Tree {
 	tree := &leaderstate.Tree{}
 	var places []*spec
 	add := func(kind fsm.NodeKind, children ...uint16) uint16 {
@@ -186,7 +186,7 @@ func (w *world) planTree(l *fsm.Layout) *leaderstate.Tree {
 		s := w.newNode(kind.String(), of)
 		demand := s.demand
 		demand.Class = l.Class
-		places, tree.Nodes = append(places, s), append(tree.Nodes, leaderstate.TreeNode{Node: fsm.Node{Kind: kind, Children: children}, Statement: s.statement, Demand: demand})
+		places, tree.Nodes = append(places, s), append(tree.Nodes, leaderstate.TreeNode{TreeNode: fsm.TreeNode{Kind: kind, Children: children}, Statement: s.statement, Demand: demand})
 		return uint16(len(places) - 1)
 	}
 	for _, in := range l.Inputs {
@@ -196,7 +196,7 @@ func (w *world) planTree(l *fsm.Layout) *leaderstate.Tree {
 	for i := range level {
 		level[i] = uint16(i)
 		if !places[i].statement.IsAggregate() {
-			level[i] = add(fsm.Lift, uint16(i))
+			level[i] = add(fsm.LiftNode, uint16(i))
 		}
 	}
 	for len(level) > 1 {
@@ -204,13 +204,13 @@ func (w *world) planTree(l *fsm.Layout) *leaderstate.Tree {
 		for pair := range slices.Chunk(level, 2) {
 			next = append(next, pair[0])
 			if len(pair) == 2 {
-				next[len(next)-1] = add(fsm.Join, pair[0], pair[1])
+				next[len(next)-1] = add(fsm.JoinNode, pair[0], pair[1])
 			}
 		}
 		level = next
 	}
 	if l.Seal != "" {
-		add(fsm.Seal, level[0])
+		add(fsm.SealNode, level[0])
 	}
 	tree.Root = places[len(places)-1].id
 	return tree

@@ -26,9 +26,9 @@ func TestPlantedBugsOfAggregationsAreCaught(t *testing.T) {
 		seen  func(*Outcome) bool
 	}{
 		"the leader misses an aggregation": {Seams{Event: func(e fsm.Event) bool { return e.Kind != fsm.AggregationChanged }}, says("stuck: aggregation")},
-		"a node is proposed too early": {Seams{Plan: func(l *fsm.Layout) {
+		"a node is proposed too early": {Seams{Plan: func(l *fsm.AggregationLayout) {
 			for i := range l.Nodes { // each lift waits for the input of another lift
-				if n := &l.Nodes[i]; i > 0 && n.Kind == fsm.Lift && l.Nodes[i-1].Kind == fsm.Lift {
+				if n := &l.Nodes[i]; i > 0 && n.Kind == fsm.LiftNode && l.Nodes[i-1].Kind == fsm.LiftNode {
 					n.Children, l.Nodes[i-1].Children = l.Nodes[i-1].Children, n.Children
 				}
 			}

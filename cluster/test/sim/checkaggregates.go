@@ -131,11 +131,11 @@ func (o *oracle) checkHeads(s *fsm.State, c fsm.Command) {
 		h, exists := s.History(old.Tenant, old.Name)
 		removal, _ := c.(*fsm.RemoveHistory)
 		switch {
-		case old.Appends == 0 || h.Head == old.Head && h.Appends == old.Appends:
+		case old.AppendCount == 0 || h.Head == old.Head && h.AppendCount == old.AppendCount:
 		case !exists && removal != nil && removal.Tenant == old.Tenant && removal.Name == old.Name:
 			w.hit(seenHistoryRemoved)
-		case !exists || h.Appends != old.Appends+1 || h.Last == old.Last:
-			w.violate("%T takes the history of %s from %d to %d appends, or repeats an append", c, old.Tenant, old.Appends, h.Appends)
+		case !exists || h.AppendCount != old.AppendCount+1 || h.LastAppend == old.LastAppend:
+			w.violate("%T takes the history of %s from %d to %d appends, or repeats an append", c, old.Tenant, old.AppendCount, h.AppendCount)
 		default:
 			w.hit(seenHeadAdvanced)
 			if was, is := w.spec(old.Head).leaves(), w.spec(h.Head).leaves(); len(is) <= len(was) || !slices.Equal(is[:len(was)], was) {
@@ -156,7 +156,7 @@ func (o *oracle) checkNeeded(s *fsm.State, c fsm.Command) {
 		needed = append(needed, o.aggregates.live[id].jobs...)
 	}
 	for _, h := range o.aggregates.histories {
-		if h.Appends > 0 {
+		if h.AppendCount > 0 {
 			needed = append(needed, h.Head)
 		}
 	}

@@ -29,7 +29,7 @@ type Seams struct {
 	// Retires says whether the leader retires a pool worker that is gone. Otherwise it is removed and revoked.
 	Retires func(*fsm.State, fsm.NodeID) bool
 	// Plan changes the tree of an aggregation before it is proposed.
-	Plan func(*fsm.Layout)
+	Plan func(*fsm.AggregationLayout)
 
 	// unvaried leaves out the GPUs and frugal proofs of hardware.go, for seeds that were found without them.
 	unvaried bool

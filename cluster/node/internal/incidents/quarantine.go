@@ -92,7 +92,7 @@ func (svc *Service) Quarantine(ctx context.Context, caller api.Caller, req *rppv
 	resp.Ended = max(uint32(ended()-before), svc.Commit.Outcome(caller).Count)
 	if w, ok := c.(*fsm.QuarantineWitness); ok {
 		svc.Machine.View(func(s *fsm.State) {
-			for _, h := range s.HistoriesWith(w.Witness) {
+			for _, h := range s.HistoriesCovering(w.Witness) {
 				resp.Histories = append(resp.Histories, h.Tenant+"/"+h.Name)
 			}
 		})

@@ -78,7 +78,7 @@ func (svc *Aggregations) findHistory(ctx context.Context, tenant, name string) (
 	svc.Machine.View(func(s *fsm.State) {
 		for _, e := range slices.Backward(h.Heads()) {
 			j, _ := s.Job(e.Job)
-			m.Heads = append(m.Heads, &rppv1.HistoryHead{Job: e.Job[:], Appends: h.Appends - uint64(len(m.Heads)), Leaves: leavesOf(j), AppendedMs: e.AtMS})
+			m.Heads = append(m.Heads, &rppv1.HistoryHead{Job: e.Job[:], Appends: h.AppendCount - uint64(len(m.Heads)), Leaves: leavesOf(j), AppendedMs: e.AtMS})
 		}
 	})
 	return m, nil

@@ -9,9 +9,9 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// Layout is what a tenant asks to aggregate, and the tree that the leader has planned for it. A place
+// AggregationLayout is what a tenant asks to aggregate, and the tree that the leader has planned for it. A place
 // is an index into the list of all inputs followed by all nodes.
-type Layout struct {
+type AggregationLayout struct {
 	Tenant  string
 	Set     Digest // of the programs and keys that the aggregate allows
 	Seal    string // the Merkle hash of the seal, or empty
@@ -21,7 +21,7 @@ type Layout struct {
 	// OntoHead says that the first input is the history's head, which the tenant has not named.
 	OntoHead bool
 	// Nodes lists each node after its children. It is empty if the only input is already the result.
-	Nodes  []Node
+	Nodes  []TreeNode
 	Root   JobID  // the job of the last place
 	Leaves uint32 // the proofs that the result covers, including those of inputs that are aggregates
 }
@@ -32,8 +32,8 @@ type Input struct {
 	Loose bool // the proof need not begin where the previous proof of its family ends
 }
 
-// Node is an inner node of the tree.
-type Node struct {
+// TreeNode is an inner node of the tree.
+type TreeNode struct {
 	Kind     NodeKind
 	Children []uint16 // places
 }
@@ -43,24 +43,24 @@ type NodeKind uint8
 
 // The kinds of node. A join has two children, and every other kind has one child.
 const (
-	Lift NodeKind = iota + 1
-	Join
-	Adopt
-	Seal
+	LiftNode NodeKind = iota + 1
+	JoinNode
+	AdoptNode
+	SealNode
 )
 
 func (k NodeKind) String() string {
-	if k < Lift || k > Seal {
+	if k < LiftNode || k > SealNode {
 		return "unknown"
 	}
-	return [...]string{Lift: "lift", Join: "join", Adopt: "adopt", Seal: "seal"}[k]
+	return [...]string{LiftNode: "lift", JoinNode: "join", AdoptNode: "adopt", SealNode: "seal"}[k]
 }
 
-// Places is the number of inputs and nodes.
-func (l *Layout) Places() int { return len(l.Inputs) + len(l.Nodes) }
+// PositionCount is the number of inputs and nodes.
+func (l *AggregationLayout) PositionCount() int { return len(l.Inputs) + len(l.Nodes) }
 
-// requested returns the inputs that the tenant has named.
-func (l *Layout) requested() []Input {
+// requestedInputs returns the inputs that the tenant has named.
+func (l *AggregationLayout) requestedInputs() []Input {
 	if l.OntoHead && len(l.Inputs) > 0 {
 		return l.Inputs[1:]
 	}
@@ -69,8 +69,8 @@ func (l *Layout) requested() []Input {
 
 // ID returns the ID of the aggregation. An append to a history leaves out the head and the set, so that
 // a repeated append has the same ID after the head has moved, and after an upgrade.
-func (l *Layout) ID() AggregationID {
-	request := Layout{Tenant: l.Tenant, Seal: l.Seal, History: l.History, Inputs: l.requested()}
+func (l *AggregationLayout) ID() AggregationID {
+	request := AggregationLayout{Tenant: l.Tenant, Seal: l.Seal, History: l.History, Inputs: l.requestedInputs()}
 	if l.History == "" {
 		request.Set = l.Set
 	}
@@ -80,19 +80,19 @@ func (l *Layout) ID() AggregationID {
 	return AggregationID(DigestOf(w.Written()))
 }
 
-// NamePlace names a place and its job in a message. Inputs are counted from 1, as the tenant has listed them.
-func (l *Layout) NamePlace(place int, job JobID) string {
-	head := len(l.Inputs) - len(l.requested())
-	switch node := place - len(l.Inputs); {
+// DescribePosition names a place and its job in a message. Inputs are counted from 1, as the tenant has listed them.
+func (l *AggregationLayout) DescribePosition(position int, job JobID) string {
+	headCount := len(l.Inputs) - len(l.requestedInputs())
+	switch node := position - len(l.Inputs); {
 	case node >= 0:
 		return fmt.Sprintf("node %d (%s, job %s)", node+1, l.Nodes[node].Kind, job)
-	case place < head:
+	case position < headCount:
 		return fmt.Sprintf("the head of the history (job %s)", job)
 	}
-	return fmt.Sprintf("input %d (job %s)", place-head+1, job)
+	return fmt.Sprintf("input %d (job %s)", position-headCount+1, job)
 }
 
-func (l *Layout) serializeRequest(w *wire.Coder) {
+func (l *AggregationLayout) serializeRequest(w *wire.Coder) {
 	w.Text(&l.Tenant, maxNameBytes, "tenant")
 	w.Fixed(l.Set[:], "set")
 	w.Text(&l.Seal, maxNameBytes, "seal")
@@ -103,16 +103,16 @@ func (l *Layout) serializeRequest(w *wire.Coder) {
 	})
 }
 
-func (l *Layout) serialize(w *wire.Coder) {
+func (l *AggregationLayout) serialize(w *wire.Coder) {
 	l.serializeRequest(w)
 	w.Bool(&l.OntoHead, "onto head")
 	wire.Enum(w, &l.Class, 0, MaxClass, "class")
-	wire.List(w, &l.Nodes, maxNodes, "nodes", func(n *Node) {
-		wire.Enum(w, &n.Kind, Lift, Seal, "node's kind")
-		wire.List(w, &n.Children, 2, "children", func(place *uint16) {
-			b := binary.LittleEndian.AppendUint16(nil, *place)
+	wire.List(w, &l.Nodes, maxNodes, "nodes", func(n *TreeNode) {
+		wire.Enum(w, &n.Kind, LiftNode, SealNode, "node's kind")
+		wire.List(w, &n.Children, 2, "children", func(position *uint16) {
+			b := binary.LittleEndian.AppendUint16(nil, *position)
 			if w.Fixed(b, "child"); w.Reading() {
-				*place = binary.LittleEndian.Uint16(b)
+				*position = binary.LittleEndian.Uint16(b)
 			}
 		})
 	})
@@ -121,8 +121,8 @@ func (l *Layout) serialize(w *wire.Coder) {
 }
 
 // checkRequest checks the fields that come from the tenant.
-func (l *Layout) checkRequest() *fault.Error {
-	switch n := len(l.requested()); {
+func (l *AggregationLayout) checkRequest() *fault.Error {
+	switch n := len(l.requestedInputs()); {
 	case l.Tenant == "":
 		return fault.New(fault.CodeField, "tenant: must not be empty")
 	case n == 0:
@@ -138,20 +138,20 @@ func (l *Layout) checkRequest() *fault.Error {
 }
 
 // checkTree checks that the nodes form one tree over all inputs, whose root is the last place.
-func (l *Layout) checkTree() *fault.Error {
-	taken := make([]bool, l.Places())
+func (l *AggregationLayout) checkTree() *fault.Error {
+	hasParent := make([]bool, l.PositionCount())
 	for i, n := range l.Nodes {
-		if len(n.Children) == 0 || (len(n.Children) == 2) != (n.Kind == Join) {
+		if len(n.Children) == 0 || (len(n.Children) == 2) != (n.Kind == JoinNode) {
 			return fault.New(fault.CodeField, "nodes: a %s has %d children", n.Kind, len(n.Children))
 		}
-		for _, place := range n.Children {
-			if int(place) >= len(l.Inputs)+i || taken[place] {
-				return fault.New(fault.CodeField, "nodes: place %d cannot be a child of node %d", place, i+1)
+		for _, position := range n.Children {
+			if int(position) >= len(l.Inputs)+i || hasParent[position] {
+				return fault.New(fault.CodeField, "nodes: place %d cannot be a child of node %d", position, i+1)
 			}
-			taken[place] = true
+			hasParent[position] = true
 		}
 	}
-	if slices.Index(taken, false) != len(taken)-1 || len(l.Nodes) == 0 && l.Root != l.Inputs[0].Job {
+	if slices.Index(hasParent, false) != len(hasParent)-1 || len(l.Nodes) == 0 && l.Root != l.Inputs[0].Job {
 		return fault.New(fault.CodeField, "nodes: they do not lead from all inputs to the root")
 	}
 	return nil

@@ -85,7 +85,7 @@ type SubmitNode struct {
 	Header
 	Aggregation AggregationID
 	AcceptIndex uint64 // of the aggregation, so that a late command does not affect a revived aggregation
-	Node        uint32 // the index in Layout.Nodes
+	Node        uint32 // the index in AggregationLayout.Nodes
 	Statement
 	Demand
 }
@@ -124,8 +124,8 @@ func (c *SubmitNode) apply(t *transition) *fault.Error {
 	}
 	if !submit.isRepeat(old) {
 		var children []*Job
-		for _, place := range a.Nodes[node].Children {
-			children = append(children, t.jobs[a.JobAt(int(place))])
+		for _, position := range a.Nodes[node].Children {
+			children = append(children, t.jobs[a.JobAt(int(position))])
 		}
 		submit.subscribeToJob(t, id, old, familiesOf(children))
 	}
