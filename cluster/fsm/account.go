@@ -41,9 +41,9 @@ func (s *State) SpaceOf(tenant string, nowMS int64, keepWitnesses time.Duration)
 // AccountOf is SpaceOf with the files that the space includes.
 func (s *State) AccountOf(tenant string, nowMS int64, keepWitnesses time.Duration) *Account {
 	a := &Account{state: s, tenant: tenant, nowMS: nowMS, keptAfterMS: nowMS - keepWitnesses.Milliseconds() - discardMS, blobs: map[Digest]bool{}}
-	if u := s.space[tenant]; u != nil {
+	if u := s.spaceByTenant[tenant]; u != nil {
 		a.Space = u.Space
-		for minute, bytes := range u.ended { // a sum: any order
+		for minute, bytes := range u.witnessBytesByEndMinute { // a sum: any order
 			if minute*minuteMS > a.keptAfterMS {
 				a.Witnesses += bytes
 			}

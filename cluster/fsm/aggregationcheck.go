@@ -95,7 +95,7 @@ func (s *State) checkPins() error {
 		return errors.New("index: pinned jobs, or nodes that are not submitted")
 	}
 	live := s.LiveAggregations()
-	for j := range s.live.jobs() {
+	for j := range s.liveJobs.jobs() {
 		if j.IsNode() && !slices.ContainsFunc(live, func(a *Aggregation) bool { return slices.Contains(a.Jobs, j.ID) }) {
 			return fmt.Errorf("job %s is a live node, but no live aggregation has it", j.ID)
 		}

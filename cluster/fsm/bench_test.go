@@ -57,8 +57,8 @@ func BenchmarkApplyRelease(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		s := *l.s
-		s.jobs, s.index = map[JobID]*Job{}, newIndex()
-		s.replace(nil, l.s.jobs[job(0)].clone())
+		s.jobs, s.jobIndex = map[JobID]*Job{}, newJobIndex()
+		s.replaceJob(nil, l.s.jobs[job(0)].clone())
 		if r := Apply(&s, l.index+1, c); r.Err != nil {
 			b.Fatal(r.Err)
 		}
@@ -164,8 +164,8 @@ func BenchmarkExpire(b *testing.B) {
 func BenchmarkCompact(b *testing.B) {
 	l := crowd(b, 100_000)
 	for b.Loop() {
-		l.s.all.dead = len(l.s.all.entries)
-		l.s.all.trim()
+		l.s.allJobs.staleCount = len(l.s.allJobs.entries)
+		l.s.allJobs.trim()
 	}
 }
 

@@ -208,7 +208,7 @@ func (s *State) Circuits(tenant string) []Circuit {
 // CircuitJobs counts a tenant's jobs of a circuit that are live, and those that have finished and
 // are still retained.
 func (s *State) CircuitJobs(tenant string, fingerprint Digest) (live, finished int) {
-	n := s.ofCircuit[circuitKey{tenant, fingerprint}]
+	n := s.jobsByCircuit[circuitKey{tenant, fingerprint}]
 	return n.live, len(n.finished)
 }
 
@@ -243,7 +243,7 @@ func (s *State) countForCircuit(j *Job, delta int) {
 	if !ok {
 		return
 	}
-	n := s.ofCircuit[key]
+	n := s.jobsByCircuit[key]
 	switch {
 	case j.IsLive():
 		n.live += delta
@@ -254,8 +254,8 @@ func (s *State) countForCircuit(j *Job, delta int) {
 	default:
 		n.finished[j.ID] = true
 	}
-	if s.ofCircuit[key] = n; n.isEmpty() {
-		delete(s.ofCircuit, key)
+	if s.jobsByCircuit[key] = n; n.isEmpty() {
+		delete(s.jobsByCircuit, key)
 	}
 }
 
@@ -283,7 +283,7 @@ func (s *State) checkCircuits() error {
 // checkCircuitJobs checks the jobs of registered circuits. It is no condition for reading a snapshot:
 // before log version 5, a faulty leader can have a job accepted under any family's name.
 func (s *State) checkCircuitJobs() error {
-	for j := range s.all.jobs() {
+	for j := range s.allJobs.jobs() {
 		key, ok := j.circuitKey()
 		switch {
 		case !ok:

@@ -275,8 +275,8 @@ func TestCircuitsUsedOnceStayBounded(t *testing.T) {
 	l.sound(t)
 	l.pass(t, CircuitLifetime)
 	l.accept(t, &Expire{})
-	if len(l.s.circuits)+len(l.s.ofCircuit)+len(l.s.jobs) != 0 {
-		t.Errorf("%d circuits, %d counters and %d jobs are left", len(l.s.circuits), len(l.s.ofCircuit), len(l.s.jobs))
+	if len(l.s.circuits)+len(l.s.jobsByCircuit)+len(l.s.jobs) != 0 {
+		t.Errorf("%d circuits, %d counters and %d jobs are left", len(l.s.circuits), len(l.s.jobsByCircuit), len(l.s.jobs))
 	}
 }
 

@@ -54,7 +54,7 @@ func (s *State) RotatedMS() (ms int64) {
 
 // OverdueJobs lists live jobs of epochs that are over, that many at most: they can only fail.
 func (s *State) OverdueJobs(limit int) (jobs []*Job) {
-	for j := range s.live.jobs() {
+	for j := range s.liveJobs.jobs() {
 		if len(jobs) == limit {
 			break
 		}
@@ -93,11 +93,11 @@ func (s *State) mergeEpoch(present *Family) {
 			s.keys[id] = append(slices.Clone(list[:len(list)-1]), &current)
 		}
 	}
-	for _, j := range slices.Collect(s.live.jobs()) {
+	for _, j := range slices.Collect(s.liveJobs.jobs()) {
 		if j.Family == next.Name && j.Epoch == old.Epoch {
 			moved := *j
 			moved.Epoch = next.Epoch
-			s.replace(j, &moved)
+			s.replaceJob(j, &moved)
 		}
 	}
 }

@@ -75,7 +75,7 @@ func (s *State) evictable(match func(*Circuit) bool) []*Circuit {
 			continue
 		}
 		rank := rankUnused
-		switch jobs := s.ofCircuit[key]; {
+		switch jobs := s.jobsByCircuit[key]; {
 		case s.needsCircuit(jobs):
 			continue
 		case !jobs.isEmpty():

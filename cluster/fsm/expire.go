@@ -53,7 +53,7 @@ func (t *transition) expireIntakes() {
 
 func (t *transition) expireJobs() {
 	var expired []*Job
-	for j := range t.ended.jobs() {
+	for j := range t.finishedJobs.jobs() {
 		if t.isPinned(j.ID) {
 			continue
 		}
@@ -79,7 +79,7 @@ func (t *transition) expireKeys() {
 	for id, list := range t.keys {
 		kept := make([]*Key, 0, len(list))
 		for i, k := range list {
-			needed := t.inUse[k.Fingerprint] > 0 && t.logVersion() < 2
+			needed := t.liveCountByFingerprint[k.Fingerprint] > 0 && t.logVersion() < 2
 			if t.isGraceOver(k) && !needed && i < len(list)-1 {
 				expired++
 			} else {

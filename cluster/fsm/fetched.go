@@ -23,7 +23,7 @@ func (c *NoteFetched) apply(t *transition) *fault.Error {
 		if j := t.jobs[id]; j != nil && j.AwaitsFetch() {
 			next := *j
 			next.Fetched = true
-			t.replace(j, &next)
+			t.replaceJob(j, &next)
 			t.emit(Event{Kind: JobChanged, Job: id, State: Released})
 		}
 	}

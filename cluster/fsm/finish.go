@@ -27,7 +27,7 @@ func (c *CancelJob) serialize(w *wire.Coder) {
 func (c *CancelJob) apply(t *transition) *fault.Error {
 	id := c.Job
 	if c.IdempotencyKey != "" {
-		id = t.byKey[subscriptionKey{c.Tenant, c.IdempotencyKey}]
+		id = t.bySubscription[subscriptionKey{c.Tenant, c.IdempotencyKey}]
 	}
 	j := t.jobs[id]
 	if j == nil || !j.IsKnownTo(c.Tenant) {
@@ -114,7 +114,7 @@ func (t *transition) withdrawSubscriptions(j *Job, status Interest, reason strin
 		}
 		t.finishJob(j, &next, state)
 	default:
-		t.replace(j, &next)
+		t.replaceJob(j, &next)
 		t.emit(Event{Kind: JobChanged, Job: j.ID, State: j.State})
 		t.failWithdrawnAggregations(j, &next)
 	}
@@ -124,7 +124,7 @@ func (t *transition) withdrawSubscriptions(j *Job, status Interest, reason strin
 func (t *transition) finishJob(old, next *Job, state JobState) {
 	next.State = state
 	next.FinishedMS, next.FinishIndex = max(t.nowMS, next.AcceptedMS), t.applied // it may be from before a Rewind
-	t.replace(old, next)
+	t.replaceJob(old, next)
 	switch state {
 	case Released:
 		t.totals.Released++
@@ -150,23 +150,25 @@ func (t *transition) finishJob(old, next *Job, state JobState) {
 // tenant can displace another tenant's proofs. The search passes over those jobs, so it forgets a batch at a time.
 func (t *transition) trimFinished() {
 	limit := int(t.config.FinishedJobsMax)
-	excess := min(t.unpinnedFinished()-limit, maxForgotten)
+	excess := min(t.unpinnedFinishedCount()-limit, maxForgotten)
 	if excess > 0 && t.logVersion() >= TenantsVersion {
-		share := limit / len(t.space)
+		share := limit / len(t.spaceByTenant)
 		excess -= t.forgetOldest(excess+limit/trimBatches, func(j *Job) bool {
-			return !slices.ContainsFunc(j.Subscriptions, func(s Subscription) bool { return t.space[s.Tenant].jobs <= share })
+			return !slices.ContainsFunc(j.Subscriptions, func(s Subscription) bool { return t.spaceByTenant[s.Tenant].jobCount <= share })
 		})
 	}
 	t.forgetOldest(excess, func(*Job) bool { return true })
 }
 
-// unpinnedFinished is the number of jobs that count against the limit on finished jobs.
-func (s *State) unpinnedFinished() int { return len(s.jobs) - s.count[Accepted] - len(s.pins) }
+// unpinnedFinishedCount is the number of jobs that count against the limit on finished jobs.
+func (s *State) unpinnedFinishedCount() int {
+	return len(s.jobs) - s.countByState[Accepted] - len(s.pins)
+}
 
 // forgetOldest forgets up to that many of the chosen finished jobs, and returns their number.
 func (t *transition) forgetOldest(count int, match func(*Job) bool) int {
 	var oldest []*Job
-	for j := range t.ended.jobs() {
+	for j := range t.finishedJobs.jobs() {
 		// The end of one job can cancel many nodes, and the command's result still needs that job.
 		if len(oldest) >= min(count, maxForgotten) || j.FinishIndex == t.applied && t.logVersion() >= AggregatesVersion {
 			break
@@ -183,6 +185,6 @@ func (t *transition) forgetOldest(count int, match func(*Job) bool) int {
 
 // forgetJob removes a finished job.
 func (t *transition) forgetJob(j *Job) {
-	t.replace(j, nil)
+	t.replaceJob(j, nil)
 	t.emit(Event{Kind: JobForgotten, Job: j.ID, State: j.State})
 }

@@ -93,7 +93,7 @@ func TestExpire(t *testing.T) {
 		{name: "finished job, not yet", given: []Command{submit(0, "a", "k"), cancel("a", "k")}, when: at(1_000_000 + day - 1), then: expired(0)},
 		{name: "finished jobs", given: []Command{submit(0, "a", "k"), cancel("a", "k"), submit(1, "a", "l"), release(1, d(50), 0, 1)}, when: at(1_000_000 + day), then: func(t *testing.T, l *lab, r Result) {
 			expired(2)(t, l, r)
-			if _, ok := l.s.ByKey("a", "k"); ok || l.s.Counters().Finished != 0 {
+			if _, ok := l.s.JobByIdempotencyKey("a", "k"); ok || l.s.Counters().Finished != 0 {
 				t.Error("a job is left")
 			}
 			if r := l.do(submit(2, "a", "k")); r.Err != nil {

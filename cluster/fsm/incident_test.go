@@ -59,7 +59,7 @@ func TestQuarantineWitness(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if was, is := names(&l.s.ended), names(&s.ended); !slices.Equal(was, is) {
+	if was, is := jobIDs(&l.s.finishedJobs), jobIDs(&s.finishedJobs); !slices.Equal(was, is) {
 		t.Errorf("jobs ended in the order %v, after a snapshot %v", was, is)
 	}
 	l.s = s

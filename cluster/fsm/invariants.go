@@ -31,7 +31,7 @@ func CheckInvariants(s *State) error {
 // cores.
 func (s *State) checkReceipts() error {
 	var released []*Job
-	for j := range s.ended.jobs() {
+	for j := range s.finishedJobs.jobs() {
 		if j.State == Released {
 			released = append(released, j)
 		}
@@ -95,13 +95,13 @@ func (s *State) checkJobs() error {
 	if hasDuplicate(accepts) {
 		return fmt.Errorf("jobs: two jobs were accepted by the same log entry")
 	}
-	if subscriptions != len(s.byKey) {
-		return fmt.Errorf("jobs: %d subscriptions under %d idempotency keys", subscriptions, len(s.byKey))
+	if subscriptions != len(s.bySubscription) {
+		return fmt.Errorf("jobs: %d subscriptions under %d idempotency keys", subscriptions, len(s.bySubscription))
 	}
-	if n := s.count[Accepted]; n > maxLiveJobs+maxPinned {
+	if n := s.countByState[Accepted]; n > maxLiveJobs+maxPinned {
 		return fmt.Errorf("%d live jobs", n)
 	}
-	if n := len(s.jobs) - s.count[Accepted]; n > MaxFinishedJobs+maxPinned {
+	if n := len(s.jobs) - s.countByState[Accepted]; n > MaxFinishedJobs+maxPinned {
 		return fmt.Errorf("%d finished jobs", n)
 	}
 	return nil
@@ -156,43 +156,43 @@ func hasDuplicate(list []uint64) bool {
 
 // checkIndex compares what is kept beside the jobs with a recount.
 func (s *State) checkIndex() error {
-	fresh := &State{jobs: map[JobID]*Job{}, index: newIndex()}
+	fresh := &State{jobs: map[JobID]*Job{}, jobIndex: newJobIndex()}
 	for _, j := range s.jobs {
-		fresh.replace(nil, j.clone())
+		fresh.replaceJob(nil, j.clone())
 	}
 	switch {
-	case !maps.Equal(fresh.byKey, s.byKey):
+	case !maps.Equal(fresh.bySubscription, s.bySubscription):
 		return fmt.Errorf("index: idempotency keys")
-	case !maps.Equal(fresh.tenants, s.tenants):
+	case !maps.Equal(fresh.liveCountByTenant, s.liveCountByTenant):
 		return fmt.Errorf("index: jobs of tenants")
-	case !maps.Equal(fresh.inUse, s.inUse):
+	case !maps.Equal(fresh.liveCountByFingerprint, s.liveCountByFingerprint):
 		return fmt.Errorf("index: keys in use")
-	case !maps.EqualFunc(fresh.ofCircuit, s.ofCircuit, circuitJobs.equal):
+	case !maps.EqualFunc(fresh.jobsByCircuit, s.jobsByCircuit, circuitJobs.equal):
 		return fmt.Errorf("index: jobs of circuits")
-	case !maps.EqualFunc(fresh.space, s.space, (*jobSpace).equal) || fresh.reserved != s.reserved:
+	case !maps.EqualFunc(fresh.spaceByTenant, s.spaceByTenant, (*jobSpace).equal) || fresh.reservedBytes != s.reservedBytes:
 		return fmt.Errorf("index: disk space of tenants")
 	case !maps.Equal(fresh.deadlines, s.deadlines):
 		return fmt.Errorf("index: deadlines")
-	case fresh.count != s.count:
-		return fmt.Errorf("index: counters %v, recounted %v", s.count, fresh.count)
-	case !slices.Equal(fresh.all.order(), names(&s.all)):
+	case fresh.countByState != s.countByState:
+		return fmt.Errorf("index: counters %v, recounted %v", s.countByState, fresh.countByState)
+	case !slices.Equal(fresh.allJobs.sortedIDs(), jobIDs(&s.allJobs)):
 		return fmt.Errorf("index: order of jobs")
-	case !slices.Equal(fresh.live.order(), names(&s.live)):
+	case !slices.Equal(fresh.liveJobs.sortedIDs(), jobIDs(&s.liveJobs)):
 		return fmt.Errorf("index: order of live jobs")
-	case !slices.Equal(fresh.ended.order(), names(&s.ended)):
+	case !slices.Equal(fresh.finishedJobs.sortedIDs(), jobIDs(&s.finishedJobs)):
 		return fmt.Errorf("index: order of finished jobs")
 	}
 	return nil
 }
 
-// order lists the jobs in the order that their places give, whatever it is now.
-func (t *timeline) order() []JobID {
-	slices.SortFunc(t.entries, compareEntries)
-	return names(t)
+// sortedIDs lists the jobs in the order that their places give, whatever it is now.
+func (l *jobList) sortedIDs() []JobID {
+	slices.SortFunc(l.entries, compareEntries)
+	return jobIDs(l)
 }
 
-func names(t *timeline) (list []JobID) {
-	for j := range t.jobs() {
+func jobIDs(l *jobList) (list []JobID) {
+	for j := range l.jobs() {
 		list = append(list, j.ID)
 	}
 	return list
@@ -200,8 +200,8 @@ func names(t *timeline) (list []JobID) {
 
 func (s *State) checkTotals() error {
 	t := s.totals
-	if begun, ended := t.Accepted+t.Revived, t.Released+t.Failed+t.Cancelled+t.Quarantined; begun-ended != uint64(s.count[Accepted]) {
-		return fmt.Errorf("totals: %d begun, %d ended, %d live", begun, ended, s.count[Accepted])
+	if begun, ended := t.Accepted+t.Revived, t.Released+t.Failed+t.Cancelled+t.Quarantined; begun-ended != uint64(s.countByState[Accepted]) {
+		return fmt.Errorf("totals: %d begun, %d ended, %d live", begun, ended, s.countByState[Accepted])
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ func TestInvariantsBite(t *testing.T) {
 		return func(s *State) {
 			next := *s.jobs[id].clone()
 			change(&next)
-			s.replace(s.jobs[id], &next)
+			s.replaceJob(s.jobs[id], &next)
 		}
 	}
 	for _, c := range []struct {
@@ -52,22 +52,22 @@ func TestInvariantsBite(t *testing.T) {
 		{"by the same log entry", func(s *State) {
 			edit(live, func(j *Job) { j.AcceptIndex = s.jobs[cancelled].AcceptIndex })(s)
 		}},
-		{"under 5 idempotency keys", func(s *State) { delete(s.byKey, subscriptionKey{"zeta", "z"}) }},
-		{"index: idempotency keys", func(s *State) { s.byKey[subscriptionKey{"zeta", "z"}] = live }},
+		{"under 5 idempotency keys", func(s *State) { delete(s.bySubscription, subscriptionKey{"zeta", "z"}) }},
+		{"index: idempotency keys", func(s *State) { s.bySubscription[subscriptionKey{"zeta", "z"}] = live }},
 		{"under 5 idempotency keys", edit(live, func(j *Job) { j.Subscriptions[0].Key = "z" })},
-		{"jobs of tenants", func(s *State) { s.tenants["zeta"]++ }},
-		{"keys in use", func(s *State) { s.inUse[d(1)]++ }},
-		{"counters", func(s *State) { s.count[Failed]++ }},
-		{"live jobs", func(s *State) { s.count[Accepted] = maxLiveJobs + maxPinned + 1 }},
-		{"finished jobs", func(s *State) { s.count[Accepted] = -MaxFinishedJobs - maxPinned }},
+		{"jobs of tenants", func(s *State) { s.liveCountByTenant["zeta"]++ }},
+		{"keys in use", func(s *State) { s.liveCountByFingerprint[d(1)]++ }},
+		{"counters", func(s *State) { s.countByState[Failed]++ }},
+		{"live jobs", func(s *State) { s.countByState[Accepted] = maxLiveJobs + maxPinned + 1 }},
+		{"finished jobs", func(s *State) { s.countByState[Accepted] = -MaxFinishedJobs - maxPinned }},
 		{"1025 variants", func(s *State) {
 			for i := range maxVariants {
 				s.keys[VariantID{Family: fmt.Sprint(i)}] = nil
 			}
 		}},
-		{"order of jobs", func(s *State) { s.all.entries = s.all.entries[1:] }},
-		{"order of live jobs", func(s *State) { s.live.entries = nil }},
-		{"order of finished jobs", func(s *State) { s.ended.entries = append(s.ended.entries, s.ended.entries[0]) }},
+		{"order of jobs", func(s *State) { s.allJobs.entries = s.allJobs.entries[1:] }},
+		{"order of live jobs", func(s *State) { s.liveJobs.entries = nil }},
+		{"order of finished jobs", func(s *State) { s.finishedJobs.entries = append(s.finishedJobs.entries, s.finishedJobs.entries[0]) }},
 		{"totals", func(s *State) { s.totals.Accepted++ }},
 		{"totals", func(s *State) { s.totals.Cancelled++ }},
 		{"family", func(s *State) { s.families["pruning"] = &Family{Name: "pruning"} }},

@@ -76,7 +76,7 @@ func TestCancel(t *testing.T) {
 	run(t, []row{
 		{name: "last subscription", given: []Command{submit(0, "a", "k")}, when: cancel("a", "k"), then: func(t *testing.T, l *lab, r Result) {
 			is(0, Cancelled, func(j *Job) bool { return j.FinishIndex == 6 && j.FinishedMS == l.nowMS && !j.IsWantedBy("a") })(t, l, r)
-			if j, ok := l.s.ByKey("a", "k"); !ok || j.State != Cancelled || r.Job.State != Cancelled {
+			if j, ok := l.s.JobByIdempotencyKey("a", "k"); !ok || j.State != Cancelled || r.Job.State != Cancelled {
 				t.Errorf("its owner finds %v", j)
 			}
 		}},

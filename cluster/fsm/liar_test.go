@@ -96,7 +96,7 @@ func TestLiarSendsASnapshot(t *testing.T) {
 		forged := *next.Release
 		lie(&forged)
 		next.Release = &forged
-		l.s.replace(l.s.jobs[job(1)], &next)
+		l.s.replaceJob(l.s.jobs[job(1)], &next)
 		if err := voter.Restore(bytes.NewReader(snapshotOf(t, l.s))); !errors.Is(err, ErrSnapshot) {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -51,7 +51,7 @@ func TestLiveJobsAreLimited(t *testing.T) {
 	l.must(t, cancel("a", "1"))
 	l.must(t, submit(4, "a", "4"))
 	l.refuses(t, submit(1, "b", "1"), fault.CodeQueueFull) // to be revived
-	if c := l.s.Counters(); c.Live != 3 || c.Finished != 2 || l.s.tenants["a"] != 1 || l.s.tenants["c"] != 2 {
+	if c := l.s.Counters(); c.Live != 3 || c.Finished != 2 || l.s.liveCountByTenant["a"] != 1 || l.s.liveCountByTenant["c"] != 2 {
 		t.Errorf("%+v", c)
 	}
 }

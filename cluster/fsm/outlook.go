@@ -11,7 +11,7 @@ func (s *State) Expiring(retention time.Duration, atMS int64) (jobs, proofs int)
 			a.pinJobs(ending, 1)
 		}
 	}
-	for j := range s.ended.jobs() {
+	for j := range s.finishedJobs.jobs() {
 		if j.FinishedMS > lastMS || s.pins[j.ID] > ending.pins[j.ID] {
 			continue
 		}
@@ -35,12 +35,12 @@ func (o Outlook) NearLimit() bool { return o.Finished >= o.Limit-o.Limit/5 }
 
 // Outlook predicts for how long finished jobs can be kept. It draws no conclusion from less than a tenth of the limit.
 func (s *State) Outlook(nowMS int64) Outlook {
-	o := Outlook{Finished: s.unpinnedFinished(), Limit: int(s.config.FinishedJobsMax), Sustained: MaxRetention}
+	o := Outlook{Finished: s.unpinnedFinishedCount(), Limit: int(s.config.FinishedJobsMax), Sustained: MaxRetention}
 	if o.Finished <= o.Limit/10 {
 		return o
 	}
 	maxMS := MaxRetention.Milliseconds()
-	for oldest := range s.ended.jobs() {
+	for oldest := range s.finishedJobs.jobs() {
 		if !s.isPinned(oldest.ID) {
 			spanMS := min(max(nowMS-oldest.FinishedMS, 0), maxMS)
 			o.Sustained = time.Duration(min(spanMS*int64(o.Limit)/int64(o.Finished), maxMS)) * time.Millisecond

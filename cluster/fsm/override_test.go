@@ -84,10 +84,10 @@ func TestExpiringPredictsWhatExpireDeletes(t *testing.T) {
 	l.nowMS += 2 * minuteMS
 	l.leaves(t, "a", 5)
 
-	before := l.s.count
+	before := l.s.countByState
 	jobs, proofs := l.s.Expiring(time.Minute, l.nowMS)
 	l.accept(t, override(RetentionKey, uint64(time.Minute)), &Expire{})
-	if gone := before[Released] - l.s.count[Released]; proofs == 0 || proofs != gone || jobs != gone+1 {
+	if gone := before[Released] - l.s.countByState[Released]; proofs == 0 || proofs != gone || jobs != gone+1 {
 		t.Errorf("%d jobs with %d proofs were predicted, but %d proofs and a failed job are gone", jobs, proofs, gone)
 	}
 }

@@ -85,7 +85,7 @@ func (s *State) NeededProofs() (jobs []*Job) {
 	for _, h := range s.histories {
 		needed.pin(h.Head, 1)
 	}
-	for j := range s.ended.jobs() {
+	for j := range s.finishedJobs.jobs() {
 		if j.State == Released && needed.isPinned(j.ID) {
 			jobs = append(jobs, j.clone())
 		}

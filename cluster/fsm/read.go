@@ -37,9 +37,9 @@ func (s *State) Job(id JobID) (*Job, bool) {
 	return nil, false
 }
 
-// ByKey is the job that the tenant submitted under that key.
-func (s *State) ByKey(tenant, key string) (*Job, bool) {
-	return s.Job(s.byKey[subscriptionKey{tenant, key}])
+// JobByIdempotencyKey is the job that the tenant submitted under that key.
+func (s *State) JobByIdempotencyKey(tenant, key string) (*Job, bool) {
+	return s.Job(s.bySubscription[subscriptionKey{tenant, key}])
 }
 
 // Filter chooses jobs; what is zero chooses all.
@@ -84,7 +84,7 @@ func (s *State) Jobs(f Filter, page uint64, limit int) (jobs []*Job, next uint64
 		limit = defaultPage
 	}
 	limit = min(limit, maxPage)
-	entries := s.all.entries
+	entries := s.allJobs.entries
 	if page != 0 {
 		entries = entries[:sort.Search(len(entries), func(i int) bool { return entries[i].index >= page })]
 	}
@@ -95,7 +95,7 @@ func (s *State) Jobs(f Filter, page uint64, limit int) (jobs []*Job, next uint64
 		last := entries[len(entries)-1]
 		entries = entries[:len(entries)-1]
 		next = last.index
-		if j := s.all.holder(last); j != nil && f.matches(j) {
+		if j := s.allJobs.jobAt(last); j != nil && f.matches(j) {
 			jobs = append(jobs, j.clone())
 		}
 	}
@@ -105,7 +105,7 @@ func (s *State) Jobs(f Filter, page uint64, limit int) (jobs []*Job, next uint64
 // AllJobs yields a copy of every job, the oldest first.
 func (s *State) AllJobs() iter.Seq[*Job] {
 	return func(yield func(*Job) bool) {
-		for j := range s.all.jobs() {
+		for j := range s.allJobs.jobs() {
 			if !yield(j.clone()) {
 				return
 			}
@@ -125,7 +125,7 @@ func (m *Machine) LiveJobs() []*Job {
 }
 
 func (s *State) liveRecords() []*Job {
-	return slices.AppendSeq(make([]*Job, 0, s.count[Accepted]), s.live.jobs())
+	return slices.AppendSeq(make([]*Job, 0, s.countByState[Accepted]), s.liveJobs.jobs())
 }
 
 func clones(records []*Job) []*Job {
@@ -140,7 +140,7 @@ func clones(records []*Job) []*Job {
 func (m *Machine) ReleasedSince(family string, sinceMS int64) []*Job {
 	var found []*Job
 	m.View(func(s *State) {
-		for j := range s.ended.jobs() {
+		for j := range s.finishedJobs.jobs() {
 			if j.State == Released && j.Family == family && j.FinishedMS >= sinceMS {
 				found = append(found, j)
 			}
@@ -170,8 +170,8 @@ type Counters struct {
 
 // Counters of the state.
 func (s *State) Counters() Counters {
-	c := Counters{Live: s.count[Accepted], Finished: len(s.jobs) - s.count[Accepted], Totals: s.totals}
-	if j := s.live.first(); j != nil {
+	c := Counters{Live: s.countByState[Accepted], Finished: len(s.jobs) - s.countByState[Accepted], Totals: s.totals}
+	if j := s.liveJobs.first(); j != nil {
 		c.OldestLiveMS = j.AcceptedMS
 	}
 	return c

@@ -146,7 +146,7 @@ func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool)
 		s.transitionOutsideLog().finishJob(j, &next, Failed)
 		lost.Unfinished = append(lost.Unfinished, j.clone())
 	}
-	for j := range s.ended.jobs() {
+	for j := range s.finishedJobs.jobs() {
 		if j.State == Released && (!isStored(ProofArtifact, j.Release.ProofDigest) || s.lacksCircuit(j)) {
 			lost.MissingProof = append(lost.MissingProof, j)
 		}
@@ -155,7 +155,7 @@ func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool)
 		next := *old
 		next.State, next.Release, next.Fetched = Failed, nil, false
 		next.Code, next.Reason = fault.CodeLost, cause+", and the proof is gone"
-		s.replace(old, &next)
+		s.replaceJob(old, &next)
 		s.totals.Released--
 		s.totals.Failed++
 		lost.MissingProof[i] = next.clone()
@@ -169,7 +169,7 @@ func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool)
 
 // hasStoredProof reports whether the proof of any released job of a circuit is still stored.
 func (s *State) hasStoredProof(c Circuit, isStored func(ArtifactKind, Digest) bool) bool {
-	for id := range s.ofCircuit[c.key()].finished { // a search: any order
+	for id := range s.jobsByCircuit[c.key()].finished { // a search: any order
 		if j := s.jobs[id]; j.State == Released && isStored(ProofArtifact, j.Release.ProofDigest) {
 			return true
 		}
@@ -193,7 +193,7 @@ func (s *State) failLostAggregations(cause string) {
 // later index than it was accepted at, so the index may advance by one. That is safe: installing
 // the backup takes an index of its own.
 func (s *State) transitionOutsideLog() *transition {
-	if live := s.live.entries; len(live) > 0 {
+	if live := s.liveJobs.entries; len(live) > 0 {
 		s.applied = max(s.applied, live[len(live)-1].index+1)
 	}
 	return &transition{State: s}

@@ -50,7 +50,7 @@ func (s *State) JobReference(id JobID) (Reference, bool) { return s.jobs[id].ref
 
 // JobReferences is the part of References that names witnesses and proofs.
 func (s *State) JobReferences(visit func(JobID, Reference)) {
-	for j := range s.all.jobs() {
+	for j := range s.allJobs.jobs() {
 		if r, ok := j.reference(); ok {
 			visit(j.ID, r)
 		}
@@ -61,7 +61,7 @@ func (s *State) JobReferences(visit func(JobID, Reference)) {
 func (s *State) SharedReferences(visit func(ArtifactKind, Digest)) {
 	for _, id := range slices.SortedFunc(maps.Keys(s.keys), compareVariants) {
 		for _, k := range s.keys[id] {
-			if !s.isGraceOver(k) || s.inUse[k.Fingerprint] > 0 {
+			if !s.isGraceOver(k) || s.liveCountByFingerprint[k.Fingerprint] > 0 {
 				visit(VerifyingKeyArtifact, k.VerifyingBlob)
 				visit(ProvingKeyArtifact, k.ProvingBlob)
 			}
@@ -77,7 +77,7 @@ func (s *State) SharedReferences(visit func(ArtifactKind, Digest)) {
 // JobArtifacts calls visit for the stored witness of every job and for every released proof. endedMS is
 // when the job ended, or 0 if it is live. An artifact may be visited more than once.
 func (s *State) JobArtifacts(visit func(d Digest, endedMS int64)) {
-	for j := range s.all.jobs() {
+	for j := range s.allJobs.jobs() {
 		if j.HasWitness() {
 			visit(j.WitnessDigest, j.FinishedMS)
 		}
@@ -89,7 +89,7 @@ func (s *State) JobArtifacts(visit func(d Digest, endedMS int64)) {
 
 // LostJobs counts the jobs that have failed because their witness or proof was lost.
 func (s *State) LostJobs() (count int) {
-	for j := range s.ended.jobs() {
+	for j := range s.finishedJobs.jobs() {
 		if j.State == Failed && j.Code == fault.CodeLost {
 			count++
 		}
@@ -99,7 +99,7 @@ func (s *State) LostJobs() (count int) {
 
 // HasWitness reports whether any job in the state has that witness.
 func (s *State) HasWitness(d Digest) bool {
-	for j := range s.all.jobs() {
+	for j := range s.allJobs.jobs() {
 		if j.WitnessDigest == d {
 			return true
 		}

@@ -135,7 +135,7 @@ func (c *DropCircuit) apply(t *transition) *fault.Error {
 	if err := t.checkCircuitIdle(key); err != nil {
 		return err
 	}
-	if err := t.checkNotFrozen(RegisteredFamily); err != nil && !t.ofCircuit[key].isEmpty() {
+	if err := t.checkNotFrozen(RegisteredFamily); err != nil && !t.jobsByCircuit[key].isEmpty() {
 		return err // an incident may have to recheck the proofs
 	}
 	if t.removeCircuits(t.circuits[key]) {
@@ -151,10 +151,10 @@ func (t *transition) removeCircuits(circuits ...*Circuit) bool {
 	keys, count := map[circuitKey]bool{}, 0
 	for _, c := range circuits {
 		keys[c.key()] = true
-		count += len(t.ofCircuit[c.key()].finished)
+		count += len(t.jobsByCircuit[c.key()].finished)
 	}
 	var oldest []*Job
-	for j := range t.ended.jobs() {
+	for j := range t.finishedJobs.jobs() {
 		if len(oldest) == min(count, maxForgotten) {
 			break
 		}
@@ -175,7 +175,7 @@ func (t *transition) removeCircuits(circuits ...*Circuit) bool {
 }
 
 func (s *State) checkCircuitIdle(key circuitKey) *fault.Error {
-	if live := s.ofCircuit[key].live; live > 0 {
+	if live := s.jobsByCircuit[key].live; live > 0 {
 		return fault.New(fault.CodeCircuitInUse, "circuit %s of tenant %s has %d jobs that are waiting or running", key.fingerprint, key.tenant, live)
 	}
 	return nil
@@ -192,7 +192,7 @@ func (t *transition) markCircuitUsed(tenant string, fingerprint Digest) {
 func (t *transition) expireCircuits() {
 	before := len(t.circuits)
 	for key, c := range t.circuits {
-		if c.LastUsedMS+CircuitLifetime.Milliseconds() <= t.nowMS && t.ofCircuit[key].isEmpty() {
+		if c.LastUsedMS+CircuitLifetime.Milliseconds() <= t.nowMS && t.jobsByCircuit[key].isEmpty() {
 			delete(t.circuits, key)
 		}
 	}

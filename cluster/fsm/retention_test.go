@@ -190,11 +190,11 @@ func TestFullClusterEvictsFromTheTenantWithTheMostCircuits(t *testing.T) {
 	l.wantEvicted(t, "beyond the last place", putCircuit("new", 2), key(MaxTenantCircuits))
 	l.wantEvicted(t, "once more", putCircuit("new", 3), key(2*MaxTenantCircuits))
 	for i := 3 * MaxTenantCircuits; i < MaxCircuits; i++ { // Only the tenants 0 to 2 have circuits without jobs, and equally many.
-		l.s.ofCircuit[key(i)] = circuitJobs{live: 1}
+		l.s.jobsByCircuit[key(i)] = circuitJobs{live: 1}
 	}
 	l.wantEvicted(t, "among equals", putCircuit("2", 1), key(2*MaxTenantCircuits+1))
 	for i := range MaxTenantCircuits {
-		l.s.ofCircuit[key(i)] = circuitJobs{live: 1}
+		l.s.jobsByCircuit[key(i)] = circuitJobs{live: 1}
 	}
 	if err := l.do(putCircuit("0", MaxCircuits)).Err; !fault.Is(err, fault.CodeCircuitQuota) {
 		t.Errorf("a tenant whose circuits all have jobs takes from an equal tenant: %v", err)

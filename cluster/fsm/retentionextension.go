@@ -19,7 +19,7 @@ func (s *State) ExtendExpired(isRestored func(JobID) bool) RetentionExtension {
 	e := RetentionExtension{UntilMS: s.nowMS + min(s.config.RetentionMS, maxRetentionExtension.Milliseconds())}
 	endMS := e.UntilMS - s.config.RetentionMS
 	var due []*Job
-	for j := range s.ended.jobs() {
+	for j := range s.finishedJobs.jobs() {
 		if j.State == Released && !s.isPinned(j.ID) && s.expiresSoon(j) && isRestored(j.ID) {
 			due = append(due, j)
 		}
@@ -27,7 +27,7 @@ func (s *State) ExtendExpired(isRestored func(JobID) bool) RetentionExtension {
 	for _, old := range due {
 		next := *old
 		next.FinishedMS = endMS
-		s.replace(old, &next)
+		s.replaceJob(old, &next)
 		e.Jobs = append(e.Jobs, old.ID)
 	}
 	return e

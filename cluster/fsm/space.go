@@ -22,9 +22,9 @@ func (u Space) Total() uint64 { return u.Witnesses + u.Proofs + u.Circuits + u.R
 
 // jobSpace sums the jobs of one tenant.
 type jobSpace struct {
-	Space                  // with the witnesses of live jobs only
-	jobs  int              // that the tenant knows
-	ended map[int64]uint64 // the witnesses of the other jobs, by the minute in which the job ended
+	Space                                    // with the witnesses of live jobs only
+	jobCount                int              // that the tenant knows
+	witnessBytesByEndMinute map[int64]uint64 // the witnesses of the other jobs, by the minute in which the job ended
 }
 
 const minuteMS = int64(time.Minute / time.Millisecond)
@@ -51,7 +51,7 @@ func (p *Statement) StoredBytes() uint64 {
 // countSpace adds a job to the sums of its tenants if sign is 1, and takes it away if sign is -1.
 func (s *State) countSpace(j *Job, sign int) {
 	if j.IsLive() {
-		s.reserved += uint64(sign) * j.ReservedBytes(j.VariantID)
+		s.reservedBytes += uint64(sign) * j.ReservedBytes(j.VariantID)
 	}
 	var known []string
 	for _, sub := range j.Subscriptions {
@@ -65,10 +65,10 @@ func (s *State) countSpace(j *Job, sign int) {
 	}
 	part := func(bytes uint64, among []string) uint64 { return uint64(sign) * (bytes / uint64(len(among))) }
 	for _, tenant := range known {
-		u := s.space[tenant]
+		u := s.spaceByTenant[tenant]
 		if u == nil {
-			u = &jobSpace{ended: map[int64]uint64{}}
-			s.space[tenant] = u
+			u = &jobSpace{witnessBytesByEndMinute: map[int64]uint64{}}
+			s.spaceByTenant[tenant] = u
 		}
 		switch wanted := slices.Contains(wanting, tenant); {
 		case j.IsLive() && wanted:
@@ -78,18 +78,18 @@ func (s *State) countSpace(j *Job, sign int) {
 			u.Proofs += part(j.Release.ProofBytes, wanting)
 		}
 		if minute := j.FinishedMS / minuteMS; !j.IsLive() {
-			if u.ended[minute] += part(j.StoredBytes(), known); u.ended[minute] == 0 {
-				delete(u.ended, minute)
+			if u.witnessBytesByEndMinute[minute] += part(j.StoredBytes(), known); u.witnessBytesByEndMinute[minute] == 0 {
+				delete(u.witnessBytesByEndMinute, minute)
 			}
 		}
-		if u.jobs += sign; u.jobs == 0 {
-			delete(s.space, tenant)
+		if u.jobCount += sign; u.jobCount == 0 {
+			delete(s.spaceByTenant, tenant)
 		}
 	}
 }
 
 func (u *jobSpace) equal(other *jobSpace) bool {
-	return u.Space == other.Space && u.jobs == other.jobs && maps.Equal(u.ended, other.ended)
+	return u.Space == other.Space && u.jobCount == other.jobCount && maps.Equal(u.witnessBytesByEndMinute, other.witnessBytesByEndMinute)
 }
 
 // countUnsubmittedNodes adds the nodes that a live aggregation has not submitted yet, or takes them away if sign is -1.
@@ -106,7 +106,7 @@ func (s *State) countUnsubmittedNodes(a *Aggregation, sign int) {
 
 // ReservedBytes is the disk space for the proofs of all live jobs, and of the nodes that live aggregations will submit.
 func (s *State) ReservedBytes() uint64 {
-	bytes := s.reserved
+	bytes := s.reservedBytes
 	for _, nodes := range s.unsubmittedNodes { // a sum: any order
 		bytes += uint64(nodes) * NodeProofBytes
 	}
@@ -181,7 +181,7 @@ func (c *DeleteJobs) apply(t *transition) *fault.Error {
 			t.discardJob(j, c.Tenant)
 			continue
 		}
-		t.replace(j, &next)
+		t.replaceJob(j, &next)
 		t.emit(Event{Kind: JobChanged, Job: id, State: j.State})
 	}
 	return nil
@@ -211,7 +211,7 @@ func (s *State) checkDeletable(tenant string, id JobID) *fault.Error {
 
 // FetchedJobs lists up to MaxDeleted jobs whose proofs the tenant has fetched, and which it may delete.
 func (s *State) FetchedJobs(tenant string) (list []JobID) {
-	for j := range s.ended.jobs() {
+	for j := range s.finishedJobs.jobs() {
 		if j.Fetched && s.checkDeletable(tenant, j.ID) == nil {
 			if list = append(list, j.ID); len(list) == MaxDeleted {
 				break

@@ -52,7 +52,7 @@ type State struct {
 	clusterSettings []Setting  // sorted by key; replaced, never modified
 	overrides       []Override // likewise
 
-	index
+	jobIndex
 }
 
 // New is the state of a cluster whose log is empty.
@@ -75,7 +75,7 @@ func New(cluster string) *State {
 		quarantine: map[quarantineKey]*Quarantine{},
 		incidents:  map[string]*Incident{},
 		circuits:   map[circuitKey]*Circuit{},
-		index:      newIndex(),
+		jobIndex:   newJobIndex(),
 
 		aggregations:     map[AggregationID]*Aggregation{},
 		histories:        map[historyKey]*History{},

@@ -115,7 +115,7 @@ func (c *SubmitJob) apply(t *transition) *fault.Error {
 
 // findJob returns the job that has the command's spec, or nil.
 func (c *SubmitJob) findJob(t *transition, id JobID) (*Job, *fault.Error) {
-	if known, ok := t.byKey[subscriptionKey{c.Tenant, c.IdempotencyKey}]; ok && known != id {
+	if known, ok := t.bySubscription[subscriptionKey{c.Tenant, c.IdempotencyKey}]; ok && known != id {
 		return nil, fault.New(fault.CodeIdemKey, "idempotency key %q of tenant %s is already used for job %s", c.IdempotencyKey, c.Tenant, known)
 	}
 	old := t.jobs[id]
@@ -161,7 +161,7 @@ func (c *SubmitJob) subscribeToJob(t *transition, id JobID, old *Job, families [
 		t.countSubmission(&j, old, c.Tenant)
 	}
 	j.subscribe(Subscription{Tenant: c.Tenant, Key: c.IdempotencyKey, SinceMS: t.nowMS, Urgency: c.Urgency})
-	t.replace(old, &j)
+	t.replaceJob(old, &j)
 	t.emit(Event{Kind: JobChanged, Job: id, State: j.State})
 	return &j
 }
@@ -196,12 +196,12 @@ func (c *SubmitJob) admit(t *transition, id JobID, old *Job) *fault.Error {
 		return err
 	}
 	becomesLive := old == nil || !old.IsLive() && old.State != Released
-	if becomesLive && t.count[Accepted] >= int(t.config.LiveJobsMax) {
-		return fault.New(fault.CodeQueueFull, "%d jobs are already waiting or running", t.count[Accepted])
+	if becomesLive && t.countByState[Accepted] >= int(t.config.LiveJobsMax) {
+		return fault.New(fault.CodeQueueFull, "%d jobs are already waiting or running", t.countByState[Accepted])
 	}
 	countsAgainstQuota := becomesLive || old.IsLive() && !old.IsWantedBy(c.Tenant)
-	if countsAgainstQuota && t.tenants[c.Tenant] >= int(t.JobsLimit(c.Tenant)) {
-		return fault.New(fault.CodeTenantQuota, "%d jobs of tenant %s are already waiting or running", t.tenants[c.Tenant], c.Tenant)
+	if countsAgainstQuota && t.liveCountByTenant[c.Tenant] >= int(t.JobsLimit(c.Tenant)) {
+		return fault.New(fault.CodeTenantQuota, "%d jobs of tenant %s are already waiting or running", t.liveCountByTenant[c.Tenant], c.Tenant)
 	}
 	return c.checkSubscriptions(old)
 }

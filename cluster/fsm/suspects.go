@@ -49,7 +49,7 @@ func (c *SuspectWorkers) apply(t *transition) *fault.Error {
 	}
 	next := *j
 	next.Suspects = c.Suspects.clone()
-	t.replace(j, &next)
+	t.replaceJob(j, &next)
 	t.emit(Event{Kind: JobChanged, Job: j.ID, State: j.State})
 	return nil
 }

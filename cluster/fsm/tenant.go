@@ -96,7 +96,7 @@ func (s *State) JobsLimit(tenant string) uint32 {
 }
 
 // LiveJobsOf counts the live jobs that a tenant wants.
-func (s *State) LiveJobsOf(tenant string) int { return s.tenants[tenant] }
+func (s *State) LiveJobsOf(tenant string) int { return s.liveCountByTenant[tenant] }
 
 // TenantNames lists every tenant that has a user, settings, jobs or circuits, sorted.
 func (s *State) TenantNames() (names []string) {
@@ -106,7 +106,7 @@ func (s *State) TenantNames() (names []string) {
 	for name := range s.settings {
 		names = append(names, name)
 	}
-	for name := range s.space {
+	for name := range s.spaceByTenant {
 		names = append(names, name)
 	}
 	for key := range s.circuits {
@@ -118,7 +118,7 @@ func (s *State) TenantNames() (names []string) {
 
 // IsSoleTenant reports whether no other tenant has a user or a job.
 func (s *State) IsSoleTenant(tenant string) bool {
-	if len(s.space) > 1 || len(s.space) == 1 && s.space[tenant] == nil {
+	if len(s.spaceByTenant) > 1 || len(s.spaceByTenant) == 1 && s.spaceByTenant[tenant] == nil {
 		return false
 	}
 	for _, m := range s.members { // any order
@@ -221,17 +221,17 @@ func (*CancelTenantJobs) kind() kind { return kindCancelTenantJobs }
 func (c *CancelTenantJobs) serialize(w *wire.Coder) { w.Text(&c.Tenant, maxNameBytes, "tenant") }
 
 func (c *CancelTenantJobs) apply(t *transition) *fault.Error {
-	before := t.tenants[c.Tenant]
+	before := t.liveCountByTenant[c.Tenant]
 	for _, listed := range t.LiveAggregations() {
 		if a := t.aggregations[listed.ID]; listed.Tenant == c.Tenant && a != nil && a.IsLive() {
 			t.endAggregation(*a, Cancelled)
 		}
 	}
 	for _, listed := range t.liveRecords() {
-		if j := t.jobs[listed.ID]; j != nil && j.IsLive() && j.IsWantedBy(c.Tenant) && before-t.tenants[c.Tenant] < maxForgotten {
+		if j := t.jobs[listed.ID]; j != nil && j.IsLive() && j.IsWantedBy(c.Tenant) && before-t.liveCountByTenant[c.Tenant] < maxForgotten {
 			t.withdrawSubscriptions(j, WithdrawnByCancel, "", func(s Subscription) bool { return s.Tenant == c.Tenant })
 		}
 	}
-	t.result.Count, t.result.Partial = before-t.tenants[c.Tenant], t.tenants[c.Tenant] > 0
+	t.result.Count, t.result.Partial = before-t.liveCountByTenant[c.Tenant], t.liveCountByTenant[c.Tenant] > 0
 	return nil
 }

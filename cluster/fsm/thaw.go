@@ -44,9 +44,9 @@ func (f *Frozen) toState() (*State, error) {
 		if s.jobs[j.ID] != nil {
 			return nil, fmt.Errorf("job %s is listed twice", j.ID)
 		}
-		s.replace(nil, j)
+		s.replaceJob(nil, j)
 	}
-	slices.SortFunc(s.ended.entries, compareEntries)
+	slices.SortFunc(s.finishedJobs.entries, compareEntries)
 	for _, a := range f.aggregations {
 		if s.aggregations[a.ID] != nil || len(a.Jobs) != len(a.Nodes) {
 			return nil, fmt.Errorf("aggregation %s is listed twice, or does not have one job for each node", a.ID)

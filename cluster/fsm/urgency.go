@@ -142,6 +142,6 @@ func (r rewinding) jobDeadlines() {
 				next.Subscriptions[i].DeadlineMS = r.deadline(s.DeadlineMS)
 			}
 		}
-		r.replace(j, &next)
+		r.replaceJob(j, &next)
 	}
 }

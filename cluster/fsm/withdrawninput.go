@@ -35,7 +35,7 @@ func (s *State) checkInputsNotWithdrawn(l *AggregationLayout) *fault.Error {
 // only the jobs and the aggregations that have not expired.
 func (s *State) jobsCoveringWitness(match func(Digest) bool) map[JobID]Digest {
 	found := map[JobID]Digest{}
-	for j := range s.all.jobs() {
+	for j := range s.allJobs.jobs() {
 		if j.HasWitness() && match(j.WitnessDigest) {
 			found[j.ID] = j.WitnessDigest
 		}

@@ -53,7 +53,7 @@ func (l *life) find(ctx context.Context, key string) (answer, error) {
 		return answer{}, err
 	}
 	var a answer
-	l.machine.View(func(s *fsm.State) { a.result.Job, _ = s.ByKey(tenant, key) })
+	l.machine.View(func(s *fsm.State) { a.result.Job, _ = s.JobByIdempotencyKey(tenant, key) })
 	return a, nil
 }
 

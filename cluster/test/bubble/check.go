@@ -217,7 +217,7 @@ func (c *Cluster) checkStates() error {
 				if a.key == "" {
 					continue
 				}
-				if j, ok := s.ByKey(tenant, a.key); !ok || j.ID != a.job {
+				if j, ok := s.JobByIdempotencyKey(tenant, a.key); !ok || j.ID != a.job {
 					errs = append(errs, fmt.Errorf("%s does not have the job that was acknowledged under %s", v.name, a.key))
 				}
 			}

@@ -31,7 +31,7 @@ func (w *world) stuck() (n int) {
 		if !q.neverGivesUp {
 			continue
 		}
-		if j, ok := v.state.ByKey(q.tenant, q.key); ok && !j.IsLive() && j.State != fsm.Released {
+		if j, ok := v.state.JobByIdempotencyKey(q.tenant, q.key); ok && !j.IsLive() && j.State != fsm.Released {
 			n++
 			w.violate("job %x was asked for after the faults, and is %s: %s", j.ID[:4], j.State, j.Reason)
 		}
@@ -58,7 +58,7 @@ func (w *world) checkAll() (lost int) {
 	}
 	for _, a := range w.oracle.acks {
 		for _, v := range w.voters {
-			if j, ok := v.state.ByKey(a.tenant, a.key); (!ok || j.ID != a.job) && !w.oracle.forgotten[a.job] {
+			if j, ok := v.state.JobByIdempotencyKey(a.tenant, a.key); (!ok || j.ID != a.job) && !w.oracle.forgotten[a.job] {
 				lost++
 				w.violate("lost: %s does not know job %x, accepted for %s under %s", v.name, a.job[:4], a.tenant, a.key)
 				break

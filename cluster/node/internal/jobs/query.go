@@ -102,7 +102,7 @@ func (js *Service) find(ctx context.Context, id []byte, key, tenant string) (*fs
 		if len(id) > 0 {
 			job, _ = s.Job(fsm.JobID(id))
 		} else {
-			job, _ = s.ByKey(tenant, key)
+			job, _ = s.JobByIdempotencyKey(tenant, key)
 		}
 	})
 	switch {

@@ -95,7 +95,7 @@ func (js *Service) shed(ctx context.Context, req *rppv1.SubmitRequest, family st
 		return nil // without a key, only the job ID can identify a retry
 	}
 	known := false
-	js.Machine.View(func(s *fsm.State) { _, known = s.ByKey(req.Tenant, req.IdempotencyKey) })
+	js.Machine.View(func(s *fsm.State) { _, known = s.JobByIdempotencyKey(req.Tenant, req.IdempotencyKey) })
 	if known {
 		return nil
 	}

@@ -6,8 +6,8 @@ import (
 )
 
 // Entries that no longer hold do not pile up behind one that does.
-func TestTimelinesStayShort(t *testing.T) {
-	const jobs = 3 * compactAbove
+func TestJobListsStayShort(t *testing.T) {
+	const jobs = 3 * compactionThreshold
 	l := newLab()
 	conf := l.s.Configuration()
 	conf.JobsPerTenantMax = maxLiveJobs
@@ -19,14 +19,14 @@ func TestTimelinesStayShort(t *testing.T) {
 		for i := 1; i < jobs; i++ {
 			l.must(t, cancel("a", fmt.Sprint(i)))
 		}
-		if got := len(l.s.live.entries); got > 1+compactAbove+1 {
+		if got := len(l.s.liveJobs.entries); got > 1+compactionThreshold+1 {
 			t.Errorf("round %d: %d entries for one live job", round, got)
 		}
 		for i := jobs - 1; i > 0; i-- { // job 1 is the last, so its dead entry is the first
 			l.must(t, submit(i, "a", fmt.Sprint(i)))
 		}
-		for name, line := range map[string]*timeline{"all": &l.s.all, "live": &l.s.live, "ended": &l.s.ended} {
-			if got := len(line.entries); got > 2*jobs+compactAbove {
+		for name, line := range map[string]*jobList{"all": &l.s.allJobs, "live": &l.s.liveJobs, "ended": &l.s.finishedJobs} {
+			if got := len(line.entries); got > 2*jobs+compactionThreshold {
 				t.Errorf("round %d: %s has %d entries", round, name, got)
 			}
 		}
