@@ -59,7 +59,7 @@ func newSample(t testing.TB, released bool, blobs [][]byte, lost ...[]byte) *sam
 		}
 	}
 	var snapshot, file bytes.Buffer
-	_, err := s.Freeze().WriteTo(&snapshot)
+	_, err := s.Snapshot().WriteTo(&snapshot)
 	must(t, err)
 	out := &sample{blobs: map[fsm.Digest][]byte{}, starts: map[fsm.Digest]int{}}
 	for _, blob := range blobs {

@@ -68,7 +68,7 @@ func TestRefusedBackupYieldsNoFile(t *testing.T) {
 
 func TestUnknownContentsAreRefused(t *testing.T) {
 	var snapshot bytes.Buffer
-	_, err := fsm.New("test").Freeze().WriteTo(&snapshot)
+	_, err := fsm.New("test").Snapshot().WriteTo(&snapshot)
 	must(t, err)
 	state := wrap(t, snapshot.Bytes())
 	state.Announce(raft.AllFiles + 1)
@@ -103,7 +103,7 @@ func newSampleOfProofs(t *testing.T, proofs [][]byte) *sample {
 		}
 	}
 	var snapshot, file bytes.Buffer
-	_, err := s.Freeze().WriteTo(&snapshot)
+	_, err := s.Snapshot().WriteTo(&snapshot)
 	must(t, err)
 	d := &Draft{state: wrap(t, snapshot.Bytes())}
 	d.plan(s, raft.AllFiles)

@@ -87,7 +87,7 @@ func (v *VoterState) Files() map[fsm.Digest]bool {
 
 func (v *VoterState) draft(voter string, allProofs bool) (*Draft, error) {
 	var snapshot bytes.Buffer
-	if _, err := v.Freeze().WriteTo(&snapshot); err != nil {
+	if _, err := v.Snapshot().WriteTo(&snapshot); err != nil {
 		return nil, err
 	}
 	return staleDraft(voter, raft.NewBackup(v.end, snapshot.Bytes()), v.State, allProofs), nil

@@ -240,7 +240,7 @@ func (r *Recovery) fillStores(l datadir.Dir, from survivors, out *Recovered) err
 		address := cmp.Or(r.Config.Listen.AdvertiseAPI, r.Config.Listen.API)
 		err = raft.Plant(raft.Seed{
 			Stable: log, Snapshots: log, Server: raft.Server{ID: id.String(), Address: address, Voter: true},
-			Index: state.AppliedIndex(), Term: r.Backup.Term, State: state.Freeze(),
+			Index: state.AppliedIndex(), Term: r.Backup.Term, State: state.Snapshot(),
 		})
 	}
 	return errors.Join(err, db.Close())

@@ -42,7 +42,7 @@ func TestRecoverKeepsCircuits(t *testing.T) {
 		}
 	}
 	var state bytes.Buffer
-	if _, err := s.Freeze().WriteTo(&state); err != nil {
+	if _, err := s.Snapshot().WriteTo(&state); err != nil {
 		t.Fatal(err)
 	}
 	old, err := os.ReadFile("testdata/recover/cluster.backup")

@@ -68,14 +68,14 @@ func BenchmarkApplyRelease(b *testing.B) {
 func BenchmarkFreeze100kJobs(b *testing.B) {
 	l := crowd(b, 100_000)
 	for b.Loop() {
-		l.s.Freeze()
+		l.s.Snapshot()
 	}
 }
 
 func BenchmarkWriteSnapshot100kJobs(b *testing.B) {
 	l := crowd(b, 100_000)
 	for b.Loop() {
-		n, err := l.s.Freeze().WriteTo(io.Discard)
+		n, err := l.s.Snapshot().WriteTo(io.Discard)
 		if err != nil {
 			b.Fatal(err)
 		}

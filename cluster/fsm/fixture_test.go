@@ -79,7 +79,7 @@ func (l *lab) do(c Command) Result {
 // body is the digest of a state without index and clock, which even a refused command
 // changes.
 func body(s *State) Digest {
-	f := s.Freeze()
+	f := s.Snapshot()
 	f.applied, f.nowMS, f.jump = 0, 0, clockJump{}
 	return f.Digest()
 }

@@ -198,7 +198,7 @@ func (c *LiftIncident) apply(t *transition) *fault.Error {
 
 // Incidents lists all that are remembered, by name.
 func (s *State) Incidents() []*Incident {
-	return sorted(s.incidents, (*Incident).clone, compareIncidents)
+	return sortedCopies(s.incidents, (*Incident).clone, compareIncidents)
 }
 
 // Incident is the one of that name.

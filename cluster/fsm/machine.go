@@ -130,7 +130,7 @@ func (m *Machine) Snapshot() (io.WriterTo, error) {
 	if m.fatal != nil {
 		return nil, m.fatal
 	}
-	return m.state.Freeze(), nil
+	return m.state.Snapshot(), nil
 }
 
 // Restore replaces the state by a snapshot of the same cluster. If it fails, the state

@@ -24,7 +24,7 @@ func wantSettings(t *testing.T, when string, s *State, want ...Setting) {
 func reread(t *testing.T, s *State) *State {
 	t.Helper()
 	var b bytes.Buffer
-	s.Freeze().WriteTo(&b)
+	s.Snapshot().WriteTo(&b)
 	read, err := ReadSnapshot(&b)
 	if err != nil {
 		t.Fatal(err)

@@ -172,7 +172,7 @@ func TestRandomLogs(t *testing.T) {
 		var tail int
 		for k := range count {
 			if k == cut {
-				if _, err := l.s.Freeze().WriteTo(&snapshot); err != nil {
+				if _, err := l.s.Snapshot().WriteTo(&snapshot); err != nil {
 					t.Fatal(err)
 				}
 				tail = len(l.log)

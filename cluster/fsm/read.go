@@ -27,7 +27,7 @@ func (s *State) Voters() []NodeID { return slices.Clone(s.voters) }
 
 // Digest is that of the state. It costs as much as writing a snapshot: take
 // Machine.Snapshot's, outside of View, if the state may be large.
-func (s *State) Digest() Digest { return s.Freeze().Digest() }
+func (s *State) Digest() Digest { return s.Snapshot().Digest() }
 
 // Job is the job of that name.
 func (s *State) Job(id JobID) (*Job, bool) {
@@ -179,7 +179,7 @@ func (s *State) Counters() Counters {
 
 // Families lists the families that have keys or are frozen, by name.
 func (s *State) Families() []Family {
-	return sorted(s.families, func(f *Family) Family { return *f }, func(a, b Family) int { return cmp.Compare(a.Name, b.Name) })
+	return sortedCopies(s.families, func(f *Family) Family { return *f }, func(a, b Family) int { return cmp.Compare(a.Name, b.Name) })
 }
 
 // Keys lists the keys of all epochs that are kept, by variant and epoch.
@@ -212,12 +212,12 @@ func (s *State) Validator(id ValidatorID) (*Validator, bool) {
 
 // Validators lists all, by name.
 func (s *State) Validators() []*Validator {
-	return sorted(s.validators, (*Validator).clone, func(a, b *Validator) int { return slices.Compare(a.ID[:], b.ID[:]) })
+	return sortedCopies(s.validators, (*Validator).clone, func(a, b *Validator) int { return slices.Compare(a.ID[:], b.ID[:]) })
 }
 
 // Tokens lists those that may be spent and those that were, by name.
 func (s *State) Tokens() []Token {
-	return sorted(s.tokens, func(k *Token) Token { return *k }, func(a, b Token) int { return cmp.Compare(a.ID, b.ID) })
+	return sortedCopies(s.tokens, func(k *Token) Token { return *k }, func(a, b Token) int { return cmp.Compare(a.ID, b.ID) })
 }
 
 // Member is the member of that name.
@@ -239,7 +239,7 @@ func (s *State) APIAddress(id NodeID) string {
 
 // Members lists all, by their own names.
 func (s *State) Members() []*Member {
-	return sorted(s.members, (*Member).clone, func(a, b *Member) int { return cmp.Compare(a.Name, b.Name) })
+	return sortedCopies(s.members, (*Member).clone, func(a, b *Member) int { return cmp.Compare(a.Name, b.Name) })
 }
 
 // IsRevoked says whether a node was removed.
@@ -247,12 +247,12 @@ func (s *State) IsRevoked(id NodeID) bool { return s.revoked[id] != nil }
 
 // Revocations lists the removed nodes.
 func (s *State) Revocations() []Revocation {
-	return sorted(s.revoked, func(r *Revocation) Revocation { return *r }, func(a, b Revocation) int { return compareNodes(a.ID, b.ID) })
+	return sortedCopies(s.revoked, func(r *Revocation) Revocation { return *r }, func(a, b Revocation) int { return compareNodes(a.ID, b.ID) })
 }
 
 // Quarantine lists what is quarantined, by kind, tenant and subject.
 func (s *State) Quarantine() []Quarantine {
-	return sorted(s.quarantine, func(q *Quarantine) Quarantine { return *q }, func(a, b Quarantine) int { return compareQuarantine(&a, &b) })
+	return sortedCopies(s.quarantine, func(q *Quarantine) Quarantine { return *q }, func(a, b Quarantine) int { return compareQuarantine(&a, &b) })
 }
 
 // SpecQuarantined says whether a tenant's spec is quarantined.
@@ -273,8 +273,8 @@ func (s *State) Keyring() GossipKeyring {
 	return k
 }
 
-// sorted copies a map's values in order.
-func sorted[K comparable, V, T any](m map[K]V, copy func(V) T, compare func(a, b T) int) []T {
+// sortedCopies copies a map's values in order.
+func sortedCopies[K comparable, V, T any](m map[K]V, copy func(V) T, compare func(a, b T) int) []T {
 	list := make([]T, 0, len(m))
 	for _, v := range m {
 		list = append(list, copy(v))

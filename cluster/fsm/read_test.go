@@ -49,7 +49,7 @@ func TestListsAreInOrder(t *testing.T) {
 		t.Error("finds a validator that is not")
 	}
 	again, err := ReadSnapshot(bytesOf(t, s))
-	if err != nil || again.Digest() != s.Digest() || s.Freeze().AppliedIndex() != l.index {
+	if err != nil || again.Digest() != s.Digest() || s.Snapshot().AppliedIndex() != l.index {
 		t.Error(err)
 	}
 }

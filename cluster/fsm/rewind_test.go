@@ -62,11 +62,11 @@ func TestRewind(t *testing.T) {
 	if _, later := l.s.Job(job(10)); later || !future {
 		t.Errorf("after the retention, the job dated in the future is kept: %v; the job that ended after it: %v", future, later)
 	}
-	frozen := l.s.Freeze()
-	if _, err := frozen.WriteTo(io.Discard); err != nil { // it sorts the records
+	snapshot := l.s.Snapshot()
+	if _, err := snapshot.WriteTo(io.Discard); err != nil { // it sorts the records
 		t.Fatal(err)
 	}
-	if s, err := frozen.toState(); err != nil || s.peakMS != present-minute+2*day {
+	if s, err := snapshot.toState(); err != nil || s.peakMS != present-minute+2*day {
 		t.Errorf("the snapshot does not keep the peak: %v", err)
 	}
 }

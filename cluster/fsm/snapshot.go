@@ -18,34 +18,34 @@ var ErrSnapshot = errors.New("invalid snapshot")
 
 const snapshotMagic = "RPPSTATE"
 
-// Frozen is a state at one index. It shares its records with the state, which replaces
+// Snapshot is a state at one index. It shares its records with the state, which replaces
 // records and never writes to them.
-type Frozen struct {
-	cluster           string
-	applied           uint64
-	nowMS             int64
-	jump              clockJump
-	peakMS            int64
-	version           uint32 // of the log, and so of the snapshot
-	config            Configuration
-	voters            []NodeID
-	totals            Totals
-	keyring           GossipKeyring
-	control           DualControl
-	recovery          recoveryInfo
-	minCircuitVersion uint32
-	jobs              []*Job
-	families          []*Family
-	keys              []*Key
-	validators        []*Validator
-	tokens            []*Token
-	members           []*Member
-	revoked           []*Revocation
-	quarantine        []*Quarantine
-	incidents         []*Incident
-	witnesses         []*Quarantine // quarantined
-	circuits          []*Circuit
-	policy            circuitPolicy
+type Snapshot struct {
+	cluster              string
+	applied              uint64
+	nowMS                int64
+	jump                 clockJump
+	peakMS               int64
+	version              uint32 // of the log, and so of the snapshot
+	config               Configuration
+	voters               []NodeID
+	totals               Totals
+	keyring              GossipKeyring
+	control              DualControl
+	recovery             recoveryInfo
+	minCircuitVersion    uint32
+	jobs                 []*Job
+	families             []*Family
+	keys                 []*Key
+	validators           []*Validator
+	tokens               []*Token
+	members              []*Member
+	revoked              []*Revocation
+	quarantine           []*Quarantine
+	incidents            []*Incident
+	quarantinedWitnesses []*Quarantine // quarantined
+	circuits             []*Circuit
+	policy               circuitPolicy
 
 	aggregations []*Aggregation
 	histories    []*History
@@ -61,28 +61,28 @@ type Frozen struct {
 	clusterSettings []Setting
 	overrides       []Override
 
-	once sync.Once // sorts
+	sortOnce sync.Once // sorts
 }
 
-// Freeze is the state as it is now: a copy of pointers.
-func (s *State) Freeze() *Frozen {
-	f := &Frozen{
+// Snapshot is the state as it is now: a copy of pointers.
+func (s *State) Snapshot() *Snapshot {
+	snap := &Snapshot{
 		cluster: s.cluster, applied: s.applied, nowMS: s.nowMS, jump: s.jump, peakMS: s.peakMS, version: s.LogVersion(), config: s.config,
 		voters: s.voters, totals: s.totals, keyring: s.keyring, control: s.control, recovery: s.recovery, minCircuitVersion: s.minCircuitVersion,
-		jobs:       values(s.jobs),
-		families:   values(s.families),
-		validators: values(s.validators),
-		tokens:     values(s.tokens),
-		members:    values(s.members),
-		revoked:    values(s.revoked),
-		incidents:  values(s.incidents),
-		circuits:   values(s.circuits),
+		jobs:       mapValues(s.jobs),
+		families:   mapValues(s.families),
+		validators: mapValues(s.validators),
+		tokens:     mapValues(s.tokens),
+		members:    mapValues(s.members),
+		revoked:    mapValues(s.revoked),
+		incidents:  mapValues(s.incidents),
+		circuits:   mapValues(s.circuits),
 		policy:     s.policy,
 
-		aggregations: values(s.aggregations),
-		histories:    values(s.histories),
+		aggregations: mapValues(s.aggregations),
+		histories:    mapValues(s.histories),
 
-		settings: values(s.settings), usage: values(s.usage), usageBatch: s.usageBatch,
+		settings: mapValues(s.settings), usage: mapValues(s.usage), usageBatch: s.usageBatch,
 
 		issuer:   s.issuer,
 		outcomes: slices.Clone(s.outcomes),
@@ -93,48 +93,48 @@ func (s *State) Freeze() *Frozen {
 	}
 	for _, q := range s.quarantine {
 		if q.Kind == QuarantinedWitness {
-			f.witnesses = append(f.witnesses, q)
+			snap.quarantinedWitnesses = append(snap.quarantinedWitnesses, q)
 		} else {
-			f.quarantine = append(f.quarantine, q)
+			snap.quarantine = append(snap.quarantine, q)
 		}
 	}
 	for _, list := range s.keys {
-		f.keys = append(f.keys, list...)
+		snap.keys = append(snap.keys, list...)
 	}
-	return f
+	return snap
 }
 
-func values[K comparable, V any](m map[K]V) []V {
+func mapValues[K comparable, V any](m map[K]V) []V {
 	return slices.AppendSeq(make([]V, 0, len(m)), maps.Values(m))
 }
 
 // sort gives the one order, in which records are written.
-func (f *Frozen) sort() {
-	slices.SortFunc(f.jobs, compareJobs)
-	slices.SortFunc(f.families, compareFamilies)
-	slices.SortFunc(f.keys, compareKeys)
-	slices.SortFunc(f.validators, compareValidators)
-	slices.SortFunc(f.tokens, compareTokens)
-	slices.SortFunc(f.members, compareMembers)
-	slices.SortFunc(f.revoked, compareRevoked)
-	slices.SortFunc(f.quarantine, compareQuarantine)
-	slices.SortFunc(f.incidents, compareIncidents)
-	slices.SortFunc(f.witnesses, compareQuarantine)
-	slices.SortFunc(f.circuits, compareCircuits)
-	slices.SortFunc(f.aggregations, compareAggregations)
-	slices.SortFunc(f.histories, compareHistories)
-	slices.SortFunc(f.settings, compareTenants)
-	slices.SortFunc(f.usage, compareUsage)
+func (snap *Snapshot) sort() {
+	slices.SortFunc(snap.jobs, compareJobs)
+	slices.SortFunc(snap.families, compareFamilies)
+	slices.SortFunc(snap.keys, compareKeys)
+	slices.SortFunc(snap.validators, compareValidators)
+	slices.SortFunc(snap.tokens, compareTokens)
+	slices.SortFunc(snap.members, compareMembers)
+	slices.SortFunc(snap.revoked, compareRevoked)
+	slices.SortFunc(snap.quarantine, compareQuarantine)
+	slices.SortFunc(snap.incidents, compareIncidents)
+	slices.SortFunc(snap.quarantinedWitnesses, compareQuarantine)
+	slices.SortFunc(snap.circuits, compareCircuits)
+	slices.SortFunc(snap.aggregations, compareAggregations)
+	slices.SortFunc(snap.histories, compareHistories)
+	slices.SortFunc(snap.settings, compareTenants)
+	slices.SortFunc(snap.usage, compareUsage)
 }
 
 // isSorted says that records stand in that order, each once.
-func (f *Frozen) isSorted() bool {
-	return isStrictlyAscending(f.jobs, compareJobs) && isStrictlyAscending(f.families, compareFamilies) && isStrictlyAscending(f.keys, compareKeys) &&
-		isStrictlyAscending(f.validators, compareValidators) && isStrictlyAscending(f.tokens, compareTokens) && isStrictlyAscending(f.members, compareMembers) &&
-		isStrictlyAscending(f.revoked, compareRevoked) && isStrictlyAscending(f.quarantine, compareQuarantine) &&
-		isStrictlyAscending(f.incidents, compareIncidents) && isStrictlyAscending(f.witnesses, compareQuarantine) && isStrictlyAscending(f.circuits, compareCircuits) &&
-		isStrictlyAscending(f.aggregations, compareAggregations) && isStrictlyAscending(f.histories, compareHistories) &&
-		isStrictlyAscending(f.settings, compareTenants) && isStrictlyAscending(f.usage, compareUsage)
+func (snap *Snapshot) isSorted() bool {
+	return isStrictlyAscending(snap.jobs, compareJobs) && isStrictlyAscending(snap.families, compareFamilies) && isStrictlyAscending(snap.keys, compareKeys) &&
+		isStrictlyAscending(snap.validators, compareValidators) && isStrictlyAscending(snap.tokens, compareTokens) && isStrictlyAscending(snap.members, compareMembers) &&
+		isStrictlyAscending(snap.revoked, compareRevoked) && isStrictlyAscending(snap.quarantine, compareQuarantine) &&
+		isStrictlyAscending(snap.incidents, compareIncidents) && isStrictlyAscending(snap.quarantinedWitnesses, compareQuarantine) && isStrictlyAscending(snap.circuits, compareCircuits) &&
+		isStrictlyAscending(snap.aggregations, compareAggregations) && isStrictlyAscending(snap.histories, compareHistories) &&
+		isStrictlyAscending(snap.settings, compareTenants) && isStrictlyAscending(snap.usage, compareUsage)
 }
 
 func compareJobs(a, b *Job) int             { return cmp.Compare(a.AcceptIndex, b.AcceptIndex) }
@@ -154,25 +154,25 @@ func isStrictlyAscending[T any](list []T, compare func(a, b T) int) bool {
 }
 
 // AppliedIndex is the index that the state was frozen at.
-func (f *Frozen) AppliedIndex() uint64 { return f.applied }
+func (snap *Snapshot) AppliedIndex() uint64 { return snap.applied }
 
 // WriteTo writes the snapshot's only encoding, which ends with the state's digest.
-func (f *Frozen) WriteTo(w io.Writer) (int64, error) {
-	n, _, err := f.write(w)
+func (snap *Snapshot) WriteTo(w io.Writer) (int64, error) {
+	n, _, err := snap.write(w)
 	return n, err
 }
 
 // Digest is that of the state: equal on all nodes that have applied the same log up to
 // the same index. It costs as much as writing the snapshot.
-func (f *Frozen) Digest() Digest {
-	_, d, _ := f.write(io.Discard) // which never fails
+func (snap *Snapshot) Digest() Digest {
+	_, d, _ := snap.write(io.Discard) // which never fails
 	return d
 }
 
-func (f *Frozen) write(w io.Writer) (int64, Digest, error) {
-	f.once.Do(f.sort)
+func (snap *Snapshot) write(w io.Writer) (int64, Digest, error) {
+	snap.sortOnce.Do(snap.sort)
 	c := wire.NewStreamWriter(w)
-	f.serialize(c)
+	snap.serialize(c)
 	d := c.Seal()
 	return c.Count(), d, c.Err()
 }
@@ -181,136 +181,136 @@ func (f *Frozen) write(w io.Writer) (int64, Digest, error) {
 func ReadSnapshot(r io.Reader) (*State, error) { return readSnapshot(r, maxSnapshotBytes) }
 
 func readSnapshot(r io.Reader, limit int64) (*State, error) {
-	f := &Frozen{}
+	snap := &Snapshot{}
 	c := wire.NewStreamReader(r, limit)
-	f.serialize(c)
+	snap.serialize(c)
 	c.Seal()
 	if err := c.Err(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrSnapshot, err)
 	}
-	s, err := f.toState()
+	s, err := snap.toState()
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrSnapshot, err)
 	}
 	return s, nil
 }
 
-func (f *Frozen) serialize(c *wire.Coder) {
+func (snap *Snapshot) serialize(c *wire.Coder) {
 	magic := []byte(snapshotMagic)
 	c.Fixed(magic, "magic")
-	c.U32(&f.version, "version")
-	if string(magic) != snapshotMagic || f.version < 1 || f.version > CommandVersion {
-		c.Fail("magic, version", fmt.Sprintf("%q version %d, but this program reads versions 1 to %d", magic, f.version, CommandVersion))
+	c.U32(&snap.version, "version")
+	if string(magic) != snapshotMagic || snap.version < 1 || snap.version > CommandVersion {
+		c.Fail("magic, version", fmt.Sprintf("%q version %d, but this program reads versions 1 to %d", magic, snap.version, CommandVersion))
 	}
-	c.Text(&f.cluster, maxNameBytes, "cluster")
-	c.U64(&f.applied, "applied index")
-	c.Millis(&f.nowMS, "now")
-	if f.version >= 2 {
-		c.Millis(&f.jump.toMS, "leap")
-		c.Millis(&f.jump.atMS, "leap at")
+	c.Text(&snap.cluster, maxNameBytes, "cluster")
+	c.U64(&snap.applied, "applied index")
+	c.Millis(&snap.nowMS, "now")
+	if snap.version >= 2 {
+		c.Millis(&snap.jump.toMS, "leap")
+		c.Millis(&snap.jump.atMS, "leap at")
 	}
-	f.config.serialize(c)
-	wire.List(c, &f.voters, MaxVoters, "voters", func(v *NodeID) { c.Fixed(v[:], "voter") })
-	f.totals.serialize(c)
-	f.keyring.serialize(c)
-	serializeRecords(c, &f.families, maxFamilies, "families", (*Family).serialize)
-	serializeRecords(c, &f.keys, maxVariants*maxEpochs, "keys", (*Key).serialize)
-	serializeRecords(c, &f.validators, maxValidators, "validators", func(v *Validator, c *wire.Coder) {
+	snap.config.serialize(c)
+	wire.List(c, &snap.voters, MaxVoters, "voters", func(v *NodeID) { c.Fixed(v[:], "voter") })
+	snap.totals.serialize(c)
+	snap.keyring.serialize(c)
+	serializeRecords(c, &snap.families, maxFamilies, "families", (*Family).serialize)
+	serializeRecords(c, &snap.keys, maxVariants*maxEpochs, "keys", (*Key).serialize)
+	serializeRecords(c, &snap.validators, maxValidators, "validators", func(v *Validator, c *wire.Coder) {
 		v.serialize(c)
 		for i := range v.Registrations {
-			if r := &v.Registrations[i]; f.version >= 2 {
+			if r := &v.Registrations[i]; snap.version >= 2 {
 				c.Millis(&r.AtMS, "registered")
 				c.U32(&r.NextLeaf, "next leaf")
 			}
 		}
 	})
-	f.serializeMembership(c)
-	serializeRecords(c, &f.quarantine, maxQuarantine, "quarantine", (*Quarantine).serialize)
-	serializeRecords(c, &f.jobs, maxLiveJobs+MaxFinishedJobs+2*maxPinned, "jobs", func(j *Job, c *wire.Coder) {
-		j.serialize(c, f.version)
-		if f.version >= 2 {
+	snap.serializeMembership(c)
+	serializeRecords(c, &snap.quarantine, maxQuarantine, "quarantine", (*Quarantine).serialize)
+	serializeRecords(c, &snap.jobs, maxLiveJobs+MaxFinishedJobs+2*maxPinned, "jobs", func(j *Job, c *wire.Coder) {
+		j.serialize(c, snap.version)
+		if snap.version >= 2 {
 			c.U64(&j.Epoch, "epoch")
 		}
-		if f.version >= CircuitsVersion && j.IsRegistered() {
+		if snap.version >= CircuitsVersion && j.IsRegistered() {
 			j.serializeSecurity(c)
 			c.Bool(&j.Attached, "attached")
 			c.Bool(&j.Fetched, "fetched")
 		}
-		if f.version >= AggregatesVersion && j.IsAggregate() {
+		if snap.version >= AggregatesVersion && j.IsAggregate() {
 			serializeFamilies(c, &j.Families)
 		}
 	})
-	if f.version >= 2 {
-		serializeRecords(c, &f.incidents, maxIncidents, "incidents", (*Incident).serialize)
-		serializeRecords(c, &f.witnesses, maxQuarantine, "quarantined witnesses", (*Quarantine).serializeWitness)
+	if snap.version >= 2 {
+		serializeRecords(c, &snap.incidents, maxIncidents, "incidents", (*Incident).serialize)
+		serializeRecords(c, &snap.quarantinedWitnesses, maxQuarantine, "quarantined witnesses", (*Quarantine).serializeWitness)
 	}
-	if f.version >= 3 {
-		f.control.serialize(c)
+	if snap.version >= 3 {
+		snap.control.serialize(c)
 	}
-	if f.version >= 4 {
-		c.U32(&f.minCircuitVersion, "minimum circuit version")
-		f.recovery.serialize(c)
-		c.Millis(&f.peakMS, "peak")
+	if snap.version >= 4 {
+		c.U32(&snap.minCircuitVersion, "minimum circuit version")
+		snap.recovery.serialize(c)
+		c.Millis(&snap.peakMS, "peak")
 	}
-	if f.version >= CircuitsVersion {
-		f.policy.serialize(c)
-		serializeRecords(c, &f.circuits, MaxCircuits, "circuits", func(circuit *Circuit, c *wire.Coder) {
+	if snap.version >= CircuitsVersion {
+		snap.policy.serialize(c)
+		serializeRecords(c, &snap.circuits, MaxCircuits, "circuits", func(circuit *Circuit, c *wire.Coder) {
 			circuit.serialize(c)
-			if f.version >= HeavyVersion {
+			if snap.version >= HeavyVersion {
 				circuit.Pieces.serialize(c)
 			}
 		})
 	}
-	if f.version >= AggregatesVersion {
-		serializeRecords(c, &f.aggregations, maxLiveAggregations+maxFinishedAggregations, "aggregations", (*Aggregation).serialize)
-		serializeRecords(c, &f.histories, maxHistories, "histories", func(h *History, c *wire.Coder) {
-			if h.serialize(c); f.version >= TenantsVersion {
+	if snap.version >= AggregatesVersion {
+		serializeRecords(c, &snap.aggregations, maxLiveAggregations+maxFinishedAggregations, "aggregations", (*Aggregation).serialize)
+		serializeRecords(c, &snap.histories, maxHistories, "histories", func(h *History, c *wire.Coder) {
+			if h.serialize(c); snap.version >= TenantsVersion {
 				wire.List(c, &h.EarlierHeads, MaxEarlierHeads, "earlier heads", func(e *Head) { e.serialize(c) })
 			}
 		})
 	}
-	if f.version >= TenantsVersion {
-		serializeRecords(c, &f.settings, maxTenantSettings, "tenants", (*Tenant).serialize)
-		serializeRecords(c, &f.usage, maxUsage, "usage", (*Usage).serialize)
-		c.U64(&f.usageBatch, "usage batch")
+	if snap.version >= TenantsVersion {
+		serializeRecords(c, &snap.settings, maxTenantSettings, "tenants", (*Tenant).serialize)
+		serializeRecords(c, &snap.usage, maxUsage, "usage", (*Usage).serialize)
+		c.U64(&snap.usageBatch, "usage batch")
 	}
-	if f.version >= CallsVersion {
-		f.issuer.serialize(c)
-		serializeRecords(c, &f.outcomes, maxOutcomes, "outcomes", (*Outcome).serialize)
-		serializeRecords(c, &f.restores, 1, "latest restore", (*AuditEvent).serialize)
+	if snap.version >= CallsVersion {
+		snap.issuer.serialize(c)
+		serializeRecords(c, &snap.outcomes, maxOutcomes, "outcomes", (*Outcome).serialize)
+		serializeRecords(c, &snap.restores, 1, "latest restore", (*AuditEvent).serialize)
 	}
-	if f.version >= SettingsVersion {
-		serializeSettings(c, &f.clusterSettings)
+	if snap.version >= SettingsVersion {
+		serializeSettings(c, &snap.clusterSettings)
 	}
-	if f.version >= OverridesVersion {
-		wire.List(c, &f.overrides, maxSettings, "overrides", func(o *Override) { o.serialize(c) })
+	if snap.version >= OverridesVersion {
+		wire.List(c, &snap.overrides, maxSettings, "overrides", func(o *Override) { o.serialize(c) })
 	}
 }
 
-func (f *Frozen) serializeMembership(c *wire.Coder) {
-	serializeRecords(c, &f.tokens, maxTokens, "tokens", func(k *Token, c *wire.Coder) {
+func (snap *Snapshot) serializeMembership(c *wire.Coder) {
+	serializeRecords(c, &snap.tokens, maxTokens, "tokens", func(k *Token, c *wire.Coder) {
 		k.serialize(c)
-		if f.version >= 4 {
+		if snap.version >= 4 {
 			c.Text(&k.Pool, maxNameBytes, "pool")
 			c.U32(&k.Limit, "limit")
 		}
 	})
-	serializeRecords(c, &f.members, membersMax(f.version), "members", func(m *Member, c *wire.Coder) {
+	serializeRecords(c, &snap.members, membersMax(snap.version), "members", func(m *Member, c *wire.Coder) {
 		m.serialize(c)
-		if f.version >= 4 {
+		if snap.version >= 4 {
 			c.Text(&m.Pool, maxNameBytes, "pool")
 		}
-		if f.version >= IssuerVersion && m.Role == RoleVoter {
+		if snap.version >= IssuerVersion && m.Role == RoleVoter {
 			c.Fixed(m.Operator[:], "operator")
 		}
 	})
-	serializeRecords(c, &f.revoked, maxRevoked, "revoked", (*Revocation).serialize)
+	serializeRecords(c, &snap.revoked, maxRevoked, "revoked", (*Revocation).serialize)
 }
 
 // MembershipBytes is the size of the tokens, members and revocations in the snapshot.
-func (f *Frozen) MembershipBytes() int {
+func (snap *Snapshot) MembershipBytes() int {
 	c := wire.NewWriter()
-	f.serializeMembership(c)
+	snap.serializeMembership(c)
 	return len(c.Written())
 }
 

@@ -11,7 +11,7 @@ import (
 func snapshotOf(t testing.TB, s *State) []byte {
 	t.Helper()
 	var b bytes.Buffer
-	n, err := s.Freeze().WriteTo(&b)
+	n, err := s.Snapshot().WriteTo(&b)
 	if err != nil || n != int64(b.Len()) {
 		t.Fatalf("%d bytes of %d, %v", n, b.Len(), err)
 	}
@@ -38,16 +38,16 @@ func TestSnapshotIsWhole(t *testing.T) {
 }
 
 // A frozen state does not see what happens after it.
-func TestFrozenStaysAsItWas(t *testing.T) {
+func TestSnapshotStaysAsItWas(t *testing.T) {
 	l := &lab{s: New("cluster-1"), index: 1, nowMS: 1_000_000}
 	SetVoters(l.s, 1, []NodeID{n(0), n(1), n(2)})
 	type kept struct {
-		f *Frozen
+		f *Snapshot
 		b []byte
 	}
 	var list []kept
 	for _, c := range samples() {
-		list = append(list, kept{l.s.Freeze(), snapshotOf(t, l.s)})
+		list = append(list, kept{l.s.Snapshot(), snapshotOf(t, l.s)})
 		l.nowMS++
 		l.do(c)
 	}

@@ -78,7 +78,7 @@ func (s *State) Tenant(name string) Tenant {
 
 // TenantSettings lists the tenants that have a record, by name. The list may contain DefaultTenant.
 func (s *State) TenantSettings() []Tenant {
-	return sorted(s.settings, func(v *Tenant) Tenant { return *v }, func(a, b Tenant) int { return compareTenants(&a, &b) })
+	return sortedCopies(s.settings, func(v *Tenant) Tenant { return *v }, func(a, b Tenant) int { return compareTenants(&a, &b) })
 }
 
 // LimitsOf returns the limits that apply to a tenant: its own, or else those of DefaultTenant. The weight is at least 1.

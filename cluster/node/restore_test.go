@@ -96,7 +96,7 @@ func TestRefusedRestoreDiscardsNothing(t *testing.T) {
 		w.proof(ctx, acme, later.Id)
 
 		var state strings.Builder
-		w.leader().machine.View(func(s *fsm.State) { _, err = s.Freeze().WriteTo(&state) })
+		w.leader().machine.View(func(s *fsm.State) { _, err = s.Snapshot().WriteTo(&state) })
 		check(t, err)
 		check(t, backups.Check(w.leader().self.Cluster)(strings.NewReader(state.String())))
 		wantCode(t, "the state of another cluster", backups.Check("another")(strings.NewReader(state.String())), fault.CodeWrongCluster)

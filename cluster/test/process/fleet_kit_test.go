@@ -267,5 +267,5 @@ func (f *fleet) membershipBytes() int {
 	f.must(err)
 	state, err := fsm.ReadSnapshot(bytes.NewReader(backup.State))
 	f.must(err)
-	return state.Freeze().MembershipBytes()
+	return state.Snapshot().MembershipBytes()
 }

@@ -93,7 +93,7 @@ func (v *voter) apply(index uint64) {
 // snapshot shortens the log.
 func (v *voter) snapshot() {
 	var b bytes.Buffer
-	if _, err := v.state.Freeze().WriteTo(&b); err != nil {
+	if _, err := v.state.Snapshot().WriteTo(&b); err != nil {
 		v.w.violate("%s: snapshot: %v", v.name, err)
 		return
 	}

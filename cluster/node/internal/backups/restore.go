@@ -143,7 +143,7 @@ func (bs *Service) Adapt(state []byte) ([]byte, error) {
 	bs.Machine.View(func(present *fsm.State) { s.ExtendExpired(backup.Returning(s, present)) })
 	bs.noteRestore(s)
 	var b bytes.Buffer
-	_, err = s.Freeze().WriteTo(&b)
+	_, err = s.Snapshot().WriteTo(&b)
 	return b.Bytes(), err
 }
 

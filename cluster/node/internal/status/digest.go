@@ -26,9 +26,9 @@ func (d *stateDigest) of(m *fsm.Machine, now time.Time) (index uint64, digest fs
 	var applied uint64
 	m.View(func(s *fsm.State) { applied = s.AppliedIndex() })
 	if d.made.IsZero() || applied != d.index {
-		var frozen *fsm.Frozen
-		m.View(func(s *fsm.State) { frozen = s.Freeze() })
-		d.index, d.digest = frozen.AppliedIndex(), frozen.Digest()
+		var snapshot *fsm.Snapshot
+		m.View(func(s *fsm.State) { snapshot = s.Snapshot() })
+		d.index, d.digest = snapshot.AppliedIndex(), snapshot.Digest()
 	}
 	d.made = now
 	return d.index, d.digest

@@ -177,7 +177,7 @@ func (h *history) sign() {
 
 func (h *history) backUp() {
 	var b bytes.Buffer
-	_, err := h.cluster.state.Freeze().WriteTo(&b)
+	_, err := h.cluster.state.Snapshot().WriteTo(&b)
 	must(h.t, err)
 	h.backups = append(h.backups, b.Bytes())
 }

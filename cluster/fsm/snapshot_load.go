@@ -1,0 +1,69 @@
+package fsm
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// toState builds a State from a decoded snapshot. It refuses a snapshot that no log can produce: records
+// that are out of order or duplicated, and anything that CheckInvariants would find. It does not check
+// signatures, because that takes longer; see Machine.Restore.
+func (snap *Snapshot) toState() (*State, error) {
+	if !snap.isSorted() {
+		return nil, errors.New("records are out of order or duplicated")
+	}
+	s := New(snap.cluster)
+	s.applied, s.nowMS, s.jump, s.config = snap.applied, snap.nowMS, snap.jump, snap.config
+	if snap.version > 1 {
+		s.version = snap.version
+	}
+	s.voters, s.totals, s.keyring, s.control = snap.voters, snap.totals, snap.keyring, snap.control
+	s.minCircuitVersion, s.recovery, s.peakMS = snap.minCircuitVersion, snap.recovery, snap.peakMS
+	for _, k := range snap.keys {
+		s.keys[k.VariantID] = append(s.keys[k.VariantID], k)
+	}
+	addToMap(s.families, snap.families, func(v *Family) string { return v.Name })
+	addToMap(s.validators, snap.validators, func(v *Validator) ValidatorID { return v.ID })
+	addToMap(s.tokens, snap.tokens, func(v *Token) string { return v.ID })
+	addToMap(s.members, snap.members, func(v *Member) NodeID { return v.ID })
+	addToMap(s.revoked, snap.revoked, func(v *Revocation) NodeID { return v.ID })
+	addToMap(s.quarantine, snap.quarantine, (*Quarantine).key)
+	addToMap(s.quarantine, snap.quarantinedWitnesses, (*Quarantine).key)
+	addToMap(s.incidents, snap.incidents, func(v *Incident) string { return v.ID })
+	addToMap(s.circuits, snap.circuits, (*Circuit).key)
+	addToMap(s.settings, snap.settings, func(v *Tenant) string { return v.Name })
+	addToMap(s.usage, snap.usage, (*Usage).key)
+	s.policy, s.usageBatch = snap.policy, snap.usageBatch
+	s.issuer = snap.issuer
+	s.outcomes = snap.outcomes
+	s.restores = snap.restores
+	s.clusterSettings = snap.clusterSettings
+	s.overrides = snap.overrides
+	for _, j := range snap.jobs {
+		if s.jobs[j.ID] != nil {
+			return nil, fmt.Errorf("job %s is listed twice", j.ID)
+		}
+		s.replaceJob(nil, j)
+	}
+	slices.SortFunc(s.finishedJobs.entries, compareEntries)
+	for _, a := range snap.aggregations {
+		if s.aggregations[a.ID] != nil || len(a.Jobs) != len(a.Nodes) {
+			return nil, fmt.Errorf("aggregation %s is listed twice, or does not have one job for each node", a.ID)
+		}
+		s.replaceAggregation(a.ID, a)
+	}
+	for _, h := range snap.histories {
+		s.replaceHistory(h.key(), h)
+	}
+	if err := s.checkStructure(); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+func addToMap[K comparable, V any](m map[K]V, list []V, key func(V) K) {
+	for _, v := range list {
+		m[key(v)] = v
+	}
+}
