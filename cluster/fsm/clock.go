@@ -38,8 +38,8 @@ func CheckRewind(command []byte, now time.Time) error {
 	return nil
 }
 
-// jumpKeptMS is how long an unconfirmed jump waits for a second command to confirm it.
-const jumpKeptMS = int64(24 * time.Hour / time.Millisecond)
+// jumpLifetimeMS is how long an unconfirmed jump waits for a second command to confirm it.
+const jumpLifetimeMS = int64(24 * time.Hour / time.Millisecond)
 
 // clockJump is an unconfirmed jump of the clock. toMS is the latest timestamp that was more than
 // maxJumpMS ahead, and atMS is the clock at that moment. Both are zero if there is no such jump.
@@ -62,14 +62,14 @@ func (s *State) advanceClock(nowMS int64) {
 	} else {
 		s.nowMS = max(s.nowMS, nowMS)
 	}
-	if s.jump.toMS <= s.nowMS || s.jump.atMS+jumpKeptMS < s.nowMS {
+	if s.jump.toMS <= s.nowMS || s.jump.atMS+jumpLifetimeMS < s.nowMS {
 		s.jump = clockJump{}
 	}
 }
 
-// Leaps reports whether a command with this timestamp would advance the clock further than a single
+// WouldJumpClock reports whether a command with this timestamp would advance the clock further than a single
 // command may. If so, the proposer should first advance the clock with other commands, such as Expire.
 // Otherwise the records of the command would get the old time.
-func (s *State) Leaps(nowMS int64) bool {
+func (s *State) WouldJumpClock(nowMS int64) bool {
 	return s.LogVersion() >= 2 && s.nowMS != 0 && nowMS > s.nowMS+maxJumpMS
 }

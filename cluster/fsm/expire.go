@@ -59,7 +59,7 @@ func (t *transition) expireJobs() {
 		}
 		if j.FinishedMS+t.config.RetentionMS <= t.nowMS {
 			expired = append(expired, j)
-		} else if t.peakMS == 0 || j.FinishedMS > t.peakMS {
+		} else if t.clockPeakMS == 0 || j.FinishedMS > t.clockPeakMS {
 			break // the rest have finished later; up to the peak, a Rewind has mixed the dates
 		}
 		if len(expired) == maxForgotten {

@@ -53,19 +53,19 @@ func TestClockAfterYears(t *testing.T) {
 	l.must(t, submit(0, "a", "k"))
 	l.must(t, release(0, d(9), 0, 1))
 	now := l.nowMS + 7*year
-	if !l.s.Leaps(now) || l.s.Leaps(l.nowMS+maxJumpMS) {
+	if !l.s.WouldJumpClock(now) || l.s.WouldJumpClock(l.nowMS+maxJumpMS) {
 		t.Error("who proposes cannot tell a leap")
 	}
 	l.must(t, &Expire{Header{NowMS: now}})
 	l.must(t, &Expire{Header{NowMS: now + 1}})
-	if _, ok := l.s.Job(job(0)); ok || l.s.NowMS() != now || l.s.Leaps(now+1) {
+	if _, ok := l.s.Job(job(0)); ok || l.s.NowMS() != now || l.s.WouldJumpClock(now+1) {
 		t.Errorf("the clock says %d, %d behind", l.s.NowMS(), now-l.s.NowMS())
 	}
 }
 
 // A token that has expired lets nobody in, even if its use is the first that is heard of the
 // time.
-func TestTokenAfterALeap(t *testing.T) {
+func TestTokenAfterAClockJump(t *testing.T) {
 	l := newLab()
 	l.must(t, token())
 	l.refuses(t, &SpendToken{Header: Header{NowMS: l.nowMS + year}, ID: "tk1", SecretHash: d(7), Node: n(3)}, fault.CodeTokenExpired)

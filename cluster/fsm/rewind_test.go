@@ -32,11 +32,11 @@ func TestRewind(t *testing.T) {
 		&CloseIntake{Tenant: "acme", UntilMS: l.nowMS + 5*minute}, &RotateKeys{Family: "pruning", Epoch: 3, GraceUntilMS: l.nowMS})
 
 	l.nowMS = present
-	if l.s.Ahead(present) < 47*time.Hour || l.do(newToken("refused")).Err == nil {
+	if l.s.ClockAheadBy(present) < 47*time.Hour || l.do(newToken("refused")).Err == nil {
 		t.Fatal("the clock of the state is not ahead")
 	}
 	must(&Rewind{}, newToken("present"))
-	if err := CheckInvariants(l.s); err != nil || l.s.NowMS() != present || l.s.Ahead(present) != 0 {
+	if err := CheckInvariants(l.s); err != nil || l.s.NowMS() != present || l.s.ClockAheadBy(present) != 0 {
 		t.Fatalf("the clock says %d, want %d; invariants: %v", l.s.NowMS(), present, err)
 	}
 	if got := l.s.tokens["future"].ExpiresMS - present; got != 10*minute {
@@ -66,7 +66,7 @@ func TestRewind(t *testing.T) {
 	if _, err := snapshot.WriteTo(io.Discard); err != nil { // it sorts the records
 		t.Fatal(err)
 	}
-	if s, err := snapshot.toState(); err != nil || s.peakMS != present-minute+2*day {
+	if s, err := snapshot.toState(); err != nil || s.clockPeakMS != present-minute+2*day {
 		t.Errorf("the snapshot does not keep the peak: %v", err)
 	}
 }

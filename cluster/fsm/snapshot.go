@@ -25,7 +25,7 @@ type Snapshot struct {
 	applied              uint64
 	nowMS                int64
 	jump                 clockJump
-	peakMS               int64
+	clockPeakMS          int64
 	version              uint32 // of the log, and so of the snapshot
 	config               Configuration
 	voters               []NodeID
@@ -67,7 +67,7 @@ type Snapshot struct {
 // Snapshot is the state as it is now: a copy of pointers.
 func (s *State) Snapshot() *Snapshot {
 	snap := &Snapshot{
-		cluster: s.cluster, applied: s.applied, nowMS: s.nowMS, jump: s.jump, peakMS: s.peakMS, version: s.LogVersion(), config: s.config,
+		cluster: s.cluster, applied: s.applied, nowMS: s.nowMS, jump: s.jump, clockPeakMS: s.clockPeakMS, version: s.LogVersion(), config: s.config,
 		voters: s.voters, totals: s.totals, keyring: s.keyring, control: s.control, recovery: s.recovery, minCircuitVersion: s.minCircuitVersion,
 		jobs:       mapValues(s.jobs),
 		families:   mapValues(s.families),
@@ -250,7 +250,7 @@ func (snap *Snapshot) serialize(c *wire.Coder) {
 	if snap.version >= 4 {
 		c.U32(&snap.minCircuitVersion, "minimum circuit version")
 		snap.recovery.serialize(c)
-		c.Millis(&snap.peakMS, "peak")
+		c.Millis(&snap.clockPeakMS, "peak")
 	}
 	if snap.version >= CircuitsVersion {
 		snap.policy.serialize(c)

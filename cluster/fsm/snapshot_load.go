@@ -19,7 +19,7 @@ func (snap *Snapshot) toState() (*State, error) {
 		s.version = snap.version
 	}
 	s.voters, s.totals, s.keyring, s.control = snap.voters, snap.totals, snap.keyring, snap.control
-	s.minCircuitVersion, s.recovery, s.peakMS = snap.minCircuitVersion, snap.recovery, snap.peakMS
+	s.minCircuitVersion, s.recovery, s.clockPeakMS = snap.minCircuitVersion, snap.recovery, snap.clockPeakMS
 	for _, k := range snap.keys {
 		s.keys[k.VariantID] = append(s.keys[k.VariantID], k)
 	}

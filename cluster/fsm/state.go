@@ -7,14 +7,14 @@ import (
 // State is what the cluster has agreed on, up to an index of its log. It is not safe for
 // concurrent use; Machine is.
 type State struct {
-	cluster string
-	applied uint64
-	nowMS   int64
-	jump    clockJump
-	peakMS  int64  // the latest time that a Rewind has left; 0 without one
-	version uint32 // in force; 0 before the first Finalise
-	config  Configuration
-	voters  []NodeID // sorted
+	cluster     string
+	applied     uint64
+	nowMS       int64
+	jump        clockJump
+	clockPeakMS int64  // the latest time that a Rewind has left; 0 without one
+	version     uint32 // in force; 0 before the first Finalise
+	config      Configuration
+	voters      []NodeID // sorted
 
 	jobs   map[JobID]*Job
 	totals Totals

@@ -129,8 +129,8 @@ func (t *transition) expireDeadlines() {
 	}
 }
 
-// jobDeadlines moves back the deadlines that were set while the clock was ahead.
-func (r rewinding) jobDeadlines() {
+// rewindJobDeadlines moves back the deadlines that were set while the clock was ahead.
+func (r clockRewind) rewindJobDeadlines() {
 	for _, j := range r.liveRecords() {
 		if j.firstDeadline() == 0 {
 			continue
@@ -139,7 +139,7 @@ func (r rewinding) jobDeadlines() {
 		next.Subscriptions = slices.Clone(j.Subscriptions)
 		for i, s := range j.Subscriptions {
 			if s.SinceMS > r.toMS && s.DeadlineMS != 0 {
-				next.Subscriptions[i].DeadlineMS = r.deadline(s.DeadlineMS)
+				next.Subscriptions[i].DeadlineMS = r.shiftDeadline(s.DeadlineMS)
 			}
 		}
 		r.replaceJob(j, &next)

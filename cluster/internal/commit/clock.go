@@ -49,9 +49,9 @@ func (l *Log) clockCorrection() (c fsm.Command) {
 	h := fsm.Header{NowMS: l.Now().UnixMilli(), Actor: l.Name}
 	l.Machine.View(func(s *fsm.State) {
 		switch rewind := (&fsm.Rewind{Header: h}); {
-		case s.Leaps(h.NowMS):
+		case s.WouldJumpClock(h.NowMS):
 			c = &fsm.Expire{Header: h}
-		case s.Ahead(h.NowMS) > 0 && s.CheckLogVersion(rewind) == nil:
+		case s.ClockAheadBy(h.NowMS) > 0 && s.CheckLogVersion(rewind) == nil:
 			c = rewind
 		}
 	})
@@ -65,7 +65,7 @@ func (l *Log) ClockFindings() (list []health.Finding) {
 	}
 	now := l.Now().UnixMilli()
 	l.Machine.View(func(s *fsm.State) {
-		if ahead := s.Ahead(now); ahead > 0 && s.CheckLogVersion(&fsm.Rewind{}) != nil {
+		if ahead := s.ClockAheadBy(now); ahead > 0 && s.CheckLogVersion(&fsm.Rewind{}) != nil {
 			list = append(list, health.Finding{Level: health.Degraded, Cause: health.ClockAhead, Reason: fmt.Sprintf(
 				"the cluster's clock is %s ahead of this leader's clock, so new join tokens may expire immediately", ahead.Round(time.Minute))})
 		}
