@@ -11,7 +11,7 @@ type Result struct {
 	// Token is the one that was spent.
 	Token *Token
 	// Request is the one that the command was about.
-	Request *Request
+	Request *ApprovalRequest
 	// Circuit is the registration that a PutCircuit made or found.
 	Circuit *Circuit
 	// Partial says that the command has done only a part of its work, and must be proposed again. A PutCircuit

@@ -96,7 +96,7 @@ func (c *Call) apply(t *transition) *fault.Error {
 	outcome.Count += uint32(t.result.Count) + uint32(t.totals.Quarantined-quarantined)
 	switch c.Command.(type) {
 	case *CloseRequest:
-		outcome.approvedAct = DigestOf([]byte(t.result.Request.Act))
+		outcome.approvedAction = DigestOf([]byte(t.result.Request.Action))
 	case *RevokeVRFRoot:
 		if len(t.result.Events) > 0 {
 			outcome.Count++
@@ -112,7 +112,7 @@ func (c *Call) apply(t *transition) *fault.Error {
 // isRepeat reports whether an earlier attempt has completed the call, or has used the approval that this attempt asks for.
 func (c *Call) isRepeat(o Outcome) bool {
 	request, isRequest := c.Command.(*AskApproval)
-	return o.Done || isRequest && o.approvedAct == DigestOf([]byte(request.Act))
+	return o.Done || isRequest && o.approvedAction == DigestOf([]byte(request.Action))
 }
 
 func (c *Call) firstOutcome() Outcome {

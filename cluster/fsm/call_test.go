@@ -46,9 +46,9 @@ func TestRefusedCallLeavesNothing(t *testing.T) {
 
 func TestLaterAttemptKeepsItsApproval(t *testing.T) {
 	l := newLab()
-	l.s.control.Approvers = []NodeID{n(1), n(2)}
+	l.s.dualControl.Approvers = []NodeID{n(1), n(2)}
 	ask := func(id byte, act string) Result {
-		return l.do(&Call{ID: d(id), Command: &AskApproval{By: n(0), Act: act}})
+		return l.do(&Call{ID: d(id), Command: &AskApproval{By: n(0), Action: act}})
 	}
 	l.do(&Call{ID: d(1), Command: &CloseRequest{ID: ask(1, "act").Request.ID, By: n(0)}})
 	if r := ask(1, "act"); r.Request != nil {

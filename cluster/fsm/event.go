@@ -18,7 +18,7 @@ const (
 	ConfigurationChanged
 	VotersChanged
 	IncidentsChanged
-	ControlChanged
+	DualControlChanged
 	CircuitsChanged
 	AggregationChanged
 	AggregationForgotten

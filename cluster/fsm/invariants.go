@@ -74,7 +74,7 @@ func (s *State) checkStructure() error {
 	if (s.keyring.Version == 0) != (s.keyring.Step == 0) || (s.keyring.Version == 0) != (len(s.keyring.KeyDigests) == 0) {
 		return fmt.Errorf("keyring: version %d, step %d, %d keys", s.keyring.Version, s.keyring.Step, len(s.keyring.KeyDigests))
 	}
-	for _, check := range []func() error{s.checkJobs, s.checkTotals, s.checkKeys, s.checkMembers, s.checkControl, s.checkCircuits, s.checkAggregations, s.checkTenants, s.checkSettings, s.checkOtherRecords} {
+	for _, check := range []func() error{s.checkJobs, s.checkTotals, s.checkKeys, s.checkMembers, s.checkDualControl, s.checkCircuits, s.checkAggregations, s.checkTenants, s.checkSettings, s.checkOtherRecords} {
 		if err := check(); err != nil {
 			return err
 		}

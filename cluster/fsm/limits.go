@@ -56,7 +56,7 @@ const (
 	maxRegistrations             = 16 // of one validator, kept at a time
 	maxIncidents                 = 256
 	maxRequests                  = 256
-	maxOwnRequests               = 16   // of one person
+	maxRequestsPerUser           = 16   // of one person
 	maxForgotten                 = 4096 // finished jobs, by one command
 	maxPage                      = 1000
 	maxPageScan                  = 20_000 // jobs looked at for one page

@@ -23,10 +23,10 @@ type Outcome struct {
 	Subject     string // of the audit record of a call that is done
 	Answer      Answer
 
-	id          Digest
-	actor       string
-	atMS        int64
-	approvedAct Digest // the call has used an approval of this act
+	id             Digest
+	actor          string
+	atMS           int64
+	approvedAction Digest // the call has used an approval of this act
 }
 
 // Answer is the encoded response of a call. If it is not known in advance, the leader builds it from the state.
@@ -45,7 +45,7 @@ func (o *Outcome) serialize(w *wire.Coder) {
 	w.Text(&o.actor, maxActorBytes, "actor")
 	w.Millis(&o.atMS, "at")
 	w.Fixed(o.FirstLeader[:], "first leader")
-	w.Fixed(o.approvedAct[:], "approved act")
+	w.Fixed(o.approvedAction[:], "approved act")
 	w.U32(&o.Count, "count")
 	w.Bool(&o.Done, "done")
 	w.Text(&o.Subject, maxSubjectBytes, "subject")

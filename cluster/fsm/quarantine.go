@@ -233,7 +233,7 @@ func (c *LiftQuarantine) apply(t *transition) *fault.Error {
 // room nor is forgotten: that would be a way to lift an entry alone.
 func (t *transition) evictOldestQuarantine(tenant string) {
 	exempt := func(actor string) bool {
-		return len(t.control.Approvers) > 0 && strings.HasPrefix(actor, "rpp://"+t.cluster+"/operator/")
+		return len(t.dualControl.Approvers) > 0 && strings.HasPrefix(actor, "rpp://"+t.cluster+"/operator/")
 	}
 	if exempt(t.actor) {
 		return

@@ -62,7 +62,7 @@ func (s *State) Recover(opts RecoveryOptions) (*RecoveryResult, *fault.Error) {
 	}
 	s.issuer = Issuer{} // Its key was lost with the voters.
 	s.outcomes = nil
-	s.control.Requests = nil // an approval may have been used after the backup
+	s.dualControl.Requests = nil // an approval may have been used after the backup
 	// The backup may know of fewer leaves than have signed.
 	for id, v := range s.validators {
 		s.validators[id] = v.withAllLeavesSpent()
@@ -76,7 +76,7 @@ func (s *State) Recover(opts RecoveryOptions) (*RecoveryResult, *fault.Error) {
 	}
 	if opts.Isolated {
 		leaving = s.Members()
-		s.recovery.roots, s.control = nil, DualControl{}
+		s.recovery.roots, s.dualControl = nil, DualControl{}
 	}
 	for _, m := range leaving {
 		t.applied++

@@ -30,7 +30,7 @@ func (s *State) MergeForRestore(present *State) *fault.Error {
 		s.policy = present.policy
 	}
 	s.nowMS, s.jump = max(s.nowMS, present.nowMS), clockJump{}
-	s.keyring, s.control, s.tokens = present.keyring, present.control, maps.Clone(present.tokens)
+	s.keyring, s.dualControl, s.tokens = present.keyring, present.dualControl, maps.Clone(present.tokens)
 	if err := s.mergeMembers(present, recovered); err != nil {
 		return err
 	}

@@ -97,9 +97,9 @@ func (r clockRewind) rewindIntakes() {
 }
 
 func (r clockRewind) rewindRequests() {
-	r.control.Requests = slices.Clone(r.control.Requests)
-	for i := range r.control.Requests {
-		r.control.Requests[i].UntilMS = r.shiftDeadline(r.control.Requests[i].UntilMS)
+	r.dualControl.Requests = slices.Clone(r.dualControl.Requests)
+	for i := range r.dualControl.Requests {
+		r.dualControl.Requests[i].UntilMS = r.shiftDeadline(r.dualControl.Requests[i].UntilMS)
 	}
 }
 

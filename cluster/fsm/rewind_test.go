@@ -45,7 +45,7 @@ func TestRewind(t *testing.T) {
 	if got := l.s.quarantine[tenantKey("acme")].UntilMS - present; got != 5*minute {
 		t.Errorf("the intake stays closed for %d ms", got)
 	}
-	if got := l.s.control.Requests[0].UntilMS - present; got != requestLifetimeMS {
+	if got := l.s.dualControl.Requests[0].UntilMS - present; got != requestLifetimeMS {
 		t.Errorf("the request has %d ms left", got)
 	}
 	for id, list := range l.s.keys {

@@ -75,7 +75,7 @@ func controlSamples() []Command {
 	list := append(announce(3, 0, 1, 2), &Finalise{Version: 3}, person(ann, RoleOperator), person(bob, RoleAuditor), approvers(ann, bob))
 	id := uint64(2 + len(samples()) + len(laterSamples()) + len(list))
 	return append(list,
-		askApprovalBy(ann), &AskApproval{By: n(ann), Act: "restore"},
+		askApprovalBy(ann), &AskApproval{By: n(ann), Action: "restore"},
 		&Approve{ID: id, By: n(bob)}, &Approve{ID: id, By: n(ann), Root: true}, &CloseRequest{ID: id + 1, By: n(bob)},
 	)
 }

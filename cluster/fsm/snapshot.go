@@ -31,7 +31,7 @@ type Snapshot struct {
 	voters               []NodeID
 	totals               Totals
 	keyring              GossipKeyring
-	control              DualControl
+	dualControl          DualControl
 	recovery             recoveryInfo
 	minCircuitVersion    uint32
 	jobs                 []*Job
@@ -68,7 +68,7 @@ type Snapshot struct {
 func (s *State) Snapshot() *Snapshot {
 	snap := &Snapshot{
 		cluster: s.cluster, applied: s.applied, nowMS: s.nowMS, jump: s.jump, clockPeakMS: s.clockPeakMS, version: s.LogVersion(), config: s.config,
-		voters: s.voters, totals: s.totals, keyring: s.keyring, control: s.control, recovery: s.recovery, minCircuitVersion: s.minCircuitVersion,
+		voters: s.voters, totals: s.totals, keyring: s.keyring, dualControl: s.dualControl, recovery: s.recovery, minCircuitVersion: s.minCircuitVersion,
 		jobs:       mapValues(s.jobs),
 		families:   mapValues(s.families),
 		validators: mapValues(s.validators),
@@ -245,7 +245,7 @@ func (snap *Snapshot) serialize(c *wire.Coder) {
 		serializeRecords(c, &snap.quarantinedWitnesses, maxQuarantine, "quarantined witnesses", (*Quarantine).serializeWitness)
 	}
 	if snap.version >= 3 {
-		snap.control.serialize(c)
+		snap.dualControl.serialize(c)
 	}
 	if snap.version >= 4 {
 		c.U32(&snap.minCircuitVersion, "minimum circuit version")

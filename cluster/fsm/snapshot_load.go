@@ -18,7 +18,7 @@ func (snap *Snapshot) toState() (*State, error) {
 	if snap.version > 1 {
 		s.version = snap.version
 	}
-	s.voters, s.totals, s.keyring, s.control = snap.voters, snap.totals, snap.keyring, snap.control
+	s.voters, s.totals, s.keyring, s.dualControl = snap.voters, snap.totals, snap.keyring, snap.dualControl
 	s.minCircuitVersion, s.recovery, s.clockPeakMS = snap.minCircuitVersion, snap.recovery, snap.clockPeakMS
 	for _, k := range snap.keys {
 		s.keys[k.VariantID] = append(s.keys[k.VariantID], k)

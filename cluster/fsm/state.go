@@ -28,7 +28,7 @@ type State struct {
 	quarantine        map[quarantineKey]*Quarantine
 	keyring           GossipKeyring
 	incidents         map[string]*Incident
-	control           DualControl
+	dualControl       DualControl
 	recovery          recoveryInfo
 	minCircuitVersion uint32 // of circuits; see SetMinVersion
 

@@ -144,7 +144,7 @@ func TestDangerousSettingsNeedApproval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 1, 0)
 		var approvers []string
-		for range fsm.ConsentsNeeded {
+		for range fsm.ApprovalsNeeded {
 			token, _ := w.newToken(&rppv1.CreateTokenRequest{Role: "auditor"})
 			j := w.joining(token, "")
 			check(t, join(ctx, j))

@@ -40,16 +40,16 @@ func (ctl *Control) RequireApproval(ctx context.Context, caller api.Caller, form
 	}
 	by := fsm.NodeID(caller.ID)
 	act := fmt.Sprintf(format, args...)
-	asked, err := ctl.Commit.Step(ctx, caller, &fsm.AskApproval{By: by, Act: act}, fsm.NewNote("control.ask", "", "act", act))
+	asked, err := ctl.Commit.Step(ctx, caller, &fsm.AskApproval{By: by, Action: act}, fsm.NewNote("control.ask", "", "act", act))
 	if err != nil || asked.Request == nil {
 		return err
 	}
 	r := asked.Request
-	if r.Approved() {
+	if r.IsApproved() {
 		_, err := ctl.Commit.Step(ctx, caller, &fsm.CloseRequest{ID: r.ID, By: by}, approvalNote("control.use", ctl.approvalMessage(*r)))
 		return err
 	}
-	refusal := fault.New(fault.CodeApproval, "request %d (%s) has %d of the %d required approvals", r.ID, r.Act, len(r.Consents), fsm.ConsentsNeeded)
+	refusal := fault.New(fault.CodeApproval, "request %d (%s) has %d of the %d required approvals", r.ID, r.Action, len(r.Approvals), fsm.ApprovalsNeeded)
 	refusal.Remedy = fmt.Sprintf("ask the approvers to run 'rpp-node cluster dual-control approve %d', then repeat this command", r.ID)
 	return refusal
 }
@@ -60,25 +60,25 @@ func (ctl *Control) dualControl() (c fsm.DualControl) {
 }
 
 // request finds a request for approval.
-func (ctl *Control) request(ctx context.Context, id uint64) (fsm.Request, error) {
+func (ctl *Control) request(ctx context.Context, id uint64) (fsm.ApprovalRequest, error) {
 	if err := ctl.Commit.Linearize(ctx); err != nil {
-		return fsm.Request{}, err
+		return fsm.ApprovalRequest{}, err
 	}
 	for _, r := range ctl.dualControl().Requests {
 		if r.ID == id {
 			return r, nil
 		}
 	}
-	return fsm.Request{}, fsm.NoRequestError(id)
+	return fsm.ApprovalRequest{}, fsm.NoRequestError(id)
 }
 
 func approvalNote(action string, m *rppv1.Approval) fsm.Note {
 	return fsm.NewNote(action, fmt.Sprint(m.Id), "act", m.Act, "by", m.By, "consents", strings.Join(m.Consents, " "), "root", fmt.Sprint(m.Root))
 }
 
-func (ctl *Control) approvalMessage(r fsm.Request) *rppv1.Approval {
+func (ctl *Control) approvalMessage(r fsm.ApprovalRequest) *rppv1.Approval {
 	return &rppv1.Approval{
-		Id: r.ID, Act: r.Act, By: ctl.View.NameOf(r.By.String()), UntilMs: r.UntilMS, Consents: ctl.namesOf(r.Consents), Root: r.Root, Approved: r.Approved(),
+		Id: r.ID, Act: r.Action, By: ctl.View.NameOf(r.By.String()), UntilMs: r.UntilMS, Consents: ctl.namesOf(r.Approvals), Root: r.RootApproved, Approved: r.IsApproved(),
 	}
 }
 
@@ -197,9 +197,9 @@ func (ctl *Control) Approve(ctx context.Context, caller api.Caller, req *rppv1.A
 	}
 	by := fsm.NodeID(caller.ID)
 	if root {
-		r.Root = true
-	} else if !slices.Contains(r.Consents, by) {
-		r.Consents = append(slices.Clip(r.Consents), by)
+		r.RootApproved = true
+	} else if !slices.Contains(r.Approvals, by) {
+		r.Approvals = append(slices.Clip(r.Approvals), by)
 	}
 	expected := &rppv1.ApproveResponse{Request: ctl.approvalMessage(r)}
 	done, err := ctl.Commit.Finish(ctx, caller, &fsm.Approve{ID: req.Id, By: by, Root: root}, approvalNote("control.approve", expected.Request), expected)

@@ -10,35 +10,37 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// ConsentsNeeded is how many approvers must want a dangerous act.
-const ConsentsNeeded = 2
+// ApprovalsNeeded is how many approvers must want a dangerous act.
+const ApprovalsNeeded = 2
 
 // DualControl is who must agree to dangerous acts, and the acts that wait for them. Consent is
 // counted by the approvers' keys, never by role: a second operator's certificate, from a token or
 // from a renewal on a voter's machine, is no second approver. Its lists are replaced, never written to.
 type DualControl struct {
-	Approvers []NodeID  // sorted; none while dual control is off
-	Requests  []Request // oldest first
+	Approvers []NodeID          // sorted; none while dual control is off
+	Requests  []ApprovalRequest // oldest first
 }
 
-// Request is an act that an operator has asked for, and may do once when it is approved.
-type Request struct {
-	ID       uint64 // the index of the entry that asked
-	Act      string // in words, with all that makes it differ from another
-	By       NodeID
-	UntilMS  int64
-	Consents []NodeID // sorted; an approver who asks is among them
-	Root     bool     // the holder of the sealed root has agreed, in place of the approvers
+// ApprovalRequest is an act that an operator has asked for, and may do once when it is approved.
+type ApprovalRequest struct {
+	ID           uint64 // the index of the entry that asked
+	Action       string // in words, with all that makes it differ from another
+	By           NodeID
+	UntilMS      int64
+	Approvals    []NodeID // sorted; an approver who asks is among them
+	RootApproved bool     // the holder of the sealed root has agreed, in place of the approvers
 }
 
-// Approved says that the act may be done.
-func (r Request) Approved() bool { return r.Root || len(r.Consents) >= ConsentsNeeded }
+// IsApproved says that the act may be done.
+func (r ApprovalRequest) IsApproved() bool {
+	return r.RootApproved || len(r.Approvals) >= ApprovalsNeeded
+}
 
 // DualControl is the policy with its requests, some of which may have lapsed.
 func (s *State) DualControl() DualControl {
-	c := DualControl{slices.Clone(s.control.Approvers), slices.Clone(s.control.Requests)}
+	c := DualControl{slices.Clone(s.dualControl.Approvers), slices.Clone(s.dualControl.Requests)}
 	for i := range c.Requests {
-		c.Requests[i].Consents = slices.Clone(c.Requests[i].Consents)
+		c.Requests[i].Approvals = slices.Clone(c.Requests[i].Approvals)
 	}
 	return c
 }
@@ -49,22 +51,22 @@ func serializeApprovers(w *wire.Coder, list *[]NodeID) {
 
 func (c *DualControl) serialize(w *wire.Coder) {
 	serializeApprovers(w, &c.Approvers)
-	wire.List(w, &c.Requests, maxRequests, "requests", func(r *Request) {
+	wire.List(w, &c.Requests, maxRequests, "requests", func(r *ApprovalRequest) {
 		w.U64(&r.ID, "request")
-		w.Text(&r.Act, maxReasonBytes, "act")
+		w.Text(&r.Action, maxReasonBytes, "act")
 		w.Fixed(r.By[:], "by")
 		w.Millis(&r.UntilMS, "until")
-		serializeApprovers(w, &r.Consents)
-		w.Bool(&r.Root, "root")
+		serializeApprovers(w, &r.Approvals)
+		w.Bool(&r.RootApproved, "root")
 	})
 }
 
-func (c *DualControl) names(id NodeID) bool { return slices.Contains(c.Approvers, id) }
+func (c *DualControl) hasApprover(id NodeID) bool { return slices.Contains(c.Approvers, id) }
 
 // CheckApprovers refuses a sorted list that could never agree to anything.
 func (s *State) CheckApprovers(list []NodeID) *fault.Error {
-	if len(list) > 0 && (len(list) < ConsentsNeeded || !isStrictlyAscending(list, compareNodes)) {
-		return fault.New(fault.CodeField, "approvers: name at least %d different users", ConsentsNeeded)
+	if len(list) > 0 && (len(list) < ApprovalsNeeded || !isStrictlyAscending(list, compareNodes)) {
+		return fault.New(fault.CodeField, "approvers: name at least %d different users", ApprovalsNeeded)
 	}
 	for _, id := range list {
 		switch m := s.members[id]; {
@@ -77,13 +79,13 @@ func (s *State) CheckApprovers(list []NodeID) *fault.Error {
 	return nil
 }
 
-func (s *State) checkControl() error {
-	c := &s.control
-	if !isStrictlyAscending(c.Approvers, compareNodes) || !isStrictlyAscending(c.Requests, func(a, b Request) int { return cmp.Compare(a.ID, b.ID) }) {
+func (s *State) checkDualControl() error {
+	c := &s.dualControl
+	if !isStrictlyAscending(c.Approvers, compareNodes) || !isStrictlyAscending(c.Requests, func(a, b ApprovalRequest) int { return cmp.Compare(a.ID, b.ID) }) {
 		return errors.New("dual control: records are out of order or duplicated")
 	}
 	for _, r := range c.Requests {
-		if !isStrictlyAscending(r.Consents, compareNodes) || slices.ContainsFunc(r.Consents, func(id NodeID) bool { return !c.names(id) }) {
+		if !isStrictlyAscending(r.Approvals, compareNodes) || slices.ContainsFunc(r.Approvals, func(id NodeID) bool { return !c.hasApprover(id) }) {
 			return fmt.Errorf("request %d: the approvals are not a valid set of approvers", r.ID)
 		}
 	}
@@ -105,44 +107,46 @@ func (c *SetApprovers) apply(t *transition) *fault.Error {
 	if err := t.CheckApprovers(c.Approvers); err != nil {
 		return err
 	}
-	if !slices.Equal(c.Approvers, t.control.Approvers) {
-		t.control.Approvers = slices.Clone(c.Approvers)
+	if !slices.Equal(c.Approvers, t.dualControl.Approvers) {
+		t.dualControl.Approvers = slices.Clone(c.Approvers)
 		t.setRequests(nil)
 	}
 	return nil
 }
 
-func (t *transition) setRequests(list []Request) {
-	t.control.Requests = list
-	t.emit(Event{Kind: ControlChanged})
+func (t *transition) setRequests(list []ApprovalRequest) {
+	t.dualControl.Requests = list
+	t.emit(Event{Kind: DualControlChanged})
 }
 
 // dropApprovals cancels the requests and approvals of a removed user. The policy still lists the user's
 // key, so that removing approvers never turns dual control off.
 func (t *transition) dropApprovals(removed NodeID) {
-	var list []Request
-	for _, r := range t.control.Requests {
+	var list []ApprovalRequest
+	for _, r := range t.dualControl.Requests {
 		if r.By != removed {
-			r.Consents = slices.DeleteFunc(slices.Clone(r.Consents), func(id NodeID) bool { return id == removed })
+			r.Approvals = slices.DeleteFunc(slices.Clone(r.Approvals), func(id NodeID) bool { return id == removed })
 			list = append(list, r)
 		}
 	}
-	t.control.Requests = list
+	t.dualControl.Requests = list
 }
 
-// approves says whether somebody's consent counts.
-func (s *State) approves(id NodeID) bool { return s.control.names(id) && s.members[id] != nil }
+// canApprove says whether somebody's consent counts.
+func (s *State) canApprove(id NodeID) bool {
+	return s.dualControl.hasApprover(id) && s.members[id] != nil
+}
 
 // openRequests is a copy of the list without those that have lapsed. As with tokens, the
 // command's own time counts where it is the later one: the cluster may have been off.
-func (t *transition) openRequests() []Request {
-	return slices.DeleteFunc(slices.Clone(t.control.Requests), func(r Request) bool { return r.UntilMS <= max(t.nowMS, t.commandTimeMS) })
+func (t *transition) openRequests() []ApprovalRequest {
+	return slices.DeleteFunc(slices.Clone(t.dualControl.Requests), func(r ApprovalRequest) bool { return r.UntilMS <= max(t.nowMS, t.commandTimeMS) })
 }
 
 // findRequest is openRequests, and where one of them stands.
-func (t *transition) findRequest(id uint64) ([]Request, int, *fault.Error) {
+func (t *transition) findRequest(id uint64) ([]ApprovalRequest, int, *fault.Error) {
 	list := t.openRequests()
-	at := slices.IndexFunc(list, func(r Request) bool { return r.ID == id })
+	at := slices.IndexFunc(list, func(r ApprovalRequest) bool { return r.ID == id })
 	if at < 0 {
 		return nil, 0, NoRequestError(id)
 	}
@@ -154,8 +158,8 @@ func NoRequestError(id uint64) *fault.Error {
 	return fault.New(fault.CodeNoEntry, "request %d does not exist: it was used or rejected, or it has expired; see 'rpp-node cluster dual-control show'", id)
 }
 
-func (t *transition) setResultRequest(r Request) {
-	r.Consents = slices.Clone(r.Consents)
+func (t *transition) setResultRequest(r ApprovalRequest) {
+	r.Approvals = slices.Clone(r.Approvals)
 	t.result.Request = &r
 }
 
@@ -163,19 +167,19 @@ func (t *transition) setResultRequest(r Request) {
 // result has none.
 type AskApproval struct {
 	Header
-	By  NodeID
-	Act string
+	By     NodeID
+	Action string
 }
 
 func (*AskApproval) kind() kind { return kindAskApproval }
 
 func (c *AskApproval) serialize(w *wire.Coder) {
 	w.Fixed(c.By[:], "by")
-	w.Text(&c.Act, maxReasonBytes, "act")
+	w.Text(&c.Action, maxReasonBytes, "act")
 }
 
 func (c *AskApproval) apply(t *transition) *fault.Error {
-	if len(t.control.Approvers) == 0 {
+	if len(t.dualControl.Approvers) == 0 {
 		return nil
 	}
 	list, own := t.openRequests(), 0
@@ -183,19 +187,19 @@ func (c *AskApproval) apply(t *transition) *fault.Error {
 		if r.By != c.By {
 			continue
 		}
-		if r.Act == c.Act {
+		if r.Action == c.Action {
 			t.result.Existing = true
 			t.setResultRequest(r)
 			return nil
 		}
 		own++
 	}
-	if own >= maxOwnRequests || len(list) >= maxRequests {
-		return fault.New(fault.CodeTooBig, "the limit is %d open requests per user and %d in total: reject some requests", maxOwnRequests, maxRequests)
+	if own >= maxRequestsPerUser || len(list) >= maxRequests {
+		return fault.New(fault.CodeTooBig, "the limit is %d open requests per user and %d in total: reject some requests", maxRequestsPerUser, maxRequests)
 	}
-	r := Request{ID: t.applied, Act: c.Act, By: c.By, UntilMS: min(max(t.nowMS, t.commandTimeMS)+requestLifetimeMS, wire.MaxMillis)}
-	if t.approves(c.By) {
-		r.Consents = []NodeID{c.By}
+	r := ApprovalRequest{ID: t.applied, Action: c.Action, By: c.By, UntilMS: min(max(t.nowMS, t.commandTimeMS)+requestLifetimeMS, wire.MaxMillis)}
+	if t.canApprove(c.By) {
+		r.Approvals = []NodeID{c.By}
 	}
 	t.setRequests(append(list, r))
 	t.setResultRequest(r)
@@ -226,17 +230,17 @@ func (c *Approve) apply(t *transition) *fault.Error {
 	}
 	r := &list[at]
 	switch {
-	case c.Root && r.Root:
+	case c.Root && r.RootApproved:
 	case c.Root:
-		r.Root = true
+		r.RootApproved = true
 		t.setRequests(list)
-	case !t.approves(c.By):
+	case !t.canApprove(c.By):
 		return fault.New(fault.CodeNoApprover, "you are not an approver")
 	case c.By == r.By:
 		return fault.New(fault.CodeNoApprover, "you cannot approve request %d, because it is your own", r.ID)
-	case !slices.Contains(r.Consents, c.By):
-		r.Consents = append(slices.Clone(r.Consents), c.By)
-		slices.SortFunc(r.Consents, compareNodes)
+	case !slices.Contains(r.Approvals, c.By):
+		r.Approvals = append(slices.Clone(r.Approvals), c.By)
+		slices.SortFunc(r.Approvals, compareNodes)
 		t.setRequests(list)
 	}
 	t.setResultRequest(*r)
@@ -265,9 +269,9 @@ func (c *CloseRequest) apply(t *transition) *fault.Error {
 	}
 	switch r := list[at]; {
 	case c.By == r.By:
-	case !t.approves(c.By):
+	case !t.canApprove(c.By):
 		return fault.New(fault.CodeNoApprover, "you are not an approver, and request %d is not yours", r.ID)
-	case r.Root:
+	case r.RootApproved:
 		return fault.New(fault.CodeDenied, "request %d was approved with the root key and cannot be rejected", r.ID)
 	}
 	t.setResultRequest(list[at])

@@ -37,7 +37,7 @@ func controlled() *lab {
 	return l
 }
 
-func askApprovalBy(who int) Command { return &AskApproval{By: n(who), Act: "rotate"} }
+func askApprovalBy(who int) Command { return &AskApproval{By: n(who), Action: "rotate"} }
 func agrees(who int) Command        { return &Approve{ID: firstRequest, By: n(who)} }
 func closes(who int) Command        { return &CloseRequest{ID: firstRequest, By: n(who)} }
 
@@ -46,7 +46,7 @@ func closes(who int) Command        { return &CloseRequest{ID: firstRequest, By:
 func TestDualControl(t *testing.T) {
 	approved := func(want bool) func(*testing.T, *lab, Result) {
 		return func(t *testing.T, _ *lab, r Result) {
-			if r.Request.Approved() != want {
+			if r.Request.IsApproved() != want {
 				t.Errorf("%+v: approved is not %v", r.Request, want)
 			}
 		}
@@ -55,8 +55,8 @@ func TestDualControl(t *testing.T) {
 	root := &Approve{ID: firstRequest, By: n(eve), Root: true}
 	tomorrow := Header{NowMS: newLab().nowMS + requestLifetimeMS}
 	var many []Command
-	for i := range maxOwnRequests {
-		many = append(many, &AskApproval{By: n(eve), Act: fmt.Sprint(i)})
+	for i := range maxRequestsPerUser {
+		many = append(many, &AskApproval{By: n(eve), Action: fmt.Sprint(i)})
 	}
 	rows := []row{
 		{name: "one approver", when: askApprovalBy(ann), then: approved(false)},
@@ -68,11 +68,11 @@ func TestDualControl(t *testing.T) {
 		{name: "the root", given: []Command{askApprovalBy(eve)}, when: root, then: approved(true)},
 		{name: "nobody overrules the root", given: []Command{askApprovalBy(eve), root}, when: closes(ann), want: fault.CodeDenied},
 		{name: "another's approval", given: both(), when: askApprovalBy(eve), then: approved(false)},
-		{name: "another act", given: both(), when: &AskApproval{By: n(ann), Act: "restore"}, then: approved(false)},
+		{name: "another act", given: both(), when: &AskApproval{By: n(ann), Action: "restore"}, then: approved(false)},
 		{name: "used twice", given: both(closes(ann)), when: closes(ann), want: fault.CodeNoEntry},
 		{name: "rejected", given: both(closes(bob)), when: askApprovalBy(ann), then: approved(false)},
 		{name: "rejected by a bystander", given: both(), when: closes(eve), want: fault.CodeNoApprover},
-		{name: "lapsed", given: both(), when: &AskApproval{Header: tomorrow, By: n(ann), Act: "rotate"}, then: approved(false)},
+		{name: "lapsed", given: both(), when: &AskApproval{Header: tomorrow, By: n(ann), Action: "rotate"}, then: approved(false)},
 		{name: "other approvers", given: both(approvers(ann, eve)), when: askApprovalBy(ann), then: approved(false)},
 		{name: "too many", given: many, when: askApprovalBy(eve), want: fault.CodeTooBig},
 		{name: "too many of another", given: many, when: askApprovalBy(ann)},
