@@ -40,7 +40,7 @@ func (s *State) SpaceOf(tenant string, nowMS int64, keepWitnesses time.Duration)
 
 // AccountOf is SpaceOf with the files that the space includes.
 func (s *State) AccountOf(tenant string, nowMS int64, keepWitnesses time.Duration) *Account {
-	a := &Account{state: s, tenant: tenant, nowMS: nowMS, keptAfterMS: nowMS - keepWitnesses.Milliseconds() - discardMS, blobs: map[Digest]bool{}}
+	a := &Account{state: s, tenant: tenant, nowMS: nowMS, keptAfterMS: nowMS - keepWitnesses.Milliseconds() - discardDelayMS, blobs: map[Digest]bool{}}
 	if u := s.spaceByTenant[tenant]; u != nil {
 		a.Space = u.Space
 		for minute, bytes := range u.witnessBytesByEndMinute { // a sum: any order
@@ -76,7 +76,7 @@ func (a *Account) addCircuit(c *Circuit) {
 func (a *Account) discarded() iter.Seq[Discarded] {
 	return func(yield func(Discarded) bool) {
 		for _, d := range a.state.discarded {
-			if d.tenant != a.tenant || d.AtMS+discardMS <= a.nowMS {
+			if d.tenant != a.tenant || d.AtMS+discardDelayMS <= a.nowMS {
 				continue
 			}
 			if d.endedMS <= a.keptAfterMS {

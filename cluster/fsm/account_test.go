@@ -53,7 +53,7 @@ func TestAccountCountsEachOwnBlobOnce(t *testing.T) {
 
 // A voter charges a file by itself unless the account includes it, so the two must agree at every moment.
 func TestWitnessCountsUntilTheVotersHaveDeletedIt(t *testing.T) {
-	const endMS, lastMS = 20 * minuteMS, 20*minuteMS + hourMS + discardMS - 1
+	const endMS, lastMS = 20 * minuteMS, 20*minuteMS + hourMS + discardDelayMS - 1
 	l := newLab()
 	l.accept(t, submit(0, "a", "0"), submit(1, "a", "1"), submit(2, "a", "2"), submit(3, "a", "3"), releaseOf(job(3)))
 	l.nowMS = endMS + 59_000 // The account knows only the minute.
@@ -105,7 +105,7 @@ func TestAccountIncludesOnlyTheFilesOfItsOwnJobs(t *testing.T) {
 func TestDeletedJobsCountUntilTheVotersHaveDeletedTheirFiles(t *testing.T) {
 	l := circuitLab()
 	l.leaves(t, "a", 0)
-	expiresMS := l.nowMS + hourMS + discardMS // of that witness
+	expiresMS := l.nowMS + hourMS + discardDelayMS // of that witness
 	l.moveTo(t, expiresMS-minuteMS)
 	l.leaves(t, "b", 1)
 	l.leaves(t, "a", 2)
@@ -119,8 +119,8 @@ func TestDeletedJobsCountUntilTheVotersHaveDeletedTheirFiles(t *testing.T) {
 	}{
 		{expiresMS - 1, Space{Witnesses: 2000, Proofs: 140_000, Circuits: 300}, []File{witnessOf(0), proofOf(0), witnessOf(2), proofOf(2)}},
 		{expiresMS, Space{Witnesses: 1000, Proofs: 140_000, Circuits: 300}, []File{proofOf(0), witnessOf(2), proofOf(2)}},
-		{deletedMS + discardMS - 1, Space{Witnesses: 1000, Proofs: 140_000, Circuits: 300}, []File{proofOf(0), witnessOf(2), proofOf(2)}},
-		{deletedMS + discardMS, Space{Circuits: 300}, nil},
+		{deletedMS + discardDelayMS - 1, Space{Witnesses: 1000, Proofs: 140_000, Circuits: 300}, []File{proofOf(0), witnessOf(2), proofOf(2)}},
+		{deletedMS + discardDelayMS, Space{Circuits: 300}, nil},
 	} {
 		l.wantSpace(t, "after the deletion", "a", c.nowMS, c.want)
 		var got []Digest
@@ -134,7 +134,7 @@ func TestDeletedJobsCountUntilTheVotersHaveDeletedTheirFiles(t *testing.T) {
 		}
 	}
 	l.leaves(t, "b", 4)
-	l.moveTo(t, deletedMS+discardMS-1)
+	l.moveTo(t, deletedMS+discardDelayMS-1)
 	if got := len(l.s.Discarded()); got != 3 {
 		t.Errorf("%d jobs are listed as discarded, want 3", got)
 	}

@@ -24,15 +24,15 @@ type Aggregation struct {
 	// Families lists the families of all leaves, in the same way as Job.Families.
 	Families []string
 
-	State       JobState // never Quarantined
-	AcceptedMS  int64
-	AcceptIndex uint64
-	FinishedMS  int64
-	FinishIndex uint64
-	Revived     uint32
-	Code        fault.Code // why the aggregation failed
-	Reason      string
-	Culprit     JobID // the input or node that made it fail, if any
+	State        JobState // never Quarantined
+	AcceptedMS   int64
+	AcceptIndex  uint64
+	FinishedMS   int64
+	FinishIndex  uint64
+	RevivalCount uint32
+	Code         fault.Code // why the aggregation failed
+	Reason       string
+	Culprit      JobID // the input or node that made it fail, if any
 }
 
 // IsLive reports whether the aggregation has not ended.
@@ -70,7 +70,7 @@ func (a *Aggregation) serialize(w *wire.Coder) {
 	w.U64(&a.AcceptIndex, "accept index")
 	w.Millis(&a.FinishedMS, "finished")
 	w.U64(&a.FinishIndex, "finish index")
-	w.U32(&a.Revived, "revived")
+	w.U32(&a.RevivalCount, "revived")
 	serializeFailure(w, &a.Code, &a.Reason)
 	w.Fixed(a.Culprit[:], "culprit")
 	if w.Reading() && w.Err() == nil {

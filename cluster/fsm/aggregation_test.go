@@ -224,7 +224,7 @@ func TestFailedAggregationNamesItsJobAndIsRevived(t *testing.T) {
 	l.accept(t, l.node(p, 0), l.node(p, 1))
 	l.wantJobs(t, Released, p.job(0))
 	l.accept(t, &FailJob{Job: p.job(1), Code: fault.CodeVerifiersDisagree, Reason: strings.Repeat("ß", maxReasonBytes/2)})
-	if a := l.wantAggregation(t, p, Failed); a.Code != fault.CodeVerifiersDisagree || a.Revived != 1 || !strings.HasPrefix(a.Reason, "node 2 (lift, ") {
+	if a := l.wantAggregation(t, p, Failed); a.Code != fault.CodeVerifiersDisagree || a.RevivalCount != 1 || !strings.HasPrefix(a.Reason, "node 2 (lift, ") {
 		t.Errorf("verdict %s: %s", a.Code, a.Reason)
 	}
 }

@@ -80,12 +80,12 @@ func (s *State) liveAggregation(id AggregationID, acceptIndex uint64) (*Aggregat
 // withFailure returns a copy of the record with a verdict.
 func (a *Aggregation) withFailure(code fault.Code, reason string, culprit JobID) Aggregation {
 	next := *a
-	next.Code, next.Reason, next.Culprit = code, ClipReason(reason), culprit
+	next.Code, next.Reason, next.Culprit = code, TruncateReason(reason), culprit
 	return next
 }
 
-// ClipReason shortens a text to the size that a command or a record allows for a reason.
-func ClipReason(reason string) string {
+// TruncateReason shortens a text to the size that a command or a record allows for a reason.
+func TruncateReason(reason string) string {
 	return strings.ToValidUTF8(reason[:min(len(reason), maxReasonBytes)], "")
 }
 

@@ -41,7 +41,7 @@ func (c *SubmitAggregation) apply(t *transition) *fault.Error {
 		State: Accepted, AcceptedMS: t.nowMS, AcceptIndex: t.applied,
 	}
 	if old := t.aggregations[id]; old != nil {
-		a.Revived, t.result.Existing = old.Revived+1, true
+		a.RevivalCount, t.result.Existing = old.RevivalCount+1, true
 	}
 	t.setAggregation(a)
 	t.beginAppend(a)

@@ -30,7 +30,7 @@ func TestAttachedJobHasNoStoredWitness(t *testing.T) {
 		t.Errorf("the same spec as a stored job: %v", r.Err)
 	}
 	l.accept(t, &FailJob{Job: JobIDOf(job.Spec), Code: fault.CodeCallerAbsent}, submitAttached(1, "a", 1))
-	is(1, Accepted, func(j *Job) bool { return j.Attached && j.Revived == 1 })(t, l, Result{})
+	is(1, Accepted, func(j *Job) bool { return j.Attached && j.RevivalCount == 1 })(t, l, Result{})
 }
 
 func TestOnlyRegisteredJobsAreAttached(t *testing.T) {

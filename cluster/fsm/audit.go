@@ -13,18 +13,18 @@ const (
 	maxDetails      = 12
 )
 
-// Note describes a command for the audit log. A command with the zero Note is not audited.
-type Note struct {
+// AuditNote describes a command for the audit log. A command with the zero Note is not audited.
+type AuditNote struct {
 	Action, Subject string
-	Details         []Detail
+	Details         []AuditDetail
 }
 
-// Detail is a named value in a Note.
-type Detail struct{ Name, Value string }
+// AuditDetail is a named value in a Note.
+type AuditDetail struct{ Name, Value string }
 
-// NewNote returns a note whose details are pairs of names and values. It omits empty values, and shortens long texts.
-func NewNote(action, subject string, details ...string) Note {
-	n := Note{Action: action, Subject: shorten(subject, maxSubjectBytes)}
+// NewAuditNote returns a note whose details are pairs of names and values. It omits empty values, and shortens long texts.
+func NewAuditNote(action, subject string, details ...string) AuditNote {
+	n := AuditNote{Action: action, Subject: truncate(subject, maxSubjectBytes)}
 	for i := 0; i+1 < len(details); i += 2 {
 		n = n.With(details[i], details[i+1])
 	}
@@ -32,21 +32,21 @@ func NewNote(action, subject string, details ...string) Note {
 }
 
 // With returns the note with a further detail, unless the value is empty.
-func (n Note) With(name, value string) Note {
+func (n AuditNote) With(name, value string) AuditNote {
 	if value != "" {
-		n.Details = append(slices.Clip(n.Details), Detail{name, shorten(value, maxReasonBytes)})
+		n.Details = append(slices.Clip(n.Details), AuditDetail{name, truncate(value, maxReasonBytes)})
 	}
 	return n
 }
 
-func shorten(text string, limit int) string {
+func truncate(text string, limit int) string {
 	return strings.ToValidUTF8(text[:min(len(text), limit)], "")
 }
 
-func (n *Note) serialize(w *wire.Coder) {
+func (n *AuditNote) serialize(w *wire.Coder) {
 	w.Text(&n.Action, maxNameBytes, "action")
 	w.Text(&n.Subject, maxSubjectBytes, "subject")
-	wire.List(w, &n.Details, maxDetails, "details", func(d *Detail) {
+	wire.List(w, &n.Details, maxDetails, "details", func(d *AuditDetail) {
 		w.Text(&d.Name, maxNameBytes, "name of a detail")
 		w.Text(&d.Value, maxReasonBytes, "detail")
 	})
@@ -55,7 +55,7 @@ func (n *Note) serialize(w *wire.Coder) {
 // AuditEvent is the audit record of a log entry. It is the same on every voter.
 type AuditEvent struct {
 	Header
-	Note
+	AuditNote
 	Index  uint64
 	Leader NodeID
 	Term   uint64
@@ -63,7 +63,7 @@ type AuditEvent struct {
 
 func (e *AuditEvent) serialize(w *wire.Coder) {
 	e.serializeHeader(w)
-	e.Note.serialize(w)
+	e.AuditNote.serialize(w)
 	w.U64(&e.Index, "index")
 	w.Fixed(e.Leader[:], "leader")
 	w.U64(&e.Term, "term")
@@ -86,5 +86,5 @@ func (c *Call) AuditEvent(index uint64, r *Result) *AuditEvent {
 	if r.Partial {
 		note = note.With("partial", "true")
 	}
-	return &AuditEvent{Header: c.Header, Note: note, Index: index, Leader: c.Leader, Term: c.Term}
+	return &AuditEvent{Header: c.Header, AuditNote: note, Index: index, Leader: c.Leader, Term: c.Term}
 }

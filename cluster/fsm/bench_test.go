@@ -148,13 +148,13 @@ func BenchmarkExpire(b *testing.B) {
 	for b.Loop() {
 		b.StopTimer()
 		l := crowd(b, 100_000)
-		for i := range maxForgotten {
+		for i := range maxJobsPerCommand {
 			l.must(b, cancel(large(i).Tenant, large(i).IdempotencyKey))
 		}
 		l.nowMS += 2 * defaultRetention.Milliseconds()
 		l.must(b, &Configure{Configuration: l.s.Configuration()}) // A leap of the clock needs two commands.
 		b.StartTimer()
-		if r := l.must(b, &Expire{}); r.Expired != maxForgotten {
+		if r := l.must(b, &Expire{}); r.Expired != maxJobsPerCommand {
 			b.Fatal(r)
 		}
 	}
@@ -174,10 +174,10 @@ func BenchmarkDropCircuit(b *testing.B) {
 	for b.Loop() {
 		b.StopTimer()
 		l := circuitLab()
-		l.finishJobs(b, 2, 0, MaxFinishedJobs-maxForgotten)
-		l.finishJobs(b, 1, MaxFinishedJobs-maxForgotten, MaxFinishedJobs)
+		l.finishJobs(b, 2, 0, MaxFinishedJobs-maxJobsPerCommand)
+		l.finishJobs(b, 1, MaxFinishedJobs-maxJobsPerCommand, MaxFinishedJobs)
 		b.StartTimer()
-		if r := l.must(b, &DropCircuit{Tenant: "a", Fingerprint: circuitID(1)}); r.Partial || len(r.Events) <= maxForgotten {
+		if r := l.must(b, &DropCircuit{Tenant: "a", Fingerprint: circuitID(1)}); r.Partial || len(r.Events) <= maxJobsPerCommand {
 			b.Fatalf("%d changes", len(r.Events))
 		}
 	}

@@ -16,7 +16,7 @@ type Call struct {
 	ID     Digest // equal in all attempts of a call; zero if the caller has sent no request ID
 	Leader NodeID
 	Term   uint64
-	Note   Note
+	Note   AuditNote
 	// Final says that this command completes the call, unless its result is partial.
 	Final  bool
 	Answer Answer
@@ -105,7 +105,7 @@ func (c *Call) apply(t *transition) *fault.Error {
 	if c.Final && !t.result.Partial {
 		c.complete(&outcome)
 	}
-	t.remember(outcome)
+	t.storeOutcome(outcome)
 	return nil
 }
 
@@ -130,7 +130,7 @@ func (c *Call) complete(o *Outcome) {
 func (s *State) RecordRestore(c *Call, index uint64) {
 	outcome := c.firstOutcome()
 	c.complete(&outcome)
-	s.remember(outcome)
+	s.storeOutcome(outcome)
 	s.restores = []*AuditEvent{c.AuditEvent(index, &Result{})}
 }
 

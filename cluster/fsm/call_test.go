@@ -9,7 +9,7 @@ import (
 )
 
 func finalCall(id Digest, c Command) *Call {
-	return &Call{ID: id, Leader: n(0), Note: NewNote("action", "subject"), Final: true, Command: c}
+	return &Call{ID: id, Leader: n(0), Note: NewAuditNote("action", "subject"), Final: true, Command: c}
 }
 
 func TestLateAttemptDoesNotUndoALaterCall(t *testing.T) {

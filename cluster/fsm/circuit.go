@@ -272,7 +272,7 @@ func (s *State) checkCircuits() error {
 			return fmt.Errorf("circuit %s: %+v", c.Fingerprint, *c)
 		}
 	}
-	for tenant, h := range s.holdings() {
+	for tenant, h := range s.circuitUsageByTenant() {
 		if h.exceedsQuota() {
 			return fmt.Errorf("tenant %s: %d circuits of %d bytes", tenant, h.count, h.bytes)
 		}

@@ -204,7 +204,7 @@ func TestEvictionSparesWantedProofs(t *testing.T) {
 	}
 	l.accept(t, putSized("a", 1, half), submitCircuit(1, "a", 1), release(1, d(9), 0, 1), putSized("a", 2, half), submitCircuit(2, "a", 2), fail(2))
 	refused("a recent failure")
-	l.pass(t, VerdictLifetime)
+	l.pass(t, FailureLifetime)
 	l.accept(t, putSized("a", 3, half), submitCircuit(3, "a", 3))
 	l.pass(t, 23*time.Hour)
 	refused("a proof that was not fetched")
@@ -351,12 +351,12 @@ func TestRemovalForgetsABoundedNumberOfJobs(t *testing.T) {
 	for _, c := range []Command{&DropCircuit{Tenant: "a", Fingerprint: circuitID(1)}, putSized("a", 3, 200<<20)} {
 		l := circuitLab()
 		l.finishJobs(t, 2, 0, 1)
-		l.finishJobs(t, 1, 1, maxForgotten+2)
+		l.finishJobs(t, 1, 1, maxJobsPerCommand+2)
 		l.accept(t, putSized("a", 1, 250<<20))
 		for i, circuit := range []int{2, 4, 5} { // They fill the quota, and their live jobs protect them.
-			l.accept(t, putSized("a", circuit, 250<<20), submitCircuit(2*maxForgotten+i, "a", circuit))
+			l.accept(t, putSized("a", circuit, 250<<20), submitCircuit(2*maxJobsPerCommand+i, "a", circuit))
 		}
-		l.pass(t, VerdictLifetime)
+		l.pass(t, FailureLifetime)
 		for _, left := range []int{1, 0} {
 			r := l.must(t, c)
 			if _, finished := l.s.CircuitJobs("a", circuitID(1)); finished != left || r.Partial != (left > 0) || l.has("a", 1) != r.Partial {

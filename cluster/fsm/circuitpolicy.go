@@ -27,14 +27,14 @@ func (p CircuitPolicy) check() *fault.Error {
 	return nil
 }
 
-// circuitPolicy is the policy in the state. It is zero until an operator sets a policy.
-type circuitPolicy struct {
-	set bool
+// storedCircuitPolicy is the policy in the state. It is zero until an operator sets a policy.
+type storedCircuitPolicy struct {
+	isSet bool
 	CircuitPolicy
 }
 
-func (p *circuitPolicy) serialize(w *wire.Coder) {
-	if w.Bool(&p.set, "policy is set"); p.set {
+func (p *storedCircuitPolicy) serialize(w *wire.Coder) {
+	if w.Bool(&p.isSet, "policy is set"); p.isSet {
 		p.CircuitPolicy.serialize(w)
 	}
 }
@@ -42,10 +42,10 @@ func (p *circuitPolicy) serialize(w *wire.Coder) {
 // CircuitPolicy returns the policy. By default, registered circuits are disabled, and the floor is
 // 80 conjectured bits.
 func (s *State) CircuitPolicy() CircuitPolicy {
-	if !s.policy.set {
+	if !s.circuitPolicy.isSet {
 		return CircuitPolicy{ConjecturedBits: defaultFloorBits}
 	}
-	return s.policy.CircuitPolicy
+	return s.circuitPolicy.CircuitPolicy
 }
 
 // CheckCircuitsEnabled returns an error unless tenants may register circuits and submit jobs for them.
@@ -53,7 +53,7 @@ func (s *State) CheckCircuitsEnabled() *fault.Error {
 	if v := s.LogVersion(); v < CircuitsVersion {
 		return fault.New(fault.CodeNotFinalised, "the cluster uses log version %d, but registered circuits require version %d", v, CircuitsVersion)
 	}
-	if !s.policy.Enabled {
+	if !s.circuitPolicy.Enabled {
 		return fault.New(fault.CodeCircuitsOff, "registered circuits are disabled in this cluster")
 	}
 	return nil
@@ -74,8 +74,8 @@ func (c *SetCircuitPolicy) apply(t *transition) *fault.Error {
 	if err := c.check(); err != nil {
 		return err
 	}
-	if next := (circuitPolicy{true, c.CircuitPolicy}); t.policy != next {
-		t.policy = next
+	if next := (storedCircuitPolicy{true, c.CircuitPolicy}); t.circuitPolicy != next {
+		t.circuitPolicy = next
 		t.emit(Event{Kind: ConfigurationChanged})
 	}
 	return nil

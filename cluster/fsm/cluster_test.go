@@ -150,7 +150,7 @@ func TestValidators(t *testing.T) {
 			t.Helper()
 			v, _ := l.s.Validator(ValidatorID{1})
 			for i, root := range want {
-				if r, ok := v.Serving(uint64(10 + i)); ok != (root != 0) || ok && r.VRFRoot != d(root) {
+				if r, ok := v.ActiveRegistration(uint64(10 + i)); ok != (root != 0) || ok && r.VRFRoot != d(root) {
 					t.Errorf("in epoch %d serves %v, %v; want %d", 10+i, r.VRFRoot, ok, root)
 				}
 			}

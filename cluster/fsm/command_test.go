@@ -82,7 +82,7 @@ func TestEncodeRefuses(t *testing.T) {
 		{"long build", &PutKey{Build: long}, fault.CodeTooBig},
 		{"long address", &PutMember{Role: RoleWorker, APIAddress: long}, fault.CodeTooBig},
 		{"long public key", &PutMember{Role: RoleWorker, PublicKey: make([]byte, maxSPKIBytes+1)}, fault.CodeTooBig},
-		{"long validator's key", &RegisterValidator{PublicKey: make([]byte, maxPublicBytes+1)}, fault.CodeTooBig},
+		{"long validator's key", &RegisterValidator{PublicKey: make([]byte, maxPublicKeyBytes+1)}, fault.CodeTooBig},
 		{"many receipts", &ReleaseJob{Receipts: make([]Receipt, MaxVoters+1)}, fault.CodeTooBig},
 		{"many keys", &Keyring{GossipKeyring: GossipKeyring{KeyDigests: make([]Digest, maxKeyDigests+1)}}, fault.CodeTooBig},
 		{"class", &SubmitJob{Demand: Demand{Class: MaxClass + 1}}, fault.CodeField},
@@ -95,7 +95,7 @@ func TestEncodeRefuses(t *testing.T) {
 			t.Errorf("%s: %v, want %s", c.name, err, c.want)
 		}
 	}
-	largest := submit(0, strings.Repeat("t", maxNameBytes), strings.Repeat("k", maxKeyBytes))
+	largest := submit(0, strings.Repeat("t", maxNameBytes), strings.Repeat("k", maxIDBytes))
 	largest.Spec = make([]byte, MaxSpecBytes)
 	largest.Actor = strings.Repeat("a", maxActorBytes)
 	widest := &ReleaseJob{Receipts: make([]Receipt, MaxVoters)}

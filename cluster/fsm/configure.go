@@ -141,12 +141,12 @@ func (c *Keyring) apply(t *transition) *fault.Error {
 	}
 	// A rotation that only installed its key may be given up for a new one. Once the key
 	// is used somewhere, nothing but the next step is safe.
-	begins := c.Version == k.Version+1 && (k.Version == 0 || c.Step == KeyInstalled && k.Step != KeyUsed)
-	goesOn := c.Version == k.Version && c.Step == k.Step+1
+	startsRotation := c.Version == k.Version+1 && (k.Version == 0 || c.Step == KeyInstalled && k.Step != KeyUsed)
+	isNextStep := c.Version == k.Version && c.Step == k.Step+1
 	if c.Step == 0 || len(c.KeyDigests) == 0 {
 		return fault.New(fault.CodeField, "keyring: step and keys must not be empty")
 	}
-	if !begins && !goesOn {
+	if !startsRotation && !isNextStep {
 		return fault.New(fault.CodeKeyring, "keyring: version %d step %d does not follow version %d step %d", c.Version, c.Step, k.Version, k.Step)
 	}
 	t.keyring = GossipKeyring{c.Version, c.Step, slices.Clone(c.KeyDigests)}

@@ -65,7 +65,7 @@ func (c *DualControl) hasApprover(id NodeID) bool { return slices.Contains(c.App
 
 // CheckApprovers refuses a sorted list that could never agree to anything.
 func (s *State) CheckApprovers(list []NodeID) *fault.Error {
-	if len(list) > 0 && (len(list) < ApprovalsNeeded || !isStrictlyAscending(list, compareNodes)) {
+	if len(list) > 0 && (len(list) < ApprovalsNeeded || !isStrictlyAscending(list, compareNodeIDs)) {
 		return fault.New(fault.CodeField, "approvers: name at least %d different users", ApprovalsNeeded)
 	}
 	for _, id := range list {
@@ -81,11 +81,11 @@ func (s *State) CheckApprovers(list []NodeID) *fault.Error {
 
 func (s *State) checkDualControl() error {
 	c := &s.dualControl
-	if !isStrictlyAscending(c.Approvers, compareNodes) || !isStrictlyAscending(c.Requests, func(a, b ApprovalRequest) int { return cmp.Compare(a.ID, b.ID) }) {
+	if !isStrictlyAscending(c.Approvers, compareNodeIDs) || !isStrictlyAscending(c.Requests, func(a, b ApprovalRequest) int { return cmp.Compare(a.ID, b.ID) }) {
 		return errors.New("dual control: records are out of order or duplicated")
 	}
 	for _, r := range c.Requests {
-		if !isStrictlyAscending(r.Approvals, compareNodes) || slices.ContainsFunc(r.Approvals, func(id NodeID) bool { return !c.hasApprover(id) }) {
+		if !isStrictlyAscending(r.Approvals, compareNodeIDs) || slices.ContainsFunc(r.Approvals, func(id NodeID) bool { return !c.hasApprover(id) }) {
 			return fmt.Errorf("request %d: the approvals are not a valid set of approvers", r.ID)
 		}
 	}
@@ -240,7 +240,7 @@ func (c *Approve) apply(t *transition) *fault.Error {
 		return fault.New(fault.CodeNoApprover, "you cannot approve request %d, because it is your own", r.ID)
 	case !slices.Contains(r.Approvals, c.By):
 		r.Approvals = append(slices.Clone(r.Approvals), c.By)
-		slices.SortFunc(r.Approvals, compareNodes)
+		slices.SortFunc(r.Approvals, compareNodeIDs)
 		t.setRequests(list)
 	}
 	t.setResultRequest(*r)

@@ -23,7 +23,7 @@ func approvers(who ...int) *SetApprovers {
 	for _, i := range who {
 		c.Approvers = append(c.Approvers, n(i))
 	}
-	slices.SortFunc(c.Approvers, compareNodes)
+	slices.SortFunc(c.Approvers, compareNodeIDs)
 	return c
 }
 

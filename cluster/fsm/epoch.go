@@ -52,8 +52,8 @@ func (s *State) RotatedMS() (ms int64) {
 	return ms
 }
 
-// OverdueJobs lists live jobs of epochs that are over, that many at most: they can only fail.
-func (s *State) OverdueJobs(limit int) (jobs []*Job) {
+// JobsOfEndedEpochs lists live jobs of epochs that are over, that many at most: they can only fail.
+func (s *State) JobsOfEndedEpochs(limit int) (jobs []*Job) {
 	for j := range s.liveJobs.jobs() {
 		if len(jobs) == limit {
 			break
@@ -87,7 +87,7 @@ func (s *State) mergeEpoch(present *Family) {
 	next.Epoch, next.RotatedMS = present.Epoch, present.RotatedMS
 	s.families[next.Name] = &next
 	for id, list := range s.keys {
-		if k := newest(list); id.Family == next.Name && k.GraceUntilMS == 0 {
+		if k := newestKey(list); id.Family == next.Name && k.GraceUntilMS == 0 {
 			current := *k
 			current.Epoch = next.Epoch
 			s.keys[id] = append(slices.Clone(list[:len(list)-1]), &current)

@@ -34,7 +34,7 @@ func TestEpochs(t *testing.T) {
 		{name: "released after it under version 1", lab: oldLab, given: append(rotated[:4:4], at(1_000_100, &Expire{})), when: at(1_000_100, release(0, d(50), 0, 1))},
 		{name: "no verdict within grace", given: rotated, when: overdue, want: fault.CodeFinal},
 		{name: "failed after it", given: append(rotated[:4:4], at(1_000_100, &Expire{})), when: overdue, then: func(t *testing.T, l *lab, _ Result) {
-			if len(l.s.OverdueJobs(10)) != 0 {
+			if len(l.s.JobsOfEndedEpochs(10)) != 0 {
 				t.Error("still overdue")
 			}
 			l.nowMS = 1_000_100
@@ -60,7 +60,7 @@ func TestEpochOver(t *testing.T) {
 	for _, c := range []Command{putKey(1), submit(0, "a", "k"), rotate(2, 1_000_100), putKey(1), submit(1, "a", "l")} {
 		l.must(t, c)
 	}
-	if len(l.s.OverdueJobs(10)) != 0 || l.s.IsEpochOver(sampleVariant, 1) {
+	if len(l.s.JobsOfEndedEpochs(10)) != 0 || l.s.IsEpochOver(sampleVariant, 1) {
 		t.Error("over within its grace")
 	}
 	l.must(t, &Expire{Header{NowMS: 1_000_100}})
@@ -69,7 +69,7 @@ func TestEpochOver(t *testing.T) {
 			t.Errorf("epoch %d: over is %v", epoch, !over)
 		}
 	}
-	if jobs := l.s.OverdueJobs(10); len(jobs) != 1 || jobs[0].ID != job(0) {
+	if jobs := l.s.JobsOfEndedEpochs(10); len(jobs) != 1 || jobs[0].ID != job(0) {
 		t.Errorf("overdue: %v", jobs)
 	}
 }

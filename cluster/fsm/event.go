@@ -6,7 +6,7 @@ type EventKind uint8
 // The kinds. Reread says that events were missed, or that the state was replaced:
 // whatever was learnt from events must be read again.
 const (
-	Reread EventKind = iota + 1
+	Resync EventKind = iota + 1
 	JobChanged
 	JobForgotten
 	KeysChanged
@@ -43,10 +43,10 @@ type Subscriber struct {
 	// C has the events, in the log's order. It is closed by Close.
 	C <-chan Event
 
-	machine *Machine
-	c       chan Event // one place more than events may take, for Reread
-	missed  bool       // Reread is the last event in c; under the machine's lock
-	only    JobID      // the job of which events are wanted, zero for all events
+	machine   *Machine
+	c         chan Event // one place more than events may take, for Reread
+	missed    bool       // Reread is the last event in c; under the machine's lock
+	jobFilter JobID      // the job of which events are wanted, zero for all events
 }
 
 // Subscribe follows the changes of the state. At most buffer events wait for a
@@ -55,14 +55,14 @@ type Subscriber struct {
 func (m *Machine) Subscribe(buffer int) *Subscriber { return m.subscribe(buffer, JobID{}) }
 
 // SubscribeJob is Subscribe for who wants to hear of one job only.
-func (m *Machine) SubscribeJob(id JobID) *Subscriber { return m.subscribe(jobEvents, id) }
+func (m *Machine) SubscribeJob(id JobID) *Subscriber { return m.subscribe(jobEventBuffer, id) }
 
-// jobEvents of one job may wait for a subscriber.
-const jobEvents = 8
+// jobEventBuffer of one job may wait for a subscriber.
+const jobEventBuffer = 8
 
-func (m *Machine) subscribe(buffer int, only JobID) *Subscriber {
+func (m *Machine) subscribe(buffer int, jobFilter JobID) *Subscriber {
 	c := make(chan Event, max(1, buffer)+1)
-	s := &Subscriber{C: c, machine: m, c: c, only: only}
+	s := &Subscriber{C: c, machine: m, c: c, jobFilter: jobFilter}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.subscribers[s] = struct{}{}
@@ -89,7 +89,7 @@ func (m *Machine) publish(events []Event) {
 }
 
 func (s *Subscriber) send(e Event) {
-	if s.only != (JobID{}) && e.Job != s.only && e.Kind != Reread {
+	if s.jobFilter != (JobID{}) && e.Job != s.jobFilter && e.Kind != Resync {
 		return
 	}
 	// Events are only left out while Reread waits to be received: whoever receives it
@@ -97,9 +97,9 @@ func (s *Subscriber) send(e Event) {
 	if s.missed && len(s.c) > 0 {
 		return
 	}
-	s.missed = e.Kind == Reread || len(s.c) == cap(s.c)-1
+	s.missed = e.Kind == Resync || len(s.c) == cap(s.c)-1
 	if s.missed {
-		e = Event{Index: e.Index, Kind: Reread}
+		e = Event{Index: e.Index, Kind: Resync}
 	}
 	s.c <- e
 }

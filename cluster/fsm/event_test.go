@@ -71,7 +71,7 @@ func TestEventsTellWhatChanged(t *testing.T) {
 	if err := f.Restore(bytesOf(t, l.s)); err != nil {
 		t.Fatal(err)
 	}
-	if got := drain(sub); len(got) != 1 || got[0] != (Event{Index: l.index, Kind: Reread}) {
+	if got := drain(sub); len(got) != 1 || got[0] != (Event{Index: l.index, Kind: Resync}) {
 		t.Error(got)
 	}
 	sub.Close()
@@ -99,7 +99,7 @@ func TestSlowSubscriber(t *testing.T) {
 		}
 	}
 	send(1, 5)
-	want := []Event{{Index: 1, Kind: JobChanged}, {Index: 2, Kind: JobChanged}, {Index: 3, Kind: Reread}}
+	want := []Event{{Index: 1, Kind: JobChanged}, {Index: 2, Kind: JobChanged}, {Index: 3, Kind: Resync}}
 	if got := drain(sub); !slices.Equal(got, want) {
 		t.Errorf("%v", got)
 	}
@@ -113,13 +113,13 @@ func TestSlowSubscriber(t *testing.T) {
 	send(10, 10)
 	<-sub.C
 	send(11, 11)
-	if got := drain(sub); !slices.Equal(kindsOf(got), []EventKind{Reread}) {
+	if got := drain(sub); !slices.Equal(kindsOf(got), []EventKind{Resync}) {
 		t.Errorf("%v", got)
 	}
 	// A state that was replaced does not make room where there is none.
 	send(12, 13)
-	m.publish([]Event{{Index: 14, Kind: Reread}, {Index: 15, Kind: Reread}})
-	if got := drain(sub); !slices.Equal(kindsOf(got), []EventKind{JobChanged, JobChanged, Reread}) {
+	m.publish([]Event{{Index: 14, Kind: Resync}, {Index: 15, Kind: Resync}})
+	if got := drain(sub); !slices.Equal(kindsOf(got), []EventKind{JobChanged, JobChanged, Resync}) {
 		t.Errorf("%v", got)
 	}
 }
@@ -150,7 +150,7 @@ func TestSubscribeJob(t *testing.T) {
 	if err := f.Restore(bytesOf(t, l.s)); err != nil {
 		t.Fatal(err)
 	}
-	if got := drain(sub); len(got) != 1 || got[0].Kind != Reread {
+	if got := drain(sub); len(got) != 1 || got[0].Kind != Resync {
 		t.Errorf("%v after a restore", got)
 	}
 }

@@ -28,7 +28,7 @@ func (c *Expire) apply(t *transition) *fault.Error {
 func (t *transition) expireTokens() {
 	before := len(t.tokens)
 	for id, k := range t.tokens {
-		if k.ExpiresMS+tokenKeptMS <= t.nowMS {
+		if k.ExpiresMS+expiredTokenRetentionMS <= t.nowMS {
 			delete(t.tokens, id)
 		}
 	}
@@ -62,7 +62,7 @@ func (t *transition) expireJobs() {
 		} else if t.clockPeakMS == 0 || j.FinishedMS > t.clockPeakMS {
 			break // the rest have finished later; up to the peak, a Rewind has mixed the dates
 		}
-		if len(expired) == maxForgotten {
+		if len(expired) == maxJobsPerCommand {
 			break
 		}
 	}

@@ -39,5 +39,5 @@ func (s *State) canForgetEarly(j *Job) bool {
 	if j.State == Released {
 		return j.Fetched
 	}
-	return j.FinishedMS+VerdictLifetime.Milliseconds() <= s.nowMS
+	return j.FinishedMS+FailureLifetime.Milliseconds() <= s.nowMS
 }

@@ -20,7 +20,7 @@ func (*CancelJob) kind() kind { return kindCancelJob }
 
 func (c *CancelJob) serialize(w *wire.Coder) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
-	w.Text(&c.IdempotencyKey, maxKeyBytes, "idempotency key")
+	w.Text(&c.IdempotencyKey, maxIDBytes, "idempotency key")
 	w.Fixed(c.Job[:], "job")
 }
 
@@ -90,13 +90,13 @@ func (c *FailJob) fail(t *transition, v *Violation) *fault.Error {
 
 // withdrawSubscriptions ends the active subscriptions that match. If a live job then has none left,
 // it ends for the same reason.
-func (t *transition) withdrawSubscriptions(j *Job, status Interest, reason string, match func(Subscription) bool) {
+func (t *transition) withdrawSubscriptions(j *Job, status SubscriptionStatus, reason string, match func(Subscription) bool) {
 	next := *j
 	next.Subscriptions = slices.Clone(j.Subscriptions)
 	changed := false
 	for i, s := range next.Subscriptions {
-		if s.Interest == Active && match(s) {
-			next.Subscriptions[i].Interest, changed = status, true
+		if s.Status == Active && match(s) {
+			next.Subscriptions[i].Status, changed = status, true
 			if t.logVersion() >= TenantsVersion {
 				next.Subscriptions[i].EndedMS = max(t.nowMS, j.AcceptedMS)
 			}
@@ -150,7 +150,7 @@ func (t *transition) finishJob(old, next *Job, state JobState) {
 // tenant can displace another tenant's proofs. The search passes over those jobs, so it forgets a batch at a time.
 func (t *transition) trimFinished() {
 	limit := int(t.config.FinishedJobsMax)
-	excess := min(t.unpinnedFinishedCount()-limit, maxForgotten)
+	excess := min(t.unpinnedFinishedCount()-limit, maxJobsPerCommand)
 	if excess > 0 && t.logVersion() >= TenantsVersion {
 		share := limit / len(t.spaceByTenant)
 		excess -= t.forgetOldest(excess+limit/trimBatches, func(j *Job) bool {
@@ -170,7 +170,7 @@ func (t *transition) forgetOldest(count int, match func(*Job) bool) int {
 	var oldest []*Job
 	for j := range t.finishedJobs.jobs() {
 		// The end of one job can cancel many nodes, and the command's result still needs that job.
-		if len(oldest) >= min(count, maxForgotten) || j.FinishIndex == t.applied && t.logVersion() >= AggregatesVersion {
+		if len(oldest) >= min(count, maxJobsPerCommand) || j.FinishIndex == t.applied && t.logVersion() >= AggregatesVersion {
 			break
 		}
 		if !t.isPinned(j.ID) && match(j) {

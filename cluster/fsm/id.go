@@ -30,7 +30,7 @@ func JobIDOf(spec []byte) JobID { return blake3.Sum256(spec) }
 // NodeIDOf is the name of a node whose first public key has that SPKI, in DER.
 func NodeIDOf(spki []byte) NodeID { return blake3.Sum256(spki) }
 
-func compareNodes(a, b NodeID) int { return bytes.Compare(a[:], b[:]) }
+func compareNodeIDs(a, b NodeID) int { return bytes.Compare(a[:], b[:]) }
 
 // Role is what a member of the cluster may be.
 type Role uint8

@@ -20,14 +20,14 @@ type Incident struct {
 	AtMS    int64
 	Index   uint64
 
-	Check // the latest
+	RecheckResult // the latest
 
 	LiftedBy string
 	LiftedMS int64 // 0 while it lasts
 }
 
-// Check is what became of verifying the proofs in doubt again.
-type Check struct {
+// RecheckResult is what became of verifying the proofs in doubt again.
+type RecheckResult struct {
 	CheckedMS int64  // 0 before the first
 	Proofs    uint32 // that were verified again
 	Unchecked uint32 // that no voter could judge
@@ -51,12 +51,12 @@ func (i *Incident) serialize(w *wire.Coder) {
 	w.Millis(&i.AtMS, "at")
 	w.U64(&i.Index, "index")
 	w.Millis(&i.CheckedMS, "checked")
-	i.Check.serialize(w)
+	i.RecheckResult.serialize(w)
 	w.Text(&i.LiftedBy, maxActorBytes, "lifted by")
 	w.Millis(&i.LiftedMS, "lifted")
 }
 
-func (c *Check) serialize(w *wire.Coder) {
+func (c *RecheckResult) serialize(w *wire.Coder) {
 	w.U32(&c.Proofs, "proofs")
 	w.U32(&c.Unchecked, "unchecked")
 	wire.List(w, &c.Suspects, MaxSuspects, "suspects", func(id *JobID) { w.Fixed(id[:], "suspect") })
@@ -93,7 +93,7 @@ func (c *Contain) apply(t *transition) *fault.Error {
 	case old == nil && !t.evictIncidentIfFull():
 		return fault.New(fault.CodeTooBig, "the limit of %d incidents is reached: lift an incident", maxIncidents)
 	}
-	freeze := FreezeFamily{Family: c.Family, Reason: frozenBy + c.ID}
+	freeze := FreezeFamily{Family: c.Family, Reason: incidentReasonPrefix + c.ID}
 	if err := freeze.apply(t); err != nil {
 		return err
 	}
@@ -135,14 +135,14 @@ func (t *transition) setIncident(i *Incident) {
 type RecordCheck struct {
 	Header
 	ID string
-	Check
+	RecheckResult
 }
 
 func (*RecordCheck) kind() kind { return kindRecordCheck }
 
 func (c *RecordCheck) serialize(w *wire.Coder) {
 	w.Text(&c.ID, maxNameBytes, "incident")
-	c.Check.serialize(w)
+	c.RecheckResult.serialize(w)
 }
 
 func (c *RecordCheck) apply(t *transition) *fault.Error {
@@ -154,15 +154,15 @@ func (c *RecordCheck) apply(t *transition) *fault.Error {
 		return nil
 	}
 	next := old.clone()
-	next.Check = c.Check
+	next.RecheckResult = c.RecheckResult
 	next.Suspects = slices.Clone(c.Suspects)
 	next.CheckedMS = max(1, t.nowMS)
 	t.setIncident(next)
 	return nil
 }
 
-// frozenBy begins the reason of a family that an incident has frozen.
-const frozenBy = "incident "
+// incidentReasonPrefix begins the reason of a family that an incident has frozen.
+const incidentReasonPrefix = "incident "
 
 // LiftIncident ends an incident. Its family is taken up again unless another holds it.
 type LiftIncident struct {
@@ -190,7 +190,7 @@ func (c *LiftIncident) apply(t *transition) *fault.Error {
 			return nil
 		}
 	}
-	if f := t.families[next.Family]; f == nil || !strings.HasPrefix(f.Reason, frozenBy) {
+	if f := t.families[next.Family]; f == nil || !strings.HasPrefix(f.Reason, incidentReasonPrefix) {
 		return nil // somebody has frozen it without an incident, and has not taken that back
 	}
 	return (&UnfreezeFamily{Family: next.Family}).apply(t)

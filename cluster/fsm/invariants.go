@@ -36,36 +36,36 @@ func (s *State) checkReceipts() error {
 			released = append(released, j)
 		}
 	}
-	share := max(minShare, (len(released)+runtime.GOMAXPROCS(0)-1)/runtime.GOMAXPROCS(0))
-	var shares [][]*Job
-	for part := range slices.Chunk(released, share) {
-		shares = append(shares, part)
+	chunkSize := max(minReleasesPerGoroutine, (len(released)+runtime.GOMAXPROCS(0)-1)/runtime.GOMAXPROCS(0))
+	var chunks [][]*Job
+	for chunk := range slices.Chunk(released, chunkSize) {
+		chunks = append(chunks, chunk)
 	}
-	wrong := make([]error, len(shares))
-	var all sync.WaitGroup
-	for i, part := range shares {
-		all.Go(func() {
-			for _, j := range part {
+	errs := make([]error, len(chunks))
+	var wg sync.WaitGroup
+	for i, chunk := range chunks {
+		wg.Go(func() {
+			for _, j := range chunk {
 				if err := j.Release.check(s.cluster, j); err != nil {
-					wrong[i] = fmt.Errorf("job %s: %w", j.ID, err)
+					errs[i] = fmt.Errorf("job %s: %w", j.ID, err)
 					return
 				}
 			}
 		})
 	}
-	all.Wait()
-	return cmp.Or(wrong...)
+	wg.Wait()
+	return cmp.Or(errs...)
 }
 
-// minShare is how many releases are worth a goroutine.
-const minShare = 64
+// minReleasesPerGoroutine is how many releases are worth a goroutine.
+const minReleasesPerGoroutine = 64
 
 // checkStructure checks the records themselves, but not signatures.
 func (s *State) checkStructure() error {
 	if err := s.config.check(); err != nil {
 		return fmt.Errorf("configuration: %w", err)
 	}
-	if !slices.IsSortedFunc(s.voters, compareNodes) || len(slices.Compact(slices.Clone(s.voters))) != len(s.voters) || len(s.voters) > MaxVoters {
+	if !slices.IsSortedFunc(s.voters, compareNodeIDs) || len(slices.Compact(slices.Clone(s.voters))) != len(s.voters) || len(s.voters) > MaxVoters {
 		return fmt.Errorf("voters: not a sorted set of at most %d", MaxVoters)
 	}
 	if l := s.jump; l != (clockJump{}) && (l.toMS <= s.nowMS || l.atMS > s.nowMS) {
@@ -113,10 +113,10 @@ func (s *State) checkJob(id JobID, j *Job) error {
 		if sub.Tenant == "" || sub.Key == "" {
 			return fmt.Errorf("subscription %q of %q", sub.Key, sub.Tenant)
 		}
-		wanted = wanted || sub.Interest == Active
+		wanted = wanted || sub.Status == Active
 	}
-	final := j.FinishIndex != 0
-	verdict := j.Code != "" || j.Reason != ""
+	finished := j.FinishIndex != 0
+	hasFailure := j.Code != "" || j.Reason != ""
 	switch {
 	case id != JobIDOf(j.Spec) || id != j.ID:
 		return fmt.Errorf("the ID is not the digest of the spec")
@@ -130,18 +130,18 @@ func (s *State) checkJob(id JobID, j *Job) error {
 		return fmt.Errorf("the job is %s, but has an active subscription", j.State)
 	case j.AcceptIndex == 0 || j.AcceptIndex > s.applied || j.AcceptedMS > s.latestMS():
 		return fmt.Errorf("accepted at index %d, but the applied index is %d", j.AcceptIndex, s.applied)
-	case j.IsLive() == final || j.IsLive() && j.FinishedMS != 0:
+	case j.IsLive() == finished || j.IsLive() && j.FinishedMS != 0:
 		return fmt.Errorf("%s, finished at %d", j.State, j.FinishIndex)
-	case final && (j.FinishIndex <= j.AcceptIndex || j.FinishIndex > s.applied || j.FinishedMS < j.AcceptedMS || j.FinishedMS > s.latestMS()):
+	case finished && (j.FinishIndex <= j.AcceptIndex || j.FinishIndex > s.applied || j.FinishedMS < j.AcceptedMS || j.FinishedMS > s.latestMS()):
 		return fmt.Errorf("accepted at index %d and finished at %d, but the applied index is %d", j.AcceptIndex, j.FinishIndex, s.applied)
 	case (j.State == Released) != (j.Release != nil):
 		return fmt.Errorf("%s, release %v", j.State, j.Release)
-	case verdict && j.State != Failed && j.State != Quarantined || j.State == Failed && j.Code == "":
+	case hasFailure && j.State != Failed && j.State != Quarantined || j.State == Failed && j.Code == "":
 		return fmt.Errorf("%s with code %q", j.State, j.Code)
-	case len(j.Endings) != min(int(j.Revived), maxEndings):
-		return fmt.Errorf("revived %d times, %d endings", j.Revived, len(j.Endings))
+	case len(j.PastEndings) != min(int(j.RevivalCount), maxPastEndings):
+		return fmt.Errorf("revived %d times, %d endings", j.RevivalCount, len(j.PastEndings))
 	}
-	for _, e := range j.Endings {
+	for _, e := range j.PastEndings {
 		if e.State != Failed && e.State != Cancelled && e.State != Quarantined {
 			return fmt.Errorf("revived from %s", e.State)
 		}

@@ -30,9 +30,9 @@ func TestInvariantsBite(t *testing.T) {
 		{"digest of the spec", edit(live, func(j *Job) { j.Spec = []byte("another") })},
 		{"state 2", edit(live, func(j *Job) { j.State = 2 })},
 		{"has no subscriptions", edit(cancelled, func(j *Job) { j.Subscriptions = nil })},
-		{"has no active subscription", edit(live, func(j *Job) { j.Subscriptions[0].Interest = WithdrawnByCancel })},
-		{"has an active subscription", edit(cancelled, func(j *Job) { j.Subscriptions[0].Interest = Active })},
-		{"has an active subscription", edit(quarantined, func(j *Job) { j.Subscriptions[0].Interest = Active })},
+		{"has no active subscription", edit(live, func(j *Job) { j.Subscriptions[0].Status = WithdrawnByCancel })},
+		{"has an active subscription", edit(cancelled, func(j *Job) { j.Subscriptions[0].Status = Active })},
+		{"has an active subscription", edit(quarantined, func(j *Job) { j.Subscriptions[0].Status = Active })},
 		{"accepted at index 0", edit(live, func(j *Job) { j.AcceptIndex = 0 })},
 		{"accepted at index 9999", edit(live, func(j *Job) { j.AcceptIndex = 9999 })},
 		{"accepted at", edit(live, func(j *Job) { j.AcceptedMS = 1 << 40 })},
@@ -47,8 +47,8 @@ func TestInvariantsBite(t *testing.T) {
 		{"release", edit(cancelled, func(j *Job) { j.Release = &Release{} })},
 		{"with code", edit(live, func(j *Job) { j.Code = "C1" })},
 		{"with code", edit(cancelled, func(j *Job) { j.Reason = "r" })},
-		{"endings", edit(live, func(j *Job) { j.Revived = 1 })},
-		{"revived from", edit(failedThenLive, func(j *Job) { j.Endings[0].State = Released })},
+		{"endings", edit(live, func(j *Job) { j.RevivalCount = 1 })},
+		{"revived from", edit(failedThenLive, func(j *Job) { j.PastEndings[0].State = Released })},
 		{"by the same log entry", func(s *State) {
 			edit(live, func(j *Job) { j.AcceptIndex = s.jobs[cancelled].AcceptIndex })(s)
 		}},

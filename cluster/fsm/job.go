@@ -129,8 +129,8 @@ type Job struct {
 	Violation   *Violation // of an invalid witness, if it is known
 
 	Epoch         uint64 // of its family's keys; 0 if it was accepted before version 2 of the log
-	Revived       uint32
-	Endings       []Ending // before it was revived, the latest few
+	RevivalCount  uint32
+	PastEndings   []PastEnding // before it was revived, the latest few
 	Subscriptions []Subscription
 	Release       *Release // of a released job
 	// Fetched says that the tenant of a registered circuit has downloaded the proof since its latest subscription.
@@ -143,20 +143,20 @@ type Job struct {
 	ref *jobRef // in the state that the record belongs to; copies for others have none
 }
 
-// Ending is how a job ended before it was revived.
-type Ending struct {
+// PastEnding is how a job ended before it was revived.
+type PastEnding struct {
 	State  JobState
 	Code   fault.Code
 	Reason string
 	AtMS   int64
 }
 
-// Interest is whether a subscription counts.
-type Interest uint8
+// SubscriptionStatus is whether a subscription counts.
+type SubscriptionStatus uint8
 
 // The interests.
 const (
-	Active Interest = iota
+	Active SubscriptionStatus = iota
 	WithdrawnByCancel
 	WithdrawnByQuarantine
 	WithdrawnByDeadline
@@ -166,11 +166,11 @@ const (
 // that was withdrawn stays with the job, so that its owner still finds the job and a
 // second withdrawal changes nothing.
 type Subscription struct {
-	Tenant   string
-	Key      string
-	SinceMS  int64
-	Interest Interest
-	EndedMS  int64 // when it was withdrawn; zero before TenantsVersion
+	Tenant  string
+	Key     string
+	SinceMS int64
+	Status  SubscriptionStatus
+	EndedMS int64 // when it was withdrawn; zero before TenantsVersion
 	Urgency
 }
 
@@ -180,7 +180,7 @@ func (j *Job) IsLive() bool { return j.State == Accepted }
 // IsWantedBy says whether the tenant has an active subscription.
 func (j *Job) IsWantedBy(tenant string) bool {
 	return slices.ContainsFunc(j.Subscriptions, func(s Subscription) bool {
-		return s.Tenant == tenant && s.Interest == Active
+		return s.Tenant == tenant && s.Status == Active
 	})
 }
 
@@ -192,7 +192,7 @@ func (j *Job) IsKnownTo(tenant string) bool {
 // activeTenants lists the tenants with an active subscription, each once.
 func (j *Job) activeTenants() (tenants []string) {
 	for _, s := range j.Subscriptions {
-		if s.Interest == Active && !slices.Contains(tenants, s.Tenant) {
+		if s.Status == Active && !slices.Contains(tenants, s.Tenant) {
 			tenants = append(tenants, s.Tenant)
 		}
 	}
@@ -206,7 +206,7 @@ func (j *Job) clone() *Job {
 	c.Spec = slices.Clone(j.Spec)
 	c.Families = slices.Clone(j.Families)
 	c.Suspects = j.Suspects.clone()
-	c.Endings = slices.Clone(j.Endings)
+	c.PastEndings = slices.Clone(j.PastEndings)
 	c.Subscriptions = slices.Clone(j.Subscriptions)
 	if j.Release != nil {
 		r := *j.Release
@@ -217,9 +217,9 @@ func (j *Job) clone() *Job {
 }
 
 func (j *Job) serialize(w *wire.Coder, version uint32) {
-	lastInterest := WithdrawnByQuarantine
+	lastStatus := WithdrawnByQuarantine
 	if version >= TenantsVersion {
-		lastInterest = WithdrawnByDeadline
+		lastStatus = WithdrawnByDeadline
 		w.U64(&j.ProofBytesMax, "proof bytes")
 		j.SplitProfile.serialize(w)
 		serializeViolation(w, &j.Violation)
@@ -235,17 +235,17 @@ func (j *Job) serialize(w *wire.Coder, version uint32) {
 	w.Millis(&j.FinishedMS, "finished")
 	w.U64(&j.FinishIndex, "finish index")
 	serializeFailure(w, &j.Code, &j.Reason)
-	w.U32(&j.Revived, "revived")
-	wire.List(w, &j.Endings, maxEndings, "endings", func(e *Ending) {
+	w.U32(&j.RevivalCount, "revived")
+	wire.List(w, &j.PastEndings, maxPastEndings, "endings", func(e *PastEnding) {
 		wire.Enum(w, &e.State, Failed, Quarantined, "ending's state")
 		serializeFailure(w, &e.Code, &e.Reason)
 		w.Millis(&e.AtMS, "ending's time")
 	})
 	wire.List(w, &j.Subscriptions, maxSubscriptions, "subscriptions", func(s *Subscription) {
 		w.Text(&s.Tenant, maxNameBytes, "tenant")
-		w.Text(&s.Key, maxKeyBytes, "idempotency key")
+		w.Text(&s.Key, maxIDBytes, "idempotency key")
 		w.Millis(&s.SinceMS, "since")
-		wire.Enum(w, &s.Interest, Active, lastInterest, "interest")
+		wire.Enum(w, &s.Status, Active, lastStatus, "interest")
 		if version >= TenantsVersion {
 			w.Millis(&s.EndedMS, "withdrawn")
 			s.Urgency.serialize(w)

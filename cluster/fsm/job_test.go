@@ -45,12 +45,12 @@ func TestSubmit(t *testing.T) {
 		{name: "no spec", when: fresh(func(c *SubmitJob) { c.Spec = nil }), want: fault.CodeField},
 		{name: "other fields for the same spec", given: []Command{submit(0, "b", "k")}, when: fresh(func(c *SubmitJob) { c.WitnessDigest = d(9) }), want: fault.CodeField},
 		{name: "other estimates for the same spec", given: []Command{submit(0, "b", "k")}, when: fresh(func(c *SubmitJob) { c.Cells = 9 }), then: is(0, Accepted, func(j *Job) bool { return j.Cells == 1<<20 })},
-		{name: "released", given: []Command{submit(0, "a", "k"), release(0, d(50), 0, 1)}, when: submit(0, "b", "k"), then: is(0, Released, func(j *Job) bool { return j.IsWantedBy("b") && j.Revived == 0 })},
+		{name: "released", given: []Command{submit(0, "a", "k"), release(0, d(50), 0, 1)}, when: submit(0, "b", "k"), then: is(0, Released, func(j *Job) bool { return j.IsWantedBy("b") && j.RevivalCount == 0 })},
 		{name: "revives a failed job", given: []Command{submit(0, "a", "k"), fail(0)}, when: submit(0, "a", "k"), then: is(0, Accepted, func(j *Job) bool {
-			return j.Revived == 1 && j.Code == "" && j.FinishIndex == 0 && len(j.Endings) == 1 && j.Endings[0].State == Failed && j.Endings[0].Code == fault.CodeInvalidWitness && j.AcceptIndex == 7
+			return j.RevivalCount == 1 && j.Code == "" && j.FinishIndex == 0 && len(j.PastEndings) == 1 && j.PastEndings[0].State == Failed && j.PastEndings[0].Code == fault.CodeInvalidWitness && j.AcceptIndex == 7
 		})},
 		{name: "revives a cancelled job for others", given: []Command{submit(0, "a", "k"), cancel("a", "k")}, when: submit(0, "b", "k"), then: is(0, Accepted, func(j *Job) bool {
-			return j.Revived == 1 && !j.IsWantedBy("a") && j.IsKnownTo("a") && j.IsWantedBy("b")
+			return j.RevivalCount == 1 && !j.IsWantedBy("a") && j.IsKnownTo("a") && j.IsWantedBy("b")
 		})},
 		{name: "quarantined", given: []Command{&QuarantineSpec{Tenant: "a", Spec: Digest(job(0)), Reason: "crashes"}}, when: submit(0, "a", "k"), want: fault.CodeQuarantined},
 		{name: "quarantined for another tenant", given: []Command{&QuarantineSpec{Tenant: "b", Spec: Digest(job(0))}}, when: submit(0, "a", "k")},
@@ -126,7 +126,7 @@ func TestRelease(t *testing.T) {
 	accepted := is(0, Released, func(j *Job) bool {
 		r := j.Release
 		return r.ProofDigest == d(50) && r.ProofBytes == 70_000 && r.Assembler == n(0) && r.VoterCount == 3 && j.FinishIndex == 6 &&
-			slices.IsSortedFunc(r.Receipts, func(a, b SignedReceipt) int { return compareNodes(a.Voter, b.Voter) })
+			slices.IsSortedFunc(r.Receipts, func(a, b SignedReceipt) int { return compareNodeIDs(a.Voter, b.Voter) })
 	})
 	run(t, []row{
 		{name: "quorum", given: given, when: release(0, d(50), 1, 2), then: accepted},

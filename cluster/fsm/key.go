@@ -98,7 +98,7 @@ func (c *PutKey) apply(t *transition) *fault.Error {
 	if f != nil {
 		epoch = f.Epoch
 	}
-	if k := newest(list); k != nil && k.Epoch == epoch {
+	if k := newestKey(list); k != nil && k.Epoch == epoch {
 		sameBlobs := k.VerifyingBlob == c.VerifyingBlob && k.ProvingBlob == c.ProvingBlob
 		if k.Fingerprint != c.Fingerprint || k.Build == c.Build && !sameBlobs {
 			return fault.New(fault.CodeKeyChanged, "key %s of epoch %d was derived by build %q as %s", c.VariantID, epoch, k.Build, k.Fingerprint)
@@ -241,7 +241,7 @@ func compareKeys(a, b *Key) int {
 	return cmp.Or(compareVariants(a.VariantID, b.VariantID), cmp.Compare(a.Epoch, b.Epoch))
 }
 
-func newest(list []*Key) *Key {
+func newestKey(list []*Key) *Key {
 	if len(list) == 0 {
 		return nil
 	}

@@ -9,16 +9,16 @@ const (
 	// MaxSpecBytes bounds a canonical spec.
 	MaxSpecBytes = 32 << 10
 
-	maxNameBytes    = 64  // families, variants, profiles, tenants, clusters, nodes
-	maxKeyBytes     = 128 // idempotency keys, token ids
-	maxActorBytes   = 256
-	maxDeviceBytes  = 128
-	maxBuildBytes   = 128
-	maxAddressBytes = 256
-	maxReasonBytes  = 1024
-	maxSPKIBytes    = 512
-	maxPublicBytes  = 128 // a validator's public key, in its own scheme
-	maxKeyDigests   = 8   // of a gossip keyring
+	maxNameBytes      = 64  // families, variants, profiles, tenants, clusters, nodes
+	maxIDBytes        = 128 // idempotency keys, token ids
+	maxActorBytes     = 256
+	maxDeviceBytes    = 128
+	maxBuildBytes     = 128
+	maxAddressBytes   = 256
+	maxReasonBytes    = 1024
+	maxSPKIBytes      = 512
+	maxPublicKeyBytes = 128 // a validator's public key, in its own scheme
+	maxKeyDigests     = 8   // of a gossip keyring
 )
 
 // Bounds of the state. Those of jobs can be lowered by Configure.
@@ -43,7 +43,7 @@ const (
 	maxLiveJobs                  = 100_000
 	maxSubscriptions             = 256 // of one job
 	maxTenantSubscriptions       = 16  // of one tenant to one job
-	maxEndings                   = 8   // remembered of a job that was revived
+	maxPastEndings               = 8   // remembered of a job that was revived
 	maxMembers                   = 1024
 	maxRevoked                   = 1 << 16
 	maxTokens                    = 4096
@@ -57,7 +57,7 @@ const (
 	maxIncidents                 = 256
 	maxRequests                  = 256
 	maxRequestsPerUser           = 16   // of one person
-	maxForgotten                 = 4096 // finished jobs, by one command
+	maxJobsPerCommand            = 4096 // finished jobs, by one command
 	maxPage                      = 1000
 	maxPageScan                  = 20_000 // jobs looked at for one page
 	maxSnapshotBytes       int64 = 8 << 30
@@ -77,8 +77,8 @@ const (
 	MaxFloorBits = 256
 	// CircuitLifetime is how long a circuit without jobs is kept after its last use.
 	CircuitLifetime = 7 * 24 * time.Hour
-	// VerdictLifetime is how long a job that has ended without a proof protects its circuit from eviction.
-	VerdictLifetime = 10 * time.Minute
+	// FailureLifetime is how long a job that has ended without a proof protects its circuit from eviction.
+	FailureLifetime = 10 * time.Minute
 	// maxSuspectWorkers bounds the suspects of one job.
 	maxSuspectWorkers = 1024
 	// MaxFetched bounds the jobs of one NoteFetched.
@@ -137,8 +137,8 @@ const (
 	// familyProofBytes is reserved for the proof of a job whose size is not known, and registeredProofBytes
 	// if that job is of a registered circuit.
 	familyProofBytes, registeredProofBytes = 1 << 20, 20<<20 + 1<<10
-	// discardMS is how long the voters may need to delete a witness that is due.
-	discardMS = int64(3 * time.Minute / time.Millisecond)
+	// discardDelayMS is how long the voters may need to delete a witness that is due.
+	discardDelayMS = int64(3 * time.Minute / time.Millisecond)
 )
 
 // Defaults of Configuration.
@@ -148,8 +148,8 @@ const (
 	defaultPage          = 100
 )
 
-// tokenKeptMS is how long a token is still listed after it has expired.
-const tokenKeptMS = int64(time.Hour / time.Millisecond)
+// expiredTokenRetentionMS is how long a token is still listed after it has expired.
+const expiredTokenRetentionMS = int64(time.Hour / time.Millisecond)
 
 // requestLifetimeMS is how long a request may be approved and used.
 const requestLifetimeMS = int64(24 * time.Hour / time.Millisecond)

@@ -87,13 +87,13 @@ func TestSubscriptionsAreLimited(t *testing.T) {
 
 func TestEndingsAreLimited(t *testing.T) {
 	l := newLab()
-	for range maxEndings + 3 {
+	for range maxPastEndings + 3 {
 		l.must(t, submit(0, "a", "k"))
 		l.must(t, cancel("a", "k"))
 	}
 	r := l.must(t, submit(0, "a", "k"))
-	if r.Job.Revived != maxEndings+3 || len(r.Job.Endings) != maxEndings {
-		t.Errorf("revived %d, %d endings", r.Job.Revived, len(r.Job.Endings))
+	if r.Job.RevivalCount != maxPastEndings+3 || len(r.Job.PastEndings) != maxPastEndings {
+		t.Errorf("revived %d, %d endings", r.Job.RevivalCount, len(r.Job.PastEndings))
 	}
 	if err := CheckInvariants(l.s); err != nil {
 		t.Error(err)
@@ -207,13 +207,13 @@ func TestForgettingIsLimited(t *testing.T) {
 	conf := l.s.Configuration()
 	conf.JobsPerTenantMax = maxLiveJobs
 	l.must(t, &Configure{Configuration: conf})
-	for i := range maxForgotten + 10 {
+	for i := range maxJobsPerCommand + 10 {
 		l.must(t, submit(i, "a", fmt.Sprint(i)))
 		l.must(t, cancel("a", fmt.Sprint(i)))
 	}
 	late := &Expire{Header{NowMS: l.nowMS + conf.RetentionMS}}
 	l.must(t, told(late.NowMS))
-	for _, want := range []int{maxForgotten, 10, 0} {
+	for _, want := range []int{maxJobsPerCommand, 10, 0} {
 		if r := l.must(t, late); r.Expired != want {
 			t.Errorf("expired %d, want %d", r.Expired, want)
 		}

@@ -153,6 +153,6 @@ func (m *Machine) Restore(r io.Reader) error {
 		return fault.New(fault.CodeWrongCluster, "the snapshot belongs to cluster %s, but this is cluster %s", state.cluster, m.state.cluster)
 	}
 	m.state = state
-	m.publish([]Event{{Index: state.applied, Kind: Reread}})
+	m.publish([]Event{{Index: state.applied, Kind: Resync}})
 	return nil
 }

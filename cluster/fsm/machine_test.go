@@ -185,7 +185,7 @@ func TestVotersAfterRestore(t *testing.T) {
 	f := follow(sampleLab(t))
 	f.SetVoters(1, []NodeID{n(4), n(3), n(4)})
 	f.View(func(s *State) {
-		if v := s.Voters(); len(v) != 2 || compareNodes(v[0], v[1]) >= 0 || s.AppliedIndex() < 10 {
+		if v := s.Voters(); len(v) != 2 || compareNodeIDs(v[0], v[1]) >= 0 || s.AppliedIndex() < 10 {
 			t.Errorf("voters %v at %d", v, s.AppliedIndex())
 		}
 	})

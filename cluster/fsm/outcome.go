@@ -11,8 +11,8 @@ const (
 	// MaxAnswerBytes bounds the stored answer of a call.
 	MaxAnswerBytes = 16 << 10
 
-	maxOutcomes   = 4096
-	outcomeKeptMS = int64(time.Hour / time.Millisecond)
+	maxOutcomes       = 4096
+	outcomeLifetimeMS = int64(time.Hour / time.Millisecond)
 )
 
 // Outcome is what the attempts of one call have done so far.
@@ -65,10 +65,10 @@ func (s *State) Outcome(id Digest) (Outcome, bool) {
 	return Outcome{}, false
 }
 
-func (s *State) isOutcomeExpired(o *Outcome) bool { return s.nowMS-o.atMS > outcomeKeptMS }
+func (s *State) isOutcomeExpired(o *Outcome) bool { return s.nowMS-o.atMS > outcomeLifetimeMS }
 
-// remember stores an outcome as the newest outcome.
-func (s *State) remember(o Outcome) {
+// storeOutcome stores an outcome as the newest outcome.
+func (s *State) storeOutcome(o Outcome) {
 	if o.id == (Digest{}) {
 		return
 	}

@@ -85,7 +85,7 @@ func TestExpiringPredictsWhatExpireDeletes(t *testing.T) {
 	l.leaves(t, "a", 5)
 
 	before := l.s.countByState
-	jobs, proofs := l.s.Expiring(time.Minute, l.nowMS)
+	jobs, proofs := l.s.CountExpiring(time.Minute, l.nowMS)
 	l.accept(t, override(RetentionKey, uint64(time.Minute)), &Expire{})
 	if gone := before[Released] - l.s.countByState[Released]; proofs == 0 || proofs != gone || jobs != gone+1 {
 		t.Errorf("%d jobs with %d proofs were predicted, but %d proofs and a failed job are gone", jobs, proofs, gone)

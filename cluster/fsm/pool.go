@@ -26,7 +26,7 @@ type CreatePoolToken struct {
 func (*CreatePoolToken) kind() kind { return kindCreatePoolToken }
 
 func (c *CreatePoolToken) serialize(w *wire.Coder) {
-	w.Text(&c.ID, maxKeyBytes, "token")
+	w.Text(&c.ID, maxIDBytes, "token")
 	w.Fixed(c.SecretHash[:], "secret hash")
 	w.Text(&c.Pool, maxNameBytes, "pool")
 	w.U32(&c.Limit, "limit")
@@ -58,7 +58,7 @@ type JoinPool struct {
 func (*JoinPool) kind() kind { return kindJoinPool }
 
 func (c *JoinPool) serialize(w *wire.Coder) {
-	w.Text(&c.Token, maxKeyBytes, "token")
+	w.Text(&c.Token, maxIDBytes, "token")
 	w.Fixed(c.SecretHash[:], "secret hash")
 	w.Text(&c.Name, maxNameBytes, "name")
 	w.Bytes(&c.PublicKey, maxSPKIBytes, "public key")

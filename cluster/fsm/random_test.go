@@ -77,7 +77,7 @@ func draw(t *rapid.T, l *lab) Command {
 			return &Contain{ID: key, Family: tenant, SinceMS: soon, Reason: "r"}
 		},
 		"check": func() Command {
-			return &RecordCheck{ID: key, Check: Check{Proofs: uint32(digest[0]), Suspects: []JobID{job(i)}}}
+			return &RecordCheck{ID: key, RecheckResult: RecheckResult{Proofs: uint32(digest[0]), Suspects: []JobID{job(i)}}}
 		},
 		"over":              func() Command { return &LiftIncident{ID: key} },
 		"witness":           func() Command { return &QuarantineWitness{Witness: submit(i, tenant, key).WitnessDigest, Reason: "r"} },

@@ -88,8 +88,8 @@ func (s *State) Jobs(f Filter, page uint64, limit int) (jobs []*Job, next uint64
 	if page != 0 {
 		entries = entries[:sort.Search(len(entries), func(i int) bool { return entries[i].index >= page })]
 	}
-	for looked := 0; len(entries) > 0; looked++ {
-		if len(jobs) == limit || looked == maxPageScan {
+	for scanned := 0; len(entries) > 0; scanned++ {
+		if len(jobs) == limit || scanned == maxPageScan {
 			return jobs, next
 		}
 		last := entries[len(entries)-1]
@@ -114,21 +114,21 @@ func (s *State) AllJobs() iter.Seq[*Job] {
 }
 
 // LiveJobs lists the live jobs in the order in which they were accepted.
-func (s *State) LiveJobs() []*Job { return clones(s.liveRecords()) }
+func (s *State) LiveJobs() []*Job { return cloneJobs(s.liveRecords()) }
 
 // LiveJobs lists the live jobs in the order in which they were accepted. Apply waits for
 // a small part of the work only.
 func (m *Machine) LiveJobs() []*Job {
 	var live []*Job
 	m.View(func(s *State) { live = s.liveRecords() })
-	return clones(live)
+	return cloneJobs(live)
 }
 
 func (s *State) liveRecords() []*Job {
 	return slices.AppendSeq(make([]*Job, 0, s.countByState[Accepted]), s.liveJobs.jobs())
 }
 
-func clones(records []*Job) []*Job {
+func cloneJobs(records []*Job) []*Job {
 	jobs := make([]*Job, len(records))
 	for i, j := range records {
 		jobs[i] = j.clone()
@@ -146,7 +146,7 @@ func (m *Machine) ReleasedSince(family string, sinceMS int64) []*Job {
 			}
 		}
 	})
-	return clones(found)
+	return cloneJobs(found)
 }
 
 // Totals count what has ever happened to jobs.
@@ -196,7 +196,7 @@ func (s *State) Keys() []Key {
 
 // CurrentKey is a variant's key of its family's present epoch, if there is one yet.
 func (s *State) CurrentKey(id VariantID) (Key, bool) {
-	if k := newest(s.keys[id]); k != nil && k.GraceUntilMS == 0 {
+	if k := newestKey(s.keys[id]); k != nil && k.GraceUntilMS == 0 {
 		return *k, true
 	}
 	return Key{}, false
@@ -247,7 +247,7 @@ func (s *State) IsRevoked(id NodeID) bool { return s.revoked[id] != nil }
 
 // Revocations lists the removed nodes.
 func (s *State) Revocations() []Revocation {
-	return sortedCopies(s.revoked, func(r *Revocation) Revocation { return *r }, func(a, b Revocation) int { return compareNodes(a.ID, b.ID) })
+	return sortedCopies(s.revoked, func(r *Revocation) Revocation { return *r }, func(a, b Revocation) int { return compareNodeIDs(a.ID, b.ID) })
 }
 
 // Quarantine lists what is quarantined, by kind, tenant and subject.

@@ -42,7 +42,7 @@ func TestListsAreInOrder(t *testing.T) {
 	if v := s.Validators(); len(v) != 3 || v[0].ID != (ValidatorID{1}) || v[2].ID != (ValidatorID{3}) {
 		t.Errorf("validators %v", v)
 	}
-	if r := s.Revocations(); len(r) != 2 || compareNodes(r[0].ID, r[1].ID) >= 0 {
+	if r := s.Revocations(); len(r) != 2 || compareNodeIDs(r[0].ID, r[1].ID) >= 0 {
 		t.Errorf("revocations %v", r)
 	}
 	if _, ok := s.Validator(ValidatorID{9}); ok || s.Cluster() != "cluster-1" {

@@ -101,7 +101,7 @@ func (c *ReleaseJob) apply(t *transition) *fault.Error {
 // check verifies the receipts: distinct, genuine, a quorum.
 func (r *Release) check(cluster string, j *Job) *fault.Error {
 	for i, s := range r.Receipts {
-		if i > 0 && compareNodes(r.Receipts[i-1].Voter, s.Voter) >= 0 {
+		if i > 0 && compareNodeIDs(r.Receipts[i-1].Voter, s.Voter) >= 0 {
 			return fault.New(fault.CodeReceipts, "duplicate receipt from voter %s", s.Voter)
 		}
 		claim := ReceiptClaim{Cluster: cluster, Job: j.ID, Spec: Digest(j.ID), Proof: r.ProofDigest, Fingerprint: j.Fingerprint, Build: s.Build}

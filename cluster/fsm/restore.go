@@ -26,8 +26,8 @@ func (s *State) MergeForRestore(present *State) *fault.Error {
 	s.issuer = present.issuer
 	s.outcomes = slices.Clone(present.outcomes)
 	s.minCircuitVersion = max(s.minCircuitVersion, present.minCircuitVersion)
-	if present.policy.set {
-		s.policy = present.policy
+	if present.circuitPolicy.isSet {
+		s.circuitPolicy = present.circuitPolicy
 	}
 	s.nowMS, s.jump = max(s.nowMS, present.nowMS), clockJump{}
 	s.keyring, s.dualControl, s.tokens = present.keyring, present.dualControl, maps.Clone(present.tokens)
@@ -67,10 +67,10 @@ func (s *State) MergeForRestore(present *State) *fault.Error {
 // A tenant's usage comes from one state only, because the states may have merged its periods differently.
 func (s *State) mergeTenants(present *State) {
 	settings, usage, used := s.TenantSettings(), s.Usage(""), present.UsageTotals()
-	s.settings, s.usage, s.usageBatch = maps.Clone(present.settings), maps.Clone(present.usage), present.usageBatch
+	s.tenantSettings, s.usage, s.usageBatch = maps.Clone(present.tenantSettings), maps.Clone(present.usage), present.usageBatch
 	for _, v := range settings {
-		if s.settings[v.Name] == nil && len(s.settings) < maxTenantSettings {
-			s.settings[v.Name] = &v
+		if s.tenantSettings[v.Name] == nil && len(s.tenantSettings) < maxTenantSettings {
+			s.tenantSettings[v.Name] = &v
 		}
 	}
 	for _, u := range usage {

@@ -63,7 +63,7 @@ func TestWhatOutlivesARestore(t *testing.T) {
 	restored.refuses(t, submit(1, "a", "l"), fault.CodeFrozen)
 	restored.refuses(t, person(4, "late"), fault.CodeRevoked)
 	for id, epoch := range map[ValidatorID]uint64{{1}: 7, {2}: 7} {
-		if _, ok := backup.validators[id].Serving(epoch); ok {
+		if _, ok := backup.validators[id].ActiveRegistration(epoch); ok {
 			t.Errorf("a revoked root of %s serves", id)
 		}
 	}

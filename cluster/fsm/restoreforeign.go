@@ -29,7 +29,7 @@ func (s *State) SameCluster(present *State, roots []RootKey) bool {
 func (s *State) MergeForeignForRestore(present *State) *fault.Error {
 	clear(s.members)
 	clear(s.revoked)
-	clear(s.settings)
+	clear(s.tenantSettings)
 	clear(s.usage)
 	s.minCircuitVersion = present.minCircuitVersion
 	s.config = present.config

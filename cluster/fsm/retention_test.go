@@ -149,7 +149,7 @@ func TestReplacedCircuitFreesItsOwnSpace(t *testing.T) {
 	l.accept(t, putSized("a", 1, MaxTenantCircuitBytes-100), putSized("a", 1, half-1), putSized("a", 2, half))
 	l.wantEvicted(t, "up to the quota", putSized("a", 1, half))
 	l.accept(t, submitCircuit(0, "a", 2), fail(0))
-	l.moveTo(t, l.nowMS+VerdictLifetime.Milliseconds()-1)
+	l.moveTo(t, l.nowMS+FailureLifetime.Milliseconds()-1)
 	l.refuses(t, putSized("a", 1, half+1), fault.CodeCircuitQuota)
 	l.nowMS++
 	l.wantEvicted(t, "beyond the quota", putSized("a", 1, half+1), circuitKey{"a", circuitID(2)})
@@ -274,12 +274,12 @@ func TestRestoreEndsOnlyTheQuarantinedTenantsPartOfAJob(t *testing.T) {
 func TestManyJobsAreCancelledAndForgottenInBatches(t *testing.T) {
 	l := newLab()
 	l.configure(t, MaxFinishedJobs, dayMS)
-	for i := range maxForgotten + 3 {
+	for i := range maxJobsPerCommand + 3 {
 		l.must(t, submit(i, "a", fmt.Sprint(i)))
 	}
 	l.accept(t, submit(-1, "a", "last"), submit(-1, "b", "last"))
-	for _, want := range []int{maxForgotten, 4} {
-		if r := l.must(t, &CancelTenantJobs{Tenant: "a"}); r.Count != want || r.Partial != (want == maxForgotten) {
+	for _, want := range []int{maxJobsPerCommand, 4} {
+		if r := l.must(t, &CancelTenantJobs{Tenant: "a"}); r.Count != want || r.Partial != (want == maxJobsPerCommand) {
 			t.Fatalf("%d jobs are cancelled, want %d; partial: %t", r.Count, want, r.Partial)
 		}
 	}
@@ -319,7 +319,7 @@ func TestEvictionForgetsTheJobsOfEachEvictedCircuit(t *testing.T) {
 	for i := range 3 {
 		l.accept(t, putSized("a", i, MaxTenantCircuitBytes/4), submitCircuit(i, "a", i), fail(i))
 	}
-	l.moveTo(t, l.nowMS+VerdictLifetime.Milliseconds())
+	l.moveTo(t, l.nowMS+FailureLifetime.Milliseconds())
 	l.accept(t, putSized("a", 9, MaxTenantCircuitBytes/2))
 	l.wantRemembered(t, "after two evictions", 2)
 	l.accept(t, &FreezeFamily{Family: RegisteredFamily}, &DropCircuit{Tenant: "a", Fingerprint: circuitID(9)})
@@ -329,10 +329,10 @@ func TestEvictionForgetsTheJobsOfEachEvictedCircuit(t *testing.T) {
 func TestCircuitStaysUntilItsLastJobIsForgotten(t *testing.T) {
 	l := circuitLab()
 	l.accept(t, putSized("a", 1, MaxTenantCircuitBytes/2))
-	for i := range maxForgotten + 1 {
+	for i := range maxJobsPerCommand + 1 {
 		l.accept(t, submitCircuit(i, "a", 1), fail(i))
 	}
-	l.moveTo(t, l.nowMS+VerdictLifetime.Milliseconds())
+	l.moveTo(t, l.nowMS+FailureLifetime.Milliseconds())
 	for _, partial := range []bool{true, false} {
 		r := l.must(t, putSized("a", 2, MaxTenantCircuitBytes/2))
 		if r.Partial != partial || l.has("a", 1) != partial || l.has("a", 2) == partial || (len(l.s.jobs) == 1) != partial {

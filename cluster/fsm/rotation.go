@@ -12,13 +12,13 @@ import (
 type Rotation struct {
 	Keys         RegisterValidator
 	RevokeReason string // empty: the earlier keys serve until the new keys do
-	// Fresh says that the keys were generated for this request. If they are already registered,
+	// NewlyGenerated says that the keys were generated for this request. If they are already registered,
 	// the request is a retry.
-	Fresh bool
+	NewlyGenerated bool
 }
 
-// Begin checks a rotation against the state before its first step.
-func (r *Rotation) Begin(s *State) *fault.Error {
+// Validate checks a rotation against the state before its first step.
+func (r *Rotation) Validate(s *State) *fault.Error {
 	v := s.validators[r.Keys.ID]
 	if v == nil {
 		return nil
@@ -30,7 +30,7 @@ func (r *Rotation) Begin(s *State) *fault.Error {
 		return r.Keys.checkUnused(v.Registrations)
 	case v.Registrations[at].Revoked:
 		return fault.New(fault.CodeField, "public key: the key is revoked and cannot be registered again: rotate with a later epoch")
-	case r.RevokeReason != "" && !r.Fresh:
+	case r.RevokeReason != "" && !r.NewlyGenerated:
 		return fault.New(fault.CodeField, "public key: it is already registered, so it is one of the keys to revoke, and nothing was revoked: rotate with epoch %d",
 			v.Registrations[len(v.Registrations)-1].Epoch+1)
 	}

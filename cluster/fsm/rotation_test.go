@@ -13,7 +13,7 @@ func votingKeys(key string, root byte, epoch uint64) RegisterValidator {
 // rotateVotingKeys performs a rotation and returns the number of commands that it took.
 func rotateVotingKeys(t *testing.T, l *lab, r Rotation) (steps int, err *fault.Error) {
 	t.Helper()
-	if err := r.Begin(l.s); err != nil {
+	if err := r.Validate(l.s); err != nil {
 		return 0, err
 	}
 	for c := r.NextStep(l.s); c != nil; c = r.NextStep(l.s) {
@@ -27,7 +27,7 @@ func TestVotingKeyIsRegisteredOnce(t *testing.T) {
 	for _, version := range []uint32{3, CommandVersion} {
 		l := labOf(version)
 		first := Rotation{Keys: votingKeys("a", 30, 5)}
-		emergency := Rotation{Keys: votingKeys("c", 32, 7), RevokeReason: "stolen", Fresh: true}
+		emergency := Rotation{Keys: votingKeys("c", 32, 7), RevokeReason: "stolen", NewlyGenerated: true}
 		for _, c := range []struct {
 			name     string
 			rotation Rotation

@@ -59,7 +59,7 @@ func laterSamples() []Command {
 		&AnnounceVersion{NodeID: n(0), CommandVersion: 2}, &AnnounceVersion{NodeID: n(1), CommandVersion: 2}, &AnnounceVersion{NodeID: n(2), CommandVersion: 2},
 		&Finalise{Version: 2},
 		&Contain{ID: "forged", Family: "uptime", SinceMS: 900_000, Reason: "a forged proof"},
-		&RecordCheck{ID: "forged", Check: Check{Proofs: 3, Unchecked: 1, Suspects: []JobID{job(0)}}},
+		&RecordCheck{ID: "forged", RecheckResult: RecheckResult{Proofs: 3, Unchecked: 1, Suspects: []JobID{job(0)}}},
 		&Contain{ID: "drill", Family: "state", SinceMS: 900_000},
 		&LiftIncident{ID: "drill"},
 		&QuarantineWitness{Witness: d(60), Reason: "forged ballots"},
@@ -163,7 +163,7 @@ func callSamples() []Command {
 		&RemoveVoter{Voter: n(3), Operator: NodeID{8}, KeepPoolTokens: true},
 		&Call{ID: d(60), Leader: n(0), Term: 3},
 		&Call{
-			ID: d(61), Leader: n(0), Term: 3, Note: NewNote("node.drain", "node-2", "undo", "false"),
+			ID: d(61), Leader: n(0), Term: 3, Note: NewAuditNote("node.drain", "node-2", "undo", "false"),
 			Final: true, Answer: Answer{Known: true, Message: []byte("answer")}, Command: &Drain{NodeID: n(2), Draining: true},
 		},
 	)

@@ -45,14 +45,14 @@ type Snapshot struct {
 	incidents            []*Incident
 	quarantinedWitnesses []*Quarantine // quarantined
 	circuits             []*Circuit
-	policy               circuitPolicy
+	circuitPolicy        storedCircuitPolicy
 
 	aggregations []*Aggregation
 	histories    []*History
 
-	settings   []*Tenant
-	usage      []*Usage
-	usageBatch uint64
+	tenantSettings []*Tenant
+	usage          []*Usage
+	usageBatch     uint64
 
 	issuer   Issuer
 	outcomes []*Outcome
@@ -69,20 +69,20 @@ func (s *State) Snapshot() *Snapshot {
 	snap := &Snapshot{
 		cluster: s.cluster, applied: s.applied, nowMS: s.nowMS, jump: s.jump, clockPeakMS: s.clockPeakMS, version: s.LogVersion(), config: s.config,
 		voters: s.voters, totals: s.totals, keyring: s.keyring, dualControl: s.dualControl, recovery: s.recovery, minCircuitVersion: s.minCircuitVersion,
-		jobs:       mapValues(s.jobs),
-		families:   mapValues(s.families),
-		validators: mapValues(s.validators),
-		tokens:     mapValues(s.tokens),
-		members:    mapValues(s.members),
-		revoked:    mapValues(s.revoked),
-		incidents:  mapValues(s.incidents),
-		circuits:   mapValues(s.circuits),
-		policy:     s.policy,
+		jobs:          mapValues(s.jobs),
+		families:      mapValues(s.families),
+		validators:    mapValues(s.validators),
+		tokens:        mapValues(s.tokens),
+		members:       mapValues(s.members),
+		revoked:       mapValues(s.revoked),
+		incidents:     mapValues(s.incidents),
+		circuits:      mapValues(s.circuits),
+		circuitPolicy: s.circuitPolicy,
 
 		aggregations: mapValues(s.aggregations),
 		histories:    mapValues(s.histories),
 
-		settings: mapValues(s.settings), usage: mapValues(s.usage), usageBatch: s.usageBatch,
+		tenantSettings: mapValues(s.tenantSettings), usage: mapValues(s.usage), usageBatch: s.usageBatch,
 
 		issuer:   s.issuer,
 		outcomes: slices.Clone(s.outcomes),
@@ -123,7 +123,7 @@ func (snap *Snapshot) sort() {
 	slices.SortFunc(snap.circuits, compareCircuits)
 	slices.SortFunc(snap.aggregations, compareAggregations)
 	slices.SortFunc(snap.histories, compareHistories)
-	slices.SortFunc(snap.settings, compareTenants)
+	slices.SortFunc(snap.tenantSettings, compareTenants)
 	slices.SortFunc(snap.usage, compareUsage)
 }
 
@@ -134,15 +134,15 @@ func (snap *Snapshot) isSorted() bool {
 		isStrictlyAscending(snap.revoked, compareRevoked) && isStrictlyAscending(snap.quarantine, compareQuarantine) &&
 		isStrictlyAscending(snap.incidents, compareIncidents) && isStrictlyAscending(snap.quarantinedWitnesses, compareQuarantine) && isStrictlyAscending(snap.circuits, compareCircuits) &&
 		isStrictlyAscending(snap.aggregations, compareAggregations) && isStrictlyAscending(snap.histories, compareHistories) &&
-		isStrictlyAscending(snap.settings, compareTenants) && isStrictlyAscending(snap.usage, compareUsage)
+		isStrictlyAscending(snap.tenantSettings, compareTenants) && isStrictlyAscending(snap.usage, compareUsage)
 }
 
 func compareJobs(a, b *Job) int             { return cmp.Compare(a.AcceptIndex, b.AcceptIndex) }
 func compareFamilies(a, b *Family) int      { return cmp.Compare(a.Name, b.Name) }
 func compareValidators(a, b *Validator) int { return bytes.Compare(a.ID[:], b.ID[:]) }
 func compareTokens(a, b *Token) int         { return cmp.Compare(a.ID, b.ID) }
-func compareMembers(a, b *Member) int       { return compareNodes(a.ID, b.ID) }
-func compareRevoked(a, b *Revocation) int   { return compareNodes(a.ID, b.ID) }
+func compareMembers(a, b *Member) int       { return compareNodeIDs(a.ID, b.ID) }
+func compareRevoked(a, b *Revocation) int   { return compareNodeIDs(a.ID, b.ID) }
 
 func isStrictlyAscending[T any](list []T, compare func(a, b T) int) bool {
 	for i := 1; i < len(list); i++ {
@@ -253,7 +253,7 @@ func (snap *Snapshot) serialize(c *wire.Coder) {
 		c.Millis(&snap.clockPeakMS, "peak")
 	}
 	if snap.version >= CircuitsVersion {
-		snap.policy.serialize(c)
+		snap.circuitPolicy.serialize(c)
 		serializeRecords(c, &snap.circuits, MaxCircuits, "circuits", func(circuit *Circuit, c *wire.Coder) {
 			circuit.serialize(c)
 			if snap.version >= HeavyVersion {
@@ -270,7 +270,7 @@ func (snap *Snapshot) serialize(c *wire.Coder) {
 		})
 	}
 	if snap.version >= TenantsVersion {
-		serializeRecords(c, &snap.settings, maxTenantSettings, "tenants", (*Tenant).serialize)
+		serializeRecords(c, &snap.tenantSettings, maxTenantSettings, "tenants", (*Tenant).serialize)
 		serializeRecords(c, &snap.usage, maxUsage, "usage", (*Usage).serialize)
 		c.U64(&snap.usageBatch, "usage batch")
 	}

@@ -32,9 +32,9 @@ func (snap *Snapshot) toState() (*State, error) {
 	addToMap(s.quarantine, snap.quarantinedWitnesses, (*Quarantine).key)
 	addToMap(s.incidents, snap.incidents, func(v *Incident) string { return v.ID })
 	addToMap(s.circuits, snap.circuits, (*Circuit).key)
-	addToMap(s.settings, snap.settings, func(v *Tenant) string { return v.Name })
+	addToMap(s.tenantSettings, snap.tenantSettings, func(v *Tenant) string { return v.Name })
 	addToMap(s.usage, snap.usage, (*Usage).key)
-	s.policy, s.usageBatch = snap.policy, snap.usageBatch
+	s.circuitPolicy, s.usageBatch = snap.circuitPolicy, snap.usageBatch
 	s.issuer = snap.issuer
 	s.outcomes = snap.outcomes
 	s.restores = snap.restores

@@ -67,8 +67,8 @@ func TestReadsAreCopies(t *testing.T) {
 	for _, j := range append(jobs, l.s.LiveJobs()...) {
 		j.Spec[0] ^= 1
 		j.Subscriptions[0].Tenant = "x"
-		if len(j.Endings) > 0 {
-			j.Endings[0].Reason = "x"
+		if len(j.PastEndings) > 0 {
+			j.PastEndings[0].Reason = "x"
 		}
 		if j.Release != nil {
 			j.Release.Receipts[0].Build = "x"
@@ -81,7 +81,7 @@ func TestReadsAreCopies(t *testing.T) {
 	for _, v := range l.s.Validators() {
 		v.Registrations[0].PublicKey[0] ^= 1
 		v.Registrations[1].Epoch = 0
-		r, _ := v.Serving(8)
+		r, _ := v.ActiveRegistration(8)
 		r.PublicKey[0] ^= 1
 	}
 	l.s.Voters()[0] = NodeID{}

@@ -53,32 +53,32 @@ func (s *State) countSpace(j *Job, sign int) {
 	if j.IsLive() {
 		s.reservedBytes += uint64(sign) * j.ReservedBytes(j.VariantID)
 	}
-	var known []string
+	var knownTo []string
 	for _, sub := range j.Subscriptions {
-		if !slices.Contains(known, sub.Tenant) {
-			known = append(known, sub.Tenant)
+		if !slices.Contains(knownTo, sub.Tenant) {
+			knownTo = append(knownTo, sub.Tenant)
 		}
 	}
-	wanting := j.activeTenants()
-	if len(wanting) == 0 { // The voters keep a proof for as long as any tenant knows its job.
-		wanting = known
+	wantedBy := j.activeTenants()
+	if len(wantedBy) == 0 { // The voters keep a proof for as long as any tenant knows its job.
+		wantedBy = knownTo
 	}
-	part := func(bytes uint64, among []string) uint64 { return uint64(sign) * (bytes / uint64(len(among))) }
-	for _, tenant := range known {
+	shareOf := func(bytes uint64, among []string) uint64 { return uint64(sign) * (bytes / uint64(len(among))) }
+	for _, tenant := range knownTo {
 		u := s.spaceByTenant[tenant]
 		if u == nil {
 			u = &jobSpace{witnessBytesByEndMinute: map[int64]uint64{}}
 			s.spaceByTenant[tenant] = u
 		}
-		switch wanted := slices.Contains(wanting, tenant); {
+		switch wanted := slices.Contains(wantedBy, tenant); {
 		case j.IsLive() && wanted:
-			u.Witnesses += part(j.StoredBytes(), wanting)
-			u.Reserved += part(j.ReservedBytes(j.VariantID), wanting)
+			u.Witnesses += shareOf(j.StoredBytes(), wantedBy)
+			u.Reserved += shareOf(j.ReservedBytes(j.VariantID), wantedBy)
 		case j.Release != nil && wanted:
-			u.Proofs += part(j.Release.ProofBytes, wanting)
+			u.Proofs += shareOf(j.Release.ProofBytes, wantedBy)
 		}
 		if minute := j.FinishedMS / minuteMS; !j.IsLive() {
-			if u.witnessBytesByEndMinute[minute] += part(j.StoredBytes(), known); u.witnessBytesByEndMinute[minute] == 0 {
+			if u.witnessBytesByEndMinute[minute] += shareOf(j.StoredBytes(), knownTo); u.witnessBytesByEndMinute[minute] == 0 {
 				delete(u.witnessBytesByEndMinute, minute)
 			}
 		}
@@ -129,13 +129,13 @@ type Discarded struct {
 
 // Discarded lists the jobs that were discarded in the last few minutes, oldest first.
 func (s *State) Discarded() []Discarded {
-	return slices.DeleteFunc(slices.Clone(s.discarded), func(d Discarded) bool { return d.AtMS+discardMS <= s.nowMS })
+	return slices.DeleteFunc(slices.Clone(s.discarded), func(d Discarded) bool { return d.AtMS+discardDelayMS <= s.nowMS })
 }
 
 // discardJob forgets a finished job of a tenant early.
 func (t *transition) discardJob(j *Job, tenant string) {
 	t.forgetJob(j)
-	for len(t.discarded) > 0 && (t.discarded[0].AtMS+discardMS <= t.nowMS || len(t.discarded) >= MaxFinishedJobs) {
+	for len(t.discarded) > 0 && (t.discarded[0].AtMS+discardDelayMS <= t.nowMS || len(t.discarded) >= MaxFinishedJobs) {
 		t.discarded = t.discarded[1:]
 	}
 	d := Discarded{AtMS: t.nowMS, tenant: tenant, endedMS: j.FinishedMS}

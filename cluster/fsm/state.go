@@ -32,18 +32,18 @@ type State struct {
 	recovery          recoveryInfo
 	minCircuitVersion uint32 // of circuits; see SetMinVersion
 
-	circuits map[circuitKey]*Circuit
-	policy   circuitPolicy
+	circuits      map[circuitKey]*Circuit
+	circuitPolicy storedCircuitPolicy
 
 	aggregations     map[AggregationID]*Aggregation
 	histories        map[historyKey]*History
 	pins             map[JobID]int  // computed from both; see pin.go
 	unsubmittedNodes map[string]int // by tenant; computed from the aggregations
 
-	settings   map[string]*Tenant
-	usage      map[usageKey]*Usage
-	usageBatch uint64 // of the last RecordUsage
-	discarded  []Discarded
+	tenantSettings map[string]*Tenant
+	usage          map[usageKey]*Usage
+	usageBatch     uint64 // of the last RecordUsage
+	discarded      []Discarded
 
 	issuer   Issuer
 	outcomes []*Outcome    // oldest first
@@ -81,7 +81,7 @@ func New(cluster string) *State {
 		histories:        map[historyKey]*History{},
 		pins:             map[JobID]int{},
 		unsubmittedNodes: map[string]int{},
-		settings:         map[string]*Tenant{},
+		tenantSettings:   map[string]*Tenant{},
 		usage:            map[usageKey]*Usage{},
 	}
 }
@@ -92,7 +92,7 @@ func New(cluster string) *State {
 // does not count.
 func SetVoters(s *State, index uint64, voters []NodeID) {
 	v := slices.Clone(voters)
-	slices.SortFunc(v, compareNodes)
+	slices.SortFunc(v, compareNodeIDs)
 	v = slices.Compact(v)
 	s.voters = v[:min(len(v), MaxVoters)]
 	s.applied = max(s.applied, index)

@@ -46,7 +46,7 @@ func (c *encodedSubmit) serialize(w *wire.Coder) { c.serializeAs(w, c.as) }
 
 func (c *SubmitJob) serializeAs(w *wire.Coder, k kind) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
-	w.Text(&c.IdempotencyKey, maxKeyBytes, "idempotency key")
+	w.Text(&c.IdempotencyKey, maxIDBytes, "idempotency key")
 	c.Statement.serialize(w)
 	c.Demand.serialize(w)
 	if k == kindSubmitRegistered || k == kindSubmitExtended && c.IsRegistered() {
@@ -144,10 +144,10 @@ func (c *SubmitJob) subscribeToJob(t *transition, id JobID, old *Job, families [
 	default:
 		j = *old
 		j.Demand = c.Demand
-		j.Revived++
-		j.Endings = append(slices.Clone(old.Endings), Ending{old.State, old.Code, old.Reason, old.FinishedMS})
-		if extra := len(j.Endings) - maxEndings; extra > 0 {
-			j.Endings = j.Endings[extra:]
+		j.RevivalCount++
+		j.PastEndings = append(slices.Clone(old.PastEndings), PastEnding{old.State, old.Code, old.Reason, old.FinishedMS})
+		if extra := len(j.PastEndings) - maxPastEndings; extra > 0 {
+			j.PastEndings = j.PastEndings[extra:]
 		}
 		t.acceptJob(&j)
 		t.totals.Revived++
@@ -285,7 +285,7 @@ func (j *Job) subscriptionIndex(tenant, key string) int {
 
 func (j *Job) hasActiveSubscription(tenant, key string) bool {
 	i := j.subscriptionIndex(tenant, key)
-	return i >= 0 && j.Subscriptions[i].Interest == Active
+	return i >= 0 && j.Subscriptions[i].Status == Active
 }
 
 func (j *Job) subscribe(s Subscription) {

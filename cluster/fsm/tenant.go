@@ -70,7 +70,7 @@ func compareTenants(a, b *Tenant) int { return cmp.Compare(a.Name, b.Name) }
 
 // Tenant returns the settings of a tenant, which are zero if it has no record.
 func (s *State) Tenant(name string) Tenant {
-	if v := s.settings[name]; v != nil {
+	if v := s.tenantSettings[name]; v != nil {
 		return *v
 	}
 	return Tenant{Name: name}
@@ -78,7 +78,7 @@ func (s *State) Tenant(name string) Tenant {
 
 // TenantSettings lists the tenants that have a record, by name. The list may contain DefaultTenant.
 func (s *State) TenantSettings() []Tenant {
-	return sortedCopies(s.settings, func(v *Tenant) Tenant { return *v }, func(a, b Tenant) int { return compareTenants(&a, &b) })
+	return sortedCopies(s.tenantSettings, func(v *Tenant) Tenant { return *v }, func(a, b Tenant) int { return compareTenants(&a, &b) })
 }
 
 // LimitsOf returns the limits that apply to a tenant: its own, or else those of DefaultTenant. The weight is at least 1.
@@ -103,7 +103,7 @@ func (s *State) TenantNames() (names []string) {
 	for _, m := range s.members {
 		names = append(names, m.Tenant)
 	}
-	for name := range s.settings {
+	for name := range s.tenantSettings {
 		names = append(names, name)
 	}
 	for name := range s.spaceByTenant {
@@ -136,18 +136,18 @@ func (t *transition) putTenant(next Tenant) *fault.Error {
 	case next == t.Tenant(next.Name):
 		return nil
 	case next == Tenant{Name: next.Name}:
-		delete(t.settings, next.Name)
-	case t.settings[next.Name] == nil && len(t.settings) >= maxTenantSettings:
+		delete(t.tenantSettings, next.Name)
+	case t.tenantSettings[next.Name] == nil && len(t.tenantSettings) >= maxTenantSettings:
 		return fault.New(fault.CodeTooBig, "%d tenants already have settings of their own", maxTenantSettings)
 	default:
-		t.settings[next.Name] = &next
+		t.tenantSettings[next.Name] = &next
 	}
 	t.emit(Event{Kind: TenantsChanged})
 	return nil
 }
 
 func (s *State) checkTenants() error {
-	for name, v := range s.settings {
+	for name, v := range s.tenantSettings {
 		if name == "" || v.check() != nil || *v == (Tenant{Name: name}) || name == DefaultTenant && v.Suspended {
 			return fmt.Errorf("tenant %q: %+v", name, *v)
 		}
@@ -228,7 +228,7 @@ func (c *CancelTenantJobs) apply(t *transition) *fault.Error {
 		}
 	}
 	for _, listed := range t.liveRecords() {
-		if j := t.jobs[listed.ID]; j != nil && j.IsLive() && j.IsWantedBy(c.Tenant) && before-t.liveCountByTenant[c.Tenant] < maxForgotten {
+		if j := t.jobs[listed.ID]; j != nil && j.IsLive() && j.IsWantedBy(c.Tenant) && before-t.liveCountByTenant[c.Tenant] < maxJobsPerCommand {
 			t.withdrawSubscriptions(j, WithdrawnByCancel, "", func(s Subscription) bool { return s.Tenant == c.Tenant })
 		}
 	}

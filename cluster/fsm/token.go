@@ -27,7 +27,7 @@ type Token struct {
 }
 
 func (k *Token) serialize(w *wire.Coder) {
-	w.Text(&k.ID, maxKeyBytes, "token")
+	w.Text(&k.ID, maxIDBytes, "token")
 	w.Fixed(k.SecretHash[:], "secret hash")
 	wire.Enum(w, &k.Role, RoleVoter, RoleAuditor, "role")
 	w.Text(&k.Tenant, maxNameBytes, "tenant")
@@ -52,7 +52,7 @@ type CreateToken struct {
 func (*CreateToken) kind() kind { return kindCreateToken }
 
 func (c *CreateToken) serialize(w *wire.Coder) {
-	w.Text(&c.ID, maxKeyBytes, "token")
+	w.Text(&c.ID, maxIDBytes, "token")
 	w.Fixed(c.SecretHash[:], "secret hash")
 	wire.Enum(w, &c.Role, RoleVoter, RoleAuditor, "role")
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
@@ -150,7 +150,7 @@ type SpendToken struct {
 func (*SpendToken) kind() kind { return kindSpendToken }
 
 func (c *SpendToken) serialize(w *wire.Coder) {
-	w.Text(&c.ID, maxKeyBytes, "token")
+	w.Text(&c.ID, maxIDBytes, "token")
 	w.Fixed(c.SecretHash[:], "secret hash")
 	w.Fixed(c.Node[:], "node")
 }
@@ -181,7 +181,7 @@ type RevokeToken struct {
 
 func (*RevokeToken) kind() kind { return kindRevokeToken }
 
-func (c *RevokeToken) serialize(w *wire.Coder) { w.Text(&c.ID, maxKeyBytes, "token") }
+func (c *RevokeToken) serialize(w *wire.Coder) { w.Text(&c.ID, maxIDBytes, "token") }
 
 func (c *RevokeToken) apply(t *transition) *fault.Error {
 	if t.tokens[c.ID] == nil {

@@ -31,17 +31,17 @@ func (u *Urgency) serialize(w *wire.Coder) {
 }
 
 // WorkersMax is the strictest limit of the job's active subscriptions, or zero.
-func (j *Job) WorkersMax() (most uint8) {
+func (j *Job) WorkersMax() (limit uint8) {
 	for _, s := range j.Subscriptions {
-		if s.Interest == Active {
-			most = stricter(most, s.WorkersMax)
+		if s.Status == Active {
+			limit = stricterLimit(limit, s.WorkersMax)
 		}
 	}
-	return most
+	return limit
 }
 
-// stricter returns the lower of two limits, of which zero is no limit.
-func stricter(a, b uint8) uint8 { return min(cmp.Or(a, b), cmp.Or(b, a)) }
+// stricterLimit returns the lower of two limits, of which zero is no limit.
+func stricterLimit(a, b uint8) uint8 { return min(cmp.Or(a, b), cmp.Or(b, a)) }
 
 // UrgencyFor returns the highest priority, the last deadline and the strictest limit of a tenant's active subscriptions. If none
 // is active, it returns those of the tenant's latest subscription.
@@ -49,15 +49,15 @@ func (j *Job) UrgencyFor(tenant string) Urgency {
 	if !j.IsWantedBy(tenant) {
 		return j.latestSubscription(tenant).Urgency
 	}
-	u, endless := Urgency{Priority: -MaxPriority}, false
+	u, noDeadline := Urgency{Priority: -MaxPriority}, false
 	for _, s := range j.Subscriptions {
-		if s.Tenant == tenant && s.Interest == Active {
+		if s.Tenant == tenant && s.Status == Active {
 			u.Priority, u.DeadlineMS = max(u.Priority, s.Priority), max(u.DeadlineMS, s.DeadlineMS)
-			u.WorkersMax = stricter(u.WorkersMax, s.WorkersMax)
-			endless = endless || s.DeadlineMS == 0
+			u.WorkersMax = stricterLimit(u.WorkersMax, s.WorkersMax)
+			noDeadline = noDeadline || s.DeadlineMS == 0
 		}
 	}
-	if endless {
+	if noDeadline {
 		u.DeadlineMS = 0
 	}
 	return u
@@ -82,9 +82,9 @@ func (j *Job) ViewFor(tenant string) *Job {
 	last, view := j.latestSubscription(tenant), *j
 	view.Release, view.Violation, view.FinishedMS = nil, nil, cmp.Or(last.EndedMS, j.FinishedMS)
 	switch {
-	case last.Interest == WithdrawnByCancel:
+	case last.Status == WithdrawnByCancel:
 		view.State, view.Code, view.Reason = Cancelled, "", ""
-	case last.Interest == WithdrawnByDeadline:
+	case last.Status == WithdrawnByDeadline:
 		view.State, view.Code, view.Reason = Failed, fault.CodeDeadline, deadlineReason
 	case j.State != Quarantined:
 		view.State, view.Code, view.Reason = Quarantined, fault.CodeQuarantined, "the job was quarantined for this tenant"
@@ -95,7 +95,7 @@ func (j *Job) ViewFor(tenant string) *Job {
 // firstDeadline returns the earliest deadline of a live job's active subscriptions, or zero.
 func (j *Job) firstDeadline() (ms int64) {
 	for _, s := range j.Subscriptions {
-		if j.IsLive() && s.Interest == Active && s.DeadlineMS != 0 && (ms == 0 || s.DeadlineMS < ms) {
+		if j.IsLive() && s.Status == Active && s.DeadlineMS != 0 && (ms == 0 || s.DeadlineMS < ms) {
 			ms = s.DeadlineMS
 		}
 	}
@@ -121,7 +121,7 @@ func (t *transition) expireDeadlines() {
 		}
 	}
 	slices.SortFunc(due, compareJobs)
-	for _, listed := range due[:min(len(due), maxForgotten)] {
+	for _, listed := range due[:min(len(due), maxJobsPerCommand)] {
 		if j := t.jobs[listed.ID]; j != nil && j.IsLive() {
 			t.withdrawSubscriptions(j, WithdrawnByDeadline, "", func(s Subscription) bool { return s.DeadlineMS != 0 && s.DeadlineMS <= t.nowMS })
 			t.result.Expired++

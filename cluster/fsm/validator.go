@@ -26,14 +26,14 @@ type Registration struct {
 	NextLeaf  uint32 // of the key: the first that has not signed, as far as signers have told
 }
 
-// ServesAfter is how many epochs after its registration a root serves.
-const ServesAfter = 2
+// ActivationDelayEpochs is how many epochs after its registration a root serves.
+const ActivationDelayEpochs = 2
 
-// Serving is the registration that serves in an epoch. A revoked one serves no more, and
+// ActiveRegistration is the registration that serves in an epoch. A revoked one serves no more, and
 // no earlier one takes its place.
-func (v *Validator) Serving(epoch uint64) (Registration, bool) {
+func (v *Validator) ActiveRegistration(epoch uint64) (Registration, bool) {
 	for i := len(v.Registrations) - 1; i >= 0; i-- {
-		if r := v.Registrations[i]; r.Epoch <= epoch && epoch-r.Epoch >= ServesAfter {
+		if r := v.Registrations[i]; r.Epoch <= epoch && epoch-r.Epoch >= ActivationDelayEpochs {
 			r.PublicKey = slices.Clone(r.PublicKey)
 			return r, !r.Revoked
 		}
@@ -53,7 +53,7 @@ func (v *Validator) serialize(w *wire.Coder) {
 	w.Fixed(v.ID[:], "validator")
 	wire.List(w, &v.Registrations, maxRegistrations, "registrations", func(r *Registration) {
 		w.U64(&r.Epoch, "epoch")
-		w.Bytes(&r.PublicKey, maxPublicBytes, "public key")
+		w.Bytes(&r.PublicKey, maxPublicKeyBytes, "public key")
 		w.Fixed(r.VRFRoot[:], "vrf root")
 		w.Bool(&r.Revoked, "revoked")
 		w.Text(&r.Reason, maxReasonBytes, "reason")
@@ -73,7 +73,7 @@ func (*RegisterValidator) kind() kind { return kindRegisterValidator }
 
 func (c *RegisterValidator) serialize(w *wire.Coder) {
 	w.Fixed(c.ID[:], "validator")
-	w.Bytes(&c.PublicKey, maxPublicBytes, "public key")
+	w.Bytes(&c.PublicKey, maxPublicKeyBytes, "public key")
 	w.Fixed(c.VRFRoot[:], "vrf root")
 	w.U64(&c.Epoch, "epoch")
 }
@@ -102,7 +102,7 @@ func (c *RegisterValidator) apply(t *transition) *fault.Error {
 	}
 	r := Registration{Epoch: c.Epoch, PublicKey: bytes.Clone(c.PublicKey), VRFRoot: c.VRFRoot}
 	if t.logVersion() >= 2 {
-		if other := t.holderOf(c.PublicKey); other != nil && other.ID != c.ID {
+		if other := t.validatorWithKey(c.PublicKey); other != nil && other.ID != c.ID {
 			return fault.New(fault.CodeField, "public key: validator %s has registered this key and may have used its leaves: move the folder 'validator' away and rotate again", other.ID)
 		}
 		r.AtMS = t.nowMS
@@ -121,9 +121,9 @@ func (c *RegisterValidator) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// holderOf is the validator that has registered a key. Version 1 of the log let several do so:
+// validatorWithKey is the validator that has registered a key. Version 1 of the log let several do so:
 // then it is the one with the least identifier.
-func (s *State) holderOf(publicKey []byte) (holder *Validator) {
+func (s *State) validatorWithKey(publicKey []byte) (holder *Validator) {
 	for _, v := range s.validators {
 		if slices.ContainsFunc(v.Registrations, func(r Registration) bool { return bytes.Equal(r.PublicKey, publicKey) }) &&
 			(holder == nil || bytes.Compare(v.ID[:], holder.ID[:]) < 0) {

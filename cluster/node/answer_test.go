@@ -39,7 +39,7 @@ func TestAnswerThatIsTooLongToKeepIsNotRecalled(t *testing.T) {
 		ctx, w := start(t, 1, 0)
 		log, caller := w.leader().commit, api.Caller{Request: [32]byte{1}}
 		answer := &rppv1.RemoveResponse{Operator: strings.Repeat("x", 2<<20)}
-		_, err := log.Finish(ctx, caller, nil, fsm.Note{}, answer)
+		_, err := log.Finish(ctx, caller, nil, fsm.AuditNote{}, answer)
 		check(t, err)
 		if log.Recall(caller, &rppv1.RemoveResponse{}) || !log.AnswerLost(caller) {
 			t.Error("the cluster claims to have the answer")

@@ -51,7 +51,7 @@ type lastCommit struct {
 	node *Node
 }
 
-func (l lastCommit) Finish(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.Note, answer proto.Message) (*fsm.Result, error) {
+func (l lastCommit) Finish(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.AuditNote, answer proto.Message) (*fsm.Result, error) {
 	defer l.node.raft.Close()
 	return l.Committer.Finish(ctx, caller, c, note, answer)
 }

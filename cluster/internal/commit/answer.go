@@ -40,7 +40,7 @@ func (l *Log) storePieces(ctx context.Context, call *fsm.Call, pieces [][]byte) 
 		return nil
 	}
 	for i, piece := range pieces {
-		carrier := l.newCall(call.Actor, pieceID(call.ID, call.Answer.Message, i), nil, fsm.Note{})
+		carrier := l.newCall(call.Actor, pieceID(call.ID, call.Answer.Message, i), nil, fsm.AuditNote{})
 		carrier.Final, carrier.Answer = true, fsm.Answer{Known: true, Message: piece}
 		if _, err := l.propose(ctx, carrier); err != nil {
 			return err

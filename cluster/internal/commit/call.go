@@ -14,7 +14,7 @@ import (
 //
 // If answer is not nil, the API returns it to later attempts of the call, which then do not reach the handler.
 // Otherwise the handler runs again, and gets results that only have Repeated set.
-func (l *Log) Finish(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.Note, answer proto.Message) (*fsm.Result, error) {
+func (l *Log) Finish(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.AuditNote, answer proto.Message) (*fsm.Result, error) {
 	call, pieces := l.finalCall(caller, c, note, answer)
 	if err := l.storePieces(ctx, call, pieces); err != nil {
 		return nil, err
@@ -23,12 +23,12 @@ func (l *Log) Finish(ctx context.Context, caller api.Caller, c fsm.Command, note
 }
 
 // FinalCall returns the command that Finish commits. Later attempts do not get an answer of over fsm.MaxAnswerBytes.
-func (l *Log) FinalCall(caller api.Caller, c fsm.Command, note fsm.Note, answer proto.Message) *fsm.Call {
+func (l *Log) FinalCall(caller api.Caller, c fsm.Command, note fsm.AuditNote, answer proto.Message) *fsm.Call {
 	call, _ := l.finalCall(caller, c, note, answer)
 	return call
 }
 
-func (l *Log) finalCall(caller api.Caller, c fsm.Command, note fsm.Note, answer proto.Message) (_ *fsm.Call, pieces [][]byte) {
+func (l *Log) finalCall(caller api.Caller, c fsm.Command, note fsm.AuditNote, answer proto.Message) (_ *fsm.Call, pieces [][]byte) {
 	call := l.newCall(Actor(caller), callID(caller), c, note)
 	call.Final = true
 	if answer != nil {
@@ -38,16 +38,16 @@ func (l *Log) finalCall(caller api.Caller, c fsm.Command, note fsm.Note, answer 
 }
 
 // Step commits a command that changes nothing when it is repeated. It has an audit record if it changes the state.
-func (l *Log) Step(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.Note) (*fsm.Result, error) {
+func (l *Log) Step(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.AuditNote) (*fsm.Result, error) {
 	return l.commitCall(ctx, l.newCall(Actor(caller), callID(caller), c, note))
 }
 
 // StepAs is like Step, but takes the name of the actor.
-func (l *Log) StepAs(ctx context.Context, who string, c fsm.Command, note fsm.Note) (*fsm.Result, error) {
+func (l *Log) StepAs(ctx context.Context, who string, c fsm.Command, note fsm.AuditNote) (*fsm.Result, error) {
 	return l.commitCall(ctx, l.newCall(who, fsm.Digest{}, c, note))
 }
 
-func (l *Log) newCall(who string, id fsm.Digest, c fsm.Command, note fsm.Note) *fsm.Call {
+func (l *Log) newCall(who string, id fsm.Digest, c fsm.Command, note fsm.AuditNote) *fsm.Call {
 	header := fsm.Header{NowMS: l.Now().UnixMilli(), Actor: who}
 	return &fsm.Call{Header: header, ID: id, Leader: l.ID, Term: l.Raft.Term(), Note: note, Command: c}
 }

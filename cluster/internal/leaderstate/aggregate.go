@@ -169,7 +169,7 @@ func (t *Term) nodeAnswered(c *fsm.SubmitNode, refusal *fault.Error) {
 func (t *Term) failAggregation(g *aggregation, why *fault.Error) {
 	g.tree = nil
 	t.cfg.Log.Warn("aggregation failed", "aggregation", g.id, "error", why)
-	t.propose(&fsm.FailAggregation{ID: g.id, AcceptIndex: g.acceptIndex, Code: why.Code, Reason: fsm.ClipReason(why.Message)})
+	t.propose(&fsm.FailAggregation{ID: g.id, AcceptIndex: g.acceptIndex, Code: why.Code, Reason: fsm.TruncateReason(why.Message)})
 }
 
 // orderedAt returns when the oldest live aggregation that has a node was accepted. It is zero for other jobs.

@@ -227,7 +227,7 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	job := scheduler.Job{
 		ID: scheduler.JobID(j.ID), Tenant: tenantOf(j), Spec: j.ID, RateKey: rateKey(&j.Statement),
 		Class: scheduler.Class(j.Class), Cells: j.Cells, MemoryBytes: j.MemoryBytes,
-		Accepted: time.UnixMilli(j.AcceptedMS), OrderedAt: t.orderedAt(j), Revived: j.Revived, Priority: j.UrgencyFor(tenantOf(j)).Priority,
+		Accepted: time.UnixMilli(j.AcceptedMS), OrderedAt: t.orderedAt(j), Revived: j.RevivalCount, Priority: j.UrgencyFor(tenantOf(j)).Priority,
 		DevicesMax: int(j.WorkersMax()),
 	}
 	job.SplitProfile, job.Needs = t.splitProfileOf(j)
@@ -286,7 +286,7 @@ func (t *Term) levelOf(j *fsm.Job) uint32 {
 // tenantOf is whose quota a job counts against: the first whose wish for it stands.
 func tenantOf(j *fsm.Job) string {
 	for _, s := range j.Subscriptions {
-		if s.Interest == fsm.Active {
+		if s.Status == fsm.Active {
 			return s.Tenant
 		}
 	}

@@ -109,7 +109,7 @@ func (t *Term) quarantineDevice(a scheduler.QuarantineDevice) {
 	c := &fsm.QuarantineDevice{Node: t.nodeOf(a.Worker), Reason: a.Reason}
 	t.cfg.State.View(func(s *fsm.State) { c.Device = s.DeviceSubject(string(a.Device), string(a.GPUID)) })
 	if c.Device != string(a.Device) {
-		c.Reason = fsm.ClipReason(fmt.Sprintf("as device %s: %s", a.Device, a.Reason))
+		c.Reason = fsm.TruncateReason(fmt.Sprintf("as device %s: %s", a.Device, a.Reason))
 		t.step(scheduler.DeviceQuarantined{Device: a.GPUID})
 		t.step(scheduler.DeviceLifted{Device: a.Device})
 	}
@@ -124,7 +124,7 @@ func (t *Term) failJob(a scheduler.Fail) {
 		what := "witness"
 		if j := t.job(c.Job); j != nil && jobspec.KindOfJob(&j.Statement).Recursive {
 			what, c.Code = "child", fault.CodeVerifiersDisagree
-			c.Reason = fsm.ClipReason(fmt.Sprintf("program %s refuses a proof that the cluster has verified: %s", j.Variant, a.Reason))
+			c.Reason = fsm.TruncateReason(fmt.Sprintf("program %s refuses a proof that the cluster has verified: %s", j.Variant, a.Reason))
 		}
 		t.refusedInput(what, c.Job)
 	}

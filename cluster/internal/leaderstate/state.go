@@ -25,7 +25,7 @@ func (t *Term) begin() {
 // Changed follows one change of the replicated state.
 func (t *Term) Changed(e fsm.Event) {
 	switch e.Kind {
-	case fsm.Reread:
+	case fsm.Resync:
 		t.begin()
 	case fsm.JobChanged:
 		t.readJob(e.Job)

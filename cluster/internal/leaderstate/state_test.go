@@ -82,7 +82,7 @@ func TestEndOfAJob(t *testing.T) {
 		"cancelled": {func(r *rig) { r.commit(cancellation("job")) }, 1, 1},
 		"failed":    {func(r *rig) { r.commit(&fsm.FailJob{Job: job, Code: fault.CodeAttempts}) }, 0, 1},
 		"forgotten": {func(r *rig) { r.state = fsm.New("c"); r.Changed(fsm.Event{Kind: fsm.JobChanged, Job: job}) }, 0, 0},
-		"missed":    {func(r *rig) { r.unheard(cancellation("job")); r.Changed(fsm.Event{Kind: fsm.Reread}) }, 1, 1},
+		"missed":    {func(r *rig) { r.unheard(cancellation("job")); r.Changed(fsm.Event{Kind: fsm.Resync}) }, 1, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r, _, _ := assembling(t)
@@ -129,7 +129,7 @@ func TestReleaseByAnEarlierLeader(t *testing.T) {
 func TestRevivedJobBeginsAgain(t *testing.T) {
 	r, _, g := running(t)
 	r.commit(submission("other", "job"))
-	r.Changed(fsm.Event{Kind: fsm.Reread})
+	r.Changed(fsm.Event{Kind: fsm.Resync})
 	if one(t, told[scheduler.JobAccepted](r)); !r.reads("a", g) {
 		t.Error("a further subscription has ended the lease")
 	}

@@ -76,7 +76,7 @@ func (sg *Signer) payerOf(job fsm.JobID) (tenant string) {
 			return
 		}
 		for _, sub := range j.Subscriptions {
-			if tenant = sub.Tenant; sub.Interest == fsm.Active {
+			if tenant = sub.Tenant; sub.Status == fsm.Active {
 				return
 			}
 		}

@@ -66,7 +66,7 @@ func (tr *tracker) run(ctx context.Context) {
 
 func (tr *tracker) apply(e fsm.Event) {
 	switch e.Kind {
-	case fsm.Reread:
+	case fsm.Resync:
 		tr.Inventory.reconsider()
 		tr.scanAll()
 		tr.KeysChanged()

@@ -135,7 +135,7 @@ func (c *Cluster) finish() error {
 		for _, v := range c.voters {
 			l := v.current.Load()
 			for _, j := range l.machine.LiveJobs() {
-				stuck = append(stuck, fmt.Sprintf("%s: job %.8s is live, accepted at %d, revived %d times", v.name, j.ID, j.AcceptIndex, j.Revived))
+				stuck = append(stuck, fmt.Sprintf("%s: job %.8s is live, accepted at %d, revived %d times", v.name, j.ID, j.AcceptIndex, j.RevivalCount))
 			}
 			for d, kind := range l.replica.Referenced() {
 				if have, err := l.artifacts.Has(d); kind != artifact.Key && (err != nil || !have) {

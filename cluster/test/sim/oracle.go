@@ -181,7 +181,7 @@ func (o *oracle) judge(v *voter, index uint64, e entry, c fsm.Command, r fsm.Res
 	case *fsm.CloseIntake:
 		o.w.hit(seenClosed)
 	case *fsm.SubmitJob:
-		if r.Existing && r.Job.Revived > 0 && r.Job.AcceptIndex == index {
+		if r.Existing && r.Job.RevivalCount > 0 && r.Job.AcceptIndex == index {
 			o.w.hit(seenRevived)
 		}
 	}

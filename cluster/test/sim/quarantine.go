@@ -38,7 +38,7 @@ func (s *watch) checkHolder(l tenure) {
 // wantedBeyond says whether a job is wanted by another tenant.
 func wantedBeyond(s *fsm.State, id fsm.JobID, tenant string) bool {
 	j, ok := s.Job(id)
-	return ok && slices.ContainsFunc(j.Subscriptions, func(x fsm.Subscription) bool { return x.Interest == fsm.Active && x.Tenant != tenant })
+	return ok && slices.ContainsFunc(j.Subscriptions, func(x fsm.Subscription) bool { return x.Status == fsm.Active && x.Tenant != tenant })
 }
 
 // checkAccusation says that a device is proposed for quarantine when its worker finds its result wrong.

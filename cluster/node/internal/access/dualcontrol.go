@@ -40,7 +40,7 @@ func (ctl *Control) RequireApproval(ctx context.Context, caller api.Caller, form
 	}
 	by := fsm.NodeID(caller.ID)
 	act := fmt.Sprintf(format, args...)
-	asked, err := ctl.Commit.Step(ctx, caller, &fsm.AskApproval{By: by, Action: act}, fsm.NewNote("control.ask", "", "act", act))
+	asked, err := ctl.Commit.Step(ctx, caller, &fsm.AskApproval{By: by, Action: act}, fsm.NewAuditNote("control.ask", "", "act", act))
 	if err != nil || asked.Request == nil {
 		return err
 	}
@@ -72,8 +72,8 @@ func (ctl *Control) request(ctx context.Context, id uint64) (fsm.ApprovalRequest
 	return fsm.ApprovalRequest{}, fsm.NoRequestError(id)
 }
 
-func approvalNote(action string, m *rppv1.Approval) fsm.Note {
-	return fsm.NewNote(action, fmt.Sprint(m.Id), "act", m.Act, "by", m.By, "consents", strings.Join(m.Consents, " "), "root", fmt.Sprint(m.Root))
+func approvalNote(action string, m *rppv1.Approval) fsm.AuditNote {
+	return fsm.NewAuditNote(action, fmt.Sprint(m.Id), "act", m.Act, "by", m.By, "consents", strings.Join(m.Consents, " "), "root", fmt.Sprint(m.Root))
 }
 
 func (ctl *Control) approvalMessage(r fsm.ApprovalRequest) *rppv1.Approval {
@@ -147,7 +147,7 @@ func (ctl *Control) SetApprovers(ctx context.Context, caller api.Caller, req *rp
 			return nil, err
 		}
 	}
-	note := fsm.NewNote("control.set", ctl.Self.Cluster, "act", act)
+	note := fsm.NewAuditNote("control.set", ctl.Self.Cluster, "act", act)
 	if _, err := ctl.Commit.Finish(ctx, caller, &fsm.SetApprovers{Approvers: ids}, note, resp); err != nil {
 		return nil, err
 	}

@@ -55,7 +55,7 @@ func (ctl *Control) CreateToken(ctx context.Context, caller api.Caller, req *rpp
 		}
 		create = &fsm.CreatePoolToken{ID: t.ID.String(), SecretHash: t.SecretHash(), Pool: req.Pool, Limit: req.Limit, ExpiresMS: expires.UnixMilli()}
 	}
-	note := fsm.NewNote("token.create", t.ID.String(), "role", req.Role, "tenant", req.Tenant, "pool", req.Pool)
+	note := fsm.NewAuditNote("token.create", t.ID.String(), "role", req.Role, "tenant", req.Tenant, "pool", req.Pool)
 	result, err := ctl.Commit.Finish(ctx, caller, create, note, nil)
 	if err == nil && result.Repeated {
 		t.Expires, err = ctl.storedExpiry(caller, t)
@@ -106,7 +106,7 @@ func (ctl *Control) revokeTokens(ctx context.Context, caller api.Caller, why str
 		})
 	})
 	for _, t := range tokens {
-		note := fsm.NewNote("token.revoke", t.ID, "reason", why)
+		note := fsm.NewAuditNote("token.revoke", t.ID, "reason", why)
 		if _, err := ctl.Commit.Step(ctx, caller, &fsm.RevokeToken{ID: t.ID}, note); err != nil && !fault.Is(err, fault.CodeNoEntry) {
 			return ids, err
 		}
@@ -147,7 +147,7 @@ func (ctl *Control) ListTokens(ctx context.Context, _ api.Caller, _ *rppv1.ListT
 // RevokeToken revokes a join token.
 func (ctl *Control) RevokeToken(ctx context.Context, caller api.Caller, req *rppv1.RevokeTokenRequest) (*rppv1.RevokeTokenResponse, error) {
 	resp := &rppv1.RevokeTokenResponse{}
-	note := fsm.NewNote("token.revoke", req.Id)
+	note := fsm.NewAuditNote("token.revoke", req.Id)
 	if _, err := ctl.Commit.Finish(ctx, caller, &fsm.RevokeToken{ID: req.Id}, note, resp); err != nil {
 		return nil, err
 	}

@@ -52,7 +52,7 @@ func (svc *Service) AcceptLoss(ctx context.Context, caller api.Caller, req *rppv
 	}
 	waiver := audit.Waiver(lost)
 	resp := &rppv1.AcceptLossResponse{Node: m.Name, LostSequence: lost.Sequence}
-	note := fsm.NewNote(audit.ActionAccept, m.Name, "anchor", fmt.Sprintf("%d:%s", lost.Sequence, lost.Digest), "reason", req.Reason)
+	note := fsm.NewAuditNote(audit.ActionAccept, m.Name, "anchor", fmt.Sprintf("%d:%s", lost.Sequence, lost.Digest), "reason", req.Reason)
 	if _, err := svc.Commit.Finish(ctx, caller, &fsm.AuditAnchor{NodeID: m.ID, Sequence: waiver.Sequence, Head: fsm.Digest(waiver.Digest)}, note, resp); err != nil {
 		return nil, err
 	}

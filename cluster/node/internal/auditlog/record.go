@@ -69,12 +69,12 @@ func (rec *Recorder) ownEvent(who, action, subject string, details ...string) au
 	if rec.Raft != nil {
 		term = rec.Raft.Term()
 	}
-	return event(who, fsm.NewNote(action, subject, details...), rec.Self.ID, term)
+	return event(who, fsm.NewAuditNote(action, subject, details...), rec.Self.ID, term)
 }
 
 // RecordEntry writes the record of a log entry in a batch, unless the audit log already has that record.
 func (rec *Recorder) RecordEntry(e *fsm.AuditEvent) {
-	shared := audit.OfEntry(e.Index, e.NowMS, event(e.Actor, e.Note, e.Leader, e.Term))
+	shared := audit.OfEntry(e.Index, e.NowMS, event(e.Actor, e.AuditNote, e.Leader, e.Term))
 	rec.enqueue(func(b *batch) { b.entries = append(b.entries, shared) })
 }
 
@@ -117,7 +117,7 @@ func (b *batch) take() (own []audit.Event, entries []audit.Shared) {
 	return own, entries
 }
 
-func event(who string, note fsm.Note, node fsm.NodeID, term uint64) audit.Event {
+func event(who string, note fsm.AuditNote, node fsm.NodeID, term uint64) audit.Event {
 	details := map[string]string{}
 	for _, d := range note.Details {
 		details[d.Name] = d.Value

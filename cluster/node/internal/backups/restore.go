@@ -115,7 +115,7 @@ func (bs *Service) noteRestore(s *fsm.State) {
 	r := &bs.restoring
 	count := s.Counters()
 	r.answer = &rppv1.RestoreResponse{Jobs: uint32(count.Live + count.Finished), Lost: uint32(s.LostJobs())}
-	note := fsm.NewNote("cluster.restore", hex.EncodeToString(r.digest), "lost", fmt.Sprint(r.answer.Lost))
+	note := fsm.NewAuditNote("cluster.restore", hex.EncodeToString(r.digest), "lost", fmt.Sprint(r.answer.Lost))
 	bs.Machine.View(func(present *fsm.State) {
 		if ms := s.Configuration().RetentionMS; ms != present.Configuration().RetentionMS {
 			note = note.With("keep_proofs", (time.Duration(ms) * time.Millisecond).String())

@@ -67,7 +67,7 @@ func (u *uploader) Witness(_ context.Context, d fsm.Digest) ([]byte, error) {
 	return u.files[d], nil
 }
 
-func (v *voter) Finish(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.Note, _ proto.Message) (*fsm.Result, error) {
+func (v *voter) Finish(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.AuditNote, _ proto.Message) (*fsm.Result, error) {
 	return v.Step(ctx, caller, c, note)
 }
 

@@ -62,7 +62,7 @@ func (svc *Service) Register(ctx context.Context, caller api.Caller, req *rppv1.
 	if err := svc.Replica.StoreCircuitFor(ctx, req.Tenant, blobs, req.Body, req.Values); err != nil {
 		return nil, err
 	}
-	note := fsm.NewNote("circuit.register", blobs.Fingerprint.String(), "tenant", req.Tenant, "bytes", strconv.FormatUint(blobs.Bytes(), 10))
+	note := fsm.NewAuditNote("circuit.register", blobs.Fingerprint.String(), "tenant", req.Tenant, "bytes", strconv.FormatUint(blobs.Bytes(), 10))
 	result, err := complete(func() (*fsm.Result, error) { return svc.Commit.Step(ctx, caller, put, note) })
 	if err != nil {
 		return nil, err
@@ -88,7 +88,7 @@ func (svc *Service) rename(ctx context.Context, caller api.Caller, put *fsm.Resu
 	if name == "" || name == old.Name {
 		return put, nil
 	}
-	note := fsm.NewNote("circuit.rename", old.Fingerprint.String(), "tenant", old.Tenant)
+	note := fsm.NewAuditNote("circuit.rename", old.Fingerprint.String(), "tenant", old.Tenant)
 	renamed, err := svc.Commit.Finish(ctx, caller, &fsm.RenameCircuit{Tenant: old.Tenant, Name: name, Fingerprint: old.Fingerprint}, note, nil)
 	if fault.Is(err, fault.CodeNotFinalised) {
 		return put, nil

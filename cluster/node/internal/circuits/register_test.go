@@ -37,7 +37,7 @@ func newVoter(t *testing.T) *voter {
 	v.Service = &Service{Machine: fsm.NewMachine("test", v.check), Slots: verify.NewFairQueue(1), Commit: v, Replica: v, Now: func() time.Time { return v.now }}
 	v.Machine.SetVoters(1, []fsm.NodeID{{1}})
 	for _, c := range []fsm.Command{&fsm.Finalise{Version: fsm.CommandVersion}, &fsm.SetCircuitPolicy{CircuitPolicy: fsm.CircuitPolicy{Enabled: true}}} {
-		_, err := v.Step(t.Context(), api.Caller{}, c, fsm.Note{})
+		_, err := v.Step(t.Context(), api.Caller{}, c, fsm.AuditNote{})
 		v.check(err)
 	}
 	return v
@@ -52,7 +52,7 @@ func (v *voter) check(err error) {
 
 func (v *voter) Linearize(context.Context) error { return nil }
 
-func (v *voter) Step(_ context.Context, _ api.Caller, c fsm.Command, _ fsm.Note) (*fsm.Result, error) {
+func (v *voter) Step(_ context.Context, _ api.Caller, c fsm.Command, _ fsm.AuditNote) (*fsm.Result, error) {
 	if put, ok := c.(*fsm.PutCircuit); ok && !slices.Equal(v.reserved[put.Tenant], put.Files()) {
 		v.t.Errorf("a circuit is registered with the reservation %v", v.reserved)
 	}
@@ -170,7 +170,7 @@ func TestPieceNeedsItsTenantsUploadAndSpace(t *testing.T) {
 
 func TestCircuitThatTheStateRefusesIsNotStored(t *testing.T) {
 	v := newVoter(t)
-	_, err := v.Step(t.Context(), api.Caller{}, &fsm.SuspendTenant{Name: "a"}, fsm.Note{})
+	_, err := v.Step(t.Context(), api.Caller{}, &fsm.SuspendTenant{Name: "a"}, fsm.AuditNote{})
 	v.check(err)
 	if _, err := v.register("a"); !fault.Is(err, fault.CodeSuspended) || v.writes > 0 {
 		t.Errorf("%d files of a suspended tenant are stored: %v", v.writes, err)

@@ -69,7 +69,7 @@ func (svc *Service) Remove(ctx context.Context, caller api.Caller, req *rppv1.Re
 	}
 	resp := &rppv1.RemoveCircuitResponse{Circuit: circuit}
 	drop := &fsm.DropCircuit{Tenant: req.Tenant, Fingerprint: fingerprint}
-	note := fsm.NewNote("circuit.remove", fingerprint.String(), "tenant", req.Tenant)
+	note := fsm.NewAuditNote("circuit.remove", fingerprint.String(), "tenant", req.Tenant)
 	_, err = complete(func() (*fsm.Result, error) { return svc.Commit.Finish(ctx, caller, drop, note, resp) })
 	return resp, err
 }

@@ -27,7 +27,7 @@ func (svc *Service) Configure(ctx context.Context, caller api.Caller, req *rppv1
 			return nil, err
 		}
 	}
-	note := fsm.NewNote("circuit.configure", "settings", "now", describe(next), "former", describe(former))
+	note := fsm.NewAuditNote("circuit.configure", "settings", "now", describe(next), "former", describe(former))
 	if _, err := svc.Commit.Finish(ctx, caller, &fsm.SetCircuitPolicy{CircuitPolicy: next}, note, resp); err != nil {
 		return nil, err
 	}

@@ -48,7 +48,7 @@ func (svc *Service) Contain(ctx context.Context, caller api.Caller, req *rppv1.C
 	}
 	id := cmp.Or(req.Id, fmt.Sprintf("%s-%s", req.Family, now.UTC().Format("20060102-150405")))
 	finish := func(c fsm.Command) error {
-		note := fsm.NewNote("incident.contain", id, "family", req.Family, "since", stamp(req.SinceMs), "reason", req.Reason)
+		note := fsm.NewAuditNote("incident.contain", id, "family", req.Family, "since", stamp(req.SinceMs), "reason", req.Reason)
 		_, err := svc.Commit.Finish(ctx, caller, c, note, nil)
 		return err
 	}
@@ -135,9 +135,9 @@ func (svc *Service) Lift(ctx context.Context, caller api.Caller, req *rppv1.Lift
 		after.LiftedBy = commit.Actor(caller)
 		after.LiftedMS = svc.Self.Now().UnixMilli()
 	}
-	after.Check.Suspects = after.Check.Suspects[:min(len(after.Check.Suspects), storedSuspects)]
+	after.RecheckResult.Suspects = after.RecheckResult.Suspects[:min(len(after.RecheckResult.Suspects), storedSuspects)]
 	resp := &rppv1.LiftResponse{Incident: svc.message(&after)}
-	if _, err := svc.Commit.Finish(ctx, caller, c, fsm.NewNote("incident.lift", req.Id, "family", before.Family), resp); err != nil {
+	if _, err := svc.Commit.Finish(ctx, caller, c, fsm.NewAuditNote("incident.lift", req.Id, "family", before.Family), resp); err != nil {
 		return nil, err
 	}
 	if stored, err := svc.find(req.Id); err == nil { // An incident that was only a frozen family disappears when it is lifted.

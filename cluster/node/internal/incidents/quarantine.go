@@ -53,7 +53,7 @@ func (svc *Service) LiftQuarantine(ctx context.Context, caller api.Caller, req *
 	for _, k := range []fsm.QuarantineKind{fsm.QuarantinedSpec, fsm.QuarantinedDevice, fsm.QuarantinedNode, fsm.ClosedTenant} {
 		if k.String() == req.Kind {
 			resp := &rppv1.LiftQuarantineResponse{}
-			note := fsm.NewNote("quarantine.lift", req.Subject, "kind", req.Kind)
+			note := fsm.NewAuditNote("quarantine.lift", req.Subject, "kind", req.Kind)
 			_, err := svc.Commit.Finish(ctx, caller, &fsm.LiftQuarantine{Kind: k, Subject: req.Subject, Tenant: req.Tenant}, note, resp)
 			return resp, err
 		}
@@ -84,7 +84,7 @@ func (svc *Service) Quarantine(ctx context.Context, caller api.Caller, req *rppv
 		return total
 	}
 	before := ended()
-	note := fsm.NewNote("quarantine.add", resp.Subject, "kind", req.Kind, "tenant", req.Tenant, "reason", req.Reason)
+	note := fsm.NewAuditNote("quarantine.add", resp.Subject, "kind", req.Kind, "tenant", req.Tenant, "reason", req.Reason)
 	if _, err := svc.Commit.Finish(ctx, caller, c, note, nil); err != nil {
 		return nil, err
 	}
@@ -210,7 +210,7 @@ func (svc *Service) liftWitness(ctx context.Context, caller api.Caller, subject 
 	if svc.Machine.View(func(s *fsm.State) { listed = s.WitnessQuarantined(d) }); !listed {
 		d = svc.witnessOf(d)
 	}
-	note := fsm.NewNote("quarantine.lift", d.String(), "kind", "witness")
+	note := fsm.NewAuditNote("quarantine.lift", d.String(), "kind", "witness")
 	_, err = svc.Commit.Finish(ctx, caller, &fsm.QuarantineWitness{Witness: d, Lift: true}, note, &rppv1.LiftQuarantineResponse{})
 	return err
 }

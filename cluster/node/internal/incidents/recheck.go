@@ -37,8 +37,8 @@ func (svc *Service) Recheck(ctx context.Context, caller api.Caller, req *rppv1.R
 	if strings.HasPrefix(req.Id, frozenPrefix) {
 		svc.Recorder.Record(caller, "incident.recheck", req.Id, details...)
 	} else {
-		note := fsm.NewNote("incident.recheck", req.Id, details...)
-		if _, err := svc.Commit.Finish(ctx, caller, &fsm.RecordCheck{ID: req.Id, Check: check}, note, nil); err != nil {
+		note := fsm.NewAuditNote("incident.recheck", req.Id, details...)
+		if _, err := svc.Commit.Finish(ctx, caller, &fsm.RecordCheck{ID: req.Id, RecheckResult: check}, note, nil); err != nil {
 			return err
 		}
 	}
@@ -46,7 +46,7 @@ func (svc *Service) Recheck(ctx context.Context, caller api.Caller, req *rppv1.R
 		return err
 	}
 	if incident.CheckedMS == 0 {
-		incident.Check, incident.CheckedMS = check, svc.Self.Now().UnixMilli()
+		incident.RecheckResult, incident.CheckedMS = check, svc.Self.Now().UnixMilli()
 	}
 	total := uint32(len(jobs))
 	return send(&rppv1.RecheckResponse{Done: total, Total: total, Incident: svc.message(incident)})
@@ -59,7 +59,7 @@ type verdict struct {
 	suspect *rppv1.Suspect
 }
 
-func (svc *Service) recheckAll(ctx context.Context, jobs []*fsm.Job, send func(*rppv1.RecheckResponse) error) (check fsm.Check, err error) {
+func (svc *Service) recheckAll(ctx context.Context, jobs []*fsm.Job, send func(*rppv1.RecheckResponse) error) (check fsm.RecheckResult, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	work, done := make(chan *fsm.Job), make(chan verdict)

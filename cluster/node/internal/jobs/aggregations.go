@@ -48,12 +48,12 @@ func (svc *Aggregations) Submit(ctx context.Context, caller api.Caller, req *rpp
 	return &rppv1.SubmitAggregationResponse{Aggregation: svc.message(result.Aggregation), Existing: result.Existing}, nil
 }
 
-func acceptanceNote(c fsm.Command) fsm.Note {
+func acceptanceNote(c fsm.Command) fsm.AuditNote {
 	a, ok := c.(*fsm.SubmitAggregation)
 	if !ok {
-		return fsm.Note{}
+		return fsm.AuditNote{}
 	}
-	return fsm.NewNote("aggregation.accept", a.ID().String(),
+	return fsm.NewAuditNote("aggregation.accept", a.ID().String(),
 		"tenant", a.Tenant, "inputs", strconv.Itoa(len(a.Inputs)), "root", a.Root.String(), "history", a.History)
 }
 
@@ -95,7 +95,7 @@ func (svc *Aggregations) Cancel(ctx context.Context, caller api.Caller, req *rpp
 		return nil, err
 	}
 	if a.State != fsm.Cancelled { // the call may be repeated
-		note := fsm.NewNote("aggregation.cancel", a.ID.String(), "tenant", a.Tenant)
+		note := fsm.NewAuditNote("aggregation.cancel", a.ID.String(), "tenant", a.Tenant)
 		result, err := svc.Commit.Finish(ctx, caller, &fsm.CancelAggregation{Tenant: a.Tenant, ID: a.ID}, note, nil)
 		if err != nil {
 			return nil, err

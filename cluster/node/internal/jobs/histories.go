@@ -42,7 +42,7 @@ func (svc *Aggregations) RemoveHistory(ctx context.Context, caller api.Caller, r
 		return nil, err
 	}
 	resp := &rppv1.RemoveHistoryResponse{History: history}
-	note := fsm.NewNote("history.remove", req.Name, "tenant", req.Tenant, "head", hex.EncodeToString(history.Head.GetId()))
+	note := fsm.NewAuditNote("history.remove", req.Name, "tenant", req.Tenant, "head", hex.EncodeToString(history.Head.GetId()))
 	if _, err := svc.Commit.Finish(ctx, caller, &fsm.RemoveHistory{Tenant: req.Tenant, Name: req.Name}, note, resp); err != nil {
 		return nil, err
 	}
@@ -57,7 +57,7 @@ func (svc *Aggregations) RewindHistory(ctx context.Context, caller api.Caller, r
 	if err != nil {
 		return nil, err
 	}
-	note := fsm.NewNote("history.rewind", req.Name, "tenant", req.Tenant, "head", hex.EncodeToString(req.To), "former", hex.EncodeToString(former.Head.GetId()))
+	note := fsm.NewAuditNote("history.rewind", req.Name, "tenant", req.Tenant, "head", hex.EncodeToString(req.To), "former", hex.EncodeToString(former.Head.GetId()))
 	if _, err := svc.Commit.Finish(ctx, caller, &fsm.RewindHistory{Tenant: req.Tenant, Name: req.Name, To: fsm.JobID(req.To)}, note, nil); err != nil {
 		return nil, err
 	}

@@ -19,7 +19,7 @@ import (
 // replicated record.
 func (js *Service) Message(ctx context.Context, j *fsm.Job) *rppv1.Job {
 	m := js.StateMessage(ctx, j)
-	m.Code, m.Reason, m.WitnessBytes, m.Revived, m.KeyEpoch = string(j.Code), j.Reason, j.WitnessBytes, j.Revived, j.Epoch
+	m.Code, m.Reason, m.WitnessBytes, m.Revived, m.KeyEpoch = string(j.Code), j.Reason, j.WitnessBytes, j.RevivalCount, j.Epoch
 	if j.Code != "" {
 		m.Remedy = fault.New(j.Code, "").Remedy
 	}

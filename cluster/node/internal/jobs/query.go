@@ -153,14 +153,14 @@ func (js *Service) Cancel(ctx context.Context, caller api.Caller, req *rppv1.Can
 	if req.Tenant == "" { // a caller who may act for all tenants cancels for all of them
 		tenants = nil
 		for _, s := range job.Subscriptions {
-			if s.Interest == fsm.Active {
+			if s.Status == fsm.Active {
 				tenants = append(tenants, s.Tenant)
 			}
 		}
 	}
 	for i, tenant := range tenants {
 		c := &fsm.CancelJob{Tenant: tenant, IdempotencyKey: req.IdempotencyKey, Job: job.ID}
-		note := fsm.NewNote("job.cancel", job.ID.String(), "tenant", tenant)
+		note := fsm.NewAuditNote("job.cancel", job.ID.String(), "tenant", tenant)
 		var result *fsm.Result
 		if i < len(tenants)-1 {
 			result, err = js.Commit.Step(ctx, caller, c, note)

@@ -109,7 +109,7 @@ func (js *Service) Submitted(ctx context.Context, id fsm.JobID, tenant, key stri
 	find := func() (found *fsm.Job) {
 		js.Machine.View(func(s *fsm.State) {
 			if j, ok := s.Job(id); ok && (j.IsLive() || j.State == fsm.Released) && !j.Fetched && slices.ContainsFunc(j.Subscriptions, func(x fsm.Subscription) bool {
-				return x.Tenant == tenant && x.Key == key && x.Interest == fsm.Active
+				return x.Tenant == tenant && x.Key == key && x.Status == fsm.Active
 			}) {
 				found = j
 			}
@@ -261,7 +261,7 @@ func (js *Service) accept(ctx context.Context, caller api.Caller, req *rppv1.Sub
 	if err := jobspec.FitVersion(c, js.View.LogVersion()); err != nil {
 		return nil, err
 	}
-	note := fsm.NewNote("job.accept", id.String(), "family", o.variant.Family, "tenant", req.Tenant)
+	note := fsm.NewAuditNote("job.accept", id.String(), "family", o.variant.Family, "tenant", req.Tenant)
 	return js.Leader.Submit(ctx, leader.Submission{
 		Command: c, More: req.More, FrugalBytes: uint64(o.frugalBytes), Plans: o.plans,
 		Propose: func() (*fsm.Result, error) { return js.Commit.Step(ctx, caller, c, note) },

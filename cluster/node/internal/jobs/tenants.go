@@ -65,7 +65,7 @@ func (svc *Tenants) Set(ctx context.Context, caller api.Caller, req *rppv1.SetTe
 	replace(&c.Jobs, req.Jobs)
 	replace(&c.Devices, req.Devices)
 	replace(&c.StoredBytes, req.StoredBytes)
-	note := fsm.NewNote("tenant.set", req.Tenant, "now", describeLimits(c.TenantLimits), "former", describeLimits(former))
+	note := fsm.NewAuditNote("tenant.set", req.Tenant, "now", describeLimits(c.TenantLimits), "former", describeLimits(former))
 	if _, err := svc.Commit.Finish(ctx, caller, c, note, nil); err != nil {
 		return nil, err
 	}
@@ -96,7 +96,7 @@ func (svc *Tenants) Suspend(ctx context.Context, caller api.Caller, req *rppv1.S
 			return nil, err
 		}
 	}
-	note := fsm.NewNote(action, req.Tenant, "reason", req.Reason)
+	note := fsm.NewAuditNote(action, req.Tenant, "reason", req.Reason)
 	if _, err := svc.Commit.Finish(ctx, caller, &fsm.SuspendTenant{Name: req.Tenant, Reason: req.Reason, Resume: req.Resume}, note, nil); err != nil {
 		return nil, err
 	}
@@ -113,7 +113,7 @@ func (svc *Tenants) CancelJobs(ctx context.Context, caller api.Caller, req *rppv
 	}
 	var count uint32
 	for partial := true; partial; {
-		result, err := svc.Commit.Finish(ctx, caller, &fsm.CancelTenantJobs{Tenant: req.Tenant}, fsm.NewNote("tenant.cancel", req.Tenant), nil)
+		result, err := svc.Commit.Finish(ctx, caller, &fsm.CancelTenantJobs{Tenant: req.Tenant}, fsm.NewAuditNote("tenant.cancel", req.Tenant), nil)
 		if err != nil {
 			return nil, err
 		}
@@ -128,7 +128,7 @@ func (svc *Tenants) DeleteJobs(ctx context.Context, caller api.Caller, req *rppv
 	if err := svc.Commit.Linearize(ctx); err != nil {
 		return nil, err
 	}
-	note := fsm.NewNote("job.delete", req.Tenant)
+	note := fsm.NewAuditNote("job.delete", req.Tenant)
 	var count int
 	var err error
 	if req.Fetched {
@@ -139,7 +139,7 @@ func (svc *Tenants) DeleteJobs(ctx context.Context, caller api.Caller, req *rppv
 	return &rppv1.DeleteJobsResponse{Deleted: max(uint32(count), svc.Commit.Outcome(caller).Count)}, err
 }
 
-func (svc *Tenants) deleteNamed(ctx context.Context, caller api.Caller, req *rppv1.DeleteJobsRequest, note fsm.Note) (int, error) {
+func (svc *Tenants) deleteNamed(ctx context.Context, caller api.Caller, req *rppv1.DeleteJobsRequest, note fsm.AuditNote) (int, error) {
 	c := &fsm.DeleteJobs{Tenant: req.Tenant}
 	for _, id := range req.Jobs {
 		c.Jobs = append(c.Jobs, fsm.JobID(id))
@@ -151,12 +151,12 @@ func (svc *Tenants) deleteNamed(ctx context.Context, caller api.Caller, req *rpp
 	return result.Count, nil
 }
 
-func (svc *Tenants) deleteFetched(ctx context.Context, caller api.Caller, tenant string, note fsm.Note) (count int, _ error) {
+func (svc *Tenants) deleteFetched(ctx context.Context, caller api.Caller, tenant string, note fsm.AuditNote) (count int, _ error) {
 	for {
 		c := &fsm.DeleteJobs{Tenant: tenant}
 		svc.Machine.View(func(s *fsm.State) { c.Jobs = s.FetchedJobs(tenant) })
 		if len(c.Jobs) == 0 {
-			_, err := svc.Commit.Finish(ctx, caller, nil, fsm.Note{}, nil) // A later attempt must not delete newer jobs.
+			_, err := svc.Commit.Finish(ctx, caller, nil, fsm.AuditNote{}, nil) // A later attempt must not delete newer jobs.
 			return count, err
 		}
 		result, err := svc.Commit.Step(ctx, caller, c, note)

@@ -54,7 +54,7 @@ func (v *voter) HasLost(fsm.CircuitBlobs) bool   { return v.lost }
 func (v *voter) Linearize(context.Context) error { return nil }
 func (v *voter) Outcome(api.Caller) fsm.Outcome  { return fsm.Outcome{} }
 
-func (v *voter) Step(_ context.Context, _ api.Caller, c fsm.Command, _ fsm.Note) (*fsm.Result, error) {
+func (v *voter) Step(_ context.Context, _ api.Caller, c fsm.Command, _ fsm.AuditNote) (*fsm.Result, error) {
 	command, err := fsm.Encode(c)
 	v.check(err)
 	var index uint64
@@ -63,7 +63,7 @@ func (v *voter) Step(_ context.Context, _ api.Caller, c fsm.Command, _ fsm.Note)
 	return &result, result.Err
 }
 
-func (v *voter) Finish(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.Note, _ proto.Message) (*fsm.Result, error) {
+func (v *voter) Finish(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.AuditNote, _ proto.Message) (*fsm.Result, error) {
 	if c == nil {
 		return &fsm.Result{}, nil
 	}
@@ -73,7 +73,7 @@ func (v *voter) Finish(ctx context.Context, caller api.Caller, c fsm.Command, no
 func (v *voter) commit(commands ...fsm.Command) {
 	v.t.Helper()
 	for _, c := range commands {
-		_, err := v.Step(v.t.Context(), api.Caller{}, c, fsm.Note{})
+		_, err := v.Step(v.t.Context(), api.Caller{}, c, fsm.AuditNote{})
 		v.check(err)
 	}
 }

@@ -39,7 +39,7 @@ func (ks *Service) Rotate(ctx context.Context, caller api.Caller, req *rppv1.Rot
 		if err := ks.Access.RequireApproval(ctx, caller, "rotate the keys of %s with a grace of %s", f.Name, grace); err != nil {
 			return nil, err
 		}
-		note := fsm.NewNote("key.rotate", f.Name, "epoch", fmt.Sprint(next), "grace", grace.String())
+		note := fsm.NewAuditNote("key.rotate", f.Name, "epoch", fmt.Sprint(next), "grace", grace.String())
 		if _, err := ks.Commit.Finish(ctx, caller, &fsm.RotateKeys{Family: f.Name, Epoch: next, GraceUntilMS: until}, note, nil); err != nil {
 			return nil, err
 		}
@@ -93,7 +93,7 @@ const overdueAtOnce = 64
 func (ks *Service) FailOverdueJobs(ctx context.Context) {
 	for ctx.Err() == nil {
 		var jobs []*fsm.Job
-		ks.Machine.View(func(s *fsm.State) { jobs = s.OverdueJobs(overdueAtOnce) })
+		ks.Machine.View(func(s *fsm.State) { jobs = s.JobsOfEndedEpochs(overdueAtOnce) })
 		var ended sync.WaitGroup
 		results := make([]*fsm.Result, len(jobs))
 		for i, j := range jobs {

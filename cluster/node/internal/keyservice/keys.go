@@ -53,7 +53,7 @@ func (ks *Service) EnsureKey(ctx context.Context, id fsm.VariantID) (fsm.Key, er
 	if err != nil {
 		return fsm.Key{}, err
 	}
-	note := fsm.NewNote("key.derive", put.Fingerprint.String(), "key", id.String())
+	note := fsm.NewAuditNote("key.derive", put.Fingerprint.String(), "key", id.String())
 	if _, err := ks.Commit.StepAs(ctx, ks.Self.Name, put, note); err != nil {
 		return fsm.Key{}, err
 	}

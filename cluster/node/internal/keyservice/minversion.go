@@ -30,7 +30,7 @@ func (ks *Service) SetMinVersion(ctx context.Context, caller api.Caller, req *rp
 			return nil, err
 		}
 	}
-	note := fsm.NewNote("cluster.min-version", fmt.Sprint(resp.Version), "former", fmt.Sprint(resp.Former))
+	note := fsm.NewAuditNote("cluster.min-version", fmt.Sprint(resp.Version), "former", fmt.Sprint(resp.Former))
 	if _, err := ks.Commit.Finish(ctx, caller, &fsm.SetMinVersion{Version: req.Version}, note, resp); err != nil {
 		return nil, err
 	}

@@ -19,10 +19,10 @@ func (ks *Service) RegisterValidator(ctx context.Context, caller api.Caller, req
 	}
 	rotation := fsm.Rotation{
 		Keys:         fsm.RegisterValidator{ID: id, PublicKey: req.PublicKey, VRFRoot: fsm.Digest(req.VrfRoot), Epoch: req.Epoch},
-		RevokeReason: req.RevokeReason, Fresh: req.Fresh,
+		RevokeReason: req.RevokeReason, NewlyGenerated: req.Fresh,
 	}
 	var refused *fault.Error
-	if ks.Machine.View(func(st *fsm.State) { refused = rotation.Begin(st) }); refused != nil {
+	if ks.Machine.View(func(st *fsm.State) { refused = rotation.Validate(st) }); refused != nil {
 		return nil, refused
 	}
 	resp := &rppv1.RegisterValidatorResponse{}
@@ -43,10 +43,10 @@ func (ks *Service) RegisterValidator(ctx context.Context, caller api.Caller, req
 			resp.Revoked = max(resp.Revoked, ks.Commit.Outcome(caller).Count)
 			return resp, nil
 		}
-		note := fsm.NewNote("vrf.rotate", id.String(), "epoch", fmt.Sprint(req.Epoch), "root", rotation.Keys.VRFRoot.String())
+		note := fsm.NewAuditNote("vrf.rotate", id.String(), "epoch", fmt.Sprint(req.Epoch), "root", rotation.Keys.VRFRoot.String())
 		revoke, revokes := step.(*fsm.RevokeVRFRoot)
 		if revokes {
-			note = fsm.NewNote("vrf.revoke", id.String(), "epoch", fmt.Sprint(epochs[revoke.VRFRoot]), "root", revoke.VRFRoot.String(), "reason", req.RevokeReason)
+			note = fsm.NewAuditNote("vrf.revoke", id.String(), "epoch", fmt.Sprint(epochs[revoke.VRFRoot]), "root", revoke.VRFRoot.String(), "reason", req.RevokeReason)
 		}
 		done, err := ks.Commit.Step(ctx, caller, step, note)
 		if err != nil {
@@ -62,7 +62,7 @@ func (ks *Service) RegisterValidator(ctx context.Context, caller api.Caller, req
 func (ks *Service) SpendLeaf(ctx context.Context, caller api.Caller, req *rppv1.SpendLeafRequest) (*rppv1.SpendLeafResponse, error) {
 	resp := &rppv1.SpendLeafResponse{}
 	spend := &fsm.SpendLeaf{ID: fsm.ValidatorID(caller.ID), PublicKey: req.PublicKey, Leaf: req.Leaf}
-	_, err := ks.Commit.Finish(ctx, caller, spend, fsm.Note{}, resp)
+	_, err := ks.Commit.Finish(ctx, caller, spend, fsm.AuditNote{}, resp)
 	return resp, err
 }
 
@@ -98,7 +98,7 @@ func (ks *Service) ListValidators(ctx context.Context, caller api.Caller, req *r
 func validatorKeys(v *fsm.Validator) (list []*rppv1.ValidatorKeys) {
 	for _, r := range v.Registrations {
 		list = append(list, &rppv1.ValidatorKeys{
-			Validator: v.ID[:], Epoch: r.Epoch, ServesFrom: r.Epoch + fsm.ServesAfter, PublicKey: r.PublicKey, VrfRoot: r.VRFRoot[:],
+			Validator: v.ID[:], Epoch: r.Epoch, ServesFrom: r.Epoch + fsm.ActivationDelayEpochs, PublicKey: r.PublicKey, VrfRoot: r.VRFRoot[:],
 			Revoked: r.Revoked, Reason: r.Reason, RegisteredMs: r.AtMS, NextLeaf: r.NextLeaf,
 		})
 	}

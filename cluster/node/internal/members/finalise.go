@@ -29,7 +29,7 @@ func (mgr *Manager) Finalise(ctx context.Context, caller api.Caller, req *rppv1.
 		if err := mgr.Access.RequireApproval(ctx, caller, "finalise version %d of the log (force: %t)", next, req.Force); err != nil {
 			return nil, err
 		}
-		note := fsm.NewNote("cluster.finalise", fmt.Sprint(next), "former", fmt.Sprint(former))
+		note := fsm.NewAuditNote("cluster.finalise", fmt.Sprint(next), "former", fmt.Sprint(former))
 		if _, err := mgr.Commit.Finish(ctx, caller, &fsm.Finalise{Version: next}, note, nil); err != nil {
 			return nil, err
 		}

@@ -134,7 +134,7 @@ func (mgr *Manager) evict(ctx context.Context, m *fsm.Member, why string) error 
 	if m.Pool != "" && !mgr.restricted(m.ID) {
 		return mgr.retire(ctx, []fsm.NodeID{m.ID})
 	}
-	note := fsm.NewNote("node.remove", m.Name, "id", m.ID.String(), "reason", why)
+	note := fsm.NewAuditNote("node.remove", m.Name, "id", m.ID.String(), "reason", why)
 	if _, err := mgr.Commit.StepAs(ctx, mgr.Self.Name, &fsm.RemoveMember{NodeID: m.ID}, note); err != nil {
 		return err
 	}

@@ -185,9 +185,9 @@ func (rot *Rotator) RotateGossipKey(ctx context.Context, caller api.Caller, _ *r
 		ring := &fsm.Keyring{GossipKeyring: fsm.GossipKeyring{Version: r.version, Step: s.step, KeyDigests: r.digests}}
 		if s.step == fsm.KeyRemoved {
 			ring.KeyDigests = r.digests[:1]
-			_, err = rot.Commit.Finish(ctx, caller, ring, fsm.NewNote("gossip.rotate", r.digests[0].String()), resp)
+			_, err = rot.Commit.Finish(ctx, caller, ring, fsm.NewAuditNote("gossip.rotate", r.digests[0].String()), resp)
 		} else {
-			_, err = rot.Commit.Step(ctx, caller, ring, fsm.Note{})
+			_, err = rot.Commit.Step(ctx, caller, ring, fsm.AuditNote{})
 		}
 		if err != nil {
 			return nil, err

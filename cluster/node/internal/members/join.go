@@ -67,7 +67,7 @@ func (adm *Admission) Join(ctx context.Context, _ api.Caller, req *internalv1.Jo
 			return nil, err
 		}
 	}
-	note := fsm.NewNote("node.join", name, "role", role.String(), "token", c.token.ID, "pool", c.token.Pool)
+	note := fsm.NewAuditNote("node.join", name, "role", role.String(), "token", c.token.ID, "pool", c.token.Pool)
 	if _, err := adm.Commit.StepAs(ctx, who, c.command(name), note); err != nil {
 		return nil, err
 	}

@@ -29,7 +29,7 @@ func (mgr *Manager) TransferLeadership(ctx context.Context, caller api.Caller, r
 		id = m.ID.String()
 	}
 	// A transfer is not a log command. The log only names the leader that began it, which a later attempt compares.
-	if _, err := mgr.Commit.Step(ctx, caller, nil, fsm.Note{}); err != nil {
+	if _, err := mgr.Commit.Step(ctx, caller, nil, fsm.AuditNote{}); err != nil {
 		return nil, err
 	}
 	first := mgr.Commit.Outcome(caller).FirstLeader

@@ -73,7 +73,7 @@ func (mgr *Manager) tryRemove(ctx context.Context, caller api.Caller, req *rppv1
 // endMembership commits the removal of a member, and of the operator in a voter's data directory.
 func (mgr *Manager) endMembership(ctx context.Context, caller api.Caller, m *fsm.Member, req *rppv1.RemoveRequest) (_ *rppv1.RemoveResponse, err error) {
 	resp := &rppv1.RemoveResponse{}
-	note := fsm.NewNote("node.remove", m.Name, "id", m.ID.String())
+	note := fsm.NewAuditNote("node.remove", m.Name, "id", m.ID.String())
 	if req.Force {
 		note = note.With("force", "true")
 	}
@@ -143,7 +143,7 @@ func (l *removals) has(id fsm.NodeID) bool {
 // revokeNonMember revokes the certificates of an ID that does not belong to a member.
 func (mgr *Manager) revokeNonMember(ctx context.Context, caller api.Caller, id fsm.NodeID) (*rppv1.RemoveResponse, error) {
 	resp := &rppv1.RemoveResponse{NotMember: true}
-	note := fsm.NewNote("node.remove", id.String(), "id", id.String(), "member", "false")
+	note := fsm.NewAuditNote("node.remove", id.String(), "id", id.String(), "member", "false")
 	if _, err := mgr.Commit.Finish(ctx, caller, &fsm.RevokeStranger{NodeID: id}, note, resp); err != nil {
 		return nil, err
 	}

@@ -75,7 +75,7 @@ func (mgr *Manager) Drain(ctx context.Context, caller api.Caller, req *rppv1.Dra
 			}
 		}
 	}
-	note := fsm.NewNote("node.drain", m.Name, "undo", fmt.Sprint(req.Undo))
+	note := fsm.NewAuditNote("node.drain", m.Name, "undo", fmt.Sprint(req.Undo))
 	if _, err := mgr.Commit.Finish(ctx, caller, &fsm.Drain{NodeID: m.ID, Draining: !req.Undo}, note, resp); err != nil {
 		return nil, err
 	}

@@ -48,7 +48,7 @@ func (auth *Authority) AdmitOperator(ctx context.Context, caller api.Caller, req
 	if err != nil {
 		return nil, err
 	}
-	note := fsm.NewNote("operator.admit", put.Name, "until", chain[0].NotAfter.UTC().Format(time.RFC3339))
+	note := fsm.NewAuditNote("operator.admit", put.Name, "until", chain[0].NotAfter.UTC().Format(time.RFC3339))
 	if _, err := auth.Commit.Finish(ctx, caller, put, note, nil); err != nil {
 		return nil, err
 	}

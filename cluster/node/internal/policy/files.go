@@ -106,7 +106,7 @@ func (k *Keeper) change(ctx context.Context, who string, s *settings.Setting, va
 	case founding: // The former value is only the initial value of an empty state.
 		_, err = k.Commit.ProposeAs(ctx, who, command)
 	default:
-		_, err = k.Commit.StepAs(ctx, who, command, fsm.NewNote(changeAction, s.Key, details...))
+		_, err = k.Commit.StepAs(ctx, who, command, fsm.NewAuditNote(changeAction, s.Key, details...))
 	}
 	if err != nil {
 		return err

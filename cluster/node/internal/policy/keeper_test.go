@@ -100,7 +100,7 @@ func (c *cluster) ProposeAs(_ context.Context, _ string, command fsm.Command) (*
 	return &result, result.Err
 }
 
-func (c *cluster) StepAs(ctx context.Context, who string, command fsm.Command, _ fsm.Note) (*fsm.Result, error) {
+func (c *cluster) StepAs(ctx context.Context, who string, command fsm.Command, _ fsm.AuditNote) (*fsm.Result, error) {
 	c.audited++
 	return c.ProposeAs(ctx, who, command)
 }

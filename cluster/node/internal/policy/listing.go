@@ -14,7 +14,7 @@ type listing struct {
 	applied   settings.Applied
 	overrides []fsm.Override
 	proposals []settings.Proposal
-	outlook   fsm.Outlook
+	outlook   fsm.RetentionOutlook
 	usedBytes uint64 // of store.quota
 }
 
@@ -22,7 +22,7 @@ func (k *Keeper) listing() listing {
 	l := listing{applied: k.Applied(), proposals: k.proposals(), usedBytes: k.Replica.UsedBytes()}
 	k.Machine.View(func(s *fsm.State) {
 		l.overrides = s.Overrides()
-		l.outlook = s.Outlook(k.Self.Now().UnixMilli())
+		l.outlook = s.RetentionOutlook(k.Self.Now().UnixMilli())
 	})
 	return l
 }

@@ -31,8 +31,8 @@ func (k *Keeper) planChange(s *settings.Setting, former, value uint64) settingCh
 	if s.Key == settings.KeepProofs && value < former {
 		k.Machine.View(func(state *fsm.State) {
 			nowMS := max(k.Self.Now().UnixMilli(), state.NowMS())
-			_, p.proofsAtOnce = state.Expiring(time.Duration(value), nowMS)
-			p.jobs, p.proofs = state.Expiring(time.Duration(value), nowMS+deletionHorizon.Milliseconds())
+			_, p.proofsAtOnce = state.CountExpiring(time.Duration(value), nowMS)
+			p.jobs, p.proofs = state.CountExpiring(time.Duration(value), nowMS+deletionHorizon.Milliseconds())
 		})
 	}
 	return p

@@ -93,7 +93,7 @@ func (k *Keeper) override(ctx context.Context, caller api.Caller, c *fsm.Overrid
 			return err
 		}
 	}
-	note := fsm.NewNote(changeAction, c.Key, "value", resp.Setting.Value, "former", resp.Former, "origin", resp.Setting.Origin)
+	note := fsm.NewAuditNote(changeAction, c.Key, "value", resp.Setting.Value, "former", resp.Former, "origin", resp.Setting.Origin)
 	if resp.DeletedProofs > 0 {
 		note = note.With("proofs", strconv.Itoa(int(resp.DeletedProofs)))
 	}

@@ -32,11 +32,11 @@ func (l listing) shortfall(key string, value uint64) string {
 }
 
 // retentionShortfall says why the limit on finished jobs may cut a retention short, or nothing.
-func retentionShortfall(o fsm.Outlook, retention time.Duration) string {
+func retentionShortfall(o fsm.RetentionOutlook, retention time.Duration) string {
 	stock := fmt.Sprintf("the cluster keeps at most %d finished jobs, and has %d", o.Limit, o.Finished)
 	switch {
-	case o.Sustained < retention:
-		return fmt.Sprintf("%s; at the present rate, it deletes proofs after about %s", stock, roughly(o.Sustained))
+	case o.SustainableRetention < retention:
+		return fmt.Sprintf("%s; at the present rate, it deletes proofs after about %s", stock, roughly(o.SustainableRetention))
 	case o.NearLimit():
 		return stock + "; at that limit, it deletes the oldest proofs early"
 	}

@@ -14,14 +14,14 @@ import (
 type Committer interface {
 	CatchUp(ctx context.Context) error
 	FinaliseFounding(ctx context.Context) bool
-	Finish(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.Note, answer proto.Message) (*fsm.Result, error)
+	Finish(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.AuditNote, answer proto.Message) (*fsm.Result, error)
 	Founded(ctx context.Context) error
 	Linearize(ctx context.Context) error
 	Outcome(caller api.Caller) fsm.Outcome
 	ProposeAs(ctx context.Context, who string, c fsm.Command) (*fsm.Result, error)
 	Retire(ctx context.Context, workers []fsm.NodeID) (names []string, err error)
-	Step(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.Note) (*fsm.Result, error)
-	StepAs(ctx context.Context, who string, c fsm.Command, note fsm.Note) (*fsm.Result, error)
+	Step(ctx context.Context, caller api.Caller, c fsm.Command, note fsm.AuditNote) (*fsm.Result, error)
+	StepAs(ctx context.Context, who string, c fsm.Command, note fsm.AuditNote) (*fsm.Result, error)
 	Try(ctx context.Context, c fsm.Command) *fsm.Result
 	Voters() []fsm.NodeID
 }

@@ -80,8 +80,8 @@ func (cl *Cluster) setRetentionGauges(m *metrics.Metrics) {
 		if s.IsOverridden(fsm.RetentionKey) {
 			wanted = applied
 		}
-		o := s.Outlook(cl.Self.Now().UnixMilli())
-		m.SetRetention(wanted, applied, min(applied, o.Sustained), float64(o.Finished)/float64(o.Limit))
+		o := s.RetentionOutlook(cl.Self.Now().UnixMilli())
+		m.SetRetention(wanted, applied, min(applied, o.SustainableRetention), float64(o.Finished)/float64(o.Limit))
 	})
 }
 

@@ -62,8 +62,8 @@ func (c *cluster) Registered(context.Context) (list []*rppv1.ValidatorKeys, _ er
 }
 
 func (c *cluster) Register(ctx context.Context, req *rppv1.RegisterValidatorRequest) (*rppv1.RegisterValidatorResponse, error) {
-	r := fsm.Rotation{Keys: fsm.RegisterValidator{PublicKey: req.PublicKey, VRFRoot: fsm.Digest(req.VrfRoot), Epoch: req.Epoch}, RevokeReason: req.RevokeReason, Fresh: req.Fresh}
-	if err := r.Begin(c.state); err != nil {
+	r := fsm.Rotation{Keys: fsm.RegisterValidator{PublicKey: req.PublicKey, VRFRoot: fsm.Digest(req.VrfRoot), Epoch: req.Epoch}, RevokeReason: req.RevokeReason, NewlyGenerated: req.Fresh}
+	if err := r.Validate(c.state); err != nil {
 		return nil, err
 	}
 	for step := r.NextStep(c.state); step != nil; step = r.NextStep(c.state) {

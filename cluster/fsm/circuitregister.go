@@ -155,7 +155,7 @@ func (t *transition) removeCircuits(circuits ...*Circuit) bool {
 	}
 	var oldest []*Job
 	for j := range t.finishedJobs.jobs() {
-		if len(oldest) == min(count, maxForgotten) {
+		if len(oldest) == min(count, maxJobsPerCommand) {
 			break
 		}
 		if key, ok := j.circuitKey(); ok && keys[key] {
@@ -165,7 +165,7 @@ func (t *transition) removeCircuits(circuits ...*Circuit) bool {
 	for _, j := range oldest {
 		t.discardJob(j, j.Owner())
 	}
-	if t.result.Partial = count > maxForgotten; t.result.Partial {
+	if t.result.Partial = count > maxJobsPerCommand; t.result.Partial {
 		return false
 	}
 	for key := range keys {

@@ -84,8 +84,8 @@ func TestExpire(t *testing.T) {
 	rotated := []Command{putKey(1), rotate(2, 2_000_000), putKey(7)}
 	rows := []row{
 		{name: "nothing", given: []Command{token(), submit(0, "a", "k")}, when: at(1_000_001), then: expired(0)},
-		{name: "token is still listed", given: []Command{token()}, when: at(1_600_000 + tokenKeptMS - 1), then: expired(0)},
-		{name: "token", given: []Command{token()}, when: at(1_600_000 + tokenKeptMS), then: expired(1)},
+		{name: "token is still listed", given: []Command{token()}, when: at(1_600_000 + expiredTokenRetentionMS - 1), then: expired(0)},
+		{name: "token", given: []Command{token()}, when: at(1_600_000 + expiredTokenRetentionMS), then: expired(1)},
 		{name: "closed intake", given: []Command{&CloseIntake{Tenant: "a", UntilMS: 1_060_000}}, when: at(1_060_000), then: expired(1)},
 		{name: "closed intake, not yet", given: []Command{&CloseIntake{Tenant: "a", UntilMS: 1_060_000}}, when: at(1_059_999), then: expired(0)},
 		{name: "other quarantine stays", given: []Command{&QuarantineNode{Node: n(3)}}, when: at(1_000 * day), then: expired(0)},

@@ -38,7 +38,7 @@ func (*SpendLeaf) kind() kind { return kindSpendLeaf }
 
 func (c *SpendLeaf) serialize(w *wire.Coder) {
 	w.Fixed(c.ID[:], "validator")
-	w.Bytes(&c.PublicKey, maxPublicBytes, "public key")
+	w.Bytes(&c.PublicKey, maxPublicKeyBytes, "public key")
 	w.U32(&c.Leaf, "leaf")
 }
 
