@@ -49,7 +49,7 @@ func (l *Leader) Leases(ctx context.Context, id fsm.JobID) *rppv1.Timeline {
 
 func (l *Leader) timeline(ctx context.Context, id fsm.JobID, ofLiveJob func(*term, fsm.JobID) *rppv1.Timeline) (line *rppv1.Timeline) {
 	_ = l.do(ctx, func(t *term) {
-		t.Changed(fsm.Event{Kind: fsm.JobChanged, Job: id}) // the caller may have seen its end first
+		t.StateChanged(fsm.Event{Kind: fsm.JobChanged, Job: id}) // the caller may have seen its end first
 		t.perform()
 		if stored, ok := t.shelving.Load(id); ok {
 			line = stored.(*rppv1.Timeline)

@@ -76,7 +76,7 @@ func (l *Leader) lead(parent context.Context, changes *fsm.Subscriber) bool {
 		case f := <-t.calls:
 			f(t)
 		case e := <-changes.C:
-			t.Changed(e)
+			t.StateChanged(e)
 		case <-timer.C:
 			t.Tick()
 		}

@@ -11,7 +11,7 @@ import (
 // used up when the job is accepted, given back by Forget, and expires.
 func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 	job := fsm.JobIDOf(c.Spec)
-	if t.known[job] != 0 { // it is on its way: a further subscription costs nothing
+	if t.acceptIndexes[job] != 0 { // it is on its way: a further subscription costs nothing
 		return nil
 	}
 	request := t.admissionRequest(c)

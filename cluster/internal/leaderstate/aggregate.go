@@ -37,8 +37,8 @@ func (t *Term) AdmitAggregation(l *fsm.AggregationLayout, tree *Tree) error {
 	return refusal(t.scheduler.CheckAdmission(t.cfg.Now(), request))
 }
 
-// readAggregations makes the term's aggregations those of the state, whatever was missed.
-func (t *Term) readAggregations() {
+// syncAggregations makes the term's aggregations those of the state, whatever was missed.
+func (t *Term) syncAggregations() {
 	t.cfg.State.View(func(s *fsm.State) {
 		for _, a := range s.LiveAggregations() {
 			t.due[a.ID] = true

@@ -94,7 +94,7 @@ func TestFewerVotersNeedFewerReceipts(t *testing.T) {
 	r, _, questions := assembling(t)
 	r.sign(questions[0])
 	r.voters = []fsm.NodeID{questions[0].Voter}
-	r.Changed(fsm.Event{Kind: fsm.VotersChanged})
+	r.StateChanged(fsm.Event{Kind: fsm.VotersChanged})
 	proposal[*fsm.ReleaseJob](r)
 }
 

@@ -15,7 +15,7 @@ func (t *Term) Attend(id fsm.JobID, caller fsm.NodeID) {
 	if j := t.job(id); j == nil || jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromCaller {
 		return
 	}
-	if t.readJob(id); t.known[id] == 0 { // the caller can know of the acceptance before this term does
+	if t.syncJob(id); t.acceptIndexes[id] == 0 { // the caller can know of the acceptance before this term does
 		return
 	}
 	callers := append(slices.DeleteFunc(t.callers[id], func(c fsm.NodeID) bool { return c == caller }), caller)

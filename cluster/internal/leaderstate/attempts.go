@@ -46,7 +46,7 @@ func (t *Term) Attempts(id fsm.JobID) int {
 // noteViolation remembers the place in a report of an invalid witness. The latest such report counts, as it does
 // for the job's reason. Names that no circuit can have are dropped.
 func (t *Term) noteViolation(id fsm.JobID, r *internalv1.PartReport) {
-	if r.Outcome != internalv1.Outcome_OUTCOME_INVALID_WITNESS || t.known[id] == 0 {
+	if r.Outcome != internalv1.Outcome_OUTCOME_INVALID_WITNESS || t.acceptIndexes[id] == 0 {
 		return
 	}
 	var kept *fsm.Violation

@@ -45,7 +45,7 @@ func attemptOf(c *internalv1.Crew) scheduler.Fence {
 
 // testify keeps a journal, and looks for the wrong participant if the proof is spoiled.
 func (t *Term) testify(p *part, journal *internalv1.Journal) {
-	if journal == nil || p.group == nil || t.known[p.job] == 0 {
+	if journal == nil || p.group == nil || t.acceptIndexes[p.job] == 0 {
 		return
 	}
 	build := t.sessions[p.worker].hello.Build

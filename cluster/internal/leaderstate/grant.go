@@ -29,8 +29,8 @@ type part struct {
 
 func (t *Term) grant(a scheduler.Grant) {
 	j := t.job(fsm.JobID(a.Job))
-	if j != nil && t.held(j) && !t.runs(j.ID) { // it was under way when its family was frozen, and is to be tried again
-		t.over(j.ID, nil)
+	if j != nil && t.isHeld(j) && !t.runs(j.ID) { // it was under way when its family was frozen, and is to be tried again
+		t.removeJob(j.ID, nil)
 		t.step(scheduler.Dropped{Worker: a.Worker, Fence: a.Fence}) // which the worker never heard of
 		return
 	}

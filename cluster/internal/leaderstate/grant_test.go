@@ -116,7 +116,7 @@ func TestNameOfARemovedWorkerPassesNothingOn(t *testing.T) {
 		if c := one(t, take[Close](r)); c.Session != old || c.Why != errRemoved || r.reads("a", g) {
 			t.Errorf("closed %v; the former lease opens the witness: %v", c, r.reads("a", g))
 		}
-		r.Changed(fsm.Event{Kind: fsm.MembersChanged})
+		r.StateChanged(fsm.Event{Kind: fsm.MembersChanged})
 		if back := r.join("a"); one(t, take[Close](r)).Session != back || !r.reads("a", r.granted(a)) {
 			t.Error("the removed worker has displaced its successor")
 		}

@@ -15,8 +15,8 @@ import (
 // errRemoved ends the session of a worker that is no longer a member.
 var errRemoved = errors.New("the worker was removed from the cluster")
 
-// readMembers follows who is a member, and who is drained.
-func (t *Term) readMembers() {
+// syncMembers follows who is a member, and who is drained.
+func (t *Term) syncMembers() {
 	var members []*fsm.Member
 	t.cfg.State.View(func(s *fsm.State) { members = s.Members() })
 	t.hasWorkers = slices.ContainsFunc(members, func(m *fsm.Member) bool { return m.Role == fsm.RoleWorker })
@@ -37,7 +37,7 @@ func (t *Term) readMembers() {
 	}
 	slices.Sort(gone) // so that equal states give equal steps
 	for _, w := range gone {
-		t.dismiss(w)
+		t.removeWorker(w)
 	}
 	for _, m := range members {
 		if w := scheduler.WorkerID(m.Name); drained[w] != t.drained[w] {
@@ -45,48 +45,48 @@ func (t *Term) readMembers() {
 		}
 	}
 	t.drained = drained
-	t.barNodes()
+	t.syncQuarantinedWorkers()
 }
 
-// removed tells whether a session's worker was removed, or its name belongs to another member by now.
-func (t *Term) removed(s *Session) (revoked bool) {
+// isRemoved tells whether a session's worker was removed, or its name belongs to another member by now.
+func (t *Term) isRemoved(s *Session) (revoked bool) {
 	t.cfg.State.View(func(state *fsm.State) { revoked = state.IsRevoked(s.node) })
 	owner, taken := t.members[s.worker]
 	return revoked || taken && owner != s.node
 }
 
-// dismiss ends the session and the leases of a worker that was removed.
-func (t *Term) dismiss(w scheduler.WorkerID) {
+// removeWorker ends the session and the leases of a worker that was removed.
+func (t *Term) removeWorker(w scheduler.WorkerID) {
 	if s := t.sessions[w]; s != nil {
 		delete(t.sessions, w)
 		t.do(Close{s, errRemoved})
 	}
 	t.step(scheduler.WorkerLost{Worker: w, Reason: errRemoved.Error(), Dead: true})
-	delete(t.barred, w)
+	delete(t.quarantinedWorkers, w)
 	t.step(scheduler.WorkerLifted{Worker: w}) // also a quarantine that the log does not hold yet
 }
 
-// barNodes tells the scheduler which names belong to quarantined nodes.
-func (t *Term) barNodes() {
-	barred := map[scheduler.WorkerID]bool{}
+// syncQuarantinedWorkers tells the scheduler which names belong to quarantined nodes.
+func (t *Term) syncQuarantinedWorkers() {
+	quarantined := map[scheduler.WorkerID]bool{}
 	t.cfg.State.View(func(s *fsm.State) {
-		for _, q := range t.banned {
+		for _, q := range t.quarantines {
 			if m, ok := s.Member(q.Node); ok && q.Kind == fsm.QuarantinedNode {
-				barred[scheduler.WorkerID(m.Name)] = true
+				quarantined[scheduler.WorkerID(m.Name)] = true
 			}
 		}
 	})
-	for _, w := range slices.Sorted(maps.Keys(barred)) {
-		if !t.barred[w] {
+	for _, w := range slices.Sorted(maps.Keys(quarantined)) {
+		if !t.quarantinedWorkers[w] {
 			t.step(scheduler.WorkerQuarantined{Worker: w})
 		}
 	}
-	for _, w := range slices.Sorted(maps.Keys(t.barred)) {
-		if !barred[w] {
+	for _, w := range slices.Sorted(maps.Keys(t.quarantinedWorkers)) {
+		if !quarantined[w] {
 			t.step(scheduler.WorkerLifted{Worker: w})
 		}
 	}
-	t.barred = barred
+	t.quarantinedWorkers = quarantined
 }
 
 // nodeOf is the identifier of a worker.

@@ -119,7 +119,7 @@ func (t *Term) quarantineDevice(a scheduler.QuarantineDevice) {
 // failJob proposes the scheduler's verdict on a job. The input of a node or an import has been verified, so
 // if the job finds that input invalid, neither its tenant nor a device is at fault.
 func (t *Term) failJob(a scheduler.Fail) {
-	c := &fsm.FailJob{Job: fsm.JobID(a.Job), AcceptIndex: t.known[fsm.JobID(a.Job)], Code: failureCode(a.Code), Reason: a.Reason}
+	c := &fsm.FailJob{Job: fsm.JobID(a.Job), AcceptIndex: t.acceptIndexes[fsm.JobID(a.Job)], Code: failureCode(a.Code), Reason: a.Reason}
 	if a.Code == scheduler.CodeInvalidWitness {
 		what := "witness"
 		if j := t.job(c.Job); j != nil && jobspec.KindOfJob(&j.Statement).Recursive {

@@ -72,7 +72,7 @@ func (t *Term) requestPlans(j *fsm.Job) {
 // PlansListed takes the answer to a ListPlans effect. After an error, it asks again for the jobs that remain.
 func (t *Term) PlansListed(e ListPlans, plans scheduler.Plans, err error) {
 	key, _ := plansKey(e.Job)
-	waiting := slices.DeleteFunc(t.plans.awaited[key], func(id fsm.JobID) bool { return t.known[id] == 0 })
+	waiting := slices.DeleteFunc(t.plans.awaited[key], func(id fsm.JobID) bool { return t.acceptIndexes[id] == 0 })
 	delete(t.plans.awaited, key)
 	if err == nil {
 		t.plans.known.add(key, plans)

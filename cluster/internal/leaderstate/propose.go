@@ -52,12 +52,12 @@ func (t *Term) settled(c fsm.Command) {
 		return
 	}
 	j := t.job(fsm.JobID(q.Spec))
-	if j == nil || !j.IsLive() || t.known[j.ID] != j.AcceptIndex {
+	if j == nil || !j.IsLive() || t.acceptIndexes[j.ID] != j.AcceptIndex {
 		return
 	}
 	if v, ok := t.scheduler.Job(scheduler.JobID(j.ID)); ok && v.State == scheduler.JobEnded {
-		t.over(j.ID, nil)
-		t.accepted(j)
+		t.removeJob(j.ID, nil)
+		t.addJob(j)
 	}
 }
 

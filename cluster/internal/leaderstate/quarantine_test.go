@@ -106,8 +106,8 @@ func TestQuarantineListIsFollowed(t *testing.T) {
 
 	invalid := fsm.Quarantine{Kind: fsm.QuarantinedSpec, Subject: spec.String() + "x"}
 	r.steps = nil
-	r.ban(invalid)
-	r.lift(invalid)
+	r.applyQuarantine(invalid)
+	r.liftQuarantine(invalid)
 	none(t, r.steps)
 }
 
@@ -138,7 +138,7 @@ func TestOperatorQuarantinesASpecForOneTenant(t *testing.T) {
 	r, a, g := running(t)
 	r.commit(submission("other", "job"))
 	r.unheard(&fsm.QuarantineSpec{Tenant: "t", Spec: fsm.Digest(g.Job)})
-	r.Changed(fsm.Event{Kind: fsm.QuarantineChanged})
+	r.StateChanged(fsm.Event{Kind: fsm.QuarantineChanged})
 	none(t, take[Propose](r))
 	r.say(a, droppedMessage(g.Fence, true))
 	r.granted(a)

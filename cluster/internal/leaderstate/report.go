@@ -46,7 +46,7 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 	if epoch == 0 && p != nil { // a release that does not say works in the epoch of its lease
 		epoch = p.epoch
 	}
-	if e.Outcome == scheduler.Proved && t.epochOver(j, epoch) {
+	if e.Outcome == scheduler.Proved && t.isEpochOver(j, epoch) {
 		err := fault.New(fault.CodeKeyEpoch, "the lease uses key epoch %d of the family, which has ended", epoch)
 		t.cfg.Log.Warn("report refused", "target", "plonky3", "worker", s.worker, "job", id, "fence", e.Fence, "epoch", epoch, "error", err)
 		e.Outcome, e.Code, e.Reason = scheduler.Unavailable, string(err.Code), err.Error()
@@ -57,7 +57,7 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 		return
 	}
 	// Bytes are kept of a job's holders only: others could fill its place with garbage.
-	proved := e.Outcome == scheduler.Proved && t.known[id] != 0 && p != nil && p.job == id && p.group.GetSeat() == 0
+	proved := e.Outcome == scheduler.Proved && t.acceptIndexes[id] != 0 && p != nil && p.job == id && p.group.GetSeat() == 0
 	if p != nil && !p.reported && p.job == id {
 		t.noteViolation(id, r)
 		t.countAttempt(p, j, e, r)

@@ -144,7 +144,7 @@ func (r *rig) apply(c fsm.Command) error {
 	}
 	for _, e := range result.Events {
 		if r.Term != nil && !r.deaf {
-			r.Changed(e)
+			r.StateChanged(e)
 		}
 	}
 	return nil

@@ -60,14 +60,14 @@ func (s *Seams) gather(inner *release.Gather) Gather {
 // Check says what the term keeps that nothing will ever need.
 func (t *Term) Check() error {
 	for _, id := range jobsOf(t.arrivals) {
-		if n := len(t.arrivals[id]); n > arrivalsCount || t.known[id] == 0 {
-			return fmt.Errorf("%d proofs are kept for job %s (job known: %v)", n, id, t.known[id] != 0)
+		if n := len(t.arrivals[id]); n > arrivalsCount || t.acceptIndexes[id] == 0 {
+			return fmt.Errorf("%d proofs are kept for job %s (job known: %v)", n, id, t.acceptIndexes[id] != 0)
 		}
 	}
-	if n := max(len(t.assemblies), len(t.timelines), len(t.audits), len(t.callers)); n > len(t.known) {
-		return fmt.Errorf("%d proofs, timelines, audits or callers are kept for %d jobs", n, len(t.known))
+	if n := max(len(t.assemblies), len(t.timelines), len(t.audits), len(t.callers)); n > len(t.acceptIndexes) {
+		return fmt.Errorf("%d proofs, timelines, audits or callers are kept for %d jobs", n, len(t.acceptIndexes))
 	}
-	if len(t.tracked) > 0 && len(t.known) == 0 {
+	if len(t.tracked) > 0 && len(t.acceptIndexes) == 0 {
 		return fmt.Errorf("%d parts are tracked, but there are no jobs", len(t.tracked))
 	}
 	return nil

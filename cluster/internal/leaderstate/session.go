@@ -130,9 +130,9 @@ func (t *Term) superseded(s *Session) bool {
 func (t *Term) Join(s *Session) {
 	t.noticeSuspension()
 	if t.members[s.worker] != s.node { // it may be faster than the news of its membership
-		t.readMembers()
+		t.syncMembers()
 	}
-	if t.removed(s) {
+	if t.isRemoved(s) {
 		t.do(Close{s, errRemoved})
 		return
 	}
@@ -146,13 +146,13 @@ func (t *Term) Join(s *Session) {
 	t.sessions[s.worker] = s
 	e := s.hello
 	s.heard, e.OutboundOnly = t.cfg.Now(), t.outboundOnly(s)
-	e.Identity, e.Newcomer = s.node, t.veterans[s.worker] != s.node
+	e.Identity, e.Newcomer = s.node, t.initialMembers[s.worker] != s.node
 	e.OtherRelease = s.version != t.cfg.Version && e.Level >= fsm.TenantsVersion
 	if bytes.Equal(s.set, t.cfg.AggregateSet[:]) {
 		e.Level |= scheduler.LevelAggregates
 	}
 	e.Resident = slices.DeleteFunc(e.Resident, func(r scheduler.Resident) bool {
-		return t.epochOver(t.job(fsm.JobID(r.Job)), s.resident[r.Fence].epoch)
+		return t.isEpochOver(t.job(fsm.JobID(r.Job)), s.resident[r.Fence].epoch)
 	})
 	// The scheduler learns only of workers that it knows who is drained.
 	drained := t.drained[s.worker]

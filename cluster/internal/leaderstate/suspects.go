@@ -30,7 +30,7 @@ func (t *Term) recordSuspects(a scheduler.RecordSuspects) {
 	var command fsm.Command = c
 	if err := t.checkRecordable(c); err != nil {
 		reason := fsm.TruncateReason(a.Reason + ", but the cluster cannot record that: " + err.Message)
-		command = &fsm.FailJob{Job: id, AcceptIndex: t.known[id], Code: fault.CodeSuspectWorkers, Reason: reason}
+		command = &fsm.FailJob{Job: id, AcceptIndex: t.acceptIndexes[id], Code: fault.CodeSuspectWorkers, Reason: reason}
 	}
 	if p := t.tracked[a.Report]; p != nil {
 		p.awaitsCommit = true

@@ -8,8 +8,8 @@ import (
 	"rpp-node/scheduler"
 )
 
-// readTenants gives the scheduler the limits of all tenants.
-func (t *Term) readTenants() {
+// syncTenants gives the scheduler the limits of all tenants.
+func (t *Term) syncTenants() {
 	e := scheduler.TenantsChanged{Own: map[string]scheduler.TenantLimits{}}
 	t.cfg.State.View(func(s *fsm.State) {
 		limits := func(name string) scheduler.TenantLimits {
@@ -24,12 +24,12 @@ func (t *Term) readTenants() {
 	t.step(e)
 }
 
-// followSubscriptions tells the scheduler if a job that it knows has another tenant, priority or limit on workers by now.
-func (t *Term) followSubscriptions(j *fsm.Job) {
+// syncSubscriptions tells the scheduler if a job that it knows has another tenant, priority or limit on workers by now.
+func (t *Term) syncSubscriptions(j *fsm.Job) {
 	tenant := tenantOf(j)
-	priority, most := j.UrgencyFor(tenant).Priority, int(j.WorkersMax())
-	if v, ok := t.Job(j.ID); ok && (v.Tenant != tenant || v.Priority != priority || v.DevicesMax != most) {
-		t.step(scheduler.JobChanged{ID: scheduler.JobID(j.ID), Tenant: tenant, Priority: priority, DevicesMax: most})
+	priority, devicesMax := j.UrgencyFor(tenant).Priority, int(j.WorkersMax())
+	if v, ok := t.Job(j.ID); ok && (v.Tenant != tenant || v.Priority != priority || v.DevicesMax != devicesMax) {
+		t.step(scheduler.JobChanged{ID: scheduler.JobID(j.ID), Tenant: tenant, Priority: priority, DevicesMax: devicesMax})
 	}
 }
 

@@ -43,41 +43,41 @@ type Term struct {
 	doubted time.Time // when a worker first brought a part of a later term
 	effects []Effect
 
-	scheduler   Scheduler
-	events      []scheduler.Event  // the one that the scheduler is deciding about, and those that wait
-	wake        time.Time          // when the scheduler wants a tick, zero if it does not
-	awake       time.Time          // of the latest step
-	asking      time.Time          // when a voter is to be asked again, zero if none is
-	counted     scheduler.Counters // as the observer knows them
-	attempts    recent[int]
-	violations  recent[*fsm.Violation]
-	plans       jobPlans
-	known       map[fsm.JobID]uint64 // jobs that the scheduler has, with their AcceptIndex
-	sessions    map[scheduler.WorkerID]*Session
-	keptReports map[fsm.Command]scheduler.Fence // by the command whose commit they await
-	tracked     map[scheduler.Fence]*part       // granted or adopted, and not yet taken
-	parts       map[scheduler.Fence]*part       // of those, granted in this term and still leased: they open a witness
-	assemblies  map[fsm.JobID]*assembly
-	arrivals    map[fsm.JobID][]*arrival         // finished proofs that the scheduler has not settled
-	timelines   map[fsm.JobID]*timeline.Recorder // of those that have had a lease
-	stream      *timeline.Stream
-	audits      map[fsm.JobID]*audit
-	callers     map[fsm.JobID][]fsm.NodeID // of attached jobs, the latest last
-	auditing    int                        // of which the reference has not answered
+	scheduler     Scheduler
+	events        []scheduler.Event  // the one that the scheduler is deciding about, and those that wait
+	wake          time.Time          // when the scheduler wants a tick, zero if it does not
+	awake         time.Time          // of the latest step
+	asking        time.Time          // when a voter is to be asked again, zero if none is
+	counted       scheduler.Counters // as the observer knows them
+	attempts      recent[int]
+	violations    recent[*fsm.Violation]
+	plans         jobPlans
+	acceptIndexes map[fsm.JobID]uint64 // jobs that the scheduler has, with their AcceptIndex
+	sessions      map[scheduler.WorkerID]*Session
+	keptReports   map[fsm.Command]scheduler.Fence // by the command whose commit they await
+	tracked       map[scheduler.Fence]*part       // granted or adopted, and not yet taken
+	parts         map[scheduler.Fence]*part       // of those, granted in this term and still leased: they open a witness
+	assemblies    map[fsm.JobID]*assembly
+	arrivals      map[fsm.JobID][]*arrival         // finished proofs that the scheduler has not settled
+	timelines     map[fsm.JobID]*timeline.Recorder // of those that have had a lease
+	stream        *timeline.Stream
+	audits        map[fsm.JobID]*audit
+	callers       map[fsm.JobID][]fsm.NodeID // of attached jobs, the latest last
+	auditing      int                        // of which the reference has not answered
 
 	aggregations map[fsm.AggregationID]*aggregation // the live aggregations
 	due          map[fsm.AggregationID]bool         // the aggregations that Effects must look at
 
 	usage usageLog
 
-	reservations map[fsm.JobID]uint64
-	hasWorkers   bool // among the members
-	members      map[scheduler.WorkerID]fsm.NodeID
-	veterans     map[scheduler.WorkerID]fsm.NodeID // the members at the term's beginning
-	drained      map[scheduler.WorkerID]bool
-	barred       map[scheduler.WorkerID]bool // members whose node is quarantined
-	frozen       map[string]bool             // families
-	banned       []fsm.Quarantine            // what the scheduler knows of the quarantine list
+	reservations       map[fsm.JobID]uint64
+	hasWorkers         bool // among the members
+	members            map[scheduler.WorkerID]fsm.NodeID
+	initialMembers     map[scheduler.WorkerID]fsm.NodeID // the members at the term's beginning
+	drained            map[scheduler.WorkerID]bool
+	quarantinedWorkers map[scheduler.WorkerID]bool // members whose node is quarantined
+	frozen             map[string]bool             // families
+	quarantines        []fsm.Quarantine            // what the scheduler knows of the quarantine list
 }
 
 // New begins a term from a state that has everything that was committed before it.
@@ -87,7 +87,7 @@ func New(cfg Config, number uint64) *Term {
 	}
 	t := &Term{
 		cfg: cfg, number: number, scheduler: cfg.Seams.scheduler(scheduler.New(cfg.Scheduler, number, cfg.Now())),
-		known: map[fsm.JobID]uint64{}, sessions: map[scheduler.WorkerID]*Session{},
+		acceptIndexes: map[fsm.JobID]uint64{}, sessions: map[scheduler.WorkerID]*Session{},
 		tracked: map[scheduler.Fence]*part{}, parts: map[scheduler.Fence]*part{},
 		assemblies: map[fsm.JobID]*assembly{}, arrivals: map[fsm.JobID][]*arrival{},
 		reservations: map[fsm.JobID]uint64{}, timelines: map[fsm.JobID]*timeline.Recorder{}, audits: map[fsm.JobID]*audit{},
@@ -95,9 +95,9 @@ func New(cfg Config, number uint64) *Term {
 		keptReports: map[fsm.Command]scheduler.Fence{},
 		stream:      timeline.NewStream(cfg.Now()), plans: jobPlans{awaited: map[fsm.JobID][]fsm.JobID{}},
 	}
-	t.begin()
-	t.veterans = t.members
-	cfg.Log.Info("leading", "term", number, "jobs", len(t.known))
+	t.syncAll()
+	t.initialMembers = t.members
+	cfg.Log.Info("leading", "term", number, "jobs", len(t.acceptIndexes))
 	return t
 }
 

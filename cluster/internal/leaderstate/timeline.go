@@ -20,7 +20,7 @@ func (t *Term) record(id fsm.JobID, s *rppv1.Span, from time.Time) {
 
 // leased begins a part's span, unless it has one.
 func (t *Term) leased(p *part, reason string, other scheduler.JobID) {
-	if p.span != nil || t.known[p.job] == 0 {
+	if p.span != nil || t.acceptIndexes[p.job] == 0 {
 		return
 	}
 	if t.timelines[p.job] == nil {

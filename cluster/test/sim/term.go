@@ -131,7 +131,7 @@ func (t *term) notify(events []fsm.Event) {
 	t.v.after(50*time.Microsecond, func() {
 		for _, e := range events {
 			if t.w.seams.Event == nil || t.w.seams.Event(e) {
-				t.input(func() { t.Changed(e) })
+				t.input(func() { t.StateChanged(e) })
 			}
 		}
 		t.unheard--

@@ -12,40 +12,40 @@ import (
 	"rpp-node/scheduler"
 )
 
-// begin gives the scheduler what the replicated state knows.
-func (t *Term) begin() {
-	t.readQuarantine()
-	t.readMembers()
-	t.readTenants()
-	t.frozen = t.readFrozen()
-	t.readJobs()
-	t.readAggregations()
+// syncAll gives the scheduler what the replicated state knows.
+func (t *Term) syncAll() {
+	t.syncQuarantine()
+	t.syncMembers()
+	t.syncTenants()
+	t.frozen = t.frozenFamilies()
+	t.syncJobs()
+	t.syncAggregations()
 }
 
-// Changed follows one change of the replicated state.
-func (t *Term) Changed(e fsm.Event) {
+// StateChanged follows one change of the replicated state.
+func (t *Term) StateChanged(e fsm.Event) {
 	switch e.Kind {
 	case fsm.Resync:
-		t.begin()
+		t.syncAll()
 	case fsm.JobChanged:
-		t.readJob(e.Job)
+		t.syncJob(e.Job)
 		t.wakeAggregations(e.Job)
 	case fsm.AggregationChanged:
 		t.due[e.Aggregation] = true
 	case fsm.JobForgotten:
-		t.over(e.Job, nil)
+		t.removeJob(e.Job, nil)
 	case fsm.QuarantineChanged:
-		t.readQuarantine()
+		t.syncQuarantine()
 	case fsm.KeysChanged:
-		if now := t.readFrozen(); !maps.Equal(now, t.frozen) {
-			t.frozen = now
-			t.readJobs()
-			t.readAggregations()
+		if frozen := t.frozenFamilies(); !maps.Equal(frozen, t.frozen) {
+			t.frozen = frozen
+			t.syncJobs()
+			t.syncAggregations()
 		}
 	case fsm.TenantsChanged:
-		t.readTenants()
+		t.syncTenants()
 	case fsm.MembersChanged:
-		t.readMembers()
+		t.syncMembers()
 	case fsm.VotersChanged:
 		for _, id := range jobsOf(t.assemblies) {
 			a := t.assemblies[id]
@@ -71,50 +71,50 @@ func (t *Term) job(id fsm.JobID) (j *fsm.Job) {
 	return j
 }
 
-// epochOver says whether work for a job counts for nothing because its keys' epoch is over.
-func (t *Term) epochOver(j *fsm.Job, epoch uint64) (over bool) {
+// isEpochOver says whether work for a job counts for nothing because its keys' epoch is over.
+func (t *Term) isEpochOver(j *fsm.Job, epoch uint64) (over bool) {
 	if j != nil {
 		t.cfg.State.View(func(s *fsm.State) { over = s.IsEpochOver(j.VariantID, epoch) })
 	}
 	return over
 }
 
-// readJobs makes the scheduler's jobs those of the state, whatever was missed.
-func (t *Term) readJobs() {
+// syncJobs makes the scheduler's jobs those of the state, whatever was missed.
+func (t *Term) syncJobs() {
 	var jobs []*fsm.Job
 	t.cfg.State.View(func(s *fsm.State) {
-		jobs = slices.DeleteFunc(s.LiveJobs(), func(j *fsm.Job) bool { return s.CheckJobRunnable(j) != nil && !t.underWay(j.ID) })
+		jobs = slices.DeleteFunc(s.LiveJobs(), func(j *fsm.Job) bool { return s.CheckJobRunnable(j) != nil && !t.hasStarted(j.ID) })
 	})
 	live := map[fsm.JobID]bool{}
 	for _, j := range jobs {
 		live[j.ID] = true
-		t.accepted(j)
+		t.addJob(j)
 	}
-	for _, id := range jobsOf(t.known) {
+	for _, id := range jobsOf(t.acceptIndexes) {
 		if !live[id] {
-			t.over(id, t.job(id))
+			t.removeJob(id, t.job(id))
 		}
 	}
 }
 
-func (t *Term) readJob(id fsm.JobID) {
+func (t *Term) syncJob(id fsm.JobID) {
 	j := t.job(id)
-	if j != nil && j.IsLive() && (!t.held(j) || t.underWay(id)) {
-		if t.known[id] != j.AcceptIndex { // ended and revived since we looked
-			t.over(id, nil)
+	if j != nil && j.IsLive() && (!t.isHeld(j) || t.hasStarted(id)) {
+		if t.acceptIndexes[id] != j.AcceptIndex { // ended and revived since we looked
+			t.removeJob(id, nil)
 		}
-		t.accepted(j)
+		t.addJob(j)
 		return
 	}
-	t.over(id, j)
+	t.removeJob(id, j)
 }
 
-func (t *Term) accepted(j *fsm.Job) {
-	if t.known[j.ID] != 0 {
-		t.followSubscriptions(j)
+func (t *Term) addJob(j *fsm.Job) {
+	if t.acceptIndexes[j.ID] != 0 {
+		t.syncSubscriptions(j)
 		return
 	}
-	t.known[j.ID] = j.AcceptIndex
+	t.acceptIndexes[j.ID] = j.AcceptIndex
 	job := t.schedulerJob(j)
 	if job.PlansPending {
 		t.requestPlans(j)
@@ -122,22 +122,22 @@ func (t *Term) accepted(j *fsm.Job) {
 	t.step(scheduler.JobAccepted{Job: job, Reservation: t.reservation(j.ID)})
 }
 
-// underWay says whether a device has a job, or has proved it.
-func (t *Term) underWay(id fsm.JobID) bool {
+// hasStarted says whether a device has a job, or has proved it.
+func (t *Term) hasStarted(id fsm.JobID) bool {
 	v, ok := t.scheduler.Job(scheduler.JobID(id))
-	return ok && t.known[id] != 0 && v.State != scheduler.JobQueued
+	return ok && t.acceptIndexes[id] != 0 && v.State != scheduler.JobQueued
 }
 
-// held says whether no device may begin with a live job. The scheduler does not know of those
+// isHeld says whether no device may begin with a live job. The scheduler does not know of those
 // that wait: they come as new ones when they are let go. What is under way goes on, and is not
 // released until then.
-func (t *Term) held(j *fsm.Job) (is bool) {
-	t.cfg.State.View(func(s *fsm.State) { is = s.CheckJobRunnable(j) != nil })
-	return is
+func (t *Term) isHeld(j *fsm.Job) (held bool) {
+	t.cfg.State.View(func(s *fsm.State) { held = s.CheckJobRunnable(j) != nil })
+	return held
 }
 
-// readFrozen is the set of frozen families.
-func (t *Term) readFrozen() map[string]bool {
+// frozenFamilies is the set of frozen families.
+func (t *Term) frozenFamilies() map[string]bool {
 	frozen := map[string]bool{}
 	t.cfg.State.View(func(s *fsm.State) {
 		for _, f := range s.Families() {
@@ -149,12 +149,12 @@ func (t *Term) readFrozen() map[string]bool {
 	return frozen
 }
 
-// over ends what goes on for a job that has ended.
-func (t *Term) over(id fsm.JobID, j *fsm.Job) {
-	if t.known[id] == 0 {
+// removeJob ends what goes on for a job that has ended.
+func (t *Term) removeJob(id fsm.JobID, j *fsm.Job) {
+	if t.acceptIndexes[id] == 0 {
 		return
 	}
-	delete(t.known, id)
+	delete(t.acceptIndexes, id)
 	if v, ok := t.scheduler.Job(scheduler.JobID(id)); ok {
 		t.attempts.add(id, v.Attempts)
 	}
@@ -183,37 +183,37 @@ func (t *Term) over(id fsm.JobID, j *fsm.Job) {
 	}
 }
 
-// readQuarantine follows the quarantine list.
-func (t *Term) readQuarantine() {
+// syncQuarantine follows the quarantine list.
+func (t *Term) syncQuarantine() {
 	var list []fsm.Quarantine
 	t.cfg.State.View(func(s *fsm.State) { list = s.Quarantine() })
-	before, now := map[fsm.Quarantine]bool{}, map[fsm.Quarantine]bool{}
-	for _, q := range t.banned {
+	before, current := map[fsm.Quarantine]bool{}, map[fsm.Quarantine]bool{}
+	for _, q := range t.quarantines {
 		before[q] = true
 	}
-	witnesses := false // came or went
+	witnessesChanged := false // came or went
 	for _, q := range list {
-		now[q] = true
-		witnesses = witnesses || q.Kind == fsm.QuarantinedWitness && !before[q]
+		current[q] = true
+		witnessesChanged = witnessesChanged || q.Kind == fsm.QuarantinedWitness && !before[q]
 		if !before[q] {
-			t.ban(q)
+			t.applyQuarantine(q)
 		}
 	}
-	for _, q := range t.banned {
-		witnesses = witnesses || q.Kind == fsm.QuarantinedWitness && !now[q]
-		if !now[q] && !stillBanned(list, q) {
-			t.lift(q)
+	for _, q := range t.quarantines {
+		witnessesChanged = witnessesChanged || q.Kind == fsm.QuarantinedWitness && !current[q]
+		if !current[q] && !isStillQuarantined(list, q) {
+			t.liftQuarantine(q)
 		}
 	}
-	t.banned = list
-	t.barNodes()
-	if witnesses {
-		t.readJobs()
+	t.quarantines = list
+	t.syncQuarantinedWorkers()
+	if witnessesChanged {
+		t.syncJobs()
 	}
 }
 
-// stillBanned says whether an entry was only replaced by a newer one.
-func stillBanned(list []fsm.Quarantine, q fsm.Quarantine) bool {
+// isStillQuarantined says whether an entry was only replaced by a newer one.
+func isStillQuarantined(list []fsm.Quarantine, q fsm.Quarantine) bool {
 	for _, r := range list {
 		if r.Kind == q.Kind && r.Subject == q.Subject && r.Tenant == q.Tenant {
 			return true
@@ -222,40 +222,40 @@ func stillBanned(list []fsm.Quarantine, q fsm.Quarantine) bool {
 	return false
 }
 
-func (t *Term) ban(q fsm.Quarantine) {
+func (t *Term) applyQuarantine(q fsm.Quarantine) {
 	switch q.Kind {
 	case fsm.QuarantinedDevice:
 		t.step(scheduler.DeviceQuarantined{Device: scheduler.DeviceID(q.Subject)})
 	case fsm.QuarantinedSpec:
-		if d, ok := specOf(q.Subject); ok {
-			t.banSpec(q, d)
+		if d, ok := parseSpecDigest(q.Subject); ok {
+			t.applySpecQuarantine(q, d)
 		}
 	case fsm.ClosedTenant:
 		t.step(scheduler.IntakeClosed{Tenant: q.Subject, Until: time.UnixMilli(q.UntilMS)})
 	}
 }
 
-// banSpec tells the scheduler of a quarantined spec. If that tenant's job is still live, another
+// applySpecQuarantine tells the scheduler of a quarantined spec. If that tenant's job is still live, another
 // tenant wants it: it begins again as the other tenant's job, or the scheduler would fail it.
-func (t *Term) banSpec(q fsm.Quarantine, spec [32]byte) {
+func (t *Term) applySpecQuarantine(q fsm.Quarantine, spec [32]byte) {
 	j := t.job(spec)
 	v, _ := t.Job(spec)
-	spared := v.Tenant == q.Tenant && j != nil && j.IsLive()
-	if spared {
-		t.over(spec, nil)
+	wantedByOtherTenant := v.Tenant == q.Tenant && j != nil && j.IsLive()
+	if wantedByOtherTenant {
+		t.removeJob(spec, nil)
 	}
 	t.step(scheduler.SpecQuarantined{Tenant: q.Tenant, Spec: spec, At: time.UnixMilli(q.AtMS)})
-	if spared {
-		t.readJob(spec)
+	if wantedByOtherTenant {
+		t.syncJob(spec)
 	}
 }
 
-func (t *Term) lift(q fsm.Quarantine) {
+func (t *Term) liftQuarantine(q fsm.Quarantine) {
 	switch q.Kind {
 	case fsm.QuarantinedDevice:
 		t.step(scheduler.DeviceLifted{Device: scheduler.DeviceID(q.Subject)})
 	case fsm.QuarantinedSpec:
-		if d, ok := specOf(q.Subject); ok {
+		if d, ok := parseSpecDigest(q.Subject); ok {
 			t.step(scheduler.SpecLifted{Tenant: q.Tenant, Spec: d})
 		}
 	case fsm.ClosedTenant:
@@ -263,7 +263,7 @@ func (t *Term) lift(q fsm.Quarantine) {
 	}
 }
 
-func specOf(subject string) ([32]byte, bool) {
+func parseSpecDigest(subject string) ([32]byte, bool) {
 	b, err := hex.DecodeString(subject)
 	if err != nil {
 		return [32]byte{}, false

@@ -20,7 +20,7 @@ func TestFrozenFamilyBeginsNothing(t *testing.T) {
 	r.submit("waiting")
 	r.commit(freezing())
 	for _, name := range []string{"job", "waiting"} {
-		r.Changed(fsm.Event{Kind: fsm.JobChanged, Job: fsm.JobIDOf([]byte(name))})
+		r.StateChanged(fsm.Event{Kind: fsm.JobChanged, Job: fsm.JobIDOf([]byte(name))})
 	}
 	if r.wantState("waiting", 0); !r.reads("a", g) {
 		t.Error("the job that was under way has lost its lease")
@@ -81,8 +81,8 @@ func TestEndOfAJob(t *testing.T) {
 	}{
 		"cancelled": {func(r *rig) { r.commit(cancellation("job")) }, 1, 1},
 		"failed":    {func(r *rig) { r.commit(&fsm.FailJob{Job: job, Code: fault.CodeAttempts}) }, 0, 1},
-		"forgotten": {func(r *rig) { r.state = fsm.New("c"); r.Changed(fsm.Event{Kind: fsm.JobChanged, Job: job}) }, 0, 0},
-		"missed":    {func(r *rig) { r.unheard(cancellation("job")); r.Changed(fsm.Event{Kind: fsm.Resync}) }, 1, 1},
+		"forgotten": {func(r *rig) { r.state = fsm.New("c"); r.StateChanged(fsm.Event{Kind: fsm.JobChanged, Job: job}) }, 0, 0},
+		"missed":    {func(r *rig) { r.unheard(cancellation("job")); r.StateChanged(fsm.Event{Kind: fsm.Resync}) }, 1, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r, _, _ := assembling(t)
@@ -129,7 +129,7 @@ func TestReleaseByAnEarlierLeader(t *testing.T) {
 func TestRevivedJobBeginsAgain(t *testing.T) {
 	r, _, g := running(t)
 	r.commit(submission("other", "job"))
-	r.Changed(fsm.Event{Kind: fsm.Resync})
+	r.StateChanged(fsm.Event{Kind: fsm.Resync})
 	if one(t, told[scheduler.JobAccepted](r)); !r.reads("a", g) {
 		t.Error("a further subscription has ended the lease")
 	}
@@ -231,9 +231,9 @@ func TestCheckFindsLeaks(t *testing.T) {
 func TestJobThatTheTermHasLetGo(t *testing.T) {
 	r, a, g := running(t)
 	job := fsm.JobID(g.Job)
-	delete(r.known, job)
+	delete(r.acceptIndexes, job)
 	delete(r.timelines, job)
-	if r.underWay(job) {
+	if r.hasStarted(job) {
 		t.Error("the job is under way")
 	}
 	r.perform(scheduler.Grant{Job: scheduler.JobID(job), Worker: "b", Fence: scheduler.Fence{Term: 1, Sequence: 50}, First: true})
