@@ -82,10 +82,10 @@ func (t *term) perform() time.Duration {
 			t.streams[e.To].post(e)
 		case leaderstate.Close:
 			t.streams[e.Session].cancel(e.Why)
-		case leaderstate.Question:
+		case leaderstate.RequestReceipt:
 			t.workers.Go(func() {
 				r, err := t.cfg.Voters.Receipt(t.ctx, e.Voter, e.Request)
-				t.do(t.ctx, func(t *term) { t.Answered(e, r, err) })
+				t.do(t.ctx, func(t *term) { t.ReceiptAnswered(e, r, err) })
 			})
 		case leaderstate.Propose:
 			t.workers.Go(func() {

@@ -57,7 +57,7 @@ func (t *Term) testify(p *part, journal *internalv1.Journal) {
 	a.journals[p.device] = &account{Journal: journal, worker: p.worker, build: build, attempt: attemptOf(p.group)}
 	if j := t.job(p.job); j != nil && journal.Spoiled && p.group.Seat == 0 {
 		a.group = p.group
-		t.cfg.Log.Error("a split proof is invalid: its steps are compared to find the faulty participant", append(t.about(p.job), "conductor", p.device)...)
+		t.cfg.Log.Error("a split proof is invalid: its steps are compared to find the faulty participant", append(t.proofLogAttrs(p.job), "conductor", p.device)...)
 		repeatable := build == t.cfg.Scheduler.Build && jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromCaller && j.Cells <= scheduler.AuditCellsMax
 		if repeatable && !a.asked && t.auditing < auditsMax {
 			a.asked = true

@@ -26,11 +26,11 @@ type Close struct {
 	Why     error
 }
 
-// Question asks a voter for a receipt. Term.Answered hears of it once.
-type Question struct {
+// RequestReceipt asks a voter for a receipt. Term.ReceiptAnswered hears of it once.
+type RequestReceipt struct {
 	Voter   fsm.NodeID
 	Request release.ReceiptRequest
-	about   *assembly
+	pending *pendingRelease
 }
 
 // Propose makes one attempt to commit a command, after a pause. Term.Proposed hears of it once,
@@ -73,6 +73,6 @@ func (PlanAggregation) effect() {}
 func (StoreTimeline) effect()   {}
 func (Send) effect()            {}
 func (Close) effect()           {}
-func (Question) effect()        {}
+func (RequestReceipt) effect()  {}
 func (Propose) effect()         {}
 func (Reference) effect()       {}

@@ -14,17 +14,17 @@ import (
 
 // part is a lease that the worker may hold.
 type part struct {
-	job          fsm.JobID
-	worker       scheduler.WorkerID
-	device       scheduler.DeviceID
-	epoch        uint64 // of the job's keys; 0 if that is not known
-	reported     bool   // its report waits for the job's end
-	counted      bool   // the observer knows its result, which the worker repeats in each session
-	awaitsCommit bool   // its report waits until the job's suspects are recorded
-	since        time.Time
-	group        *internalv1.Crew // nil for a whole proof
-	span         *rppv1.Span      // in its job's timeline
-	pause        *rppv1.Span      // the latest pause in which it was the guest or the paused part
+	job            fsm.JobID
+	worker         scheduler.WorkerID
+	device         scheduler.DeviceID
+	epoch          uint64 // of the job's keys; 0 if that is not known
+	reported       bool   // its report waits for the job's end
+	resultObserved bool   // the observer knows its result, which the worker repeats in each session
+	awaitsCommit   bool   // its report waits until the job's suspects are recorded
+	since          time.Time
+	group          *internalv1.Crew // nil for a whole proof
+	span           *rppv1.Span      // in its job's timeline
+	pause          *rppv1.Span      // the latest pause in which it was the guest or the paused part
 }
 
 func (t *Term) grant(a scheduler.Grant) {
@@ -165,7 +165,7 @@ func (t *Term) directive(a scheduler.Directive) {
 	}
 	if p := t.tracked[a.Fence]; p != nil && p.worker == a.Worker {
 		if r := s.resident[a.Fence]; r != nil && r.job == p.job {
-			r.span, r.counted = p.span, p.counted
+			r.span, r.resultObserved = p.span, p.resultObserved
 			if r.span != nil && !p.reported && a.Order == scheduler.KeepComputing { // The lease may have counted as lost.
 				r.span.Outcome = ""
 			}
@@ -183,8 +183,8 @@ func (t *Term) directive(a scheduler.Directive) {
 	s.directives = append(s.directives, d)
 }
 
-// taken tells the worker that a report need not be kept.
-func (t *Term) taken(f scheduler.Fence) {
+// ackReport tells the worker that a report need not be kept.
+func (t *Term) ackReport(f scheduler.Fence) {
 	p := t.tracked[f]
 	if p == nil {
 		return

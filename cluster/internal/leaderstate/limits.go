@@ -21,8 +21,8 @@ const (
 	auditsMax = 4
 	// liveNodesMax bounds the live nodes of one aggregation, in place of the limits on live jobs.
 	liveNodesMax = 64
-	// arrivalsCount proofs of one job are kept at most while it is disputed.
-	arrivalsCount = 4
+	// receivedProofsMax proofs of one job are kept at most while it is disputed.
+	receivedProofsMax = 4
 	// OutgoingCount messages may wait for a worker's connection. One that is slower is
 	// gone for us.
 	OutgoingCount = 256

@@ -72,10 +72,10 @@ func (t *Term) perform(a scheduler.Action) {
 	case scheduler.Directive:
 		t.directive(a)
 	case scheduler.Assembled:
-		t.assembled(a)
+		t.beginRelease(a)
 	case scheduler.Discard:
 		t.cfg.Log.Debug("report discarded", "fence", a.Fence, "reason", a.Reason)
-		t.taken(a.Fence)
+		t.ackReport(a.Fence)
 	case scheduler.RunReference:
 		t.reference(a)
 	case scheduler.DrainDevice:
@@ -126,7 +126,7 @@ func (t *Term) failJob(a scheduler.Fail) {
 			what, c.Code = "child", fault.CodeVerifiersDisagree
 			c.Reason = fsm.TruncateReason(fmt.Sprintf("program %s refuses a proof that the cluster has verified: %s", j.Variant, a.Reason))
 		}
-		t.refusedInput(what, c.Job)
+		t.observeRefusedInput(what, c.Job)
 	}
 	t.propose(t.withViolation(c))
 }

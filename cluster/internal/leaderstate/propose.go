@@ -35,7 +35,7 @@ func (t *Term) Proposed(p Propose, err error) {
 		t.do(p)
 		return
 	}
-	t.releaseReport(p.Command)
+	t.ackCommittedReport(p.Command)
 	if _, ok := p.Command.(*fsm.RecordUsage); ok {
 		t.usage.open = false
 	}
@@ -75,9 +75,9 @@ func (t *Term) refused(c fsm.Command, answer *fault.Error) {
 	if !ok {
 		return
 	}
-	if a := t.assemblies[r.Job]; a != nil && a.digest == r.ProofDigest {
-		a.proposing, a.refused = false, true
+	if a := t.pendingReleases[r.Job]; a != nil && a.digest == r.ProofDigest {
+		a.proposing, a.proposalRefused = false, true
 		a.gather.SetVoters(t.cfg.Voters())
-		a.again = t.cfg.Now().Add(refusedPause)
+		a.retryAt = t.cfg.Now().Add(refusedPause)
 	}
 }

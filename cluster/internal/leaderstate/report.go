@@ -12,8 +12,8 @@ import (
 	"rpp-node/scheduler"
 )
 
-// proofDigest is that of the proof file in a report.
-func proofDigest(r *internalv1.PartReport) (d fsm.Digest, err *fault.Error) {
+// verifyProofDigest is that of the proof file in a report.
+func verifyProofDigest(r *internalv1.PartReport) (d fsm.Digest, err *fault.Error) {
 	if len(r.ProofFile) > container.MaxRegisteredBytes {
 		return d, fault.New(fault.CodeTooBig, "the proof file has %d bytes, but the limit is %d", len(r.ProofFile), container.MaxRegisteredBytes)
 	}
@@ -24,22 +24,22 @@ func proofDigest(r *internalv1.PartReport) (d fsm.Digest, err *fault.Error) {
 	return d, nil
 }
 
-// arrival is a finished proof as it came in.
-type arrival struct {
+// receivedProof is a finished proof as it came in.
+type receivedProof struct {
 	node   fsm.NodeID
 	file   []byte
 	digest fsm.Digest
 }
 
-// report lets the scheduler decide about a report. The worker keeps a proof until its job
+// handleReport lets the scheduler decide about a report. The worker keeps a proof until its job
 // has ended, so that a leader that dies meanwhile costs no second one.
-func (t *Term) report(s *Session, e scheduler.Report, m Message) {
+func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
 	r := m.raw.GetReport()
 	epoch, file := r.Epoch, r.ProofFile
-	if m.flaw != nil { // it ends the attempt, not the session: in the next, the worker would say the same
-		t.cfg.Log.Error("refused a worker's report of a proof", "target", "plonky3", "worker", s.worker, "job", fsm.JobID(e.Job), "epoch", epoch, "fence", e.Fence, "error", m.flaw)
+	if m.proofErr != nil { // it ends the attempt, not the session: in the next, the worker would say the same
+		t.cfg.Log.Error("refused a worker's report of a proof", "target", "plonky3", "worker", s.worker, "job", fsm.JobID(e.Job), "epoch", epoch, "fence", e.Fence, "error", m.proofErr)
 		t.cfg.Observer.Refused("worker", nil)
-		e.Outcome, e.Code, e.Reason = scheduler.Unavailable, string(m.flaw.Code), m.flaw.Error()
+		e.Outcome, e.Code, e.Reason = scheduler.Unavailable, string(m.proofErr.Code), m.proofErr.Error()
 	}
 	id := fsm.JobID(e.Job)
 	j, p := t.job(id), t.tracked[e.Fence]
@@ -60,7 +60,7 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 	proved := e.Outcome == scheduler.Proved && t.acceptIndexes[id] != 0 && p != nil && p.job == id && p.group.GetSeat() == 0
 	if p != nil && !p.reported && p.job == id {
 		t.noteViolation(id, r)
-		t.countAttempt(p, j, e, r)
+		t.observeAttempt(p, j, e, r)
 	}
 	if p == nil { // nobody's lease any more; the scheduler will say so
 		p = &part{job: id, worker: s.worker, device: e.Device}
@@ -81,34 +81,34 @@ func (t *Term) report(s *Session, e scheduler.Report, m Message) {
 		t.span(id, SpanLease, p.since, "device", string(p.device), "outcome", e.Outcome.String())
 	}
 	if proved {
-		t.keep(id, &arrival{node: s.node, file: file, digest: e.ProofDigest})
+		t.keepProof(id, &receivedProof{node: s.node, file: file, digest: e.ProofDigest})
 	}
 	if t.step(e); r.Journal != nil {
 		t.compareJournals(id)
 	}
 	if !proved && !p.awaitsCommit {
-		t.taken(e.Fence)
+		t.ackReport(e.Fence)
 	}
 }
 
-// countAttempt tells the observer the result of an attempt. Like the worker's own metrics, it leaves out the failures
+// observeAttempt tells the observer the result of an attempt. Like the worker's own metrics, it leaves out the failures
 // that another member of a group may have caused, and the grants that a worker declines without an attempt.
-func (t *Term) countAttempt(p *part, j *fsm.Job, e scheduler.Report, r *internalv1.PartReport) {
-	if j == nil || p.counted {
+func (t *Term) observeAttempt(p *part, j *fsm.Job, e scheduler.Report, r *internalv1.PartReport) {
+	if j == nil || p.resultObserved {
 		return
 	}
-	p.counted = true
-	helps := p.group.GetSeat() != 0
+	p.resultObserved = true
+	isHelper := p.group.GetSeat() != 0
 	failed := false
 	switch e.Outcome {
 	case scheduler.Proved:
-		if !helps {
+		if !isHelper {
 			t.cfg.Observer.Proved(j.Family, max(e.Wall, 0), len(r.ProofFile))
 		}
 	case scheduler.InvalidWitness, scheduler.Crashed, scheduler.OutOfMemory:
 		failed = true
 	case scheduler.TimeLimit:
-		failed = !helps
+		failed = !isHelper
 	case scheduler.Declined:
 		failed = e.Wall > 0
 	case scheduler.Unavailable: // The leader also gives this outcome to a proof of an earlier key epoch.
@@ -119,16 +119,16 @@ func (t *Term) countAttempt(p *part, j *fsm.Job, e scheduler.Report, r *internal
 	}
 }
 
-// keep holds a proof until the scheduler has settled which one counts.
-func (t *Term) keep(id fsm.JobID, a *arrival) {
-	list := t.arrivals[id]
+// keepProof holds a proof until the scheduler has settled which one counts.
+func (t *Term) keepProof(id fsm.JobID, a *receivedProof) {
+	list := t.receivedProofs[id]
 	for _, b := range list {
 		if b.digest == a.digest {
 			return
 		}
 	}
-	if len(list) == arrivalsCount { // the oldest has been judged long since
+	if len(list) == receivedProofsMax { // the oldest has been judged long since
 		list = slices.Delete(list, 0, 1)
 	}
-	t.arrivals[id] = append(list, a)
+	t.receivedProofs[id] = append(list, a)
 }

@@ -55,7 +55,7 @@ func TestProofWithoutALeaseIsNotKept(t *testing.T) {
 			change(r, p)
 			r.hand(a, p)
 			one(t, sent(r, a, takens))
-			none(t, take[Question](r))
+			none(t, take[RequestReceipt](r))
 			r.wantProofs(0)
 			if span := r.spans(g, timeline.Lease)[0]; span.Outcome != "" {
 				t.Errorf("the lease has ended: %v", span)
@@ -119,11 +119,11 @@ func TestRepeatedJobHasOneTimeline(t *testing.T) {
 func TestProofsOfAJobAreBounded(t *testing.T) {
 	r := newRig(t)
 	job := r.submit("job")
-	for i := range arrivalsCount + 2 {
+	for i := range receivedProofsMax + 2 {
 		for range 2 {
-			r.keep(job, &arrival{digest: fsm.Digest{byte(i)}})
+			r.keepProof(job, &receivedProof{digest: fsm.Digest{byte(i)}})
 		}
-		r.wantProofs(min(i+1, arrivalsCount))
+		r.wantProofs(min(i+1, receivedProofsMax))
 	}
 	if err := r.Check(); err != nil {
 		t.Error(err)

@@ -349,16 +349,16 @@ func (r *rig) hand(s *Session, p *internalv1.PartReport) {
 }
 
 // sign answers a question with its voter's receipt.
-func (r *rig) sign(q Question) {
+func (r *rig) sign(q RequestReceipt) {
 	name := fmt.Sprint("v", slices.IndexFunc([]string{"v0", "v1", "v2"}, func(name string) bool { return idOf(name) == q.Voter }))
-	r.Answered(q, fsm.SignReceipt(keyOf(name), q.Voter, release.Claim("c", r.job(q.Request.Job), q.Request.Digest, "build")), nil)
+	r.ReceiptAnswered(q, fsm.SignReceipt(keyOf(name), q.Voter, release.Claim("c", r.job(q.Request.Job), q.Request.Digest, "build")), nil)
 }
 
 // release has a proof reported, signed and released.
 func (r *rig) release(s *Session, g *internalv1.Grant) {
 	r.t.Helper()
 	r.hand(s, proof(g, "proof"))
-	for _, q := range take[Question](r) {
+	for _, q := range take[RequestReceipt](r) {
 		r.sign(q)
 	}
 	c, p := proposal[*fsm.ReleaseJob](r)

@@ -59,12 +59,12 @@ func (s *Seams) gather(inner *release.Gather) Gather {
 
 // Check says what the term keeps that nothing will ever need.
 func (t *Term) Check() error {
-	for _, id := range jobsOf(t.arrivals) {
-		if n := len(t.arrivals[id]); n > arrivalsCount || t.acceptIndexes[id] == 0 {
+	for _, id := range jobsOf(t.receivedProofs) {
+		if n := len(t.receivedProofs[id]); n > receivedProofsMax || t.acceptIndexes[id] == 0 {
 			return fmt.Errorf("%d proofs are kept for job %s (job known: %v)", n, id, t.acceptIndexes[id] != 0)
 		}
 	}
-	if n := max(len(t.assemblies), len(t.timelines), len(t.audits), len(t.callers)); n > len(t.acceptIndexes) {
+	if n := max(len(t.pendingReleases), len(t.timelines), len(t.audits), len(t.callers)); n > len(t.acceptIndexes) {
 		return fmt.Errorf("%d proofs, timelines, audits or callers are kept for %d jobs", n, len(t.acceptIndexes))
 	}
 	if len(t.tracked) > 0 && len(t.acceptIndexes) == 0 {
@@ -75,7 +75,7 @@ func (t *Term) Check() error {
 
 // Kept counts the leases that the term remembers, and the proofs that it has not settled.
 func (t *Term) Kept() (parts, proofs int) {
-	for _, list := range t.arrivals {
+	for _, list := range t.receivedProofs {
 		proofs += len(list)
 	}
 	return len(t.tracked), proofs

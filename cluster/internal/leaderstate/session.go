@@ -61,9 +61,9 @@ func NewSession(node fsm.NodeID, name string, first *internalv1.WorkerMessage) (
 
 // Message is a worker's, checked.
 type Message struct {
-	raw   *internalv1.WorkerMessage
-	event scheduler.Event
-	flaw  *fault.Error // of a report's proof file
+	raw      *internalv1.WorkerMessage
+	event    scheduler.Event
+	proofErr *fault.Error // of a report's proof file
 }
 
 // Read checks a later message. An error ends the session.
@@ -77,7 +77,7 @@ func (s *Session) Read(raw *internalv1.WorkerMessage) (m Message, err error) {
 	case *internalv1.WorkerMessage_Report:
 		var e scheduler.Report
 		if e, err = report(s.worker, of.Report); err == nil && e.Outcome == scheduler.Proved {
-			e.ProofDigest, m.flaw = proofDigest(of.Report)
+			e.ProofDigest, m.proofErr = verifyProofDigest(of.Report)
 		}
 		m.event = e
 	default:
@@ -99,7 +99,7 @@ func (t *Term) Receive(s *Session, m Message) {
 		t.heard(s, m.raw.GetHeartbeat())
 		t.step(e)
 	case scheduler.Report:
-		t.report(s, e, m)
+		t.handleReport(s, e, m)
 	case scheduler.Dropped:
 		if p := t.tracked[e.Fence]; p != nil && p.worker != s.worker {
 			return

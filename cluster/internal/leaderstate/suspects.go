@@ -22,7 +22,7 @@ func suspectsOf(j *fsm.Job) *scheduler.Suspects {
 // could give it to a suspect.
 func (t *Term) recordSuspects(a scheduler.RecordSuspects) {
 	id := fsm.JobID(a.Job)
-	t.cfg.Log.Warn("the suspects of a hiding job have changed", append(t.about(id), "suspects", a.Suspects.Workers, "reason", a.Reason)...)
+	t.cfg.Log.Warn("the suspects of a hiding job have changed", append(t.proofLogAttrs(id), "suspects", a.Suspects.Workers, "reason", a.Reason)...)
 	c := &fsm.SuspectWorkers{Job: id, Suspects: fsm.Suspects{Revision: a.Suspects.Revision}}
 	for _, w := range a.Suspects.Workers {
 		c.Workers = append(c.Workers, string(w))
@@ -34,7 +34,7 @@ func (t *Term) recordSuspects(a scheduler.RecordSuspects) {
 	}
 	if p := t.tracked[a.Report]; p != nil {
 		p.awaitsCommit = true
-		t.keptReports[command] = a.Report
+		t.reportsAwaitingCommit[command] = a.Report
 	}
 	t.propose(command)
 }
@@ -48,11 +48,11 @@ func (t *Term) checkRecordable(c fsm.Command) (refusal *fault.Error) {
 	return refusal
 }
 
-// releaseReport lets a coordinator drop the report of a failed check, once the command that records it has been answered.
+// ackCommittedReport lets a coordinator drop the report of a failed check, once the command that records it has been answered.
 // Until then, the coordinator would repeat the report to the next leader.
-func (t *Term) releaseReport(c fsm.Command) {
-	if fence, ok := t.keptReports[c]; ok {
-		delete(t.keptReports, c)
-		t.taken(fence)
+func (t *Term) ackCommittedReport(c fsm.Command) {
+	if fence, ok := t.reportsAwaitingCommit[c]; ok {
+		delete(t.reportsAwaitingCommit, c)
+		t.ackReport(fence)
 	}
 }

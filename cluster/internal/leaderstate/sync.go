@@ -47,14 +47,14 @@ func (t *Term) StateChanged(e fsm.Event) {
 	case fsm.MembersChanged:
 		t.syncMembers()
 	case fsm.VotersChanged:
-		for _, id := range jobsOf(t.assemblies) {
-			a := t.assemblies[id]
+		for _, id := range jobsOf(t.pendingReleases) {
+			a := t.pendingReleases[id]
 			if a == nil {
 				continue
 			}
 			a.gather.SetVoters(t.cfg.Voters())
-			a.again = time.Time{}
-			t.judge(a, a.gather.Verdict())
+			a.retryAt = time.Time{}
+			t.applyVerdict(a, a.gather.Verdict())
 		}
 	}
 }
@@ -163,9 +163,9 @@ func (t *Term) removeJob(id fsm.JobID, j *fsm.Job) {
 	} else {
 		t.step(scheduler.JobFinished{ID: scheduler.JobID(id), Released: j != nil && j.State == fsm.Released})
 	}
-	if a := t.assemblies[id]; a != nil && j != nil && j.State == fsm.Released {
-		t.span(id, SpanRelease, a.since)
-		t.record(id, &rppv1.Span{Kind: timeline.Release}, a.since)
+	if a := t.pendingReleases[id]; a != nil && j != nil && j.State == fsm.Released {
+		t.span(id, SpanRelease, a.startedAt)
+		t.record(id, &rppv1.Span{Kind: timeline.Release}, a.startedAt)
 	}
 	if j != nil {
 		t.span(id, SpanJob, time.UnixMilli(j.AcceptedMS), "family", j.Family, "state", j.State.String())
@@ -173,9 +173,9 @@ func (t *Term) removeJob(id fsm.JobID, j *fsm.Job) {
 	t.storeTimeline(id, j)
 	delete(t.callers, id)
 	delete(t.audits, id)
-	delete(t.assemblies, id)
-	delete(t.arrivals, id)
-	t.letGo(id)
+	delete(t.pendingReleases, id)
+	delete(t.receivedProofs, id)
+	t.ackReportsOfJob(id)
 	for f, p := range t.tracked {
 		if p.job == id {
 			t.untrack(f)

@@ -212,8 +212,8 @@ func TestTermNeedsNoObserverAndNoSeams(t *testing.T) {
 
 func TestCheckFindsLeaks(t *testing.T) {
 	for name, leak := range map[string]func(*rig){
-		"a proof of no job":  func(r *rig) { r.keep(fsm.JobID{1}, &arrival{}) },
-		"too many proofs":    func(r *rig) { r.arrivals[r.submit("job")] = make([]*arrival, arrivalsCount+1) },
+		"a proof of no job":  func(r *rig) { r.keepProof(fsm.JobID{1}, &receivedProof{}) },
+		"too many proofs":    func(r *rig) { r.receivedProofs[r.submit("job")] = make([]*receivedProof, receivedProofsMax+1) },
 		"an audit of no job": func(r *rig) { r.audits[fsm.JobID{1}] = &audit{} },
 		"a part of no job":   func(r *rig) { r.tracked[scheduler.Fence{}] = &part{} },
 	} {
@@ -239,7 +239,7 @@ func TestJobThatTheTermHasLetGo(t *testing.T) {
 	r.perform(scheduler.Grant{Job: scheduler.JobID(job), Worker: "b", Fence: scheduler.Fence{Term: 1, Sequence: 50}, First: true})
 	r.hand(a, proof(g, "proof"))
 	r.wantProofs(0)
-	none(t, take[Question](r))
+	none(t, take[RequestReceipt](r))
 }
 
 func TestFrozenJobStoresNoTimeline(t *testing.T) {

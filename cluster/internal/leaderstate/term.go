@@ -43,27 +43,27 @@ type Term struct {
 	doubted time.Time // when a worker first brought a part of a later term
 	effects []Effect
 
-	scheduler     Scheduler
-	events        []scheduler.Event  // the one that the scheduler is deciding about, and those that wait
-	wake          time.Time          // when the scheduler wants a tick, zero if it does not
-	awake         time.Time          // of the latest step
-	asking        time.Time          // when a voter is to be asked again, zero if none is
-	counted       scheduler.Counters // as the observer knows them
-	attempts      recent[int]
-	violations    recent[*fsm.Violation]
-	plans         jobPlans
-	acceptIndexes map[fsm.JobID]uint64 // jobs that the scheduler has, with their AcceptIndex
-	sessions      map[scheduler.WorkerID]*Session
-	keptReports   map[fsm.Command]scheduler.Fence // by the command whose commit they await
-	tracked       map[scheduler.Fence]*part       // granted or adopted, and not yet taken
-	parts         map[scheduler.Fence]*part       // of those, granted in this term and still leased: they open a witness
-	assemblies    map[fsm.JobID]*assembly
-	arrivals      map[fsm.JobID][]*arrival         // finished proofs that the scheduler has not settled
-	timelines     map[fsm.JobID]*timeline.Recorder // of those that have had a lease
-	stream        *timeline.Stream
-	audits        map[fsm.JobID]*audit
-	callers       map[fsm.JobID][]fsm.NodeID // of attached jobs, the latest last
-	auditing      int                        // of which the reference has not answered
+	scheduler             Scheduler
+	events                []scheduler.Event  // the one that the scheduler is deciding about, and those that wait
+	wake                  time.Time          // when the scheduler wants a tick, zero if it does not
+	awake                 time.Time          // of the latest step
+	receiptRetryAt        time.Time          // when a voter is to be asked again, zero if none is
+	counted               scheduler.Counters // as the observer knows them
+	attempts              recent[int]
+	violations            recent[*fsm.Violation]
+	plans                 jobPlans
+	acceptIndexes         map[fsm.JobID]uint64 // jobs that the scheduler has, with their AcceptIndex
+	sessions              map[scheduler.WorkerID]*Session
+	reportsAwaitingCommit map[fsm.Command]scheduler.Fence // by the command whose commit they await
+	tracked               map[scheduler.Fence]*part       // granted or adopted, and not yet taken
+	parts                 map[scheduler.Fence]*part       // of those, granted in this term and still leased: they open a witness
+	pendingReleases       map[fsm.JobID]*pendingRelease
+	receivedProofs        map[fsm.JobID][]*receivedProof   // finished proofs that the scheduler has not settled
+	timelines             map[fsm.JobID]*timeline.Recorder // of those that have had a lease
+	stream                *timeline.Stream
+	audits                map[fsm.JobID]*audit
+	callers               map[fsm.JobID][]fsm.NodeID // of attached jobs, the latest last
+	auditing              int                        // of which the reference has not answered
 
 	aggregations map[fsm.AggregationID]*aggregation // the live aggregations
 	due          map[fsm.AggregationID]bool         // the aggregations that Effects must look at
@@ -89,11 +89,11 @@ func New(cfg Config, number uint64) *Term {
 		cfg: cfg, number: number, scheduler: cfg.Seams.scheduler(scheduler.New(cfg.Scheduler, number, cfg.Now())),
 		acceptIndexes: map[fsm.JobID]uint64{}, sessions: map[scheduler.WorkerID]*Session{},
 		tracked: map[scheduler.Fence]*part{}, parts: map[scheduler.Fence]*part{},
-		assemblies: map[fsm.JobID]*assembly{}, arrivals: map[fsm.JobID][]*arrival{},
+		pendingReleases: map[fsm.JobID]*pendingRelease{}, receivedProofs: map[fsm.JobID][]*receivedProof{},
 		reservations: map[fsm.JobID]uint64{}, timelines: map[fsm.JobID]*timeline.Recorder{}, audits: map[fsm.JobID]*audit{},
 		callers: map[fsm.JobID][]fsm.NodeID{}, aggregations: map[fsm.AggregationID]*aggregation{}, due: map[fsm.AggregationID]bool{},
-		keptReports: map[fsm.Command]scheduler.Fence{},
-		stream:      timeline.NewStream(cfg.Now()), plans: jobPlans{awaited: map[fsm.JobID][]fsm.JobID{}},
+		reportsAwaitingCommit: map[fsm.Command]scheduler.Fence{},
+		stream:                timeline.NewStream(cfg.Now()), plans: jobPlans{awaited: map[fsm.JobID][]fsm.JobID{}},
 	}
 	t.syncAll()
 	t.initialMembers = t.members
@@ -115,7 +115,7 @@ func (t *Term) Effects() (list []Effect, tick time.Duration) {
 	t.aggregate()
 	t.requestReceipts()
 	list, t.effects, tick = t.effects, nil, tickMost
-	for _, at := range []time.Time{t.wake, t.asking} {
+	for _, at := range []time.Time{t.wake, t.receiptRetryAt} {
 		if !at.IsZero() {
 			tick = min(tick, at.Sub(t.cfg.Now()))
 		}

@@ -74,7 +74,7 @@ func (t *term) perform(e leaderstate.Effect) {
 		t.session(e.To).post(e)
 	case leaderstate.Close:
 		t.session(e.Session).stream.reset()
-	case leaderstate.Question:
+	case leaderstate.RequestReceipt:
 		t.question(e)
 	case leaderstate.Propose:
 		t.w.oracle.proposed(t, e)
@@ -106,10 +106,10 @@ func (t *term) propose(p leaderstate.Propose) {
 	})
 }
 
-func (t *term) question(q leaderstate.Question) {
+func (t *term) question(q leaderstate.RequestReceipt) {
 	o := t.w.voterNamed(q.Voter)
 	call(t.v.node, o.node, receiptTimeout, func(reply func(fsm.Receipt, error)) { o.receipt(q.Request, reply) }, func(r fsm.Receipt, err error) {
-		t.input(func() { t.Answered(q, r, err) })
+		t.input(func() { t.ReceiptAnswered(q, r, err) })
 	})
 }
 

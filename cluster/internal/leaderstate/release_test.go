@@ -13,10 +13,10 @@ import (
 )
 
 // assembling is a rig in which the three voters are asked about the proof of "job".
-func assembling(t *testing.T) (*rig, *Session, []Question) {
+func assembling(t *testing.T) (*rig, *Session, []RequestReceipt) {
 	r, a, g := running(t)
 	r.hand(a, proof(g, "proof"))
-	questions := take[Question](r)
+	questions := take[RequestReceipt](r)
 	if len(questions) != 3 {
 		t.Fatalf("%d voters are asked", len(questions))
 	}
@@ -50,7 +50,7 @@ func TestQuorumOfReceiptsReleases(t *testing.T) {
 func TestRejectedProofIsMadeAgain(t *testing.T) {
 	r, a, questions := assembling(t)
 	for _, q := range questions {
-		r.Answered(q, fsm.Receipt{}, &release.Rejection{Code: "V001"})
+		r.ReceiptAnswered(q, fsm.Receipt{}, &release.Rejection{Code: "V001"})
 	}
 	one(t, told[scheduler.ProofRejected](r))
 	one(t, sent(r, a, takens))
@@ -60,14 +60,14 @@ func TestRejectedProofIsMadeAgain(t *testing.T) {
 
 func TestSilentVoterIsAskedAgain(t *testing.T) {
 	r, _, questions := assembling(t)
-	r.Answered(questions[0], fsm.Receipt{}, io.EOF)
-	none(t, take[Question](r))
+	r.ReceiptAnswered(questions[0], fsm.Receipt{}, io.EOF)
+	none(t, take[RequestReceipt](r))
 	_, tick := r.Effects()
 	if tick <= 0 || tick >= tickMost {
 		t.Fatalf("the next tick is in %v", tick)
 	}
 	r.wait(tick)
-	if q := one(t, take[Question](r)); q.Voter != questions[0].Voter {
+	if q := one(t, take[RequestReceipt](r)); q.Voter != questions[0].Voter {
 		t.Errorf("asks %s", q.Voter)
 	}
 }
@@ -104,12 +104,12 @@ func TestVotersGetTheProofThatWasChosen(t *testing.T) {
 	choose := func(digest byte) {
 		r.perform(scheduler.Assembled{Job: scheduler.JobID(job), ProofDigest: [32]byte{digest}})
 	}
-	r.keep(job, &arrival{digest: fsm.Digest{1}})
-	r.keep(job, &arrival{digest: fsm.Digest{2}})
+	r.keepProof(job, &receivedProof{digest: fsm.Digest{1}})
+	r.keepProof(job, &receivedProof{digest: fsm.Digest{2}})
 	choose(1)
 	choose(1)
 	none(t, told[scheduler.ProofLost](r))
-	if q := take[Question](r); len(q) != 3 || q[0].Request.Digest != (fsm.Digest{1}) {
+	if q := take[RequestReceipt](r); len(q) != 3 || q[0].Request.Digest != (fsm.Digest{1}) {
 		t.Errorf("%v", q)
 	}
 	choose(2) // its bytes were let go
@@ -120,9 +120,9 @@ func TestNoVoterIsAskedOnceReceiptsSuffice(t *testing.T) {
 	r, _, questions := assembling(t)
 	r.sign(questions[0])
 	r.sign(questions[1])
-	r.Answered(questions[2], fsm.Receipt{}, io.EOF)
+	r.ReceiptAnswered(questions[2], fsm.Receipt{}, io.EOF)
 	r.wait(time.Second)
-	none(t, take[Question](r))
+	none(t, take[RequestReceipt](r))
 }
 
 // Whichever of several proofs is due first decides the next tick.
@@ -134,11 +134,11 @@ func TestEarliestQuestionSetsTheTick(t *testing.T) {
 			r.submit(name)
 			r.hand(s, proof(r.granted(s), "proof"))
 		}
-		questions := take[Question](r) // three for each job; one job's stay open
-		r.Answered(questions[3*first], fsm.Receipt{}, io.EOF)
+		questions := take[RequestReceipt](r) // three for each job; one job's stay open
+		r.ReceiptAnswered(questions[3*first], fsm.Receipt{}, io.EOF)
 		_, want := r.Effects()
 		r.wait(time.Millisecond)
-		r.Answered(questions[3*((first+1)%3)], fsm.Receipt{}, io.EOF)
+		r.ReceiptAnswered(questions[3*((first+1)%3)], fsm.Receipt{}, io.EOF)
 		if _, tick := r.Effects(); tick != want-time.Millisecond || want >= tickMost {
 			t.Errorf("job %d: a tick in %v, want %v", first, tick, want-time.Millisecond)
 		}
@@ -147,7 +147,7 @@ func TestEarliestQuestionSetsTheTick(t *testing.T) {
 
 func TestLogLineNamesTheFamily(t *testing.T) {
 	r := newRig(t)
-	if known, gone := r.about(r.submit("job")), r.about(fsm.JobID{}); !slices.Contains(known, any(variant.Family)) || slices.Contains(gone, any("family")) {
+	if known, gone := r.proofLogAttrs(r.submit("job")), r.proofLogAttrs(fsm.JobID{}); !slices.Contains(known, any(variant.Family)) || slices.Contains(gone, any("family")) {
 		t.Errorf("%v and %v", known, gone)
 	}
 }
