@@ -92,10 +92,10 @@ func (t *term) perform() time.Duration {
 				err := t.commit(e)
 				t.do(t.ctx, func(t *term) { t.Proposed(e, err) })
 			})
-		case leaderstate.Audit:
+		case leaderstate.RunAudit:
 			t.workers.Go(func() {
 				journal, err := t.cfg.Reference.Audit(t.ctx, e.Job, e.Group)
-				t.do(t.ctx, func(t *term) { t.Audited(e, journal, err) })
+				t.do(t.ctx, func(t *term) { t.AuditDone(e, journal, err) })
 			})
 		case leaderstate.ListPlans:
 			t.workers.Go(func() { t.listPlans(e) })
@@ -112,10 +112,10 @@ func (t *term) perform() time.Duration {
 					t.shelving.CompareAndDelete(e.Job.ID, e.Timeline)
 				})
 			}
-		case leaderstate.Reference:
+		case leaderstate.RunReference:
 			t.workers.Go(func() {
 				d, err := t.cfg.Reference.Prove(t.ctx, e.Job)
-				t.do(t.ctx, func(t *term) { t.Referenced(e, d, err) })
+				t.do(t.ctx, func(t *term) { t.ReferenceDone(e, d, err) })
 			})
 		}
 	}

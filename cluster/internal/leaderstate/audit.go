@@ -22,18 +22,18 @@ import (
 
 // audit is the journals of a job's participants.
 type audit struct {
-	job      fsm.JobID
-	journals map[scheduler.DeviceID]*account
-	group    *internalv1.Crew // that has spoiled the proof; nil until then
-	asked    bool             // the reference was called
+	job              fsm.JobID
+	journals         map[scheduler.DeviceID]*participantJournal
+	group            *internalv1.Crew // that has spoiled the proof; nil until then
+	referenceStarted bool             // the reference was called
 }
 
-type account struct {
+type participantJournal struct {
 	*internalv1.Journal
 	worker  scheduler.WorkerID
 	build   string
 	attempt scheduler.Fence // that of its conductor
-	accused bool
+	blamed  bool
 }
 
 func attemptOf(c *internalv1.Crew) scheduler.Fence {
@@ -43,26 +43,26 @@ func attemptOf(c *internalv1.Crew) scheduler.Fence {
 	return fenceOf(c.Seats[0].Fence)
 }
 
-// testify keeps a journal, and looks for the wrong participant if the proof is spoiled.
-func (t *Term) testify(p *part, journal *internalv1.Journal) {
+// recordJournal keeps a journal, and looks for the wrong participant if the proof is spoiled.
+func (t *Term) recordJournal(p *part, journal *internalv1.Journal) {
 	if journal == nil || p.group == nil || t.acceptIndexes[p.job] == 0 {
 		return
 	}
 	build := t.sessions[p.worker].hello.Build
 	a := t.audits[p.job]
 	if a == nil {
-		a = &audit{job: p.job, journals: map[scheduler.DeviceID]*account{}}
+		a = &audit{job: p.job, journals: map[scheduler.DeviceID]*participantJournal{}}
 		t.audits[p.job] = a
 	}
-	a.journals[p.device] = &account{Journal: journal, worker: p.worker, build: build, attempt: attemptOf(p.group)}
+	a.journals[p.device] = &participantJournal{Journal: journal, worker: p.worker, build: build, attempt: attemptOf(p.group)}
 	if j := t.job(p.job); j != nil && journal.Spoiled && p.group.Seat == 0 {
 		a.group = p.group
 		t.cfg.Log.Error("a split proof is invalid: its steps are compared to find the faulty participant", append(t.proofLogAttrs(p.job), "conductor", p.device)...)
 		repeatable := build == t.cfg.Scheduler.Build && jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromCaller && j.Cells <= scheduler.AuditCellsMax
-		if repeatable && !a.asked && t.auditing < auditsMax {
-			a.asked = true
-			t.auditing++
-			t.do(Audit{Job: j, Group: p.group, of: a})
+		if repeatable && !a.referenceStarted && t.runningAudits < auditsMax {
+			a.referenceStarted = true
+			t.runningAudits++
+			t.do(RunAudit{Job: j, Group: p.group, audit: a})
 		}
 	}
 }
@@ -73,47 +73,47 @@ func (t *Term) compareJournals(job fsm.JobID) {
 	if a == nil || a.group == nil {
 		return
 	}
-	type question struct {
-		task
+	type voteKey struct {
+		shardStep
 		build string
 	}
-	votes := map[question]map[string][]scheduler.WorkerID{} // by result
-	for _, j := range a.journals {                          // any order
-		for e := range j.own() {
-			at := question{task{string(e.Step), e.Shard}, j.build}
-			if votes[at] == nil {
-				votes[at] = map[string][]scheduler.WorkerID{}
+	votes := map[voteKey]map[string][]scheduler.WorkerID{} // by result
+	for _, j := range a.journals {                         // any order
+		for e := range j.ownEntries() {
+			key := voteKey{shardStep{string(e.Step), e.Shard}, j.build}
+			if votes[key] == nil {
+				votes[key] = map[string][]scheduler.WorkerID{}
 			}
-			if voters := votes[at][string(e.Result)]; !slices.Contains(voters, j.worker) {
-				votes[at][string(e.Result)] = append(voters, j.worker)
+			if voters := votes[key][string(e.Result)]; !slices.Contains(voters, j.worker) {
+				votes[key][string(e.Result)] = append(voters, j.worker)
 			}
 		}
 	}
-	outvoted := func(j *account) bool {
-		for e := range j.own() {
-			results := votes[question{task{string(e.Step), e.Shard}, j.build}]
+	outvoted := func(j *participantJournal) bool {
+		for e := range j.ownEntries() {
+			results := votes[voteKey{shardStep{string(e.Step), e.Shard}, j.build}]
 			for _, voters := range results { // any order
-				if others := len(voters) - count(voters, j.worker); others >= 2 && others > len(results[string(e.Result)]) {
+				if others := len(voters) - votesOf(voters, j.worker); others >= 2 && others > len(results[string(e.Result)]) {
 					return true
 				}
 			}
 		}
 		return false
 	}
-	if e := a.verdict(outvoted); len(e.Faulty) > 0 {
+	if e := a.blame(outvoted); len(e.Faulty) > 0 {
 		t.step(e)
 	}
 }
 
-func count(workers []scheduler.WorkerID, w scheduler.WorkerID) int {
+func votesOf(workers []scheduler.WorkerID, w scheduler.WorkerID) int {
 	if slices.Contains(workers, w) {
 		return 1
 	}
 	return 0
 }
 
-// own lists the results that a participant has computed itself.
-func (j *account) own() iter.Seq[*internalv1.JournalEntry] {
+// ownEntries lists the results that a participant has computed itself.
+func (j *participantJournal) ownEntries() iter.Seq[*internalv1.JournalEntry] {
 	return func(yield func(*internalv1.JournalEntry) bool) {
 		for _, e := range j.Entries {
 			if e.Seat == 0 && !yield(e) {
@@ -123,12 +123,12 @@ func (j *account) own() iter.Seq[*internalv1.JournalEntry] {
 	}
 }
 
-// verdict names the wrong participants that have not been named before.
-func (a *audit) verdict(wrong func(*account) bool) scheduler.Audited {
+// blame names the wrong participants that have not been named before.
+func (a *audit) blame(isFaulty func(*participantJournal) bool) scheduler.Audited {
 	e := scheduler.Audited{Job: scheduler.JobID(a.job), Participants: slices.Sorted(maps.Keys(a.journals))}
 	for _, d := range e.Participants {
-		if j := a.journals[d]; !j.accused && wrong(j) {
-			j.accused, e.Faulty = true, append(e.Faulty, d)
+		if j := a.journals[d]; !j.blamed && isFaulty(j) {
+			j.blamed, e.Faulty = true, append(e.Faulty, d)
 		}
 	}
 	for _, participant := range a.group.GetSeats() { // A helper that has left sends no journal, but is suspected like the others.
@@ -139,34 +139,34 @@ func (a *audit) verdict(wrong func(*account) bool) scheduler.Audited {
 	return e
 }
 
-// Audited takes the reference's journal, or why there is none. It says nothing about the job's other attempts, which
+// AuditDone takes the reference's journal, or why there is none. It says nothing about the job's other attempts, which
 // may have divided the proof differently, and then have other steps.
-func (t *Term) Audited(a Audit, reference *internalv1.Journal, err error) {
-	t.auditing--
+func (t *Term) AuditDone(a RunAudit, reference *internalv1.Journal, err error) {
+	t.runningAudits--
 	if err != nil || len(reference.GetEntries()) >= proving.MaxEntries {
 		t.cfg.Log.Warn("the reference prover's journal is incomplete, so no participant is blamed", "target", "plonky3", "job", a.Job.ID, "error", err)
 		return
 	}
-	right := map[task]string{}
+	expected := map[shardStep]string{}
 	for _, e := range reference.GetEntries() {
-		right[task{string(e.Step), e.Shard}] = string(e.Result)
+		expected[shardStep{string(e.Step), e.Shard}] = string(e.Result)
 	}
-	t.step(a.of.verdict(func(j *account) bool {
-		return j.build == t.cfg.Scheduler.Build && j.attempt == attemptOf(a.Group) && contradicts(right, j.Journal)
+	t.step(a.audit.blame(func(j *participantJournal) bool {
+		return j.build == t.cfg.Scheduler.Build && j.attempt == attemptOf(a.Group) && causedFirstMismatch(expected, j.Journal)
 	}))
 }
 
-// task is a step for one shard.
-type task struct {
+// shardStep is a step for one shard.
+type shardStep struct {
 	step  string
 	shard uint32
 }
 
-// contradicts tells whether the first thing that is false in a journal is its writer's own. All that
+// causedFirstMismatch tells whether the first thing that is false in a journal is its writer's own. All that
 // comes after it may be false through no fault of anybody's.
-func contradicts(right map[task]string, j *internalv1.Journal) bool {
+func causedFirstMismatch(expected map[shardStep]string, j *internalv1.Journal) bool {
 	for _, e := range j.Entries {
-		switch result, known := right[task{string(e.Step), e.Shard}]; {
+		switch result, known := expected[shardStep{string(e.Step), e.Shard}]; {
 		case !known:
 			return e.Conducted
 		case result != string(e.Result):

@@ -9,7 +9,7 @@ import (
 )
 
 func TestOnlyTheFirstFaultCounts(t *testing.T) {
-	right := map[task]string{{"a", 0}: "x", {"b", 0}: "y"}
+	right := map[shardStep]string{{"a", 0}: "x", {"b", 0}: "y"}
 	entry := func(step, result string, coordinated bool, rank uint32) *internalv1.JournalEntry {
 		return &internalv1.JournalEntry{Step: []byte(step), Result: []byte(result), Conducted: coordinated, Seat: rank}
 	}
@@ -25,7 +25,7 @@ func TestOnlyTheFirstFaultCounts(t *testing.T) {
 		{"a conductor's false result", entry("a", "?", true, 0), entry("?", "?", true, 1), true},
 		{"a conductor's false step", entry("a", "x", true, 1), entry("?", "?", true, 1), true},
 	} {
-		if got := contradicts(right, &internalv1.Journal{Entries: []*internalv1.JournalEntry{c.first, c.second}}); got != c.blamed {
+		if got := causedFirstMismatch(right, &internalv1.Journal{Entries: []*internalv1.JournalEntry{c.first, c.second}}); got != c.blamed {
 			t.Errorf("%s: blamed %v", c.name, got)
 		}
 	}
@@ -43,21 +43,21 @@ func TestNoWorkerIsJudgedByAnotherBuild(t *testing.T) {
 		if g.Crew.Seat == 1 {
 			s.hello.Build, result = "next", "another"
 		}
-		r.hand(s, testimony(g, journal(result, g.Crew.Seat == 0, 0)))
+		r.hand(s, journalReport(g, journal(result, g.Crew.Seat == 0, 0)))
 	}
-	r.Audited(one(t, take[Audit](r)), journal("the leader's", false, 0), nil)
+	r.AuditDone(one(t, take[RunAudit](r)), journal("the leader's", false, 0), nil)
 	if e := one(t, told[scheduler.Audited](r)); len(e.Participants) != 4 || len(e.Faulty) > 0 {
 		t.Errorf("%+v, want four journals and no blame", e)
 	}
 }
 
 func TestVerdictClearsHelpersThatHaveLeft(t *testing.T) {
-	liar := &account{}
+	liar := &participantJournal{}
 	a := &audit{
-		journals: map[scheduler.DeviceID]*account{"a/0": {}, "c/0": liar},
+		journals: map[scheduler.DeviceID]*participantJournal{"a/0": {}, "c/0": liar},
 		group:    &internalv1.Crew{Seats: []*internalv1.Seat{{Device: "a/0"}, {Device: "b/0", Left: true}, {Device: "c/0"}}},
 	}
-	e := a.verdict(func(j *account) bool { return j == liar })
+	e := a.blame(func(j *participantJournal) bool { return j == liar })
 	if len(e.Participants) != 3 || !slices.Contains(e.Participants, "b/0") || !slices.Equal(e.Faulty, []scheduler.DeviceID{"c/0"}) {
 		t.Errorf("%+v", e)
 	}

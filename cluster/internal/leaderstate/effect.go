@@ -41,14 +41,14 @@ type Propose struct {
 	Pause   time.Duration
 }
 
-// Reference has a job proved on this node's portable kernels. Term.Referenced hears of it once.
-type Reference struct{ Job *fsm.Job }
+// RunReference has a job proved on this node's portable kernels. Term.ReferenceDone hears of it once.
+type RunReference struct{ Job *fsm.Job }
 
-// Audit is Reference for the steps of a proof that is cut. Term.Audited hears of it once.
-type Audit struct {
+// RunAudit is Reference for the steps of a proof that is cut. Term.AuditDone hears of it once.
+type RunAudit struct {
 	Job   *fsm.Job
 	Group *internalv1.Crew // says how it was cut
-	of    *audit
+	audit *audit
 }
 
 // PlanAggregation has the tree of an aggregation planned from the specs of its inputs. Term.Planned hears of it once.
@@ -67,7 +67,7 @@ type StoreTimeline struct {
 	Timeline *rppv1.Timeline
 }
 
-func (Audit) effect()           {}
+func (RunAudit) effect()        {}
 func (ListPlans) effect()       {}
 func (PlanAggregation) effect() {}
 func (StoreTimeline) effect()   {}
@@ -75,4 +75,4 @@ func (Send) effect()            {}
 func (Close) effect()           {}
 func (RequestReceipt) effect()  {}
 func (Propose) effect()         {}
-func (Reference) effect()       {}
+func (RunReference) effect()    {}

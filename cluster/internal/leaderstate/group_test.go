@@ -33,7 +33,7 @@ func journal(result string, invalid bool, rank uint32) *internalv1.Journal {
 	return &internalv1.Journal{Spoiled: invalid, Entries: []*internalv1.JournalEntry{{Step: []byte("step"), Result: []byte(result), Seat: rank}}}
 }
 
-func testimony(g *internalv1.Grant, j *internalv1.Journal) *internalv1.PartReport {
+func journalReport(g *internalv1.Grant, j *internalv1.Journal) *internalv1.PartReport {
 	p := ending(g, internalv1.Outcome_OUTCOME_CRASHED)
 	p.Journal = j
 	return p
@@ -71,9 +71,9 @@ func TestAuditBlamesOnlyTheLiar(t *testing.T) {
 		{journal("false", true, 0), journal("right", false, 0), "a/0"},
 	} {
 		s := splitting(t)
-		s.hand(s.a, testimony(s.coordinates, c.coordinator))
-		s.hand(s.b, testimony(s.helps, c.helper))
-		s.Audited(one(t, take[Audit](s.rig)), journal("right", false, 0), nil)
+		s.hand(s.a, journalReport(s.coordinates, c.coordinator))
+		s.hand(s.b, journalReport(s.helps, c.helper))
+		s.AuditDone(one(t, take[RunAudit](s.rig)), journal("right", false, 0), nil)
 		if e := one(t, told[scheduler.Audited](s.rig)); len(e.Participants) != 2 || !slices.Equal(e.Faulty, []scheduler.DeviceID{c.liar}) {
 			t.Errorf("%+v, want %s blamed", e, c.liar)
 		}
@@ -82,40 +82,40 @@ func TestAuditBlamesOnlyTheLiar(t *testing.T) {
 
 func TestNobodyIsBlamedWithoutAWholeReference(t *testing.T) {
 	s := splitting(t)
-	s.hand(s.a, testimony(s.coordinates, journal("false", true, 0)))
-	a := one(t, take[Audit](s.rig))
-	s.Audited(a, journal("right", false, 0), io.EOF)
-	s.Audited(a, &internalv1.Journal{Entries: slices.Repeat(journal("right", false, 0).Entries, proving.MaxEntries)}, nil)
+	s.hand(s.a, journalReport(s.coordinates, journal("false", true, 0)))
+	a := one(t, take[RunAudit](s.rig))
+	s.AuditDone(a, journal("right", false, 0), io.EOF)
+	s.AuditDone(a, &internalv1.Journal{Entries: slices.Repeat(journal("right", false, 0).Entries, proving.MaxEntries)}, nil)
 	none(t, told[scheduler.Audited](s.rig))
 }
 
 func TestOnlyAnInvalidProofIsAudited(t *testing.T) {
 	invalid := journal("false", true, 0)
-	coordinator := func(s split) { s.hand(s.a, testimony(s.coordinates, invalid)) }
+	coordinator := func(s split) { s.hand(s.a, journalReport(s.coordinates, invalid)) }
 	for name, happen := range map[string]func(split){
-		"no journal":       func(s split) { s.hand(s.a, testimony(s.coordinates, nil)) },
-		"not spoiled":      func(s split) { s.hand(s.a, testimony(s.coordinates, journal("right", false, 0))) },
-		"a helper says so": func(s split) { s.hand(s.b, testimony(s.helps, invalid)) },
+		"no journal":       func(s split) { s.hand(s.a, journalReport(s.coordinates, nil)) },
+		"not spoiled":      func(s split) { s.hand(s.a, journalReport(s.coordinates, journal("right", false, 0))) },
+		"a helper says so": func(s split) { s.hand(s.b, journalReport(s.helps, invalid)) },
 		"another build":    func(s split) { s.a.hello.Build = "other"; coordinator(s) },
-		"too many audits":  func(s split) { s.auditing = auditsMax; coordinator(s) },
-		"a whole proof":    func(s split) { s.testify(&part{job: fsm.JobID(s.helps.Job), worker: "a"}, invalid) },
+		"too many audits":  func(s split) { s.runningAudits = auditsMax; coordinator(s) },
+		"a whole proof":    func(s split) { s.recordJournal(&part{job: fsm.JobID(s.helps.Job), worker: "a"}, invalid) },
 		"the job has ended": func(s split) {
 			p := s.tracked[fenceOf(s.coordinates.Fence)]
 			s.commit(cancellation("job"))
-			s.testify(p, invalid)
+			s.recordJournal(p, invalid)
 		},
 		"the job is forgotten": func(s split) { s.state = fsm.New("c"); coordinator(s) },
 		"it was audited before": func(s split) {
 			p := s.tracked[fenceOf(s.coordinates.Fence)]
 			coordinator(s)
-			one(t, take[Audit](s.rig))
-			s.testify(p, invalid)
+			one(t, take[RunAudit](s.rig))
+			s.recordJournal(p, invalid)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := splitting(t)
 			happen(s)
-			none(t, take[Audit](s.rig))
+			none(t, take[RunAudit](s.rig))
 		})
 	}
 }
@@ -138,7 +138,7 @@ func TestJournalsOutvoteTheLiar(t *testing.T) {
 		var want, got []scheduler.DeviceID
 		for _, s := range sessions {
 			g := r.granted(s)
-			r.hand(s, testimony(g, journal(c.results[g.Crew.Seat], g.Crew.Seat == 0, 0)))
+			r.hand(s, journalReport(g, journal(c.results[g.Crew.Seat], g.Crew.Seat == 0, 0)))
 			if slices.Contains(c.liars, g.Crew.Seat) {
 				want = append(want, scheduler.DeviceID(g.Device))
 			}
@@ -146,7 +146,7 @@ func TestJournalsOutvoteTheLiar(t *testing.T) {
 		for _, e := range told[scheduler.Audited](r) {
 			got = append(got, e.Faulty...)
 		}
-		if none(t, take[Audit](r)); !slices.Equal(got, want) {
+		if none(t, take[RunAudit](r)); !slices.Equal(got, want) {
 			t.Errorf("%s: %v are blamed, want %v", name, got, want)
 		}
 	}
@@ -155,12 +155,12 @@ func TestJournalsOutvoteTheLiar(t *testing.T) {
 // A later group may divide the proof differently, so the reference does not know its steps.
 func TestReferenceChecksOnlyTheInvalidAttempt(t *testing.T) {
 	s := splitting(t)
-	s.hand(s.a, testimony(s.coordinates, journal("false", true, 1)))
-	s.hand(s.b, testimony(s.helps, journal("false", false, 0)))
+	s.hand(s.a, journalReport(s.coordinates, journal("false", true, 1)))
+	s.hand(s.b, journalReport(s.helps, journal("false", false, 0)))
 	later := &internalv1.Crew{Seats: []*internalv1.Seat{{Fence: &internalv1.Fence{Sequence: 99}}}}
 	steps := &internalv1.Journal{Entries: []*internalv1.JournalEntry{{Step: []byte("another step"), Conducted: true}}}
-	s.testify(&part{job: fsm.JobID(s.helps.Job), worker: "a", device: "a/1", group: later}, steps)
-	s.Audited(one(t, take[Audit](s.rig)), journal("right", false, 0), nil)
+	s.recordJournal(&part{job: fsm.JobID(s.helps.Job), worker: "a", device: "a/1", group: later}, steps)
+	s.AuditDone(one(t, take[RunAudit](s.rig)), journal("right", false, 0), nil)
 	if e := one(t, told[scheduler.Audited](s.rig)); !slices.Equal(e.Faulty, []scheduler.DeviceID{"b/0"}) {
 		t.Errorf("%v are blamed", e.Faulty)
 	}

@@ -77,7 +77,7 @@ func (t *Term) perform(a scheduler.Action) {
 		t.cfg.Log.Debug("report discarded", "fence", a.Fence, "reason", a.Reason)
 		t.ackReport(a.Fence)
 	case scheduler.RunReference:
-		t.reference(a)
+		t.startReference(a)
 	case scheduler.DrainDevice:
 		t.cfg.Log.Warn("device drained", "device", a.Device, "reason", a.Reason)
 	default:

@@ -13,17 +13,17 @@ var ErrInvalidWitness = errors.New("the witness is invalid")
 // ErrTooHeavy is Reference's answer that it will never prove a job of this size.
 var ErrTooHeavy = errors.New("the job is too heavy for a voter")
 
-// reference has the job proved on the portable kernels.
-func (t *Term) reference(a scheduler.RunReference) {
+// startReference has the job proved on the portable kernels.
+func (t *Term) startReference(a scheduler.RunReference) {
 	if j := t.job(fsm.JobID(a.Job)); j != nil {
-		t.do(Reference{Job: j})
+		t.do(RunReference{Job: j})
 	} else {
 		t.step(scheduler.ReferenceResult{Job: a.Job, Err: "the job no longer exists"})
 	}
 }
 
-// Referenced takes the digest of the reference's proof file, or why there is none.
-func (t *Term) Referenced(r Reference, file fsm.Digest, err error) {
+// ReferenceDone takes the digest of the reference's proof file, or why there is none.
+func (t *Term) ReferenceDone(r RunReference, file fsm.Digest, err error) {
 	e := scheduler.ReferenceResult{Job: scheduler.JobID(r.Job.ID), ProofDigest: file, InvalidWitness: errors.Is(err, ErrInvalidWitness)}
 	if err != nil {
 		e.Err = err.Error()

@@ -68,7 +68,7 @@ func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
 	}
 	if !p.reported && p.job == id {
 		t.reported(p, e, r)
-		t.testify(p, r.Journal)
+		t.recordJournal(p, r.Journal)
 	}
 	for i, participant := range p.group.GetSeats() {
 		if slices.Contains(r.Unreached, uint32(i)) {

@@ -138,7 +138,7 @@ func TestInvalidWitnessFailsTheJob(t *testing.T) {
 		r, a, g := running(t)
 		r.hand(a, ending(g, internalv1.Outcome_OUTCOME_INVALID_WITNESS))
 		r.wait(time.Second)
-		r.Referenced(one(t, take[Reference](r)), fsm.Digest{1}, c.err)
+		r.ReferenceDone(one(t, take[RunReference](r)), fsm.Digest{1}, c.err)
 		if e := one(t, told[scheduler.ReferenceResult](r)); e.InvalidWitness != (c.err == ErrInvalidWitness) || (e.Err == "") != (c.err == nil) {
 			t.Errorf("%v: %+v", c.err, e)
 		}

@@ -23,7 +23,7 @@ func failedCheck(t *testing.T, version uint32) (split, *fsm.SubmitJob) {
 	job.Cells = 40e6
 	r.commit(job)
 	s.coordinates, s.helps = r.granted(s.a), r.granted(s.b)
-	s.hand(s.a, testimony(s.coordinates, journal("false", true, 1)))
+	s.hand(s.a, journalReport(s.coordinates, journal("false", true, 1)))
 	return s, job
 }
 

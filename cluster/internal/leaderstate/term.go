@@ -63,7 +63,7 @@ type Term struct {
 	stream                *timeline.Stream
 	audits                map[fsm.JobID]*audit
 	callers               map[fsm.JobID][]fsm.NodeID // of attached jobs, the latest last
-	auditing              int                        // of which the reference has not answered
+	runningAudits         int                        // of which the reference has not answered
 
 	aggregations map[fsm.AggregationID]*aggregation // the live aggregations
 	due          map[fsm.AggregationID]bool         // the aggregations that Effects must look at

@@ -79,16 +79,16 @@ func (t *term) perform(e leaderstate.Effect) {
 	case leaderstate.Propose:
 		t.w.oracle.proposed(t, e)
 		t.v.after(e.Pause, func() { t.propose(e) })
-	case leaderstate.Audit:
+	case leaderstate.RunAudit:
 		t.w.oracle.checkAudit(e.Job.ID)
 		t.v.after(t.w.between(time.Second, 3*time.Second), func() {
 			t.w.oracle.referring = true
-			t.input(func() { t.Audited(e, journal(e.Group, true), nil) })
+			t.input(func() { t.AuditDone(e, journal(e.Group, true), nil) })
 			t.w.oracle.referring = false
 		})
 	case leaderstate.PlanAggregation:
 		t.v.after(t.w.upTo(200*time.Millisecond), func() { t.input(func() { t.Planned(e, t.w.planTree(e.Layout), nil) }) })
-	case leaderstate.Reference:
+	case leaderstate.RunReference:
 		t.reference(e)
 	}
 }
@@ -114,14 +114,14 @@ func (t *term) question(q leaderstate.RequestReceipt) {
 }
 
 // reference has a voter's portable kernels prove the job: slow, and right.
-func (t *term) reference(r leaderstate.Reference) {
+func (t *term) reference(r leaderstate.RunReference) {
 	t.w.hit(seenReference)
 	var err error
 	if t.w.spec(r.Job.ID).kind == invalid {
 		err = leaderstate.ErrInvalidWitness
 	}
 	t.v.after(t.w.between(time.Second, 3*time.Second), func() {
-		t.input(func() { t.Referenced(r, blake3.Sum256(proofOf(r.Job.ID)), err) })
+		t.input(func() { t.ReferenceDone(r, blake3.Sum256(proofOf(r.Job.ID)), err) })
 	})
 }
 
