@@ -44,7 +44,7 @@ func (l *Leader) Timeline(ctx context.Context, id fsm.JobID) *rppv1.Timeline {
 
 // Leases is like Timeline, but may leave out the steps.
 func (l *Leader) Leases(ctx context.Context, id fsm.JobID) *rppv1.Timeline {
-	return l.timeline(ctx, id, (*term).Leases)
+	return l.timeline(ctx, id, (*term).LeaseTimeline)
 }
 
 func (l *Leader) timeline(ctx context.Context, id fsm.JobID, ofLiveJob func(*term, fsm.JobID) *rppv1.Timeline) (line *rppv1.Timeline) {
@@ -79,7 +79,7 @@ func (l *Leader) Full(ctx context.Context, tenant string, c scheduler.Class) err
 
 // Attend is leaderstate.Term's. It returns how soon the caller should call again.
 func (l *Leader) Attend(ctx context.Context, id fsm.JobID, caller fsm.NodeID) (again time.Duration, err error) {
-	return l.cfg.Scheduler.CallerInterval(), l.do(ctx, func(t *term) { t.Attend(id, caller) })
+	return l.cfg.Scheduler.CallerInterval(), l.do(ctx, func(t *term) { t.CallerPresent(id, caller) })
 }
 
 // Feed is leaderstate.Term's; nil without a term.
@@ -90,7 +90,7 @@ func (l *Leader) Feed(ctx context.Context, id fsm.JobID) (f *rppv1.Feed) {
 
 // MayRead is leaderstate.Term's.
 func (l *Leader) MayRead(ctx context.Context, worker string, job fsm.JobID, fence scheduler.Fence) error {
-	return l.try(ctx, func(t *term) error { return t.MayRead(worker, job, fence) })
+	return l.try(ctx, func(t *term) error { return t.AuthorizeWitnessRead(worker, job, fence) })
 }
 
 // try is do for what can be refused.

@@ -59,7 +59,7 @@ func (l *Leader) Session(ctx context.Context, node fsm.NodeID, name string, stre
 	}
 	cancel(err)
 	<-written
-	t.do(t.ctx, func(t *term) { t.Left(s.Session, cmp.Or(err, io.EOF)); delete(t.streams, s.Session) })
+	t.do(t.ctx, func(t *term) { t.Leave(s.Session, cmp.Or(err, io.EOF)); delete(t.streams, s.Session) })
 	return err
 }
 
@@ -73,7 +73,7 @@ func (s *session) read(ctx context.Context, t *term, in <-chan received) error {
 		if err != nil {
 			return err
 		}
-		m, err := s.Read(raw)
+		m, err := s.Parse(raw)
 		if err != nil {
 			return err
 		}
@@ -99,10 +99,10 @@ func (s *session) write(ctx context.Context, t *term, stream Stream) error {
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case m := <-s.out:
-			if g := m.Message.GetGrant(); m.Inline {
+			if g := m.Message.GetGrant(); m.InlineWitness {
 				var err error
 				if g.Witness, err = t.cfg.Witnesses.Witness(ctx, fsm.Digest(g.WitnessDigest)); err != nil {
-					t.do(ctx, func(t *term) { t.Withdraw(s.Session, g, err) })
+					t.do(ctx, func(t *term) { t.WithdrawGrant(s.Session, g, err) })
 					continue
 				}
 			}

@@ -80,8 +80,8 @@ func (t *term) perform() time.Duration {
 		switch e := e.(type) {
 		case leaderstate.Send:
 			t.streams[e.To].post(e)
-		case leaderstate.Close:
-			t.streams[e.Session].cancel(e.Why)
+		case leaderstate.CloseSession:
+			t.streams[e.Session].cancel(e.Cause)
 		case leaderstate.RequestReceipt:
 			t.workers.Go(func() {
 				r, err := t.cfg.Voters.Receipt(t.ctx, e.Voter, e.Request)

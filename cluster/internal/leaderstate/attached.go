@@ -9,9 +9,9 @@ import (
 	"rpp-node/scheduler"
 )
 
-// Attend records that a caller of an attached job is present, and lets that caller feed the job's next lease.
+// CallerPresent records that a caller of an attached job is present, and lets that caller feed the job's next lease.
 // It does nothing for other jobs. Presence is not replicated, because callers repeat the call to every leader.
-func (t *Term) Attend(id fsm.JobID, caller fsm.NodeID) {
+func (t *Term) CallerPresent(id fsm.JobID, caller fsm.NodeID) {
 	if j := t.job(id); j == nil || jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromCaller {
 		return
 	}

@@ -24,11 +24,11 @@ func TestAttachedJobIsGrantedForItsCaller(t *testing.T) {
 	b := r.join("b")
 	none(t, sent(r, a, grants))
 	caller, node := idOf("caller"), idOf("a")
-	r.Attend(id, caller)
+	r.CallerPresent(id, caller)
 	send := one(t, take(r, func(e Send) bool { return e.Message.GetGrant() != nil }))
 	g := send.Message.GetGrant()
-	if send.Inline || !g.Attached || g.Crew != nil || g.WitnessBytes != 1 || g.PeakBytes != 1 || !bytes.Equal(one(t, g.Feeders), caller[:]) {
-		t.Errorf("grant %v, inline %v", g, send.Inline)
+	if send.InlineWitness || !g.Attached || g.Crew != nil || g.WitnessBytes != 1 || g.PeakBytes != 1 || !bytes.Equal(one(t, g.Feeders), caller[:]) {
+		t.Errorf("grant %v, inline %v", g, send.InlineWitness)
 	}
 	if f := r.Feed(id); f.GetWorker() != "a" || !bytes.Equal(f.Node, node[:]) || f.Term != g.Fence.Term || f.Sequence != g.Fence.Sequence {
 		t.Errorf("feed %v for fence %v", f, g.Fence)
@@ -41,7 +41,7 @@ func TestAttachedJobIsGrantedForItsCaller(t *testing.T) {
 
 	// A lost worker means a second feed, which only the latest callers may send.
 	for i := range feedersMax {
-		r.Attend(id, idOf(fmt.Sprint(i)))
+		r.CallerPresent(id, idOf(fmt.Sprint(i)))
 	}
 	r.commit(&fsm.RemoveMember{NodeID: node})
 	if g := r.granted(b); len(g.Feeders) != feedersMax || bytes.Equal(g.Feeders[0], caller[:]) || r.Feed(id).GetWorker() != "b" {
@@ -52,7 +52,7 @@ func TestAttachedJobIsGrantedForItsCaller(t *testing.T) {
 func TestNewLeaderKeepsTheFeed(t *testing.T) {
 	for _, fed := range []bool{false, true} {
 		r, a, id := attachedJob(t)
-		r.Attend(id, idOf("caller"))
+		r.CallerPresent(id, idOf("caller"))
 		g := r.granted(a)
 		r.elect()
 		fence := one(t, r.kept(r.join("a", &internalv1.Resident{Job: g.Job, Fence: g.Fence, Device: g.Device, Fed: fed})))
@@ -78,13 +78,13 @@ func TestAttachedJobFailsWithoutItsCallerAndIsRevived(t *testing.T) {
 	}
 	a := r.join("a")
 	r.unheard(&fsm.SubmitJob{Tenant: "t", IdempotencyKey: "job", Statement: job.Statement, Demand: job.Demand})
-	r.Attend(id, idOf("caller"))
+	r.CallerPresent(id, idOf("caller"))
 	r.granted(a)
 }
 
 func TestBadFeedFailsOnlyItsJob(t *testing.T) {
 	r, a, id := attachedJob(t)
-	r.Attend(id, idOf("caller"))
+	r.CallerPresent(id, idOf("caller"))
 	for _, code := range []fault.Code{fault.CodeFeedStalled, fault.CodeBadFeed} {
 		none(t, take[Propose](r))
 		report := ending(r.granted(a), internalv1.Outcome_OUTCOME_UNAVAILABLE)

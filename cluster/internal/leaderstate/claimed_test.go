@@ -15,7 +15,7 @@ func TestClaimedRates(t *testing.T) {
 	h := &internalv1.Hello{Devices: []*internalv1.DeviceOffer{{
 		Name: "w/0", Threads: 2, Rates: map[string]float64{"fast": 1e13, "slow": 1e-3, "honest": 50e6, "none": -1},
 	}}}
-	e, err := joined("w", h)
+	e, err := parseHello("w", h)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,7 +28,7 @@ func TestClaimedRates(t *testing.T) {
 
 // A recording has the rates that the worker measured, not the bounds within which the scheduler believes them.
 func TestRecordingHasMeasuredRates(t *testing.T) {
-	e, err := joined("w", &internalv1.Hello{Devices: []*internalv1.DeviceOffer{{
+	e, err := parseHello("w", &internalv1.Hello{Devices: []*internalv1.DeviceOffer{{
 		Name: "w/0", Threads: 1, Rates: map[string]float64{"slow": 3738, "fast": 5e8, "none": -1}, VariantRates: map[string]float64{"slow/small": 20},
 	}}})
 	if err != nil {
@@ -50,14 +50,14 @@ func TestSlowRatesAreShownAsMeasured(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := scheduler.DeviceView{ID: "w/0", Rates: map[string]float64{"slow": claimedLeast, "timed": 5000}}
-	if s.slow.show(d); d.Rates["slow"] != 3738 || d.Rates["timed"] != 5000 {
+	d := scheduler.DeviceView{ID: "w/0", Rates: map[string]float64{"slow": claimedRateMin, "timed": 5000}}
+	if s.slowRates.applyTo(d); d.Rates["slow"] != 3738 || d.Rates["timed"] != 5000 {
 		t.Errorf("shown: %v", d.Rates)
 	}
 }
 
 func TestStuckDeviceDoesNotReachTheScheduler(t *testing.T) {
-	e, err := joined("w", &internalv1.Hello{Devices: []*internalv1.DeviceOffer{{Name: "w/0", Threads: 1, Stuck: true}, {Name: "w/1", Threads: 1}}})
+	e, err := parseHello("w", &internalv1.Hello{Devices: []*internalv1.DeviceOffer{{Name: "w/0", Threads: 1, Stuck: true}, {Name: "w/1", Threads: 1}}})
 	if err != nil || len(e.Devices) != 1 || e.Devices[0].ID != "w/1" {
 		t.Errorf("devices %v, error %v; want only w/1", e.Devices, err)
 	}

@@ -9,8 +9,8 @@ import (
 	"rpp-node/scheduler"
 )
 
-// errNewHeartbeat ends a session, because a worker learns the interval of its heartbeats only when a session begins.
-var errNewHeartbeat = errors.New("the interval between heartbeats has changed")
+// errHeartbeatIntervalChanged ends a session, because a worker learns the interval of its heartbeats only when a session begins.
+var errHeartbeatIntervalChanged = errors.New("the interval between heartbeats has changed")
 
 // Configure replaces the term's settings. The scheduler's configuration must be valid.
 func (t *Term) Configure(c scheduler.Config, heartbeat time.Duration) {
@@ -21,7 +21,7 @@ func (t *Term) Configure(c scheduler.Config, heartbeat time.Duration) {
 	if heartbeat != t.cfg.Heartbeat {
 		t.cfg.Heartbeat = heartbeat
 		for _, worker := range slices.Sorted(maps.Keys(t.sessions)) {
-			t.do(Close{t.sessions[worker], errNewHeartbeat})
+			t.do(CloseSession{t.sessions[worker], errHeartbeatIntervalChanged})
 		}
 	}
 }

@@ -48,7 +48,7 @@ func digestOf(b []byte) (d [32]byte, ok bool) {
 	return d, true
 }
 
-func millisOf(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }
+func durationOfMillis(ms float64) time.Duration { return time.Duration(ms * float64(time.Millisecond)) }
 
 var outcomes = map[internalv1.Outcome]scheduler.Outcome{
 	internalv1.Outcome_OUTCOME_PROVED:          scheduler.Proved,
@@ -77,8 +77,8 @@ var orders = map[scheduler.Order]internalv1.Order{
 // gpuUUID matches the UUID of a GPU, which becomes a part of quarantine entries.
 var gpuUUID = regexp.MustCompile("^" + scheduler.UUIDPrefix + "[0-9a-f-]{36}$")
 
-// joined reads a worker's Hello. The devices' names must be the worker's own.
-func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, error) {
+// parseHello reads a worker's Hello. The devices' names must be the worker's own.
+func parseHello(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, error) {
 	e := scheduler.WorkerJoined{Worker: w, Build: h.Build, Level: max(h.CommandVersion&^scheduler.LevelAggregates, 1), Draining: h.Draining, NoSplits: !h.Shares, NoJoins: !h.Grows, Process: h.Process}
 	e.KeepsWitness = !h.FreesWitness
 	e.NoFrugalJoins = !h.GrowsFrugally
@@ -105,8 +105,8 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 			memory = math.MaxInt64
 		}
 		e.Devices = append(e.Devices, scheduler.Device{
-			ID: deviceName(w, i), Kind: d.Kind, Threads: int(d.Threads), MemoryBytes: memory, Supports: d.Supports, Rates: claimed(d),
-			Reported: reported(d), UUID: d.Uuid, SetAside: d.SetAside, Pauses: d.Pauses,
+			ID: deviceName(w, i), Kind: d.Kind, Threads: int(d.Threads), MemoryBytes: memory, Supports: d.Supports, Rates: clampedRates(d),
+			Reported: reportedRates(d), UUID: d.Uuid, SetAside: d.SetAside, Pauses: d.Pauses,
 			GPU: scheduler.GPUMemory{GPUBytes: d.CardBytes, HostBytes: d.HostBytes},
 		})
 	}
@@ -134,8 +134,8 @@ func joined(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, 
 	return e, nil
 }
 
-// reported are the rates that a worker has measured for a device, without those that no measurement can give.
-func reported(d *internalv1.DeviceOffer) map[string]float64 {
+// reportedRates are the rates that a worker has measured for a device, without those that no measurement can give.
+func reportedRates(d *internalv1.DeviceOffer) map[string]float64 {
 	rates := map[string]float64{}
 	maps.Copy(rates, d.Rates)
 	maps.Copy(rates, d.VariantRates)
@@ -143,24 +143,24 @@ func reported(d *internalv1.DeviceOffer) map[string]float64 {
 	return rates
 }
 
-// claimed are the rates that a worker says a device has, as far as they are believed until its
+// clampedRates are the rates that a worker says a device has, as far as they are believed until its
 // proofs are timed here: one that claims more than any machine does would get every job, one
 // that claims next to nothing would have submissions refused for the wait.
-func claimed(d *internalv1.DeviceOffer) map[string]float64 {
-	most := claimedMost * float64(min(max(d.Threads, 1), threadsMost))
+func clampedRates(d *internalv1.DeviceOffer) map[string]float64 {
+	rateMax := claimedThreadRateMax * float64(min(max(d.Threads, 1), claimedThreadsMax))
 	if scheduler.IsGPU(d.Kind) {
-		most = claimedMost * threadsMost
+		rateMax = claimedThreadRateMax * claimedThreadsMax
 	}
 	out := make(map[string]float64, len(d.Rates))
 	maps.Copy(out, d.Rates)
 	maps.Copy(out, d.VariantRates)
 	for key, rate := range out {
-		out[key] = min(max(rate, claimedLeast), most)
+		out[key] = min(max(rate, claimedRateMin), rateMax)
 	}
 	return out
 }
 
-func heartbeat(w scheduler.WorkerID, h *internalv1.Heartbeat) (scheduler.Heartbeat, error) {
+func parseHeartbeat(w scheduler.WorkerID, h *internalv1.Heartbeat) (scheduler.Heartbeat, error) {
 	e := scheduler.Heartbeat{Worker: w, Draining: h.Draining}
 	if len(h.Devices) > maxDevices {
 		return e, fault.New(fault.CodeTooBig, "heartbeat: %d devices, but the limit is %d", len(h.Devices), maxDevices)
@@ -194,10 +194,10 @@ func heartbeat(w scheduler.WorkerID, h *internalv1.Heartbeat) (scheduler.Heartbe
 	return e, nil
 }
 
-func report(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, error) {
+func parseReport(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, error) {
 	e := scheduler.Report{
 		Worker: w, Device: scheduler.DeviceID(r.Device), Fence: fenceOf(r.Fence), Outcome: outcomes[r.Outcome],
-		Code: r.Code, Reason: r.Reason, Wall: millisOf(r.WallMs), CPU: millisOf(r.CpuMs), Cells: r.Cells, PeakBytes: r.PeakBytes,
+		Code: r.Code, Reason: r.Reason, Wall: durationOfMillis(r.WallMs), CPU: durationOfMillis(r.CpuMs), Cells: r.Cells, PeakBytes: r.PeakBytes,
 		Wrong: r.Code == string(fault.CodeWrongResult), InvalidProof: r.Journal.GetSpoiled(), LinkRate: r.LinkBytesPerSecond,
 		Moved: slices.ContainsFunc(r.Journal.GetEntries(), func(e *internalv1.JournalEntry) bool { return e.Moved != "" }),
 	}

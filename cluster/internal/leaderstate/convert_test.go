@@ -48,7 +48,7 @@ func TestHelloIsTranslated(t *testing.T) {
 	h.Helping = append(h.Helping, someResident(3))
 	h.Resident[1].Crew, h.Helping[0].Crew = &internalv1.Crew{}, &internalv1.Crew{Seat: 1}
 	h.Devices = append(h.Devices, &internalv1.DeviceOffer{Name: "a/1", Kind: "cuda", MemoryBytes: 7, Rates: map[string]float64{"k": 1e9}})
-	e, err := joined("a", h)
+	e, err := parseHello("a", h)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,7 +82,7 @@ func TestInvalidMessageEndsTheSession(t *testing.T) {
 		"a long code":        {corrupted(func(p *R) { p.Code = strings.Repeat("c", maxNameBytes+1) }), fault.CodeTooBig},
 		"a long reason":      {corrupted(func(p *R) { p.Reason = strings.Repeat("r", maxReasonBytes+1) }), fault.CodeTooBig},
 	} {
-		_, err := a.Read(c.message)
+		_, err := a.Parse(c.message)
 		wantCode(t, name, err, c.want)
 	}
 }

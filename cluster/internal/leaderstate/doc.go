@@ -6,7 +6,7 @@
 // cluster/leader runs it on a real node, and cluster/test/sim runs it in simulated time.
 //
 // The package starts no goroutines, and the owner must serialise all calls to a Term. NewSession and
-// Session.Read, which validate and hash a worker's messages, may run concurrently with those calls.
+// Session.Parse, which validate and hash a worker's messages, may run concurrently with those calls.
 //
 // The state machine is deterministic: the same inputs at the same times give the same effects.
 // Safety does not depend on it. When a term ends, its leases are lost but its jobs are not, and a

@@ -13,17 +13,17 @@ import (
 type Effect interface{ effect() }
 
 // Send has a message sent, after those before it. With Inline it is a grant whose witness must be
-// put in first; Term.Withdraw hears if that fails.
+// put in first; Term.WithdrawGrant hears if that fails.
 type Send struct {
-	To      *Session
-	Message *internalv1.LeaderMessage
-	Inline  bool
+	To            *Session
+	Message       *internalv1.LeaderMessage
+	InlineWitness bool
 }
 
-// Close ends a session's stream.
-type Close struct {
+// CloseSession ends a session's stream.
+type CloseSession struct {
 	Session *Session
-	Why     error
+	Cause   error
 }
 
 // RequestReceipt asks a voter for a receipt. Term.ReceiptAnswered hears of it once.
@@ -72,7 +72,7 @@ func (ListPlans) effect()       {}
 func (PlanAggregation) effect() {}
 func (StoreTimeline) effect()   {}
 func (Send) effect()            {}
-func (Close) effect()           {}
+func (CloseSession) effect()    {}
 func (RequestReceipt) effect()  {}
 func (Propose) effect()         {}
 func (RunReference) effect()    {}

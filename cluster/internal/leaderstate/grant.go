@@ -21,30 +21,30 @@ type part struct {
 	reported       bool   // its report waits for the job's end
 	resultObserved bool   // the observer knows its result, which the worker repeats in each session
 	awaitsCommit   bool   // its report waits until the job's suspects are recorded
-	since          time.Time
+	grantedAt      time.Time
 	group          *internalv1.Crew // nil for a whole proof
 	span           *rppv1.Span      // in its job's timeline
-	pause          *rppv1.Span      // the latest pause in which it was the guest or the paused part
+	pauseSpan      *rppv1.Span      // the latest pause in which it was the guest or the paused part
 }
 
-func (t *Term) grant(a scheduler.Grant) {
+func (t *Term) sendGrant(a scheduler.Grant) {
 	j := t.job(fsm.JobID(a.Job))
-	if j != nil && t.isHeld(j) && !t.runs(j.ID) { // it was under way when its family was frozen, and is to be tried again
+	if j != nil && t.isHeld(j) && !t.isRunning(j.ID) { // it was under way when its family was frozen, and is to be tried again
 		t.removeJob(j.ID, nil)
 		t.step(scheduler.Dropped{Worker: a.Worker, Fence: a.Fence}) // which the worker never heard of
 		return
 	}
 	now := t.cfg.Now()
-	p := &part{job: fsm.JobID(a.Job), worker: a.Worker, device: a.Device, since: now, group: t.protoGroup(a)}
-	t.leased(p, a.Reason, a.Other)
-	t.tracked[a.Fence], t.parts[a.Fence] = p, p
-	t.notePause(a.Fence)
+	p := &part{job: fsm.JobID(a.Job), worker: a.Worker, device: a.Device, grantedAt: now, group: t.protoGroup(a)}
+	t.beginLeaseSpan(p, a.Reason, a.Other)
+	t.parts[a.Fence], t.witnessLeases[a.Fence] = p, p
+	t.beginPause(a.Fence)
 	if j != nil {
 		p.epoch = j.Epoch
 		if a.First {
 			t.cfg.Observer.Granted(scheduler.Class(j.Class).String(), a.Waited)
-			t.span(p.job, SpanQueue, now.Add(-a.Waited))
-			t.record(p.job, &rppv1.Span{Kind: timeline.Queue}, now.Add(-a.Waited))
+			t.traceSpan(p.job, SpanQueue, now.Add(-a.Waited))
+			t.addSpan(p.job, &rppv1.Span{Kind: timeline.Queue}, now.Add(-a.Waited))
 		}
 	}
 	s := t.sessions[a.Worker]
@@ -57,12 +57,12 @@ func (t *Term) grant(a scheduler.Grant) {
 		TotalTimeLimitMs: a.TotalTimeLimit.Milliseconds(), Plan: protoPlan(a.Plan),
 	}
 	if j == nil {
-		t.Withdraw(s, g, fault.New(fault.CodeNoJob, "job %s no longer exists", a.Job))
+		t.WithdrawGrant(s, g, fault.New(fault.CodeNoJob, "job %s no longer exists", a.Job))
 		return
 	}
 	g.Spec, g.WitnessDigest, g.Epoch = j.Spec, j.WitnessDigest[:], j.Epoch
-	if err := t.listChildren(g, j); err != nil {
-		t.Withdraw(s, g, err)
+	if err := t.addChildProofs(g, j); err != nil {
+		t.WithdrawGrant(s, g, err)
 		return
 	}
 	if c := t.circuitOf(j); c.ValuesBytes != 0 {
@@ -89,11 +89,11 @@ func (t *Term) grant(a scheduler.Grant) {
 		}
 	}
 	inline := kind.Witness == jobspec.FromVoters && j.WitnessBytes <= inlineWitnessBytes && !a.Joins
-	t.post(Send{s, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}}, inline})
+	t.sendAfterWelcome(Send{s, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}}, inline})
 }
 
-// listChildren tells the worker of a node of an aggregate which proofs it must download.
-func (t *Term) listChildren(g *internalv1.Grant, j *fsm.Job) (err error) {
+// addChildProofs tells the worker of a node of an aggregate which proofs it must download.
+func (t *Term) addChildProofs(g *internalv1.Grant, j *fsm.Job) (err error) {
 	if jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromChildren {
 		return nil
 	}
@@ -105,9 +105,9 @@ func (t *Term) listChildren(g *internalv1.Grant, j *fsm.Job) (err error) {
 	return err
 }
 
-// runs tells whether a device holds the job, before another gets it as well.
-func (t *Term) runs(id fsm.JobID) bool {
-	for _, p := range t.tracked {
+// isRunning tells whether a device holds the job, before another gets it as well.
+func (t *Term) isRunning(id fsm.JobID) bool {
+	for _, p := range t.parts {
 		if p.job == id && !p.reported && p.group.GetSeat() == 0 {
 			return true
 		}
@@ -115,20 +115,20 @@ func (t *Term) runs(id fsm.JobID) bool {
 	return false
 }
 
-// Withdraw ends a lease that could not be handed over: no fault of the job or the worker.
-func (t *Term) Withdraw(s *Session, g *internalv1.Grant, why error) {
+// WithdrawGrant ends a lease that could not be handed over: no fault of the job or the worker.
+func (t *Term) WithdrawGrant(s *Session, g *internalv1.Grant, why error) {
 	t.cfg.Log.Warn("grant withdrawn", "job", scheduler.JobID(g.Job), "device", g.Device, "error", why)
-	t.ended(fenceOf(g.Fence), "withdrawn")
-	t.untrack(fenceOf(g.Fence))
+	t.endLease(fenceOf(g.Fence), "withdrawn")
+	t.removePart(fenceOf(g.Fence))
 	t.step(scheduler.Report{
 		Worker: s.worker, Device: scheduler.DeviceID(g.Device), Job: scheduler.JobID(g.Job), Fence: fenceOf(g.Fence),
 		Outcome: scheduler.Unavailable, Code: string(fault.Of(why).Code), Reason: why.Error(),
 	})
 }
 
-// MayRead says whether a worker holds a lease whose witness this is.
-func (t *Term) MayRead(worker string, job fsm.JobID, fence scheduler.Fence) error {
-	if p := t.parts[fence]; p == nil || p.job != job || string(p.worker) != worker {
+// AuthorizeWitnessRead says whether a worker holds a lease whose witness this is.
+func (t *Term) AuthorizeWitnessRead(worker string, job fsm.JobID, fence scheduler.Fence) error {
+	if p := t.witnessLeases[fence]; p == nil || p.job != job || string(p.worker) != worker {
 		return fault.New(fault.CodeNoLease, "worker %s does not hold a lease on job %x with fence %s", worker, job[:6], fence)
 	}
 	return nil
@@ -140,21 +140,21 @@ func revokeMessage(a scheduler.Revoke) *internalv1.LeaderMessage {
 	}}}
 }
 
-// renewal answers a heartbeat.
-func (t *Term) renewal(a scheduler.Renew) {
+// sendRenewal answers a heartbeat.
+func (t *Term) sendRenewal(a scheduler.Renew) {
 	s := t.sessions[a.Worker]
 	if s == nil {
 		return
 	}
-	t.post(Send{To: s, Message: &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Renewal{Renewal: &internalv1.Renewal{
-		Heartbeat: s.heartbeat, LeaseMs: t.cfg.Scheduler.Lease.Milliseconds(), Fences: protoFences(a.Fences),
+	t.sendAfterWelcome(Send{To: s, Message: &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Renewal{Renewal: &internalv1.Renewal{
+		Heartbeat: s.heartbeatSequence, LeaseMs: t.cfg.Scheduler.Lease.Milliseconds(), Fences: protoFences(a.Fences),
 	}}}})
 }
 
-// directive is part of the answer to Hello. A part is the worker's by the scheduler's word,
+// addDirective is part of the answer to Hello. A part is the worker's by the scheduler's word,
 // not by the worker's. A part that this term has not granted opens no witness: a worker that
 // really got it from an earlier leader has the witness, or else hands the part back.
-func (t *Term) directive(a scheduler.Directive) {
+func (t *Term) addDirective(a scheduler.Directive) {
 	s := t.sessions[a.Worker]
 	if s == nil {
 		return
@@ -163,41 +163,41 @@ func (t *Term) directive(a scheduler.Directive) {
 	if a.Order != scheduler.Idle {
 		d.Fence = protoFence(a.Fence)
 	}
-	if p := t.tracked[a.Fence]; p != nil && p.worker == a.Worker {
+	if p := t.parts[a.Fence]; p != nil && p.worker == a.Worker {
 		if r := s.resident[a.Fence]; r != nil && r.job == p.job {
 			r.span, r.resultObserved = p.span, p.resultObserved
 			if r.span != nil && !p.reported && a.Order == scheduler.KeepComputing { // The lease may have counted as lost.
 				r.span.Outcome = ""
 			}
-			if t.parts[a.Fence] != nil && a.Order == scheduler.KeepComputing {
-				t.parts[a.Renewed] = r
+			if t.witnessLeases[a.Fence] != nil && a.Order == scheduler.KeepComputing {
+				t.witnessLeases[a.Renewed] = r
 			}
 		}
-		t.untrack(a.Fence)
+		t.removePart(a.Fence)
 	}
 	if a.Order == scheduler.KeepComputing {
 		d.Renewed = protoFence(a.Renewed)
-		t.tracked[a.Renewed] = s.resident[a.Fence]
-		t.leased(s.resident[a.Fence], a.Reason, scheduler.JobID{})
+		t.parts[a.Renewed] = s.resident[a.Fence]
+		t.beginLeaseSpan(s.resident[a.Fence], a.Reason, scheduler.JobID{})
 	}
 	s.directives = append(s.directives, d)
 }
 
 // ackReport tells the worker that a report need not be kept.
 func (t *Term) ackReport(f scheduler.Fence) {
-	p := t.tracked[f]
+	p := t.parts[f]
 	if p == nil {
 		return
 	}
-	t.untrack(f)
+	t.removePart(f)
 	t.send(p.worker, takenMessage(f))
 }
 
-// untrack forgets a part.
-func (t *Term) untrack(f scheduler.Fence) {
+// removePart forgets a part.
+func (t *Term) removePart(f scheduler.Fence) {
 	t.endPause(f)
-	delete(t.tracked, f)
 	delete(t.parts, f)
+	delete(t.witnessLeases, f)
 }
 
 func takenMessage(f scheduler.Fence) *internalv1.LeaderMessage {

@@ -17,9 +17,9 @@ func TestLeaseOpensOnlyItsOwnWitness(t *testing.T) {
 	if !r.reads("a", g) {
 		t.Error("the holder is refused")
 	}
-	wantCode(t, "another live job", r.MayRead("a", other, fence), fault.CodeNoLease)
-	wantCode(t, "another worker", r.MayRead("b", job, fence), fault.CodeNoLease)
-	wantCode(t, "another fence", r.MayRead("a", job, scheduler.Fence{Term: 1, Sequence: 99}), fault.CodeNoLease)
+	wantCode(t, "another live job", r.AuthorizeWitnessRead("a", other, fence), fault.CodeNoLease)
+	wantCode(t, "another worker", r.AuthorizeWitnessRead("b", job, fence), fault.CodeNoLease)
+	wantCode(t, "another fence", r.AuthorizeWitnessRead("a", job, scheduler.Fence{Term: 1, Sequence: 99}), fault.CodeNoLease)
 }
 
 func TestWitnessClosesWithTheLease(t *testing.T) {
@@ -31,9 +31,9 @@ func TestWitnessClosesWithTheLease(t *testing.T) {
 		"removed":     func(r *rig, _ *Session, _ *internalv1.Grant) { r.commit(&fsm.RemoveMember{NodeID: idOf("a")}) },
 		"reported":    func(r *rig, s *Session, g *internalv1.Grant) { r.hand(s, proof(g, "proof")) },
 		"given back":  func(r *rig, s *Session, g *internalv1.Grant) { r.say(s, droppedMessage(g.Fence, false)) },
-		"withdrawn":   func(r *rig, s *Session, g *internalv1.Grant) { r.Withdraw(s, g, io.EOF) },
+		"withdrawn":   func(r *rig, s *Session, g *internalv1.Grant) { r.WithdrawGrant(s, g, io.EOF) },
 		"quarantined while disconnected": func(r *rig, s *Session, _ *internalv1.Grant) {
-			r.Left(s, io.EOF)
+			r.Leave(s, io.EOF)
 			r.commit(quarantine)
 		},
 	} {
@@ -113,11 +113,11 @@ func TestNameOfARemovedWorkerPassesNothingOn(t *testing.T) {
 		r.enrol("a", "successor")
 		a := r.open("a", "successor", hello("a", resident(g)))
 		none(t, r.kept(a))
-		if c := one(t, take[Close](r)); c.Session != old || c.Why != errRemoved || r.reads("a", g) {
+		if c := one(t, take[CloseSession](r)); c.Session != old || c.Cause != errRemoved || r.reads("a", g) {
 			t.Errorf("closed %v; the former lease opens the witness: %v", c, r.reads("a", g))
 		}
 		r.StateChanged(fsm.Event{Kind: fsm.MembersChanged})
-		if back := r.join("a"); one(t, take[Close](r)).Session != back || !r.reads("a", r.granted(a)) {
+		if back := r.join("a"); one(t, take[CloseSession](r)).Session != back || !r.reads("a", r.granted(a)) {
 			t.Error("the removed worker has displaced its successor")
 		}
 	}
@@ -127,7 +127,7 @@ func TestOnlyTheOwnerOfANameHasASession(t *testing.T) {
 	r := newRig(t)
 	r.commit(&fsm.RemoveMember{NodeID: idOf("b")})
 	for _, s := range []*Session{r.open("a", "stranger", hello("a")), r.join("b")} {
-		one(t, take(r, func(c Close) bool { return c.Session == s }))
+		one(t, take(r, func(c CloseSession) bool { return c.Session == s }))
 	}
 	if n := len(r.View().Workers); n != 0 {
 		t.Errorf("%d workers are connected", n)

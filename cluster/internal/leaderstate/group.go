@@ -48,10 +48,10 @@ func participantsOf(c *internalv1.Crew) (participants []scheduler.Participant) {
 	return participants
 }
 
-// regroup gives a member of an open group the present seats.
-func (t *Term) regroup(a scheduler.Regroup) {
+// sendRegroup gives a member of an open group the present seats.
+func (t *Term) sendRegroup(a scheduler.Regroup) {
 	participants := t.protoParticipants(a.Participants)
-	if p := t.tracked[a.Fence]; p != nil && p.group != nil {
+	if p := t.parts[a.Fence]; p != nil && p.group != nil {
 		p.group = proto.CloneOf(p.group) // The grant may still be on its way out.
 		p.group.Seats = participants
 		if p.span != nil {

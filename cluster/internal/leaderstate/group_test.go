@@ -100,13 +100,13 @@ func TestOnlyAnInvalidProofIsAudited(t *testing.T) {
 		"too many audits":  func(s split) { s.runningAudits = auditsMax; coordinator(s) },
 		"a whole proof":    func(s split) { s.recordJournal(&part{job: fsm.JobID(s.helps.Job), worker: "a"}, invalid) },
 		"the job has ended": func(s split) {
-			p := s.tracked[fenceOf(s.coordinates.Fence)]
+			p := s.parts[fenceOf(s.coordinates.Fence)]
 			s.commit(cancellation("job"))
 			s.recordJournal(p, invalid)
 		},
 		"the job is forgotten": func(s split) { s.state = fsm.New("c"); coordinator(s) },
 		"it was audited before": func(s split) {
-			p := s.tracked[fenceOf(s.coordinates.Fence)]
+			p := s.parts[fenceOf(s.coordinates.Fence)]
 			coordinator(s)
 			one(t, take[RunAudit](s.rig))
 			s.recordJournal(p, invalid)

@@ -7,11 +7,11 @@ const (
 	maxDevices  = 64
 	maxResident = 1024
 	maxRates    = 256
-	// claimedLeast and claimedMost bound the rate, in cells a second and most for each thread,
-	// that a device is taken to have by its worker's word; of threads threadsMost count.
-	claimedLeast = 1e6
-	claimedMost  = 100e6
-	threadsMost  = 256
+	// claimedRateMin and claimedThreadRateMax bound the rate, in cells a second and most for each thread,
+	// that a device is taken to have by its worker's word; of threads claimedThreadsMax count.
+	claimedRateMin       = 1e6
+	claimedThreadRateMax = 100e6
+	claimedThreadsMax    = 256
 	// maxNameBytes and maxReasonBytes bound a worker's words.
 	maxNameBytes   = 64
 	maxReasonBytes = 4 << 10

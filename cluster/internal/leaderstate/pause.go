@@ -6,28 +6,28 @@ import (
 	"rpp-node/scheduler"
 )
 
-// notePause begins a pause in the timeline of the job that is paused for a lease. It does nothing if the lease is no
+// beginPause begins a pause in the timeline of the job that is paused for a lease. It does nothing if the lease is no
 // guest, or if it has done so before.
-func (t *Term) notePause(f scheduler.Fence) {
-	preemptor := t.tracked[f]
-	if preemptor == nil || preemptor.pause != nil {
+func (t *Term) beginPause(f scheduler.Fence) {
+	preemptor := t.parts[f]
+	if preemptor == nil || preemptor.pauseSpan != nil {
 		return
 	}
-	hostFence, paused := t.scheduler.PausedFor(f)
-	host := t.tracked[hostFence]
-	if !paused || host == nil {
+	pausedFence, paused := t.scheduler.PausedFor(f)
+	pausedPart := t.parts[pausedFence]
+	if !paused || pausedPart == nil {
 		return
 	}
-	preemptor.pause = &rppv1.Span{
-		Kind: timeline.Pause, Device: string(host.device), Reason: "paused for " + scheduler.OtherJob, OtherJob: OtherJob(scheduler.JobID(preemptor.job)),
+	preemptor.pauseSpan = &rppv1.Span{
+		Kind: timeline.Pause, Device: string(pausedPart.device), Reason: "paused for " + scheduler.OtherJob, OtherJob: OtherJob(scheduler.JobID(preemptor.job)),
 	}
-	host.pause = preemptor.pause
-	t.record(host.job, preemptor.pause, t.cfg.Now())
+	pausedPart.pauseSpan = preemptor.pauseSpan
+	t.addSpan(pausedPart.job, preemptor.pauseSpan, t.cfg.Now())
 }
 
 // endPause ends the pause in which a lease is the guest or the paused part, if there is one.
 func (t *Term) endPause(f scheduler.Fence) {
-	if p := t.tracked[f]; p != nil {
-		timeline.End(p.pause, t.cfg.Now(), "ended")
+	if p := t.parts[f]; p != nil {
+		timeline.End(p.pauseSpan, t.cfg.Now(), "ended")
 	}
 }

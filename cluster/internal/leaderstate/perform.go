@@ -53,24 +53,24 @@ func (t *Term) perform(a scheduler.Action) {
 	case scheduler.WakeAt:
 		t.wake = a.At
 	case scheduler.Grant:
-		t.grant(a)
+		t.sendGrant(a)
 	case scheduler.Regroup:
-		t.regroup(a)
+		t.sendRegroup(a)
 	case scheduler.Revoke:
 		if !a.IfUnstarted {
-			t.ended(a.Fence, "revoked: "+a.Reason)
+			t.endLease(a.Fence, "revoked: "+a.Reason)
 		}
 		if s := t.sessions[a.Worker]; s != nil && a.Recoverable {
-			t.do(Close{s, errSilent})
-			t.Left(s, errSilent)
+			t.do(CloseSession{s, errHeartbeatTimeout})
+			t.Leave(s, errHeartbeatTimeout)
 		}
 		t.send(a.Worker, revokeMessage(a))
 	case scheduler.Lost:
-		t.ended(a.Fence, "lost: "+a.Reason)
+		t.endLease(a.Fence, "lost: "+a.Reason)
 	case scheduler.Renew:
-		t.renewal(a)
+		t.sendRenewal(a)
 	case scheduler.Directive:
-		t.directive(a)
+		t.addDirective(a)
 	case scheduler.Assembled:
 		t.beginRelease(a)
 	case scheduler.Discard:

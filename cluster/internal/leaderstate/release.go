@@ -126,7 +126,7 @@ func (t *Term) observeRefusedInput(what string, id fsm.JobID) {
 // ackReportsOfJob tells workers that reports of the job need not be kept.
 func (t *Term) ackReportsOfJob(id fsm.JobID) {
 	var reported []scheduler.Fence
-	for fence, p := range t.tracked {
+	for fence, p := range t.parts {
 		if p.job == id && p.reported {
 			reported = append(reported, fence)
 		}

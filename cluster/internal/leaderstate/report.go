@@ -42,7 +42,7 @@ func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
 		e.Outcome, e.Code, e.Reason = scheduler.Unavailable, string(m.proofErr.Code), m.proofErr.Error()
 	}
 	id := fsm.JobID(e.Job)
-	j, p := t.job(id), t.tracked[e.Fence]
+	j, p := t.job(id), t.parts[e.Fence]
 	if epoch == 0 && p != nil { // a release that does not say works in the epoch of its lease
 		epoch = p.epoch
 	}
@@ -64,10 +64,10 @@ func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
 	}
 	if p == nil { // nobody's lease any more; the scheduler will say so
 		p = &part{job: id, worker: s.worker, device: e.Device}
-		t.tracked[e.Fence] = p
+		t.parts[e.Fence] = p
 	}
 	if !p.reported && p.job == id {
-		t.reported(p, e, r)
+		t.recordReport(p, e, r)
 		t.recordJournal(p, r.Journal)
 	}
 	for i, participant := range p.group.GetSeats() {
@@ -76,9 +76,9 @@ func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
 		}
 	}
 	p.reported = true
-	delete(t.parts, e.Fence)
-	if !p.since.IsZero() {
-		t.span(id, SpanLease, p.since, "device", string(p.device), "outcome", e.Outcome.String())
+	delete(t.witnessLeases, e.Fence)
+	if !p.grantedAt.IsZero() {
+		t.traceSpan(id, SpanLease, p.grantedAt, "device", string(p.device), "outcome", e.Outcome.String())
 	}
 	if proved {
 		t.keepProof(id, &receivedProof{node: s.node, file: file, digest: e.ProofDigest})

@@ -314,7 +314,7 @@ func (r *rig) kept(s *Session) (list []*internalv1.Fence) {
 
 func (r *rig) say(s *Session, raw *internalv1.WorkerMessage) {
 	r.t.Helper()
-	m, err := s.Read(raw)
+	m, err := s.Parse(raw)
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -367,7 +367,7 @@ func (r *rig) release(s *Session, g *internalv1.Grant) {
 }
 
 func (r *rig) reads(worker string, g *internalv1.Grant) bool {
-	return r.MayRead(worker, fsm.JobID(g.Job), fenceOf(g.Fence)) == nil
+	return r.AuthorizeWitnessRead(worker, fsm.JobID(g.Job), fenceOf(g.Fence)) == nil
 }
 
 // spans lists the spans of one kind in the timeline of a grant's job.

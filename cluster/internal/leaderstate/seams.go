@@ -67,8 +67,8 @@ func (t *Term) Check() error {
 	if n := max(len(t.pendingReleases), len(t.timelines), len(t.audits), len(t.callers)); n > len(t.acceptIndexes) {
 		return fmt.Errorf("%d proofs, timelines, audits or callers are kept for %d jobs", n, len(t.acceptIndexes))
 	}
-	if len(t.tracked) > 0 && len(t.acceptIndexes) == 0 {
-		return fmt.Errorf("%d parts are tracked, but there are no jobs", len(t.tracked))
+	if len(t.parts) > 0 && len(t.acceptIndexes) == 0 {
+		return fmt.Errorf("%d parts are tracked, but there are no jobs", len(t.parts))
 	}
 	return nil
 }
@@ -78,5 +78,5 @@ func (t *Term) Kept() (parts, proofs int) {
 	for _, list := range t.receivedProofs {
 		proofs += len(list)
 	}
-	return len(t.tracked), proofs
+	return len(t.parts), proofs
 }

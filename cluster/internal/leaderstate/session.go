@@ -15,30 +15,30 @@ import (
 
 // Session is a worker that is connected.
 type Session struct {
-	worker  scheduler.WorkerID
-	node    fsm.NodeID
-	version string
-	set     []byte // of the aggregation programs that the worker has
-	hello   scheduler.WorkerJoined
-	slow    slowRates
+	worker       scheduler.WorkerID
+	node         fsm.NodeID
+	version      string
+	aggregateSet []byte // of the aggregation programs that the worker has
+	hello        scheduler.WorkerJoined
+	slowRates    slowRates
 	// resident is what Hello names, until the scheduler has said which of it counts; directives
 	// are its answers, collected while it takes the worker in.
-	resident   map[scheduler.Fence]*part
-	directives []*internalv1.Directive
-	welcomed   bool
-	early      []Send    // what waits for the welcome
-	heartbeat  uint64    // sequence of the heartbeat that is being answered
-	heard      time.Time // when the worker joined or sent its last heartbeat
+	resident          map[scheduler.Fence]*part
+	directives        []*internalv1.Directive
+	welcomed          bool
+	beforeWelcome     []Send    // what waits for the welcome
+	heartbeatSequence uint64    // sequence of the heartbeat that is being answered
+	lastHeartbeatAt   time.Time // when the worker joined or sent its last heartbeat
 }
 
 // errReplaced ends a session whose worker has opened another.
 var errReplaced = errors.New("the worker has opened another session")
 
-// errSilent ends a session in which the lease of a long part has expired.
-var errSilent = errors.New("the worker's heartbeats have not arrived")
+// errHeartbeatTimeout ends a session in which the lease of a long part has expired.
+var errHeartbeatTimeout = errors.New("the worker's heartbeats have not arrived")
 
-// supersededFor is longer than a leader needs to notice that it has been replaced.
-const supersededFor = 10 * time.Second
+// supersededTimeout is longer than a leader needs to notice that it has been replaced.
+const supersededTimeout = 10 * time.Second
 
 // NewSession reads the first message of a worker whose certificate names it.
 func NewSession(node fsm.NodeID, name string, first *internalv1.WorkerMessage) (*Session, error) {
@@ -46,15 +46,15 @@ func NewSession(node fsm.NodeID, name string, first *internalv1.WorkerMessage) (
 	if h == nil {
 		return nil, fault.New(fault.CodeField, "session: the first message must be hello")
 	}
-	e, err := joined(scheduler.WorkerID(name), h)
+	e, err := parseHello(scheduler.WorkerID(name), h)
 	if err != nil {
 		return nil, err
 	}
-	s := &Session{worker: e.Worker, node: node, version: h.Version, set: h.AggregateSet, hello: e, resident: map[scheduler.Fence]*part{}}
-	s.slow = slowRatesOf(h.Devices)
-	said := slices.Concat(h.Resident, h.Helping)
+	s := &Session{worker: e.Worker, node: node, version: h.Version, aggregateSet: h.AggregateSet, hello: e, resident: map[scheduler.Fence]*part{}}
+	s.slowRates = slowRatesOf(h.Devices)
+	announced := slices.Concat(h.Resident, h.Helping)
 	for i, r := range e.Resident {
-		s.resident[r.Fence] = &part{job: fsm.JobID(r.Job), worker: s.worker, device: r.Device, epoch: said[i].Epoch, group: said[i].Crew}
+		s.resident[r.Fence] = &part{job: fsm.JobID(r.Job), worker: s.worker, device: r.Device, epoch: announced[i].Epoch, group: announced[i].Crew}
 	}
 	return s, nil
 }
@@ -66,17 +66,17 @@ type Message struct {
 	proofErr *fault.Error // of a report's proof file
 }
 
-// Read checks a later message. An error ends the session.
-func (s *Session) Read(raw *internalv1.WorkerMessage) (m Message, err error) {
+// Parse checks a later message. An error ends the session.
+func (s *Session) Parse(raw *internalv1.WorkerMessage) (m Message, err error) {
 	m.raw = raw
 	switch of := raw.Of.(type) {
 	case *internalv1.WorkerMessage_Heartbeat:
-		m.event, err = heartbeat(s.worker, of.Heartbeat)
+		m.event, err = parseHeartbeat(s.worker, of.Heartbeat)
 	case *internalv1.WorkerMessage_Dropped:
 		m.event = scheduler.Dropped{Worker: s.worker, Fence: fenceOf(of.Dropped.Fence), Started: of.Dropped.Started}
 	case *internalv1.WorkerMessage_Report:
 		var e scheduler.Report
-		if e, err = report(s.worker, of.Report); err == nil && e.Outcome == scheduler.Proved {
+		if e, err = parseReport(s.worker, of.Report); err == nil && e.Outcome == scheduler.Proved {
 			e.ProofDigest, m.proofErr = verifyProofDigest(of.Report)
 		}
 		m.event = e
@@ -94,19 +94,19 @@ func (t *Term) Receive(s *Session, m Message) {
 	}
 	switch e := m.event.(type) {
 	case scheduler.Heartbeat:
-		s.heartbeat, s.heard = m.raw.GetHeartbeat().Sequence, t.cfg.Now()
-		e.OutboundOnly = t.outboundOnly(s)
-		t.heard(s, m.raw.GetHeartbeat())
+		s.heartbeatSequence, s.lastHeartbeatAt = m.raw.GetHeartbeat().Sequence, t.cfg.Now()
+		e.OutboundOnly = t.isOutboundOnly(s)
+		t.recordHeartbeat(s, m.raw.GetHeartbeat())
 		t.step(e)
 	case scheduler.Report:
 		t.handleReport(s, e, m)
 	case scheduler.Dropped:
-		if p := t.tracked[e.Fence]; p != nil && p.worker != s.worker {
+		if p := t.parts[e.Fence]; p != nil && p.worker != s.worker {
 			return
 		}
 		if !e.Started {
-			t.ended(e.Fence, timeline.HandedBack)
-			t.untrack(e.Fence)
+			t.endLease(e.Fence, timeline.HandedBack)
+			t.removePart(e.Fence)
 		}
 		t.step(e)
 	}
@@ -114,16 +114,16 @@ func (t *Term) Receive(s *Session, m Message) {
 
 var errSuperseded = errors.New("the worker has a part from a later leader")
 
-// superseded tells whether the worker's parts show that this leader has been replaced. It would cancel what its successor has
-// granted. The doubt ends after supersededFor, because a cluster that is restored from a backup may have an earlier term.
-func (t *Term) superseded(s *Session) bool {
+// isSuperseded tells whether the worker's parts show that this leader has been replaced. It would cancel what its successor has
+// granted. The doubt ends after supersededTimeout, because a cluster that is restored from a backup may have an earlier term.
+func (t *Term) isSuperseded(s *Session) bool {
 	if !slices.ContainsFunc(s.hello.Resident, func(r scheduler.Resident) bool { return r.Fence.Term > t.number }) {
 		return false
 	}
-	if t.doubted.IsZero() {
-		t.doubted = t.cfg.Now()
+	if t.laterTermSeenAt.IsZero() {
+		t.laterTermSeenAt = t.cfg.Now()
 	}
-	return t.cfg.Now().Sub(t.doubted) < supersededFor
+	return t.cfg.Now().Sub(t.laterTermSeenAt) < supersededTimeout
 }
 
 // Join takes a worker in.
@@ -133,22 +133,22 @@ func (t *Term) Join(s *Session) {
 		t.syncMembers()
 	}
 	if t.isRemoved(s) {
-		t.do(Close{s, errRemoved})
+		t.do(CloseSession{s, errRemoved})
 		return
 	}
-	if t.superseded(s) {
-		t.do(Close{s, errSuperseded})
+	if t.isSuperseded(s) {
+		t.do(CloseSession{s, errSuperseded})
 		return
 	}
 	if old := t.sessions[s.worker]; old != nil {
-		t.do(Close{old, errReplaced})
+		t.do(CloseSession{old, errReplaced})
 	}
 	t.sessions[s.worker] = s
 	e := s.hello
-	s.heard, e.OutboundOnly = t.cfg.Now(), t.outboundOnly(s)
+	s.lastHeartbeatAt, e.OutboundOnly = t.cfg.Now(), t.isOutboundOnly(s)
 	e.Identity, e.Newcomer = s.node, t.initialMembers[s.worker] != s.node
 	e.OtherRelease = s.version != t.cfg.Version && e.Level >= fsm.TenantsVersion
-	if bytes.Equal(s.set, t.cfg.AggregateSet[:]) {
+	if bytes.Equal(s.aggregateSet, t.cfg.AggregateSet[:]) {
 		e.Level |= scheduler.LevelAggregates
 	}
 	e.Resident = slices.DeleteFunc(e.Resident, func(r scheduler.Resident) bool {
@@ -166,19 +166,19 @@ func (t *Term) Join(s *Session) {
 		Term: t.number, Leader: t.cfg.Name, Directives: s.directives,
 		HeartbeatMs: t.cfg.Heartbeat.Milliseconds(), LeaseMs: t.cfg.Scheduler.Lease.Milliseconds(),
 	}}})
-	for _, m := range s.early {
-		t.post(m)
+	for _, m := range s.beforeWelcome {
+		t.sendAfterWelcome(m)
 	}
-	s.directives, s.resident, s.early = nil, nil, nil
+	s.directives, s.resident, s.beforeWelcome = nil, nil, nil
 	t.cfg.Log.Info("worker joined", "worker", s.worker, "devices", len(e.Devices), "resident", len(e.Resident), "version", s.version)
 }
 
-func (t *Term) outboundOnly(s *Session) bool {
+func (t *Term) isOutboundOnly(s *Session) bool {
 	return t.cfg.OutboundOnly != nil && t.cfg.OutboundOnly(s.node)
 }
 
-// Left ends a session.
-func (t *Term) Left(s *Session, why error) {
+// Leave ends a session.
+func (t *Term) Leave(s *Session, why error) {
 	if t.sessions[s.worker] != s {
 		return // it has another by now
 	}
@@ -190,15 +190,15 @@ func (t *Term) Left(s *Session, why error) {
 // send gives a worker a message, if it is connected.
 func (t *Term) send(w scheduler.WorkerID, m *internalv1.LeaderMessage) {
 	if s := t.sessions[w]; s != nil {
-		t.post(Send{To: s, Message: m})
+		t.sendAfterWelcome(Send{To: s, Message: m})
 	}
 }
 
-// post has a message sent. Welcome goes before everything else.
-func (t *Term) post(m Send) {
+// sendAfterWelcome has a message sent. Welcome goes before everything else.
+func (t *Term) sendAfterWelcome(m Send) {
 	if m.To.welcomed {
 		t.do(m)
 	} else {
-		m.To.early = append(m.To.early, m)
+		m.To.beforeWelcome = append(m.To.beforeWelcome, m)
 	}
 }

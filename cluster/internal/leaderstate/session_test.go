@@ -27,14 +27,14 @@ func TestWelcomeComesFirst(t *testing.T) {
 func TestReplacedSessionIsNotHeard(t *testing.T) {
 	r, old, g := running(t)
 	a := r.join("a", resident(g))
-	if d := one(t, one(t, sent(r, a, welcomes)).Directives); fenceOf(d.Fence) != fenceOf(g.Fence) || one(t, take[Close](r)).Session != old {
+	if d := one(t, one(t, sent(r, a, welcomes)).Directives); fenceOf(d.Fence) != fenceOf(g.Fence) || one(t, take[CloseSession](r)).Session != old {
 		t.Errorf("%v", d)
 	}
 	r.say(old, heartbeatMessage(&internalv1.Heartbeat{}))
-	r.Left(old, io.EOF)
+	r.Leave(old, io.EOF)
 	none(t, told[scheduler.Heartbeat](r))
 	none(t, told[scheduler.WorkerLost](r))
-	r.Left(a, io.EOF)
+	r.Leave(a, io.EOF)
 	one(t, told[scheduler.WorkerLost](r))
 }
 
@@ -89,7 +89,7 @@ func TestFenceOfOneJobOpensNoOther(t *testing.T) {
 	r.sessions["a"] = s
 	renewed := scheduler.Fence{Term: 2, Sequence: 50}
 	r.perform(scheduler.Directive{Worker: "a", Fence: fenceOf(g.Fence), Order: scheduler.KeepComputing, Renewed: renewed})
-	if r.MayRead("a", other, renewed) == nil {
+	if r.AuthorizeWitnessRead("a", other, renewed) == nil {
 		t.Error("the right has passed to another job")
 	}
 }
@@ -116,7 +116,7 @@ func TestDrainedWorkerGetsNoJob(t *testing.T) {
 // The scheduler may decide about a worker whose session has just ended.
 func TestNothingIsSentToAWorkerThatLeft(t *testing.T) {
 	r, a, g := running(t)
-	r.Left(a, io.EOF)
+	r.Leave(a, io.EOF)
 	for _, action := range []scheduler.Action{
 		scheduler.Grant{Worker: "a", Job: scheduler.JobID(g.Job), Fence: scheduler.Fence{Term: 1, Sequence: 50}},
 		scheduler.Renew{Worker: "a"}, scheduler.Directive{Worker: "a"}, scheduler.Revoke{Worker: "a"}, scheduler.Discard{},
@@ -155,7 +155,7 @@ func TestCancelledPartOpensNoWitness(t *testing.T) {
 	r, a, g := running(t)
 	a.resident = map[scheduler.Fence]*part{fenceOf(g.Fence): {job: fsm.JobID(g.Job), worker: "a"}}
 	r.perform(scheduler.Directive{Worker: "a", Fence: fenceOf(g.Fence), Order: scheduler.CancelStale})
-	if r.reads("a", g) || r.MayRead("a", fsm.JobID(g.Job), scheduler.Fence{}) == nil {
+	if r.reads("a", g) || r.AuthorizeWitnessRead("a", fsm.JobID(g.Job), scheduler.Fence{}) == nil {
 		t.Error("the witness can still be read")
 	}
 }
@@ -175,12 +175,12 @@ func TestViewShowsSlowRatesOfConnectedWorkers(t *testing.T) {
 	r, h := newRig(t), hello("a")
 	h.Devices[0].Rates = map[string]float64{"slow": 5, "invalid": -1, "fast": 50e6}
 	a := r.open("a", "a", h)
-	if slow := a.slow["a/0"]; len(slow) != 1 || one(t, r.View().Devices).Rates["slow"] != 5 {
+	if slow := a.slowRates["a/0"]; len(slow) != 1 || one(t, r.View().Devices).Rates["slow"] != 5 {
 		t.Errorf("slow rates %v, shown %v", slow, r.View().Devices)
 	}
 	r.submit("job") // its lease keeps the device in the view
-	r.Left(a, io.EOF)
-	if rate := one(t, r.View().Devices).Rates["slow"]; rate != claimedLeast {
+	r.Leave(a, io.EOF)
+	if rate := one(t, r.View().Devices).Rates["slow"]; rate != claimedRateMin {
 		t.Errorf("a rate of %g is shown", rate)
 	}
 }
@@ -195,7 +195,7 @@ func TestExpiryOfALongPartEndsTheSession(t *testing.T) {
 	r.say(s, heartbeatMessage(&internalv1.Heartbeat{Devices: []*internalv1.DeviceState{{Name: g.Device, Running: g.Fence}}}))
 	r.wait(r.config.Lease)
 	none(t, sent(r, s, (*internalv1.LeaderMessage).GetRevoke))
-	one(t, take[Close](r))
+	one(t, take[CloseSession](r))
 	one(t, r.kept(r.join("a", resident(g))))
 }
 
@@ -204,9 +204,9 @@ func TestReplacedLeaderCancelsNothing(t *testing.T) {
 	part := resident(g)
 	part.Fence = &internalv1.Fence{Term: r.number + 1, Sequence: 1}
 	s := r.join("b", part)
-	if none(t, sent(r, s, welcomes)); one(t, take[Close](r)).Why != errSuperseded {
+	if none(t, sent(r, s, welcomes)); one(t, take[CloseSession](r)).Cause != errSuperseded {
 		t.Error("the session ends for another reason")
 	}
-	r.wait(supersededFor) // It still leads, so the cluster was restored.
+	r.wait(supersededTimeout) // It still leads, so the cluster was restored.
 	none(t, r.kept(r.join("b", part)))
 }

@@ -26,11 +26,11 @@ func (t *Term) View() View {
 		v.OldestUnproven += max(t.cfg.Now().Sub(v.Now), 0)
 	}
 	for w, s := range t.sessions {
-		v.Workers[string(w)] = Worker{Version: s.version, Build: s.hello.Build, Silent: t.cfg.Now().Sub(s.heard) > t.cfg.Scheduler.SilentAfter}
+		v.Workers[string(w)] = Worker{Version: s.version, Build: s.hello.Build, Silent: t.cfg.Now().Sub(s.lastHeartbeatAt) > t.cfg.Scheduler.SilentAfter}
 	}
 	for _, d := range v.Devices {
 		if s := t.sessions[d.Worker]; s != nil {
-			s.slow.show(d)
+			s.slowRates.applyTo(d)
 		}
 	}
 	return v

@@ -32,7 +32,7 @@ func (t *Term) recordSuspects(a scheduler.RecordSuspects) {
 		reason := fsm.TruncateReason(a.Reason + ", but the cluster cannot record that: " + err.Message)
 		command = &fsm.FailJob{Job: id, AcceptIndex: t.acceptIndexes[id], Code: fault.CodeSuspectWorkers, Reason: reason}
 	}
-	if p := t.tracked[a.Report]; p != nil {
+	if p := t.parts[a.Report]; p != nil {
 		p.awaitsCommit = true
 		t.reportsAwaitingCommit[command] = a.Report
 	}

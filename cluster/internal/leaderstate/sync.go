@@ -59,8 +59,8 @@ func (t *Term) StateChanged(e fsm.Event) {
 	}
 }
 
-// span tells who traces what a job has done until now.
-func (t *Term) span(job fsm.JobID, what Span, from time.Time, details ...string) {
+// traceSpan tells who traces what a job has done until now.
+func (t *Term) traceSpan(job fsm.JobID, what Span, from time.Time, details ...string) {
 	if tracer, ok := t.cfg.Observer.(Tracer); ok {
 		tracer.Span(job, what, from, details...)
 	}
@@ -164,11 +164,11 @@ func (t *Term) removeJob(id fsm.JobID, j *fsm.Job) {
 		t.step(scheduler.JobFinished{ID: scheduler.JobID(id), Released: j != nil && j.State == fsm.Released})
 	}
 	if a := t.pendingReleases[id]; a != nil && j != nil && j.State == fsm.Released {
-		t.span(id, SpanRelease, a.startedAt)
-		t.record(id, &rppv1.Span{Kind: timeline.Release}, a.startedAt)
+		t.traceSpan(id, SpanRelease, a.startedAt)
+		t.addSpan(id, &rppv1.Span{Kind: timeline.Release}, a.startedAt)
 	}
 	if j != nil {
-		t.span(id, SpanJob, time.UnixMilli(j.AcceptedMS), "family", j.Family, "state", j.State.String())
+		t.traceSpan(id, SpanJob, time.UnixMilli(j.AcceptedMS), "family", j.Family, "state", j.State.String())
 	}
 	t.storeTimeline(id, j)
 	delete(t.callers, id)
@@ -176,9 +176,9 @@ func (t *Term) removeJob(id fsm.JobID, j *fsm.Job) {
 	delete(t.pendingReleases, id)
 	delete(t.receivedProofs, id)
 	t.ackReportsOfJob(id)
-	for f, p := range t.tracked {
+	for f, p := range t.parts {
 		if p.job == id {
-			t.untrack(f)
+			t.removePart(f)
 		}
 	}
 }

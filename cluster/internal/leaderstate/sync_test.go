@@ -55,7 +55,7 @@ func TestFrozenJobIsOnlyHedged(t *testing.T) {
 		r, _, g := running(t)
 		b := r.join("b")
 		r.commit(freezing())
-		c.change(r.tracked[fenceOf(g.Fence)])
+		c.change(r.parts[fenceOf(g.Fence)])
 		r.perform(scheduler.Grant{Job: scheduler.JobID(g.Job), Worker: "b", Device: "b/0", Fence: scheduler.Fence{Term: 1, Sequence: 50}})
 		if n := len(sent(r, b, grants)); n != c.grants {
 			t.Errorf("%s: %d grants", name, n)
@@ -215,7 +215,7 @@ func TestCheckFindsLeaks(t *testing.T) {
 		"a proof of no job":  func(r *rig) { r.keepProof(fsm.JobID{1}, &receivedProof{}) },
 		"too many proofs":    func(r *rig) { r.receivedProofs[r.submit("job")] = make([]*receivedProof, receivedProofsMax+1) },
 		"an audit of no job": func(r *rig) { r.audits[fsm.JobID{1}] = &audit{} },
-		"a part of no job":   func(r *rig) { r.tracked[scheduler.Fence{}] = &part{} },
+		"a part of no job":   func(r *rig) { r.parts[scheduler.Fence{}] = &part{} },
 	} {
 		r := newRig(t)
 		if leak(r); r.Check() == nil {

@@ -38,10 +38,10 @@ type Config struct {
 
 // Term is one node's time as the leader.
 type Term struct {
-	cfg     Config
-	number  uint64
-	doubted time.Time // when a worker first brought a part of a later term
-	effects []Effect
+	cfg             Config
+	number          uint64
+	laterTermSeenAt time.Time // when a worker first brought a part of a later term
+	effects         []Effect
 
 	scheduler             Scheduler
 	events                []scheduler.Event  // the one that the scheduler is deciding about, and those that wait
@@ -55,8 +55,8 @@ type Term struct {
 	acceptIndexes         map[fsm.JobID]uint64 // jobs that the scheduler has, with their AcceptIndex
 	sessions              map[scheduler.WorkerID]*Session
 	reportsAwaitingCommit map[fsm.Command]scheduler.Fence // by the command whose commit they await
-	tracked               map[scheduler.Fence]*part       // granted or adopted, and not yet taken
-	parts                 map[scheduler.Fence]*part       // of those, granted in this term and still leased: they open a witness
+	parts                 map[scheduler.Fence]*part       // granted or adopted, and not yet taken
+	witnessLeases         map[scheduler.Fence]*part       // of those, granted in this term and still leased: they open a witness
 	pendingReleases       map[fsm.JobID]*pendingRelease
 	receivedProofs        map[fsm.JobID][]*receivedProof   // finished proofs that the scheduler has not settled
 	timelines             map[fsm.JobID]*timeline.Recorder // of those that have had a lease
@@ -88,7 +88,7 @@ func New(cfg Config, number uint64) *Term {
 	t := &Term{
 		cfg: cfg, number: number, scheduler: cfg.Seams.scheduler(scheduler.New(cfg.Scheduler, number, cfg.Now())),
 		acceptIndexes: map[fsm.JobID]uint64{}, sessions: map[scheduler.WorkerID]*Session{},
-		tracked: map[scheduler.Fence]*part{}, parts: map[scheduler.Fence]*part{},
+		parts: map[scheduler.Fence]*part{}, witnessLeases: map[scheduler.Fence]*part{},
 		pendingReleases: map[fsm.JobID]*pendingRelease{}, receivedProofs: map[fsm.JobID][]*receivedProof{},
 		reservations: map[fsm.JobID]uint64{}, timelines: map[fsm.JobID]*timeline.Recorder{}, audits: map[fsm.JobID]*audit{},
 		callers: map[fsm.JobID][]fsm.NodeID{}, aggregations: map[fsm.AggregationID]*aggregation{}, due: map[fsm.AggregationID]bool{},

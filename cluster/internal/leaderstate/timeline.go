@@ -11,15 +11,15 @@ import (
 	"rpp-node/scheduler"
 )
 
-// record adds a span that ends now to a job's timeline, if it has one.
-func (t *Term) record(id fsm.JobID, s *rppv1.Span, from time.Time) {
+// addSpan adds a span that ends now to a job's timeline, if it has one.
+func (t *Term) addSpan(id fsm.JobID, s *rppv1.Span, from time.Time) {
 	if r := t.timelines[id]; r != nil {
 		r.Add(s, from, t.cfg.Now())
 	}
 }
 
-// leased begins a part's span, unless it has one.
-func (t *Term) leased(p *part, reason string, other scheduler.JobID) {
+// beginLeaseSpan begins a part's span, unless it has one.
+func (t *Term) beginLeaseSpan(p *part, reason string, other scheduler.JobID) {
 	if p.span != nil || t.acceptIndexes[p.job] == 0 {
 		return
 	}
@@ -28,19 +28,19 @@ func (t *Term) leased(p *part, reason string, other scheduler.JobID) {
 	}
 	p.span = &rppv1.Span{Kind: timeline.Lease, Name: p.role(), Device: string(p.device), Reason: reason, OtherJob: OtherJob(other)}
 	p.span.PlannedShards, p.span.Joined = p.plannedShards(), p.group.GetJoins()
-	t.record(p.job, p.span, t.cfg.Now())
+	t.addSpan(p.job, p.span, t.cfg.Now())
 }
 
-// heard adds what a heartbeat says about its worker's parts to their timelines.
-func (t *Term) heard(s *Session, h *internalv1.Heartbeat) {
+// recordHeartbeat adds what a heartbeat says about its worker's parts to their timelines.
+func (t *Term) recordHeartbeat(s *Session, h *internalv1.Heartbeat) {
 	beat := timeline.Beat{At: t.cfg.Now(), Every: t.cfg.Heartbeat}
 	for _, d := range h.Devices { // A guest that an earlier leader has granted is among the waiting parts.
 		for _, f := range d.Waiting {
-			t.notePause(fenceOf(f))
+			t.beginPause(fenceOf(f))
 		}
 	}
 	for _, m := range h.Parts {
-		if p, r := t.recorded(s, m.Fence); r != nil {
+		if p, r := t.partAndRecorder(s, m.Fence); r != nil {
 			r.Heard(p.span, beat, m, p.group.GetSeats())
 		}
 	}
@@ -48,35 +48,35 @@ func (t *Term) heard(s *Session, h *internalv1.Heartbeat) {
 		return
 	}
 	for _, d := range h.Devices {
-		if p, r := t.recorded(s, d.Running); r != nil {
+		if p, r := t.partAndRecorder(s, d.Running); r != nil {
 			r.Staged(p.span, beat, time.Duration(d.RunningMs)*time.Millisecond, d.Stage)
 		}
 	}
 }
 
-// recorded returns a worker's own part with the recorder of its job, which is nil if there is no such part.
-func (t *Term) recorded(s *Session, f *internalv1.Fence) (*part, *timeline.Recorder) {
-	p := t.tracked[fenceOf(f)]
+// partAndRecorder returns a worker's own part with the recorder of its job, which is nil if there is no such part.
+func (t *Term) partAndRecorder(s *Session, f *internalv1.Fence) (*part, *timeline.Recorder) {
+	p := t.parts[fenceOf(f)]
 	if p == nil || p.worker != s.worker {
 		return nil, nil
 	}
 	return p, t.timelines[p.job]
 }
 
-// ended ends the span of a lease, and the right to read its witness.
-func (t *Term) ended(f scheduler.Fence, outcome string) {
-	delete(t.parts, f)
+// endLease ends the span of a lease, and the right to read its witness.
+func (t *Term) endLease(f scheduler.Fence, outcome string) {
+	delete(t.witnessLeases, f)
 	t.endPause(f)
-	if p := t.tracked[f]; p != nil {
+	if p := t.parts[f]; p != nil {
 		timeline.End(p.span, t.cfg.Now(), outcome)
 	}
 }
 
-// reported ends it by its report, which says more than whatever has ended it before.
-func (t *Term) reported(p *part, e scheduler.Report, m *internalv1.PartReport) {
+// recordReport ends it by its report, which says more than whatever has ended it before.
+func (t *Term) recordReport(p *part, e scheduler.Report, m *internalv1.PartReport) {
 	if r := t.timelines[p.job]; r != nil && p.span != nil {
 		p.span.Outcome = ""
-		t.ended(e.Fence, strings.TrimSuffix(e.Outcome.String()+": "+e.Reason, ": "))
+		t.endLease(e.Fence, strings.TrimSuffix(e.Outcome.String()+": "+e.Reason, ": "))
 		r.Reported(p.span, t.cfg.Now(), m, p.group.GetSeats())
 	}
 }
@@ -98,8 +98,8 @@ func (t *Term) Timeline(id fsm.JobID) *rppv1.Timeline {
 	return nil
 }
 
-// Leases is Timeline without the steps.
-func (t *Term) Leases(id fsm.JobID) *rppv1.Timeline {
+// LeaseTimeline is Timeline without the steps.
+func (t *Term) LeaseTimeline(id fsm.JobID) *rppv1.Timeline {
 	if r := t.timelines[id]; r != nil {
 		return r.Leases(t.cfg.Now())
 	}

@@ -119,7 +119,7 @@ func (w *world) attend(q *request) {
 			reply(attendance{}, fault.New(fault.CodeNoLeader, "this node does not lead"))
 			return
 		}
-		t.input(func() { t.Attend(id, c.id) })
+		t.input(func() { t.CallerPresent(id, c.id) })
 		job, _ := v.state.Job(id)
 		reply(attendance{job, t.Feed(id)}, nil)
 	}, func(a attendance, err error) {

@@ -273,11 +273,11 @@ func (s spendthrift) Job(id scheduler.JobID) (scheduler.JobView, bool) {
 // anyJob looks at the worker and the fence, and not at the job.
 func anyJob(t *leaderstate.Term, live []*fsm.Job, worker string, job fsm.JobID, f scheduler.Fence) error {
 	for _, j := range live {
-		if t.MayRead(worker, j.ID, f) == nil {
+		if t.AuthorizeWitnessRead(worker, j.ID, f) == nil {
 			return nil
 		}
 	}
-	return t.MayRead(worker, job, f)
+	return t.AuthorizeWitnessRead(worker, job, f)
 }
 
 // forever never takes back what it has allowed.
@@ -288,7 +288,7 @@ func forever() func(*leaderstate.Term, []*fsm.Job, string, fsm.JobID, scheduler.
 		if allowed[key] {
 			return nil
 		}
-		err := t.MayRead(worker, job, f)
+		err := t.AuthorizeWitnessRead(worker, job, f)
 		allowed[key] = err == nil
 		return err
 	}

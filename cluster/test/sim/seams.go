@@ -56,7 +56,7 @@ type Seams struct {
 
 func (s *Seams) mayRead(t *term, worker string, job fsm.JobID, f scheduler.Fence) error {
 	if s.MayRead == nil {
-		return t.MayRead(worker, job, f)
+		return t.AuthorizeWitnessRead(worker, job, f)
 	}
 	return s.MayRead(t.Term, t.v.state.LiveJobs(), worker, job, f)
 }

@@ -95,13 +95,13 @@ func (s *session) watch() {
 }
 
 func (s *session) left() {
-	s.t.input(func() { s.t.Left(s.Session, io.ErrUnexpectedEOF) })
+	s.t.input(func() { s.t.Leave(s.Session, io.ErrUnexpectedEOF) })
 	s.t.sessions = remove(s.t.sessions, s)
 }
 
 func (s *session) receive(raw *internalv1.WorkerMessage) {
 	s.heardAt = s.t.w.now
-	m, err := s.Read(raw)
+	m, err := s.Parse(raw)
 	if err != nil {
 		s.t.w.violate("%s does not understand %s: %v", s.t.v.name, s.stream.worker.name, err)
 		return
@@ -122,7 +122,7 @@ func (s *session) write() {
 	for len(s.out) > 0 && !s.writing && !s.stream.broken {
 		m := s.out[0]
 		s.out = s.out[1:]
-		if !m.Inline {
+		if !m.InlineWitness {
 			s.send(m.Message)
 			continue
 		}
@@ -135,7 +135,7 @@ func (s *session) write() {
 				s.send(m.Message)
 			} else {
 				s.t.w.hit(seenWithdrawn)
-				s.t.soon(func() { s.t.Withdraw(s.Session, g, err) })
+				s.t.soon(func() { s.t.WithdrawGrant(s.Session, g, err) })
 			}
 			s.write()
 		})

@@ -72,7 +72,7 @@ func (t *term) perform(e leaderstate.Effect) {
 	switch e := e.(type) {
 	case leaderstate.Send:
 		t.session(e.To).post(e)
-	case leaderstate.Close:
+	case leaderstate.CloseSession:
 		t.session(e.Session).stream.reset()
 	case leaderstate.RequestReceipt:
 		t.question(e)
