@@ -62,19 +62,19 @@ func (l *Leader) timeline(ctx context.Context, id fsm.JobID, ofLiveJob func(*ter
 
 // Recent is leaderstate.Term's.
 func (l *Leader) Recent(ctx context.Context) (r timeline.Recent, err error) {
-	err = l.do(ctx, func(t *term) { r = t.Recent() })
+	err = l.do(ctx, func(t *term) { r = t.RecentActivity() })
 	return r, err
 }
 
 // Attempted returns the scheduler's views of the live jobs that have had a lease in this term.
 func (l *Leader) Attempted(ctx context.Context) (views map[fsm.JobID]scheduler.JobView, err error) {
-	err = l.do(ctx, func(t *term) { views = t.Attempted() })
+	err = l.do(ctx, func(t *term) { views = t.AttemptedJobs() })
 	return views, err
 }
 
 // Full is leaderstate.Term's.
 func (l *Leader) Full(ctx context.Context, tenant string, c scheduler.Class) error {
-	return l.try(ctx, func(t *term) error { return t.Full(tenant, c) })
+	return l.try(ctx, func(t *term) error { return t.CheckQueueLimits(tenant, c) })
 }
 
 // Attend is leaderstate.Term's. It returns how soon the caller should call again.

@@ -16,22 +16,22 @@ import (
 // Config is what a Leader is made of. All of it is needed, but for Observer, Since,
 // OutboundOnly, Quota, Shelve, ListPlans and Settings.
 type Config struct {
-	Name         string
-	Version      string
-	ChainID      uint64
-	Now          func() time.Time
-	Log          *slog.Logger
-	Raft         Raft
-	Machine      *fsm.Machine
-	Voters       Voters
-	Witnesses    Witnesses
-	Reference    Reference
-	Scheduler    scheduler.Config
-	Heartbeat    time.Duration // how often workers report
-	Observer     leaderstate.Observer
-	Since        func(fsm.VariantID) uint32 // as in leaderstate.Config
-	OutboundOnly func(fsm.NodeID) bool      // as in leaderstate.Config
-	Quota        Quota
+	Name           string
+	Version        string
+	ChainID        uint64
+	Now            func() time.Time
+	Log            *slog.Logger
+	Raft           Raft
+	Machine        *fsm.Machine
+	Voters         Voters
+	Witnesses      Witnesses
+	Reference      Reference
+	Scheduler      scheduler.Config
+	Heartbeat      time.Duration // how often workers report
+	Observer       leaderstate.Observer
+	VariantVersion func(fsm.VariantID) uint32 // as in leaderstate.Config
+	OutboundOnly   func(fsm.NodeID) bool      // as in leaderstate.Config
+	Quota          Quota
 	// StoreTimeline stores the timeline of a job that has ended.
 	StoreTimeline func(*fsm.Job, *rppv1.Timeline)
 	// ListPlans computes the plans of a job from its circuit and its record.

@@ -40,7 +40,7 @@ func (l *Leader) Session(ctx context.Context, node fsm.NodeID, name string, stre
 	if err != nil {
 		return err
 	}
-	s := &session{out: make(chan leaderstate.Send, leaderstate.OutgoingCount), cancel: cancel}
+	s := &session{out: make(chan leaderstate.Send, leaderstate.SendQueueMax), cancel: cancel}
 	if s.Session, err = leaderstate.NewSession(node, name, first); err != nil {
 		return err
 	}

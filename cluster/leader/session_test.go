@@ -201,7 +201,7 @@ func TestWorkersMayOnlyClaimWhatTheyHold(t *testing.T) {
 		}
 	}
 	kept := func() (proofs int) {
-		if err := l.do(t.Context(), func(tm *term) { _, proofs = tm.Kept() }); err != nil {
+		if err := l.do(t.Context(), func(tm *term) { _, proofs = tm.RetainedCounts() }); err != nil {
 			t.Fatal(err)
 		}
 		return proofs

@@ -89,7 +89,7 @@ func (l *Leader) admit(ctx context.Context, job Submission, released bool) (unre
 		}
 	})
 	err = l.try(ctx, func(t *term) error {
-		t.NotePlans(c, job.Plans)
+		t.CachePlans(c, job.Plans)
 		t.FitMemory(c, job.FrugalBytes)
 		return t.Admit(c, job.More)
 	})
@@ -114,5 +114,5 @@ func (l *Leader) admit(ctx context.Context, job Submission, released bool) (unre
 
 // forget gives a job's place in the queue back, unless that place has gone with its term.
 func (l *Leader) forget(ctx context.Context, c *fsm.SubmitJob) {
-	_ = l.do(context.WithoutCancel(ctx), func(t *term) { t.Forget(fsm.JobIDOf(c.Spec)) })
+	_ = l.do(context.WithoutCancel(ctx), func(t *term) { t.CancelReservation(fsm.JobIDOf(c.Spec)) })
 }

@@ -37,7 +37,7 @@ func newTerm(ctx context.Context, l *Leader, number uint64) *term {
 	t.ctx, t.cancel = context.WithCancel(ctx)
 	t.Term = leaderstate.New(leaderstate.Config{
 		Name: c.Name, Version: c.Version, Now: c.Now, Log: c.Log, State: c.Machine, Voters: c.Raft.Voters,
-		Scheduler: c.Scheduler, Heartbeat: c.Heartbeat, Observer: c.Observer, Since: c.Since, OutboundOnly: c.OutboundOnly,
+		Scheduler: c.Scheduler, Heartbeat: c.Heartbeat, Observer: c.Observer, VariantVersion: c.VariantVersion, OutboundOnly: c.OutboundOnly,
 		AggregateSet: aggregate.SetOf(c.ChainID).ID(), Seams: leaderstate.Seams{Scheduler: t.record}, ListsPlans: c.ListPlans != nil,
 	}, number)
 	return t
@@ -90,7 +90,7 @@ func (t *term) perform() time.Duration {
 		case leaderstate.Propose:
 			t.workers.Go(func() {
 				err := t.commit(e)
-				t.do(t.ctx, func(t *term) { t.Proposed(e, err) })
+				t.do(t.ctx, func(t *term) { t.ProposeDone(e, err) })
 			})
 		case leaderstate.RunAudit:
 			t.workers.Go(func() {
@@ -102,7 +102,7 @@ func (t *term) perform() time.Duration {
 		case leaderstate.PlanAggregation:
 			t.workers.Go(func() {
 				tree, err := planTree(aggregate.SetOf(t.cfg.ChainID), e.Layout, e.Specs)
-				t.do(t.ctx, func(t *term) { t.Planned(e, tree, err) })
+				t.do(t.ctx, func(t *term) { t.AggregationPlanned(e, tree, err) })
 			})
 		case leaderstate.StoreTimeline:
 			if t.cfg.StoreTimeline != nil {
@@ -141,7 +141,7 @@ func (t *term) commit(p leaderstate.Propose) error {
 	select {
 	case <-t.ctx.Done():
 		return t.ctx.Err()
-	case <-time.After(p.Pause):
+	case <-time.After(p.Delay):
 	}
 	ctx, cancel := context.WithTimeout(t.ctx, stretch.Timeout(leaderstate.ProposeTimeout))
 	defer cancel()

@@ -152,7 +152,7 @@ func (n *Node) openLeader() error {
 			MemoryBytes: n.cfg.MemoryBytes, NewDevice: n.cfg.Reference,
 		},
 		Scheduler: scheduler.DefaultConfig(), Settings: n.leaderSettings, Observer: n.telemetry.LeaderObserver(),
-		Since: keys.Since, OutboundOnly: p.reach.OutboundOnly, Quota: n.replica, StoreTimeline: p.timelines.Store, ListPlans: p.catalog.ListPlans,
+		VariantVersion: keys.Since, OutboundOnly: p.reach.OutboundOnly, Quota: n.replica, StoreTimeline: p.timelines.Store, ListPlans: p.catalog.ListPlans,
 	})
 	n.policy.Leader = n.leader
 	n.view.Follow(n.raft, n.leader)

@@ -22,18 +22,18 @@ func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 	if v.OK {
 		t.reserve(job, v.Reservation)
 	}
-	return refusal(v)
+	return admissionError(v)
 }
 
 // admissionRequest describes a submission to the scheduler.
 func (t *Term) admissionRequest(c *fsm.SubmitJob) scheduler.AdmissionRequest {
-	j := proposed(c)
+	j := jobOfSubmission(c)
 	splitProfile, needs := t.splitProfileOf(j)
 	plans, _ := t.plansOf(j)
 	return scheduler.AdmissionRequest{
 		SplitProfile: splitProfile, Needs: needs, DevicesMax: int(c.WorkersMax),
 		Tenant: c.Tenant, Spec: fsm.JobIDOf(c.Spec), RateKey: rateKey(&c.Statement), Class: scheduler.Class(c.Class),
-		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Plans: plans, WitnessBytes: largeWitnessBytes(&c.Statement), Level: t.levelOf(j),
+		Cells: c.Cells, MemoryBytes: c.MemoryBytes, Plans: plans, WitnessBytes: largeWitnessBytes(&c.Statement), Level: t.jobLevel(j),
 	}
 }
 
@@ -58,12 +58,12 @@ func (t *Term) FitMemory(c *fsm.SubmitJob, frugalBytes uint64) {
 	}
 }
 
-// proposed returns the parts of a job that decide its circuit and its shape.
-func proposed(c *fsm.SubmitJob) *fsm.Job {
+// jobOfSubmission returns the parts of a job that decide its circuit and its shape.
+func jobOfSubmission(c *fsm.SubmitJob) *fsm.Job {
 	return &fsm.Job{Statement: c.Statement, Demand: c.Demand, Subscriptions: []fsm.Subscription{{Tenant: c.Tenant}}}
 }
 
-func refusal(v scheduler.Verdict) error {
+func admissionError(v scheduler.Verdict) error {
 	if v.OK {
 		return nil
 	}
@@ -74,27 +74,27 @@ func refusal(v scheduler.Verdict) error {
 	return err
 }
 
-// Full refuses if any new job of a tenant and a class would be refused now for the number
+// CheckQueueLimits refuses if any new job of a tenant and a class would be refused now for the number
 // of jobs there are. It spares the work of finding out what the job is.
-func (t *Term) Full(tenant string, c scheduler.Class) error {
-	return refusal(t.scheduler.Full(t.cfg.Now(), tenant, c))
+func (t *Term) CheckQueueLimits(tenant string, c scheduler.Class) error {
+	return admissionError(t.scheduler.Full(t.cfg.Now(), tenant, c))
 }
 
-// Forget gives a reservation back: the job was not accepted after all.
-func (t *Term) Forget(job fsm.JobID) {
-	if r := t.reservation(job); r != 0 {
+// CancelReservation gives a reservation back: the job was not accepted after all.
+func (t *Term) CancelReservation(job fsm.JobID) {
+	if r := t.takeReservation(job); r != 0 {
 		t.scheduler.Release(r)
 	}
 }
 
 // reserve keeps a job's reservation. Of two for one job the first is given back.
 func (t *Term) reserve(job fsm.JobID, r uint64) {
-	t.Forget(job)
+	t.CancelReservation(job)
 	t.reservations[job] = r
 }
 
-// reservation takes a job's reservation, zero if it has none.
-func (t *Term) reservation(job fsm.JobID) uint64 {
+// takeReservation takes a job's reservation, zero if it has none.
+func (t *Term) takeReservation(job fsm.JobID) uint64 {
 	r := t.reservations[job]
 	delete(t.reservations, job)
 	return r

@@ -19,12 +19,12 @@ func TestReservationKeepsAPlace(t *testing.T) {
 	for _, name := range []string{"first", "second"} {
 		wantCode(t, name, admit(name), fault.CodeTenantQuota)
 	}
-	r.Forget(fsm.JobIDOf([]byte("first")))
+	r.CancelReservation(fsm.JobIDOf([]byte("first")))
 	if err := admit("second"); err != nil {
 		t.Errorf("after the place was given back: %v", err)
 	}
 	r.submit("second")
-	wantCode(t, "any job", r.Full("t", scheduler.Consensus), fault.CodeTenantQuota)
+	wantCode(t, "any job", r.CheckQueueLimits("t", scheduler.Consensus), fault.CodeTenantQuota)
 	if err := admit("second"); err != nil {
 		t.Errorf("a job that is under way: %v", err)
 	}
@@ -38,8 +38,8 @@ func TestRefusalOfAClass(t *testing.T) {
 		r.submit(string(rune('a' + i)))
 	}
 	v := r.View()
-	wantCode(t, "pruning", v.Refusal(scheduler.Pruning), fault.CodeQueueFull)
-	if err := v.Refusal(scheduler.Consensus); err != nil {
+	wantCode(t, "pruning", v.AdmissionError(scheduler.Pruning), fault.CodeQueueFull)
+	if err := v.AdmissionError(scheduler.Consensus); err != nil {
 		t.Errorf("the last tenth is for consensus: %v", err)
 	}
 }

@@ -14,12 +14,12 @@ import (
 
 // aggregation is what a term keeps of a live aggregation. Its progress is only in the replicated state.
 type aggregation struct {
-	id          fsm.AggregationID
-	acceptIndex uint64
-	tree        *Tree              // nil while it is being planned, and after its failure has been proposed
-	jobs        map[fsm.JobID]bool // all inputs and nodes of the tree
-	proposing   map[uint32]bool    // the nodes whose commands have not been answered
-	ahead       uint64             // the cells that the scheduler expects
+	id           fsm.AggregationID
+	acceptIndex  uint64
+	tree         *Tree              // nil while it is being planned, and after its failure has been proposed
+	jobs         map[fsm.JobID]bool // all inputs and nodes of the tree
+	proposing    map[uint32]bool    // the nodes whose commands have not been answered
+	pendingCells uint64             // the cells that the scheduler expects
 }
 
 // AdmitAggregation asks whether an aggregation may be proposed now. Its nodes are not asked about again.
@@ -27,45 +27,45 @@ func (t *Term) AdmitAggregation(l *fsm.AggregationLayout, tree *Tree) error {
 	if len(tree.Nodes) == 0 {
 		return nil
 	}
-	request := scheduler.AdmissionRequest{Tenant: l.Tenant, RateKey: joinRateKey, Class: scheduler.Class(l.Class), Level: t.level(tree.Nodes[0].VariantID)}
+	request := scheduler.AdmissionRequest{Tenant: l.Tenant, RateKey: joinRateKey, Class: scheduler.Class(l.Class), Level: t.variantLevel(tree.Nodes[0].VariantID)}
 	for _, n := range tree.Nodes {
-		t.notePlans(&fsm.Job{Statement: n.Statement}, n.Plans)
+		t.cachePlans(&fsm.Job{Statement: n.Statement}, n.Plans)
 		if n.MemoryBytes > request.MemoryBytes {
 			request.MemoryBytes, request.Plans = n.MemoryBytes, n.Plans
 		}
 	}
-	return refusal(t.scheduler.CheckAdmission(t.cfg.Now(), request))
+	return admissionError(t.scheduler.CheckAdmission(t.cfg.Now(), request))
 }
 
 // syncAggregations makes the term's aggregations those of the state, whatever was missed.
 func (t *Term) syncAggregations() {
 	t.cfg.State.View(func(s *fsm.State) {
 		for _, a := range s.LiveAggregations() {
-			t.due[a.ID] = true
+			t.dirtyAggregations[a.ID] = true
 		}
 	})
 	for id := range t.aggregations {
-		t.due[id] = true
+		t.dirtyAggregations[id] = true
 	}
 }
 
-// wakeAggregations notes that a job has changed, so that its parents may be ready.
-func (t *Term) wakeAggregations(job fsm.JobID) {
+// markAggregationsDirty notes that a job has changed, so that its parents may be ready.
+func (t *Term) markAggregationsDirty(job fsm.JobID) {
 	for id, g := range t.aggregations {
 		if g.jobs[job] {
-			t.due[id] = true
+			t.dirtyAggregations[id] = true
 		}
 	}
 }
 
-// aggregate looks at each aggregation for which something has changed.
-func (t *Term) aggregate() {
-	if len(t.due) == 0 {
+// advanceAggregations looks at each aggregation for which something has changed.
+func (t *Term) advanceAggregations() {
+	if len(t.dirtyAggregations) == 0 {
 		return
 	}
-	due := slices.SortedFunc(maps.Keys(t.due), func(a, b fsm.AggregationID) int { return bytes.Compare(a[:], b[:]) })
-	clear(t.due)
-	for _, id := range due {
+	dirty := slices.SortedFunc(maps.Keys(t.dirtyAggregations), func(a, b fsm.AggregationID) int { return bytes.Compare(a[:], b[:]) })
+	clear(t.dirtyAggregations)
+	for _, id := range dirty {
 		var a *fsm.Aggregation
 		t.cfg.State.View(func(s *fsm.State) { a, _ = s.Aggregation(id) })
 		g := t.aggregations[id]
@@ -77,7 +77,7 @@ func (t *Term) aggregate() {
 		if g == nil {
 			t.beginAggregation(id)
 		} else if g.tree != nil {
-			t.submitReady(g)
+			t.submitReadyNodes(g)
 		}
 	}
 }
@@ -98,11 +98,11 @@ func (t *Term) beginAggregation(id fsm.AggregationID) {
 		t.failAggregation(p.of, fault.New(fault.CodeAggregateSet, "the aggregation uses set %s, but leader %s has set %s", p.Layout.Set, t.cfg.Name, t.cfg.AggregateSet))
 		return
 	}
-	t.do(p)
+	t.emit(p)
 }
 
-// Planned takes the tree of an aggregation, or why there is none.
-func (t *Term) Planned(p PlanAggregation, tree *Tree, err error) {
+// AggregationPlanned takes the tree of an aggregation, or why there is none.
+func (t *Term) AggregationPlanned(p PlanAggregation, tree *Tree, err error) {
 	g := p.of
 	switch {
 	case t.aggregations[g.id] != g: // it has ended
@@ -111,7 +111,7 @@ func (t *Term) Planned(p PlanAggregation, tree *Tree, err error) {
 	case tree.Root != p.Layout.Root || len(tree.Nodes) != len(p.Layout.Nodes):
 		t.failAggregation(g, fault.New(fault.CodeAggregateSet, "leader %s plans another tree than the leader that accepted the aggregation", t.cfg.Name))
 	default:
-		g.tree, g.jobs, t.due[g.id] = tree, map[fsm.JobID]bool{}, true
+		g.tree, g.jobs, t.dirtyAggregations[g.id] = tree, map[fsm.JobID]bool{}, true
 		for _, in := range p.Layout.Inputs {
 			g.jobs[in.Job] = true
 		}
@@ -121,9 +121,9 @@ func (t *Term) Planned(p PlanAggregation, tree *Tree, err error) {
 	}
 }
 
-// submitReady proposes the nodes whose children are released, from left to right, as long as the
+// submitReadyNodes proposes the nodes whose children are released, from left to right, as long as the
 // aggregation has fewer than liveNodesMax live nodes. It tells the scheduler what work is still to come.
-func (t *Term) submitReady(g *aggregation) {
+func (t *Term) submitReadyNodes(g *aggregation) {
 	var ready []uint32
 	work := scheduler.WorkAhead{ID: g.id, RateKey: joinRateKey}
 	t.cfg.State.View(func(s *fsm.State) {
@@ -147,20 +147,20 @@ func (t *Term) submitReady(g *aggregation) {
 		n := &g.tree.Nodes[i]
 		t.propose(&fsm.SubmitNode{Aggregation: g.id, AcceptIndex: g.acceptIndex, Node: i, Statement: n.Statement, Demand: n.Demand})
 	}
-	if work.Cells != g.ahead {
-		g.ahead = work.Cells
+	if work.Cells != g.pendingCells {
+		g.pendingCells = work.Cells
 		t.step(work)
 	}
 }
 
-// nodeAnswered takes the answer of the state machine to a node, which is nil if it has accepted the node.
-func (t *Term) nodeAnswered(c *fsm.SubmitNode, refusal *fault.Error) {
+// nodeProposalDone takes the answer of the state machine to a node, which is nil if it has accepted the node.
+func (t *Term) nodeProposalDone(c *fsm.SubmitNode, refusal *fault.Error) {
 	g := t.aggregations[c.Aggregation]
 	if g == nil || g.acceptIndex != c.AcceptIndex || g.tree == nil {
 		return
 	}
 	delete(g.proposing, c.Node)
-	t.due[g.id] = true
+	t.dirtyAggregations[g.id] = true
 	if refusal != nil && refusal.Code != fault.CodeFrozen && refusal.Code != fault.CodeFinal {
 		t.failAggregation(g, fault.New(refusal.Code, "node %d was refused: %s", c.Node+1, refusal.Message))
 	}

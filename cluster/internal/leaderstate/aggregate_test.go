@@ -56,7 +56,7 @@ func aggregating(t *testing.T, leaves int) (*rig, *fsm.AggregationLayout, *Tree)
 
 func (r *rig) plan(tree *Tree) {
 	r.t.Helper()
-	r.Planned(one(r.t, take[PlanAggregation](r)), tree, nil)
+	r.AggregationPlanned(one(r.t, take[PlanAggregation](r)), tree, nil)
 }
 
 // proved releases a job without a worker.
@@ -75,7 +75,7 @@ func (r *rig) settle() (nodes []fsm.JobID) {
 		if c, ok := p.Command.(*fsm.SubmitNode); ok {
 			nodes = append(nodes, fsm.JobIDOf(c.Spec))
 		}
-		r.Proposed(p, r.apply(p.Command))
+		r.ProposeDone(p, r.apply(p.Command))
 	}
 	return nodes
 }
@@ -150,7 +150,7 @@ func TestFrozenFamilyPausesAnAggregation(t *testing.T) {
 	r.proved(l.Inputs[0].Job)
 	c, p := proposal[*fsm.SubmitNode](r)
 	r.commit(&fsm.FreezeFamily{Family: variant.Family})
-	r.Proposed(p, r.apply(c))
+	r.ProposeDone(p, r.apply(c))
 	none(t, r.settle())
 	r.wantAhead(0)
 	r.commit(&fsm.UnfreezeFamily{Family: variant.Family})
@@ -167,7 +167,7 @@ func TestAggregationThatTheLeaderCannotContinue(t *testing.T) {
 			r.plan(&Tree{Nodes: tree.Nodes})
 		}, fault.CodeAggregateSet},
 		"no plan": {func(r *rig, _ *fsm.AggregationLayout, _ *Tree) {
-			r.Planned(one(r.t, take[PlanAggregation](r)), nil, fault.New(fault.CodeAggregateInput, "input 1"))
+			r.AggregationPlanned(one(r.t, take[PlanAggregation](r)), nil, fault.New(fault.CodeAggregateInput, "input 1"))
 		}, fault.CodeAggregateInput},
 		"a quarantined node": {func(r *rig, l *fsm.AggregationLayout, tree *Tree) {
 			r.commit(&fsm.QuarantineSpec{Tenant: "t", Spec: fsm.Digest(tree.Root)})

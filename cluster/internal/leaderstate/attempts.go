@@ -7,31 +7,31 @@ import (
 	"rpp-node/prover/definition"
 )
 
-// attemptsMax bounds how many jobs that have ended are remembered.
-const attemptsMax = 10_000
+// recentJobsMax bounds how many jobs that have ended are remembered.
+const recentJobsMax = 10_000
 
-// recent remembers one fact about each of the latest jobs. The scheduler forgets a job that
+// recentByJob remembers one fact about each of the latest jobs. The scheduler forgets a job that
 // has ended, and the log does not hold what only people want to know.
-type recent[V any] struct {
-	of    map[fsm.JobID]V
-	order []fsm.JobID // a ring
-	next  int
+type recentByJob[V any] struct {
+	values map[fsm.JobID]V
+	order  []fsm.JobID // a ring
+	next   int
 }
 
-func (a *recent[V]) add(id fsm.JobID, fact V) {
-	if a.of == nil {
-		a.of = map[fsm.JobID]V{}
+func (a *recentByJob[V]) add(id fsm.JobID, value V) {
+	if a.values == nil {
+		a.values = map[fsm.JobID]V{}
 	}
-	if _, known := a.of[id]; !known {
-		if len(a.order) < attemptsMax {
+	if _, known := a.values[id]; !known {
+		if len(a.order) < recentJobsMax {
 			a.order = append(a.order, id)
 		} else {
-			delete(a.of, a.order[a.next])
+			delete(a.values, a.order[a.next])
 			a.order[a.next] = id
-			a.next = (a.next + 1) % attemptsMax
+			a.next = (a.next + 1) % recentJobsMax
 		}
 	}
-	a.of[id] = fact
+	a.values[id] = value
 }
 
 // Attempts tells how often a job was given to a device, whether it has ended or not; 0 if
@@ -40,12 +40,12 @@ func (t *Term) Attempts(id fsm.JobID) int {
 	if v, ok := t.Job(id); ok {
 		return v.Attempts
 	}
-	return t.attempts.of[id]
+	return t.attempts.values[id]
 }
 
-// noteViolation remembers the place in a report of an invalid witness. The latest such report counts, as it does
+// recordViolation remembers the place in a report of an invalid witness. The latest such report counts, as it does
 // for the job's reason. Names that no circuit can have are dropped.
-func (t *Term) noteViolation(id fsm.JobID, r *internalv1.PartReport) {
+func (t *Term) recordViolation(id fsm.JobID, r *internalv1.PartReport) {
 	if r.Outcome != internalv1.Outcome_OUTCOME_INVALID_WITNESS || t.acceptIndexes[id] == 0 {
 		return
 	}
@@ -58,7 +58,7 @@ func (t *Term) noteViolation(id fsm.JobID, r *internalv1.PartReport) {
 
 // withViolation adds the reported place to the verdict on an invalid witness, if the log has room for it.
 func (t *Term) withViolation(c *fsm.FailJob) fsm.Command {
-	v, allowed := t.violations.of[c.Job], false
+	v, allowed := t.violations.values[c.Job], false
 	t.cfg.State.View(func(s *fsm.State) { allowed = s.CheckLogVersion(&fsm.FailInvalid{}) == nil })
 	if v == nil || !allowed || c.Code != fault.CodeInvalidWitness {
 		return c

@@ -17,13 +17,13 @@ func TestAttemptsForgetTheOldest(t *testing.T) {
 		binary.LittleEndian.PutUint64(id[:], uint64(n))
 		return id
 	}
-	var a recent[int]
-	for n := range attemptsMax + 3 {
+	var a recentByJob[int]
+	for n := range recentJobsMax + 3 {
 		a.add(id(n), n)
 	}
 	a.add(id(5), 1) // revived, and ended again
-	if len(a.of) != attemptsMax || a.of[id(2)] != 0 || a.of[id(3)] != 3 || a.of[id(5)] != 1 || a.of[id(attemptsMax+2)] != attemptsMax+2 {
-		t.Errorf("%d jobs: %d %d %d", len(a.of), a.of[id(2)], a.of[id(3)], a.of[id(5)])
+	if len(a.values) != recentJobsMax || a.values[id(2)] != 0 || a.values[id(3)] != 3 || a.values[id(5)] != 1 || a.values[id(recentJobsMax+2)] != recentJobsMax+2 {
+		t.Errorf("%d jobs: %d %d %d", len(a.values), a.values[id(2)], a.values[id(3)], a.values[id(5)])
 	}
 }
 

@@ -62,7 +62,7 @@ func (t *Term) recordJournal(p *part, journal *internalv1.Journal) {
 		if repeatable && !a.referenceStarted && t.runningAudits < auditsMax {
 			a.referenceStarted = true
 			t.runningAudits++
-			t.do(RunAudit{Job: j, Group: p.group, audit: a})
+			t.emit(RunAudit{Job: j, Group: p.group, audit: a})
 		}
 	}
 }

@@ -21,7 +21,7 @@ func (t *Term) Configure(c scheduler.Config, heartbeat time.Duration) {
 	if heartbeat != t.cfg.Heartbeat {
 		t.cfg.Heartbeat = heartbeat
 		for _, worker := range slices.Sorted(maps.Keys(t.sessions)) {
-			t.do(CloseSession{t.sessions[worker], errHeartbeatIntervalChanged})
+			t.emit(CloseSession{t.sessions[worker], errHeartbeatIntervalChanged})
 		}
 	}
 }

@@ -233,7 +233,7 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	job.SplitProfile, job.Needs = t.splitProfileOf(j)
 	job.Hides = job.Needs&uint64(capability.Hiding) != 0
 	job.Suspects = suspectsOf(j)
-	job.Level = t.levelOf(j)
+	job.Level = t.jobLevel(j)
 	switch kind := jobspec.KindOfJob(&j.Statement); {
 	case kind.Witness == jobspec.FromCaller:
 		job.AttachedBytes = max(j.WitnessBytes, 1)
@@ -265,10 +265,10 @@ func (t *Term) splitProfileOf(j *fsm.Job) (_ scheduler.SplitProfile, needs uint6
 	return scheduler.AssumedSplitProfile(blocks, uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)), j.Cells), circuit.Needs
 }
 
-// level is what a worker's release must know to prove a job of that key.
-func (t *Term) level(k fsm.VariantID) (level uint32) {
-	if t.cfg.Since != nil {
-		level = t.cfg.Since(k)
+// variantLevel is what a worker's release must know to prove a job of that key.
+func (t *Term) variantLevel(k fsm.VariantID) (level uint32) {
+	if t.cfg.VariantVersion != nil {
+		level = t.cfg.VariantVersion(k)
 	}
 	if jobspec.KindOfFamily(k.Family).Recursive {
 		level |= scheduler.LevelAggregates
@@ -276,11 +276,11 @@ func (t *Term) level(k fsm.VariantID) (level uint32) {
 	return level
 }
 
-// levelOf is level for a job. An older worker could not even read a circuit with later features, or download a large circuit.
+// jobLevel is level for a job. An older worker could not even read a circuit with later features, or download a large circuit.
 // It would call the witness of a heavy job invalid.
-func (t *Term) levelOf(j *fsm.Job) uint32 {
+func (t *Term) jobLevel(j *fsm.Job) uint32 {
 	circuit := t.circuitOf(j)
-	return max(t.level(j.VariantID), jobspec.VersionOfNeeds(circuit.Needs), circuit.RequiredLogVersion(), jobspec.VersionOfJob(j))
+	return max(t.variantLevel(j.VariantID), jobspec.VersionOfNeeds(circuit.Needs), circuit.RequiredLogVersion(), jobspec.VersionOfJob(j))
 }
 
 // tenantOf is whose quota a job counts against: the first whose wish for it stands.

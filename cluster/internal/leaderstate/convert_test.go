@@ -102,7 +102,7 @@ func TestHeartbeatIsAnswered(t *testing.T) {
 
 func TestJobIsTranslated(t *testing.T) {
 	r := newRig(t)
-	r.cfg.Since = func(fsm.VariantID) uint32 { return 3 }
+	r.cfg.VariantVersion = func(fsm.VariantID) uint32 { return 3 }
 	j := r.schedulerJob(&fsm.Job{Subscriptions: []fsm.Subscription{{Tenant: "gone", Status: fsm.WithdrawnByQuarantine}, {Tenant: "t", Status: fsm.Active}}})
 	if j.Tenant != "t" || j.Level != 3 {
 		t.Errorf("%+v", j)

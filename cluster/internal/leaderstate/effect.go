@@ -33,12 +33,12 @@ type RequestReceipt struct {
 	pending *pendingRelease
 }
 
-// Propose makes one attempt to commit a command, after a pause. Term.Proposed hears of it once,
+// Propose makes one attempt to commit a command, after a pause. Term.ProposeDone hears of it once,
 // within ProposeTimeout.
 type Propose struct {
 	Command fsm.Command
 	Data    []byte
-	Pause   time.Duration
+	Delay   time.Duration
 }
 
 // RunReference has a job proved on this node's portable kernels. Term.ReferenceDone hears of it once.
@@ -51,7 +51,7 @@ type RunAudit struct {
 	audit *audit
 }
 
-// PlanAggregation has the tree of an aggregation planned from the specs of its inputs. Term.Planned hears of it once.
+// PlanAggregation has the tree of an aggregation planned from the specs of its inputs. Term.AggregationPlanned hears of it once.
 type PlanAggregation struct {
 	Layout *fsm.AggregationLayout
 	Specs  [][]byte

@@ -184,7 +184,7 @@ func (j *fitJob) submit(h *internalv1.Hello) (*internalv1.Grant, error) {
 	c.VariantID = fsm.VariantID{Family: j.spec.Family, Variant: j.spec.Variant, Profile: j.spec.Profile, Hash: j.spec.Hash}
 	c.Spec, c.Fingerprint, c.WitnessDigest, c.WitnessBytes = j.spec.Encode(), j.spec.Fingerprint, j.spec.Witness, uint64(j.job.WitnessBytes)
 	c.Cells, c.MemoryBytes, c.SplitProfile = j.job.Cost.Cells, uint64(j.job.Cost.PeakBytes), jobspec.SplitProfileOf(j.job.Split)
-	r.NotePlans(c, jobspec.SchedulerPlans(j.plans))
+	r.CachePlans(c, jobspec.SchedulerPlans(j.plans))
 	r.FitMemory(c, uint64(j.job.FrugalBytes))
 	if err := r.Admit(c, false); err != nil {
 		return nil, err

@@ -23,19 +23,19 @@ const (
 	liveNodesMax = 64
 	// receivedProofsMax proofs of one job are kept at most while it is disputed.
 	receivedProofsMax = 4
-	// OutgoingCount messages may wait for a worker's connection. One that is slower is
+	// SendQueueMax messages may wait for a worker's connection. One that is slower is
 	// gone for us.
-	OutgoingCount = 256
+	SendQueueMax = 256
 	// inlineWitnessBytes is the largest witness that travels with its grant.
 	inlineWitnessBytes = 1 << 20
 	// ProposeTimeout bounds one attempt to commit a command.
 	ProposeTimeout = 5 * time.Second
-	// proposePause is what lies between two attempts.
-	proposePause = 100 * time.Millisecond
-	// refusedPause is how long a release that was refused waits before it is proposed again.
-	refusedPause = time.Second
-	// usageEvery is how often device time is proposed.
-	usageEvery = 10 * time.Second
-	// tickMost is the longest time between two looks at the clock.
-	tickMost = time.Second
+	// proposeRetryDelay is what lies between two attempts.
+	proposeRetryDelay = 100 * time.Millisecond
+	// releaseRetryDelay is how long a release that was refused waits before it is proposed again.
+	releaseRetryDelay = time.Second
+	// usageInterval is how often device time is proposed.
+	usageInterval = 10 * time.Second
+	// tickIntervalMax is the longest time between two looks at the clock.
+	tickIntervalMax = time.Second
 )

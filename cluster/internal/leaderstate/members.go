@@ -59,7 +59,7 @@ func (t *Term) isRemoved(s *Session) (revoked bool) {
 func (t *Term) removeWorker(w scheduler.WorkerID) {
 	if s := t.sessions[w]; s != nil {
 		delete(t.sessions, w)
-		t.do(CloseSession{s, errRemoved})
+		t.emit(CloseSession{s, errRemoved})
 	}
 	t.step(scheduler.WorkerLost{Worker: w, Reason: errRemoved.Error(), Dead: true})
 	delete(t.quarantinedWorkers, w)

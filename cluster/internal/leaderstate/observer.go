@@ -38,10 +38,10 @@ const (
 	SpanJob     Span = "job"     // from its acceptance to its end
 )
 
-type nobody struct{}
+type noopObserver struct{}
 
-func (nobody) Decided([]scheduler.Decision, scheduler.Counters, scheduler.Counters) {}
-func (nobody) Granted(string, time.Duration)                                        {}
-func (nobody) Proved(string, time.Duration, int)                                    {}
-func (nobody) Failed(string, scheduler.Outcome)                                     {}
-func (nobody) Refused(string, *fsm.Job)                                             {}
+func (noopObserver) Decided([]scheduler.Decision, scheduler.Counters, scheduler.Counters) {}
+func (noopObserver) Granted(string, time.Duration)                                        {}
+func (noopObserver) Proved(string, time.Duration, int)                                    {}
+func (noopObserver) Failed(string, scheduler.Outcome)                                     {}
+func (noopObserver) Refused(string, *fsm.Job)                                             {}

@@ -10,14 +10,14 @@ import (
 	"rpp-node/scheduler"
 )
 
-// suspendedAfter is the gap between two steps which shows that the process or its machine was suspended.
-const suspendedAfter = tickMost + 3*time.Second
+// suspensionGapMin is the gap between two steps which shows that the process or its machine was suspended.
+const suspensionGapMin = tickIntervalMax + 3*time.Second
 
-// noticeSuspension tells the scheduler of such a gap. That can end sessions, so it must precede the use of a session.
-func (t *Term) noticeSuspension() {
-	last := t.awake
-	t.awake = t.cfg.Now()
-	if !last.IsZero() && t.awake.Sub(last) > suspendedAfter {
+// detectSuspension tells the scheduler of such a gap. That can end sessions, so it must precede the use of a session.
+func (t *Term) detectSuspension() {
+	last := t.lastStepAt
+	t.lastStepAt = t.cfg.Now()
+	if !last.IsZero() && t.lastStepAt.Sub(last) > suspensionGapMin {
 		t.step(scheduler.Resumed{})
 	}
 }
@@ -25,7 +25,7 @@ func (t *Term) noticeSuspension() {
 // step lets the scheduler decide about an event, and does what it says. An event that comes
 // of an action waits until the actions before it are done.
 func (t *Term) step(e scheduler.Event) {
-	t.noticeSuspension()
+	t.detectSuspension()
 	t.events = append(t.events, e)
 	if len(t.events) > 1 {
 		return // within the loop below
@@ -34,16 +34,16 @@ func (t *Term) step(e scheduler.Event) {
 		for _, a := range t.scheduler.Step(t.cfg.Now(), t.events[0]) {
 			t.perform(a)
 		}
-		t.tellDecisions()
+		t.observeDecisions()
 	}
 }
 
-// tellDecisions passes the scheduler's new decisions and counts to the observer.
-func (t *Term) tellDecisions() {
+// observeDecisions passes the scheduler's new decisions and counts to the observer.
+func (t *Term) observeDecisions() {
 	decisions, counters := t.scheduler.TakeDecisions()
-	if len(decisions) > 0 || counters != t.counted {
-		t.cfg.Observer.Decided(decisions, t.counted, counters)
-		t.counted = counters
+	if len(decisions) > 0 || counters != t.observedCounters {
+		t.cfg.Observer.Decided(decisions, t.observedCounters, counters)
+		t.observedCounters = counters
 	}
 }
 
@@ -51,7 +51,7 @@ func (t *Term) tellDecisions() {
 func (t *Term) perform(a scheduler.Action) {
 	switch a := a.(type) {
 	case scheduler.WakeAt:
-		t.wake = a.At
+		t.schedulerTickAt = a.At
 	case scheduler.Grant:
 		t.sendGrant(a)
 	case scheduler.Regroup:
@@ -61,7 +61,7 @@ func (t *Term) perform(a scheduler.Action) {
 			t.endLease(a.Fence, "revoked: "+a.Reason)
 		}
 		if s := t.sessions[a.Worker]; s != nil && a.Recoverable {
-			t.do(CloseSession{s, errHeartbeatTimeout})
+			t.emit(CloseSession{s, errHeartbeatTimeout})
 			t.Leave(s, errHeartbeatTimeout)
 		}
 		t.send(a.Worker, revokeMessage(a))

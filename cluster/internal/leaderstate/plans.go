@@ -20,8 +20,8 @@ import (
 
 // jobPlans has the plans by plansKey.
 type jobPlans struct {
-	known   recent[scheduler.Plans]
-	awaited map[fsm.JobID][]fsm.JobID // the jobs for which a ListPlans effect is under way
+	cache       recentByJob[scheduler.Plans]
+	waitingJobs map[fsm.JobID][]fsm.JobID // the jobs for which a ListPlans effect is under way
 }
 
 // plansKey names what the plans of a job depend on. The recorded shape stands for the statement. It returns false for a job
@@ -40,21 +40,23 @@ func plansKey(j *fsm.Job) (fsm.JobID, bool) {
 	return blake3.Sum256(fmt.Append(j.Fingerprint[:], sp.LogHeights, j.WitnessBytes, j.SplitProfile.BaseBytes)), true
 }
 
-// NotePlans keeps the plans of a job that is about to be admitted.
-func (t *Term) NotePlans(c *fsm.SubmitJob, plans scheduler.Plans) { t.notePlans(proposed(c), plans) }
+// CachePlans keeps the plans of a job that is about to be admitted.
+func (t *Term) CachePlans(c *fsm.SubmitJob, plans scheduler.Plans) {
+	t.cachePlans(jobOfSubmission(c), plans)
+}
 
-// notePlans keeps an equal list that it already has, so that like jobs share one list.
-func (t *Term) notePlans(j *fsm.Job, plans scheduler.Plans) {
+// cachePlans keeps an equal list that it already has, so that like jobs share one list.
+func (t *Term) cachePlans(j *fsm.Job, plans scheduler.Plans) {
 	key, ok := plansKey(j)
-	if ok && plans != nil && !reflect.DeepEqual(t.plans.known.of[key], plans) {
-		t.plans.known.add(key, plans)
+	if ok && plans != nil && !reflect.DeepEqual(t.plans.cache.values[key], plans) {
+		t.plans.cache.add(key, plans)
 	}
 }
 
 // plansOf returns the plans of a job, or says that they are not known yet.
 func (t *Term) plansOf(j *fsm.Job) (_ scheduler.Plans, pending bool) {
 	key, ok := plansKey(j)
-	if plans, known := t.plans.known.of[key]; ok && known {
+	if plans, known := t.plans.cache.values[key]; ok && known {
 		return plans, false
 	}
 	return nil, ok && t.cfg.ListsPlans
@@ -63,19 +65,19 @@ func (t *Term) plansOf(j *fsm.Job) (_ scheduler.Plans, pending bool) {
 // requestPlans has the plans of a job listed, unless that is already under way.
 func (t *Term) requestPlans(j *fsm.Job) {
 	key, _ := plansKey(j)
-	if t.plans.awaited[key] == nil {
-		t.do(ListPlans{j})
+	if t.plans.waitingJobs[key] == nil {
+		t.emit(ListPlans{j})
 	}
-	t.plans.awaited[key] = append(t.plans.awaited[key], j.ID)
+	t.plans.waitingJobs[key] = append(t.plans.waitingJobs[key], j.ID)
 }
 
 // PlansListed takes the answer to a ListPlans effect. After an error, it asks again for the jobs that remain.
 func (t *Term) PlansListed(e ListPlans, plans scheduler.Plans, err error) {
 	key, _ := plansKey(e.Job)
-	waiting := slices.DeleteFunc(t.plans.awaited[key], func(id fsm.JobID) bool { return t.acceptIndexes[id] == 0 })
-	delete(t.plans.awaited, key)
+	waiting := slices.DeleteFunc(t.plans.waitingJobs[key], func(id fsm.JobID) bool { return t.acceptIndexes[id] == 0 })
+	delete(t.plans.waitingJobs, key)
 	if err == nil {
-		t.plans.known.add(key, plans)
+		t.plans.cache.add(key, plans)
 	}
 	known := scheduler.PlansKnown{Plans: plans}
 	for _, id := range waiting {

@@ -22,7 +22,7 @@ func TestNewLeaderKeepsAJobThatFitsByItsThreads(t *testing.T) {
 	if r.Admit(c, false) == nil {
 		t.Fatal("the job was admitted without its plans")
 	}
-	r.NotePlans(c, plans)
+	r.CachePlans(c, plans)
 	r.FitMemory(c, 250)
 	if err := r.Admit(c, false); err != nil || c.MemoryBytes != 300 {
 		t.Fatalf("the demand is %d: %v", c.MemoryBytes, err)
@@ -59,7 +59,7 @@ func registeredSubmission(t *testing.T) (*rig, *fsm.SubmitJob) {
 
 func TestGPUIsGrantedAJobByItsFootprint(t *testing.T) {
 	r, c := registeredSubmission(t)
-	r.NotePlans(c, scheduler.Plans{{Use: scheduler.OnGPU, GPUBytes: 150, HostBytes: []uint64{400}}})
+	r.CachePlans(c, scheduler.Plans{{Use: scheduler.OnGPU, GPUBytes: 150, HostBytes: []uint64{400}}})
 	join := func(gpuBytes, hostBytes uint64) *Session {
 		h := hello("a")
 		h.CommandVersion = fsm.CommandVersion

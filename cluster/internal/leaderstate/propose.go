@@ -18,34 +18,34 @@ func (t *Term) propose(c fsm.Command) {
 		t.cfg.Log.Error("could not propose a command", "error", err)
 		return
 	}
-	t.do(Propose{Command: c, Data: data})
+	t.emit(Propose{Command: c, Data: data})
 }
 
-// Proposed takes what came of an attempt: the state machine's error, or the log's.
-func (t *Term) Proposed(p Propose, err error) {
+// ProposeDone takes what came of an attempt: the state machine's error, or the log's.
+func (t *Term) ProposeDone(p Propose, err error) {
 	var answer *fault.Error
 	switch {
 	case err == nil:
-		t.settled(p.Command)
+		t.commandAccepted(p.Command)
 	case errors.As(err, &answer) && answer.Kind != fault.Unavailable:
 		t.cfg.Log.Warn("command refused", "error", err)
-		t.refused(p.Command, answer)
+		t.commandRefused(p.Command, answer)
 	default:
-		p.Pause = proposePause
-		t.do(p)
+		p.Delay = proposeRetryDelay
+		t.emit(p)
 		return
 	}
 	t.ackCommittedReport(p.Command)
 	if _, ok := p.Command.(*fsm.RecordUsage); ok {
-		t.usage.open = false
+		t.usage.inFlight = false
 	}
 }
 
-// settled looks at what a command has left over. A spec that is quarantined for one tenant
+// commandAccepted looks at what a command has left over. A spec that is quarantined for one tenant
 // may be wanted by another, for whom its job goes on; for the scheduler it has ended.
-func (t *Term) settled(c fsm.Command) {
+func (t *Term) commandAccepted(c fsm.Command) {
 	if n, ok := c.(*fsm.SubmitNode); ok {
-		t.nodeAnswered(n, nil)
+		t.nodeProposalDone(n, nil)
 	}
 	q, ok := c.(*fsm.QuarantineSpec)
 	if !ok {
@@ -61,11 +61,11 @@ func (t *Term) settled(c fsm.Command) {
 	}
 }
 
-// refused undoes what stood on a command that the state machine did not accept: a release
+// commandRefused undoes what stood on a command that the state machine did not accept: a release
 // is judged anew a while later, when voters may have changed or a family been unfrozen.
-func (t *Term) refused(c fsm.Command, answer *fault.Error) {
+func (t *Term) commandRefused(c fsm.Command, answer *fault.Error) {
 	if n, ok := c.(*fsm.SubmitNode); ok {
-		t.nodeAnswered(n, answer)
+		t.nodeProposalDone(n, answer)
 	}
 	if q, ok := c.(*fsm.QuarantineSpec); ok { // the list is full; the job ends in any case
 		t.propose(&fsm.FailJob{Job: fsm.JobID(q.Spec), Code: fault.CodeQuarantined, Reason: q.Reason})
@@ -78,6 +78,6 @@ func (t *Term) refused(c fsm.Command, answer *fault.Error) {
 	if a := t.pendingReleases[r.Job]; a != nil && a.digest == r.ProofDigest {
 		a.proposing, a.proposalRefused = false, true
 		a.gather.SetVoters(t.cfg.Voters())
-		a.retryAt = t.cfg.Now().Add(refusedPause)
+		a.retryAt = t.cfg.Now().Add(releaseRetryDelay)
 	}
 }

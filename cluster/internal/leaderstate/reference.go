@@ -16,7 +16,7 @@ var ErrTooHeavy = errors.New("the job is too heavy for a voter")
 // startReference has the job proved on the portable kernels.
 func (t *Term) startReference(a scheduler.RunReference) {
 	if j := t.job(fsm.JobID(a.Job)); j != nil {
-		t.do(RunReference{Job: j})
+		t.emit(RunReference{Job: j})
 	} else {
 		t.step(scheduler.ReferenceResult{Job: a.Job, Err: "the job no longer exists"})
 	}

@@ -50,7 +50,7 @@ func (t *Term) beginRelease(a scheduler.Assembled) {
 func (t *Term) requestReceipts() {
 	now := t.cfg.Now()
 	t.receiptRetryAt = time.Time{}
-	for _, id := range jobsOf(t.pendingReleases) {
+	for _, id := range sortedJobIDs(t.pendingReleases) {
 		a := t.pendingReleases[id]
 		if a == nil || a.proposing {
 			continue
@@ -63,7 +63,7 @@ func (t *Term) requestReceipts() {
 				t.applyVerdict(a, a.gather.Verdict())
 			}
 			for _, q := range list {
-				t.do(RequestReceipt{q.Voter, release.ReceiptRequest{Job: a.job, File: a.file, Digest: a.digest}, a})
+				t.emit(RequestReceipt{q.Voter, release.ReceiptRequest{Job: a.job, File: a.file, Digest: a.digest}, a})
 			}
 		}
 		if !a.retryAt.IsZero() && (t.receiptRetryAt.IsZero() || a.retryAt.Before(t.receiptRetryAt)) {

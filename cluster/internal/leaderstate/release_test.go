@@ -42,8 +42,8 @@ func TestQuorumOfReceiptsReleases(t *testing.T) {
 	for _, what := range []string{"granted consensus", "decided grant", "counted a grant", "decided assembled", "span queue", "span lease", "span release", "span job"} {
 		r.wantObserved(what, 1)
 	}
-	if parts, proofs := r.Kept(); parts != 0 || proofs != 0 || r.Check() != nil {
-		t.Errorf("%d parts and %d proofs are kept: %v", parts, proofs, r.Check())
+	if parts, proofs := r.RetainedCounts(); parts != 0 || proofs != 0 || r.CheckInvariants() != nil {
+		t.Errorf("%d parts and %d proofs are kept: %v", parts, proofs, r.CheckInvariants())
 	}
 }
 
@@ -63,7 +63,7 @@ func TestSilentVoterIsAskedAgain(t *testing.T) {
 	r.ReceiptAnswered(questions[0], fsm.Receipt{}, io.EOF)
 	none(t, take[RequestReceipt](r))
 	_, tick := r.Effects()
-	if tick <= 0 || tick >= tickMost {
+	if tick <= 0 || tick >= tickIntervalMax {
 		t.Fatalf("the next tick is in %v", tick)
 	}
 	r.wait(tick)
@@ -78,13 +78,13 @@ func TestReleaseIsProposedUntilItIsAnswered(t *testing.T) {
 	r.sign(questions[1])
 	_, p := proposal[*fsm.ReleaseJob](r)
 	for _, err := range []error{io.EOF, fault.New(fault.CodeNoQuorum, "no quorum")} {
-		r.Proposed(p, err)
-		if _, p = proposal[*fsm.ReleaseJob](r); p.Pause != proposePause {
-			t.Errorf("a pause of %v", p.Pause)
+		r.ProposeDone(p, err)
+		if _, p = proposal[*fsm.ReleaseJob](r); p.Delay != proposeRetryDelay {
+			t.Errorf("a pause of %v", p.Delay)
 		}
 	}
-	r.Proposed(p, fault.New(fault.CodeReceipts, "refused"))
-	r.wait(refusedPause - time.Millisecond)
+	r.ProposeDone(p, fault.New(fault.CodeReceipts, "refused"))
+	r.wait(releaseRetryDelay - time.Millisecond)
 	none(t, take[Propose](r))
 	r.wait(time.Millisecond)
 	proposal[*fsm.ReleaseJob](r)
@@ -139,7 +139,7 @@ func TestEarliestQuestionSetsTheTick(t *testing.T) {
 		_, want := r.Effects()
 		r.wait(time.Millisecond)
 		r.ReceiptAnswered(questions[3*((first+1)%3)], fsm.Receipt{}, io.EOF)
-		if _, tick := r.Effects(); tick != want-time.Millisecond || want >= tickMost {
+		if _, tick := r.Effects(); tick != want-time.Millisecond || want >= tickIntervalMax {
 			t.Errorf("job %d: a tick in %v, want %v", first, tick, want-time.Millisecond)
 		}
 	}

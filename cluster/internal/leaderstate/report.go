@@ -59,7 +59,7 @@ func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
 	// Bytes are kept of a job's holders only: others could fill its place with garbage.
 	proved := e.Outcome == scheduler.Proved && t.acceptIndexes[id] != 0 && p != nil && p.job == id && p.group.GetSeat() == 0
 	if p != nil && !p.reported && p.job == id {
-		t.noteViolation(id, r)
+		t.recordViolation(id, r)
 		t.observeAttempt(p, j, e, r)
 	}
 	if p == nil { // nobody's lease any more; the scheduler will say so

@@ -16,7 +16,7 @@ import (
 
 func (r *rig) wantProofs(want int) {
 	r.t.Helper()
-	if _, proofs := r.Kept(); proofs != want {
+	if _, proofs := r.RetainedCounts(); proofs != want {
 		r.t.Errorf("%d proofs are kept, want %d", proofs, want)
 	}
 }
@@ -125,7 +125,7 @@ func TestProofsOfAJobAreBounded(t *testing.T) {
 		}
 		r.wantProofs(min(i+1, receivedProofsMax))
 	}
-	if err := r.Check(); err != nil {
+	if err := r.CheckInvariants(); err != nil {
 		t.Error(err)
 	}
 }

@@ -363,7 +363,7 @@ func (r *rig) release(s *Session, g *internalv1.Grant) {
 	}
 	c, p := proposal[*fsm.ReleaseJob](r)
 	r.commit(c)
-	r.Proposed(p, nil)
+	r.ProposeDone(p, nil)
 }
 
 func (r *rig) reads(worker string, g *internalv1.Grant) bool {

@@ -57,9 +57,9 @@ func (s *Seams) gather(inner *release.Gather) Gather {
 	return s.Gather(inner)
 }
 
-// Check says what the term keeps that nothing will ever need.
-func (t *Term) Check() error {
-	for _, id := range jobsOf(t.receivedProofs) {
+// CheckInvariants says what the term keeps that nothing will ever need.
+func (t *Term) CheckInvariants() error {
+	for _, id := range sortedJobIDs(t.receivedProofs) {
 		if n := len(t.receivedProofs[id]); n > receivedProofsMax || t.acceptIndexes[id] == 0 {
 			return fmt.Errorf("%d proofs are kept for job %s (job known: %v)", n, id, t.acceptIndexes[id] != 0)
 		}
@@ -73,8 +73,8 @@ func (t *Term) Check() error {
 	return nil
 }
 
-// Kept counts the leases that the term remembers, and the proofs that it has not settled.
-func (t *Term) Kept() (parts, proofs int) {
+// RetainedCounts counts the leases that the term remembers, and the proofs that it has not settled.
+func (t *Term) RetainedCounts() (parts, proofs int) {
 	for _, list := range t.receivedProofs {
 		proofs += len(list)
 	}

@@ -88,7 +88,7 @@ func (s *Session) Parse(raw *internalv1.WorkerMessage) (m Message, err error) {
 
 // Receive takes a message, unless its worker has another session by now.
 func (t *Term) Receive(s *Session, m Message) {
-	t.noticeSuspension()
+	t.detectSuspension()
 	if t.sessions[s.worker] != s {
 		return
 	}
@@ -128,20 +128,20 @@ func (t *Term) isSuperseded(s *Session) bool {
 
 // Join takes a worker in.
 func (t *Term) Join(s *Session) {
-	t.noticeSuspension()
+	t.detectSuspension()
 	if t.members[s.worker] != s.node { // it may be faster than the news of its membership
 		t.syncMembers()
 	}
 	if t.isRemoved(s) {
-		t.do(CloseSession{s, errRemoved})
+		t.emit(CloseSession{s, errRemoved})
 		return
 	}
 	if t.isSuperseded(s) {
-		t.do(CloseSession{s, errSuperseded})
+		t.emit(CloseSession{s, errSuperseded})
 		return
 	}
 	if old := t.sessions[s.worker]; old != nil {
-		t.do(CloseSession{old, errReplaced})
+		t.emit(CloseSession{old, errReplaced})
 	}
 	t.sessions[s.worker] = s
 	e := s.hello
@@ -197,7 +197,7 @@ func (t *Term) send(w scheduler.WorkerID, m *internalv1.LeaderMessage) {
 // sendAfterWelcome has a message sent. Welcome goes before everything else.
 func (t *Term) sendAfterWelcome(m Send) {
 	if m.To.welcomed {
-		t.do(m)
+		t.emit(m)
 	} else {
 		m.To.beforeWelcome = append(m.To.beforeWelcome, m)
 	}

@@ -50,7 +50,7 @@ func TestOnlyTheHolderEndsALease(t *testing.T) {
 	} {
 		r, a, g := running(t)
 		meddle(r, g)
-		if _, proofs := r.Kept(); !r.reads("a", g) || proofs != 0 {
+		if _, proofs := r.RetainedCounts(); !r.reads("a", g) || proofs != 0 {
 			t.Errorf("another worker %s: the holder reads %v, %d proofs are kept", name, r.reads("a", g), proofs)
 		}
 		r.release(a, g)
@@ -143,7 +143,7 @@ func TestTickIsDueWhenTheSchedulerAsks(t *testing.T) {
 	r.config.HoldOff = 300 * time.Millisecond
 	r.elect()
 	r.submit("job")
-	for _, want := range []time.Duration{200 * time.Millisecond, 100 * time.Millisecond, tickMost} {
+	for _, want := range []time.Duration{200 * time.Millisecond, 100 * time.Millisecond, tickIntervalMax} {
 		r.wait(100 * time.Millisecond)
 		if _, tick := r.Effects(); tick != want {
 			t.Errorf("a tick in %v, want %v", tick, want)

@@ -41,8 +41,8 @@ func (t *Term) Job(id fsm.JobID) (scheduler.JobView, bool) {
 	return t.scheduler.Job(scheduler.JobID(id))
 }
 
-// Attempted returns the views of the live jobs that have had a lease in this term. All other live jobs wait.
-func (t *Term) Attempted() map[fsm.JobID]scheduler.JobView {
+// AttemptedJobs returns the views of the live jobs that have had a lease in this term. All other live jobs wait.
+func (t *Term) AttemptedJobs() map[fsm.JobID]scheduler.JobView {
 	views := make(map[fsm.JobID]scheduler.JobView, len(t.timelines))
 	for id := range t.timelines {
 		if v, ok := t.Job(id); ok {

@@ -32,7 +32,7 @@ func TestSuspectsOutlastAnElectionAndARevival(t *testing.T) {
 	c, p := proposal[*fsm.SuspectWorkers](s.rig)
 	none(t, sent(s.rig, s.a, takens))
 	s.commit(c)
-	s.Proposed(p, nil)
+	s.ProposeDone(p, nil)
 	one(t, sent(s.rig, s.a, takens))
 
 	s.commit(&fsm.FailJob{Job: c.Job, Code: fault.CodeCallerAbsent})

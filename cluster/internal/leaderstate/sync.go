@@ -29,9 +29,9 @@ func (t *Term) StateChanged(e fsm.Event) {
 		t.syncAll()
 	case fsm.JobChanged:
 		t.syncJob(e.Job)
-		t.wakeAggregations(e.Job)
+		t.markAggregationsDirty(e.Job)
 	case fsm.AggregationChanged:
-		t.due[e.Aggregation] = true
+		t.dirtyAggregations[e.Aggregation] = true
 	case fsm.JobForgotten:
 		t.removeJob(e.Job, nil)
 	case fsm.QuarantineChanged:
@@ -47,7 +47,7 @@ func (t *Term) StateChanged(e fsm.Event) {
 	case fsm.MembersChanged:
 		t.syncMembers()
 	case fsm.VotersChanged:
-		for _, id := range jobsOf(t.pendingReleases) {
+		for _, id := range sortedJobIDs(t.pendingReleases) {
 			a := t.pendingReleases[id]
 			if a == nil {
 				continue
@@ -90,7 +90,7 @@ func (t *Term) syncJobs() {
 		live[j.ID] = true
 		t.addJob(j)
 	}
-	for _, id := range jobsOf(t.acceptIndexes) {
+	for _, id := range sortedJobIDs(t.acceptIndexes) {
 		if !live[id] {
 			t.removeJob(id, t.job(id))
 		}
@@ -119,7 +119,7 @@ func (t *Term) addJob(j *fsm.Job) {
 	if job.PlansPending {
 		t.requestPlans(j)
 	}
-	t.step(scheduler.JobAccepted{Job: job, Reservation: t.reservation(j.ID)})
+	t.step(scheduler.JobAccepted{Job: job, Reservation: t.takeReservation(j.ID)})
 }
 
 // hasStarted says whether a device has a job, or has proved it.

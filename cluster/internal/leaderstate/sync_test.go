@@ -68,8 +68,8 @@ func TestGrantOfAForgottenJobIsWithdrawn(t *testing.T) {
 	a := r.join("a")
 	r.perform(scheduler.Grant{Worker: "a", Device: "a/0", Fence: scheduler.Fence{Term: 1, Sequence: 50}})
 	none(t, sent(r, a, grants))
-	if e := one(t, told[scheduler.Report](r)); e.Code != string(fault.CodeNoJob) || r.Check() != nil {
-		t.Errorf("%+v; %v", e, r.Check())
+	if e := one(t, told[scheduler.Report](r)); e.Code != string(fault.CodeNoJob) || r.CheckInvariants() != nil {
+		t.Errorf("%+v; %v", e, r.CheckInvariants())
 	}
 }
 
@@ -109,7 +109,7 @@ func TestEndOfAJobLeavesOthersAlone(t *testing.T) {
 	third := r.granted(b)
 	r.commit(cancellation("job"))
 	none(t, append(sent(r, a, takens), sent(r, b, takens)...))
-	if parts, _ := r.Kept(); parts != 2 || r.reads("a", g) || !r.reads("b", third) {
+	if parts, _ := r.RetainedCounts(); parts != 2 || r.reads("a", g) || !r.reads("b", third) {
 		t.Errorf("%d parts are kept", parts)
 	}
 }
@@ -167,8 +167,8 @@ func TestSpecQuarantineSparesOtherTenants(t *testing.T) {
 			}
 		}
 		told[scheduler.JobAccepted](r)
-		r.Proposed(p, nil)
-		r.Proposed(p, nil)
+		r.ProposeDone(p, nil)
+		r.ProposeDone(p, nil)
 		none(t, take[Propose](r))
 		if n := len(told[scheduler.JobAccepted](r)); n != c.accepted {
 			t.Errorf("%s: the job begins again %d times", name, n)
@@ -182,12 +182,12 @@ func TestRefusedCommands(t *testing.T) {
 	r.sign(questions[1])
 	c, _ := proposal[*fsm.ReleaseJob](r)
 	for _, other := range []fsm.Command{&fsm.FailJob{}, &fsm.ReleaseJob{}, &fsm.ReleaseJob{Job: c.Job}} {
-		r.Proposed(Propose{Command: other}, fault.New(fault.CodeFinal, "refused"))
+		r.ProposeDone(Propose{Command: other}, fault.New(fault.CodeFinal, "refused"))
 	}
 	r.propose(&fsm.FailJob{Reason: strings.Repeat("too long", 1<<10)})
-	r.wait(refusedPause)
+	r.wait(releaseRetryDelay)
 	none(t, take[Propose](r))
-	r.Proposed(Propose{Command: &fsm.QuarantineSpec{Spec: fsm.Digest(c.Job)}}, fault.New(fault.CodeTooBig, "the list is full"))
+	r.ProposeDone(Propose{Command: &fsm.QuarantineSpec{Spec: fsm.Digest(c.Job)}}, fault.New(fault.CodeTooBig, "the list is full"))
 	if f, _ := proposal[*fsm.FailJob](r); f.Job != c.Job || f.Code != fault.CodeQuarantined {
 		t.Errorf("%+v", f)
 	}
@@ -218,12 +218,12 @@ func TestCheckFindsLeaks(t *testing.T) {
 		"a part of no job":   func(r *rig) { r.parts[scheduler.Fence{}] = &part{} },
 	} {
 		r := newRig(t)
-		if leak(r); r.Check() == nil {
+		if leak(r); r.CheckInvariants() == nil {
 			t.Errorf("%s is not found", name)
 		}
 	}
-	if r, _, _ := running(t); r.Check() != nil {
-		t.Error(r.Check())
+	if r, _, _ := running(t); r.CheckInvariants() != nil {
+		t.Error(r.CheckInvariants())
 	}
 }
 

@@ -33,33 +33,33 @@ func (t *Term) syncSubscriptions(j *fsm.Job) {
 	}
 }
 
-// usageLog is the state of the proposals of device time. Only one is open at a time, because the state machine
+// usageProposals is the state of the proposals of device time. Only one is open at a time, because the state machine
 // recognises a repeated batch only if no other batch came in between.
-type usageLog struct {
-	due     time.Time
-	batches uint64
-	open    bool
-	left    []fsm.DeviceTime // what did not fit into the last batch
+type usageProposals struct {
+	dueAt      time.Time
+	batchCount uint64
+	inFlight   bool
+	remaining  []fsm.DeviceTime // what did not fit into the last batch
 }
 
-// recordUsage proposes the tenants' device time when that is due. Time is dropped while the log's version has no usage.
-func (t *Term) recordUsage() {
+// proposeUsage proposes the tenants' device time when that is due. Time is dropped while the log's version has no usage.
+func (t *Term) proposeUsage() {
 	u := &t.usage
-	if u.open || len(u.left) == 0 && t.cfg.Now().Before(u.due) {
+	if u.inFlight || len(u.remaining) == 0 && t.cfg.Now().Before(u.dueAt) {
 		return
 	}
-	if len(u.left) == 0 {
-		u.due = t.cfg.Now().Add(usageEvery)
+	if len(u.remaining) == 0 {
+		u.dueAt = t.cfg.Now().Add(usageInterval)
 		for _, d := range t.scheduler.TakeDeviceTime() {
-			u.left = append(u.left, fsm.DeviceTime{Tenant: d.Tenant, MS: uint64(d.Time.Milliseconds())})
+			u.remaining = append(u.remaining, fsm.DeviceTime{Tenant: d.Tenant, MS: uint64(d.Time.Milliseconds())})
 		}
 	}
-	c := &fsm.RecordUsage{Times: slices.Clip(u.left[:min(len(u.left), fsm.MaxUsageTimes)])}
-	u.left = u.left[len(c.Times):]
-	t.cfg.State.View(func(s *fsm.State) { u.open = len(c.Times) > 0 && s.CheckLogVersion(c) == nil })
-	if u.open {
-		u.batches++
-		c.Batch = t.number<<32 + u.batches
+	c := &fsm.RecordUsage{Times: slices.Clip(u.remaining[:min(len(u.remaining), fsm.MaxUsageTimes)])}
+	u.remaining = u.remaining[len(c.Times):]
+	t.cfg.State.View(func(s *fsm.State) { u.inFlight = len(c.Times) > 0 && s.CheckLogVersion(c) == nil })
+	if u.inFlight {
+		u.batchCount++
+		c.Batch = t.number<<32 + u.batchCount
 		t.propose(c)
 	}
 }

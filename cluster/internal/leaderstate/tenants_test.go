@@ -23,11 +23,11 @@ func TestSchedulerFollowsTheLimitsOfTenants(t *testing.T) {
 	r.finalise()
 	r.commit(&fsm.SetTenant{Name: fsm.DefaultTenant, TenantLimits: fsm.TenantLimits{Jobs: 1}})
 	r.submit("job")
-	wantCode(t, "the default", r.Full("t", scheduler.State), fault.CodeTenantQuota)
+	wantCode(t, "the default", r.CheckQueueLimits("t", scheduler.State), fault.CodeTenantQuota)
 	r.elect()
-	wantCode(t, "after an election", r.Full("t", scheduler.State), fault.CodeTenantQuota)
+	wantCode(t, "after an election", r.CheckQueueLimits("t", scheduler.State), fault.CodeTenantQuota)
 	r.commit(&fsm.SetTenant{Name: "t", TenantLimits: fsm.TenantLimits{Jobs: 2}})
-	if err := r.Full("t", scheduler.State); err != nil {
+	if err := r.CheckQueueLimits("t", scheduler.State); err != nil {
 		t.Errorf("with a limit of its own: %v", err)
 	}
 }
@@ -60,16 +60,16 @@ func TestDeviceTimeIsProposedWhileAPartRuns(t *testing.T) {
 	run(10)
 	_, first := proposal[*fsm.RecordUsage](r)
 	r.commit(first.Command)
-	r.Proposed(first, errors.New("the answer is lost"))
+	r.ProposeDone(first, errors.New("the answer is lost"))
 	run(20)
 	_, again := proposal[*fsm.RecordUsage](r)
 	r.commit(again.Command)
-	r.Proposed(again, nil)
+	r.ProposeDone(again, nil)
 	r.commit(cancellation("job"))
 	r.wait(time.Second)
 	_, last := proposal[*fsm.RecordUsage](r)
 	r.commit(last.Command)
-	r.Proposed(last, nil)
+	r.ProposeDone(last, nil)
 	if got := r.state.UsageTotals()["t"].DeviceMS; got != 31_000 {
 		t.Errorf("%d ms were recorded", got)
 	}

@@ -23,10 +23,10 @@ type Config struct {
 	Scheduler scheduler.Config
 	Heartbeat time.Duration // how often workers report
 	Observer  Observer
-	// Since says with which version of the log's commands a job's circuit came: workers that
+	// VariantVersion says with which version of the log's commands a job's circuit came: workers that
 	// do not know that one are passed over. Without it all know all.
-	Since func(fsm.VariantID) uint32
-	Seams Seams
+	VariantVersion func(fsm.VariantID) uint32
+	Seams          Seams
 	// OutboundOnly says whether other nodes cannot connect to a worker. Nil means that they can.
 	OutboundOnly func(fsm.NodeID) bool
 	// AggregateSet is the set of aggregation programs that this release has. An aggregation of another
@@ -45,12 +45,12 @@ type Term struct {
 
 	scheduler             Scheduler
 	events                []scheduler.Event  // the one that the scheduler is deciding about, and those that wait
-	wake                  time.Time          // when the scheduler wants a tick, zero if it does not
-	awake                 time.Time          // of the latest step
+	schedulerTickAt       time.Time          // when the scheduler wants a tick, zero if it does not
+	lastStepAt            time.Time          // of the latest step
 	receiptRetryAt        time.Time          // when a voter is to be asked again, zero if none is
-	counted               scheduler.Counters // as the observer knows them
-	attempts              recent[int]
-	violations            recent[*fsm.Violation]
+	observedCounters      scheduler.Counters // as the observer knows them
+	attempts              recentByJob[int]
+	violations            recentByJob[*fsm.Violation]
 	plans                 jobPlans
 	acceptIndexes         map[fsm.JobID]uint64 // jobs that the scheduler has, with their AcceptIndex
 	sessions              map[scheduler.WorkerID]*Session
@@ -60,15 +60,15 @@ type Term struct {
 	pendingReleases       map[fsm.JobID]*pendingRelease
 	receivedProofs        map[fsm.JobID][]*receivedProof   // finished proofs that the scheduler has not settled
 	timelines             map[fsm.JobID]*timeline.Recorder // of those that have had a lease
-	stream                *timeline.Stream
+	activity              *timeline.Stream
 	audits                map[fsm.JobID]*audit
 	callers               map[fsm.JobID][]fsm.NodeID // of attached jobs, the latest last
 	runningAudits         int                        // of which the reference has not answered
 
-	aggregations map[fsm.AggregationID]*aggregation // the live aggregations
-	due          map[fsm.AggregationID]bool         // the aggregations that Effects must look at
+	aggregations      map[fsm.AggregationID]*aggregation // the live aggregations
+	dirtyAggregations map[fsm.AggregationID]bool         // the aggregations that Effects must look at
 
-	usage usageLog
+	usage usageProposals
 
 	reservations       map[fsm.JobID]uint64
 	hasWorkers         bool // among the members
@@ -83,7 +83,7 @@ type Term struct {
 // New begins a term from a state that has everything that was committed before it.
 func New(cfg Config, number uint64) *Term {
 	if cfg.Observer == nil {
-		cfg.Observer = nobody{}
+		cfg.Observer = noopObserver{}
 	}
 	t := &Term{
 		cfg: cfg, number: number, scheduler: cfg.Seams.scheduler(scheduler.New(cfg.Scheduler, number, cfg.Now())),
@@ -91,9 +91,9 @@ func New(cfg Config, number uint64) *Term {
 		parts: map[scheduler.Fence]*part{}, witnessLeases: map[scheduler.Fence]*part{},
 		pendingReleases: map[fsm.JobID]*pendingRelease{}, receivedProofs: map[fsm.JobID][]*receivedProof{},
 		reservations: map[fsm.JobID]uint64{}, timelines: map[fsm.JobID]*timeline.Recorder{}, audits: map[fsm.JobID]*audit{},
-		callers: map[fsm.JobID][]fsm.NodeID{}, aggregations: map[fsm.AggregationID]*aggregation{}, due: map[fsm.AggregationID]bool{},
+		callers: map[fsm.JobID][]fsm.NodeID{}, aggregations: map[fsm.AggregationID]*aggregation{}, dirtyAggregations: map[fsm.AggregationID]bool{},
 		reportsAwaitingCommit: map[fsm.Command]scheduler.Fence{},
-		stream:                timeline.NewStream(cfg.Now()), plans: jobPlans{awaited: map[fsm.JobID][]fsm.JobID{}},
+		activity:              timeline.NewStream(cfg.Now()), plans: jobPlans{waitingJobs: map[fsm.JobID][]fsm.JobID{}},
 	}
 	t.syncAll()
 	t.initialMembers = t.members
@@ -103,19 +103,19 @@ func New(cfg Config, number uint64) *Term {
 
 // Tick lets time pass.
 func (t *Term) Tick() {
-	if !t.wake.After(t.cfg.Now()) {
-		t.wake = time.Time{} // the step names the next one
+	if !t.schedulerTickAt.After(t.cfg.Now()) {
+		t.schedulerTickAt = time.Time{} // the step names the next one
 	}
 	t.step(scheduler.Tick{})
-	t.recordUsage()
+	t.proposeUsage()
 }
 
 // Effects takes what is to be done, in order, and says when a Tick is due.
 func (t *Term) Effects() (list []Effect, tick time.Duration) {
-	t.aggregate()
+	t.advanceAggregations()
 	t.requestReceipts()
-	list, t.effects, tick = t.effects, nil, tickMost
-	for _, at := range []time.Time{t.wake, t.receiptRetryAt} {
+	list, t.effects, tick = t.effects, nil, tickIntervalMax
+	for _, at := range []time.Time{t.schedulerTickAt, t.receiptRetryAt} {
 		if !at.IsZero() {
 			tick = min(tick, at.Sub(t.cfg.Now()))
 		}
@@ -123,10 +123,10 @@ func (t *Term) Effects() (list []Effect, tick time.Duration) {
 	return list, max(tick, 0)
 }
 
-func (t *Term) do(e Effect) { t.effects = append(t.effects, e) }
+func (t *Term) emit(e Effect) { t.effects = append(t.effects, e) }
 
-// jobsOf lists the keys of a map in an order that does not depend on it.
-func jobsOf[V any](m map[fsm.JobID]V) []fsm.JobID {
+// sortedJobIDs lists the keys of a map in an order that does not depend on it.
+func sortedJobIDs[V any](m map[fsm.JobID]V) []fsm.JobID {
 	if len(m) == 0 {
 		return nil
 	}

@@ -84,8 +84,8 @@ func (t *Term) recordReport(p *part, e scheduler.Report, m *internalv1.PartRepor
 // storeTimeline lets the timeline of a job go that the scheduler has no more.
 func (t *Term) storeTimeline(id fsm.JobID, j *fsm.Job) {
 	if r := t.timelines[id]; r != nil && j != nil && !j.IsLive() {
-		t.do(StoreTimeline{j, r.Timeline(t.cfg.Now(), timeline.NotReported)})
-		t.stream.Add(r.Work(id, t.cfg.Now()))
+		t.emit(StoreTimeline{j, r.Timeline(t.cfg.Now(), timeline.NotReported)})
+		t.activity.Add(r.Work(id, t.cfg.Now()))
 	}
 	delete(t.timelines, id)
 }
@@ -106,12 +106,12 @@ func (t *Term) LeaseTimeline(id fsm.JobID) *rppv1.Timeline {
 	return nil
 }
 
-// Recent returns what the devices have done during the last minutes of this term.
-func (t *Term) Recent() timeline.Recent {
+// RecentActivity returns what the devices have done during the last minutes of this term.
+func (t *Term) RecentActivity() timeline.Recent {
 	now := t.cfg.Now()
 	var live []*timeline.Work
-	for _, id := range jobsOf(t.timelines) {
+	for _, id := range sortedJobIDs(t.timelines) {
 		live = append(live, t.timelines[id].LiveWork(id, now))
 	}
-	return t.stream.Recent(now, live)
+	return t.activity.Recent(now, live)
 }

@@ -145,7 +145,7 @@ func (v *voter) submit(sp *spec, tenant, key string, reply func(answer)) {
 		case release.Propose:
 			v.order(c, func(r fsm.Result, err error) { do(s.Proposed(&r, err)) })
 		case release.Forget:
-			t.soon(func() { t.Forget(sp.id) })
+			t.soon(func() { t.CancelReservation(sp.id) })
 			do(release.Answer)
 		case release.Answer:
 			_, err := s.Outcome()

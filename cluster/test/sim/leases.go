@@ -232,12 +232,12 @@ func (o *oracle) audit() {
 		if t == nil {
 			continue
 		}
-		if err := t.Check(); err != nil {
+		if err := t.CheckInvariants(); err != nil {
 			w.violate("%s: %v", v.name, err)
 		}
 		o.terms[t].checkAccess()
 		o.terms[t].checkProgress()
-		if n, _ := t.Kept(); n > max(partsMost, 4*len(w.workers)) {
+		if n, _ := t.RetainedCounts(); n > max(partsMost, 4*len(w.workers)) {
 			w.violate("%s keeps books on %d parts", v.name, n)
 		}
 	}

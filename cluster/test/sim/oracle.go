@@ -251,7 +251,7 @@ func (o *oracle) began(t *term, s leaderstate.Scheduler) *watch {
 
 // proposed notes which life of a job a verdict is about.
 func (o *oracle) proposed(t *term, p leaderstate.Propose) {
-	if f, ok := p.Command.(*fsm.FailJob); ok && p.Pause == 0 {
+	if f, ok := p.Command.(*fsm.FailJob); ok && p.Delay == 0 {
 		o.lives[hashOf(p.Data)] = o.terms[t].lives[scheduler.JobID(f.Job)]
 	}
 }

@@ -111,7 +111,7 @@ func (s *session) receive(raw *internalv1.WorkerMessage) {
 
 func (s *session) post(m leaderstate.Send) {
 	s.out = append(s.out, m)
-	if len(s.out) > leaderstate.OutgoingCount {
+	if len(s.out) > leaderstate.SendQueueMax {
 		s.stream.reset()
 	}
 	s.write()

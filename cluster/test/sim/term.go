@@ -78,7 +78,7 @@ func (t *term) perform(e leaderstate.Effect) {
 		t.question(e)
 	case leaderstate.Propose:
 		t.w.oracle.proposed(t, e)
-		t.v.after(e.Pause, func() { t.propose(e) })
+		t.v.after(e.Delay, func() { t.propose(e) })
 	case leaderstate.RunAudit:
 		t.w.oracle.checkAudit(e.Job.ID)
 		t.v.after(t.w.between(time.Second, 3*time.Second), func() {
@@ -87,7 +87,7 @@ func (t *term) perform(e leaderstate.Effect) {
 			t.w.oracle.referring = false
 		})
 	case leaderstate.PlanAggregation:
-		t.v.after(t.w.upTo(200*time.Millisecond), func() { t.input(func() { t.Planned(e, t.w.planTree(e.Layout), nil) }) })
+		t.v.after(t.w.upTo(200*time.Millisecond), func() { t.input(func() { t.AggregationPlanned(e, t.w.planTree(e.Layout), nil) }) })
 	case leaderstate.RunReference:
 		t.reference(e)
 	}
@@ -102,7 +102,7 @@ func (t *term) propose(p leaderstate.Propose) {
 			w.hit(faultUnanswered)
 			err = errUncertain
 		}
-		t.soon(func() { t.Proposed(p, err) })
+		t.soon(func() { t.ProposeDone(p, err) })
 	})
 }
 

@@ -146,7 +146,7 @@ func (cl *Cluster) admission(v *leaderstate.View) *rppv1.Admission {
 	}
 	disk := cl.Replica.DiskError(cl.Replica.CheckSpace())
 	for _, family := range a.Families {
-		if err := v.Refusal(keys.ClassOf(family)); err != nil {
+		if err := v.AdmissionError(keys.ClassOf(family)); err != nil {
 			closed(err, family)
 		}
 		if fault.Is(disk, fault.CodeDiskFull) {
