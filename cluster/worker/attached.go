@@ -145,7 +145,7 @@ func (w *Worker) awaitWitness(p *part) error {
 			return a.err
 		case p.ctx.Err() != nil:
 			return p.ctx.Err()
-		case p.Helps():
+		case p.IsHelper():
 			w.pullWitness(p)
 			continue
 		case awaits:

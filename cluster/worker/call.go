@@ -63,7 +63,7 @@ type calls func() ([]Link, error)
 
 // call begins to link a part with the others of its group. The books are locked.
 func (w *Worker) call(p *part) calls {
-	if p.Helps() {
+	if p.IsHelper() {
 		late := time.After(p.peerTimeout + stretch.Timeout(workerstate.GrantSkew))
 		return func() ([]Link, error) { return p.awaitCoordinator(late) }
 	}

@@ -57,7 +57,7 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant, calls calls) {
 			return
 		}
 		p.inputs = in
-		w.state.Fetched(p.Part)
+		w.state.FetchDone(p.Part)
 	})
 }
 

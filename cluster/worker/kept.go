@@ -40,7 +40,7 @@ func (w *Worker) releaseWitness(p *part, orphaned bool) {
 	if !complete {
 		return // The goroutine that receives the witness closes it.
 	}
-	if !orphaned || !p.Helps() || p.jobEnded || !held.usable() {
+	if !orphaned || !p.IsHelper() || p.jobEnded || !held.usable() {
 		held.release()
 		return
 	}

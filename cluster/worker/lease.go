@@ -10,7 +10,7 @@ import (
 func (w *Worker) watchLeases() {
 	for w.ctx.Err() == nil {
 		w.mu.Lock()
-		next, some := w.state.Deadline()
+		next, some := w.state.NextDeadline()
 		changed := w.changed
 		w.mu.Unlock()
 		wait := workerstate.MaxLease

@@ -57,8 +57,8 @@ func (w *Worker) Activities() []Activity {
 	defer w.mu.Unlock()
 	list := make([]Activity, len(w.state.Devices))
 	for i, d := range w.state.Devices {
-		list[i].Waiting = d.Waiting()
-		if p := d.Busy(); p != nil {
+		list[i].Waiting = d.WaitingCount()
+		if p := d.Running(); p != nil {
 			list[i].Job = p.Job[:]
 			if stage := d.Stage.Load(); stage != nil {
 				list[i].Stage = *stage

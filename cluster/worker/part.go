@@ -53,7 +53,7 @@ func newPart(ctx context.Context, booked *workerstate.Part, peerTimeout time.Dur
 	p.displace = sync.OnceFunc(func() { close(p.displaced) })
 	p.needed = make(chan struct{})
 	p.need = sync.OnceFunc(func() { close(p.needed) })
-	if p.Group.GetOpen() && !p.Helps() {
+	if p.Group.GetOpen() && !p.IsHelper() {
 		p.joins = make(chan Joiner, scheduler.RanksMax)
 	}
 	return p

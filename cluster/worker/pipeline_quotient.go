@@ -30,7 +30,7 @@ func (w *Worker) relayQuotient(p *part, size int64) Link {
 	s := newGrowingSpool(most)
 	context.AfterFunc(p.ctx, s.Close)
 	w.update(func() { p.quotient = s })
-	r := &quotientRelay{spool: s, helps: p.Helps()}
+	r := &quotientRelay{spool: s, helps: p.IsHelper()}
 	if r.ctx, r.cancel = context.WithCancel(p.ctx); r.helps {
 		w.tasks.Go(func() {
 			if w.pull(p, int(p.Group.Seat)-1, internalv1.Cargo_CARGO_QUOTIENT, most, s) == nil {

@@ -247,7 +247,7 @@ func (x *chaos) settle() {
 		}
 	}
 	x.locked(func() {
-		if len(x.parts) != 0 || len(x.state.Parts()) != 0 || x.state.Devices[0].Busy() != nil {
+		if len(x.parts) != 0 || len(x.state.Parts()) != 0 || x.state.Devices[0].Running() != nil {
 			x.t.Error("the books are not empty")
 		}
 	})

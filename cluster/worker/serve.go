@@ -14,7 +14,7 @@ func (w *Worker) announce(d *workerstate.Device) {
 	for w.ctx.Err() == nil {
 		var next *inputs
 		w.mu.Lock()
-		p, busy := w.parts[d.Next()], w.parts[d.Busy()]
+		p, busy := w.parts[d.Next()], w.parts[d.Running()]
 		handover := busy != nil && !busy.begun
 		if p != nil && p.inputs.err == nil && !p.Alone {
 			next = p.inputs
@@ -78,7 +78,7 @@ func (w *Worker) attempt(p *part, preemptor bool) {
 		task.Pauses = true
 		result, err = dev.Run(p.ctx, &task, func(string) {})
 	} else if err == nil {
-		if p.Helps() {
+		if p.IsHelper() {
 			defer p.displace()
 			w.tasks.Go(func() { w.limitLastStep(p) })
 		}
@@ -95,6 +95,6 @@ func (w *Worker) attempt(p *part, preemptor bool) {
 		w.endCalls(p)
 		w.forget(p, err == nil)
 		p.LinkRate = p.meter.rate()
-		w.state.Ended(p.Part, result, err)
+		w.state.RunDone(p.Part, result, err)
 	})
 }

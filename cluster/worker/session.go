@@ -76,7 +76,7 @@ func (w *Worker) session(ctx context.Context) error {
 		if err != nil {
 			return cause(ctx, err)
 		}
-		read := w.state.Read(m)
+		read := w.state.Parse(m)
 		if w.update(func() { err = w.state.Receive(read) }); err != nil {
 			return err
 		}

@@ -142,7 +142,7 @@ func TestCutOff(t *testing.T) {
 		time.Sleep(lease)
 		synctest.Wait()
 		r.locked(func() {
-			if parts := r.state.Parts(); len(parts) != 1 || parts[0] != r.state.Devices[0].Busy() {
+			if parts := r.state.Parts(); len(parts) != 1 || parts[0] != r.state.Devices[0].Running() {
 				t.Errorf("%d parts are in the books, want only the running part", len(parts))
 			}
 		})

@@ -178,14 +178,14 @@ func (w *Worker) perform(e workerstate.Effect) {
 		calls := w.call(p)
 		w.tasks.Go(func() { w.fetch(p, e.Grant, calls) })
 	case workerstate.Regrouped:
-		if p := w.parts[e.Part]; p != nil && !p.Helps() {
+		if p := w.parts[e.Part]; p != nil && !p.IsHelper() {
 			w.regroup(p)
 		}
 	case workerstate.JobEnded:
 		w.endJobOf(e.Fence)
 	case workerstate.Run:
 		p := w.parts[e.Part]
-		w.tasks.Go(func() { w.attempt(p, e.Pauses != nil) })
+		w.tasks.Go(func() { w.attempt(p, e.PausedPart != nil) })
 	case workerstate.Stop:
 		if p := w.parts[e.Part]; e.Running {
 			p.cancel() // its device still reads the witness

@@ -237,7 +237,7 @@ func accept(state *workerstate.State, g *internalv1.Grant) (*workerstate.Part, e
 	welcome := &internalv1.LeaderMessage_Welcome{Welcome: &internalv1.Welcome{HeartbeatMs: 1000, LeaseMs: 10_000}}
 	err := errors.Join(
 		state.Welcome(state.Open(), &internalv1.LeaderMessage{Of: welcome}),
-		state.Receive(state.Read(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}})),
+		state.Receive(state.Parse(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}})),
 	)
 	if err != nil || len(state.Parts()) != 1 {
 		return nil, errors.Join(err, fmt.Errorf("the worker declines the grant: %v", state.Effects()))

@@ -21,18 +21,18 @@ type Result struct {
 	Paused    time.Duration // for guests; Usage.Wall leaves it out
 }
 
-// Fetched says that a part's inputs are here, or will not come.
-func (b *State) Fetched(p *Part) {
+// FetchDone says that a part's inputs are here, or will not come.
+func (b *State) FetchDone(p *Part) {
 	p.fetched, p.fetchedAt = true, b.cfg.Now()
 	p.noteWaits()
 }
 
-// begin has a free device run its next part, and a busy device a part that pre-empts.
-func (b *State) begin(d *Device) {
+// startNext has a free device run its next part, and a busy device a part that pre-empts.
+func (b *State) startNext(d *Device) {
 	if d.preemptor != nil {
 		return
 	}
-	if d.busy != nil {
+	if d.running != nil {
 		b.admitPreemptor(d)
 		return
 	}
@@ -41,57 +41,57 @@ func (b *State) begin(d *Device) {
 		return
 	}
 	d.queue = slices.DeleteFunc(d.queue, func(q *Part) bool { return q == p })
-	d.busy, p.state, p.began = p, running, b.cfg.Now()
+	d.running, p.phase, p.startedAt = p, running, b.cfg.Now()
 	p.noteWaits()
 	d.Stage.Store(nil)
-	b.do(Run{Part: p})
+	b.emit(Run{Part: p})
 }
 
-// Ended takes what came of a Run, and reports it. An attempt that failed is a *device.Error.
-func (b *State) Ended(p *Part, result *Result, err error) {
+// RunDone takes what came of a Run, and reports it. An attempt that failed is a *device.Error.
+func (b *State) RunDone(p *Part, result *Result, err error) {
 	p.markSuccessors()
-	b.leave(p)
-	r := outcome(result, err)
-	r.Job, r.Fence, r.Epoch, r.Device, r.WallMs = p.Job[:], p.fence.Message(), p.epoch, p.Device.Name, millis(p.ran(b.cfg.Now()))
-	if r.Unreached = p.unreached; p.Helps() && err == nil {
+	b.freeDevice(p)
+	r := newReport(result, err)
+	r.Job, r.Fence, r.Epoch, r.Device, r.WallMs = p.Job[:], p.fence.Message(), p.epoch, p.Device.Name, millis(p.elapsed(b.cfg.Now()))
+	if r.Unreached = p.unreached; p.IsHelper() && err == nil {
 		r.Outcome, r.ProofFile, r.ProofDigest = internalv1.Outcome_OUTCOME_HELPED, nil, nil
 	}
 	if r.LinkBytesPerSecond = p.LinkRate; r.StagesMs == nil {
 		r.StagesMs = map[string]float64{}
 	}
-	r.StagesMs[timeline.Fetch], r.StagesMs[timeline.Wait] = millis(max(p.fetchedAt.Sub(p.granted), 0)), millis(max(p.began.Sub(p.fetchedAt), 0))
-	b.log(p, r)
-	if p.given {
+	r.StagesMs[timeline.Fetch], r.StagesMs[timeline.Wait] = millis(max(p.fetchedAt.Sub(p.grantedAt), 0)), millis(max(p.startedAt.Sub(p.fetchedAt), 0))
+	b.logResult(p, r)
+	if p.abandoned {
 		return
 	}
-	if result != nil && p.alone() && !p.preempts {
-		p.Device.learn(p.Spec.Family, result.Usage.Cells, result.Usage.Wall)
+	if result != nil && p.provesWhole() && !p.preempts {
+		p.Device.updateRate(p.Spec.Family, result.Usage.Cells, result.Usage.Wall)
 	}
-	p.state, p.report = finished, r
+	p.phase, p.report = finished, r
 	b.reports = append(b.reports, p)
-	b.bound()
+	b.trimReports()
 	b.send(reportMessage(r))
 }
 
-// outcome is the report of an attempt, but for what the part says.
-func outcome(result *Result, err error) *internalv1.PartReport {
+// newReport is the report of an attempt, but for what the part says.
+func newReport(result *Result, err error) *internalv1.PartReport {
 	if err == nil {
 		digest := blake3.Sum256(result.ProofFile)
 		r := &internalv1.PartReport{Outcome: internalv1.Outcome_OUTCOME_PROVED, ProofFile: result.ProofFile, ProofDigest: digest[:]}
-		measure(r, &result.Usage)
+		addUsage(r, &result.Usage)
 		return r
 	}
 	var e *device.Error
 	if errors.As(err, &e) {
 		r := &internalv1.PartReport{Outcome: internalv1.Outcome(e.Outcome), Code: string(e.Code), Reason: plain(e.Reason), Violation: e.Violation}
-		measure(r, &e.Usage)
+		addUsage(r, &e.Usage)
 		return r
 	}
 	f := fault.Of(err)
 	return &internalv1.PartReport{Outcome: internalv1.Outcome_OUTCOME_UNAVAILABLE, Code: string(f.Code), Reason: plain(err.Error())}
 }
 
-func measure(r *internalv1.PartReport, u *device.Usage) {
+func addUsage(r *internalv1.PartReport, u *device.Usage) {
 	r.CpuMs, r.PeakBytes, r.Cells, r.Journal = millis(u.CPU), u.PeakBytes, u.Cells, u.Journal
 	for _, s := range u.Stages {
 		if r.StagesMs == nil {
@@ -103,8 +103,8 @@ func measure(r *internalv1.PartReport, u *device.Usage) {
 
 func millis(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
 
-// bound lets the oldest reports go that are more than a worker keeps.
-func (b *State) bound() {
+// trimReports lets the oldest reports go that are more than a worker keeps.
+func (b *State) trimReports() {
 	size := 0
 	for _, p := range b.reports {
 		size += len(p.report.ProofFile)
@@ -113,11 +113,11 @@ func (b *State) bound() {
 		p := b.reports[0]
 		size -= len(p.report.ProofFile)
 		b.cfg.Log.Warn("report dropped: too many reports are waiting for a leader", "fence", p.fence)
-		b.giveUp(p)
+		b.abandon(p)
 	}
 }
 
-func (b *State) log(p *Part, r *internalv1.PartReport) {
+func (b *State) logResult(p *Part, r *internalv1.PartReport) {
 	args := []any{
 		"target", "plonky3", "device", p.Device.Name, "job", p.Spec.ID(), "family", p.Spec.Family, "variant", p.Spec.Variant, "epoch", p.epoch,
 		"fingerprint", fmt.Sprintf("%x", p.Spec.Fingerprint), "ms", r.WallMs, "bytes", len(r.ProofFile),
@@ -130,7 +130,7 @@ func (b *State) log(p *Part, r *internalv1.PartReport) {
 		b.cfg.Log.Info("helped", args...)
 		return
 	}
-	if p.given && r.Outcome == internalv1.Outcome_OUTCOME_UNAVAILABLE {
+	if p.abandoned && r.Outcome == internalv1.Outcome_OUTCOME_UNAVAILABLE {
 		b.cfg.Log.Info("proving stopped", args...)
 		return
 	}

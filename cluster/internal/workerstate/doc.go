@@ -4,7 +4,7 @@
 //
 // cluster/worker runs it on a real node, and cluster/test/sim runs it in simulated time.
 //
-// The package starts no goroutines, and the owner must serialise all calls. State.Read and the methods
+// The package starts no goroutines, and the owner must serialise all calls. State.Parse and the methods
 // of a Session are exempt, so that neither work nor a lock can delay a heartbeat.
 //
 // Invariants:

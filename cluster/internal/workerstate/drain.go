@@ -20,10 +20,10 @@ func (b *State) Drain() {
 
 // handBack gives a part up and tells the leader.
 func (b *State) handBack(p *Part, why string) {
-	b.cfg.Log.Info("part returned to the leader", "fence", p.fence, "started", p.state != waiting, "reason", why)
-	b.giveUp(p)
-	b.send(dropped(p.fence, p.state != waiting))
-	if p.state != waiting && b.session != nil { // Only a heartbeat that omits a running part ends its lease.
+	b.cfg.Log.Info("part returned to the leader", "fence", p.fence, "started", p.phase != waiting, "reason", why)
+	b.abandon(p)
+	b.send(droppedMessage(p.fence, p.phase != waiting))
+	if p.phase != waiting && b.session != nil { // Only a heartbeat that omits a running part ends its lease.
 		b.session.returned, b.beatNow = append(b.session.returned, p.fence), true
 	}
 }
@@ -43,21 +43,21 @@ func (b *State) Reclaim(at time.Time) {
 	b.reclaim = at
 	b.Drain()
 	for _, d := range b.Devices {
-		p := d.busy
-		if p == nil || p.given {
+		p := d.running
+		if p == nil || p.abandoned {
 			continue
 		}
-		if now := b.cfg.Now(); now.Add(p.duration() - p.ran(now)).After(at.Add(-ReclaimMargin)) {
+		if now := b.cfg.Now(); now.Add(p.predictedDuration() - p.elapsed(now)).After(at.Add(-ReclaimMargin)) {
 			b.handBack(p, "the machine will be reclaimed before the proof can finish")
 		}
 	}
 }
 
-// duration predicts how long a part runs, or is zero if that is unknown. The worker knows neither the cost of a user's
+// predictedDuration predicts how long a part runs, or is zero if that is unknown. The worker knows neither the cost of a user's
 // circuit nor its own share of a split proof, so the leader's prediction comes first. An older leader sends none.
-func (p *Part) duration() time.Duration {
-	if rate := p.Device.rates()[p.Spec.Family]; p.predicted == 0 && rate > 0 {
+func (p *Part) predictedDuration() time.Duration {
+	if rate := p.Device.rates()[p.Spec.Family]; p.predictedTime == 0 && rate > 0 {
 		return time.Duration(float64(p.cells) / rate * float64(time.Second))
 	}
-	return p.predicted
+	return p.predictedTime
 }

@@ -47,16 +47,16 @@ func (p *Part) holdsWitness() bool { return p.feed == feeding || p.feed == fed }
 func (b *State) AwaitsFeed(p *Part) bool {
 	d := p.Device
 	switch {
-	case p.Attached == nil || p.given || p.fetched || p.feed != unfed:
+	case p.Attached == nil || p.abandoned || p.fetched || p.feed != unfed:
 		return false
 	case slices.ContainsFunc(d.queue, (*Part).holdsWitness):
 		return false
-	case p.Group.GetResumes() && d.busy != nil && d.busy.Job == p.Job: // The running part may leave its witness to this part.
+	case p.Group.GetResumes() && d.running != nil && d.running.Job == p.Job: // The running part may leave its witness to this part.
 		return false
 	case p.Alone: // It would hold the only place for a witness, and wait for parts that need that place.
-		return len(d.queue) == 1 && d.busy == nil
+		return len(d.queue) == 1 && d.running == nil
 	}
-	return d.busy == nil || d.MemoryBytes == 0 || max(d.busy.peakBytes, d.ResidentBytes.Load()) <= d.MemoryBytes-p.Attached.Bytes
+	return d.running == nil || d.MemoryBytes == 0 || max(d.running.peakBytes, d.ResidentBytes.Load()) <= d.MemoryBytes-p.Attached.Bytes
 }
 
 // Feedable returns the part that a caller may feed now, or nil.

@@ -14,7 +14,7 @@ func TestFeedIsAnnouncedAtOnce(t *testing.T) {
 	b.session = b.Open()
 	d := b.Devices[0]
 	p := &Part{Device: d, Attached: &Attachment{Bytes: 1}}
-	d.busy = p
+	d.running = p
 	b.Fed(p)
 	if !slices.Contains(b.Effects(), Effect(Send{})) {
 		t.Error("the session is not told to send")

@@ -22,16 +22,16 @@ type Message struct {
 	reason string
 }
 
-// Read prepares a message for Receive.
-func (b *State) Read(raw *internalv1.LeaderMessage) Message {
+// Parse prepares a message for Receive.
+func (b *State) Parse(raw *internalv1.LeaderMessage) Message {
 	m := Message{raw: raw}
 	if g := raw.GetGrant(); g != nil {
-		m.part, m.code, m.reason = b.partOf(g)
+		m.part, m.code, m.reason = b.newPart(g)
 	}
 	return m
 }
 
-func (b *State) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
+func (b *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 	d := b.device(g.Device)
 	if d == nil {
 		return nil, fault.CodeNoDevice, "this worker has no device with that name"
@@ -45,7 +45,7 @@ func (b *State) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 	}
 	kind := jobspec.KindOf(sp)
 	if kind.Recursive {
-		if code, reason := b.checkNode(sp, g); code != "" {
+		if code, reason := b.checkAggregateNode(sp, g); code != "" {
 			return nil, code, reason
 		}
 	}
@@ -88,16 +88,16 @@ func (b *State) partOf(g *internalv1.Grant) (*Part, fault.Code, string) {
 	}
 	return &Part{
 		plan:     g.Plan,
-		Attached: attached, peakBytes: max(cost.PeakBytes, int64(g.PeakBytes)), predicted: time.Duration(max(g.PredictedMs, 0)) * time.Millisecond,
+		Attached: attached, peakBytes: max(cost.PeakBytes, int64(g.PeakBytes)), predictedTime: time.Duration(max(g.PredictedMs, 0)) * time.Millisecond,
 		Job: [32]byte(g.Job), Spec: sp, Device: d, TimeLimit: time.Duration(max(g.TimeLimitMs, 0)) * time.Millisecond,
 		TotalTimeLimit: time.Duration(max(g.TotalTimeLimitMs, 0)) * time.Millisecond,
-		Alone:          g.Alone, preempts: g.Preempts && !g.Alone && g.Crew == nil, Group: g.Crew, cells: cost.Cells, epoch: g.Epoch, fence: FenceOf(g.Fence), granted: b.cfg.Now(),
+		Alone:          g.Alone, preempts: g.Preempts && !g.Alone && g.Crew == nil, Group: g.Crew, cells: cost.Cells, epoch: g.Epoch, fence: FenceOf(g.Fence), grantedAt: b.cfg.Now(),
 	}, "", ""
 }
 
-// checkNode says why the grant for a node of an aggregate is declined, if it is. An import runs no program,
+// checkAggregateNode says why the grant for a node of an aggregate is declined, if it is. An import runs no program,
 // so it may belong to an earlier set.
-func (b *State) checkNode(sp *spec.Spec, g *internalv1.Grant) (fault.Code, string) {
+func (b *State) checkAggregateNode(sp *spec.Spec, g *internalv1.Grant) (fault.Code, string) {
 	switch kind := jobspec.KindOf(sp); {
 	case kind.Key == jobspec.CompiledKey && !bytes.Equal(sp.Fingerprint[:], b.cfg.AggregateSet):
 		return fault.CodeAggregateSet, "this worker does not have the programs of the node's set"
@@ -107,15 +107,15 @@ func (b *State) checkNode(sp *spec.Spec, g *internalv1.Grant) (fault.Code, strin
 	return "", ""
 }
 
-// granted takes a part in, or declines it.
-func (b *State) granted(m Message) {
+// handleGrant takes a part in, or declines it.
+func (b *State) handleGrant(m Message) {
 	g, p := m.raw.GetGrant(), m.part
 	lease := leaseOr(g.LeaseMs, b.session.Lease)
 	if p != nil {
 		m.code, m.reason = b.admit(g, p.Device, lease)
 	}
 	if m.code != "" {
-		b.send(declined(g, m.code, m.reason))
+		b.send(declinedMessage(g, m.code, m.reason))
 		return
 	}
 	if b.parts[p.fence] != nil {
@@ -124,7 +124,7 @@ func (b *State) granted(m Message) {
 	p.deadline = b.cfg.Now().Add(lease)
 	b.parts[p.fence] = p
 	p.Device.queue = append(p.Device.queue, p)
-	b.do(Fetch{p, g})
+	b.emit(Fetch{p, g})
 }
 
 // admit says whether a part may be taken in, and why not. A lease of a job that the device
@@ -145,20 +145,20 @@ func (b *State) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 			return fault.CodeStaleFence, "the device already has the job with a newer fence"
 		}
 		if p.Group != nil || g.Crew != nil { // a seat is good in its own crew only
-			b.giveUp(p)
+			b.abandon(p)
 			break
 		}
 		if p.epoch != 0 && p.epoch < g.Epoch { // what was made for it may count no more
 			b.cfg.Log.Info("part abandoned: it belongs to an earlier key epoch", "fence", p.fence, "epoch", p.epoch, "wanted", g.Epoch)
-			b.giveUp(p)
+			b.abandon(p)
 			break
 		}
 		if p.report != nil && p.report.Outcome != internalv1.Outcome_OUTCOME_PROVED {
-			b.giveUp(p) // The grant is a retry, and the leader would count the repeated report as a second failure.
+			b.abandon(p) // The grant is a retry, and the leader would count the repeated report as a second failure.
 			break
 		}
 		p.deadline = b.cfg.Now().Add(lease)
-		b.refence(p, f)
+		b.changeFence(p, f)
 		if p.report != nil {
 			b.send(reportMessage(p.report))
 		}
@@ -170,7 +170,7 @@ func (b *State) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 		return fault.CodeNoDevice, reasonStuck
 	case b.drain:
 		return fault.CodeNoDevice, scheduler.ReasonDraining
-	case d.resident(isAlone):
+	case d.hasPart(isAlone):
 		return fault.CodeNoDevice, "the device has a part that needs exclusive use of it"
 	case len(d.queue) >= MaxWaiting:
 		return fault.CodeOverload, "the device's queue is full"
@@ -178,9 +178,9 @@ func (b *State) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 	return "", ""
 }
 
-// declined is the report of a part that was not taken in. It is sent once: a worker that
+// declinedMessage is the report of a part that was not taken in. It is sent once: a worker that
 // reconnects does not list the part, which says the same.
-func declined(g *internalv1.Grant, code fault.Code, reason string) *internalv1.WorkerMessage {
+func declinedMessage(g *internalv1.Grant, code fault.Code, reason string) *internalv1.WorkerMessage {
 	return reportMessage(&internalv1.PartReport{
 		Job: g.Job, Fence: g.Fence, Device: g.Device,
 		Epoch: g.Epoch, Outcome: internalv1.Outcome_OUTCOME_DECLINED, Code: string(code), Reason: plain(reason),

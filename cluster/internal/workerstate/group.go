@@ -10,13 +10,13 @@ import (
 	"rpp-node/scheduler"
 )
 
-// Helps says whether the part is a helper's.
-func (p *Part) Helps() bool { return p.Group.GetSeat() > 0 }
+// IsHelper says whether the part is a helper's.
+func (p *Part) IsHelper() bool { return p.Group.GetSeat() > 0 }
 
 // HelperPart finds the helper's part that was granted under a fence, if a node is its conductor.
 func (b *State) HelperPart(coordinator [32]byte, f Fence) *Part {
 	for _, p := range b.Parts() {
-		if p.Helps() && FenceOf(p.Group.Seats[p.Group.Seat].Fence) == f && bytes.Equal(p.Group.Seats[0].Node, coordinator[:]) {
+		if p.IsHelper() && FenceOf(p.Group.Seats[p.Group.Seat].Fence) == f && bytes.Equal(p.Group.Seats[0].Node, coordinator[:]) {
 			return p
 		}
 	}
@@ -68,10 +68,10 @@ func (b *State) canJoinGroup(c *internalv1.Crew) bool {
 	return b.cfg.Shares && (b.cfg.Grows || !c.Open) && int(c.Seat) < len(c.Seats) && len(c.Seats) <= most
 }
 
-// regrouped replaces the seats of a part's open group. Seats are never removed or replaced, so any other list is ignored.
-func (b *State) regrouped(m *internalv1.Regroup) {
+// handleRegroup replaces the seats of a part's open group. Seats are never removed or replaced, so any other list is ignored.
+func (b *State) handleRegroup(m *internalv1.Regroup) {
 	p := b.parts[FenceOf(m.Fence)]
-	if p == nil || !p.Group.GetOpen() || p.state == finished || len(m.Seats) < len(p.Participants()) || len(m.Seats) > scheduler.RanksMax {
+	if p == nil || !p.Group.GetOpen() || p.phase == finished || len(m.Seats) < len(p.Participants()) || len(m.Seats) > scheduler.RanksMax {
 		return
 	}
 	for i, participant := range p.Participants() {
@@ -80,7 +80,7 @@ func (b *State) regrouped(m *internalv1.Regroup) {
 		}
 	}
 	p.participants.Store(&m.Seats)
-	b.do(Regrouped{p})
+	b.emit(Regrouped{p})
 }
 
 // Unreached records that a participant could not connect to the worker of a seat. The leader hears of it at once.
@@ -90,5 +90,7 @@ func (b *State) Unreached(p *Part, rank uint32) {
 	}
 }
 
-// alone reports whether the part does all the work of its proof.
-func (p *Part) alone() bool { return p.Group == nil || len(p.Participants()) == 1 && !p.Group.Resumes }
+// provesWhole reports whether the part does all the work of its proof.
+func (p *Part) provesWhole() bool {
+	return p.Group == nil || len(p.Participants()) == 1 && !p.Group.Resumes
+}

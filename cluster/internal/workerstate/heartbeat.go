@@ -17,11 +17,11 @@ type snapshot struct {
 
 type deviceSnapshot struct {
 	*Device
-	running *Fence
-	part    *Part // that is running
+	runningFence *Fence
+	part         *Part // that is running
 	// stopping is a stopped helper whose device must end its step or its key before a waiting part takes over.
 	stopping *Part
-	runTime
+	runClock
 	unreached []uint32
 	waiting   []Fence
 	fed       []Fence
@@ -32,15 +32,15 @@ func (b *State) snapshot() *snapshot {
 	s := &snapshot{draining: b.drain, reclaim: b.reclaim}
 	for _, dev := range b.Devices {
 		d := deviceSnapshot{Device: dev}
-		for _, p := range [...]*Part{dev.busy, dev.preemptor} {
-			if p == nil || p.given {
+		for _, p := range [...]*Part{dev.running, dev.preemptor} {
+			if p == nil || p.abandoned {
 				continue
 			}
 			f := p.fence
 			s.parts = append(s.parts, fencedPart{p, f})
-			if d.running == nil {
-				d.running, d.part = &f, p
-				d.runTime, d.unreached = p.runTime, p.unreached
+			if d.runningFence == nil {
+				d.runningFence, d.part = &f, p
+				d.runClock, d.unreached = p.runClock, p.unreached
 			} else {
 				d.waiting = append(d.waiting, f)
 			}
@@ -51,7 +51,7 @@ func (b *State) snapshot() *snapshot {
 		for _, p := range dev.queue {
 			s.parts = append(s.parts, fencedPart{p, p.fence})
 			if p.succeeds() {
-				d.stopping = dev.busy
+				d.stopping = dev.running
 			}
 			d.queued = append(d.queued, fencedPart{p, p.fence})
 			d.waiting = append(d.waiting, p.fence)
@@ -68,8 +68,8 @@ func (b *State) snapshot() *snapshot {
 func (s *snapshot) fences() []Fence {
 	var list []Fence
 	for _, d := range s.devices {
-		if d.running != nil {
-			list = append(list, *d.running)
+		if d.runningFence != nil {
+			list = append(list, *d.runningFence)
 		}
 		list = append(list, d.waiting...)
 	}
@@ -83,15 +83,15 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 	}
 	for _, d := range s.devices {
 		m := &internalv1.DeviceState{Name: d.Name, ResidentBytes: uint64(max(d.ResidentBytes.Load(), 0))}
-		if d.running != nil {
-			m.Running = d.running.Message()
-			m.RunningMs = d.ran(now).Milliseconds()
+		if d.runningFence != nil {
+			m.Running = d.runningFence.Message()
+			m.RunningMs = d.elapsed(now).Milliseconds()
 			if d.part.Group.GetOpen() {
 				m.Pulses = d.part.Pulses.Load()
 			}
 			m.Awaited = d.part.Awaited.Load()
 			m.Unreached = d.unreached
-			d.part.describeStep(m, d.runTime, now)
+			d.part.describeStep(m, d.runClock, now)
 			if stage := d.Stage.Load(); stage != nil {
 				m.Stage = *stage
 			}

@@ -17,7 +17,7 @@ func TestHeartbeatListsTheReportsThatItOvertakes(t *testing.T) {
 		t.Fatal(err)
 	}
 	old, renewed := Fence{1, 7}, Fence{2, 1}
-	p := &Part{Device: b.Devices[1], fence: old, state: finished, report: &internalv1.PartReport{Device: "w/1", Fence: old.Message()}}
+	p := &Part{Device: b.Devices[1], fence: old, phase: finished, report: &internalv1.PartReport{Device: "w/1", Fence: old.Message()}}
 	b.parts[old], b.reports = p, []*Part{p}
 	s := b.Open()
 	keep := &internalv1.Directive{Order: internalv1.Order_ORDER_KEEP_COMPUTING, Fence: old.Message(), Renewed: renewed.Message()}

@@ -7,32 +7,32 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
-// revoked gives a part up. One that has begun, or whose feed has, goes on if only an unstarted one
+// handleRevoke gives a part up. One that has begun, or whose feed has, goes on if only an unstarted one
 // was meant; the report of a finished one stays until it is taken.
-func (b *State) revoked(m *internalv1.Revoke) {
+func (b *State) handleRevoke(m *internalv1.Revoke) {
 	f := FenceOf(m.Fence)
 	if m.JobEnded {
-		b.do(JobEnded{f})
+		b.emit(JobEnded{f})
 	}
 	p := b.parts[f]
-	started := p != nil && (p.state != waiting || m.IfUnstarted && p.holdsWitness())
-	if p != nil && p.state != finished && !(started && m.IfUnstarted) {
+	started := p != nil && (p.phase != waiting || m.IfUnstarted && p.holdsWitness())
+	if p != nil && p.phase != finished && !(started && m.IfUnstarted) {
 		b.cfg.Log.Info("part revoked", "fence", f, "started", started, "reason", m.Reason)
-		b.giveUp(p)
+		b.abandon(p)
 	}
-	b.send(dropped(f, started))
+	b.send(droppedMessage(f, started))
 }
 
-func dropped(f Fence, started bool) *internalv1.WorkerMessage {
+func droppedMessage(f Fence, started bool) *internalv1.WorkerMessage {
 	return &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Dropped{
 		Dropped: &internalv1.Dropped{Fence: f.Message(), Started: started},
 	}}
 }
 
-// renewed prolongs the leases that the answer to a heartbeat lists, from when it was sent.
+// handleRenewal prolongs the leases that the answer to a heartbeat lists, from when it was sent.
 // Those that it announced and the answer does not list are over; parts granted since are
 // not meant.
-func (b *State) renewed(m *internalv1.Renewal) {
+func (b *State) handleRenewal(m *internalv1.Renewal) {
 	a, ok := b.session.answered(m.Heartbeat)
 	if !ok {
 		return // from an earlier session, or far too late
@@ -45,7 +45,7 @@ func (b *State) renewed(m *internalv1.Renewal) {
 	}
 	for _, f := range a.fences {
 		p := b.parts[f]
-		if p == nil || p.state == finished {
+		if p == nil || p.phase == finished {
 			continue
 		}
 		if listed[f] {
@@ -55,7 +55,7 @@ func (b *State) renewed(m *internalv1.Renewal) {
 			continue
 		}
 		b.cfg.Log.Info("part abandoned: its lease was not renewed", "fence", f)
-		b.giveUp(p)
+		b.abandon(p)
 	}
 }
 
@@ -75,47 +75,47 @@ func (b *State) Lease() time.Duration {
 	return b.session.Lease
 }
 
-// taken lets a report go.
-func (b *State) taken(f Fence) {
-	if p := b.parts[f]; p != nil && p.state == finished {
-		b.giveUp(p)
+// handleTaken lets a report go.
+func (b *State) handleTaken(f Fence) {
+	if p := b.parts[f]; p != nil && p.phase == finished {
+		b.abandon(p)
 	}
 }
 
-// Deadline is when the next part must be given up: Expire is due then.
-func (b *State) Deadline() (next time.Time, some bool) {
+// NextDeadline is when the next part must be given up: Expire is due then.
+func (b *State) NextDeadline() (next time.Time, ok bool) {
 	for _, p := range b.parts {
-		if at, ends := b.until(p); ends && (!some || at.Before(next)) {
-			next, some = at, true
+		if at, ends := b.abandonTime(p); ends && (!ok || at.Before(next)) {
+			next, ok = at, true
 		}
 	}
-	return next, some
+	return next, ok
 }
 
 // outlivesLease tells whether a part continues while no leader answers. Its progress or its attached witness would be
 // expensive to replace, so the next leader decides about it. Its time limit still applies.
-func (p *Part) outlivesLease() bool { return p.state == running || p.hasWitness() }
+func (p *Part) outlivesLease() bool { return p.phase == running || p.hasWitness() }
 
-// until is when a part must be given up, for its lease or for a reclaim. ends is false if there is no such time.
-func (b *State) until(p *Part) (at time.Time, ends bool) {
+// abandonTime is when a part must be given up, for its lease or for a reclaim. ends is false if there is no such time.
+func (b *State) abandonTime(p *Part) (at time.Time, ok bool) {
 	at = b.reclaim.Add(-ReclaimMargin)
 	if !p.outlivesLease() && (b.reclaim.IsZero() || p.deadline.Before(at)) {
-		return p.deadline, p.state != finished
+		return p.deadline, p.phase != finished
 	}
-	return at, p.state != finished && !b.reclaim.IsZero()
+	return at, p.phase != finished && !b.reclaim.IsZero()
 }
 
 // Expire gives up every part whose time is over.
 func (b *State) Expire() {
 	now := b.cfg.Now()
 	for _, p := range b.Parts() {
-		switch at, ends := b.until(p); {
+		switch at, ends := b.abandonTime(p); {
 		case !ends || now.Before(at):
 		case p.outlivesLease() || now.Before(p.deadline):
 			b.handBack(p, "the machine is being reclaimed")
 		default:
 			b.cfg.Log.Warn("part abandoned: its lease has expired", "fence", p.fence)
-			b.giveUp(p)
+			b.abandon(p)
 		}
 	}
 }

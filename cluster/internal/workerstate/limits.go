@@ -31,8 +31,8 @@ const (
 	// for that much longer than the coordinator tries.
 	GrantSkew = time.Second
 
-	// longPart is the predicted time above which a part does not overtake a short part.
-	longPart = 10 * time.Second
+	// longPartTime is the predicted time above which a part does not overtake a short part.
+	longPartTime = 10 * time.Second
 
 	// maxPartSteps bounds the ended steps that a part keeps, however long it runs. It holds a full journal and the stages.
 	maxPartSteps = proving.MaxEntries + 64

@@ -8,11 +8,11 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// state is how far a part has come. A part that is given up leaves the books.
-type state uint8
+// partPhase is how far a part has come. A part that is given up leaves the books.
+type partPhase uint8
 
 const (
-	waiting state = iota
+	waiting partPhase = iota
 	running
 	finished // its report waits to be taken
 )
@@ -35,29 +35,29 @@ type Part struct {
 	// Awaited is the position of the helper for which an idle coordinator waits, or 0. It is written like Pulses.
 	Awaited atomic.Uint32
 
-	work         atomic.Pointer[work]               // nil until the device reports its work
-	key          atomic.Pointer[work]               // nil unless the device has reported its work on the key
-	arriving     atomic.Pointer[arriving]           // nil unless the witness is on its way
-	step         atomic.Pointer[step]               // nil until the first step has ended
-	timeline     atomic.Pointer[partTimeline]       // nil while the part waits for its inputs
-	participants atomic.Pointer[[]*internalv1.Seat] // nil until a Regroup replaces those of Crew
-	cells        uint64
-	predicted    time.Duration    // by the leader
-	peakBytes    int64            // predicted
-	plan         *internalv1.Plan // as granted; nil if the leader names none
-	preempts     bool
-	feed         feedState
-	inherits     bool   // it counted as fed until the helper that it succeeds had ended
-	epoch        uint64 // of the job's keys; 0 if the leader does not say
-	fence        Fence
-	state        state
-	deadline     time.Time
-	runTime
-	granted   time.Time
+	work          atomic.Pointer[work]               // nil until the device reports its work
+	key           atomic.Pointer[work]               // nil unless the device has reported its work on the key
+	arriving      atomic.Pointer[arriving]           // nil unless the witness is on its way
+	step          atomic.Pointer[step]               // nil until the first step has ended
+	timeline      atomic.Pointer[partTimeline]       // nil while the part waits for its inputs
+	participants  atomic.Pointer[[]*internalv1.Seat] // nil until a Regroup replaces those of Crew
+	cells         uint64
+	predictedTime time.Duration    // by the leader
+	peakBytes     int64            // predicted
+	plan          *internalv1.Plan // as granted; nil if the leader names none
+	preempts      bool
+	feed          feedState
+	inherits      bool   // it counted as fed until the helper that it succeeds had ended
+	epoch         uint64 // of the job's keys; 0 if the leader does not say
+	fence         Fence
+	phase         partPhase
+	deadline      time.Time
+	runClock
+	grantedAt time.Time
 	fetched   bool
 	fetchedAt time.Time
 	unreached []uint32 // seats
-	given     bool     // given up
+	abandoned bool     // given up
 	report    *internalv1.PartReport
 
 	taskOffsetUs *uint64 // from the grant to the start of the device's task; only AddSteps uses it
@@ -103,33 +103,33 @@ type Device struct {
 	ResidentBytes atomic.Int64
 
 	queue     []*Part // oldest first
-	busy      *Part
+	running   *Part
 	preemptor *Part // runs while busy is paused, and may outlast it
 	stuck     bool
 	aside     bool // its GPU is set aside
 }
 
-// Busy is the part that runs, if any does; Waiting counts those behind it.
-func (d *Device) Busy() *Part  { return d.busy }
-func (d *Device) Waiting() int { return len(d.queue) }
+// Running is the part that runs, if any does; Waiting counts those behind it.
+func (d *Device) Running() *Part    { return d.running }
+func (d *Device) WaitingCount() int { return len(d.queue) }
 
 // Next is the part to run next, unless that has to wait for another slot of the GPU.
 func (d *Device) Next() *Part {
-	if p := d.ready(); p != nil && !p.waitsForGPU() {
+	if p := d.nextReady(); p != nil && !p.waitsForGPU() {
 		return p
 	}
 	return nil
 }
 
-// ready is the oldest part whose inputs are here, or known to be missing. A part that pre-empts goes first. A
+// nextReady is the oldest part whose inputs are here, or known to be missing. A part that pre-empts goes first. A
 // part that must be alone waits until it is, and a long part waits for the download of an earlier short part.
-func (d *Device) ready() (next *Part) {
-	overtakes := false
+func (d *Device) nextReady() (next *Part) {
+	shortPartPending := false
 	for _, p := range d.queue {
 		switch {
 		case !p.fetched:
-			overtakes = overtakes || p.Attached == nil && p.predicted <= longPart
-		case p.Alone && len(d.queue) > 1, overtakes && p.predicted > longPart:
+			shortPartPending = shortPartPending || p.Attached == nil && p.predictedTime <= longPartTime
+		case p.Alone && len(d.queue) > 1, shortPartPending && p.predictedTime > longPartTime:
 		case next == nil || p.preempts && !next.preempts:
 			next = p
 		}
@@ -137,27 +137,27 @@ func (d *Device) ready() (next *Part) {
 	return next
 }
 
-// resident says whether a part of that kind waits or runs.
-func (d *Device) resident(is func(*Part) bool) bool {
+// hasPart says whether a part of that kind waits or runs.
+func (d *Device) hasPart(matches func(*Part) bool) bool {
 	for _, p := range d.queue {
-		if is(p) {
+		if matches(p) {
 			return true
 		}
 	}
-	return d.busy != nil && !d.busy.given && is(d.busy)
+	return d.running != nil && !d.running.abandoned && matches(d.running)
 }
 
-// learn corrects a device's rate by what a part took.
-func (d *Device) learn(family string, cells uint64, took time.Duration) {
+// updateRate corrects a device's rate by what a part took.
+func (d *Device) updateRate(family string, cells uint64, took time.Duration) {
 	if cells == 0 || took <= 0 {
 		return
 	}
 	rate := float64(cells) / took.Seconds()
 	if old, ok := d.rates()[family]; ok {
-		rate = old + (rate-old)*learning
+		rate = old + (rate-old)*rateSmoothing
 	}
 	d.rates()[family] = rate
 }
 
-// learning is the weight of the last part in a rate.
-const learning = 0.25
+// rateSmoothing is the weight of the last part in a rate.
+const rateSmoothing = 0.25

@@ -10,48 +10,48 @@ import (
 
 // admitPreemptor pauses a busy device's part if a part that pre-empts is ready, and the device can hold both.
 func (b *State) admitPreemptor(d *Device) {
-	host := d.busy
-	if !d.Pauses || host.given || host.preempts || host.Alone || host.Group != nil && !b.cfg.Grows {
+	pausedPart := d.running
+	if !d.Pauses || pausedPart.abandoned || pausedPart.preempts || pausedPart.Alone || pausedPart.Group != nil && !b.cfg.Grows {
 		return
 	}
-	taken := max(host.peakBytes, d.ResidentBytes.Load())
+	usedBytes := max(pausedPart.peakBytes, d.ResidentBytes.Load())
 	at := slices.IndexFunc(d.queue, func(p *Part) bool {
-		return p.preempts && p.fetched && (d.MemoryBytes == 0 || p.peakBytes <= d.MemoryBytes-taken)
+		return p.preempts && p.fetched && (d.MemoryBytes == 0 || p.peakBytes <= d.MemoryBytes-usedBytes)
 	})
 	if at < 0 {
 		return
 	}
 	p := d.queue[at]
 	d.queue = slices.Delete(d.queue, at, at+1)
-	d.preemptor, p.state, p.began = p, running, b.cfg.Now()
+	d.preemptor, p.phase, p.startedAt = p, running, b.cfg.Now()
 	p.noteWaits()
-	host.pausedAt = p.began
-	b.cfg.Log.Info("part paused for an urgent part", "fence", host.fence, "urgent", p.fence)
-	b.do(Run{Part: p, Pauses: host})
+	pausedPart.pausedAt = p.startedAt
+	b.cfg.Log.Info("part paused for an urgent part", "fence", pausedPart.fence, "urgent", p.fence)
+	b.emit(Run{Part: p, PausedPart: pausedPart})
 }
 
-// leave frees the place of a part that has ended. If that was a guest, the paused part continues.
-func (b *State) leave(p *Part) {
+// freeDevice frees the place of a part that has ended. If that was a guest, the paused part continues.
+func (b *State) freeDevice(p *Part) {
 	d := p.Device
 	if d.preemptor != p {
-		d.busy = nil
+		d.running = nil
 		return
 	}
-	if d.preemptor = nil; d.busy != nil {
-		d.busy.paused, d.busy.pausedAt = d.busy.paused+b.cfg.Now().Sub(d.busy.pausedAt), time.Time{}
+	if d.preemptor = nil; d.running != nil {
+		d.running.paused, d.running.pausedAt = d.running.paused+b.cfg.Now().Sub(d.running.pausedAt), time.Time{}
 	}
 }
 
-// runTime is the clock of a part that has begun. It stands still while the part is paused.
-type runTime struct {
-	began    time.Time     // zero while the part waits
-	paused   time.Duration // in earlier pauses
-	pausedAt time.Time     // zero unless the part is paused now
+// runClock is the clock of a part that has begun. It stands still while the part is paused.
+type runClock struct {
+	startedAt time.Time     // zero while the part waits
+	paused    time.Duration // in earlier pauses
+	pausedAt  time.Time     // zero unless the part is paused now
 }
 
-func (t runTime) ran(now time.Time) time.Duration {
+func (t runClock) elapsed(now time.Time) time.Duration {
 	if !t.pausedAt.IsZero() {
 		now = t.pausedAt
 	}
-	return now.Sub(t.began) - t.paused
+	return now.Sub(t.startedAt) - t.paused
 }

@@ -42,7 +42,7 @@ func TestPauseStopsTheClockOfAPart(t *testing.T) {
 	b.Effects()
 	b.now = b.now.Add(3 * time.Second)
 	preemptor := b.add(&Part{fetched: true, peakBytes: 40, preempts: true})
-	if !b.begins(Run{Part: preemptor, Pauses: host}) {
+	if !b.begins(Run{Part: preemptor, PausedPart: host}) {
 		t.Fatal("the guest does not begin")
 	}
 	b.now = b.now.Add(time.Minute)
@@ -50,9 +50,9 @@ func TestPauseStopsTheClockOfAPart(t *testing.T) {
 	if d := b.session.Next().GetHeartbeat().Devices[0]; FenceOf(d.Running) != host.fence || d.RunningMs != 3000 || len(d.Waiting) != 1 {
 		t.Errorf("the heartbeat during the pause says %v", d)
 	}
-	b.Ended(preemptor, &Result{}, nil)
+	b.RunDone(preemptor, &Result{}, nil)
 	b.now = b.now.Add(2 * time.Second)
-	b.Ended(host, &Result{}, nil)
+	b.RunDone(host, &Result{}, nil)
 	if host.report.WallMs != 5000 || preemptor.report.WallMs != 60_000 {
 		t.Errorf("the paused part ran for %v ms, and the guest for %v ms", host.report.WallMs, preemptor.report.WallMs)
 	}
@@ -64,11 +64,11 @@ func TestPreemptorOutlastsACancelledPart(t *testing.T) {
 	b.Effects()
 	preemptor, next := b.add(&Part{fetched: true, preempts: true}), b.add(&Part{fetched: true})
 	b.Effects()
-	b.giveUp(host)
-	if b.Ended(host, &Result{}, nil); b.begins(Run{Part: next}) {
+	b.abandon(host)
+	if b.RunDone(host, &Result{}, nil); b.begins(Run{Part: next}) {
 		t.Error("the next part begins beside the guest")
 	}
-	if b.Ended(preemptor, &Result{}, nil); !b.begins(Run{Part: next}) {
+	if b.RunDone(preemptor, &Result{}, nil); !b.begins(Run{Part: next}) {
 		t.Error("the next part does not begin after the guest")
 	}
 }
@@ -79,9 +79,9 @@ func TestDeviceThatCannotPauseKeepsItsPart(t *testing.T) {
 		host   *Part
 	}{{false, &Part{}}, {true, &Part{peakBytes: 61}}, {true, &Part{Alone: true}}} {
 		b := newBench(t, c.pauses)
-		b.Fetched(b.add(c.host))
+		b.FetchDone(b.add(c.host))
 		b.Effects()
-		if preemptor := b.add(&Part{fetched: true, peakBytes: 40, preempts: true}); b.begins(Run{Part: preemptor, Pauses: c.host}) {
+		if preemptor := b.add(&Part{fetched: true, peakBytes: 40, preempts: true}); b.begins(Run{Part: preemptor, PausedPart: c.host}) {
 			t.Errorf("%+v is paused", c.host)
 		}
 	}
@@ -93,7 +93,7 @@ func TestPreemptorMustFitBesideResidentMemory(t *testing.T) {
 		host := b.add(&Part{fetched: true, peakBytes: 10})
 		b.Effects()
 		host.Device.ResidentBytes.Store(resident)
-		if preemptor := b.add(&Part{fetched: true, peakBytes: 40, preempts: true}); b.begins(Run{Part: preemptor, Pauses: host}) != want {
+		if preemptor := b.add(&Part{fetched: true, peakBytes: 40, preempts: true}); b.begins(Run{Part: preemptor, PausedPart: host}) != want {
 			t.Errorf("beside %d resident bytes, the guest begins: %v", resident, !want)
 		}
 	}
@@ -101,11 +101,11 @@ func TestPreemptorMustFitBesideResidentMemory(t *testing.T) {
 
 func TestLongPartWaitsForTheDownloadOfAShortPart(t *testing.T) {
 	b := newBench(t, false)
-	short, long := b.add(&Part{predicted: time.Second}), b.add(&Part{predicted: time.Hour, fetched: true})
+	short, long := b.add(&Part{predictedTime: time.Second}), b.add(&Part{predictedTime: time.Hour, fetched: true})
 	if b.begins(Run{Part: long}) {
 		t.Error("the long part overtakes")
 	}
-	if b.Fetched(short); !b.begins(Run{Part: short}) {
+	if b.FetchDone(short); !b.begins(Run{Part: short}) {
 		t.Error("the short part does not begin")
 	}
 }

@@ -71,11 +71,11 @@ func (b *State) Open() *Session {
 	}
 	for _, p := range s.known {
 		list := &h.Resident
-		if p.Helps() {
+		if p.IsHelper() {
 			list = &h.Helping
 		}
 		*list = append(*list, &internalv1.Resident{
-			Job: p.Job[:], Fence: p.fence.Message(), Device: p.Device.Name, Started: p.state != waiting, Finished: p.state == finished,
+			Job: p.Job[:], Fence: p.fence.Message(), Device: p.Device.Name, Started: p.phase != waiting, Finished: p.phase == finished,
 			Epoch: p.epoch, Crew: p.currentGroup(), Fed: p.hasWitness(), Preempts: p.preempts, Spoiled: p.report.GetJournal().GetSpoiled(),
 			Plan: p.plan,
 		})
@@ -96,15 +96,15 @@ func (b *State) Welcome(s *Session, first *internalv1.LeaderMessage) error {
 	}
 	b.cfg.Log.Info("session with the leader", "leader", m.Leader, "term", m.Term)
 	s.Every, s.Lease, b.session = every, lease, s
-	b.follow(m.Directives)
+	b.applyDirectives(m.Directives)
 	for _, p := range b.reports {
 		b.send(reportMessage(p.report))
 	}
 	return nil
 }
 
-// follow gives up those parts of Hello that the leader does not want kept.
-func (b *State) follow(directives []*internalv1.Directive) {
+// applyDirectives gives up those parts of Hello that the leader does not want kept.
+func (b *State) applyDirectives(directives []*internalv1.Directive) {
 	keep := map[Fence]Fence{}
 	for _, d := range directives {
 		if d.Order == internalv1.Order_ORDER_KEEP_COMPUTING {
@@ -114,10 +114,10 @@ func (b *State) follow(directives []*internalv1.Directive) {
 	var kept []*Part
 	for _, p := range b.session.known {
 		switch renewed, ok := keep[p.fence]; {
-		case p.given:
+		case p.abandoned:
 		case !ok:
 			b.cfg.Log.Info("part abandoned: the leader no longer needs it", "fence", p.fence)
-			b.giveUp(p)
+			b.abandon(p)
 		default: // all leave their old fences before any takes its new one
 			delete(b.parts, p.fence)
 			p.fence, p.deadline = renewed, b.cfg.Now().Add(b.session.Lease)
@@ -125,7 +125,7 @@ func (b *State) follow(directives []*internalv1.Directive) {
 		}
 	}
 	for _, p := range kept {
-		b.refence(p, p.fence)
+		b.changeFence(p, p.fence)
 	}
 }
 
@@ -133,15 +133,15 @@ func (b *State) follow(directives []*internalv1.Directive) {
 func (b *State) Receive(m Message) error {
 	switch of := m.raw.GetOf().(type) {
 	case *internalv1.LeaderMessage_Grant:
-		b.granted(m)
+		b.handleGrant(m)
 	case *internalv1.LeaderMessage_Revoke:
-		b.revoked(of.Revoke)
+		b.handleRevoke(of.Revoke)
 	case *internalv1.LeaderMessage_Regroup:
-		b.regrouped(of.Regroup)
+		b.handleRegroup(of.Regroup)
 	case *internalv1.LeaderMessage_Renewal:
-		b.renewed(of.Renewal)
+		b.handleRenewal(of.Renewal)
 	case *internalv1.LeaderMessage_Taken:
-		b.taken(FenceOf(of.Taken.GetFence()))
+		b.handleTaken(FenceOf(of.Taken.GetFence()))
 	default:
 		return fmt.Errorf("worker: unexpected message %T from the leader", of)
 	}

@@ -21,8 +21,8 @@ func (p *Part) Exclusive() bool { return p.Device.ShareBytes > 0 && p.peakBytes 
 func (p *Part) waitsForGPU() bool {
 	excludes := func(q *Part) bool { return q != nil && (p.Exclusive() || q.Exclusive()) }
 	return slices.ContainsFunc(p.Device.Siblings, func(d *Device) bool {
-		next := d.ready()
-		return excludes(d.busy) || excludes(next) && next.fence.Compare(p.fence) < 0
+		next := d.nextReady()
+		return excludes(d.running) || excludes(next) && next.fence.Compare(p.fence) < 0
 	})
 }
 

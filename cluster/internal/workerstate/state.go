@@ -51,16 +51,16 @@ type Effect interface{ effect() }
 // Send says that the session has something for Session.Next.
 type Send struct{}
 
-// Fetch gets what a part is proved from. State.Fetched hears of it, unless Stop comes first.
+// Fetch gets what a part is proved from. State.FetchDone hears of it, unless Stop comes first.
 type Fetch struct {
 	Part  *Part
 	Grant *internalv1.Grant
 }
 
-// Run has a part's device work on it. State.Ended hears of it once, even after Stop.
+// Run has a part's device work on it. State.RunDone hears of it once, even after Stop.
 type Run struct {
-	Part   *Part
-	Pauses *Part // the running part that is paused meanwhile, or nil
+	Part       *Part
+	PausedPart *Part // the running part that is paused meanwhile, or nil
 }
 
 // Regrouped says that Part.Participants has changed.
@@ -108,20 +108,20 @@ func (b *State) device(name string) *Device {
 // Effects takes what is to be done, in order. Heartbeats tell of the books as they are then.
 func (b *State) Effects() (list []Effect) {
 	for _, d := range b.Devices {
-		b.begin(d)
+		b.startNext(d)
 	}
 	if b.session != nil {
 		b.session.snapshot.Store(b.snapshot())
 		if b.beatNow {
 			b.session.Beat(b.cfg.Now())
-			b.do(Send{})
+			b.emit(Send{})
 		}
 	}
 	list, b.effects, b.beatNow = b.effects, nil, false
 	return list
 }
 
-func (b *State) do(e Effect) { b.effects = append(b.effects, e) }
+func (b *State) emit(e Effect) { b.effects = append(b.effects, e) }
 
 // Parts lists what waits, runs or is finished, by fence.
 func (b *State) Parts() []*Part {
@@ -132,7 +132,7 @@ func (b *State) Parts() []*Part {
 func (b *State) Close() {
 	b.drain = true
 	for _, p := range b.Parts() {
-		b.giveUp(p)
+		b.abandon(p)
 	}
 }
 
@@ -140,25 +140,25 @@ func (b *State) Close() {
 func (b *State) send(m *internalv1.WorkerMessage) {
 	if b.session != nil {
 		b.session.post(m)
-		b.do(Send{})
+		b.emit(Send{})
 	}
 }
 
-// giveUp takes a part out of the books and stops what is done for it.
-func (b *State) giveUp(p *Part) {
-	if p.given {
+// abandon takes a part out of the books and stops what is done for it.
+func (b *State) abandon(p *Part) {
+	if p.abandoned {
 		return
 	}
-	p.given, p.report = true, nil
+	p.abandoned, p.report = true, nil
 	delete(b.parts, p.fence)
 	same := func(q *Part) bool { return q == p }
 	p.Device.queue = slices.DeleteFunc(p.Device.queue, same)
 	b.reports = slices.DeleteFunc(b.reports, same)
-	b.do(Stop{p, p.state == running})
+	b.emit(Stop{p, p.phase == running})
 }
 
-// refence puts a part under another fence.
-func (b *State) refence(p *Part, f Fence) {
+// changeFence puts a part under another fence.
+func (b *State) changeFence(p *Part, f Fence) {
 	delete(b.parts, p.fence)
 	p.fence = f
 	b.parts[f] = p

@@ -29,13 +29,13 @@ func (p *Part) SetSteps(steps uint64, now time.Time) {
 }
 
 // describeStep adds the present step to a heartbeat. All pauses of the part are assumed to lie in that step.
-func (p *Part) describeStep(m *internalv1.DeviceState, clock runTime, now time.Time) {
+func (p *Part) describeStep(m *internalv1.DeviceState, clock runClock, now time.Time) {
 	if s := p.step.Load(); s != nil {
 		m.Steps = s.before
-		m.SteplessMs = max(clock.ran(now)-s.began.Sub(clock.began), 0).Milliseconds()
+		m.SteplessMs = max(clock.elapsed(now)-s.began.Sub(clock.startedAt), 0).Milliseconds()
 		m.StepUnaided = s.unaided
 	} else if p.Group.GetOpen() {
-		m.SteplessMs = clock.ran(now).Milliseconds()
+		m.SteplessMs = clock.elapsed(now).Milliseconds()
 		m.StepUnaided = len(p.Group.Seats) == 1
 	}
 }

@@ -9,7 +9,7 @@ import (
 
 func TestHeartbeatDescribesThePresentStep(t *testing.T) {
 	p := &Part{Group: &internalv1.Crew{Open: true, Seats: make([]*internalv1.Seat, 1)}}
-	clock := runTime{began: time.Unix(100, 0)}
+	clock := runClock{startedAt: time.Unix(100, 0)}
 	want := func(second, steplessMs int64, unaided bool) {
 		t.Helper()
 		m := new(internalv1.DeviceState)

@@ -15,19 +15,21 @@ const TakeoverWait = 15 * time.Second
 
 // succeeds reports whether the part continues the work of the stopped helper that its device still runs.
 func (p *Part) succeeds() bool {
-	old := p.Device.busy
-	if old == nil || !old.given || !old.Helps() {
+	old := p.Device.running
+	if old == nil || !old.abandoned || !old.IsHelper() {
 		return false
 	}
 	return p.Group.GetResumes() && p.Job == old.Job
 }
 
 // hasWitness reports whether an attached part has been fed, or will get the witness from the helper that it succeeds.
-func (p *Part) hasWitness() bool { return p.feed == fed || p.succeeds() && p.Device.busy.feed == fed }
+func (p *Part) hasWitness() bool {
+	return p.feed == fed || p.succeeds() && p.Device.running.feed == fed
+}
 
 // markSuccessors is for a part that is about to leave its device. It marks the parts that count on its witness.
 func (p *Part) markSuccessors() {
-	if p != p.Device.busy || p.feed != fed {
+	if p != p.Device.running || p.feed != fed {
 		return
 	}
 	for _, next := range p.Device.queue {
@@ -40,21 +42,21 @@ var ErrWitnessLost = fault.New(fault.CodeFeedStalled, "the device lost the trace
 
 // NeedsKeptWitness reports whether the part must fail with ErrWitnessLost unless its device has kept the witness. The leader
 // counts such a coordinator as fed, so no caller would ever feed it.
-func (p *Part) NeedsKeptWitness() bool { return p.inherits && p.feed == unfed && !p.Helps() }
+func (p *Part) NeedsKeptWitness() bool { return p.inherits && p.feed == unfed && !p.IsHelper() }
 
 // Displaced reports whether the device's running part has been stopped, and another job is ready for the device.
 func (d *Device) Displaced() bool {
 	next := d.Next()
-	return d.busy != nil && d.busy.given && next != nil && next.Job != d.busy.Job
+	return d.running != nil && d.running.abandoned && next != nil && next.Job != d.running.Job
 }
 
 // Needed reports whether the device's running part has been stopped, and holds up another part. That part may still
 // wait for its inputs, because a feed needs the memory of the stopped part. It may also belong to another slot of the GPU.
 func (d *Device) Needed() bool {
-	if d.busy == nil || !d.busy.given {
+	if d.running == nil || !d.running.abandoned {
 		return false
 	}
-	excluded := func(p *Part) bool { return p.Exclusive() || d.busy.Exclusive() }
+	excluded := func(p *Part) bool { return p.Exclusive() || d.running.Exclusive() }
 	return len(d.queue) > 0 || slices.ContainsFunc(d.Siblings, func(slot *Device) bool { return slices.ContainsFunc(slot.queue, excluded) })
 }
 

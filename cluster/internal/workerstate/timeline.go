@@ -19,17 +19,19 @@ type fencedPart struct {
 	fence Fence
 }
 
-func (p *Part) sinceGrant(t time.Time) uint64 { return uint64(max(t.Sub(p.granted).Microseconds(), 0)) }
+func (p *Part) sinceGrant(t time.Time) uint64 {
+	return uint64(max(t.Sub(p.grantedAt).Microseconds(), 0))
+}
 
 // noteWaits records that the part has its inputs, or that it has begun.
 func (p *Part) noteWaits() {
 	fetched := p.sinceGrant(p.fetchedAt)
 	t := &partTimeline{ended: []*internalv1.PartStep{{Name: timeline.Fetch, TookUs: fetched}}}
 	wait := &internalv1.PartStep{Name: timeline.Wait, StartUs: fetched}
-	if p.state == waiting {
+	if p.phase == waiting {
 		t.underWay = append(t.underWay, wait)
 	} else {
-		wait.TookUs = max(p.sinceGrant(p.began), fetched) - fetched
+		wait.TookUs = max(p.sinceGrant(p.startedAt), fetched) - fetched
 		t.ended = append(t.ended, wait)
 	}
 	p.timeline.Store(t)

@@ -9,7 +9,7 @@ import (
 
 func TestStepsAreRepeatedUntilTakenAndStayBounded(t *testing.T) {
 	now := time.Unix(100, 0)
-	p := &Part{granted: now, fetchedAt: now, state: running, runTime: runTime{began: now}}
+	p := &Part{grantedAt: now, fetchedAt: now, phase: running, runClock: runClock{startedAt: now}}
 	p.noteWaits()
 	for range 3 * maxPartSteps {
 		p.AddSteps(&internalv1.PartSteps{Ended: []*internalv1.PartStep{{Name: "grind"}}}, now)

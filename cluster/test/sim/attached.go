@@ -150,7 +150,7 @@ func (w *world) offerFeed(q *request, f *rppv1.Feed) {
 	o := w.workers[at]
 	w.net.send(w.client, o.node, func() {
 		fence := workerstate.Fence{Term: f.Term, Sequence: f.Sequence}
-		if slices.ContainsFunc(o.state.Parts(), func(p *workerstate.Part) bool { return p.Fence() == fence && p.Helps() }) {
+		if slices.ContainsFunc(o.state.Parts(), func(p *workerstate.Part) bool { return p.Fence() == fence && p.IsHelper() }) {
 			w.violate("the caller of job %x is sent to a helper on %s", q.spec.id[:4], o.name)
 		}
 		if p := o.state.Feedable(q.caller.id, q.spec.id, fence); p != nil {
@@ -205,7 +205,7 @@ func (w *worker) receiveFeed(p *workerstate.Part, c *caller, end time.Duration) 
 
 func (w *worker) failFeed(p *workerstate.Part, code fault.Code) {
 	w.arrivals[p].err = fault.New(code, "the traces did not arrive")
-	w.input(func() { w.state.FeedFailed(p); w.state.Fetched(p) })
+	w.input(func() { w.state.FeedFailed(p); w.state.FetchDone(p) })
 }
 
 // attachedTime is how long the attached jobs may take beyond their proofs, had nothing else gone wrong.

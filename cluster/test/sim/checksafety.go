@@ -56,7 +56,7 @@ type hold struct {
 func (h *hold) length(coordinator *member) time.Duration {
 	c := coordinator.group
 	for _, m := range c.parts {
-		if coordinator.hang.kind == stopped || m.gone() || !m.part.Helps() || m.Clock() == 0 {
+		if coordinator.hang.kind == stopped || m.gone() || !m.part.IsHelper() || m.Clock() == 0 {
 			continue
 		}
 		offset := c.w.now - m.Clock()
@@ -75,7 +75,7 @@ func (s *watch) checkHung(v scheduler.View) {
 	for _, d := range v.Devices {
 		o := s.t.joined[d.Worker]
 		m := o.members[s.slot(d.ID).working]
-		if m == nil || m.hang.kind == notHung || m.part.Helps() || !o.grows || d.Standing != "" || d.Running != m.part.Job {
+		if m == nil || m.hang.kind == notHung || m.part.IsHelper() || !o.grows || d.Standing != "" || d.Running != m.part.Job {
 			continue
 		}
 		if job, _ := s.Job(d.Running); len(job.Helpers) > 0 {

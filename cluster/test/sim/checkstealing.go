@@ -39,7 +39,7 @@ type outlook struct {
 // part, or if something holds the proof up that more devices would not change.
 func (w *world) outlookOf(o *worker, d *slot) (_ outlook, ok bool) {
 	p := d.working
-	if p == nil || p.Helps() || !o.alive() || !o.grows || o.reclaimed || d.slow > 1 {
+	if p == nil || p.IsHelper() || !o.alive() || !o.grows || o.reclaimed || d.slow > 1 {
 		return outlook{}, false
 	}
 	sp := w.spec(p.Job)

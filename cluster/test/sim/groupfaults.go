@@ -32,7 +32,7 @@ type hang struct {
 func (w *world) runningMembers(helpers bool) (list []*member) {
 	for _, o := range w.workers {
 		for _, s := range o.slots {
-			if m := o.members[s.working]; m != nil && m.works() && m.part.Helps() == helpers {
+			if m := o.members[s.working]; m != nil && m.works() && m.part.IsHelper() == helpers {
 				list = append(list, m)
 			}
 		}

@@ -85,7 +85,7 @@ func (w *worker) addToGroup(p *workerstate.Part) {
 	m.Member = splitmodel.Member{Device: m, Rank: int(p.Group.Seat), MaxBlocks: c.job.blocksOn(s), Results: &splitmodel.Results{Fractions: c.proof.Fractions}}
 	m.Serial = c.job.serial()
 	w.members[p], c.parts = m, append(c.parts, m)
-	if !p.Helps() {
+	if !p.IsHelper() {
 		c.lead = m
 		c.proof.Join(&m.Member)
 		c.Wake(0)
@@ -130,7 +130,7 @@ func (m *member) begin() {
 	}
 	p.Pulses.Add(1)
 	course := failing(p.TimeLimit, device.TimeLimit)
-	if !p.Helps() {
+	if !p.IsHelper() {
 		c.ending = w.compute(p, m.Whole)
 		if c.ending.err != nil {
 			course = c.ending
@@ -149,7 +149,7 @@ func (m *member) begin() {
 
 // wake has a member and its coordinator look at the group again.
 func (m *member) wake() {
-	if m.part.Helps() && !m.gone() {
+	if m.part.IsHelper() && !m.gone() {
 		m.timer.within(m.worker.node, 0, m.follow)
 	}
 	m.group.Wake(0)
@@ -288,7 +288,7 @@ func (w *worker) conclude(p *workerstate.Part, e ending) ending {
 	}
 	c := m.group
 	m.leave()
-	if p.Helps() {
+	if p.IsHelper() {
 		return e
 	}
 	for i, call := range c.calls {

@@ -54,7 +54,7 @@ func (w *world) repair() (dead []*voter) {
 		}
 		for k, s := range o.slots {
 			s.faults = deviceFaults{}
-			if p := o.state.Devices[k].Busy(); p != nil && s.slow > 1 && o.up {
+			if p := o.state.Devices[k].Running(); p != nil && s.slow > 1 && o.up {
 				w.finishSoon(o, p)
 			}
 			s.slow = 1

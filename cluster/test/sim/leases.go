@@ -243,8 +243,8 @@ func (o *oracle) audit() {
 	}
 	for _, x := range w.workers {
 		for _, d := range x.state.Devices {
-			if d.Waiting() > workerstate.MaxWaiting {
-				w.violate("%s has %d parts waiting", d.Name, d.Waiting())
+			if d.WaitingCount() > workerstate.MaxWaiting {
+				w.violate("%s has %d parts waiting", d.Name, d.WaitingCount())
 			}
 		}
 	}

@@ -45,7 +45,7 @@ func (w *worker) work(s *slot, p *workerstate.Part) {
 // closeAccount forgets a part that has ended. Its time was useful if it has made the job's first proof, or has helped.
 func (w *worker) closeAccount(p *workerstate.Part, succeeded bool) {
 	sp := w.w.spec(p.Job)
-	if succeeded && !p.Helps() {
+	if succeeded && !p.IsHelper() {
 		sp.proofs++
 		succeeded = sp.proofs == 1
 	}

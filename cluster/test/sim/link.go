@@ -74,7 +74,7 @@ func (l *link) receive(m *internalv1.LeaderMessage) {
 	w.w.oracle.received(l, m)
 	var err error
 	if l.welcome {
-		w.input(func() { err = w.state.Receive(w.state.Read(m)) })
+		w.input(func() { err = w.state.Receive(w.state.Parse(m)) })
 	} else if w.input(func() { err = w.state.Welcome(l.Session, m) }); err == nil {
 		l.welcome = true
 		l.beats()

@@ -38,7 +38,7 @@ func (w *worker) keptResults(p *workerstate.Part, shape splitmodel.WorkFractions
 
 // keepWitness is for a part that ends without a proof.
 func (w *worker) keepWitness(p *workerstate.Part) {
-	if m, a := w.members[p], w.arrivals[p]; m != nil && a != nil && a.complete && p.Helps() {
+	if m, a := w.members[p], w.arrivals[p]; m != nil && a != nil && a.complete && p.IsHelper() {
 		m.slot.kept = keptWitness{p.Job, w.life, w.w.now + workerstate.TakeoverWait, m.Results}
 	}
 }
@@ -57,7 +57,7 @@ func (w *worker) getWitness(p *workerstate.Part) {
 	if w.arrivals[p] == nil {
 		return
 	}
-	if old := p.Device.Busy(); p.Group.GetResumes() && old != nil && old.Job == p.Job {
+	if old := p.Device.Running(); p.Group.GetResumes() && old != nil && old.Job == p.Job {
 		w.after(feedStep, func() { w.getWitness(p) })
 		return
 	}
@@ -71,7 +71,7 @@ func (w *worker) getWitness(p *workerstate.Part) {
 		w.w.hit(seenKeptTraces)
 		w.state.FeedBegan(p)
 		w.after(0, func() { w.endFeed(p) })
-	case p.Attached != nil && p.Helps(), p.Group.GetJoins():
+	case p.Attached != nil && p.IsHelper(), p.Group.GetJoins():
 		if p.Attached != nil {
 			w.state.FeedBegan(p)
 		}
@@ -108,7 +108,7 @@ func (w *worker) pull(p *workerstate.Part, end, until time.Duration) {
 		w.after(feedStep, func() { w.pull(p, end+feedStep, until) })
 	default:
 		w.arrivals[p].err = &device.Error{Outcome: device.Orphaned}
-		w.input(func() { w.state.FeedFailed(p); w.state.Fetched(p) })
+		w.input(func() { w.state.FeedFailed(p); w.state.FetchDone(p) })
 	}
 }
 
@@ -146,10 +146,10 @@ func (w *worker) awaitCall(p *workerstate.Part) {
 		return
 	}
 	w.input(func() {
-		if m := w.members[p]; p.Helps() && !m.called && w.w.now < m.calledBy {
+		if m := w.members[p]; p.IsHelper() && !m.called && w.w.now < m.calledBy {
 			w.after(max(callRetry, (coordinatorWait-m.calledBy+w.w.now)/2), func() { w.awaitCall(p) })
 		} else {
-			w.state.Fetched(p)
+			w.state.FetchDone(p)
 		}
 	})
 }

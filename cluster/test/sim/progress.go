@@ -195,7 +195,7 @@ func (o *oracle) checkDiscard(x *worker, p *workerstate.Part) {
 	s := x.slots[p.Device.Index]
 	sp := o.w.spec(p.Job)
 	switch reason := x.revoked[p.Fence()]; {
-	case p.Helps() && strings.Contains(reason, "pre-empted"):
+	case p.IsHelper() && strings.Contains(reason, "pre-empted"):
 	case strings.Contains(reason, "pre-empted"):
 		w.hit(seenPreemption)
 		sp.kills = sp.kills + 1
@@ -205,12 +205,12 @@ func (o *oracle) checkDiscard(x *worker, p *workerstate.Part) {
 			w.violate("job %x starves: it was pre-empted %d times, and has lost %v", p.Job[:4], sp.kills, sp.killed)
 		}
 	case x.progressOf(p) <= w.config.Lease || sp.kind != good:
-	case p.Helps() && o.mayRecall(x.members[p], cmp.Or(o.recalls[scheduler.Fence(p.Fence())], reason)):
+	case p.IsHelper() && o.mayRecall(x.members[p], cmp.Or(o.recalls[scheduler.Fence(p.Fence())], reason)):
 	case sp.circuit == nil && strings.Contains(reason, "has not made any proof yet"): // The device is far slower than it said.
 	case sp.ended || sp.proofs > 0:
 	case len(sp.exposed) > 0 && strings.Contains(reason, "has failed a check"): // A suspect must give the job up.
-	case w.mixed != nil && w.attempts(sp) >= 2 && !p.Helps(): // The scheduler adopts no third attempt.
-	case !p.Helps() && (w.attempts(sp) == 1 || w.now < sp.seemsAliveUntil) && !x.continuesAlone(p):
+	case w.mixed != nil && w.attempts(sp) >= 2 && !p.IsHelper(): // The scheduler adopts no third attempt.
+	case !p.IsHelper() && (w.attempts(sp) == 1 || w.now < sp.seemsAliveUntil) && !x.continuesAlone(p):
 	case x.reclaimed || x.gone || x.distrusted || x.nosy || s.troubled || s.faults != (deviceFaults{}):
 	default:
 		w.find("%s discards %v of progress on job %x: %q", x.name, x.ran[p], p.Job[:4], reason)
@@ -282,7 +282,7 @@ func (o *oracle) noteRecall(f scheduler.Fence, reason string) {
 // attempts counts the workers that prove the job or coordinate it.
 func (w *world) attempts(sp *spec) (n int) {
 	for _, o := range w.workers {
-		if o.up && slices.ContainsFunc(o.state.Parts(), func(q *workerstate.Part) bool { return q.Job == sp.id && !q.Helps() }) {
+		if o.up && slices.ContainsFunc(o.state.Parts(), func(q *workerstate.Part) bool { return q.Job == sp.id && !q.IsHelper() }) {
 			n++
 		}
 	}

@@ -118,7 +118,7 @@ func (w *worker) crash(power bool) {
 	w.endAccounts()
 	w.stop()
 	for _, p := range w.state.Parts() {
-		if sp := w.w.spec(p.Job); sp != nil && !p.Helps() {
+		if sp := w.w.spec(p.Job); sp != nil && !p.IsHelper() {
 			sp.seemsAliveUntil = w.w.now + w.w.config.Lease
 		}
 		if m := w.members[p]; m != nil {
@@ -144,7 +144,7 @@ func (w *worker) input(give func()) {
 		case workerstate.Run:
 			s := w.slots[e.Part.Device.Index]
 			w.work(s, e.Part)
-			if e.Pauses != nil {
+			if e.PausedPart != nil {
 				w.w.hit(seenPause)
 				s.preemptor.part = e.Part
 				s.paused = true
@@ -157,7 +157,7 @@ func (w *worker) input(give func()) {
 		}
 	}
 	w.displace()
-	if at, some := w.state.Deadline(); some {
+	if at, some := w.state.NextDeadline(); some {
 		w.timer.within(w.node, at.Sub(w.wall()), w.expire)
 	}
 }
@@ -168,7 +168,7 @@ func (w *worker) run(p *workerstate.Part) {
 		w.plan(p, ending{err: err})
 		return
 	}
-	if sp := w.w.spec(p.Job); !p.Helps() && !p.Group.GetResumes() {
+	if sp := w.w.spec(p.Job); !p.IsHelper() && !p.Group.GetResumes() {
 		sp.starts++
 		if sp.starts == 1 {
 			sp.started = w.w.now
@@ -192,10 +192,10 @@ func (w *worker) stopPart(e workerstate.Stop) {
 		w.work(s, s.working)
 		w.w.oracle.checkDiscard(w, p)
 		took := w.w.upTo(100 * time.Millisecond)
-		if m := w.members[p]; m != nil && p.Helps() {
+		if m := w.members[p]; m != nil && p.IsHelper() {
 			took += m.beginLastStep()
 		}
-		if last := (ending{took: took, err: context.Canceled}); s.paused && p.Helps() { // It ends its step after the guest.
+		if last := (ending{took: took, err: context.Canceled}); s.paused && p.IsHelper() { // It ends its step after the guest.
 			s.ending = last
 			s.ends = s.preemptor.ends + took
 		} else {
@@ -208,7 +208,7 @@ func (w *worker) stopPart(e workerstate.Stop) {
 }
 
 func (w *worker) expire() {
-	if at, some := w.state.Deadline(); some && !w.wall().Before(at) && !w.reclaimed {
+	if at, some := w.state.NextDeadline(); some && !w.wall().Before(at) && !w.reclaimed {
 		w.w.hit(seenExpired)
 	}
 	w.input(w.state.Expire)
@@ -246,7 +246,7 @@ func (w *worker) plan(p *workerstate.Part, e ending) {
 		delete(w.arrivals, p)
 		w.w.spec(p.Job).countMishap(e.err)
 		w.closeAccount(p, e.err == nil)
-		w.input(func() { w.state.Ended(p, e.result, e.err) })
+		w.input(func() { w.state.RunDone(p, e.result, e.err) })
 	})
 }
 
