@@ -63,7 +63,7 @@ func (w *Worker) Feed(ctx context.Context, caller identity.NodeID, c net.Conn) {
 func (w *Worker) beginFeed(ctx context.Context, caller identity.NodeID, r feed.Request) (p *part) {
 	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(grantWait))
 	defer cancel()
-	find := func() *part { return w.parts[w.state.Feedable(caller, r.Job, workerstate.Fence(r.Fence))] }
+	find := func() *part { return w.parts[w.state.FeedablePart(caller, r.Job, workerstate.Fence(r.Fence))] }
 	for p == nil && w.await(ctx, func() bool { return find() != nil }) {
 		w.update(func() {
 			if p = find(); p != nil {
@@ -112,7 +112,7 @@ func (w *Worker) endFeed(p *part, s *spool, err error) {
 		s.Close()
 	case err == nil:
 		p.arrival.spool, p.arrival.complete = s, true
-		w.state.Fed(p.Part)
+		w.state.FeedDone(p.Part)
 	case errors.Is(err, feed.ErrRejected) || errors.Is(err, feed.ErrStalled):
 		w.failFeed(p, err)
 	case !fault.Is(err, fault.CodeUnreachable):

@@ -19,7 +19,7 @@ import (
 // fetch gets what a part is proved from, while earlier parts run.
 func (w *Worker) fetch(p *part, g *internalv1.Grant, calls calls) {
 	in := &inputs{}
-	adopted := w.adoptKept(p)
+	adopted := w.adoptKeptWitness(p)
 	in.task = &Task{Spec: p.Spec, TimeLimit: w.timeLimit(p), StallLimit: p.TimeLimit, Alone: p.Alone, Exclusive: p.Exclusive()}
 	in.task.PeakBytes, in.task.Needed = p.PeakBytes(), p.needed
 	in.task.KeyKind = p.KeyKind()
@@ -83,10 +83,10 @@ func (w *Worker) lendWitness(p *part, t *Task) {
 	switch a := p.arrival; {
 	case !a.complete:
 	case a.owned != nil:
-		t.Kept = a.owned
+		t.KeptWitness = a.owned
 	default:
 		t.WitnessFile, t.WitnessPadding = a.spool.file.File, a.spool.file.padding
-		t.Yield = func(c OwnedWitness) { w.yield(p, c) }
+		t.HandOverWitness = func(c OwnedWitness) { w.handOverWitness(p, c) }
 	}
 }
 

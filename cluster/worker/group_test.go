@@ -199,10 +199,10 @@ func (g *group) wantHandovers(frozen []int) {
 	var yielding sync.WaitGroup
 	for _, m := range g.members {
 		if task := m.task(); task != nil && !slices.Contains(frozen, m.rank) {
-			yielding.Go(func() { task.Yield(new(tableOwnedWitness)) })
+			yielding.Go(func() { task.HandOverWitness(new(tableOwnedWitness)) })
 		}
 	}
-	if yielding.Wait(); time.Since(began) > yieldTimeout+waitingEvery {
+	if yielding.Wait(); time.Since(began) > handoverTimeout+waitingEvery {
 		g.members[0].t.Errorf("the handovers have taken %v", time.Since(began))
 	}
 }
@@ -258,7 +258,7 @@ func TestCoordinatorWithoutAnyHelperWaitsOnce(t *testing.T) {
 		if task == nil {
 			c.t.Fatal("the coordinator has not begun")
 		}
-		task.Yield(new(tableOwnedWitness))
+		task.HandOverWitness(new(tableOwnedWitness))
 		if took := time.Since(g.began); took > workerstate.AnswerTimeout {
 			c.t.Errorf("the device has its witness after %v", took)
 		}

@@ -15,14 +15,14 @@ import (
 // The device of a split or frugal proof takes over a witness that is in a memory file, and the worker keeps no copy.
 // A later seat then gets the witness from that device, in panel order (see package handover).
 
-// yieldTimeout is how long a device waits for the pulls that are under way, beyond the time that its own witness took
+// handoverTimeout is how long a device waits for the pulls that are under way, beyond the time that its own witness took
 // to arrive, without gaps. A pull that takes longer starts again in panel order.
-const yieldTimeout = 2 * time.Second
+const handoverTimeout = 2 * time.Second
 
-// yield gives up a part's memory file for the device, once the later seats have read it or have stopped reading.
-func (w *Worker) yield(p *part, c OwnedWitness) {
+// handOverWitness gives up a part's memory file for the device, once the later seats have read it or have stopped reading.
+func (w *Worker) handOverWitness(p *part, c OwnedWitness) {
 	w.mu.Lock()
-	timeout := yieldTimeout + max(p.arrival.took-p.arrival.gaps, 0)
+	timeout := handoverTimeout + max(p.arrival.took-p.arrival.gaps, 0)
 	w.mu.Unlock()
 	ctx, cancel := context.WithTimeout(p.ctx, timeout)
 	defer cancel()

@@ -112,7 +112,7 @@ func TestLaterParticipantGetsTheWitnessFromTheDevice(t *testing.T) {
 	withGroup(t, tablePeers(), func(r *rig, leader *conn) {
 		g, owned := tableGrant(r.t, 1), new(tableOwnedWitness)
 		task := startHelper(r, leader, g)
-		task.Yield(owned)
+		task.HandOverWitness(owned)
 		synctest.Wait()
 		if _, err := task.WitnessFile.Stat(); err == nil {
 			r.t.Error("the worker has kept its memory file")
@@ -132,7 +132,7 @@ func TestDeviceKeepsTheWitnessUnlessTheJobHasEnded(t *testing.T) {
 	for _, ended := range []bool{false, true} {
 		withGroup(t, tablePeers(), func(r *rig, leader *conn) {
 			first, owned := tableGrant(r.t, 1), new(tableOwnedWitness)
-			startHelper(r, leader, first).Yield(owned)
+			startHelper(r, leader, first).HandOverWitness(owned)
 			leader.revoke(workerstate.FenceOf(first.Fence), false)
 			if ended { // The helper may have lost its coordinator before it hears why.
 				leader.send(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Revoke{Revoke: &internalv1.Revoke{Fence: first.Fence, JobEnded: true}}})
@@ -140,8 +140,8 @@ func TestDeviceKeepsTheWitnessUnlessTheJobHasEnded(t *testing.T) {
 			if synctest.Wait(); owned.released.Load() != ended {
 				r.t.Errorf("ended=%v: released=%v", ended, !ended)
 			}
-			if task := startHelper(r, leader, tableGrant(r.t, 2)); (task.Kept == nil) != ended || (task.WitnessFile == nil) == ended {
-				r.t.Errorf("ended=%v: the next task has the kept witness %v and the file %v", ended, task.Kept, task.WitnessFile)
+			if task := startHelper(r, leader, tableGrant(r.t, 2)); (task.KeptWitness == nil) != ended || (task.WitnessFile == nil) == ended {
+				r.t.Errorf("ended=%v: the next task has the kept witness %v and the file %v", ended, task.KeptWitness, task.WitnessFile)
 			}
 		})
 	}
@@ -151,14 +151,14 @@ func TestDeviceKeepsTheWitnessUnlessTheJobHasEnded(t *testing.T) {
 func TestTakeoverGetsTheWitnessOfAHelperThatIsStillStopping(t *testing.T) {
 	withGroup(t, tablePeers(), func(r *rig, leader *conn) {
 		first, takeover := tableGrant(r.t, 1), tableGrant(r.t, 2)
-		startHelper(r, leader, first).Yield(new(tableOwnedWitness))
+		startHelper(r, leader, first).HandOverWitness(new(tableOwnedWitness))
 		r.dev.set(func() { r.dev.stopsAfter = 100 * time.Millisecond })
 		takeover.Crew.Resumes = true
 		leader.revoke(workerstate.FenceOf(first.Fence), false)
 		startHelper(r, leader, takeover)
 		time.Sleep(time.Second)
 		r.dev.set(func() {
-			if len(r.dev.tasks) != 2 || r.dev.tasks[1].Kept == nil {
+			if len(r.dev.tasks) != 2 || r.dev.tasks[1].KeptWitness == nil {
 				r.t.Errorf("the device has got %d tasks; want a second task with the kept witness", len(r.dev.tasks))
 			}
 		})
@@ -170,7 +170,7 @@ func TestSuccessorWithoutTheWitnessFailsAtOnce(t *testing.T) {
 	withGroup(t, tablePeers(), func(r *rig, leader *conn) {
 		first, takeover := tableGrant(r.t, 1), tableGrant(r.t, 2)
 		takeover.Crew = &internalv1.Crew{LogShards: 2, Seats: takeover.Crew.Seats[2:3], Resumes: true, Open: true}
-		startHelper(r, leader, first).Yield(new(lostOwnedWitness))
+		startHelper(r, leader, first).HandOverWitness(new(lostOwnedWitness))
 		r.dev.set(func() { r.dev.stopsAfter = 5 * time.Second })
 		leader.revoke(workerstate.FenceOf(first.Fence), false)
 		leader.grant(takeover)
@@ -241,7 +241,7 @@ func TestLargeStoredWitnessComesInAMemoryFile(t *testing.T) {
 		synctest.Wait()
 		r.dev.set(func() {
 			task := r.dev.tasks[0]
-			if task.Witness != nil || task.Yield == nil || !bytes.Equal(mappedContents(r.t, task.WitnessFile, task.WitnessPadding), witness) {
+			if task.Witness != nil || task.HandOverWitness == nil || !bytes.Equal(mappedContents(r.t, task.WitnessFile, task.WitnessPadding), witness) {
 				r.t.Error("the device cannot take the witness over")
 			}
 		})
@@ -270,7 +270,7 @@ func TestLaterParticipantWaitsForABusyDeviceButNotForASilentDevice(t *testing.T)
 			r.dev.set(func() { r.dev.takes = time.Hour })
 			g, began := tableGrant(r.t, 1), time.Now()
 			task := startHelper(r, leader, g)
-			task.Yield(&busyOwnedWitness{until: began.Add(extension)})
+			task.HandOverWitness(&busyOwnedWitness{until: began.Add(extension)})
 			go func() {
 				for runs && time.Since(began) < extension {
 					task.Progress(device.Progress{})

@@ -32,14 +32,14 @@ type part struct {
 	recovering   chan struct{} // holds a token while one of them reads a panel from the device
 	jobEnded     bool          // guarded by Worker.mu; no other part of the job will follow
 
-	needed chan struct{} // see Task.Needed
-	need   func()        // closes that channel, once
+	needed     chan struct{} // see Task.Needed
+	markNeeded func()        // closes that channel, once
 
 	// Of a helper: its link, once.
-	coordinator chan Link
-	called      bool          // guarded by Worker.mu
-	displaced   chan struct{} // see Task.Displaced
-	displace    func()        // closes that channel, once
+	coordinator   chan Link
+	called        bool          // guarded by Worker.mu
+	displaced     chan struct{} // see Task.Displaced
+	markDisplaced func()        // closes that channel, once
 
 	// Of a coordinator: the helpers that have joined, and the calls by position.
 	joins chan Joiner
@@ -50,9 +50,9 @@ func newPart(ctx context.Context, booked *workerstate.Part, peerTimeout time.Dur
 	p := &part{Part: booked, coordinator: make(chan Link, 1), displaced: make(chan struct{}), recovering: make(chan struct{}, 1)}
 	p.peerTimeout = peerTimeout
 	p.ctx, p.cancel = context.WithCancel(ctx)
-	p.displace = sync.OnceFunc(func() { close(p.displaced) })
+	p.markDisplaced = sync.OnceFunc(func() { close(p.displaced) })
 	p.needed = make(chan struct{})
-	p.need = sync.OnceFunc(func() { close(p.needed) })
+	p.markNeeded = sync.OnceFunc(func() { close(p.needed) })
 	if p.Group.GetOpen() && !p.IsHelper() {
 		p.joins = make(chan Joiner, scheduler.RanksMax)
 	}

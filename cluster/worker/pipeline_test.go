@@ -153,7 +153,7 @@ func TestOnlyLaterParticipantsGetTheTraces(t *testing.T) {
 }
 
 func TestHelperKeepsTheTracesForTheNextCoordinator(t *testing.T) {
-	for pause, pulls := range map[time.Duration]int{witnessKept - time.Second: 1, witnessKept + time.Second: 2} {
+	for pause, pulls := range map[time.Duration]int{keptWitnessTimeout - time.Second: 1, keptWitnessTimeout + time.Second: 2} {
 		peers := &earlierPeers{answers: map[string][]*internalv1.Piece{"second": {{Data: []byte{1}}, {Last: true}}}}
 		withGroup(t, peers, func(r *rig, leader *conn) {
 			first := thirdOfFour(1)

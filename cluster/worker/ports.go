@@ -179,10 +179,10 @@ type Task struct {
 	WitnessFile *os.File
 	// WitnessPadding is the number of bytes that WitnessFile has after the witness.
 	WitnessPadding int64
-	// Yield, if set, is called when the device wants to take WitnessFile over. It returns once the worker no longer reads the file.
-	Yield func(OwnedWitness)
-	// Kept, if set, replaces Witness and WitnessFile: the device has taken the witness over in an earlier task.
-	Kept OwnedWitness
+	// HandOverWitness, if set, is called when the device wants to take WitnessFile over. It returns once the worker no longer reads the file.
+	HandOverWitness func(OwnedWitness)
+	// KeptWitness, if set, replaces Witness and WitnessFile: the device has taken the witness over in an earlier task.
+	KeptWitness OwnedWitness
 }
 
 // Helpers is the number of helpers with which a coordinator's task begins. The link to the relay is not a helper.

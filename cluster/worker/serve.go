@@ -19,11 +19,11 @@ func (w *Worker) announce(d *workerstate.Device) {
 		if p != nil && p.inputs.err == nil && !p.Alone {
 			next = p.inputs
 		}
-		if busy != nil && d.Displaced() {
-			busy.displace()
+		if busy != nil && d.OtherJobIsReady() {
+			busy.markDisplaced()
 		}
-		if busy != nil && d.Needed() {
-			busy.need()
+		if busy != nil && d.BlocksOtherPart() {
+			busy.markNeeded()
 		}
 		if busy != nil && busy.inputs == told {
 			told = nil // it was needed
@@ -46,9 +46,9 @@ func (w *Worker) announce(d *workerstate.Device) {
 	}
 }
 
-// limitLastStep displaces a helper that has been stopped, as soon as its step is no longer worth waiting for.
-func (w *Worker) limitLastStep(p *part) {
-	defer p.displace()
+// limitStoppedHelper displaces a helper that has been stopped, as soon as its step is no longer worth waiting for.
+func (w *Worker) limitStoppedHelper(p *part) {
+	defer p.markDisplaced()
 	select {
 	case <-p.ctx.Done():
 	case <-p.displaced:
@@ -63,7 +63,7 @@ func (w *Worker) limitLastStep(p *part) {
 			return
 		}
 		w.mu.Lock()
-		keepWaiting = p.MayEndStep(pulses)
+		keepWaiting = p.MayFinishStep(pulses)
 		w.mu.Unlock()
 	}
 }
@@ -79,8 +79,8 @@ func (w *Worker) attempt(p *part, preemptor bool) {
 		result, err = dev.Run(p.ctx, &task, func(string) {})
 	} else if err == nil {
 		if p.IsHelper() {
-			defer p.displace()
-			w.tasks.Go(func() { w.limitLastStep(p) })
+			defer p.markDisplaced()
+			w.tasks.Go(func() { w.limitStoppedHelper(p) })
 		}
 		result, err = dev.Run(p.ctx, p.inputs.task, func(stage string) {
 			if !p.begun { // written here only

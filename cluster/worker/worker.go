@@ -59,12 +59,12 @@ type Worker struct {
 	cfg  Config
 	wake chan struct{} // holds a token if the session may have something to send
 
-	mu      sync.Mutex
-	state   *workerstate.State
-	parts   map[*workerstate.Part]*part         // waiting or running
-	kept    map[*workerstate.Device]keptWitness // guarded by mu
-	values  []*largeValues                      // guarded by mu; the most recently used come first
-	changed chan struct{}
+	mu            sync.Mutex
+	state         *workerstate.State
+	parts         map[*workerstate.Part]*part         // waiting or running
+	keptWitnesses map[*workerstate.Device]keptWitness // guarded by mu
+	values        []*largeValues                      // guarded by mu; the most recently used come first
+	changed       chan struct{}
 
 	calibrated bool                    // guarded by mu
 	endSession context.CancelCauseFunc // guarded by mu; of the latest session, nil before the first
@@ -95,7 +95,7 @@ func New(cfg Config) (*Worker, error) {
 	for _, d := range b.Devices {
 		maps.Copy(d.Rates, cfg.Rates[d.Name])
 	}
-	return &Worker{cfg: cfg, wake: make(chan struct{}, 1), state: b, parts: map[*workerstate.Part]*part{}, kept: map[*workerstate.Device]keptWitness{}, changed: make(chan struct{})}, nil
+	return &Worker{cfg: cfg, wake: make(chan struct{}, 1), state: b, parts: map[*workerstate.Part]*part{}, keptWitnesses: map[*workerstate.Device]keptWitness{}, changed: make(chan struct{})}, nil
 }
 
 // predictor returns a function that predicts the jobs of the built-in families, and the nodes of aggregates.
@@ -182,7 +182,7 @@ func (w *Worker) perform(e workerstate.Effect) {
 			w.regroup(p)
 		}
 	case workerstate.JobEnded:
-		w.endJobOf(e.Fence)
+		w.handleJobEnded(e.Fence)
 	case workerstate.Run:
 		p := w.parts[e.Part]
 		w.tasks.Go(func() { w.attempt(p, e.PausedPart != nil) })

@@ -49,7 +49,7 @@ func (b *State) startNext(d *Device) {
 
 // RunDone takes what came of a Run, and reports it. An attempt that failed is a *device.Error.
 func (b *State) RunDone(p *Part, result *Result, err error) {
-	p.markSuccessors()
+	p.markWitnessInherited()
 	b.freeDevice(p)
 	r := newReport(result, err)
 	r.Job, r.Fence, r.Epoch, r.Device, r.WallMs = p.Job[:], p.fence.Message(), p.epoch, p.Device.Name, millis(p.elapsed(b.cfg.Now()))

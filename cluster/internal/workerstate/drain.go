@@ -11,7 +11,7 @@ func (b *State) Drain() {
 	b.drain = true
 	for _, d := range b.Devices {
 		for _, p := range slices.Clone(d.queue) {
-			if !p.holdsWitness() {
+			if !p.isFedOrFeeding() {
 				b.handBack(p, "the worker is draining")
 			}
 		}

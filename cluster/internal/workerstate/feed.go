@@ -35,12 +35,12 @@ type feedState uint8
 const (
 	unfed feedState = iota
 	feeding
-	fed    // complete, with the right digest
-	failed // it will not come under this lease
+	fed        // complete, with the right digest
+	feedFailed // it will not come under this lease
 )
 
-// holdsWitness reports whether a part has been fed, or is being fed.
-func (p *Part) holdsWitness() bool { return p.feed == feeding || p.feed == fed }
+// isFedOrFeeding reports whether a part has been fed, or is being fed.
+func (p *Part) isFedOrFeeding() bool { return p.feed == feeding || p.feed == fed }
 
 // AwaitsFeed reports whether a part may be fed now. A device holds at most one witness besides that
 // of its running part, and only if the device's memory has room for both.
@@ -49,7 +49,7 @@ func (b *State) AwaitsFeed(p *Part) bool {
 	switch {
 	case p.Attached == nil || p.abandoned || p.fetched || p.feed != unfed:
 		return false
-	case slices.ContainsFunc(d.queue, (*Part).holdsWitness):
+	case slices.ContainsFunc(d.queue, (*Part).isFedOrFeeding):
 		return false
 	case p.Group.GetResumes() && d.running != nil && d.running.Job == p.Job: // The running part may leave its witness to this part.
 		return false
@@ -59,8 +59,8 @@ func (b *State) AwaitsFeed(p *Part) bool {
 	return d.running == nil || d.MemoryBytes == 0 || max(d.running.peakBytes, d.ResidentBytes.Load()) <= d.MemoryBytes-p.Attached.Bytes
 }
 
-// Feedable returns the part that a caller may feed now, or nil.
-func (b *State) Feedable(caller, job [32]byte, f Fence) *Part {
+// FeedablePart returns the part that a caller may feed now, or nil.
+func (b *State) FeedablePart(caller, job [32]byte, f Fence) *Part {
 	if p := b.parts[f]; p != nil && p.Job == job && b.AwaitsFeed(p) && slices.Contains(p.Attached.Feeders, caller) {
 		return p
 	}
@@ -75,8 +75,8 @@ func (b *State) FeedBegan(p *Part) { p.feed = feeding }
 func (b *State) FeedBroke(p *Part) { p.feed = unfed }
 
 // FeedFailed says that a part takes no further feed.
-func (b *State) FeedFailed(p *Part) { p.feed = failed }
+func (b *State) FeedFailed(p *Part) { p.feed = feedFailed }
 
-// Fed says that a part's witness is complete and has the right digest. The leader hears of it at once,
+// FeedDone says that a part's witness is complete and has the right digest. The leader hears of it at once,
 // because the tenant's next feed may be waiting for this one.
-func (b *State) Fed(p *Part) { p.feed, b.beatNow = fed, true }
+func (b *State) FeedDone(p *Part) { p.feed, b.beatNow = fed, true }

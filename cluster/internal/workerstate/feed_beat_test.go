@@ -15,7 +15,7 @@ func TestFeedIsAnnouncedAtOnce(t *testing.T) {
 	d := b.Devices[0]
 	p := &Part{Device: d, Attached: &Attachment{Bytes: 1}}
 	d.running = p
-	b.Fed(p)
+	b.FeedDone(p)
 	if !slices.Contains(b.Effects(), Effect(Send{})) {
 		t.Error("the session is not told to send")
 	}

@@ -50,7 +50,7 @@ func (b *State) snapshot() *snapshot {
 		}
 		for _, p := range dev.queue {
 			s.parts = append(s.parts, fencedPart{p, p.fence})
-			if p.succeeds() {
+			if p.takesOverStoppedHelper() {
 				d.stopping = dev.running
 			}
 			d.queued = append(d.queued, fencedPart{p, p.fence})

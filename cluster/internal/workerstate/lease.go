@@ -15,7 +15,7 @@ func (b *State) handleRevoke(m *internalv1.Revoke) {
 		b.emit(JobEnded{f})
 	}
 	p := b.parts[f]
-	started := p != nil && (p.phase != waiting || m.IfUnstarted && p.holdsWitness())
+	started := p != nil && (p.phase != waiting || m.IfUnstarted && p.isFedOrFeeding())
 	if p != nil && p.phase != finished && !(started && m.IfUnstarted) {
 		b.cfg.Log.Info("part revoked", "fence", f, "started", started, "reason", m.Reason)
 		b.abandon(p)

@@ -35,23 +35,23 @@ type Part struct {
 	// Awaited is the position of the helper for which an idle coordinator waits, or 0. It is written like Pulses.
 	Awaited atomic.Uint32
 
-	work          atomic.Pointer[work]               // nil until the device reports its work
-	key           atomic.Pointer[work]               // nil unless the device has reported its work on the key
-	arriving      atomic.Pointer[arriving]           // nil unless the witness is on its way
-	step          atomic.Pointer[step]               // nil until the first step has ended
-	timeline      atomic.Pointer[partTimeline]       // nil while the part waits for its inputs
-	participants  atomic.Pointer[[]*internalv1.Seat] // nil until a Regroup replaces those of Crew
-	cells         uint64
-	predictedTime time.Duration    // by the leader
-	peakBytes     int64            // predicted
-	plan          *internalv1.Plan // as granted; nil if the leader names none
-	preempts      bool
-	feed          feedState
-	inherits      bool   // it counted as fed until the helper that it succeeds had ended
-	epoch         uint64 // of the job's keys; 0 if the leader does not say
-	fence         Fence
-	phase         partPhase
-	deadline      time.Time
+	work            atomic.Pointer[work]               // nil until the device reports its work
+	key             atomic.Pointer[work]               // nil unless the device has reported its work on the key
+	arriving        atomic.Pointer[arriving]           // nil unless the witness is on its way
+	step            atomic.Pointer[step]               // nil until the first step has ended
+	timeline        atomic.Pointer[partTimeline]       // nil while the part waits for its inputs
+	participants    atomic.Pointer[[]*internalv1.Seat] // nil until a Regroup replaces those of Crew
+	cells           uint64
+	predictedTime   time.Duration    // by the leader
+	peakBytes       int64            // predicted
+	plan            *internalv1.Plan // as granted; nil if the leader names none
+	preempts        bool
+	feed            feedState
+	inheritsWitness bool   // it counted as fed until the helper that it succeeds had ended
+	epoch           uint64 // of the job's keys; 0 if the leader does not say
+	fence           Fence
+	phase           partPhase
+	deadline        time.Time
 	runClock
 	grantedAt time.Time
 	fetched   bool

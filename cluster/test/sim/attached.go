@@ -153,7 +153,7 @@ func (w *world) offerFeed(q *request, f *rppv1.Feed) {
 		if slices.ContainsFunc(o.state.Parts(), func(p *workerstate.Part) bool { return p.Fence() == fence && p.IsHelper() }) {
 			w.violate("the caller of job %x is sent to a helper on %s", q.spec.id[:4], o.name)
 		}
-		if p := o.state.Feedable(q.caller.id, q.spec.id, fence); p != nil {
+		if p := o.state.FeedablePart(q.caller.id, q.spec.id, fence); p != nil {
 			o.input(func() { o.state.FeedBegan(p) })
 			o.receiveFeed(p, q.caller, w.now+q.caller.feedTime)
 		}

@@ -31,7 +31,7 @@ func (m *member) limitLastStep() {
 		}
 		switch {
 		case m.slot.stopping != m:
-		case m.part.MayEndStep(pulses):
+		case m.part.MayFinishStep(pulses):
 			m.group.w.hit(seenLongLastStep)
 			m.limitLastStep()
 		default:
@@ -43,7 +43,7 @@ func (m *member) limitLastStep() {
 // displace kills the stopped helpers whose devices other jobs wait for.
 func (w *worker) displace() {
 	for _, s := range w.slots {
-		if m := s.stopping; m != nil && m.part.Device.Displaced() {
+		if m := s.stopping; m != nil && m.part.Device.OtherJobIsReady() {
 			m.kill()
 		}
 	}

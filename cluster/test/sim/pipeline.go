@@ -135,7 +135,7 @@ func (w *worker) endFeed(p *workerstate.Part) {
 	}
 	a.complete = true
 	if p.Attached != nil {
-		w.state.Fed(p)
+		w.state.FeedDone(p)
 	}
 	w.awaitCall(p)
 }

@@ -39,7 +39,7 @@ func (p *process) next(t *worker.Task) {
 	if p.gone.keeping.Load() > 0 || p.keepsWitness() { // A key is to be loaded first, or the task would displace the witness.
 		return
 	}
-	if t != nil && !t.Alone && !t.Exclusive && t.Role == device.Whole && t.WitnessFile == nil && t.Kept == nil && !tooLargeToWait(t) && p.holds(t) && p.send(t) == nil {
+	if t != nil && !t.Alone && !t.Exclusive && t.Role == device.Whole && t.WitnessFile == nil && t.KeptWitness == nil && !tooLargeToWait(t) && p.holds(t) && p.send(t) == nil {
 		p.early = t
 	}
 }
@@ -100,7 +100,7 @@ func (p *process) task(t *worker.Task) (id uint64, refusal device.Message, err e
 func (p *process) send(t *worker.Task) error {
 	p.lastID++
 	m := &device.Task{ID: p.lastID, Spec: t.Spec.Encode(), Witness: t.Witness, Role: t.Role, Links: uint8(len(t.Links)), Cut: t.Cut}
-	m.Attached, m.Kept = t.WitnessFile != nil, t.Kept != nil
+	m.Attached, m.Kept = t.WitnessFile != nil, t.KeptWitness != nil
 	return p.request(m, t.WitnessFile, t.WitnessPadding)
 }
 

@@ -20,11 +20,11 @@ func TestTaskCancelledWhileItWaitsForItsWitnessKeepsItsProcess(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	claimedAgain := make(chan struct{})
-	first.Yield = func(worker.OwnedWitness) {
+	first.HandOverWitness = func(worker.OwnedWitness) {
 		cancel()
 		<-claimedAgain
 	}
-	second.Yield = func(c worker.OwnedWitness) {
+	second.HandOverWitness = func(c worker.OwnedWitness) {
 		close(claimedAgain)
 		waiting, stop := context.WithTimeout(t.Context(), 100*time.Millisecond)
 		defer stop()

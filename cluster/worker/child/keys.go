@@ -267,7 +267,7 @@ func (p *process) holds(t *worker.Task) bool {
 		return true
 	}
 	held, wanted := p.values[keyOf(t)], valuesOf(t)
-	if continues := t.Kept != nil || t.Role&device.Resumes != 0; continues && held.kind.ServesSplits() {
+	if continues := t.KeptWitness != nil || t.Role&device.Resumes != 0; continues && held.kind.ServesSplits() {
 		wanted.kind = held.kind // A new key would cost the process the witness and the results of its earlier task.
 	}
 	return slices.Contains(p.heldKeys(), keyOf(t)) && held == wanted

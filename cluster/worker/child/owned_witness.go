@@ -35,8 +35,8 @@ func (p *process) yield(t *worker.Task, id uint64) {
 	c.begin(id)
 	p.ownedWitness.Store(c)
 	go func() {
-		if t.Yield != nil {
-			t.Yield(c)
+		if t.HandOverWitness != nil {
+			t.HandOverWitness(c)
 		}
 		_ = p.post(&device.Yield{ID: id}) // A broken pipe shows where it is read.
 	}()
@@ -54,9 +54,9 @@ func (c *ownedWitness) begin(task uint64) {
 func (p *process) reuseOrDropWitness(t *worker.Task) (refusal device.Message) {
 	c := p.ownedWitness.Load()
 	switch {
-	case t.Kept == nil:
+	case t.KeptWitness == nil:
 		p.dropOwnedWitness()
-	case c != nil && t.Kept == c && c.Kept() && p.holds(t):
+	case c != nil && t.KeptWitness == c && c.Kept() && p.holds(t):
 		c.begin(p.lastID + 1)
 	default:
 		return &device.Failed{Outcome: device.Unavailable, Code: string(fault.CodeNoLease), Reason: errNoTraces.Error()}

@@ -82,9 +82,9 @@ func TestHelperGivesBackAndKeepsTheWitnessThatItHasTakenOver(t *testing.T) {
 	here, there := newPipe()
 	coordinating, helping := groupTaskInFile(t, whole, device.Coordinates, here), groupTaskInFile(t, whole, device.Helps, there)
 	// The coordinator has invited its helper, but asks for no step before the link has ended.
-	coordinating.Yield = func(worker.OwnedWitness) { <-here.closed }
+	coordinating.HandOverWitness = func(worker.OwnedWitness) { <-here.closed }
 	taken := make(chan worker.OwnedWitness, 1)
-	helping.Yield = func(c worker.OwnedWitness) { taken <- c }
+	helping.HandOverWitness = func(c worker.OwnedWitness) { taken <- c }
 	var runs sync.WaitGroup
 	defer runs.Wait()
 	defer here.Close()
@@ -117,7 +117,7 @@ func TestHelperGivesBackAndKeepsTheWitnessThatItHasTakenOver(t *testing.T) {
 		t.Fatal("the helper has not kept its witness")
 	}
 	next := *whole
-	next.Witness, next.Kept = nil, owned
+	next.Witness, next.KeptWitness = nil, owned
 	helper.proveCircuit(t, &next, want)
 	_, err := helper.Run(t.Context(), &next, nil)
 	if f, ok := errors.AsType[*device.Error](err); owned.Kept() || !ok || f.Outcome != device.Unavailable {

@@ -6,8 +6,8 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 )
 
-// witnessKept is how long a helper keeps its witness for the coordinator that may follow a lost coordinator.
-const witnessKept = workerstate.TakeoverWait
+// keptWitnessTimeout is how long a helper keeps its witness for the coordinator that may follow a lost coordinator.
+const keptWitnessTimeout = workerstate.TakeoverWait
 
 // keptWitness is the witness of a helper whose part has ended without a proof.
 type keptWitness struct {
@@ -45,51 +45,51 @@ func (w *Worker) releaseWitness(p *part, orphaned bool) {
 		return
 	}
 	kept := keptWitness{p.Job, p.Fence(), held}
-	w.takeKept(p.Device).release()
-	w.kept[p.Device] = kept
+	w.takeKeptWitness(p.Device).release()
+	w.keptWitnesses[p.Device] = kept
 	drop := func() {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		if w.kept[p.Device] == kept {
-			w.takeKept(p.Device).release()
+		if w.keptWitnesses[p.Device] == kept {
+			w.takeKeptWitness(p.Device).release()
 		}
 	}
-	ctx, cancel := context.WithTimeout(w.ctx, witnessKept)
+	ctx, cancel := context.WithTimeout(w.ctx, keptWitnessTimeout)
 	context.AfterFunc(ctx, func() {
 		cancel()
 		drop()
 	})
 }
 
-// endJobOf makes sure that the witness of the part with a fence is not kept. That part may have ended. The books are locked.
-func (w *Worker) endJobOf(f workerstate.Fence) {
+// handleJobEnded makes sure that the witness of the part with a fence is not kept. That part may have ended. The books are locked.
+func (w *Worker) handleJobEnded(f workerstate.Fence) {
 	for _, p := range w.parts {
 		if p.Fence() == f {
 			p.jobEnded = true
-			p.displace() // No takeover will need the results of a helper.
+			p.markDisplaced() // No takeover will need the results of a helper.
 		}
 	}
-	for d, kept := range w.kept {
+	for d, kept := range w.keptWitnesses {
 		if kept.fence == f {
-			w.takeKept(d).release()
+			w.takeKeptWitness(d).release()
 		}
 	}
 }
 
-// takeKept removes the witness that is kept for a device, and returns it or the zero value. The books are locked.
-func (w *Worker) takeKept(d *workerstate.Device) keptWitness {
-	defer delete(w.kept, d)
-	return w.kept[d]
+// takeKeptWitness removes the witness that is kept for a device, and returns it or the zero value. The books are locked.
+func (w *Worker) takeKeptWitness(d *workerstate.Device) keptWitness {
+	defer delete(w.keptWitnesses, d)
+	return w.keptWitnesses[d]
 }
 
-// adoptKept gives a new part the witness that is kept for its job, and reports whether there was one. A witness
+// adoptKeptWitness gives a new part the witness that is kept for its job, and reports whether there was one. A witness
 // of another job must make room.
-func (w *Worker) adoptKept(p *part) (adopted bool) {
+func (w *Worker) adoptKeptWitness(p *part) (adopted bool) {
 	if p.Group.GetResumes() {
-		w.awaitRevoked(p)
+		w.awaitRevokedPart(p)
 	}
 	w.update(func() {
-		kept := w.takeKept(p.Device)
+		kept := w.takeKeptWitness(p.Device)
 		adopted = kept.job == p.Job && kept.usable() && p.Group != nil && p.ctx.Err() == nil && (p.Attached == nil || w.state.AwaitsFeed(p.Part))
 		if !adopted {
 			kept.release()
@@ -100,15 +100,15 @@ func (w *Worker) adoptKept(p *part) (adopted bool) {
 		}
 		p.arrival.heldWitness, p.arrival.complete = kept.heldWitness, true
 		if p.Attached != nil {
-			w.state.Fed(p.Part)
+			w.state.FeedDone(p.Part)
 		}
 	})
 	return adopted
 }
 
-// awaitRevoked waits until the device has left a revoked part of the same job. The grant for a takeover can arrive
+// awaitRevokedPart waits until the device has left a revoked part of the same job. The grant for a takeover can arrive
 // right after that revocation, and the witness is kept only when the revoked part has ended.
-func (w *Worker) awaitRevoked(p *part) {
+func (w *Worker) awaitRevokedPart(p *part) {
 	w.await(p.ctx, func() bool {
 		for _, earlier := range w.parts {
 			if earlier != p && earlier.Device == p.Device && earlier.Job == p.Job && earlier.ctx.Err() != nil {

@@ -13,8 +13,8 @@ import (
 // TakeoverWait is how long a helper keeps its traces and results for a takeover that has not been granted.
 const TakeoverWait = 15 * time.Second
 
-// succeeds reports whether the part continues the work of the stopped helper that its device still runs.
-func (p *Part) succeeds() bool {
+// takesOverStoppedHelper reports whether the part continues the work of the stopped helper that its device still runs.
+func (p *Part) takesOverStoppedHelper() bool {
 	old := p.Device.running
 	if old == nil || !old.abandoned || !old.IsHelper() {
 		return false
@@ -24,16 +24,16 @@ func (p *Part) succeeds() bool {
 
 // hasWitness reports whether an attached part has been fed, or will get the witness from the helper that it succeeds.
 func (p *Part) hasWitness() bool {
-	return p.feed == fed || p.succeeds() && p.Device.running.feed == fed
+	return p.feed == fed || p.takesOverStoppedHelper() && p.Device.running.feed == fed
 }
 
-// markSuccessors is for a part that is about to leave its device. It marks the parts that count on its witness.
-func (p *Part) markSuccessors() {
+// markWitnessInherited is for a part that is about to leave its device. It marks the parts that count on its witness.
+func (p *Part) markWitnessInherited() {
 	if p != p.Device.running || p.feed != fed {
 		return
 	}
 	for _, next := range p.Device.queue {
-		next.inherits = next.inherits || next.succeeds()
+		next.inheritsWitness = next.inheritsWitness || next.takesOverStoppedHelper()
 	}
 }
 
@@ -42,17 +42,17 @@ var ErrWitnessLost = fault.New(fault.CodeFeedStalled, "the device lost the trace
 
 // NeedsKeptWitness reports whether the part must fail with ErrWitnessLost unless its device has kept the witness. The leader
 // counts such a coordinator as fed, so no caller would ever feed it.
-func (p *Part) NeedsKeptWitness() bool { return p.inherits && p.feed == unfed && !p.IsHelper() }
+func (p *Part) NeedsKeptWitness() bool { return p.inheritsWitness && p.feed == unfed && !p.IsHelper() }
 
-// Displaced reports whether the device's running part has been stopped, and another job is ready for the device.
-func (d *Device) Displaced() bool {
+// OtherJobIsReady reports whether the device's running part has been stopped, and another job is ready for the device.
+func (d *Device) OtherJobIsReady() bool {
 	next := d.Next()
 	return d.running != nil && d.running.abandoned && next != nil && next.Job != d.running.Job
 }
 
-// Needed reports whether the device's running part has been stopped, and holds up another part. That part may still
+// BlocksOtherPart reports whether the device's running part has been stopped, and holds up another part. That part may still
 // wait for its inputs, because a feed needs the memory of the stopped part. It may also belong to another slot of the GPU.
-func (d *Device) Needed() bool {
+func (d *Device) BlocksOtherPart() bool {
 	if d.running == nil || !d.running.abandoned {
 		return false
 	}
@@ -60,10 +60,10 @@ func (d *Device) Needed() bool {
 	return len(d.queue) > 0 || slices.ContainsFunc(d.Siblings, func(slot *Device) bool { return slices.ContainsFunc(slot.queue, excluded) })
 }
 
-// MayEndStep reports whether a stopped helper gets more time for its step. It is asked after each TakeoverWait, with the
+// MayFinishStep reports whether a stopped helper gets more time for its step. It is asked after each TakeoverWait, with the
 // part's pulses from the beginning of that time. A takeover must be waiting, and the process must be paused, or run for an open group.
-func (p *Part) MayEndStep(pulses uint64) bool {
+func (p *Part) MayFinishStep(pulses uint64) bool {
 	d := p.Device
-	runs := p.Group.GetOpen() && p.Pulses.Load() != pulses
-	return slices.ContainsFunc(d.queue, (*Part).succeeds) && (runs || d.preemptor != nil)
+	isAlive := p.Group.GetOpen() && p.Pulses.Load() != pulses
+	return slices.ContainsFunc(d.queue, (*Part).takesOverStoppedHelper) && (isAlive || d.preemptor != nil)
 }
