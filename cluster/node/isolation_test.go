@@ -28,7 +28,7 @@ import (
 type pausingDevice struct{ standIn }
 
 func (d pausingDevice) Info() worker.Info {
-	return worker.Info{Name: d.name, Kind: "cpu", Threads: 1, MemoryBytes: 16 << 30, Pauses: true}
+	return worker.Info{Name: d.name, Kind: "cpu", Threads: 1, MemoryBytes: 16 << 30, CanPause: true}
 }
 
 func (pausingDevice) Calibrate(context.Context, string) (float64, error) { return 2e4, nil }

@@ -89,9 +89,9 @@ func (w *Worker) spoolWitness(p *part, size int64, create func(size int64) (*spo
 	}
 	w.update(func() { p.arrival.spool, p.arrival.size = s, size })
 	began := w.cfg.Now()
-	p.FollowWitness(size, s.received)
+	p.TrackWitness(size, s.received)
 	err = fill(s)
-	p.FollowWitness(0, nil)
+	p.TrackWitness(0, nil)
 	if err == nil && s.file != nil {
 		err = s.file.seal()
 	}

@@ -27,7 +27,7 @@ func (w *Worker) calibrate() {
 		switch {
 		case !scheduler.IsGPU(d.Kind):
 			all.Go(func() { w.calibrateCPU(d, d.Rates) })
-		case !d.FurtherSlot:
+		case !d.IsExtraSlot:
 			all.Go(func() { w.calibrateGPU(d) })
 		}
 	}
@@ -66,15 +66,15 @@ func (w *Worker) calibrateGPU(d *workerstate.Device) {
 		}
 	}
 	if aside() {
-		w.calibrateCPU(d, d.AsideRates)
+		w.calibrateCPU(d, d.CPUFallbackRates)
 	}
 	w.update(func() {
-		for family, rate := range d.AsideRates {
+		for family, rate := range d.CPUFallbackRates {
 			d.Rates[family] = cmp.Or(d.Rates[family], rate)
 		}
 		for _, e := range d.Siblings {
 			maps.Copy(e.Rates, d.Rates)
-			maps.Copy(e.AsideRates, d.AsideRates)
+			maps.Copy(e.CPUFallbackRates, d.CPUFallbackRates)
 		}
 	})
 }

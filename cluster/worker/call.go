@@ -128,7 +128,7 @@ func (w *Worker) callHelper(p *part, rank int, to *internalv1.Seat) *helperCall 
 func (w *Worker) noteUnreached(p *part, rank int, err error) {
 	p.calls[rank].waiting = false
 	w.cfg.Log.Warn("a helper cannot be reached", "device", p.Participants()[rank].Device, "error", err)
-	w.state.Unreached(p.Part, uint32(rank))
+	w.state.MarkUnreached(p.Part, uint32(rank))
 }
 
 // endCalls is for a coordinator whose part has ended. A proof that is shorter than the peer timeout would otherwise never

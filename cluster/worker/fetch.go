@@ -23,8 +23,8 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant, calls calls) {
 	in.task = &Task{Spec: p.Spec, TimeLimit: w.timeLimit(p), StallLimit: p.TimeLimit, Alone: p.Alone, Exclusive: p.Exclusive()}
 	in.task.PeakBytes, in.task.Needed = p.PeakBytes(), p.needed
 	in.task.KeyKind = p.KeyKind()
-	in.task.Advance = func(done, begun uint32) { p.Advance(done, begun, w.cfg.Now()) }
-	in.task.KeyProgress = func(done, begun uint32) { p.AdvanceKey(done, begun, w.cfg.Now()) }
+	in.task.Advance = func(done, begun uint32) { p.SetProgress(done, begun, w.cfg.Now()) }
+	in.task.KeyProgress = func(done, begun uint32) { p.SetKeyProgress(done, begun, w.cfg.Now()) }
 	in.task.Steps = func(m *internalv1.PartSteps) { p.AddSteps(m, w.cfg.Now()) }
 	in.task.QuotientBytes = offsetOf(g.QuotientBytes)
 	relay := w.relayQuotient(p, in.task.QuotientBytes)

@@ -98,7 +98,7 @@ func (w *Worker) awaitRequestedPart(ctx context.Context, caller [32]byte, first 
 	f, find := workerstate.FenceOf(first.Seat), w.state.HelperPart
 	pulls := first.Cargo != internalv1.Cargo_CARGO_UNSPECIFIED
 	if pulls {
-		find = w.state.Source
+		find = w.state.PartForPeer
 	}
 	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(grantWait))
 	defer cancel()

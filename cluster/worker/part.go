@@ -106,7 +106,7 @@ func (w *Worker) notePulse(p *part, m device.Progress) {
 	if !p.Group.Open {
 		return
 	}
-	p.Awaited.Store(uint32(m.Awaited))
+	p.AwaitedRank.Store(uint32(m.Awaited))
 	p.SetSteps(m.Steps, w.cfg.Now())
 	p.Device.ResidentBytes.Store(w.cfg.Devices[p.Device.Index].ResidentBytes())
 }

@@ -122,7 +122,7 @@ func (c *payloadPull) drop(s *source) {
 	c.err = s.err
 	w.cfg.Log.Debug("a participant does not pass its data on", "device", p.Group.Seats[s.rank].Device, "cargo", c.asked.Cargo.String(), "error", s.err)
 	if s.rank == 0 && errors.Is(s.err, errUnreachable) {
-		w.update(func() { w.state.Unreached(p.Part, 0) })
+		w.update(func() { w.state.MarkUnreached(p.Part, 0) })
 	}
 }
 

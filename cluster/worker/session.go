@@ -22,7 +22,7 @@ func (w *Worker) sessions() {
 			return
 		}
 		var pause time.Duration
-		w.update(func() { pause = w.state.Broken(w.cfg.Chance()) })
+		w.update(func() { pause = w.state.SessionEnded(w.cfg.Chance()) })
 		w.cfg.Log.Warn("session with the leader ended", "error", err, "again_in", pause)
 		t := time.NewTimer(pause)
 		select {
@@ -50,7 +50,7 @@ func (w *Worker) session(ctx context.Context) error {
 	defer silence.Stop()
 
 	var s *workerstate.Session
-	w.update(func() { s, w.endSession = w.state.Open(), cancel })
+	w.update(func() { s, w.endSession = w.state.OpenSession(), cancel })
 	// Who does not want this worker may have said so before it took the hello: then Send says
 	// only that the stream is over, and Receive why.
 	if err := stream.Send(s.Hello); err != nil && !errors.Is(err, io.EOF) {
@@ -93,10 +93,10 @@ func cause(ctx context.Context, err error) error {
 
 // heartbeats beats until ctx ends, without the lock of the books.
 func (w *Worker) heartbeats(ctx context.Context, s *workerstate.Session) {
-	t := time.NewTicker(s.Every)
+	t := time.NewTicker(s.HeartbeatInterval)
 	defer t.Stop()
 	for {
-		s.Beat(w.cfg.Now())
+		s.QueueHeartbeat(w.cfg.Now())
 		w.ring()
 		select {
 		case <-t.C:

@@ -221,7 +221,7 @@ func TestLeaderChange(t *testing.T) {
 		r.net.cut(false)
 		start := time.Now()
 		second, _ := r.accept()
-		if took := time.Since(start); took > workerstate.PauseMax {
+		if took := time.Since(start); took > workerstate.ReconnectDelayMax {
 			t.Errorf("the new leader was found after %s", took)
 		}
 		second.Close() // it is not the leader after all

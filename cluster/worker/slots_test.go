@@ -14,7 +14,7 @@ import (
 func twoSlots(c *Config) (second *fake) {
 	first := c.Devices[0].(*fake)
 	first.info.Kind, first.info.ShareBytes, first.rate = "cuda:0", 1<<28, 1e8
-	second = &fake{info: Info{Name: "slot1", Kind: "cuda:0", MemoryBytes: 1 << 28, ShareBytes: 1 << 28, FurtherSlot: true}, takes: first.takes}
+	second = &fake{info: Info{Name: "slot1", Kind: "cuda:0", MemoryBytes: 1 << 28, ShareBytes: 1 << 28, IsExtraSlot: true}, takes: first.takes}
 	c.Devices = append(c.Devices, second)
 	return second
 }

@@ -21,8 +21,8 @@ import (
 // Config is what a worker is made of.
 type Config struct {
 	Version, Build string
-	// Commands is the newest version of the log's commands that this release knows.
-	Commands uint32
+	// CommandVersion is the newest version of the log's commands that this release knows.
+	CommandVersion uint32
 	// AggregateSet is the ID of the set whose nodes it proves. If it is empty, Children may be nil.
 	AggregateSet []byte
 
@@ -79,7 +79,7 @@ func New(cfg Config) (*Worker, error) {
 		return nil, fmt.Errorf("worker: got %d devices, but expected 1 to %d", len(cfg.Devices), workerstate.MaxDevices)
 	}
 	c := workerstate.Config{
-		Version: cfg.Version, Build: cfg.Build, Commands: cfg.Commands, AggregateSet: cfg.AggregateSet, Shares: cfg.Peers != nil, Grows: cfg.Peers != nil,
+		Version: cfg.Version, Build: cfg.Build, CommandVersion: cfg.CommandVersion, AggregateSet: cfg.AggregateSet, CanSplit: cfg.Peers != nil, CanJoin: cfg.Peers != nil,
 		KeepsWitness: !device.FreesPieces(), Cost: cfg.Cost, Log: cfg.Log, Now: cfg.Now,
 	}
 	if c.Cost == nil {

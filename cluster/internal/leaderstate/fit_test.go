@@ -49,7 +49,7 @@ func TestWorkerFitsWhateverProveFits(t *testing.T) {
 		local := c.Plans(driver.AnyKey).Least().Footprint.Peak + j.job.WitnessBytes
 		memory := local + workerOverheadBytes
 		state := j.worker(memory)
-		g, err := j.submit(state.Open().Hello.GetHello())
+		g, err := j.submit(state.OpenSession().Hello.GetHello())
 		if err == nil {
 			err = j.begin(state, g, memory)
 		}
@@ -95,7 +95,7 @@ func TestDeviceFollowsEachPlanInExactlyItsMemory(t *testing.T) {
 			c.Sys = c.Body(t) // The previous plan has put values into the system.
 			j, memory := newFitJob(t, c), p.BytesWith(c.Workers)
 			state := j.worker(memory)
-			g, err := j.submit(state.Open().Hello.GetHello())
+			g, err := j.submit(state.OpenSession().Hello.GetHello())
 			if err == nil {
 				err = j.begin(state, g, memory)
 			}
@@ -112,7 +112,7 @@ func TestOlderWorkerGetsOnlyImpliedPlans(t *testing.T) {
 	for _, c := range plantest.Cases(t)[:40] {
 		j := newFitJob(t, c)
 		submitTo := func(memory int64) (*internalv1.Grant, error) {
-			h := j.worker(memory).Open().Hello.GetHello()
+			h := j.worker(memory).OpenSession().Hello.GetHello()
 			h.KnownPlans = nil
 			return j.submit(h)
 		}
@@ -160,7 +160,7 @@ func (j *fitJob) prepare(witnessDigest [32]byte) {
 
 func (j *fitJob) worker(memory int64) *workerstate.State {
 	state, err := workerstate.New(workerstate.Config{
-		Commands: fsm.CommandVersion, Log: slog.New(slog.DiscardHandler), Now: time.Now,
+		CommandVersion: fsm.CommandVersion, Log: slog.New(slog.DiscardHandler), Now: time.Now,
 		Devices: []workerstate.Info{{Name: "a/0", Kind: "cpu", Threads: j.Workers, MemoryBytes: memory}},
 	})
 	if err != nil {
@@ -236,7 +236,7 @@ func (j *fitJob) begin(state *workerstate.State, g *internalv1.Grant, memory int
 func accept(state *workerstate.State, g *internalv1.Grant) (*workerstate.Part, error) {
 	welcome := &internalv1.LeaderMessage_Welcome{Welcome: &internalv1.Welcome{HeartbeatMs: 1000, LeaseMs: 10_000}}
 	err := errors.Join(
-		state.Welcome(state.Open(), &internalv1.LeaderMessage{Of: welcome}),
+		state.Welcome(state.OpenSession(), &internalv1.LeaderMessage{Of: welcome}),
 		state.Receive(state.Parse(&internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}})),
 	)
 	if err != nil || len(state.Parts()) != 1 {

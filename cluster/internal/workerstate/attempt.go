@@ -24,7 +24,7 @@ type Result struct {
 // FetchDone says that a part's inputs are here, or will not come.
 func (b *State) FetchDone(p *Part) {
 	p.fetched, p.fetchedAt = true, b.cfg.Now()
-	p.noteWaits()
+	p.recordWaitSteps()
 }
 
 // startNext has a free device run its next part, and a busy device a part that pre-empts.
@@ -42,7 +42,7 @@ func (b *State) startNext(d *Device) {
 	}
 	d.queue = slices.DeleteFunc(d.queue, func(q *Part) bool { return q == p })
 	d.running, p.phase, p.startedAt = p, running, b.cfg.Now()
-	p.noteWaits()
+	p.recordWaitSteps()
 	d.Stage.Store(nil)
 	b.emit(Run{Part: p})
 }
@@ -83,12 +83,12 @@ func newReport(result *Result, err error) *internalv1.PartReport {
 	}
 	var e *device.Error
 	if errors.As(err, &e) {
-		r := &internalv1.PartReport{Outcome: internalv1.Outcome(e.Outcome), Code: string(e.Code), Reason: plain(e.Reason), Violation: e.Violation}
+		r := &internalv1.PartReport{Outcome: internalv1.Outcome(e.Outcome), Code: string(e.Code), Reason: sanitizeReason(e.Reason), Violation: e.Violation}
 		addUsage(r, &e.Usage)
 		return r
 	}
 	f := fault.Of(err)
-	return &internalv1.PartReport{Outcome: internalv1.Outcome_OUTCOME_UNAVAILABLE, Code: string(f.Code), Reason: plain(err.Error())}
+	return &internalv1.PartReport{Outcome: internalv1.Outcome_OUTCOME_UNAVAILABLE, Code: string(f.Code), Reason: sanitizeReason(err.Error())}
 }
 
 func addUsage(r *internalv1.PartReport, u *device.Usage) {

@@ -8,7 +8,7 @@ import (
 // Drain closes intake and hands back what waits. A part whose feed has begun stays, because its
 // caller would have to send the witness again.
 func (b *State) Drain() {
-	b.drain = true
+	b.draining = true
 	for _, d := range b.Devices {
 		for _, p := range slices.Clone(d.queue) {
 			if !p.isFedOrFeeding() {
@@ -24,13 +24,13 @@ func (b *State) handBack(p *Part, why string) {
 	b.abandon(p)
 	b.send(droppedMessage(p.fence, p.phase != waiting))
 	if p.phase != waiting && b.session != nil { // Only a heartbeat that omits a running part ends its lease.
-		b.session.returned, b.beatNow = append(b.session.returned, p.fence), true
+		b.session.handedBack, b.heartbeatNow = append(b.session.handedBack, p.fence), true
 	}
 }
 
 // Drained tells whether the worker can exit: it has no part, and the leader knows that.
 func (b *State) Drained() bool {
-	return len(b.parts) == 0 && (b.session == nil || len(b.session.returned) == 0)
+	return len(b.parts) == 0 && (b.session == nil || len(b.session.handedBack) == 0)
 }
 
 // AwaitsLeader tells whether nothing is left to prove, and there is no leader that could take the reports.
@@ -40,7 +40,7 @@ func (b *State) AwaitsLeader() bool { return b.session == nil && len(b.parts) ==
 // worker drains; parts that will not be proved in time are handed back at once, others
 // when their time comes.
 func (b *State) Reclaim(at time.Time) {
-	b.reclaim = at
+	b.reclaimAt = at
 	b.Drain()
 	for _, d := range b.Devices {
 		p := d.running
@@ -56,7 +56,7 @@ func (b *State) Reclaim(at time.Time) {
 // predictedDuration predicts how long a part runs, or is zero if that is unknown. The worker knows neither the cost of a user's
 // circuit nor its own share of a split proof, so the leader's prediction comes first. An older leader sends none.
 func (p *Part) predictedDuration() time.Duration {
-	if rate := p.Device.rates()[p.Spec.Family]; p.predictedTime == 0 && rate > 0 {
+	if rate := p.Device.currentRates()[p.Spec.Family]; p.predictedTime == 0 && rate > 0 {
 		return time.Duration(float64(p.cells) / rate * float64(time.Second))
 	}
 	return p.predictedTime

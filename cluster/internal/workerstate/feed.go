@@ -79,4 +79,4 @@ func (b *State) FeedFailed(p *Part) { p.feed = feedFailed }
 
 // FeedDone says that a part's witness is complete and has the right digest. The leader hears of it at once,
 // because the tenant's next feed may be waiting for this one.
-func (b *State) FeedDone(p *Part) { p.feed, b.beatNow = fed, true }
+func (b *State) FeedDone(p *Part) { p.feed, b.heartbeatNow = fed, true }

@@ -11,7 +11,7 @@ func TestFeedIsAnnouncedAtOnce(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.session = b.Open()
+	b.session = b.OpenSession()
 	d := b.Devices[0]
 	p := &Part{Device: d, Attached: &Attachment{Bytes: 1}}
 	d.running = p

@@ -40,7 +40,7 @@ func (b *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 	if id := spec.IDOf(g.Spec); err != nil || !bytes.Equal(g.Job, id[:]) || !bytes.Equal(g.WitnessDigest, sp.Witness[:]) {
 		return nil, fault.CodeField, "this version cannot read the job in the grant"
 	}
-	if !knows(g.Plan) {
+	if !supportsPlan(g.Plan) {
 		return nil, fault.CodeField, "this version does not know the plan in the grant"
 	}
 	kind := jobspec.KindOf(sp)
@@ -57,7 +57,7 @@ func (b *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 			return nil, fault.CodeFamily, err.Error()
 		}
 	}
-	if named(g.Plan) { // The cost is that of the implied plan, and the grant has the memory of its own plan.
+	if isExplicitPlan(g.Plan) { // The cost is that of the implied plan, and the grant has the memory of its own plan.
 		cost.PeakBytes = 0
 	}
 	if c := g.Crew; c != nil {
@@ -168,7 +168,7 @@ func (b *State) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 	switch {
 	case d.stuck:
 		return fault.CodeNoDevice, reasonStuck
-	case b.drain:
+	case b.draining:
 		return fault.CodeNoDevice, scheduler.ReasonDraining
 	case d.hasPart(isAlone):
 		return fault.CodeNoDevice, "the device has a part that needs exclusive use of it"
@@ -183,7 +183,7 @@ func (b *State) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 func declinedMessage(g *internalv1.Grant, code fault.Code, reason string) *internalv1.WorkerMessage {
 	return reportMessage(&internalv1.PartReport{
 		Job: g.Job, Fence: g.Fence, Device: g.Device,
-		Epoch: g.Epoch, Outcome: internalv1.Outcome_OUTCOME_DECLINED, Code: string(code), Reason: plain(reason),
+		Epoch: g.Epoch, Outcome: internalv1.Outcome_OUTCOME_DECLINED, Code: string(code), Reason: sanitizeReason(reason),
 	})
 }
 

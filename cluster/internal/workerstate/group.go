@@ -23,9 +23,9 @@ func (b *State) HelperPart(coordinator [32]byte, f Fence) *Part {
 	return nil
 }
 
-// Source returns the part that was granted under a fence, if the caller may get data from it. That is true for every
+// PartForPeer returns the part that was granted under a fence, if the caller may get data from it. That is true for every
 // seat of an open group, and otherwise for the later seats.
-func (b *State) Source(caller [32]byte, f Fence) *Part {
+func (b *State) PartForPeer(caller [32]byte, f Fence) *Part {
 	for _, p := range b.Parts() {
 		if p.Group == nil || FenceOf(p.Group.Seats[p.Group.Seat].Fence) != f {
 			continue
@@ -65,7 +65,7 @@ func (b *State) canJoinGroup(c *internalv1.Crew) bool {
 	if c.Open {
 		most = scheduler.RanksMax
 	}
-	return b.cfg.Shares && (b.cfg.Grows || !c.Open) && int(c.Seat) < len(c.Seats) && len(c.Seats) <= most
+	return b.cfg.CanSplit && (b.cfg.CanJoin || !c.Open) && int(c.Seat) < len(c.Seats) && len(c.Seats) <= most
 }
 
 // handleRegroup replaces the seats of a part's open group. Seats are never removed or replaced, so any other list is ignored.
@@ -83,10 +83,10 @@ func (b *State) handleRegroup(m *internalv1.Regroup) {
 	b.emit(Regrouped{p})
 }
 
-// Unreached records that a participant could not connect to the worker of a seat. The leader hears of it at once.
-func (b *State) Unreached(p *Part, rank uint32) {
+// MarkUnreached records that a participant could not connect to the worker of a seat. The leader hears of it at once.
+func (b *State) MarkUnreached(p *Part, rank uint32) {
 	if !slices.Contains(p.unreached, rank) {
-		p.unreached, b.beatNow = append(slices.Clip(p.unreached), rank), true
+		p.unreached, b.heartbeatNow = append(slices.Clip(p.unreached), rank), true
 	}
 }
 

@@ -9,10 +9,10 @@ import (
 
 // snapshot is what a heartbeat says of the books.
 type snapshot struct {
-	devices  []deviceSnapshot
-	parts    []fencedPart // that wait or run
-	draining bool
-	reclaim  time.Time
+	devices   []deviceSnapshot
+	parts     []fencedPart // that wait or run
+	draining  bool
+	reclaimAt time.Time
 }
 
 type deviceSnapshot struct {
@@ -29,7 +29,7 @@ type deviceSnapshot struct {
 }
 
 func (b *State) snapshot() *snapshot {
-	s := &snapshot{draining: b.drain, reclaim: b.reclaim}
+	s := &snapshot{draining: b.draining, reclaimAt: b.reclaimAt}
 	for _, dev := range b.Devices {
 		d := deviceSnapshot{Device: dev}
 		for _, p := range [...]*Part{dev.running, dev.preemptor} {
@@ -78,8 +78,8 @@ func (s *snapshot) fences() []Fence {
 
 func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMessage {
 	h := &internalv1.Heartbeat{Sequence: sequence, Draining: s.draining}
-	if !s.reclaim.IsZero() {
-		h.ReclaimMs = s.reclaim.UnixMilli()
+	if !s.reclaimAt.IsZero() {
+		h.ReclaimMs = s.reclaimAt.UnixMilli()
 	}
 	for _, d := range s.devices {
 		m := &internalv1.DeviceState{Name: d.Name, ResidentBytes: uint64(max(d.ResidentBytes.Load(), 0))}
@@ -89,16 +89,16 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 			if d.part.Group.GetOpen() {
 				m.Pulses = d.part.Pulses.Load()
 			}
-			m.Awaited = d.part.Awaited.Load()
+			m.Awaited = d.part.AwaitedRank.Load()
 			m.Unreached = d.unreached
 			d.part.describeStep(m, d.runClock, now)
 			if stage := d.Stage.Load(); stage != nil {
 				m.Stage = *stage
 			}
-			m.Work = d.part.work.Load().message(now)
-			m.Key = d.part.key.Load().message(now)
+			m.Work = d.part.proofProgress.Load().message(now)
+			m.Key = d.part.keyProgress.Load().message(now)
 		} else if d.stopping != nil {
-			m.Key, m.Steps = d.stopping.key.Load().message(now), d.stopping.Steps()
+			m.Key, m.Steps = d.stopping.keyProgress.Load().message(now), d.stopping.Steps()
 		}
 		for _, p := range d.queued {
 			p.describeWitness(m)
@@ -114,41 +114,41 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 	return &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Heartbeat{Heartbeat: h}}
 }
 
-// announced is what a heartbeat said, until it is answered.
-type announced struct {
-	at     time.Time
+// sentHeartbeat is what a heartbeat said, until it is answered.
+type sentHeartbeat struct {
+	sentAt time.Time
 	fences []Fence
 	steps  map[Fence]int // by part, the ended steps that the leader has once it has answered
 }
 
-// Beat has a heartbeat sent. It goes before all that waits, and replaces one that has not gone yet.
-func (s *Session) Beat(now time.Time) {
+// QueueHeartbeat has a heartbeat sent. It goes before all that waits, and replaces one that has not gone yet.
+func (s *Session) QueueHeartbeat(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	current := s.snapshot.Load() // under the lock, so that a later heartbeat never has an older snapshot
-	s.beats++
-	delete(s.sent, s.beats-maxBeats)
-	s.beat = current.message(s.beats, now)
-	steps := current.addSteps(s.beat.GetHeartbeat(), s.stepsTaken, now)
-	s.sent[s.beats] = announced{now, current.fences(), steps}
+	s.heartbeatSequence++
+	delete(s.unanswered, s.heartbeatSequence-maxUnansweredHeartbeats)
+	s.pendingHeartbeat = current.message(s.heartbeatSequence, now)
+	steps := current.addSteps(s.pendingHeartbeat.GetHeartbeat(), s.ackedSteps, now)
+	s.unanswered[s.heartbeatSequence] = sentHeartbeat{now, current.fences(), steps}
 }
 
-// answered takes a heartbeat out, and all before it.
-func (s *Session) answered(sequence uint64) (announced, bool) {
+// ackHeartbeat takes a heartbeat out, and all before it.
+func (s *Session) ackHeartbeat(sequence uint64) (sentHeartbeat, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	a, ok := s.sent[sequence]
+	a, ok := s.unanswered[sequence]
 	if ok {
-		s.stepsTaken = a.steps
+		s.ackedSteps = a.steps
 	}
-	maps.DeleteFunc(s.sent, func(n uint64, _ announced) bool { return n <= sequence })
+	maps.DeleteFunc(s.unanswered, func(n uint64, _ sentHeartbeat) bool { return n <= sequence })
 	return a, ok
 }
 
-// listOvertaken adds the leases of the queued reports to a heartbeat that goes ahead of them. Otherwise the leader
+// listQueuedReports adds the leases of the queued reports to a heartbeat that goes ahead of them. Otherwise the leader
 // would end those leases, discard the reports, and have the jobs proved again. A large report that has left the
 // queue may still be in transit; package pacing lists it from then on, because only it knows when the report has arrived.
-func listOvertaken(h *internalv1.Heartbeat, queue []*internalv1.WorkerMessage) {
+func listQueuedReports(h *internalv1.Heartbeat, queue []*internalv1.WorkerMessage) {
 	for _, m := range queue {
 		for _, d := range h.Devices {
 			if r := m.GetReport(); r != nil && r.Device == d.Name {

@@ -33,11 +33,11 @@ func droppedMessage(f Fence, started bool) *internalv1.WorkerMessage {
 // Those that it announced and the answer does not list are over; parts granted since are
 // not meant.
 func (b *State) handleRenewal(m *internalv1.Renewal) {
-	a, ok := b.session.answered(m.Heartbeat)
+	a, ok := b.session.ackHeartbeat(m.Heartbeat)
 	if !ok {
 		return // from an earlier session, or far too late
 	}
-	b.session.returned = slices.DeleteFunc(b.session.returned, func(f Fence) bool { return !slices.Contains(a.fences, f) })
+	b.session.handedBack = slices.DeleteFunc(b.session.handedBack, func(f Fence) bool { return !slices.Contains(a.fences, f) })
 	lease := leaseOr(m.LeaseMs, b.session.Lease)
 	listed := map[Fence]bool{}
 	for _, f := range m.Fences {
@@ -49,7 +49,7 @@ func (b *State) handleRenewal(m *internalv1.Renewal) {
 			continue
 		}
 		if listed[f] {
-			if d := a.at.Add(lease); d.After(p.deadline) {
+			if d := a.sentAt.Add(lease); d.After(p.deadline) {
 				p.deadline = d
 			}
 			continue
@@ -98,11 +98,11 @@ func (p *Part) outlivesLease() bool { return p.phase == running || p.hasWitness(
 
 // abandonTime is when a part must be given up, for its lease or for a reclaim. ends is false if there is no such time.
 func (b *State) abandonTime(p *Part) (at time.Time, ok bool) {
-	at = b.reclaim.Add(-ReclaimMargin)
-	if !p.outlivesLease() && (b.reclaim.IsZero() || p.deadline.Before(at)) {
+	at = b.reclaimAt.Add(-ReclaimMargin)
+	if !p.outlivesLease() && (b.reclaimAt.IsZero() || p.deadline.Before(at)) {
 		return p.deadline, p.phase != finished
 	}
-	return at, p.phase != finished && !b.reclaim.IsZero()
+	return at, p.phase != finished && !b.reclaimAt.IsZero()
 }
 
 // Expire gives up every part whose time is over.

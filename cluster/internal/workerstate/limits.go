@@ -36,17 +36,17 @@ const (
 
 	// maxPartSteps bounds the ended steps that a part keeps, however long it runs. It holds a full journal and the stages.
 	maxPartSteps = proving.MaxEntries + 64
-	// maxBeatSteps bounds the ended steps in one heartbeat, which must stay small on a slow link.
-	maxBeatSteps = 256
+	// maxHeartbeatSteps bounds the ended steps in one heartbeat, which must stay small on a slow link.
+	maxHeartbeatSteps = 256
 
-	// maxBeats is how many heartbeats may wait for their renewal.
-	maxBeats = 64
+	// maxUnansweredHeartbeats is how many heartbeats may wait for their renewal.
+	maxUnansweredHeartbeats = 64
 	// WelcomeTimeout is how long a leader may take to answer Hello.
 	WelcomeTimeout = 3 * time.Second
-	// pauseMin is the pause before the second attempt to open a session; each further one
-	// doubles it up to PauseMax, and half of each pause is chance.
-	pauseMin = 50 * time.Millisecond
-	PauseMax = time.Second
+	// reconnectDelayMin is the pause before the second attempt to open a session; each further one
+	// doubles it up to ReconnectDelayMax, and half of each pause is chance.
+	reconnectDelayMin = 50 * time.Millisecond
+	ReconnectDelayMax = time.Second
 	// gpuPauseMin and gpuPauseMax bound the pause before a GPU that has failed is tested. It is the shortest
 	// again once the GPU has been in service for gpuTrustedAfter.
 	gpuPauseMin     = 30 * time.Second

@@ -32,13 +32,13 @@ type Part struct {
 	LinkRate float64
 	// Pulses grows while the device of a group's part shows that it runs. Whoever runs the part writes it, at any time.
 	Pulses atomic.Uint64
-	// Awaited is the position of the helper for which an idle coordinator waits, or 0. It is written like Pulses.
-	Awaited atomic.Uint32
+	// AwaitedRank is the position of the helper for which an idle coordinator waits, or 0. It is written like Pulses.
+	AwaitedRank atomic.Uint32
 
-	work            atomic.Pointer[work]               // nil until the device reports its work
-	key             atomic.Pointer[work]               // nil unless the device has reported its work on the key
-	arriving        atomic.Pointer[arriving]           // nil unless the witness is on its way
-	step            atomic.Pointer[step]               // nil until the first step has ended
+	proofProgress   atomic.Pointer[progress]           // nil until the device reports its work
+	keyProgress     atomic.Pointer[progress]           // nil unless the device has reported its work on the key
+	incoming        atomic.Pointer[incomingWitness]    // nil unless the witness is on its way
+	step            atomic.Pointer[currentStep]        // nil until the first step has ended
 	timeline        atomic.Pointer[partTimeline]       // nil while the part waits for its inputs
 	participants    atomic.Pointer[[]*internalv1.Seat] // nil until a Regroup replaces those of Crew
 	cells           uint64
@@ -84,9 +84,9 @@ type Info struct {
 	// ShareBytes is 0 unless its GPU has several slots, which are the devices with the same Kind. A task that
 	// takes more than this runs alone on the GPU. Only the first slot accepts such a task.
 	ShareBytes  int64
-	FurtherSlot bool // it is not the first slot
-	// Pauses says that it can pause its running task for another task.
-	Pauses bool
+	IsExtraSlot bool // it is not the first slot
+	// CanPause says that it can pause its running task for another task.
+	CanPause bool
 }
 
 // Device is a device with its queue.
@@ -94,19 +94,19 @@ type Device struct {
 	Info
 	Index int
 	Rates map[string]float64 // cells a second, by family
-	// AsideRates replace Rates while its GPU is set aside.
-	AsideRates map[string]float64
+	// CPUFallbackRates replace Rates while its GPU is set aside.
+	CPUFallbackRates map[string]float64
 	// Siblings are the other slots of its GPU.
 	Siblings []*Device
 	// Stage and ResidentBytes are for heartbeats. Whoever runs a part writes them, at any time.
 	Stage         atomic.Pointer[string]
 	ResidentBytes atomic.Int64
 
-	queue     []*Part // oldest first
-	running   *Part
-	preemptor *Part // runs while busy is paused, and may outlast it
-	stuck     bool
-	aside     bool // its GPU is set aside
+	queue       []*Part // oldest first
+	running     *Part
+	preemptor   *Part // runs while busy is paused, and may outlast it
+	stuck       bool
+	gpuSetAside bool // its GPU is set aside
 }
 
 // Running is the part that runs, if any does; Waiting counts those behind it.
@@ -153,10 +153,10 @@ func (d *Device) updateRate(family string, cells uint64, took time.Duration) {
 		return
 	}
 	rate := float64(cells) / took.Seconds()
-	if old, ok := d.rates()[family]; ok {
+	if old, ok := d.currentRates()[family]; ok {
 		rate = old + (rate-old)*rateSmoothing
 	}
-	d.rates()[family] = rate
+	d.currentRates()[family] = rate
 }
 
 // rateSmoothing is the weight of the last part in a rate.

@@ -11,12 +11,12 @@ func knownPlans() *internalv1.Plan {
 	return &internalv1.Plan{Key: uint32(driver.AnyKey), Mode: uint32(driver.AnyMode)}
 }
 
-// named reports whether a grant's plan differs from what a device would do without it.
-func named(plan *internalv1.Plan) bool { return plan != nil && !plan.Implied }
+// isExplicitPlan reports whether a grant's plan differs from what a device would do without it.
+func isExplicitPlan(plan *internalv1.Plan) bool { return plan != nil && !plan.Implied }
 
-// knows reports whether this release can follow a grant's plan.
-func knows(plan *internalv1.Plan) bool {
-	if !named(plan) {
+// supportsPlan reports whether this release can follow a grant's plan.
+func supportsPlan(plan *internalv1.Plan) bool {
+	if !isExplicitPlan(plan) {
 		return true
 	}
 	knownKey := plan.Key&^uint32(driver.AnyKey) == 0 && driver.KeyKind(plan.Key).Name() != ""
@@ -26,7 +26,7 @@ func knows(plan *internalv1.Plan) bool {
 // KeyKind is the kind of key that the part's device needs, or 0 for the kind that the circuit implies. An implied plan and
 // a grant without a plan thus share one cached key. So do all plans of a built-in circuit, which has only one kind of key.
 func (p *Part) KeyKind() driver.KeyKind {
-	if !named(p.plan) || jobspec.KindOf(p.Spec).Key != jobspec.RegisteredKey {
+	if !isExplicitPlan(p.plan) || jobspec.KindOf(p.Spec).Key != jobspec.RegisteredKey {
 		return 0
 	}
 	return driver.KeyKind(p.plan.Key)

@@ -11,7 +11,7 @@ import (
 // admitPreemptor pauses a busy device's part if a part that pre-empts is ready, and the device can hold both.
 func (b *State) admitPreemptor(d *Device) {
 	pausedPart := d.running
-	if !d.Pauses || pausedPart.abandoned || pausedPart.preempts || pausedPart.Alone || pausedPart.Group != nil && !b.cfg.Grows {
+	if !d.CanPause || pausedPart.abandoned || pausedPart.preempts || pausedPart.Alone || pausedPart.Group != nil && !b.cfg.CanJoin {
 		return
 	}
 	usedBytes := max(pausedPart.peakBytes, d.ResidentBytes.Load())
@@ -24,7 +24,7 @@ func (b *State) admitPreemptor(d *Device) {
 	p := d.queue[at]
 	d.queue = slices.Delete(d.queue, at, at+1)
 	d.preemptor, p.phase, p.startedAt = p, running, b.cfg.Now()
-	p.noteWaits()
+	p.recordWaitSteps()
 	pausedPart.pausedAt = p.startedAt
 	b.cfg.Log.Info("part paused for an urgent part", "fence", pausedPart.fence, "urgent", p.fence)
 	b.emit(Run{Part: p, PausedPart: pausedPart})

@@ -19,12 +19,12 @@ func newBench(t *testing.T, pauses bool) *bench {
 	b := &bench{now: time.Unix(1, 0)}
 	var err error
 	b.State, err = New(Config{
-		Devices: []Info{{Name: "w/0", MemoryBytes: 100, Pauses: pauses}}, Log: slog.New(slog.DiscardHandler), Now: func() time.Time { return b.now },
+		Devices: []Info{{Name: "w/0", MemoryBytes: 100, CanPause: pauses}}, Log: slog.New(slog.DiscardHandler), Now: func() time.Time { return b.now },
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.session = b.Open()
+	b.session = b.OpenSession()
 	return b
 }
 
@@ -46,7 +46,7 @@ func TestPauseStopsTheClockOfAPart(t *testing.T) {
 		t.Fatal("the guest does not begin")
 	}
 	b.now = b.now.Add(time.Minute)
-	b.session.Beat(b.now)
+	b.session.QueueHeartbeat(b.now)
 	if d := b.session.Next().GetHeartbeat().Devices[0]; FenceOf(d.Running) != host.fence || d.RunningMs != 3000 || len(d.Waiting) != 1 {
 		t.Errorf("the heartbeat during the pause says %v", d)
 	}

@@ -19,27 +19,27 @@ import (
 type Session struct {
 	Hello *internalv1.WorkerMessage // goes first
 	// Once it is welcome: how often to Beat, and how long the leader may be silent.
-	Every, Lease time.Duration
+	HeartbeatInterval, Lease time.Duration
 
-	began time.Time
-	known []*Part // that Hello names
-	// returned lists the running parts that were handed back, until the leader has answered a heartbeat without them.
-	returned []Fence
-	snapshot atomic.Pointer[snapshot]
+	openedAt   time.Time
+	helloParts []*Part // that Hello names
+	// handedBack lists the running parts that were handed back, until the leader has answered a heartbeat without them.
+	handedBack []Fence
+	snapshot   atomic.Pointer[snapshot]
 
-	mu    sync.Mutex // guards the rest
-	beats uint64
-	sent  map[uint64]announced
-	beat  *internalv1.WorkerMessage
-	queue []*internalv1.WorkerMessage
-	// stepsTaken has, by part, the number of ended steps that the leader has received in this session.
-	stepsTaken map[Fence]int
+	mu                sync.Mutex // guards the rest
+	heartbeatSequence uint64
+	unanswered        map[uint64]sentHeartbeat
+	pendingHeartbeat  *internalv1.WorkerMessage
+	queue             []*internalv1.WorkerMessage
+	// ackedSteps has, by part, the number of ended steps that the leader has received in this session.
+	ackedSteps map[Fence]int
 }
 
 func (d *Device) offer() *internalv1.DeviceOffer {
 	o := &internalv1.DeviceOffer{
 		Name: d.Name, Kind: d.Kind, Threads: uint32(d.Threads), MemoryBytes: uint64(max(d.MemoryBytes, 0)),
-		Rates: map[string]float64{}, VariantRates: map[string]float64{}, Uuid: d.UUID, SetAside: d.aside, Pauses: d.Pauses,
+		Rates: map[string]float64{}, VariantRates: map[string]float64{}, Uuid: d.UUID, SetAside: d.gpuSetAside, Pauses: d.CanPause,
 		CardBytes: uint64(d.GPUMemoryBytes), HostBytes: uint64(d.HostBytes),
 	}
 	if o.Supports = uint64(capability.CPU); scheduler.IsGPU(d.Kind) {
@@ -48,7 +48,7 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 	if d.stuck {
 		o.Stuck, o.MemoryBytes = true, 1
 	}
-	for key, rate := range d.rates() {
+	for key, rate := range d.currentRates() {
 		if strings.Contains(key, "/") {
 			o.VariantRates[key] = rate
 		} else {
@@ -58,18 +58,18 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 	return o
 }
 
-// Open begins a session.
-func (b *State) Open() *Session {
-	s := &Session{began: b.cfg.Now(), known: b.Parts(), sent: map[uint64]announced{}}
+// OpenSession begins a session.
+func (b *State) OpenSession() *Session {
+	s := &Session{openedAt: b.cfg.Now(), helloParts: b.Parts(), unanswered: map[uint64]sentHeartbeat{}}
 	h := &internalv1.Hello{
-		Version: b.cfg.Version, Build: b.cfg.Build, CommandVersion: b.cfg.Commands, AggregateSet: b.cfg.AggregateSet,
-		Draining: b.drain, Shares: b.cfg.Shares, Grows: b.cfg.Grows, FreesWitness: !b.cfg.KeepsWitness, Process: uint64(b.opened.UnixNano()),
-		GrowsFrugally: b.cfg.Grows, KnownPlans: knownPlans(),
+		Version: b.cfg.Version, Build: b.cfg.Build, CommandVersion: b.cfg.CommandVersion, AggregateSet: b.cfg.AggregateSet,
+		Draining: b.draining, Shares: b.cfg.CanSplit, Grows: b.cfg.CanJoin, FreesWitness: !b.cfg.KeepsWitness, Process: uint64(b.createdAt.UnixNano()),
+		GrowsFrugally: b.cfg.CanJoin, KnownPlans: knownPlans(),
 	}
 	for _, d := range b.Devices {
 		h.Devices = append(h.Devices, d.offer())
 	}
-	for _, p := range s.known {
+	for _, p := range s.helloParts {
 		list := &h.Resident
 		if p.IsHelper() {
 			list = &h.Helping
@@ -90,12 +90,12 @@ func (b *State) Welcome(s *Session, first *internalv1.LeaderMessage) error {
 	if m == nil {
 		return fmt.Errorf("worker: the leader's first message is %T, but must be a welcome", first.GetOf())
 	}
-	every, lease := time.Duration(m.HeartbeatMs)*time.Millisecond, time.Duration(m.LeaseMs)*time.Millisecond
-	if every < MinHeartbeat || every > MaxHeartbeat || lease < every || lease > MaxLease {
-		return fmt.Errorf("worker: the leader sent an invalid combination of heartbeat interval %s and lease duration %s", every, lease)
+	interval, lease := time.Duration(m.HeartbeatMs)*time.Millisecond, time.Duration(m.LeaseMs)*time.Millisecond
+	if interval < MinHeartbeat || interval > MaxHeartbeat || lease < interval || lease > MaxLease {
+		return fmt.Errorf("worker: the leader sent an invalid combination of heartbeat interval %s and lease duration %s", interval, lease)
 	}
 	b.cfg.Log.Info("session with the leader", "leader", m.Leader, "term", m.Term)
-	s.Every, s.Lease, b.session = every, lease, s
+	s.HeartbeatInterval, s.Lease, b.session = interval, lease, s
 	b.applyDirectives(m.Directives)
 	for _, p := range b.reports {
 		b.send(reportMessage(p.report))
@@ -112,7 +112,7 @@ func (b *State) applyDirectives(directives []*internalv1.Directive) {
 		}
 	}
 	var kept []*Part
-	for _, p := range b.session.known {
+	for _, p := range b.session.helloParts {
 		switch renewed, ok := keep[p.fence]; {
 		case p.abandoned:
 		case !ok:
@@ -148,20 +148,20 @@ func (b *State) Receive(m Message) error {
 	return nil
 }
 
-// Broken ends a session, or an attempt to open one, and says how long to pause before the next.
+// SessionEnded ends a session, or an attempt to open one, and says how long to pause before the next.
 // chance is from 0 to 1.
-func (b *State) Broken(chance float64) time.Duration {
+func (b *State) SessionEnded(jitter float64) time.Duration {
 	// One that ends at once was taken over: by a copy of this node, for instance.
-	if b.session != nil && b.cfg.Now().Sub(b.session.began) > PauseMax {
-		b.refused = 0
+	if b.session != nil && b.cfg.Now().Sub(b.session.openedAt) > ReconnectDelayMax {
+		b.failedSessions = 0
 	}
-	d := min(pauseMin<<min(b.refused, 10), PauseMax)
+	d := min(reconnectDelayMin<<min(b.failedSessions, 10), ReconnectDelayMax)
 	b.session = nil
-	b.refused++
-	return d/2 + time.Duration(chance*float64(d/2))
+	b.failedSessions++
+	return d/2 + time.Duration(jitter*float64(d/2))
 }
 
-func (s *Session) post(m *internalv1.WorkerMessage) {
+func (s *Session) enqueue(m *internalv1.WorkerMessage) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.queue = append(s.queue, m)
@@ -171,8 +171,8 @@ func (s *Session) post(m *internalv1.WorkerMessage) {
 func (s *Session) Next() (m *internalv1.WorkerMessage) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if m, s.beat = s.beat, nil; m != nil {
-		listOvertaken(m.GetHeartbeat(), s.queue)
+	if m, s.pendingHeartbeat = s.pendingHeartbeat, nil; m != nil {
+		listQueuedReports(m.GetHeartbeat(), s.queue)
 	} else if len(s.queue) > 0 {
 		m = s.queue[0]
 		s.queue = slices.Delete(s.queue, 0, 1)

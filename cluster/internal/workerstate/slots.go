@@ -2,8 +2,8 @@ package workerstate
 
 import "slices"
 
-// groupSlots tells each slot of a GPU about the others.
-func (b *State) groupSlots() {
+// linkSiblingSlots tells each slot of a GPU about the others.
+func (b *State) linkSiblingSlots() {
 	for _, d := range b.Devices {
 		for _, e := range b.Devices {
 			if d != e && d.ShareBytes > 0 && d.Kind == e.Kind {
@@ -29,13 +29,13 @@ func (p *Part) waitsForGPU() bool {
 // SetAside notes whether a device's GPU is set aside, and reports whether that is a change. The next hello then
 // offers the rates of the hardware that proves now.
 func (b *State) SetAside(d *Device, aside bool) (changed bool) {
-	changed, d.aside = d.aside != aside, aside
+	changed, d.gpuSetAside = d.gpuSetAside != aside, aside
 	return changed
 }
 
-func (d *Device) rates() map[string]float64 {
-	if d.aside {
-		return d.AsideRates
+func (d *Device) currentRates() map[string]float64 {
+	if d.gpuSetAside {
+		return d.CPUFallbackRates
 	}
 	return d.Rates
 }

@@ -17,10 +17,10 @@ import (
 // Config is what books are kept by.
 type Config struct {
 	Version, Build string
-	Commands       uint32 // the newest version of the log's commands that this release knows
+	CommandVersion uint32 // the newest version of the log's commands that this release knows
 	AggregateSet   []byte // the ID of the set whose nodes it proves; empty for none
-	Shares         bool   // it takes seats in proofs that are split
-	Grows          bool   // it joins running proofs, and lets others join its own
+	CanSplit       bool   // it takes seats in proofs that are split
+	CanJoin        bool   // it joins running proofs, and lets others join its own
 	KeepsWitness   bool   // its devices can free a witness only after they have copied all of it
 	Devices        []Info
 	// Cost predicts what a spec takes on that many threads.
@@ -33,16 +33,16 @@ type Config struct {
 type State struct {
 	Devices []*Device // as in Config
 
-	cfg     Config
-	opened  time.Time       // tells this process from earlier processes of the worker
-	parts   map[Fence]*Part // waiting, running or finished
-	reports []*Part         // finished, oldest first
-	session *Session        // that is open, once it is welcome
-	refused int             // sessions in a row that did not last
-	drain   bool
-	reclaim time.Time // zero if there is no notice
-	effects []Effect
-	beatNow bool // Effects sends a heartbeat ahead of its time
+	cfg            Config
+	createdAt      time.Time       // tells this process from earlier processes of the worker
+	parts          map[Fence]*Part // waiting, running or finished
+	reports        []*Part         // finished, oldest first
+	session        *Session        // that is open, once it is welcome
+	failedSessions int             // sessions in a row that did not last
+	draining       bool
+	reclaimAt      time.Time // zero if there is no notice
+	effects        []Effect
+	heartbeatNow   bool // Effects sends a heartbeat ahead of its time
 }
 
 // Effect is what the owner is to do: one of the types below.
@@ -89,10 +89,10 @@ func New(cfg Config) (*State, error) {
 		if b.device(info.Name) != nil {
 			return nil, fmt.Errorf("worker: two devices have the name %q", info.Name)
 		}
-		b.Devices = append(b.Devices, &Device{Info: info, Index: i, Rates: map[string]float64{}, AsideRates: map[string]float64{}})
+		b.Devices = append(b.Devices, &Device{Info: info, Index: i, Rates: map[string]float64{}, CPUFallbackRates: map[string]float64{}})
 	}
-	b.groupSlots()
-	b.opened = cfg.Now()
+	b.linkSiblingSlots()
+	b.createdAt = cfg.Now()
 	return b, nil
 }
 
@@ -112,12 +112,12 @@ func (b *State) Effects() (list []Effect) {
 	}
 	if b.session != nil {
 		b.session.snapshot.Store(b.snapshot())
-		if b.beatNow {
-			b.session.Beat(b.cfg.Now())
+		if b.heartbeatNow {
+			b.session.QueueHeartbeat(b.cfg.Now())
 			b.emit(Send{})
 		}
 	}
-	list, b.effects, b.beatNow = b.effects, nil, false
+	list, b.effects, b.heartbeatNow = b.effects, nil, false
 	return list
 }
 
@@ -130,7 +130,7 @@ func (b *State) Parts() []*Part {
 
 // Close gives everything up, and takes nothing more.
 func (b *State) Close() {
-	b.drain = true
+	b.draining = true
 	for _, p := range b.Parts() {
 		b.abandon(p)
 	}
@@ -139,7 +139,7 @@ func (b *State) Close() {
 // send gives a message to the open session, if there is one.
 func (b *State) send(m *internalv1.WorkerMessage) {
 	if b.session != nil {
-		b.session.post(m)
+		b.session.enqueue(m)
 		b.emit(Send{})
 	}
 }

@@ -6,17 +6,17 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
-// step is the step of a group's part that is under way.
-type step struct {
-	before  uint64 // the number of steps that have ended
-	began   time.Time
-	unaided bool // no helper had joined when it began
+// currentStep is the step of a group's part that is under way.
+type currentStep struct {
+	finishedCount uint64 // the number of steps that have ended
+	startedAt     time.Time
+	unaided       bool // no helper had joined when it began
 }
 
 // Steps is the number of results that the part's device has computed or received.
 func (p *Part) Steps() uint64 {
 	if s := p.step.Load(); s != nil {
-		return s.before
+		return s.finishedCount
 	}
 	return 0
 }
@@ -24,15 +24,15 @@ func (p *Part) Steps() uint64 {
 // SetSteps records that number. The goroutine that runs the part may call it at any time.
 func (p *Part) SetSteps(steps uint64, now time.Time) {
 	if steps != p.Steps() {
-		p.step.Store(&step{before: steps, began: now, unaided: len(p.Participants()) == 1})
+		p.step.Store(&currentStep{finishedCount: steps, startedAt: now, unaided: len(p.Participants()) == 1})
 	}
 }
 
 // describeStep adds the present step to a heartbeat. All pauses of the part are assumed to lie in that step.
 func (p *Part) describeStep(m *internalv1.DeviceState, clock runClock, now time.Time) {
 	if s := p.step.Load(); s != nil {
-		m.Steps = s.before
-		m.SteplessMs = max(clock.elapsed(now)-s.began.Sub(clock.startedAt), 0).Milliseconds()
+		m.Steps = s.finishedCount
+		m.SteplessMs = max(clock.elapsed(now)-s.startedAt.Sub(clock.startedAt), 0).Milliseconds()
 		m.StepUnaided = s.unaided
 	} else if p.Group.GetOpen() {
 		m.SteplessMs = clock.elapsed(now).Milliseconds()

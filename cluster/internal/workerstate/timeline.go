@@ -10,7 +10,7 @@ import (
 // partTimeline has a part's steps so far, with times since its grant. Neither it nor its steps change once it is
 // stored, because heartbeats read it without a lock. The books write it until the part runs, and then its runner does.
 type partTimeline struct {
-	ended, underWay []*internalv1.PartStep
+	ended, inProgress []*internalv1.PartStep
 }
 
 // fencedPart is a part with the fence that it had when a snapshot was taken.
@@ -23,13 +23,13 @@ func (p *Part) sinceGrant(t time.Time) uint64 {
 	return uint64(max(t.Sub(p.grantedAt).Microseconds(), 0))
 }
 
-// noteWaits records that the part has its inputs, or that it has begun.
-func (p *Part) noteWaits() {
+// recordWaitSteps records that the part has its inputs, or that it has begun.
+func (p *Part) recordWaitSteps() {
 	fetched := p.sinceGrant(p.fetchedAt)
 	t := &partTimeline{ended: []*internalv1.PartStep{{Name: timeline.Fetch, TookUs: fetched}}}
 	wait := &internalv1.PartStep{Name: timeline.Wait, StartUs: fetched}
 	if p.phase == waiting {
-		t.underWay = append(t.underWay, wait)
+		t.inProgress = append(t.inProgress, wait)
 	} else {
 		wait.TookUs = max(p.sinceGrant(p.startedAt), fetched) - fetched
 		t.ended = append(t.ended, wait)
@@ -53,26 +53,26 @@ func (p *Part) AddSteps(m *internalv1.PartSteps, now time.Time) {
 	p.timeline.Store(&partTimeline{ended, m.UnderWay})
 }
 
-// fetching is the timeline of every part that waits for its inputs.
-var fetching = &partTimeline{underWay: []*internalv1.PartStep{{Name: timeline.Fetch}}}
+// fetchingTimeline is the timeline of every part that waits for its inputs.
+var fetchingTimeline = &partTimeline{inProgress: []*internalv1.PartStep{{Name: timeline.Fetch}}}
 
 // addSteps gives a heartbeat the steps that the leader has not taken yet, as far as they fit. It returns how many
 // steps of each part the leader has after that heartbeat.
-func (s *snapshot) addSteps(h *internalv1.Heartbeat, taken map[Fence]int, now time.Time) map[Fence]int {
+func (s *snapshot) addSteps(h *internalv1.Heartbeat, acked map[Fence]int, now time.Time) map[Fence]int {
 	if len(s.parts) == 0 {
 		return nil
 	}
-	sent, stepsLeft := make(map[Fence]int, len(s.parts)), maxBeatSteps
+	sent, stepsLeft := make(map[Fence]int, len(s.parts)), maxHeartbeatSteps
 	for _, p := range s.parts {
 		t := p.timeline.Load()
 		if t == nil {
-			t = fetching
+			t = fetchingTimeline
 		}
-		first := min(taken[p.fence], len(t.ended))
+		first := min(acked[p.fence], len(t.ended))
 		last := min(first+stepsLeft, len(t.ended))
 		h.Parts = append(h.Parts, &internalv1.PartSteps{
 			Fence: p.fence.Message(), AgeUs: p.sinceGrant(now), First: uint32(first),
-			Ended: t.ended[first:last:last], UnderWay: t.underWay, More: last < len(t.ended),
+			Ended: t.ended[first:last:last], UnderWay: t.inProgress, More: last < len(t.ended),
 		})
 		sent[p.fence] = last
 		stepsLeft -= last - first

@@ -93,9 +93,9 @@ func (w *worker) pulse() {
 	for _, s := range w.slots {
 		if m := w.members[s.working]; m != nil && m.hang.kind != stopped {
 			m.part.Pulses.Add(1)
-			m.part.Awaited.Store(0)
+			m.part.AwaitedRank.Store(0)
 			if m == m.group.lead && m.works() {
-				m.part.Awaited.Store(uint32(m.group.proof.Awaited()))
+				m.part.AwaitedRank.Store(uint32(m.group.proof.Awaited()))
 			}
 		}
 	}

@@ -209,7 +209,7 @@ func (c *group) connect() (settled bool) {
 		case o == nil:
 			c.giveUp(i)
 			if w.grows { // An older worker says so only in its report.
-				w.input(func() { w.state.Unreached(c.lead.part, uint32(i)) })
+				w.input(func() { w.state.MarkUnreached(c.lead.part, uint32(i)) })
 			}
 		default:
 			call.over = true
@@ -297,7 +297,7 @@ func (w *worker) conclude(p *workerstate.Part, e ending) ending {
 			c.giveUp(i)
 		}
 		if unanswered || call.unreached && !w.grows {
-			w.state.Unreached(p, uint32(i))
+			w.state.MarkUnreached(p, uint32(i))
 		}
 	}
 	c.dismissed = e.err == nil

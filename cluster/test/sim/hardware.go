@@ -38,9 +38,9 @@ func (w *world) addGPUs() {
 
 func (w *worker) infoOf(s *slot) workerstate.Info {
 	if s.gpu {
-		return workerstate.Info{Name: s.name, Kind: "cuda:0", Threads: 1, MemoryBytes: s.memory, ShareBytes: gpuShare, FurtherSlot: s != w.slots[0]}
+		return workerstate.Info{Name: s.name, Kind: "cuda:0", Threads: 1, MemoryBytes: s.memory, ShareBytes: gpuShare, IsExtraSlot: s != w.slots[0]}
 	}
-	return workerstate.Info{Name: s.name, Kind: "cpu", Threads: 1, MemoryBytes: s.memory, Pauses: w.pauses}
+	return workerstate.Info{Name: s.name, Kind: "cpu", Threads: 1, MemoryBytes: s.memory, CanPause: w.pauses}
 }
 
 // neighbour returns the part that the other slot of a GPU runs, or nil.

@@ -25,7 +25,7 @@ func (w *worker) dial() {
 	v := world.voters[w.next%len(world.voters)]
 	w.next++
 	s := &stream{worker: w, voter: v}
-	l := &link{Session: w.state.Open(), w: w, stream: s, heardAt: world.now}
+	l := &link{Session: w.state.OpenSession(), w: w, stream: s, heardAt: world.now}
 	s.client, w.link = l, l
 	l.watch()
 	if !v.up || !world.net.open(w.node, v.node) {
@@ -61,7 +61,7 @@ func (l *link) watch() {
 func (l *link) ended() {
 	if w := l.w; !l.over && w.link == l {
 		l.over = true
-		w.after(w.state.Broken(w.w.rng.Float64()), w.dial)
+		w.after(w.state.SessionEnded(w.w.rng.Float64()), w.dial)
 	}
 }
 
@@ -87,9 +87,9 @@ func (l *link) receive(m *internalv1.LeaderMessage) {
 func (l *link) beats() {
 	if !l.over {
 		l.w.pulse()
-		l.Beat(l.w.wall())
+		l.QueueHeartbeat(l.w.wall())
 		l.pump()
-		l.w.after(l.Every, l.beats)
+		l.w.after(l.HeartbeatInterval, l.beats)
 	}
 }
 

@@ -116,7 +116,7 @@ func (w *worker) pull(p *workerstate.Part, end, until time.Duration) {
 func (w *worker) source(p *workerstate.Part) *arrival {
 	for _, at := range slices.Backward(p.Participants()[:p.Group.Seat]) {
 		if o := w.reach(at); o != nil {
-			if a := o.arrivals[o.state.Source(w.nodeID, workerstate.FenceOf(at.Fence))]; a != nil && a.err == nil {
+			if a := o.arrivals[o.state.PartForPeer(w.nodeID, workerstate.FenceOf(at.Fence))]; a != nil && a.err == nil {
 				return a
 			}
 		}

@@ -48,7 +48,7 @@ func (c *group) reportWork() {
 		begun += c.proof.Fractions.EvenPart(k, 1)
 	}
 	done := max(begun-left*c.proof.Fractions.EvenPart(step, 1), 0)
-	c.lead.part.Advance(uint32(done*millionths), uint32(begun*millionths), c.lead.worker.wall())
+	c.lead.part.SetProgress(uint32(done*millionths), uint32(begun*millionths), c.lead.worker.wall())
 }
 
 // readShares takes the shares from the leader's list of seats. A coordinator does so only when it admits a helper.

@@ -84,9 +84,9 @@ func (w *worker) open() {
 	}
 	w.start()
 	w.grows = w.build != olderBuild && (w.w.mixed == nil || !w.w.mixed.noJoins)
-	c := workerstate.Config{Build: w.build, Commands: fsm.CommandVersion, Shares: true, Grows: w.grows, Log: silent, Now: w.wall, Cost: w.w.cost}
+	c := workerstate.Config{Build: w.build, CommandVersion: fsm.CommandVersion, CanSplit: true, CanJoin: w.grows, Log: silent, Now: w.wall, Cost: w.w.cost}
 	if w.build == olderBuild {
-		c.Version, c.Commands = "older", fsm.TenantsVersion
+		c.Version, c.CommandVersion = "older", fsm.TenantsVersion
 	}
 	if !w.outdated {
 		c.AggregateSet = aggregateSet[:]

@@ -111,7 +111,7 @@ func openWith(ctx context.Context, o Options, limits *allowances, start func(*De
 	d.own(p)
 	d.info = worker.Info{
 		Name: o.Name, Kind: o.Kind, Threads: int(p.ready.Threads), MemoryBytes: cmp.Or(o.GPUBytes, o.MemoryBytes),
-		Pauses: o.SharedGPU == nil && o.GPUBytes == 0, // A stopped process would keep its GPU's memory and turn.
+		CanPause: o.SharedGPU == nil && o.GPUBytes == 0, // A stopped process would keep its GPU's memory and turn.
 	}
 	if d.info.Kind == "" {
 		d.info.Kind = p.ready.Kernels

@@ -36,7 +36,7 @@ func NewSharedGPU(uuid string, shareBytes int64) *SharedGPU {
 func (c *SharedGPU) add(d *Device) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	d.info.UUID, d.info.ShareBytes, d.info.FurtherSlot = c.uuid, c.shareBytes, len(c.slots) > 0
+	d.info.UUID, d.info.ShareBytes, d.info.IsExtraSlot = c.uuid, c.shareBytes, len(c.slots) > 0
 	d.info.GPUMemoryBytes, d.info.HostBytes = d.o.GPUMemoryBytes, d.o.MemoryBytes
 	c.slots = append(c.slots, d)
 }

@@ -89,7 +89,7 @@ func TestFailingGPUIsSetAsideUntilItPassesATest(t *testing.T) {
 	const sample = "pruning/block-16"
 	c := newTestedGPU()
 	first, second := c.slot(t), c.slot(t)
-	if !second.provesOnGPU(t) || first.Info().FurtherSlot || !second.Info().FurtherSlot || second.Info().UUID != "GPU-x" {
+	if !second.provesOnGPU(t) || first.Info().IsExtraSlot || !second.Info().IsExtraSlot || second.Info().UUID != "GPU-x" {
 		t.Fatalf("the slots are %+v and %+v, or the GPU is not used", first.Info(), second.Info())
 	}
 	first.plant(t, "busy")

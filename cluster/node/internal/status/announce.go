@@ -97,7 +97,7 @@ func (loc *Local) Meta(level health.Level) gossip.Meta {
 	m := BaseMeta(loc.Self, level)
 	for _, i := range loc.Devices.Infos() {
 		m.Devices++
-		if !i.FurtherSlot { // the slots of a GPU share their threads
+		if !i.IsExtraSlot { // the slots of a GPU share their threads
 			m.Threads += uint16(i.Threads)
 		}
 		m.BestDevice = max(m.BestDevice, deviceKind(i.Kind))
