@@ -19,23 +19,23 @@ var errUnreachable = errors.New("the worker cannot be reached")
 // connect opens a stream to the worker of a seat, sends a request, and returns the first answer. The link lasts as long
 // as ctx. A busy worker may miss the timeouts of a handshake, or get its grant late, so connect tries again until the
 // part's peer timeout. A failure that comes at once is final. refused is called whenever the worker answers that it lacks the grant.
-func (w *Worker) connect(ctx context.Context, p *part, to *internalv1.Seat, request *internalv1.Piece, refused func()) (Link, *internalv1.Piece, error) {
-	limited, cancel := context.WithTimeout(ctx, p.peerTimeout)
+func (w *Worker) connect(ctx context.Context, p *part, to *internalv1.Seat, request *internalv1.Piece, onNoGrant func()) (Link, *internalv1.Piece, error) {
+	retryCtx, cancel := context.WithTimeout(ctx, p.peerTimeout)
 	defer cancel()
 	var refusal error
 	for {
 		began := w.cfg.Now()
-		l, answer, err := w.connectOnce(limited, to, request)
+		l, answer, err := w.connectOnce(retryCtx, to, request)
 		if err == nil {
 			context.AfterFunc(ctx, l.Close)
 			return l, answer, nil
 		}
 		if fault.Is(err, fault.CodeNoLease) {
 			refusal = err
-			refused()
+			onNoGrant()
 		}
 		switch {
-		case limited.Err() == nil && w.cfg.Now().Sub(began) >= grantWait:
+		case retryCtx.Err() == nil && w.cfg.Now().Sub(began) >= grantWait:
 		case ctx.Err() != nil:
 			return nil, nil, ctx.Err()
 		case refusal != nil:

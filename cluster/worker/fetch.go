@@ -17,7 +17,7 @@ import (
 )
 
 // fetch gets what a part is proved from, while earlier parts run.
-func (w *Worker) fetch(p *part, g *internalv1.Grant, calls calls) {
+func (w *Worker) fetch(p *part, g *internalv1.Grant, awaitLinks awaitLinksFunc) {
 	in := &inputs{}
 	adopted := w.adoptKeptWitness(p)
 	in.task = &Task{Spec: p.Spec, TimeLimit: w.timeLimit(p), StallLimit: p.TimeLimit, Alone: p.Alone, Exclusive: p.Exclusive()}
@@ -45,8 +45,8 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant, calls calls) {
 		err = awaitValues(in.task)
 	}
 	w.lendWitness(p, in.task)
-	links, lost := calls()
-	err = cmp.Or(err, lost)
+	links, linkErr := awaitLinks()
+	err = cmp.Or(err, linkErr)
 	if err == nil {
 		w.assignRole(p, in.task, links, relay)
 	}

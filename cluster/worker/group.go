@@ -42,7 +42,7 @@ func roleOf(c *internalv1.Crew, links []Link) (device.Role, []Link) {
 	role, alone := device.Coordinates, true
 	for i, l := range links {
 		if l == nil {
-			links[i] = nowhere{}
+			links[i] = closedLink{}
 		} else {
 			alone = false
 		}
@@ -60,10 +60,10 @@ func roleOf(c *internalv1.Crew, links []Link) (device.Role, []Link) {
 	return role, links
 }
 
-// Help serves a node whose certificate names it, if a grant of this worker names it as the conductor, or
+// ServePeer serves a node whose certificate names it, if a grant of this worker names it as the conductor, or
 // as a later seat that asks for cargo.
 // It sends nothing after it has returned; a Receive that waits must fail then.
-func (w *Worker) Help(ctx context.Context, caller [32]byte, stream Pieces) error {
+func (w *Worker) ServePeer(ctx context.Context, caller [32]byte, stream PieceStream) error {
 	first, err := stream.Receive()
 	if err != nil {
 		return err
@@ -75,10 +75,10 @@ func (w *Worker) Help(ctx context.Context, caller [32]byte, stream Pieces) error
 	if first.Cargo != internalv1.Cargo_CARGO_UNSPECIFIED {
 		return w.passOn(ctx, p, first, stream)
 	}
-	l := &served{Pieces: stream, out: make(chan *internalv1.Piece)}
+	l := &helperLink{PieceStream: stream, out: make(chan *internalv1.Piece)}
 	l.ctx, l.cancel = context.WithCancel(p.ctx)
 	defer l.cancel()
-	p.coordinator <- l
+	p.coordinatorLink <- l
 	for m := new(internalv1.Piece); ; {
 		if err := stream.Send(m); err != nil {
 			return err
@@ -105,9 +105,9 @@ func (w *Worker) awaitRequestedPart(ctx context.Context, caller [32]byte, first 
 	var p *part
 	claimed := w.await(ctx, func() bool {
 		p = w.parts[find(caller, f)]
-		free := p != nil && (pulls || !p.called)
+		free := p != nil && (pulls || !p.coordinatorConnected)
 		if free && !pulls {
-			p.called = true
+			p.coordinatorConnected = true
 		}
 		return free
 	})
@@ -117,17 +117,17 @@ func (w *Worker) awaitRequestedPart(ctx context.Context, caller [32]byte, first 
 	return p, nil
 }
 
-// served is a helper's end of a link.
-type served struct {
-	Pieces
+// helperLink is a helper's end of a link.
+type helperLink struct {
+	PieceStream
 	out    chan *internalv1.Piece
 	ctx    context.Context
 	cancel context.CancelFunc
 }
 
-func (l *served) Close() { l.cancel() }
+func (l *helperLink) Close() { l.cancel() }
 
-func (l *served) Send(m *internalv1.Piece) error {
+func (l *helperLink) Send(m *internalv1.Piece) error {
 	select {
 	case l.out <- m:
 		return nil

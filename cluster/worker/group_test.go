@@ -127,7 +127,7 @@ func (m *member) OpenLink(ctx context.Context, to *internalv1.Seat) (Link, error
 	open, cancel := context.WithCancelCause(m.ctx)
 	there, back := make(chan *internalv1.Piece), make(chan *internalv1.Piece)
 	go func() {
-		err := callee.Help(open, [32]byte{byte(m.rank)}, &pipeEnd{callee, open, cancel, there, back})
+		err := callee.ServePeer(open, [32]byte{byte(m.rank)}, &pipeEnd{callee, open, cancel, there, back})
 		if !callee.isFrozen() {
 			cancel(cmp.Or(err, io.EOF))
 		}

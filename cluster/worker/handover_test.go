@@ -43,7 +43,7 @@ func tableGrant(t *testing.T, sequence uint64) *internalv1.Grant {
 // pullTable asks the worker for the witness as the fourth seat, and puts the pieces of either order in their places.
 func pullTable(r *rig, g *internalv1.Grant) ([]byte, error) {
 	witness, rows := make([]byte, len(tableWitness)), 0
-	err := r.Help(r.t.Context(), [32]byte{3}, newScripted(func(m *internalv1.Piece) []*internalv1.Piece {
+	err := r.ServePeer(r.t.Context(), [32]byte{3}, newScripted(func(m *internalv1.Piece) []*internalv1.Piece {
 		if e := m.Extent; e != nil {
 			handover.Extent{Offset: e.Offset, Run: e.Run, Stride: e.Stride}.Scatter(witness, m.Data)
 		} else {
@@ -57,7 +57,7 @@ func pullTable(r *rig, g *internalv1.Grant) ([]byte, error) {
 // startHelper grants a seat, connects its coordinator, and returns the task that the device gets.
 func startHelper(r *rig, leader *conn, g *internalv1.Grant) (task *Task) {
 	leader.grant(g)
-	go r.Help(r.t.Context(), [32]byte{0}, newScripted(func(*internalv1.Piece) []*internalv1.Piece { return nil }, &internalv1.Piece{Seat: g.Fence}))
+	go r.ServePeer(r.t.Context(), [32]byte{0}, newScripted(func(*internalv1.Piece) []*internalv1.Piece { return nil }, &internalv1.Piece{Seat: g.Fence}))
 	synctest.Wait()
 	r.dev.set(func() { task = r.dev.tasks[len(r.dev.tasks)-1] })
 	return task
@@ -76,7 +76,7 @@ func TestHelperGetsTheWitnessInPanelOrder(t *testing.T) {
 			withGroup(t, &earlierPeers{answers: answers}, func(r *rig, leader *conn) {
 				g := tableGrant(r.t, 1)
 				leader.grant(g)
-				go r.Help(r.t.Context(), [32]byte{0}, newScripted(func(*internalv1.Piece) []*internalv1.Piece { return nil }, &internalv1.Piece{Seat: g.Fence}))
+				go r.ServePeer(r.t.Context(), [32]byte{0}, newScripted(func(*internalv1.Piece) []*internalv1.Piece { return nil }, &internalv1.Piece{Seat: g.Fence}))
 				if got, err := pullTable(r, g); err != nil || !bytes.Equal(got, tableWitness) {
 					r.t.Errorf("the fourth seat gets %v (%v)", got, err)
 				}

@@ -54,10 +54,10 @@ func (m *meter) count(calls, bytes int, now time.Time) {
 }
 
 // wrap returns a stream whose large pieces are measured.
-func (m *meter) wrap(p Pieces, now func() time.Time) Pieces { return metered{p, m, now} }
+func (m *meter) wrap(p PieceStream, now func() time.Time) PieceStream { return metered{p, m, now} }
 
 type metered struct {
-	Pieces
+	PieceStream
 	meter *meter
 	now   func() time.Time
 }
@@ -68,12 +68,12 @@ func (l metered) Send(m *internalv1.Piece) error {
 		l.meter.count(1, 0, l.now())
 		defer func() { l.meter.count(-1, len(m.Data), l.now()) }()
 	}
-	return l.Pieces.Send(m)
+	return l.PieceStream.Send(m)
 }
 
 // meteredLink is a Link whose pieces go through a meter.
 type meteredLink struct {
-	Pieces
+	PieceStream
 	link Link
 }
 

@@ -36,18 +36,18 @@ type part struct {
 	markNeeded func()        // closes that channel, once
 
 	// Of a helper: its link, once.
-	coordinator   chan Link
-	called        bool          // guarded by Worker.mu
-	displaced     chan struct{} // see Task.Displaced
-	markDisplaced func()        // closes that channel, once
+	coordinatorLink      chan Link
+	coordinatorConnected bool          // guarded by Worker.mu
+	displaced            chan struct{} // see Task.Displaced
+	markDisplaced        func()        // closes that channel, once
 
 	// Of a coordinator: the helpers that have joined, and the calls by position.
 	joins chan Joiner
-	calls []*helperCall // guarded by Worker.mu
+	dials []*helperDial // guarded by Worker.mu
 }
 
 func newPart(ctx context.Context, booked *workerstate.Part, peerTimeout time.Duration) *part {
-	p := &part{Part: booked, coordinator: make(chan Link, 1), displaced: make(chan struct{}), recovering: make(chan struct{}, 1)}
+	p := &part{Part: booked, coordinatorLink: make(chan Link, 1), displaced: make(chan struct{}), recovering: make(chan struct{}, 1)}
 	p.peerTimeout = peerTimeout
 	p.ctx, p.cancel = context.WithCancel(ctx)
 	p.markDisplaced = sync.OnceFunc(func() { close(p.displaced) })

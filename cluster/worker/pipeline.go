@@ -19,7 +19,7 @@ import (
 const waitingEvery = 2 * time.Second
 
 // passOn sends the cargo that a later seat of a part's group asks for.
-func (w *Worker) passOn(ctx context.Context, p *part, asked *internalv1.Piece, to Pieces) error {
+func (w *Worker) passOn(ctx context.Context, p *part, asked *internalv1.Piece, to PieceStream) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(p.ctx, cancel)()

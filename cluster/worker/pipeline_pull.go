@@ -58,11 +58,11 @@ func (w *Worker) pull(p *part, rank int, payload internalv1.Cargo, most int64, d
 
 // resume reads from the first seat that answers, and reports whether the cargo is complete.
 func (c *payloadPull) resume(headStart time.Duration) bool {
-	s, hangUp := c.firstToAnswer(headStart)
+	s, closeLink := c.firstToAnswer(headStart)
 	if s == nil {
 		return false
 	}
-	defer hangUp()
+	defer closeLink()
 	s.err = c.read(s)
 	if s.err != nil {
 		c.drop(s)
@@ -72,7 +72,7 @@ func (c *payloadPull) resume(headStart time.Duration) bool {
 
 // firstToAnswer asks the nearest seat, and after its head start one further seat after another, without ending the
 // earlier requests. It returns nil if all seats fail.
-func (c *payloadPull) firstToAnswer(headStart time.Duration) (_ *source, hangUp context.CancelFunc) {
+func (c *payloadPull) firstToAnswer(headStart time.Duration) (_ *source, closeLink context.CancelFunc) {
 	ranks := slices.Clone(c.ranks)
 	results := make(chan *source, len(ranks))
 	requests := map[int]context.CancelFunc{}
@@ -90,12 +90,12 @@ func (c *payloadPull) firstToAnswer(headStart time.Duration) (_ *source, hangUp 
 		select {
 		case <-next:
 		case s := <-results:
-			hangUp = requests[s.rank]
+			closeLink = requests[s.rank]
 			delete(requests, s.rank)
 			if s.err == nil {
-				return s, hangUp
+				return s, closeLink
 			}
-			hangUp()
+			closeLink()
 			c.drop(s)
 		}
 	}

@@ -92,7 +92,7 @@ func withGroup(t *testing.T, peers *earlierPeers, test func(r *rig, leader *conn
 
 // pullAs asks the worker for the traces of a grant, as the node of a seat.
 func pullAs(r *rig, rank byte, g *internalv1.Grant) (got []byte, err error) {
-	err = r.Help(r.t.Context(), [32]byte{rank}, newScripted(func(m *internalv1.Piece) []*internalv1.Piece {
+	err = r.ServePeer(r.t.Context(), [32]byte{rank}, newScripted(func(m *internalv1.Piece) []*internalv1.Piece {
 		got = append(got, m.Data...)
 		return nil
 	}, &internalv1.Piece{Seat: g.Fence, Cargo: traces}))
@@ -116,7 +116,7 @@ func TestHelperGetsTheTracesFromEarlierParticipants(t *testing.T) {
 			withGroup(t, peers, func(r *rig, leader *conn) {
 				g := thirdOfFour(1)
 				leader.grant(g)
-				go r.Help(r.t.Context(), [32]byte{0}, newScripted(func(*internalv1.Piece) []*internalv1.Piece { return nil }, &internalv1.Piece{Seat: g.Fence}))
+				go r.ServePeer(r.t.Context(), [32]byte{0}, newScripted(func(*internalv1.Piece) []*internalv1.Piece { return nil }, &internalv1.Piece{Seat: g.Fence}))
 				if got, err := pullAs(r, 3, g); err != nil || !slices.Equal(got, []byte{1}) {
 					r.t.Errorf("the fourth seat gets %v (%v)", got, err)
 				}

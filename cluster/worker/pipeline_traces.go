@@ -73,13 +73,13 @@ type panelWriter struct {
 // whichever order is available. The witness is complete when either count has reached its size.
 type witnessSender struct {
 	part                *part
-	to                  Pieces
+	to                  PieceStream
 	offset, panelOffset int64
 	buffer              []byte
 }
 
 // passWitness is passOn for the witness.
-func (w *Worker) passWitness(ctx context.Context, p *part, asked *internalv1.Piece, to Pieces) error {
+func (w *Worker) passWitness(ctx context.Context, p *part, asked *internalv1.Piece, to PieceStream) error {
 	s := &witnessSender{p, to, offsetOf(asked.Offset), offsetOf(asked.PanelOffset), make([]byte, device.MaxPieceBytes)}
 	defer clear(s.buffer)
 	w.update(func() { p.pulls++ })

@@ -38,9 +38,9 @@ type Peers interface {
 	OpenLink(ctx context.Context, to *internalv1.Seat) (Link, error)
 }
 
-// Pieces go between a conductor and a helper. One goroutine sends, one receives.
+// PieceStream go between a conductor and a helper. One goroutine sends, one receives.
 // Receive may overwrite the data of the last but one piece that had data and no extent.
-type Pieces interface {
+type PieceStream interface {
 	Send(*internalv1.Piece) error
 	Receive() (*internalv1.Piece, error)
 }
@@ -48,7 +48,7 @@ type Pieces interface {
 // Link is one end of such a stream. Close may come from any goroutine, more than once; what was sent
 // still goes out, and calls that wait end soon.
 type Link interface {
-	Pieces
+	PieceStream
 	Close()
 }
 

@@ -92,7 +92,7 @@ func (w *Worker) attempt(p *part, preemptor bool) {
 	}
 	p.Device.ResidentBytes.Store(dev.ResidentBytes())
 	w.update(func() {
-		w.endCalls(p)
+		w.reportUnansweredDials(p)
 		w.forget(p, err == nil)
 		p.LinkRate = p.meter.rate()
 		w.state.RunDone(p.Part, result, err)

@@ -175,8 +175,8 @@ func (w *Worker) perform(e workerstate.Effect) {
 	case workerstate.Fetch:
 		p := newPart(w.ctx, e.Part, max(stretch.Timeout(workerstate.PeerTimeout), w.state.Lease()))
 		w.parts[e.Part] = p
-		calls := w.call(p)
-		w.tasks.Go(func() { w.fetch(p, e.Grant, calls) })
+		awaitLinks := w.connectGroup(p)
+		w.tasks.Go(func() { w.fetch(p, e.Grant, awaitLinks) })
 	case workerstate.Regrouped:
 		if p := w.parts[e.Part]; p != nil && !p.IsHelper() {
 			w.regroup(p)

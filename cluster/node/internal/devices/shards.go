@@ -21,7 +21,7 @@ func (dh *Host) Conduct(ctx context.Context, caller api.Caller, stream api.Shard
 	if dh.started().worker == nil {
 		return fault.New(fault.CodeNoLease, "this node has no devices")
 	}
-	return dh.started().worker.Help(ctx, caller.ID, stream)
+	return dh.started().worker.ServePeer(ctx, caller.ID, stream)
 }
 
 // helpers connects to the workers that a grant names, and checks the identity of each.
