@@ -14,20 +14,20 @@ import (
 )
 
 const (
-	// feedWait is how long a part waits for a feed to begin, once its device has room for the feed.
-	feedWait = time.Minute
+	// feedStartTimeout is how long a part waits for a feed to begin, once its device has room for the feed.
+	feedStartTimeout = time.Minute
 	// maxBrokenFeeds is the number of broken connections after which a lease ends.
 	maxBrokenFeeds = 3
 )
 
-// arrival is the witness that a part can pass on, and the result of an attached part's feeds. Worker.mu guards it.
-type arrival struct {
-	heldWitness               // its spool is set while the witness is arriving, too
-	complete    bool          // the witness has been checked, and its memory file has been sealed
-	took        time.Duration // to fill that file
-	gaps        time.Duration // the part of that time in which the earlier seats had nothing to send
-	err         error         // why it will not come
-	broken      int
+// witnessState is the witness that a part can pass on, and the result of an attached part's feeds. Worker.mu guards it.
+type witnessState struct {
+	heldWitness                   // its spool is set while the witness is arriving, too
+	complete        bool          // the witness has been checked, and its memory file has been sealed
+	fillTime        time.Duration // to fill that file
+	idleTime        time.Duration // the part of that time in which the earlier seats had nothing to send
+	err             error         // why it will not come
+	brokenFeedCount int
 }
 
 // Feed serves a connection on which a caller with a verified identity sends the witness of an attached
@@ -87,48 +87,48 @@ func (w *Worker) spoolWitness(p *part, size int64, create func(size int64) (*spo
 	if err != nil {
 		return nil, err
 	}
-	w.update(func() { p.arrival.spool, p.arrival.size = s, size })
+	w.update(func() { p.witness.spool, p.witness.size = s, size })
 	began := w.cfg.Now()
-	p.TrackWitness(size, s.received)
+	p.TrackWitness(size, s.receivedBytes)
 	err = fill(s)
 	p.TrackWitness(0, nil)
 	if err == nil && s.file != nil {
 		err = s.file.seal()
 	}
 	if err != nil {
-		w.update(func() { p.arrival.spool = nil })
+		w.update(func() { p.witness.spool = nil })
 		s.Close()
 		return nil, err
 	}
-	s.end()
-	w.update(func() { p.arrival.took = w.cfg.Now().Sub(began) })
+	s.finish()
+	w.update(func() { p.witness.fillTime = w.cfg.Now().Sub(began) })
 	return s, nil
 }
 
 // endFeed records the result of a feed. The books are locked.
 func (w *Worker) endFeed(p *part, s *spool, err error) {
-	switch p.arrival.spool = nil; {
+	switch p.witness.spool = nil; {
 	case p.ctx.Err() != nil:
 		s.Close()
 	case err == nil:
-		p.arrival.spool, p.arrival.complete = s, true
+		p.witness.spool, p.witness.complete = s, true
 		w.state.FeedDone(p.Part)
 	case errors.Is(err, feed.ErrRejected) || errors.Is(err, feed.ErrStalled):
 		w.failFeed(p, err)
 	case !fault.Is(err, fault.CodeUnreachable):
 		// With any other code, the leader would grant the job again without limit.
 		w.failFeed(p, fault.New(fault.CodeFeedStalled, "the worker cannot keep the traces: %w", err))
-	case p.arrival.broken+1 == maxBrokenFeeds:
+	case p.witness.brokenFeedCount+1 == maxBrokenFeeds:
 		w.failFeed(p, fault.New(fault.CodeFeedStalled, "the connection for the traces broke %d times", maxBrokenFeeds))
 	default:
-		p.arrival.broken++
+		p.witness.brokenFeedCount++
 		w.state.FeedBroke(p.Part)
 	}
 }
 
 // failFeed ends the wait for a part's witness. The books are locked.
 func (w *Worker) failFeed(p *part, err error) {
-	p.arrival.err = err
+	p.witness.err = err
 	w.state.FeedFailed(p.Part)
 }
 
@@ -136,7 +136,7 @@ func (w *Worker) failFeed(p *part, err error) {
 func (w *Worker) awaitWitness(p *part) error {
 	for {
 		w.mu.Lock()
-		a, awaits, fence, changed := p.arrival, w.state.AwaitsFeed(p.Part), p.Fence(), w.changed
+		a, awaits, fence, changed := p.witness, w.state.AwaitsFeed(p.Part), p.Fence(), w.changed
 		w.mu.Unlock()
 		switch {
 		case a.complete:
@@ -149,7 +149,7 @@ func (w *Worker) awaitWitness(p *part) error {
 			w.pullWitness(p)
 			continue
 		case awaits:
-			w.offer(p, fence)
+			w.offerFeed(p, fence)
 			continue
 		}
 		select {
@@ -159,10 +159,10 @@ func (w *Worker) awaitWitness(p *part) error {
 	}
 }
 
-// offer tells the relays that a part may be fed under a fence, for as long as that is true. The part
-// fails if no feed begins within feedWait.
-func (w *Worker) offer(p *part, fence workerstate.Fence) {
-	ctx, cancel := context.WithTimeout(p.ctx, feedWait)
+// offerFeed tells the relays that a part may be fed under a fence, for as long as that is true. The part
+// fails if no feed begins within feedStartTimeout.
+func (w *Worker) offerFeed(p *part, fence workerstate.Fence) {
+	ctx, cancel := context.WithTimeout(p.ctx, feedStartTimeout)
 	defer cancel()
 	terms := feed.Terms{Job: p.Job, Fence: feed.Fence(fence)}
 	for _, id := range p.Attached.Feeders {
@@ -171,13 +171,13 @@ func (w *Worker) offer(p *part, fence workerstate.Fence) {
 	if w.cfg.Relays != nil {
 		w.tasks.Go(func() { w.cfg.Relays.Offer(ctx, terms) })
 	}
-	stands := func() bool { return w.state.AwaitsFeed(p.Part) && p.Fence() == fence }
-	if w.await(ctx, func() bool { return !stands() }) {
+	isOpen := func() bool { return w.state.AwaitsFeed(p.Part) && p.Fence() == fence }
+	if w.await(ctx, func() bool { return !isOpen() }) {
 		return
 	}
 	w.update(func() {
-		if errors.Is(ctx.Err(), context.DeadlineExceeded) && stands() {
-			w.failFeed(p, fault.New(fault.CodeFeedStalled, "the caller sent no traces within %s", feedWait))
+		if errors.Is(ctx.Err(), context.DeadlineExceeded) && isOpen() {
+			w.failFeed(p, fault.New(fault.CodeFeedStalled, "the caller sent no traces within %s", feedStartTimeout))
 		}
 	})
 }

@@ -175,7 +175,7 @@ func TestBadFeedEndsOnlyItsLease(t *testing.T) {
 			r.expect(c, rejected)
 		}},
 		"stalled": {fault.CodeFeedStalled, func(r *feedRig, open func() net.Conn) { r.expect(open(), stalled) }},
-		"never":   {fault.CodeFeedStalled, func(*feedRig, func() net.Conn) { time.Sleep(feedWait) }},
+		"never":   {fault.CodeFeedStalled, func(*feedRig, func() net.Conn) { time.Sleep(feedStartTimeout) }},
 		"breaking": {fault.CodeFeedStalled, func(r *feedRig, open func() net.Conn) {
 			for range maxBrokenFeeds {
 				r.leader.quiet(r.t)

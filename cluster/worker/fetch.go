@@ -26,14 +26,14 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant, awaitLinks awaitLinksFunc) 
 	in.task.Advance = func(done, begun uint32) { p.SetProgress(done, begun, w.cfg.Now()) }
 	in.task.KeyProgress = func(done, begun uint32) { p.SetKeyProgress(done, begun, w.cfg.Now()) }
 	in.task.Steps = func(m *internalv1.PartSteps) { p.AddSteps(m, w.cfg.Now()) }
-	in.task.QuotientBytes = offsetOf(g.QuotientBytes)
-	relay := w.relayQuotient(p, in.task.QuotientBytes)
+	in.task.QuotientBytes = boundedOffset(g.QuotientBytes)
+	relay := w.startQuotientRelay(p, in.task.QuotientBytes)
 	awaitValues := w.fetchValues(p, g)
 	var err error
 	if jobspec.KindOf(p.Spec).Witness == jobspec.FromChildren {
 		in.task.Witness, err = w.children(p, g)
 	} else if p.Attached == nil && !adopted {
-		err = w.fetchStored(p, g, in)
+		err = w.fetchStoredWitness(p, g, in)
 	}
 	if err == nil {
 		err = w.key(p, g, in.task)
@@ -80,7 +80,7 @@ func (w *Worker) assignRole(p *part, t *Task, links []Link, relay Link) {
 func (w *Worker) lendWitness(p *part, t *Task) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	switch a := p.arrival; {
+	switch a := p.witness; {
 	case !a.complete:
 	case a.owned != nil:
 		t.KeptWitness = a.owned

@@ -73,7 +73,7 @@ func (w *Worker) ServePeer(ctx context.Context, caller [32]byte, stream PieceStr
 		return err
 	}
 	if first.Cargo != internalv1.Cargo_CARGO_UNSPECIFIED {
-		return w.passOn(ctx, p, first, stream)
+		return w.servePull(ctx, p, first, stream)
 	}
 	l := &helperLink{PieceStream: stream, out: make(chan *internalv1.Piece)}
 	l.ctx, l.cancel = context.WithCancel(p.ctx)

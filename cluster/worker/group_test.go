@@ -202,7 +202,7 @@ func (g *group) wantHandovers(frozen []int) {
 			yielding.Go(func() { task.HandOverWitness(new(tableOwnedWitness)) })
 		}
 	}
-	if yielding.Wait(); time.Since(began) > handoverTimeout+waitingEvery {
+	if yielding.Wait(); time.Since(began) > handoverTimeout+keepAliveInterval {
 		g.members[0].t.Errorf("the handovers have taken %v", time.Since(began))
 	}
 }

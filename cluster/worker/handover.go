@@ -22,49 +22,49 @@ const handoverTimeout = 2 * time.Second
 // handOverWitness gives up a part's memory file for the device, once the later seats have read it or have stopped reading.
 func (w *Worker) handOverWitness(p *part, c OwnedWitness) {
 	w.mu.Lock()
-	timeout := handoverTimeout + max(p.arrival.took-p.arrival.gaps, 0)
+	timeout := handoverTimeout + max(p.witness.fillTime-p.witness.idleTime, 0)
 	w.mu.Unlock()
 	ctx, cancel := context.WithTimeout(p.ctx, timeout)
 	defer cancel()
-	ctx, stop := untilStalled(ctx, &p.piecesPassed, p.peerTimeout)
+	ctx, stop := untilStalled(ctx, &p.piecesSent, p.peerTimeout)
 	defer stop()
-	w.await(ctx, func() bool { return p.pulls == 0 })
+	w.await(ctx, func() bool { return p.activePulls == 0 })
 	w.update(func() {
-		if a := &p.arrival; a.complete { // otherwise the part has ended
+		if a := &p.witness; a.complete { // otherwise the part has ended
 			a.spool.Close()
 			a.spool, a.owned = nil, c
 		}
 	})
 }
 
-// passRecovered sends the rest of a witness that the part's device has taken over. The device holds one panel at a time,
+// sendFromDevice sends the rest of a witness that the part's device has taken over. The device holds one panel at a time,
 // so the pulls of a part take turns, each for a whole panel.
-func (s *witnessSender) passRecovered(ctx context.Context, c OwnedWitness, size int64) error {
+func (s *witnessSender) sendFromDevice(ctx context.Context, c OwnedWitness, size int64) error {
 	for s.panelOffset < size {
-		_, err := s.waitFor(ctx, func(ctx context.Context) (handover.Piece, error) {
+		_, err := s.withKeepAlive(ctx, func(ctx context.Context) (handover.Piece, error) {
 			select {
-			case s.part.recovering <- struct{}{}:
+			case s.part.panelLock <- struct{}{}:
 				return handover.Piece{}, nil
 			case <-ctx.Done():
 				return handover.Piece{}, ctx.Err()
 			}
-		}, func() { <-s.part.recovering })
+		}, func() { <-s.part.panelLock })
 		if err != nil {
 			return err
 		}
-		err = s.passPanel(ctx, c, size)
-		if <-s.part.recovering; err != nil {
+		err = s.sendPanelFromDevice(ctx, c, size)
+		if <-s.part.panelLock; err != nil {
 			return err
 		}
 	}
 	return s.to.Send(&internalv1.Piece{Last: true})
 }
 
-// passPanel sends the rest of one panel. If the device is paused, lost or silent, the error sends the caller to another seat.
+// sendPanelFromDevice sends the rest of one panel. If the device is paused, lost or silent, the error sends the caller to another seat.
 // A device that is only busy cannot answer while it extends a matrix, so only its task's limit on the time without progress ends that wait.
-func (s *witnessSender) passPanel(ctx context.Context, c OwnedWitness, size int64) error {
+func (s *witnessSender) sendPanelFromDevice(ctx context.Context, c OwnedWitness, size int64) error {
 	for continues := true; continues; {
-		piece, err := s.waitFor(ctx, func(ctx context.Context) (handover.Piece, error) {
+		piece, err := s.withKeepAlive(ctx, func(ctx context.Context) (handover.Piece, error) {
 			ctx, cancel := untilStalled(ctx, &s.part.Pulses, s.part.peerTimeout)
 			defer cancel()
 			return c.Recover(ctx, s.panelOffset)
@@ -84,8 +84,8 @@ func (s *witnessSender) passPanel(ctx context.Context, c OwnedWitness, size int6
 	return nil
 }
 
-// waitFor calls get, and meanwhile tells the caller that more will come. If that fails although get has succeeded, it calls undo.
-func (s *witnessSender) waitFor(ctx context.Context, get func(context.Context) (handover.Piece, error), undo func()) (piece handover.Piece, err error) {
+// withKeepAlive calls get, and meanwhile tells the caller that more will come. If that fails although get has succeeded, it calls undo.
+func (s *witnessSender) withKeepAlive(ctx context.Context, get func(context.Context) (handover.Piece, error), undo func()) (piece handover.Piece, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	done := make(chan struct{})
@@ -97,7 +97,7 @@ func (s *witnessSender) waitFor(ctx context.Context, get func(context.Context) (
 		select {
 		case <-done:
 			return piece, err
-		case <-time.After(waitingEvery):
+		case <-time.After(keepAliveInterval):
 		}
 		if failure := s.to.Send(&internalv1.Piece{}); failure != nil {
 			cancel()

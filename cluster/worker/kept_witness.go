@@ -35,8 +35,8 @@ func (h heldWitness) release() {
 
 // releaseWitness frees the witness of a part that has ended, unless another part of the job may follow. The books are locked.
 func (w *Worker) releaseWitness(p *part, orphaned bool) {
-	held, complete := p.arrival.heldWitness, p.arrival.complete
-	p.arrival.heldWitness, p.arrival.complete = heldWitness{}, false
+	held, complete := p.witness.heldWitness, p.witness.complete
+	p.witness.heldWitness, p.witness.complete = heldWitness{}, false
 	if !complete {
 		return // The goroutine that receives the witness closes it.
 	}
@@ -98,7 +98,7 @@ func (w *Worker) adoptKeptWitness(p *part) (adopted bool) {
 			}
 			return
 		}
-		p.arrival.heldWitness, p.arrival.complete = kept.heldWitness, true
+		p.witness.heldWitness, p.witness.complete = kept.heldWitness, true
 		if p.Attached != nil {
 			w.state.FeedDone(p.Part)
 		}

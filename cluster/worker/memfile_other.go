@@ -48,7 +48,7 @@ func newMemoryFile(size int64) (*memoryFile, error) {
 
 // newGrowingFile returns a file to which at least so many bytes can be appended. It is only for Write and ReadAt.
 // Its pages are allocated as they are written.
-func newGrowingFile(most int64) (*memoryFile, error) { return newMemoryFile(most) }
+func newGrowingFile(maxBytes int64) (*memoryFile, error) { return newMemoryFile(maxBytes) }
 
 // createSharedMemory returns two descriptors of a new, empty object that has no name.
 func createSharedMemory() (writable, readable *os.File, err error) {

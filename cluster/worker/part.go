@@ -23,14 +23,14 @@ type part struct {
 
 	values *largeValues // guarded by Worker.mu; nil unless its circuit has values in pieces
 
-	arrival  arrival
+	witness  witnessState
 	quotient *spool // guarded by Worker.mu; nil unless its group relays the quotient
 	meter    meter  // of what it sends to its group
 
-	pulls        int           // guarded by Worker.mu; the later seats that are reading its witness
-	piecesPassed atomic.Uint64 // grows while they read its memory file
-	recovering   chan struct{} // holds a token while one of them reads a panel from the device
-	jobEnded     bool          // guarded by Worker.mu; no other part of the job will follow
+	activePulls int           // guarded by Worker.mu; the later seats that are reading its witness
+	piecesSent  atomic.Uint64 // grows while they read its memory file
+	panelLock   chan struct{} // holds a token while one of them reads a panel from the device
+	jobEnded    bool          // guarded by Worker.mu; no other part of the job will follow
 
 	needed     chan struct{} // see Task.Needed
 	markNeeded func()        // closes that channel, once
@@ -47,7 +47,7 @@ type part struct {
 }
 
 func newPart(ctx context.Context, booked *workerstate.Part, peerTimeout time.Duration) *part {
-	p := &part{Part: booked, coordinatorLink: make(chan Link, 1), displaced: make(chan struct{}), recovering: make(chan struct{}, 1)}
+	p := &part{Part: booked, coordinatorLink: make(chan Link, 1), displaced: make(chan struct{}), panelLock: make(chan struct{}, 1)}
 	p.peerTimeout = peerTimeout
 	p.ctx, p.cancel = context.WithCancel(ctx)
 	p.markDisplaced = sync.OnceFunc(func() { close(p.displaced) })

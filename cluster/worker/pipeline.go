@@ -15,11 +15,11 @@ import (
 // Each helper reads such cargo from the seat before its own, while that seat is still receiving it. So every link
 // carries it once. If a seat fails, the helper continues at an earlier seat.
 
-// A sender that waits for more cargo says so every waitingEvery. A sender that is silent for the peer timeout has failed.
-const waitingEvery = 2 * time.Second
+// A sender that waits for more cargo says so every keepAliveInterval. A sender that is silent for the peer timeout has failed.
+const keepAliveInterval = 2 * time.Second
 
-// passOn sends the cargo that a later seat of a part's group asks for.
-func (w *Worker) passOn(ctx context.Context, p *part, asked *internalv1.Piece, to PieceStream) error {
+// servePull sends the cargo that a later seat of a part's group asks for.
+func (w *Worker) servePull(ctx context.Context, p *part, request *internalv1.Piece, to PieceStream) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(p.ctx, cancel)()
@@ -27,12 +27,12 @@ func (w *Worker) passOn(ctx context.Context, p *part, asked *internalv1.Piece, t
 		return err
 	}
 	to = p.meter.wrap(to, w.cfg.Now)
-	if asked.Cargo == internalv1.Cargo_CARGO_TRACES {
-		return w.passWitness(ctx, p, asked, to)
+	if request.Cargo == internalv1.Cargo_CARGO_TRACES {
+		return w.serveWitnessPull(ctx, p, request, to)
 	}
-	buffer, offset := make([]byte, device.MaxPieceBytes), offsetOf(asked.Offset)
+	buffer, offset := make([]byte, device.MaxPieceBytes), boundedOffset(request.Offset)
 	for {
-		wait, stop := context.WithTimeout(ctx, waitingEvery)
+		wait, stop := context.WithTimeout(ctx, keepAliveInterval)
 		data, err := w.awaitQuotient(wait, p).readAt(wait, buffer, offset)
 		stop()
 		switch {
@@ -50,8 +50,8 @@ func (w *Worker) passOn(ctx context.Context, p *part, asked *internalv1.Piece, t
 	}
 }
 
-// offsetOf converts an offset that another worker has sent, so that it cannot overflow.
-func offsetOf(asked uint64) int64 { return int64(asked & (1<<62 - 1)) }
+// boundedOffset converts an offset that another worker has sent, so that it cannot overflow.
+func boundedOffset(request uint64) int64 { return int64(request & (1<<62 - 1)) }
 
 // awaitQuotient returns the spool of the quotient, or nil if there is none before ctx ends.
 func (w *Worker) awaitQuotient(ctx context.Context, p *part) (s *spool) {

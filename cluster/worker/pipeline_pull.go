@@ -19,8 +19,8 @@ const fallbackDelay = 100 * time.Millisecond
 
 var errNoSource = errors.New("no earlier seat is left")
 
-// source is the result of a request for cargo.
-type source struct {
+// sourceReply is the result of a request for cargo.
+type sourceReply struct {
 	rank  int
 	link  Link
 	first *internalv1.Piece
@@ -29,20 +29,20 @@ type source struct {
 
 // payloadPull is a helper's download of one cargo. One goroutine uses it.
 type payloadPull struct {
-	worker *Worker
-	part   *part
-	asked  *internalv1.Piece // the cargo, and the offsets that have been reached
-	most   uint64
-	dst    io.Writer
-	ranks  []int     // the seats that have not failed, the nearest first
-	err    error     // of the seat that has failed last
-	dataAt time.Time // when the last data came, or else when the pull began
+	worker     *Worker
+	part       *part
+	next       *internalv1.Piece // the cargo, and the offsets that have been reached
+	maxBytes   uint64
+	dst        io.Writer
+	ranks      []int     // the seats that have not failed, the nearest first
+	err        error     // of the seat that has failed last
+	lastDataAt time.Time // when the last data came, or else when the pull began
 }
 
 // pull writes a cargo of at most so many bytes to dst. It prefers the given seat, and then the seats before that.
-func (w *Worker) pull(p *part, rank int, payload internalv1.Cargo, most int64, dst io.Writer) error {
-	c := &payloadPull{worker: w, part: p, asked: &internalv1.Piece{Cargo: payload}, most: uint64(most), dst: dst, err: errNoSource}
-	c.dataAt = w.cfg.Now()
+func (w *Worker) pull(p *part, rank int, payload internalv1.Cargo, maxBytes int64, dst io.Writer) error {
+	c := &payloadPull{worker: w, part: p, next: &internalv1.Piece{Cargo: payload}, maxBytes: uint64(maxBytes), dst: dst, err: errNoSource}
+	c.lastDataAt = w.cfg.Now()
 	for ; rank >= 0; rank-- {
 		if !p.Participants()[rank].Left {
 			c.ranks = append(c.ranks, rank)
@@ -65,16 +65,16 @@ func (c *payloadPull) resume(headStart time.Duration) bool {
 	defer closeLink()
 	s.err = c.read(s)
 	if s.err != nil {
-		c.drop(s)
+		c.dropSource(s)
 	}
 	return s.err == nil
 }
 
 // firstToAnswer asks the nearest seat, and after its head start one further seat after another, without ending the
 // earlier requests. It returns nil if all seats fail.
-func (c *payloadPull) firstToAnswer(headStart time.Duration) (_ *source, closeLink context.CancelFunc) {
+func (c *payloadPull) firstToAnswer(headStart time.Duration) (_ *sourceReply, closeLink context.CancelFunc) {
 	ranks := slices.Clone(c.ranks)
-	results := make(chan *source, len(ranks))
+	results := make(chan *sourceReply, len(ranks))
 	requests := map[int]context.CancelFunc{}
 	defer func() {
 		for _, cancel := range requests {
@@ -84,7 +84,7 @@ func (c *payloadPull) firstToAnswer(headStart time.Duration) (_ *source, closeLi
 	for delay := headStart; len(ranks)+len(requests) > 0; delay = fallbackDelay {
 		var next <-chan time.Time
 		if len(ranks) > 0 {
-			requests[ranks[0]] = c.request(ranks[0], results)
+			requests[ranks[0]] = c.requestFrom(ranks[0], results)
 			ranks, next = ranks[1:], time.After(delay)
 		}
 		select {
@@ -96,43 +96,43 @@ func (c *payloadPull) firstToAnswer(headStart time.Duration) (_ *source, closeLi
 				return s, closeLink
 			}
 			closeLink()
-			c.drop(s)
+			c.dropSource(s)
 		}
 	}
 	return nil, nil
 }
 
-// request asks a seat for the rest of the cargo. The returned function ends the request and its link.
-func (c *payloadPull) request(rank int, results chan<- *source) context.CancelFunc {
+// requestFrom asks a seat for the rest of the cargo. The returned function ends the request and its link.
+func (c *payloadPull) requestFrom(rank int, results chan<- *sourceReply) context.CancelFunc {
 	ctx, cancel := context.WithCancel(c.part.ctx)
 	from := c.part.Group.Seats[rank]
-	asked := &internalv1.Piece{Seat: from.Fence, Cargo: c.asked.Cargo, Offset: c.asked.Offset, PanelOffset: c.asked.PanelOffset}
+	request := &internalv1.Piece{Seat: from.Fence, Cargo: c.next.Cargo, Offset: c.next.Offset, PanelOffset: c.next.PanelOffset}
 	c.worker.tasks.Go(func() {
-		s := &source{rank: rank}
-		s.link, s.first, s.err = c.worker.connect(ctx, c.part, from, asked, func() {})
+		s := &sourceReply{rank: rank}
+		s.link, s.first, s.err = c.worker.connect(ctx, c.part, from, request, func() {})
 		results <- s
 	})
 	return cancel
 }
 
-// drop gives up a seat that has failed.
-func (c *payloadPull) drop(s *source) {
+// dropSource gives up a seat that has failed.
+func (c *payloadPull) dropSource(s *sourceReply) {
 	w, p := c.worker, c.part
 	c.ranks = slices.DeleteFunc(c.ranks, func(rank int) bool { return rank == s.rank })
 	c.err = s.err
-	w.cfg.Log.Debug("a participant does not pass its data on", "device", p.Group.Seats[s.rank].Device, "cargo", c.asked.Cargo.String(), "error", s.err)
+	w.cfg.Log.Debug("a participant does not pass its data on", "device", p.Group.Seats[s.rank].Device, "cargo", c.next.Cargo.String(), "error", s.err)
 	if s.rank == 0 && errors.Is(s.err, errUnreachable) {
 		w.update(func() { w.state.MarkUnreached(p.Part, 0) })
 	}
 }
 
 // read stores the pieces of a source until the last piece, or until the source is silent for the peer timeout.
-func (c *payloadPull) read(s *source) error {
+func (c *payloadPull) read(s *sourceReply) error {
 	for m := s.first; ; {
 		if len(m.Data) > 0 {
-			c.noteData()
+			c.recordDataGap()
 		}
-		err := storePiece(c.dst, m, c.asked, c.most)
+		err := storePiece(c.dst, m, c.next, c.maxBytes)
 		if err != nil || m.Last {
 			return err
 		}
@@ -145,30 +145,30 @@ func (c *payloadPull) read(s *source) error {
 	}
 }
 
-// noteData records a long gap before a piece of the witness. Such a gap says nothing about the speed of the links.
-func (c *payloadPull) noteData() {
+// recordDataGap records a long gap before a piece of the witness. Such a gap says nothing about the speed of the links.
+func (c *payloadPull) recordDataGap() {
 	now := c.worker.cfg.Now()
-	if gap := now.Sub(c.dataAt); gap >= waitingEvery && c.asked.Cargo == internalv1.Cargo_CARGO_TRACES {
-		c.worker.update(func() { c.part.arrival.gaps += gap })
+	if gap := now.Sub(c.lastDataAt); gap >= keepAliveInterval && c.next.Cargo == internalv1.Cargo_CARGO_TRACES {
+		c.worker.update(func() { c.part.witness.idleTime += gap })
 	}
-	c.dataAt = now
+	c.lastDataAt = now
 }
 
 // storePiece writes a piece of a cargo, and advances the offset of the request in the order of that piece.
-func storePiece(dst io.Writer, m, asked *internalv1.Piece, most uint64) error {
+func storePiece(dst io.Writer, m, request *internalv1.Piece, maxBytes uint64) error {
 	if e := m.Extent; e != nil {
 		file, ok := dst.(panelWriter)
 		if !ok || file.panels.file == nil {
 			return errors.New("it sends the cargo in panel order")
 		}
 		err := file.panels.scatter(handover.Extent{Offset: e.Offset, Run: e.Run, Stride: e.Stride}, m.Data)
-		asked.PanelOffset = uint64(file.panels.scattered())
+		request.PanelOffset = uint64(file.panels.scatteredBytes())
 		return err
 	}
-	if asked.Offset+uint64(len(m.Data)) > most {
+	if request.Offset+uint64(len(m.Data)) > maxBytes {
 		return errors.New("it sends too many bytes")
 	}
 	n, err := dst.Write(m.Data)
-	asked.Offset += uint64(n)
+	request.Offset += uint64(n)
 	return err
 }

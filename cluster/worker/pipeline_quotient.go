@@ -14,27 +14,27 @@ const relayParticipantsMin = 3
 
 // quotientRelay is a device's link to its group's pipeline. A coordinator writes the quotient to it, and a helper reads it.
 type quotientRelay struct {
-	spool  *spool
-	helps  bool
-	offset int64 // of the next piece that the helper reads
-	ctx    context.Context
-	cancel context.CancelFunc
+	spool    *spool
+	isHelper bool
+	offset   int64 // of the next piece that the helper reads
+	ctx      context.Context
+	cancel   context.CancelFunc
 }
 
-// relayQuotient returns the relay of a part, or nil if its group has none. A helper begins to pull at once.
-func (w *Worker) relayQuotient(p *part, size int64) Link {
+// startQuotientRelay returns the relay of a part, or nil if its group has none. A helper begins to pull at once.
+func (w *Worker) startQuotientRelay(p *part, size int64) Link {
 	if len(p.Group.GetSeats()) < relayParticipantsMin && !p.Group.GetOpen() || p.Group.LogShards == 0 {
 		return nil
 	}
-	most := device.MaxUnreadBytes(size)
-	s := newGrowingSpool(most)
+	maxBytes := device.MaxUnreadBytes(size)
+	s := newGrowingSpool(maxBytes)
 	context.AfterFunc(p.ctx, s.Close)
 	w.update(func() { p.quotient = s })
-	r := &quotientRelay{spool: s, helps: p.IsHelper()}
-	if r.ctx, r.cancel = context.WithCancel(p.ctx); r.helps {
+	r := &quotientRelay{spool: s, isHelper: p.IsHelper()}
+	if r.ctx, r.cancel = context.WithCancel(p.ctx); r.isHelper {
 		w.tasks.Go(func() {
-			if w.pull(p, int(p.Group.Seat)-1, internalv1.Cargo_CARGO_QUOTIENT, most, s) == nil {
-				s.end()
+			if w.pull(p, int(p.Group.Seat)-1, internalv1.Cargo_CARGO_QUOTIENT, maxBytes, s) == nil {
+				s.finish()
 			} else {
 				r.cancel()
 				s.Close() // the later seats must ask elsewhere
@@ -45,7 +45,7 @@ func (w *Worker) relayQuotient(p *part, size int64) Link {
 }
 
 func (r *quotientRelay) Send(m *internalv1.Piece) error {
-	if r.helps {
+	if r.isHelper {
 		return io.ErrClosedPipe
 	}
 	_, err := r.spool.Write(m.Data)
@@ -53,7 +53,7 @@ func (r *quotientRelay) Send(m *internalv1.Piece) error {
 }
 
 func (r *quotientRelay) Receive() (*internalv1.Piece, error) {
-	if !r.helps {
+	if !r.isHelper {
 		<-r.ctx.Done()
 		return nil, io.EOF
 	}
@@ -63,7 +63,7 @@ func (r *quotientRelay) Receive() (*internalv1.Piece, error) {
 }
 
 func (r *quotientRelay) Close() {
-	if r.cancel(); !r.helps {
-		r.spool.end()
+	if r.cancel(); !r.isHelper {
+		r.spool.finish()
 	}
 }

@@ -17,47 +17,47 @@ import (
 
 // A helper that joins a running proof gets a stored witness from the group too, so that growth costs the voters nothing.
 
-// collectedBytes is the size above which a witness in the Go heap is collected at once. Until the next collection,
+// forceGCBytes is the size above which a witness in the Go heap is collected at once. Until the next collection,
 // it would let the heap hold as much other garbage.
-const collectedBytes = 16 << 20
+const forceGCBytes = 16 << 20
 
-// fetchStored gets a stored witness. A large witness of a registered circuit goes into a memory file, which the
+// fetchStoredWitness gets a stored witness. A large witness of a registered circuit goes into a memory file, which the
 // device can take over. Any other witness goes into the task.
-func (w *Worker) fetchStored(p *part, g *internalv1.Grant, in *inputs) (err error) {
+func (w *Worker) fetchStoredWitness(p *part, g *internalv1.Grant, in *inputs) (err error) {
 	needsFile := func(size int64) bool {
 		return jobspec.KindOf(p.Spec).Key == jobspec.RegisteredKey && size > registered.MaxInlineBytes && size <= circuit.MaxWitnessBytes
 	}
 	if size := int64(g.WitnessBytes); p.Group.GetJoins() && needsFile(size) {
-		s, err := w.pullFile(p, size)
-		w.holdStored(p, s)
+		s, err := w.pullToFile(p, size)
+		w.setStoredWitness(p, s)
 		return err
 	} else if p.Group.GetJoins() {
-		in.task.Witness, err = w.pullStored(p, in, size)
+		in.task.Witness, err = w.pullToHeap(p, in, size)
 		return err
 	}
 	witness, err := w.witness(p, g)
 	if size := int64(len(witness)); needsFile(size) {
 		s, err := w.storeInFile(p, witness)
-		if size > collectedBytes {
+		if size > forceGCBytes {
 			debug.FreeOSMemory()
 		}
-		w.holdStored(p, s)
+		w.setStoredWitness(p, s)
 		return err
 	}
 	if in.task.Witness = witness; err == nil && p.Group.GetOpen() {
-		w.offerStored(p, in)
+		w.shareStoredWitness(p, in)
 	}
 	return err
 }
 
-// holdStored makes a complete spool the witness of a part. It does nothing for a nil spool.
-func (w *Worker) holdStored(p *part, s *spool) {
+// setStoredWitness makes a complete spool the witness of a part. It does nothing for a nil spool.
+func (w *Worker) setStoredWitness(p *part, s *spool) {
 	w.update(func() {
 		if p.ctx.Err() != nil {
 			s.Close()
 			s = nil
 		}
-		p.arrival.spool, p.arrival.complete = s, s != nil
+		p.witness.spool, p.witness.complete = s, s != nil
 	})
 }
 
@@ -120,19 +120,19 @@ func (s *storedWitness) discard() {
 	s.bytes = nil
 }
 
-// offerStored lets the later seats of the part's group read its stored witness.
-func (w *Worker) offerStored(p *part, in *inputs) {
-	s := &spool{store: &storedWitness{in: in, bytes: in.task.Witness}, size: int64(len(in.task.Witness)), ended: true, changed: make(chan struct{})}
-	w.update(func() { p.arrival.spool = s })
+// shareStoredWitness lets the later seats of the part's group read its stored witness.
+func (w *Worker) shareStoredWitness(p *part, in *inputs) {
+	s := &spool{store: &storedWitness{in: in, bytes: in.task.Witness}, size: int64(len(in.task.Witness)), finished: true, changed: make(chan struct{})}
+	w.update(func() { p.witness.spool = s })
 }
 
-// pullStored gets a stored witness of so many bytes from the part's group into the Go heap.
-func (w *Worker) pullStored(p *part, in *inputs, size int64) ([]byte, error) {
+// pullToHeap gets a stored witness of so many bytes from the part's group into the Go heap.
+func (w *Worker) pullToHeap(p *part, in *inputs, size int64) ([]byte, error) {
 	if size < 0 || size > circuit.MaxWitnessBytes {
 		return nil, fault.New(fault.CodeTooBig, "witness: has %d bytes, but the limit is %d", size, circuit.MaxWitnessBytes)
 	}
 	store := &storedWitness{in: in}
-	_, err := w.pullSpool(p, size, func(size int64) (*spool, error) {
+	_, err := w.pullToSpool(p, size, func(size int64) (*spool, error) {
 		store.discard() // what an earlier try has left
 		store = &storedWitness{in: in, bytes: make([]byte, size)}
 		return &spool{store: store, changed: make(chan struct{})}, nil

@@ -19,7 +19,7 @@ var errWrongWitness = fault.New(fault.CodeCorrupt, "witness: the traces from the
 // pullWitness gets an attached helper's witness from its group.
 func (w *Worker) pullWitness(p *part) {
 	w.update(func() { w.state.FeedBegan(p.Part) })
-	s, err := w.pullFile(p, p.Attached.Bytes)
+	s, err := w.pullToFile(p, p.Attached.Bytes)
 	w.update(func() {
 		if err != nil && p.ctx.Err() == nil {
 			w.failFeed(p, err)
@@ -29,14 +29,14 @@ func (w *Worker) pullWitness(p *part) {
 	})
 }
 
-// pullFile gets a witness of so many bytes into a memory file.
-func (w *Worker) pullFile(p *part, size int64) (*spool, error) {
-	return w.pullSpool(p, size, newFileSpool)
+// pullToFile gets a witness of so many bytes into a memory file.
+func (w *Worker) pullToFile(p *part, size int64) (*spool, error) {
+	return w.pullToSpool(p, size, newFileSpool)
 }
 
-// pullSpool gets a witness of so many bytes into a new spool. A wrong witness may be the fault of any earlier seat, so
+// pullToSpool gets a witness of so many bytes into a new spool. A wrong witness may be the fault of any earlier seat, so
 // the second try asks the coordinator.
-func (w *Worker) pullSpool(p *part, size int64, create func(size int64) (*spool, error)) (s *spool, err error) {
+func (w *Worker) pullToSpool(p *part, size int64, create func(size int64) (*spool, error)) (s *spool, err error) {
 	for _, rank := range []int{int(p.Group.Seat) - 1, 0} {
 		s, err = w.spoolWitness(p, size, create, func(s *spool) error { return w.pullChecked(p, rank, size, s) })
 		if !errors.Is(err, errWrongWitness) {
@@ -54,7 +54,7 @@ func (w *Worker) pullChecked(p *part, rank int, size int64, s *spool) error {
 	if err := cmp.Or(err, pullErr); err != nil {
 		return &device.Error{Outcome: device.Orphaned, Code: fault.CodeNoLease, Reason: "the coordinator did not send the traces: " + err.Error()}
 	}
-	if s.scattered() > 0 {
+	if s.scatteredBytes() > 0 {
 		digest, err = s.digest()
 	}
 	if err == nil && digest != p.Spec.Witness {
@@ -78,24 +78,24 @@ type witnessSender struct {
 	buffer              []byte
 }
 
-// passWitness is passOn for the witness.
-func (w *Worker) passWitness(ctx context.Context, p *part, asked *internalv1.Piece, to PieceStream) error {
-	s := &witnessSender{p, to, offsetOf(asked.Offset), offsetOf(asked.PanelOffset), make([]byte, device.MaxPieceBytes)}
+// serveWitnessPull is servePull for the witness.
+func (w *Worker) serveWitnessPull(ctx context.Context, p *part, request *internalv1.Piece, to PieceStream) error {
+	s := &witnessSender{p, to, boundedOffset(request.Offset), boundedOffset(request.PanelOffset), make([]byte, device.MaxPieceBytes)}
 	defer clear(s.buffer)
-	w.update(func() { p.pulls++ })
-	defer w.update(func() { p.pulls-- })
+	w.update(func() { p.activePulls++ })
+	defer w.update(func() { p.activePulls-- })
 	for {
-		wait, stop := context.WithTimeout(ctx, waitingEvery)
-		held := w.awaitHeld(wait, p)
+		wait, stop := context.WithTimeout(ctx, keepAliveInterval)
+		held := w.awaitHeldWitness(wait, p)
 		if held.owned != nil {
 			stop()
-			return s.passRecovered(ctx, held.owned, held.size)
+			return s.sendFromDevice(ctx, held.owned, held.size)
 		}
 		err := s.sendNext(wait, held.spool)
 		stop()
 		switch {
 		case err == nil && ctx.Err() == nil:
-			p.piecesPassed.Add(1)
+			p.piecesSent.Add(1)
 		case err == io.EOF:
 			return to.Send(&internalv1.Piece{Last: true})
 		case ctx.Err() != nil:
@@ -111,11 +111,11 @@ func (w *Worker) passWitness(ctx context.Context, p *part, asked *internalv1.Pie
 	}
 }
 
-// awaitHeld returns where a part's witness is now, or the zero value if it has not begun to arrive before ctx ends. A broken
+// awaitHeldWitness returns where a part's witness is now, or the zero value if it has not begun to arrive before ctx ends. A broken
 // feed starts again with a new spool.
-func (w *Worker) awaitHeld(ctx context.Context, p *part) (held heldWitness) {
+func (w *Worker) awaitHeldWitness(ctx context.Context, p *part) (held heldWitness) {
 	w.await(ctx, func() bool {
-		held = p.arrival.heldWitness
+		held = p.witness.heldWitness
 		return held.spool != nil || held.owned != nil
 	})
 	return held
@@ -124,8 +124,8 @@ func (w *Worker) awaitHeld(ctx context.Context, p *part) (held heldWitness) {
 // sendNext waits for the next piece from a spool, which may be nil, and sends it. It returns io.EOF at the end.
 func (s *witnessSender) sendNext(ctx context.Context, from *spool) error {
 	for {
-		size, changed, err := from.state()
-		hasPanels := from != nil && s.panelOffset < from.scattered()
+		size, changed, err := from.status()
+		hasPanels := from != nil && s.panelOffset < from.scatteredBytes()
 		switch {
 		case errors.Is(err, os.ErrClosed), err == io.EOF && max(s.offset, s.panelOffset) >= size:
 			return err
@@ -134,14 +134,14 @@ func (s *witnessSender) sendNext(ctx context.Context, from *spool) error {
 			if err != nil {
 				return err
 			}
-			return sendFailure(s.sendPanels(piece))
+			return wrapSendError(s.sendPanels(piece))
 		case s.offset < size:
 			data, err := from.readAt(ctx, s.buffer, s.offset)
 			if err != nil {
 				return err
 			}
 			s.offset += int64(len(data))
-			return sendFailure(s.to.Send(&internalv1.Piece{Data: data}))
+			return wrapSendError(s.to.Send(&internalv1.Piece{Data: data}))
 		}
 		select {
 		case <-changed:
@@ -151,8 +151,8 @@ func (s *witnessSender) sendNext(ctx context.Context, from *spool) error {
 	}
 }
 
-// sendFailure keeps the error of a stream, such as io.EOF, from being taken for the error of a spool.
-func sendFailure(err error) error {
+// wrapSendError keeps the error of a stream, such as io.EOF, from being taken for the error of a spool.
+func wrapSendError(err error) error {
 	if err != nil {
 		return fmt.Errorf("the stream has ended: %v", err)
 	}

@@ -18,12 +18,12 @@ type spool struct {
 	}
 	file *memoryFile // the store, if that is a memory file
 
-	mu      sync.Mutex
-	size    int64         // guarded by mu; the bytes that have been written
-	placed  []placedPiece // guarded by mu; what has arrived in panel order
-	ended   bool          // guarded by mu; no more will be written
-	closed  bool          // guarded by mu
-	changed chan struct{} // guarded by mu; it is closed when one of these changes
+	mu       sync.Mutex
+	size     int64         // guarded by mu; the bytes that have been written
+	placed   []placedPiece // guarded by mu; what has arrived in panel order
+	finished bool          // guarded by mu; no more will be written
+	closed   bool          // guarded by mu
+	changed  chan struct{} // guarded by mu; it is closed when one of these changes
 }
 
 // newFileSpool returns an empty spool in a memory file of the given size.
@@ -36,38 +36,38 @@ func newFileSpool(size int64) (*spool, error) {
 }
 
 // newGrowingSpool returns an empty spool for at most so many bytes. It takes memory only for the bytes that are written.
-func newGrowingSpool(most int64) *spool {
-	return &spool{store: &growingStore{most: most}, changed: make(chan struct{})}
+func newGrowingSpool(maxBytes int64) *spool {
+	return &spool{store: &growingStore{maxBytes: maxBytes}, changed: make(chan struct{})}
 }
 
 // Write appends bytes.
 func (s *spool) Write(b []byte) (int, error) {
 	n, err := s.store.Write(b)
-	s.change(int64(n), false)
+	s.update(int64(n), false)
 	return n, err
 }
 
-// end says that the contents are complete.
-func (s *spool) end() {
+// finish says that the contents are complete.
+func (s *spool) finish() {
 	if s.file != nil { // some of its bytes may have come in panel order
 		s.mu.Lock()
 		s.size = s.file.size
 		s.mu.Unlock()
 	}
-	s.change(0, true)
+	s.update(0, true)
 }
 
-func (s *spool) change(written int64, ended bool) {
+func (s *spool) update(written int64, finished bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.size, s.ended = s.size+written, s.ended || ended
+	s.size, s.finished = s.size+written, s.finished || finished
 	close(s.changed)
 	s.changed = make(chan struct{})
 }
 
-// state returns the size so far, and a channel that is closed at the next change. The error says why the spool cannot
+// status returns the size so far, and a channel that is closed at the next change. The error says why the spool cannot
 // grow any more. A nil spool is empty.
-func (s *spool) state() (size int64, changed <-chan struct{}, err error) {
+func (s *spool) status() (size int64, changed <-chan struct{}, err error) {
 	if s == nil {
 		return 0, nil, nil
 	}
@@ -76,7 +76,7 @@ func (s *spool) state() (size int64, changed <-chan struct{}, err error) {
 	switch {
 	case s.closed:
 		return 0, nil, os.ErrClosed
-	case s.ended:
+	case s.finished:
 		err = io.EOF
 	}
 	return s.size, s.changed, err
@@ -91,7 +91,7 @@ func (s *spool) isClosed() bool {
 // readAt waits for bytes at an offset, and returns those that fit the buffer. It returns io.EOF at the end.
 func (s *spool) readAt(ctx context.Context, buffer []byte, offset int64) ([]byte, error) {
 	for {
-		switch size, changed, err := s.state(); {
+		switch size, changed, err := s.status(); {
 		case offset < size:
 			n, err := s.store.ReadAt(buffer[:min(size-offset, int64(len(buffer)))], offset)
 			if s.isClosed() { // a device may have freed the bytes meanwhile
@@ -118,14 +118,14 @@ func (s *spool) Close() {
 	s.mu.Lock()
 	s.closed = true
 	s.mu.Unlock()
-	s.change(0, false)
+	s.update(0, false)
 	go s.store.Close()
 }
 
 // growingStore is a spool's store in a memory file, which the first Write creates. A slice in the Go heap would take
 // several times its size while it grows. It is safe for concurrent use.
 type growingStore struct {
-	most int64
+	maxBytes int64
 
 	mu     sync.RWMutex
 	file   *memoryFile // guarded by mu
@@ -139,7 +139,7 @@ func (g *growingStore) Write(b []byte) (_ int, err error) {
 		return 0, os.ErrClosed
 	}
 	if g.file == nil {
-		if g.file, err = newGrowingFile(g.most); err != nil {
+		if g.file, err = newGrowingFile(g.maxBytes); err != nil {
 			return 0, fmt.Errorf("memory file: %w%s", err, rusage.NoteFor(err))
 		}
 	}

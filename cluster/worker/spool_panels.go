@@ -23,7 +23,7 @@ type placedPiece struct {
 
 // scatter writes the next piece in panel order to a spool in a memory file.
 func (s *spool) scatter(e handover.Extent, data []byte) error {
-	end := s.scattered() + int64(len(data))
+	end := s.scatteredBytes() + int64(len(data))
 	if !e.Fits(len(data), s.file.size) || end > s.file.size || len(data) > device.MaxPieceBytes {
 		return errors.New("a piece lies outside the witness")
 	}
@@ -33,12 +33,12 @@ func (s *spool) scatter(e handover.Extent, data []byte) error {
 	s.mu.Lock()
 	s.placed = append(s.placed, placedPiece{e, end})
 	s.mu.Unlock()
-	s.change(0, false)
+	s.update(0, false)
 	return nil
 }
 
-// scattered is the number of bytes that have arrived in panel order.
-func (s *spool) scattered() int64 {
+// scatteredBytes is the number of bytes that have arrived in panel order.
+func (s *spool) scatteredBytes() int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.placed) == 0 {
@@ -47,10 +47,10 @@ func (s *spool) scattered() int64 {
 	return s.placed[len(s.placed)-1].end
 }
 
-// received is the number of bytes that have arrived, in the order that has come further.
-func (s *spool) received() int64 {
-	size, _, _ := s.state()
-	return max(size, s.scattered())
+// receivedBytes is the number of bytes that have arrived, in the order that has come further.
+func (s *spool) receivedBytes() int64 {
+	size, _, _ := s.status()
+	return max(size, s.scatteredBytes())
 }
 
 // gather returns the rest of the piece that contains a position in panel order, which must be less than scattered. The

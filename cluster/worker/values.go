@@ -32,7 +32,7 @@ func (w *Worker) fetchValues(p *part, g *internalv1.Grant) (await func(*Task) er
 	pieces, size := fsm.Pieces(g.CircuitPieces), g.CircuitValuesBytes
 	v, err := w.useValues(p, pieces, size)
 	if err != nil {
-		w.refuseFeed(p, err)
+		w.abortFeed(p, err)
 	}
 	if v == nil {
 		return func(t *Task) error {
@@ -58,7 +58,7 @@ func (w *Worker) downloadValues(p *part, v *largeValues) error {
 	err := v.complete(p.ctx, func(piece fsm.Digest) ([]byte, error) { return w.downloadPiece(p, piece) })
 	if err != nil {
 		err = fmt.Errorf("preprocessed values: %w", err)
-		w.refuseFeed(p, err)
+		w.abortFeed(p, err)
 	}
 	return err
 }
@@ -87,10 +87,10 @@ func checkPieceSize(piece []byte, valuesBytes uint64, index int) error {
 	return nil
 }
 
-// refuseFeed ends the wait for the traces of a part that cannot be proved.
-func (w *Worker) refuseFeed(p *part, cause error) {
+// abortFeed ends the wait for the traces of a part that cannot be proved.
+func (w *Worker) abortFeed(p *part, cause error) {
 	w.update(func() {
-		if p.Attached != nil && p.ctx.Err() == nil && !p.arrival.complete && p.arrival.err == nil {
+		if p.Attached != nil && p.ctx.Err() == nil && !p.witness.complete && p.witness.err == nil {
 			w.failFeed(p, cause)
 		}
 	})
