@@ -90,7 +90,7 @@ func (d ruled) Calibrate(ctx context.Context, sample string) (float64, error) {
 	return alike{}.Calibrate(ctx, sample)
 }
 
-func (d ruled) Keys() worker.KeyUse {
+func (d ruled) Keys() worker.KeyStats {
 	use, _ := worker.KeysOf(d.Device)
 	return use
 }

@@ -60,7 +60,7 @@ func startIsolation(t *testing.T, seed uint64) *isolation {
 
 func (s *isolation) runTask(ctx context.Context, _ string, task *worker.Task) (*worker.Result, error) {
 	var crashes <-chan string
-	if task.Pauses {
+	if task.Preempts {
 		crashes = s.crashes
 	}
 	for step := uint64(1); ; step++ {

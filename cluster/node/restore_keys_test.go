@@ -25,7 +25,7 @@ type keyHolder struct {
 	failsOnce atomic.Bool
 
 	mu              sync.Mutex // guards the rest
-	use             worker.KeyUse
+	use             worker.KeyStats
 	capacity, tries int
 }
 
@@ -36,8 +36,8 @@ func (d *keyHolder) Keep(_ context.Context, t *worker.Task) error {
 	if d.failsOnce.Swap(false) {
 		return errors.New("the device was killed")
 	}
-	if t.Beside != nil && len(d.use.Held) >= d.capacity {
-		d.use.Held = slices.DeleteFunc(slices.Clone(d.use.Held), func(k device.HeldKey) bool { return !slices.Contains(t.Beside, k) })
+	if t.ProtectedKeys != nil && len(d.use.Held) >= d.capacity {
+		d.use.Held = slices.DeleteFunc(slices.Clone(d.use.Held), func(k device.HeldKey) bool { return !slices.Contains(t.ProtectedKeys, k) })
 	}
 	if key := device.KeyOf(t.Spec); len(d.use.Held) < d.capacity {
 		d.use.Loads++
@@ -47,7 +47,7 @@ func (d *keyHolder) Keep(_ context.Context, t *worker.Task) error {
 	return nil
 }
 
-func (d *keyHolder) Keys() worker.KeyUse {
+func (d *keyHolder) Keys() worker.KeyStats {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.use
@@ -57,7 +57,7 @@ func (d *keyHolder) Keys() worker.KeyUse {
 func (d *keyHolder) restart(capacity int) (tries int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.use = worker.KeyUse{Lost: slices.Concat(d.use.Lost, d.use.Held), Loads: d.use.Loads}
+	d.use = worker.KeyStats{Lost: slices.Concat(d.use.Lost, d.use.Held), Loads: d.use.Loads}
 	d.capacity = capacity
 	tries, d.tries = d.tries, 0
 	return tries

@@ -169,7 +169,7 @@ func (w *Worker) offerFeed(p *part, fence workerstate.Fence) {
 		terms.Feeders = append(terms.Feeders, id)
 	}
 	if w.cfg.Relays != nil {
-		w.tasks.Go(func() { w.cfg.Relays.Offer(ctx, terms) })
+		w.goroutines.Go(func() { w.cfg.Relays.Offer(ctx, terms) })
 	}
 	isOpen := func() bool { return w.state.AwaitsFeed(p.Part) && p.Fence() == fence }
 	if w.await(ctx, func() bool { return !isOpen() }) {

@@ -36,7 +36,7 @@ func (w *Worker) calibrate() {
 
 func (w *Worker) calibrateCPU(d *workerstate.Device, rates map[string]float64) {
 	for _, family := range w.cfg.Families {
-		rate, hangs := w.measure(d, family)
+		rate, hangs := w.measureRate(d, family)
 		if hangs { // The other devices would wait as long again for each further family.
 			return
 		}
@@ -49,23 +49,23 @@ func (w *Worker) calibrateCPU(d *workerstate.Device, rates map[string]float64) {
 // calibrateGPU measures a GPU for all its slots. If the GPU is set aside meanwhile, it measures the CPU instead.
 // The CPU's rates then also stand in for those of the GPU, until proofs correct them.
 func (w *Worker) calibrateGPU(d *workerstate.Device) {
-	aside := func() bool { reason, _ := SetAside(w.cfg.Devices[d.Index]); return reason != "" }
+	isSetAside := func() bool { reason, _ := SetAsideReason(w.cfg.Devices[d.Index]); return reason != "" }
 	for _, f := range circuit.Families() {
-		if aside() {
+		if isSetAside() {
 			break
 		}
 		rates := variantRates(&f, func(sample string) float64 {
-			rate, _ := w.measure(d, sample) // A GPU that hangs is set aside.
+			rate, _ := w.measureRate(d, sample) // A GPU that hangs is set aside.
 			return rate
 		})
 		w.update(func() { maps.Copy(d.Rates, rates) })
 	}
-	if !aside() {
-		if rate, _ := w.measure(d, spec.Registered); rate > 0 {
+	if !isSetAside() {
+		if rate, _ := w.measureRate(d, spec.Registered); rate > 0 {
 			w.update(func() { d.Rates[spec.Registered] = rate })
 		}
 	}
-	if aside() {
+	if isSetAside() {
 		w.calibrateCPU(d, d.CPUFallbackRates)
 	}
 	w.update(func() {
@@ -79,8 +79,8 @@ func (w *Worker) calibrateGPU(d *workerstate.Device) {
 	})
 }
 
-// measure returns cells a second on a sample, 0 if that fails. It also reports whether the device hangs.
-func (w *Worker) measure(d *workerstate.Device, sample string) (rate float64, hangs bool) {
+// measureRate returns cells a second on a sample, 0 if that fails. It also reports whether the device hangs.
+func (w *Worker) measureRate(d *workerstate.Device, sample string) (rate float64, hangs bool) {
 	if rate, known := w.cfg.Rates[d.Name][sample]; known || w.ctx.Err() != nil {
 		return rate, false
 	}
@@ -99,15 +99,15 @@ func (w *Worker) measure(d *workerstate.Device, sample string) (rate float64, ha
 // in time; through the origin if there is none far enough from the first to tell a slope from noise.
 func variantRates(f *circuit.Family, measure func(sample string) float64) map[string]float64 {
 	bySize := slices.SortedStableFunc(slices.Values(f.Variants), func(a, b circuit.Variant) int { return cmp.Compare(a.Cells(), b.Cells()) })
-	least, rate := float64(bySize[0].Cells()), measure(f.Name+"/"+bySize[0].Name)
+	smallestCells, rate := float64(bySize[0].Cells()), measure(f.Name+"/"+bySize[0].Name)
 	if rate == 0 {
 		return nil
 	}
 	slope := 1 / rate
 	for _, v := range slices.Backward(bySize) {
-		if cells := float64(v.Cells()); cells >= 4*least && cells/rate <= sampleTimeMax.Seconds() {
-			if second := measure(f.Name + "/" + v.Name); second > 0 {
-				slope = max(cells/second-least/rate, 0) / (cells - least)
+		if cells := float64(v.Cells()); cells >= 4*smallestCells && cells/rate <= sampleTimeMax.Seconds() {
+			if largerRate := measure(f.Name + "/" + v.Name); largerRate > 0 {
+				slope = max(cells/largerRate-smallestCells/rate, 0) / (cells - smallestCells)
 			}
 			break
 		}
@@ -115,7 +115,7 @@ func variantRates(f *circuit.Family, measure func(sample string) float64) map[st
 	rates := map[string]float64{}
 	for _, v := range slices.Concat(f.Variants, f.Former) {
 		cells := float64(v.Cells())
-		rates[f.Name+"/"+v.KeyName()] = cells / (least/rate + slope*max(cells-least, 0))
+		rates[f.Name+"/"+v.KeyName()] = cells / (smallestCells/rate + slope*max(cells-smallestCells, 0))
 		if v.Name == f.Default { // for leaders that know no others
 			rates[f.Name] = rates[f.Name+"/"+v.KeyName()]
 		}

@@ -109,7 +109,7 @@ func (w *Worker) dialHelper(p *part, rank int, to *internalv1.Seat) *helperDial 
 		close(c.done)
 		return c
 	}
-	w.tasks.Go(func() {
+	w.goroutines.Go(func() {
 		defer close(c.done)
 		answered := func() { w.update(func() { c.unanswered = false }) }
 		l, _, err := w.connect(ctx, p, to, &internalv1.Piece{Seat: to.Fence}, answered)
@@ -148,7 +148,7 @@ func (w *Worker) regroup(p *part) {
 		if rank == len(p.dials) {
 			c := w.dialHelper(p, rank, participant)
 			p.dials = append(p.dials, c)
-			w.tasks.Go(func() { p.addJoiner(c, participants, rank) })
+			w.goroutines.Go(func() { p.addJoiner(c, participants, rank) })
 		}
 		if c := p.dials[rank]; participant.Left {
 			c.unanswered = false

@@ -16,8 +16,8 @@ import (
 	"rpp-node/prover/container"
 )
 
-// fetch gets what a part is proved from, while earlier parts run.
-func (w *Worker) fetch(p *part, g *internalv1.Grant, awaitLinks awaitLinksFunc) {
+// fetchInputs gets what a part is proved from, while earlier parts run.
+func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinksFunc) {
 	in := &inputs{}
 	adopted := w.adoptKeptWitness(p)
 	in.task = &Task{Spec: p.Spec, TimeLimit: w.timeLimit(p), StallLimit: p.TimeLimit, Alone: p.Alone, Exclusive: p.Exclusive()}
@@ -31,12 +31,12 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant, awaitLinks awaitLinksFunc) 
 	awaitValues := w.fetchValues(p, g)
 	var err error
 	if jobspec.KindOf(p.Spec).Witness == jobspec.FromChildren {
-		in.task.Witness, err = w.children(p, g)
+		in.task.Witness, err = w.fetchChildProofs(p, g)
 	} else if p.Attached == nil && !adopted {
 		err = w.fetchStoredWitness(p, g, in)
 	}
 	if err == nil {
-		err = w.key(p, g, in.task)
+		err = w.fetchKey(p, g, in.task)
 	}
 	if err == nil && p.Attached != nil {
 		err = w.awaitWitness(p)
@@ -44,7 +44,7 @@ func (w *Worker) fetch(p *part, g *internalv1.Grant, awaitLinks awaitLinksFunc) 
 	if err == nil {
 		err = awaitValues(in.task)
 	}
-	w.lendWitness(p, in.task)
+	w.attachWitness(p, in.task)
 	links, linkErr := awaitLinks()
 	err = cmp.Or(err, linkErr)
 	if err == nil {
@@ -72,12 +72,12 @@ func (w *Worker) assignRole(p *part, t *Task, links []Link, relay Link) {
 	t.Joins = p.joins
 	t.Displaced = p.displaced
 	if p.Group != nil {
-		t.Progress = func(m device.Progress) { w.notePulse(p, m) }
+		t.Progress = func(m device.Progress) { w.recordProgress(p, m) }
 	}
 }
 
-// lendWitness names a part's memory file in its task, or the device's own copy, if the part has either. They remain the part's.
-func (w *Worker) lendWitness(p *part, t *Task) {
+// attachWitness names a part's memory file in its task, or the device's own copy, if the part has either. They remain the part's.
+func (w *Worker) attachWitness(p *part, t *Task) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch a := p.witness; {
@@ -90,13 +90,13 @@ func (w *Worker) lendWitness(p *part, t *Task) {
 	}
 }
 
-// witness returns the witness of a part, checked.
-func (w *Worker) witness(p *part, g *internalv1.Grant) ([]byte, error) {
+// fetchWitness returns the witness of a part, checked.
+func (w *Worker) fetchWitness(p *part, g *internalv1.Grant) ([]byte, error) {
 	b := g.Witness
 	g.Witness = nil
 	if len(b) == 0 {
-		err := w.underLease(p, g, func(held *internalv1.Grant) (err error) {
-			b, err = w.cfg.Witnesses.Fetch(p.ctx, held)
+		err := w.downloadWithRetry(p, g, func(current *internalv1.Grant) (err error) {
+			b, err = w.cfg.Witnesses.Fetch(p.ctx, current)
 			return err
 		})
 		if err != nil {
@@ -114,12 +114,12 @@ func (w *Worker) witness(p *part, g *internalv1.Grant) ([]byte, error) {
 	return b, nil
 }
 
-// children returns the witness of a node of an aggregate, which consists of its children's checked proofs.
-func (w *Worker) children(p *part, g *internalv1.Grant) (witness []byte, err error) {
+// fetchChildProofs returns the witness of a node of an aggregate, which consists of its children's checked proofs.
+func (w *Worker) fetchChildProofs(p *part, g *internalv1.Grant) (witness []byte, err error) {
 	for i, digest := range g.ChildProofs {
 		var file []byte
-		err := w.underLease(p, g, func(held *internalv1.Grant) (err error) {
-			file, err = w.cfg.Children.Proof(p.ctx, held, digest)
+		err := w.downloadWithRetry(p, g, func(current *internalv1.Grant) (err error) {
+			file, err = w.cfg.Children.Proof(p.ctx, current, digest)
 			return err
 		})
 		if err != nil {
@@ -136,14 +136,14 @@ func (w *Worker) children(p *part, g *internalv1.Grant) (witness []byte, err err
 	return witness, nil
 }
 
-// key gives the task of a part its proving key, or its registered circuit.
-func (w *Worker) key(p *part, g *internalv1.Grant, t *Task) (err error) {
+// fetchKey gives the task of a part its proving key, or its registered circuit.
+func (w *Worker) fetchKey(p *part, g *internalv1.Grant, t *Task) (err error) {
 	switch jobspec.KindOf(p.Spec).Key {
 	case jobspec.CompiledKey, jobspec.NoKey:
 		return nil
 	case jobspec.RegisteredKey:
-		err = w.underLease(p, g, func(held *internalv1.Grant) (err error) {
-			t.Key, t.Values, err = w.cfg.Circuits.Leased(p.ctx, held)
+		err = w.downloadWithRetry(p, g, func(current *internalv1.Grant) (err error) {
+			t.Key, t.Values, err = w.cfg.Circuits.Leased(p.ctx, current)
 			return err
 		})
 		if err != nil {

@@ -65,7 +65,7 @@ func (g *group) add(t *testing.T, rank int) *member {
 	var err error
 	m.Worker, err = New(Config{
 		Leader: m.net, Circuits: anyCircuit{}, Peers: m, Devices: []Device{m.dev},
-		Log: slog.New(slog.DiscardHandler), Now: time.Now, Chance: func() float64 { return 0 },
+		Log: slog.New(slog.DiscardHandler), Now: time.Now, Jitter: func() float64 { return 0 },
 	})
 	if err != nil {
 		t.Fatal(err)

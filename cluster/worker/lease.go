@@ -10,11 +10,11 @@ import (
 func (w *Worker) watchLeases() {
 	for w.ctx.Err() == nil {
 		w.mu.Lock()
-		next, some := w.state.NextDeadline()
+		next, ok := w.state.NextDeadline()
 		changed := w.changed
 		w.mu.Unlock()
 		wait := workerstate.MaxLease
-		if some {
+		if ok {
 			wait = next.Sub(w.cfg.Now())
 		}
 		t := time.NewTimer(wait)

@@ -39,8 +39,8 @@ func newMemoryFile(size int64) (*memoryFile, error) {
 // newGrowingFile returns a file to which at least so many bytes can be appended. It is only for Write and ReadAt.
 func newGrowingFile(int64) (*memoryFile, error) { return newMemoryFile(0) }
 
-// access has use read or write the contents.
-func (f *memoryFile) access(use func(contents []byte)) (err error) {
+// withContents has use read or write the contents.
+func (f *memoryFile) withContents(use func(contents []byte)) (err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.closed {

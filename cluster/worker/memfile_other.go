@@ -107,8 +107,8 @@ func (f *memoryFile) ReadAt(b []byte, offset int64) (int, error) {
 	return len(b), nil
 }
 
-// access has use read the contents, or write them if the file is not yet sealed.
-func (f *memoryFile) access(use func(contents []byte)) error {
+// withContents has use read the contents, or write them if the file is not yet sealed.
+func (f *memoryFile) withContents(use func(contents []byte)) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.mapped == nil {

@@ -18,12 +18,12 @@ func TestSlowLinkIsMeasuredButAPauseIsNot(t *testing.T) {
 		"only buffers":      {quick[:8], 0},
 		"a fast link":       {quick, 256 * pieceBytes},
 	} {
-		var m meter
+		var m sendMeter
 		var now time.Time
 		for _, took := range c.sends {
-			m.count(1, 0, now)
+			m.record(1, 0, now)
 			now = now.Add(took)
-			m.count(-1, pieceBytes, now)
+			m.record(-1, pieceBytes, now)
 		}
 		if got := m.rate(); got != c.want {
 			t.Errorf("%s: %g bytes per second, want %g", name, got, c.want)

@@ -104,7 +104,7 @@ func TestDownloadOfChildrenContinuesUnderANewFence(t *testing.T) {
 		c.Close()
 		c, _ = r.accept()
 		r.welcome(c, keep(fence(1), fence(2)))
-		time.Sleep(downloadPause + lease/2)
+		time.Sleep(downloadRetryDelay + lease/2)
 		c.report(r.t, fence(2), internalv1.Outcome_OUTCOME_PROVED)
 	})
 }

@@ -9,11 +9,11 @@ import (
 // KeyHolder is a Device that can tell which keys it has in memory.
 type KeyHolder interface {
 	// Keys returns at once, also while a task runs.
-	Keys() KeyUse
+	Keys() KeyStats
 }
 
-// KeyUse describes the keys of a device.
-type KeyUse struct {
+// KeyStats describes the keys of a device.
+type KeyStats struct {
 	Held []device.HeldKey
 	// Lost lists the keys of built-in circuits that the device has had, and has evicted for a task or lost in a restart.
 	Lost []device.HeldKey
@@ -30,14 +30,14 @@ type KeyUse struct {
 // Lookups counts the tasks that found their key in memory, and the tasks that waited for it.
 type Lookups struct{ Hits, Misses uint64 }
 
-// Metered is a Device that measures the CPU time of its processes while they run.
-type Metered interface {
+// CPUTimer is a Device that measures the CPU time of its processes while they run.
+type CPUTimer interface {
 	// CPUTime returns at once, and its result never falls.
 	CPUTime() time.Duration
 }
 
 // KeysOf returns the keys of a device. ok is false if the device cannot tell.
-func KeysOf(d Device) (use KeyUse, ok bool) {
+func KeysOf(d Device) (use KeyStats, ok bool) {
 	if h, ok := d.(KeyHolder); ok {
 		return h.Keys(), true
 	}

@@ -14,18 +14,18 @@ import (
 // part is what is done for a part of the books.
 type part struct {
 	*workerstate.Part
-	ctx    context.Context // ends when it is given up
-	cancel context.CancelFunc
-	begun  bool    // guarded by Worker.mu; its device works on it
-	inputs *inputs // guarded by Worker.mu; nil until they are here
+	ctx           context.Context // ends when it is given up
+	cancel        context.CancelFunc
+	deviceStarted bool    // guarded by Worker.mu; its device works on it
+	inputs        *inputs // guarded by Worker.mu; nil until they are here
 
 	peerTimeout time.Duration // how long another worker of its group, or its own device, may be silent
 
 	values *largeValues // guarded by Worker.mu; nil unless its circuit has values in pieces
 
 	witness  witnessState
-	quotient *spool // guarded by Worker.mu; nil unless its group relays the quotient
-	meter    meter  // of what it sends to its group
+	quotient *spool    // guarded by Worker.mu; nil unless its group relays the quotient
+	meter    sendMeter // of what it sends to its group
 
 	activePulls int           // guarded by Worker.mu; the later seats that are reading its witness
 	piecesSent  atomic.Uint64 // grows while they read its memory file
@@ -46,8 +46,8 @@ type part struct {
 	dials []*helperDial // guarded by Worker.mu
 }
 
-func newPart(ctx context.Context, booked *workerstate.Part, peerTimeout time.Duration) *part {
-	p := &part{Part: booked, coordinatorLink: make(chan Link, 1), displaced: make(chan struct{}), panelLock: make(chan struct{}, 1)}
+func newPart(ctx context.Context, statePart *workerstate.Part, peerTimeout time.Duration) *part {
+	p := &part{Part: statePart, coordinatorLink: make(chan Link, 1), displaced: make(chan struct{}), panelLock: make(chan struct{}, 1)}
 	p.peerTimeout = peerTimeout
 	p.ctx, p.cancel = context.WithCancel(ctx)
 	p.markDisplaced = sync.OnceFunc(func() { close(p.displaced) })
@@ -64,9 +64,9 @@ type inputs struct {
 	task *Task
 	err  error
 
-	mu   sync.Mutex
-	lent bool // guarded by mu; a device reads the witness ahead of its turn
-	over bool // guarded by mu; nobody else needs it
+	mu    sync.Mutex
+	inUse bool // guarded by mu; a device reads the witness ahead of its turn
+	wiped bool // guarded by mu; nobody else needs it
 }
 
 // wipe overwrites the witness, as soon as nobody reads it.
@@ -76,32 +76,32 @@ func (in *inputs) wipe() {
 	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.over = true
-	if !in.lent {
+	in.wiped = true
+	if !in.inUse {
 		clear(in.task.Witness)
 	}
 }
 
-// lend has use read the witness, unless it is overwritten already.
-func (in *inputs) lend(use func(*Task)) {
+// withTask has use read the witness, unless it is overwritten already.
+func (in *inputs) withTask(use func(*Task)) {
 	in.mu.Lock()
-	in.lent = !in.over
-	lent := in.lent
+	in.inUse = !in.wiped
+	inUse := in.inUse
 	in.mu.Unlock()
-	if !lent {
+	if !inUse {
 		return
 	}
 	use(in.task)
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.lent = false
-	if in.over {
+	in.inUse = false
+	if in.wiped {
 		clear(in.task.Witness)
 	}
 }
 
-// notePulse records that the device of a group's part runs. Only the parts of an open group report that to the leader.
-func (w *Worker) notePulse(p *part, m device.Progress) {
+// recordProgress records that the device of a group's part runs. Only the parts of an open group report that to the leader.
+func (w *Worker) recordProgress(p *part, m device.Progress) {
 	p.Pulses.Add(1)
 	if !p.Group.Open {
 		return

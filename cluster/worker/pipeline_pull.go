@@ -107,7 +107,7 @@ func (c *payloadPull) requestFrom(rank int, results chan<- *sourceReply) context
 	ctx, cancel := context.WithCancel(c.part.ctx)
 	from := c.part.Group.Seats[rank]
 	request := &internalv1.Piece{Seat: from.Fence, Cargo: c.next.Cargo, Offset: c.next.Offset, PanelOffset: c.next.PanelOffset}
-	c.worker.tasks.Go(func() {
+	c.worker.goroutines.Go(func() {
 		s := &sourceReply{rank: rank}
 		s.link, s.first, s.err = c.worker.connect(ctx, c.part, from, request, func() {})
 		results <- s

@@ -32,7 +32,7 @@ func (w *Worker) startQuotientRelay(p *part, size int64) Link {
 	w.update(func() { p.quotient = s })
 	r := &quotientRelay{spool: s, isHelper: p.IsHelper()}
 	if r.ctx, r.cancel = context.WithCancel(p.ctx); r.isHelper {
-		w.tasks.Go(func() {
+		w.goroutines.Go(func() {
 			if w.pull(p, int(p.Group.Seat)-1, internalv1.Cargo_CARGO_QUOTIENT, maxBytes, s) == nil {
 				s.finish()
 			} else {

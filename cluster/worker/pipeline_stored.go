@@ -35,7 +35,7 @@ func (w *Worker) fetchStoredWitness(p *part, g *internalv1.Grant, in *inputs) (e
 		in.task.Witness, err = w.pullToHeap(p, in, size)
 		return err
 	}
-	witness, err := w.witness(p, g)
+	witness, err := w.fetchWitness(p, g)
 	if size := int64(len(witness)); needsFile(size) {
 		s, err := w.storeInFile(p, witness)
 		if size > forceGCBytes {
@@ -104,7 +104,7 @@ func (s *storedWitness) Write(b []byte) (int, error) {
 func (s *storedWitness) ReadAt(b []byte, offset int64) (int, error) {
 	s.in.mu.Lock()
 	defer s.in.mu.Unlock()
-	if s.in.over || s.bytes == nil {
+	if s.in.wiped || s.bytes == nil {
 		return 0, os.ErrClosed
 	}
 	return copy(b, s.bytes[offset:]), nil

@@ -12,8 +12,8 @@ const (
 	Calibrating = "the worker is calibrating its devices"
 )
 
-// NotReady says why the worker can get no work, and is empty while it has a session with the leader.
-func (w *Worker) NotReady() string {
+// NotReadyReason says why the worker can get no work, and is empty while it has a session with the leader.
+func (w *Worker) NotReadyReason() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch {

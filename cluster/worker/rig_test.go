@@ -414,7 +414,7 @@ func bubbleWith(t *testing.T, change func(*Config), test func(r *rig)) {
 				}
 				return proving.Cost{Cells: 1000, PeakBytes: 1 << 20}, nil
 			},
-			Log: slog.New(slog.NewTextHandler(io.Discard, nil)), Now: time.Now, Chance: rand.New(rand.NewPCG(1, 2)).Float64,
+			Log: slog.New(slog.NewTextHandler(io.Discard, nil)), Now: time.Now, Jitter: rand.New(rand.NewPCG(1, 2)).Float64,
 		}
 		change(&cfg)
 		w, err := New(cfg)

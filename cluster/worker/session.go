@@ -11,18 +11,18 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 )
 
-// errSilent ends a session whose leader has said nothing for the length of a lease.
-var errSilent = errors.New("worker: the leader has stopped responding")
+// errLeaderTimeout ends a session whose leader has said nothing for the length of a lease.
+var errLeaderTimeout = errors.New("worker: the leader has stopped responding")
 
-// sessions opens one session after another.
-func (w *Worker) sessions() {
+// runSessions opens one session after another.
+func (w *Worker) runSessions() {
 	for w.ctx.Err() == nil {
-		err := w.session(w.ctx)
+		err := w.runSession(w.ctx)
 		if w.ctx.Err() != nil {
 			return
 		}
 		var pause time.Duration
-		w.update(func() { pause = w.state.SessionEnded(w.cfg.Chance()) })
+		w.update(func() { pause = w.state.SessionEnded(w.cfg.Jitter()) })
 		w.cfg.Log.Warn("session with the leader ended", "error", err, "again_in", pause)
 		t := time.NewTimer(pause)
 		select {
@@ -33,71 +33,71 @@ func (w *Worker) sessions() {
 	}
 }
 
-// session runs one session.
-func (w *Worker) session(ctx context.Context) error {
+// runSession runs one session.
+func (w *Worker) runSession(ctx context.Context) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	stream, err := w.cfg.Leader.Session(ctx)
 	if err != nil {
 		return err
 	}
-	var helpers sync.WaitGroup
-	defer helpers.Wait()
+	var loops sync.WaitGroup
+	defer loops.Wait()
 	defer stream.Close()
 	stop := context.AfterFunc(ctx, func() { stream.Close() })
 	defer stop()
-	silence := time.AfterFunc(stretch.Timeout(workerstate.WelcomeTimeout), func() { cancel(errSilent) })
-	defer silence.Stop()
+	silenceTimer := time.AfterFunc(stretch.Timeout(workerstate.WelcomeTimeout), func() { cancel(errLeaderTimeout) })
+	defer silenceTimer.Stop()
 
 	var s *workerstate.Session
 	w.update(func() { s, w.endSession = w.state.OpenSession(), cancel })
 	// Who does not want this worker may have said so before it took the hello: then Send says
 	// only that the stream is over, and Receive why.
 	if err := stream.Send(s.Hello); err != nil && !errors.Is(err, io.EOF) {
-		return cause(ctx, err)
+		return causeOr(ctx, err)
 	}
 	m, err := stream.Receive()
 	if err != nil {
-		return cause(ctx, err)
+		return causeOr(ctx, err)
 	}
 	if w.update(func() { err = w.state.Welcome(s, m) }); err != nil {
 		return err
 	}
-	helpers.Go(func() {
-		if err := w.send(ctx, s, stream); err != nil && !errors.Is(err, io.EOF) { // Receive knows why it is over
+	loops.Go(func() {
+		if err := w.sendLoop(ctx, s, stream); err != nil && !errors.Is(err, io.EOF) { // Receive knows why it is over
 			cancel(err)
 		}
 	})
-	helpers.Go(func() { w.heartbeats(ctx, s) })
+	loops.Go(func() { w.heartbeatLoop(ctx, s) })
 	defer cancel(nil) // before helpers.Wait
 	for {
-		silence.Reset(s.Lease)
+		silenceTimer.Reset(s.Lease)
 		m, err := stream.Receive()
 		if err != nil {
-			return cause(ctx, err)
+			return causeOr(ctx, err)
 		}
-		read := w.state.Parse(m)
-		if w.update(func() { err = w.state.Receive(read) }); err != nil {
+		parsed := w.state.Parse(m)
+		if w.update(func() { err = w.state.Receive(parsed) }); err != nil {
 			return err
 		}
 	}
 }
 
-// cause is why ctx ended if it has, else err.
-func cause(ctx context.Context, err error) error {
+// causeOr is why ctx ended if it has, else err.
+func causeOr(ctx context.Context, err error) error {
 	if c := context.Cause(ctx); c != nil {
 		return c
 	}
 	return err
 }
 
-// heartbeats beats until ctx ends, without the lock of the books.
-func (w *Worker) heartbeats(ctx context.Context, s *workerstate.Session) {
+// heartbeatLoop beats until ctx ends, without the lock of the books.
+func (w *Worker) heartbeatLoop(ctx context.Context, s *workerstate.Session) {
 	t := time.NewTicker(s.HeartbeatInterval)
 	defer t.Stop()
 	for {
 		s.QueueHeartbeat(w.cfg.Now())
-		w.ring()
+		w.wakeSender()
 		select {
 		case <-t.C:
 		case <-ctx.Done():
@@ -106,15 +106,15 @@ func (w *Worker) heartbeats(ctx context.Context, s *workerstate.Session) {
 	}
 }
 
-func (w *Worker) ring() {
+func (w *Worker) wakeSender() {
 	select {
-	case w.wake <- struct{}{}:
+	case w.sendReady <- struct{}{}:
 	default:
 	}
 }
 
-// send sends until ctx ends or sending fails.
-func (w *Worker) send(ctx context.Context, s *workerstate.Session, stream Stream) error {
+// sendLoop sends until ctx ends or sending fails.
+func (w *Worker) sendLoop(ctx context.Context, s *workerstate.Session, stream Stream) error {
 	for {
 		for m := s.Next(); m != nil; m = s.Next() {
 			if err := stream.Send(m); err != nil {
@@ -122,7 +122,7 @@ func (w *Worker) send(ctx context.Context, s *workerstate.Session, stream Stream
 			}
 		}
 		select {
-		case <-w.wake:
+		case <-w.sendReady:
 		case <-ctx.Done():
 			return ctx.Err()
 		}

@@ -470,7 +470,7 @@ func TestReasonAfterFailedSend(t *testing.T) {
 		t.Fatal(err)
 	}
 	w := &Worker{cfg: Config{Leader: elsewhere{}, Log: discard}, state: b, changed: make(chan struct{})}
-	if err := w.session(t.Context()); !errors.Is(err, errElsewhere) {
+	if err := w.runSession(t.Context()); !errors.Is(err, errElsewhere) {
 		t.Errorf("%v, want what Receive says", err)
 	}
 }

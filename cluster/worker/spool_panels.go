@@ -27,7 +27,7 @@ func (s *spool) scatter(e handover.Extent, data []byte) error {
 	if !e.Fits(len(data), s.file.size) || end > s.file.size || len(data) > device.MaxPieceBytes {
 		return errors.New("a piece lies outside the witness")
 	}
-	if err := s.file.access(func(witness []byte) { e.Scatter(witness, data) }); err != nil {
+	if err := s.file.withContents(func(witness []byte) { e.Scatter(witness, data) }); err != nil {
 		return err
 	}
 	s.mu.Lock()
@@ -67,7 +67,7 @@ func (s *spool) gather(buffer []byte, position int64) (handover.Piece, error) {
 		return handover.Piece{}, errors.New("the position is not at the beginning of a row")
 	}
 	p := handover.Piece{Extent: placed.Skip(skip), Data: buffer[:placed.end-position]}
-	if err := s.file.access(func(witness []byte) { p.Gather(witness, p.Data) }); err != nil {
+	if err := s.file.withContents(func(witness []byte) { p.Gather(witness, p.Data) }); err != nil {
 		return handover.Piece{}, err
 	}
 	if s.isClosed() { // a device may have freed the bytes meanwhile

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// looksPerTimeout is how often untilStalled reads its counter within the timeout.
-const looksPerTimeout = 10
+// pollsPerTimeout is how often untilStalled reads its counter within the timeout.
+const pollsPerTimeout = 10
 
 // untilStalled returns a context that also ends once a counter of progress has not changed for the timeout.
 func untilStalled(ctx context.Context, progress *atomic.Uint64, timeout time.Duration) (context.Context, context.CancelFunc) {
@@ -15,9 +15,9 @@ func untilStalled(ctx context.Context, progress *atomic.Uint64, timeout time.Dur
 	seen := progress.Load()
 	go func() {
 		defer cancel()
-		for unchanged := 0; unchanged < looksPerTimeout; {
+		for unchanged := 0; unchanged < pollsPerTimeout; {
 			select {
-			case <-time.After(timeout / looksPerTimeout):
+			case <-time.After(timeout / pollsPerTimeout):
 			case <-ctx.Done():
 				return
 			}

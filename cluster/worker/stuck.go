@@ -11,7 +11,7 @@ var errDevicesChanged = errors.New("worker: the set of working devices has chang
 
 // watchStuck fences a device off while it is stuck. The leader learns of a worker's devices only
 // when a session begins, so each change ends the session. Parts on other devices continue.
-func (w *Worker) watchStuck(d *workerstate.Device, dev Stickable) {
+func (w *Worker) watchStuck(d *workerstate.Device, dev StuckReporter) {
 	for {
 		stuck, changed := dev.Stuck()
 		w.update(func() {

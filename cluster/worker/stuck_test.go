@@ -45,7 +45,7 @@ func TestStuckDeviceIsFencedOff(t *testing.T) {
 		r.welcome(c)
 		c.grant(grant(1))
 		c.report(r.t, fence(1), internalv1.Outcome_OUTCOME_DECLINED)
-		if r.NotReady() == "" {
+		if r.NotReadyReason() == "" {
 			t.Error("a worker without a working device is ready")
 		}
 
@@ -63,18 +63,18 @@ func TestStuckDeviceIsFencedOff(t *testing.T) {
 func TestWorkerIsReadyOnlyWithASession(t *testing.T) {
 	bubble(t, func(r *rig) {
 		c, _ := r.accept()
-		if r.NotReady() == "" {
+		if r.NotReadyReason() == "" {
 			t.Error("ready before the leader's welcome")
 		}
 		r.welcome(c)
 		synctest.Wait()
-		if why := r.NotReady(); why != "" {
+		if why := r.NotReadyReason(); why != "" {
 			t.Errorf("not ready in a session: %s", why)
 		}
 		r.net.cut(true)
 		c.Close()
 		synctest.Wait()
-		if r.NotReady() == "" {
+		if r.NotReadyReason() == "" {
 			t.Error("ready after the leader has gone")
 		}
 	})

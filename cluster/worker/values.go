@@ -21,8 +21,8 @@ type largeValues struct {
 	pieces fsm.Pieces
 	file   *memoryFile
 
-	turn    chan struct{} // holds a token while a part downloads; that part owns the field below
-	arrived int           // pieces; a later part continues the download of a part that has ended
+	downloadLock  chan struct{} // holds a token while a part downloads; that part owns the field below
+	receivedCount int           // pieces; a later part continues the download of a part that has ended
 }
 
 // fetchValues begins to download the large values of a part's circuit, if it has any. The returned function waits for
@@ -30,7 +30,7 @@ type largeValues struct {
 // The values of a streamed key get no memory file, because the key's plan has no memory for one.
 func (w *Worker) fetchValues(p *part, g *internalv1.Grant) (await func(*Task) error) {
 	pieces, size := fsm.Pieces(g.CircuitPieces), g.CircuitValuesBytes
-	v, err := w.useValues(p, pieces, size)
+	v, err := w.acquireValues(p, pieces, size)
 	if err != nil {
 		w.abortFeed(p, err)
 	}
@@ -43,7 +43,7 @@ func (w *Worker) fetchValues(p *part, g *internalv1.Grant) (await func(*Task) er
 		}
 	}
 	result := make(chan error, 1)
-	w.tasks.Go(func() { result <- w.downloadValues(p, v) })
+	w.goroutines.Go(func() { result <- w.downloadValues(p, v) })
 	return func(t *Task) error {
 		if err := <-result; err != nil {
 			return err
@@ -55,7 +55,7 @@ func (w *Worker) fetchValues(p *part, g *internalv1.Grant) (await func(*Task) er
 
 // downloadValues completes the values of a part.
 func (w *Worker) downloadValues(p *part, v *largeValues) error {
-	err := v.complete(p.ctx, func(piece fsm.Digest) ([]byte, error) { return w.downloadPiece(p, piece) })
+	err := v.downloadMissing(p.ctx, func(piece fsm.Digest) ([]byte, error) { return w.downloadPiece(p, piece) })
 	if err != nil {
 		err = fmt.Errorf("preprocessed values: %w", err)
 		w.abortFeed(p, err)
@@ -97,15 +97,15 @@ func (w *Worker) abortFeed(p *part, cause error) {
 }
 
 func (w *Worker) downloadPiece(p *part, digest fsm.Digest) (piece []byte, err error) {
-	err = w.underLease(p, &internalv1.Grant{Job: p.Job[:]}, func(held *internalv1.Grant) (err error) {
-		piece, err = w.cfg.Circuits.Download(p.ctx, held, digest)
+	err = w.downloadWithRetry(p, &internalv1.Grant{Job: p.Job[:]}, func(current *internalv1.Grant) (err error) {
+		piece, err = w.cfg.Circuits.Download(p.ctx, current, digest)
 		return err
 	})
 	return piece, err
 }
 
-// useValues finds or creates the values of a part. It returns nil if there are no pieces, or if they are streamed.
-func (w *Worker) useValues(p *part, pieces fsm.Pieces, size uint64) (*largeValues, error) {
+// acquireValues finds or creates the values of a part. It returns nil if there are no pieces, or if they are streamed.
+func (w *Worker) acquireValues(p *part, pieces fsm.Pieces, size uint64) (*largeValues, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	defer w.trimValues()
@@ -126,7 +126,7 @@ func (w *Worker) useValues(p *part, pieces fsm.Pieces, size uint64) (*largeValue
 		if err != nil {
 			return nil, fmt.Errorf("preprocessed values: %w", err)
 		}
-		p.values = &largeValues{pieces: pieces, file: file, turn: make(chan struct{}, 1)}
+		p.values = &largeValues{pieces: pieces, file: file, downloadLock: make(chan struct{}, 1)}
 	}
 	w.values = slices.Insert(w.values, 0, p.values)
 	return p.values, nil
@@ -141,7 +141,7 @@ func (w *Worker) trimValues() {
 	for _, p := range w.parts {
 		used[p.values] = true
 	}
-	freeBytes := w.spareBytes()
+	freeBytes := w.unreservedBytes()
 	idle := 0
 	w.values = slices.DeleteFunc(w.values, func(v *largeValues) bool {
 		if used[v] {
@@ -152,14 +152,14 @@ func (w *Worker) trimValues() {
 			freeBytes -= v.file.size
 			return false
 		}
-		w.tasks.Go(func() { v.file.Close() }) // To free gigabytes takes too long for the lock.
+		w.goroutines.Go(func() { v.file.Close() }) // To free gigabytes takes too long for the lock.
 		return true
 	})
 }
 
-// spareBytes is the memory of the devices that no part may need. The needs of a device's parts add up, because a waiting
+// unreservedBytes is the memory of the devices that no part may need. The needs of a device's parts add up, because a waiting
 // part holds its inputs, and a guest runs beside a paused part. The books are locked.
-func (w *Worker) spareBytes() (spare int64) {
+func (w *Worker) unreservedBytes() (unreserved int64) {
 	needs := make([]int64, len(w.state.Devices))
 	for p := range w.parts {
 		need := min(p.PeakBytes(), p.Device.MemoryBytes)
@@ -172,9 +172,9 @@ func (w *Worker) spareBytes() (spare int64) {
 		if d.MemoryBytes == 0 {
 			return math.MaxInt64
 		}
-		spare += max(d.MemoryBytes-needs[i], 0)
+		unreserved += max(d.MemoryBytes-needs[i], 0)
 	}
-	return spare
+	return unreserved
 }
 
 func (w *Worker) closeValues() {
@@ -186,16 +186,16 @@ func (w *Worker) closeValues() {
 	w.values = nil
 }
 
-// complete downloads the pieces that have not arrived yet.
-func (v *largeValues) complete(ctx context.Context, download func(fsm.Digest) ([]byte, error)) error {
+// downloadMissing downloads the pieces that have not arrived yet.
+func (v *largeValues) downloadMissing(ctx context.Context, download func(fsm.Digest) ([]byte, error)) error {
 	select {
-	case v.turn <- struct{}{}:
-		defer func() { <-v.turn }()
+	case v.downloadLock <- struct{}{}:
+		defer func() { <-v.downloadLock }()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	for ; v.arrived < v.pieces.Count(); v.arrived++ {
-		piece, err := download(v.pieces.At(v.arrived))
+	for ; v.receivedCount < v.pieces.Count(); v.receivedCount++ {
+		piece, err := download(v.pieces.At(v.receivedCount))
 		if err != nil {
 			return err
 		}
@@ -208,13 +208,13 @@ func (v *largeValues) complete(ctx context.Context, download func(fsm.Digest) ([
 
 // add writes the next piece, and seals the file after the last piece.
 func (v *largeValues) add(piece []byte) error {
-	if err := checkPieceSize(piece, uint64(v.file.size), v.arrived); err != nil {
+	if err := checkPieceSize(piece, uint64(v.file.size), v.receivedCount); err != nil {
 		return err
 	}
-	if _, err := v.file.WriteAt(piece, int64(v.arrived)*fsm.PieceBytes); err != nil {
+	if _, err := v.file.WriteAt(piece, int64(v.receivedCount)*fsm.PieceBytes); err != nil {
 		return err
 	}
-	if v.arrived == v.pieces.Count()-1 {
+	if v.receivedCount == v.pieces.Count()-1 {
 		return v.file.seal()
 	}
 	return nil

@@ -125,7 +125,7 @@ func TestDownloadOfValuesContinuesUnderANewFence(t *testing.T) {
 		c.Close()
 		c, _ = r.accept()
 		r.welcome(c, keep(fence(1), fence(2)))
-		time.Sleep(downloadPause + lease/2)
+		time.Sleep(downloadRetryDelay + lease/2)
 		c.report(r.t, fence(2), internalv1.Outcome_OUTCOME_PROVED)
 	})
 }
@@ -138,7 +138,7 @@ func TestPartWithoutItsValuesDoesNotWaitForTraces(t *testing.T) {
 		g.Feeders = [][]byte{feeder[:]}
 		c := r.connect()
 		c.grant(g)
-		time.Sleep(adoptionTimeout + downloadPause)
+		time.Sleep(adoptionTimeout + downloadRetryDelay)
 		if got := c.report(r.t, fence(1), internalv1.Outcome_OUTCOME_UNAVAILABLE); got.Code == string(fault.CodeFeedStalled) {
 			r.t.Errorf("the caller is blamed: %v", got)
 		}
@@ -152,13 +152,13 @@ func TestIdleValuesLeaveMemoryForWaitingPartsAndParticipants(t *testing.T) {
 		r.attach(2, uint64(quarter))
 		synctest.Wait()
 		r.locked(func() {
-			if got := r.spareBytes(); got != 2*quarter {
+			if got := r.unreservedBytes(); got != 2*quarter {
 				r.t.Errorf("%d bytes are spare beside two parts, want %d", got, 2*quarter)
 			}
 			groupPart := &workerstate.Part{Device: r.state.Devices[0], Group: &internalv1.Crew{}}
 			r.parts[groupPart] = nil
 			defer delete(r.parts, groupPart)
-			if got := r.spareBytes(); got != 0 {
+			if got := r.unreservedBytes(); got != 0 {
 				r.t.Errorf("%d bytes are spare beside a seat", got)
 			}
 		})

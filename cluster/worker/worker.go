@@ -50,14 +50,14 @@ type Config struct {
 
 	Log *slog.Logger
 	Now func() time.Time
-	// Chance gives numbers from 0 to 1, for pauses.
-	Chance func() float64
+	// Jitter gives numbers from 0 to 1, for pauses.
+	Jitter func() float64
 }
 
 // Worker proves parts for the leader.
 type Worker struct {
-	cfg  Config
-	wake chan struct{} // holds a token if the session may have something to send
+	cfg       Config
+	sendReady chan struct{} // holds a token if the session may have something to send
 
 	mu            sync.Mutex
 	state         *workerstate.State
@@ -69,8 +69,8 @@ type Worker struct {
 	calibrated bool                    // guarded by mu
 	endSession context.CancelCauseFunc // guarded by mu; of the latest session, nil before the first
 
-	ctx   context.Context // of Run
-	tasks sync.WaitGroup  // goroutines of Run
+	ctx        context.Context // of Run
+	goroutines sync.WaitGroup  // goroutines of Run
 }
 
 // New makes a worker. Run sets it going.
@@ -83,7 +83,7 @@ func New(cfg Config) (*Worker, error) {
 		KeepsWitness: !device.FreesPieces(), Cost: cfg.Cost, Log: cfg.Log, Now: cfg.Now,
 	}
 	if c.Cost == nil {
-		c.Cost = predictor()
+		c.Cost = defaultCostFunc()
 	}
 	for _, d := range cfg.Devices {
 		c.Devices = append(c.Devices, d.Info())
@@ -95,11 +95,11 @@ func New(cfg Config) (*Worker, error) {
 	for _, d := range b.Devices {
 		maps.Copy(d.Rates, cfg.Rates[d.Name])
 	}
-	return &Worker{cfg: cfg, wake: make(chan struct{}, 1), state: b, parts: map[*workerstate.Part]*part{}, keptWitnesses: map[*workerstate.Device]keptWitness{}, changed: make(chan struct{})}, nil
+	return &Worker{cfg: cfg, sendReady: make(chan struct{}, 1), state: b, parts: map[*workerstate.Part]*part{}, keptWitnesses: map[*workerstate.Device]keptWitness{}, changed: make(chan struct{})}, nil
 }
 
-// predictor returns a function that predicts the jobs of the built-in families, and the nodes of aggregates.
-func predictor() func(*spec.Spec, int) (proving.Cost, error) {
+// defaultCostFunc returns a function that predicts the jobs of the built-in families, and the nodes of aggregates.
+func defaultCostFunc() func(*spec.Spec, int) (proving.Cost, error) {
 	families := new(proving.Predictor)
 	return func(s *spec.Spec, threads int) (proving.Cost, error) {
 		if jobspec.KindOf(s).Recursive {
@@ -114,25 +114,25 @@ func predictor() func(*spec.Spec, int) (proving.Cost, error) {
 func (w *Worker) Run(ctx context.Context) error {
 	w.ctx = ctx
 	for _, d := range w.state.Devices {
-		if dev, ok := w.cfg.Devices[d.Index].(Stickable); ok {
-			w.tasks.Go(func() { w.watchStuck(d, dev) })
+		if dev, ok := w.cfg.Devices[d.Index].(StuckReporter); ok {
+			w.goroutines.Go(func() { w.watchStuck(d, dev) })
 		}
-		w.tasks.Go(func() { w.watchGPU(d) })
+		w.goroutines.Go(func() { w.watchGPU(d) })
 	}
 	w.calibrate()
 	w.update(func() { w.calibrated = true })
 	for _, d := range w.state.Devices {
-		w.tasks.Go(func() { w.announce(d) })
+		w.goroutines.Go(func() { w.announceNextTasks(d) })
 	}
-	w.tasks.Go(w.watchLeases)
-	w.tasks.Go(w.sessions)
+	w.goroutines.Go(w.watchLeases)
+	w.goroutines.Go(w.runSessions)
 	<-ctx.Done()
 	w.update(w.state.Close)
 	errs := make([]error, len(w.cfg.Devices))
 	for i, d := range w.cfg.Devices { // All at once, because one that is stuck takes seconds.
-		w.tasks.Go(func() { errs[i] = d.Close() })
+		w.goroutines.Go(func() { errs[i] = d.Close() })
 	}
-	w.tasks.Wait()
+	w.goroutines.Wait()
 	w.closeValues()
 	return errors.Join(errs...)
 }
@@ -171,12 +171,12 @@ func (w *Worker) await(ctx context.Context, condition func() bool) bool {
 func (w *Worker) perform(e workerstate.Effect) {
 	switch e := e.(type) {
 	case workerstate.Send:
-		w.ring()
+		w.wakeSender()
 	case workerstate.Fetch:
 		p := newPart(w.ctx, e.Part, max(stretch.Timeout(workerstate.PeerTimeout), w.state.Lease()))
 		w.parts[e.Part] = p
 		awaitLinks := w.connectGroup(p)
-		w.tasks.Go(func() { w.fetch(p, e.Grant, awaitLinks) })
+		w.goroutines.Go(func() { w.fetchInputs(p, e.Grant, awaitLinks) })
 	case workerstate.Regrouped:
 		if p := w.parts[e.Part]; p != nil && !p.IsHelper() {
 			w.regroup(p)
@@ -185,18 +185,18 @@ func (w *Worker) perform(e workerstate.Effect) {
 		w.handleJobEnded(e.Fence)
 	case workerstate.Run:
 		p := w.parts[e.Part]
-		w.tasks.Go(func() { w.attempt(p, e.PausedPart != nil) })
+		w.goroutines.Go(func() { w.runPart(p, e.PausedPart != nil) })
 	case workerstate.Stop:
 		if p := w.parts[e.Part]; e.Running {
 			p.cancel() // its device still reads the witness
 		} else if p != nil {
-			w.forget(p, false)
+			w.removePart(p, false)
 		}
 	}
 }
 
-// forget ends a part that does not run, with or without success. The books are locked.
-func (w *Worker) forget(p *part, succeeded bool) {
+// removePart ends a part that does not run, with or without success. The books are locked.
+func (w *Worker) removePart(p *part, succeeded bool) {
 	p.cancel()
 	p.inputs.wipe()
 	w.releaseWitness(p, !succeeded)

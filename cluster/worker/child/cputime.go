@@ -40,7 +40,7 @@ func (m *cpuMeter) total() time.Duration {
 	return m.ended + running
 }
 
-// CPUTime implements worker.Metered. Outside Linux, it counts a process only after its end.
+// CPUTime implements worker.CPUTimer. Outside Linux, it counts a process only after its end.
 func (d *Device) CPUTime() time.Duration { return d.cpu.total() }
 
-var _ worker.Metered = (*Device)(nil)
+var _ worker.CPUTimer = (*Device)(nil)

@@ -140,7 +140,7 @@ func (d *Device) ResidentBytes() int64 {
 // Run proves a task. begin is told of its stages. A task that gives no proof is a
 // *device.Error; if ctx ends first, the task is cancelled and the error is ctx's.
 func (d *Device) Run(ctx context.Context, t *worker.Task, begin func(stage string)) (*worker.Result, error) {
-	if t.Pauses {
+	if t.Preempts {
 		return d.runAsPreemptor(ctx, t, begin)
 	}
 	return d.run(ctx, t, begin)
@@ -363,7 +363,7 @@ func (d *Device) Close() error {
 }
 
 var (
-	_ worker.Device    = (*Device)(nil)
-	_ worker.Stickable = (*Device)(nil)
-	_ worker.Fallible  = (*Device)(nil)
+	_ worker.Device        = (*Device)(nil)
+	_ worker.StuckReporter = (*Device)(nil)
+	_ worker.CPUFallback   = (*Device)(nil)
 )

@@ -25,7 +25,7 @@ type evictions struct {
 	families map[device.HeldKey]string // of the keys that are held
 	count    map[string]int            // evictions by family, until Evicted is called
 	had      map[device.HeldKey]bool   // the keys of built-in circuits that any process has held
-	use      worker.KeyUse             // only its counters
+	use      worker.KeyStats           // only its counters
 }
 
 // loaded records the keys that a process holds after it was sent the key of a task.
@@ -114,7 +114,7 @@ func (d *Device) Evicted() map[string]int {
 }
 
 // Keys implements worker.KeyHolder.
-func (d *Device) Keys() worker.KeyUse {
+func (d *Device) Keys() worker.KeyStats {
 	d.gone.mu.Lock()
 	defer d.gone.mu.Unlock()
 	use := d.gone.use
@@ -254,8 +254,8 @@ func (p *process) loadMessage(t *worker.Task, spare bool) device.Message {
 		return &device.LoadCircuit{Fingerprint: t.Spec.Fingerprint, Body: t.Key, Values: t.Values, Mapped: t.ValuesFile != nil, Key: t.KeyKind}
 	}
 	load := &device.Load{HeldKey: keyOf(t), Family: t.Spec.Family, Variant: t.Spec.Variant, Blob: t.Key, Spare: spare}
-	if spare && t.Beside != nil {
-		load.Displace = slices.DeleteFunc(slices.Clone(p.heldKeys()), func(k device.HeldKey) bool { return slices.Contains(t.Beside, k) })
+	if spare && t.ProtectedKeys != nil {
+		load.Displace = slices.DeleteFunc(slices.Clone(p.heldKeys()), func(k device.HeldKey) bool { return slices.Contains(t.ProtectedKeys, k) })
 	}
 	return load
 }

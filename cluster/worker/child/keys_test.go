@@ -37,7 +37,7 @@ func (r *rig) wantKeys(t *testing.T, when string, held, lost []uint64) {
 func (r *rig) keep(t *testing.T, task *worker.Task, beside ...*worker.Task) {
 	t.Helper()
 	for _, other := range append(beside, task) {
-		task.Beside = append(task.Beside, keyOf(other))
+		task.ProtectedKeys = append(task.ProtectedKeys, keyOf(other))
 	}
 	if err := r.Keep(t.Context(), task); err != nil {
 		t.Fatal(err)

@@ -31,7 +31,7 @@ func TestPausedTaskContinuesInItsProcess(t *testing.T) {
 	j, r := small(t), open(t, nil)
 	r.proves(t, j)
 	pid, host, preemptor := r.pid.Load(), j.task, j.task
-	host.TimeLimit, preemptor.Pauses = limit, true
+	host.TimeLimit, preemptor.Preempts = limit, true
 	paused, preemptorDone := make(chan struct{}), make(chan struct{})
 	runPreemptor := func() {
 		defer close(preemptorDone)
@@ -68,7 +68,7 @@ func TestPausedTaskCanBeCancelled(t *testing.T) {
 	defer cancel()
 	pid, host, preemptor := r.pid.Load(), *endlessTask(t), j.task
 	r.keep(t, &host)
-	preemptor.Pauses = true
+	preemptor.Preempts = true
 	ended := make(chan error)
 	result, err := r.Run(t.Context(), &preemptor, func(stage string) {
 		if stage != "" {

@@ -63,7 +63,7 @@ func (c *SharedGPU) update(change func(*workerstate.GPUHealth)) time.Duration {
 	return c.state.Pause()
 }
 
-// SetAside implements worker.Fallible.
+// SetAside implements worker.CPUFallback.
 func (d *Device) SetAside() (reason string, changed <-chan struct{}) {
 	c := d.o.SharedGPU
 	if c == nil {

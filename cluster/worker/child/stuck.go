@@ -26,7 +26,7 @@ func (s *stuckState) add(delta int) {
 	}
 }
 
-// Stuck implements worker.Stickable.
+// Stuck implements worker.StuckReporter.
 func (d *Device) Stuck() (stuck bool, changed <-chan struct{}) {
 	s := &d.stuck
 	s.mu.Lock()

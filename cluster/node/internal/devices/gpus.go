@@ -71,7 +71,7 @@ func (dh *Host) GPUHealth() health.GPU {
 		for _, slot := range dh.started().devices {
 			if info := slot.Info(); info.Kind == d.Kind {
 				d.Slots = append(d.Slots, info.Name)
-				d.SetAside, _ = worker.SetAside(slot)
+				d.SetAside, _ = worker.SetAsideReason(slot)
 			}
 		}
 	}

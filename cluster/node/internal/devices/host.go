@@ -145,7 +145,7 @@ func (dh *Host) Infos() []worker.Info {
 // NotReady returns why the devices cannot take work yet, or "".
 func (dh *Host) NotReady() string {
 	if w := dh.started().worker; w != nil {
-		return w.NotReady()
+		return w.NotReadyReason()
 	}
 	if dh.Count > 0 {
 		return worker.Starting

@@ -17,17 +17,17 @@ type observed struct {
 	preloader *preloader
 }
 
-// Stuck implements worker.Stickable. A device without a process of its own is never stuck.
+// Stuck implements worker.StuckReporter. A device without a process of its own is never stuck.
 func (o observed) Stuck() (stuck bool, changed <-chan struct{}) {
-	if d, ok := o.Device.(worker.Stickable); ok {
+	if d, ok := o.Device.(worker.StuckReporter); ok {
 		return d.Stuck()
 	}
 	return false, nil
 }
 
-// SetAside implements worker.Fallible.
+// SetAside implements worker.CPUFallback.
 func (o observed) SetAside() (reason string, changed <-chan struct{}) {
-	return worker.SetAside(o.Device)
+	return worker.SetAsideReason(o.Device)
 }
 
 // Run runs a task on the device and records the result.

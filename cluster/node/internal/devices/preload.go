@@ -135,7 +135,7 @@ func (p *preloader) load(ctx context.Context, k fsm.Key, staying []fsm.Key) keyS
 	t, err := p.task(ctx, k)
 	if err == nil {
 		for _, other := range staying {
-			t.Beside = append(t.Beside, p.dh.heldKey(other))
+			t.ProtectedKeys = append(t.ProtectedKeys, p.dh.heldKey(other))
 		}
 		err = p.device.Keep(ctx, t)
 		p.dh.countEvictions(p.device)

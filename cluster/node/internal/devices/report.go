@@ -31,7 +31,7 @@ func oneLine(reason string, bytesMax int) string {
 // deviceKeys is what is known about the keys of one device at one moment.
 type deviceKeys struct {
 	preloadProgress
-	use      worker.KeyUse
+	use      worker.KeyStats
 	observed bool // The device can tell which keys it has.
 }
 

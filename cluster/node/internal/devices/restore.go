@@ -27,7 +27,7 @@ type keyCapacity struct {
 	displace  bool
 }
 
-func keyCapacityOf(use worker.KeyUse, preloaded []fsm.Key, displace bool) keyCapacity {
+func keyCapacityOf(use worker.KeyStats, preloaded []fsm.Key, displace bool) keyCapacity {
 	return keyCapacity{loads: use.Loads, held: len(use.Held), preloaded: len(preloaded), displace: displace}
 }
 

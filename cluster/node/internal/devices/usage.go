@@ -11,7 +11,7 @@ import (
 func (dh *Host) CPUTime() time.Duration {
 	var measured time.Duration
 	for _, p := range dh.started().preloaders {
-		if d, ok := p.device.(worker.Metered); ok {
+		if d, ok := p.device.(worker.CPUTimer); ok {
 			measured += d.CPUTime()
 		}
 	}

@@ -207,7 +207,7 @@ func (s *sample) prove(ctx context.Context, d worker.Device) (worker.Result, err
 	if err != nil {
 		return worker.Result{}, err
 	}
-	if reason, _ := worker.SetAside(d); reason != "" {
+	if reason, _ := worker.SetAsideReason(d); reason != "" {
 		return worker.Result{}, errors.New("a GPU has failed: " + reason)
 	}
 	if s.once.Do(func() { s.file = r.ProofFile }); !bytes.Equal(s.file, r.ProofFile) {

@@ -6,16 +6,16 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 )
 
-// announce tells a device that runs a part of the one after it, so that the device need not wait
+// announceNextTasks tells a device that runs a part of the one after it, so that the device need not wait
 // in between.
-func (w *Worker) announce(d *workerstate.Device) {
+func (w *Worker) announceNextTasks(d *workerstate.Device) {
 	dev := w.cfg.Devices[d.Index]
-	var told *inputs
+	var announced *inputs
 	for w.ctx.Err() == nil {
 		var next *inputs
 		w.mu.Lock()
 		p, busy := w.parts[d.Next()], w.parts[d.Running()]
-		handover := busy != nil && !busy.begun
+		starting := busy != nil && !busy.deviceStarted
 		if p != nil && p.inputs.err == nil && !p.Alone {
 			next = p.inputs
 		}
@@ -25,19 +25,19 @@ func (w *Worker) announce(d *workerstate.Device) {
 		if busy != nil && d.BlocksOtherPart() {
 			busy.markNeeded()
 		}
-		if busy != nil && busy.inputs == told {
-			told = nil // it was needed
+		if busy != nil && busy.inputs == announced {
+			announced = nil // it was needed
 		}
 		changed := w.changed
 		w.mu.Unlock()
 		switch {
-		case next == told || handover:
+		case next == announced || starting:
 		case next != nil:
-			next.lend(dev.Next)
-			told = next
+			next.withTask(dev.Next)
+			announced = next
 		default: // it was taken back
 			dev.Next(nil)
-			told = nil
+			announced = nil
 		}
 		select {
 		case <-changed:
@@ -68,23 +68,23 @@ func (w *Worker) limitStoppedHelper(p *part) {
 	}
 }
 
-// attempt runs a part, as a guest if the device's running part is to be paused.
-func (w *Worker) attempt(p *part, preemptor bool) {
+// runPart runs a part, as a guest if the device's running part is to be paused.
+func (w *Worker) runPart(p *part, preemptor bool) {
 	dev := w.cfg.Devices[p.Device.Index]
 	var result *Result
 	err := p.inputs.err
 	if err == nil && preemptor {
 		task := *p.inputs.task
-		task.Pauses = true
+		task.Preempts = true
 		result, err = dev.Run(p.ctx, &task, func(string) {})
 	} else if err == nil {
 		if p.IsHelper() {
 			defer p.markDisplaced()
-			w.tasks.Go(func() { w.limitStoppedHelper(p) })
+			w.goroutines.Go(func() { w.limitStoppedHelper(p) })
 		}
 		result, err = dev.Run(p.ctx, p.inputs.task, func(stage string) {
-			if !p.begun { // written here only
-				w.update(func() { p.begun = true })
+			if !p.deviceStarted { // written here only
+				w.update(func() { p.deviceStarted = true })
 			}
 			p.Device.Stage.Store(&stage)
 			p.Device.ResidentBytes.Store(dev.ResidentBytes())
@@ -93,7 +93,7 @@ func (w *Worker) attempt(p *part, preemptor bool) {
 	p.Device.ResidentBytes.Store(dev.ResidentBytes())
 	w.update(func() {
 		w.reportUnansweredDials(p)
-		w.forget(p, err == nil)
+		w.removePart(p, err == nil)
 		p.LinkRate = p.meter.rate()
 		w.state.RunDone(p.Part, result, err)
 	})

@@ -9,9 +9,9 @@ import (
 // errSpeedChanged ends a session so that the next one offers the speed that a device has now.
 var errSpeedChanged = errors.New("worker: a GPU was set aside, or has returned to service")
 
-// SetAside says why a device's GPU is set aside, or returns "". The channel is closed when that may have changed.
-func SetAside(d Device) (reason string, changed <-chan struct{}) {
-	if f, ok := d.(Fallible); ok {
+// SetAsideReason says why a device's GPU is set aside, or returns "". The channel is closed when that may have changed.
+func SetAsideReason(d Device) (reason string, changed <-chan struct{}) {
+	if f, ok := d.(CPUFallback); ok {
 		return f.SetAside()
 	}
 	return "", nil
@@ -21,7 +21,7 @@ func SetAside(d Device) (reason string, changed <-chan struct{}) {
 // devices only when a session begins, so each change ends the session. All parts continue.
 func (w *Worker) watchGPU(d *workerstate.Device) {
 	for {
-		reason, changed := SetAside(w.cfg.Devices[d.Index])
+		reason, changed := SetAsideReason(w.cfg.Devices[d.Index])
 		if changed == nil {
 			return
 		}

@@ -99,7 +99,7 @@ type Device interface {
 	// goroutine, and keeps the witness no longer than the call.
 	Next(t *Task)
 	// Keep has the device take a task's key into memory, without its witness, if the key fits beside
-	// the keys in Task.Beside. It waits for the running task.
+	// the keys in Task.ProtectedKeys. It waits for the running task.
 	Keep(ctx context.Context, t *Task) error
 	// Evicted counts, by family, the keys that had to go for others since it was asked last.
 	Evicted() map[string]int
@@ -111,14 +111,14 @@ type Device interface {
 	Close() error
 }
 
-// Stickable is a Device that can get stuck: its process hangs and cannot be killed.
-type Stickable interface {
+// StuckReporter is a Device that can get stuck: its process hangs and cannot be killed.
+type StuckReporter interface {
 	// Stuck reports whether the device is stuck now. The channel is closed when that may have changed.
 	Stuck() (stuck bool, changed <-chan struct{})
 }
 
-// Fallible is a Device that proves on the CPU while its GPU is set aside.
-type Fallible interface {
+// CPUFallback is a Device that proves on the CPU while its GPU is set aside.
+type CPUFallback interface {
 	// SetAside says why the GPU is set aside, or returns "". The channel is closed when that may have changed.
 	SetAside() (reason string, changed <-chan struct{})
 }
@@ -131,17 +131,17 @@ type Task struct {
 	TimeLimit time.Duration // 0 for none
 	// StallLimit limits the time in which the proof does not advance. 0 means none.
 	StallLimit time.Duration
-	// Beside, for Keep, lists the keys that must not be evicted for this key. If it is nil, no key may be evicted.
-	Beside []device.HeldKey
+	// ProtectedKeys, for Keep, lists the keys that must not be evicted for this key. If it is nil, no key may be evicted.
+	ProtectedKeys []device.HeldKey
 	// Alone asks for a device in which nothing of other tasks is left.
 	Alone bool
 	// Exclusive says that the task needs the memory of the other slots of its GPU. They are idle meanwhile.
 	Exclusive bool
 	// PeakBytes is the task's predicted memory in the measure of Info.MemoryBytes, or 0 if it is unknown.
 	PeakBytes int64
-	// Pauses, for a device whose Info has Pauses, says that another Run is under way. The device pauses that task until
+	// Preempts, for a device whose Info has Pauses, says that another Run is under way. The device pauses that task until
 	// this task has ended, and the pause counts toward neither its time limit nor its usage.
-	Pauses bool
+	Preempts bool
 	// Of a proof that is split: Links lead to the helpers, or to the conductor.
 	Role  device.Role
 	Links []Link
