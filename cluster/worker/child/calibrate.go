@@ -51,11 +51,11 @@ func (d *Device) measure(ctx context.Context, family string) (device.Usage, erro
 	limited, cancel := p.within(ctx, &d.limits.calibration)
 	defer cancel()
 	var m device.Message
-	cancelled, err := d.converse(limited, p, neededAtOnce, func() (err error) {
+	cancelled, err := d.runExchange(limited, p, neededImmediately, func() (err error) {
 		m, err = p.calibrate(family)
 		return err
 	})
-	if errors.Is(err, errStale) {
+	if errors.Is(err, errStaleTask) {
 		return d.measure(ctx, family)
 	}
 	if _, measured := m.(*device.Measured); err != nil || cancelled && !measured {
@@ -78,5 +78,5 @@ func (d *Device) measure(ctx context.Context, family string) (device.Usage, erro
 		d.judgeGPU(p, family, device.Whole, m.Usage, nil)
 		return device.Usage{}, m.Err()
 	}
-	return device.Usage{}, d.confused(p, m)
+	return device.Usage{}, d.handleUnexpectedReply(p, m)
 }

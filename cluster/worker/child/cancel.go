@@ -13,31 +13,31 @@ import (
 // errCancelled refuses a request to a process that is being cancelled.
 var errCancelled = errors.New("child: the process is being cancelled")
 
-// neededAtOnce is for converse, if the caller waits for the device itself.
-func neededAtOnce() <-chan struct{} { return nil }
+// neededImmediately is for converse, if the caller waits for the device itself.
+func neededImmediately() <-chan struct{} { return nil }
 
-// converse talks with a process. If ctx ends meanwhile, or if the process is busy with a stale task, converse cancels the
+// runExchange talks with a process. If ctx ends meanwhile, or if the process is busy with a stale task, converse cancels the
 // requests of the process and waits until they have stopped. It then calls needed for a channel like Task.Needed.
 //
 // The process is ended if it does not stop in time, if the conversation breaks, or if the device is closed.
-func (d *Device) converse(ctx context.Context, p *process, needed func() <-chan struct{}, talk func() error) (cancelled bool, err error) {
+func (d *Device) runExchange(ctx context.Context, p *process, needed func() <-chan struct{}, exchange func() error) (cancelled bool, err error) {
 	stopClose := context.AfterFunc(d.ctx, p.kill)
-	stopping, stopped := context.WithCancel(context.Background())
-	defer stopped()
+	stopWait, endStopWait := context.WithCancel(context.Background())
+	defer endStopWait()
 	killed := make(chan bool, 1)
 	cancel := sync.OnceFunc(func() {
-		go func() { killed <- p.killIfLate(stopping, needed()) }()
+		go func() { killed <- p.killAfterStopTimeout(stopWait, needed()) }()
 		p.sendCancel()
 	})
 	stopCancel := context.AfterFunc(ctx, cancel)
-	err = talk()
-	stale := errors.Is(err, errStale)
+	err = exchange()
+	stale := errors.Is(err, errStaleTask)
 	usable := err == nil || stale || errors.Is(err, errCancelled)
 	cancelled = !stopCancel() || stale
 	if cancelled && usable {
 		cancel()
 		err := p.awaitCancelled()
-		stopped()
+		endStopWait()
 		usable = !<-killed && err == nil
 	}
 	closed := !stopClose()
@@ -50,8 +50,8 @@ func (d *Device) converse(ctx context.Context, p *process, needed func() <-chan 
 
 // sendCancel asks the process to stop. The process gets no further request until awaitCancelled has returned.
 func (p *process) sendCancel() {
-	p.writing.Lock()
-	defer p.writing.Unlock()
+	p.writeMu.Lock()
+	defer p.writeMu.Unlock()
 	p.cancelling = true
 	_ = device.Write(p.in, &device.Cancel{}) // A broken pipe shows where it is read.
 }
@@ -59,7 +59,7 @@ func (p *process) sendCancel() {
 // awaitCancelled discards the output of the cancelled requests, until the process has stopped.
 func (p *process) awaitCancelled() error {
 	for {
-		m, err := p.answer(0)
+		m, err := p.readReply(0)
 		if err != nil {
 			return err
 		}
@@ -67,33 +67,33 @@ func (p *process) awaitCancelled() error {
 			break
 		}
 	}
-	p.sending.Lock()
-	defer p.sending.Unlock()
-	p.early = nil // It was cancelled too, and is sent again when it is asked for.
+	p.sendMu.Lock()
+	defer p.sendMu.Unlock()
+	p.queuedTask = nil // It was cancelled too, and is sent again when it is asked for.
 	p.dropOwnedWitness()
-	p.writing.Lock()
-	defer p.writing.Unlock()
+	p.writeMu.Lock()
+	defer p.writeMu.Unlock()
 	p.cancelling = false
 	return nil
 }
 
-// killIfLate kills a cancelled process unless stopping ends first, and reports whether it has done so. The timeout
+// killAfterStopTimeout kills a cancelled process unless stopping ends first, and reports whether it has done so. The timeout
 // begins when the device is needed, and stands still while the process is paused.
-func (p *process) killIfLate(stopping context.Context, needed <-chan struct{}) (killed bool) {
+func (p *process) killAfterStopTimeout(stopWait context.Context, needed <-chan struct{}) (killed bool) {
 	d := p.device
 	if needed != nil {
-		unneeded, cancel := d.pauses.withTimeout(stopping, cmp.Or(d.o.idleStopTimeout, idleStopTimeout))
+		idleTimeout, cancel := d.pauses.withTimeout(stopWait, cmp.Or(d.o.idleStopTimeout, idleStopTimeout))
 		defer cancel()
 		select {
 		case <-needed:
-		case <-unneeded.Done():
+		case <-idleTimeout.Done():
 		}
 	}
 	timeout := cmp.Or(d.o.stopTimeout, p.restartCost())
-	late, cancel := d.pauses.withTimeout(stopping, timeout)
+	deadline, cancel := d.pauses.withTimeout(stopWait, timeout)
 	defer cancel()
-	<-late.Done()
-	if stopping.Err() != nil {
+	<-deadline.Done()
+	if stopWait.Err() != nil {
 		return false
 	}
 	d.o.Log.Info("a cancelled task has not stopped in time, so its process is replaced", "device", d.o.Name, "timeout", timeout)
@@ -111,6 +111,6 @@ func (p *process) restartCost() time.Duration {
 func (d *Device) trim() {
 	if p := d.current; p != nil {
 		// Nobody waits for anything that the process does or holds, as with a stale task.
-		_, _ = d.converse(d.ctx, p, neededAtOnce, func() error { return errStale })
+		_, _ = d.runExchange(d.ctx, p, neededImmediately, func() error { return errStaleTask })
 	}
 }

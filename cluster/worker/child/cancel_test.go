@@ -75,7 +75,7 @@ var interruptions = map[string]func(*testing.T, *rig, *worker.Task){
 	},
 	"taken back too late": func(t *testing.T, r *rig, task *worker.Task) {
 		r.keep(t, task)
-		r.takeBackLate(t, task)
+		r.dropAfterStart(t, task)
 	},
 	"time limit": func(t *testing.T, r *rig, task *worker.Task) {
 		task.TimeLimit = 50 * time.Millisecond

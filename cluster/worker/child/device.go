@@ -68,12 +68,12 @@ type Device struct {
 	info   worker.Info
 	turn   chan struct{} // holds one token: who has it owns the fields below
 
-	current  *process     // nil if the last one has ended
-	starting chan started // nil unless the next one is on its way
-	waited   uint64       // the task whose answer Run waits for
-	failures int          // processes that ended by themselves since the last answer
-	notUntil time.Time
-	closed   bool
+	current       *process     // nil if the last one has ended
+	starting      chan started // nil unless the next one is on its way
+	awaitedTaskID uint64       // the task whose answer Run waits for
+	failures      int          // processes that ended by themselves since the last answer
+	notUntil      time.Time
+	closed        bool
 
 	pid    atomic.Int64            // of current, 0 for none
 	fed    atomic.Pointer[process] // current, for Next
@@ -139,14 +139,14 @@ func (d *Device) ResidentBytes() int64 {
 
 // Run proves a task. begin is told of its stages. A task that gives no proof is a
 // *device.Error; if ctx ends first, the task is cancelled and the error is ctx's.
-func (d *Device) Run(ctx context.Context, t *worker.Task, begin func(stage string)) (*worker.Result, error) {
+func (d *Device) Run(ctx context.Context, t *worker.Task, onStage func(stage string)) (*worker.Result, error) {
 	if t.Preempts {
-		return d.runAsPreemptor(ctx, t, begin)
+		return d.runAsPreemptor(ctx, t, onStage)
 	}
-	return d.run(ctx, t, begin)
+	return d.run(ctx, t, onStage)
 }
 
-func (d *Device) run(ctx context.Context, t *worker.Task, begin func(stage string)) (*worker.Result, error) {
+func (d *Device) run(ctx context.Context, t *worker.Task, onStage func(stage string)) (*worker.Result, error) {
 	if err := d.acquire(ctx); err != nil {
 		return nil, err
 	}
@@ -161,19 +161,19 @@ func (d *Device) run(ctx context.Context, t *worker.Task, begin func(stage strin
 	}
 	for {
 		before := d.pauses.total()
-		r, err := d.attempt(ctx, t, begin)
+		r, err := d.runOnce(ctx, t, onStage)
 		if r != nil {
 			r.Paused = d.pauses.total() - before
 			r.Usage.Wall = max(r.Usage.Wall-r.Paused, 0)
 		}
-		if !errors.Is(err, errStale) {
+		if !errors.Is(err, errStaleTask) {
 			return r, err
 		} // The stale task has been stopped, so the next attempt finds the process idle.
 	}
 }
 
-// attempt has the current process prove a task.
-func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage string)) (*worker.Result, error) {
+// runOnce has the current process prove a task.
+func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage string)) (*worker.Result, error) {
 	p, err := d.process(ctx)
 	if err != nil {
 		return nil, err
@@ -194,18 +194,18 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 		return t.Needed
 	}
 	var m device.Message
-	cancelled, err := d.converse(limited, p, needed, func() (err error) {
-		m, err = d.runTask(ctx, p, t, begin, clock)
+	cancelled, err := d.runExchange(limited, p, needed, func() (err error) {
+		m, err = d.runTask(ctx, p, t, onStage, clock)
 		if err == nil && p.lostKey(t, m) {
-			m, err = d.runTask(ctx, p, t, begin, clock)
+			m, err = d.runTask(ctx, p, t, onStage, clock)
 		}
 		return err
 	})
-	p.over(t)
+	p.clearAwaited(t)
 	p.updateWitnessAfterTask(m)
 	usage := p.usage()
 	if err == nil {
-		r, err := d.answered(p, t, m)
+		r, err := d.resultFromReply(p, t, m)
 		f, failed := errors.AsType[*device.Error](err)
 		// A cancellation can cause other failures, such as a lost link, but never a wrong result.
 		if !cancelled || !failed || f.Code == fault.CodeWrongResult {
@@ -218,7 +218,7 @@ func (d *Device) attempt(ctx context.Context, t *worker.Task, begin func(stage s
 		return nil, ctx.Err()
 	case d.ctx.Err() != nil:
 		return nil, ErrClosed
-	case errors.Is(err, errStale):
+	case errors.Is(err, errStaleTask):
 		return nil, err
 	case d.current != p && !p.exited():
 		return nil, errStuck()
@@ -248,23 +248,23 @@ func (d *Device) crashed(p *process, err error) *device.Error {
 // Next implements worker.Device.
 func (d *Device) Next(t *worker.Task) {
 	if p := d.fed.Load(); p != nil {
-		p.next(t)
+		p.queueNext(t)
 	}
 }
 
 // runTask hands a task to a process, with its key if need be, and waits for the answer.
-func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, begin func(stage string), clock *taskClock) (device.Message, error) {
-	if p.progress = t.Progress; t.Progress != nil {
+func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, onStage func(stage string), clock *taskClock) (device.Message, error) {
+	if p.onProgress = t.Progress; t.Progress != nil {
 		t.Progress(device.Progress{}) // From now on, the process must show that it runs.
 	}
-	defer func() { p.progress = nil }()
-	id, refusal, err := p.taskWithKeyProgress(t, clock)
+	defer func() { p.onProgress = nil }()
+	id, refusal, err := p.submitWithKeyProgress(t, clock)
 	if err != nil || refusal != nil {
 		return refusal, err
 	}
-	d.waited = id
-	if begin != nil {
-		begin("")
+	d.awaitedTaskID = id
+	if onStage != nil {
+		onStage("")
 	}
 	relay := p.relay(id)
 	defer relay.end()
@@ -273,15 +273,15 @@ func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, begin 
 	var journal *internalv1.Journal
 	var work device.GPUWork
 	for {
-		m, err := p.answer(id)
+		m, err := p.readReply(id)
 		if err != nil {
 			return nil, err
 		}
 		switch m := m.(type) {
 		case *device.Stage:
 			clock.advanced()
-			if startRelay(); begin != nil && m.Name != "" {
-				begin(m.Name)
+			if startRelay(); onStage != nil && m.Name != "" {
+				onStage(m.Name)
 			}
 			continue
 		case *device.Advance:
@@ -301,7 +301,7 @@ func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, begin 
 			relay.put(m)
 			continue
 		case *device.Claim:
-			p.yield(t, id)
+			p.handleClaim(t, id)
 			continue
 		case *device.GPUWork:
 			work = *m
@@ -319,18 +319,18 @@ func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, begin 
 	}
 }
 
-// answered turns a process's answer into the caller's.
-func (d *Device) answered(p *process, t *worker.Task, m device.Message) (*worker.Result, error) {
+// resultFromReply turns a process's answer into the caller's.
+func (d *Device) resultFromReply(p *process, t *worker.Task, m device.Message) (*worker.Result, error) {
 	switch m := m.(type) {
 	case *device.Proved:
-		if m.ID == d.waited {
+		if m.ID == d.awaitedTaskID {
 			d.failures = 0
 			p.reported += m.Usage.CPU
 			d.judgeGPU(p, t.Spec.Family, t.Role, m.Usage, nil)
 			return &worker.Result{ProofFile: m.File, Usage: m.Usage}, nil
 		}
 	case *device.Failed:
-		if m.ID == d.waited || m.ID == 0 {
+		if m.ID == d.awaitedTaskID || m.ID == 0 {
 			d.failures = 0
 			p.reported += m.Usage.CPU
 			f := m.Err()
@@ -338,11 +338,11 @@ func (d *Device) answered(p *process, t *worker.Task, m device.Message) (*worker
 			return nil, f
 		}
 	}
-	return nil, d.confused(p, m)
+	return nil, d.handleUnexpectedReply(p, m)
 }
 
-// confused ends a process that answers what it was not asked.
-func (d *Device) confused(p *process, m device.Message) *device.Error {
+// handleUnexpectedReply ends a process that answers what it was not asked.
+func (d *Device) handleUnexpectedReply(p *process, m device.Message) *device.Error {
 	p.end()
 	d.lose(p)
 	return d.crashed(p, fmt.Errorf("%w: unexpected message %T", device.ErrFrame, m))

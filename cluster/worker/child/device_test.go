@@ -189,7 +189,7 @@ func TestProvesAsOneProcess(t *testing.T) {
 	}
 	first := r.current
 	r.proves(t, j)
-	if r.current != first || len(first.held) != 1 {
+	if r.current != first || len(first.loadedKeys) != 1 {
 		t.Error("the second task had another process, or another copy of the key")
 	}
 }

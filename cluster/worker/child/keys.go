@@ -30,7 +30,7 @@ type evictions struct {
 
 // loaded records the keys that a process holds after it was sent the key of a task.
 func (p *process) loaded(t *worker.Task, spare bool, held []device.HeldKey) {
-	e, key := p.gone, keyOf(t)
+	e, key := p.keyTracker, keyOf(t)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.families == nil {
@@ -51,15 +51,15 @@ func (p *process) loaded(t *worker.Task, spare bool, held []device.HeldKey) {
 
 // evicted records that a process has evicted keys for a task.
 func (p *process) evicted(keys ...device.HeldKey) {
-	p.gone.mu.Lock()
-	defer p.gone.mu.Unlock()
-	p.setHeld(slices.DeleteFunc(slices.Clone(p.held), func(k device.HeldKey) bool { return slices.Contains(keys, k) }), false)
+	p.keyTracker.mu.Lock()
+	defer p.keyTracker.mu.Unlock()
+	p.setHeld(slices.DeleteFunc(slices.Clone(p.loadedKeys), func(k device.HeldKey) bool { return slices.Contains(keys, k) }), false)
 }
 
 // setHeld replaces the list of a process's keys, and counts the keys that have left it. The caller holds gone.mu.
 func (p *process) setHeld(held []device.HeldKey, spare bool) {
-	e := p.gone
-	for _, old := range p.held {
+	e := p.keyTracker
+	for _, old := range p.loadedKeys {
 		if slices.Contains(held, old) {
 			continue
 		}
@@ -74,14 +74,14 @@ func (p *process) setHeld(held []device.HeldKey, spare bool) {
 		}
 	}
 	maps.DeleteFunc(e.families, func(k device.HeldKey, _ string) bool { return !slices.Contains(held, k) })
-	p.held = held
+	p.loadedKeys = held
 }
 
 // heldKeys returns the keys that the process has, as far as it has said. The caller must not change the list.
 func (p *process) heldKeys() []device.HeldKey {
-	p.gone.mu.Lock()
-	defer p.gone.mu.Unlock()
-	return p.held
+	p.keyTracker.mu.Lock()
+	defer p.keyTracker.mu.Unlock()
+	return p.loadedKeys
 }
 
 // hit counts a task whose key was in memory.
@@ -120,7 +120,7 @@ func (d *Device) Keys() worker.KeyStats {
 	use := d.gone.use
 	use.ByFamily = maps.Clone(use.ByFamily)
 	if p := d.fed.Load(); p != nil && !p.exited() {
-		use.Held = slices.Clone(p.held)
+		use.Held = slices.Clone(p.loadedKeys)
 	}
 	for k := range d.gone.had {
 		if !slices.Contains(use.Held, k) {
@@ -165,13 +165,13 @@ func (d *Device) tryKeep(ctx context.Context, t *worker.Task) error {
 	}
 	var refusal device.Message
 	busy := false
-	cancelled, err := d.converse(ctx, p, neededAtOnce, func() (err error) {
-		p.sending.Lock()
-		defer p.sending.Unlock()
+	cancelled, err := d.runExchange(ctx, p, neededImmediately, func() (err error) {
+		p.sendMu.Lock()
+		defer p.sendMu.Unlock()
 		if p.holds(t) {
 			return nil
 		}
-		if busy = p.early != nil || p.keepsWitness(); busy { // To load a key would displace the witness.
+		if busy = p.queuedTask != nil || p.hasKeptWitness(); busy { // To load a key would displace the witness.
 			return nil
 		}
 		refusal, err = p.load(t, true)
@@ -185,10 +185,10 @@ func (d *Device) tryKeep(ctx context.Context, t *worker.Task) error {
 		}
 		return m.Err()
 	default:
-		return d.confused(p, m)
+		return d.handleUnexpectedReply(p, m)
 	}
 	switch {
-	case busy, errors.Is(err, errStale):
+	case busy, errors.Is(err, errStaleTask):
 		return errBusy
 	case err == nil:
 		return nil
@@ -205,7 +205,7 @@ func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err 
 	key := keyOf(t)
 	began := time.Now()
 	m, err := p.requestKey(t, spare)
-	if errors.Is(err, errStale) { // The answer will be discarded, so the values behind this key become unknown.
+	if errors.Is(err, errStaleTask) { // The answer will be discarded, so the values behind this key become unknown.
 		p.evicted(key)
 	}
 	if err != nil {
@@ -221,10 +221,10 @@ func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err 
 	values := map[device.HeldKey]valuesID{key: valuesOf(t)}
 	for _, k := range h.Keys {
 		if k != key {
-			values[k] = p.values[k]
+			values[k] = p.keyValues[k]
 		}
 	}
-	p.values = values
+	p.keyValues = values
 	return nil, nil
 }
 
@@ -233,10 +233,10 @@ func (p *process) requestKey(t *worker.Task, spare bool) (device.Message, error)
 	if t.KeyKind.Traits().Streamed {
 		return p.requestStreamedKey(t)
 	}
-	if err := p.request(p.loadMessage(t, spare), t.ValuesFile, t.ValuesPadding); err != nil {
+	if err := p.writeRequest(p.loadMessage(t, spare), t.ValuesFile, t.ValuesPadding); err != nil {
 		return nil, err
 	}
-	return p.answer(p.lastID + 1)
+	return p.readReply(p.lastTaskID + 1)
 }
 
 // valuesID identifies the preprocessed values behind a key. If the worker has downloaded the same values into another
@@ -266,7 +266,7 @@ func (p *process) holds(t *worker.Task) bool {
 	if jobspec.KindOf(t.Spec).Key == jobspec.NoKey {
 		return true
 	}
-	held, wanted := p.values[keyOf(t)], valuesOf(t)
+	held, wanted := p.keyValues[keyOf(t)], valuesOf(t)
 	if continues := t.KeptWitness != nil || t.Role&device.Resumes != 0; continues && held.kind.ServesSplits() {
 		wanted.kind = held.kind // A new key would cost the process the witness and the results of its earlier task.
 	}
@@ -283,20 +283,20 @@ func (p *process) lostKey(t *worker.Task, answer device.Message) bool {
 	return true
 }
 
-// taskWithKeyProgress is process.task, and counts the work on a key as the task's progress.
-func (p *process) taskWithKeyProgress(t *worker.Task, clock *taskClock) (id uint64, refusal device.Message, err error) {
+// submitWithKeyProgress is process.submitTask, and counts the work on a key as the task's progress.
+func (p *process) submitWithKeyProgress(t *worker.Task, clock *taskClock) (id uint64, refusal device.Message, err error) {
 	reported := false
-	p.keyProgress = func(m device.KeyProgress) {
+	p.onKeyProgress = func(m device.KeyProgress) {
 		clock.advanced()
 		if t.KeyProgress != nil {
 			reported = true
 			t.KeyProgress(m.Done, m.Begun)
 		}
 	}
-	defer func() { p.keyProgress = nil }()
-	id, refusal, err = p.task(t)
+	defer func() { p.onKeyProgress = nil }()
+	id, refusal, err = p.submitTask(t)
 	if reported {
-		p.keyProgress(device.KeyProgress{Done: 1e6, Begun: 1e6})
+		p.onKeyProgress(device.KeyProgress{Done: 1e6, Begun: 1e6})
 	}
 	return id, refusal, err
 }

@@ -128,7 +128,7 @@ func TestKeys(t *testing.T) {
 			t.Fatal(err)
 		}
 		var kept []uint64
-		for _, k := range r.current.held {
+		for _, k := range r.current.loadedKeys {
 			kept = append(kept, k.ChainID)
 		}
 		slices.Sort(kept)

@@ -12,39 +12,39 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// recoverPause is the time between two tries to get a witness from a process that cannot recover it yet.
-const recoverPause = 20 * time.Millisecond
+// recoverRetryInterval is the time between two tries to get a witness from a process that cannot recover it yet.
+const recoverRetryInterval = 20 * time.Millisecond
 
 var (
-	errPaused   = errors.New("child: the device is paused")
-	errNoTraces = errors.New("child: the device no longer has the witness")
+	errPaused      = errors.New("child: the device is paused")
+	errWitnessGone = errors.New("child: the device no longer has the witness")
 )
 
 // ownedWitness is a witness that a process has taken over. It implements worker.OwnedWitness.
 type ownedWitness struct {
 	p        *process
-	answers  chan *device.Recovered // of one: the latest
-	task     atomic.Uint64          // the last task that has used the witness
+	replies  chan *device.Recovered // of one: the latest
+	taskID   atomic.Uint64          // the last task that has used the witness
 	running  atomic.Bool            // somebody reads the answers of that task
 	orphaned atomic.Bool            // that task has ended, and the process has kept the witness
 }
 
-// yield answers a task's Claim, once the worker no longer reads the task's memory file.
-func (p *process) yield(t *worker.Task, id uint64) {
-	c := &ownedWitness{p: p, answers: make(chan *device.Recovered, 1)}
-	c.begin(id)
+// handleClaim answers a task's Claim, once the worker no longer reads the task's memory file.
+func (p *process) handleClaim(t *worker.Task, id uint64) {
+	c := &ownedWitness{p: p, replies: make(chan *device.Recovered, 1)}
+	c.beginTask(id)
 	p.ownedWitness.Store(c)
 	go func() {
 		if t.HandOverWitness != nil {
 			t.HandOverWitness(c)
 		}
-		_ = p.post(&device.Yield{ID: id}) // A broken pipe shows where it is read.
+		_ = p.writeMessage(&device.Yield{ID: id}) // A broken pipe shows where it is read.
 	}()
 }
 
-// begin records that a task uses the witness.
-func (c *ownedWitness) begin(task uint64) {
-	c.task.Store(task)
+// beginTask records that a task uses the witness.
+func (c *ownedWitness) beginTask(taskID uint64) {
+	c.taskID.Store(taskID)
 	c.running.Store(true)
 	c.orphaned.Store(false)
 }
@@ -57,9 +57,9 @@ func (p *process) reuseOrDropWitness(t *worker.Task) (refusal device.Message) {
 	case t.KeptWitness == nil:
 		p.dropOwnedWitness()
 	case c != nil && t.KeptWitness == c && c.Kept() && p.holds(t):
-		c.begin(p.lastID + 1)
+		c.beginTask(p.lastTaskID + 1)
 	default:
-		return &device.Failed{Outcome: device.Unavailable, Code: string(fault.CodeNoLease), Reason: errNoTraces.Error()}
+		return &device.Failed{Outcome: device.Unavailable, Code: string(fault.CodeNoLease), Reason: errWitnessGone.Error()}
 	}
 	return nil
 }
@@ -73,16 +73,16 @@ func (p *process) dropOwnedWitness() {
 
 // updateWitnessAfterTask records how a task has ended. The process keeps a witness only after it has lost its coordinator, and
 // only until its next task.
-func (p *process) updateWitnessAfterTask(answer device.Message) {
+func (p *process) updateWitnessAfterTask(reply device.Message) {
 	c := p.ownedWitness.Load()
 	if c == nil || !c.running.Swap(false) {
 		return
 	}
-	p.sending.Lock()
-	defer p.sending.Unlock()
-	f, failed := answer.(*device.Failed)
+	p.sendMu.Lock()
+	defer p.sendMu.Unlock()
+	f, failed := reply.(*device.Failed)
 	orphaned := failed && f.Outcome == device.Orphaned
-	if orphaned && p.lastID == c.task.Load() {
+	if orphaned && p.lastTaskID == c.taskID.Load() {
 		c.orphaned.Store(true)
 		return
 	}
@@ -91,25 +91,25 @@ func (p *process) updateWitnessAfterTask(answer device.Message) {
 	}
 }
 
-// keepsWitness reports whether the process waits for a task that needs its witness.
-func (p *process) keepsWitness() bool {
+// hasKeptWitness reports whether the process waits for a task that needs its witness.
+func (p *process) hasKeptWitness() bool {
 	c := p.ownedWitness.Load()
 	return c != nil && c.Kept()
 }
 
-// recovered passes an answer to whoever waits for it. It replaces an answer that nobody has taken.
-func (p *process) recovered(m *device.Recovered) {
+// deliverRecovered passes an answer to whoever waits for it. It replaces an answer that nobody has taken.
+func (p *process) deliverRecovered(m *device.Recovered) {
 	c := p.ownedWitness.Load()
 	if c == nil {
 		clear(m.Data)
 		return
 	}
 	select {
-	case stale := <-c.answers:
+	case stale := <-c.replies:
 		clear(stale.Data)
 	default:
 	}
-	c.answers <- m // Only the goroutine that reads the process's output sends.
+	c.replies <- m // Only the goroutine that reads the process's output sends.
 }
 
 // Kept implements worker.OwnedWitness.
@@ -119,36 +119,36 @@ func (c *ownedWitness) Kept() bool { return c.orphaned.Load() && !c.p.exited() }
 func (c *ownedWitness) Release() {
 	c.p.ownedWitness.CompareAndSwap(c, nil)
 	c.orphaned.Store(false)
-	leave := &device.Leave{ID: c.task.Load()}
-	go func() { _ = c.p.post(leave) }() // A process that has ended has nothing left to give up.
+	leave := &device.Leave{ID: c.taskID.Load()}
+	go func() { _ = c.p.writeMessage(leave) }() // A process that has ended has nothing left to give up.
 }
 
 // Recover implements worker.OwnedWitness.
 func (c *ownedWitness) Recover(ctx context.Context, position int64) (handover.Piece, error) {
-	tick := time.NewTicker(recoverPause)
+	tick := time.NewTicker(recoverRetryInterval)
 	defer tick.Stop()
-	var asked *device.Recover
+	var pending *device.Recover
 	for {
 		switch running := c.running.Load(); {
 		case c.p.device.pauses.active():
 			return handover.Piece{}, errPaused
 		case c.p.exited() || c.p.ownedWitness.Load() != c:
-			return handover.Piece{}, errNoTraces
-		case running && (asked == nil || asked.ID != c.task.Load()):
-			request := &device.Recover{ID: c.task.Load(), Position: position}
-			asked = request
-			go func() { _ = c.p.post(request) }() // The pipe of a process that is being paused may be full.
+			return handover.Piece{}, errWitnessGone
+		case running && (pending == nil || pending.ID != c.taskID.Load()):
+			request := &device.Recover{ID: c.taskID.Load(), Position: position}
+			pending = request
+			go func() { _ = c.p.writeMessage(request) }() // The pipe of a process that is being paused may be full.
 		}
 		select {
-		case m := <-c.answers:
-			if asked == nil || m.Recover != *asked {
+		case m := <-c.replies:
+			if pending == nil || m.Recover != *pending {
 				clear(m.Data)
 				continue
 			}
 			if len(m.Data) > 0 {
 				return m.Piece, nil
 			}
-			asked = nil
+			pending = nil
 			<-tick.C
 		case <-tick.C:
 		case <-ctx.Done():

@@ -12,14 +12,14 @@ import (
 )
 
 // runAsPreemptor stops the device's process, proves the task in a process of its own, and lets the first process continue.
-func (d *Device) runAsPreemptor(ctx context.Context, t *worker.Task, begin func(stage string)) (*worker.Result, error) {
+func (d *Device) runAsPreemptor(ctx context.Context, t *worker.Task, onStage func(stage string)) (*worker.Result, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(d.ctx, cancel)()
-	if host := d.fed.Load(); host != nil { // A process that is still starting has nothing to pause.
+	if paused := d.fed.Load(); paused != nil { // A process that is still starting has nothing to pause.
 		defer d.pauses.begin()()
-		_ = host.cmd.Process.Signal(syscall.SIGSTOP) // This fails only if the process has ended.
-		defer func() { _ = host.cmd.Process.Signal(syscall.SIGCONT) }()
+		_ = paused.cmd.Process.Signal(syscall.SIGSTOP) // This fails only if the process has ended.
+		defer func() { _ = paused.cmd.Process.Signal(syscall.SIGCONT) }()
 	}
 	preemptor, err := openWith(ctx, d.o, d.limits, (*Device).startProcess) // A second attempt would prolong the pause.
 	if err != nil {
@@ -27,7 +27,7 @@ func (d *Device) runAsPreemptor(ctx context.Context, t *worker.Task, begin func(
 	}
 	defer preemptor.Close()
 	defer context.AfterFunc(ctx, preemptor.cancel)() // Its process ends anyway, so the paused task need not wait for a step.
-	return preemptor.run(ctx, t, begin)
+	return preemptor.run(ctx, t, onStage)
 }
 
 // pauses adds up the time for which a device has been paused.

@@ -27,9 +27,9 @@ type process struct {
 	words *words
 	ready device.Ready
 	onGPU bool // it uses the GPU of Options.SharedGPU
-	ahead
-	// writing is held while a frame is written. A process always reads, unless it is paused or hangs.
-	writing    sync.Mutex
+	pipeline
+	// writeMu is held while a frame is written. A process always reads, unless it is paused or hangs.
+	writeMu    sync.Mutex
 	cancelling bool // guarded by writing; a Cancel has no answer yet
 
 	startTime time.Duration // until it was ready
@@ -65,7 +65,7 @@ func (d *Device) start(ctx context.Context, onGPU bool) (_ *process, err error) 
 		o.Command, o.GPUBytes = o.CPUCommand, 0
 	}
 	p := &process{words: &words{log: o.Log}, onGPU: onGPU, device: d, done: make(chan struct{}), abandoned: make(chan struct{}), starved: kills()}
-	p.gone = &d.gone
+	p.keyTracker = &d.gone
 	p.cmd = exec.Command(o.Command[0], o.Command[1:]...)
 	p.cmd.Env = environment(o)
 	p.cmd.Stderr = p.words
@@ -195,17 +195,17 @@ func (p *process) settle(ctx context.Context, o Options) error {
 	return device.WriteMagic(p.in)
 }
 
-// post writes a message that is not a request.
-func (p *process) post(m device.Message) error {
-	p.writing.Lock()
-	defer p.writing.Unlock()
+// writeMessage writes a message that is not a request.
+func (p *process) writeMessage(m device.Message) error {
+	p.writeMu.Lock()
+	defer p.writeMu.Unlock()
 	return device.Write(p.in, m)
 }
 
-// request writes a message that makes the process work, after its memory file if it has one.
-func (p *process) request(m device.Message, file *os.File, padding int64) error {
-	p.writing.Lock()
-	defer p.writing.Unlock()
+// writeRequest writes a message that makes the process work, after its memory file if it has one.
+func (p *process) writeRequest(m device.Message, file *os.File, padding int64) error {
+	p.writeMu.Lock()
+	defer p.writeMu.Unlock()
 	if p.cancelling { // A Cancel stops only the requests before it.
 		return errCancelled
 	}

@@ -52,7 +52,7 @@ func (r *relay) admit(ctx context.Context, joins <-chan worker.Joiner) {
 		select {
 		case j := <-joins:
 			r.process.joined.Store(true)
-			if r.send(j.Rank, j.Link) && r.process.post(&device.Join{ID: r.id, Rank: j.Rank, Shares: j.Shares}) == nil {
+			if r.send(j.Rank, j.Link) && r.process.writeMessage(&device.Join{ID: r.id, Rank: j.Rank, Shares: j.Shares}) == nil {
 				go r.receive(ctx, j.Rank, j.Link)
 			}
 		case <-r.ended:
@@ -66,13 +66,13 @@ func (r *relay) receive(ctx context.Context, link uint8, l worker.Link) {
 	end := func() {
 		// A coordinator must get its Cancel first, or it would begin to compute the shards of its helpers.
 		if r.helps || ctx.Err() == nil {
-			_ = r.process.post(&device.Piece{ID: r.id, Link: link}) // A broken pipe shows where it is read.
+			_ = r.process.writeMessage(&device.Piece{ID: r.id, Link: link}) // A broken pipe shows where it is read.
 		}
 	}
 	defer context.AfterFunc(ctx, end)()
 	defer end()
 	for {
-		if m, err := l.Receive(); err != nil || len(m.Data) == 0 || r.process.post(&device.Piece{ID: r.id, Link: link, Data: m.Data}) != nil {
+		if m, err := l.Receive(); err != nil || len(m.Data) == 0 || r.process.writeMessage(&device.Piece{ID: r.id, Link: link, Data: m.Data}) != nil {
 			return
 		}
 	}

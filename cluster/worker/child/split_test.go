@@ -76,8 +76,8 @@ func (r *rig) runInGroup(t *testing.T, task worker.Task, role device.Role, recei
 	return l.sent, err
 }
 
-// takeBackLate sends a task early, and takes it back after the process has begun it. Its messages stay unread.
-func (r *rig) takeBackLate(t *testing.T, task *worker.Task) {
+// dropAfterStart sends a task early, and takes it back after the process has begun it. Its messages stay unread.
+func (r *rig) dropAfterStart(t *testing.T, task *worker.Task) {
 	t.Helper()
 	r.Next(task)
 	output, err := r.current.out.SyscallConn()
@@ -123,8 +123,8 @@ func TestSplitSurvivesTheTaskBeforeIt(t *testing.T) {
 				t.Fatal("the large job fits the limit")
 			}
 		}},
-		"a job that was taken back has evicted the key": {1, func(t *testing.T, r *rig) { r.takeBackLate(t, large) }},
-		"a job that was taken back has begun":           {0, func(t *testing.T, r *rig) { r.takeBackLate(t, split) }},
+		"a job that was taken back has evicted the key": {1, func(t *testing.T, r *rig) { r.dropAfterStart(t, large) }},
+		"a job that was taken back has begun":           {0, func(t *testing.T, r *rig) { r.dropAfterStart(t, split) }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := open(t, func(o *Options) { o.Env = append(o.Env, limitVariable+"=134217728") })

@@ -18,7 +18,7 @@ func (p *process) requestStreamedKey(t *worker.Task) (device.Message, error) {
 	defer from.Close()
 	defer to.Close() // This ends a write for which the process no longer waits.
 	load := &device.LoadCircuit{Fingerprint: t.Spec.Fingerprint, Body: t.Key, Mapped: true, Key: t.KeyKind}
-	if err := p.request(load, from, 0); err != nil {
+	if err := p.writeRequest(load, from, 0); err != nil {
 		return nil, err
 	}
 	written := make(chan error, 1)
@@ -26,7 +26,7 @@ func (p *process) requestStreamedKey(t *worker.Task) (device.Message, error) {
 		written <- writeValues(t, to)
 		to.Close()
 	}()
-	m, err := p.answer(p.lastID + 1)
+	m, err := p.readReply(p.lastTaskID + 1)
 	if _, failed := m.(*device.Failed); failed && len(written) > 0 {
 		if cause := <-written; cause != nil { // The process knows only that the values have ended early.
 			return valuesUnavailable(cause), nil

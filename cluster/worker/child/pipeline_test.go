@@ -57,11 +57,11 @@ func TestNext(t *testing.T) {
 				t.Error("the next task got another file")
 			}
 			r.proves(t, j) // nothing is left on the way
-			if p := r.current; p.early != nil || p.asked != nil {
+			if p := r.current; p.queuedTask != nil || p.awaitedTask != nil {
 				t.Error("a task is kept")
 			}
-			if p := r.current; name == "as told" && p.lastID != 4 {
-				t.Errorf("%d tasks were sent, want 4", p.lastID)
+			if p := r.current; name == "as told" && p.lastTaskID != 4 {
+				t.Errorf("%d tasks were sent, want 4", p.lastTaskID)
 			}
 		})
 	}
