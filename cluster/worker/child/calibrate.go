@@ -48,7 +48,7 @@ func (d *Device) measure(ctx context.Context, family string) (device.Usage, erro
 	if err != nil {
 		return device.Usage{}, err
 	}
-	limited, cancel := p.within(ctx, &d.limits.calibration)
+	limited, cancel := p.withWatchdog(ctx, &d.watchdogs.calibration)
 	defer cancel()
 	var m device.Message
 	cancelled, err := d.runExchange(limited, p, neededImmediately, func() (err error) {
@@ -62,8 +62,8 @@ func (d *Device) measure(ctx context.Context, family string) (device.Usage, erro
 		if ctx.Err() != nil {
 			return device.Usage{}, ctx.Err()
 		}
-		if late := expiry(limited); late != nil {
-			return device.Usage{}, &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Reason: late.Error()}
+		if timeoutErr := watchdogError(limited); timeoutErr != nil {
+			return device.Usage{}, &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Reason: timeoutErr.Error()}
 		}
 		f := d.crashed(p, err)
 		d.judgeGPU(p, family, device.Whole, f.Usage, f)

@@ -63,10 +63,10 @@ const DefaultNice = 5
 // Device is a device in a process of its own. Calls may come from any goroutine; tasks run
 // one after another, except for a task that pauses another.
 type Device struct {
-	o      Options
-	limits *allowances
-	info   worker.Info
-	turn   chan struct{} // holds one token: who has it owns the fields below
+	o         Options
+	watchdogs *watchdogs
+	info      worker.Info
+	turn      chan struct{} // holds one token: who has it owns the fields below
 
 	current       *process     // nil if the last one has ended
 	starting      chan started // nil unless the next one is on its way
@@ -96,11 +96,11 @@ func Open(ctx context.Context, o Options) (*Device, error) {
 	if o.kill == nil {
 		o.kill = killGroup
 	}
-	return openWith(ctx, o, newAllowances(o), (*Device).startWithRetries)
+	return openWith(ctx, o, newWatchdogs(o), (*Device).startWithRetries)
 }
 
-func openWith(ctx context.Context, o Options, limits *allowances, start func(*Device, context.Context) (*process, error)) (*Device, error) {
-	d := &Device{o: o, limits: limits, turn: make(chan struct{}, 1)}
+func openWith(ctx context.Context, o Options, watchdogs *watchdogs, start func(*Device, context.Context) (*process, error)) (*Device, error) {
+	d := &Device{o: o, watchdogs: watchdogs, turn: make(chan struct{}, 1)}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
 	p, err := start(d, ctx)
 	if err != nil {

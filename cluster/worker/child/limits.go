@@ -19,10 +19,10 @@ const (
 
 	// doublingsMax is how often an allowance doubles.
 	doublingsMax = 6
-	// looksPerLimit is how often the CPU time of a process is read within an allowance.
-	looksPerLimit = 20
+	// pollsPerLimit is how often the CPU time of a process is read within an allowance.
+	pollsPerLimit = 20
 	// A process is idle while it uses less than this fraction of a core. A GPU's driver may poll while it hangs.
-	cpuIdleShare, gpuIdleShare = 0.002, 0.05
+	cpuIdleFraction, gpuIdleFraction = 0.002, 0.05
 	// calibrationAttempts is how often one family is measured at most. The other devices of the worker wait meanwhile.
 	calibrationAttempts = 3
 	// A sample is measured again if it has taken more than stoppedWallMin, and stoppedFactor times its CPU time.

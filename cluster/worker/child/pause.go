@@ -21,7 +21,7 @@ func (d *Device) runAsPreemptor(ctx context.Context, t *worker.Task, onStage fun
 		_ = paused.cmd.Process.Signal(syscall.SIGSTOP) // This fails only if the process has ended.
 		defer func() { _ = paused.cmd.Process.Signal(syscall.SIGCONT) }()
 	}
-	preemptor, err := openWith(ctx, d.o, d.limits, (*Device).startProcess) // A second attempt would prolong the pause.
+	preemptor, err := openWith(ctx, d.o, d.watchdogs, (*Device).startProcess) // A second attempt would prolong the pause.
 	if err != nil {
 		return nil, &device.Error{Outcome: device.Unavailable, Code: fault.CodeAttempts, Reason: err.Error()}
 	}

@@ -117,11 +117,11 @@ func (d *Device) start(ctx context.Context, onGPU bool) (_ *process, err error) 
 		p.state = p.cmd.ProcessState
 		close(p.done)
 	}()
-	timeout := &d.limits.start
+	timeout := &d.watchdogs.start
 	if o.GPUBytes > 0 {
-		timeout = &d.limits.gpuStart
+		timeout = &d.watchdogs.gpuStart
 	}
-	ctx, cancel := p.within(ctx, timeout)
+	ctx, cancel := p.withWatchdog(ctx, timeout)
 	defer cancel()
 	if err := p.settle(ctx, o); err != nil {
 		err = cmp.Or(context.Cause(ctx), err) // The end of ctx kills the process, which shows only as a closed pipe.
@@ -139,7 +139,7 @@ func (d *Device) start(ctx context.Context, onGPU bool) (_ *process, err error) 
 func (d *Device) startWithRetries(ctx context.Context) (*process, error) {
 	for {
 		p, err := d.startProcess(ctx)
-		if !errors.Is(err, errExpired) {
+		if !errors.Is(err, errWatchdogExpired) {
 			return p, err
 		}
 		d.o.Log.Warn("starting the device again, with a longer time limit", "device", d.o.Name, "error", err)

@@ -144,14 +144,14 @@ func (d *Device) test(sample string) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := p.within(d.ctx, &d.limits.gpuTest)
+	ctx, cancel := p.withWatchdog(d.ctx, &d.watchdogs.gpuTest)
 	defer cancel()
 	defer context.AfterFunc(ctx, p.kill)()
 	m, err := p.calibrate(sample)
 	if err != nil {
-		late := expiry(ctx)
+		timeoutErr := watchdogError(ctx)
 		p.end()
-		return cmp.Or(late, errors.New(p.ended().failure().Reason))
+		return cmp.Or(timeoutErr, errors.New(p.ended().failure().Reason))
 	}
 	p.close()
 	// A sample that is too large for this slot says nothing against the GPU, which has given the known answers.

@@ -16,7 +16,7 @@ import (
 	"rpp-node/prover/testenv"
 )
 
-func TestAllowanceCountsIdleTimeAndCPUTime(t *testing.T) {
+func TestWatchdogCountsIdleTimeAndCPUTime(t *testing.T) {
 	const limit = 10 * time.Second
 	for name, c := range map[string]struct {
 		cpu  func(wall time.Duration) time.Duration
@@ -33,30 +33,30 @@ func TestAllowanceCountsIdleTimeAndCPUTime(t *testing.T) {
 		},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			a, began := allowance{name: "the work", first: limit}, time.Now()
-			ctx, cancel := a.watch(t.Context(), func() time.Duration { return c.cpu(time.Since(began)) }, cpuIdleShare)
+			a, began := watchdog{name: "the work", initialLimit: limit}, time.Now()
+			ctx, cancel := a.watch(t.Context(), func() time.Duration { return c.cpu(time.Since(began)) }, cpuIdleFraction)
 			defer cancel()
 			<-ctx.Done()
-			if took, err := time.Since(began), expiry(ctx); took != c.want || err == nil || !strings.Contains(err.Error(), "10s for the work") {
+			if took, err := time.Since(began), watchdogError(ctx); took != c.want || err == nil || !strings.Contains(err.Error(), "10s for the work") {
 				t.Errorf("%s: %v after %v, want an expiry after %v", name, err, took, c.want)
 			}
 		})
 	}
 }
 
-func TestAllowanceDoublesOnlyWhenItExpires(t *testing.T) {
+func TestWatchdogLimitDoublesOnlyWhenItExpires(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a := allowance{first: time.Second}
+		a := watchdog{initialLimit: time.Second}
 		idle := func() time.Duration { return 0 }
 		for _, want := range []time.Duration{1, 2, 4, 8, 16, 32, 64, 64} {
-			finished, cancel := a.watch(t.Context(), idle, cpuIdleShare)
+			finished, cancel := a.watch(t.Context(), idle, cpuIdleFraction)
 			cancel()
 			began := time.Now()
-			hung, cancel := a.watch(t.Context(), idle, cpuIdleShare)
+			hung, cancel := a.watch(t.Context(), idle, cpuIdleFraction)
 			<-hung.Done()
 			cancel()
-			if took := time.Since(began); took != want*time.Second || expiry(finished) != nil {
-				t.Errorf("expired after %v, want %v; the finished work: %v", took, want*time.Second, expiry(finished))
+			if took := time.Since(began); took != want*time.Second || watchdogError(finished) != nil {
+				t.Errorf("expired after %v, want %v; the finished work: %v", took, want*time.Second, watchdogError(finished))
 			}
 		}
 	})
