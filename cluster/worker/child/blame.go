@@ -10,7 +10,7 @@ import (
 // roleIn is the role that the process has had in its last task. The coordinator of an open group that has never had a
 // helper has made a whole proof.
 func (p *process) roleIn(t *worker.Task) device.Role {
-	if t.Role == device.Coordinates|device.Open && t.Helpers() == 0 && !p.joined.Load() {
+	if t.Role == device.Coordinates|device.Open && t.Helpers() == 0 && !p.helperJoined.Load() {
 		return device.Whole
 	}
 	return t.Role
@@ -23,14 +23,14 @@ func (d *Device) judgeGPU(p *process, family string, role device.Role, usage dev
 	switch {
 	case usage.GPU.Failure != "":
 		d.setAside(usage.GPU.Failure, family)
-		d.retire()
+		d.closeProcess()
 	case f == nil:
 	case f.Code == fault.CodeWrongResult: // The leader quarantines the GPU.
-		d.retire()
+		d.closeProcess()
 	case !p.onGPU || jobspec.KindOfFamily(family).Untrusted: // A tenant's circuit may itself be slow, or crash in every attempt.
 	case f.Outcome == device.TimeLimit && role == device.Whole, // A shared proof may have waited for another device.
-		f.Outcome == device.Crashed && d.failures >= gpuCrashesMax:
+		f.Outcome == device.Crashed && d.failureCount >= gpuCrashesMax:
 		d.setAside(f.Reason, "")
-		d.retire()
+		d.closeProcess()
 	}
 }

@@ -11,10 +11,10 @@ import (
 // Calibrate measures the device on a family's sample, in cells a second. A process that hangs is replaced, and the
 // measurement is repeated. If every attempt hangs, the error has the outcome device.TimeLimit.
 func (d *Device) Calibrate(ctx context.Context, family string) (float64, error) {
-	if err := d.acquire(ctx); err != nil {
+	if err := d.lock(ctx); err != nil {
 		return 0, err
 	}
-	defer d.release()
+	defer d.unlock()
 	for attempt := 1; ; attempt++ {
 		last := attempt == calibrationAttempts
 		usage, err := d.measure(ctx, family)
@@ -44,7 +44,7 @@ func (d *Device) wasStopped(u device.Usage) bool {
 
 // measure has the current process prove a family's sample once.
 func (d *Device) measure(ctx context.Context, family string) (device.Usage, error) {
-	p, err := d.process(ctx)
+	p, err := d.ensureProcess(ctx)
 	if err != nil {
 		return device.Usage{}, err
 	}
@@ -65,13 +65,13 @@ func (d *Device) measure(ctx context.Context, family string) (device.Usage, erro
 		if timeoutErr := watchdogError(limited); timeoutErr != nil {
 			return device.Usage{}, &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Reason: timeoutErr.Error()}
 		}
-		f := d.crashed(p, err)
+		f := d.handleCrash(p, err)
 		d.judgeGPU(p, family, device.Whole, f.Usage, f)
 		return device.Usage{}, f
 	}
 	switch m := m.(type) {
 	case *device.Measured:
-		p.reported += m.Usage.CPU
+		p.reportedCPU += m.Usage.CPU
 		return m.Usage, nil
 	case *device.Failed:
 		// After a wrong result the process must stay: it reports that result with its next task, so that the leader hears of it.

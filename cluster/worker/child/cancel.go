@@ -21,7 +21,7 @@ func neededImmediately() <-chan struct{} { return nil }
 //
 // The process is ended if it does not stop in time, if the conversation breaks, or if the device is closed.
 func (d *Device) runExchange(ctx context.Context, p *process, needed func() <-chan struct{}, exchange func() error) (cancelled bool, err error) {
-	stopClose := context.AfterFunc(d.ctx, p.kill)
+	stopClose := context.AfterFunc(d.ctx, p.terminate)
 	stopWait, endStopWait := context.WithCancel(context.Background())
 	defer endStopWait()
 	killed := make(chan bool, 1)
@@ -42,8 +42,8 @@ func (d *Device) runExchange(ctx context.Context, p *process, needed func() <-ch
 	}
 	closed := !stopClose()
 	if closed || !usable {
-		p.end()
-		d.lose(p)
+		p.killAndReap()
+		d.clearCurrent(p)
 	}
 	return cancelled, err
 }
@@ -53,7 +53,7 @@ func (p *process) sendCancel() {
 	p.writeMu.Lock()
 	defer p.writeMu.Unlock()
 	p.cancelling = true
-	_ = device.Write(p.in, &device.Cancel{}) // A broken pipe shows where it is read.
+	_ = device.Write(p.stdin, &device.Cancel{}) // A broken pipe shows where it is read.
 }
 
 // awaitCancelled discards the output of the cancelled requests, until the process has stopped.
@@ -82,7 +82,7 @@ func (p *process) awaitCancelled() error {
 func (p *process) killAfterStopTimeout(stopWait context.Context, needed <-chan struct{}) (killed bool) {
 	d := p.device
 	if needed != nil {
-		idleTimeout, cancel := d.pauses.withTimeout(stopWait, cmp.Or(d.o.idleStopTimeout, idleStopTimeout))
+		idleTimeout, cancel := d.pauseClock.withTimeout(stopWait, cmp.Or(d.o.idleStopTimeout, idleStopTimeout))
 		defer cancel()
 		select {
 		case <-needed:
@@ -90,25 +90,25 @@ func (p *process) killAfterStopTimeout(stopWait context.Context, needed <-chan s
 		}
 	}
 	timeout := cmp.Or(d.o.stopTimeout, p.restartCost())
-	deadline, cancel := d.pauses.withTimeout(stopWait, timeout)
+	deadline, cancel := d.pauseClock.withTimeout(stopWait, timeout)
 	defer cancel()
 	<-deadline.Done()
 	if stopWait.Err() != nil {
 		return false
 	}
 	d.o.Log.Info("a cancelled task has not stopped in time, so its process is replaced", "device", d.o.Name, "timeout", timeout)
-	p.kill()
+	p.terminate()
 	return true
 }
 
 // restartCost estimates the time that a new process would need to start and to load its keys again.
 func (p *process) restartCost() time.Duration {
-	keys := min(time.Duration(p.loadTime.Load()), stopTimeoutForKeys)
-	return min(max(p.startTime+keys, stopTimeoutMin), stopTimeoutMax)
+	keys := min(time.Duration(p.keyLoadNanos.Load()), stopTimeoutForKeys)
+	return min(max(p.startDuration+keys, stopTimeoutMin), stopTimeoutMax)
 }
 
-// trim has the device's process stop all work and free its buffers. The caller has the turn.
-func (d *Device) trim() {
+// cancelAndFreeBuffers has the device's process stop all work and free its buffers. The caller has the turn.
+func (d *Device) cancelAndFreeBuffers() {
 	if p := d.current; p != nil {
 		// Nobody waits for anything that the process does or holds, as with a stale task.
 		_, _ = d.runExchange(d.ctx, p, neededImmediately, func() error { return errStaleTask })

@@ -48,8 +48,8 @@ func (r *rig) cancelAt(t *testing.T, task *worker.Task, at string) {
 // wantProcess proves a job, and checks that the process with that ID has done so and that nothing was blamed.
 func (r *rig) wantProcess(t *testing.T, pid int) {
 	t.Helper()
-	if reason, _ := r.SetAside(); reason != "" || r.failures != 0 {
-		t.Errorf("%d failures are counted, and the GPU is set aside for %q", r.failures, reason)
+	if reason, _ := r.SetAside(); reason != "" || r.failureCount != 0 {
+		t.Errorf("%d failures are counted, and the GPU is set aside for %q", r.failureCount, reason)
 	}
 	r.proves(t, small(t))
 	if r.PID() != pid {
@@ -171,7 +171,7 @@ func TestLongStepLosesItsProcessOnceTheDeviceIsNeeded(t *testing.T) {
 	close(needed)
 	<-ended
 	r.plant(t, "")
-	if !p.exited() || r.failures != 0 || !r.provesOnGPU(t) || strings.Contains(r.log.String(), "set aside") {
+	if !p.hasExited() || r.failureCount != 0 || !r.provesOnGPU(t) || strings.Contains(r.log.String(), "set aside") {
 		t.Errorf("the process has stayed, or the GPU was blamed: %s", r.log)
 	}
 }
@@ -180,14 +180,14 @@ func TestLongStepLosesItsProcessOnAnIdleDevice(t *testing.T) {
 	r := open(t, func(o *Options) { o.idleStopTimeout = time.Millisecond })
 	p := r.current
 	<-r.cancelInStep(t, make(chan struct{}))
-	if !p.exited() {
+	if !p.hasExited() {
 		t.Error("the process has stayed")
 	}
 }
 
 func TestStopTimeoutStandsStillDuringAPause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var p pauses
+		var p pauseClock
 		late, cancel := p.withTimeout(t.Context(), time.Second)
 		defer cancel()
 		began, resume := time.Now(), p.begin()
@@ -206,8 +206,8 @@ func TestStopTimeoutFollowsTheCostOfARestart(t *testing.T) {
 		{time.Second, time.Hour, time.Second + stopTimeoutForKeys},
 		{time.Minute, 0, stopTimeoutMax},
 	} {
-		p := &process{startTime: c.start}
-		p.loadTime.Store(int64(c.keys))
+		p := &process{startDuration: c.start}
+		p.keyLoadNanos.Store(int64(c.keys))
 		if got := p.restartCost(); got != c.want {
 			t.Errorf("%+v: the timeout is %v", c, got)
 		}

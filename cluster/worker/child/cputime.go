@@ -9,9 +9,9 @@ import (
 
 // cpuMeter adds up the CPU time of all processes that a device has started.
 type cpuMeter struct {
-	mu      sync.Mutex
-	ended   time.Duration              // guarded by mu
-	running map[*process]time.Duration // guarded by mu; the latest reading of each process
+	mu          sync.Mutex
+	exitedTotal time.Duration              // guarded by mu
+	running     map[*process]time.Duration // guarded by mu; the latest reading of each process
 }
 
 func (m *cpuMeter) add(p *process) {
@@ -28,19 +28,19 @@ func (m *cpuMeter) total() time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	var running time.Duration
-	for p, former := range m.running {
-		if p.exited() {
-			m.ended += max(former, p.state.UserTime()+p.state.SystemTime())
+	for p, previous := range m.running {
+		if p.hasExited() {
+			m.exitedTotal += max(previous, p.state.UserTime()+p.state.SystemTime())
 			delete(m.running, p)
 			continue
 		}
-		m.running[p] = max(former, cpuTimeOf(p.cmd.Process.Pid))
+		m.running[p] = max(previous, cpuTimeOf(p.cmd.Process.Pid))
 		running += m.running[p]
 	}
-	return m.ended + running
+	return m.exitedTotal + running
 }
 
 // CPUTime implements worker.CPUTimer. Outside Linux, it counts a process only after its end.
-func (d *Device) CPUTime() time.Duration { return d.cpu.total() }
+func (d *Device) CPUTime() time.Duration { return d.cpuMeter.total() }
 
 var _ worker.CPUTimer = (*Device)(nil)

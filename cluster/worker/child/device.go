@@ -66,24 +66,24 @@ type Device struct {
 	o         Options
 	watchdogs *watchdogs
 	info      worker.Info
-	turn      chan struct{} // holds one token: who has it owns the fields below
+	lockToken chan struct{} // holds one token: who has it owns the fields below
 
-	current       *process     // nil if the last one has ended
-	starting      chan started // nil unless the next one is on its way
-	awaitedTaskID uint64       // the task whose answer Run waits for
-	failures      int          // processes that ended by themselves since the last answer
-	notUntil      time.Time
-	closed        bool
+	current          *process         // nil if the last one has ended
+	pendingStart     chan startResult // nil unless the next one is on its way
+	awaitedTaskID    uint64           // the task whose answer Run waits for
+	failureCount     int              // processes that ended by themselves since the last answer
+	restartNotBefore time.Time
+	closed           bool
 
-	pid    atomic.Int64            // of current, 0 for none
-	fed    atomic.Pointer[process] // current, for Next
-	gone   evictions
-	cpu    cpuMeter
-	pauses pauses
-	stuck  stuckState
-	tests  sync.WaitGroup // of its GPU
-	ctx    context.Context
-	cancel context.CancelFunc
+	pid           atomic.Int64            // of current, 0 for none
+	currentAtomic atomic.Pointer[process] // current, for Next
+	gone          evictions
+	cpuMeter      cpuMeter
+	pauseClock    pauseClock
+	stuck         stuckState
+	tests         sync.WaitGroup // of its GPU
+	ctx           context.Context
+	cancel        context.CancelFunc
 }
 
 // ErrClosed is returned by calls after Close.
@@ -100,7 +100,7 @@ func Open(ctx context.Context, o Options) (*Device, error) {
 }
 
 func openWith(ctx context.Context, o Options, watchdogs *watchdogs, start func(*Device, context.Context) (*process, error)) (*Device, error) {
-	d := &Device{o: o, watchdogs: watchdogs, turn: make(chan struct{}, 1)}
+	d := &Device{o: o, watchdogs: watchdogs, lockToken: make(chan struct{}, 1)}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
 	p, err := start(d, ctx)
 	if err != nil {
@@ -108,7 +108,7 @@ func openWith(ctx context.Context, o Options, watchdogs *watchdogs, start func(*
 		d.tests.Wait()
 		return nil, err
 	}
-	d.own(p)
+	d.setCurrent(p)
 	d.info = worker.Info{
 		Name: o.Name, Kind: o.Kind, Threads: int(p.ready.Threads), MemoryBytes: cmp.Or(o.GPUBytes, o.MemoryBytes),
 		CanPause: o.SharedGPU == nil && o.GPUBytes == 0, // A stopped process would keep its GPU's memory and turn.
@@ -119,7 +119,7 @@ func openWith(ctx context.Context, o Options, watchdogs *watchdogs, start func(*
 	if o.SharedGPU != nil {
 		o.SharedGPU.add(d)
 	}
-	d.turn <- struct{}{}
+	d.lockToken <- struct{}{}
 	return d, nil
 }
 
@@ -147,12 +147,12 @@ func (d *Device) Run(ctx context.Context, t *worker.Task, onStage func(stage str
 }
 
 func (d *Device) run(ctx context.Context, t *worker.Task, onStage func(stage string)) (*worker.Result, error) {
-	if err := d.acquire(ctx); err != nil {
+	if err := d.lock(ctx); err != nil {
 		return nil, err
 	}
-	defer d.release()
+	defer d.unlock()
 	if t.Alone {
-		d.retire()
+		d.closeProcess()
 	}
 	if t.Exclusive {
 		if err := d.vacate(ctx, t.PeakBytes); err != nil {
@@ -160,10 +160,10 @@ func (d *Device) run(ctx context.Context, t *worker.Task, onStage func(stage str
 		}
 	}
 	for {
-		before := d.pauses.total()
+		before := d.pauseClock.total()
 		r, err := d.runOnce(ctx, t, onStage)
 		if r != nil {
-			r.Paused = d.pauses.total() - before
+			r.Paused = d.pauseClock.total() - before
 			r.Usage.Wall = max(r.Usage.Wall-r.Paused, 0)
 		}
 		if !errors.Is(err, errStaleTask) {
@@ -174,7 +174,7 @@ func (d *Device) run(ctx context.Context, t *worker.Task, onStage func(stage str
 
 // runOnce has the current process prove a task.
 func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage string)) (*worker.Result, error) {
-	p, err := d.process(ctx)
+	p, err := d.ensureProcess(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -184,7 +184,7 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 		limited, cancel = untilDisplaced(ctx, t.Displaced)
 		defer cancel()
 	}
-	clock := newTaskClock(&d.pauses, t)
+	clock := newTaskClock(&d.pauseClock, t)
 	limited, stopClock := clock.watch(limited)
 	defer stopClock()
 	needed := func() <-chan struct{} {
@@ -203,7 +203,7 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 	})
 	p.clearAwaited(t)
 	p.updateWitnessAfterTask(m)
-	usage := p.usage()
+	usage := p.unreportedUsage()
 	if err == nil {
 		r, err := d.resultFromReply(p, t, m)
 		f, failed := errors.AsType[*device.Error](err)
@@ -220,34 +220,34 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 		return nil, ErrClosed
 	case errors.Is(err, errStaleTask):
 		return nil, err
-	case d.current != p && !p.exited():
+	case d.current != p && !p.hasExited():
 		return nil, errStuck()
 	}
 	var f *device.Error
 	if limited.Err() != nil {
 		f = &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Usage: usage, Reason: context.Cause(limited).Error()}
 	} else {
-		f = d.crashed(p, err)
+		f = d.handleCrash(p, err)
 	}
 	d.judgeGPU(p, t.Spec.Family, p.roleIn(t), f.Usage, f)
 	return nil, f
 }
 
-// crashed says how a process failed with which the conversation ended in err.
-func (d *Device) crashed(p *process, err error) *device.Error {
-	f := p.ended().failure()
+// handleCrash says how a process failed with which the conversation ended in err.
+func (d *Device) handleCrash(p *process, err error) *device.Error {
+	f := p.exitInfo().taskError()
 	if errors.Is(err, device.ErrFrame) && !errors.Is(err, io.ErrUnexpectedEOF) { // it did not end by itself
 		f = &device.Error{Outcome: device.Crashed, Code: fault.CodeAttempts, Reason: err.Error()}
 	}
-	f.Usage = p.usage()
-	d.failed()
+	f.Usage = p.unreportedUsage()
+	d.recordFailure()
 	d.o.Log.Error("device process failed", "device", d.o.Name, "outcome", f.Outcome.String(), "reason", f.Reason)
 	return f
 }
 
 // Next implements worker.Device.
 func (d *Device) Next(t *worker.Task) {
-	if p := d.fed.Load(); p != nil {
+	if p := d.currentAtomic.Load(); p != nil {
 		p.queueNext(t)
 	}
 }
@@ -279,13 +279,13 @@ func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, onStag
 		}
 		switch m := m.(type) {
 		case *device.Stage:
-			clock.advanced()
+			clock.recordProgress()
 			if startRelay(); onStage != nil && m.Name != "" {
 				onStage(m.Name)
 			}
 			continue
 		case *device.Advance:
-			clock.advanced()
+			clock.recordProgress()
 			if t.Advance != nil {
 				t.Advance(m.Done, m.Begun)
 			}
@@ -297,7 +297,7 @@ func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, onStag
 			}
 			continue
 		case *device.Piece:
-			clock.advanced() // A helper shows its progress by the results that it sends.
+			clock.recordProgress() // A helper shows its progress by the results that it sends.
 			relay.put(m)
 			continue
 		case *device.Claim:
@@ -324,15 +324,15 @@ func (d *Device) resultFromReply(p *process, t *worker.Task, m device.Message) (
 	switch m := m.(type) {
 	case *device.Proved:
 		if m.ID == d.awaitedTaskID {
-			d.failures = 0
-			p.reported += m.Usage.CPU
+			d.failureCount = 0
+			p.reportedCPU += m.Usage.CPU
 			d.judgeGPU(p, t.Spec.Family, t.Role, m.Usage, nil)
 			return &worker.Result{ProofFile: m.File, Usage: m.Usage}, nil
 		}
 	case *device.Failed:
 		if m.ID == d.awaitedTaskID || m.ID == 0 {
-			d.failures = 0
-			p.reported += m.Usage.CPU
+			d.failureCount = 0
+			p.reportedCPU += m.Usage.CPU
 			f := m.Err()
 			d.judgeGPU(p, t.Spec.Family, t.Role, m.Usage, f)
 			return nil, f
@@ -343,21 +343,21 @@ func (d *Device) resultFromReply(p *process, t *worker.Task, m device.Message) (
 
 // handleUnexpectedReply ends a process that answers what it was not asked.
 func (d *Device) handleUnexpectedReply(p *process, m device.Message) *device.Error {
-	p.end()
-	d.lose(p)
-	return d.crashed(p, fmt.Errorf("%w: unexpected message %T", device.ErrFrame, m))
+	p.killAndReap()
+	d.clearCurrent(p)
+	return d.handleCrash(p, fmt.Errorf("%w: unexpected message %T", device.ErrFrame, m))
 }
 
 // Close ends the device's process, and with it the task that runs if there is one.
 func (d *Device) Close() error {
 	d.cancel()
-	<-d.turn
-	defer d.release()
+	<-d.lockToken
+	defer d.unlock()
 	d.closed = true
-	if d.starting != nil {
-		_, _ = d.adopt(<-d.starting) // to end it
+	if d.pendingStart != nil {
+		_, _ = d.finishStart(<-d.pendingStart) // to end it
 	}
-	d.retire()
+	d.closeProcess()
 	d.tests.Wait()
 	return nil
 }

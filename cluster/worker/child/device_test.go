@@ -273,7 +273,7 @@ func TestTimeLimit(t *testing.T) {
 	r.fails(t, &slow, device.TimeLimit)
 	r.plant(t, "")
 	r.proves(t, j)
-	if r.failures != 0 {
+	if r.failureCount != 0 {
 		t.Error("an overdue task counts as a failure of the process")
 	}
 }

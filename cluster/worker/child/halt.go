@@ -7,26 +7,26 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// haltRepeat is the time between two requests to halt. A process that has only just started misses the signal.
-const haltRepeat = 100 * time.Millisecond
+// haltSignalInterval is the time between two requests to halt. A process that has only just started misses the signal.
+const haltSignalInterval = 100 * time.Millisecond
 
-// mustHalt reports whether the process uses a GPU.
-func (p *process) mustHalt() bool { return p.onGPU || p.device.o.UsesGPU }
+// usesGPU reports whether the process uses a GPU.
+func (p *process) usesGPU() bool { return p.onGPU || p.device.o.UsesGPU }
 
 // halt ends a process that uses a GPU. SIGKILL could leave work in flight, which under NVIDIA's Multi-Process
 // Service harms the other slots of the card. So the process is killed only if it has not exited in time.
 func (p *process) halt() {
-	late := time.After(cmp.Or(p.device.o.haltTimeout, device.HaltTimeout))
+	deadline := time.After(cmp.Or(p.device.o.haltTimeout, device.HaltTimeout))
 	for {
 		_ = p.cmd.Process.Signal(device.HaltSignal) // This fails only if the process has ended.
 		select {
 		case <-p.done:
 			return
-		case <-late:
+		case <-deadline:
 			p.device.o.Log.Warn("a GPU's process has not stopped in time, and is killed", "device", p.device.o.Name, "pid", p.cmd.Process.Pid)
 			p.killNow()
 			return
-		case <-time.After(haltRepeat):
+		case <-time.After(haltSignalInterval):
 		}
 	}
 }

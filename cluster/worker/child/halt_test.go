@@ -48,8 +48,8 @@ func TestGPUProcessIsHaltedInsteadOfKilled(t *testing.T) {
 			}
 		})
 		cancel()
-		if err == nil || !r.hasHalted() || p.ended().signal != 0 {
-			t.Errorf("%s: the task ends with %v, and the process with %+v; halted: %v", reason, err, p.ended(), r.hasHalted())
+		if err == nil || !r.hasHalted() || p.exitInfo().signal != 0 {
+			t.Errorf("%s: the task ends with %v, and the process with %+v; halted: %v", reason, err, p.exitInfo(), r.hasHalted())
 		}
 	}
 }
@@ -65,8 +65,8 @@ func TestGPUProcessThatDoesNotHaltIsKilled(t *testing.T) {
 		r.awaitHang(t)
 		cancel()
 	})
-	if !errors.Is(err, context.Canceled) || p.ended().signal != syscall.SIGKILL {
-		t.Errorf("the task ends with %v, and the process with %+v", err, p.ended())
+	if !errors.Is(err, context.Canceled) || p.exitInfo().signal != syscall.SIGKILL {
+		t.Errorf("the task ends with %v, and the process with %+v", err, p.exitInfo())
 	}
 	if r.plant(t, ""); !r.provesOnGPU(t) {
 		t.Error("the next task does not use the GPU")

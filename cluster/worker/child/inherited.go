@@ -80,5 +80,5 @@ func niceOf(pid int) (int, error) {
 // nearCPULimit reports whether a process has used half of the CPU time after which the system kills it.
 func (p *process) nearCPULimit() bool {
 	_, seconds := rusage.Limit(unix.RLIMIT_CPU)
-	return int64(2*p.reported/time.Second) >= seconds
+	return int64(2*p.reportedCPU/time.Second) >= seconds
 }

@@ -106,7 +106,7 @@ func TestProcessIsReplacedBeforeItsCPULimit(t *testing.T) {
 		if r.proves(t, j); r.PID() != first {
 			t.Fatal("a new process is replaced")
 		}
-		r.current.reported = 500 * time.Second
+		r.current.reportedCPU = 500 * time.Second
 		if r.proves(t, j); r.PID() == first {
 			t.Error("the process stays until the system kills it")
 		}

@@ -119,7 +119,7 @@ func (d *Device) Keys() worker.KeyStats {
 	defer d.gone.mu.Unlock()
 	use := d.gone.use
 	use.ByFamily = maps.Clone(use.ByFamily)
-	if p := d.fed.Load(); p != nil && !p.exited() {
+	if p := d.currentAtomic.Load(); p != nil && !p.hasExited() {
 		use.Held = slices.Clone(p.loadedKeys)
 	}
 	for k := range d.gone.had {
@@ -155,11 +155,11 @@ func (d *Device) Keep(ctx context.Context, t *worker.Task) error {
 }
 
 func (d *Device) tryKeep(ctx context.Context, t *worker.Task) error {
-	if err := d.acquire(ctx); err != nil {
+	if err := d.lock(ctx); err != nil {
 		return err
 	}
-	defer d.release()
-	p, err := d.process(ctx)
+	defer d.unlock()
+	p, err := d.ensureProcess(ctx)
 	if err != nil {
 		return err
 	}
@@ -197,7 +197,7 @@ func (d *Device) tryKeep(ctx context.Context, t *worker.Task) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	}
-	return d.crashed(p, err)
+	return d.handleCrash(p, err)
 }
 
 // load gives a process the key of a task. It returns a message that refuses the key. The caller holds sending.
@@ -215,7 +215,7 @@ func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err 
 	if !ok {
 		return m, nil
 	}
-	p.loadTime.Add(int64(time.Since(began)))
+	p.keyLoadNanos.Add(int64(time.Since(began)))
 	p.loaded(t, spare, h.Keys)
 	p.device.o.Log.Debug("key loaded", "target", "plonky3", "device", p.device.o.Name, "family", t.Spec.Family, "preload", spare, "keys_held", len(h.Keys))
 	values := map[device.HeldKey]valuesID{key: valuesOf(t)}
@@ -287,7 +287,7 @@ func (p *process) lostKey(t *worker.Task, answer device.Message) bool {
 func (p *process) submitWithKeyProgress(t *worker.Task, clock *taskClock) (id uint64, refusal device.Message, err error) {
 	reported := false
 	p.onKeyProgress = func(m device.KeyProgress) {
-		clock.advanced()
+		clock.recordProgress()
 		if t.KeyProgress != nil {
 			reported = true
 			t.KeyProgress(m.Done, m.Begun)

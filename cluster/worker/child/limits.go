@@ -43,10 +43,10 @@ const (
 	closeTimeout = time.Second
 	// killTimeout is how long a killed process may take to end before the device counts as stuck.
 	killTimeout = 5 * time.Second
-	// pauseMin is the pause after one process that ended by itself; each further one
-	// doubles it up to pauseMax.
-	pauseMin = 50 * time.Millisecond
-	pauseMax = 10 * time.Second
+	// restartBackoffMin is the pause after one process that ended by itself; each further one
+	// doubles it up to restartBackoffMax.
+	restartBackoffMin = 50 * time.Millisecond
+	restartBackoffMax = 10 * time.Second
 
 	// reservedBytes, and reservedPart of a device's memory, are mapped and not used: by the
 	// Go runtime, and as room for what is extended where it lies. The system counts them

@@ -113,7 +113,7 @@ func (p *process) deliverRecovered(m *device.Recovered) {
 }
 
 // Kept implements worker.OwnedWitness.
-func (c *ownedWitness) Kept() bool { return c.orphaned.Load() && !c.p.exited() }
+func (c *ownedWitness) Kept() bool { return c.orphaned.Load() && !c.p.hasExited() }
 
 // Release implements worker.OwnedWitness.
 func (c *ownedWitness) Release() {
@@ -130,9 +130,9 @@ func (c *ownedWitness) Recover(ctx context.Context, position int64) (handover.Pi
 	var pending *device.Recover
 	for {
 		switch running := c.running.Load(); {
-		case c.p.device.pauses.active():
+		case c.p.device.pauseClock.isPaused():
 			return handover.Piece{}, errPaused
-		case c.p.exited() || c.p.ownedWitness.Load() != c:
+		case c.p.hasExited() || c.p.ownedWitness.Load() != c:
 			return handover.Piece{}, errWitnessGone
 		case running && (pending == nil || pending.ID != c.taskID.Load()):
 			request := &device.Recover{ID: c.taskID.Load(), Position: position}

@@ -107,7 +107,7 @@ func TestHelperGivesBackAndKeepsTheWitnessThatItHasTakenOver(t *testing.T) {
 	if !bytes.Equal(recoverAll(t, owned, len(whole.Witness)), whole.Witness) {
 		t.Error("the recovered witness differs")
 	}
-	resume := helper.pauses.begin()
+	resume := helper.pauseClock.begin()
 	if _, err := owned.Recover(t.Context(), 0); !errors.Is(err, errPaused) {
 		t.Errorf("a paused device gives %v", err)
 	}

@@ -16,8 +16,8 @@ func (d *Device) runAsPreemptor(ctx context.Context, t *worker.Task, onStage fun
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(d.ctx, cancel)()
-	if paused := d.fed.Load(); paused != nil { // A process that is still starting has nothing to pause.
-		defer d.pauses.begin()()
+	if paused := d.currentAtomic.Load(); paused != nil { // A process that is still starting has nothing to pause.
+		defer d.pauseClock.begin()()
 		_ = paused.cmd.Process.Signal(syscall.SIGSTOP) // This fails only if the process has ended.
 		defer func() { _ = paused.cmd.Process.Signal(syscall.SIGCONT) }()
 	}
@@ -30,35 +30,35 @@ func (d *Device) runAsPreemptor(ctx context.Context, t *worker.Task, onStage fun
 	return preemptor.run(ctx, t, onStage)
 }
 
-// pauses adds up the time for which a device has been paused.
-type pauses struct {
-	mu    sync.Mutex
-	past  time.Duration // guarded by mu
-	since time.Time     // guarded by mu; zero unless it is paused now
+// pauseClock adds up the time for which a device has been paused.
+type pauseClock struct {
+	mu        sync.Mutex
+	completed time.Duration // guarded by mu
+	pausedAt  time.Time     // guarded by mu; zero unless it is paused now
 }
 
-func (p *pauses) begin() (end func()) {
+func (p *pauseClock) begin() (end func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.since = time.Now()
+	p.pausedAt = time.Now()
 	return func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		p.past, p.since = p.past+time.Since(p.since), time.Time{}
+		p.completed, p.pausedAt = p.completed+time.Since(p.pausedAt), time.Time{}
 	}
 }
 
-func (p *pauses) active() bool {
+func (p *pauseClock) isPaused() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return !p.since.IsZero()
+	return !p.pausedAt.IsZero()
 }
 
-func (p *pauses) total() time.Duration {
+func (p *pauseClock) total() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.since.IsZero() {
-		return p.past
+	if p.pausedAt.IsZero() {
+		return p.completed
 	}
-	return p.past + time.Since(p.since)
+	return p.completed + time.Since(p.pausedAt)
 }

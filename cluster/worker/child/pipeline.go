@@ -111,7 +111,7 @@ var errStaleTask = errors.New("child: the process is proving a task that was can
 // back may have begun, and ended. If it still runs, the error is errStaleTask.
 func (p *process) readReply(id uint64) (device.Message, error) {
 	for {
-		m, err := device.Read(p.out)
+		m, err := device.Read(p.stdout)
 		if err != nil {
 			return nil, err
 		}

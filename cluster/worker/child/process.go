@@ -20,26 +20,26 @@ import (
 
 // process is one process of a device. One task at a time uses it.
 type process struct {
-	cmd   *exec.Cmd
-	in    io.WriteCloser
-	out   *os.File
-	files *os.File // the socket on which it receives memory files
-	words *words
-	ready device.Ready
-	onGPU bool // it uses the GPU of Options.SharedGPU
+	cmd        *exec.Cmd
+	stdin      io.WriteCloser
+	stdout     *os.File
+	fileSocket *os.File // the socket on which it receives memory files
+	stderr     *stderrLog
+	ready      device.Ready
+	onGPU      bool // it uses the GPU of Options.SharedGPU
 	pipeline
 	// writeMu is held while a frame is written. A process always reads, unless it is paused or hangs.
 	writeMu    sync.Mutex
 	cancelling bool // guarded by writing; a Cancel has no answer yet
 
-	startTime time.Duration // until it was ready
-	loadTime  atomic.Int64  // the nanoseconds that all its keys have taken
+	startDuration time.Duration // until it was ready
+	keyLoadNanos  atomic.Int64  // the nanoseconds that all its keys have taken
 
 	ownedWitness atomic.Pointer[ownedWitness] // nil unless the running task or the last task has taken its witness over
-	joined       atomic.Bool                  // a helper has joined the running task or the last task
-	// reported is the processor time that its answers told of.
-	reported time.Duration
-	starved  uint64 // kills of the system for memory, when it started
+	helperJoined atomic.Bool                  // a helper has joined the running task or the last task
+	// reportedCPU is the processor time that its answers told of.
+	reportedCPU     time.Duration
+	oomKillsAtStart uint64 // kills of the system for memory, when it started
 
 	// profiles has its own socket, because the pipes are read only while a task runs.
 	profiles profiling.Remote
@@ -48,13 +48,13 @@ type process struct {
 	state *os.ProcessState
 
 	device    *Device
-	halted    sync.Once
-	killed    sync.Once
+	haltOnce  sync.Once
+	killOnce  sync.Once
 	abandoned chan struct{} // closed when it has not ended within killTimeout of being killed
 }
 
-// start starts a process and waits until it is ready.
-func (d *Device) start(ctx context.Context, onGPU bool) (_ *process, err error) {
+// spawn starts a process and waits until it is ready.
+func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) {
 	defer func() {
 		if err != nil {
 			err = rusage.WithLimits(err)
@@ -64,14 +64,14 @@ func (d *Device) start(ctx context.Context, onGPU bool) (_ *process, err error) 
 	if o.SharedGPU != nil && !onGPU {
 		o.Command, o.GPUBytes = o.CPUCommand, 0
 	}
-	p := &process{words: &words{log: o.Log}, onGPU: onGPU, device: d, done: make(chan struct{}), abandoned: make(chan struct{}), starved: kills()}
+	p := &process{stderr: &stderrLog{log: o.Log}, onGPU: onGPU, device: d, done: make(chan struct{}), abandoned: make(chan struct{}), oomKillsAtStart: kills()}
 	p.keyTracker = &d.gone
 	p.cmd = exec.Command(o.Command[0], o.Command[1:]...)
 	p.cmd.Env = environment(o)
-	p.cmd.Stderr = p.words
+	p.cmd.Stderr = p.stderr
 	p.cmd.WaitDelay = closeTimeout
 	p.cmd.SysProcAttr = attributes()
-	if p.mustHalt() {
+	if p.usesGPU() {
 		haltWithParent(p.cmd.SysProcAttr)
 	}
 	var turn *os.File // Without a GPU, its descriptor stays closed.
@@ -80,38 +80,38 @@ func (d *Device) start(ctx context.Context, onGPU bool) (_ *process, err error) 
 			return nil, err
 		}
 	}
-	itsIn, in, err := os.Pipe()
+	childStdin, in, err := os.Pipe()
 	if err != nil {
 		return nil, err
 	}
-	out, itsOut, err := os.Pipe()
+	out, childStdout, err := os.Pipe()
 	if err != nil {
-		return nil, errors.Join(err, itsIn.Close(), in.Close())
+		return nil, errors.Join(err, childStdin.Close(), in.Close())
 	}
-	files, itsFiles, err := socketPair()
+	files, childFiles, err := socketPair()
 	if err != nil {
-		return nil, errors.Join(err, itsIn.Close(), in.Close(), out.Close(), itsOut.Close())
+		return nil, errors.Join(err, childStdin.Close(), in.Close(), out.Close(), childStdout.Close())
 	}
-	profiles, itsProfiles, err := socketPair()
+	profiles, childProfiles, err := socketPair()
 	if err != nil {
-		return nil, errors.Join(err, itsIn.Close(), in.Close(), out.Close(), itsOut.Close(), files.Close(), itsFiles.Close())
+		return nil, errors.Join(err, childStdin.Close(), in.Close(), out.Close(), childStdout.Close(), files.Close(), childFiles.Close())
 	}
 	p.profiles.Socket = profiles
 	widen(in)
 	widen(out)
-	p.in, p.out, p.files = in, out, files
-	p.cmd.Stdin, p.cmd.Stdout, p.cmd.ExtraFiles = itsIn, itsOut, []*os.File{itsFiles, turn, itsProfiles}
+	p.stdin, p.stdout, p.fileSocket = in, out, files
+	p.cmd.Stdin, p.cmd.Stdout, p.cmd.ExtraFiles = childStdin, childStdout, []*os.File{childFiles, turn, childProfiles}
 	standardiseStacks()
 	began := time.Now()
 	err = p.cmd.Start()
-	itsIn.Close()
-	itsOut.Close()
-	itsFiles.Close()
-	itsProfiles.Close()
+	childStdin.Close()
+	childStdout.Close()
+	childFiles.Close()
+	childProfiles.Close()
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("child: starting %s: %w", o.Command[0], err), p.in.Close(), p.out.Close(), p.files.Close(), profiles.Close())
+		return nil, errors.Join(fmt.Errorf("child: starting %s: %w", o.Command[0], err), p.stdin.Close(), p.stdout.Close(), p.fileSocket.Close(), profiles.Close())
 	}
-	d.cpu.add(p)
+	d.cpuMeter.add(p)
 	go func() {
 		p.cmd.Wait() // the state tells more than its error
 		p.state = p.cmd.ProcessState
@@ -123,15 +123,15 @@ func (d *Device) start(ctx context.Context, onGPU bool) (_ *process, err error) 
 	}
 	ctx, cancel := p.withWatchdog(ctx, timeout)
 	defer cancel()
-	if err := p.settle(ctx, o); err != nil {
+	if err := p.handshake(ctx, o); err != nil {
 		err = cmp.Or(context.Cause(ctx), err) // The end of ctx kills the process, which shows only as a closed pipe.
-		p.end()
-		if words := p.words.last(); words != "" {
-			err = fmt.Errorf("%w: %s", err, words)
+		p.killAndReap()
+		if stderrTail := p.stderr.tailText(); stderrTail != "" {
+			err = fmt.Errorf("%w: %s", err, stderrTail)
 		}
 		return nil, fmt.Errorf("child: %s did not become ready: %w", o.Command[0], err)
 	}
-	p.startTime = time.Since(began)
+	p.startDuration = time.Since(began)
 	return p, nil
 }
 
@@ -166,17 +166,17 @@ func socketPair() (a, b *os.File, err error) {
 	return os.NewFile(uintptr(fds[0]), "socket"), os.NewFile(uintptr(fds[1]), "socket"), nil
 }
 
-// settle bounds the process before it does any work, and greets it.
-func (p *process) settle(ctx context.Context, o Options) error {
-	stop := context.AfterFunc(ctx, p.kill)
+// handshake bounds the process before it does any work, and greets it.
+func (p *process) handshake(ctx context.Context, o Options) error {
+	stop := context.AfterFunc(ctx, p.terminate)
 	defer stop()
 	if err := limit(p.cmd.Process.Pid, o); err != nil {
 		return err
 	}
-	if err := device.ReadMagic(p.out); err != nil {
+	if err := device.ReadMagic(p.stdout); err != nil {
 		return err
 	}
-	m, err := device.Read(p.out)
+	m, err := device.Read(p.stdout)
 	if err != nil {
 		return err
 	}
@@ -192,14 +192,14 @@ func (p *process) settle(ctx context.Context, o Options) error {
 	if !stop() { // The process is being killed.
 		return ctx.Err()
 	}
-	return device.WriteMagic(p.in)
+	return device.WriteMagic(p.stdin)
 }
 
 // writeMessage writes a message that is not a request.
 func (p *process) writeMessage(m device.Message) error {
 	p.writeMu.Lock()
 	defer p.writeMu.Unlock()
-	return device.Write(p.in, m)
+	return device.Write(p.stdin, m)
 }
 
 // writeRequest writes a message that makes the process work, after its memory file if it has one.
@@ -210,17 +210,17 @@ func (p *process) writeRequest(m device.Message, file *os.File, padding int64) e
 		return errCancelled
 	}
 	if file != nil {
-		if err := device.SendFile(p.files, file, padding); err != nil {
+		if err := device.SendFile(p.fileSocket, file, padding); err != nil {
 			return err
 		}
 	}
-	return device.Write(p.in, m)
+	return device.Write(p.stdin, m)
 }
 
-// kill begins to end the process. It may be called at any time.
-func (p *process) kill() {
-	if p.mustHalt() {
-		p.halted.Do(func() { go p.halt() })
+// terminate begins to end the process. It may be called at any time.
+func (p *process) terminate() {
+	if p.usesGPU() {
+		p.haltOnce.Do(func() { go p.halt() })
 	} else {
 		p.killNow()
 	}
@@ -228,16 +228,16 @@ func (p *process) kill() {
 
 // killNow sends SIGKILL to the process and to whatever it has started.
 func (p *process) killNow() {
-	if p.exited() {
+	if p.hasExited() {
 		return
 	}
 	p.device.o.kill(p.cmd.Process)
-	p.killed.Do(func() { go p.awaitDeath() })
+	p.killOnce.Do(func() { go p.awaitExitAfterKill() })
 }
 
-// end kills the process, waits for its end and gives back what it had.
-func (p *process) end() {
-	p.kill()
+// killAndReap kills the process, waits for its end and gives back what it had.
+func (p *process) killAndReap() {
+	p.terminate()
 	p.reap()
 }
 
@@ -248,39 +248,39 @@ func (p *process) reap() {
 	case <-p.abandoned:
 		return
 	}
-	p.in.Close()
-	p.out.Close()
-	p.files.Close()
+	p.stdin.Close()
+	p.stdout.Close()
+	p.fileSocket.Close()
 	p.profiles.Socket.Close()
 }
 
-// close lets an idle process end by itself.
-func (p *process) close() {
-	p.in.Close()
-	late := time.AfterFunc(closeTimeout, p.kill)
-	defer late.Stop()
+// shutDown lets an idle process end by itself.
+func (p *process) shutDown() {
+	p.stdin.Close()
+	killTimer := time.AfterFunc(closeTimeout, p.terminate)
+	defer killTimer.Stop()
 	p.reap()
 }
 
-// ended says how the process ended, after it was reaped.
-func (p *process) ended() ending {
-	if !p.exited() {
-		return ending{stuck: true, words: p.words.last()}
+// exitInfo says how the process ended, after it was reaped.
+func (p *process) exitInfo() exitInfo {
+	if !p.hasExited() {
+		return exitInfo{stuck: true, stderrTail: p.stderr.tailText()}
 	}
 	status, _ := p.state.Sys().(syscall.WaitStatus)
-	e := ending{exit: p.state.ExitCode(), words: p.words.last(), starved: kills() > p.starved}
+	e := exitInfo{exitCode: p.state.ExitCode(), stderrTail: p.stderr.tailText(), oomKillOccurred: kills() > p.oomKillsAtStart}
 	if status.Signaled() {
 		e.signal = status.Signal()
 	}
 	return e
 }
 
-// usage is what the process took beyond what its answers told. It is known only once the process has ended.
-func (p *process) usage() device.Usage {
-	if !p.exited() {
+// unreportedUsage is what the process took beyond what its answers told. It is known only once the process has ended.
+func (p *process) unreportedUsage() device.Usage {
+	if !p.hasExited() {
 		return device.Usage{}
 	}
-	u := device.Usage{CPU: max(p.state.UserTime()+p.state.SystemTime()-p.reported, 0)}
+	u := device.Usage{CPU: max(p.state.UserTime()+p.state.SystemTime()-p.reportedCPU, 0)}
 	if r, ok := p.state.SysUsage().(*syscall.Rusage); ok {
 		u.PeakBytes = uint64(rusage.PeakBytes(r))
 	}

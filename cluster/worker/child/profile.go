@@ -13,7 +13,7 @@ var _ profiling.Source = (*Device)(nil)
 
 // Profile records a profile of the device's current process. It neither waits for a task nor interrupts a task.
 func (d *Device) Profile(ctx context.Context, kind string, duration time.Duration) ([]byte, error) {
-	p := d.fed.Load()
+	p := d.currentAtomic.Load()
 	if p == nil {
 		return nil, d.errNoProcess()
 	}

@@ -104,12 +104,12 @@ func TestKeyCountsAsProgress(t *testing.T) {
 	var steps uint64
 	task.KeyProgress = func(done, _ uint32) { shares = append(shares, done) }
 	task.Progress = func(m device.Progress) { steps = m.Steps }
-	p, clock := r.current, newTaskClock(&r.pauses, task)
+	p, clock := r.current, newTaskClock(&r.pauseClock, task)
 	answer, err := r.runTask(t.Context(), p, task, nil, clock)
 	if f, ok := answer.(*device.Failed); !ok || f.Outcome != device.InvalidWitness {
 		t.Fatalf("the answer is %v (%v)", answer, err)
 	}
-	if len(shares) < 2 || !slices.IsSorted(shares) || shares[len(shares)-1] != 1e6 || steps == 0 || clock.advancedAt.Load() == 0 {
-		t.Errorf("the shares are %v, with %d steps, and the last progress was after %d ns", shares, steps, clock.advancedAt.Load())
+	if len(shares) < 2 || !slices.IsSorted(shares) || shares[len(shares)-1] != 1e6 || steps == 0 || clock.lastProgress.Load() == 0 {
+		t.Errorf("the shares are %v, with %d steps, and the last progress was after %d ns", shares, steps, clock.lastProgress.Load())
 	}
 }

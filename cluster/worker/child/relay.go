@@ -30,7 +30,7 @@ type relay struct {
 
 // relay returns the relay of a task, which has no links yet.
 func (p *process) relay(id uint64) *relay {
-	p.joined.Store(false)
+	p.helperJoined.Store(false)
 	return &relay{process: p, id: id, ended: make(chan struct{}), out: map[uint8]*device.Queue{}}
 }
 
@@ -51,7 +51,7 @@ func (r *relay) admit(ctx context.Context, joins <-chan worker.Joiner) {
 	for {
 		select {
 		case j := <-joins:
-			r.process.joined.Store(true)
+			r.process.helperJoined.Store(true)
 			if r.send(j.Rank, j.Link) && r.process.writeMessage(&device.Join{ID: r.id, Rank: j.Rank, Shares: j.Shares}) == nil {
 				go r.receive(ctx, j.Rank, j.Link)
 			}

@@ -84,13 +84,13 @@ func (d *Device) wantsGPU() bool {
 // is set aside.
 func (d *Device) startProcess(ctx context.Context) (*process, error) {
 	if d.wantsGPU() {
-		p, err := d.start(ctx, true)
+		p, err := d.spawn(ctx, true)
 		if err == nil || ctx.Err() != nil {
 			return p, err
 		}
 		d.setAside(err.Error(), "")
 	}
-	return d.start(ctx, false)
+	return d.spawn(ctx, false)
 }
 
 // setAside takes the device's GPU out of service, until it passes a test with a sample like the one that it has failed on.
@@ -140,20 +140,20 @@ func (d *Device) test(sample string) error {
 	if stuck, _ := d.Stuck(); stuck { // Another process would hang in the same driver.
 		return errors.New(errStuck().Reason)
 	}
-	p, err := d.start(d.ctx, true)
+	p, err := d.spawn(d.ctx, true)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := p.withWatchdog(d.ctx, &d.watchdogs.gpuTest)
 	defer cancel()
-	defer context.AfterFunc(ctx, p.kill)()
+	defer context.AfterFunc(ctx, p.terminate)()
 	m, err := p.calibrate(sample)
 	if err != nil {
 		timeoutErr := watchdogError(ctx)
-		p.end()
-		return cmp.Or(timeoutErr, errors.New(p.ended().failure().Reason))
+		p.killAndReap()
+		return cmp.Or(timeoutErr, errors.New(p.exitInfo().taskError().Reason))
 	}
-	p.close()
+	p.shutDown()
 	// A sample that is too large for this slot says nothing against the GPU, which has given the known answers.
 	if f, ok := m.(*device.Failed); ok && (f.Outcome != device.Declined || f.Usage.GPU.Failure != "") {
 		return errors.New(f.Reason)

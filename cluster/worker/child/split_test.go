@@ -80,7 +80,7 @@ func (r *rig) runInGroup(t *testing.T, task worker.Task, role device.Role, recei
 func (r *rig) dropAfterStart(t *testing.T, task *worker.Task) {
 	t.Helper()
 	r.Next(task)
-	output, err := r.current.out.SyscallConn()
+	output, err := r.current.stdout.SyscallConn()
 	if err == nil {
 		err = output.Read(func(fd uintptr) bool {
 			ready, _ := unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: unix.POLLIN}}, 0)

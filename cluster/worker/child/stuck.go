@@ -43,29 +43,29 @@ func killGroup(p *os.Process) {
 	_ = p.Kill()
 }
 
-// awaitDeath gives up on a killed process that does not end in time: it releases everyone who
+// awaitExitAfterKill gives up on a killed process that does not end in time: it releases everyone who
 // waits for the process, and marks the device as stuck until the process does end.
-func (p *process) awaitDeath() {
+func (p *process) awaitExitAfterKill() {
 	d := p.device
-	late := time.NewTimer(cmp.Or(d.o.killTimeout, killTimeout))
-	defer late.Stop()
+	deadline := time.NewTimer(cmp.Or(d.o.killTimeout, killTimeout))
+	defer deadline.Stop()
 	select {
 	case <-p.done:
 		return
-	case <-late.C:
+	case <-deadline.C:
 	}
 	d.o.Log.Error("a device process cannot be killed, so the device gets no work until it ends", "device", d.o.Name, "pid", p.cmd.Process.Pid)
 	d.stuck.add(1)
 	close(p.abandoned)
-	p.in.Close()
-	p.out.Close()
+	p.stdin.Close()
+	p.stdout.Close()
 	<-p.done
 	d.o.Log.Info("the device process that could not be killed has ended", "device", d.o.Name, "pid", p.cmd.Process.Pid)
 	d.stuck.add(-1)
 }
 
-// exited reports whether the process has ended. Only then may its state be read.
-func (p *process) exited() bool {
+// hasExited reports whether the process has ended. Only then may its state be read.
+func (p *process) hasExited() bool {
 	select {
 	case <-p.done:
 		return true

@@ -34,7 +34,7 @@ func openUnkillable(t *testing.T) (r *rig, end func()) {
 	}
 	end = func() {
 		mortal.Store(true)
-		p.kill()
+		p.terminate()
 		for stuck, changed := r.Stuck(); stuck; stuck, changed = r.Stuck() {
 			<-changed
 		}
@@ -53,7 +53,7 @@ func TestUnkillableProcessMakesTheDeviceStuck(t *testing.T) {
 		t.Fatal("the device is not stuck")
 	}
 	r.fails(t, j, device.Unavailable)
-	if r.current != nil || r.starting != nil {
+	if r.current != nil || r.pendingStart != nil {
 		t.Error("a second process was started beside the one that hangs")
 	}
 	end()

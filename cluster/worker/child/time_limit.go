@@ -12,37 +12,37 @@ import (
 
 // taskClock applies the time limits of a task. It stands still while the task is paused.
 type taskClock struct {
-	pauses       *pauses
-	origin       time.Time     // the task's start, less the pauses of earlier tasks
-	total, stall time.Duration // the task's TimeLimit and StallLimit
-	advancedAt   atomic.Int64  // the elapsed time at the latest progress
+	pauseClock             *pauseClock
+	origin                 time.Time     // the task's start, less the pauses of earlier tasks
+	totalLimit, stallLimit time.Duration // the task's TimeLimit and StallLimit
+	lastProgress           atomic.Int64  // the elapsed time at the latest progress
 }
 
-func newTaskClock(p *pauses, t *worker.Task) *taskClock {
-	return &taskClock{pauses: p, origin: time.Now().Add(-p.total()), total: t.TimeLimit, stall: t.StallLimit}
+func newTaskClock(p *pauseClock, t *worker.Task) *taskClock {
+	return &taskClock{pauseClock: p, origin: time.Now().Add(-p.total()), totalLimit: t.TimeLimit, stallLimit: t.StallLimit}
 }
 
 // withTimeout is context.WithTimeout for a time that stands still during pauses.
-func (p *pauses) withTimeout(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
+func (p *pauseClock) withTimeout(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
 	return newTaskClock(p, &worker.Task{TimeLimit: timeout}).watch(ctx)
 }
 
-func (c *taskClock) elapsed() time.Duration { return time.Since(c.origin) - c.pauses.total() }
+func (c *taskClock) elapsed() time.Duration { return time.Since(c.origin) - c.pauseClock.total() }
 
-// advanced starts the limit on the time without progress again.
-func (c *taskClock) advanced() { c.advancedAt.Store(int64(c.elapsed())) }
+// recordProgress starts the limit on the time without progress again.
+func (c *taskClock) recordProgress() { c.lastProgress.Store(int64(c.elapsed())) }
 
-// next returns the time until the first limit expires, and the error that names that limit.
-func (c *taskClock) next() (left time.Duration, expired error) {
+// nextExpiry returns the time until the first limit expires, and the error that names that limit.
+func (c *taskClock) nextExpiry() (left time.Duration, expired error) {
 	left = math.MaxInt64
 	now := c.elapsed()
-	if c.stall > 0 {
-		left = c.stall - (now - time.Duration(c.advancedAt.Load()))
-		expired = fmt.Errorf("the proof made no progress for %s", c.stall)
+	if c.stallLimit > 0 {
+		left = c.stallLimit - (now - time.Duration(c.lastProgress.Load()))
+		expired = fmt.Errorf("the proof made no progress for %s", c.stallLimit)
 	}
-	if c.total > 0 && c.total-now <= left {
-		left = c.total - now
-		expired = fmt.Errorf("the proof did not finish within %s", c.total)
+	if c.totalLimit > 0 && c.totalLimit-now <= left {
+		left = c.totalLimit - now
+		expired = fmt.Errorf("the proof did not finish within %s", c.totalLimit)
 	}
 	return left, expired
 }
@@ -52,7 +52,7 @@ func (c *taskClock) watch(ctx context.Context) (context.Context, context.CancelF
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
 		for ctx.Err() == nil {
-			left, expired := c.next()
+			left, expired := c.nextExpiry()
 			if left <= 0 {
 				cancel(expired)
 				return

@@ -23,12 +23,12 @@ func TestOnlyTheTotalLimitEndsATaskThatAdvances(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
-			clock := newTaskClock(&pauses{past: time.Hour}, &worker.Task{TimeLimit: c.total, StallLimit: 2 * time.Minute})
+			clock := newTaskClock(&pauseClock{completed: time.Hour}, &worker.Task{TimeLimit: c.total, StallLimit: 2 * time.Minute})
 			ctx, stop := clock.watch(t.Context())
 			defer stop()
 			for time.Since(began) < c.advancesFor && ctx.Err() == nil {
 				time.Sleep(time.Minute)
-				clock.advanced()
+				clock.recordProgress()
 				synctest.Wait()
 			}
 			<-ctx.Done()

@@ -9,13 +9,13 @@ import (
 // processes end only if the task also needs the memory that an idle process takes.
 func (d *Device) vacate(ctx context.Context, peakBytes int64) error {
 	others := d.otherSlots()
-	if err := inTurn(ctx, others, (*Device).trim); err != nil {
+	if err := forEachLocked(ctx, others, (*Device).cancelAndFreeBuffers); err != nil {
 		return err
 	}
 	if d.fitsBeside(others, peakBytes) {
 		return nil
 	}
-	return inTurn(ctx, others, (*Device).retire)
+	return forEachLocked(ctx, others, (*Device).closeProcess)
 }
 
 func (d *Device) otherSlots() []*Device {
@@ -25,14 +25,14 @@ func (d *Device) otherSlots() []*Device {
 	return slices.DeleteFunc(slices.Clone(c.slots), func(slot *Device) bool { return slot == d })
 }
 
-// inTurn calls a method of each device while it has the device's turn.
-func inTurn(ctx context.Context, devices []*Device, method func(*Device)) error {
+// forEachLocked calls a method of each device while it has the device's turn.
+func forEachLocked(ctx context.Context, devices []*Device, method func(*Device)) error {
 	for _, d := range devices {
-		if err := d.acquire(ctx); err != nil {
+		if err := d.lock(ctx); err != nil {
 			return err
 		}
 		method(d)
-		d.release()
+		d.unlock()
 	}
 	return nil
 }

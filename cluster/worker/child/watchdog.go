@@ -66,7 +66,7 @@ func (a *watchdog) watch(ctx context.Context, cpuTime func() time.Duration, idle
 // withWatchdog applies an allowance to the process.
 func (p *process) withWatchdog(ctx context.Context, a *watchdog) (context.Context, context.CancelFunc) {
 	idleFraction := cpuIdleFraction
-	if p.mustHalt() {
+	if p.usesGPU() {
 		idleFraction = gpuIdleFraction
 	}
 	return a.watch(ctx, func() time.Duration { return cpuTimeOf(p.cmd.Process.Pid) }, idleFraction)
