@@ -37,12 +37,12 @@ func (d *keyHolder) Keep(_ context.Context, t *worker.Task) error {
 		return errors.New("the device was killed")
 	}
 	if t.ProtectedKeys != nil && len(d.use.Held) >= d.capacity {
-		d.use.Held = slices.DeleteFunc(slices.Clone(d.use.Held), func(k device.HeldKey) bool { return !slices.Contains(t.ProtectedKeys, k) })
+		d.use.Held = slices.DeleteFunc(slices.Clone(d.use.Held), func(k device.KeyID) bool { return !slices.Contains(t.ProtectedKeys, k) })
 	}
-	if key := device.KeyOf(t.Spec); len(d.use.Held) < d.capacity {
+	if key := device.KeyIDOf(t.Spec); len(d.use.Held) < d.capacity {
 		d.use.Loads++
 		d.use.Held = append(d.use.Held, key)
-		d.use.Lost = slices.DeleteFunc(slices.Clone(d.use.Lost), func(k device.HeldKey) bool { return k == key })
+		d.use.Lost = slices.DeleteFunc(slices.Clone(d.use.Lost), func(k device.KeyID) bool { return k == key })
 	}
 	return nil
 }
@@ -109,11 +109,11 @@ func TestPreloadedKeysReturnToAnIdleDevice(t *testing.T) {
 }
 
 // proveWith counts a short job, after which its key is the only key that the device has.
-func (d *keyHolder) proveWith(key device.HeldKey) {
+func (d *keyHolder) proveWith(key device.KeyID) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.use.Hits++
-	d.use.Held = []device.HeldKey{key}
+	d.use.Held = []device.KeyID{key}
 }
 
 func TestPreloadedKeysDisplaceOnlyUnusedKeys(t *testing.T) {
@@ -121,7 +121,7 @@ func TestPreloadedKeysDisplaceOnlyUnusedKeys(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := start(t, 1, 0)
 		d, _ := addPreloadedWorker(ctx, t, w, 2)
-		preloaded, users := d.Keys().Held[:1], device.HeldKey{Fingerprint: [32]byte{1}}
+		preloaded, users := d.Keys().Held[:1], device.KeyID{Fingerprint: [32]byte{1}}
 
 		d.restart(1)
 		for range 2 {

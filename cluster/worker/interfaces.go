@@ -132,7 +132,7 @@ type Task struct {
 	// StallLimit limits the time in which the proof does not advance. 0 means none.
 	StallLimit time.Duration
 	// ProtectedKeys, for Keep, lists the keys that must not be evicted for this key. If it is nil, no key may be evicted.
-	ProtectedKeys []device.HeldKey
+	ProtectedKeys []device.KeyID
 	// Alone asks for a device in which nothing of other tasks is left.
 	Alone bool
 	// Exclusive says that the task needs the memory of the other slots of its GPU. They are idle meanwhile.

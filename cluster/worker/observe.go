@@ -14,9 +14,9 @@ type KeyHolder interface {
 
 // KeyStats describes the keys of a device.
 type KeyStats struct {
-	Held []device.HeldKey
+	Held []device.KeyID
 	// Lost lists the keys of built-in circuits that the device has had, and has evicted for a task or lost in a restart.
-	Lost []device.HeldKey
+	Lost []device.KeyID
 	// Hits counts the tasks that found their key in memory, and Misses the tasks that waited for it.
 	Hits, Misses uint64
 	// ByFamily divides Hits and Misses by the tasks' family.

@@ -77,7 +77,7 @@ type Device struct {
 
 	pid           atomic.Int64            // of current, 0 for none
 	currentAtomic atomic.Pointer[process] // current, for Next
-	gone          evictions
+	keyTracker    keyTracker
 	cpuMeter      cpuMeter
 	pauseClock    pauseClock
 	stuck         stuckState
@@ -196,7 +196,7 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 	var m device.Message
 	cancelled, err := d.runExchange(limited, p, needed, func() (err error) {
 		m, err = d.runTask(ctx, p, t, onStage, clock)
-		if err == nil && p.lostKey(t, m) {
+		if err == nil && p.recordIfKeyMissing(t, m) {
 			m, err = d.runTask(ctx, p, t, onStage, clock)
 		}
 		return err

@@ -17,112 +17,112 @@ import (
 	"rpp-node/prover/driver"
 )
 
-// evictions records which keys the processes of a device have loaded and evicted.
-type evictions struct {
-	keeping atomic.Int32 // the calls of Keep that are under way
+// keyTracker records which keys the processes of a device have loaded and evicted.
+type keyTracker struct {
+	activePreloads atomic.Int32 // the calls of Keep that are under way
 
-	mu       sync.Mutex                // guards the rest, and the field held of every process
-	families map[device.HeldKey]string // of the keys that are held
-	count    map[string]int            // evictions by family, until Evicted is called
-	had      map[device.HeldKey]bool   // the keys of built-in circuits that any process has held
-	use      worker.KeyStats           // only its counters
+	mu                sync.Mutex              // guards the rest, and the field held of every process
+	families          map[device.KeyID]string // of the keys that are held
+	evictionsByFamily map[string]int          // evictions by family, until Evicted is called
+	everLoaded        map[device.KeyID]bool   // the keys of built-in circuits that any process has held
+	counters          worker.KeyStats         // only its counters
 }
 
-// loaded records the keys that a process holds after it was sent the key of a task.
-func (p *process) loaded(t *worker.Task, spare bool, held []device.HeldKey) {
-	e, key := p.keyTracker, keyOf(t)
+// recordLoad records the keys that a process holds after it was sent the key of a task.
+func (p *process) recordLoad(t *worker.Task, isPreload bool, held []device.KeyID) {
+	e, key := p.keyTracker, keyIDOf(t)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.families == nil {
-		e.families, e.had = map[device.HeldKey]string{}, map[device.HeldKey]bool{}
+		e.families, e.everLoaded = map[device.KeyID]string{}, map[device.KeyID]bool{}
 	}
-	if !spare {
-		e.lookedUp(t.Spec.Family, worker.Lookups{Misses: 1})
+	if !isPreload {
+		e.addLookups(t.Spec.Family, worker.Lookups{Misses: 1})
 	}
 	if slices.Contains(held, key) {
-		e.use.Loads++
+		e.counters.Loads++
 		e.families[key] = t.Spec.Family
 		if jobspec.KindOf(t.Spec).Key == jobspec.DerivedKey {
-			e.had[key] = true
+			e.everLoaded[key] = true
 		}
 	}
-	p.setHeld(held, spare)
+	p.setLoadedKeys(held, isPreload)
 }
 
-// evicted records that a process has evicted keys for a task.
-func (p *process) evicted(keys ...device.HeldKey) {
+// recordEviction records that a process has evicted keys for a task.
+func (p *process) recordEviction(keys ...device.KeyID) {
 	p.keyTracker.mu.Lock()
 	defer p.keyTracker.mu.Unlock()
-	p.setHeld(slices.DeleteFunc(slices.Clone(p.loadedKeys), func(k device.HeldKey) bool { return slices.Contains(keys, k) }), false)
+	p.setLoadedKeys(slices.DeleteFunc(slices.Clone(p.loadedKeys), func(k device.KeyID) bool { return slices.Contains(keys, k) }), false)
 }
 
-// setHeld replaces the list of a process's keys, and counts the keys that have left it. The caller holds gone.mu.
-func (p *process) setHeld(held []device.HeldKey, spare bool) {
+// setLoadedKeys replaces the list of a process's keys, and counts the keys that have left it. The caller holds gone.mu.
+func (p *process) setLoadedKeys(held []device.KeyID, isPreload bool) {
 	e := p.keyTracker
 	for _, old := range p.loadedKeys {
 		if slices.Contains(held, old) {
 			continue
 		}
-		if e.count == nil {
-			e.count = map[string]int{}
+		if e.evictionsByFamily == nil {
+			e.evictionsByFamily = map[string]int{}
 		}
-		e.count[e.families[old]]++
-		if spare {
-			delete(e.had, old) // The operator has chosen other keys.
+		e.evictionsByFamily[e.families[old]]++
+		if isPreload {
+			delete(e.everLoaded, old) // The operator has chosen other keys.
 		} else {
-			e.use.Evictions++
+			e.counters.Evictions++
 		}
 	}
-	maps.DeleteFunc(e.families, func(k device.HeldKey, _ string) bool { return !slices.Contains(held, k) })
+	maps.DeleteFunc(e.families, func(k device.KeyID, _ string) bool { return !slices.Contains(held, k) })
 	p.loadedKeys = held
 }
 
-// heldKeys returns the keys that the process has, as far as it has said. The caller must not change the list.
-func (p *process) heldKeys() []device.HeldKey {
+// loadedKeyIDs returns the keys that the process has, as far as it has said. The caller must not change the list.
+func (p *process) loadedKeyIDs() []device.KeyID {
 	p.keyTracker.mu.Lock()
 	defer p.keyTracker.mu.Unlock()
 	return p.loadedKeys
 }
 
-// hit counts a task whose key was in memory.
-func (e *evictions) hit(t *worker.Task) {
+// recordHit counts a task whose key was in memory.
+func (e *keyTracker) recordHit(t *worker.Task) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if jobspec.KindOf(t.Spec).Key != jobspec.NoKey {
-		e.lookedUp(t.Spec.Family, worker.Lookups{Hits: 1})
+		e.addLookups(t.Spec.Family, worker.Lookups{Hits: 1})
 	}
 }
 
-// lookedUp adds to the counts of lookups. The caller holds mu.
-func (e *evictions) lookedUp(family string, more worker.Lookups) {
-	if e.use.ByFamily == nil {
-		e.use.ByFamily = map[string]worker.Lookups{}
+// addLookups adds to the counts of lookups. The caller holds mu.
+func (e *keyTracker) addLookups(family string, delta worker.Lookups) {
+	if e.counters.ByFamily == nil {
+		e.counters.ByFamily = map[string]worker.Lookups{}
 	}
-	former := e.use.ByFamily[family]
-	e.use.ByFamily[family] = worker.Lookups{Hits: former.Hits + more.Hits, Misses: former.Misses + more.Misses}
-	e.use.Hits += more.Hits
-	e.use.Misses += more.Misses
+	previous := e.counters.ByFamily[family]
+	e.counters.ByFamily[family] = worker.Lookups{Hits: previous.Hits + delta.Hits, Misses: previous.Misses + delta.Misses}
+	e.counters.Hits += delta.Hits
+	e.counters.Misses += delta.Misses
 }
 
 // Evicted implements worker.Device.
 func (d *Device) Evicted() map[string]int {
-	d.gone.mu.Lock()
-	defer d.gone.mu.Unlock()
-	count := d.gone.count
-	d.gone.count = nil
+	d.keyTracker.mu.Lock()
+	defer d.keyTracker.mu.Unlock()
+	count := d.keyTracker.evictionsByFamily
+	d.keyTracker.evictionsByFamily = nil
 	return count
 }
 
 // Keys implements worker.KeyHolder.
 func (d *Device) Keys() worker.KeyStats {
-	d.gone.mu.Lock()
-	defer d.gone.mu.Unlock()
-	use := d.gone.use
+	d.keyTracker.mu.Lock()
+	defer d.keyTracker.mu.Unlock()
+	use := d.keyTracker.counters
 	use.ByFamily = maps.Clone(use.ByFamily)
 	if p := d.currentAtomic.Load(); p != nil && !p.hasExited() {
 		use.Held = slices.Clone(p.loadedKeys)
 	}
-	for k := range d.gone.had {
+	for k := range d.keyTracker.everLoaded {
 		if !slices.Contains(use.Held, k) {
 			use.Lost = append(use.Lost, k)
 		}
@@ -132,29 +132,29 @@ func (d *Device) Keys() worker.KeyStats {
 
 var _ worker.KeyHolder = (*Device)(nil)
 
-// keepPause is the time that Keep leaves for a task that the process has begun early to take its turn.
-const keepPause = 20 * time.Millisecond
+// preloadRetryInterval is the time that Keep leaves for a task that the process has begun early to take its turn.
+const preloadRetryInterval = 20 * time.Millisecond
 
 var errBusy = errors.New("child: the process has begun its next task, or keeps a witness for it")
 
 // Keep implements worker.Device. Until it returns, no further task is sent early, so it gets its turn also on a
 // device that always has tasks waiting.
 func (d *Device) Keep(ctx context.Context, t *worker.Task) error {
-	d.gone.keeping.Add(1)
-	defer d.gone.keeping.Add(-1)
+	d.keyTracker.activePreloads.Add(1)
+	defer d.keyTracker.activePreloads.Add(-1)
 	for {
-		if err := d.tryKeep(ctx, t); !errors.Is(err, errBusy) {
+		if err := d.tryPreload(ctx, t); !errors.Is(err, errBusy) {
 			return err
 		}
 		select {
-		case <-time.After(keepPause):
+		case <-time.After(preloadRetryInterval):
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 	}
 }
 
-func (d *Device) tryKeep(ctx context.Context, t *worker.Task) error {
+func (d *Device) tryPreload(ctx context.Context, t *worker.Task) error {
 	if err := d.lock(ctx); err != nil {
 		return err
 	}
@@ -168,13 +168,13 @@ func (d *Device) tryKeep(ctx context.Context, t *worker.Task) error {
 	cancelled, err := d.runExchange(ctx, p, neededImmediately, func() (err error) {
 		p.sendMu.Lock()
 		defer p.sendMu.Unlock()
-		if p.holds(t) {
+		if p.hasKey(t) {
 			return nil
 		}
 		if busy = p.queuedTask != nil || p.hasKeptWitness(); busy { // To load a key would displace the witness.
 			return nil
 		}
-		refusal, err = p.load(t, true)
+		refusal, err = p.loadKey(t, true)
 		return err
 	})
 	switch m := refusal.(type) {
@@ -200,13 +200,13 @@ func (d *Device) tryKeep(ctx context.Context, t *worker.Task) error {
 	return d.handleCrash(p, err)
 }
 
-// load gives a process the key of a task. It returns a message that refuses the key. The caller holds sending.
-func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err error) {
-	key := keyOf(t)
+// loadKey gives a process the key of a task. It returns a message that refuses the key. The caller holds sending.
+func (p *process) loadKey(t *worker.Task, isPreload bool) (refusal device.Message, err error) {
+	key := keyIDOf(t)
 	began := time.Now()
-	m, err := p.requestKey(t, spare)
+	m, err := p.requestKey(t, isPreload)
 	if errors.Is(err, errStaleTask) { // The answer will be discarded, so the values behind this key become unknown.
-		p.evicted(key)
+		p.recordEviction(key)
 	}
 	if err != nil {
 		return nil, err
@@ -216,9 +216,9 @@ func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err 
 		return m, nil
 	}
 	p.keyLoadNanos.Add(int64(time.Since(began)))
-	p.loaded(t, spare, h.Keys)
-	p.device.o.Log.Debug("key loaded", "target", "plonky3", "device", p.device.o.Name, "family", t.Spec.Family, "preload", spare, "keys_held", len(h.Keys))
-	values := map[device.HeldKey]valuesID{key: valuesOf(t)}
+	p.recordLoad(t, isPreload, h.Keys)
+	p.device.o.Log.Debug("key loaded", "target", "plonky3", "device", p.device.o.Name, "family", t.Spec.Family, "preload", isPreload, "keys_held", len(h.Keys))
+	values := map[device.KeyID]valuesID{key: valuesIDOf(t)}
 	for _, k := range h.Keys {
 		if k != key {
 			values[k] = p.keyValues[k]
@@ -229,11 +229,11 @@ func (p *process) load(t *worker.Task, spare bool) (refusal device.Message, err 
 }
 
 // requestKey sends the key of a task, and returns the answer. The caller holds sending.
-func (p *process) requestKey(t *worker.Task, spare bool) (device.Message, error) {
+func (p *process) requestKey(t *worker.Task, isPreload bool) (device.Message, error) {
 	if t.KeyKind.Traits().Streamed {
 		return p.requestStreamedKey(t)
 	}
-	if err := p.writeRequest(p.loadMessage(t, spare), t.ValuesFile, t.ValuesPadding); err != nil {
+	if err := p.writeRequest(p.loadMessage(t, isPreload), t.ValuesFile, t.ValuesPadding); err != nil {
 		return nil, err
 	}
 	return p.readReply(p.lastTaskID + 1)
@@ -247,39 +247,39 @@ type valuesID struct {
 	kind   driver.KeyKind // of the key that was made from them
 }
 
-func valuesOf(t *worker.Task) valuesID { return valuesID{t.ValuesDigest, t.ValuesFile, t.KeyKind} }
+func valuesIDOf(t *worker.Task) valuesID { return valuesID{t.ValuesDigest, t.ValuesFile, t.KeyKind} }
 
-func (p *process) loadMessage(t *worker.Task, spare bool) device.Message {
+func (p *process) loadMessage(t *worker.Task, isPreload bool) device.Message {
 	if jobspec.KindOf(t.Spec).Key == jobspec.RegisteredKey {
-		return &device.LoadCircuit{Fingerprint: t.Spec.Fingerprint, Body: t.Key, Values: t.Values, Mapped: t.ValuesFile != nil, Key: t.KeyKind}
+		return &device.LoadCircuit{Fingerprint: t.Spec.Fingerprint, Body: t.Key, Values: t.Values, ValuesInFile: t.ValuesFile != nil, KeyKind: t.KeyKind}
 	}
-	load := &device.Load{HeldKey: keyOf(t), Family: t.Spec.Family, Variant: t.Spec.Variant, Blob: t.Key, Spare: spare}
-	if spare && t.ProtectedKeys != nil {
-		load.Displace = slices.DeleteFunc(slices.Clone(p.heldKeys()), func(k device.HeldKey) bool { return slices.Contains(t.ProtectedKeys, k) })
+	load := &device.Load{KeyID: keyIDOf(t), Family: t.Spec.Family, Variant: t.Spec.Variant, Blob: t.Key, IsPreload: isPreload}
+	if isPreload && t.ProtectedKeys != nil {
+		load.Evictable = slices.DeleteFunc(slices.Clone(p.loadedKeyIDs()), func(k device.KeyID) bool { return slices.Contains(t.ProtectedKeys, k) })
 	}
 	return load
 }
 
-// holds reports whether the process has the key of a task, as far as it has said. An import needs no key.
+// hasKey reports whether the process has the key of a task, as far as it has said. An import needs no key.
 // The caller holds sending.
-func (p *process) holds(t *worker.Task) bool {
+func (p *process) hasKey(t *worker.Task) bool {
 	if jobspec.KindOf(t.Spec).Key == jobspec.NoKey {
 		return true
 	}
-	held, wanted := p.keyValues[keyOf(t)], valuesOf(t)
+	held, wanted := p.keyValues[keyIDOf(t)], valuesIDOf(t)
 	if continues := t.KeptWitness != nil || t.Role&device.Resumes != 0; continues && held.kind.ServesSplits() {
 		wanted.kind = held.kind // A new key would cost the process the witness and the results of its earlier task.
 	}
-	return slices.Contains(p.heldKeys(), keyOf(t)) && held == wanted
+	return slices.Contains(p.loadedKeyIDs(), keyIDOf(t)) && held == wanted
 }
 
-// lostKey reports whether an answer says that the process lacks the key of a task. That happens if the task before
+// recordIfKeyMissing reports whether an answer says that the process lacks the key of a task. That happens if the task before
 // it has evicted the key, and either of them was sent early. The key is then loaded again.
-func (p *process) lostKey(t *worker.Task, answer device.Message) bool {
+func (p *process) recordIfKeyMissing(t *worker.Task, answer device.Message) bool {
 	if f, ok := answer.(*device.Failed); !ok || f.ID == 0 || f.Code != string(fault.CodeKeyMissing) {
 		return false
 	}
-	p.evicted(keyOf(t))
+	p.recordEviction(keyIDOf(t))
 	return true
 }
 

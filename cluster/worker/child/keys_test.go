@@ -22,7 +22,7 @@ func (j *job) onChain(chain uint64) *worker.Task {
 // wantKeys compares the chains of the keys that the device says it holds and has lost.
 func (r *rig) wantKeys(t *testing.T, when string, held, lost []uint64) {
 	t.Helper()
-	chains := func(keys []device.HeldKey) (list []uint64) {
+	chains := func(keys []device.KeyID) (list []uint64) {
 		for _, k := range keys {
 			list = append(list, k.ChainID)
 		}
@@ -37,7 +37,7 @@ func (r *rig) wantKeys(t *testing.T, when string, held, lost []uint64) {
 func (r *rig) keep(t *testing.T, task *worker.Task, beside ...*worker.Task) {
 	t.Helper()
 	for _, other := range append(beside, task) {
-		task.ProtectedKeys = append(task.ProtectedKeys, keyOf(other))
+		task.ProtectedKeys = append(task.ProtectedKeys, keyIDOf(other))
 	}
 	if err := r.Keep(t.Context(), task); err != nil {
 		t.Fatal(err)
@@ -94,7 +94,7 @@ func TestKeepGetsItsTurnOnABusyDevice(t *testing.T) {
 	r.during(t, &first, func() { r.Next(&second) })
 	kept := make(chan error, 1)
 	go func() { kept <- r.Keep(t.Context(), j.onChain(99)) }()
-	for r.gone.keeping.Load() == 0 {
+	for r.keyTracker.activePreloads.Load() == 0 {
 		runtime.Gosched()
 	}
 	r.during(t, &second, func() { r.Next(&third) })

@@ -56,7 +56,7 @@ func (p *process) reuseOrDropWitness(t *worker.Task) (refusal device.Message) {
 	switch {
 	case t.KeptWitness == nil:
 		p.dropOwnedWitness()
-	case c != nil && t.KeptWitness == c && c.Kept() && p.holds(t):
+	case c != nil && t.KeptWitness == c && c.Kept() && p.hasKey(t):
 		c.beginTask(p.lastTaskID + 1)
 	default:
 		return &device.Failed{Outcome: device.Unavailable, Code: string(fault.CodeNoLease), Reason: errWitnessGone.Error()}

@@ -13,11 +13,11 @@ import (
 // pipeline is what a process was sent. Its mutex is held while requests are sent, and while a key is loaded.
 type pipeline struct {
 	sendMu     sync.Mutex
-	loadedKeys []device.HeldKey // guarded by gone.mu
+	loadedKeys []device.KeyID // guarded by gone.mu
 	// keyValues identifies the preprocessed values behind each held key. Two registrations can
 	// give one fingerprint different values, and the false ones must fail on every device.
-	keyValues  map[device.HeldKey]valuesID // guarded by sending
-	keyTracker *evictions
+	keyValues  map[device.KeyID]valuesID // guarded by sending
+	keyTracker *keyTracker
 	// onProgress is the Task.Progress of the task whose answer is being read. It belongs to whoever has the device's turn.
 	onProgress func(device.Progress)
 	// onKeyProgress is like progress, for the key that is loaded for that task.
@@ -36,10 +36,10 @@ func (p *process) queueNext(t *worker.Task) {
 		return
 	}
 	_ = p.dropQueued()
-	if p.keyTracker.keeping.Load() > 0 || p.hasKeptWitness() { // A key is to be loaded first, or the task would displace the witness.
+	if p.keyTracker.activePreloads.Load() > 0 || p.hasKeptWitness() { // A key is to be loaded first, or the task would displace the witness.
 		return
 	}
-	if t != nil && !t.Alone && !t.Exclusive && t.Role == device.Whole && t.WitnessFile == nil && t.KeptWitness == nil && !isTooLargeToQueue(t) && p.holds(t) && p.writeTask(t) == nil {
+	if t != nil && !t.Alone && !t.Exclusive && t.Role == device.Whole && t.WitnessFile == nil && t.KeptWitness == nil && !isTooLargeToQueue(t) && p.hasKey(t) && p.writeTask(t) == nil {
 		p.queuedTask = t
 	}
 }
@@ -78,7 +78,7 @@ func (p *process) submitTask(t *worker.Task) (id uint64, refusal device.Message,
 	p.awaitedTask = t
 	if p.queuedTask == t {
 		p.queuedTask = nil
-		p.keyTracker.hit(t)
+		p.keyTracker.recordHit(t)
 		return p.lastTaskID, nil, nil
 	}
 	if err := p.dropQueued(); err != nil {
@@ -87,9 +87,9 @@ func (p *process) submitTask(t *worker.Task) (id uint64, refusal device.Message,
 	if refusal := p.reuseOrDropWitness(t); refusal != nil {
 		return 0, refusal, nil
 	}
-	if p.holds(t) {
-		p.keyTracker.hit(t)
-	} else if refusal, err := p.load(t, false); refusal != nil || err != nil {
+	if p.hasKey(t) {
+		p.keyTracker.recordHit(t)
+	} else if refusal, err := p.loadKey(t, false); refusal != nil || err != nil {
 		return 0, refusal, err
 	}
 	err = p.writeTask(t)
@@ -122,7 +122,7 @@ func (p *process) readReply(id uint64) (device.Message, error) {
 				return nil, errStaleTask
 			}
 		case *device.Evicted:
-			p.evicted(m.Keys...)
+			p.recordEviction(m.Keys...)
 			continue
 		case *device.Recovered:
 			p.deliverRecovered(m)
@@ -176,4 +176,4 @@ func (p *process) calibrate(family string) (device.Message, error) {
 	return m, err
 }
 
-func keyOf(t *worker.Task) device.HeldKey { return device.KeyOf(t.Spec) }
+func keyIDOf(t *worker.Task) device.KeyID { return device.KeyIDOf(t.Spec) }

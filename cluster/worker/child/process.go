@@ -65,7 +65,7 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 		o.Command, o.GPUBytes = o.CPUCommand, 0
 	}
 	p := &process{stderr: &stderrLog{log: o.Log}, onGPU: onGPU, device: d, done: make(chan struct{}), abandoned: make(chan struct{}), oomKillsAtStart: kills()}
-	p.keyTracker = &d.gone
+	p.keyTracker = &d.keyTracker
 	p.cmd = exec.Command(o.Command[0], o.Command[1:]...)
 	p.cmd.Env = environment(o)
 	p.cmd.Stderr = p.stderr

@@ -88,8 +88,8 @@ func TestEvictedKeyIsLoadedAgain(t *testing.T) {
 	r := open(t, nil)
 	task, want := circuitTask(t)
 	// This is the worker's view if it has sent the task before it heard that the key was evicted.
-	r.current.loadedKeys = []device.HeldKey{keyOf(task)}
-	r.current.keyValues = map[device.HeldKey]valuesID{keyOf(task): valuesOf(task)}
+	r.current.loadedKeys = []device.KeyID{keyIDOf(task)}
+	r.current.keyValues = map[device.KeyID]valuesID{keyIDOf(task): valuesIDOf(task)}
 	r.proveCircuit(t, task, want)
 }
 

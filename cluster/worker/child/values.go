@@ -17,7 +17,7 @@ func (p *process) requestStreamedKey(t *worker.Task) (device.Message, error) {
 	}
 	defer from.Close()
 	defer to.Close() // This ends a write for which the process no longer waits.
-	load := &device.LoadCircuit{Fingerprint: t.Spec.Fingerprint, Body: t.Key, Mapped: true, Key: t.KeyKind}
+	load := &device.LoadCircuit{Fingerprint: t.Spec.Fingerprint, Body: t.Key, ValuesInFile: true, KeyKind: t.KeyKind}
 	if err := p.writeRequest(load, from, 0); err != nil {
 		return nil, err
 	}

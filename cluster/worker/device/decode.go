@@ -20,24 +20,24 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 	r := reader{wire.NewReader(b)}
 	var m Message
 	switch k {
-	case KindLoad, KindSpare, KindPreload:
-		l := &Load{Spare: k != KindLoad}
-		if k == KindPreload {
-			l.Displace = r.heldKeys()
-			r.require(len(l.Displace) > 0)
+	case KindLoad, KindPreload, KindPreloadEvicting:
+		l := &Load{IsPreload: k != KindLoad}
+		if k == KindPreloadEvicting {
+			l.Evictable = r.keyIDs()
+			r.require(len(l.Evictable) > 0)
 		}
-		l.HeldKey, l.Family, l.Variant = r.heldKey(), r.name(), r.name()
+		l.KeyID, l.Family, l.Variant = r.keyID(), r.name(), r.name()
 		l.Blob = r.rest(MaxKeyBytes)
 		m = l
 	case KindCircuit, KindMapped, KindPlannedCircuit, KindPlannedMapped:
-		l := &LoadCircuit{Mapped: k == KindMapped || k == KindPlannedMapped}
+		l := &LoadCircuit{ValuesInFile: k == KindMapped || k == KindPlannedMapped}
 		if k == KindPlannedCircuit || k == KindPlannedMapped {
-			l.Key = driver.KeyKind(r.u8())
-			r.require(l.Key.Name() != "")
+			l.KeyKind = driver.KeyKind(r.u8())
+			r.require(l.KeyKind.Name() != "")
 		}
 		l.Fingerprint = [32]byte(r.take(32))
 		l.Body = r.take(r.count(r.u32(), min(registered.MaxBodyBytes, len(b))))
-		if !l.Mapped {
+		if !l.ValuesInFile {
 			l.Values = r.rest(maxInlineValuesBytes)
 		}
 		m = l
@@ -99,9 +99,9 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 	case KindReady:
 		m = &Ready{Threads: r.u32(), Kernels: r.name()}
 	case KindHeld:
-		m = &Held{Keys: r.heldKeys()}
+		m = &Held{Keys: r.keyIDs()}
 	case KindEvicted:
-		m = &Evicted{Keys: r.heldKeys()}
+		m = &Evicted{Keys: r.keyIDs()}
 	case KindAdvance:
 		m = &Advance{ID: r.u64(), Done: r.u32(), Begun: r.u32()}
 	case KindKeyProgress:
@@ -166,15 +166,15 @@ func (r *reader) rest(limit int) []byte {
 	return r.take(r.Left())
 }
 
-func (r *reader) heldKey() (k HeldKey) {
+func (r *reader) keyID() (k KeyID) {
 	k.ChainID = r.u64()
 	copy(k.Fingerprint[:], r.take(32))
 	return k
 }
 
-func (r *reader) heldKeys() (keys []HeldKey) {
+func (r *reader) keyIDs() (keys []KeyID) {
 	for range r.count(uint32(r.u8()), MaxKeys) {
-		keys = append(keys, r.heldKey())
+		keys = append(keys, r.keyID())
 	}
 	return keys
 }

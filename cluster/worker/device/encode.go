@@ -3,15 +3,15 @@ package device
 import "encoding/binary"
 
 func (m *Load) encode() (head, tail []byte) {
-	if m.kind() == KindPreload {
-		head = appendKeys(head, m.Displace)
+	if m.kind() == KindPreloadEvicting {
+		head = appendKeyIDs(head, m.Evictable)
 	}
-	return appendName(appendName(m.HeldKey.append(head), m.Family), m.Variant), m.Blob
+	return appendName(appendName(m.KeyID.append(head), m.Family), m.Variant), m.Blob
 }
 
 func (m *LoadCircuit) encode() (head, tail []byte) {
-	if m.Key != 0 {
-		head = append(head, byte(m.Key))
+	if m.KeyKind != 0 {
+		head = append(head, byte(m.KeyKind))
 	}
 	head = binary.LittleEndian.AppendUint32(append(head, m.Fingerprint[:]...), uint32(len(m.Body)))
 	return append(head, m.Body...), m.Values
@@ -85,9 +85,9 @@ func (m *Ready) encode() (head, tail []byte) {
 	return appendName(binary.LittleEndian.AppendUint32(nil, m.Threads), m.Kernels), nil
 }
 
-func (m *Held) encode() (head, tail []byte) { return appendKeys(nil, m.Keys), nil }
+func (m *Held) encode() (head, tail []byte) { return appendKeyIDs(nil, m.Keys), nil }
 
-func (m *Evicted) encode() (head, tail []byte) { return appendKeys(nil, m.Keys), nil }
+func (m *Evicted) encode() (head, tail []byte) { return appendKeyIDs(nil, m.Keys), nil }
 
 func (m *Advance) encode() (head, tail []byte) {
 	head = binary.LittleEndian.AppendUint64(nil, m.ID)
@@ -123,11 +123,11 @@ func (m *Failed) encode() (head, tail []byte) {
 
 func (m *Measured) encode() (head, tail []byte) { return m.Usage.append(nil), nil }
 
-func (k *HeldKey) append(b []byte) []byte {
+func (k *KeyID) append(b []byte) []byte {
 	return append(binary.LittleEndian.AppendUint64(b, k.ChainID), k.Fingerprint[:]...)
 }
 
-func appendKeys(b []byte, keys []HeldKey) []byte {
+func appendKeyIDs(b []byte, keys []KeyID) []byte {
 	b = append(b, byte(len(keys)))
 	for _, k := range keys {
 		b = k.append(b)

@@ -29,15 +29,15 @@ var rewrite = flag.Bool("rewrite", false, "rewrite the golden frames")
 // samples has one message of each kind.
 func samples() []Message {
 	u := Usage{Wall: time.Second, CPU: 900 * time.Millisecond, PeakBytes: 30 << 20, Cells: 407347, Stages: []StageUsage{{"trace", 13 * time.Millisecond}, {"grind", 41 * time.Millisecond}}}
-	k := HeldKey{ChainID: 7, Fingerprint: [32]byte{1, 2, 3}}
+	k := KeyID{ChainID: 7, Fingerprint: [32]byte{1, 2, 3}}
 	return []Message{
-		&Load{HeldKey: k, Family: "pruning", Variant: "block-16", Blob: []byte("a key")},
+		&Load{KeyID: k, Family: "pruning", Variant: "block-16", Blob: []byte("a key")},
 		&Task{ID: 5, Spec: []byte("a spec"), Witness: []byte("a witness")},
 		&Calibrate{Family: "pruning"},
 		&Drop{ID: 5},
-		&Load{HeldKey: k, Family: "pruning", Variant: "block-16", Blob: []byte("a key"), Spare: true},
+		&Load{KeyID: k, Family: "pruning", Variant: "block-16", Blob: []byte("a key"), IsPreload: true},
 		&Ready{Threads: 2, Kernels: "cpu-avx512"},
-		&Held{Keys: []HeldKey{k, {ChainID: 1 << 63}}},
+		&Held{Keys: []KeyID{k, {ChainID: 1 << 63}}},
 		&Stage{ID: 5, Name: "quotient-commit"},
 		&Proved{ID: 5, Usage: u, File: []byte("a proof")},
 		&Failed{ID: 5, Outcome: InvalidWitness, Usage: Usage{}, Code: "C404-invalid-witness", Reason: "row 3"},
@@ -49,8 +49,8 @@ func samples() []Message {
 		&LoadCircuit{Fingerprint: k.Fingerprint, Body: []byte("a body"), Values: []byte("values")},
 		&Task{ID: 8, Spec: []byte("a spec"), Attached: true},
 		&Task{ID: 9, Spec: []byte("a spec"), Attached: true, Role: Coordinates, Links: 3, Cut: Cut{LogShards: 4, Accelerated: true, Relayed: true, Shares: []uint8{10, 3, 3}}},
-		&Load{HeldKey: k, Family: "pruning", Variant: "block-16", Blob: []byte("a key"), Spare: true, Displace: []HeldKey{{ChainID: 1 << 63}}},
-		&Evicted{Keys: []HeldKey{k}},
+		&Load{KeyID: k, Family: "pruning", Variant: "block-16", Blob: []byte("a key"), IsPreload: true, Evictable: []KeyID{{ChainID: 1 << 63}}},
+		&Evicted{Keys: []KeyID{k}},
 		&Task{ID: 10, Spec: []byte("a spec"), Kept: true},
 		&Task{ID: 11, Spec: []byte("a spec"), Kept: true, Role: Coordinates | Resumes},
 		&Claim{ID: 9},
@@ -59,7 +59,7 @@ func samples() []Message {
 		&Recovered{Recover{ID: 9, Position: 640}, handover.Piece{Extent: handover.Extent{Offset: 8000, Run: 4, Stride: 800}, Data: []byte("two rows"), Continues: true}},
 		&Leave{ID: 9},
 		&Advance{ID: 9, Done: 250_000, Begun: 500_000},
-		&LoadCircuit{Fingerprint: k.Fingerprint, Body: []byte("a body"), Mapped: true},
+		&LoadCircuit{Fingerprint: k.Fingerprint, Body: []byte("a body"), ValuesInFile: true},
 		&Progress{Steps: 12},
 		&Progress{Steps: 12, Awaited: 3},
 		&Steps{ID: 9, Message: []byte("steps")},
@@ -183,7 +183,7 @@ func TestLimits(t *testing.T) {
 	for i := range u.Stages {
 		u.Stages[i].Name = long
 	}
-	keys := make([]HeldKey, MaxKeys)
+	keys := make([]KeyID, MaxKeys)
 	for _, m := range []Message{
 		&Calibrate{Family: long}, &Ready{Kernels: long}, &Held{Keys: keys}, &Stage{Name: long},
 		&Failed{Outcome: Crashed, Usage: u, Code: long, Reason: long}, &Measured{Usage: u},

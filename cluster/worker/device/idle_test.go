@@ -102,7 +102,7 @@ func TestGPUKeepsNothingAfterAWrongResult(t *testing.T) {
 	j := goldenJob(t, withValues)
 	defer memory.Trim()
 	for key, want := range map[custom.JobKey]int32{invalidProofKey{}: 1, staining{}: 0} {
-		g, keys := new(idleGPU), []loadedKey{{fingerprint: j.load().Fingerprint, keys: circuitKey{JobKey: key}}}
+		g, keys := new(idleGPU), []loadedKey{{fingerprint: j.load().Fingerprint, prover: circuitKey{JobKey: key}}}
 		s := &server{o: Options{Now: time.Now}, out: io.Discard, cpu: device.NewCPU(1), gpu: &timedGPU{GPU: g, now: time.Now}, keys: keys}
 		if err := s.handle(j.task(t, Whole, 0), nil); err != nil {
 			t.Fatal(err)
@@ -135,7 +135,7 @@ func TestBusyDeviceWipesItsBuffersAfterAHidingTask(t *testing.T) {
 	defer memory.Trim()
 	for hides, want := range map[bool]uint32{true: 0, false: 7} {
 		memory.Trim()
-		keys := []loadedKey{{fingerprint: j.load().Fingerprint, keys: circuitKey{JobKey: staining{hides: hides}}}}
+		keys := []loadedKey{{fingerprint: j.load().Fingerprint, prover: circuitKey{JobKey: staining{hides: hides}}}}
 		s := &server{o: Options{Now: time.Now}, out: io.Discard, cpu: device.NewCPU(1), keys: keys}
 		if err := s.handle(j.task(t, Whole, 0), nil); err != nil {
 			t.Fatal(err)

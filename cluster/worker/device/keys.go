@@ -23,57 +23,57 @@ type loadedKey struct {
 	fingerprint key.Digest
 	chainID     uint64
 	bytes       int64 // that it takes in memory, about; see size
-	peak        int64 // of the largest proof with it; read only if the memory has a bound; 0 for a registered circuit
-	keys        prover
+	peakBytes   int64 // of the largest proof with it; read only if the memory has a bound; 0 for a registered circuit
+	prover      prover
 }
 
-func (k loadedKey) name() HeldKey { return HeldKey{ChainID: k.chainID, Fingerprint: k.fingerprint} }
+func (k loadedKey) id() KeyID { return KeyID{ChainID: k.chainID, Fingerprint: k.fingerprint} }
 
-// size is about the memory of the key. That of a registered circuit can change with each proof.
-func (k loadedKey) size() int64 {
-	if circuit, ok := k.keys.(circuitKey); ok {
+// sizeBytes is about the memory of the key. That of a registered circuit can change with each proof.
+func (k loadedKey) sizeBytes() int64 {
+	if circuit, ok := k.prover.(circuitKey); ok {
 		return circuit.Bytes()
 	}
 	return k.bytes
 }
 
-// large reports whether the key got its values in a memory file or through a pipe. It may take minutes to build such a key again.
-func (k loadedKey) large() bool {
-	circuit, ok := k.keys.(circuitKey)
+// isLarge reports whether the key got its values in a memory file or through a pipe. It may take minutes to build such a key again.
+func (k loadedKey) isLarge() bool {
+	circuit, ok := k.prover.(circuitKey)
 	return ok && (circuit.values != nil || circuit.streamed)
 }
 
 // shrink frees what is cheap to compute again, and reports whether the key has become smaller.
 func (k loadedKey) shrink() bool {
-	before := k.size()
-	circuit, _ := k.keys.(circuitKey)
+	before := k.sizeBytes()
+	circuit, _ := k.prover.(circuitKey)
 	if cache, ok := circuit.JobKey.(interface{ Shrink() }); ok {
 		cache.Shrink()
 	}
-	return k.size() < before
+	return k.sizeBytes() < before
 }
 
-func sizeOf(keys []loadedKey) (total int64) {
+func totalKeyBytes(keys []loadedKey) (total int64) {
 	for _, k := range keys {
-		total += k.size()
+		total += k.sizeBytes()
 	}
 	return total
 }
 
-// key finds a loaded key and marks it as the most recently used.
-func (s *server) key(sp *spec.Spec) (prover, error) {
-	want := KeyOf(sp)
+// lookUpKey finds a loaded key and marks it as the most recently used.
+func (s *server) lookUpKey(sp *spec.Spec) (prover, error) {
+	want := KeyIDOf(sp)
 	for i, k := range s.keys {
 		if k.fingerprint == want.Fingerprint && k.chainID == want.ChainID {
 			s.keys = append(slices.Delete(s.keys, i, i+1), k)
-			return k.keys, nil
+			return k.prover, nil
 		}
 	}
 	return nil, fmt.Errorf("%w: %x on chain %d", errNoKey, want.Fingerprint, want.ChainID)
 }
 
-// load reads a key and makes room for it, unless it is a spare one that has none.
-func (s *server) load(l *Load) error {
+// loadKey reads a key and makes room for it, unless it is a spare one that has none.
+func (s *server) loadKey(l *Load) error {
 	if l.Family == spec.Aggregate {
 		return s.loadProgram(l)
 	}
@@ -81,17 +81,17 @@ func (s *server) load(l *Load) error {
 	if err != nil {
 		return s.write(failure(0, Usage{}, fmt.Errorf("%w: %w", errNoKey, err)))
 	}
-	return s.keep(k, l)
+	return s.addKey(k, l)
 }
 
 // loadCircuit makes the key of a registered circuit. If the circuit has none, the answer fails the
 // job that waits for it.
 func (s *server) loadCircuit(l *LoadCircuit) error {
-	if l.Mapped && l.Key.Traits().Streamed {
+	if l.ValuesInFile && l.KeyKind.Traits().Streamed {
 		return s.loadStreamed(l)
 	}
 	var k circuitKey
-	if l.Mapped {
+	if l.ValuesInFile {
 		file, err := s.mapFile()
 		if err != nil {
 			return err
@@ -99,32 +99,32 @@ func (s *server) loadCircuit(l *LoadCircuit) error {
 		k.values = file
 		l.Values = file.bytes
 	}
-	s.dropKey(HeldKey{Fingerprint: l.Fingerprint})
+	s.dropKey(KeyID{Fingerprint: l.Fingerprint})
 	var err error
-	if !l.Mapped && l.Key.ReadsInPlace() {
-		k.buffer, l.Values, err = offHeap(l.Values)
+	if !l.ValuesInFile && l.KeyKind.ReadsInPlace() {
+		k.buffer, l.Values, err = copyOffHeap(l.Values)
 	}
 	if err == nil {
-		k.JobKey, err = s.circuitKey(l, driver.KeyValues{Bytes: l.Values})
+		k.JobKey, err = s.buildCircuitKey(l, driver.KeyValues{Bytes: l.Values})
 	}
 	if err != nil {
 		k.releaseValues()
 		return s.write(failure(0, Usage{}, err))
 	}
-	return s.keep(loadedKey{fingerprint: l.Fingerprint, keys: k}, &Load{})
+	return s.addKey(loadedKey{fingerprint: l.Fingerprint, prover: k}, &Load{})
 }
 
 // dropKey frees a key that another key of the same circuit is about to replace. A plan has no memory for both.
-func (s *server) dropKey(name HeldKey) {
-	if at := slices.IndexFunc(s.keys, func(k loadedKey) bool { return k.name() == name }); at >= 0 {
+func (s *server) dropKey(id KeyID) {
+	if at := slices.IndexFunc(s.keys, func(k loadedKey) bool { return k.id() == id }); at >= 0 {
 		s.evict(at)
-		_ = s.write(&Evicted{Keys: []HeldKey{name}}) // A broken pipe shows when the answer is written.
+		_ = s.write(&Evicted{Keys: []KeyID{id}}) // A broken pipe shows when the answer is written.
 	}
 }
 
-// offHeap copies values to an aligned buffer outside the Go heap, where the memory model expects the values that a key
+// copyOffHeap copies values to an aligned buffer outside the Go heap, where the memory model expects the values that a key
 // reads in place. The caller gives the buffer to memory.Put.
-func offHeap(values []byte) (buffer []uint32, copied []byte, err error) {
+func copyOffHeap(values []byte) (buffer []uint32, copied []byte, err error) {
 	defer memory.Catch(&err)
 	buffer = memory.Get(len(values)/4 + 1)
 	copied = unsafe.Slice((*byte)(unsafe.Pointer(&buffer[0])), len(values))
@@ -132,28 +132,28 @@ func offHeap(values []byte) (buffer []uint32, copied []byte, err error) {
 	return buffer, copied, nil
 }
 
-func (s *server) circuitKey(l *LoadCircuit, values driver.KeyValues) (custom.JobKey, error) {
+func (s *server) buildCircuitKey(l *LoadCircuit, values driver.KeyValues) (custom.JobKey, error) {
 	if d := blake3.Sum256(l.Body); d != l.Fingerprint {
 		return nil, fmt.Errorf("%w: got circuit %x, but requested %x", errNoKey, d, l.Fingerprint)
 	}
-	s.advanceKey(0, 0)
+	s.recordKeyProgress(0, 0)
 	defer s.keyProgress.Store(nil)
-	return decode.JobKey(l.Body, values, l.Key, s.circuitCPU(), s.admitKey, s.advanceKey)
+	return decode.JobKey(l.Body, values, l.KeyKind, s.circuitCPU(), s.reserveKeyMemory, s.recordKeyProgress)
 }
 
-// advanceKey records that the key at hand has advanced. The next pulse reports it.
-func (s *server) advanceKey(done, begun float64) {
+// recordKeyProgress records that the key at hand has advanced. The next pulse reports it.
+func (s *server) recordKeyProgress(done, begun float64) {
 	s.steps.Add(1)
 	s.keyProgress.Store(&KeyProgress{Done: uint32(done * 1e6), Begun: uint32(begun * 1e6)})
 }
 
-// admitKey makes room for a key that the device computes, or refuses it if its work cannot fit the memory limit.
-func (s *server) admitKey(need int64) error {
-	err := cmp.Or(s.stop(), proving.CheckMemory(need, s.o.MemoryLimit))
+// reserveKeyMemory makes room for a key that the device computes, or refuses it if its work cannot fit the memory limit.
+func (s *server) reserveKeyMemory(needBytes int64) error {
+	err := cmp.Or(s.stop(), proving.CheckMemory(needBytes, s.o.MemoryLimit))
 	if err == nil && s.o.MemoryLimit > 0 {
-		s.freeMemory(need, 0)
+		s.freeMemory(needBytes, 0)
 		debug.FreeOSMemory() // An evicted key may lie in the Go heap.
-		if mapped, _ := memory.Mapped(); mapped > s.o.MemoryLimit-need {
+		if mapped, _ := memory.Mapped(); mapped > s.o.MemoryLimit-needBytes {
 			memory.Trim()
 		}
 	}
@@ -162,15 +162,15 @@ func (s *server) admitKey(need int64) error {
 
 // freeMemory shrinks and then evicts keys until work that needs so many bytes fits the memory limit beside those that
 // are left. The last inUse keys are part of the work, and stay.
-func (s *server) freeMemory(need int64, inUse int) {
-	var evicted []HeldKey
+func (s *server) freeMemory(needBytes int64, inUse int) {
+	var evicted []KeyID
 	for len(s.keys) > inUse {
 		others := s.keys[:len(s.keys)-inUse]
-		if need+sizeOf(others) <= s.o.MemoryLimit {
+		if needBytes+totalKeyBytes(others) <= s.o.MemoryLimit {
 			break
 		}
 		if !slices.ContainsFunc(others, loadedKey.shrink) {
-			evicted = append(evicted, s.keys[0].name())
+			evicted = append(evicted, s.keys[0].id())
 			s.evict(0)
 		}
 	}
@@ -182,62 +182,62 @@ func (s *server) freeMemory(need int64, inUse int) {
 // freeMemoryForMode is freeMemory for a whole proof that has no memory to spare in normal mode. The choice of the mode ignores
 // the other keys, so they never make a proof frugal.
 func (s *server) freeMemoryForMode(m driver.Mode, peakBytes int64) {
-	need := s.o.MemoryLimit
-	if spare := need - peakBytes; m.Frugal && spare > 0 {
-		need = peakBytes + spare/4 // The keys that stay let the Go heap gather more garbage.
+	needBytes := s.o.MemoryLimit
+	if headroom := needBytes - peakBytes; m.Frugal && headroom > 0 {
+		needBytes = peakBytes + headroom/4 // The keys that stay let the Go heap gather more garbage.
 	}
-	s.freeMemory(need, 1)
+	s.freeMemory(needBytes, 1)
 }
 
 func (s *server) evict(index int) {
-	s.keys[index].keys.Release()
+	s.keys[index].prover.Release()
 	s.keys = slices.Delete(s.keys, index, index+1)
 }
 
-// keep adds a key, evicts those that no longer fit, and tells the worker which ones are held.
-func (s *server) keep(k loadedKey, how *Load) error {
+// addKey adds a key, evicts those that no longer fit, and tells the worker which ones are held.
+func (s *server) addKey(k loadedKey, request *Load) error {
 	s.keys = slices.DeleteFunc(s.keys, func(old loadedKey) bool {
 		same := old.fingerprint == k.fingerprint && old.chainID == k.chainID
 		if same {
-			old.keys.Release()
+			old.prover.Release()
 		}
 		return same
 	})
-	if how.Spare {
-		s.insertSpare(k, how.Displace)
+	if request.IsPreload {
+		s.insertPreloaded(k, request.Evictable)
 	} else {
 		s.keys = append(s.keys, k)
 	}
-	for !s.fitBudget(s.keys) {
-		oldest := s.budgeted(s.keys)[0].name()
-		s.evict(slices.IndexFunc(s.keys, func(k loadedKey) bool { return k.name() == oldest }))
+	for !s.fitsKeyBudget(s.keys) {
+		oldest := s.budgetedKeys(s.keys)[0].id()
+		s.evict(slices.IndexFunc(s.keys, func(k loadedKey) bool { return k.id() == oldest }))
 	}
-	for !s.fitMemory(s.keys) {
+	for !s.fitsMemoryLimit(s.keys) {
 		if !slices.ContainsFunc(s.keys, loadedKey.shrink) {
 			s.evict(0)
 		}
 	}
 	h := &Held{}
 	for _, k := range s.keys {
-		h.Keys = append(h.Keys, k.name())
+		h.Keys = append(h.Keys, k.id())
 	}
 	return s.write(h)
 }
 
-// insertSpare adds a key that no task waits for, if it fits beside the keys that must stay. The keys that it may
+// insertPreloaded adds a key that no task waits for, if it fits beside the keys that must stay. The keys that it may
 // displace become the oldest, and it follows them. If it does not fit, no key is evicted.
-func (s *server) insertSpare(k loadedKey, displace []HeldKey) {
+func (s *server) insertPreloaded(k loadedKey, evictable []KeyID) {
 	var oldest []loadedKey
 	staying := []loadedKey{k}
 	for _, old := range s.keys {
-		if slices.Contains(displace, old.name()) {
+		if slices.Contains(evictable, old.id()) {
 			oldest = append(oldest, old)
 		} else {
 			staying = append(staying, old)
 		}
 	}
-	if !s.fitBudget(staying) || !s.fitMemory(staying) {
-		k.keys.Release()
+	if !s.fitsKeyBudget(staying) || !s.fitsMemoryLimit(staying) {
+		k.prover.Release()
 		return
 	}
 	s.keys = append(oldest, staying...)
@@ -246,15 +246,15 @@ func (s *server) insertSpare(k loadedKey, displace []HeldKey) {
 // maxLargeKeys is the number of large keys that stay until a job needs their memory. Without a memory limit, only one does.
 const maxLargeKeys = 4
 
-// budgeted returns the keys that count against Options.KeyBytes, which are all but the latest large keys.
-func (s *server) budgeted(keys []loadedKey) []loadedKey {
+// budgetedKeys returns the keys that count against Options.KeyCacheBytes, which are all but the latest large keys.
+func (s *server) budgetedKeys(keys []loadedKey) []loadedKey {
 	exempt := 1
 	if s.o.MemoryLimit > 0 {
 		exempt = maxLargeKeys
 	}
 	counted := slices.Clone(keys)
 	for i, k := range slices.Backward(keys) {
-		if exempt > 0 && k.large() {
+		if exempt > 0 && k.isLarge() {
 			exempt--
 			counted = slices.Delete(counted, i, i+1)
 		}
@@ -262,33 +262,33 @@ func (s *server) budgeted(keys []loadedKey) []loadedKey {
 	return counted
 }
 
-// fitBudget reports whether the keys that are not in use stay within their budget, whichever key is in use.
+// fitsKeyBudget reports whether the keys that are not in use stay within their budget, whichever key is in use.
 // A single key always does, or no proof would be made.
-func (s *server) fitBudget(keys []loadedKey) bool {
-	counted := s.budgeted(keys)
-	total := sizeOf(counted)
-	return len(keys) <= MaxKeys && !slices.ContainsFunc(counted, func(k loadedKey) bool { return total-k.size() > s.o.keyBytes() })
+func (s *server) fitsKeyBudget(keys []loadedKey) bool {
+	counted := s.budgetedKeys(keys)
+	total := totalKeyBytes(counted)
+	return len(keys) <= MaxKeys && !slices.ContainsFunc(counted, func(k loadedKey) bool { return total-k.sizeBytes() > s.o.keyCacheLimit() })
 }
 
-// fitMemory reports whether the other keys fit the memory limit beside each key and its largest proof.
-func (s *server) fitMemory(keys []loadedKey) bool {
-	total := sizeOf(keys)
-	return s.o.MemoryLimit <= 0 || !slices.ContainsFunc(keys, func(k loadedKey) bool { return total-k.size() > max(s.o.MemoryLimit-k.peak, 0) })
+// fitsMemoryLimit reports whether the other keys fit the memory limit beside each key and its largest proof.
+func (s *server) fitsMemoryLimit(keys []loadedKey) bool {
+	total := totalKeyBytes(keys)
+	return s.o.MemoryLimit <= 0 || !slices.ContainsFunc(keys, func(k loadedKey) bool { return total-k.sizeBytes() > max(s.o.MemoryLimit-k.peakBytes, 0) })
 }
 
-// keyBytes bounds what keys that are not in use may take.
-func (o Options) keyBytes() int64 {
-	if o.KeyBytes == 0 {
-		return KeptKeyBytes
+// keyCacheLimit bounds what keys that are not in use may take.
+func (o Options) keyCacheLimit() int64 {
+	if o.KeyCacheBytes == 0 {
+		return DefaultKeyCacheBytes
 	}
-	return o.KeyBytes
+	return o.KeyCacheBytes
 }
 
 // What a key takes in memory: its columns and the tree over them, by the bytes of its encoding,
 // and the circuit's programs.
 const (
-	keyFactor       = 4
-	keyProgramBytes = 2 << 20
+	keyExpansionFactor = 4
+	keyProgramBytes    = 2 << 20
 )
 
 // decodeKey reads a key for the circuit, in the version, that it is of.
@@ -301,14 +301,14 @@ func (s *server) decodeKey(l *Load) (loadedKey, error) {
 		pk.Release()
 		return loadedKey{}, fmt.Errorf("got key %s of %s/%s, but requested %x of %.64q/%.64q", fp, vk.Family, vk.Variant, l.Fingerprint, l.Family, l.Variant)
 	}
-	k := loadedKey{l.Fingerprint, l.ChainID, keyProgramBytes + keyFactor*int64(len(l.Blob)), 0, familyKeys{&proving.Keys{VK: vk, PK: pk}}}
+	k := loadedKey{l.Fingerprint, l.ChainID, keyProgramBytes + keyExpansionFactor*int64(len(l.Blob)), 0, familyKeys{&proving.Keys{VK: vk, PK: pk}}}
 	if s.o.MemoryLimit > 0 {
 		cost, err := s.costs.Cost(&spec.Spec{Family: vk.Family, Variant: vk.Variant, Profile: vk.Profile.Name, Hash: vk.Hash.String()}, s.cpu.Workers())
 		if err != nil {
 			pk.Release()
 			return loadedKey{}, err
 		}
-		k.peak = cost.PeakBytes
+		k.peakBytes = cost.PeakBytes
 	}
 	pk.Programs.Compile()
 	return k, nil

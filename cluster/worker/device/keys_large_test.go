@@ -21,9 +21,9 @@ func (k *growing) Release()     { k.released = true }
 func TestLargeKeyStaysUntilAJobNeedsItsMemory(t *testing.T) {
 	const gib = 1 << 30
 	s := &server{o: Options{MemoryLimit: 8 * gib}, out: io.Discard}
-	large, older, newer := &growing{values: gib}, &growing{values: 2 * KeptKeyBytes}, &growing{values: 1}
+	large, older, newer := &growing{values: gib}, &growing{values: 2 * DefaultKeyCacheBytes}, &growing{values: 1}
 	for i, k := range []circuitKey{{JobKey: large, values: new(mappedFile)}, {JobKey: older}, {JobKey: newer}} {
-		if err := s.keep(loadedKey{fingerprint: [32]byte{byte(i)}, keys: k}, &Load{}); err != nil {
+		if err := s.addKey(loadedKey{fingerprint: [32]byte{byte(i)}, prover: k}, &Load{}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -17,9 +17,9 @@ const (
 	MaxKeyBytes = 1 << 30
 	// MaxKeys bounds the keys that a device keeps, least recently used first to go.
 	MaxKeys = 32
-	// KeptKeyBytes bounds the memory of the keys that are kept beside the one in use, unless
+	// DefaultKeyCacheBytes bounds the memory of the keys that are kept beside the one in use, unless
 	// Options say otherwise.
-	KeptKeyBytes = 64 << 20
+	DefaultKeyCacheBytes = 64 << 20
 	// MaxNameBytes bounds the names of kernels, stages and families, and codes.
 	MaxNameBytes = 64
 	// MaxReasonBytes bounds the reason of a failure.
@@ -49,41 +49,41 @@ const usageBytes = 4*8 + 1 + MaxStages*(1+MaxNameBytes+8)
 
 // maxPayload bounds the payload of each kind of frame, before it is read.
 var maxPayload = map[Kind]int{
-	KindLoad:         40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
-	KindSpare:        40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
-	KindPreload:      1 + MaxKeys*40 + 40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
-	KindCircuit:      32 + 4 + registered.MaxBodyBytes + maxInlineValuesBytes,
-	KindMapped:       32 + 4 + registered.MaxBodyBytes,
-	KindTask:         8 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
-	KindGroupTask:    8 + 2 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
-	KindCutGroupTask: 8 + 7 + math.MaxUint8 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
-	KindAttached:     8 + 4 + spec.MaxBytes,
-	KindPiece:        8 + 1 + MaxPieceBytes,
-	KindJoin:         8 + 1 + math.MaxUint8,
-	KindProgress:     8,
-	KindAwaiting:     8 + 1,
-	KindKept:         8 + 4 + spec.MaxBytes,
-	KindClaim:        8,
-	KindYield:        8,
-	KindLeave:        8,
-	KindRecover:      2 * 8,
-	KindRecovered:    5*8 + 1 + maxRecoveredBytes,
-	KindJournal:      maxJournalBytes,
-	KindCalibrate:    1 + MaxNameBytes,
-	KindDrop:         8,
-	KindCancel:       0,
-	KindCancelled:    0,
-	KindReady:        4 + 1 + MaxNameBytes,
-	KindHeld:         1 + MaxKeys*40,
-	KindEvicted:      1 + MaxKeys*40,
-	KindAdvance:      8 + 2*4,
-	KindKeyProgress:  2 * 4,
-	KindSteps:        8 + maxJournalBytes,
-	KindStage:        8 + 1 + MaxNameBytes,
-	KindProved:       8 + usageBytes + container.MaxRegisteredBytes,
-	KindFailed:       8 + 1 + usageBytes + 1 + MaxNameBytes + 2 + MaxReasonBytes + maxViolationBytes,
-	KindGPUWork:      8 + 4 + 8 + MaxReasonBytes,
-	KindMeasured:     usageBytes,
+	KindLoad:            40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
+	KindPreload:         40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
+	KindPreloadEvicting: 1 + MaxKeys*40 + 40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
+	KindCircuit:         32 + 4 + registered.MaxBodyBytes + maxInlineValuesBytes,
+	KindMapped:          32 + 4 + registered.MaxBodyBytes,
+	KindTask:            8 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
+	KindGroupTask:       8 + 2 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
+	KindCutGroupTask:    8 + 7 + math.MaxUint8 + 4 + spec.MaxBytes + circuit.MaxWitnessBytes,
+	KindAttached:        8 + 4 + spec.MaxBytes,
+	KindPiece:           8 + 1 + MaxPieceBytes,
+	KindJoin:            8 + 1 + math.MaxUint8,
+	KindProgress:        8,
+	KindAwaiting:        8 + 1,
+	KindKept:            8 + 4 + spec.MaxBytes,
+	KindClaim:           8,
+	KindYield:           8,
+	KindLeave:           8,
+	KindRecover:         2 * 8,
+	KindRecovered:       5*8 + 1 + maxRecoveredBytes,
+	KindJournal:         maxJournalBytes,
+	KindCalibrate:       1 + MaxNameBytes,
+	KindDrop:            8,
+	KindCancel:          0,
+	KindCancelled:       0,
+	KindReady:           4 + 1 + MaxNameBytes,
+	KindHeld:            1 + MaxKeys*40,
+	KindEvicted:         1 + MaxKeys*40,
+	KindAdvance:         8 + 2*4,
+	KindKeyProgress:     2 * 4,
+	KindSteps:           8 + maxJournalBytes,
+	KindStage:           8 + 1 + MaxNameBytes,
+	KindProved:          8 + usageBytes + container.MaxRegisteredBytes,
+	KindFailed:          8 + 1 + usageBytes + 1 + MaxNameBytes + 2 + MaxReasonBytes + maxViolationBytes,
+	KindGPUWork:         8 + 4 + 8 + MaxReasonBytes,
+	KindMeasured:        usageBytes,
 
 	KindPlannedCircuit: 1 + 32 + 4 + registered.MaxBodyBytes + maxInlineValuesBytes,
 	KindPlannedMapped:  1 + 32 + 4 + registered.MaxBodyBytes,

@@ -12,24 +12,24 @@ type Kind uint8
 
 // The kinds: to the device below 128, from it above. They are never reused.
 const (
-	KindLoad         Kind = 1
-	KindTask         Kind = 2
-	KindCalibrate    Kind = 3
-	KindDrop         Kind = 4
-	KindSpare        Kind = 5
-	KindGroupTask    Kind = 6
-	KindPiece        Kind = 7 // both ways
-	KindCircuit      Kind = 8
-	KindAttached     Kind = 9
-	KindCutGroupTask Kind = 10
-	KindPreload      Kind = 11
-	KindJoin         Kind = 12
-	KindKept         Kind = 13
-	KindYield        Kind = 14
-	KindRecover      Kind = 15
-	KindLeave        Kind = 16
-	KindMapped       Kind = 17
-	KindCancel       Kind = 18
+	KindLoad            Kind = 1
+	KindTask            Kind = 2
+	KindCalibrate       Kind = 3
+	KindDrop            Kind = 4
+	KindPreload         Kind = 5
+	KindGroupTask       Kind = 6
+	KindPiece           Kind = 7 // both ways
+	KindCircuit         Kind = 8
+	KindAttached        Kind = 9
+	KindCutGroupTask    Kind = 10
+	KindPreloadEvicting Kind = 11
+	KindJoin            Kind = 12
+	KindKept            Kind = 13
+	KindYield           Kind = 14
+	KindRecover         Kind = 15
+	KindLeave           Kind = 16
+	KindMapped          Kind = 17
+	KindCancel          Kind = 18
 	// These two are KindCircuit and KindMapped with a kind of key.
 	KindPlannedCircuit Kind = 19
 	KindPlannedMapped  Kind = 20
@@ -64,12 +64,12 @@ type Message interface {
 // task waits for, is kept only if no key except those in Displace must be evicted for it. For a node of an
 // aggregate, the variant names a program, which the device compiles, and there is no blob.
 type Load struct {
-	HeldKey
+	KeyID
 	Family, Variant string
 	Blob            []byte
 	// These two tell the kind of the frame. Only a spare key has Displace.
-	Spare    bool
-	Displace []HeldKey
+	IsPreload bool
+	Evictable []KeyID
 }
 
 // LoadCircuit hands over a registered circuit: the body of its definition, and its preprocessed
@@ -78,11 +78,11 @@ type Load struct {
 type LoadCircuit struct {
 	Fingerprint  [32]byte
 	Body, Values []byte
-	// Mapped says that a file, which SendFile has passed before, replaces Values. It is a pipe if the kind of key is
+	// ValuesInFile says that a file, which SendFile has passed before, replaces Values. It is a pipe if the kind of key is
 	// streamed, and otherwise a memory file.
-	Mapped bool
-	// Key is the kind of key to make, or 0 for the kind that the circuit implies.
-	Key driver.KeyKind
+	ValuesInFile bool
+	// KeyKind is the kind of key to make, or 0 for the kind that the circuit implies.
+	KeyKind driver.KeyKind
 }
 
 // Task asks for a proof. The device answers with a Stage when one begins, unless it has
@@ -172,13 +172,13 @@ type Ready struct {
 }
 
 // Held lists the keys that the device now has, as they were loaded.
-type Held struct{ Keys []HeldKey }
+type Held struct{ Keys []KeyID }
 
 // Evicted lists keys that the device has just evicted to make room for its work. It is not an answer.
-type Evicted struct{ Keys []HeldKey }
+type Evicted struct{ Keys []KeyID }
 
-// HeldKey names a loaded key: a verifying key's fingerprint, and a chain.
-type HeldKey struct {
+// KeyID names a loaded key: a verifying key's fingerprint, and a chain.
+type KeyID struct {
 	ChainID     uint64
 	Fingerprint [32]byte
 }
@@ -270,22 +270,22 @@ func (*Measured) kind() Kind    { return KindMeasured }
 
 func (m *LoadCircuit) kind() Kind {
 	switch {
-	case m.Key != 0 && m.Mapped:
+	case m.KeyKind != 0 && m.ValuesInFile:
 		return KindPlannedMapped
-	case m.Key != 0:
+	case m.KeyKind != 0:
 		return KindPlannedCircuit
-	case m.Mapped:
+	case m.ValuesInFile:
 		return KindMapped
 	}
 	return KindCircuit
 }
 
 func (m *Load) kind() Kind {
-	if len(m.Displace) > 0 {
-		return KindPreload
+	if len(m.Evictable) > 0 {
+		return KindPreloadEvicting
 	}
-	if m.Spare {
-		return KindSpare
+	if m.IsPreload {
+		return KindPreload
 	}
 	return KindLoad
 }

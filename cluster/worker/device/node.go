@@ -18,10 +18,10 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// KeyOf names the key that a spec needs. The fingerprint of a node of an aggregate is that of its whole set,
+// KeyIDOf names the key that a spec needs. The fingerprint of a node of an aggregate is that of its whole set,
 // so the name of the node's program is hashed into it.
-func KeyOf(sp *spec.Spec) HeldKey {
-	k := HeldKey{ChainID: sp.ChainID, Fingerprint: sp.Fingerprint}
+func KeyIDOf(sp *spec.Spec) KeyID {
+	k := KeyID{ChainID: sp.ChainID, Fingerprint: sp.Fingerprint}
 	if jobspec.KindOf(sp).Recursive {
 		k.Fingerprint = programFingerprint(sp.Fingerprint, sp.Variant)
 	}
@@ -57,15 +57,15 @@ func (s *server) loadProgram(l *Load) error {
 	}
 	loaded := loadedKey{fingerprint: l.Fingerprint, chainID: l.ChainID}
 	k, err := set.LoadKey(l.Variant, s.cpu, func(peakBytes int64) error {
-		loaded.peak = peakBytes // Other keys give way before a node switches to frugal mode.
+		loaded.peakBytes = peakBytes // Other keys give way before a node switches to frugal mode.
 		plans := aggregatejob.ProgramDimensions(set, l.Variant, s.cpu.Workers()).Plans(driver.Mode{})
-		return s.admitKey(plans.Choose(s.o.MemoryLimit).Footprint.Peak)
+		return s.reserveKeyMemory(plans.Choose(s.o.MemoryLimit).Footprint.Peak)
 	})
 	if err != nil {
 		return s.write(failure(0, Usage{}, err))
 	}
-	loaded.bytes, loaded.keys = k.Bytes(), programKey{k}
-	return s.keep(loaded, l)
+	loaded.bytes, loaded.prover = k.Bytes(), programKey{k}
+	return s.addKey(loaded, l)
 }
 
 // programKey is the prover of the nodes of one program.

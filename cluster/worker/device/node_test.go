@@ -46,7 +46,7 @@ func productionLeaf(t *testing.T) (*spec.Spec, []byte) {
 }
 
 func loadOf(sp *spec.Spec) *Load {
-	return &Load{HeldKey: KeyOf(sp), Family: sp.Family, Variant: sp.Variant}
+	return &Load{KeyID: KeyIDOf(sp), Family: sp.Family, Variant: sp.Variant}
 }
 
 func TestNodeIsProvedWithinTheMemoryLimit(t *testing.T) {
@@ -62,7 +62,7 @@ func TestNodeIsProvedWithinTheMemoryLimit(t *testing.T) {
 
 	wantFailure(t, p.ask(t, task(AppendChild(nil, file))), Unavailable, fault.CodeKeyMissing, "no such key")
 	p.hold(t, small(t).load(3))
-	if held := p.hold(t, loadOf(lift)); !slices.Equal(held, []HeldKey{KeyOf(lift)}) {
+	if held := p.hold(t, loadOf(lift)); !slices.Equal(held, []KeyID{KeyIDOf(lift)}) {
 		t.Errorf("the device holds %x, but only the lift fits", held)
 	}
 	least := proving.Mebibytes(must(aggregatejob.Dimensions(seal, 1)).Plans(driver.Mode{}).Least().Footprint.Peak)

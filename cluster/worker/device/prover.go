@@ -40,8 +40,8 @@ type circuitKey struct {
 	buffer []uint32    // holds the values that came in a frame, if the key uses them in place
 	// streamed says that the values came through a pipe, so the worker may have to download them for another key.
 	streamed bool
-	// known is what the device knows about the witness of the task at hand, without its bytes. It is zero in the list of keys.
-	known registered.Witness
+	// witnessInfo is what the device knows about the witness of the task at hand, without its bytes. It is zero in the list of keys.
+	witnessInfo registered.Witness
 }
 
 func (k circuitKey) Release() {
@@ -57,13 +57,13 @@ func (k circuitKey) releaseValues() {
 }
 
 func (k circuitKey) Make(sp *spec.Spec, witness []byte, o engine.Options) (proof, error) {
-	k.known.Bytes = witness
-	return encoded(k.JobKey.Make(sp, k.known, o))
+	k.witnessInfo.Bytes = witness
+	return encoded(k.JobKey.Make(sp, k.witnessInfo, o))
 }
 
 func (k circuitKey) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o engine.Options) error {
-	k.known.Bytes = witness
-	return k.JobKey.Help(stream, sp, k.known, o)
+	k.witnessInfo.Bytes = witness
+	return k.JobKey.Help(stream, sp, k.witnessInfo, o)
 }
 
 // familyKeys is the prover of a built-in family's variant.

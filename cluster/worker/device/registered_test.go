@@ -73,7 +73,7 @@ func (j *circuitJob) check(t *testing.T, answer Message) {
 	}
 }
 
-func (p *peer) hold(t *testing.T, load Message) []HeldKey {
+func (p *peer) hold(t *testing.T, load Message) []KeyID {
 	t.Helper()
 	m := p.ask(t, load)
 	h, ok := m.(*Held)

@@ -25,11 +25,11 @@ import (
 
 // Options say how a device works.
 type Options struct {
-	Threads     int
-	MemoryLimit int64 // bytes of the process; 0 for none
-	KeyBytes    int64 // of memory for keys that are kept beside the one in use; 0 for KeptKeyBytes
-	Now         func() time.Time
-	GPU         GPU // nil for none
+	Threads       int
+	MemoryLimit   int64 // bytes of the process; 0 for none
+	KeyCacheBytes int64 // of memory for keys that are kept beside the one in use; 0 for DefaultKeyCacheBytes
+	Now           func() time.Time
+	GPU           GPU // nil for none
 	// Started, if set, is told of each task before it is proved. Tests make a device fail
 	// there.
 	Started func(witness []byte)
@@ -161,7 +161,7 @@ func (s *server) handle(m Message, links *links) error {
 	defer s.pulse(m)()
 	switch m := m.(type) {
 	case *Load:
-		return s.load(m)
+		return s.loadKey(m)
 	case *LoadCircuit:
 		return s.loadCircuit(m)
 	case *Task:
@@ -234,7 +234,7 @@ func (s *server) attempt(t *Task, links *links, reports *reporter, o engine.Opti
 	if jobspec.KindOf(sp).Key == jobspec.NoKey {
 		return imported(sp, t.Witness)
 	}
-	k, err := s.key(sp)
+	k, err := s.lookUpKey(sp)
 	if err != nil {
 		return proof{}, err
 	}
@@ -266,10 +266,10 @@ func (s *server) attempt(t *Task, links *links, reports *reporter, o engine.Opti
 		s.o.Started(t.Witness)
 	}
 	if circuit, ok := k.(circuitKey); ok {
-		circuit.known.Checked = t.Attached || t.Kept // The worker has checked a witness that is in a memory file.
+		circuit.witnessInfo.Checked = t.Attached || t.Kept // The worker has checked a witness that is in a memory file.
 		s.hidden = s.hidden || circuit.Hides()
 		if w := s.witnessOwner.belongsTo(t.ID); w != nil && !leavesWitness {
-			circuit.known.Handover = w.Witness
+			circuit.witnessInfo.Handover = w.Witness
 		}
 		k = circuit
 	}

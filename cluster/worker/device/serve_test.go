@@ -81,8 +81,8 @@ func small(t *testing.T) *job {
 
 func (j *job) load(chainID uint64) *Load {
 	return &Load{
-		HeldKey: HeldKey{ChainID: chainID, Fingerprint: j.spec.Fingerprint},
-		Family:  j.spec.Family, Variant: j.spec.Variant, Blob: j.blob,
+		KeyID:  KeyID{ChainID: chainID, Fingerprint: j.spec.Fingerprint},
+		Family: j.spec.Family, Variant: j.spec.Variant, Blob: j.blob,
 	}
 }
 
@@ -213,14 +213,14 @@ func TestServeFailures(t *testing.T) {
 // none go, and is the first that goes.
 func TestServeKeepsKeys(t *testing.T) {
 	j := small(t)
-	size := keyProgramBytes + keyFactor*int64(len(j.blob))
+	size := keyProgramBytes + keyExpansionFactor*int64(len(j.blob))
 	costs := proving.Predictor{}
 	cost, err := costs.Cost(j.spec, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name, o := range map[string]Options{
-		"by the bound for keys": {KeyBytes: 2 * size},
+		"by the bound for keys": {KeyCacheBytes: 2 * size},
 		"beside a proof":        {MemoryLimit: cost.PeakBytes + 2*size},
 	} {
 		p := serve(t, o)
@@ -237,7 +237,7 @@ func TestServeKeepsKeys(t *testing.T) {
 		}
 		spare := func(chain uint64) *Load {
 			l := j.load(chain)
-			l.Spare = true
+			l.IsPreload = true
 			return l
 		}
 		held(j.load(3))

@@ -24,7 +24,7 @@ func (p *optionsProbe) Make(_ *spec.Spec, _ []byte, o engine.Options) (proof, er
 func TestManyThreadsNeedNoMoreMemoryThanPredicted(t *testing.T) {
 	j := goldenJob(t, withValues)
 	load, task, probe := j.load(), j.task(t, Whole, 0), &optionsProbe{}
-	s := &server{cpu: device.NewCPU(256), keys: []loadedKey{{fingerprint: load.Fingerprint, keys: probe}}}
+	s := &server{cpu: device.NewCPU(256), keys: []loadedKey{{fingerprint: load.Fingerprint, prover: probe}}}
 	if _, err := s.attempt(task, nil, nil, s.options(nil)); err != nil {
 		t.Fatal(err)
 	}

@@ -17,16 +17,16 @@ func (s *server) loadStreamed(l *LoadCircuit) error {
 		return fmt.Errorf("device: preprocessed values: %w", err)
 	}
 	defer pipe.Close()
-	s.dropKey(HeldKey{Fingerprint: l.Fingerprint})
+	s.dropKey(KeyID{Fingerprint: l.Fingerprint})
 	stream := &valuesStream{server: s, pipe: pipe}
-	made, err := s.circuitKey(l, driver.KeyValues{Stream: stream})
+	made, err := s.buildCircuitKey(l, driver.KeyValues{Stream: stream})
 	if stream.err != nil { // An interrupted download is not the fault of the circuit.
 		err = fmt.Errorf("%w: the preprocessed values have not arrived: %w", errNoKey, stream.err)
 	}
 	if err != nil {
 		return s.write(failure(0, Usage{}, err))
 	}
-	return s.keep(loadedKey{fingerprint: l.Fingerprint, keys: circuitKey{JobKey: made, streamed: true}}, &Load{})
+	return s.addKey(loadedKey{fingerprint: l.Fingerprint, prover: circuitKey{JobKey: made, streamed: true}}, &Load{})
 }
 
 // valuesStream remembers why the values have not arrived, and ends when the request is cancelled.

@@ -181,6 +181,6 @@ func (p *preloader) task(ctx context.Context, k fsm.Key) (*worker.Task, error) {
 }
 
 // heldKey returns the name that a key has in the devices.
-func (dh *Host) heldKey(k fsm.Key) device.HeldKey {
-	return device.HeldKey{ChainID: dh.Self.ChainID, Fingerprint: k.Fingerprint}
+func (dh *Host) heldKey(k fsm.Key) device.KeyID {
+	return device.KeyID{ChainID: dh.Self.ChainID, Fingerprint: k.Fingerprint}
 }
