@@ -20,7 +20,7 @@ func (d *Device) Calibrate(ctx context.Context, family string) (float64, error) 
 		usage, err := d.measure(ctx, family)
 		var failed *device.Error
 		switch {
-		case err == nil && (last || !d.wasStopped(usage)):
+		case err == nil && (last || !d.wasSuspended(usage)):
 			return float64(usage.Cells) / usage.Wall.Seconds(), nil
 		case err == nil:
 		case !errors.As(err, &failed), failed.Outcome != device.TimeLimit && failed.Outcome != device.Unavailable:
@@ -29,17 +29,17 @@ func (d *Device) Calibrate(ctx context.Context, family string) (float64, error) 
 			d.o.Log.Warn("calibrating the device again", "device", d.o.Name, "family", family, "error", err)
 		default:
 			if failed.Outcome == device.TimeLimit {
-				d.setAside(failed.Reason, family)
+				d.setGPUAside(failed.Reason, family)
 			}
 			return 0, err
 		}
 	}
 }
 
-// wasStopped reports whether a CPU's process has stood still for most of a sample, whose time then says nothing about
+// wasSuspended reports whether a CPU's process has stood still for most of a sample, whose time then says nothing about
 // the speed of the device.
-func (d *Device) wasStopped(u device.Usage) bool {
-	return d.o.GPUBytes == 0 && u.Wall > stoppedWallMin && u.Wall > stoppedFactor*u.CPU
+func (d *Device) wasSuspended(u device.Usage) bool {
+	return d.o.GPUBytes == 0 && u.Wall > suspendedWallMin && u.Wall > suspendedWallFactor*u.CPU
 }
 
 // measure has the current process prove a family's sample once.
@@ -66,7 +66,7 @@ func (d *Device) measure(ctx context.Context, family string) (device.Usage, erro
 			return device.Usage{}, &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Reason: timeoutErr.Error()}
 		}
 		f := d.handleCrash(p, err)
-		d.judgeGPU(p, family, device.Whole, f.Usage, f)
+		d.checkGPUFailure(p, family, device.Whole, f.Usage, f)
 		return device.Usage{}, f
 	}
 	switch m := m.(type) {
@@ -75,7 +75,7 @@ func (d *Device) measure(ctx context.Context, family string) (device.Usage, erro
 		return m.Usage, nil
 	case *device.Failed:
 		// After a wrong result the process must stay: it reports that result with its next task, so that the leader hears of it.
-		d.judgeGPU(p, family, device.Whole, m.Usage, nil)
+		d.checkGPUFailure(p, family, device.Whole, m.Usage, nil)
 		return device.Usage{}, m.Err()
 	}
 	return device.Usage{}, d.handleUnexpectedReply(p, m)

@@ -81,7 +81,7 @@ type Device struct {
 	cpuMeter      cpuMeter
 	pauseClock    pauseClock
 	stuck         stuckState
-	tests         sync.WaitGroup // of its GPU
+	gpuTests      sync.WaitGroup // of its GPU
 	ctx           context.Context
 	cancel        context.CancelFunc
 }
@@ -105,7 +105,7 @@ func openWith(ctx context.Context, o Options, watchdogs *watchdogs, start func(*
 	p, err := start(d, ctx)
 	if err != nil {
 		d.cancel()
-		d.tests.Wait()
+		d.gpuTests.Wait()
 		return nil, err
 	}
 	d.setCurrent(p)
@@ -117,7 +117,7 @@ func openWith(ctx context.Context, o Options, watchdogs *watchdogs, start func(*
 		d.info.Kind = p.ready.Kernels
 	}
 	if o.SharedGPU != nil {
-		o.SharedGPU.add(d)
+		o.SharedGPU.addSlot(d)
 	}
 	d.lockToken <- struct{}{}
 	return d, nil
@@ -155,7 +155,7 @@ func (d *Device) run(ctx context.Context, t *worker.Task, onStage func(stage str
 		d.closeProcess()
 	}
 	if t.Exclusive {
-		if err := d.vacate(ctx, t.PeakBytes); err != nil {
+		if err := d.reclaimGPUMemory(ctx, t.PeakBytes); err != nil {
 			return nil, err
 		}
 	}
@@ -229,7 +229,7 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 	} else {
 		f = d.handleCrash(p, err)
 	}
-	d.judgeGPU(p, t.Spec.Family, p.roleIn(t), f.Usage, f)
+	d.checkGPUFailure(p, t.Spec.Family, p.effectiveRole(t), f.Usage, f)
 	return nil, f
 }
 
@@ -326,7 +326,7 @@ func (d *Device) resultFromReply(p *process, t *worker.Task, m device.Message) (
 		if m.ID == d.awaitedTaskID {
 			d.failureCount = 0
 			p.reportedCPU += m.Usage.CPU
-			d.judgeGPU(p, t.Spec.Family, t.Role, m.Usage, nil)
+			d.checkGPUFailure(p, t.Spec.Family, t.Role, m.Usage, nil)
 			return &worker.Result{ProofFile: m.File, Usage: m.Usage}, nil
 		}
 	case *device.Failed:
@@ -334,7 +334,7 @@ func (d *Device) resultFromReply(p *process, t *worker.Task, m device.Message) (
 			d.failureCount = 0
 			p.reportedCPU += m.Usage.CPU
 			f := m.Err()
-			d.judgeGPU(p, t.Spec.Family, t.Role, m.Usage, f)
+			d.checkGPUFailure(p, t.Spec.Family, t.Role, m.Usage, f)
 			return nil, f
 		}
 	}
@@ -358,7 +358,7 @@ func (d *Device) Close() error {
 		_, _ = d.finishStart(<-d.pendingStart) // to end it
 	}
 	d.closeProcess()
-	d.tests.Wait()
+	d.gpuTests.Wait()
 	return nil
 }
 

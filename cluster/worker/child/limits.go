@@ -25,8 +25,8 @@ const (
 	cpuIdleFraction, gpuIdleFraction = 0.002, 0.05
 	// calibrationAttempts is how often one family is measured at most. The other devices of the worker wait meanwhile.
 	calibrationAttempts = 3
-	// A sample is measured again if it has taken more than stoppedWallMin, and stoppedFactor times its CPU time.
-	stoppedWallMin, stoppedFactor = 2 * time.Second, 10
+	// A sample is measured again if it has taken more than suspendedWallMin, and suspendedWallFactor times its CPU time.
+	suspendedWallMin, suspendedWallFactor = 2 * time.Second, 10
 
 	// A cancelled process may take as long to stop as a restart would cost, within these bounds. Its keys count for
 	// at most stopTimeoutForKeys, because the next task may need none of them.

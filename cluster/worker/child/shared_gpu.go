@@ -33,7 +33,7 @@ func NewSharedGPU(uuid string, shareBytes int64) *SharedGPU {
 	return &SharedGPU{uuid: uuid, shareBytes: shareBytes, after: time.After, changed: make(chan struct{})}
 }
 
-func (c *SharedGPU) add(d *Device) {
+func (c *SharedGPU) addSlot(d *Device) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	d.info.UUID, d.info.ShareBytes, d.info.IsExtraSlot = c.uuid, c.shareBytes, len(c.slots) > 0
@@ -74,8 +74,8 @@ func (d *Device) SetAside() (reason string, changed <-chan struct{}) {
 	return c.state.Failure(), c.changed
 }
 
-// wantsGPU reports whether the device is a slot of a GPU that is in service.
-func (d *Device) wantsGPU() bool {
+// shouldUseGPU reports whether the device is a slot of a GPU that is in service.
+func (d *Device) shouldUseGPU() bool {
 	reason, _ := d.SetAside()
 	return d.o.SharedGPU != nil && reason == ""
 }
@@ -83,44 +83,44 @@ func (d *Device) wantsGPU() bool {
 // startProcess starts the process that the device needs now. If the process of a GPU does not become ready, the GPU
 // is set aside.
 func (d *Device) startProcess(ctx context.Context) (*process, error) {
-	if d.wantsGPU() {
+	if d.shouldUseGPU() {
 		p, err := d.spawn(ctx, true)
 		if err == nil || ctx.Err() != nil {
 			return p, err
 		}
-		d.setAside(err.Error(), "")
+		d.setGPUAside(err.Error(), "")
 	}
 	return d.spawn(ctx, false)
 }
 
-// setAside takes the device's GPU out of service, until it passes a test with a sample like the one that it has failed on.
-func (d *Device) setAside(reason, sample string) {
+// setGPUAside takes the device's GPU out of service, until it passes a test with a sample like the one that it has failed on.
+func (d *Device) setGPUAside(reason, sample string) {
 	if d.o.SharedGPU == nil {
 		return
 	}
-	var first bool
-	pause := d.o.SharedGPU.update(func(c *workerstate.GPUHealth) { first = c.Failed(d.o.Now(), reason) })
-	if !first {
+	var wasInService bool
+	retestDelay := d.o.SharedGPU.update(func(c *workerstate.GPUHealth) { wasInService = c.Failed(d.o.Now(), reason) })
+	if !wasInService {
 		return
 	}
 	log := d.o.Log.With("gpu", d.o.Kind, "uuid", d.o.SharedGPU.uuid)
-	log.Warn("a GPU has failed and is set aside; its devices prove on the CPU", "error", reason, "next_test_in", pause)
+	log.Warn("a GPU has failed and is set aside; its devices prove on the CPU", "error", reason, "next_test_in", retestDelay)
 	family, _, _ := strings.Cut(sample, "/")
 	if _, err := circuit.ByName(family); err != nil {
 		sample = circuit.Families()[0].Name
 	}
-	d.tests.Go(func() { d.retest(sample, pause, log) })
+	d.gpuTests.Go(func() { d.retestGPU(sample, retestDelay, log) })
 }
 
-// retest tests the GPU after each pause, until it passes or the device is closed.
-func (d *Device) retest(sample string, pause time.Duration, log *slog.Logger) {
+// retestGPU tests the GPU after each pause, until it passes or the device is closed.
+func (d *Device) retestGPU(sample string, delay time.Duration, log *slog.Logger) {
 	for {
 		select {
-		case <-d.o.SharedGPU.after(pause):
+		case <-d.o.SharedGPU.after(delay):
 		case <-d.ctx.Done():
 			return
 		}
-		err := d.test(sample)
+		err := d.testGPU(sample)
 		if d.ctx.Err() != nil {
 			return
 		}
@@ -129,14 +129,14 @@ func (d *Device) retest(sample string, pause time.Duration, log *slog.Logger) {
 			d.o.SharedGPU.update(func(c *workerstate.GPUHealth) { c.TestPassed(d.o.Now()) })
 			return
 		}
-		pause = d.o.SharedGPU.update(func(c *workerstate.GPUHealth) { c.TestFailed(err.Error()) })
-		log.Warn("a GPU has failed its test and stays set aside", "error", err, "next_test_in", pause)
+		delay = d.o.SharedGPU.update(func(c *workerstate.GPUHealth) { c.TestFailed(err.Error()) })
+		log.Warn("a GPU has failed its test and stays set aside", "error", err, "next_test_in", delay)
 	}
 }
 
-// test proves a sample on the GPU, in a process of its own, so that no job waits for it. The known answers alone would
+// testGPU proves a sample on the GPU, in a process of its own, so that no job waits for it. The known answers alone would
 // not do: they also fit a GPU whose memory is nearly full.
-func (d *Device) test(sample string) error {
+func (d *Device) testGPU(sample string) error {
 	if stuck, _ := d.Stuck(); stuck { // Another process would hang in the same driver.
 		return errors.New(errStuck().Reason)
 	}

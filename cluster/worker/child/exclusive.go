@@ -5,14 +5,14 @@ import (
 	"slices"
 )
 
-// vacate makes room on the device's GPU for a task that exceeds a slot's share. The other slots free their buffers. Their
+// reclaimGPUMemory makes room on the device's GPU for a task that exceeds a slot's share. The other slots free their buffers. Their
 // processes end only if the task also needs the memory that an idle process takes.
-func (d *Device) vacate(ctx context.Context, peakBytes int64) error {
+func (d *Device) reclaimGPUMemory(ctx context.Context, peakBytes int64) error {
 	others := d.otherSlots()
 	if err := forEachLocked(ctx, others, (*Device).cancelAndFreeBuffers); err != nil {
 		return err
 	}
-	if d.fitsBeside(others, peakBytes) {
+	if d.fitsWithIdleSlots(others, peakBytes) {
 		return nil
 	}
 	return forEachLocked(ctx, others, (*Device).closeProcess)
@@ -37,23 +37,23 @@ func forEachLocked(ctx context.Context, devices []*Device, method func(*Device))
 	return nil
 }
 
-// fitsBeside reports whether a task is known to fit beside the idle processes of other slots. A task takes no larger a
+// fitsWithIdleSlots reports whether a task is known to fit beside the idle processes of other slots. A task takes no larger a
 // fraction of the GPU's memory, or of the main memory, than its peak is of Options.GPUBytes.
-func (d *Device) fitsBeside(others []*Device, peakBytes int64) bool {
+func (d *Device) fitsWithIdleSlots(others []*Device, peakBytes int64) bool {
 	if peakBytes == 0 || d.o.GPUBytes == 0 {
 		return false
 	}
-	var onHost int64
+	var hostBytes int64
 	for _, other := range others {
 		resident := other.ResidentBytes()
 		if resident == 0 && other.PID() != 0 { // The system does not report it.
 			return false
 		}
-		onHost += resident
+		hostBytes += resident
 	}
-	taken := contextMargin * d.o.ContextFraction
+	usedFraction := contextMargin * d.o.ContextFraction
 	if d.o.MemoryBytes > 0 {
-		taken = max(taken, float64(onHost)/float64(d.o.MemoryBytes))
+		usedFraction = max(usedFraction, float64(hostBytes)/float64(d.o.MemoryBytes))
 	}
-	return float64(peakBytes)/float64(d.o.GPUBytes)+taken <= 1
+	return float64(peakBytes)/float64(d.o.GPUBytes)+usedFraction <= 1
 }
