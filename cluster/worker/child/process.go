@@ -74,9 +74,9 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 	if p.usesGPU() {
 		haltWithParent(p.cmd.SysProcAttr)
 	}
-	var turn *os.File // Without a GPU, its descriptor stays closed.
+	var turnLockFile *os.File // Without a GPU, its descriptor stays closed.
 	if onGPU {
-		if turn, err = o.SharedGPU.turnFile(); err != nil {
+		if turnLockFile, err = o.SharedGPU.turnFile(); err != nil {
 			return nil, err
 		}
 	}
@@ -100,7 +100,7 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 	widen(in)
 	widen(out)
 	p.stdin, p.stdout, p.fileSocket = in, out, files
-	p.cmd.Stdin, p.cmd.Stdout, p.cmd.ExtraFiles = childStdin, childStdout, []*os.File{childFiles, turn, childProfiles}
+	p.cmd.Stdin, p.cmd.Stdout, p.cmd.ExtraFiles = childStdin, childStdout, []*os.File{childFiles, turnLockFile, childProfiles}
 	standardiseStacks()
 	began := time.Now()
 	err = p.cmd.Start()

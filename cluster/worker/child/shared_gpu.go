@@ -21,11 +21,11 @@ type SharedGPU struct {
 	shareBytes int64
 	after      func(time.Duration) <-chan time.Time // tests replace it
 
-	mu      sync.Mutex
-	state   workerstate.GPUHealth // guarded by mu
-	changed chan struct{}         // guarded by mu; closed when the GPU leaves or enters service
-	slots   []*Device             // guarded by mu; in the order in which they were opened
-	turn    *os.File              // guarded by mu; nil until a process needs it; the garbage collector closes it
+	mu           sync.Mutex
+	state        workerstate.GPUHealth // guarded by mu
+	changed      chan struct{}         // guarded by mu; closed when the GPU leaves or enters service
+	slots        []*Device             // guarded by mu; in the order in which they were opened
+	turnLockFile *os.File              // guarded by mu; nil until a process needs it; the garbage collector closes it
 }
 
 // NewSharedGPU returns a GPU that is in service. The arguments become UUID and ShareBytes in the Info of its slots.
@@ -45,10 +45,10 @@ func (c *SharedGPU) addSlot(d *Device) {
 func (c *SharedGPU) turnFile() (_ *os.File, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.turn == nil {
-		c.turn, err = device.NewTurnFile()
+	if c.turnLockFile == nil {
+		c.turnLockFile, err = device.NewTurnFile()
 	}
-	return c.turn, err
+	return c.turnLockFile, err
 }
 
 // update changes the state of the GPU, and returns the pause before its next test.

@@ -15,13 +15,13 @@ type rival struct {
 	file *os.File
 }
 
-func newRival(t *testing.T, timeout time.Duration) (rival, *Turn) {
+func newRival(t *testing.T, timeout time.Duration) (rival, *TurnLock) {
 	file, err := NewTurnFile()
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { file.Close() })
-	return rival{t, file}, &Turn{file: file.Fd(), timeout: timeout}
+	return rival{t, file}, &TurnLock{fd: file.Fd(), timeout: timeout}
 }
 
 // try reports whether the rival could lock or unlock the file at once.
@@ -59,8 +59,8 @@ func TestTurnOfAHangingProcess(t *testing.T) {
 	turn.Take()() // the first request is unanswered, so this call does not wait
 
 	other.try(syscall.F_UNLCK)
-	turn.asked.Lock() // waits until the first request has been answered
-	defer turn.asked.Unlock()
+	turn.requestMu.Lock() // waits until the first request has been answered
+	defer turn.requestMu.Unlock()
 	if !other.try(syscall.F_WRLCK) {
 		t.Error("the process keeps a turn for which it had stopped waiting")
 	}

@@ -81,7 +81,7 @@ func Serve(name string, slots int, hostAvailable func() int64, o device.Options)
 		if err == nil {
 			defer d.Close()
 			if slots > 1 {
-				d.Share(slots, device.StandardTurn(gpu.TurnTimeoutMillis*time.Millisecond).Take)
+				d.Share(slots, device.InheritedTurnLock(gpu.TurnTimeoutMillis*time.Millisecond).Take)
 			}
 			err = CheckFields(d.CheckOnce)
 		}
