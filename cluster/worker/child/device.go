@@ -132,7 +132,7 @@ func (d *Device) PID() int { return int(d.pid.Load()) }
 // ResidentBytes is what its process has in memory now.
 func (d *Device) ResidentBytes() int64 {
 	if pid := d.pid.Load(); pid != 0 {
-		return resident(int(pid))
+		return residentBytes(int(pid))
 	}
 	return 0
 }
@@ -266,8 +266,8 @@ func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, onStag
 	if onStage != nil {
 		onStage("")
 	}
-	relay := p.relay(id)
-	defer relay.end()
+	relay := p.newRelay(id)
+	defer relay.close()
 	// The links stay untouched until the process has begun the task, so that the task can be sent again.
 	startRelay := sync.OnceFunc(func() { relay.start(ctx, t) })
 	var journal *internalv1.Journal
@@ -298,7 +298,7 @@ func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, onStag
 			continue
 		case *device.Piece:
 			clock.recordProgress() // A helper shows its progress by the results that it sends.
-			relay.put(m)
+			relay.enqueueOutbound(m)
 			continue
 		case *device.Claim:
 			p.handleClaim(t, id)

@@ -35,7 +35,7 @@ func (d *Device) ensureProcess(ctx context.Context) (*process, error) {
 			d.clearCurrent(p)
 			d.recordFailure()
 		default:
-			if p.onGPU == d.shouldUseGPU() && !p.nearCPULimit() {
+			if p.onGPU == d.shouldUseGPU() && !p.isNearCPULimit() {
 				return p, nil
 			}
 			d.closeProcess()

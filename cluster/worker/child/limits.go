@@ -48,17 +48,17 @@ const (
 	restartBackoffMin = 50 * time.Millisecond
 	restartBackoffMax = 10 * time.Second
 
-	// reservedBytes, and reservedPart of a device's memory, are mapped and not used: by the
+	// reservedBytes, and reservedDivisor of a device's memory, are mapped and not used: by the
 	// Go runtime, and as room for what is extended where it lies. The system counts them
 	// against RLIMIT_DATA all the same.
-	reservedBytes = 128 << 20
-	reservedPart  = 8
+	reservedBytes   = 128 << 20
+	reservedDivisor = 8
 	// stackBytes more are mapped for each further thread, in a program that is linked with glibc.
 	stackBytes = 8 << 20
 	// runtimeAddressBytes of address space hold the program and the Go runtime's empty tables. They count only against RLIMIT_AS.
 	runtimeAddressBytes = 1408 << 20
-	// leastBytes is the smallest memory for which a device is worth starting.
-	leastBytes = 64 << 20
+	// deviceBytesMin is the smallest memory for which a device is worth starting.
+	deviceBytesMin = 64 << 20
 
 	// niceMax is the lowest priority.
 	niceMax = 19

@@ -64,13 +64,13 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 	if o.SharedGPU != nil && !onGPU {
 		o.Command, o.GPUBytes = o.CPUCommand, 0
 	}
-	p := &process{stderr: &stderrLog{log: o.Log}, onGPU: onGPU, device: d, done: make(chan struct{}), abandoned: make(chan struct{}), oomKillsAtStart: kills()}
+	p := &process{stderr: &stderrLog{log: o.Log}, onGPU: onGPU, device: d, done: make(chan struct{}), abandoned: make(chan struct{}), oomKillsAtStart: oomKillCount()}
 	p.keyTracker = &d.keyTracker
 	p.cmd = exec.Command(o.Command[0], o.Command[1:]...)
 	p.cmd.Env = environment(o)
 	p.cmd.Stderr = p.stderr
 	p.cmd.WaitDelay = closeTimeout
-	p.cmd.SysProcAttr = attributes()
+	p.cmd.SysProcAttr = sysProcAttr()
 	if p.usesGPU() {
 		haltWithParent(p.cmd.SysProcAttr)
 	}
@@ -97,11 +97,11 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 		return nil, errors.Join(err, childStdin.Close(), in.Close(), out.Close(), childStdout.Close(), files.Close(), childFiles.Close())
 	}
 	p.profiles.Socket = profiles
-	widen(in)
-	widen(out)
+	enlargePipe(in)
+	enlargePipe(out)
 	p.stdin, p.stdout, p.fileSocket = in, out, files
 	p.cmd.Stdin, p.cmd.Stdout, p.cmd.ExtraFiles = childStdin, childStdout, []*os.File{childFiles, turnLockFile, childProfiles}
-	standardiseStacks()
+	setChildStackLimit()
 	began := time.Now()
 	err = p.cmd.Start()
 	childStdin.Close()
@@ -170,7 +170,7 @@ func socketPair() (a, b *os.File, err error) {
 func (p *process) handshake(ctx context.Context, o Options) error {
 	stop := context.AfterFunc(ctx, p.terminate)
 	defer stop()
-	if err := limit(p.cmd.Process.Pid, o); err != nil {
+	if err := limitMemory(p.cmd.Process.Pid, o); err != nil {
 		return err
 	}
 	if err := device.ReadMagic(p.stdout); err != nil {
@@ -186,7 +186,7 @@ func (p *process) handshake(ctx context.Context, o Options) error {
 	}
 	p.ready = *ready
 	// All threads of the runtime are there by now; later ones inherit.
-	if err := yield(p.cmd.Process.Pid, o); err != nil {
+	if err := setPriorityAndAffinity(p.cmd.Process.Pid, o); err != nil {
 		return err
 	}
 	if !stop() { // The process is being killed.
@@ -268,7 +268,7 @@ func (p *process) exitInfo() exitInfo {
 		return exitInfo{stuck: true, stderrTail: p.stderr.tailText()}
 	}
 	status, _ := p.state.Sys().(syscall.WaitStatus)
-	e := exitInfo{exitCode: p.state.ExitCode(), stderrTail: p.stderr.tailText(), oomKillOccurred: kills() > p.oomKillsAtStart}
+	e := exitInfo{exitCode: p.state.ExitCode(), stderrTail: p.stderr.tailText(), oomKillOccurred: oomKillCount() > p.oomKillsAtStart}
 	if status.Signaled() {
 		e.signal = status.Signal()
 	}

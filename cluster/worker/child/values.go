@@ -11,20 +11,20 @@ import (
 
 // requestStreamedKey is requestKey for a key whose preprocessed values go through a pipe.
 func (p *process) requestStreamedKey(t *worker.Task) (device.Message, error) {
-	from, to, err := os.Pipe()
+	pipeReader, pipeWriter, err := os.Pipe()
 	if err != nil {
 		return valuesUnavailable(err), nil
 	}
-	defer from.Close()
-	defer to.Close() // This ends a write for which the process no longer waits.
+	defer pipeReader.Close()
+	defer pipeWriter.Close() // This ends a write for which the process no longer waits.
 	load := &device.LoadCircuit{Fingerprint: t.Spec.Fingerprint, Body: t.Key, ValuesInFile: true, KeyKind: t.KeyKind}
-	if err := p.writeRequest(load, from, 0); err != nil {
+	if err := p.writeRequest(load, pipeReader, 0); err != nil {
 		return nil, err
 	}
 	written := make(chan error, 1)
 	go func() {
-		written <- writeValues(t, to)
-		to.Close()
+		written <- writeValues(t, pipeWriter)
+		pipeWriter.Close()
 	}()
 	m, err := p.readReply(p.lastTaskID + 1)
 	if _, failed := m.(*device.Failed); failed && len(written) > 0 {
@@ -35,11 +35,11 @@ func (p *process) requestStreamedKey(t *worker.Task) (device.Message, error) {
 	return m, err
 }
 
-func writeValues(t *worker.Task, to io.Writer) error {
+func writeValues(t *worker.Task, w io.Writer) error {
 	if t.DownloadValues != nil {
-		return t.DownloadValues(to)
+		return t.DownloadValues(w)
 	}
-	_, err := to.Write(t.Values)
+	_, err := w.Write(t.Values)
 	return err
 }
 

@@ -18,26 +18,28 @@ import (
 
 // FitMemory returns how much of the wanted memory a device with so many threads can use under the inherited limits
 // on data and address space. Zero stands for no bound. The error says that those limits leave no room for a device.
-func FitMemory(wanted int64, threads int) (int64, error) {
+func FitMemory(wantedBytes int64, threads int) (int64, error) {
 	mappable := dataLimit()
 	if addresses, _ := rusage.Limit(unix.RLIMIT_AS); addresses != rusage.Unlimited {
 		mappable = min(mappable, addresses-runtimeAddressBytes)
 	}
 	if mappable == rusage.Unlimited {
-		return wanted, nil
+		return wantedBytes, nil
 	}
-	usableBytes := (mappable - fixedBytes(threads)) / (reservedPart + 1) * reservedPart
+	usableBytes := (mappable - fixedOverheadBytes(threads)) / (reservedDivisor + 1) * reservedDivisor
 	switch {
-	case wanted > 0 && wanted <= usableBytes:
-		return wanted, nil
-	case usableBytes < leastBytes:
+	case wantedBytes > 0 && wantedBytes <= usableBytes:
+		return wantedBytes, nil
+	case usableBytes < deviceBytesMin:
 		return 0, fmt.Errorf("a device with %d threads has no memory for proofs, because %s; raise the limit", threads, rusage.UnusualLimits())
 	}
 	return usableBytes, nil
 }
 
-// fixedBytes is the memory that a process maps whatever the size of its proofs.
-func fixedBytes(threads int) int64 { return reservedBytes + int64(max(threads-1, 0))*stackBytes }
+// fixedOverheadBytes is the memory that a process maps whatever the size of its proofs.
+func fixedOverheadBytes(threads int) int64 {
+	return reservedBytes + int64(max(threads-1, 0))*stackBytes
+}
 
 // environment returns the variables of a device's process.
 func environment(o Options) []string {
@@ -51,9 +53,9 @@ func environment(o Options) []string {
 	return env
 }
 
-// standardiseStacks gives later children stacks of stackBytes, or as close to that as the hard limit allows. glibc
+// setChildStackLimit gives later children stacks of stackBytes, or as close to that as the hard limit allows. glibc
 // reads the limit when a program starts, so the limit must be inherited, and this process keeps its own stacks.
-func standardiseStacks() {
+func setChildStackLimit() {
 	var l unix.Rlimit
 	if unix.Getrlimit(unix.RLIMIT_STACK, &l) == nil {
 		l.Cur = min(l.Max, stackBytes)
@@ -77,8 +79,8 @@ func niceOf(pid int) (int, error) {
 	return value, err
 }
 
-// nearCPULimit reports whether a process has used half of the CPU time after which the system kills it.
-func (p *process) nearCPULimit() bool {
+// isNearCPULimit reports whether a process has used half of the CPU time after which the system kills it.
+func (p *process) isNearCPULimit() bool {
 	_, seconds := rusage.Limit(unix.RLIMIT_CPU)
 	return int64(2*p.reportedCPU/time.Second) >= seconds
 }

@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-func TestEveryThreadYields(t *testing.T) {
+func TestEveryThreadGetsPriorityAndAffinity(t *testing.T) {
 	var own unix.CPUSet
 	if err := unix.SchedGetaffinity(0, &own); err != nil {
 		t.Fatal(err)
@@ -18,7 +18,7 @@ func TestEveryThreadYields(t *testing.T) {
 		cpu++
 	}
 	pid := open(t, func(o *Options) { o.Nice, o.CPUs = 7, []int{cpu} }).PID()
-	for _, id := range threads(pid) {
+	for _, id := range threadIDs(pid) {
 		wantNice(t, id, 7)
 		var set unix.CPUSet
 		if err := unix.SchedGetaffinity(id, &set); err != nil || set.Count() != 1 || !set.IsSet(cpu) {

@@ -19,9 +19,9 @@ import (
 // EnforcesMemory says whether the system keeps a device's process within Options.MemoryBytes.
 const EnforcesMemory = true
 
-// attributes has a process in a group of its own, which dies with the thread that started
+// sysProcAttr has a process in a group of its own, which dies with the thread that started
 // it; Go's threads live as long as the program.
-func attributes() *syscall.SysProcAttr {
+func sysProcAttr() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }
 
@@ -31,11 +31,11 @@ func dataLimit() int64 {
 	return hard
 }
 
-// limit bounds a process's memory.
-func limit(pid int, o Options) error {
+// limitMemory bounds a process's memory.
+func limitMemory(pid int, o Options) error {
 	bytes := dataLimit()
 	if o.MemoryBytes > 0 && o.GPUBytes == 0 {
-		bytes = min(bytes, o.MemoryBytes+o.MemoryBytes/reservedPart+fixedBytes(o.Threads))
+		bytes = min(bytes, o.MemoryBytes+o.MemoryBytes/reservedDivisor+fixedOverheadBytes(o.Threads))
 	}
 	data := unix.Rlimit{Cur: uint64(bytes), Max: uint64(bytes)}
 	if bytes == rusage.Unlimited {
@@ -50,22 +50,22 @@ func limit(pid int, o Options) error {
 	return nil
 }
 
-// yield gives every thread of a process a low priority and the processors it may use. New
+// setPriorityAndAffinity gives every thread of a process a low priority and the processors it may use. New
 // threads inherit both from the one that starts them, so the work is done when a pass
 // finds no thread that an earlier one has not seen.
-func yield(pid int, o Options) error {
+func setPriorityAndAffinity(pid int, o Options) error {
 	set := unix.CPUSet{}
 	for _, c := range o.CPUs {
 		set.Set(c)
 	}
 	seen := map[int]bool{}
-	for fresh := true; fresh; {
-		fresh = false
-		for _, id := range threads(pid) {
+	for foundNew := true; foundNew; {
+		foundNew = false
+		for _, id := range threadIDs(pid) {
 			if seen[id] {
 				continue
 			}
-			seen[id], fresh = true, true
+			seen[id], foundNew = true, true
 			lowerPriority(id, o.Nice)
 			if len(o.CPUs) > 0 {
 				if err := unix.SchedSetaffinity(id, &set); err != nil && err != unix.ESRCH {
@@ -77,8 +77,8 @@ func yield(pid int, o Options) error {
 	return nil
 }
 
-// threads lists the threads of a process. If /proc hides the process, the list has only its first thread.
-func threads(pid int) []int {
+// threadIDs lists the threads of a process. If /proc hides the process, the list has only its first thread.
+func threadIDs(pid int) []int {
 	ids := []int{pid}
 	entries, _ := os.ReadDir(filepath.Join("/proc", strconv.Itoa(pid), "task"))
 	for _, e := range entries {
@@ -92,18 +92,18 @@ func threads(pid int) []int {
 // pipeBytes holds a usual proof file or witness, so that no side waits for the other to read.
 const pipeBytes = 1 << 20
 
-// widen makes a pipe larger, if the system lets it.
-func widen(f *os.File) {
+// enlargePipe makes a pipe larger, if the system lets it.
+func enlargePipe(f *os.File) {
 	if c, err := f.SyscallConn(); err == nil {
 		c.Control(func(fd uintptr) { unix.FcntlInt(fd, unix.F_SETPIPE_SZ, pipeBytes) })
 	}
 }
 
-// kills counts the processes that the system has killed for their memory.
-func kills() uint64 { return counter("/proc/vmstat", "oom_kill") }
+// oomKillCount counts the processes that the system has killed for their memory.
+func oomKillCount() uint64 { return readCounter("/proc/vmstat", "oom_kill") }
 
-// counter reads a figure of a file with a name and a figure a line, 0 if it is not there.
-func counter(file, name string) uint64 {
+// readCounter reads a figure of a file with a name and a figure a line, 0 if it is not there.
+func readCounter(file, name string) uint64 {
 	b, err := os.ReadFile(file)
 	if err != nil {
 		return 0
@@ -117,8 +117,8 @@ func counter(file, name string) uint64 {
 	return 0
 }
 
-// resident is what a process has in memory, 0 if it has ended.
-func resident(pid int) int64 {
+// residentBytes is what a process has in memory, 0 if it has ended.
+func residentBytes(pid int) int64 {
 	b, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(pid), "statm"))
 	if f := bytes.Fields(b); err == nil && len(f) > 1 {
 		pages, _ := strconv.ParseInt(string(f[1]), 10, 64)
