@@ -117,8 +117,8 @@ func TestCancelledProofLeavesNoBuffers(t *testing.T) {
 func TestLateYieldOfACancelledTaskDoesNotBlockTheNextClaim(t *testing.T) {
 	s := &server{out: io.Discard}
 	s.witnessOwner.yielded = make(chan uint64, 1)
-	s.interrupt(&Yield{ID: 2})
-	s.interrupt(&Yield{ID: 1})
+	s.handleUrgent(&Yield{ID: 2})
+	s.handleUrgent(&Yield{ID: 1})
 	close(s.witnessOwner.yielded) // The claim fails instead of waiting for ever.
 	if err := s.claim(2); err != nil {
 		t.Errorf("the claim has missed its answer: %v", err)

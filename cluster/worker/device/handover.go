@@ -101,8 +101,8 @@ func (c *witnessOwner) wakeClaim(task uint64) {
 	c.yielded <- task
 }
 
-// interrupt handles a message that must not wait for the task at hand, and reports whether m needs nothing more. It does not block.
-func (s *server) interrupt(m Message) bool {
+// handleUrgent handles a message that must not wait for the task at hand, and reports whether m needs nothing more. It does not block.
+func (s *server) handleUrgent(m Message) bool {
 	switch m := m.(type) {
 	case *Yield:
 		s.witnessOwner.wakeClaim(m.ID)

@@ -9,7 +9,7 @@ import (
 
 // openListener passes the helpers that join a task on to its proof. Those that come too late have their streams closed.
 // The caller calls shut when the task has ended.
-func (s *server) openListener(l *links) (listener *driver.Listener, shut func()) {
+func (s *server) openListener(l *taskLinks) (listener *driver.Listener, shut func()) {
 	joiners, closed, ended := make(chan driver.Joiner), make(chan struct{}), make(chan struct{})
 	listener = &driver.Listener{Joins: joiners, Step: func() { s.steps.Add(1) }, Close: sync.OnceFunc(func() { close(closed) })}
 	listener.Await = func(rank int) { s.awaited.Store(uint32(rank)) }

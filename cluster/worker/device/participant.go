@@ -64,9 +64,9 @@ func (l *stream) Close() error {
 }
 
 // share takes a seat in a proof. A helper makes nothing.
-func (s *server) share(t *Task, links *links, reports *reporter, k prover, sp *spec.Spec, o engine.Options) (made proof, err error) {
+func (s *server) share(t *Task, links *taskLinks, reports *reporter, k prover, sp *spec.Spec, o engine.Options) (made proof, err error) {
 	_ = s.write(&Stage{ID: t.ID}) // The worker relays the links from now on. A broken pipe shows when the answer is written.
-	in := links.given
+	in := links.initial
 	s.stateSpecID = sp.ID()
 	g := &engine.Group{State: &s.state, Clock: &proving.Clock{Now: s.o.Now, After: time.After}}
 	o.Group = g

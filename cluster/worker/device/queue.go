@@ -5,8 +5,8 @@ import "sync"
 // Queue holds the pieces of one direction of a stream, so that who puts them never waits: the pipes of a
 // device carry several streams.
 type Queue struct {
-	came  chan struct{} // of one
-	limit int
+	notify     chan struct{} // of one
+	limitBytes int
 
 	mu     sync.Mutex // guards the rest
 	pieces [][]byte
@@ -16,7 +16,7 @@ type Queue struct {
 
 // NewQueue returns an empty queue with room for a quotient of that size.
 func NewQueue(quotientBytes int64) *Queue {
-	return &Queue{came: make(chan struct{}, 1), limit: int(MaxUnreadBytes(quotientBytes))}
+	return &Queue{notify: make(chan struct{}, 1), limitBytes: int(MaxUnreadBytes(quotientBytes))}
 }
 
 // Put adds a piece. An empty one ends the stream, and so does more than any step has.
@@ -24,11 +24,11 @@ func (q *Queue) Put(piece []byte) {
 	const overhead = 64
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.ended = q.ended || len(piece) == 0 || q.bytes+len(piece)+overhead*len(q.pieces) > q.limit; !q.ended {
+	if q.ended = q.ended || len(piece) == 0 || q.bytes+len(piece)+overhead*len(q.pieces) > q.limitBytes; !q.ended {
 		q.pieces, q.bytes = append(q.pieces, piece), q.bytes+len(piece)
 	}
 	select {
-	case q.came <- struct{}{}:
+	case q.notify <- struct{}{}:
 	default:
 	}
 }
@@ -43,7 +43,7 @@ func (q *Queue) Discard() {
 
 // Take waits for the next piece; nil after the last. One goroutine at a time calls it.
 func (q *Queue) Take() (piece []byte) {
-	for ; ; <-q.came {
+	for ; ; <-q.notify {
 		q.mu.Lock()
 		if len(q.pieces) > 0 {
 			piece, q.pieces[0] = q.pieces[0], nil

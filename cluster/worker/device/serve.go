@@ -74,23 +74,23 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 		return fmt.Errorf("device: %w", err)
 	}
 	s.witnessOwner.yielded = make(chan uint64, 1)
-	box := intake{came: make(chan struct{}, 1), interrupt: s.interrupt, quotientBytes: cmp.Or(o.MemoryLimit, math.MaxInt64)}
+	incoming := inbox{notify: make(chan struct{}, 1), handleUrgent: s.handleUrgent, quotientBytes: cmp.Or(o.MemoryLimit, math.MaxInt64)}
 	go func() {
 		defer close(s.witnessOwner.yielded)
-		box.read(in)
+		incoming.readLoop(in)
 	}()
 	idle, wiped := time.NewTimer(idleAfter), false
 	for {
 		select {
-		case <-box.came:
-			for f, ok := box.take(); ok; f, ok = box.take() {
-				if errors.Is(f.err, io.EOF) && !errors.Is(f.err, ErrFrame) {
+		case <-incoming.notify:
+			for entry, ok := incoming.take(); ok; entry, ok = incoming.take() {
+				if errors.Is(entry.err, io.EOF) && !errors.Is(entry.err, ErrFrame) {
 					return nil
 				}
-				if f.err != nil {
-					return f.err
+				if entry.err != nil {
+					return entry.err
 				}
-				if err := s.handle(f.m, f.links); err != nil {
+				if err := s.handle(entry.message, entry.links); err != nil {
 					return err
 				}
 			}
@@ -152,7 +152,7 @@ func (s *server) write(m Message) error {
 }
 
 // handle does what a message asks. Its errors are those of the pipes: they end the device.
-func (s *server) handle(m Message, links *links) error {
+func (s *server) handle(m Message, links *taskLinks) error {
 	if !s.keepsStateFor(m) {
 		s.leave()
 		s.wipe()
@@ -187,7 +187,7 @@ func (s *server) keepsStateFor(m Message) bool {
 	return false
 }
 
-func (s *server) prove(t *Task, links *links) error {
+func (s *server) prove(t *Task, links *taskLinks) error {
 	release, err := s.witness(t)
 	if err != nil {
 		return err
@@ -223,7 +223,7 @@ func (s *server) prove(t *Task, links *links) error {
 	return s.write(&Proved{ID: t.ID, Usage: usage, File: made.file})
 }
 
-func (s *server) attempt(t *Task, links *links, reports *reporter, o engine.Options) (proof, error) {
+func (s *server) attempt(t *Task, links *taskLinks, reports *reporter, o engine.Options) (proof, error) {
 	sp, err := spec.Decode(t.Spec)
 	if err = cmp.Or(s.wrong, s.stop(), err); err != nil {
 		return proof{}, err
