@@ -65,7 +65,7 @@ func (s *isolation) runTask(ctx context.Context, _ string, task *worker.Task) (*
 	}
 	for step := uint64(1); ; step++ {
 		if task.Progress != nil {
-			task.Progress(device.Progress{Steps: step})
+			task.Progress(device.Progress{StepCount: step})
 		}
 		select {
 		case <-ctx.Done():

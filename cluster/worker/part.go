@@ -106,7 +106,7 @@ func (w *Worker) recordProgress(p *part, m device.Progress) {
 	if !p.Group.Open {
 		return
 	}
-	p.AwaitedRank.Store(uint32(m.Awaited))
-	p.SetSteps(m.Steps, w.cfg.Now())
+	p.AwaitedRank.Store(uint32(m.AwaitedRank))
+	p.SetSteps(m.StepCount, w.cfg.Now())
 	p.Device.ResidentBytes.Store(w.cfg.Devices[p.Device.Index].ResidentBytes())
 }

@@ -103,7 +103,7 @@ func TestKeyCountsAsProgress(t *testing.T) {
 	var shares []uint32
 	var steps uint64
 	task.KeyProgress = func(done, _ uint32) { shares = append(shares, done) }
-	task.Progress = func(m device.Progress) { steps = m.Steps }
+	task.Progress = func(m device.Progress) { steps = m.StepCount }
 	p, clock := r.current, newTaskClock(&r.pauseClock, task)
 	answer, err := r.runTask(t.Context(), p, task, nil, clock)
 	if f, ok := answer.(*device.Failed); !ok || f.Outcome != device.InvalidWitness {

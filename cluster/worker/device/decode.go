@@ -46,10 +46,10 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 	case KindJoin:
 		m = &Join{ID: r.u64(), Rank: r.u8(), Shares: r.rest(math.MaxUint8)}
 	case KindProgress:
-		m = &Progress{Steps: r.u64()}
+		m = &Progress{StepCount: r.u64()}
 	case KindAwaiting:
-		progress := &Progress{Steps: r.u64(), Awaited: r.u8()}
-		r.require(progress.Awaited != 0)
+		progress := &Progress{StepCount: r.u64(), AwaitedRank: r.u8()}
+		r.require(progress.AwaitedRank != 0)
 		m = progress
 	case KindClaim:
 		m = &Claim{ID: r.u64()}

@@ -39,9 +39,9 @@ func (m *Join) encode() (head, tail []byte) {
 }
 
 func (m *Progress) encode() (head, tail []byte) {
-	head = binary.LittleEndian.AppendUint64(nil, m.Steps)
-	if m.Awaited != 0 {
-		head = append(head, m.Awaited)
+	head = binary.LittleEndian.AppendUint64(nil, m.StepCount)
+	if m.AwaitedRank != 0 {
+		head = append(head, m.AwaitedRank)
 	}
 	return head, nil
 }

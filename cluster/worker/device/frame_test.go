@@ -60,8 +60,8 @@ func samples() []Message {
 		&Leave{ID: 9},
 		&Advance{ID: 9, Done: 250_000, Begun: 500_000},
 		&LoadCircuit{Fingerprint: k.Fingerprint, Body: []byte("a body"), ValuesInFile: true},
-		&Progress{Steps: 12},
-		&Progress{Steps: 12, Awaited: 3},
+		&Progress{StepCount: 12},
+		&Progress{StepCount: 12, AwaitedRank: 3},
 		&Steps{ID: 9, Message: []byte("steps")},
 		&KeyProgress{Done: 250_000, Begun: 500_000},
 		&Cancel{},
@@ -161,7 +161,7 @@ func TestReadRejects(t *testing.T) {
 func TestOlderWorkerGetsOnlyTheFramesThatItReads(t *testing.T) {
 	var out bytes.Buffer
 	s := &server{o: Options{NoDetail: true}, out: &out}
-	err := errors.Join(s.write(&Advance{ID: 9, Done: 1}), s.write(&Progress{Steps: 12, Awaited: 3}))
+	err := errors.Join(s.write(&Advance{ID: 9, Done: 1}), s.write(&Progress{StepCount: 12, AwaitedRank: 3}))
 	if want := frameOf(KindProgress, 12, 0, 0, 0, 0, 0, 0, 0); err != nil || !bytes.Equal(out.Bytes(), want) {
 		t.Errorf("the device writes %x (%v), want %x", out.Bytes(), err, want)
 	}

@@ -143,7 +143,7 @@ func (s *server) buildCircuitKey(l *LoadCircuit, values driver.KeyValues) (custo
 
 // recordKeyProgress records that the key at hand has advanced. The next pulse reports it.
 func (s *server) recordKeyProgress(done, begun float64) {
-	s.steps.Add(1)
+	s.stepCount.Add(1)
 	s.keyProgress.Store(&KeyProgress{Done: uint32(done * 1e6), Begun: uint32(begun * 1e6)})
 }
 

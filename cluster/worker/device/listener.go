@@ -11,8 +11,8 @@ import (
 // The caller calls shut when the task has ended.
 func (s *server) openListener(l *taskLinks) (listener *driver.Listener, shut func()) {
 	joiners, closed, ended := make(chan driver.Joiner), make(chan struct{}), make(chan struct{})
-	listener = &driver.Listener{Joins: joiners, Step: func() { s.steps.Add(1) }, Close: sync.OnceFunc(func() { close(closed) })}
-	listener.Await = func(rank int) { s.awaited.Store(uint32(rank)) }
+	listener = &driver.Listener{Joins: joiners, Step: func() { s.stepCount.Add(1) }, Close: sync.OnceFunc(func() { close(closed) })}
+	listener.Await = func(rank int) { s.awaitedRank.Store(uint32(rank)) }
 	var passing sync.WaitGroup
 	passing.Go(func() {
 		for {
@@ -39,20 +39,20 @@ func (s *server) openListener(l *taskLinks) (listener *driver.Listener, shut fun
 	}
 }
 
-// pulse writes a Progress at every Options.Pulse until stop is called. A whole proof needs none, because its worker
+// startHeartbeat writes a Progress at every Options.HeartbeatInterval until stop is called. A whole proof needs none, because its worker
 // may not be reading yet.
-func (s *server) pulse(m Message) (stop func()) {
-	_, leaves := m.(*Leave)
-	if t, ok := m.(*Task); s.o.Pulse == 0 || leaves || ok && t.Role == Whole {
+func (s *server) startHeartbeat(m Message) (stop func()) {
+	_, isLeave := m.(*Leave)
+	if t, ok := m.(*Task); s.o.HeartbeatInterval == 0 || isLeave || ok && t.Role == Whole {
 		return func() {}
 	}
-	ticker, stopped := time.NewTicker(s.o.Pulse), make(chan struct{})
+	ticker, stopped := time.NewTicker(s.o.HeartbeatInterval), make(chan struct{})
 	go func() {
 		defer ticker.Stop()
 		for {
 			select {
 			case <-ticker.C:
-				_ = s.write(&Progress{Steps: s.steps.Load(), Awaited: uint8(s.awaited.Load())}) // as above
+				_ = s.write(&Progress{StepCount: s.stepCount.Load(), AwaitedRank: uint8(s.awaitedRank.Load())}) // as above
 				if key := s.keyProgress.Swap(nil); key != nil && s.o.Keys {
 					_ = s.write(key) // as above
 				}

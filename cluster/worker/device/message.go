@@ -142,8 +142,8 @@ type Join struct {
 
 // Progress shows that the device's process runs, while it loads a key or has a seat. It is not an answer.
 type Progress struct {
-	Steps   uint64 // the stages, results and pieces of keys so far, of all tasks
-	Awaited uint8  // the position of the helper for which an idle coordinator waits, or 0
+	StepCount   uint64 // the stages, results and pieces of keys so far, of all tasks
+	AwaitedRank uint8  // the position of the helper for which an idle coordinator waits, or 0
 }
 
 // Journal is an rpp.internal.v1.Journal of the task at hand.
@@ -245,7 +245,7 @@ type StageUsage struct {
 }
 
 func (m *Progress) kind() Kind {
-	if m.Awaited != 0 {
+	if m.AwaitedRank != 0 {
 		return KindAwaiting
 	}
 	return KindProgress

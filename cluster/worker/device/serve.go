@@ -33,9 +33,9 @@ type Options struct {
 	// Started, if set, is told of each task before it is proved. Tests make a device fail
 	// there.
 	Started func(witness []byte)
-	// Pulse is the time between two Progress messages, or 0 for none. A worker's device needs them, because the
+	// HeartbeatInterval is the time between two Progress messages, or 0 for none. A worker's device needs them, because the
 	// leader ends a group's part if its device has been silent for one lease period.
-	Pulse time.Duration
+	HeartbeatInterval time.Duration
 	// NoDetail leaves out the frames that a worker must ask for with DetailVariable.
 	NoDetail bool
 	// Steps has the device report the steps of a running task.
@@ -53,8 +53,8 @@ func (o *Options) SetDetail(value string) {
 	o.Keys = value == DetailAll
 }
 
-// DefaultPulse is the Options.Pulse of a worker's device. It is well below the shortest useful lease period.
-const DefaultPulse = 250 * time.Millisecond
+// DefaultHeartbeatInterval is the Options.HeartbeatInterval of a worker's device. It is well below the shortest useful lease period.
+const DefaultHeartbeatInterval = 250 * time.Millisecond
 
 // Serve speaks for a device until the input ends, which is no error.
 func Serve(in io.Reader, out io.Writer, o Options) error {
@@ -131,8 +131,8 @@ type server struct {
 	witnessOwner         witnessOwner
 	hidden               bool                        // a hiding task has run since the buffers were last wiped
 	cancels              atomic.Int32                // the Cancel messages that have arrived and have no answer yet
-	steps                atomic.Uint64               // for Progress
-	awaited              atomic.Uint32               // for Progress
+	stepCount            atomic.Uint64               // for Progress
+	awaitedRank          atomic.Uint32               // for Progress
 	keyProgress          atomic.Pointer[KeyProgress] // nil unless a key has advanced since the last pulse
 	writing              sync.Mutex                  // guards out
 }
@@ -143,7 +143,7 @@ func (s *server) write(m Message) error {
 		case *Advance:
 			return nil
 		case *Progress:
-			m = &Progress{Steps: detailed.Steps}
+			m = &Progress{StepCount: detailed.StepCount}
 		}
 	}
 	s.writing.Lock()
@@ -158,7 +158,7 @@ func (s *server) handle(m Message, links *taskLinks) error {
 		s.wipe()
 	}
 	defer s.wipe() // after the answer, which it would otherwise delay
-	defer s.pulse(m)()
+	defer s.startHeartbeat(m)()
 	switch m := m.(type) {
 	case *Load:
 		return s.loadKey(m)
@@ -199,7 +199,7 @@ func (s *server) prove(t *Task, links *taskLinks) error {
 	}
 	o := s.options(func(stage stark.Stage) {
 		meter.begin(stage)
-		s.steps.Add(1)
+		s.stepCount.Add(1)
 		reports.begin(stage)
 	})
 	o.Progress = reports.advance
