@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 	switch {
 	case os.Getenv(deviceEnv) != "":
 		in, out := device.Standard()
-		err = device.Serve(in, out, device.Options{Threads: 1, Now: time.Now, HeartbeatInterval: device.DefaultHeartbeatInterval, File: device.StandardFile})
+		err = device.Serve(in, out, device.Options{Threads: 1, Now: time.Now, HeartbeatInterval: device.DefaultHeartbeatInterval, ReceiveFile: device.StandardFile})
 	case testing.Short(): // an example cannot skip itself
 		err = flag.Set("test.skip", "^Example")
 		m.Run()

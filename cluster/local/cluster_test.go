@@ -29,7 +29,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv(deviceEnv) != "" {
 		in, out := device.Standard()
 		limit, _ := strconv.ParseInt(os.Getenv(memoryLimitEnv), 10, 64) // zero if unset
-		if err := device.Serve(in, out, device.Options{Threads: 1, MemoryLimit: limit, KeyCacheBytes: int64(config.Default().Store.KeyCache), Now: time.Now, HeartbeatInterval: device.DefaultHeartbeatInterval, File: device.StandardFile}); err != nil {
+		if err := device.Serve(in, out, device.Options{Threads: 1, MemoryLimit: limit, KeyCacheBytes: int64(config.Default().Store.KeyCache), Now: time.Now, HeartbeatInterval: device.DefaultHeartbeatInterval, ReceiveFile: device.StandardFile}); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}

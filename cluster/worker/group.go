@@ -50,7 +50,7 @@ func roleOf(c *internalv1.Crew, links []Link) (device.Role, []Link) {
 	if c.GetSeat() > 0 {
 		role = device.Helps
 	} else if c.GetOpen() {
-		role, alone = role|device.Open, false
+		role, alone = role|device.AcceptsHelpers, false
 	}
 	if c.GetResumes() {
 		return role | device.Resumes, links

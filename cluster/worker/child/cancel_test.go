@@ -86,7 +86,7 @@ var interruptions = map[string]func(*testing.T, *rig, *worker.Task){
 		r.fails(t, &job{task: *task}, device.TimeLimit)
 	},
 	"open coordinator": func(t *testing.T, r *rig, task *worker.Task) {
-		task.Role, task.Cut = device.Coordinates|device.Open, device.Cut{LogShards: 1, Shares: []uint8{2}}
+		task.Role, task.Cut = device.Coordinates|device.AcceptsHelpers, device.Cut{LogShards: 1, Shares: []uint8{2}}
 		r.cancelAt(t, task, "prepare")
 	},
 	"coordinator of a silent helper": func(t *testing.T, r *rig, task *worker.Task) {

@@ -10,7 +10,7 @@ import (
 // effectiveRole is the role that the process has had in its last task. The coordinator of an open group that has never had a
 // helper has made a whole proof.
 func (p *process) effectiveRole(t *worker.Task) device.Role {
-	if t.Role == device.Coordinates|device.Open && t.Helpers() == 0 && !p.helperJoined.Load() {
+	if t.Role == device.Coordinates|device.AcceptsHelpers && t.Helpers() == 0 && !p.helperJoined.Load() {
 		return device.Whole
 	}
 	return t.Role

@@ -43,7 +43,7 @@ func TestMain(m *testing.M) {
 	}
 	keyBytes, _ := strconv.ParseInt(os.Getenv(keysVariable), 10, 64)
 	limit, _ := strconv.ParseInt(os.Getenv(limitVariable), 10, 64)
-	o := device.Options{Threads: threads, MemoryLimit: limit, KeyCacheBytes: keyBytes, Now: time.Now, Started: plant, File: device.StandardFile}
+	o := device.Options{Threads: threads, MemoryLimit: limit, KeyCacheBytes: keyBytes, Now: time.Now, OnTaskStart: plant, ReceiveFile: device.StandardFile}
 	o.HeartbeatInterval, _ = time.ParseDuration(os.Getenv(pulseVariable))
 	o.SetDetail(os.Getenv(device.DetailVariable))
 	if slices.Contains(os.Args, gpuArgument) {

@@ -99,8 +99,8 @@ func (p *process) submitTask(t *worker.Task) (id uint64, refusal device.Message,
 // writeTask writes a task. The caller holds sending.
 func (p *process) writeTask(t *worker.Task) error {
 	p.lastTaskID++
-	m := &device.Task{ID: p.lastTaskID, Spec: t.Spec.Encode(), Witness: t.Witness, Role: t.Role, Links: uint8(len(t.Links)), Cut: t.Cut}
-	m.Attached, m.Kept = t.WitnessFile != nil, t.KeptWitness != nil
+	m := &device.Task{ID: p.lastTaskID, Spec: t.Spec.Encode(), Witness: t.Witness, Role: t.Role, LinkCount: uint8(len(t.Links)), Cut: t.Cut}
+	m.WitnessInFile, m.UsesKeptWitness = t.WitnessFile != nil, t.KeptWitness != nil
 	return p.writeRequest(m, t.WitnessFile, t.WitnessPadding)
 }
 

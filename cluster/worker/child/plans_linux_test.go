@@ -140,7 +140,7 @@ func (j *plannedJob) prove(r *rig, p driver.ClusterPlan) (proof []byte, peak int
 		task.KeyKind = p.Key
 	}
 	if p.Mode.Split {
-		task.Role, task.Cut = device.Coordinates|device.Open, device.Cut{LogShards: driver.MaxLogShards, Shares: []uint8{1 << driver.MaxLogShards}}
+		task.Role, task.Cut = device.Coordinates|device.AcceptsHelpers, device.Cut{LogShards: driver.MaxLogShards, Shares: []uint8{1 << driver.MaxLogShards}}
 	}
 	ended := make(chan *worker.Result)
 	go func() {

@@ -176,7 +176,7 @@ func TestHangingGPUIsSetAsideIfNobodyHasJoinedItsProof(t *testing.T) {
 	r := newTestedGPU().slot(t)
 	r.plant(t, "hang")
 	task := small(t).task
-	task.Role, task.TimeLimit = device.Coordinates|device.Open, 50*time.Millisecond
+	task.Role, task.TimeLimit = device.Coordinates|device.AcceptsHelpers, 50*time.Millisecond
 	_, err := r.Run(t.Context(), &task, nil)
 	if reason, _ := r.SetAside(); reason == "" {
 		t.Errorf("the GPU is still in service after: %v", err)

@@ -27,7 +27,7 @@ func SendFile(socket, file *os.File, padding int64) error {
 	return errors.Join(failed, os.NewSyscallError("sendmsg", err))
 }
 
-// StandardFile receives the next file that the worker has passed to this process and its padding, for Options.File.
+// StandardFile receives the next file that the worker has passed to this process and its padding, for Options.ReceiveFile.
 func StandardFile() (file *os.File, padding uint64, err error) {
 	const descriptorBytes = 4
 	data, control := make([]byte, binary.MaxVarintLen64), make([]byte, syscall.CmsgSpace(descriptorBytes))
@@ -45,23 +45,23 @@ func StandardFile() (file *os.File, padding uint64, err error) {
 	return nil, 0, errors.New("the worker's message has no file")
 }
 
-// witness gives a task its witness, and returns the function that removes the witness from this process.
-func (s *server) witness(t *Task) (release func(), err error) {
-	if t.Kept {
-		if kept := s.witnessOwner.taken(); kept != nil {
+// openWitness gives a task its witness, and returns the function that removes the witness from this process.
+func (s *server) openWitness(t *Task) (release func(), err error) {
+	if t.UsesKeptWitness {
+		if kept := s.witnessOwner.claimedWitness(); kept != nil {
 			t.Witness = kept.Bytes()
 			s.witnessOwner.current.Store(&fileWitness{kept.Witness, t.ID})
 		}
 		return func() {}, nil
 	}
-	if !t.Attached {
+	if !t.WitnessInFile {
 		return func() { clear(t.Witness) }, nil
 	}
 	m, err := s.mapFile()
 	if err != nil {
 		return nil, err
 	}
-	m.claim = func() error { return s.claim(t.ID) }
+	m.claim = func() error { return s.claimWitness(t.ID) }
 	w := handover.New(m.bytes, m)
 	t.Witness = m.bytes
 	s.witnessOwner.current.Store(&fileWitness{w, t.ID})
@@ -84,10 +84,10 @@ type mappedFile struct {
 
 // mapFile maps the next memory file that the worker has passed.
 func (s *server) mapFile() (_ *mappedFile, err error) {
-	if s.o.File == nil {
+	if s.o.ReceiveFile == nil {
 		return nil, fmt.Errorf("%w: this device takes no attached traces", ErrFrame)
 	}
-	file, padding, err := s.o.File()
+	file, padding, err := s.o.ReceiveFile()
 	if err != nil {
 		return nil, fmt.Errorf("device: attached traces: %w", err)
 	}

@@ -29,16 +29,16 @@ const calibrationProfile = "production"
 func (s *server) calibrate(c *Calibrate) error {
 	usage, err := s.measure(c.Family)
 	if errors.Is(err, shard.ErrWrong) {
-		s.wrong = err
+		s.calibrationErr = err
 	}
 	if s.gpu != nil {
-		if w := s.gpu.work(0); w.Failure != "" {
+		if w := s.gpu.takeWorkReport(0); w.Failure != "" {
 			err = errors.New(w.Failure)
 			_ = s.write(w) // A broken pipe shows when the answer is written.
 		}
 	}
 	if err != nil {
-		return s.write(failure(0, usage, err))
+		return s.write(failureMessage(0, usage, err))
 	}
 	return s.write(&Measured{usage})
 }
@@ -47,12 +47,12 @@ func (s *server) calibrate(c *Calibrate) error {
 // that this process has proved can be counted in the same way as that of a user's circuit. The fastest sample counts:
 // each is timed for only a few hundredths of a second, so other activity of the machine can multiply its time.
 func (s *server) measureRegistered() (Usage, error) {
-	if s.fastest.Cells == 0 {
+	if s.fastestSample.Cells == 0 {
 		if usage, err := s.measure(circuit.Families()[0].Name); err != nil {
 			return usage, err
 		}
 	}
-	return s.fastest, nil
+	return s.fastestSample, nil
 }
 
 func (s *server) measure(sample string) (Usage, error) {
@@ -97,10 +97,10 @@ func (s *server) measure(sample string) (Usage, error) {
 	}
 	var usage Usage
 	var logHeights []int
-	for counts := false; !counts; s.warm = true {
-		counts = s.warm
+	for isTimedRun := false; !isTimedRun; s.warmedUp = true {
+		isTimedRun = s.warmedUp
 		m := newMeter(s.o.Now)
-		o := s.options(func(stage stark.Stage) { m.begin(stage) })
+		o := s.engineOptions(func(stage stark.Stage) { m.beginStage(stage) })
 		// Unlike a job, the sample has been read before its time begins.
 		made, err := order.Make(o)
 		usage = m.end()
@@ -109,11 +109,11 @@ func (s *server) measure(sample string) (Usage, error) {
 		}
 		usage.Cells, logHeights = made.Cells, made.File.LogHeights
 	}
-	grind, err := s.meanGrind(k.PK.Sys, bits)
+	grind, err := s.meanGrindTime(k.PK.Sys, bits)
 	usage.Wall += grind
 	withGrinding := *k.PK.Sys
 	withGrinding.FRI.QueryPoWBits = bits
-	s.fastest = faster(s.fastest, Usage{Wall: usage.Wall, Cells: driver.Cells(&withGrinding, logHeights)})
+	s.fastestSample = faster(s.fastestSample, Usage{Wall: usage.Wall, Cells: driver.Cells(&withGrinding, logHeights)})
 	return usage, err
 }
 
@@ -125,18 +125,18 @@ func faster(a, b Usage) Usage {
 	return a
 }
 
-// grindSample is how many witnesses each worker tries at a time for meanGrind.
-const grindSample = 1 << 14
+// grindTriesPerWorker is how many witnesses each worker tries at a time for meanGrindTime.
+const grindTriesPerWorker = 1 << 14
 
-// meanGrind is the time of 2^bits tries: by the median of a few short searches, because one stall of
+// meanGrindTime is the time of 2^bits tries: by the median of a few short searches, because one stall of
 // the machine would count many times over.
-func (s *server) meanGrind(sys *system.System, bits int) (time.Duration, error) {
+func (s *server) meanGrindTime(sys *system.System, bits int) (time.Duration, error) {
 	puzzle, workers, now := challenger.New(sys.Hash, sys.Ext).Puzzle(), s.cpu.Workers(), s.o.Now
 	search := func() (uint32, error) {
 		if s.gpu != nil { // as many as in a step
-			return s.gpu.Solve(puzzle, sys, challenger.MaxPoWBits, 0, 4*grindSample)
+			return s.gpu.Solve(puzzle, sys, challenger.MaxPoWBits, 0, 4*grindTriesPerWorker)
 		}
-		return puzzle.Solve(sys.Hash, sys.Ext.Base, challenger.MaxPoWBits, 0, uint32(workers)*grindSample, workers)
+		return puzzle.Solve(sys.Hash, sys.Ext.Base, challenger.MaxPoWBits, 0, uint32(workers)*grindTriesPerWorker, workers)
 	}
 	var times [5]float64
 	for i := range times {

@@ -18,9 +18,9 @@ func (*Cancelled) kind() Kind { return KindCancelled }
 
 var errCancelled = errors.New("device: the worker has cancelled the task")
 
-// stop returns errCancelled while a Cancel waits behind the request at hand. Any goroutine may call it.
-func (s *server) stop() error {
-	if s.cancels.Load() > 0 {
+// checkCancelled returns errCancelled while a Cancel waits behind the request at hand. Any goroutine may call it.
+func (s *server) checkCancelled() error {
+	if s.pendingCancels.Load() > 0 {
 		return errCancelled
 	}
 	return nil
@@ -30,8 +30,8 @@ func (s *server) stop() error {
 func (s *server) finishCancel() error {
 	s.freeBuffers()
 	memory.Wipe() // The working memory of the kernels is not among the freed buffers.
-	s.hidden = false
+	s.needsWipe = false
 	debug.FreeOSMemory()
-	s.cancels.Add(-1)
+	s.pendingCancels.Add(-1)
 	return s.write(&Cancelled{})
 }

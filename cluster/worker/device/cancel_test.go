@@ -83,7 +83,7 @@ func (p *cancellingPeer) cancelAt(t *testing.T, task *Task, reading int32) (stop
 func TestCancelledProofLeavesNoBuffers(t *testing.T) {
 	load, whole := hidingTask(t)
 	open := whole
-	open.Role, open.Cut = Coordinates|Open, Cut{LogShards: 2, Shares: []uint8{4}}
+	open.Role, open.Cut = Coordinates|AcceptsHelpers, Cut{LogShards: 2, Shares: []uint8{4}}
 	p := serveCancelling(t, Options{})
 	p.hold(t, load)
 	p.recordIdleMemory()
@@ -120,7 +120,7 @@ func TestLateYieldOfACancelledTaskDoesNotBlockTheNextClaim(t *testing.T) {
 	s.handleUrgent(&Yield{ID: 2})
 	s.handleUrgent(&Yield{ID: 1})
 	close(s.witnessOwner.yielded) // The claim fails instead of waiting for ever.
-	if err := s.claim(2); err != nil {
+	if err := s.claimWitness(2); err != nil {
 		t.Errorf("the claim has missed its answer: %v", err)
 	}
 }

@@ -67,22 +67,22 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 	case KindJournal:
 		m = &Journal{r.rest(maxJournalBytes)}
 	case KindTask, KindGroupTask, KindCutGroupTask, KindAttached, KindKept:
-		t := &Task{ID: r.u64(), Attached: k == KindAttached, Kept: k == KindKept}
+		t := &Task{ID: r.u64(), WitnessInFile: k == KindAttached, UsesKeptWitness: k == KindKept}
 		if k == KindGroupTask || k == KindCutGroupTask {
-			t.Role, t.Links = Role(r.u8()), r.u8()
+			t.Role, t.LinkCount = Role(r.u8()), r.u8()
 		}
 		if k == KindCutGroupTask {
 			source := r.count(uint32(r.u8()), 2)
-			t.Attached, t.Kept = source == 1, source == 2
+			t.WitnessInFile, t.UsesKeptWitness = source == 1, source == 2
 			t.Cut = Cut{LogShards: r.u8(), Accelerated: r.flag(), Relayed: r.flag()}
 			t.Cut.Shares = append(t.Cut.Shares, r.take(int(r.u8()))...)
 			r.require(t.kind() == k)
 		}
-		if role, links := t.Role&^Resumes, int(t.Links)-int(flagByte(t.Cut.Relayed)); k == KindGroupTask || k == KindCutGroupTask {
-			r.require(role&^Open == Coordinates && links >= 0 || role == Helps && links == 1)
+		if role, links := t.Role&^Resumes, int(t.LinkCount)-int(flagByte(t.Cut.Relayed)); k == KindGroupTask || k == KindCutGroupTask {
+			r.require(role&^AcceptsHelpers == Coordinates && links >= 0 || role == Helps && links == 1)
 		}
 		t.Spec = r.take(r.count(r.u32(), spec.MaxBytes))
-		if !t.Attached && !t.Kept {
+		if !t.WitnessInFile && !t.UsesKeptWitness {
 			t.Witness = r.rest(circuit.MaxWitnessBytes)
 		}
 		m = t

@@ -20,10 +20,10 @@ func (m *LoadCircuit) encode() (head, tail []byte) {
 func (m *Task) encode() (head, tail []byte) {
 	head = binary.LittleEndian.AppendUint64(nil, m.ID)
 	if m.Role != Whole {
-		head = append(head, byte(m.Role), m.Links)
+		head = append(head, byte(m.Role), m.LinkCount)
 	}
 	if m.kind() == KindCutGroupTask {
-		head = append(head, flagByte(m.Attached)+2*flagByte(m.Kept), m.Cut.LogShards, flagByte(m.Cut.Accelerated), flagByte(m.Cut.Relayed), byte(len(m.Cut.Shares)))
+		head = append(head, flagByte(m.WitnessInFile)+2*flagByte(m.UsesKeptWitness), m.Cut.LogShards, flagByte(m.Cut.Accelerated), flagByte(m.Cut.Relayed), byte(len(m.Cut.Shares)))
 		head = append(head, m.Cut.Shares...)
 	}
 	head = binary.LittleEndian.AppendUint32(head, uint32(len(m.Spec)))

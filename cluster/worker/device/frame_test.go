@@ -42,17 +42,17 @@ func samples() []Message {
 		&Proved{ID: 5, Usage: u, File: []byte("a proof")},
 		&Failed{ID: 5, Outcome: InvalidWitness, Usage: Usage{}, Code: "C404-invalid-witness", Reason: "row 3"},
 		&Measured{Usage: u},
-		&Task{ID: 6, Spec: []byte("a spec"), Witness: []byte("a witness"), Role: Helps | Resumes, Links: 1},
+		&Task{ID: 6, Spec: []byte("a spec"), Witness: []byte("a witness"), Role: Helps | Resumes, LinkCount: 1},
 		&Piece{ID: 6, Link: 2, Data: []byte("a step")},
 		&Journal{Message: []byte("a journal")},
 		&GPUWork{ID: 7, Tasks: 30, Busy: time.Second, Failure: "why"},
 		&LoadCircuit{Fingerprint: k.Fingerprint, Body: []byte("a body"), Values: []byte("values")},
-		&Task{ID: 8, Spec: []byte("a spec"), Attached: true},
-		&Task{ID: 9, Spec: []byte("a spec"), Attached: true, Role: Coordinates, Links: 3, Cut: Cut{LogShards: 4, Accelerated: true, Relayed: true, Shares: []uint8{10, 3, 3}}},
+		&Task{ID: 8, Spec: []byte("a spec"), WitnessInFile: true},
+		&Task{ID: 9, Spec: []byte("a spec"), WitnessInFile: true, Role: Coordinates, LinkCount: 3, Cut: Cut{LogShards: 4, Accelerated: true, Relayed: true, Shares: []uint8{10, 3, 3}}},
 		&Load{KeyID: k, Family: "pruning", Variant: "block-16", Blob: []byte("a key"), IsPreload: true, Evictable: []KeyID{{ChainID: 1 << 63}}},
 		&Evicted{Keys: []KeyID{k}},
-		&Task{ID: 10, Spec: []byte("a spec"), Kept: true},
-		&Task{ID: 11, Spec: []byte("a spec"), Kept: true, Role: Coordinates | Resumes},
+		&Task{ID: 10, Spec: []byte("a spec"), UsesKeptWitness: true},
+		&Task{ID: 11, Spec: []byte("a spec"), UsesKeptWitness: true, Role: Coordinates | Resumes},
 		&Claim{ID: 9},
 		&Yield{ID: 9},
 		&Recover{ID: 9, Position: 640},
@@ -114,7 +114,7 @@ func TestFailureCarriesItsViolation(t *testing.T) {
 		&proving.BusError{Bus: long, Table: long, Row: 4}:       {Table: long, Row: 4, Unbalanced: true, Bus: long},
 		proving.ErrTooFewChunks:                                 nil,
 	} {
-		m, err := Read(bytes.NewReader(frame(t, failure(1, Usage{}, &proving.InvalidWitness{Err: cause}))))
+		m, err := Read(bytes.NewReader(frame(t, failureMessage(1, Usage{}, &proving.InvalidWitness{Err: cause}))))
 		if err != nil || !proto.Equal(m.(*Failed).Err().Violation, want) {
 			t.Errorf("%+v, %v, want %v", m, err, want)
 		}
@@ -160,7 +160,7 @@ func TestReadRejects(t *testing.T) {
 
 func TestOlderWorkerGetsOnlyTheFramesThatItReads(t *testing.T) {
 	var out bytes.Buffer
-	s := &server{o: Options{NoDetail: true}, out: &out}
+	s := &server{o: Options{OmitDetailFrames: true}, out: &out}
 	err := errors.Join(s.write(&Advance{ID: 9, Done: 1}), s.write(&Progress{StepCount: 12, AwaitedRank: 3}))
 	if want := frameOf(KindProgress, 12, 0, 0, 0, 0, 0, 0, 0); err != nil || !bytes.Equal(out.Bytes(), want) {
 		t.Errorf("the device writes %x (%v), want %x", out.Bytes(), err, want)

@@ -46,7 +46,7 @@ func TestWitnessIsFreedWithoutHolePunching(t *testing.T) {
 	if _, err := file.Write(witness); err != nil {
 		t.Fatal(err)
 	}
-	s := &server{o: Options{File: func() (*os.File, uint64, error) { return file, 0, nil }}}
+	s := &server{o: Options{ReceiveFile: func() (*os.File, uint64, error) { return file, 0, nil }}}
 	m, err := s.mapFile()
 	if err != nil {
 		t.Fatal(err)

@@ -39,19 +39,19 @@ func (g *timedGPU) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated 
 }
 
 func (g *timedGPU) Terminal(c *shard.Challenges, table int) (field.E, error) {
-	defer g.count(g.now())
+	defer g.addBusyTime(g.now())
 	return g.Accelerated.Terminal(c, table)
 }
 
 func (g *timedGPU) Do(s *shard.Step, at int) (shard.Result, error) {
-	defer g.count(g.now())
+	defer g.addBusyTime(g.now())
 	return g.Accelerated.Do(s, at)
 }
 
 // Start implements shard.Starter.
 func (g *timedGPU) Start(s *shard.Step, shards []int, host device.Device) {
 	if job, ok := g.Accelerated.(shard.Starter); ok {
-		defer g.count(g.now())
+		defer g.addBusyTime(g.now())
 		job.Start(s, shards, host)
 	}
 }
@@ -64,10 +64,10 @@ func (g *timedGPU) FillsPermutations(f *field.Field) bool {
 // TakesEvenPlans reports that a worker's GPU can join a proof that has begun on CPUs (see shard.Accelerator).
 func (g *timedGPU) TakesEvenPlans() bool { return true }
 
-func (g *timedGPU) count(began time.Time) { g.busy += max(g.now().Sub(began), 0) }
+func (g *timedGPU) addBusyTime(began time.Time) { g.busy += max(g.now().Sub(began), 0) }
 
-// work ends the count of a task.
-func (g *timedGPU) work(id uint64) *GPUWork {
+// takeWorkReport ends the count of a task.
+func (g *timedGPU) takeWorkReport(id uint64) *GPUWork {
 	tasks, failure := g.Tally()
 	w := &GPUWork{ID: id, Tasks: uint32(tasks), Busy: g.busy, Failure: failure}
 	g.busy = 0

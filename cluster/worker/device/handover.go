@@ -40,13 +40,13 @@ func (*Recover) kind() Kind   { return KindRecover }
 func (*Recovered) kind() Kind { return KindRecovered }
 func (*Leave) kind() Kind     { return KindLeave }
 
-// errNotKept fails a task whose witness the device should have kept.
-var errNotKept = errors.New("device: the witness of the earlier task is gone")
+// errWitnessGone fails a task whose witness the device should have kept.
+var errWitnessGone = errors.New("device: the witness of the earlier task is gone")
 
 // fileWitness is a witness that has come in a memory file, and the last task that has used it.
 type fileWitness struct {
 	*handover.Witness
-	task uint64
+	taskID uint64
 }
 
 // witnessOwner is the device's side of a handover. Its methods are safe for concurrent use.
@@ -54,36 +54,36 @@ type witnessOwner struct {
 	current atomic.Pointer[fileWitness] // nil unless the task at hand or the kept seat has one
 	yielded chan uint64                 // of one: the last task with an unread Yield, or 0 after a Cancel; closed when the input has ended
 
-	recovering sync.Mutex // held while a Recover is answered
+	recoverMu sync.Mutex // held while a Recover is answered
 }
 
-// taken returns the witness that the device has taken over, or nil.
-func (c *witnessOwner) taken() *fileWitness {
+// claimedWitness returns the witness that the device has taken over, or nil.
+func (c *witnessOwner) claimedWitness() *fileWitness {
 	if w := c.current.Load(); w != nil && w.Holder() != nil {
 		return w
 	}
 	return nil
 }
 
-// belongsTo returns the witness of a task, or nil if the device has none of that task.
-func (c *witnessOwner) belongsTo(task uint64) *fileWitness {
-	if w := c.current.Load(); w != nil && w.task == task {
+// witnessOfTask returns the witness of a task, or nil if the device has none of that task.
+func (c *witnessOwner) witnessOfTask(taskID uint64) *fileWitness {
+	if w := c.current.Load(); w != nil && w.taskID == taskID {
 		return w
 	}
 	return nil
 }
 
-// claim asks the worker for a task's memory file, and waits for the answer.
-func (s *server) claim(task uint64) error {
-	if err := s.write(&Claim{task}); err != nil {
+// claimWitness asks the worker for a task's memory file, and waits for the answer.
+func (s *server) claimWitness(taskID uint64) error {
+	if err := s.write(&Claim{taskID}); err != nil {
 		return err
 	}
-	for s.stop() == nil {
+	for s.checkCancelled() == nil {
 		yielded, ok := <-s.witnessOwner.yielded
 		if !ok {
 			return io.ErrUnexpectedEOF
 		}
-		if yielded == task { // The Yield for a cancelled task may arrive late.
+		if yielded == taskID { // The Yield for a cancelled task may arrive late.
 			return nil
 		}
 	}
@@ -92,13 +92,13 @@ func (s *server) claim(task uint64) error {
 
 // wakeClaim puts a task into yielded. A later task that is still there stays, because the late Yield of a cancelled task
 // must not replace the Yield of the next task. Only the goroutine that reads the input calls it.
-func (c *witnessOwner) wakeClaim(task uint64) {
+func (c *witnessOwner) wakeClaim(taskID uint64) {
 	select {
 	case unread := <-c.yielded:
-		task = max(task, unread)
+		taskID = max(taskID, unread)
 	default:
 	}
-	c.yielded <- task
+	c.yielded <- taskID
 }
 
 // handleUrgent handles a message that must not wait for the task at hand, and reports whether m needs nothing more. It does not block.
@@ -107,7 +107,7 @@ func (s *server) handleUrgent(m Message) bool {
 	case *Yield:
 		s.witnessOwner.wakeClaim(m.ID)
 	case *Cancel:
-		s.cancels.Add(1)
+		s.pendingCancels.Add(1)
 		s.witnessOwner.wakeClaim(0)
 		return false // It is answered in its turn.
 	case *Recover:
@@ -120,10 +120,10 @@ func (s *server) handleUrgent(m Message) bool {
 
 // recoverPiece answers a Recover.
 func (s *server) recoverPiece(r *Recover) {
-	s.witnessOwner.recovering.Lock()
-	defer s.witnessOwner.recovering.Unlock()
+	s.witnessOwner.recoverMu.Lock()
+	defer s.witnessOwner.recoverMu.Unlock()
 	answer := &Recovered{Recover: *r}
-	if w := s.witnessOwner.belongsTo(r.ID); w != nil {
+	if w := s.witnessOwner.witnessOfTask(r.ID); w != nil {
 		buffer := make([]byte, maxRecoveredBytes)
 		defer clear(buffer)
 		answer.Piece, _ = w.Read(r.Position, buffer)

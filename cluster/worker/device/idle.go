@@ -10,39 +10,39 @@ import (
 // idleAfter is how long a device waits for another task before it overwrites or frees its buffers.
 const idleAfter = 2 * time.Second
 
-// gpuKept is how long a GPU device keeps its overwritten buffers. To allocate them again would take about as
+// gpuBufferRetention is how long a GPU device keeps its overwritten buffers. To allocate them again would take about as
 // long as a proof.
-const gpuKept = 5 * time.Minute
+const gpuBufferRetention = 5 * time.Minute
 
-// A CPU device keeps its overwritten buffers for cpuKept, because page faults can cost a sixth of a proof's time.
-// It frees them at once if they exceed cpuKeptBytes, because other programs on the machine may need that memory.
+// A CPU device keeps its overwritten buffers for cpuBufferRetention, because page faults can cost a sixth of a proof's time.
+// It frees them at once if they exceed cpuRetainedBytesMax, because other programs on the machine may need that memory.
 // It also does so if they exceed half of its memory limit, because the next task's witness arrives beside them.
 const (
-	cpuKept      = time.Minute
-	cpuKeptBytes = 1 << 30
+	cpuBufferRetention  = time.Minute
+	cpuRetainedBytesMax = 1 << 30
 )
 
 // idleTimeout is how long the device waits for another message before it gives up its seat and becomes idle.
 func (s *server) idleTimeout() time.Duration {
 	switch {
-	case s.witnessOwner.taken() != nil:
-		return witnessKept
+	case s.witnessOwner.claimedWitness() != nil:
+		return witnessRetention
 	case s.stateSpecID != (spec.ID{}):
 		return StateRetention
 	}
 	return idleAfter
 }
 
-// buffersKept is how long a device that has become idle keeps its buffers.
-func (s *server) buffersKept() time.Duration {
+// bufferRetention is how long a device that has become idle keeps its buffers.
+func (s *server) bufferRetention() time.Duration {
 	if s.gpu != nil {
-		return gpuKept
+		return gpuBufferRetention
 	}
 	mapped, _ := memory.Mapped()
-	if mapped > cpuKeptBytes || s.o.MemoryLimit > 0 && mapped > s.o.MemoryLimit/2 {
+	if mapped > cpuRetainedBytesMax || s.o.MemoryLimit > 0 && mapped > s.o.MemoryLimit/2 {
 		return 0
 	}
-	return cpuKept
+	return cpuBufferRetention
 }
 
 func (s *server) wipeBuffers() {

@@ -41,10 +41,10 @@ func TestIdleGPUIsWipedAtOnceAndFreedAfterMinutes(t *testing.T) {
 			}
 		}
 		after(idleAfter, 1, 0)
-		after(gpuKept-time.Second, 1, 0)
+		after(gpuBufferRetention-time.Second, 1, 0)
 		p.ask(t, &Calibrate{Family: "none"})
 		after(idleAfter, 2, 0)
-		after(gpuKept, 2, 1)
+		after(gpuBufferRetention, 2, 1)
 		after(time.Hour, 2, 1)
 	})
 }
@@ -59,7 +59,7 @@ func TestIdleCPUKeepsOnlySmallBuffersAndWipesThem(t *testing.T) {
 		{stainedWords, 0, true},
 		{stainedWords, 1 << 30, true},
 		{stainedWords, memory.Size(stainedWords), false},
-		{cpuKeptBytes/4 + 1, 0, false},
+		{cpuRetainedBytesMax/4 + 1, 0, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			memory.Trim()
@@ -74,7 +74,7 @@ func TestIdleCPUKeepsOnlySmallBuffersAndWipesThem(t *testing.T) {
 			buffer[0] = 7
 			memory.Put(buffer)
 			serve(t, Options{MemoryLimit: c.limit})
-			if got := holdsAfter(idleAfter + cpuKept - time.Second); got != c.kept {
+			if got := holdsAfter(idleAfter + cpuBufferRetention - time.Second); got != c.kept {
 				t.Fatalf("%+v: the idle device keeps its buffer: %v", c, got)
 			}
 			if c.kept {
@@ -85,7 +85,7 @@ func TestIdleCPUKeepsOnlySmallBuffersAndWipesThem(t *testing.T) {
 				memory.Put(again)
 			}
 			if holdsAfter(time.Second) {
-				t.Errorf("%+v: the device keeps its buffer for more than %v", c, cpuKept)
+				t.Errorf("%+v: the device keeps its buffer for more than %v", c, cpuBufferRetention)
 			}
 		})
 	}

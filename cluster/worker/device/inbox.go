@@ -41,7 +41,7 @@ type pendingJoin struct {
 
 func (b *inbox) newLinks(t *Task) *taskLinks {
 	l := &taskLinks{taskID: t.ID, joins: make(chan pendingJoin, math.MaxUint8+1), byLink: map[uint8]*Queue{}}
-	for i := range t.Links {
+	for i := range t.LinkCount {
 		l.byLink[i] = NewQueue(b.quotientBytes)
 		l.initial = append(l.initial, l.byLink[i])
 	}

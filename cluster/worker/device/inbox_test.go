@@ -9,7 +9,7 @@ import (
 func TestServeTakesTasksAhead(t *testing.T) {
 	j := small(t)
 	began, goOn := make(chan struct{}), make(chan struct{})
-	p := serve(t, Options{Started: func([]byte) { began <- struct{}{}; <-goOn }})
+	p := serve(t, Options{OnTaskStart: func([]byte) { began <- struct{}{}; <-goOn }})
 	p.ask(t, j.load(3))
 	send := func(list ...Message) {
 		t.Helper()

@@ -79,7 +79,7 @@ func (s *server) loadKey(l *Load) error {
 	}
 	k, err := s.decodeKey(l)
 	if err != nil {
-		return s.write(failure(0, Usage{}, fmt.Errorf("%w: %w", errNoKey, err)))
+		return s.write(failureMessage(0, Usage{}, fmt.Errorf("%w: %w", errNoKey, err)))
 	}
 	return s.addKey(k, l)
 }
@@ -109,7 +109,7 @@ func (s *server) loadCircuit(l *LoadCircuit) error {
 	}
 	if err != nil {
 		k.releaseValues()
-		return s.write(failure(0, Usage{}, err))
+		return s.write(failureMessage(0, Usage{}, err))
 	}
 	return s.addKey(loadedKey{fingerprint: l.Fingerprint, prover: k}, &Load{})
 }
@@ -149,7 +149,7 @@ func (s *server) recordKeyProgress(done, begun float64) {
 
 // reserveKeyMemory makes room for a key that the device computes, or refuses it if its work cannot fit the memory limit.
 func (s *server) reserveKeyMemory(needBytes int64) error {
-	err := cmp.Or(s.stop(), proving.CheckMemory(needBytes, s.o.MemoryLimit))
+	err := cmp.Or(s.checkCancelled(), proving.CheckMemory(needBytes, s.o.MemoryLimit))
 	if err == nil && s.o.MemoryLimit > 0 {
 		s.freeMemory(needBytes, 0)
 		debug.FreeOSMemory() // An evicted key may lie in the Go heap.
@@ -303,7 +303,7 @@ func (s *server) decodeKey(l *Load) (loadedKey, error) {
 	}
 	k := loadedKey{l.Fingerprint, l.ChainID, keyProgramBytes + keyExpansionFactor*int64(len(l.Blob)), 0, familyKeys{&proving.Keys{VK: vk, PK: pk}}}
 	if s.o.MemoryLimit > 0 {
-		cost, err := s.costs.Cost(&spec.Spec{Family: vk.Family, Variant: vk.Variant, Profile: vk.Profile.Name, Hash: vk.Hash.String()}, s.cpu.Workers())
+		cost, err := s.predictor.Cost(&spec.Spec{Family: vk.Family, Variant: vk.Variant, Profile: vk.Profile.Name, Hash: vk.Hash.String()}, s.cpu.Workers())
 		if err != nil {
 			pk.Release()
 			return loadedKey{}, err

@@ -9,18 +9,18 @@ import (
 
 // openListener passes the helpers that join a task on to its proof. Those that come too late have their streams closed.
 // The caller calls shut when the task has ended.
-func (s *server) openListener(l *taskLinks) (listener *driver.Listener, shut func()) {
+func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeListener func()) {
 	joiners, closed, ended := make(chan driver.Joiner), make(chan struct{}), make(chan struct{})
 	listener = &driver.Listener{Joins: joiners, Step: func() { s.stepCount.Add(1) }, Close: sync.OnceFunc(func() { close(closed) })}
 	listener.Await = func(rank int) { s.awaitedRank.Store(uint32(rank)) }
-	var passing sync.WaitGroup
-	passing.Go(func() {
+	var forwarder sync.WaitGroup
+	forwarder.Go(func() {
 		for {
 			select {
 			case <-ended:
 				return
 			case j := <-l.joins:
-				joiner := driver.Joiner{Rank: int(j.Rank), Stream: &stream{s: s, id: j.ID, link: j.Rank, in: j.in}}
+				joiner := driver.Joiner{Rank: int(j.Rank), Stream: &linkStream{server: s, taskID: j.ID, link: j.Rank, in: j.in}}
 				for _, shards := range j.Shares {
 					joiner.Shares = append(joiner.Shares, int(shards))
 				}
@@ -35,7 +35,7 @@ func (s *server) openListener(l *taskLinks) (listener *driver.Listener, shut fun
 	return listener, func() {
 		listener.Close()
 		close(ended)
-		passing.Wait()
+		forwarder.Wait()
 	}
 }
 
@@ -53,7 +53,7 @@ func (s *server) startHeartbeat(m Message) (stop func()) {
 			select {
 			case <-ticker.C:
 				_ = s.write(&Progress{StepCount: s.stepCount.Load(), AwaitedRank: uint8(s.awaitedRank.Load())}) // as above
-				if key := s.keyProgress.Swap(nil); key != nil && s.o.Keys {
+				if key := s.keyProgress.Swap(nil); key != nil && s.o.ReportKeyProgress {
 					_ = s.write(key) // as above
 				}
 			case <-stopped:

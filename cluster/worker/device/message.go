@@ -93,14 +93,14 @@ type Task struct {
 	Spec    []byte // encoded
 	Witness []byte
 	// Of a proof that is split; they tell the kind of the frame. A Journal goes before the answer.
-	Role  Role
-	Links uint8
-	Cut   Cut
-	// Attached means that the witness is in the memory file that SendFile has passed. For a whole
+	Role      Role
+	LinkCount uint8
+	Cut       Cut
+	// WitnessInFile means that the witness is in the memory file that SendFile has passed. For a whole
 	// proof, it tells the kind of the frame. Such a task is not dropped.
-	Attached bool
-	// Kept means that the witness is the one that the device has taken over in its last task. It excludes Attached, and is otherwise like it.
-	Kept bool
+	WitnessInFile bool
+	// UsesKeptWitness means that the witness is the one that the device has taken over in its last task. It excludes Attached, and is otherwise like it.
+	UsesKeptWitness bool
 }
 
 // Cut is how a coordinator divides its proof.
@@ -122,8 +122,8 @@ const (
 	Helps       Role = 2
 	// Resumes is added to either: the device goes on with the seat that it has of this proof, if any.
 	Resumes Role = 4
-	// Open is added to a coordinator's role if helpers may join its proof.
-	Open Role = 8
+	// AcceptsHelpers is added to a coordinator's role if helpers may join its proof.
+	AcceptsHelpers Role = 8
 )
 
 // Piece is bytes of a stream between two participants of a task. One without any ends the stream.
@@ -291,16 +291,16 @@ func (m *Load) kind() Kind {
 }
 
 func (m *Task) kind() Kind {
-	if m.Role != Whole && (m.Attached || m.Kept || m.Cut.LogShards > 0) {
+	if m.Role != Whole && (m.WitnessInFile || m.UsesKeptWitness || m.Cut.LogShards > 0) {
 		return KindCutGroupTask
 	}
 	if m.Role != Whole {
 		return KindGroupTask
 	}
-	if m.Attached {
+	if m.WitnessInFile {
 		return KindAttached
 	}
-	if m.Kept {
+	if m.UsesKeptWitness {
 		return KindKept
 	}
 	return KindTask

@@ -37,8 +37,8 @@ func AppendChild(witness, file []byte) []byte {
 	return append(binary.LittleEndian.AppendUint32(witness, uint32(len(file))), file...)
 }
 
-// childrenIn reads what n calls of AppendChild have written.
-func childrenIn(witness []byte, n int) ([][]byte, error) {
+// decodeChildren reads what n calls of AppendChild have written.
+func decodeChildren(witness []byte, n int) ([][]byte, error) {
 	r, children := reader{wire.NewReader(witness)}, make([][]byte, n)
 	for i := range children {
 		children[i] = r.take(r.count(r.u32(), len(witness)))
@@ -53,7 +53,7 @@ func childrenIn(witness []byte, n int) ([][]byte, error) {
 func (s *server) loadProgram(l *Load) error {
 	set := aggregate.SetOf(l.ChainID)
 	if l.Fingerprint != programFingerprint(set.ID(), l.Variant) {
-		return s.write(failure(0, Usage{}, fmt.Errorf("%w: the node does not belong to set %s", errNoKey, set.Root())))
+		return s.write(failureMessage(0, Usage{}, fmt.Errorf("%w: the node does not belong to set %s", errNoKey, set.Root())))
 	}
 	loaded := loadedKey{fingerprint: l.Fingerprint, chainID: l.ChainID}
 	k, err := set.LoadKey(l.Variant, s.cpu, func(peakBytes int64) error {
@@ -62,7 +62,7 @@ func (s *server) loadProgram(l *Load) error {
 		return s.reserveKeyMemory(plans.Choose(s.o.MemoryLimit).Footprint.Peak)
 	})
 	if err != nil {
-		return s.write(failure(0, Usage{}, err))
+		return s.write(failureMessage(0, Usage{}, err))
 	}
 	loaded.bytes, loaded.prover = k.Bytes(), programKey{k}
 	return s.addKey(loaded, l)
@@ -77,7 +77,7 @@ func (k programKey) Make(sp *spec.Spec, witness []byte, o engine.Options) (proof
 	if o.Group != nil {
 		return proof{}, errNodeSplit
 	}
-	children, err := childrenIn(witness, len(sp.Children))
+	children, err := decodeChildren(witness, len(sp.Children))
 	if err != nil {
 		return proof{}, err
 	}
@@ -92,9 +92,9 @@ func (programKey) Help(io.ReadWriteCloser, *spec.Spec, []byte, engine.Options) e
 // PeakBytes is 0, because room for a node is made whenever a key is loaded.
 func (programKey) PeakBytes([]byte, int) int64 { return 0 }
 
-// imported returns the proof of an import, which is a copy of its witness. It counts no cells, because it
+// importProof returns the proof of an import, which is a copy of its witness. It counts no cells, because it
 // says nothing about the device's speed.
-func imported(sp *spec.Spec, witness []byte) (proof, error) {
+func importProof(sp *spec.Spec, witness []byte) (proof, error) {
 	if d := blake3.Sum256(witness); d != sp.Witness {
 		return proof{}, fmt.Errorf("%w: %x, want %x", proving.ErrDigest, d, sp.Witness)
 	}

@@ -30,14 +30,14 @@ const (
 	Orphaned    // a helper has lost its conductor
 )
 
-var outcomes = [...]string{
+var outcomeNames = [...]string{
 	InvalidWitness: "invalid witness", Crashed: "crashed", OutOfMemory: "out of memory",
 	TimeLimit: "time limit", Declined: "declined", Unavailable: "unavailable", Orphaned: "orphaned",
 }
 
 func (o Outcome) String() string {
-	if int(o) < len(outcomes) && outcomes[o] != "" {
-		return outcomes[o]
+	if int(o) < len(outcomeNames) && outcomeNames[o] != "" {
+		return outcomeNames[o]
 	}
 	return fmt.Sprintf("outcome %d", uint8(o))
 }
@@ -56,8 +56,8 @@ func (e *Error) Error() string { return fmt.Sprintf("%s: %s: %s", e.Outcome, e.C
 // errNoKey says that a key was not loaded, or is not one.
 var errNoKey = errors.New("device: no such key")
 
-// failure says what an error means for the task.
-func failure(id uint64, u Usage, err error) *Failed {
+// failureMessage says what an error means for the task.
+func failureMessage(id uint64, u Usage, err error) *Failed {
 	f := &Failed{ID: id, Outcome: Crashed, Usage: u, Code: string(fault.CodeInternal), Reason: err.Error()}
 	var witness *proving.InvalidWitness
 	var memory *proving.MemoryError
@@ -66,7 +66,7 @@ func failure(id uint64, u Usage, err error) *Failed {
 		f.Outcome, f.Code = Unavailable, string(fault.CodeWrongResult)
 	case errors.Is(err, errOrphaned):
 		f.Outcome, f.Code = Orphaned, string(fault.CodeNoLease)
-	case errors.Is(err, errNotKept), errors.Is(err, errCancelled):
+	case errors.Is(err, errWitnessGone), errors.Is(err, errCancelled):
 		f.Outcome, f.Code = Unavailable, string(fault.CodeNoLease)
 	case errors.As(err, &witness):
 		f.Outcome, f.Code = InvalidWitness, string(fault.CodeInvalidWitness)

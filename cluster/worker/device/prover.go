@@ -26,7 +26,7 @@ type proof struct {
 	cells uint64
 }
 
-func encoded(made *engine.Made, err error) (proof, error) {
+func encodeProof(made *engine.Made, err error) (proof, error) {
 	if err != nil {
 		return proof{}, err
 	}
@@ -58,7 +58,7 @@ func (k circuitKey) releaseValues() {
 
 func (k circuitKey) Make(sp *spec.Spec, witness []byte, o engine.Options) (proof, error) {
 	k.witnessInfo.Bytes = witness
-	return encoded(k.JobKey.Make(sp, k.witnessInfo, o))
+	return encodeProof(k.JobKey.Make(sp, k.witnessInfo, o))
 }
 
 func (k circuitKey) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o engine.Options) error {
@@ -74,7 +74,7 @@ func (k familyKeys) Make(sp *spec.Spec, witness []byte, o engine.Options) (proof
 	if err != nil {
 		return proof{}, err
 	}
-	return encoded(order.Make(o))
+	return encodeProof(order.Make(o))
 }
 
 func (k familyKeys) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o engine.Options) error {

@@ -59,7 +59,7 @@ func (j *circuitJob) task(t *testing.T, role Role, links uint8) *Task {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &Task{ID: 1, Spec: sp.Encode(), Witness: witness, Role: role, Links: links}
+	return &Task{ID: 1, Spec: sp.Encode(), Witness: witness, Role: role, LinkCount: links}
 }
 
 func (j *circuitJob) check(t *testing.T, answer Message) {

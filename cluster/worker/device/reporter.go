@@ -17,17 +17,17 @@ const reportDelay = 250 * time.Millisecond
 // reporter tells the worker how far one task has come. It sends the first stage at once, and the latest state after
 // every other change. Errors are ignored, because a broken pipe shows when the answer is written.
 type reporter struct {
-	id    uint64
-	write func(Message) error
+	taskID uint64
+	write  func(Message) error
 
-	mu      sync.Mutex // guards the rest
-	stage   stark.Stage
-	work    *Advance // nil if the prover does not measure its work
-	steps   *stepLog // nil unless the worker has asked for steps
-	pending *time.Timer
+	mu            sync.Mutex // guards the rest
+	stage         stark.Stage
+	latestAdvance *Advance // nil if the prover does not measure its work
+	steps         *stepLog // nil unless the worker has asked for steps
+	pending       *time.Timer
 }
 
-func (r *reporter) begin(stage stark.Stage) {
+func (r *reporter) beginStage(stage stark.Stage) {
 	if stage == stark.StageDone {
 		return
 	}
@@ -38,7 +38,7 @@ func (r *reporter) begin(stage stark.Stage) {
 	}
 	r.stage = stage
 	if r.steps != nil {
-		r.steps.begin(stage)
+		r.steps.beginStage(stage)
 	}
 	r.schedule()
 }
@@ -51,12 +51,12 @@ func (r *reporter) observe(journal, underWay []split.Entry) {
 	r.schedule()
 }
 
-func (r *reporter) advance(done, begun float64) {
+func (r *reporter) recordProgress(done, begun float64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	work := Advance{r.id, uint32(done * 1e6), uint32(begun * 1e6)}
-	if r.work == nil || *r.work != work {
-		r.work = &work
+	work := Advance{r.taskID, uint32(done * 1e6), uint32(begun * 1e6)}
+	if r.latestAdvance == nil || *r.latestAdvance != work {
+		r.latestAdvance = &work
 		r.schedule()
 	}
 }
@@ -77,21 +77,21 @@ func (r *reporter) send() {
 	r.pending = nil
 	r.writeStage(r.stage)
 	if r.steps != nil {
-		b, _ := proto.Marshal(r.steps.take()) // Every field can be written.
-		_ = r.write(&Steps{r.id, b})
+		b, _ := proto.Marshal(r.steps.takeReport()) // Every field can be written.
+		_ = r.write(&Steps{r.taskID, b})
 	}
 }
 
 // writeStage sends a stage after the work so far. From a stage alone, the leader could only guess the work. The caller holds mu.
 func (r *reporter) writeStage(stage stark.Stage) {
-	if r.work != nil {
-		_ = r.write(r.work)
+	if r.latestAdvance != nil {
+		_ = r.write(r.latestAdvance)
 	}
-	_ = r.write(&Stage{r.id, string(stage)})
+	_ = r.write(&Stage{r.taskID, string(stage)})
 }
 
-// end drops the pending report, so that no report follows the answer.
-func (r *reporter) end() {
+// stop drops the pending report, so that no report follows the answer.
+func (r *reporter) stop() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.pending != nil {

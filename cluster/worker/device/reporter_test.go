@@ -12,16 +12,16 @@ import (
 func TestLongStageIsReportedEvenAfterAShortStage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var got []Message
-		r := &reporter{id: 7, write: func(m Message) error {
+		r := &reporter{taskID: 7, write: func(m Message) error {
 			got = append(got, m)
 			return nil
 		}}
-		r.begin(stark.StagePrepare)
-		r.advance(0.25, 0.5)
-		r.begin(stark.StageTrace)
+		r.beginStage(stark.StagePrepare)
+		r.recordProgress(0.25, 0.5)
+		r.beginStage(stark.StageTrace)
 		time.Sleep(time.Minute)
-		r.begin(stark.StageQuery)
-		r.end()
+		r.beginStage(stark.StageQuery)
+		r.stop()
 		time.Sleep(time.Minute)
 		if want := []Message{&Stage{7, "prepare"}, &Advance{7, 250_000, 500_000}, &Stage{7, "trace"}}; !reflect.DeepEqual(got, want) {
 			t.Errorf("got %+v, want %+v", got, want)
@@ -31,14 +31,14 @@ func TestLongStageIsReportedEvenAfterAShortStage(t *testing.T) {
 
 func TestFirstStageComesWithItsWork(t *testing.T) {
 	var sent []Message
-	r := &reporter{id: 1, write: func(m Message) error {
+	r := &reporter{taskID: 1, write: func(m Message) error {
 		sent = append(sent, m)
 		return nil
 	}}
 	synctest.Test(t, func(t *testing.T) {
-		r.advance(0, 0.01)
-		r.begin(stark.StagePrepare)
-		r.end()
+		r.recordProgress(0, 0.01)
+		r.beginStage(stark.StagePrepare)
+		r.stop()
 	})
 	if want := []Message{&Advance{ID: 1, Begun: 10_000}, &Stage{1, "prepare"}}; !reflect.DeepEqual(sent, want) {
 		t.Errorf("got %v, want %v", sent, want)

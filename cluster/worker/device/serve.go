@@ -30,27 +30,27 @@ type Options struct {
 	KeyCacheBytes int64 // of memory for keys that are kept beside the one in use; 0 for DefaultKeyCacheBytes
 	Now           func() time.Time
 	GPU           GPU // nil for none
-	// Started, if set, is told of each task before it is proved. Tests make a device fail
+	// OnTaskStart, if set, is told of each task before it is proved. Tests make a device fail
 	// there.
-	Started func(witness []byte)
+	OnTaskStart func(witness []byte)
 	// HeartbeatInterval is the time between two Progress messages, or 0 for none. A worker's device needs them, because the
 	// leader ends a group's part if its device has been silent for one lease period.
 	HeartbeatInterval time.Duration
-	// NoDetail leaves out the frames that a worker must ask for with DetailVariable.
-	NoDetail bool
-	// Steps has the device report the steps of a running task.
-	Steps bool
-	// Keys has the device report how far it has come with a key.
-	Keys bool
-	// File receives the memory file of an attached task; see StandardFile. Nil refuses such tasks.
-	File func() (file *os.File, padding uint64, err error)
+	// OmitDetailFrames leaves out the frames that a worker must ask for with DetailVariable.
+	OmitDetailFrames bool
+	// ReportSteps has the device report the steps of a running task.
+	ReportSteps bool
+	// ReportKeyProgress has the device report how far it has come with a key.
+	ReportKeyProgress bool
+	// ReceiveFile receives the memory file of an attached task; see StandardFile. Nil refuses such tasks.
+	ReceiveFile func() (file *os.File, padding uint64, err error)
 }
 
 // SetDetail selects the frames that a worker reads, from the value that the worker has given DetailVariable.
 func (o *Options) SetDetail(value string) {
-	o.NoDetail = value == ""
-	o.Steps = value == detailSteps || value == DetailAll
-	o.Keys = value == DetailAll
+	o.OmitDetailFrames = value == ""
+	o.ReportSteps = value == detailSteps || value == DetailAll
+	o.ReportKeyProgress = value == DetailAll
 }
 
 // DefaultHeartbeatInterval is the Options.HeartbeatInterval of a worker's device. It is well below the shortest useful lease period.
@@ -63,7 +63,7 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 	if o.GPU != nil {
 		s.gpu, kind = &timedGPU{GPU: o.GPU, now: o.Now}, o.GPU.Kind()
 	}
-	defer s.leave()
+	defer s.releaseState()
 	if err := WriteMagic(out); err != nil {
 		return err
 	}
@@ -97,12 +97,12 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 			wiped = false
 			idle.Reset(s.idleTimeout())
 		case <-idle.C:
-			s.leave()
-			s.wipe()
-			if kept := s.buffersKept(); kept > 0 && !wiped {
+			s.releaseState()
+			s.wipeAfterHidingTask()
+			if retention := s.bufferRetention(); retention > 0 && !wiped {
 				s.wipeBuffers()
 				wiped = true
-				idle.Reset(kept)
+				idle.Reset(retention)
 			} else {
 				s.freeBuffers()
 			}
@@ -113,32 +113,32 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 }
 
 type server struct {
-	o     Options
-	out   io.Writer
-	cpu   *device.CPU
-	gpu   *timedGPU   // nil for none
-	keys  []loadedKey // most recently used last
-	costs proving.Predictor
-	warm  bool  // it has proved a sample
-	wrong error // with a sample: every task is answered with it, for the leader to hear
-	// fastest is the time of the fastest sample, and its work as driver.Cells counts it.
-	fastest Usage
+	o              Options
+	out            io.Writer
+	cpu            *device.CPU
+	gpu            *timedGPU   // nil for none
+	keys           []loadedKey // most recently used last
+	predictor      proving.Predictor
+	warmedUp       bool  // it has proved a sample
+	calibrationErr error // with a sample: every task is answered with it, for the leader to hear
+	// fastestSample is the time of the fastest sample, and its work as driver.Cells counts it.
+	fastestSample Usage
 
 	state       engine.StateHolder
 	stateSpecID spec.ID // zero while it is empty
 	// stateWitnessReleases release the witnesses of the seat's earlier tasks. The seat may read its traces from there.
 	stateWitnessReleases []func()
 	witnessOwner         witnessOwner
-	hidden               bool                        // a hiding task has run since the buffers were last wiped
-	cancels              atomic.Int32                // the Cancel messages that have arrived and have no answer yet
+	needsWipe            bool                        // a hiding task has run since the buffers were last wiped
+	pendingCancels       atomic.Int32                // the Cancel messages that have arrived and have no answer yet
 	stepCount            atomic.Uint64               // for Progress
 	awaitedRank          atomic.Uint32               // for Progress
 	keyProgress          atomic.Pointer[KeyProgress] // nil unless a key has advanced since the last pulse
-	writing              sync.Mutex                  // guards out
+	writeMu              sync.Mutex                  // guards out
 }
 
 func (s *server) write(m Message) error {
-	if s.o.NoDetail {
+	if s.o.OmitDetailFrames {
 		switch detailed := m.(type) {
 		case *Advance:
 			return nil
@@ -146,18 +146,18 @@ func (s *server) write(m Message) error {
 			m = &Progress{StepCount: detailed.StepCount}
 		}
 	}
-	s.writing.Lock()
-	defer s.writing.Unlock()
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
 	return Write(s.out, m)
 }
 
 // handle does what a message asks. Its errors are those of the pipes: they end the device.
 func (s *server) handle(m Message, links *taskLinks) error {
 	if !s.keepsStateFor(m) {
-		s.leave()
-		s.wipe()
+		s.releaseState()
+		s.wipeAfterHidingTask()
 	}
-	defer s.wipe() // after the answer, which it would otherwise delay
+	defer s.wipeAfterHidingTask() // after the answer, which it would otherwise delay
 	defer s.startHeartbeat(m)()
 	switch m := m.(type) {
 	case *Load:
@@ -165,7 +165,7 @@ func (s *server) handle(m Message, links *taskLinks) error {
 	case *LoadCircuit:
 		return s.loadCircuit(m)
 	case *Task:
-		return s.prove(m, links)
+		return s.handleTask(m, links)
 	case *Calibrate:
 		return s.calibrate(m)
 	case *Cancel:
@@ -180,59 +180,59 @@ func (s *server) handle(m Message, links *taskLinks) error {
 func (s *server) keepsStateFor(m Message) bool {
 	switch m := m.(type) {
 	case *Leave:
-		return s.witnessOwner.belongsTo(m.ID) == nil
+		return s.witnessOwner.witnessOfTask(m.ID) == nil
 	case *Task: // A seat that has its witness has no room for another copy.
-		return spec.IDOf(m.Spec) == s.stateSpecID && (m.Kept || m.Role&Resumes != 0 && s.witnessOwner.taken() == nil)
+		return spec.IDOf(m.Spec) == s.stateSpecID && (m.UsesKeptWitness || m.Role&Resumes != 0 && s.witnessOwner.claimedWitness() == nil)
 	}
 	return false
 }
 
-func (s *server) prove(t *Task, links *taskLinks) error {
-	release, err := s.witness(t)
+func (s *server) handleTask(t *Task, links *taskLinks) error {
+	release, err := s.openWitness(t)
 	if err != nil {
 		return err
 	}
 	meter := newMeter(s.o.Now)
-	reports := &reporter{id: t.ID, write: s.write}
-	if s.o.Steps {
+	reports := &reporter{taskID: t.ID, write: s.write}
+	if s.o.ReportSteps {
 		reports.steps = &stepLog{now: s.o.Now, began: meter.start}
 	}
-	o := s.options(func(stage stark.Stage) {
-		meter.begin(stage)
+	o := s.engineOptions(func(stage stark.Stage) {
+		meter.beginStage(stage)
 		s.stepCount.Add(1)
-		reports.begin(stage)
+		reports.beginStage(stage)
 	})
-	o.Progress = reports.advance
-	made, err := s.attempt(t, links, reports, o)
-	reports.end()
+	o.Progress = reports.recordProgress
+	result, err := s.runProver(t, links, reports, o)
+	reports.stop()
 	s.stateWitnessReleases = append(s.stateWitnessReleases, release)
-	if dropsState := t.Attached && s.witnessOwner.taken() == nil; dropsState || !errors.Is(err, errOrphaned) {
-		s.leave()
+	if dropsState := t.WitnessInFile && s.witnessOwner.claimedWitness() == nil; dropsState || !errors.Is(err, errOrphaned) {
+		s.releaseState()
 	}
 	usage := meter.end()
 	if s.gpu != nil {
-		_ = s.write(s.gpu.work(t.ID)) // as above
+		_ = s.write(s.gpu.takeWorkReport(t.ID)) // as above
 		if errors.Is(err, shard.ErrWrong) {
 			s.gpu.Trim() // The fault may lie in what the GPU keeps between proofs.
 		}
 	}
 	if err != nil {
-		return s.write(failure(t.ID, usage, err))
+		return s.write(failureMessage(t.ID, usage, err))
 	}
-	usage.Cells = made.cells
-	return s.write(&Proved{ID: t.ID, Usage: usage, File: made.file})
+	usage.Cells = result.cells
+	return s.write(&Proved{ID: t.ID, Usage: usage, File: result.file})
 }
 
-func (s *server) attempt(t *Task, links *taskLinks, reports *reporter, o engine.Options) (proof, error) {
+func (s *server) runProver(t *Task, links *taskLinks, reports *reporter, o engine.Options) (proof, error) {
 	sp, err := spec.Decode(t.Spec)
-	if err = cmp.Or(s.wrong, s.stop(), err); err != nil {
+	if err = cmp.Or(s.calibrationErr, s.checkCancelled(), err); err != nil {
 		return proof{}, err
 	}
-	if t.Kept && t.Witness == nil {
-		return proof{}, errNotKept
+	if t.UsesKeptWitness && t.Witness == nil {
+		return proof{}, errWitnessGone
 	}
 	if jobspec.KindOf(sp).Key == jobspec.NoKey {
-		return imported(sp, t.Witness)
+		return importProof(sp, t.Witness)
 	}
 	k, err := s.lookUpKey(sp)
 	if err != nil {
@@ -250,31 +250,31 @@ func (s *server) attempt(t *Task, links *taskLinks, reports *reporter, o engine.
 	}
 	// A proof that begins alone holds all its blocks, so the witness adds little. If there is room, the worker keeps the
 	// witness, and can send it to a joiner while this process is busy.
-	leavesWitness := t.Role == Coordinates|Open && len(t.Cut.Shares) == 1
+	workerKeepsWitness := t.Role == Coordinates|AcceptsHelpers && len(t.Cut.Shares) == 1
 	if s.o.MemoryLimit > 0 {
-		need, witness := k.PeakBytes(t.Witness, o.Device.Workers()), int64(len(t.Witness))
-		if leavesWitness = leavesWitness && need+witness <= s.o.MemoryLimit; leavesWitness {
-			need += witness
+		needBytes, witnessBytes := k.PeakBytes(t.Witness, o.Device.Workers()), int64(len(t.Witness))
+		if workerKeepsWitness = workerKeepsWitness && needBytes+witnessBytes <= s.o.MemoryLimit; workerKeepsWitness {
+			needBytes += witnessBytes
 		}
-		if t.Role == Whole && need > s.o.MemoryLimit {
+		if t.Role == Whole && needBytes > s.o.MemoryLimit {
 			o.FreeMemory = s.freeMemoryForMode
 		} else {
-			s.freeMemory(need, 1)
+			s.freeMemory(needBytes, 1)
 		}
 	}
-	if s.o.Started != nil {
-		s.o.Started(t.Witness)
+	if s.o.OnTaskStart != nil {
+		s.o.OnTaskStart(t.Witness)
 	}
 	if circuit, ok := k.(circuitKey); ok {
-		circuit.witnessInfo.Checked = t.Attached || t.Kept // The worker has checked a witness that is in a memory file.
-		s.hidden = s.hidden || circuit.Hides()
-		if w := s.witnessOwner.belongsTo(t.ID); w != nil && !leavesWitness {
+		circuit.witnessInfo.Checked = t.WitnessInFile || t.UsesKeptWitness // The worker has checked a witness that is in a memory file.
+		s.needsWipe = s.needsWipe || circuit.Hides()
+		if w := s.witnessOwner.witnessOfTask(t.ID); w != nil && !workerKeepsWitness {
 			circuit.witnessInfo.Handover = w.Witness
 		}
 		k = circuit
 	}
 	if t.Role != Whole {
-		return s.share(t, links, reports, k, sp, o)
+		return s.proveInGroup(t, links, reports, k, sp, o)
 	}
 	return k.Make(sp, t.Witness, o)
 }
@@ -287,8 +287,8 @@ func (s *server) circuitCPU() *device.CPU {
 	return device.NewCPU(min(s.cpu.Workers(), CircuitThreads))
 }
 
-func (s *server) options(begin func(stark.Stage)) engine.Options {
-	o := engine.Options{Device: s.cpu, Plan: shard.DefaultPlan(), MemoryLimit: s.o.MemoryLimit, KeepMemory: true, Begin: begin, Stop: s.stop}
+func (s *server) engineOptions(begin func(stark.Stage)) engine.Options {
+	o := engine.Options{Device: s.cpu, Plan: shard.DefaultPlan(), MemoryLimit: s.o.MemoryLimit, KeepMemory: true, Begin: begin, Stop: s.checkCancelled}
 	if s.gpu != nil {
 		o.Accelerator = s.gpu
 	}

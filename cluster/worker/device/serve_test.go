@@ -62,11 +62,11 @@ var smallJob = sync.OnceValues(func() (*job, error) {
 	if j.spec, j.witness, err = in.Spec(j.keys.VK, 3); err != nil {
 		return nil, err
 	}
-	made, err := proving.Make(j.keys, j.spec, j.witness, proving.Options{Device: cpu, Plan: shard.DefaultPlan()})
+	result, err := proving.Make(j.keys, j.spec, j.witness, proving.Options{Device: cpu, Plan: shard.DefaultPlan()})
 	if err != nil {
 		return nil, err
 	}
-	j.file = made.File.Encode()
+	j.file = result.File.Encode()
 	return j, nil
 })
 
@@ -154,7 +154,7 @@ func (p *peer) ask(t *testing.T, m Message) Message {
 func TestServe(t *testing.T) {
 	j := small(t)
 	var seen []byte
-	p := serve(t, Options{Started: func(w []byte) { seen = w }})
+	p := serve(t, Options{OnTaskStart: func(w []byte) { seen = w }})
 	if f, ok := p.ask(t, j.task(1)).(*Failed); !ok || f.Outcome != Unavailable || f.Code != string(fault.CodeKeyMissing) {
 		t.Errorf("%+v, want that the key is missing", f)
 	}
@@ -279,8 +279,8 @@ func TestMeanGrind(t *testing.T) {
 		clock = clock.Add(time.Second)
 		return clock
 	}
-	got, err := s.meanGrind(j.keys.PK.Sys, 20)
-	if want := time.Second << 20 / grindSample; got != want || err != nil {
+	got, err := s.meanGrindTime(j.keys.PK.Sys, 20)
+	if want := time.Second << 20 / grindTriesPerWorker; got != want || err != nil {
 		t.Errorf("%v, %v, want %v", got, err, want)
 	}
 }

@@ -17,13 +17,15 @@ type stepLog struct {
 	stages []*internalv1.PartStep // the stages that have ended since the last report
 
 	journal, underWay []split.Entry
-	reported          int // the number of journal entries in earlier reports
+	reportedCount     int // the number of journal entries in earlier reports
 }
 
-func (l *stepLog) offset(t time.Time) uint64 { return uint64(max(t.Sub(l.began).Microseconds(), 0)) }
+func (l *stepLog) microsSinceStart(t time.Time) uint64 {
+	return uint64(max(t.Sub(l.began).Microseconds(), 0))
+}
 
-func (l *stepLog) begin(stage stark.Stage) {
-	at := l.offset(l.now())
+func (l *stepLog) beginStage(stage stark.Stage) {
+	at := l.microsSinceStart(l.now())
 	if l.stage != nil {
 		l.stage.TookUs = at - min(l.stage.StartUs, at)
 		l.stages = append(l.stages, l.stage)
@@ -31,19 +33,19 @@ func (l *stepLog) begin(stage stark.Stage) {
 	l.stage = &internalv1.PartStep{Name: string(stage), StartUs: at}
 }
 
-// take returns the next report. It is valid until the next call of begin.
-func (l *stepLog) take() *internalv1.PartSteps {
-	fresh := l.journal[min(l.reported, len(l.journal)):]
-	m := &internalv1.PartSteps{AgeUs: l.offset(l.now()), Ended: append(l.stages, l.requests(fresh)...), UnderWay: l.requests(l.underWay)}
+// takeReport returns the next report. It is valid until the next call of begin.
+func (l *stepLog) takeReport() *internalv1.PartSteps {
+	fresh := l.journal[min(l.reportedCount, len(l.journal)):]
+	m := &internalv1.PartSteps{AgeUs: l.microsSinceStart(l.now()), Ended: append(l.stages, l.groupByRequest(fresh)...), UnderWay: l.groupByRequest(l.underWay)}
 	if l.stage != nil {
 		m.UnderWay = append(m.UnderWay, l.stage)
 	}
-	l.stages, l.reported = nil, len(l.journal)
+	l.stages, l.reportedCount = nil, len(l.journal)
 	return m
 }
 
-// requests joins the entries of each request into one step. It leaves out what the device has computed as a helper.
-func (l *stepLog) requests(entries []split.Entry) (steps []*internalv1.PartStep) {
+// groupByRequest joins the entries of each request into one step. It leaves out what the device has computed as a helper.
+func (l *stepLog) groupByRequest(entries []split.Entry) (steps []*internalv1.PartStep) {
 	var last split.Entry
 	for _, e := range entries {
 		if !e.Conducted {
@@ -51,7 +53,7 @@ func (l *stepLog) requests(entries []split.Entry) (steps []*internalv1.PartStep)
 		}
 		if len(steps) == 0 || e.By != last.By || !e.From.Equal(last.From) || e.Moved != last.Moved {
 			steps = append(steps, &internalv1.PartStep{
-				Name: e.Name, StartUs: l.offset(e.From), TookUs: uint64(max(e.To.Sub(e.From).Microseconds(), 0)), Seat: uint32(e.By), Moved: string(e.Moved),
+				Name: e.Name, StartUs: l.microsSinceStart(e.From), TookUs: uint64(max(e.To.Sub(e.From).Microseconds(), 0)), Seat: uint32(e.By), Moved: string(e.Moved),
 			})
 		}
 		s := steps[len(steps)-1]

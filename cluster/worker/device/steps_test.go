@@ -30,9 +30,9 @@ func TestEachStepIsReportedOnceWithItsOwnTimes(t *testing.T) {
 			}
 			return err
 		}}
-		r.begin(stark.StagePrepare)
+		r.beginStage(stark.StagePrepare)
 		time.Sleep(10 * time.Millisecond)
-		r.begin(stark.StageTrace)
+		r.beginStage(stark.StageTrace)
 		first := split.Entry{Name: "open", Conducted: true, By: 1, From: time.Now(), To: time.Now().Add(5 * time.Millisecond), Sent: 3}
 		second := first
 		second.Shard = 1
@@ -43,7 +43,7 @@ func TestEachStepIsReportedOnceWithItsOwnTimes(t *testing.T) {
 		stolen.To = time.Now()
 		r.observe(append(journal, stolen), nil)
 		time.Sleep(time.Second)
-		r.end()
+		r.stop()
 		want := []string{
 			"prepare 0 10 0 [] 0  true\n", "open 10 5 1 [0 1] 6  true\n", "open 15 0 0 [2] 0 stolen false\n", "trace 10 0 0 [] 0  false\n",
 			"open 15 995 0 [2] 0 stolen true\n", "trace 10 0 0 [] 0  false\n",

@@ -25,7 +25,7 @@ func TestManyThreadsNeedNoMoreMemoryThanPredicted(t *testing.T) {
 	j := goldenJob(t, withValues)
 	load, task, probe := j.load(), j.task(t, Whole, 0), &optionsProbe{}
 	s := &server{cpu: device.NewCPU(256), keys: []loadedKey{{fingerprint: load.Fingerprint, prover: probe}}}
-	if _, err := s.attempt(task, nil, nil, s.options(nil)); err != nil {
+	if _, err := s.runProver(task, nil, nil, s.engineOptions(nil)); err != nil {
 		t.Fatal(err)
 	}
 	k, err := registered.Load(load.Body, driver.KeyValues{Bytes: load.Values}, 0, device.NewCPU(1), func(int64) error { return nil }, nil)

@@ -9,24 +9,24 @@ import (
 
 // loadStreamed is loadCircuit for preprocessed values that come through a pipe.
 func (s *server) loadStreamed(l *LoadCircuit) error {
-	if s.o.File == nil {
+	if s.o.ReceiveFile == nil {
 		return fmt.Errorf("%w: this device takes no files", ErrFrame)
 	}
-	pipe, _, err := s.o.File()
+	pipe, _, err := s.o.ReceiveFile()
 	if err != nil {
 		return fmt.Errorf("device: preprocessed values: %w", err)
 	}
 	defer pipe.Close()
 	s.dropKey(KeyID{Fingerprint: l.Fingerprint})
 	stream := &valuesStream{server: s, pipe: pipe}
-	made, err := s.buildCircuitKey(l, driver.KeyValues{Stream: stream})
+	jobKey, err := s.buildCircuitKey(l, driver.KeyValues{Stream: stream})
 	if stream.err != nil { // An interrupted download is not the fault of the circuit.
 		err = fmt.Errorf("%w: the preprocessed values have not arrived: %w", errNoKey, stream.err)
 	}
 	if err != nil {
-		return s.write(failure(0, Usage{}, err))
+		return s.write(failureMessage(0, Usage{}, err))
 	}
-	return s.addKey(loadedKey{fingerprint: l.Fingerprint, prover: circuitKey{JobKey: made, streamed: true}}, &Load{})
+	return s.addKey(loadedKey{fingerprint: l.Fingerprint, prover: circuitKey{JobKey: jobKey, streamed: true}}, &Load{})
 }
 
 // valuesStream remembers why the values have not arrived, and ends when the request is cancelled.
@@ -37,7 +37,7 @@ type valuesStream struct {
 }
 
 func (v *valuesStream) Read(b []byte) (n int, err error) {
-	v.err = v.server.stop()
+	v.err = v.server.checkCancelled()
 	if v.err == nil {
 		n, v.err = v.pipe.Read(b)
 	}

@@ -90,7 +90,7 @@ func Serve(name string, slots int, hostAvailable func() int64, o device.Options)
 		}
 	}
 	in, out := device.Standard()
-	o.File, o.HeartbeatInterval = device.StandardFile, device.DefaultHeartbeatInterval
+	o.ReceiveFile, o.HeartbeatInterval = device.StandardFile, device.DefaultHeartbeatInterval
 	return device.Serve(in, out, o)
 }
 

@@ -47,7 +47,7 @@ func (h *hold) starts(t *worker.Task) {
 
 // reaches is told of each stage of a task. It blocks during the pause.
 func (h *hold) reaches(ctx context.Context, d pausable, t *worker.Task, stage string) {
-	if stage != "" && t.Role&device.Open != 0 {
+	if stage != "" && t.Role&device.AcceptsHelpers != 0 {
 		h.begins.Do(func() { h.pause(ctx, d, t) })
 	}
 }

@@ -36,7 +36,7 @@ func TestHoldLastsUntilAHelperHasTheTraces(t *testing.T) {
 				defer cancel()
 				var pulses atomic.Int32
 				h, d := newHold(), new(fakeDevice)
-				task := &worker.Task{Role: device.Coordinates | device.Open, Progress: func(device.Progress) { pulses.Add(1) }}
+				task := &worker.Task{Role: device.Coordinates | device.AcceptsHelpers, Progress: func(device.Progress) { pulses.Add(1) }}
 				h.starts(task)
 				go h.reaches(ctx, d, task, "trace")
 				<-h.begun
@@ -59,7 +59,7 @@ func TestOnlyARunningProofThatCanBeJoinedIsHeld(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHold()
 		h.reaches(t.Context(), new(fakeDevice), &worker.Task{Role: device.Whole}, "trace")
-		h.reaches(t.Context(), new(fakeDevice), &worker.Task{Role: device.Coordinates | device.Open}, "")
+		h.reaches(t.Context(), new(fakeDevice), &worker.Task{Role: device.Coordinates | device.AcceptsHelpers}, "")
 		if held, _ := h.outcome(); held != "" {
 			t.Errorf("%s was paused", held)
 		}
