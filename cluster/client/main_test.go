@@ -31,8 +31,8 @@ func TestMain(m *testing.M) {
 	var err error
 	switch {
 	case os.Getenv(deviceEnv) != "":
-		in, out := device.Standard()
-		err = device.Serve(in, out, device.Options{Threads: 1, Now: time.Now, HeartbeatInterval: device.DefaultHeartbeatInterval, ReceiveFile: device.StandardFile})
+		in, out := device.NonblockingStdio()
+		err = device.Serve(in, out, device.Options{Threads: 1, Now: time.Now, HeartbeatInterval: device.DefaultHeartbeatInterval, ReceiveFile: device.ReceiveFile})
 	case testing.Short(): // an example cannot skip itself
 		err = flag.Set("test.skip", "^Example")
 		m.Run()

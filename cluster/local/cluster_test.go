@@ -27,9 +27,9 @@ const memoryLimitEnv = "RPP_TEST_DEVICE_MEMORY"
 func TestMain(m *testing.M) {
 	memory.UseClock(time.Now) // as the program does
 	if os.Getenv(deviceEnv) != "" {
-		in, out := device.Standard()
+		in, out := device.NonblockingStdio()
 		limit, _ := strconv.ParseInt(os.Getenv(memoryLimitEnv), 10, 64) // zero if unset
-		if err := device.Serve(in, out, device.Options{Threads: 1, MemoryLimit: limit, KeyCacheBytes: int64(config.Default().Store.KeyCache), Now: time.Now, HeartbeatInterval: device.DefaultHeartbeatInterval, ReceiveFile: device.StandardFile}); err != nil {
+		if err := device.Serve(in, out, device.Options{Threads: 1, MemoryLimit: limit, KeyCacheBytes: int64(config.Default().Store.KeyCache), Now: time.Now, HeartbeatInterval: device.DefaultHeartbeatInterval, ReceiveFile: device.ReceiveFile}); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}

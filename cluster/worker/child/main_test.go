@@ -36,14 +36,14 @@ func TestMain(m *testing.M) {
 	plantAtStart()
 	device.ServeProfiles()
 	debug.SetGCPercent(20) // as the product has it
-	in, out := device.Standard()
+	in, out := device.NonblockingStdio()
 	if err := in.SetReadDeadline(time.Time{}); err != nil { // only what does not block has deadlines
 		fmt.Fprintln(os.Stderr, "device: reading blocks a processor:", err)
 		return
 	}
 	keyBytes, _ := strconv.ParseInt(os.Getenv(keysVariable), 10, 64)
 	limit, _ := strconv.ParseInt(os.Getenv(limitVariable), 10, 64)
-	o := device.Options{Threads: threads, MemoryLimit: limit, KeyCacheBytes: keyBytes, Now: time.Now, OnTaskStart: plant, ReceiveFile: device.StandardFile}
+	o := device.Options{Threads: threads, MemoryLimit: limit, KeyCacheBytes: keyBytes, Now: time.Now, OnTaskStart: plant, ReceiveFile: device.ReceiveFile}
 	o.HeartbeatInterval, _ = time.ParseDuration(os.Getenv(pulseVariable))
 	o.SetDetail(os.Getenv(device.DetailVariable))
 	if slices.Contains(os.Args, gpuArgument) {

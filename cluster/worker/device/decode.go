@@ -78,7 +78,7 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 			t.Cut.Shares = append(t.Cut.Shares, r.take(int(r.u8()))...)
 			r.require(t.kind() == k)
 		}
-		if role, links := t.Role&^Resumes, int(t.LinkCount)-int(flagByte(t.Cut.Relayed)); k == KindGroupTask || k == KindCutGroupTask {
+		if role, links := t.Role&^Resumes, int(t.LinkCount)-int(boolByte(t.Cut.Relayed)); k == KindGroupTask || k == KindCutGroupTask {
 			r.require(role&^AcceptsHelpers == Coordinates && links >= 0 || role == Helps && links == 1)
 		}
 		t.Spec = r.take(r.count(r.u32(), spec.MaxBytes))

@@ -23,7 +23,7 @@ func (m *Task) encode() (head, tail []byte) {
 		head = append(head, byte(m.Role), m.LinkCount)
 	}
 	if m.kind() == KindCutGroupTask {
-		head = append(head, flagByte(m.WitnessInFile)+2*flagByte(m.UsesKeptWitness), m.Cut.LogShards, flagByte(m.Cut.Accelerated), flagByte(m.Cut.Relayed), byte(len(m.Cut.Shares)))
+		head = append(head, boolByte(m.WitnessInFile)+2*boolByte(m.UsesKeptWitness), m.Cut.LogShards, boolByte(m.Cut.Accelerated), boolByte(m.Cut.Relayed), byte(len(m.Cut.Shares)))
 		head = append(head, m.Cut.Shares...)
 	}
 	head = binary.LittleEndian.AppendUint32(head, uint32(len(m.Spec)))
@@ -61,7 +61,7 @@ func (m *Recovered) encode() (head, tail []byte) {
 	for _, v := range []int64{m.Offset, m.Run, m.Stride} {
 		head = binary.LittleEndian.AppendUint64(head, uint64(v))
 	}
-	return append(head, flagByte(m.Continues)), m.Data
+	return append(head, boolByte(m.Continues)), m.Data
 }
 
 func (m *Journal) encode() (head, tail []byte) { return nil, m.Message }
@@ -135,7 +135,7 @@ func appendKeyIDs(b []byte, keys []KeyID) []byte {
 	return b
 }
 
-func flagByte(set bool) byte {
+func boolByte(set bool) byte {
 	if set {
 		return 1
 	}

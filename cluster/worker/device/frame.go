@@ -27,7 +27,7 @@ const headerBytes = 4 + 1
 func Write(w io.Writer, m Message) error {
 	head, tail := m.encode()
 	size := len(head) + len(tail)
-	if limit := maxPayload[m.kind()]; size > limit {
+	if limit := maxPayloadBytes[m.kind()]; size > limit {
 		return fmt.Errorf("%w: kind %d: %d bytes, but the limit is %d", ErrFrame, m.kind(), size, limit)
 	}
 	b := binary.LittleEndian.AppendUint32(make([]byte, 0, headerBytes+len(head)), uint32(size))
@@ -47,7 +47,7 @@ func Read(r io.Reader) (Message, error) {
 	}
 	k := Kind(h[4])
 	size := binary.LittleEndian.Uint32(h[:])
-	if limit := maxPayload[k]; uint64(size) > uint64(limit) {
+	if limit := maxPayloadBytes[k]; uint64(size) > uint64(limit) {
 		return nil, fmt.Errorf("%w: kind %d: %d bytes, but the limit is %d", ErrFrame, k, size, limit)
 	}
 	b, err := readPayload(r, int(size))

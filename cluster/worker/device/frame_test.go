@@ -130,7 +130,7 @@ func TestReadRejects(t *testing.T) {
 			}
 		}
 		h := make([]byte, headerBytes)
-		binary.LittleEndian.PutUint32(h, uint32(maxPayload[m.kind()]+1))
+		binary.LittleEndian.PutUint32(h, uint32(maxPayloadBytes[m.kind()]+1))
 		h[4] = byte(m.kind())
 		if _, err := Read(bytes.NewReader(h)); !errors.Is(err, ErrFrame) || !strings.Contains(err.Error(), "but the limit is") {
 			t.Errorf("%T one byte too long: %v", m, err)
@@ -174,7 +174,7 @@ func frameOf(k Kind, payload ...byte) []byte {
 // Every kind has a bound, and what is written is cut to what can be read.
 func TestLimits(t *testing.T) {
 	for _, m := range samples() {
-		if _, ok := maxPayload[m.kind()]; !ok {
+		if _, ok := maxPayloadBytes[m.kind()]; !ok {
 			t.Errorf("%T has no bound", m)
 		}
 	}

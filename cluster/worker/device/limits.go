@@ -47,8 +47,8 @@ func MaxUnreadBytes(quotientBytes int64) int64 {
 
 const usageBytes = 4*8 + 1 + MaxStages*(1+MaxNameBytes+8)
 
-// maxPayload bounds the payload of each kind of frame, before it is read.
-var maxPayload = map[Kind]int{
+// maxPayloadBytes bounds the payload of each kind of frame, before it is read.
+var maxPayloadBytes = map[Kind]int{
 	KindLoad:            40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
 	KindPreload:         40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
 	KindPreloadEvicting: 1 + MaxKeys*40 + 40 + 2*(1+MaxNameBytes) + MaxKeyBytes,

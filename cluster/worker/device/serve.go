@@ -42,7 +42,7 @@ type Options struct {
 	ReportSteps bool
 	// ReportKeyProgress has the device report how far it has come with a key.
 	ReportKeyProgress bool
-	// ReceiveFile receives the memory file of an attached task; see StandardFile. Nil refuses such tasks.
+	// ReceiveFile receives the memory file of an attached task; see ReceiveFile. Nil refuses such tasks.
 	ReceiveFile func() (file *os.File, padding uint64, err error)
 }
 

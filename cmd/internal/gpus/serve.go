@@ -89,8 +89,8 @@ func Serve(name string, slots int, hostAvailable func() int64, o device.Options)
 			o.GPU = broken{name, err}
 		}
 	}
-	in, out := device.Standard()
-	o.ReceiveFile, o.HeartbeatInterval = device.StandardFile, device.DefaultHeartbeatInterval
+	in, out := device.NonblockingStdio()
+	o.ReceiveFile, o.HeartbeatInterval = device.ReceiveFile, device.DefaultHeartbeatInterval
 	return device.Serve(in, out, o)
 }
 

@@ -4,8 +4,8 @@ package device
 
 import "golang.org/x/sys/unix"
 
-// FreesPieces reports whether this system can free a part of a memory file. Some sandboxes, such as gVisor, cannot.
-func FreesPieces() bool {
+// CanPunchHoles reports whether this system can free a part of a memory file. Some sandboxes, such as gVisor, cannot.
+func CanPunchHoles() bool {
 	fd, err := unix.MemfdCreate("rpp-probe", unix.MFD_CLOEXEC)
 	if err != nil {
 		return false

@@ -11,8 +11,8 @@ import (
 	"rpp-node/prover/registered"
 )
 
-// standardFiles is the descriptor of the Unix socket on which a device's process receives memory files.
-const standardFiles = 3
+// fileSocketFD is the descriptor of the Unix socket on which a device's process receives memory files.
+const fileSocketFD = 3
 
 // SendFile passes a memory file over a Unix socket. It must precede the frame that needs the file.
 // The padding is the number of bytes that the file has after the witness.
@@ -21,17 +21,17 @@ func SendFile(socket, file *os.File, padding int64) error {
 	if err != nil {
 		return err
 	}
-	failed := c.Control(func(fd uintptr) {
+	controlErr := c.Control(func(fd uintptr) {
 		err = syscall.Sendmsg(int(socket.Fd()), binary.AppendUvarint(nil, uint64(padding)), syscall.UnixRights(int(fd)), nil, 0)
 	})
-	return errors.Join(failed, os.NewSyscallError("sendmsg", err))
+	return errors.Join(controlErr, os.NewSyscallError("sendmsg", err))
 }
 
-// StandardFile receives the next file that the worker has passed to this process and its padding, for Options.ReceiveFile.
-func StandardFile() (file *os.File, padding uint64, err error) {
+// ReceiveFile receives the next file that the worker has passed to this process and its padding, for Options.ReceiveFile.
+func ReceiveFile() (file *os.File, padding uint64, err error) {
 	const descriptorBytes = 4
 	data, control := make([]byte, binary.MaxVarintLen64), make([]byte, syscall.CmsgSpace(descriptorBytes))
-	_, n, _, _, err := syscall.Recvmsg(standardFiles, data, control, syscall.MSG_DONTWAIT)
+	_, n, _, _, err := syscall.Recvmsg(fileSocketFD, data, control, syscall.MSG_DONTWAIT)
 	if err != nil {
 		return nil, 0, os.NewSyscallError("recvmsg", err)
 	}
@@ -109,7 +109,7 @@ func (s *server) mapFile() (_ *mappedFile, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("device: mapping attached traces: %w", err)
 	}
-	return &mappedFile{file: file, bytes: mapped, freesLate: !FreesPieces()}, nil
+	return &mappedFile{file: file, bytes: mapped, freesLate: !CanPunchHoles()}, nil
 }
 
 // Claim implements handover.Memory.

@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// Standard returns the standard input and output of this process, for Serve. Waiting for
+// NonblockingStdio returns the standard input and output of this process, for Serve. Waiting for
 // them takes no processor from the task that runs: a blocking read keeps the only one of a
 // device with one thread until the runtime notices, which can be 10 ms later.
-func Standard() (in, out *os.File) {
+func NonblockingStdio() (in, out *os.File) {
 	return reopenNonblocking(os.Stdin, int(syscall.Stdin)), reopenNonblocking(os.Stdout, int(syscall.Stdout))
 }
 

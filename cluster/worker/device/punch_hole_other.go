@@ -4,7 +4,7 @@ package device
 
 import "errors"
 
-// FreesPieces reports whether this system can free a part of a memory file.
-func FreesPieces() bool { return false }
+// CanPunchHoles reports whether this system can free a part of a memory file.
+func CanPunchHoles() bool { return false }
 
 func punchHole(int, int64, int64) error { return errors.ErrUnsupported }
