@@ -30,7 +30,7 @@ type spool struct {
 func newFileSpool(size int64) (*spool, error) {
 	file, err := newMemoryFile(size)
 	if err != nil {
-		return nil, fmt.Errorf("memory file: %w%s", err, rusage.NoteFor(err))
+		return nil, fmt.Errorf("memory file: %w%s", err, rusage.LimitHint(err))
 	}
 	return &spool{store: file, file: file, changed: make(chan struct{})}, nil
 }
@@ -140,7 +140,7 @@ func (g *growingStore) Write(b []byte) (_ int, err error) {
 	}
 	if g.file == nil {
 		if g.file, err = newGrowingFile(g.maxBytes); err != nil {
-			return 0, fmt.Errorf("memory file: %w%s", err, rusage.NoteFor(err))
+			return 0, fmt.Errorf("memory file: %w%s", err, rusage.LimitHint(err))
 		}
 	}
 	return g.file.Write(b)

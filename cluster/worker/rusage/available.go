@@ -12,9 +12,9 @@ import (
 // machine swaps or its container reaches a limit. It returns 0 if the system does not say.
 func AvailableBytes() int64 { return systemAvailable() }
 
-// availablePages is AvailableBytes for the sysctl counters of macOS. Besides the free pages, the kernel can take
+// availableFromSysctl is AvailableBytes for the sysctl counters of macOS. Besides the free pages, the kernel can take
 // cached files and purgeable memory without compressing or swapping.
-func availablePages(sysctl func(name string) (uint32, error), pageBytes int) int64 {
+func availableFromSysctl(sysctl func(name string) (uint32, error), pageBytes int) int64 {
 	var pages int64
 	for _, name := range []string{"vm.page_free_count", "vm.page_pageable_external_count", "vm.page_purgeable_count"} {
 		n, err := sysctl(name)
@@ -27,22 +27,22 @@ func availablePages(sysctl func(name string) (uint32, error), pageBytes int) int
 }
 
 // availableMemory is AvailableBytes for the system files of Linux below a directory.
-func availableMemory(files string) int64 {
-	least := int64(math.MaxInt64)
-	if kib, ok := ReadCounters(filepath.Join(files, "proc/meminfo"))["MemAvailable:"]; ok {
-		least = kib << 10
+func availableMemory(rootDir string) int64 {
+	minBytes := int64(math.MaxInt64)
+	if kib, ok := ReadCounters(filepath.Join(rootDir, "proc/meminfo"))["MemAvailable:"]; ok {
+		minBytes = kib << 10
 	}
-	for _, l := range cgroupLimits(files) {
+	for _, l := range cgroupLimits(rootDir) {
 		// The kernel can drop cached files, but not anonymous or shared memory. Version 1 reports
 		// those two under names that begin with total_, and its own "shmem" omits the groups below.
 		stat := ReadCounters(filepath.Join(l.dir, "memory.stat"))
 		used := max(stat["anon"]+stat["shmem"], stat["total_rss"]+stat["total_shmem"])
-		least = min(least, l.bytes-used)
+		minBytes = min(minBytes, l.bytes-used)
 	}
-	if least == math.MaxInt64 {
+	if minBytes == math.MaxInt64 {
 		return 0
 	}
-	return max(least, 1)
+	return max(minBytes, 1)
 }
 
 // ReadCounters reads a file whose lines begin with a name and a number. A missing file has no counters.
@@ -50,9 +50,9 @@ func ReadCounters(file string) map[string]int64 {
 	b, _ := os.ReadFile(file)
 	counters := map[string]int64{}
 	for line := range strings.Lines(string(b)) {
-		if words := strings.Fields(line); len(words) >= 2 {
-			if n, err := strconv.ParseInt(words[1], 10, 64); err == nil {
-				counters[words[0]] = n
+		if fields := strings.Fields(line); len(fields) >= 2 {
+			if n, err := strconv.ParseInt(fields[1], 10, 64); err == nil {
+				counters[fields[0]] = n
 			}
 		}
 	}

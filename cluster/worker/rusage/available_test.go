@@ -38,11 +38,11 @@ func TestAvailableMemoryOnMacOS(t *testing.T) {
 		}
 		return 0, os.ErrNotExist
 	}
-	if got, want := availablePages(sysctl, 16<<10), int64(16<<30+23*16<<10); got != want {
+	if got, want := availableFromSysctl(sysctl, 16<<10), int64(16<<30+23*16<<10); got != want {
 		t.Errorf("%d bytes are available, want %d", got, want)
 	}
 	delete(counters, "vm.page_pageable_external_count")
-	if got := availablePages(sysctl, 16<<10); got != 0 {
+	if got := availableFromSysctl(sysctl, 16<<10); got != 0 {
 		t.Errorf("%d bytes are available without the size of the file cache, want 0 for unknown", got)
 	}
 }

@@ -25,42 +25,42 @@ type cgroupLimit struct {
 func ContainerBytes() int64 { return cgroupMemory("/") }
 
 // cgroupMemory is ContainerBytes for the system files of Linux below a directory.
-func cgroupMemory(files string) (least int64) {
-	for _, l := range cgroupLimits(files) {
-		if least == 0 || l.bytes < least {
-			least = l.bytes
+func cgroupMemory(rootDir string) (minBytes int64) {
+	for _, l := range cgroupLimits(rootDir) {
+		if minBytes == 0 || l.bytes < minBytes {
+			minBytes = l.bytes
 		}
 	}
-	return least
+	return minBytes
 }
 
 // cgroupLimits lists the memory limits of this process. Each group up the tree can have a limit
 // of its own, and all of them hold.
-func cgroupLimits(files string) (limits []cgroupLimit) {
-	v1, v2 := cgroupMounts(files)
-	of := func(m cgroupMount, group string, names ...string) {
-		for _, dir := range groupsUp(m, group) {
-			dir = filepath.Join(files, dir)
+func cgroupLimits(rootDir string) (limits []cgroupLimit) {
+	v1, v2 := cgroupMounts(rootDir)
+	addLimits := func(m cgroupMount, group string, names ...string) {
+		for _, dir := range ancestorDirs(m, group) {
+			dir = filepath.Join(rootDir, dir)
 			for _, name := range names {
-				if bytes := memoryLimitIn(filepath.Join(dir, name)); bytes != math.MaxInt64 {
+				if bytes := readMemoryLimit(filepath.Join(dir, name)); bytes != math.MaxInt64 {
 					limits = append(limits, cgroupLimit{dir, bytes})
 				}
 			}
 		}
 	}
-	b, _ := os.ReadFile(filepath.Join(files, "proc/self/cgroup"))
+	b, _ := os.ReadFile(filepath.Join(rootDir, "proc/self/cgroup"))
 	for _, line := range strings.Split(string(b), "\n") {
-		p := strings.SplitN(line, ":", 3) // hierarchy:controllers:group
-		if len(p) != 3 {
+		fields := strings.SplitN(line, ":", 3) // hierarchy:controllers:group
+		if len(fields) != 3 {
 			continue
 		}
-		for _, controller := range strings.Split(p[1], ",") {
+		for _, controller := range strings.Split(fields[1], ",") {
 			switch {
-			case p[0] == "0" && p[1] == "":
+			case fields[0] == "0" && fields[1] == "":
 				// Above memory.high the kernel slows a group down to a crawl.
-				of(v2, p[2], "memory.max", "memory.high")
+				addLimits(v2, fields[2], "memory.max", "memory.high")
 			case controller == "memory":
-				of(v1, p[2], "memory.limit_in_bytes", "memory.stat")
+				addLimits(v1, fields[2], "memory.limit_in_bytes", "memory.stat")
 			}
 		}
 	}
@@ -68,28 +68,28 @@ func cgroupLimits(files string) (limits []cgroupLimit) {
 }
 
 // cgroupMounts finds both versions where they are mounted, or where they usually are.
-func cgroupMounts(files string) (v1, v2 cgroupMount) {
+func cgroupMounts(rootDir string) (v1, v2 cgroupMount) {
 	v1, v2 = cgroupMount{"/sys/fs/cgroup/memory", "/"}, cgroupMount{"/sys/fs/cgroup", "/"}
-	b, _ := os.ReadFile(filepath.Join(files, "proc/self/mountinfo"))
+	b, _ := os.ReadFile(filepath.Join(rootDir, "proc/self/mountinfo"))
 	for _, line := range strings.Split(string(b), "\n") {
-		place, kind, _ := strings.Cut(line, " - ")
-		p, k := strings.Fields(place), strings.Fields(kind)
-		if len(p) < 5 || len(k) < 3 {
+		mountPart, filesystemPart, _ := strings.Cut(line, " - ")
+		mountFields, filesystemFields := strings.Fields(mountPart), strings.Fields(filesystemPart)
+		if len(mountFields) < 5 || len(filesystemFields) < 3 {
 			continue
 		}
-		m := cgroupMount{dir: unescaped(p[4]), root: unescaped(p[3])}
+		m := cgroupMount{dir: unescapeOctal(mountFields[4]), root: unescapeOctal(mountFields[3])}
 		switch {
-		case k[0] == "cgroup2":
+		case filesystemFields[0] == "cgroup2":
 			v2 = m
-		case k[0] == "cgroup" && strings.Contains(","+k[2]+",", ",memory,"):
+		case filesystemFields[0] == "cgroup" && strings.Contains(","+filesystemFields[2]+",", ",memory,"):
 			v1 = m
 		}
 	}
 	return v1, v2
 }
 
-// unescaped undoes what the kernel writes for spaces and the like: \040.
-func unescaped(s string) string {
+// unescapeOctal undoes what the kernel writes for spaces and the like: \040.
+func unescapeOctal(s string) string {
 	var b strings.Builder
 	for i := 0; i < len(s); i++ {
 		if s[i] == '\\' && i+3 < len(s) {
@@ -104,8 +104,8 @@ func unescaped(s string) string {
 	return b.String()
 }
 
-// groupsUp lists the folders of a group and of all above it that can be seen.
-func groupsUp(m cgroupMount, group string) []string {
+// ancestorDirs lists the folders of a group and of all above it that can be seen.
+func ancestorDirs(m cgroupMount, group string) []string {
 	group = path.Clean("/" + group)
 	if inside, ok := strings.CutPrefix(group, strings.TrimSuffix(m.root, "/")); ok && (inside == "" || inside[0] == '/') {
 		group = "/" + inside
@@ -121,9 +121,9 @@ func groupsUp(m cgroupMount, group string) []string {
 	}
 }
 
-// memoryLimitIn reads a file with one number, or memory.stat of version 1, which also knows
+// readMemoryLimit reads a file with one number, or memory.stat of version 1, which also knows
 // of the groups that cannot be seen. Without a limit it is the largest number.
-func memoryLimitIn(file string) int64 {
+func readMemoryLimit(file string) int64 {
 	b, err := os.ReadFile(file)
 	if err != nil {
 		return math.MaxInt64

@@ -24,11 +24,11 @@ func Limit(resource int) (soft, hard int64) {
 
 // shellLimits are the limits that can stop the program. A value from least to most is harmless.
 var shellLimits = []struct {
-	resource    int
-	format      string
-	unit        int64
-	least, most int64
-	causes      unix.Errno // the error of a system call that exceeds the limit
+	resource           int
+	format             string
+	unit               int64
+	usualMin, usualMax int64
+	errno              unix.Errno // the error of a system call that exceeds the limit
 }{
 	{unix.RLIMIT_AS, "%d KiB of address space (ulimit -v)", 1 << 10, Unlimited, Unlimited, unix.ENOMEM},
 	{unix.RLIMIT_DATA, "%d KiB of data (ulimit -d)", 1 << 10, Unlimited, Unlimited, unix.ENOMEM},
@@ -39,42 +39,42 @@ var shellLimits = []struct {
 	{unix.RLIMIT_CPU, "%d s of CPU time (ulimit -t)", 1, Unlimited, Unlimited, 0},
 }
 
-// notePrefix begins every list of limits.
-const notePrefix = "the limits of the process are "
+// hintPrefix begins every list of limits.
+const hintPrefix = "the limits of the process are "
 
 // UnusualLimits names the limits of this process that can stop it or its children. It is empty if there are none.
-func UnusualLimits() string { return describe(nil) }
+func UnusualLimits() string { return describeLimits(nil) }
 
-// NoteFor returns the text to append to a failed system call's error if a limit can have caused it, or else "".
-func NoteFor(err error) string {
-	if note := describe(err); err != nil && note != "" && !strings.Contains(err.Error(), notePrefix) {
-		return "; " + note
+// LimitHint returns the text to append to a failed system call's error if a limit can have caused it, or else "".
+func LimitHint(err error) string {
+	if hint := describeLimits(err); err != nil && hint != "" && !strings.Contains(err.Error(), hintPrefix) {
+		return "; " + hint
 	}
 	return ""
 }
 
 // WithLimits adds the limits that can be its cause to the error of a child process, unless the error names the limits already.
 func WithLimits(err error) error {
-	if note := cmp.Or(describe(err), UnusualLimits()); note != "" && !strings.Contains(err.Error(), notePrefix) {
-		return fmt.Errorf("%w; %s", err, note)
+	if hint := cmp.Or(describeLimits(err), UnusualLimits()); hint != "" && !strings.Contains(err.Error(), hintPrefix) {
+		return fmt.Errorf("%w; %s", err, hint)
 	}
 	return err
 }
 
-// describe lists the limits that can have caused an error, or all unusual limits if the error is nil.
-func describe(err error) string {
+// describeLimits lists the limits that can have caused an error, or all unusual limits if the error is nil.
+func describeLimits(err error) string {
 	var found []string
 	for _, l := range shellLimits {
 		value, _ := Limit(l.resource)
-		unusual := value < l.least || value > l.most
-		if value != Unlimited && (err == nil && unusual || hasCause(err, l.causes)) {
+		unusual := value < l.usualMin || value > l.usualMax
+		if value != Unlimited && (err == nil && unusual || hasCause(err, l.errno)) {
 			found = append(found, fmt.Sprintf(l.format, value/l.unit))
 		}
 	}
 	if len(found) == 0 {
 		return ""
 	}
-	return notePrefix + strings.Join(found, ", ")
+	return hintPrefix + strings.Join(found, ", ")
 }
 
 // hasCause is errors.Is, except that EAGAIN points to a limit only when a process starts. Otherwise it means that a lock is held.

@@ -21,14 +21,14 @@ func TestErrorsNameOnlyTheLimitThatCausesThem(t *testing.T) {
 		defer unix.Setrlimit(resource, &old)
 	}
 	for err, want := range map[error]string{
-		&os.PathError{Op: "write", Err: unix.EFBIG}:         "(ulimit -f)",
-		&os.PathError{Op: "open", Err: unix.EMFILE}:         "(ulimit -n)",
-		&os.PathError{Op: "fork/exec", Err: unix.EAGAIN}:    "(ulimit -u)",
-		&os.PathError{Op: "flock", Err: unix.EAGAIN}:        "",
-		&os.PathError{Op: "open", Err: unix.ENOENT}:         "",
-		fmt.Errorf("%w%s", unix.EFBIG, NoteFor(unix.EFBIG)): "",
+		&os.PathError{Op: "write", Err: unix.EFBIG}:           "(ulimit -f)",
+		&os.PathError{Op: "open", Err: unix.EMFILE}:           "(ulimit -n)",
+		&os.PathError{Op: "fork/exec", Err: unix.EAGAIN}:      "(ulimit -u)",
+		&os.PathError{Op: "flock", Err: unix.EAGAIN}:          "",
+		&os.PathError{Op: "open", Err: unix.ENOENT}:           "",
+		fmt.Errorf("%w%s", unix.EFBIG, LimitHint(unix.EFBIG)): "",
 	} {
-		if got := NoteFor(err); !strings.HasSuffix(got, want) || strings.Count(got, "ulimit") != strings.Count(want, "ulimit") {
+		if got := LimitHint(err); !strings.HasSuffix(got, want) || strings.Count(got, "ulimit") != strings.Count(want, "ulimit") {
 			t.Errorf("%v: the note is %q, want %q", err, got, want)
 		}
 	}

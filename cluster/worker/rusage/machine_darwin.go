@@ -13,7 +13,7 @@ func MachineBytes() (int64, error) {
 	return int64(size), err
 }
 
-func systemAvailable() int64 { return availablePages(unix.SysctlUint32, unix.Getpagesize()) }
+func systemAvailable() int64 { return availableFromSysctl(unix.SysctlUint32, unix.Getpagesize()) }
 
 // LoadPerCore returns the machine's load average over one minute, divided by its cores, or 0 if that is unknown.
 func LoadPerCore() float64 {

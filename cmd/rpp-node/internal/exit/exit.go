@@ -191,5 +191,5 @@ func Explain(err error) string {
 			text += fmt.Sprintf(" (Retry-After: %s)", f.RetryAfter)
 		}
 	}
-	return text + rusage.NoteFor(err)
+	return text + rusage.LimitHint(err)
 }
