@@ -30,65 +30,65 @@ type HistoryRewinder interface {
 	RewindHistory(context.Context, Caller, *rppv1.RewindHistoryRequest) (*rppv1.RewindHistoryResponse, error)
 }
 
-// aggregates serves AggregateService.
-type aggregates struct{ s *Server }
+// aggregateService serves AggregateService.
+type aggregateService struct{ s *Server }
 
-func (a aggregates) Submit(ctx context.Context, req *connect.Request[rppv1.SubmitAggregationRequest]) (*connect.Response[rppv1.SubmitAggregationResponse], error) {
-	return answer(ctx, a.s, req, func(r *rppv1.SubmitAggregationRequest) error {
+func (a aggregateService) Submit(ctx context.Context, req *connect.Request[rppv1.SubmitAggregationRequest]) (*connect.Response[rppv1.SubmitAggregationResponse], error) {
+	return handleUnary(ctx, a.s, req, func(r *rppv1.SubmitAggregationRequest) error {
 		return first(checkSubmitAggregation(r), ownTenant(ctx, &r.Tenant, true))
 	}, a.s.Aggregates.Submit)
 }
 
-func (a aggregates) Get(ctx context.Context, req *connect.Request[rppv1.GetAggregationRequest]) (*connect.Response[rppv1.GetAggregationResponse], error) {
-	return answer(ctx, a.s, req, func(r *rppv1.GetAggregationRequest) error {
+func (a aggregateService) Get(ctx context.Context, req *connect.Request[rppv1.GetAggregationRequest]) (*connect.Response[rppv1.GetAggregationResponse], error) {
+	return handleUnary(ctx, a.s, req, func(r *rppv1.GetAggregationRequest) error {
 		return first(checkAggregation(r.Tenant, r.Id), ownTenant(ctx, &r.Tenant, false))
 	}, a.s.Aggregates.Get)
 }
 
-func (a aggregates) List(ctx context.Context, req *connect.Request[rppv1.ListAggregationsRequest]) (*connect.Response[rppv1.ListAggregationsResponse], error) {
-	return answer(ctx, a.s, req, func(r *rppv1.ListAggregationsRequest) error {
+func (a aggregateService) List(ctx context.Context, req *connect.Request[rppv1.ListAggregationsRequest]) (*connect.Response[rppv1.ListAggregationsResponse], error) {
+	return handleUnary(ctx, a.s, req, func(r *rppv1.ListAggregationsRequest) error {
 		r.Limit = cmp.Or(r.Limit, listCountDefault)
 		return first(checkListing(r.Tenant, r.State, r.Limit), checkOptionalDigest("job", r.Job),
 			checkText("id_prefix", r.IdPrefix, 2*digestBytes), ownTenant(ctx, &r.Tenant, false))
 	}, a.s.Aggregates.List)
 }
 
-func (a aggregates) Cancel(ctx context.Context, req *connect.Request[rppv1.CancelAggregationRequest]) (*connect.Response[rppv1.CancelAggregationResponse], error) {
-	return answer(ctx, a.s, req, func(r *rppv1.CancelAggregationRequest) error {
+func (a aggregateService) Cancel(ctx context.Context, req *connect.Request[rppv1.CancelAggregationRequest]) (*connect.Response[rppv1.CancelAggregationResponse], error) {
+	return handleUnary(ctx, a.s, req, func(r *rppv1.CancelAggregationRequest) error {
 		return first(checkAggregation(r.Tenant, r.Id), ownTenant(ctx, &r.Tenant, false))
 	}, a.s.Aggregates.Cancel)
 }
 
-func (a aggregates) Import(ctx context.Context, req *connect.Request[rppv1.ImportAggregateRequest]) (*connect.Response[rppv1.ImportAggregateResponse], error) {
-	return answer(ctx, a.s, req, func(r *rppv1.ImportAggregateRequest) error {
+func (a aggregateService) Import(ctx context.Context, req *connect.Request[rppv1.ImportAggregateRequest]) (*connect.Response[rppv1.ImportAggregateResponse], error) {
+	return handleUnary(ctx, a.s, req, func(r *rppv1.ImportAggregateRequest) error {
 		return first(checkImport(r), ownTenant(ctx, &r.Tenant, true))
 	}, a.s.Aggregates.Import)
 }
 
-func (a aggregates) ListHistories(ctx context.Context, req *connect.Request[rppv1.ListHistoriesRequest]) (*connect.Response[rppv1.ListHistoriesResponse], error) {
-	return answer(ctx, a.s, req, func(r *rppv1.ListHistoriesRequest) error {
+func (a aggregateService) ListHistories(ctx context.Context, req *connect.Request[rppv1.ListHistoriesRequest]) (*connect.Response[rppv1.ListHistoriesResponse], error) {
+	return handleUnary(ctx, a.s, req, func(r *rppv1.ListHistoriesRequest) error {
 		return first(checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, false))
 	}, a.s.Aggregates.ListHistories)
 }
 
-func (a aggregates) GetHistory(ctx context.Context, req *connect.Request[rppv1.GetHistoryRequest]) (*connect.Response[rppv1.GetHistoryResponse], error) {
-	return answer(ctx, a.s, req, func(r *rppv1.GetHistoryRequest) error {
+func (a aggregateService) GetHistory(ctx context.Context, req *connect.Request[rppv1.GetHistoryRequest]) (*connect.Response[rppv1.GetHistoryResponse], error) {
+	return handleUnary(ctx, a.s, req, func(r *rppv1.GetHistoryRequest) error {
 		return first(checkHistory(r.Tenant, r.Name), ownTenant(ctx, &r.Tenant, true))
 	}, a.s.Aggregates.GetHistory)
 }
 
-func (a aggregates) RemoveHistory(ctx context.Context, req *connect.Request[rppv1.RemoveHistoryRequest]) (*connect.Response[rppv1.RemoveHistoryResponse], error) {
-	return answer(ctx, a.s, req, func(r *rppv1.RemoveHistoryRequest) error {
+func (a aggregateService) RemoveHistory(ctx context.Context, req *connect.Request[rppv1.RemoveHistoryRequest]) (*connect.Response[rppv1.RemoveHistoryResponse], error) {
+	return handleUnary(ctx, a.s, req, func(r *rppv1.RemoveHistoryRequest) error {
 		return first(checkHistory(r.Tenant, r.Name), ownTenant(ctx, &r.Tenant, true))
 	}, a.s.Aggregates.RemoveHistory)
 }
 
-func (a aggregates) RewindHistory(ctx context.Context, req *connect.Request[rppv1.RewindHistoryRequest]) (*connect.Response[rppv1.RewindHistoryResponse], error) {
+func (a aggregateService) RewindHistory(ctx context.Context, req *connect.Request[rppv1.RewindHistoryRequest]) (*connect.Response[rppv1.RewindHistoryResponse], error) {
 	backend, ok := a.s.Aggregates.(HistoryRewinder)
 	if !ok {
 		return nil, a.s.toWire(ctx, fault.New(fault.CodeVersion, "this server cannot rewind a history"))
 	}
-	return answer(ctx, a.s, req, func(r *rppv1.RewindHistoryRequest) error {
+	return handleUnary(ctx, a.s, req, func(r *rppv1.RewindHistoryRequest) error {
 		return first(checkHistory(r.Tenant, r.Name), checkDigest("to", r.To), ownTenant(ctx, &r.Tenant, true))
 	}, backend.RewindHistory)
 }

@@ -20,10 +20,10 @@ type lossAccepter interface {
 	AcceptLoss(context.Context, Caller, *rppv1.AcceptLossRequest) (*rppv1.AcceptLossResponse, error)
 }
 
-// audits serves AuditService.
-type audits struct{ s *Server }
+// auditService serves AuditService.
+type auditService struct{ s *Server }
 
-func (a audits) ReadAudit(ctx context.Context, req *connect.Request[rppv1.ReadAuditRequest], out *connect.ServerStream[rppv1.ReadAuditResponse]) error {
+func (a auditService) ReadAudit(ctx context.Context, req *connect.Request[rppv1.ReadAuditRequest], out *connect.ServerStream[rppv1.ReadAuditResponse]) error {
 	r := req.Msg
 	if err := checkPeriod(r.SinceMs, r.UntilMs); err != nil {
 		return a.s.toWire(ctx, err)
@@ -31,15 +31,15 @@ func (a audits) ReadAudit(ctx context.Context, req *connect.Request[rppv1.ReadAu
 	if r.To > 0 && r.To < r.From {
 		return a.s.toWire(ctx, badField("from, to", "%d to %d is not a valid range", r.From, r.To))
 	}
-	return a.s.ended(ctx, a.s.Audit.ReadAudit(ctx, CallerOf(ctx), r, out.Send))
+	return a.s.streamError(ctx, a.s.Audit.ReadAudit(ctx, CallerOf(ctx), r, out.Send))
 }
 
-func (a audits) AcceptLoss(ctx context.Context, req *connect.Request[rppv1.AcceptLossRequest]) (*connect.Response[rppv1.AcceptLossResponse], error) {
+func (a auditService) AcceptLoss(ctx context.Context, req *connect.Request[rppv1.AcceptLossRequest]) (*connect.Response[rppv1.AcceptLossResponse], error) {
 	backend, ok := a.s.Audit.(lossAccepter)
 	if !ok {
 		return nil, a.s.toWire(ctx, fault.New(fault.CodeVersion, "this server cannot accept a loss of audit records"))
 	}
-	return answer(ctx, a.s, req, checkAcceptLoss, backend.AcceptLoss)
+	return handleUnary(ctx, a.s, req, checkAcceptLoss, backend.AcceptLoss)
 }
 
 func checkAcceptLoss(r *rppv1.AcceptLossRequest) error {

@@ -28,7 +28,7 @@ func (c *call) readBulk(r *http.Request, buffers *spares) {
 		return
 	}
 	b, err := readDeclared(r.Body, int(r.ContentLength), buffers)
-	c.bulk, c.recycle = b, sync.OnceFunc(func() { buffers.put(b) })
+	c.bulkBody, c.recycle = b, sync.OnceFunc(func() { buffers.put(b) })
 	r.Body = ended{r.Body, err}
 }
 
@@ -68,9 +68,9 @@ func (e ended) Read(p []byte) (int, error) {
 // decodeBulk fills a request from the body that readBulk has read.
 func decodeBulk(next connect.UnaryFunc) connect.UnaryFunc {
 	return func(ctx context.Context, req connect.AnyRequest) (connect.AnyResponse, error) {
-		if m, ok := req.Any().(proto.Message); ok && callOf(ctx).bulk != nil {
-			if err := unmarshalSharing(callOf(ctx).bulk, m); err != nil {
-				discard(ctx, m)
+		if m, ok := req.Any().(proto.Message); ok && callOf(ctx).bulkBody != nil {
+			if err := unmarshalSharing(callOf(ctx).bulkBody, m); err != nil {
+				wipeRefusedRequest(ctx, m)
 				return nil, connect.NewError(connect.CodeInvalidArgument, fmt.Errorf("unmarshal message: %w", err))
 			}
 		}
@@ -78,8 +78,8 @@ func decodeBulk(next connect.UnaryFunc) connect.UnaryFunc {
 	}
 }
 
-// discard wipes a secret request that is refused before a backend has seen it.
-func discard(ctx context.Context, request any) {
+// wipeRefusedRequest wipes a secret request that is refused before a backend has seen it.
+func wipeRefusedRequest(ctx context.Context, request any) {
 	if rt := callOf(ctx).route; rt != nil && rt.secret {
 		wipe.Request(request)
 		BodyRecycler(ctx)()

@@ -27,16 +27,16 @@ type callKey struct{}
 
 // call is what the edge found out about a request. Its own goroutine writes it.
 type call struct {
-	caller Caller
-	route  *route
-	resent bool   // see resentSuffix
-	ended  string // how, if by an error
+	caller    Caller
+	route     *route
+	resent    bool   // see resentSuffix
+	errorCode string // how, if by an error
 
-	passedOn bool // to the leader; ended is then set only if forwarding has failed
+	forwardedToLeader bool // to the leader; ended is then set only if forwarding has failed
 
 	admission *admission
 	large     *permit // see AdmitLargeAnswer
-	bulk      []byte  // see readBulk
+	bulkBody  []byte  // see readBulk
 	recycle   func()  // see BodyRecycler; nil without bulk
 }
 

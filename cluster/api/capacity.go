@@ -13,12 +13,12 @@ type Capacity interface {
 	ReadLoad(ctx context.Context, caller Caller, req *rppv1.ReadLoadRequest, send func(*rppv1.ReadLoadResponse) error) error
 }
 
-// capacity serves CapacityService.
-type capacity struct{ s *Server }
+// capacityService serves CapacityService.
+type capacityService struct{ s *Server }
 
-func (c capacity) ReadLoad(ctx context.Context, req *connect.Request[rppv1.ReadLoadRequest], out *connect.ServerStream[rppv1.ReadLoadResponse]) error {
+func (c capacityService) ReadLoad(ctx context.Context, req *connect.Request[rppv1.ReadLoadRequest], out *connect.ServerStream[rppv1.ReadLoadResponse]) error {
 	if err := checkPeriod(req.Msg.SinceMs, req.Msg.UntilMs); err != nil {
 		return c.s.toWire(ctx, err)
 	}
-	return c.s.ended(ctx, c.s.Capacity.ReadLoad(ctx, CallerOf(ctx), req.Msg, out.Send))
+	return c.s.streamError(ctx, c.s.Capacity.ReadLoad(ctx, CallerOf(ctx), req.Msg, out.Send))
 }

@@ -25,45 +25,45 @@ type pieceStore interface {
 	StorePiece(context.Context, Caller, *rppv1.StorePieceRequest) (*rppv1.StorePieceResponse, error)
 }
 
-// circuits serves CircuitService.
-type circuits struct{ s *Server }
+// circuitService serves CircuitService.
+type circuitService struct{ s *Server }
 
-func (c circuits) Register(ctx context.Context, req *connect.Request[rppv1.RegisterCircuitRequest]) (*connect.Response[rppv1.RegisterCircuitResponse], error) {
-	return answer(ctx, c.s, req, func(r *rppv1.RegisterCircuitRequest) error {
+func (c circuitService) Register(ctx context.Context, req *connect.Request[rppv1.RegisterCircuitRequest]) (*connect.Response[rppv1.RegisterCircuitResponse], error) {
+	return handleUnary(ctx, c.s, req, func(r *rppv1.RegisterCircuitRequest) error {
 		return first(checkRegisterCircuit(r), ownTenant(ctx, &r.Tenant, true))
 	}, c.s.Circuits.Register)
 }
 
-func (c circuits) StorePiece(ctx context.Context, req *connect.Request[rppv1.StorePieceRequest]) (*connect.Response[rppv1.StorePieceResponse], error) {
+func (c circuitService) StorePiece(ctx context.Context, req *connect.Request[rppv1.StorePieceRequest]) (*connect.Response[rppv1.StorePieceResponse], error) {
 	store, ok := c.s.Circuits.(pieceStore)
 	if !ok {
 		return nil, c.s.toWire(ctx, fault.New(fault.CodeVersion, "this server does not store preprocessed values in pieces"))
 	}
-	return answer(ctx, c.s, req, func(r *rppv1.StorePieceRequest) error {
+	return handleUnary(ctx, c.s, req, func(r *rppv1.StorePieceRequest) error {
 		return first(checkStorePiece(r), ownTenant(ctx, &r.Tenant, true))
 	}, store.StorePiece)
 }
 
-func (c circuits) Get(ctx context.Context, req *connect.Request[rppv1.GetCircuitRequest]) (*connect.Response[rppv1.GetCircuitResponse], error) {
-	return answer(ctx, c.s, req, func(r *rppv1.GetCircuitRequest) error {
+func (c circuitService) Get(ctx context.Context, req *connect.Request[rppv1.GetCircuitRequest]) (*connect.Response[rppv1.GetCircuitResponse], error) {
+	return handleUnary(ctx, c.s, req, func(r *rppv1.GetCircuitRequest) error {
 		return first(checkRegistration(r.Tenant, r.Fingerprint), ownTenant(ctx, &r.Tenant, true))
 	}, c.s.Circuits.Get)
 }
 
-func (c circuits) List(ctx context.Context, req *connect.Request[rppv1.ListCircuitsRequest]) (*connect.Response[rppv1.ListCircuitsResponse], error) {
-	return answer(ctx, c.s, req, func(r *rppv1.ListCircuitsRequest) error {
+func (c circuitService) List(ctx context.Context, req *connect.Request[rppv1.ListCircuitsRequest]) (*connect.Response[rppv1.ListCircuitsResponse], error) {
+	return handleUnary(ctx, c.s, req, func(r *rppv1.ListCircuitsRequest) error {
 		return first(checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, false))
 	}, c.s.Circuits.List)
 }
 
-func (c circuits) Remove(ctx context.Context, req *connect.Request[rppv1.RemoveCircuitRequest]) (*connect.Response[rppv1.RemoveCircuitResponse], error) {
-	return answer(ctx, c.s, req, func(r *rppv1.RemoveCircuitRequest) error {
+func (c circuitService) Remove(ctx context.Context, req *connect.Request[rppv1.RemoveCircuitRequest]) (*connect.Response[rppv1.RemoveCircuitResponse], error) {
+	return handleUnary(ctx, c.s, req, func(r *rppv1.RemoveCircuitRequest) error {
 		return first(checkRegistration(r.Tenant, r.Fingerprint), ownTenant(ctx, &r.Tenant, true))
 	}, c.s.Circuits.Remove)
 }
 
-func (c circuits) Configure(ctx context.Context, req *connect.Request[rppv1.ConfigureCircuitsRequest]) (*connect.Response[rppv1.ConfigureCircuitsResponse], error) {
-	return answer(ctx, c.s, req, checkConfigureCircuits, c.s.Circuits.Configure)
+func (c circuitService) Configure(ctx context.Context, req *connect.Request[rppv1.ConfigureCircuitsRequest]) (*connect.Response[rppv1.ConfigureCircuitsResponse], error) {
+	return handleUnary(ctx, c.s, req, checkConfigureCircuits, c.s.Circuits.Configure)
 }
 
 func checkRegisterCircuit(r *rppv1.RegisterCircuitRequest) error {

@@ -11,11 +11,11 @@ import (
 	"rpp-node/cluster/internal/redact"
 )
 
-// cluster serves ClusterService.
-type cluster struct{ s *Server }
+// clusterService serves ClusterService.
+type clusterService struct{ s *Server }
 
-func (c cluster) Status(ctx context.Context, req *connect.Request[rppv1.StatusRequest]) (*connect.Response[rppv1.StatusResponse], error) {
-	return answer(ctx, c.s, req, anything[rppv1.StatusRequest], func(ctx context.Context, caller Caller, r *rppv1.StatusRequest) (*rppv1.StatusResponse, error) {
+func (c clusterService) Status(ctx context.Context, req *connect.Request[rppv1.StatusRequest]) (*connect.Response[rppv1.StatusResponse], error) {
+	return handleUnary(ctx, c.s, req, anything[rppv1.StatusRequest], func(ctx context.Context, caller Caller, r *rppv1.StatusRequest) (*rppv1.StatusResponse, error) {
 		res, err := c.s.Cluster.Status(ctx, caller, r)
 		if err != nil {
 			return nil, err
@@ -30,8 +30,8 @@ func (c cluster) Status(ctx context.Context, req *connect.Request[rppv1.StatusRe
 	})
 }
 
-func (c cluster) Members(ctx context.Context, req *connect.Request[rppv1.MembersRequest]) (*connect.Response[rppv1.MembersResponse], error) {
-	return answer(ctx, c.s, req, anything[rppv1.MembersRequest], func(ctx context.Context, caller Caller, r *rppv1.MembersRequest) (*rppv1.MembersResponse, error) {
+func (c clusterService) Members(ctx context.Context, req *connect.Request[rppv1.MembersRequest]) (*connect.Response[rppv1.MembersResponse], error) {
+	return handleUnary(ctx, c.s, req, anything[rppv1.MembersRequest], func(ctx context.Context, caller Caller, r *rppv1.MembersRequest) (*rppv1.MembersResponse, error) {
 		res, err := c.s.Cluster.Members(ctx, caller, r)
 		if err != nil {
 			return nil, err
@@ -41,8 +41,8 @@ func (c cluster) Members(ctx context.Context, req *connect.Request[rppv1.Members
 }
 
 // ListQuarantine shows a tenant its own entries.
-func (c cluster) ListQuarantine(ctx context.Context, req *connect.Request[rppv1.ListQuarantineRequest]) (*connect.Response[rppv1.ListQuarantineResponse], error) {
-	return answer(ctx, c.s, req, anything[rppv1.ListQuarantineRequest], func(ctx context.Context, caller Caller, r *rppv1.ListQuarantineRequest) (*rppv1.ListQuarantineResponse, error) {
+func (c clusterService) ListQuarantine(ctx context.Context, req *connect.Request[rppv1.ListQuarantineRequest]) (*connect.Response[rppv1.ListQuarantineResponse], error) {
+	return handleUnary(ctx, c.s, req, anything[rppv1.ListQuarantineRequest], func(ctx context.Context, caller Caller, r *rppv1.ListQuarantineRequest) (*rppv1.ListQuarantineResponse, error) {
 		res, err := c.s.Cluster.ListQuarantine(ctx, caller, r)
 		if err != nil {
 			return nil, err
@@ -58,22 +58,22 @@ func (c cluster) ListQuarantine(ctx context.Context, req *connect.Request[rppv1.
 	})
 }
 
-func (c cluster) Backup(ctx context.Context, req *connect.Request[rppv1.BackupRequest], out *connect.ServerStream[rppv1.BackupResponse]) error {
-	return c.s.ended(ctx, c.s.Cluster.Backup(ctx, CallerOf(ctx), req.Msg, out.Send))
+func (c clusterService) Backup(ctx context.Context, req *connect.Request[rppv1.BackupRequest], out *connect.ServerStream[rppv1.BackupResponse]) error {
+	return c.s.streamError(ctx, c.s.Cluster.Backup(ctx, CallerOf(ctx), req.Msg, out.Send))
 }
 
-func (c cluster) BackupVoter(ctx context.Context, req *connect.Request[rppv1.BackupVoterRequest], out *connect.ServerStream[rppv1.BackupVoterResponse]) error {
+func (c clusterService) BackupVoter(ctx context.Context, req *connect.Request[rppv1.BackupVoterRequest], out *connect.ServerStream[rppv1.BackupVoterResponse]) error {
 	if err := checkBackupVoter(req.Msg); err != nil {
-		return c.s.ended(ctx, err)
+		return c.s.streamError(ctx, err)
 	}
-	return c.s.ended(ctx, c.s.Cluster.BackupVoter(ctx, CallerOf(ctx), req.Msg, out.Send))
+	return c.s.streamError(ctx, c.s.Cluster.BackupVoter(ctx, CallerOf(ctx), req.Msg, out.Send))
 }
 
-func (c cluster) RecordBackup(ctx context.Context, req *connect.Request[rppv1.RecordBackupRequest]) (*connect.Response[rppv1.RecordBackupResponse], error) {
-	return answer(ctx, c.s, req, checkRecordBackup, c.s.Cluster.RecordBackup)
+func (c clusterService) RecordBackup(ctx context.Context, req *connect.Request[rppv1.RecordBackupRequest]) (*connect.Response[rppv1.RecordBackupResponse], error) {
+	return handleUnary(ctx, c.s, req, checkRecordBackup, c.s.Cluster.RecordBackup)
 }
 
-func (c cluster) Restore(ctx context.Context, in *connect.ClientStream[rppv1.RestoreRequest]) (*connect.Response[rppv1.RestoreResponse], error) {
+func (c clusterService) Restore(ctx context.Context, in *connect.ClientStream[rppv1.RestoreRequest]) (*connect.Response[rppv1.RestoreResponse], error) {
 	var checks restore
 	res, err := c.s.Cluster.Restore(ctx, CallerOf(ctx), func() (*rppv1.RestoreRequest, error) {
 		if in.Receive() {
@@ -93,66 +93,66 @@ func (c cluster) Restore(ctx context.Context, in *connect.ClientStream[rppv1.Res
 	return connect.NewResponse(res), nil
 }
 
-func (c cluster) RestoreProof(ctx context.Context, req *connect.Request[rppv1.RestoreProofRequest]) (*connect.Response[rppv1.RestoreProofResponse], error) {
-	return answer(ctx, c.s, req, func(r *rppv1.RestoreProofRequest) error { return checkDigest("digest", r.Digest) }, c.s.Cluster.RestoreProof)
+func (c clusterService) RestoreProof(ctx context.Context, req *connect.Request[rppv1.RestoreProofRequest]) (*connect.Response[rppv1.RestoreProofResponse], error) {
+	return handleUnary(ctx, c.s, req, func(r *rppv1.RestoreProofRequest) error { return checkDigest("digest", r.Digest) }, c.s.Cluster.RestoreProof)
 }
 
-func (c cluster) CreateToken(ctx context.Context, req *connect.Request[rppv1.CreateTokenRequest]) (*connect.Response[rppv1.CreateTokenResponse], error) {
-	return answer(ctx, c.s, req, checkCreateToken, c.s.Cluster.CreateToken)
+func (c clusterService) CreateToken(ctx context.Context, req *connect.Request[rppv1.CreateTokenRequest]) (*connect.Response[rppv1.CreateTokenResponse], error) {
+	return handleUnary(ctx, c.s, req, checkCreateToken, c.s.Cluster.CreateToken)
 }
 
-func (c cluster) ListTokens(ctx context.Context, req *connect.Request[rppv1.ListTokensRequest]) (*connect.Response[rppv1.ListTokensResponse], error) {
-	return answer(ctx, c.s, req, anything[rppv1.ListTokensRequest], c.s.Cluster.ListTokens)
+func (c clusterService) ListTokens(ctx context.Context, req *connect.Request[rppv1.ListTokensRequest]) (*connect.Response[rppv1.ListTokensResponse], error) {
+	return handleUnary(ctx, c.s, req, anything[rppv1.ListTokensRequest], c.s.Cluster.ListTokens)
 }
 
-func (c cluster) RevokeToken(ctx context.Context, req *connect.Request[rppv1.RevokeTokenRequest]) (*connect.Response[rppv1.RevokeTokenResponse], error) {
-	return answer(ctx, c.s, req, checkRevokeToken, c.s.Cluster.RevokeToken)
+func (c clusterService) RevokeToken(ctx context.Context, req *connect.Request[rppv1.RevokeTokenRequest]) (*connect.Response[rppv1.RevokeTokenResponse], error) {
+	return handleUnary(ctx, c.s, req, checkRevokeToken, c.s.Cluster.RevokeToken)
 }
 
-func (c cluster) Drain(ctx context.Context, req *connect.Request[rppv1.DrainRequest]) (*connect.Response[rppv1.DrainResponse], error) {
-	return answer(ctx, c.s, req, checkDrain, c.s.Cluster.Drain)
+func (c clusterService) Drain(ctx context.Context, req *connect.Request[rppv1.DrainRequest]) (*connect.Response[rppv1.DrainResponse], error) {
+	return handleUnary(ctx, c.s, req, checkDrain, c.s.Cluster.Drain)
 }
 
-func (c cluster) Remove(ctx context.Context, req *connect.Request[rppv1.RemoveRequest]) (*connect.Response[rppv1.RemoveResponse], error) {
-	return answer(ctx, c.s, req, checkRemove, c.s.Cluster.Remove)
+func (c clusterService) Remove(ctx context.Context, req *connect.Request[rppv1.RemoveRequest]) (*connect.Response[rppv1.RemoveResponse], error) {
+	return handleUnary(ctx, c.s, req, checkRemove, c.s.Cluster.Remove)
 }
 
-func (c cluster) TransferLeadership(ctx context.Context, req *connect.Request[rppv1.TransferLeadershipRequest]) (*connect.Response[rppv1.TransferLeadershipResponse], error) {
-	return answer(ctx, c.s, req, checkTransfer, c.s.Cluster.TransferLeadership)
+func (c clusterService) TransferLeadership(ctx context.Context, req *connect.Request[rppv1.TransferLeadershipRequest]) (*connect.Response[rppv1.TransferLeadershipResponse], error) {
+	return handleUnary(ctx, c.s, req, checkTransfer, c.s.Cluster.TransferLeadership)
 }
 
-func (c cluster) Snapshot(ctx context.Context, req *connect.Request[rppv1.SnapshotRequest]) (*connect.Response[rppv1.SnapshotResponse], error) {
-	return answer(ctx, c.s, req, anything[rppv1.SnapshotRequest], c.s.Cluster.Snapshot)
+func (c clusterService) Snapshot(ctx context.Context, req *connect.Request[rppv1.SnapshotRequest]) (*connect.Response[rppv1.SnapshotResponse], error) {
+	return handleUnary(ctx, c.s, req, anything[rppv1.SnapshotRequest], c.s.Cluster.Snapshot)
 }
 
-func (c cluster) Finalise(ctx context.Context, req *connect.Request[rppv1.FinaliseRequest]) (*connect.Response[rppv1.FinaliseResponse], error) {
-	return answer(ctx, c.s, req, anything[rppv1.FinaliseRequest], c.s.Cluster.Finalise)
+func (c clusterService) Finalise(ctx context.Context, req *connect.Request[rppv1.FinaliseRequest]) (*connect.Response[rppv1.FinaliseResponse], error) {
+	return handleUnary(ctx, c.s, req, anything[rppv1.FinaliseRequest], c.s.Cluster.Finalise)
 }
 
-func (c cluster) SetSetting(ctx context.Context, req *connect.Request[rppv1.SetSettingRequest]) (*connect.Response[rppv1.SetSettingResponse], error) {
-	return answer(ctx, c.s, req, checkSetSetting, c.s.Cluster.SetSetting)
+func (c clusterService) SetSetting(ctx context.Context, req *connect.Request[rppv1.SetSettingRequest]) (*connect.Response[rppv1.SetSettingResponse], error) {
+	return handleUnary(ctx, c.s, req, checkSetSetting, c.s.Cluster.SetSetting)
 }
 
-func (c cluster) ApplySettings(ctx context.Context, req *connect.Request[rppv1.ApplySettingsRequest]) (*connect.Response[rppv1.ApplySettingsResponse], error) {
-	return answer(ctx, c.s, req, anything[rppv1.ApplySettingsRequest], c.s.Cluster.ApplySettings)
+func (c clusterService) ApplySettings(ctx context.Context, req *connect.Request[rppv1.ApplySettingsRequest]) (*connect.Response[rppv1.ApplySettingsResponse], error) {
+	return handleUnary(ctx, c.s, req, anything[rppv1.ApplySettingsRequest], c.s.Cluster.ApplySettings)
 }
 
-func (c cluster) SetMinVersion(ctx context.Context, req *connect.Request[rppv1.SetMinVersionRequest]) (*connect.Response[rppv1.SetMinVersionResponse], error) {
-	return answer(ctx, c.s, req, anything[rppv1.SetMinVersionRequest], c.s.Cluster.SetMinVersion)
+func (c clusterService) SetMinVersion(ctx context.Context, req *connect.Request[rppv1.SetMinVersionRequest]) (*connect.Response[rppv1.SetMinVersionResponse], error) {
+	return handleUnary(ctx, c.s, req, anything[rppv1.SetMinVersionRequest], c.s.Cluster.SetMinVersion)
 }
 
-func (c cluster) RequestIssuer(ctx context.Context, req *connect.Request[rppv1.RequestIssuerRequest]) (*connect.Response[rppv1.RequestIssuerResponse], error) {
-	return answer(ctx, c.s, req, anything[rppv1.RequestIssuerRequest], c.s.Cluster.RequestIssuer)
+func (c clusterService) RequestIssuer(ctx context.Context, req *connect.Request[rppv1.RequestIssuerRequest]) (*connect.Response[rppv1.RequestIssuerResponse], error) {
+	return handleUnary(ctx, c.s, req, anything[rppv1.RequestIssuerRequest], c.s.Cluster.RequestIssuer)
 }
 
-func (c cluster) TakeIssuer(ctx context.Context, req *connect.Request[rppv1.TakeIssuerRequest]) (*connect.Response[rppv1.TakeIssuerResponse], error) {
-	return answer(ctx, c.s, req, checkTakeIssuer, c.s.Cluster.TakeIssuer)
+func (c clusterService) TakeIssuer(ctx context.Context, req *connect.Request[rppv1.TakeIssuerRequest]) (*connect.Response[rppv1.TakeIssuerResponse], error) {
+	return handleUnary(ctx, c.s, req, checkTakeIssuer, c.s.Cluster.TakeIssuer)
 }
 
-func (c cluster) RotateGossipKey(ctx context.Context, req *connect.Request[rppv1.RotateGossipKeyRequest]) (*connect.Response[rppv1.RotateGossipKeyResponse], error) {
-	return answer(ctx, c.s, req, anything[rppv1.RotateGossipKeyRequest], c.s.Cluster.RotateGossipKey)
+func (c clusterService) RotateGossipKey(ctx context.Context, req *connect.Request[rppv1.RotateGossipKeyRequest]) (*connect.Response[rppv1.RotateGossipKeyResponse], error) {
+	return handleUnary(ctx, c.s, req, anything[rppv1.RotateGossipKeyRequest], c.s.Cluster.RotateGossipKey)
 }
 
-func (c cluster) LiftQuarantine(ctx context.Context, req *connect.Request[rppv1.LiftQuarantineRequest]) (*connect.Response[rppv1.LiftQuarantineResponse], error) {
-	return answer(ctx, c.s, req, checkLift, c.s.Cluster.LiftQuarantine)
+func (c clusterService) LiftQuarantine(ctx context.Context, req *connect.Request[rppv1.LiftQuarantineRequest]) (*connect.Response[rppv1.LiftQuarantineResponse], error) {
+	return handleUnary(ctx, c.s, req, checkLift, c.s.Cluster.LiftQuarantine)
 }

@@ -20,23 +20,23 @@ type Control interface {
 // approverCountMax bounds the people of a policy.
 const approverCountMax = 16
 
-// control serves ControlService.
-type control struct{ s *Server }
+// controlService serves ControlService.
+type controlService struct{ s *Server }
 
-func (c control) GetControl(ctx context.Context, req *connect.Request[rppv1.GetControlRequest]) (*connect.Response[rppv1.GetControlResponse], error) {
-	return answer(ctx, c.s, req, anything[rppv1.GetControlRequest], c.s.Control.GetControl)
+func (c controlService) GetControl(ctx context.Context, req *connect.Request[rppv1.GetControlRequest]) (*connect.Response[rppv1.GetControlResponse], error) {
+	return handleUnary(ctx, c.s, req, anything[rppv1.GetControlRequest], c.s.Control.GetControl)
 }
 
-func (c control) SetApprovers(ctx context.Context, req *connect.Request[rppv1.SetApproversRequest]) (*connect.Response[rppv1.SetApproversResponse], error) {
-	return answer(ctx, c.s, req, checkApprovers, c.s.Control.SetApprovers)
+func (c controlService) SetApprovers(ctx context.Context, req *connect.Request[rppv1.SetApproversRequest]) (*connect.Response[rppv1.SetApproversResponse], error) {
+	return handleUnary(ctx, c.s, req, checkApprovers, c.s.Control.SetApprovers)
 }
 
-func (c control) Approve(ctx context.Context, req *connect.Request[rppv1.ApproveRequest]) (*connect.Response[rppv1.ApproveResponse], error) {
-	return answer(ctx, c.s, req, checkApprove, c.s.Control.Approve)
+func (c controlService) Approve(ctx context.Context, req *connect.Request[rppv1.ApproveRequest]) (*connect.Response[rppv1.ApproveResponse], error) {
+	return handleUnary(ctx, c.s, req, checkApprove, c.s.Control.Approve)
 }
 
-func (c control) Reject(ctx context.Context, req *connect.Request[rppv1.RejectRequest]) (*connect.Response[rppv1.RejectResponse], error) {
-	return answer(ctx, c.s, req, anything[rppv1.RejectRequest], c.s.Control.Reject)
+func (c controlService) Reject(ctx context.Context, req *connect.Request[rppv1.RejectRequest]) (*connect.Response[rppv1.RejectResponse], error) {
+	return handleUnary(ctx, c.s, req, anything[rppv1.RejectRequest], c.s.Control.Reject)
 }
 
 func checkApprovers(r *rppv1.SetApproversRequest) error {

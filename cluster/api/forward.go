@@ -73,7 +73,7 @@ func (s *Server) forwarded(r *http.Request, via identity.Identity, rt *route) (C
 		return Caller{}, err
 	}
 	// These two errors reach the user, whose own certificate is valid. Their code makes the user's client try again.
-	if s.admit(via) != nil {
+	if s.checkAccess(via) != nil {
 		return Caller{}, fault.New(fault.CodeNoLeader, "voter %s was removed from the cluster and cannot forward calls", via.ID.Short()).After(electionRetry)
 	}
 	if via.Ended(s.Now()) {
@@ -159,7 +159,7 @@ func (s *Server) forward(w *response, r *http.Request, rt *route, c Caller, addr
 			if cause := context.Cause(r.Context()); errors.Is(cause, errDeposed) || errors.Is(cause, errForwardingStalled) {
 				err = cause
 			}
-			s.refuse(w, r, forwardingFailed(err, address))
+			s.writeError(w, r, forwardingFailed(err, address))
 		},
 	}
 	proxy.ServeHTTP(w, r)

@@ -192,7 +192,7 @@ func TestNobodySpeaksForANode(t *testing.T) {
 	for _, role := range []identity.Role{identity.Voter, identity.Worker} {
 		seen := encodeChain([]*x509.Certificate{mustParse(t, w.credential(role, "").Certificate().Certificate[0])})
 		for path, rt := range routes {
-			if identity.ScopeOf(role, rt.action) == identity.None || rt.manyRequests() {
+			if identity.ScopeOf(role, rt.action) == identity.None || rt.isClientStream() {
 				continue
 			}
 			if _, code, _ := post(t, voter, n, path, "{}", headerForwarded, "1", headerChain, seen); code != string(fault.CodeNoLeader) {

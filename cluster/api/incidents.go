@@ -18,30 +18,30 @@ type Incidents interface {
 	Quarantine(context.Context, Caller, *rppv1.QuarantineRequest) (*rppv1.QuarantineResponse, error)
 }
 
-// incidents serves IncidentService.
-type incidents struct{ s *Server }
+// incidentService serves IncidentService.
+type incidentService struct{ s *Server }
 
-func (i incidents) Contain(ctx context.Context, req *connect.Request[rppv1.ContainRequest]) (*connect.Response[rppv1.ContainResponse], error) {
-	return answer(ctx, i.s, req, i.s.checkContain, i.s.Incidents.Contain)
+func (i incidentService) Contain(ctx context.Context, req *connect.Request[rppv1.ContainRequest]) (*connect.Response[rppv1.ContainResponse], error) {
+	return handleUnary(ctx, i.s, req, i.s.checkContain, i.s.Incidents.Contain)
 }
 
-func (i incidents) Recheck(ctx context.Context, req *connect.Request[rppv1.RecheckRequest], out *connect.ServerStream[rppv1.RecheckResponse]) error {
+func (i incidentService) Recheck(ctx context.Context, req *connect.Request[rppv1.RecheckRequest], out *connect.ServerStream[rppv1.RecheckResponse]) error {
 	if err := checkName("id", req.Msg.Id); err != nil {
 		return i.s.toWire(ctx, err)
 	}
-	return i.s.ended(ctx, i.s.Incidents.Recheck(ctx, callerWith(ctx, req.Msg), req.Msg, out.Send))
+	return i.s.streamError(ctx, i.s.Incidents.Recheck(ctx, callerForMessage(ctx, req.Msg), req.Msg, out.Send))
 }
 
-func (i incidents) ListIncidents(ctx context.Context, req *connect.Request[rppv1.ListIncidentsRequest]) (*connect.Response[rppv1.ListIncidentsResponse], error) {
-	return answer(ctx, i.s, req, anything[rppv1.ListIncidentsRequest], i.s.Incidents.ListIncidents)
+func (i incidentService) ListIncidents(ctx context.Context, req *connect.Request[rppv1.ListIncidentsRequest]) (*connect.Response[rppv1.ListIncidentsResponse], error) {
+	return handleUnary(ctx, i.s, req, anything[rppv1.ListIncidentsRequest], i.s.Incidents.ListIncidents)
 }
 
-func (i incidents) Lift(ctx context.Context, req *connect.Request[rppv1.LiftRequest]) (*connect.Response[rppv1.LiftResponse], error) {
-	return answer(ctx, i.s, req, func(r *rppv1.LiftRequest) error { return checkName("id", r.Id) }, i.s.Incidents.Lift)
+func (i incidentService) Lift(ctx context.Context, req *connect.Request[rppv1.LiftRequest]) (*connect.Response[rppv1.LiftResponse], error) {
+	return handleUnary(ctx, i.s, req, func(r *rppv1.LiftRequest) error { return checkName("id", r.Id) }, i.s.Incidents.Lift)
 }
 
-func (i incidents) Quarantine(ctx context.Context, req *connect.Request[rppv1.QuarantineRequest]) (*connect.Response[rppv1.QuarantineResponse], error) {
-	return answer(ctx, i.s, req, checkQuarantine, i.s.Incidents.Quarantine)
+func (i incidentService) Quarantine(ctx context.Context, req *connect.Request[rppv1.QuarantineRequest]) (*connect.Response[rppv1.QuarantineResponse], error) {
+	return handleUnary(ctx, i.s, req, checkQuarantine, i.s.Incidents.Quarantine)
 }
 
 func (s *Server) checkContain(r *rppv1.ContainRequest) error {

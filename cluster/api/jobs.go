@@ -8,11 +8,11 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
-// jobs serves JobService.
-type jobs struct{ s *Server }
+// jobService serves JobService.
+type jobService struct{ s *Server }
 
-func (j jobs) Submit(ctx context.Context, req *connect.Request[rppv1.SubmitRequest]) (*connect.Response[rppv1.SubmitResponse], error) {
-	return answer(ctx, j.s, req, func(r *rppv1.SubmitRequest) error {
+func (j jobService) Submit(ctx context.Context, req *connect.Request[rppv1.SubmitRequest]) (*connect.Response[rppv1.SubmitResponse], error) {
+	return handleUnary(ctx, j.s, req, func(r *rppv1.SubmitRequest) error {
 		if err := first(j.s.checkSubmit(r), ownTenant(ctx, &r.Tenant, true)); err != nil || len(r.Follows) == 0 {
 			return err
 		}
@@ -20,8 +20,8 @@ func (j jobs) Submit(ctx context.Context, req *connect.Request[rppv1.SubmitReque
 	}, j.s.Jobs.Submit)
 }
 
-func (j jobs) Get(ctx context.Context, req *connect.Request[rppv1.GetRequest]) (*connect.Response[rppv1.GetResponse], error) {
-	return answer(ctx, j.s, req, func(r *rppv1.GetRequest) error {
+func (j jobService) Get(ctx context.Context, req *connect.Request[rppv1.GetRequest]) (*connect.Response[rppv1.GetResponse], error) {
+	return handleUnary(ctx, j.s, req, func(r *rppv1.GetRequest) error {
 		if err := checkGet(r); err != nil {
 			return err
 		}
@@ -29,8 +29,8 @@ func (j jobs) Get(ctx context.Context, req *connect.Request[rppv1.GetRequest]) (
 	}, j.s.Jobs.Get)
 }
 
-func (j jobs) Cancel(ctx context.Context, req *connect.Request[rppv1.CancelRequest]) (*connect.Response[rppv1.CancelResponse], error) {
-	return answer(ctx, j.s, req, func(r *rppv1.CancelRequest) error {
+func (j jobService) Cancel(ctx context.Context, req *connect.Request[rppv1.CancelRequest]) (*connect.Response[rppv1.CancelResponse], error) {
+	return handleUnary(ctx, j.s, req, func(r *rppv1.CancelRequest) error {
 		if err := checkCancel(r); err != nil {
 			return err
 		}
@@ -39,14 +39,14 @@ func (j jobs) Cancel(ctx context.Context, req *connect.Request[rppv1.CancelReque
 }
 
 // find decides about a job that is named by its identifier, or by a key of a tenant.
-func (j jobs) find(ctx context.Context, id []byte, tenant *string) error {
+func (j jobService) find(ctx context.Context, id []byte, tenant *string) error {
 	if err := ownTenant(ctx, tenant, len(id) == 0); err != nil || len(id) == 0 {
 		return err
 	}
 	return j.s.visible(ctx, id)
 }
 
-func (j jobs) Watch(ctx context.Context, req *connect.Request[rppv1.WatchRequest], out *connect.ServerStream[rppv1.WatchResponse]) error {
+func (j jobService) Watch(ctx context.Context, req *connect.Request[rppv1.WatchRequest], out *connect.ServerStream[rppv1.WatchResponse]) error {
 	if err := checkWatch(req.Msg); err != nil {
 		return j.s.toWire(ctx, err)
 	}
@@ -54,15 +54,15 @@ func (j jobs) Watch(ctx context.Context, req *connect.Request[rppv1.WatchRequest
 		return j.s.toWire(ctx, err)
 	}
 	send := func(res *rppv1.WatchResponse) error { return out.Send(filtered(ctx, j.s, res)) }
-	return j.s.ended(ctx, j.s.Jobs.Watch(ctx, CallerOf(ctx), req.Msg, send))
+	return j.s.streamError(ctx, j.s.Jobs.Watch(ctx, CallerOf(ctx), req.Msg, send))
 }
 
-func (j jobs) Attend(ctx context.Context, req *connect.Request[rppv1.AttendRequest]) (*connect.Response[rppv1.AttendResponse], error) {
-	return answer(ctx, j.s, req, func(r *rppv1.AttendRequest) error { return j.named(ctx, "id", r.Id) }, j.s.Jobs.Attend)
+func (j jobService) Attend(ctx context.Context, req *connect.Request[rppv1.AttendRequest]) (*connect.Response[rppv1.AttendResponse], error) {
+	return handleUnary(ctx, j.s, req, func(r *rppv1.AttendRequest) error { return j.named(ctx, "id", r.Id) }, j.s.Jobs.Attend)
 }
 
-func (j jobs) List(ctx context.Context, req *connect.Request[rppv1.ListRequest]) (*connect.Response[rppv1.ListResponse], error) {
-	return answer(ctx, j.s, req, func(r *rppv1.ListRequest) error {
+func (j jobService) List(ctx context.Context, req *connect.Request[rppv1.ListRequest]) (*connect.Response[rppv1.ListResponse], error) {
+	return handleUnary(ctx, j.s, req, func(r *rppv1.ListRequest) error {
 		if r.Limit == 0 {
 			r.Limit = listCountDefault
 		}
@@ -70,14 +70,14 @@ func (j jobs) List(ctx context.Context, req *connect.Request[rppv1.ListRequest])
 	}, j.s.Jobs.List)
 }
 
-func (j jobs) GetActivity(ctx context.Context, req *connect.Request[rppv1.GetActivityRequest]) (*connect.Response[rppv1.GetActivityResponse], error) {
-	return answer(ctx, j.s, req, func(r *rppv1.GetActivityRequest) error {
+func (j jobService) GetActivity(ctx context.Context, req *connect.Request[rppv1.GetActivityRequest]) (*connect.Response[rppv1.GetActivityResponse], error) {
+	return handleUnary(ctx, j.s, req, func(r *rppv1.GetActivityRequest) error {
 		return first(checkGetActivity(r), ownTenant(ctx, &r.Tenant, false))
 	}, j.s.Jobs.GetActivity)
 }
 
-func (j jobs) FetchProof(ctx context.Context, req *connect.Request[rppv1.FetchProofRequest]) (*connect.Response[rppv1.FetchProofResponse], error) {
-	return answer(ctx, j.s, req, func(r *rppv1.FetchProofRequest) error {
+func (j jobService) FetchProof(ctx context.Context, req *connect.Request[rppv1.FetchProofRequest]) (*connect.Response[rppv1.FetchProofResponse], error) {
+	return handleUnary(ctx, j.s, req, func(r *rppv1.FetchProofRequest) error {
 		if err := checkFetchProof(r); err != nil {
 			return err
 		}
@@ -85,18 +85,18 @@ func (j jobs) FetchProof(ctx context.Context, req *connect.Request[rppv1.FetchPr
 	}, j.s.Jobs.FetchProof)
 }
 
-func (j jobs) Verify(ctx context.Context, req *connect.Request[rppv1.VerifyRequest]) (*connect.Response[rppv1.VerifyResponse], error) {
-	return answer(ctx, j.s, req, checkVerify, j.s.Jobs.Verify)
+func (j jobService) Verify(ctx context.Context, req *connect.Request[rppv1.VerifyRequest]) (*connect.Response[rppv1.VerifyResponse], error) {
+	return handleUnary(ctx, j.s, req, checkVerify, j.s.Jobs.Verify)
 }
 
-func (j jobs) GetBundle(ctx context.Context, req *connect.Request[rppv1.GetBundleRequest]) (*connect.Response[rppv1.GetBundleResponse], error) {
-	return answer(ctx, j.s, req, func(r *rppv1.GetBundleRequest) error {
+func (j jobService) GetBundle(ctx context.Context, req *connect.Request[rppv1.GetBundleRequest]) (*connect.Response[rppv1.GetBundleResponse], error) {
+	return handleUnary(ctx, j.s, req, func(r *rppv1.GetBundleRequest) error {
 		return checkEach("ids", r.Ids, BundleCountMax, func(field string, id []byte) error { return j.named(ctx, field, id) })
 	}, j.s.Jobs.GetBundle)
 }
 
 // named decides about a job that a request refers to.
-func (j jobs) named(ctx context.Context, field string, id []byte) error {
+func (j jobService) named(ctx context.Context, field string, id []byte) error {
 	if err := checkDigest(field, id); err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ func AdmitLargeAnswer(ctx context.Context) (err error) {
 	return err
 }
 
-func (c *call) leaveLarge() {
+func (c *call) releaseLargeSlot() {
 	if c.large != nil {
 		c.large.leave()
 	}

@@ -15,12 +15,12 @@ import (
 	"rpp-node/cluster/internal/redact"
 )
 
-// errExpired ends the streams of a caller whose certificate has run out.
-var errExpired = errors.New("certificate expired")
+// errCertificateExpired ends the streams of a caller whose certificate has run out.
+var errCertificateExpired = errors.New("certificate expired")
 
 // ServeHTTP takes a request through the steps of the package's comment.
 func (s *Server) ServeHTTP(out http.ResponseWriter, r *http.Request) {
-	r, resent := cutResent(r)
+	r, resent := trimResentSuffix(r)
 	rt := routes[r.URL.Path]
 	if rt == nil {
 		http.NotFound(out, r)
@@ -31,12 +31,12 @@ func (s *Server) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 	c := &call{route: rt, resent: resent}
 	r = r.WithContext(context.WithValue(r.Context(), callKey{}, c))
 	if err := s.serve(w, r, c); err != nil {
-		s.refuse(w, r, err)
+		s.writeError(w, r, err)
 	}
-	if c.passedOn && c.ended == "" { // The leader records it, because streams and gRPC have no error code in their headers.
+	if c.forwardedToLeader && c.errorCode == "" { // The leader records it, because streams and gRPC have no error code in their headers.
 		return
 	}
-	code := cmp.Or(c.ended, w.code, "ok")
+	code := cmp.Or(c.errorCode, w.code, "ok")
 	if s.Observer != nil {
 		s.Observer.Requested(r.URL.Path, code, time.Since(started))
 	}
@@ -48,7 +48,7 @@ func (s *Server) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 // serve answers, or returns the reason why not.
 func (s *Server) serve(w *response, r *http.Request, c *call) error {
 	rt := c.route
-	caller, err := s.caller(r, rt)
+	caller, err := s.authenticate(r, rt)
 	if err != nil {
 		return err
 	}
@@ -74,19 +74,19 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 	}
 	defer permit.leave()
 	c.admission = s.admission
-	defer c.leaveLarge()
+	defer c.releaseLargeSlot()
 
-	ctx, cancel := s.bounded(r.Context(), rt, caller)
+	ctx, cancel := s.withCertificateDeadline(r.Context(), rt, caller)
 	defer cancel()
 	r = r.WithContext(ctx)
 	w.toNode = caller.Role.Node()
 	w.reportProgress(r, rt, caller)
 	defer w.reports.stop()
-	address, away, err := s.destination(rt, caller)
+	address, mustForward, err := s.destination(rt, caller)
 	if err != nil {
 		return err
 	}
-	if away {
+	if mustForward {
 		if limit := rt.bodyLimit(r.Header.Get("Content-Type")); rt.class != stream {
 			if r.ContentLength > limit {
 				return tooBig(limit)
@@ -96,7 +96,7 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 			r, stop = limitForwarding(w, r, rt.timeout)
 			defer stop()
 		}
-		c.passedOn, w.forwarded = true, true
+		c.forwardedToLeader, w.forwarded = true, true
 		return s.forward(w, r, rt, caller, address)
 	}
 	if caller.Forwarded {
@@ -105,8 +105,8 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 	if err := s.identifyRequest(r, c); err != nil {
 		return err
 	}
-	single := !rt.manyRequests()
-	if single {
+	isSingleRequest := !rt.isClientStream()
+	if isSingleRequest {
 		if err := limitBody(w, r, rt, permit); err != nil {
 			return err
 		}
@@ -115,29 +115,29 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 	if err != nil {
 		return err
 	}
-	if single { // after the charge, so that a refused request is not read
+	if isSingleRequest { // after the charge, so that a refused request is not read
 		c.readBulk(r, &s.spares)
 	}
-	if s.mux.ServeHTTP(w, r); c.ended != "" {
+	if s.mux.ServeHTTP(w, r); c.errorCode != "" {
 		refund()
 	}
 	return nil
 }
 
-// caller finds out who asks.
-func (s *Server) caller(r *http.Request, rt *route) (Caller, error) {
+// authenticate finds out who asks.
+func (s *Server) authenticate(r *http.Request, rt *route) (Caller, error) {
 	id := s.Identity(r.Context())
 	if isForwarded(r.Header) {
 		return s.forwarded(r, id, rt)
 	}
-	if err := s.admit(id); err != nil {
+	if err := s.checkAccess(id); err != nil {
 		return Caller{}, err
 	}
 	return Caller{Identity: id, Origin: originIn(r.RemoteAddr)}, nil
 }
 
-// admit returns an error if the holder of a connection has lost its access since the handshake.
-func (s *Server) admit(id identity.Identity) error {
+// checkAccess returns an error if the holder of a connection has lost its access since the handshake.
+func (s *Server) checkAccess(id identity.Identity) error {
 	switch {
 	case id.Role == identity.Anonymous:
 		return nil
@@ -149,16 +149,16 @@ func (s *Server) admit(id identity.Identity) error {
 	return nil
 }
 
-// bounded ends a stream when the caller's certificate ends. limitHandling and limitForwarding end the other calls.
-func (s *Server) bounded(ctx context.Context, rt *route, c Caller) (context.Context, context.CancelFunc) {
+// withCertificateDeadline ends a stream when the caller's certificate ends. limitHandling and limitForwarding end the other calls.
+func (s *Server) withCertificateDeadline(ctx context.Context, rt *route, c Caller) (context.Context, context.CancelFunc) {
 	if rt.class == stream && !c.NotAfter.IsZero() {
-		return context.WithTimeoutCause(ctx, c.NotAfter.Sub(s.Now()), errExpired)
+		return context.WithTimeoutCause(ctx, c.NotAfter.Sub(s.Now()), errCertificateExpired)
 	}
 	return context.WithCancel(ctx)
 }
 
 // destination says whether a call must go away to the leader, and where that is.
-func (s *Server) destination(rt *route, c Caller) (address string, away bool, err error) {
+func (s *Server) destination(rt *route, c Caller) (address string, mustForward bool, err error) {
 	if rt.where == here || rt.where == voter && s.Role == identity.Voter {
 		return "", false, nil
 	}
@@ -180,8 +180,8 @@ func (s *Server) destination(rt *route, c Caller) (address string, away bool, er
 	return address, true, nil
 }
 
-// refuse answers with an error in the caller's protocol, unless an answer has begun.
-func (s *Server) refuse(w *response, r *http.Request, err error) {
+// writeError answers with an error in the caller's protocol, unless an answer has begun.
+func (s *Server) writeError(w *response, r *http.Request, err error) {
 	if w.wrote {
 		return
 	}
@@ -196,16 +196,16 @@ func (s *Server) refuse(w *response, r *http.Request, err error) {
 			}
 		}
 	}
-	s.errors.Write(w, r, sent)
+	s.errorWriter.Write(w, r, sent)
 }
 
-// manyRequests says whether the caller streams, so that only messages are bounded.
-func (r *route) manyRequests() bool {
+// isClientStream says whether the caller streams, so that only messages are bounded.
+func (r *route) isClientStream() bool {
 	return r.action == identity.ClusterRestore || r.action == identity.WorkerSession || r.action == identity.ShardConduct
 }
 
-// options bound what connect reads of a message.
-func options(spec connect.Spec) []connect.HandlerOption {
+// readLimitOptions bound what connect reads of a message.
+func readLimitOptions(spec connect.Spec) []connect.HandlerOption {
 	rt := routes[spec.Procedure]
 	return []connect.HandlerOption{connect.WithReadMaxBytes(int(rt.bodyLimit("json")))}
 }

@@ -7,7 +7,7 @@ import "net/http"
 func (s *Server) Pages(pages http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		who := s.Identity(r.Context())
-		if err := s.admit(who); err != nil {
+		if err := s.checkAccess(who); err != nil {
 			http.Error(w, err.Error(), http.StatusForbidden)
 			return
 		}

@@ -12,98 +12,98 @@ import (
 	"rpp-node/cluster/internal/pacing"
 )
 
-// join serves JoinService.
-type join struct{ s *Server }
+// joinService serves JoinService.
+type joinService struct{ s *Server }
 
-func (j join) Join(ctx context.Context, req *connect.Request[internalv1.JoinRequest]) (*connect.Response[internalv1.JoinResponse], error) {
-	return answer(ctx, j.s, req, checkJoin, j.s.Joiner.Join)
+func (j joinService) Join(ctx context.Context, req *connect.Request[internalv1.JoinRequest]) (*connect.Response[internalv1.JoinResponse], error) {
+	return handleUnary(ctx, j.s, req, checkJoin, j.s.Joiner.Join)
 }
 
-// peers serves PeerService.
-type peers struct{ s *Server }
+// peerService serves PeerService.
+type peerService struct{ s *Server }
 
-func (p peers) Renew(ctx context.Context, req *connect.Request[internalv1.RenewRequest]) (*connect.Response[internalv1.RenewResponse], error) {
-	return answer(ctx, p.s, req, checkRenew, p.s.Peer.Renew)
+func (p peerService) Renew(ctx context.Context, req *connect.Request[internalv1.RenewRequest]) (*connect.Response[internalv1.RenewResponse], error) {
+	return handleUnary(ctx, p.s, req, checkRenew, p.s.Peer.Renew)
 }
 
-func (p peers) AdmitOperator(ctx context.Context, req *connect.Request[internalv1.AdmitOperatorRequest]) (*connect.Response[internalv1.AdmitOperatorResponse], error) {
-	return answer(ctx, p.s, req, checkAdmitOperator, p.s.Peer.AdmitOperator)
+func (p peerService) AdmitOperator(ctx context.Context, req *connect.Request[internalv1.AdmitOperatorRequest]) (*connect.Response[internalv1.AdmitOperatorResponse], error) {
+	return handleUnary(ctx, p.s, req, checkAdmitOperator, p.s.Peer.AdmitOperator)
 }
 
-func (p peers) RenewIssuer(ctx context.Context, req *connect.Request[internalv1.RenewIssuerRequest]) (*connect.Response[internalv1.RenewIssuerResponse], error) {
-	return answer(ctx, p.s, req, checkRenewIssuer, p.s.Peer.RenewIssuer)
+func (p peerService) RenewIssuer(ctx context.Context, req *connect.Request[internalv1.RenewIssuerRequest]) (*connect.Response[internalv1.RenewIssuerResponse], error) {
+	return handleUnary(ctx, p.s, req, checkRenewIssuer, p.s.Peer.RenewIssuer)
 }
 
-func (p peers) StoreWitness(ctx context.Context, req *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error) {
-	return answer(ctx, p.s, req, checkStoreWitness, p.s.Peer.StoreWitness)
+func (p peerService) StoreWitness(ctx context.Context, req *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error) {
+	return handleUnary(ctx, p.s, req, checkStoreWitness, p.s.Peer.StoreWitness)
 }
 
-func (p peers) StoreCircuit(ctx context.Context, req *connect.Request[internalv1.StoreCircuitRequest]) (*connect.Response[internalv1.StoreCircuitResponse], error) {
-	return answer(ctx, p.s, req, checkStoreCircuit, p.s.Peer.StoreCircuit)
+func (p peerService) StoreCircuit(ctx context.Context, req *connect.Request[internalv1.StoreCircuitRequest]) (*connect.Response[internalv1.StoreCircuitResponse], error) {
+	return handleUnary(ctx, p.s, req, checkStoreCircuit, p.s.Peer.StoreCircuit)
 }
 
-func (p peers) Receipt(ctx context.Context, req *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error) {
-	return answer(ctx, p.s, req, checkReceipt, p.s.Peer.Receipt)
+func (p peerService) Receipt(ctx context.Context, req *connect.Request[internalv1.ReceiptRequest]) (*connect.Response[internalv1.ReceiptResponse], error) {
+	return handleUnary(ctx, p.s, req, checkReceipt, p.s.Peer.Receipt)
 }
 
-func (p peers) Chunk(ctx context.Context, req *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error) {
-	return answer(ctx, p.s, req, checkChunk, p.s.Peer.Chunk)
+func (p peerService) Chunk(ctx context.Context, req *connect.Request[internalv1.ChunkRequest]) (*connect.Response[internalv1.ChunkResponse], error) {
+	return handleUnary(ctx, p.s, req, checkChunk, p.s.Peer.Chunk)
 }
 
-func (p peers) GossipKey(ctx context.Context, req *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error) {
-	return answer(ctx, p.s, req, checkGossipKey, p.s.Peer.GossipKey)
+func (p peerService) GossipKey(ctx context.Context, req *connect.Request[internalv1.GossipKeyRequest]) (*connect.Response[internalv1.GossipKeyResponse], error) {
+	return handleUnary(ctx, p.s, req, checkGossipKey, p.s.Peer.GossipKey)
 }
 
-func (p peers) Report(ctx context.Context, req *connect.Request[internalv1.ReportRequest]) (*connect.Response[internalv1.ReportResponse], error) {
-	return answer(ctx, p.s, req, checkReport, p.s.Peer.Report)
+func (p peerService) Report(ctx context.Context, req *connect.Request[internalv1.ReportRequest]) (*connect.Response[internalv1.ReportResponse], error) {
+	return handleUnary(ctx, p.s, req, checkReport, p.s.Peer.Report)
 }
 
-func (p peers) Timeline(ctx context.Context, req *connect.Request[internalv1.TimelineRequest]) (*connect.Response[internalv1.TimelineResponse], error) {
-	return answer(ctx, p.s, req, func(r *internalv1.TimelineRequest) error { return checkDigest("job", r.Job) }, p.s.Peer.Timeline)
+func (p peerService) Timeline(ctx context.Context, req *connect.Request[internalv1.TimelineRequest]) (*connect.Response[internalv1.TimelineResponse], error) {
+	return handleUnary(ctx, p.s, req, func(r *internalv1.TimelineRequest) error { return checkDigest("job", r.Job) }, p.s.Peer.Timeline)
 }
 
-func (p peers) NoteFetched(ctx context.Context, req *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error) {
-	return answer(ctx, p.s, req, checkNoteFetched, p.s.Peer.NoteFetched)
+func (p peerService) NoteFetched(ctx context.Context, req *connect.Request[internalv1.NoteFetchedRequest]) (*connect.Response[internalv1.NoteFetchedResponse], error) {
+	return handleUnary(ctx, p.s, req, checkNoteFetched, p.s.Peer.NoteFetched)
 }
 
-func (p peers) ReadIndex(ctx context.Context, req *connect.Request[internalv1.ReadIndexRequest]) (*connect.Response[internalv1.ReadIndexResponse], error) {
-	return answer(ctx, p.s, req, func(*internalv1.ReadIndexRequest) error { return nil }, p.s.Peer.ReadIndex)
+func (p peerService) ReadIndex(ctx context.Context, req *connect.Request[internalv1.ReadIndexRequest]) (*connect.Response[internalv1.ReadIndexResponse], error) {
+	return handleUnary(ctx, p.s, req, func(*internalv1.ReadIndexRequest) error { return nil }, p.s.Peer.ReadIndex)
 }
 
-func (p peers) KeepFiles(ctx context.Context, req *connect.Request[internalv1.KeepFilesRequest]) (*connect.Response[internalv1.KeepFilesResponse], error) {
-	return answer(ctx, p.s, req, checkKeepFiles, p.s.Peer.KeepFiles)
+func (p peerService) KeepFiles(ctx context.Context, req *connect.Request[internalv1.KeepFilesRequest]) (*connect.Response[internalv1.KeepFilesResponse], error) {
+	return handleUnary(ctx, p.s, req, checkKeepFiles, p.s.Peer.KeepFiles)
 }
 
-func (p peers) CountFiles(ctx context.Context, req *connect.Request[internalv1.CountFilesRequest]) (*connect.Response[internalv1.CountFilesResponse], error) {
-	return answer(ctx, p.s, req, func(*internalv1.CountFilesRequest) error { return nil }, p.s.Peer.CountFiles)
+func (p peerService) CountFiles(ctx context.Context, req *connect.Request[internalv1.CountFilesRequest]) (*connect.Response[internalv1.CountFilesResponse], error) {
+	return handleUnary(ctx, p.s, req, func(*internalv1.CountFilesRequest) error { return nil }, p.s.Peer.CountFiles)
 }
 
-func (p peers) OfferIssuer(ctx context.Context, req *connect.Request[internalv1.OfferIssuerRequest]) (*connect.Response[internalv1.OfferIssuerResponse], error) {
-	return answer(ctx, p.s, req, func(*internalv1.OfferIssuerRequest) error { return nil }, p.s.Peer.OfferIssuer)
+func (p peerService) OfferIssuer(ctx context.Context, req *connect.Request[internalv1.OfferIssuerRequest]) (*connect.Response[internalv1.OfferIssuerResponse], error) {
+	return handleUnary(ctx, p.s, req, func(*internalv1.OfferIssuerRequest) error { return nil }, p.s.Peer.OfferIssuer)
 }
 
-func (p peers) ReadTrust(ctx context.Context, req *connect.Request[internalv1.ReadTrustRequest]) (*connect.Response[internalv1.ReadTrustResponse], error) {
-	return answer(ctx, p.s, req, func(*internalv1.ReadTrustRequest) error { return nil }, p.s.Peer.ReadTrust)
+func (p peerService) ReadTrust(ctx context.Context, req *connect.Request[internalv1.ReadTrustRequest]) (*connect.Response[internalv1.ReadTrustResponse], error) {
+	return handleUnary(ctx, p.s, req, func(*internalv1.ReadTrustRequest) error { return nil }, p.s.Peer.ReadTrust)
 }
 
-func (p peers) ReadHistory(ctx context.Context, req *connect.Request[internalv1.ReadHistoryRequest]) (*connect.Response[internalv1.ReadHistoryResponse], error) {
-	return answer(ctx, p.s, req, func(*internalv1.ReadHistoryRequest) error { return nil }, p.s.Peer.ReadHistory)
+func (p peerService) ReadHistory(ctx context.Context, req *connect.Request[internalv1.ReadHistoryRequest]) (*connect.Response[internalv1.ReadHistoryResponse], error) {
+	return handleUnary(ctx, p.s, req, func(*internalv1.ReadHistoryRequest) error { return nil }, p.s.Peer.ReadHistory)
 }
 
-// shards serves ShardService.
-type shards struct{ s *Server }
+// shardService serves ShardService.
+type shardService struct{ s *Server }
 
-func (h shards) Conduct(ctx context.Context, stream *connect.BidiStream[internalv1.Piece, internalv1.Piece]) error {
-	return h.s.ended(ctx, h.s.Shards.Conduct(ctx, CallerOf(ctx), stream))
+func (h shardService) Conduct(ctx context.Context, stream *connect.BidiStream[internalv1.Piece, internalv1.Piece]) error {
+	return h.s.streamError(ctx, h.s.Shards.Conduct(ctx, CallerOf(ctx), stream))
 }
 
-// workers serves WorkerService.
-type workers struct{ s *Server }
+// workerService serves WorkerService.
+type workerService struct{ s *Server }
 
-func (w workers) Session(ctx context.Context, stream *connect.BidiStream[internalv1.WorkerMessage, internalv1.LeaderMessage]) error {
+func (w workerService) Session(ctx context.Context, stream *connect.BidiStream[internalv1.WorkerMessage, internalv1.LeaderMessage]) error {
 	paced := pacing.NewLeaderEnd(stream, releasedBodyMax+journalBytesMax, time.Now)
 	defer paced.Close()
-	return w.s.ended(ctx, w.s.Workers.Session(ctx, CallerOf(ctx), &checkedStream{stream: paced}))
+	return w.s.streamError(ctx, w.s.Workers.Session(ctx, CallerOf(ctx), &checkedStream{stream: paced}))
 }
 
 // checkedStream checks each whole message that a worker sends.

@@ -35,11 +35,11 @@ type Requests interface {
 	Recall(caller Caller, answer proto.Message) bool
 }
 
-// answerLoser is the optional method of a Requests that can remember a call without its answer.
-type answerLoser interface{ AnswerLost(Caller) bool }
+// lostAnswerReporter is the optional method of a Requests that can remember a call without its answer.
+type lostAnswerReporter interface{ AnswerLost(Caller) bool }
 
-// cutResent returns the request with the path of its route, and reports whether the path had resentSuffix.
-func cutResent(r *http.Request) (*http.Request, bool) {
+// trimResentSuffix returns the request with the path of its route, and reports whether the path had resentSuffix.
+func trimResentSuffix(r *http.Request) (*http.Request, bool) {
 	path, resent := strings.CutSuffix(r.URL.Path, resentSuffix)
 	if resent {
 		r = r.Clone(r.Context())
@@ -64,8 +64,8 @@ func (s *Server) identifyRequest(r *http.Request, c *call) error {
 	return nil
 }
 
-// callerWith binds the caller's request to a message, so that an ID that is used for another message is another request.
-func callerWith(ctx context.Context, message any) Caller {
+// callerForMessage binds the caller's request to a message, so that an ID that is used for another message is another request.
+func callerForMessage(ctx context.Context, message any) Caller {
 	c := CallerOf(ctx)
 	if m, ok := message.(proto.Message); ok && c.Request != [32]byte{} {
 		encoded, _ := proto.MarshalOptions{Deterministic: true}.Marshal(m) // The message was decoded, so it is valid.
@@ -74,22 +74,22 @@ func callerWith(ctx context.Context, message any) Caller {
 	return c
 }
 
-// actOnce runs a call, unless the cluster has stored the answer of an earlier attempt.
-func actOnce[Res any](s *Server, c Caller, act func(Caller) (*Res, error)) (*Res, error) {
+// runOnce runs a call, unless the cluster has stored the answer of an earlier attempt.
+func runOnce[Res any](s *Server, c Caller, run func(Caller) (*Res, error)) (*Res, error) {
 	if c.Request == [32]byte{} {
-		return act(c)
+		return run(c)
 	}
 	stored := new(Res)
 	recall := func() bool { return s.Requests.Recall(c, any(stored).(proto.Message)) }
 	if recall() {
 		return stored, nil
 	}
-	if memory, ok := s.Requests.(answerLoser); ok && memory.AnswerLost(c) {
+	if reporter, ok := s.Requests.(lostAnswerReporter); ok && reporter.AnswerLost(c) {
 		lost := fault.New(fault.CodeNoEntry, "an earlier attempt has completed the call, but its answer was too long for the cluster to keep")
 		lost.Remedy = "do not repeat the call; 'rpp-node audit show' lists its effects"
 		return nil, lost
 	}
-	res, err := act(c)
+	res, err := run(c)
 	switch {
 	case err == nil:
 		return res, nil

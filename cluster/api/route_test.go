@@ -42,7 +42,7 @@ func TestRoutesAreTheContracts(t *testing.T) {
 		if streams != (r.class == stream) || streams != (r.timeout == 0) {
 			t.Errorf("%s: the contract and the route differ about streaming", path)
 		}
-		if m.IsStreamingClient() != r.manyRequests() {
+		if m.IsStreamingClient() != r.isClientStream() {
 			t.Errorf("%s: the contract and the route differ about streams of requests", path)
 		}
 		if m.Options().(*descriptorpb.MethodOptions).GetIdempotencyLevel() == descriptorpb.MethodOptions_NO_SIDE_EFFECTS && r.effect != harmless {

@@ -98,13 +98,13 @@ type Config struct {
 // Server is the edge of one node. It is an http.Handler.
 type Server struct {
 	Config
-	families  map[string]bool
-	admission *admission
-	recorded  *recorded
-	spares    spares
-	mux       *http.ServeMux
-	errors    *connect.ErrorWriter
-	httpLog   *log.Logger
+	families    map[string]bool
+	admission   *admission
+	recorded    *recorded
+	spares      spares
+	mux         *http.ServeMux
+	errorWriter *connect.ErrorWriter
+	httpLog     *log.Logger
 }
 
 // New makes the edge of a node.
@@ -134,43 +134,43 @@ func New(c Config) (*Server, error) {
 		s.families[f] = true
 	}
 	handlers := append([]connect.HandlerOption{
-		connect.WithConditionalHandlerOptions(options),
-		connect.WithRecover(s.recovered),
+		connect.WithConditionalHandlerOptions(readLimitOptions),
+		connect.WithRecover(s.handlePanic),
 		connect.WithInterceptors(connect.UnaryInterceptorFunc(limitHandling), connect.UnaryInterceptorFunc(decodeBulk)),
 		// Witnesses and proofs do not compress, and a body's size is what was counted.
 		connect.WithCompression("gzip", nil, nil),
 	}, jsonCodecs...)
-	s.errors = connect.NewErrorWriter()
+	s.errorWriter = connect.NewErrorWriter()
 	all := connect.WithHandlerOptions(handlers...)
-	s.mux.Handle(rppv1connect.NewJobServiceHandler(jobs{s}, all))
-	s.mux.Handle(rppv1connect.NewClusterServiceHandler(cluster{s}, all))
-	s.mux.Handle(rppv1connect.NewKeyServiceHandler(keys{s}, all))
+	s.mux.Handle(rppv1connect.NewJobServiceHandler(jobService{s}, all))
+	s.mux.Handle(rppv1connect.NewClusterServiceHandler(clusterService{s}, all))
+	s.mux.Handle(rppv1connect.NewKeyServiceHandler(keyService{s}, all))
 	if c.Circuits != nil {
-		s.mux.Handle(rppv1connect.NewCircuitServiceHandler(circuits{s}, all))
+		s.mux.Handle(rppv1connect.NewCircuitServiceHandler(circuitService{s}, all))
 	}
 	if c.Aggregates != nil {
-		s.mux.Handle(rppv1connect.NewAggregateServiceHandler(aggregates{s}, all))
+		s.mux.Handle(rppv1connect.NewAggregateServiceHandler(aggregateService{s}, all))
 	}
 	if c.Tenants != nil {
-		s.mux.Handle(rppv1connect.NewTenantServiceHandler(tenants{s}, all))
+		s.mux.Handle(rppv1connect.NewTenantServiceHandler(tenantService{s}, all))
 	}
 	if c.Incidents != nil {
-		s.mux.Handle(rppv1connect.NewIncidentServiceHandler(incidents{s}, all))
+		s.mux.Handle(rppv1connect.NewIncidentServiceHandler(incidentService{s}, all))
 	}
 	if c.Control != nil {
-		s.mux.Handle(rppv1connect.NewControlServiceHandler(control{s}, all))
+		s.mux.Handle(rppv1connect.NewControlServiceHandler(controlService{s}, all))
 	}
 	if c.Capacity != nil {
-		s.mux.Handle(rppv1connect.NewCapacityServiceHandler(capacity{s}, all))
+		s.mux.Handle(rppv1connect.NewCapacityServiceHandler(capacityService{s}, all))
 	}
 	if c.Audit != nil {
-		s.mux.Handle(rppv1connect.NewAuditServiceHandler(audits{s}, all))
+		s.mux.Handle(rppv1connect.NewAuditServiceHandler(auditService{s}, all))
 	}
-	s.mux.Handle(internalv1connect.NewJoinServiceHandler(join{s}, all))
-	s.mux.Handle(internalv1connect.NewPeerServiceHandler(peers{s}, all))
-	s.mux.Handle(internalv1connect.NewWorkerServiceHandler(workers{s}, all))
+	s.mux.Handle(internalv1connect.NewJoinServiceHandler(joinService{s}, all))
+	s.mux.Handle(internalv1connect.NewPeerServiceHandler(peerService{s}, all))
+	s.mux.Handle(internalv1connect.NewWorkerServiceHandler(workerService{s}, all))
 	if c.Shards != nil {
-		s.mux.Handle(internalv1connect.NewShardServiceHandler(shards{s}, all))
+		s.mux.Handle(internalv1connect.NewShardServiceHandler(shardService{s}, all))
 	}
 	s.mux.Handle(grpchealth.NewHandler(c.Health, all))
 	return s, nil
@@ -179,22 +179,22 @@ func New(c Config) (*Server, error) {
 // BodyBytesHeld is how many bytes of request bodies are in memory.
 func (s *Server) BodyBytesHeld() int64 { return s.admission.held() }
 
-// recovered turns a panic of a backend into an error: one call fails, not the node.
-func (s *Server) recovered(_ context.Context, spec connect.Spec, _ http.Header, panicked any) error {
+// handlePanic turns a panic of a backend into an error: one call fails, not the node.
+func (s *Server) handlePanic(_ context.Context, spec connect.Spec, _ http.Header, panicked any) error {
 	s.Log.Error("a call panicked", "route", spec.Procedure, "panic", crash.Redact(panicked), "stack", crash.Redact(string(debug.Stack())))
 	return toWire(fault.New(fault.CodeInternal, "the node had an internal error"), "")
 }
 
 // toWire is the error that a call ends with. It logs what the caller is not told.
 func (s *Server) toWire(ctx context.Context, err error) *connect.Error {
-	if errors.Is(context.Cause(ctx), errExpired) {
-		err = fault.New(fault.CodeUnauthenticated, "%w", errExpired)
+	if errors.Is(context.Cause(ctx), errCertificateExpired) {
+		err = fault.New(fault.CodeUnauthenticated, "%w", errCertificateExpired)
 	}
 	address, _ := s.Leader()
 	sent := toWire(err, address)
 	c := callOf(ctx)
-	if c.ended = sent.Meta().Get(headerCode); c.ended == "" {
-		c.ended = sent.Code().String()
+	if c.errorCode = sent.Meta().Get(headerCode); c.errorCode == "" {
+		c.errorCode = sent.Code().String()
 	}
 	if sent.Code() == connect.CodeInternal {
 		s.Log.Error("a call failed", "route", c.route.action, "err", err)

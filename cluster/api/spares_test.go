@@ -21,7 +21,7 @@ func TestOnlyARecycledBodyIsOverwritten(t *testing.T) {
 		sent := bytes.Repeat([]byte{fill}, size)
 		r, c := httptest.NewRequest("POST", "/", bytes.NewReader(sent)), &call{route: new(route)}
 		r.Header.Set("Content-Type", "application/proto")
-		if c.readBulk(r, &buffers); !bytes.Equal(c.bulk, sent) {
+		if c.readBulk(r, &buffers); !bytes.Equal(c.bulkBody, sent) {
 			t.Fatalf("body %d was not read as it was sent", fill)
 		}
 		return c
@@ -31,8 +31,8 @@ func TestOnlyARecycledBodyIsOverwritten(t *testing.T) {
 		BodyRecycler(context.WithValue(ctx, callKey{}, recycled))()
 	}
 	next, last := read(3, 5*bulkBytes+9), read(4, 5*bulkBytes)
-	if kept.bulk[0] != 1 || recycled.bulk[0] != 3 || next.bulk[0] != 3 || last.bulk[0] != 4 {
-		t.Errorf("the bodies begin with %d, %d, %d and %d, want 1, 3, 3 and 4", kept.bulk[0], recycled.bulk[0], next.bulk[0], last.bulk[0])
+	if kept.bulkBody[0] != 1 || recycled.bulkBody[0] != 3 || next.bulkBody[0] != 3 || last.bulkBody[0] != 4 {
+		t.Errorf("the bodies begin with %d, %d, %d and %d, want 1, 3, 3 and 4", kept.bulkBody[0], recycled.bulkBody[0], next.bulkBody[0], last.bulkBody[0])
 	}
 }
 
@@ -60,7 +60,7 @@ func TestSecretBodyOfAnySizeIsWiped(t *testing.T) {
 		r, c := httptest.NewRequest("POST", "/", bytes.NewReader(bytes.Repeat([]byte{7}, size))), &call{route: routes[string(identity.JobSubmit)]}
 		r.Header.Set("Content-Type", "application/proto")
 		c.readBulk(r, &buffers)
-		if BodyRecycler(context.WithValue(ctx, callKey{}, c))(); !isWiped(c.bulk) {
+		if BodyRecycler(context.WithValue(ctx, callKey{}, c))(); !isWiped(c.bulkBody) {
 			t.Errorf("a body of %d bytes is not wiped", size)
 		}
 	}

@@ -23,17 +23,17 @@ type Tenants interface {
 	Usage(context.Context, Caller, *rppv1.UsageRequest) (*rppv1.UsageResponse, error)
 }
 
-// tenants serves TenantService.
-type tenants struct{ s *Server }
+// tenantService serves TenantService.
+type tenantService struct{ s *Server }
 
-func (t tenants) List(ctx context.Context, req *connect.Request[rppv1.ListTenantsRequest]) (*connect.Response[rppv1.ListTenantsResponse], error) {
-	return answer(ctx, t.s, req, func(r *rppv1.ListTenantsRequest) error {
+func (t tenantService) List(ctx context.Context, req *connect.Request[rppv1.ListTenantsRequest]) (*connect.Response[rppv1.ListTenantsResponse], error) {
+	return handleUnary(ctx, t.s, req, func(r *rppv1.ListTenantsRequest) error {
 		return first(checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, false))
 	}, t.s.Tenants.List)
 }
 
-func (t tenants) Set(ctx context.Context, req *connect.Request[rppv1.SetTenantRequest]) (*connect.Response[rppv1.SetTenantResponse], error) {
-	return answer(ctx, t.s, req, func(r *rppv1.SetTenantRequest) error {
+func (t tenantService) Set(ctx context.Context, req *connect.Request[rppv1.SetTenantRequest]) (*connect.Response[rppv1.SetTenantResponse], error) {
+	return handleUnary(ctx, t.s, req, func(r *rppv1.SetTenantRequest) error {
 		switch {
 		case r.Weight == nil && r.Jobs == nil && r.Devices == nil && r.StoredBytes == nil:
 			return badField("weight, jobs, devices, stored_bytes", "at least one of them is required")
@@ -44,8 +44,8 @@ func (t tenants) Set(ctx context.Context, req *connect.Request[rppv1.SetTenantRe
 	}, t.s.Tenants.Set)
 }
 
-func (t tenants) Suspend(ctx context.Context, req *connect.Request[rppv1.SuspendTenantRequest]) (*connect.Response[rppv1.SuspendTenantResponse], error) {
-	return answer(ctx, t.s, req, func(r *rppv1.SuspendTenantRequest) error {
+func (t tenantService) Suspend(ctx context.Context, req *connect.Request[rppv1.SuspendTenantRequest]) (*connect.Response[rppv1.SuspendTenantResponse], error) {
+	return handleUnary(ctx, t.s, req, func(r *rppv1.SuspendTenantRequest) error {
 		if r.Resume != (r.Reason == "") {
 			return badField("reason", "is required to suspend a tenant, and is not allowed with resume")
 		}
@@ -53,14 +53,14 @@ func (t tenants) Suspend(ctx context.Context, req *connect.Request[rppv1.Suspend
 	}, t.s.Tenants.Suspend)
 }
 
-func (t tenants) CancelJobs(ctx context.Context, req *connect.Request[rppv1.CancelTenantJobsRequest]) (*connect.Response[rppv1.CancelTenantJobsResponse], error) {
-	return answer(ctx, t.s, req, func(r *rppv1.CancelTenantJobsRequest) error {
+func (t tenantService) CancelJobs(ctx context.Context, req *connect.Request[rppv1.CancelTenantJobsRequest]) (*connect.Response[rppv1.CancelTenantJobsResponse], error) {
+	return handleUnary(ctx, t.s, req, func(r *rppv1.CancelTenantJobsRequest) error {
 		return first(checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, true))
 	}, t.s.Tenants.CancelJobs)
 }
 
-func (t tenants) DeleteJobs(ctx context.Context, req *connect.Request[rppv1.DeleteJobsRequest]) (*connect.Response[rppv1.DeleteJobsResponse], error) {
-	return answer(ctx, t.s, req, func(r *rppv1.DeleteJobsRequest) error {
+func (t tenantService) DeleteJobs(ctx context.Context, req *connect.Request[rppv1.DeleteJobsRequest]) (*connect.Response[rppv1.DeleteJobsResponse], error) {
+	return handleUnary(ctx, t.s, req, func(r *rppv1.DeleteJobsRequest) error {
 		if r.Fetched != (len(r.Jobs) == 0) {
 			return badField("jobs, fetched", "exactly one of them is required")
 		}
@@ -68,8 +68,8 @@ func (t tenants) DeleteJobs(ctx context.Context, req *connect.Request[rppv1.Dele
 	}, t.s.Tenants.DeleteJobs)
 }
 
-func (t tenants) Usage(ctx context.Context, req *connect.Request[rppv1.UsageRequest]) (*connect.Response[rppv1.UsageResponse], error) {
-	return answer(ctx, t.s, req, func(r *rppv1.UsageRequest) error {
+func (t tenantService) Usage(ctx context.Context, req *connect.Request[rppv1.UsageRequest]) (*connect.Response[rppv1.UsageResponse], error) {
+	return handleUnary(ctx, t.s, req, func(r *rppv1.UsageRequest) error {
 		if r.SinceMs < 0 || r.UntilMs != 0 && r.UntilMs <= r.SinceMs {
 			return badField("since_ms", "must not be negative, and must be before until_ms")
 		}
