@@ -35,51 +35,51 @@ type aggregateService struct{ s *Server }
 
 func (a aggregateService) Submit(ctx context.Context, req *connect.Request[rppv1.SubmitAggregationRequest]) (*connect.Response[rppv1.SubmitAggregationResponse], error) {
 	return handleUnary(ctx, a.s, req, func(r *rppv1.SubmitAggregationRequest) error {
-		return first(checkSubmitAggregation(r), ownTenant(ctx, &r.Tenant, true))
+		return firstError(checkSubmitAggregation(r), resolveTenant(ctx, &r.Tenant, true))
 	}, a.s.Aggregates.Submit)
 }
 
 func (a aggregateService) Get(ctx context.Context, req *connect.Request[rppv1.GetAggregationRequest]) (*connect.Response[rppv1.GetAggregationResponse], error) {
 	return handleUnary(ctx, a.s, req, func(r *rppv1.GetAggregationRequest) error {
-		return first(checkAggregation(r.Tenant, r.Id), ownTenant(ctx, &r.Tenant, false))
+		return firstError(checkAggregation(r.Tenant, r.Id), resolveTenant(ctx, &r.Tenant, false))
 	}, a.s.Aggregates.Get)
 }
 
 func (a aggregateService) List(ctx context.Context, req *connect.Request[rppv1.ListAggregationsRequest]) (*connect.Response[rppv1.ListAggregationsResponse], error) {
 	return handleUnary(ctx, a.s, req, func(r *rppv1.ListAggregationsRequest) error {
 		r.Limit = cmp.Or(r.Limit, listCountDefault)
-		return first(checkListing(r.Tenant, r.State, r.Limit), checkOptionalDigest("job", r.Job),
-			checkText("id_prefix", r.IdPrefix, 2*digestBytes), ownTenant(ctx, &r.Tenant, false))
+		return firstError(checkListing(r.Tenant, r.State, r.Limit), checkOptionalDigest("job", r.Job),
+			checkText("id_prefix", r.IdPrefix, 2*digestBytes), resolveTenant(ctx, &r.Tenant, false))
 	}, a.s.Aggregates.List)
 }
 
 func (a aggregateService) Cancel(ctx context.Context, req *connect.Request[rppv1.CancelAggregationRequest]) (*connect.Response[rppv1.CancelAggregationResponse], error) {
 	return handleUnary(ctx, a.s, req, func(r *rppv1.CancelAggregationRequest) error {
-		return first(checkAggregation(r.Tenant, r.Id), ownTenant(ctx, &r.Tenant, false))
+		return firstError(checkAggregation(r.Tenant, r.Id), resolveTenant(ctx, &r.Tenant, false))
 	}, a.s.Aggregates.Cancel)
 }
 
 func (a aggregateService) Import(ctx context.Context, req *connect.Request[rppv1.ImportAggregateRequest]) (*connect.Response[rppv1.ImportAggregateResponse], error) {
 	return handleUnary(ctx, a.s, req, func(r *rppv1.ImportAggregateRequest) error {
-		return first(checkImport(r), ownTenant(ctx, &r.Tenant, true))
+		return firstError(checkImport(r), resolveTenant(ctx, &r.Tenant, true))
 	}, a.s.Aggregates.Import)
 }
 
 func (a aggregateService) ListHistories(ctx context.Context, req *connect.Request[rppv1.ListHistoriesRequest]) (*connect.Response[rppv1.ListHistoriesResponse], error) {
 	return handleUnary(ctx, a.s, req, func(r *rppv1.ListHistoriesRequest) error {
-		return first(checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, false))
+		return firstError(checkTenant("tenant", r.Tenant), resolveTenant(ctx, &r.Tenant, false))
 	}, a.s.Aggregates.ListHistories)
 }
 
 func (a aggregateService) GetHistory(ctx context.Context, req *connect.Request[rppv1.GetHistoryRequest]) (*connect.Response[rppv1.GetHistoryResponse], error) {
 	return handleUnary(ctx, a.s, req, func(r *rppv1.GetHistoryRequest) error {
-		return first(checkHistory(r.Tenant, r.Name), ownTenant(ctx, &r.Tenant, true))
+		return firstError(checkHistory(r.Tenant, r.Name), resolveTenant(ctx, &r.Tenant, true))
 	}, a.s.Aggregates.GetHistory)
 }
 
 func (a aggregateService) RemoveHistory(ctx context.Context, req *connect.Request[rppv1.RemoveHistoryRequest]) (*connect.Response[rppv1.RemoveHistoryResponse], error) {
 	return handleUnary(ctx, a.s, req, func(r *rppv1.RemoveHistoryRequest) error {
-		return first(checkHistory(r.Tenant, r.Name), ownTenant(ctx, &r.Tenant, true))
+		return firstError(checkHistory(r.Tenant, r.Name), resolveTenant(ctx, &r.Tenant, true))
 	}, a.s.Aggregates.RemoveHistory)
 }
 
@@ -89,7 +89,7 @@ func (a aggregateService) RewindHistory(ctx context.Context, req *connect.Reques
 		return nil, a.s.toWire(ctx, fault.New(fault.CodeVersion, "this server cannot rewind a history"))
 	}
 	return handleUnary(ctx, a.s, req, func(r *rppv1.RewindHistoryRequest) error {
-		return first(checkHistory(r.Tenant, r.Name), checkDigest("to", r.To), ownTenant(ctx, &r.Tenant, true))
+		return firstError(checkHistory(r.Tenant, r.Name), checkDigest("to", r.To), resolveTenant(ctx, &r.Tenant, true))
 	}, backend.RewindHistory)
 }
 
@@ -104,7 +104,7 @@ func checkSubmitAggregation(r *rppv1.SubmitAggregationRequest) error {
 	case r.History != "" && r.Seal != "":
 		return badField("seal", "the head of a history cannot be sealed; seal it with a further aggregation, whose only input is the head")
 	}
-	return first(
+	return firstError(
 		checkEach("inputs", r.Inputs, heads+AggregationInputsMax, func(field string, in *rppv1.AggregationInput) error {
 			if in.GetHead() != nil {
 				return checkExpectedHead(field+".head", r, in)
@@ -130,13 +130,13 @@ func checkExpectedHead(field string, r *rppv1.SubmitAggregationRequest, in *rppv
 }
 
 func checkAggregation(tenant string, id []byte) error {
-	return first(checkDigest("id", id), checkTenant("tenant", tenant))
+	return firstError(checkDigest("id", id), checkTenant("tenant", tenant))
 }
 
 func checkImport(r *rppv1.ImportAggregateRequest) error {
-	return first(checkBytes("aggregate_file", r.AggregateFile, aggregate.MaxBytes), checkTenant("tenant", r.Tenant))
+	return firstError(checkBytes("aggregate_file", r.AggregateFile, aggregate.MaxBytes), checkTenant("tenant", r.Tenant))
 }
 
 func checkHistory(tenant, name string) error {
-	return first(checkName("name", name), checkTenant("tenant", tenant))
+	return firstError(checkName("name", name), checkTenant("tenant", tenant))
 }

@@ -46,5 +46,5 @@ func checkAcceptLoss(r *rppv1.AcceptLossRequest) error {
 	if strings.TrimSpace(r.Reason) == "" {
 		return badField("reason", "required")
 	}
-	return first(checkNode("node", r.Node), checkReason("reason", r.Reason))
+	return firstError(checkNode("node", r.Node), checkReason("reason", r.Reason))
 }

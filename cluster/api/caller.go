@@ -50,7 +50,7 @@ func callOf(ctx context.Context) *call {
 	return &call{route: &route{}} // not through the edge: nobody, and nothing
 }
 
-// seesAll says whether the caller's right to the action reaches beyond its own tenant.
-func (c Caller) seesAll(action identity.Action) bool {
+// canAccessAllTenants says whether the caller's right to the action reaches beyond its own tenant.
+func (c Caller) canAccessAllTenants(action identity.Action) bool {
 	return identity.ScopeOf(c.Role, action) == identity.All
 }

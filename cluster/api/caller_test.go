@@ -49,7 +49,7 @@ func TestTenantSeesOnlyItsOwnRunningJobs(t *testing.T) {
 		shown  []bool
 	}{{callAs(identity.Validator, "one"), []bool{true, false, false}}, {callAs(identity.Operator, ""), []bool{true, true, true}}} {
 		devices := []*rppv1.Device{{Running: digest(1)}, {Running: digest(2)}, {Running: digest(4)}}
-		if err := s.cutMembers(c.caller, []*rppv1.Member{{Devices: devices}}); err != nil {
+		if err := s.filterMembers(c.caller, []*rppv1.Member{{Devices: devices}}); err != nil {
 			t.Fatal(err)
 		}
 		for i, d := range devices {
@@ -64,9 +64,9 @@ func TestFailedLookupOfTenantsIsAnError(t *testing.T) {
 	s, one := new(Server), callAs(identity.Validator, "one")
 	s.Jobs = owners{}
 	for name, err := range map[string]error{
-		"a job":      s.visible(one, digest(3)),
-		"a decision": s.cutStatus(one, &rppv1.StatusResponse{Decisions: []*rppv1.Decision{{Job: digest(3)}}}),
-		"a device":   s.cutMembers(one, []*rppv1.Member{{Devices: []*rppv1.Device{{Running: digest(3)}}}}),
+		"a job":      s.checkJobVisible(one, digest(3)),
+		"a decision": s.filterStatus(one, &rppv1.StatusResponse{Decisions: []*rppv1.Decision{{Job: digest(3)}}}),
+		"a device":   s.filterMembers(one, []*rppv1.Member{{Devices: []*rppv1.Device{{Running: digest(3)}}}}),
 	} {
 		if !errors.Is(err, io.ErrClosedPipe) {
 			t.Errorf("%s: %v", name, err)

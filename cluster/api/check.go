@@ -19,8 +19,8 @@ func badField(field, format string, args ...any) error {
 	return fault.New(fault.CodeField, field+": "+format, args...)
 }
 
-// first is the first error there is.
-func first(errs ...error) error {
+// firstError is the first error there is.
+func firstError(errs ...error) error {
 	for _, err := range errs {
 		if err != nil {
 			return err

@@ -11,8 +11,8 @@ import (
 	"rpp-node/cluster/internal/profiling"
 )
 
-// anything is the check of a request without fields.
-func anything[T any](*T) error { return nil }
+// noCheck is the check of a request without fields.
+func noCheck[T any](*T) error { return nil }
 
 func checkCreateToken(r *rppv1.CreateTokenRequest) error {
 	role, err := identity.ParseRole(r.Role)
@@ -56,7 +56,7 @@ func checkDrain(r *rppv1.DrainRequest) error { return checkNode("node", r.Node) 
 
 func checkRemove(r *rppv1.RemoveRequest) error { return checkNode("node", r.Node) }
 
-func checkTransfer(r *rppv1.TransferLeadershipRequest) error {
+func checkTransferLeadership(r *rppv1.TransferLeadershipRequest) error {
 	return optional(checkNode)("node", r.Node)
 }
 
@@ -72,8 +72,8 @@ func checkTakeIssuer(r *rppv1.TakeIssuerRequest) error {
 	return nil
 }
 
-func checkLift(r *rppv1.LiftQuarantineRequest) error {
-	return first(
+func checkLiftQuarantine(r *rppv1.LiftQuarantineRequest) error {
+	return firstError(
 		checkOneOf("kind", r.Kind, "spec", "device", "node", "tenant", "witness"),
 		checkNameUpTo("subject", r.Subject, subjectBytesMax),
 		checkTenant("tenant", r.Tenant),
@@ -105,22 +105,22 @@ func checkRecordBackup(r *rppv1.RecordBackupRequest) error {
 	return nil
 }
 
-// restore checks the messages of a backup that is sent back.
-type restore struct {
-	begun bool
-	left  uint64 // bytes that are still to come
+// restoreChecker checks the messages of a backup that is sent back.
+type restoreChecker struct {
+	started        bool
+	remainingBytes uint64 // bytes that are still to come
 }
 
-func (c *restore) check(r *rppv1.RestoreRequest) error {
-	if !c.begun {
-		c.begun = true
+func (c *restoreChecker) check(r *rppv1.RestoreRequest) error {
+	if !c.started {
+		c.started = true
 		if r.Size == 0 || r.Size > restoreBytesMax {
 			return badField("size", "%d is outside the range 1 to %d", r.Size, restoreBytesMax)
 		}
 		if err := checkDigest("digest", r.Digest); err != nil {
 			return err
 		}
-		c.left = r.Size
+		c.remainingBytes = r.Size
 	} else if r.Size != 0 || len(r.Digest) != 0 {
 		return badField("digest", "digest and size are allowed only in the first message")
 	} else if len(r.Data) == 0 {
@@ -129,17 +129,17 @@ func (c *restore) check(r *rppv1.RestoreRequest) error {
 	if len(r.Data) > restoreChunkMax {
 		return fault.New(fault.CodeTooBig, "data: has %d bytes, but the limit is %d", len(r.Data), restoreChunkMax)
 	}
-	if uint64(len(r.Data)) > c.left {
+	if uint64(len(r.Data)) > c.remainingBytes {
 		return badField("data", "is longer than the declared size")
 	}
-	c.left -= uint64(len(r.Data))
+	c.remainingBytes -= uint64(len(r.Data))
 	return nil
 }
 
 // end is io.EOF, or why the stream ended too early.
-func (c *restore) end() error {
-	if !c.begun || c.left > 0 {
-		return badField("data", "%d bytes are missing", c.left)
+func (c *restoreChecker) end() error {
+	if !c.started || c.remainingBytes > 0 {
+		return badField("data", "%d bytes are missing", c.remainingBytes)
 	}
 	return io.EOF
 }
@@ -151,12 +151,12 @@ func checkProfileRequest(r *rppv1.ProfileRequest) error {
 	case r.Kind == profiling.CPU && (r.DurationMs < 1 || r.DurationMs > profiling.MaxDuration.Milliseconds()):
 		return badField("duration_ms", "a CPU profile must last from 1 ms to %.0f minutes", profiling.MaxDuration.Minutes())
 	}
-	return first(checkName("target", r.Target), checkOneOf("kind", r.Kind, profiling.CPU, profiling.Heap))
+	return firstError(checkName("target", r.Target), checkOneOf("kind", r.Kind, profiling.CPU, profiling.Heap))
 }
 
 func checkSetSetting(r *rppv1.SetSettingRequest) error {
 	if r.ToDefault && r.Value != "" {
 		return badField("value", "must be empty if to_default is set")
 	}
-	return first(checkText("key", r.Key, nameBytesMax), checkText("value", r.Value, nameBytesMax))
+	return firstError(checkText("key", r.Key, nameBytesMax), checkText("value", r.Value, nameBytesMax))
 }

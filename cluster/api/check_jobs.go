@@ -14,10 +14,10 @@ var (
 )
 
 func (s *Server) checkSubmit(r *rppv1.SubmitRequest) error {
-	return first(
-		s.checkSubject(r),
+	return firstError(
+		s.checkFamilyOrCircuit(r),
 		checkWitness(r),
-		checkUrgency(r),
+		checkSchedulingFields(r),
 		checkOneOf("profile", r.Profile, profiles...),
 		checkOneOf("hash", r.Hash, hashes...),
 		checkText("idempotency_key", r.IdempotencyKey, idempotencyBytesMax),
@@ -25,7 +25,7 @@ func (s *Server) checkSubmit(r *rppv1.SubmitRequest) error {
 	)
 }
 
-func checkUrgency(r *rppv1.SubmitRequest) error {
+func checkSchedulingFields(r *rppv1.SubmitRequest) error {
 	switch {
 	case r.DeadlineInMs < 0 || r.DeadlineInMs > DeadlineMax.Milliseconds():
 		return badField("deadline_in_ms", "%d is not between 0 and %d; it is a duration, not a point in time", r.DeadlineInMs, DeadlineMax.Milliseconds())
@@ -37,8 +37,8 @@ func checkUrgency(r *rppv1.SubmitRequest) error {
 	return nil
 }
 
-// checkFiles checks a request that has the statement and the traces as files.
-func checkFiles(r *rppv1.SubmitRequest) error {
+// checkTraceFiles checks a request that has the statement and the traces as files.
+func checkTraceFiles(r *rppv1.SubmitRequest) error {
 	switch n := len(r.Statement) + len(r.Traces); {
 	case len(r.CircuitFingerprint) == 0:
 		return badField("circuit_fingerprint", "is empty, but only a job of a registered circuit has traces")
@@ -56,7 +56,7 @@ func checkFiles(r *rppv1.SubmitRequest) error {
 func checkWitness(r *rppv1.SubmitRequest) error {
 	switch {
 	case len(r.Traces) != 0:
-		return checkFiles(r)
+		return checkTraceFiles(r)
 	case len(r.Seed) != 0:
 		return badField("seed", "needs the field traces, because a witness contains its own seed")
 	case len(r.WitnessDigest) == 0 && len(r.Statement) == 0:
@@ -66,11 +66,11 @@ func checkWitness(r *rppv1.SubmitRequest) error {
 	case len(r.Witness) != 0:
 		return badField("witness", "must be empty, because the caller of an attached job keeps the witness")
 	}
-	return first(checkDigest("witness_digest", r.WitnessDigest), checkBytes("statement", r.Statement, StatementBytesMax))
+	return firstError(checkDigest("witness_digest", r.WitnessDigest), checkBytes("statement", r.Statement, StatementBytesMax))
 }
 
-// checkSubject requires either a family or a registered circuit.
-func (s *Server) checkSubject(r *rppv1.SubmitRequest) error {
+// checkFamilyOrCircuit requires either a family or a registered circuit.
+func (s *Server) checkFamilyOrCircuit(r *rppv1.SubmitRequest) error {
 	switch {
 	case len(r.CircuitFingerprint) == 0:
 		return s.checkFamily("family", r.Family)
@@ -82,22 +82,22 @@ func (s *Server) checkSubject(r *rppv1.SubmitRequest) error {
 	return checkDigest("circuit_fingerprint", r.CircuitFingerprint)
 }
 
-// checkEither wants a job by its identifier or by its idempotency key.
-func checkEither(id []byte, key, tenant string) error {
+// checkIDOrKey wants a job by its identifier or by its idempotency key.
+func checkIDOrKey(id []byte, key, tenant string) error {
 	switch {
 	case len(id) == 0 && key == "":
 		return badField("id", "neither id nor idempotency_key is given")
 	case len(id) != 0 && key != "":
 		return badField("id", "both id and idempotency_key are given")
 	case key != "":
-		return first(checkText("idempotency_key", key, idempotencyBytesMax), checkTenant("tenant", tenant))
+		return firstError(checkText("idempotency_key", key, idempotencyBytesMax), checkTenant("tenant", tenant))
 	}
-	return first(checkDigest("id", id), checkTenant("tenant", tenant))
+	return firstError(checkDigest("id", id), checkTenant("tenant", tenant))
 }
 
-func checkGet(r *rppv1.GetRequest) error { return checkEither(r.Id, r.IdempotencyKey, r.Tenant) }
+func checkGet(r *rppv1.GetRequest) error { return checkIDOrKey(r.Id, r.IdempotencyKey, r.Tenant) }
 
-func checkCancel(r *rppv1.CancelRequest) error { return checkEither(r.Id, r.IdempotencyKey, r.Tenant) }
+func checkCancel(r *rppv1.CancelRequest) error { return checkIDOrKey(r.Id, r.IdempotencyKey, r.Tenant) }
 
 func checkWatch(r *rppv1.WatchRequest) error { return checkDigest("id", r.Id) }
 
@@ -115,7 +115,7 @@ func checkListing(tenant string, state rppv1.JobState, limit uint32) error {
 }
 
 func (s *Server) checkList(r *rppv1.ListRequest) error {
-	return first(
+	return firstError(
 		checkListing(r.Tenant, r.State, r.Limit),
 		optional(s.checkFamilyOfJobs)("family", r.Family),
 		checkOptionalDigest("circuit_fingerprint", r.CircuitFingerprint),
@@ -141,7 +141,7 @@ func checkGetActivity(r *rppv1.GetActivityRequest) error {
 	if r.UntilMs < 0 {
 		return badField("until_ms", "is negative")
 	}
-	return first(
+	return firstError(
 		checkEach("devices", r.Devices, laneCountMax, checkDeviceID),
 		checkTenant("tenant", r.Tenant),
 	)

@@ -9,7 +9,7 @@ func checkJoin(r *internalv1.JoinRequest) error {
 	if r.Token == "" {
 		return badField("token", "is empty")
 	}
-	return first(
+	return firstError(
 		checkText("token", r.Token, tokenBytesMax),
 		checkBytes("csr", r.Csr, csrBytesMax),
 		optional(checkName)("name", r.Name),
@@ -35,7 +35,7 @@ func checkRenewIssuer(r *internalv1.RenewIssuerRequest) error {
 }
 
 func checkStoreWitness(r *internalv1.StoreWitnessRequest) error {
-	return first(
+	return firstError(
 		checkBytes("witness", r.Witness, WitnessBytesMax),
 		checkDigest("digest", r.Digest),
 		checkDigest("job", r.Job),
@@ -44,7 +44,7 @@ func checkStoreWitness(r *internalv1.StoreWitnessRequest) error {
 }
 
 func checkStoreCircuit(r *internalv1.StoreCircuitRequest) error {
-	return first(
+	return firstError(
 		checkBytes("body", r.Body, DefinitionBytesMax-len(r.Values)),
 		checkDigest("fingerprint", r.Fingerprint),
 		checkDigest("values_digest", r.ValuesDigest),
@@ -53,7 +53,7 @@ func checkStoreCircuit(r *internalv1.StoreCircuitRequest) error {
 }
 
 func checkReceipt(r *internalv1.ReceiptRequest) error {
-	return first(
+	return firstError(
 		checkDigest("job", r.Job),
 		checkBytes("proof_file", r.ProofFile, releasedBytesMax),
 		checkDigest("proof_digest", r.ProofDigest),
@@ -68,7 +68,7 @@ func checkChunk(r *internalv1.ChunkRequest) error {
 		return badField("fence", "job and fence must be given together")
 	}
 	if len(r.Job) != 0 {
-		if err := first(checkDigest("job", r.Job), checkFence("fence", r.Fence)); err != nil {
+		if err := firstError(checkDigest("job", r.Job), checkFence("fence", r.Fence)); err != nil {
 			return err
 		}
 	}
@@ -96,7 +96,7 @@ func checkGossipKey(r *internalv1.GossipKeyRequest) error {
 const settingsMax = 256
 
 func checkReport(r *internalv1.ReportRequest) error {
-	return first(
+	return firstError(
 		checkEach("keys", r.Keys, reportKeysMax, checkDigest),
 		checkText("version", r.Version, nameBytesMax),
 		checkOneOf("health", r.Health, "", "healthy", "degraded", "unhealthy"),
@@ -115,7 +115,7 @@ func checkReport(r *internalv1.ReportRequest) error {
 
 // checkFinding allows causes and levels that this release does not know, since a later one may send them.
 func checkFinding(field string, f *rppv1.HealthFinding) error {
-	return first(
+	return firstError(
 		checkText(field+".level", f.GetLevel(), nameBytesMax),
 		checkText(field+".cause", f.GetCause(), nameBytesMax),
 		checkText(field+".subject", f.GetSubject(), nameBytesMax),

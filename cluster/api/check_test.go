@@ -44,9 +44,9 @@ func checked(s *Server, m proto.Message) error {
 	case *rppv1.RemoveRequest:
 		return checkRemove(r)
 	case *rppv1.TransferLeadershipRequest:
-		return checkTransfer(r)
+		return checkTransferLeadership(r)
 	case *rppv1.LiftQuarantineRequest:
-		return checkLift(r)
+		return checkLiftQuarantine(r)
 	case *rppv1.ContainRequest:
 		return s.checkContain(r)
 	case *rppv1.QuarantineRequest:
@@ -287,7 +287,7 @@ func TestDevicesOfANodeWithTheLongestNamePass(t *testing.T) {
 		if err := checkQuarantine(&rppv1.QuarantineRequest{Kind: "device", Subject: subject, Reason: "a test"}); err != nil {
 			t.Error(err)
 		}
-		if err := checkLift(&rppv1.LiftQuarantineRequest{Kind: "device", Subject: subject}); err != nil {
+		if err := checkLiftQuarantine(&rppv1.LiftQuarantineRequest{Kind: "device", Subject: subject}); err != nil {
 			t.Error(err)
 		}
 	}
@@ -310,7 +310,7 @@ func TestRestoreMessages(t *testing.T) {
 		{"empty chunk", []*rppv1.RestoreRequest{{Digest: digest(1), Size: 2, Data: []byte("a")}, {}}, false},
 		{"chunk too big", []*rppv1.RestoreRequest{{Digest: digest(1), Size: restoreBytesMax, Data: make([]byte, restoreChunkMax+1)}}, false},
 	} {
-		var r restore
+		var r restoreChecker
 		var err error
 		for _, m := range c.ms {
 			if err = r.check(m); err != nil {
@@ -396,7 +396,7 @@ func TestSessionMessages(t *testing.T) {
 		{"dropped", false, dropped(fence), true},
 		{"dropped nothing", false, dropped(nil), false},
 	} {
-		s := session{begun: !c.first}
+		s := sessionChecker{gotHello: !c.first}
 		if err := s.check(c.m); (err == nil) != c.ok {
 			t.Errorf("%s: %v", c.name, err)
 		}

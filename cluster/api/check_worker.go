@@ -7,15 +7,15 @@ import (
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
-// session checks the messages of a worker's stream: a Hello first, and only first.
-type session struct{ begun bool }
+// sessionChecker checks the messages of a worker's stream: a Hello first, and only first.
+type sessionChecker struct{ gotHello bool }
 
-func (c *session) check(m *internalv1.WorkerMessage) error {
+func (c *sessionChecker) check(m *internalv1.WorkerMessage) error {
 	hello := m.GetHello()
-	if (hello != nil) == c.begun {
+	if (hello != nil) == c.gotHello {
 		return badField("of", "a session must have exactly one hello, as its first message")
 	}
-	c.begun = true
+	c.gotHello = true
 	switch of := m.Of.(type) {
 	case *internalv1.WorkerMessage_Hello:
 		return checkHello(of.Hello)
@@ -30,21 +30,21 @@ func (c *session) check(m *internalv1.WorkerMessage) error {
 }
 
 func checkHello(h *internalv1.Hello) error {
-	return first(
+	return firstError(
 		checkText("version", h.GetVersion(), nameBytesMax),
 		checkText("build", h.GetBuild(), textBytesMax),
-		checkEach("devices", h.GetDevices(), deviceCountMax, checkOffer),
+		checkEach("devices", h.GetDevices(), deviceCountMax, checkDeviceOffer),
 		checkEach("resident", h.GetResident(), residentCountMax, checkResident),
 		checkEach("helping", h.GetHelping(), residentCountMax, checkResident),
 		checkOptionalDigest("aggregate_set", h.GetAggregateSet()),
 	)
 }
 
-func checkOffer(field string, d *internalv1.DeviceOffer) error {
+func checkDeviceOffer(field string, d *internalv1.DeviceOffer) error {
 	if d.GetThreads() == 0 {
 		return badField(field+".threads", "is 0")
 	}
-	return first(
+	return firstError(
 		checkName(field+".name", d.GetName()),
 		checkName(field+".kind", d.GetKind()),
 		checkAmounts(field+".rates", d.GetRates(), familyCountMax),
@@ -53,7 +53,7 @@ func checkOffer(field string, d *internalv1.DeviceOffer) error {
 }
 
 func checkResident(field string, r *internalv1.Resident) error {
-	return first(
+	return firstError(
 		checkDigest(field+".job", r.GetJob()),
 		checkFence(field+".fence", r.GetFence()),
 		checkName(field+".device", r.GetDevice()),
@@ -67,14 +67,14 @@ func checkHeartbeat(h *internalv1.Heartbeat) error {
 	if h.GetReclaimMs() < 0 {
 		return badField("reclaim_ms", "is negative")
 	}
-	return first(
+	return firstError(
 		checkEach("devices", h.GetDevices(), deviceCountMax, checkDeviceState),
 		checkEach("parts", h.GetParts(), residentCountMax, checkPartSteps),
 	)
 }
 
 func checkPartSteps(field string, p *internalv1.PartSteps) error {
-	return first(
+	return firstError(
 		checkFence(field+".fence", p.GetFence()),
 		checkEach(field+".ended", p.GetEnded(), entryCountMax, checkPartStep),
 		checkEach(field+".under_way", p.GetUnderWay(), underWayCountMax, checkPartStep),
@@ -82,7 +82,7 @@ func checkPartSteps(field string, p *internalv1.PartSteps) error {
 }
 
 func checkPartStep(field string, s *internalv1.PartStep) error {
-	return first(
+	return firstError(
 		checkName(field+".name", s.GetName()),
 		optional(checkName)(field+".moved", s.GetMoved()),
 		checkCount(field+".shards", len(s.GetShards()), shardCountMax),
@@ -98,7 +98,7 @@ func checkDeviceState(field string, d *internalv1.DeviceState) error {
 	if d.GetRunningMs() < 0 {
 		return badField(field+".running_ms", "is negative")
 	}
-	return first(
+	return firstError(
 		checkName(field+".name", d.GetName()),
 		checkEach(field+".waiting", d.GetWaiting(), fenceCountMax, checkFence),
 		optional(checkName)(field+".stage", d.GetStage()),
@@ -110,13 +110,13 @@ func checkPartReport(r *internalv1.PartReport) error {
 		return badField("outcome", "unknown outcome %d", r.GetOutcome())
 	}
 	if proved := r.GetOutcome() == internalv1.Outcome_OUTCOME_PROVED; proved {
-		if err := first(checkBytes("proof_file", r.ProofFile, releasedBytesMax), checkDigest("proof_digest", r.ProofDigest)); err != nil {
+		if err := firstError(checkBytes("proof_file", r.ProofFile, releasedBytesMax), checkDigest("proof_digest", r.ProofDigest)); err != nil {
 			return err
 		}
 	} else if len(r.GetProofFile()) != 0 || len(r.GetProofDigest()) != 0 {
 		return badField("proof_file", "is allowed only if the part was proved")
 	}
-	return first(
+	return firstError(
 		checkDigest("job", r.GetJob()),
 		checkFence("fence", r.GetFence()),
 		checkName("device", r.GetDevice()),
@@ -126,12 +126,12 @@ func checkPartReport(r *internalv1.PartReport) error {
 		checkAmount("cpu_ms", r.GetCpuMs()),
 		checkAmounts("stages_ms", r.GetStagesMs(), stageCountMax),
 		checkCount("unreached", len(r.GetUnreached()), rankCountMax),
-		checkEach("journal.entries", r.GetJournal().GetEntries(), entryCountMax, checkEntry),
+		checkEach("journal.entries", r.GetJournal().GetEntries(), entryCountMax, checkJournalEntry),
 	)
 }
 
-func checkEntry(field string, e *internalv1.JournalEntry) error {
-	return first(
+func checkJournalEntry(field string, e *internalv1.JournalEntry) error {
+	return firstError(
 		checkName(field+".name", e.GetName()),
 		optional(checkName)(field+".moved", e.GetMoved()),
 		checkDigest(field+".step", e.GetStep()),
@@ -152,7 +152,7 @@ func checkAmounts(field string, m map[string]float64, max int) error {
 		return err
 	}
 	for k, v := range m {
-		if err := first(checkName(field, k), checkAmount(fmt.Sprintf("%s[%s]", field, k), v)); err != nil {
+		if err := firstError(checkName(field, k), checkAmount(fmt.Sprintf("%s[%s]", field, k), v)); err != nil {
 			return err
 		}
 	}

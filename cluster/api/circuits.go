@@ -30,7 +30,7 @@ type circuitService struct{ s *Server }
 
 func (c circuitService) Register(ctx context.Context, req *connect.Request[rppv1.RegisterCircuitRequest]) (*connect.Response[rppv1.RegisterCircuitResponse], error) {
 	return handleUnary(ctx, c.s, req, func(r *rppv1.RegisterCircuitRequest) error {
-		return first(checkRegisterCircuit(r), ownTenant(ctx, &r.Tenant, true))
+		return firstError(checkRegisterCircuit(r), resolveTenant(ctx, &r.Tenant, true))
 	}, c.s.Circuits.Register)
 }
 
@@ -40,25 +40,25 @@ func (c circuitService) StorePiece(ctx context.Context, req *connect.Request[rpp
 		return nil, c.s.toWire(ctx, fault.New(fault.CodeVersion, "this server does not store preprocessed values in pieces"))
 	}
 	return handleUnary(ctx, c.s, req, func(r *rppv1.StorePieceRequest) error {
-		return first(checkStorePiece(r), ownTenant(ctx, &r.Tenant, true))
+		return firstError(checkStorePiece(r), resolveTenant(ctx, &r.Tenant, true))
 	}, store.StorePiece)
 }
 
 func (c circuitService) Get(ctx context.Context, req *connect.Request[rppv1.GetCircuitRequest]) (*connect.Response[rppv1.GetCircuitResponse], error) {
 	return handleUnary(ctx, c.s, req, func(r *rppv1.GetCircuitRequest) error {
-		return first(checkRegistration(r.Tenant, r.Fingerprint), ownTenant(ctx, &r.Tenant, true))
+		return firstError(checkRegistration(r.Tenant, r.Fingerprint), resolveTenant(ctx, &r.Tenant, true))
 	}, c.s.Circuits.Get)
 }
 
 func (c circuitService) List(ctx context.Context, req *connect.Request[rppv1.ListCircuitsRequest]) (*connect.Response[rppv1.ListCircuitsResponse], error) {
 	return handleUnary(ctx, c.s, req, func(r *rppv1.ListCircuitsRequest) error {
-		return first(checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, false))
+		return firstError(checkTenant("tenant", r.Tenant), resolveTenant(ctx, &r.Tenant, false))
 	}, c.s.Circuits.List)
 }
 
 func (c circuitService) Remove(ctx context.Context, req *connect.Request[rppv1.RemoveCircuitRequest]) (*connect.Response[rppv1.RemoveCircuitResponse], error) {
 	return handleUnary(ctx, c.s, req, func(r *rppv1.RemoveCircuitRequest) error {
-		return first(checkRegistration(r.Tenant, r.Fingerprint), ownTenant(ctx, &r.Tenant, true))
+		return firstError(checkRegistration(r.Tenant, r.Fingerprint), resolveTenant(ctx, &r.Tenant, true))
 	}, c.s.Circuits.Remove)
 }
 
@@ -73,15 +73,15 @@ func checkRegisterCircuit(r *rppv1.RegisterCircuitRequest) error {
 	if len(r.Values) > 0 && len(r.PieceDigests) > 0 {
 		return badField("piece_digests", "cannot be used together with values")
 	}
-	return first(checkBytes("body", r.Body, DefinitionBytesMax), checkText("name", r.Name, nameBytesMax), checkTenant("tenant", r.Tenant))
+	return firstError(checkBytes("body", r.Body, DefinitionBytesMax), checkText("name", r.Name, nameBytesMax), checkTenant("tenant", r.Tenant))
 }
 
 func checkStorePiece(r *rppv1.StorePieceRequest) error {
-	return first(checkDigest("pieces_digest", r.PiecesDigest), checkBytes("data", r.Data, valuesPieceBytesMax), checkTenant("tenant", r.Tenant))
+	return firstError(checkDigest("pieces_digest", r.PiecesDigest), checkBytes("data", r.Data, valuesPieceBytesMax), checkTenant("tenant", r.Tenant))
 }
 
 func checkRegistration(tenant string, fingerprint []byte) error {
-	return first(checkDigest("fingerprint", fingerprint), checkTenant("tenant", tenant))
+	return firstError(checkDigest("fingerprint", fingerprint), checkTenant("tenant", tenant))
 }
 
 func checkConfigureCircuits(r *rppv1.ConfigureCircuitsRequest) error {

@@ -84,7 +84,7 @@ func TestCircuitRequestsAreChecked(t *testing.T) {
 		change(r)
 		return s.checkSubmit(r)
 	}
-	if err := first(submit(func(*rppv1.SubmitRequest) {}), s.checkList(&rppv1.ListRequest{Family: "registered"})); err != nil {
+	if err := firstError(submit(func(*rppv1.SubmitRequest) {}), s.checkList(&rppv1.ListRequest{Family: "registered"})); err != nil {
 		t.Errorf("a valid request: %v", err)
 	}
 	for _, c := range []struct {

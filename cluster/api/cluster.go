@@ -15,7 +15,7 @@ import (
 type clusterService struct{ s *Server }
 
 func (c clusterService) Status(ctx context.Context, req *connect.Request[rppv1.StatusRequest]) (*connect.Response[rppv1.StatusResponse], error) {
-	return handleUnary(ctx, c.s, req, anything[rppv1.StatusRequest], func(ctx context.Context, caller Caller, r *rppv1.StatusRequest) (*rppv1.StatusResponse, error) {
+	return handleUnary(ctx, c.s, req, noCheck[rppv1.StatusRequest], func(ctx context.Context, caller Caller, r *rppv1.StatusRequest) (*rppv1.StatusResponse, error) {
 		res, err := c.s.Cluster.Status(ctx, caller, r)
 		if err != nil {
 			return nil, err
@@ -26,30 +26,30 @@ func (c clusterService) Status(ctx context.Context, req *connect.Request[rppv1.S
 				d.OtherJob = nil
 			}
 		}
-		return res, c.s.cutStatus(ctx, res)
+		return res, c.s.filterStatus(ctx, res)
 	})
 }
 
 func (c clusterService) Members(ctx context.Context, req *connect.Request[rppv1.MembersRequest]) (*connect.Response[rppv1.MembersResponse], error) {
-	return handleUnary(ctx, c.s, req, anything[rppv1.MembersRequest], func(ctx context.Context, caller Caller, r *rppv1.MembersRequest) (*rppv1.MembersResponse, error) {
+	return handleUnary(ctx, c.s, req, noCheck[rppv1.MembersRequest], func(ctx context.Context, caller Caller, r *rppv1.MembersRequest) (*rppv1.MembersResponse, error) {
 		res, err := c.s.Cluster.Members(ctx, caller, r)
 		if err != nil {
 			return nil, err
 		}
-		return res, c.s.cutMembers(ctx, res.Members)
+		return res, c.s.filterMembers(ctx, res.Members)
 	})
 }
 
 // ListQuarantine shows a tenant its own entries.
 func (c clusterService) ListQuarantine(ctx context.Context, req *connect.Request[rppv1.ListQuarantineRequest]) (*connect.Response[rppv1.ListQuarantineResponse], error) {
-	return handleUnary(ctx, c.s, req, anything[rppv1.ListQuarantineRequest], func(ctx context.Context, caller Caller, r *rppv1.ListQuarantineRequest) (*rppv1.ListQuarantineResponse, error) {
+	return handleUnary(ctx, c.s, req, noCheck[rppv1.ListQuarantineRequest], func(ctx context.Context, caller Caller, r *rppv1.ListQuarantineRequest) (*rppv1.ListQuarantineResponse, error) {
 		res, err := c.s.Cluster.ListQuarantine(ctx, caller, r)
 		if err != nil {
 			return nil, err
 		}
 		var kept []*rppv1.QuarantineEntry
 		for _, e := range res.Entries {
-			if c.s.mayShow(caller, callOf(ctx).route.action, []string{e.Tenant}) {
+			if c.s.canAccessAny(caller, callOf(ctx).route.action, []string{e.Tenant}) {
 				kept = append(kept, e)
 			}
 		}
@@ -74,10 +74,10 @@ func (c clusterService) RecordBackup(ctx context.Context, req *connect.Request[r
 }
 
 func (c clusterService) Restore(ctx context.Context, in *connect.ClientStream[rppv1.RestoreRequest]) (*connect.Response[rppv1.RestoreResponse], error) {
-	var checks restore
+	var checker restoreChecker
 	res, err := c.s.Cluster.Restore(ctx, CallerOf(ctx), func() (*rppv1.RestoreRequest, error) {
 		if in.Receive() {
-			if err := checks.check(in.Msg()); err != nil {
+			if err := checker.check(in.Msg()); err != nil {
 				return nil, err
 			}
 			return in.Msg(), nil
@@ -85,7 +85,7 @@ func (c clusterService) Restore(ctx context.Context, in *connect.ClientStream[rp
 		if err := in.Err(); err != nil && !errors.Is(err, io.EOF) {
 			return nil, err
 		}
-		return nil, checks.end()
+		return nil, checker.end()
 	})
 	if err != nil {
 		return nil, c.s.toWire(ctx, err)
@@ -102,7 +102,7 @@ func (c clusterService) CreateToken(ctx context.Context, req *connect.Request[rp
 }
 
 func (c clusterService) ListTokens(ctx context.Context, req *connect.Request[rppv1.ListTokensRequest]) (*connect.Response[rppv1.ListTokensResponse], error) {
-	return handleUnary(ctx, c.s, req, anything[rppv1.ListTokensRequest], c.s.Cluster.ListTokens)
+	return handleUnary(ctx, c.s, req, noCheck[rppv1.ListTokensRequest], c.s.Cluster.ListTokens)
 }
 
 func (c clusterService) RevokeToken(ctx context.Context, req *connect.Request[rppv1.RevokeTokenRequest]) (*connect.Response[rppv1.RevokeTokenResponse], error) {
@@ -118,15 +118,15 @@ func (c clusterService) Remove(ctx context.Context, req *connect.Request[rppv1.R
 }
 
 func (c clusterService) TransferLeadership(ctx context.Context, req *connect.Request[rppv1.TransferLeadershipRequest]) (*connect.Response[rppv1.TransferLeadershipResponse], error) {
-	return handleUnary(ctx, c.s, req, checkTransfer, c.s.Cluster.TransferLeadership)
+	return handleUnary(ctx, c.s, req, checkTransferLeadership, c.s.Cluster.TransferLeadership)
 }
 
 func (c clusterService) Snapshot(ctx context.Context, req *connect.Request[rppv1.SnapshotRequest]) (*connect.Response[rppv1.SnapshotResponse], error) {
-	return handleUnary(ctx, c.s, req, anything[rppv1.SnapshotRequest], c.s.Cluster.Snapshot)
+	return handleUnary(ctx, c.s, req, noCheck[rppv1.SnapshotRequest], c.s.Cluster.Snapshot)
 }
 
 func (c clusterService) Finalise(ctx context.Context, req *connect.Request[rppv1.FinaliseRequest]) (*connect.Response[rppv1.FinaliseResponse], error) {
-	return handleUnary(ctx, c.s, req, anything[rppv1.FinaliseRequest], c.s.Cluster.Finalise)
+	return handleUnary(ctx, c.s, req, noCheck[rppv1.FinaliseRequest], c.s.Cluster.Finalise)
 }
 
 func (c clusterService) SetSetting(ctx context.Context, req *connect.Request[rppv1.SetSettingRequest]) (*connect.Response[rppv1.SetSettingResponse], error) {
@@ -134,15 +134,15 @@ func (c clusterService) SetSetting(ctx context.Context, req *connect.Request[rpp
 }
 
 func (c clusterService) ApplySettings(ctx context.Context, req *connect.Request[rppv1.ApplySettingsRequest]) (*connect.Response[rppv1.ApplySettingsResponse], error) {
-	return handleUnary(ctx, c.s, req, anything[rppv1.ApplySettingsRequest], c.s.Cluster.ApplySettings)
+	return handleUnary(ctx, c.s, req, noCheck[rppv1.ApplySettingsRequest], c.s.Cluster.ApplySettings)
 }
 
 func (c clusterService) SetMinVersion(ctx context.Context, req *connect.Request[rppv1.SetMinVersionRequest]) (*connect.Response[rppv1.SetMinVersionResponse], error) {
-	return handleUnary(ctx, c.s, req, anything[rppv1.SetMinVersionRequest], c.s.Cluster.SetMinVersion)
+	return handleUnary(ctx, c.s, req, noCheck[rppv1.SetMinVersionRequest], c.s.Cluster.SetMinVersion)
 }
 
 func (c clusterService) RequestIssuer(ctx context.Context, req *connect.Request[rppv1.RequestIssuerRequest]) (*connect.Response[rppv1.RequestIssuerResponse], error) {
-	return handleUnary(ctx, c.s, req, anything[rppv1.RequestIssuerRequest], c.s.Cluster.RequestIssuer)
+	return handleUnary(ctx, c.s, req, noCheck[rppv1.RequestIssuerRequest], c.s.Cluster.RequestIssuer)
 }
 
 func (c clusterService) TakeIssuer(ctx context.Context, req *connect.Request[rppv1.TakeIssuerRequest]) (*connect.Response[rppv1.TakeIssuerResponse], error) {
@@ -150,9 +150,9 @@ func (c clusterService) TakeIssuer(ctx context.Context, req *connect.Request[rpp
 }
 
 func (c clusterService) RotateGossipKey(ctx context.Context, req *connect.Request[rppv1.RotateGossipKeyRequest]) (*connect.Response[rppv1.RotateGossipKeyResponse], error) {
-	return handleUnary(ctx, c.s, req, anything[rppv1.RotateGossipKeyRequest], c.s.Cluster.RotateGossipKey)
+	return handleUnary(ctx, c.s, req, noCheck[rppv1.RotateGossipKeyRequest], c.s.Cluster.RotateGossipKey)
 }
 
 func (c clusterService) LiftQuarantine(ctx context.Context, req *connect.Request[rppv1.LiftQuarantineRequest]) (*connect.Response[rppv1.LiftQuarantineResponse], error) {
-	return handleUnary(ctx, c.s, req, checkLift, c.s.Cluster.LiftQuarantine)
+	return handleUnary(ctx, c.s, req, checkLiftQuarantine, c.s.Cluster.LiftQuarantine)
 }

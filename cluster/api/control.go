@@ -24,7 +24,7 @@ const approverCountMax = 16
 type controlService struct{ s *Server }
 
 func (c controlService) GetControl(ctx context.Context, req *connect.Request[rppv1.GetControlRequest]) (*connect.Response[rppv1.GetControlResponse], error) {
-	return handleUnary(ctx, c.s, req, anything[rppv1.GetControlRequest], c.s.Control.GetControl)
+	return handleUnary(ctx, c.s, req, noCheck[rppv1.GetControlRequest], c.s.Control.GetControl)
 }
 
 func (c controlService) SetApprovers(ctx context.Context, req *connect.Request[rppv1.SetApproversRequest]) (*connect.Response[rppv1.SetApproversResponse], error) {
@@ -36,7 +36,7 @@ func (c controlService) Approve(ctx context.Context, req *connect.Request[rppv1.
 }
 
 func (c controlService) Reject(ctx context.Context, req *connect.Request[rppv1.RejectRequest]) (*connect.Response[rppv1.RejectResponse], error) {
-	return handleUnary(ctx, c.s, req, anything[rppv1.RejectRequest], c.s.Control.Reject)
+	return handleUnary(ctx, c.s, req, noCheck[rppv1.RejectRequest], c.s.Control.Reject)
 }
 
 func checkApprovers(r *rppv1.SetApproversRequest) error {

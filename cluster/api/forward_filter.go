@@ -33,7 +33,7 @@ func (s *Server) filterForwarded(res *http.Response, action identity.Action, c C
 		return err
 	}
 	contentType := strings.ToLower(res.Header.Get("Content-Type"))
-	f := encodedFilter{reader: s.readerOf(c), answerType: answerType, json: isJSON(contentType)}
+	f := encodedFilter{reader: s.redactionReader(c), answerType: answerType, json: isJSON(contentType)}
 	if strings.HasPrefix(contentType, "application/grpc") || strings.HasPrefix(contentType, "application/connect+") {
 		res.Body = &filteredEnvelopes{ReadCloser: res.Body, filter: f}
 		res.ContentLength = -1

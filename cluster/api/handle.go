@@ -20,7 +20,7 @@ func handleUnary[Req, Res any](
 	if err != nil {
 		return nil, s.toWire(ctx, err)
 	}
-	return connect.NewResponse(filtered(ctx, s, res)), nil
+	return connect.NewResponse(redactResponse(ctx, s, res)), nil
 }
 
 // streamError is the error of a stream, nil if it ended well.

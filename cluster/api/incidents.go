@@ -33,7 +33,7 @@ func (i incidentService) Recheck(ctx context.Context, req *connect.Request[rppv1
 }
 
 func (i incidentService) ListIncidents(ctx context.Context, req *connect.Request[rppv1.ListIncidentsRequest]) (*connect.Response[rppv1.ListIncidentsResponse], error) {
-	return handleUnary(ctx, i.s, req, anything[rppv1.ListIncidentsRequest], i.s.Incidents.ListIncidents)
+	return handleUnary(ctx, i.s, req, noCheck[rppv1.ListIncidentsRequest], i.s.Incidents.ListIncidents)
 }
 
 func (i incidentService) Lift(ctx context.Context, req *connect.Request[rppv1.LiftRequest]) (*connect.Response[rppv1.LiftResponse], error) {
@@ -48,11 +48,11 @@ func (s *Server) checkContain(r *rppv1.ContainRequest) error {
 	if r.SinceMs < 0 {
 		return badField("since_ms", "%d", r.SinceMs)
 	}
-	return first(s.checkFamilyOfJobs("family", r.Family), optional(checkName)("id", r.Id), checkReason("reason", r.Reason))
+	return firstError(s.checkFamilyOfJobs("family", r.Family), optional(checkName)("id", r.Id), checkReason("reason", r.Reason))
 }
 
 func checkQuarantine(r *rppv1.QuarantineRequest) error {
-	if err := first(checkOneOf("kind", r.Kind, "witness", "spec", "device", "node"), checkReason("reason", r.Reason), checkTenant("tenant", r.Tenant)); err != nil {
+	if err := firstError(checkOneOf("kind", r.Kind, "witness", "spec", "device", "node"), checkReason("reason", r.Reason), checkTenant("tenant", r.Tenant)); err != nil {
 		return err
 	}
 	if (r.Kind == "spec") != (r.Tenant != "") {

@@ -13,10 +13,10 @@ type jobService struct{ s *Server }
 
 func (j jobService) Submit(ctx context.Context, req *connect.Request[rppv1.SubmitRequest]) (*connect.Response[rppv1.SubmitResponse], error) {
 	return handleUnary(ctx, j.s, req, func(r *rppv1.SubmitRequest) error {
-		if err := first(j.s.checkSubmit(r), ownTenant(ctx, &r.Tenant, true)); err != nil || len(r.Follows) == 0 {
+		if err := firstError(j.s.checkSubmit(r), resolveTenant(ctx, &r.Tenant, true)); err != nil || len(r.Follows) == 0 {
 			return err
 		}
-		return j.named(ctx, "follows", r.Follows)
+		return j.checkJobReference(ctx, "follows", r.Follows)
 	}, j.s.Jobs.Submit)
 }
 
@@ -25,7 +25,7 @@ func (j jobService) Get(ctx context.Context, req *connect.Request[rppv1.GetReque
 		if err := checkGet(r); err != nil {
 			return err
 		}
-		return j.find(ctx, r.Id, &r.Tenant)
+		return j.checkJobLookup(ctx, r.Id, &r.Tenant)
 	}, j.s.Jobs.Get)
 }
 
@@ -34,31 +34,31 @@ func (j jobService) Cancel(ctx context.Context, req *connect.Request[rppv1.Cance
 		if err := checkCancel(r); err != nil {
 			return err
 		}
-		return j.find(ctx, r.Id, &r.Tenant)
+		return j.checkJobLookup(ctx, r.Id, &r.Tenant)
 	}, j.s.Jobs.Cancel)
 }
 
-// find decides about a job that is named by its identifier, or by a key of a tenant.
-func (j jobService) find(ctx context.Context, id []byte, tenant *string) error {
-	if err := ownTenant(ctx, tenant, len(id) == 0); err != nil || len(id) == 0 {
+// checkJobLookup decides about a job that is named by its identifier, or by a key of a tenant.
+func (j jobService) checkJobLookup(ctx context.Context, id []byte, tenant *string) error {
+	if err := resolveTenant(ctx, tenant, len(id) == 0); err != nil || len(id) == 0 {
 		return err
 	}
-	return j.s.visible(ctx, id)
+	return j.s.checkJobVisible(ctx, id)
 }
 
 func (j jobService) Watch(ctx context.Context, req *connect.Request[rppv1.WatchRequest], out *connect.ServerStream[rppv1.WatchResponse]) error {
 	if err := checkWatch(req.Msg); err != nil {
 		return j.s.toWire(ctx, err)
 	}
-	if err := j.s.visible(ctx, req.Msg.Id); err != nil {
+	if err := j.s.checkJobVisible(ctx, req.Msg.Id); err != nil {
 		return j.s.toWire(ctx, err)
 	}
-	send := func(res *rppv1.WatchResponse) error { return out.Send(filtered(ctx, j.s, res)) }
+	send := func(res *rppv1.WatchResponse) error { return out.Send(redactResponse(ctx, j.s, res)) }
 	return j.s.streamError(ctx, j.s.Jobs.Watch(ctx, CallerOf(ctx), req.Msg, send))
 }
 
 func (j jobService) Attend(ctx context.Context, req *connect.Request[rppv1.AttendRequest]) (*connect.Response[rppv1.AttendResponse], error) {
-	return handleUnary(ctx, j.s, req, func(r *rppv1.AttendRequest) error { return j.named(ctx, "id", r.Id) }, j.s.Jobs.Attend)
+	return handleUnary(ctx, j.s, req, func(r *rppv1.AttendRequest) error { return j.checkJobReference(ctx, "id", r.Id) }, j.s.Jobs.Attend)
 }
 
 func (j jobService) List(ctx context.Context, req *connect.Request[rppv1.ListRequest]) (*connect.Response[rppv1.ListResponse], error) {
@@ -66,13 +66,13 @@ func (j jobService) List(ctx context.Context, req *connect.Request[rppv1.ListReq
 		if r.Limit == 0 {
 			r.Limit = listCountDefault
 		}
-		return first(j.s.checkList(r), ownTenant(ctx, &r.Tenant, false))
+		return firstError(j.s.checkList(r), resolveTenant(ctx, &r.Tenant, false))
 	}, j.s.Jobs.List)
 }
 
 func (j jobService) GetActivity(ctx context.Context, req *connect.Request[rppv1.GetActivityRequest]) (*connect.Response[rppv1.GetActivityResponse], error) {
 	return handleUnary(ctx, j.s, req, func(r *rppv1.GetActivityRequest) error {
-		return first(checkGetActivity(r), ownTenant(ctx, &r.Tenant, false))
+		return firstError(checkGetActivity(r), resolveTenant(ctx, &r.Tenant, false))
 	}, j.s.Jobs.GetActivity)
 }
 
@@ -81,7 +81,7 @@ func (j jobService) FetchProof(ctx context.Context, req *connect.Request[rppv1.F
 		if err := checkFetchProof(r); err != nil {
 			return err
 		}
-		return j.s.visible(ctx, r.Id)
+		return j.s.checkJobVisible(ctx, r.Id)
 	}, j.s.Jobs.FetchProof)
 }
 
@@ -91,14 +91,14 @@ func (j jobService) Verify(ctx context.Context, req *connect.Request[rppv1.Verif
 
 func (j jobService) GetBundle(ctx context.Context, req *connect.Request[rppv1.GetBundleRequest]) (*connect.Response[rppv1.GetBundleResponse], error) {
 	return handleUnary(ctx, j.s, req, func(r *rppv1.GetBundleRequest) error {
-		return checkEach("ids", r.Ids, BundleCountMax, func(field string, id []byte) error { return j.named(ctx, field, id) })
+		return checkEach("ids", r.Ids, BundleCountMax, func(field string, id []byte) error { return j.checkJobReference(ctx, field, id) })
 	}, j.s.Jobs.GetBundle)
 }
 
-// named decides about a job that a request refers to.
-func (j jobService) named(ctx context.Context, field string, id []byte) error {
+// checkJobReference decides about a job that a request refers to.
+func (j jobService) checkJobReference(ctx context.Context, field string, id []byte) error {
 	if err := checkDigest(field, id); err != nil {
 		return err
 	}
-	return j.s.visible(ctx, id)
+	return j.s.checkJobVisible(ctx, id)
 }

@@ -16,7 +16,7 @@ func (k keyService) Preload(ctx context.Context, req *connect.Request[rppv1.Prel
 }
 
 func (k keyService) Coverage(ctx context.Context, req *connect.Request[rppv1.CoverageRequest]) (*connect.Response[rppv1.CoverageResponse], error) {
-	return handleUnary(ctx, k.s, req, anything[rppv1.CoverageRequest], k.s.Keys.Coverage)
+	return handleUnary(ctx, k.s, req, noCheck[rppv1.CoverageRequest], k.s.Keys.Coverage)
 }
 
 func (k keyService) Rotate(ctx context.Context, req *connect.Request[rppv1.RotateRequest]) (*connect.Response[rppv1.RotateResponse], error) {
@@ -32,5 +32,5 @@ func (k keyService) SpendLeaf(ctx context.Context, req *connect.Request[rppv1.Sp
 }
 
 func (k keyService) ListValidators(ctx context.Context, req *connect.Request[rppv1.ListValidatorsRequest]) (*connect.Response[rppv1.ListValidatorsResponse], error) {
-	return handleUnary(ctx, k.s, req, anything[rppv1.ListValidatorsRequest], k.s.Keys.ListValidators)
+	return handleUnary(ctx, k.s, req, noCheck[rppv1.ListValidatorsRequest], k.s.Keys.ListValidators)
 }

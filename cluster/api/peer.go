@@ -108,8 +108,8 @@ func (w workerService) Session(ctx context.Context, stream *connect.BidiStream[i
 
 // checkedStream checks each whole message that a worker sends.
 type checkedStream struct {
-	stream WorkerStream
-	checks session // of the goroutine that receives
+	stream  WorkerStream
+	checker sessionChecker // of the goroutine that receives
 }
 
 func (c *checkedStream) Receive() (*internalv1.WorkerMessage, error) {
@@ -118,7 +118,7 @@ func (c *checkedStream) Receive() (*internalv1.WorkerMessage, error) {
 		return nil, io.EOF
 	}
 	if err == nil {
-		err = c.checks.check(m)
+		err = c.checker.check(m)
 	}
 	if err != nil {
 		return nil, err

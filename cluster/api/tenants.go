@@ -28,7 +28,7 @@ type tenantService struct{ s *Server }
 
 func (t tenantService) List(ctx context.Context, req *connect.Request[rppv1.ListTenantsRequest]) (*connect.Response[rppv1.ListTenantsResponse], error) {
 	return handleUnary(ctx, t.s, req, func(r *rppv1.ListTenantsRequest) error {
-		return first(checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, false))
+		return firstError(checkTenant("tenant", r.Tenant), resolveTenant(ctx, &r.Tenant, false))
 	}, t.s.Tenants.List)
 }
 
@@ -40,7 +40,7 @@ func (t tenantService) Set(ctx context.Context, req *connect.Request[rppv1.SetTe
 		case r.Tenant == "*":
 			return nil
 		}
-		return first(checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, true))
+		return firstError(checkTenant("tenant", r.Tenant), resolveTenant(ctx, &r.Tenant, true))
 	}, t.s.Tenants.Set)
 }
 
@@ -49,13 +49,13 @@ func (t tenantService) Suspend(ctx context.Context, req *connect.Request[rppv1.S
 		if r.Resume != (r.Reason == "") {
 			return badField("reason", "is required to suspend a tenant, and is not allowed with resume")
 		}
-		return first(checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, true))
+		return firstError(checkTenant("tenant", r.Tenant), resolveTenant(ctx, &r.Tenant, true))
 	}, t.s.Tenants.Suspend)
 }
 
 func (t tenantService) CancelJobs(ctx context.Context, req *connect.Request[rppv1.CancelTenantJobsRequest]) (*connect.Response[rppv1.CancelTenantJobsResponse], error) {
 	return handleUnary(ctx, t.s, req, func(r *rppv1.CancelTenantJobsRequest) error {
-		return first(checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, true))
+		return firstError(checkTenant("tenant", r.Tenant), resolveTenant(ctx, &r.Tenant, true))
 	}, t.s.Tenants.CancelJobs)
 }
 
@@ -64,7 +64,7 @@ func (t tenantService) DeleteJobs(ctx context.Context, req *connect.Request[rppv
 		if r.Fetched != (len(r.Jobs) == 0) {
 			return badField("jobs, fetched", "exactly one of them is required")
 		}
-		return first(checkEach("jobs", r.Jobs, deletedJobsMax, checkDigest), checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, true))
+		return firstError(checkEach("jobs", r.Jobs, deletedJobsMax, checkDigest), checkTenant("tenant", r.Tenant), resolveTenant(ctx, &r.Tenant, true))
 	}, t.s.Tenants.DeleteJobs)
 }
 
@@ -74,6 +74,6 @@ func (t tenantService) Usage(ctx context.Context, req *connect.Request[rppv1.Usa
 			return badField("since_ms", "must not be negative, and must be before until_ms")
 		}
 		r.Period = cmp.Or(r.Period, "day")
-		return first(checkOneOf("period", r.Period, "hour", "day", "month", "total"), checkTenant("tenant", r.Tenant), ownTenant(ctx, &r.Tenant, false))
+		return firstError(checkOneOf("period", r.Period, "hour", "day", "month", "total"), checkTenant("tenant", r.Tenant), resolveTenant(ctx, &r.Tenant, false))
 	}, t.s.Tenants.Usage)
 }
