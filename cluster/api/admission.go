@@ -20,13 +20,13 @@ type classLimits struct {
 // voters, so the peers get as much. One tenant could otherwise fill their room with its half.
 func limitsByClass(largeBytes int64) [classCount]classLimits {
 	return [classCount]classLimits{
-		small:   {smallSlots, smallSlotsPerCaller, smallBodyBytes},
-		joining: {joinSlots, 0, joinSlots * smallBodyMax},
-		large:   {largeSlots, largeSlotsPerCaller, largeBytes},
-		peer:    {peerSlots, peerSlotsPerCaller, max(peerBodyBytes, largeBytes)},
-		stream:  {streamSlots, streamSlotsPerCaller, smallBodyBytes},
-		report:  {reportSlots, reportSlotsPerCaller, smallBodyBytes},
-		page:    {pageSlots, pageSlotsPerCaller, 0},
+		classSmall:  {smallSlots, smallSlotsPerCaller, smallBodyBytes},
+		classJoin:   {joinSlots, 0, joinSlots * smallBodyMax},
+		classLarge:  {largeSlots, largeSlotsPerCaller, largeBytes},
+		classPeer:   {peerSlots, peerSlotsPerCaller, max(peerBodyBytes, largeBytes)},
+		classStream: {streamSlots, streamSlotsPerCaller, smallBodyBytes},
+		classReport: {reportSlots, reportSlotsPerCaller, smallBodyBytes},
+		classPage:   {pageSlots, pageSlotsPerCaller, 0},
 	}
 }
 
@@ -39,7 +39,7 @@ type pool struct {
 }
 
 type poolKey struct {
-	class class
+	class callClass
 	role  identity.Role
 }
 
@@ -64,7 +64,7 @@ func newAdmission(largeBytes int64) *admission {
 	}
 }
 
-func (a *admission) poolFor(c class, role identity.Role) *pool {
+func (a *admission) poolFor(c callClass, role identity.Role) *pool {
 	l := a.pools[poolKey{c, role}]
 	if l == nil {
 		slots, bytes := int64(a.limits[c].slots), a.limits[c].bytes
@@ -72,7 +72,7 @@ func (a *admission) poolFor(c class, role identity.Role) *pool {
 			slots: share.Pool{Size: slots, Spare: slots / 4}, bytes: &share.Pool{Size: bytes, Spare: bytes / 8},
 			announced: share.Pool{Size: 1 << 62}, perCaller: map[identity.NodeID]int{},
 		}
-		if c == large {
+		if c == classLarge {
 			l.bytes = &a.large
 		}
 		a.pools[poolKey{c, role}] = l
@@ -103,7 +103,7 @@ type permit struct {
 }
 
 // enter takes a slot.
-func (a *admission) enter(c class, who identity.Identity) (*permit, error) {
+func (a *admission) enter(c callClass, who identity.Identity) (*permit, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	limits, l, party := a.limits[c], a.poolFor(c, who.Role), partyOf(who)
@@ -179,7 +179,7 @@ func (a *admission) held() int64 {
 	defer a.mu.Unlock()
 	sum := a.large.Used()
 	for key, l := range a.pools {
-		if key.class != large {
+		if key.class != classLarge {
 			sum += l.bytes.Used()
 		}
 	}

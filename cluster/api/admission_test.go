@@ -92,7 +92,7 @@ func TestBodiesThatAreTooLong(t *testing.T) {
 	follower := w.node(identity.Voter)
 	clients := map[identity.Role]*http.Client{}
 	for path, rt := range routes {
-		if rt.class == stream || rt.bodyMax > 1<<20 {
+		if rt.class == classStream || rt.bodyBytesMax > 1<<20 {
 			continue
 		}
 		role := identity.Anonymous
@@ -105,7 +105,7 @@ func TestBodiesThatAreTooLong(t *testing.T) {
 			clients[role] = w.http(role, "")
 		}
 		for _, at := range []*node{n, follower} {
-			if at == follower && (rt.where == direct || rt.where == leader && role.Node()) {
+			if at == follower && (rt.target == leaderDirect || rt.target == leaderForwarded && role.Node()) {
 				continue // it sends the caller to the leader, and reads nothing
 			}
 			for _, declared := range []bool{true, false} {
@@ -167,18 +167,18 @@ func TestStreamsOfOneCaller(t *testing.T) {
 	for range streamSlotsPerCaller {
 		watch(client)
 	}
-	poll.True(t, "opening the streams", func() bool { return n.admission.count(stream) == streamSlotsPerCaller })
+	poll.True(t, "opening the streams", func() bool { return n.admission.count(classStream) == streamSlotsPerCaller })
 	// HTTP/2 itself bounds the streams of one connection: ask for the same caller directly.
-	if _, err := n.admission.enter(stream, n.backend.lastCaller().Identity); !fault.Is(err, fault.CodeOverload) {
+	if _, err := n.admission.enter(classStream, n.backend.lastCaller().Identity); !fault.Is(err, fault.CodeOverload) {
 		t.Errorf("one stream more: %v", err)
 	}
 	watch(w.client(identity.Validator, "two", n))
-	poll.True(t, "another caller's stream", func() bool { return n.admission.count(stream) == streamSlotsPerCaller+1 })
+	poll.True(t, "another caller's stream", func() bool { return n.admission.count(classStream) == streamSlotsPerCaller+1 })
 	cancel()
 	ends.Wait()
-	poll.True(t, "ending the streams", func() bool { return n.admission.count(stream) == 0 })
+	poll.True(t, "ending the streams", func() bool { return n.admission.count(classStream) == 0 })
 	n.backend.watched.Wait()
-	if callers := n.admission.poolFor(stream, identity.Validator).perCaller; len(callers) != 0 {
+	if callers := n.admission.poolFor(classStream, identity.Validator).perCaller; len(callers) != 0 {
 		t.Errorf("%d callers are remembered", len(callers))
 	}
 }
@@ -186,7 +186,7 @@ func TestStreamsOfOneCaller(t *testing.T) {
 func TestSlotsOfEveryClass(t *testing.T) {
 	for c, limits := range limitsByClass(1 << 20) {
 		a := newAdmission(1 << 20)
-		permits := takeSlots(a, class(c), identity.Operator, "")
+		permits := takeSlots(a, callClass(c), identity.Operator, "")
 		if len(permits) != limits.slots {
 			t.Errorf("class %d: %d calls entered, want %d", c, len(permits), limits.slots)
 		}
@@ -202,17 +202,17 @@ func TestSlotsOfEveryClass(t *testing.T) {
 // A tenant takes half of a class at most, however many people call for it.
 func TestSlotsOfATenant(t *testing.T) {
 	a := newAdmission(1 << 20)
-	loud := takeSlots(a, large, identity.Validator, "loud")
+	loud := takeSlots(a, classLarge, identity.Validator, "loud")
 	if len(loud) != largeSlots/2 {
 		t.Errorf("%d calls of one tenant, want %d", len(loud), largeSlots/2)
 	}
-	if _, err := a.enter(large, identity.Identity{Role: identity.Validator, Tenant: "quiet"}); err != nil {
+	if _, err := a.enter(classLarge, identity.Identity{Role: identity.Validator, Tenant: "quiet"}); err != nil {
 		t.Errorf("another tenant: %v", err)
 	}
 	for _, permit := range loud {
 		permit.leave()
 	}
-	if n := a.count(large); n != 1 {
+	if n := a.count(classLarge); n != 1 {
 		t.Errorf("%d calls are counted, want 1", n)
 	}
 }
@@ -246,7 +246,7 @@ func FuzzJSON(f *testing.F) {
 	}
 	var unary []string
 	for _, path := range Routes() {
-		if routes[path].class != stream && identity.ScopeOf(identity.Operator, routes[path].action) != identity.None {
+		if routes[path].class != classStream && identity.ScopeOf(identity.Operator, routes[path].action) != identity.None {
 			unary = append(unary, path)
 		}
 	}

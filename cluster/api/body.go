@@ -52,9 +52,9 @@ func tooBig(max int64) error {
 // bodyLimit is how long the body of a call may be: JSON needs a third more, for base64.
 func (r *route) bodyLimit(contentType string) int64 {
 	if isJSON(contentType) {
-		return r.bodyMax/3*4 + slackBytes
+		return r.bodyBytesMax/3*4 + slackBytes
 	}
-	return r.bodyMax
+	return r.bodyBytesMax
 }
 
 // limitBody wraps the body of a call that is not a stream of requests. The ticket holds its bytes.
@@ -69,7 +69,7 @@ func limitBody(w *response, r *http.Request, rt *route, t *permit) error {
 		}
 	}
 	b := &body{ReadCloser: r.Body, limit: limit, total: limit, admit: t.arrive}
-	if rt.class != stream {
+	if rt.class != classStream {
 		b.pace = &pace{control: w.control}
 		b.pace.extend()
 	}

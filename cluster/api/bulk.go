@@ -23,7 +23,7 @@ const bulkBytes = 1 << 20
 // readBulk reads a large or secret protobuf request of a known length into c, and leaves an empty body for connect. The
 // interceptor decodeBulk then fills the message.
 func (c *call) readBulk(r *http.Request, buffers *spares) {
-	wanted := r.ContentLength >= bulkBytes || r.ContentLength > 0 && c.route.secret
+	wanted := r.ContentLength >= bulkBytes || r.ContentLength > 0 && c.route.hasSecret
 	if !wanted || r.Header.Get("Content-Type") != "application/proto" || r.Header.Get("Content-Encoding") != "" {
 		return
 	}
@@ -80,7 +80,7 @@ func decodeBulk(next connect.UnaryFunc) connect.UnaryFunc {
 
 // wipeRefusedRequest wipes a secret request that is refused before a backend has seen it.
 func wipeRefusedRequest(ctx context.Context, request any) {
-	if rt := callOf(ctx).route; rt != nil && rt.secret {
+	if rt := callOf(ctx).route; rt != nil && rt.hasSecret {
 		wipe.Request(request)
 		BodyRecycler(ctx)()
 	}

@@ -234,8 +234,8 @@ func (a addressed) Do(r *http.Request) (*http.Response, error) {
 	} else {
 		resp, err = a.c.http.Do(r)
 	}
-	if rt := routes[r.URL.Path]; err == nil && rt != nil && rt.answerMax > 0 {
-		resp.Body = http.MaxBytesReader(nil, resp.Body, rt.answerMax)
+	if rt := routes[r.URL.Path]; err == nil && rt != nil && rt.responseBytesMax > 0 {
+		resp.Body = http.MaxBytesReader(nil, resp.Body, rt.responseBytesMax)
 	}
 	return resp, err
 }

@@ -142,8 +142,8 @@ func routesTable() string {
 			}
 		}
 		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", path[1:],
-			[]string{here: "here", voter: "voter", leader: "leader", direct: "direct"}[rt.where],
-			map[effect]string{unrepeatable: "no", harmless: "yes", keyed: "yes", idempotent: "yes", unique: "with its ID"}[rt.effect], strings.Join(roles, ", "))
+			[]string{anyNode: "here", anyVoter: "voter", leaderForwarded: "leader", leaderDirect: "direct"}[rt.target],
+			map[retrySafety]string{unrepeatable: "no", sideEffectFree: "yes", dedupedByContent: "yes", idempotent: "yes", dedupedByRequestID: "with its ID"}[rt.safety], strings.Join(roles, ", "))
 	}
 	return b.String()
 }

@@ -117,7 +117,7 @@ func TestPanicFailsOneCall(t *testing.T) {
 		_, err := client.Keys.Coverage(context.Background(), connect.NewRequest(&rppv1.CoverageRequest{}))
 		wantFault(t, err, fault.CodeInternal)
 	}
-	poll.True(t, "giving the slots back", func() bool { return n.admission.count(small) == 0 })
+	poll.True(t, "giving the slots back", func() bool { return n.admission.count(classSmall) == 0 })
 }
 
 func TestPanicIsLoggedWithoutValues(t *testing.T) {

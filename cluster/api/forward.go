@@ -133,7 +133,7 @@ func (s *Server) forward(w *response, r *http.Request, rt *route, c Caller, addr
 		return fault.New(fault.CodeUnauthenticated, "the connection has no client certificate to forward")
 	}
 	var grace time.Duration
-	if (rt.effect == unique || rt.effect == unrepeatable) && rt.class != stream {
+	if (rt.safety == dedupedByRequestID || rt.safety == unrepeatable) && rt.class != classStream {
 		grace = deposedGrace
 	}
 	ctx, cancel := s.whileLeads(r.Context(), address, grace)

@@ -6,7 +6,7 @@ import "context"
 // written. A handler calls it before it loads a large answer to a small request.
 func AdmitLargeAnswer(ctx context.Context) (err error) {
 	if c := callOf(ctx); c.admission != nil && c.large == nil {
-		c.large, err = c.admission.enter(large, c.caller.Identity)
+		c.large, err = c.admission.enter(classLarge, c.caller.Identity)
 	}
 	return err
 }

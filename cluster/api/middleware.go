@@ -27,7 +27,7 @@ func (s *Server) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 		return
 	}
 	started := time.Now()
-	w := newResponse(out, rt.class == stream)
+	w := newResponse(out, rt.class == classStream)
 	c := &call{route: rt, resent: resent}
 	r = r.WithContext(context.WithValue(r.Context(), callKey{}, c))
 	if err := s.serve(w, r, c); err != nil {
@@ -87,7 +87,7 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 		return err
 	}
 	if mustForward {
-		if limit := rt.bodyLimit(r.Header.Get("Content-Type")); rt.class != stream {
+		if limit := rt.bodyLimit(r.Header.Get("Content-Type")); rt.class != classStream {
 			if r.ContentLength > limit {
 				return tooBig(limit)
 			}
@@ -151,7 +151,7 @@ func (s *Server) checkAccess(id identity.Identity) error {
 
 // withCertificateDeadline ends a stream when the caller's certificate ends. limitHandling and limitForwarding end the other calls.
 func (s *Server) withCertificateDeadline(ctx context.Context, rt *route, c Caller) (context.Context, context.CancelFunc) {
-	if rt.class == stream && !c.NotAfter.IsZero() {
+	if rt.class == classStream && !c.NotAfter.IsZero() {
 		return context.WithTimeoutCause(ctx, c.NotAfter.Sub(s.Now()), errCertificateExpired)
 	}
 	return context.WithCancel(ctx)
@@ -159,7 +159,7 @@ func (s *Server) withCertificateDeadline(ctx context.Context, rt *route, c Calle
 
 // destination says whether a call must go away to the leader, and where that is.
 func (s *Server) destination(rt *route, c Caller) (address string, mustForward bool, err error) {
-	if rt.where == here || rt.where == voter && s.Role == identity.Voter {
+	if rt.target == anyNode || rt.target == anyVoter && s.Role == identity.Voter {
 		return "", false, nil
 	}
 	address, local := s.Leader()
@@ -174,7 +174,7 @@ func (s *Server) destination(rt *route, c Caller) (address string, mustForward b
 		return "", false, e
 	case address == "":
 		return "", false, fault.New(fault.CodeNoLeader, "no leader is known").After(electionRetry)
-	case rt.where == direct || c.Role.Node(): // no voter speaks for another node: see forwarded
+	case rt.target == leaderDirect || c.Role.Node(): // no voter speaks for another node: see forwarded
 		return "", false, redirectToLeader("only the leader handles this call", address)
 	}
 	return address, true, nil

@@ -11,7 +11,7 @@ func (s *Server) Pages(pages http.Handler) http.Handler {
 			http.Error(w, err.Error(), http.StatusForbidden)
 			return
 		}
-		t, err := s.admission.enter(page, who)
+		t, err := s.admission.enter(classPage, who)
 		if err != nil {
 			w.Header().Set(headerRetryAfter, "1")
 			http.Error(w, err.Error(), http.StatusTooManyRequests)

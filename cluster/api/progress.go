@@ -29,7 +29,7 @@ type progressReports struct {
 // reportProgress wraps the body of an upload if its client has asked for reports. Only the node that has the client's
 // connection reports, because a voter of an earlier release would take the leader's report for the answer.
 func (w *response) reportProgress(r *http.Request, rt *route, c Caller) {
-	uploads := rt.class == large || rt.class == peer || rt.action == identity.ClusterRestore
+	uploads := rt.class == classLarge || rt.class == classPeer || rt.action == identity.ClusterRestore
 	if uploads && r.Header.Get(headerProgress) != "" && r.ProtoMajor == 2 && !c.Forwarded {
 		w.reports = &progressReports{ReadCloser: r.Body, to: w.ResponseWriter, reported: time.Now()}
 		r.Body = w.reports

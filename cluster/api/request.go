@@ -52,7 +52,7 @@ func trimResentSuffix(r *http.Request) (*http.Request, bool) {
 func (s *Server) identifyRequest(r *http.Request, c *call) error {
 	id := r.Header.Get(HeaderRequestID)
 	switch {
-	case !c.route.effect.hasRequestID(), id == "" && !c.resent:
+	case !c.route.safety.hasRequestID(), id == "" && !c.resent:
 		return nil
 	case len(id) < requestIDBytesMin || len(id) > requestIDBytesMax:
 		return badField(HeaderRequestID, "has %d bytes, but must have %d to %d", len(id), requestIDBytesMin, requestIDBytesMax)

@@ -73,7 +73,7 @@ func (c *Client) Stream(ctx context.Context, procedure string, use func(context.
 // retry is the state of one call, over all its attempts.
 type retry struct {
 	client    *Client
-	effect    effect
+	safety    retrySafety
 	requestID string
 	limit     time.Duration // see ClientConfig.RetryFor
 	deadline  *countdown
@@ -87,9 +87,9 @@ type retry struct {
 func (c *Client) newRetry(procedure string) *retry {
 	r := &retry{client: c, limit: c.retryFor}
 	if rt := routes[procedure]; rt != nil {
-		r.effect = rt.effect
+		r.safety = rt.safety
 	}
-	if r.effect.hasRequestID() {
+	if r.safety.hasRequestID() {
 		r.requestID = rand.Text() // ClientConfig.Rand is predictable, and two clients may have the same seed.
 	}
 	return r
@@ -103,14 +103,14 @@ func (r *retry) run(ctx context.Context, try func(context.Context) error) error 
 	var firstFailure time.Time
 	for failures, began := 1, time.Now(); ; failures++ {
 		sent := time.Now()
-		a := attempt{address: c.Address(), requestID: r.requestID, resent: r.doubt != nil && r.effect == unique}
+		a := attempt{address: c.Address(), requestID: r.requestID, resent: r.doubt != nil && r.safety == dedupedByRequestID}
 		a.timeout, a.traffic = budget.timeout(), new(traffic)
 		err := try(context.WithValue(ctx, attemptKey{}, a))
 		if err == nil {
 			return nil
 		}
 		e := FromError(err)
-		if r.effect.mutates() && leavesDoubt(e, err) {
+		if r.safety.mutates() && leavesDoubt(e, err) {
 			r.doubt = e
 		}
 		cause := r.report(r.answer.cause(e, err, failures, c.addressCount()))
@@ -190,7 +190,7 @@ func (r *retry) report(last *fault.Error) *fault.Error {
 	case fault.CodeNoLeader, fault.CodeStarting:
 		e = *fault.New(fault.CodeNoQuorum, "%s", last.Message)
 	case fault.CodeVersion, fault.CodeNotFinalised:
-		if r.effect != unique {
+		if r.safety != dedupedByRequestID {
 			return last
 		}
 	default:
@@ -260,7 +260,7 @@ func (r *retry) again(e *fault.Error, err error) bool {
 	}
 	switch e.Code {
 	case fault.CodeNoLeader, fault.CodeStarting, fault.CodeNoQuorum, fault.CodeUnreachable:
-		return r.effect != unrepeatable || !leavesDoubt(e, err)
+		return r.safety != unrepeatable || !leavesDoubt(e, err)
 	}
 	return isBusy(e) && r.client.waitsOnOverload
 }

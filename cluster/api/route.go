@@ -12,216 +12,216 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// place is who can answer.
-type place uint8
+// routeTarget is who can answer.
+type routeTarget uint8
 
 const (
-	here   place = iota // the node that is asked
-	voter               // any voter; a worker sends the caller to the leader
-	leader              // the leader: others pass people's calls on, and send nodes to it
-	direct              // the leader, but the caller must call it itself
+	anyNode         routeTarget = iota // the node that is asked
+	anyVoter                           // any voter; a worker sends the caller to the leader
+	leaderForwarded                    // the leader: others pass people's calls on, and send nodes to it
+	leaderDirect                       // the leader, but the caller must call it itself
 )
 
-// class is which room a call takes.
-type class uint8
+// callClass is which room a call takes.
+type callClass uint8
 
 const (
-	small class = iota
-	joining
-	large // bodies of clients
-	peer  // bodies of nodes: clients cannot starve them
-	stream
-	report // what nodes tell the leader: their other calls cannot starve it
-	page   // the plain pages
+	classSmall callClass = iota
+	classJoin
+	classLarge // bodies of clients
+	classPeer  // bodies of nodes: clients cannot starve them
+	classStream
+	classReport // what nodes tell the leader: their other calls cannot starve it
+	classPage   // the plain pages
 	classCount
 )
 
 // route is what the edge knows about a procedure.
 type route struct {
-	where place
-	class class
+	target routeTarget
+	class  callClass
 
-	// bodyMax bounds the whole body; in streams of requests, each message.
-	bodyMax int64
-	timeout time.Duration // of a stream: none
+	// bodyBytesMax bounds the whole body; in streams of requests, each message.
+	bodyBytesMax int64
+	timeout      time.Duration // of a stream: none
 
-	// answerMax bounds the body that a client reads of an answer. It is 0 for no bound.
-	answerMax int64
+	// responseBytesMax bounds the body that a client reads of an answer. It is 0 for no bound.
+	responseBytesMax int64
 
-	effect effect
+	safety retrySafety
 
-	// secret requests can carry the witness of a hiding proof, so they are read into buffers that can be wiped.
-	secret bool
+	// hasSecret requests can carry the witness of a hiding proof, so they are read into buffers that can be wiped.
+	hasSecret bool
 
 	action identity.Action // also the path
 }
 
-// effect says what a second run of a call would do.
-type effect uint8
+// retrySafety says what a second run of a call would do.
+type retrySafety uint8
 
 const (
 	// unrepeatable calls, such as sessions and profiles, are not sent again once a node may have received them.
-	unrepeatable effect = iota
-	// harmless calls read, or change nothing that a caller could notice twice.
-	harmless
-	// keyed calls are mutations that the cluster recognises by their content, such as a job's idempotency key.
-	keyed
+	unrepeatable retrySafety = iota
+	// sideEffectFree calls read, or change nothing that a caller could notice twice.
+	sideEffectFree
+	// dedupedByContent calls are mutations that the cluster recognises by their content, such as a job's idempotency key.
+	dedupedByContent
 	// idempotent calls are mutations that lead to the same state. Their request ID prevents a second audit record.
 	idempotent
-	// unique calls are mutations that are safe to repeat only if the cluster remembers request IDs.
-	unique
+	// dedupedByRequestID calls are mutations that are safe to repeat only if the cluster remembers request IDs.
+	dedupedByRequestID
 )
 
-func (e effect) mutates() bool { return e == keyed || e.hasRequestID() }
+func (e retrySafety) mutates() bool { return e == dedupedByContent || e.hasRequestID() }
 
-func (e effect) hasRequestID() bool { return e == idempotent || e == unique }
+func (e retrySafety) hasRequestID() bool { return e == idempotent || e == dedupedByRequestID }
 
-func short(where place, e effect) route {
-	return route{where: where, class: small, bodyMax: smallBodyMax, timeout: smallTimeout, effect: e}
+func shortRoute(target routeTarget, e retrySafety) route {
+	return route{target: target, class: classSmall, bodyBytesMax: smallBodyMax, timeout: smallTimeout, safety: e}
 }
 
-func long(where place, e effect) route {
-	r := short(where, e)
+func longRoute(target routeTarget, e retrySafety) route {
+	r := shortRoute(target, e)
 	r.timeout = longWaitTimeout
 	return r
 }
 
-func heavy(where place, c class, bodyMax int64, e effect) route {
-	return route{where: where, class: c, bodyMax: bodyMax, timeout: largeTimeout, effect: e}
+func largeBodyRoute(target routeTarget, c callClass, bodyMax int64, e retrySafety) route {
+	return route{target: target, class: c, bodyBytesMax: bodyMax, timeout: largeTimeout, safety: e}
 }
 
-func withWitness(where place, c class, e effect) route {
-	r := heavy(where, c, witnessBodyMax, e)
-	r.secret = true
+func witnessRoute(target routeTarget, c callClass, e retrySafety) route {
+	r := largeBodyRoute(target, c, witnessBodyMax, e)
+	r.hasSecret = true
 	return r
 }
 
-func withProfile(where place) route {
-	r := long(where, unrepeatable)
-	r.answerMax = profileBodyMax
+func profileRoute(target routeTarget) route {
+	r := longRoute(target, unrepeatable)
+	r.responseBytesMax = profileBodyMax
 	return r
 }
 
-func streaming(where place, bodyMax int64, e effect) route {
-	return route{where: where, class: stream, bodyMax: bodyMax, effect: e}
+func streamRoute(target routeTarget, bodyMax int64, e retrySafety) route {
+	return route{target: target, class: classStream, bodyBytesMax: bodyMax, safety: e}
 }
 
 // routes has a row for every procedure; a test compares it with the contracts.
-var routes = actions(map[identity.Action]route{
-	identity.JobSubmit:     withWitness(leader, large, keyed),
-	identity.JobGet:        short(leader, harmless),
-	identity.JobWatch:      streaming(leader, smallBodyMax, harmless),
-	identity.JobAttend:     short(leader, harmless),
-	identity.JobList:       short(leader, harmless),
-	identity.JobCancel:     short(leader, idempotent),
-	identity.JobFetchProof: short(voter, harmless),
-	identity.JobGetBundle:  short(voter, harmless),
-	identity.JobActivity:   short(leader, harmless),
-	identity.JobVerify:     heavy(here, large, proofBodyMax, harmless),
+var routes = routesByPath(map[identity.Action]route{
+	identity.JobSubmit:     witnessRoute(leaderForwarded, classLarge, dedupedByContent),
+	identity.JobGet:        shortRoute(leaderForwarded, sideEffectFree),
+	identity.JobWatch:      streamRoute(leaderForwarded, smallBodyMax, sideEffectFree),
+	identity.JobAttend:     shortRoute(leaderForwarded, sideEffectFree),
+	identity.JobList:       shortRoute(leaderForwarded, sideEffectFree),
+	identity.JobCancel:     shortRoute(leaderForwarded, idempotent),
+	identity.JobFetchProof: shortRoute(anyVoter, sideEffectFree),
+	identity.JobGetBundle:  shortRoute(anyVoter, sideEffectFree),
+	identity.JobActivity:   shortRoute(leaderForwarded, sideEffectFree),
+	identity.JobVerify:     largeBodyRoute(anyNode, classLarge, proofBodyMax, sideEffectFree),
 
-	identity.ClusterStatus:             short(here, harmless),
-	identity.ClusterMembers:            short(here, harmless),
-	identity.ClusterCreateToken:        short(leader, unique),
-	identity.ClusterListTokens:         short(leader, harmless),
-	identity.ClusterRevokeToken:        short(leader, unique),
-	identity.ClusterDrain:              short(leader, idempotent),
-	identity.ClusterRemove:             long(leader, unique),
-	identity.ClusterTransferLeadership: short(leader, unique),
-	identity.ClusterSnapshot:           long(voter, harmless),
-	identity.ClusterBackup:             streaming(leader, smallBodyMax, harmless),
-	identity.ClusterBackupVoter:        streaming(voter, smallBodyMax, harmless),
-	identity.ClusterRecordBackup:       short(leader, harmless),
-	identity.ClusterRestore:            streaming(leader, restoreBodyMax, unique),
-	identity.ClusterRestoreProof:       heavy(leader, large, circuitBodyMax, harmless),
-	identity.ClusterRotateGossipKey:    long(leader, unique),
-	identity.ClusterListQuarantine:     short(leader, harmless),
-	identity.ClusterLiftQuarantine:     short(leader, unique),
-	identity.ClusterFinalise:           short(leader, idempotent),
-	identity.ClusterSetSetting:         short(leader, idempotent),
-	identity.ClusterApplySettings:      short(leader, idempotent),
-	identity.ClusterSetMinVersion:      short(leader, idempotent),
-	identity.ClusterRequestIssuer:      short(leader, harmless),
-	identity.ClusterTakeIssuer:         short(leader, keyed),
-	identity.ClusterProfile:            withProfile(voter),
+	identity.ClusterStatus:             shortRoute(anyNode, sideEffectFree),
+	identity.ClusterMembers:            shortRoute(anyNode, sideEffectFree),
+	identity.ClusterCreateToken:        shortRoute(leaderForwarded, dedupedByRequestID),
+	identity.ClusterListTokens:         shortRoute(leaderForwarded, sideEffectFree),
+	identity.ClusterRevokeToken:        shortRoute(leaderForwarded, dedupedByRequestID),
+	identity.ClusterDrain:              shortRoute(leaderForwarded, idempotent),
+	identity.ClusterRemove:             longRoute(leaderForwarded, dedupedByRequestID),
+	identity.ClusterTransferLeadership: shortRoute(leaderForwarded, dedupedByRequestID),
+	identity.ClusterSnapshot:           longRoute(anyVoter, sideEffectFree),
+	identity.ClusterBackup:             streamRoute(leaderForwarded, smallBodyMax, sideEffectFree),
+	identity.ClusterBackupVoter:        streamRoute(anyVoter, smallBodyMax, sideEffectFree),
+	identity.ClusterRecordBackup:       shortRoute(leaderForwarded, sideEffectFree),
+	identity.ClusterRestore:            streamRoute(leaderForwarded, restoreBodyMax, dedupedByRequestID),
+	identity.ClusterRestoreProof:       largeBodyRoute(leaderForwarded, classLarge, circuitBodyMax, sideEffectFree),
+	identity.ClusterRotateGossipKey:    longRoute(leaderForwarded, dedupedByRequestID),
+	identity.ClusterListQuarantine:     shortRoute(leaderForwarded, sideEffectFree),
+	identity.ClusterLiftQuarantine:     shortRoute(leaderForwarded, dedupedByRequestID),
+	identity.ClusterFinalise:           shortRoute(leaderForwarded, idempotent),
+	identity.ClusterSetSetting:         shortRoute(leaderForwarded, idempotent),
+	identity.ClusterApplySettings:      shortRoute(leaderForwarded, idempotent),
+	identity.ClusterSetMinVersion:      shortRoute(leaderForwarded, idempotent),
+	identity.ClusterRequestIssuer:      shortRoute(leaderForwarded, sideEffectFree),
+	identity.ClusterTakeIssuer:         shortRoute(leaderForwarded, dedupedByContent),
+	identity.ClusterProfile:            profileRoute(anyVoter),
 
-	identity.KeyPreload:  long(leader, harmless),
-	identity.KeyCoverage: short(leader, harmless),
-	identity.KeyRotate:   long(leader, unique),
+	identity.KeyPreload:  longRoute(leaderForwarded, sideEffectFree),
+	identity.KeyCoverage: shortRoute(leaderForwarded, sideEffectFree),
+	identity.KeyRotate:   longRoute(leaderForwarded, dedupedByRequestID),
 
-	identity.KeyRegisterValidator: short(leader, idempotent),
-	identity.KeySpendLeaf:         short(leader, unique),
-	identity.KeyListValidators:    short(leader, harmless),
+	identity.KeyRegisterValidator: shortRoute(leaderForwarded, idempotent),
+	identity.KeySpendLeaf:         shortRoute(leaderForwarded, dedupedByRequestID),
+	identity.KeyListValidators:    shortRoute(leaderForwarded, sideEffectFree),
 
-	identity.CircuitRegister:   heavy(leader, large, circuitBodyMax, keyed),
-	identity.CircuitStorePiece: heavy(leader, large, valuesPieceBodyMax, harmless),
-	identity.CircuitGet:        short(leader, harmless),
-	identity.CircuitList:       short(leader, harmless),
-	identity.CircuitRemove:     short(leader, unique),
-	identity.CircuitConfigure:  short(leader, idempotent),
+	identity.CircuitRegister:   largeBodyRoute(leaderForwarded, classLarge, circuitBodyMax, dedupedByContent),
+	identity.CircuitStorePiece: largeBodyRoute(leaderForwarded, classLarge, valuesPieceBodyMax, sideEffectFree),
+	identity.CircuitGet:        shortRoute(leaderForwarded, sideEffectFree),
+	identity.CircuitList:       shortRoute(leaderForwarded, sideEffectFree),
+	identity.CircuitRemove:     shortRoute(leaderForwarded, dedupedByRequestID),
+	identity.CircuitConfigure:  shortRoute(leaderForwarded, idempotent),
 
-	identity.AggregateSubmit:        heavy(leader, large, aggregationBodyMax, keyed),
-	identity.AggregateGet:           short(leader, harmless),
-	identity.AggregateList:          short(leader, harmless),
-	identity.AggregateCancel:        short(leader, idempotent),
-	identity.AggregateImport:        heavy(leader, large, proofBodyMax, keyed),
-	identity.AggregateListHistories: short(leader, harmless),
-	identity.AggregateGetHistory:    short(leader, harmless),
-	identity.AggregateRemoveHistory: short(leader, unique),
-	identity.AggregateRewindHistory: short(leader, unique),
+	identity.AggregateSubmit:        largeBodyRoute(leaderForwarded, classLarge, aggregationBodyMax, dedupedByContent),
+	identity.AggregateGet:           shortRoute(leaderForwarded, sideEffectFree),
+	identity.AggregateList:          shortRoute(leaderForwarded, sideEffectFree),
+	identity.AggregateCancel:        shortRoute(leaderForwarded, idempotent),
+	identity.AggregateImport:        largeBodyRoute(leaderForwarded, classLarge, proofBodyMax, dedupedByContent),
+	identity.AggregateListHistories: shortRoute(leaderForwarded, sideEffectFree),
+	identity.AggregateGetHistory:    shortRoute(leaderForwarded, sideEffectFree),
+	identity.AggregateRemoveHistory: shortRoute(leaderForwarded, dedupedByRequestID),
+	identity.AggregateRewindHistory: shortRoute(leaderForwarded, dedupedByRequestID),
 
-	identity.TenantList:       short(leader, harmless),
-	identity.TenantSet:        short(leader, idempotent),
-	identity.TenantSuspend:    short(leader, idempotent),
-	identity.TenantCancelJobs: long(leader, idempotent),
-	identity.TenantDeleteJobs: {where: leader, class: large, bodyMax: aggregationBodyMax, timeout: largeTimeout, effect: unique},
-	identity.TenantUsage:      short(leader, harmless),
+	identity.TenantList:       shortRoute(leaderForwarded, sideEffectFree),
+	identity.TenantSet:        shortRoute(leaderForwarded, idempotent),
+	identity.TenantSuspend:    shortRoute(leaderForwarded, idempotent),
+	identity.TenantCancelJobs: longRoute(leaderForwarded, idempotent),
+	identity.TenantDeleteJobs: {target: leaderForwarded, class: classLarge, bodyBytesMax: aggregationBodyMax, timeout: largeTimeout, safety: dedupedByRequestID},
+	identity.TenantUsage:      shortRoute(leaderForwarded, sideEffectFree),
 
-	identity.IncidentContain:    short(leader, unique),
-	identity.IncidentRecheck:    streaming(leader, smallBodyMax, idempotent),
-	identity.IncidentList:       short(leader, harmless),
-	identity.IncidentLift:       short(leader, idempotent),
-	identity.IncidentQuarantine: short(leader, idempotent),
+	identity.IncidentContain:    shortRoute(leaderForwarded, dedupedByRequestID),
+	identity.IncidentRecheck:    streamRoute(leaderForwarded, smallBodyMax, idempotent),
+	identity.IncidentList:       shortRoute(leaderForwarded, sideEffectFree),
+	identity.IncidentLift:       shortRoute(leaderForwarded, idempotent),
+	identity.IncidentQuarantine: shortRoute(leaderForwarded, idempotent),
 
-	identity.ControlGet:     short(leader, harmless),
-	identity.ControlSet:     short(leader, idempotent),
-	identity.ControlApprove: short(leader, idempotent),
-	identity.ControlReject:  short(leader, unique),
+	identity.ControlGet:     shortRoute(leaderForwarded, sideEffectFree),
+	identity.ControlSet:     shortRoute(leaderForwarded, idempotent),
+	identity.ControlApprove: shortRoute(leaderForwarded, idempotent),
+	identity.ControlReject:  shortRoute(leaderForwarded, dedupedByRequestID),
 
-	identity.AuditRead:       streaming(here, smallBodyMax, harmless),
-	identity.AuditAcceptLoss: short(leader, unique),
+	identity.AuditRead:       streamRoute(anyNode, smallBodyMax, sideEffectFree),
+	identity.AuditAcceptLoss: shortRoute(leaderForwarded, dedupedByRequestID),
 
-	identity.CapacityReadLoad: streaming(voter, smallBodyMax, harmless),
+	identity.CapacityReadLoad: streamRoute(anyVoter, smallBodyMax, sideEffectFree),
 
-	identity.Join: {where: leader, class: joining, bodyMax: smallBodyMax, timeout: smallTimeout, effect: harmless},
+	identity.Join: {target: leaderForwarded, class: classJoin, bodyBytesMax: smallBodyMax, timeout: smallTimeout, safety: sideEffectFree},
 
-	identity.PeerRenew:         short(voter, harmless),
-	identity.PeerAdmitOperator: short(direct, idempotent),
-	identity.PeerRenewIssuer:   short(here, harmless),
-	identity.PeerOfferIssuer:   short(voter, harmless),
-	identity.PeerReadTrust:     short(voter, harmless),
-	identity.PeerReadHistory:   short(voter, harmless),
-	identity.PeerStoreWitness:  withWitness(here, peer, harmless),
-	identity.PeerReceipt:       heavy(here, peer, releasedBodyMax, harmless),
-	identity.PeerStoreCircuit:  heavy(here, peer, circuitBodyMax, harmless),
-	identity.PeerChunk:         short(here, harmless),
-	identity.PeerTimeline:      short(here, harmless),
-	identity.PeerTakeProfile:   withProfile(here),
-	identity.PeerReadIndex:     short(direct, harmless),
-	identity.PeerKeepFiles:     long(voter, harmless),
-	identity.PeerCountFiles:    short(voter, harmless),
-	identity.PeerNoteFetched:   short(direct, harmless),
-	identity.PeerGossipKey:     short(here, harmless),
-	identity.PeerReport:        {where: leader, class: report, bodyMax: reportBodyMax, timeout: smallTimeout, effect: harmless},
+	identity.PeerRenew:         shortRoute(anyVoter, sideEffectFree),
+	identity.PeerAdmitOperator: shortRoute(leaderDirect, idempotent),
+	identity.PeerRenewIssuer:   shortRoute(anyNode, sideEffectFree),
+	identity.PeerOfferIssuer:   shortRoute(anyVoter, sideEffectFree),
+	identity.PeerReadTrust:     shortRoute(anyVoter, sideEffectFree),
+	identity.PeerReadHistory:   shortRoute(anyVoter, sideEffectFree),
+	identity.PeerStoreWitness:  witnessRoute(anyNode, classPeer, sideEffectFree),
+	identity.PeerReceipt:       largeBodyRoute(anyNode, classPeer, releasedBodyMax, sideEffectFree),
+	identity.PeerStoreCircuit:  largeBodyRoute(anyNode, classPeer, circuitBodyMax, sideEffectFree),
+	identity.PeerChunk:         shortRoute(anyNode, sideEffectFree),
+	identity.PeerTimeline:      shortRoute(anyNode, sideEffectFree),
+	identity.PeerTakeProfile:   profileRoute(anyNode),
+	identity.PeerReadIndex:     shortRoute(leaderDirect, sideEffectFree),
+	identity.PeerKeepFiles:     longRoute(anyVoter, sideEffectFree),
+	identity.PeerCountFiles:    shortRoute(anyVoter, sideEffectFree),
+	identity.PeerNoteFetched:   shortRoute(leaderDirect, sideEffectFree),
+	identity.PeerGossipKey:     shortRoute(anyNode, sideEffectFree),
+	identity.PeerReport:        {target: leaderForwarded, class: classReport, bodyBytesMax: reportBodyMax, timeout: smallTimeout, safety: sideEffectFree},
 
-	identity.WorkerSession: streaming(direct, releasedBodyMax+journalBytesMax, unrepeatable),
-	identity.ShardConduct:  streaming(here, pieceBodyMax, unrepeatable),
+	identity.WorkerSession: streamRoute(leaderDirect, releasedBodyMax+journalBytesMax, unrepeatable),
+	identity.ShardConduct:  streamRoute(anyNode, pieceBodyMax, unrepeatable),
 
-	identity.HealthCheck: short(here, harmless),
-	identity.HealthWatch: streaming(here, smallBodyMax, harmless),
+	identity.HealthCheck: shortRoute(anyNode, sideEffectFree),
+	identity.HealthWatch: streamRoute(anyNode, smallBodyMax, sideEffectFree),
 })
 
-// actions writes each route's key into it and turns the keys into paths.
-func actions(rows map[identity.Action]route) map[string]*route {
+// routesByPath writes each route's key into it and turns the keys into paths.
+func routesByPath(rows map[identity.Action]route) map[string]*route {
 	table := make(map[string]*route, len(rows))
 	for action, r := range rows {
 		r.action = action
@@ -240,8 +240,8 @@ func Routes() []string {
 	return list
 }
 
-// contracts are the files whose services are served.
-var contracts = []protoreflect.FileDescriptor{
+// protoFiles are the files whose services are served.
+var protoFiles = []protoreflect.FileDescriptor{
 	rppv1.File_rpp_v1_jobs_proto,
 	rppv1.File_rpp_v1_cluster_proto,
 	rppv1.File_rpp_v1_circuits_proto,
@@ -256,7 +256,7 @@ var contracts = []protoreflect.FileDescriptor{
 
 // checkRoutes refuses to serve a procedure that the table does not know.
 func checkRoutes() error {
-	for _, file := range contracts {
+	for _, file := range protoFiles {
 		for i := range file.Services().Len() {
 			service := file.Services().Get(i)
 			for j := range service.Methods().Len() {

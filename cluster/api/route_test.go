@@ -15,7 +15,7 @@ import (
 
 // procedures calls f with every method of the contracts and its path.
 func procedures(f func(path string, m protoreflect.MethodDescriptor)) {
-	for _, file := range contracts {
+	for _, file := range protoFiles {
 		for i := range file.Services().Len() {
 			service := file.Services().Get(i)
 			for j := range service.Methods().Len() {
@@ -39,13 +39,13 @@ func TestRoutesAreTheContracts(t *testing.T) {
 		known[path] = true
 		r := routes[path]
 		streams := m.IsStreamingServer() || m.IsStreamingClient()
-		if streams != (r.class == stream) || streams != (r.timeout == 0) {
+		if streams != (r.class == classStream) || streams != (r.timeout == 0) {
 			t.Errorf("%s: the contract and the route differ about streaming", path)
 		}
 		if m.IsStreamingClient() != r.isClientStream() {
 			t.Errorf("%s: the contract and the route differ about streams of requests", path)
 		}
-		if m.Options().(*descriptorpb.MethodOptions).GetIdempotencyLevel() == descriptorpb.MethodOptions_NO_SIDE_EFFECTS && r.effect != harmless {
+		if m.Options().(*descriptorpb.MethodOptions).GetIdempotencyLevel() == descriptorpb.MethodOptions_NO_SIDE_EFFECTS && r.safety != sideEffectFree {
 			t.Errorf("%s has no side effects but is not repeatable", path)
 		}
 		anybody := false
@@ -79,7 +79,7 @@ func TestEveryRouteAsksForTheRight(t *testing.T) {
 		for path, r := range routes {
 			before := n.backend.count()
 			header := []string{}
-			if r.class == stream {
+			if r.class == classStream {
 				header = []string{"Content-Type", "application/connect+json"}
 			}
 			_, code, _ := post(t, client, n, path, "{", header...) // not a message of any kind

@@ -57,7 +57,7 @@ func TestRefusalsHaveEachHeaderOnce(t *testing.T) {
 // The same of what the node that answers refuses, with a time to try again.
 func TestRetryAfterIsOneNumber(t *testing.T) {
 	w, n := solo(t)
-	n.admission.limits[small].slots = 0
+	n.admission.limits[classSmall].slots = 0
 	r, err := http.NewRequest("POST", "https://"+n.address+string(identity.ClusterMembers), strings.NewReader("{}"))
 	if err != nil {
 		t.Fatal(err)

@@ -16,7 +16,7 @@ import (
 )
 
 // takeSlots takes all slots that callers of a role and tenant can get, each for another caller.
-func takeSlots(a *admission, c class, role identity.Role, tenant string) (permits []*permit) {
+func takeSlots(a *admission, c callClass, role identity.Role, tenant string) (permits []*permit) {
 	for {
 		who := identity.Identity{Role: role, Tenant: tenant, ID: identity.NodeID{byte(len(permits)), byte(len(permits) >> 8)}}
 		copy(who.ID[2:], tenant)
@@ -31,7 +31,7 @@ func takeSlots(a *admission, c class, role identity.Role, tenant string) (permit
 // Tenants take every slot and every byte that they can. A few of them leave room for another
 // tenant, and any number of them leave room for the other roles.
 func TestTenantsCannotStarveOthers(t *testing.T) {
-	for _, c := range []class{small, large, stream} {
+	for _, c := range []callClass{classSmall, classLarge, classStream} {
 		a := newAdmission(256 << 20)
 		hog := func(from, to int) {
 			for i := from; i < to; i++ {
@@ -56,7 +56,7 @@ func TestTenantsCannotStarveOthers(t *testing.T) {
 		served(identity.Identity{Role: identity.Validator, Tenant: "modest"})
 		hog(7, 100)
 		served(identity.Identity{Role: identity.Operator})
-		if c != large {
+		if c != classLarge {
 			served(identity.Identity{Role: identity.Voter})
 			served(identity.Identity{Role: identity.Worker})
 			served(identity.Identity{Role: identity.Auditor})
@@ -68,7 +68,7 @@ func TestDeclaredBytesCountAgainstTheirTenantOnly(t *testing.T) {
 	a := newAdmission(256 << 20)
 	for i := range 8 {
 		accepted := 0
-		for _, permit := range takeSlots(a, large, identity.Validator, fmt.Sprint("stalled-", i)) {
+		for _, permit := range takeSlots(a, classLarge, identity.Validator, fmt.Sprint("stalled-", i)) {
 			if permit.announce(64<<20) == nil {
 				accepted++
 			}
@@ -84,15 +84,15 @@ func TestDeclaredBytesCountAgainstTheirTenantOnly(t *testing.T) {
 
 func TestOneTenantLeavesCapacityForTheLargestRequest(t *testing.T) {
 	leader, follower := newAdmission(256<<20), newAdmission(256<<20)
-	passedOn := takeSlots(follower, peer, identity.Voter, "")
-	for _, permit := range takeSlots(leader, large, identity.Validator, "hog") {
+	passedOn := takeSlots(follower, classPeer, identity.Voter, "")
+	for _, permit := range takeSlots(leader, classLarge, identity.Validator, "hog") {
 		for permit.arrived < DefinitionBytesMax && permit.arrive(1<<20) == nil {
 			if err := passedOn[0].arrive(1 << 20); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	if err := takeSlots(leader, large, identity.Validator, "other")[0].arrive(circuitBodyMax); err != nil {
+	if err := takeSlots(leader, classLarge, identity.Validator, "other")[0].arrive(circuitBodyMax); err != nil {
 		t.Errorf("on the leader: %v", err)
 	}
 	if err := passedOn[1].arrive(circuitBodyMax); err != nil {
@@ -102,7 +102,7 @@ func TestOneTenantLeavesCapacityForTheLargestRequest(t *testing.T) {
 
 func TestLargestRequestsFitTheSmallestCapacity(t *testing.T) {
 	for size, capacityBytes := range map[int64]int64{witnessBodyMax: 80 << 20, circuitBodyMax: DefinitionBytesMax * 5 / 4} {
-		permit := takeSlots(newAdmission(capacityBytes), large, identity.Validator, "one")[0]
+		permit := takeSlots(newAdmission(capacityBytes), classLarge, identity.Validator, "one")[0]
 		if err := permit.arrive(size); err != nil {
 			t.Error(err)
 		}
@@ -173,6 +173,6 @@ func TestPagesAreShared(t *testing.T) {
 		if pages.ServeHTTP(w, new(http.Request)); w.status != want {
 			t.Errorf("status %d, want %d", w.status, want)
 		}
-		takeSlots(n.admission, page, identity.Anonymous, "")
+		takeSlots(n.admission, classPage, identity.Anonymous, "")
 	}
 }

@@ -178,8 +178,8 @@ func TestSlowReaderLosesItsStream(t *testing.T) {
 		}
 		d.watched.Wait()
 		synctest.Wait()
-		if took := time.Since(started); sent == 0 || took < writeTimeout || s.admission.count(stream) != 0 {
-			t.Errorf("over after %v, %d messages, %d streams", took, sent, s.admission.count(stream))
+		if took := time.Since(started); sent == 0 || took < writeTimeout || s.admission.count(classStream) != 0 {
+			t.Errorf("over after %v, %d messages, %d streams", took, sent, s.admission.count(classStream))
 		}
 	})
 }

@@ -32,7 +32,7 @@ func (c *Client) Watch(ctx context.Context, id [32]byte, see func(*rppv1.Job) er
 	}
 	var last *rppv1.Job
 	var stop *stopped
-	r := &retry{client: c, effect: harmless, watching: true}
+	r := &retry{client: c, safety: sideEffectFree, watching: true}
 	err := r.run(WithStallLimit(ctx, StallLimit{}), func(ctx context.Context) error {
 		job, err := c.watchOnce(ctx, id, &last, see)
 		switch {

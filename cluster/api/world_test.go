@@ -222,7 +222,7 @@ func digest(b byte) []byte { return bytes.Repeat([]byte{b}, 32) }
 func job(b byte) [32]byte { return [32]byte(digest(b)) }
 
 // count is how many calls of a class go on.
-func (a *admission) count(c class) int {
+func (a *admission) count(c callClass) int {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	sum := 0
