@@ -32,10 +32,10 @@ func limitsByClass(largeBytes int64) [classCount]classLimits {
 
 // pool is the room of one role in one class.
 type pool struct {
-	slots     share.Pool
-	bytes     *share.Pool             // that have arrived
-	announced share.Pool              // bytes that calls have declared or sent; only counts
-	perCaller map[identity.NodeID]int // only callers with calls
+	slots         share.Pool
+	receivedBytes *share.Pool             // that have arrived
+	declaredBytes share.Pool              // bytes that calls have declared or sent; only counts
+	callsByCaller map[identity.NodeID]int // only callers with calls
 }
 
 type poolKey struct {
@@ -52,28 +52,28 @@ type poolKey struct {
 type admission struct {
 	limits [classCount]classLimits
 
-	mu    sync.Mutex // guards the rest, and every ticket
-	pools map[poolKey]*pool
-	large share.Pool // the bytes of the large class, which the configuration bounds for all roles together
+	mu             sync.Mutex // guards the rest, and every ticket
+	pools          map[poolKey]*pool
+	largeBodyBytes share.Pool // the bytes of the large class, which the configuration bounds for all roles together
 }
 
 func newAdmission(largeBytes int64) *admission {
 	return &admission{
 		limits: limitsByClass(largeBytes), pools: map[poolKey]*pool{},
-		large: share.Pool{Size: largeBytes, Reserved: largeBytes / 16, Spare: largeBytes / 8},
+		largeBodyBytes: share.Pool{Size: largeBytes, Reserved: largeBytes / 16, Spare: largeBytes / 8},
 	}
 }
 
 func (a *admission) poolFor(c callClass, role identity.Role) *pool {
 	l := a.pools[poolKey{c, role}]
 	if l == nil {
-		slots, bytes := int64(a.limits[c].slots), a.limits[c].bytes
+		slots, receivedBytes := int64(a.limits[c].slots), a.limits[c].bytes
 		l = &pool{
-			slots: share.Pool{Size: slots, Spare: slots / 4}, bytes: &share.Pool{Size: bytes, Spare: bytes / 8},
-			announced: share.Pool{Size: 1 << 62}, perCaller: map[identity.NodeID]int{},
+			slots: share.Pool{Size: slots, Spare: slots / 4}, receivedBytes: &share.Pool{Size: receivedBytes, Spare: receivedBytes / 8},
+			declaredBytes: share.Pool{Size: 1 << 62}, callsByCaller: map[identity.NodeID]int{},
 		}
 		if c == classLarge {
-			l.bytes = &a.large
+			l.receivedBytes = &a.largeBodyBytes
 		}
 		a.pools[poolKey{c, role}] = l
 	}
@@ -99,93 +99,93 @@ type permit struct {
 	caller    identity.NodeID
 	party     string
 
-	announced, arrived int64
+	declaredBytes, receivedBytes int64
 }
 
-// enter takes a slot.
-func (a *admission) enter(c callClass, who identity.Identity) (*permit, error) {
+// acquire takes a slot.
+func (a *admission) acquire(c callClass, who identity.Identity) (*permit, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	limits, l, party := a.limits[c], a.poolFor(c, who.Role), partyOf(who)
 	switch {
-	case limits.perCaller > 0 && l.perCaller[who.ID] >= limits.perCaller:
-		return nil, overload("this caller already has %d calls of this class in progress", limits.perCaller)
+	case limits.perCaller > 0 && l.callsByCaller[who.ID] >= limits.perCaller:
+		return nil, overloadError("this caller already has %d calls of this class in progress", limits.perCaller)
 	case party != share.Privileged && l.slots.Held(party) >= l.slots.Size/2:
-		return nil, overload("this tenant already has %d calls of this class in progress", l.slots.Held(party))
+		return nil, overloadError("this tenant already has %d calls of this class in progress", l.slots.Held(party))
 	case !l.slots.Take(party, 1):
-		return nil, overload("%d calls of this class are already in progress", l.slots.Used())
+		return nil, overloadError("%d calls of this class are already in progress", l.slots.Used())
 	}
-	l.perCaller[who.ID]++
+	l.callsByCaller[who.ID]++
 	return &permit{admission: a, pool: l, caller: who.ID, party: party}, nil
 }
 
-// leave gives back the slot and the bytes.
-func (t *permit) leave() {
+// release gives back the slot and the bytes.
+func (t *permit) release() {
 	t.admission.mu.Lock()
 	defer t.admission.mu.Unlock()
 	l := t.pool
 	l.slots.Release(t.party, 1)
-	l.bytes.Release(t.party, t.arrived)
-	l.announced.Release(t.party, t.announced)
-	if l.perCaller[t.caller]--; l.perCaller[t.caller] == 0 {
-		delete(l.perCaller, t.caller)
+	l.receivedBytes.Release(t.party, t.receivedBytes)
+	l.declaredBytes.Release(t.party, t.declaredBytes)
+	if l.callsByCaller[t.caller]--; l.callsByCaller[t.caller] == 0 {
+		delete(l.callsByCaller, t.caller)
 	}
 }
 
-// announce takes the declared length of the body, and refuses a body that would not fit now.
-func (t *permit) announce(bytes int64) error {
+// declareBytes takes the declared length of the body, and refuses a body that would not fit now.
+func (t *permit) declareBytes(bytes int64) error {
 	t.admission.mu.Lock()
 	defer t.admission.mu.Unlock()
-	if !t.pool.bytes.Fits(t.party, bytes) {
-		return t.full()
+	if !t.pool.receivedBytes.Fits(t.party, bytes) {
+		return t.errBytesExhausted()
 	}
-	return t.claim(bytes)
+	return t.chargeDeclared(bytes)
 }
 
-// arrive takes room for bytes that have been read.
-func (t *permit) arrive(bytes int64) error {
+// addReceivedBytes takes room for bytes that have been read.
+func (t *permit) addReceivedBytes(bytes int64) error {
 	t.admission.mu.Lock()
 	defer t.admission.mu.Unlock()
-	if undeclared := t.arrived + bytes - t.announced; undeclared > 0 {
-		if err := t.claim(undeclared); err != nil {
+	if undeclared := t.receivedBytes + bytes - t.declaredBytes; undeclared > 0 {
+		if err := t.chargeDeclared(undeclared); err != nil {
 			return err
 		}
 	}
-	if !t.pool.bytes.Take(t.party, bytes) {
-		return t.full()
+	if !t.pool.receivedBytes.Take(t.party, bytes) {
+		return t.errBytesExhausted()
 	}
-	t.arrived += bytes
+	t.receivedBytes += bytes
 	return nil
 }
 
-// claim counts bytes against the party's half. A party's only body may be larger than that.
-func (t *permit) claim(bytes int64) error {
-	held, half := t.pool.announced.Held(t.party), t.pool.bytes.Size/2
-	if t.party != share.Privileged && held > t.announced && held+bytes > half {
-		return overload("this tenant's request bodies fill its share of %d MiB", half>>20)
+// chargeDeclared counts bytes against the party's half. A party's only body may be larger than that.
+func (t *permit) chargeDeclared(bytes int64) error {
+	held, half := t.pool.declaredBytes.Held(t.party), t.pool.receivedBytes.Size/2
+	if t.party != share.Privileged && held > t.declaredBytes && held+bytes > half {
+		return overloadError("this tenant's request bodies fill its share of %d MiB", half>>20)
 	}
-	t.pool.announced.Take(t.party, bytes)
-	t.announced += bytes
+	t.pool.declaredBytes.Take(t.party, bytes)
+	t.declaredBytes += bytes
 	return nil
 }
 
-func (t *permit) full() error {
-	return overload("request bodies fill the %d MiB that are reserved for them", t.pool.bytes.Size>>20)
+func (t *permit) errBytesExhausted() error {
+	return overloadError("request bodies fill the %d MiB that are reserved for them", t.pool.receivedBytes.Size>>20)
 }
 
-// held is how many bytes of bodies are in memory.
-func (a *admission) held() int64 {
+// heldBytes is how many bytes of bodies are in memory.
+func (a *admission) heldBytes() int64 {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	sum := a.large.Used()
+	sum := a.largeBodyBytes.Used()
 	for key, l := range a.pools {
 		if key.class != classLarge {
-			sum += l.bytes.Used()
+			sum += l.receivedBytes.Used()
 		}
 	}
 	return sum
 }
 
-func overload(format string, args ...any) error {
+func overloadError(format string, args ...any) error {
 	return fault.New(fault.CodeOverload, format, args...).After(overloadRetry)
 }

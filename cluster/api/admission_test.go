@@ -169,7 +169,7 @@ func TestStreamsOfOneCaller(t *testing.T) {
 	}
 	poll.True(t, "opening the streams", func() bool { return n.admission.count(classStream) == streamSlotsPerCaller })
 	// HTTP/2 itself bounds the streams of one connection: ask for the same caller directly.
-	if _, err := n.admission.enter(classStream, n.backend.lastCaller().Identity); !fault.Is(err, fault.CodeOverload) {
+	if _, err := n.admission.acquire(classStream, n.backend.lastCaller().Identity); !fault.Is(err, fault.CodeOverload) {
 		t.Errorf("one stream more: %v", err)
 	}
 	watch(w.client(identity.Validator, "two", n))
@@ -178,7 +178,7 @@ func TestStreamsOfOneCaller(t *testing.T) {
 	ends.Wait()
 	poll.True(t, "ending the streams", func() bool { return n.admission.count(classStream) == 0 })
 	n.backend.watched.Wait()
-	if callers := n.admission.poolFor(classStream, identity.Validator).perCaller; len(callers) != 0 {
+	if callers := n.admission.poolFor(classStream, identity.Validator).callsByCaller; len(callers) != 0 {
 		t.Errorf("%d callers are remembered", len(callers))
 	}
 }
@@ -190,10 +190,10 @@ func TestSlotsOfEveryClass(t *testing.T) {
 		if len(permits) != limits.slots {
 			t.Errorf("class %d: %d calls entered, want %d", c, len(permits), limits.slots)
 		}
-		if err := permits[0].arrive(limits.bytes); err != nil {
+		if err := permits[0].addReceivedBytes(limits.bytes); err != nil {
 			t.Errorf("class %d: %v", c, err)
 		}
-		if err := permits[1].arrive(1); !fault.Is(err, fault.CodeOverload) {
+		if err := permits[1].addReceivedBytes(1); !fault.Is(err, fault.CodeOverload) {
 			t.Errorf("class %d: a byte too many: %v", c, err)
 		}
 	}
@@ -206,11 +206,11 @@ func TestSlotsOfATenant(t *testing.T) {
 	if len(loud) != largeSlots/2 {
 		t.Errorf("%d calls of one tenant, want %d", len(loud), largeSlots/2)
 	}
-	if _, err := a.enter(classLarge, identity.Identity{Role: identity.Validator, Tenant: "quiet"}); err != nil {
+	if _, err := a.acquire(classLarge, identity.Identity{Role: identity.Validator, Tenant: "quiet"}); err != nil {
 		t.Errorf("another tenant: %v", err)
 	}
 	for _, permit := range loud {
-		permit.leave()
+		permit.release()
 	}
 	if n := a.count(classLarge); n != 1 {
 		t.Errorf("%d calls are counted, want 1", n)

@@ -15,26 +15,26 @@ import (
 	"rpp-node/cluster/internal/wipe"
 )
 
-// bulkBytes is the size from which a request, and a field of it, is not copied. The connect library reads a body
+// bulkBytesMin is the size from which a request, and a field of it, is not copied. The connect library reads a body
 // into a buffer that doubles, and protobuf copies each field out of that buffer. Together they would allocate five
 // times the size of a witness.
-const bulkBytes = 1 << 20
+const bulkBytesMin = 1 << 20
 
 // readBulk reads a large or secret protobuf request of a known length into c, and leaves an empty body for connect. The
 // interceptor decodeBulk then fills the message.
-func (c *call) readBulk(r *http.Request, buffers *spares) {
-	wanted := r.ContentLength >= bulkBytes || r.ContentLength > 0 && c.route.hasSecret
+func (c *call) readBulk(r *http.Request, buffers *bufferPool) {
+	wanted := r.ContentLength >= bulkBytesMin || r.ContentLength > 0 && c.route.hasSecret
 	if !wanted || r.Header.Get("Content-Type") != "application/proto" || r.Header.Get("Content-Encoding") != "" {
 		return
 	}
 	b, err := readDeclared(r.Body, int(r.ContentLength), buffers)
 	c.bulkBody, c.recycle = b, sync.OnceFunc(func() { buffers.put(b) })
-	r.Body = ended{r.Body, err}
+	r.Body = drainedBody{r.Body, err}
 }
 
 // readDeclared reads size bytes. It allocates the whole size only after a quarter has arrived, so a caller cannot
 // occupy memory by declaring a length.
-func readDeclared(r io.Reader, size int, buffers *spares) ([]byte, error) {
+func readDeclared(r io.Reader, size int, buffers *bufferPool) ([]byte, error) {
 	var b []byte
 	for _, next := range []int{size / 256, size / 64, size / 16, size / 4, size} {
 		grown := buffers.get(next)
@@ -52,13 +52,13 @@ func readDeclared(r io.Reader, size int, buffers *spares) ([]byte, error) {
 	return b, nil
 }
 
-// ended is a body whose bytes have been read. It repeats the error of that read, or else reads the body's end.
-type ended struct {
+// drainedBody is a body whose bytes have been read. It repeats the error of that read, or else reads the body's end.
+type drainedBody struct {
 	io.ReadCloser
 	err error
 }
 
-func (e ended) Read(p []byte) (int, error) {
+func (e drainedBody) Read(p []byte) (int, error) {
 	if e.err != nil {
 		return 0, e.err
 	}
@@ -96,7 +96,7 @@ func unmarshalSharing(b []byte, m proto.Message) error {
 			return protowire.ParseError(size)
 		}
 		start := at
-		if at += size; size < bulkBytes || kind != protowire.BytesType {
+		if at += size; size < bulkBytesMin || kind != protowire.BytesType {
 			continue
 		}
 		field := fields.ByNumber(number)

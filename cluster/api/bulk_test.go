@@ -25,7 +25,7 @@ func encodedSubmission(t *testing.T, tenant string, witnessBytes int) []byte {
 }
 
 func TestUnmarshalSharingAgreesWithProtobuf(t *testing.T) {
-	large, other, small := encodedSubmission(t, "a", bulkBytes), encodedSubmission(t, "b", bulkBytes+1), encodedSubmission(t, "c", 5)
+	large, other, small := encodedSubmission(t, "a", bulkBytesMin), encodedSubmission(t, "b", bulkBytesMin+1), encodedSubmission(t, "c", 5)
 	inputs := [][]byte{nil, large, small, slices.Concat(large, other), slices.Concat(large, small), slices.Concat(small, large), large[:len(large)/2]}
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 100 {
@@ -55,12 +55,12 @@ func TestReadDeclaredAllocatesAsBytesArrive(t *testing.T) {
 	sent := bytes.Repeat([]byte("0123456789"), 1000)
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	_, err := readDeclared(bytes.NewReader(sent), declared, new(spares))
+	_, err := readDeclared(bytes.NewReader(sent), declared, new(bufferPool))
 	runtime.ReadMemStats(&after)
 	if allocated := after.TotalAlloc - before.TotalAlloc; !errors.Is(err, io.ErrUnexpectedEOF) || allocated > declared/8 {
 		t.Errorf("a short body gave the error %v, and allocated %d bytes", err, allocated)
 	}
-	if b, err := readDeclared(bytes.NewReader(sent), len(sent), new(spares)); err != nil || !bytes.Equal(b, sent) {
+	if b, err := readDeclared(bytes.NewReader(sent), len(sent), new(bufferPool)); err != nil || !bytes.Equal(b, sent) {
 		t.Errorf("a whole body gave %d bytes and the error %v", len(b), err)
 	}
 }

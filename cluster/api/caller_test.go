@@ -88,7 +88,7 @@ func TestCallerWithAnExpiredOrEarlyCertificateMayOnlyRenew(t *testing.T) {
 		s.Identity = func(context.Context) identity.Identity { return id }
 		for action, want := range map[identity.Action]fault.Code{identity.JobGet: fault.CodeUnauthenticated, identity.PeerRenew: fault.CodeDenied} {
 			r := httptest.NewRequest("POST", string(action), nil)
-			err := s.serve(newResponse(httptest.NewRecorder(), false), r, &call{route: routes[string(action)]})
+			err := s.serve(newResponseWriter(httptest.NewRecorder(), false), r, &call{route: routes[string(action)]})
 			wantFault(t, err, want)
 			if early := strings.Contains(err.Error(), "not valid yet"); early != (id.Premature && action != identity.PeerRenew) {
 				t.Errorf("%s names the wrong cause: %v", action, err)
@@ -106,7 +106,7 @@ func TestRenewalPeriodEndsOnAnOpenConnection(t *testing.T) {
 		s.Identity = func(context.Context) identity.Identity { return identity.Identity{Role: role, NotAfter: expiry} }
 		for _, action := range []identity.Action{identity.PeerRenew, identity.JobGet} {
 			r := httptest.NewRequest("POST", string(action), nil)
-			err := s.serve(newResponse(httptest.NewRecorder(), false), r, &call{route: routes[string(action)]})
+			err := s.serve(newResponseWriter(httptest.NewRecorder(), false), r, &call{route: routes[string(action)]})
 			wantFault(t, err, fault.CodeUnauthenticated)
 			if !strings.Contains(err.Error(), "the renewal period of 30 days has passed") {
 				t.Errorf("%s of the %s names the wrong cause: %v", action, role, err)

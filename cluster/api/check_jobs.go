@@ -119,7 +119,7 @@ func (s *Server) checkList(r *rppv1.ListRequest) error {
 		checkListing(r.Tenant, r.State, r.Limit),
 		optional(s.checkFamilyOfJobs)("family", r.Family),
 		checkOptionalDigest("circuit_fingerprint", r.CircuitFingerprint),
-		checkText("page", r.Page, pageBytesMax),
+		checkText("page", r.Page, pageTokenBytesMax),
 		checkText("search", r.Search, textBytesMax),
 		checkPeriod(r.SinceMs, r.UntilMs),
 		optional(checkName)("worker", r.Worker),

@@ -55,7 +55,7 @@ func checkStoreCircuit(r *internalv1.StoreCircuitRequest) error {
 func checkReceipt(r *internalv1.ReceiptRequest) error {
 	return firstError(
 		checkDigest("job", r.Job),
-		checkBytes("proof_file", r.ProofFile, releasedBytesMax),
+		checkBytes("proof_file", r.ProofFile, peerProofBytesMax),
 		checkDigest("proof_digest", r.ProofDigest),
 	)
 }

@@ -115,7 +115,7 @@ func TestGoodRequestsPass(t *testing.T) {
 		with(goodSubmit, func(r *rppv1.SubmitRequest) { r.Witness = make([]byte, WitnessBytesMax) }),
 		with(goodSubmit, func(r *rppv1.SubmitRequest) { r.IdempotencyKey = strings.Repeat("k", idempotencyBytesMax) }),
 		with(goodSubmit, func(r *rppv1.SubmitRequest) { r.Profile, r.Hash = "production-fast", "keccak" }),
-		with(goodProof, func(r *internalv1.ReceiptRequest) { r.ProofFile = make([]byte, releasedBytesMax) }),
+		with(goodProof, func(r *internalv1.ReceiptRequest) { r.ProofFile = make([]byte, peerProofBytesMax) }),
 		&rppv1.GetRequest{Id: digest(1)}, &rppv1.GetRequest{IdempotencyKey: "k", Tenant: "one"},
 		&rppv1.ListRequest{Limit: ListCountMax, State: rppv1.JobState_JOB_STATE_FAILED, Family: "pruning"},
 		&rppv1.CreateTokenRequest{Role: "worker", TtlMs: TokenLifetimeMax.Milliseconds()},
@@ -248,7 +248,7 @@ func TestMalformedRequestsAreRefused(t *testing.T) {
 		{"values_digest", fault.CodeField, &internalv1.StoreCircuitRequest{Body: []byte{1}, Fingerprint: digest(1)}},
 		{"job", fault.CodeField, with(goodStore, func(r *internalv1.StoreWitnessRequest) { r.Job = []byte{1} })},
 		{"job", fault.CodeField, with(goodProof, func(r *internalv1.ReceiptRequest) { r.Job = nil })},
-		{"proof_file", fault.CodeTooBig, with(goodProof, func(r *internalv1.ReceiptRequest) { r.ProofFile = make([]byte, releasedBytesMax+1) })},
+		{"proof_file", fault.CodeTooBig, with(goodProof, func(r *internalv1.ReceiptRequest) { r.ProofFile = make([]byte, peerProofBytesMax+1) })},
 		{"proof_digest", fault.CodeField, with(goodProof, func(r *internalv1.ReceiptRequest) { r.ProofDigest = nil })},
 		{"index", fault.CodeField, with(goodChunk, func(r *internalv1.ChunkRequest) { r.Index = chunkIndexMax + 1 })},
 		{"fence", fault.CodeField, with(goodChunk, func(r *internalv1.ChunkRequest) { r.Fence = nil })},
@@ -381,7 +381,7 @@ func TestSessionMessages(t *testing.T) {
 		{"no outcome", false, report(func(r *internalv1.PartReport) { r.Outcome = 0 }), false},
 		{"unknown outcome", false, report(func(r *internalv1.PartReport) { r.Outcome = 99 }), false},
 		{"no proof", false, report(func(r *internalv1.PartReport) { r.ProofFile = nil }), false},
-		{"proof too big", false, report(func(r *internalv1.PartReport) { r.ProofFile = make([]byte, releasedBytesMax+1) }), false},
+		{"proof too big", false, report(func(r *internalv1.PartReport) { r.ProofFile = make([]byte, peerProofBytesMax+1) }), false},
 		{"proof of a crash", false, report(func(r *internalv1.PartReport) { r.Outcome = internalv1.Outcome_OUTCOME_CRASHED }), false},
 		{"crash", false, report(func(r *internalv1.PartReport) {
 			r.Outcome, r.ProofFile, r.ProofDigest = internalv1.Outcome_OUTCOME_CRASHED, nil, nil

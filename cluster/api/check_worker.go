@@ -110,7 +110,7 @@ func checkPartReport(r *internalv1.PartReport) error {
 		return badField("outcome", "unknown outcome %d", r.GetOutcome())
 	}
 	if proved := r.GetOutcome() == internalv1.Outcome_OUTCOME_PROVED; proved {
-		if err := firstError(checkBytes("proof_file", r.ProofFile, releasedBytesMax), checkDigest("proof_digest", r.ProofDigest)); err != nil {
+		if err := firstError(checkBytes("proof_file", r.ProofFile, peerProofBytesMax), checkDigest("proof_digest", r.ProofDigest)); err != nil {
 			return err
 		}
 	} else if len(r.GetProofFile()) != 0 || len(r.GetProofDigest()) != 0 {

@@ -121,7 +121,7 @@ func isForwarded(h http.Header) bool {
 }
 
 // forward passes a call on to the leader, streams and trailers as they come.
-func (s *Server) forward(w *response, r *http.Request, rt *route, c Caller, address string) error {
+func (s *Server) forward(w *responseWriter, r *http.Request, rt *route, c Caller, address string) error {
 	if s.Role != identity.Voter { // nobody would believe it
 		return redirectToLeader("this node cannot forward calls", address)
 	}

@@ -26,8 +26,8 @@ const (
 
 	valuesPieceBytesMax = 16 << 20 // fsm.PieceBytes
 
-	// releasedBytesMax bounds the proof files that nodes exchange. Those of registered circuits are the largest.
-	releasedBytesMax = container.MaxRegisteredBytes
+	// peerProofBytesMax bounds the proof files that nodes exchange. Those of registered circuits are the largest.
+	peerProofBytesMax = container.MaxRegisteredBytes
 
 	listCountDefault    = 100
 	digestBytes         = 32
@@ -36,7 +36,7 @@ const (
 	nameBytesMax        = 64 // nodes, devices, families, variants, versions
 	addressBytesMax     = 255
 	textBytesMax        = 512 // reasons
-	pageBytesMax        = 256
+	pageTokenBytesMax   = 256
 	tokenBytesMax       = 4 << 10
 	csrBytesMax         = 2 << 10
 	gossipKeyBytes      = 32
@@ -73,19 +73,19 @@ const TokenLifetimeMax = 24 * time.Hour
 
 // What a body may be, message and envelope. JSON writes bytes in base64.
 const (
-	slackBytes      = 64 << 10
-	smallBodyMax    = 64 << 10
-	witnessBodyMax  = WitnessBytesMax + slackBytes
-	circuitBodyMax  = DefinitionBytesMax + slackBytes
-	proofBodyMax    = ProofBytesMax + slackBytes
-	releasedBodyMax = releasedBytesMax + slackBytes
-	reportBodyMax   = 128 << 10
-	restoreBodyMax  = restoreChunkMax + slackBytes // a message
-	pieceBodyMax    = 256<<10 + slackBytes
-	profileBodyMax  = profiling.MaxBytes + slackBytes
-	journalBytesMax = 1 << 20
+	bodyOverheadBytes = 64 << 10
+	smallBodyMax      = 64 << 10
+	witnessBodyMax    = WitnessBytesMax + bodyOverheadBytes
+	circuitBodyMax    = DefinitionBytesMax + bodyOverheadBytes
+	proofBodyMax      = ProofBytesMax + bodyOverheadBytes
+	peerProofBodyMax  = peerProofBytesMax + bodyOverheadBytes
+	reportBodyMax     = 128 << 10
+	restoreBodyMax    = restoreChunkMax + bodyOverheadBytes // a message
+	pieceBodyMax      = 256<<10 + bodyOverheadBytes
+	profileBodyMax    = profiling.MaxBytes + bodyOverheadBytes
+	journalBytesMax   = 1 << 20
 
-	valuesPieceBodyMax = valuesPieceBytesMax + slackBytes
+	valuesPieceBodyMax = valuesPieceBytesMax + bodyOverheadBytes
 	aggregationBodyMax = 128 << 10
 )
 
@@ -106,9 +106,9 @@ const (
 	largeBodyBytes = 128 << 20
 	peerBodyBytes  = 128 << 20
 
-	// spareBytes of buffers wait for further bodies, each for at most spareTime. The largest witness needs 86 MiB.
-	spareBytes = 96 << 20
-	spareTime  = time.Minute
+	// pooledBytesMax of buffers wait for further bodies, each for at most pooledBufferTTL. The largest witness needs 86 MiB.
+	pooledBytesMax  = 96 << 20
+	pooledBufferTTL = time.Minute
 
 	// overloadRetry is when a refused caller should try again; electionRetry when there
 	// may be a leader.
@@ -130,10 +130,10 @@ const uploadStepBytes = 64 << 10
 
 // Transfers over slow links.
 const (
-	// pieceBytes is the size of an HTTP/2 frame on a link that may be slow. It must arrive well within readTimeout.
-	pieceBytes = 32 << 10
-	// nodePieceBytes replaces it in answers to nodes, which adapt the size of their messages to the link.
-	nodePieceBytes = 512 << 10
+	// frameBytes is the size of an HTTP/2 frame on a link that may be slow. It must arrive well within readTimeout.
+	frameBytes = 32 << 10
+	// nodeFrameBytes replaces it in answers to nodes, which adapt the size of their messages to the link.
+	nodeFrameBytes = 512 << 10
 	// An upload uses full frames once it has exceeded fastLinkRate, in bytes a second. bufferedBytesMax of a user's
 	// upload may not have arrived yet, so they do not count.
 	fastLinkRate     = 4 << 20

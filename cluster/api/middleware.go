@@ -27,7 +27,7 @@ func (s *Server) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 		return
 	}
 	started := time.Now()
-	w := newResponse(out, rt.class == classStream)
+	w := newResponseWriter(out, rt.class == classStream)
 	c := &call{route: rt, resent: resent}
 	r = r.WithContext(context.WithValue(r.Context(), callKey{}, c))
 	if err := s.serve(w, r, c); err != nil {
@@ -36,7 +36,7 @@ func (s *Server) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 	if c.forwardedToLeader && c.errorCode == "" { // The leader records it, because streams and gRPC have no error code in their headers.
 		return
 	}
-	code := cmp.Or(c.errorCode, w.code, "ok")
+	code := cmp.Or(c.errorCode, w.errorCode, "ok")
 	if s.Observer != nil {
 		s.Observer.Requested(r.URL.Path, code, time.Since(started))
 	}
@@ -46,7 +46,7 @@ func (s *Server) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 }
 
 // serve answers, or returns the reason why not.
-func (s *Server) serve(w *response, r *http.Request, c *call) error {
+func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 	rt := c.route
 	caller, err := s.authenticate(r, rt)
 	if err != nil {
@@ -68,11 +68,11 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 		return identity.Allow(caller.Identity, rt.action, "")
 	}
 	who := caller.Identity
-	permit, err := s.admission.enter(rt.class, who)
+	permit, err := s.admission.acquire(rt.class, who)
 	if err != nil {
 		return err
 	}
-	defer permit.leave()
+	defer permit.release()
 	c.admission = s.admission
 	defer c.releaseLargeSlot()
 
@@ -81,7 +81,7 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 	r = r.WithContext(ctx)
 	w.toNode = caller.Role.Node()
 	w.reportProgress(r, rt, caller)
-	defer w.reports.stop()
+	defer w.reporter.stop()
 	address, mustForward, err := s.destination(rt, caller)
 	if err != nil {
 		return err
@@ -89,11 +89,11 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 	if mustForward {
 		if limit := rt.bodyLimit(r.Header.Get("Content-Type")); rt.class != classStream {
 			if r.ContentLength > limit {
-				return tooBig(limit)
+				return tooBigError(limit)
 			}
-			r.Body = &body{ReadCloser: r.Body, limit: limit, total: limit}
+			r.Body = &limitedBody{ReadCloser: r.Body, remainingBytes: limit, limitBytes: limit}
 			var stop func()
-			r, stop = limitForwarding(w, r, rt.timeout)
+			r, stop = withForwardingTimeout(w, r, rt.timeout)
 			defer stop()
 		}
 		c.forwardedToLeader, w.forwarded = true, true
@@ -111,12 +111,12 @@ func (s *Server) serve(w *response, r *http.Request, c *call) error {
 			return err
 		}
 	}
-	refund, err := s.recorded.charge(rt.action, who, s.Now())
+	refund, err := s.auditLimiter.charge(rt.action, who, s.Now())
 	if err != nil {
 		return err
 	}
 	if isSingleRequest { // after the charge, so that a refused request is not read
-		c.readBulk(r, &s.spares)
+		c.readBulk(r, &s.buffers)
 	}
 	if s.mux.ServeHTTP(w, r); c.errorCode != "" {
 		refund()
@@ -149,7 +149,7 @@ func (s *Server) checkAccess(id identity.Identity) error {
 	return nil
 }
 
-// withCertificateDeadline ends a stream when the caller's certificate ends. limitHandling and limitForwarding end the other calls.
+// withCertificateDeadline ends a stream when the caller's certificate ends. withHandlerTimeout and withForwardingTimeout end the other calls.
 func (s *Server) withCertificateDeadline(ctx context.Context, rt *route, c Caller) (context.Context, context.CancelFunc) {
 	if rt.class == classStream && !c.NotAfter.IsZero() {
 		return context.WithTimeoutCause(ctx, c.NotAfter.Sub(s.Now()), errCertificateExpired)
@@ -181,12 +181,12 @@ func (s *Server) destination(rt *route, c Caller) (address string, mustForward b
 }
 
 // writeError answers with an error in the caller's protocol, unless an answer has begun.
-func (s *Server) writeError(w *response, r *http.Request, err error) {
+func (s *Server) writeError(w *responseWriter, r *http.Request, err error) {
 	if w.wrote {
 		return
 	}
 	sent := s.toWire(r.Context(), err)
-	w.code = sent.Meta().Get(headerCode)
+	w.errorCode = sent.Meta().Get(headerCode)
 	if strings.HasPrefix(strings.ToLower(r.Header.Get("Content-Type")), "application/connect+") {
 		// The answer to a stream has the error in its body alone. Everywhere else Write puts
 		// these into headers or trailers, and they must stand there once.

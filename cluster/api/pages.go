@@ -11,13 +11,13 @@ func (s *Server) Pages(pages http.Handler) http.Handler {
 			http.Error(w, err.Error(), http.StatusForbidden)
 			return
 		}
-		t, err := s.admission.enter(classPage, who)
+		t, err := s.admission.acquire(classPage, who)
 		if err != nil {
 			w.Header().Set(headerRetryAfter, "1")
 			http.Error(w, err.Error(), http.StatusTooManyRequests)
 			return
 		}
-		defer t.leave()
+		defer t.release()
 		pages.ServeHTTP(w, r)
 	})
 }

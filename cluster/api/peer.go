@@ -101,7 +101,7 @@ func (h shardService) Conduct(ctx context.Context, stream *connect.BidiStream[in
 type workerService struct{ s *Server }
 
 func (w workerService) Session(ctx context.Context, stream *connect.BidiStream[internalv1.WorkerMessage, internalv1.LeaderMessage]) error {
-	paced := pacing.NewLeaderEnd(stream, releasedBodyMax+journalBytesMax, time.Now)
+	paced := pacing.NewLeaderEnd(stream, peerProofBodyMax+journalBytesMax, time.Now)
 	defer paced.Close()
 	return w.s.streamError(ctx, w.s.Workers.Session(ctx, CallerOf(ctx), &checkedStream{stream: paced}))
 }

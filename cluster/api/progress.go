@@ -17,48 +17,48 @@ import (
 // headerProgress asks a node for the informational response 102 while the request's body arrives.
 const headerProgress = "Rpp-Progress"
 
-// progressReports is a request's body that tells the client about its arrival.
-type progressReports struct {
+// progressReporter is a request's body that tells the client about its arrival.
+type progressReporter struct {
 	io.ReadCloser
 
-	mu       sync.Mutex          // guards the following; the body of a forwarded call is read by another goroutine
-	to       http.ResponseWriter // nil once the answer may have begun
-	reported time.Time
+	mu         sync.Mutex          // guards the following; the body of a forwarded call is read by another goroutine
+	writer     http.ResponseWriter // nil once the answer may have begun
+	lastReport time.Time
 }
 
 // reportProgress wraps the body of an upload if its client has asked for reports. Only the node that has the client's
 // connection reports, because a voter of an earlier release would take the leader's report for the answer.
-func (w *response) reportProgress(r *http.Request, rt *route, c Caller) {
+func (w *responseWriter) reportProgress(r *http.Request, rt *route, c Caller) {
 	uploads := rt.class == classLarge || rt.class == classPeer || rt.action == identity.ClusterRestore
 	if uploads && r.Header.Get(headerProgress) != "" && r.ProtoMajor == 2 && !c.Forwarded {
-		w.reports = &progressReports{ReadCloser: r.Body, to: w.ResponseWriter, reported: time.Now()}
-		r.Body = w.reports
+		w.reporter = &progressReporter{ReadCloser: r.Body, writer: w.ResponseWriter, lastReport: time.Now()}
+		r.Body = w.reporter
 	}
 }
 
-func (p *progressReports) Read(b []byte) (int, error) {
+func (p *progressReporter) Read(b []byte) (int, error) {
 	n, err := p.ReadCloser.Read(b)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if n > 0 && p.to != nil && time.Since(p.reported) >= progressInterval {
-		p.reported = time.Now()
-		p.to.WriteHeader(http.StatusProcessing)
+	if n > 0 && p.writer != nil && time.Since(p.lastReport) >= progressInterval {
+		p.lastReport = time.Now()
+		p.writer.WriteHeader(http.StatusProcessing)
 	}
 	return n, err
 }
 
 // stop ends the reports. A nil value does nothing.
-func (p *progressReports) stop() {
+func (p *progressReporter) stop() {
 	if p != nil {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		p.to = nil
+		p.writer = nil
 	}
 }
 
-// limitHandling gives a backend its route's time. That time starts when the request has arrived, and does not cover
+// withHandlerTimeout gives a backend its route's time. That time starts when the request has arrived, and does not cover
 // the sending of the answer, so a slow link uses none of it.
-func limitHandling(next connect.UnaryFunc) connect.UnaryFunc {
+func withHandlerTimeout(next connect.UnaryFunc) connect.UnaryFunc {
 	return func(ctx context.Context, req connect.AnyRequest) (connect.AnyResponse, error) {
 		rt := callOf(ctx).route
 		if rt == nil || rt.timeout == 0 {
@@ -76,15 +76,15 @@ func limitHandling(next connect.UnaryFunc) connect.UnaryFunc {
 
 var errForwardingStalled = errors.New("the forwarded call made no progress")
 
-// limitForwarding returns a request that ends once neither its body nor its answer has advanced for the given time.
-func limitForwarding(w *response, r *http.Request, limit time.Duration) (_ *http.Request, stop func()) {
+// withForwardingTimeout returns a request that ends once neither its body nor its answer has advanced for the given time.
+func withForwardingTimeout(w *responseWriter, r *http.Request, limit time.Duration) (_ *http.Request, stop func()) {
 	ctx, cancel := context.WithCancelCause(r.Context())
 	timer := time.AfterFunc(limit, func() {
 		cancel(fmt.Errorf("%w within the node's limit of %s", errForwardingStalled, limit))
 	})
-	w.advanced = func() { timer.Reset(limit) }
+	w.onProgress = func() { timer.Reset(limit) }
 	r = r.WithContext(ctx)
-	r.Body = notifyingBody{r.Body, w.advanced}
+	r.Body = notifyingBody{r.Body, w.onProgress}
 	return r, func() {
 		timer.Stop()
 		cancel(nil)
@@ -94,13 +94,13 @@ func limitForwarding(w *response, r *http.Request, limit time.Duration) (_ *http
 // notifyingBody calls a function whenever bytes have arrived.
 type notifyingBody struct {
 	io.ReadCloser
-	arrived func()
+	onProgress func()
 }
 
 func (b notifyingBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
 	if n > 0 {
-		b.arrived()
+		b.onProgress()
 	}
 	return n, err
 }

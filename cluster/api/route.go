@@ -201,7 +201,7 @@ var routes = routesByPath(map[identity.Action]route{
 	identity.PeerReadTrust:     shortRoute(anyVoter, sideEffectFree),
 	identity.PeerReadHistory:   shortRoute(anyVoter, sideEffectFree),
 	identity.PeerStoreWitness:  witnessRoute(anyNode, classPeer, sideEffectFree),
-	identity.PeerReceipt:       largeBodyRoute(anyNode, classPeer, releasedBodyMax, sideEffectFree),
+	identity.PeerReceipt:       largeBodyRoute(anyNode, classPeer, peerProofBodyMax, sideEffectFree),
 	identity.PeerStoreCircuit:  largeBodyRoute(anyNode, classPeer, circuitBodyMax, sideEffectFree),
 	identity.PeerChunk:         shortRoute(anyNode, sideEffectFree),
 	identity.PeerTimeline:      shortRoute(anyNode, sideEffectFree),
@@ -213,7 +213,7 @@ var routes = routesByPath(map[identity.Action]route{
 	identity.PeerGossipKey:     shortRoute(anyNode, sideEffectFree),
 	identity.PeerReport:        {target: leaderForwarded, class: classReport, bodyBytesMax: reportBodyMax, timeout: smallTimeout, safety: sideEffectFree},
 
-	identity.WorkerSession: streamRoute(leaderDirect, releasedBodyMax+journalBytesMax, unrepeatable),
+	identity.WorkerSession: streamRoute(leaderDirect, peerProofBodyMax+journalBytesMax, unrepeatable),
 	identity.ShardConduct:  streamRoute(anyNode, pieceBodyMax, unrepeatable),
 
 	identity.HealthCheck: shortRoute(anyNode, sideEffectFree),

@@ -98,13 +98,13 @@ type Config struct {
 // Server is the edge of one node. It is an http.Handler.
 type Server struct {
 	Config
-	families    map[string]bool
-	admission   *admission
-	recorded    *recorded
-	spares      spares
-	mux         *http.ServeMux
-	errorWriter *connect.ErrorWriter
-	httpLog     *log.Logger
+	families     map[string]bool
+	admission    *admission
+	auditLimiter *auditRateLimiter
+	buffers      bufferPool
+	mux          *http.ServeMux
+	errorWriter  *connect.ErrorWriter
+	httpLog      *log.Logger
 }
 
 // New makes the edge of a node.
@@ -123,12 +123,12 @@ func New(c Config) (*Server, error) {
 		c.BodyBytes = largeBodyBytes
 	}
 	s := &Server{
-		Config:    c,
-		families:  map[string]bool{},
-		admission: newAdmission(c.BodyBytes),
-		recorded:  newRecorded(),
-		mux:       http.NewServeMux(),
-		httpLog:   slog.NewLogLogger(c.Log.Handler(), slog.LevelWarn),
+		Config:       c,
+		families:     map[string]bool{},
+		admission:    newAdmission(c.BodyBytes),
+		auditLimiter: newAuditRateLimiter(),
+		mux:          http.NewServeMux(),
+		httpLog:      slog.NewLogLogger(c.Log.Handler(), slog.LevelWarn),
 	}
 	for _, f := range c.Families {
 		s.families[f] = true
@@ -136,7 +136,7 @@ func New(c Config) (*Server, error) {
 	handlers := append([]connect.HandlerOption{
 		connect.WithConditionalHandlerOptions(readLimitOptions),
 		connect.WithRecover(s.handlePanic),
-		connect.WithInterceptors(connect.UnaryInterceptorFunc(limitHandling), connect.UnaryInterceptorFunc(decodeBulk)),
+		connect.WithInterceptors(connect.UnaryInterceptorFunc(withHandlerTimeout), connect.UnaryInterceptorFunc(decodeBulk)),
 		// Witnesses and proofs do not compress, and a body's size is what was counted.
 		connect.WithCompression("gzip", nil, nil),
 	}, jsonCodecs...)
@@ -177,7 +177,7 @@ func New(c Config) (*Server, error) {
 }
 
 // BodyBytesHeld is how many bytes of request bodies are in memory.
-func (s *Server) BodyBytesHeld() int64 { return s.admission.held() }
+func (s *Server) BodyBytesHeld() int64 { return s.admission.heldBytes() }
 
 // handlePanic turns a panic of a backend into an error: one call fails, not the node.
 func (s *Server) handlePanic(_ context.Context, spec connect.Spec, _ http.Header, panicked any) error {

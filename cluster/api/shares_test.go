@@ -20,7 +20,7 @@ func takeSlots(a *admission, c callClass, role identity.Role, tenant string) (pe
 	for {
 		who := identity.Identity{Role: role, Tenant: tenant, ID: identity.NodeID{byte(len(permits)), byte(len(permits) >> 8)}}
 		copy(who.ID[2:], tenant)
-		t, err := a.enter(c, who)
+		t, err := a.acquire(c, who)
 		if err != nil {
 			return permits
 		}
@@ -36,17 +36,17 @@ func TestTenantsCannotStarveOthers(t *testing.T) {
 		hog := func(from, to int) {
 			for i := from; i < to; i++ {
 				for _, permit := range takeSlots(a, c, identity.Validator, fmt.Sprint("hog-", i)) {
-					for permit.arrive(32<<10) == nil {
+					for permit.addReceivedBytes(32<<10) == nil {
 					}
 				}
 			}
 		}
 		served := func(who identity.Identity) {
 			t.Helper()
-			permit, err := a.enter(c, who)
+			permit, err := a.acquire(c, who)
 			if err == nil {
-				defer permit.leave()
-				err = permit.arrive(a.limits[c].bytes / 64)
+				defer permit.release()
+				err = permit.addReceivedBytes(a.limits[c].bytes / 64)
 			}
 			if err != nil {
 				t.Errorf("class %d: %s: %v", c, who.Role, err)
@@ -69,7 +69,7 @@ func TestDeclaredBytesCountAgainstTheirTenantOnly(t *testing.T) {
 	for i := range 8 {
 		accepted := 0
 		for _, permit := range takeSlots(a, classLarge, identity.Validator, fmt.Sprint("stalled-", i)) {
-			if permit.announce(64<<20) == nil {
+			if permit.declareBytes(64<<20) == nil {
 				accepted++
 			}
 		}
@@ -77,7 +77,7 @@ func TestDeclaredBytesCountAgainstTheirTenantOnly(t *testing.T) {
 			t.Errorf("tenant %d may declare %d bodies of a quarter of the room", i, accepted)
 		}
 	}
-	if held := a.held(); held != 0 {
+	if held := a.heldBytes(); held != 0 {
 		t.Errorf("%d bytes are held, and none has arrived", held)
 	}
 }
@@ -86,16 +86,16 @@ func TestOneTenantLeavesCapacityForTheLargestRequest(t *testing.T) {
 	leader, follower := newAdmission(256<<20), newAdmission(256<<20)
 	passedOn := takeSlots(follower, classPeer, identity.Voter, "")
 	for _, permit := range takeSlots(leader, classLarge, identity.Validator, "hog") {
-		for permit.arrived < DefinitionBytesMax && permit.arrive(1<<20) == nil {
-			if err := passedOn[0].arrive(1 << 20); err != nil {
+		for permit.receivedBytes < DefinitionBytesMax && permit.addReceivedBytes(1<<20) == nil {
+			if err := passedOn[0].addReceivedBytes(1 << 20); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	if err := takeSlots(leader, classLarge, identity.Validator, "other")[0].arrive(circuitBodyMax); err != nil {
+	if err := takeSlots(leader, classLarge, identity.Validator, "other")[0].addReceivedBytes(circuitBodyMax); err != nil {
 		t.Errorf("on the leader: %v", err)
 	}
-	if err := passedOn[1].arrive(circuitBodyMax); err != nil {
+	if err := passedOn[1].addReceivedBytes(circuitBodyMax); err != nil {
 		t.Errorf("on a follower: %v", err)
 	}
 }
@@ -103,7 +103,7 @@ func TestOneTenantLeavesCapacityForTheLargestRequest(t *testing.T) {
 func TestLargestRequestsFitTheSmallestCapacity(t *testing.T) {
 	for size, capacityBytes := range map[int64]int64{witnessBodyMax: 80 << 20, circuitBodyMax: DefinitionBytesMax * 5 / 4} {
 		permit := takeSlots(newAdmission(capacityBytes), classLarge, identity.Validator, "one")[0]
-		if err := permit.arrive(size); err != nil {
+		if err := permit.addReceivedBytes(size); err != nil {
 			t.Error(err)
 		}
 	}
@@ -153,7 +153,7 @@ func TestAuditRecordsAreShared(t *testing.T) {
 		t.Errorf("another tenant: %v", err)
 	}
 
-	r, now, allowed := newRecorded(), time.Now(), 0
+	r, now, allowed := newAuditRateLimiter(), time.Now(), 0
 	for i := range 3 * recordsPerTenant {
 		who := identity.Identity{Role: identity.Validator, Tenant: "many", ID: identity.NodeID{byte(i)}}
 		if _, err := r.charge(identity.PeerRenew, who, now); err == nil {

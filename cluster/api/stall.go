@@ -135,7 +135,7 @@ func (c *Client) doWatched(r *http.Request, try attempt, limit StallLimit) (*htt
 			return nil
 		},
 	}))
-	if r.Body != nil && r.Body != http.NoBody && (r.ContentLength <= 0 || r.ContentLength > pieceBytes) {
+	if r.Body != nil && r.Body != http.NoBody && (r.ContentLength <= 0 || r.ContentLength > frameBytes) {
 		w.watchUpload(r)
 	}
 	w.start(cmp.Or(try.timeout, limit.After))
@@ -234,7 +234,7 @@ func (u *watchedUpload) Read(p []byte) (int, error) {
 	}
 	arrived := float64(u.sent - bufferedBytesMax)
 	if arrived <= time.Since(u.began).Seconds()*fastLinkRate {
-		p = p[:min(len(p), pieceBytes)]
+		p = p[:min(len(p), frameBytes)]
 	}
 	n, err := u.ReadCloser.Read(p)
 	if n > 0 {
@@ -256,7 +256,7 @@ func (a *watchedAnswer) Read(p []byte) (int, error) {
 	w.resume()
 	n, err := a.ReadCloser.Read(p)
 	w.pause()
-	if a.received += int64(n); n > 0 && a.received >= pieceBytes {
+	if a.received += int64(n); n > 0 && a.received >= frameBytes {
 		w.traffic.add(n)
 		w.transfers.advance(w.stall.address)
 	}

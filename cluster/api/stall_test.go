@@ -159,7 +159,7 @@ var transferCases = map[string]struct {
 	run       func(*slowCluster, *Client) error
 }{
 	"upload":           {false, func(_ *slowCluster, c *Client) error { return submitBytes(c, 6<<20) }},
-	"buffered upload":  {false, func(_ *slowCluster, c *Client) error { return submitBytes(c, bulkBytes-1000) }},
+	"buffered upload":  {false, func(_ *slowCluster, c *Client) error { return submitBytes(c, bulkBytesMin-1000) }},
 	"forwarded upload": {true, func(_ *slowCluster, c *Client) error { return submitBytes(c, 6<<20) }},
 	"stream":           {false, func(_ *slowCluster, c *Client) error { return restoreBytes(c, 2<<20) }},
 	"forwarded stream": {true, func(_ *slowCluster, c *Client) error { return restoreBytes(c, 2<<20) }},

@@ -7,56 +7,56 @@ import (
 	"time"
 )
 
-// spares keeps the buffers of large bodies for later requests. The page faults of a new buffer cost more than the
+// bufferPool keeps the buffers of large bodies for later requests. The page faults of a new buffer cost more than the
 // decryption of its bytes. A sync.Pool would rarely help: it keeps a single buffer for the core that returned it.
-type spares struct {
+type bufferPool struct {
 	mu    sync.Mutex
-	list  []*spare // guarded by mu
-	bytes int      // guarded by mu; the capacity of all buffers in the list
+	idle  []*pooledBuffer // guarded by mu
+	bytes int             // guarded by mu; the capacity of all buffers in the list
 }
 
-type spare struct {
+type pooledBuffer struct {
 	buffer []byte
 	expiry *time.Timer
 }
 
 // get returns a buffer of n bytes with unspecified contents. It occupies at most about twice that memory.
-func (s *spares) get(n int) []byte {
-	if n < bulkBytes {
+func (s *bufferPool) get(n int) []byte {
+	if n < bulkBytesMin {
 		return make([]byte, n)
 	}
-	if b := s.take(func(p *spare) bool { return n <= cap(p.buffer) && cap(p.buffer) <= 2*n }); b != nil {
+	if b := s.take(func(p *pooledBuffer) bool { return n <= cap(p.buffer) && cap(p.buffer) <= 2*n }); b != nil {
 		return b[:n]
 	}
-	return make([]byte, n, n+slackBytes) // The next request may have a longer idempotency key, for example.
+	return make([]byte, n, n+bodyOverheadBytes) // The next request may have a longer idempotency key, for example.
 }
 
 // put takes a buffer that nobody uses any more. It wipes the buffer's bytes, which can be a secret witness, and keeps
-// the buffer for spareTime if there is room.
-func (s *spares) put(b []byte) {
+// the buffer for pooledBufferTTL if there is room.
+func (s *bufferPool) put(b []byte) {
 	clear(b)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if cap(b) < bulkBytes || s.bytes+cap(b) > spareBytes {
+	if cap(b) < bulkBytesMin || s.bytes+cap(b) > pooledBytesMax {
 		return
 	}
-	p := &spare{buffer: b}
-	p.expiry = time.AfterFunc(spareTime, func() { s.take(func(other *spare) bool { return other == p }) })
-	s.list, s.bytes = append(s.list, p), s.bytes+cap(b)
+	p := &pooledBuffer{buffer: b}
+	p.expiry = time.AfterFunc(pooledBufferTTL, func() { s.take(func(other *pooledBuffer) bool { return other == p }) })
+	s.idle, s.bytes = append(s.idle, p), s.bytes+cap(b)
 }
 
 // take removes the first buffer that suits, or returns nil.
-func (s *spares) take(suits func(*spare) bool) (b []byte) {
+func (s *bufferPool) take(matches func(*pooledBuffer) bool) (b []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	i := slices.IndexFunc(s.list, suits)
+	i := slices.IndexFunc(s.idle, matches)
 	if i < 0 {
 		return nil
 	}
-	p := s.list[i]
+	p := s.idle[i]
 	p.expiry.Stop()
 	b, p.buffer = p.buffer, nil // A stopped timer may stay reachable for a while.
-	s.list, s.bytes = slices.Delete(s.list, i, i+1), s.bytes-cap(b)
+	s.idle, s.bytes = slices.Delete(s.idle, i, i+1), s.bytes-cap(b)
 	return b
 }
 

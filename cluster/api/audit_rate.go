@@ -9,19 +9,19 @@ import (
 	"rpp-node/cluster/internal/share"
 )
 
-// recorded bounds how often a caller and a tenant may make the calls that add a record to the
+// auditRateLimiter bounds how often a caller and a tenant may make the calls that add a record to the
 // audit log at no other cost. That log has no limit on its size. Submissions need no rate here,
 // because the quota of jobs bounds them.
-type recorded struct {
+type auditRateLimiter struct {
 	mu    sync.Mutex // guards the rates
-	rates map[identity.Action]*recordRates
+	rates map[identity.Action]*auditRates
 }
 
-type recordRates struct{ caller, tenant share.Rate }
+type auditRates struct{ caller, tenant share.Rate }
 
-func newRecorded() *recorded {
-	rare := func() *recordRates {
-		return &recordRates{
+func newAuditRateLimiter() *auditRateLimiter {
+	defaultRates := func() *auditRates {
+		return &auditRates{
 			caller: share.Rate{Burst: recordsPerCaller, Interval: recordIntervalOfCaller},
 			tenant: share.Rate{Burst: recordsPerTenant, Interval: recordIntervalOfTenant},
 		}
@@ -29,9 +29,9 @@ func newRecorded() *recorded {
 	cancels := share.Rate{Burst: recordsPerTenant, Interval: cancelInterval}
 	registrations := share.Rate{Burst: recordsPerTenant, Interval: registerInterval}
 	aggregations := share.Rate{Burst: recordsPerTenant, Interval: aggregateInterval}
-	return &recorded{rates: map[identity.Action]*recordRates{
-		identity.KeyRegisterValidator: rare(),
-		identity.PeerRenew:            rare(),
+	return &auditRateLimiter{rates: map[identity.Action]*auditRates{
+		identity.KeyRegisterValidator: defaultRates(),
+		identity.PeerRenew:            defaultRates(),
 		identity.CircuitRemove:        {caller: cancels, tenant: cancels},
 		identity.CircuitRegister:      {caller: registrations, tenant: registrations},
 		identity.JobCancel:            {caller: cancels, tenant: cancels},
@@ -44,7 +44,7 @@ func newRecorded() *recorded {
 }
 
 // charge counts a call, or refuses it. refund is for a call that fails, and so records nothing.
-func (r *recorded) charge(action identity.Action, who identity.Identity, now time.Time) (refund func(), err error) {
+func (r *auditRateLimiter) charge(action identity.Action, who identity.Identity, now time.Time) (refund func(), err error) {
 	rates, party, caller := r.rates[action], partyOf(who), who.ID.String()
 	if rates == nil || party == share.Privileged {
 		return func() {}, nil

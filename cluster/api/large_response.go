@@ -6,13 +6,13 @@ import "context"
 // written. A handler calls it before it loads a large answer to a small request.
 func AdmitLargeAnswer(ctx context.Context) (err error) {
 	if c := callOf(ctx); c.admission != nil && c.large == nil {
-		c.large, err = c.admission.enter(classLarge, c.caller.Identity)
+		c.large, err = c.admission.acquire(classLarge, c.caller.Identity)
 	}
 	return err
 }
 
 func (c *call) releaseLargeSlot() {
 	if c.large != nil {
-		c.large.leave()
+		c.large.release()
 	}
 }
