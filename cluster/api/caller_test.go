@@ -140,11 +140,11 @@ func TestForwardedCallerNeedsAValidChain(t *testing.T) {
 		{name: "a join with a chain", action: identity.Join, chain: []string{good}, role: identity.Operator},
 		{name: "no chain", refusal: "0 Rpp-Caller-Chain headers"},
 		{name: "a chain that does not verify", chain: []string{good}, verdict: io.EOF, refusal: "EOF"},
-		{name: "a long header", chain: []string{encode(make([]byte, forwardedBytesMax+3))}, refusal: headerChain + " is longer"},
+		{name: "a long header", chain: []string{encode(make([]byte, chainBytesMax+3))}, refusal: headerChain + " is longer"},
 		{name: "invalid base64 after a chain", chain: []string{good + "!"}, refusal: "base64"},
 		{name: "no certificate", chain: []string{encode([]byte("text"))}, refusal: "x509"},
 		{name: "an empty chain", chain: []string{""}, refusal: "has 0 certificates"},
-		{name: "a long chain", chain: []string{encode(bytes.Repeat(certificate(0), forwardedCountMax+1))}, refusal: "certificates, but must have"},
+		{name: "a long chain", chain: []string{encode(bytes.Repeat(certificate(0), chainLengthMax+1))}, refusal: "certificates, but must have"},
 		{name: "a long certificate", chain: []string{encode(certificate(certificateBytesMax))}, refusal: "a certificate is longer"},
 	} {
 		s := new(Server)
@@ -157,7 +157,7 @@ func TestForwardedCallerNeedsAValidChain(t *testing.T) {
 		for _, chain := range c.chain {
 			r.Header.Add(headerChain, chain)
 		}
-		caller, err := s.forwarded(r, identity.Identity{Role: identity.Voter, NotAfter: s.Now().Add(time.Hour)}, &route{action: c.action})
+		caller, err := s.authenticateForwarded(r, identity.Identity{Role: identity.Voter, NotAfter: s.Now().Add(time.Hour)}, &route{action: c.action})
 		if (err == nil) != (c.refusal == "") || err != nil && !strings.Contains(err.Error(), c.refusal) || caller.Role != c.role {
 			t.Errorf("%s: a %s, %v; want a %s, %q", c.name, caller.Role, err, c.role, c.refusal)
 		}

@@ -119,7 +119,7 @@ func codesTable() string {
 	slices.Sort(codes)
 	byStatus := map[string][]string{}
 	for _, c := range codes {
-		status := fmt.Sprintf("%d | %s", statusOf(c), wires[fault.KindOf(c)].code)
+		status := fmt.Sprintf("%d | %s", httpStatusOf(c), wireStatusByKind[fault.KindOf(c)].code)
 		byStatus[status] = append(byStatus[status], fmt.Sprintf("`%s`", c))
 	}
 	var b strings.Builder

@@ -27,13 +27,13 @@ const (
 // messageBytesMax bounds the message of an error, which may repeat what it is about.
 const messageBytesMax = 4 << 10
 
-// wire is what a kind becomes: a code of connect and an HTTP status.
-type wire struct {
+// wireStatus is what a kind becomes: a code of connect and an HTTP status.
+type wireStatus struct {
 	code   connect.Code
 	status int
 }
 
-var wires = map[fault.Kind]wire{
+var wireStatusByKind = map[fault.Kind]wireStatus{
 	fault.Invalid:         {connect.CodeInvalidArgument, http.StatusBadRequest},
 	fault.Unauthenticated: {connect.CodeUnauthenticated, http.StatusUnauthorized},
 	fault.Denied:          {connect.CodePermissionDenied, http.StatusForbidden},
@@ -47,20 +47,20 @@ var wires = map[fault.Kind]wire{
 	fault.Internal:        {connect.CodeInternal, http.StatusInternalServerError},
 }
 
-// statusOf is the HTTP status of an error, 0 for a code that nobody knows.
-func statusOf(code fault.Code) int {
+// httpStatusOf is the HTTP status of an error, 0 for a code that nobody knows.
+func httpStatusOf(code fault.Code) int {
 	if code == fault.CodeTooBig {
 		return http.StatusRequestEntityTooLarge
 	}
-	return wires[fault.KindOf(code)].status
+	return wireStatusByKind[fault.KindOf(code)].status
 }
 
 // toWire makes what is sent of an error; leader, if known, goes with no-leader. What is
 // not a *fault.Error is nobody's business but the log's.
 func toWire(err error, leader string) *connect.Error {
-	var sent *connect.Error
-	if errors.As(err, &sent) {
-		return sent
+	var connectErr *connect.Error
+	if errors.As(err, &connectErr) {
+		return connectErr
 	}
 	var e *fault.Error
 	if !errors.As(err, &e) {
@@ -72,7 +72,7 @@ func toWire(err error, leader string) *connect.Error {
 		}
 		e = fault.New(fault.CodeInternal, "the node had an internal error")
 	}
-	out := connect.NewError(wires[e.Kind].code, errors.New(plaintext.Screen(e.Message, messageBytesMax)))
+	out := connect.NewError(wireStatusByKind[e.Kind].code, errors.New(plaintext.Screen(e.Message, messageBytesMax)))
 	detail := &rppv1.ErrorDetail{Code: string(e.Code), Remedy: e.Remedy, RetryAfterMs: e.RetryAfter.Milliseconds()}
 	if e.Code == fault.CodeNoLeader {
 		detail.Leader = leader
@@ -103,39 +103,39 @@ func FromError(err error) *fault.Error {
 		e.Message = stall.Error()
 		return e
 	}
-	var sent *connect.Error
-	if !errors.As(err, &sent) {
+	var connectErr *connect.Error
+	if !errors.As(err, &connectErr) {
 		return fault.New(fault.CodeUnreachable, "%w", err)
 	}
-	if detail := detailOf(sent); detail != nil {
+	if detail := detailOf(connectErr); detail != nil {
 		return &fault.Error{
-			Kind: kindOf(detail.Code, sent.Code()), Code: fault.Code(detail.Code), Message: sent.Message(),
-			Remedy: detail.Remedy, RetryAfter: time.Duration(detail.RetryAfterMs) * time.Millisecond, Err: sent,
+			Kind: kindOf(detail.Code, connectErr.Code()), Code: fault.Code(detail.Code), Message: connectErr.Message(),
+			Remedy: detail.Remedy, RetryAfter: time.Duration(detail.RetryAfterMs) * time.Millisecond, Err: connectErr,
 		}
 	}
-	code, ok := plain[sent.Code()]
-	if cutOff(sent) {
+	code, ok := faultCodeByConnectCode[connectErr.Code()]
+	if isTruncated(connectErr) {
 		code, ok = fault.CodeUnreachable, true
 	}
 	if !ok {
 		code = fault.CodeInternal
 	}
 	e = fault.New(code, "%w", err)
-	if op, ok := errors.AsType[*net.OpError](err); ok && refusedCertificate(op) {
+	if op, ok := errors.AsType[*net.OpError](err); ok && isCertificateRefused(op) {
 		e.Remedy = "the node refuses this identity; if it was removed, use another identity or join again"
 	}
 	return e
 }
 
-// cutOff says that an answer ended before it was whole, whatever reason the other side has: a
+// isTruncated says that an answer ended before it was whole, whatever reason the other side has: a
 // node that passes a call on may have lost the leader, or close down itself.
-func cutOff(err *connect.Error) bool {
+func isTruncated(err *connect.Error) bool {
 	return errors.As(err, new(http2.StreamError)) ||
 		!connect.IsWireError(err) && strings.Contains(err.Message(), "incomplete envelope") // whatever ended the connection
 }
 
-// plain is what an error without a detail means.
-var plain = map[connect.Code]fault.Code{
+// faultCodeByConnectCode is what an error without a detail means.
+var faultCodeByConnectCode = map[connect.Code]fault.Code{
 	connect.CodeInvalidArgument:   fault.CodeField,
 	connect.CodeResourceExhausted: fault.CodeTooBig, // ours of this code have a detail
 	connect.CodeUnauthenticated:   fault.CodeUnauthenticated,
@@ -148,13 +148,13 @@ var plain = map[connect.Code]fault.Code{
 }
 
 // kindOf is the kind of a code, of a newer release's too.
-func kindOf(code string, sent connect.Code) fault.Kind {
+func kindOf(code string, connectCode connect.Code) fault.Kind {
 	if kind := fault.KindOf(fault.Code(code)); kind != 0 {
 		return kind
 	}
 	best := fault.Internal
-	for kind, w := range wires {
-		if w.code == sent && kind < best {
+	for kind, w := range wireStatusByKind {
+		if w.code == connectCode && kind < best {
 			best = kind
 		}
 	}
@@ -175,27 +175,27 @@ func detailOf(err *connect.Error) *rppv1.ErrorDetail {
 
 // LeaderIn is the address that an error advises to ask instead, empty if none.
 func LeaderIn(err error) string {
-	var sent *connect.Error
-	if errors.As(err, &sent) {
-		if d := detailOf(sent); d != nil {
+	var connectErr *connect.Error
+	if errors.As(err, &connectErr) {
+		if d := detailOf(connectErr); d != nil {
 			return d.Leader
 		}
 	}
 	return ""
 }
 
-// neverSent says that a call did not reach anybody: no connection was made. The errors of
+// wasNeverSent says that a call did not reach anybody: no connection was made. The errors of
 // ours that did not come over the wire are those of whoever dials.
-func neverSent(err error) bool {
-	if sent, ok := errors.AsType[*connect.Error](err); ok { // A stream has already wrapped it in an error of ours.
-		err = sent
+func wasNeverSent(err error) bool {
+	if connectErr, ok := errors.AsType[*connect.Error](err); ok { // A stream has already wrapped it in an error of ours.
+		err = connectErr
 	}
 	var op *net.OpError
-	var dialled *fault.Error
-	return errors.As(err, &dialled) || errors.As(err, &op) && (op.Op == "dial" || refusedCertificate(op))
+	var dialErr *fault.Error
+	return errors.As(err, &dialErr) || errors.As(err, &op) && (op.Op == "dial" || isCertificateRefused(op))
 }
 
-// refusedCertificate reports a failed handshake. In TLS 1.3, a client learns of it only when it reads the first answer.
-func refusedCertificate(op *net.OpError) bool {
+// isCertificateRefused reports a failed handshake. In TLS 1.3, a client learns of it only when it reads the first answer.
+func isCertificateRefused(op *net.OpError) bool {
 	return op.Op == "remote error" && strings.Contains(op.Error(), "bad certificate")
 }

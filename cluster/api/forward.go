@@ -39,8 +39,8 @@ func encodeChain(chain []*x509.Certificate) string {
 
 // decodeChain reads what encodeChain wrote. It says nothing about who signed it.
 func decodeChain(header string) ([]*x509.Certificate, error) {
-	if len(header) > base64.StdEncoding.EncodedLen(forwardedBytesMax) {
-		return nil, fault.New(fault.CodeUnauthenticated, "%s is longer than %d bytes", headerChain, forwardedBytesMax)
+	if len(header) > base64.StdEncoding.EncodedLen(chainBytesMax) {
+		return nil, fault.New(fault.CodeUnauthenticated, "%s is longer than %d bytes", headerChain, chainBytesMax)
 	}
 	if strings.ContainsAny(header, "\r\n") { // Even the strict decoder skips these characters.
 		return nil, fault.New(fault.CodeUnauthenticated, "%s contains a line break", headerChain)
@@ -53,8 +53,8 @@ func decodeChain(header string) ([]*x509.Certificate, error) {
 	if err != nil {
 		return nil, fault.New(fault.CodeUnauthenticated, "%s: %w", headerChain, err)
 	}
-	if len(chain) == 0 || len(chain) > forwardedCountMax {
-		return nil, fault.New(fault.CodeUnauthenticated, "%s has %d certificates, but must have 1 to %d", headerChain, len(chain), forwardedCountMax)
+	if len(chain) == 0 || len(chain) > chainLengthMax {
+		return nil, fault.New(fault.CodeUnauthenticated, "%s has %d certificates, but must have 1 to %d", headerChain, len(chain), chainLengthMax)
 	}
 	for _, c := range chain {
 		if len(c.Raw) > certificateBytesMax {
@@ -64,11 +64,11 @@ func decodeChain(header string) ([]*x509.Certificate, error) {
 	return chain, nil
 }
 
-// forwarded reads the caller that a voter has passed on. Certificates are no secret, so a
+// authenticateForwarded reads the caller that a voter has passed on. Certificates are no secret, so a
 // voter can name whoever has ever called it: that is for people only, whose voters they
 // chose. What nodes say of themselves (sessions, addresses, heads of audit logs) counts on
 // their own connections alone, and they are sent to the leader as if they had asked a worker.
-func (s *Server) forwarded(r *http.Request, via identity.Identity, rt *route) (Caller, error) {
+func (s *Server) authenticateForwarded(r *http.Request, via identity.Identity, rt *route) (Caller, error) {
 	if err := identity.Allow(via, identity.ActFor, ""); err != nil {
 		return Caller{}, err
 	}
@@ -82,7 +82,7 @@ func (s *Server) forwarded(r *http.Request, via identity.Identity, rt *route) (C
 	if v := r.Header.Values(headerForwarded); len(v) != 1 || v[0] != forwardedOnce {
 		return Caller{}, fault.New(fault.CodeUnauthenticated, "%s: must be %s", headerForwarded, forwardedOnce)
 	}
-	caller := Caller{Forwarded: true, Via: via.ID, Origin: originIn(r.Header.Get(headerOrigin))}
+	caller := Caller{Forwarded: true, Via: via.ID, Origin: parseOrigin(r.Header.Get(headerOrigin))}
 	chains := r.Header.Values(headerChain)
 	switch {
 	case len(chains) == 0 && rt.action == identity.Join:
@@ -103,8 +103,8 @@ func (s *Server) forwarded(r *http.Request, via identity.Identity, rt *route) (C
 	return caller, nil
 }
 
-// originIn keeps an address and nothing else.
-func originIn(header string) string {
+// parseOrigin keeps an address and nothing else.
+func parseOrigin(header string) string {
 	if len(header) > originBytesMax {
 		return ""
 	}
@@ -134,9 +134,9 @@ func (s *Server) forward(w *responseWriter, r *http.Request, rt *route, c Caller
 	}
 	var grace time.Duration
 	if (rt.safety == dedupedByRequestID || rt.safety == unrepeatable) && rt.class != classStream {
-		grace = deposedGrace
+		grace = formerLeaderGrace
 	}
-	ctx, cancel := s.whileLeads(r.Context(), address, grace)
+	ctx, cancel := s.cancelOnLeaderChange(r.Context(), address, grace)
 	defer cancel()
 	r = r.WithContext(ctx)
 	target := &url.URL{Scheme: "https", Host: address}
@@ -156,10 +156,10 @@ func (s *Server) forward(w *responseWriter, r *http.Request, rt *route, c Caller
 		ModifyResponse: func(res *http.Response) error { return s.filterForwarded(res, rt.action, c) },
 		ErrorLog:       s.httpLog,
 		ErrorHandler: func(_ http.ResponseWriter, r *http.Request, err error) {
-			if cause := context.Cause(r.Context()); errors.Is(cause, errDeposed) || errors.Is(cause, errForwardingStalled) {
+			if cause := context.Cause(r.Context()); errors.Is(cause, errLeaderChanged) || errors.Is(cause, errForwardingStalled) {
 				err = cause
 			}
-			s.writeError(w, r, forwardingFailed(err, address))
+			s.writeError(w, r, forwardingError(err, address))
 		},
 	}
 	proxy.ServeHTTP(w, r)
@@ -174,24 +174,24 @@ func redirectToLeader(why, address string) error {
 	return e
 }
 
-// errDeposed ends the calls that were passed on to a leader when there is another one.
-var errDeposed = errors.New("another node is now the leader")
+// errLeaderChanged ends the calls that were passed on to a leader when there is another one.
+var errLeaderChanged = errors.New("another node is now the leader")
 
-// whileLeads returns a context that ends a grace period after another node has replaced the leader at an address.
+// cancelOnLeaderChange returns a context that ends a grace period after another node has replaced the leader at an address.
 // A paused leader keeps its connections open, so a call would otherwise wait until its deadline.
-func (s *Server) whileLeads(ctx context.Context, address string, grace time.Duration) (context.Context, context.CancelFunc) {
+func (s *Server) cancelOnLeaderChange(ctx context.Context, address string, grace time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
-		look := time.NewTicker(leaderLookInterval)
-		defer look.Stop()
+		ticker := time.NewTicker(leaderCheckInterval)
+		defer ticker.Stop()
 		for {
 			select {
 			case <-ctx.Done():
 				return
-			case <-look.C:
+			case <-ticker.C:
 			}
-			if now, local := s.Leader(); local || now != "" && now != address {
-				time.AfterFunc(grace, func() { cancel(errDeposed) })
+			if current, local := s.Leader(); local || current != "" && current != address {
+				time.AfterFunc(grace, func() { cancel(errLeaderChanged) })
 				return
 			}
 		}
@@ -199,14 +199,14 @@ func (s *Server) whileLeads(ctx context.Context, address string, grace time.Dura
 	return ctx, func() { cancel(nil) }
 }
 
-// forwardingFailed says whether the leader may have acted: a client repeats a call that
+// forwardingError says whether the leader may have acted: a client repeats a call that
 // did not reach it, and thinks before it repeats another.
-func forwardingFailed(err error, address string) error {
-	var ours *connect.Error // the body's
-	if errors.As(err, &ours) {
-		return ours
+func forwardingError(err error, address string) error {
+	var bodyErr *connect.Error // the body's
+	if errors.As(err, &bodyErr) {
+		return bodyErr
 	}
-	if neverSent(err) {
+	if wasNeverSent(err) {
 		return fault.New(fault.CodeNoLeader, "the leader at %s cannot be reached: %w", address, err)
 	}
 	return fault.New(fault.CodeUnreachable, "the connection to the leader at %s was lost: %w", address, err)

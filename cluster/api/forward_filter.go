@@ -28,12 +28,12 @@ func (s *Server) filterForwarded(res *http.Response, action identity.Action, c C
 	if filtered || c.Tenant == "" || res.StatusCode != http.StatusOK {
 		return nil
 	}
-	answerType, err := answerTypeOf(action)
+	responseType, err := responseTypeOf(action)
 	if err != nil {
 		return err
 	}
 	contentType := strings.ToLower(res.Header.Get("Content-Type"))
-	f := encodedFilter{reader: s.redactionReader(c), answerType: answerType, json: isJSON(contentType)}
+	f := encodedFilter{reader: s.redactionReader(c), responseType: responseType, json: isJSON(contentType)}
 	if strings.HasPrefix(contentType, "application/grpc") || strings.HasPrefix(contentType, "application/connect+") {
 		res.Body = &filteredEnvelopes{ReadCloser: res.Body, filter: f}
 		res.ContentLength = -1
@@ -54,7 +54,7 @@ func (s *Server) filterForwarded(res *http.Response, action identity.Action, c C
 	return nil
 }
 
-func answerTypeOf(action identity.Action) (protoreflect.MessageType, error) {
+func responseTypeOf(action identity.Action) (protoreflect.MessageType, error) {
 	name := strings.ReplaceAll(strings.TrimPrefix(string(action), "/"), "/", ".")
 	descriptor, err := protoregistry.GlobalFiles.FindDescriptorByName(protoreflect.FullName(name))
 	if err != nil {
@@ -65,9 +65,9 @@ func answerTypeOf(action identity.Action) (protoreflect.MessageType, error) {
 
 // encodedFilter filters the encoded messages of one answer.
 type encodedFilter struct {
-	reader     redact.Reader
-	answerType protoreflect.MessageType
-	json       bool
+	reader       redact.Reader
+	responseType protoreflect.MessageType
+	json         bool
 }
 
 func (f encodedFilter) apply(encoded []byte) ([]byte, error) {
@@ -75,7 +75,7 @@ func (f encodedFilter) apply(encoded []byte) ([]byte, error) {
 	if f.json {
 		unmarshal, marshal = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal, protojson.Marshal
 	}
-	m := f.answerType.New().Interface()
+	m := f.responseType.New().Interface()
 	if err := unmarshal(encoded, m); err != nil {
 		return nil, err
 	}

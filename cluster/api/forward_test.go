@@ -233,7 +233,7 @@ func TestBadForwardedCertificates(t *testing.T) {
 		t.Fatal(err)
 	}
 	good := mustParse(t, w.credential(identity.Operator, "").Certificate().Certificate[0])
-	many := make([]*x509.Certificate, forwardedCountMax+1)
+	many := make([]*x509.Certificate, chainLengthMax+1)
 	for i := range many {
 		many[i] = good
 	}
@@ -245,7 +245,7 @@ func TestBadForwardedCertificates(t *testing.T) {
 		"truncated":   base64.StdEncoding.EncodeToString(good.Raw[:len(good.Raw)-1]),
 		"trailing":    base64.StdEncoding.EncodeToString(append(append([]byte{}, good.Raw...), 0)),
 		"too many":    encodeChain(many),
-		"too long":    base64.StdEncoding.EncodeToString(make([]byte, forwardedBytesMax+1)),
+		"too long":    base64.StdEncoding.EncodeToString(make([]byte, chainBytesMax+1)),
 		"another CA":  encodeChain(foreign),
 		"the root":    encodeChain([]*x509.Certificate{w.ca.Root()}),
 		"not its key": base64.StdEncoding.EncodeToString(flip(good.Raw)),
@@ -433,7 +433,7 @@ func TestOriginIsAnAddressOrNothing(t *testing.T) {
 		"10.0.0.1:5": "10.0.0.1:5", "[::1]:5": "[::1]:5", "": "", "host:5": "", "10.0.0.1": "",
 		"[fe80::1%" + strings.Repeat("z", originBytesMax) + "]:5": "", "10.0.0.1:5\nx": "",
 	} {
-		if got := originIn(header); got != want {
+		if got := parseOrigin(header); got != want {
 			t.Errorf("originIn(%q) = %q, want %q", header, got, want)
 		}
 	}

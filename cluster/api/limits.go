@@ -156,16 +156,16 @@ const (
 
 // A call that is passed on.
 const (
-	forwardedBytesMax   = 12 << 10
-	forwardedCountMax   = 6 // a leaf, its issuers
+	chainBytesMax       = 12 << 10
+	chainLengthMax      = 6 // a leaf, its issuers
 	certificateBytesMax = 2 << 10
 	originBytesMax      = 64
 
-	// leaderLookInterval is how often a passed-on call makes sure that its leader leads.
-	leaderLookInterval = 100 * time.Millisecond
-	// deposedGrace is how long a former leader may still answer a forwarded call that cannot be repeated.
+	// leaderCheckInterval is how often a passed-on call makes sure that its leader leads.
+	leaderCheckInterval = 100 * time.Millisecond
+	// formerLeaderGrace is how long a former leader may still answer a forwarded call that cannot be repeated.
 	// The answer to a transfer of leadership always comes after the change.
-	deposedGrace = 3 * time.Second
+	formerLeaderGrace = 3 * time.Second
 )
 
 // The client.

@@ -128,12 +128,12 @@ func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 func (s *Server) authenticate(r *http.Request, rt *route) (Caller, error) {
 	id := s.Identity(r.Context())
 	if isForwarded(r.Header) {
-		return s.forwarded(r, id, rt)
+		return s.authenticateForwarded(r, id, rt)
 	}
 	if err := s.checkAccess(id); err != nil {
 		return Caller{}, err
 	}
-	return Caller{Identity: id, Origin: originIn(r.RemoteAddr)}, nil
+	return Caller{Identity: id, Origin: parseOrigin(r.RemoteAddr)}, nil
 }
 
 // checkAccess returns an error if the holder of a connection has lost its access since the handshake.

@@ -38,7 +38,7 @@ func (w *responseWriter) Header() http.Header {
 func (w *responseWriter) WriteHeader(status int) {
 	defer w.beginWrite()()
 	w.errorCode = cmp.Or(w.Header().Get(headerCode), w.errorCode)
-	if s := statusOf(fault.Code(w.errorCode)); s != 0 && status >= http.StatusBadRequest {
+	if s := httpStatusOf(fault.Code(w.errorCode)); s != 0 && status >= http.StatusBadRequest {
 		status = s
 	}
 	w.wrote = true

@@ -126,7 +126,7 @@ func (r *retry) run(ctx context.Context, try func(context.Context) error) error 
 			return cause
 		}
 		switch {
-		case failures == 1 && neverSent(err):
+		case failures == 1 && wasNeverSent(err):
 			firstFailure = sent
 		case failures == 1, advanced, time.Since(sent) > retrySpan: // A node has worked on such a long attempt.
 			firstFailure = time.Now()
@@ -208,7 +208,7 @@ func promisesNoEffect(e *fault.Error) bool {
 }
 
 func leavesDoubt(e *fault.Error, err error) bool {
-	return e.Code == fault.CodeNoQuorum || e.Code == fault.CodeUnreachable && !neverSent(err)
+	return e.Code == fault.CodeNoQuorum || e.Code == fault.CodeUnreachable && !wasNeverSent(err)
 }
 
 // lastAnswer is the latest refusal of a call by a voter that had no leader or no quorum.
@@ -225,7 +225,7 @@ func (a *lastAnswer) cause(e *fault.Error, err error, attempt, addresses int) *f
 	case fault.CodeNoLeader, fault.CodeNoQuorum:
 		*a = lastAnswer{e, attempt}
 	case fault.CodeUnreachable:
-		if a.refusal != nil && attempt-a.attempt < addresses && neverSent(err) {
+		if a.refusal != nil && attempt-a.attempt < addresses && wasNeverSent(err) {
 			return a.refusal
 		}
 	}

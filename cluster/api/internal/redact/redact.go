@@ -14,44 +14,44 @@ import (
 const redacted = "[redacted]"
 
 // Format prints a message for package fmt.
-func Format(f fmt.State, m proto.Message) { fmt.Fprint(f, text(m)) }
+func Format(f fmt.State, m proto.Message) { fmt.Fprint(f, redactedText(m)) }
 
 // LogValue is a message for package slog.
-func LogValue(m proto.Message) slog.Value { return slog.StringValue(text(m)) }
+func LogValue(m proto.Message) slog.Value { return slog.StringValue(redactedText(m)) }
 
 // JSON is a message for package encoding/json.
-func JSON(m proto.Message) ([]byte, error) { return protojson.Marshal(clean(m)) }
+func JSON(m proto.Message) ([]byte, error) { return protojson.Marshal(redactedCopy(m)) }
 
-func text(m proto.Message) string {
-	return prototext.MarshalOptions{}.Format(clean(m))
+func redactedText(m proto.Message) string {
+	return prototext.MarshalOptions{}.Format(redactedCopy(m))
 }
 
-// clean is a copy without secrets.
-func clean(m proto.Message) proto.Message {
+// redactedCopy is a copy without secrets.
+func redactedCopy(m proto.Message) proto.Message {
 	if m == nil || !m.ProtoReflect().IsValid() {
 		return m
 	}
 	m = proto.Clone(m)
-	wipe(m.ProtoReflect())
+	redactInPlace(m.ProtoReflect())
 	return m
 }
 
-func wipe(m protoreflect.Message) {
+func redactInPlace(m protoreflect.Message) {
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
 		case Secret(f) && f.IsList():
 			for i := range v.List().Len() {
-				v.List().Set(i, shown(f))
+				v.List().Set(i, placeholder(f))
 			}
 		case Secret(f):
-			m.Set(f, shown(f))
+			m.Set(f, placeholder(f))
 		case f.Message() == nil || f.IsMap():
 		case f.IsList():
 			for i := range v.List().Len() {
-				wipe(v.List().Get(i).Message())
+				redactInPlace(v.List().Get(i).Message())
 			}
 		default:
-			wipe(v.Message())
+			redactInPlace(v.Message())
 		}
 		return true
 	})
@@ -63,7 +63,7 @@ func Secret(f protoreflect.FieldDescriptor) bool {
 	return ok && o.GetDebugRedact()
 }
 
-func shown(f protoreflect.FieldDescriptor) protoreflect.Value {
+func placeholder(f protoreflect.FieldDescriptor) protoreflect.Value {
 	if f.Kind() == protoreflect.StringKind {
 		return protoreflect.ValueOfString(redacted)
 	}
