@@ -78,18 +78,18 @@ type Client struct {
 
 	http            *http.Client
 	waitsOnOverload bool
-	once            bool
+	noRetry         bool
 
-	retrying func(*fault.Error)
+	onRetry  func(*fault.Error)
 	retryFor time.Duration
 
 	stallLimit StallLimit
-	transfers  transfers
+	transfers  transferTracker
 
-	mu        sync.Mutex // guards the rest
-	rand      *rand.Rand
-	addresses []string
-	current   string
+	mu             sync.Mutex // guards the rest
+	rand           *rand.Rand
+	addresses      []string
+	currentAddress string
 }
 
 // NewClient makes a client. It opens no connection.
@@ -97,32 +97,32 @@ func NewClient(c ClientConfig) *Client {
 	if c.Rand == nil {
 		c.Rand = rand.New(rand.NewSource(rand.Int63()))
 	}
-	client := &Client{http: c.HTTP, waitsOnOverload: c.Patient, once: c.Once, retrying: c.Retrying, retryFor: c.RetryFor, rand: c.Rand}
+	client := &Client{http: c.HTTP, waitsOnOverload: c.Patient, noRetry: c.Once, onRetry: c.Retrying, retryFor: c.RetryFor, rand: c.Rand}
 	client.stallLimit = c.StallLimit
 	if c.StallLimit.After <= 0 {
-		client.stallLimit = StallLimit{After: retrySpan}
+		client.stallLimit = StallLimit{After: stallLimitDefault}
 	}
 	client.SetAddresses(c.Addresses)
-	through := addressed{client}
+	httpClient := addressingClient{client}
 	options := connect.WithClientOptions(
-		connect.WithInterceptors(retrying{client}),
+		connect.WithInterceptors(retryInterceptor{client}),
 		connect.WithAcceptCompression("gzip", nil, nil),
 	)
-	client.Jobs = rppv1connect.NewJobServiceClient(through, anywhere, options)
-	client.Cluster = rppv1connect.NewClusterServiceClient(through, anywhere, options)
-	client.Keys = rppv1connect.NewKeyServiceClient(through, anywhere, options)
-	client.Circuits = rppv1connect.NewCircuitServiceClient(through, anywhere, options)
-	client.Aggregates = rppv1connect.NewAggregateServiceClient(through, anywhere, options)
-	client.Tenants = rppv1connect.NewTenantServiceClient(through, anywhere, options)
-	client.Incidents = rppv1connect.NewIncidentServiceClient(through, anywhere, options)
-	client.Control = rppv1connect.NewControlServiceClient(through, anywhere, options)
-	client.Capacity = rppv1connect.NewCapacityServiceClient(through, anywhere, options)
-	client.Audit = rppv1connect.NewAuditServiceClient(through, anywhere, options)
-	client.Join = internalv1connect.NewJoinServiceClient(through, anywhere, options)
-	client.Peer = peerClient{internalv1connect.NewPeerServiceClient(through, anywhere, options)}
-	client.Workers = internalv1connect.NewWorkerServiceClient(through, anywhere, options)
-	client.Shards = internalv1connect.NewShardServiceClient(through, anywhere, options, connect.WithCodec(pieces.Codec{}))
-	client.Health = grpchealth.NewClient(through, anywhere, options)
+	client.Jobs = rppv1connect.NewJobServiceClient(httpClient, placeholderURL, options)
+	client.Cluster = rppv1connect.NewClusterServiceClient(httpClient, placeholderURL, options)
+	client.Keys = rppv1connect.NewKeyServiceClient(httpClient, placeholderURL, options)
+	client.Circuits = rppv1connect.NewCircuitServiceClient(httpClient, placeholderURL, options)
+	client.Aggregates = rppv1connect.NewAggregateServiceClient(httpClient, placeholderURL, options)
+	client.Tenants = rppv1connect.NewTenantServiceClient(httpClient, placeholderURL, options)
+	client.Incidents = rppv1connect.NewIncidentServiceClient(httpClient, placeholderURL, options)
+	client.Control = rppv1connect.NewControlServiceClient(httpClient, placeholderURL, options)
+	client.Capacity = rppv1connect.NewCapacityServiceClient(httpClient, placeholderURL, options)
+	client.Audit = rppv1connect.NewAuditServiceClient(httpClient, placeholderURL, options)
+	client.Join = internalv1connect.NewJoinServiceClient(httpClient, placeholderURL, options)
+	client.Peer = peerClient{internalv1connect.NewPeerServiceClient(httpClient, placeholderURL, options)}
+	client.Workers = internalv1connect.NewWorkerServiceClient(httpClient, placeholderURL, options)
+	client.Shards = internalv1connect.NewShardServiceClient(httpClient, placeholderURL, options, connect.WithCodec(pieces.Codec{}))
+	client.Health = grpchealth.NewClient(httpClient, placeholderURL, options)
 	return client
 }
 
@@ -131,9 +131,9 @@ func (c *Client) SetAddresses(addresses []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.addresses = append([]string(nil), addresses...)
-	c.current = ""
+	c.currentAddress = ""
 	if len(addresses) > 0 {
-		c.current = addresses[0]
+		c.currentAddress = addresses[0]
 	}
 }
 
@@ -148,27 +148,27 @@ func (c *Client) UpdateAddresses(addresses []string) {
 func (c *Client) Address() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.current
+	return c.currentAddress
 }
 
 // Avoid makes later calls go to another node than the one that failed: to the one advised,
 // or the next in the list. When the list starts again, the idle connections are closed, because a load
 // balancer may give a new connection to another node.
-func (c *Client) Avoid(failed, advised string) {
-	if c.moveOn(failed, advised) && c.http != nil {
+func (c *Client) Avoid(failed, suggested string) {
+	if c.switchAddress(failed, suggested) && c.http != nil {
 		c.http.CloseIdleConnections()
 	}
 }
 
-// moveOn reports whether the client has returned to its first address.
-func (c *Client) moveOn(failed, advised string) (wrapped bool) {
+// switchAddress reports whether the client has returned to its first address.
+func (c *Client) switchAddress(failed, suggested string) (wrapped bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.current != failed {
+	if c.currentAddress != failed {
 		return false // another call has moved on already
 	}
-	if advised != "" {
-		c.current = advised
+	if suggested != "" {
+		c.currentAddress = suggested
 		return false
 	}
 	next := 0
@@ -178,13 +178,13 @@ func (c *Client) moveOn(failed, advised string) (wrapped bool) {
 		}
 	}
 	if len(c.addresses) > 0 {
-		c.current = c.addresses[next]
+		c.currentAddress = c.addresses[next]
 	}
-	return next == 0 && !c.once
+	return next == 0 && !c.noRetry
 }
 
-// anywhere stands for the address in what connect builds.
-const anywhere = "https://cluster.invalid"
+// placeholderURL stands for the address in what connect builds.
+const placeholderURL = "https://cluster.invalid"
 
 // attempt describes how one attempt of a call is sent.
 type attempt struct {
@@ -193,19 +193,19 @@ type attempt struct {
 	resent    bool // see resentSuffix
 
 	timeout time.Duration // until its first progress, if it has a StallLimit
-	traffic *traffic
+	traffic *attemptTraffic
 }
 
 type attemptKey struct{}
 
-// addressed sends a request to the address that was chosen for it.
-type addressed struct{ c *Client }
+// addressingClient sends a request to the address that was chosen for it.
+type addressingClient struct{ c *Client }
 
 var errNoAddress = errors.New("no node address is known")
 
-func (a addressed) Do(r *http.Request) (*http.Response, error) {
-	try, _ := r.Context().Value(attemptKey{}).(attempt)
-	address := cmp.Or(try.address, a.c.Address())
+func (a addressingClient) Do(r *http.Request) (*http.Response, error) {
+	current, _ := r.Context().Value(attemptKey{}).(attempt)
+	address := cmp.Or(current.address, a.c.Address())
 	if address == "" {
 		return nil, errNoAddress
 	}
@@ -217,11 +217,11 @@ func (a addressed) Do(r *http.Request) (*http.Response, error) {
 		scheme, host = "https", address
 	}
 	r.URL.Scheme, r.URL.Host, r.Host = scheme, host, host
-	if try.requestID != "" && r.Header.Get(HeaderRequestID) == "" {
+	if current.requestID != "" && r.Header.Get(HeaderRequestID) == "" {
 		r.Header = r.Header.Clone() // The caller may use its request again, for a new call.
-		r.Header.Set(HeaderRequestID, try.requestID)
+		r.Header.Set(HeaderRequestID, current.requestID)
 	}
-	if try.resent {
+	if current.resent {
 		r.URL.Path += resentSuffix
 	}
 	r, err := upload.Complete(r)
@@ -230,7 +230,7 @@ func (a addressed) Do(r *http.Request) (*http.Response, error) {
 	}
 	var resp *http.Response
 	if limit := stallLimitOf(r.Context()); limit.After > 0 {
-		resp, err = a.c.doWatched(r, try, limit)
+		resp, err = a.c.doWithWatchdog(r, current, limit)
 	} else {
 		resp, err = a.c.http.Do(r)
 	}
@@ -240,10 +240,10 @@ func (a addressed) Do(r *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-// translated turns the errors of a stream into the other side's.
-type translated struct{ connect.StreamingClientConn }
+// faultStream turns the errors of a stream into the other side's.
+type faultStream struct{ connect.StreamingClientConn }
 
-func (t translated) Receive(m any) error {
+func (t faultStream) Receive(m any) error {
 	err := t.StreamingClientConn.Receive(m)
 	if err == nil || errors.Is(err, io.EOF) {
 		return err

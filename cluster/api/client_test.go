@@ -161,7 +161,7 @@ func TestClientGivesUp(t *testing.T) {
 		_, err := c.Jobs.Get(ctx, connect.NewRequest(&rppv1.GetRequest{Id: digest(1)}))
 		took := time.Since(started)
 		wantFault(t, err, fault.CodeNoLeader)
-		if took > retrySpan || took < retrySpan-2*retryMax {
+		if took > stallLimitDefault || took < stallLimitDefault-2*backoffMax {
 			t.Errorf("gave up after %v", took)
 		}
 		if n := len(a.asked); n < 10 || n > 40 {

@@ -170,10 +170,10 @@ const (
 
 // The client.
 const (
-	retryFirst = 25 * time.Millisecond
-	retryMax   = 2 * time.Second
-	// retrySpan is the StallLimit of a call that has neither another limit nor a deadline.
-	retrySpan = 30 * time.Second
+	backoffMin = 25 * time.Millisecond
+	backoffMax = 2 * time.Second
+	// stallLimitDefault is the StallLimit of a call that has neither another limit nor a deadline.
+	stallLimitDefault = 30 * time.Second
 	// attemptTimeoutMin lets the last attempt before a StallLimit get an answer, which says more than a timeout.
 	attemptTimeoutMin = 2 * time.Second
 )

@@ -31,7 +31,7 @@ func TestEarlierReleaseDoesNotRunAUniqueCallTwice(t *testing.T) {
 	})
 }
 
-func TestDoubtOutlastsLaterRefusals(t *testing.T) {
+func TestUncertaintyOutlastsLaterRefusals(t *testing.T) {
 	ids := map[string]bool{}
 	a := &answers{}
 	a.answer = func(_ string, w http.ResponseWriter, r *http.Request) error {

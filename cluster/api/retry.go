@@ -13,33 +13,33 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// retrying makes calls again, as Client promises.
-type retrying struct{ c *Client }
+// retryInterceptor makes calls again, as Client promises.
+type retryInterceptor struct{ c *Client }
 
-func (t retrying) WrapUnary(next connect.UnaryFunc) connect.UnaryFunc {
+func (t retryInterceptor) WrapUnary(next connect.UnaryFunc) connect.UnaryFunc {
 	return func(ctx context.Context, req connect.AnyRequest) (connect.AnyResponse, error) {
 		if req.Spec().IsClient {
-			return t.c.call(ctx, req, next)
+			return t.c.callWithRetry(ctx, req, next)
 		}
 		return next(ctx, req)
 	}
 }
 
-func (t retrying) WrapStreamingClient(next connect.StreamingClientFunc) connect.StreamingClientFunc {
+func (t retryInterceptor) WrapStreamingClient(next connect.StreamingClientFunc) connect.StreamingClientFunc {
 	return func(ctx context.Context, spec connect.Spec) connect.StreamingClientConn {
-		return translated{next(ctx, spec)}
+		return faultStream{next(ctx, spec)}
 	}
 }
 
-func (retrying) WrapStreamingHandler(next connect.StreamingHandlerFunc) connect.StreamingHandlerFunc {
+func (retryInterceptor) WrapStreamingHandler(next connect.StreamingHandlerFunc) connect.StreamingHandlerFunc {
 	return next
 }
 
-func (c *Client) call(ctx context.Context, req connect.AnyRequest, next connect.UnaryFunc) (connect.AnyResponse, error) {
-	if _, limited := ctx.Deadline(); !limited && stallLimitOf(ctx).After == 0 {
+func (c *Client) callWithRetry(ctx context.Context, req connect.AnyRequest, next connect.UnaryFunc) (connect.AnyResponse, error) {
+	if _, hasDeadline := ctx.Deadline(); !hasDeadline && stallLimitOf(ctx).After == 0 {
 		ctx = WithStallLimit(ctx, c.stallLimit)
 	}
-	r := c.newRetry(req.Spec().Procedure)
+	r := c.newRetryState(req.Spec().Procedure)
 	r.deadline = countdownOf(req)
 	defer r.deadline.restore()
 	var res connect.AnyResponse
@@ -54,38 +54,38 @@ func (c *Client) call(ctx context.Context, req connect.AnyRequest, next connect.
 // procedure with the context that it is given, and may be called several times. An error that is not a *fault.Error
 // ends the call.
 func (c *Client) Stream(ctx context.Context, procedure string, use func(context.Context) error) error {
-	r := c.newRetry(procedure)
-	if _, limited := ctx.Deadline(); !limited && r.limit == 0 && stallLimitOf(ctx).After == 0 {
-		r.limit = retrySpan
+	r := c.newRetryState(procedure)
+	if _, hasDeadline := ctx.Deadline(); !hasDeadline && r.retryFor == 0 && stallLimitOf(ctx).After == 0 {
+		r.retryFor = stallLimitDefault
 	}
-	var own error
+	var callerErr error
 	err := r.run(ctx, func(ctx context.Context) error {
 		err := use(ctx)
 		if errors.As(err, new(*fault.Error)) || errors.As(err, new(*connect.Error)) {
 			return err
 		}
-		own = err
+		callerErr = err
 		return nil
 	})
-	return cmp.Or(err, own)
+	return cmp.Or(err, callerErr)
 }
 
-// retry is the state of one call, over all its attempts.
-type retry struct {
+// retryState is the state of one call, over all its attempts.
+type retryState struct {
 	client    *Client
 	safety    retrySafety
 	requestID string
-	limit     time.Duration // see ClientConfig.RetryFor
-	deadline  *countdown
-	// watching makes the call outlast every outage.
-	watching bool
+	retryFor  time.Duration // see ClientConfig.RetryFor
+	deadline  *deadlineCountdown
+	// isWatch makes the call outlast every outage.
+	isWatch bool
 
-	answer lastAnswer
-	doubt  *fault.Error // the latest failure after which the mutation may have taken effect
+	lastRefusal  voterRefusal
+	uncertainErr *fault.Error // the latest failure after which the mutation may have taken effect
 }
 
-func (c *Client) newRetry(procedure string) *retry {
-	r := &retry{client: c, limit: c.retryFor}
+func (c *Client) newRetryState(procedure string) *retryState {
+	r := &retryState{client: c, retryFor: c.retryFor}
 	if rt := routes[procedure]; rt != nil {
 		r.safety = rt.safety
 	}
@@ -96,65 +96,65 @@ func (c *Client) newRetry(procedure string) *retry {
 }
 
 // run makes attempts until one succeeds, or until another attempt is unsafe, useless or too late.
-func (r *retry) run(ctx context.Context, try func(context.Context) error) error {
+func (r *retryState) run(ctx context.Context, try func(context.Context) error) error {
 	c := r.client
-	pause := retryFirst
+	backoff := backoffMin
 	budget := newStallBudget(stallLimitOf(ctx))
 	var firstFailure time.Time
 	for failures, began := 1, time.Now(); ; failures++ {
 		sent := time.Now()
-		a := attempt{address: c.Address(), requestID: r.requestID, resent: r.doubt != nil && r.safety == dedupedByRequestID}
-		a.timeout, a.traffic = budget.timeout(), new(traffic)
+		a := attempt{address: c.Address(), requestID: r.requestID, resent: r.uncertainErr != nil && r.safety == dedupedByRequestID}
+		a.timeout, a.traffic = budget.timeout(), new(attemptTraffic)
 		err := try(context.WithValue(ctx, attemptKey{}, a))
 		if err == nil {
 			return nil
 		}
 		e := FromError(err)
-		if r.safety.mutates() && leavesDoubt(e, err) {
-			r.doubt = e
+		if r.safety.mutates() && mayHaveTakenEffect(e, err) {
+			r.uncertainErr = e
 		}
-		cause := r.report(r.answer.cause(e, err, failures, c.addressCount()))
-		advanced := budget.record(a.traffic)
-		if budget.reached {
+		cause := r.withUncertainty(r.lastRefusal.recordAndExplain(e, err, failures, c.addressCount()))
+		advanced := budget.recordAttempt(a.traffic)
+		if budget.everConnected {
 			cause = withReachedRemedy(cause)
 		}
 		stalled := errors.As(err, new(*stallError))
 		if stalled || errors.Is(ctx.Err(), context.DeadlineExceeded) {
 			c.Avoid(a.address, "") // it may stand still: the next call asks another
 		}
-		if stalled || ctx.Err() != nil || !r.again(e, err) {
+		if stalled || ctx.Err() != nil || !r.shouldRetry(e, err) {
 			return cause
 		}
 		switch {
 		case failures == 1 && wasNeverSent(err):
 			firstFailure = sent
-		case failures == 1, advanced, time.Since(sent) > retrySpan: // A node has worked on such a long attempt.
+		case failures == 1, advanced, time.Since(sent) > stallLimitDefault: // A node has worked on such a long attempt.
 			firstFailure = time.Now()
 		}
-		if r.watching { // The time for which a stream has worked does not count.
+		if r.isWatch { // The time for which a stream has worked does not count.
 			began = time.Now()
 		}
 		if e.Kind == fault.Unavailable {
 			c.Avoid(a.address, LeaderIn(err))
 		}
-		c.noteRetry(e, failures, time.Since(began))
-		wait := max(e.RetryAfter, pause)
+		c.notifyRetry(e, failures, time.Since(began))
+		wait := max(e.RetryAfter, backoff)
 		jittered := c.jitter(wait)
 		switch {
-		case r.limit > 0 && time.Since(firstFailure)+wait > r.limit:
-			return gaveUp(cause, StallLimit{After: r.limit, Name: c.stallLimit.Name})
+		case r.retryFor > 0 && time.Since(firstFailure)+wait > r.retryFor:
+			return withLimitMessage(cause, StallLimit{After: r.retryFor, Name: c.stallLimit.Name})
 		case budget.endsWithin(jittered, isBusy(e)):
-			return gaveUp(cause, budget.limit)
+			return withLimitMessage(cause, budget.limit)
 		case r.deadline.endsWithin(wait) || !sleep(ctx, jittered):
 			return cause
 		}
 		r.deadline.update()
-		pause = min(2*pause, retryMax)
+		backoff = min(2*backoff, backoffMax)
 	}
 }
 
-// gaveUp adds the limit that has ended the retries to their last error, if the user can change that limit.
-func gaveUp(last *fault.Error, limit StallLimit) *fault.Error {
+// withLimitMessage adds the limit that has ended the retries to their last error, if the user can change that limit.
+func withLimitMessage(last *fault.Error, limit StallLimit) *fault.Error {
 	if limit.Name == "" {
 		return last
 	}
@@ -176,13 +176,13 @@ func withReachedRemedy(last *fault.Error) *fault.Error {
 // ErrUncertain is in the chain of an error if a mutation has failed, but may have taken effect.
 var ErrUncertain = errors.New("the call may have taken effect")
 
-// report returns the error of a call whose last attempt has failed with last. Some refusals say nothing about
+// withUncertainty returns the error of a call whose last attempt has failed with last. Some refusals say nothing about
 // an earlier attempt.
-func (r *retry) report(last *fault.Error) *fault.Error {
-	if r.doubt == nil {
+func (r *retryState) withUncertainty(last *fault.Error) *fault.Error {
+	if r.uncertainErr == nil {
 		return last
 	}
-	e := *r.doubt
+	e := *r.uncertainErr
 	switch last.Code {
 	case fault.CodeNoQuorum, fault.CodeUnreachable, fault.CodeRevoked, fault.CodeUnauthenticated, fault.CodeOverload,
 		fault.CodeApproval, fault.CodeFilesMissing:
@@ -207,26 +207,26 @@ func promisesNoEffect(e *fault.Error) bool {
 	return e.Code == fault.CodeNoLeader || e.Code == fault.CodeStarting
 }
 
-func leavesDoubt(e *fault.Error, err error) bool {
+func mayHaveTakenEffect(e *fault.Error, err error) bool {
 	return e.Code == fault.CodeNoQuorum || e.Code == fault.CodeUnreachable && !wasNeverSent(err)
 }
 
-// lastAnswer is the latest refusal of a call by a voter that had no leader or no quorum.
-type lastAnswer struct {
-	refusal *fault.Error
+// voterRefusal is the latest refusal of a call by a voter that had no leader or no quorum.
+type voterRefusal struct {
+	err     *fault.Error
 	attempt int
 }
 
-// cause records a failed attempt, and returns the error that explains the call if this attempt is its last.
+// recordAndExplain records a failed attempt, and returns the error that explains the call if this attempt is its last.
 // Without a quorum, some voters are usually down. The answer of a running voter then says more than a refused
 // connection, unless every address has been tried since that answer.
-func (a *lastAnswer) cause(e *fault.Error, err error, attempt, addresses int) *fault.Error {
+func (a *voterRefusal) recordAndExplain(e *fault.Error, err error, attempt, addresses int) *fault.Error {
 	switch e.Code {
 	case fault.CodeNoLeader, fault.CodeNoQuorum:
-		*a = lastAnswer{e, attempt}
+		*a = voterRefusal{e, attempt}
 	case fault.CodeUnreachable:
-		if a.refusal != nil && attempt-a.attempt < addresses && wasNeverSent(err) {
-			return a.refusal
+		if a.err != nil && attempt-a.attempt < addresses && wasNeverSent(err) {
+			return a.err
 		}
 	}
 	return e
@@ -238,29 +238,29 @@ func (c *Client) addressCount() int {
 	return len(c.addresses)
 }
 
-// quickRetries is how long a call may move from node to node before that counts as retrying.
-const quickRetries = time.Second
+// quickRetryPeriod is how long a call may move from node to node before that counts as retrying.
+const quickRetryPeriod = time.Second
 
-// noteRetry reports a failure to ClientConfig.Retrying, unless the call is only looking for the node that can answer.
+// notifyRetry reports a failure to ClientConfig.Retrying, unless the call is only looking for the node that can answer.
 // That search takes at most one attempt for each address, and one more for a redirect to the leader.
-func (c *Client) noteRetry(e *fault.Error, failures int, elapsed time.Duration) {
-	searching := e.Kind == fault.Unavailable && failures <= c.addressCount() && elapsed < quickRetries
-	if c.retrying != nil && !searching {
-		c.retrying(e)
+func (c *Client) notifyRetry(e *fault.Error, failures int, elapsed time.Duration) {
+	searching := e.Kind == fault.Unavailable && failures <= c.addressCount() && elapsed < quickRetryPeriod
+	if c.onRetry != nil && !searching {
+		c.onRetry(e)
 	}
 }
 
-// again says whether a failed call may be made again, and whether that may help.
-func (r *retry) again(e *fault.Error, err error) bool {
-	if r.watching && e.Kind == fault.Unavailable {
+// shouldRetry says whether a failed call may be made again, and whether that may help.
+func (r *retryState) shouldRetry(e *fault.Error, err error) bool {
+	if r.isWatch && e.Kind == fault.Unavailable {
 		return true
 	}
-	if r.client.once {
+	if r.client.noRetry {
 		return false
 	}
 	switch e.Code {
 	case fault.CodeNoLeader, fault.CodeStarting, fault.CodeNoQuorum, fault.CodeUnreachable:
-		return r.safety != unrepeatable || !leavesDoubt(e, err)
+		return r.safety != unrepeatable || !mayHaveTakenEffect(e, err)
 	}
 	return isBusy(e) && r.client.waitsOnOverload
 }

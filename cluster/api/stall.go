@@ -64,15 +64,15 @@ func (e *stallError) Error() string {
 
 func (*stallError) Unwrap() error { return context.DeadlineExceeded }
 
-// traffic is what one attempt of a call has achieved. A nil traffic records nothing.
-type traffic struct {
-	mu        sync.Mutex // guards the following
-	connected bool
-	bytes     int64     // of the request and the answer
-	moved     time.Time // the latest progress
+// attemptTraffic is what one attempt of a call has achieved. A nil traffic records nothing.
+type attemptTraffic struct {
+	mu           sync.Mutex // guards the following
+	connected    bool
+	bytes        int64     // of the request and the answer
+	lastProgress time.Time // the latest progress
 }
 
-func (t *traffic) connect() {
+func (t *attemptTraffic) markConnected() {
 	if t != nil {
 		t.mu.Lock()
 		defer t.mu.Unlock()
@@ -80,73 +80,75 @@ func (t *traffic) connect() {
 	}
 }
 
-func (t *traffic) add(bytes int) {
+func (t *attemptTraffic) add(bytes int) {
 	if t != nil {
 		t.mu.Lock()
 		defer t.mu.Unlock()
 		t.bytes += int64(bytes)
-		t.moved = time.Now()
+		t.lastProgress = time.Now()
 	}
 }
 
-func (t *traffic) read() (connected bool, bytes int64, moved time.Time) {
+func (t *attemptTraffic) snapshot() (connected bool, bytes int64, lastProgress time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.connected, t.bytes, t.moved
+	return t.connected, t.bytes, t.lastProgress
 }
 
-// transfers remembers when a large transfer last advanced at each node. Other calls to that node share its connection,
+// transferTracker remembers when a large transfer last advanced at each node. Other calls to that node share its connection,
 // so their bytes may be waiting behind the transfer.
-type transfers struct {
-	moved sync.Map // from address to time.Time
+type transferTracker struct {
+	progressByAddress sync.Map // from address to time.Time
 }
 
-func (t *transfers) advance(address string) { t.moved.Store(address, time.Now()) }
+func (t *transferTracker) recordProgress(address string) {
+	t.progressByAddress.Store(address, time.Now())
+}
 
-func (t *transfers) last(address string) time.Time {
-	value, _ := t.moved.Load(address)
+func (t *transferTracker) lastProgress(address string) time.Time {
+	value, _ := t.progressByAddress.Load(address)
 	moved, _ := value.(time.Time)
 	return moved
 }
 
 // watchdog ends one HTTP request when it has stalled.
 type watchdog struct {
-	stall     *stallError
-	traffic   *traffic
-	transfers *transfers
+	stallErr  *stallError
+	traffic   *attemptTraffic
+	transfers *transferTracker
 	cancel    context.CancelCauseFunc
 	ctx       context.Context
 
-	mu     sync.Mutex // guards the following
-	timer  *time.Timer
-	due    time.Time
-	paused bool // the caller is not waiting for the node
+	mu       sync.Mutex // guards the following
+	timer    *time.Timer
+	deadline time.Time
+	paused   bool // the caller is not waiting for the node
 }
 
-// doWatched sends a request, and ends it if it makes no progress within the limit.
-func (c *Client) doWatched(r *http.Request, try attempt, limit StallLimit) (*http.Response, error) {
-	w := &watchdog{stall: &stallError{r.URL.Host, limit}, traffic: try.traffic, transfers: &c.transfers}
+// doWithWatchdog sends a request, and ends it if it makes no progress within the limit.
+func (c *Client) doWithWatchdog(r *http.Request, current attempt, limit StallLimit) (*http.Response, error) {
+	w := &watchdog{stallErr: &stallError{r.URL.Host, limit}, traffic: current.traffic, transfers: &c.transfers}
 	w.ctx, w.cancel = context.WithCancelCause(r.Context())
 	r = r.WithContext(httptrace.WithClientTrace(w.ctx, &httptrace.ClientTrace{
-		GotConn: func(httptrace.GotConnInfo) { w.traffic.connect() },
+		GotConn: func(httptrace.GotConnInfo) { w.traffic.markConnected() },
 		Got1xxResponse: func(int, textproto.MIMEHeader) error {
-			w.transfers.advance(w.stall.address)
-			w.advance(0)
+			w.transfers.recordProgress(w.stallErr.address)
+			w.recordProgress(0)
 			return nil
 		},
 	}))
 	if r.Body != nil && r.Body != http.NoBody && (r.ContentLength <= 0 || r.ContentLength > frameBytes) {
 		w.watchUpload(r)
 	}
-	w.start(cmp.Or(try.timeout, limit.After))
+	w.start(cmp.Or(current.timeout, limit.After))
 	resp, err := c.http.Do(r)
 	w.pause()
 	if err != nil {
-		err = w.explain(err)
+		err = w.translateError(err)
 		w.cancel(nil)
 		return nil, err
 	}
-	resp.Body = &watchedAnswer{ReadCloser: resp.Body, watchdog: w}
+	resp.Body = &watchedResponse{ReadCloser: resp.Body, watchdog: w}
 	return resp, nil
 }
 
@@ -170,15 +172,15 @@ func (w *watchdog) watchUpload(r *http.Request) {
 func (w *watchdog) start(timeout time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.due = time.Now().Add(timeout)
+	w.deadline = time.Now().Add(timeout)
 	w.timer = time.AfterFunc(timeout, w.check)
 }
 
-func (w *watchdog) advance(bytes int) {
+func (w *watchdog) recordProgress(bytes int) {
 	w.traffic.add(bytes)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.due = time.Now().Add(w.stall.limit.After)
+	w.deadline = time.Now().Add(w.stallErr.limit.After)
 }
 
 func (w *watchdog) pause() {
@@ -192,8 +194,8 @@ func (w *watchdog) resume() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.paused = false
-	w.due = time.Now().Add(w.stall.limit.After)
-	w.timer.Reset(w.stall.limit.After)
+	w.deadline = time.Now().Add(w.stallErr.limit.After)
+	w.timer.Reset(w.stallErr.limit.After)
 }
 
 func (w *watchdog) check() {
@@ -202,18 +204,18 @@ func (w *watchdog) check() {
 	if w.paused {
 		return
 	}
-	behindOthers := w.transfers.last(w.stall.address).Add(w.stall.limit.After)
-	if left := max(time.Until(w.due), time.Until(behindOthers)); left > 0 {
+	sharedDeadline := w.transfers.lastProgress(w.stallErr.address).Add(w.stallErr.limit.After)
+	if left := max(time.Until(w.deadline), time.Until(sharedDeadline)); left > 0 {
 		w.timer.Reset(left)
 		return
 	}
-	w.cancel(w.stall)
+	w.cancel(w.stallErr)
 }
 
-// explain replaces an error that the watchdog has caused.
-func (w *watchdog) explain(err error) error {
-	if err != nil && err != io.EOF && context.Cause(w.ctx) == error(w.stall) {
-		return w.stall
+// translateError replaces an error that the watchdog has caused.
+func (w *watchdog) translateError(err error) error {
+	if err != nil && err != io.EOF && context.Cause(w.ctx) == error(w.stallErr) {
+		return w.stallErr
 	}
 	return err
 }
@@ -239,42 +241,42 @@ func (u *watchedUpload) Read(p []byte) (int, error) {
 	n, err := u.ReadCloser.Read(p)
 	if n > 0 {
 		u.sent += int64(n)
-		u.watchdog.advance(n)
+		u.watchdog.recordProgress(n)
 	}
 	return n, err
 }
 
-// watchedAnswer is the body of a response.
-type watchedAnswer struct {
+// watchedResponse is the body of a response.
+type watchedResponse struct {
 	io.ReadCloser
 	watchdog *watchdog
 	received int64
 }
 
-func (a *watchedAnswer) Read(p []byte) (int, error) {
+func (a *watchedResponse) Read(p []byte) (int, error) {
 	w := a.watchdog
 	w.resume()
 	n, err := a.ReadCloser.Read(p)
 	w.pause()
 	if a.received += int64(n); n > 0 && a.received >= frameBytes {
 		w.traffic.add(n)
-		w.transfers.advance(w.stall.address)
+		w.transfers.recordProgress(w.stallErr.address)
 	}
-	return n, w.explain(err)
+	return n, w.translateError(err)
 }
 
-func (a *watchedAnswer) Close() error {
+func (a *watchedResponse) Close() error {
 	defer a.watchdog.cancel(nil)
 	return a.ReadCloser.Close()
 }
 
 // stallBudget applies a StallLimit to all attempts of one call.
 type stallBudget struct {
-	limit     StallLimit
-	began     time.Time
-	idleSince time.Time // the start of the call, or its latest progress
-	mostBytes int64     // that one attempt has moved
-	reached   bool      // some attempt had a connection to a node
+	limit           StallLimit
+	began           time.Time
+	idleSince       time.Time // the start of the call, or its latest progress
+	attemptBytesMax int64     // that one attempt has moved
+	everConnected   bool      // some attempt had a connection to a node
 }
 
 func newStallBudget(limit StallLimit) stallBudget {
@@ -287,15 +289,15 @@ func (b *stallBudget) timeout() time.Duration {
 	return max(b.limit.After-time.Since(b.idleSince), min(b.limit.After, attemptTimeoutMin))
 }
 
-// record takes the result of a failed attempt, and reports whether it was progress. An attempt counts only if it got
+// recordAttempt takes the result of a failed attempt, and reports whether it was progress. An attempt counts only if it got
 // further than all earlier attempts, because otherwise a request that is always refused would be sent for ever.
-func (b *stallBudget) record(t *traffic) bool {
-	connected, bytes, moved := t.read()
-	b.reached = b.reached || connected
-	if bytes <= b.mostBytes {
+func (b *stallBudget) recordAttempt(t *attemptTraffic) bool {
+	connected, bytes, lastProgress := t.snapshot()
+	b.everConnected = b.everConnected || connected
+	if bytes <= b.attemptBytesMax {
 		return false
 	}
-	b.mostBytes, b.idleSince = bytes, moved
+	b.attemptBytesMax, b.idleSince = bytes, lastProgress
 	return true
 }
 

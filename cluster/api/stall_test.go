@@ -229,7 +229,7 @@ func TestNodeNamesItsOwnLimit(t *testing.T) {
 		c.leader.backend.gate = make(chan struct{})
 		for _, at := range []*node{c.leader, c.follower} {
 			client := c.clientAt(at, 1<<30, false)
-			client.once = true
+			client.noRetry = true
 			request := connect.NewRequest(&rppv1.SubmitRequest{Family: "pruning", Tenant: "acme", Witness: make([]byte, 1<<10)})
 			_, err := client.Jobs.Submit(WithStallLimit(ctx, StallLimit{After: time.Hour}), request)
 			wantFault(t, err, fault.CodeUnreachable)
@@ -271,7 +271,7 @@ func TestBusyClusterGetsItsOwnTime(t *testing.T) {
 		began := time.Now()
 		_, err := c.Jobs.Submit(WithStallLimit(ctx, StallLimit{After: 10 * time.Second, Busy: time.Minute}), submit("pruning"))
 		wantFault(t, err, fault.CodeQueueFull)
-		if took := time.Since(began); took > time.Minute || took < time.Minute-4*retryMax {
+		if took := time.Since(began); took > time.Minute || took < time.Minute-4*backoffMax {
 			t.Errorf("the client gave up after %s", took)
 		}
 	})

@@ -26,17 +26,17 @@ func Final(s rppv1.JobState) bool {
 // it returns. A stream that breaks is opened again, at another node; see does not hear the
 // same state twice in a row. It ends early with the context, or with see's error.
 // The function see may be nil.
-func (c *Client) Watch(ctx context.Context, id [32]byte, see func(*rppv1.Job) error) (*rppv1.Job, error) {
-	if see == nil {
-		see = func(*rppv1.Job) error { return nil }
+func (c *Client) Watch(ctx context.Context, id [32]byte, onChange func(*rppv1.Job) error) (*rppv1.Job, error) {
+	if onChange == nil {
+		onChange = func(*rppv1.Job) error { return nil }
 	}
 	var last *rppv1.Job
-	var stop *stopped
-	r := &retry{client: c, safety: sideEffectFree, watching: true}
+	var callbackErr *callbackError
+	r := &retryState{client: c, safety: sideEffectFree, isWatch: true}
 	err := r.run(WithStallLimit(ctx, StallLimit{}), func(ctx context.Context) error {
-		job, err := c.watchOnce(ctx, id, &last, see)
+		job, err := c.watchOnce(ctx, id, &last, onChange)
 		switch {
-		case errors.As(err, &stop):
+		case errors.As(err, &callbackErr):
 			return nil
 		case err == nil && job == nil: // The node is shutting down.
 			return fault.New(fault.CodeUnreachable, "the stream ended early")
@@ -44,21 +44,21 @@ func (c *Client) Watch(ctx context.Context, id [32]byte, see func(*rppv1.Job) er
 		return err
 	})
 	switch {
-	case stop != nil:
-		return last, stop.err
+	case callbackErr != nil:
+		return last, callbackErr.err
 	case err != nil:
 		return last, cmp.Or(ctx.Err(), err)
 	}
 	return last, nil
 }
 
-// stopped carries the error of whoever watches past the retries.
-type stopped struct{ err error }
+// callbackError carries the error of whoever watches past the retries.
+type callbackError struct{ err error }
 
-func (s *stopped) Error() string { return s.err.Error() }
+func (s *callbackError) Error() string { return s.err.Error() }
 
 // watchOnce follows one stream. It returns the final job, or none if the stream ended.
-func (c *Client) watchOnce(ctx context.Context, id [32]byte, last **rppv1.Job, see func(*rppv1.Job) error) (*rppv1.Job, error) {
+func (c *Client) watchOnce(ctx context.Context, id [32]byte, last **rppv1.Job, onChange func(*rppv1.Job) error) (*rppv1.Job, error) {
 	ctx, cancel := context.WithCancel(ctx) // takes the stream down on every way out
 	defer cancel()
 	stream, err := c.Jobs.Watch(ctx, connect.NewRequest(&rppv1.WatchRequest{Id: id[:]}))
@@ -69,8 +69,8 @@ func (c *Client) watchOnce(ctx context.Context, id [32]byte, last **rppv1.Job, s
 	for stream.Receive() {
 		job := stream.Msg().Job
 		if *last == nil || !proto.Equal(*last, job) {
-			if err := see(job); err != nil {
-				return nil, &stopped{err}
+			if err := onChange(job); err != nil {
+				return nil, &callbackError{err}
 			}
 		}
 		*last = job
