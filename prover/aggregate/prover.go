@@ -168,7 +168,7 @@ func (l *loaded) order(run *program.Run, dev device.Device) *engine.Order {
 	traces := func(driver.Mode) (*stark.Witness, error) { return l.witness(run, dev), nil }
 	return &engine.Order{
 		Key: &engine.Key{Key: l.key}, BuiltIn: true, OtherBytes: nodeBytes,
-		Statement: &verifier.Statement{LogHeights: []int{l.logRows}}, Traces: driver.Generated(traces),
+		Statement: &verifier.Statement{LogHeights: []int{l.logRows}}, Traces: driver.GeneratedTraces(traces),
 	}
 }
 

@@ -146,7 +146,7 @@ type Statement interface {
 	TracesOf(e Early) (_ Traces, fits bool)
 }
 
-// Early is a *driver.Early.
+// Early is a *driver.EarlyCommitment.
 type Early interface{ Release() }
 
 // Traces are the tables of one statement. One call of Key.Prove or Key.Diagnose uses them up.

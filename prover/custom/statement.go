@@ -62,11 +62,11 @@ func (t *statement) ReadTraces(file TraceFile, cpu *CPU) (Traces, error) {
 	if err != nil {
 		return nil, err
 	}
-	return traces{driver.Give(tables), t.st}, nil
+	return traces{driver.NewOwnedTraces(tables), t.st}, nil
 }
 
 func (t *statement) OpenTraces(file TraceFile, cpu *CPU) Traces {
-	return traces{driver.File{Source: definition.TraceFile(file), Sys: t.s, LogHeights: t.st.LogHeights, Each: cpu.For}, t.st}
+	return traces{driver.FileTraces{Source: definition.TraceFile(file), Sys: t.s, LogHeights: t.st.LogHeights, Each: cpu.For}, t.st}
 }
 
 func (t *statement) CommitEarly(file TraceFile, hasLookups bool, cpu *CPU) (Early, error) {
@@ -79,8 +79,8 @@ func (t *statement) CommitEarly(file TraceFile, hasLookups bool, cpu *CPU) (Earl
 }
 
 func (t *statement) TracesOf(e Early) (_ Traces, fits bool) {
-	early, sameField := e.(*driver.Early)
-	if !sameField || !early.Fits(t.s, t.st.LogHeights) {
+	early, sameField := e.(*driver.EarlyCommitment)
+	if !sameField || !early.Matches(t.s, t.st.LogHeights) {
 		return nil, false
 	}
 	return traces{early, t.st}, true

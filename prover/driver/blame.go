@@ -96,7 +96,7 @@ func (j *Job) diagnose(proofErr error) (satisfied bool, err error) {
 		return false, nil
 	}
 	err = j.Diagnose()
-	if errors.Is(err, ErrUsedUp) {
+	if errors.Is(err, ErrTracesConsumed) {
 		return false, nil
 	}
 	return err == nil, err

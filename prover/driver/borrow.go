@@ -18,8 +18,8 @@ func CanBorrow(file []byte) bool {
 	return len(file) > 0 && uintptr(unsafe.Pointer(&file[0]))%field.WordBytes == 0
 }
 
-// borrow returns the traces of such a file where they lie, and whether the file is valid. The caller must not change them.
-func borrow(file []byte, s *system.System, logHeights []int, each func(n int, body func(from, to int))) (traces []matrix.Matrix, valid bool) {
+// borrowTraces returns the traces of such a file where they lie, and whether the file is valid. The caller must not change them.
+func borrowTraces(file []byte, s *system.System, logHeights []int, each func(n int, body func(from, to int))) (traces []matrix.Matrix, valid bool) {
 	_, tables, err := definition.SplitTraces(file, s, logHeights)
 	valid = err == nil
 	for i, table := range tables {

@@ -71,7 +71,7 @@ func (j *Job) LoadState(o stark.Options) (*stark.Witness, error) {
 	}
 	j.Traces.Reclaim()
 	s.Release()
-	loan, w, err := j.borrowTraces(Mode{GPU: o.Accelerator != nil, Split: true}, o.Device)
+	supplied, w, err := j.supplyWitness(Mode{GPU: o.Accelerator != nil, Split: true}, o.Device)
 	if err != nil {
 		return nil, err
 	}
@@ -83,14 +83,14 @@ func (j *Job) LoadState(o stark.Options) (*stark.Witness, error) {
 		err = stark.ErrNoMasks
 	}
 	if err != nil {
-		loan.cancel()
+		supplied.discard()
 		return nil, err
 	}
 	s.witness = w
 	blocks := j.splitMode(Mode{Frugal: o.Frugal}, o.Plan).Blocks
-	s.Load(shardJob(k, w, o), w.Traces, o.Device, shard.Part{Consume: loan.Consume, Frugal: o.Frugal, Blocks: blocks, Accelerator: o.Accelerator})
-	if loan.onStateLoaded != nil {
-		loan.onStateLoaded(hidden.Of(s.Part.(hidden.Carrier)).(traceHolder))
+	s.Load(shardJob(k, w, o), w.Traces, o.Device, shard.Part{Consume: supplied.Consume, Frugal: o.Frugal, Blocks: blocks, Accelerator: o.Accelerator})
+	if supplied.onStateLoaded != nil {
+		supplied.onStateLoaded(hidden.Of(s.Part.(hidden.Carrier)).(traceHolder))
 	}
 	return w, nil
 }

@@ -81,7 +81,7 @@ func newTeam(t *testing.T, d shapetest.Design, members int) *team {
 }
 
 func (m *team) job(of *member) *Job {
-	j := &Job{Key: m.key, Policy: Tenant, Traces: Generated(func(Mode) (*stark.Witness, error) {
+	j := &Job{Key: m.key, Policy: Tenant, Traces: GeneratedTraces(func(Mode) (*stark.Witness, error) {
 		var traces []matrix.Matrix
 		for _, t := range m.traces {
 			traces = append(traces, matrix.Matrix{Width: t.Width, Values: slices.Clone(t.Values)})

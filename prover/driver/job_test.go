@@ -88,7 +88,7 @@ func (c trial) prove(t *testing.T, k *stark.Key, policy Policy) (proof []byte, m
 				}
 			}, c.refusal
 		},
-		Traces: Generated(func(m Mode) (*stark.Witness, error) {
+		Traces: GeneratedTraces(func(m Mode) (*stark.Witness, error) {
 			w, err := valid(m)
 			if len(modes) <= c.brokenLoads {
 				breakCell(w.Traces)
@@ -119,7 +119,7 @@ func (c trial) prove(t *testing.T, k *stark.Key, policy Policy) (proof []byte, m
 		defer helping.Wait()
 		defer here.Close()
 		helping.Go(func() {
-			helper := Job{Key: k, Traces: Generated(valid), Group: &Group{State: new(SplitState), Expanded: c.helper}}
+			helper := Job{Key: k, Traces: GeneratedTraces(valid), Group: &Group{State: new(SplitState), Expanded: c.helper}}
 			defer helper.Group.State.Release()
 			if err := helper.Help(there, stark.Options{Device: device.NewCPU(1), Plan: plan}); err != nil {
 				t.Errorf("the helper: %v", err)

@@ -6,8 +6,8 @@ import (
 	"rpp-node/prover/system"
 )
 
-// File reads a new copy of the traces for each attempt. Its errors are of type *TracesError.
-type File struct {
+// FileTraces reads a new copy of the traces for each attempt. Its errors are of type *TracesError.
+type FileTraces struct {
 	Source     definition.TraceFile
 	Sys        *system.System
 	LogHeights []int
@@ -16,13 +16,13 @@ type File struct {
 }
 
 // Supply implements Traces.
-func (f File) Supply(m Mode) (Loan, error) {
+func (f FileTraces) Supply(m Mode) (AttemptTraces, error) {
 	traces, err := f.read(!m.Lean())
-	return Loan{Traces: traces, Consume: true}, err
+	return AttemptTraces{Traces: traces, Consume: true}, err
 }
 
 // read returns a new copy of the traces, with or without room for their whole extension.
-func (f File) read(reserveExtension bool) ([]matrix.Matrix, error) {
+func (f FileTraces) read(reserveExtension bool) ([]matrix.Matrix, error) {
 	f.Source.NoRoom = !reserveExtension
 	traces, err := f.Source.Read(f.Sys, f.LogHeights, f.Each)
 	if err != nil {
@@ -32,7 +32,7 @@ func (f File) read(reserveExtension bool) ([]matrix.Matrix, error) {
 }
 
 // Inspect implements Traces.
-func (f File) Inspect(check func([]matrix.Matrix) error) error {
+func (f FileTraces) Inspect(check func([]matrix.Matrix) error) error {
 	traces, err := f.read(false)
 	if err != nil {
 		return err
@@ -42,7 +42,7 @@ func (f File) Inspect(check func([]matrix.Matrix) error) error {
 }
 
 // Memory implements Traces.
-func (f File) Memory() (m TraceMemory) {
+func (f FileTraces) Memory() (m TraceMemory) {
 	if f.Mapped {
 		m.MappedBytes = f.Source.Size
 	}
@@ -50,39 +50,39 @@ func (f File) Memory() (m TraceMemory) {
 }
 
 // The source stays its caller's.
-func (File) Reclaim() {}
-func (File) Release() {}
+func (FileTraces) Reclaim() {}
+func (FileTraces) Release() {}
 
-// SharedFile is a File whose bytes lie in memory, where a participant of a split reads them without a copy. They must
+// SharedFileTraces is a File whose bytes lie in memory, where a participant of a split reads them without a copy. They must
 // stay as they are until the seat is released.
-type SharedFile struct {
-	File
+type SharedFileTraces struct {
+	FileTraces
 	bytes []byte
 }
 
-// Sharing returns a SharedFile for the bytes of the file, or the file itself if the group cannot read them in place.
-func (f File) Sharing(bytes []byte, g *Group) Traces {
+// SharedWith returns a SharedFileTraces for the bytes of the file, or the file itself if the group cannot read them in place.
+func (f FileTraces) SharedWith(bytes []byte, g *Group) Traces {
 	if g == nil || g.Expanded != nil || !CanBorrow(bytes) { // Expanded may change the traces.
 		return f
 	}
-	return SharedFile{f, bytes}
+	return SharedFileTraces{f, bytes}
 }
 
 // Supply implements Traces.
-func (f SharedFile) Supply(m Mode) (Loan, error) {
+func (f SharedFileTraces) Supply(m Mode) (AttemptTraces, error) {
 	if !m.Split {
-		return f.File.Supply(m)
+		return f.FileTraces.Supply(m)
 	}
-	traces, valid := borrow(f.bytes, f.Sys, f.LogHeights, f.Each)
+	traces, valid := borrowTraces(f.bytes, f.Sys, f.LogHeights, f.Each)
 	if !valid {
-		return f.File.Supply(m) // for its error
+		return f.FileTraces.Supply(m) // for its error
 	}
-	return Loan{Traces: traces}, nil
+	return AttemptTraces{Traces: traces}, nil
 }
 
 // Memory implements Traces.
-func (f SharedFile) Memory() TraceMemory {
-	m := f.File.Memory()
+func (f SharedFileTraces) Memory() TraceMemory {
+	m := f.FileTraces.Memory()
 	m.InPlace = true
 	return m
 }

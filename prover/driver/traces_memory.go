@@ -21,8 +21,8 @@ type TraceMemory struct {
 // TakenOver reports whether an attempt in a mode takes the witness over.
 func (t TraceMemory) TakenOver(m Mode) bool { return t.HeldBytes > 0 && m.Lean() }
 
-// ErrUsedUp says that an attempt has used up the only copy of the traces.
-var ErrUsedUp = errors.New("proving: an earlier attempt has used the traces up")
+// ErrTracesConsumed says that an attempt has used up the only copy of the traces.
+var ErrTracesConsumed = errors.New("proving: an earlier attempt has used the traces up")
 
 // TracesError says that a file of traces is malformed, or does not fit its circuit and its statement.
 type TracesError struct{ Err error }

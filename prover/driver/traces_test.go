@@ -43,9 +43,9 @@ func (c *traceCase) copies() (traces []matrix.Matrix) {
 	return traces
 }
 
-func (c *traceCase) fileOf(data []byte) File {
+func (c *traceCase) fileOf(data []byte) FileTraces {
 	source := definition.TraceFile{Data: bytes.NewReader(data), Size: int64(len(data))}
-	return File{Source: source, Sys: c.key.Sys, LogHeights: LogHeights(c.traces), Each: device.NewCPU(1).For}
+	return FileTraces{Source: source, Sys: c.key.Sys, LogHeights: LogHeights(c.traces), Each: device.NewCPU(1).For}
 }
 
 // traceKind is a kind of Traces. Its function also returns what frees the memory that the owner has been lent, or nil.
@@ -56,29 +56,29 @@ type traceKind struct {
 
 var traceKinds = map[string]traceKind{
 	"generated": {make: func(c *traceCase) (Traces, func()) {
-		return Generated(func(Mode) (*stark.Witness, error) {
+		return GeneratedTraces(func(Mode) (*stark.Witness, error) {
 			return NewWitness(c.key.Sys, c.design.Statement(), c.copies(), nil), nil
 		}), nil
 	}},
 	"lent": {make: func(c *traceCase) (Traces, func()) {
 		traces := c.copies()
-		return Lent(traces), func() { PutTraces(traces) }
+		return LentTraces(traces), func() { PutTraces(traces) }
 	}},
-	"given": {once: true, make: func(c *traceCase) (Traces, func()) { return Give(c.copies()), nil }},
+	"given": {once: true, make: func(c *traceCase) (Traces, func()) { return NewOwnedTraces(c.copies()), nil }},
 	"early": {once: true, make: func(c *traceCase) (Traces, func()) {
 		return CommitEarly(c.key.Sys, c.key.Sys.Circuit.HasLookups(), c.copies(), device.NewCPU(1)), nil
 	}},
 	"file": {make: func(c *traceCase) (Traces, func()) { return c.fileOf(c.file), nil }},
 	"shared file": {make: func(c *traceCase) (Traces, func()) {
 		data := bytes.Clone(c.file)
-		return c.fileOf(data).Sharing(data, new(Group)).(SharedFile), nil
+		return c.fileOf(data).SharedWith(data, new(Group)).(SharedFileTraces), nil
 	}},
 	"handover": {make: func(c *traceCase) (Traces, func()) {
 		data := overwritten(bytes.Clone(c.file))
 		w := handover.New(data, data)
-		return Handover{File: c.fileOf(data), Bytes: data, Witness: w, Digest: blake3.Sum256(data)}, w.Release
+		return HandoverTraces{FileTraces: c.fileOf(data), Bytes: data, Witness: w, Digest: blake3.Sum256(data)}, w.Release
 	}},
-	"a new kind": {make: func(c *traceCase) (Traces, func()) { return &mastered{c, Lent(c.copies())}, nil }},
+	"a new kind": {make: func(c *traceCase) (Traces, func()) { return &mastered{c, LentTraces(c.copies())}, nil }},
 }
 
 // overwritten is the memory of a witness, in which the freed bytes are spoiled.
@@ -92,19 +92,19 @@ func (m overwritten) Free(offset, size int64) { clear(m[offset:][:size]) }
 // mastered is a kind that the product does not know. It lends its own copy to a lean attempt, and copies it for any other.
 type mastered struct {
 	source *traceCase
-	Lent
+	LentTraces
 }
 
-func (m *mastered) Supply(mode Mode) (Loan, error) {
+func (m *mastered) Supply(mode Mode) (AttemptTraces, error) {
 	if mode.Lean() {
-		return Loan{Traces: m.Lent}, nil
+		return AttemptTraces{Traces: m.LentTraces}, nil
 	}
-	return Loan{Traces: m.source.copies(), Consume: true}, nil
+	return AttemptTraces{Traces: m.source.copies(), Consume: true}, nil
 }
 
 func (m *mastered) Release() {
-	PutTraces(m.Lent)
-	m.Lent = nil
+	PutTraces(m.LentTraces)
+	m.LentTraces = nil
 }
 
 // prove runs a tenant's job in a mode. If failsAt is a stage, the first attempt is spoiled there.
@@ -150,7 +150,7 @@ func (c *traceCase) check(t *testing.T, kind traceKind, m Mode, failsAt stark.St
 		if m.GPU {
 			wantErr = shard.ErrWrong
 		} else if kind.once {
-			wantErr = ErrUsedUp
+			wantErr = ErrTracesConsumed
 		}
 		if _, err := c.prove(traces, m, failsAt); !errors.Is(err, wantErr) {
 			t.Errorf("after a spoiled attempt: %v, want %v", err, wantErr)
@@ -184,7 +184,7 @@ func TestEveryKindOfTracesInEveryMode(t *testing.T) {
 		}}
 		c.key, c.traces = stark.NewKey(c.design.System(t), nil), c.design.Traces(rand.New(rand.NewPCG(1, 2)))
 		_, _, c.file = c.design.Files(t)
-		want, err := c.prove(Lent(c.traces), Mode{}, "")
+		want, err := c.prove(LentTraces(c.traces), Mode{}, "")
 		if err != nil || memory.InHeap(len(c.traces[0].Values)) {
 			t.Fatalf("there is no proof, or the trace lies in the heap (%v)", err)
 		}

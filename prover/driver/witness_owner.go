@@ -16,8 +16,8 @@ import (
 type witnessOwner struct {
 	traces []matrix.Matrix // nil while an attempt or its participant has them
 
-	mu   sync.Mutex
-	part traceHolder // guarded by mu; nil unless a participant has the traces
+	mu     sync.Mutex
+	holder traceHolder // guarded by mu; nil unless a participant has the traces
 }
 
 // traceHolder is the hidden part of a shard.ParticipantOf any element type.
@@ -27,39 +27,39 @@ type traceHolder interface {
 	Release()
 }
 
-// exchange replaces the participant that has the traces, and returns the previous participant. Either may be nil.
-func (c *witnessOwner) exchange(part traceHolder) (previous traceHolder) {
+// swapHolder replaces the participant that has the traces, and returns the previous participant. Either may be nil.
+func (c *witnessOwner) swapHolder(holder traceHolder) (previous traceHolder) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	previous, c.part = c.part, part
+	previous, c.holder = c.holder, holder
 	return previous
 }
 
-// recall releases the participant that has the traces, and keeps them. It must precede any other release of that participant.
-func (c *witnessOwner) recall() {
-	if part := c.exchange(nil); part != nil {
-		c.traces = part.ReleaseToTraces()
+// reclaim releases the participant that has the traces, and keeps them. It must precede any other release of that participant.
+func (c *witnessOwner) reclaim() {
+	if holder := c.swapHolder(nil); holder != nil {
+		c.traces = holder.ReleaseToTraces()
 	}
 }
 
-// keep records the participant that has the traces from now on.
-func (c *witnessOwner) keep(part traceHolder) { c.exchange(part) }
+// setHolder records the participant that has the traces from now on.
+func (c *witnessOwner) setHolder(holder traceHolder) { c.swapHolder(holder) }
 
 // Columns implements handover.Holder.
 func (c *witnessOwner) Columns(table, first, width int) (rows []byte, free func(), ok bool) {
 	c.mu.Lock()
-	part := c.part
+	holder := c.holder
 	c.mu.Unlock()
-	if part == nil {
+	if holder == nil {
 		return nil, nil, false
 	}
-	columns, ok := part.TraceColumns(table, first, width)
+	columns, ok := holder.TraceColumns(table, first, width)
 	return field.Bytes(columns.Values), columns.Put, ok
 }
 
 // Release implements handover.Holder. It also releases the participant that has the traces.
 func (c *witnessOwner) Release() {
-	if part := c.exchange(nil); part != nil {
+	if part := c.swapHolder(nil); part != nil {
 		part.Release()
 	}
 	PutTraces(c.traces)
@@ -79,9 +79,9 @@ func proveKeepingTraces[T field.Element](c *witnessOwner, k *stark.Key, w *stark
 	if o.Plan.Even, o.Consume = false, false; part.Alone && part.Frugal {
 		o.Plan.LogShards = k.Sys.FRI.LogBlowup
 	}
-	own := shard.NewParticipantOf[T](shardJob(k, w, o), w.Traces, o.Device, part)
-	c.keep(hidden.Of(own).(traceHolder))
-	p, err := stark.ConductOf(k, w, o, own, nil)
+	participant := shard.NewParticipantOf[T](shardJob(k, w, o), w.Traces, o.Device, part)
+	c.setHolder(hidden.Of(participant).(traceHolder))
+	p, err := stark.ConductOf(k, w, o, participant, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -30,7 +30,7 @@ type Order struct {
 	// The remaining fields are for an order without a plan.
 
 	// BuiltIn says that the circuit is a family's or an aggregate's. The policy is then driver.BuiltIn, and Explain replaces
-	// Diagnose. The traces are driver.Generated, and the statement has only the greatest heights that they may have.
+	// Diagnose. The traces are driver.GeneratedTraces, and the statement has only the greatest heights that they may have.
 	BuiltIn bool
 	// CheckWitness is as in driver.Job.
 	CheckWitness func(*stark.Witness) error

@@ -116,7 +116,7 @@ func (r *Order) forEngine(o engine.Options) *engine.Order {
 	return &engine.Order{
 		Key: &engine.Key{Key: r.keys.PK}, BuiltIn: true, Group: r.Group,
 		Statement: &verifier.Statement{LogHeights: tallest(p.Variant.Heights)},
-		Traces:    driver.Generated(expand),
+		Traces:    driver.GeneratedTraces(expand),
 		Explain:   func() error { return p.diagnose(s.Circuit) },
 	}
 }

@@ -93,7 +93,7 @@ func testDividedKey(t *testing.T, d *Device, design shapetest.Design, want []byt
 	must(t, err)
 	defer key.Release()
 	traces := design.Traces(rand.New(rand.NewPCG(1, 2)))
-	order := engine.Order{Key: key, Statement: design.Statement(), Traces: driver.Lent(traces), Seed: &[32]byte{7}, Plan: &driver.ProvingPlan{Mode: driver.Mode{GPU: true}}}
+	order := engine.Order{Key: key, Statement: design.Statement(), Traces: driver.LentTraces(traces), Seed: &[32]byte{7}, Plan: &driver.ProvingPlan{Mode: driver.Mode{GPU: true}}}
 	got, err := order.Make(engine.Options{Device: cpu, Plan: lowCrown, Accelerator: d})
 	if !bytes.Equal(got, want) {
 		t.Errorf("%v: the proof with a divided key differs: %v", design, err)

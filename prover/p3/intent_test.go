@@ -135,7 +135,7 @@ func TestExportedFilesKeepPeriodicColumnsFixed(t *testing.T) {
 	s := must(definition.Decode(files.Definition))
 	order := engine.Order{
 		Key: must(engine.NewKey(s, device.NewCPU(1))), Statement: must(definition.DecodeStatement(files.Statement, s)),
-		Traces: driver.Lent([]matrix.Matrix{traceOf(6)}), Plan: new(driver.ProvingPlan),
+		Traces: driver.LentTraces([]matrix.Matrix{traceOf(6)}), Plan: new(driver.ProvingPlan),
 	}
 	again := must(order.Make(engine.Options{Device: device.NewCPU(1), Plan: shard.DefaultPlan()}))
 	if !bytes.Equal(again, made) {

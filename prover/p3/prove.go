@@ -61,7 +61,7 @@ func (c *compiled) prove(ctx context.Context, key *engine.Key, p driver.ProvingP
 	rand.Read(seed[:]) // It never returns an error.
 	defer clear(seed[:])
 	var searched bool
-	order := engine.Order{Key: key, Statement: st, Traces: driver.Lent(c.blindTraces(traces)), Seed: &seed, Plan: &p}
+	order := engine.Order{Key: key, Statement: st, Traces: driver.LentTraces(c.blindTraces(traces)), Seed: &seed, Plan: &p}
 	order.Explain = func() error {
 		searched = true
 		return c.locate(ctx, st, traces)

@@ -110,7 +110,7 @@ func (c *Custom) ProveChecked(st *verifier.Statement, traces []matrix.Matrix, se
 		driver.PutTraces(traces)
 		return nil, err
 	}
-	order := engine.Order{Key: &engine.Key{Key: c.Key}, Traces: driver.Give(traces), Statement: st, Seed: seed}
+	order := engine.Order{Key: &engine.Key{Key: c.Key}, Traces: driver.NewOwnedTraces(traces), Statement: st, Seed: seed}
 	defer order.Traces.Release()
 	return order.MakeWith(o, 0)
 }

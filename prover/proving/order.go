@@ -59,9 +59,9 @@ func (r *Order) check() error {
 }
 
 func (r *Order) forEngine(g *driver.Group, dev *device.CPU) *engine.Order {
-	file := driver.File{Source: r.Traces, Sys: r.Key.Sys, LogHeights: r.Statement.LogHeights, Each: dev.For, Mapped: r.Spec.Attached}
+	file := driver.FileTraces{Source: r.Traces, Sys: r.Key.Sys, LogHeights: r.Statement.LogHeights, Each: dev.For, Mapped: r.Spec.Attached}
 	return &engine.Order{
-		Key: &engine.Key{Key: r.Key.Key}, Statement: r.Statement, Traces: file.Sharing(r.TracesInMemory, g),
+		Key: &engine.Key{Key: r.Key.Key}, Statement: r.Statement, Traces: file.SharedWith(r.TracesInMemory, g),
 		Seed: r.Seed, OtherBytes: r.OtherBytes, Group: g,
 	}
 }

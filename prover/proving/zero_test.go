@@ -68,7 +68,7 @@ func TestZeroDevicesProveACircuit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	job := driver.Job{Key: c.Key, Policy: driver.Tenant, Traces: driver.Lent(traces()), Statement: st, Seed: seed}
+	job := driver.Job{Key: c.Key, Policy: driver.Tenant, Traces: driver.LentTraces(traces()), Statement: st, Seed: seed}
 	for name, dev := range map[string]device.Device{"no device": nil, "nil CPU": (*device.CPU)(nil), "zero CPU": new(device.CPU)} {
 		if dev != nil && dev.Workers() != runtime.GOMAXPROCS(0) {
 			t.Errorf("%s: %d workers, want one for each core", name, dev.Workers())

@@ -46,7 +46,7 @@ func TestAttachedJobsGiveTheProofsOfLocalMode(t *testing.T) {
 			if err := Verify(stored.sys, sp, made.File.Encode()); err != nil {
 				t.Error(err)
 			}
-			local := engine.Order{Key: stored.key.key, Statement: &sc.statement, Traces: driver.Lent(sc.traces), Seed: &sc.seed, Plan: new(driver.ProvingPlan)}
+			local := engine.Order{Key: stored.key.key, Statement: &sc.statement, Traces: driver.LentTraces(sc.traces), Seed: &sc.seed, Plan: new(driver.ProvingPlan)}
 			want := must(local.Make(options()))
 			if !bytes.Equal(made.File.Proof, want) {
 				t.Error("the proof differs from that of local mode")

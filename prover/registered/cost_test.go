@@ -59,7 +59,7 @@ func TestMemoryStaysWithinPrediction(t *testing.T) {
 			memory.Trim()
 			others, _ := memory.Mapped()
 			traces := must(must(readWitness(task.sys, task.witness)).traces.Read(task.sys, st.LogHeights, cpu.For))
-			job := driver.Job{Key: task.key.key.Key, Policy: driver.Local, Traces: driver.Give(traces), Statement: st, Seed: &sc.seed}
+			job := driver.Job{Key: task.key.key.Key, Policy: driver.Local, Traces: driver.NewOwnedTraces(traces), Statement: st, Seed: &sc.seed}
 			must(job.Prove(stark.Options{Device: cpu, Plan: options().Plan}))
 			if got, buffers := cpu.mapped-others, proving.CustomFootprint(task.sys, st, 1, false).Buffers; got > buffers || got < buffers/2 {
 				t.Errorf("%d bytes were mapped, but %d were predicted", got, buffers)

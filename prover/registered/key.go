@@ -204,11 +204,11 @@ func (k *Key) order(sp *spec.Spec, w Witness, o engine.Options) (*engine.Order, 
 		OtherBytes: overheadOf(s, &in.outline).bytes(o.Device.Workers()) + driver.DeviceValuesBytes(s, k.key.Kind()),
 		Group:      engine.DriverGroup(o.Group, sp),
 	}
-	file := driver.File{Source: in.traces, Sys: s, LogHeights: sp.LogHeights, Each: o.Device.For, Mapped: sp.Attached}
+	file := driver.FileTraces{Source: in.traces, Sys: s, LogHeights: sp.LogHeights, Each: o.Device.For, Mapped: sp.Attached}
 	if w.Handover != nil {
-		order.Traces = driver.Handover{File: file, Bytes: in.file, Witness: w.Handover, Digest: sp.Witness}
+		order.Traces = driver.HandoverTraces{FileTraces: file, Bytes: in.file, Witness: w.Handover, Digest: sp.Witness}
 	} else {
-		order.Traces = file.Sharing(in.file, order.Group)
+		order.Traces = file.SharedWith(in.file, order.Group)
 		order.OtherBytes += in.witnessBytes
 	}
 	return order, in, nil

@@ -77,7 +77,7 @@ func floatRatio(b *testing.B, build shape) float64 {
 	defer key.Release()
 	prove := func(a kernels.Arithmetic) []byte {
 		_ = kernels.Select(a.String())
-		job := driver.Job{Key: key.Key, Policy: driver.Local, Traces: driver.Lent(traces), Statement: statement, Seed: new([mask.SeedBytes]byte)}
+		job := driver.Job{Key: key.Key, Policy: driver.Local, Traces: driver.LentTraces(traces), Statement: statement, Seed: new([mask.SeedBytes]byte)}
 		proof, err := job.Prove(stark.Options{Device: cpu})
 		if err != nil {
 			b.Fatal(err)

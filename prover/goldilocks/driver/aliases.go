@@ -57,6 +57,6 @@ const MaxWireBytes = shared.MaxWireBytes
 
 type TraceMemory = shared.TraceMemory
 
-var ErrUsedUp = shared.ErrUsedUp
+var ErrTracesConsumed = shared.ErrTracesConsumed
 
 type TracesError = shared.TracesError

@@ -30,7 +30,7 @@ func newHeavyGroup(t *testing.T) *heavyGroup {
 		key := driver.NewDividedKey(sys, device.NewCPU(1))
 		t.Cleanup(key.Release)
 		t.Cleanup(g.states[i].Release)
-		g.jobs[i] = &driver.Job{Key: key, Policy: driver.Tenant, Traces: driver.Generated(func(driver.Mode) (*stark.Witness, error) {
+		g.jobs[i] = &driver.Job{Key: key, Policy: driver.Tenant, Traces: driver.GeneratedTraces(func(driver.Mode) (*stark.Witness, error) {
 			return driver.NewWitness(sys, h.Statement(), h.Traces(), &[mask.SeedBytes]byte{7}), nil
 		})}
 	}

@@ -41,7 +41,7 @@ type Job struct {
 	// CheckWitness, if set, may refuse the witness of an attempt before it is proved. It must not read the cells of the traces,
 	// which the seat of an earlier attempt may have used up.
 	CheckWitness func(*stark.Witness) error
-	// Diagnose checks the traces row by row, and returns nil if they satisfy the circuit. ErrUsedUp leaves that open.
+	// Diagnose checks the traces row by row, and returns nil if they satisfy the circuit. ErrTracesConsumed leaves that open.
 	Diagnose func() error
 	// Progress, if set, gets the fractions of an attempt's work that are done, and that are done or under way. It is called
 	// before each stage, and between the shards of a split or frugal proof, perhaps concurrently.
@@ -157,20 +157,20 @@ func (j *Job) proveAlone(m Mode, meter *progress, o stark.Options) ([]byte, *ver
 	if err != nil {
 		return nil, nil, err
 	}
-	loan, w, err := j.borrowTraces(m, o.Device)
+	supplied, w, err := j.supplyWitness(m, o.Device)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer PutDeferred(w.Deferred)
 	if err := j.checkWitness(w); err != nil {
-		loan.cancel()
+		supplied.discard()
 		return nil, nil, err
 	}
-	prove := loan.prove
+	prove := supplied.prove
 	if prove == nil {
 		prove = ProveUnchecked
 	}
-	o.Consume = loan.Consume
+	o.Consume = supplied.Consume
 	return j.run(prove, w, onStage, meter, o)
 }
 
@@ -201,13 +201,13 @@ func (j *Job) checkWitness(w *stark.Witness) error {
 	return j.CheckWitness(w)
 }
 
-// borrowTraces asks the owner for the traces of an attempt, and completes them to a witness.
-func (j *Job) borrowTraces(m Mode, dev device.Device) (Loan, *stark.Witness, error) {
-	loan, err := j.Traces.Supply(m)
-	if err != nil || loan.witness != nil {
-		return loan, loan.witness, err
+// supplyWitness asks the owner for the traces of an attempt, and completes them to a witness.
+func (j *Job) supplyWitness(m Mode, dev device.Device) (AttemptTraces, *stark.Witness, error) {
+	supplied, err := j.Traces.Supply(m)
+	if err != nil || supplied.witness != nil {
+		return supplied, supplied.witness, err
 	}
-	return loan, NewWitnessOn(dev, j.Key.Sys, j.Statement, loan.Traces, j.Seed), nil
+	return supplied, NewWitnessOn(dev, j.Key.Sys, j.Statement, supplied.Traces, j.Seed), nil
 }
 
 // proveFunc calls the prove function, alone or with a group, and encodes the proof.

@@ -1,0 +1,179 @@
+package driver
+
+import (
+	"bytes"
+	"slices"
+	"sync"
+
+	"rpp-node/prover/air"
+	"rpp-node/prover/codec"
+	"rpp-node/prover/definition"
+	"rpp-node/prover/device"
+	"rpp-node/prover/field"
+	"rpp-node/prover/internal/hidden"
+	"rpp-node/prover/matrix"
+	"rpp-node/prover/shard"
+	"rpp-node/prover/stark"
+	"rpp-node/prover/system"
+)
+
+// EarlyCommitment is a commitment to traces that begins before their constraints are known. It needs only an outline, which is a
+// system with the circuit's scheme and the widths of its tables. The commitment runs on a goroutine of its own. The
+// methods implement Traces, for a key that the commitment fits. Like Given traces, they serve only one attempt on a CPU.
+type EarlyCommitment struct {
+	traceHeaders []matrix.Matrix // the traces, of which only the shapes are valid while the participant has them
+	fallback     *OwnedTraces    // the traces, while the participant does not own them
+
+	outline     *system.System
+	hasLookups  bool
+	plan        shard.Plan
+	participant hidden.Carrier // a *shard.ParticipantOf the scheme's element type; nil once it is released
+	done        chan struct{}
+	failure     any // the error or the panic that has ended the commitment; valid once done is closed
+}
+
+// earlyParticipant is the hidden part of a shard.ParticipantOf any element type.
+type earlyParticipant interface {
+	traceHolder
+	Adopt(*shard.Job)
+}
+
+// CommitEarly begins to extend and hash traces, which it uses up. The outline must not hide, because masks are derived
+// from the whole definition. hasLookups says whether the circuit will have lookups. The caller must call Release.
+func CommitEarly(outline *system.System, hasLookups bool, traces []matrix.Matrix, dev device.Device) *EarlyCommitment {
+	e := &EarlyCommitment{traceHeaders: traces, fallback: NewOwnedTraces(nil), outline: outline, hasLookups: hasLookups, plan: shard.DefaultPlan(), done: make(chan struct{})}
+	if outline.Ext.Wide() {
+		beginEarly[field.EWide](e, dev)
+	} else {
+		beginEarly[field.E](e, dev)
+	}
+	return e
+}
+
+func beginEarly[T field.Element](e *EarlyCommitment, dev device.Device) {
+	job := shard.NewJob(e.outline, nil, nil, LogHeights(e.traceHeaders), nil, e.plan)
+	if e.hasLookups { // Lookup columns are made from the traces after their extension.
+		e.fallback = NewOwnedTraces(e.traceHeaders)
+	}
+	participant := shard.NewParticipantOf[T](job, e.traceHeaders, dev, shard.Part{Alone: true, Consume: !e.hasLookups})
+	e.participant = participant
+	go func() {
+		defer close(e.done)
+		defer func() {
+			if cause := recover(); cause != nil {
+				e.failure = cause
+			}
+		}()
+		if id := (shard.TreeID{Round: system.Main}); job.Cut(id) {
+			if _, err := participant.Do(&shard.StepOf[T]{Kind: shard.Commit, Tree: id}, 0); err != nil {
+				e.failure = err
+			}
+		}
+	}()
+}
+
+// Matches reports whether a system with these heights has the same commitment.
+func (e *EarlyCommitment) Matches(s *system.System, logHeights []int) bool {
+	sameWidth := func(a, b air.Table) bool { return a.Width == b.Width }
+	return slices.Equal(LogHeights(e.traceHeaders), logHeights) && slices.EqualFunc(e.outline.Circuit.Tables, s.Circuit.Tables, sameWidth) &&
+		e.hasLookups == s.Circuit.HasLookups() && bytes.Equal(encodeScheme(e.outline), encodeScheme(s))
+}
+
+// encodeScheme returns the body of a definition without tables.
+func encodeScheme(s *system.System) []byte {
+	bare := *s
+	bare.Circuit = &air.Circuit{Field: s.Circuit.Field}
+	bare.PrepCap = nil
+	return definition.EncodeBody(&bare)
+}
+
+// wait returns when the commitment has ended. A panic, such as for a lack of memory, continues on the caller's goroutine.
+func (e *EarlyCommitment) wait() {
+	<-e.done
+	if e.failure != nil {
+		panic(e.failure)
+	}
+}
+
+// abandon gives the commitment up, unless an attempt has begun. The traces are then in e.rest.
+func (e *EarlyCommitment) abandon() {
+	if e.participant == nil || e.fallback.supplied {
+		return
+	}
+	e.wait()
+	participant := hidden.Of(e.participant).(earlyParticipant)
+	e.participant = nil
+	e.fallback = NewOwnedTraces(participant.ReleaseToTraces())
+}
+
+// Supply implements Traces. Only an attempt in normal mode continues from the commitment.
+func (e *EarlyCommitment) Supply(m Mode) (AttemptTraces, error) {
+	if m != (Mode{}) {
+		e.abandon()
+	}
+	if e.participant == nil {
+		return e.fallback.Supply(m)
+	}
+	if e.fallback.supplied {
+		return AttemptTraces{}, ErrTracesConsumed
+	}
+	return AttemptTraces{Traces: e.traceHeaders, prove: e.prove}, nil
+}
+
+// Inspect implements Traces.
+func (e *EarlyCommitment) Inspect(check func([]matrix.Matrix) error) error {
+	e.abandon()
+	return e.fallback.Inspect(check)
+}
+
+// Release implements Traces. It waits for the commitment.
+func (e *EarlyCommitment) Release() {
+	<-e.done
+	if e.participant != nil {
+		hidden.Of(e.participant).(earlyParticipant).Release()
+		e.participant = nil
+	}
+	e.fallback.Release()
+}
+
+// No seat gets the participant of the commitment, and that needs no more memory than any other participant.
+func (*EarlyCommitment) Reclaim()            {}
+func (*EarlyCommitment) Memory() TraceMemory { return TraceMemory{} }
+
+// prove is ProveUnchecked with the participant of the commitment.
+func (e *EarlyCommitment) prove(k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
+	if o.Plan != e.plan {
+		e.abandon()
+		supplied, _ := e.fallback.Supply(Mode{}) // No attempt has used them.
+		w.Traces, o.Consume = supplied.Traces, true
+		return ProveUnchecked(k, w, o)
+	}
+	e.fallback.supplied = true
+	if k.Sys.Ext.Wide() {
+		return proveEarly[field.EWide](e, k, w, o)
+	}
+	return proveEarly[field.E](e, k, w, o)
+}
+
+func proveEarly[T field.Element](e *EarlyCommitment, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
+	// The proof waits only before its first step, so that it can compile the constraints beside the commitment.
+	adopt := sync.OnceFunc(func() {
+		e.wait()
+		hidden.Of(e.participant).(earlyParticipant).Adopt(shardJob(k, w, o))
+		e.fallback.traces = nil
+	})
+	stop := o.Stop
+	o.Stop = func() error {
+		adopt()
+		if stop == nil {
+			return nil
+		}
+		return stop()
+	}
+	o.Consume = false // The participant has the traces.
+	p, err := stark.ConductOf(k, w, o, e.participant.(*shard.ParticipantOf[T]), nil)
+	if err != nil {
+		return nil, err
+	}
+	return codec.EncodeOf(k.Sys.Codec(), nil, p), nil
+}
