@@ -22,7 +22,7 @@ func SchedulerPlans(list []driver.ClusterPlan) (plans scheduler.Plans) {
 		}
 		plans = append(plans, scheduler.DevicePlan{
 			Name: scheduler.PlanName{Key: uint32(p.Key), Mode: uint32(p.Mode.Bits()), Implied: p.Implied},
-			Use:  useOf(p.Mode), TakesWitness: p.Mode.Lean(), Slowdown: p.Slowdown, Even: p.Even,
+			Use:  useOf(p.Mode), TakesWitness: p.Mode.HoldsPartialLDE(), Slowdown: p.Slowdown, Even: p.Even,
 			HostBytes: hostBytes, GPUBytes: uint64(p.GPUBytes), BlockBytes: uint64(p.BlockBytes), AllBlocksBytes: uint64(p.AllBlocksBytes),
 			KeyCells: p.KeyCells, SharesKey: p.SharesKey,
 		})

@@ -135,7 +135,7 @@ func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 		if w.LoadBytes != nil {
 			load = w.LoadBytes(i+1, p.Key)
 		}
-		if w.SpareBytes != nil && !p.Mode.Lean() {
+		if w.SpareBytes != nil && !p.Mode.HoldsPartialLDE() {
 			spare = w.SpareBytes(f)
 		}
 		p.HostBytes[i] = Mebibytes(max(f.Peak, load)) << 20

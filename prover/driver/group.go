@@ -22,8 +22,8 @@ type Group struct {
 	Clock   *split.Clock
 	// Invitation names the key and the chain, and may contain the witness. The driver adds the plan.
 	Invitation split.Invitation
-	// Expanded, if set, sees the traces before the seat uses them.
-	Expanded func([]matrix.Matrix)
+	// OnTraces, if set, sees the traces before the seat uses them.
+	OnTraces func([]matrix.Matrix)
 }
 
 // SplitState is what a participant holds of one proof. The zero value is an empty seat.
@@ -50,12 +50,12 @@ func (s *SplitState) Made() shard.Work {
 
 // Release gives the buffers back, and leaves an empty seat.
 func (s *SplitState) Release() {
-	s.vacate()
+	s.freeBuffers()
 	*s = SplitState{Listener: s.Listener}
 }
 
-// vacate gives the buffers back, but keeps the journal and the count of the work.
-func (s *SplitState) vacate() {
+// freeBuffers gives the buffers back, but keeps the journal and the count of the work.
+func (s *SplitState) freeBuffers() {
 	if s.Part != nil {
 		s.Part.Release()
 	}
@@ -75,8 +75,8 @@ func (j *Job) LoadState(o stark.Options) (*stark.Witness, error) {
 	if err != nil {
 		return nil, err
 	}
-	if j.Group.Expanded != nil {
-		j.Group.Expanded(w.Traces)
+	if j.Group.OnTraces != nil {
+		j.Group.OnTraces(w.Traces)
 	}
 	heights := LogHeights(w.Traces)
 	if err = k.Sys.CheckHeights(heights); err == nil && k.Sys.Hides() && w.Masks == nil {
@@ -110,9 +110,9 @@ func (j *Job) splitMode(m Mode, p shard.Plan) Mode {
 	return m
 }
 
-// beginsFrugally reports whether the coordinator of an open proof has neither helpers nor the memory for all rows,
+// shouldStartFrugal reports whether the coordinator of an open proof has neither helpers nor the memory for all rows,
 // but could finish the proof by itself.
-func (j *Job) beginsFrugally(p shard.Plan) bool {
+func (j *Job) shouldStartFrugal(p shard.Plan) bool {
 	g := j.Group
 	if j.Dimensions == nil || len(g.Helpers) > 0 || g.State.Listener == nil || g.State.Job != nil {
 		return false
@@ -121,9 +121,9 @@ func (j *Job) beginsFrugally(p shard.Plan) bool {
 	return blocks > 0 && blocks < j.ParticipantMemory(p.LogShards).Blocks && j.fitsAlone()
 }
 
-// cut completes a plan without shards for the group. The shards are the cosets of the trace domain, which are
+// planShards completes a plan without shards for the group. The shards are the cosets of the trace domain, which are
 // independent of each other, unless there are more participants than cosets.
-func (j *Job) cut(o *stark.Options) error {
+func (j *Job) planShards(o *stark.Options) error {
 	helpers := len(j.Group.Helpers)
 	if o.Frugal {
 		return errors.New("proving: Frugal cannot be combined with Helpers or a Seat")
@@ -151,10 +151,10 @@ func (j *Job) invite(p shard.Plan) *split.Coordinator {
 	return split.Invite(j.Group.Helpers, j.Group.Relay, j.Group.State.Listener, &in, j.Group.Clock)
 }
 
-// sendHelpersAway frees the seat and the helpers, which wait for an invitation, of a proof that is not split after all.
-func (j *Job) sendHelpersAway(p shard.Plan) {
+// dismissHelpers frees the seat and the helpers, which wait for an invitation, of a proof that is not split after all.
+func (j *Job) dismissHelpers(p shard.Plan) {
 	j.invite(p).Dismiss()
-	j.Group.State.vacate()
+	j.Group.State.freeBuffers()
 }
 
 // Accept waits for an invitation to a proof with the group's key and chain.
@@ -177,9 +177,9 @@ func (j *Job) Help(stream io.ReadWriteCloser, o stark.Options) error {
 	if o.Plan.LogShards, o.Plan.Even = in.Plan.LogShards, in.Plan.Even; in.Plan != o.Plan { // the memory is predicted for our crown
 		return fmt.Errorf("%w: the coordinator's plan is %v, want %v", shard.ErrPlan, in.Plan, o.Plan)
 	}
-	mode := j.choose(j.splitMode(Mode{GPU: o.Accelerator != nil, Split: true}, o.Plan))
+	mode := j.chooseMode(j.splitMode(Mode{GPU: o.Accelerator != nil, Split: true}, o.Plan))
 	mode = j.splitMode(Mode{GPU: mode.GPU, Split: true}, o.Plan) // the admission refuses a seat that does not fit
-	_, onStage, err := j.admitAndLoadState(mode, inMode(mode, o))
+	_, onStage, err := j.admitAndLoadState(mode, optionsForMode(mode, o))
 	if err != nil {
 		return err
 	}

@@ -91,7 +91,7 @@ func (m *team) job(of *member) *Job {
 	if of != nil {
 		j.Key = cmp.Or(of.key, m.key)
 		j.Dimensions = m.dims
-		j.Group = &Group{State: &of.SplitState, Expanded: of.expanded, Clock: &split.Clock{Now: time.Now, After: time.After}}
+		j.Group = &Group{State: &of.SplitState, OnTraces: of.expanded, Clock: &split.Clock{Now: time.Now, After: time.After}}
 		j.MemoryLimit = int64(of.maxBlocks) << 30
 		j.ParticipantMemory = func(logShards int) ParticipantMemory {
 			return ParticipantMemory{Blocks: 1 << min(logShards, m.design.LogBlowup), Rows: 1 << 30}

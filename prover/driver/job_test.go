@@ -119,7 +119,7 @@ func (c trial) prove(t *testing.T, k *stark.Key, policy Policy) (proof []byte, m
 		defer helping.Wait()
 		defer here.Close()
 		helping.Go(func() {
-			helper := Job{Key: k, Traces: GeneratedTraces(valid), Group: &Group{State: new(SplitState), Expanded: c.helper}}
+			helper := Job{Key: k, Traces: GeneratedTraces(valid), Group: &Group{State: new(SplitState), OnTraces: c.helper}}
 			defer helper.Group.State.Release()
 			if err := helper.Help(there, stark.Options{Device: device.NewCPU(1), Plan: plan}); err != nil {
 				t.Errorf("the helper: %v", err)

@@ -20,7 +20,7 @@ func TestKeyReportsItsProgressAndKeepsItsCommitment(t *testing.T) {
 		var mu sync.Mutex
 		var shares []float64
 		s := dims.System(t)
-		k, err := engine.BuildKey(s, kind, driver.FollowKey(s, device.NewCPU(workers), func(done, _ float64) {
+		k, err := engine.BuildKey(s, kind, driver.WithKeyProgress(s, device.NewCPU(workers), func(done, _ float64) {
 			mu.Lock()
 			defer mu.Unlock()
 			shares = append(shares, done)

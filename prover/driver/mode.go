@@ -78,11 +78,13 @@ func (m Mode) Slowdown() float64 {
 	return 1
 }
 
-// Lean reports whether the attempt holds only a part of each extension.
-func (m Mode) Lean() bool { return m.Frugal || m.Split }
+// HoldsPartialLDE reports whether the attempt holds only a part of each extension.
+func (m Mode) HoldsPartialLDE() bool { return m.Frugal || m.Split }
 
-// OnCPU is the notice for a proof that the CPU makes although the user has chosen a GPU.
-func OnCPU(reason string) string { return "the proof is made on the CPU, not on the GPU: " + reason }
+// CPUFallbackNotice is the notice for a proof that the CPU makes although the user has chosen a GPU.
+func CPUFallbackNotice(reason string) string {
+	return "the proof is made on the CPU, not on the GPU: " + reason
+}
 
 // Mebibytes converts bytes to MiB, rounding up.
 func Mebibytes(bytes int64) int64 { return footprint.Mebibytes(bytes) }

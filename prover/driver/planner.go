@@ -21,7 +21,7 @@ func (s Dimensions) Plans(want Mode) ProvingPlans {
 	if want.GPU {
 		if err := capability.GPU.Check(capability.Needs(s.Sys)); err != nil {
 			want.GPU = false
-			notice = OnCPU(err.Error())
+			notice = CPUFallbackNotice(err.Error())
 		}
 	}
 	if want.Split {

@@ -107,7 +107,7 @@ func (p ProvingPlans) Choose(limits ...int64) ProvingPlan {
 		notices = append(notices, chosen.Notice)
 	}
 	if p[0].GPU && !chosen.GPU {
-		notices = append(notices, OnCPU(fmt.Sprintf("a proof on the GPU needs %d MiB of main memory, but only %d MiB are available",
+		notices = append(notices, CPUFallbackNotice(fmt.Sprintf("a proof on the GPU needs %d MiB of main memory, but only %d MiB are available",
 			Mebibytes(p[0].Footprint.Peak), available)))
 	}
 	normal := p[slices.IndexFunc(p, func(plan ProvingPlan) bool { return !plan.GPU && !plan.Split })]

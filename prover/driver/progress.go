@@ -56,42 +56,42 @@ func stageCosts(s *system.System, logHeights []int, recomputes bool) []stageCost
 	}
 }
 
-// progress converts the stages and the shards of one attempt into fractions of its work. A nil progress reports nothing.
-type progress struct {
-	report     func(done, begun float64)
-	recomputes bool
-	stages     []stageCost
-	total      float64
+// progressMeter converts the stages and the shards of one attempt into fractions of its work. A nil progress reports nothing.
+type progressMeter struct {
+	report         func(done, started float64)
+	recomputesRows bool
+	stages         []stageCost
+	totalCost      float64
 	// The costs of the earlier stages, and of the present stage.
-	earlier, present float64
+	finishedCost, currentCost float64
 }
 
-// follow returns the progress of an attempt, or nil if nobody follows the job. It also returns the options through which
+// newProgressMeter returns the progress of an attempt, or nil if nobody follows the job. It also returns the options through which
 // the participant reports its shards.
-func (j *Job) follow(o stark.Options) (*progress, stark.Options) {
+func (j *Job) newProgressMeter(o stark.Options) (*progressMeter, stark.Options) {
 	if j.Progress == nil {
 		return nil, o
 	}
-	p := &progress{report: j.Progress, recomputes: j.recomputes(o)}
-	if p.recomputes { // Only then do all shards of a request take equally long.
+	p := &progressMeter{report: j.Progress, recomputesRows: j.recomputesRows(o)}
+	if p.recomputesRows { // Only then do all shards of a request take equally long.
 		o.Progress = p.advance
 	}
 	return p, o
 }
 
-// weigh learns the heights, before the first stage begins.
-func (p *progress) weigh(s *system.System, logHeights []int) {
+// initCosts learns the heights, before the first stage begins.
+func (p *progressMeter) initCosts(s *system.System, logHeights []int) {
 	if p == nil {
 		return
 	}
-	p.stages = stageCosts(s, logHeights, p.recomputes)
+	p.stages = stageCosts(s, logHeights, p.recomputesRows)
 	for _, stage := range p.stages {
-		p.total += stage.cost
+		p.totalCost += stage.cost
 	}
 }
 
-// recomputes reports whether the attempt begins with too little memory for all its rows.
-func (j *Job) recomputes(o stark.Options) bool {
+// recomputesRows reports whether the attempt begins with too little memory for all its rows.
+func (j *Job) recomputesRows(o stark.Options) bool {
 	if o.Frugal || j.Group == nil {
 		return o.Frugal
 	}
@@ -100,22 +100,22 @@ func (j *Job) recomputes(o stark.Options) bool {
 }
 
 // begin reports the start of a stage.
-func (p *progress) begin(stage stark.Stage) {
+func (p *progressMeter) begin(stage stark.Stage) {
 	if p == nil {
 		return
 	}
-	p.earlier = 0
+	p.finishedCost = 0
 	for _, s := range p.stages {
 		if s.stage == stage {
-			p.present = s.cost
+			p.currentCost = s.cost
 			p.advance(0, 1)
 			return
 		}
-		p.earlier += s.cost
+		p.finishedCost += s.cost
 	}
 }
 
 // advance takes fractions of the present stage.
-func (p *progress) advance(done, begun float64) {
-	p.report((p.earlier+done*p.present)/p.total, (p.earlier+begun*p.present)/p.total)
+func (p *progressMeter) advance(done, started float64) {
+	p.report((p.finishedCost+done*p.currentCost)/p.totalCost, (p.finishedCost+started*p.currentCost)/p.totalCost)
 }

@@ -17,7 +17,7 @@ type FileTraces struct {
 
 // Supply implements Traces.
 func (f FileTraces) Supply(m Mode) (AttemptTraces, error) {
-	traces, err := f.read(!m.Lean())
+	traces, err := f.read(!m.HoldsPartialLDE())
 	return AttemptTraces{Traces: traces, Consume: true}, err
 }
 
@@ -62,7 +62,7 @@ type SharedFileTraces struct {
 
 // SharedWith returns a SharedFileTraces for the bytes of the file, or the file itself if the group cannot read them in place.
 func (f FileTraces) SharedWith(bytes []byte, g *Group) Traces {
-	if g == nil || g.Expanded != nil || !CanBorrow(bytes) { // Expanded may change the traces.
+	if g == nil || g.OnTraces != nil || !CanBorrow(bytes) { // Expanded may change the traces.
 		return f
 	}
 	return SharedFileTraces{f, bytes}

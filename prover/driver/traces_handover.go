@@ -33,7 +33,7 @@ func (h HandoverTraces) Supply(m Mode) (AttemptTraces, error) {
 	switch {
 	case c != nil:
 		traces, err = h.recoverTraces(c)
-	case m.Lean():
+	case m.HoldsPartialLDE():
 		c = new(witnessOwner)
 		traces, err = h.takeOver(c)
 	default:

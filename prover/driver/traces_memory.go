@@ -19,7 +19,7 @@ type TraceMemory struct {
 }
 
 // TakenOver reports whether an attempt in a mode takes the witness over.
-func (t TraceMemory) TakenOver(m Mode) bool { return t.HeldBytes > 0 && m.Lean() }
+func (t TraceMemory) TakenOver(m Mode) bool { return t.HeldBytes > 0 && m.HoldsPartialLDE() }
 
 // ErrTracesConsumed says that an attempt has used up the only copy of the traces.
 var ErrTracesConsumed = errors.New("proving: an earlier attempt has used the traces up")

@@ -96,7 +96,7 @@ type mastered struct {
 }
 
 func (m *mastered) Supply(mode Mode) (AttemptTraces, error) {
-	if mode.Lean() {
+	if mode.HoldsPartialLDE() {
 		return AttemptTraces{Traces: m.LentTraces}, nil
 	}
 	return AttemptTraces{Traces: m.source.copies(), Consume: true}, nil

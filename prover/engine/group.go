@@ -30,7 +30,7 @@ func DriverGroup(g *Group, sp *spec.Spec) *driver.Group {
 	}
 	p.Listener = g.Listener
 	group := &driver.Group{
-		State: &p.SplitState, Expanded: p.Expanded, Shares: g.Shares, Clock: g.Clock,
+		State: &p.SplitState, OnTraces: p.Expanded, Shares: g.Shares, Clock: g.Clock,
 		Invitation: split.Invitation{Fingerprint: sp.Fingerprint, ChainID: sp.ChainID},
 	}
 	if g.Relay != nil {

@@ -19,7 +19,7 @@ type ModeBits = shared.ModeBits
 const AnyMode = shared.AnyMode
 
 var CPUModes = shared.CPUModes
-var OnCPU = shared.OnCPU
+var CPUFallbackNotice = shared.CPUFallbackNotice
 var Mebibytes = shared.Mebibytes
 var Fits = shared.Fits
 var ParticipantBytes = shared.ParticipantBytes

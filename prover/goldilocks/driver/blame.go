@@ -36,7 +36,7 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	}
 	if m.Split {
 		j.Traces.Reclaim()
-		j.Group.State.vacate()
+		j.Group.State.freeBuffers()
 	}
 	if cache := KeyCache(j.Key); cache != nil {
 		j.Traces.Reclaim()
@@ -49,16 +49,16 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if first.differ || m.Split && !j.fitsAlone() {
-		return nil, fault(first.proofErr, m, satisfied)
+	if first.resultsDiffer || m.Split && !j.fitsAlone() {
+		return nil, faultError(first.proofErr, m, satisfied)
 	}
-	m.Split = m.Split && !first.unaided
+	m.Split = m.Split && !first.coordinatorOnly
 	if j.Policy == Local { // the user has seen the stages once
 		o.Begin = nil
 	}
 	last, gpuAlone := first, m.GPU && !m.Split
 	if gpuAlone || j.Policy == Tenant {
-		last, err = j.attempt(j.choose(Mode{Frugal: o.Frugal}), o, j.Policy != Local)
+		last, err = j.attempt(j.chooseMode(Mode{Frugal: o.Frugal}), o, j.Policy != Local)
 		if err == nil && !satisfied {
 			satisfied, err = j.diagnose(last.proofErr)
 		}
@@ -72,7 +72,7 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	case failed && j.Policy == Local && !m.Split:
 		return nil, last.proofErr
 	case failed || !gpuAlone:
-		return nil, fault(cmp.Or(last.proofErr, first.proofErr), m, satisfied)
+		return nil, faultError(cmp.Or(last.proofErr, first.proofErr), m, satisfied)
 	case j.Policy == Local && bytes.Equal(last.proof, first.proof):
 		return last.proof, nil
 	}
@@ -84,7 +84,7 @@ func (j *Job) blameKey(m Mode, o stark.Options) error {
 	if j.Policy == Local && !m.Split || !slices.Equal(CommitKey(j.Key, o.Device), j.Key.Sys.PrepCap) {
 		return divided.ErrCommitment
 	}
-	return fault(errors.New("a Merkle subtree of the preprocessed columns is wrong"), m, false)
+	return faultError(errors.New("a Merkle subtree of the preprocessed columns is wrong"), m, false)
 }
 
 // fitsAlone reports whether this process could repeat the proof without its group.
@@ -104,8 +104,8 @@ func (j *Job) diagnose(proofErr error) (satisfied bool, err error) {
 	return err == nil, err
 }
 
-// fault returns the ErrFault for a proof in mode m.
-func fault(proofErr error, m Mode, satisfied bool) error {
+// faultError returns the ErrFault for a proof in mode m.
+func faultError(proofErr error, m Mode, satisfied bool) error {
 	if satisfied {
 		proofErr = fmt.Errorf("the witness satisfies the circuit, but %w", proofErr)
 	}

@@ -45,7 +45,7 @@ type Job struct {
 	Diagnose func() error
 	// Progress, if set, gets the fractions of an attempt's work that are done, and that are done or under way. It is called
 	// before each stage, and between the shards of a split or frugal proof, perhaps concurrently.
-	Progress func(done, begun float64)
+	Progress func(done, started float64)
 }
 
 // StageHook is called when a stage begins, to keep the process within the memory that was admitted.
@@ -60,30 +60,30 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 	if o.Device == nil {
 		o.Device = new(device.CPU)
 	}
-	want, alone := Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: j.Group != nil}, o
+	want, soloOptions := Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: j.Group != nil}, o
 	if want.Split {
-		if err := j.cut(&o); err != nil {
+		if err := j.planShards(&o); err != nil {
 			return nil, err
 		}
-		if !want.GPU && j.beginsFrugally(o.Plan) {
+		if !want.GPU && j.shouldStartFrugal(o.Plan) {
 			want.Frugal = true
 			o.Plan.Even = ExceedsBlowup(j.Key.Sys) // An even plan reads every coset in two further steps.
 		}
 		want = j.splitMode(want, o.Plan)
-		alone.Plan.LogShards = 0
-		alone.Plan.Even = false
+		soloOptions.Plan.LogShards = 0
+		soloOptions.Plan.Even = false
 	}
-	mode := j.choose(want)
+	mode := j.chooseMode(want)
 	if want.Split && !mode.Split {
 		j.Traces.Reclaim()
-		j.sendHelpersAway(o.Plan)
-		o = alone
+		j.dismissHelpers(o.Plan)
+		o = soloOptions
 	}
 	first, err := j.attempt(mode, o, mode.GPU || mode.Split || j.Policy == Tenant)
 	if err != nil || first.proofErr == nil {
 		return first.proof, err
 	}
-	return j.blame(mode, first, alone)
+	return j.blame(mode, first, soloOptions)
 }
 
 // ExceedsBlowup reports whether a quotient has more chunks than the blow-up. Only an even plan divides such a quotient.
@@ -96,7 +96,7 @@ func ExceedsBlowup(s *system.System) bool {
 	return false
 }
 
-func (j *Job) choose(want Mode) Mode {
+func (j *Job) chooseMode(want Mode) Mode {
 	if j.Dimensions == nil {
 		return want
 	}
@@ -105,18 +105,18 @@ func (j *Job) choose(want Mode) Mode {
 
 // outcome is the result of an attempt that could read its inputs and was not stopped.
 type outcome struct {
-	proof    []byte // also if the verifier has rejected it
-	proofErr error  // why there is no valid proof, or nil
-	differ   bool   // two participants gave different results for one step, so the witness is not the only cause
-	unaided  bool   // the group was open, but the coordinator has computed every result itself
+	proof           []byte // also if the verifier has rejected it
+	proofErr        error  // why there is no valid proof, or nil
+	resultsDiffer   bool   // two participants gave different results for one step, so the witness is not the only cause
+	coordinatorOnly bool   // the group was open, but the coordinator has computed every result itself
 }
 
 // attempt proves once, and verifies the proof if verify is set.
 func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
-	meter, o := j.follow(inMode(m, o))
+	meter, o := j.newProgressMeter(optionsForMode(m, o))
 	if !m.Split {
 		proof, st, err := j.proveAlone(m, meter, o)
-		return j.check(proof, st, err, o, verify)
+		return j.classifyResult(proof, st, err, o, verify)
 	}
 	helpers := j.invite(o.Plan) // they load their traces while this process does
 	defer helpers.Dismiss()
@@ -129,15 +129,15 @@ func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
 		helpers.Advance = meter.advance
 	}
 	helpers.AssignShards(&j.Group.State.ParticipantState, j.Group.Shares)
-	proof, st, err := j.run(helpers.Prove, w, onStage, meter, o)
-	made, err := j.check(proof, st, err, o, verify)
-	made.differ = made.proofErr != nil && helpers.Compare()
-	made.unaided = fresh && helpers.Unaided()
-	return made, err
+	proof, st, err := j.runProver(helpers.Prove, w, onStage, meter, o)
+	result, err := j.classifyResult(proof, st, err, o, verify)
+	result.resultsDiffer = result.proofErr != nil && helpers.Compare()
+	result.coordinatorOnly = fresh && helpers.Unaided()
+	return result, err
 }
 
-// check turns what the prove function has returned into an outcome.
-func (j *Job) check(proof []byte, st *verifier.Statement, err error, o stark.Options, verify bool) (outcome, error) {
+// classifyResult turns what the prove function has returned into an outcome.
+func (j *Job) classifyResult(proof []byte, st *verifier.Statement, err error, o stark.Options, verify bool) (outcome, error) {
 	if indicatesInvalidProof(err) {
 		return outcome{proofErr: err}, nil
 	}
@@ -152,7 +152,7 @@ func (j *Job) check(proof []byte, st *verifier.Statement, err error, o stark.Opt
 }
 
 // proveAlone proves without helpers.
-func (j *Job) proveAlone(m Mode, meter *progress, o stark.Options) ([]byte, *verifier.Statement, error) {
+func (j *Job) proveAlone(m Mode, meter *progressMeter, o stark.Options) ([]byte, *verifier.Statement, error) {
 	onStage, err := j.admit(m)
 	if err != nil {
 		return nil, nil, err
@@ -171,7 +171,7 @@ func (j *Job) proveAlone(m Mode, meter *progress, o stark.Options) ([]byte, *ver
 		prove = ProveUnchecked
 	}
 	o.Consume = supplied.Consume
-	return j.run(prove, w, onStage, meter, o)
+	return j.runProver(prove, w, onStage, meter, o)
 }
 
 // admitAndLoadState admits an attempt of a split, and returns the witness in its seat.
@@ -213,8 +213,8 @@ func (j *Job) supplyWitness(m Mode, dev device.Device) (AttemptTraces, *stark.Wi
 // proveFunc calls the prove function, alone or with a group, and encodes the proof.
 type proveFunc = func(*stark.Key, *stark.Witness, stark.Options) ([]byte, error)
 
-// run calls the prove function, and returns the proof with the statement that it proves.
-func (j *Job) run(prove proveFunc, w *stark.Witness, onStage StageHook, meter *progress, o stark.Options) (proof []byte, st *verifier.Statement, err error) {
+// runProver calls the prove function, and returns the proof with the statement that it proves.
+func (j *Job) runProver(prove proveFunc, w *stark.Witness, onStage StageHook, meter *progressMeter, o stark.Options) (proof []byte, st *verifier.Statement, err error) {
 	defer func() {
 		if cause := recover(); cause == challenger.ErrUnsolvable {
 			err = challenger.ErrUnsolvable
@@ -226,7 +226,7 @@ func (j *Job) run(prove proveFunc, w *stark.Witness, onStage StageHook, meter *p
 	o.Begin = func(s stark.Stage) {
 		if s == stark.StagePrepare { // the shapes have been checked, and the traces are not yet used up
 			st = &verifier.Statement{LogHeights: LogHeights(w.Traces), Publics: w.Publics, Periodic: w.Periodic, Start: w.Start}
-			meter.weigh(j.Key.Sys, st.LogHeights)
+			meter.initCosts(j.Key.Sys, st.LogHeights)
 		}
 		meter.begin(s)
 		if onStage(s); begin != nil {
@@ -253,8 +253,8 @@ func proveEncoded[T field.Element](k *stark.Key, w *stark.Witness, o stark.Optio
 	return codec.EncodeOf(k.Sys.Codec(), nil, p), nil
 }
 
-// inMode returns the options for an attempt in a mode.
-func inMode(m Mode, o stark.Options) stark.Options {
+// optionsForMode returns the options for an attempt in a mode.
+func optionsForMode(m Mode, o stark.Options) stark.Options {
 	if o.Frugal = m.Frugal; !m.GPU {
 		o.Accelerator = nil
 	}

@@ -15,25 +15,25 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// keyReports is the least number of reports while the rows of a large key are hashed.
-const keyReports = 256
+// keyReportsMin is the least number of reports while the rows of a large key are hashed.
+const keyReportsMin = 256
 
-// keyDevice is a device that reports how far it has come with a key.
-type keyDevice struct {
+// keyProgressDevice is a device that reports how far it has come with a key.
+type keyProgressDevice struct {
 	device.Device
-	report func(done, begun float64)
+	report func(done, started float64)
 	// These are the fractions of the work that extending one cell and hashing one leaf take.
 	perCell, perLeaf float64
 	leavesLeft       int
 
-	mu          sync.Mutex // guards the rest
-	done, begun float64
+	mu            sync.Mutex // guards the rest
+	done, started float64
 }
 
-// FollowKey returns the device on which to make a system's ordinary or compact key. It calls report whenever the work has
+// WithKeyProgress returns the device on which to make a system's ordinary or compact key. It calls report whenever the work has
 // advanced. The arguments are the fractions of the key that are done, and that are done or under way. They stay the same
 // during an extension.
-func FollowKey(s *system.System, dev device.Device, report func(done, begun float64)) device.Device {
+func WithKeyProgress(s *system.System, dev device.Device, report func(done, started float64)) device.Device {
 	w := KeyPlan{Sys: s}.walk(0)
 	var cells float64
 	for _, t := range w.tables {
@@ -42,20 +42,20 @@ func FollowKey(s *system.System, dev device.Device, report func(done, begun floa
 	hashing := max(KeyCost(s)-extendCost*cells, 0)
 	total := leastCost + extendCost*cells + hashing + compileCost*float64(Operations(s))
 	leaves := 1 << w.logLeaves()
-	return &keyDevice{Device: dev, report: report, perCell: extendCost / total, perLeaf: hashing / total / float64(leaves), leavesLeft: leaves}
+	return &keyProgressDevice{Device: dev, report: report, perCell: extendCost / total, perLeaf: hashing / total / float64(leaves), leavesLeft: leaves}
 }
 
 // advance reports that a further fraction of the work is done, and that a fraction beyond it is under way.
-func (d *keyDevice) advance(done, underWay float64) {
+func (d *keyProgressDevice) advance(done, underWay float64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.done += done
-	d.begun = min(max(d.begun, d.done+underWay), 1)
-	d.report(d.done, d.begun)
+	d.started = min(max(d.started, d.done+underWay), 1)
+	d.report(d.done, d.started)
 }
 
 // Extend implements device.Device. A recorded CPU cuts its loops into tasks only if it has two workers or more.
-func (d *keyDevice) Extend(f *field.Field, list []device.Extension) {
+func (d *keyProgressDevice) Extend(f *field.Field, list []device.Extension) {
 	var share float64
 	for _, e := range list {
 		share += d.perCell * float64(len(e.Rows.Values))
@@ -66,7 +66,7 @@ func (d *keyDevice) Extend(f *field.Field, list []device.Extension) {
 }
 
 // Run implements device.Recorder for the extension.
-func (d *keyDevice) Run(n int, task func(i int)) {
+func (d *keyProgressDevice) Run(n int, task func(i int)) {
 	d.For(n, func(from, to int) {
 		for i := from; i < to; i++ {
 			task(i)
@@ -76,7 +76,7 @@ func (d *keyDevice) Run(n int, task func(i int)) {
 }
 
 // Tree implements device.Device. Its first loop hashes the rows, which is usually most of its work.
-func (d *keyDevice) Tree(s merkle.Suite, base []merkle.Digest, mats []matrix.Matrix, stop int) *tree.Tree {
+func (d *keyProgressDevice) Tree(s merkle.Suite, base []merkle.Digest, mats []matrix.Matrix, stop int) *tree.Tree {
 	share := d.perLeaf * float64(tallest(mats))
 	var loops atomic.Int32
 	loop := func(n int, body func(from, to int)) {
@@ -84,7 +84,7 @@ func (d *keyDevice) Tree(s merkle.Suite, base []merkle.Digest, mats []matrix.Mat
 		if loops.Add(1) == 1 {
 			perItem = share / float64(n)
 		}
-		piece := (n + keyReports - 1) / keyReports
+		piece := (n + keyReportsMin - 1) / keyReportsMin
 		d.For(n, func(from, to int) {
 			for ; from < to; from += piece {
 				end := min(from+piece, to)

@@ -201,7 +201,7 @@ func (r *Order) admit(m driver.Mode, dims *driver.Dimensions, o *Options) (drive
 		file += dims.Traces.MappedBytes
 	}
 	// Most built-in proofs are so short that the collections which hold a process to its predicted peak would slow them down.
-	holdsPeak := o.KeepMemory && !m.Lean() && !r.BuiltIn
+	holdsPeak := o.KeepMemory && !m.HoldsPartialLDE() && !r.BuiltIn
 	if holdsPeak && admission.KeptPeak(f) <= o.MemoryLimit {
 		return admission.RetainWithinPeak(f, file, o.MemoryLimit), nil
 	}

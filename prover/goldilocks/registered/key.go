@@ -37,7 +37,7 @@ type Key struct {
 // released, and its first proof checks the commitment.
 //
 // Before it extends the preprocessed columns, Load calls room with the most memory that the process
-// needs for loading. An error from room is returned as it is. progress, unless it is nil, is called as by driver.FollowKey.
+// needs for loading. An error from room is returned as it is. progress, unless it is nil, is called as by driver.WithKeyProgress.
 func Load(body []byte, values driver.KeyValues, kind driver.KeyKind, dev device.Device, checkMemory func(bytes int64) error,
 	progress func(done, begun float64),
 ) (*Key, error) {
@@ -66,7 +66,7 @@ func Load(body []byte, values driver.KeyValues, kind driver.KeyKind, dev device.
 		return nil, &engine.InvalidWitness{Err: err}
 	}
 	if progress != nil && !kind.ReadsInPlace() {
-		dev = driver.FollowKey(s, dev, progress)
+		dev = driver.WithKeyProgress(s, dev, progress)
 	}
 	c, err := engine.BuildKey(s, kind, dev)
 	if err != nil {

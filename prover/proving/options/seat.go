@@ -49,7 +49,7 @@ func (s *Seat) Help(stream io.ReadWriteCloser, k *family.Keys, sp *spec.Spec, wi
 
 // HelperGroup returns a group without helpers, in which this process has the seat.
 func HelperGroup(s *Seat, o *Options, fingerprint [32]byte, chainID uint64) *driver.Group {
-	g := &driver.Group{State: &s.state, Expanded: s.Expanded, Shares: o.Shares, Clock: o.Clock, Invitation: split.Invitation{Fingerprint: fingerprint, ChainID: chainID}}
+	g := &driver.Group{State: &s.state, OnTraces: s.Expanded, Shares: o.Shares, Clock: o.Clock, Invitation: split.Invitation{Fingerprint: fingerprint, ChainID: chainID}}
 	if o.Relay != nil {
 		g.Relay = &split.Link{Stream: o.Relay}
 	}

@@ -52,6 +52,6 @@ func (f CircuitFiles) ProofTimer(e *cli.Env, cpu *device.CPU) (func() (time.Dura
 // WarnUnlessOnGPU prints a note if the CPU has done work that was meant for the open GPU.
 func WarnUnlessOnGPU(e *cli.Env) {
 	if usage := e.GPUUsage(); usage != nil && usage.Declined != "" {
-		fmt.Fprintf(e.Err, "note: %s\n", driver.OnCPU(usage.Declined))
+		fmt.Fprintf(e.Err, "note: %s\n", driver.CPUFallbackNotice(usage.Declined))
 	}
 }

@@ -127,7 +127,7 @@ func (c *ProveCmd) proveCircuit(e *cli.Env, ctx *kong.Context) error {
 	}
 	if r.GPU != nil && r.GPU.Declined != "" {
 		r.Device = dev.Name()
-		fmt.Fprintf(e.Err, "note: %s\n", driver.OnCPU(r.GPU.Declined))
+		fmt.Fprintf(e.Err, "note: %s\n", driver.CPUFallbackNotice(r.GPU.Declined))
 	}
 	e.Log.Info("proved", "circuit", c.Circuit, "ms", r.ProveMS, "bytes", r.ProofBytes)
 	if c.JSON {

@@ -173,7 +173,7 @@ func workingBytes(p driver.ProvingPlan) int64 {
 func noticeOf(p driver.ProvingPlan, want driver.Mode) string {
 	var notices []string
 	if want.GPU && !p.GPU {
-		notices = append(notices, cmp.Or(p.Notice, driver.OnCPU(noMemoryForGPU)))
+		notices = append(notices, cmp.Or(p.Notice, driver.CPUFallbackNotice(noMemoryForGPU)))
 	}
 	if p.Frugal {
 		notices = append(notices, frugalNotice)
