@@ -102,7 +102,7 @@ func (s Dimensions) impliedKey() KeyKind {
 	if s.BuiltIn {
 		return KeyOrdinary
 	}
-	return ClusterKey(s.Sys)
+	return DefaultClusterKey(s.Sys)
 }
 
 // mostWorkers is the most threads for which a device is planned.

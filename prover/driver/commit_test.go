@@ -42,7 +42,7 @@ func TestEveryWalkGivesTheRowsAndTheTreeOfTheWholeExtension(t *testing.T) {
 		want := stark.NewKey(d.System(t), dev)
 		s := want.Sys
 		for _, logCosets := range []int{0, s.FRI.LogBlowup / 2, s.FRI.LogBlowup, s.LogCosets()} {
-			w, got := KeyPlan{Sys: d.System(t)}.walk(logCosets), parts{}
+			w, got := KeyPlan{Sys: d.System(t)}.newWalk(logCosets), parts{}
 			sink := exporter{write: got.write, tables: len(w.tables)}.sink()
 			var commitment []merkle.Digest
 			if logCosets == s.LogCosets() {
@@ -50,7 +50,7 @@ func TestEveryWalkGivesTheRowsAndTheTreeOfTheWholeExtension(t *testing.T) {
 				for _, table := range w.tables {
 					buffers = append(buffers, matrix.New(1<<w.logRows(table), table.width))
 				}
-				top, _ := w.run(dev, w.evaluating(dev, buffers), sink)
+				top, _ := w.run(dev, w.evaluationSource(dev, buffers), sink)
 				commitment = slices.Clone(top.Top())
 				top.Release()
 			} else {
@@ -83,7 +83,7 @@ func TestEveryWalkGivesTheRowsAndTheTreeOfTheWholeExtension(t *testing.T) {
 
 func TestErrorOfASinkEndsTheWalk(t *testing.T) {
 	s, dev, stop := keyedDesign(0).System(t), device.NewCPU(1), errors.New("stop")
-	w, computed := KeyPlan{Sys: s}.walk(1), 0
+	w, computed := KeyPlan{Sys: s}.newWalk(1), 0
 	source := func(int) (ldes []matrix.Matrix) {
 		computed++
 		for _, table := range w.tables {
@@ -91,10 +91,10 @@ func TestErrorOfASinkEndsTheWalk(t *testing.T) {
 		}
 		return ldes
 	}
-	if _, err := w.run(dev, source, cosetSink{begin: func(int, int) error { return stop }}); err != stop || computed != 0 {
+	if _, err := w.run(dev, source, cosetSink{beforeCoset: func(int, int) error { return stop }}); err != stop || computed != 0 {
 		t.Errorf("a refusal to begin: %v after %d cosets", err, computed)
 	}
-	if _, err := w.run(dev, source, cosetSink{end: func(int) error { return stop }}); err != stop || computed != 1 {
+	if _, err := w.run(dev, source, cosetSink{afterCoset: func(int) error { return stop }}); err != stop || computed != 1 {
 		t.Errorf("an error after the first coset: %v after %d cosets", err, computed)
 	}
 }

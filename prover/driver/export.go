@@ -8,8 +8,8 @@ import (
 	"rpp-node/prover/merkle"
 )
 
-// turnCells is about the number of cells that all matrices together write in one turn.
-const turnCells = 1 << 18
+// batchCells is about the number of cells that all matrices together write in one turn.
+const batchCells = 1 << 18
 
 // exporter writes a commitment in the parts that KeyExchange.Write describes.
 type exporter struct {
@@ -18,7 +18,7 @@ type exporter struct {
 	omitsTallest bool // the rows of the tallest LDEs are not written
 }
 
-func (e exporter) sink() cosetSink { return cosetSink{rows: e.writeRows, level: e.writeLevel} }
+func (e exporter) sink() cosetSink { return cosetSink{onRows: e.writeRows, onLevel: e.writeLevel} }
 
 // writeRows writes one coset of each LDE. The matrices take turns, so that a reader which hashes their rows together
 // need not hold a whole coset.
@@ -27,15 +27,15 @@ func (e exporter) writeRows(coset int, ldes []matrix.Matrix) {
 	for _, m := range ldes {
 		columns += m.Width
 	}
-	turn, height := max(1, turnCells/columns), tallest(ldes)
-	for from := 0; from < height; from += turn {
+	batchRows, height := max(1, batchCells/columns), maxHeight(ldes)
+	for from := 0; from < height; from += batchRows {
 		for part, m := range ldes {
 			if e.omitsTallest && m.Height() == height {
 				continue
 			}
 			if from < m.Height() {
 				offset := field.WordBytes * int64(m.Width) * int64(coset*m.Height()+from)
-				e.write(part, offset, field.Bytes(m.Rows(from, min(from+turn, m.Height())).Values))
+				e.write(part, offset, field.Bytes(m.Rows(from, min(from+batchRows, m.Height())).Values))
 			}
 		}
 	}
@@ -46,8 +46,8 @@ func (e exporter) writeLevel(depth, first int, nodes []merkle.Digest) {
 	e.write(e.tables+depth, int64(first)*int64(digestBytes), unsafe.Slice((*byte)(unsafe.Pointer(&nodes[0])), len(nodes)*digestBytes))
 }
 
-// tallest returns the greatest height of the matrices.
-func tallest(mats []matrix.Matrix) (height int) {
+// maxHeight returns the greatest height of the matrices.
+func maxHeight(mats []matrix.Matrix) (height int) {
 	for _, m := range mats {
 		height = max(height, m.Height())
 	}

@@ -20,7 +20,7 @@ func (a *countingAuditor) Write(int, int64, []byte) { a.pieces++ }
 func TestSumsAreNotWrittenForAnUnreducedCell(t *testing.T) {
 	f, rows, auditor := field.BabyBear, matrix.New(4, 2), &countingAuditor{}
 	lde := auditedLDE{rows: rows, weights: []field.Elem{f.One(), f.One()}}
-	a := &audit{Auditor: auditor, field: f, tallest: []auditedLDE{lde}, sums: make([]field.Elem, 4)}
+	a := &auditWriter{Auditor: auditor, field: f, tallest: []auditedLDE{lde}, sums: make([]field.Elem, 4)}
 	if err := a.writeSums(device.NewCPU(1), 0); err != nil || auditor.pieces != 1 {
 		t.Fatalf("reduced cells give %d pieces and the error %v", auditor.pieces, err)
 	}

@@ -32,7 +32,7 @@ type keyProgressDevice struct {
 // advanced. The arguments are the fractions of the key that are done, and that are done or under way. They stay the same
 // during an extension.
 func WithKeyProgress(s *system.System, dev device.Device, report func(done, started float64)) device.Device {
-	w := KeyPlan{Sys: s}.walk(0)
+	w := KeyPlan{Sys: s}.newWalk(0)
 	var cells float64
 	for _, t := range w.tables {
 		cells += math.Ldexp(float64(t.width), t.logLDE)
@@ -75,7 +75,7 @@ func (d *keyProgressDevice) Run(n int, task func(i int)) {
 
 // Tree implements device.Device. Its first loop hashes the rows, which is usually most of its work.
 func (d *keyProgressDevice) Tree(s merkle.Suite, base []merkle.Digest, mats []matrix.Matrix, stop int) *tree.Tree {
-	share := d.perLeaf * float64(tallest(mats))
+	share := d.perLeaf * float64(maxHeight(mats))
 	var loops atomic.Int32
 	loop := func(n int, body func(from, to int)) {
 		var perItem float64
@@ -92,7 +92,7 @@ func (d *keyProgressDevice) Tree(s merkle.Suite, base []merkle.Digest, mats []ma
 		})
 	}
 	t := tree.Build(s, loop, base, mats, stop)
-	d.leavesLeft -= tallest(mats)
+	d.leavesLeft -= maxHeight(mats)
 	if d.leavesLeft == 0 { // The constraints are compiled next.
 		d.advance(0, 1)
 	}

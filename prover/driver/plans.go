@@ -55,7 +55,7 @@ func (k KeyKind) Traits() KeyTraits { return traitsOfKeys[k] }
 // Name is empty unless k is a single, known kind.
 func (k KeyKind) Name() string { return k.Traits().Name }
 
-// ServesSplits reports whether a member of a split can have such a key. That is true of 0, which stands for ClusterKey.
+// ServesSplits reports whether a member of a split can have such a key. That is true of 0, which stands for DefaultClusterKey.
 func (k KeyKind) ServesSplits() bool { return k == 0 || k.Traits().ReadsAllRows }
 
 // ReadsInPlace reports whether a device's key uses the preprocessed values where they have arrived.

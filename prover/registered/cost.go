@@ -65,7 +65,7 @@ func peakBytes(s *system.System, in *outline, workers int, key driver.KeyKind) (
 func plannedBytes(s *system.System, in *outline, o overhead) (normal, least int64) {
 	other := o.impliedBytes(driver.PlannedWorkers)
 	for workers := 1; workers <= driver.PlannedWorkers; workers++ {
-		n, l := proverBytes(s, in, workers, driver.ClusterKey(s))
+		n, l := proverBytes(s, in, workers, driver.DefaultClusterKey(s))
 		normal, least = max(normal, n+other), max(least, l+other)
 	}
 	return normal, least
@@ -74,7 +74,7 @@ func plannedBytes(s *system.System, in *outline, o overhead) (normal, least int6
 // splitOf models the split of a job.
 func splitOf(s *system.System, in *outline, o overhead) driver.Split {
 	return driver.SplitOf(s, in.statement.LogHeights, func(workers, logShards int) driver.ParticipantMemory {
-		dims := dimensionsOf(s, in, workers, driver.ClusterKey(s))
+		dims := dimensionsOf(s, in, workers, driver.DefaultClusterKey(s))
 		dims.OtherBytes += o.impliedBytes(workers)
 		return dims.ParticipantMemory(logShards)
 	})

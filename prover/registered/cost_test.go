@@ -92,7 +92,7 @@ func TestPlannedMemoryCoversFewerThreads(t *testing.T) {
 		s, in := sc.system(), &outline{statement: &verifier.Statement{LogHeights: []int{20}}}
 		planned, plannedLeast := plannedBytes(s, in, overheadOf(s, in))
 		for workers := 1; workers <= driver.PlannedWorkers; workers++ {
-			if normal, least := peakBytes(s, in, workers, driver.ClusterKey(s)); normal > planned || least > plannedLeast {
+			if normal, least := peakBytes(s, in, workers, driver.DefaultClusterKey(s)); normal > planned || least > plannedLeast {
 				t.Errorf("%d columns, %d threads: need %d or %d bytes, but %d and %d are planned", width, workers, normal, least, planned, plannedLeast)
 			}
 		}

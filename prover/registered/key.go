@@ -31,7 +31,7 @@ type Key struct {
 // recomputes their commitment. A circuit that has no key fails every job, so each error is a
 // *engine.InvalidWitness. The caller calls Release after the last proof.
 //
-// The kind is that of a plan, or 0 for driver.ClusterKey. A divided key reads the values where they lie until it is
+// The kind is that of a plan, or 0 for driver.DefaultClusterKey. A divided key reads the values where they lie until it is
 // released, and its first proof checks the commitment.
 //
 // Before it extends the preprocessed columns, Load calls room with the most memory that the process
@@ -43,7 +43,7 @@ func Load(body []byte, values driver.KeyValues, kind driver.KeyKind, dev device.
 	if err != nil {
 		return nil, &engine.InvalidWitness{Err: err}
 	}
-	kind = driver.PlanKey(s, cmp.Or(kind, driver.ClusterKey(s))).Kind()
+	kind = driver.PlanKey(s, cmp.Or(kind, driver.DefaultClusterKey(s))).Kind()
 	size := loadingOf(s, len(body))
 	need := size.bytes(dev.Workers(), kind)
 	if kind.ReadsInPlace() && !driver.CanBorrow(values.Bytes) {

@@ -22,8 +22,8 @@ type cosetWalk struct {
 	sys       *system.System
 	tables    []keyTable
 	logCosets int
-	// known, unless it is nil, is the level of the tree that lies logGroup levels above the leaves (see KeyExchange.Nodes).
-	known []merkle.Digest
+	// importedNodes, unless it is nil, is the level of the tree that lies logLeafGroup levels above the leaves (see KeyExchange.Nodes).
+	importedNodes []merkle.Digest
 }
 
 // A cosetSource returns the rows of a coset, by table. It is asked for each coset once, from the last coset to the first.
@@ -31,20 +31,20 @@ type cosetSource func(coset int) []matrix.Matrix
 
 // A cosetSink receives the results of a walk. Its functions may be nil, and their calls do not overlap. An error ends the walk.
 type cosetSink struct {
-	// begin is called before each coset.
-	begin func(done, cosets int) error
-	// rows gets the rows of a coset without their salts, while they are hashed.
-	rows func(coset int, ldes []matrix.Matrix)
-	// level gets every node of the tree once, up to the root, in ranges that it must not keep. The leaves have depth 0.
-	level func(depth, first int, nodes []merkle.Digest)
-	// subtree takes over the subtree of a coset, which ends at the Merkle cap or at the coset's root.
-	subtree func(coset int, t *tree.Tree)
-	// end is called after each coset, before the source overwrites its rows. The last call follows the root.
-	end func(coset int) error
+	// beforeCoset is called before each coset.
+	beforeCoset func(done, cosets int) error
+	// onRows gets the rows of a coset without their salts, while they are hashed.
+	onRows func(coset int, ldes []matrix.Matrix)
+	// onLevel gets every node of the tree once, up to the root, in ranges that it must not keep. The leaves have depth 0.
+	onLevel func(depth, first int, nodes []merkle.Digest)
+	// takeSubtree takes over the subtree of a coset, which ends at the Merkle cap or at the coset's root.
+	takeSubtree func(coset int, t *tree.Tree)
+	// afterCoset is called after each coset, before the source overwrites its rows. The last call follows the root.
+	afterCoset func(coset int) error
 }
 
-// walk returns the walk over the plan's tables in 2^logCosets cosets.
-func (p KeyPlan) walk(logCosets int) cosetWalk {
+// newWalk returns the walk over the plan's tables in 2^logCosets cosets.
+func (p KeyPlan) newWalk(logCosets int) cosetWalk {
 	return cosetWalk{sys: p.Sys, tables: p.tables(), logCosets: logCosets}
 }
 
@@ -55,23 +55,23 @@ func (w cosetWalk) run(dev device.Device, source cosetSource, sink cosetSink) (*
 	tops, roots := make([]merkle.Digest, topWidth*cosets), make([]merkle.Digest, cosets)
 	for done := range cosets {
 		coset := cosets - 1 - done
-		if sink.begin != nil {
-			if err := sink.begin(done, cosets); err != nil {
+		if sink.beforeCoset != nil {
+			if err := sink.beforeCoset(done, cosets); err != nil {
 				return nil, err
 			}
 		}
-		t := w.hash(dev, coset, source(coset), topWidth, sink, &roots[coset])
+		t := w.hashCoset(dev, coset, source(coset), topWidth, sink, &roots[coset])
 		copy(tops[coset*topWidth:], t.Top())
-		if sink.subtree != nil {
-			sink.subtree(coset, t)
+		if sink.takeSubtree != nil {
+			sink.takeSubtree(coset, t)
 		} else {
 			t.Release()
 		}
-		if coset == 0 && sink.level != nil {
-			w.showLevelsAbove(roots, sink)
+		if coset == 0 && sink.onLevel != nil {
+			w.emitTopLevels(roots, sink)
 		}
-		if sink.end != nil {
-			if err := sink.end(coset); err != nil {
+		if sink.afterCoset != nil {
+			if err := sink.afterCoset(coset); err != nil {
 				return nil, err
 			}
 		}
@@ -79,39 +79,39 @@ func (w cosetWalk) run(dev device.Device, source cosetSource, sink cosetSink) (*
 	return dev.Tree(w.sys.Suite(), tops, nil, capWidth), nil
 }
 
-// hash builds the subtree of a coset up to the level of width stop. If the sink takes levels, hash also sets the coset's root.
-func (w cosetWalk) hash(dev device.Device, coset int, ldes []matrix.Matrix, stop int, sink cosetSink, root *merkle.Digest) *tree.Tree {
+// hashCoset builds the subtree of a coset up to the level of width stop. If the sink takes levels, hash also sets the coset's root.
+func (w cosetWalk) hashCoset(dev device.Device, coset int, ldes []matrix.Matrix, stop int, sink cosetSink, root *merkle.Digest) *tree.Tree {
 	var leaves []matrix.Matrix
 	for m, t := range w.tables {
 		leaves = t.appendSalted(w.sys, leaves, ldes[m], coset*ldes[m].Height())
 	}
-	var taking sync.WaitGroup
-	defer taking.Wait()
-	if sink.rows != nil {
-		taking.Go(func() { sink.rows(coset, ldes) })
+	var rowsSent sync.WaitGroup
+	defer rowsSent.Wait()
+	if sink.onRows != nil {
+		rowsSent.Go(func() { sink.onRows(coset, ldes) })
 	}
 	suite, width := w.sys.Suite(), 1<<(w.logLeaves()-w.logCosets)
-	switch knownWidth := width >> logGroup; {
-	case sink.level != nil:
+	switch importedWidth := width >> logLeafGroup; {
+	case sink.onLevel != nil:
 		return tree.BuildVisited(suite, dev.For, leaves, stop, func(level []merkle.Digest) {
-			taking.Wait()
-			sink.level(ntt.Log(width/len(level)), coset*len(level), level)
+			rowsSent.Wait()
+			sink.onLevel(ntt.Log(width/len(level)), coset*len(level), level)
 			*root = level[0] // The last level has only the root.
 		})
-	case w.known != nil && knownWidth >= stop:
-		return tree.Rebuild(suite, dev.For, w.known[coset*knownWidth:][:knownWidth], leaves, stop)
+	case w.importedNodes != nil && importedWidth >= stop:
+		return tree.Rebuild(suite, dev.For, w.importedNodes[coset*importedWidth:][:importedWidth], leaves, stop)
 	}
 	return dev.Tree(suite, nil, leaves, stop)
 }
 
-// showLevelsAbove passes the levels above the cosets' roots to the sink. Every table has a row in each coset, so no rows
+// emitTopLevels passes the levels above the cosets' roots to the sink. Every table has a row in each coset, so no rows
 // enter these levels.
-func (w cosetWalk) showLevelsAbove(level []merkle.Digest, sink cosetSink) {
+func (w cosetWalk) emitTopLevels(level []merkle.Digest, sink cosetSink) {
 	for len(level) > 1 {
 		parents := make([]merkle.Digest, len(level)/2)
 		w.sys.Suite().CompressPairs(parents, level)
 		level = parents
-		sink.level(w.logLeaves()-ntt.Log(len(level)), 0, level)
+		sink.onLevel(w.logLeaves()-ntt.Log(len(level)), 0, level)
 	}
 }
 

@@ -9,11 +9,11 @@ import (
 	"rpp-node/prover/internal/parallel"
 )
 
-// extending returns a source that computes each coset from the previous coset, and so needs no copy of the values.
+// extensionSource returns a source that computes each coset from the previous coset, and so needs no copy of the values.
 //
 // Each table has a buffer for the first cosets of its LDE. The buffer begins with the values, including the zero rows of a
 // hiding circuit. A coset that has no place of its own borrows the place of coset 0, which comes last.
-func (w cosetWalk) extending(dev device.Device, buffers []matrix.Matrix) cosetSource {
+func (w cosetWalk) extensionSource(dev device.Device, buffers []matrix.Matrix) cosetSource {
 	f, steps := w.sys.Ext.Base, make([]device.Extension, len(w.tables))
 	for m, t := range w.tables {
 		steps[m] = device.Extension{Values: buffers[m].Rows(0, 1<<t.logHeight), Order: ntt.Natural, From: f.One()}
@@ -37,9 +37,9 @@ func (w cosetWalk) extending(dev device.Device, buffers []matrix.Matrix) cosetSo
 	}
 }
 
-// evaluating returns a source that evaluates the polynomials of the values on each coset, into the given buffers. That
+// evaluationSource returns a source that evaluates the polynomials of the values on each coset, into the given buffers. That
 // spares each coset an inverse NTT, but overwrites the system's values. The cosets must be as tall as the values.
-func (w cosetWalk) evaluating(dev device.Device, buffers []matrix.Matrix) cosetSource {
+func (w cosetWalk) evaluationSource(dev device.Device, buffers []matrix.Matrix) cosetSource {
 	var wide, narrow []tablePolynomials
 	for m, t := range w.tables {
 		p := tablePolynomials{keyTable: t, rows: buffers[m], columns: matrix.Matrix{Width: t.width, Values: w.sys.Circuit.Tables[t.index].Prep}}

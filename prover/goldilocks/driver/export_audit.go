@@ -14,8 +14,8 @@ import (
 	"rpp-node/prover/internal/parallel"
 )
 
-// audit sends an Auditor the weighted sum of each row of the tallest LDEs, and their sampled rows.
-type audit struct {
+// auditWriter sends an Auditor the weighted sum of each row of the tallest LDEs, and their sampled rows.
+type auditWriter struct {
 	Auditor
 	field    *field.Field
 	tallest  []auditedLDE
@@ -30,10 +30,10 @@ type auditedLDE struct {
 	weights []field.Elem
 }
 
-// newAudit asks for the weights. The buffers have the rows of the latest coset, by table.
-func newAudit(auditor Auditor, f *field.Field, buffers []matrix.Matrix, logLeaves int) (*audit, error) {
-	a := &audit{Auditor: auditor, field: f, sumsPart: len(buffers) + logLeaves + 1}
-	height := tallest(buffers)
+// newAuditWriter asks for the weights. The buffers have the rows of the latest coset, by table.
+func newAuditWriter(auditor Auditor, f *field.Field, buffers []matrix.Matrix, logLeaves int) (*auditWriter, error) {
+	a := &auditWriter{Auditor: auditor, field: f, sumsPart: len(buffers) + logLeaves + 1}
+	height := maxHeight(buffers)
 	for part, rows := range buffers {
 		if rows.Height() == height {
 			a.tallest = append(a.tallest, auditedLDE{part: part, rows: rows})
@@ -54,7 +54,7 @@ func newAudit(auditor Auditor, f *field.Field, buffers []matrix.Matrix, logLeave
 	return a, nil
 }
 
-func (a *audit) columns() (n int) {
+func (a *auditWriter) columns() (n int) {
 	for _, lde := range a.tallest {
 		n += lde.rows.Width
 	}
@@ -63,7 +63,7 @@ func (a *audit) columns() (n int) {
 
 // writeSums writes the weighted sums of a coset's rows. It fails for a cell that is not reduced, because such a cell has
 // the right sum but can have a wrong hash.
-func (a *audit) writeSums(dev device.Device, coset int) error {
+func (a *auditWriter) writeSums(dev device.Device, coset int) error {
 	const taskCells = 1 << 14
 	var unreduced atomic.Bool
 	parallel.Blocks(dev.For, len(a.sums), max(1, taskCells/a.columns()), func(from, to int) {
@@ -86,22 +86,22 @@ func (a *audit) writeSums(dev device.Device, coset int) error {
 
 // writeSample asks for the sample of a coset whose leaves have been written, and writes the sampled rows. The LDEs take
 // turns, as in exporter.writeRows.
-func (a *audit) writeSample(coset int) error {
+func (a *auditWriter) writeSample(coset int) error {
 	first := coset * len(a.sums)
 	leaves, before, err := a.Sample(first, len(a.sums))
 	if err != nil {
 		return err
 	}
 	var cells []field.Elem
-	for turn := range slices.Chunk(leaves, max(1, turnCells/a.columns())) {
+	for batch := range slices.Chunk(leaves, max(1, batchCells/a.columns())) {
 		for _, lde := range a.tallest {
 			cells = cells[:0]
-			for _, leaf := range turn {
+			for _, leaf := range batch {
 				cells = append(cells, lde.rows.Row(leaf-first)...)
 			}
 			a.Write(lde.part, field.WordBytes*int64(lde.rows.Width)*int64(before), field.Bytes(cells))
 		}
-		before += len(turn)
+		before += len(batch)
 	}
 	return nil
 }

@@ -15,21 +15,21 @@ import (
 // The parts are those of KeyExchange.Write, but the part of each of the tallest LDEs has only the sampled rows. A further,
 // last part has the weighted sum of each row of those LDEs.
 func (p KeyPlan) ExportCommitment(dev device.Device, auditor Auditor) error {
-	w := p.walk(p.Sys.LogCosets())
+	w := p.newWalk(p.Sys.LogCosets())
 	var buffers []matrix.Matrix
 	for _, t := range w.tables {
 		rows := matrix.Get(1<<w.logRows(t), t.width)
 		defer rows.Put()
 		buffers = append(buffers, rows)
 	}
-	source := w.evaluating(dev, buffers)
-	audit, err := newAudit(auditor, p.Sys.Ext.Base, buffers, w.logLeaves())
+	source := w.evaluationSource(dev, buffers)
+	audit, err := newAuditWriter(auditor, p.Sys.Ext.Base, buffers, w.logLeaves())
 	if err != nil {
 		return err
 	}
 	sink := exporter{write: auditor.Write, tables: len(w.tables), omitsTallest: true}.sink()
-	sink.begin = auditor.Begin
-	sink.end = func(coset int) error {
+	sink.beforeCoset = auditor.Begin
+	sink.afterCoset = func(coset int) error {
 		if err := audit.writeSums(dev, coset); err != nil {
 			return err
 		}
@@ -45,12 +45,12 @@ func (p KeyPlan) ExportCommitment(dev device.Device, auditor Auditor) error {
 // ExportMemory predicts the memory of ExportCommitment, for a device with so many workers.
 func (p KeyPlan) ExportMemory(workers int) KeyMemory {
 	const levelsBytes = 64 // for each leaf of a tree that has all its levels
-	w := p.walk(p.Sys.LogCosets())
+	w := p.newWalk(p.Sys.LogCosets())
 	if len(w.tables) == 0 { // The circuit has no preprocessed columns.
 		return KeyMemory{}
 	}
 	leaves := int64(1) << (w.logLeaves() - w.logCosets)
-	levels := levelsBytes * leaves                  // The subtree is built whole, and then copied.
-	audit := field.WordBytes * (leaves + turnCells) // The audit has sums and sampled rows.
+	levels := levelsBytes * leaves                   // The subtree is built whole, and then copied.
+	audit := field.WordBytes * (leaves + batchCells) // The audit has sums and sampled rows.
 	return KeyMemory{Heap: definition.ValuesBytes(p.Sys), Building: w.memory(workers).total() + levels + audit}
 }

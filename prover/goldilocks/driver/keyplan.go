@@ -40,13 +40,13 @@ func PlanKey(s *system.System, kind KeyKind) KeyPlan {
 	if kind != KeyCompact {
 		return KeyPlan{Sys: s, divided: kind == KeyDivided && s.HasPreprocessed()}
 	}
-	const leastLogHeight = 10 // each coset has its own subtree, which must be worth its overhead
+	const logHeightMin = 10 // each coset has its own subtree, which must be worth its overhead
 	ordinary, compact := KeyPlan{Sys: s}, KeyPlan{Sys: s, Compact: make([]bool, len(s.Circuit.Tables))}
 	for _, t := range ordinary.tables() {
-		compact.Compact[t.index] = ntt.Panels(t.width) >= panelsPerWorker && t.logHeight >= leastLogHeight &&
+		compact.Compact[t.index] = ntt.Panels(t.width) >= panelsPerWorker && t.logHeight >= logHeightMin &&
 			t.logLDE > defaultCrownLog(s)
 	}
-	if !slices.ContainsFunc(compact.tables(), keyTable.partial) {
+	if !slices.ContainsFunc(compact.tables(), keyTable.isPartlyStored) {
 		return ordinary
 	}
 	return compact
@@ -66,7 +66,7 @@ type keyTable struct {
 }
 
 func (t keyTable) bytes(logRows int) int64 { return field.WordBytes * int64(t.width) << logRows }
-func (t keyTable) partial() bool           { return t.logStored < t.logLDE }
+func (t keyTable) isPartlyStored() bool    { return t.logStored < t.logLDE }
 func (t keyTable) queryWorkers() int       { return max(1, ntt.Panels(t.width)/panelsPerWorker) }
 
 // tables lists the tables that have preprocessed columns, in the order of the commitment.
@@ -119,18 +119,18 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 		} else if p.Compact == nil && s.Hides() {
 			m.Building += t.bytes(t.logHeight)
 		}
-		if t.partial() {
+		if t.isPartlyStored() {
 			m.Querying = max(m.Querying, int64(rowsScratchBytes(t.width, t.logHeight, b, min(workers, t.queryWorkers()))))
 		}
 	}
 	// A compact key is predicted like the whole extension. Its rows enlarge the Go heap, so the collector may leave the
 	// constants of all cosets there.
-	whole := p.walk(0).memory(workers)
+	whole := p.newWalk(0).memory(workers)
 	m.Building += whole.transforms
 	m.Tree = whole.subtree
 	m.InFootprint += m.Tree
 	if p.Compact != nil {
-		m.Tree = p.walk(b).memory(workers).subtree << b
+		m.Tree = p.newWalk(b).memory(workers).subtree << b
 	}
 	return m
 }

@@ -27,7 +27,7 @@ func SplitOf(s *system.System, logHeights []int, size func(workers, logShards in
 	h, d := hashCostsOf(s), float64(s.Ext.D)
 	repeated, extension := leastCost+proofByteCost*float64(s.LeastProofBytes(logHeights))+compileCost*float64(Operations(s)), 0.0
 	for _, r := range s.Rounds(logHeights) {
-		if r.Kind == system.Preprocessed && ClusterKey(s) == KeyOrdinary { // See RepeatedKeyCost.
+		if r.Kind == system.Preprocessed && DefaultClusterKey(s) == KeyOrdinary { // See RepeatedKeyCost.
 			continue
 		}
 		for _, mat := range r.Mats {
@@ -62,9 +62,9 @@ func SplitOf(s *system.System, logHeights []int, size func(workers, logShards in
 
 // RepeatedKeyCost is the work on the key that a Split leaves out, because only a device's first proof of a circuit has it.
 // A member with an ordinary key does all of that work, and members with divided keys share it. The result is 0 if
-// ClusterKey is divided, because the Split then includes the key.
+// DefaultClusterKey is divided, because the Split then includes the key.
 func RepeatedKeyCost(s *system.System) float64 {
-	if ClusterKey(s) == KeyDivided {
+	if DefaultClusterKey(s) == KeyDivided {
 		return 0
 	}
 	return KeyCost(s)
