@@ -68,7 +68,7 @@ func gateFamilyMemory(t *testing.T, bin string, jobs int) (found familyMemory) {
 				g := &familyRun{t: t, bin: bin, dir: dir, threads: threads, name: fmt.Sprintf("%s/%s version %d, %s, %d threads", v.Family, v.Name, v.Version, hash, threads)}
 				g.prepare(v, witness, profile, hash)
 				g.prove(&found, v, hash, jobs, g.plans[0])
-				lean := g.plans.Least()
+				lean := g.plans.Smallest()
 				savesMuch := lean.Footprint.Peak < g.plans[0].Footprint.Peak*3/4
 				inSample := k == 0 && i < len(f.Variants)
 				if savesMuch && (inSample || testenv.FullSize(t)) {

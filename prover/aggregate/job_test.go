@@ -178,7 +178,7 @@ func TestKeyRefusesWhatTheSpecDoesNotState(t *testing.T) {
 	tight.MemoryLimit = 1 << 20
 	e, ok := errors.AsType[*proving.MemoryError](second(k.Make(join, children, tight)))
 	plans := w.set.programDimensions(join.Variant, cpu.Workers()).Plans(driver.Mode{})
-	least := plans.Least()
+	least := plans.Smallest()
 	if !ok || e.Need != least.Footprint.Peak {
 		t.Fatalf("%v, want the need of the plan %+v", e, least)
 	}

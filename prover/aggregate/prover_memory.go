@@ -14,7 +14,7 @@ func (p *Prover) freeMemoryFor(next *listing, workers int, want driver.Mode) err
 	dims := p.set.scheme.layerOf(next).dimensions(workers)
 	dims.OtherBytes += p.OtherBytes
 	plans := dims.Plans(want)
-	if err := engine.CheckMemory(plans.Least().Footprint.Peak, p.MemoryLimit); err != nil {
+	if err := engine.CheckMemory(plans.Smallest().Footprint.Peak, p.MemoryLimit); err != nil {
 		return err
 	}
 	p.mu.Lock()

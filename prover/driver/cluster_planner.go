@@ -105,8 +105,8 @@ func (s Dimensions) impliedKey() KeyKind {
 	return DefaultClusterKey(s.Sys)
 }
 
-// mostWorkers is the most threads for which a device is planned.
-func (s Dimensions) mostWorkers() int {
+// workersMax is the most threads for which a device is planned.
+func (s Dimensions) workersMax() int {
 	if s.BuiltIn {
 		return BuiltInWorkers
 	}
@@ -126,9 +126,9 @@ func (s Dimensions) clusterPlan(m Mode, key KeyKind) ClusterPlan {
 // wholePlans completes a plan for a whole proof. If the proof can use spare memory, a plan with that memory comes first.
 // The memory is in whole mebibytes, as a device compares it with its limit.
 func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
-	workers := w.Dimensions(1, p.Key).mostWorkers()
-	generous := p
-	p.HostBytes, generous.HostBytes = make([]int64, workers), make([]int64, workers)
+	workers := w.Dimensions(1, p.Key).workersMax()
+	withExtraMemory := p
+	p.HostBytes, withExtraMemory.HostBytes = make([]int64, workers), make([]int64, workers)
 	for i := range workers {
 		f := w.dimensionsOf(&p, i+1).plan(p.Mode, key).Footprint
 		var load, spare int64
@@ -139,12 +139,12 @@ func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 			spare = w.SpareBytes(f)
 		}
 		p.HostBytes[i] = Mebibytes(max(f.Peak, load)) << 20
-		generous.HostBytes[i] = Mebibytes(max(f.Peak+spare, load)) << 20
+		withExtraMemory.HostBytes[i] = Mebibytes(max(f.Peak+spare, load)) << 20
 	}
-	if slices.Equal(generous.HostBytes, p.HostBytes) {
+	if slices.Equal(withExtraMemory.HostBytes, p.HostBytes) {
 		return []ClusterPlan{p}
 	}
-	return []ClusterPlan{generous, p}
+	return []ClusterPlan{withExtraMemory, p}
 }
 
 // splitPlans returns the plans of a member in normal mode, and of a coordinator that begins alone in frugal mode.
@@ -152,7 +152,7 @@ func (w Workload) splitPlans(base Dimensions, key KeyKind) []ClusterPlan {
 	member := base.clusterPlan(Mode{Split: true}, key)
 	frugal := base.clusterPlan(Mode{Split: true, Frugal: true}, key)
 	frugal.Even = ExceedsBlowup(base.Sys)
-	for workers := 1; workers <= base.mostWorkers(); workers++ {
+	for workers := 1; workers <= base.workersMax(); workers++ {
 		z := w.dimensionsOf(&member, workers).ParticipantMemory(MaxLogShards) // The smallest shards have the most memory in their trees.
 		z.Other += w.MemberBytes
 		member.HostBytes = append(member.HostBytes, z.Bytes(0))

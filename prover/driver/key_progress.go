@@ -38,7 +38,7 @@ func WithKeyProgress(s *system.System, dev device.Device, report func(done, star
 		cells += math.Ldexp(float64(t.width), t.logLDE)
 	}
 	hashing := max(KeyCost(s)-extendCost*cells, 0)
-	total := leastCost + extendCost*cells + hashing + compileCost*float64(Operations(s))
+	total := baseCost + extendCost*cells + hashing + compileCost*float64(Operations(s))
 	leaves := 1 << w.logLeaves()
 	return &keyProgressDevice{Device: dev, report: report, perCell: extendCost / total, perLeaf: hashing / total / float64(leaves), leavesLeft: leaves}
 }

@@ -33,9 +33,9 @@ func (s Dimensions) Plans(want Mode) ProvingPlans {
 	alone := s.cpuPlans(keys)
 	frugal := slices.DeleteFunc(slices.Clone(alone), func(p ProvingPlan) bool { return !p.Frugal })
 	if want.Frugal && !want.Split && len(frugal) > 0 {
-		plans = ProvingPlans{improving(frugal).Least()}
+		plans = ProvingPlans{dropDominated(frugal).Smallest()}
 	} else {
-		plans = append(plans, improving(alone)...)
+		plans = append(plans, dropDominated(alone)...)
 	}
 	for i := range plans {
 		plans[i].Notice = notice
@@ -53,11 +53,11 @@ func (s Dimensions) cpuPlans(keys []KeyPlan) (plans ProvingPlans) {
 	return plans
 }
 
-// improving omits each plan that is slower than another plan without needing less memory.
-func improving(all ProvingPlans) ProvingPlans {
+// dropDominated omits each plan that is slower than another plan without needing less memory.
+func dropDominated(all ProvingPlans) ProvingPlans {
 	plans := ProvingPlans{all[0]}
 	for _, p := range all[1:] {
-		if p.Footprint.Peak < plans.Least().Footprint.Peak {
+		if p.Footprint.Peak < plans.Smallest().Footprint.Peak {
 			plans = append(plans, p)
 		}
 	}
@@ -87,8 +87,8 @@ func (s Dimensions) plan(m Mode, key KeyPlan) ProvingPlan {
 	if s.CountsValues || !s.Sys.HasPreprocessed() {
 		return ProvingPlan{Mode: m, Key: s.Keys, Footprint: s.Footprint(m), KeyMemory: k}
 	}
-	s.moreKeyBytes = k.BeyondFootprint(s.Keys)
-	k.InFootprint += s.moreKeyBytes
+	s.extraKeyBytes = k.BeyondFootprint(s.Keys)
+	k.InFootprint += s.extraKeyBytes
 	f := s.Footprint(m)
 	loading := footprint.LoadedBytes + definition.ValuesBytes(s.Sys)
 	building := footprint.ProcessBytes + k.Bytes() + k.Building

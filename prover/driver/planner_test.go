@@ -22,7 +22,7 @@ func TestEachPlanNeedsLessThanThePreviousPlan(t *testing.T) {
 			}
 		}
 		for _, kind := range []driver.KeyKind{driver.KeyOrdinary, driver.KeyCompact, driver.KeyDivided} {
-			if least := c.Plans(kind).Least(); least.Footprint.Peak < plans.Least().Footprint.Peak {
+			if least := c.Plans(kind).Smallest(); least.Footprint.Peak < plans.Smallest().Footprint.Peak {
 				t.Errorf("%+v: key %d needs less than any key", c.Copy, kind)
 			}
 		}
@@ -49,7 +49,7 @@ func TestMakingADividedKeyNeedsNoMoreThanItsFrugalProof(t *testing.T) {
 	for _, workers := range []int{2, 8, 64} {
 		c := shapetest.Copy{LogRows: 20, Width: 9, PrepWidth: 484, LogBlowup: 1}
 		dims := driver.Dimensions{Sys: c.Body(t), Statement: c.Statement(), Workers: workers, Keys: driver.KeyDivided}
-		least, proof := dims.Plans(driver.Mode{}).Least().Footprint.Peak, dims.Footprint(driver.Mode{Frugal: true}).Peak
+		least, proof := dims.Plans(driver.Mode{}).Smallest().Footprint.Peak, dims.Footprint(driver.Mode{Frugal: true}).Peak
 		if least > proof {
 			t.Errorf("%d threads: the least plan needs %d MiB, but its proof only %d MiB", workers, least>>20, proof>>20)
 		}

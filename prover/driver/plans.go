@@ -85,23 +85,23 @@ type ProvingPlan struct {
 // ProvingPlans is the result of Dimensions.Plans. It is never empty, and the fastest plan is the first.
 type ProvingPlans []ProvingPlan
 
-// Least returns the plan without a split that needs the least memory.
-func (p ProvingPlans) Least() ProvingPlan { return p[len(p)-1] }
+// Smallest returns the plan without a split that needs the least memory.
+func (p ProvingPlans) Smallest() ProvingPlan { return p[len(p)-1] }
 
 // Index returns the position of the first plan that fits all limits. The limits are in bytes, and 0 is no limit. If no plan
 // fits, the result is the first plan that needs no more than Least, and the caller decides whether to refuse it.
 func (p ProvingPlans) Index(limits ...int64) int {
-	available := leastLimit(limits)
+	available := tightestLimit(limits)
 	if i := slices.IndexFunc(p, func(plan ProvingPlan) bool { return Fits(plan.Footprint.Peak, available) }); i >= 0 {
 		return i
 	}
-	least := Mebibytes(p.Least().Footprint.Peak) << 20
+	least := Mebibytes(p.Smallest().Footprint.Peak) << 20
 	return slices.IndexFunc(p, func(plan ProvingPlan) bool { return !plan.Split && Fits(plan.Footprint.Peak, least) })
 }
 
 // Choose returns the plan at Index, with a notice that says what the limits have cost.
 func (p ProvingPlans) Choose(limits ...int64) ProvingPlan {
-	chosen, available := p[p.Index(limits...)], leastLimit(limits)>>20
+	chosen, available := p[p.Index(limits...)], tightestLimit(limits)>>20
 	var notices []string
 	if chosen.Notice != "" {
 		notices = append(notices, chosen.Notice)
@@ -120,8 +120,8 @@ func (p ProvingPlans) Choose(limits ...int64) ProvingPlan {
 	return chosen
 }
 
-// leastLimit returns the least limit that is not 0, or 0.
-func leastLimit(limits []int64) (least int64) {
+// tightestLimit returns the least limit that is not 0, or 0.
+func tightestLimit(limits []int64) (least int64) {
 	for _, limit := range limits {
 		if limit > 0 && (least == 0 || limit < least) {
 			least = limit

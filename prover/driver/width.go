@@ -7,7 +7,7 @@ import (
 	"rpp-node/prover/ntt"
 )
 
-// The costs of moving a cell and of multiplying two elements, relative to the figures in work.go.
+// The costs of moving a cell and of multiplying two elements, relative to the figures in cost.go.
 const cellFactor, productFactor = 1, 1
 
 // poseidon2Cost is for each element of the state of a permutation with the default rounds.

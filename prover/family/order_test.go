@@ -23,7 +23,7 @@ func TestLimitChoosesThePlan(t *testing.T) {
 	defer debug.SetMemoryLimit(math.MaxInt64)
 	f := medium()
 	plans := must(new(Predictor).Dimensions(f.spec, cpu.Workers())).Plans(driver.Mode{})
-	normal, frugal := plans[0].Footprint, plans.Least().Footprint
+	normal, frugal := plans[0].Footprint, plans.Smallest().Footprint
 	normalLimit, frugalLimit := driver.Mebibytes(normal.Peak)<<20, driver.Mebibytes(frugal.Peak)<<20
 	for _, c := range []struct {
 		name   string

@@ -46,7 +46,7 @@ func TestWorkerFitsWhateverProveFits(t *testing.T) {
 	keys := map[string]int{}
 	for _, c := range append(plantest.Cases(t), extremeCases(t)...) {
 		j := newFitJob(t, c)
-		local := c.Plans(driver.AnyKey).Least().Footprint.Peak + j.job.WitnessBytes
+		local := c.Plans(driver.AnyKey).Smallest().Footprint.Peak + j.job.WitnessBytes
 		memory := local + workerOverheadBytes
 		state := j.worker(memory)
 		g, err := j.submit(state.OpenSession().Hello.GetHello())

@@ -81,7 +81,7 @@ func TestNodeMemoryGate(t *testing.T) {
 		}
 		plans := must(aggregatejob.Dimensions(j.Spec, 1)).Plans(driver.Mode{})
 		file := prove(j.Spec, witness, plans[0])
-		if !bytes.Equal(prove(j.Spec, witness, plans.Least()), file) {
+		if !bytes.Equal(prove(j.Spec, witness, plans.Smallest()), file) {
 			t.Errorf("%s has other bytes with the least memory", j.Spec.Variant)
 		}
 		files = append(files, file)

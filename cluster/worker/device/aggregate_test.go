@@ -65,7 +65,7 @@ func TestNodeIsProvedWithinTheMemoryLimit(t *testing.T) {
 	if held := p.hold(t, loadOf(lift)); !slices.Equal(held, []KeyID{KeyIDOf(lift)}) {
 		t.Errorf("the device holds %x, but only the lift fits", held)
 	}
-	least := proving.Mebibytes(must(aggregatejob.Dimensions(seal, 1)).Plans(driver.Mode{}).Least().Footprint.Peak)
+	least := proving.Mebibytes(must(aggregatejob.Dimensions(seal, 1)).Plans(driver.Mode{}).Smallest().Footprint.Peak)
 	tooSmall := serve(t, Options{MemoryLimit: (least - 1) << 20})
 	wantFailure(t, tooSmall.ask(t, loadOf(seal)), Declined, fault.CodeNoDevice, fmt.Sprintf("needs %d MiB, but the limit is", least))
 	foreign := loadOf(lift)

@@ -89,7 +89,7 @@ func (j *Job) blameKey(m Mode, o stark.Options) error {
 
 // fitsAlone reports whether this process could repeat the proof without its group.
 func (j *Job) fitsAlone() bool {
-	return j.Dimensions == nil || Fits(j.Dimensions.Plans(Mode{}).Least().Footprint.Peak, j.MemoryLimit)
+	return j.Dimensions == nil || Fits(j.Dimensions.Plans(Mode{}).Smallest().Footprint.Peak, j.MemoryLimit)
 }
 
 // diagnose checks the rows if they may explain a failure. It reports whether it has found them all valid.

@@ -28,22 +28,22 @@ type Dimensions struct {
 	// witness, and its proof is small. Only the heights of the statement are read.
 	BuiltIn bool
 
-	moreKeyBytes int64 // of a plan's key, as for footprint.Proof
+	extraKeyBytes int64 // of a plan's key, as for footprint.Proof
 }
 
-// proof describes the shape to the memory model.
-func (s Dimensions) proof() footprint.Proof {
+// footprintInput describes the shape to the memory model.
+func (s Dimensions) footprintInput() footprint.Proof {
 	if unknownKind := s.Keys.Name() != "" && !s.Keys.Traits().InFootprint; unknownKind && s.CountsValues {
-		s.moreKeyBytes = PlanKey(s.Sys, s.Keys).Memory(s.Workers).BeyondFootprint(s.Keys)
+		s.extraKeyBytes = PlanKey(s.Sys, s.Keys).Memory(s.Workers).BeyondFootprint(s.Keys)
 	}
 	return footprint.Proof{
-		Sys: s.Sys, LogHeights: s.Statement.LogHeights, Workers: s.Workers, DividedKey: s.Keys == KeyDivided, MoreKeyBytes: s.moreKeyBytes,
+		Sys: s.Sys, LogHeights: s.Statement.LogHeights, Workers: s.Workers, DividedKey: s.Keys == KeyDivided, MoreKeyBytes: s.extraKeyBytes,
 	}
 }
 
 // KeyBytes is the part of a mode's footprint that the blocks of a divided key may take.
 func (s Dimensions) KeyBytes(m Mode) int64 {
-	switch p := s.proof(); {
+	switch p := s.footprintInput(); {
 	case m.Split && m.Blocks > 0:
 		return p.KeyBytes(m.LogShards, m.Blocks)
 	case m.Frugal:
@@ -59,7 +59,7 @@ func (s Dimensions) Footprint(m Mode) stark.Footprint {
 	if m.Split {
 		return participantFootprint(m, s.ParticipantMemory(m.LogShards))
 	}
-	f := baseFootprint(s.proof(), m)
+	f := baseFootprint(s.footprintInput(), m)
 	if s.BuiltIn {
 		f.Peak += builtInWitnessBytes + s.OtherBytes
 		return f
@@ -72,7 +72,7 @@ func (s Dimensions) Footprint(m Mode) stark.Footprint {
 		f.Peak += s.Traces.HeldBytes
 	}
 	if m.GPU {
-		values := s.takeoverBytes()
+		values := s.cpuFallbackBytes()
 		f.Peak += values
 		for stage := range f.Mapped {
 			f.Mapped[stage] += values
@@ -83,7 +83,7 @@ func (s Dimensions) Footprint(m Mode) stark.Footprint {
 
 // ParticipantMemory is Footprint for any number of blocks of a split with 2^logShards shards.
 func (s Dimensions) ParticipantMemory(logShards int) ParticipantMemory {
-	z := s.proof().Participant(logShards)
+	z := s.footprintInput().Participant(logShards)
 	if s.BuiltIn {
 		z.Other += builtInWitnessBytes + s.OtherBytes
 		return z
@@ -106,15 +106,15 @@ func (s Dimensions) loadingBytes() int64 {
 }
 
 // panelBytes is the memory in which a participant recovers the witness for a participant that joins it.
-func (s Dimensions) panelBytes() (most int64) {
+func (s Dimensions) panelBytes() (peak int64) {
 	if s.Traces.HeldBytes == 0 {
 		return 0
 	}
 	for i, h := range s.Statement.LogHeights {
 		columns := handover.PanelColumns(1<<h, s.Sys.Circuit.Tables[i].Width, field.WordBytes)
-		most = max(most, int64(field.WordBytes*columns)<<(h+s.Sys.LogMasking()))
+		peak = max(peak, int64(field.WordBytes*columns)<<(h+s.Sys.LogMasking()))
 	}
-	return most
+	return peak
 }
 
 // extraBytes is the memory of the periodic columns and of the proof itself, outside the Go heap and inside it.
@@ -136,9 +136,9 @@ func (s Dimensions) extraBytes(split bool) (extended, heap int64) {
 	return extended, periods + proofCopies*s.Sys.LeastProofBytes(s.Statement.LogHeights)
 }
 
-// takeoverBytes is the size of the values from which the commitments are extended. The CPU keeps these
+// cpuFallbackBytes is the size of the values from which the commitments are extended. The CPU keeps these
 // values if it has to finish the proof of a GPU.
-func (s Dimensions) takeoverBytes() (n int64) {
+func (s Dimensions) cpuFallbackBytes() (n int64) {
 	for _, r := range s.Sys.Rounds(s.Statement.LogHeights) {
 		if r.Kind == system.Preprocessed || r.Kind == system.Main && !s.Sys.Hides() { // counted by baseFootprint
 			continue

@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// stageCost is the work of one stage, in the unit of the costs in work.go.
+// stageCost is the work of one stage, in the unit of the costs in cost.go.
 type stageCost struct {
 	stage stark.Stage
 	cost  float64
@@ -22,9 +22,9 @@ func stageCosts(s *system.System, logHeights []int, recomputes bool) []stageCost
 	commits := map[system.RoundKind]float64{}
 	var quotient, query, open float64
 	for _, r := range s.Rounds(logHeights) {
-		commit, widen := roundCosts(s, r, logHeights, h)
+		commit, reextend := roundCosts(s, r, logHeights, h)
 		commits[r.Kind] = commit
-		quotient += widen
+		quotient += reextend
 		for _, m := range r.Mats {
 			coset := math.Ldexp(extendCost*float64(m.Width), m.LogHeight)
 			open += coset
@@ -45,7 +45,7 @@ func stageCosts(s *system.System, logHeights []int, recomputes bool) []stageCost
 		quotient += constraints
 	}
 	return []stageCost{
-		{stark.StagePrepare, leastCost},
+		{stark.StagePrepare, baseCost},
 		{stark.StageTrace, commits[system.Main]},
 		{stark.StageLookup, commits[system.Permutation]},
 		{stark.StageQuotient, quotient},
@@ -53,7 +53,7 @@ func stageCosts(s *system.System, logHeights []int, recomputes bool) []stageCost
 		{stark.StageOpen, open / 2},
 		{stark.StageReduce, open / 2},
 		{stark.StageFold, foldsCost(s, logHeights, h)},
-		{stark.StageGrind, h.try * math.Ldexp(1, s.FRI.QueryPoWBits)},
+		{stark.StageGrind, h.powAttempt * math.Ldexp(1, s.FRI.QueryPoWBits)},
 		{stark.StageQuery, query + proofByteCost*float64(s.LeastProofBytes(logHeights))},
 	}
 }

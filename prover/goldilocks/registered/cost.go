@@ -85,7 +85,7 @@ func splitOf(s *system.System, in *outline, o overhead) driver.Split {
 // proverBytes is peakBytes without the overhead.
 func proverBytes(s *system.System, in *outline, workers int, key driver.KeyKind) (normal, least int64) {
 	plans := dimensionsOf(s, in, workers, key).Plans(driver.Mode{})
-	return admission.KeptPeak(plans[0].Footprint) + previousBytes(in.witnessBytes), plans.Least().Footprint.Peak
+	return admission.KeptPeak(plans[0].Footprint) + previousBytes(in.witnessBytes), plans.Smallest().Footprint.Peak
 }
 
 // previousBytes stands for the witness of the previous stored job, which may not have been freed yet when a proof begins.

@@ -143,7 +143,7 @@ func (j *aggregateJob) largestPlans(nodes []aggregate.Node, otherBytes int64) (l
 		dims := aggregatejob.ProgramDimensions(j.Set, n.Program, j.Device.Workers())
 		dims.OtherBytes += otherBytes
 		plans := dims.Plans(driver.Mode{})
-		if largest == nil || plans.Least().Footprint.Peak > largest.Least().Footprint.Peak {
+		if largest == nil || plans.Smallest().Footprint.Peak > largest.Smallest().Footprint.Peak {
 			largest = plans
 		}
 	}

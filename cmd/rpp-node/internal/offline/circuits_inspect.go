@@ -169,7 +169,7 @@ func (c *circuitsInspectCmd) Run(e *cli.Env) error {
 // expectedMemory returns what 'prove' needs without a limit, and the least limit that it accepts.
 func expectedMemory(st custom.Statement, workers int) (fastest, least int64) {
 	plans := st.Plans(workers, driver.AnyKey, driver.Mode{})
-	return plans[0].Footprint.Peak, plans.Least().Footprint.Peak
+	return plans[0].Footprint.Peak, plans.Smallest().Footprint.Peak
 }
 
 // fingerprintOf computes the preprocessed commitment if the definition lacks it, because the

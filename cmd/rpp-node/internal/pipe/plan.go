@@ -101,7 +101,7 @@ func (c *call) plan(q *request, s custom.Circuit, want driver.Mode) (plans drive
 	granted, refusal := systemLimit(plans)
 	adequate := plans[0]
 	if c.foundKey { // Another key would cost more time than a slower mode.
-		adequate = plans.Least()
+		adequate = plans.Smallest()
 	}
 	if c.leanKey == 0 && exceeds(adequate, limit, availableBytes, granted) {
 		all := st.Plans(c.dev.Workers(), kind|driver.KeyCompact|driver.KeyDivided, want)
@@ -111,7 +111,7 @@ func (c *call) plan(q *request, s custom.Circuit, want driver.Mode) (plans drive
 			return nil, d, errLeanKey
 		}
 	}
-	if err := cmp.Or(c.fits(plans.Least().Footprint.Peak), refusal); err != nil {
+	if err := cmp.Or(c.fits(plans.Smallest().Footprint.Peak), refusal); err != nil {
 		return nil, d, err
 	}
 	plans = plans[plans.Index(limit, granted):]

@@ -43,7 +43,7 @@ func TestEngineGetsTheCommonPlan(t *testing.T) {
 	for _, c := range plantest.Cases(t) {
 		got, keys, err := admittedPlan(c)
 		if _, fits := c.Want(keys); !fits && err == nil { // The engine's own bytes are no reason for a refusal.
-			c.Limit = max(c.Limit, driver.Mebibytes(c.Plans(keys).Least().Footprint.Peak)*mib)
+			c.Limit = max(c.Limit, driver.Mebibytes(c.Plans(keys).Smallest().Footprint.Peak)*mib)
 		}
 		c.Check(t, keys, got, err)
 	}
@@ -65,7 +65,7 @@ func TestDividedKeyIsCheckedAndCached(t *testing.T) {
 	testenv.Long(t)
 	j := newJobWithKey(15, 2, 24, 0, 4, system.Hiding{})
 	plans := driver.Dimensions{Sys: j.sys, Statement: j.st, Workers: 2, Keys: driver.AnyKey}.Plans(driver.Mode{})
-	tight := startWith(t, driver.Mebibytes(plans.Least().Footprint.Peak)*mib, 0)
+	tight := startWith(t, driver.Mebibytes(plans.Smallest().Footprint.Peak)*mib, 0)
 	wrong := *j
 	wrong.values = make([]byte, len(j.values))
 	if a := tight.call(&wrong, j.request(actionProve)); !strings.Contains(string(a.payload), "do not match") {

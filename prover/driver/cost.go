@@ -17,18 +17,18 @@ import (
 // The costs of the steps of a proof, in nanoseconds of one AVX2 core. Only their ratios matter, because each device is
 // calibrated. They are a least-squares fit to the CPU times of 47 circuits from cluster/test/prediction, each proved by a new
 // device process. The costs of hashing were held fixed in the fit, because most of a calibration's work is grinding.
-// constraintCost and missCost were measured separately, on tables of 2^20 constraints or nodes.
+// constraintCost and cacheMissCost were measured separately, on tables of 2^20 constraints or nodes.
 const (
 	// CellCost is the unit of the result. It is about the cost of one trace cell of a large proof of a built-in family.
 	CellCost = 100
-	// leastCost is what a job costs however small it is.
-	leastCost = CellCost << 16
+	// baseCost is what a job costs however small it is.
+	baseCost = CellCost << 16
 
 	// The costs of cells include the page faults of their buffers.
 	traceCellCost  = 11 * cellFactor          // reading, checking and interpolating a cell of a trace
 	maskedCellCost = 17 * cellFactor          // drawing the mask for a cell of a hiding proof, and copying the cell
 	extendCost     = 7.3 * cellFactor         // extending and opening one committed cell
-	widenCost      = 8.5 * cellFactor         // extending one cell again, for a quotient with more chunks than the blow-up
+	reextendCost   = 8.5 * cellFactor         // extending one cell again, for a quotient with more chunks than the blow-up
 	matrixRowCost  = 56                       // one committed row of a matrix, however narrow the matrix is
 	proofByteCost  = 86 * 4 / field.WordBytes // opening, encoding and verifying one byte of the proof
 
@@ -36,15 +36,15 @@ const (
 	fractionCost = 5.4 * productFactor
 
 	// For each row of the quotient:
-	quotientRowCost = 36 * cellFactor      // times the degree of the extension
-	nodeCost        = 0.44 * productFactor // for each node
-	constraintCost  = 0.19 * productFactor // for each constraint, times the degree of the extension
-	messageCost     = 0.4 * productFactor  // for each message of a lookup, times the square of the extension's degree
-	fieldCost       = 0.25 * productFactor // for each field of a message, times the degree of the extension
+	quotientRowCost  = 36 * cellFactor      // times the degree of the extension
+	nodeCost         = 0.44 * productFactor // for each node
+	constraintCost   = 0.19 * productFactor // for each constraint, times the degree of the extension
+	messageCost      = 0.4 * productFactor  // for each message of a lookup, times the square of the extension's degree
+	messageFieldCost = 0.25 * productFactor // for each field of a message, times the degree of the extension
 
-	// missCost is added for each node of a table that keeps uncachedValues values of a row live. These exceed the
+	// cacheMissCost is added for each node of a table that keeps uncachedValues values of a row live. These exceed the
 	// processor's caches, so a node waits for its operand. A table with fewer live values pays its share.
-	missCost, uncachedValues = 0.8, 1 << 18
+	cacheMissCost, uncachedValues = 0.8, 1 << 18
 
 	// compileCost is for each operation. The first job of a circuit on a device pays it.
 	compileCost = 400
@@ -62,7 +62,7 @@ const (
 // can calibrate a device for users' circuits.
 func Cells(s *system.System, logHeights []int) uint64 {
 	h := hashCostsOf(s)
-	cost := leastCost + rowsCost(s, logHeights, h) + h.try*GrindingTries(s, logHeights) +
+	cost := baseCost + rowsCost(s, logHeights, h) + h.powAttempt*GrindingTries(s, logHeights) +
 		proofByteCost*float64(s.LeastProofBytes(logHeights)) + compileCost*float64(Operations(s))
 	return uint64(min(cost/CellCost, 1<<62))
 }
@@ -100,13 +100,13 @@ func GrindingTries(s *system.System, logHeights []int) float64 {
 // tableCosts are the costs of reading a table's trace, of computing its lookup columns, and of evaluating its constraints.
 func tableCosts(s *system.System, table, logHeight int) (trace, lookups, quotient float64) {
 	t, d := &s.Circuit.Tables[table], float64(s.Ext.D)
-	node := nodeCost + missCost*min(1, float64(LiveVectors(s, t))/uncachedValues)
+	node := nodeCost + cacheMissCost*min(1, float64(LiveVectors(s, t))/uncachedValues)
 	row := quotientRowCost*d + node*float64(len(definition.ExpressionNodes(t))) + constraintCost*d*float64(len(t.Constraints)) + extendCost*float64(t.Periodic)
 	trace = math.Ldexp(traceCellCost*float64(t.Width), logHeight)
 	for _, l := range t.Lookups {
 		for _, message := range l.Tuples {
 			lookups += math.Ldexp(fractionCost*d*d, logHeight)
-			row += messageCost*d*d + fieldCost*d*float64(len(message.Fields))
+			row += messageCost*d*d + messageFieldCost*d*float64(len(message.Fields))
 		}
 	}
 	return trace, lookups, math.Ldexp(row, logHeight+s.Layout.Tables[table].LogChunks)
@@ -116,20 +116,20 @@ func tableCosts(s *system.System, table, logHeight int) (trace, lookups, quotien
 // first job of a circuit on a device commits to.
 func commitmentsCost(s *system.System, logHeights []int, h hashCosts) (cost float64) {
 	for _, r := range s.Rounds(logHeights) {
-		commit, widen := roundCosts(s, r, logHeights, h)
-		cost += commit + widen
+		commit, reextend := roundCosts(s, r, logHeights, h)
+		cost += commit + reextend
 	}
 	return cost
 }
 
 // roundCosts are the costs of one commitment, and of extending its matrices further for the quotient.
-func roundCosts(s *system.System, r system.Round, logHeights []int, h hashCosts) (commit, widen float64) {
+func roundCosts(s *system.System, r system.Round, logHeights []int, h hashCosts) (commit, reextend float64) {
 	var leafWidths [64]int // by log height; the matrices of one height share their leaves
 	for _, m := range r.Mats {
 		logRows := m.LogHeight + s.FRI.LogBlowup
 		commit += math.Ldexp(extendCost*float64(m.Width)+matrixRowCost, logRows)
 		if log := s.LogExtension(m.Table); log > s.LogCosets() && r.Kind != system.Quotient && r.Kind != system.Random {
-			widen += math.Ldexp(widenCost*float64(m.Width), logHeights[m.Table]+log)
+			reextend += math.Ldexp(reextendCost*float64(m.Width), logHeights[m.Table]+log)
 		}
 		if s.Hides() {
 			commit += math.Ldexp(maskedCellCost*float64(m.Width), m.LogHeight)
@@ -138,10 +138,10 @@ func roundCosts(s *system.System, r system.Round, logHeights []int, h hashCosts)
 	}
 	for logRows, width := range leafWidths {
 		if width > 0 {
-			commit += h.tree(logRows, width)
+			commit += h.treeCost(logRows, width)
 		}
 	}
-	return commit, widen
+	return commit, reextend
 }
 
 // foldsCost is the cost of FRI's own trees.
@@ -149,16 +149,16 @@ func foldsCost(s *system.System, logHeights []int, h hashCosts) (cost float64) {
 	logRows := slices.Max(logHeights) + s.LogCosets()
 	for _, arity := range s.Arities(logHeights) {
 		logRows -= arity
-		cost += h.tree(logRows, s.Ext.D<<arity+s.Hiding().FoldSalt)
+		cost += h.treeCost(logRows, s.Ext.D<<arity+s.Hiding().FoldSalt)
 	}
 	return cost
 }
 
 // hashCosts are the costs of a system's hash functions.
 type hashCosts struct {
-	leaf, node, try float64
-	rate            int // the elements that one permutation of a leaf absorbs
-	padding         int // the elements that are appended to a leaf
+	leaf, node, powAttempt float64
+	rate                   int // the elements that one permutation of a leaf absorbs
+	padding                int // the elements that are appended to a leaf
 }
 
 func hashCostsOf(s *system.System) hashCosts {
@@ -169,7 +169,7 @@ func hashCostsOf(s *system.System) hashCosts {
 	if p.Permutations != nil {
 		var slowest float64
 		for _, own := range p.Permutations.All() {
-			slowest = max(slowest, rounds(own)/rounds(poseidon2.New(own.Field(), own.Width())))
+			slowest = max(slowest, weightedRounds(own)/weightedRounds(poseidon2.New(own.Field(), own.Width())))
 		}
 		element *= slowest
 	}
@@ -193,13 +193,13 @@ func byteHashCostsOf(s *system.System) hashCosts {
 	return hashCosts{keccakCost, keccakCost, try, keccakRate, 0}
 }
 
-// rounds counts a permutation's rounds. A partial round takes about a third of the time of a full round.
-func rounds(p *poseidon2.Perm) float64 {
+// weightedRounds counts a permutation's rounds. A partial round takes about a third of the time of a full round.
+func weightedRounds(p *poseidon2.Perm) float64 {
 	return float64(2*p.FullRoundsHalf()) + float64(p.PartialRounds())/3
 }
 
-// tree is the cost of hashing rows of the given width, with one node for each row.
-func (h hashCosts) tree(logRows, width int) float64 {
+// treeCost is the cost of hashing rows of the given width, with one node for each row.
+func (h hashCosts) treeCost(logRows, width int) float64 {
 	return math.Ldexp(h.leaf*float64((width+h.padding+h.rate-1)/h.rate)+h.node, logRows)
 }
 
@@ -213,18 +213,18 @@ func Operations(s *system.System) (n int64) {
 
 // LiveVectors estimates how many values of one row an evaluator of a table holds at once.
 func LiveVectors(s *system.System, t *air.Table) int {
-	most := liveNodes(t.Nodes)
+	peak := liveNodes(t.Nodes)
 	for _, l := range t.Lookups {
 		for _, message := range l.Tuples {
-			most += len(message.Fields) + 4*s.Ext.D
+			peak += len(message.Fields) + 4*s.Ext.D
 		}
 	}
-	return most + 2*(t.Width+t.PrepWidth) + t.Periodic
+	return peak + 2*(t.Width+t.PrepWidth) + t.Periodic
 }
 
 // liveNodes returns the most results of operations that are computed and still have a reader. It walks backwards, so a result
 // becomes live at its last reader. One byte for each node keeps the random accesses within the processor's caches.
-func liveNodes(nodes []air.Node) (most int) {
+func liveNodes(nodes []air.Node) (peak int) {
 	unread := make([]uint8, len(nodes)) // 1 for an operation of which no reader has been seen
 	for i := range nodes {
 		if !nodes[i].Op.Leaf() {
@@ -244,10 +244,10 @@ func liveNodes(nodes []air.Node) (most int) {
 		if read(n.A); n.Op != air.OpNeg {
 			read(n.B)
 		}
-		most = max(most, live)
+		peak = max(peak, live)
 		live -= 1 - int(unread[i])
 	}
-	return most
+	return peak
 }
 
 // KeyCost is the cost of committing to the preprocessed columns, in nanoseconds of one core.

@@ -23,7 +23,7 @@ func SplitOf(s *system.System, logHeights []int, size func(workers, logShards in
 	m := Split{Blocks: z.Blocks, SeatBytes: z.Bytes(0), BlockBytes: z.Rows + split.Overload*z.Trees}
 	m.ThreadBytes = size(2, MaxLogShards).Bytes(0) - m.SeatBytes // no later thread adds more
 	h, d := hashCostsOf(s), float64(s.Ext.D)
-	repeated, extension := leastCost+proofByteCost*float64(s.LeastProofBytes(logHeights))+compileCost*float64(Operations(s)), 0.0
+	repeated, extension := baseCost+proofByteCost*float64(s.LeastProofBytes(logHeights))+compileCost*float64(Operations(s)), 0.0
 	for _, r := range s.Rounds(logHeights) {
 		if r.Kind == system.Preprocessed && DefaultClusterKey(s) == KeyOrdinary { // See RepeatedKeyCost.
 			continue
@@ -32,7 +32,7 @@ func SplitOf(s *system.System, logHeights []int, size func(workers, logShards in
 			logRows := mat.LogHeight + s.FRI.LogBlowup
 			cells := math.Ldexp(float64(mat.Width), logRows)
 			if logRows <= shard.DefaultPlan().LogCrown { // The coordinator makes it.
-				repeated += extendCost*cells + h.tree(logRows, mat.Width)
+				repeated += extendCost*cells + h.treeCost(logRows, mat.Width)
 				continue
 			}
 			if extension += blockCellCost * cells; s.Hides() {
