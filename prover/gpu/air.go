@@ -105,7 +105,7 @@ func (r *run) chunk(v view, mat int) {
 	n := 1 << r.job.LogHeights[m.Table]
 	values, kept := r.quotients[m.Table]
 	if !kept {
-		r.ship(r.seen.Chunks[mat], ntt.Reversed, v) // which keeps the order
+		r.uploadMatrix(r.seen.Chunks[mat], ntt.Reversed, v) // which keeps the order
 		if _, sampled := r.quotientSamples(m.Table); sampled {
 			r.evaluateCoefficients(v.rows(0, n), r.chunkShift(m))
 		}

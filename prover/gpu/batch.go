@@ -120,7 +120,7 @@ func (d *Device) submit() {
 	if in == nil {
 		return
 	}
-	d.send(in.buffer, consecutive(in.words))
+	d.send(in.buffer, contiguousStrip(in.words))
 	d.in, d.spare = nil, in.words[:0]
 	for _, c := range in.held {
 		d.enqueue(c)

@@ -71,7 +71,7 @@ func (d *Device) checkNTT(x *field.Ext, c nttCase) error {
 	r.twiddles, r.inverses = d.alloc(height), d.alloc(height)
 	defer d.free(v.buffer, r.twiddles, r.inverses)
 	r.fillTwiddles(log)
-	d.ship(whole, ntt.Reversed, v)
+	d.uploadMatrix(whole, ntt.Reversed, v)
 	if inner := v.rows(top, top+height).columns(left, left+width); c.values {
 		list := passes(c.log, c.sideMin)
 		r.transform(inner, list, r.beginTransform(inner, list, 0, 1<<c.log/2), true, shift)

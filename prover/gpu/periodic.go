@@ -27,7 +27,7 @@ func (r *run) periodic(table int, quotient bool) periodicRows {
 		height <<= r.job.Sys.Layout.Tables[table].LogChunks
 	}
 	p := periodicRows{r.newColumns(height, period.Width), r.job.LogHeights[table] - log}
-	if r.ship(period, ntt.Natural, p.view); quotient {
+	if r.uploadMatrix(period, ntt.Natural, p.view); quotient {
 		r.extend(p.view, log, f.Exp2(f.Generator(), p.shift))
 	}
 	return p

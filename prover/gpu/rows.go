@@ -107,13 +107,13 @@ func (r *run) fill(v view, k system.RoundKind, mat int) {
 func (r *run) fillKey(v view, mat int) {
 	j := r.job
 	if divided.Of(j.Prep) == nil {
-		r.ship(j.Prep.LDE[mat], ntt.Reversed, v)
+		r.uploadMatrix(j.Prep.LDE[mat], ntt.Reversed, v)
 		return
 	}
 	m := &j.Round(system.Preprocessed).Mats[mat]
 	values := divided.Values(j.Sys, m.Table, 0, tree.Sequential)
 	defer values.Put()
-	r.ship(values, ntt.Natural, v)
+	r.uploadMatrix(values, ntt.Natural, v)
 	r.extend(v, m.LogHeight, r.x.Base.Generator())
 }
 

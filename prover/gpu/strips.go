@@ -18,13 +18,13 @@ import (
 // visit each page of the trace once for every strip. Gathering 1,312 columns took twice as long as a plain copy with
 // strips of 256 columns, and over four times as long with strips of 32.
 
-// runWords are neighbours that the host should copy together. Gathering runs of 82 words took five times as long as a plain copy.
-const runWords = 512
+// copyRunWords are neighbours that the host should copy together. Gathering runs of 82 words took five times as long as a plain copy.
+const copyRunWords = 512
 
-// runRows returns how many neighbouring rows of a matrix in natural order the host copies together, for strips of that height.
+// rowsPerCopyRun returns how many neighbouring rows of a matrix in natural order the host copies together, for strips of that height.
 // A strip has at least as many runs as a sector of the GPU's memory has words.
-func runRows(height, width int) int {
-	return min(1<<bits.Len(uint((runWords-1)/width)), max(1, height>>sectorBits))
+func rowsPerCopyRun(height, width int) int {
+	return min(1<<bits.Len(uint((copyRunWords-1)/width)), max(1, height>>sectorBits))
 }
 
 // strip is rows of equal width that lie at a fixed distance from each other in the host's memory.
@@ -33,14 +33,14 @@ type strip struct {
 	height, width, stride int
 }
 
-// consecutive returns words as a strip of one row.
-func consecutive(words []uint32) strip { return strip{words, 1, len(words), len(words)} }
+// contiguousStrip returns words as a strip of one row.
+func contiguousStrip(words []uint32) strip { return strip{words, 1, len(words), len(words)} }
 
 // stripOf returns the rows of a matrix that become the committed rows [from, to). They keep the matrix's order. In natural
 // order, their number must be a power of two that divides from.
-func stripOf(m matrix.Matrix, in ntt.Order, from, to int) strip {
-	if in != ntt.Natural || to-from == m.Height() {
-		return consecutive(field.Words(m.Rows(from, to).Values))
+func stripOf(m matrix.Matrix, order ntt.Order, from, to int) strip {
+	if order != ntt.Natural || to-from == m.Height() {
+		return contiguousStrip(field.Words(m.Rows(from, to).Values))
 	}
 	first := field.ReverseBits(from, ntt.Log(m.Height()))
 	return strip{field.Words(m.Values)[first*m.Width:], to - from, m.Width, m.Height() / (to - from) * m.Width}
@@ -49,52 +49,52 @@ func stripOf(m matrix.Matrix, in ntt.Order, from, to int) strip {
 func (s strip) cells() int { return s.height * s.width }
 
 // read fills dst with the cells from number at on, one row after another.
-func (s strip) read(dst []uint32, at int) {
-	for row, column := at/s.width*s.stride, at%s.width; len(dst) > 0; row, column = row+s.stride, 0 {
+func (s strip) read(dst []uint32, offset int) {
+	for row, column := offset/s.width*s.stride, offset%s.width; len(dst) > 0; row, column = row+s.stride, 0 {
 		dst = dst[copy(dst, s.words[row+column:row+s.width]):]
 	}
 }
 
-// ship puts a matrix, whose rows are in that order, into the first rows of views, in committed order.
-func (d *Device) ship(m matrix.Matrix, in ntt.Order, to ...view) {
-	d.shipStrips(m, in, to, func(int, int) {})
+// uploadMatrix puts a matrix, whose rows are in that order, into the first rows of views, in committed order.
+func (d *Device) uploadMatrix(m matrix.Matrix, order ntt.Order, dst ...view) {
+	d.uploadStrips(m, order, dst, func(int, int) {})
 }
 
-// shipStrips is ship, and calls arrived for each range of committed rows that is in place. Two buffers alternate, so the next
+// uploadStrips is ship, and calls arrived for each range of committed rows that is in place. Two buffers alternate, so the next
 // strip is uploaded beside all kernels of a strip, including those that arrived launches. Once a range ends at a multiple
 // of a power of two, so many rows before its end are in place.
 //
 // Each row of a run belongs to another part of the committed rows, so a strip has a range in each part.
-func (d *Device) shipStrips(m matrix.Matrix, in ntt.Order, to []view, arrived func(from, to int)) {
-	rows, parts := gpusize.StripRows(m.Height(), m.Width, in, d.stripWords), 1
-	if in == ntt.Natural && rows < m.Height() {
-		parts = runRows(rows, m.Width)
+func (d *Device) uploadStrips(m matrix.Matrix, order ntt.Order, dst []view, onUploaded func(from, dst int)) {
+	stripRows, parts := gpusize.StripRows(m.Height(), m.Width, order, d.stripWords), 1
+	if order == ntt.Natural && stripRows < m.Height() {
+		parts = rowsPerCopyRun(stripRows, m.Width)
 	}
 	runs := matrix.Matrix{Width: parts * m.Width, Values: m.Values}
-	height, strips := runs.Height(), pieces(m.Height(), rows) // height is that of a part
+	partHeight, stripCount := runs.Height(), pieces(m.Height(), stripRows) // height is that of a part
 	send := d.send
 	if d.hides {
 		send = d.sendDouble
 	}
 	d.submit()
-	buffers := make([]driver.Buffer, min(strips, gpusize.StripBuffers))
+	buffers := make([]driver.Buffer, min(stripCount, gpusize.StripBuffers))
 	for i := range buffers {
-		buffers[i] = d.alloc(rows * m.Width)
+		buffers[i] = d.alloc(stripRows * m.Width)
 	}
 	defer d.free(buffers...)
-	for i := range strips {
-		b, from, end := buffers[i%len(buffers)], i*rows/parts, min((i+1)*rows/parts, height)
-		last := i == strips-1
-		send(b, stripOf(runs, in, from, end))
+	for i := range stripCount {
+		b, from, end := buffers[i%len(buffers)], i*stripRows/parts, min((i+1)*stripRows/parts, partHeight)
+		last := i == stripCount-1
+		send(b, stripOf(runs, order, from, end))
 		if i > 0 && !last { // The next strip takes the buffer of the previous strip.
 			d.fence()
 		}
 		sent := byRows(b, end-from, runs.Width)
-		for _, v := range to {
-			d.transposeParts(v.rows(from, v.height), sent, reversedBits(in, sent.height), parts, height)
+		for _, v := range dst {
+			d.transposeParts(v.rows(from, v.height), sent, reversedBits(order, sent.height), parts, partHeight)
 		}
 		for part := range parts {
-			arrived(part*height+from, part*height+end)
+			onUploaded(part*partHeight+from, part*partHeight+end)
 		}
 		if !last {
 			d.flush()

@@ -41,14 +41,14 @@ func TestStripIsReadFromAnyCell(t *testing.T) {
 }
 
 // A matrix arrives whole through two buffers, even if it is larger than the staging area, here of one block.
-func TestShipInStrips(t *testing.T) {
+func TestUploadInStrips(t *testing.T) {
 	const log, width, rows = 15, 133, 1 << 13
 	d, m := open(t), sampleMatrix(field.KoalaBear4, 1<<log, width)
 	watch(d).pins, d.host = 1, cpu
 	v := d.newColumns(1<<log, width)
 	defer d.free(v.buffer)
 	var ends []int
-	d.shipStrips(m, ntt.Natural, []view{v}, func(from, to int) { ends = append(ends, to/(to-from)) })
+	d.uploadStrips(m, ntt.Natural, []view{v}, func(from, to int) { ends = append(ends, to/(to-from)) })
 	if want := []int{1, 5, 9, 13, 2, 6, 10, 14, 3, 7, 11, 15, 4, 8, 12, 16}; !slices.Equal(ends, want) { // four strips of four parts
 		t.Errorf("the ranges arrive in the order %v, want %v", ends, want)
 	}
@@ -79,7 +79,7 @@ func TestTallTraceInStrips(t *testing.T) {
 func testStripsOverlapKernels(t *testing.T) {
 	d := open(t)
 	const strips = 4
-	sc := tallScene(d, runWords)
+	sc := tallScene(d, copyRunWords)
 	d.stripWords = len(sc.trace.Values) / strips
 	k := sc.order(t).Key
 	r := d.begin(shard.NewJob(k.Sys, k.Prep, k.Programs, []int{sc.logRows}, nil, lowCrown), []matrix.Matrix{sc.trace})

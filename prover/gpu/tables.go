@@ -19,12 +19,12 @@ func (d *Device) FillsPermutations(f *field.Field) bool {
 }
 
 // shipTrace puts the trace of a table into the first rows of the views, in committed order. If the host has
-// deferred the trace, the GPU computes it. Otherwise it calls arrived as shipStrips does.
+// deferred the trace, the GPU computes it. Otherwise it calls arrived as uploadStrips does.
 func (r *run) shipTrace(table int, to []view, arrived func(from, to int)) {
 	if given, deferred := r.job.Given(table); deferred {
 		r.permutations(given, to...)
 	} else {
-		r.shipStrips(r.traces[table], ntt.Natural, to, arrived)
+		r.uploadStrips(r.traces[table], ntt.Natural, to, arrived)
 	}
 }
 

@@ -70,7 +70,7 @@ func (d *Device) pin() bool {
 func (d *Device) upload(words []uint32) driver.Buffer {
 	d.submit()
 	b := d.alloc(len(words))
-	d.send(b, consecutive(words))
+	d.send(b, contiguousStrip(words))
 	return b
 }
 
