@@ -26,7 +26,7 @@ func (d *demand) exceeds(e *demand) bool {
 
 // bodiesMayConflict reports whether the assignment needs bodies to be zero that an honest row never needs together: they
 // have unrelated guards, and share a column. Bodies that are zero in a row of zeros do not conflict with each other.
-func (s *search) bodiesMayConflict() bool {
+func (s *countSearch) bodiesMayConflict() bool {
 	demands, ok := s.demands()
 	if !ok {
 		return true
@@ -46,20 +46,20 @@ func (s *search) bodiesMayConflict() bool {
 	// Such an example must give only an advisory warning, because circuits with it have passed released checks.
 	// A search by cells therefore leaves it to the search by classes.
 	if sharesBit && !s.byClasses {
-		s.limited = true
+		s.hitOtherLimit = true
 		return true
 	}
 	return false
 }
 
 // demands returns what the assignment needs. It fails if one clause has a conflict, or if the budget is used up.
-func (s *search) demands() (demands []*demand, ok bool) {
+func (s *countSearch) demands() (demands []*demand, ok bool) {
 	for _, st := range s.stages {
 		for _, c := range st.clauses {
 			if !s.t.work.spend(len(c.factors) + len(demands)) {
 				return nil, false
 			}
-			if s.holds(c) {
+			if s.hasZeroFactor(c) {
 				continue
 			}
 			if c.conflicts {

@@ -92,7 +92,7 @@ type reduction struct {
 
 // newClassSearch prepares a search for the values of an expression of any size. The result is nil beyond a limit.
 // With only the expression's own cells, the search trusts no cell.
-func (t *table) newClassSearch(target node, scope scope, found *span) *search {
+func (t *table) newClassSearch(target node, scope scope, found *span) *countSearch {
 	x := t.wideIndex()
 	r := &reduction{neighbourhood: t.newNeighbourhood(target, scope), standIn: map[cell]cell{}, rewritten: map[placed]node{}}
 	own := r.cells[:r.own]
@@ -112,13 +112,13 @@ func (t *table) newClassSearch(target node, scope scope, found *span) *search {
 	orderForSearch(cells)
 	slices.SortStableFunc(cells, func(a, b cell) int { return int(a.row - b.row) }) // The target is then known early.
 
-	s := &search{window: t.newEmptyWindow(r.rewrite(placed{target, 0}), cells), limits: classLimits, found: found, byClasses: true}
-	s.own = slices.DeleteFunc(slices.Clone(own), hasStandIn)
-	s.sharers = make([][]cell, len(cells))
+	s := &countSearch{window: t.newEmptyWindow(r.rewrite(placed{target, 0}), cells), limits: classLimits, foundRange: found, byClasses: true}
+	s.countCells = slices.DeleteFunc(slices.Clone(own), hasStandIn)
+	s.sameValueCells = make([][]cell, len(cells))
 	for _, c := range r.cells {
 		if standIn, has := r.standIn[c]; has {
 			i := slices.Index(cells, standIn)
-			s.sharers[i] = append(s.sharers[i], c)
+			s.sameValueCells[i] = append(s.sameValueCells[i], c)
 		}
 	}
 	for _, c := range cells {

@@ -86,14 +86,14 @@ func (t *table) findsNonzero(id node, row int) bool {
 	if s == nil {
 		return false
 	}
-	s.enough = func() bool { return s.found.magnitude() > 0 }
+	s.shouldStop = func() bool { return s.foundRange.magnitude() > 0 }
 	s.row = row
 	s.moveTo(row)
 	s.searchRow()
 	if !s.hasAnswer() {
 		s.run()
 	}
-	return s.enough()
+	return s.shouldStop()
 }
 
 // isSelectedBit reports whether a small expression is a product of bits. It judges each factor once, whereas a proof

@@ -13,43 +13,43 @@ import (
 // largeCount is the magnitude beyond which a count that depends on an arbitrary cell is taken to be free.
 const largeCount = 1 << 20
 
-// search looks for the least and the greatest value of a count. It must not blame a correct circuit, so it assumes the best
+// countSearch looks for the least and the greatest value of a count. It must not blame a correct circuit, so it assumes the best
 // of what it cannot see: an argument over many rows, a lookup in another table, or a large constraint. A cell that such
 // things may bound is trusted. It is a bit, and at most one trusted cell of a row is 1.
-type search struct {
+type countSearch struct {
 	*window
-	own     []cell // the cells of the count
-	trusted []bool // by cell
-	// sharers has, for each cell of a search by classes, the other cells that have its value.
-	sharers [][]cell
-	limits  searchLimits
-	row     int
-	steps   int  // the steps that are left for this row
-	cut     bool // the limit on choices has hidden a part of the assignments
-	limited bool // one of the other limits has done so
-	// enough may be nil. It ends the search early.
-	enough func() bool
+	countCells []cell // the cells of the count
+	trusted    []bool // by cell
+	// sameValueCells has, for each cell of a search by classes, the other cells that have its value.
+	sameValueCells [][]cell
+	limits         searchLimits
+	row            int
+	stepsLeft      int  // the steps that are left for this row
+	hitChoiceLimit bool // the limit on choices has hidden a part of the assignments
+	hitOtherLimit  bool // one of the other limits has done so
+	// shouldStop may be nil. It ends the search early.
+	shouldStop func() bool
 	// byClasses marks a search by classes. It skips the assignments of the remaining cells once the target has a known value.
-	byClasses bool
-	found     *span
-	// certain may be nil. It receives the examples that need no body to be zero.
-	certain *span
+	byClasses  bool
+	foundRange *span
+	// certainRange may be nil. It receives the examples that need no body to be zero.
+	certainRange *span
 }
 
-// searchCount returns the values that a small count with cells has been seen to take, and whether no limit was in the way.
-func (t *table) searchCount(count node) (found *span, complete bool) {
+// searchCountRange returns the values that a small count with cells has been seen to take, and whether no limit was in the way.
+func (t *table) searchCountRange(count node) (found *span, complete bool) {
 	found = new(span)
-	own, _ := t.cellsOf(count)
-	if cells := t.relatedCells(own); cells != nil {
-		s := t.newSearch(count, cells, found)
+	countCells, _ := t.cellsOf(count)
+	if cells := t.relatedCells(countCells); cells != nil {
+		s := t.newCountSearch(count, cells, found)
 		s.run()
-		complete = !s.limited && !slices.ContainsFunc(cells, func(c cell) bool { return t.uses.opaque[c.column] })
+		complete = !s.hitOtherLimit && !slices.ContainsFunc(cells, func(c cell) bool { return t.uses.opaque[c.column] })
 	}
 	if found.seen && found.magnitude() > 0 {
 		return found, complete
 	}
 	// Without their neighbours, only the cells that serve as mere factors are known to be free.
-	s := t.newSearch(count, own, found)
+	s := t.newCountSearch(count, countCells, found)
 	for i, c := range s.cells {
 		s.trusted[i] = s.trusted[i] || t.uses.restricted[c.column]
 	}
@@ -60,9 +60,9 @@ func (t *table) searchCount(count node) (found *span, complete bool) {
 
 // relatedCells returns the given cells, those that share a factor with a related cell, and the flags that share a constraint
 // with one. A cell follows those that led away from it, because they usually decide its value. The result is nil if they are too many.
-func (t *table) relatedCells(own []cell) []cell {
-	u, top := t.columnUses(), topRow(own)
-	related := slices.Clone(own)
+func (t *table) relatedCells(countCells []cell) []cell {
+	u, top := t.columnUses(), topRow(countCells)
+	related := slices.Clone(countCells)
 	for i := 0; i < len(related); i++ {
 		if related[i].op != air.OpMain {
 			continue
@@ -90,67 +90,71 @@ func orderForSearch(related []cell) {
 	slices.SortStableFunc(related, func(a, b cell) int { return int(min(a.row, 0) - min(b.row, 0)) })
 }
 
-func (t *table) newSearch(count node, cells []cell, found *span) *search {
-	s := &search{window: t.newWindow(count, cells, true), sharers: make([][]cell, len(cells)), limits: cellLimits, found: found}
-	s.own, _ = t.cellsOf(count)
-	trusts := t.trustedCells(count, s.own, t.uses.carriers)
+func (t *table) newCountSearch(count node, cells []cell, found *span) *countSearch {
+	s := &countSearch{window: t.newWindow(count, cells, true), sameValueCells: make([][]cell, len(cells)), limits: cellLimits, foundRange: found}
+	s.countCells, _ = t.cellsOf(count)
+	isTrusted := t.trustedCells(count, s.countCells, t.uses.carriers)
 	for _, c := range cells {
-		s.trusted = append(s.trusted, trusts(c) || t.uses.opaque[c.column])
+		s.trusted = append(s.trusted, isTrusted(c) || t.uses.opaque[c.column])
 	}
 	return s
 }
 
 // trustedCells returns a test for the cells that other rows, other tables or the statement may bound.
-func (t *table) trustedCells(count node, own []cell, carriers map[column][]node) func(cell) bool {
-	ownCells, ownColumns := map[cell]bool{}, map[column]bool{}
-	for _, c := range own {
-		ownCells[c], ownColumns[c.column] = true, true
+func (t *table) trustedCells(count node, countCells []cell, carriers map[column][]node) func(cell) bool {
+	isCountCell, isCountColumn := map[cell]bool{}, map[column]bool{}
+	for _, c := range countCells {
+		isCountCell[c], isCountColumn[c.column] = true, true
 	}
 	return func(c cell) bool {
 		lookedUp := slices.ContainsFunc(carriers[c.column], func(carrier node) bool { return carrier != t.unsigned(count) })
-		earlierOrLater := c.row < 0 || ownColumns[c.column] && !ownCells[c]
+		earlierOrLater := c.row < 0 || isCountColumn[c.column] && !isCountCell[c]
 		return c.op != air.OpMain || earlierOrLater || lookedUp
 	}
 }
 
-func (s *search) run() {
+func (s *countSearch) run() {
 	total := 0
-	for s.row = range s.rows(s.t.roughly) {
+	for s.row = range s.rows(s.t.roundToLeadingBits) {
 		total += s.searchRow()
 		if s.hasAnswer() {
 			return
 		}
 		if total > s.limits.steps {
-			s.limited = true
+			s.hitOtherLimit = true
 			return
 		}
 	}
 }
 
 // searchRow returns the number of its steps.
-func (s *search) searchRow() int {
-	s.steps, s.cut = s.limits.rowSteps, true
-	for choices := 0; s.cut && s.continues(); choices++ {
-		s.cut = false
-		s.extend(0, choices)
+func (s *countSearch) searchRow() int {
+	s.stepsLeft, s.hitChoiceLimit = s.limits.rowSteps, true
+	for choiceBudget := 0; s.hitChoiceLimit && s.canContinue(); choiceBudget++ {
+		s.hitChoiceLimit = false
+		s.assignFrom(0, choiceBudget)
 	}
-	s.limited = s.limited || s.steps <= 0
-	return s.limits.rowSteps - s.steps
+	s.hitOtherLimit = s.hitOtherLimit || s.stepsLeft <= 0
+	return s.limits.rowSteps - s.stepsLeft
 }
 
-func (s *search) hasAnswer() bool { return s.found.free || s.enough != nil && s.enough() }
+func (s *countSearch) hasAnswer() bool {
+	return s.foundRange.free || s.shouldStop != nil && s.shouldStop()
+}
 
-// roughly keeps the sign and the four leading bits of a value.
-func (t *table) roughly(e field.Elem) uint64 {
+// roundToLeadingBits keeps the sign and the four leading bits of a value.
+func (t *table) roundToLeadingBits(e field.Elem) uint64 {
 	value := t.integer(e)
 	dropped := max(bits.Len64(uint64(max(value, -value)))-4, 0)
 	return uint64(value >> dropped << dropped)
 }
 
-func (s *search) continues() bool { return s.steps > 0 && !s.hasAnswer() && s.t.work.left >= 0 }
+func (s *countSearch) canContinue() bool {
+	return s.stepsLeft > 0 && !s.hasAnswer() && s.t.work.left >= 0
+}
 
-// extend tries values for the cells from an index on. At most so many cells may take another value than their first valid one.
-func (s *search) extend(index, choices int) {
+// assignFrom tries values for the cells from an index on. At most so many cells may take another value than their first valid one.
+func (s *countSearch) assignFrom(index, choiceBudget int) {
 	if index == len(s.cells) {
 		s.record()
 		return
@@ -160,36 +164,36 @@ func (s *search) extend(index, choices int) {
 	}
 	cost := 0
 	for _, value := range s.candidates(index) {
-		if !s.continues() {
+		if !s.canContinue() {
 			return
 		}
-		s.steps--
+		s.stepsLeft--
 		s.assign(index, value)
-		if slices.ContainsFunc(s.stages[index+1].clauses, func(c clause) bool { return len(c.bodies) == 0 && !s.holds(c) }) {
+		if slices.ContainsFunc(s.stages[index+1].clauses, func(c clause) bool { return len(c.bodies) == 0 && !s.hasZeroFactor(c) }) {
 			continue
 		}
-		if cost > choices {
-			s.cut = true
+		if cost > choiceBudget {
+			s.hitChoiceLimit = true
 			return
 		}
-		s.extend(index+1, choices-cost)
+		s.assignFrom(index+1, choiceBudget-cost)
 		cost = 1
 	}
 }
 
-func (s *search) hasKnownValue() bool {
+func (s *countSearch) hasKnownValue() bool {
 	value := s.t.integer(s.slots[s.target].value)
-	return max(value, -value) <= largeCount && s.found.covers(value) && (s.certain == nil || s.certain.covers(value))
+	return max(value, -value) <= largeCount && s.foundRange.covers(value) && (s.certainRange == nil || s.certainRange.covers(value))
 }
 
-func (s *search) holds(c clause) bool {
+func (s *countSearch) hasZeroFactor(c clause) bool {
 	return slices.ContainsFunc(c.factors, func(id int32) bool { return s.slots[id].value == 0 })
 }
 
-func (s *search) candidates(index int) []field.Elem {
+func (s *countSearch) candidates(index int) []field.Elem {
 	f := s.t.f
 	if s.trusted[index] {
-		if len(s.sharers[index]) > 0 {
+		if len(s.sameValueCells[index]) > 0 {
 			return []field.Elem{0}
 		}
 		for i, c := range s.cells[:index] {
@@ -207,7 +211,7 @@ func (s *search) candidates(index int) []field.Elem {
 }
 
 // roots returns the values of a cell that make factors zero, if these factors are linear in it.
-func (s *search) roots(index int) (roots []field.Elem) {
+func (s *countSearch) roots(index int) (roots []field.Elem) {
 	var factors []int32
 	for _, c := range s.stages[index+1].clauses {
 		for _, id := range c.factors {
@@ -217,7 +221,7 @@ func (s *search) roots(index int) (roots []field.Elem) {
 			case len(factors) < s.limits.factors:
 				factors = append(factors, id)
 			default:
-				s.limited = true
+				s.hitOtherLimit = true
 			}
 		}
 	}
@@ -232,60 +236,60 @@ func (s *search) roots(index int) (roots []field.Elem) {
 	}
 	s.assign(index, f.One())
 	for i, id := range factors {
-		switch fall := f.Sub(atZero[i], s.slots[id].value); {
-		case fall == 0 || atZero[i] == 0:
-		case fall == f.One() || fall == f.Neg(f.One()):
-			roots = append(roots, f.Mul(atZero[i], fall))
+		switch decrease := f.Sub(atZero[i], s.slots[id].value); {
+		case decrease == 0 || atZero[i] == 0:
+		case decrease == f.One() || decrease == f.Neg(f.One()):
+			roots = append(roots, f.Mul(atZero[i], decrease))
 		default:
 			s.t.work.spend(64)
-			roots = append(roots, f.Mul(atZero[i], f.Inv(fall)))
+			roots = append(roots, f.Mul(atZero[i], f.Inv(decrease)))
 		}
 	}
 	return roots
 }
 
 // record notes the value of the count under an assignment that satisfies the clauses without bodies.
-func (s *search) record() {
+func (s *countSearch) record() {
 	value := s.t.integer(s.slots[s.target].value)
 	free := max(value, -value) > largeCount && slices.Contains(s.assignment, s.other)
 	isNew := func(known *span) bool { return known != nil && (free || !known.covers(value)) }
-	isCertain := isNew(s.certain) && s.needsNoBody()
-	if !isCertain && !isNew(s.found) || s.passesOnValue() || s.bodiesMayConflict() {
+	isCertain := isNew(s.certainRange) && s.allClausesHaveZeroFactor()
+	if !isCertain && !isNew(s.foundRange) || s.carriesValueToLaterRow() || s.bodiesMayConflict() {
 		return
 	}
 	example := s.describe(value)
-	note := func(known *span) {
+	addTo := func(known *span) {
 		known.include(value, example)
 		if free {
 			known.free, known.freeRow = true, s.t.describeRow(s.row)
 		}
 	}
-	note(s.found)
+	addTo(s.foundRange)
 	if isCertain {
-		note(s.certain)
+		addTo(s.certainRange)
 	}
 }
 
 // isLocal reports whether the cells of a search by classes lie in one row, and none of them is trusted or is part of a message.
-func (s *search) isLocal() bool {
-	reachesOut := func(c cell) bool { return c.row != 0 || len(s.t.index.carriers[c.column]) > 0 }
-	hasOne := func(cells []cell) bool { return slices.ContainsFunc(cells, reachesOut) }
-	return !slices.Contains(s.trusted, true) && !hasOne(s.cells) && !slices.ContainsFunc(s.sharers, hasOne)
+func (s *countSearch) isLocal() bool {
+	isNonLocal := func(c cell) bool { return c.row != 0 || len(s.t.index.carriers[c.column]) > 0 }
+	anyNonLocal := func(cells []cell) bool { return slices.ContainsFunc(cells, isNonLocal) }
+	return !slices.Contains(s.trusted, true) && !anyNonLocal(s.cells) && !slices.ContainsFunc(s.sameValueCells, anyNonLocal)
 }
 
-// needsNoBody reports whether the assignment satisfies all clauses by itself.
-func (s *search) needsNoBody() bool {
+// allClausesHaveZeroFactor reports whether the assignment satisfies all clauses by itself.
+func (s *countSearch) allClausesHaveZeroFactor() bool {
 	return !slices.ContainsFunc(s.stages, func(st stage) bool {
 		s.t.work.spend(st.factors)
-		return slices.ContainsFunc(st.clauses, func(c clause) bool { return !s.holds(c) })
+		return slices.ContainsFunc(st.clauses, func(c clause) bool { return !s.hasZeroFactor(c) })
 	})
 }
 
-// passesOnValue reports whether a column carries a value other than a bit into a later row, where a constraint may refuse it.
-func (s *search) passesOnValue() bool {
+// carriesValueToLaterRow reports whether a column carries a value other than a bit into a later row, where a constraint may refuse it.
+func (s *countSearch) carriesValueToLaterRow() bool {
 	for i, c := range s.cells {
 		value := s.assignment[i]
-		if c.row <= topRow(s.own) || value == 0 || value == s.t.f.One() {
+		if c.row <= topRow(s.countCells) || value == 0 || value == s.t.f.One() {
 			continue
 		}
 		if before := slices.Index(s.cells, c.shifted(-1)); before >= 0 && s.assignment[before] == value {
@@ -296,17 +300,17 @@ func (s *search) passesOnValue() bool {
 }
 
 // describe returns the example of a value: its row, and the cells of the count that are not zero.
-func (s *search) describe(value int64) string {
+func (s *countSearch) describe(value int64) string {
 	parts := map[air.Op]Part{air.OpMain: MainColumn, air.OpPrep: PreprocessedColumn, air.OpPeriodic: PeriodicColumn, air.OpPublic: PublicValue}
 	var cells []string
-	for _, c := range s.own {
+	for _, c := range s.countCells {
 		i := slices.Index(s.cells, c)
 		if s.assignment[i] == 0 {
 			continue
 		}
 		indexes := []int{int(c.index)}
-		for _, sharer := range s.sharers[i] {
-			indexes = append(indexes, int(sharer.index))
+		for _, other := range s.sameValueCells[i] {
+			indexes = append(indexes, int(other.index))
 		}
 		slices.Sort(indexes)
 		items := Finding{Part: parts[c.op], Indexes: indexes}.Items()

@@ -176,7 +176,7 @@ func (t *table) measureSmall(count node) (s *span, complete bool) {
 	case t.staysWithin(count, -1, 0):
 		s.includeBit(-1)
 	default:
-		return t.searchCount(count)
+		return t.searchCountRange(count)
 	}
 	return s, true
 }
@@ -203,10 +203,10 @@ func (t *table) measureWide(count node, possible, certain *span) (complete bool)
 		return false
 	}
 	if s.isLocal() { // Nothing that the search cannot see refutes its examples.
-		s.certain = certain
+		s.certainRange = certain
 	}
 	s.run()
-	return possible.free || !s.limited && possible.magnitude() > 0
+	return possible.free || !s.hitOtherLimit && possible.magnitude() > 0
 }
 
 // signOfBit takes a bit or its negation.
@@ -224,9 +224,9 @@ func (t *table) signAsBit(count node, scope scope) int64 {
 	if s == nil {
 		return 0
 	}
-	s.enough = func() bool { return values.magnitude() > 1 }
+	s.shouldStop = func() bool { return values.magnitude() > 1 }
 	s.run()
-	if s.limited || values.magnitude() != 1 {
+	if s.hitOtherLimit || values.magnitude() != 1 {
 		return 0
 	}
 	return int64(cmp.Compare(values.low.value+values.high.value, 0))
