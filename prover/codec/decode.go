@@ -31,14 +31,14 @@ func DecodeOf[T field.Element](c Format, m *MemoryOf[T], b []byte, limit int) (*
 	if c.properties().GrindsOutOfDomain {
 		p.OODPoW = d.elem()
 	}
-	return p, d.end()
+	return p, d.finish()
 }
 
 // DecodeCap reads a commitment alone.
 func (c Format) DecodeCap(b []byte) (Cap, error) {
 	d := newDecoder(c, &MemoryOf[field.E]{}, b)
 	commitment := d.cap()
-	return commitment, d.end()
+	return commitment, d.finish()
 }
 
 // uniProof reads what follows the main commitment in uni-stark, as a batch of one table.
@@ -56,7 +56,7 @@ func (d *decoder[T]) uniProof(p *ProofOf[T]) {
 
 // batchProof reads what follows the main commitment in batch-stark.
 func (d *decoder[T]) batchProof(p *ProofOf[T]) {
-	if d.option() {
+	if d.optionTag() {
 		p.Permutation = d.cap()
 	}
 	p.Quotient = d.cap()
@@ -68,13 +68,13 @@ func (d *decoder[T]) batchProof(p *ProofOf[T]) {
 	p.FRI = d.fri()
 	p.Terminals = list(d, 1, (*decoder[T]).terminal)
 	p.DegreeBits = list(d, 1, (*decoder[T]).uvarint)
-	if d.properties().GrindsLookups && d.option() {
+	if d.properties().GrindsLookups && d.optionTag() {
 		p.LookupPoW = new(d.elem())
 	}
 }
 
 func (d *decoder[T]) optionalExts() []T {
-	if !d.option() {
+	if !d.optionTag() {
 		return nil
 	}
 	return d.exts()
@@ -117,7 +117,7 @@ func (d *decoder[T]) fri() (p FRIProofOf[T]) {
 
 // random reads the tag of a part that only a hiding proof has.
 func (d *decoder[T]) random() bool {
-	present := d.option()
+	present := d.optionTag()
 	if present && !d.Hiding {
 		d.fail(ErrHiding)
 	}
@@ -135,7 +135,7 @@ func (d *decoder[T]) codewords() [][][][]T {
 
 // queries reads rows or salts, by query and matrix.
 func (d *decoder[T]) queries() [][][]field.Elem {
-	return listIn(d, 1, (*decoder[T]).rows, &d.lists.queryLists, 0)
+	return listInSlab(d, 1, (*decoder[T]).rows, &d.lists.queryLists, 0)
 }
 
 func (d *decoder[T]) batch() (in BatchOpening) {
@@ -151,7 +151,7 @@ func (d *decoder[T]) round() (r RoundOpeningOf[T]) {
 	if d.properties().SendsArities {
 		r.LogArity = d.u8()
 	}
-	r.Values = listIn(d, 1, (*decoder[T]).exts, &d.lists.valueLists, 0)
+	r.Values = listInSlab(d, 1, (*decoder[T]).exts, &d.lists.valueLists, 0)
 	if d.FoldSalted {
 		r.Salts = d.queries()
 	}
@@ -160,7 +160,7 @@ func (d *decoder[T]) round() (r RoundOpeningOf[T]) {
 }
 
 func (d *decoder[T]) terminal() *T {
-	if !d.option() {
+	if !d.optionTag() {
 		return nil
 	}
 	v := d.ext()

@@ -49,5 +49,5 @@ func (c Format) DecodeFRI(b []byte, limit int) (*FRIProof, error) {
 	}
 	d := newDecoder(c, &Memory{}, b)
 	p := d.fri()
-	return &p, d.end()
+	return &p, d.finish()
 }

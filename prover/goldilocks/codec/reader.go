@@ -15,48 +15,48 @@ import (
 // is empty, so that callers need not look until the end.
 type decoder[T field.Element] struct {
 	Format
-	b      []byte
-	at     int // of b, what has been read
-	memory int // bytes that lists may still take
-	err    error
-	lists  *lists[T]
+	b            []byte
+	offset       int // of b, what has been read
+	memoryBudget int // bytes that lists may still take
+	err          error
+	lists        *lists[T]
 }
 
 func newDecoder[T field.Element](c Format, m *MemoryOf[T], b []byte) *decoder[T] {
-	return &decoder[T]{Format: c, b: b, memory: memoryPerByte*len(b) + memorySpare, lists: reuse(m)}
+	return &decoder[T]{Format: c, b: b, memoryBudget: memoryPerByte*len(b) + memoryBaseBytes, lists: reuse(m)}
 }
 
 func (d *decoder[T]) fail(err error) {
 	if d.err == nil {
 		d.err = err
 	}
-	d.at = len(d.b)
+	d.offset = len(d.b)
 }
 
-// left is the number of bytes that have not been read.
-func (d *decoder[T]) left() int { return len(d.b) - d.at }
+// remainingBytes is the number of bytes that have not been read.
+func (d *decoder[T]) remainingBytes() int { return len(d.b) - d.offset }
 
-func (d *decoder[T]) end() error {
-	if d.err == nil && d.left() > 0 {
-		d.err = fmt.Errorf("%w: %d", ErrTrailing, d.left())
+func (d *decoder[T]) finish() error {
+	if d.err == nil && d.remainingBytes() > 0 {
+		d.err = fmt.Errorf("%w: %d", ErrTrailing, d.remainingBytes())
 	}
 	return d.err
 }
 
 func (d *decoder[T]) u8() uint8 {
-	if d.at >= len(d.b) {
+	if d.offset >= len(d.b) {
 		d.fail(ErrTruncated)
 		return 0
 	}
-	v := d.b[d.at]
-	d.at++
+	v := d.b[d.offset]
+	d.offset++
 	return v
 }
 
 // uvarint reads an unsigned LEB128 number in its shortest form.
 func (d *decoder[T]) uvarint() uint64 {
 	var v uint64
-	for i, c := range d.b[d.at:] {
+	for i, c := range d.b[d.offset:] {
 		if i == 9 && c > 1 {
 			d.fail(fmt.Errorf("%w: a varint exceeds 64 bits", ErrNonCanonical))
 			return 0
@@ -67,7 +67,7 @@ func (d *decoder[T]) uvarint() uint64 {
 				d.fail(fmt.Errorf("%w: over-long varint", ErrNonCanonical))
 				return 0
 			}
-			d.at += i + 1
+			d.offset += i + 1
 			return v
 		}
 	}
@@ -75,7 +75,7 @@ func (d *decoder[T]) uvarint() uint64 {
 	return 0
 }
 
-func (d *decoder[T]) option() bool {
+func (d *decoder[T]) optionTag() bool {
 	switch d.u8() {
 	case 0:
 		return false
@@ -89,8 +89,8 @@ func (d *decoder[T]) option() bool {
 // Memory that decoding may ask for: room for an honest proof of any shape, and no more for
 // an input whose items are empty lists, each a byte here and a header in memory.
 const (
-	memoryPerByte = 4
-	memorySpare   = 12 << 20
+	memoryPerByte   = 4
+	memoryBaseBytes = 12 << 20
 )
 
 // listCapacityMax is how many items a list has room for before any has been read. More would
@@ -99,14 +99,14 @@ const (
 const listCapacityMax = 256
 
 // list reads a length and that many items of at least size bytes each.
-func list[T field.Element, V any](d *decoder[T], size int, item func(*decoder[T]) V) []V {
-	return listIn(d, size, item, &slab.Slab[V]{}, 0)
+func list[T field.Element, V any](d *decoder[T], itemBytesMin int, readItem func(*decoder[T]) V) []V {
+	return listInSlab(d, itemBytesMin, readItem, &slab.Slab[V]{}, 0)
 }
 
-// listIn is list in the memory of a slab with pieces of so many items.
-func listIn[T field.Element, V any](d *decoder[T], size int, item func(*decoder[T]) V, in *slab.Slab[V], piece int) []V {
+// listInSlab is list in the memory of a slab with pieces of so many items.
+func listInSlab[T field.Element, V any](d *decoder[T], itemBytesMin int, readItem func(*decoder[T]) V, pool *slab.Slab[V], pieceLen int) []V {
 	n := d.uvarint()
-	if n > uint64(d.left()/size) {
+	if n > uint64(d.remainingBytes()/itemBytesMin) {
 		d.fail(fmt.Errorf("%w: a list declares %d elements", ErrTruncated, n))
 		return nil
 	}
@@ -117,13 +117,13 @@ func listIn[T field.Element, V any](d *decoder[T], size int, item func(*decoder[
 			if len(out) == 0 {
 				capacity = min(capacity, listCapacityMax)
 			}
-			if d.memory -= capacity * int(reflect.TypeFor[V]().Size()); d.memory < 0 {
+			if d.memoryBudget -= capacity * int(reflect.TypeFor[V]().Size()); d.memoryBudget < 0 {
 				d.fail(fmt.Errorf("%w: too many small lists", ErrTooLarge))
 				return nil
 			}
-			out = append(in.Take(capacity, piece)[:0], out...)
+			out = append(pool.Take(capacity, pieceLen)[:0], out...)
 		}
-		out = append(out, item(d))
+		out = append(out, readItem(d))
 		if d.err != nil {
 			return nil
 		}
@@ -133,18 +133,18 @@ func listIn[T field.Element, V any](d *decoder[T], size int, item func(*decoder[
 
 // rows reads the rows that a query opens.
 func (d *decoder[T]) rows() [][]field.Elem {
-	return listIn(d, 1, (*decoder[T]).elems, &d.lists.rowLists, listPiece)
+	return listInSlab(d, 1, (*decoder[T]).elems, &d.lists.rowLists, listPiece)
 }
 
-// flat reads the length of a list whose items have a fixed size and hold no lists, and
+// fixedSizeListLen reads the length of a list whose items have a fixed size and hold no lists, and
 // accounts for their memory. What it grants is bounded by the bytes that are left.
-func (d *decoder[T]) flat(size, memory int) int {
+func (d *decoder[T]) fixedSizeListLen(encodedBytes, decodedBytes int) int {
 	n := d.uvarint()
-	if n > uint64(d.left()/size) {
+	if n > uint64(d.remainingBytes()/encodedBytes) {
 		d.fail(fmt.Errorf("%w: a list declares %d elements", ErrTruncated, n))
 		return 0
 	}
-	if d.memory -= int(n) * memory; d.memory < 0 {
+	if d.memoryBudget -= int(n) * decodedBytes; d.memoryBudget < 0 {
 		d.fail(fmt.Errorf("%w: too many small lists", ErrTooLarge))
 		return 0
 	}
@@ -153,11 +153,11 @@ func (d *decoder[T]) flat(size, memory int) int {
 
 // words reads elements: the bulk of a proof goes through here.
 func (d *decoder[T]) words(dst []field.Elem) {
-	if d.left() < field.WordBytes*len(dst) {
+	if d.remainingBytes() < field.WordBytes*len(dst) {
 		d.fail(ErrTruncated)
 		return
 	}
-	d.at += copy(field.Bytes(dst), d.b[d.at:])
+	d.offset += copy(field.Bytes(dst), d.b[d.offset:])
 	if !d.Ext.Base.Reduced(dst) {
 		d.fail(fmt.Errorf("%w: field word not below the modulus", ErrNonCanonical))
 	}
@@ -175,7 +175,7 @@ func (d *decoder[T]) ext() (e T) {
 }
 
 func (d *decoder[T]) elems() []field.Elem {
-	n := d.flat(field.WordBytes, field.WordBytes)
+	n := d.fixedSizeListLen(field.WordBytes, field.WordBytes)
 	out := d.lists.elemLists.Take(n, elemPiece)
 	d.words(out)
 	if d.err != nil {
@@ -186,7 +186,7 @@ func (d *decoder[T]) elems() []field.Elem {
 
 func (d *decoder[T]) exts() []T {
 	size := field.WordBytes * d.Ext.D
-	n := d.flat(size, field.WordBytes*field.Stride[T]())
+	n := d.fixedSizeListLen(size, field.WordBytes*field.Stride[T]())
 	out := d.lists.extLists.Take(n, extPiece)
 	degree, packed := d.Ext.D, field.Flatten(out)
 	if d.words(packed[:n*degree]); d.err != nil {
@@ -215,14 +215,14 @@ func (d *decoder[T]) lanes() (g merkle.Digest) {
 
 func (d *decoder[T]) digests() []merkle.Digest {
 	if d.Hash == merkle.Keccak { // of no fixed size
-		return listIn(d, 4, (*decoder[T]).lanes, &d.lists.digestLists, 0)
+		return listInSlab(d, 4, (*decoder[T]).lanes, &d.lists.digestLists, 0)
 	}
 	const size = 32
-	out := d.lists.digestLists.Take(d.flat(size, size), 0)
+	out := d.lists.digestLists.Take(d.fixedSizeListLen(size, size), 0)
 	if all := merkle.Elements(out); d.Hash.Algebraic() {
 		d.words(all)
 	} else {
-		d.at += copy(field.Bytes(all), d.b[d.at:]) // any bytes are a digest
+		d.offset += copy(field.Bytes(all), d.b[d.offset:]) // any bytes are a digest
 	}
 	if d.err != nil {
 		return nil
