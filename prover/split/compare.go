@@ -19,9 +19,9 @@ func (c *Coordinator) Compare() (differ bool) {
 		return false
 	}
 	repeatTimeout := c.repeatTimeout()
-	for _, s := range c.steps {
+	for _, s := range c.finishedSteps {
 		at, _ := c.repeatStep(s, repeatTimeout, func(m *member) (shards []int) {
-			for i, by := range s.by {
+			for i, by := range s.computedBy {
 				if c.successor(by) == m {
 					shards = append(shards, i)
 				}
@@ -32,7 +32,7 @@ func (c *Coordinator) Compare() (differ bool) {
 			continue
 		}
 		c.repeatStep(s, repeatTimeout, func(m *member) []int {
-			if m == s.by[at] || m == c.successor(s.by[at]) {
+			if m == s.computedBy[at] || m == c.successor(s.computedBy[at]) {
 				return nil
 			}
 			return []int{at}
@@ -46,11 +46,11 @@ func (c *Coordinator) Compare() (differ bool) {
 // same possible causes as a whole proof.
 func (c *Coordinator) Unaided() bool {
 	byHelper := func(m *member) bool { return m != c.members[0] }
-	return c.open() && !slices.ContainsFunc(c.steps, func(s *step) bool { return slices.ContainsFunc(s.by, byHelper) })
+	return c.open() && !slices.ContainsFunc(c.finishedSteps, func(s *step) bool { return slices.ContainsFunc(s.computedBy, byHelper) })
 }
 
 func (c *Coordinator) repeatTimeout() time.Duration {
-	return 2*c.clock.now().Sub(c.began) + compareSlack
+	return 2*c.clock.now().Sub(c.proofStart) + compareSlack
 }
 
 // successor returns the next remaining member by position. The coordinator follows the last helper.
@@ -68,7 +68,7 @@ func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf 
 		shards := shardsOf(m)
 		missing += len(shards)
 		if m.inFlight == nil && len(shards) > 0 {
-			written = b.begin(&call{from: m, barrier: b, shards: shards}, nil, written)
+			written = b.startCall(&call{from: m, barrier: b, shards: shards}, nil, written)
 			pending++
 		}
 	}
@@ -86,7 +86,7 @@ func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf 
 			missing -= len(r.replies)
 			for k, answered := range r.replies {
 				b.recordResult("compare", r, k, "")
-				if i := r.shards[k]; answered.digest != s.digests[i] && (differs < 0 || i < differs) {
+				if i := r.shards[k]; answered.digest != s.resultDigests[i] && (differs < 0 || i < differs) {
 					differs = i
 				}
 			}

@@ -91,7 +91,7 @@ func twoShards(t *testing.T) *shard.Job {
 
 func newConfirmation(j *shard.Job, clock *Clock) *confirmation {
 	g := &confirmation{Coordinator: &Coordinator{
-		clock: (*timer)(clock), began: (*timer)(clock).now(), state: &ParticipantState{Job: j, recency: make([]int, 2)},
+		clock: (*timer)(clock), proofStart: (*timer)(clock).now(), state: &ParticipantState{Job: j, recency: make([]int, 2)},
 		finished: make(chan *call, 4), moved: make([]Move, 2), nextOwners: make([]*member, 2),
 	}}
 	for i := range 4 {
@@ -104,10 +104,10 @@ func newConfirmation(j *shard.Job, clock *Clock) *confirmation {
 	}
 	g.members = slices.Clone(g.all)
 	g.owners = []*member{g.all[0], g.all[0]}
-	g.commit = &step{kind: shard.Commit, commits: true, task: g}
-	g.query = &step{kind: shard.Query, queries: true}
-	g.steps = []*step{{kind: shard.Open}, g.commit, g.query}
-	for _, s := range g.steps {
+	g.commit = &step{kind: shard.Commit, buildsSubtrees: true, executor: g}
+	g.query = &step{kind: shard.Query, isQuery: true}
+	g.finishedSteps = []*step{{kind: shard.Open}, g.commit, g.query}
+	for _, s := range g.finishedSteps {
 		g.beginStep(s)
 	}
 	g.record(0, 0, 0)
@@ -118,10 +118,10 @@ func newConfirmation(j *shard.Job, clock *Clock) *confirmation {
 // record says which positions have made the subtree of a shard, and have answered its queries.
 func (g *confirmation) record(shard, maker, answerer int) {
 	made := g.parts[maker].subtree(shard)
-	g.commit.by[shard] = g.all[maker]
-	g.commit.digests[shard] = made.digest
+	g.commit.computedBy[shard] = g.all[maker]
+	g.commit.resultDigests[shard] = made.digest
 	g.commit.checksums[shard] = made.checksum
-	g.query.by[shard] = g.all[answerer]
+	g.query.computedBy[shard] = g.all[answerer]
 	g.query.checksums[shard] = g.parts[answerer].subtree(shard).checksum
 }
 
@@ -200,11 +200,11 @@ func TestSubtreeIsBuiltAgainIfItsMakerHedgesTheQueries(t *testing.T) {
 		g.parts[1].wrong = true
 		g.record(1, 1, 1)
 		g.owners[1] = g.all[1]
-		gather := &step{kind: shard.Gather, by: []*member{g.all[0], g.all[2]}}
+		gather := &step{kind: shard.Gather, computedBy: []*member{g.all[0], g.all[2]}}
 		if folded {
-			gather.by[1] = g.all[1]
+			gather.computedBy[1] = g.all[1]
 		}
-		g.steps = append(g.steps, gather)
+		g.finishedSteps = append(g.finishedSteps, gather)
 		if err := g.confirmTrees(); folded != (err == nil) {
 			t.Errorf("FRI has folded the maker's rows: %t, and the result is %v", folded, err)
 		}
@@ -223,9 +223,9 @@ func TestOneWrongSubtreeAmongSeveralFailsTheProof(t *testing.T) {
 		other := newConfirmation(j, nil)
 		other.commit.tree.Folding, other.query.tree.Folding = true, true
 		if laterTree {
-			g.steps = slices.Concat(other.steps, g.steps)
+			g.finishedSteps = slices.Concat(other.finishedSteps, g.finishedSteps)
 		} else {
-			g.steps = slices.Concat(g.steps, other.steps)
+			g.finishedSteps = slices.Concat(g.finishedSteps, other.finishedSteps)
 		}
 		if err := g.confirmTrees(); !errors.Is(err, stark.ErrResult) {
 			t.Errorf("variant %d: the result is %v", variant, err)
@@ -251,7 +251,7 @@ func TestConfirmerThatFailsOrHangsIsReplaced(t *testing.T) {
 				if wrong != errors.Is(err, stark.ErrResult) || !wrong && err != nil || !slices.Equal(g.parts[3].built, []int{1}) {
 					t.Errorf("the confirmer %s, wrong: %t: the owner has built %v, and the result is %v", name, wrong, g.parts[3].built, err)
 				}
-				if waited := time.Since(g.began); waited > compareSlack || !g.all[2].lost || len(g.members) != 3 {
+				if waited := time.Since(g.proofStart); waited > compareSlack || !g.all[2].lost || len(g.members) != 3 {
 					t.Errorf("the confirmer %s: %d members remain after %v", name, len(g.members), waited)
 				}
 			})
@@ -306,7 +306,7 @@ func TestOwnerAnswersForACPUWithoutShards(t *testing.T) {
 		g.owners[1] = g.all[owner]
 		c.change(g)
 		b := g.beginStep(g.query)
-		b.assign()
+		b.overrideAssignees()
 		if got := slices.Index(g.all, b.assignee(1)); got != c.answerer {
 			t.Errorf("%s: position %d answers the queries, want %d", c.name, got, c.answerer)
 		}
@@ -330,7 +330,7 @@ func TestCompareHasAllMembersRepeatTheFirstWrongResult(t *testing.T) {
 		g.parts[1].wrong = c.wrong
 		g.record(0, c.makers[0], 0)
 		g.record(1, c.makers[1], 0)
-		g.steps = []*step{{}, g.commit}
+		g.finishedSteps = []*step{{}, g.commit}
 		if got := g.Compare(); got != c.wrong || !slices.EqualFunc(g.parts, c.built, func(p *scripted, want []int) bool { return slices.Equal(p.built, want) }) {
 			t.Errorf("%+v: the members differ: %t, and the positions %v have repeated a result", c, got, g.builders())
 		}

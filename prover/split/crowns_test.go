@@ -14,7 +14,7 @@ import (
 func TestCrownRestoresTheResultsThatAConfirmationNeeds(t *testing.T) {
 	s, own := load(t, "mixed_p2_d5_odd", "mixed2").newState(shard.Plan{LogShards: 1, LogCrown: 2})
 	defer own.Release()
-	commit := &task[field.E]{request[field.E]{job: s.Job, step: shard.Step{Kind: shard.Commit, Tree: shard.TreeID{Round: system.Main}}}, own}
+	commit := &stepExecutor[field.E]{request[field.E]{job: s.Job, step: shard.Step{Kind: shard.Commit, Tree: shard.TreeID{Round: system.Main}}}, own}
 	made, err := commit.compute([]int{0, 1}, nil)
 	if err != nil {
 		t.Fatal(err)

@@ -31,9 +31,9 @@ func (s *ParticipantState) Serve(l, relay *Link, clock *Clock) error {
 
 func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *timer) error {
 	var (
-		chunks []matrix.Matrix
-		digest Digest        // of the chunks
-		used   time.Duration // the CPU time that the journal has accounted for
+		chunks       []matrix.Matrix
+		chunksDigest Digest        // of the chunks
+		recordedCPU  time.Duration // the CPU time that the journal has accounted for
 	)
 	for limit := maxRequest(s.Job); ; {
 		r := &request[T]{job: s.Job}
@@ -47,18 +47,18 @@ func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *timer
 		}
 		if r.delivery != alreadySent {
 			var err error
-			if chunks, err = receiveChunks(map[delivery]*Link{following: l, relayed: relay}[r.delivery], s.Job, p.dev.For, r.chunks); err != nil {
+			if chunks, err = receiveChunks(map[delivery]*Link{following: l, relayed: relay}[r.delivery], s.Job, p.dev.For, r.chunksDigest); err != nil {
 				return l.fail(err)
 			}
-			digest = r.chunks
+			chunksDigest = r.chunksDigest
 		}
 		if r.delivery == following && relay != nil { // A helper that joins later may make the relay bring a second copy.
 			_ = relay.Stream.Close() // The relay is of no further use.
 		}
-		if r.chunks == digest {
+		if r.chunksDigest == chunksDigest {
 			r.step.Seen.Chunks = chunks
 		}
-		name := nameOf(s.Job, &r.step, r.chunks)
+		stepID := stepDigest(s.Job, &r.step, r.chunksDigest)
 		began := clock.now()
 		replies, frames, err := p.do(r)
 		took := clock.now().Sub(began)
@@ -75,9 +75,9 @@ func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *timer
 			s.perShard += took / time.Duration(len(r.shards))
 		}
 		for k, answered := range replies {
-			cpu := clock.cpu() - used
-			used += cpu
-			s.record(Entry{Name: label(r.step.Kind, r.step.Tree), Shard: r.shards[k], Step: name, Result: answered.digest, CPU: cpu})
+			cpu := clock.cpu() - recordedCPU
+			recordedCPU += cpu
+			s.record(Entry{Name: stepLabel(r.step.Kind, r.step.Tree), Shard: r.shards[k], Step: stepID, Result: answered.digest, CPU: cpu})
 		}
 		if err := l.send(frames...); err != nil {
 			return err

@@ -16,7 +16,7 @@ var commitLabels = map[system.RoundKind]string{
 	system.Random: "commit-random",
 }
 
-func label(k shard.Kind, id shard.TreeID) string {
+func stepLabel(k shard.Kind, id shard.TreeID) string {
 	switch {
 	case k == shard.Commit:
 		return commitLabels[id.Round]

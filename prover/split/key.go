@@ -20,9 +20,9 @@ const logLeavesPerKeyNode = 8
 // keyTree names the tree over the preprocessed columns.
 var keyTree = shard.TreeID{Round: system.Preprocessed}
 
-// keyStep is the name of the step that hashes a divided key.
-func keyStep[T field.Element](j *shard.Job) Digest {
-	return nameOf(j, &shard.StepOf[T]{Kind: shard.Commit, Tree: keyTree}, Digest{})
+// keyStepDigest is the name of the step that hashes a divided key.
+func keyStepDigest[T field.Element](j *shard.Job) Digest {
+	return stepDigest(j, &shard.StepOf[T]{Kind: shard.Commit, Tree: keyTree}, Digest{})
 }
 
 // keepCachedKey records the crown of a divided key that an earlier proof has hashed. This coordinator skips that step,
@@ -39,7 +39,7 @@ func (r runner[T]) keepCachedKey() {
 		return
 	}
 	if nodes := cache.Digests(width, 0, width); nodes != nil {
-		r.state.crowns.add(crown{step: keyStep[T](j), nodes: nodes, checksums: make([]Digest, j.Shards())})
+		r.state.crowns.add(crown{step: keyStepDigest[T](j), nodes: nodes, checksums: make([]Digest, j.Shards())})
 	}
 }
 
@@ -50,7 +50,7 @@ func (p *participant[T]) cacheKeyCrown(j *shard.Job, received crowns) {
 		return
 	}
 	cache, width := divided.Of(j.Prep), 1<<j.CrownLog()
-	k := received.find(keyStep[T](j))
+	k := received.find(keyStepDigest[T](j))
 	wellFormed := k != nil && len(k.nodes) == width && validDigests(j, k.nodes)
 	if !wellFormed || cache.Digests(width, 0, width) != nil {
 		return

@@ -58,9 +58,9 @@ func (s *ParticipantState) Load(j *shard.Job, traces []matrix.Matrix, dev device
 // the earlier step, and a coordinator could have it blamed for that answer.
 type participant[T field.Element] struct {
 	*shard.ParticipantOf[T]
-	dev     device.Device
-	decided shard.SeenOf[T]
-	chunks  Digest // names decided.Chunks
+	dev          device.Device
+	decided      shard.SeenOf[T]
+	chunksDigest Digest // names decided.Chunks
 }
 
 var errContradicts = fmt.Errorf("%w: a step contradicts the challenges of an earlier step", stark.ErrResult)
@@ -72,7 +72,7 @@ type checksummer interface {
 
 // do computes what is requested.
 func (p *participant[T]) do(r *request[T]) ([]reply, []frame, error) {
-	if !p.agrees(&r.step.Seen, r.chunks) {
+	if !p.agrees(&r.step.Seen, r.chunksDigest) {
 		return nil, nil, errContradicts
 	}
 	p.Expect(r.expected)
@@ -91,10 +91,10 @@ func (p *participant[T]) do(r *request[T]) ([]reply, []frame, error) {
 }
 
 // agrees records the decisions of a step, and reports whether none of them differs from an earlier decision.
-func (p *participant[T]) agrees(seen *shard.SeenOf[T], chunks Digest) bool {
+func (p *participant[T]) agrees(seen *shard.SeenOf[T], chunksDigest Digest) bool {
 	known := &p.decided
 	common := min(len(known.Betas), len(seen.Betas))
-	if !setOnce(&known.Lookups, seen.Lookups) || !setOnce(&p.chunks, chunks) || !setOnce(&known.Zeta, seen.Zeta) || !setOnce(&known.Claims, seen.Claims) ||
+	if !setOnce(&known.Lookups, seen.Lookups) || !setOnce(&p.chunksDigest, chunksDigest) || !setOnce(&known.Zeta, seen.Zeta) || !setOnce(&known.Claims, seen.Claims) ||
 		common > 0 && !reflect.DeepEqual(known.Betas[:common], seen.Betas[:common]) {
 		return false
 	}

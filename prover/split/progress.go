@@ -6,26 +6,26 @@ import (
 	"rpp-node/prover/system"
 )
 
-// fillsStage reports whether the step is nearly all the work of its stage.
-func (s *step) fillsStage() bool {
-	return s.heavy || s.commits && !s.tree.Folding && s.tree.Round != system.Random
+// dominatesStage reports whether the step is nearly all the work of its stage.
+func (s *step) dominatesStage() bool {
+	return s.isHeavy || s.buildsSubtrees && !s.tree.Folding && s.tree.Round != system.Random
 }
 
 // reportProgress tells Coordinator.Advance how far the step has come.
 func (b *barrier) reportProgress() {
-	if b.Advance == nil || !b.fillsStage() {
+	if b.Advance == nil || !b.dominatesStage() {
 		return
 	}
-	var done, underWay float64
+	var done, inFlight float64
 	for i := range b.done {
 		if b.done[i] {
 			done++
 		} else {
-			underWay += b.underWay(i)
+			inFlight += b.inFlightFraction(i)
 		}
 	}
 	shards := float64(len(b.done))
-	b.Advance(done/shards, (done+underWay)/shards)
+	b.Advance(done/shards, (done+inFlight)/shards)
 }
 
 // reportRequests tells the listener which results the group has, and which results it is computing.
@@ -33,14 +33,14 @@ func (b *barrier) reportRequests() {
 	if !b.open() || b.listener.Observe == nil {
 		return
 	}
-	var underWay []Entry
+	var inFlight []Entry
 	for _, m := range b.members {
 		r := m.inFlight
 		if r == nil || r.barrier == nil {
 			continue
 		}
 		for _, i := range r.shards {
-			e := Entry{Name: r.barrier.label, Shard: i, Conducted: true, By: m.index, From: r.began}
+			e := Entry{Name: r.barrier.label, Shard: i, Conducted: true, By: m.index, From: r.start}
 			switch {
 			case r.hedge:
 				e.Moved = Hedged
@@ -49,22 +49,22 @@ func (b *barrier) reportRequests() {
 			case b.owners[i] == m:
 				e.Moved = b.moved[i]
 			}
-			underWay = append(underWay, e)
+			inFlight = append(inFlight, e)
 		}
 	}
-	b.listener.Observe(b.state.Journal, underWay)
+	b.listener.Observe(b.state.Journal, inFlight)
 }
 
-// awaited returns the position of the helper that has the oldest request among those that the step still needs. It returns 0
+// awaitedRank returns the position of the helper that has the oldest request among those that the step still needs. It returns 0
 // while the coordinator computes, or if the step needs no helper.
-func (b *barrier) awaited() (rank int) {
+func (b *barrier) awaitedRank() (rank int) {
 	if b.members[0].inFlight != nil {
 		return 0
 	}
 	var oldest *call
 	for i, done := range b.done {
 		m := b.assignee(i)
-		if !done && m != nil && m.inFlight != nil && (oldest == nil || m.inFlight.began.Before(oldest.began)) {
+		if !done && m != nil && m.inFlight != nil && (oldest == nil || m.inFlight.start.Before(oldest.start)) {
 			oldest = m.inFlight
 			rank = m.index
 		}
@@ -79,18 +79,18 @@ func (b *barrier) reportWait(rank int) {
 	}
 }
 
-// extensionShare is about the largest part of a commitment's work that its extension takes.
-const extensionShare = 0.5
+// extensionFraction is about the largest part of a commitment's work that its extension takes.
+const extensionFraction = 0.5
 
-// underWay is the part of a shard's work that its member has been asked for. In the first step, a member extends
+// inFlightFraction is the part of a shard's work that its member has been asked for. In the first step, a member extends
 // shards before their own request.
-func (b *barrier) underWay(shard int) float64 {
+func (b *barrier) inFlightFraction(shard int) float64 {
 	switch m := b.assignee(shard); {
 	case m == nil || m.inFlight == nil:
 	case slices.Contains(m.inFlight.shards, shard):
 		return 1
-	case b.first && slices.Contains(m.requested, shard):
-		return extensionShare
+	case b.isFirst && slices.Contains(m.requested, shard):
+		return extensionFraction
 	}
 	return 0
 }

@@ -19,20 +19,20 @@ const (
 // the thief's time for a shard. If the thief lacks the shard's block, the move costs an LDE and that block's memory, so the
 // thief first stays idle for the time of one shard. Any other shard must be computed again from the traces. It is hedged
 // when the wait has cost as much as that computation would.
-func (b *barrier) stealOrHedge(r *call) (again time.Duration) {
+func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 	thief := r.from
-	again = time.Hour
-	if !b.clock.hasTimeouts() || b.open() && thief.link != nil && !thief.loaded && b.pinned {
-		return again
+	wakeAfter = time.Hour
+	if !b.clock.hasTimeouts() || b.open() && thief.link != nil && !thief.loaded && b.shardsPinned {
+		return wakeAfter
 	}
 	cost := max(cmp.Or(thief.perShard, b.members[0].perShard), b.state.perShard)
 	for i := range slices.Backward(b.owners) {
 		owner := b.assignee(i)
-		if b.done[i] || owner == nil || owner.inFlight == nil || !b.fits(thief, i, Overload) && !(b.grinds && b.open()) {
+		if b.done[i] || owner == nil || owner.inFlight == nil || !b.fits(thief, i, Overload) && !(b.isGrinding && b.open()) {
 			continue
 		}
-		steal := b.first && !b.isComputing(owner, i) && thief.perShard > 0 && b.fits(thief, i, 1)
-		due := b.began.Add(cost*3/2 + stealSlack)
+		steal := b.isFirst && !b.isComputing(owner, i) && thief.perShard > 0 && b.fits(thief, i, 1)
+		due := b.stepStart.Add(cost*3/2 + stealSlack)
 		if steal && !b.hasBlock(thief, i) {
 			due = b.idleSince(thief).Add(cost + stealSlack)
 		}
@@ -41,17 +41,17 @@ func (b *barrier) stealOrHedge(r *call) (again time.Duration) {
 				continue
 			}
 			due = b.idleSince(thief).Add(cost*time.Duration(max(len(b.shardsOf(owner)), 1)) + hedgeSlack)
-			if b.grinds && b.open() { // It needs no rows, and took the thief as long as the step had run.
-				due = b.idleSince(thief).Add(b.idleSince(thief).Sub(b.began) + hedgeSlack)
+			if b.isGrinding && b.open() { // It needs no rows, and took the thief as long as the step had run.
+				due = b.idleSince(thief).Add(b.idleSince(thief).Sub(b.stepStart) + hedgeSlack)
 			}
 		}
 		for _, m := range b.members { // A member that already hedges the shard gets time to finish, but it may stall too.
 			if m != owner && b.isComputing(m, i) {
-				due = slices.MaxFunc([]time.Time{due, m.inFlight.began.Add(2*cost + hedgeSlack)}, time.Time.Compare)
+				due = slices.MaxFunc([]time.Time{due, m.inFlight.start.Add(2*cost + hedgeSlack)}, time.Time.Compare)
 			}
 		}
 		if wait := due.Sub(b.clock.now()); wait > 0 {
-			again = min(again, wait)
+			wakeAfter = min(wakeAfter, wait)
 			continue
 		}
 		r.shards = []int{i}
@@ -64,7 +64,7 @@ func (b *barrier) stealOrHedge(r *call) (again time.Duration) {
 		}
 		break
 	}
-	return again
+	return wakeAfter
 }
 
 // hasBlock reports whether a member has been given a shard in the block of this shard.

@@ -52,7 +52,7 @@ func (c *Coordinator) followHolders() {
 // revealsTakeover reports whether a call is the first sign of an earlier coordinator. That is possible if the successor had no
 // results itself, and has begun the first step while all other helpers were in a long request.
 func (b *barrier) revealsTakeover(r *call) bool {
-	return b.first && !b.resumed && r.err == nil && len(r.ready.held) > 0 && r.from.index < b.invited
+	return b.isFirst && !b.resumed && r.err == nil && len(r.ready.held) > 0 && r.from.index < b.invited
 }
 
 // reassignAfterTakeover repeats AssignShards during the first step. A shard that no member holds stays with an owner that has begun it.
@@ -74,25 +74,25 @@ var departed = &member{lost: true}
 // resume returns the results that a step had under an earlier coordinator, or nil if no member has kept them.
 func (c *Coordinator) resume(s *step) []any {
 	for _, m := range c.members {
-		k := m.crowns.find(s.name)
-		if k == nil || !s.extends && !s.commits {
+		k := m.crowns.find(s.digest)
+		if k == nil || !s.extendsMatrices && !s.buildsSubtrees {
 			continue
 		}
-		replies := s.task.restore(k)
+		replies := s.executor.restore(k)
 		if replies == nil {
 			continue
 		}
 		b := c.beginStep(s)
 		for i, r := range replies {
-			b.accept(i, r, c.makerOf(subtree{s.name, i, r.digest}))
+			b.setResult(i, r, c.makerOf(subtree{s.digest, i, r.digest}))
 		}
 		// The entry matches no step. It tells an audit that the later steps rest on the results of other participants.
 		c.state.record(Entry{Name: "resumed"})
 		for _, other := range c.members { // No request measures the skipped work.
 			other.perShard = max(other.perShard, m.earlierPerShard)
 		}
-		c.steps = append(c.steps, s)
-		return b.out
+		c.finishedSteps = append(c.finishedSteps, s)
+		return b.results
 	}
 	return nil
 }

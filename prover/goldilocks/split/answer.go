@@ -39,8 +39,8 @@ func answerOf[T field.Element](j *shard.Job, s *shard.StepOf[T], result *shard.R
 	return answer[T]{job: j, result: result, checksum: checksum, confirms: s.Kind == shard.Confirm}
 }
 
-// name is the digest of the answer without its checksum, so that the results of a CPU and a GPU can be compared.
-func (m answer[T]) name() Digest {
+// resultDigest is the digest of the answer without its checksum, so that the results of a CPU and a GPU can be compared.
+func (m answer[T]) resultDigest() Digest {
 	m.checksum = nil
 	return frameOf(m.visit).digest()
 }
@@ -50,7 +50,7 @@ func (m answer[T]) reply(frame Digest) reply {
 	if m.checksum == nil {
 		return reply{result: *m.result, digest: frame}
 	}
-	return reply{result: *m.result, digest: m.name(), checksum: *m.checksum}
+	return reply{result: *m.result, digest: m.resultDigest(), checksum: *m.checksum}
 }
 
 // validDigests reports whether the job's hash function could have made the digests.

@@ -75,7 +75,7 @@ func (c *Coordinator) reassign(shard int) {
 // isCold reports whether a member would have to catch up with a proof that is under way, and can instead do so by a warm-up.
 // Such a member owns no shard, so it would inherit all shards of a lost member, and the others would wait for its rows.
 func (c *Coordinator) isCold(m *member) bool {
-	return c.open() && (c.resumed || len(c.steps) > 0) && m.link != nil && !slices.Contains(c.owners, m)
+	return c.open() && (c.resumed || len(c.finishedSteps) > 0) && m.link != nil && !slices.Contains(c.owners, m)
 }
 
 // shedExcess reassigns the shards for which a member has no memory. This is needed because shards are assigned

@@ -9,24 +9,24 @@ import (
 )
 
 const (
-	// longStep is the time from which a member of an open group gets the shards of a heavy step in several requests,
+	// batchStepAfter is the time from which a member of an open group gets the shards of a heavy step in several requests,
 	// so that the later shards can still move. Each request has 1/batchDivisor of the shards that are left,
 	// rounded up to whole blocks if the step widens.
-	longStep     = 2 * time.Second
-	requestParts = 4
-	// longCommit replaces longStep for a later commitment, whose parts cost a further interpolation.
-	longCommit = 20 * time.Second
-	// relayMembers is the size of the smallest open group that passes its quotient on through the relay.
-	relayMembers = 3
+	batchStepAfter = 2 * time.Second
+	batchDivisor   = 4
+	// batchCommitAfter replaces batchStepAfter for a later commitment, whose parts cost a further interpolation.
+	batchCommitAfter = 20 * time.Second
+	// relayMembersMin is the size of the smallest open group that passes its quotient on through the relay.
+	relayMembersMin = 3
 )
 
 // barrier is the state of a running step. The step ends when every shard has a result.
 type barrier struct {
 	*Coordinator
 	*step
-	began time.Time
-	out   []any
-	done  []bool
+	stepStart time.Time
+	results   []any
+	done      []bool
 	// assigned has, by shard, the member that computes it in this step. If an entry is nil, the owner computes it.
 	assigned       []*member
 	orphanDeadline time.Time // when the proof fails if a shard still has no owner
@@ -34,35 +34,35 @@ type barrier struct {
 
 func (c *Coordinator) newBarrier(s *step) *barrier {
 	shards := c.state.Job.Shards()
-	return &barrier{Coordinator: c, step: s, began: c.clock.now(), out: make([]any, shards), done: make([]bool, shards), assigned: make([]*member, shards)}
+	return &barrier{Coordinator: c, step: s, stepStart: c.clock.now(), results: make([]any, shards), done: make([]bool, shards), assigned: make([]*member, shards)}
 }
 
 // beginStep makes a step the current step.
 func (c *Coordinator) beginStep(s *step) *barrier {
 	b := c.newBarrier(s)
-	s.by = make([]*member, len(b.out))
-	s.digests = make([]Digest, len(b.out))
-	s.checksums = make([]Digest, len(b.out))
-	c.pinned = c.pinned || s.pins
-	c.known = s.known
+	s.computedBy = make([]*member, len(b.results))
+	s.resultDigests = make([]Digest, len(b.results))
+	s.checksums = make([]Digest, len(b.results))
+	c.shardsPinned = c.shardsPinned || s.pinsShards
+	c.extendable = s.extendable
 	return b
 }
 
-// run returns the results of a step, by shard.
-func (c *Coordinator) run(s *step) ([]any, error) {
-	if kept := c.resume(s); kept != nil {
-		return kept, c.err
+// runStep returns the results of a step, by shard.
+func (c *Coordinator) runStep(s *step) ([]any, error) {
+	if restored := c.resume(s); restored != nil {
+		return restored, c.err
 	}
 	b := c.beginStep(s)
 	own := c.members[0]
-	b.assign()
+	b.overrideAssignees()
 	for slices.Contains(b.done, false) && c.err == nil || own.inFlight != nil {
-		again := b.dispatch()
+		wakeUp := b.dispatch()
 		b.reportProgress()
 		b.reportRequests()
-		b.reportWait(b.awaited())
+		b.reportWait(b.awaitedRank())
 		select {
-		case <-again:
+		case <-wakeUp:
 			b.reportWait(0)
 		case j := <-c.joins():
 			b.reportWait(0)
@@ -78,7 +78,7 @@ func (c *Coordinator) run(s *step) ([]any, error) {
 			}
 			if b.revealsTakeover(r) {
 				c.reassignAfterTakeover()
-				return c.run(s)
+				return c.runStep(s)
 			}
 		}
 	}
@@ -86,22 +86,22 @@ func (c *Coordinator) run(s *step) ([]any, error) {
 	if c.err != nil {
 		return nil, c.err
 	}
-	c.steps = append(c.steps, s)
-	return b.out, nil
+	c.finishedSteps = append(c.finishedSteps, s)
+	return b.results, nil
 }
 
-// assign chooses other members than the owners where that is cheaper. A query goes to the member that has built the
+// overrideAssignees chooses other members than the owners where that is cheaper. A query goes to the member that has built the
 // Merkle subtree, unless the owner must confirm that subtree. A proof of work needs no rows, so all idle members of an
 // open group share it.
-func (b *barrier) assign() {
-	if commit := b.commitOf(b.step); commit != nil {
-		for i, m := range commit.by {
+func (b *barrier) overrideAssignees() {
+	if commit := b.commitStepOf(b.step); commit != nil {
+		for i, m := range commit.computedBy {
 			if b.isMember(m) && m.inFlight == nil && !b.ownerConfirms(commit, i) {
 				b.assigned[i] = m
 			}
 		}
 	}
-	if b.grinds && b.open() {
+	if b.isGrinding && b.open() {
 		candidates := slices.DeleteFunc(slices.Clone(b.members), func(m *member) bool {
 			return m.link != nil && (m.inFlight != nil || !m.loaded || b.clock.now().Before(m.backoffUntil))
 		})
@@ -109,13 +109,13 @@ func (b *barrier) assign() {
 	}
 }
 
-// commitOf returns the step that has built the tree which a query opens. It returns nil for any other step.
-func (c *Coordinator) commitOf(query *step) *step {
-	at := slices.IndexFunc(c.steps, func(s *step) bool { return query.queries && s.commits && s.tree == query.tree })
+// commitStepOf returns the step that has built the tree which a query opens. It returns nil for any other step.
+func (c *Coordinator) commitStepOf(query *step) *step {
+	at := slices.IndexFunc(c.finishedSteps, func(s *step) bool { return query.isQuery && s.buildsSubtrees && s.tree == query.tree })
 	if at < 0 {
 		return nil
 	}
-	return c.steps[at]
+	return c.finishedSteps[at]
 }
 
 // assignee returns the member that computes a shard in this step, or nil if the shard fits no member.
@@ -126,8 +126,8 @@ func (b *barrier) assignee(shard int) *member {
 	return b.owners[shard]
 }
 
-// pending lists the shards that a member has yet to do in this step.
-func (b *barrier) pending(m *member) (shards []int) {
+// pendingShards lists the shards that a member has yet to do in this step.
+func (b *barrier) pendingShards(m *member) (shards []int) {
 	for i, done := range b.done {
 		if !done && b.assignee(i) == m {
 			shards = append(shards, i)
@@ -146,7 +146,7 @@ func (b *barrier) acceptResults(r *call) {
 			b.markLate(b.assignee(i))
 			b.moved[i] = Hedged
 		}
-		if r.hedge && !(b.grinds && b.open()) {
+		if r.hedge && !(b.isGrinding && b.open()) {
 			b.owners[i] = r.from
 		}
 		var moved Move
@@ -155,27 +155,27 @@ func (b *barrier) acceptResults(r *call) {
 			b.moved[i] = ""
 		}
 		b.recordResult(b.label, r, k, moved)
-		b.accept(i, r.replies[k], r.from)
+		b.setResult(i, r.replies[k], r.from)
 	}
 	if b.open() && b.listener.Step != nil {
 		b.listener.Step()
 	}
 }
 
-// accept uses a member's result for a shard.
-func (b *barrier) accept(shard int, r reply, by *member) {
-	b.out[shard] = r.result
+// setResult uses a member's result for a shard.
+func (b *barrier) setResult(shard int, r reply, by *member) {
+	b.results[shard] = r.result
 	b.done[shard] = true
-	b.by[shard] = by
-	b.digests[shard] = r.digest
+	b.computedBy[shard] = by
+	b.resultDigests[shard] = r.digest
 	b.checksums[shard] = r.checksum
 }
 
 // recordResult enters one result of a call in the journal. The first entry has the call's bytes and CPU time.
-func (b *barrier) recordResult(name string, r *call, k int, moved Move) {
+func (b *barrier) recordResult(label string, r *call, k int, moved Move) {
 	b.state.record(Entry{
-		Name: name, Shard: r.shards[k], Step: b.name, Result: r.replies[k].digest, CPU: r.cpu, Conducted: true,
-		By: r.from.index, Moved: moved, From: r.began, To: b.clock.now(), Sent: r.sent, Received: r.received,
+		Name: label, Shard: r.shards[k], Step: b.digest, Result: r.replies[k].digest, CPU: r.cpu, Conducted: true,
+		By: r.from.index, Moved: moved, From: r.start, To: b.clock.now(), Sent: r.sent, Received: r.received,
 	})
 	r.sent, r.received, r.cpu = 0, 0, 0
 }
@@ -186,54 +186,54 @@ func (b *barrier) dispatch() <-chan time.Time {
 		b.err = cmp.Or(b.err, b.stop())
 	}
 	written := b.askIdle(b.dueCheck)
-	again := b.awaitJoiner()
+	wakeAfter := b.awaitJoiner()
 	for _, m := range slices.Backward(b.members) {
 		if m.inFlight != nil || b.err != nil {
 			continue
 		}
 		b.takeEarly(m)
 		r := &call{from: m, barrier: b}
-		expected := b.nextRequest(r)
+		expected := b.fillRequest(r)
 		if len(r.shards) == 0 {
-			if expected = b.lackingRows(m); expected != nil {
-				written = b.begin(r, expected, written)
+			if expected = b.shardsWithoutRows(m); expected != nil {
+				written = b.startCall(r, expected, written)
 				continue
 			}
 			expected = b.warmUp(r)
 		}
 		if len(r.shards) == 0 {
-			again = min(again, b.stealOrHedge(r))
+			wakeAfter = min(wakeAfter, b.stealOrHedge(r))
 			if len(r.shards) == 0 {
 				continue
 			}
 		}
-		written = b.begin(r, expected, written)
+		written = b.startCall(r, expected, written)
 	}
 	if b.err != nil && b.members[0].inFlight == nil {
 		return b.clock.elapsed()
 	}
-	return b.clock.after(cmp.Or(again, time.Hour))
+	return b.clock.after(cmp.Or(wakeAfter, time.Hour))
 }
 
-// nextRequest fills r with some of the member's pending shards. It returns the shards whose rows the member
+// fillRequest fills r with some of the member's pending shards. It returns the shards whose rows the member
 // should extend together.
-func (b *barrier) nextRequest(r *call) (expected []int) {
+func (b *barrier) fillRequest(r *call) (expected []int) {
 	m := r.from
-	r.shards = b.pending(m)
+	r.shards = b.pendingShards(m)
 	switch {
 	case len(r.shards) == 0:
-	case b.first:
+	case b.isFirst:
 		expected = b.worthExtending(r.shards)
 		r.shards = r.shards[:1]
 	case !b.open() || !b.fits(m, r.shards[0], 1) && !b.isFrugal(m):
-	case b.heavy && m.perShard*time.Duration(len(r.shards)) > longStep:
-		r.shards = b.firstPart(r.shards, b.widens)
-	case b.extends && m.perShard*time.Duration(len(r.shards)) > longCommit:
+	case b.isHeavy && m.perShard*time.Duration(len(r.shards)) > batchStepAfter:
+		r.shards = b.firstBatch(r.shards, b.extendsExtraCosets)
+	case b.extendsMatrices && m.perShard*time.Duration(len(r.shards)) > batchCommitAfter:
 		if !b.isFrugal(m) {
 			expected = b.worthExtending(r.shards)
 		}
-		r.shards = b.firstPart(r.shards, true)
-		r.partOf = len(b.shardsOf(m))
+		r.shards = b.firstBatch(r.shards, true)
+		r.totalShardCount = len(b.shardsOf(m))
 	}
 	for _, i := range r.shards {
 		b.assigned[i] = m
@@ -241,11 +241,11 @@ func (b *barrier) nextRequest(r *call) (expected []int) {
 	return expected
 }
 
-// lackingRows returns the shards that an idle member has inherited after they were done in this step. The member extends
+// shardsWithoutRows returns the shards that an idle member has inherited after they were done in this step. The member extends
 // their rows now, so that the next step does not wait for that. It does so even if a joiner warms up for them, because a
 // warm-up can outlast several steps. A request for them has no shards.
-func (b *barrier) lackingRows(m *member) (shards []int) {
-	if b.grinds || b.queries {
+func (b *barrier) shardsWithoutRows(m *member) (shards []int) {
+	if b.isGrinding || b.isQuery {
 		return nil
 	}
 	for _, i := range b.shardsOf(m) {
@@ -257,18 +257,18 @@ func (b *barrier) lackingRows(m *member) (shards []int) {
 }
 
 // firstBatch returns the shards for one of several requests.
-func (b *barrier) firstPart(shards []int, wholeBlocks bool) []int {
-	n := (len(shards) + requestParts - 1) / requestParts
+func (b *barrier) firstBatch(shards []int, wholeBlocks bool) []int {
+	n := (len(shards) + batchDivisor - 1) / batchDivisor
 	for wholeBlocks && n < len(shards) && b.blockOf(shards[n]) == b.blockOf(shards[n-1]) {
 		n++
 	}
 	return shards[:n]
 }
 
-// begin starts a call. Before the coordinator starts its own work, it waits until the helpers' requests are written.
-func (b *barrier) begin(r *call, expected []int, written []<-chan struct{}) []<-chan struct{} {
+// startCall starts a call. Before the coordinator starts its own work, it waits until the helpers' requests are written.
+func (b *barrier) startCall(r *call, expected []int, written []<-chan struct{}) []<-chan struct{} {
 	for _, i := range slices.Concat(r.shards, expected) {
-		if !b.grinds && !slices.Contains(r.from.requested, i) {
+		if !b.isGrinding && !slices.Contains(r.from.requested, i) {
 			r.from.requested = append(r.from.requested, i)
 		}
 	}
@@ -278,7 +278,7 @@ func (b *barrier) begin(r *call, expected []int, written []<-chan struct{}) []<-
 	if b.relaying != nil && !b.relayRecorded && b.hasChunks {
 		written = append(written, b.relaying)
 		b.relayRecorded = true
-		for _, f := range b.chunks {
+		for _, f := range b.chunkFrames {
 			r.sent += int64(len(f))
 		}
 	}
@@ -294,21 +294,21 @@ func (b *barrier) startRemote(r *call, expected []int) <-chan struct{} {
 	if b.hasChunks && !m.hasChunks {
 		chunks = following
 		m.hasChunks = true
-		if b.relay != nil && (!b.open() || len(b.members) >= relayMembers) {
+		if b.relay != nil && (!b.open() || len(b.members) >= relayMembersMin) {
 			chunks = relayed
 			b.relayChunks()
 		}
 	}
-	frames := []frame{b.task.request(r.shards, expected, chunks, b.crownsFor(m))}
+	frames := []frame{b.executor.request(r.shards, expected, chunks, b.crownsFor(m))}
 	if chunks == following {
-		frames = append(frames, b.chunks...)
+		frames = append(frames, b.chunkFrames...)
 	}
 	return b.exchange(r, frames, func() error {
 		if len(r.shards) == 0 {
 			return m.link.receive(0, acknowledgement)
 		}
 		for _, i := range r.shards {
-			answered, err := b.task.receive(m.link, i)
+			answered, err := b.executor.receive(m.link, i)
 			if err != nil {
 				return err
 			}
@@ -321,14 +321,14 @@ func (b *barrier) startRemote(r *call, expected []int) <-chan struct{} {
 // startLocal computes a request on the coordinator, in a new goroutine.
 func (b *barrier) startLocal(r *call, expected []int) {
 	r.from.inFlight = r
-	r.began = b.clock.now()
+	r.start = b.clock.now()
 	var before time.Duration // its first entry includes loading the traces, as a helper's does
 	if b.worked {
 		before = b.clock.cpu()
 	}
 	b.worked = true
 	go func() {
-		r.replies, r.err = b.task.compute(r.shards, expected)
+		r.replies, r.err = b.executor.compute(r.shards, expected)
 		r.cpu = b.clock.cpu() - before
 		b.finished <- r
 	}()

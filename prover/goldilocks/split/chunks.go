@@ -38,21 +38,21 @@ func (c *Coordinator) relayChunks() {
 	c.relaying = written
 	go func() {
 		defer close(written)
-		if c.relay.send(c.chunks...) == nil { // after a failure, the helpers lose their relay and are dropped
+		if c.relay.send(c.chunkFrames...) == nil { // after a failure, the helpers lose their relay and are dropped
 			_ = c.relay.Stream.Close()
 		}
 	}()
 }
 
-// chunkFrames encodes the chunks without copying them, and returns their name. Each frame is in three parts: the header,
+// encodeChunks encodes the chunks without copying them, and returns their name. Each frame is in three parts: the header,
 // the chunk's own memory, and the digest.
-func chunkFrames(each tree.For, chunks []matrix.Matrix) (parts []frame, name Digest) {
+func encodeChunks(each tree.For, chunks []matrix.Matrix) (parts []frame, digest Digest) {
 	digests := hashChunks(each, chunks)
 	for i, chunk := range chunks {
 		payload := field.Bytes(chunk.Values)
 		parts = append(parts, appendHeader(nil, len(payload)), payload, digests[i][:])
 	}
-	return parts, chunksName(digests)
+	return parts, digestOfChunks(digests)
 }
 
 func hashChunks(each tree.For, chunks []matrix.Matrix) []Digest {
@@ -66,12 +66,12 @@ func hashChunks(each tree.For, chunks []matrix.Matrix) []Digest {
 }
 
 // receiveChunks returns the chunks if they have the given name.
-func receiveChunks(l *Link, j *shard.Job, each tree.For, name Digest) ([]matrix.Matrix, error) {
+func receiveChunks(l *Link, j *shard.Job, each tree.For, want Digest) ([]matrix.Matrix, error) {
 	if l == nil {
 		return nil, fmt.Errorf("%w: the chunks are to come through a relay, but there is none", ErrFrame)
 	}
 	mats := j.Round(system.Quotient).Mats
-	chunks, stated := make([]matrix.Matrix, len(mats)), make([]Digest, len(mats))
+	chunks, frameDigests := make([]matrix.Matrix, len(mats)), make([]Digest, len(mats))
 	each(len(mats), func(from, to int) {
 		for i := from; i < to; i++ {
 			chunks[i] = matrix.New(1<<j.LogHeights[mats[i].Table], j.Sys.Ext.D)
@@ -79,14 +79,14 @@ func receiveChunks(l *Link, j *shard.Job, each tree.For, name Digest) ([]matrix.
 		}
 	})
 	for i, chunk := range chunks {
-		if err := l.receiveUnchecked(field.Bytes(chunk.Values), &stated[i]); err != nil {
+		if err := l.receiveUnchecked(field.Bytes(chunk.Values), &frameDigests[i]); err != nil {
 			return nil, err
 		}
 	}
-	if !slices.Equal(hashChunks(each, chunks), stated) {
+	if !slices.Equal(hashChunks(each, chunks), frameDigests) {
 		return nil, l.fail(errChecksum)
 	}
-	if chunksName(stated) != name {
+	if digestOfChunks(frameDigests) != want {
 		return nil, fmt.Errorf("%w: the chunks differ from those that the request names", ErrFrame)
 	}
 	_, err := parallel.FirstError(each, len(chunks), func(_, i int) error {
@@ -98,8 +98,8 @@ func receiveChunks(l *Link, j *shard.Job, each tree.For, name Digest) ([]matrix.
 	return chunks, l.fail(err)
 }
 
-// chunksName names the chunks by the digests of their frames.
-func chunksName(frames []Digest) Digest {
+// digestOfChunks names the chunks by the digests of their frames.
+func digestOfChunks(frames []Digest) Digest {
 	var all []byte
 	for i := range frames {
 		all = append(all, frames[i][:]...)

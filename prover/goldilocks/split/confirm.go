@@ -13,12 +13,12 @@ import (
 // confirmTrees checks each Merkle subtree of a hiding proof whose maker has not answered the queries. No query may read a
 // wrong part of it. Such a proof is valid, but it must not exist, because it can reveal the witness.
 func (c *Coordinator) confirmTrees() error {
-	for _, query := range c.steps {
-		commit := c.commitOf(query)
+	for _, query := range c.finishedSteps {
+		commit := c.commitStepOf(query)
 		if commit == nil {
 			continue
 		}
-		for i := range commit.by {
+		for i := range commit.computedBy {
 			if hasChecksums(commit, query, i) && commit.checksums[i] != query.checksums[i] {
 				return fmt.Errorf("%w: two participants have different rows or hashes for shard %d", stark.ErrResult, i)
 			}
@@ -33,20 +33,20 @@ func (c *Coordinator) confirmTrees() error {
 // ownerConfirms reports whether a shard's owner should answer the queries even if the maker of the subtree is still a member.
 // FRI folds only the rows of owners, so nothing else finds the wrong traces or masks of a CPU that has lost all its shards.
 func (c *Coordinator) ownerConfirms(commit *step, shard int) bool {
-	maker := commit.by[shard]
+	maker := commit.computedBy[shard]
 	return commit.checksums[shard] != Digest{} && c.owners[shard] != nil && (!slices.Contains(c.owners, maker) || c.escapesFRI(maker))
 }
 
 // escapesFRI reports whether the last codeword has been gathered without a result of the member. Its degree then says nothing about
 // that member's rows, even if a hedge has given the member a shard since.
 func (c *Coordinator) escapesFRI(m *member) bool {
-	return slices.ContainsFunc(c.steps, func(s *step) bool { return s.kind == shard.Gather && !slices.Contains(s.by, m) })
+	return slices.ContainsFunc(c.finishedSteps, func(s *step) bool { return s.kind == shard.Gather && !slices.Contains(s.computedBy, m) })
 }
 
 // needsRebuilding reports whether nothing has checked a subtree so far.
 func (c *Coordinator) needsRebuilding(commit, query *step, shard int) bool {
-	maker := commit.by[shard]
-	if query.by[shard] == maker { // A GPU checks its own masks before it answers.
+	maker := commit.computedBy[shard]
+	if query.computedBy[shard] == maker { // A GPU checks its own masks before it answers.
 		return commit.checksums[shard] != Digest{} && c.escapesFRI(maker)
 	}
 	return !hasChecksums(commit, query, shard)
@@ -61,8 +61,8 @@ func hasChecksums(commit, query *step, shard int) bool {
 // checksum, and if it has left early, it has not checked its masks either. A CPU may have hedged the queries for its own subtree.
 func (c *Coordinator) rebuildTrees(commit, query *step) error {
 	unconfirmed := func(m *member) (shards []int) {
-		for i, maker := range commit.by {
-			if c.needsRebuilding(commit, query, i) && c.confirmer(i, maker, query.by[i]) == m {
+		for i, maker := range commit.computedBy {
+			if c.needsRebuilding(commit, query, i) && c.confirmer(i, maker, query.computedBy[i]) == m {
 				shards = append(shards, i)
 			}
 		}

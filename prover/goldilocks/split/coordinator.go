@@ -24,7 +24,7 @@ type Coordinator struct {
 
 	clock           *timer
 	stop            func() error // stark.Options.Stop, or nil
-	began           time.Time
+	proofStart      time.Time
 	state           *ParticipantState
 	members         []*member // the coordinator, then the remaining helpers by position
 	invited         int       // the number of members at the start
@@ -35,19 +35,19 @@ type Coordinator struct {
 	owners          []*member // by shard; nil in an open group if the shard fits no member
 	nextOwners      []*member // by shard, the member that warms up for it
 	moved           []Move    // by shard, a move that is not yet in the journal
-	chunks          []frame   // the encoded quotient, once it exists
-	nameOfChunks    Digest
+	chunkFrames     []frame   // the encoded quotient, once it exists
+	chunksDigest    Digest
 	relay           *Link // for the chunks; nil if they go to each helper
 	// relaying is closed when the chunks are written to the relay. relayRecorded says that the journal has their size.
 	relaying      <-chan struct{}
 	relayRecorded bool
-	steps         []*step // the finished steps
+	finishedSteps []*step // the finished steps
 	maskChecks    []*maskCheck
-	known         knownValues // of the latest step
-	worked        bool        // the coordinator has begun a shard
-	resumed       bool        // a member has held shards from an earlier coordinator
-	pinned        bool        // moving a shard to a joiner would now cost more than it saves
-	err           error       // why the proof cannot go on
+	extendable    extendableRounds // of the latest step
+	worked        bool             // the coordinator has begun a shard
+	resumed       bool             // a member has held shards from an earlier coordinator
+	shardsPinned  bool             // moving a shard to a joiner would now cost more than it saves
+	err           error            // why the proof cannot go on
 }
 
 // member is the coordinator's record of one participant.
@@ -74,15 +74,15 @@ type member struct {
 // call is one request to a member, and its outcome. The call's goroutine owns the fields from ready onwards
 // until it sends the call to Coordinator.finished.
 type call struct {
-	from    *member
-	barrier *barrier   // nil for the answer to the invitation, and for a notice
-	check   *maskCheck // nil unless it asks for a Confirm step
-	notice  bool       // it has no answer
-	shards  []int
-	partOf  int // if the step is requested in parts, the number of shards in all of them
-	began   time.Time
-	hedge   bool
-	warms   bool // the member prepares to own more shards, and the step does not wait for it
+	from            *member
+	barrier         *barrier   // nil for the answer to the invitation, and for a notice
+	check           *maskCheck // nil unless it asks for a Confirm step
+	notice          bool       // it has no answer
+	shards          []int
+	totalShardCount int // if the step is requested in parts, the number of shards in all of them
+	start           time.Time
+	hedge           bool
+	warms           bool // the member prepares to own more shards, and the step does not wait for it
 
 	ready          ready
 	replies        []reply
@@ -96,7 +96,7 @@ type call struct {
 // and the clock may be nil.
 func Invite(helpers []*Link, relay *Link, listener *Listener, in *Invitation, clock *Clock) *Coordinator {
 	c := &Coordinator{
-		clock: (*timer)(clock), relay: relay, listener: listener, invitation: in, began: (*timer)(clock).now(),
+		clock: (*timer)(clock), relay: relay, listener: listener, invitation: in, proofStart: (*timer)(clock).now(),
 		invited: 1 + len(helpers), members: []*member{{}}, finished: make(chan *call, 1+len(helpers)),
 	}
 	var written []<-chan struct{}
@@ -133,7 +133,7 @@ func (c *Coordinator) exchange(r *call, frames []frame, receive func() error) <-
 	l := r.from.link
 	written := make(chan struct{})
 	r.from.inFlight = r
-	r.began = c.clock.now()
+	r.start = c.clock.now()
 	go func() {
 		sent := l.Sent
 		received := l.Received
@@ -183,7 +183,7 @@ func (c *Coordinator) awaitSome(selected func(*call) bool, late <-chan time.Time
 func (c *Coordinator) finishCall(r *call) {
 	m := r.from
 	m.inFlight = nil
-	switch took := c.clock.now().Sub(r.began); {
+	switch took := c.clock.now().Sub(r.start); {
 	case r.notice:
 	case r.check != nil:
 		if r.err == nil {
@@ -198,11 +198,11 @@ func (c *Coordinator) finishCall(r *call) {
 			c.adoptOrphans()
 		}
 		c.shedExcess(m)
-	case r.barrier.grinds && c.open(), len(r.shards) == 0: // These calls say nothing about the cost of a shard.
-	case r.barrier.first, r.hedge, r.warms: // These calls do all the work so far for one shard.
+	case r.barrier.isGrinding && c.open(), len(r.shards) == 0: // These calls say nothing about the cost of a shard.
+	case r.barrier.isFirst, r.hedge, r.warms: // These calls do all the work so far for one shard.
 		m.perShard = max(m.perShard, took)
 	default:
-		m.perShard += took / time.Duration(max(r.partOf, len(r.shards)))
+		m.perShard += took / time.Duration(max(r.totalShardCount, len(r.shards)))
 	}
 	m.loaded = m.loaded || r.barrier != nil
 	if r.warms {

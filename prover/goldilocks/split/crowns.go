@@ -89,11 +89,11 @@ func (c *Coordinator) crownsFor(m *member) (lacking crowns) {
 // gains. A short proof therefore sends no crown of a FRI round. Nor does any proof send the crowns of the last rounds,
 // whose trees a successor builds again in about the time that the sending takes.
 func (c *Coordinator) worthSharing(s *step) bool {
-	if s.extends {
+	if s.extendsMatrices {
 		return true
 	}
 	j := c.state.Job
-	return s.commits && s.tree.Folding && c.open() && j.LogLeaves(s.tree) >= j.CrownLog()+logLeavesPerSharedNode
+	return s.buildsSubtrees && s.tree.Folding && c.open() && j.LogLeaves(s.tree) >= j.CrownLog()+logLeavesPerSharedNode
 }
 
 // shareCrowns sends the new crowns to the helpers that wait for a request. The other helpers get them with their next request.
@@ -122,14 +122,14 @@ func (c *Coordinator) shareCrowns() {
 
 // keepCrown records the results of a step that has just ended.
 func (r runner[T]) keepCrown(s *step, results []shard.ResultOf[T]) {
-	k := crown{step: s.name, checksums: s.checksums}
+	k := crown{step: s.digest, checksums: s.checksums}
 	for _, result := range results {
 		k.nodes = append(k.nodes, result.Digests...)
 	}
 	r.state.crowns.add(k)
 }
 
-func (t *task[T]) restore(k *crown) []reply {
+func (t *stepExecutor[T]) restore(k *crown) []reply {
 	j := t.template.job
 	width := len(blank(j, &t.template.step, 0).Digests)
 	if len(k.nodes) != width*j.Shards() || len(k.checksums) != j.Shards() || !validDigests(j, k.nodes) {
@@ -138,7 +138,7 @@ func (t *task[T]) restore(k *crown) []reply {
 	replies := make([]reply, j.Shards())
 	for i := range replies {
 		result := shard.ResultOf[T]{Digests: slices.Clone(k.nodes[i*width:][:width])}
-		replies[i] = reply{result: result, digest: answer[T]{job: j, result: &result}.name(), checksum: k.checksums[i]}
+		replies[i] = reply{result: result, digest: answer[T]{job: j, result: &result}.resultDigest(), checksum: k.checksums[i]}
 	}
 	return replies
 }

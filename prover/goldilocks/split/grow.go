@@ -63,8 +63,8 @@ func (b *barrier) warmUp(r *call) (expected []int) {
 	if !b.open() || m.link == nil || b.clock.now().Before(m.backoffUntil) {
 		return nil
 	}
-	if b.pinned { // Only the proofs of work can still be shared, and they need no rows.
-		if b.grinds && !m.loaded {
+	if b.shardsPinned { // Only the proofs of work can still be shared, and they need no rows.
+		if b.isGrinding && !m.loaded {
 			r.shards = []int{len(b.owners) - 1}
 			r.warms = true
 		}
@@ -128,13 +128,13 @@ func (m *member) blocksWith(c *Coordinator, further []int) map[int]bool {
 // finishWarmUp gives a member the shards for which it has warmed up, unless it has failed or they can no longer move.
 // If the proof has reached a further matrix meanwhile, the member lacks its rows, and must warm up again.
 func (c *Coordinator) finishWarmUp(r *call) {
-	current := r.barrier.step.known == c.known
+	current := r.barrier.step.extendable == c.extendable
 	for i, m := range c.nextOwners {
 		if m != r.from {
 			continue
 		}
 		c.nextOwners[i] = nil
-		if r.err == nil && current && !c.pinned && c.owners[i] != m {
+		if r.err == nil && current && !c.shardsPinned && c.owners[i] != m {
 			c.owners[i] = m
 			c.moved[i] = Stolen
 		}
@@ -145,7 +145,7 @@ func (c *Coordinator) finishWarmUp(r *call) {
 // those have the rows. The new owner would otherwise compute all of them in turn, while the others are idle.
 func (b *barrier) leaveWithOwners(joiner *member) {
 	for i, owner := range b.owners {
-		if !b.pinned && b.nextOwners[i] == joiner && b.assigned[i] == nil && owner != nil && b.hasBlock(owner, i) {
+		if !b.shardsPinned && b.nextOwners[i] == joiner && b.assigned[i] == nil && owner != nil && b.hasBlock(owner, i) {
 			b.assigned[i] = owner
 		}
 	}
@@ -153,7 +153,7 @@ func (b *barrier) leaveWithOwners(joiner *member) {
 
 // takeUnstartedShard gives an idle member one of its new shards that the earlier owner has not begun.
 func (b *barrier) takeEarly(m *member) {
-	if b.pinned || b.pending(m) != nil {
+	if b.shardsPinned || b.pendingShards(m) != nil {
 		return
 	}
 	for _, i := range slices.Backward(b.shardsOf(m)) {
@@ -194,7 +194,7 @@ func (b *barrier) awaitJoiner() (left time.Duration) {
 		return time.Hour
 	}
 	if b.orphanDeadline.IsZero() {
-		b.orphanDeadline = now.Add(min(max(now.Sub(b.Coordinator.began)/2, shortageMin), shortageMax))
+		b.orphanDeadline = now.Add(min(max(now.Sub(b.Coordinator.proofStart)/2, shortageMin), shortageMax))
 	}
 	deadline := b.orphanDeadline
 	if slices.ContainsFunc(b.members, func(m *member) bool { return m.joining }) {
@@ -225,7 +225,7 @@ func (b *barrier) worthExtending(pending []int) []int {
 // then the second half. Each further part costs an interpolation, but joiners do not wait for rows that they will take.
 func (b *barrier) putOffFrom(shard int) int {
 	shards := len(b.owners)
-	if b.first && b.open() && b.invited == 1 {
+	if b.isFirst && b.open() && b.invited == 1 {
 		for _, end := range [...]int{shards / 8, shards / 2} {
 			if shard < end {
 				return end

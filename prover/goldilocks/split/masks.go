@@ -30,9 +30,9 @@ func (c *Coordinator) checkMasks(s *step) error {
 	k := &maskCheck{barrier: c.newBarrier(s)}
 	c.maskChecks = append(c.maskChecks, k)
 	c.flush(c.askIdle(c.dueCheck))
-	own := &call{from: c.members[0], shards: []int{0}, began: c.clock.now()}
+	own := &call{from: c.members[0], shards: []int{0}, start: c.clock.now()}
 	before := c.clock.cpu()
-	if own.replies, own.err = s.task.compute(own.shards, nil); own.err != nil {
+	if own.replies, own.err = s.executor.compute(own.shards, nil); own.err != nil {
 		return own.err
 	}
 	own.cpu = c.clock.cpu() - before

@@ -56,13 +56,13 @@ func visitShards(c *coder, shards *[]int, of int) {
 
 // request brings crowns, and asks for the results of a step for some shards, or only for the rows of the expected shards.
 type request[T field.Element] struct {
-	job      *shard.Job
-	crowns   crowns
-	shards   []int
-	expected []int  // see shard.Participant.Expect
-	chunks   Digest // identifies the chunks of the quotient; zero before they exist
-	delivery delivery
-	step     shard.StepOf[T]
+	job          *shard.Job
+	crowns       crowns
+	shards       []int
+	expected     []int  // see shard.Participant.Expect
+	chunksDigest Digest // identifies the chunks of the quotient; zero before they exist
+	delivery     delivery
+	step         shard.StepOf[T]
 }
 
 // notice is the request for neither results nor rows. It has no answer.
@@ -89,17 +89,17 @@ func (m *request[T]) visit(c *coder) {
 	if m.isNotice() {
 		return
 	}
-	c.bytes(m.chunks[:])
+	c.bytes(m.chunksDigest[:])
 	number(c, &m.delivery, relayed)
 	visitStep(c, m.job, &m.step)
 }
 
-// nameOf is the digest of all that a step's results depend on.
-func nameOf[T field.Element](j *shard.Job, s *shard.StepOf[T], chunks Digest) Digest {
+// stepDigest is the digest of all that a step's results depend on.
+func stepDigest[T field.Element](j *shard.Job, s *shard.StepOf[T], chunksDigest Digest) Digest {
 	return frameOf(func(c *coder) {
 		visitPlan(c, &j.Plan)
 		visitStep(c, j, s)
-		c.bytes(chunks[:])
+		c.bytes(chunksDigest[:])
 	}).digest()
 }
 
