@@ -113,7 +113,7 @@ func (o order) proveWith(t *testing.T, plan shard.Plan, helpers []transientHelpe
 			return engine.Options{Device: device.NewCPU(1), Plan: plan, Group: g}
 		}
 		joins, steps, members := make(chan driver.Joiner, len(helpers)), 0, 1
-		listener := &driver.Listener{Joins: joins, Step: func() {
+		listener := &driver.Listener{Joins: joins, OnResult: func() {
 			for i := range helpers {
 				g := &helpers[i]
 				if steps == g.joinsAt {

@@ -61,7 +61,7 @@ func (m *team) proveOpen(t *testing.T, pace time.Duration, atStage func(*openGro
 	synctest.Test(t, func(*testing.T) {
 		g := &openGroup{team: m, joins: make(chan Joiner, len(m.members)), streams: make([]net.Conn, len(m.members)), paused: make([]time.Time, len(m.members))}
 		defer g.helping.Wait()
-		m.members[0].Listener = &Listener{Joins: g.joins, Step: func() { time.Sleep(pace) }}
+		m.members[0].Listener = &Listener{Joins: g.joins, OnResult: func() { time.Sleep(pace) }}
 		proof, err = m.job(&m.members[0]).Prove(stark.Options{Device: m.device, Plan: m.plan, Begin: func(s stark.Stage) {
 			synctest.Wait()
 			atStage(g, s)
@@ -111,7 +111,7 @@ func TestFirstRequestOfAJoinerIsReportedWhileItRuns(t *testing.T) {
 			return
 		}
 		g.join(1, 2, 6)
-		m.members[0].Listener.Observe = func(journal, underWay []split.Entry) {
+		m.members[0].Listener.OnJournal = func(journal, underWay []split.Entry) {
 			ofJoiner := func(e split.Entry) bool { return e.By == 1 }
 			if i := slices.IndexFunc(underWay, ofJoiner); first == nil && i >= 0 {
 				first = &underWay[i]
@@ -137,7 +137,7 @@ func TestCoordinatorNamesTheHelperForWhichItWaits(t *testing.T) {
 		switch s {
 		case stark.StageTrace:
 			since = time.Now()
-			m.members[0].Listener.Await = func(rank int) {
+			m.members[0].Listener.OnWait = func(rank int) {
 				waited[awaited] += time.Since(since)
 				awaited = rank
 				since = time.Now()
@@ -323,7 +323,7 @@ func TestCoordinatorThatBeginsAloneFirstExtendsAnEighth(t *testing.T) {
 	var extended []int64
 	err := m.proveOpen(t, 0, func(_ *openGroup, s stark.Stage) {
 		if s == stark.StageTrace {
-			m.members[0].Listener.Step = func() { extended = append(extended, m.members[0].Part.Made().RowsExtended) }
+			m.members[0].Listener.OnResult = func() { extended = append(extended, m.members[0].Part.Made().RowsExtended) }
 		}
 	})
 	if err != nil {

@@ -13,26 +13,26 @@ const Overload = footprint.Overload
 // AssignShards gives each shard an owner. shares, unless it is nil, has each participant's number of shards, starting
 // with the coordinator. After an earlier coordinator, a shard stays with the participant that has computed it last.
 func (c *Coordinator) AssignShards(s *ParticipantState, shares []int) {
-	own := c.members[0]
+	self := c.members[0]
 	c.state = s
-	own.ready = s.ready()
-	if own.held != nil || c.helperHoldsShards() || !c.clock.hasTimeouts() {
+	self.ready = s.ready()
+	if self.held != nil || c.helperHoldsShards() || !c.clock.hasTimeouts() {
 		c.awaitHolders()
 	}
 	c.owners = make([]*member, s.Job.Shards())
-	c.moved = make([]Move, s.Job.Shards())
+	c.unrecordedMoves = make([]Move, s.Job.Shards())
 	c.nextOwners = make([]*member, s.Job.Shards())
 	c.setShares(shares)
 	c.followHolders()
-	if !c.resumed && c.complete() && (shares != nil || s.Job.Plan.Even) {
+	if !c.resumed && c.hasAllMembers() && (shares != nil || s.Job.Plan.Even) {
 		assignRanges(c.members, c.owners)
 	}
 	// Without an even plan, the first shards have the quotient's rows, so the shards are assigned round-robin.
 	c.adoptOrphans()
 }
 
-// complete reports whether no helper has been lost.
-func (c *Coordinator) complete() bool { return len(c.members) == c.invited }
+// hasAllMembers reports whether no helper has been lost.
+func (c *Coordinator) hasAllMembers() bool { return len(c.members) == c.initialMemberCount }
 
 // assignRanges gives each member a range of shards in proportion to its share. A range spans the fewest blocks.
 func assignRanges(members, byShard []*member) {
@@ -64,7 +64,7 @@ func (c *Coordinator) reassign(shard int) {
 		}
 	}
 	c.owners[shard] = nil
-	if !c.open() {
+	if !c.isOpen() {
 		c.owners[shard] = c.members[0]
 		c.err = cmp.Or(c.err, ErrTooFew)
 	}
@@ -73,7 +73,7 @@ func (c *Coordinator) reassign(shard int) {
 // isCold reports whether a member would have to catch up with a proof that is under way, and can instead do so by a warm-up.
 // Such a member owns no shard, so it would inherit all shards of a lost member, and the others would wait for its rows.
 func (c *Coordinator) isCold(m *member) bool {
-	return c.open() && (c.resumed || len(c.finishedSteps) > 0) && m.link != nil && !slices.Contains(c.owners, m)
+	return c.isOpen() && (c.resumed || len(c.finishedSteps) > 0) && m.link != nil && !slices.Contains(c.owners, m)
 }
 
 // shedExcess reassigns the shards for which a member has no memory. This is needed because shards are assigned

@@ -91,11 +91,11 @@ func twoShards(t *testing.T) *shard.Job {
 
 func newConfirmation(j *shard.Job, clock *Clock) *confirmation {
 	g := &confirmation{Coordinator: &Coordinator{
-		clock: (*timer)(clock), proofStart: (*timer)(clock).now(), state: &ParticipantState{Job: j, recency: make([]int, 2)},
-		finished: make(chan *call, 4), moved: make([]Move, 2), nextOwners: make([]*member, 2),
+		clock: (*optionalClock)(clock), proofStart: (*optionalClock)(clock).now(), state: &ParticipantState{Job: j, recency: make([]int, 2)},
+		finishedCalls: make(chan *call, 4), unrecordedMoves: make([]Move, 2), nextOwners: make([]*member, 2),
 	}}
 	for i := range 4 {
-		p, m := &scripted{closed: make(chan struct{})}, &member{index: i, share: 1}
+		p, m := &scripted{closed: make(chan struct{})}, &member{rank: i, share: 1}
 		if i > 0 {
 			m.link = &Link{Stream: p}
 		}
@@ -346,9 +346,9 @@ func TestConfirmationWaitsForAMemberThatIsStillBusy(t *testing.T) {
 	g.parts[1].gpu, g.parts[2].gpu, g.parts[2].wrong = true, true, true
 	g.record(0, 1, 0)
 	g.record(1, 2, 3)
-	earlier := &call{from: g.all[3], barrier: g.newBarrier(g.query), shards: []int{1}, replies: []reply{g.parts[2].subtree(1)}}
+	earlier := &call{member: g.all[3], barrier: g.newBarrier(g.query), shards: []int{1}, replies: []reply{g.parts[2].subtree(1)}}
 	g.all[3].inFlight = earlier
-	g.finished <- earlier
+	g.finishedCalls <- earlier
 	if err := g.confirmTrees(); !errors.Is(err, stark.ErrResult) || !slices.Equal(g.parts[3].built, []int{1}) {
 		t.Errorf("the busy member has built %v, and the result is %v", g.parts[3].built, err)
 	}

@@ -91,7 +91,7 @@ func (c *Coordinator) worthSharing(s *step) bool {
 		return true
 	}
 	j := c.state.Job
-	return s.buildsSubtrees && s.tree.Folding && c.open() && j.LogLeaves(s.tree) >= j.CrownLog()+logLeavesPerSharedNode
+	return s.buildsSubtrees && s.tree.Folding && c.isOpen() && j.LogLeaves(s.tree) >= j.CrownLog()+logLeavesPerSharedNode
 }
 
 // shareCrowns sends the new crowns to the helpers that wait for a request. The other helpers get them with their next request.
@@ -102,7 +102,7 @@ func (c *Coordinator) shareCrowns() {
 		shared  frame
 	)
 	for _, m := range c.members[1:] {
-		if m.inFlight != nil || !m.loaded {
+		if m.inFlight != nil || !m.hasLoadedTraces {
 			continue
 		}
 		lacking := c.crownsFor(m)
@@ -113,9 +113,9 @@ func (c *Coordinator) shareCrowns() {
 			encoded = lacking
 			shared = frameOf(notice(lacking))
 		}
-		calls = append(calls, c.notify(m, shared))
+		calls = append(calls, c.sendNotice(m, shared))
 	}
-	c.awaitSome(func(r *call) bool { return slices.Contains(calls, r) }, c.clock.after(writeTimeout))
+	c.awaitSelectedCalls(func(r *call) bool { return slices.Contains(calls, r) }, c.clock.after(writeTimeout))
 }
 
 // keepCrown records the results of a step that has just ended.

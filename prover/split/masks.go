@@ -27,27 +27,27 @@ func (k *maskCheck) ofStreams() bool { return k.tree == shard.StreamsTree }
 func (c *Coordinator) checkMasks(s *step) error {
 	k := &maskCheck{barrier: c.newBarrier(s)}
 	c.maskChecks = append(c.maskChecks, k)
-	c.flush(c.askIdle(c.dueCheck))
-	own := &call{from: c.members[0], shards: []int{0}, start: c.clock.now()}
+	c.awaitWrites(c.askIdle(c.dueCheck))
+	localCall := &call{member: c.members[0], shards: []int{0}, start: c.clock.now()}
 	before := c.clock.cpu()
-	if own.replies, own.err = s.executor.compute(own.shards, nil); own.err != nil {
-		return own.err
+	if localCall.replies, localCall.err = s.executor.compute(localCall.shards, nil); localCall.err != nil {
+		return localCall.err
 	}
-	own.cpu = c.clock.cpu() - before
-	k.want = own.replies[0].digest
-	k.recordResult(k.label, own, 0, "")
+	localCall.cpu = c.clock.cpu() - before
+	k.want = localCall.replies[0].digest
+	k.recordResult(k.label, localCall, 0, "")
 	return nil
 }
 
 // dueCheck returns the check that a helper should do before its next step, or nil. A helper without shards would first
 // have to mask all tables. It may also have lost its shards by being late, so its answer is not awaited.
 func (c *Coordinator) dueCheck(m *member) *maskCheck {
-	if !m.loaded && len(m.held) == 0 {
+	if !m.hasLoadedTraces && len(m.held) == 0 {
 		return nil
 	}
 	return c.nextCheck(m, func(k *maskCheck) bool {
 		awaited := func(other *member) bool {
-			return other.inFlight != nil && other.inFlight.check == k && slices.Contains(c.owners, other)
+			return other.inFlight != nil && other.inFlight.maskCheck == k && slices.Contains(c.owners, other)
 		}
 		return k.ofStreams() || !k.confirmed && slices.Contains(c.owners, m) && !slices.ContainsFunc(k.asked, awaited)
 	})
@@ -72,7 +72,7 @@ func (c *Coordinator) askIdle(choose func(*member) *maskCheck) (written []<-chan
 		}
 		if k := choose(m); k != nil {
 			k.asked = append(k.asked, m)
-			written = append(written, k.startRemote(&call{from: m, barrier: k.barrier, check: k, shards: []int{0}}, nil))
+			written = append(written, k.startRemote(&call{member: m, barrier: k.barrier, maskCheck: k, shards: []int{0}}, nil))
 		}
 	}
 	return written
@@ -113,7 +113,7 @@ func (c *Coordinator) maskError() error {
 // remaining masks are as unchecked as those of a whole proof.
 func (c *Coordinator) confirmMasks() error {
 	open := func(k *maskCheck) bool { return !k.confirmed }
-	late := c.clock.after(compareSlack + c.members[0].perShard)
+	timeout := c.clock.after(compareSlack + c.members[0].timePerShard)
 	for c.maskError() == nil && slices.ContainsFunc(c.maskChecks, open) {
 		c.askIdle(func(m *member) *maskCheck {
 			return c.nextCheck(m, func(k *maskCheck) bool { return open(k) && c.mayConfirm(m) })
@@ -122,9 +122,9 @@ func (c *Coordinator) confirmMasks() error {
 			break
 		}
 		select {
-		case r := <-c.finished:
+		case r := <-c.finishedCalls:
 			c.finishCall(r)
-		case <-late:
+		case <-timeout:
 			return nil
 		}
 	}
@@ -134,8 +134,8 @@ func (c *Coordinator) confirmMasks() error {
 // mayConfirm reports whether a finished proof waits for a helper. It does not wait for a joiner that has had no rows,
 // because that helper may still be downloading the traces.
 func (c *Coordinator) mayConfirm(m *member) bool {
-	hasAnswered := m.inFlight == nil || m.inFlight.barrier != nil || m.inFlight.notice
-	return (m.confirms || !hasAnswered) && (m.index < c.invited || m.loaded && len(m.requested) > 0)
+	hasAnswered := m.inFlight == nil || m.inFlight.barrier != nil || m.inFlight.isNotice
+	return (m.confirms || !hasAnswered) && (m.rank < c.initialMemberCount || m.hasLoadedTraces && len(m.requestedShards) > 0)
 }
 
 // compareMasks has all other helpers repeat a disputed check, so that the journals can outvote the wrong member. It reports
@@ -145,16 +145,16 @@ func (c *Coordinator) compareMasks() bool {
 	if disputed == nil {
 		return false
 	}
-	late := c.clock.after(c.repeatTimeout())
+	timeout := c.clock.after(c.repeatTimeout())
 	for {
 		c.askIdle(func(m *member) *maskCheck { return c.nextCheck(m, func(k *maskCheck) bool { return k == disputed }) })
-		if !slices.ContainsFunc(c.members, func(m *member) bool { return m.inFlight != nil && m.inFlight.check != nil }) {
+		if !slices.ContainsFunc(c.members, func(m *member) bool { return m.inFlight != nil && m.inFlight.maskCheck != nil }) {
 			return true
 		}
 		select {
-		case r := <-c.finished:
+		case r := <-c.finishedCalls:
 			c.finishCall(r)
-		case <-late:
+		case <-timeout:
 			return true
 		}
 	}

@@ -20,18 +20,18 @@ const (
 // thief first stays idle for the time of one shard. Any other shard must be computed again from the traces. It is hedged
 // when the wait has cost as much as that computation would.
 func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
-	thief := r.from
+	thief := r.member
 	wakeAfter = time.Hour
-	if !b.clock.hasTimeouts() || b.open() && thief.link != nil && !thief.loaded && b.shardsPinned {
+	if !b.clock.hasTimeouts() || b.isOpen() && thief.link != nil && !thief.hasLoadedTraces && b.shardsPinned {
 		return wakeAfter
 	}
-	cost := max(cmp.Or(thief.perShard, b.members[0].perShard), b.state.perShard)
+	cost := max(cmp.Or(thief.timePerShard, b.members[0].timePerShard), b.state.timePerShard)
 	for i := range slices.Backward(b.owners) {
 		owner := b.assignee(i)
-		if b.done[i] || owner == nil || owner.inFlight == nil || !b.fits(thief, i, Overload) && !(b.isGrinding && b.open()) {
+		if b.done[i] || owner == nil || owner.inFlight == nil || !b.fits(thief, i, Overload) && !(b.isGrinding && b.isOpen()) {
 			continue
 		}
-		steal := b.isFirst && !b.isComputing(owner, i) && thief.perShard > 0 && b.fits(thief, i, 1)
+		steal := b.isFirst && !b.isComputing(owner, i) && thief.timePerShard > 0 && b.fits(thief, i, 1)
 		due := b.stepStart.Add(cost*3/2 + stealSlack)
 		if steal && !b.hasBlock(thief, i) {
 			due = b.idleSince(thief).Add(cost + stealSlack)
@@ -41,7 +41,7 @@ func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 				continue
 			}
 			due = b.idleSince(thief).Add(cost*time.Duration(max(len(b.shardsOf(owner)), 1)) + hedgeSlack)
-			if b.isGrinding && b.open() { // It needs no rows, and took the thief as long as the step had run.
+			if b.isGrinding && b.isOpen() { // It needs no rows, and took the thief as long as the step had run.
 				due = b.idleSince(thief).Add(b.idleSince(thief).Sub(b.stepStart) + hedgeSlack)
 			}
 		}
@@ -55,12 +55,12 @@ func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 			continue
 		}
 		r.shards = []int{i}
-		r.hedge = !steal
+		r.isHedge = !steal
 		if steal {
 			b.markLate(owner)
 			b.owners[i] = thief
 			b.assigned[i] = thief
-			b.moved[i] = Stolen
+			b.unrecordedMoves[i] = Stolen
 		}
 		break
 	}
@@ -69,7 +69,7 @@ func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 
 // hasBlock reports whether a member has been given a shard in the block of this shard.
 func (b *barrier) hasBlock(m *member, shard int) bool {
-	return slices.ContainsFunc(slices.Concat(m.requested, m.held), func(i int) bool { return b.blockOf(i) == b.blockOf(shard) })
+	return slices.ContainsFunc(slices.Concat(m.requestedShards, m.held), func(i int) bool { return b.blockOf(i) == b.blockOf(shard) })
 }
 
 // isComputing reports whether a member is computing a shard of this step.
@@ -79,9 +79,9 @@ func (b *barrier) isComputing(m *member, shard int) bool {
 
 // idleSince returns when a member first became idle in this step.
 func (b *barrier) idleSince(m *member) time.Time {
-	if m.idleIn != b {
-		m.idleIn = b
-		m.idleFrom = b.clock.now()
+	if m.idleBarrier != b {
+		m.idleBarrier = b
+		m.idleStart = b.clock.now()
 	}
-	return m.idleFrom
+	return m.idleStart
 }

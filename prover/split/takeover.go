@@ -7,10 +7,10 @@ import "slices"
 // helperHoldsShards reports whether an answer that has already arrived shows work under an earlier coordinator. A successor
 // that had only just joined learns of the takeover in this way. The answers stay in their channel.
 func (c *Coordinator) helperHoldsShards() (holds bool) {
-	for range len(c.finished) {
-		r := <-c.finished
+	for range len(c.finishedCalls) {
+		r := <-c.finishedCalls
 		holds = holds || len(r.ready.held) > 0
-		c.finished <- r // The channel has room for one call of each helper.
+		c.finishedCalls <- r // The channel has room for one call of each helper.
 	}
 	return holds
 }
@@ -27,7 +27,7 @@ func (c *Coordinator) awaitHolders() {
 			}
 		}
 		select {
-		case r := <-c.finished:
+		case r := <-c.finishedCalls:
 			c.finishCall(r)
 		case <-c.clock.after(deadline.Sub(c.clock.now())):
 			return
@@ -52,15 +52,15 @@ func (c *Coordinator) followHolders() {
 // revealsTakeover reports whether a call is the first sign of an earlier coordinator. That is possible if the successor had no
 // results itself, and has begun the first step while all other helpers were in a long request.
 func (b *barrier) revealsTakeover(r *call) bool {
-	return b.isFirst && !b.resumed && r.err == nil && len(r.ready.held) > 0 && r.from.index < b.invited
+	return b.isFirst && !b.resumed && r.err == nil && len(r.ready.held) > 0 && r.member.rank < b.initialMemberCount
 }
 
 // reassignAfterTakeover repeats AssignShards during the first step. A shard that no member holds stays with an owner that has begun it.
 func (c *Coordinator) reassignAfterTakeover() {
 	c.awaitHolders()
-	c.awaitSome(func(r *call) bool { return r.from.link == nil }, nil)
+	c.awaitSelectedCalls(func(r *call) bool { return r.member.link == nil }, nil)
 	for i, m := range c.owners {
-		if m != nil && !slices.Contains(m.requested, i) {
+		if m != nil && !slices.Contains(m.requestedShards, i) {
 			c.owners[i] = nil
 		}
 	}
@@ -89,7 +89,7 @@ func (c *Coordinator) resume(s *step) []any {
 		// The entry matches no step. It tells an audit that the later steps rest on the results of other participants.
 		c.state.record(Entry{Name: "resumed"})
 		for _, other := range c.members { // No request measures the skipped work.
-			other.perShard = max(other.perShard, m.earlierPerShard)
+			other.timePerShard = max(other.timePerShard, m.earlierTimePerShard)
 		}
 		c.finishedSteps = append(c.finishedSteps, s)
 		return b.results

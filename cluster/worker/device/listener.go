@@ -11,8 +11,8 @@ import (
 // The caller calls shut when the task has ended.
 func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeListener func()) {
 	joiners, closed, ended := make(chan driver.Joiner), make(chan struct{}), make(chan struct{})
-	listener = &driver.Listener{Joins: joiners, Step: func() { s.stepCount.Add(1) }, Close: sync.OnceFunc(func() { close(closed) })}
-	listener.Await = func(rank int) { s.awaitedRank.Store(uint32(rank)) }
+	listener = &driver.Listener{Joins: joiners, OnResult: func() { s.stepCount.Add(1) }, OnClose: sync.OnceFunc(func() { close(closed) })}
+	listener.OnWait = func(rank int) { s.awaitedRank.Store(uint32(rank)) }
 	var forwarder sync.WaitGroup
 	forwarder.Go(func() {
 		for {
@@ -33,7 +33,7 @@ func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeLis
 		}
 	})
 	return listener, func() {
-		listener.Close()
+		listener.OnClose()
 		close(ended)
 		forwarder.Wait()
 	}

@@ -94,7 +94,7 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 			g.Listener, closeListener = s.openListener(links)
 			defer closeListener()
 			if s.o.ReportSteps {
-				g.Listener.Observe = reports.observe
+				g.Listener.OnJournal = reports.observe
 			}
 		}
 		result, err = k.Make(sp, t.Witness, o)

@@ -126,13 +126,13 @@ func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
 		return outcome{}, err
 	}
 	if meter != nil {
-		helpers.Advance = meter.advance
+		helpers.OnProgress = meter.advance
 	}
 	helpers.AssignShards(&j.Group.State.ParticipantState, j.Group.Shares)
 	proof, st, err := j.runProver(helpers.Prove, w, onStage, meter, o)
 	result, err := j.classifyResult(proof, st, err, o, verify)
 	result.resultsDiffer = result.proofErr != nil && helpers.Compare()
-	result.coordinatorOnly = fresh && helpers.Unaided()
+	result.coordinatorOnly = fresh && helpers.UsedNoHelper()
 	return result, err
 }
 

@@ -31,11 +31,11 @@ const (
 
 // relayChunks starts to write the chunks to the relay, at most once. Afterwards it closes the relay, and then c.relaying.
 func (c *Coordinator) relayChunks() {
-	if c.relaying != nil {
+	if c.relayDone != nil {
 		return
 	}
 	written := make(chan struct{})
-	c.relaying = written
+	c.relayDone = written
 	go func() {
 		defer close(written)
 		if c.relay.send(c.chunkFrames...) == nil { // after a failure, the helpers lose their relay and are dropped

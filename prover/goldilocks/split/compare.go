@@ -44,11 +44,11 @@ func (c *Coordinator) Compare() (differ bool) {
 	return false
 }
 
-// Unaided reports whether the group is open, and no result of a helper has been used. An invalid proof then has the
+// UsedNoHelper reports whether the group is open, and no result of a helper has been used. An invalid proof then has the
 // same possible causes as a whole proof.
-func (c *Coordinator) Unaided() bool {
+func (c *Coordinator) UsedNoHelper() bool {
 	byHelper := func(m *member) bool { return m != c.members[0] }
-	return c.open() && !slices.ContainsFunc(c.finishedSteps, func(s *step) bool { return slices.ContainsFunc(s.computedBy, byHelper) })
+	return c.isOpen() && !slices.ContainsFunc(c.finishedSteps, func(s *step) bool { return slices.ContainsFunc(s.computedBy, byHelper) })
 }
 
 func (c *Coordinator) repeatTimeout() time.Duration {
@@ -57,7 +57,7 @@ func (c *Coordinator) repeatTimeout() time.Duration {
 
 // successor returns the next remaining member by position. The coordinator follows the last helper.
 func (c *Coordinator) successor(m *member) *member {
-	return c.members[max(0, slices.IndexFunc(c.members, func(next *member) bool { return next.index > m.index }))]
+	return c.members[max(0, slices.IndexFunc(c.members, func(next *member) bool { return next.rank > m.rank }))]
 }
 
 // repeatStep has the idle members repeat a step for some shards. It returns the first shard with a different result,
@@ -70,16 +70,16 @@ func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf 
 		shards := shardsOf(m)
 		missing += len(shards)
 		if m.inFlight == nil && len(shards) > 0 {
-			written = b.startCall(&call{from: m, barrier: b, shards: shards}, nil, written)
+			written = b.startCall(&call{member: m, barrier: b, shards: shards}, nil, written)
 			pending++
 		}
 	}
 	differs = -1
-	for late := c.clock.after(repeatTimeout); pending > 0 && (late != nil || !c.clock.hasTimeouts()) || c.members[0].inFlight != nil; {
+	for timeout := c.clock.after(repeatTimeout); pending > 0 && (timeout != nil || !c.clock.hasTimeouts()) || c.members[0].inFlight != nil; {
 		select {
-		case <-late:
-			late = nil
-		case r := <-c.finished:
+		case <-timeout:
+			timeout = nil
+		case r := <-c.finishedCalls:
 			c.finishCall(r)
 			if r.barrier != b {
 				continue

@@ -103,6 +103,6 @@ func (c *Coordinator) dropLate(shardsOf func(*member) []int) {
 		}
 	}
 	for slices.ContainsFunc(late, func(m *member) bool { return m.inFlight != nil }) {
-		c.finishCall(<-c.finished)
+		c.finishCall(<-c.finishedCalls)
 	}
 }

@@ -18,77 +18,77 @@ const (
 // Coordinator distributes the steps of one proof among its participants. Call Invite, AssignShards, Prove and
 // Dismiss in this order, from one goroutine.
 type Coordinator struct {
-	// Advance, if set, follows the step that is most of a stage's work. It gets the fractions of the shards that have a
+	// OnProgress, if set, follows the step that is most of a stage's work. It gets the fractions of the shards that have a
 	// result, and that have a result or are being computed.
-	Advance func(done, begun float64)
+	OnProgress func(done, begun float64)
 
-	clock           *timer
-	stop            func() error // stark.Options.Stop, or nil
-	proofStart      time.Time
-	state           *ParticipantState
-	members         []*member // the coordinator, then the remaining helpers by position
-	invited         int       // the number of members at the start
-	listener        *Listener // nil unless helpers can join
-	invitation      *Invitation
-	invitationFrame frame // encoded on first use
-	finished        chan *call
-	owners          []*member // by shard; nil in an open group if the shard fits no member
-	nextOwners      []*member // by shard, the member that warms up for it
-	moved           []Move    // by shard, a move that is not yet in the journal
-	chunkFrames     []frame   // the encoded quotient, once it exists
-	chunksDigest    Digest
-	relay           *Link // for the chunks; nil if they go to each helper
-	// relaying is closed when the chunks are written to the relay. relayRecorded says that the journal has their size.
-	relaying      <-chan struct{}
-	relayRecorded bool
-	finishedSteps []*step // the finished steps
-	maskChecks    []*maskCheck
-	extendable    extendableRounds // of the latest step
-	worked        bool             // the coordinator has begun a shard
-	resumed       bool             // a member has held shards from an earlier coordinator
-	shardsPinned  bool             // moving a shard to a joiner would now cost more than it saves
-	err           error            // why the proof cannot go on
+	clock              *optionalClock
+	checkStop          func() error // stark.Options.Stop, or nil
+	proofStart         time.Time
+	state              *ParticipantState
+	members            []*member // the coordinator, then the remaining helpers by position
+	initialMemberCount int       // the number of members at the start
+	listener           *Listener // nil unless helpers can join
+	invitation         *Invitation
+	invitationFrame    frame // encoded on first use
+	finishedCalls      chan *call
+	owners             []*member // by shard; nil in an open group if the shard fits no member
+	nextOwners         []*member // by shard, the member that warms up for it
+	unrecordedMoves    []Move    // by shard, a move that is not yet in the journal
+	chunkFrames        []frame   // the encoded quotient, once it exists
+	chunksDigest       Digest
+	relay              *Link // for the chunks; nil if they go to each helper
+	// relayDone is closed when the chunks are written to the relay. relayRecorded says that the journal has their size.
+	relayDone        <-chan struct{}
+	relayRecorded    bool
+	finishedSteps    []*step // the finished steps
+	maskChecks       []*maskCheck
+	extendable       extendableRounds // of the latest step
+	startedLocalWork bool             // the coordinator has begun a shard
+	resumed          bool             // a member has held shards from an earlier coordinator
+	shardsPinned     bool             // moving a shard to a joiner would now cost more than it saves
+	err              error            // why the proof cannot go on
 }
 
 // member is the coordinator's record of one participant.
 type member struct {
-	index     int   // its position in the group
-	link      *Link // nil for the coordinator
-	inFlight  *call // its unanswered call; nil while it is idle
-	ready           // its answer to the invitation; the list of crowns grows with those that it is sent
-	share     int   // its weight when shards are assigned
-	hasChunks bool
-	idleIn    *barrier // the step to which idleFrom refers
-	idleFrom  time.Time
-	perShard  time.Duration // its time for one shard, summed over the steps so far
+	rank         int   // its position in the group
+	link         *Link // nil for the coordinator
+	inFlight     *call // its unanswered call; nil while it is idle
+	ready              // its answer to the invitation; the list of crowns grows with those that it is sent
+	share        int   // its weight when shards are assigned
+	hasChunks    bool
+	idleBarrier  *barrier // the step to which idleStart refers
+	idleStart    time.Time
+	timePerShard time.Duration // its time for one shard, summed over the steps so far
 
-	requested []int // the shards whose rows it has been asked for
-	joining   bool  // it has joined the running proof, and has not answered the invitation yet
-	loaded    bool  // it has answered a request, so it has loaded the traces
-	lost      bool
+	requestedShards []int // the shards whose rows it has been asked for
+	joining         bool  // it has joined the running proof, and has not answered the invitation yet
+	hasLoadedTraces bool  // it has answered a request, so it has loaded the traces
+	lost            bool
 	// lateCount counts how often it has lost shards by being late. It does not warm up before backoffUntil.
 	lateCount    int
 	backoffUntil time.Time
 }
 
 // call is one request to a member, and its outcome. The call's goroutine owns the fields from ready onwards
-// until it sends the call to Coordinator.finished.
+// until it sends the call to Coordinator.finishedCalls.
 type call struct {
-	from            *member
+	member          *member
 	barrier         *barrier   // nil for the answer to the invitation, and for a notice
-	check           *maskCheck // nil unless it asks for a Confirm step
-	notice          bool       // it has no answer
+	maskCheck       *maskCheck // nil unless it asks for a Confirm step
+	isNotice        bool       // it has no answer
 	shards          []int
 	totalShardCount int // if the step is requested in parts, the number of shards in all of them
 	start           time.Time
-	hedge           bool
-	warms           bool // the member prepares to own more shards, and the step does not wait for it
+	isHedge         bool
+	isWarmUp        bool // the member prepares to own more shards, and the step does not wait for it
 
-	ready          ready
-	replies        []reply
-	sent, received int64
-	cpu            time.Duration // of the coordinator's own work
-	err            error
+	ready                    ready
+	replies                  []reply
+	sentBytes, receivedBytes int64
+	cpu                      time.Duration // of the coordinator's own work
+	err                      error
 }
 
 // Invite sends the invitation to the helpers, which then generate their traces while the coordinator does. The caller
@@ -96,16 +96,16 @@ type call struct {
 // and the clock may be nil.
 func Invite(helpers []*Link, relay *Link, listener *Listener, in *Invitation, clock *Clock) *Coordinator {
 	c := &Coordinator{
-		clock: (*timer)(clock), relay: relay, listener: listener, invitation: in, proofStart: (*timer)(clock).now(),
-		invited: 1 + len(helpers), members: []*member{{}}, finished: make(chan *call, 1+len(helpers)),
+		clock: (*optionalClock)(clock), relay: relay, listener: listener, invitation: in, proofStart: (*optionalClock)(clock).now(),
+		initialMemberCount: 1 + len(helpers), members: []*member{{}}, finishedCalls: make(chan *call, 1+len(helpers)),
 	}
 	var written []<-chan struct{}
 	for i, l := range helpers {
-		m := &member{index: 1 + i, link: l}
+		m := &member{rank: 1 + i, link: l}
 		c.members = append(c.members, m)
 		written = append(written, c.invite(m))
 	}
-	c.flush(written)
+	c.awaitWrites(written)
 	return c
 }
 
@@ -114,25 +114,25 @@ func (c *Coordinator) invite(m *member) <-chan struct{} {
 	if c.invitationFrame == nil {
 		c.invitationFrame = frameOf(c.invitation.visit)
 	}
-	r, plan := &call{from: m}, c.invitation.Plan
-	return c.exchange(r, []frame{c.invitationFrame}, func() error { return m.link.receive(maxReady(plan), r.ready.message(plan)) })
+	r, plan := &call{member: m}, c.invitation.Plan
+	return c.startExchange(r, []frame{c.invitationFrame}, func() error { return m.link.receive(maxReady(plan), r.ready.message(plan)) })
 }
 
-// notify sends an idle helper a message that has no answer.
-func (c *Coordinator) notify(m *member, message frame) *call {
-	r := &call{from: m, notice: true}
-	c.exchange(r, []frame{message}, func() error { return nil })
+// sendNotice sends an idle helper a message that has no answer.
+func (c *Coordinator) sendNotice(m *member, message frame) *call {
+	r := &call{member: m, isNotice: true}
+	c.startExchange(r, []frame{message}, func() error { return nil })
 	return r
 }
 
 func (c *Coordinator) isMember(m *member) bool { return m != nil && !m.lost }
 
-// exchange writes frames to a helper and receives its answer, in a new goroutine. The returned channel is closed
+// startExchange writes frames to a helper and receives its answer, in a new goroutine. The returned channel is closed
 // when the frames are written.
-func (c *Coordinator) exchange(r *call, frames []frame, receive func() error) <-chan struct{} {
-	l := r.from.link
+func (c *Coordinator) startExchange(r *call, frames []frame, receive func() error) <-chan struct{} {
+	l := r.member.link
 	written := make(chan struct{})
-	r.from.inFlight = r
+	r.member.inFlight = r
 	r.start = c.clock.now()
 	go func() {
 		sent := l.Sent
@@ -142,38 +142,38 @@ func (c *Coordinator) exchange(r *call, frames []frame, receive func() error) <-
 		if r.err == nil {
 			r.err = receive()
 		}
-		r.sent = l.Sent - sent
-		r.received = l.Received - received
-		c.finished <- r
+		r.sentBytes = l.Sent - sent
+		r.receivedBytes = l.Received - received
+		c.finishedCalls <- r
 	}()
 	return written
 }
 
-// flush waits until the requests are written. While kernels occupy all cores, a writing goroutine could fill its
+// awaitWrites waits until the requests are written. While kernels occupy all cores, a writing goroutine could fill its
 // pipe only once per time slice.
-func (c *Coordinator) flush(written []<-chan struct{}) {
-	late := c.clock.after(writeTimeout)
+func (c *Coordinator) awaitWrites(written []<-chan struct{}) {
+	timeout := c.clock.after(writeTimeout)
 	for _, done := range written {
 		select {
 		case <-done:
-		case <-late:
+		case <-timeout:
 			return
 		}
 	}
 }
 
 // awaitCalls waits until no call is in flight, or until late fires.
-func (c *Coordinator) awaitCalls(late <-chan time.Time) {
-	c.awaitSome(func(*call) bool { return true }, late)
+func (c *Coordinator) awaitCalls(timeout <-chan time.Time) {
+	c.awaitSelectedCalls(func(*call) bool { return true }, timeout)
 }
 
-// awaitSome is awaitCalls for the selected calls.
-func (c *Coordinator) awaitSome(selected func(*call) bool, late <-chan time.Time) {
+// awaitSelectedCalls is awaitCalls for the selected calls.
+func (c *Coordinator) awaitSelectedCalls(selected func(*call) bool, timeout <-chan time.Time) {
 	for slices.ContainsFunc(c.members, func(m *member) bool { return m.inFlight != nil && selected(m.inFlight) }) {
 		select {
-		case r := <-c.finished:
+		case r := <-c.finishedCalls:
 			c.finishCall(r)
-		case <-late:
+		case <-timeout:
 			return
 		}
 	}
@@ -181,31 +181,31 @@ func (c *Coordinator) awaitSome(selected func(*call) bool, late <-chan time.Time
 
 // finishCall marks a member as idle and updates its timing. It drops a failed helper, and reassigns its shards.
 func (c *Coordinator) finishCall(r *call) {
-	m := r.from
+	m := r.member
 	m.inFlight = nil
 	switch took := c.clock.now().Sub(r.start); {
-	case r.notice:
-	case r.check != nil:
+	case r.isNotice:
+	case r.maskCheck != nil:
 		if r.err == nil {
-			r.check.compareAnswer(r)
+			r.maskCheck.compareAnswer(r)
 		}
 	case r.barrier == nil:
 		c.dropCopies(r.ready.crowns)
 		m.ready = r.ready
 		if r.err == nil && m.joining {
 			m.joining = false
-			m.requested = slices.Clone(m.held)
+			m.requestedShards = slices.Clone(m.held)
 			c.adoptOrphans()
 		}
 		c.shedExcess(m)
-	case r.barrier.isGrinding && c.open(), len(r.shards) == 0: // These calls say nothing about the cost of a shard.
-	case r.barrier.isFirst, r.hedge, r.warms: // These calls do all the work so far for one shard.
-		m.perShard = max(m.perShard, took)
+	case r.barrier.isGrinding && c.isOpen(), len(r.shards) == 0: // These calls say nothing about the cost of a shard.
+	case r.barrier.isFirst, r.isHedge, r.isWarmUp: // These calls do all the work so far for one shard.
+		m.timePerShard = max(m.timePerShard, took)
 	default:
-		m.perShard += took / time.Duration(max(r.totalShardCount, len(r.shards)))
+		m.timePerShard += took / time.Duration(max(r.totalShardCount, len(r.shards)))
 	}
-	m.loaded = m.loaded || r.barrier != nil
-	if r.warms {
+	m.hasLoadedTraces = m.hasLoadedTraces || r.barrier != nil
+	if r.isWarmUp {
 		c.finishWarmUp(r)
 	}
 	if m.link == nil {
@@ -219,20 +219,20 @@ func (c *Coordinator) finishCall(r *call) {
 	c.members = slices.DeleteFunc(c.members, func(x *member) bool { return x == m })
 	for _, i := range c.shardsOf(m) {
 		c.reassign(i)
-		c.moved[i] = Inherited
+		c.unrecordedMoves[i] = Inherited
 	}
 }
 
 // Dismiss ends the proof for the helpers at any stage. Idle helpers then wait for the next invitation. Late helpers
 // are dropped, because they would not read the dismissal until their answer has been read.
 func (c *Coordinator) Dismiss() {
-	if c.open() && c.listener.Close != nil {
-		c.listener.Close()
+	if c.isOpen() && c.listener.OnClose != nil {
+		c.listener.OnClose()
 	}
 	c.awaitCalls(c.clock.after(dismissTimeout))
 	for _, m := range c.members[1:] {
 		if m.inFlight == nil {
-			c.notify(m, frameOf(dismissal))
+			c.sendNotice(m, frameOf(dismissal))
 		} else {
 			_ = m.link.Stream.Close() // The call's goroutine reports the failure.
 		}
@@ -244,12 +244,12 @@ func (c *Coordinator) Dismiss() {
 		}
 	}
 	c.awaitCalls(nil)
-	if c.relaying != nil {
+	if c.relayDone != nil {
 		select {
-		case <-c.relaying:
+		case <-c.relayDone:
 		default:
 			_ = c.relay.Stream.Close()
-			<-c.relaying
+			<-c.relayDone
 		}
 	}
 }

@@ -22,12 +22,12 @@ const (
 	joinerMax = time.Hour
 )
 
-// open reports whether helpers can join the proof.
-func (c *Coordinator) open() bool { return c.listener != nil }
+// isOpen reports whether helpers can join the proof.
+func (c *Coordinator) isOpen() bool { return c.listener != nil }
 
 // joins returns the channel of the joiners, or nil.
 func (c *Coordinator) joins() <-chan Joiner {
-	if !c.open() {
+	if !c.isOpen() {
 		return nil
 	}
 	return c.listener.Joins
@@ -35,12 +35,12 @@ func (c *Coordinator) joins() <-chan Joiner {
 
 // admit invites a joiner. It gets shards once it has answered.
 func (c *Coordinator) admit(j Joiner) {
-	at, taken := slices.BinarySearchFunc(c.members, j.Rank, func(m *member, rank int) int { return m.index - rank })
+	at, taken := slices.BinarySearchFunc(c.members, j.Rank, func(m *member, rank int) int { return m.rank - rank })
 	if taken {
 		_ = j.Stream.Close() // The other end notices.
 		return
 	}
-	m := &member{index: j.Rank, link: &Link{Stream: j.Stream}, joining: true}
+	m := &member{rank: j.Rank, link: &Link{Stream: j.Stream}, joining: true}
 	c.members = slices.Insert(c.members, at, m)
 	c.setShares(j.Shares)
 	c.invite(m)
@@ -49,8 +49,8 @@ func (c *Coordinator) admit(j Joiner) {
 // setShares gives each member its share. A member that the list does not have keeps its share, which is at least 1.
 func (c *Coordinator) setShares(shares []int) {
 	for _, m := range c.members {
-		if m.index < len(shares) {
-			m.share = shares[m.index]
+		if m.rank < len(shares) {
+			m.share = shares[m.rank]
 		}
 		m.share = max(m.share, 1)
 	}
@@ -59,14 +59,14 @@ func (c *Coordinator) setShares(shares []int) {
 // warmUp fills r with a request by which an idle helper prepares to own more shards, and returns those shards. It
 // leaves r without shards if the helper should get no more.
 func (b *barrier) warmUp(r *call) (expected []int) {
-	m := r.from
-	if !b.open() || m.link == nil || b.clock.now().Before(m.backoffUntil) {
+	m := r.member
+	if !b.isOpen() || m.link == nil || b.clock.now().Before(m.backoffUntil) {
 		return nil
 	}
 	if b.shardsPinned { // Only the proofs of work can still be shared, and they need no rows.
-		if b.isGrinding && !m.loaded {
+		if b.isGrinding && !m.hasLoadedTraces {
 			r.shards = []int{len(b.owners) - 1}
-			r.warms = true
+			r.isWarmUp = true
 		}
 		return nil
 	}
@@ -84,7 +84,7 @@ func (b *barrier) warmUp(r *call) (expected []int) {
 	if expected != nil {
 		slices.Sort(expected)
 		r.shards = expected[len(expected)-1:]
-		r.warms = true
+		r.isWarmUp = true
 	}
 	return expected
 }
@@ -93,7 +93,7 @@ func (b *barrier) warmUp(r *call) (expected []int) {
 // block that the member has, and otherwise the last shard of the member that is furthest above its share.
 func (c *Coordinator) spareShard(m *member, taking []int) int {
 	surplus := map[*member]int{}
-	blocks := m.blocksWith(c, taking)
+	blocks := m.blocksIncluding(c, taking)
 	for i, owner := range c.owners {
 		surplus[cmp.Or(c.nextOwners[i], owner)]++
 	}
@@ -116,10 +116,10 @@ func (c *Coordinator) spareShard(m *member, taking []int) int {
 	return best
 }
 
-// blocksWith returns the blocks of all shards that the member has ever been given, and of further shards.
-func (m *member) blocksWith(c *Coordinator, further []int) map[int]bool {
+// blocksIncluding returns the blocks of all shards that the member has ever been given, and of further shards.
+func (m *member) blocksIncluding(c *Coordinator, extraShards []int) map[int]bool {
 	blocks := map[int]bool{}
-	for _, i := range slices.Concat(m.requested, c.shardsOf(m), further) {
+	for _, i := range slices.Concat(m.requestedShards, c.shardsOf(m), extraShards) {
 		blocks[c.blockOf(i)] = true
 	}
 	return blocks
@@ -130,13 +130,13 @@ func (m *member) blocksWith(c *Coordinator, further []int) map[int]bool {
 func (c *Coordinator) finishWarmUp(r *call) {
 	current := r.barrier.step.extendable == c.extendable
 	for i, m := range c.nextOwners {
-		if m != r.from {
+		if m != r.member {
 			continue
 		}
 		c.nextOwners[i] = nil
 		if r.err == nil && current && !c.shardsPinned && c.owners[i] != m {
 			c.owners[i] = m
-			c.moved[i] = Stolen
+			c.unrecordedMoves[i] = Stolen
 		}
 	}
 }
@@ -167,7 +167,7 @@ func (b *barrier) takeEarly(m *member) {
 // markLate records that another member has had to take a shard from this member.
 func (c *Coordinator) markLate(m *member) {
 	if now := c.clock.now(); m != nil && !now.Before(m.backoffUntil) {
-		m.backoffUntil = now.Add((minBackoff + m.perShard) << min(m.lateCount, 16))
+		m.backoffUntil = now.Add((minBackoff + m.timePerShard) << min(m.lateCount, 16))
 		m.lateCount++
 	}
 }
@@ -204,7 +204,7 @@ func (b *barrier) awaitJoiner() (left time.Duration) {
 		b.err = cmp.Or(b.err, ErrTooFew)
 	}
 	left = max(deadline.Sub(now), 0)
-	if b.stop != nil { // No answer may be due that would end this wait.
+	if b.checkStop != nil { // No answer may be due that would end this wait.
 		return min(left, stopInterval)
 	}
 	return left
@@ -225,7 +225,7 @@ func (b *barrier) worthExtending(pending []int) []int {
 // then the second half. Each further part costs an interpolation, but joiners do not wait for rows that they will take.
 func (b *barrier) putOffFrom(shard int) int {
 	shards := len(b.owners)
-	if b.isFirst && b.open() && b.invited == 1 {
+	if b.isFirst && b.isOpen() && b.initialMemberCount == 1 {
 		for _, end := range [...]int{shards / 8, shards / 2} {
 			if shard < end {
 				return end

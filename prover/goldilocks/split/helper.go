@@ -28,10 +28,10 @@ func (s *ParticipantState) Accept(l *Link, maxWitnessBytes int, capacity func(sh
 
 // Serve answers the coordinator until it ends the job. relay is nil if the group has none.
 func (s *ParticipantState) Serve(l, relay *Link, clock *Clock) error {
-	return s.Part.serve(s, l, relay, (*timer)(clock))
+	return s.Part.serve(s, l, relay, (*optionalClock)(clock))
 }
 
-func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *timer) error {
+func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *optionalClock) error {
 	var (
 		chunks       []matrix.Matrix
 		chunksDigest Digest        // of the chunks
@@ -74,7 +74,7 @@ func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *timer
 			frames = []frame{frameOf(acknowledgement)}
 		} else if r.step.Kind != shard.Confirm {
 			s.noteWork(r.step.Kind, r.shards)
-			s.perShard += took / time.Duration(len(r.shards))
+			s.timePerShard += took / time.Duration(len(r.shards))
 		}
 		for k, answered := range replies {
 			cpu := clock.cpu() - recordedCPU

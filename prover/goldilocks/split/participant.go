@@ -22,9 +22,9 @@ type ParticipantState struct {
 	Part    Participant
 	Journal []Entry
 
-	capacity int           // shard.Part.Blocks
-	frugal   bool          // it has the memory for the Merkle trees and codewords of all shards
-	perShard time.Duration // its time for one shard as a helper, which estimates a shard's cost if it becomes the coordinator
+	capacity     int           // shard.Part.Blocks
+	frugal       bool          // it has the memory for the Merkle trees and codewords of all shards
+	timePerShard time.Duration // its time for one shard as a helper, which estimates a shard's cost if it becomes the coordinator
 	// longestRequest is the longest time that it has taken as a helper for one request.
 	longestRequest time.Duration
 
@@ -38,7 +38,7 @@ type Participant interface {
 	Made() shard.Work
 	Release()
 
-	serve(s *ParticipantState, l, relay *Link, clock *timer) error
+	serve(s *ParticipantState, l, relay *Link, clock *optionalClock) error
 	coordinate(c *Coordinator, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error)
 }
 

@@ -13,9 +13,9 @@ func (s *step) dominatesStage() bool {
 	return s.isHeavy || s.buildsSubtrees && !s.tree.Folding && s.tree.Round != system.Random
 }
 
-// reportProgress tells Coordinator.Advance how far the step has come.
+// reportProgress tells Coordinator.OnProgress how far the step has come.
 func (b *barrier) reportProgress() {
-	if b.Advance == nil || !b.dominatesStage() {
+	if b.OnProgress == nil || !b.dominatesStage() {
 		return
 	}
 	var done, inFlight float64
@@ -27,12 +27,12 @@ func (b *barrier) reportProgress() {
 		}
 	}
 	shards := float64(len(b.done))
-	b.Advance(done/shards, (done+inFlight)/shards)
+	b.OnProgress(done/shards, (done+inFlight)/shards)
 }
 
 // reportRequests tells the listener which results the group has, and which results it is computing.
 func (b *barrier) reportRequests() {
-	if !b.open() || b.listener.Observe == nil {
+	if !b.isOpen() || b.listener.OnJournal == nil {
 		return
 	}
 	var inFlight []Entry
@@ -42,19 +42,19 @@ func (b *barrier) reportRequests() {
 			continue
 		}
 		for _, i := range r.shards {
-			e := Entry{Name: r.barrier.label, Shard: i, Conducted: true, By: m.index, From: r.start}
+			e := Entry{Name: r.barrier.label, Shard: i, Conducted: true, By: m.rank, From: r.start}
 			switch {
-			case r.hedge:
+			case r.isHedge:
 				e.Moved = Hedged
 			case b.nextOwners[i] == m: // The member warms up, and owns the shard only when it has answered.
 				e.Moved = Stolen
 			case b.owners[i] == m:
-				e.Moved = b.moved[i]
+				e.Moved = b.unrecordedMoves[i]
 			}
 			inFlight = append(inFlight, e)
 		}
 	}
-	b.listener.Observe(b.state.Journal, inFlight)
+	b.listener.OnJournal(b.state.Journal, inFlight)
 }
 
 // awaitedRank returns the position of the helper that has the oldest request among those that the step still needs. It returns 0
@@ -68,7 +68,7 @@ func (b *barrier) awaitedRank() (rank int) {
 		m := b.assignee(i)
 		if !done && m != nil && m.inFlight != nil && (oldest == nil || m.inFlight.start.Before(oldest.start)) {
 			oldest = m.inFlight
-			rank = m.index
+			rank = m.rank
 		}
 	}
 	return rank
@@ -76,8 +76,8 @@ func (b *barrier) awaitedRank() (rank int) {
 
 // reportWait tells the listener for which helper the coordinator waits.
 func (b *barrier) reportWait(rank int) {
-	if b.open() && b.listener.Await != nil {
-		b.listener.Await(rank)
+	if b.isOpen() && b.listener.OnWait != nil {
+		b.listener.OnWait(rank)
 	}
 }
 
@@ -91,7 +91,7 @@ func (b *barrier) inFlightFraction(shard int) float64 {
 	case m == nil || m.inFlight == nil:
 	case slices.Contains(m.inFlight.shards, shard):
 		return 1
-	case b.isFirst && slices.Contains(m.requested, shard):
+	case b.isFirst && slices.Contains(m.requestedShards, shard):
 		return extensionFraction
 	}
 	return 0

@@ -19,8 +19,8 @@ type ready struct {
 	crowns   crowns
 	built    []subtree
 	confirms bool // it speaks version 6, and so takes Confirm steps
-	// These are ParticipantState.longestRequest and ParticipantState.perShard.
-	longestRequest, earlierPerShard time.Duration
+	// These are ParticipantState.longestRequest and ParticipantState.timePerShard.
+	longestRequest, earlierTimePerShard time.Duration
 }
 
 // subtree names a Merkle subtree by its step, its shard and the digest of its result.
@@ -44,7 +44,7 @@ func (m *ready) message(plan shard.Plan) func(*coder) {
 		}
 		number(c, &m.capacity, shards)
 		milliseconds(c, &m.longestRequest)
-		milliseconds(c, &m.earlierPerShard)
+		milliseconds(c, &m.earlierTimePerShard)
 		m.crowns.visit(c)
 		m.visitSubtrees(c, shards)
 	}
@@ -86,7 +86,7 @@ func maxReady(plan shard.Plan) int {
 
 // ready describes a loaded seat.
 func (s *ParticipantState) ready() ready {
-	m := ready{capacity: s.capacity, crowns: slices.Clip(s.crowns), longestRequest: s.longestRequest, earlierPerShard: s.perShard}
+	m := ready{capacity: s.capacity, crowns: slices.Clip(s.crowns), longestRequest: s.longestRequest, earlierTimePerShard: s.timePerShard}
 	for i, recency := range s.recency {
 		if recency > 0 {
 			m.held = append(m.held, i)
