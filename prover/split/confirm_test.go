@@ -116,9 +116,9 @@ func newConfirmation(j *shard.Job, clock *Clock) *confirmation {
 }
 
 // record says which positions have made the subtree of a shard, and have answered its queries.
-func (g *confirmation) record(shard, maker, answerer int) {
-	made := g.parts[maker].subtree(shard)
-	g.commit.computedBy[shard] = g.all[maker]
+func (g *confirmation) record(shard, builder, answerer int) {
+	made := g.parts[builder].subtree(shard)
+	g.commit.computedBy[shard] = g.all[builder]
 	g.commit.resultDigests[shard] = made.digest
 	g.commit.checksums[shard] = made.checksum
 	g.query.computedBy[shard] = g.all[answerer]
@@ -139,7 +139,7 @@ func (g *confirmation) builders() (ranks []int) {
 }
 
 func TestAnotherMemberConfirmsEachInheritedSubtree(t *testing.T) {
-	const maker, orphan = 1, -1
+	const builder, orphan = 1, -1
 	j := twoShards(t)
 	for _, c := range []struct {
 		name            string
@@ -147,19 +147,19 @@ func TestAnotherMemberConfirmsEachInheritedSubtree(t *testing.T) {
 		lost            []int
 		confirmer       int // if a checksum is missing
 	}{
-		{"the maker has left", 2, 3, []int{maker}, 2},
-		{"the maker is still a member", 2, maker, nil, 2},
+		{"the maker has left", 2, 3, []int{builder}, 2},
+		{"the maker is still a member", 2, builder, nil, 2},
 		{"the coordinator has answered", 0, 3, nil, 0},
-		{"the answerer has left too", 2, 3, []int{maker, 2}, 3},
-		{"the answerer has left, and the maker owns the shard again", 2, maker, []int{2}, 0},
+		{"the answerer has left too", 2, 3, []int{builder, 2}, 3},
+		{"the answerer has left, and the maker owns the shard again", 2, builder, []int{2}, 0},
 		{"the answerer has left, and the shard has no owner", 2, orphan, []int{2}, 0},
 	} {
 		for variant := range 16 {
-			at, makerGPU, answererGPU, wrong := variant&1, variant&2 != 0, variant&4 != 0, variant&8 != 0
+			at, builderGPU, answererGPU, wrong := variant&1, variant&2 != 0, variant&4 != 0, variant&8 != 0
 			g := newConfirmation(j, nil)
-			g.parts[maker].gpu, g.parts[maker].wrong = makerGPU, wrong
+			g.parts[builder].gpu, g.parts[builder].wrong = builderGPU, wrong
 			g.parts[c.answerer].gpu = answererGPU
-			g.record(at, maker, c.answerer)
+			g.record(at, builder, c.answerer)
 			g.owners[at] = nil
 			if c.owner != orphan {
 				g.owners[at] = g.all[c.owner]
@@ -167,12 +167,12 @@ func TestAnotherMemberConfirmsEachInheritedSubtree(t *testing.T) {
 			for _, rank := range c.lost {
 				g.lose(rank)
 			}
-			name := fmt.Sprintf("%s (shard %d, made by a GPU: %t, answered by a GPU: %t, wrong: %t)", c.name, at, makerGPU, answererGPU, wrong)
+			name := fmt.Sprintf("%s (shard %d, made by a GPU: %t, answered by a GPU: %t, wrong: %t)", c.name, at, builderGPU, answererGPU, wrong)
 			if err := g.confirmTrees(); wrong != errors.Is(err, stark.ErrResult) || !wrong && err != nil {
 				t.Errorf("%s: the result is %v", name, err)
 			}
 			var want []int
-			if makerGPU || answererGPU {
+			if builderGPU || answererGPU {
 				want = []int{c.confirmer}
 			}
 			if got := g.builders(); !slices.Equal(got, want) {
@@ -182,7 +182,7 @@ func TestAnotherMemberConfirmsEachInheritedSubtree(t *testing.T) {
 	}
 }
 
-func TestSubtreeThatItsMakerHasOpenedIsNotBuiltAgain(t *testing.T) {
+func TestSubtreeThatItsBuilderHasOpenedIsNotBuiltAgain(t *testing.T) {
 	g := newConfirmation(twoShards(t), nil)
 	g.parts[1].gpu = true
 	g.record(0, 1, 1)
@@ -193,7 +193,7 @@ func TestSubtreeThatItsMakerHasOpenedIsNotBuiltAgain(t *testing.T) {
 }
 
 // The maker has lost its shards before FRI. The owner is then late with the queries, so the maker hedges them.
-func TestSubtreeIsBuiltAgainIfItsMakerHedgesTheQueries(t *testing.T) {
+func TestSubtreeIsBuiltAgainIfItsBuilderHedgesTheQueries(t *testing.T) {
 	j := twoShards(t)
 	for _, folded := range []bool{false, true} {
 		g := newConfirmation(j, nil)
@@ -285,7 +285,7 @@ func TestProofFailsIfTheCoordinatorCannotConfirm(t *testing.T) {
 
 // FRI checks the rows of a CPU that still owns a shard. The subtrees of any other CPU need the checksum of their owner.
 func TestOwnerAnswersForACPUWithoutShards(t *testing.T) {
-	const maker, owner = 1, 2
+	const builder, owner = 1, 2
 	j := twoShards(t)
 	for _, c := range []struct {
 		name     string
@@ -294,15 +294,15 @@ func TestOwnerAnswersForACPUWithoutShards(t *testing.T) {
 		answerer int
 	}{
 		{"a CPU without shards", false, func(*confirmation) {}, owner},
-		{"a CPU with another shard", false, func(g *confirmation) { g.owners[0] = g.all[maker] }, maker},
-		{"a CPU whose shard has no owner", false, func(g *confirmation) { g.owners[1] = nil }, maker},
-		{"a GPU without shards", true, func(*confirmation) {}, maker},
-		{"a busy GPU", true, func(g *confirmation) { g.all[maker].inFlight = &call{} }, owner},
-		{"a lost GPU", true, func(g *confirmation) { g.lose(maker) }, owner},
+		{"a CPU with another shard", false, func(g *confirmation) { g.owners[0] = g.all[builder] }, builder},
+		{"a CPU whose shard has no owner", false, func(g *confirmation) { g.owners[1] = nil }, builder},
+		{"a GPU without shards", true, func(*confirmation) {}, builder},
+		{"a busy GPU", true, func(g *confirmation) { g.all[builder].inFlight = &call{} }, owner},
+		{"a lost GPU", true, func(g *confirmation) { g.lose(builder) }, owner},
 	} {
 		g := newConfirmation(j, nil)
-		g.parts[maker].gpu = c.gpu
-		g.record(1, maker, maker)
+		g.parts[builder].gpu = c.gpu
+		g.record(1, builder, builder)
 		g.owners[1] = g.all[owner]
 		c.change(g)
 		b := g.beginStep(g.query)

@@ -15,9 +15,9 @@ func (c *Coordinator) helperHoldsShards() (holds bool) {
 	return holds
 }
 
-// awaitHolders waits for the remaining answers to the invitation. A helper first ends its last request from the earlier
+// awaitReadyMessages waits for the remaining answers to the invitation. A helper first ends its last request from the earlier
 // coordinator, which is about as long as the requests of the members that have answered.
-func (c *Coordinator) awaitHolders() {
+func (c *Coordinator) awaitReadyMessages() {
 	began := c.clock.now()
 	for slices.ContainsFunc(c.members, func(m *member) bool { return m.inFlight != nil && m.inFlight.barrier == nil && !m.joining }) {
 		deadline := began
@@ -35,8 +35,8 @@ func (c *Coordinator) awaitHolders() {
 	}
 }
 
-// followHolders gives each shard that a member has from an earlier coordinator to the member that has computed it last.
-func (c *Coordinator) followHolders() {
+// assignToLastHolders gives each shard that a member has from an earlier coordinator to the member that has computed it last.
+func (c *Coordinator) assignToLastHolders() {
 	latest := make([]int, len(c.owners))
 	for _, m := range c.members {
 		for k, i := range m.held {
@@ -57,22 +57,22 @@ func (b *barrier) revealsTakeover(r *call) bool {
 
 // reassignAfterTakeover repeats AssignShards during the first step. A shard that no member holds stays with an owner that has begun it.
 func (c *Coordinator) reassignAfterTakeover() {
-	c.awaitHolders()
+	c.awaitReadyMessages()
 	c.awaitSelectedCalls(func(r *call) bool { return r.member.link == nil }, nil)
 	for i, m := range c.owners {
 		if m != nil && !slices.Contains(m.requestedShards, i) {
 			c.owners[i] = nil
 		}
 	}
-	c.followHolders()
-	c.adoptOrphans()
+	c.assignToLastHolders()
+	c.assignUnownedShards()
 }
 
-// departed stands for the maker of a subtree that has left before this coordinator began.
-var departed = &member{lost: true}
+// departedMember stands for the maker of a subtree that has left before this coordinator began.
+var departedMember = &member{lost: true}
 
-// resume returns the results that a step had under an earlier coordinator, or nil if no member has kept them.
-func (c *Coordinator) resume(s *step) []any {
+// restoreStep returns the results that a step had under an earlier coordinator, or nil if no member has kept them.
+func (c *Coordinator) restoreStep(s *step) []any {
 	for _, m := range c.members {
 		k := m.crowns.find(s.digest)
 		if k == nil || !s.extendsMatrices && !s.buildsSubtrees {
@@ -84,7 +84,7 @@ func (c *Coordinator) resume(s *step) []any {
 		}
 		b := c.beginStep(s)
 		for i, r := range replies {
-			b.setResult(i, r, c.makerOf(subtree{s.digest, i, r.digest}))
+			b.setResult(i, r, c.builderOf(subtree{s.digest, i, r.digest}))
 		}
 		// The entry matches no step. It tells an audit that the later steps rest on the results of other participants.
 		c.state.record(Entry{Name: "resumed"})
@@ -97,10 +97,10 @@ func (c *Coordinator) resume(s *step) []any {
 	return nil
 }
 
-// makerOf returns a member that has built a subtree under an earlier coordinator.
-func (c *Coordinator) makerOf(t subtree) *member {
+// builderOf returns a member that has built a subtree under an earlier coordinator.
+func (c *Coordinator) builderOf(t subtree) *member {
 	if at := slices.IndexFunc(c.members, func(m *member) bool { return slices.Contains(m.built, t) }); at >= 0 {
 		return c.members[at]
 	}
-	return departed
+	return departedMember
 }

@@ -19,18 +19,18 @@ func (c *Coordinator) AssignShards(s *ParticipantState, shares []int) {
 	c.state = s
 	self.ready = s.ready()
 	if self.held != nil || c.helperHoldsShards() || !c.clock.hasTimeouts() {
-		c.awaitHolders()
+		c.awaitReadyMessages()
 	}
 	c.owners = make([]*member, s.Job.Shards())
 	c.unrecordedMoves = make([]Move, s.Job.Shards())
 	c.nextOwners = make([]*member, s.Job.Shards())
 	c.setShares(shares)
-	c.followHolders()
+	c.assignToLastHolders()
 	if !c.resumed && c.hasAllMembers() && (shares != nil || s.Job.Plan.Even) {
 		assignRanges(c.members, c.owners)
 	}
 	// Without an even plan, the first shards have the quotient's rows, so the shards are assigned round-robin.
-	c.adoptOrphans()
+	c.assignUnownedShards()
 }
 
 // hasAllMembers reports whether no helper has been lost.
@@ -53,9 +53,9 @@ func assignRanges(members, byShard []*member) {
 // reassign gives a shard to the least loaded member, and prefers members that have the capacity for its rows. A cold
 // member is the last choice at each load. If the shard fits no member, an open group waits for a joiner, and any other group fails.
 func (c *Coordinator) reassign(shard int) {
-	for _, load := range [...]int{1, Overload} {
-		candidates := slices.DeleteFunc(slices.Clone(c.members), func(m *member) bool { return m.joining || !c.fits(m, shard, load) })
-		if warm := slices.DeleteFunc(slices.Clone(candidates), c.isCold); len(warm) > 0 {
+	for _, loadFactor := range [...]int{1, Overload} {
+		candidates := slices.DeleteFunc(slices.Clone(c.members), func(m *member) bool { return m.joining || !c.fits(m, shard, loadFactor) })
+		if warm := slices.DeleteFunc(slices.Clone(candidates), c.needsWarmUp); len(warm) > 0 {
 			candidates = warm
 		}
 		if len(candidates) > 0 {
@@ -72,15 +72,15 @@ func (c *Coordinator) reassign(shard int) {
 	}
 }
 
-// isCold reports whether a member would have to catch up with a proof that is under way, and can instead do so by a warm-up.
+// needsWarmUp reports whether a member would have to catch up with a proof that is under way, and can instead do so by a warm-up.
 // Such a member owns no shard, so it would inherit all shards of a lost member, and the others would wait for its rows.
-func (c *Coordinator) isCold(m *member) bool {
+func (c *Coordinator) needsWarmUp(m *member) bool {
 	return c.isOpen() && (c.resumed || len(c.finishedSteps) > 0) && m.link != nil && !slices.Contains(c.owners, m)
 }
 
-// shedExcess reassigns the shards for which a member has no memory. This is needed because shards are assigned
+// reassignExcessShards reassigns the shards for which a member has no memory. This is needed because shards are assigned
 // before a helper has reported its capacity.
-func (c *Coordinator) shedExcess(m *member) {
+func (c *Coordinator) reassignExcessShards(m *member) {
 	for _, i := range slices.Backward(c.shardsOf(m)) {
 		if !c.fits(m, i, Overload) {
 			c.reassign(i)
@@ -89,15 +89,15 @@ func (c *Coordinator) shedExcess(m *member) {
 }
 
 // fits reports whether a member's shards and the given shard span at most load times its capacity in blocks.
-func (c *Coordinator) fits(m *member, shard, load int) bool {
-	if load == Overload && c.isFrugal(m) {
+func (c *Coordinator) fits(m *member, shard, loadFactor int) bool {
+	if loadFactor == Overload && c.isFrugal(m) {
 		return true
 	}
 	blocks := map[int]bool{}
 	for _, i := range append(c.shardsOf(m), shard) {
 		blocks[c.blockOf(i)] = true
 	}
-	return m.capacity == 0 || len(blocks) <= load*m.capacity
+	return m.capacity == 0 || len(blocks) <= loadFactor*m.capacity
 }
 
 // isFrugal reports whether a member can own all shards, although it holds the rows of only a few.

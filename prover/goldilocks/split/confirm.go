@@ -33,8 +33,8 @@ func (c *Coordinator) confirmTrees() error {
 // ownerConfirms reports whether a shard's owner should answer the queries even if the maker of the subtree is still a member.
 // FRI folds only the rows of owners, so nothing else finds the wrong traces or masks of a CPU that has lost all its shards.
 func (c *Coordinator) ownerConfirms(commit *step, shard int) bool {
-	maker := commit.computedBy[shard]
-	return commit.checksums[shard] != Digest{} && c.owners[shard] != nil && (!slices.Contains(c.owners, maker) || c.escapesFRI(maker))
+	builder := commit.computedBy[shard]
+	return commit.checksums[shard] != Digest{} && c.owners[shard] != nil && (!slices.Contains(c.owners, builder) || c.escapesFRI(builder))
 }
 
 // escapesFRI reports whether the last codeword has been gathered without a result of the member. Its degree then says nothing about
@@ -45,9 +45,9 @@ func (c *Coordinator) escapesFRI(m *member) bool {
 
 // needsRebuilding reports whether nothing has checked a subtree so far.
 func (c *Coordinator) needsRebuilding(commit, query *step, shard int) bool {
-	maker := commit.computedBy[shard]
-	if query.computedBy[shard] == maker { // A GPU checks its own masks before it answers.
-		return commit.checksums[shard] != Digest{} && c.escapesFRI(maker)
+	builder := commit.computedBy[shard]
+	if query.computedBy[shard] == builder { // A GPU checks its own masks before it answers.
+		return commit.checksums[shard] != Digest{} && c.escapesFRI(builder)
 	}
 	return !hasChecksums(commit, query, shard)
 }
@@ -61,8 +61,8 @@ func hasChecksums(commit, query *step, shard int) bool {
 // checksum, and if it has left early, it has not checked its masks either. A CPU may have hedged the queries for its own subtree.
 func (c *Coordinator) rebuildTrees(commit, query *step) error {
 	unconfirmed := func(m *member) (shards []int) {
-		for i, maker := range commit.computedBy {
-			if c.needsRebuilding(commit, query, i) && c.confirmer(i, maker, query.computedBy[i]) == m {
+		for i, builder := range commit.computedBy {
+			if c.needsRebuilding(commit, query, i) && c.confirmer(i, builder, query.computedBy[i]) == m {
 				shards = append(shards, i)
 			}
 		}
@@ -84,9 +84,9 @@ func (c *Coordinator) rebuildTrees(commit, query *step) error {
 }
 
 // confirmer chooses the member that checks a subtree. The member that has answered the queries already has its rows.
-func (c *Coordinator) confirmer(shard int, maker, answerer *member) *member {
+func (c *Coordinator) confirmer(shard int, builder, answerer *member) *member {
 	for _, m := range [...]*member{answerer, c.owners[shard]} {
-		if c.isMember(m) && m != maker {
+		if c.isMember(m) && m != builder {
 			return m
 		}
 	}

@@ -14,10 +14,10 @@ const (
 	// minBackoff is the least time until a member that was late may take shards again. It doubles each time.
 	minBackoff = 2 * time.Second
 	// A group that lacks the memory for all shards waits for a joiner for half as long as it has run, within these bounds.
-	shortageMin = 5 * time.Second
-	shortageMax = 20 * time.Second
-	// It waits joinerMax longer for a joiner that has come, but must still get gigabytes of traces or preprocessed values.
-	joinerMax = time.Hour
+	joinWaitMin = 5 * time.Second
+	joinWaitMax = 20 * time.Second
+	// It waits joinerLoadTimeout longer for a joiner that has come, but must still get gigabytes of traces or preprocessed values.
+	joinerLoadTimeout = time.Hour
 )
 
 // isOpen reports whether helpers can join the proof.
@@ -54,9 +54,9 @@ func (c *Coordinator) setShares(shares []int) {
 	}
 }
 
-// warmUp fills r with a request by which an idle helper prepares to own more shards, and returns those shards. It
+// planWarmUp fills r with a request by which an idle helper prepares to own more shards, and returns those shards. It
 // leaves r without shards if the helper should get no more.
-func (b *barrier) warmUp(r *call) (expected []int) {
+func (b *barrier) planWarmUp(r *call) (expected []int) {
 	m := r.member
 	if !b.isOpen() || m.link == nil || b.clock.now().Before(m.backoffUntil) {
 		return nil
@@ -72,7 +72,7 @@ func (b *barrier) warmUp(r *call) (expected []int) {
 		return nil
 	}
 	for len(b.shardsOf(m))+len(expected) < m.share {
-		i := b.spareShard(m, expected)
+		i := b.pickSurplusShard(m, expected)
 		if i < 0 {
 			break
 		}
@@ -87,9 +87,9 @@ func (b *barrier) warmUp(r *call) (expected []int) {
 	return expected
 }
 
-// spareShard chooses a shard that a member could take beside those that it is about to take, or returns -1. It prefers a
+// pickSurplusShard chooses a shard that a member could take beside those that it is about to take, or returns -1. It prefers a
 // block that the member has, and otherwise the last shard of the member that is furthest above its share.
-func (c *Coordinator) spareShard(m *member, taking []int) int {
+func (c *Coordinator) pickSurplusShard(m *member, taking []int) int {
 	surplus := map[*member]int{}
 	blocks := m.blocksIncluding(c, taking)
 	for i, owner := range c.owners {
@@ -126,22 +126,22 @@ func (m *member) blocksIncluding(c *Coordinator, extraShards []int) map[int]bool
 // finishWarmUp gives a member the shards for which it has warmed up, unless it has failed or they can no longer move.
 // If the proof has reached a further matrix meanwhile, the member lacks its rows, and must warm up again.
 func (c *Coordinator) finishWarmUp(r *call) {
-	current := r.barrier.step.extendable == c.extendable
+	hasCurrentRows := r.barrier.step.extendable == c.extendable
 	for i, m := range c.nextOwners {
 		if m != r.member {
 			continue
 		}
 		c.nextOwners[i] = nil
-		if r.err == nil && current && !c.shardsPinned && c.owners[i] != m {
+		if r.err == nil && hasCurrentRows && !c.shardsPinned && c.owners[i] != m {
 			c.owners[i] = m
 			c.unrecordedMoves[i] = Stolen
 		}
 	}
 }
 
-// leaveWithOwners keeps the shards for which a member has just warmed up with their present owners for the rest of this step, if
+// keepWithOldOwners keeps the shards for which a member has just warmed up with their present owners for the rest of this step, if
 // those have the rows. The new owner would otherwise compute all of them in turn, while the others are idle.
-func (b *barrier) leaveWithOwners(joiner *member) {
+func (b *barrier) keepWithOldOwners(joiner *member) {
 	for i, owner := range b.owners {
 		if !b.shardsPinned && b.nextOwners[i] == joiner && b.assigned[i] == nil && owner != nil && b.hasBlock(owner, i) {
 			b.assigned[i] = owner
@@ -150,7 +150,7 @@ func (b *barrier) leaveWithOwners(joiner *member) {
 }
 
 // takeUnstartedShard gives an idle member one of its new shards that the earlier owner has not begun.
-func (b *barrier) takeEarly(m *member) {
+func (b *barrier) takeUnstartedShard(m *member) {
 	if b.shardsPinned || b.pendingShards(m) != nil {
 		return
 	}
@@ -170,58 +170,58 @@ func (c *Coordinator) markLate(m *member) {
 	}
 }
 
-// adoptOrphans tries to assign the shards that have no owner.
-func (c *Coordinator) adoptOrphans() {
+// assignUnownedShards tries to assign the shards that have no owner.
+func (c *Coordinator) assignUnownedShards() {
 	for _, i := range c.shardsOf(nil) {
 		c.reassign(i)
 	}
 }
 
-// stopInterval is how often a coordinator that waits for a joiner asks whether to stop.
-const stopInterval = 50 * time.Millisecond
+// stopPollInterval is how often a coordinator that waits for a joiner asks whether to stop.
+const stopPollInterval = 50 * time.Millisecond
 
-// awaitJoiner fails the proof if a shard of this step has had no owner for too long. It returns the remaining time.
-func (b *barrier) awaitJoiner() (left time.Duration) {
-	orphaned := false
+// checkUnownedShards fails the proof if a shard of this step has had no owner for too long. It returns the remaining time.
+func (b *barrier) checkUnownedShards() (left time.Duration) {
+	hasUnownedShard := false
 	for i, done := range b.done {
-		orphaned = orphaned || !done && b.assignee(i) == nil
+		hasUnownedShard = hasUnownedShard || !done && b.assignee(i) == nil
 	}
 	now := b.clock.now()
-	if !orphaned {
-		b.orphanDeadline = time.Time{}
+	if !hasUnownedShard {
+		b.unownedDeadline = time.Time{}
 		return time.Hour
 	}
-	if b.orphanDeadline.IsZero() {
-		b.orphanDeadline = now.Add(min(max(now.Sub(b.Coordinator.proofStart)/2, shortageMin), shortageMax))
+	if b.unownedDeadline.IsZero() {
+		b.unownedDeadline = now.Add(min(max(now.Sub(b.Coordinator.proofStart)/2, joinWaitMin), joinWaitMax))
 	}
-	deadline := b.orphanDeadline
+	deadline := b.unownedDeadline
 	if slices.ContainsFunc(b.members, func(m *member) bool { return m.joining }) {
-		deadline = deadline.Add(joinerMax)
+		deadline = deadline.Add(joinerLoadTimeout)
 	}
 	if !now.Before(deadline) || !b.clock.hasTimeouts() {
 		b.err = cmp.Or(b.err, ErrTooFew)
 	}
 	left = max(deadline.Sub(now), 0)
 	if b.checkStop != nil { // No answer may be due that would end this wait.
-		return min(left, stopInterval)
+		return min(left, stopPollInterval)
 	}
 	return left
 }
 
-// worthExtending returns those of a member's pending shards that it should extend together with the first of them.
+// shardsToExtendTogether returns those of a member's pending shards that it should extend together with the first of them.
 // It leaves out the shards for which a joiner warms up, and those that are put off for later joiners.
-func (b *barrier) worthExtending(pending []int) []int {
+func (b *barrier) shardsToExtendTogether(pending []int) []int {
 	first := pending[0]
-	end := b.putOffFrom(first)
+	end := b.extensionBatchEnd(first)
 	return slices.DeleteFunc(slices.Clone(pending), func(i int) bool {
 		return i != first && (b.nextOwners[i] != nil || i >= end)
 	})
 }
 
-// putOffFrom returns the first shard that is not extended together with the given shard. An extension cannot be interrupted,
+// extensionBatchEnd returns the first shard that is not extended together with the given shard. An extension cannot be interrupted,
 // so in the first step a coordinator that began alone extends an eighth of the shards, then the rest of the first half, and
 // then the second half. Each further part costs an interpolation, but joiners do not wait for rows that they will take.
-func (b *barrier) putOffFrom(shard int) int {
+func (b *barrier) extensionBatchEnd(shard int) int {
 	shards := len(b.owners)
 	if b.isFirst && b.isOpen() && b.initialMemberCount == 1 {
 		for _, end := range [...]int{shards / 8, shards / 2} {
