@@ -12,7 +12,7 @@ const compareSlack = 10 * time.Second
 // computed again by the next member, step by step. At the first difference, all other members compute that result
 // too. Compare blames no member: each member's journal now has its results, so the journals can outvote a wrong member.
 func (c *Coordinator) Compare() (differ bool) {
-	if c.compareMasks() {
+	if c.repeatDisputedCheck() {
 		return true
 	}
 	if len(c.members) < 2 || c.err != nil {
@@ -20,22 +20,22 @@ func (c *Coordinator) Compare() (differ bool) {
 	}
 	repeatTimeout := c.repeatTimeout()
 	for _, s := range c.finishedSteps {
-		at, _ := c.repeatStep(s, repeatTimeout, func(m *member) (shards []int) {
+		firstMismatch, _ := c.repeatStep(s, repeatTimeout, func(m *member) (shards []int) {
 			for i, by := range s.computedBy {
-				if c.successor(by) == m {
+				if c.nextMember(by) == m {
 					shards = append(shards, i)
 				}
 			}
 			return shards
 		})
-		if at < 0 {
+		if firstMismatch < 0 {
 			continue
 		}
 		c.repeatStep(s, repeatTimeout, func(m *member) []int {
-			if m == s.computedBy[at] || m == c.successor(s.computedBy[at]) {
+			if m == s.computedBy[firstMismatch] || m == c.nextMember(s.computedBy[firstMismatch]) {
 				return nil
 			}
-			return []int{at}
+			return []int{firstMismatch}
 		})
 		return true
 	}
@@ -53,14 +53,14 @@ func (c *Coordinator) repeatTimeout() time.Duration {
 	return 2*c.clock.now().Sub(c.proofStart) + compareSlack
 }
 
-// successor returns the next remaining member by position. The coordinator follows the last helper.
-func (c *Coordinator) successor(m *member) *member {
+// nextMember returns the next remaining member by position. The coordinator follows the last helper.
+func (c *Coordinator) nextMember(m *member) *member {
 	return c.members[max(0, slices.IndexFunc(c.members, func(next *member) bool { return next.rank > m.rank }))]
 }
 
 // repeatStep has the idle members repeat a step for some shards. It returns the first shard with a different result,
 // or -1, and whether all results have arrived.
-func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf func(*member) []int) (differs int, complete bool) {
+func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf func(*member) []int) (firstMismatch int, complete bool) {
 	b := c.newBarrier(s)
 	pending, missing := 0, 0
 	var written []<-chan struct{}
@@ -72,7 +72,7 @@ func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf 
 			pending++
 		}
 	}
-	differs = -1
+	firstMismatch = -1
 	for timeout := c.clock.after(repeatTimeout); pending > 0 && (timeout != nil || !c.clock.hasTimeouts()) || c.members[0].inFlight != nil; {
 		select {
 		case <-timeout:
@@ -86,11 +86,11 @@ func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf 
 			missing -= len(r.replies)
 			for k, answered := range r.replies {
 				b.recordResult("compare", r, k, "")
-				if i := r.shards[k]; answered.digest != s.resultDigests[i] && (differs < 0 || i < differs) {
-					differs = i
+				if i := r.shards[k]; answered.digest != s.resultDigests[i] && (firstMismatch < 0 || i < firstMismatch) {
+					firstMismatch = i
 				}
 			}
 		}
 	}
-	return differs, missing == 0
+	return firstMismatch, missing == 0
 }

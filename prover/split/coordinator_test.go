@@ -213,7 +213,7 @@ func TestQuotientTravelsOnce(t *testing.T) {
 			continue
 		}
 		sent++
-		if _, _, err := p.do(r); !errors.Is(err, shard.ErrStep) {
+		if _, _, err := p.runRequest(r); !errors.Is(err, shard.ErrStep) {
 			t.Errorf("a step without its chunks: %v", err)
 		}
 	}
@@ -232,12 +232,12 @@ func TestChangedChallengeIsRefused(t *testing.T) {
 		if r.step.Tree.Round != system.Permutation {
 			continue
 		}
-		if _, _, err := p.do(r); err != nil {
+		if _, _, err := p.runRequest(r); err != nil {
 			t.Fatal(err)
 		}
 		r.step.Seen.Lookups = new(*r.step.Seen.Lookups)
 		r.step.Seen.Lookups.Beta[0]++
-		if _, _, err := p.do(r); !errors.Is(err, errContradicts) {
+		if _, _, err := p.runRequest(r); !errors.Is(err, errChallengeChanged) {
 			t.Fatalf("the second challenge: %v", err)
 		}
 		return
@@ -277,7 +277,7 @@ func FuzzRequest(f *testing.F) {
 			t.Fatal("a request has two forms, or is above the limit")
 		}
 		r.step.Seen.Chunks = chunks
-		_, frames, _ := p.do(r)
+		_, frames, _ := p.runRequest(r)
 		for k, got := range frames {
 			if want := blank(j, &r.step, r.shards[k]); len(got) != len(frameOf(answerOf(j, &r.step, &want, nil).visit)) {
 				t.Fatalf("%s of shard %d has another shape", r.step.Kind, r.shards[k])

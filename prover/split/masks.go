@@ -20,14 +20,14 @@ type maskCheck struct {
 	disputed  bool      // a helper has given another result
 }
 
-// ofStreams reports whether the check needs no rows. It is so cheap that every helper does it.
-func (k *maskCheck) ofStreams() bool { return k.tree == shard.StreamsTree }
+// isStreamsCheck reports whether the check needs no rows. It is so cheap that every helper does it.
+func (k *maskCheck) isStreamsCheck() bool { return k.tree == shard.StreamsTree }
 
-// checkMasks computes the coordinator's result of a Confirm step, while the idle helpers compute theirs.
-func (c *Coordinator) checkMasks(s *step) error {
+// startMaskCheck computes the coordinator's result of a Confirm step, while the idle helpers compute theirs.
+func (c *Coordinator) startMaskCheck(s *step) error {
 	k := &maskCheck{barrier: c.newBarrier(s)}
 	c.maskChecks = append(c.maskChecks, k)
-	c.awaitWrites(c.askIdle(c.dueCheck))
+	c.awaitWrites(c.sendChecksToIdle(c.dueCheck))
 	localCall := &call{member: c.members[0], shards: []int{0}, start: c.clock.now()}
 	before := c.clock.cpu()
 	if localCall.replies, localCall.err = s.executor.compute(localCall.shards, nil); localCall.err != nil {
@@ -49,7 +49,7 @@ func (c *Coordinator) dueCheck(m *member) *maskCheck {
 		awaited := func(other *member) bool {
 			return other.inFlight != nil && other.inFlight.maskCheck == k && slices.Contains(c.owners, other)
 		}
-		return k.ofStreams() || !k.confirmed && slices.Contains(c.owners, m) && !slices.ContainsFunc(k.asked, awaited)
+		return k.isStreamsCheck() || !k.confirmed && slices.Contains(c.owners, m) && !slices.ContainsFunc(k.asked, awaited)
 	})
 }
 
@@ -63,9 +63,9 @@ func (c *Coordinator) nextCheck(m *member, selected func(*maskCheck) bool) *mask
 	return nil
 }
 
-// askIdle sends each idle helper the check that is chosen for it, if any. The returned channels are closed when the
+// sendChecksToIdle sends each idle helper the check that is chosen for it, if any. The returned channels are closed when the
 // requests are written.
-func (c *Coordinator) askIdle(choose func(*member) *maskCheck) (written []<-chan struct{}) {
+func (c *Coordinator) sendChecksToIdle(choose func(*member) *maskCheck) (written []<-chan struct{}) {
 	for _, m := range c.members[1:] {
 		if m.inFlight != nil {
 			continue
@@ -101,7 +101,7 @@ func (c *Coordinator) maskError() error {
 	switch k := c.disputedCheck(); {
 	case k == nil:
 		return nil
-	case k.ofStreams():
+	case k.isStreamsCheck():
 		return fmt.Errorf("%w: two participants derive different masks or salts", stark.ErrResult)
 	default:
 		return fmt.Errorf("%w: two participants have different masked rows or salts for the short tables of the %s commitment",
@@ -109,16 +109,16 @@ func (c *Coordinator) maskError() error {
 	}
 }
 
-// confirmMasks completes the checks before the proof is given out. If no helper is left, or none answers in time, the
+// finishMaskChecks completes the checks before the proof is given out. If no helper is left, or none answers in time, the
 // remaining masks are as unchecked as those of a whole proof.
-func (c *Coordinator) confirmMasks() error {
-	open := func(k *maskCheck) bool { return !k.confirmed }
+func (c *Coordinator) finishMaskChecks() error {
+	isUnconfirmed := func(k *maskCheck) bool { return !k.confirmed }
 	timeout := c.clock.after(compareSlack + c.members[0].timePerShard)
-	for c.maskError() == nil && slices.ContainsFunc(c.maskChecks, open) {
-		c.askIdle(func(m *member) *maskCheck {
-			return c.nextCheck(m, func(k *maskCheck) bool { return open(k) && c.mayConfirm(m) })
+	for c.maskError() == nil && slices.ContainsFunc(c.maskChecks, isUnconfirmed) {
+		c.sendChecksToIdle(func(m *member) *maskCheck {
+			return c.nextCheck(m, func(k *maskCheck) bool { return isUnconfirmed(k) && c.shouldAwaitCheck(m) })
 		})
-		if !slices.ContainsFunc(c.members[1:], func(m *member) bool { return m.inFlight != nil && c.mayConfirm(m) }) {
+		if !slices.ContainsFunc(c.members[1:], func(m *member) bool { return m.inFlight != nil && c.shouldAwaitCheck(m) }) {
 			break
 		}
 		select {
@@ -131,23 +131,23 @@ func (c *Coordinator) confirmMasks() error {
 	return c.maskError()
 }
 
-// mayConfirm reports whether a finished proof waits for a helper. It does not wait for a joiner that has had no rows,
+// shouldAwaitCheck reports whether a finished proof waits for a helper. It does not wait for a joiner that has had no rows,
 // because that helper may still be downloading the traces.
-func (c *Coordinator) mayConfirm(m *member) bool {
-	hasAnswered := m.inFlight == nil || m.inFlight.barrier != nil || m.inFlight.isNotice
-	return (m.confirms || !hasAnswered) && (m.rank < c.initialMemberCount || m.hasLoadedTraces && len(m.requestedShards) > 0)
+func (c *Coordinator) shouldAwaitCheck(m *member) bool {
+	hasAnsweredInvitation := m.inFlight == nil || m.inFlight.barrier != nil || m.inFlight.isNotice
+	return (m.confirms || !hasAnsweredInvitation) && (m.rank < c.initialMemberCount || m.hasLoadedTraces && len(m.requestedShards) > 0)
 }
 
-// compareMasks has all other helpers repeat a disputed check, so that the journals can outvote the wrong member. It reports
+// repeatDisputedCheck has all other helpers repeat a disputed check, so that the journals can outvote the wrong member. It reports
 // whether there is such a check.
-func (c *Coordinator) compareMasks() bool {
+func (c *Coordinator) repeatDisputedCheck() bool {
 	disputed := c.disputedCheck()
 	if disputed == nil {
 		return false
 	}
 	timeout := c.clock.after(c.repeatTimeout())
 	for {
-		c.askIdle(func(m *member) *maskCheck { return c.nextCheck(m, func(k *maskCheck) bool { return k == disputed }) })
+		c.sendChecksToIdle(func(m *member) *maskCheck { return c.nextCheck(m, func(k *maskCheck) bool { return k == disputed }) })
 		if !slices.ContainsFunc(c.members, func(m *member) bool { return m.inFlight != nil && m.inFlight.maskCheck != nil }) {
 			return true
 		}

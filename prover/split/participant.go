@@ -59,21 +59,21 @@ func (s *ParticipantState) Load(j *shard.Job, traces []matrix.Matrix, dev device
 type participant[T field.Element] struct {
 	*shard.ParticipantOf[T]
 	dev          device.Device
-	decided      shard.SeenOf[T]
+	challenges   shard.SeenOf[T]
 	chunksDigest Digest // names decided.Chunks
 }
 
-var errContradicts = fmt.Errorf("%w: a step contradicts the challenges of an earlier step", stark.ErrResult)
+var errChallengeChanged = fmt.Errorf("%w: a step contradicts the challenges of an earlier step", stark.ErrResult)
 
 // checksummer is the hidden part of a shard.ParticipantOf.
 type checksummer interface {
 	Checksum(id shard.TreeID, shard int) Digest
 }
 
-// do computes what is requested.
-func (p *participant[T]) do(r *request[T]) ([]reply, []frame, error) {
-	if !p.agrees(&r.step.Seen, r.chunksDigest) {
-		return nil, nil, errContradicts
+// runRequest computes what is requested.
+func (p *participant[T]) runRequest(r *request[T]) ([]reply, []frame, error) {
+	if !p.recordChallenges(&r.step.Seen, r.chunksDigest) {
+		return nil, nil, errChallengeChanged
 	}
 	p.Expect(r.expected)
 	results, err := p.Do(&r.step, r.shards...)
@@ -90,9 +90,9 @@ func (p *participant[T]) do(r *request[T]) ([]reply, []frame, error) {
 	return replies, frames, err
 }
 
-// agrees records the decisions of a step, and reports whether none of them differs from an earlier decision.
-func (p *participant[T]) agrees(seen *shard.SeenOf[T], chunksDigest Digest) bool {
-	known := &p.decided
+// recordChallenges records the decisions of a step, and reports whether none of them differs from an earlier decision.
+func (p *participant[T]) recordChallenges(seen *shard.SeenOf[T], chunksDigest Digest) bool {
+	known := &p.challenges
 	common := min(len(known.Betas), len(seen.Betas))
 	if !setOnce(&known.Lookups, seen.Lookups) || !setOnce(&p.chunksDigest, chunksDigest) || !setOnce(&known.Zeta, seen.Zeta) || !setOnce(&known.Claims, seen.Claims) ||
 		common > 0 && !reflect.DeepEqual(known.Betas[:common], seen.Betas[:common]) {

@@ -30,16 +30,16 @@ func (c *Coordinator) confirmTrees() error {
 	return nil
 }
 
-// ownerConfirms reports whether a shard's owner should answer the queries even if the maker of the subtree is still a member.
+// ownerMustConfirm reports whether a shard's owner should answer the queries even if the maker of the subtree is still a member.
 // FRI folds only the rows of owners, so nothing else finds the wrong traces or masks of a CPU that has lost all its shards.
-func (c *Coordinator) ownerConfirms(commit *step, shard int) bool {
+func (c *Coordinator) ownerMustConfirm(commit *step, shard int) bool {
 	builder := commit.computedBy[shard]
-	return commit.checksums[shard] != Digest{} && c.owners[shard] != nil && (!slices.Contains(c.owners, builder) || c.escapesFRI(builder))
+	return commit.checksums[shard] != Digest{} && c.owners[shard] != nil && (!slices.Contains(c.owners, builder) || c.isUncheckedByFRI(builder))
 }
 
-// escapesFRI reports whether the last codeword has been gathered without a result of the member. Its degree then says nothing about
+// isUncheckedByFRI reports whether the last codeword has been gathered without a result of the member. Its degree then says nothing about
 // that member's rows, even if a hedge has given the member a shard since.
-func (c *Coordinator) escapesFRI(m *member) bool {
+func (c *Coordinator) isUncheckedByFRI(m *member) bool {
 	return slices.ContainsFunc(c.finishedSteps, func(s *step) bool { return s.kind == shard.Gather && !slices.Contains(s.computedBy, m) })
 }
 
@@ -47,7 +47,7 @@ func (c *Coordinator) escapesFRI(m *member) bool {
 func (c *Coordinator) needsRebuilding(commit, query *step, shard int) bool {
 	builder := commit.computedBy[shard]
 	if query.computedBy[shard] == builder { // A GPU checks its own masks before it answers.
-		return commit.checksums[shard] != Digest{} && c.escapesFRI(builder)
+		return commit.checksums[shard] != Digest{} && c.isUncheckedByFRI(builder)
 	}
 	return !hasChecksums(commit, query, shard)
 }
@@ -60,31 +60,31 @@ func hasChecksums(commit, query *step, shard int) bool {
 // rebuildTrees has another member build those subtrees again for which a second checksum is missing. A GPU gives no
 // checksum, and if it has left early, it has not checked its masks either. A CPU may have hedged the queries for its own subtree.
 func (c *Coordinator) rebuildTrees(commit, query *step) error {
-	unconfirmed := func(m *member) (shards []int) {
+	unconfirmedShardsOf := func(m *member) (shards []int) {
 		for i, builder := range commit.computedBy {
-			if c.needsRebuilding(commit, query, i) && c.confirmer(i, builder, query.computedBy[i]) == m {
+			if c.needsRebuilding(commit, query, i) && c.pickConfirmer(i, builder, query.computedBy[i]) == m {
 				shards = append(shards, i)
 			}
 		}
 		return shards
 	}
 	for repeatTimeout := c.repeatTimeout(); ; {
-		differs, complete := c.repeatStep(commit, repeatTimeout, unconfirmed)
-		if differs >= 0 {
-			return fmt.Errorf("%w: two participants have built different Merkle trees for shard %d", stark.ErrResult, differs)
+		firstMismatch, complete := c.repeatStep(commit, repeatTimeout, unconfirmedShardsOf)
+		if firstMismatch >= 0 {
+			return fmt.Errorf("%w: two participants have built different Merkle trees for shard %d", stark.ErrResult, firstMismatch)
 		}
 		if complete {
 			return nil
 		}
-		c.dropLate(unconfirmed)
+		c.dropLateHelpers(unconfirmedShardsOf)
 		if c.err != nil {
 			return c.err
 		}
 	}
 }
 
-// confirmer chooses the member that checks a subtree. The member that has answered the queries already has its rows.
-func (c *Coordinator) confirmer(shard int, builder, answerer *member) *member {
+// pickConfirmer chooses the member that checks a subtree. The member that has answered the queries already has its rows.
+func (c *Coordinator) pickConfirmer(shard int, builder, answerer *member) *member {
 	for _, m := range [...]*member{answerer, c.owners[shard]} {
 		if c.isMember(m) && m != builder {
 			return m
@@ -93,8 +93,8 @@ func (c *Coordinator) confirmer(shard int, builder, answerer *member) *member {
 	return c.members[0]
 }
 
-// dropLate closes the links of the busy helpers that have shards to compute, and reassigns their shards.
-func (c *Coordinator) dropLate(shardsOf func(*member) []int) {
+// dropLateHelpers closes the links of the busy helpers that have shards to compute, and reassigns their shards.
+func (c *Coordinator) dropLateHelpers(shardsOf func(*member) []int) {
 	var late []*member
 	for _, m := range c.members[1:] {
 		if m.inFlight != nil && shardsOf(m) != nil {

@@ -62,7 +62,7 @@ func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *optio
 		}
 		stepID := stepDigest(s.Job, &r.step, r.chunksDigest)
 		began := clock.now()
-		replies, frames, err := p.do(r)
+		replies, frames, err := p.runRequest(r)
 		took := clock.now().Sub(began)
 		s.longestRequest = max(s.longestRequest, took)
 		if err != nil { // The failed step may have changed the seat, so the journal gets an entry that matches no step.
