@@ -303,9 +303,9 @@ func TestSuccessorKeepsThePlanOfAFrugalCoordinator(t *testing.T) {
 	if _, err := m.split(t, 0, nil); err != nil {
 		t.Fatal(err)
 	}
-	held := m.members[2].Part
+	held := m.members[2].Participant
 	m.plan.Even = true
-	if got, err := m.split(t, 1, nil); err != nil || !bytes.Equal(got, m.whole(t)) || m.members[2].Part != held {
+	if got, err := m.split(t, 1, nil); err != nil || !bytes.Equal(got, m.whole(t)) || m.members[2].Participant != held {
 		t.Errorf("the helper has lost its rows, or the proof differs (%v)", err)
 	}
 }

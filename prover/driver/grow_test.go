@@ -186,8 +186,8 @@ func TestNoSubtreeIsBuiltTwiceAfterAMove(t *testing.T) {
 		t.Fatalf("the helper has opened %d shards, want 4 (%v)", m.resultsBy(1, "open"), err)
 	}
 	// The helper may warm up with one shard of a commitment.
-	all := alone.members[0].Part.Made().LeavesHashed
-	if shared := m.members[0].Part.Made().LeavesHashed + m.members[1].Part.Made().LeavesHashed; shared > all+all/8/4 {
+	all := alone.members[0].Participant.Made().LeavesHashed
+	if shared := m.members[0].Participant.Made().LeavesHashed + m.members[1].Participant.Made().LeavesHashed; shared > all+all/8/4 {
 		t.Errorf("the two participants have hashed %d leaves, and one alone %d", shared, all)
 	}
 }
@@ -241,7 +241,7 @@ func TestLateJoinerSharesTheProofsOfWork(t *testing.T) {
 			g.join(1, 4, 4)
 		}
 	})
-	if work := m.members[1].Part.Made(); err != nil || m.resultsBy(1, "grind") < 8 || work.RowsExtended > 0 {
+	if work := m.members[1].Participant.Made(); err != nil || m.resultsBy(1, "grind") < 8 || work.RowsExtended > 0 {
 		t.Errorf("the helper has %d proofs of work, and has made %+v (%v)", m.resultsBy(1, "grind"), work, err)
 	}
 }
@@ -323,7 +323,7 @@ func TestCoordinatorThatBeginsAloneFirstExtendsAnEighth(t *testing.T) {
 	var extended []int64
 	err := m.proveOpen(t, 0, func(_ *openGroup, s stark.Stage) {
 		if s == stark.StageTrace {
-			m.members[0].Listener.OnResult = func() { extended = append(extended, m.members[0].Part.Made().RowsExtended) }
+			m.members[0].Listener.OnResult = func() { extended = append(extended, m.members[0].Participant.Made().RowsExtended) }
 		}
 	})
 	if err != nil {

@@ -15,8 +15,8 @@ const Overload = footprint.Overload
 func (c *Coordinator) AssignShards(s *ParticipantState, shares []int) {
 	self := c.members[0]
 	c.state = s
-	self.ready = s.ready()
-	if self.held != nil || c.helperHoldsShards() || !c.clock.hasTimeouts() {
+	self.readyMessage = s.readyMessage()
+	if self.heldShards != nil || c.helperHoldsShards() || !c.clock.hasTimeouts() {
 		c.awaitReadyMessages()
 	}
 	c.owners = make([]*member, s.Job.Shards())

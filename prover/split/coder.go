@@ -10,37 +10,37 @@ import (
 	"rpp-node/prover/merkle"
 )
 
-type mode int
+type coderMode int
 
 const (
-	counting mode = iota
-	writing
-	reading
+	modeMeasure coderMode = iota
+	modeEncode
+	modeDecode
 )
 
 // A coder visits the values of a message, so that a single function can measure, encode and decode the message.
 // Only decoding changes the values. After the first error, it leaves the remaining values zero.
 type coder struct {
-	mode mode
+	mode coderMode
 	size int
-	b    []byte // written so far, or left to read
+	buf  []byte // written so far, or left to read
 	err  error
 }
 
-func sizeOf(visit func(*coder)) int {
-	c := &coder{mode: counting}
+func encodedBytes(visit func(*coder)) int {
+	c := &coder{mode: modeMeasure}
 	visit(c)
 	return c.size
 }
 
 func decode(b []byte, visit func(*coder)) error {
-	c := &coder{mode: reading, b: b}
+	c := &coder{mode: modeDecode, buf: b}
 	visit(c)
-	c.want(len(c.b) == 0, "unexpected bytes follow the message")
+	c.require(len(c.buf) == 0, "unexpected bytes follow the message")
 	return c.err
 }
 
-func (c *coder) want(ok bool, message string) bool {
+func (c *coder) require(ok bool, message string) bool {
 	if !ok && c.err == nil {
 		c.err = fmt.Errorf("%w: %s", ErrFrame, message)
 	}
@@ -50,18 +50,18 @@ func (c *coder) want(ok bool, message string) bool {
 // next returns the next n bytes of the buffer. It returns nil when counting, and after a decoding error.
 func (c *coder) next(n int) (b []byte) {
 	c.size += n
-	if c.mode == writing {
-		c.b = slices.Grow(c.b, n)[:len(c.b)+n]
-		return c.b[len(c.b)-n:]
+	if c.mode == modeEncode {
+		c.buf = slices.Grow(c.buf, n)[:len(c.buf)+n]
+		return c.buf[len(c.buf)-n:]
 	}
-	if c.mode == reading && c.want(n <= len(c.b), "the message is too short") {
-		b, c.b = c.b[:n], c.b[n:]
+	if c.mode == modeDecode && c.require(n <= len(c.buf), "the message is too short") {
+		b, c.buf = c.buf[:n], c.buf[n:]
 	}
 	return b
 }
 
 func (c *coder) bytes(v []byte) {
-	if b := c.next(len(v)); c.mode == reading {
+	if b := c.next(len(v)); c.mode == modeDecode {
 		copy(v, b)
 	} else {
 		copy(b, v)
@@ -74,7 +74,7 @@ func (c *coder) words(v []uint32, limit uint32) {
 	if b == nil {
 		return
 	}
-	if c.mode == writing {
+	if c.mode == modeEncode {
 		for i, w := range v {
 			binary.LittleEndian.PutUint32(b[4*i:4*i+4], w)
 		}
@@ -85,7 +85,7 @@ func (c *coder) words(v []uint32, limit uint32) {
 		v[i] = binary.LittleEndian.Uint32(b[4*i : 4*i+4])
 		largest = max(largest, v[i])
 	}
-	if !c.want(largest <= limit, "a word is out of range") {
+	if !c.require(largest <= limit, "a word is out of range") {
 		clear(v)
 	}
 }
@@ -93,19 +93,19 @@ func (c *coder) words(v []uint32, limit uint32) {
 // elems visits elements, whose bytes in memory are their encoding.
 func (c *coder) elems(x *field.Ext, v []field.Elem) {
 	c.bytes(field.Bytes(v))
-	if c.mode == reading && !c.want(x.Base.Reduced(v), "a word is out of range") {
+	if c.mode == modeDecode && !c.require(x.Base.Reduced(v), "a word is out of range") {
 		clear(v)
 	}
 }
 
-func ext[T field.Element](c *coder, x *field.Ext, v *T) { c.elems(x, field.Parts(v)[:x.D]) }
+func visitExt[T field.Element](c *coder, x *field.Ext, v *T) { c.elems(x, field.Parts(v)[:x.D]) }
 
-func exts[T field.Element](c *coder, x *field.Ext, v []T) {
-	c.strided(x, field.Flatten(v), field.Stride[T]())
+func visitExts[T field.Element](c *coder, x *field.Ext, v []T) {
+	c.stridedElems(x, field.Flatten(v), field.Stride[T]())
 }
 
-// strided visits elements of the extension, each of which takes stride words of memory.
-func (c *coder) strided(x *field.Ext, v []field.Elem, stride int) {
+// stridedElems visits elements of the extension, each of which takes stride words of memory.
+func (c *coder) stridedElems(x *field.Ext, v []field.Elem, stride int) {
 	if x.D == stride {
 		c.elems(x, v)
 		return
@@ -114,12 +114,12 @@ func (c *coder) strided(x *field.Ext, v []field.Elem, stride int) {
 	if b == nil {
 		return
 	}
-	if c.mode == writing {
+	if c.mode == modeEncode {
 		copyRuns(b, field.WordBytes*x.D, field.Bytes(v), field.WordBytes*stride)
 		return
 	}
 	copyRuns(field.Bytes(v), field.WordBytes*stride, b, field.WordBytes*x.D)
-	if !c.want(x.Base.Reduced(v), "a word is out of range") {
+	if !c.require(x.Base.Reduced(v), "a word is out of range") {
 		clear(v)
 	}
 }
@@ -145,50 +145,50 @@ func (c *coder) digests(v []merkle.Digest) {
 }
 
 // flag visits a boolean value, and returns it.
-func (c *coder) flag(is bool) bool {
+func (c *coder) flag(value bool) bool {
 	var n int
-	if is {
+	if value {
 		n = 1
 	}
-	number(c, &n, 1)
+	visitNumber(c, &n, 1)
 	return n == 1
 }
 
 // boolean is flag for a field. Only reading writes to it, because several goroutines may encode one step.
 func (c *coder) boolean(v *bool) {
-	if is := c.flag(*v); c.mode == reading {
-		*v = is
+	if value := c.flag(*v); c.mode == modeDecode {
+		*v = value
 	}
 }
 
-func number[T ~int | ~uint32](c *coder, v *T, limit T) {
+func visitNumber[T ~int | ~uint32](c *coder, v *T, limit T) {
 	w := [1]uint32{uint32(*v)}
 	c.words(w[:], uint32(limit))
-	if c.mode == reading {
+	if c.mode == modeDecode {
 		*v = T(w[0])
 	}
 }
 
-// sized returns a list whose length is known from the job. Decoding allocates the list.
-func sized[S ~[]T, T any](c *coder, v *S, n int) S {
-	if c.mode == reading {
+// sizedList returns a list whose length is known from the job. Decoding allocates the list.
+func sizedList[S ~[]T, T any](c *coder, v *S, n int) S {
+	if c.mode == modeDecode {
 		*v = make(S, n)
 	}
 	return *v
 }
 
-// counted visits the length of a list, and returns the list.
-func counted[S ~[]T, T any](c *coder, v *S, limit int) S {
+// visitLength visits the length of a list, and returns the list.
+func visitLength[S ~[]T, T any](c *coder, v *S, limit int) S {
 	n := len(*v)
-	number(c, &n, min(limit, len(c.b)))
-	return sized(c, v, n)
+	visitNumber(c, &n, min(limit, len(c.buf)))
+	return sizedList(c, v, n)
 }
 
-// optional visits whether there is a value.
-func optional[T any](c *coder, v **T) bool {
-	is := c.flag(*v != nil)
-	if is && c.mode == reading {
+// visitOptional visits whether there is a value.
+func visitOptional[T any](c *coder, v **T) bool {
+	present := c.flag(*v != nil)
+	if present && c.mode == modeDecode {
 		*v = new(T)
 	}
-	return is
+	return present
 }

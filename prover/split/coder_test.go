@@ -17,13 +17,13 @@ func TestElementsAreEncodedWithoutTheirUnusedWords(t *testing.T) {
 	for i := range values {
 		want = append(want, field.Bytes(values[i][:x.D])...)
 	}
-	encoded := frameOf(func(c *coder) { exts(c, x, values) })
+	encoded := encodeFrame(func(c *coder) { visitExts(c, x, values) })
 	payload := encoded[headerBytes : len(encoded)-digestBytes]
 	if !bytes.Equal(payload, want) {
 		t.Fatalf("the encoding is %x, want %x", payload, want)
 	}
 	got := make([]field.E, len(values))
-	read := func(c *coder) { exts(c, x, got) }
+	read := func(c *coder) { visitExts(c, x, got) }
 	if err := decode(payload, read); err != nil || !slices.Equal(got, values) {
 		t.Errorf("decoding gives %v and the error %v", got, err)
 	}

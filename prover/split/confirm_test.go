@@ -33,8 +33,8 @@ func (p *scripted) Close() error {
 	return nil
 }
 
-func (p *scripted) subtree(shard int) reply {
-	r := reply{digest: Digest{1, byte(shard)}}
+func (p *scripted) subtree(shard int) shardResult {
+	r := shardResult{digest: Digest{1, byte(shard)}}
 	if p.wrong {
 		r.digest[0]++
 	}
@@ -44,12 +44,12 @@ func (p *scripted) subtree(shard int) reply {
 	return r
 }
 
-func (p *scripted) build(shard int) (reply, error) {
+func (p *scripted) build(shard int) (shardResult, error) {
 	if p.delay > 0 {
 		select {
 		case <-time.After(p.delay):
 		case <-p.closed:
-			return reply{}, io.ErrClosedPipe
+			return shardResult{}, io.ErrClosedPipe
 		}
 	}
 	p.built = append(p.built, shard)
@@ -65,22 +65,22 @@ type confirmation struct {
 	commit, query *step
 }
 
-func (*confirmation) request([]int, []int, delivery, crowns) frame { return nil }
-func (*confirmation) restore(*crown) []reply                       { return nil }
+func (*confirmation) request([]int, []int, chunkDelivery, crowns) frame { return nil }
+func (*confirmation) restore(*crown) []shardResult                      { return nil }
 
-func (*confirmation) receive(l *Link, shard int) (reply, error) {
+func (*confirmation) receive(l *Link, shard int) (shardResult, error) {
 	return l.Stream.(*scripted).build(shard)
 }
 
-func (g *confirmation) compute(shards, _ []int) (replies []reply, err error) {
+func (g *confirmation) compute(shards, _ []int) (shardResults []shardResult, err error) {
 	for _, i := range shards {
 		r, err := g.parts[0].build(i)
 		if err != nil {
 			return nil, err
 		}
-		replies = append(replies, r)
+		shardResults = append(shardResults, r)
 	}
-	return replies, nil
+	return shardResults, nil
 }
 
 func twoShards(t *testing.T) *shard.Job {
@@ -346,7 +346,7 @@ func TestConfirmationWaitsForAMemberThatIsStillBusy(t *testing.T) {
 	g.parts[1].gpu, g.parts[2].gpu, g.parts[2].wrong = true, true, true
 	g.record(0, 1, 0)
 	g.record(1, 2, 3)
-	earlier := &call{member: g.all[3], barrier: g.newBarrier(g.query), shards: []int{1}, replies: []reply{g.parts[2].subtree(1)}}
+	earlier := &call{member: g.all[3], barrier: g.newBarrier(g.query), shards: []int{1}, shardResults: []shardResult{g.parts[2].subtree(1)}}
 	g.all[3].inFlight = earlier
 	g.finishedCalls <- earlier
 	if err := g.confirmTrees(); !errors.Is(err, stark.ErrResult) || !slices.Equal(g.parts[3].built, []int{1}) {

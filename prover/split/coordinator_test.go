@@ -50,7 +50,7 @@ func (v *vector) newState(plan shard.Plan) (*ParticipantState, *participant[fiel
 	s := new(ParticipantState)
 	s.Load(shard.NewJob(v.key.Sys, v.key.Prep, v.key.Programs, v.in.LogHeights, v.in.Publics, plan), v.in.Traces, device.NewCPU(1), shard.Part{})
 	s.Job.Masks = v.masks
-	return s, s.Part.(*participant[field.E])
+	return s, s.Participant.(*participant[field.E])
 }
 
 // tap is a direction of a stream. It keeps its frames, and may spoil one.
@@ -103,7 +103,7 @@ func (h *helper) requests(t testing.TB, j *shard.Job) iter.Seq2[*request[field.E
 			if err := decode(b, r.visit); err != nil {
 				t.Fatal(err)
 			}
-			if frames = frames[1:]; r.delivery == following {
+			if frames = frames[1:]; r.delivery == chunksInline {
 				frames = frames[len(blankChunks(j)):]
 			}
 			if !yield(r, b) {
@@ -209,7 +209,7 @@ func TestQuotientTravelsOnce(t *testing.T) {
 	defer p.Release()
 	sent := 0
 	for r := range h.requests(t, s.Job) {
-		if r.delivery != following {
+		if r.delivery != chunksInline {
 			continue
 		}
 		sent++
@@ -249,7 +249,9 @@ func TestChangedChallengeIsRefused(t *testing.T) {
 func TestLimit(t *testing.T) {
 	here, there := net.Pipe()
 	sent := make(chan error)
-	go func() { sent <- (&Link{Stream: here}).send(frameOf((&Invitation{Witness: make([]byte, 17)}).visit)) }()
+	go func() {
+		sent <- (&Link{Stream: here}).send(encodeFrame((&Invitation{Witness: make([]byte, 17)}).visit))
+	}()
 	_, err := new(ParticipantState).Accept(&Link{Stream: there}, 16, nil)
 	if cut := <-sent; !errors.Is(err, ErrFrame) || !errors.Is(cut, io.ErrClosedPipe) {
 		t.Errorf("read: %v; written: %v", err, cut)
@@ -269,17 +271,17 @@ func FuzzRequest(f *testing.F) {
 		s, p := v.newState(plan)
 		defer p.Release()
 		j := s.Job
-		r, again := &request[field.E]{job: j}, &coder{mode: writing}
+		r, again := &request[field.E]{job: j}, &coder{mode: modeEncode}
 		if decode(b, r.visit) != nil {
 			return
 		}
-		if r.visit(again); !bytes.Equal(again.b, b) || len(b) > maxRequest(j) {
+		if r.visit(again); !bytes.Equal(again.buf, b) || len(b) > maxRequestBytes(j) {
 			t.Fatal("a request has two forms, or is above the limit")
 		}
 		r.step.Seen.Chunks = chunks
 		_, frames, _ := p.runRequest(r)
 		for k, got := range frames {
-			if want := blank(j, &r.step, r.shards[k]); len(got) != len(frameOf(answerOf(j, &r.step, &want, nil).visit)) {
+			if want := blankResult(j, &r.step, r.shards[k]); len(got) != len(encodeFrame(newResultMessage(j, &r.step, &want, nil).visit)) {
 				t.Fatalf("%s of shard %d has another shape", r.step.Kind, r.shards[k])
 			}
 		}

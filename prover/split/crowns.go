@@ -12,7 +12,7 @@ import (
 
 // These bound the crowns that a seat keeps. A crown usually has 128 KiB, and a proof has one for each Merkle tree.
 const (
-	maxCrowns     = 2 * maxLog
+	maxCrowns     = 2 * maxLogHeight
 	maxCrownBytes = 16 << 20 // of all crowns together
 )
 
@@ -28,8 +28,8 @@ type crown struct {
 
 func (k *crown) visit(c *coder) {
 	c.bytes(k.step[:])
-	c.digests(counted(c, &k.nodes, len(c.b)/digestBytes))
-	for i := range counted(c, &k.checksums, 1<<shard.MaxLogShards) {
+	c.digests(visitLength(c, &k.nodes, len(c.buf)/digestBytes))
+	for i := range visitLength(c, &k.checksums, 1<<shard.MaxLogShards) {
 		c.bytes(k.checksums[i][:])
 	}
 }
@@ -38,7 +38,7 @@ func (k *crown) visit(c *coder) {
 type crowns []crown
 
 func (list *crowns) visit(c *coder) {
-	for i := range counted(c, list, maxCrowns) {
+	for i := range visitLength(c, list, maxCrowns) {
 		(*list)[i].visit(c)
 	}
 }
@@ -54,14 +54,14 @@ func (list crowns) find(step Digest) *crown {
 // add keeps the crowns that are new and fit within the limits.
 func (list *crowns) add(more ...crown) {
 	for _, k := range more {
-		if list.find(k.step) == nil && len(*list) < maxCrowns && sizeOf(list.visit)+sizeOf(k.visit) <= maxCrownBytes {
+		if list.find(k.step) == nil && len(*list) < maxCrowns && encodedBytes(list.visit)+encodedBytes(k.visit) <= maxCrownBytes {
 			*list = append(*list, k)
 		}
 	}
 }
 
-// dropCopies replaces a helper's crowns by those that another member has brought, so that each takes memory only once.
-func (c *Coordinator) dropCopies(list crowns) {
+// deduplicateCrowns replaces a helper's crowns by those that another member has brought, so that each takes memory only once.
+func (c *Coordinator) deduplicateCrowns(list crowns) {
 	for i := range list {
 		for _, m := range c.members {
 			if k := m.crowns.find(list[i].step); k != nil {
@@ -72,21 +72,21 @@ func (c *Coordinator) dropCopies(list crowns) {
 	}
 }
 
-// crownsFor returns the crowns that a helper lacks. The caller sends them.
-func (c *Coordinator) crownsFor(m *member) (lacking crowns) {
+// takeUnsentCrowns returns the crowns that a helper lacks. The caller sends them.
+func (c *Coordinator) takeUnsentCrowns(m *member) (unsent crowns) {
 	for _, k := range c.state.crowns {
 		if m.crowns.find(k.step) == nil {
-			lacking = append(lacking, k)
+			unsent = append(unsent, k)
 		}
 	}
-	m.crowns = append(m.crowns, lacking...)
-	return lacking
+	m.crowns = append(m.crowns, unsent...)
+	return unsent
 }
 
-// worthSharing reports whether the helpers get the crown of a step. Every proof pays for sending it, while only a takeover
+// shouldShareCrown reports whether the helpers get the crown of a step. Every proof pays for sending it, while only a takeover
 // gains. A short proof therefore sends no crown of a FRI round. Nor does any proof send the crowns of the last rounds,
 // whose trees a successor builds again in about the time that the sending takes.
-func (c *Coordinator) worthSharing(s *step) bool {
+func (c *Coordinator) shouldShareCrown(s *step) bool {
 	if s.extendsMatrices {
 		return true
 	}
@@ -105,21 +105,21 @@ func (c *Coordinator) shareCrowns() {
 		if m.inFlight != nil || !m.hasLoadedTraces {
 			continue
 		}
-		lacking := c.crownsFor(m)
-		if lacking == nil {
+		unsent := c.takeUnsentCrowns(m)
+		if unsent == nil {
 			continue
 		}
-		if !slices.EqualFunc(lacking, encoded, func(a, b crown) bool { return a.step == b.step }) {
-			encoded = lacking
-			shared = frameOf(notice(lacking))
+		if !slices.EqualFunc(unsent, encoded, func(a, b crown) bool { return a.step == b.step }) {
+			encoded = unsent
+			shared = encodeFrame(visitNotice(unsent))
 		}
 		calls = append(calls, c.sendNotice(m, shared))
 	}
 	c.awaitSelectedCalls(func(r *call) bool { return slices.Contains(calls, r) }, c.clock.after(writeTimeout))
 }
 
-// keepCrown records the results of a step that has just ended.
-func (r runner[T]) keepCrown(s *step, results []shard.ResultOf[T]) {
+// recordCrown records the results of a step that has just ended.
+func (r runner[T]) recordCrown(s *step, results []shard.ResultOf[T]) {
 	k := crown{step: s.digest, checksums: s.checksums}
 	for _, result := range results {
 		k.nodes = append(k.nodes, result.Digests...)
@@ -127,16 +127,16 @@ func (r runner[T]) keepCrown(s *step, results []shard.ResultOf[T]) {
 	r.state.crowns.add(k)
 }
 
-func (t *stepExecutor[T]) restore(k *crown) []reply {
+func (t *stepExecutor[T]) restore(k *crown) []shardResult {
 	j := t.template.job
-	width := len(blank(j, &t.template.step, 0).Digests)
+	width := len(blankResult(j, &t.template.step, 0).Digests)
 	if len(k.nodes) != width*j.Shards() || len(k.checksums) != j.Shards() || !validDigests(j, k.nodes) {
 		return nil
 	}
-	replies := make([]reply, j.Shards())
-	for i := range replies {
+	shardResults := make([]shardResult, j.Shards())
+	for i := range shardResults {
 		result := shard.ResultOf[T]{Digests: slices.Clone(k.nodes[i*width:][:width])}
-		replies[i] = reply{result: result, digest: answer[T]{job: j, result: &result}.resultDigest(), checksum: k.checksums[i]}
+		shardResults[i] = shardResult{result: result, digest: resultMessage[T]{job: j, result: &result}.resultDigest(), checksum: k.checksums[i]}
 	}
-	return replies
+	return shardResults
 }

@@ -24,7 +24,7 @@ func TestCrownRestoresTheResultsThatAConfirmationNeeds(t *testing.T) {
 		kept.nodes = append(kept.nodes, r.result.(shard.Result).Digests...)
 	}
 	restored := commit.restore(&kept)
-	if !slices.EqualFunc(restored, made, func(a, b reply) bool { return a.digest == b.digest }) || restored[0].checksum != (Digest{1}) || restored[1].checksum != (Digest{2}) {
+	if !slices.EqualFunc(restored, made, func(a, b shardResult) bool { return a.digest == b.digest }) || restored[0].checksum != (Digest{1}) || restored[1].checksum != (Digest{2}) {
 		t.Errorf("the crown gives %v, want the digests of %v", restored, made)
 	}
 	for name, malformed := range map[string]crown{

@@ -25,9 +25,9 @@ func keyStepDigest[T field.Element](j *shard.Job) Digest {
 	return stepDigest(j, &shard.StepOf[T]{Kind: shard.Commit, Tree: keyTree}, Digest{})
 }
 
-// keepCachedKey records the crown of a divided key that an earlier proof has hashed. This coordinator skips that step,
+// recordCachedKeyCrown records the crown of a divided key that an earlier proof has hashed. This coordinator skips that step,
 // and its successor can then skip it too.
-func (r runner[T]) keepCachedKey() {
+func (r runner[T]) recordCachedKeyCrown() {
 	j := r.state.Job
 	if !j.Cut(keyTree) {
 		return

@@ -33,31 +33,31 @@ type frame []byte
 
 var errChecksum = fmt.Errorf("%w: checksum mismatch", ErrFrame)
 
-// everyByte repeats a byte in a word.
-const everyByte = 0x01010101
+// repeatByte repeats a byte in a word.
+const repeatByte = 0x01010101
 
 // appendHeader encodes the length of a payload and its complement, because a reader would wait
 // forever for the end of a frame whose length was increased by corruption. Bits 32 to 39 of the length flip
 // each byte of the complement.
 func appendHeader(b []byte, n int) []byte {
 	b = binary.LittleEndian.AppendUint32(b, uint32(n))
-	return binary.LittleEndian.AppendUint32(b, ^uint32(n)^uint32(n>>32)*everyByte)
+	return binary.LittleEndian.AppendUint32(b, ^uint32(n)^uint32(n>>32)*repeatByte)
 }
 
-func lengthOf(header []byte) (n int, valid bool) {
+func parseHeader(header []byte) (n int, valid bool) {
 	low := binary.LittleEndian.Uint32(header)
 	flipped := binary.LittleEndian.Uint32(header[4:]) ^ ^low
 	high := flipped & 0xff
-	return int(high)<<32 | int(low), flipped == high*everyByte
+	return int(high)<<32 | int(low), flipped == high*repeatByte
 }
 
-// frameOf encodes a message.
-func frameOf(visit func(*coder)) frame {
-	n := sizeOf(visit)
-	c := &coder{mode: writing, b: appendHeader(make([]byte, 0, headerBytes+n+digestBytes), n)}
+// encodeFrame encodes a message.
+func encodeFrame(visit func(*coder)) frame {
+	n := encodedBytes(visit)
+	c := &coder{mode: modeEncode, buf: appendHeader(make([]byte, 0, headerBytes+n+digestBytes), n)}
 	visit(c)
-	digest := blake3.Sum256(c.b[headerBytes:])
-	return append(c.b, digest[:]...)
+	digest := blake3.Sum256(c.buf[headerBytes:])
+	return append(c.buf, digest[:]...)
 }
 
 func (f frame) digest() Digest { return Digest(f[len(f)-digestBytes:]) }
@@ -104,7 +104,7 @@ func (l *Link) receiveUnchecked(payload []byte, digest *Digest) error {
 }
 
 // readHeader returns the length of the next payload, which must lie within the bounds.
-func (l *Link) readHeader(least, most int) (int, error) {
+func (l *Link) readHeader(minBytes, maxBytes int) (int, error) {
 	if l.Err != nil {
 		return 0, l.Err
 	}
@@ -112,9 +112,9 @@ func (l *Link) readHeader(least, most int) (int, error) {
 	if _, err := io.ReadFull(l.Stream, header[:]); err != nil {
 		return 0, l.fail(err)
 	}
-	n, valid := lengthOf(header[:])
-	if !valid || n < least || n > most {
-		return 0, l.fail(fmt.Errorf("%w: header %x, want %d to %d bytes", ErrFrame, header, least, most))
+	n, valid := parseHeader(header[:])
+	if !valid || n < minBytes || n > maxBytes {
+		return 0, l.fail(fmt.Errorf("%w: header %x, want %d to %d bytes", ErrFrame, header, minBytes, maxBytes))
 	}
 	return n, nil
 }

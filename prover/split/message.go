@@ -14,8 +14,8 @@ import (
 // A helper announces a later version in its answer.
 var magic = [8]byte{'R', 'P', 'P', 'S', 'T', 'E', 'P', 5}
 
-// maxLog exceeds the base-2 logarithm of every height.
-const maxLog = 32
+// maxLogHeight exceeds the base-2 logarithm of every height.
+const maxLogHeight = 32
 
 // Invitation asks a helper to take part in a proof.
 type Invitation struct {
@@ -26,45 +26,45 @@ type Invitation struct {
 }
 
 func (m *Invitation) visit(c *coder) {
-	begins := magic
+	gotMagic := magic
 	chain := binary.LittleEndian.AppendUint64(nil, m.ChainID)
-	c.bytes(begins[:])
-	c.want(begins == magic, "the message is not an invitation of protocol version 5, so the coordinator probably runs another release")
+	c.bytes(gotMagic[:])
+	c.require(gotMagic == magic, "the message is not an invitation of protocol version 5, so the coordinator probably runs another release")
 	c.bytes(m.Fingerprint[:])
 	c.bytes(chain)
-	if c.mode == reading {
+	if c.mode == modeDecode {
 		m.ChainID = binary.LittleEndian.Uint64(chain)
 	}
 	visitPlan(c, &m.Plan)
-	c.bytes(counted(c, &m.Witness, math.MaxInt32))
+	c.bytes(visitLength(c, &m.Witness, math.MaxInt32))
 }
 
 func visitPlan(c *coder, p *shard.Plan) {
-	number(c, &p.LogShards, shard.MaxLogShards)
-	number(c, &p.LogCrown, maxLog)
-	number(c, &p.LogGather, maxLog)
+	visitNumber(c, &p.LogShards, shard.MaxLogShards)
+	visitNumber(c, &p.LogCrown, maxLogHeight)
+	visitNumber(c, &p.LogGather, maxLogHeight)
 	c.boolean(&p.Even)
 }
 
-func visitShards(c *coder, shards *[]int, of int) {
-	for i := range counted(c, shards, of) {
-		number(c, &(*shards)[i], of-1)
+func visitShards(c *coder, shards *[]int, shardCount int) {
+	for i := range visitLength(c, shards, shardCount) {
+		visitNumber(c, &(*shards)[i], shardCount-1)
 	}
 }
 
 // request brings crowns, and asks for the results of a step for some shards, or only for the rows of the expected shards.
 type request[T field.Element] struct {
-	job          *shard.Job
-	crowns       crowns
-	shards       []int
-	expected     []int  // see shard.Participant.Expect
-	chunksDigest Digest // identifies the chunks of the quotient; zero before they exist
-	delivery     delivery
-	step         shard.StepOf[T]
+	job            *shard.Job
+	crowns         crowns
+	shards         []int
+	expectedShards []int  // see shard.Participant.Expect
+	chunksDigest   Digest // identifies the chunks of the quotient; zero before they exist
+	delivery       chunkDelivery
+	step           shard.StepOf[T]
 }
 
-// notice is the request for neither results nor rows. It has no answer.
-func notice(list crowns) func(*coder) {
+// visitNotice is the request for neither results nor rows. It has no answer.
+func visitNotice(list crowns) func(*coder) {
 	return func(c *coder) {
 		list.visit(c)
 		visitShards(c, new([]int), 0)
@@ -72,29 +72,29 @@ func notice(list crowns) func(*coder) {
 	}
 }
 
-// dismissal is the notice without crowns, which ends the job.
-func dismissal(c *coder) { notice(nil)(c) }
+// visitDismissal is the notice without crowns, which ends the job.
+func visitDismissal(c *coder) { visitNotice(nil)(c) }
 
-// acknowledgement is the empty answer to a request that is only for rows.
-func acknowledgement(*coder) {}
+// visitAcknowledgement is the empty answer to a request that is only for rows.
+func visitAcknowledgement(*coder) {}
 
-func (m *request[T]) isNotice() bool { return len(m.shards)+len(m.expected) == 0 }
+func (m *request[T]) isNotice() bool { return len(m.shards)+len(m.expectedShards) == 0 }
 
 func (m *request[T]) visit(c *coder) {
 	m.crowns.visit(c)
 	visitShards(c, &m.shards, m.job.Shards())
-	visitShards(c, &m.expected, m.job.Shards())
+	visitShards(c, &m.expectedShards, m.job.Shards())
 	if m.isNotice() {
 		return
 	}
 	c.bytes(m.chunksDigest[:])
-	number(c, &m.delivery, relayed)
+	visitNumber(c, &m.delivery, chunksViaRelay)
 	visitStep(c, m.job, &m.step)
 }
 
 // stepDigest is the digest of all that a step's results depend on.
 func stepDigest[T field.Element](j *shard.Job, s *shard.StepOf[T], chunksDigest Digest) Digest {
-	return frameOf(func(c *coder) {
+	return encodeFrame(func(c *coder) {
 		visitPlan(c, &j.Plan)
 		visitStep(c, j, s)
 		c.bytes(chunksDigest[:])
@@ -102,60 +102,60 @@ func stepDigest[T field.Element](j *shard.Job, s *shard.StepOf[T], chunksDigest 
 }
 
 func visitStep[T field.Element](c *coder, j *shard.Job, s *shard.StepOf[T]) {
-	number(c, &s.Kind, shard.Confirm)
+	visitNumber(c, &s.Kind, shard.Confirm)
 	visitSeen(c, j, &s.Seen)
-	number(c, &s.Tree.Round, max(system.Permutation, system.Random))
+	visitNumber(c, &s.Tree.Round, max(system.Permutation, system.Random))
 	c.boolean(&s.Tree.Folding)
-	number(c, &s.Tree.Index, len(j.Arities))
+	visitNumber(c, &s.Tree.Index, len(j.Arities))
 	leaves := 1 << j.LogMax()
 	queries := j.Sys.FRI.NumQueries
-	for i := range counted(c, &s.Rows, queries) {
-		number(c, &s.Rows[i], leaves-1)
+	for i := range visitLength(c, &s.Rows, queries) {
+		visitNumber(c, &s.Rows[i], leaves-1)
 	}
-	for i := range counted(c, &s.Nodes, queries*maxLog) {
-		number(c, &s.Nodes[i].Width, leaves)
-		number(c, &s.Nodes[i].Index, leaves-1)
+	for i := range visitLength(c, &s.Nodes, queries*maxLogHeight) {
+		visitNumber(c, &s.Nodes[i].Width, leaves)
+		visitNumber(c, &s.Nodes[i].Index, leaves-1)
 	}
 	c.boolean(&s.Spread)
-	c.words(counted(c, &s.Puzzle, maxPuzzle(j)), math.MaxUint32)
-	number(c, &s.Bits, challenger.MaxBits)
-	number(c, &s.Batch, j.BatchesOf(s.Bits)-1)
+	c.words(visitLength(c, &s.Puzzle, maxPuzzleWords(j)), math.MaxUint32)
+	visitNumber(c, &s.Bits, challenger.MaxBits)
+	visitNumber(c, &s.Batch, j.BatchesOf(s.Bits)-1)
 }
 
-// maxPuzzle returns the most words of a grinding puzzle. A puzzle holds a sponge, or a digest with the final
+// maxPuzzleWords returns the most words of a grinding puzzle. A puzzle holds a sponge, or a digest with the final
 // polynomial and the arities, or at most shard.MaxPuzzle other words.
-func maxPuzzle(j *shard.Job) int {
-	return max(shard.MaxPuzzle, field.ElemWords*(2*maxLog+j.Sys.Ext.D<<j.Sys.FRI.LogFinalPolyLen))
+func maxPuzzleWords(j *shard.Job) int {
+	return max(shard.MaxPuzzle, field.ElemWords*(2*maxLogHeight+j.Sys.Ext.D<<j.Sys.FRI.LogFinalPolyLen))
 }
 
 func visitSeen[T field.Element](c *coder, j *shard.Job, s *shard.SeenOf[T]) {
 	x := j.Sys.Ext
-	if optional(c, &s.Lookups) {
-		ext(c, x, &s.Lookups.Beta)
-		exts(c, x, sized(c, &s.Lookups.Prefix, len(j.Sys.Layout.BusNames)))
+	if visitOptional(c, &s.Lookups) {
+		visitExt(c, x, &s.Lookups.Beta)
+		visitExts(c, x, sizedList(c, &s.Lookups.Prefix, len(j.Sys.Layout.BusNames)))
 	}
-	ext(c, x, &s.Alpha)
-	ext(c, x, &s.Zeta)
-	if optional(c, &s.Claims) {
-		ext(c, x, &s.Claims.Alpha)
-		starts, sums := sized(c, &s.Claims.Starts, len(j.Rounds)), sized(c, &s.Claims.Sums, len(j.Rounds))
+	visitExt(c, x, &s.Alpha)
+	visitExt(c, x, &s.Zeta)
+	if visitOptional(c, &s.Claims) {
+		visitExt(c, x, &s.Claims.Alpha)
+		starts, sums := sizedList(c, &s.Claims.Starts, len(j.Rounds)), sizedList(c, &s.Claims.Sums, len(j.Rounds))
 		for r, round := range j.Rounds {
-			starts, sums := sized(c, &starts[r], len(round.Mats)), sized(c, &sums[r], len(round.Mats))
+			starts, sums := sizedList(c, &starts[r], len(round.Mats)), sizedList(c, &sums[r], len(round.Mats))
 			for i := range round.Mats {
-				exts(c, x, sized(c, &starts[i], points(&round.Mats[i])))
-				exts(c, x, sized(c, &sums[i], points(&round.Mats[i])))
+				visitExts(c, x, sizedList(c, &starts[i], openingPointCount(&round.Mats[i])))
+				visitExts(c, x, sizedList(c, &sums[i], openingPointCount(&round.Mats[i])))
 			}
 		}
 	}
-	exts(c, x, counted(c, &s.Betas, len(j.Arities)))
+	visitExts(c, x, visitLength(c, &s.Betas, len(j.Arities)))
 }
 
-// maxRequest bounds the bytes of a job's requests.
-func maxRequest(j *shard.Job) int {
+// maxRequestBytes bounds the bytes of a job's requests.
+func maxRequestBytes(j *shard.Job) int {
 	const numbers, challenges = 27, 4
 	elements := challenges + len(j.Sys.Layout.BusNames) + len(j.Arities)
 	for _, round := range j.Rounds {
 		elements += 4 * len(round.Mats)
 	}
-	return maxCrownBytes + 4*(numbers+2*j.Shards()+j.Sys.FRI.NumQueries*(1+2*maxLog)+maxPuzzle(j)+field.ElemWords*j.Sys.Ext.D*elements)
+	return maxCrownBytes + 4*(numbers+2*j.Shards()+j.Sys.FRI.NumQueries*(1+2*maxLogHeight)+maxPuzzleWords(j)+field.ElemWords*j.Sys.Ext.D*elements)
 }

@@ -49,9 +49,9 @@ func TestSuccessorWaitsForAHelperInALongStep(t *testing.T) {
 	v := load(t, "range_kk_d5_small", "range")
 	plan := shard.Plan{LogShards: 3}
 	successor, _ := v.newState(plan)
-	defer successor.Part.Release()
+	defer successor.Participant.Release()
 	late, _ := v.newState(plan)
-	defer late.Part.Release()
+	defer late.Participant.Release()
 	v.helpSlowly(t, plan, request, successor, late)
 	for delay, awaited := range map[time.Duration]bool{request: true, 3 * request: false} {
 		synctest.Test(t, func(t *testing.T) {
@@ -62,9 +62,9 @@ func TestSuccessorWaitsForAHelperInALongStep(t *testing.T) {
 			defer c.Dismiss()
 			c.AssignShards(successor, nil)
 			m := c.members[1]
-			moved := slices.ContainsFunc(m.held, func(i int) bool { return c.owners[i] != m })
-			if moved || (len(m.held) > 0) != awaited {
-				t.Errorf("a helper that answers after %v holds %v, and owns %v", delay, m.held, c.shardsOf(m))
+			moved := slices.ContainsFunc(m.heldShards, func(i int) bool { return c.owners[i] != m })
+			if moved || (len(m.heldShards) > 0) != awaited {
+				t.Errorf("a helper that answers after %v holds %v, and owns %v", delay, m.heldShards, c.shardsOf(m))
 			}
 		})
 	}

@@ -129,10 +129,10 @@ func TestHelperSpeaksVersion5(t *testing.T) {
 	if _, err := new(ParticipantState).Accept(link, 16, nil); err != nil {
 		t.Fatal(err)
 	}
-	announcing := frameOf((&ready{built: []subtree{version6}}).message(planOfVersion5))
+	announcing := encodeFrame((&readyMessage{builtSubtrees: []subtreeID{version6Marker}}).visitor(planOfVersion5))
 	s, p := load(t, "range_kk_d5_small", "range").newState(planOfVersion5)
 	defer p.Release()
-	results := golden(t, "helper_v5.bin")[len(frameOf(new(ready).message(planOfVersion5))):]
+	results := golden(t, "helper_v5.bin")[len(encodeFrame(new(readyMessage).visitor(planOfVersion5))):]
 	if err := s.Serve(link, nil, nil); err != nil || !bytes.Equal(old.written.Bytes(), append(announcing, results...)) {
 		t.Errorf("the answers differ (%v)", err)
 	}

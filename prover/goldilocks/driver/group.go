@@ -44,10 +44,10 @@ type (
 
 // Made returns the work so far.
 func (s *SplitState) Made() shard.Work {
-	if s.Part == nil {
+	if s.Participant == nil {
 		return shard.Work{}
 	}
-	return s.Part.Made()
+	return s.Participant.Made()
 }
 
 // Release gives the buffers back, and leaves an empty seat.
@@ -58,8 +58,8 @@ func (s *SplitState) Release() {
 
 // freeBuffers gives the buffers back, but keeps the journal and the count of the work.
 func (s *SplitState) freeBuffers() {
-	if s.Part != nil {
-		s.Part.Release()
+	if s.Participant != nil {
+		s.Participant.Release()
 	}
 	s.Job, s.witness = nil, nil
 }
@@ -92,7 +92,7 @@ func (j *Job) LoadState(o stark.Options) (*stark.Witness, error) {
 	blocks := j.splitMode(Mode{Frugal: o.Frugal}, o.Plan).Blocks
 	s.Load(shardJob(k, w, o), w.Traces, o.Device, shard.Part{Consume: supplied.Consume, Frugal: o.Frugal, Blocks: blocks, Accelerator: o.Accelerator})
 	if supplied.onStateLoaded != nil {
-		supplied.onStateLoaded(hidden.Of(s.Part.(hidden.Carrier)).(traceHolder))
+		supplied.onStateLoaded(hidden.Of(s.Participant.(hidden.Carrier)).(traceHolder))
 	}
 	return w, nil
 }

@@ -20,13 +20,13 @@ import (
 // chunk, and later steps refer to them by name. If the group has a relay, the coordinator writes the frames only there, so
 // that its link carries them once however many helpers there are.
 
-// delivery says how the chunks come with a request.
-type delivery int
+// chunkDelivery says how the chunks come with a request.
+type chunkDelivery int
 
 const (
-	alreadySent delivery = iota // or not needed
-	following                   // their frames follow the request
-	relayed                     // their frames come through the relay
+	chunksAlreadySent chunkDelivery = iota // or not needed
+	chunksInline                           // their frames follow the request
+	chunksViaRelay                         // their frames come through the relay
 )
 
 // relayChunks starts to write the chunks to the relay, at most once. Afterwards it closes the relay, and then c.relaying.

@@ -85,10 +85,10 @@ func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf 
 				continue
 			}
 			pending--
-			missing -= len(r.replies)
-			for k, answered := range r.replies {
+			missing -= len(r.shardResults)
+			for k, result := range r.shardResults {
 				b.recordResult("compare", r, k, "")
-				if i := r.shards[k]; answered.digest != s.resultDigests[i] && (firstMismatch < 0 || i < firstMismatch) {
+				if i := r.shards[k]; result.digest != s.resultDigests[i] && (firstMismatch < 0 || i < firstMismatch) {
 					firstMismatch = i
 				}
 			}

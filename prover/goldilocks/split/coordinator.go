@@ -55,7 +55,7 @@ type member struct {
 	rank         int   // its position in the group
 	link         *Link // nil for the coordinator
 	inFlight     *call // its unanswered call; nil while it is idle
-	ready              // its answer to the invitation; the list of crowns grows with those that it is sent
+	readyMessage       // its answer to the invitation; the list of crowns grows with those that it is sent
 	share        int   // its weight when shards are assigned
 	hasChunks    bool
 	idleBarrier  *barrier // the step to which idleStart refers
@@ -84,8 +84,8 @@ type call struct {
 	isHedge         bool
 	isWarmUp        bool // the member prepares to own more shards, and the step does not wait for it
 
-	ready                    ready
-	replies                  []reply
+	ready                    readyMessage
+	shardResults             []shardResult
 	sentBytes, receivedBytes int64
 	cpu                      time.Duration // of the coordinator's own work
 	err                      error
@@ -112,10 +112,10 @@ func Invite(helpers []*Link, relay *Link, listener *Listener, in *Invitation, cl
 // invite sends a helper the invitation. The returned channel is closed when the invitation is written.
 func (c *Coordinator) invite(m *member) <-chan struct{} {
 	if c.invitationFrame == nil {
-		c.invitationFrame = frameOf(c.invitation.visit)
+		c.invitationFrame = encodeFrame(c.invitation.visit)
 	}
 	r, plan := &call{member: m}, c.invitation.Plan
-	return c.startExchange(r, []frame{c.invitationFrame}, func() error { return m.link.receive(maxReady(plan), r.ready.message(plan)) })
+	return c.startExchange(r, []frame{c.invitationFrame}, func() error { return m.link.receive(maxReadyBytes(plan), r.ready.visitor(plan)) })
 }
 
 // sendNotice sends an idle helper a message that has no answer.
@@ -190,11 +190,11 @@ func (c *Coordinator) finishCall(r *call) {
 			r.maskCheck.compareAnswer(r)
 		}
 	case r.barrier == nil:
-		c.dropCopies(r.ready.crowns)
-		m.ready = r.ready
+		c.deduplicateCrowns(r.ready.crowns)
+		m.readyMessage = r.ready
 		if r.err == nil && m.joining {
 			m.joining = false
-			m.requestedShards = slices.Clone(m.held)
+			m.requestedShards = slices.Clone(m.heldShards)
 			c.assignUnownedShards()
 		}
 		c.reassignExcessShards(m)
@@ -210,7 +210,7 @@ func (c *Coordinator) finishCall(r *call) {
 	}
 	if m.link == nil {
 		c.err = cmp.Or(c.err, r.err)
-		c.state.noteWork(r.barrier.kind, r.shards)
+		c.state.updateRecency(r.barrier.kind, r.shards)
 	}
 	if r.err == nil || m.link == nil {
 		return
@@ -232,7 +232,7 @@ func (c *Coordinator) Dismiss() {
 	c.awaitCalls(c.clock.after(dismissTimeout))
 	for _, m := range c.members[1:] {
 		if m.inFlight == nil {
-			c.sendNotice(m, frameOf(dismissal))
+			c.sendNotice(m, encodeFrame(visitDismissal))
 		} else {
 			_ = m.link.Stream.Close() // The call's goroutine reports the failure.
 		}

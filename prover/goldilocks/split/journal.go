@@ -7,7 +7,7 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-func (s *ParticipantState) record(e Entry) {
+func (s *ParticipantState) appendJournal(e Entry) {
 	if len(s.Journal) < MaxEntries {
 		s.Journal = append(s.Journal, e)
 	}

@@ -32,11 +32,11 @@ func (c *Coordinator) startMaskCheck(s *step) error {
 	c.awaitWrites(c.sendChecksToIdle(c.dueCheck))
 	localCall := &call{member: c.members[0], shards: []int{0}, start: c.clock.now()}
 	before := c.clock.cpu()
-	if localCall.replies, localCall.err = s.executor.compute(localCall.shards, nil); localCall.err != nil {
+	if localCall.shardResults, localCall.err = s.executor.compute(localCall.shards, nil); localCall.err != nil {
 		return localCall.err
 	}
 	localCall.cpu = c.clock.cpu() - before
-	k.want = localCall.replies[0].digest
+	k.want = localCall.shardResults[0].digest
 	k.recordResult(k.label, localCall, 0, "")
 	return nil
 }
@@ -44,7 +44,7 @@ func (c *Coordinator) startMaskCheck(s *step) error {
 // dueCheck returns the check that a helper should do before its next step, or nil. A helper without shards would first
 // have to mask all tables. It may also have lost its shards by being late, so its answer is not awaited.
 func (c *Coordinator) dueCheck(m *member) *maskCheck {
-	if !m.hasLoadedTraces && len(m.held) == 0 {
+	if !m.hasLoadedTraces && len(m.heldShards) == 0 {
 		return nil
 	}
 	return c.nextCheck(m, func(k *maskCheck) bool {
@@ -58,7 +58,7 @@ func (c *Coordinator) dueCheck(m *member) *maskCheck {
 // nextCheck returns the first of the selected checks that a member can do, and has not been asked for.
 func (c *Coordinator) nextCheck(m *member, selected func(*maskCheck) bool) *maskCheck {
 	for _, k := range c.maskChecks {
-		if m.link != nil && m.confirms && !slices.Contains(k.asked, m) && selected(k) {
+		if m.link != nil && m.supportsConfirm && !slices.Contains(k.asked, m) && selected(k) {
 			return k
 		}
 	}
@@ -83,7 +83,7 @@ func (c *Coordinator) sendChecksToIdle(choose func(*member) *maskCheck) (written
 // compareAnswer compares a helper's result with the coordinator's result.
 func (k *maskCheck) compareAnswer(r *call) {
 	k.recordResult(k.label, r, 0, "")
-	if r.replies[0].digest == k.want {
+	if r.shardResults[0].digest == k.want {
 		k.confirmed = true
 	} else {
 		k.disputed = true
@@ -137,7 +137,7 @@ func (c *Coordinator) finishMaskChecks() error {
 // because that helper may still be downloading the traces.
 func (c *Coordinator) shouldAwaitCheck(m *member) bool {
 	hasAnsweredInvitation := m.inFlight == nil || m.inFlight.barrier != nil || m.inFlight.isNotice
-	return (m.confirms || !hasAnsweredInvitation) && (m.rank < c.initialMemberCount || m.hasLoadedTraces && len(m.requestedShards) > 0)
+	return (m.supportsConfirm || !hasAnsweredInvitation) && (m.rank < c.initialMemberCount || m.hasLoadedTraces && len(m.requestedShards) > 0)
 }
 
 // repeatDisputedCheck has all other helpers repeat a disputed check, so that the journals can outvote the wrong member. It reports

@@ -18,9 +18,9 @@ import (
 // ParticipantState holds one participant's data for a proof. It survives the loss of the coordinator: the next coordinator
 // skips the commitments whose crowns a seat has kept, and its other steps reuse the rows and Merkle subtrees.
 type ParticipantState struct {
-	Job     *shard.Job
-	Part    Participant
-	Journal []Entry
+	Job         *shard.Job
+	Participant Participant
+	Journal     []Entry
 
 	capacity     int           // shard.Part.Blocks
 	frugal       bool          // it has the memory for the Merkle trees and codewords of all shards
@@ -50,9 +50,9 @@ func (s *ParticipantState) Load(j *shard.Job, traces []matrix.Matrix, dev device
 	s.crowns = nil
 	s.recency = make([]int, j.Shards())
 	if j.Sys.Ext.Wide() {
-		s.Part = &participant[field.EWide]{ParticipantOf: shard.NewParticipantOf[field.EWide](j, traces, dev, part), dev: dev}
+		s.Participant = &participant[field.EWide]{ParticipantOf: shard.NewParticipantOf[field.EWide](j, traces, dev, part), dev: dev}
 	} else {
-		s.Part = &participant[field.E]{ParticipantOf: shard.NewParticipantOf[field.E](j, traces, dev, part), dev: dev}
+		s.Participant = &participant[field.E]{ParticipantOf: shard.NewParticipantOf[field.E](j, traces, dev, part), dev: dev}
 	}
 }
 
@@ -73,23 +73,23 @@ type checksummer interface {
 }
 
 // runRequest computes what is requested.
-func (p *participant[T]) runRequest(r *request[T]) ([]reply, []frame, error) {
+func (p *participant[T]) runRequest(r *request[T]) ([]shardResult, []frame, error) {
 	if !p.recordChallenges(&r.step.Seen, r.chunksDigest) {
 		return nil, nil, errChallengeChanged
 	}
-	p.Expect(r.expected)
+	p.Expect(r.expectedShards)
 	results, err := p.Do(&r.step, r.shards...)
 	if err == nil && (r.step.Seen.Lookups != nil || r.step.Seen.Chunks != nil) {
-		p.Expect(r.expected) // The step has brought the values of later commitments.
+		p.Expect(r.expectedShards) // The step has brought the values of later commitments.
 	}
-	replies, frames := make([]reply, len(results)), make([]frame, len(results))
+	shardResults, frames := make([]shardResult, len(results)), make([]frame, len(results))
 	device.Each(p.dev, len(results), func(k int) {
 		checksum := hidden.Of(p.ParticipantOf).(checksummer).Checksum(r.step.Tree, r.shards[k])
-		m := answerOf(r.job, &r.step, &results[k], &checksum)
-		frames[k] = frameOf(m.visit)
-		replies[k] = m.reply(frames[k].digest())
+		m := newResultMessage(r.job, &r.step, &results[k], &checksum)
+		frames[k] = encodeFrame(m.visit)
+		shardResults[k] = m.shardResult(frames[k].digest())
 	})
-	return replies, frames, err
+	return shardResults, frames, err
 }
 
 // recordChallenges records the decisions of a step, and reports whether none of them differs from an earlier decision.

@@ -71,7 +71,7 @@ func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 
 // hasBlock reports whether a member has been given a shard in the block of this shard.
 func (b *barrier) hasBlock(m *member, shard int) bool {
-	return slices.ContainsFunc(slices.Concat(m.requestedShards, m.held), func(i int) bool { return b.blockOf(i) == b.blockOf(shard) })
+	return slices.ContainsFunc(slices.Concat(m.requestedShards, m.heldShards), func(i int) bool { return b.blockOf(i) == b.blockOf(shard) })
 }
 
 // isComputing reports whether a member is computing a shard of this step.

@@ -11,7 +11,7 @@ import "slices"
 func (c *Coordinator) helperHoldsShards() (holds bool) {
 	for range len(c.finishedCalls) {
 		r := <-c.finishedCalls
-		holds = holds || len(r.ready.held) > 0
+		holds = holds || len(r.ready.heldShards) > 0
 		c.finishedCalls <- r // The channel has room for one call of each helper.
 	}
 	return holds
@@ -41,7 +41,7 @@ func (c *Coordinator) awaitReadyMessages() {
 func (c *Coordinator) assignToLastHolders() {
 	latest := make([]int, len(c.owners))
 	for _, m := range c.members {
-		for k, i := range m.held {
+		for k, i := range m.heldShards {
 			if m.recency[k] > latest[i] {
 				latest[i] = m.recency[k]
 				c.owners[i] = m
@@ -54,7 +54,7 @@ func (c *Coordinator) assignToLastHolders() {
 // revealsTakeover reports whether a call is the first sign of an earlier coordinator. That is possible if the successor had no
 // results itself, and has begun the first step while all other helpers were in a long request.
 func (b *barrier) revealsTakeover(r *call) bool {
-	return b.isFirst && !b.resumed && r.err == nil && len(r.ready.held) > 0 && r.member.rank < b.initialMemberCount
+	return b.isFirst && !b.resumed && r.err == nil && len(r.ready.heldShards) > 0 && r.member.rank < b.initialMemberCount
 }
 
 // reassignAfterTakeover repeats AssignShards during the first step. A shard that no member holds stays with an owner that has begun it.
@@ -80,16 +80,16 @@ func (c *Coordinator) restoreStep(s *step) []any {
 		if k == nil || !s.extendsMatrices && !s.buildsSubtrees {
 			continue
 		}
-		replies := s.executor.restore(k)
-		if replies == nil {
+		shardResults := s.executor.restore(k)
+		if shardResults == nil {
 			continue
 		}
 		b := c.beginStep(s)
-		for i, r := range replies {
-			b.setResult(i, r, c.builderOf(subtree{s.digest, i, r.digest}))
+		for i, r := range shardResults {
+			b.setResult(i, r, c.builderOf(subtreeID{s.digest, i, r.digest}))
 		}
 		// The entry matches no step. It tells an audit that the later steps rest on the results of other participants.
-		c.state.record(Entry{Name: "resumed"})
+		c.state.appendJournal(Entry{Name: "resumed"})
 		for _, other := range c.members { // No request measures the skipped work.
 			other.timePerShard = max(other.timePerShard, m.earlierTimePerShard)
 		}
@@ -100,8 +100,8 @@ func (c *Coordinator) restoreStep(s *step) []any {
 }
 
 // builderOf returns a member that has built a subtree under an earlier coordinator.
-func (c *Coordinator) builderOf(t subtree) *member {
-	if at := slices.IndexFunc(c.members, func(m *member) bool { return slices.Contains(m.built, t) }); at >= 0 {
+func (c *Coordinator) builderOf(t subtreeID) *member {
+	if at := slices.IndexFunc(c.members, func(m *member) bool { return slices.Contains(m.builtSubtrees, t) }); at >= 0 {
 		return c.members[at]
 	}
 	return departedMember
