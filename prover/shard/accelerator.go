@@ -46,53 +46,53 @@ func acceleratorFor(plan Plan, a Accelerator) Accelerator {
 	return a
 }
 
-// fallBack reports whether the accelerator has failed with err, and if so lets it go.
-func (p *participant[T]) fallBack(err error) bool {
-	if p.away == nil || err == nil || errors.Is(err, ErrDenominator) || errors.Is(err, ErrWrong) {
+// fallBackToCPU reports whether the accelerator has failed with err, and if so lets it go.
+func (p *participant[T]) fallBackToCPU(err error) bool {
+	if p.accel == nil || err == nil || errors.Is(err, ErrDenominator) || errors.Is(err, ErrWrong) {
 		return false
 	}
-	p.away.Release()
+	p.accel.Release()
 	p.dropLookups() // they lack the tables that are cut
 	p.dropMasked()  // likewise
-	p.away, p.heldAway = nil, nil
+	p.accel, p.accelShards = nil, nil
 	return true
 }
 
-// sendsAway reports whether the accelerator does a step. It does not grind for a hiding proof: if it missed the smallest
+// runsOnAccelerator reports whether the accelerator does a step. It does not grind for a hiding proof: if it missed the smallest
 // nonce, the proof would be valid, and another attempt would open the same masks at other rows. Nor does it hash a key, or
 // confirm the crown.
-func (p *participant[T]) sendsAway(s *StepOf[T]) bool {
-	return p.away != nil && (s.Kind != Grind || !p.job.Sys.Hides()) && s.Tree != keyTree && s.Kind != Confirm
+func (p *participant[T]) runsOnAccelerator(s *StepOf[T]) bool {
+	return p.accel != nil && (s.Kind != Grind || !p.job.Sys.Hides()) && s.Tree != keyTree && s.Kind != Confirm
 }
 
 func (p *participant[T]) Start(s *StepOf[T], shards ...int) {
-	if away, ok := p.away.(StarterOf[T]); ok && p.sendsAway(s) && p.checkShards(s, shards) == nil {
-		away.Start(s, shards, p.dev)
+	if starter, ok := p.accel.(StarterOf[T]); ok && p.runsOnAccelerator(s) && p.checkShards(s, shards) == nil {
+		starter.Start(s, shards, p.dev)
 	}
 }
 
-// expectAway lets the accelerator extend the matrices of a commitment. It starts the Commit step for no shard.
-func (p *participant[T]) expectAway(k system.RoundKind) {
+// extendOnAccelerator lets the accelerator extend the matrices of a commitment. It starts the Commit step for no shard.
+func (p *participant[T]) extendOnAccelerator(k system.RoundKind) {
 	p.Start(&StepOf[T]{Kind: Commit, Tree: TreeID{Round: k}, Seen: SeenOf[T]{Challenges: p.ch, Chunks: p.chunks}})
 }
 
-// doAway has the accelerator do a step.
-func (p *participant[T]) doAway(s *StepOf[T], shard int) (ResultOf[T], error) {
-	r, err := p.away.Do(s, shard)
-	if err == nil && s.Kind == Commit && !slices.Contains(p.heldAway, shard) {
-		p.heldAway = append(p.heldAway, shard)
+// doOnAccelerator has the accelerator do a step.
+func (p *participant[T]) doOnAccelerator(s *StepOf[T], shard int) (ResultOf[T], error) {
+	r, err := p.accel.Do(s, shard)
+	if err == nil && s.Kind == Commit && !slices.Contains(p.accelShards, shard) {
+		p.accelShards = append(p.accelShards, shard)
 	}
 	if err == nil && p.job.Sys.Hides() && (s.Kind == Commit || s.Kind == CommitFold) {
-		p.topsAway[treeKey{s.Tree, shard}] = slices.Clone(r.Digests)
+		p.accelCrownNodes[treeKey{s.Tree, shard}] = slices.Clone(r.Digests)
 	}
-	p.keptAway = p.keptAway || r.Kept
+	p.accelKeptQuotient = p.accelKeptQuotient || r.Kept
 	return r, err
 }
 
-// confirmTop compares the CPU's subtree with the subtree that a failed accelerator has contributed to a hiding
+// checkAcceleratorSubtree compares the CPU's subtree with the subtree that a failed accelerator has contributed to a hiding
 // proof. The accelerator may have failed before it could check its masks.
-func (p *participant[T]) confirmTop(s *StepOf[T], shard int) error {
-	if top, ok := p.topsAway[treeKey{s.Tree, shard}]; ok && !slices.Equal(top, p.subtree(&s.Seen, s.Tree, shard).Top()) {
+func (p *participant[T]) checkAcceleratorSubtree(s *StepOf[T], shard int) error {
+	if top, ok := p.accelCrownNodes[treeKey{s.Tree, shard}]; ok && !slices.Equal(top, p.subtree(&s.Seen, s.Tree, shard).Top()) {
 		return fmt.Errorf("%w: a Merkle tree that it built before it failed differs from the tree on the CPU", ErrWrong)
 	}
 	return nil

@@ -56,7 +56,7 @@ func (p *participant[T]) Split(results []ResultOf[T]) []matrix.Matrix {
 
 // restoreChunks evaluates the chunks again that an accelerator had kept when it failed.
 func (p *participant[T]) restoreChunks() {
-	p.keptAway = false
+	p.accelKeptQuotient = false
 	shards := make([]int, p.job.Shards())
 	for shard := range shards {
 		shards[shard] = shard

@@ -35,11 +35,11 @@ func (p *participant[T]) makeLookups() error {
 		p.lookups[k], terminal, errs[k] = p.permutation(tables[k])
 		p.terminals[tables[k]] = &terminal
 	}
-	if p.away == nil {
+	if p.accel == nil {
 		device.Each(p.dev, len(tables), table)
 	}
 	for k, i := range tables {
-		if p.away != nil { // an accelerator takes one call at a time
+		if p.accel != nil { // an accelerator takes one call at a time
 			table(k)
 		}
 		if errs[k] != nil {
@@ -67,8 +67,8 @@ func fractionProgram(s *system.System, table int) *packet.Program {
 // permutation makes one table's running sum and fractions: rows of the trace domain in
 // natural order, in a buffer with room for their extension if the participant is alone.
 func (p *participant[T]) permutation(i int) (matrix.Matrix, T, error) {
-	if p.away != nil && p.job.Sharded(&p.job.Round(system.Main).Mats[i]) {
-		terminal, err := p.away.Terminal(&p.ch, i)
+	if p.accel != nil && p.job.Sharded(&p.job.Round(system.Main).Mats[i]) {
+		terminal, err := p.accel.Terminal(&p.ch, i)
 		return matrix.Matrix{}, terminal, err
 	}
 	p.completeTrace(i)

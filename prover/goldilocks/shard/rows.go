@@ -71,7 +71,7 @@ func (p *participant[T]) unmasked(k system.RoundKind) (mats []matrix.Matrix, las
 		return p.chunks, p.ownsChunks
 	}
 	// The lookup columns are made from the traces.
-	return p.traces, p.ownsTraces && (!p.job.Sys.Circuit.HasLookups() || p.terminals != nil && p.away == nil)
+	return p.traces, p.ownsTraces && (!p.job.Sys.Circuit.HasLookups() || p.terminals != nil && p.accel == nil)
 }
 
 // extension says how a matrix is extended, but not to where.
