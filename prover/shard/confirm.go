@@ -52,7 +52,7 @@ func confirmable[T field.Element](j *Job, s *StepOf[T]) bool {
 // confirm returns the result of a Confirm step.
 func (p *participant[T]) confirm(id TreeID) [32]byte {
 	if id == StreamsTree {
-		return p.checksumOf(append(p.job.uncutFoldSalts(), p.job.streamSamples()))
+		return p.checksumOf(append(p.job.unshardedFoldSalts(), p.job.streamSamples()))
 	}
 	var covered []matrix.Matrix
 	for i, m := range p.job.Round(id.Round).Mats {
@@ -80,9 +80,9 @@ func (j *Job) allSalts(id TreeID, mat, height int) matrix.Matrix {
 	return j.saltReader(id, mat, 0, height).Rows(0, height)
 }
 
-// uncutFoldSalts returns the salts of the rounds of folding that the coordinator makes.
-func (j *Job) uncutFoldSalts() (salts []matrix.Matrix) {
-	for round := j.cutFolds; round < len(j.Arities); round++ {
+// unshardedFoldSalts returns the salts of the rounds of folding that the coordinator makes.
+func (j *Job) unshardedFoldSalts() (salts []matrix.Matrix) {
+	for round := j.shardedFoldCount; round < len(j.Arities); round++ {
 		id := TreeID{Folding: true, Index: round}
 		salts = append(salts, j.allSalts(id, 0, 1<<j.LogLeaves(id)))
 	}

@@ -45,7 +45,7 @@ func (p *participant[T]) Discard(k system.RoundKind) {
 // counts this memory.
 func (p *participant[T]) reserveForQueries() {
 	for _, r := range p.job.Rounds {
-		for _, mat := range p.job.cutMatrices(r.Kind) {
+		for _, mat := range p.job.shardedMatrices(r.Kind) {
 			if m := &r.Mats[mat]; !p.job.readsKey(r.Kind) {
 				p.unused += int64(field.WordBytes*m.Width*p.job.blockHeight(m)) / 8
 			}
@@ -60,7 +60,7 @@ func (p *participant[T]) planPruning(s *StepOf[T], shards []int) (plan []prunedM
 	if slices.ContainsFunc(shards, func(shard int) bool { return p.trees[treeKey{s.Tree, shard}] == nil }) {
 		return nil
 	}
-	for _, mat := range j.cutMatrices(k) {
+	for _, mat := range j.shardedMatrices(k) {
 		m := &j.Round(k).Mats[mat]
 		absent := map[int]bool{}
 		for _, shard := range shards {

@@ -11,12 +11,12 @@ import (
 
 // source gives the rows of one commitment for one table.
 type source[T field.Element] struct {
-	p     *participant[T]
-	kind  system.RoundKind
-	mat   int
-	cut   bool
-	shift int // log of a shard's rows
-	parts map[int]matrix.Matrix
+	p       *participant[T]
+	kind    system.RoundKind
+	mat     int
+	sharded bool
+	shift   int // log of a shard's rows
+	parts   map[int]matrix.Matrix
 	// wider holds rows of the quotient domain from the row first on, if some of them are not committed rows.
 	wider matrix.Matrix
 	first int
@@ -32,7 +32,7 @@ func (p *participant[T]) newSource(k system.RoundKind, table int, rows span) *so
 	for i := range r.Mats {
 		if m := &r.Mats[i]; m.Table == table {
 			s := &source[T]{
-				p: p, kind: k, mat: i, cut: p.job.Sharded(m),
+				p: p, kind: k, mat: i, sharded: p.job.Sharded(m),
 				shift: p.job.LDELog(m) - p.job.Plan.LogShards, parts: map[int]matrix.Matrix{},
 			}
 			if rows.to > 1<<p.job.LDELog(m) {
@@ -53,7 +53,7 @@ func (s *source[T]) widen(m *system.Mat, rows span) {
 	defer e.spent.Put()
 	e.Rows, e.Shift = s.wider, j.point(j.LogQuotient(m.Table), s.first)
 	s.p.dev.Extend(j.Sys.Ext.Base, []device.Extension{e.Extension})
-	s.cut, s.parts[whole] = false, s.wider
+	s.sharded, s.parts[whole] = false, s.wider
 }
 
 // prefetch makes the shard of a row available.
@@ -66,7 +66,7 @@ func (s *source[T]) prefetch(row int) {
 
 // locate returns a row's shard and place there.
 func (s *source[T]) locate(row int) (shard, at int) {
-	if !s.cut {
+	if !s.sharded {
 		return whole, row - s.first
 	}
 	return row >> s.shift, row & (1<<s.shift - 1)

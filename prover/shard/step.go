@@ -78,7 +78,7 @@ func check[T field.Element](j *Job, s *StepOf[T]) error {
 		}
 		ok = ok && j.hasShards(s.Tree) && within(j, s)
 	}
-	if !ok || len(seen.Betas) > j.cutFolds {
+	if !ok || len(seen.Betas) > j.shardedFoldCount {
 		return fmt.Errorf("%w: the step has kind %d", ErrStep, s.Kind)
 	}
 	return nil

@@ -37,8 +37,8 @@ type Job struct {
 	// them. It gets the fractions of the shards that are done, and that are done or under way.
 	Progress func(done, begun float64)
 
-	logCrown int
-	cutFolds int // rounds that the shards make
+	logCrown         int
+	shardedFoldCount int // rounds that the shards make
 }
 
 // NewJob puts a job together. Heights and public values have been checked.
@@ -55,7 +55,7 @@ func NewJob(s *system.System, prep *Preprocessed, programs *Programs, logHeights
 		if h := j.LogCodeword(k); h <= max(plan.LogGather, j.logCrown) || a > h-plan.LogShards {
 			break
 		}
-		j.cutFolds++
+		j.shardedFoldCount++
 	}
 	return j
 }
@@ -66,7 +66,7 @@ func (j *Job) Shards() int { return 1 << j.Plan.LogShards }
 // Cut reports whether the lower levels of a tree lie with the shards.
 func (j *Job) Cut(id TreeID) bool {
 	if id.Folding {
-		return id.Index < j.cutFolds
+		return id.Index < j.shardedFoldCount
 	}
 	r := j.Round(id.Round)
 	return r != nil && !j.readsKey(r.Kind) && j.ShardedRound(r)

@@ -92,7 +92,7 @@ func (p *participant[T]) keyTop(shard int) []merkle.Digest {
 		return top
 	}
 	if p.keyTops[shard] == nil {
-		t := j.tree(p.dev, keyTree, nil, p.cutRows(keyTree, shard), shard, width)
+		t := j.tree(p.dev, keyTree, nil, p.subtreeRows(keyTree, shard), shard, width)
 		defer t.Release()
 		p.keyTops[shard] = slices.Clone(t.Top())
 		p.made.LeavesHashed += int64(t.Width())

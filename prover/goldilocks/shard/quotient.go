@@ -160,7 +160,7 @@ func quotientProgram(s *system.System, table int) *packet.Program {
 // shard is a coset, so all rows of one have their successors in one other.
 func (q *quotientJob[T]) prefetch(from, to int) {
 	stride := to - from
-	if q.main.cut {
+	if q.main.sharded {
 		stride = 1 << q.main.shift
 	}
 	for r := from; r < to; r += stride {
@@ -205,7 +205,7 @@ func (q *quotientJob[T]) newWorker() *quotientWorker[T] {
 	m := q.prog.NewMachine(q.values)
 	w := &quotientWorker[T]{quotientJob: q, machine: m, first: -1, rows: min(selectorRows, 1<<q.domain.logTrace)}
 	w.size = min(m.Lanes(), w.rows)
-	if q.main.cut {
+	if q.main.sharded {
 		w.size = min(w.size, 1<<q.main.shift)
 	}
 	for k, o := range selectorOps {
