@@ -25,19 +25,19 @@ type buffers struct {
 	maskedValues            map[system.RoundKind][]matrix.Matrix
 	ownsTraces, ownsChunks  bool // otherwise they are only read
 
-	slotLimit  int         // 0 if there is no limit
-	slots      map[int]int // by block
-	blocks     map[slotKey]block
-	latest     int                      // the block that has entered the shared slot last, for any matrix
-	latestOf   map[system.RoundKind]int // the same for each commitment
-	unfinished bool                     // some slots do not have their rows yet, which stays so if the system refuses memory
+	slotLimit              int         // 0 if there is no limit
+	slots                  map[int]int // by block
+	blocks                 map[slotKey]block
+	sharedSlotBlock        int                      // the block that has entered the shared slot last, for any matrix
+	sharedSlotBlockByRound map[system.RoundKind]int // the same for each commitment
+	hasUnfilledSlots       bool                     // some slots do not have their rows yet, which stays so if the system refuses memory
 
-	trees  map[treeKey]*tree.Tree
-	unused int64 // the bytes that discard has freed, or that are reserved for the queries
+	trees       map[treeKey]*tree.Tree
+	unusedBytes int64 // the bytes that discard has freed, or that are reserved for the queries
 }
 
-// whole is the number of the shard and of the slot that have all rows of a matrix.
-const whole = -1
+// allRows is the number of the shard and of the slot that have all rows of a matrix.
+const allRows = -1
 
 type slotKey struct {
 	round     system.RoundKind
@@ -47,7 +47,7 @@ type slotKey struct {
 // block is the content of a slot.
 type block struct {
 	matrix.Matrix
-	number int
+	index int
 }
 
 type treeKey struct {
@@ -58,17 +58,17 @@ type treeKey struct {
 func newBuffers(traces []matrix.Matrix, ownsTraces bool, slotLimit int) buffers {
 	return buffers{
 		traces: slices.Clone(traces), ownsTraces: ownsTraces, slotLimit: slotLimit,
-		maskedValues: map[system.RoundKind][]matrix.Matrix{},
-		latestOf:     map[system.RoundKind]int{},
-		slots:        map[int]int{},
-		blocks:       map[slotKey]block{},
-		trees:        map[treeKey]*tree.Tree{},
+		maskedValues:           map[system.RoundKind][]matrix.Matrix{},
+		sharedSlotBlockByRound: map[system.RoundKind]int{},
+		slots:                  map[int]int{},
+		blocks:                 map[slotKey]block{},
+		trees:                  map[treeKey]*tree.Tree{},
 	}
 }
 
 // slotOf returns the slot of a block, and assigns one at the first call.
-func (b *buffers) slotOf(number int) int {
-	slot, ok := b.slots[number]
+func (b *buffers) slotOf(blockIndex int) int {
+	slot, ok := b.slots[blockIndex]
 	if ok {
 		return slot
 	}
@@ -76,25 +76,25 @@ func (b *buffers) slotOf(number int) int {
 	if b.slotLimit > 0 {
 		slot = min(slot, b.slotLimit-1)
 	}
-	b.slots[number] = slot
+	b.slots[blockIndex] = slot
 	return slot
 }
 
 // sharesSlot reports whether there are more blocks than slots, so that reading a row may take an NTT.
 func (b *buffers) sharesSlot() bool { return b.slotLimit > 0 && len(b.slots) > b.slotLimit }
 
-// place records the content of a slot.
-func (b *buffers) place(key slotKey, content block) {
+// setSlot records the content of a slot.
+func (b *buffers) setSlot(key slotKey, content block) {
 	b.blocks[key] = content
 	if key.slot == b.slotLimit-1 {
-		b.latest = content.number
-		b.latestOf[key.round] = content.number
+		b.sharedSlotBlock = content.index
+		b.sharedSlotBlockByRound[key.round] = content.index
 	}
 }
 
 // anyBlock returns a block of a matrix, and whether there is one.
 func (b *buffers) anyBlock(k system.RoundKind, mat int) (block, bool) {
-	for slot := whole; slot < len(b.slots); slot++ {
+	for slot := allRows; slot < len(b.slots); slot++ {
 		if held, ok := b.blocks[slotKey{k, mat, slot}]; ok {
 			return held, true
 		}
@@ -116,13 +116,13 @@ func (b *buffers) takeBlocks(k system.RoundKind, take func(slotKey, block)) {
 func (b *buffers) discard(k system.RoundKind) {
 	for key, t := range b.trees {
 		if key.id == (TreeID{Round: k}) {
-			b.unused += tree.KeptBytes(t.Width())
+			b.unusedBytes += tree.KeptBytes(t.Width())
 			t.Release()
 			delete(b.trees, key)
 		}
 	}
 	b.takeBlocks(k, func(_ slotKey, held block) {
-		b.unused += field.WordBytes * int64(len(held.Values))
+		b.unusedBytes += field.WordBytes * int64(len(held.Values))
 		held.Put()
 	})
 }

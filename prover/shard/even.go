@@ -82,7 +82,7 @@ func (j *Job) Evaluates(table, shard int) (n int) {
 // interpolateSample replaces the values of a shard's sample of a table's quotient by their coefficients.
 func (p *participant[T]) interpolateSample(table, shard int, values []T) {
 	j, words := p.job, field.Flatten(values)
-	ntt.Interpolate(j.Sys.Ext.Base, p.dev.For, words, words, field.Stride[T](), ntt.Log(len(values)), ntt.Reversed, j.shift(j.logCommitted(table), shard))
+	ntt.Interpolate(j.Sys.Ext.Base, p.dev.For, words, words, field.Stride[T](), ntt.Log(len(values)), ntt.Reversed, j.shardShift(j.logCommitted(table), shard))
 }
 
 // inChunkOrder returns one result that holds each table's chunks where the rows of the quotient domain have them.
@@ -127,7 +127,7 @@ func (j *Job) recombine(each tree.For, table int, dst []field.Elem, remainder fu
 	weigh := func(shard int) {
 		basis := set.Basis(f, shard)
 		for first := 0; first < shards; first += perChunk {
-			wrap, power := f.Exp2(j.point(logRows, first<<log), j.LogHeights[table]), f.One()
+			wrap, power := f.Exp2(j.rowPoint(logRows, first<<log), j.LogHeights[table]), f.One()
 			for k, coefficient := range basis {
 				if k > 0 && k%perChunk == 0 {
 					power = f.Mul(power, wrap)

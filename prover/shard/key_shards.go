@@ -16,8 +16,8 @@ func (j *Job) keyCache() *divided.Cache {
 	return divided.Of(j.Prep)
 }
 
-// readsKey reports whether the key itself has the rows of a commitment.
-func (j *Job) readsKey(k system.RoundKind) bool {
+// keyHoldsRows reports whether the key itself has the rows of a commitment.
+func (j *Job) keyHoldsRows(k system.RoundKind) bool {
 	return k == system.Preprocessed && j.keyCache() == nil
 }
 
@@ -34,47 +34,47 @@ func (j *Job) hasShards(id TreeID) bool {
 }
 
 // keyBlock names a block of a preprocessed matrix for the cache.
-func (j *Job) keyBlock(mat, number int) divided.Block {
+func (j *Job) keyBlock(mat, blockIndex int) divided.Block {
 	height := j.blockHeight(&j.Round(system.Preprocessed).Mats[mat])
-	return divided.Block{Mat: mat, First: number * height, Height: height}
+	return divided.Block{Mat: mat, First: blockIndex * height, Height: height}
 }
 
 // takeCachedBlock fills an empty slot with a block that an earlier proof has made, if there is one.
-func (p *participant[T]) takeCachedBlock(key slotKey, number int) {
+func (p *participant[T]) takeCachedBlock(key slotKey, blockIndex int) {
 	if _, full := p.blocks[key]; full {
 		return
 	}
-	if rows, ok := p.job.keyCache().Take(p.job.keyBlock(key.mat, number)); ok {
-		p.place(key, block{rows, number})
+	if rows, ok := p.job.keyCache().Take(p.job.keyBlock(key.mat, blockIndex)); ok {
+		p.setSlot(key, block{rows, blockIndex})
 	}
 }
 
 // evictCachedRows frees cached rows for those of the blocks that need a new buffer.
-func (p *participant[T]) evictCachedRows(mat int, numbers []int) {
-	for _, number := range numbers {
-		if _, full := p.blocks[slotKey{system.Preprocessed, mat, p.slotOf(number)}]; !full {
-			p.job.keyCache().EvictFor(p.job.keyBlock(mat, number))
+func (p *participant[T]) evictCachedRows(mat int, blockIndices []int) {
+	for _, blockIndex := range blockIndices {
+		if _, full := p.blocks[slotKey{system.Preprocessed, mat, p.slotOf(blockIndex)}]; !full {
+			p.job.keyCache().EvictFor(p.job.keyBlock(mat, blockIndex))
 		}
 	}
 }
 
-// cacheKey leaves the participant's rows of the key for the next proof. It does so only if this proof has reached its
+// cacheKeyBlocks leaves the participant's rows of the key for the next proof. It does so only if this proof has reached its
 // queries, because the coordinator has then compared the openings with the constraints. The participant's own digests are
 // not cached: nobody has checked them if the coordinator has used another member's result.
-func (p *participant[T]) cacheKey() {
+func (p *participant[T]) cacheKeyBlocks() {
 	j := p.job
 	if p.reusedTop && p.ran[Evaluate] == 0 { // The proof has ended at the comparison, so a cached digest may be wrong.
 		j.keyCache().Clear()
 	}
-	if j.keyCache() == nil || p.ran[Query] == 0 || p.unfinished {
+	if j.keyCache() == nil || p.ran[Query] == 0 || p.hasUnfilledSlots {
 		return
 	}
 	p.takeBlocks(system.Preprocessed, func(key slotKey, held block) {
-		if key.slot == whole {
+		if key.slot == allRows {
 			held.Put()
 			return
 		}
-		j.keyCache().Keep(j.keyBlock(key.mat, held.number), held.Matrix)
+		j.keyCache().Keep(j.keyBlock(key.mat, held.index), held.Matrix)
 	})
 }
 
@@ -82,7 +82,7 @@ func (p *participant[T]) cacheKey() {
 func (p *participant[T]) keyTop(shard int) []merkle.Digest {
 	j := p.job
 	width := 1 << (j.logCrown - j.Plan.LogShards)
-	if j.readsKey(keyTree.Round) {
+	if j.keyHoldsRows(keyTree.Round) {
 		return divided.Nodes(j.Suite, j.Prep.Tree, 1<<j.logCrown, shard*width, width)
 	}
 	if top := j.keyCache().Digests(1<<j.logCrown, shard*width, width); top != nil {

@@ -65,8 +65,8 @@ func Preprocess(s *system.System, dev device.Device) *Preprocessed {
 	return p
 }
 
-// lacksRows reports whether the key omits rows of a preprocessed matrix whose LDE has the given log height.
-func (j *Job) lacksRows(log int) bool {
+// keyLacksRows reports whether the key omits rows of a preprocessed matrix whose LDE has the given log height.
+func (j *Job) keyLacksRows(log int) bool {
 	if j.Prep == nil || j.Prep.Open == nil {
 		return false
 	}

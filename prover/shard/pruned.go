@@ -16,20 +16,20 @@ import (
 // The queries read a few rows of every block. For the blocks that are not in their shared slot, a pruned NTT computes
 // just these rows. It takes only memory that the proof has used before, so the peak does not rise.
 
-// pickedRows are some rows of one shard, by matrix.
-type pickedRows struct {
-	places []matrix.Matrix // of the shard in its slot
-	rows   [][]int         // the numbers of the rows in the whole extension
-	values []matrix.Matrix
+// prunedRows are some rows of one shard, by matrix.
+type prunedRows struct {
+	slotRows   []matrix.Matrix // of the shard in its slot
+	rowIndices [][]int         // the numbers of the rows in the whole extension
+	values     []matrix.Matrix
 }
 
 // prunedMatrix is the plan for the pruned NTT of one matrix.
 type prunedMatrix struct {
 	*system.Mat
-	index   int
-	rows    []int
-	blocks  int // that are not held
-	workers int
+	index             int
+	rows              []int
+	missingBlockCount int // that are not held
+	workers           int
 }
 
 // Discard frees the rows and subtrees of a commitment whose queries have been answered, if the participant is frugal
@@ -46,8 +46,8 @@ func (p *participant[T]) Discard(k system.RoundKind) {
 func (p *participant[T]) reserveForQueries() {
 	for _, r := range p.job.Rounds {
 		for _, mat := range p.job.shardedMatrices(r.Kind) {
-			if m := &r.Mats[mat]; !p.job.readsKey(r.Kind) {
-				p.unused += int64(field.WordBytes*m.Width*p.job.blockHeight(m)) / 8
+			if m := &r.Mats[mat]; !p.job.keyHoldsRows(r.Kind) {
+				p.unusedBytes += int64(field.WordBytes*m.Width*p.job.blockHeight(m)) / 8
 			}
 		}
 	}
@@ -69,14 +69,14 @@ func (p *participant[T]) planPruning(s *StepOf[T], shards []int) (plan []prunedM
 			}
 		}
 		rows := slices.DeleteFunc(p.queriedRows(s, m), func(row int) bool { return !absent[row/j.blockHeight(m)] })
-		plan = append(plan, prunedMatrix{Mat: m, index: mat, rows: rows, blocks: len(absent)})
+		plan = append(plan, prunedMatrix{Mat: m, index: mat, rows: rows, missingBlockCount: len(absent)})
 	}
 	return plan
 }
 
-// pickRows computes the rows that a Query step reads in blocks that are not held, and returns them by shard. The result
+// computePrunedRows computes the rows that a Query step reads in blocks that are not held, and returns them by shard. The result
 // is nil for other steps, and if it is better to hold each block in turn.
-func (p *participant[T]) pickRows(s *StepOf[T], shards []int) map[int]pickedRows {
+func (p *participant[T]) computePrunedRows(s *StepOf[T], shards []int) map[int]prunedRows {
 	if s.Kind != Query || s.Tree.Folding || !p.sharesSlot() {
 		return nil
 	}
@@ -85,11 +85,11 @@ func (p *participant[T]) pickRows(s *StepOf[T], shards []int) map[int]pickedRows
 		return nil
 	}
 	j, k, f := p.job, s.Tree.Round, p.job.Sys.Ext.Base
-	defer p.changeForms(k)()
-	picked := map[int]pickedRows{}
+	defer p.lockTraceForms(k)()
+	pruned := map[int]prunedRows{}
 	for _, shard := range shards {
 		n := len(j.Round(k).Mats)
-		picked[shard] = pickedRows{make([]matrix.Matrix, n), make([][]int, n), make([]matrix.Matrix, n)}
+		pruned[shard] = prunedRows{make([]matrix.Matrix, n), make([][]int, n), make([]matrix.Matrix, n)}
 	}
 	for _, m := range plan {
 		each := func(n int, body func(from, to int)) {
@@ -97,18 +97,18 @@ func (p *participant[T]) pickRows(s *StepOf[T], shards []int) map[int]pickedRows
 		}
 		held, _ := p.heldCoset(k, m.index)
 		values := matrix.New(len(m.rows), m.Width)
-		ntt.ExtendRows(f, each, values.Values, m.rows, held.values.Values, m.Width, m.LogHeight, j.Sys.FRI.LogBlowup, held.order, held.from, f.Generator())
+		ntt.ExtendRows(f, each, values.Values, m.rows, held.values.Values, m.Width, m.LogHeight, j.Sys.FRI.LogBlowup, held.order, held.shift, f.Generator())
 		memory.Shed()
-		for shard, of := range picked {
-			place := p.slotRows(k, m.index, shard)
-			from, _ := slices.BinarySearch(m.rows, shard*place.Height())
-			to, _ := slices.BinarySearch(m.rows, (shard+1)*place.Height())
-			of.places[m.index] = place
-			of.rows[m.index] = m.rows[from:to]
-			of.values[m.index] = values.Rows(from, to)
+		for shard, shardRows := range pruned {
+			slotRows := p.slotRows(k, m.index, shard)
+			from, _ := slices.BinarySearch(m.rows, shard*slotRows.Height())
+			to, _ := slices.BinarySearch(m.rows, (shard+1)*slotRows.Height())
+			shardRows.slotRows[m.index] = slotRows
+			shardRows.rowIndices[m.index] = m.rows[from:to]
+			shardRows.values[m.index] = values.Rows(from, to)
 		}
 	}
-	return picked
+	return pruned
 }
 
 // queriedRows lists the rows of a matrix that a Query step reads, in ascending order. These are the opened rows, and
@@ -145,7 +145,7 @@ func (p *participant[T]) assignWorkers(plan []prunedMatrix) bool {
 	}
 	for i := range plan {
 		m := &plan[i]
-		fitting := (p.unused + scratch - heap) / int64(prunedWorkerBytes(m.Width, m.LogHeight))
+		fitting := (p.unusedBytes + scratch - heap) / int64(prunedWorkerBytes(m.Width, m.LogHeight))
 		m.workers = min(workers, ntt.Panels(m.Width), int(fitting))
 		if m.workers < 1 || m.LogHeight == 0 { // A single row has no NTT to prune.
 			return false
@@ -165,26 +165,26 @@ func prunedIsFaster(plan []prunedMatrix, workers int) bool {
 	var pruned, holding float64
 	for _, m := range plan {
 		panels := (ntt.Panels(m.Width) + m.workers - 1) / m.workers
-		pruned += float64(panels*panelBytes<<m.LogHeight) * (inverseCost + cosetCost*float64(m.blocks))
-		holding += float64(field.WordBytes*m.Width<<m.LogHeight) * float64(2*m.blocks) / float64(workers)
+		pruned += float64(panels*panelBytes<<m.LogHeight) * (inverseCost + cosetCost*float64(m.missingBlockCount))
+		holding += float64(field.WordBytes*m.Width<<m.LogHeight) * float64(2*m.missingBlockCount) / float64(workers)
 	}
 	return pruned < holding
 }
 
-// overlay puts picked rows in the places that they would have if their shard were held, where the shard's subtree finds
+// overlayPrunedRows puts picked rows in the places that they would have if their shard were held, where the shard's subtree finds
 // them. The returned function restores the shard that is held. No trace is recovered in between.
-func (p *participant[T]) overlay(picked pickedRows) (restore func()) {
+func (p *participant[T]) overlayPrunedRows(pruned prunedRows) (restore func()) {
 	swap := func() {
-		for mat, place := range picked.places {
-			for i, row := range picked.rows[mat] {
-				a, b := place.Row(row%place.Height()), picked.values[mat].Row(i)
+		for mat, slotRows := range pruned.slotRows {
+			for i, row := range pruned.rowIndices[mat] {
+				a, b := slotRows.Row(row%slotRows.Height()), pruned.values[mat].Row(i)
 				for c := range a {
 					a[c], b[c] = b[c], a[c]
 				}
 			}
 		}
 	}
-	done := p.changeForms(system.Main)
+	done := p.lockTraceForms(system.Main)
 	swap()
 	return func() {
 		swap()

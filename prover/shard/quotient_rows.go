@@ -49,11 +49,11 @@ func (s *source[T]) widen(m *system.Mat, rows span) {
 	j := s.p.job
 	log := max(m.LogHeight, bits.Len(uint(rows.from^(rows.to-1))))
 	s.first, s.wider = rows.from>>log<<log, matrix.Get(1<<log, m.Width)
-	e := s.p.origin(s.kind, s.mat, 0)
-	defer e.spent.Put()
-	e.Rows, e.Shift = s.wider, j.point(j.LogQuotient(m.Table), s.first)
+	e := s.p.extensionSource(s.kind, s.mat, 0)
+	defer e.reusable.Put()
+	e.Rows, e.Shift = s.wider, j.rowPoint(j.LogQuotient(m.Table), s.first)
 	s.p.dev.Extend(j.Sys.Ext.Base, []device.Extension{e.Extension})
-	s.sharded, s.parts[whole] = false, s.wider
+	s.sharded, s.parts[allRows] = false, s.wider
 }
 
 // prefetch makes the shard of a row available.
@@ -67,7 +67,7 @@ func (s *source[T]) prefetch(row int) {
 // locate returns a row's shard and place there.
 func (s *source[T]) locate(row int) (shard, at int) {
 	if !s.sharded {
-		return whole, row - s.first
+		return allRows, row - s.first
 	}
 	return row >> s.shift, row & (1<<s.shift - 1)
 }

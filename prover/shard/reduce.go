@@ -112,7 +112,7 @@ func ExtendsCodeword(rounds []system.Round, logHeight, workers int) bool {
 // extendsCodeword is ExtendsCodeword for the committed rows of one log height, which may not be at hand.
 func (p *participant[T]) extendsCodeword(h int) bool {
 	j := p.job
-	return p.sharesSlot() || j.lacksRows(h) || ExtendsCodeword(j.Rounds, h-j.Sys.FRI.LogBlowup, p.dev.Workers())
+	return p.sharesSlot() || j.keyLacksRows(h) || ExtendsCodeword(j.Rounds, h-j.Sys.FRI.LogBlowup, p.dev.Workers())
 }
 
 // extendReduced makes the reduced openings from a shard on from one coset of them, and reports whether it could.
@@ -139,13 +139,13 @@ func (p *participant[T]) extendReduced(word []T, seen *SeenOf[T], h, shard int) 
 	for k := range len(word) / n {
 		cosets[from/n+k] = field.Flatten(word[k*n:][:n])
 	}
-	p.extendCosets(cosets, field.Flatten(known[:n]), field.Stride[T](), h-b, ntt.Reversed, j.shift(h, source), f.Generator())
+	p.extendCosets(cosets, field.Flatten(known[:n]), field.Stride[T](), h-b, ntt.Reversed, j.shardShift(h, source), f.Generator())
 	// This frees the transform's buffers. Shards smaller than a coset keep them for the next coset, and codeword frees them.
 	if size >= n {
 		memory.Shed()
 	}
 	// Other rows would cost a transform, and the claims are the participant's own or have been checked.
-	if p.frugal || j.lacksRows(h) || p.sharesSlot() && p.trueClaims[h] {
+	if p.frugal || j.keyLacksRows(h) || p.sharesSlot() && p.trueClaims[h] {
 		return true
 	}
 	// The claims may be another's, and false, and a result must not depend on how it is made. Claims

@@ -10,7 +10,7 @@ import (
 )
 
 func (p *participant[T]) Whole(k system.RoundKind, mat int) matrix.Matrix {
-	return p.shardRows(k, mat, whole)
+	return p.shardRows(k, mat, allRows)
 }
 
 // extendsWhole reports whether each matrix of a commitment is extended into one buffer.
@@ -32,34 +32,34 @@ func (p *participant[T]) shardRows(k system.RoundKind, mat, shard int) matrix.Ma
 	j := p.job
 	var all matrix.Matrix
 	switch {
-	case j.readsKey(k):
+	case j.keyHoldsRows(k):
 		all = j.Prep.LDE[mat]
 	case p.extendsWhole(k):
 		p.extendAll(k)
-		all = p.blocks[slotKey{k, mat, whole}].Matrix
-	case shard == whole:
+		all = p.blocks[slotKey{k, mat, allRows}].Matrix
+	case shard == allRows:
 		return p.wholeRows(k, mat)
 	default:
 		p.extendMatrices(k, []int{mat}, []int{shard})
 		return p.slotRows(k, mat, shard)
 	}
-	if shard == whole {
+	if shard == allRows {
 		return all
 	}
 	h := 1 << j.LDELog(&j.Round(k).Mats[mat]) >> j.Plan.LogShards
 	return all.Rows(shard*h, min((shard+1)*h, all.Height())) // a compact key has only the first rows
 }
 
-// values are what the matrices of a commitment extend, and whether their first extension is the last use of them.
-func (p *participant[T]) values(k system.RoundKind) (mats []matrix.Matrix, last bool) {
+// sourceValues are what the matrices of a commitment extend, and whether their first extension is the last use of them.
+func (p *participant[T]) sourceValues(k system.RoundKind) (mats []matrix.Matrix, isLastUse bool) {
 	if p.job.Sys.Hides() {
-		return p.masked(k), true
+		return p.maskedMatrices(k), true
 	}
-	return p.unmasked(k)
+	return p.unmaskedSourceValues(k)
 }
 
-// unmasked is values without the masks of a hiding proof.
-func (p *participant[T]) unmasked(k system.RoundKind) (mats []matrix.Matrix, last bool) {
+// unmaskedSourceValues is values without the masks of a hiding proof.
+func (p *participant[T]) unmaskedSourceValues(k system.RoundKind) (mats []matrix.Matrix, isLastUse bool) {
 	switch k {
 	case system.Random:
 		return nil, false
@@ -72,13 +72,13 @@ func (p *participant[T]) unmasked(k system.RoundKind) (mats []matrix.Matrix, las
 	return p.traces, p.ownsTraces && (!p.job.Sys.Circuit.HasLookups() || p.terminals != nil && p.accel == nil)
 }
 
-// extension says how a matrix is extended, but not to where.
-func (p *participant[T]) extension(k system.RoundKind, mat int) device.Extension {
+// extensionOfValues says how a matrix is extended, but not to where.
+func (p *participant[T]) extensionOfValues(k system.RoundKind, mat int) device.Extension {
 	f, m := p.job.Sys.Ext.Base, &p.job.Round(k).Mats[mat]
 	if k == system.Main && !p.job.Sys.Hides() {
 		p.completeTrace(m.Table)
 	}
-	values, _ := p.values(k)
+	values, _ := p.sourceValues(k)
 	e := device.Extension{Values: values[mat], Order: ntt.Natural, From: f.One(), Shift: f.Generator()}
 	if k == system.Quotient {
 		e.Order, e.From = ntt.Reversed, p.job.chunkShift(m)
@@ -86,29 +86,31 @@ func (p *participant[T]) extension(k system.RoundKind, mat int) device.Extension
 	return e
 }
 
-// shift is the first point of a shard of 2^log committed rows in all.
-func (j *Job) shift(log, shard int) field.Elem { return j.point(log, shard<<(log-j.Plan.LogShards)) }
+// shardShift is the first point of a shard of 2^log committed rows in all.
+func (j *Job) shardShift(log, shard int) field.Elem {
+	return j.rowPoint(log, shard<<(log-j.Plan.LogShards))
+}
 
 // extendAll makes the matrices of a commitment for a participant that is alone, once.
 func (p *participant[T]) extendAll(k system.RoundKind) {
-	if _, ok := p.blocks[slotKey{k, 0, whole}]; ok {
+	if _, ok := p.blocks[slotKey{k, 0, allRows}]; ok {
 		return
 	}
 	j := p.job
-	values, last := p.values(k)
-	defer p.changeForms(k)()
+	values, isLastUse := p.sourceValues(k)
+	defer p.lockTraceForms(k)()
 	var list []device.Extension
 	var used []matrix.Matrix
 	for i, m := range j.Round(k).Mats {
-		e := origin{Extension: p.extension(k, i)}
-		if last {
-			e.spent = values[i]
+		e := extensionSource{Extension: p.extensionOfValues(k, i)}
+		if isLastUse {
+			e.reusable = values[i]
 			values[i] = matrix.Matrix{}
 		}
-		e.Rows = e.buffer(1<<j.LDELog(&m), m.Width)
-		p.blocks[slotKey{k, i, whole}] = block{Matrix: e.Rows}
+		e.Rows = e.takeBuffer(1<<j.LDELog(&m), m.Width)
+		p.blocks[slotKey{k, i, allRows}] = block{Matrix: e.Rows}
 		list = append(list, e.Extension)
-		used = append(used, e.spent)
+		used = append(used, e.reusable)
 	}
 	p.dev.Extend(j.Sys.Ext.Base, list)
 	putAll(used)

@@ -13,10 +13,10 @@ import (
 )
 
 // extendOnDevice writes those cosets of an extension to 2^log rows that are not nil. A coset may lie where the values do.
-func (p *participant[T]) extendOnDevice(cosets [][]field.Elem, e origin, log int) {
+func (p *participant[T]) extendOnDevice(cosets [][]field.Elem, e extensionSource, log int) {
 	f, width, logHeight := p.job.Sys.Ext.Base, e.Values.Width, ntt.Log(e.Values.Height())
 	_, cpu := p.dev.(*device.CPU)
-	if cpu && e.coefficients {
+	if cpu && e.isCoefficients {
 		for _, inPlace := range [...]bool{false, true} {
 			device.Each(p.dev, len(cosets), func(c int) {
 				if rows := cosets[c]; rows != nil && inPlace == (&rows[0] == &e.Values.Values[0]) {
@@ -34,20 +34,20 @@ func (p *participant[T]) extendOnDevice(cosets [][]field.Elem, e origin, log int
 		}
 		n := 1 << bits.Len(uint(first^last))
 		first &^= n - 1
-		p.extendCosets(cosets[first:first+n], e.Values.Values, width, logHeight, e.Order, e.From, p.job.point(log, first<<logHeight))
+		p.extendCosets(cosets[first:first+n], e.Values.Values, width, logHeight, e.Order, e.From, p.job.rowPoint(log, first<<logHeight))
 		return
 	}
 	coeffs := matrix.Get(1<<logHeight, width) // other devices have transforms of their own
 	defer coeffs.Put()
 	copy(coeffs.Values, e.Values.Values)
-	if e.coefficients {
+	if e.isCoefficients {
 		e.From = f.One()
 	} else {
 		p.dev.Interpolate(f, coeffs, e.Order) // of f(From·X)
 	}
 	for c, rows := range cosets {
 		if rows != nil {
-			values := p.dev.Evaluate(f, coeffs, f.Mul(p.job.point(log, c<<logHeight), f.Inv(e.From)), logHeight)
+			values := p.dev.Evaluate(f, coeffs, f.Mul(p.job.rowPoint(log, c<<logHeight), f.Inv(e.From)), logHeight)
 			copy(rows, values.Values)
 			values.Put()
 		}
@@ -59,7 +59,7 @@ func (p *participant[T]) extendOnDevice(cosets [][]field.Elem, e origin, log int
 func (p *participant[T]) evaluateCoset(rows []field.Elem, coeffs matrix.Matrix, log, first int) {
 	const logParts, leastLogPart = 6, 6
 	f, logHeight := p.job.Sys.Ext.Base, ntt.Log(coeffs.Height())
-	shift, logPart := p.job.point(log, first), logHeight-logParts
+	shift, logPart := p.job.rowPoint(log, first), logHeight-logParts
 	if p.dev.Workers() == 1 || logPart < leastLogPart {
 		ntt.Evaluate(f, p.dev.For, rows, coeffs.Values, coeffs.Width, logHeight, shift, logHeight)
 		return
@@ -70,7 +70,7 @@ func (p *participant[T]) evaluateCoset(rows []field.Elem, coeffs matrix.Matrix, 
 	p.dev.For(1<<logParts, func(from, to int) {
 		for i := from; i < to; i++ {
 			part := rows[i*words:][:words]
-			ntt.Evaluate(f, tree.Sequential, part, part, coeffs.Width, logPart, p.job.point(log, first+i<<logPart), logPart)
+			ntt.Evaluate(f, tree.Sequential, part, part, coeffs.Width, logPart, p.job.rowPoint(log, first+i<<logPart), logPart)
 		}
 	})
 }

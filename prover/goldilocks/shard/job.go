@@ -69,7 +69,7 @@ func (j *Job) Cut(id TreeID) bool {
 		return id.Index < j.shardedFoldCount
 	}
 	r := j.Round(id.Round)
-	return r != nil && !j.readsKey(r.Kind) && j.ShardedRound(r)
+	return r != nil && !j.keyHoldsRows(r.Kind) && j.ShardedRound(r)
 }
 
 // Trees says how a tree is hashed and where it ends.
@@ -171,8 +171,8 @@ func (j *Job) LogMax() int {
 	return m + j.Sys.LogCosets()
 }
 
-// point is the point of a row among 2^log committed rows.
-func (j *Job) point(log, row int) field.Elem {
+// rowPoint is the point of a row among 2^log committed rows.
+func (j *Job) rowPoint(log, row int) field.Elem {
 	f := j.Sys.Ext.Base
 	return f.Mul(f.Generator(), f.Exp(f.Root(log), uint64(field.ReverseBits(row, log))))
 }

@@ -146,15 +146,15 @@ func (k masker) eachChunkMask(first, chunks, elements int, use func(chunk, at in
 	})
 }
 
-// masked returns the masked matrices of a commitment, and makes them at the first call. They replace
+// maskedMatrices returns the masked matrices of a commitment, and makes them at the first call. They replace
 // their source, and for a participant that is alone they have room for their extension.
 // The matrices that an accelerator makes stay empty, because the participant may not have their source.
-func (p *participant[T]) masked(kind system.RoundKind) []matrix.Matrix {
+func (p *participant[T]) maskedMatrices(kind system.RoundKind) []matrix.Matrix {
 	if made := p.maskedValues[kind]; made != nil {
 		return made
 	}
 	k, mats := masker{p.job, p.dev}, p.job.Round(kind).Mats
-	source, last := p.unmasked(kind)
+	source, isLastUse := p.unmaskedSourceValues(kind)
 	out := make([]matrix.Matrix, len(mats))
 	onAccelerator := func(mat int) bool { return p.accel != nil && p.job.Sharded(&mats[mat]) }
 	for i := range mats {
@@ -180,8 +180,8 @@ func (p *participant[T]) masked(kind system.RoundKind) []matrix.Matrix {
 			k.quotient(out[i:end], source[i:end], i)
 		}
 	}
-	defer p.changeForms(kind)()
-	if p.accel == nil && last {
+	defer p.lockTraceForms(kind)()
+	if p.accel == nil && isLastUse {
 		putAll(source)
 		clear(source)
 	}

@@ -45,7 +45,7 @@ func (p *participant[T]) openings(s *StepOf[T], shard int, out *ResultOf[T]) map
 			from, to := p.job.opens(s.Spread, m, shard)
 			return from < to && s.Seen.has(r.Kind)
 		}
-		p.extendWhere(r.Kind, opens, shard)
+		p.extendSelected(r.Kind, opens, shard)
 		for i := range r.Mats {
 			m := &r.Mats[i]
 			if !opens(m) {
@@ -174,7 +174,7 @@ const openRows = 256
 // alike, but for a chance of 2^-100, which the verifier would refuse.
 func (o *OpenerOf[T]) rowWeights(logRows, log, from, n int, z T) []T {
 	x, f := field.Over[T](o.j.Sys.Ext), o.j.Sys.Ext.Base
-	shift := o.j.point(logRows, from>>log<<log)
+	shift := o.j.rowPoint(logRows, from>>log<<log)
 	from %= 1 << log
 	w := make([]T, n)
 	o.each((n+reduceRows-1)/reduceRows, func(a, b int) {

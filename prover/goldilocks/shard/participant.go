@@ -35,16 +35,16 @@ type participant[T field.Element] struct {
 	forms traceForms
 
 	// These lie in the Go heap, and are made again where they are missing.
-	terminals  []*T                    // of the lookup columns, by table
-	keyTops    map[int][]merkle.Digest // by shard
-	checksums  map[treeKey][32]byte    // zero unless the proof needs them
-	reusedTop  bool                    // a shard of the key has come from its cache
-	reduced    map[wordKey][]T
-	words      map[wordKey][]T    // as committed to
-	direct     map[int]int        // by log height, the shard whose reduced openings the others' are extended from
-	trueClaims map[int]bool       // by log height, whether such an extension has been found right
-	reducing   int                // the number of shards of the latest step that reduces
-	picked     map[int]pickedRows // by shard, during a Query step
+	terminals     []*T                    // of the lookup columns, by table
+	keyTops       map[int][]merkle.Digest // by shard
+	checksums     map[treeKey][32]byte    // zero unless the proof needs them
+	reusedTop     bool                    // a shard of the key has come from its cache
+	reduced       map[wordKey][]T
+	words         map[wordKey][]T    // as committed to
+	direct        map[int]int        // by log height, the shard whose reduced openings the others' are extended from
+	trueClaims    map[int]bool       // by log height, whether such an extension has been found right
+	reducing      int                // the number of shards of the latest step that reduces
+	prunedByShard map[int]prunedRows // by shard, during a Query step
 
 	arities []int              // of the job, unless tasks say otherwise
 	told    map[int]*SeenOf[T] // by shard, what tasks have said
@@ -139,7 +139,7 @@ func (p *participant[T]) Holds() (shards []int) {
 func (p *participant[T]) Expect(shards []int) {
 	for _, r := range p.job.Rounds {
 		switch {
-		case len(shards) == 0 || !p.knowsValues(r.Kind):
+		case len(shards) == 0 || !p.canExtend(r.Kind):
 		case p.accel != nil:
 			p.extendOnAccelerator(r.Kind)
 		case r.Kind == system.Main || !p.sharesSlot(): // A shared slot would be converted in vain.
@@ -148,9 +148,9 @@ func (p *participant[T]) Expect(shards []int) {
 	}
 }
 
-// knowsValues reports whether a commitment can be extended by now. The random polynomials could be extended at any
+// canExtend reports whether a commitment can be extended by now. The random polynomials could be extended at any
 // time, but they wait for the quotient, so that they never exist beside the traces.
-func (p *participant[T]) knowsValues(k system.RoundKind) bool {
+func (p *participant[T]) canExtend(k system.RoundKind) bool {
 	switch k {
 	case system.Main, system.Preprocessed:
 		return true
@@ -200,14 +200,14 @@ func (p *participant[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) 
 	if s.Kind == Reduce {
 		p.reducing = len(shards)
 	}
-	order := p.heldFirst(p.heldFor(s), shards)
+	order := p.orderHeldBlockFirst(p.sharedSlotBlockFor(s), shards)
 	if !p.runsOnAccelerator(s) && len(shards) > 0 {
 		if results := p.doTogether(s, shards, order[0]); results != nil {
 			p.ran[s.Kind] += len(shards)
 			return results, nil
 		}
 	}
-	defer clear(p.picked)
+	defer clear(p.prunedByShard)
 	out := make([]ResultOf[T], len(shards))
 	for k, i := range order {
 		if s.Kind == Commit && s.Tree.Round != system.Random {
@@ -229,13 +229,13 @@ func (p *participant[T]) doTogether(s *StepOf[T], shards []int, first int) []Res
 	switch {
 	case s.Kind == Evaluate:
 		return p.evaluate(shards)
-	case s.Kind == Open && p.fitSlots(shards):
+	case s.Kind == Open && p.assignSlots(shards):
 		return p.open(s, shards...)
 	case s.Kind == Query:
-		p.picked = p.pickRows(s, shards)
+		p.prunedByShard = p.computePrunedRows(s, shards)
 	case s.Kind == Commit && !s.Tree.Folding: // The blocks share an interpolation.
 		p.extendShards(s.Tree.Round, slices.Concat(shards[first:], shards[:first])...)
-		if s.Tree != keyTree && p.fitSlots(shards) {
+		if s.Tree != keyTree && p.assignSlots(shards) {
 			p.buildSubtrees(&s.Seen, s.Tree, shards)
 		}
 	case s.Kind == CommitFold && s.Tree.Folding:
@@ -294,7 +294,7 @@ func (p *participant[T]) do(s *StepOf[T], shard int) (r ResultOf[T], err error) 
 }
 
 func (p *participant[T]) Release() {
-	p.endForms()
+	p.takeTraceForms()
 	p.releaseExcept(nil)
 }
 
@@ -304,7 +304,7 @@ func (p *participant[T]) releaseExcept(kept map[*field.Elem]bool) {
 		p.accel.Release()
 		p.accel = nil
 	}
-	p.cacheKey()
+	p.cacheKeyBlocks()
 	p.release(kept)
 	p.reduced = nil
 	p.words = nil

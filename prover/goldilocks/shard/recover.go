@@ -22,7 +22,7 @@ import (
 type traceForm struct {
 	values matrix.Matrix
 	order  ntt.Order // Natural only for the trace and for its masked copy
-	from   field.Elem
+	shift  field.Elem
 }
 
 // traceForms lets other goroutines recover the traces while the participant runs its steps.
@@ -33,8 +33,8 @@ type traceForms struct {
 	byTable []traceForm // nil once the participant is released
 }
 
-// changeForms must precede a change of a commitment's buffers, and the returned function must follow it.
-func (p *participant[T]) changeForms(k system.RoundKind) (done func()) {
+// lockTraceForms must precede a change of a commitment's buffers, and the returned function must follow it.
+func (p *participant[T]) lockTraceForms(k system.RoundKind) (done func()) {
 	p.forms.mu.Lock()
 	return func() {
 		defer p.forms.mu.Unlock()
@@ -42,13 +42,13 @@ func (p *participant[T]) changeForms(k system.RoundKind) (done func()) {
 			return
 		}
 		for table := range p.forms.byTable {
-			p.forms.byTable[table] = p.formOf(table)
+			p.forms.byTable[table] = p.cheapestTraceForm(table)
 		}
 	}
 }
 
-// formOf returns the form from which a trace is recovered most cheaply.
-func (p *participant[T]) formOf(table int) traceForm {
+// cheapestTraceForm returns the form from which a trace is recovered most cheaply.
+func (p *participant[T]) cheapestTraceForm(table int) traceForm {
 	masked := p.maskedValues[system.Main]
 	switch {
 	case p.traces[table].Width > 0:
@@ -107,7 +107,7 @@ func (p *participant[T]) TraceColumns(table, first, width int) (columns matrix.M
 	}
 	columns = matrix.Get(form.values.Height(), width)
 	copyTraceRows(tree.Sequential, columns, form.values, ntt.Natural, first) // the rows keep their order
-	ntt.ExtendTo(f, tree.Sequential, columns.Values, columns.Values, width, ntt.Log(columns.Height()), 0, ntt.Reversed, form.from, f.One())
+	ntt.ExtendTo(f, tree.Sequential, columns.Values, columns.Values, width, ntt.Log(columns.Height()), 0, ntt.Reversed, form.shift, f.One())
 	columns = columns.Rows(0, height) // in bit-reversed order, the masks follow all rows of the trace
 	unreverseRows(tree.Sequential, columns)
 	return columns, true
@@ -116,7 +116,7 @@ func (p *participant[T]) TraceColumns(table, first, width int) (columns matrix.M
 // ReleaseToTraces is Release for a participant that consumes its traces, and returns those traces to the caller. It recovers
 // them from the rows that it holds. It returns nil if the participant has been released before.
 func (p *participant[T]) ReleaseToTraces() []matrix.Matrix {
-	forms := p.endForms()
+	forms := p.takeTraceForms()
 	kept := map[*field.Elem]bool{}
 	for _, form := range forms {
 		kept[&form.values.Values[0]] = true
@@ -125,25 +125,25 @@ func (p *participant[T]) ReleaseToTraces() []matrix.Matrix {
 	memory.Shed()
 	var traces []matrix.Matrix
 	for table, form := range forms {
-		traces = append(traces, p.traceOf(table, form))
+		traces = append(traces, p.recoverTrace(table, form))
 	}
 	memory.Shed()
 	return traces
 }
 
-// endForms returns the forms, which TraceColumns no longer reads from then on.
-func (p *participant[T]) endForms() (forms []traceForm) {
+// takeTraceForms returns the forms, which TraceColumns no longer reads from then on.
+func (p *participant[T]) takeTraceForms() (forms []traceForm) {
 	p.forms.mu.Lock()
 	defer p.forms.mu.Unlock()
 	forms, p.forms.byTable = p.forms.byTable, nil
 	return forms
 }
 
-// traceOf converts a form into the trace. It does so in place, unless the form has masks.
-func (p *participant[T]) traceOf(table int, form traceForm) matrix.Matrix {
+// recoverTrace converts a form into the trace. It does so in place, unless the form has masks.
+func (p *participant[T]) recoverTrace(table int, form traceForm) matrix.Matrix {
 	j, values := p.job, form.values
 	if f := j.Sys.Ext.Base; form.order == ntt.Reversed {
-		p.dev.Extend(f, []device.Extension{{Rows: values, Values: values, Order: ntt.Reversed, From: form.from, Shift: f.One()}})
+		p.dev.Extend(f, []device.Extension{{Rows: values, Values: values, Order: ntt.Reversed, From: form.shift, Shift: f.One()}})
 	}
 	if height := 1 << j.LogHeights[table]; values.Height() > height {
 		defer values.Put()
