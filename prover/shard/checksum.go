@@ -30,42 +30,42 @@ func (p *participant[T]) needsChecksum(id TreeID) bool {
 	return p.job.Sys.Hides() && !p.alone && !p.frugal && id != keyTree
 }
 
-// pieceRows rows have one CRC. Hashing the cells instead would cost as much as the subtree.
-const pieceRows = 16
+// rowsPerCRC rows have one CRC. Hashing the cells instead would cost as much as the subtree.
+const rowsPerCRC = 16
 
-// rowSum adds up the pieces of a shard's rows in any order. The maker of a subtree can therefore add each piece right
+// rowChecksum adds up the pieces of a shard's rows in any order. The maker of a subtree can therefore add each piece right
 // after it has hashed it, while the piece is in the cache.
-type rowSum struct {
+type rowChecksum struct {
 	rows  []matrix.Matrix
 	table *crc32.Table
 	total atomic.Uint64
 }
 
-func newRowSum(rows []matrix.Matrix) *rowSum {
-	return &rowSum{rows: rows, table: crc32.MakeTable(crc32.Castagnoli)}
+func newRowChecksum(rows []matrix.Matrix) *rowChecksum {
+	return &rowChecksum{rows: rows, table: crc32.MakeTable(crc32.Castagnoli)}
 }
 
 // add adds the pieces of a matrix that begin in the rows [from, to). It is safe for concurrent use.
-func (s *rowSum) add(mat, from, to int) {
+func (s *rowChecksum) add(mat, from, to int) {
 	m := s.rows[mat]
 	var sum uint64
-	for first := (from + pieceRows - 1) &^ (pieceRows - 1); first < to; first += pieceRows {
-		crc := crc32.Checksum(field.Bytes(m.Rows(first, min(first+pieceRows, m.Height())).Values), s.table)
-		sum += scramble(scramble(uint64(mat)<<32|uint64(first)) + uint64(crc))
+	for first := (from + rowsPerCRC - 1) &^ (rowsPerCRC - 1); first < to; first += rowsPerCRC {
+		crc := crc32.Checksum(field.Bytes(m.Rows(first, min(first+rowsPerCRC, m.Height())).Values), s.table)
+		sum += mix64(mix64(uint64(mat)<<32|uint64(first)) + uint64(crc))
 	}
 	s.total.Add(sum)
 }
 
 // addAll adds all pieces.
-func (s *rowSum) addAll(each tree.For) {
-	const taskRows = 16 * pieceRows
+func (s *rowChecksum) addAll(each tree.For) {
+	const taskRows = 16 * rowsPerCRC
 	for mat, m := range s.rows {
 		parallel.Blocks(each, m.Height(), taskRows, func(from, to int) { s.add(mat, from, to) })
 	}
 }
 
-// checksum completes the sum with the first node that the subtree has in the crown.
-func (s *rowSum) checksum(first merkle.Digest) [32]byte {
+// finish completes the sum with the first node that the subtree has in the crown.
+func (s *rowChecksum) finish(first merkle.Digest) [32]byte {
 	b := binary.LittleEndian.AppendUint64(nil, s.total.Load())
 	for _, word := range first {
 		b = binary.LittleEndian.AppendUint32(b, word)
@@ -73,8 +73,8 @@ func (s *rowSum) checksum(first merkle.Digest) [32]byte {
 	return blake3.Sum256(b)
 }
 
-// scramble is the output function of SplitMix64. It is a bijection, and keeps equal errors in several pieces from cancelling.
-func scramble(x uint64) uint64 {
+// mix64 is the output function of SplitMix64. It is a bijection, and keeps equal errors in several pieces from cancelling.
+func mix64(x uint64) uint64 {
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
 	x = (x ^ x>>27) * 0x94d049bb133111eb
 	return x ^ x>>31

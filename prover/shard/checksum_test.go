@@ -12,9 +12,9 @@ import (
 )
 
 func checksumOf(rows []matrix.Matrix) [32]byte {
-	sum := newRowSum(rows)
+	sum := newRowChecksum(rows)
 	sum.addAll(tree.Sequential)
-	return sum.checksum(merkle.Digest{})
+	return sum.finish(merkle.Digest{})
 }
 
 func randomRows(random *rand.Rand, logHeights ...int) (rows []matrix.Matrix) {
@@ -29,14 +29,14 @@ func randomRows(random *rand.Rand, logHeights ...int) (rows []matrix.Matrix) {
 }
 
 // The tallest trees are those that drop their widest levels.
-func TestMakerAndHeirHaveTheSameChecksum(t *testing.T) {
+func TestBuilderAndNewOwnerHaveTheSameChecksum(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, logHeights := range [][]int{{0}, {3, 1}, {7, 7, 5, 2}, {15, 14, 13, 9, 3}} {
 		rows := randomRows(random, logHeights...)
 		for _, workers := range []int{1, 3} {
-			sum := newRowSum(rows)
+			sum := newRowChecksum(rows)
 			tree.BuildObserved(merkle.NewSuite(merkle.Keccak, field.KoalaBear), device.NewCPU(workers).For, rows, nil, 1, sum.add).Release()
-			if sum.checksum(merkle.Digest{}) != checksumOf(rows) {
+			if sum.finish(merkle.Digest{}) != checksumOf(rows) {
 				t.Errorf("the checksums differ for the log heights %v and %d workers", logHeights, workers)
 			}
 		}
@@ -54,7 +54,7 @@ func TestChecksumCoversEveryCellAndItsPlace(t *testing.T) {
 			m.Values[i] ^= 1
 		}
 	}
-	first, second := rows[0].Rows(0, pieceRows).Values, rows[0].Rows(pieceRows, 2*pieceRows).Values
+	first, second := rows[0].Rows(0, rowsPerCRC).Values, rows[0].Rows(rowsPerCRC, 2*rowsPerCRC).Values
 	for i := range first {
 		first[i], second[i] = second[i], first[i]
 	}

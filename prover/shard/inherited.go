@@ -9,44 +9,44 @@ import (
 // A participant answers queries without a subtree if another participant has built it, or if it is a part of a divided key.
 // It then hashes only the rows below the queried nodes of the crown.
 
-// leavesOf is the number of leaves of a tree over some matrices.
-func leavesOf(rows []matrix.Matrix) (leaves int) {
+// leafCount is the number of leaves of a tree over some matrices.
+func leafCount(rows []matrix.Matrix) (leaves int) {
 	for _, m := range rows {
 		leaves = max(leaves, m.Height())
 	}
 	return leaves
 }
 
-// topWidth is the number of nodes that the subtree over a shard's rows has in the crown.
-func (j *Job) topWidth(rows []matrix.Matrix) int {
-	return min(1<<(j.logCrown-j.Plan.LogShards), leavesOf(rows))
+// crownNodeCount is the number of nodes that the subtree over a shard's rows has in the crown.
+func (j *Job) crownNodeCount(rows []matrix.Matrix) int {
+	return min(1<<(j.logCrown-j.Plan.LogShards), leafCount(rows))
 }
 
-// branch builds the part of a shard's subtree that lies below one of its nodes in the crown, up to the level of width stop.
-func (p *participant[T]) branch(id TreeID, rows []matrix.Matrix, shard, ancestor, stop int) *tree.Tree {
-	width := p.job.topWidth(rows)
+// buildBranch builds the part of a shard's subtree that lies below one of its nodes in the crown, up to the level of width stop.
+func (p *participant[T]) buildBranch(id TreeID, rows []matrix.Matrix, shard, ancestor, stopWidth int) *tree.Tree {
+	width := p.job.crownNodeCount(rows)
 	part := make([]matrix.Matrix, len(rows))
 	for i, m := range rows {
 		height := m.Height() / width
 		part[i] = m.Rows(ancestor*height, (ancestor+1)*height)
 	}
-	t := p.job.tree(p.dev, id, nil, part, shard*width+ancestor, stop)
+	t := p.job.buildTree(p.dev, id, nil, part, shard*width+ancestor, stopWidth)
 	p.made.LeavesHashed += int64(t.Width())
 	return t
 }
 
 // digestsFromRows returns nodes of a shard's subtree. It hashes the rows below their ancestors in the crown.
 func (p *participant[T]) digestsFromRows(id TreeID, rows []matrix.Matrix, shard int, nodes []tree.Node) []merkle.Digest {
-	width := p.job.topWidth(rows)
+	width := p.job.crownNodeCount(rows)
 	below := map[int][]int{} // the places in nodes, by ancestor
 	for k, n := range nodes {
 		ancestor := n.Index / (n.Width / width)
 		below[ancestor] = append(below[ancestor], k)
 	}
 	digests := make([]merkle.Digest, len(nodes))
-	for ancestor, places := range below {
-		t := p.branch(id, rows, shard, ancestor, 2)
-		for _, k := range places {
+	for ancestor, indices := range below {
+		t := p.buildBranch(id, rows, shard, ancestor, 2)
+		for _, k := range indices {
 			level := nodes[k].Width / width
 			digests[k] = t.At(level, nodes[k].Index%level)
 		}
@@ -60,10 +60,10 @@ func (p *participant[T]) recordChecksum(id TreeID, rows []matrix.Matrix, shard i
 	if !p.needsChecksum(id) {
 		return
 	}
-	first := p.branch(id, rows, shard, 0, 1)
+	first := p.buildBranch(id, rows, shard, 0, 1)
 	defer first.Release()
-	mats, _ := present(rows)
-	sum := newRowSum(mats)
+	mats, _ := nonEmptyMatrices(rows)
+	sum := newRowChecksum(mats)
 	sum.addAll(p.dev.For)
-	p.checksums[treeKey{id, shard}] = sum.checksum(first.Top()[0])
+	p.checksums[treeKey{id, shard}] = sum.finish(first.Top()[0])
 }

@@ -15,7 +15,7 @@ import (
 //
 // Deprecated: an accelerator derives its masks piece by piece, with Job.Masks.
 func (j *Job) Mask(dev device.Device, purpose mask.Purpose, k system.RoundKind, mat, height, width int) matrix.Matrix {
-	return masker{j, dev}.random(height, width, stream(purpose, k, mat))
+	return masker{j, dev}.randomMatrix(height, width, maskStream(purpose, k, mat))
 }
 
 // SaltRows returns the salts of so many rows of one matrix of a tree, from the given row on. The caller

@@ -26,8 +26,8 @@ import (
 // StreamsTree is the Tree of the Confirm step for the streams.
 var StreamsTree = TreeID{Folding: true}
 
-// streamSample is the number of elements of each stream that are compared.
-const streamSample = 64
+// streamSampleLength is the number of elements of each stream that are compared.
+const streamSampleLength = 64
 
 // HasUncut reports whether a commitment has a matrix that is not cut.
 func (j *Job) HasUncut(k system.RoundKind) bool {
@@ -35,8 +35,8 @@ func (j *Job) HasUncut(k system.RoundKind) bool {
 	return r != nil && slices.ContainsFunc(r.Mats, func(m system.Mat) bool { return !j.Sharded(&m) })
 }
 
-// confirmable reports whether a Confirm step names masks of the job, and has the decisions on which they depend.
-func confirmable[T field.Element](j *Job, s *StepOf[T]) bool {
+// isValidConfirmStep reports whether a Confirm step names masks of the job, and has the decisions on which they depend.
+func isValidConfirmStep[T field.Element](j *Job, s *StepOf[T]) bool {
 	known := false
 	switch s.Tree {
 	case StreamsTree:
@@ -51,8 +51,8 @@ func confirmable[T field.Element](j *Job, s *StepOf[T]) bool {
 	return known && j.Sys.Hides() && j.HasUncut(s.Tree.Round)
 }
 
-// confirm returns the result of a Confirm step.
-func (p *participant[T]) confirm(id TreeID) [32]byte {
+// maskChecksum returns the result of a Confirm step.
+func (p *participant[T]) maskChecksum(id TreeID) [32]byte {
 	if id == StreamsTree {
 		return p.checksumOf(append(p.job.unshardedFoldSalts(), p.job.streamSamples()))
 	}
@@ -68,8 +68,8 @@ func (p *participant[T]) confirm(id TreeID) [32]byte {
 
 // checksumOf covers every cell of some matrices, which may be empty.
 func (p *participant[T]) checksumOf(mats []matrix.Matrix) [32]byte {
-	mats, _ = present(mats)
-	sum := newRowSum(mats)
+	mats, _ = nonEmptyMatrices(mats)
+	sum := newRowChecksum(mats)
 	sum.addAll(p.dev.For)
 	return blake3.Sum256(binary.LittleEndian.AppendUint64(nil, sum.total.Load()))
 }
@@ -97,14 +97,14 @@ func (j *Job) streamSamples() matrix.Matrix {
 	for _, r := range j.Rounds {
 		for mat := range r.Mats {
 			for purpose := mask.Rows; purpose <= mask.Polynomial; purpose++ {
-				streams = append(streams, stream(purpose, r.Kind, mat))
+				streams = append(streams, maskStream(purpose, r.Kind, mat))
 			}
 		}
 	}
 	for round := range j.Arities {
 		streams = append(streams, mask.Stream{Purpose: mask.Salts, Commitment: mask.Folding, Index: round})
 	}
-	samples := matrix.New(len(streams), streamSample)
+	samples := matrix.New(len(streams), streamSampleLength)
 	for i, s := range streams {
 		j.Masks.Fill(samples.Row(i), s, 0)
 	}

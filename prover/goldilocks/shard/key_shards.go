@@ -26,9 +26,9 @@ func (j *Job) keyHoldsRows(k system.RoundKind) bool {
 // keyTree names the tree over the preprocessed columns.
 var keyTree = TreeID{Round: system.Preprocessed}
 
-// hasShards reports whether a participant answers the steps of a tree. Unlike Cut, it includes the tree of an ordinary key,
+// acceptsTreeSteps reports whether a participant answers the steps of a tree. Unlike Cut, it includes the tree of an ordinary key,
 // because the coordinator's key may be divided.
-func (j *Job) hasShards(id TreeID) bool {
+func (j *Job) acceptsTreeSteps(id TreeID) bool {
 	if id != keyTree || j.Prep == nil {
 		return j.Cut(id)
 	}
@@ -65,7 +65,7 @@ func (p *participant[T]) evictCachedRows(mat int, blockIndices []int) {
 // not cached: nobody has checked them if the coordinator has used another member's result.
 func (p *participant[T]) cacheKeyBlocks() {
 	j := p.job
-	if p.reusedTop && p.ran[Evaluate] == 0 { // The proof has ended at the comparison, so a cached digest may be wrong.
+	if p.usedCachedKeyNodes && p.ran[Evaluate] == 0 { // The proof has ended at the comparison, so a cached digest may be wrong.
 		j.keyCache().Clear()
 	}
 	if j.keyCache() == nil || p.ran[Query] == 0 || p.hasUnfilledSlots {
@@ -80,22 +80,22 @@ func (p *participant[T]) cacheKeyBlocks() {
 	})
 }
 
-// keyTop returns the level at which a shard of the key's tree ends.
-func (p *participant[T]) keyTop(shard int) []merkle.Digest {
+// keyCrownNodes returns the level at which a shard of the key's tree ends.
+func (p *participant[T]) keyCrownNodes(shard int) []merkle.Digest {
 	j := p.job
 	width := 1 << (j.logCrown - j.Plan.LogShards)
 	if j.keyHoldsRows(keyTree.Round) {
 		return divided.Nodes(j.Suite, j.Prep.Tree, 1<<j.logCrown, shard*width, width)
 	}
 	if top := j.keyCache().Digests(1<<j.logCrown, shard*width, width); top != nil {
-		p.reusedTop = true
+		p.usedCachedKeyNodes = true
 		return top
 	}
-	if p.keyTops[shard] == nil {
-		t := j.tree(p.dev, keyTree, nil, p.subtreeRows(keyTree, shard), shard, width)
+	if p.keyCrownNodesByShard[shard] == nil {
+		t := j.buildTree(p.dev, keyTree, nil, p.subtreeRows(keyTree, shard), shard, width)
 		defer t.Release()
-		p.keyTops[shard] = slices.Clone(t.Top())
+		p.keyCrownNodesByShard[shard] = slices.Clone(t.Top())
 		p.made.LeavesHashed += int64(t.Width())
 	}
-	return slices.Clone(p.keyTops[shard])
+	return slices.Clone(p.keyCrownNodesByShard[shard])
 }

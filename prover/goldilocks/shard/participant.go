@@ -35,16 +35,16 @@ type participant[T field.Element] struct {
 	forms traceForms
 
 	// These lie in the Go heap, and are made again where they are missing.
-	terminals     []*T                    // of the lookup columns, by table
-	keyTops       map[int][]merkle.Digest // by shard
-	checksums     map[treeKey][32]byte    // zero unless the proof needs them
-	reusedTop     bool                    // a shard of the key has come from its cache
-	reduced       map[wordKey][]T
-	words         map[wordKey][]T    // as committed to
-	direct        map[int]int        // by log height, the shard whose reduced openings the others' are extended from
-	trueClaims    map[int]bool       // by log height, whether such an extension has been found right
-	reducing      int                // the number of shards of the latest step that reduces
-	prunedByShard map[int]prunedRows // by shard, during a Query step
+	terminals            []*T                    // of the lookup columns, by table
+	keyCrownNodesByShard map[int][]merkle.Digest // by shard
+	checksums            map[treeKey][32]byte    // zero unless the proof needs them
+	usedCachedKeyNodes   bool                    // a shard of the key has come from its cache
+	reduced              map[wordKey][]T
+	words                map[wordKey][]T    // as committed to
+	direct               map[int]int        // by log height, the shard whose reduced openings the others' are extended from
+	trueClaims           map[int]bool       // by log height, whether such an extension has been found right
+	reducing             int                // the number of shards of the latest step that reduces
+	prunedByShard        map[int]prunedRows // by shard, during a Query step
 
 	arities []int              // of the job, unless tasks say otherwise
 	told    map[int]*SeenOf[T] // by shard, what tasks have said
@@ -93,18 +93,18 @@ func newParticipant[T field.Element](j *Job, traces []matrix.Matrix, dev device.
 	}
 	p := &participant[T]{
 		job: j, x: field.Over[T](j.Sys.Ext), dev: dev, accel: accel, alone: part.Alone && !frugal, frugal: frugal,
-		buffers:         newBuffers(traces, part.Consume, part.Blocks),
-		arities:         slices.Clone(j.Arities),
-		accelCrownNodes: map[treeKey][]merkle.Digest{},
-		keyTops:         map[int][]merkle.Digest{},
-		checksums:       map[treeKey][32]byte{},
-		trueClaims:      map[int]bool{},
-		reduced:         map[wordKey][]T{},
-		words:           map[wordKey][]T{},
-		direct:          map[int]int{},
-		told:            map[int]*SeenOf[T]{},
-		named:           map[TreeID]TreeID{},
-		ran:             map[Kind]int{},
+		buffers:              newBuffers(traces, part.Consume, part.Blocks),
+		arities:              slices.Clone(j.Arities),
+		accelCrownNodes:      map[treeKey][]merkle.Digest{},
+		keyCrownNodesByShard: map[int][]merkle.Digest{},
+		checksums:            map[treeKey][32]byte{},
+		trueClaims:           map[int]bool{},
+		reduced:              map[wordKey][]T{},
+		words:                map[wordKey][]T{},
+		direct:               map[int]int{},
+		told:                 map[int]*SeenOf[T]{},
+		named:                map[TreeID]TreeID{},
+		ran:                  map[Kind]int{},
 	}
 	if part.Frugal && part.Blocks > 0 && !part.Alone {
 		p.reserveForQueries()
@@ -265,7 +265,7 @@ func (p *participant[T]) do(s *StepOf[T], shard int) (r ResultOf[T], err error) 
 	}
 	switch s.Kind {
 	case Commit, CommitFold:
-		r.Digests = p.top(s, shard)
+		r.Digests = p.crownNodes(s, shard)
 	case Evaluate:
 		r = p.evaluate([]int{shard})[0]
 	case Open:
@@ -286,7 +286,7 @@ func (p *participant[T]) do(s *StepOf[T], shard int) (r ResultOf[T], err error) 
 		from, to := j.NoncesOf(s.Bits, s.Batch, shard)
 		r.Nonce, err = j.Sys.Challenger().Solve(s.Puzzle, j.Sys.Ext.Base, cmp.Or(s.Bits, j.Sys.FRI.QueryPoWBits), from, to, p.dev.Workers())
 	case Confirm:
-		r.Checksum = p.confirm(s.Tree)
+		r.Checksum = p.maskChecksum(s.Tree)
 	default:
 		err = fmt.Errorf("shard: unknown task %d", s.Kind)
 	}

@@ -22,7 +22,7 @@ type saltRows interface {
 
 // saltReader reads the salts of one matrix of a tree, for so many rows from the given row on.
 func (j *Job) saltReader(id TreeID, mat, first, height int) saltRows {
-	r := &mask.Reader{Generator: j.Masks, Stream: stream(mask.Salts, id.Round, mat), Width: j.Trees(id).Salt, Height: height, First: first}
+	r := &mask.Reader{Generator: j.Masks, Stream: maskStream(mask.Salts, id.Round, mat), Width: j.Trees(id).Salt, Height: height, First: first}
 	switch {
 	case id.Folding:
 		r.Stream.Commitment, r.Stream.Index = mask.Folding, id.Index
@@ -35,45 +35,45 @@ func (j *Job) saltReader(id TreeID, mat, first, height int) saltRows {
 // Crown builds the top of a tree, up to its cap. base holds the digests of the shards, if the tree is
 // cut. rows has every matrix of the tree, but is empty for those that are cut.
 func (j *Job) Crown(dev device.Device, id TreeID, base []merkle.Digest, rows []matrix.Matrix) *tree.Tree {
-	return j.tree(dev, id, base, rows, 0, 1<<merkle.LogCap(j.Trees(id).CapHeight, j.LogLeaves(id)))
+	return j.buildTree(dev, id, base, rows, 0, 1<<merkle.LogCap(j.Trees(id).CapHeight, j.LogLeaves(id)))
 }
 
-// tree builds a part of a tree over a shard's rows of each matrix, up to the level of width stop. Empty
+// buildTree builds a part of a tree over a shard's rows of each matrix, up to the level of width stop. Empty
 // matrices are left out.
-func (j *Job) tree(dev device.Device, id TreeID, base []merkle.Digest, rows []matrix.Matrix, shard, stop int) *tree.Tree {
-	mats, places := present(rows)
-	if salter := j.salter(id, rows, places, shard); salter != nil {
-		return tree.BuildSalted(j.Trees(id).Suite, dev.For, base, mats, salter, stop)
+func (j *Job) buildTree(dev device.Device, id TreeID, base []merkle.Digest, rows []matrix.Matrix, shard, stopWidth int) *tree.Tree {
+	mats, indices := nonEmptyMatrices(rows)
+	if salter := j.salter(id, rows, indices, shard); salter != nil {
+		return tree.BuildSalted(j.Trees(id).Suite, dev.For, base, mats, salter, stopWidth)
 	}
-	return dev.Tree(j.Trees(id).Suite, base, mats, stop)
+	return dev.Tree(j.Trees(id).Suite, base, mats, stopWidth)
 }
 
-// checkedSubtree builds a shard's subtree, and returns it with its checksum.
-func (j *Job) checkedSubtree(dev device.Device, id TreeID, rows []matrix.Matrix, shard int) (*tree.Tree, [32]byte) {
-	mats, places := present(rows)
-	sum := newRowSum(mats)
-	t := tree.BuildObserved(j.Trees(id).Suite, dev.For, mats, j.salter(id, rows, places, shard), j.topWidth(rows), sum.add)
-	return t, sum.checksum(t.Top()[0])
+// buildSubtreeWithChecksum builds a shard's subtree, and returns it with its checksum.
+func (j *Job) buildSubtreeWithChecksum(dev device.Device, id TreeID, rows []matrix.Matrix, shard int) (*tree.Tree, [32]byte) {
+	mats, indices := nonEmptyMatrices(rows)
+	sum := newRowChecksum(mats)
+	t := tree.BuildObserved(j.Trees(id).Suite, dev.For, mats, j.salter(id, rows, indices, shard), j.crownNodeCount(rows), sum.add)
+	return t, sum.finish(t.Top()[0])
 }
 
-// present returns the matrices that are not empty, and their places in the list.
-func present(rows []matrix.Matrix) (mats []matrix.Matrix, places []int) {
+// nonEmptyMatrices returns the matrices that are not empty, and their places in the list.
+func nonEmptyMatrices(rows []matrix.Matrix) (mats []matrix.Matrix, indices []int) {
 	for i, m := range rows {
 		if m.Width > 0 {
-			mats, places = append(mats, m), append(places, i)
+			mats, indices = append(mats, m), append(indices, i)
 		}
 	}
-	return mats, places
+	return mats, indices
 }
 
 // salter gives the salts of a shard's rows of the matrices at some places. It is nil if the tree has no salts.
-func (j *Job) salter(id TreeID, rows []matrix.Matrix, places []int, shard int) tree.Salter {
+func (j *Job) salter(id TreeID, rows []matrix.Matrix, indices []int, shard int) tree.Salter {
 	if j.Trees(id).Salt == 0 {
 		return nil
 	}
 	return func(i int) tree.SaltReader {
-		height := rows[places[i]].Height()
-		return j.saltReader(id, places[i], shard*height, height)
+		height := rows[indices[i]].Height()
+		return j.saltReader(id, indices[i], shard*height, height)
 	}
 }
 

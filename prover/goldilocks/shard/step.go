@@ -66,7 +66,7 @@ func check[T field.Element](j *Job, s *StepOf[T]) error {
 	case Grind:
 		ok = (s.Bits == 0 || j.Plan.Even && s.Bits > 0 && s.Bits <= challenger.MaxBits) && s.Batch >= 0 && s.Batch < j.BatchesOf(s.Bits)
 	case Confirm:
-		ok = confirmable(j, s)
+		ok = isValidConfirmStep(j, s)
 	case Commit, CommitFold, Query:
 		switch id := s.Tree; id {
 		case TreeID{Round: system.Main}, TreeID{Round: system.Random}, keyTree:
@@ -78,7 +78,7 @@ func check[T field.Element](j *Job, s *StepOf[T]) error {
 		case TreeID{Folding: true, Index: id.Index}:
 			ok = claimed && id.Index >= 0 && id.Index <= len(seen.Betas)
 		}
-		ok = ok && j.hasShards(s.Tree) && within(j, s)
+		ok = ok && j.acceptsTreeSteps(s.Tree) && within(j, s)
 	}
 	if !ok || len(seen.Betas) > j.shardedFoldCount {
 		return fmt.Errorf("%w: the step has kind %d", ErrStep, s.Kind)
