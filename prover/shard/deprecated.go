@@ -51,12 +51,12 @@ func (p *participant[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
 	case Commit:
 		id = TreeID{Round: t.Round}
 	case Reduce:
-		maps.DeleteFunc(p.words, func(k wordKey, _ []T) bool { return k.shard == t.Shard })
+		maps.DeleteFunc(p.codewords, func(k codewordKey, _ []T) bool { return k.shard == t.Shard })
 		for _, h := range p.job.CutHeights() {
-			delete(p.reduced, wordKey{h, t.Shard})
-			delete(p.trueClaims, h)
+			delete(p.reducedOpenings, codewordKey{h, t.Shard})
+			delete(p.claimsVerified, h)
 			word := p.reduce(seen, h, t.Shard)
-			delete(p.direct, h) // a task has its own claims and addends: no other word follows from this one
+			delete(p.directlyReducedShard, h) // a task has its own claims and addends: no other word follows from this one
 			if add := t.Addends[h]; add != nil {
 				p.x.ScaleAddVec(word, p.x.One(), add)
 			}

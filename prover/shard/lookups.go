@@ -78,14 +78,16 @@ func (p *participant[T]) permutation(i int) (matrix.Matrix, T, error) {
 	e := fractions(p.job, i, &p.ch)
 	periodic := p.job.PeriodicMatrix(i)
 	var failed atomic.Bool
-	sums := make([]T, (1<<log+fractionRows-1)/fractionRows) // of each block of rows
-	block := func(b int) matrix.Matrix { return columns.Rows(b*fractionRows, min((b+1)*fractionRows, 1<<log)) }
+	sums := make([]T, (1<<log+fractionRowsPerTask-1)/fractionRowsPerTask) // of each block of rows
+	block := func(b int) matrix.Matrix {
+		return columns.Rows(b*fractionRowsPerTask, min((b+1)*fractionRowsPerTask, 1<<log))
+	}
 	machines := spare[*packet.Machine]{make: func() *packet.Machine { return e.Program.NewMachine(e.Publics) }}
 	p.dev.For(len(sums), func(from, to int) {
 		w := &fractionWorker[T]{p: p, table: i, program: e.Program, machine: machines.take(), columns: columns, periodic: periodic}
 		defer machines.put(w.machine)
 		for b := from; b < to; b++ {
-			if !w.rows(b*fractionRows, b*fractionRows+block(b).Height()) {
+			if !w.rows(b*fractionRowsPerTask, b*fractionRowsPerTask+block(b).Height()) {
 				failed.Store(true)
 				return
 			}
@@ -126,8 +128,8 @@ func runningSum[T field.Element](x field.Arithmetic[T], rows matrix.Matrix) (tot
 	return total
 }
 
-// fractionRows is a multiple of every packet's size.
-const fractionRows = 1 << 8
+// fractionRowsPerTask is a multiple of every packet's size.
+const fractionRowsPerTask = 1 << 8
 
 // load gives the machine n rows of the table.
 func (w *fractionWorker[T]) load(from, n int) {

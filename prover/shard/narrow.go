@@ -57,18 +57,18 @@ func NewClaims(j *Job, alpha field.E, values [][][][]field.E) *Claims {
 }
 
 // CodewordRows is CodewordRowsOf for field.E.
-func CodewordRows(x *field.Ext, word []field.E, logArity int) matrix.Matrix {
-	return CodewordRowsOf(field.Over[field.E](x), word, logArity)
+func CodewordRows(x *field.Ext, codeword []field.E, logArity int) matrix.Matrix {
+	return CodewordRowsOf(field.Over[field.E](x), codeword, logArity)
 }
 
 // FoldWord is FoldWordOf for field.E.
-func FoldWord(dev device.Device, x *field.Ext, word []field.E, log, logArity, from int, beta field.E) []field.E {
-	return FoldWordOf(dev, field.Over[field.E](x), word, log, logArity, from, beta)
+func FoldWord(dev device.Device, x *field.Ext, codeword []field.E, log, logArity, from int, beta field.E) []field.E {
+	return FoldWordOf(dev, field.Over[field.E](x), codeword, log, logArity, from, beta)
 }
 
 // RollIn is RollInOf for field.E.
-func RollIn(x *field.Ext, word, input []field.E, logArity int, beta field.E) {
-	RollInOf(field.Over[field.E](x), word, input, logArity, beta)
+func RollIn(x *field.Ext, codeword, input []field.E, logArity int, beta field.E) {
+	RollInOf(field.Over[field.E](x), codeword, input, logArity, beta)
 }
 
 // Check refuses a step that asks for what the job does not have, or that lacks a decision that it
@@ -76,7 +76,7 @@ func RollIn(x *field.Ext, word, input []field.E, logArity int, beta field.E) {
 func (j *Job) Check(s *Step) error { return check(j, s) }
 
 // Points returns the points at which a matrix is opened.
-func (j *Job) Points(m *system.Mat, zeta field.E) []field.E { return points(j, m, zeta) }
+func (j *Job) Points(m *system.Mat, zeta field.E) []field.E { return openingPoints(j, m, zeta) }
 
 // Chunks makes the chunks of the quotient, for Seen, from what all shards have evaluated. They may lie
 // in the results' Values, and are empty for a table that the results lack.

@@ -9,10 +9,10 @@ import (
 
 // opening is one shard's rows of one matrix, and the place for their sums.
 type opening struct {
-	mat  *system.Mat
-	rows matrix.Matrix
-	from int
-	sum  int // in the shard's result
+	mat      *system.Mat
+	rows     matrix.Matrix
+	from     int
+	sumIndex int // in the shard's result
 }
 
 // open evaluates, for every matrix that is cut, the part of its polynomials that its rows in each shard contribute.
@@ -25,7 +25,7 @@ func (p *participant[T]) open(s *StepOf[T], shards ...int) []ResultOf[T] {
 			tasks = append(tasks, func() {
 				o := NewOpenerOf(p.job, p.dev.For, p.ch.Zeta)
 				for _, part := range sameHeight {
-					out[i].Sums[part.sum].Points = o.openPart(part, shard)
+					out[i].Sums[part.sumIndex].Points = o.openPart(part, shard)
 				}
 			})
 		}
@@ -39,17 +39,17 @@ func (p *participant[T]) open(s *StepOf[T], shards ...int) []ResultOf[T] {
 func (p *participant[T]) openings(s *StepOf[T], shard int, out *ResultOf[T]) map[int][]opening {
 	byHeight := map[int][]opening{}
 	for _, r := range p.job.Rounds {
-		opens := func(m *system.Mat) bool {
-			from, to := p.job.opens(s.Spread, m, shard)
-			return from < to && s.Seen.has(r.Kind)
+		isOpened := func(m *system.Mat) bool {
+			from, to := p.job.openedRows(s.Spread, m, shard)
+			return from < to && s.Seen.includesRound(r.Kind)
 		}
-		p.extendSelected(r.Kind, opens, shard)
+		p.extendSelected(r.Kind, isOpened, shard)
 		for i := range r.Mats {
 			m := &r.Mats[i]
-			if !opens(m) {
+			if !isOpened(m) {
 				continue
 			}
-			from, to := p.job.opens(s.Spread, m, shard)
+			from, to := p.job.openedRows(s.Spread, m, shard)
 			rows := p.shardRows(r.Kind, i, shard)
 			first := shard * rows.Height()
 			byHeight[m.LogHeight] = append(byHeight[m.LogHeight], opening{m, rows.Rows(from-first, to-first), from, len(out.Sums)})
@@ -68,12 +68,12 @@ func (o *OpenerOf[T]) openPart(part opening, shard int) [][]T {
 
 // Opens returns the committed rows of a matrix whose sums a shard gives in an Open step.
 func (j *Job) Opens(s *StepOf[field.E], m *system.Mat, shard int) (from, to int) {
-	return j.opens(s.Spread, m, shard)
+	return j.openedRows(s.Spread, m, shard)
 }
 
-// opens returns the committed rows of a matrix whose sums a shard gives in an Open step: its sample, or those that it has of
+// openedRows returns the committed rows of a matrix whose sums a shard gives in an Open step: its sample, or those that it has of
 // one coset. Matrices of one height share their weights, so they share the coset.
-func (j *Job) opens(spread bool, m *system.Mat, shard int) (from, to int) {
+func (j *Job) openedRows(spread bool, m *system.Mat, shard int) (from, to int) {
 	if set, ok := j.matrixSamples(m); ok {
 		return set.Rows(shard)
 	}
@@ -121,7 +121,7 @@ func (o *OpenerOf[T]) Sums(m *system.Mat, rows matrix.Matrix, from int) [][]T {
 func (o *OpenerOf[T]) sums(m *system.Mat, rows matrix.Matrix, from, log int) [][]T {
 	x, n := field.Over[T](o.j.Sys.Ext), rows.Height()
 	var weights [][]T
-	for k, z := range points(o.j, m, o.zeta) {
+	for k, z := range openingPoints(o.j, m, o.zeta) {
 		key := weightsKey{m.LogHeight, log, from, n, k == 1}
 		w, ok := o.weights[key]
 		if !ok {
@@ -131,9 +131,9 @@ func (o *OpenerOf[T]) sums(m *system.Mat, rows matrix.Matrix, from, log int) [][
 		weights = append(weights, w)
 	}
 	parts := spare[*field.RowSumOf[T]]{make: func() *field.RowSumOf[T] { return x.NewRowSum(m.Width, len(weights)) }}
-	o.each((n+openRows-1)/openRows, func(a, b int) {
+	o.each((n+openRowsPerTask-1)/openRowsPerTask, func(a, b int) {
 		part := parts.take()
-		lo, hi := a*openRows, min(b*openRows, n)
+		lo, hi := a*openRowsPerTask, min(b*openRowsPerTask, n)
 		w := make([][]T, len(weights))
 		for k := range weights {
 			w[k] = weights[k][lo:hi]
@@ -164,8 +164,8 @@ func (o *OpenerOf[T]) merge(parts []*field.RowSumOf[T]) *field.RowSumOf[T] {
 	return parts[0]
 }
 
-// openRows rows are the least that a worker takes at a time.
-const openRows = 256
+// openRowsPerTask rows are the least that a worker takes at a time.
+const openRowsPerTask = 256
 
 // rowWeights returns the weights of committed rows [from, from+n) for the value at z. z is
 // never in the domain: ζ lies outside every trace domain and the cosets of the base field
@@ -175,8 +175,8 @@ func (o *OpenerOf[T]) rowWeights(logRows, log, from, n int, z T) []T {
 	shift := o.j.rowPoint(logRows, from>>log<<log)
 	from %= 1 << log
 	w := make([]T, n)
-	o.each((n+reduceRows-1)/reduceRows, func(a, b int) {
-		lo, hi := a*reduceRows, min(b*reduceRows, n)
+	o.each((n+reduceRowsPerTask-1)/reduceRowsPerTask, func(a, b int) {
+		lo, hi := a*reduceRowsPerTask, min(b*reduceRowsPerTask, n)
 		points := make([]field.Elem, hi-lo)
 		f.CosetReversed(points, shift, log, from+lo)
 		x.BarycentricWeights(w[lo:hi], z, shift, log, points)
@@ -184,8 +184,8 @@ func (o *OpenerOf[T]) rowWeights(logRows, log, from, n int, z T) []T {
 	return w
 }
 
-// points are the points at which a matrix is opened.
-func points[T field.Element](j *Job, m *system.Mat, zeta T) []T {
+// openingPoints are the points at which a matrix is opened.
+func openingPoints[T field.Element](j *Job, m *system.Mat, zeta T) []T {
 	if !m.Next {
 		return []T{zeta}
 	}

@@ -51,7 +51,7 @@ func (p *participant[T]) Split(results []ResultOf[T]) []matrix.Matrix {
 	device.Each(p.dev, len(mats), func(i int) {
 		log := j.LogHeights[mats[i].Table]
 		p.chunks[i] = matrix.GetWithin(1<<log, p.rowCapacity(log), j.Sys.Ext.D)
-		pack(p.dev.For, p.chunks[i].Values, chunkValues(j, &mats[i], results), j.Sys.Ext.D)
+		packCoefficients(p.dev.For, p.chunks[i].Values, chunkValues(j, &mats[i], results), j.Sys.Ext.D)
 	})
 	return slices.Clone(p.chunks)
 }

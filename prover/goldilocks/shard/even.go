@@ -144,7 +144,7 @@ func (j *Job) recombine(each tree.For, table int, dst []field.Elem, remainder fu
 			weigh(shard)
 		}
 	})
-	parallel.Blocks(each, len(dst), 4*lightValues, func(from, to int) { clear(dst[from:to]) }) // A read would fault each page twice.
+	parallel.Blocks(each, len(dst), 4*copyValuesPerTask, func(from, to int) { clear(dst[from:to]) }) // A read would fault each page twice.
 	parallel.Blocks(each, words, 2*pieceWords, func(from, to int) {
 		var scratch [pieceWords]field.Elem
 		for ; from < to; from += pieceWords {
@@ -163,7 +163,7 @@ func (o *OpenerOf[T]) openSample(m *system.Mat, set sampling.Set, rows matrix.Ma
 	x := field.Over[T](o.j.Sys.Ext)
 	from, _ := set.Rows(shard)
 	sums, basis := o.sums(m, rows, from, set.LogLength()), set.Basis(x.Base, shard)
-	for k, z := range points(o.j, m, o.zeta) {
+	for k, z := range openingPoints(o.j, m, o.zeta) {
 		weight := sampling.Weight(x, set, basis, z)
 		for column, v := range sums[k] {
 			sums[k][column] = x.Mul(v, weight)

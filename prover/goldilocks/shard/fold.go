@@ -17,22 +17,22 @@ import (
 // CodewordRowsOf lays a codeword out as the matrix that a folding round commits to: rows
 // of 2^logArity neighbours, each element as its D coefficients. Elements without unused
 // coefficients are that already, and the matrix aliases word.
-func CodewordRowsOf[T field.Element](x field.Arithmetic[T], word []T, logArity int) matrix.Matrix {
-	return codewordRows(tree.Sequential, x, word, logArity)
+func CodewordRowsOf[T field.Element](x field.Arithmetic[T], codeword []T, logArity int) matrix.Matrix {
+	return codewordRows(tree.Sequential, x, codeword, logArity)
 }
 
-func codewordRows[T field.Element](each tree.For, x field.Arithmetic[T], word []T, logArity int) matrix.Matrix {
+func codewordRows[T field.Element](each tree.For, x field.Arithmetic[T], codeword []T, logArity int) matrix.Matrix {
 	if x.D == field.Stride[T]() {
-		return matrix.Matrix{Width: x.D << logArity, Values: field.Flatten(word)}
+		return matrix.Matrix{Width: x.D << logArity, Values: field.Flatten(codeword)}
 	}
-	m := matrix.New(len(word)>>logArity, x.D<<logArity)
-	pack(each, m.Values, word, x.D)
+	m := matrix.New(len(codeword)>>logArity, x.D<<logArity)
+	packCoefficients(each, m.Values, codeword, x.D)
 	return m
 }
 
-// pack copies the first d coefficients of each value to dst.
-func pack[T field.Element](each tree.For, dst []field.Elem, values []T, d int) {
-	parallel.Blocks(each, len(values), lightValues, func(from, to int) {
+// packCoefficients copies the first d coefficients of each value to dst.
+func packCoefficients[T field.Element](each tree.For, dst []field.Elem, values []T, d int) {
+	parallel.Blocks(each, len(values), copyValuesPerTask, func(from, to int) {
 		if d == field.Stride[T]() {
 			copy(dst[from*d:], field.Flatten(values[from:to]))
 			return
@@ -48,62 +48,62 @@ func pack[T field.Element](each tree.For, dst []field.Elem, values []T, d int) {
 
 // FoldWordOf folds committed rows of a codeword of 2^log values in all, starting at row
 // from.
-func FoldWordOf[T field.Element](dev device.Device, x field.Arithmetic[T], word []T, log, logArity, from int, beta T) []T {
-	out := make([]T, len(word)>>logArity)
+func FoldWordOf[T field.Element](dev device.Device, x field.Arithmetic[T], codeword []T, log, logArity, from int, beta T) []T {
+	out := make([]T, len(codeword)>>logArity)
 	folder := fri.NewFolderOf(x, log, logArity, beta)
-	parallel.Blocks(dev.For, len(out), foldRows, func(a, b int) {
-		folder.FoldRows(out[a:b], word[a<<logArity:b<<logArity], from+a)
+	parallel.Blocks(dev.For, len(out), foldRowsPerTask, func(a, b int) {
+		folder.FoldRows(out[a:b], codeword[a<<logArity:b<<logArity], from+a)
 	})
 	return out
 }
 
 // RollInOf adds β^(2^logArity) times an input to a folded codeword.
-func RollInOf[T field.Element](x field.Arithmetic[T], word, input []T, logArity int, beta T) {
-	x.ScaleAddVec(word, x.Exp2(beta, logArity), input)
+func RollInOf[T field.Element](x field.Arithmetic[T], codeword, input []T, logArity int, beta T) {
+	x.ScaleAddVec(codeword, x.Exp2(beta, logArity), input)
 }
 
-// foldRows rows are folded at a time; fewer are not worth a second core.
-const foldRows = 256
+// foldRowsPerTask rows are folded at a time; fewer are not worth a second core.
+const foldRowsPerTask = 256
 
-// lightValues values are copied or scaled at a time; fewer are not worth a second core.
-const lightValues = 1 << 13
+// copyValuesPerTask values are copied or scaled at a time; fewer are not worth a second core.
+const copyValuesPerTask = 1 << 13
 
-type wordKey struct{ log, shard int }
+type codewordKey struct{ logHeight, shard int }
 
 // codeword returns the shard of the codeword after so many rounds, with the input of its height
 // rolled in if that is cut.
 func (p *participant[T]) codeword(seen *SeenOf[T], rounds, shard int) []T {
-	key := wordKey{p.job.logFolded(p.arities[:rounds]), shard}
+	key := codewordKey{p.job.logFolded(p.arities[:rounds]), shard}
 	switch {
-	case p.words[key] != nil:
+	case p.codewords[key] != nil:
 	case rounds == 0:
-		p.words[key] = p.reduce(seen, key.log, shard)
+		p.codewords[key] = p.reduce(seen, key.logHeight, shard)
 		memory.Shed() // the buffers of the reduction, before the trees of folding need more
 	default:
 		p.fold(seen, rounds, []int{shard})
 	}
-	return p.words[key]
+	return p.codewords[key]
 }
 
 // fold makes the missing codewords of some shards after so many rounds, side by side.
 func (p *participant[T]) fold(seen *SeenOf[T], rounds int, shards []int) {
 	log, a, beta := p.job.logFolded(p.arities[:rounds]), p.arities[rounds-1], seen.Betas[rounds-1]
-	shards = slices.DeleteFunc(slices.Clone(shards), func(shard int) bool { return p.words[wordKey{log, shard}] != nil })
-	words, inputs := make([][]T, len(shards)), make([][]T, len(shards))
+	shards = slices.DeleteFunc(slices.Clone(shards), func(shard int) bool { return p.codewords[codewordKey{log, shard}] != nil })
+	codewords, inputs := make([][]T, len(shards)), make([][]T, len(shards))
 	for i, shard := range shards {
-		words[i] = p.codeword(seen, rounds-1, shard)
+		codewords[i] = p.codeword(seen, rounds-1, shard)
 		if slices.Contains(p.job.CutHeights(), log) {
 			inputs[i] = p.reduce(seen, log, shard)
 		}
 	}
 	device.Each(p.dev, len(shards), func(i int) {
-		word := FoldWordOf(p.dev, p.x, words[i], log+a, a, shards[i]*(len(words[i])>>a), beta)
-		parallel.Blocks(p.dev.For, len(inputs[i]), lightValues, func(from, to int) { RollInOf(p.x, word[from:to], inputs[i][from:to], a, beta) })
-		words[i] = word
+		folded := FoldWordOf(p.dev, p.x, codewords[i], log+a, a, shards[i]*(len(codewords[i])>>a), beta)
+		parallel.Blocks(p.dev.For, len(inputs[i]), copyValuesPerTask, func(from, to int) { RollInOf(p.x, folded[from:to], inputs[i][from:to], a, beta) })
+		codewords[i] = folded
 	})
 	for i, shard := range shards {
-		p.words[wordKey{log, shard}] = words[i]
-		delete(p.reduced, wordKey{log, shard}) // Only a step that comes again needs it.
+		p.codewords[codewordKey{log, shard}] = codewords[i]
+		delete(p.reducedOpenings, codewordKey{log, shard}) // Only a step that comes again needs it.
 	}
 }
 

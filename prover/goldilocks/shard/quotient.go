@@ -195,15 +195,15 @@ type quotientWorker[T field.Element] struct {
 	first, rows int             // of these rows; first is below 0 before there are any
 }
 
-// selectorRows rows share an inversion: enough for it to cost nothing.
-const selectorRows = 512
+// selectorRowsPerBatch rows share an inversion: enough for it to cost nothing.
+const selectorRowsPerBatch = 512
 
 // selectorOps are the selectors, in the order of their numbers.
 var selectorOps = [...]air.Op{air.OpFirst, air.OpLast, air.OpTrans}
 
 func (q *quotientJob[T]) newWorker() *quotientWorker[T] {
 	m := q.prog.NewMachine(q.values)
-	w := &quotientWorker[T]{quotientJob: q, machine: m, first: -1, rows: min(selectorRows, 1<<q.domain.logTrace)}
+	w := &quotientWorker[T]{quotientJob: q, machine: m, first: -1, rows: min(selectorRowsPerBatch, 1<<q.domain.logTrace)}
 	w.size = min(m.Lanes(), w.rows)
 	if q.main.sharded {
 		w.size = min(w.size, 1<<q.main.shift)

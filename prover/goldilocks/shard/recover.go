@@ -64,7 +64,7 @@ func (p *participant[T]) cheapestTraceForm(table int) traceForm {
 // In a hiding proof, every second value of the subgroup is a mask.
 func copyTraceRows(each tree.For, dst, values matrix.Matrix, order ntt.Order, first int) {
 	log, step := ntt.Log(values.Height()), values.Height()/dst.Height()
-	parallel.Blocks(each, dst.Height(), foldRows, func(from, to int) {
+	parallel.Blocks(each, dst.Height(), foldRowsPerTask, func(from, to int) {
 		for r := from; r < to; r++ {
 			at := r * step
 			if order == ntt.Reversed {
@@ -78,7 +78,7 @@ func copyTraceRows(each tree.For, dst, values matrix.Matrix, order ntt.Order, fi
 // unreverseRows turns the bit-reversed order of a matrix's rows into the natural order.
 func unreverseRows(each tree.For, m matrix.Matrix) {
 	log := ntt.Log(m.Height())
-	parallel.Blocks(each, m.Height(), foldRows, func(from, to int) {
+	parallel.Blocks(each, m.Height(), foldRowsPerTask, func(from, to int) {
 		for r := from; r < to; r++ {
 			if other := field.ReverseBits(r, log); r < other {
 				a, b := m.Row(r), m.Row(other)

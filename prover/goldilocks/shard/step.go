@@ -137,5 +137,7 @@ func (j *Job) NoncesOf(bits, batch, shard int) (from, to uint32) {
 	return min(from, p), min(from+n, p)
 }
 
-// has reports whether shards open a commitment: all, but for tasks.
-func (s *SeenOf[T]) has(k system.RoundKind) bool { return k != system.Quotient || s.Chunks != nil }
+// includesRound reports whether shards open a commitment: all, but for tasks.
+func (s *SeenOf[T]) includesRound(k system.RoundKind) bool {
+	return k != system.Quotient || s.Chunks != nil
+}
