@@ -54,7 +54,7 @@ func (r *run) openingWeights(m *system.Mat, z field.E, rows stripes) driver.Buff
 	for i := range scales {
 		row := rows.first + i*rows.stride
 		if sampled {
-			factor := sampling.Weight(field.Over[field.E](r.x), set, set.Basis(r.x.Base, rows.shard(i)), z)
+			factor := sampling.Weight(field.Over[field.E](r.x), set, set.LagrangeBasis(r.x.Base, rows.shard(i)), z)
 			scales[i] = r.x.Mul(r.barycentricScale(z, set.LogLength(), row), factor)
 		} else {
 			scales[i] = r.barycentricScale(z, m.LogHeight, row)

@@ -106,12 +106,12 @@ func (r *run) fill(v view, k system.RoundKind, mat int) {
 // fillKey makes a preprocessed matrix. A divided key has only the values, which the GPU extends.
 func (r *run) fillKey(v view, mat int) {
 	j := r.job
-	if divided.Of(j.Prep) == nil {
+	if divided.CacheOf(j.Prep) == nil {
 		r.uploadMatrix(j.Prep.LDE[mat], ntt.Reversed, v)
 		return
 	}
 	m := &j.Round(system.Preprocessed).Mats[mat]
-	values := divided.Values(j.Sys, m.Table, 0, tree.Sequential)
+	values := divided.CopyValues(j.Sys, m.Table, 0, tree.Sequential)
 	defer values.Put()
 	r.uploadMatrix(values, ntt.Natural, v)
 	r.extend(v, m.LogHeight, r.x.Base.Generator())

@@ -43,10 +43,10 @@ type Executor interface {
 }
 
 func (p *participant[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
-	if p.told[t.Shard] == nil || t.Kind == Reduce {
-		p.told[t.Shard] = &SeenOf[T]{Claims: t.Claims}
+	if p.taskSeenByShard[t.Shard] == nil || t.Kind == Reduce {
+		p.taskSeenByShard[t.Shard] = &SeenOf[T]{Claims: t.Claims}
 	}
-	seen, id := p.told[t.Shard], t.Tree
+	seen, id := p.taskSeenByShard[t.Shard], t.Tree
 	switch round := len(seen.Betas); t.Kind {
 	case Commit:
 		id = TreeID{Round: t.Round}
@@ -73,21 +73,21 @@ func (p *participant[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
 			delete(p.trees, key)
 		}
 		if t.Kind == CommitFold {
-			p.named[t.Tree] = id
+			p.taskTreeIDs[t.Tree] = id
 		}
 	case Query:
-		if made, ok := p.named[id]; ok && id.Folding {
+		if made, ok := p.taskTreeIDs[id]; ok && id.Folding {
 			id = made
 		}
 	}
-	return p.do(&StepOf[T]{Kind: t.Kind, Seen: *seen, Tree: id, Rows: t.Rows, Nodes: t.Nodes}, t.Shard)
+	return p.doShard(&StepOf[T]{Kind: t.Kind, Seen: *seen, Tree: id, Rows: t.Rows, Nodes: t.Nodes}, t.Shard)
 }
 
 // SetChallenges implements Executor.
 //
 // Deprecated: a Step has them.
 func (l *InProcess[T]) SetChallenges(c *system.Challenges[T]) error {
-	for _, p := range l.parts {
+	for _, p := range l.participants {
 		if err := p.SetChallenges(c); err != nil {
 			return err
 		}
@@ -102,7 +102,7 @@ func (l *InProcess[T]) Run(tasks []TaskOf[T]) ([]ResultOf[T], error) {
 	out := make([]ResultOf[T], len(tasks))
 	for i := range tasks {
 		var err error
-		if out[i], err = l.parts[tasks[i].Shard%len(l.parts)].Run(&tasks[i]); err != nil {
+		if out[i], err = l.participants[tasks[i].Shard%len(l.participants)].Run(&tasks[i]); err != nil {
 			return nil, err
 		}
 	}

@@ -17,21 +17,21 @@ type Evaluation struct {
 	Coefficients [][]field.Elem
 }
 
-// constraints says how a table's quotient is evaluated. The terminal counts if the table has lookups.
-func constraints[T field.Element](j *Job, table int, c *system.Challenges[T], terminal *T) Evaluation {
+// constraintEvaluation says how a table's quotient is evaluated. The terminal counts if the table has lookups.
+func constraintEvaluation[T field.Element](j *Job, table int, c *system.Challenges[T], terminal *T) Evaluation {
 	s := j.Sys
 	e := Evaluation{Program: j.Programs.quotient[table](), Publics: j.Publics[table], Coefficients: constraintWeights(j, table, c.Alpha)}
 	if s.Layout.Tables[table].Width() > 0 {
-		e.Publics = slices.Concat(e.Publics, lookupValues(field.Over[T](j.Sys.Ext), s.Layout, c.Lookups, *terminal))
+		e.Publics = slices.Concat(e.Publics, lookupPublicValues(field.Over[T](j.Sys.Ext), s.Layout, c.Lookups, *terminal))
 	}
 	return e
 }
 
-// fractions says how the lookup columns of a table that has some are evaluated. lookupGraph.fractions
+// fractionEvaluation says how the lookup columns of a table that has some are evaluated. lookupGraph.addFractionOutputs
 // describes the outputs.
-func fractions[T field.Element](j *Job, table int, c *system.Challenges[T]) Evaluation {
+func fractionEvaluation[T field.Element](j *Job, table int, c *system.Challenges[T]) Evaluation {
 	x := field.Over[T](j.Sys.Ext)
-	values := lookupValues(x, j.Sys.Layout, c.Lookups, x.Zero())
+	values := lookupPublicValues(x, j.Sys.Layout, c.Lookups, x.Zero())
 	return Evaluation{Program: j.Programs.fractions[table](), Publics: slices.Concat(j.Publics[table], values)}
 }
 
@@ -46,7 +46,7 @@ func constraintWeights[T field.Element](j *Job, table int, alpha T) [][]field.El
 		count += columns + 3
 	}
 	powers := x.Powers(alpha, count)
-	out := make([][]field.Elem, 1<<j.logEvaluated(table))
+	out := make([][]field.Elem, 1<<j.logEvaluatedCosets(table))
 	for c := range out {
 		inv := domain.vanishingInv(c)
 		for k := range count {
@@ -64,8 +64,8 @@ func constraintWeights[T field.Element](j *Job, table int, alpha T) [][]field.El
 	return out
 }
 
-// lookupValues are the public values that a table's lookups add (lookupPublics).
-func lookupValues[T field.Element](x field.Arithmetic[T], l *lookup.Layout, ch *lookup.ChallengesOf[T], terminal T) []field.Elem {
+// lookupPublicValues are the public values that a table's lookups add (lookupPublicCount).
+func lookupPublicValues[T field.Element](x field.Arithmetic[T], l *lookup.Layout, ch *lookup.ChallengesOf[T], terminal T) []field.Elem {
 	var out []field.Elem
 	put := func(values ...T) {
 		for _, v := range values {

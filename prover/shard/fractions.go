@@ -9,14 +9,14 @@ import (
 	"rpp-node/prover/matrix"
 )
 
-// fractions makes the outputs of the lookup columns: the D coefficients of every fraction,
+// addFractionOutputs makes the outputs of the lookup columns: the D coefficients of every fraction,
 // those of their sum, then for each denominator its norm and its count. A message with
 // count 0 is left out, whatever its denominator, because the inverse of 0 comes out as 0;
 // one that counts must not have norm 0.
-func (g *lookupGraph) fractions() {
-	var total ext
+func (g *lookupGraph) addFractionOutputs() {
+	var total extExpr
 	var checks []air.Expr
-	quotient := func(count air.Expr, denominator ext) ext {
+	quotient := func(count air.Expr, denominator extExpr) extExpr {
 		conjugates, norm := g.norm(denominator)
 		checks = append(checks, norm, count)
 		return g.scale(conjugates, g.inverse(norm).Mul(count))
@@ -26,7 +26,7 @@ func (g *lookupGraph) fractions() {
 		c := &g.table.Columns[k]
 		f := g.lift(g.b.Const(0))
 		if c.Exclusive {
-			d, count := g.live(c)
+			d, count := g.activeBranch(c)
 			f = quotient(count, d)
 		} else {
 			for i := range c.Tuples {
@@ -55,9 +55,9 @@ func (g *extGraph) inverse(a air.Expr) air.Expr {
 			return v
 		}
 		half := n / 2
-		v := squares(run(half), half).Mul(run(half))
+		v := squareRepeatedly(run(half), half).Mul(run(half))
 		if n%2 == 1 {
-			v = squares(v, 1).Mul(a)
+			v = squareRepeatedly(v, 1).Mul(a)
 		}
 		ones[n] = v
 		return v
@@ -67,7 +67,7 @@ func (g *extGraph) inverse(a air.Expr) air.Expr {
 	for bit := 31; bit >= 0; {
 		if e>>bit&1 == 0 {
 			if started {
-				out = squares(out, 1)
+				out = squareRepeatedly(out, 1)
 			}
 			bit--
 			continue
@@ -77,7 +77,7 @@ func (g *extGraph) inverse(a air.Expr) air.Expr {
 			n++
 		}
 		if started {
-			out = squares(out, n).Mul(run(n))
+			out = squareRepeatedly(out, n).Mul(run(n))
 		} else {
 			out, started = run(n), true
 		}
@@ -86,7 +86,7 @@ func (g *extGraph) inverse(a air.Expr) air.Expr {
 	return out
 }
 
-func squares(a air.Expr, n int) air.Expr {
+func squareRepeatedly(a air.Expr, n int) air.Expr {
 	for range n {
 		a = a.Square()
 	}
@@ -104,20 +104,20 @@ type fractionWorker[T field.Element] struct {
 	periodic matrix.Matrix
 }
 
-// rows fills rows [from, to) and reports whether every denominator that counts had an
+// fillRows fills rows [from, to) and reports whether every denominator that counts had an
 // inverse.
-func (w *fractionWorker[T]) rows(from, to int) bool {
+func (w *fractionWorker[T]) fillRows(from, to int) bool {
 	for ; from < to; from += w.machine.Lanes() {
 		n := min(w.machine.Lanes(), to-from)
-		w.load(from, n)
-		if !w.packet(from, n) {
+		w.loadRows(from, n)
+		if !w.fillPacket(from, n) {
 			return false
 		}
 	}
 	return true
 }
 
-func (w *fractionWorker[T]) packet(from, n int) bool {
+func (w *fractionWorker[T]) fillPacket(from, n int) bool {
 	d := w.p.job.Sys.Ext.D
 	fractions := w.columns.Width - d // outputs
 	var norm []field.Elem

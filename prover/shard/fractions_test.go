@@ -14,7 +14,7 @@ func TestExtGraph(t *testing.T) {
 		rng := rand.New(rand.NewPCG(1, 4))
 		b := air.NewBuilder(x.Base, "t", 1, 2*x.D)
 		g := newExtGraph(x, b)
-		u, v := g.consecutive(0, b.Public), g.consecutive(x.D, b.Public)
+		u, v := g.fromLeaves(0, b.Public), g.fromLeaves(x.D, b.Public)
 		g.assertZero(g.mul(u, v))
 		for k := 1; k < x.D; k++ {
 			g.assertZero(g.frobenius(u, k))

@@ -4,22 +4,22 @@ import "rpp-node/prover/field"
 
 // InProcess is the Runner of one process: participants that share its device. Tasks run one
 // after the other, each on all of the device's workers.
-type InProcess[T field.Element] struct{ parts []*ParticipantOf[T] }
+type InProcess[T field.Element] struct{ participants []*ParticipantOf[T] }
 
 // NewInProcess runs steps on participants of one job, at least one.
-func NewInProcess[T field.Element](parts ...*ParticipantOf[T]) *InProcess[T] {
-	return &InProcess[T]{parts}
+func NewInProcess[T field.Element](participants ...*ParticipantOf[T]) *InProcess[T] {
+	return &InProcess[T]{participants}
 }
 
 // Conductor is the participant on whose device the crown is made.
-func (l *InProcess[T]) Conductor() *ParticipantOf[T] { return l.parts[0] }
+func (l *InProcess[T]) Conductor() *ParticipantOf[T] { return l.participants[0] }
 
 // RunStep implements Runner.
 func (l *InProcess[T]) RunStep(s *StepOf[T]) ([]ResultOf[T], error) {
 	out := make([]ResultOf[T], l.Conductor().job.Shards())
-	for i, p := range l.parts[:min(len(l.parts), len(out))] {
+	for i, p := range l.participants[:min(len(l.participants), len(out))] {
 		var shards []int
-		for shard := i; shard < len(out); shard += len(l.parts) {
+		for shard := i; shard < len(out); shard += len(l.participants) {
 			shards = append(shards, shard)
 		}
 		results, err := p.Do(s, shards...)
@@ -36,7 +36,7 @@ func (l *InProcess[T]) RunStep(s *StepOf[T]) ([]ResultOf[T], error) {
 // Ran is how many tasks of each kind have run, over all participants.
 func (l *InProcess[T]) Ran() map[Kind]int {
 	sum := map[Kind]int{}
-	for _, p := range l.parts {
+	for _, p := range l.participants {
 		for k, n := range p.Ran() {
 			sum[k] += n
 		}
@@ -46,7 +46,7 @@ func (l *InProcess[T]) Ran() map[Kind]int {
 
 // Release gives the participants' buffers back, once the proof is made.
 func (l *InProcess[T]) Release() {
-	for _, p := range l.parts {
+	for _, p := range l.participants {
 		p.Release()
 	}
 }

@@ -11,26 +11,26 @@ import (
 // values. So one compiled program does it all.
 type lookupGraph struct {
 	*extGraph
-	layout *lookup.Layout
-	table  *lookup.Table
-	beta   []ext // its powers
-	prefix []ext // by bus
-	end    ext   // the terminal
+	layout   *lookup.Layout
+	table    *lookup.Table
+	beta     []extExpr // its powers
+	prefix   []extExpr // by bus
+	terminal extExpr   // the terminal
 }
 
-// lookupPublics is the number of public values that a table's lookups add.
-func lookupPublics(x *field.Ext, l *lookup.Layout) int {
+// lookupPublicCount is the number of public values that a table's lookups add.
+func lookupPublicCount(x *field.Ext, l *lookup.Layout) int {
 	return x.D * (l.MaxWidth + len(l.BusNames) + 1)
 }
 
 // newLookupGraph extends t by the permutation columns and the lookups' public values.
 func newLookupGraph(x *field.Ext, t *air.Table, l *lookup.Layout, table *lookup.Table) *lookupGraph {
-	b := air.Extend(x.Base, t, x.D*table.Width(), lookupPublics(x, l))
+	b := air.Extend(x.Base, t, x.D*table.Width(), lookupPublicCount(x, l))
 	g := &lookupGraph{extGraph: newExtGraph(x, b), layout: l, table: table}
 	at := t.Publics
-	next := func() ext {
+	next := func() extExpr {
 		at += x.D
-		return g.consecutive(at-x.D, b.Public)
+		return g.fromLeaves(at-x.D, b.Public)
 	}
 	for range l.MaxWidth {
 		g.beta = append(g.beta, next())
@@ -38,12 +38,12 @@ func newLookupGraph(x *field.Ext, t *air.Table, l *lookup.Layout, table *lookup.
 	for range l.BusNames {
 		g.prefix = append(g.prefix, next())
 	}
-	g.end = next()
+	g.terminal = next()
 	return g
 }
 
 // denominator is prefix - Σ field_k·β^(w-1-k).
-func (g *lookupGraph) denominator(c *lookup.Column, tp *air.Tuple) ext {
+func (g *lookupGraph) denominator(c *lookup.Column, tp *air.Tuple) extExpr {
 	d := g.prefix[c.Bus]
 	for k, id := range tp.Fields {
 		d = g.sub(d, g.scale(g.beta[len(tp.Fields)-1-k], g.b.Node(id)))
@@ -51,9 +51,9 @@ func (g *lookupGraph) denominator(c *lookup.Column, tp *air.Tuple) ext {
 	return d
 }
 
-// live is 1 + Σ flag·(denominator - 1) and Σ flag·count over the branches of an exclusive
+// activeBranch is 1 + Σ flag·(denominator - 1) and Σ flag·count over the branches of an exclusive
 // column: of the branch whose flag is set, if there is one.
-func (g *lookupGraph) live(c *lookup.Column) (denominator ext, count air.Expr) {
+func (g *lookupGraph) activeBranch(c *lookup.Column) (denominator extExpr, count air.Expr) {
 	denominator, count = g.one(), g.b.Const(0)
 	for i := range c.Tuples {
 		tp := &c.Tuples[i]
@@ -64,10 +64,10 @@ func (g *lookupGraph) live(c *lookup.Column) (denominator ext, count air.Expr) {
 	return denominator, count
 }
 
-// sides are the two sides of a column's constraint U·f = V.
-func (g *lookupGraph) sides(c *lookup.Column) (u, v ext) {
+// constraintSides are the two sides of a column's constraint U·f = V.
+func (g *lookupGraph) constraintSides(c *lookup.Column) (u, v extExpr) {
 	if c.Exclusive {
-		u, count := g.live(c)
+		u, count := g.activeBranch(c)
 		return u, g.lift(count)
 	}
 	u, v = g.one(), g.lift(g.b.Const(0))
@@ -83,17 +83,17 @@ func (g *lookupGraph) sides(c *lookup.Column) (u, v ext) {
 // assertColumns asserts the lookup constraints, in the verifier's order, on the
 // permutation columns, which begin at main column at: D constraints for each of its.
 func (g *lookupGraph) assertColumns(at int) {
-	perm := func(k int) ext { return g.consecutive(at+k*g.x.D, g.b.Main) }
+	perm := func(k int) extExpr { return g.fromLeaves(at+k*g.x.D, g.b.Main) }
 	sum := perm(0)
 	after := sum
 	for k := range g.table.Columns {
 		f := perm(k + 1)
-		u, v := g.sides(&g.table.Columns[k])
+		u, v := g.constraintSides(&g.table.Columns[k])
 		g.assertZero(g.sub(g.mul(u, f), v))
 		after = g.add(after, f)
 	}
 	g.assertZero(g.scale(sum, g.b.First()))
-	next := g.consecutive(at, g.b.Next)
+	next := g.fromLeaves(at, g.b.Next)
 	g.assertZero(g.scale(g.sub(next, after), g.b.Transition()))
-	g.assertZero(g.scale(g.sub(g.end, after), g.b.Last()))
+	g.assertZero(g.scale(g.sub(g.terminal, after), g.b.Last()))
 }

@@ -31,15 +31,15 @@ type (
 // consume lets it use up the traces (Part.Consume).
 func NewLocal(j *Job, traces []matrix.Matrix, dev device.Device, count int, consume bool) *Local {
 	part := Part{Alone: count <= 1, Consume: consume && count <= 1}
-	parts := make([]*Participant, max(1, count))
-	for i := range parts {
-		parts[i] = NewParticipant(j, traces, dev, part)
+	participants := make([]*Participant, max(1, count))
+	for i := range participants {
+		participants[i] = NewParticipant(j, traces, dev, part)
 	}
-	return LocalOf(parts...)
+	return LocalOf(participants...)
 }
 
 // LocalOf is NewInProcess for field.E.
-func LocalOf(parts ...*Participant) *Local { return NewInProcess(parts...) }
+func LocalOf(participants ...*Participant) *Local { return NewInProcess(participants...) }
 
 // NewParticipant is NewParticipantOf for field.E.
 func NewParticipant(j *Job, traces []matrix.Matrix, dev device.Device, part Part) *Participant {
@@ -73,7 +73,7 @@ func RollIn(x *field.Ext, codeword, input []field.E, logArity int, beta field.E)
 
 // Check refuses a step that asks for what the job does not have, or that lacks a decision that it
 // depends on.
-func (j *Job) Check(s *Step) error { return check(j, s) }
+func (j *Job) Check(s *Step) error { return checkStep(j, s) }
 
 // Points returns the points at which a matrix is opened.
 func (j *Job) Points(m *system.Mat, zeta field.E) []field.E { return openingPoints(j, m, zeta) }
@@ -84,9 +84,9 @@ func (j *Job) Chunks(results []Result) []matrix.Matrix { return chunksOf(j, devi
 
 // Constraints says how a table's quotient is evaluated. The terminal counts if the table has lookups.
 func (j *Job) Constraints(table int, c *Challenges, terminal *field.E) Evaluation {
-	return constraints(j, table, c, terminal)
+	return constraintEvaluation(j, table, c, terminal)
 }
 
 // Fractions says how the lookup columns of a table are evaluated. The outputs are each fraction,
 // their sum, and then the norm and the count of each denominator.
-func (j *Job) Fractions(table int, c *Challenges) Evaluation { return fractions(j, table, c) }
+func (j *Job) Fractions(table int, c *Challenges) Evaluation { return fractionEvaluation(j, table, c) }

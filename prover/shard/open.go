@@ -23,7 +23,7 @@ func (p *participant[T]) open(s *StepOf[T], shards ...int) []ResultOf[T] {
 	for i, shard := range shards {
 		for _, sameHeight := range p.openings(s, shard, &out[i]) {
 			tasks = append(tasks, func() {
-				o := NewOpenerOf(p.job, p.dev.For, p.ch.Zeta)
+				o := NewOpenerOf(p.job, p.dev.For, p.challenges.Zeta)
 				for _, part := range sameHeight {
 					out[i].Sums[part.sumIndex].Points = o.openPart(part, shard)
 				}
@@ -130,7 +130,7 @@ func (o *OpenerOf[T]) sums(m *system.Mat, rows matrix.Matrix, from, log int) [][
 		}
 		weights = append(weights, w)
 	}
-	parts := spare[*field.RowSumOf[T]]{make: func() *field.RowSumOf[T] { return x.NewRowSum(m.Width, len(weights)) }}
+	parts := scratchPool[*field.RowSumOf[T]]{newValue: func() *field.RowSumOf[T] { return x.NewRowSum(m.Width, len(weights)) }}
 	o.each((n+openRowsPerTask-1)/openRowsPerTask, func(a, b int) {
 		part := parts.take()
 		lo, hi := a*openRowsPerTask, min(b*openRowsPerTask, n)

@@ -27,7 +27,7 @@ func (j *Job) PeriodicMatrix(table int) matrix.Matrix {
 // consecutive committed rows, so only one period is extended.
 type periodicRows struct {
 	matrix.Matrix
-	shift int // log of N/P
+	logRepeats int // log of N/P
 }
 
 // extendPeriodic returns the periodic rows of a table, which are empty if it has no such columns.
@@ -38,11 +38,11 @@ func (p *participant[T]) extendPeriodic(table int) periodicRows {
 		return periodicRows{}
 	}
 	rows := periodicRows{
-		Matrix: matrix.Get(period.Height()<<j.logEvaluated(table), period.Width),
-		shift:  j.LogHeights[table] - ntt.Log(period.Height()),
+		Matrix:     matrix.Get(period.Height()<<j.logEvaluatedCosets(table), period.Width),
+		logRepeats: j.LogHeights[table] - ntt.Log(period.Height()),
 	}
 	p.dev.Extend(f, []device.Extension{{
-		Rows: rows.Matrix, Values: period, Order: ntt.Natural, From: f.One(), Shift: f.Exp2(f.Generator(), rows.shift),
+		Rows: rows.Matrix, Values: period, Order: ntt.Natural, From: f.One(), Shift: f.Exp2(f.Generator(), rows.logRepeats),
 	}})
 	return rows
 }
@@ -53,6 +53,6 @@ func (r periodicRows) fill(rows [][]field.Elem, from, n int) {
 		return
 	}
 	for i := range n {
-		rows[i] = r.Row((from + i) >> r.shift)
+		rows[i] = r.Row((from + i) >> r.logRepeats)
 	}
 }

@@ -236,7 +236,7 @@ func (c *coordinator[T]) commitKey() (err error) {
 		return nil
 	}
 	ct := &cutTree{logMax: j.LogLeaves(id), cut: j.Cut(id), compact: j.Prep.Open != nil, crown: j.Prep.Tree}
-	cache, width := divided.Of(j.Prep), 1<<j.CrownLog()
+	cache, width := divided.CacheOf(j.Prep), 1<<j.CrownLog()
 	if cache == nil {
 		c.trees[id.Round] = ct
 		return nil
@@ -251,7 +251,7 @@ func (c *coordinator[T]) commitKey() (err error) {
 	if !slices.Equal(ct.crown.Top(), j.Sys.PrepCap) {
 		return divided.ErrCommitment
 	}
-	cache.KeepDigests(width, 0, base)
+	cache.PutDigests(width, 0, base)
 	return nil
 }
 

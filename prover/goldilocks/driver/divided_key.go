@@ -48,7 +48,7 @@ func KeyCache(k *stark.Key) *divided.Cache {
 	if k.Prep == nil {
 		return nil
 	}
-	return divided.Of(k.Prep)
+	return divided.CacheOf(k.Prep)
 }
 
 // CommitKey computes the commitment of a divided key from its values, one coset at a time. It replaces the key's cache by
@@ -62,7 +62,7 @@ func CommitKey(k *stark.Key, dev device.Device) []merkle.Digest {
 	}
 	n := 1 << (logCrown - w.logCosets)
 	return w.commitValues(dev, cosetSink{takeSubtree: func(coset int, t *tree.Tree) {
-		cache.KeepDigests(1<<logCrown, coset*n, divided.Nodes(s.Suite(), t, n, 0, n))
+		cache.PutDigests(1<<logCrown, coset*n, divided.CrownNodes(s.Suite(), t, n, 0, n))
 		t.Release()
 	}})
 }
@@ -94,7 +94,7 @@ func (w cosetWalk) commitValues(dev device.Device, sink cosetSink) []merkle.Dige
 	var buffers []matrix.Matrix
 	for _, t := range w.tables {
 		height := 1 << w.logRows(t)
-		rows, _ := divided.Values(w.sys, t.index, height, dev.For).Grow(height)
+		rows, _ := divided.CopyValues(w.sys, t.index, height, dev.For).Grow(height)
 		defer rows.Put()
 		buffers = append(buffers, rows)
 	}

@@ -75,7 +75,7 @@ func (p *participant[T]) Start(s *StepOf[T], shards ...int) {
 
 // extendOnAccelerator lets the accelerator extend the matrices of a commitment. It starts the Commit step for no shard.
 func (p *participant[T]) extendOnAccelerator(k system.RoundKind) {
-	p.Start(&StepOf[T]{Kind: Commit, Tree: TreeID{Round: k}, Seen: SeenOf[T]{Challenges: p.ch, Chunks: p.chunks}})
+	p.Start(&StepOf[T]{Kind: Commit, Tree: TreeID{Round: k}, Seen: SeenOf[T]{Challenges: p.challenges, Chunks: p.chunks}})
 }
 
 // doOnAccelerator has the accelerator do a step.

@@ -31,8 +31,8 @@ func (j *Job) Given(table int) (given matrix.Matrix, deferred bool) {
 	return j.Deferred[table].Given, true
 }
 
-// complete writes the cells of all deferred traces.
-func (j *Job) complete(traces []matrix.Matrix, dev device.Device) {
+// completeTraces writes the cells of all deferred traces.
+func (j *Job) completeTraces(traces []matrix.Matrix, dev device.Device) {
 	for table, d := range j.Deferred {
 		d.Complete(traces[table], dev.For)
 	}

@@ -22,8 +22,8 @@ import (
 // If a quotient is sampled, each shard gives the coefficients of its r_j, and the table's chunks in Seen are
 // coefficients too. Each of them is a linear combination of the r_j, so the conductor needs no transform.
 
-// span is a range of rows of a quotient domain, or of committed rows.
-type span struct{ from, to int }
+// rowRange is a range of rows of a quotient domain, or of committed rows.
+type rowRange struct{ from, to int }
 
 // matrixSamples returns the samples from which the shards open a matrix, and whether they do so.
 func (j *Job) matrixSamples(m *system.Mat) (sampling.Set, bool) {
@@ -37,45 +37,45 @@ func (j *Job) quotientSamples(table int) (sampling.Set, bool) {
 	return set, ok && j.Plan.Even && j.EvaluatedByShards(table)
 }
 
-// logCommitted is the log of the number of a table's committed rows.
-func (j *Job) logCommitted(table int) int { return j.LogHeights[table] + j.Sys.LogCosets() }
+// logCommittedRows is the log of the number of a table's committed rows.
+func (j *Job) logCommittedRows(table int) int { return j.LogHeights[table] + j.Sys.LogCosets() }
 
-// samplesQuotient reports whether the shards evaluate a table's quotient on samples instead of its domain.
-func (j *Job) samplesQuotient(table int) bool {
+// isQuotientSampled reports whether the shards evaluate a table's quotient on samples instead of its domain.
+func (j *Job) isQuotientSampled(table int) bool {
 	_, ok := j.quotientSamples(table)
 	return ok
 }
 
-// logEvaluated is the log of the number of cosets of a table's trace domain that hold the rows on which its
+// logEvaluatedCosets is the log of the number of cosets of a table's trace domain that hold the rows on which its
 // constraints are evaluated.
-func (j *Job) logEvaluated(table int) int {
-	if j.samplesQuotient(table) {
+func (j *Job) logEvaluatedCosets(table int) int {
+	if j.isQuotientSampled(table) {
 		return j.Sys.LogCosets()
 	}
 	return j.Sys.Layout.Tables[table].LogChunks
 }
 
-// evaluates returns the rows on which a shard evaluates a table's constraints. If the quotient domain is larger
+// evaluatedRows returns the rows on which a shard evaluates a table's constraints. If the quotient domain is larger
 // than the committed domain, the shard has the same place in each further part of that size.
-func (j *Job) evaluates(table, shard int) (rows []span) {
+func (j *Job) evaluatedRows(table, shard int) (rows []rowRange) {
 	if !j.EvaluatedByShards(table) {
 		return nil
 	}
 	if set, ok := j.quotientSamples(table); ok {
 		from, to := set.Rows(shard)
-		return []span{{from, to}}
+		return []rowRange{{from, to}}
 	}
-	log, logRows := j.LogQuotient(table), j.logCommitted(table)
+	log, logRows := j.LogQuotient(table), j.logCommittedRows(table)
 	n := 1 << (logRows - j.Plan.LogShards)
 	for from := shard * n; from < 1<<log; from += 1 << logRows {
-		rows = append(rows, span{from, min(from+n, 1<<log)})
+		rows = append(rows, rowRange{from, min(from+n, 1<<log)})
 	}
 	return rows
 }
 
 // Evaluates is the number of values of a table's quotient that a shard gives in an Evaluate step.
 func (j *Job) Evaluates(table, shard int) (n int) {
-	for _, rows := range j.evaluates(table, shard) {
+	for _, rows := range j.evaluatedRows(table, shard) {
 		n += rows.to - rows.from
 	}
 	return n
@@ -84,7 +84,7 @@ func (j *Job) Evaluates(table, shard int) (n int) {
 // interpolateSample replaces the values of a shard's sample of a table's quotient by their coefficients.
 func (p *participant[T]) interpolateSample(table, shard int, values []T) {
 	j, words := p.job, field.Flatten(values)
-	ntt.Interpolate(j.Sys.Ext.Base, p.dev.For, words, words, field.Stride[T](), ntt.Log(len(values)), ntt.Reversed, j.shardShift(j.logCommitted(table), shard))
+	ntt.Interpolate(j.Sys.Ext.Base, p.dev.For, words, words, field.Stride[T](), ntt.Log(len(values)), ntt.Reversed, j.shardShift(j.logCommittedRows(table), shard))
 }
 
 // inChunkOrder returns one result that holds each table's chunks where the rows of the quotient domain have them.
@@ -104,30 +104,30 @@ func orderedValues[T field.Element](j *Job, each tree.For, table int, results []
 		return results[len(results)-1].Values[table]
 	}
 	values := make([]T, 1<<j.LogQuotient(table))
-	if j.samplesQuotient(table) {
-		j.recombine(each, table, field.Flatten(values), func(shard int) []field.Elem { return field.Flatten(results[shard].Values[table]) })
+	if j.isQuotientSampled(table) {
+		j.chunksFromRemainders(each, table, field.Flatten(values), func(shard int) []field.Elem { return field.Flatten(results[shard].Values[table]) })
 		return values
 	}
 	for shard := range j.Shards() {
 		part := results[shard].Values[table]
-		for _, rows := range j.evaluates(table, shard) {
+		for _, rows := range j.evaluatedRows(table, shard) {
 			part = part[copy(values[rows.from:rows.to], part):]
 		}
 	}
 	return values
 }
 
-// recombine adds the coefficients of a table's chunks to dst, from the coefficients of the shards' r_j.
+// chunksFromRemainders adds the coefficients of a table's chunks to dst, from the coefficients of the shards' r_j.
 // A chunk with the shift s is the quotient modulo X^N - s^N, so it is Σ (L_j(Y) mod Y^(N/K) - s^N)·r_j for Y = X^K.
-func (j *Job) recombine(each tree.For, table int, dst []field.Elem, remainder func(shard int) []field.Elem) {
+func (j *Job) chunksFromRemainders(each tree.For, table int, dst []field.Elem, remainder func(shard int) []field.Elem) {
 	const pieceWords = 1 << 9 // a piece of every remainder stays in the cache
-	f, shards, logRows := j.Sys.Ext.Base, j.Shards(), j.logCommitted(table)
+	f, shards, logRows := j.Sys.Ext.Base, j.Shards(), j.logCommittedRows(table)
 	set, _ := j.quotientSamples(table)
 	log, words := set.LogLength(), len(dst)/shards
 	perChunk := 1 << (j.LogHeights[table] - log)
 	weights := matrix.New(shards, shards) // by K coefficients of dst, and by shard
 	weigh := func(shard int) {
-		basis := set.Basis(f, shard)
+		basis := set.LagrangeBasis(f, shard)
 		for first := 0; first < shards; first += perChunk {
 			wrap, power := f.Exp2(j.rowPoint(logRows, first<<log), j.LogHeights[table]), f.One()
 			for k, coefficient := range basis {
@@ -162,7 +162,7 @@ func (j *Job) recombine(each tree.For, table int, dst []field.Elem, remainder fu
 func (o *OpenerOf[T]) openSample(m *system.Mat, set sampling.Set, rows matrix.Matrix, shard int) [][]T {
 	x := field.Over[T](o.j.Sys.Ext)
 	from, _ := set.Rows(shard)
-	sums, basis := o.sums(m, rows, from, set.LogLength()), set.Basis(x.Base, shard)
+	sums, basis := o.sums(m, rows, from, set.LogLength()), set.LagrangeBasis(x.Base, shard)
 	for k, z := range openingPoints(o.j, m, o.zeta) {
 		weight := sampling.Weight(x, set, basis, z)
 		for column, v := range sums[k] {

@@ -13,14 +13,14 @@ import (
 // fractions makes the outputs of the lookup columns. For each denominator, they are its norm, its count,
 // and the D coefficients of the numerator, which is the fraction times the norm.
 func (g *lookupGraph) fractions() {
-	output := func(count air.Expr, denominator ext) {
+	output := func(count air.Expr, denominator extExpr) {
 		conjugates, norm := g.norm(denominator)
-		g.assertZero(append(ext{norm, count}, g.scale(conjugates, count)...))
+		g.assertZero(append(extExpr{norm, count}, g.scale(conjugates, count)...))
 	}
 	for k := range g.table.Columns {
 		c := &g.table.Columns[k]
 		if c.Exclusive {
-			denominator, count := g.live(c)
+			denominator, count := g.activeBranch(c)
 			output(count, denominator)
 			continue
 		}
@@ -69,7 +69,7 @@ func (w *fractionWorker[T]) rows(from, to int) bool {
 	for ; from < to; from += n {
 		for at := 0; at < n; at += w.machine.Lanes() {
 			lanes, kind, place := min(w.machine.Lanes(), n-at), 0, at
-			w.load(from+at, lanes)
+			w.loadRows(from+at, lanes)
 			w.machine.Run(lanes, func(_ int, values []field.Elem) {
 				copy(w.outputs.Row(kind)[place:], values)
 				if kind++; kind == kinds {

@@ -15,7 +15,7 @@ func (j *Job) keyCache() *divided.Cache {
 	if j.Prep == nil {
 		return nil
 	}
-	return divided.Of(j.Prep)
+	return divided.CacheOf(j.Prep)
 }
 
 // keyHoldsRows reports whether the key itself has the rows of a commitment.
@@ -65,10 +65,10 @@ func (p *participant[T]) evictCachedRows(mat int, blockIndices []int) {
 // not cached: nobody has checked them if the coordinator has used another member's result.
 func (p *participant[T]) cacheKeyBlocks() {
 	j := p.job
-	if p.usedCachedKeyNodes && p.ran[Evaluate] == 0 { // The proof has ended at the comparison, so a cached digest may be wrong.
+	if p.usedCachedKeyNodes && p.runCounts[Evaluate] == 0 { // The proof has ended at the comparison, so a cached digest may be wrong.
 		j.keyCache().Clear()
 	}
-	if j.keyCache() == nil || p.ran[Query] == 0 || p.hasUnfilledSlots {
+	if j.keyCache() == nil || p.runCounts[Query] == 0 || p.hasUnfilledSlots {
 		return
 	}
 	p.takeBlocks(system.Preprocessed, func(key slotKey, held block) {
@@ -76,7 +76,7 @@ func (p *participant[T]) cacheKeyBlocks() {
 			held.Put()
 			return
 		}
-		j.keyCache().Keep(j.keyBlock(key.mat, held.index), held.Matrix)
+		j.keyCache().Put(j.keyBlock(key.mat, held.index), held.Matrix)
 	})
 }
 
@@ -85,7 +85,7 @@ func (p *participant[T]) keyCrownNodes(shard int) []merkle.Digest {
 	j := p.job
 	width := 1 << (j.logCrown - j.Plan.LogShards)
 	if j.keyHoldsRows(keyTree.Round) {
-		return divided.Nodes(j.Suite, j.Prep.Tree, 1<<j.logCrown, shard*width, width)
+		return divided.CrownNodes(j.Suite, j.Prep.Tree, 1<<j.logCrown, shard*width, width)
 	}
 	if top := j.keyCache().Digests(1<<j.logCrown, shard*width, width); top != nil {
 		p.usedCachedKeyNodes = true
@@ -95,7 +95,7 @@ func (p *participant[T]) keyCrownNodes(shard int) []merkle.Digest {
 		t := j.buildTree(p.dev, keyTree, nil, p.subtreeRows(keyTree, shard), shard, width)
 		defer t.Release()
 		p.keyCrownNodesByShard[shard] = slices.Clone(t.Top())
-		p.made.LeavesHashed += int64(t.Width())
+		p.work.LeavesHashed += int64(t.Width())
 	}
 	return slices.Clone(p.keyCrownNodesByShard[shard])
 }

@@ -30,17 +30,17 @@ func (p *participant[T]) makeLookups() error {
 	}
 	p.lookups = make([]matrix.Matrix, len(tables))
 	errs := make([]error, len(tables))
-	table := func(k int) {
+	makeTable := func(k int) {
 		var terminal T
-		p.lookups[k], terminal, errs[k] = p.permutation(tables[k])
+		p.lookups[k], terminal, errs[k] = p.makePermutationTrace(tables[k])
 		p.terminals[tables[k]] = &terminal
 	}
 	if p.accel == nil {
-		device.Each(p.dev, len(tables), table)
+		device.Each(p.dev, len(tables), makeTable)
 	}
 	for k, i := range tables {
 		if p.accel != nil { // an accelerator takes one call at a time
-			table(k)
+			makeTable(k)
 		}
 		if errs[k] != nil {
 			return fmt.Errorf("%w: %s", errs[k], s.Circuit.TableLabel(i))
@@ -64,29 +64,29 @@ func fractionProgram(s *system.System, table int) *packet.Program {
 	return packet.Compile(s.Ext.Base, &all, t.Width, all.Width-t.Width)
 }
 
-// permutation makes one table's running sum and fractions: rows of the trace domain in
+// makePermutationTrace makes one table's running sum and fractions: rows of the trace domain in
 // natural order, in a buffer with room for their extension if the participant is alone.
-func (p *participant[T]) permutation(i int) (matrix.Matrix, T, error) {
-	if p.accel != nil && p.job.Sharded(&p.job.Round(system.Main).Mats[i]) {
-		terminal, err := p.accel.Terminal(&p.ch, i)
+func (p *participant[T]) makePermutationTrace(table int) (matrix.Matrix, T, error) {
+	if p.accel != nil && p.job.Sharded(&p.job.Round(system.Main).Mats[table]) {
+		terminal, err := p.accel.Terminal(&p.challenges, table)
 		return matrix.Matrix{}, terminal, err
 	}
-	p.completeTrace(i)
+	p.completeTrace(table)
 	s := p.job.Sys
-	x, l := p.x, &s.Layout.Tables[i]
-	log, d := p.job.LogHeights[i], s.Ext.D
+	x, l := p.x, &s.Layout.Tables[table]
+	log, d := p.job.LogHeights[table], s.Ext.D
 	columns := matrix.GetWithin(1<<log, p.rowCapacity(log), l.Width()*d)
 	memory.ReadyOn(p.dev.For, field.Words(columns.Values))
-	e := fractions(p.job, i, &p.ch)
-	periodic := p.job.PeriodicMatrix(i)
+	e := fractionEvaluation(p.job, table, &p.challenges)
+	periodic := p.job.PeriodicMatrix(table)
 	var failed atomic.Bool
 	sums := make([]T, (1<<log+fractionRowsPerTask-1)/fractionRowsPerTask) // of each block of rows
 	block := func(b int) matrix.Matrix {
 		return columns.Rows(b*fractionRowsPerTask, min((b+1)*fractionRowsPerTask, 1<<log))
 	}
-	machines := spare[*packet.Machine]{make: func() *packet.Machine { return e.Program.NewMachine(e.Publics) }}
+	machines := scratchPool[*packet.Machine]{newValue: func() *packet.Machine { return e.Program.NewMachine(e.Publics) }}
 	p.dev.For(len(sums), func(from, to int) {
-		w := &fractionWorker[T]{p: p, table: i, program: e.Program, machine: machines.take(), columns: columns, periodic: periodic}
+		w := &fractionWorker[T]{p: p, table: table, program: e.Program, machine: machines.take(), columns: columns, periodic: periodic}
 		defer machines.put(w.machine)
 		for b := from; b < to; b++ {
 			if !w.rows(b*fractionRowsPerTask, b*fractionRowsPerTask+block(b).Height()) {
@@ -133,8 +133,8 @@ func runningSum[T field.Element](x field.Arithmetic[T], rows matrix.Matrix) (tot
 // fractionRowsPerTask is a multiple of every packet's size.
 const fractionRowsPerTask = 1 << 8
 
-// load gives the machine n rows of the table.
-func (w *fractionWorker[T]) load(from, n int) {
+// loadRows gives the machine n rows of the table.
+func (w *fractionWorker[T]) loadRows(from, n int) {
 	t, trace := &w.p.job.Sys.Circuit.Tables[w.table], w.p.traces[w.table]
 	prep := matrix.Matrix{Width: t.PrepWidth, Values: t.Prep}
 	for offset := range 2 {
@@ -144,11 +144,11 @@ func (w *fractionWorker[T]) load(from, n int) {
 	if w.periodic.Width > 0 {
 		fillTrace(w.machine.Rows(3, 0), w.periodic, from, n)
 	}
-	w.selectRows(from, n, trace.Height())
+	w.setSelectors(from, n, trace.Height())
 }
 
-// selectRows sets the selectors that the lookups read to 0 or 1, for n rows of a trace.
-func (w *fractionWorker[T]) selectRows(from, n, height int) {
+// setSelectors sets the selectors that the lookups read to 0 or 1, for n rows of a trace.
+func (w *fractionWorker[T]) setSelectors(from, n, height int) {
 	for _, o := range selectorOps {
 		if !w.program.ReadsSelector(o) {
 			continue

@@ -7,9 +7,9 @@ import (
 	"rpp-node/prover/goldilocks/field"
 )
 
-// ext is an extension element as expressions over the base field, one for each
+// extExpr is an extension element as expressions over the base field, one for each
 // coefficient.
-type ext []air.Expr
+type extExpr []air.Expr
 
 // extGraph is extension arithmetic in a builder's graph.
 type extGraph struct {
@@ -43,9 +43,9 @@ func setConstants[T field.Element](g *extGraph, x field.Arithmetic[T]) {
 	}
 }
 
-// consecutive is an element whose coefficients are leaf(at), leaf(at+1), ….
-func (g *extGraph) consecutive(at int, leaf func(int) air.Expr) ext {
-	e := make(ext, g.x.D)
+// fromLeaves is an element whose coefficients are leaf(at), leaf(at+1), ….
+func (g *extGraph) fromLeaves(at int, leaf func(int) air.Expr) extExpr {
+	e := make(extExpr, g.x.D)
 	for i := range e {
 		e[i] = leaf(at + i)
 	}
@@ -53,8 +53,8 @@ func (g *extGraph) consecutive(at int, leaf func(int) air.Expr) ext {
 }
 
 // lift embeds a base expression.
-func (g *extGraph) lift(a air.Expr) ext {
-	e := make(ext, g.x.D)
+func (g *extGraph) lift(a air.Expr) extExpr {
+	e := make(extExpr, g.x.D)
 	e[0] = a
 	for i := 1; i < len(e); i++ {
 		e[i] = g.b.Const(0)
@@ -62,29 +62,29 @@ func (g *extGraph) lift(a air.Expr) ext {
 	return e
 }
 
-func (g *extGraph) one() ext { return g.lift(g.b.Const(1)) }
+func (g *extGraph) one() extExpr { return g.lift(g.b.Const(1)) }
 
-func each(a, b ext, f func(a, b air.Expr) air.Expr) ext {
-	e := make(ext, len(a))
+func zipCoefficients(a, b extExpr, f func(a, b air.Expr) air.Expr) extExpr {
+	e := make(extExpr, len(a))
 	for i := range e {
 		e[i] = f(a[i], b[i])
 	}
 	return e
 }
 
-func (g *extGraph) add(a, b ext) ext { return each(a, b, air.Expr.Add) }
-func (g *extGraph) sub(a, b ext) ext { return each(a, b, air.Expr.Sub) }
+func (g *extGraph) add(a, b extExpr) extExpr { return zipCoefficients(a, b, air.Expr.Add) }
+func (g *extGraph) sub(a, b extExpr) extExpr { return zipCoefficients(a, b, air.Expr.Sub) }
 
 // scale is a·s for s in the base field.
-func (g *extGraph) scale(a ext, s air.Expr) ext {
-	e := make(ext, len(a))
+func (g *extGraph) scale(a extExpr, s air.Expr) extExpr {
+	e := make(extExpr, len(a))
 	for i := range e {
 		e[i] = a[i].Mul(s)
 	}
 	return e
 }
 
-func (g *extGraph) mul(a, b ext) ext {
+func (g *extGraph) mul(a, b extExpr) extExpr {
 	conv := make([]air.Expr, 2*g.x.D-1)
 	for k := range conv {
 		conv[k] = g.b.Const(0)
@@ -94,12 +94,12 @@ func (g *extGraph) mul(a, b ext) ext {
 			conv[i+j] = conv[i+j].Add(a[i].Mul(b[j]))
 		}
 	}
-	return g.linear(conv[:g.x.D], conv[g.x.D:], g.reduced)
+	return g.addLinearCombination(conv[:g.x.D], conv[g.x.D:], g.reduced)
 }
 
-// linear is a + Σ c[k]·images[k].
-func (g *extGraph) linear(a ext, c []air.Expr, images [][]field.Elem) ext {
-	e := append(ext(nil), a...)
+// addLinearCombination is a + Σ c[k]·images[k].
+func (g *extGraph) addLinearCombination(a extExpr, c []air.Expr, images [][]field.Elem) extExpr {
+	e := append(extExpr(nil), a...)
 	for k, v := range c {
 		for i := range e {
 			e[i] = e[i].Add(v.Mul(g.b.Elem(images[k][i])))
@@ -109,14 +109,14 @@ func (g *extGraph) linear(a ext, c []air.Expr, images [][]field.Elem) ext {
 }
 
 // frobenius is a^(p^k).
-func (g *extGraph) frobenius(a ext, k int) ext {
-	return g.linear(g.lift(g.b.Const(0)), a, g.conjugates[k])
+func (g *extGraph) frobenius(a extExpr, k int) extExpr {
+	return g.addLinearCombination(g.lift(g.b.Const(0)), a, g.conjugates[k])
 }
 
 // norm returns the product of a's conjugates other than a, and the product of all, which
 // lies in the base field: the first is the inverse of a times the second (Itoh and
 // Tsujii).
-func (g *extGraph) norm(a ext) (conjugates ext, norm air.Expr) {
+func (g *extGraph) norm(a extExpr) (conjugates extExpr, norm air.Expr) {
 	if g.x.D == 8 {
 		return g.towerNorm(a)
 	}
@@ -136,8 +136,8 @@ func (g *extGraph) norm(a ext) (conjugates ext, norm air.Expr) {
 
 // towerNorm is norm for the degree 8. The product of an element and its conjugate lies in the subfield
 // of half the degree, so each step halves the number of coefficients that are not zero.
-func (g *extGraph) towerNorm(a ext) (conjugates ext, norm air.Expr) {
-	var factors []ext
+func (g *extGraph) towerNorm(a extExpr) (conjugates extExpr, norm air.Expr) {
+	var factors []extExpr
 	for degree := g.x.D / 2; degree > 0; degree /= 2 {
 		conjugate := g.frobenius(a, degree)
 		factors, a = append(factors, conjugate), g.mul(a, conjugate)
@@ -150,7 +150,7 @@ func (g *extGraph) towerNorm(a ext) (conjugates ext, norm air.Expr) {
 	return g.mul(factors[0], g.mul(factors[1], factors[2])), a[0]
 }
 
-func (g *extGraph) assertZero(a ext) {
+func (g *extGraph) assertZero(a extExpr) {
 	for _, e := range a {
 		g.b.AssertZero(e)
 	}

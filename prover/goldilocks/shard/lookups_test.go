@@ -87,7 +87,7 @@ func ledgerParticipant(rng *rand.Rand, x *field.Ext) *participant[field.E] {
 		x:   field.Over[field.E](x),
 		job: &Job{Sys: s, Programs: NewPrograms(s), LogHeights: []int{6}, Publics: [][]field.Elem{elems(rng, x.Base, 1)}},
 		dev: device.NewCPU(2), buffers: buffers{traces: []matrix.Matrix{trace}},
-		ch: system.Challenges[field.E]{Lookups: lookup.NewChallengesOf(s.Layout, field.Over[field.E](x), extElem(rng, x), extElem(rng, x))},
+		challenges: system.Challenges[field.E]{Lookups: lookup.NewChallengesOf(s.Layout, field.Over[field.E](x), extElem(rng, x), extElem(rng, x))},
 	}
 }
 
@@ -131,7 +131,7 @@ func forEverySet(t *testing.T, body func(t *testing.T, x *field.Ext)) {
 func TestPermutation(t *testing.T) {
 	forEverySet(t, func(t *testing.T, x *field.Ext) {
 		p := ledgerParticipant(rand.New(rand.NewPCG(1, 1)), x)
-		columns, terminal, err := p.permutation(0)
+		columns, terminal, err := p.makePermutationTrace(0)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -143,7 +143,7 @@ func TestPermutation(t *testing.T) {
 				return field.E{}
 			}
 			pt, _ := point(p, r, columns.Row(r), columns.Row((r+1)%64), terminal, one(r == 0), one(r == 63), one(r < 63))
-			for k, c := range lookup.EvalOf(&p.job.Sys.Layout.Tables[0], p.x, p.ch.Lookups, pt) {
+			for k, c := range lookup.EvalOf(&p.job.Sys.Layout.Tables[0], p.x, p.challenges.Lookups, pt) {
 				if c != (field.E{}) {
 					t.Fatalf("row %d: lookup constraint %d is %v", r, k, c)
 				}
@@ -168,14 +168,14 @@ func TestDenominator(t *testing.T) {
 				_, nodes := point(p, row, nil, nil, field.E{}, field.E{}, field.E{}, field.E{})
 				var message field.E
 				for _, f := range tp.Fields {
-					message = x.Add(x.Mul(message, p.ch.Lookups.Beta), nodes[f])
+					message = x.Add(x.Mul(message, p.challenges.Lookups.Beta), nodes[f])
 				}
-				old := p.ch.Lookups.Prefix[c.Bus]
-				p.ch.Lookups.Prefix[c.Bus] = message
-				if _, _, err := p.permutation(0); !errors.Is(err, ErrDenominator) {
+				old := p.challenges.Lookups.Prefix[c.Bus]
+				p.challenges.Lookups.Prefix[c.Bus] = message
+				if _, _, err := p.makePermutationTrace(0); !errors.Is(err, ErrDenominator) {
 					t.Errorf("column %d: %v, want ErrDenominator", k, err)
 				}
-				p.ch.Lookups.Prefix[c.Bus] = old
+				p.challenges.Lookups.Prefix[c.Bus] = old
 			}
 		}
 		// One branch is live everywhere, and has count 0.
@@ -190,8 +190,8 @@ func TestDenominator(t *testing.T) {
 				exclusive = &l.Columns[k]
 			}
 		}
-		p.ch.Lookups.Prefix[exclusive.Bus] = x.FromBase(trace.Row(5)[0])
-		columns, _, err := p.permutation(0)
+		p.challenges.Lookups.Prefix[exclusive.Bus] = x.FromBase(trace.Row(5)[0])
+		columns, _, err := p.makePermutationTrace(0)
 		if err != nil {
 			t.Fatalf("a message with count 0 that meets the challenge: %v", err)
 		}
@@ -217,7 +217,7 @@ func TestQuotientProgram(t *testing.T) {
 		tab, l := &s.Circuit.Tables[0], &s.Layout.Tables[0]
 		terminal := extElem(rng, x)
 		m := quotientProgram(s, 0).NewMachine(append(append([]field.Elem(nil), p.job.Publics[0]...),
-			lookupValues(p.x, s.Layout, p.ch.Lookups, terminal)...))
+			lookupPublicValues(p.x, s.Layout, p.challenges.Lookups, terminal)...))
 		width := l.Width() * x.D
 		perm, next := elems(rng, x.Base, width), elems(rng, x.Base, width)
 		sel := elems(rng, x.Base, 3)
@@ -237,7 +237,7 @@ func TestQuotientProgram(t *testing.T) {
 			for _, id := range tab.Constraints {
 				want = append(want, nodes[id][0])
 			}
-			for _, c := range lookup.EvalOf(l, p.x, p.ch.Lookups, pt) {
+			for _, c := range lookup.EvalOf(l, p.x, p.challenges.Lookups, pt) {
 				want = append(want, c[:x.D]...)
 			}
 			count := 0

@@ -51,7 +51,7 @@ func Preprocess(s *system.System, dev device.Device) *Preprocessed {
 		lde := matrix.New(1<<log, t.PrepWidth)
 		values := matrix.Matrix{Width: t.PrepWidth, Values: t.Prep}
 		if s.Hides() {
-			values = divided.Values(s, i, 0, dev.For)
+			values = divided.CopyValues(s, i, 0, dev.For)
 			copies = append(copies, values)
 		}
 		list = append(list, device.Extension{Rows: lde, Values: values, Order: ntt.Natural, From: f.One(), Shift: f.Generator()})

@@ -23,7 +23,7 @@ func (p *participant[T]) evaluate(shards []int) []ResultOf[T] {
 		if k+1 < len(order) && j.blockOf(shards[order[k+1]]) == j.blockOf(shards[i]) {
 			continue
 		}
-		p.reportShards(k+1-len(block), k+1, len(shards))
+		p.reportProgress(k+1-len(block), k+1, len(shards))
 		for _, kind := range [...]system.RoundKind{system.Main, system.Permutation, system.Preprocessed} {
 			p.extendSelected(kind, func(m *system.Mat) bool { return j.Evaluates(m.Table, block[0].shard) > 0 }, block[0].shard)
 		}
@@ -34,7 +34,7 @@ func (p *participant[T]) evaluate(shards []int) []ResultOf[T] {
 	}
 	device.Each(p.dev, len(shards)*len(j.LogHeights), func(task int) {
 		table, i := task/len(shards), task%len(shards)
-		if j.samplesQuotient(table) {
+		if j.isQuotientSampled(table) {
 			p.interpolateSample(table, shards[i], out[i].Values[table])
 		}
 	})
@@ -52,23 +52,23 @@ type shardValues[T field.Element] struct {
 func (p *participant[T]) evaluateBlock(table int, block []shardValues[T]) {
 	j := p.job
 	block = slices.DeleteFunc(slices.Clone(block), func(s shardValues[T]) bool { return j.Evaluates(table, s.shard) == 0 })
-	var parts []span // each covers all shards' rows in one part of the quotient domain
+	var parts []rowRange // each covers all shards' rows in one part of the quotient domain
 	for _, s := range block {
-		for k, rows := range j.evaluates(table, s.shard) {
+		for k, rows := range j.evaluatedRows(table, s.shard) {
 			if k == len(parts) {
 				parts = append(parts, rows)
 			}
-			parts[k] = span{min(parts[k].from, rows.from), max(parts[k].to, rows.to)}
+			parts[k] = rowRange{min(parts[k].from, rows.from), max(parts[k].to, rows.to)}
 		}
 	}
 	for k, part := range parts {
-		q := p.newQuotient(table, part)
+		q := p.newQuotientEvaluator(table, part)
 		for _, s := range block {
-			rows := j.evaluates(table, s.shard)[k]
+			rows := j.evaluatedRows(table, s.shard)[k]
 			q.prefetch(rows.from, rows.to)
 		}
 		device.Each(p.dev, len(block), func(i int) {
-			s, rows := block[i], j.evaluates(table, block[i].shard)[k]
+			s, rows := block[i], j.evaluatedRows(table, block[i].shard)[k]
 			values := q.evaluate(rows.from, rows.to)
 			if k > 0 {
 				values = append(s.byTable[table], values...)
@@ -80,62 +80,62 @@ func (p *participant[T]) evaluateBlock(table int, block []shardValues[T]) {
 }
 
 func (p *participant[T]) Quotient(table, from, to int) []T {
-	q := p.newQuotient(table, span{from, to})
+	q := p.newQuotientEvaluator(table, rowRange{from, to})
 	defer q.close()
 	q.prefetch(from, to)
 	return q.evaluate(from, to)
 }
 
 // evaluate returns the quotient on rows [from, to), which have been prefetched.
-func (q *quotientJob[T]) evaluate(from, to int) []T {
+func (q *quotientEvaluator[T]) evaluate(from, to int) []T {
 	out := make([]T, to-from)
 	workers := &q.workers
 	one := workers.take()
-	size := min(one.size, to-from)
+	size := min(one.packetRows, to-from)
 	workers.put(one)
 	q.p.dev.For((to-from)/size, func(first, last int) {
 		w := workers.take()
 		for b := first; b < last; b++ {
-			w.packet(from+b*size, out[b*size:(b+1)*size])
+			w.evaluatePacket(from+b*size, out[b*size:(b+1)*size])
 		}
 		workers.put(w)
 	})
 	return out
 }
 
-// quotientJob is what the workers of one table share.
-type quotientJob[T field.Element] struct {
+// quotientEvaluator is what the workers of one table share.
+type quotientEvaluator[T field.Element] struct {
 	p        *participant[T]
 	domain   *quotientDomain
 	prog     *packet.Program
-	values   []field.Elem // public values and what stands for the challenges
+	publics  []field.Elem // public values and what stands for the challenges
 	coefs    [][]field.Elem
-	main     *source[T]
-	perm     *source[T]
-	prep     *source[T]
+	main     *rowSource[T]
+	perm     *rowSource[T]
+	prep     *rowSource[T]
 	periodic periodicRows
-	workers  spare[*quotientWorker[T]]
+	workers  scratchPool[*quotientWorker[T]]
 }
 
-func (p *participant[T]) newQuotient(table int, rows span) *quotientJob[T] {
+func (p *participant[T]) newQuotientEvaluator(table int, rows rowRange) *quotientEvaluator[T] {
 	var terminal *T
 	if p.terminals != nil {
 		terminal = p.terminals[table]
 	}
-	e := constraints(p.job, table, &p.ch, terminal)
-	q := &quotientJob[T]{
-		p: p, domain: p.job.quotientDomain(table), prog: e.Program, values: e.Publics, coefs: e.Coefficients,
-		main: p.newSource(system.Main, table, rows), perm: p.newSource(system.Permutation, table, rows), prep: p.newSource(system.Preprocessed, table, rows),
+	e := constraintEvaluation(p.job, table, &p.challenges, terminal)
+	q := &quotientEvaluator[T]{
+		p: p, domain: p.job.quotientDomain(table), prog: e.Program, publics: e.Publics, coefs: e.Coefficients,
+		main: p.newRowSource(system.Main, table, rows), perm: p.newRowSource(system.Permutation, table, rows), prep: p.newRowSource(system.Preprocessed, table, rows),
 		periodic: p.extendPeriodic(table),
 	}
-	q.workers.make = q.newWorker
+	q.workers.newValue = q.newWorker
 	return q
 }
 
 // close gives back the rows that were made only for this quotient.
-func (q *quotientJob[T]) close() {
+func (q *quotientEvaluator[T]) close() {
 	for _, s := range q.sources() {
-		s.wider.Put()
+		s.extraRows.Put()
 	}
 	q.periodic.Put()
 }
@@ -158,10 +158,10 @@ func quotientProgram(s *system.System, table int) *packet.Program {
 
 // prefetch makes every shard available that holds rows [from, to) or their successors: a
 // shard is a coset, so all rows of one have their successors in one other.
-func (q *quotientJob[T]) prefetch(from, to int) {
+func (q *quotientEvaluator[T]) prefetch(from, to int) {
 	stride := to - from
 	if q.main.sharded {
-		stride = 1 << q.main.shift
+		stride = 1 << q.main.logShardRows
 	}
 	for r := from; r < to; r += stride {
 		for m, s := range q.sources() {
@@ -174,8 +174,8 @@ func (q *quotientJob[T]) prefetch(from, to int) {
 }
 
 // sources are the matrices of the program, in its order.
-func (q *quotientJob[T]) sources() []*source[T] {
-	out := []*source[T]{q.main}
+func (q *quotientEvaluator[T]) sources() []*rowSource[T] {
+	out := []*rowSource[T]{q.main}
 	if q.perm != nil {
 		out = append(out, q.perm)
 	}
@@ -187,12 +187,12 @@ func (q *quotientJob[T]) sources() []*source[T] {
 
 // quotientWorker evaluates packets of rows; it belongs to one goroutine.
 type quotientWorker[T field.Element] struct {
-	*quotientJob[T]
-	machine *packet.Machine
-	size    int // rows of a packet
+	*quotientEvaluator[T]
+	machine    *packet.Machine
+	packetRows int // rows of a packet
 	// Selectors of some rows, of which a packet takes its own.
-	selectors   [3][]field.Elem // from air.OpFirst on; nil if the program does not read it
-	first, rows int             // of these rows; first is below 0 before there are any
+	selectors                       [3][]field.Elem // from air.OpFirst on; nil if the program does not read it
+	selectorStart, selectorRowCount int             // of these rows; first is below 0 before there are any
 }
 
 // selectorRowsPerBatch rows share an inversion: enough for it to cost nothing.
@@ -201,24 +201,24 @@ const selectorRowsPerBatch = 512
 // selectorOps are the selectors, in the order of their numbers.
 var selectorOps = [...]air.Op{air.OpFirst, air.OpLast, air.OpTrans}
 
-func (q *quotientJob[T]) newWorker() *quotientWorker[T] {
-	m := q.prog.NewMachine(q.values)
-	w := &quotientWorker[T]{quotientJob: q, machine: m, first: -1, rows: min(selectorRowsPerBatch, 1<<q.domain.logTrace)}
-	w.size = min(m.Lanes(), w.rows)
+func (q *quotientEvaluator[T]) newWorker() *quotientWorker[T] {
+	m := q.prog.NewMachine(q.publics)
+	w := &quotientWorker[T]{quotientEvaluator: q, machine: m, selectorStart: -1, selectorRowCount: min(selectorRowsPerBatch, 1<<q.domain.logTrace)}
+	w.packetRows = min(m.Lanes(), w.selectorRowCount)
 	if q.main.sharded {
-		w.size = min(w.size, 1<<q.main.shift)
+		w.packetRows = min(w.packetRows, 1<<q.main.logShardRows)
 	}
 	for k, o := range selectorOps {
 		if q.prog.ReadsSelector(o) {
-			w.selectors[k] = make([]field.Elem, w.rows)
+			w.selectors[k] = make([]field.Elem, w.selectorRowCount)
 		}
 	}
 	return w
 }
 
-// packet computes the quotient on committed rows [from, from+len(out)): an aligned power
+// evaluatePacket computes the quotient on committed rows [from, from+len(out)): an aligned power
 // of two of them, in one chunk and one shard.
-func (w *quotientWorker[T]) packet(from int, out []T) {
+func (w *quotientWorker[T]) evaluatePacket(from int, out []T) {
 	for m, s := range w.sources() {
 		s.fill(w.machine.Rows(m, 0), from, len(out))
 		if next := w.machine.Rows(m, 1); next != nil {
@@ -245,16 +245,16 @@ func (w *quotientWorker[T]) packet(from int, out []T) {
 
 // setSelectors fills the selectors that the program reads.
 func (w *quotientWorker[T]) setSelectors(from, n int) {
-	first := from &^ (w.rows - 1)
+	first := from &^ (w.selectorRowCount - 1)
 	for k, o := range selectorOps {
 		values := w.selectors[k]
 		if values == nil {
 			continue
 		}
-		if first != w.first {
+		if first != w.selectorStart {
 			w.domain.selector(values, o, first)
 		}
 		copy(w.machine.Selector(o)[:n], values[from-first:])
 	}
-	w.first = first
+	w.selectorStart = first
 }

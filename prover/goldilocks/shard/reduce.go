@@ -58,7 +58,7 @@ func (p *participant[T]) reduce(seen *SeenOf[T], logHeight, shard int) []T {
 		part := codeword[k*size:][:size] // The first part keeps the capacity of the whole word, for extendReduced.
 		if !extended {
 			parallel.Blocks(p.dev.For, size, 4*copyValuesPerTask, func(from, to int) { clear(part[from:to]) })
-			p.shardReducer(seen, logHeight, first+k).AddTo(part, logHeight, (first+k)*size, p.ch.Zeta)
+			p.shardReducer(seen, logHeight, first+k).AddTo(part, logHeight, (first+k)*size, p.challenges.Zeta)
 		}
 		p.reducedOpenings[codewordKey{logHeight, first + k}] = part
 	}
@@ -135,7 +135,7 @@ func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight,
 			return false
 		}
 		known = codeword[:n]
-		p.shardReducer(seen, logHeight, shard).AddTo(known, logHeight, from, p.ch.Zeta)
+		p.shardReducer(seen, logHeight, shard).AddTo(known, logHeight, from, p.challenges.Zeta)
 	}
 	cosets := make([][]field.Elem, 1<<b)
 	for k := range len(codeword) / n {
@@ -154,7 +154,7 @@ func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight,
 	// that are off by δ at the points z put the extension off by a multiple of Σ δ/(Z(z)·(z - x)) at x,
 	// where Z vanishes on the known coset: for two points that is zero at two x only if every δ is.
 	var direct [2]T
-	p.shardReducer(seen, logHeight, shard).addRows(direct[:], logHeight, from, size-len(direct), p.ch.Zeta)
+	p.shardReducer(seen, logHeight, shard).addRows(direct[:], logHeight, from, size-len(direct), p.challenges.Zeta)
 	p.claimsVerified[logHeight] = slices.Equal(direct[:], codeword[size-len(direct):size])
 	return p.claimsVerified[logHeight]
 }

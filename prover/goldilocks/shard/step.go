@@ -48,9 +48,9 @@ type RunnerOf[T field.Element] interface {
 	RunStep(s *StepOf[T]) ([]ResultOf[T], error)
 }
 
-// check refuses a step that asks for what the job does not have, or lacks a decision that it
+// checkStep refuses a step that asks for what the job does not have, or lacks a decision that it
 // depends on. The lengths of the decisions themselves are their maker's to get right.
-func check[T field.Element](j *Job, s *StepOf[T]) error {
+func checkStep[T field.Element](j *Job, s *StepOf[T]) error {
 	seen := &s.Seen
 	lookups := seen.Lookups != nil || !j.Sys.Circuit.HasLookups()
 	opened := lookups && seen.Chunks != nil && seen.Zeta != field.Over[T](j.Sys.Ext).FromBase(seen.Zeta[0]) // outside every domain
@@ -78,7 +78,7 @@ func check[T field.Element](j *Job, s *StepOf[T]) error {
 		case TreeID{Folding: true, Index: id.Index}:
 			ok = claimed && id.Index >= 0 && id.Index <= len(seen.Betas)
 		}
-		ok = ok && j.acceptsTreeSteps(s.Tree) && within(j, s)
+		ok = ok && j.acceptsTreeSteps(s.Tree) && isQueryInRange(j, s)
 	}
 	if !ok || len(seen.Betas) > j.shardedFoldCount {
 		return fmt.Errorf("%w: the step has kind %d", ErrStep, s.Kind)
@@ -86,8 +86,8 @@ func check[T field.Element](j *Job, s *StepOf[T]) error {
 	return nil
 }
 
-// within reports whether all that a query asks for lies with the shards.
-func within[T field.Element](j *Job, s *StepOf[T]) bool {
+// isQueryInRange reports whether all that a query asks for lies with the shards.
+func isQueryInRange[T field.Element](j *Job, s *StepOf[T]) bool {
 	leaves := 1 << j.LogLeaves(s.Tree)
 	for _, r := range s.Rows {
 		if r < 0 || r >= leaves {

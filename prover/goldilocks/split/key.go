@@ -34,7 +34,7 @@ func (r runner[T]) recordCachedKeyCrown() {
 	if !j.Cut(keyTree) {
 		return
 	}
-	cache, width := divided.Of(j.Prep), 1<<j.CrownLog()
+	cache, width := divided.CacheOf(j.Prep), 1<<j.CrownLog()
 	// The coordinator may have hashed the key alone, so the helpers of its first split get the crown of any key.
 	first := cache.MarkCoordinated()
 	if !first && j.LogLeaves(keyTree) < j.CrownLog()+logLeavesPerKeyNode {
@@ -51,7 +51,7 @@ func (p *participant[T]) cacheKeyCrown(j *shard.Job, received crowns) {
 	if len(received) == 0 || !j.Cut(keyTree) {
 		return
 	}
-	cache, width := divided.Of(j.Prep), 1<<j.CrownLog()
+	cache, width := divided.CacheOf(j.Prep), 1<<j.CrownLog()
 	k := received.find(keyStepDigest[T](j))
 	wellFormed := k != nil && len(k.nodes) == width && validDigests(j, k.nodes)
 	if !wellFormed || cache.Digests(width, 0, width) != nil {
@@ -67,6 +67,6 @@ func (p *participant[T]) cacheKeyCrown(j *shard.Job, received crowns) {
 	top := j.Crown(p.dev, keyTree, k.nodes, small)
 	defer top.Release()
 	if slices.Equal(top.Top(), j.Sys.PrepCap) {
-		cache.KeepDigests(width, 0, k.nodes)
+		cache.PutDigests(width, 0, k.nodes)
 	}
 }

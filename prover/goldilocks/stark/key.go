@@ -40,7 +40,7 @@ func (k *Key) Release() {
 	if k.Prep == nil {
 		return
 	}
-	if cache := divided.Of(k.Prep); cache != nil {
+	if cache := divided.CacheOf(k.Prep); cache != nil {
 		cache.Close()
 		return
 	}

@@ -26,8 +26,8 @@ type Cache struct {
 // Block names a range of committed rows of one preprocessed matrix.
 type Block struct{ Mat, First, Height int }
 
-// Of returns the cache of a *shard.Preprocessed, or nil if the key is not divided.
-func Of(prep hidden.Carrier) *Cache {
+// CacheOf returns the cache of a *shard.Preprocessed, or nil if the key is not divided.
+func CacheOf(prep hidden.Carrier) *Cache {
 	c, _ := hidden.Of(prep).(*Cache)
 	return c
 }
@@ -56,8 +56,8 @@ func (c *Cache) EvictFor(b Block) {
 	}
 }
 
-// Keep takes over the buffer of a block.
-func (c *Cache) Keep(b Block, rows matrix.Matrix) {
+// Put takes over the buffer of a block.
+func (c *Cache) Put(b Block, rows matrix.Matrix) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if _, has := c.blocks[b]; has || c.closed {
@@ -81,8 +81,8 @@ func (c *Cache) Digests(width, first, n int) []merkle.Digest {
 	return slices.Clone(level[first : first+n])
 }
 
-// KeepDigests records nodes of a level. They must have led to the circuit's commitment.
-func (c *Cache) KeepDigests(width, first int, nodes []merkle.Digest) {
+// PutDigests records nodes of a level. They must have led to the circuit's commitment.
+func (c *Cache) PutDigests(width, first int, nodes []merkle.Digest) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.levels == nil {

@@ -11,10 +11,10 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// Values returns a copy of the values that a table's preprocessed matrix extends, in a buffer with room for so many rows.
+// CopyValues returns a copy of the values that a table's preprocessed matrix extends, in a buffer with room for so many rows.
 // In a hiding circuit, a row of zeros follows each row: the columns are public and need no masks, but they must have the
 // height of the masked trace. The caller puts the copy back.
-func Values(s *system.System, table, rowCapacity int, each tree.For) matrix.Matrix {
+func CopyValues(s *system.System, table, rowCapacity int, each tree.For) matrix.Matrix {
 	const pieceRows = 1 << 10
 	t, step := &s.Circuit.Tables[table], 1<<s.LogMasking()
 	values := matrix.Matrix{Width: t.PrepWidth, Values: t.Prep}

@@ -11,12 +11,12 @@ import (
 
 // Set is the samples that 2^LogShards shards take of a polynomial with 2^Log values, which is committed to on
 // 2^LogRows rows.
-type Set struct{ Log, LogRows, LogShards int }
+type Set struct{ LogValues, LogRows, LogShards int }
 
 // OfMatrix returns the samples from which a committed matrix is opened, and whether it has any.
 func OfMatrix(s *system.System, m *system.Mat, logShards int) (Set, bool) {
 	set := Set{m.LogHeight, m.LogHeight + s.FRI.LogBlowup, logShards}
-	return set, set.exists()
+	return set, set.isValid()
 }
 
 // OfQuotient returns the samples on which the quotient of a table is evaluated, and whether it has any. A sample must
@@ -24,14 +24,14 @@ func OfMatrix(s *system.System, m *system.Mat, logShards int) (Set, bool) {
 func OfQuotient(s *system.System, table, logHeight, logShards int) (Set, bool) {
 	logChunks := s.Layout.Tables[table].LogChunks
 	set := Set{logHeight + logChunks, logHeight + s.LogCosets(), logShards}
-	return set, set.exists() && logChunks <= logShards
+	return set, set.isValid() && logChunks <= logShards
 }
 
-// exists reports whether each shard has a sample that is shorter than the shard.
-func (s Set) exists() bool { return s.Log >= s.LogShards && s.Log < s.LogRows }
+// isValid reports whether each shard has a sample that is shorter than the shard.
+func (s Set) isValid() bool { return s.LogValues >= s.LogShards && s.LogValues < s.LogRows }
 
 // LogLength is the log of K, the number of rows in one sample.
-func (s Set) LogLength() int { return s.Log - s.LogShards }
+func (s Set) LogLength() int { return s.LogValues - s.LogShards }
 
 // Rows returns the committed rows of a shard's sample.
 func (s Set) Rows(shard int) (from, to int) {
@@ -44,8 +44,8 @@ func (s Set) Shift(f *field.Field, shard int) field.Elem {
 	return f.Mul(f.Generator(), f.Exp(f.Root(s.LogRows), uint64(field.ReverseBits(shard, s.LogShards))))
 }
 
-// Basis returns the coefficients of a shard's L_j, the lowest first.
-func (s Set) Basis(f *field.Field, shard int) []field.Elem {
+// LagrangeBasis returns the coefficients of a shard's L_j, the lowest first.
+func (s Set) LagrangeBasis(f *field.Field, shard int) []field.Elem {
 	node := func(shard int) field.Elem { return f.Exp2(s.Shift(f, shard), s.LogLength()) }
 	basis, own := []field.Elem{f.One()}, node(shard)
 	for other := range 1 << s.LogShards {

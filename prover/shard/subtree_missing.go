@@ -31,7 +31,7 @@ func (p *participant[T]) buildBranch(id TreeID, rows []matrix.Matrix, shard, anc
 		part[i] = m.Rows(ancestor*height, (ancestor+1)*height)
 	}
 	t := p.job.buildTree(p.dev, id, nil, part, shard*width+ancestor, stopWidth)
-	p.made.LeavesHashed += int64(t.Width())
+	p.work.LeavesHashed += int64(t.Width())
 	return t
 }
 
