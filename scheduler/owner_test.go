@@ -12,18 +12,19 @@ import (
 
 // owners gives the types whose methods may change a field, or anything below that field.
 var owners = map[string][]string{
-	"groups": {"groups"}, "group": {"groups", "jobGroup"}, "hold": {"groups"}, "excludedUntil": {"groups"}, "link": {"groups"},
-	"joinsAt": {"groups"}, "freeSince": {"groups"}, "roster": {"groups"}, "seats": {"groups", "roster"},
+	"groups": {"groups"}, "groupState": {"groups", "jobGroupState"}, "hold": {"groups"}, "excludedUntil": {"groups"}, "link": {"groups"},
+	"mayJoinAt": {"groups"}, "freeSince": {"groups"}, "group": {"groups"}, "participants": {"groups", "group"},
 	"checks":    {"checks", "jobChecks"},
 	"blame":     {"blame", "jobBlame"},
 	"suspicion": {"suspicion"}, "Suspects": {"suspicion"},
 	"quarantine": {"quarantine"}, "quarantined": {"quarantine"},
-	"fairness": {"fairness"}, "limits": {"fairness"}, "tag": {"fairness"}, "consensusTag": {"fairness"}, "consensusPaid": {"fairness"},
+	"fairness": {"fairness"}, "limits": {"fairness"}, "virtualTime": {"fairness"},
+	"consensusVirtualTime": {"fairness"}, "consensusPaidUntil": {"fairness"},
 	"prepaid": {"fairness"}, "consensusPrepaid": {"fairness"}, "used": {"fairness"}, "promoted": {"fairness"},
 	"attachments": {"attachments"}, "caller": {"attachments"},
-	"function": {"role"}, "phase": {"lease"}, "revocation": {"lease"}, "thief": {"lease"}, "feed": {"lease"},
-	"start": {"leaseClock"}, "predicted": {"leaseClock"}, "paused": {"leaseClock"}, "earlier": {"leaseClock"}, "ageUnknown": {"leaseClock"},
-	"killed": {"preemption"},
+	"roleKind": {"role"}, "phase": {"lease"}, "revocation": {"lease"}, "thief": {"lease"}, "feed": {"lease"},
+	"start": {"leaseClock"}, "predicted": {"leaseClock"}, "pausedFor": {"leaseClock"}, "ranBeforeStart": {"leaseClock"}, "ageUnknown": {"leaseClock"},
+	"progressLost": {"preemption"},
 }
 
 // changedBy returns the expressions that a statement or a call of a built-in function changes.

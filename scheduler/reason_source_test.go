@@ -17,7 +17,7 @@ func identifies(info *types.Info, e ast.Expr) bool {
 	if t := info.TypeOf(e); t != nil {
 		typeName = strings.TrimLeft(types.TypeString(t, func(*types.Package) string { return "" }), "*[]")
 	}
-	if slices.Contains([]string{"JobID", "32]byte", "Job", "job", "lease", "Key", "Ask", "tenant"}, typeName) {
+	if slices.Contains([]string{"JobID", "32]byte", "Job", "job", "lease", "Key", "AdmissionRequest", "tenant"}, typeName) {
 		return true
 	}
 	switch e := ast.Unparen(e).(type) {
@@ -47,7 +47,7 @@ func textOperands(n ast.Node) []ast.Expr {
 		if method, ok := n.Fun.(*ast.SelectorExpr); ok && method.Sel.Name == "String" {
 			return []ast.Expr{method.X}
 		}
-		if strings.HasPrefix(name, "fmt.") || strings.HasPrefix(name, "hex.") || slices.Contains([]string{"waitingf", "decided", "clip", "string"}, name) {
+		if strings.HasPrefix(name, "fmt.") || strings.HasPrefix(name, "hex.") || slices.Contains([]string{"waitingf", "decisionText", "truncateReason", "string"}, name) {
 			return n.Args
 		}
 	}
@@ -78,7 +78,7 @@ func identifyingTexts(t *testing.T, added string) (found []string) {
 	_, _ = (&types.Config{Error: func(error) {}}).Check("scheduler", positions, files, info)
 	for _, file := range files {
 		ast.Inspect(file, func(n ast.Node) bool {
-			if f, ok := n.(*ast.FuncDecl); ok && (f.Name.Name == "noteAboutTenant" || f.Name.Name == "String") {
+			if f, ok := n.(*ast.FuncDecl); ok && (f.Name.Name == "recordTenantDecision" || f.Name.Name == "String") {
 				return false
 			}
 			for _, e := range textOperands(n) {
@@ -104,9 +104,9 @@ func TestCheckOfReasonsFindsPlantedIdentities(t *testing.T) {
 		`fmt.Sprintf("%x", l.job.Spec[:6])`,
 		`fmt.Sprint(l.job.Key.Circuit)`,
 		`fmt.Sprintf("%v", l.job)`,
-		`"behind " + l.displaces.String()`,
+		`"behind " + l.displacedJob.String()`,
 		`"of " + l.job.Tenant`,
-		`waitingf(WaitBlocked, "%s", l.job.owner.name)`,
+		`waitingf(WaitBlocked, "%s", l.job.tenant.name)`,
 	}
 	source := "import \"fmt\"\nfunc planted(l *lease) {\n_ = " + strings.Join(planted, "\n_ = ") + "\n}"
 	if found := identifyingTexts(t, source); len(found) != len(planted) {

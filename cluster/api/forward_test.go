@@ -434,7 +434,7 @@ func TestOriginIsAnAddressOrNothing(t *testing.T) {
 		"[fe80::1%" + strings.Repeat("z", originBytesMax) + "]:5": "", "10.0.0.1:5\nx": "",
 	} {
 		if got := parseOrigin(header); got != want {
-			t.Errorf("originIn(%q) = %q, want %q", header, got, want)
+			t.Errorf("parseOrigin(%q) = %q, want %q", header, got, want)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -25,7 +26,7 @@ var faults = []patch{
 
 // Only gates build patched programs, so this test notices a change that makes a patch stale.
 func TestPatchesApply(t *testing.T) {
-	for _, patches := range [][]patch{faults, failing, waiting, ailments} {
+	for _, patches := range [][]patch{faults, failing, waiting, slices.Concat(ailments, hurried)} {
 		if _, err := applyPatches(sourceRoot, patches); err != nil {
 			t.Error(err)
 		}

@@ -51,10 +51,10 @@ var failing = slices.Concat(stopping, []patch{
 	}
 	j := r.job
 	for at`},
-	{"scheduler/group.go", "d.run(j) >= joinableFrom", `(j.Tenant == "joined" || !d.accelerated() && d.run(j) >= joinableFrom)`},
-	{"cluster/worker/device/seat.go", "defer shut()", `defer shut()
-	step := g.Listener.Step
-	g.Listener.Step = func() {
+	{"scheduler/group.go", "d.predictRunTime(j) >= joinableTimeMin", `(j.Tenant == "joined" || !d.usesGPU() && d.predictRunTime(j) >= joinableTimeMin)`},
+	{"cluster/worker/device/participant.go", "defer closeListener()", `defer closeListener()
+	step := g.Listener.OnResult
+	g.Listener.OnResult = func() {
 		_ = os.Rename(notes+"crawl", notes+"crawls")
 		for range 200 {
 			if _, err := os.Stat(notes + "crawls"); err == nil {
@@ -67,7 +67,7 @@ var failing = slices.Concat(stopping, []patch{
 	{"prover/gpu/run.go", "r.usage.Tasks++", `if r.usage.Tasks++; r.job.Plan.Even && r.usage.Tasks > 1 { // the first task only warms it up
 		_ = os.Remove(os.Getenv("` + stopsEnv + `") + "/crawls")
 	}`},
-	{"cluster/worker/child/card.go", "after: time.After", `after: func(time.Duration) <-chan time.Time {
+	{"cluster/worker/child/shared_gpu.go", "after: time.After", `after: func(time.Duration) <-chan time.Time {
 		over := make(chan time.Time)
 		go func() {
 			for os.Remove(os.Getenv("` + stopsEnv + `")+"/retest") != nil {

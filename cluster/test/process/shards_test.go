@@ -41,8 +41,8 @@ const stopsEnv = "RPP_PROCESSTEST_STOPS"
 // stopping makes a release whose conductors wait at a stage while the test says so, and of which a helper
 // makes a false row when it is told to. Nobody is late or slow in it, so that what is made twice can be counted.
 var stopping = []patch{
-	{"cluster/worker/device/seat.go", "import (", "import (\n\"os\"\n\"strconv\"\n\"rpp-node/prover/matrix\"\n\"rpp-node/prover/stark\""},
-	{"cluster/worker/device/seat.go", "_, kept := s.seat.Progress()", `_, kept := s.seat.Progress()
+	{"cluster/worker/device/participant.go", "import (", "import (\n\"os\"\n\"strconv\"\n\"rpp-node/prover/matrix\"\n\"rpp-node/prover/stark\""},
+	{"cluster/worker/device/participant.go", "_, priorWork := s.state.Progress()", `_, priorWork := s.state.Progress()
 	notes := os.Getenv("` + stopsEnv + `")+"/"
 	g.Clock.After = func(d time.Duration) <-chan time.Time { return time.After(100 * d) }
 	began := time.Now()
@@ -52,8 +52,8 @@ var stopping = []patch{
 			time.Sleep(5 * time.Millisecond)
 		}
 	}
-	engine.TakeSeat(g, sp)
-	expanded := &s.seat.Held.(*engine.Participant).Expanded
+	engine.DriverGroup(g, sp)
+	expanded := &s.state.Held.(*engine.Participant).Expanded
 	if *expanded = nil; t.Role == Helps && os.Remove(notes+"lie") == nil {
 		*expanded = func(traces []matrix.Matrix) {
 			_ = os.WriteFile(notes+"liar", []byte(strconv.Itoa(os.Getppid())), 0o600)
@@ -62,15 +62,15 @@ var stopping = []patch{
 			}
 		}
 	}`},
-	{"cluster/worker/device/seat.go", "made, err = k.Make(sp, t.Witness, o)", `made, err = k.Make(sp, t.Witness, o)
+	{"cluster/worker/device/participant.go", "result, err = k.Make(sp, t.Witness, o)", `result, err = k.Make(sp, t.Witness, o)
 		for _, err := os.Stat(notes + "holds"); err == nil; _, err = os.Stat(notes + "holds") {
 			time.Sleep(5 * time.Millisecond)
 		}`},
-	{"scheduler/plan.go", "alike = 2", "alike = 1000"},
+	{"scheduler/split_decision.go", "similarSpeedFactor = 2", "similarSpeedFactor = 1000"},
 	// On a slow machine, a family's sample would get shards that are smaller than a block. Several helpers would then extend a lost block.
-	{"scheduler/group.go", "allGrow(g.devices) && g.devices[0].run(j)", "allGrow(g.devices) && j.AttachedBytes > 0 && g.devices[0].run(j)"},
+	{"scheduler/group.go", "allSupportJoins(g.devices) && g.devices[0].predictRunTime(j)", "allSupportJoins(g.devices) && j.AttachedBytes > 0 && g.devices[0].predictRunTime(j)"},
 	{"scheduler/links.go", "= 4 * time.Second, 10", "= 10 * time.Minute, 10"},
-	{"scheduler/stall.go", "+stepLeases*p.s.config.Lease", "+time.Hour"},
+	{"scheduler/stall.go", "+stepLeasePeriods*p.s.config.Lease", "+time.Hour"},
 	{"scheduler/report.go", "r.LinkRate", "0"},
 	{"scheduler/config.go", "300 * time.Millisecond", "time.Hour"},
 }

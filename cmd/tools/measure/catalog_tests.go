@@ -348,7 +348,7 @@ var faultMeasurements = []measurement{
 	},
 	{
 		Name: "busy-card", About: "a worker whose GPU is set aside",
-		Package: processTests, Test: "TestMeasureBusyCard", Needs: []string{needLinux, needRoot, "cc"},
+		Package: processTests, Test: "TestMeasureBusyGPU", Needs: []string{needLinux, needRoot, "cc"},
 		Figures: []figure{{Name: "cpu", About: "CPU time ÷ a CPU worker"}},
 	},
 }

@@ -192,7 +192,7 @@ var promises = map[string][]string{
 	"A worker in a split": {
 		"cluster/internal/leaderstate.TestOnlyTheFirstFaultCounts",
 		"cluster/internal/leaderstate.TestJournalsOutvoteTheLiar",
-		"cluster/internal/workerstate.TestOnlyItsConductorFindsASeat",
+		"cluster/internal/workerstate.TestOnlyItsCoordinatorFindsAHelperPart",
 	},
 	"A faulty participant in a hiding proof": {
 		"prover/driver.TestHelperConfirmsEveryStreamOfTheCrown",

@@ -10,9 +10,9 @@ import (
 // An inverse by exponentiation takes over 70 products in this field. So the program leaves the
 // divisions to the worker, which inverts the norms of many rows together, for three products each.
 
-// fractions makes the outputs of the lookup columns. For each denominator, they are its norm, its count,
+// addFractionOutputs makes the outputs of the lookup columns. For each denominator, they are its norm, its count,
 // and the D coefficients of the numerator, which is the fraction times the norm.
-func (g *lookupGraph) fractions() {
+func (g *lookupGraph) addFractionOutputs() {
 	output := func(count air.Expr, denominator extExpr) {
 		conjugates, norm := g.norm(denominator)
 		g.assertZero(append(extExpr{norm, count}, g.scale(conjugates, count)...))
@@ -55,9 +55,9 @@ type fractionWorker[T field.Element] struct {
 	sums    []field.Elem // the coefficients of one column, and of all columns so far
 }
 
-// rows fills rows [from, to), a power of two of them, and reports whether every denominator that counts had an
+// fillRows fills rows [from, to), a power of two of them, and reports whether every denominator that counts had an
 // inverse. A message with count 0 is left out, whatever its denominator.
-func (w *fractionWorker[T]) rows(from, to int) bool {
+func (w *fractionWorker[T]) fillRows(from, to int) bool {
 	kinds := numeratorOutput + w.p.x.D
 	denominators, n := w.program.Outputs()/kinds, to-from
 	for n > w.machine.LeastLanes() && n*denominators > batchNorms {

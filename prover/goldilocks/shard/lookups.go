@@ -59,7 +59,7 @@ func (p *participant[T]) dropLookups() {
 func fractionProgram(s *system.System, table int) *packet.Program {
 	t, l := &s.Circuit.Tables[table], &s.Layout.Tables[table]
 	g := newLookupGraph(s.Ext, t, s.Layout, l)
-	g.fractions()
+	g.addFractionOutputs()
 	all := g.b.Table()
 	return packet.Compile(s.Ext.Base, &all, t.Width, all.Width-t.Width)
 }
@@ -89,7 +89,7 @@ func (p *participant[T]) makePermutationTrace(table int) (matrix.Matrix, T, erro
 		w := &fractionWorker[T]{p: p, table: table, program: e.Program, machine: machines.take(), columns: columns, periodic: periodic}
 		defer machines.put(w.machine)
 		for b := from; b < to; b++ {
-			if !w.rows(b*fractionRowsPerTask, b*fractionRowsPerTask+block(b).Height()) {
+			if !w.fillRows(b*fractionRowsPerTask, b*fractionRowsPerTask+block(b).Height()) {
 				failed.Store(true)
 				return
 			}

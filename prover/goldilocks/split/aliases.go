@@ -5,6 +5,10 @@ package split
 import shared "rpp-node/prover/split"
 
 type Clock = shared.Clock
+
+var ErrTooFew = shared.ErrTooFew
+var ErrFrame = shared.ErrFrame
+
 type Entry = shared.Entry
 
 const CommitKey = shared.CommitKey
@@ -16,9 +20,6 @@ const Stolen = shared.Stolen
 const Hedged = shared.Hedged
 const Inherited = shared.Inherited
 const MaxEntries = shared.MaxEntries
-
-var ErrTooFew = shared.ErrTooFew
-var ErrFrame = shared.ErrFrame
 
 type Listener = shared.Listener
 type Joiner = shared.Joiner
