@@ -51,7 +51,7 @@ func (l *Leader) timeline(ctx context.Context, id fsm.JobID, ofLiveJob func(*ter
 	_ = l.do(ctx, func(t *term) {
 		t.StateChanged(fsm.Event{Kind: fsm.JobChanged, Job: id}) // the caller may have seen its end first
 		t.perform()
-		if stored, ok := t.shelving.Load(id); ok {
+		if stored, ok := t.unstored.Load(id); ok {
 			line = stored.(*rppv1.Timeline)
 		} else {
 			line = ofLiveJob(t, id)

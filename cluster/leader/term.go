@@ -25,7 +25,7 @@ type term struct {
 	calls    chan func(*term) // functions for the loop
 	ended    chan struct{}    // closed when the loop runs no more of them
 	workers  sync.WaitGroup   // the term's goroutines
-	shelving sync.Map         // timelines on their way to the disk, by job
+	unstored sync.Map         // timelines on their way to the disk, by job
 }
 
 func newTerm(ctx context.Context, l *Leader, number uint64) *term {
@@ -106,10 +106,10 @@ func (t *term) perform() time.Duration {
 			})
 		case leaderstate.StoreTimeline:
 			if t.cfg.StoreTimeline != nil {
-				t.shelving.Store(e.Job.ID, e.Timeline)
+				t.unstored.Store(e.Job.ID, e.Timeline)
 				t.workers.Go(func() {
 					t.cfg.StoreTimeline(e.Job, e.Timeline)
-					t.shelving.CompareAndDelete(e.Job.ID, e.Timeline)
+					t.unstored.CompareAndDelete(e.Job.ID, e.Timeline)
 				})
 			}
 		case leaderstate.RunReference:

@@ -1,8 +1,8 @@
 // Command policy checks the project's rules that the compiler and vet do not check: which packages
 // may import which, where each third-party module may be used, which imports and calls are
-// forbidden in pure packages, and which files may be at the top level of the repository. It prints
-// one line for each violation. The exit code is 1 if there is a violation, and 2 if the repository
-// cannot be read.
+// forbidden in pure packages, which words a name may not contain, and which files may be at the top
+// level of the repository. It prints one line for each violation. The exit code is 1 if there is a
+// violation, and 2 if the repository cannot be read.
 //
 // rules.go lists the rules, and tree.go reads the tracked files. Each of the other files
 // checks one kind of rule. TestTree runs the same checks as the command, so 'make test' finds the
@@ -75,6 +75,7 @@ func (t *tree) check() []violation {
 		t.checkLinks(),
 		t.checkPortable(),
 		t.checkIsolation(),
+		t.checkNames(),
 	)
 	slices.SortStableFunc(found, func(a, b violation) int {
 		return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Line, b.Line))

@@ -244,3 +244,41 @@ const (
 
 // relativeLink matches a Markdown link into this tree, without its fragment.
 var relativeLink = regexp.MustCompile(`\]\(([^():#]+)(?:#[^)]*)?\)`)
+
+// replacedWords may not occur in a Go name, because each concept has one standard term.
+var replacedWords = []struct {
+	forms    []string
+	standard string
+}{
+	{[]string{"seat", "seats", "seated"}, "rank, participant or participant state"},
+	{[]string{"crew", "crews", "roster"}, "group"},
+	{[]string{"conduct", "conducts", "conducted", "conductor"}, "coordinator"},
+	{[]string{"guest", "guests"}, "preemptor"},
+	{[]string{"books"}, "worker state"},
+	{[]string{"custody"}, "witness owner"},
+	{[]string{"spoil", "spoils", "spoiled", "spoilt"}, "invalid or corrupt"},
+	{[]string{"room", "rooms"}, "capacity, free bytes or space"},
+	{[]string{"card", "cards"}, "GPU"},
+	{[]string{"patience", "patient", "impatient"}, "timeout"},
+	{[]string{"shelf", "shelve", "shelving"}, "store"},
+	{[]string{"luck"}, "randomness"},
+	{[]string{"stint", "stints"}, "device lifetime"},
+	{[]string{"desk"}, "fake backend"},
+	{[]string{"door", "doors"}, "endpoint"},
+}
+
+// frozenNames lists, by folder, the names that keep a replaced word. Each is part of the promised Go API, directly or
+// through an alias, or implements the API call Conduct.
+var frozenNames = map[string][]string{
+	"cluster/api":                   {"Conduct", "Patient"},
+	"cluster/identity":              {"ShardConduct"},
+	"cluster/node/internal/devices": {"Conduct"},
+	"prover/definition":             {"NoRoom"},
+	"prover/driver":                 {"SeatBytes"},
+	"prover/proving":                {"Seat", "SeatBytes"},
+	"prover/proving/options":        {"Seat", "seat.go"},
+	"prover/shard":                  {"Conductor"},
+	"prover/split":                  {"Conducted"},
+	"prover/stark":                  {"ConductOf"},
+	"prover/system":                 {"LogRoom"},
+}

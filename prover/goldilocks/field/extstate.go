@@ -12,7 +12,7 @@ type extConstants struct {
 
 const (
 	vectorWords     = 8  // elements in the largest vector
-	scratchElements = 32 // extension elements in the room of a state
+	scratchElements = 32 // extension elements in the scratch of a state
 
 	// extStretch is the number of elements that one call of a kernel works on, in less than 100 µs.
 	extStretch = 1 << 10

@@ -16,13 +16,13 @@ func vectorAVX512(op int, dst, a, b *Elem, n int)
 // The kernels for an extension take its degree and n elements of its element type. The address add
 // advances by addStep bytes after each vector, so a step of 0 adds the same vector throughout.
 
-// extMul sets dst[i] = add[i] + a[i]·b[i]. It overwrites up to 15 vectors at room.
+// extMul sets dst[i] = add[i] + a[i]·b[i]. It overwrites up to 15 vectors at scratch.
 //
 //go:noescape
-func extMulAVX2(degree int, dst, add *Elem, addStep int, a, b *Elem, n int, room *Elem)
+func extMulAVX2(degree int, dst, add *Elem, addStep int, a, b *Elem, n int, scratch *Elem)
 
 //go:noescape
-func extMulAVX512(degree int, dst, add *Elem, addStep int, a, b *Elem, n int, room *Elem)
+func extMulAVX512(degree int, dst, add *Elem, addStep int, a, b *Elem, n int, scratch *Elem)
 
 // extMulBase sets dst[i] = a[i]·b[i] for b in the base field.
 //

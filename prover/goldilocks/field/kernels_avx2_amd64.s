@@ -322,7 +322,7 @@ TEXT ·extMulAVX2(SB), NOSPLIT, $0-64
 	MOVQ a+32(FP), SI
 	MOVQ b+40(FP), BX
 	MOVQ n+48(FP), CX
-	MOVQ room+56(FP), R9
+	MOVQ scratch+56(FP), R9
 	ADDQ $63, R9
 	ANDQ $-64, R9
 	CMPQ AX, $3

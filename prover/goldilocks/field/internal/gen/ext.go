@@ -2,9 +2,9 @@ package main
 
 import "rpp-node/prover/internal/asm"
 
-// extMul emits dst = add + a·b. The factors' coefficients wait in room, from where loads split them.
+// extMul emits dst = add + a·b. The factors' coefficients wait in scratch, from where loads split them.
 func (g gen) extMul() {
-	g.Text("extMul", "degree", "AX", "dst", "DI", "add", "DX", "addStep", "R8", "a", "SI", "b", "BX", "n", "CX", "room", "R9")
+	g.Text("extMul", "degree", "AX", "dst", "DI", "add", "DX", "addStep", "R8", "a", "SI", "b", "BX", "n", "CX", "scratch", "R9")
 	g.I("ADDQ $63, R9")
 	g.I("ANDQ $-64, R9")
 	g.eachDegree([]string{"DI", "SI", "BX"}, func(x extension) {
