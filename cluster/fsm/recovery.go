@@ -6,18 +6,23 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// RecoveryOptions says what is left of a cluster that has lost every voter.
+// A recovery rebuilds a cluster that has lost every voter. It starts from the state in a backup, on a single new voter.
+// A restore, in contrast, installs a backup in a cluster that is still running (restore.go). Both edit the backup's
+// state directly, without log entries, and both use FailLost to end the jobs whose files no longer exist.
+
+// RecoveryOptions describes what is left of a cluster that has lost every voter, and how to recover it.
 type RecoveryOptions struct {
 	Header
-	Voter    NodeID            // the only one, from here on
-	HasProof func(Digest) bool // whether a released proof is still there
-	// HasCircuit reports whether a blob of a registered circuit is still there. If it is nil, none is.
+	Voter    NodeID            // the only voter of the recovered cluster
+	HasProof func(Digest) bool // reports whether a released proof is still stored
+	// HasCircuit reports whether a blob of a registered circuit is still stored. Nil means that all are lost.
 	HasCircuit func(Digest) bool
-	// HasWitness reports whether the witness of an unfinished job is still there. If it is nil, none is.
+	// HasWitness reports whether the witness of an unfinished job is still stored. Nil means that all are lost.
 	HasWitness func(Digest) bool
 	// KeepOperators keeps the operators whose keys are in the lost voters' data directories.
 	KeepOperators bool
-	// Isolated makes a copy for a drill, which has another root and none of the former members.
+	// Isolated makes a copy of the cluster for a recovery drill. The copy has another root certificate and none of the
+	// former members.
 	Isolated bool
 }
 
@@ -34,10 +39,11 @@ func (opts *RecoveryOptions) isStored(kind ArtifactKind, d Digest) bool {
 	return has != nil && has(d)
 }
 
-// RecoveryResult says what that has meant.
+// RecoveryResult describes what Recover has changed.
 type RecoveryResult struct {
-	Removed []*Member // the former voters: their certificates count no more
-	// Operators have their keys in the former voters' data directories. They are removed, unless RecoveryOptions.KeepOperators is set.
+	Removed []*Member // the former voters, whose certificates are no longer valid
+	// Operators lists the operators whose keys are in the former voters' data directories. They are removed, unless
+	// RecoveryOptions.KeepOperators is set.
 	Operators []*Member
 	// OperatorsKnown is false if the backup is too old to record the voters' operators.
 	OperatorsKnown bool
@@ -45,25 +51,25 @@ type RecoveryResult struct {
 	Extension RetentionExtension
 }
 
-// Recover makes the state of a backup that of the cluster which goes on from it. No log has
-// this step: it happens before the first entry of a new one, on the only node.
+// Recover turns the state of a backup into the initial state of the recovered cluster. This step is in no log. It runs
+// on the cluster's only node, before the first entry of the new log. It also enables the newest log version.
 //
-// Jobs whose bytes are lost end as failed. Submitting them again, under the same key, proves
-// them again.
+// Jobs whose witness or proof is lost end as failed. Submitting such a job again, under the same idempotency key,
+// proves it again.
 func (s *State) Recover(opts RecoveryOptions) (*RecoveryResult, *fault.Error) {
 	s.nowMS, s.jump = max(s.nowMS, opts.NowMS), clockJump{}
 	s.voters = []NodeID{opts.Voter}
-	// Nobody has the key that gossip was encrypted with, nor the tokens that were handed out.
+	// The key that encrypted gossip is lost, and so are the secrets of the join tokens that were handed out.
 	s.keyring = GossipKeyring{}
 	for id, k := range s.tokens {
 		if !k.Spent {
 			delete(s.tokens, id)
 		}
 	}
-	s.issuer = Issuer{} // Its key was lost with the voters.
+	s.issuer = Issuer{} // The intermediate CA's private key was lost with the voters.
 	s.outcomes = nil
 	s.dualControl.Requests = nil // an approval may have been used after the backup
-	// The backup may know of fewer leaves than have signed.
+	// A leaf of a validator's signing key may sign only once, and more leaves may have signed since the backup.
 	for id, v := range s.validators {
 		s.validators[id] = v.withAllLeavesSpent()
 	}
@@ -91,7 +97,8 @@ func (s *State) Recover(opts RecoveryOptions) (*RecoveryResult, *fault.Error) {
 	return out, (&Finalise{Version: CommandVersion}).apply(t)
 }
 
-// votersAndTheirOperators lists the members that are voters, and the operators in their data directories.
+// votersAndTheirOperators lists the members that are voters, and the operators whose keys are in those voters' data
+// directories.
 func (s *State) votersAndTheirOperators() (voters, operators []*Member) {
 	members := s.Members()
 	onVoter := map[NodeID]bool{}
@@ -111,9 +118,9 @@ func (s *State) votersAndTheirOperators() (voters, operators []*Member) {
 
 // Lost lists the jobs of a backup that have failed because their artifacts are gone.
 type Lost struct {
-	Unfinished   []*Job    // that had been accepted: their witnesses are gone
-	MissingProof []*Job    // that had been released: their proofs are gone
-	Circuits     []Circuit // that were removed: their blobs and all their proofs are gone
+	Unfinished   []*Job    // jobs that were live, and whose witness or circuit is gone
+	MissingProof []*Job    // jobs that were released, and whose proof or circuit is gone
+	Circuits     []Circuit // registrations that were removed, because a blob and all of their proofs are gone
 }
 
 // FailLost ends the jobs of a backup whose witness or proof is not stored any more. Submitting such
@@ -121,13 +128,14 @@ type Lost struct {
 // are not stored any more. An aggregation fails with a job that it needs.
 // FailLost must not be called on a state that is in use.
 func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool) (lost Lost) {
-	incomplete := map[circuitKey]bool{}
+	incomplete := map[circuitKey]bool{} // the circuits that have lost a blob
 	for _, c := range s.Circuits("") {
 		if !slices.ContainsFunc(c.Files(), func(f File) bool { return !isStored(CircuitArtifact, f.Digest) }) {
 			continue
 		}
 		incomplete[c.key()] = true
-		// A released job needs its registration. The tenant restores the blobs by registering the circuit again.
+		// A released job needs its circuit's registration, so the registration stays while any proof is stored. The
+		// tenant restores the blobs by registering the circuit again.
 		if !s.hasStoredProof(c, isStored) {
 			delete(s.circuits, c.key())
 			lost.Circuits = append(lost.Circuits, c)
@@ -135,7 +143,9 @@ func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool)
 	}
 	for _, j := range s.liveRecords() {
 		missing := "witness"
-		if !j.HasWitness() || isStored(WitnessArtifact, j.WitnessDigest) { // the caller of an attached job may still be there
+		// A job without a stored witness has no witness to lose. For example, the witness of an attached job comes from
+		// the submitting program, which may still be running.
+		if !j.HasWitness() || isStored(WitnessArtifact, j.WitnessDigest) {
 			if key, _ := j.circuitKey(); !incomplete[key] && !s.lacksCircuit(j) {
 				continue
 			}
@@ -169,7 +179,7 @@ func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool)
 
 // hasStoredProof reports whether the proof of any released job of a circuit is still stored.
 func (s *State) hasStoredProof(c Circuit, isStored func(ArtifactKind, Digest) bool) bool {
-	for id := range s.jobsByCircuit[c.key()].finished { // a search: any order
+	for id := range s.jobsByCircuit[c.key()].finished { // The result does not depend on the map's order.
 		if j := s.jobs[id]; j.State == Released && isStored(ProofArtifact, j.Release.ProofDigest) {
 			return true
 		}
@@ -177,8 +187,8 @@ func (s *State) hasStoredProof(c Circuit, isStored func(ArtifactKind, Digest) bo
 	return false
 }
 
-// failLostAggregations fails the released aggregations whose root has lost its proof, so that they
-// can be submitted again. An append stays released, because it must not be appended twice.
+// failLostAggregations fails the released aggregations whose root has lost its proof, so that they can be submitted
+// again. An aggregation that was appended to a history stays released, because it must not be appended twice.
 func (s *State) failLostAggregations(cause string) {
 	for _, a := range s.Aggregations("") {
 		if a.State == Released && a.History == "" && s.stateOf(a.Root) != Released {
@@ -189,9 +199,9 @@ func (s *State) failLostAggregations(cause string) {
 	}
 }
 
-// transitionOutsideLog returns a change that can end jobs of a backup without a log entry. A job ends at a
-// later index than it was accepted at, so the index may advance by one. That is safe: installing
-// the backup takes an index of its own.
+// transitionOutsideLog returns a transition that can end jobs of a backup without a log entry. A job must end at a
+// later index than the index at which it was accepted, so the applied index may advance by one. That is safe, because
+// installing the backup takes a log index too.
 func (s *State) transitionOutsideLog() *transition {
 	if live := s.liveJobs.entries; len(live) > 0 {
 		s.applied = max(s.applied, live[len(live)-1].index+1)

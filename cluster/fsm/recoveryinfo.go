@@ -10,9 +10,10 @@ import (
 // maxRoots bounds the recorded root keys.
 const maxRoots = 8
 
-// recoveryInfo is what a recovery from a backup needs to know, and what it leaves behind.
+// recoveryInfo holds the root keys that a recovery from a backup checks, and the time of the last recovery. A recovery
+// rebuilds a cluster that has lost every voter; see State.Recover.
 type recoveryInfo struct {
-	roots       []RootKey // empty until the first backup under version 4
+	roots       []RootKey // empty until the first backup under log version 4 or later
 	recoveredMS int64     // 0 if the cluster was never recovered
 }
 
@@ -31,7 +32,8 @@ func (o *recoveryInfo) serialize(w *wire.Coder) {
 // Roots returns the keys of the cluster's root certificates, as recorded for the latest backup.
 func (s *State) Roots() []RootKey { return slices.Clone(s.recovery.roots) }
 
-// RecoveredMS is when the cluster was last recovered from a backup, or 0 if it never was.
+// RecoveredMS returns the Unix time in milliseconds at which the cluster was last recovered from a backup, or 0 if it
+// never was.
 func (s *State) RecoveredMS() int64 { return s.recovery.recoveredMS }
 
 // RecordRoots records the keys of the cluster's root certificates. The leader proposes it before a
@@ -53,8 +55,8 @@ func (c *RecordRoots) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// RevokeStranger revokes the certificates of an ID that is not a member's, such as the ID of a node
-// that joined after the backup from which the cluster was recovered.
+// RevokeStranger revokes the certificates of a node that is not a member, such as a node that joined after the backup
+// from which the cluster was recovered.
 type RevokeStranger struct {
 	Header
 	NodeID NodeID

@@ -7,10 +7,13 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// ArtifactKind is what an artifact is for.
+// An artifact is a file that is named by its digest. The state holds only the digests, and the voters store the files.
+// The queries in this file report which artifacts the state refers to, and which of them must therefore be kept.
+
+// ArtifactKind is the purpose of an artifact.
 type ArtifactKind uint8
 
-// The kinds.
+// The kinds of artifact.
 const (
 	WitnessArtifact ArtifactKind = iota + 1
 	ProofArtifact
@@ -19,9 +22,12 @@ const (
 	CircuitArtifact // the body or the preprocessed values of a registered circuit
 )
 
-// References names every artifact that must be kept: stored witnesses of live jobs, released
-// proofs, keys that are current, within grace or needed by a live job, and registered circuits.
-// The order is always the same; an artifact may be named more than once. visit must be brief.
+// References calls visit for every artifact that must be kept:
+//   - the stored witnesses of live jobs, and the released proofs;
+//   - the circuit keys that are current, in their grace period after a rotation, or needed by a live job;
+//   - the blobs of registered circuits.
+//
+// The order is deterministic. An artifact may be visited more than once. visit must return quickly.
 func (s *State) References(visit func(ArtifactKind, Digest)) {
 	s.JobReferences(func(_ JobID, r Reference) { visit(r.Kind, r.Digest) })
 	s.SharedReferences(visit)
@@ -31,9 +37,10 @@ func (s *State) References(visit func(ArtifactKind, Digest)) {
 type Reference struct {
 	Kind    ArtifactKind
 	Digest  Digest
-	SinceMS int64
+	SinceMS int64 // when the job was accepted (for a witness) or released (for a proof)
 }
 
+// reference returns the stored witness of a live job, or the proof of a released job. j may be nil.
 func (j *Job) reference() (Reference, bool) {
 	switch {
 	case j == nil:
@@ -97,7 +104,7 @@ func (s *State) LostJobs() (count int) {
 	return count
 }
 
-// HasWitness reports whether any job in the state has that witness.
+// HasWitness reports whether any job in the state, live or finished, has the witness digest d.
 func (s *State) HasWitness(d Digest) bool {
 	for j := range s.allJobs.jobs() {
 		if j.WitnessDigest == d {

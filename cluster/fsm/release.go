@@ -8,9 +8,12 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// ReleaseJob makes a proof visible. It carries the receipts of a quorum of voters, and the
-// first one is final. If there is more than one voter, a quorum has two, so one of them is
-// not the node that assembled the proof.
+// ReleaseJob makes a job's proof final and visible to its tenants. It carries the receipts of a quorum of voters. A
+// receipt is a voter's signed statement that it has stored and verified the proof.
+//
+// The first release of a job is final. Repeating it succeeds without a change, and a release with another proof is
+// refused. With more than one voter a quorum has at least two, so at least one receipt is not from the node that
+// assembled the proof.
 type ReleaseJob struct {
 	Header
 	Job         JobID
@@ -20,16 +23,17 @@ type ReleaseJob struct {
 	Receipts    []Receipt
 }
 
-// Release is how a proof was released. It can be verified without knowing who votes now.
+// Release records how a proof was released. It includes the voters' keys and their number at that time, so it can still
+// be verified after the voters have changed.
 type Release struct {
 	ProofDigest Digest
 	ProofBytes  uint64
 	Assembler   NodeID
-	VoterCount  uint32 // of the cluster, at that time
-	Receipts    []SignedReceipt
+	VoterCount  uint32          // the number of voters at the time of the release
+	Receipts    []SignedReceipt // sorted by voter
 }
 
-// SignedReceipt is a receipt with the key that the voter had.
+// SignedReceipt is a receipt with the Ed25519 public key that its voter had at the time of the release.
 type SignedReceipt struct {
 	Receipt
 	PublicKey [32]byte
@@ -67,7 +71,7 @@ func (c *ReleaseJob) apply(t *transition) *fault.Error {
 	case !j.IsLive():
 		return fault.New(fault.CodeFinal, "job %s is %s", c.Job, j.State)
 	}
-	// A frozen family's verifier is in doubt, and with it what receipts are worth.
+	// An operator freezes a family of circuits when its verifier may be wrong, so receipts for it cannot be trusted.
 	if err := t.CheckJobRunnable(j); err != nil {
 		return err
 	}
@@ -86,7 +90,7 @@ func (c *ReleaseJob) apply(t *transition) *fault.Error {
 		}
 		release.Receipts = append(release.Receipts, SignedReceipt{Receipt: r, PublicKey: key})
 	}
-	// One order, whatever the order in which they came in.
+	// Sorting makes the record independent of the order in which the receipts arrived, and check requires it.
 	slices.SortFunc(release.Receipts, func(a, b SignedReceipt) int { return bytes.Compare(a.Voter[:], b.Voter[:]) })
 	if err := release.check(t.cluster, j); err != nil {
 		return err
@@ -98,7 +102,8 @@ func (c *ReleaseJob) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// check verifies the receipts: distinct, genuine, a quorum.
+// check verifies that the receipts are from distinct voters, have valid signatures, and form a quorum. The receipts
+// must be sorted by voter.
 func (r *Release) check(cluster string, j *Job) *fault.Error {
 	for i, s := range r.Receipts {
 		if i > 0 && compareNodeIDs(r.Receipts[i-1].Voter, s.Voter) >= 0 {

@@ -8,12 +8,18 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// MergeForRestore makes the state of a backup one that may take the place of a cluster's present
-// state. Jobs, circuit keys and registered circuits are the backup's, but nothing that was stopped
-// since goes on because of it: who was removed stays so, no token can be spent again, voting keys,
-// incidents, frozen families, quarantine and dual control stay as they are, and no epoch of keys comes
-// again. Members, the heads of their audit chains and the gossip keyring belong to the nodes that
-// run, and are the present ones; those that only the backup knows are members again.
+// MergeForRestore prepares s, the state of a backup, to replace the present state of a running cluster. It modifies
+// only s.
+//
+// Jobs, circuit keys and registered circuits come from the backup. However, a restore must not allow anything again
+// that was stopped after the backup was made:
+//   - Removed members stay removed, and a spent join token cannot be used again.
+//   - Validators' signing keys, incidents, frozen families, quarantine entries and dual control (the approval of
+//     dangerous commands) keep their present records.
+//   - The epoch of a family's circuit keys does not go back, so no epoch number is used twice.
+//
+// The members, the heads of their audit logs and the gossip keyring describe the running nodes, so they come from the
+// present state. Members that only the backup knows become members again; mergeMembers has the exceptions.
 func (s *State) MergeForRestore(present *State) *fault.Error {
 	if v := s.LogVersion(); v > present.LogVersion() {
 		return fault.New(fault.CodeNotFinalised, "the backup has log version %d, but this cluster uses version %d", v, present.LogVersion())
@@ -40,6 +46,7 @@ func (s *State) MergeForRestore(present *State) *fault.Error {
 			s.mergeEpoch(f)
 		}
 	}
+	// A family that is frozen in the present state stays frozen.
 	for name, f := range present.families {
 		if !f.Frozen {
 			continue
@@ -63,8 +70,8 @@ func (s *State) MergeForRestore(present *State) *fault.Error {
 	return nil
 }
 
-// mergeTenants joins the settings and the usage of both states. The present record counts where both have a record.
-// A tenant's usage comes from one state only, because the states may have merged its periods differently.
+// mergeTenants merges the tenants' settings and usage of both states. Where both have a record, the present record
+// wins. A tenant's usage comes from one state only, because the states may have merged its periods differently.
 func (s *State) mergeTenants(present *State) {
 	settings, usage, used := s.TenantSettings(), s.Usage(""), present.UsageTotals()
 	s.tenantSettings, s.usage, s.usageBatch = maps.Clone(present.tenantSettings), maps.Clone(present.usage), present.usageBatch
@@ -80,8 +87,11 @@ func (s *State) mergeTenants(present *State) {
 	}
 }
 
-// mergeMembers joins both lists of members; the present one counts where they differ. recovered says that
-// a recovery precedes one of the states.
+// mergeMembers merges the members and the revocations of both states. Where they differ, the present state wins.
+// recovered is true if either state descends from a recovery (see Recover), which replaces all voters.
+//
+// A member that only the backup knows becomes a member again, unless it is a worker of a pool, a recovery has replaced
+// it, or a present member has its name.
 func (s *State) mergeMembers(present *State, recovered bool) *fault.Error {
 	names := map[string]bool{}
 	for _, m := range present.members {
@@ -94,7 +104,7 @@ func (s *State) mergeMembers(present *State, recovered bool) *fault.Error {
 			s.revoked[id] = r
 		}
 	}
-	lost := map[NodeID]bool{} // the voters on the other side of a recovery, and their operators
+	lost := map[NodeID]bool{} // the backup's voters that a recovery separates from this cluster, and their operators
 	for _, m := range fromBackup {
 		if m.Role == RoleVoter && recovered && s.members[m.ID] == nil {
 			lost[m.ID], lost[m.Operator] = true, true
@@ -103,8 +113,8 @@ func (s *State) mergeMembers(present *State, recovered bool) *fault.Error {
 	for _, m := range slices.SortedFunc(maps.Values(fromBackup), compareMembers) {
 		switch {
 		case s.members[m.ID] != nil || s.revoked[m.ID] != nil:
-		case m.Pool != "": // it was retired since, which leaves no record
-		case lost[m.ID], names[m.Name]: // in the second case, another node has its place
+		case m.Pool != "": // This pool worker was retired after the backup, which leaves no revocation.
+		case lost[m.ID], names[m.Name]: // In the second case, another node has taken the member's name.
 			s.revoked[m.ID] = &Revocation{ID: m.ID, Name: m.Name, By: "restore", AtMS: s.nowMS}
 		default:
 			s.members[m.ID] = m
@@ -116,9 +126,9 @@ func (s *State) mergeMembers(present *State, recovered bool) *fault.Error {
 	return nil
 }
 
-// mergeValidators keeps the present registrations of every validator, because only they tell which
-// leaves are spent and which keys are revoked. The keys of a validator that only the backup knows
-// may have signed since the backup, so they sign no more.
+// mergeValidators keeps the present registrations of every validator, because only they show which one-time leaves of
+// its signing keys are spent and which keys are revoked. The keys of a validator that only the backup knows may have
+// signed since the backup, so all their leaves are marked as spent.
 func (s *State) mergeValidators(present *State) {
 	fromBackup := s.Validators()
 	s.validators = maps.Clone(present.validators)
@@ -129,7 +139,8 @@ func (s *State) mergeValidators(present *State) {
 	}
 }
 
-// mergeQuarantine keeps every present entry, and ends the backup's live jobs that an entry forbids.
+// mergeQuarantine keeps every present quarantine entry, and adds the backup's entries up to the limit. It then
+// withdraws the subscriptions to the backup's live jobs that an entry forbids, and fails the affected aggregations.
 func (s *State) mergeQuarantine(present *State) {
 	fromBackup := s.Quarantine()
 	s.quarantine = maps.Clone(present.quarantine)
@@ -141,6 +152,7 @@ func (s *State) mergeQuarantine(present *State) {
 	for _, live := range s.liveRecords() {
 		for _, sub := range live.Subscriptions {
 			q := cmp.Or(s.quarantine[witnessKey(live.WitnessDigest)], s.quarantine[specKey(sub.Tenant, live.ID)])
+			// Look the job up again, because an earlier withdrawal may have replaced its record or ended it.
 			if j := s.jobs[live.ID]; q != nil && j != nil && j.IsLive() {
 				s.transitionOutsideLog().withdrawSubscriptions(j, WithdrawnByQuarantine, q.Reason, func(x Subscription) bool { return x.Tenant == sub.Tenant })
 			}

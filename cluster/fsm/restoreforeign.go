@@ -6,8 +6,9 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// SameCluster reports whether the state of a backup comes from the cluster of the present state. roots are the keys of
-// that cluster's root certificates, including the roots that were replaced.
+// SameCluster reports whether s, the state of a backup, comes from the same cluster as the present state. Equal names
+// are not enough, because two clusters can have the same name. roots are the keys of the present cluster's root
+// certificates, including the roots that were replaced.
 func (s *State) SameCluster(present *State, roots []RootKey) bool {
 	roots = slices.Concat(roots, present.recovery.roots)
 	switch {
@@ -15,17 +16,19 @@ func (s *State) SameCluster(present *State, roots []RootKey) bool {
 		return false
 	case slices.ContainsFunc(s.recovery.roots, func(k RootKey) bool { return slices.Contains(roots, k) }):
 		return true
-	case len(s.recovery.roots) > 0: // A cluster forgets its oldest roots, but an ID belongs to one cluster only.
+	case len(s.recovery.roots) > 0:
+		// No root matches, but a cluster forgets its oldest roots. A common voter also identifies the cluster,
+		// because a node ID belongs to one cluster only.
 		return slices.ContainsFunc(present.voters, func(id NodeID) bool { return slices.Contains(s.voters, id) })
 	}
-	// The backup is too old to record its roots.
+	// The backup is too old to record its roots. Look for any of its voters that the present cluster knows.
 	return slices.ContainsFunc(s.voters, func(id NodeID) bool {
 		return present.members[id] != nil || present.revoked[id] != nil || slices.Contains(present.voters, id)
 	})
 }
 
-// MergeForeignForRestore is Succeed for the backup of another cluster. It takes none of that cluster's members, limits and
-// usage, because a later restore of the right backup would not remove them again.
+// MergeForeignForRestore is MergeForRestore for the backup of another cluster. It drops that cluster's members, limits
+// and usage, because a later restore of the right backup would not remove them again.
 func (s *State) MergeForeignForRestore(present *State) *fault.Error {
 	clear(s.members)
 	clear(s.revoked)

@@ -2,18 +2,26 @@ package fsm
 
 import "time"
 
-// maxRetentionExtension is how long a backup's expired proofs stay after a restore or a recovery. That is enough to fetch them,
-// or to raise the retention.
+// A finished job and its proof are deleted when the retention period has passed since the job ended. The proofs in an
+// old backup would therefore be deleted as soon as they were restored. This file gives them extra time.
+
+// maxRetentionExtension is how long a backup's expired proofs are kept after a restore or a recovery. That is long
+// enough to fetch them, or to raise the retention.
 const maxRetentionExtension = 24 * time.Hour
 
 // RetentionExtension describes the proofs of a backup that are past their retention, or nearly so.
 type RetentionExtension struct {
 	Jobs    []JobID
-	UntilMS int64 // when the proofs expire now
+	UntilMS int64 // when the proofs expire after the extension
 }
 
-// ExtendExpired keeps the proofs of the returning jobs for at least maxRetentionExtension, or for one retention if that is
-// shorter. It moves the end of those jobs forward, because expiry counts from there under every log version.
+// ExtendExpired postpones the expiry of the released jobs that have expired or expire soon, and for which isRestored
+// returns true. They are kept for maxRetentionExtension from now, or for one retention period if that is shorter.
+// Pinned jobs (pin.go) are skipped, because they do not expire.
+//
+// It moves each job's FinishedMS forward, because expiry counts from that time under every log version. For example,
+// with a retention of 7 days, a job with less than 12 hours left is dated 6 days ago, and so expires in 24 hours.
+//
 // ExtendExpired must not be called on a state that is in use.
 func (s *State) ExtendExpired(isRestored func(JobID) bool) RetentionExtension {
 	e := RetentionExtension{UntilMS: s.nowMS + min(s.config.RetentionMS, maxRetentionExtension.Milliseconds())}
@@ -33,8 +41,8 @@ func (s *State) ExtendExpired(isRestored func(JobID) bool) RetentionExtension {
 	return e
 }
 
-// expiresSoon reports whether less than half of an extension is left of a job's retention. Without that margin, a short
-// retention would change the end of every job.
+// expiresSoon reports whether a job expires in less than half the length of an extension. If the threshold were the
+// whole length, a retention of up to maxRetentionExtension would change the FinishedMS of every job.
 func (s *State) expiresSoon(j *Job) bool {
 	leftMS := j.FinishedMS + s.config.RetentionMS - s.nowMS
 	return leftMS < min(s.config.RetentionMS, maxRetentionExtension.Milliseconds())/2

@@ -8,26 +8,32 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
+// The state's clock follows the timestamps of commands, and normally only advances (clock.go). After a majority of the
+// voters has run with clocks that were ahead, it therefore stays in the future. The Rewind command sets it back, and
+// adjusts the deadlines that were computed from the wrong time.
+
 // maxAheadMS is how far the state's clock may be ahead of the leader's before it is set back.
-// New tokens last ten minutes by default, and must not be expired when they are created.
+// New join tokens last ten minutes by default, and must not be expired when they are created.
 const maxAheadMS = int64(time.Minute / time.Millisecond)
 
-// ClockAheadBy is how far the state's clock is ahead of a node's clock; zero if that is too little to
-// matter. It happens after a majority of the voters has run with clocks that were ahead.
+// ClockAheadBy returns how far the state's clock is ahead of a node's clock, or zero if that is at most maxAheadMS.
 func (s *State) ClockAheadBy(nowMS int64) time.Duration {
 	if s.nowMS-nowMS <= maxAheadMS {
 		return 0
 	}
+	// The cap of 2^43 ms keeps the Duration from overflowing.
 	return time.Duration(min(s.nowMS-nowMS, 1<<43)) * time.Millisecond
 }
 
-// latestMS is the latest time that the clock has shown. No job has a later date.
+// latestMS returns the latest time that the clock has shown. No job has a later date.
 func (s *State) latestMS() int64 { return max(s.nowMS, s.clockPeakMS) }
 
-// Rewind sets the clock back to the command's time. Voters acknowledge it only if their own
-// clocks agree (CheckRewind). What began after that time keeps the time that it had left, and a
-// grace period that is over stays over. Jobs keep their dates: if the voters' clocks are in fact
-// behind, an earlier date would end the retention of a proof too soon.
+// Rewind sets the state's clock back to the command's time. Voters acknowledge the command only if their own clocks
+// agree (CheckRewind).
+//
+// A period that began after that time, such as a token's lifetime, keeps its remaining duration, and a grace period
+// that is over stays over. Jobs keep their dates, because if the voters' clocks are in fact behind, an earlier date
+// would end the retention of a proof too soon.
 type Rewind struct{ Header }
 
 func (*Rewind) kind() kind { return kindRewind }
@@ -49,14 +55,20 @@ func (c *Rewind) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// clockRewind is a change that sets the clock back. Records are replaced, never modified, because
-// snapshots in progress share them. The order of the maps does not matter.
+// clockRewind is a transition that sets the clock back from nowMS to toMS. Its methods replace records and never modify
+// them, because snapshots in progress share the records. Each record is treated independently, so the order of the maps
+// does not matter.
 type clockRewind struct {
 	*transition
 	toMS int64
 }
 
-// shiftDeadline moves a deadline back with the clock, but never ahead.
+// shiftDeadline moves a deadline back so that the same time remains. It never makes a deadline later. For example, when
+// the clock goes back from 100 to 40:
+//
+//	130 becomes 70   (30 still remain)
+//	 90 becomes 40   (it had passed, and stays passed)
+//	 20 stays   20
 func (r clockRewind) shiftDeadline(ms int64) int64 { return min(ms, r.toMS+max(ms-r.nowMS, 0)) }
 
 func (r clockRewind) rewindTokens() {
@@ -70,6 +82,8 @@ func (r clockRewind) rewindTokens() {
 	r.emit(Event{Kind: TokensChanged})
 }
 
+// rewindKeys shifts the grace periods during which circuit keys may still be used after a rotation. It shifts those
+// that are over, which would otherwise resume, and those of families that were rotated after toMS.
 func (r clockRewind) rewindKeys() {
 	for id, list := range r.State.keys {
 		list = slices.Clone(list)
@@ -85,6 +99,7 @@ func (r clockRewind) rewindKeys() {
 	r.emit(Event{Kind: KeysChanged})
 }
 
+// rewindIntakes shifts the periods during which a tenant's new jobs are refused (CloseIntake).
 func (r clockRewind) rewindIntakes() {
 	for key, q := range r.quarantine {
 		if q.Kind == ClosedTenant && q.AtMS > r.toMS {
@@ -96,6 +111,7 @@ func (r clockRewind) rewindIntakes() {
 	r.emit(Event{Kind: QuarantineChanged})
 }
 
+// rewindRequests shifts the expiry of the requests for approval under dual control.
 func (r clockRewind) rewindRequests() {
 	r.dualControl.Requests = slices.Clone(r.dualControl.Requests)
 	for i := range r.dualControl.Requests {

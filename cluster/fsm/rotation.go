@@ -7,11 +7,11 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// Rotation is a validator's request to register new voting keys and, optionally, to revoke all
-// earlier ones. It takes several commands, which NextStep returns one at a time.
+// Rotation is a request by a validator of the built-in chain (see Validator) to register a new signing key and VRF root
+// and, optionally, to revoke all earlier ones. It takes several commands, which NextStep returns one at a time.
 type Rotation struct {
 	Keys         RegisterValidator
-	RevokeReason string // empty: the earlier keys serve until the new keys do
+	RevokeReason string // If it is empty, nothing is revoked, and the earlier keys stay active until the new keys are.
 	// NewlyGenerated says that the keys were generated for this request. If they are already registered,
 	// the request is a retry.
 	NewlyGenerated bool
@@ -26,7 +26,7 @@ func (r *Rotation) Validate(s *State) *fault.Error {
 	at := slices.IndexFunc(v.Registrations, r.Keys.matches)
 	switch {
 	case at < 0:
-		// The leader checks this too, to protect a cluster in which version 4 is not yet in force.
+		// RegisterValidator makes this check only from log version 4 on. Making it here protects older clusters too.
 		return r.Keys.checkUnused(v.Registrations)
 	case v.Registrations[at].Revoked:
 		return fault.New(fault.CodeField, "public key: the key is revoked and cannot be registered again: rotate with a later epoch")
@@ -53,6 +53,7 @@ func (r *Rotation) NextStep(s *State) Command {
 	return nil
 }
 
+// matches reports whether r is the registration that the command makes.
 func (c *RegisterValidator) matches(r Registration) bool {
 	return r.Epoch == c.Epoch && r.VRFRoot == c.VRFRoot && bytes.Equal(r.PublicKey, c.PublicKey)
 }

@@ -9,6 +9,11 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
+// A cluster setting is a configuration key that has one value for the whole cluster. The settings that the state
+// machine's own rules use are fields of Configuration. All others are stored as a sorted list of keys and values. A
+// setting is overridden if an operator has set it with a command (override.go), which takes precedence over the voters'
+// configuration files.
+
 // SettingsVersion is the log version from which the state stores every cluster setting.
 const SettingsVersion = 9
 
@@ -52,7 +57,8 @@ func (s *State) checkSettings() error {
 	return nil
 }
 
-// PutSettings stores the values of some cluster settings. It leaves the others unchanged, and those that are overridden.
+// PutSettings stores the values of the listed cluster settings, except for those that are overridden. Settings that are
+// not listed keep their values.
 type PutSettings struct {
 	Header
 	Settings []Setting
@@ -66,6 +72,7 @@ func (c *PutSettings) apply(t *transition) *fault.Error {
 	return t.putSettings(slices.DeleteFunc(slices.Clone(c.Settings), func(s Setting) bool { return t.IsOverridden(s.Key) })...)
 }
 
+// putSettings adds or replaces settings. It edits a copy of the list, because snapshots share the list.
 func (t *transition) putSettings(list ...Setting) *fault.Error {
 	next := t.Settings()
 	for _, setting := range list {
@@ -85,8 +92,9 @@ func (t *transition) putSettings(list ...Setting) *fault.Error {
 	return nil
 }
 
-// mergeSettings keeps the present settings. Unless the retention is overridden, the longer one applies, so that a
-// restore expires no proof that either state would have kept.
+// mergeSettings gives s, the state of a backup that is being restored, the settings of the present state. Unless the
+// retention is overridden, the longer retention of the two applies, so that a restore expires no proof that either
+// state would have kept.
 func (s *State) mergeSettings(present *State) {
 	next := present.config
 	next.RetentionMS = max(next.RetentionMS, s.config.RetentionMS)

@@ -8,7 +8,11 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// maxLeaf is the end of the numbers that leaves of a signing key have.
+// The signing key of a validator of the built-in chain (see Validator) is a Merkle tree of one-time keys, called
+// leaves. A leaf must never sign twice, so the cluster records the first unspent leaf of each key in
+// Registration.NextLeaf.
+
+// maxLeaf is the exclusive upper bound of a leaf's index.
 const maxLeaf = 1 << 24
 
 // IsKeyExhausted reports whether a key whose first unspent leaf is next can never sign again. A recovery
@@ -24,9 +28,11 @@ func (v *Validator) withAllLeavesSpent() *Validator {
 	return next
 }
 
-// SpendLeaf marks a leaf of a validator's signing key as spent, and all below it, before it
-// signs. A leaf that is spent is refused, also to whoever spent it: two signers may hold copies
-// of one key, and only one of them may use a leaf. So this command does not succeed twice.
+// SpendLeaf marks a leaf of a validator's signing key as spent, together with all lower leaves. A signer commits it
+// before it signs with the leaf.
+//
+// A spent leaf is refused even to the signer that spent it, because two signers may hold copies of one key, and only
+// one of them may use the leaf. Unlike most commands, SpendLeaf therefore fails when it is repeated.
 type SpendLeaf struct {
 	Header
 	ID        ValidatorID

@@ -13,20 +13,23 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// ErrSnapshot is wrapped by every error of ReadSnapshot that is not of the reader.
+// ErrSnapshot is wrapped by every error that ReadSnapshot returns.
 var ErrSnapshot = errors.New("invalid snapshot")
 
 const snapshotMagic = "RPPSTATE"
 
-// Snapshot is a state at one index. It shares its records with the state, which replaces
-// records and never writes to them.
+// Snapshot is the state at one log index. It shares its records with the State, which replaces records and never
+// modifies them. A Snapshot can therefore be encoded without a lock while further commands are applied.
+//
+// The fields are those of State, with lists in place of maps. The lists are sorted before they are first written, so
+// that equal states have equal encodings. docs/formats/snapshot.md describes the format.
 type Snapshot struct {
 	cluster              string
 	applied              uint64
 	nowMS                int64
 	jump                 clockJump
 	clockPeakMS          int64
-	version              uint32 // of the log, and so of the snapshot
+	version              uint32 // the log version, which is also the version of the encoding
 	config               Configuration
 	voters               []NodeID
 	totals               Totals
@@ -43,7 +46,7 @@ type Snapshot struct {
 	revoked              []*Revocation
 	quarantine           []*Quarantine
 	incidents            []*Incident
-	quarantinedWitnesses []*Quarantine // quarantined
+	quarantinedWitnesses []*Quarantine // apart from the other quarantine entries, because version 1 cannot encode them
 	circuits             []*Circuit
 	circuitPolicy        storedCircuitPolicy
 
@@ -61,10 +64,11 @@ type Snapshot struct {
 	clusterSettings []Setting
 	overrides       []Override
 
-	sortOnce sync.Once // sorts
+	sortOnce sync.Once // runs sort before the first write
 }
 
-// Snapshot is the state as it is now: a copy of pointers.
+// Snapshot captures the current state. It is cheap, because it copies only pointers to the records and does not sort
+// them.
 func (s *State) Snapshot() *Snapshot {
 	snap := &Snapshot{
 		cluster: s.cluster, applied: s.applied, nowMS: s.nowMS, jump: s.jump, clockPeakMS: s.clockPeakMS, version: s.LogVersion(), config: s.config,
@@ -108,7 +112,7 @@ func mapValues[K comparable, V any](m map[K]V) []V {
 	return slices.AppendSeq(make([]V, 0, len(m)), maps.Values(m))
 }
 
-// sort gives the one order, in which records are written.
+// sort puts the records in the canonical order in which they are written.
 func (snap *Snapshot) sort() {
 	slices.SortFunc(snap.jobs, compareJobs)
 	slices.SortFunc(snap.families, compareFamilies)
@@ -127,7 +131,7 @@ func (snap *Snapshot) sort() {
 	slices.SortFunc(snap.usage, compareUsage)
 }
 
-// isSorted says that records stand in that order, each once.
+// isSorted reports whether every list is in the canonical order and has no duplicates.
 func (snap *Snapshot) isSorted() bool {
 	return isStrictlyAscending(snap.jobs, compareJobs) && isStrictlyAscending(snap.families, compareFamilies) && isStrictlyAscending(snap.keys, compareKeys) &&
 		isStrictlyAscending(snap.validators, compareValidators) && isStrictlyAscending(snap.tokens, compareTokens) && isStrictlyAscending(snap.members, compareMembers) &&
@@ -153,19 +157,19 @@ func isStrictlyAscending[T any](list []T, compare func(a, b T) int) bool {
 	return true
 }
 
-// AppliedIndex is the index that the state was frozen at.
+// AppliedIndex returns the log index at which the snapshot was taken.
 func (snap *Snapshot) AppliedIndex() uint64 { return snap.applied }
 
-// WriteTo writes the snapshot's only encoding, which ends with the state's digest.
+// WriteTo writes the snapshot's canonical encoding, which ends with the state's digest.
 func (snap *Snapshot) WriteTo(w io.Writer) (int64, error) {
 	n, _, err := snap.write(w)
 	return n, err
 }
 
-// Digest is that of the state: equal on all nodes that have applied the same log up to
-// the same index. It costs as much as writing the snapshot.
+// Digest returns the digest of the state. It is equal on all nodes that have applied the same log up to the same index.
+// It costs as much as writing the snapshot.
 func (snap *Snapshot) Digest() Digest {
-	_, d, _ := snap.write(io.Discard) // which never fails
+	_, d, _ := snap.write(io.Discard) // io.Discard never fails.
 	return d
 }
 
@@ -177,7 +181,8 @@ func (snap *Snapshot) write(w io.Writer) (int64, Digest, error) {
 	return c.Count(), d, c.Err()
 }
 
-// ReadSnapshot reads what WriteTo writes, and nothing else.
+// ReadSnapshot decodes a state. It accepts only what WriteTo writes. It does not verify the signatures of receipts;
+// Machine.Restore does.
 func ReadSnapshot(r io.Reader) (*State, error) { return readSnapshot(r, maxSnapshotBytes) }
 
 func readSnapshot(r io.Reader, limit int64) (*State, error) {
@@ -195,6 +200,8 @@ func readSnapshot(r io.Reader, limit int64) (*State, error) {
 	return s, nil
 }
 
+// serialize writes or reads the snapshot, depending on the direction of c. A field is encoded only from the log version
+// that introduced it. The strings name the fields in error messages.
 func (snap *Snapshot) serialize(c *wire.Coder) {
 	magic := []byte(snapshotMagic)
 	c.Fixed(magic, "magic")
@@ -287,6 +294,7 @@ func (snap *Snapshot) serialize(c *wire.Coder) {
 	}
 }
 
+// serializeMembership writes or reads the join tokens, the members and the revocations.
 func (snap *Snapshot) serializeMembership(c *wire.Coder) {
 	serializeRecords(c, &snap.tokens, maxTokens, "tokens", func(k *Token, c *wire.Coder) {
 		k.serialize(c)
@@ -307,13 +315,14 @@ func (snap *Snapshot) serializeMembership(c *wire.Coder) {
 	serializeRecords(c, &snap.revoked, maxRevoked, "revoked", (*Revocation).serialize)
 }
 
-// MembershipBytes is the size of the tokens, members and revocations in the snapshot.
+// MembershipBytes returns the encoded size of the tokens, members and revocations in the snapshot.
 func (snap *Snapshot) MembershipBytes() int {
 	c := wire.NewWriter()
 	snap.serializeMembership(c)
 	return len(c.Written())
 }
 
+// serializeRecords writes or reads a list of at most limit records. When it reads, it allocates the records.
 func serializeRecords[T any](c *wire.Coder, list *[]*T, limit int, what string, serialize func(*T, *wire.Coder)) {
 	wire.List(c, list, limit, what, func(p **T) {
 		if c.Reading() {

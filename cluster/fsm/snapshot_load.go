@@ -15,6 +15,7 @@ func (snap *Snapshot) toState() (*State, error) {
 	}
 	s := New(snap.cluster)
 	s.applied, s.nowMS, s.jump, s.config = snap.applied, snap.nowMS, snap.jump, snap.config
+	// A State represents log version 1 as 0, because no Finalise has been applied yet.
 	if snap.version > 1 {
 		s.version = snap.version
 	}
@@ -46,6 +47,7 @@ func (snap *Snapshot) toState() (*State, error) {
 		}
 		s.replaceJob(nil, j)
 	}
+	// The jobs were added in the order of their acceptance, but finishedJobs must be in the order in which they ended.
 	slices.SortFunc(s.finishedJobs.entries, compareEntries)
 	for _, a := range snap.aggregations {
 		if s.aggregations[a.ID] != nil || len(a.Jobs) != len(a.Nodes) {

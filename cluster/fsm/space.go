@@ -9,7 +9,11 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// Space is what a tenant occupies on each voter's disk, in bytes. Tenants that share a job each have an equal part of it.
+// This file accounts for the disk space that tenants use on the voters, and lets a tenant free space by deleting jobs.
+// A tenant "knows" a job if it has any subscription to the job, and "wants" the job if that subscription is active.
+
+// Space is what a tenant occupies on each voter's disk, in bytes. Tenants that share a job are each charged an equal
+// share of it.
 type Space struct {
 	Witnesses uint64 // of live jobs, and of jobs that ended recently
 	Proofs    uint64
@@ -17,19 +21,21 @@ type Space struct {
 	Reserved  uint64 // for the proofs of live jobs and aggregations
 }
 
-// Total is what counts against the tenant's limit.
+// Total returns the bytes that count against the tenant's limit.
 func (u Space) Total() uint64 { return u.Witnesses + u.Proofs + u.Circuits + u.Reserved }
 
-// jobSpace sums the jobs of one tenant.
+// jobSpace holds the running sums over the jobs of one tenant. countSpace maintains it.
 type jobSpace struct {
-	Space                                    // with the witnesses of live jobs only
-	jobCount                int              // that the tenant knows
-	witnessBytesByEndMinute map[int64]uint64 // the witnesses of the other jobs, by the minute in which the job ended
+	Space        // Witnesses covers only live jobs, and Circuits is zero
+	jobCount int // the number of jobs that the tenant knows
+	// witnessBytesByEndMinute sums the witnesses of finished jobs by the minute in which the job ended. Voters keep
+	// such a witness only for a while, so AccountOf adds up only the recent minutes.
+	witnessBytesByEndMinute map[int64]uint64
 }
 
 const minuteMS = int64(time.Minute / time.Millisecond)
 
-// ReservedBytes is the disk space that the voters keep free for the proof of a live job.
+// ReservedBytes returns the disk space that the voters keep free for the proof of a live job.
 func (d *Demand) ReservedBytes(v VariantID) uint64 {
 	switch {
 	case d.ProofBytesMax != 0:
@@ -40,7 +46,7 @@ func (d *Demand) ReservedBytes(v VariantID) uint64 {
 	return familyProofBytes
 }
 
-// StoredBytes is the size of the witness that the voters store.
+// StoredBytes returns the size of the witness that the voters store, or 0 if they store no witness for the job.
 func (p *Statement) StoredBytes() uint64 {
 	if p.HasWitness() {
 		return p.WitnessBytes
@@ -63,6 +69,7 @@ func (s *State) countSpace(j *Job, sign int) {
 	if len(wantedBy) == 0 { // The voters keep a proof for as long as any tenant knows its job.
 		wantedBy = knownTo
 	}
+	// A sign of -1 wraps around in uint64, so adding the share subtracts it.
 	shareOf := func(bytes uint64, among []string) uint64 { return uint64(sign) * (bytes / uint64(len(among))) }
 	for _, tenant := range knownTo {
 		u := s.spaceByTenant[tenant]
@@ -92,7 +99,8 @@ func (u *jobSpace) equal(other *jobSpace) bool {
 	return u.Space == other.Space && u.jobCount == other.jobCount && maps.Equal(u.witnessBytesByEndMinute, other.witnessBytesByEndMinute)
 }
 
-// countUnsubmittedNodes adds the nodes that a live aggregation has not submitted yet, or takes them away if sign is -1.
+// countUnsubmittedNodes adds to its tenant's count the nodes of a live aggregation's tree that have no job yet. If sign
+// is -1, it subtracts them. Space is reserved for their proofs in advance.
 func (s *State) countUnsubmittedNodes(a *Aggregation, sign int) {
 	for _, id := range a.Jobs {
 		if a.IsLive() && id == (JobID{}) {
@@ -104,27 +112,29 @@ func (s *State) countUnsubmittedNodes(a *Aggregation, sign int) {
 	}
 }
 
-// ReservedBytes is the disk space for the proofs of all live jobs, and of the nodes that live aggregations will submit.
+// ReservedBytes returns the disk space for the proofs of all live jobs, and of the nodes that live aggregations will
+// submit.
 func (s *State) ReservedBytes() uint64 {
 	bytes := s.reservedBytes
-	for _, nodes := range s.unsubmittedNodes { // a sum: any order
+	for _, nodes := range s.unsubmittedNodes { // A sum does not depend on the map's order.
 		bytes += uint64(nodes) * NodeProofBytes
 	}
 	return bytes
 }
 
-// Discarded is a job that was forgotten for its tenant's sake, before the retention period ended. Voters delete
-// its witness and its proof at once, and both count for the tenant until the voters have had time for that.
+// Discarded records a job that was removed before its retention period ended, because its tenant deleted it or its
+// circuit was removed. Voters delete its witness and its proof at once. Both still count against the tenant for
+// discardDelayMS, which gives the voters time to do so.
 //
-// No rule of a command reads these records, and snapshots omit them. A voter that lacks a record deletes
-// the artifacts at the usual time.
+// No command's outcome depends on these records, and snapshots omit them. A voter that lacks a record deletes the
+// artifacts at the usual time.
 type Discarded struct {
-	Witness, Proof Digest // zero if the voters have none
-	AtMS           int64
+	Witness, Proof Digest // each is zero if the voters store no such file
+	AtMS           int64  // when the job was discarded
 
 	tenant                   string
 	witnessBytes, proofBytes uint64
-	endedMS                  int64
+	endedMS                  int64 // the job's FinishedMS
 }
 
 // Discarded lists the jobs that were discarded in the last few minutes, oldest first.
@@ -132,7 +142,8 @@ func (s *State) Discarded() []Discarded {
 	return slices.DeleteFunc(slices.Clone(s.discarded), func(d Discarded) bool { return d.AtMS+discardDelayMS <= s.nowMS })
 }
 
-// discardJob forgets a finished job of a tenant early.
+// discardJob removes a finished job before its retention period ends, and records it as Discarded for the tenant. It
+// also drops the records that are too old or too many.
 func (t *transition) discardJob(j *Job, tenant string) {
 	t.forgetJob(j)
 	for len(t.discarded) > 0 && (t.discarded[0].AtMS+discardDelayMS <= t.nowMS || len(t.discarded) >= MaxFinishedJobs) {
@@ -148,8 +159,9 @@ func (t *transition) discardJob(j *Job, tenant string) {
 	t.discarded = append(t.discarded, d)
 }
 
-// DeleteJobs removes a tenant from jobs that have ended for it, which frees its idempotency keys. A job that
-// no other tenant knows is forgotten with its proof and witness. The command deletes all of the jobs or none.
+// DeleteJobs removes a tenant's subscriptions from jobs that have finished or that the tenant no longer wants. That
+// frees the idempotency keys. A job that no other tenant knows is removed with its proof and witness. The command
+// deletes either all of the listed jobs or none of them.
 type DeleteJobs struct {
 	Header
 	Tenant string
@@ -171,7 +183,7 @@ func (c *DeleteJobs) apply(t *transition) *fault.Error {
 	}
 	for _, id := range c.Jobs {
 		j := t.jobs[id]
-		if j == nil || !j.IsKnownTo(c.Tenant) { // The list has it twice.
+		if j == nil || !j.IsKnownTo(c.Tenant) { // The job is listed twice, and was already deleted.
 			continue
 		}
 		t.result.Count++
@@ -187,6 +199,7 @@ func (c *DeleteJobs) apply(t *transition) *fault.Error {
 	return nil
 }
 
+// checkDeletable returns the reason why a tenant may not delete a job, or nil.
 func (s *State) checkDeletable(tenant string, id JobID) *fault.Error {
 	j := s.jobs[id]
 	var err *fault.Error
@@ -199,9 +212,11 @@ func (s *State) checkDeletable(tenant string, id JobID) *fault.Error {
 	case s.isPinned(id):
 		err = fault.New(fault.CodeFinal, "an aggregation or a history needs job %s", id)
 		err.Remedy = "wait until the aggregation has expired, or remove the history"
-	case j.HasWitness() && s.WitnessQuarantined(j.WitnessDigest): // Only the job shows which aggregates cover the witness.
+	case j.HasWitness() && s.WitnessQuarantined(j.WitnessDigest):
+		// Only the job's record shows which aggregate proofs cover the quarantined witness.
 		err = s.checkWitnessNotQuarantined(j.WitnessDigest)
-	default: // An incident may have to recheck the proof.
+	default:
+		// While a family of circuits is frozen, an incident may require its proofs to be verified again.
 		if err = s.checkNotFrozen(j.Family); err == nil && len(j.Families) > 0 {
 			err = s.checkLeavesNotFrozen(j.Families)
 		}

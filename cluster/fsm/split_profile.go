@@ -2,18 +2,25 @@ package fsm
 
 import "rpp-node/cluster/internal/wire"
 
-// WholeTime is the time of a whole proof, in the unit of a Shape's fractions.
+// WholeTime is the time of a whole proof, in the unit of a StoredSplitProfile's fractions, which are millionths.
 const WholeTime = 1_000_000
 
-// StoredSplitProfile says how the work and the memory of a job divide among devices. The fields are those of scheduler.SplitProfile.
-// It is zero if the job was accepted before TenantsVersion, or cannot be split.
+// StoredSplitProfile describes how the work and the memory of a job divide among the devices that compute one proof
+// together. It is the replicated form of scheduler.SplitProfile, with integers for the fractions. It is zero if the job
+// was accepted before TenantsVersion, or cannot be split.
 type StoredSplitProfile struct {
-	Blocks                             uint8
+	// Blocks is the number of independent parts of the proof's low-degree extension.
+	Blocks uint8
+	// A device with n blocks needs BaseBytes + n*BlockBytes, and ThreadBytes for each thread after the first.
 	BaseBytes, BlockBytes, ThreadBytes uint64
-	Repeated, Extension                uint32 // fractions of WholeTime
-	WireBytes                          uint64
+	// Repeated is the work that every device repeats, and Extension is the work of extending all blocks. Both are
+	// fractions of WholeTime.
+	Repeated, Extension uint32
+	// WireBytes is the size of the quotient, which the devices exchange.
+	WireBytes uint64
 }
 
+// serialize writes or reads the profile. The zero profile is encoded as Blocks alone.
 func (h *StoredSplitProfile) serialize(w *wire.Coder) {
 	if w.U8(&h.Blocks, "blocks"); h.Blocks == 0 {
 		if *h != (StoredSplitProfile{}) {

@@ -4,58 +4,60 @@ import (
 	"slices"
 )
 
-// State is what the cluster has agreed on, up to an index of its log. It is not safe for
-// concurrent use; Machine is.
+// State is what the cluster has agreed on, up to an index of its Raft log. The package comment lists its invariants.
+//
+// The records in its maps are immutable. A change replaces a record, so that snapshots can share the records. Fields
+// that end in MS are Unix times in milliseconds. A State is not safe for concurrent use; Machine guards it with a lock.
 type State struct {
-	cluster     string
-	applied     uint64
-	nowMS       int64
-	jump        clockJump
-	clockPeakMS int64  // the latest time that a Rewind has left; 0 without one
-	version     uint32 // in force; 0 before the first Finalise
+	cluster     string    // the cluster's name
+	applied     uint64    // the index of the last applied log entry
+	nowMS       int64     // the replicated clock, which follows the timestamps of commands (clock.go)
+	jump        clockJump // a large advance of the clock that a second command has yet to confirm
+	clockPeakMS int64     // the latest time from which a Rewind has set the clock back; 0 if there was no Rewind
+	version     uint32    // the enabled log version; 0 before the first Finalise, which means version 1
 	config      Configuration
 	voters      []NodeID // sorted
 
 	jobs   map[JobID]*Job
 	totals Totals
 
-	families          map[string]*Family
-	keys              map[VariantID][]*Key // by epoch
-	validators        map[ValidatorID]*Validator
-	tokens            map[string]*Token
+	families          map[string]*Family         // groups of built-in circuits, by name
+	keys              map[VariantID][]*Key       // the circuit keys of each variant of a family, in order of epoch
+	validators        map[ValidatorID]*Validator // of the built-in chain
+	tokens            map[string]*Token          // join tokens, by ID
 	members           map[NodeID]*Member
-	revoked           map[NodeID]*Revocation
+	revoked           map[NodeID]*Revocation // removed members
 	quarantine        map[quarantineKey]*Quarantine
 	keyring           GossipKeyring
 	incidents         map[string]*Incident
-	dualControl       DualControl
+	dualControl       DualControl // the approval of dangerous commands
 	recovery          recoveryInfo
-	minCircuitVersion uint32 // of circuits; see SetMinVersion
+	minCircuitVersion uint32 // see SetMinVersion
 
-	circuits      map[circuitKey]*Circuit
+	circuits      map[circuitKey]*Circuit // the circuits that tenants have registered
 	circuitPolicy storedCircuitPolicy
 
-	aggregations     map[AggregationID]*Aggregation
-	histories        map[historyKey]*History
-	pins             map[JobID]int  // computed from both; see pin.go
-	unsubmittedNodes map[string]int // by tenant; computed from the aggregations
+	aggregations     map[AggregationID]*Aggregation // requests to combine several proofs into one proof
+	histories        map[historyKey]*History        // named aggregate proofs that grow by appending
+	pins             map[JobID]int                  // how often aggregations and histories need each job; derived (pin.go)
+	unsubmittedNodes map[string]int                 // per tenant, the aggregation nodes that have no job yet; derived
 
 	tenantSettings map[string]*Tenant
 	usage          map[usageKey]*Usage
-	usageBatch     uint64 // of the last RecordUsage
-	discarded      []Discarded
+	usageBatch     uint64      // the Batch of the last RecordUsage
+	discarded      []Discarded // recently deleted jobs, oldest first; not in snapshots
 
-	issuer   Issuer
-	outcomes []*Outcome    // oldest first
-	restores []*AuditEvent // only the latest restore
+	issuer   Issuer        // the cluster's intermediate CA
+	outcomes []*Outcome    // what recent API calls have done, so that a retry is not applied twice; oldest first
+	restores []*AuditEvent // the audit record of the latest restore; at most one element
 
 	clusterSettings []Setting  // sorted by key; replaced, never modified
-	overrides       []Override // likewise
+	overrides       []Override // the settings that an operator has set; also sorted, and never modified
 
-	jobIndex
+	jobIndex // derived from jobs; not in snapshots
 }
 
-// New is the state of a cluster whose log is empty.
+// New returns the state of a cluster whose log is empty.
 func New(cluster string) *State {
 	return &State{
 		cluster: cluster,
@@ -86,10 +88,9 @@ func New(cluster string) *State {
 	}
 }
 
-// SetVoters takes over the voters of Raft's configuration, which the entry at that index
-// named. They are what counts even if the state is of a later index: it may come from a
-// backup of another time. Beyond MaxVoters, which nobody goes who keeps to the rules, the rest
-// does not count.
+// SetVoters records the voters of the Raft configuration in the log entry at index. They replace the state's voters
+// even if the state has applied a later index, because the state may come from a backup with other voters. Voters
+// beyond MaxVoters are ignored, but a correct leader never adds that many.
 func SetVoters(s *State, index uint64, voters []NodeID) {
 	v := slices.Clone(voters)
 	slices.SortFunc(v, compareNodeIDs)
@@ -98,5 +99,5 @@ func SetVoters(s *State, index uint64, voters []NodeID) {
 	s.applied = max(s.applied, index)
 }
 
-// quorum is how many voters are a majority.
+// quorum returns the smallest majority of that many voters.
 func quorum(voters int) int { return voters/2 + 1 }

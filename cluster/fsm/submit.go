@@ -10,8 +10,16 @@ import (
 	"rpp-node/prover/plaintext"
 )
 
-// SubmitJob asks for a proof. Unless the job is attached, its witness is stored on a quorum of voters
-// before it is proposed. Equal specs are one job, to which every submit subscribes.
+// SubmitJob requests a proof. The job's ID is the digest of its spec, the canonical description of what to prove, so
+// equal specs share one job. Each pair of tenant and idempotency key is a Subscription to that job. The effect depends
+// on the state of the job:
+//
+//	no such job                       the job is created
+//	live or released                  the subscription is added, unless it is already active
+//	failed, cancelled or quarantined  the job is revived: it becomes live again
+//
+// The witness is stored on a quorum of voters before the command is proposed, unless the job is attached, which means
+// that the submitting program sends the witness to the worker.
 type SubmitJob struct {
 	Header
 	Tenant         string
@@ -21,8 +29,8 @@ type SubmitJob struct {
 	Urgency
 }
 
-// kind chooses the oldest encoding that has room for the command. The first lacks the security of a job and
-// Attached, and the second lacks the urgency, the shape and the bound on the proof's size.
+// kind chooses the oldest encoding that can represent the command. kindSubmitRegistered adds the job's security level
+// and Attached to kindSubmitJob. kindSubmitExtended also adds Urgency, SplitProfile and ProofBytesMax.
 func (c *SubmitJob) kind() kind {
 	if c.Urgency != (Urgency{}) || c.ProofBytesMax != 0 || c.SplitProfile != (StoredSplitProfile{}) {
 		return kindSubmitExtended
@@ -35,7 +43,8 @@ func (c *SubmitJob) kind() kind {
 
 func (c *SubmitJob) serialize(w *wire.Coder) { c.serializeAs(w, c.kind()) }
 
-// encodedSubmit decodes a SubmitJob of a later encoding. An empty SubmitJob would read the first.
+// encodedSubmit decodes a SubmitJob in one of the later encodings. A plain SubmitJob derives its kind from its fields,
+// which are empty before decoding, so it would always read the oldest encoding.
 type encodedSubmit struct {
 	SubmitJob
 	as kind
@@ -44,6 +53,8 @@ type encodedSubmit struct {
 func (c *encodedSubmit) kind() kind              { return c.as }
 func (c *encodedSubmit) serialize(w *wire.Coder) { c.serializeAs(w, c.as) }
 
+// serializeAs writes or reads the command in the encoding k. It fails unless k is the encoding that kind chooses, so
+// that each command has exactly one encoding.
 func (c *SubmitJob) serializeAs(w *wire.Coder, k kind) {
 	w.Text(&c.Tenant, maxNameBytes, "tenant")
 	w.Text(&c.IdempotencyKey, maxIDBytes, "idempotency key")
@@ -66,13 +77,13 @@ func (c *SubmitJob) serializeAs(w *wire.Coder, k kind) {
 	}
 }
 
-// AdmitJob returns the error with which the command would be refused at that time. The leader asks before it stores
-// the witness, so that a refused job takes no disk space.
+// AdmitJob returns the error with which the command would be refused at nowMS, or nil. It does not change the state.
+// The leader calls it before it stores the witness, so that a refused job takes no disk space.
 func (s *State) AdmitJob(c *SubmitJob, nowMS int64) *fault.Error {
 	if err := s.CheckLogVersion(c); err != nil {
 		return err
 	}
-	atTime := *s
+	atTime := *s // A shallow copy is enough, because the checks only read.
 	atTime.nowMS = max(s.nowMS, nowMS)
 	t, id := &transition{State: &atTime}, JobIDOf(c.Spec)
 	old, err := c.findJob(t, id)
@@ -94,9 +105,12 @@ func (c *SubmitJob) apply(t *transition) *fault.Error {
 	if err != nil {
 		return err
 	}
-	// A repeated submit finds its job whatever has been closed since.
+	// A repeated submission skips the admission checks. It finds its job even if, for example, the tenant has been
+	// suspended since the first submission.
 	if c.isRepeat(old) {
-		if old.Fetched { // The tenant wants the proof again, so the job must protect its circuit again.
+		// A job protects its registered circuit from eviction until its proof is fetched. The tenant wants the
+		// proof again, so subscribe again, which clears Fetched.
+		if old.Fetched {
 			old = c.subscribeToJob(t, id, old, nil)
 		}
 		t.result.Job, t.result.Existing = old.clone(), true
@@ -113,7 +127,8 @@ func (c *SubmitJob) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// findJob returns the job that has the command's spec, or nil.
+// findJob returns the job that has the command's spec, or nil. It returns an error if the idempotency key belongs to
+// another job, or if the command's Statement differs from that of the job.
 func (c *SubmitJob) findJob(t *transition, id JobID) (*Job, *fault.Error) {
 	if known, ok := t.bySubscription[subscriptionKey{c.Tenant, c.IdempotencyKey}]; ok && known != id {
 		return nil, fault.New(fault.CodeIdemKey, "idempotency key %q of tenant %s is already used for job %s", c.IdempotencyKey, c.Tenant, known)
@@ -141,7 +156,7 @@ func (c *SubmitJob) subscribeToJob(t *transition, id JobID, old *Job, families [
 		t.totals.Accepted++
 	case old.IsLive(), old.State == Released:
 		j = *old
-	default:
+	default: // The job has ended without a proof, so revive it.
 		j = *old
 		j.Demand = c.Demand
 		j.RevivalCount++
@@ -152,9 +167,10 @@ func (c *SubmitJob) subscribeToJob(t *transition, id JobID, old *Job, families [
 		t.acceptJob(&j)
 		t.totals.Revived++
 	}
-	if t.isRegistered(c.VariantID) { // a registered circuit has no epochs
+	if t.isRegistered(c.VariantID) { // Only the keys of built-in circuits are rotated, so this job has no epoch.
 		t.markCircuitUsed(c.Tenant, c.Fingerprint)
-	} else if t.logVersion() >= 2 && j.IsLive() && !t.isAggregate(c.VariantID) { // also one that was under way: it is wanted in this epoch
+	} else if t.logVersion() >= 2 && j.IsLive() && !t.isAggregate(c.VariantID) {
+		// This also updates a job that was already live, because the new subscription wants it in this key epoch.
 		j.Epoch = t.epochOf(c.VariantID, c.Fingerprint)
 	}
 	if !c.isRepeat(old) {
@@ -178,7 +194,8 @@ func (t *transition) countSubmission(j, old *Job, tenant string) {
 	t.recordUsage(tenant, used)
 }
 
-// admit decides whether a subscription that does not exist yet may.
+// admit returns an error if the command's subscription must not be added or reactivated. old is the existing job, or
+// nil. The order of the checks must not change, because every voter must return the same refusal.
 func (c *SubmitJob) admit(t *transition, id JobID, old *Job) *fault.Error {
 	if err := c.checkSpecNotQuarantined(t, id); err != nil {
 		return err
@@ -231,6 +248,8 @@ func (c *SubmitJob) checkSubscriptions(old *Job) *fault.Error {
 	return nil
 }
 
+// checkIntakeOpen refuses new work from a tenant that is suspended, or whose submissions are blocked for a time by
+// CloseIntake.
 func (s *State) checkIntakeOpen(tenant string) *fault.Error {
 	if v := s.Tenant(tenant); v.Suspended {
 		return fault.New(fault.CodeSuspended, "an operator has suspended tenant %s: %s", tenant, plaintext.Screen(v.Reason, maxReasonBytes))
@@ -242,8 +261,11 @@ func (s *State) checkIntakeOpen(tenant string) *fault.Error {
 	return nil
 }
 
-// checkCircuit decides whether the tenant may use the job's circuit: a family's with a current key,
-// or a circuit that the tenant has registered. An import needs only that no family is frozen.
+// checkCircuit returns an error unless the tenant may use the job's circuit. There are three cases:
+//   - The job imports an aggregate proof. Its contents are unknown, so no family that it may contain may be frozen. A
+//     job for an inner node of an aggregation's tree is refused, because only SubmitNode may create it.
+//   - The circuit belongs to a built-in family. The job must name a key that is current or in its grace period.
+//   - The circuit is a registered circuit. The tenant must have registered it.
 func (c *SubmitJob) checkCircuit(t *transition, old *Job) *fault.Error {
 	if t.isAggregate(c.VariantID) {
 		if c.IsNode() || old != nil && old.IsNode() {
@@ -264,7 +286,7 @@ func (c *SubmitJob) checkCircuit(t *transition, old *Job) *fault.Error {
 	return nil
 }
 
-// equal compares all that follows from the spec.
+// equal reports whether two statements have the same spec, and agree on the fields that are derived from the spec.
 func (p *Statement) equal(q *Statement) bool {
 	return bytes.Equal(p.Spec, q.Spec) && p.VariantID == q.VariantID &&
 		p.Fingerprint == q.Fingerprint && p.WitnessDigest == q.WitnessDigest && p.Attached == q.Attached
@@ -278,7 +300,7 @@ func (t *transition) acceptJob(j *Job) {
 	j.Code, j.Reason, j.Violation = "", "", nil
 }
 
-// subscriptionIndex finds a subscription's place, or -1.
+// subscriptionIndex returns the index of a subscription in j.Subscriptions, or -1.
 func (j *Job) subscriptionIndex(tenant, key string) int {
 	return slices.IndexFunc(j.Subscriptions, func(s Subscription) bool { return s.Tenant == tenant && s.Key == key })
 }
@@ -288,6 +310,8 @@ func (j *Job) hasActiveSubscription(tenant, key string) bool {
 	return i >= 0 && j.Subscriptions[i].Status == Active
 }
 
+// subscribe adds or replaces a subscription, and clears Fetched. It copies the list, which j shares with the job's
+// previous record.
 func (j *Job) subscribe(s Subscription) {
 	subs := slices.Clone(j.Subscriptions)
 	if i := j.subscriptionIndex(s.Tenant, s.Key); i >= 0 {

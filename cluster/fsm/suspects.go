@@ -7,14 +7,15 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// suspectsVersion is the first version in which a job has suspects.
+// suspectsVersion is the first log version in which a job has suspects.
 const suspectsVersion = 10
 
-// Suspects are the workers that may have caused a failed check in a split of a hiding job, and so must not prove that job.
-// They stay with the job when it is revived.
+// Suspects are the workers that may have caused a failed check while several workers computed a job's hiding
+// (zero-knowledge) proof together. They must not prove that job again. The list stays with the job if the job ends and
+// a new submission revives it.
 type Suspects struct {
-	Revision uint32   // 0 if no check has failed
-	Workers  []string // names
+	Revision uint32   // grows with each new list; 0 if no check has failed
+	Workers  []string // the workers' names
 }
 
 func (s *Suspects) serialize(w *wire.Coder) {

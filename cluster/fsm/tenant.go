@@ -9,19 +9,22 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
+// A tenant is the account that owns jobs and registered circuits. This file holds what operators decide about tenants:
+// their limits, their suspension, and the cancellation of all their jobs.
+
 // TenantsVersion is the log version that introduces the settings and the usage of tenants, deadlines,
 // priorities, and the earlier heads of histories.
 const TenantsVersion = 6
 
-// DefaultTenant is the name under which an operator sets the limits of all tenants that have none of their own.
+// DefaultTenant is the name under which an operator sets the limits of all tenants that have no limits of their own.
 const DefaultTenant = "*"
 
 // TenantLimits are an operator's limits for a tenant. A zero field is not set.
 type TenantLimits struct {
-	Weight      uint32 // its share of the devices, relative to other tenants
-	Jobs        uint32 // live at a time
-	Devices     uint32 // in use at a time
-	StoredBytes uint64 // stored and reserved on each voter
+	Weight      uint32 // the tenant's share of the proving devices, relative to other tenants
+	Jobs        uint32 // the maximum number of live jobs
+	Devices     uint32 // the maximum number of devices in use at a time
+	StoredBytes uint64 // the maximum of stored and reserved bytes on each voter
 }
 
 func (l *TenantLimits) serialize(w *wire.Coder) {
@@ -81,7 +84,8 @@ func (s *State) TenantSettings() []Tenant {
 	return sortedCopies(s.tenantSettings, func(v *Tenant) Tenant { return *v }, func(a, b Tenant) int { return compareTenants(&a, &b) })
 }
 
-// LimitsOf returns the limits that apply to a tenant: its own, or else those of DefaultTenant. The weight is at least 1.
+// LimitsOf returns the limits that apply to a tenant. Each field that the tenant's record does not set comes from
+// DefaultTenant. The weight is at least 1.
 func (s *State) LimitsOf(tenant string) TenantLimits {
 	own, all := s.Tenant(tenant), s.Tenant(DefaultTenant)
 	return TenantLimits{
@@ -90,12 +94,12 @@ func (s *State) LimitsOf(tenant string) TenantLimits {
 	}
 }
 
-// JobsLimit is the number of live jobs that a tenant may have.
+// JobsLimit returns the number of live jobs that a tenant may have.
 func (s *State) JobsLimit(tenant string) uint32 {
 	return cmp.Or(s.LimitsOf(tenant).Jobs, s.config.JobsPerTenantMax)
 }
 
-// LiveJobsOf counts the live jobs that a tenant wants.
+// LiveJobsOf counts the live jobs to which a tenant has an active subscription.
 func (s *State) LiveJobsOf(tenant string) int { return s.liveCountByTenant[tenant] }
 
 // TenantNames lists every tenant that has a user, settings, jobs or circuits, sorted.
@@ -121,7 +125,7 @@ func (s *State) IsSoleTenant(tenant string) bool {
 	if len(s.spaceByTenant) > 1 || len(s.spaceByTenant) == 1 && s.spaceByTenant[tenant] == nil {
 		return false
 	}
-	for _, m := range s.members { // any order
+	for _, m := range s.members { // The result does not depend on the map's order.
 		if m.Tenant != "" && m.Tenant != tenant {
 			return false
 		}
@@ -129,6 +133,7 @@ func (s *State) IsSoleTenant(tenant string) bool {
 	return true
 }
 
+// putTenant stores a tenant's record. A record without limits or a suspension is deleted instead.
 func (t *transition) putTenant(next Tenant) *fault.Error {
 	switch {
 	case next.Name == "":
@@ -146,6 +151,7 @@ func (t *transition) putTenant(next Tenant) *fault.Error {
 	return nil
 }
 
+// checkTenants returns an error for a record that no command can produce.
 func (s *State) checkTenants() error {
 	for name, v := range s.tenantSettings {
 		if name == "" || v.check() != nil || *v == (Tenant{Name: name}) || name == DefaultTenant && v.Suspended {
@@ -155,7 +161,8 @@ func (s *State) checkTenants() error {
 	return nil
 }
 
-// SetTenant replaces the limits of a tenant. Jobs and bytes beyond the new limits stay.
+// SetTenant replaces the limits of a tenant. Existing jobs and stored files are kept even if they exceed the new
+// limits.
 type SetTenant struct {
 	Header
 	Name string
@@ -178,7 +185,8 @@ func (c *SetTenant) apply(t *transition) *fault.Error {
 	return t.putTenant(next)
 }
 
-// SuspendTenant refuses a tenant's new jobs, aggregations and circuits, or accepts them again. Its accepted jobs continue.
+// SuspendTenant makes the cluster refuse a tenant's new jobs, aggregations and circuits. If Resume is set, it ends the
+// suspension. Jobs that were already accepted continue.
 type SuspendTenant struct {
 	Header
 	Name   string
@@ -209,8 +217,8 @@ func (c *SuspendTenant) apply(t *transition) *fault.Error {
 	return t.putTenant(next)
 }
 
-// CancelTenantJobs cancels a tenant's live aggregations and jobs. If there are more jobs than one command
-// may end, the result is Partial.
+// CancelTenantJobs cancels a tenant's live aggregations and jobs. If there are more jobs than one command may end,
+// Result.Partial is set, and the command must be proposed again.
 type CancelTenantJobs struct {
 	Header
 	Tenant string
@@ -222,6 +230,7 @@ func (c *CancelTenantJobs) serialize(w *wire.Coder) { w.Text(&c.Tenant, maxNameB
 
 func (c *CancelTenantJobs) apply(t *transition) *fault.Error {
 	before := t.liveCountByTenant[c.Tenant]
+	// Both loops look each record up again, because ending one aggregation or job can change or end others.
 	for _, listed := range t.LiveAggregations() {
 		if a := t.aggregations[listed.ID]; listed.Tenant == c.Tenant && a != nil && a.IsLive() {
 			t.endAggregation(*a, Cancelled)

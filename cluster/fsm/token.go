@@ -10,22 +10,24 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// Token lets one node or person join, or the workers of a pool. Only the digest of its secret is known here.
+// Token is a join token: a secret that admits one node or user to the cluster. A pool token can instead be used
+// repeatedly, by the workers of one pool (pool.go). The state holds only the digest of the secret.
 type Token struct {
 	ID         string
 	SecretHash Digest
-	Role       Role
-	Tenant     string // of a validator
+	Role       Role   // the role of the new member
+	Tenant     string // set only for RoleValidator, the role of users who submit jobs
 	ExpiresMS  int64
 	CreatedBy  string
 	CreatedMS  int64
 	Spent      bool
 	SpentBy    NodeID
 	SpentMS    int64
-	Pool       string // of a reusable token for workers; from version 4 on
-	Limit      uint32 // members that the pool may have
+	Pool       string // empty unless this is a pool token; from log version 4 on
+	Limit      uint32 // the maximum number of members of the pool
 }
 
+// serialize writes or reads the fields of log version 1. Snapshot.serializeMembership adds Pool and Limit.
 func (k *Token) serialize(w *wire.Coder) {
 	w.Text(&k.ID, maxIDBytes, "token")
 	w.Fixed(k.SecretHash[:], "secret hash")
@@ -39,7 +41,7 @@ func (k *Token) serialize(w *wire.Coder) {
 	w.Millis(&k.SpentMS, "spent at")
 }
 
-// CreateToken makes a token that joins once.
+// CreateToken creates a single-use join token.
 type CreateToken struct {
 	Header
 	ID         string
@@ -63,6 +65,7 @@ func (c *CreateToken) apply(t *transition) *fault.Error {
 	return t.addToken(&Token{ID: c.ID, SecretHash: c.SecretHash, Role: c.Role, Tenant: c.Tenant, ExpiresMS: c.ExpiresMS})
 }
 
+// addToken validates and stores a new token. Adding the same token again succeeds without a change.
 func (t *transition) addToken(k *Token) *fault.Error {
 	if old := t.tokens[k.ID]; old != nil {
 		if old.SecretHash == k.SecretHash && old.Role == k.Role && old.Tenant == k.Tenant && old.Pool == k.Pool && old.Limit == k.Limit {
@@ -88,8 +91,8 @@ func (t *transition) addToken(k *Token) *fault.Error {
 	return nil
 }
 
-// Creator is the member that made the token. The second result is false if CreatedBy is not
-// the name in a certificate.
+// Creator returns the ID of the member that created the token. It parses CreatedBy, which is normally the URI in that
+// member's certificate, and whose path ends with the ID in hexadecimal. ok is false if CreatedBy has another form.
 func (k Token) Creator() (id NodeID, ok bool) {
 	uri, _, _ := strings.Cut(k.CreatedBy, "?")
 	b, err := hex.DecodeString(uri[strings.LastIndexByte(uri, '/')+1:])
@@ -114,8 +117,9 @@ func (t *transition) dropOrphanedTokens() {
 	}
 }
 
-// UsableToken finds the token that a newcomer shows at the given time, or says why the
-// newcomer cannot join with it.
+// UsableToken returns the token with which newcomer wants to join at the time atMS, or the reason why newcomer cannot
+// join with it. A spent token stays usable for the node that spent it, even after its expiry, so that an interrupted
+// join can be retried.
 func (s *State) UsableToken(id string, secretHash Digest, newcomer NodeID, atMS int64) (Token, *fault.Error) {
 	k := s.tokens[id]
 	switch {
@@ -133,13 +137,13 @@ func (s *State) UsableToken(id string, secretHash Digest, newcomer NodeID, atMS 
 	return *k, nil
 }
 
-// OrphanedTokenError is the refusal of a token whose creator was removed.
+// OrphanedTokenError returns the error for a token whose creator was removed.
 func OrphanedTokenError(id string) *fault.Error {
 	return fault.New(fault.CodeToken, "token %s is invalid, because its creator was removed from the cluster", id)
 }
 
-// SpendToken joins with a token. Of all that try, the first in the log wins; it may try
-// again.
+// SpendToken uses up a single-use token for a joining node. If several nodes present the same token, the first command
+// in the log wins. The winning node may repeat the command.
 type SpendToken struct {
 	Header
 	ID         string

@@ -8,14 +8,15 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// deadlineReason is the verdict on a job whose deadline has passed.
+// deadlineReason is the Reason of a job whose deadline has passed.
 const deadlineReason = "the job's deadline passed before its proof was released"
 
-// Urgency is how soon a tenant wants a proof, and how many workers may see its witness. It belongs to a subscription, because tenants can share a job.
+// Urgency states how soon a tenant wants a proof, and how many workers may see the witness. It belongs to a
+// Subscription, which is one tenant's request for a job, because several tenants can share a job.
 type Urgency struct {
 	DeadlineMS int64 // when the subscription ends without a proof; zero for never
-	Priority   int32 // among the tenant's jobs, higher first
-	WorkersMax uint8 // that may share the proof; zero for no limit
+	Priority   int32 // orders the tenant's own jobs; higher goes first
+	WorkersMax uint8 // the most workers that may compute the proof together; zero for no limit
 }
 
 func (u *Urgency) serialize(w *wire.Coder) {
@@ -30,7 +31,7 @@ func (u *Urgency) serialize(w *wire.Coder) {
 	w.U8(&u.WorkersMax, "workers")
 }
 
-// WorkersMax is the strictest limit of the job's active subscriptions, or zero.
+// WorkersMax returns the lowest WorkersMax of the job's active subscriptions, or zero if they set no limit.
 func (j *Job) WorkersMax() (limit uint8) {
 	for _, s := range j.Subscriptions {
 		if s.Status == Active {
@@ -40,11 +41,12 @@ func (j *Job) WorkersMax() (limit uint8) {
 	return limit
 }
 
-// stricterLimit returns the lower of two limits, of which zero is no limit.
+// stricterLimit returns the lower of two limits, where zero means no limit.
 func stricterLimit(a, b uint8) uint8 { return min(cmp.Or(a, b), cmp.Or(b, a)) }
 
-// UrgencyFor returns the highest priority, the last deadline and the strictest limit of a tenant's active subscriptions. If none
-// is active, it returns those of the tenant's latest subscription.
+// UrgencyFor combines a tenant's active subscriptions. It returns their highest priority, their strictest limit on
+// workers, and their latest deadline, or no deadline if any of them has no deadline. If the tenant has no active
+// subscription, it returns the urgency of the tenant's latest subscription.
 func (j *Job) UrgencyFor(tenant string) Urgency {
 	if !j.IsWantedBy(tenant) {
 		return j.latestSubscription(tenant).Urgency
@@ -73,8 +75,9 @@ func (j *Job) latestSubscription(tenant string) (latest Subscription) {
 	return latest
 }
 
-// ViewFor returns the record that a tenant sees, which must not be modified. For a tenant whose subscriptions
-// have all ended, the job has ended in the same way, even if it goes on for another tenant.
+// ViewFor returns the job as a tenant sees it. The caller must not modify the result. If all of the tenant's
+// subscriptions were withdrawn, the job appears to have ended for the same reason as the latest subscription, even if
+// the job continues for another tenant.
 func (j *Job) ViewFor(tenant string) *Job {
 	if j.IsWantedBy(tenant) || !j.IsKnownTo(tenant) {
 		return j
@@ -86,7 +89,7 @@ func (j *Job) ViewFor(tenant string) *Job {
 		view.State, view.Code, view.Reason = Cancelled, "", ""
 	case last.Status == WithdrawnByDeadline:
 		view.State, view.Code, view.Reason = Failed, fault.CodeDeadline, deadlineReason
-	case j.State != Quarantined:
+	case j.State != Quarantined: // WithdrawnByQuarantine. A job that is itself quarantined keeps its own reason.
 		view.State, view.Code, view.Reason = Quarantined, fault.CodeQuarantined, "the job was quarantined for this tenant"
 	}
 	return &view
@@ -102,9 +105,9 @@ func (j *Job) firstDeadline() (ms int64) {
 	return ms
 }
 
-// DeadlinePassed reports whether an Expire at that time would end a subscription.
+// DeadlinePassed reports whether an Expire command at nowMS would end a subscription.
 func (s *State) DeadlinePassed(nowMS int64) bool {
-	for _, ms := range s.deadlines { // any order
+	for _, ms := range s.deadlines { // The result does not depend on the map's order.
 		if ms <= nowMS {
 			return true
 		}
@@ -120,8 +123,10 @@ func (t *transition) expireDeadlines() {
 			due = append(due, t.jobs[id])
 		}
 	}
+	// The map's order is random, but every voter must end the same jobs in the same order.
 	slices.SortFunc(due, compareJobs)
 	for _, listed := range due[:min(len(due), maxJobsPerCommand)] {
+		// Look the job up again, because the end of an earlier job may have changed or ended it.
 		if j := t.jobs[listed.ID]; j != nil && j.IsLive() {
 			t.withdrawSubscriptions(j, WithdrawnByDeadline, "", func(s Subscription) bool { return s.DeadlineMS != 0 && s.DeadlineMS <= t.nowMS })
 			t.result.Expired++
@@ -129,7 +134,7 @@ func (t *transition) expireDeadlines() {
 	}
 }
 
-// rewindJobDeadlines moves back the deadlines that were set while the clock was ahead.
+// rewindJobDeadlines moves back the deadlines that were set while the state's clock was ahead; see Rewind.
 func (r clockRewind) rewindJobDeadlines() {
 	for _, j := range r.liveRecords() {
 		if j.firstDeadline() == 0 {

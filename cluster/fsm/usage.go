@@ -14,20 +14,23 @@ const (
 	dayMS  = 24 * hourMS
 )
 
-// Usage is what a tenant has used in one period. The period is an hour of UTC for HourlyUsage, and then a day
-// for DailyUsage. Older periods are added to the tenant's record whose start is zero, so its totals never fall.
+// Usage is what a tenant has used in one period. To bound the number of records, periods are merged as they age:
+//   - Usage is first recorded by the hour (UTC).
+//   - When the duration HourlyUsage has passed since the end of a day, its hours are merged into one record.
+//   - When the duration DailyUsage has passed since the end of a day, it is added to the tenant's catch-all record,
+//     whose StartMS is zero. That record never expires, so a tenant's totals never fall.
 type Usage struct {
 	Tenant  string
-	StartMS int64
+	StartMS int64 // the start of the period in Unix milliseconds; 0 for the catch-all record
 	Amounts
 }
 
 // Amounts are the quantities of a Usage.
 type Amounts struct {
-	Jobs         uint64 // accepted, including the nodes of aggregations
-	Proofs       uint64 // released
-	DeviceMS     uint64 // including attempts that gave no proof
-	WitnessBytes uint64 // stored or attached
+	Jobs         uint64 // accepted jobs, including the jobs that aggregations submit
+	Proofs       uint64 // released proofs
+	DeviceMS     uint64 // time on proving devices, including attempts that gave no proof
+	WitnessBytes uint64 // witnesses, whether stored on the voters or sent directly to a worker
 	ProofBytes   uint64
 }
 
@@ -70,7 +73,7 @@ func (s *State) Usage(tenant string) (list []Usage) {
 // UsageTotals returns all that each tenant has ever used.
 func (s *State) UsageTotals() map[string]Amounts {
 	totals := map[string]Amounts{}
-	for _, u := range s.usage { // sums: any order
+	for _, u := range s.usage { // A sum does not depend on the map's order.
 		sum := totals[u.Tenant]
 		sum.Add(u.Amounts)
 		totals[u.Tenant] = sum
@@ -85,8 +88,9 @@ func (t *transition) recordUsage(tenant string, more Amounts) {
 	}
 }
 
-// addUsage adds to a record. When there are too many records, a new period goes to the tenant's oldest record
-// instead. The last places are kept for those records.
+// addUsage adds amounts to the record with that key. The last maxTenantSettings of the maxUsage records are reserved
+// for catch-all records, so near the limit a new period goes to the tenant's catch-all record instead. If even that
+// record cannot be created, the amounts are dropped.
 func (s *State) addUsage(key usageKey, more Amounts) {
 	if s.usage[key] == nil && len(s.usage) >= maxUsage-maxTenantSettings {
 		key.startMS = 0
@@ -101,7 +105,7 @@ func (s *State) addUsage(key usageKey, more Amounts) {
 	s.usage[key] = &next
 }
 
-// expireUsage merges old periods into longer periods.
+// expireUsage merges old hours into days, and old days into the catch-all records.
 func (t *transition) expireUsage() {
 	mergedStart := func(startMS int64) int64 {
 		switch day := startMS - startMS%dayMS; {
@@ -118,6 +122,7 @@ func (t *transition) expireUsage() {
 			old = append(old, u)
 		}
 	}
+	// Near the limit on records, the result of addUsage depends on the order, which must be equal on every voter.
 	slices.SortFunc(old, compareUsage)
 	for _, u := range old {
 		delete(t.usage, u.key())

@@ -8,29 +8,32 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// Validator is a validator of the chain with the roots of its index-based VRF.
+// Validator is a validator of the built-in blockchain, with the keys that it has registered. It is not a Raft voter.
+// Epochs in this file are those of the chain.
 type Validator struct {
 	ID            ValidatorID
-	Registrations []Registration // by epoch, the latest few
+	Registrations []Registration // in order of epoch; never empty, and only the latest maxRegistrations
 }
 
-// Registration is a root that was registered in an epoch. It serves from two epochs
-// later until a later one does, so it is fixed before that epoch's randomness is known.
+// Registration is a signing key and the root of an index-based VRF (verifiable random function) that a validator
+// registered in an epoch. It becomes active ActivationDelayEpochs later, so the root is fixed before the randomness of
+// any epoch in which it is used is known. It stays active until a later registration becomes active. For example, of
+// registrations in epochs 3 and 7, the first is active in epochs 5 to 8, and the second from epoch 9 on.
 type Registration struct {
 	Epoch     uint64
-	PublicKey []byte // in the chain's own scheme
+	PublicKey []byte // in the chain's signature scheme, in which each leaf of a key signs once (signingleaf.go)
 	VRFRoot   Digest
 	Revoked   bool
-	Reason    string
-	AtMS      int64  // 0 if it was registered under version 1 of the log
-	NextLeaf  uint32 // of the key: the first that has not signed, as far as signers have told
+	Reason    string // why it was revoked
+	AtMS      int64  // when it was registered; 0 if that was under log version 1
+	NextLeaf  uint32 // the first leaf of the key that no signer has spent with SpendLeaf
 }
 
-// ActivationDelayEpochs is how many epochs after its registration a root serves.
+// ActivationDelayEpochs is the number of epochs after which a registration becomes active.
 const ActivationDelayEpochs = 2
 
-// ActiveRegistration is the registration that serves in an epoch. A revoked one serves no more, and
-// no earlier one takes its place.
+// ActiveRegistration returns the registration that is active in an epoch. The second result is false if there is no
+// such registration, or if it is revoked. An earlier registration never replaces a revoked registration.
 func (v *Validator) ActiveRegistration(epoch uint64) (Registration, bool) {
 	for i := len(v.Registrations) - 1; i >= 0; i-- {
 		if r := v.Registrations[i]; r.Epoch <= epoch && epoch-r.Epoch >= ActivationDelayEpochs {
@@ -49,6 +52,7 @@ func (v *Validator) clone() *Validator {
 	return &c
 }
 
+// serialize writes or reads the fields of log version 1. Snapshot.serialize adds AtMS and NextLeaf.
 func (v *Validator) serialize(w *wire.Coder) {
 	w.Fixed(v.ID[:], "validator")
 	wire.List(w, &v.Registrations, maxRegistrations, "registrations", func(r *Registration) {
@@ -60,7 +64,8 @@ func (v *Validator) serialize(w *wire.Coder) {
 	})
 }
 
-// RegisterValidator registers a validator's root in an epoch.
+// RegisterValidator registers a validator's signing key and VRF root in an epoch, which must be later than that of its
+// previous registration. Repeating the latest registration changes nothing.
 type RegisterValidator struct {
 	Header
 	ID        ValidatorID
@@ -107,7 +112,7 @@ func (c *RegisterValidator) apply(t *transition) *fault.Error {
 		}
 		r.AtMS = t.nowMS
 		for _, old := range next.Registrations {
-			if bytes.Equal(old.PublicKey, c.PublicKey) { // its leaves stay spent
+			if bytes.Equal(old.PublicKey, c.PublicKey) { // Registering a key again must not make its spent leaves usable.
 				r.NextLeaf = max(r.NextLeaf, old.NextLeaf)
 			}
 		}
@@ -121,8 +126,9 @@ func (c *RegisterValidator) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// validatorWithKey is the validator that has registered a key. Version 1 of the log let several do so:
-// then it is the one with the least identifier.
+// validatorWithKey returns the validator that has registered a key, or nil. Log version 1 let several validators
+// register the same key. The validator with the lowest ID is then returned, so that the result does not depend on the
+// map's order.
 func (s *State) validatorWithKey(publicKey []byte) (holder *Validator) {
 	for _, v := range s.validators {
 		if slices.ContainsFunc(v.Registrations, func(r Registration) bool { return bytes.Equal(r.PublicKey, publicKey) }) &&
@@ -133,7 +139,7 @@ func (s *State) validatorWithKey(publicKey []byte) (holder *Validator) {
 	return holder
 }
 
-// RevokeVRFRoot ends a root at once, for good.
+// RevokeVRFRoot revokes a validator's registrations of a VRF root, immediately and permanently.
 type RevokeVRFRoot struct {
 	Header
 	ID      ValidatorID

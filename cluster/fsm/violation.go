@@ -5,15 +5,17 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// Violation is the first place at which a job's traces break its circuit. A record is never modified.
+// Violation is the first place at which a job's traces fail to satisfy its circuit: either a constraint of a table (an
+// AIR), or a bus (a lookup between tables). A Violation is shared, and is never modified.
 type Violation struct {
 	Table, Bus      string
 	Row, Constraint uint32
-	Unbalanced      bool // the row has a message on Bus that does not balance; otherwise Constraint fails
+	Unbalanced      bool // If true, the row has a message on Bus that does not balance. Otherwise Constraint fails.
 }
 
 func (v *Violation) serialize(w *wire.Coder) {
-	for _, name := range []*string{&v.Table, &v.Bus} { // A tenant's names may contain control characters.
+	// The names are encoded as bytes, because a tenant's names may contain control characters, which Text refuses.
+	for _, name := range []*string{&v.Table, &v.Bus} {
 		b := []byte(*name)
 		if w.Bytes(&b, maxReasonBytes, "name"); w.Reading() {
 			*name = string(b)
@@ -24,7 +26,7 @@ func (v *Violation) serialize(w *wire.Coder) {
 	w.Bool(&v.Unbalanced, "unbalanced")
 }
 
-// serializeViolation walks a violation that may be nil.
+// serializeViolation writes or reads a violation that may be nil.
 func serializeViolation(w *wire.Coder, v **Violation) {
 	known := *v != nil
 	if w.Bool(&known, "violation"); known && w.Reading() {

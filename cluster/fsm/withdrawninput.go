@@ -6,19 +6,25 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// The rules in this file keep an input out of an aggregate after its tenant or an operator has withdrawn it.
+// An aggregation combines the proofs of its input jobs into one proof, through a tree of further jobs called nodes.
+// That proof "covers" the witnesses of all inputs. A history is a named aggregate proof that grows by appending, and
+// its head is the job with the latest proof. A position is an index into the inputs followed by the nodes.
+//
+// The rules in this file keep an input out of an aggregation after it was withdrawn, either because its tenant no
+// longer wants the job or because an operator has quarantined a witness that it covers.
 
-// checkInputsNotWithdrawn refuses the inputs that the tenant has cancelled, and those that contain a quarantined witness.
-// The head of a history is exempt, because only a rewind can take a proof out of it.
+// checkInputsNotWithdrawn refuses the inputs to which the tenant has no active subscription, and those that cover a
+// quarantined witness. When the first input is the head of a history, it is exempt, because only RewindHistory can take
+// a proof out of a history.
 func (s *State) checkInputsNotWithdrawn(l *AggregationLayout) *fault.Error {
-	var quarantinedWitnessOf map[JobID]Digest
+	var quarantinedWitnessOf map[JobID]Digest // computed only if needed, because that scans all jobs
 	for position := len(l.Inputs) - len(l.requestedInputs()); position < len(l.Inputs); position++ {
 		j := s.jobs[l.Inputs[position].Job]
 		if !j.IsWantedBy(l.Tenant) {
 			return fault.New(fault.CodeChildFailed, "%s", l.describeFailure(position, j.ViewFor(l.Tenant)))
 		}
 		witness := j.WitnessDigest
-		if j.IsNode() {
+		if j.IsNode() { // The input is the result of an earlier aggregation, and has no witness of its own.
 			if quarantinedWitnessOf == nil {
 				quarantinedWitnessOf = s.jobsCoveringWitness(s.WitnessQuarantined)
 			}
@@ -31,8 +37,8 @@ func (s *State) checkInputsNotWithdrawn(l *AggregationLayout) *fault.Error {
 	return nil
 }
 
-// jobsCoveringWitness returns the jobs whose proofs cover a chosen witness, each with such a witness. It follows
-// only the jobs and the aggregations that have not expired.
+// jobsCoveringWitness finds the jobs that cover a witness for which match returns true, and maps each job to one such
+// witness. It can follow only the jobs and the aggregations that have not expired.
 func (s *State) jobsCoveringWitness(match func(Digest) bool) map[JobID]Digest {
 	found := map[JobID]Digest{}
 	for j := range s.allJobs.jobs() {
@@ -43,7 +49,9 @@ func (s *State) jobsCoveringWitness(match func(Digest) bool) map[JobID]Digest {
 	if len(found) == 0 {
 		return found
 	}
-	for _, a := range s.aggregationsWhere(func(*Aggregation) bool { return true }) { // An input is older than its aggregation.
+	// One pass is enough. Aggregations are listed oldest first, an input is older than its aggregation, and each node
+	// is listed after its children.
+	for _, a := range s.aggregationsWhere(func(*Aggregation) bool { return true }) {
 		for i, n := range a.Nodes {
 			for _, position := range n.Children {
 				if witness, ok := found[a.JobAt(int(position))]; ok && a.Jobs[i] != (JobID{}) {
@@ -64,7 +72,8 @@ func (s *State) HistoriesCovering(witness Digest) []History {
 	})
 }
 
-// failWithdrawnAggregations fails the live aggregations of the tenants that have just withdrawn from a job.
+// failWithdrawnAggregations fails the live aggregations that need a job, if their tenant has just withdrawn from that
+// job. before and after are the job's records before and after the withdrawal.
 func (t *transition) failWithdrawnAggregations(before, after *Job) {
 	if t.logVersion() < TenantsVersion || !t.isPinned(after.ID) {
 		return
@@ -94,7 +103,8 @@ func (t *transition) failQuarantinedAggregations() {
 	})
 }
 
-// failAggregations fails each live aggregation for which judge returns a culprit and an error.
+// failAggregations fails each live aggregation for which findCulprit returns an error. findCulprit also returns the job
+// that caused the failure.
 func (t *transition) failAggregations(findCulprit func(*Aggregation) (JobID, *fault.Error)) {
 	for _, listed := range t.LiveAggregations() {
 		a := t.aggregations[listed.ID] // The end of an earlier aggregation may have ended this aggregation.

@@ -5,8 +5,9 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// QuarantineWitness has no job prove that witness, whoever asks, until it is lifted: live
-// ones are quarantined, and no other is accepted.
+// QuarantineWitness forbids all tenants to prove a witness, the private input of a proof. Live jobs with that witness
+// end as Quarantined, live aggregations whose inputs cover it fail, and new jobs with it are refused. If Lift is set,
+// the command removes the quarantine instead.
 type QuarantineWitness struct {
 	Header
 	Witness Digest
@@ -38,6 +39,7 @@ func (c *QuarantineWitness) apply(t *transition) *fault.Error {
 		return err
 	}
 	for _, j := range t.liveRecords() {
+		// A node of an aggregation is proved from its children's proofs, and has no witness of its own.
 		if j.WitnessDigest == c.Witness && !(t.isAggregate(j.VariantID) && j.IsNode()) {
 			t.withdrawSubscriptions(j, WithdrawnByQuarantine, c.Reason, func(Subscription) bool { return true })
 		}
@@ -46,8 +48,9 @@ func (c *QuarantineWitness) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// CheckJobRunnable says why no device may prove a job and no proof of it may be released: its family or
-// a family of its leaves is frozen, or its witness is quarantined.
+// CheckJobRunnable returns an error if no device may prove the job and no proof of it may be released. That is the case
+// if its witness is quarantined, or if an operator has frozen its family of circuits or, for an aggregate, the family
+// of a proof that it contains.
 func (s *State) CheckJobRunnable(j *Job) *fault.Error {
 	if err := s.checkNotFrozen(j.Family); err != nil {
 		return err
@@ -70,7 +73,8 @@ func (s *State) checkWitnessNotQuarantined(witness Digest) *fault.Error {
 	return nil
 }
 
-// serializeWitness is walk for a quarantined witness, which version 1 does not know.
+// serializeWitness writes or reads the quarantine entry of a witness. Log version 1 has no such entries, so a snapshot
+// lists them separately, without their Kind.
 func (q *Quarantine) serializeWitness(w *wire.Coder) {
 	q.Kind = QuarantinedWitness
 	w.Text(&q.Subject, maxDeviceBytes, "witness")
