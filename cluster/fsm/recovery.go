@@ -130,7 +130,8 @@ type Lost struct {
 func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool) (lost Lost) {
 	incomplete := map[circuitKey]bool{} // the circuits that have lost a blob
 	for _, c := range s.Circuits("") {
-		if !slices.ContainsFunc(c.Files(), func(f File) bool { return !isStored(CircuitArtifact, f.Digest) }) {
+		lacksBlob := slices.ContainsFunc(c.Files(), func(f File) bool { return !isStored(CircuitArtifact, f.Digest) })
+		if !lacksBlob {
 			continue
 		}
 		incomplete[c.key()] = true

@@ -28,7 +28,8 @@ func (s *State) ExtendExpired(isRestored func(JobID) bool) RetentionExtension {
 	endMS := e.UntilMS - s.config.RetentionMS
 	var due []*Job
 	for j := range s.finishedJobs.jobs() {
-		if j.State == Released && !s.isPinned(j.ID) && s.expiresSoon(j) && isRestored(j.ID) {
+		losesProofSoon := j.State == Released && !s.isPinned(j.ID) && s.expiresSoon(j)
+		if losesProofSoon && isRestored(j.ID) {
 			due = append(due, j)
 		}
 	}

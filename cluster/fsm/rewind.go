@@ -51,7 +51,8 @@ func (c *Rewind) apply(t *transition) *fault.Error {
 	r.rewindRequests()
 	r.rewindCircuits()
 	r.rewindJobDeadlines()
-	t.clockPeakMS, t.nowMS, t.jump = t.latestMS(), r.toMS, clockJump{}
+	t.clockPeakMS = t.latestMS()
+	t.nowMS, t.jump = r.toMS, clockJump{}
 	return nil
 }
 

@@ -71,22 +71,35 @@ type Snapshot struct {
 // them.
 func (s *State) Snapshot() *Snapshot {
 	snap := &Snapshot{
-		cluster: s.cluster, applied: s.applied, nowMS: s.nowMS, jump: s.jump, clockPeakMS: s.clockPeakMS, version: s.LogVersion(), config: s.config,
-		voters: s.voters, totals: s.totals, keyring: s.keyring, dualControl: s.dualControl, recovery: s.recovery, minCircuitVersion: s.minCircuitVersion,
-		jobs:          mapValues(s.jobs),
-		families:      mapValues(s.families),
-		validators:    mapValues(s.validators),
-		tokens:        mapValues(s.tokens),
-		members:       mapValues(s.members),
-		revoked:       mapValues(s.revoked),
-		incidents:     mapValues(s.incidents),
-		circuits:      mapValues(s.circuits),
-		circuitPolicy: s.circuitPolicy,
+		cluster:           s.cluster,
+		applied:           s.applied,
+		nowMS:             s.nowMS,
+		jump:              s.jump,
+		clockPeakMS:       s.clockPeakMS,
+		version:           s.LogVersion(),
+		config:            s.config,
+		voters:            s.voters,
+		totals:            s.totals,
+		keyring:           s.keyring,
+		dualControl:       s.dualControl,
+		recovery:          s.recovery,
+		minCircuitVersion: s.minCircuitVersion,
+		jobs:              mapValues(s.jobs),
+		families:          mapValues(s.families),
+		validators:        mapValues(s.validators),
+		tokens:            mapValues(s.tokens),
+		members:           mapValues(s.members),
+		revoked:           mapValues(s.revoked),
+		incidents:         mapValues(s.incidents),
+		circuits:          mapValues(s.circuits),
+		circuitPolicy:     s.circuitPolicy,
 
 		aggregations: mapValues(s.aggregations),
 		histories:    mapValues(s.histories),
 
-		tenantSettings: mapValues(s.tenantSettings), usage: mapValues(s.usage), usageBatch: s.usageBatch,
+		tenantSettings: mapValues(s.tenantSettings),
+		usage:          mapValues(s.usage),
+		usageBatch:     s.usageBatch,
 
 		issuer:   s.issuer,
 		outcomes: slices.Clone(s.outcomes),
@@ -133,12 +146,21 @@ func (snap *Snapshot) sort() {
 
 // isSorted reports whether every list is in the canonical order and has no duplicates.
 func (snap *Snapshot) isSorted() bool {
-	return isStrictlyAscending(snap.jobs, compareJobs) && isStrictlyAscending(snap.families, compareFamilies) && isStrictlyAscending(snap.keys, compareKeys) &&
-		isStrictlyAscending(snap.validators, compareValidators) && isStrictlyAscending(snap.tokens, compareTokens) && isStrictlyAscending(snap.members, compareMembers) &&
-		isStrictlyAscending(snap.revoked, compareRevoked) && isStrictlyAscending(snap.quarantine, compareQuarantine) &&
-		isStrictlyAscending(snap.incidents, compareIncidents) && isStrictlyAscending(snap.quarantinedWitnesses, compareQuarantine) && isStrictlyAscending(snap.circuits, compareCircuits) &&
-		isStrictlyAscending(snap.aggregations, compareAggregations) && isStrictlyAscending(snap.histories, compareHistories) &&
-		isStrictlyAscending(snap.tenantSettings, compareTenants) && isStrictlyAscending(snap.usage, compareUsage)
+	return isStrictlyAscending(snap.jobs, compareJobs) &&
+		isStrictlyAscending(snap.families, compareFamilies) &&
+		isStrictlyAscending(snap.keys, compareKeys) &&
+		isStrictlyAscending(snap.validators, compareValidators) &&
+		isStrictlyAscending(snap.tokens, compareTokens) &&
+		isStrictlyAscending(snap.members, compareMembers) &&
+		isStrictlyAscending(snap.revoked, compareRevoked) &&
+		isStrictlyAscending(snap.quarantine, compareQuarantine) &&
+		isStrictlyAscending(snap.incidents, compareIncidents) &&
+		isStrictlyAscending(snap.quarantinedWitnesses, compareQuarantine) &&
+		isStrictlyAscending(snap.circuits, compareCircuits) &&
+		isStrictlyAscending(snap.aggregations, compareAggregations) &&
+		isStrictlyAscending(snap.histories, compareHistories) &&
+		isStrictlyAscending(snap.tenantSettings, compareTenants) &&
+		isStrictlyAscending(snap.usage, compareUsage)
 }
 
 func compareJobs(a, b *Job) int             { return cmp.Compare(a.AcceptIndex, b.AcceptIndex) }
@@ -271,7 +293,8 @@ func (snap *Snapshot) serialize(c *wire.Coder) {
 	if snap.version >= AggregatesVersion {
 		serializeRecords(c, &snap.aggregations, maxLiveAggregations+maxFinishedAggregations, "aggregations", (*Aggregation).serialize)
 		serializeRecords(c, &snap.histories, maxHistories, "histories", func(h *History, c *wire.Coder) {
-			if h.serialize(c); snap.version >= TenantsVersion {
+			h.serialize(c)
+			if snap.version >= TenantsVersion {
 				wire.List(c, &h.EarlierHeads, MaxEarlierHeads, "earlier heads", func(e *Head) { e.serialize(c) })
 			}
 		})

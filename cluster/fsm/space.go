@@ -84,12 +84,15 @@ func (s *State) countSpace(j *Job, sign int) {
 		case j.Release != nil && wanted:
 			u.Proofs += shareOf(j.Release.ProofBytes, wantedBy)
 		}
-		if minute := j.FinishedMS / minuteMS; !j.IsLive() {
-			if u.witnessBytesByEndMinute[minute] += shareOf(j.StoredBytes(), knownTo); u.witnessBytesByEndMinute[minute] == 0 {
+		if !j.IsLive() {
+			minute := j.FinishedMS / minuteMS
+			u.witnessBytesByEndMinute[minute] += shareOf(j.StoredBytes(), knownTo)
+			if u.witnessBytesByEndMinute[minute] == 0 {
 				delete(u.witnessBytesByEndMinute, minute)
 			}
 		}
-		if u.jobCount += sign; u.jobCount == 0 {
+		u.jobCount += sign
+		if u.jobCount == 0 {
 			delete(s.spaceByTenant, tenant)
 		}
 	}
@@ -217,7 +220,8 @@ func (s *State) checkDeletable(tenant string, id JobID) *fault.Error {
 		err = s.checkWitnessNotQuarantined(j.WitnessDigest)
 	default:
 		// While a family of circuits is frozen, an incident may require its proofs to be verified again.
-		if err = s.checkNotFrozen(j.Family); err == nil && len(j.Families) > 0 {
+		err = s.checkNotFrozen(j.Family)
+		if err == nil && len(j.Families) > 0 {
 			err = s.checkLeavesNotFrozen(j.Families)
 		}
 	}
@@ -228,7 +232,8 @@ func (s *State) checkDeletable(tenant string, id JobID) *fault.Error {
 func (s *State) FetchedJobs(tenant string) (list []JobID) {
 	for j := range s.finishedJobs.jobs() {
 		if j.Fetched && s.checkDeletable(tenant, j.ID) == nil {
-			if list = append(list, j.ID); len(list) == MaxDeleted {
+			list = append(list, j.ID)
+			if len(list) == MaxDeleted {
 				break
 			}
 		}

@@ -22,7 +22,8 @@ type StoredSplitProfile struct {
 
 // serialize writes or reads the profile. The zero profile is encoded as Blocks alone.
 func (h *StoredSplitProfile) serialize(w *wire.Coder) {
-	if w.U8(&h.Blocks, "blocks"); h.Blocks == 0 {
+	w.U8(&h.Blocks, "blocks")
+	if h.Blocks == 0 {
 		if *h != (StoredSplitProfile{}) {
 			w.Fail("blocks", "missing")
 		}

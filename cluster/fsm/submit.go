@@ -123,7 +123,8 @@ func (c *SubmitJob) apply(t *transition) *fault.Error {
 	if t.isAggregate(c.VariantID) {
 		families = importedFamilies()
 	}
-	t.result.Job, t.result.Existing = c.subscribeToJob(t, id, old, families).clone(), old != nil
+	j := c.subscribeToJob(t, id, old, families)
+	t.result.Job, t.result.Existing = j.clone(), old != nil
 	return nil
 }
 
@@ -142,7 +143,8 @@ func (c *SubmitJob) findJob(t *transition, id JobID) (*Job, *fault.Error) {
 
 // isRepeat reports whether a live or released job already has the command's subscription.
 func (c *SubmitJob) isRepeat(old *Job) bool {
-	return old != nil && (old.IsLive() || old.State == Released) && old.hasActiveSubscription(c.Tenant, c.IdempotencyKey)
+	liveOrReleased := old != nil && (old.IsLive() || old.State == Released)
+	return liveOrReleased && old.hasActiveSubscription(c.Tenant, c.IdempotencyKey)
 }
 
 // subscribeToJob adds the subscription, and creates or revives its job if necessary.
@@ -280,7 +282,8 @@ func (c *SubmitJob) checkCircuit(t *transition, old *Job) *fault.Error {
 		return err
 	}
 	// The spec names the tenant, so only a faulty leader proposes another tenant's job.
-	if t.circuits[circuitKey{c.Tenant, c.Fingerprint}] == nil || old != nil && !old.IsKnownTo(c.Tenant) {
+	ofAnotherTenant := old != nil && !old.IsKnownTo(c.Tenant)
+	if t.circuits[circuitKey{c.Tenant, c.Fingerprint}] == nil || ofAnotherTenant {
 		return NoCircuitError(c.Tenant, c.Fingerprint)
 	}
 	return nil

@@ -62,7 +62,8 @@ type Suspension struct {
 func (v *Tenant) serialize(w *wire.Coder) {
 	w.Text(&v.Name, maxNameBytes, "tenant")
 	v.TenantLimits.serialize(w)
-	if w.Bool(&v.Suspended, "suspended"); v.Suspended {
+	w.Bool(&v.Suspended, "suspended")
+	if v.Suspended {
 		w.Text(&v.Reason, maxReasonBytes, "reason")
 		w.Text(&v.By, maxActorBytes, "by")
 		w.Millis(&v.AtMS, "at")
@@ -154,7 +155,10 @@ func (t *transition) putTenant(next Tenant) *fault.Error {
 // checkTenants returns an error for a record that no command can produce.
 func (s *State) checkTenants() error {
 	for name, v := range s.tenantSettings {
-		if name == "" || v.check() != nil || *v == (Tenant{Name: name}) || name == DefaultTenant && v.Suspended {
+		invalid := name == "" || v.check() != nil
+		empty := *v == (Tenant{Name: name})
+		suspendsDefault := name == DefaultTenant && v.Suspended
+		if invalid || empty || suspendsDefault {
 			return fmt.Errorf("tenant %q: %+v", name, *v)
 		}
 	}
@@ -237,10 +241,15 @@ func (c *CancelTenantJobs) apply(t *transition) *fault.Error {
 		}
 	}
 	for _, listed := range t.liveRecords() {
-		if j := t.jobs[listed.ID]; j != nil && j.IsLive() && j.IsWantedBy(c.Tenant) && before-t.liveCountByTenant[c.Tenant] < maxJobsPerCommand {
+		j := t.jobs[listed.ID]
+		wanted := j != nil && j.IsLive() && j.IsWantedBy(c.Tenant)
+		cancelledCount := before - t.liveCountByTenant[c.Tenant]
+		if wanted && cancelledCount < maxJobsPerCommand {
 			t.withdrawSubscriptions(j, WithdrawnByCancel, "", func(s Subscription) bool { return s.Tenant == c.Tenant })
 		}
 	}
-	t.result.Count, t.result.Partial = before-t.liveCountByTenant[c.Tenant], t.liveCountByTenant[c.Tenant] > 0
+	remaining := t.liveCountByTenant[c.Tenant]
+	t.result.Count = before - remaining
+	t.result.Partial = remaining > 0
 	return nil
 }

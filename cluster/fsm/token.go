@@ -68,7 +68,8 @@ func (c *CreateToken) apply(t *transition) *fault.Error {
 // addToken validates and stores a new token. Adding the same token again succeeds without a change.
 func (t *transition) addToken(k *Token) *fault.Error {
 	if old := t.tokens[k.ID]; old != nil {
-		if old.SecretHash == k.SecretHash && old.Role == k.Role && old.Tenant == k.Tenant && old.Pool == k.Pool && old.Limit == k.Limit {
+		sameRights := old.Role == k.Role && old.Tenant == k.Tenant && old.Pool == k.Pool && old.Limit == k.Limit
+		if old.SecretHash == k.SecretHash && sameRights {
 			return nil
 		}
 		return fault.New(fault.CodeNameTaken, "token %s already exists", k.ID)

@@ -22,7 +22,8 @@ type Urgency struct {
 func (u *Urgency) serialize(w *wire.Coder) {
 	w.Millis(&u.DeadlineMS, "deadline")
 	priority := uint32(u.Priority)
-	if w.U32(&priority, "priority"); w.Reading() {
+	w.U32(&priority, "priority")
+	if w.Reading() {
 		u.Priority = int32(priority)
 	}
 	if u.Priority < -MaxPriority || u.Priority > MaxPriority {
@@ -98,7 +99,8 @@ func (j *Job) ViewFor(tenant string) *Job {
 // firstDeadline returns the earliest deadline of a live job's active subscriptions, or zero.
 func (j *Job) firstDeadline() (ms int64) {
 	for _, s := range j.Subscriptions {
-		if j.IsLive() && s.Status == Active && s.DeadlineMS != 0 && (ms == 0 || s.DeadlineMS < ms) {
+		hasDeadline := j.IsLive() && s.Status == Active && s.DeadlineMS != 0
+		if hasDeadline && (ms == 0 || s.DeadlineMS < ms) {
 			ms = s.DeadlineMS
 		}
 	}

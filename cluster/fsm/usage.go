@@ -36,8 +36,11 @@ type Amounts struct {
 
 // Add adds other amounts.
 func (a *Amounts) Add(more Amounts) {
-	a.Jobs, a.Proofs, a.DeviceMS = a.Jobs+more.Jobs, a.Proofs+more.Proofs, a.DeviceMS+more.DeviceMS
-	a.WitnessBytes, a.ProofBytes = a.WitnessBytes+more.WitnessBytes, a.ProofBytes+more.ProofBytes
+	a.Jobs += more.Jobs
+	a.Proofs += more.Proofs
+	a.DeviceMS += more.DeviceMS
+	a.WitnessBytes += more.WitnessBytes
+	a.ProofBytes += more.ProofBytes
 }
 
 type usageKey struct {

@@ -131,8 +131,8 @@ func (c *RegisterValidator) apply(t *transition) *fault.Error {
 // map's order.
 func (s *State) validatorWithKey(publicKey []byte) (holder *Validator) {
 	for _, v := range s.validators {
-		if slices.ContainsFunc(v.Registrations, func(r Registration) bool { return bytes.Equal(r.PublicKey, publicKey) }) &&
-			(holder == nil || bytes.Compare(v.ID[:], holder.ID[:]) < 0) {
+		hasKey := slices.ContainsFunc(v.Registrations, func(r Registration) bool { return bytes.Equal(r.PublicKey, publicKey) })
+		if hasKey && (holder == nil || bytes.Compare(v.ID[:], holder.ID[:]) < 0) {
 			holder = v
 		}
 	}

@@ -17,7 +17,8 @@ func (v *Violation) serialize(w *wire.Coder) {
 	// The names are encoded as bytes, because a tenant's names may contain control characters, which Text refuses.
 	for _, name := range []*string{&v.Table, &v.Bus} {
 		b := []byte(*name)
-		if w.Bytes(&b, maxReasonBytes, "name"); w.Reading() {
+		w.Bytes(&b, maxReasonBytes, "name")
+		if w.Reading() {
 			*name = string(b)
 		}
 	}
@@ -29,7 +30,8 @@ func (v *Violation) serialize(w *wire.Coder) {
 // serializeViolation writes or reads a violation that may be nil.
 func serializeViolation(w *wire.Coder, v **Violation) {
 	known := *v != nil
-	if w.Bool(&known, "violation"); known && w.Reading() {
+	w.Bool(&known, "violation")
+	if known && w.Reading() {
 		*v = new(Violation)
 	}
 	if known {
