@@ -266,7 +266,8 @@ func (s *State) checkIntakeOpen(tenant string) *fault.Error {
 // checkCircuit returns an error unless the tenant may use the job's circuit. There are three cases:
 //   - The job imports an aggregate proof. Its contents are unknown, so no family that it may contain may be frozen. A
 //     job for an inner node of an aggregation's tree is refused, because only SubmitNode may create it.
-//   - The circuit belongs to a built-in family. The job must name a key that is current or in its grace period.
+//   - The circuit belongs to a built-in family. If the state has keys for its variant, the job must name a key that
+//     is current or in its grace period.
 //   - The circuit is a registered circuit. The tenant must have registered it.
 func (c *SubmitJob) checkCircuit(t *transition, old *Job) *fault.Error {
 	if t.isAggregate(c.VariantID) {
