@@ -40,7 +40,8 @@ func (s *State) SpaceOf(tenant string, nowMS int64, keepWitnesses time.Duration)
 
 // AccountOf is SpaceOf with the files that the space includes.
 func (s *State) AccountOf(tenant string, nowMS int64, keepWitnesses time.Duration) *Account {
-	a := &Account{state: s, tenant: tenant, nowMS: nowMS, keptAfterMS: nowMS - keepWitnesses.Milliseconds() - discardDelayMS, blobs: map[Digest]bool{}}
+	keptAfterMS := nowMS - keepWitnesses.Milliseconds() - discardDelayMS
+	a := &Account{state: s, tenant: tenant, nowMS: nowMS, keptAfterMS: keptAfterMS, blobs: map[Digest]bool{}}
 	if u := s.spaceByTenant[tenant]; u != nil {
 		a.Space = u.Space
 		for minute, bytes := range u.witnessBytesByEndMinute { // a sum: any order
@@ -109,5 +110,7 @@ func (a *Account) IncludesForJob(f File) bool {
 	case f.Kind == ProofArtifact:
 		return j.IsLive() || j.Release != nil && j.Release.ProofDigest == f.Digest
 	}
-	return j.HasWitness() && j.WitnessDigest == f.Digest && (j.IsLive() || j.FinishedMS/minuteMS*minuteMS > a.keptAfterMS)
+	isWitness := j.HasWitness() && j.WitnessDigest == f.Digest
+	endMinuteMS := j.FinishedMS / minuteMS * minuteMS
+	return isWitness && (j.IsLive() || endMinuteMS > a.keptAfterMS)
 }

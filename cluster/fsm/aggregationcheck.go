@@ -16,20 +16,21 @@ func (s *State) checkAggregations() error {
 			return fmt.Errorf("aggregation %s: %w", a.ID, err)
 		}
 		if a.IsLive() {
-			live, livePositions = live+1, livePositions+a.PositionCount()
+			live++
+			livePositions += a.PositionCount()
 		} else {
 			finishedPositions += a.PositionCount()
 		}
 	}
-	if finished := len(s.aggregations) - live; live > maxLiveAggregations || livePositions > maxLivePositions ||
-		finished > maxFinishedAggregations || finishedPositions > maxFinishedPositions || len(s.histories) > maxHistories {
+	finished := len(s.aggregations) - live
+	tooManyLive := live > maxLiveAggregations || livePositions > maxLivePositions
+	tooManyFinished := finished > maxFinishedAggregations || finishedPositions > maxFinishedPositions
+	if tooManyLive || tooManyFinished || len(s.histories) > maxHistories {
 		return fmt.Errorf("%d live aggregations with %d places, %d finished aggregations with %d places, and %d histories",
 			live, livePositions, finished, finishedPositions, len(s.histories))
 	}
 	for _, h := range s.histories {
-		a, hasHead := s.aggregations[h.Appending], h.Head != JobID{}
-		if h.Tenant == "" || h.Name == "" || hasHead != (h.AppendCount > 0) || !hasHead && a == nil || uint64(len(h.EarlierHeads)) >= max(h.AppendCount, 1) ||
-			h.Appending != (AggregationID{}) && (a == nil || !a.IsLive() || a.historyKey() != h.key()) {
+		if !s.isHistoryConsistent(h) {
 			return fmt.Errorf("history %q: %+v", h.Name, *h)
 		}
 	}
@@ -41,6 +42,24 @@ func (s *State) checkAggregations() error {
 	return nil
 }
 
+func (s *State) isHistoryConsistent(h *History) bool {
+	if h.Tenant == "" || h.Name == "" {
+		return false
+	}
+	hasHead := h.Head != JobID{}
+	if hasHead != (h.AppendCount > 0) || uint64(len(h.EarlierHeads)) >= max(h.AppendCount, 1) {
+		return false
+	}
+	appending := s.aggregations[h.Appending]
+	if !hasHead && appending == nil {
+		return false
+	}
+	if h.Appending == (AggregationID{}) {
+		return true
+	}
+	return appending != nil && appending.IsLive() && appending.historyKey() == h.key()
+}
+
 func (s *State) checkAggregation(a *Aggregation) error {
 	if err := a.checkRequest(); err != nil {
 		return err
@@ -48,10 +67,12 @@ func (s *State) checkAggregation(a *Aggregation) error {
 	if err := a.checkTree(); err != nil {
 		return err
 	}
+	isValidState := a.IsLive() || a.State == Released || a.State == Failed || a.State == Cancelled
+	codeMatchesState := (a.State == Failed) == (a.Code != "")
 	switch {
 	case !isStrictlyAscending(a.Families, cmp.Compare):
 		return fmt.Errorf("the families %q are not a sorted set", a.Families)
-	case !a.IsLive() && a.State != Released && a.State != Failed && a.State != Cancelled || (a.State == Failed) != (a.Code != ""):
+	case !isValidState || !codeMatchesState:
 		return fmt.Errorf("state %d with code %q", a.State, a.Code)
 	case a.AcceptIndex == 0 || max(a.AcceptIndex, a.FinishIndex) > s.applied || a.IsLive() != (a.FinishIndex == 0):
 		return fmt.Errorf("accepted at index %d and finished at %d, but the applied index is %d", a.AcceptIndex, a.FinishIndex, s.applied)
@@ -67,15 +88,22 @@ func (s *State) checkLiveAggregation(a *Aggregation) error {
 		if position >= len(a.Inputs) && id == (JobID{}) {
 			continue
 		}
-		if state := s.stateOf(id); state != Accepted && (state != Released || position == a.PositionCount()-1) {
+		state := s.stateOf(id)
+		isRoot := position == a.PositionCount()-1
+		if state != Accepted && (state != Released || isRoot) {
 			return fmt.Errorf("it is live, but the state of %s is %s", a.DescribePosition(position, id), state)
 		}
 		if node := position - len(a.Inputs); node >= 0 && !s.childrenReleased(a, node) {
 			return fmt.Errorf("%s was submitted before its children were released", a.DescribePosition(position, id))
 		}
 	}
+	if a.History == "" {
+		return nil
+	}
 	h, _ := s.History(a.Tenant, a.History)
-	if a.History != "" && (h.Appending != a.ID || a.OntoHead != (h.AppendCount > 0) || a.OntoHead && a.Inputs[0].Job != h.Head) {
+	hasHead := h.AppendCount > 0
+	startsAtOtherHead := a.OntoHead && a.Inputs[0].Job != h.Head
+	if h.Appending != a.ID || a.OntoHead != hasHead || startsAtOtherHead {
 		return errors.New("it does not continue the head of its history")
 	}
 	return nil

@@ -157,7 +157,8 @@ func (t *transition) trimAggregations() {
 		var count, positions int
 		for _, a := range t.aggregations {
 			if !a.IsLive() {
-				count, positions = count+1, positions+a.PositionCount()
+				count++
+				positions += a.PositionCount()
 			}
 		}
 		if count <= maxFinishedAggregations && positions <= maxFinishedPositions {
@@ -169,20 +170,26 @@ func (t *transition) trimAggregations() {
 			if a.IsLive() {
 				continue
 			}
-			if finished = append(finished, a); count > maxFinishedAggregations {
+			finished = append(finished, a)
+			if count > maxFinishedAggregations {
 				usedByTenant[a.Tenant]++
 			} else {
 				usedByTenant[a.Tenant] += a.PositionCount()
 			}
 		}
 		t.forgetAggregation(slices.MinFunc(finished, func(a, b *Aggregation) int {
-			return cmp.Or(cmp.Compare(usedByTenant[b.Tenant], usedByTenant[a.Tenant]), cmp.Compare(a.FinishIndex, b.FinishIndex), compareAggregations(a, b))
+			return cmp.Or(
+				cmp.Compare(usedByTenant[b.Tenant], usedByTenant[a.Tenant]),
+				cmp.Compare(a.FinishIndex, b.FinishIndex),
+				compareAggregations(a, b),
+			)
 		}))
 	}
 }
 
 func (t *transition) expireAggregations() {
-	for _, a := range t.aggregationsWhere(func(a *Aggregation) bool { return !a.IsLive() && a.FinishedMS+t.config.RetentionMS <= t.nowMS }) {
+	isExpired := func(a *Aggregation) bool { return !a.IsLive() && a.FinishedMS+t.config.RetentionMS <= t.nowMS }
+	for _, a := range t.aggregationsWhere(isExpired) {
 		t.forgetAggregation(a)
 		t.result.Expired++
 	}

@@ -111,7 +111,8 @@ func (l *AggregationLayout) serialize(w *wire.Coder) {
 		wire.Enum(w, &n.Kind, LiftNode, SealNode, "node's kind")
 		wire.List(w, &n.Children, 2, "children", func(position *uint16) {
 			b := binary.LittleEndian.AppendUint16(nil, *position)
-			if w.Fixed(b, "child"); w.Reading() {
+			w.Fixed(b, "child")
+			if w.Reading() {
 				*position = binary.LittleEndian.Uint16(b)
 			}
 		})
@@ -151,7 +152,8 @@ func (l *AggregationLayout) checkTree() *fault.Error {
 			hasParent[position] = true
 		}
 	}
-	if slices.Index(hasParent, false) != len(hasParent)-1 || len(l.Nodes) == 0 && l.Root != l.Inputs[0].Job {
+	onlyLastLacksParent := slices.Index(hasParent, false) == len(hasParent)-1
+	if !onlyLastLacksParent || (len(l.Nodes) == 0 && l.Root != l.Inputs[0].Job) {
 		return fault.New(fault.CodeField, "nodes: they do not lead from all inputs to the root")
 	}
 	return nil

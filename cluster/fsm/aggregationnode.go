@@ -50,12 +50,14 @@ func importedFamilies() []string { return []string{AggregateFamily} }
 // familiesOf returns the families of the leaves of an aggregate that is made from those jobs.
 func familiesOf(jobs []*Job) (families []string) {
 	for _, j := range jobs {
-		if families = append(families, j.Families...); !j.IsAggregate() {
+		families = append(families, j.Families...)
+		if !j.IsAggregate() {
 			families = append(families, j.Family)
 		}
 	}
 	slices.Sort(families)
-	if families = slices.Compact(families); len(families) > maxFamilies {
+	families = slices.Compact(families)
+	if len(families) > maxFamilies {
 		return importedFamilies()
 	}
 	return slices.Clone(families) // without the spare capacity
@@ -106,8 +108,10 @@ func (c *SubmitNode) apply(t *transition) *fault.Error {
 		return err
 	}
 	id, node := JobIDOf(c.Spec), int(c.Node)
+	nodeExists := uint64(c.Node) < uint64(len(a.Nodes))
+	isWrongRoot := node == len(a.Nodes)-1 && id != a.Root
 	switch {
-	case uint64(c.Node) >= uint64(len(a.Nodes)) || !c.IsNode() || node == len(a.Nodes)-1 && id != a.Root:
+	case !nodeExists || !c.IsNode() || isWrongRoot:
 		return fault.New(fault.CodeField, "job %s is not node %d of aggregation %s", id, uint64(c.Node)+1, a.ID)
 	case a.Jobs[node] == id:
 		return nil

@@ -41,7 +41,8 @@ func (c *SubmitAggregation) apply(t *transition) *fault.Error {
 		State: Accepted, AcceptedMS: t.nowMS, AcceptIndex: t.applied,
 	}
 	if old := t.aggregations[id]; old != nil {
-		a.RevivalCount, t.result.Existing = old.RevivalCount+1, true
+		a.RevivalCount = old.RevivalCount + 1
+		t.result.Existing = true
 	}
 	t.setAggregation(a)
 	t.beginAppend(a)
@@ -117,9 +118,11 @@ func (s *State) checkAggregationLimits(l *AggregationLayout) *fault.Error {
 	count, positions := 1, l.PositionCount()
 	ownCount, ownPositions := count, positions
 	for _, a := range s.LiveAggregations() {
-		count, positions = count+1, positions+a.PositionCount()
+		count++
+		positions += a.PositionCount()
 		if a.Tenant == l.Tenant {
-			ownCount, ownPositions = ownCount+1, ownPositions+a.PositionCount()
+			ownCount++
+			ownPositions += a.PositionCount()
 		}
 	}
 	switch {

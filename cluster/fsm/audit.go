@@ -73,7 +73,8 @@ func (e *AuditEvent) serialize(w *wire.Coder) {
 // gets a record only if it has done something new, because another attempt may propose it again.
 func (c *Call) AuditEvent(index uint64, r *Result) *AuditEvent {
 	isNew := len(r.Events) > 0 && !r.Existing && !r.Partial
-	if c.Note.Action == "" || r.Err != nil || !c.Final && !isNew {
+	needsRecord := c.Final || isNew
+	if c.Note.Action == "" || r.Err != nil || !needsRecord {
 		return nil
 	}
 	note := c.Note

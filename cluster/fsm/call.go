@@ -81,7 +81,7 @@ func (c *Call) apply(t *transition) *fault.Error {
 		t.result.Repeated = true
 		return nil
 	}
-	quarantined := t.totals.Quarantined
+	quarantinedBefore := t.totals.Quarantined
 	if c.Command != nil {
 		*c.Command.CommandHeader() = c.Header
 		if err := c.Command.apply(t); err != nil {
@@ -93,7 +93,7 @@ func (c *Call) apply(t *transition) *fault.Error {
 	if !known {
 		outcome = c.firstOutcome()
 	}
-	outcome.Count += uint32(t.result.Count) + uint32(t.totals.Quarantined-quarantined)
+	outcome.Count += uint32(t.result.Count) + uint32(t.totals.Quarantined-quarantinedBefore)
 	switch c.Command.(type) {
 	case *CloseRequest:
 		outcome.approvedAction = DigestOf([]byte(t.result.Request.Action))

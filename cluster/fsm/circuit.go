@@ -254,7 +254,8 @@ func (s *State) countForCircuit(j *Job, delta int) {
 	default:
 		n.finished[j.ID] = true
 	}
-	if s.jobsByCircuit[key] = n; n.isEmpty() {
+	s.jobsByCircuit[key] = n
+	if n.isEmpty() {
 		delete(s.jobsByCircuit, key)
 	}
 }
@@ -268,13 +269,14 @@ func (s *State) checkCircuits() error {
 		return fmt.Errorf("%d circuits", len(s.circuits))
 	}
 	for _, c := range s.circuits {
-		if c.Tenant == "" || c.check() != nil || c.LastUsedMS < c.RegisteredMS || c.Index > s.applied {
+		isOutOfOrder := c.LastUsedMS < c.RegisteredMS || c.Index > s.applied
+		if c.Tenant == "" || c.check() != nil || isOutOfOrder {
 			return fmt.Errorf("circuit %s: %+v", c.Fingerprint, *c)
 		}
 	}
-	for tenant, h := range s.circuitUsageByTenant() {
-		if h.exceedsQuota() {
-			return fmt.Errorf("tenant %s: %d circuits of %d bytes", tenant, h.count, h.bytes)
+	for tenant, usage := range s.circuitUsageByTenant() {
+		if usage.exceedsQuota() {
+			return fmt.Errorf("tenant %s: %d circuits of %d bytes", tenant, usage.count, usage.bytes)
 		}
 	}
 	return nil

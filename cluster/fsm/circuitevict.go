@@ -13,15 +13,15 @@ type circuitUsage struct {
 	bytes uint64
 }
 
-func (h circuitUsage) exceedsQuota() bool {
-	return h.count > MaxTenantCircuits || h.bytes > MaxTenantCircuitBytes
+func (u circuitUsage) exceedsQuota() bool {
+	return u.count > MaxTenantCircuits || u.bytes > MaxTenantCircuitBytes
 }
 
 func (s *State) circuitUsageByTenant() map[string]circuitUsage {
 	all := map[string]circuitUsage{}
 	for _, c := range s.circuits {
-		h := all[c.Tenant]
-		all[c.Tenant] = circuitUsage{h.count + 1, h.bytes + c.QuotaBytes()}
+		u := all[c.Tenant]
+		all[c.Tenant] = circuitUsage{u.count + 1, u.bytes + c.QuotaBytes()}
 	}
 	return all
 }
@@ -33,15 +33,18 @@ func (s *State) circuitUsageByTenant() map[string]circuitUsage {
 // claim an equal share of the circuits that no job needs, and cannot take more from the other tenants.
 func (s *State) circuitsToEvict(key circuitKey, bytes uint64) ([]*Circuit, *fault.Error) {
 	usage := s.circuitUsageByTenant()
-	own, total := circuitUsage{usage[key.tenant].count + 1, usage[key.tenant].bytes + bytes}, len(s.circuits)+1
+	own := circuitUsage{usage[key.tenant].count + 1, usage[key.tenant].bytes + bytes}
+	total := len(s.circuits) + 1
 	if replaced := s.circuits[key]; replaced != nil {
-		own, total = circuitUsage{own.count - 1, own.bytes - replaced.QuotaBytes()}, total-1
+		own = circuitUsage{own.count - 1, own.bytes - replaced.QuotaBytes()}
+		total--
 	}
 	var evicted []*Circuit
 	if own.exceedsQuota() {
 		for _, c := range s.evictableCircuits(func(c *Circuit) bool { return c.Tenant == key.tenant && c.key() != key }) {
 			evicted = append(evicted, c)
-			if own = (circuitUsage{own.count - 1, own.bytes - c.QuotaBytes()}); !own.exceedsQuota() {
+			own = circuitUsage{own.count - 1, own.bytes - c.QuotaBytes()}
+			if !own.exceedsQuota() {
 				return evicted, nil
 			}
 		}
@@ -51,14 +54,15 @@ func (s *State) circuitsToEvict(key circuitKey, bytes uint64) ([]*Circuit, *faul
 	if total <= MaxCircuits {
 		return nil, nil
 	}
-	evicted = s.evictableCircuits(func(c *Circuit) bool {
+	candidates := s.evictableCircuits(func(c *Circuit) bool {
 		return c.Tenant == key.tenant || usage[c.Tenant].count > usage[key.tenant].count
 	})
-	if len(evicted) == 0 {
+	if len(candidates) == 0 {
 		return nil, fault.New(fault.CodeCircuitQuota, "the cluster may have %d circuits, and no circuit can make room for tenant %s", MaxCircuits, key.tenant)
 	}
 	// MaxFunc returns the first of equal elements, which is the first in the order of eviction.
-	return []*Circuit{slices.MaxFunc(evicted, func(a, b *Circuit) int { return usage[a.Tenant].count - usage[b.Tenant].count })}, nil
+	victim := slices.MaxFunc(candidates, func(a, b *Circuit) int { return usage[a.Tenant].count - usage[b.Tenant].count })
+	return []*Circuit{victim}, nil
 }
 
 // The ranks of eviction. The lowest rank goes first.
@@ -108,5 +112,8 @@ func (s *State) needsCircuit(jobs circuitJobs) bool {
 			return true
 		}
 	}
-	return jobs.live > 0 || !jobs.isEmpty() && s.checkNotFrozen(RegisteredFamily) != nil
+	if jobs.live > 0 {
+		return true
+	}
+	return !jobs.isEmpty() && s.checkNotFrozen(RegisteredFamily) != nil
 }

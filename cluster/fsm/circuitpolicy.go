@@ -34,7 +34,8 @@ type storedCircuitPolicy struct {
 }
 
 func (p *storedCircuitPolicy) serialize(w *wire.Coder) {
-	if w.Bool(&p.isSet, "policy is set"); p.isSet {
+	w.Bool(&p.isSet, "policy is set")
+	if p.isSet {
 		p.CircuitPolicy.serialize(w)
 	}
 }

@@ -68,12 +68,14 @@ func (c *PutCircuit) apply(t *transition) *fault.Error {
 	if err != nil {
 		return err
 	}
-	if !t.removeCircuits(evicted...) {
+	removed := t.removeCircuits(evicted...)
+	if !removed {
 		return nil
 	}
 	key := circuitKey{c.Tenant, c.Fingerprint}
 	old := t.circuits[key]
-	if t.result.Existing = old != nil && old.CircuitBlobs == c.CircuitBlobs; !t.result.Existing {
+	t.result.Existing = old != nil && old.CircuitBlobs == c.CircuitBlobs
+	if !t.result.Existing {
 		t.circuits[key] = &Circuit{Tenant: c.Tenant, Name: c.Name, CircuitBlobs: c.CircuitBlobs, RegisteredMS: t.nowMS, LastUsedMS: t.nowMS, Index: t.applied}
 		t.emit(Event{Kind: CircuitsChanged})
 	}
@@ -138,7 +140,8 @@ func (c *DropCircuit) apply(t *transition) *fault.Error {
 	if err := t.checkNotFrozen(RegisteredFamily); err != nil && !t.jobsByCircuit[key].isEmpty() {
 		return err // an incident may have to recheck the proofs
 	}
-	if t.removeCircuits(t.circuits[key]) {
+	removed := t.removeCircuits(t.circuits[key])
+	if removed {
 		t.emit(Event{Kind: CircuitsChanged})
 	}
 	return nil
@@ -148,14 +151,15 @@ func (c *DropCircuit) apply(t *transition) *fault.Error {
 // first, because a voter could not verify their proofs without them. If there are more of these than one command may
 // forget, the oldest go, the circuits stay, and the result is Partial.
 func (t *transition) removeCircuits(circuits ...*Circuit) bool {
-	keys, count := map[circuitKey]bool{}, 0
+	keys := map[circuitKey]bool{}
+	finishedCount := 0
 	for _, c := range circuits {
 		keys[c.key()] = true
-		count += len(t.jobsByCircuit[c.key()].finished)
+		finishedCount += len(t.jobsByCircuit[c.key()].finished)
 	}
 	var oldest []*Job
 	for j := range t.finishedJobs.jobs() {
-		if len(oldest) == min(count, maxJobsPerCommand) {
+		if len(oldest) == min(finishedCount, maxJobsPerCommand) {
 			break
 		}
 		if key, ok := j.circuitKey(); ok && keys[key] {
@@ -165,7 +169,8 @@ func (t *transition) removeCircuits(circuits ...*Circuit) bool {
 	for _, j := range oldest {
 		t.discardJob(j, j.Owner())
 	}
-	if t.result.Partial = count > maxJobsPerCommand; t.result.Partial {
+	t.result.Partial = finishedCount > maxJobsPerCommand
+	if t.result.Partial {
 		return false
 	}
 	for key := range keys {

@@ -141,7 +141,8 @@ func (c *Keyring) apply(t *transition) *fault.Error {
 	}
 	// A rotation that only installed its key may be given up for a new one. Once the key
 	// is used somewhere, nothing but the next step is safe.
-	startsRotation := c.Version == k.Version+1 && (k.Version == 0 || c.Step == KeyInstalled && k.Step != KeyUsed)
+	isSafeStart := c.Step == KeyInstalled && k.Step != KeyUsed
+	startsRotation := c.Version == k.Version+1 && (k.Version == 0 || isSafeStart)
 	isNextStep := c.Version == k.Version && c.Step == k.Step+1
 	if c.Step == 0 || len(c.KeyDigests) == 0 {
 		return fault.New(fault.CodeField, "keyring: step and keys must not be empty")

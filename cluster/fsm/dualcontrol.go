@@ -81,11 +81,13 @@ func (s *State) CheckApprovers(list []NodeID) *fault.Error {
 
 func (s *State) checkDualControl() error {
 	c := &s.dualControl
-	if !isStrictlyAscending(c.Approvers, compareNodeIDs) || !isStrictlyAscending(c.Requests, func(a, b ApprovalRequest) int { return cmp.Compare(a.ID, b.ID) }) {
+	byID := func(a, b ApprovalRequest) int { return cmp.Compare(a.ID, b.ID) }
+	if !isStrictlyAscending(c.Approvers, compareNodeIDs) || !isStrictlyAscending(c.Requests, byID) {
 		return errors.New("dual control: records are out of order or duplicated")
 	}
+	isNotApprover := func(id NodeID) bool { return !c.hasApprover(id) }
 	for _, r := range c.Requests {
-		if !isStrictlyAscending(r.Approvals, compareNodeIDs) || slices.ContainsFunc(r.Approvals, func(id NodeID) bool { return !c.hasApprover(id) }) {
+		if !isStrictlyAscending(r.Approvals, compareNodeIDs) || slices.ContainsFunc(r.Approvals, isNotApprover) {
 			return fmt.Errorf("request %d: the approvals are not a valid set of approvers", r.ID)
 		}
 	}
@@ -140,7 +142,8 @@ func (s *State) canApprove(id NodeID) bool {
 // openRequests is a copy of the list without those that have lapsed. As with tokens, the
 // command's own time counts where it is the later one: the cluster may have been off.
 func (t *transition) openRequests() []ApprovalRequest {
-	return slices.DeleteFunc(slices.Clone(t.dualControl.Requests), func(r ApprovalRequest) bool { return r.UntilMS <= max(t.nowMS, t.commandTimeMS) })
+	isExpired := func(r ApprovalRequest) bool { return r.UntilMS <= max(t.nowMS, t.commandTimeMS) }
+	return slices.DeleteFunc(slices.Clone(t.dualControl.Requests), isExpired)
 }
 
 // findRequest is openRequests, and where one of them stands.
@@ -182,7 +185,8 @@ func (c *AskApproval) apply(t *transition) *fault.Error {
 	if len(t.dualControl.Approvers) == 0 {
 		return nil
 	}
-	list, own := t.openRequests(), 0
+	list := t.openRequests()
+	ownCount := 0
 	for _, r := range list {
 		if r.By != c.By {
 			continue
@@ -192,12 +196,13 @@ func (c *AskApproval) apply(t *transition) *fault.Error {
 			t.setResultRequest(r)
 			return nil
 		}
-		own++
+		ownCount++
 	}
-	if own >= maxRequestsPerUser || len(list) >= maxRequests {
+	if ownCount >= maxRequestsPerUser || len(list) >= maxRequests {
 		return fault.New(fault.CodeTooBig, "the limit is %d open requests per user and %d in total: reject some requests", maxRequestsPerUser, maxRequests)
 	}
-	r := ApprovalRequest{ID: t.applied, Action: c.Action, By: c.By, UntilMS: min(max(t.nowMS, t.commandTimeMS)+requestLifetimeMS, wire.MaxMillis)}
+	untilMS := min(max(t.nowMS, t.commandTimeMS)+requestLifetimeMS, wire.MaxMillis)
+	r := ApprovalRequest{ID: t.applied, Action: c.Action, By: c.By, UntilMS: untilMS}
 	if t.canApprove(c.By) {
 		r.Approvals = []NodeID{c.By}
 	}

@@ -76,11 +76,13 @@ func (s *State) checkEpochActive(j *Job) *fault.Error {
 // mergeEpoch has a backup's family go on in the present epoch, with its keys and live jobs.
 func (s *State) mergeEpoch(present *Family) {
 	old := s.families[present.Name]
-	switch {
-	case old == nil && len(s.families) >= maxFamilies || old != nil && old.Epoch >= present.Epoch:
+	if old == nil {
+		if len(s.families) < maxFamilies {
+			s.families[present.Name] = &Family{Name: present.Name, Epoch: present.Epoch, RotatedMS: present.RotatedMS}
+		}
 		return
-	case old == nil:
-		s.families[present.Name] = &Family{Name: present.Name, Epoch: present.Epoch, RotatedMS: present.RotatedMS}
+	}
+	if old.Epoch >= present.Epoch {
 		return
 	}
 	next := *old

@@ -80,7 +80,8 @@ func (t *transition) expireKeys() {
 		kept := make([]*Key, 0, len(list))
 		for i, k := range list {
 			needed := t.liveCountByFingerprint[k.Fingerprint] > 0 && t.logVersion() < 2
-			if t.isGraceOver(k) && !needed && i < len(list)-1 {
+			isNewest := i == len(list)-1
+			if t.isGraceOver(k) && !needed && !isNewest {
 				expired++
 			} else {
 				kept = append(kept, k)

@@ -68,8 +68,8 @@ func (s *State) checkCanFinalise(version uint32) *fault.Error {
 	if len(s.members) == 0 && len(s.voters) == 1 {
 		return nil
 	}
-	if a := s.MinVoterVersion(); version > a {
-		return fault.New(fault.CodeNotFinalised, "every voter supports log version %d, but not every voter supports version %d", a, version)
+	if supported := s.MinVoterVersion(); version > supported {
+		return fault.New(fault.CodeNotFinalised, "every voter supports log version %d, but not every voter supports version %d", supported, version)
 	}
 	return nil
 }

@@ -96,7 +96,8 @@ func (t *transition) withdrawSubscriptions(j *Job, status SubscriptionStatus, re
 	changed := false
 	for i, s := range next.Subscriptions {
 		if s.Status == Active && match(s) {
-			next.Subscriptions[i].Status, changed = status, true
+			next.Subscriptions[i].Status = status
+			changed = true
 			if t.logVersion() >= TenantsVersion {
 				next.Subscriptions[i].EndedMS = max(t.nowMS, j.AcceptedMS)
 			}
@@ -153,8 +154,9 @@ func (t *transition) trimFinished() {
 	excess := min(t.unpinnedFinishedCount()-limit, maxJobsPerCommand)
 	if excess > 0 && t.logVersion() >= TenantsVersion {
 		share := limit / len(t.spaceByTenant)
+		isWithinShare := func(s Subscription) bool { return t.spaceByTenant[s.Tenant].jobCount <= share }
 		excess -= t.forgetOldest(excess+limit/trimBatches, func(j *Job) bool {
-			return !slices.ContainsFunc(j.Subscriptions, func(s Subscription) bool { return t.spaceByTenant[s.Tenant].jobCount <= share })
+			return !slices.ContainsFunc(j.Subscriptions, isWithinShare)
 		})
 	}
 	t.forgetOldest(excess, func(*Job) bool { return true })
@@ -169,8 +171,11 @@ func (s *State) unpinnedFinishedCount() int {
 func (t *transition) forgetOldest(count int, match func(*Job) bool) int {
 	var oldest []*Job
 	for j := range t.finishedJobs.jobs() {
+		if len(oldest) >= min(count, maxJobsPerCommand) {
+			break
+		}
 		// The end of one job can cancel many nodes, and the command's result still needs that job.
-		if len(oldest) >= min(count, maxJobsPerCommand) || j.FinishIndex == t.applied && t.logVersion() >= AggregatesVersion {
+		if j.FinishIndex == t.applied && t.logVersion() >= AggregatesVersion {
 			break
 		}
 		if !t.isPinned(j.ID) && match(j) {
