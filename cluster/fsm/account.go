@@ -5,7 +5,11 @@ import (
 	"time"
 )
 
-// File is an artifact that a voter stores for a tenant.
+// This file computes how much of a voter's disk counts against a tenant's limit (see Space), and which stored files
+// that figure includes. A voter needs the second answer to charge the tenant for its other files, without counting a
+// file twice.
+
+// File is an artifact (a witness, a proof or a blob of a circuit) that a voter stores for a tenant.
 type File struct {
 	Kind   ArtifactKind
 	Digest Digest
@@ -21,30 +25,32 @@ func (b CircuitBlobs) Files() (files []File) {
 	return files
 }
 
-// Account is a tenant's Space, and tells which files that Space includes. It is valid only within the View that made it.
+// Account is a tenant's Space at one moment, and reports which files that Space includes. It refers to the State, so it
+// is valid only during the Machine.View call in which it was made.
 type Account struct {
 	Space
 
 	state  *State
 	tenant string
 	nowMS  int64
-	// keptAfterMS is the earliest end of a job whose witness the voter may still have.
+	// The voter may still have the witness of a job that ended after keptAfterMS. Older witnesses do not count.
 	keptAfterMS int64
-	blobs       map[Digest]bool // of the tenant's circuits
+	blobs       map[Digest]bool // the blobs of the tenant's circuits
 }
 
-// SpaceOf returns what a tenant occupies at a time, on a voter that keeps witnesses for that long after their job's end.
+// SpaceOf returns the disk space that a tenant occupies at nowMS, on a voter that keeps a witness for keepWitnesses
+// after the end of its job.
 func (s *State) SpaceOf(tenant string, nowMS int64, keepWitnesses time.Duration) Space {
 	return s.AccountOf(tenant, nowMS, keepWitnesses).Space
 }
 
-// AccountOf is SpaceOf with the files that the space includes.
+// AccountOf is like SpaceOf, but returns an Account, which also reports which files the space includes.
 func (s *State) AccountOf(tenant string, nowMS int64, keepWitnesses time.Duration) *Account {
 	keptAfterMS := nowMS - keepWitnesses.Milliseconds() - discardDelayMS
 	a := &Account{state: s, tenant: tenant, nowMS: nowMS, keptAfterMS: keptAfterMS, blobs: map[Digest]bool{}}
 	if u := s.spaceByTenant[tenant]; u != nil {
 		a.Space = u.Space
-		for minute, bytes := range u.witnessBytesByEndMinute { // a sum: any order
+		for minute, bytes := range u.witnessBytesByEndMinute { // Map order does not affect a sum.
 			if minute*minuteMS > a.keptAfterMS {
 				a.Witnesses += bytes
 			}
@@ -55,7 +61,7 @@ func (s *State) AccountOf(tenant string, nowMS int64, keepWitnesses time.Duratio
 		a.Proofs += d.proofBytes
 		a.Witnesses += d.witnessBytes
 	}
-	for key, c := range s.circuits { // a sum: any order
+	for key, c := range s.circuits { // Map order does not affect a sum.
 		if key.tenant == tenant {
 			a.addCircuit(c)
 		}
@@ -63,7 +69,7 @@ func (s *State) AccountOf(tenant string, nowMS int64, keepWitnesses time.Duratio
 	return a
 }
 
-// addCircuit counts equal blobs once, because a voter stores them once.
+// addCircuit adds the blobs of a circuit to the account. Equal blobs count once, because a voter stores them once.
 func (a *Account) addCircuit(c *Circuit) {
 	for d, bytes := range c.Blobs() {
 		if !a.blobs[d] {
@@ -73,7 +79,8 @@ func (a *Account) addCircuit(c *Circuit) {
 	}
 }
 
-// discarded yields the tenant's discarded jobs that still count, without the witnesses that have expired anyway.
+// discarded yields the tenant's jobs that were forgotten early (see Discarded), and whose files the voter may not have
+// deleted yet. It clears the witness fields of a job that ended too long ago for its witness to count.
 func (a *Account) discarded() iter.Seq[Discarded] {
 	return func(yield func(Discarded) bool) {
 		for _, d := range a.state.discarded {
@@ -90,7 +97,8 @@ func (a *Account) discarded() iter.Seq[Discarded] {
 	}
 }
 
-// DiscardedFiles calls visit for the witnesses and proofs of discarded jobs that the Space still includes.
+// DiscardedFiles calls visit for the witness and the proof of each discarded job that the Space still includes. The
+// digest is zero if the job has no such file, or if its witness no longer counts.
 func (a *Account) DiscardedFiles(visit func(Digest)) {
 	for d := range a.discarded() {
 		visit(d.Witness)
@@ -101,7 +109,8 @@ func (a *Account) DiscardedFiles(visit func(Digest)) {
 // Includes reports whether the Space includes a file as part of a circuit or of the file's job.
 func (a *Account) Includes(f File) bool { return a.blobs[f.Digest] || a.IncludesForJob(f) }
 
-// IncludesForJob reports whether the Space includes a file as part of its job. The reservation of a live job stands for its proof.
+// IncludesForJob reports whether the Space includes a file as the witness or the proof of the job f.Job. Any proof of a
+// live job is included, because the Space has a reservation for that proof.
 func (a *Account) IncludesForJob(f File) bool {
 	j := a.state.jobs[f.Job]
 	switch {
@@ -111,6 +120,6 @@ func (a *Account) IncludesForJob(f File) bool {
 		return j.IsLive() || j.Release != nil && j.Release.ProofDigest == f.Digest
 	}
 	isWitness := j.HasWitness() && j.WitnessDigest == f.Digest
-	endMinuteMS := j.FinishedMS / minuteMS * minuteMS
+	endMinuteMS := j.FinishedMS / minuteMS * minuteMS // rounded down, as in AccountOf
 	return isWitness && (j.IsLive() || endMinuteMS > a.keptAfterMS)
 }

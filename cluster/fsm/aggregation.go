@@ -14,21 +14,30 @@ type AggregationID [32]byte
 
 func (id AggregationID) String() string { return hex.EncodeToString(id[:]) }
 
-// Aggregation is the record of a tenant's request to turn the proofs of some jobs into one proof.
+// Aggregation is the record of a tenant's request to turn the proofs of some jobs (the inputs) into one proof. The work
+// is a tree of recursive proofs (see AggregationLayout). Each node of the tree becomes a job when its children are
+// released, which means that their proofs are verified and final.
+//
+// State is one of:
+//   - Accepted: the aggregation is live, and the leader submits its nodes with SubmitNode. Every job in the tree is
+//     live or released, except that the root is not released yet.
+//   - Released: the root is released. Repeating the request returns this record.
+//   - Failed or Cancelled: the aggregation has ended without a proof. Repeating the request revives it.
+//
 // Reads return the record itself, which is shared and must not be modified.
 type Aggregation struct {
 	ID AggregationID
 	AggregationLayout
 	// Jobs has the job of each node, or zero while the node has not been submitted.
 	Jobs []JobID
-	// Families lists the families of all leaves, in the same way as Job.Families.
+	// Families lists the circuit families of all proofs that the result covers, in the same way as Job.Families.
 	Families []string
 
 	State        JobState // never Quarantined
 	AcceptedMS   int64
-	AcceptIndex  uint64
-	FinishedMS   int64
-	FinishIndex  uint64
+	AcceptIndex  uint64 // the log index of the entry that accepted or last revived the aggregation
+	FinishedMS   int64  // zero while the aggregation is live
+	FinishIndex  uint64 // the log index of the entry that ended the aggregation; zero while it is live
 	RevivalCount uint32
 	Code         fault.Code // why the aggregation failed
 	Reason       string
@@ -43,7 +52,8 @@ func (a *Aggregation) ContainsFamily(family string) bool {
 	return family == AggregateFamily || mayContain(a.Families, family)
 }
 
-// JobAt returns the job at a place of the tree, or zero for a node that has not been submitted.
+// JobAt returns the job at a position of the tree, or zero for a node that has not been submitted. Positions number the
+// inputs first, and then the nodes.
 func (a *Aggregation) JobAt(position int) JobID {
 	if position < len(a.Inputs) {
 		return a.Inputs[position].Job
@@ -51,7 +61,7 @@ func (a *Aggregation) JobAt(position int) JobID {
 	return a.Jobs[position-len(a.Inputs)]
 }
 
-// positionOf returns the first place of a job in the tree, or -1.
+// positionOf returns the first position of a job in the tree, or -1.
 func (a *Aggregation) positionOf(id JobID) int {
 	for position := range a.PositionCount() {
 		if a.JobAt(position) == id {
@@ -111,12 +121,13 @@ func (s *State) aggregationsWhere(match func(*Aggregation) bool) (list []*Aggreg
 	return list
 }
 
-// CheckAggregationRunnable returns an error while a frozen family keeps an aggregation from going on.
+// CheckAggregationRunnable returns an error while an operator has frozen AggregateFamily, or a family that the
+// aggregation may contain. No node can be submitted during that time.
 func (s *State) CheckAggregationRunnable(a *Aggregation) *fault.Error {
 	return s.checkLeavesNotFrozen(a.Families)
 }
 
-// Progress counts the places of an aggregation by the state of their jobs.
+// Progress counts the inputs and nodes of an aggregation by the state of their jobs.
 type Progress struct {
 	InputsReleased int
 	NodesReleased  int
@@ -145,7 +156,7 @@ func (s *State) Progress(a *Aggregation) (p Progress) {
 	return p
 }
 
-// IsNodeReady reports whether a node has not been submitted yet, and all of its children are released.
+// IsNodeReady reports whether a.Nodes[node] has not been submitted yet, and all of its children are released.
 func (s *State) IsNodeReady(a *Aggregation, node int) bool {
 	return a.Jobs[node] == JobID{} && s.childrenReleased(a, node)
 }

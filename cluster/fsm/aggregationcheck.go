@@ -8,6 +8,11 @@ import (
 	"slices"
 )
 
+// This file checks the invariants of aggregations and histories, for CheckInvariants. An aggregation combines the
+// proofs of its input jobs in a tree, whose nodes are further jobs (see Aggregation). A history is a named aggregate
+// that grows by one aggregation at a time, and its head is the job of its latest aggregate (see History). Both pin the
+// jobs that they need, so that those jobs are not forgotten (see pin.go).
+
 // checkAggregations checks the aggregations, the histories and their limits.
 func (s *State) checkAggregations() error {
 	var live, livePositions, finishedPositions int
@@ -42,6 +47,8 @@ func (s *State) checkAggregations() error {
 	return nil
 }
 
+// isHistoryConsistent reports whether a history has a tenant and a name, its heads agree with its number of appends,
+// and its append in progress, if any, is a live aggregation for this history.
 func (s *State) isHistoryConsistent(h *History) bool {
 	if h.Tenant == "" || h.Name == "" {
 		return false
@@ -51,7 +58,7 @@ func (s *State) isHistoryConsistent(h *History) bool {
 		return false
 	}
 	appending := s.aggregations[h.Appending]
-	if !hasHead && appending == nil {
+	if !hasHead && appending == nil { // A history lacks a head only during its first append.
 		return false
 	}
 	if h.Appending == (AggregationID{}) {
@@ -82,14 +89,17 @@ func (s *State) checkAggregation(a *Aggregation) error {
 	return nil
 }
 
+// checkLiveAggregation checks the states of the jobs of a live aggregation. If the aggregation appends to a history, it
+// must be the history's append in progress, and must start from the current head.
 func (s *State) checkLiveAggregation(a *Aggregation) error {
 	for position := range a.PositionCount() {
 		id := a.JobAt(position)
 		if position >= len(a.Inputs) && id == (JobID{}) {
-			continue
+			continue // The node has not been submitted yet.
 		}
 		state := s.stateOf(id)
 		isRoot := position == a.PositionCount()-1
+		// A job that ends without a proof fails the aggregation, and a released root releases it.
 		if state != Accepted && (state != Released || isRoot) {
 			return fmt.Errorf("it is live, but the state of %s is %s", a.DescribePosition(position, id), state)
 		}
@@ -109,8 +119,8 @@ func (s *State) checkLiveAggregation(a *Aggregation) error {
 	return nil
 }
 
-// checkPins compares the pins with a recount, and checks that every live node belongs to a live
-// aggregation. Like checkCircuitJobs, it is no condition for reading a snapshot.
+// checkPins compares the counts of pins and of unsubmitted nodes with a recount, and checks that every live node
+// belongs to a live aggregation. As with checkCircuitJobs, a snapshot does not have to pass this check to be read.
 func (s *State) checkPins() error {
 	fresh := New(s.cluster)
 	for id, a := range s.aggregations {

@@ -10,8 +10,12 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// CancelAggregation ends a live aggregation. It cancels the nodes that no other aggregation has, but
-// never an input.
+// This file has the ways in which a live Aggregation ends: its tenant cancels it, the leader fails it, one of its jobs
+// ends without a proof, or the root of its tree is released. Every way leads to endAggregation. The record of a
+// finished aggregation stays until the retention period ends or a limit is exceeded.
+
+// CancelAggregation ends a live aggregation at its tenant's request. It cancels the unfinished nodes that no other live
+// aggregation uses, but never an input.
 type CancelAggregation struct {
 	Header
 	Tenant string
@@ -43,7 +47,7 @@ func (c *CancelAggregation) apply(t *transition) *fault.Error {
 type FailAggregation struct {
 	Header
 	ID          AggregationID
-	AcceptIndex uint64 // as in SubmitNode
+	AcceptIndex uint64 // of the aggregation, so that a late command does not affect a revived aggregation
 	Code        fault.Code
 	Reason      string
 }
@@ -68,7 +72,8 @@ func (c *FailAggregation) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// liveAggregation returns the aggregation that was accepted at an index, unless it has ended.
+// liveAggregation returns the live aggregation with that ID. It returns an error if the aggregation does not exist, has
+// ended, or has been revived since acceptIndex.
 func (s *State) liveAggregation(id AggregationID, acceptIndex uint64) (*Aggregation, *fault.Error) {
 	a := s.aggregations[id]
 	if a == nil || !a.IsLive() || a.AcceptIndex != acceptIndex {
@@ -77,7 +82,7 @@ func (s *State) liveAggregation(id AggregationID, acceptIndex uint64) (*Aggregat
 	return a, nil
 }
 
-// withFailure returns a copy of the record with a verdict.
+// withFailure returns a copy of the record with the cause of a failure. culprit is the job that caused it, or zero.
 func (a *Aggregation) withFailure(code fault.Code, reason string, culprit JobID) Aggregation {
 	next := *a
 	next.Code, next.Reason, next.Culprit = code, TruncateReason(reason), culprit
@@ -89,7 +94,7 @@ func TruncateReason(reason string) string {
 	return strings.ToValidUTF8(reason[:min(len(reason), maxReasonBytes)], "")
 }
 
-// describeFailure says that the job at a place has ended without a proof.
+// describeFailure returns the message for a job, at that position of the tree, that has ended without a proof.
 func (l *AggregationLayout) describeFailure(position int, j *Job) string {
 	text := fmt.Sprintf("%s: the job's state is %s", l.DescribePosition(position, j.ID), j.State)
 	if j.Code != "" {
@@ -98,13 +103,13 @@ func (l *AggregationLayout) describeFailure(position int, j *Job) string {
 	return text
 }
 
-// propagateJobEnd releases or fails the live aggregations that have a job which has just ended.
+// propagateJobEnd releases or fails the live aggregations that contain j, which has just ended.
 func (t *transition) propagateJobEnd(j *Job) {
 	if !t.isPinned(j.ID) {
-		return
+		return // A live aggregation pins all of its jobs, so no live aggregation contains j.
 	}
 	for _, listed := range t.LiveAggregations() {
-		a := t.aggregations[listed.ID] // the end of an earlier aggregation may have ended this one
+		a := t.aggregations[listed.ID] // Ending an earlier aggregation in this loop may have ended this aggregation.
 		if a == nil || !a.IsLive() {
 			continue
 		}
@@ -112,7 +117,7 @@ func (t *transition) propagateJobEnd(j *Job) {
 			t.releaseIfComplete(a)
 		} else if position := a.positionOf(j.ID); position >= 0 {
 			code := fault.CodeChildFailed
-			if j.Code == fault.CodeVerifiersDisagree {
+			if j.Code == fault.CodeVerifiersDisagree { // This is a defect of the software, so it keeps its code.
 				code = j.Code
 			}
 			t.endAggregation(a.withFailure(code, a.describeFailure(position, j), j.ID), Failed)
@@ -127,7 +132,8 @@ func (t *transition) releaseIfComplete(a *Aggregation) {
 	}
 }
 
-// endAggregation ends a live aggregation, and returns its new record.
+// endAggregation ends a live aggregation in the given state, and returns its new record. It also ends the append to a
+// history, if any, and withdraws the tenant from the nodes that are still live.
 func (t *transition) endAggregation(a Aggregation, state JobState) *Aggregation {
 	a.State, a.FinishedMS, a.FinishIndex = state, max(t.nowMS, a.AcceptedMS), t.applied
 	t.setAggregation(&a)
@@ -141,8 +147,9 @@ func (t *transition) endAggregation(a Aggregation, state JobState) *Aggregation 
 	return &a
 }
 
-// withdrawFromNode withdraws a tenant from a live node, unless another of its aggregations has that node.
-// A node that no live aggregation has is cancelled, because nothing keeps its children from expiring.
+// withdrawFromNode ends a tenant's subscriptions to the job of a live node, unless another live aggregation of that
+// tenant has the node. If no live aggregation has the node, all subscriptions end and the job is cancelled, because
+// nothing keeps its children from expiring.
 func (t *transition) withdrawFromNode(j *Job, tenant string) {
 	others := t.aggregationsWhere(func(a *Aggregation) bool { return a.IsLive() && slices.Contains(a.Jobs, j.ID) })
 	if !slices.ContainsFunc(others, func(a *Aggregation) bool { return a.Tenant == tenant }) {
@@ -150,8 +157,9 @@ func (t *transition) withdrawFromNode(j *Job, tenant string) {
 	}
 }
 
-// trimAggregations forgets the finished aggregations that exceed the limits. The tenant that takes the
-// largest part of the exceeded limit loses its oldest aggregation, so no tenant can displace all others.
+// trimAggregations forgets finished aggregations until their number, and the total number of their inputs and nodes,
+// are within the limits. In each round, the tenant that uses most of the exceeded limit loses the aggregation that
+// ended first, so no tenant can displace all others.
 func (t *transition) trimAggregations() {
 	for {
 		var count, positions int
@@ -187,6 +195,7 @@ func (t *transition) trimAggregations() {
 	}
 }
 
+// expireAggregations forgets the finished aggregations whose retention period has ended.
 func (t *transition) expireAggregations() {
 	isExpired := func(a *Aggregation) bool { return !a.IsLive() && a.FinishedMS+t.config.RetentionMS <= t.nowMS }
 	for _, a := range t.aggregationsWhere(isExpired) {

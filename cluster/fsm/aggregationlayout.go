@@ -9,21 +9,31 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// AggregationLayout is what a tenant asks to aggregate, and the tree that the leader has planned for it. A place
-// is an index into the list of all inputs followed by all nodes.
+// AggregationLayout is a tenant's request to combine the proofs of some jobs into one proof, and the tree of recursive
+// proofs that the leader has planned for it. A position is an index into the list of all inputs followed by all nodes.
+// Error messages call it a place. For example, two inputs give these positions:
+//
+//	      4 join          Nodes[2], the root
+//	     /      \
+//	2 lift      3 lift    Nodes[0], Nodes[1]
+//	  |           |
+//	0 input     1 input   Inputs[0], Inputs[1]
+//
+// A request may append to a History, which is a named aggregate that grows. The history's head, which is the job of its
+// latest aggregate, is then the first input, unless this is the first append.
 type AggregationLayout struct {
 	Tenant  string
-	Set     Digest // of the programs and keys that the aggregate allows
-	Seal    string // the Merkle hash of the seal, or empty
+	Set     Digest // identifies the programs and keys that the aggregate allows
+	Seal    string // the name of the Merkle hash function of a final SealNode, or empty for no seal
 	History string // the history to append to, or empty
-	Class   uint8  // of the nodes
+	Class   uint8  // the priority class of the nodes' jobs
 	Inputs  []Input
 	// OntoHead says that the first input is the history's head, which the tenant has not named.
 	OntoHead bool
 	// Nodes lists each node after its children. It is empty if the only input is already the result.
 	Nodes  []TreeNode
-	Root   JobID  // the job of the last place
-	Leaves uint32 // the proofs that the result covers, including those of inputs that are aggregates
+	Root   JobID  // the job at the last position
+	Leaves uint32 // the number of proofs that the result covers, including those inside inputs that are aggregates
 }
 
 // Input is a job whose proof is aggregated.
@@ -35,7 +45,7 @@ type Input struct {
 // TreeNode is an inner node of the tree.
 type TreeNode struct {
 	Kind     NodeKind
-	Children []uint16 // places
+	Children []uint16 // positions
 }
 
 // NodeKind is the kind of program that a node runs.
@@ -43,10 +53,10 @@ type NodeKind uint8
 
 // The kinds of node. A join has two children, and every other kind has one child.
 const (
-	LiftNode NodeKind = iota + 1
-	JoinNode
-	AdoptNode
-	SealNode
+	LiftNode  NodeKind = iota + 1 // verifies one proof of a built-in circuit family
+	JoinNode                      // verifies two nodes
+	AdoptNode                     // verifies one node that an earlier release made
+	SealNode                      // verifies one node as the last step; the result cannot be aggregated further
 )
 
 func (k NodeKind) String() string {
@@ -59,7 +69,7 @@ func (k NodeKind) String() string {
 // PositionCount is the number of inputs and nodes.
 func (l *AggregationLayout) PositionCount() int { return len(l.Inputs) + len(l.Nodes) }
 
-// requestedInputs returns the inputs that the tenant has named.
+// requestedInputs returns the inputs that the tenant has named, which excludes the head of a history.
 func (l *AggregationLayout) requestedInputs() []Input {
 	if l.OntoHead && len(l.Inputs) > 0 {
 		return l.Inputs[1:]
@@ -67,8 +77,9 @@ func (l *AggregationLayout) requestedInputs() []Input {
 	return l.Inputs
 }
 
-// ID returns the ID of the aggregation. An append to a history leaves out the head and the set, so that
-// a repeated append has the same ID after the head has moved, and after an upgrade.
+// ID returns the ID of the aggregation, which is a digest of the request and does not depend on the tree. The ID of an
+// append to a history leaves out the head and Set, so that a repeated append has the same ID after the head has moved,
+// and after an upgrade.
 func (l *AggregationLayout) ID() AggregationID {
 	request := AggregationLayout{Tenant: l.Tenant, Seal: l.Seal, History: l.History, Inputs: l.requestedInputs()}
 	if l.History == "" {
@@ -80,7 +91,8 @@ func (l *AggregationLayout) ID() AggregationID {
 	return AggregationID(DigestOf(w.Written()))
 }
 
-// DescribePosition names a place and its job in a message. Inputs are counted from 1, as the tenant has listed them.
+// DescribePosition names a position and its job for a message. Inputs are counted from 1, as the tenant has listed
+// them.
 func (l *AggregationLayout) DescribePosition(position int, job JobID) string {
 	headCount := len(l.Inputs) - len(l.requestedInputs())
 	switch node := position - len(l.Inputs); {
@@ -138,7 +150,8 @@ func (l *AggregationLayout) checkRequest() *fault.Error {
 	return nil
 }
 
-// checkTree checks that the nodes form one tree over all inputs, whose root is the last place.
+// checkTree checks that the nodes form one tree over all inputs, whose root is the last position. Without nodes, the
+// only input must be the root. The layout must have passed checkRequest.
 func (l *AggregationLayout) checkTree() *fault.Error {
 	hasParent := make([]bool, l.PositionCount())
 	for i, n := range l.Nodes {

@@ -8,6 +8,11 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
+// An Aggregation combines proofs in a tree, and each node of the tree is proved by a job of its own. An import is a job
+// that brings in an aggregate from a file. The leaves of an aggregate are the ordinary proofs that it covers. Nodes and
+// imports record the circuit families of their leaves, so that freezing a family during an incident also stops the
+// aggregates that may contain its proofs.
+
 // AggregateFamily is the family of the jobs that are nodes of aggregations, and of imported
 // aggregates. It has no keys and no epochs.
 const AggregateFamily = "aggregate"
@@ -15,11 +20,11 @@ const AggregateFamily = "aggregate"
 // AggregatesVersion is the log version that introduces aggregations and histories.
 const AggregatesVersion = 5
 
-// IsAggregate reports whether the names are those of a node or of an import.
+// IsAggregate reports whether v is the variant of a node or of an import.
 func (v VariantID) IsAggregate() bool { return v.Family == AggregateFamily }
 
-// isAggregate is IsAggregate for the rules of commands. Earlier log versions treat the name like that
-// of any other family.
+// isAggregate is like IsAggregate, for use while a command is applied. It returns false before AggregatesVersion,
+// because earlier log versions treat AggregateFamily like any other family.
 func (t *transition) isAggregate(v VariantID) bool {
 	return v.IsAggregate() && t.logVersion() >= AggregatesVersion
 }
@@ -39,15 +44,17 @@ func (j *Job) ContainsFamily(family string) bool {
 	return j.Family == family || mayContain(j.Families, family)
 }
 
-// mayContain reports whether an aggregate with those families of leaves may contain a proof of a family.
+// mayContain reports whether an aggregate whose leaves have those families may contain a proof of family. In the list,
+// AggregateFamily stands for unknown leaves, which may be of any family except RegisteredFamily.
 func mayContain(families []string, family string) bool {
 	return slices.Contains(families, family) || family != RegisteredFamily && slices.Contains(families, AggregateFamily)
 }
 
-// importedFamilies returns the families of the leaves of an import, which are not known.
+// importedFamilies returns the list of families for unknown leaves, such as those of an import.
 func importedFamilies() []string { return []string{AggregateFamily} }
 
-// familiesOf returns the families of the leaves of an aggregate that is made from those jobs.
+// familiesOf returns the sorted families of the leaves of an aggregate that is made from those jobs. If there are too
+// many families to store, it treats the leaves as unknown.
 func familiesOf(jobs []*Job) (families []string) {
 	for _, j := range jobs {
 		families = append(families, j.Families...)
@@ -67,7 +74,8 @@ func serializeFamilies(w *wire.Coder, families *[]string) {
 	wire.List(w, families, maxFamilies, "families of leaves", func(name *string) { w.Text(name, maxNameBytes, "family") })
 }
 
-// checkLeavesNotFrozen returns an error if aggregates are frozen, or a family that an aggregate may contain.
+// checkLeavesNotFrozen returns an error if AggregateFamily is frozen, or if an aggregate whose leaves have those
+// families may contain a frozen family.
 func (s *State) checkLeavesNotFrozen(families []string) *fault.Error {
 	var frozen []string
 	for name, f := range s.families {
@@ -78,7 +86,7 @@ func (s *State) checkLeavesNotFrozen(families []string) *fault.Error {
 	if len(frozen) == 0 {
 		return nil
 	}
-	return s.checkNotFrozen(slices.Min(frozen))
+	return s.checkNotFrozen(slices.Min(frozen)) // The error must not depend on map order.
 }
 
 // SubmitNode submits the job of a node whose children are released. Only the leader proposes it. The
@@ -113,11 +121,13 @@ func (c *SubmitNode) apply(t *transition) *fault.Error {
 	switch {
 	case !nodeExists || !c.IsNode() || isWrongRoot:
 		return fault.New(fault.CodeField, "job %s is not node %d of aggregation %s", id, uint64(c.Node)+1, a.ID)
-	case a.Jobs[node] == id:
+	case a.Jobs[node] == id: // The command is a repeat.
 		return nil
 	case !t.IsNodeReady(a, node):
 		return fault.New(fault.CodeNotReleased, "node %d of aggregation %s has another job, or a child that is not released", node+1, a.ID)
 	}
+	// The aggregation's tenant subscribes to the node's job. The job may already exist, for example from an earlier
+	// aggregation of the same inputs.
 	submit := SubmitJob{Tenant: a.Tenant, IdempotencyKey: AggregateFamily + ":" + id.String(), Statement: c.Statement, Demand: c.Demand}
 	old, err := submit.findJob(t, id)
 	if err != nil {
@@ -137,6 +147,6 @@ func (c *SubmitNode) apply(t *transition) *fault.Error {
 	next.Jobs = slices.Clone(a.Jobs)
 	next.Jobs[node] = id
 	t.setAggregation(&next)
-	t.releaseIfComplete(&next)
+	t.releaseIfComplete(&next) // The node may be the root, and its job may already be released.
 	return nil
 }

@@ -6,8 +6,9 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// SubmitAggregation accepts an aggregation. A repeated request finds its aggregation, and revives it
-// if it has failed or was cancelled.
+// SubmitAggregation accepts an Aggregation, which combines the proofs of some jobs into one proof. The leader first
+// checks the request with PrepareAggregation, then plans the tree, and then proposes this command. A repeated request
+// returns the existing aggregation, and revives it if it has failed or was cancelled.
 type SubmitAggregation struct {
 	Header
 	AggregationLayout
@@ -46,14 +47,15 @@ func (c *SubmitAggregation) apply(t *transition) *fault.Error {
 	}
 	t.setAggregation(a)
 	t.beginAppend(a)
-	t.releaseIfComplete(a)
+	t.releaseIfComplete(a) // Without nodes, the root is the only input, which may already be released.
 	t.result.Aggregation = t.aggregations[id]
 	return nil
 }
 
-// PrepareAggregation is the leader's first step with a request, which has no nodes yet. If the request repeats a
-// live or released aggregation, Prepare returns that aggregation. Otherwise it puts the history's head
-// in front of the inputs, checks what can be checked without a plan, and returns the inputs' specs.
+// PrepareAggregation is the leader's first step with a request, whose tree is not planned yet. If the request repeats a
+// live or released aggregation, PrepareAggregation returns that aggregation. Otherwise it makes the checks that need no
+// tree, and returns the inputs' specs. If the request appends to a History that has a head (the job of its latest
+// aggregate), it modifies l to put that head in front of the inputs.
 func (s *State) PrepareAggregation(l *AggregationLayout) (repeated *Aggregation, specs [][]byte, err *fault.Error) {
 	if err := cmp.Or(s.CheckAggregatesEnabled(), l.checkRequest()); err != nil {
 		return nil, nil, err
@@ -71,7 +73,8 @@ func (s *State) PrepareAggregation(l *AggregationLayout) (repeated *Aggregation,
 	return nil, s.InputSpecs(l), cmp.Or(s.checkInputsNotWithdrawn(l), s.checkAggregationLimits(l))
 }
 
-// InputSpecs returns the specs of the inputs of a live aggregation. They are shared, and must not be modified.
+// InputSpecs returns the specs of the inputs, whose jobs must exist, as those of a live aggregation do. The specs are
+// shared, and must not be modified.
 func (s *State) InputSpecs(l *AggregationLayout) [][]byte {
 	specs := make([][]byte, len(l.Inputs))
 	for i, in := range l.Inputs {
@@ -80,7 +83,7 @@ func (s *State) InputSpecs(l *AggregationLayout) [][]byte {
 	return specs
 }
 
-// liveOrReleased returns the aggregation with that ID if it is live or released.
+// liveOrReleased returns the aggregation with that ID if it is live or released, and nil otherwise.
 func (s *State) liveOrReleased(id AggregationID) *Aggregation {
 	if a := s.aggregations[id]; a != nil && (a.IsLive() || a.State == Released) {
 		return a
@@ -88,7 +91,7 @@ func (s *State) liveOrReleased(id AggregationID) *Aggregation {
 	return nil
 }
 
-// admitAggregation decides whether the tenant may aggregate those inputs now, and returns their jobs.
+// admitAggregation checks that the tenant may aggregate the inputs of l, and returns their jobs.
 func (s *State) admitAggregation(l *AggregationLayout, id AggregationID) ([]*Job, *fault.Error) {
 	if err := cmp.Or(s.checkIntakeOpen(l.Tenant), s.checkAppend(l, id)); err != nil {
 		return nil, err
@@ -103,7 +106,7 @@ func (s *State) admitAggregation(l *AggregationLayout, id AggregationID) ([]*Job
 			return nil, fault.New(fault.CodeAggregateInput, "%s: a proof of a registered circuit cannot be aggregated", l.DescribePosition(i, in.Job))
 		case !j.IsLive() && j.State != Released:
 			err := fault.New(fault.CodeChildFailed, "%s", l.describeFailure(i, j))
-			if i == 0 && l.OntoHead { // its proof was lost in a restore
+			if i == 0 && l.OntoHead { // The proof of the history's head was lost in a restore.
 				err.Remedy = "remove the history, and start it again from a file of its head ('--onto FILE') or from its first proofs"
 			}
 			return nil, err
@@ -113,7 +116,8 @@ func (s *State) admitAggregation(l *AggregationLayout, id AggregationID) ([]*Job
 	return inputs, s.checkLeavesNotFrozen(familiesOf(inputs))
 }
 
-// checkAggregationLimits applies the limits on live aggregations.
+// checkAggregationLimits returns an error if adding l would exceed the tenant's or the cluster's limits on live
+// aggregations. The limits bound their number, and their positions (inputs and nodes) in total.
 func (s *State) checkAggregationLimits(l *AggregationLayout) *fault.Error {
 	count, positions := 1, l.PositionCount()
 	ownCount, ownPositions := count, positions

@@ -1,43 +1,48 @@
 package fsm
 
-// Result is what a command has done.
+// Result describes the effect of one command. A command sets only the fields that concern it, and a refused command
+// sets only Err.
 type Result struct {
-	// Err is an error for whoever asked (*fault.Error), or what stopped the machine.
+	// Err is the reason why the command was refused (a *fault.Error). Machine.Apply may also set it to an
+	// *UnreadableError, or to the error that stopped the machine.
 	Err error
-	// Job is the job that the command was about, as it is now.
+	// Job is the job that the command was about, after the command.
 	Job *Job
-	// Existing says that the job, the request, the circuit or the aggregation was known already.
+	// Existing is true if the job, approval request, circuit or aggregation existed before the command.
 	Existing bool
-	// Token is the one that was spent.
+	// Token is the join token that the command has spent.
 	Token *Token
-	// Request is the one that the command was about.
+	// Request is the approval request that the command was about.
 	Request *ApprovalRequest
-	// Circuit is the registration that a PutCircuit made or found.
+	// Circuit is the registration that a PutCircuit or a RenameCircuit has made or found.
 	Circuit *Circuit
-	// Partial says that the command has done only a part of its work, and must be proposed again. A PutCircuit
-	// or a DropCircuit has then only forgotten jobs.
+	// Partial is true if the command has done only some of its work, and must be proposed again. A PutCircuit or a
+	// DropCircuit has then only forgotten jobs.
 	Partial bool
 	// Count is the number of jobs that a CancelTenantJobs has cancelled, or that a DeleteJobs has deleted.
 	Count int
-	// Aggregation is the aggregation that the command was about, as it is now.
+	// Aggregation is the aggregation that the command was about, after the command.
 	Aggregation *Aggregation
-	// Expired is how much an Expire has removed. If it is not zero, another may find more.
+	// Expired is the number of items that an Expire has removed. If it is not zero, another Expire may find more.
 	Expired int
-	// Repeated says that an earlier attempt of the same call has done this, so the command was not applied.
+	// Repeated is true if an earlier attempt of the same API call has already done the work, so the command was not
+	// applied. See Call.
 	Repeated bool
 	// Audit is the record that every voter adds to its audit log, or nil.
 	Audit *AuditEvent
-	// TrustChanged says that a member has joined or left, or that the rules for certificates have changed.
+	// TrustChanged is true if the command may have changed which certificates a node accepts, for example because a
+	// member has joined or left.
 	TrustChanged bool
-	// Events are what subscribers are told.
+	// Events are the changes that the Machine publishes to its subscribers.
 	Events []Event
 }
 
-// transition is one command on its way into the state.
+// transition is the context in which one command is applied. It modifies the State in place, and collects the Result.
+// There is no rollback, so a command must make all of its checks before its first change.
 type transition struct {
 	*State
-	actor         string
-	commandTimeMS int64 // the command's own time, which may be beyond the clock
+	actor         string // from the command's Header
+	commandTimeMS int64  // the command's timestamp, which may differ from State.nowMS; see advanceClock
 	result        Result
 }
 
@@ -46,9 +51,9 @@ func (t *transition) emit(e Event) {
 	t.result.Events = append(t.result.Events, e)
 }
 
-// Apply changes the state by one command, the one at that index of the log. A refused
-// command changes only the index and the clock, one of a version that is not in force only
-// the index: releases that cannot read it do the same.
+// Apply applies c, the command at that index of the Raft log, to s. A refused command changes only the applied index
+// and the clock. A command whose log version is not enabled changes only the index, because that is what happens on a
+// node whose release cannot decode the command.
 func Apply(s *State, index uint64, c Command) Result {
 	h := c.CommandHeader()
 	s.applied = index

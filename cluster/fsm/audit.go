@@ -13,16 +13,18 @@ const (
 	maxDetails      = 12
 )
 
-// AuditNote describes a command for the audit log. A command with the zero Note is not audited.
+// AuditNote describes a command for the audit log. The leader puts it in the Call that wraps the command. A command
+// whose note has no Action is not audited.
 type AuditNote struct {
 	Action, Subject string
 	Details         []AuditDetail
 }
 
-// AuditDetail is a named value in a Note.
+// AuditDetail is a named value in an AuditNote.
 type AuditDetail struct{ Name, Value string }
 
-// NewAuditNote returns a note whose details are pairs of names and values. It omits empty values, and shortens long texts.
+// NewAuditNote returns a note. The details alternate between names and values. It omits empty values, and truncates a
+// long subject or value.
 func NewAuditNote(action, subject string, details ...string) AuditNote {
 	n := AuditNote{Action: action, Subject: truncate(subject, maxSubjectBytes)}
 	for i := 0; i+1 < len(details); i += 2 {
@@ -39,6 +41,7 @@ func (n AuditNote) With(name, value string) AuditNote {
 	return n
 }
 
+// truncate shortens text to at most limit bytes, and drops invalid UTF-8, such as a character that was cut in two.
 func truncate(text string, limit int) string {
 	return strings.ToValidUTF8(text[:min(len(text), limit)], "")
 }
@@ -56,9 +59,9 @@ func (n *AuditNote) serialize(w *wire.Coder) {
 type AuditEvent struct {
 	Header
 	AuditNote
-	Index  uint64
-	Leader NodeID
-	Term   uint64
+	Index  uint64 // of the entry in the Raft log
+	Leader NodeID // the leader that proposed the entry
+	Term   uint64 // that leader's Raft term
 }
 
 func (e *AuditEvent) serialize(w *wire.Coder) {
@@ -69,8 +72,9 @@ func (e *AuditEvent) serialize(w *wire.Coder) {
 	w.U64(&e.Term, "term")
 }
 
-// AuditEvent returns the audit record for the result of the call's command, or nil. A command that is not final
-// gets a record only if it has done something new, because another attempt may propose it again.
+// AuditEvent returns the audit record for r, the result of the call's command at that log index. It returns nil if the
+// call has no note, or if the command was refused. A command that does not complete its API call (Final is false) gets
+// a record only if it has done something new, because a retry of the call may propose it again.
 func (c *Call) AuditEvent(index uint64, r *Result) *AuditEvent {
 	isNew := len(r.Events) > 0 && !r.Existing && !r.Partial
 	needsRecord := c.Final || isNew

@@ -7,24 +7,31 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// CallsVersion is the log version from which the cluster remembers calls, and every voter audits them.
+// CallsVersion is the log version that introduces Call. From this version on, the state records the outcomes of API
+// calls, and every voter writes their audit records.
 const CallsVersion = 8
 
-// Call wraps a command of an API call, so that the command takes effect once and has one audit record.
+// Call wraps a command of an API call, so that the command takes effect once and has one audit record, even if the
+// client retries.
+//
+// An API call may take several commands, each in a Call with the same ID. The state keeps an Outcome for that ID, which
+// records what the attempts have done so far. Once a Final command has completed the call, further Calls with that ID
+// have no effect for as long as the outcome is kept.
 type Call struct {
 	Header
 	ID     Digest // equal in all attempts of a call; zero if the caller has sent no request ID
-	Leader NodeID
-	Term   uint64
+	Leader NodeID // the leader that proposes the command
+	Term   uint64 // that leader's Raft term
 	Note   AuditNote
 	// Final says that this command completes the call, unless its result is partial.
 	Final  bool
-	Answer Answer
-	// Command is nil if the call only records that it has begun.
+	Answer Answer // the response that a retry gets after the call is complete
+	// Command is the wrapped command. It is nil if the Call only records an outcome or an audit note.
 	Command Command
 }
 
-// CanWrapInCall reports whether a Call may wrap a command. Voters inspect the other commands before they apply them.
+// CanWrapInCall reports whether a Call may wrap a command. Calls do not nest. A Finalise or a Rewind must stay
+// unwrapped, because voters inspect it before they apply it (see Machine.Apply and CheckRewind).
 func CanWrapInCall(c Command) bool {
 	return c == nil || !slices.Contains([]kind{kindCall, kindFinalise, kindRewind}, c.kind())
 }
@@ -41,6 +48,8 @@ func (c *Call) serialize(w *wire.Coder) {
 	c.Answer.serialize(w)
 }
 
+// serializeWrapped reads or writes the wrapped command: its kind (0 for no command), and then its fields. The command
+// has no encoded header, because it uses the header of the Call.
 func (c *Call) serializeWrapped(w *wire.Coder) {
 	var k uint8
 	if c.Command != nil {
@@ -61,7 +70,7 @@ func (c *Call) serializeWrapped(w *wire.Coder) {
 	c.Command = unwrapDecoded(c.Command)
 }
 
-// effectiveKind returns the kind of an encoded command, or the kind of the command that it wraps.
+// effectiveKind returns the kind of an encoded command, or for a Call the kind of the command that it wraps.
 func effectiveKind(command []byte) kind {
 	if len(command) < 2 {
 		return 0
@@ -93,12 +102,13 @@ func (c *Call) apply(t *transition) *fault.Error {
 	if !known {
 		outcome = c.firstOutcome()
 	}
+	// The count accumulates over all commands and attempts of the call. It includes the jobs that were quarantined.
 	outcome.Count += uint32(t.result.Count) + uint32(t.totals.Quarantined-quarantinedBefore)
 	switch c.Command.(type) {
-	case *CloseRequest:
+	case *CloseRequest: // An approval can be used only once, so a retry must not request it again; see isRepeat.
 		outcome.approvedAction = DigestOf([]byte(t.result.Request.Action))
 	case *RevokeVRFRoot:
-		if len(t.result.Events) > 0 {
+		if len(t.result.Events) > 0 { // Without an event, the root was already revoked.
 			outcome.Count++
 		}
 	}
@@ -109,7 +119,8 @@ func (c *Call) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// isRepeat reports whether an earlier attempt has completed the call, or has used the approval that this attempt asks for.
+// isRepeat reports whether an earlier attempt has completed the call, or has already used the dual-control approval
+// that this attempt requests.
 func (c *Call) isRepeat(o Outcome) bool {
 	request, isRequest := c.Command.(*AskApproval)
 	return o.Done || isRequest && o.approvedAction == DigestOf([]byte(request.Action))
@@ -125,8 +136,9 @@ func (c *Call) complete(o *Outcome) {
 	o.Answer = c.Answer
 }
 
-// RecordRestore completes a call in the state of a backup. A restore is no log entry, so the state itself must carry
-// the call's outcome and its audit record. index is the last index before the restore.
+// RecordRestore records the API call that restores a backup as complete, in s, the state of that backup. A restore is
+// not a log entry, so the state itself must carry the call's outcome and its audit record. index is the last log index
+// before the restore.
 func (s *State) RecordRestore(c *Call, index uint64) {
 	outcome := c.firstOutcome()
 	c.complete(&outcome)

@@ -12,18 +12,23 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
+// A registered circuit is a circuit that a tenant has uploaded, as opposed to the circuits of the built-in families.
+// Its definition consists of a body and, optionally, preprocessed values. The voters store these as blobs, and the
+// state has only their digests and sizes. This file has the records and their index of jobs. The commands are in
+// circuitregister.go, and the quotas are enforced in circuitevict.go.
+
 // RegisteredFamily stands in place of the family, the variant and the profile in the jobs of
-// registered circuits. It has no keys and no epochs. Freezing it holds all of those jobs.
+// registered circuits. It has no keys and no epochs. Freezing it stops all of those jobs.
 const RegisteredFamily = "registered"
 
 // CircuitsVersion is the log version that introduces registered circuits.
 const CircuitsVersion = 5
 
-// IsRegistered reports whether the names are those of a registered circuit, not of a built-in family.
+// IsRegistered reports whether v is the variant of a registered circuit, not of a built-in family.
 func (v VariantID) IsRegistered() bool { return v.Family == RegisteredFamily }
 
-// isRegistered is IsRegistered for the rules of commands. Earlier log versions treat the name
-// like that of any other family.
+// isRegistered is like IsRegistered, for use while a command is applied. It returns false before CircuitsVersion,
+// because earlier log versions treat RegisteredFamily like any other family.
 func (t *transition) isRegistered(v VariantID) bool {
 	return v.IsRegistered() && t.logVersion() >= CircuitsVersion
 }
@@ -36,8 +41,9 @@ type CircuitBlobs struct {
 	ValuesBytes  uint64
 	// Pieces is set if the values are stored in pieces. ValuesDigest is then Pieces.Digest, and names no blob.
 	Pieces Pieces
-	// Shards is the number of parts into which a job without a shape can be split; below 2, such a job is
-	// never split. It follows from the body, and is recorded so that scheduling does not need the body.
+	// Shards is the number of blocks into which the proof of a job without a SplitProfile can be divided among devices.
+	// If it is 1, such a job is never split. If it is 0, the leader uses the blow-up of the job's profile. It follows
+	// from the body, and is recorded so that scheduling does not need the body.
 	Shards uint32
 	// Needs are the features that a device must have, as a capability.Set. They follow from the body too.
 	Needs uint64
@@ -73,7 +79,8 @@ func (b CircuitBlobs) HasBlob(d Digest) bool {
 // Bytes is the disk space of the circuit.
 func (b CircuitBlobs) Bytes() uint64 { return b.BodyBytes + b.ValuesBytes }
 
-// QuotaBytes is what the circuit counts against MaxTenantCircuitBytes.
+// QuotaBytes returns the size with which the circuit counts against MaxTenantCircuitBytes. Values in pieces count only
+// in part; see PiecesDiscount.
 func (b CircuitBlobs) QuotaBytes() uint64 {
 	if b.Pieces != "" {
 		return b.BodyBytes + b.ValuesBytes/PiecesDiscount
@@ -173,8 +180,8 @@ func (s *State) Circuit(tenant string, fingerprint Digest) (Circuit, bool) {
 	return Circuit{}, false
 }
 
-// CircuitOf returns the registration of a job's circuit. A job of a built-in family has none.
-// Every other job has it, unless the job has failed because a backup lacked the circuit.
+// CircuitOf returns the registration of a job's circuit. It returns false for a job of a built-in family, and for a job
+// that has failed because a backup lacked its circuit.
 func (s *State) CircuitOf(j *Job) (Circuit, bool) {
 	if key, ok := j.circuitKey(); ok {
 		return s.Circuit(key.tenant, key.fingerprint)
@@ -233,11 +240,12 @@ func (j *Job) Owner() string {
 	return j.Subscriptions[0].Tenant
 }
 
-// circuitKey names the registration that a job uses.
+// circuitKey returns the key of the registration that a job uses, or false for a job of a built-in family.
 func (j *Job) circuitKey() (circuitKey, bool) {
 	return circuitKey{j.Owner(), j.Fingerprint}, j.Owner() != ""
 }
 
+// countForCircuit adds a job to the index of its circuit's jobs if delta is 1, and removes it if delta is -1.
 func (s *State) countForCircuit(j *Job, delta int) {
 	key, ok := j.circuitKey()
 	if !ok {
@@ -260,7 +268,7 @@ func (s *State) countForCircuit(j *Job, delta int) {
 	}
 }
 
-// checkCircuits checks the registrations and the quotas.
+// checkCircuits checks the invariants of the policy, the registrations and the quotas.
 func (s *State) checkCircuits() error {
 	if err := s.CircuitPolicy().check(); err != nil {
 		return fmt.Errorf("policy of circuits: %w", err)
@@ -282,8 +290,9 @@ func (s *State) checkCircuits() error {
 	return nil
 }
 
-// checkCircuitJobs checks the jobs of registered circuits. It is no condition for reading a snapshot:
-// before log version 5, a faulty leader can have a job accepted under any family's name.
+// checkCircuitJobs checks the invariants of the jobs of registered circuits. A snapshot does not have to pass this
+// check to be read, because before CircuitsVersion a faulty leader can get a job accepted under any family name,
+// including RegisteredFamily.
 func (s *State) checkCircuitJobs() error {
 	for j := range s.allJobs.jobs() {
 		key, ok := j.circuitKey()

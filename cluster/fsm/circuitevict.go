@@ -7,7 +7,10 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// circuitUsage is what one tenant has registered.
+// The circuits that tenants register are kept like a cache. When a new registration would exceed a quota, PutCircuit
+// evicts circuits that no job needs. This file chooses those circuits, and does not change the state.
+
+// circuitUsage is the number of a tenant's circuits, and the sum of their QuotaBytes.
 type circuitUsage struct {
 	count int
 	bytes uint64
@@ -26,13 +29,16 @@ func (s *State) circuitUsageByTenant() map[string]circuitUsage {
 	return all
 }
 
-// circuitsToEvict returns the circuits to evict so that a registration of that size stays within the quotas.
+// circuitsToEvict returns the circuits to evict so that registering key, with that many quota bytes, stays within the
+// quotas. It returns an error if not enough circuits can be evicted.
 //
-// At its own quota, a tenant evicts only its own circuits. At the cluster's quota, the tenant with
-// the most circuits loses a circuit, but never to a tenant that has as many. A tenant can therefore
-// claim an equal share of the circuits that no job needs, and cannot take more from the other tenants.
+// At its own quota, a tenant evicts only its own circuits. At the cluster's quota, the candidates are the circuits of
+// the registering tenant and of the tenants that have more circuits than it has. Among these tenants, the tenant with
+// the most circuits loses one circuit. A tenant can therefore claim an equal share of the circuits that no job needs,
+// and cannot take more from the other tenants.
 func (s *State) circuitsToEvict(key circuitKey, bytes uint64) ([]*Circuit, *fault.Error) {
 	usage := s.circuitUsageByTenant()
+	// own and total are the tenant's usage and the cluster's number of circuits after the registration.
 	own := circuitUsage{usage[key.tenant].count + 1, usage[key.tenant].bytes + bytes}
 	total := len(s.circuits) + 1
 	if replaced := s.circuits[key]; replaced != nil {
@@ -65,15 +71,15 @@ func (s *State) circuitsToEvict(key circuitKey, bytes uint64) ([]*Circuit, *faul
 	return []*Circuit{victim}, nil
 }
 
-// The ranks of eviction. The lowest rank goes first.
+// The tiers of eviction. The circuits of the lowest tier are evicted first.
 const (
 	tierUnused   = iota // the circuit has no jobs
-	tierFinished        // all of its jobs are expendable, and are forgotten with it
-	tierFresh           // it was just registered, so its first job is probably on the way
+	tierFinished        // all of its jobs have finished and may be forgotten with it; see canForgetEarly
+	tierFresh           // it has no jobs but was just registered, so its first job is probably on the way
 )
 
-// evictableCircuits lists the chosen circuits that no job needs, in the order of eviction: by rank, and
-// within a rank the least recently used circuit first.
+// evictableCircuits lists the matching circuits that no job needs, in the order of eviction: by tier, and within a tier
+// the least recently used circuit first. Ties are broken so that the result does not depend on map order.
 func (s *State) evictableCircuits(match func(*Circuit) bool) []*Circuit {
 	var tiers [tierFresh + 1][]*Circuit
 	for key, c := range s.circuits {
@@ -104,8 +110,9 @@ func (s *State) evictableCircuits(match func(*Circuit) bool) []*Circuit {
 	return list
 }
 
-// needsCircuit reports whether a circuit's jobs protect it from eviction. While registered circuits are
-// frozen, every job does, because an incident may have to recheck its proof.
+// needsCircuit reports whether a circuit's jobs protect it from eviction. Live jobs do, and so do finished jobs that
+// cannot be forgotten early. While an operator has frozen RegisteredFamily, every job does, because the proof may have
+// to be rechecked for an incident.
 func (s *State) needsCircuit(jobs circuitJobs) bool {
 	for id := range jobs.finished {
 		if !s.canForgetEarly(s.jobs[id]) {

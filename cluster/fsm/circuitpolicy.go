@@ -5,13 +5,13 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// CircuitPolicy is what an operator has decided about registered circuits. The state machine only
-// stores the floors. The leader enforces them, because the analysis of a circuit depends on the
-// software version.
+// CircuitPolicy is the operator's policy for the circuits that tenants register: whether they are allowed, and the
+// floors (minimum levels in bits) of their security. The state machine only stores the floors. The leader enforces
+// them, because the analysis of a circuit depends on the software version.
 type CircuitPolicy struct {
 	Enabled         bool
-	ConjecturedBits uint32 // the least conjectured security of a job
-	ProvenBits      uint32 // the least proven security of a job; 0 demands none
+	ConjecturedBits uint32 // the minimum conjectured security of a job
+	ProvenBits      uint32 // the minimum proven security of a job; 0 means no minimum
 }
 
 func (p *CircuitPolicy) serialize(w *wire.Coder) {

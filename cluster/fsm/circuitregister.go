@@ -5,10 +5,13 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// PutCircuit registers a circuit for a tenant, and evicts other circuits if a quota requires it. The
-// blobs are stored on a quorum of voters before the command is proposed. Registering the same blobs
-// again changes nothing. Other values for the same body replace the registration, because only a
-// worker finds out that values do not match their commitment.
+// This file has the commands with which a tenant registers, renames and removes its own circuits (see Circuit), and the
+// expiry of unused circuits.
+
+// PutCircuit registers a circuit for a tenant, and evicts other circuits if a quota requires it. The blobs are stored
+// on a quorum of voters before the command is proposed. Registering the same blobs again changes nothing. Other
+// preprocessed values for the same body replace the registration. This lets a tenant correct values that do not match
+// their commitment, which only a worker can detect.
 type PutCircuit struct {
 	Header
 	Tenant string
@@ -32,14 +35,14 @@ func (c *PutCircuit) serialize(w *wire.Coder) {
 	}
 }
 
-// AdmitCircuit returns the error with which the command would be refused now. The leader asks
-// before it stores the blobs.
+// AdmitCircuit returns the error with which the command would be refused in the current state, or nil. The leader calls
+// it before it stores the blobs.
 func (s *State) AdmitCircuit(c *PutCircuit) *fault.Error {
 	_, err := c.planEvictions(s)
 	return err
 }
 
-// planEvictions returns the circuits that must be evicted.
+// planEvictions checks the command, and returns the circuits that must be evicted for it. It does not change the state.
 func (c *PutCircuit) planEvictions(s *State) ([]*Circuit, *fault.Error) {
 	if err := s.CheckCircuitsEnabled(); err != nil {
 		return nil, err
@@ -70,7 +73,7 @@ func (c *PutCircuit) apply(t *transition) *fault.Error {
 	}
 	removed := t.removeCircuits(evicted...)
 	if !removed {
-		return nil
+		return nil // The result is Partial, so the leader proposes the command again.
 	}
 	key := circuitKey{c.Tenant, c.Fingerprint}
 	old := t.circuits[key]
@@ -138,7 +141,7 @@ func (c *DropCircuit) apply(t *transition) *fault.Error {
 		return err
 	}
 	if err := t.checkNotFrozen(RegisteredFamily); err != nil && !t.jobsByCircuit[key].isEmpty() {
-		return err // an incident may have to recheck the proofs
+		return err // An operator has frozen registered circuits, and the proofs may have to be rechecked.
 	}
 	removed := t.removeCircuits(t.circuits[key])
 	if removed {
@@ -147,9 +150,10 @@ func (c *DropCircuit) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// removeCircuits forgets circuits that have no live job, and reports whether it has done so. Their finished jobs go
-// first, because a voter could not verify their proofs without them. If there are more of these than one command may
-// forget, the oldest go, the circuits stay, and the result is Partial.
+// removeCircuits removes circuits, which must have no live job, and reports whether it has done so. It first forgets
+// their finished jobs, because a voter could not verify the proofs of those jobs without the circuits. If there are
+// more than maxJobsPerCommand such jobs, it forgets only the oldest, keeps the circuits, and marks the result as
+// Partial.
 func (t *transition) removeCircuits(circuits ...*Circuit) bool {
 	keys := map[circuitKey]bool{}
 	finishedCount := 0
@@ -179,6 +183,7 @@ func (t *transition) removeCircuits(circuits ...*Circuit) bool {
 	return true
 }
 
+// checkCircuitIdle returns an error if a circuit has live jobs.
 func (s *State) checkCircuitIdle(key circuitKey) *fault.Error {
 	if live := s.jobsByCircuit[key].live; live > 0 {
 		return fault.New(fault.CodeCircuitInUse, "circuit %s of tenant %s has %d jobs that are waiting or running", key.fingerprint, key.tenant, live)

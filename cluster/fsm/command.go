@@ -8,35 +8,40 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// What is wrong with an entry that Decode refuses.
+// A command is the payload of a Raft log entry. It is encoded as a log version (1 byte), a kind (1 byte), a Header, and
+// the fields of that kind; see docs/formats/command.md. This file lists the kinds, and encodes and decodes commands.
+
+// The errors of Decode wrap one of these errors.
 var (
-	// ErrUnknownCommand says that an entry has a version or a kind that this release does
-	// not know: a newer one wrote it.
+	// ErrUnknownCommand means that an entry has a version or a kind that this release does not know, as when a newer
+	// release wrote it.
 	ErrUnknownCommand = errors.New("unknown command: upgrade this node")
-	// ErrMalformed says that an entry cannot be read: a bug, or a leader that lies.
+	// ErrMalformed means that an entry cannot be decoded, because of a bug or a malicious leader.
 	ErrMalformed = errors.New("malformed command")
 )
 
-// CommandVersion is the newest version that this release reads and writes, which a node
-// announces. Finalise puts it in force.
+// CommandVersion is the newest log version that this release can read and write. A node announces it to the cluster.
+// The cluster uses a version only after a Finalise has enabled it; see State.LogVersion.
 const CommandVersion = 10
 
-// Command is a change that the cluster agrees on. The kinds are those of this package.
+// Command is a change of the state that the cluster agrees on. Only this package can implement it.
 type Command interface {
-	// CommandHeader is who asks, and when.
+	// CommandHeader returns the header, which says who requested the command, and when.
 	CommandHeader() *Header
 	kind() kind
+	// serialize writes or reads the fields after the header, depending on the direction of the Coder.
 	serialize(*wire.Coder)
+	// apply changes the state. If it refuses the command, it must return the error before it changes anything.
 	apply(*transition) *fault.Error
 }
 
 // Header begins every command.
 type Header struct {
 	NowMS int64  // the leader's clock, milliseconds since 1970
-	Actor string // who asked, as the certificate names them
+	Actor string // the requester, as named by its certificate
 }
 
-// CommandHeader gives the header of a command, to be filled in by the leader.
+// CommandHeader returns the header of a command, which the leader fills in.
 func (h *Header) CommandHeader() *Header { return h }
 
 // kind is a command's number in its encoding. Numbers are never reused.
@@ -116,7 +121,7 @@ const (
 	kindOverrideSetting   kind = 191
 )
 
-// kindVersions has the version that a kind came with, if that is not the first.
+// kindVersions maps a kind to the log version that introduced it. It omits the kinds of version 1.
 var kindVersions = map[kind]uint8{
 	kindFinalise: 2,
 
@@ -174,10 +179,10 @@ var kindVersions = map[kind]uint8{
 	kindSuspectWorkers:  10,
 }
 
-// version is the one that a kind came with, in which its commands are written.
+// version returns the log version that introduced the kind. Commands of the kind are always encoded with that version.
 func (k kind) version() uint8 { return max(1, kindVersions[k]) }
 
-// commandConstructors makes an empty command of each kind.
+// commandConstructors maps each kind to a function that returns an empty command to decode into.
 var commandConstructors = map[kind]func() Command{
 	kindSubmitJob:         func() Command { return new(SubmitJob) },
 	kindCancelJob:         func() Command { return new(CancelJob) },
@@ -252,8 +257,8 @@ var commandConstructors = map[kind]func() Command{
 	kindOverrideSetting:   func() Command { return new(OverrideSetting) },
 }
 
-// Encode gives a command's only encoding, or an error for the user if a field is beyond
-// its bounds: such a command must not reach the log, where nobody could read it.
+// Encode returns the canonical encoding of a command. It returns an error for the user if a field or the whole command
+// exceeds its limit. Such a command must not reach the log, because no node could decode it.
 func Encode(c Command) ([]byte, error) {
 	w := wire.NewWriter()
 	version, k := c.kind().version(), uint8(c.kind())
@@ -283,7 +288,8 @@ func Decode(b []byte) (Command, error) {
 	return c, err
 }
 
-// decode is Decode, and reads a Finalise of any version.
+// decode is like Decode, but also accepts a Finalise of a version that this release does not support. Machine.Apply
+// needs such a command to decide whether the node must stop.
 func decode(b []byte) (Command, error) {
 	if len(b) > MaxEntryBytes {
 		return nil, fmt.Errorf("%w: %d bytes, but the limit is %d", ErrMalformed, len(b), MaxEntryBytes)
@@ -309,7 +315,8 @@ func decode(b []byte) (Command, error) {
 	return unwrapDecoded(c), nil
 }
 
-// unwrapDecoded returns a command that was read, with the type that its proposer used.
+// unwrapDecoded returns a decoded command with the type that its proposer used. SubmitJob and PutCircuit each have
+// several encodings, and the later encodings are decoded through wrapper types.
 func unwrapDecoded(c Command) Command {
 	switch encoded := c.(type) {
 	case *encodedSubmit:

@@ -9,11 +9,15 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// Configuration is what the whole cluster must agree on to decide alike.
+// This file has two cluster-wide records and the commands that change them: the Configuration, with the limits on jobs,
+// and the GossipKeyring, which tracks the rotation of the key that encrypts gossip between nodes.
+
+// Configuration has the limits that affect how commands are applied. They are replicated, because all voters must make
+// the same decisions.
 type Configuration struct {
-	JobsPerTenantMax uint32 // live at a time
-	LiveJobsMax      uint32
-	FinishedJobsMax  uint32 // remembered; beyond, the oldest is forgotten
+	JobsPerTenantMax uint32 // the live jobs of one tenant, unless the tenant has a limit of its own
+	LiveJobsMax      uint32 // the live jobs of the whole cluster
+	FinishedJobsMax  uint32 // the finished jobs that are kept; see trimFinished
 	RetentionMS      int64  // how long a finished job and its proof are kept
 }
 
@@ -46,7 +50,8 @@ const (
 	JobsPerTenantKey = "limits.tenant_jobs"
 )
 
-// Setting returns the field that has a key, with a duration in nanoseconds. It returns false for any other key.
+// Setting returns the value of the field for a setting's key. The retention is in nanoseconds. Setting returns false if
+// the key names no field.
 func (c Configuration) Setting(key string) (uint64, bool) {
 	switch key {
 	case RetentionKey:
@@ -59,7 +64,8 @@ func (c Configuration) Setting(key string) (uint64, bool) {
 	return 0, false
 }
 
-// With returns the configuration with another value in the field that has a key, and false if no field has it.
+// With returns a copy of the configuration in which the field for a setting's key has that value, in the units of
+// Setting. It returns false if the key names no field.
 func (c Configuration) With(key string, value uint64) (Configuration, bool) {
 	count := uint32(min(value, math.MaxUint32))
 	switch key {
@@ -78,7 +84,8 @@ func (c Configuration) With(key string, value uint64) (Configuration, bool) {
 // RetentionMS converts a retention to milliseconds, limited to the longest that Configure accepts.
 func RetentionMS(d time.Duration) int64 { return min(d, MaxRetention).Milliseconds() }
 
-// Configure replaces the configuration, except for the fields that are overridden. Jobs beyond new limits stay.
+// Configure replaces the configuration. A field for which an operator has set an Override keeps its value. Lowering a
+// limit does not end the jobs that already exceed it.
 type Configure struct {
 	Header
 	Configuration
@@ -101,19 +108,20 @@ func (c *Configure) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// KeyringStep is how far the rotation of the gossip key has come.
+// KeyringStep is the latest completed step of a rotation of the gossip key.
 type KeyringStep uint8
 
-// The steps, each taken when every node has reported the one before.
+// The steps of a rotation. A step begins only when every node has completed the previous step.
 const (
-	KeyInstalled KeyringStep = iota + 1
-	KeyUsed
-	KeyRemoved // the former key: the rotation is complete
+	KeyInstalled KeyringStep = iota + 1 // the nodes have the new key
+	KeyUsed                             // the nodes encrypt with the new key
+	KeyRemoved                          // the nodes have removed the old key, so the rotation is complete
 )
 
-// GossipKeyring is the rotation of the gossip key: digests and steps, never a key.
+// GossipKeyring records the progress of the latest rotation of the gossip key. It has only the digests of keys, never a
+// key.
 type GossipKeyring struct {
-	Version    uint64 // 0 before the first
+	Version    uint64 // grows by one with each rotation; 0 until the first Keyring command
 	Step       KeyringStep
 	KeyDigests []Digest
 }
@@ -124,7 +132,7 @@ func (k *GossipKeyring) serialize(w *wire.Coder) {
 	wire.List(w, &k.KeyDigests, maxKeyDigests, "key digests", func(d *Digest) { w.Fixed(d[:], "key digest") })
 }
 
-// Keyring takes the next step of a rotation, or begins one.
+// Keyring is the command that records the next step of a rotation, or the start of a new rotation.
 type Keyring struct {
 	Header
 	GossipKeyring
@@ -139,8 +147,8 @@ func (c *Keyring) apply(t *transition) *fault.Error {
 	if c.Version == k.Version && c.Step == k.Step && slices.Equal(c.KeyDigests, k.KeyDigests) {
 		return nil
 	}
-	// A rotation that only installed its key may be given up for a new one. Once the key
-	// is used somewhere, nothing but the next step is safe.
+	// A rotation that has only installed its key may be abandoned for a new rotation. Once the key is in use, only the
+	// next step is safe. The first version may start at any step.
 	isSafeStart := c.Step == KeyInstalled && k.Step != KeyUsed
 	startsRotation := c.Version == k.Version+1 && (k.Version == 0 || isSafeStart)
 	isNextStep := c.Version == k.Version && c.Step == k.Step+1

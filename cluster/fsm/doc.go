@@ -3,6 +3,11 @@
 // histories, the tenants' limits and usage, the members and the quarantine.
 // It stores only the digests of witnesses, proofs, keys and circuits, never their contents.
 //
+// A job is a request for one proof, and each tenant's interest in it is a Subscription. The job is live
+// (in the state Accepted) until it ends. It is released when a quorum of the Raft voters has stored and
+// verified its proof, and each of them has signed a receipt. An Aggregation combines proofs in a tree of
+// further jobs, and a History is a named aggregate that grows.
+//
 // # Use
 //
 // The leader proposes a command. Encode validates and encodes it, Raft orders it, and every
@@ -46,7 +51,7 @@
 //
 // A new kind of command, a new rule for an existing command, or a new field of the state requires
 // a new log version. State.CheckLogVersion reports whether a command may be proposed. A rule checks
-// change.logVersion, and a field is encoded only from its version on. Once every voter has announced
+// transition.logVersion, and a field is encoded only from its version on. Once every voter has announced
 // support for a version, an operator enables it with Finalise.
 //
 // docs/formats/command.md and docs/formats/snapshot.md describe the formats. The only goroutines

@@ -10,33 +10,42 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// ApprovalsNeeded is how many approvers must want a dangerous act.
+// Under dual control, an operator cannot perform a dangerous action alone. A request goes through these commands:
+//   - AskApproval opens the request, which expires after requestLifetimeMS.
+//   - Approve adds an approval. The request is approved when ApprovalsNeeded approvers have agreed, or when the holder
+//     of the cluster's root CA key has agreed.
+//   - CloseRequest removes the request when it is used, withdrawn or rejected.
+//
+// The state machine only records the requests. The leader checks IsApproved before it performs the action.
+
+// ApprovalsNeeded is the number of approvers who must agree to a dangerous action.
 const ApprovalsNeeded = 2
 
-// DualControl is who must agree to dangerous acts, and the acts that wait for them. Consent is
-// counted by the approvers' keys, never by role: a second operator's certificate, from a token or
-// from a renewal on a voter's machine, is no second approver. Its lists are replaced, never written to.
+// DualControl lists the approvers, and the requests for their approval. Approvers are identified by their keys, never
+// by role. An operator therefore does not gain a second approval by obtaining a second operator's certificate, from a
+// join token or from a renewal on a voter's machine. The slices are replaced, never modified in place.
 type DualControl struct {
-	Approvers []NodeID          // sorted; none while dual control is off
+	Approvers []NodeID          // sorted; empty while dual control is off
 	Requests  []ApprovalRequest // oldest first
 }
 
-// ApprovalRequest is an act that an operator has asked for, and may do once when it is approved.
+// ApprovalRequest is an operator's request to perform an action. Once it is approved, the operator may perform the
+// action once.
 type ApprovalRequest struct {
-	ID           uint64 // the index of the entry that asked
-	Action       string // in words, with all that makes it differ from another
-	By           NodeID
-	UntilMS      int64
-	Approvals    []NodeID // sorted; an approver who asks is among them
-	RootApproved bool     // the holder of the sealed root has agreed, in place of the approvers
+	ID           uint64   // the log index of the entry that opened the request
+	Action       string   // a description with every detail that distinguishes the action from other actions
+	By           NodeID   // the requester
+	UntilMS      int64    // when the request expires
+	Approvals    []NodeID // sorted; includes the requester if the requester is an approver
+	RootApproved bool     // the holder of the root CA key has agreed, in place of the approvers
 }
 
-// IsApproved says that the act may be done.
+// IsApproved reports whether the action may be performed.
 func (r ApprovalRequest) IsApproved() bool {
 	return r.RootApproved || len(r.Approvals) >= ApprovalsNeeded
 }
 
-// DualControl is the policy with its requests, some of which may have lapsed.
+// DualControl returns a copy of the approvers and the requests. Some of the requests may have expired.
 func (s *State) DualControl() DualControl {
 	c := DualControl{slices.Clone(s.dualControl.Approvers), slices.Clone(s.dualControl.Requests)}
 	for i := range c.Requests {
@@ -63,7 +72,8 @@ func (c *DualControl) serialize(w *wire.Coder) {
 
 func (c *DualControl) hasApprover(id NodeID) bool { return slices.Contains(c.Approvers, id) }
 
-// CheckApprovers refuses a sorted list that could never agree to anything.
+// CheckApprovers returns an error unless a sorted list is empty, or names at least ApprovalsNeeded different members,
+// all of them operators or auditors. A shorter list could never approve a request.
 func (s *State) CheckApprovers(list []NodeID) *fault.Error {
 	if len(list) > 0 && (len(list) < ApprovalsNeeded || !isStrictlyAscending(list, compareNodeIDs)) {
 		return fault.New(fault.CodeField, "approvers: name at least %d different users", ApprovalsNeeded)
@@ -79,6 +89,7 @@ func (s *State) CheckApprovers(list []NodeID) *fault.Error {
 	return nil
 }
 
+// checkDualControl checks the invariants of the approvers and the requests.
 func (s *State) checkDualControl() error {
 	c := &s.dualControl
 	byID := func(a, b ApprovalRequest) int { return cmp.Compare(a.ID, b.ID) }
@@ -94,8 +105,8 @@ func (s *State) checkDualControl() error {
 	return nil
 }
 
-// SetApprovers turns dual control on, off with none, or hands it to other people. What the
-// former ones were asked is void.
+// SetApprovers replaces the approvers. An empty list turns dual control off. If the list changes, all requests are
+// dropped.
 type SetApprovers struct {
 	Header
 	Approvers []NodeID // sorted
@@ -121,7 +132,7 @@ func (t *transition) setRequests(list []ApprovalRequest) {
 	t.emit(Event{Kind: DualControlChanged})
 }
 
-// dropApprovals cancels the requests and approvals of a removed user. The policy still lists the user's
+// dropApprovals cancels the requests and approvals of a removed user. Approvers still lists the user's
 // key, so that removing approvers never turns dual control off.
 func (t *transition) dropApprovals(removed NodeID) {
 	var list []ApprovalRequest
@@ -134,19 +145,19 @@ func (t *transition) dropApprovals(removed NodeID) {
 	t.dualControl.Requests = list
 }
 
-// canApprove says whether somebody's consent counts.
+// canApprove reports whether a user is an approver and is still a member.
 func (s *State) canApprove(id NodeID) bool {
 	return s.dualControl.hasApprover(id) && s.members[id] != nil
 }
 
-// openRequests is a copy of the list without those that have lapsed. As with tokens, the
-// command's own time counts where it is the later one: the cluster may have been off.
+// openRequests returns a copy of the requests without those that have expired. As for tokens, it uses the command's
+// timestamp if that is later than the state's clock, which lags after the cluster has been off (see advanceClock).
 func (t *transition) openRequests() []ApprovalRequest {
 	isExpired := func(r ApprovalRequest) bool { return r.UntilMS <= max(t.nowMS, t.commandTimeMS) }
 	return slices.DeleteFunc(slices.Clone(t.dualControl.Requests), isExpired)
 }
 
-// findRequest is openRequests, and where one of them stands.
+// findRequest returns openRequests, and the index in that list of the request with that ID.
 func (t *transition) findRequest(id uint64) ([]ApprovalRequest, int, *fault.Error) {
 	list := t.openRequests()
 	at := slices.IndexFunc(list, func(r ApprovalRequest) bool { return r.ID == id })
@@ -156,7 +167,7 @@ func (t *transition) findRequest(id uint64) ([]ApprovalRequest, int, *fault.Erro
 	return list, at, nil
 }
 
-// NoRequestError is the answer to whoever names a request that is not open.
+// NoRequestError returns the error for a request that is not open.
 func NoRequestError(id uint64) *fault.Error {
 	return fault.New(fault.CodeNoEntry, "request %d does not exist: it was used or rejected, or it has expired; see 'rpp-node cluster dual-control show'", id)
 }
@@ -166,8 +177,8 @@ func (t *transition) setResultRequest(r ApprovalRequest) {
 	t.result.Request = &r
 }
 
-// AskApproval finds a person's request for an act, or opens it. Without dual control the
-// result has none.
+// AskApproval returns a user's open request for an action in Result.Request, and opens the request if there is none. If
+// dual control is off, Result.Request is nil.
 type AskApproval struct {
 	Header
 	By     NodeID
@@ -211,8 +222,8 @@ func (c *AskApproval) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// Approve adds an approver's consent to a request, or the root's, whose signature the leader
-// has checked.
+// Approve adds the approval of the user By to a request. If Root is set, it adds the approval of the root CA key
+// instead, whose signature the leader has checked.
 type Approve struct {
 	Header
 	ID   uint64
@@ -235,7 +246,7 @@ func (c *Approve) apply(t *transition) *fault.Error {
 	}
 	r := &list[at]
 	switch {
-	case c.Root && r.RootApproved:
+	case c.Root && r.RootApproved: // The command is a repeat.
 	case c.Root:
 		r.RootApproved = true
 		t.setRequests(list)
@@ -252,8 +263,8 @@ func (c *Approve) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// CloseRequest ends a request: who asked uses it or takes it back, or an approver rejects it.
-// It succeeds once, so that one approval lets one act through.
+// CloseRequest removes a request, because the requester uses or withdraws it, or because an approver rejects it. The
+// command succeeds only once, so that one approval permits only one action.
 type CloseRequest struct {
 	Header
 	ID uint64
@@ -273,7 +284,7 @@ func (c *CloseRequest) apply(t *transition) *fault.Error {
 		return err
 	}
 	switch r := list[at]; {
-	case c.By == r.By:
+	case c.By == r.By: // The requester may always close the request.
 	case !t.canApprove(c.By):
 		return fault.New(fault.CodeNoApprover, "you are not an approver, and request %d is not yours", r.ID)
 	case r.RootApproved:

@@ -6,13 +6,15 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// A key is a function of its circuit, so a rotation does not change it: what begins is an
-// epoch, which jobs carry, and leases with them. When the grace of a former epoch is over, none
-// of its jobs is released any more. Jobs that were accepted before version 2 was in force have
-// epoch 0, which never ends.
+// A circuit key is derived deterministically from its circuit, so rotating the keys of a circuit family does not change
+// them. Instead, a rotation starts a new epoch. Each job records its epoch, and so do the leases under which devices
+// work on it. An earlier epoch stays valid for a grace period. After that, no proof of a job of that epoch is released.
+//
+// Jobs that were accepted before log version 2 was enabled have epoch 0, which never ends.
 
-// epochOf is the epoch that a job has from here on: the latest that its key is good for. A
-// variant that the state does not know yet is in its family's.
+// epochOf returns the epoch for a job that is being submitted: the latest epoch in which the variant has a key with
+// that fingerprint whose grace period is not over. If there is no such key, as for a variant that the state does not
+// know yet, it returns the family's current epoch. The first epoch is 1.
 func (s *State) epochOf(id VariantID, fingerprint Digest) uint64 {
 	for _, k := range slices.Backward(s.keys[id]) {
 		if k.Fingerprint == fingerprint && !s.isGraceOver(k) {
@@ -25,8 +27,9 @@ func (s *State) epochOf(id VariantID, fingerprint Digest) uint64 {
 	return 1
 }
 
-// IsEpochOver says that work for a variant in an epoch counts for nothing any more. Epoch 0 is
-// that of whoever does not say.
+// IsEpochOver reports whether an epoch has ended for a variant, so that work of that epoch is no longer accepted. An
+// earlier epoch has ended if the grace period of its key is over, or if the variant has no key of that epoch. Epoch 0
+// means that no epoch was given, and never ends.
 func (s *State) IsEpochOver(id VariantID, epoch uint64) bool {
 	f := s.families[id.Family]
 	if epoch == 0 || f == nil || epoch >= f.Epoch {
@@ -40,8 +43,8 @@ func (s *State) IsEpochOver(id VariantID, epoch uint64) bool {
 	return true
 }
 
-// RotatedMS is when a key was last rotated, a family's or a validator's; 0 if never. Every node
-// asks with each report, so nothing is copied.
+// RotatedMS returns the latest time at which a family's keys were rotated or a validator registered keys, or 0 if
+// neither has happened. It is called for every node's status report, so it copies no records.
 func (s *State) RotatedMS() (ms int64) {
 	for _, f := range s.families {
 		ms = max(ms, f.RotatedMS)
@@ -52,7 +55,7 @@ func (s *State) RotatedMS() (ms int64) {
 	return ms
 }
 
-// JobsOfEndedEpochs lists live jobs of epochs that are over, that many at most: they can only fail.
+// JobsOfEndedEpochs returns copies of up to limit live jobs whose epochs have ended. Their proofs cannot be released.
 func (s *State) JobsOfEndedEpochs(limit int) (jobs []*Job) {
 	for j := range s.liveJobs.jobs() {
 		if len(jobs) == limit {
@@ -73,7 +76,9 @@ func (s *State) checkEpochActive(j *Job) *fault.Error {
 	return nil
 }
 
-// mergeEpoch has a backup's family go on in the present epoch, with its keys and live jobs.
+// mergeEpoch is a step of restoring a backup. s is the state of the backup, and present is a family of the running
+// cluster. If the backup's family is in an earlier epoch, mergeEpoch moves it to the present epoch, together with its
+// current keys and the live jobs of its current epoch. In this way, a restore never brings back an old epoch.
 func (s *State) mergeEpoch(present *Family) {
 	old := s.families[present.Name]
 	if old == nil {
@@ -89,7 +94,7 @@ func (s *State) mergeEpoch(present *Family) {
 	next.Epoch, next.RotatedMS = present.Epoch, present.RotatedMS
 	s.families[next.Name] = &next
 	for id, list := range s.keys {
-		if k := newestKey(list); id.Family == next.Name && k.GraceUntilMS == 0 {
+		if k := newestKey(list); id.Family == next.Name && k.GraceUntilMS == 0 { // Only a current key has no grace period.
 			current := *k
 			current.Epoch = next.Epoch
 			s.keys[id] = append(slices.Clone(list[:len(list)-1]), &current)

@@ -1,10 +1,10 @@
 package fsm
 
-// EventKind is what has changed.
+// EventKind identifies the part of the state that has changed.
 type EventKind uint8
 
-// The kinds. Reread says that events were missed, or that the state was replaced:
-// whatever was learnt from events must be read again.
+// The kinds of event. Resync means that events were dropped, or that the state was replaced by a snapshot. The
+// subscriber must then read everything that it follows from the state again.
 const (
 	Resync EventKind = iota + 1
 	JobChanged
@@ -27,37 +27,36 @@ const (
 	UsageChanged
 )
 
-// Event tells a subscriber what changed at an index of the log. Whoever then reads finds
-// the state of that index or a later one.
+// Event describes a change at an index of the Raft log. A subscriber that reads the state after receiving the event
+// sees the state at that index or a later index.
 type Event struct {
 	Index uint64
 	Kind  EventKind
-	Job   JobID    // of job events
-	State JobState // of job and aggregation events
+	Job   JobID    // set for JobChanged and JobForgotten
+	State JobState // the state of the job or the aggregation
 
-	Aggregation AggregationID // of aggregation events
+	Aggregation AggregationID // set for AggregationChanged and AggregationForgotten
 }
 
 // Subscriber receives events: see Machine.Subscribe.
 type Subscriber struct {
-	// C has the events, in the log's order. It is closed by Close.
+	// C delivers the events in log order. It is closed by Close.
 	C <-chan Event
 
 	machine   *Machine
-	c         chan Event // one place more than events may take, for Reread
-	missed    bool       // Reread is the last event in c; under the machine's lock
-	jobFilter JobID      // the job of which events are wanted, zero for all events
+	c         chan Event // the same channel as C; its last buffer slot is reserved for Resync
+	missed    bool       // the last event sent was Resync; guarded by machine.mu
+	jobFilter JobID      // if not zero, only this job's events and Resync are sent
 }
 
-// Subscribe follows the changes of the state. At most buffer events wait for a
-// subscriber; one that is slower gets Reread in place of those that it misses. It never
-// holds up the machine.
+// Subscribe returns a subscriber to all changes of the state. Up to buffer events are queued for it. If it falls
+// further behind, it receives one Resync in place of the dropped events, so it never blocks the machine.
 func (m *Machine) Subscribe(buffer int) *Subscriber { return m.subscribe(buffer, JobID{}) }
 
-// SubscribeJob is Subscribe for who wants to hear of one job only.
+// SubscribeJob is like Subscribe, but delivers only the events of one job, and Resync.
 func (m *Machine) SubscribeJob(id JobID) *Subscriber { return m.subscribe(jobEventBuffer, id) }
 
-// jobEventBuffer of one job may wait for a subscriber.
+// jobEventBuffer is the number of events that are queued for a subscriber to one job.
 const jobEventBuffer = 8
 
 func (m *Machine) subscribe(buffer int, jobFilter JobID) *Subscriber {
@@ -79,7 +78,7 @@ func (s *Subscriber) Close() {
 	}
 }
 
-// publish tells every subscriber. The machine's lock is held, so nobody else sends.
+// publish sends events to every subscriber. The caller must hold m.mu for writing, so there is only one sender.
 func (m *Machine) publish(events []Event) {
 	for s := range m.subscribers {
 		for _, e := range events {
@@ -88,12 +87,13 @@ func (m *Machine) publish(events []Event) {
 	}
 }
 
+// send queues an event, or a Resync if only the reserved slot is free. It never blocks.
 func (s *Subscriber) send(e Event) {
 	if s.jobFilter != (JobID{}) && e.Job != s.jobFilter && e.Kind != Resync {
 		return
 	}
-	// Events are only left out while Reread waits to be received: whoever receives it
-	// reads a state in which they have happened.
+	// The Resync is last in the queue, so it has not been received while the queue is not empty. The event can be
+	// dropped, because the subscriber will read a state that includes this change after it receives the Resync.
 	if s.missed && len(s.c) > 0 {
 		return
 	}

@@ -5,8 +5,9 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// Expire is the leader's tick: it forgets what is over by the command's time. Of finished
-// jobs it forgets a bounded number, so that it never takes long.
+// Expire removes the records whose lifetime has ended by the state's clock. The leader proposes it periodically,
+// because only a command can advance that clock or change the state. One Expire forgets at most maxJobsPerCommand
+// expired jobs, so that it never takes long.
 type Expire struct{ Header }
 
 func (*Expire) kind() kind { return kindExpire }
@@ -25,6 +26,7 @@ func (c *Expire) apply(t *transition) *fault.Error {
 	return nil
 }
 
+// expireTokens removes the join tokens that expired at least expiredTokenRetentionMS ago.
 func (t *transition) expireTokens() {
 	before := len(t.tokens)
 	for id, k := range t.tokens {
@@ -38,6 +40,7 @@ func (t *transition) expireTokens() {
 	}
 }
 
+// expireIntakes removes the expired records of CloseIntake, which refuses a tenant's new jobs for a limited time.
 func (t *transition) expireIntakes() {
 	before := len(t.quarantine)
 	for k, q := range t.quarantine {
@@ -51,6 +54,8 @@ func (t *transition) expireIntakes() {
 	}
 }
 
+// expireJobs forgets the finished jobs whose retention period has ended. It keeps pinned jobs, which an aggregation or
+// a history still needs.
 func (t *transition) expireJobs() {
 	var expired []*Job
 	for j := range t.finishedJobs.jobs() {
@@ -60,7 +65,10 @@ func (t *transition) expireJobs() {
 		if j.FinishedMS+t.config.RetentionMS <= t.nowMS {
 			expired = append(expired, j)
 		} else if t.clockPeakMS == 0 || j.FinishedMS > t.clockPeakMS {
-			break // the rest have finished later; up to the peak, a Rewind has mixed the dates
+			// The list is in the order of finishing, so the remaining jobs have not expired either. That does not
+			// hold for times up to clockPeakMS: a Rewind has set the clock back from there, so a job later in
+			// the list may have an earlier time.
+			break
 		}
 		if len(expired) == maxJobsPerCommand {
 			break
@@ -72,8 +80,9 @@ func (t *transition) expireJobs() {
 	}
 }
 
-// expireKeys forgets keys of former epochs, before version 2 only those that no live job
-// needs. A variant stays known by its last key, whose grace may be over.
+// expireKeys forgets the circuit keys of earlier epochs whose grace period is over (see epoch.go). Before log version
+// 2, it keeps the keys that a live job needs. It always keeps the newest key of a variant, so that the variant stays
+// known.
 func (t *transition) expireKeys() {
 	expired := 0
 	for id, list := range t.keys {

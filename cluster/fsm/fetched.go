@@ -5,6 +5,10 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
+// A circuit that a tenant has registered can be evicted to stay within a quota, and its finished jobs and their proofs
+// are then forgotten with it (see circuitevict.go). The state records which proofs have been fetched, so that an
+// eviction never removes a proof before its tenant has downloaded it.
+
 // NoteFetched records that a voter has sent the proofs of jobs of registered circuits to their tenants.
 // Such a job no longer protects its circuit from eviction. The command ignores every other job.
 type NoteFetched struct {
@@ -33,8 +37,8 @@ func (c *NoteFetched) apply(t *transition) *fault.Error {
 // AwaitsFetch reports whether the job has a proof of a registered circuit that its tenant has not fetched.
 func (j *Job) AwaitsFetch() bool { return j.State == Released && j.Owner() != "" && !j.Fetched }
 
-// canForgetEarly reports whether a finished job may be forgotten early, to make room for another circuit.
-// Its tenant must have the proof, or must have had time to read why there is no proof.
+// canForgetEarly reports whether a finished job may be forgotten before its retention period ends, so that its circuit
+// can be evicted. Its tenant must have fetched the proof, or must have had time to read why there is no proof.
 func (s *State) canForgetEarly(j *Job) bool {
 	if j.State == Released {
 		return j.Fetched

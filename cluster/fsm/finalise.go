@@ -8,16 +8,20 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// LogVersion is the version in force: of the commands that may be proposed, of the
-// rules that they are applied by, and of the snapshot.
+// Voters may run different releases during an upgrade, but must all apply the log in the same way. New commands, rules
+// and snapshot fields therefore belong to a new log version. Each node announces the newest version that it supports
+// (CommandVersion). When all voters support a version, a Finalise command can enable it.
+
+// LogVersion returns the enabled log version. It determines which commands may be proposed, the rules by which they are
+// applied, and the format of snapshots.
 func (s *State) LogVersion() uint32 { return max(1, s.version) }
 
-// logVersion is CommandVersion, for commands on their way into the state. What an earlier
-// release would do otherwise may be done only from the version on that brought it.
+// logVersion returns LogVersion, for use while a command is applied. A rule that differs from an earlier release must
+// apply only from the log version that introduced it.
 func (t *transition) logVersion() uint32 { return t.LogVersion() }
 
-// MinVoterVersion is the newest version that every voter can apply, by its own word. It is what
-// Finalise may put in force.
+// MinVoterVersion returns the newest log version that every voter has announced support for. It is the newest version
+// that Finalise may enable.
 func (s *State) MinVoterVersion() uint32 {
 	if len(s.voters) == 0 {
 		return 1
@@ -33,8 +37,8 @@ func (s *State) MinVoterVersion() uint32 {
 	return version
 }
 
-// NonVotersBelow lists the nodes without a vote, by name, whose release does not know a version, by
-// their own word: workers, and voters that have yet to catch up. Finalise does not ask them.
+// NonVotersBelow returns the sorted names of the nodes that have no vote and have not announced support for a log
+// version. These are workers, and new voters that have yet to catch up with the log. They do not prevent a Finalise.
 func (s *State) NonVotersBelow(version uint32) []string {
 	var names []string
 	for _, m := range s.Members() {
@@ -47,10 +51,12 @@ func (s *State) NonVotersBelow(version uint32) []string {
 	return names
 }
 
-// CheckLogVersion refuses a command of a version that is not in force. It must be asked before a
-// command is proposed: a voter of an earlier release stops at what it cannot read.
+// CheckLogVersion refuses a command whose log version is not enabled, and a Finalise of a version that some voter does
+// not support. It must be called before a command is proposed, because a voter with an earlier release cannot decode
+// such a command.
 func (s *State) CheckLogVersion(c Command) *fault.Error {
 	k := c.kind()
+	// Finalise is exempt: it belongs to version 2, but a cluster needs it to leave version 1.
 	if need := uint32(k.version()); need > s.LogVersion() && k != kindFinalise {
 		return fault.New(fault.CodeNotFinalised, "the cluster uses log version %d, but this requires version %d", s.LogVersion(), need)
 	}
@@ -64,7 +70,7 @@ func (s *State) CheckLogVersion(c Command) *fault.Error {
 }
 
 func (s *State) checkCanFinalise(version uint32) *fault.Error {
-	// A cluster without members is being founded: its only voter is who proposes this.
+	// A cluster without members is being founded. Its only voter is the node that proposes the Finalise.
 	if len(s.members) == 0 && len(s.voters) == 1 {
 		return nil
 	}
@@ -74,8 +80,8 @@ func (s *State) checkCanFinalise(version uint32) *fault.Error {
 	return nil
 }
 
-// Finalise puts a version in force, for good: releases that do not know it can no longer
-// be voters.
+// Finalise enables a log version permanently. A node whose release does not support that version can no longer be a
+// voter.
 type Finalise struct {
 	Header
 	Version uint32
@@ -85,8 +91,8 @@ func (*Finalise) kind() kind { return kindFinalise }
 
 func (c *Finalise) serialize(w *wire.Coder) { w.U32(&c.Version, "version") }
 
-// unsupportedError returns an error if the command enables a log version that this program does not
-// support. The node must then stop, because the other nodes follow rules that it does not know.
+// unsupportedError returns the error for a Finalise of a log version that this program does not support. If such a
+// command takes effect, the node must stop, because the other nodes follow rules that it does not know.
 func (c *Finalise) unsupportedError() error {
 	return fmt.Errorf("%w: the cluster enables log version %d, but this program reads up to version %d", ErrUnknownCommand, c.Version, CommandVersion)
 }

@@ -7,12 +7,16 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// CancelJob withdraws a tenant's subscription: the one with that key, or all of the
-// tenant's to that job. When none is active any more, the job is cancelled.
+// This file ends live jobs, and limits the number of finished jobs that the state keeps. Equal requests share one job,
+// and each request is a Subscription to that job. A job ends when its proof is released (see ReleaseJob), when it is
+// failed, or when its last active subscription is withdrawn. Each of these leads to finishJob.
+
+// CancelJob withdraws the tenant's subscription with that idempotency key or, without a key, all of the tenant's
+// subscriptions to Job. A live job is cancelled when it has no active subscription left.
 type CancelJob struct {
 	Header
 	Tenant         string
-	IdempotencyKey string // if empty, Job counts
+	IdempotencyKey string // if not empty, it identifies the job, and Job is ignored
 	Job            JobID
 }
 
@@ -43,9 +47,8 @@ func (c *CancelJob) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// FailJob ends a job that cannot be proved. Code is one of package fault. AcceptIndex is the
-// job's, so that a verdict which comes late, or twice, does not end a job that was revived
-// meanwhile; 0 is about whatever job there is.
+// FailJob ends a job that cannot be proved. AcceptIndex must match the job's AcceptIndex, so that a late or repeated
+// command does not end a job that has since been resubmitted. An AcceptIndex of 0 skips this check.
 type FailJob struct {
 	Header
 	Job         JobID
@@ -64,6 +67,7 @@ func (c *FailJob) serialize(w *wire.Coder) {
 
 func (c *FailJob) apply(t *transition) *fault.Error { return c.fail(t, nil) }
 
+// fail applies the command. v describes what is wrong with an invalid witness, and may be nil.
 func (c *FailJob) fail(t *transition, v *Violation) *fault.Error {
 	j := t.jobs[c.Job]
 	switch {
@@ -71,7 +75,7 @@ func (c *FailJob) fail(t *transition, v *Violation) *fault.Error {
 		return fault.New(fault.CodeNoJob, "job %s does not exist", c.Job)
 	case c.AcceptIndex != 0 && c.AcceptIndex != j.AcceptIndex:
 		return fault.New(fault.CodeFinal, "job %s has been resubmitted in the meantime", c.Job)
-	case j.State == Failed: // the first verdict stands
+	case j.State == Failed: // The job keeps the code and the reason of its first failure.
 		t.result.Job = j.clone()
 		return nil
 	case !j.IsLive():
@@ -79,6 +83,7 @@ func (c *FailJob) fail(t *transition, v *Violation) *fault.Error {
 	case c.Code == "":
 		return fault.New(fault.CodeField, "code: must not be empty")
 	case c.Code == fault.CodeKeyEpoch && t.logVersion() >= 2 && t.checkEpochActive(j) == nil:
+		// The job's key epoch has not ended. A resubmission may have moved it to a newer epoch in the meantime.
 		return fault.New(fault.CodeFinal, "job %s continues in key epoch %d", c.Job, j.Epoch)
 	}
 	next := *j
@@ -88,8 +93,9 @@ func (c *FailJob) fail(t *transition, v *Violation) *fault.Error {
 	return nil
 }
 
-// withdrawSubscriptions ends the active subscriptions that match. If a live job then has none left,
-// it ends for the same reason.
+// withdrawSubscriptions gives the matching active subscriptions of j that status. If a live job then has no active
+// subscription left, the job ends as cancelled, quarantined or failed, according to the status. reason is used only for
+// a quarantine.
 func (t *transition) withdrawSubscriptions(j *Job, status SubscriptionStatus, reason string, match func(Subscription) bool) {
 	next := *j
 	next.Subscriptions = slices.Clone(j.Subscriptions)
@@ -121,10 +127,12 @@ func (t *transition) withdrawSubscriptions(j *Job, status SubscriptionStatus, re
 	}
 }
 
-// finishJob ends a live job and lets the longest finished one go if there are too many.
+// finishJob replaces old, the record of a live job, with next in the given final state. It updates the totals, the
+// tenants' usage and the aggregations that contain the job, and forgets old jobs if too many have finished.
 func (t *transition) finishJob(old, next *Job, state JobState) {
 	next.State = state
-	next.FinishedMS, next.FinishIndex = max(t.nowMS, next.AcceptedMS), t.applied // it may be from before a Rewind
+	// After a Rewind, the clock may be earlier than the time at which the job was accepted.
+	next.FinishedMS, next.FinishIndex = max(t.nowMS, next.AcceptedMS), t.applied
 	t.replaceJob(old, next)
 	switch state {
 	case Released:
@@ -144,11 +152,13 @@ func (t *transition) finishJob(old, next *Job, state JobState) {
 	t.trimFinished()
 }
 
-// trimFinished forgets the finished jobs beyond the configured number, oldest first. Pinned jobs do
-// not count. After the number was lowered, it takes several rounds.
+// trimFinished forgets the finished jobs beyond FinishedJobsMax, oldest first. It keeps pinned jobs, which an
+// aggregation or a history still needs. Its work per call is bounded, so it may take several calls to reach a lowered
+// limit.
 //
-// From TenantsVersion on, the jobs of a tenant that has less than an equal share of the number go last, so that no
-// tenant can displace another tenant's proofs. The search passes over those jobs, so it forgets a batch at a time.
+// From TenantsVersion on, the jobs of a tenant that has at most an equal share of the limit are forgotten last, so that
+// no tenant can displace another tenant's proofs. The search has to skip those jobs each time, so it forgets an extra
+// batch of limit/trimBatches jobs and runs less often.
 func (t *transition) trimFinished() {
 	limit := int(t.config.FinishedJobsMax)
 	excess := min(t.unpinnedFinishedCount()-limit, maxJobsPerCommand)
@@ -162,19 +172,22 @@ func (t *transition) trimFinished() {
 	t.forgetOldest(excess, func(*Job) bool { return true })
 }
 
-// unpinnedFinishedCount is the number of jobs that count against the limit on finished jobs.
+// unpinnedFinishedCount returns the number that is compared with FinishedJobsMax: the finished jobs, minus one for each
+// pinned job, even if the pinned job is live.
 func (s *State) unpinnedFinishedCount() int {
 	return len(s.jobs) - s.countByState[Accepted] - len(s.pins)
 }
 
-// forgetOldest forgets up to that many of the chosen finished jobs, and returns their number.
+// forgetOldest forgets the oldest finished jobs that match and are not pinned, and returns their number. That number is
+// at most count, and at most maxJobsPerCommand.
 func (t *transition) forgetOldest(count int, match func(*Job) bool) int {
 	var oldest []*Job
 	for j := range t.finishedJobs.jobs() {
 		if len(oldest) >= min(count, maxJobsPerCommand) {
 			break
 		}
-		// The end of one job can cancel many nodes, and the command's result still needs that job.
+		// Keep the jobs that the current command has ended. The end of one job can cancel many nodes of aggregations,
+		// each of which calls trimFinished, and the command's result still needs that job.
 		if j.FinishIndex == t.applied && t.logVersion() >= AggregatesVersion {
 			break
 		}
