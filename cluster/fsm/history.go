@@ -102,9 +102,9 @@ func (s *State) checkAppend(l *AggregationLayout, id AggregationID) *fault.Error
 		return nil
 	}
 	h, exists := s.History(l.Tenant, l.History)
-	var planned JobID
+	var plannedHead JobID
 	if l.OntoHead {
-		planned = l.Inputs[0].Job
+		plannedHead = l.Inputs[0].Job
 	}
 	switch {
 	case !exists && (len(s.histories) >= maxHistories || len(s.Histories(l.Tenant)) >= MaxTenantHistories):
@@ -113,7 +113,7 @@ func (s *State) checkAppend(l *AggregationLayout, id AggregationID) *fault.Error
 		return fault.New(fault.CodeFinal, "these inputs are already the last append of history %q", h.Name)
 	case slices.ContainsFunc(h.EarlierHeads, func(e Head) bool { return e.Append == id }):
 		return fault.New(fault.CodeFinal, "these inputs are already an earlier append of history %q", h.Name)
-	case planned != h.Head:
+	case plannedHead != h.Head:
 		return fault.New(fault.CodeHistoryBusy, "the head of history %q has just changed", l.History)
 	}
 	return h.checkIdle()
@@ -141,10 +141,12 @@ func (t *transition) endAppend(a *Aggregation) {
 	}
 	h.Appending = AggregationID{}
 	if a.State == Released {
-		if heads := h.Heads(); t.logVersion() >= TenantsVersion {
+		if t.logVersion() >= TenantsVersion {
+			heads := h.Heads()
 			h.EarlierHeads = heads[max(len(heads)-MaxEarlierHeads, 0):]
 		}
-		h.Head, h.LastAppend, h.AppendCount, h.UpdatedMS = a.Root, a.ID, h.AppendCount+1, a.FinishedMS
+		h.Head, h.LastAppend, h.UpdatedMS = a.Root, a.ID, a.FinishedMS
+		h.AppendCount++
 	}
 	if h.AppendCount == 0 {
 		t.setHistory(h.key(), nil)
@@ -205,8 +207,11 @@ func (c *RewindHistory) apply(t *transition) *fault.Error {
 	if !exists {
 		return NoHistoryError(c.Tenant, c.Name)
 	}
-	if err := h.checkIdle(); err != nil || h.Head == c.To {
+	if err := h.checkIdle(); err != nil {
 		return err
+	}
+	if h.Head == c.To {
+		return nil
 	}
 	heads := h.Heads()
 	at := slices.IndexFunc(heads, func(e Head) bool { return e.Job == c.To })
@@ -214,7 +219,8 @@ func (c *RewindHistory) apply(t *transition) *fault.Error {
 		return fault.New(fault.CodeHistoryHead, "job %s is not an earlier head of history %q whose proof is still stored", c.To, c.Name)
 	}
 	to, dropped := heads[at], heads[at+1:]
-	h.Head, h.LastAppend, h.UpdatedMS, h.EarlierHeads = to.Job, to.Append, to.AtMS, heads[:at]
+	h.Head, h.LastAppend, h.UpdatedMS = to.Job, to.Append, to.AtMS
+	h.EarlierHeads = heads[:at]
 	h.AppendCount -= uint64(len(dropped))
 	t.setHistory(h.key(), &h)
 	for _, e := range dropped {

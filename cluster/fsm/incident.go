@@ -90,8 +90,11 @@ func (c *Contain) apply(t *transition) *fault.Error {
 		return fault.New(fault.CodeField, "incident %s already exists for family %s: choose another name", c.ID, old.Family)
 	case old != nil && old.LiftedMS != 0:
 		return fault.New(fault.CodeField, "incident %s has already been lifted: choose another name", c.ID)
-	case old == nil && !t.evictIncidentIfFull():
-		return fault.New(fault.CodeTooBig, "the limit of %d incidents is reached: lift an incident", maxIncidents)
+	case old == nil:
+		hasCapacity := t.evictIncidentIfFull()
+		if !hasCapacity {
+			return fault.New(fault.CodeTooBig, "the limit of %d incidents is reached: lift an incident", maxIncidents)
+		}
 	}
 	freeze := FreezeFamily{Family: c.Family, Reason: incidentReasonPrefix + c.ID}
 	if err := freeze.apply(t); err != nil {
@@ -150,7 +153,8 @@ func (c *RecordCheck) apply(t *transition) *fault.Error {
 	if old == nil {
 		return fault.New(fault.CodeNoEntry, "incident %q does not exist", c.ID)
 	}
-	if old.CheckedMS != 0 && old.Proofs == c.Proofs && old.Unchecked == c.Unchecked && slices.Equal(old.Suspects, c.Suspects) {
+	sameResult := old.Proofs == c.Proofs && old.Unchecked == c.Unchecked && slices.Equal(old.Suspects, c.Suspects)
+	if old.CheckedMS != 0 && sameResult {
 		return nil
 	}
 	next := old.clone()

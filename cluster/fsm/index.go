@@ -40,21 +40,21 @@ func newJobIndex() jobIndex {
 // replaceJob puts the new record of a job in the place of the old one. Either may be nil.
 // Every change of a job comes through here.
 func (s *State) replaceJob(old, new *Job) {
-	at := &jobRef{}
+	ref := &jobRef{}
 	if old != nil {
-		at = old.ref
+		ref = old.ref
 		s.removeFromIndex(old)
 		delete(s.jobs, old.ID)
 	}
-	at.job = new
+	ref.job = new
 	if new != nil {
-		new.ref = at
+		new.ref = ref
 		s.jobs[new.ID] = new
 		s.addToIndex(new)
 	}
-	s.allJobs.update(at, old, new)
-	s.liveJobs.update(at, old, new)
-	s.finishedJobs.update(at, old, new)
+	s.allJobs.update(ref, old, new)
+	s.liveJobs.update(ref, old, new)
+	s.finishedJobs.update(ref, old, new)
 }
 
 func (s *State) addToIndex(j *Job) {
@@ -84,11 +84,13 @@ func (s *State) removeFromIndex(j *Job) {
 		delete(s.bySubscription, subscriptionKey{sub.Tenant, sub.Key})
 	}
 	if j.IsLive() {
-		if s.liveCountByFingerprint[j.Fingerprint]--; s.liveCountByFingerprint[j.Fingerprint] == 0 {
+		s.liveCountByFingerprint[j.Fingerprint]--
+		if s.liveCountByFingerprint[j.Fingerprint] == 0 {
 			delete(s.liveCountByFingerprint, j.Fingerprint)
 		}
 		for _, t := range j.activeTenants() {
-			if s.liveCountByTenant[t]--; s.liveCountByTenant[t] == 0 {
+			s.liveCountByTenant[t]--
+			if s.liveCountByTenant[t] == 0 {
 				delete(s.liveCountByTenant, t)
 			}
 		}

@@ -65,16 +65,23 @@ func (s *State) checkStructure() error {
 	if err := s.config.check(); err != nil {
 		return fmt.Errorf("configuration: %w", err)
 	}
-	if !slices.IsSortedFunc(s.voters, compareNodeIDs) || len(slices.Compact(slices.Clone(s.voters))) != len(s.voters) || len(s.voters) > MaxVoters {
+	isSortedSet := slices.IsSortedFunc(s.voters, compareNodeIDs) && len(slices.Compact(slices.Clone(s.voters))) == len(s.voters)
+	if !isSortedSet || len(s.voters) > MaxVoters {
 		return fmt.Errorf("voters: not a sorted set of at most %d", MaxVoters)
 	}
-	if l := s.jump; l != (clockJump{}) && (l.toMS <= s.nowMS || l.atMS > s.nowMS) {
-		return fmt.Errorf("clock: %d ms, with an unconfirmed jump from %d to %d", s.nowMS, l.atMS, l.toMS)
+	clockWithinJump := s.jump.atMS <= s.nowMS && s.nowMS < s.jump.toMS
+	if s.jump != (clockJump{}) && !clockWithinJump {
+		return fmt.Errorf("clock: %d ms, with an unconfirmed jump from %d to %d", s.nowMS, s.jump.atMS, s.jump.toMS)
 	}
-	if (s.keyring.Version == 0) != (s.keyring.Step == 0) || (s.keyring.Version == 0) != (len(s.keyring.KeyDigests) == 0) {
+	hasVersion, hasStep, hasKeys := s.keyring.Version != 0, s.keyring.Step != 0, len(s.keyring.KeyDigests) != 0
+	if hasVersion != hasStep || hasVersion != hasKeys {
 		return fmt.Errorf("keyring: version %d, step %d, %d keys", s.keyring.Version, s.keyring.Step, len(s.keyring.KeyDigests))
 	}
-	for _, check := range []func() error{s.checkJobs, s.checkTotals, s.checkKeys, s.checkMembers, s.checkDualControl, s.checkCircuits, s.checkAggregations, s.checkTenants, s.checkSettings, s.checkOtherRecords} {
+	checks := []func() error{
+		s.checkJobs, s.checkTotals, s.checkKeys, s.checkMembers, s.checkDualControl,
+		s.checkCircuits, s.checkAggregations, s.checkTenants, s.checkSettings, s.checkOtherRecords,
+	}
+	for _, check := range checks {
 		if err := check(); err != nil {
 			return err
 		}
@@ -83,16 +90,16 @@ func (s *State) checkStructure() error {
 }
 
 func (s *State) checkJobs() error {
-	var accepts []uint64
+	var acceptIndexes []uint64
 	subscriptions := 0
 	for id, j := range s.jobs {
 		if err := s.checkJob(id, j); err != nil {
 			return fmt.Errorf("job %s: %w", id, err)
 		}
-		accepts = append(accepts, j.AcceptIndex)
+		acceptIndexes = append(acceptIndexes, j.AcceptIndex)
 		subscriptions += len(j.Subscriptions)
 	}
-	if hasDuplicate(accepts) {
+	if hasDuplicate(acceptIndexes) {
 		return fmt.Errorf("jobs: two jobs were accepted by the same log entry")
 	}
 	if subscriptions != len(s.bySubscription) {
@@ -116,7 +123,11 @@ func (s *State) checkJob(id JobID, j *Job) error {
 		wanted = wanted || sub.Status == Active
 	}
 	finished := j.FinishIndex != 0
+	finishIndexValid := j.AcceptIndex < j.FinishIndex && j.FinishIndex <= s.applied
+	finishTimeValid := j.AcceptedMS <= j.FinishedMS && j.FinishedMS <= s.latestMS()
 	hasFailure := j.Code != "" || j.Reason != ""
+	unexpectedFailure := hasFailure && j.State != Failed && j.State != Quarantined
+	missingCode := j.State == Failed && j.Code == ""
 	switch {
 	case id != JobIDOf(j.Spec) || id != j.ID:
 		return fmt.Errorf("the ID is not the digest of the spec")
@@ -130,13 +141,13 @@ func (s *State) checkJob(id JobID, j *Job) error {
 		return fmt.Errorf("the job is %s, but has an active subscription", j.State)
 	case j.AcceptIndex == 0 || j.AcceptIndex > s.applied || j.AcceptedMS > s.latestMS():
 		return fmt.Errorf("accepted at index %d, but the applied index is %d", j.AcceptIndex, s.applied)
-	case j.IsLive() == finished || j.IsLive() && j.FinishedMS != 0:
+	case j.IsLive() == finished, j.IsLive() && j.FinishedMS != 0:
 		return fmt.Errorf("%s, finished at %d", j.State, j.FinishIndex)
-	case finished && (j.FinishIndex <= j.AcceptIndex || j.FinishIndex > s.applied || j.FinishedMS < j.AcceptedMS || j.FinishedMS > s.latestMS()):
+	case finished && (!finishIndexValid || !finishTimeValid):
 		return fmt.Errorf("accepted at index %d and finished at %d, but the applied index is %d", j.AcceptIndex, j.FinishIndex, s.applied)
 	case (j.State == Released) != (j.Release != nil):
 		return fmt.Errorf("%s, release %v", j.State, j.Release)
-	case hasFailure && j.State != Failed && j.State != Quarantined || j.State == Failed && j.Code == "":
+	case unexpectedFailure || missingCode:
 		return fmt.Errorf("%s with code %q", j.State, j.Code)
 	case len(j.PastEndings) != min(int(j.RevivalCount), maxPastEndings):
 		return fmt.Errorf("revived %d times, %d endings", j.RevivalCount, len(j.PastEndings))
@@ -200,7 +211,9 @@ func jobIDs(l *jobList) (list []JobID) {
 
 func (s *State) checkTotals() error {
 	t := s.totals
-	if begun, ended := t.Accepted+t.Revived, t.Released+t.Failed+t.Cancelled+t.Quarantined; begun-ended != uint64(s.countByState[Accepted]) {
+	begun := t.Accepted + t.Revived
+	ended := t.Released + t.Failed + t.Cancelled + t.Quarantined
+	if begun-ended != uint64(s.countByState[Accepted]) {
 		return fmt.Errorf("totals: %d begun, %d ended, %d live", begun, ended, s.countByState[Accepted])
 	}
 	return nil
@@ -208,7 +221,9 @@ func (s *State) checkTotals() error {
 
 func (s *State) checkKeys() error {
 	for name, f := range s.families {
-		if name == "" || name != f.Name || f.Epoch == 0 || !f.Frozen && (f.Reason != "" || f.FrozenMS != 0) {
+		nameValid := name != "" && name == f.Name
+		freezeValid := f.Frozen || (f.Reason == "" && f.FrozenMS == 0)
+		if !nameValid || f.Epoch == 0 || !freezeValid {
 			return fmt.Errorf("family %q: %+v", name, *f)
 		}
 	}
@@ -221,8 +236,10 @@ func (s *State) checkKeys() error {
 			return fmt.Errorf("variant %s: %d keys, family %v", id, len(list), f)
 		}
 		for i, k := range list {
-			former := k.Epoch < f.Epoch
-			if k.VariantID != id || k.Epoch == 0 || k.Epoch > f.Epoch || former != (k.GraceUntilMS != 0) || i > 0 && k.Epoch <= list[i-1].Epoch {
+			ascending := i == 0 || k.Epoch > list[i-1].Epoch
+			epochValid := k.Epoch != 0 && k.Epoch <= f.Epoch && ascending
+			isFormer, hasGrace := k.Epoch < f.Epoch, k.GraceUntilMS != 0
+			if k.VariantID != id || !epochValid || isFormer != hasGrace {
 				return fmt.Errorf("key of epoch %d of %s: grace until %d, family in epoch %d", k.Epoch, id, k.GraceUntilMS, f.Epoch)
 			}
 		}
@@ -233,7 +250,10 @@ func (s *State) checkKeys() error {
 func (s *State) checkMembers() error {
 	names := map[string]bool{}
 	for id, m := range s.members {
-		if m.ID != id || m.Name == "" || names[m.Name] || s.revoked[id] != nil || (m.Role == RoleValidator) != (m.Tenant != "") {
+		idValid := m.ID == id && s.revoked[id] == nil
+		nameValid := m.Name != "" && !names[m.Name]
+		tenantMatchesRole := (m.Role == RoleValidator) == (m.Tenant != "")
+		if !idValid || !nameValid || !tenantMatchesRole {
 			return fmt.Errorf("member %s: %q, %s", id, m.Name, m.Role)
 		}
 		if m.Pool != "" && m.Role != RoleWorker {
@@ -253,26 +273,37 @@ func (s *State) checkOtherRecords() error {
 			return fmt.Errorf("validator %s: no registration", id)
 		}
 		for i, r := range v.Registrations {
-			if i > 0 && r.Epoch <= v.Registrations[i-1].Epoch || len(r.PublicKey) == 0 || !r.Revoked && r.Reason != "" {
+			ascending := i == 0 || r.Epoch > v.Registrations[i-1].Epoch
+			unexpectedReason := !r.Revoked && r.Reason != ""
+			if !ascending || len(r.PublicKey) == 0 || unexpectedReason {
 				return fmt.Errorf("validator %s: registration of epoch %d", id, r.Epoch)
 			}
 		}
 	}
 	for id, k := range s.tokens {
-		if id == "" || (k.Role == RoleValidator) != (k.Tenant != "") || !k.Spent && (k.SpentBy != NodeID{} || k.SpentMS != 0) {
+		tenantMatchesRole := (k.Role == RoleValidator) == (k.Tenant != "")
+		unexpectedSpender := !k.Spent && (k.SpentBy != NodeID{} || k.SpentMS != 0)
+		if id == "" || !tenantMatchesRole || unexpectedSpender {
 			return fmt.Errorf("token %s: role %s, spent %v", id, k.Role, k.Spent)
 		}
-		if (k.Pool != "") != (k.Limit != 0) || k.Pool != "" && (k.Role != RoleWorker || k.Spent) {
+		isPoolToken, hasLimit := k.Pool != "", k.Limit != 0
+		invalidPoolToken := isPoolToken && (k.Role != RoleWorker || k.Spent)
+		if isPoolToken != hasLimit || invalidPoolToken {
 			return fmt.Errorf("token %s: pool %q with limit %d", id, k.Pool, k.Limit)
 		}
 	}
 	for id, i := range s.incidents {
-		if id == "" || i.Family == "" || i.LiftedMS == 0 && i.LiftedBy != "" || i.CheckedMS == 0 && i.Proofs+i.Unchecked+uint32(len(i.Suspects)) != 0 {
+		unnamed := id == "" || i.Family == ""
+		unexpectedLifter := i.LiftedMS == 0 && i.LiftedBy != ""
+		unexpectedResult := i.CheckedMS == 0 && i.Proofs+i.Unchecked+uint32(len(i.Suspects)) != 0
+		if unnamed || unexpectedLifter || unexpectedResult {
 			return fmt.Errorf("incident %q: %+v", id, *i)
 		}
 	}
 	for key, q := range s.quarantine {
-		if q.Subject == "" || (q.Kind == ClosedTenant) != (q.UntilMS != 0) || (q.Kind == QuarantinedSpec) != (q.Tenant != "") {
+		expiryMatchesKind := (q.Kind == ClosedTenant) == (q.UntilMS != 0)
+		tenantMatchesKind := (q.Kind == QuarantinedSpec) == (q.Tenant != "")
+		if q.Subject == "" || !expiryMatchesKind || !tenantMatchesKind {
 			return fmt.Errorf("quarantine: %v", key)
 		}
 	}

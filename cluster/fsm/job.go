@@ -96,7 +96,8 @@ func (d *Demand) hasSecurity() bool { return d.ProvenBits != 0 || d.ConjecturedB
 func (d *Demand) serializeSecurity(w *wire.Coder) {
 	for _, p := range []*float64{&d.ProvenBits, &d.ConjecturedBits} {
 		bits := math.Float64bits(*p)
-		if w.U64(&bits, "security"); bits >= math.Float64bits(math.Inf(1)) {
+		w.U64(&bits, "security")
+		if bits >= math.Float64bits(math.Inf(1)) {
 			w.Fail("security", "negative or not finite")
 		} else if w.Reading() {
 			*p = math.Float64frombits(bits)

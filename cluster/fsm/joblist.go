@@ -57,13 +57,13 @@ func (l *jobList) first() *Job {
 // update follows a job from one record to the next, nil before the first and after the
 // last. Dead entries never outnumber the others by more than compactionThreshold, and none stands
 // in front, so that a scan costs what it finds.
-func (l *jobList) update(s *jobRef, old, new *Job) {
+func (l *jobList) update(ref *jobRef, old, new *Job) {
 	oldIndex, newIndex := l.logIndexOf(old), l.logIndexOf(new)
 	if oldIndex == newIndex {
 		return
 	}
 	if newIndex != 0 {
-		l.insert(jobListEntry{newIndex, s})
+		l.insert(jobListEntry{newIndex, ref})
 	}
 	if oldIndex != 0 {
 		l.staleCount++
@@ -96,7 +96,8 @@ func (l *jobList) trim() {
 	for front < len(l.entries) && l.jobAt(l.entries[front]) == nil {
 		front++
 	}
-	l.entries, l.staleCount = l.entries[front:], l.staleCount-front
+	l.entries = l.entries[front:]
+	l.staleCount -= front
 	if l.staleCount <= compactionThreshold || l.staleCount <= len(l.entries)/2 {
 		return
 	}

@@ -100,7 +100,8 @@ func (c *PutKey) apply(t *transition) *fault.Error {
 	}
 	if k := newestKey(list); k != nil && k.Epoch == epoch {
 		sameBlobs := k.VerifyingBlob == c.VerifyingBlob && k.ProvingBlob == c.ProvingBlob
-		if k.Fingerprint != c.Fingerprint || k.Build == c.Build && !sameBlobs {
+		sameBuildDisagrees := k.Build == c.Build && !sameBlobs
+		if k.Fingerprint != c.Fingerprint || sameBuildDisagrees {
 			return fault.New(fault.CodeKeyChanged, "key %s of epoch %d was derived by build %q as %s", c.VariantID, epoch, k.Build, k.Fingerprint)
 		}
 		return nil
@@ -162,8 +163,9 @@ func (c *RotateKeys) apply(t *transition) *fault.Error {
 		}
 		list = slices.Clone(list)
 		for i, k := range list {
-			// A shorter grace ends the earlier epochs with the former one.
-			if k.GraceUntilMS == 0 || k.GraceUntilMS > until && t.logVersion() >= 2 {
+			wasCurrent := k.GraceUntilMS == 0
+			shortensGrace := k.GraceUntilMS > until && t.logVersion() >= 2
+			if wasCurrent || shortensGrace {
 				former := *k
 				former.GraceUntilMS = until
 				list[i] = &former

@@ -126,6 +126,8 @@ func (t *transition) putMember(c *PutMember, pool string) *fault.Error {
 	}
 	old := t.members[c.NodeID]
 	_, isEd25519 := ed25519Key(c.PublicKey)
+	keyMustMatchID := old == nil || t.logVersion() >= 2
+	changesRole := old != nil && old.Role != c.Role
 	switch {
 	case c.Name == "":
 		return fault.New(fault.CodeField, "name: must not be empty")
@@ -133,9 +135,9 @@ func (t *transition) putMember(c *PutMember, pool string) *fault.Error {
 		return fault.New(fault.CodeField, "tenant: required for a validator, and not allowed for other roles")
 	case c.Role == RoleVoter && !isEd25519:
 		return fault.New(fault.CodeField, "public key: a voter needs an Ed25519 key")
-	case (old == nil || t.logVersion() >= 2) && NodeIDOf(c.PublicKey) != c.NodeID:
+	case keyMustMatchID && NodeIDOf(c.PublicKey) != c.NodeID:
 		return fault.New(fault.CodeField, "public key: does not match the ID of node %s", c.NodeID)
-	case old != nil && old.Role != c.Role && t.logVersion() >= 4:
+	case changesRole && t.logVersion() >= 4:
 		return fault.New(fault.CodeNameTaken, "the key belongs to the member %s, which is a %s", old.Name, old.Role)
 	case old == nil && !t.HasCapacityFor(c.Role):
 		return fault.New(fault.CodeTooBig, "the limit of %d members is reached: remove some members", maxMembers)

@@ -10,7 +10,8 @@ func (s *State) pin(id JobID, delta int) {
 	if id == (JobID{}) {
 		return
 	}
-	if s.pins[id] += delta; s.pins[id] == 0 {
+	s.pins[id] += delta
+	if s.pins[id] == 0 {
 		delete(s.pins, id)
 	}
 }

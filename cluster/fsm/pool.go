@@ -73,7 +73,8 @@ func (c *JoinPool) apply(t *transition) *fault.Error {
 	if err != nil {
 		return err
 	}
-	switch old := t.members[id]; {
+	old := t.members[id]
+	switch {
 	case k.Pool == "":
 		return fault.New(fault.CodeToken, "token %s is not a pool token", c.Token)
 	case old != nil && old.Pool != k.Pool:
@@ -141,7 +142,8 @@ func (c *RetireWorkers) apply(t *transition) *fault.Error {
 			continue
 		}
 		// A quarantined worker is revoked, so that a restart does not lift its quarantine.
-		if t.forgetQuarantineOf(id) && len(t.revoked) < maxRevoked {
+		wasQuarantined := t.forgetQuarantineOf(id)
+		if wasQuarantined && len(t.revoked) < maxRevoked {
 			t.revoked[id] = &Revocation{ID: id, Name: m.Name, By: t.actor, AtMS: t.nowMS}
 		}
 		delete(t.members, id)

@@ -58,10 +58,23 @@ type Filter struct {
 }
 
 func (f *Filter) matches(j *Job) bool {
-	return (f.State == 0 || j.ViewFor(f.Tenant).State == f.State) && (f.Family == "" || j.Family == f.Family) &&
-		j.AcceptedMS >= f.SinceMS && (f.UntilMS == 0 || j.AcceptedMS < f.UntilMS) && (!f.Ended || !j.IsLive()) &&
-		(f.Circuit == Digest{} || j.IsRegistered() && j.Fingerprint == f.Circuit) &&
-		(f.Tenant == "" || j.IsKnownTo(f.Tenant)) && (f.Search == "" || f.matchesSearch(j))
+	switch {
+	case f.State != 0 && j.ViewFor(f.Tenant).State != f.State:
+		return false
+	case f.Family != "" && j.Family != f.Family:
+		return false
+	case j.AcceptedMS < f.SinceMS:
+		return false
+	case f.UntilMS != 0 && j.AcceptedMS >= f.UntilMS:
+		return false
+	case f.Ended && j.IsLive():
+		return false
+	case f.Circuit != (Digest{}) && (!j.IsRegistered() || j.Fingerprint != f.Circuit):
+		return false
+	case f.Tenant != "" && !j.IsKnownTo(f.Tenant):
+		return false
+	}
+	return f.Search == "" || f.matchesSearch(j)
 }
 
 func (f *Filter) matchesSearch(j *Job) bool {
