@@ -8,26 +8,33 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// History is a tenant's name for a running aggregate. Each append aggregates the head with further
-// jobs, and its root becomes the new head. A history takes one append at a time.
+// History is a named aggregate of a tenant that grows over time. An aggregate is one proof that other proofs are valid.
+// The history's head is the job that has the latest aggregate. An append is an Aggregation of the head (if there is
+// one) and further jobs. When the append is released, its root job becomes the new head:
+//
+//	append 1: jobs A, B       -> head H1
+//	append 2: H1, jobs C, D   -> head H2, earlier heads [H1]
+//
+// A history has at most one live append. It pins its head and its earlier heads, so their proofs do not expire
+// (pin.go).
 type History struct {
 	Tenant      string
 	Name        string
 	Head        JobID         // zero during the first append
-	LastAppend  AggregationID // the append that made the head
+	LastAppend  AggregationID // the append that made Head
 	Appending   AggregationID // the live append, or zero
 	AppendCount uint64        // the number of released appends
 	CreatedMS   int64
-	UpdatedMS   int64 // when the head last moved
-	// EarlierHeads lists the latest heads before Head, oldest first. It is shared, and must not be modified.
+	UpdatedMS   int64 // when the append that made Head was released
+	// EarlierHeads lists up to MaxEarlierHeads heads before Head, oldest first. It is shared, and must not be modified.
 	EarlierHeads []Head
 }
 
-// Head is a head that a history has or had.
+// Head is the current head or an earlier head of a history.
 type Head struct {
 	Job    JobID
 	Append AggregationID // the append that made the head
-	AtMS   int64
+	AtMS   int64         // when that append was released
 }
 
 func (e *Head) serialize(w *wire.Coder) {
@@ -36,7 +43,8 @@ func (e *Head) serialize(w *wire.Coder) {
 	w.Millis(&e.AtMS, "appended")
 }
 
-// Heads returns the earlier heads and then the head, oldest first. The last has the number Appends.
+// Heads returns the earlier heads and then the current head, oldest first. Appends count from 1, so the last element is
+// the result of append number AppendCount.
 func (h *History) Heads() []Head {
 	if h.AppendCount == 0 {
 		return nil
@@ -89,6 +97,7 @@ func (s *State) Histories(tenant string) (list []History) {
 	return list
 }
 
+// checkIdle returns an error if the history has a live append.
 func (h *History) checkIdle() *fault.Error {
 	if h.Appending != (AggregationID{}) {
 		return fault.New(fault.CodeHistoryBusy, "aggregation %s is appending to history %q", h.Appending, h.Name)
@@ -96,12 +105,15 @@ func (h *History) checkIdle() *fault.Error {
 	return nil
 }
 
-// checkAppend decides whether an aggregation may append to its history, if it names a history.
+// checkAppend returns an error if the aggregation with this layout and ID may not append to its history. It returns nil
+// if the layout names no history.
 func (s *State) checkAppend(l *AggregationLayout, id AggregationID) *fault.Error {
 	if l.History == "" {
 		return nil
 	}
 	h, exists := s.History(l.Tenant, l.History)
+	// The leader planned the aggregation before it proposed the command, and the head may have moved since then.
+	// plannedHead stays zero for a first append, like the head of a history that does not exist.
 	var plannedHead JobID
 	if l.OntoHead {
 		plannedHead = l.Inputs[0].Job
@@ -109,7 +121,7 @@ func (s *State) checkAppend(l *AggregationLayout, id AggregationID) *fault.Error
 	switch {
 	case !exists && (len(s.histories) >= maxHistories || len(s.Histories(l.Tenant)) >= MaxTenantHistories):
 		return fault.New(fault.CodeAggregateQuota, "a tenant may have %d histories, and the cluster may have %d", MaxTenantHistories, maxHistories)
-	case h.LastAppend == id: // the aggregation itself has expired
+	case h.LastAppend == id: // the record of that aggregation has expired, but the history remembers its ID
 		return fault.New(fault.CodeFinal, "these inputs are already the last append of history %q", h.Name)
 	case slices.ContainsFunc(h.EarlierHeads, func(e Head) bool { return e.Append == id }):
 		return fault.New(fault.CodeFinal, "these inputs are already an earlier append of history %q", h.Name)
@@ -132,8 +144,8 @@ func (t *transition) beginAppend(a *Aggregation) {
 	t.setHistory(h.key(), &h)
 }
 
-// endAppend moves the head to the root of a released append. A history whose first append has ended
-// in another way is removed.
+// endAppend frees the history of an aggregation that has ended. If the aggregation was released, its root becomes the
+// head. A history whose first append has ended without a proof is removed.
 func (t *transition) endAppend(a *Aggregation) {
 	h, exists := t.History(a.Tenant, a.History)
 	if !exists {
@@ -191,7 +203,7 @@ type RewindHistory struct {
 	Header
 	Tenant string
 	Name   string
-	To     JobID
+	To     JobID // the earlier head that becomes the head
 }
 
 func (*RewindHistory) kind() kind { return kindRewindHistory }

@@ -7,16 +7,17 @@ import (
 	"github.com/zeebo/blake3"
 )
 
-// JobID names a job: the digest of its spec.
+// JobID identifies a job. It is the digest of the job's spec, the canonical description of what to prove.
 type JobID [32]byte
 
 // Digest is a BLAKE3-256 digest of bytes that are kept elsewhere.
 type Digest [32]byte
 
-// NodeID names a node, or a person: the digest of its first public key.
+// NodeID identifies a member of the cluster, which is a node or a user. It is the digest of the member's first public
+// key.
 type NodeID [32]byte
 
-// ValidatorID names a validator of the chain.
+// ValidatorID identifies a validator of the built-in chain (see Validator).
 type ValidatorID [32]byte
 
 func (id JobID) String() string       { return hex.EncodeToString(id[:]) }
@@ -24,24 +25,24 @@ func (d Digest) String() string       { return hex.EncodeToString(d[:]) }
 func (id NodeID) String() string      { return hex.EncodeToString(id[:]) }
 func (id ValidatorID) String() string { return hex.EncodeToString(id[:]) }
 
-// JobIDOf is the name of the job with that canonical spec.
+// JobIDOf returns the ID of the job that has the given canonical spec.
 func JobIDOf(spec []byte) JobID { return blake3.Sum256(spec) }
 
-// NodeIDOf is the name of a node whose first public key has that SPKI, in DER.
+// NodeIDOf returns the ID of the member whose first public key is spki, a DER-encoded SubjectPublicKeyInfo.
 func NodeIDOf(spki []byte) NodeID { return blake3.Sum256(spki) }
 
 func compareNodeIDs(a, b NodeID) int { return bytes.Compare(a[:], b[:]) }
 
-// Role is what a member of the cluster may be.
+// Role determines what a member of the cluster may do.
 type Role uint8
 
 // The roles.
 const (
-	RoleVoter Role = iota + 1
-	RoleWorker
-	RoleValidator
-	RoleOperator
-	RoleAuditor
+	RoleVoter     Role = iota + 1 // a node that takes part in Raft, and stores and verifies proofs
+	RoleWorker                    // a node that makes proofs
+	RoleValidator                 // a user or program that submits jobs for a tenant
+	RoleOperator                  // a user who administers the cluster
+	RoleAuditor                   // a user with read access
 )
 
 func (r Role) String() string {

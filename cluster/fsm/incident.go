@@ -9,29 +9,33 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// Incident is what an operator has contained: a family that releases nothing until the
-// incident is lifted, and the proofs of it that are in doubt.
-type Incident struct {
-	ID      string
-	Family  string
-	SinceMS int64 // proofs released from then on are in doubt
-	Reason  string
-	By      string
-	AtMS    int64
-	Index   uint64
+// An operator opens an incident when the proofs of a circuit family can no longer be trusted. Contain opens the
+// incident and freezes the family, so that none of its jobs is accepted or released. The voters can then verify the
+// affected proofs again (a recheck), and RecordCheck stores the result. LiftIncident ends the incident.
 
-	RecheckResult // the latest
+// Incident is the record of an incident. The incident is open while LiftedMS is 0. A lifted incident cannot be
+// reopened, and its record is kept until a new incident needs the space.
+type Incident struct {
+	ID      string // the name that the operator chose
+	Family  string
+	SinceMS int64 // the incident affects the family's proofs that were released at or after this time
+	Reason  string
+	By      string // the actor that opened the incident
+	AtMS    int64  // when the incident was opened
+	Index   uint64 // the log index of the command that opened the incident
+
+	RecheckResult // of the latest recheck
 
 	LiftedBy string
-	LiftedMS int64 // 0 while it lasts
+	LiftedMS int64 // 0 while the incident is open
 }
 
-// RecheckResult is what became of verifying the proofs in doubt again.
+// RecheckResult is the result of verifying the affected proofs again.
 type RecheckResult struct {
-	CheckedMS int64  // 0 before the first
-	Proofs    uint32 // that were verified again
-	Unchecked uint32 // that no voter could judge
-	Suspects  []JobID
+	CheckedMS int64   // when the result was recorded; 0 before the first recheck
+	Proofs    uint32  // the number of proofs that were verified again
+	Unchecked uint32  // the number of proofs that no voter was able to verify
+	Suspects  []JobID // the jobs whose proofs failed the recheck, at most MaxSuspects
 }
 
 func compareIncidents(a, b *Incident) int { return cmp.Compare(a.ID, b.ID) }
@@ -56,14 +60,15 @@ func (i *Incident) serialize(w *wire.Coder) {
 	w.Millis(&i.LiftedMS, "lifted")
 }
 
+// serialize omits CheckedMS, because RecordCheck takes that time from the state's clock.
 func (c *RecheckResult) serialize(w *wire.Coder) {
 	w.U32(&c.Proofs, "proofs")
 	w.U32(&c.Unchecked, "unchecked")
 	wire.List(w, &c.Suspects, MaxSuspects, "suspects", func(id *JobID) { w.Fixed(id[:], "suspect") })
 }
 
-// Contain opens an incident and freezes its family. The same incident again reaches back
-// as far as the earlier of both says.
+// Contain opens an incident and freezes its family. If the incident is already open, the command can move its SinceMS
+// back, but never forward.
 type Contain struct {
 	Header
 	ID      string
@@ -112,13 +117,14 @@ func (c *Contain) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// evictIncidentIfFull forgets the oldest incident that is over, if there are too many.
+// evictIncidentIfFull deletes the oldest lifted incident if the limit on incidents is reached. It reports whether
+// another incident fits.
 func (t *transition) evictIncidentIfFull() bool {
 	if len(t.incidents) < maxIncidents {
 		return true
 	}
 	var oldest *Incident
-	for _, i := range t.incidents { // any order: an index has one incident
+	for _, i := range t.incidents { // map order does not matter, because each incident has a different Index
 		if i.LiftedMS != 0 && (oldest == nil || i.Index < oldest.Index) {
 			oldest = i
 		}
@@ -134,7 +140,7 @@ func (t *transition) setIncident(i *Incident) {
 	t.emit(Event{Kind: IncidentsChanged})
 }
 
-// RecordCheck keeps what verifying the proofs in doubt again has shown.
+// RecordCheck stores the result of a recheck in an incident. Repeating the stored result changes nothing.
 type RecordCheck struct {
 	Header
 	ID string
@@ -160,15 +166,16 @@ func (c *RecordCheck) apply(t *transition) *fault.Error {
 	next := old.clone()
 	next.RecheckResult = c.RecheckResult
 	next.Suspects = slices.Clone(c.Suspects)
-	next.CheckedMS = max(1, t.nowMS)
+	next.CheckedMS = max(1, t.nowMS) // 0 would mean that there was no recheck
 	t.setIncident(next)
 	return nil
 }
 
-// incidentReasonPrefix begins the reason of a family that an incident has frozen.
+// incidentReasonPrefix begins Family.Reason if an incident has frozen the family.
 const incidentReasonPrefix = "incident "
 
-// LiftIncident ends an incident. Its family is taken up again unless another holds it.
+// LiftIncident ends an incident and unfreezes its family. The family stays frozen if it has another open incident, or
+// if it was frozen for a reason other than an incident.
 type LiftIncident struct {
 	Header
 	ID string
@@ -189,23 +196,23 @@ func (c *LiftIncident) apply(t *transition) *fault.Error {
 	next := old.clone()
 	next.LiftedBy, next.LiftedMS = t.actor, max(1, t.nowMS)
 	t.setIncident(next)
-	for _, i := range t.incidents { // any order: one is enough
+	for _, i := range t.incidents { // map order does not matter, because any match gives the same result
 		if i.Family == next.Family && i.LiftedMS == 0 {
 			return nil
 		}
 	}
 	if f := t.families[next.Family]; f == nil || !strings.HasPrefix(f.Reason, incidentReasonPrefix) {
-		return nil // somebody has frozen it without an incident, and has not taken that back
+		return nil // no incident caused the present freeze, if there is one
 	}
 	return (&UnfreezeFamily{Family: next.Family}).apply(t)
 }
 
-// Incidents lists all that are remembered, by name.
+// Incidents returns copies of the open and the lifted incidents, sorted by ID.
 func (s *State) Incidents() []*Incident {
 	return sortedCopies(s.incidents, (*Incident).clone, compareIncidents)
 }
 
-// Incident is the one of that name.
+// Incident returns a copy of the incident with the given ID.
 func (s *State) Incident(id string) (*Incident, bool) {
 	if i := s.incidents[id]; i != nil {
 		return i.clone(), true

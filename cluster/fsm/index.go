@@ -1,21 +1,24 @@
 package fsm
 
-// jobIndex is what can be computed from the jobs. It is kept beside them, never written.
+// jobIndex holds the lookup tables, counters and ordered lists that are derived from State.jobs, so that commands and
+// reads need not scan all jobs. replaceJob keeps it up to date. Snapshots omit it, and loading a snapshot rebuilds it.
+//
+// A job is live while its state is Accepted, and finished in every other state.
 type jobIndex struct {
-	bySubscription         map[subscriptionKey]JobID
-	liveCountByTenant      map[string]int // live jobs that a tenant wants
-	liveCountByFingerprint map[Digest]int // live jobs by the fingerprint of their key
-	jobsByCircuit          map[circuitKey]circuitJobs
-	spaceByTenant          map[string]*jobSpace // by tenant
-	reservedBytes          uint64               // bytes for the proofs of live jobs
-	deadlines              map[JobID]int64      // the first deadline of each live job that has any
+	bySubscription         map[subscriptionKey]JobID  // includes withdrawn subscriptions
+	liveCountByTenant      map[string]int             // live jobs to which the tenant has an active subscription
+	liveCountByFingerprint map[Digest]int             // live jobs by the fingerprint of their verifying key
+	jobsByCircuit          map[circuitKey]circuitJobs // the jobs of each registered circuit
+	spaceByTenant          map[string]*jobSpace       // the disk space of each tenant's jobs
+	reservedBytes          uint64                     // disk space reserved for the proofs of live jobs
+	deadlines              map[JobID]int64            // the earliest deadline of each live job that has one, in Unix ms
 	countByState           [Quarantined + 1]int
-	allJobs                jobList // in the order in which they were accepted
-	liveJobs               jobList // of all, those that are live
+	allJobs                jobList // in the order in which they were accepted or last revived
+	liveJobs               jobList // in the same order as allJobs
 	finishedJobs           jobList // in the order in which they finished
 }
 
-// subscriptionKey is what a client knows of a job.
+// subscriptionKey identifies a Subscription by its tenant and the idempotency key that the tenant chose.
 type subscriptionKey struct{ tenant, key string }
 
 func newJobIndex() jobIndex {
@@ -37,9 +40,11 @@ func newJobIndex() jobIndex {
 	}
 }
 
-// replaceJob puts the new record of a job in the place of the old one. Either may be nil.
-// Every change of a job comes through here.
+// replaceJob replaces the record of a job and updates the index. old is nil for a new job, and new is nil for a job
+// that is being removed. Every change to a job must go through this function.
 func (s *State) replaceJob(old, new *Job) {
+	// All successive records of a job share one jobRef, so the entries of the job lists always lead to the current
+	// record.
 	ref := &jobRef{}
 	if old != nil {
 		ref = old.ref

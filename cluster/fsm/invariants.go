@@ -9,8 +9,12 @@ import (
 	"sync"
 )
 
-// CheckInvariants says what is wrong with a state, if anything is: the first of what
-// always holds that does not, every released job's receipts verified again.
+// This file checks that a State is consistent. Loading a snapshot runs checkStructure, and Machine.Restore also runs
+// checkReceipts. CheckInvariants runs every check. No command depends on these checks, so they may use map order and
+// goroutines.
+
+// CheckInvariants returns the first violated invariant that it finds, or nil. The package comment lists the invariants.
+// The function is slow, because it verifies the receipts of every released job again.
 func CheckInvariants(s *State) error {
 	if err := s.checkStructure(); err != nil {
 		return err
@@ -27,8 +31,8 @@ func CheckInvariants(s *State) error {
 	return s.checkReceipts()
 }
 
-// checkReceipts verifies what every release stands on. It takes 50 µs a signature, and all
-// cores.
+// checkReceipts verifies that every released job has valid receipts (signed statements that the proof was stored and
+// verified) from a quorum of voters. A signature takes about 50 µs, so the jobs are divided among all cores.
 func (s *State) checkReceipts() error {
 	var released []*Job
 	for j := range s.finishedJobs.jobs() {
@@ -57,7 +61,7 @@ func (s *State) checkReceipts() error {
 	return cmp.Or(errs...)
 }
 
-// minReleasesPerGoroutine is how many releases are worth a goroutine.
+// minReleasesPerGoroutine is the smallest number of released jobs that justifies another goroutine.
 const minReleasesPerGoroutine = 64
 
 // checkStructure checks the records themselves, but not signatures.
@@ -69,6 +73,7 @@ func (s *State) checkStructure() error {
 	if !isSortedSet || len(s.voters) > MaxVoters {
 		return fmt.Errorf("voters: not a sorted set of at most %d", MaxVoters)
 	}
+	// An unconfirmed jump of the clock (clock.go) was recorded in the past, and its target is still in the future.
 	clockWithinJump := s.jump.atMS <= s.nowMS && s.nowMS < s.jump.toMS
 	if s.jump != (clockJump{}) && !clockWithinJump {
 		return fmt.Errorf("clock: %d ms, with an unconfirmed jump from %d to %d", s.nowMS, s.jump.atMS, s.jump.toMS)
@@ -89,6 +94,7 @@ func (s *State) checkStructure() error {
 	return nil
 }
 
+// checkJobs checks each job, and then the rules that concern all jobs together.
 func (s *State) checkJobs() error {
 	var acceptIndexes []uint64
 	subscriptions := 0
@@ -105,6 +111,7 @@ func (s *State) checkJobs() error {
 	if subscriptions != len(s.bySubscription) {
 		return fmt.Errorf("jobs: %d subscriptions under %d idempotency keys", subscriptions, len(s.bySubscription))
 	}
+	// The jobs that aggregations and histories pin (pin.go) may exceed both limits.
 	if n := s.countByState[Accepted]; n > maxLiveJobs+maxPinned {
 		return fmt.Errorf("%d live jobs", n)
 	}
@@ -114,6 +121,7 @@ func (s *State) checkJobs() error {
 	return nil
 }
 
+// checkJob checks the record j, which is stored under id.
 func (s *State) checkJob(id JobID, j *Job) error {
 	wanted := false
 	for _, sub := range j.Subscriptions {
@@ -160,12 +168,13 @@ func (s *State) checkJob(id JobID, j *Job) error {
 	return nil
 }
 
+// hasDuplicate reports whether a value occurs twice in list. It overwrites list.
 func hasDuplicate(list []uint64) bool {
 	slices.Sort(list)
 	return len(slices.Compact(list)) != len(list)
 }
 
-// checkIndex compares what is kept beside the jobs with a recount.
+// checkIndex rebuilds the jobIndex from the jobs, and compares the result with the incrementally maintained index.
 func (s *State) checkIndex() error {
 	fresh := &State{jobs: map[JobID]*Job{}, jobIndex: newJobIndex()}
 	for _, j := range s.jobs {
@@ -196,7 +205,8 @@ func (s *State) checkIndex() error {
 	return nil
 }
 
-// sortedIDs lists the jobs in the order that their places give, whatever it is now.
+// sortedIDs sorts the list in place and returns the IDs of its jobs. checkIndex needs this because it fills its lists
+// in map order. The list must have no stale entries.
 func (l *jobList) sortedIDs() []JobID {
 	slices.SortFunc(l.entries, compareEntries)
 	return jobIDs(l)
@@ -209,6 +219,7 @@ func jobIDs(l *jobList) (list []JobID) {
 	return list
 }
 
+// checkTotals checks that the jobs that have begun and not ended are as many as the live jobs.
 func (s *State) checkTotals() error {
 	t := s.totals
 	begun := t.Accepted + t.Revived
@@ -219,6 +230,8 @@ func (s *State) checkTotals() error {
 	return nil
 }
 
+// checkKeys checks the families and their circuit keys. A variant's keys are in ascending order of epoch, and a key has
+// a grace period exactly if its epoch is earlier than its family's.
 func (s *State) checkKeys() error {
 	for name, f := range s.families {
 		nameValid := name != "" && name == f.Name
@@ -267,6 +280,7 @@ func (s *State) checkMembers() error {
 	return nil
 }
 
+// checkOtherRecords checks the validators, the join tokens, the incidents and the quarantine.
 func (s *State) checkOtherRecords() error {
 	for id, v := range s.validators {
 		if len(v.Registrations) == 0 {

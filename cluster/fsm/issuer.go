@@ -13,7 +13,8 @@ const (
 	maxCertificateBytes = 2 << 10
 )
 
-// Issuer holds the public part of the cluster's intermediate CA. Certificates are in DER, and are never modified.
+// Issuer holds the public part of the cluster's intermediate certificate authority, with which the voters sign the
+// members' certificates. Certificates are in DER, and are never modified.
 type Issuer struct {
 	Chain    [][]byte // the issuer's certificate first, without the root
 	Roots    [][]byte // all roots that the cluster trusts, newest first

@@ -8,17 +8,20 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// JobState is where a job stands. The numbers are those of the API, which knows of more
-// states: a job that runs is accepted here, since only what is decided is replicated.
+// JobState is the replicated state of a job. The numbers are those of the API, which has additional states. Progress is
+// not replicated, so a job that is running is still Accepted here.
+//
+//	Accepted (live) --> Released                         final
+//	Accepted (live) --> Failed, Cancelled, Quarantined   a new submission revives the job: it is Accepted again
 type JobState uint8
 
 // The states.
 const (
-	Accepted    JobState = 1
-	Released    JobState = 4
-	Failed      JobState = 5
-	Cancelled   JobState = 6
-	Quarantined JobState = 7
+	Accepted    JobState = 1 // the job is waiting or running
+	Released    JobState = 4 // a quorum of voters has stored and verified the proof
+	Failed      JobState = 5 // the job cannot be proved, or has missed its deadline
+	Cancelled   JobState = 6 // its last active subscription was cancelled
+	Quarantined JobState = 7 // its last active subscription was withdrawn by a quarantine
 )
 
 func (s JobState) String() string {
@@ -37,7 +40,9 @@ func (s JobState) String() string {
 	return "unknown"
 }
 
-// VariantID names a variant of a family, which has one current key.
+// VariantID identifies a circuit that has its own keys. A family is a group of built-in circuits for one kind of
+// statement, and a variant is one size of that circuit. Profile names the STARK parameters, and Hash the hash function.
+// Each VariantID has at most one current key.
 type VariantID struct {
 	Family  string
 	Variant string
@@ -56,16 +61,18 @@ func (v *VariantID) serialize(w *wire.Coder) {
 	w.Text(&v.Hash, maxNameBytes, "hash")
 }
 
-// Statement is what is to be proved: the spec, and the parts of it that are decided on.
+// Statement describes what a job proves. It holds the spec, which is opaque to the state machine, and the values from
+// the spec that the rules of commands need.
 type Statement struct {
-	Spec []byte // canonical; its digest is the job's name
+	Spec []byte // the canonical encoding; its digest is the JobID
 	VariantID
 	Fingerprint   Digest // of the verifying key
 	WitnessDigest Digest
 	WitnessBytes  uint64
-	// Attached says that no voter stores the witness, because the caller sends it to the worker. Only
-	// the job of a registered circuit can be attached. Nobody has checked the digest against a witness,
-	// so such a job must never give access to a stored witness, or keep one.
+	// Attached is true if no voter stores the witness, because the submitting program sends it directly to the worker.
+	// Only the job of a registered circuit (a circuit that a tenant has uploaded) can be attached. The digest has not
+	// been checked against a witness, so such a job must never give access to a stored witness, or keep one from
+	// deletion.
 	Attached bool
 }
 
@@ -77,14 +84,14 @@ func (p *Statement) serialize(w *wire.Coder) {
 	w.U64(&p.WitnessBytes, "witness bytes")
 }
 
-// Demand is what a job asks of a device, and how urgently.
+// Demand describes the resources that a job needs, and its priority class.
 type Demand struct {
-	Class       uint8
-	Cells       uint64
-	MemoryBytes uint64
+	Class       uint8  // the scheduler's priority class, at most MaxClass
+	Cells       uint64 // field elements in the traces, the unit of proving cost
+	MemoryBytes uint64 // the estimated peak memory of proving
 
-	// The security of the proof at the job's heights. It is recorded only for the job of a
-	// registered circuit, so that describing the job does not need the circuit.
+	// ProvenBits and ConjecturedBits are the security of the proof at the job's trace heights. They are recorded only
+	// for the job of a registered circuit, so that describing the job does not need the circuit.
 	ProvenBits, ConjecturedBits float64
 	// ProofBytesMax bounds the size of the proof file, unless it is zero.
 	ProofBytesMax uint64
@@ -97,6 +104,7 @@ func (d *Demand) serializeSecurity(w *wire.Coder) {
 	for _, p := range []*float64{&d.ProvenBits, &d.ConjecturedBits} {
 		bits := math.Float64bits(*p)
 		w.U64(&bits, "security")
+		// As integers, the bit patterns of +Inf, of NaNs and of all negative values are at least that of +Inf.
 		if bits >= math.Float64bits(math.Inf(1)) {
 			w.Fail("security", "negative or not finite")
 		} else if w.Reading() {
@@ -114,34 +122,43 @@ func (d *Demand) serialize(w *wire.Coder) {
 	w.U64(&d.MemoryBytes, "memory bytes")
 }
 
-// Job is the record of a job.
+// Job is the record of a request for one proof. Submissions with equal specs share one job, and each submission adds a
+// Subscription. A record in the state is immutable: a command copies it and passes the copy to replaceJob.
+//
+// Invariants:
+//   - ID is the digest of Spec, and the job has at least one subscription.
+//   - A live job has an active subscription. A Cancelled or Quarantined job has none.
+//   - FinishIndex is 0 exactly if the job is live.
+//   - Release is set exactly if the job is Released.
+//   - Only a Failed or Quarantined job has a Code or a Reason.
 type Job struct {
 	ID JobID
 	Statement
 	Demand
 
 	State       JobState
-	AcceptedMS  int64
-	AcceptIndex uint64 // grows in the order in which jobs were accepted or revived
-	FinishedMS  int64  // of a job that is not live
-	FinishIndex uint64
+	AcceptedMS  int64      // when the job was accepted or last revived
+	AcceptIndex uint64     // the log index of that command; unique among the jobs
+	FinishedMS  int64      // 0 while the job is live
+	FinishIndex uint64     // the log index of the command that finished the job
 	Code        fault.Code // why a job failed or was quarantined
 	Reason      string
-	Violation   *Violation // of an invalid witness, if it is known
+	Violation   *Violation // why the witness is invalid, if that is known
 
-	Epoch         uint64 // of its family's keys; 0 if it was accepted before version 2 of the log
+	Epoch         uint64 // the key epoch of the job (epoch.go); 0 if it has none, as before log version 2
 	RevivalCount  uint32
-	PastEndings   []PastEnding // before it was revived, the latest few
+	PastEndings   []PastEnding // how the job ended before each of its latest revivals, oldest first
 	Subscriptions []Subscription
-	Release       *Release // of a released job
-	// Fetched says that the tenant of a registered circuit has downloaded the proof since its latest subscription.
+	Release       *Release // the digest of the proof, and the voters' receipts
+	// Fetched is true if the tenant of a registered circuit has downloaded the proof since its latest subscription.
 	Fetched bool
-	// Families lists the families of the leaves of a node or an import, sorted. AggregateFamily stands for
-	// the unknown leaves of an import, which may be of any built-in family.
+	// Families is set only if the job's proof is an aggregate: a node of an aggregation's tree, or an imported
+	// aggregate. It lists the families of the aggregated proofs, sorted. AggregateFamily stands for the unknown
+	// contents of an import, which may be of any built-in family.
 	Families []string
-	Suspects Suspects
+	Suspects Suspects // workers that must not prove this job
 
-	ref *jobRef // in the state that the record belongs to; copies for others have none
+	ref *jobRef // links the record to the state's job lists; nil in a clone
 }
 
 // PastEnding is how a job ended before it was revived.
@@ -152,10 +169,10 @@ type PastEnding struct {
 	AtMS   int64
 }
 
-// SubscriptionStatus is whether a subscription counts.
+// SubscriptionStatus says whether a subscription is active, or why it was withdrawn.
 type SubscriptionStatus uint8
 
-// The interests.
+// The statuses of a subscription.
 const (
 	Active SubscriptionStatus = iota
 	WithdrawnByCancel
@@ -163,29 +180,28 @@ const (
 	WithdrawnByDeadline
 )
 
-// Subscription is a tenant's wish for a proof, under a key of the tenant's choice. One
-// that was withdrawn stays with the job, so that its owner still finds the job and a
-// second withdrawal changes nothing.
+// Subscription is a tenant's request for the proof of a job. A withdrawn subscription stays with the job, so that the
+// tenant still finds the job and a second withdrawal changes nothing.
 type Subscription struct {
 	Tenant  string
-	Key     string
+	Key     string // the idempotency key, which the tenant chooses
 	SinceMS int64
 	Status  SubscriptionStatus
-	EndedMS int64 // when it was withdrawn; zero before TenantsVersion
+	EndedMS int64 // when it was withdrawn; 0 while it is active, and before TenantsVersion
 	Urgency
 }
 
-// IsLive says that the job is to be proved.
+// IsLive reports whether the job is waiting or running.
 func (j *Job) IsLive() bool { return j.State == Accepted }
 
-// IsWantedBy says whether the tenant has an active subscription.
+// IsWantedBy reports whether the tenant has an active subscription.
 func (j *Job) IsWantedBy(tenant string) bool {
 	return slices.ContainsFunc(j.Subscriptions, func(s Subscription) bool {
 		return s.Tenant == tenant && s.Status == Active
 	})
 }
 
-// IsKnownTo says whether the tenant has, or had, a subscription.
+// IsKnownTo reports whether the tenant has a subscription, active or withdrawn.
 func (j *Job) IsKnownTo(tenant string) bool {
 	return slices.ContainsFunc(j.Subscriptions, func(s Subscription) bool { return s.Tenant == tenant })
 }
@@ -200,7 +216,7 @@ func (j *Job) activeTenants() (tenants []string) {
 	return tenants
 }
 
-// clone is a copy that shares nothing.
+// clone returns a copy with its own slices and its own Release. The copy shares the Violation.
 func (j *Job) clone() *Job {
 	c := *j
 	c.ref = nil
@@ -217,6 +233,8 @@ func (j *Job) clone() *Job {
 	return &c
 }
 
+// serialize writes or reads the job in a snapshot of the given log version. Snapshot.serialize adds the remaining
+// fields, such as Epoch and Families.
 func (j *Job) serialize(w *wire.Coder, version uint32) {
 	lastStatus := WithdrawnByQuarantine
 	if version >= TenantsVersion {

@@ -6,28 +6,35 @@ import (
 	"slices"
 )
 
-// jobList lists the jobs that have a place in it, in the order of their places, which
-// are indexes of the log. Entries of jobs that have moved on stay until they are many.
+// jobList keeps jobs in the order of a log index, such as the index at which each job was accepted. Log indexes only
+// grow, so new entries go at the end.
+//
+// Removal is lazy, because deleting from the middle of a slice is slow. When a job leaves the list or gets a new index,
+// its old entry becomes stale. Scans skip stale entries, and trim removes them in batches. For example, if job B is
+// revived at index 12, the list of all jobs changes like this:
+//
+//	before:  (5, A) (7, B)       (9, C)
+//	after:   (5, A) (7, stale)   (9, C) (12, B)
 type jobList struct {
-	logIndex   func(*Job) uint64 // 0: none
-	entries    []jobListEntry
-	staleCount int // how many entries' jobs have moved on
+	logIndex   func(*Job) uint64 // returns the job's sort key, or 0 if the job does not belong in the list
+	entries    []jobListEntry    // in ascending order of index
+	staleCount int               // the number of stale entries
 }
 
-// jobListEntry is a place that a job had when it was entered.
+// jobListEntry refers to a job, and records the log index that the job had when the entry was inserted.
 type jobListEntry struct {
 	index uint64
 	ref   *jobRef
 }
 
-// jobRef leads from an entry to a job's present record, nil when the job is forgotten. All
-// records of a job share one. Scans follow it faster than they would look up names.
+// jobRef points to the current record of a job, or to nil after the job has been removed from the state. All successive
+// records of a job share one jobRef. Following it is faster than looking up the job's ID in a map.
 type jobRef struct{ job *Job }
 
-// compactionThreshold is how many dead entries are always tolerated.
+// compactionThreshold is the number of stale entries up to which a list is never compacted.
 const compactionThreshold = 1024
 
-// jobAt is the job that still has an entry's place, or nil.
+// jobAt returns the job of an entry, or nil if the entry is stale.
 func (l *jobList) jobAt(e jobListEntry) *Job {
 	if j := e.ref.job; j != nil && l.logIndex(j) == e.index {
 		return j
@@ -35,7 +42,7 @@ func (l *jobList) jobAt(e jobListEntry) *Job {
 	return nil
 }
 
-// jobs goes through the jobs in order.
+// jobs yields the jobs in order. It yields the state's own records, not copies.
 func (l *jobList) jobs() iter.Seq[*Job] {
 	return func(yield func(*Job) bool) {
 		for _, e := range l.entries {
@@ -46,7 +53,7 @@ func (l *jobList) jobs() iter.Seq[*Job] {
 	}
 }
 
-// first is the first job, or nil.
+// first returns the first job, or nil if the list is empty.
 func (l *jobList) first() *Job {
 	for j := range l.jobs() {
 		return j
@@ -54,9 +61,8 @@ func (l *jobList) first() *Job {
 	return nil
 }
 
-// update follows a job from one record to the next, nil before the first and after the
-// last. Dead entries never outnumber the others by more than compactionThreshold, and none stands
-// in front, so that a scan costs what it finds.
+// update adjusts the list after the record of a job has changed from old to new. old is nil for a new job, and new is
+// nil for a removed job. ref must already point to new.
 func (l *jobList) update(ref *jobRef, old, new *Job) {
 	oldIndex, newIndex := l.logIndexOf(old), l.logIndexOf(new)
 	if oldIndex == newIndex {
@@ -71,8 +77,9 @@ func (l *jobList) update(ref *jobRef, old, new *Job) {
 	}
 }
 
-// insert adds an entry with the latest index. One command can end several jobs in any order, but their
-// entries must be in the order of compareEntries, as they are after reading a snapshot.
+// insert adds an entry whose index is the highest so far. One command can finish several jobs in any order, and those
+// jobs get the same index. insert orders them by AcceptIndex, as compareEntries does, so that the list is the same on a
+// node that has loaded a snapshot.
 func (l *jobList) insert(e jobListEntry) {
 	at := len(l.entries)
 	for i := at - 1; i >= 0 && l.entries[i].index == e.index; i-- {
@@ -91,6 +98,8 @@ func (l *jobList) logIndexOf(j *Job) uint64 {
 	return l.logIndex(j)
 }
 
+// trim drops the stale entries at the front. It then compacts the list if the remaining stale entries are more than
+// compactionThreshold and more than half of the list. The cost of a scan thus stays proportional to the number of jobs.
 func (l *jobList) trim() {
 	front := 0
 	for front < len(l.entries) && l.jobAt(l.entries[front]) == nil {
@@ -110,8 +119,8 @@ func (l *jobList) trim() {
 	l.entries, l.staleCount = kept, 0
 }
 
-// compareEntries orders entries whose jobs are all there. One command may end several jobs: in the
-// order in which they were accepted.
+// compareEntries orders entries by log index, and entries with the same index by the order in which their jobs were
+// accepted. Neither entry may be stale.
 func compareEntries(a, b jobListEntry) int {
 	return cmp.Or(cmp.Compare(a.index, b.index), cmp.Compare(a.ref.job.AcceptIndex, b.ref.job.AcceptIndex))
 }

@@ -8,28 +8,35 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// Family is a circuit family: the epoch of its keys, and whether it may be used.
+// This file records the proving and verifying keys of the built-in circuits. A family is a group of circuits for one
+// kind of statement, and each variant (VariantID) of a family has its own keys. The state holds only digests and sizes.
+// The keys themselves are stored elsewhere, as blobs.
+//
+// A family's keys belong to numbered epochs. RotateKeys begins the next epoch, and gives the existing keys a grace
+// period, during which new jobs may still use them. PutKey then records each variant's key for the new epoch.
+
+// Family is the record of a circuit family. No job of a frozen family is accepted or released.
 type Family struct {
 	Name      string
-	Epoch     uint64 // from 1
+	Epoch     uint64 // the current epoch, counted from 1
 	RotatedMS int64  // 0 before the first rotation
 	Frozen    bool
-	Reason    string // of the freeze
-	FrozenMS  int64
+	Reason    string // why the family is frozen; empty if it is not
+	FrozenMS  int64  // when the family was frozen; 0 if it is not
 }
 
-// Key is a variant's key of one epoch.
+// Key describes the proving key and the verifying key of a variant in one epoch.
 type Key struct {
 	VariantID
 	Epoch          uint64
-	Fingerprint    Digest
+	Fingerprint    Digest // identifies the verifying key; a job names its key by this value
 	VerifyingBlob  Digest
 	VerifyingBytes uint64
 	ProvingBlob    Digest
 	ProvingBytes   uint64
-	Build          string // that derived it
-	PutMS          int64
-	GraceUntilMS   int64 // of a former epoch: it counts until then
+	Build          string // the software build that derived the key
+	PutMS          int64  // when the key was recorded
+	GraceUntilMS   int64  // 0 in the current epoch; otherwise the end of the grace period
 }
 
 func (f *Family) serialize(w *wire.Coder) {
@@ -54,8 +61,8 @@ func (k *Key) serialize(w *wire.Coder) {
 	w.Millis(&k.GraceUntilMS, "grace until")
 }
 
-// PutKey registers a variant's key in the family's present epoch. The first derivation
-// wins: keys are deterministic, so another one is a mismatch to be looked into.
+// PutKey records a variant's key in the family's current epoch. The first PutKey of an epoch wins. Key derivation is
+// deterministic, so a later PutKey that disagrees indicates a fault and is refused.
 type PutKey struct {
 	Header
 	VariantID
@@ -99,6 +106,7 @@ func (c *PutKey) apply(t *transition) *fault.Error {
 		epoch = f.Epoch
 	}
 	if k := newestKey(list); k != nil && k.Epoch == epoch {
+		// Every build must derive the same fingerprint. The blobs are compared only if the build is the same too.
 		sameBlobs := k.VerifyingBlob == c.VerifyingBlob && k.ProvingBlob == c.ProvingBlob
 		sameBuildDisagrees := k.Build == c.Build && !sameBlobs
 		if k.Fingerprint != c.Fingerprint || sameBuildDisagrees {
@@ -106,6 +114,7 @@ func (c *PutKey) apply(t *transition) *fault.Error {
 		}
 		return nil
 	}
+	// Keys whose grace period is over do not count against maxEpochs.
 	if t.logVersion() >= 2 {
 		list = slices.DeleteFunc(slices.Clone(list), t.isGraceOver)
 	}
@@ -126,13 +135,13 @@ func (c *PutKey) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// RotateKeys begins the next epoch of a family's keys. Until a key of it is put, submits
-// go on under the former ones, within their grace.
+// RotateKeys begins the next epoch of a family's keys. New jobs may use the keys of earlier epochs until their grace
+// period ends.
 type RotateKeys struct {
 	Header
 	Family       string
-	Epoch        uint64 // the new one
-	GraceUntilMS int64
+	Epoch        uint64 // the new epoch, which must be the current epoch plus 1
+	GraceUntilMS int64  // the end of the grace period for the existing keys
 }
 
 func (*RotateKeys) kind() kind { return kindRotateKeys }
@@ -148,7 +157,7 @@ func (c *RotateKeys) apply(t *transition) *fault.Error {
 	switch {
 	case f == nil, t.isRegistered(VariantID{Family: c.Family}):
 		return fault.New(fault.CodeNoEntry, "family %q has no keys", c.Family)
-	case f.Epoch == c.Epoch && f.RotatedMS > 0:
+	case f.Epoch == c.Epoch && f.RotatedMS > 0: // the command is a repetition
 		return nil
 	case f.Epoch+1 != c.Epoch:
 		return fault.New(fault.CodeKeyEpoch, "family %s is in epoch %d, so the next epoch cannot be %d", c.Family, f.Epoch, c.Epoch)
@@ -157,13 +166,14 @@ func (c *RotateKeys) apply(t *transition) *fault.Error {
 	next.Epoch, next.RotatedMS = c.Epoch, max(1, t.nowMS)
 	t.families[c.Family] = &next
 	until := max(1, c.GraceUntilMS) // 0 would mean that the key is current
-	for id, list := range t.keys {  // any order: each variant for itself
+	for id, list := range t.keys {  // map order does not matter, because the variants are independent
 		if id.Family != c.Family {
 			continue
 		}
 		list = slices.Clone(list)
 		for i, k := range list {
 			wasCurrent := k.GraceUntilMS == 0
+			// An older key must not remain usable for longer than the key that this rotation replaces.
 			shortensGrace := k.GraceUntilMS > until && t.logVersion() >= 2
 			if wasCurrent || shortensGrace {
 				former := *k
@@ -177,7 +187,8 @@ func (c *RotateKeys) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// FreezeFamily stops submits and releases of a family at once.
+// FreezeFamily makes the cluster refuse submissions and releases of a family's jobs, with immediate effect. The family
+// need not have keys yet. A family that is already frozen keeps its first reason.
 type FreezeFamily struct {
 	Header
 	Family string
@@ -209,7 +220,7 @@ func (c *FreezeFamily) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// UnfreezeFamily takes a freeze back.
+// UnfreezeFamily ends the freeze of a family.
 type UnfreezeFamily struct {
 	Header
 	Family string
@@ -257,13 +268,13 @@ func (s *State) checkNotFrozen(family string) *fault.Error {
 	return nil
 }
 
-// isGraceOver says that a key belongs to a former epoch and new jobs may not use it.
+// isGraceOver reports whether a key belongs to an earlier epoch whose grace period has ended.
 func (s *State) isGraceOver(k *Key) bool {
 	return k.GraceUntilMS != 0 && k.GraceUntilMS <= s.nowMS
 }
 
-// checkKeyCurrent asks whether new jobs may use that key. A variant that the state does not
-// know yet has any.
+// checkKeyCurrent returns an error unless new jobs may use the key with that fingerprint: the key must be current or in
+// its grace period. If the state has no key of the variant yet, every fingerprint is allowed.
 func (s *State) checkKeyCurrent(id VariantID, fingerprint Digest) *fault.Error {
 	list, known := s.keys[id]
 	if !known {

@@ -5,14 +5,16 @@ import (
 	"time"
 )
 
-// The times of the last backups are stored like settings, because every release since SettingsVersion keeps keys
-// that it does not know. A restore keeps the present values.
+// The times of the last backups are stored as cluster settings (settings.go). They need no new log version that way,
+// because every release since SettingsVersion preserves settings that it does not know. Restoring a backup keeps the
+// cluster's current values.
 const (
 	lastBackupKey       = "backup.last_ms"
 	lastProofsBackupKey = "backup.last_proofs_ms"
 )
 
-// NewRecordBackup returns the command that records a complete backup of the state at takenMS.
+// NewRecordBackup returns the command that records a complete backup of the state, taken at takenMS. allProofs says
+// whether the backup also contains all proofs.
 func NewRecordBackup(takenMS int64, allProofs bool) Command {
 	c := &PutSettings{Settings: []Setting{{Key: lastBackupKey, Value: uint64(takenMS)}}}
 	if allProofs {
@@ -26,14 +28,15 @@ func (s *State) BackupAges(nowMS int64) (last, withProofs time.Duration) {
 	return s.backupAge(lastBackupKey, nowMS), s.backupAge(lastProofsBackupKey, nowMS)
 }
 
-// backupAge counts from the oldest member's admission if no backup is recorded, so that a new cluster has time for its first.
+// backupAge returns the age of the backup that is recorded under key. If none is recorded, it returns the time since
+// the oldest member joined, so that a new cluster has time to make its first backup.
 func (s *State) backupAge(key string, nowMS int64) time.Duration {
 	if at, found := slices.BinarySearchFunc(s.clusterSettings, Setting{Key: key}, compareSettings); found {
 		// A backup that is dated far in the future must not count as recent until that date.
 		return (time.Duration(nowMS-int64(s.clusterSettings[at].Value)) * time.Millisecond).Abs()
 	}
 	sinceMS := nowMS
-	for _, m := range s.members { // a minimum: any order
+	for _, m := range s.members { // map order does not affect a minimum
 		sinceMS = min(sinceMS, m.JoinedMS)
 	}
 	return time.Duration(nowMS-sinceMS) * time.Millisecond

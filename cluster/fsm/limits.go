@@ -2,7 +2,10 @@ package fsm
 
 import "time"
 
-// Bounds of what a command may carry.
+// This file bounds the size of commands and of the state, so that no client can make a voter's memory or a snapshot
+// grow without limit. Many of the bounds decide whether a command is refused, so all voters must use the same values.
+
+// Bounds of a command and its fields.
 const (
 	// MaxEntryBytes bounds an encoded command.
 	MaxEntryBytes = 64 << 10
@@ -18,22 +21,22 @@ const (
 	maxReasonBytes    = 1024
 	maxSPKIBytes      = 512
 	maxPublicKeyBytes = 128 // a validator's public key, in its own scheme
-	maxKeyDigests     = 8   // of a gossip keyring
+	maxKeyDigests     = 8   // keys in the gossip keyring
 )
 
-// Bounds of the state. Those of jobs can be lowered by Configure.
+// Bounds of the state. The Configure command can lower the bounds on jobs.
 const (
 	// MaxVoters bounds the voters of a cluster.
 	MaxVoters = 32
-	// MaxSuspects bounds the proofs that an incident names.
+	// MaxSuspects bounds the suspect proofs that an Incident lists.
 	MaxSuspects = 1000
 	// MaxClass is the largest number of a priority class.
 	MaxClass = 15
-	// MaxApprovers bounds the people that dual control names.
+	// MaxApprovers bounds the users who can approve dangerous actions (see DualControl).
 	MaxApprovers = 16
-	// MaxWorkers bounds the workers, which are counted apart from other members from version 4 on.
+	// MaxWorkers bounds the workers, which are counted separately from other members from log version 4 on.
 	MaxWorkers = 1024
-	// MaxRetired bounds the workers that one command retires.
+	// MaxRetired bounds the workers that one RetireWorkers command removes.
 	MaxRetired = 256
 	// MaxFinishedJobs bounds the finished jobs, whatever the retention is.
 	MaxFinishedJobs = 200_000
@@ -41,45 +44,45 @@ const (
 	MaxRetention = 366 * 24 * time.Hour
 
 	maxLiveJobs                  = 100_000
-	maxSubscriptions             = 256 // of one job
-	maxTenantSubscriptions       = 16  // of one tenant to one job
-	maxPastEndings               = 8   // remembered of a job that was revived
+	maxSubscriptions             = 256 // per job
+	maxTenantSubscriptions       = 16  // per tenant and job
+	maxPastEndings               = 8   // per revived job
 	maxMembers                   = 1024
-	maxRevoked                   = 1 << 16
-	maxTokens                    = 4096
-	maxQuarantine                = 1 << 16
-	maxQuarantinePerTenant       = 256 // specs: the oldest makes room
+	maxRevoked                   = 1 << 16 // removed members
+	maxTokens                    = 4096    // join tokens
+	maxQuarantine                = 1 << 16 // quarantine entries of all kinds
+	maxQuarantinePerTenant       = 256     // quarantined specs; a further spec evicts the oldest
 	maxFamilies                  = 64
 	maxVariants                  = 1024
-	maxEpochs                    = 16 // of one variant, kept at a time
+	maxEpochs                    = 16 // keys kept per variant
 	maxValidators                = 1 << 16
-	maxRegistrations             = 16 // of one validator, kept at a time
+	maxRegistrations             = 16 // registrations kept per validator
 	maxIncidents                 = 256
-	maxRequests                  = 256
-	maxRequestsPerUser           = 16   // of one person
-	maxJobsPerCommand            = 4096 // finished jobs, by one command
-	maxPage                      = 1000
-	maxPageScan                  = 20_000 // jobs looked at for one page
+	maxRequests                  = 256    // open approval requests
+	maxRequestsPerUser           = 16     // open approval requests per user
+	maxJobsPerCommand            = 4096   // jobs that one bulk step of a command ends or deletes
+	maxPage                      = 1000   // jobs in one page of State.Jobs
+	maxPageScan                  = 20_000 // list entries examined for one page
 	maxSnapshotBytes       int64 = 8 << 30
 )
 
-// Bounds of registered circuits.
+// Bounds of registered circuits, which are the circuits that tenants upload.
 const (
 	// MaxCircuits bounds the registered circuits of a cluster.
 	MaxCircuits = 4096
 	// MaxTenantCircuits bounds the registered circuits of one tenant.
 	MaxTenantCircuits = 256
-	// MaxTenantCircuitBytes bounds the size of one tenant's registered circuits together.
+	// MaxTenantCircuitBytes bounds the total size of one tenant's registered circuits.
 	MaxTenantCircuitBytes = 1 << 30
 	// MaxCircuitNameBytes bounds the name of a registered circuit.
 	MaxCircuitNameBytes = maxNameBytes
-	// MaxFloorBits bounds the security floor of registered circuits.
+	// MaxFloorBits bounds the floor, which is the minimum security in bits that the cluster requires of these circuits.
 	MaxFloorBits = 256
 	// CircuitLifetime is how long a circuit without jobs is kept after its last use.
 	CircuitLifetime = 7 * 24 * time.Hour
 	// FailureLifetime is how long a job that has ended without a proof protects its circuit from eviction.
 	FailureLifetime = 10 * time.Minute
-	// maxSuspectWorkers bounds the suspects of one job.
+	// maxSuspectWorkers bounds the workers that are excluded from one job (see Suspects).
 	maxSuspectWorkers = 1024
 	// MaxFetched bounds the jobs of one NoteFetched.
 	MaxFetched = 1024
@@ -90,7 +93,8 @@ const (
 	defaultFloorBits = 80
 )
 
-// Bounds of aggregations and histories. A place is an input or a node.
+// Bounds of aggregations and histories. An aggregation combines proofs (its inputs) into one proof through a tree of
+// jobs (its nodes). Each input and each node counts as one position. A History is an aggregate that grows by appends.
 const (
 	// MaxInputs bounds the inputs that a tenant names in one aggregation.
 	MaxInputs = 1024
@@ -103,15 +107,18 @@ const (
 	// MaxEarlierHeads bounds the earlier heads to which a history can be rewound.
 	MaxEarlierHeads = 64
 
-	maxNodes                = 2 * (MaxInputs + 1) // a lift or an adopt for each input and the head, the joins, and a seal
-	maxTenantPositions      = 1 << 14             // of one tenant's live aggregations
+	// maxNodes allows one node above each input and the history's head, the nodes that join those in pairs, and one
+	// final node (see NodeKind).
+	maxNodes                = 2 * (MaxInputs + 1)
+	maxTenantPositions      = 1 << 14 // in all live aggregations of one tenant
 	maxLiveAggregations     = 1024
 	maxLivePositions        = 1 << 16
 	maxFinishedAggregations = 4096
 	maxFinishedPositions    = 1 << 20
 	maxHistories            = 4096
 
-	// maxPinned bounds the jobs that the state may have beyond the limits on live and on finished jobs.
+	// maxPinned bounds the jobs that aggregations and histories keep in the state (pin.go), beyond the limits on live
+	// and on finished jobs.
 	maxPinned = maxLivePositions + maxFinishedAggregations + maxHistories*(1+MaxEarlierHeads)
 )
 
@@ -123,21 +130,21 @@ const (
 	MaxPriority = 1000
 	// MaxDeleted bounds the jobs of one DeleteJobs.
 	MaxDeleted = 1024
-	// MaxUsageTimes bounds the tenants of one RecordUsage.
+	// MaxUsageTimes bounds the tenants whose usage one RecordUsage command reports.
 	MaxUsageTimes = 512
-	// NodeProofBytes is reserved for the proof of a node until the node is submitted.
+	// NodeProofBytes is the disk space reserved for the proof of an aggregation's node until the node is submitted.
 	NodeProofBytes = 512 << 10
 	// HourlyUsage is how long usage is kept by the hour, and DailyUsage how long it is kept by the day.
 	HourlyUsage, DailyUsage = 3 * 24 * time.Hour, 400 * 24 * time.Hour
 
 	maxTenantSettings = 4096
-	maxUsage          = 1 << 19
-	trimBatches       = 1000 // in the limit on finished jobs
+	maxUsage          = 1 << 19 // usage records
+	trimBatches       = 1000    // trimFinished deletes an extra 1/trimBatches of the limit on finished jobs
 
-	// familyProofBytes is reserved for the proof of a job whose size is not known, and registeredProofBytes
-	// if that job is of a registered circuit.
+	// familyProofBytes is the disk space reserved for a job's proof if the proof's size is not known.
+	// registeredProofBytes replaces it for the job of a registered circuit.
 	familyProofBytes, registeredProofBytes = 1 << 20, 20<<20 + 1<<10
-	// discardDelayMS is how long the voters may need to delete a witness that is due.
+	// discardDelayMS is how long the voters may take to delete a witness after it has become due for deletion.
 	discardDelayMS = int64(3 * time.Minute / time.Millisecond)
 )
 
@@ -148,8 +155,8 @@ const (
 	defaultPage          = 100
 )
 
-// expiredTokenRetentionMS is how long a token is still listed after it has expired.
+// expiredTokenRetentionMS is how long a join token is still listed after it has expired.
 const expiredTokenRetentionMS = int64(time.Hour / time.Millisecond)
 
-// requestLifetimeMS is how long a request may be approved and used.
+// requestLifetimeMS is how long an ApprovalRequest may be approved and used.
 const requestLifetimeMS = int64(24 * time.Hour / time.Millisecond)

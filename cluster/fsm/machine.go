@@ -9,32 +9,36 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// ErrOrder says that an entry came out of turn.
+// ErrOrder means that the index of an entry is not above the applied index.
 var ErrOrder = errors.New("entries out of order")
 
-// Machine applies a log to a state, lets others read it meanwhile, and makes snapshots.
-// All methods are safe for concurrent use.
+// Machine connects a State to Raft. It applies log entries, serves concurrent readers, sends events to subscribers, and
+// takes and restores snapshots. All methods are safe for concurrent use.
+//
+// A machine stops permanently if an entry is out of order, or enables a log version (a version of the commands and
+// their rules) that this program does not support. A stopped machine can still be read, but it refuses Apply, Snapshot
+// and Restore, and ignores SetVoters.
 type Machine struct {
 	onFatal func(error)
 
-	mu          sync.RWMutex
-	state       *State                   // mu
-	fatal       error                    // mu; once set, nothing is applied any more
-	subscribers map[*Subscriber]struct{} // mu
+	mu          sync.RWMutex // guards the fields below
+	state       *State
+	fatal       error // the error that stopped the machine; nil while it runs
+	subscribers map[*Subscriber]struct{}
 }
 
-// NewMachine is a machine of a cluster whose log is empty. onFatal is called once, when
-// the node must stop because it cannot follow the log; it is called from Apply.
+// NewMachine returns a machine for a cluster whose log is empty. If the machine stops, Apply calls onFatal once,
+// without holding the machine's lock. The node must then shut down, because it cannot follow the log.
 func NewMachine(cluster string, onFatal func(error)) *Machine {
 	return &Machine{onFatal: onFatal, state: New(cluster), subscribers: map[*Subscriber]struct{}{}}
 }
 
-// Apply applies the entry at an index of the log and returns a Result. Indexes grow, with
-// gaps where the log has entries of other kinds.
+// Apply applies the log entry at index, and returns a Result. Indexes must increase. They have gaps where Raft's log
+// has entries that are not commands.
 //
-// An entry that cannot be read is passed over: Unreadable is its result. Whoever runs the
-// version in force can read whatever counts, so it is unreadable for all of them, whatever
-// their release. What puts a later version in force stops this machine.
+// An entry that cannot be decoded is skipped, and its Result has an UnreadableError. This cannot make voters diverge:
+// every voter can decode every command of the enabled log version, so the entry takes effect on no voter. An entry that
+// enables an unsupported log version stops the machine instead.
 func (m *Machine) Apply(index uint64, data []byte) any {
 	c, decodeErr := decode(data)
 	m.mu.Lock()
@@ -52,7 +56,7 @@ func (m *Machine) Apply(index uint64, data []byte) any {
 	return result
 }
 
-// UnreadableError says that an entry was passed over, which changed nothing but the index.
+// UnreadableError means that an entry could not be decoded and was skipped. Only the applied index has changed.
 type UnreadableError struct {
 	Index uint64
 	Err   error
@@ -63,7 +67,8 @@ func (u *UnreadableError) Error() string {
 }
 func (u *UnreadableError) Unwrap() error { return u.Err }
 
-// checkCanApply asks whether the entry at an index may be applied. The lock is held.
+// checkCanApply returns an error if the machine has stopped, or must stop at this entry. c is nil if the entry could
+// not be decoded. The caller must hold m.mu.
 func (m *Machine) checkCanApply(index uint64, c Command) error {
 	if m.fatal != nil {
 		return m.fatal
@@ -71,13 +76,16 @@ func (m *Machine) checkCanApply(index uint64, c Command) error {
 	if index <= m.state.applied {
 		return fmt.Errorf("%w: %d after %d", ErrOrder, index, m.state.applied)
 	}
+	// Finalise enables a log version. If CheckLogVersion refuses the command, the version is enabled on no voter, and
+	// this machine can continue.
 	if f, ok := c.(*Finalise); ok && f.Version > CommandVersion && m.state.CheckLogVersion(f) == nil {
 		return fmt.Errorf("entry %d: %w", index, f.unsupportedError())
 	}
 	return nil
 }
 
-// stop ends the machine with the first fatal error, and returns that.
+// stop stops the machine with err, unless it has already stopped. It returns the first fatal error. The caller must not
+// hold m.mu.
 func (m *Machine) stop(err error) error {
 	m.mu.Lock()
 	first := m.fatal == nil
@@ -92,16 +100,15 @@ func (m *Machine) stop(err error) error {
 	return err
 }
 
-// Err is what stopped the machine, or nil.
+// Err returns the error that stopped the machine, or nil.
 func (m *Machine) Err() error {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	return m.fatal
 }
 
-// SetVoters takes over the voters of Raft's configuration, which the entry at that index
-// named. After the restore of a backup it corrects what the backup says, so the index may
-// be below the one applied.
+// SetVoters records the voters of the Raft configuration at the given log index. After a backup has been restored, the
+// call replaces the backup's voters, so the index may be below the applied index.
 func (m *Machine) SetVoters(index uint64, voters []NodeID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -111,19 +118,19 @@ func (m *Machine) SetVoters(index uint64, voters []NodeID) {
 	}
 }
 
-// Viewer is a state that can be read: a Machine, for those who need no more of it.
+// Viewer is the read-only part of a Machine.
 type Viewer interface{ View(read func(*State)) }
 
-// View lets read see the state, which stays as it is meanwhile. It must be brief, keep
-// nothing of the state itself, and call nothing that waits: Apply waits for it.
+// View calls read with the state, which does not change during the call. read must be brief and must not block, because
+// Apply waits for it. It must not modify the state, or keep a reference to the state.
 func (m *Machine) View(read func(*State)) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	read(m.state)
 }
 
-// Snapshot is the state as it is now. It is cheap; writing it is not, and needs no lock.
-// A machine that was stopped has none, since the log has gone on without it.
+// Snapshot captures the current state. Capturing is cheap. Writing the result is expensive, but needs no lock. A
+// stopped machine returns its error, because its state has fallen behind the log.
 func (m *Machine) Snapshot() (io.WriterTo, error) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -133,9 +140,11 @@ func (m *Machine) Snapshot() (io.WriterTo, error) {
 	return m.state.Snapshot(), nil
 }
 
-// Restore replaces the state by a snapshot of the same cluster. If it fails, the state
-// stays. The receipts of every released proof are verified, on all cores: a snapshot comes
-// from one node, which must not have more to say with it than with a command.
+// Restore replaces the state with a snapshot of the same cluster. If it fails, the state is unchanged.
+//
+// Restore verifies the voters' signed receipts for every released proof, on all cores. A snapshot comes from a single
+// node, and that node must not be able to release a proof through a snapshot that it could not release through a
+// command.
 func (m *Machine) Restore(r io.Reader) error {
 	state, err := ReadSnapshot(r)
 	if err != nil {

@@ -9,27 +9,27 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// Member is a node, or a person, that has joined.
+// Member is the record of a node or a user that has joined the cluster and has not been removed.
 type Member struct {
 	ID             NodeID
-	Name           string // unique
+	Name           string // unique among the members
 	Role           Role
-	Tenant         string
-	PublicKey      []byte // SPKI, DER
+	Tenant         string // set exactly if Role is RoleValidator
+	PublicKey      []byte // a DER-encoded SubjectPublicKeyInfo (SPKI)
 	APIAddress     string
 	GossipAddress  string
-	Version        string
+	Version        string // the version of the member's software
 	JoinedMS       int64
-	Draining       bool
-	CommandVersion uint32 // that it announced, 0 before
-	AuditSequence  uint64 // of its audit chain's latest anchor
-	AuditHead      Digest
-	AuditMS        int64
-	Pool           string // of a worker that joined with a pool token; from version 4 on
-	Operator       NodeID // of a voter: the operator in its data directory; from version 8 on
+	Draining       bool   // the node gets no new work
+	CommandVersion uint32 // the newest log version that the node supports; 0 until it announces one
+	AuditSequence  uint64 // the record of the node's audit log that was anchored last (see AuditAnchor)
+	AuditHead      Digest // the hash of that record
+	AuditMS        int64  // when that record was anchored
+	Pool           string // the pool of a worker that joined with a pool token (pool.go); from log version 4 on
+	Operator       NodeID // the operator whose key is in a voter's data directory, or zero; from log version 8 on
 }
 
-// Revocation is a node that was removed, for good.
+// Revocation records that a member was removed permanently. Its ID can never join again.
 type Revocation struct {
 	ID   NodeID
 	Name string
@@ -40,9 +40,10 @@ type Revocation struct {
 // spkiPrefix begins the SPKI of every Ed25519 key (RFC 8410).
 var spkiPrefix = []byte{0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00}
 
-// SPKI is the encoding of a node's public key whose digest is its name.
+// SPKI returns the DER-encoded SubjectPublicKeyInfo of a key. NodeIDOf derives a member's ID from this encoding.
 func SPKI(key ed25519.PublicKey) []byte { return append(bytes.Clone(spkiPrefix), key...) }
 
+// ed25519Key extracts the raw key from an SPKI. ok is false if the SPKI is not that of an Ed25519 key.
 func ed25519Key(spki []byte) (key [32]byte, ok bool) {
 	raw, ok := bytes.CutPrefix(spki, spkiPrefix)
 	if !ok || len(raw) != len(key) {
@@ -57,7 +58,7 @@ func (m *Member) clone() *Member {
 	return &c
 }
 
-// equal compares every field.
+// equal reports whether all fields are equal. It compares Pool and Operator separately, because serialize omits them.
 func (m *Member) equal(o *Member) bool {
 	a, b := wire.NewWriter(), wire.NewWriter()
 	m.serialize(a)
@@ -89,9 +90,8 @@ func (r *Revocation) serialize(w *wire.Coder) {
 	w.Millis(&r.AtMS, "at")
 }
 
-// PutMember adds a member, or changes what is known of it. Its public key is the one that its
-// name is the digest of: with another's, a leader could sign receipts in its name. (Version 1
-// asks that of a newcomer only.)
+// PutMember adds a member or updates its record. NodeID must be the digest of PublicKey. Otherwise a leader could give
+// a voter another key, and forge that voter's receipts for proofs. Log version 1 checks this only for a new member.
 type PutMember struct {
 	Header
 	NodeID        NodeID
@@ -119,7 +119,8 @@ func (c *PutMember) serialize(w *wire.Coder) {
 
 func (c *PutMember) apply(t *transition) *fault.Error { return t.putMember(c, "") }
 
-// putMember applies a PutMember. A newcomer enters the given pool; a member stays in its own.
+// putMember applies a PutMember. A new member joins the given pool, or no pool if pool is empty. An existing member
+// stays in its pool.
 func (t *transition) putMember(c *PutMember, pool string) *fault.Error {
 	if t.revoked[c.NodeID] != nil {
 		return fault.New(fault.CodeRevoked, "node %s is not a member", c.NodeID)
@@ -142,7 +143,7 @@ func (t *transition) putMember(c *PutMember, pool string) *fault.Error {
 	case old == nil && !t.HasCapacityFor(c.Role):
 		return fault.New(fault.CodeTooBig, "the limit of %d members is reached: remove some members", maxMembers)
 	}
-	for id, m := range t.members { // any order: names are unique
+	for id, m := range t.members { // map order does not matter, because at most one member has the name
 		if m.Name == c.Name && id != c.NodeID {
 			return fault.New(fault.CodeNameTaken, "the name %q is already used by node %s", c.Name, id)
 		}
@@ -162,8 +163,8 @@ func (t *transition) putMember(c *PutMember, pool string) *fault.Error {
 	return nil
 }
 
-// UpdateMember is a PutMember that never adds a member. The leader may retire a pool worker
-// while a change of the worker's address is on its way, and that change must not bring it back.
+// UpdateMember is a PutMember that never adds a member. The leader may remove a pool worker (RetireWorkers) while a
+// change of the worker's address is in flight, and that change must not add the worker again.
 type UpdateMember struct{ PutMember }
 
 func (*UpdateMember) kind() kind { return kindUpdateMember }
@@ -175,8 +176,8 @@ func (c *UpdateMember) apply(t *transition) *fault.Error {
 	return t.putMember(&c.PutMember, "")
 }
 
-// HasCapacityFor reports whether one more member of a role fits. From version 4 on, workers are
-// counted apart from the other members, so that no fleet keeps a voter or a person out.
+// HasCapacityFor reports whether one more member of a role fits. From log version 4 on, workers are counted separately
+// from the other members, so that a large number of workers cannot prevent a voter or a user from joining.
 func (s *State) HasCapacityFor(role Role) bool {
 	if s.LogVersion() < 4 {
 		return len(s.members) < maxMembers
@@ -197,7 +198,7 @@ func (s *State) workerCount() (count int) {
 	return count
 }
 
-// membersMax bounds the members of all roles together, in a version of the log.
+// membersMax returns the limit on the members of all roles together in a log version.
 func membersMax(version uint32) int {
 	if version < 4 {
 		return maxMembers
@@ -205,8 +206,8 @@ func membersMax(version uint32) int {
 	return maxMembers + MaxWorkers
 }
 
-// RemoveMember removes a member and revokes it for good. From version 4 on, the tokens that
-// the member created end with it.
+// RemoveMember removes a member and revokes its ID permanently. From log version 4 on, the join tokens that the member
+// created end too.
 type RemoveMember struct {
 	Header
 	NodeID NodeID
@@ -232,6 +233,7 @@ func (c *RemoveMember) apply(t *transition) *fault.Error {
 	return nil
 }
 
+// removeMember removes and revokes a member. The caller must have checked the limit maxRevoked.
 func (t *transition) removeMember(m *Member) {
 	delete(t.members, m.ID)
 	t.dropApprovals(m.ID)
@@ -246,7 +248,7 @@ func (t *transition) removeMember(m *Member) {
 	}
 }
 
-// Drain stops a node from getting new work, or takes that back.
+// Drain sets whether a node is draining. A draining node finishes its work, but gets no new work.
 type Drain struct {
 	Header
 	NodeID   NodeID
@@ -267,7 +269,8 @@ func (c *Drain) apply(t *transition) *fault.Error {
 	})
 }
 
-// AnnounceVersion says which commands a node can apply.
+// AnnounceVersion records the newest log version that a node supports. Finalise can enable a version only after every
+// voter has announced support for it.
 type AnnounceVersion struct {
 	Header
 	NodeID         NodeID
@@ -288,8 +291,9 @@ func (c *AnnounceVersion) apply(t *transition) *fault.Error {
 	})
 }
 
-// AuditAnchor fixes the head of a node's audit chain, which it cannot rewrite afterwards
-// without being found out.
+// AuditAnchor records the sequence number and the hash of the latest record in a node's audit log. That log is a hash
+// chain, so the node cannot afterwards rewrite the records up to the anchor without detection. An anchor only moves
+// forward.
 type AuditAnchor struct {
 	Header
 	NodeID   NodeID
@@ -318,7 +322,7 @@ func (c *AuditAnchor) apply(t *transition) *fault.Error {
 	})
 }
 
-// editMember replaces a member's record if the edit changes it.
+// editMember calls edit on a shallow copy of a member's record. It stores the copy if edit succeeds and has changed it.
 func (t *transition) editMember(id NodeID, edit func(*Member) *fault.Error) *fault.Error {
 	old := t.members[id]
 	if old == nil {

@@ -5,12 +5,12 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// MinCircuitVersion is the version below which the cluster refuses superseded circuits.
-// It is 1, which refuses nothing, until an operator raises it.
+// MinCircuitVersion returns the version below which the cluster refuses superseded circuits, which are built-in
+// circuits that have a newer version. It is 1, which refuses nothing, until an operator raises it.
 func (s *State) MinCircuitVersion() uint32 { return max(1, s.minCircuitVersion) }
 
-// SetMinVersion sets the minimum circuit version. The state machine only stores the minimum:
-// which versions are superseded depends on the release, so the nodes enforce it.
+// SetMinVersion sets the minimum circuit version. The state machine only stores the minimum, and the nodes enforce it,
+// because it depends on the software release which versions are superseded.
 type SetMinVersion struct {
 	Header
 	Version uint32

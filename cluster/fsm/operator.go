@@ -5,6 +5,9 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
+// A voter's data directory can contain the private key of an operator, who is a separate member of the cluster. The
+// state records this link, so that removing the voter can also revoke the operator whose key stays on that machine.
+
 // SetOperator records which operator has its key in a voter's data directory. A zero Operator means none.
 type SetOperator struct {
 	Header
@@ -28,11 +31,13 @@ func (c *SetOperator) apply(t *transition) *fault.Error {
 	})
 }
 
-// RemoveVoter removes a voter together with the operator in its data directory.
+// RemoveVoter removes a voter together with the operator whose key is in the voter's data directory. If Operator is not
+// the ID of an operator, only the voter is removed.
 type RemoveVoter struct {
 	Header
 	Voter, Operator NodeID
-	// KeepPoolTokens makes the actor the creator of the operator's pool tokens, which otherwise end with the operator.
+	// KeepPoolTokens transfers the operator's pool tokens (reusable join tokens for workers) to the command's actor.
+	// Otherwise they end when the operator is removed.
 	KeepPoolTokens bool
 }
 
@@ -45,6 +50,7 @@ func (c *RemoveVoter) serialize(w *wire.Coder) {
 }
 
 func (c *RemoveVoter) apply(t *transition) *fault.Error {
+	// Check the space for both revocations first, so that the command cannot be refused after it has removed the voter.
 	if len(t.revoked)+2 > maxRevoked {
 		return fault.New(fault.CodeTooBig, "the limit of %d removed nodes is reached", maxRevoked)
 	}
@@ -62,8 +68,9 @@ func (c *RemoveVoter) apply(t *transition) *fault.Error {
 	return nil
 }
 
+// takeOverPoolTokens makes the command's actor the creator of the pool tokens that the member from has created.
 func (t *transition) takeOverPoolTokens(from NodeID) {
-	for id, k := range t.tokens { // any order
+	for id, k := range t.tokens { // map order does not matter, because the tokens are independent
 		if creator, ok := k.Creator(); ok && creator == from && k.Pool != "" {
 			next := *k
 			next.CreatedBy = t.actor

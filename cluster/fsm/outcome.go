@@ -7,6 +7,10 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
+// A client may retry an API call, for example after the leader has changed. So that the call takes effect only once,
+// the state remembers an Outcome for each recent call, under the ID that all attempts of the call share. The Call
+// command (call.go) reads and updates these outcomes. An outcome expires outcomeLifetimeMS after its last update.
+
 const (
 	// MaxAnswerBytes bounds the stored answer of a call.
 	MaxAnswerBytes = 16 << 10
@@ -15,21 +19,22 @@ const (
 	outcomeLifetimeMS = int64(time.Hour / time.Millisecond)
 )
 
-// Outcome is what the attempts of one call have done so far.
+// Outcome records what the attempts of one call have done so far.
 type Outcome struct {
-	FirstLeader NodeID // proposed the call's first command
-	Count       uint32 // of the jobs that the call has ended or deleted, or of the VRF roots that it has revoked
-	Done        bool
-	Subject     string // of the audit record of a call that is done
-	Answer      Answer
+	FirstLeader NodeID // the leader that proposed the call's first command
+	Count       uint32 // the jobs that the call has ended or deleted, or the VRF roots that it has revoked
+	Done        bool   // the call is complete, so further attempts are not applied
+	Subject     string // the subject of the call's audit record; set with Done
+	Answer      Answer // set with Done
 
-	id             Digest
-	actor          string
-	atMS           int64
-	approvedAction Digest // the call has used an approval of this act
+	id             Digest // Call.ID
+	actor          string // the member that made the call
+	atMS           int64  // when the outcome was last stored
+	approvedAction Digest // the digest of the action whose approval (see DualControl) the call has used, or zero
 }
 
-// Answer is the encoded response of a call. If it is not known in advance, the leader builds it from the state.
+// Answer is the encoded response of a call. Known is false if the response was not known when the command was proposed.
+// The leader then builds the response from the state.
 type Answer struct {
 	Known   bool
 	Message []byte
@@ -52,7 +57,8 @@ func (o *Outcome) serialize(w *wire.Coder) {
 	o.Answer.serialize(w)
 }
 
-// Outcome returns the outcome of a recent call. The caller must not modify its answer.
+// Outcome returns the outcome of a recent call. A call with the zero ID has no outcome. The caller must not modify the
+// answer.
 func (s *State) Outcome(id Digest) (Outcome, bool) {
 	if id == (Digest{}) {
 		return Outcome{}, false
@@ -67,7 +73,8 @@ func (s *State) Outcome(id Digest) (Outcome, bool) {
 
 func (s *State) isOutcomeExpired(o *Outcome) bool { return s.nowMS-o.atMS > outcomeLifetimeMS }
 
-// storeOutcome stores an outcome as the newest outcome.
+// storeOutcome stores o as the newest outcome, in place of any earlier outcome of the same call. It also deletes the
+// expired outcomes. It does nothing for a call with the zero ID.
 func (s *State) storeOutcome(o Outcome) {
 	if o.id == (Digest{}) {
 		return
@@ -80,7 +87,8 @@ func (s *State) storeOutcome(o Outcome) {
 	s.outcomes = append(s.outcomes, &o)
 }
 
-// forgetOneOfBusiestActor makes room in a way that does not let one caller displace the outcomes of the others.
+// forgetOneOfBusiestActor evicts the oldest outcome of the actor that has the most outcomes, so that one busy client
+// cannot displace the outcomes of the others.
 func (s *State) forgetOneOfBusiestActor() {
 	counts := map[string]int{}
 	busiest := s.outcomes[0].actor

@@ -11,8 +11,9 @@ import (
 // OverridesVersion is the log version from which an operator can set a cluster setting with a command.
 const OverridesVersion = 10
 
-// Override says that an operator has set a cluster setting. Configure and PutSettings, which carry the values of the
-// voters' files, then leave the setting unchanged.
+// Override records that an operator has set a cluster setting with a command. Settings otherwise come from the voters'
+// configuration files, through the commands Configure and PutSettings. Those commands leave an overridden setting
+// unchanged. The value itself is stored with the other settings.
 type Override struct {
 	Key  string
 	By   string
@@ -35,7 +36,7 @@ func (s *State) IsOverridden(key string) bool {
 	return slices.ContainsFunc(s.overrides, func(o Override) bool { return o.Key == key })
 }
 
-// withOverrides returns a configuration in which the overridden fields have their present values.
+// withOverrides returns c with each overridden field replaced by its current value in the state.
 func (s *State) withOverrides(c Configuration) Configuration {
 	for _, o := range s.overrides {
 		present, _ := s.config.Setting(o.Key)
@@ -48,7 +49,7 @@ func (s *State) withOverrides(c Configuration) Configuration {
 type OverrideSetting struct {
 	Header
 	Setting
-	// Reset stores the value too, but ends the override.
+	// Reset ends the override, so that the voters' files control the setting again. The value is still stored.
 	Reset bool
 }
 
@@ -77,6 +78,8 @@ func (c *OverrideSetting) apply(t *transition) *fault.Error {
 	return nil
 }
 
+// store writes the value to the Configuration if the key names one of its fields, and otherwise to the list of
+// settings.
 func (c *OverrideSetting) store(t *transition) *fault.Error {
 	next, isField := t.config.With(c.Key, c.Value)
 	if !isField {

@@ -7,6 +7,11 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
+// A circuit that a tenant registers can have preprocessed values, which are the contents of its fixed columns. Large
+// values are cut into pieces. Each piece is stored as a separate blob, so no voter ever holds all of the values in
+// memory. The state records only the digests of the pieces. For example, 40 MiB of values have pieces of 16, 16 and 8
+// MiB.
+
 // HeavyVersion is the log version that introduces preprocessed values in pieces, and jobs beyond the fixed limits of
 // earlier releases.
 const HeavyVersion = 8
@@ -16,18 +21,18 @@ const (
 	PieceBytes = 16 << 20
 	// MaxPieces bounds the pieces of one circuit.
 	MaxPieces = 1024
-	// PiecesDiscount divides what values in pieces count against MaxTenantCircuitBytes. The tenant's disk space, which an
-	// operator can set, is their real limit.
+	// PiecesDiscount is the divisor for the size of values in pieces when they count against MaxTenantCircuitBytes.
+	// Their real limit is the tenant's disk space, which an operator can set.
 	PiecesDiscount = 256
 
 	digestBytes = len(Digest{})
 )
 
-// Pieces has the digests of the pieces of a circuit's values, one after the other. Each piece is a blob of its own, so no
-// voter ever holds the whole values in memory. The type is a string so that registrations can be compared.
+// Pieces is the concatenation of the digests of a circuit's pieces, in order. The type is a string so that the structs
+// that contain it can be compared with ==.
 type Pieces string
 
-// Digest identifies the values.
+// Digest returns the digest of the list of digests, which identifies the values as a whole.
 func (p Pieces) Digest() Digest { return DigestOf([]byte(p)) }
 
 // Count returns the number of pieces.
@@ -39,12 +44,13 @@ func (p Pieces) At(index int) (d Digest) {
 	return d
 }
 
-// Covers reports whether p has a digest for each piece of values with that size.
+// Covers reports whether size is a valid size in bytes for values in pieces, and p has exactly one digest for each
+// piece.
 func (p Pieces) Covers(size uint64) bool {
 	return size > 0 && size <= MaxPieces*PieceBytes && len(p) == int((size+PieceBytes-1)/PieceBytes)*digestBytes
 }
 
-// PiecesOf hashes the pieces of values.
+// PiecesOf cuts values into pieces and returns their digests.
 func PiecesOf(values []byte) Pieces {
 	var digests bytes.Buffer
 	for piece := range slices.Chunk(values, PieceBytes) {
@@ -54,7 +60,7 @@ func PiecesOf(values []byte) Pieces {
 	return Pieces(digests.String())
 }
 
-// PieceSize returns the size of a piece of values that have the given size.
+// PieceSize returns the size in bytes of the piece at index, if the values have size bytes in total.
 func PieceSize(size uint64, index int) uint64 { return min(PieceBytes, size-uint64(index)*PieceBytes) }
 
 func (p *Pieces) serialize(w *wire.Coder) {
@@ -65,7 +71,8 @@ func (p *Pieces) serialize(w *wire.Coder) {
 	}
 }
 
-// ValuesInPieces returns the digests of the values that a tenant's circuits have in pieces.
+// ValuesInPieces returns the set of the ValuesDigest of each of the tenant's circuits whose values are stored in
+// pieces.
 func (s *State) ValuesInPieces(tenant string) map[Digest]bool {
 	set := map[Digest]bool{}
 	for _, c := range s.circuits {
@@ -76,7 +83,8 @@ func (s *State) ValuesInPieces(tenant string) map[Digest]bool {
 	return set
 }
 
-// encodedPieces decodes a PutCircuit that has pieces. An empty PutCircuit would read the first encoding.
+// encodedPieces is the type into which a PutCircuit with pieces is decoded. A PutCircuit chooses its encoding by
+// whether it has pieces, so an empty PutCircuit would read the encoding without them.
 type encodedPieces struct{ PutCircuit }
 
 func (*encodedPieces) kind() kind { return kindPutPieces }

@@ -1,7 +1,13 @@
 package fsm
 
-// A pinned job is not forgotten, so its proof stays on the voters and in backups. A live aggregation
-// pins its inputs and nodes, a released aggregation pins its root, and a history pins its heads.
+// A finished job is normally deleted after a retention period. A pinned job is not, so its proof stays on the voters
+// and in backups. State.pins is a reference count for each job, which these records hold:
+//
+//   - A live Aggregation, which combines proofs through a tree of jobs, pins its inputs and the nodes of its tree.
+//   - A released Aggregation pins its root, the job that has the combined proof.
+//   - A History, which is an aggregate that grows by appends, pins its current head and its earlier heads.
+//
+// The counts stay correct because these records change only through replaceAggregation and replaceHistory.
 
 func (s *State) isPinned(id JobID) bool { return s.pins[id] > 0 }
 
@@ -28,7 +34,8 @@ func (a *Aggregation) pinJobs(s *State, delta int) {
 	}
 }
 
-// replaceAggregation is the only way in which the record of an aggregation changes. A nil record removes it.
+// replaceAggregation stores next as the record of an aggregation, or removes the record if next is nil. It updates the
+// pins, and the tenant's count of nodes that are not yet submitted as jobs.
 func (s *State) replaceAggregation(id AggregationID, next *Aggregation) {
 	if old := s.aggregations[id]; old != nil {
 		delete(s.aggregations, id)
@@ -59,7 +66,7 @@ func (h *History) pinHeads(s *State, delta int) {
 	}
 }
 
-// replaceHistory is the only way in which the record of a history changes. A nil record removes it.
+// replaceHistory stores next as the record of a history, or removes the record if next is nil. It updates the pins.
 func (s *State) replaceHistory(key historyKey, next *History) {
 	if old := s.histories[key]; old != nil {
 		delete(s.histories, key)
@@ -79,6 +86,8 @@ func (t *transition) setHistory(key historyKey, next *History) {
 // NeededProofs lists the released jobs without which a live aggregation or a history cannot continue,
 // in the order in which they were released.
 func (s *State) NeededProofs() (jobs []*Job) {
+	// s.pins also covers the roots of released aggregations and the earlier heads, which are not needed to continue. A
+	// scratch state counts only the pins that are.
 	needed := New(s.cluster)
 	for _, a := range s.LiveAggregations() {
 		a.pinJobs(needed, 1)

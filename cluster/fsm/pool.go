@@ -5,12 +5,11 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// A pool is a group of workers that join with a reusable token and that the leader removes
-// when they are gone. A pool has no record of its own: tokens and members carry its name.
+// A pool is a set of workers that join with a reusable token, and that the leader removes (retires) after they have
+// stopped. A pool has no record of its own: tokens and members carry its name.
 //
-// A removed pool worker leaves no record either, so the state does not grow with the number
-// of workers that a fleet has had. Its certificate is refused because the certificate of a
-// worker is valid only while the worker is a member.
+// A retired worker normally leaves no Revocation, so the state does not grow with the number of workers that a pool has
+// ever had. Its certificate is still refused, because a worker's certificate is valid only while the worker is a member.
 
 // CreatePoolToken makes a token that any number of workers may join with, as long as their
 // pool has fewer than Limit members.
@@ -43,7 +42,8 @@ func (c *CreatePoolToken) apply(t *transition) *fault.Error {
 	return t.addToken(&Token{ID: c.ID, SecretHash: c.SecretHash, Role: RoleWorker, ExpiresMS: c.ExpiresMS, Pool: c.Pool, Limit: c.Limit})
 }
 
-// JoinPool adds a worker to the pool of a token. The same worker may repeat it.
+// JoinPool adds a worker to the pool of a token. A worker that is already in the pool may repeat the command, even if
+// the pool is full.
 type JoinPool struct {
 	Header
 	Token         string
@@ -88,14 +88,14 @@ func (c *JoinPool) apply(t *transition) *fault.Error {
 	}, k.Pool)
 }
 
-// PoolFullError is the refusal of a worker whose pool has reached the limit of the token.
+// PoolFullError returns the error for a worker whose pool has reached the limit of the token k.
 func PoolFullError(k Token) *fault.Error {
 	err := fault.New(fault.CodeTooBig, "pool %s has reached the token's limit of %d workers", k.Pool, k.Limit)
 	err.Remedy = "stop a worker of the pool, or create a pool token with a higher --limit"
 	return err
 }
 
-// PoolSize is the number of members in a pool.
+// PoolSize returns the number of members in a pool.
 func (s *State) PoolSize(pool string) (count int) {
 	for _, m := range s.members {
 		if m.Pool == pool {
@@ -105,9 +105,9 @@ func (s *State) PoolSize(pool string) (count int) {
 	return count
 }
 
-// IsRestricted reports whether a member is drained or quarantined, or has a quarantined device.
+// IsRestricted reports whether a member is draining or quarantined, or has a quarantined device.
 func (s *State) IsRestricted(id NodeID) bool {
-	for _, q := range s.quarantine { // any order
+	for _, q := range s.quarantine { // map order does not affect the result
 		if q.Node == id && (q.Kind == QuarantinedDevice || q.Kind == QuarantinedNode) {
 			return true
 		}
@@ -115,14 +115,16 @@ func (s *State) IsRestricted(id NodeID) bool {
 	return s.members[id] != nil && s.members[id].Draining
 }
 
-// MayRestrictMember reports whether an encoded command can make a member Restricted.
+// MayRestrictMember reports whether an encoded command can make IsRestricted true for a member. The leader uses it to
+// keep such a command from racing with RetireWorkers.
 func MayRestrictMember(command []byte) bool {
 	k := effectiveKind(command)
 	return k == kindDrain || k == kindQuarantineDevice || k == kindQuarantineNode
 }
 
-// RetireWorkers removes pool workers that are gone. It ignores IDs of other members, and IDs
-// of no member. It also ends a worker's drain, so the leader must not propose it for a restricted worker.
+// RetireWorkers removes pool workers that have stopped. It ignores every ID that is not that of a pool worker. A
+// worker's drain is lost with its record, so the leader must not propose the command for a restricted worker (see
+// IsRestricted).
 type RetireWorkers struct {
 	Header
 	Workers []NodeID
@@ -155,8 +157,8 @@ func (c *RetireWorkers) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// forgetQuarantineOf removes the entries about a pool worker and its devices, which would
-// otherwise apply to the next machine with the same name. It reports whether there were any.
+// forgetQuarantineOf removes the quarantine entries of a pool worker and its devices, which would otherwise apply to
+// the next machine with the same name. It reports whether there were any.
 func (t *transition) forgetQuarantineOf(worker NodeID) (found bool) {
 	for key, q := range t.quarantine {
 		if q.Node == worker && (q.Kind == QuarantinedDevice || q.Kind == QuarantinedNode) {

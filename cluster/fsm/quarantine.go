@@ -8,17 +8,21 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// QuarantineKind is what is quarantined. Only an operator quarantines a witness: other specs
-// may use it.
+// The quarantine is a list of things that the cluster refuses to use: a tenant's spec (the description of a job, whose
+// digest is the job's ID), a witness, a device, a node, or all new submissions of a tenant. The entry for a tenant
+// expires. The other entries normally stay until an operator lifts them.
+
+// QuarantineKind is the kind of thing that an entry quarantines. Only an operator quarantines a witness, because other
+// specs may use the same witness.
 type QuarantineKind uint8
 
 // The kinds.
 const (
-	QuarantinedSpec QuarantineKind = iota + 1
-	QuarantinedDevice
-	QuarantinedNode
-	ClosedTenant
-	QuarantinedWitness
+	QuarantinedSpec    QuarantineKind = iota + 1 // one tenant may not submit the spec
+	QuarantinedDevice                            // the device gets no work
+	QuarantinedNode                              // no device of the node gets work
+	ClosedTenant                                 // the tenant may not submit jobs until UntilMS
+	QuarantinedWitness                           // no job may use the witness (witness.go)
 )
 
 func (k QuarantineKind) String() string {
@@ -40,14 +44,14 @@ func (k QuarantineKind) String() string {
 // Quarantine is one entry of the quarantine list.
 type Quarantine struct {
 	Kind    QuarantineKind
-	Subject string // the spec's digest or the node's name in hexadecimal, a device, a tenant
-	Tenant  string // of a spec
-	Node    NodeID // of a device
+	Subject string // a spec's or witness's digest or a node's ID in hexadecimal, or a device's or tenant's name
+	Tenant  string // set only for QuarantinedSpec
+	Node    NodeID // the quarantined node, or the node of the quarantined device
 	Reason  string
-	By      string
+	By      string // the actor that added the entry
 	AtMS    int64
-	UntilMS int64 // of a tenant
-	Index   uint64
+	UntilMS int64  // when the entry expires; set only for ClosedTenant
+	Index   uint64 // the log index of the command that added the entry
 }
 
 type quarantineKey struct {
@@ -68,6 +72,7 @@ func specKey(tenant string, id JobID) quarantineKey {
 
 func tenantKey(tenant string) quarantineKey { return quarantineKey{ClosedTenant, tenant, ""} }
 
+// serialize writes or reads an entry of any kind except QuarantinedWitness, which has serializeWitness.
 func (q *Quarantine) serialize(w *wire.Coder) {
 	wire.Enum(w, &q.Kind, QuarantinedSpec, ClosedTenant, "quarantine's kind")
 	w.Text(&q.Subject, maxDeviceBytes, "subject")
@@ -80,8 +85,8 @@ func (q *Quarantine) serialize(w *wire.Coder) {
 	w.U64(&q.Index, "index")
 }
 
-// QuarantineSpec refuses a spec of a tenant, and withdraws the tenant's subscriptions.
-// When none is active any more, the job is quarantined.
+// QuarantineSpec forbids a tenant to submit a spec, and withdraws the tenant's subscriptions to the spec's job. A live
+// job ends as Quarantined if no other tenant has an active subscription to it.
 type QuarantineSpec struct {
 	Header
 	Tenant string
@@ -143,11 +148,12 @@ func (c *QuarantineDevice) apply(t *transition) *fault.Error {
 	return t.addQuarantine(&Quarantine{Kind: QuarantinedDevice, Subject: c.Device, Node: c.Node, Reason: c.Reason})
 }
 
-// gpuQuarantineVersion is the first version whose leaders understand the quarantine of a GPU by its UUID.
+// gpuQuarantineVersion is the log version from which every leader understands the quarantine of a GPU by its UUID.
 const gpuQuarantineVersion = 5
 
-// DeviceSubject returns the subject under which a device is to be quarantined. That is card, the name of its node
-// and the UUID of its GPU, if it has one and no leader of an earlier release can follow. Otherwise it is device.
+// DeviceSubject returns the subject under which to quarantine a device. gpuID consists of the name of the device's node
+// and the UUID of its GPU, and is empty for a device without a GPU. The subject is gpuID if there is one and the log
+// version guarantees that every future leader understands it. Otherwise the subject is the device's name.
 func (s *State) DeviceSubject(device, gpuID string) string {
 	if gpuID != "" && s.LogVersion() >= gpuQuarantineVersion {
 		return gpuID
@@ -173,7 +179,8 @@ func (c *QuarantineNode) apply(t *transition) *fault.Error {
 	return t.addQuarantine(&Quarantine{Kind: QuarantinedNode, Subject: c.Node.String(), Node: c.Node, Reason: c.Reason})
 }
 
-// CloseIntake refuses new subscriptions of a tenant until then.
+// CloseIntake makes the cluster refuse a tenant's new submissions until UntilMS. It can extend an existing closure, but
+// never shortens it.
 type CloseIntake struct {
 	Header
 	Tenant  string
@@ -197,12 +204,12 @@ func (c *CloseIntake) apply(t *transition) *fault.Error {
 		return fault.New(fault.CodeField, "until: must be in the future")
 	}
 	if q := t.quarantine[tenantKey(c.Tenant)]; q != nil && q.UntilMS < c.UntilMS {
-		delete(t.quarantine, q.key()) // the longer one replaces it
+		delete(t.quarantine, q.key()) // addQuarantine would keep the shorter entry
 	}
 	return t.addQuarantine(&Quarantine{Kind: ClosedTenant, Subject: c.Tenant, Reason: c.Reason, UntilMS: c.UntilMS})
 }
 
-// LiftQuarantine removes an entry.
+// LiftQuarantine removes an entry. A witness is lifted with QuarantineWitness instead.
 type LiftQuarantine struct {
 	Header
 	Kind    QuarantineKind
@@ -228,9 +235,11 @@ func (c *LiftQuarantine) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// evictOldestQuarantine forgets the oldest quarantined spec of a tenant that has too many, so that a
-// tenant can fill only its own part of the list. Under dual control what operators add neither makes
-// room nor is forgotten: that would be a way to lift an entry alone.
+// evictOldestQuarantine deletes the tenant's oldest quarantined spec if the tenant has reached maxQuarantinePerTenant,
+// so that one tenant cannot fill the list.
+//
+// Under dual control, which requires two approvers for dangerous actions, an operator's entries neither cause an
+// eviction nor are evicted. Otherwise a single operator could lift an entry by adding many others.
 func (t *transition) evictOldestQuarantine(tenant string) {
 	exempt := func(actor string) bool {
 		return len(t.dualControl.Approvers) > 0 && strings.HasPrefix(actor, "rpp://"+t.cluster+"/operator/")
@@ -240,7 +249,7 @@ func (t *transition) evictOldestQuarantine(tenant string) {
 	}
 	var oldest *Quarantine
 	count := 0
-	for _, q := range t.quarantine { // any order: an index has one entry
+	for _, q := range t.quarantine { // map order does not matter, because each entry has a different Index
 		if q.Kind == QuarantinedSpec && q.Tenant == tenant && !exempt(q.By) {
 			count++
 			if oldest == nil || q.Index < oldest.Index {
@@ -253,7 +262,8 @@ func (t *transition) evictOldestQuarantine(tenant string) {
 	}
 }
 
-// addQuarantine adds an entry. One that exists stays as it is.
+// addQuarantine sets the actor, the time and the log index of q, and adds q to the list. If an entry with the same key
+// exists, that entry stays unchanged.
 func (t *transition) addQuarantine(q *Quarantine) *fault.Error {
 	if t.quarantine[q.key()] != nil {
 		return nil

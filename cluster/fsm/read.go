@@ -10,26 +10,29 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// Cluster is the cluster's name.
+// This file has the general read-only queries of the state. Services call the methods of State inside Machine.View. The
+// methods return copies of the records, so the results stay valid after View has returned.
+
+// Cluster returns the cluster's name.
 func (s *State) Cluster() string { return s.cluster }
 
-// AppliedIndex is the index of the last entry in the state.
+// AppliedIndex returns the index of the last log entry that was applied.
 func (s *State) AppliedIndex() uint64 { return s.applied }
 
-// NowMS is the latest time that a leader has told.
+// NowMS returns the replicated clock in Unix milliseconds. The clock follows the timestamps of the commands (clock.go).
 func (s *State) NowMS() int64 { return s.nowMS }
 
-// Configuration is what the cluster has agreed to be bound by.
+// Configuration returns the cluster's replicated configuration.
 func (s *State) Configuration() Configuration { return s.config }
 
-// Voters are those of Raft's configuration, sorted.
+// Voters returns the voters of Raft's configuration, sorted.
 func (s *State) Voters() []NodeID { return slices.Clone(s.voters) }
 
-// Digest is that of the state. It costs as much as writing a snapshot: take
-// Machine.Snapshot's, outside of View, if the state may be large.
+// Digest returns the digest of the whole state. It costs as much as writing a snapshot. If the state may be large, take
+// a Snapshot instead, and compute its digest outside Machine.View.
 func (s *State) Digest() Digest { return s.Snapshot().Digest() }
 
-// Job is the job of that name.
+// Job returns the job with the given ID.
 func (s *State) Job(id JobID) (*Job, bool) {
 	if j := s.jobs[id]; j != nil {
 		return j.clone(), true
@@ -37,17 +40,18 @@ func (s *State) Job(id JobID) (*Job, bool) {
 	return nil, false
 }
 
-// JobByIdempotencyKey is the job that the tenant submitted under that key.
+// JobByIdempotencyKey returns the job that the tenant submitted under that key.
 func (s *State) JobByIdempotencyKey(tenant, key string) (*Job, bool) {
 	return s.Job(s.bySubscription[subscriptionKey{tenant, key}])
 }
 
-// Filter chooses jobs; what is zero chooses all.
+// Filter selects jobs. A job must match every field, and a field with the zero value matches all jobs.
 type Filter struct {
-	Tenant string
-	State  JobState // as the tenant sees it, if one is named
+	Tenant string   // a tenant that has submitted the job
+	State  JobState // if Tenant is set, the state that this tenant sees (Job.ViewFor)
 	Family string
-	// Search, in lower case, is the beginning of an identifier or a part of a key: of the tenant, if one is named.
+	// Search is a prefix of the job's hexadecimal ID, or a substring of one of its idempotency keys. It must be in
+	// lower case. If Tenant is set, only that tenant's keys are searched.
 	Search string
 	// Circuit is the fingerprint of a registered circuit.
 	Circuit Digest
@@ -83,21 +87,24 @@ func (f *Filter) matchesSearch(j *Job) bool {
 	})
 }
 
-// HasJobOf reports whether a job exists, and a tenant has submitted it. Unlike Job, it copies nothing.
+// HasJobOf reports whether the job exists and the tenant has submitted it. Unlike Job, it copies nothing.
 func (s *State) HasJobOf(tenant string, id JobID) bool {
 	j := s.jobs[id]
 	return j != nil && j.IsKnownTo(tenant)
 }
 
-// Jobs lists jobs, the one accepted last first. Page is 0 for the first page, then what
-// the last call returned as next; next is 0 after the last page. A page may be short, or
-// empty, and yet not be the last.
+// Jobs returns one page of the jobs that match f, the most recently accepted job first. Pass 0 as page for the first
+// page, and then the value of next from the previous call. next is 0 after the last page.
+//
+// A call examines at most maxPageScan entries, because it delays Machine.Apply. A page may therefore be short or empty
+// without being the last.
 func (s *State) Jobs(f Filter, page uint64, limit int) (jobs []*Job, next uint64) {
 	if limit <= 0 {
 		limit = defaultPage
 	}
 	limit = min(limit, maxPage)
 	entries := s.allJobs.entries
+	// page is the log index of the last entry that the previous call examined. Continue with the older entries.
 	if page != 0 {
 		entries = entries[:sort.Search(len(entries), func(i int) bool { return entries[i].index >= page })]
 	}
@@ -126,17 +133,18 @@ func (s *State) AllJobs() iter.Seq[*Job] {
 	}
 }
 
-// LiveJobs lists the live jobs in the order in which they were accepted.
+// LiveJobs lists the live (waiting or running) jobs in the order in which they were accepted.
 func (s *State) LiveJobs() []*Job { return cloneJobs(s.liveRecords()) }
 
-// LiveJobs lists the live jobs in the order in which they were accepted. Apply waits for
-// a small part of the work only.
+// LiveJobs lists the live jobs in the order in which they were accepted. It holds the lock only to collect pointers.
+// Records are immutable, so it can copy them afterwards without delaying Apply.
 func (m *Machine) LiveJobs() []*Job {
 	var live []*Job
 	m.View(func(s *State) { live = s.liveRecords() })
 	return cloneJobs(live)
 }
 
+// liveRecords returns the state's own records of the live jobs, which must not be modified.
 func (s *State) liveRecords() []*Job {
 	return slices.AppendSeq(make([]*Job, 0, s.countByState[Accepted]), s.liveJobs.jobs())
 }
@@ -149,7 +157,7 @@ func cloneJobs(records []*Job) []*Job {
 	return jobs
 }
 
-// ReleasedSince lists the jobs of a family whose proofs were released from then on.
+// ReleasedSince lists the jobs of a family whose proofs were released at or after sinceMS.
 func (m *Machine) ReleasedSince(family string, sinceMS int64) []*Job {
 	var found []*Job
 	m.View(func(s *State) {
@@ -162,7 +170,8 @@ func (m *Machine) ReleasedSince(family string, sinceMS int64) []*Job {
 	return cloneJobs(found)
 }
 
-// Totals count what has ever happened to jobs.
+// Totals counts job events over the cluster's lifetime. Revived counts the jobs that were submitted again after they
+// had ended without a proof.
 type Totals struct {
 	Accepted, Revived, Released, Failed, Cancelled, Quarantined uint64
 }
@@ -173,15 +182,15 @@ func (t *Totals) serialize(w *wire.Coder) {
 	}
 }
 
-// Counters tell how much there is.
+// Counters summarises the jobs in the state.
 type Counters struct {
 	Live         int
-	Finished     int   // still remembered
-	OldestLiveMS int64 // when the oldest live job was accepted, 0 without one
+	Finished     int   // finished jobs that the state still retains
+	OldestLiveMS int64 // when the oldest live job was accepted; 0 if no job is live
 	Totals       Totals
 }
 
-// Counters of the state.
+// Counters returns the current job counters.
 func (s *State) Counters() Counters {
 	c := Counters{Live: s.countByState[Accepted], Finished: len(s.jobs) - s.countByState[Accepted], Totals: s.totals}
 	if j := s.liveJobs.first(); j != nil {
@@ -190,12 +199,12 @@ func (s *State) Counters() Counters {
 	return c
 }
 
-// Families lists the families that have keys or are frozen, by name.
+// Families lists the circuit families that have keys or have ever been frozen, sorted by name.
 func (s *State) Families() []Family {
 	return sortedCopies(s.families, func(f *Family) Family { return *f }, func(a, b Family) int { return cmp.Compare(a.Name, b.Name) })
 }
 
-// Keys lists the keys of all epochs that are kept, by variant and epoch.
+// Keys lists the circuit keys of all retained epochs, sorted by variant and epoch.
 func (s *State) Keys() []Key {
 	var list []Key
 	for _, keys := range s.keys {
@@ -207,7 +216,7 @@ func (s *State) Keys() []Key {
 	return list
 }
 
-// CurrentKey is a variant's key of its family's present epoch, if there is one yet.
+// CurrentKey returns a variant's key for the current epoch of its family, if that key has been recorded.
 func (s *State) CurrentKey(id VariantID) (Key, bool) {
 	if k := newestKey(s.keys[id]); k != nil && k.GraceUntilMS == 0 {
 		return *k, true
@@ -215,7 +224,7 @@ func (s *State) CurrentKey(id VariantID) (Key, bool) {
 	return Key{}, false
 }
 
-// Validator is the validator of that name.
+// Validator returns the validator with the given ID.
 func (s *State) Validator(id ValidatorID) (*Validator, bool) {
 	if v := s.validators[id]; v != nil {
 		return v.clone(), true
@@ -223,17 +232,17 @@ func (s *State) Validator(id ValidatorID) (*Validator, bool) {
 	return nil, false
 }
 
-// Validators lists all, by name.
+// Validators lists all validators, sorted by ID.
 func (s *State) Validators() []*Validator {
 	return sortedCopies(s.validators, (*Validator).clone, func(a, b *Validator) int { return slices.Compare(a.ID[:], b.ID[:]) })
 }
 
-// Tokens lists those that may be spent and those that were, by name.
+// Tokens lists the join tokens, including spent and recently expired tokens, sorted by ID.
 func (s *State) Tokens() []Token {
 	return sortedCopies(s.tokens, func(k *Token) Token { return *k }, func(a, b Token) int { return cmp.Compare(a.ID, b.ID) })
 }
 
-// Member is the member of that name.
+// Member returns the member with the given ID.
 func (s *State) Member(id NodeID) (*Member, bool) {
 	if m := s.members[id]; m != nil {
 		return m.clone(), true
@@ -241,8 +250,8 @@ func (s *State) Member(id NodeID) (*Member, bool) {
 	return nil, false
 }
 
-// APIAddress is where a member's API is, empty if there is no such member. Raft asks with
-// every message that it sends.
+// APIAddress returns the address of a member's API, or "" if there is no such member. Unlike Member, it copies no
+// record, because Raft needs the address for every message that it sends.
 func (s *State) APIAddress(id NodeID) string {
 	if m := s.members[id]; m != nil {
 		return m.APIAddress
@@ -250,43 +259,43 @@ func (s *State) APIAddress(id NodeID) string {
 	return ""
 }
 
-// Members lists all, by their own names.
+// Members lists all members, sorted by name.
 func (s *State) Members() []*Member {
 	return sortedCopies(s.members, (*Member).clone, func(a, b *Member) int { return cmp.Compare(a.Name, b.Name) })
 }
 
-// IsRevoked says whether a node was removed.
+// IsRevoked reports whether a member was removed permanently.
 func (s *State) IsRevoked(id NodeID) bool { return s.revoked[id] != nil }
 
-// Revocations lists the removed nodes.
+// Revocations lists the permanently removed members, sorted by ID.
 func (s *State) Revocations() []Revocation {
 	return sortedCopies(s.revoked, func(r *Revocation) Revocation { return *r }, func(a, b Revocation) int { return compareNodeIDs(a.ID, b.ID) })
 }
 
-// Quarantine lists what is quarantined, by kind, tenant and subject.
+// Quarantine lists the quarantine entries, sorted by kind, tenant and subject.
 func (s *State) Quarantine() []Quarantine {
 	return sortedCopies(s.quarantine, func(q *Quarantine) Quarantine { return *q }, func(a, b Quarantine) int { return compareQuarantine(&a, &b) })
 }
 
-// SpecQuarantined says whether a tenant's spec is quarantined.
+// SpecQuarantined reports whether the spec of the job id is quarantined for the tenant.
 func (s *State) SpecQuarantined(tenant string, id JobID) bool {
 	return s.quarantine[specKey(tenant, id)] != nil
 }
 
-// DeviceQuarantined says whether a device, or its node, is quarantined.
+// DeviceQuarantined reports whether a device, or its node, is quarantined.
 func (s *State) DeviceQuarantined(device string, node NodeID) bool {
 	return s.quarantine[quarantineKey{kind: QuarantinedDevice, subject: device}] != nil ||
 		s.quarantine[quarantineKey{kind: QuarantinedNode, subject: node.String()}] != nil
 }
 
-// Keyring is how far the rotation of the gossip key has come.
+// Keyring returns the progress of the rotation of the gossip key.
 func (s *State) Keyring() GossipKeyring {
 	k := s.keyring
 	k.KeyDigests = slices.Clone(k.KeyDigests)
 	return k
 }
 
-// sortedCopies copies a map's values in order.
+// sortedCopies returns copies of a map's values, sorted by compare.
 func sortedCopies[K comparable, V, T any](m map[K]V, copy func(V) T, compare func(a, b T) int) []T {
 	list := make([]T, 0, len(m))
 	for _, v := range m {

@@ -7,15 +7,16 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// receiptDomain separates what a node signs here from what it signs anywhere else.
+// receiptDomain is a domain separation prefix. It keeps a signature that a node made for another purpose from being a
+// valid receipt.
 const receiptDomain = "rpp-receipt-1\x00"
 
-// Receipt is a voter's signature under a ReceiptClaim: it has stored the proof and
-// verified it against its own record of the job.
+// Receipt is a voter's signature of a ReceiptClaim. With it, the voter states that it has stored the proof, and has
+// verified the proof against its own record of the job. A job is released only with receipts from a quorum of voters.
 type Receipt struct {
 	Voter     NodeID
 	Signature [64]byte
-	Build     string // of the verifier
+	Build     string // the software build that verified the proof
 }
 
 func (r *Receipt) serialize(w *wire.Coder) {
@@ -24,18 +25,18 @@ func (r *Receipt) serialize(w *wire.Coder) {
 	w.Text(&r.Build, maxBuildBytes, "build")
 }
 
-// ReceiptClaim is what a receipt says.
+// ReceiptClaim is the statement that a receipt signs.
 type ReceiptClaim struct {
 	Cluster     string
 	Job         JobID
 	Spec        Digest // of the canonical spec
 	Proof       Digest // of the proof file
 	Fingerprint Digest // of the verifying key
-	Build       string
+	Build       string // the software build that verified the proof
 }
 
-// ReceiptMessage is the bytes that are signed: the domain, then the claim's fields, texts
-// with their length (u32, little-endian) first.
+// ReceiptMessage returns the bytes that are signed: receiptDomain, and then the claim's fields in order. Each string
+// field is preceded by its length, as a little-endian uint32.
 func ReceiptMessage(c ReceiptClaim) []byte {
 	b := []byte(receiptDomain)
 	b = binary.LittleEndian.AppendUint32(b, uint32(len(c.Cluster)))
@@ -48,14 +49,14 @@ func ReceiptMessage(c ReceiptClaim) []byte {
 	return append(b, c.Build...)
 }
 
-// SignReceipt makes a voter's receipt.
+// SignReceipt signs a claim with a voter's key, and returns the receipt.
 func SignReceipt(key ed25519.PrivateKey, voter NodeID, c ReceiptClaim) Receipt {
 	r := Receipt{Voter: voter, Build: c.Build}
 	copy(r.Signature[:], ed25519.Sign(key, ReceiptMessage(c)))
 	return r
 }
 
-// VerifyReceipt says whether the holder of the key made that claim.
+// VerifyReceipt reports whether signature is a valid signature of the claim under key.
 func VerifyReceipt(key ed25519.PublicKey, c ReceiptClaim, signature [64]byte) bool {
 	return len(key) == ed25519.PublicKeySize && ed25519.Verify(key, ReceiptMessage(c), signature[:])
 }
