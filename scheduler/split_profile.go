@@ -2,8 +2,13 @@ package scheduler
 
 import "math/bits"
 
+// This file predicts how best to divide one proof among a group of devices: a coordinator and its helpers. The proof's
+// low-degree extension consists of blocks (usually cosets), which a device computes and stores as a whole. Blocks are
+// cut into shards, which are the units of work. Memory therefore limits a device's blocks, and speed decides its
+// shards.
+
 // SplitProfile says how the work and the memory of a job divide among the devices of a group. A job with the zero
-// Shape is never split.
+// SplitProfile is never split.
 type SplitProfile struct {
 	// Blocks is the number of independent parts of the proof's extension. A shard is a block or a part of a block.
 	Blocks int
@@ -16,25 +21,27 @@ type SplitProfile struct {
 	WireBytes uint64
 }
 
-// AssumedSplitProfile stands in for the shape of a job that was accepted without a shape, by measurements of state/block-512.
-// Each device must be able to hold all blocks, in seatBytes.
+// AssumedSplitProfile returns a profile for a job that was accepted without one. Its numbers come from measurements of
+// the circuit state/block-512. BlockBytes is zero, so baseBytes must be enough for a device to hold all blocks.
 func AssumedSplitProfile(blocks int, baseBytes, cells uint64) SplitProfile {
 	const repeated = 0.16
 	return SplitProfile{Blocks: min(blocks, 1<<logShardsMax), BaseBytes: baseBytes, Repeated: repeated, Extension: 1 - repeated, WireBytes: cells / 3}
 }
 
 const (
-	// logShardsMax bounds how finely a proof is cut.
+	// logShardsMax is the base-2 logarithm of the largest number of shards.
 	logShardsMax = 5
-	// threadsMax is the most threads with which a device proves a tenant's circuit. A recorded Shape covers no more.
+	// threadsMax is the most threads with which a device proves a tenant's circuit. A recorded SplitProfile is not
+	// valid for more threads.
 	threadsMax = 32
-	// overloadFactor is how many times its room a device can own after others are lost. It computes the excess again in every step.
+	// overloadFactor times its capacity is the most blocks that a device may own after other devices are lost. The
+	// device recomputes the blocks that do not fit in every step.
 	overloadFactor = 2
-	// finerCutGainMin is the fraction of the time that smaller shards must save.
+	// finerCutGainMin is the fraction of the time that a cut with smaller shards must save to be preferred.
 	finerCutGainMin = 0.03
 )
 
-// Bytes is the memory of a device with so many blocks and threads.
+// Bytes returns the memory that a device needs with the given numbers of blocks and threads.
 func (h SplitProfile) Bytes(blocks, threads int) uint64 {
 	return h.BaseBytes + uint64(blocks)*h.BlockBytes + uint64(min(max(threads, 1), threadsMax)-1)*h.ThreadBytes
 }
@@ -53,19 +60,20 @@ func (h SplitProfile) MaxBlocks(memory uint64, threads int) int {
 
 // Member is a device of a group.
 type Member struct {
-	MaxBlocks int     // in blocks
-	Slowness  float64 // how many times the coordinator's time it takes
+	MaxBlocks int     // the number of blocks that fit its memory
+	Slowness  float64 // its time for the whole proof, divided by the coordinator's
 	Serial    Serial
 }
 
 // Cut is the division of a proof among a group.
 type Cut struct {
-	LogShards int
+	LogShards int     // the base-2 logarithm of the number of shards
 	Shares    []int   // by member, the number of consecutive shards with which it begins
 	Time      float64 // as a fraction of the coordinator's time for the whole proof, without the network
 }
 
-// Cut returns the division with which the members finish first, and whether they have room for the proof.
+// Cut returns the division with which the members finish first. members[0] is the coordinator. ok is false if the
+// members lack the memory for the proof.
 func (h SplitProfile) Cut(members []Member) (best Cut, ok bool) {
 	for log := bits.Len(uint(max(h.Blocks, len(members)) - 1)); log <= logShardsMax; log++ {
 		if c, fits := h.cutInto(log, members); fits && (!ok || c.Time < (1-finerCutGainMin)*best.Time) {
@@ -75,7 +83,8 @@ func (h SplitProfile) Cut(members []Member) (best Cut, ok bool) {
 	return best, ok
 }
 
-// cutWithShardCount is Cut for a fixed number of shards. If the best shares straddle more blocks than fit, it gives out larger pieces.
+// cutWithShardCount is like Cut, but for exactly 2^logShards shards. If a member's range of shards would touch more
+// blocks than fit its memory, it tries coarser cuts, and subdivides the first cut that fits.
 func (h SplitProfile) cutWithShardCount(logShards int, members []Member) (c Cut, fits bool) {
 	for log := logShards; log >= 0 && 1<<log >= max(h.Blocks, len(members)); log-- {
 		c, fits = h.cutInto(log, members)
@@ -95,7 +104,17 @@ func (c Cut) refined(logShards int) Cut {
 	return Cut{LogShards: logShards, Shares: shares, Time: c.Time}
 }
 
-// cutInto gives each member a shard, and each further shard to the member that would finish first with it.
+// cutInto divides 2^logShards shards greedily. It gives each member one shard, and each further shard to the member
+// that would finish first with it. fits is false if some member would get more blocks than it can hold.
+//
+// For example, three equal members divide 4 blocks and 8 shards as follows:
+//
+//	block   0   1   2   3
+//	shard   0 1 2 3 4 5 6 7
+//	member  0 0 1 1 1 2 2 2
+//
+// Members 1 and 2 both extend block 2. With Repeated = 0.2, Extension = 0.4 and no serial work, each of them needs 0.2
+// + 0.4·2/4 + 0.4·3/8 = 0.55 of the whole proof's time.
 func (h SplitProfile) cutInto(logShards int, members []Member) (c Cut, fits bool) {
 	shards := 1 << logShards
 	perBlock := shards / h.Blocks
@@ -112,7 +131,7 @@ func (h SplitProfile) cutInto(logShards int, members []Member) (c Cut, fits bool
 			for i, m := range members {
 				n := c.Shares[i] + 1
 				blocks := (n + perBlock - 1) / perBlock
-				if t := timeOf(m, blocks, n); blocks <= m.MaxBlocks && (next < 0 || t <= least) { // a tie spares the coordinator
+				if t := timeOf(m, blocks, n); blocks <= m.MaxBlocks && (next < 0 || t <= least) { // A tie goes to the later member, a helper.
 					next, least = i, t
 				}
 			}
@@ -122,6 +141,8 @@ func (h SplitProfile) cutInto(logShards int, members []Member) (c Cut, fits bool
 		}
 		c.Shares[next]++
 	}
+	// The loop above assumed that each range begins at a block boundary. A range that does not may touch one more
+	// block.
 	first := 0
 	for i, n := range c.Shares {
 		blocks := (first+n-1)/perBlock - first/perBlock + 1
@@ -134,7 +155,7 @@ func (h SplitProfile) cutInto(logShards int, members []Member) (c Cut, fits bool
 	return c, true
 }
 
-// validOrZero returns the shape if it is valid, and otherwise the zero Shape.
+// validOrZero returns the profile if it is valid, and otherwise the zero SplitProfile.
 func (h SplitProfile) validOrZero() SplitProfile {
 	const bytesMax = 1 << 50
 	if h.Blocks < 2 || h.Blocks > 1<<logShardsMax || h.Blocks&(h.Blocks-1) != 0 || max(h.BaseBytes, h.BlockBytes, h.ThreadBytes, h.WireBytes) > bytesMax ||

@@ -7,44 +7,55 @@ import (
 	"time"
 )
 
-// A worker's heartbeats continue while its device hangs. The parts of open groups therefore report two counters. Pulses
-// stop if the device's process does not run at all, and steps stop if the proof makes no progress.
+// This file detects devices that hang in a split proof. Leases cannot do that, because a worker's heartbeats continue
+// while its device process hangs. Each part (one device's work for a job) of an open group (a group that devices may
+// join) therefore reports two counters:
+//
+//   - Pulses grow while the device's process runs at all. A part without a pulse for one lease period is cancelled.
+//   - Steps grow while the proof makes progress. Only the coordinator's steps are timed, against stepLimit, or against
+//     soloStepLimit if the coordinator works on the step without helpers (a solo step).
+//
+// In this file, c is the lease of a group's coordinator.
 
 // stepLeasePeriods is the number of lease periods for which a coordinator may wait for a helper that is lost.
 const stepLeasePeriods = 3
 
-// overdueFactor is the multiple of its limit after which a step without helpers counts as a hang.
+// overdueFactor is the multiple of stepLimit after which a solo step counts as a hang.
 const overdueFactor = 4
 
 // stepFractionMax is the largest fraction of the whole proof's time that one step of a split is expected to take.
 const stepFractionMax = 0.75
 
-// stallTracker is what the heartbeats have said about a part of a group.
+// stallTracker records the progress of one part of a group, as its heartbeats report it. Only the groups policy changes
+// it.
 type stallTracker struct {
-	pulses, steps uint64
+	pulses, steps uint64    // the latest counters; pulses is zero until the device has begun the proof
 	residentBytes uint64    // of the device's process
 	heartbeatAt   time.Time // of the latest heartbeat
 	steppedAt     time.Time // of the latest heartbeat with a new step
-	// sinceLastPulse and stepless are the times for which the counters have not changed. The part's own pauses and gaps between
-	// heartbeats do not count.
+	// sinceLastPulse and sinceLastStep are the times for which the counters have not changed. They exclude the part's
+	// own pauses, and a gap between heartbeats adds at most Config.SilentAfter.
 	sinceLastPulse, sinceLastStep time.Duration
-	// helperWait is the part of the coordinator's stepless time for which a helper was paused, or loaded its witness, its
-	// large values or its key.
-	// The coordinator's own field has the longest such time, also of helpers that have left.
+	// helperWait is, for a helper, how much of the coordinator's sinceLastStep this helper has spent paused, or loading
+	// its witness, preprocessed values or key. For the coordinator it is the maximum over its helpers, including those
+	// that have left. That time does not count towards the step's limit.
 	helperWait time.Duration
 	// groupPausedFor is how long any helper of the group has been paused, since this helper joined.
 	groupPausedFor time.Duration
-	// expectedStepTime is the longest predicted time of the groups that have had the present step. longest is the longest time that a
-	// step is known to have taken, which shows a proof that is slower than predicted.
+	// expectedStepTime is the longest time that was predicted for the present step, with any of the group's memberships
+	// during that step. longestStep is the longest time that a step is known to have taken, which reveals a proof that
+	// is slower than predicted.
 	expectedStepTime, longestStep time.Duration
 	// soloStepTime is zero unless the coordinator makes the present step without helpers, because none had joined or all have left.
 	// It is then the step's expected time, which ignores how long the step had lasted, because the coordinator may have hung.
 	soloStepTime time.Duration
-	// overdue says that such a step has exceeded its limit, so that the proof is treated as a whole proof until its next step.
+	// overdue is true if a solo step has exceeded its limit. Until its next step, the proof is then treated as a late
+	// whole proof, which may get a hedge (a second, parallel attempt).
 	overdue bool
 }
 
-// detectStall reads the heartbeat of a running part, and ends the part if it hangs.
+// detectStall updates the stall tracker of a running part from a heartbeat, and cancels the part if it hangs. It also
+// handles the heartbeat's news about the connections within the group.
 func (p *groups) detectStall(l *lease, state DeviceState) {
 	if l.group == nil || l.isCancelled() {
 		return
@@ -68,7 +79,7 @@ func (p *groups) detectStall(l *lease, state DeviceState) {
 	elapsed := min(p.s.now.Sub(cmp.Or(tracker.heartbeatAt, l.start, l.grantedAt)), p.s.config.SilentAfter)
 	tracker.heartbeatAt = p.s.now
 	tracker.residentBytes = state.ResidentBytes
-	if l.device.preemptor() != nil {
+	if l.device.preemptor() != nil { // The part is paused for another job, so its counters cannot advance.
 		tracker.sinceLastPulse = 0
 		return
 	}
@@ -92,7 +103,7 @@ func (p *groups) detectStall(l *lease, state DeviceState) {
 		}
 	case tracker.sinceLastPulse > p.s.config.Lease:
 		p.cancelHung(l, fmt.Sprintf("the process of %s has not responded for %s", l.device.id, roundDuration(tracker.sinceLastPulse)))
-	case !l.isCoordinator():
+	case !l.isCoordinator(): // Only a coordinator's steps are timed.
 	case tracker.soloStepTime > 0: // Without helpers, nothing but the time limit would have ended this step.
 		if tracker.sinceLastStep-tracker.helperWait > p.soloStepLimit(l) {
 			p.handleSoloStepOverdue(l)
@@ -102,8 +113,9 @@ func (p *groups) detectStall(l *lease, state DeviceState) {
 	}
 }
 
-// handleStepTimeout ends the part that holds a group up. That is the coordinator, unless it only waits for the helper at a position,
-// whose shards the other members lack the memory to compute.
+// handleStepTimeout cancels the part that holds up a group. That is normally the coordinator. If the coordinator is
+// only waiting for the helper of rank awaited, whose shards the other participants lack the memory to compute, that
+// helper is cancelled instead.
 func (p *groups) handleStepTimeout(c *lease, awaited int) {
 	stalled := roundDuration(c.stall.sinceLastStep)
 	helpers := c.groupLeases()[1:]
@@ -118,7 +130,8 @@ func (p *groups) handleStepTimeout(c *lease, awaited int) {
 	c.capStallTime(0)
 }
 
-// markSoloStep makes the present step an unaided step, if all helpers have left a coordinator that has the memory to continue.
+// markSoloStep marks the present step as a solo step, if the coordinator has no helpers left and has enough memory to
+// continue alone.
 func (p *groups) markSoloStep(c *lease) {
 	tracker := &c.stall
 	if !c.isCoordinator() || tracker.soloStepTime > 0 || p.timeFractionOf(c) >= stuckTimeFraction {
@@ -129,8 +142,12 @@ func (p *groups) markSoloStep(c *lease) {
 	}
 }
 
-// handleSoloStepOverdue recalls the helpers of a coordinator whose unaided step has exceeded its limit. A job that cannot be hedged
-// moves to another device much later. If its caller has left, it keeps one helper with the witness for that.
+// handleSoloStepOverdue recalls the helpers of a coordinator whose solo step has exceeded its limit, which frees their
+// devices. If the job's caller, which supplies the witness, is absent, one helper that has the witness is kept to take
+// over.
+//
+// A job that can be hedged keeps its coordinator. Otherwise, if the job could continue elsewhere, the coordinator is
+// cancelled once the step has lasted overdueFactor times stepLimit.
 func (p *groups) handleSoloStepOverdue(c *lease) {
 	tracker := &c.stall
 	tracker.overdue = true
@@ -162,7 +179,7 @@ func (p *groups) needsRestart(c *lease) bool {
 	return p.isOversized(j) || totalMaxBlocks(j, others) >= j.SplitProfile.Blocks
 }
 
-// recordStep begins the wait for the next step.
+// recordStep records that the step counter has reached steps, and restarts the timing for the next step.
 func (l *lease) recordStep(steps uint64, now time.Time) {
 	tracker := &l.stall
 	tracker.steps = steps
@@ -174,8 +191,10 @@ func (l *lease) recordStep(steps uint64, now time.Time) {
 	l.capStallTime(0)
 }
 
-// initAdoptedStep reads the first counters of an adopted part. Its longest step took at most as long as all its finished steps.
-// The group that began the present step is unknown, so the step gets at least the time of the smallest possible group.
+// initAdoptedStep initialises the stall tracker from the first counters of an adopted part, which is a part that was
+// already running when this leader gave it a lease. Its longest step took at most as long as all its finished steps
+// together. The group that began the present step is unknown, so the step is allowed at least the time that the
+// smallest possible group would need.
 func (p *groups) initAdoptedStep(l *lease, state DeviceState) {
 	tracker, alone := &l.stall, l.device.predictRunTime(l.job)
 	stepless := max(state.SteplessFor, 0)
@@ -195,7 +214,8 @@ func (p *groups) initAdoptedStep(l *lease, state DeviceState) {
 	}
 }
 
-// keepStepLimit is called before a group grows, because the new members do not shorten the step that is under way.
+// keepStepLimit keeps the present step's limit from shrinking. It is called before a group grows, because the new
+// participants do not shorten the step that is under way.
 func (p *groups) keepStepLimit(c *lease) {
 	tracker := &c.stall
 	p.markSoloStep(c)
@@ -232,8 +252,9 @@ func (p *groups) pairTime(c *lease) time.Duration {
 	return clampDuration(float64(c.device.predictRunTime(c.job)) * share)
 }
 
-// detectSuccessorStall is for a helper that has taken over, but still waits for its device to end the last step of its former part, or its key.
-// If it has the only copy of the traces, nobody can replace it, so only the time limit applies.
+// detectSuccessorStall detects a hang of a successor: a helper that has taken over as coordinator, but whose device is
+// still finishing the last step of its former part, or making its key. A successor with the only copy of the traces
+// cannot be replaced, so only the attempt's time limit applies to it.
 func (p *groups) detectSuccessorStall(d *device, state DeviceState) {
 	l := d.currentLease()
 	if l == nil || !l.isCoordinator() || !l.group.resumed || l.isRunning() {
@@ -248,8 +269,8 @@ func (p *groups) detectSuccessorStall(d *device, state DeviceState) {
 	}
 }
 
-// accountStepWait adds to a coordinator's time without a step. The helpers work in parallel, so the pauses of different helpers
-// do not add up.
+// accountStepWait adds elapsed to a coordinator's time without a step, and to the helperWait of each helper that is
+// paused or loading. The helpers work in parallel, so the waits for different helpers do not add up.
 func (p *groups) accountStepWait(l *lease, elapsed time.Duration) {
 	if l.isHelper() {
 		return
@@ -271,7 +292,8 @@ func (p *groups) accountStepWait(l *lease, elapsed time.Duration) {
 	}
 }
 
-// capStallTime forgets the pauses of a coordinator's helpers, and its other time without a step beyond the given time.
+// capStallTime removes the waits for helpers from a coordinator's sinceLastStep, and limits the remainder to most. It
+// does nothing for a helper.
 func (l *lease) capStallTime(most time.Duration) {
 	if l.isHelper() {
 		return
@@ -282,8 +304,8 @@ func (l *lease) capStallTime(most time.Duration) {
 	}
 }
 
-// stepLimit is the longest time between two steps of a coordinator, which may also wait for a lost helper.
-// The limit doubles with each failure, in case the prediction is wrong.
+// stepLimit returns the longest allowed time between two steps of a coordinator, including the time to wait for a lost
+// helper. The limit doubles with each failure, in case the prediction is wrong.
 func (p *groups) stepLimit(c *lease) time.Duration {
 	return backoff(p.s.lateAfter(p.expectedStepTime(c))+stepLeasePeriods*p.s.config.Lease, c.job.groupState.failures+1, durationMax)
 }
@@ -293,8 +315,9 @@ func (p *groups) soloStepLimit(c *lease) time.Duration {
 	return backoff(p.s.lateAfter(c.stall.soloStepTime)+p.s.config.Lease, c.job.groupState.failures+1, durationMax)
 }
 
-// extendStepAfterHelperLoss gives a coordinator the time for its work again, because the other members must repeat the work of
-// a lost helper. A helper that has joined since the last step is no excuse, or else new helpers could hide a hung coordinator.
+// extendStepAfterHelperLoss gives a coordinator more time for the present step, because the other participants must
+// repeat the work of a lost helper. The loss of a helper that joined during this step gives no more time, or else a
+// series of new helpers could hide a hung coordinator.
 func (p *groups) extendStepAfterHelperLoss(c, helper *lease) {
 	if !helper.grantedAt.After(c.grantedAt) || !helper.grantedAt.After(c.stall.steppedAt) {
 		c.capStallTime(stepLeasePeriods * p.s.config.Lease)
@@ -317,9 +340,10 @@ func (p *groups) cancelHung(l *lease, reason string) {
 	}
 }
 
-// cancelHelpersIfLate is for a group that reports no progress, because its workers run an older release. If the coordinator is
-// late even for a whole proof, and no device is left for a hedge, its helpers are freed for one. The coordinator gets
-// one more lease period, because a first prediction can be far off.
+// cancelHelpersIfLate replaces stall detection for a group that reports no counters, because its workers run an older
+// release. If the coordinator is late even by the prediction for a whole proof, and no device is free for a hedge, the
+// helpers are cancelled to free their devices. The coordinator gets one more lease period, because a first prediction
+// can be far off.
 func (p *groups) cancelHelpersIfLate(l *lease) {
 	j, d := l.job, l.device
 	if !l.isCoordinator() || !p.s.needsHedge(l) || !d.fits(j) {

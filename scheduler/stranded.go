@@ -7,17 +7,18 @@ import (
 	"time"
 )
 
-// A queued job is stranded if no device can hold it: its worker has gone, or it was accepted before any worker came
-// (Config.DeviceWait). Its decision says why, and it fails after DeviceWait, unless that is zero.
+// A queued job is stranded if no device or group can prove it, for example because its worker has gone, or because it
+// was accepted before any worker joined. Its decision text says why. It fails after Config.DeviceWait, unless that is
+// zero.
 //
-// If there are devices, but they cannot prove it (see Need), the job is also parked. A parked job is neither in the queue
-// nor in the predicted wait, so it holds back no job that those devices can prove.
+// If there are devices, but they cannot prove the job (see Need), the job is also parked. A parked job keeps the state
+// JobQueued, but is neither in the queue nor in the predicted wait, so it delays no job that those devices can prove.
 
-// strandedCheckInterval is the longest time between two surveys.
+// strandedCheckInterval is the longest time between two checks for stranded jobs.
 const strandedCheckInterval = 5 * time.Second
 
-// checkStranded surveys the queue. That walks over all jobs, so it runs only when it is due, or when the event may
-// have brought a device for a parked job.
+// checkStranded marks, parks, requeues and fails jobs according to whether they are stranded. That visits all jobs, so
+// it runs only when it is due, or when the event may have brought a device for a parked job.
 func (s *Scheduler) checkStranded(e Event) {
 	due := !s.now.Before(s.strandedCheckAt) && (s.config.DeviceWait > 0 || !s.now.Before(s.joinGraceUntil))
 	switch e.(type) {
@@ -56,16 +57,17 @@ func (s *Scheduler) strandedLimit(j *job) (wait time.Duration, code string) {
 	return s.config.DeviceWait, CodeNoDevice
 }
 
-// requirements is what decides whether a device or a group holds a job.
+// requirements holds the properties of a job that decide whether a device or a group can prove it. It is a map key, so
+// that the answer is computed only once for equal jobs.
 type requirements struct {
 	memory       uint64
-	plans        *DevicePlan // the first of a list that jobs share
+	plans        *DevicePlan // identifies the list of plans, which jobs share, by its first element
 	witness      uint64
 	level        uint32
 	needs        uint64
 	splitProfile SplitProfile
 	devicesMax   int
-	tenant       string // whose limit on devices applies, and which any rule may look at
+	tenant       string // Its limit on devices applies, and any placement rule may depend on it.
 	suspects     *Suspects
 }
 
@@ -77,8 +79,8 @@ func (s *Scheduler) requirementsOf(j *job) requirements {
 	return requirements{j.MemoryBytes, plans, j.witnessBytes(), j.Level, j.Needs, j.SplitProfile, j.DevicesMax, j.Tenant, j.Suspects}
 }
 
-// strandedJobs returns the queued jobs that are or were stranded, in the order of the queue. For each demand, it also says
-// why no device holds it; that text is empty if a device does.
+// strandedJobs returns the queued jobs that are stranded, or were at the last check, oldest first. lacks maps the
+// requirements of each queued job to the reason why they cannot be met, or to "" if they can.
 func (s *Scheduler) strandedJobs() (affected []*job, lacks map[requirements]string) {
 	lacks = map[requirements]string{}
 	for _, j := range s.jobs {
@@ -105,7 +107,7 @@ func (s *Scheduler) strandedJobs() (affected []*job, lacks map[requirements]stri
 	return affected, lacks
 }
 
-// setParked sets whether a queued job is parked. The caller queues a job that is no longer parked.
+// setParked parks or unparks a queued job. After unparking, the caller must put the job back in the queue.
 func (s *Scheduler) setParked(j *job, parked bool) {
 	if j.parked == parked {
 		return

@@ -10,7 +10,8 @@ import (
 // and other workers may reconnect.
 const suspectsWait = time.Minute
 
-// Suspects are the workers that may have caused a failed check in a split of a hiding job. A value is never changed.
+// Suspects lists the workers that may have caused a failed check in a split proof of a hiding (zero-knowledge) job. A
+// value is immutable; a change replaces it.
 type Suspects struct {
 	Revision uint32     // grows with each change
 	Workers  []WorkerID // sorted
@@ -24,8 +25,9 @@ func (s *Suspects) has(w WorkerID) bool { return s != nil && slices.Contains(s.W
 //
 // It owns Job.Suspects. These invariants hold after each step:
 //
-//   - No suspect of a job has a live lease of it, except for a dismissed helper, whose journal is awaited.
-//   - cases has an entry for each job that has Job.Suspects and has not ended.
+//   - No suspect of a job has a live lease of it. The exception is a dismissed helper: its coordinator has reported,
+//     and the leader still awaits the helper's journal of its steps, for the audit.
+//   - jobs has an entry for each job that has Job.Suspects and has not ended.
 type suspicion struct {
 	s    *Scheduler
 	jobs []*suspectedJob
@@ -34,18 +36,20 @@ type suspicion struct {
 // suspectedJob is a job's state in the policy suspicion.
 type suspectedJob struct {
 	job *job
-	// latestSuspects has the suspects of the latest failed check of this term. An audit can clear only those.
+	// latestSuspects has the workers that the latest failed check of this term added. An audit can clear only those.
 	latestSuspects []WorkerID
 }
 
-// failedCheck names the workers that may have spoiled an attempt. It is empty if no check of a hiding split has failed.
+// failedCheck names the workers that may have made an attempt's proof invalid. The zero value means that no check has
+// failed. addSuspects ignores it unless the job is hiding.
 type failedCheck struct {
 	job     *job
 	workers []WorkerID
-	report  Fence // of the report that says so, if any
+	report  Fence // the fence of the report of the failure; zero if there was no report
 }
 
-// failedCheckInReport reads a report, which must not have been handled yet. The report counts even if its lease is over.
+// failedCheckInReport returns the failed check that a coordinator's report shows, if any. It must be called before the
+// report is handled. The report counts even if its lease has ended.
 func (p *suspicion) failedCheckInReport(r Report) failedCheck {
 	j := p.s.jobs[r.Job]
 	if !r.InvalidProof || j == nil {
@@ -61,8 +65,8 @@ func (p *suspicion) failedCheckInReport(r Report) failedCheck {
 	return failedCheck{job: j, workers: group.contributors(), report: r.Fence}
 }
 
-// failedCheckInRejection reads a rejection, which must not have been handled yet. A coordinator verifies its proof, so that worker is
-// at fault if the voters reject the proof.
+// failedCheckInRejection returns the failed check that the voters' rejection of a split proof shows, if any. It must be
+// called before the rejection is handled. A coordinator verifies its own proof, so only its worker is suspected.
 func (p *suspicion) failedCheckInRejection(e ProofRejected) failedCheck {
 	j := p.s.jobs[e.Job]
 	if j == nil || j.state != JobAssembled || j.checks.assembled.digest != e.ProofDigest || !j.checks.assembled.split {
@@ -71,7 +75,8 @@ func (p *suspicion) failedCheckInRejection(e ProofRejected) failedCheck {
 	return failedCheck{job: j, workers: []WorkerID{j.checks.assembled.worker}}
 }
 
-// failedCheckInResident reads a part that a reconnecting worker must drop, so that its report never arrives.
+// failedCheckInResident returns the failed check that a resident part shows, if any. A resident part is work that a
+// reconnecting worker still has. The worker has been ordered to drop this part, so its report will never arrive.
 func (p *suspicion) failedCheckInResident(w *worker, r Resident) failedCheck {
 	j, d := p.s.jobs[r.Job], p.s.deviceByID[r.Device]
 	if !r.InvalidProof || r.IsHelper || !r.hasValidRank() || j == nil || d == nil || d.worker != w {
@@ -87,7 +92,7 @@ func (p *suspicion) failedCheckInResident(w *worker, r Resident) failedCheck {
 	return check
 }
 
-// addSuspects adds the workers of a failed check to the job's suspects, and takes the job away from them.
+// addSuspects adds the workers of a failed check to a hiding job's suspects, and cancels their leases of the job.
 func (p *suspicion) addSuspects(c failedCheck) {
 	j := c.job
 	if j == nil || !j.Hides {
@@ -117,7 +122,8 @@ func (p *suspicion) addSuspects(c failedCheck) {
 	}
 }
 
-// handleAudited clears the other participants of a failed check once the faulty participant is known.
+// handleAudited clears the other participants of a failed check once an audit, which repeats the proof's steps, has
+// found the faulty participant.
 func (p *suspicion) handleAudited(e Audited) {
 	among := func(devices []DeviceID) func(WorkerID) bool {
 		return func(w WorkerID) bool {
@@ -141,19 +147,19 @@ func (p *suspicion) handleAudited(e Audited) {
 	}
 }
 
-// setSuspects replaces the job's suspects, and has the change recorded.
+// setSuspects replaces the job's suspects, and emits RecordSuspects so that Raft replicates the change.
 func (p *suspicion) setSuspects(j *job, workers []WorkerID, report Fence, reason string) {
 	next := &Suspects{Revision: 1, Workers: workers}
 	if j.Suspects != nil {
 		next.Revision += j.Suspects.Revision
 	}
 	j.Suspects = next
-	p.s.strandedCheckAt = p.s.now
+	p.s.strandedCheckAt = p.s.now // The change may leave the job without a usable device, or give it one.
 	p.s.recordDecision(Decision{Kind: "suspect", Job: j.ID, Reason: reason})
 	p.s.emit(RecordSuspects{Job: j.ID, Suspects: *next, Report: report, Reason: reason})
 }
 
-// track takes over the suspects with which a job is accepted.
+// track starts to track a newly accepted job if it already has suspects, as it may from an earlier term.
 func (p *suspicion) track(j *job) {
 	if j.Suspects != nil {
 		p.jobs = append(p.jobs, &suspectedJob{job: j})
@@ -164,7 +170,8 @@ func (p *suspicion) untrack(j *job) {
 	p.jobs = slices.DeleteFunc(p.jobs, func(c *suspectedJob) bool { return c.job == j })
 }
 
-// isBlockedBySuspects reports whether a job that the other workers cannot prove could be proved with its suspects.
+// isBlockedBySuspects reports whether the job has suspects, and could be proved if they were allowed. The caller has
+// already found that the other workers cannot prove it.
 func (p *suspicion) isBlockedBySuspects(j *Job) bool {
 	if j.Suspects == nil {
 		return false
@@ -174,7 +181,7 @@ func (p *suspicion) isBlockedBySuspects(j *Job) bool {
 	return !p.s.groups.need(&unsuspected).isStranded()
 }
 
-// describe says why a job that its suspects block cannot run.
+// describe returns the reason to show for a job that only its suspects could prove.
 func (s *Suspects) describe() string {
 	return fmt.Sprintf("a split of this hiding proof has failed a check, so %s may be faulty and could reveal the witness, "+
 		"and the other workers cannot prove the job: add a worker", namesOf(s.Workers))

@@ -5,11 +5,15 @@ import (
 	"time"
 )
 
-// The helpers of a lost coordinator have most of the results, so they take over. A coordinator whose lease has only
-// expired may still be proving. Its helpers keep their leases for as long as a whole job would wait for its worker.
+// This file handles the loss of the coordinator of a split proof. The helpers have most of the results, so they take
+// over: one of them becomes the coordinator of a new group, which resumes the proof. The takeover candidates are the
+// helpers' devices that may still have results, and the successors are the candidates that are chosen.
+//
+// A coordinator whose lease has only expired may still be proving. Its helpers therefore keep their leases for as long
+// as an unsplit job would wait for its worker to reconnect.
 
 // crashesMax is the number of crashed coordinators after which no helper takes over, because the split may be the cause.
-// A hang is more often a wrong prediction or a sick machine, so its limit is Config.AttemptsMax.
+// A hang is more often a wrong prediction or a faulty machine, so its limit is Config.AttemptsMax.
 const crashesMax = 2
 
 // mayTakeOver reports whether the job's helpers may still replace a lost coordinator.
@@ -17,8 +21,9 @@ func (p *groups) mayTakeOver(j *job) bool {
 	return len(j.groupState.takeoverCandidates) > 0 && j.checks.proofsWanted == 1
 }
 
-// holdTakeoverCandidates keeps other jobs off the devices that may take over from a coordinator, for at most the given time. A takeover
-// needs no caller.
+// holdTakeoverCandidates keeps other jobs off the devices that may take over from a coordinator, for at most the given
+// time. The helpers already have the witness, so meanwhile the job does not need its caller, which would otherwise
+// supply it.
 func (p *groups) holdTakeoverCandidates(j *job, most time.Duration) {
 	if p.mayTakeOver(j) {
 		p.s.attachments.allowAbsence(j, most)
@@ -51,18 +56,22 @@ func (p *groups) isWorthHolding(j *job, helper *device) bool {
 	return p.s.isLongOn(j, helper) || p.isOversized(j) || j.caller.absenceAllowed
 }
 
-// awaitsCoordinator reports whether the coordinator of the job's latest group may still reconnect.
+// awaitsCoordinator reports whether the job should still wait for the coordinator of its latest group to reconnect. It
+// may update the job's decision and the time of the next wake-up; see shouldWaitForEarlierWorker.
 func (p *groups) awaitsCoordinator(j *job) bool {
 	r := j.groupState.latest
 	if r == nil || r.participants[0].missingSince.IsZero() || len(p.s.devices) == 0 {
 		return false
 	}
-	if j.groupState.coordinatorLost == r { // No helper can reach it. It gets only the time that any worker needs after the leader's own outage.
+	// No helper can reach the coordinator either. It gets only the time that any worker needs to reconnect after an
+	// outage of the leader itself.
+	if j.groupState.coordinatorLost == r {
 		return p.s.now.Sub(p.s.reachableSince) < p.s.config.SilentAfter
 	}
 	if !r.confirmed && p.s.now.Before(p.s.joinGraceUntil) {
 		return true
 	}
+	// The wait depends on the job's predicted time, so some device must stand in for the coordinator's.
 	timed := p.s.devices[0]
 	if len(j.groupState.helpers) > 0 {
 		timed = j.groupState.helpers[0].device
@@ -88,7 +97,9 @@ func (p *groups) cancelHelpersIfAbandoned(j *job) {
 	p.cancelHelpers(j, "the coordinator did not reconnect")
 }
 
-// takeOver grants a job whose coordinator is lost to its helpers. The job waits until they have released their former leases.
+// takeOver tries to grant a job whose coordinator is lost to its helpers. placed is true if it did. wait is true if the
+// job must wait, either for the coordinator to reconnect or for the helpers to release their former leases. If both are
+// false, there is no takeover.
 func (p *groups) takeOver(j *job) (placed, wait bool) {
 	p.cancelHelpersIfAbandoned(j)
 	if p.awaitsCoordinator(j) {
@@ -121,7 +132,8 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 	return true, false
 }
 
-// takeOverOnBusyDevices tries the takeover of the jobs whose only traces are on a busy device. assign tries a job only if some device is open.
+// takeOverOnBusyDevices tries the takeover of each job whose only copy of the traces is on a busy device. It is needed
+// because assign considers a job only if some device can accept a lease.
 func (p *groups) takeOverOnBusyDevices() {
 	if p.s.now.Before(p.s.holdOffUntil) {
 		return
@@ -133,8 +145,8 @@ func (p *groups) takeOverOnBusyDevices() {
 	}
 }
 
-// chooseSuccessors returns the former helpers that can continue the job, or nil if they lack the memory for it. Idle devices
-// count toward that memory if they can join the group afterwards.
+// chooseSuccessors returns the former helpers that can continue the job, with the new coordinator first, or nil if they
+// lack the memory for it. Idle devices count towards that memory if they can join the group afterwards.
 func (p *groups) chooseSuccessors(j *job, usedFor purpose) (devices []*device) {
 	limit := min(p.configuredSizeLimit(j.DevicesMax), j.tenant.remainingDevices(), ParticipantsMax-len(j.groupState.helpers))
 	for _, id := range j.groupState.takeoverCandidates {
@@ -145,7 +157,7 @@ func (p *groups) chooseSuccessors(j *job, usedFor purpose) (devices []*device) {
 	if devices == nil {
 		return nil
 	}
-	if i := slices.IndexFunc(devices, j.groupState.latest.hasResults); i > 0 { // A newcomer would begin the proof again.
+	if i := slices.IndexFunc(devices, j.groupState.latest.hasResults); i > 0 { // A coordinator without results would start over.
 		devices[0], devices[i] = devices[i], devices[0]
 	}
 	all := devices
@@ -165,8 +177,9 @@ func totalMaxBlocks(j *job, devices []*device) (blocks int) {
 	return blocks
 }
 
-// resumeGroup grants the job to devices that keep the division of its last group, and any results that they have of it.
-// An open group remembers the workers of the last group, because they have seen the same witness.
+// resumeGroup grants the job to a new group that keeps the last group's division into shards, so that the devices'
+// results stay usable. If the new group is open (devices may join it), it lists the last group's workers as former
+// participants, because they have seen the same witness.
 func (p *groups) resumeGroup(j *job, devices []*device, open bool, reason string) {
 	last := j.groupState.latest
 	r, shares := &group{division: last.division, open: open, resumed: true, confirmed: true}, make([]int, len(devices))
@@ -182,8 +195,10 @@ func (p *groups) resumeGroup(j *job, devices []*device, open bool, reason string
 	p.sendGrants(leases, true, reason)
 }
 
-// needsTieBreakRun reports whether the device must repeat a spoiled proof with the same steps, to get a third journal. Two
-// participants cannot outvote each other, and no voter repeats an attached or heavy job.
+// needsTieBreakRun reports whether the device must repeat an invalid split proof with the same steps. An audit finds
+// the faulty participant by comparing journals, which are the participants' records of their steps. Two workers cannot
+// outvote each other, and no voter repeats a job that is heavy or has an attached witness, so a third journal is
+// needed.
 func (p *groups) needsTieBreakRun(j *job, d *device) bool {
 	return j.groupState.hadInvalidProof && j.groupState.splitDisabled && len(j.groupState.latest.workers()) == 2 && !j.blame.avoids(d) && (j.isAttached() || j.Cells > AuditCellsMax) &&
 		!j.blame.mustRunAlone && j.checks.proofsWanted == 1 && p.s.allows(forParticipant, j, d) && d.maxBlocks(j) == j.SplitProfile.Blocks

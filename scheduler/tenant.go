@@ -7,6 +7,9 @@ import (
 	"time"
 )
 
+// A tenant is the account that owns a job. This file keeps each tenant's limits, and counts the jobs, reservations
+// (jobs that are admitted but not yet accepted) and devices to which those limits apply.
+
 // TenantLimits are an operator's settings for a tenant. A zero field is not set.
 type TenantLimits struct {
 	Weight  int // of its share of device time; 1 if not set
@@ -17,10 +20,10 @@ type TenantLimits struct {
 // fairness is the policy that applies the tenants' limits, and shares device time by their weights (fair_queueing.go). It also
 // decides which waiting job goes first (order.go).
 //
-// It owns each tenant's limits and turns, a job's owner and promoted, and a lease's prepaid and used. These invariants
-// hold after each step:
+// It owns each tenant's limits and fairShare, a job's tenant and promoted, and a lease's prepaid and used. These
+// invariants hold after each step:
 //
-//   - A tenant is in tenants if and only if it has a job or a reservation, and weights is the sum of their weights.
+//   - A tenant is in tenants if and only if it has a job or a reservation, and totalWeight is the sum of their weights.
 //   - A tenant's devices and prepaid times are sums over its live leases.
 //   - debts has at most debtsMax entries, and no entry for a member of tenants.
 type fairness struct {
@@ -28,27 +31,28 @@ type fairness struct {
 	settings    TenantsChanged
 	tenants     map[string]*tenant
 	totalWeight int
-	baseline    fairShare // the tags at which a tenant that arrives starts
-	// debts has the turns of tenants that were ahead when their last job ended.
+	baseline    fairShare // the virtual times at which a newly active tenant starts
+	// debts keeps the fairShare of tenants that had used more than their share when their last job ended.
 	debts      map[string]fairShare
-	deviceTime map[string]time.Duration // by tenant, since TakeDeviceTime
+	deviceTime map[string]time.Duration // used by each tenant since the last call of TakeDeviceTime
 }
 
 func newFairness(s *Scheduler) fairness {
 	return fairness{s: s, tenants: map[string]*tenant{}, debts: map[string]fairShare{}, deviceTime: map[string]time.Duration{}}
 }
 
-// tenant is kept while it has jobs or reservations.
+// tenant is the scheduler's state of one tenant. It exists while the tenant has jobs or reservations.
 type tenant struct {
 	name                       string
 	limits                     TenantLimits
 	jobCount, reservationCount int
-	consensusJobs              int // a part of jobs
-	parkedAggregationJobs      int // of aggregations
+	consensusJobs              int // how many of its jobs have the class Consensus
+	parkedAggregationJobs      int // how many of its jobs belong to aggregations and are parked (stranded.go)
 	queues                     [classCount]*tenantQueue
 	reservedCells              map[workKey]uint64 // the cells of its reservations
-	devices                    map[*device]int    // its live leases on each device that has some
-	// prepaid is the sum over its leases, and consensusPrepaid over those of its consensus jobs.
+	devices                    map[*device]int    // the number of its live leases by device, without zero entries
+	// prepaid is the device time that its leases were charged in advance and have not used yet. consensusPrepaid is the
+	// part of that time that belongs to consensus jobs.
 	prepaid, consensusPrepaid time.Duration
 	fairShare
 }
@@ -92,10 +96,10 @@ func (p *fairness) handleTenantsChanged(e TenantsChanged) {
 	}
 }
 
-// mayUse tells whether the tenant's limit on devices allows it a lease on the device.
+// mayUse reports whether the tenant's limit on devices allows it a lease on the device.
 func (t *tenant) mayUse(d *device) bool { return t.remainingDevices() > 0 || t.devices[d] > 0 }
 
-// mayUseAll tells whether the limit allows the tenant these devices beside the others that it has.
+// mayUseAll reports whether the tenant's limit allows it these devices in addition to those that it already uses.
 func (t *tenant) mayUseAll(devices []*device) bool {
 	further := 0
 	for _, d := range devices {
@@ -111,7 +115,7 @@ func (t *tenant) remainingDevices() int {
 	return cmp.Or(t.limits.Devices, workersMax*devicesPerWorkerMax) - len(t.devices)
 }
 
-// countLease counts a live lease on the device, or with -1 its end.
+// countLease adds n to the tenant's leases on the device: 1 when a lease begins, and -1 when it ends.
 func (t *tenant) countLease(d *device, n int) {
 	t.devices[d] += n
 	if t.devices[d] == 0 {
@@ -126,14 +130,14 @@ func (p *fairness) addJob(j *job) {
 	p.countJob(j, 1)
 }
 
-// removeJob undoes own.
+// removeJob undoes addJob.
 func (p *fairness) removeJob(j *job) {
 	p.s.quarantine.untrack(j)
 	p.countJob(j, -1)
 	p.removeTenantIfUnused(j.tenant)
 }
 
-// countJob adds the job to its tenant's counts, or removes it if n is -1.
+// countJob adds the job and its live leases to its tenant's counts if n is 1, or removes them if n is -1.
 func (p *fairness) countJob(j *job, n int) {
 	j.tenant.jobCount += n
 	if j.Class == Consensus {
@@ -149,7 +153,7 @@ func (p *fairness) countJob(j *job, n int) {
 	}
 }
 
-// handleJobChanged gives a job another tenant or priority. Its leases continue.
+// handleJobChanged gives a job another tenant, priority or limit on devices. Its leases continue.
 func (p *fairness) handleJobChanged(e JobChanged) {
 	j := p.s.jobs[e.ID]
 	if j == nil {
@@ -159,10 +163,13 @@ func (p *fairness) handleJobChanged(e JobChanged) {
 	if j.Tenant == e.Tenant && j.Priority == e.Priority {
 		return
 	}
+	// The tenant and the priority determine the job's place in the queue, so it must leave the queue before they
+	// change.
 	queued := j.queued
 	p.s.dequeue(j)
 	j.Priority = e.Priority
 	if j.Tenant != e.Tenant {
+		// The old tenant pays for the device time so far, and gets back the rest of its advance payment.
 		for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
 			p.meterDevice(l.device)
 			p.refund(l)
@@ -177,7 +184,7 @@ func (p *fairness) handleJobChanged(e JobChanged) {
 	}
 }
 
-// TenantView is what a tenant has in the scheduler.
+// TenantView is a snapshot of one tenant's use of the cluster.
 type TenantView struct {
 	Name string
 	// Queued counts its jobs without a lease, Running its jobs with a lease, and Devices the devices of those leases.

@@ -6,17 +6,26 @@ import (
 	"time"
 )
 
-// milestones is the number of equal shares of a proof's work and of its key, after each of which the time limit begins again. A worker
-// reports its own progress, so this bounds how often a dishonest worker can extend its limit.
+// This file limits the running time of an attempt, so that a hung proof does not keep a device for ever. The limit is
+// derived from the predicted time, and is extended while the proof advances. The worker enforces it, and the leader
+// steps in only if the worker fails to. A registered job proves a tenant's own circuit; other jobs prove built-in
+// circuits.
+
+// milestones is the number of equal fractions into which a proof's work, and the work on its key, is divided. Each
+// completed fraction restarts the time limit. A worker reports its own progress, so this bounds how often a dishonest
+// worker can extend its limit.
 const milestones = 10
 
 func milestoneOf(w Work) int { return int(min(w.Done, 1) * milestones) }
 
-// attemptLimit is the time limit of a lease. Progress moves timeLimit from stallLimit toward totalLimit.
+// attemptLimit is the time limit of a lease. Progress moves timeLimit from stallLimit towards totalLimit.
+//
+// For example, with a stallLimit of 10 minutes, a milestone after 7 minutes of running moves timeLimit from 10 to 17
+// minutes, unless totalLimit is less.
 type attemptLimit struct {
 	timeLimit    time.Duration // the running time at which the attempt ends, unless it advances first
 	stallLimit   time.Duration // the longest time without progress
-	totalLimit   time.Duration // the operator's limit
+	totalLimit   time.Duration // the operator's limit, which no progress extends
 	milestone    int           // the number of milestones that the proof has reached
 	keyMilestone int           // the same for its key
 	seenRunning  bool          // a heartbeat has shown the part as running
@@ -34,13 +43,13 @@ func (s *Scheduler) initialLimit(j *job, d *device) attemptLimit {
 	return attemptLimit{timeLimit: limit, stallLimit: limit, totalLimit: total}
 }
 
-// restartLimit gives the attempt its time without progress again, from the given running time on.
+// restartLimit extends the time limit to stallLimit after the running time ran, but not beyond totalLimit.
 func (a *attemptLimit) restartLimit(ran time.Duration) {
 	a.timeLimit = min(max(a.timeLimit, min(ran, durationMax)+a.stallLimit), a.totalLimit)
 }
 
-// extendIfAdvanced reads the heartbeat of a running part. A coordinator reports the work of its whole group, so its
-// progress also counts for its helpers.
+// extendIfAdvanced extends the time limit of a running part if its heartbeat shows a new milestone. The coordinator of
+// a split proof reports the work of its whole group, so its progress also counts for its helpers.
 func (l *lease) extendIfAdvanced(state DeviceState, now time.Time) {
 	// A new leader cannot know when the part last advanced. The worker knows, and applies the limit itself.
 	if l.adopted && !l.seenRunning {
@@ -63,9 +72,11 @@ func (l *lease) extendIfAdvanced(state DeviceState, now time.Time) {
 	}
 }
 
-// timeLimit is how long an attempt at the job may run on the device without progress. All tenants' circuits share a rate, so other
-// circuits can make it too high for this one. Such a job therefore has at least the time for its work at the default
-// rate of one thread. Every job has the longest time if it has run out of time before, because its device may only have been slow.
+// timeLimit returns how long an attempt at the job may run on the device without progress.
+//
+// All tenants' circuits share one measured rate, so other circuits can make the prediction too short for this one. A
+// registered job therefore gets at least the limit for its work at the default rate of one thread. A job that has timed
+// out before gets the longest limit, because its device may only have been slow.
 func (s *Scheduler) timeLimit(j *job, d *device) time.Duration {
 	predicted := float64(d.predictRunTime(j))
 	if !j.isRegistered() {
@@ -103,9 +114,10 @@ func (c *Config) timeLimitFor(predicted float64) time.Duration {
 	return max(clampDuration(predicted*c.TimeLimitFactor), c.TimeLimitMin)
 }
 
+// circuitTimeLimit returns the operator's time limit for a tenant's own circuit.
 func (c Config) circuitTimeLimit() time.Duration { return cmp.Or(c.CircuitTimeLimit, c.TimeLimitMax) }
 
-// exceedsLongestLimit tells whether the job is predicted to need more than the longest time limit on the device.
+// exceedsLongestLimit reports whether the job is predicted to need more than the longest time limit on the device.
 func (s *Scheduler) exceedsLongestLimit(d *device, j *job) bool {
 	run := d.predictRunTime(j)
 	return run > min(s.config.TimeLimitMax, s.config.circuitTimeLimit()) && run > s.timeLimit(j, d)

@@ -2,33 +2,37 @@ package scheduler
 
 import "cmp"
 
-// A worker decrypts, copies and encrypts each byte that it receives or sends. On a fast link, that work determines the time
-// of a transfer.
+// This file predicts the network time of a split proof. Attached traces (those that the submitting program sends) and
+// the quotient reach the helpers through a pipeline, in which each worker relays the data to the next.
+//
+// A worker decrypts, copies and encrypts each byte that it receives or sends. On a fast link, that CPU work determines
+// the time of a transfer. It is measured in cells, the unit of proving cost (one field element of a trace).
 
 // coresPerTransfer is how many cores can share one direction of a transfer. One goroutine serves the connection, and another
 // copies and hashes the pieces. Their work is assumed to be equal, because only workers with one core have been timed.
 const coresPerTransfer = 2
 
-// transferCellsPerByte is the work of receiving a byte, or of sending it, from the runs of 'make measure MEASURE=split'.
+// transferCellsPerByte is the CPU work of receiving or sending one byte, from the runs of 'make measure MEASURE=split'.
 const transferCellsPerByte = 0.03
 
-// referenceCellTime is the nanoseconds for a cell on the core by which cells are defined.
+// referenceCellTime is the nanoseconds for one cell on the reference core, which defines the unit.
 const referenceCellTime = 100
 
 // Host is the CPU of a device's worker.
 type Host struct {
 	Threads int // of the device
-	// CellTime is the nanoseconds in which all these threads do a cell of work. With 0, a core has the reference speed.
-	// That is for a GPU, whose time says nothing about its host.
+	// CellTime is the nanoseconds in which these threads together do one cell of work. Zero means that each core has
+	// the reference speed. A GPU device uses zero, because its proving time says nothing about its host's CPU.
 	CellTime float64
 }
 
-// Rate is the bytes per second that the worker receives, or sends, over a link with so many bytes per second.
+// Rate returns the bytes per second that the worker can receive, or send. link is the link's bytes per second.
 func (h Host) Rate(link float64) float64 { return h.rateOfEach(1, link) }
 
 // RelayRate is Rate for a worker that passes on what it receives.
 func (h Host) RelayRate(link float64) float64 { return h.rateOfEach(2, link) }
 
+// rateOfEach returns the bytes per second in each direction, if the cores are shared among 1 or 2 directions.
 func (h Host) rateOfEach(directions int, link float64) float64 {
 	cores := min(h.cores()/float64(directions), coresPerTransfer)
 	return min(link, cores*1e9/(transferCellsPerByte*h.coreCellTime()))
@@ -64,12 +68,13 @@ func (p *groups) pipelineRate(j *job, devices []*device) float64 {
 	return slowest
 }
 
-// uploadSeconds is the time in which the witness reaches a device. No group shortens it.
+// uploadSeconds returns the time in which the witness reaches a device. Splitting the proof does not shorten it.
 func (p *groups) uploadSeconds(j *job, d *device) float64 {
 	return float64(j.witnessBytes()) / p.transferRate(d, j)
 }
 
-// relaySeconds is the further time until attached traces have gone down the pipeline, which they do while they arrive.
+// relaySeconds returns how much longer attached traces take to reach all helpers than to reach the coordinator,
+// devices[0]. The two transfers overlap.
 func (p *groups) relaySeconds(j *job, devices []*device) float64 {
 	if len(devices) == 1 {
 		return 0
@@ -88,6 +93,7 @@ func (p *groups) quotientSeconds(j *job, devices []*device) float64 {
 	if len(devices) == 1 {
 		return 0
 	}
+	// The coordinator already has its own share of the quotient, and collects only the helpers' shares.
 	helpers, quotient := float64(len(devices)-1), float64(j.SplitProfile.WireBytes)
 	return float64(quotient/p.transferRate(devices[0], j)*(helpers/(helpers+1))) + quotient/p.pipelineRate(j, devices)
 }

@@ -10,8 +10,9 @@ import (
 // JobID is the digest of a job's spec.
 type JobID [32]byte
 
-// OtherJob stands in a reason for a job other than the reason's own, whose ID is in the field Other beside that reason.
-// No reason contains an ID or a tenant's name, because it is shown to its job's tenant. A test checks the source for that.
+// OtherJob is the placeholder with which a reason (an explanatory text about a job) refers to a different job. The ID
+// of that job is in the field Other beside the reason. A reason is shown to its job's tenant, so it must contain no job
+// ID and no tenant's name. A test checks the source for that.
 const OtherJob = "another job"
 
 // String is the short form that logs use.
@@ -20,7 +21,7 @@ func (id JobID) String() string { return hex.EncodeToString(id[:6]) }
 // DeviceID names a device in the cluster: node name, slash, index.
 type DeviceID string
 
-// worker is whose device it is.
+// worker returns the worker to which the device belongs.
 func (id DeviceID) worker() WorkerID {
 	return WorkerID(id[:max(strings.LastIndexByte(string(id), '/'), 0)])
 }
@@ -28,7 +29,8 @@ func (id DeviceID) worker() WorkerID {
 // WorkerID is a worker's node name.
 type WorkerID string
 
-// Fence names a lease. A later grant has a greater fence, in every term.
+// Fence is the fencing token that identifies a lease. Term is the Raft term of the leader that granted it. A later
+// grant has a greater fence, also across terms.
 type Fence struct{ Term, Sequence uint64 }
 
 // Less orders fences by the time of their grants.
@@ -41,7 +43,8 @@ func (f Fence) Compare(g Fence) int {
 
 func (f Fence) String() string { return fmt.Sprintf("%d.%d", f.Term, f.Sequence) }
 
-// Class is a job's priority, most urgent first. Pruning includes uptime.
+// Class is a job's priority class. A lower value is more urgent. The classes are named after the built-in circuit
+// families; the family uptime has the class Pruning.
 type Class uint8
 
 // The classes.
@@ -65,7 +68,8 @@ func (c Class) String() string {
 // Outcome is how an attempt ended.
 type Outcome uint8
 
-// The outcomes. Declined and Unavailable are the infrastructure's: they cost no attempt.
+// The outcomes. Declined and Unavailable are failures of the infrastructure, and do not count against the job's
+// attempts.
 const (
 	Proved Outcome = iota + 1
 	InvalidWitness
@@ -74,8 +78,8 @@ const (
 	TimeLimit
 	Declined
 	Unavailable
-	Helped      // a helper was dismissed
-	Orphaned    // a helper has lost its conductor
+	Helped      // a helper's part has ended normally, because its coordinator dismissed it
+	Orphaned    // a helper has lost its coordinator
 	BadFeed     // the witness that the caller sent has the wrong size or digest
 	FeedStalled // the witness that the caller was to send came too slowly, or not at all
 )
@@ -94,16 +98,17 @@ func (o Outcome) String() string {
 	return fmt.Sprintf("outcome %d", uint8(o))
 }
 
-// Order tells a worker that comes back what to do about a resident part.
+// Order tells a reconnecting worker what to do with a resident part, which is work that it still has from an earlier
+// session.
 type Order uint8
 
 // The orders.
 const (
-	// Idle: nothing resident is wanted; wait for grants.
+	// Idle means that no resident part is needed, and that the worker should wait for grants.
 	Idle Order = iota + 1
-	// KeepComputing: go on, and report under the renewed fence.
+	// KeepComputing means that the worker continues the part, and reports it under the renewed fence.
 	KeepComputing
-	// CancelStale: stop, and report nothing.
+	// CancelStale means that the worker stops the part, and sends no report.
 	CancelStale
 )
 
@@ -116,7 +121,8 @@ func (o Order) String() string {
 	return fmt.Sprintf("order %d", uint8(o))
 }
 
-// What Fail and Verdict say in Code; the caller maps them to what users see.
+// The values of Fail.Code (first group) and Verdict.Code (second group); a few occur in both. The scheduler's caller
+// maps them to the errors that users see.
 const (
 	CodeInvalidWitness = "invalid-witness"
 	CodeAttempts       = "attempts"

@@ -6,19 +6,25 @@ import (
 )
 
 // A worker that stops answering has either died or lost its connection, and the leader cannot tell which. If it has
-// died, its job may be the cause.
+// died, its job may be the cause, for example by exhausting its memory. This file therefore counts vanished workers
+// against their jobs. A job with isolateAfter such workers runs alone on its device, and a job with too many fails.
+// Counts are taken back if the worker's process reconnects, or if the proof advances.
 
 // isolateAfter is the number of workers that must vanish during a job before the job runs alone.
 const isolateAfter = 2
 
-// handleWorkerVanished ends a lease whose worker has disappeared, and counts that against the job. An announced shutdown does not count.
-// During a pause, it counts against the guest and not against the paused part.
+// handleWorkerVanished ends a lease whose worker has disappeared, and counts that against the job. An announced
+// shutdown does not count. If the device had paused one part (its work for a job) to run another, the preemptor, only
+// the preemptor's job is blamed.
 func (p *blame) handleWorkerVanished(l *lease, reason string) {
 	j := l.job
 	d := l.device
 	w := l.device.worker
-	ran := l.isRunning() || l.hasBegun() && l.start.Before(p.s.now) // The next part seems to begin when the running part expires.
-	if preemptor := d.preemptor(); preemptor != nil {               // The two leases end separately, and the pause ends with the first.
+	// When the running part's lease expires, the next part is presumed to start at that instant. It has not really run.
+	ran := l.isRunning() || l.hasBegun() && l.start.Before(p.s.now)
+	// The two leases end in separate calls, and the first call ends the pause. Both roles are recorded for the second
+	// call.
+	if preemptor := d.preemptor(); preemptor != nil {
 		d.currentLease().wasPaused, preemptor.wasPreemptor = true, true
 	}
 	countsAgainstJob := (ran || l.wasPreemptor) && !l.wasPaused && !l.isCancelled() && !l.isBeingRevoked() && !l.isHelper() && !l.finished && !w.isLeaving() && !j.isSampleCheck()
@@ -48,8 +54,9 @@ func (p *blame) countLostWorker(j *job, process workerProcess) {
 	}
 }
 
-// recordProgress forgets one of a job's lost workers whenever an attempt reports more than all earlier reports. An advancing proof soon
-// forgets them all. A job that kills every worker in the same step gains little if a report happens to come later in that step.
+// recordProgress forgets the oldest of a job's lost workers whenever an attempt reports more progress than any earlier
+// report. An advancing proof soon clears them all. A job that kills every worker in the same step gains little if a
+// report happens to come later in that step.
 func (p *blame) recordProgress(l *lease, w Work) {
 	if b := &l.job.blame; !l.isHelper() && w.Done > b.furthestProgress {
 		b.furthestProgress = w.Done
@@ -65,7 +72,7 @@ type workerProcess struct {
 
 // handleWorkerReappeared takes back the counts of a process that reconnects, because that process was only cut off.
 func (p *blame) handleWorkerReappeared(process workerProcess) {
-	if !p.anyLostWorkers { // This saves a new leader a walk for each worker.
+	if !p.anyLostWorkers { // This saves a new leader a scan of all jobs for each worker that joins.
 		return
 	}
 	for _, j := range p.s.jobs { // any order
@@ -85,8 +92,8 @@ func (j *job) exhaustedBytes() uint64 {
 	return j.blame.outOfMemoryBytes
 }
 
-// workerHasOtherSuspect tells whether the worker holds another job that is suspected of killing workers. Two such jobs
-// stay apart, so that an innocent job does not fail together with the cause.
+// workerHasOtherSuspect reports whether the worker has another job that is suspected of killing workers. Two such jobs
+// are kept apart, so that a harmless job does not fail together with the job that is the cause.
 func (j *job) workerHasOtherSuspect(w *worker) bool {
 	return slices.ContainsFunc(w.devices, func(d *device) bool {
 		return slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job != j && l.job.isSuspectedOfKillingWorkers() })

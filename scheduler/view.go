@@ -5,33 +5,35 @@ import (
 	"time"
 )
 
-// View is what status, console and metrics show.
+// View is a snapshot of the scheduler, for the status command, the console and the metrics.
 type View struct {
 	Term    uint64
 	Now     time.Time
-	HeldOff bool // nothing is granted yet: workers announce what they have
+	HeldOff bool // A new leader grants nothing yet, so that workers can first announce their running work.
 	Classes []ClassView
 	Devices []DeviceView
 	Tenants []TenantView // those with unfinished jobs, by name
-	// Queued, Leased, Assembled (awaiting receipts), Disputed and Ended (awaiting Raft)
-	// count the jobs.
+	// These fields count the jobs in each state. An assembled job has a proof and awaits the voters' receipts. A
+	// disputed job awaits a voter's check. An ended job awaits the commit of its end in Raft.
 	Queued, Leased, Assembled, Disputed, Ended int
-	Reserved                                   int // admitted, not yet accepted
+	Reserved                                   int // jobs that are admitted, but not yet accepted
 	Leases                                     int // including those of helpers and hedges
-	// CallerAbsent counts the queued attached jobs whose caller is absent, and Unfed the leases that wait
-	// for a witness.
+	// The witness of an attached job is sent ("fed") to the worker by the submitting program, its caller. CallerAbsent
+	// counts the queued attached jobs whose caller is absent, and Unfed the leases that wait for a witness.
 	CallerAbsent, Unfed int
 	// OldestUnproven is the age of the oldest job without a proof. Jobs that wait for their caller do not count.
 	OldestUnproven time.Duration
-	// OldestUnserved also leaves out the jobs of a tenant's own circuits while a device works for that tenant, because
-	// such jobs are meant to queue.
+	// OldestUnserved is like OldestUnproven, but omits the jobs of a tenant's own circuits while a device works for
+	// that tenant, because such jobs are meant to queue. Parked jobs (stranded.go) are not omitted.
 	OldestUnserved time.Duration
 	// WaitingWork predicts how long one average worker would need for the jobs that no device has yet.
 	WaitingWork time.Duration
-	// BusyWorkers counts the workers that hold a part and are not draining, without helpers that their group can spare.
-	// NeededWorkers adds the workers that the largest waiting job needs, and is at least what a recently refused job needs.
+	// BusyWorkers counts the workers that have work and are not draining. A helper that its group does not need is not
+	// counted as work. NeededWorkers adds the workers that the largest waiting job needs, and is at least the number
+	// that a recently refused job needs.
 	BusyWorkers, NeededWorkers int
-	// Stranded counts the queued jobs that none of the existing devices can hold. StrandedReason says what the oldest lacks.
+	// Stranded counts the queued jobs that the existing devices cannot prove. StrandedReason gives the reason for the
+	// oldest of them.
 	Stranded       int
 	StrandedReason string
 	// Unreachable lists the pairs of connected workers that have recently failed to connect to each other.
@@ -42,40 +44,41 @@ type View struct {
 	Counters  Counters
 }
 
-// ClassView is one class's queue; the waits are those of the latest jobs that began.
+// ClassView describes the queue of one priority class. The percentiles are over the waits of its most recently started
+// jobs.
 type ClassView struct {
 	Class                     Class
 	Queued                    int
 	WaitP50, WaitP95, WaitP99 time.Duration
-	// Admission is what a new tenant would be told about the smallest job of this class.
+	// Admission is the verdict that a new tenant would get for the smallest possible job of this class.
 	Admission Verdict
 }
 
-// DeviceView is one device.
+// DeviceView is a snapshot of one device.
 type DeviceView struct {
 	ID      DeviceID
 	Worker  WorkerID
 	Kind    string
 	Build   string
 	Threads int
-	// UUID is that of its GPU, and Card is the worker's name, a slash and the UUID. Both may be empty.
+	// UUID is that of its GPU, and GPUID is the worker's name, a slash and the UUID. Both may be empty.
 	UUID  string
 	GPUID DeviceID
 	// QuarantinedAs is the name in the entry that quarantines the device or its GPU, if there is one.
 	QuarantinedAs DeviceID
-	// Standing says why it gets no work, "" if it does.
+	// Standing is the reason why the device gets no work, or "" if it gets work.
 	Standing string
 	HeldFor  JobID // the job for whose group the device is held, if there is one
 	Running  JobID
-	Left     time.Duration // of that, predicted
-	Paused   JobID         // while Running pre-empts it
-	Waiting  []JobID
-	FreeAt   time.Time // predicted
-	Rates    map[string]float64
-	Proved   uint64
+	Left     time.Duration      // the predicted remaining time of Running
+	Paused   JobID              // the job that is paused while Running pre-empts it
+	Waiting  []JobID            // granted, but not started
+	FreeAt   time.Time          // when it is predicted to have finished all its work
+	Rates    map[string]float64 // cells per second, by Job.RateKey
+	Proved   uint64             // the number of its proofs
 }
 
-// The standings that end by themselves within moments.
+// These values of DeviceView.Standing are temporary, and end without an operator's action.
 const (
 	standingBackoff  = "rests after a failure"
 	standingReserved = "empties for a suspected job"
@@ -88,19 +91,19 @@ func (v DeviceView) Usable() bool {
 	return v.Standing == "" || v.Standing == standingBackoff || v.Standing == standingReserved || v.Standing == StandingHeld
 }
 
-// JobView is what is known of one job.
+// JobView is a snapshot of one job.
 type JobView struct {
 	State      JobState
-	Tenant     string // whose quota it counts against
+	Tenant     string // the tenant against whose quota it counts
 	Priority   int32
 	DevicesMax int
-	Devices    []DeviceID
-	Helpers    []DeviceID // beside its coordinator
+	Devices    []DeviceID // the devices of its attempts, without helpers
+	Helpers    []DeviceID // the devices that help its coordinator, if it is split
 	Attempts   int        // leases granted
-	Alone      bool
-	Decision   string // the latest about it, or the present reason why it waits
-	Wait       Wait   // the kind of that reason
-	Other      JobID  // see OtherJob
+	Alone      bool       // It is suspected of causing failures, so it shares its device's queue with no other job.
+	Decision   string     // the latest decision about it, or the present reason why it waits
+	Wait       Wait       // the kind of that reason
+	Other      JobID      // see OtherJob
 	// Unfed is the lease of an attached job that waits for its witness, and UnfedOn its worker. Both are
 	// zero if no lease waits.
 	Unfed   Fence
@@ -109,7 +112,7 @@ type JobView struct {
 	Progress Progress
 }
 
-// Job looks one job up.
+// Job returns a snapshot of one job, and reports whether the job is known.
 func (s *Scheduler) Job(id JobID) (JobView, bool) {
 	j := s.jobs[id]
 	if j == nil {
@@ -205,7 +208,7 @@ func (s *Scheduler) viewDevice(d *device) DeviceView {
 			v.Paused, v.Running, v.Left = v.Running, l.job.ID, max(l.predictRunTime()-s.now.Sub(l.grantedAt), 0)
 		case l.hasBegun():
 			v.Running, v.Left = l.job.ID, l.shownLeft(s.now)
-		case l.isSplit() && l.group.resumed && d.queue[0].isPreemptor() && d.queue[0] == d.currentLease(): // It succeeds a paused helper.
+		case l.isSplit() && l.group.resumed && d.queue[0].isPreemptor() && d.queue[0] == d.currentLease(): // It has taken over a paused helper's work.
 			v.Paused = l.job.ID
 		default:
 			v.Waiting = append(v.Waiting, l.job.ID)
@@ -219,6 +222,7 @@ func (s *Scheduler) viewDevice(d *device) DeviceView {
 	return v
 }
 
+// whyNoWork returns the device's DeviceView.Standing.
 func (s *Scheduler) whyNoWork(d *device) string {
 	w := d.worker
 	switch {
@@ -244,10 +248,10 @@ func (s *Scheduler) whyNoWork(d *device) string {
 	return ""
 }
 
-// waitSamples is a ring of the latest waits of a class.
+// waitSamples is a ring buffer of the latest queue waits of a class.
 type waitSamples struct {
 	ring []time.Duration
-	next int
+	next int // the index to overwrite once the ring is full
 }
 
 func (w *waitSamples) add(d time.Duration) {
@@ -260,7 +264,7 @@ func (w *waitSamples) add(d time.Duration) {
 	w.next = (w.next + 1) % waitSamplesMax
 }
 
-// quantiles are nearest-rank, zero without a sample.
+// quantiles returns the nearest-rank quantile for each of qs, or zeros if there is no sample.
 func (w *waitSamples) quantiles(qs ...float64) []time.Duration {
 	sorted := slices.Clone(w.ring)
 	slices.Sort(sorted)

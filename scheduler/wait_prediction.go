@@ -6,17 +6,23 @@ import (
 	"time"
 )
 
-// The wait that admission predicts is the time until a suitable device is free for a new job, as far as the job's own
-// tenant has caused it. Other tenants count only by the turns that they get while the tenant's own queue is served, so
-// a tenant without a backlog is never refused.
+// This file predicts the wait by which admission control decides whether to refuse a new job. It is the time until a
+// suitable device is free for the job, counting only the delay that the job's own tenant has caused. Other tenants
+// count only by the fair share that they get while the tenant's own queue is served, so a tenant without a backlog is
+// never refused.
 
+// workKey groups work by priority class and by the index of its Job.RateKey.
 type workKey struct {
 	class Class
 	rate  int
 }
 
-// predictWait is zero if a suitable device is idle or has a helper that makes way, except before grants begin, when all devices
-// are idle whatever waits for them. Less urgent classes do not count.
+// predictWait returns the predicted wait of the requested job. Less urgent classes do not count.
+//
+// The wait is zero if the suitable devices that are free outnumber the tenant's reservations (jobs that are admitted
+// but not yet accepted). A device is free if it is idle, or is only a helper that its group does not need. This
+// shortcut does not apply before a new leader begins to grant, because all devices are then idle however many jobs
+// wait.
 func (s *Scheduler) predictWait(a AdmissionRequest) time.Duration {
 	j := s.candidateJob(a.job())
 	t := j.tenant
@@ -37,19 +43,21 @@ func (s *Scheduler) predictWait(a AdmissionRequest) time.Duration {
 	}
 	own := s.tenantBacklog(t, a.Class, slices.MinFunc(suitable, func(d, e *device) int { return cmp.Compare(d.memoryBytes, e.memoryBytes) }))
 	work := s.addOtherTenantsTurns(t, a.Class, own)
+	// A tenant with a limit on devices works off its backlog on only that many devices.
 	if limit := t.limits.Devices; limit > 0 && limit < len(suitable) {
 		work = max(work, clampDuration(float64(own)*float64(len(suitable))/float64(limit)))
 	}
 	return s.timeUntilDeviceFree(suitable, t, a.Class, work)
 }
 
-// isUnused tells whether the device has no live lease, and is not kept for a job.
+// isUnused reports whether the device has no live lease, and is not reserved for a job.
 func (d *device) isUnused() bool {
 	return d.reservedFor == nil && !slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.isCancelled() })
 }
 
-// tenantBacklog is how long the devices need for the tenant's work that no device has yet. Jobs that do not fit the
-// smallest suitable device are not in the new job's way there.
+// tenantBacklog returns how long the devices together need for the tenant's work, of class c or more urgent, that no
+// device has yet. That work consists of queued jobs, reservations and the future jobs of aggregations. Queued jobs that
+// do not fit the smallest suitable device are omitted, because they do not delay the new job on that device.
 func (s *Scheduler) tenantBacklog(t *tenant, c Class, smallest *device) (total time.Duration) {
 	add := func(d time.Duration) { total = min(total+d, durationMax) } // a sum: any order
 	for _, l := range t.queues[:c+1] {
@@ -68,14 +76,14 @@ func (s *Scheduler) tenantBacklog(t *tenant, c Class, smallest *device) (total t
 		}
 	}
 	for _, e := range s.announcedWork {
-		if e.Tenant == t.name && e.Class <= c && t.parkedAggregationJobs == 0 { // The later nodes cannot run while a node is parked.
+		if e.Tenant == t.name && e.Class <= c && t.parkedAggregationJobs == 0 { // A parked job blocks the rest of its aggregation.
 			add(s.clusterTime(e.Cells, s.rates.index(e.RateKey)))
 		}
 	}
 	return total
 }
 
-// totalRateFor is cells a second of the devices that take work and hold the job.
+// totalRateFor returns the cells per second of all devices that accept work and can prove the job.
 func (s *Scheduler) totalRateFor(j *job) (sum float64) {
 	capable := s.filter(j, forCapacity)
 	for _, d := range s.devices {
@@ -86,7 +94,8 @@ func (s *Scheduler) totalRateFor(j *job) (sum float64) {
 	return sum
 }
 
-// addOtherTenantsTurns adds to a tenant's own queued work the turns that the other tenants get meanwhile.
+// addOtherTenantsTurns returns own, the time for a tenant's queued work, plus the time that the other tenants get
+// meanwhile. Each other tenant gets time in proportion to its weight, but no more than it has queued.
 func (s *Scheduler) addOtherTenantsTurns(t *tenant, c Class, own time.Duration) time.Duration {
 	if own == 0 {
 		return 0
@@ -107,8 +116,12 @@ func (s *Scheduler) addOtherTenantsTurns(t *tenant, c Class, own time.Duration) 
 	return total
 }
 
-// timeUntilDeviceFree is when the devices have done some work, and one of them is free. The work is the time that they need together,
-// and each joins in when it has finished the tenant's own parts.
+// timeUntilDeviceFree returns the time until the devices have done the given work, so that one of them is free. work is
+// the time that all the devices would need together. Each device starts on it after the tenant's jobs that it already
+// has.
+//
+// For example, three devices are busy for 0, 4 and 20 s, and work is 2 s, or 6 device-seconds. The first device does 5
+// s of it and the second 1 s, so the result is 5 s. The third device is free too late to contribute.
 func (s *Scheduler) timeUntilDeviceFree(devices []*device, t *tenant, c Class, work time.Duration) time.Duration {
 	busy := make([]time.Duration, len(devices))
 	for i, d := range devices {

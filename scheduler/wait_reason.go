@@ -6,6 +6,10 @@ import (
 	"time"
 )
 
+// This file produces the explanation that a user sees for a job: why it is still queued, or why it runs on only one
+// device. The explanations are computed on request. An oversized job fits no single device, so it needs a group of
+// devices, which the scheduler collects by holding them idle.
+
 // Wait says what a queued job waits for. Code compares this value, and never the text of a reason.
 type Wait uint8
 
@@ -36,7 +40,7 @@ const (
 	WaitRecruits
 )
 
-// waitTexts has the beginning of each reason, which the detail continues.
+// waitTexts has the beginning of each reason's text. explanation.detail continues it.
 var waitTexts = [...]string{
 	WaitNew:            "queued as ",
 	WaitRetry:          "queued again: ",
@@ -66,7 +70,7 @@ var waitTexts = [...]string{
 type explanation struct {
 	wait        Wait
 	detail      string
-	whyNotSplit string // why a proof has begun on one device
+	whyNotSplit string // why the proof has begun on only one device, or ""
 	other       JobID  // see OtherJob
 }
 
@@ -85,7 +89,7 @@ func (e explanation) withClause(clause string) explanation {
 	return e
 }
 
-// withOtherJob says which job the text calls OtherJob.
+// withOtherJob records the job to which the placeholder OtherJob in the text refers.
 func (e explanation) withOtherJob(other JobID) explanation {
 	e.other = other
 	return e
@@ -103,7 +107,7 @@ func newJobExplanation(j *job) explanation {
 	return explanation{wait: WaitNew, detail: jobKind(j.RateKey, j.Class)}
 }
 
-// waitingForGroup is for an oversized job whose devices are chosen.
+// waitingForGroup explains the wait of an oversized job whose devices have been chosen.
 func waitingForGroup(w Wait, j *job, devices []*device) explanation {
 	return waitingf(w, "a group of %d devices, because no single device has the %d MiB", len(devices), j.bytesOn(devices[0])>>20)
 }
@@ -120,7 +124,8 @@ func (s *Scheduler) explain(j *job) explanation {
 	return e
 }
 
-// whyNotJoined says what keeps the idle devices out of a long proof on one device. It returns "" if it finds nothing.
+// whyNotJoined returns the reason why the idle devices do not join a long proof that runs on one device, or "" if it
+// finds none. Frugal mode, which recomputes rows instead of storing them, lets a device coordinate with less memory.
 func (p *groups) whyNotJoined(l *lease) string {
 	j, d := l.job, l.device
 	switch {
@@ -131,6 +136,7 @@ func (p *groups) whyNotJoined(l *lease) string {
 	case !d.worker.link.supportsJoins:
 		return fmt.Sprintf("%s runs a release whose proofs cannot be joined", d.id)
 	case l.isInOpenGroup() || d.maxBlocks(j) == j.SplitProfile.Blocks || d.canCoordinateFrugally(j):
+		// The proof can be joined, so the obstacle must lie with the idle devices.
 	case d.isGPU || j.effectivePlans.first(AsFrugalCoordinator) == nil:
 		return fmt.Sprintf("the proof cannot be joined, because %s lacks the memory for all its blocks", d.id)
 	case !d.worker.link.supportsFrugalJoins:
@@ -145,8 +151,8 @@ func (p *groups) whyNotJoined(l *lease) string {
 	return ""
 }
 
-// whyWaiting returns the present reason why a queued job has no device. A step does not look at a job that no free
-// device could take, so the job's latest decision may be older than that reason.
+// whyWaiting returns the present reason why a queued job has no device. Scheduler.Step skips a job that no free device
+// could take, so the job's latest decision may be out of date.
 func (s *Scheduler) whyWaiting(j *job) explanation {
 	if j.caller.absent || !j.strandedSince.IsZero() {
 		return j.decision
@@ -155,7 +161,7 @@ func (s *Scheduler) whyWaiting(j *job) explanation {
 	switch forming := s.groups.formingJob; {
 	case n.Obstacles == NoDevice && j.decision.wait == WaitNew:
 		return explanation{wait: WaitWorker, detail: n.Reason}
-	case n.Obstacles == NoDevice: // Workers may be about to reconnect. The survey reports it if they do not.
+	case n.Obstacles == NoDevice: // Workers may be about to reconnect. checkStranded reports it if they do not.
 		return j.decision
 	case n.Obstacles != 0:
 		return explanation{wait: WaitBlocked, detail: n.Reason}
@@ -184,17 +190,17 @@ func (s *Scheduler) whyNotInGroup(j *job) string {
 	return ""
 }
 
-// whyNoGrant is whyWaiting for a job that some device holds. It names the rule that keeps the job off an idle device, off a
-// helper's device, or off all devices.
+// whyNoGrant is whyWaiting for a job that fits a single device. It names the rule that keeps the job off an idle
+// device, off a helper's device, or off all devices.
 func (s *Scheduler) whyNoGrant(j *job) explanation {
 	if w := j.decision.wait; w != WaitNew && w != WaitTurn && w != WaitRetry {
 		return j.decision
 	}
 	eligible, grantable := s.filter(j, forQueue), s.filter(j, forGrant)
 	available := func(d *device) bool { return d.leaseCount() == 0 || helperOn(d) != nil }
-	var busy []*device
-	var refusing *device
-	held := 0
+	var busy []*device   // could take the job after their present work
+	var refusing *device // excluded by a rule; an available device is preferred as the example
+	held := 0            // could take the job, but are held for another job's group
 	for _, d := range s.devices {
 		switch {
 		case !d.isInService() || !d.fits(j):

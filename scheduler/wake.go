@@ -2,9 +2,11 @@ package scheduler
 
 import "time"
 
-// scheduleTick asks for a Tick when time alone will change something: a lease ends, the hold-off or
-// a rest is over, a part becomes late while a device is idle. It speaks up only if that is
-// earlier than what it has asked for.
+// scheduleTick emits WakeAt for the next time at which the scheduler must act even if no event arrives, for example
+// because a lease expires, a backoff ends, or a part (a device's work for a job) becomes late while another device is
+// idle. The scheduler has no timers, so its caller sends a Tick at that time.
+//
+// It emits nothing if a Tick is already requested for that time or earlier.
 func (s *Scheduler) scheduleTick() {
 	var at time.Time
 	var reason string
@@ -27,6 +29,7 @@ func (s *Scheduler) scheduleTick() {
 	if (waiting || s.parkedCount > 0) && (s.config.DeviceWait > 0 || len(s.suspicion.jobs) > 0) {
 		considerWake(s.strandedCheckAt, "jobs may lack a device")
 	}
+	// Joins and hedges need an idle device.
 	idle := !s.now.Before(s.holdOffUntil) && s.anyIdle()
 	for _, d := range s.devices {
 		if waiting {
@@ -50,7 +53,7 @@ func (s *Scheduler) scheduleTick() {
 			if l := d.currentLease(); l != nil && l.isInOpenGroup() && !l.isHelper() {
 				considerWake(s.groups.joinableAt(l), "idle devices may join a proof")
 			}
-			// hedgeAt looks at all devices, and is never earlier than lateAt.
+			// hedgeAt visits all devices, and is never earlier than lateAt, so it is skipped if lateAt is too late.
 			if l := d.currentLease(); l != nil && len(l.job.leases) == 1 && (at.IsZero() || s.lateAt(l).Before(at)) {
 				considerWake(s.hedgeAt(l), "a part is late")
 			}
@@ -63,7 +66,8 @@ func (s *Scheduler) scheduleTick() {
 	s.emit(WakeAt{At: at, Reason: reason})
 }
 
-// hedgeAt is when an idle device starts to be the better one for a late part.
+// hedgeAt returns when a hedge, a second attempt on an idle device, becomes worthwhile for a part. The part must be
+// late, and must have overrun its prediction by more than the best idle device needs for the whole job.
 func (s *Scheduler) hedgeAt(l *lease) time.Time {
 	at := s.lateAt(l)
 	if d := s.bestHedgeDevice(l.job); d != nil {

@@ -5,9 +5,14 @@ import (
 	"slices"
 )
 
+// This file handles a device's claim that a job's witness is invalid. A faulty device could make that claim falsely, so
+// the claim is confirmed where possible: by another worker, or else by a voter (a Raft member), which tries to prove
+// the job itself. A device whose claim turns out to be false is quarantined or drained.
+
 // handleInvalidWitness handles a device's report that the witness violates a constraint. The job fails once a device of
-// another worker agrees. If there is no other worker, a voter checks a stored witness. No voter has an attached
-// witness, so in that case one worker's report fails the job.
+// another worker agrees. If there is no other worker, a voter checks the witness. That is impossible in two cases, in
+// which the job fails unconfirmed: at once if the witness is attached (the submitting program sends it only to
+// workers), and after invalidReportsMax reports if the job is too large for a single device.
 func (p *checks) handleInvalidWitness(j *job, d *device, r Report) {
 	others := slices.ContainsFunc(j.checks.invalidOn, func(id DeviceID) bool { return id.worker() != d.worker.id })
 	if len(j.checks.invalidOn) < invalidReportsMax {
@@ -63,7 +68,7 @@ func (p *checks) handleWitnessResult(j *job, d *dispute, e ReferenceResult) {
 	case e.Err != "":
 		p.s.blame.countAttempt(j)
 		p.retryUncheckedWitness(j, d.witnessReport, truncateReason(e.Err))
-	default:
+	default: // The voter has made a proof, so the reports were false.
 		p.s.recordDecision(Decision{Kind: "reference", Job: j.ID, Reason: "the witness is valid: a voter has made a proof from it"})
 		for _, id := range slices.Clone(j.checks.invalidOn) {
 			p.s.quarantine.proposeDevice(id, id.worker(), "it reported a witness as invalid, but a voter made a proof from that witness")
@@ -73,7 +78,7 @@ func (p *checks) handleWitnessResult(j *job, d *dispute, e ReferenceResult) {
 	}
 }
 
-// retryUncheckedWitness queues a job again whose witness only one worker has checked, until its attempts are used up.
+// retryUncheckedWitness requeues a job whose witness no voter could check, or fails it if it has no attempts left.
 func (p *checks) retryUncheckedWitness(j *job, reportedReason, why string) {
 	if j.blame.attempts >= p.s.config.AttemptsMax {
 		p.s.failJob(j, CodeAttempts, fmt.Sprintf("%s; there is no other worker to ask, and no voter could check the witness: %s", reportedReason, why))
@@ -82,7 +87,9 @@ func (p *checks) retryUncheckedWitness(j *job, reportedReason, why string) {
 	p.newRound(j, 1, reportedReason+"; no voter could check the witness: "+why)
 }
 
-// blameFalseInvalidReports blames the devices that called the witness of a released proof invalid.
+// blameFalseInvalidReports is called when a job's proof is released, which shows that its witness was valid. It
+// proposes a quarantine for each device that reported the witness as invalid. A device whose build is neither the
+// prover's nor the leader's is only drained, because the difference in builds may explain its report.
 func (p *checks) blameFalseInvalidReports(j *job) {
 	for _, id := range j.checks.invalidOn {
 		d := p.s.deviceByID[id]

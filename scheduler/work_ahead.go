@@ -1,15 +1,18 @@
 package scheduler
 
-// LevelAggregates is a flag in a level. A job that has the flag goes only to workers that have it too,
-// which are the workers with the leader's set of aggregation programs.
+// LevelAggregates is a flag in a level. A level's other bits are a number that says which circuits a worker's release
+// knows, or which a job requires (Job.Level). A job with the flag goes only to workers with the flag, which are those
+// that have the leader's set of aggregation programs.
 const LevelAggregates uint32 = 1 << 31
 
-// levelSupports reports whether a worker of the first level can prove a job of the second level.
+// levelSupports reports whether a worker with the level worker can prove a job that requires the level job. The flag
+// and the number are compared separately.
 func levelSupports(worker, job uint32) bool {
 	return job&LevelAggregates <= worker&LevelAggregates && job&^LevelAggregates <= worker&^LevelAggregates
 }
 
-// handleWorkAhead replaces what is known of the work that is still to come under an ID.
+// handleWorkAhead records how much work of an aggregation (a tree of recursive proofs) has not become jobs yet, so that
+// admission control counts it as backlog. It replaces the earlier amount with the same ID. Zero cells remove the entry.
 func (s *Scheduler) handleWorkAhead(e WorkAhead) {
 	if old, ok := s.announcedWork[e.ID]; ok {
 		s.accountAhead(old, false)
@@ -22,6 +25,7 @@ func (s *Scheduler) handleWorkAhead(e WorkAhead) {
 	}
 }
 
+// accountAhead adds the announced work to the total of unproved work, or subtracts it if add is false.
 func (s *Scheduler) accountAhead(e WorkAhead, add bool) {
 	s.accountWork(e.Class, s.rates.index(e.RateKey), e.Cells, add)
 }

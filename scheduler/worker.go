@@ -2,31 +2,35 @@ package scheduler
 
 import "time"
 
-// worker is a node's process, kept while it has a session or leases.
+// worker is the scheduler's state of one worker node. It exists while the worker has a session (a connection to the
+// leader) or any lease. A disconnected worker gets no new work, but its leases run until they expire, because it may
+// still be proving. Most fields are copied from the latest WorkerJoined.
 type worker struct {
 	id             WorkerID
-	identity       [32]byte
-	process        uint64
-	newcomer       bool
-	level          uint32
+	identity       [32]byte // distinguishes workers that have had the same name
+	process        uint64   // changes when the worker restarts
+	newcomer       bool     // It was not a member when this term began.
+	level          uint32   // see levelSupports
 	supportsSplits bool
 	keepsWitness   bool // see WorkerJoined.KeepsWitness
 	plans          KnownPlans
 	outboundOnly   bool // other nodes cannot connect to it
 	otherRelease   bool // see WorkerJoined
 	link           linkState
-	connected      bool
+	connected      bool // It has a session.
 	lastSeen       time.Time
 	devices        []*device
-	// Draining by an operator's word, and by its own.
+	// A draining worker finishes its work and gets no more. drainedByOperator is set by an operator's command, and
+	// draining by the worker itself.
 	drainedByOperator, draining bool
-	reclaimAt                   time.Time
+	reclaimAt                   time.Time // when its process will be taken away; zero if that is not announced
 }
 
-// isLeaving tells whether the worker's shutdown is announced.
+// isLeaving reports whether the worker's shutdown is announced.
 func (w *worker) isLeaving() bool { return w.drainedByOperator || w.draining || !w.reclaimAt.IsZero() }
 
-// handleWorkerLost ends a session.
+// handleWorkerLost handles the end of a worker's session. Its leases end at once if its process is known to be dead.
+// Otherwise they continue, except for a coordinator that its helpers cannot reach either.
 func (s *Scheduler) handleWorkerLost(e WorkerLost) {
 	w := s.workers[e.Worker]
 	if w == nil {
@@ -40,6 +44,7 @@ func (s *Scheduler) handleWorkerLost(e WorkerLost) {
 	}
 	s.recordDecision(Decision{Kind: "worker-lost", Device: DeviceID(w.id), Reason: reason})
 	for _, d := range w.devices {
+		// The device can no longer receive the jobs that were being stolen for it. clearThief removes the entry.
 		for len(d.incoming) > 0 {
 			d.incoming[0].clearThief()
 		}
@@ -52,7 +57,7 @@ func (s *Scheduler) handleWorkerLost(e WorkerLost) {
 	s.removeWorkerIfUnused(w)
 }
 
-// removeWorkerIfUnused forgets a worker without session and leases.
+// removeWorkerIfUnused forgets a worker and its devices if it has neither a session nor leases.
 func (s *Scheduler) removeWorkerIfUnused(w *worker) {
 	if w.connected || s.workers[w.id] != w {
 		return

@@ -7,8 +7,17 @@ import (
 	"time"
 )
 
-// handleWorkerJoined opens a session: what the worker still has is kept or cancelled, what it should
-// have and has not is lost.
+// This file reconciles the leader's leases with the work that a worker has when it connects. A part is one device's
+// work for a job, and a resident part is a part that the worker still has from an earlier session, perhaps with an
+// earlier leader. There are four cases:
+//
+//	resident part  valid lease  result
+//	yes            yes          kept: the lease gets a new fence (fencing token)
+//	yes            no           adopted under a new lease, if that is allowed and the job needs the part
+//	yes            no           otherwise cancelled
+//	no             yes          the lease is lost
+
+// handleWorkerJoined opens a worker's session, updates its devices, and reconciles its resident parts with its leases.
 func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 	w := s.workers[e.Worker]
 	if w == nil {
@@ -42,12 +51,13 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 			kept[r.Fence] = true
 		}
 	}
+	// End the leases that are not kept. The loop runs backwards, because ending a lease removes it from the queue.
 	for _, d := range w.devices {
 		for i := len(d.queue) - 1; i >= 0; i-- {
 			const reason = "the worker reconnected without the job"
 			switch l := d.queue[i]; {
 			case kept[l.fence]:
-			case e.Process != w.process:
+			case e.Process != w.process: // The worker has restarted, perhaps because of this job.
 				s.blame.handleWorkerVanished(l, reason)
 			case !l.isCancelled() && slices.ContainsFunc(resident, l.hasRankOf): // The worker has missed its renewed fence.
 				s.groups.keepRankAfterExpiry(l)
@@ -57,7 +67,8 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 			}
 		}
 	}
-	w.process, w.draining, w.reclaimAt = e.Process, e.Draining, time.Time{} // The loop above needs those of the last session.
+	// These fields are updated only here, because the loop above needs the values of the previous session.
+	w.process, w.draining, w.reclaimAt = e.Process, e.Draining, time.Time{}
 	s.rates.capacityStale = true
 	idle := true
 	for _, r := range resident {
@@ -74,7 +85,8 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 	s.evictUnstarted(w)
 }
 
-// updateDevices brings the worker's devices up to date.
+// updateDevices adds, updates and removes the worker's devices to match those that it offers. A device's ID must begin
+// with the worker's name, so that a worker cannot claim another worker's device.
 func (s *Scheduler) updateDevices(w *worker, e WorkerJoined) {
 	offered := map[DeviceID]bool{}
 	for _, o := range e.Devices[:min(len(e.Devices), devicesPerWorkerMax)] {
@@ -93,13 +105,13 @@ func (s *Scheduler) updateDevices(w *worker, e WorkerJoined) {
 			s.addDevice(d)
 		}
 		if d.build != build {
-			d.drained, d.verified = false, false // it may agree now
+			d.drained, d.verified = false, false // What was learnt about the old build no longer applies.
 		}
 		if d.uuid != o.UUID || d.gpuSetAside != o.SetAside {
-			d.cellTimes = nil // they were measured on other hardware
+			d.cellTimes = nil // The rates were measured on other hardware.
 		}
 		if e.Process != w.process {
-			d.keys = nil
+			d.keys = nil // A restart has emptied the device's cache of proving keys.
 		}
 		d.kind = o.Kind
 		d.build = build
@@ -122,13 +134,14 @@ func (s *Scheduler) updateDevices(w *worker, e WorkerJoined) {
 	s.quarantine.refreshJoinedWorker(w)
 }
 
-// canKeepLease tells whether a resident part goes on under its lease.
+// canKeepLease reports whether a resident part may continue under its existing lease.
 func (s *Scheduler) canKeepLease(l *lease, w *worker, r Resident) bool {
 	return !l.isCancelled() && !l.dismissed && l.device.worker == w && l.device.id == r.Device && l.job.ID == r.Job &&
 		!l.device.quarantined && (!l.isBeingRevoked() || r.Started || r.Finished)
 }
 
-// keepAdoptOrCancel answers one resident part, and tells whether it is kept.
+// keepAdoptOrCancel decides about one resident part, and sends the worker the Directive for it. It reports whether the
+// part continues. kept has the fences of the leases that stay valid; the part's fence is removed from it.
 func (s *Scheduler) keepAdoptOrCancel(w *worker, r Resident, kept map[Fence]bool) bool {
 	if kept[r.Fence] {
 		delete(kept, r.Fence)
@@ -150,7 +163,9 @@ func (s *Scheduler) keepAdoptOrCancel(w *worker, r Resident, kept map[Fence]bool
 		s.suspicion.addSuspects(s.suspicion.failedCheckInResident(w, r))
 		return false
 	}
-	if !r.IsHelper && len(j.leases) > 0 && j.leases[0].isUnfed() { // This comes first, so that a coordinator keeps its helpers.
+	// An attempt that still waits for its witness yields to this part. It is cancelled before the adoption, so that an
+	// adopted coordinator keeps its helpers.
+	if !r.IsHelper && len(j.leases) > 0 && j.leases[0].isUnfed() {
 		s.cancelLease(j.leases[0], "an earlier worker is back, and has the traces")
 	}
 	if r.Started || r.Finished { // The job's wait in the queue ended under an earlier lease.
@@ -189,6 +204,8 @@ func (s *Scheduler) keepAdoptOrCancel(w *worker, r Resident, kept map[Fence]bool
 	return true
 }
 
+// resumeLease renews a kept or adopted lease, copies the resident part's state into it, and orders the worker to
+// continue.
 func (s *Scheduler) resumeLease(l *lease, r Resident, reason string) {
 	s.renewLease(l)
 	s.fairness.meterDevice(l.device)
@@ -205,7 +222,8 @@ func (s *Scheduler) resumeLease(l *lease, r Resident, reason string) {
 	s.groups.resyncAfterReconnect(l, r)
 }
 
-// adoptionOrder orders the parts of a worker for adoption. A device may keep only one, which must be the one with the progress.
+// adoptionOrder is the sort key for adopting a worker's parts. Parts with progress come first, because a device may be
+// allowed to keep only one part.
 func (r Resident) adoptionOrder() int {
 	if r.Finished || r.Started && !r.Preempts {
 		return 0
@@ -213,15 +231,17 @@ func (r Resident) adoptionOrder() int {
 	return 1
 }
 
-// isPreemptorOn tells whether the part may run while another part of the device is paused. Only a helper is paused for a job
-// of another class than consensus. A guest that has outlasted its helper stays a guest, because its worker cannot pause it.
+// isPreemptorOn reports whether the part is a preemptor, which runs while another part of the device is paused. A job
+// of the class Consensus may pause any part, and other jobs may pause only a helper. A preemptor that has outlasted the
+// paused part stays a preemptor, because its worker cannot pause it.
 func (r Resident) isPreemptorOn(d *device, j *job) bool {
 	isPausedPart := func(l *lease) bool { return l.job != j && l.isRunning() && !l.isCancelled() }
 	outlasted := r.Started && !slices.ContainsFunc(d.queue, isPausedPart)
 	return r.Preempts && !r.Finished && (j.Class == Consensus || helperOn(d) != nil || outlasted)
 }
 
-// whyNotAdoptable says why a resident part that has no lease cannot be adopted, whichever other attempts its job has, or returns "".
+// whyNotAdoptable returns the reason why a resident part without a lease cannot be adopted, or "" if it can. It ignores
+// the job's other attempts, which whyNotNeeded considers.
 func (s *Scheduler) whyNotAdoptable(w *worker, r Resident) string {
 	j, d := s.jobs[r.Job], s.deviceByID[r.Device]
 	switch {
@@ -266,10 +286,10 @@ func (s *Scheduler) whyNotNeeded(j *job, d *device, r Resident) string {
 	return ""
 }
 
-// mayBeFromEarlierTerm tells whether an earlier leader can have granted the part. This leader has only
-// the worker's word for that, so it accepts the word only from members of that time, and only
-// while workers are reconnecting after the election. A worker that was cut off for longer may still bring the progress
-// of a long job of that time, in its first session.
+// mayBeFromEarlierTerm reports whether an earlier leader can have granted the part. This leader cannot verify the
+// worker's claim. It therefore accepts the claim only from a worker that was already a member, and only while workers
+// are reconnecting after the election. As an exception, a worker that was cut off for longer may bring, in its first
+// session of this term, a started part of a long job from an earlier term.
 func (s *Scheduler) mayBeFromEarlierTerm(j *job, d *device, r Resident) bool {
 	late := j.inherited && (r.Started || r.Finished) && s.mayBeLong(j, d) && !s.hadSession[d.worker.id]
 	return r.Fence.Term < s.term && !d.worker.newcomer && (s.now.Before(s.adoptUntil) || late)

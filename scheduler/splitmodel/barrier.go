@@ -5,20 +5,25 @@ import (
 	"time"
 )
 
-// A model of a coordinator's steps. A step ends when every shard has a result, so a participant that stands still holds up
-// the whole group, until another participant has computed its shards. See prover/split.
+// This file models how a coordinator runs the steps of a proof (see prover/split). Each step is a barrier: it ends when
+// every shard has a result, so a stalled member delays the whole group until another member has computed its shards.
+//
+// Shards move in two ways. A helper with too few shards steals some, after a warm-up in which it extends their blocks.
+// An idle member hedges, which means that it computes a late helper's shard too, and the first result counts.
 
 const (
 	// hedgeSlack is how long an idle participant waits for a shard, beyond the time in which it could compute the shard itself.
 	hedgeSlack = time.Second
-	// If a member's part of a step takes longer than longStep, each request has only 1/batchDivisor of its remaining shards.
+	// If a member's work in evaluateStep takes longer than longStep, each request has only 1/batchDivisor of its
+	// remaining shards, so that the others can still be stolen.
 	longStep, batchDivisor = 2 * time.Second, 4
 	// longCommit replaces longStep for a commitment, whose requests have whole blocks.
 	longCommit = 20 * time.Second
 )
 
-// beginStep starts a step. The subtrees that participants have from an earlier coordinator cost nothing, and neither does
-// a commitment whose crown they have kept. The other steps are computed again.
+// beginStep starts a step. After a change of coordinator, a step that commits may be partly or wholly done already:
+// members may have its Merkle subtrees, or its crown (the top of the tree, above the shards' subtrees). The other steps
+// are computed again.
 func (p *Proof) beginStep(step int) {
 	p.step = step
 	p.done = 0
@@ -42,13 +47,14 @@ func (p *Proof) beginStep(step int) {
 		if step < QueryStep || m.Device.Answers() {
 			continue
 		}
-		for k := range proofSteps { // A query waits for the participant that has built the subtree.
+		for k := range proofSteps { // The queries wait for this silent member if only it has a subtree.
 			p.setOwner(m.computed[k]&p.unavailableSubtrees(k, p.members[0]), m)
 		}
 	}
 }
 
-// unavailableSubtrees returns the shards whose subtree of a step neither this member nor any answering member has.
+// unavailableSubtrees returns the shards whose Merkle subtree of a step neither the requester nor any answering member
+// has.
 func (p *Proof) unavailableSubtrees(step int, requester *Member) bitSet {
 	if !proofSteps[step].commits {
 		return 0
@@ -62,7 +68,8 @@ func (p *Proof) unavailableSubtrees(step int, requester *Member) bitSet {
 	return missing
 }
 
-// collectResults takes the results of the tasks that are due.
+// collectResults completes the tasks that are due, and accepts their results. A member that has finished a warm-up gets
+// the shards that it was stealing, unless the proof has advanced too far meanwhile.
 func (p *Proof) collectResults() {
 	for _, m := range p.members {
 		t := m.task
@@ -80,8 +87,8 @@ func (p *Proof) collectResults() {
 	}
 }
 
-// handOver gives a member the shards for which it has warmed up. In the running step, an earlier owner that has the rows of
-// such a shard still computes it, unless the new owner is idle first.
+// handOver gives a member the shards for which it has warmed up. In the running step, an earlier owner that has the
+// rows of such a shard still computes it, unless the new owner becomes idle first (takeUnstartedShard).
 func (p *Proof) handOver(shards bitSet, to *Member) {
 	for _, m := range p.members {
 		if m != to {
@@ -130,7 +137,8 @@ func (p *Proof) acceptResults(m *Member, shards bitSet, kind taskKind) {
 	p.host.Observe(ResultUsed, m)
 }
 
-// shardsInProgress returns the shards on which other members than m work in this step, for that reason.
+// shardsInProgress returns the shards on which members other than m have a task of the given kind in this step. A
+// silent member's task counts only if its kind is requested.
 func (p *Proof) shardsInProgress(m *Member, kind taskKind) (shards bitSet) {
 	for _, other := range p.members {
 		if t := other.task; other != m && t.step == p.step && t.kind == kind && (kind == requested || other.Device.Answers()) {
@@ -156,7 +164,8 @@ func (p *Proof) pendingShards(m *Member) bitSet {
 	return shards
 }
 
-// Awaited returns the seat of a helper for which the idle coordinator waits, or 0. It prefers the helper with the oldest task.
+// Awaited returns the rank of a helper for which the idle coordinator waits, or 0. It prefers the helper with the
+// oldest task.
 func (p *Proof) Awaited() (rank int) {
 	if !p.begun || p.members[0].task.busy {
 		return 0
@@ -171,7 +180,7 @@ func (p *Proof) Awaited() (rank int) {
 	return rank
 }
 
-// dispatch gives an idle member a task, and has the coordinator look again when the member's task is due.
+// dispatch gives an idle member a task, and asks the host for a wake-up when the member's task is due.
 func (p *Proof) dispatch(m *Member) {
 	if !m.Device.Running() {
 		return
@@ -195,14 +204,15 @@ func (p *Proof) dispatch(m *Member) {
 	}
 }
 
-// request has a member compute the first of its pending shards, so that the later shards can still move. All blocks of a
-// commitment share one interpolation, so the first request extends them all.
+// request starts a member's task for some or all of its pending shards. A long task is cut into batches, so that the
+// later shards can still be stolen. All blocks of a commitment share one interpolation, so the first request also
+// extends the blocks of the later batches (see shardsToExtend).
 func (p *Proof) request(m *Member, pending bitSet) {
 	shards := pending
 	switch took := m.predictTime(pending, 0); {
 	case p.step == traceStep:
 		shards = 1 << pending.first()
-	case !p.Open || p.step >= SettledStep:
+	case !p.Open || p.step >= SettledStep: // No shard can be stolen, so one request has them all.
 	case p.step == evaluateStep && took > longStep:
 		shards = firstBatch(pending)
 	case p.step != evaluateStep && took > longCommit:
@@ -211,8 +221,9 @@ func (p *Proof) request(m *Member, pending bitSet) {
 	m.startTask(shards, p.shardsToExtend(m, pending), requested)
 }
 
-// shardsToExtend returns the pending shards that a member extends together. It leaves out those that joiners are about to
-// take, and in the first step also those that they would take from a coordinator that has begun alone.
+// shardsToExtend returns the pending shards whose blocks a member extends together. It omits the shards that joiners
+// are about to steal. In the first step, a coordinator that has begun alone expects joiners, so it extends in stages:
+// the first eighth of the shards, then up to a half, and then the rest.
 func (p *Proof) shardsToExtend(m *Member, pending bitSet) bitSet {
 	worth := pending &^ p.allWarmingShards()
 	if p.step != traceStep || !p.Open || !p.beganAlone || m != p.members[0] {
@@ -226,6 +237,7 @@ func (p *Proof) shardsToExtend(m *Member, pending bitSet) bitSet {
 	return worth
 }
 
+// firstBatch returns the lowest 1/batchDivisor of the shards, rounded up.
 func firstBatch(shards bitSet) bitSet {
 	for count := divideUp(shards.count(), batchDivisor); shards.count() > count; {
 		shards &^= 1 << shards.last()
@@ -233,7 +245,8 @@ func firstBatch(shards bitSet) bitSet {
 	return shards
 }
 
-// hedge lets an idle member compute a shard of a helper, once it has waited for as long as it needs for that helper's shards.
+// hedge lets an idle member compute a pending shard of a late helper. It first waits for as long as it would itself
+// need for that helper's shards, plus hedgeSlack.
 func (p *Proof) hedge(m *Member) {
 	if m.idleSince == 0 {
 		m.idleSince = p.now

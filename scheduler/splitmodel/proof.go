@@ -7,8 +7,9 @@ import (
 
 // Host is the simulation in which a proof runs. Its methods must not call the proof.
 type Host interface {
-	// Wake asks for a call of Advance after at most that time.
+	// Wake asks the host to call Advance after at most the given time.
 	Wake(after time.Duration)
+	// Observe notifies the host of a member's event.
 	Observe(Event, *Member)
 }
 
@@ -19,17 +20,17 @@ type Event uint8
 const (
 	TaskDone     Event = iota // It has finished a task.
 	ResultUsed                // Its result is the first for some shard of this step.
-	ShardsStolen              // It has warmed up, and takes shards over.
+	ShardsStolen              // It has extended the blocks of other members' shards, and takes those shards over.
 	ShardHedged               // It begins to compute the shard of a late member.
 )
 
 // Device is what a member runs on.
 type Device interface {
-	// Running reports whether the device has begun the part, even if that is paused.
+	// Running reports whether the device has begun its work for this proof, even if that work is paused.
 	Running() bool
 	// Answers reports whether the device computes at this moment, and its results reach the coordinator.
 	Answers() bool
-	// Clock is how long the device has worked on the part, without pauses.
+	// Clock is how long the device has worked on this proof, without pauses.
 	Clock() time.Duration
 	// Slowdown is how many times longer than usual the device takes at present.
 	Slowdown() float64
@@ -39,30 +40,33 @@ type Device interface {
 type Member struct {
 	*Results
 	Device    Device
-	Rank      int           // its position in the group; 0 for the coordinator
-	Whole     time.Duration // for the whole proof on its device, when nothing slows it
-	MaxBlocks int           // in blocks
+	Rank      int           // its index in the group; 0 for the coordinator
+	Whole     time.Duration // the time that its device needs for the whole proof, without Slowdown
+	MaxBlocks int           // the number of blocks that fit its memory
 	Share     int           // the number of shards that it should own, at least 1
 	Serial    Serial
-	// NeedsConfirmation is for a GPU in a hiding proof. If it leaves, other members build its whole subtrees again.
+	// NeedsConfirmation is set for a GPU in a zero-knowledge proof. If such a member leaves, other members rebuild its
+	// Merkle subtrees completely, and not only the parts that the queries need.
 	NeedsConfirmation bool
 
-	joinedLate      bool // It has come after the shards were given out.
-	reportedResults bool // It has told a new coordinator which results it has.
-	hasQuotient     bool // from this coordinator
+	joinedLate      bool // It joined after Begin.
+	reportedResults bool // It has reported its earlier results to a new coordinator.
+	hasQuotient     bool // It has received the quotient from this coordinator.
 
 	proof *Proof
-	owned bitSet
-	// stillComputes has the shards that have moved to another member during this step, but are left to this member.
+	owned bitSet // its shards; a shard has at most one owner
+	// stillComputes has the shards that another member has stolen during this step, but that this member still computes
+	// for this step.
 	stillComputes bitSet
 	task          task
 	idleSince     time.Duration // since when it has had nothing to do in this step; zero otherwise
-	// lateCount counts how often it was so late that it lost shards. It takes none before mayStealAt.
+	// lateCount counts how often it was so late that it lost shards to a hedge. It steals no shard before mayStealAt.
 	lateCount  int
 	mayStealAt time.Duration
 }
 
-// FrugalTime is the time of a whole proof in frugal mode. A frugal coordinator has that time, and room for all blocks.
+// FrugalTime converts the normal time of a whole proof to its time in frugal mode, which recomputes rows instead of
+// storing them. A frugal coordinator is modelled with that time, and with the capacity for all blocks.
 func FrugalTime(normal time.Duration) time.Duration { return normal + normal*3/10 }
 
 // TaskLeft is how long the member's device still needs for its present task.
@@ -80,7 +84,9 @@ func (m *Member) EndTask() {
 	}
 }
 
-// Proof is the progress of one attempt of a group.
+// Proof models one attempt of a group at a proof. The host creates it with New, adds members with Join, calls Begin,
+// and then calls Advance until that returns Finished or GivenUp. Members may join and leave between those calls. All
+// points in time are durations on the host's clock, except where a device's Clock is named.
 type Proof struct {
 	Fractions WorkFractions
 	Open      bool          // Members that join later may take shards over.
@@ -90,9 +96,9 @@ type Proof struct {
 	members        []*Member // The coordinator is first.
 	now            time.Duration
 	begun          bool
-	beganAlone     bool // It had no helper when it began.
-	shardsAssigned bool // The shards have been given out.
-	step           int
+	beganAlone     bool                    // It had no helper when it began.
+	shardsAssigned bool                    // The shards have been given out.
+	step           int                     // the present step, an index of proofSteps
 	done           bitSet                  // the shards that have a result in this step
 	byGPUs         [len(proofSteps)]bitSet // by step, the shards whose results come from a member with NeedsConfirmation
 	ownerlessSince time.Duration           // since when some shard has had no owner; zero otherwise
@@ -117,7 +123,8 @@ func (p *Proof) Leave(m *Member) {
 // Members returns the present members, beginning with the coordinator. The caller must not change the list.
 func (p *Proof) Members() []*Member { return p.members }
 
-// Begin lets Advance give out the shards. If the proof resumes, each shard stays with the member that has its results.
+// Begin marks the start of the proof; Advance then assigns the shards. resumes says that the members may have results
+// from an earlier coordinator. Each shard then stays with the member that has its results.
 func (p *Proof) Begin(resumes bool) {
 	p.begun = true
 	p.mayHaveResults = resumes
@@ -138,16 +145,16 @@ type State uint8
 // The states.
 const (
 	Working     State = iota
-	LacksMemory       // The members lack the memory for all shards, and wait for a newcomer. Call Advance regularly.
-	GivenUp           // No newcomer has come in time.
+	LacksMemory       // The members lack the memory for all shards, and wait for a joiner. Call Advance regularly.
+	GivenUp           // The members lack the memory, and no member can join or none has joined in time.
 	Finished
 )
 
-// An open group with too little memory waits for a newcomer for half as long as it has run, within these bounds.
+// An open group with too little memory waits for a joiner for half as long as it has run, within these bounds.
 const shortageMin, shortageMax = 5 * time.Second, 20 * time.Second
 
-// Advance is the coordinator's loop. While the coordinator's device works, the host calls it when Wake has asked for it,
-// and whenever something has happened to a member.
+// Advance runs one iteration of the coordinator's loop at the time now. While the coordinator's device works, the host
+// must call it when a time that was passed to Wake has elapsed, and whenever a member's state has changed.
 func (p *Proof) Advance(now time.Duration) State {
 	p.now = now
 	p.collectResults()

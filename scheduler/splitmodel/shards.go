@@ -6,16 +6,18 @@ import (
 	"time"
 )
 
-// A model of how a coordinator gives out the shards, and moves them when its group changes.
+// This file models how a coordinator assigns shards to the members, and moves them when its group changes. Memory
+// limits the blocks in which a member's shards may lie. A member that steals shards first warms up, which means that it
+// extends their blocks and repeats the earlier steps' common work.
 
 const (
-	// overloadFactor is how many times its room a participant may own.
+	// overloadFactor times MaxBlocks is the most blocks that a member may own. It recomputes those that do not fit.
 	overloadFactor = 2
 	// stealBackoffMin is the least time until a member that was late may take shards again.
 	stealBackoffMin = 2 * time.Second
 )
 
-// fits reports whether a member's shards and some more lie in at most so many times the blocks that it has room for.
+// fits reports whether a member's shards, together with more, lie in at most load·MaxBlocks blocks.
 func (p *Proof) fits(m *Member, more bitSet, load int) bool {
 	return p.Fractions.blocksOf(m.owned|more).count() <= load*m.MaxBlocks
 }
@@ -28,7 +30,9 @@ func (p *Proof) setOwner(shards bitSet, to *Member) {
 	to.owned |= shards
 }
 
-// assignInitialShards gives each member consecutive shards. After an earlier coordinator, each shard stays with the member that has computed it last.
+// assignInitialShards gives each member consecutive shards, in proportion to its Share. If the proof resumes after an
+// earlier coordinator, each shard instead goes to the member that computed it last. Shards that remain without an owner
+// are left to assignOwnerless.
 func (p *Proof) assignInitialShards() {
 	p.shardsAssigned = true
 	slices.SortFunc(p.members, func(a, b *Member) int { return cmp.Compare(a.Rank, b.Rank) })
@@ -63,6 +67,7 @@ func (p *Proof) assignOwnerless() bool {
 		orphans &^= m.owned
 	}
 	for i := range orphans.all() {
+		// Avoiding an overload matters most, and avoiding a member that must catch up comes second.
 		owner := cmp.Or(p.chooseOwner(i, 1, false), p.chooseOwner(i, 1, true), p.chooseOwner(i, overloadFactor, false), p.chooseOwner(i, overloadFactor, true))
 		if owner == nil {
 			p.ownerlessSince = cmp.Or(p.ownerlessSince, p.now)
@@ -80,7 +85,8 @@ func (p *Proof) needsCatchUp(m *Member) bool {
 	return p.Open && underWay && m != p.members[0] && m.owned == 0
 }
 
-// chooseOwner returns the member that has least to do among the cold or the other members that can own a shard at that load, or nil.
+// chooseOwner returns the member that would have the fewest shards, relative to its Share, after taking the shard, or
+// nil. It considers only members for which the shard fits at the given load, and whose needsCatchUp equals cold.
 func (p *Proof) chooseOwner(shard, load int, cold bool) (best *Member) {
 	for _, m := range p.members {
 		if m.joinedLate && !m.Device.Running() || p.needsCatchUp(m) != cold {
@@ -93,7 +99,8 @@ func (p *Proof) chooseOwner(shard, load int, cold bool) (best *Member) {
 	return best
 }
 
-// inheritedShards returns the shards of a member whose rows it lacks, if it has room for them.
+// inheritedShards returns the shards that a member owns, but whose blocks it has not extended. It returns none in the
+// last step, or if the member's blocks do not fit its memory.
 func (p *Proof) inheritedShards(m *Member) bitSet {
 	lacking := m.owned &^ p.Fractions.shardsOf(m.extended[traceStep])
 	if lacking == 0 || p.step == QueryStep || !p.fits(m, 0, 1) {
@@ -102,8 +109,9 @@ func (p *Proof) inheritedShards(m *Member) bitSet {
 	return lacking
 }
 
-// shardsToSteal chooses the shards that a helper below its share is to take. It prefers the blocks that the helper has, and
-// otherwise the last shard of the member that is furthest above its share.
+// shardsToSteal chooses the shards that a helper below its Share is to steal from members above theirs. It prefers
+// shards in blocks that the helper already has or needs, and otherwise takes the last shard of the member with the
+// largest surplus.
 func (p *Proof) shardsToSteal(m *Member) (taking bitSet) {
 	if !p.Open || m == p.members[0] || p.step >= SettledStep || p.now < m.mayStealAt {
 		return 0
@@ -122,7 +130,7 @@ func (p *Proof) shardsToSteal(m *Member) (taking bitSet) {
 				continue
 			}
 			if near := spare & p.Fractions.shardsOf(blocks); near != 0 {
-				spare, score = near, score+shardsMax
+				spare, score = near, score+shardsMax // The bonus outweighs any surplus.
 			} else if blocks.count() >= m.MaxBlocks {
 				continue
 			}
@@ -146,7 +154,8 @@ func (p *Proof) allWarmingShards() (shards bitSet) {
 	return shards
 }
 
-// backOffAfterLate keeps a member from taking shards for a while, because another member has had to compute one of its shards.
+// backOffAfterLate keeps a member from stealing for a while, because another member has had to compute one of its
+// shards. The delay doubles each time.
 func (m *Member) backOffAfterLate() {
 	if now := m.proof.now; now >= m.mayStealAt {
 		m.mayStealAt = now + (stealBackoffMin+m.Whole/time.Duration(m.Fractions.Shards))<<min(m.lateCount, 16)

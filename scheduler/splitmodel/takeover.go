@@ -5,20 +5,21 @@ import (
 	"time"
 )
 
-// A model of how a new coordinator finds the results of an earlier attempt. Each helper first ends its last request.
+// This file models how a new coordinator, which has taken over from a lost one, finds the members' results of the
+// earlier attempt. Each helper first finishes its last request from the old coordinator, and then reports its results.
 
 // resumeSlack is how long a new coordinator waits for its helpers, beyond twice the longest task of a member.
 const resumeSlack = 10 * time.Second
 
 // takeover is the state of a coordinator whose members may have results.
 type takeover struct {
-	mayHaveResults bool          // The members may have results.
+	mayHaveResults bool          // The proof resumes an earlier attempt.
 	foundResults   bool          // A member has reported results.
-	answersDue     time.Duration // until when the coordinator then waits for the other members
+	answersDue     time.Duration // the deadline for the other members' reports, once foundResults is set
 }
 
-// detectEarlierResults has the shards given out again when the first member reports results. A coordinator that has no results
-// of its own has begun the first step meanwhile.
+// detectEarlierResults makes Advance assign the shards again when the first member reports results. A coordinator
+// without results of its own has begun the first step meanwhile. Reports after that step are ignored.
 func (p *Proof) detectEarlierResults() {
 	if !p.mayHaveResults || p.foundResults || p.step > traceStep {
 		return
@@ -37,7 +38,8 @@ func (p *Proof) detectEarlierResults() {
 	}
 }
 
-// awaitsEarlierResults reports whether the coordinator must still wait for its own task, or to hear which shards its helpers hold.
+// awaitsEarlierResults reports whether the coordinator must still wait before it assigns the shards, either for its own
+// task or for its helpers' reports. If so, it asks the host for a wake-up.
 func (p *Proof) awaitsEarlierResults() bool {
 	silent := func(m *Member) bool { return !m.joinedLate && !m.Device.Running() }
 	switch own := p.members[0]; {
