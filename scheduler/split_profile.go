@@ -158,8 +158,10 @@ func (h SplitProfile) cutInto(logShards int, members []Member) (c Cut, fits bool
 // validOrZero returns the profile if it is valid, and otherwise the zero SplitProfile.
 func (h SplitProfile) validOrZero() SplitProfile {
 	const bytesMax = 1 << 50
-	if h.Blocks < 2 || h.Blocks > 1<<logShardsMax || h.Blocks&(h.Blocks-1) != 0 || max(h.BaseBytes, h.BlockBytes, h.ThreadBytes, h.WireBytes) > bytesMax ||
-		!(h.Repeated >= 0 && h.Extension >= 0 && h.Repeated+h.Extension <= 1+1e-6) {
+	validBlocks := h.Blocks >= 2 && h.Blocks <= 1<<logShardsMax && h.Blocks&(h.Blocks-1) == 0 // a power of two
+	validBytes := max(h.BaseBytes, h.BlockBytes, h.ThreadBytes, h.WireBytes) <= bytesMax
+	validFractions := h.Repeated >= 0 && h.Extension >= 0 && h.Repeated+h.Extension <= 1+1e-6 // false for NaN
+	if !validBlocks || !validBytes || !validFractions {
 		return SplitProfile{}
 	}
 	return h

@@ -196,7 +196,8 @@ func (l *lease) recordStep(steps uint64, now time.Time) {
 // together. The group that began the present step is unknown, so the step is allowed at least the time that the
 // smallest possible group would need.
 func (p *groups) initAdoptedStep(l *lease, state DeviceState) {
-	tracker, alone := &l.stall, l.device.predictRunTime(l.job)
+	tracker := &l.stall
+	alone := l.device.predictRunTime(l.job)
 	stepless := max(state.SteplessFor, 0)
 	tracker.steps = state.Steps
 	tracker.steppedAt = p.s.now
@@ -257,7 +258,8 @@ func (p *groups) pairTime(c *lease) time.Duration {
 // cannot be replaced, so only the attempt's time limit applies to it.
 func (p *groups) detectSuccessorStall(d *device, state DeviceState) {
 	l := d.currentLease()
-	if l == nil || !l.isCoordinator() || !l.group.resumed || l.isRunning() {
+	isSuccessor := l != nil && l.isCoordinator() && l.group.resumed
+	if !isSuccessor || l.isRunning() {
 		return
 	}
 	if l.loading.stage == StageKey && l.loading.advancedWithin(p.s.config.Lease, p.s.now) {

@@ -34,7 +34,9 @@ func (s *Scheduler) checkStranded(e Event) {
 	failed := 0
 	for _, j := range affected {
 		lack := lacks[s.requirementsOf(j)]
-		s.setParked(j, lack != "" && anyDevice && len(j.checks.roundResults) == 0 && len(j.groupState.helpers) == 0 && !s.groups.awaitsTakeOver(j))
+		devicesInadequate := lack != "" && anyDevice
+		hasPartialWork := len(j.checks.roundResults) > 0 || len(j.groupState.helpers) > 0
+		s.setParked(j, devicesInadequate && !hasPartialWork && !s.groups.awaitsTakeOver(j))
 		if lack == "" {
 			j.strandedSince = time.Time{}
 			s.enqueue(j, waitingFor(WaitTurn))

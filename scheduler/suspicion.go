@@ -69,7 +69,8 @@ func (p *suspicion) failedCheckInReport(r Report) failedCheck {
 // called before the rejection is handled. A coordinator verifies its own proof, so only its worker is suspected.
 func (p *suspicion) failedCheckInRejection(e ProofRejected) failedCheck {
 	j := p.s.jobs[e.Job]
-	if j == nil || j.state != JobAssembled || j.checks.assembled.digest != e.ProofDigest || !j.checks.assembled.split {
+	isCurrentProof := j != nil && j.state == JobAssembled && j.checks.assembled.digest == e.ProofDigest
+	if !isCurrentProof || !j.checks.assembled.split {
 		return failedCheck{}
 	}
 	return failedCheck{job: j, workers: []WorkerID{j.checks.assembled.worker}}
@@ -79,10 +80,14 @@ func (p *suspicion) failedCheckInRejection(e ProofRejected) failedCheck {
 // reconnecting worker still has. The worker has been ordered to drop this part, so its report will never arrive.
 func (p *suspicion) failedCheckInResident(w *worker, r Resident) failedCheck {
 	j, d := p.s.jobs[r.Job], p.s.deviceByID[r.Device]
-	if !r.InvalidProof || r.IsHelper || !r.hasValidRank() || j == nil || d == nil || d.worker != w {
+	coordinatorFailedCheck := r.InvalidProof && !r.IsHelper && r.hasValidRank()
+	isOwnDevice := d != nil && d.worker == w
+	if !coordinatorFailedCheck || j == nil || !isOwnDevice {
 		return failedCheck{}
 	}
-	if !j.wasLeasedTo(d) && (r.Fence.Term >= p.s.term || w.newcomer || p.s.hadSession[w.id]) {
+	// The claim counts only if this leader granted the job to the device, or an earlier leader may have.
+	mayBeEarlierGrant := r.Fence.Term < p.s.term && !w.newcomer && !p.s.hadSession[w.id]
+	if !j.wasLeasedTo(d) && !mayBeEarlierGrant {
 		return failedCheck{}
 	}
 	check := failedCheck{job: j}

@@ -30,11 +30,16 @@ func (p *groups) holdTakeoverCandidates(j *job, most time.Duration) {
 	}
 	for _, id := range j.groupState.takeoverCandidates {
 		d := p.s.deviceByID[id]
-		if d == nil || !p.mayTakeOver(j) || !p.isWorthHolding(j, d) || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job != j && !l.isPreemptor() }) {
+		if d == nil || !p.mayTakeOver(j) || !p.isWorthHolding(j, d) {
+			continue
+		}
+		hasOtherJob := slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job != j && !l.isPreemptor() })
+		if hasOtherJob {
 			continue
 		}
 		if k := p.heldFor(d); k == nil || k == j {
-			d.hold, j.groupState.holdsDevices = hold{job: j, expires: p.s.now.Add(most)}, true
+			d.hold = hold{job: j, expires: p.s.now.Add(most)}
+			j.groupState.holdsDevices = true
 		}
 	}
 }
@@ -84,8 +89,14 @@ func (p *groups) awaitsCoordinator(j *job) bool {
 func (p *groups) cancelHelpersIfAbandoned(j *job) {
 	r := j.groupState.latest
 	replaced := slices.ContainsFunc(j.leases, func(l *lease) bool { return !l.adopted && l.device.worker.connected })
-	if r == nil || r.participants[0].missingSince.IsZero() || !replaced && p.awaitsCoordinator(j) {
+	if r == nil || r.participants[0].missingSince.IsZero() {
 		return
+	}
+	if !replaced {
+		stillWaiting := p.awaitsCoordinator(j)
+		if stillWaiting {
+			return
+		}
 	}
 	r.participants[0].missingSince = time.Time{}
 	if j.groupState.coordinatorLost == r {
@@ -102,7 +113,8 @@ func (p *groups) cancelHelpersIfAbandoned(j *job) {
 // false, there is no takeover.
 func (p *groups) takeOver(j *job) (placed, wait bool) {
 	p.cancelHelpersIfAbandoned(j)
-	if p.awaitsCoordinator(j) {
+	stillWaiting := p.awaitsCoordinator(j)
+	if stillWaiting {
 		j.decision = waitingFor(WaitCoordinator)
 		return false, true
 	}
@@ -110,7 +122,8 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 		return false, false
 	}
 	worthIt := func(id DeviceID) bool { return p.s.deviceByID[id] != nil && p.isWorthHolding(j, p.s.deviceByID[id]) }
-	if p.otherJobsWait(j) && !slices.ContainsFunc(j.groupState.takeoverCandidates, worthIt) {
+	othersWait := p.otherJobsWait(j)
+	if othersWait && !slices.ContainsFunc(j.groupState.takeoverCandidates, worthIt) {
 		return false, false
 	}
 	if slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return p.s.isUsable(l.device) }) {
@@ -139,7 +152,9 @@ func (p *groups) takeOverOnBusyDevices() {
 		return
 	}
 	for _, d := range p.s.devices {
-		if j := p.heldFor(d); j != nil && j.queued && j.caller.absenceAllowed && d.leaseCount() > 0 && p.s.allows(forBusyTakeover, j, d) {
+		j := p.heldFor(d)
+		dependsOnHelpers := j != nil && j.queued && j.caller.absenceAllowed
+		if dependsOnHelpers && d.leaseCount() > 0 && p.s.allows(forBusyTakeover, j, d) {
 			p.takeOver(j)
 		}
 	}
@@ -150,7 +165,11 @@ func (p *groups) takeOverOnBusyDevices() {
 func (p *groups) chooseSuccessors(j *job, usedFor purpose) (devices []*device) {
 	limit := min(p.configuredSizeLimit(j.DevicesMax), j.tenant.remainingDevices(), ParticipantsMax-len(j.groupState.helpers))
 	for _, id := range j.groupState.takeoverCandidates {
-		if d := p.s.deviceByID[id]; d != nil && len(devices) < limit && p.s.allows(usedFor, j, d) && (devices == nil || p.canHelp(devices[0], d)) {
+		d := p.s.deviceByID[id]
+		if d == nil || len(devices) >= limit || !p.s.allows(usedFor, j, d) {
+			continue
+		}
+		if devices == nil || p.canHelp(devices[0], d) {
 			devices = append(devices, d)
 		}
 	}
@@ -182,7 +201,8 @@ func totalMaxBlocks(j *job, devices []*device) (blocks int) {
 // participants, because they have seen the same witness.
 func (p *groups) resumeGroup(j *job, devices []*device, open bool, reason string) {
 	last := j.groupState.latest
-	r, shares := &group{division: last.division, open: open, resumed: true, confirmed: true}, make([]int, len(devices))
+	r := &group{division: last.division, open: open, resumed: true, confirmed: true}
+	shares := make([]int, len(devices))
 	r.predecessors = last.contributors()
 	if g := p.planWithDivision(j, devices, r); g != nil && open {
 		shares = g.cut.Shares
@@ -200,6 +220,14 @@ func (p *groups) resumeGroup(j *job, devices []*device, open bool, reason string
 // outvote each other, and no voter repeats a job that is heavy or has an attached witness, so a third journal is
 // needed.
 func (p *groups) needsTieBreakRun(j *job, d *device) bool {
-	return j.groupState.hadInvalidProof && j.groupState.splitDisabled && len(j.groupState.latest.workers()) == 2 && !j.blame.avoids(d) && (j.isAttached() || j.Cells > AuditCellsMax) &&
-		!j.blame.mustRunAlone && j.checks.proofsWanted == 1 && p.s.allows(forParticipant, j, d) && d.maxBlocks(j) == j.SplitProfile.Blocks
+	pairFailed := j.groupState.hadInvalidProof && j.groupState.splitDisabled && len(j.groupState.latest.workers()) == 2
+	if !pairFailed || j.blame.avoids(d) {
+		return false
+	}
+	noVoterRepeats := j.isAttached() || j.Cells > AuditCellsMax
+	isOrdinaryAttempt := !j.blame.mustRunAlone && j.checks.proofsWanted == 1
+	if !noVoterRepeats || !isOrdinaryAttempt {
+		return false
+	}
+	return p.s.allows(forParticipant, j, d) && d.maxBlocks(j) == j.SplitProfile.Blocks
 }

@@ -89,7 +89,8 @@ func (p *fairness) limitsOf(name string) TenantLimits {
 
 // handleTenantsChanged applies new settings. A tenant above a new limit keeps its jobs and leases.
 func (p *fairness) handleTenantsChanged(e TenantsChanged) {
-	p.settings, p.totalWeight = e, 0
+	p.settings = e
+	p.totalWeight = 0
 	for _, t := range p.tenants { // a sum: any order
 		t.limits = p.limitsOf(t.name)
 		p.totalWeight += t.limits.Weight
@@ -193,17 +194,19 @@ type TenantView struct {
 
 // view lists the tenants that have jobs or reservations, by name.
 func (p *fairness) view() []TenantView {
-	list, at := make([]TenantView, 0, len(p.tenants)), make(map[*tenant]int, len(p.tenants))
+	list := make([]TenantView, 0, len(p.tenants))
+	indexOf := make(map[*tenant]int, len(p.tenants))
 	for i, name := range slices.Sorted(maps.Keys(p.tenants)) {
 		t := p.tenants[name]
-		list, at[t] = append(list, TenantView{Name: name, Devices: len(t.devices)}), i
+		list = append(list, TenantView{Name: name, Devices: len(t.devices)})
+		indexOf[t] = i
 	}
 	for _, j := range p.s.jobs { // sums: any order
 		switch j.state {
 		case JobQueued:
-			list[at[j.tenant]].Queued++
+			list[indexOf[j.tenant]].Queued++
 		case JobLeased:
-			list[at[j.tenant]].Running++
+			list[indexOf[j.tenant]].Running++
 		}
 	}
 	return list

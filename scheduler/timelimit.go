@@ -156,7 +156,8 @@ func (p *blame) handleTimeLimit(l *lease, reportedReason string) {
 	p.countFailure(j, d)
 	isOnlyWorker := !p.s.hasUntriedWorker(j) && !p.s.now.Before(p.s.joinGraceUntil) // after an election, other workers may have yet to join
 	hadLongest := l.stallLimit >= p.s.config.circuitTimeLimit() || l.timeLimit >= l.totalLimit
-	retryIsUseless := hadLongest && len(j.leases) == 0 && (j.blame.timedOut || isOnlyWorker)
+	noBetterWorker := j.blame.timedOut || isOnlyWorker // It has timed out before, or there is no other worker to try.
+	retryIsUseless := hadLongest && len(j.leases) == 0 && noBetterWorker
 	j.blame.noteTimeout()
 	if retryIsUseless || j.blame.attempts >= p.s.config.AttemptsMax {
 		p.s.failJob(j, CodeTimeLimit, reason)

@@ -27,7 +27,10 @@ func (p *blame) handleWorkerVanished(l *lease, reason string) {
 	if preemptor := d.preemptor(); preemptor != nil {
 		d.currentLease().wasPaused, preemptor.wasPreemptor = true, true
 	}
-	countsAgainstJob := (ran || l.wasPreemptor) && !l.wasPaused && !l.isCancelled() && !l.isBeingRevoked() && !l.isHelper() && !l.finished && !w.isLeaving() && !j.isSampleCheck()
+	wasComputing := (ran || l.wasPreemptor) && !l.wasPaused && !l.finished
+	isLiveAttempt := !l.isCancelled() && !l.isBeingRevoked() && !l.isHelper()
+	excused := w.isLeaving() || j.isSampleCheck() // A job in a sample check has already been proved once.
+	countsAgainstJob := wasComputing && isLiveAttempt && !excused
 	if l.isHelper() && !l.isCancelled() {
 		p.s.groups.recordHelperVanished(l)
 	}
@@ -48,7 +51,8 @@ func (p *blame) handleWorkerVanished(l *lease, reason string) {
 
 // countLostWorker counts a worker that has vanished against the job, and fails the job if too many have.
 func (p *blame) countLostWorker(j *job, process workerProcess) {
-	j.blame.lostWorkers, p.anyLostWorkers = append(j.blame.lostWorkers, process), true
+	j.blame.lostWorkers = append(j.blame.lostWorkers, process)
+	p.anyLostWorkers = true
 	if lost := len(j.blame.lostWorkers); lost >= max(p.s.config.AttemptsMax, isolateAfter+1) && len(j.leases) == 0 {
 		p.s.failJob(j, CodeAttempts, fmt.Sprintf("a worker has vanished %d times while it ran the job, most recently %s; the job may exceed the memory of a worker's machine or container", lost, process.worker))
 	}

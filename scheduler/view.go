@@ -166,12 +166,15 @@ func (s *Scheduler) View() View {
 		if j.Accepted.Before(oldest) {
 			oldest = j.Accepted
 		}
-		if j.Accepted.Before(unserved) && (!j.isRegistered() || j.parked || len(j.tenant.devices) == 0) {
+		meantToQueue := j.isRegistered() && !j.parked && len(j.tenant.devices) > 0
+		if j.Accepted.Before(unserved) && !meantToQueue {
 			unserved = j.Accepted
 		}
 	}
 	v.OldestUnserved = s.now.Sub(unserved)
-	v.OldestUnproven, v.WaitingWork, v.BusyWorkers = s.now.Sub(oldest), s.waitingWork(), s.busyWorkers()
+	v.OldestUnproven = s.now.Sub(oldest)
+	v.WaitingWork = s.waitingWork()
+	v.BusyWorkers = s.busyWorkers()
 	v.NeededWorkers = s.groups.neededWorkers(v.BusyWorkers)
 	for i, c := range s.classes {
 		q := c.waits.quantiles(0.50, 0.95, 0.99)
@@ -205,10 +208,12 @@ func (s *Scheduler) viewDevice(d *device) DeviceView {
 		switch {
 		case l.isCancelled():
 		case l == d.preemptor():
-			v.Paused, v.Running, v.Left = v.Running, l.job.ID, max(l.predictRunTime()-s.now.Sub(l.grantedAt), 0)
+			v.Paused = v.Running
+			v.Running = l.job.ID
+			v.Left = max(l.predictRunTime()-s.now.Sub(l.grantedAt), 0)
 		case l.hasBegun():
 			v.Running, v.Left = l.job.ID, l.shownLeft(s.now)
-		case l.isSplit() && l.group.resumed && d.queue[0].isPreemptor() && d.queue[0] == d.currentLease(): // It has taken over a paused helper's work.
+		case l.isSplit() && l.group.resumed && d.runsPreemptorFirst(): // It has taken over a paused helper's work.
 			v.Paused = l.job.ID
 		default:
 			v.Waiting = append(v.Waiting, l.job.ID)
@@ -220,6 +225,12 @@ func (s *Scheduler) viewDevice(d *device) DeviceView {
 		}
 	}
 	return v
+}
+
+// runsPreemptorFirst reports whether the first lease in the device's queue is a running preemptor, a part for which
+// another part was paused. The queue must not be empty.
+func (d *device) runsPreemptorFirst() bool {
+	return d.queue[0].isPreemptor() && d.queue[0] == d.currentLease()
 }
 
 // whyNoWork returns the device's DeviceView.Standing.

@@ -33,15 +33,18 @@ func (s *Scheduler) predictWait(a AdmissionRequest) time.Duration {
 		if capable.allows(d) {
 			suitable = append(suitable, d)
 			free := d.isUnused() || s.groups.optionalHelper(d) != nil
-			if free && s.isUsable(d) && t.mayUse(d) && s.groups.heldFor(d) == nil {
+			usable := free && s.isUsable(d)
+			if usable && t.mayUse(d) && s.groups.heldFor(d) == nil {
 				idle++
 			}
 		}
 	}
-	if idle > t.reservationCount && !s.now.Before(s.holdOffUntil) || len(suitable) == 0 {
+	startsAtOnce := idle > t.reservationCount && !s.now.Before(s.holdOffUntil)
+	if startsAtOnce || len(suitable) == 0 {
 		return 0
 	}
-	own := s.tenantBacklog(t, a.Class, slices.MinFunc(suitable, func(d, e *device) int { return cmp.Compare(d.memoryBytes, e.memoryBytes) }))
+	smallest := slices.MinFunc(suitable, func(d, e *device) int { return cmp.Compare(d.memoryBytes, e.memoryBytes) })
+	own := s.tenantBacklog(t, a.Class, smallest)
 	work := s.addOtherTenantsTurns(t, a.Class, own)
 	// A tenant with a limit on devices works off its backlog on only that many devices.
 	if limit := t.limits.Devices; limit > 0 && limit < len(suitable) {
@@ -126,8 +129,9 @@ func (s *Scheduler) timeUntilDeviceFree(devices []*device, t *tenant, c Class, w
 	busy := make([]time.Duration, len(devices))
 	for i, d := range devices {
 		for _, l := range d.queue {
+			goesFirst := l.job.tenant == t && l.job.Class <= c
 			switch {
-			case l.isCancelled() || l.job.tenant != t || l.job.Class > c || l.isHelper():
+			case !goesFirst || l.isCancelled() || l.isHelper():
 			case l.hasBegun():
 				busy[i] += l.remainingSinceStart(s.now)
 			default:
@@ -138,7 +142,8 @@ func (s *Scheduler) timeUntilDeviceFree(devices []*device, t *tenant, c Class, w
 	slices.Sort(busy)
 	sum, n := float64(work)*float64(len(busy)), 0
 	for n == 0 || n < len(busy) && float64(busy[n]) < sum/float64(n) {
-		sum, n = sum+float64(busy[n]), n+1
+		sum += float64(busy[n])
+		n++
 	}
 	return clampDuration(sum / float64(n))
 }

@@ -129,7 +129,11 @@ func (s *Scheduler) explain(j *job) explanation {
 func (p *groups) whyNotJoined(l *lease) string {
 	j, d := l.job, l.device
 	switch {
-	case !p.isSplittable(j) || j.Cells < p.s.config.SplitCells || l.predictRunTime() < joinableTimeMin || !p.s.anyIdle():
+	case !p.isSplittable(j):
+		return ""
+	case j.Cells < p.s.config.SplitCells || l.predictRunTime() < joinableTimeMin: // too short to be worth joining
+		return ""
+	case !p.s.anyIdle():
 		return ""
 	case p.excludingRules(d, &j.Job) != 0:
 		return p.whyNoCapacity(d, &j.Job)

@@ -26,7 +26,9 @@ func (s *Scheduler) scheduleTick() {
 		considerWake(s.holdOffUntil, "grants begin")
 		considerWake(s.reconnectWaitDue, "a job stops waiting for its earlier worker")
 	}
-	if (waiting || s.parkedCount > 0) && (s.config.DeviceWait > 0 || len(s.suspicion.jobs) > 0) {
+	mayBeStranded := waiting || s.parkedCount > 0
+	strandedJobsTimeOut := s.config.DeviceWait > 0 || len(s.suspicion.jobs) > 0
+	if mayBeStranded && strandedJobsTimeOut {
 		considerWake(s.strandedCheckAt, "jobs may lack a device")
 	}
 	// Joins and hedges need an idle device.
@@ -54,12 +56,15 @@ func (s *Scheduler) scheduleTick() {
 				considerWake(s.groups.joinableAt(l), "idle devices may join a proof")
 			}
 			// hedgeAt visits all devices, and is never earlier than lateAt, so it is skipped if lateAt is too late.
-			if l := d.currentLease(); l != nil && len(l.job.leases) == 1 && (at.IsZero() || s.lateAt(l).Before(at)) {
+			l := d.currentLease()
+			isOnlyAttempt := l != nil && len(l.job.leases) == 1
+			if isOnlyAttempt && (at.IsZero() || s.lateAt(l).Before(at)) {
 				considerWake(s.hedgeAt(l), "a part is late")
 			}
 		}
 	}
-	if at.IsZero() || s.wakeAt.After(s.now) && !at.Before(s.wakeAt) {
+	alreadyRequested := s.wakeAt.After(s.now) && !at.Before(s.wakeAt)
+	if at.IsZero() || alreadyRequested {
 		return
 	}
 	s.wakeAt = at

@@ -14,7 +14,7 @@ import (
 // which the job fails unconfirmed: at once if the witness is attached (the submitting program sends it only to
 // workers), and after invalidReportsMax reports if the job is too large for a single device.
 func (p *checks) handleInvalidWitness(j *job, d *device, r Report) {
-	others := slices.ContainsFunc(j.checks.invalidOn, func(id DeviceID) bool { return id.worker() != d.worker.id })
+	otherWorkerAgrees := slices.ContainsFunc(j.checks.invalidOn, func(id DeviceID) bool { return id.worker() != d.worker.id })
 	if len(j.checks.invalidOn) < invalidReportsMax {
 		j.checks.invalidOn = append(j.checks.invalidOn, d.id)
 	}
@@ -26,7 +26,7 @@ func (p *checks) handleInvalidWitness(j *job, d *device, r Report) {
 	p.s.counters.InvalidWitnesses++
 	p.s.recordDecision(Decision{Kind: "invalid-witness", Job: j.ID, Device: d.id, Fence: r.Fence, Reason: reason})
 	switch {
-	case others:
+	case otherWorkerAgrees:
 		p.s.failJob(j, CodeInvalidWitness, reason+"; a second worker agrees")
 	case j.leasesNeeded() == 0 && slices.ContainsFunc(j.leases, func(l *lease) bool { return !j.blame.avoids(l.device) }):
 		// Another worker is already proving the job.

@@ -68,11 +68,14 @@ func (s *Scheduler) handleWorkerJoined(e WorkerJoined) {
 		}
 	}
 	// These fields are updated only here, because the loop above needs the values of the previous session.
-	w.process, w.draining, w.reclaimAt = e.Process, e.Draining, time.Time{}
+	w.process = e.Process
+	w.draining = e.Draining
+	w.reclaimAt = time.Time{}
 	s.rates.capacityStale = true
 	idle := true
 	for _, r := range resident {
-		if s.keepAdoptOrCancel(w, r, kept) {
+		continues := s.keepAdoptOrCancel(w, r, kept)
+		if continues {
 			idle = false
 		}
 	}
@@ -136,8 +139,10 @@ func (s *Scheduler) updateDevices(w *worker, e WorkerJoined) {
 
 // canKeepLease reports whether a resident part may continue under its existing lease.
 func (s *Scheduler) canKeepLease(l *lease, w *worker, r Resident) bool {
-	return !l.isCancelled() && !l.dismissed && l.device.worker == w && l.device.id == r.Device && l.job.ID == r.Job &&
-		!l.device.quarantined && (!l.isBeingRevoked() || r.Started || r.Finished)
+	matches := l.device.worker == w && l.device.id == r.Device && l.job.ID == r.Job
+	stillWanted := !l.isCancelled() && !l.dismissed && !l.device.quarantined
+	revokedUnstarted := l.isBeingRevoked() && !r.Started && !r.Finished
+	return matches && stillWanted && !revokedUnstarted
 }
 
 // keepAdoptOrCancel decides about one resident part, and sends the worker the Directive for it. It reports whether the
@@ -195,7 +200,8 @@ func (s *Scheduler) keepAdoptOrCancel(w *worker, r Resident, kept map[Fence]bool
 	s.requeueIfNeeded(j, "a second device must repeat the proof") // A parked job was not in the queue.
 	why = "no other device has the job"
 	if j.leasesNeeded() < 0 {
-		l.isHedge, why = true, "this attempt began before the job's other attempt"
+		l.isHedge = true
+		why = "this attempt began before the job's other attempt"
 		s.hedgeCount++
 	}
 	j.decision = decisionText("adopted from " + string(d.id))
@@ -215,7 +221,8 @@ func (s *Scheduler) resumeLease(l *lease, r Resident, reason string) {
 	if r.Fed || r.Finished && !r.IsHelper { // A helper may have ended because its witness never came.
 		s.attachments.markFed(l)
 	}
-	if (r.Started || r.Finished) && !l.isUnfed() && l != l.device.preemptor() {
+	begun := r.Started || r.Finished
+	if begun && !l.isUnfed() && l != l.device.preemptor() {
 		s.markRunning(l, 0)
 	}
 	s.emit(Directive{Worker: l.device.worker.id, Fence: r.Fence, Order: KeepComputing, Renewed: l.fence, Reason: reason})
@@ -237,7 +244,10 @@ func (r Resident) adoptionOrder() int {
 func (r Resident) isPreemptorOn(d *device, j *job) bool {
 	isPausedPart := func(l *lease) bool { return l.job != j && l.isRunning() && !l.isCancelled() }
 	outlasted := r.Started && !slices.ContainsFunc(d.queue, isPausedPart)
-	return r.Preempts && !r.Finished && (j.Class == Consensus || helperOn(d) != nil || outlasted)
+	if !r.Preempts || r.Finished {
+		return false
+	}
+	return j.Class == Consensus || helperOn(d) != nil || outlasted
 }
 
 // whyNotAdoptable returns the reason why a resident part without a lease cannot be adopted, or "" if it can. It ignores
@@ -259,12 +269,33 @@ func (s *Scheduler) whyNotAdoptable(w *worker, r Resident) string {
 		return "the part's seat is invalid"
 	case !d.mayFit(j) && !(r.isInGroup() && s.groups.maxBlocksOf(d, &j.Job) > 0):
 		return "the job does not fit the device"
-	case d.leaseCount() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, func(l *lease) bool { return l.exclusive && !l.isCancelled() }) || j.blame.mustRunAlone && d.leaseCount() > 0 && !r.Started:
+	case s.isQueueFullFor(j, d, r):
 		return "the device's queue is full"
-	case !r.Finished && !j.isAttached() && !(r.isPreemptorOn(d, j) && d.preemptor() == nil) && d.unfinishedStoredCount() >= s.queueDepthOf(d): // only its caller could replace an attached witness
+	case s.exceedsUntrustedDepth(j, d, r):
 		return "the device is limited to one job at a time until one of its proofs is released"
 	}
 	return ""
+}
+
+// isQueueFullFor reports whether the device's queue cannot take a resident part, because the queue is at its limit, or
+// because one of the jobs must run alone.
+func (s *Scheduler) isQueueFullFor(j *job, d *device, r Resident) bool {
+	isExclusive := func(l *lease) bool { return l.exclusive && !l.isCancelled() }
+	if d.leaseCount() >= s.config.QueueDepth || slices.ContainsFunc(d.queue, isExclusive) {
+		return true
+	}
+	return j.blame.mustRunAlone && d.leaseCount() > 0 && !r.Started
+}
+
+// exceedsUntrustedDepth reports whether a resident part would exceed queueDepthOf, which is 1 for a device that is not
+// trusted yet. Finished parts and the device's first preemptor are exempt. So is a job with an attached witness, because
+// only the submitting program could send that witness again.
+func (s *Scheduler) exceedsUntrustedDepth(j *job, d *device, r Resident) bool {
+	if r.Finished || j.isAttached() {
+		return false
+	}
+	isFirstPreemptor := r.isPreemptorOn(d, j) && d.preemptor() == nil
+	return !isFirstPreemptor && d.unfinishedStoredCount() >= s.queueDepthOf(d)
 }
 
 // whyNotNeeded says why the job does not need a resident part that has no lease, or returns "".
@@ -291,6 +322,9 @@ func (s *Scheduler) whyNotNeeded(j *job, d *device, r Resident) string {
 // are reconnecting after the election. As an exception, a worker that was cut off for longer may bring, in its first
 // session of this term, a started part of a long job from an earlier term.
 func (s *Scheduler) mayBeFromEarlierTerm(j *job, d *device, r Resident) bool {
-	late := j.inherited && (r.Started || r.Finished) && s.mayBeLong(j, d) && !s.hadSession[d.worker.id]
-	return r.Fence.Term < s.term && !d.worker.newcomer && (s.now.Before(s.adoptUntil) || late)
+	begun := r.Started || r.Finished
+	hasLongProgress := j.inherited && begun && s.mayBeLong(j, d)
+	acceptedLate := hasLongProgress && !s.hadSession[d.worker.id]
+	plausible := r.Fence.Term < s.term && !d.worker.newcomer
+	return plausible && (s.now.Before(s.adoptUntil) || acceptedLate)
 }

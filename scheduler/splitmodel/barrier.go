@@ -141,7 +141,9 @@ func (p *Proof) acceptResults(m *Member, shards bitSet, kind taskKind) {
 // silent member's task counts only if its kind is requested.
 func (p *Proof) shardsInProgress(m *Member, kind taskKind) (shards bitSet) {
 	for _, other := range p.members {
-		if t := other.task; other != m && t.step == p.step && t.kind == kind && (kind == requested || other.Device.Answers()) {
+		t := other.task
+		matches := other != m && t.step == p.step && t.kind == kind
+		if matches && (kind == requested || other.Device.Answers()) {
 			shards |= t.shards
 		}
 	}
@@ -186,22 +188,31 @@ func (p *Proof) dispatch(m *Member) {
 		return
 	}
 	if !m.task.busy {
-		if p.pendingShards(m) == 0 {
-			p.takeUnstartedShard(m)
-		}
-		if shards := p.pendingShards(m); shards != 0 {
-			p.request(m, shards)
-		} else if shards = p.inheritedShards(m); shards != 0 { // It extends their rows before a later step waits for them.
-			m.startTask(0, shards, requested)
-		} else if shards = p.shardsToSteal(m); shards != 0 {
-			m.startTask(1<<shards.last(), shards, warming)
-		} else {
-			p.hedge(m)
-		}
+		p.startNextTask(m)
 	}
 	if m.task.busy && m.Device.Answers() {
 		p.host.Wake(m.task.due - m.Device.Clock())
 	}
+}
+
+// startNextTask starts the most urgent work that there is for an idle member, if there is any.
+func (p *Proof) startNextTask(m *Member) {
+	if p.pendingShards(m) == 0 {
+		p.takeUnstartedShard(m)
+	}
+	if shards := p.pendingShards(m); shards != 0 {
+		p.request(m, shards)
+		return
+	}
+	if shards := p.inheritedShards(m); shards != 0 { // It extends their rows before a later step waits for them.
+		m.startTask(0, shards, requested)
+		return
+	}
+	if shards := p.shardsToSteal(m); shards != 0 {
+		m.startTask(1<<shards.last(), shards, warming)
+		return
+	}
+	p.hedge(m)
 }
 
 // request starts a member's task for some or all of its pending shards. A long task is cut into batches, so that the
@@ -226,7 +237,8 @@ func (p *Proof) request(m *Member, pending bitSet) {
 // the first eighth of the shards, then up to a half, and then the rest.
 func (p *Proof) shardsToExtend(m *Member, pending bitSet) bitSet {
 	worth := pending &^ p.allWarmingShards()
-	if p.step != traceStep || !p.Open || !p.beganAlone || m != p.members[0] {
+	expectsJoiners := p.step == traceStep && p.Open && p.beganAlone
+	if !expectsJoiners || m != p.members[0] {
 		return worth
 	}
 	for _, end := range [...]int{p.Fractions.Shards / 8, p.Fractions.Shards / 2} {

@@ -160,7 +160,8 @@ func (p *Proof) Advance(now time.Duration) State {
 	p.collectResults()
 	p.detectEarlierResults()
 	if !p.shardsAssigned {
-		if p.awaitsEarlierResults() {
+		mustWait := p.awaitsEarlierResults()
+		if mustWait {
 			return Working
 		}
 		p.assignInitialShards()
@@ -173,7 +174,8 @@ func (p *Proof) Advance(now time.Duration) State {
 		p.beginStep(p.step + 1)
 	}
 	state := Working
-	if !p.assignOwnerless() {
+	allOwned := p.assignOwnerless()
+	if !allOwned {
 		timeout := min(max(p.members[0].Device.Clock()/2, shortageMin), shortageMax)
 		if !p.Open || now-p.ownerlessSince >= timeout {
 			return GivenUp

@@ -82,7 +82,8 @@ func (p *Proof) assignOwnerless() bool {
 // needsCatchUp reports whether a member would first have to catch up with a proof that is under way.
 func (p *Proof) needsCatchUp(m *Member) bool {
 	underWay := p.step > traceStep || p.foundResults
-	return p.Open && underWay && m != p.members[0] && m.owned == 0
+	isHelperWithoutShards := m != p.members[0] && m.owned == 0
+	return p.Open && underWay && isHelperWithoutShards
 }
 
 // chooseOwner returns the member that would have the fewest shards, relative to its Share, after taking the shard, or
@@ -113,7 +114,8 @@ func (p *Proof) inheritedShards(m *Member) bitSet {
 // shards in blocks that the helper already has or needs, and otherwise takes the last shard of the member with the
 // largest surplus.
 func (p *Proof) shardsToSteal(m *Member) (taking bitSet) {
-	if !p.Open || m == p.members[0] || p.step >= SettledStep || p.now < m.mayStealAt {
+	shardsCanMove := p.Open && p.step < SettledStep
+	if !shardsCanMove || m == p.members[0] || p.now < m.mayStealAt {
 		return 0
 	}
 	if m.owned != 0 && p.step >= quotientStep { // Its own shards would wait for the warm-up.
