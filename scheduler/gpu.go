@@ -7,7 +7,15 @@ import (
 	"time"
 )
 
-// IsGPU tells whether a device of that kind is one.
+// This file has two rules that apply only to GPUs.
+//
+// Sharing: a worker may offer one GPU as several devices, called slots, each with a share of the GPU's memory. A part
+// (one device's work on a job) that needs more than its slot's share takes the whole GPU, so it waits for the other
+// slots and blocks them. The first functions predict these waits.
+//
+// Sampling: some of the proofs that GPUs make are repeated by another worker and compared. See takeSample.
+
+// IsGPU reports whether a device of the given kind is a GPU.
 func IsGPU(kind string) bool {
 	return strings.HasPrefix(kind, "cuda") || strings.HasPrefix(kind, "opencl")
 }
@@ -15,14 +23,14 @@ func IsGPU(kind string) bool {
 // UUIDPrefix begins the UUID of every GPU.
 const UUIDPrefix = "GPU-"
 
-// sharesGPU tells whether two devices are slots of one GPU. They then have the same worker, so they never check
-// each other: hedges, samples and disputes all ask another worker.
+// sharesGPU reports whether two devices are slots of one GPU. Such devices have the same worker, so they never check
+// each other's proofs, because hedges, samples and disputes all use another worker.
 func (d *device) sharesGPU(e *device) bool {
 	return d.isGPU && d.worker == e.worker && d.kind == e.kind
 }
 
-// longLeaseOnOtherSlot returns the long part that runs on e, if e is another slot of the device's GPU. Otherwise it returns nil.
-// An adopted part counts as long until its age is known.
+// longLeaseOnOtherSlot returns the lease of the long part that runs on e, if e is another slot of d's GPU. Otherwise it
+// returns nil. A part that was adopted from a reconnecting worker counts as long until its age is known.
 func (s *Scheduler) longLeaseOnOtherSlot(d, e *device) *lease {
 	if e == d || !d.sharesGPU(e) {
 		return nil
@@ -59,8 +67,9 @@ func (d *device) wouldOvertakeOtherSlot(j *job) bool {
 	})
 }
 
-// waitsForOtherSlot reports whether a part that should be running may be waiting for another slot of its GPU. Later parts do not
-// overtake it, so a worker cannot use this excuse for ever.
+// waitsForOtherSlot reports whether a part that should be running may be waiting for another slot of its GPU. Only a
+// part that was granted no later than this part's start counts, because later parts do not overtake it. A worker
+// therefore cannot extend the wait for ever.
 func (l *lease) waitsForOtherSlot() bool {
 	d := l.device
 	return d.isGPU && !l.isRunning() && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
@@ -69,8 +78,9 @@ func (l *lease) waitsForOtherSlot() bool {
 	})
 }
 
-// gpuID names the device's GPU by its UUID, or is "". The name includes the worker, because only that worker
-// vouches for the UUID, and it must not be able to have the GPU of another worker quarantined.
+// gpuID returns a name for the device's GPU that is based on its UUID, or "" if the UUID is unknown. The name includes
+// the worker, because the UUID is only that worker's claim, and a worker must not be able to have the GPU of another
+// worker quarantined.
 func (d *device) gpuID() DeviceID {
 	if d.uuid == "" {
 		return ""
@@ -78,13 +88,17 @@ func (d *device) gpuID() DeviceID {
 	return DeviceID(string(d.worker.id) + "/" + d.uuid)
 }
 
+// isGPUOf reports whether id is the gpuID of one of the worker's GPUs.
 func (id DeviceID) isGPUOf(w WorkerID) bool {
 	return strings.HasPrefix(string(id), string(w)+"/"+UUIDPrefix)
 }
 
-// takeSample reports whether another worker must repeat a proof before its release, because a GPU's wrong Merkle node can
-// give a proof that verifies. The job's ID decides when a sample is due. While the other workers have much longer parts, the
-// sample moves to the GPU's next proof, but only until another sample is due.
+// takeSample reports whether another worker must repeat the proof r before its release. Such samples are needed because
+// a GPU that computes a wrong Merkle node can still produce a proof that verifies.
+//
+// A sample is due for about one in Config.RepeatEvery jobs, chosen by the job's ID. If no other worker could repeat the
+// proof soon, takeSample defers the sample to the GPU's next proof by setting device.sampleDeferred. A sample is
+// deferred only until another sample is due.
 func (p *checks) takeSample(j *job, r result) bool {
 	every := uint64(p.s.config.RepeatEvery)
 	if every == 0 || j.checks.proofsWanted > 1 || j.isAttached() {
@@ -106,7 +120,7 @@ func (p *checks) takeSample(j *job, r result) bool {
 	}
 	taken := every == 1 || p.s.hasAlternative(j, unavailable)
 	if !taken && due && slices.ContainsFunc(gpus, func(d *device) bool { return d.sampleDeferred }) {
-		return true // The earlier sample is still owed.
+		return true // An earlier sample is still deferred, so take this sample even though it must wait.
 	}
 	for _, d := range gpus {
 		d.sampleDeferred = !taken
@@ -114,7 +128,7 @@ func (p *checks) takeSample(j *job, r result) bool {
 	return taken
 }
 
-// isSampleCheck tells whether the job has a proof, and is only being repeated.
+// isSampleCheck reports whether the job is being repeated as a sample, and not because a proof was rejected.
 func (j *job) isSampleCheck() bool {
 	return j.checks.proofsWanted > 1 && len(j.checks.rejectedDigests) == 0
 }

@@ -6,64 +6,74 @@ import (
 )
 
 const (
-	// groupExclusionTime is how long a device that has failed in a group gets only whole jobs.
+	// groupExclusionTime is how long a device that has failed in a group is excluded from groups. See
+	// excludeFromGroups.
 	groupExclusionTime = 10 * time.Minute
-	// joinableTimeMin is the predicted time from which a proof is cut so finely that any number of devices can join it.
+	// joinableTimeMin is the predicted proving time from which a proof is cut into the maximum number of shards, so
+	// that further devices can join it later.
 	joinableTimeMin = 4 * time.Second
 )
 
-// groups is the policy that splits proofs. It leases the devices of a group, and the coordinator decides which device
-// has which shard. A failure in a group does not count against a job that one device can prove.
+// groups is the policy that splits a proof over a group of devices. The device with rank 0 is the coordinator, and the
+// other participants are helpers. The policy gives each participant a lease, and the coordinator decides which
+// participant computes which shard (a range of the proof's rows). A failure in a group does not count against a job
+// that one device can prove. A job that fits no single device is called oversized (group_form.go).
 //
-// A group of workers without WorkerJoined.NoJoins is open: idle devices join it (grow.go), and its helpers make way for other
-// jobs (recall.go). A long proof on one such worker is an open group with one seat. It is treated as a whole proof
-// until its first helper joins.
+// A group is open if none of its workers has WorkerJoined.NoJoins. Idle devices join an open group while it runs
+// (grow.go), and its helpers are recalled when other jobs need their devices (recall.go). A long proof on one such
+// worker is an open group with one participant. It is treated as a whole (unsplit) proof until its first helper joins.
+// If a coordinator is lost, a helper may take over and reuse the helpers' results (takeover.go).
 //
-// The policy owns jobGroupState, every roster, a device's hold and excludedUntil, and a worker's link. These
-// invariants hold after each step:
+// The policy owns jobGroupState, every group, a device's hold and excludedUntil, and a worker's link. These invariants
+// hold after each step:
 //
-//   - All live helpers of a job that are not dismissed have the roster jobGroupState.latest.
-//   - At most one group is forming. Its job is queued, and is in gathering.
-//   - A job is in gathering if and only if its jobGroupState.devicesNeeded is not zero.
+//   - All live helpers of a job that are not dismissed belong to the group jobGroupState.latest.
+//   - At most one group is forming. Its job is queued, and is in pendingJobs.
+//   - A job is in pendingJobs if and only if its jobGroupState.devicesNeeded is not zero.
 //   - A device is held either for the forming job, or until a time at most two lease periods away.
-//   - delayed is zero while no group is forming.
+//   - formingDelayedSince is zero while no group is forming.
 type groups struct {
 	s *Scheduler
 
-	// formingJob is the oversized job for whose group devices are held, and formingReadyAt is when all of them should be free.
+	// formingJob is the oversized job for whose group devices are held (kept free of other work), or nil.
+	// formingReadyAt is when all of those devices should be free.
 	formingJob     *job
 	formingReadyAt time.Time
-	// formingDelayedSince is since when that group waits only for parts that came after its holds. It is zero if it does not.
+	// formingDelayedSince is the time since which that group has waited only for work that was granted after its
+	// devices were held. It is zero while a held device still has earlier work.
 	formingDelayedSince time.Time
-	// pendingJobs has the oversized jobs whose turn has come: the forming job, and those that wait for their tenant's limits.
+	// pendingJobs lists the oversized jobs whose turn in the queue has come: the forming job, and the jobs that wait
+	// because of their tenant's limits.
 	pendingJobs []*job
 	// growthCheckAt is when the idle devices are next offered to the open groups.
 	growthCheckAt time.Time
 }
 
-// jobGroupState is a job's state in the policy groups.
+// jobGroupState is the part of a job's state that the groups policy owns.
 type jobGroupState struct {
-	// helpers are the leases beside the coordinator's lease, including cancelled leases that a worker still has.
-	// There are fewer than ParticipantsMax.
+	// helpers are the leases of the job's helpers, including cancelled leases that a worker has not dropped yet. There
+	// are fewer than ParticipantsMax.
 	helpers []*lease
-	// latest is the roster of the latest attempt that has had helpers, or nil.
+	// latest is the group of the latest attempt that has had helpers, or nil.
 	latest *group
-	// coordinatorLost is last if all helpers have lost its coordinator, which has no lease.
+	// coordinatorLost equals latest if that group's coordinator has no lease, and all its helpers have lost their
+	// connection to the coordinator. The leader then waits only briefly for the coordinator to reconnect.
 	coordinatorLost *group
 	// takeoverCandidates are the helpers' devices that may have results of that attempt, and could take over from its coordinator.
 	// There are fewer than ParticipantsMax.
 	takeoverCandidates []DeviceID
 	// devicesNeeded is the number of devices that the group needs while the job is in groups.pendingJobs, and otherwise 0.
 	devicesNeeded int
-	// failures counts the coordinators that have crashed or hung, and the helpers that have held a step up beyond its limit.
-	// crashes counts only the crashed coordinators. Both only grow.
+	// failures counts the coordinators that have crashed or hung, and the helpers that have delayed a step beyond its
+	// time limit. crashes counts only the crashed coordinators. Neither count decreases.
 	failures, crashes int
 	// connectionFailures counts the groups that have ended because connections to their helpers failed. No group is formed before retryAt.
 	connectionFailures int
 	retryAt            time.Time
 	// recruitedAt is when the job last began to wait for the devices of a new group.
 	recruitedAt time.Time
-	// longestStep is the longest time that a coordinator's step is known to have taken. A successor inherits it.
+	// longestStep is the longest time that a coordinator's step is known to have taken. A coordinator that takes over
+	// inherits it.
 	longestStep time.Duration
 
 	splitDisabled   bool // a group has failed, so only an oversized job gets another group
@@ -73,6 +83,8 @@ type jobGroupState struct {
 	holdsDevices    bool // true whenever a device is held for the job
 }
 
+// addHelper records a helper's lease, and makes its device the newest takeover candidate. The first helper of a new
+// group discards the candidates of the previous group.
 func (g *jobGroupState) addHelper(l *lease) {
 	if g.latest != l.group {
 		g.latest, g.takeoverCandidates = l.group, nil
@@ -104,18 +116,19 @@ func (g *jobGroupState) resetSplitting() { g.splitDisabled, g.takeoverCandidates
 // disableSplitting makes the next attempt whole, if a single device can prove the job.
 func (g *jobGroupState) disableSplitting() { g.splitDisabled, g.takeoverCandidates = true, nil }
 
-// role is a lease's position in a group. It is zero for a whole proof.
+// role is the place of a lease in a group. It is zero for a whole proof, unless that proof is an open group with one
+// participant or is a preemptor (see roleKind).
 type role struct {
 	roleKind         roleKind
 	group            *group
-	rank             int
-	warmAt           time.Time     // for a helper that has joined: when it should own its shards
-	wastedTimeAtJoin time.Duration // for a helper that has joined: the debt of its group at that time
-	initialShards    int           // with which it began; 0 if that is unknown
-	// timeFraction is the fraction of the whole proof's time that the part should take. It is 0 if that is unknown, or
-	// if the group has changed.
+	rank             int           // the index in group.participants; 0 is the coordinator
+	warmAt           time.Time     // for a helper that joined late: when it should own its shards
+	wastedTimeAtJoin time.Duration // for a helper that joined late: group.wastedTime when it joined
+	initialShards    int           // the number of shards with which it began; 0 if that is unknown
+	// timeFraction is the fraction of the whole proof's time that this participant's work should take. It is 0 if that
+	// is unknown, or if the group has changed.
 	timeFraction float64
-	peakBytes    uint64 // predicted, as in its grant
+	peakBytes    uint64 // the predicted peak memory, as sent in the grant
 	dismissed    bool   // for a helper: its coordinator has reported, so it has one lease period to report too
 	unreachable  bool   // for a coordinator: a helper has lost the connection to it
 	stall        stallTracker
@@ -142,7 +155,8 @@ func (p *groups) isSplittable(j *job) bool {
 }
 
 // isJoinable reports whether other devices could join the job if it began on this device alone. That is true for a long
-// job, if the device can hold all its blocks or can coordinate it in frugal mode.
+// job, if the device can hold all its blocks (the units in which extended rows are stored) or can coordinate it in
+// frugal mode, which recomputes rows instead of storing them.
 func (p *groups) isJoinable(j *job, d *device) bool {
 	long := j.Cells >= p.s.config.SplitCells && d.predictRunTime(j) >= joinableTimeMin
 	if !long || !d.worker.link.supportsJoins || !p.isSplittable(j) {
@@ -152,7 +166,7 @@ func (p *groups) isJoinable(j *job, d *device) bool {
 	return maxBlocks >= j.SplitProfile.Blocks || maxBlocks > 0 && d.canCoordinateFrugally(j)
 }
 
-// createSoloLease leases the whole job to one device. A joinable job becomes an open group with one seat.
+// createSoloLease leases the whole job to one device. A joinable job becomes an open group with one participant.
 func (p *groups) createSoloLease(j *job, d *device) *lease {
 	if !p.isJoinable(j, d) {
 		return p.s.createLease(j, d, role{})
@@ -167,7 +181,7 @@ func (p *groups) createSoloLease(j *job, d *device) *lease {
 	return p.addParticipant(j, d, role{group: r}, 1<<logShardsMax)
 }
 
-// addParticipant gives a device the next seat of the role's roster.
+// addParticipant creates a lease for the device, and gives it the next rank in leaseRole.group.
 func (p *groups) addParticipant(j *job, d *device, leaseRole role, shards int) *lease {
 	leaseRole.peakBytes, leaseRole.initialShards = participantBytes(j, d, leaseRole, shards), shards
 	l := p.s.createLease(j, d, leaseRole)
@@ -183,7 +197,8 @@ func (p *groups) startGroup(j *job, g *groupPlan, reason string) {
 	p.sendGrants(p.addParticipants(j, r, g.devices, cut.Shares), false, reason)
 }
 
-// initialCut is the cut with which a new group begins. An open group with a long proof has smaller shards, for joiners.
+// initialCut returns the division into shards with which a new group begins. An open group with a long proof gets the
+// smallest shards, so that devices that join later can take some over.
 func (g *groupPlan) initialCut(j *job) Cut {
 	if allSupportJoins(g.devices) && g.devices[0].predictRunTime(j) >= joinableTimeMin {
 		return g.cut.refined(logShardsMax)
@@ -195,7 +210,8 @@ func allSupportJoins(devices []*device) bool {
 	return !slices.ContainsFunc(devices, func(d *device) bool { return !d.worker.link.supportsJoins })
 }
 
-// addParticipants gives each device a lease with a seat of a new roster. The first device coordinates.
+// addParticipants gives each device a lease and a rank in the new group r. The first device is the coordinator. shares
+// has each device's number of shards.
 func (p *groups) addParticipants(j *job, r *group, devices []*device, shares []int) (leases []*lease) {
 	j.groupState.latest, j.groupState.takeoverCandidates = r, nil
 	for i, d := range devices {
@@ -208,7 +224,8 @@ func (p *groups) addParticipants(j *job, r *group, devices []*device, shares []i
 	return leases
 }
 
-// sendGrants sends the grants of a new group, and counts the attempt as a split.
+// sendGrants sends the grants of a new group, and counts the attempt as a split. leases[0] is the coordinator's lease.
+// resumes says that the participants continue from their results for a lost coordinator.
 func (p *groups) sendGrants(leases []*lease, resumes bool, reason string) {
 	g := p.s.recordAttempt(leases[0], "split", reason)
 	g.Resumes = resumes
@@ -230,28 +247,29 @@ func (p *groups) handleLeaseLost(l *lease, reason string) {
 	case l.isHelper():
 		p.handleHelperLost(l)
 	case l.isCoordinator():
-		if l.job.leasesNeeded() > 0 { // A hedge may go on.
+		if l.job.leasesNeeded() > 0 { // No takeover is needed while a second attempt (a hedge) still runs.
 			p.holdTakeoverCandidates(l.job, 2*p.s.config.Lease)
 		}
+		// The helpers keep their leases only if the coordinator may reconnect and the job still needs an attempt.
 		if l.group == l.job.groupState.latest && (l.group.participants[0].missingSince.IsZero() || l.job.leasesNeeded() <= 0) {
 			p.cancelHelpers(l.job, "the coordinator is gone: "+reason)
 		}
 	}
 }
 
-// handleHelperLost frees the seat of a helper, unless its worker may return, and predicts the group's end again.
+// handleHelperLost marks a helper as having left, unless its worker may reconnect, and predicts the group's end again.
 func (p *groups) handleHelperLost(l *lease) {
 	at := &l.group.participants[l.rank]
 	l.group.helperWasLost, at.Left = true, at.missingSince.IsZero()
 	at.hasResults = l.stall.steps > 0 && !p.s.now.Before(l.warmAt)
-	if l.job.isAttached() && !l.isFed() { // It has nothing to take over with.
+	if l.job.isAttached() && !l.isFed() { // It never received the caller's witness, so it cannot take over.
 		l.job.groupState.removeTakeoverCandidate(l.device.id)
 	}
 	c := l.job.coordinator(l.group)
 	if c == nil {
 		return
 	}
-	if !c.isInOpenGroup() { // It may take as long as it would alone.
+	if !c.isInOpenGroup() { // The coordinator may now take as long as it would alone.
 		c.timeFraction = 0
 		c.startClock(c.start, c.device.predictRunTime(c.job))
 		return
@@ -263,7 +281,7 @@ func (p *groups) handleHelperLost(l *lease) {
 	}
 }
 
-// sendRegroup sends a member of an open group the present seats.
+// sendRegroup sends the current list of participants to a member of an open group.
 func (p *groups) sendRegroup(l *lease) {
 	if l.device.worker.connected {
 		p.s.emit(Regroup{Worker: l.device.worker.id, Fence: l.fence, Participants: l.group.copyParticipants()})
@@ -277,14 +295,16 @@ func (p *groups) cancelHelpers(j *job, reason string) {
 	}
 }
 
-// excludeFromGroups gives the device only whole jobs for a while.
+// excludeFromGroups keeps the device from being chosen as a helper for groupExclusionTime. An oversized job may still
+// use the device as a last resort.
 func (p *groups) excludeFromGroups(id DeviceID) {
 	if d := p.s.deviceByID[id]; d != nil {
 		d.excludedUntil = p.s.now.Add(groupExclusionTime)
 	}
 }
 
-// backoff is a wait that doubles with each setback after the first, up to a limit.
+// backoff returns initial for the first failure, and doubles it for each further failure (at most 16 times), up to
+// limit.
 func backoff(initial time.Duration, failures int, limit time.Duration) time.Duration {
 	doublings := min(max(failures-1, 0), 16)
 	if initial > limit>>doublings {

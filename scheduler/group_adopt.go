@@ -6,15 +6,22 @@ import (
 	"time"
 )
 
-// A part of a group outlives its lease like a whole proof does. When its worker reconnects, the part gets its seat back,
-// from the same leader or from the next leader.
+// A worker keeps computing when its lease expires or the leader changes. When it reconnects, it announces the work that
+// it still has, which is called a resident part (see Resident). The leader may then adopt the part, which means giving
+// it a new lease. This file handles the adoption of parts that belong to a proving group, which must also get their
+// ranks back.
+//
+// The same leader still knows the group, and has reserved the rank (keepRankAfterExpiry). A new leader rebuilds the
+// group from the lists of participants that the workers announce, in whichever order they reconnect
+// (learnParticipants). A group is identified by the fence (the lease ID) of its coordinator's first grant.
 
-// keepRankAfterExpiry keeps the seat of a long part whose lease is about to end although its worker may still be proving.
+// keepRankAfterExpiry reserves the rank of a long part whose lease has expired, because its worker may still be proving
+// and may reconnect.
 func (p *groups) keepRankAfterExpiry(l *lease) {
 	if l.group != nil && l.mayBeRunning(p.s.now) && !l.dismissed && p.s.mayBeLong(l.job, l.device) {
 		l.group.participants[l.rank].missingSince = p.s.now
 		l.group.participants[l.rank].leaseExpiredHere = true
-		if l.unreachable && !l.job.hasHelpers(l.group) { // Its former helpers keep their traces only briefly.
+		if l.unreachable && !l.job.hasHelpers(l.group) { // The former helpers keep their traces only briefly, so a takeover cannot wait long.
 			l.job.groupState.coordinatorLost = l.group
 		}
 	}
@@ -25,15 +32,16 @@ func (l *lease) awaitsCoordinator() bool {
 	return l.group != nil && len(l.job.leases) == 0 && !l.group.participants[0].missingSince.IsZero()
 }
 
-// isInGroup reports whether the part belongs to a group, which may have only one seat.
+// isInGroup reports whether the part belongs to a group, which may have only one participant.
 func (r Resident) isInGroup() bool { return r.IsHelper || r.IsCoordinator || r.Open }
 
-// hasValidRank reports whether the part's own list of seats has the part at its position.
+// hasValidRank reports whether the announcement is consistent: the list of participants has the part's device at the
+// part's rank, and the part is a helper exactly if that rank is not 0.
 func (r Resident) hasValidRank() bool {
 	return r.Rank < len(r.Participants) && len(r.Participants) <= RanksMax && r.Participants[r.Rank].Device == r.Device && r.IsHelper == (r.Rank > 0)
 }
 
-// groupOf returns the roster of the attempt to which a resident part belongs, or nil if this leader does not know it.
+// groupOf returns the group to which a resident part belongs, or nil if that is not the job's latest group.
 func (j *job) groupOf(r Resident) *group {
 	if last := j.groupState.latest; last != nil && len(r.Participants) > 0 && last.participants[0].Fence == r.Participants[0].Fence {
 		return last
@@ -41,33 +49,35 @@ func (j *job) groupOf(r Resident) *group {
 	return nil
 }
 
-// hasRankOf reports whether a resident part belongs to the lease's seat in a group.
+// hasRankOf reports whether a resident part has the same job, group and rank as the lease of a coordinator or helper.
 func (l *lease) hasRankOf(r Resident) bool {
 	return l.isSplit() && r.Job == l.job.ID && l.job.groupOf(r) == l.group && r.Rank == l.rank
 }
 
-// hasHelpers reports whether the job has live helpers with this roster.
+// hasHelpers reports whether the job has live helpers in the group r.
 func (j *job) hasHelpers(r *group) bool {
 	return slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return !l.isCancelled() && l.group == r })
 }
 
-// hasOtherGroup reports whether the job has live helpers with another roster.
+// hasOtherGroup reports whether the job has live helpers in a group other than r.
 func (j *job) hasOtherGroup(r *group) bool {
 	return slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return !l.isCancelled() && l.group != r })
 }
 
-// hasConnectedAttempt reports whether a worker with a session proves or coordinates the job. Any other attempt may have crashed.
+// hasConnectedAttempt reports whether a connected worker proves or coordinates the job. An attempt on a disconnected
+// worker does not count, because that worker may have crashed.
 func (j *job) hasConnectedAttempt() bool {
 	return slices.ContainsFunc(j.leases, func(l *lease) bool { return l.device.worker.connected })
 }
 
-// expectsReturnOf reports whether the roster keeps a seat for the resident part.
+// expectsReturnOf reports whether the group has reserved a rank for the resident part.
 func (r *group) expectsReturnOf(part Resident) bool {
 	return part.Rank < len(r.participants) && r.participants[part.Rank].Device == part.Device && !r.participants[part.Rank].missingSince.IsZero()
 }
 
-// whyNotNeeded says why a resident part of a group is not adopted, or returns "". granted says whether the part can have
-// been granted to the device, if the leader does not know its group.
+// whyNotNeeded returns the reason for not adopting a resident part of a group, or "" if there is no such reason.
+// granted says whether this leader or an earlier leader can have granted the part to the device. Otherwise the part is
+// accepted only if its rank is reserved on better evidence than a helper's announcement.
 func (p *groups) whyNotNeeded(j *job, d *device, r Resident, granted bool) string {
 	known := j.groupOf(r)
 	awaited := known != nil && known.expectsReturnOf(r)
@@ -83,7 +93,7 @@ func (p *groups) whyNotNeeded(j *job, d *device, r Resident, granted bool) strin
 		return "the job does not need this helper"
 	case known == nil && (j.groupState.latest != nil || j.hasConnectedAttempt() || r.Fence.Term == p.s.term):
 		return "the helper's group has ended"
-	case known == nil:
+	case known == nil: // The helper is the first of its group to reconnect after an election.
 	case known.participants[0].missingSince.IsZero() && j.coordinator(known) == nil:
 		return "the coordinator is gone"
 	case !awaited && (known.confirmed || r.Rank < len(known.participants)):
@@ -92,7 +102,7 @@ func (p *groups) whyNotNeeded(j *job, d *device, r Resident, granted bool) strin
 	return ""
 }
 
-// adopt gives a resident part of a group its lease and its seat.
+// adopt gives a resident part of a group a new lease with its former rank.
 func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	known := j.groupOf(r)
 	if known == nil {
@@ -103,7 +113,7 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	at.missingSince = time.Time{}
 	at.Left = false
 	j.groupState.coordinatorLost = nil
-	if r.IsCoordinator && j.hasOtherGroup(known) { // It continues alone, as a hedge.
+	if r.IsCoordinator && j.hasOtherGroup(known) { // Another group has the helpers, so it continues alone as a second attempt.
 		for i := 1; i < len(known.participants); i++ {
 			known.participants[i].Left, known.participants[i].missingSince = true, time.Time{}
 		}
@@ -113,17 +123,19 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	does := asWhole
 	if r.IsHelper {
 		does = asHelper
-	} else if r.IsCoordinator || j.groupState.latest == known { // A helper may have joined a coordinator that has not heard of it yet.
+	} else if r.IsCoordinator || j.groupState.latest == known { // A helper may have joined without the worker's knowledge.
 		does = asCoordinator
 	}
 	leaseRole := role{roleKind: does, group: known, rank: r.Rank}
 	leaseRole.peakBytes = participantBytes(j, d, leaseRole, at.Shards)
 	l := p.s.createLease(j, d, leaseRole)
 	known.predictedFraction = cmp.Or(known.predictedFraction, known.timeFraction)
-	if !r.IsHelper { // Its prediction is that of the whole proof.
+	if !r.IsHelper { // The new lease predicts the time of the whole proof.
 		known.predictedFraction = 1
 	}
 	known.timeFraction = 0
+	// The coordinator may still be running without a lease. orphanedSince delays a new attempt, so that the coordinator
+	// has time to reconnect.
 	if r.IsHelper && !j.hasConnectedAttempt() && (j.orphanedSince.IsZero() || len(j.leases) > 0) {
 		j.orphanedSince = p.s.now
 	}
@@ -137,8 +149,9 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	return l
 }
 
-// learnParticipants adds the seats that a worker announces to a roster. Only the coordinator's word makes a seat certain. Seats
-// that the coordinator does not know count as having left, because their workers may have seen the witness.
+// learnParticipants merges the participants that a worker announces into the group. A helper's list is provisional, and
+// the coordinator's list confirms or corrects it. Participants that the coordinator does not list are kept, but are
+// marked as having left, because their workers may have seen the witness.
 func (p *groups) learnParticipants(known *group, r Resident) {
 	confirms := !known.confirmed && !r.IsHelper
 	for i, announced := range r.Participants {
@@ -162,7 +175,8 @@ func (p *groups) learnParticipants(known *group, r Resident) {
 	}
 }
 
-// resyncAfterReconnect brings a member of an open group up to date, because a Regroup may have been lost with its session.
+// resyncAfterReconnect sends the current participants to a member of an open group if its list is out of date, because
+// a Regroup may have been lost with its session.
 func (p *groups) resyncAfterReconnect(l *lease, r Resident) {
 	l.stall.heartbeatAt = p.s.now
 	sameLeftFlag := func(a, b Participant) bool { return a.Left == b.Left }

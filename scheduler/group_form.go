@@ -7,23 +7,28 @@ import (
 	"time"
 )
 
-// A job is oversized if no single device holds it. It then runs only in a group, also while other jobs wait.
+// This file forms groups for oversized jobs. A job is oversized if no single device has the memory for it. It runs only
+// on a group of devices, even while other jobs wait. The devices must all be free at the same time, which might never
+// happen in a busy cluster, so they are held (reserved) for the job:
 //
-// When its turn comes, the devices that will be free first are held for it. Only an empty device replaces a held device
-// that can still take work. A held device finishes its parts, and takes only consensus jobs and jobs that are predicted
-// to end before the last held device is free. So it stays idle for no longer than the parts that the other held devices
-// have. New jobs cannot put the group off for ever: once the parts from before the hold have ended, a held device takes
-// only consensus jobs, and after Config.AgeStep only those that are predicted to end in time. Only one group forms at a
-// time, so two jobs never wait for each other's devices.
+//   - When the job's turn in the queue comes, the devices that will be free first are held for it. A held device that
+//     can still take work is replaced only by an empty device.
+//   - A held device finishes the work that it has. It accepts only consensus jobs (the most urgent class), and jobs
+//     that are predicted to end before the last held device is free. So it stays idle no longer than the other held
+//     devices need for their work.
+//   - New jobs cannot delay the group for ever. Once the work from before the hold has ended, a held device accepts
+//     only consensus jobs, and after Config.AgeStep only those that are predicted to end in time.
+//   - Only one group forms at a time, so two jobs never wait for each other's devices.
+//   - A device counts as free if it only helps a group that can finish without it. That helper is recalled when the
+//     other held devices are empty.
+//   - No device is held while the group would exceed the tenant's limit on devices. The tenant's later jobs must then
+//     leave enough of that limit unused.
 //
-// A helper that its group can do without counts as free, and is recalled when the other held devices are empty.
-//
-// No device is held while the tenant's limit has no room for the group. The tenant's later jobs then leave it that room.
-//
-// The helpers of a long proof are also held while one of them takes over from a lost coordinator: for Config.SilentAfter
-// when a helper loses the coordinator, and for at most two lease periods when the leader does.
+// Holds have a second use. The helpers of a long proof are held so that one of them can take over from a lost
+// coordinator: for Config.SilentAfter when a helper loses the coordinator, and for at most two lease periods when the
+// leader loses it. hold.go implements both kinds of hold.
 
-// The order in which devices are chosen for a group.
+// Devices are chosen for a group in the order of these tiers.
 const (
 	tierEmpty = iota
 	tierHeld
@@ -31,7 +36,8 @@ const (
 	tierRecentlyFailed
 )
 
-// earliestGroup returns the devices with which the job can begin first, or nil. The first device can connect to all others.
+// earliestGroup returns the devices with which the job can begin first, or nil. The first device is the coordinator,
+// and can connect to all others.
 func (p *groups) earliestGroup(j *job) []*device {
 	candidates, empty := p.candidates(j)
 	group := p.earliestGroupAmong(j, candidates, empty)
@@ -39,6 +45,8 @@ func (p *groups) earliestGroup(j *job) []*device {
 	if group == nil || p.allReachCoordinator(group) {
 		return group
 	}
+	// Some device cannot work with that coordinator. Try each candidate as the coordinator, with only the devices that
+	// can help it.
 	for _, coordinator := range candidates {
 		unfit := func(d *device) bool { return !p.canHelp(coordinator, d) }
 		others := slices.DeleteFunc(slices.Clone(candidates), unfit)
@@ -53,9 +61,12 @@ func (p *groups) earliestGroup(j *job) []*device {
 	return nil
 }
 
-// chooseCoordinator moves a device to the front if the others could not compute its blocks. If such a helper hung, a
-// coordinator of 0.5.0 would be blamed, because it does not say for whom it waits. A worker whose proof was rejected only helps, because an
-// audit can expose the results of a helper.
+// chooseCoordinator moves the device that should coordinate to the front of group. The second rule overrides the first:
+//
+//   - A worker whose proof of the job was rejected should only help, because an audit can check a helper's results.
+//   - A device coordinates if the other devices could not compute its blocks even when overloaded, unless it has
+//     recently failed. If such a device hung as a helper, a coordinator of release 0.5.0 would be blamed, because that
+//     release does not report which helper it waits for.
 func (p *groups) chooseCoordinator(j *job, group []*device) {
 	if i := slices.IndexFunc(group, func(d *device) bool { return d.worker.id != j.checks.rejectedFrom }); i > 0 {
 		group[0], group[i] = group[i], group[0]
@@ -77,8 +88,8 @@ func (p *groups) allReachCoordinator(group []*device) bool {
 	return !slices.ContainsFunc(group, func(d *device) bool { return !p.canHelp(group[0], d) })
 }
 
-// candidates returns the devices that a group for the job may have, in the order of their ranks, and how many of them
-// are empty and untroubled. Devices that have recently failed come last.
+// candidates returns the devices that a group for the job may use, ordered by tier and then by the time at which they
+// will be empty. It also returns the number of devices in tierEmpty, which come first.
 func (p *groups) candidates(j *job) (devices []*device, empty int) {
 	type candidate struct {
 		*device
@@ -96,7 +107,7 @@ func (p *groups) candidates(j *job) (devices []*device, empty int) {
 		case recentlyFailed:
 			c.tier = tierRecentlyFailed
 		}
-		if d.leaseCount() > 0 { // after an empty device, even if its parts are about to end
+		if d.leaseCount() > 0 { // Sort it after an empty device, even if its work is about to end.
 			c.emptyAt = c.emptyAt.Add(1)
 		}
 		list = append(list, c)
@@ -112,7 +123,8 @@ func (p *groups) candidates(j *job) (devices []*device, empty int) {
 	return devices, empty
 }
 
-// earliestGroupAmong chooses a group among candidates, of which so many at the front are empty.
+// earliestGroupAmong chooses a group among the candidates, or returns nil. It prefers a group from candidates[:empty],
+// which are the empty devices.
 func (p *groups) earliestGroupAmong(j *job, candidates []*device, empty int) []*device {
 	limit := p.sizeLimit(&j.Job)
 	spreadOverWorkers(nil, candidates[:empty])
@@ -135,7 +147,8 @@ func (p *groups) needsGroup(j *job) bool {
 	return len(j.leases)+len(j.checks.roundResults) == 0 && p.isOversized(j)
 }
 
-// placeOversized grants an oversized job to a group, or else holds devices for it if no other group is forming.
+// placeOversized grants an oversized job to a group, and reports whether it did so. Otherwise it records why the job
+// waits, and holds devices for it if the job lacks only free devices and no other group is forming.
 func (p *groups) placeOversized(j *job) bool {
 	devices := p.earliestGroup(j)
 	switch {
@@ -148,7 +161,7 @@ func (p *groups) placeOversized(j *job) bool {
 	case len(j.groupState.helpers) > 0:
 		j.decision = waitingFor(WaitOldHelpers)
 		for _, l := range j.groupState.helpers {
-			if !l.dismissed { // The journal of a dismissed helper may show who has spoiled the proof.
+			if !l.dismissed { // A dismissed helper's report has its journal, which may show which device made the proof invalid.
 				p.s.cancelLease(l, "the job starts again")
 			}
 		}
@@ -173,7 +186,8 @@ func (p *groups) placeOversized(j *job) bool {
 	return false
 }
 
-// optionalHelper returns the device's only lease if that is a helper which its group can do without, and otherwise nil.
+// optionalHelper returns the device's only lease if that is a helper without which its open group can finish. Otherwise
+// it returns nil.
 func (p *groups) optionalHelper(d *device) *lease {
 	if l := helperOn(d); l != nil && d.leaseCount() == 1 && l.isInOpenGroup() && p.canFinishWithout(l, false) {
 		return l
@@ -181,8 +195,9 @@ func (p *groups) optionalHelper(d *device) *lease {
 	return nil
 }
 
-// freeHeldDevices frees the devices of a forming group once they have only optional helpers, and attached jobs that came after
-// the hold and whose traces are overdue.
+// freeHeldDevices frees the devices of a forming group, but only when all their remaining leases can be taken back.
+// Those are optional helpers, and attached jobs (whose caller sends the witness to the worker) that were granted during
+// the hold and whose witness is overdue.
 func (p *groups) freeHeldDevices(devices []*device) {
 	overdue := func(l *lease) bool {
 		return l.isBackfill && l.isUnfed() && p.s.now.Sub(l.grantedAt) > l.job.feedTime()
@@ -203,7 +218,8 @@ func (p *groups) freeHeldDevices(devices []*device) {
 	}
 }
 
-// recallOwnHelpers recalls the optional helpers of the job's tenant, if its limit then has room for so many devices.
+// recallOwnHelpers recalls optional helpers of the job's tenant until the tenant's limit allows the given number of
+// further devices. It recalls no helper if all of them together would not be enough.
 func (p *groups) recallOwnHelpers(j *job, devices int) {
 	own := func(d *device) bool { l := p.optionalHelper(d); return l != nil && l.job.tenant == j.tenant }
 	optional := slices.DeleteFunc(slices.Clone(p.s.devices), func(d *device) bool { return !own(d) })
@@ -217,8 +233,11 @@ func (p *groups) recallOwnHelpers(j *job, devices int) {
 	}
 }
 
-// placeLaterJob is for a flow whose first job stays queued. Among the jobs that the idle devices hold only as a group, it
-// tries the first job, and then the shortest job whose suitable devices are all busy.
+// placeLaterJob tries to place another job of a flow (a tenant's queued jobs that are alike) whose first job stays
+// queued, and reports whether it placed a job. open lists the devices that can take work.
+//
+// It considers only the jobs that fit the idle devices as a group, but fit none of them alone. It tries the earliest
+// such job whose requirements differ from those of the first job, and then the shortest such job that is not oversized.
 func (p *groups) placeLaterJob(f *flow, open []*device) bool {
 	first := f.jobs.first()
 	if f.jobs.len() < 2 || first.tenant.remainingDevices() < 2 {
@@ -231,6 +250,7 @@ func (p *groups) placeLaterJob(f *flow, open []*device) bool {
 	if len(idle) < 2 || slices.ContainsFunc(idle, holdsAll) {
 		return false
 	}
+	// Jobs with equal requirements have the same feasibility, so it is computed once for all of them.
 	type feasibility struct{ grouped, oversized bool }
 	byRequirements := map[requirements]feasibility{}
 	var next, shortest *job
@@ -268,7 +288,7 @@ func (p *groups) grantOversized(j *job, devices []*device) {
 	p.s.fairness.recordGrant(j)
 	p.s.fairness.recordClassServed(j.Class)
 	j.groupState.resetSplitting()  // This group may also lose its coordinator.
-	if j.checks.proofsWanted > 1 { // No second group repeats a rejected proof.
+	if j.checks.proofsWanted > 1 { // A rejected proof is repeated by one group, not by two.
 		j.checks.repeatOnce()
 	}
 	p.startGroup(j, g, fmt.Sprintf("%s, split over %d devices, because no single device has the %d MiB: predicted %s; %s",
@@ -276,8 +296,8 @@ func (p *groups) grantOversized(j *job, devices []*device) {
 	p.s.dequeue(j)
 }
 
-// formGroups brings the groups of the jobs whose turn has come up to date, and grants each job as soon as it can. A job whose
-// earlier group has reconnected goes back to its place in the queue.
+// formGroups tries again to place each pending job, which also updates its holds. A job that no longer needs a new
+// group, for example because its earlier group has reconnected, loses its holds and is no longer pending.
 func (p *groups) formGroups() {
 	for _, j := range slices.Clone(p.pendingJobs) {
 		if p.needsGroup(j) && len(j.groupState.helpers) == 0 {

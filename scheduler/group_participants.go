@@ -6,36 +6,40 @@ import (
 	"time"
 )
 
-// group lists the seats of one attempt of a group. All leases of that attempt share it.
+// group lists the participants of one attempt to prove a job on several devices. All leases of that attempt share it. A
+// participant's rank is its index in participants. The groups policy (group.go) owns all fields.
 //
-//   - The first seat is the coordinator's, and its fence names the attempt.
-//   - A seat keeps its position for ever. There are at most RanksMax seats.
-//   - A lease with this roster has a seat with its device, and that seat has not left.
+//   - Rank 0 is the coordinator, whose fence (lease ID) identifies the attempt. The other participants are helpers.
+//   - A rank is never reused, so a participant that has left stays in the list. There are at most RanksMax ranks.
+//   - Each live lease of the group has a participant with its device, and that participant has not left.
 type group struct {
-	division     Division
-	open         bool // seats may be added
-	resumed      bool // its first members continue the work of an earlier group
-	frugal       bool // see Grant.Frugal
+	division     Division // how the proof is cut into shards
+	open         bool     // devices may join while the proof runs
+	resumed      bool     // its first members continue the work of an earlier group
+	frugal       bool     // the coordinator began alone in frugal mode, which recomputes rows to save memory
 	participants []participantRecord
 	// predecessors are the workers of the groups whose work it continues.
 	predecessors []WorkerID
-	// confirmed is false while the seats are known only from a helper's word.
+	// confirmed is false while a new leader knows the participants only from the announcements of helpers.
 	confirmed bool
 	// timeFraction is the fraction of the coordinator's time for the whole proof that the present members are predicted to
 	// need. It is 0 if that is not known.
 	timeFraction float64
-	// keyFraction is what its first members add to that share, because some of them lacked the job's key.
+	// keyFraction is what the first members add to timeFraction, because some of them lacked the job's proving key.
 	keyFraction float64
-	// predictedFraction is the share on which the coordinator's predicted end rests, if members have been adopted since that prediction.
+	// predictedFraction is the time fraction on which the coordinator's predicted end is based, if members have
+	// reconnected and been adopted since that prediction. It is 0 otherwise.
 	predictedFraction float64
 
-	// helperDropouts counts the helpers that have ended although nobody asked them to. No seat is added before mayGrowAt.
+	// helperDropouts counts the times that helpers have ended without being asked to. Each time delays mayGrowAt,
+	// before which no device joins. See backOffGrowth.
 	helperDropouts int
 	mayGrowAt      time.Time
 	// wastedTime is the time that recalled helpers have wasted beyond their useful time. A device may join only if it has been
 	// free for joinerIdleMin. See recordWastedTime.
 	wastedTime, joinerIdleMin time.Duration
-	// rebalancingUntil is how long the group waits for the helpers that were recalled for it.
+	// rebalancingUntil is the time until which the group waits for the helpers that were recalled from other groups for
+	// it.
 	rebalancingUntil   time.Time
 	helperWasLost      bool // a helper was lost
 	connectionFailed   bool // a connection between the coordinator and a helper has failed
@@ -44,23 +48,26 @@ type group struct {
 	vanishedHelper workerProcess
 }
 
-// participantRecord is a Seat and what the leader knows about it.
+// participantRecord is a Participant and what the leader knows about it. A participant is active (it has a lease),
+// missing (missingSince is set, and its rank is reserved), or has left (Left is set).
 type participantRecord struct {
 	Participant
-	// missingSince is since when the seat has had no lease although its worker may still be proving. It is zero otherwise.
+	// missingSince is the time since which the participant has had no lease although its worker may still be proving.
+	// It is zero otherwise.
 	missingSince     time.Time
-	leaseExpiredHere bool // a lease of this leader has expired in the seat
-	hasResults       bool // the helper had warmed up and made a step when its lease ended
-	unreached        bool // the coordinator has said that it cannot connect to the worker
+	leaseExpiredHere bool // its lease expired under this leader
+	hasResults       bool // the helper had caught up with the group and finished a step when its lease ended
+	unreached        bool // the coordinator has reported that it cannot connect to the worker
 }
 
-// add gives a new lease the next position.
+// add appends a participant for a new lease, and sets the lease's rank.
 func (r *group) add(l *lease, shards int) {
 	l.rank = len(r.participants)
 	r.participants = append(r.participants, participantRecord{Participant: Participant{Worker: l.device.worker.id, Device: l.device.id, Fence: l.fence, Shards: shards}})
 }
 
-// addFormerParticipants adds seats that have left for the workers of other seats, unless those workers are already listed.
+// addFormerParticipants records the workers of others as participants that have left, so that the group remembers which
+// workers have seen the witness. It skips workers that are already listed, and stops at RanksMax.
 func (r *group) addFormerParticipants(others []participantRecord) {
 	for _, other := range others {
 		if !r.hasWorker(other.Worker) && len(r.participants) < RanksMax {
@@ -69,7 +76,7 @@ func (r *group) addFormerParticipants(others []participantRecord) {
 	}
 }
 
-// copyParticipants returns a copy of the seats for a message.
+// copyParticipants returns a copy of the participants for a message.
 func (r *group) copyParticipants() []Participant {
 	participants := make([]Participant, len(r.participants))
 	for i := range r.participants {
@@ -78,7 +85,7 @@ func (r *group) copyParticipants() []Participant {
 	return participants
 }
 
-// helpers lists the devices that have ever had a helper's seat.
+// helpers lists the devices that have ever been helpers of the group, each once.
 func (r *group) helpers() (devices []DeviceID) {
 	for _, at := range r.participants[1:] {
 		if !slices.Contains(devices, at.Device) {
@@ -88,12 +95,12 @@ func (r *group) helpers() (devices []DeviceID) {
 	return devices
 }
 
-// hasWorker reports whether the worker has had a seat, and so the witness.
+// hasWorker reports whether the worker has ever taken part, and so may have seen the witness.
 func (r *group) hasWorker(w WorkerID) bool {
 	return slices.ContainsFunc(r.participants, func(at participantRecord) bool { return at.Worker == w })
 }
 
-// hasResults reports whether the device has worked for the proof in its latest seat.
+// hasResults reports whether the device had computed results for the proof when its latest lease in the group ended.
 func (r *group) hasResults(d *device) bool {
 	for _, at := range slices.Backward(r.participants) {
 		if at.Device == d.id {
@@ -103,7 +110,7 @@ func (r *group) hasResults(d *device) bool {
 	return false
 }
 
-// workers returns the workers that have had a seat.
+// workers returns the set of workers that have ever taken part.
 func (r *group) workers() map[WorkerID]bool {
 	seen := map[WorkerID]bool{}
 	for _, at := range r.participants {
@@ -121,7 +128,7 @@ func (r *group) contributors() []WorkerID {
 	return slices.Sorted(maps.Keys(seen))
 }
 
-// coordinator returns the job's live lease with the roster's first seat, or nil.
+// coordinator returns the live lease of the coordinator of r, or nil.
 func (j *job) coordinator(r *group) *lease {
 	if at := slices.IndexFunc(j.leases, func(l *lease) bool { return l.group == r }); at >= 0 && r != nil {
 		return j.leases[at]
@@ -129,7 +136,7 @@ func (j *job) coordinator(r *group) *lease {
 	return nil
 }
 
-// groupLeases returns the live leases of a coordinator's group, beginning with its own.
+// groupLeases returns the coordinator's lease l, followed by the live leases of its helpers.
 func (l *lease) groupLeases() []*lease {
 	members := []*lease{l}
 	for _, h := range l.job.groupState.helpers {
@@ -140,10 +147,12 @@ func (l *lease) groupLeases() []*lease {
 	return members
 }
 
-// isOverCapacity reports whether a coordinator's group has more blocks than fit its members.
+// isOverCapacity reports whether the members of the coordinator's group together lack the memory for all blocks of the
+// job. A block is a part of the extended rows that a participant computes and stores as a whole.
 func (l *lease) isOverCapacity() bool { return l.spareBlocks() < 0 }
 
-// spareBlocks is the number of blocks for which a coordinator's group has room beyond its own.
+// spareBlocks returns how many more blocks the members of the coordinator's group could hold than the job has. The
+// result is negative if they lack memory.
 func (l *lease) spareBlocks() int {
 	spare := -l.job.SplitProfile.Blocks
 	for _, m := range l.groupLeases() {
@@ -160,7 +169,8 @@ func devicesOf(leases []*lease) []*device {
 	return devices
 }
 
-// participantBytes predicts the memory of a device that owns so many shards of the job.
+// participantBytes predicts the peak memory of a device that owns the given number of the job's shards. If shards is 0,
+// it assumes as many blocks as the device can hold.
 func participantBytes(j *job, d *device, leaseRole role, shards int) uint64 {
 	plan := j.planOf(d, leaseRole)
 	if plan.Use == AsFrugalCoordinator { // It holds the rows of one block.
@@ -181,7 +191,8 @@ func participantBytes(j *job, d *device, leaseRole role, shards int) uint64 {
 	return bytes
 }
 
-// markDeviceLeft ends the wait for a device that has come back without its part, and is about to get a new seat.
+// markDeviceLeft marks all ranks of the device as having left. It ends the wait for a device that has reconnected
+// without its work, and is about to get a new rank.
 func (r *group) markDeviceLeft(id DeviceID) {
 	for i := range r.participants {
 		if at := &r.participants[i]; at.Device == id {

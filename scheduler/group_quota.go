@@ -6,21 +6,26 @@ import (
 	"time"
 )
 
-// The open groups share the devices that no waiting job can use. Tenants share them by their weights, and a tenant's
-// proofs share its part equally. A device that a proof cannot use goes to the other proofs.
+// This file divides the devices that no waiting job can use among the open groups (the running proofs that devices may
+// join). Tenants share these devices by their weights, and a tenant's proofs share the tenant's portion equally. A
+// device that one proof cannot use goes to the other proofs.
+//
+// For example, tenant A has weight 2 and one proof, and tenant B has weight 2 and two proofs. The groups then have the
+// weights 2, 1 and 1, so their quotas of 8 devices are 4, 2 and 2.
 
-// groupQuota is an open group's right to devices.
+// groupQuota is an open group's fair share of the devices. All its sizes include the coordinator.
 type groupQuota struct {
-	*lease                 // its coordinator
-	weight         float64 // its part of its tenant's weight
-	size           int     // its present members
-	quota, sizeMax int     // the members that are its fair share, and the members that its limits allow
+	*lease                 // the coordinator's lease
+	weight         float64 // the tenant's weight, divided by the number of the tenant's groups
+	size           int     // the current number of members
+	quota, sizeMax int     // the fair number of members, and the most members that the group may have
 }
 
+// load returns the number of members per unit of weight. A fair division makes the loads of all groups about equal.
 func (c *groupQuota) load(members int) float64 { return float64(members) / c.weight }
 
-// computeQuotas divides the members of the running groups and so many idle devices among those groups. It returns the groups
-// with the fewest members for their weights first.
+// computeQuotas divides the current members of the running groups, and the given number of idle devices, among those
+// groups. running has the coordinators' leases. The result is sorted by current load, lowest first.
 func (p *groups) computeQuotas(running []*lease, idle int) []*groupQuota {
 	proofs := map[*tenant]int{}
 	for _, l := range running {
@@ -30,15 +35,17 @@ func (p *groups) computeQuotas(running []*lease, idle int) []*groupQuota {
 	for i, l := range running {
 		t, size := l.job.tenant, len(l.groupLeases())
 		quotas[i] = &groupQuota{lease: l, weight: float64(t.limits.Weight) / float64(proofs[t]), size: size, quota: 1, sizeMax: p.sizeLimit(&l.job.Job)}
+		// A proof that is about to end gains too little from more members, unless it is stuck for lack of memory.
 		if l.timeLeft(p.s.now) < 2*gainMin && p.timeFractionOf(l) < stuckTimeFraction {
 			quotas[i].sizeMax = size
 		}
 		spare += size - 1
 	}
+	// Every group keeps its coordinator. Each other device goes to the group that has the lowest load with it.
 	for ; spare > 0; spare-- {
 		var next *groupQuota
 		for _, c := range quotas {
-			// Of two equal groups, the group that already has the device keeps it.
+			// A tie goes to the group that is currently larger, so that no device moves needlessly.
 			if c.quota < c.sizeMax && (next == nil || cmp.Or(cmp.Compare(c.load(c.quota+1), next.load(next.quota+1)), next.size-c.size) < 0) {
 				next = c
 			}
@@ -52,10 +59,12 @@ func (p *groups) computeQuotas(running []*lease, idle int) []*groupQuota {
 	return quotas
 }
 
+// rebalanceGain returns Config.RebalanceGain, or its default.
 func (c *Config) rebalanceGain() time.Duration { return cmp.Or(c.RebalanceGain, c.Lease) }
 
-// rebalance recalls helpers of groups above their quota for one group below its quota. The helpers join that group in a
-// later review. The gain must be worth more than the delay of their present groups.
+// rebalance recalls helpers from groups above their quota, for at most one group below its quota. The freed devices
+// join that group in a later call of growGroups. The predicted gain must be at least rebalanceGain, and at least the
+// cost to the groups that lose the helpers.
 func (p *groups) rebalance(quotas []*groupQuota) {
 	surplus := p.allSurplusHelpers(quotas)
 	if len(surplus) == 0 {
@@ -80,6 +89,7 @@ func (p *groups) rebalance(quotas []*groupQuota) {
 		c.group.rebalancingUntil = p.s.now.Add(p.s.config.rebalanceGain())
 		for _, h := range moved {
 			p.recallHelper(h, "another proof has less than its share of the devices")
+			// Keep the old group from taking the device back, and lift the cooldown that recallHelper has just set.
 			h.group.mayGrowAt = c.group.rebalancingUntil
 			h.device.mayJoinAt = time.Time{}
 		}
@@ -87,8 +97,8 @@ func (p *groups) rebalance(quotas []*groupQuota) {
 	}
 }
 
-// gainOverWaiting predicts how much sooner a group ends if it grows now, instead of when the next split ends. That
-// split's devices come at no cost, whereas a recalled helper loses its work.
+// gainOverWaiting predicts how much sooner a group ends if it grows now, instead of when the next split proof ends. The
+// devices of a finished proof come at no cost, whereas a recalled helper loses its work.
 func (p *groups) gainOverWaiting(c *groupQuota, g *growthPlan, quotas []*groupQuota) time.Duration {
 	share := p.timeFractionOf(c.lease)
 	if share >= stuckTimeFraction {
@@ -103,7 +113,7 @@ func (p *groups) gainOverWaiting(c *groupQuota, g *growthPlan, quotas []*groupQu
 	return clampDuration(float64(wait) * (1 - g.timeFraction/share))
 }
 
-// allSurplusHelpers returns the surplus of all groups, beginning with the group that has the most members for its weight.
+// allSurplusHelpers returns the surplus helpers of all groups, beginning with the group that has the highest load.
 func (p *groups) allSurplusHelpers(quotas []*groupQuota) (helpers []*lease) {
 	for _, c := range slices.Backward(quotas) {
 		helpers = append(helpers, p.surplusHelpers(c)...)
@@ -111,7 +121,8 @@ func (p *groups) allSurplusHelpers(quotas []*groupQuota) (helpers []*lease) {
 	return helpers
 }
 
-// surplusHelpers returns the helpers that a group has beyond its quota and can do without, beginning with the latest.
+// surplusHelpers returns the helpers that a group has beyond its quota, whose memory it does not need, and whose
+// devices could join another group. The helper that joined last comes first.
 func (p *groups) surplusHelpers(c *groupQuota) (helpers []*lease) {
 	members := c.groupLeases()
 	spare := c.spareBlocks()

@@ -6,13 +6,21 @@ import (
 	"time"
 )
 
-// handleCoordinatorReport handles a coordinator's report. It returns false if the report must also be handled like that of
-// a whole proof.
+// This file handles the reports with which the participants of a proving group end their work: the coordinator, which
+// leads the proof, and its helpers. After a failure it decides how the job continues:
+//
+//   - If the coordinator has crashed or hung, a helper takes over, and the helpers' results are reused (takeover.go).
+//   - If too many helpers were lost, the job is queued again, and the attempt does not count against it.
+//   - If the group as a whole has failed, the next attempt uses a single device. An oversized job, which fits no single
+//     device, gets a new group instead, and the attempt counts against Config.AttemptsMax.
+
+// handleCoordinatorReport handles a coordinator's report. It returns false if the caller must also handle the report
+// like that of an unsplit proof.
 func (p *groups) handleCoordinatorReport(l *lease, r Report) bool {
 	j := l.job
 	reason := fmt.Sprintf("%s on %s, the coordinator: %s", r.Outcome, l.device.id, truncateReason(r.Reason))
 	p.s.counters.StolenShards += uint64(max(r.StolenShards, 0))
-	if r.Moved { // The time depends on a slow helper, so it says little about this device.
+	if r.Moved { // Shards have moved between participants, so the time says little about this device's speed.
 		l.timeFraction = 0
 	}
 	for rank, at := range l.group.participants {
@@ -22,7 +30,8 @@ func (p *groups) handleCoordinatorReport(l *lease, r Report) bool {
 	}
 	lostHelper := p.detectLostHelper(l)
 	for _, h := range l.groupLeases()[1:] {
-		// Their reports are on the way, with their journals.
+		// After a proof, valid or not, the helpers' reports are on their way, with the journals that an audit needs.
+		// The helpers therefore keep their leases.
 		h.dismissed = r.Outcome == Proved || r.InvalidProof
 		if !h.dismissed {
 			p.s.cancelLease(h, "the coordinator has stopped")
@@ -39,7 +48,7 @@ func (p *groups) handleCoordinatorReport(l *lease, r Report) bool {
 	case r.Outcome == InvalidWitness:
 		j.groupState.disableSplitting()
 		return false
-	case l.group.resumed && (r.Outcome == Unavailable || r.Outcome == FeedStalled): // It has lost the traces, but other helpers have them.
+	case l.group.resumed && (r.Outcome == Unavailable || r.Outcome == FeedStalled): // The coordinator that took over has lost the traces, but other helpers have them.
 		p.holdTakeoverCandidates(j, 2*p.s.config.Lease)
 		return false
 	default:
@@ -49,7 +58,8 @@ func (p *groups) handleCoordinatorReport(l *lease, r Report) bool {
 	return true
 }
 
-// handleCoordinatorDeclined is handleCoordinatorReport for a coordinator that has given the job back.
+// handleCoordinatorDeclined handles a coordinator that has given the job back. Its result means the same as that of
+// handleCoordinatorReport.
 func (p *groups) handleCoordinatorDeclined(l *lease, r Report, lostHelper bool, reason string) bool {
 	j := l.job
 	switch {
@@ -71,8 +81,8 @@ func (p *groups) handleCoordinatorDeclined(l *lease, r Report, lostHelper bool, 
 	return true
 }
 
-// detectLostHelper reports whether a coordinator's group has lost a helper, or its own worker is shutting down. It notes a
-// helper whose worker has just lost its session, because that worker may have died.
+// detectLostHelper reports whether the coordinator's group has lost a helper, or the coordinator's worker is shutting
+// down. It first records as lost the helpers whose workers are shutting down, or are disconnected and so may have died.
 func (p *groups) detectLostHelper(c *lease) bool {
 	for _, h := range c.groupLeases()[1:] {
 		if w := h.device.worker; !w.connected {
@@ -93,15 +103,17 @@ func (p *groups) recordHelperVanished(l *lease) {
 	}
 }
 
-// requeueAfterHelperLoss queues the job of a group that had too few helpers left. A network fault or a shutdown is not the job's
-// fault, so it costs no attempt. A worker that has vanished counts as it does for a whole job.
+// requeueAfterHelperLoss queues the job of a group that had too few helpers left. A network fault or a shutdown is not
+// the job's fault, so it costs no attempt. A worker that has vanished without notice counts against the job, as it does
+// for an unsplit proof, because the job may have killed it.
 func (p *groups) requeueAfterHelperLoss(c *lease, reason string) {
 	j, lost := c.job, c.group.vanishedHelper
 	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: c.device.id, Fence: c.fence, Reason: reason})
 	j.groupState.takeoverCandidates = nil
 	if c.group.connectionFailed {
 		j.groupState.connectionFailures++
-		j.groupState.retryAt = p.s.now.Add(backoff(time.Second, j.groupState.connectionFailures, time.Minute) - time.Second) // Other workers may be tried at once.
+		// The wait is zero after the first failure, because other workers may be tried at once.
+		j.groupState.retryAt = p.s.now.Add(backoff(time.Second, j.groupState.connectionFailures, time.Minute) - time.Second)
 	}
 	p.s.requeueIfNeeded(j, reason)
 	if w := p.s.workers[lost.worker]; lost.worker != "" && (w == nil || !w.connected || w.process != lost.number) {
@@ -139,8 +151,9 @@ func (p *groups) handleGroupFailure(l *lease, r Report, reason string) {
 	p.requeueFailedAttempt(l, reason)
 }
 
-// requeueFailedAttempt queues the job of a failed coordinator again, for other devices. The attempt counts only if the job is
-// oversized. Any other job is proved whole in the end, and has the usual limits then.
+// requeueFailedAttempt queues the job of a failed coordinator again, for other devices. The attempt counts only if the
+// job is oversized, and the last allowed attempt fails the job. Any other job is eventually proved on a single device,
+// where the usual limits apply.
 func (p *groups) requeueFailedAttempt(l *lease, reason string) {
 	j := l.job
 	j.blame.avoid(l.device)
@@ -175,7 +188,8 @@ func (p *groups) handleHelperReport(l *lease, r Report) {
 	}
 }
 
-// backOffGrowth keeps further devices out of a group for a while, after a helper has ended by itself.
+// backOffGrowth keeps further devices out of a group for a while, after a helper has ended without being asked to.
+// Helpers that end during that time do not lengthen it.
 func (p *groups) backOffGrowth(r *group) {
 	if !p.s.now.Before(r.mayGrowAt) {
 		r.helperDropouts++
@@ -186,16 +200,20 @@ func (p *groups) backOffGrowth(r *group) {
 // handleOrphanedHelper handles a helper that has lost the connection to its coordinator.
 func (p *groups) handleOrphanedHelper(l *lease) {
 	j := l.job
-	if slices.Contains(j.groupState.takeoverCandidates, l.device.id) { // A helper that is still in a step keeps its traces longer.
+	// Move the device to the end of the list. A helper that was still in a step reports later, and keeps its traces
+	// longer.
+	if slices.Contains(j.groupState.takeoverCandidates, l.device.id) {
 		j.groupState.removeTakeoverCandidate(l.device.id)
 		j.groupState.takeoverCandidates = append(j.groupState.takeoverCandidates, l.device.id)
 	}
 	switch c := j.coordinator(l.group); {
 	case c != nil && !l.isRunning() && slices.ContainsFunc(c.groupLeases()[1:], func(h *lease) bool { return h.isRunning() }):
-		c.group.connectionFailed = true // A newcomer that was never called says nothing about the helpers that are at work.
+		// The coordinator never connected to this new helper. Other helpers are running, so the coordinator does not
+		// count as unreachable.
+		c.group.connectionFailed = true
 	case c != nil:
 		c.unreachable, c.group.connectionFailed = true, true
-		p.holdTakeoverCandidates(j, p.s.config.SilentAfter) // the leader may be about to lose the coordinator too
+		p.holdTakeoverCandidates(j, p.s.config.SilentAfter) // The leader may be about to lose the coordinator too.
 		p.endIfUnreachable(c)
 		p.s.removeWorkerIfUnused(c.device.worker)
 	case l.group == j.groupState.latest && len(j.leases) == 0 && !slices.ContainsFunc(j.groupState.helpers, func(h *lease) bool { return !h.isCancelled() }):
@@ -211,8 +229,8 @@ func (p *groups) endIfUnreachable(l *lease) {
 	}
 }
 
-// handleAudited quarantines the participants whose results an audit has shown to be wrong. The other participants may then
-// join groups again.
+// handleAudited proposes to quarantine the participants whose results an audit has shown to be wrong. An audit repeats
+// the steps of a group's invalid proof. If it has found a faulty device, the other participants may join groups again.
 func (p *groups) handleAudited(e Audited) {
 	for _, id := range e.Faulty {
 		p.s.quarantine.proposeDevice(id, id.worker(), "its result for a step differs from the reference result of the same build")

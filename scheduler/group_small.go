@@ -6,14 +6,17 @@ import (
 	"time"
 )
 
-// A job whose suitable devices are all busy may finish earlier on a group of smaller devices.
+// If all devices that have the memory for a job are busy, the job may finish earlier on a group of smaller devices,
+// none of which could prove it alone. placeOnSmallDevices starts such a group on idle devices. recallSmallDevices frees
+// devices for it by recalling helpers (the participants other than the coordinator) from other groups.
 
-// mayUseSmallDevices reports whether such a group may begin the job now.
+// mayUseSmallDevices reports whether a group of smaller devices may begin the job now.
 func (p *groups) mayUseSmallDevices(j *job) bool {
 	return p.isSplittable(j) && len(j.leases)+len(j.groupState.helpers) == 0 && !p.s.now.Before(j.groupState.retryAt)
 }
 
-// planOnSmallDevices returns the first of the candidates that hold the job together, at most so many. It returns nil if there are none.
+// planOnSmallDevices plans a group from the first candidates that are too small alone, but together have the memory for
+// the job. most limits the group's size. It returns nil if no such group can start now. It modifies candidates.
 func (p *groups) planOnSmallDevices(j *job, candidates []*device, most int) *groupPlan {
 	candidates = slices.DeleteFunc(candidates, func(d *device) bool { return d.fits(j) || j.blame.avoids(d) })
 	spreadOverWorkers(nil, candidates)
@@ -25,7 +28,8 @@ func (p *groups) planOnSmallDevices(j *job, candidates []*device, most int) *gro
 	return p.planGroup(j, devices)
 }
 
-// beatsWaiting reports whether a group that needs so much time finishes clearly before any single device would.
+// beatsWaiting reports whether a group whose predicted run time is takes would finish the job earlier than any single
+// device, by at least the fraction SplitGain.
 func (p *groups) beatsWaiting(j *job, takes time.Duration) bool {
 	capable := p.s.filter(j, forCapacity)
 	return !slices.ContainsFunc(p.s.devices, func(d *device) bool {
@@ -33,7 +37,8 @@ func (p *groups) beatsWaiting(j *job, takes time.Duration) bool {
 	})
 }
 
-// placeOnSmallDevices grants the job to a group of smaller, idle devices, if that beats waiting.
+// placeOnSmallDevices grants the job to a group of smaller, idle devices if that is faster than waiting, and reports
+// whether it did so.
 func (p *groups) placeOnSmallDevices(j *job) bool {
 	if !p.mayUseSmallDevices(j) {
 		return false
@@ -56,14 +61,16 @@ func (p *groups) placeOnSmallDevices(j *job) bool {
 	return true
 }
 
-// recallSmallDevices recalls the helpers that placeOnSmallDevices lacks for the job, and reports whether there are enough.
+// recallSmallDevices recalls those of the given helpers whose devices placeOnSmallDevices needs for the job. It reports
+// whether it found enough devices for a group that beats waiting. If it did not, it recalls no helper.
 func (p *groups) recallSmallDevices(j *job, helpers []*lease) bool {
 	if !p.mayUseSmallDevices(j) || p.isOversized(j) || !p.lacksOnlyDevices(j) {
 		return false
 	}
 	feasible := p.s.filter(j, forJoin)
 	candidates := slices.DeleteFunc(feasible.allowedDevices(p.s.devices), func(d *device) bool { return d.leaseCount() > 0 })
-	spare := map[*group]int{} // the blocks for which a group has room beyond its own
+	// spare is how many blocks of capacity each group can still give up and keep the memory for its own proof.
+	spare := map[*group]int{}
 	for _, h := range helpers {
 		d, c := h.device, h.job.coordinator(h.group)
 		if c == nil || d.fits(j) || p.optionalHelper(d) != h || !feasible.allows(d) {

@@ -1,7 +1,7 @@
 package scheduler
 
-// heap is a binary heap whose items know where they lie, so that any of them can be
-// moved or removed in O(log n). at points to an item's place, -1 when it is not inside.
+// heap is a binary min-heap whose items store their own index, so that any item can be updated or removed in O(log n).
+// indexOf returns a pointer to that index, which must be -1 while the item is not in the heap.
 type heap[T any] struct {
 	items   []T
 	less    func(a, b T) bool
@@ -10,7 +10,7 @@ type heap[T any] struct {
 
 func (h *heap[T]) len() int { return len(h.items) }
 
-// first is the least item; the heap must not be empty.
+// first returns the least item. The heap must not be empty.
 func (h *heap[T]) first() T { return h.items[0] }
 
 func (h *heap[T]) push(x T) {
@@ -19,7 +19,7 @@ func (h *heap[T]) push(x T) {
 	h.up(len(h.items) - 1)
 }
 
-// remove takes x out; nothing happens if it is not inside.
+// remove removes x. It does nothing if x is not in the heap.
 func (h *heap[T]) remove(x T) {
 	i := *h.indexOf(x)
 	if i < 0 {
@@ -66,6 +66,7 @@ func (h *heap[T]) up(i int) {
 	}
 }
 
+// down moves the item at index i towards the leaves until it is in order, and reports whether it moved.
 func (h *heap[T]) down(i int) bool {
 	start := i
 	for {

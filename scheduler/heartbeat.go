@@ -5,7 +5,9 @@ import (
 	"time"
 )
 
-// handleHeartbeat renews what the worker lists and queues again what it should list.
+// handleHeartbeat reconciles the leader's leases with a worker's heartbeat, which lists the running and waiting parts
+// of each device. A part is one device's work on a job, and a fence identifies its lease. Listed leases are renewed. A
+// lease that should be listed but is missing is lost, and its job is queued again.
 func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 	w := s.workers[e.Worker]
 	if w == nil || !w.connected {
@@ -19,7 +21,7 @@ func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 	w.reclaimAt, w.outboundOnly = e.ReclaimAt, e.OutboundOnly
 	var renewed []Fence
 	for _, d := range w.devices {
-		var state DeviceState // of a device that is not mentioned: it has nothing
+		var state DeviceState // A device that the heartbeat omits counts as having no parts.
 		if at := slices.IndexFunc(e.Devices, func(x DeviceState) bool { return x.Device == d.id }); at >= 0 {
 			state = e.Devices[at]
 		}
@@ -29,10 +31,13 @@ func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 	s.evictUnstarted(w)
 }
 
-// handleDeviceState goes through the leases of one device: first what the worker has not, from the back
-// so that nothing seems to begin, then what it has.
+// handleDeviceState applies a heartbeat to the leases of one device. It appends the fences that the worker may keep to
+// renewed, and returns the result.
 func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fence) []Fence {
 	s.fairness.meterDevice(d)
+	// Remove the leases that the worker does not have. Go backwards, because removing the first lease starts the clock
+	// of the next lease, which may be lost too. A lease that was never listed gets Config.DeliveryGrace, because its
+	// grant may still be on the way.
 	for i := len(d.queue) - 1; i >= 0; i-- {
 		l := d.queue[i]
 		if l.fence == state.Running || slices.Contains(state.Waiting, l.fence) {
@@ -42,14 +47,16 @@ func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fe
 			s.loseLease(l, "the worker no longer lists the lease")
 		}
 	}
+	// Time spent waiting for a GPU that another device shares must not count towards the part's time limit.
 	if l := d.currentLease(); l != nil && l.fence != state.Running && l.waitsForOtherSlot() {
 		l.markBlockedUntil(s.now)
 	}
 	s.attachments.updateFeeds(d, state)
+	// Record the progress of the running part, and check that it has not exceeded its time limit or stalled.
 	if l := s.leases[state.Running]; l != nil && l.device == d && !l.isCancelled() {
 		s.markRunning(l, state.RunningFor)
 		s.abandonRevocation(l, "the job had already started")
-		if l.adopted {
+		if l.adopted { // The part was already running under an earlier lease.
 			l.setRanBeforeStart(min(max(state.RunningFor-s.now.Sub(l.start), 0), l.timeLimit))
 		}
 		l.updateEstimator(state)
@@ -66,7 +73,8 @@ func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fe
 		if i > 0 && !l.isCancelled() && slices.Contains(state.Waiting, l.fence) {
 			l.markWaiting()
 		}
-		// What was revoked and not yet answered is not renewed: it ends in any case.
+		// A lease that is being revoked is not renewed, so it ends even if the worker never answers. A dismissed
+		// helper, whose coordinator has already reported, keeps its lease only until the current expiry.
 		if l.listed && !l.isCancelled() && !l.isBeingRevoked() {
 			if !l.dismissed {
 				s.renewLease(l)
@@ -77,13 +85,16 @@ func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fe
 	return renewed
 }
 
+// renewLease extends the lease by Config.Lease from now, and clears the flags that were set while its worker seemed to
+// be gone.
 func (s *Scheduler) renewLease(l *lease) {
 	l.expiresAt, l.unreachable = s.now.Add(s.config.Lease), false
 	l.wasPaused, l.wasPreemptor = false, false
 	s.expiries.update(l)
 }
 
-// markRunning corrects when a part began; it moves to the front of its device.
+// markRunning records that the worker has been running the part for runningFor. It corrects the part's presumed start,
+// and moves the lease to the front of its device's queue.
 func (s *Scheduler) markRunning(l *lease, runningFor time.Duration) {
 	s.fairness.meterDevice(l.device)
 	start := s.now.Add(-min(max(runningFor, 0), durationMax))

@@ -6,8 +6,13 @@ import (
 	"time"
 )
 
-// A helper's work has one price: the time by which its group ends later without the helper. A pause, a recall or a move is
-// chosen by that price, a group's predicted end follows it, and a group that has paid it in vain becomes slow to admit devices.
+// This file predicts what it costs to take a helper away from a proving group. The cost is the time by which the group
+// ends later without the helper. The scheduler uses it to choose between pausing a helper, recalling it (cancelling its
+// lease) and moving it to another group, and to update the group's predicted end. A group whose helpers were recalled
+// before they were useful becomes slower to admit devices (recordWastedTime).
+//
+// A proof's rows are divided into shards, which the participants own. To work on a shard, a participant must first
+// compute the low-degree extension of the whole block of rows that contains it. See SplitProfile.
 
 const (
 	// traceFraction is the part of a proof's extension that is assumed to be for the traces.
@@ -16,7 +21,8 @@ const (
 	commitFraction = 0.4
 	// barrierCount is about how often the members of a group wait for each other during a proof.
 	barrierCount = 6
-	// pauseOverlapTolerance is the part of the time in which a further helper may be paused without counting as a regular loss.
+	// pauseOverlapTolerance is the fraction of the time for which a further helper may be paused without counting as
+	// one of the helpers that are usually paused together.
 	pauseOverlapTolerance = 0.25
 )
 
@@ -28,8 +34,9 @@ type helperLossCost struct {
 
 func (c helperLossCost) total() time.Duration { return c.catchUp + c.slowdown }
 
-// costOfLosing predicts the delay of a group that loses these helpers, which all have one roster. It does not count on their return,
-// because other jobs may keep their devices, and the last steps admit no newcomers.
+// costOfLosing predicts the delay of a group that loses these helpers, which must all belong to that group. It assumes
+// that they do not return, because other jobs may keep their devices, and the last steps of a proof admit no new
+// helpers.
 func (p *groups) costOfLosing(lost ...*lease) (cost helperLossCost) {
 	j, r := lost[0].job, lost[0].group
 	c := j.coordinator(r)
@@ -37,7 +44,7 @@ func (p *groups) costOfLosing(lost ...*lease) (cost helperLossCost) {
 		return helperLossCost{}
 	}
 	staying := slices.DeleteFunc(c.groupLeases(), func(l *lease) bool { return slices.Contains(lost, l) })
-	var kept, orphaned int // shards
+	var kept, orphaned int // the shards of the staying members, and of the lost helpers
 	var worked time.Duration
 	for _, l := range staying {
 		kept += r.participants[l.rank].Shards
@@ -52,9 +59,12 @@ func (p *groups) costOfLosing(lost ...*lease) (cost helperLossCost) {
 		}
 	}
 	if orphaned > 0 {
+		// each is the fraction of all shards that each staying member takes over. Catching up is assumed to take no
+		// longer than the lost helpers have worked.
 		each := float64(orphaned) / float64((kept+orphaned)*len(staying))
 		cost.catchUp = min(p.catchUpTime(c, each, left), worked)
 	}
+	// This estimate assumes equal devices. It is used only if no plan exists for the staying members.
 	slowdown := float64(len(lost)) / float64(len(staying))
 	if g := p.planWithDivision(j, devicesOf(staying), r); g != nil {
 		slowdown = max(g.timeFraction/p.timeFractionOf(c)-1, 0)
@@ -63,8 +73,9 @@ func (p *groups) costOfLosing(lost ...*lease) (cost helperLossCost) {
 	return cost
 }
 
-// catchUpTime predicts how long a member needs to catch up with a further fraction of the proof's shards. It extends their whole
-// blocks, and computes the shards in the present step. It does not hash their earlier commitments again.
+// catchUpTime predicts how long a member needs to take over a further fraction of the proof's shards. The member
+// extends the whole blocks of those shards, and computes the shards in the current step. It does not hash their earlier
+// commitments again. left is the group's remaining time.
 func (p *groups) catchUpTime(c *lease, fraction float64, left time.Duration) time.Duration {
 	h := c.job.SplitProfile
 	wholeParts := func(parts int) float64 { return math.Ceil(fraction*float64(parts)) / float64(parts) }
@@ -73,7 +84,8 @@ func (p *groups) catchUpTime(c *lease, fraction float64, left time.Duration) tim
 	return clampDuration(float64(c.device.predictRunTime(c.job)) * (extension + step))
 }
 
-// workLeft is the time that a coordinator's group still needs. The pauses of its helpers have not stopped the coordinator's clock.
+// workLeft returns the time that the coordinator's group still needs. It adds the longest pause among the helpers,
+// because the coordinator's clock kept running during that pause.
 func (l *lease) workLeft(now time.Time) time.Duration {
 	var paused time.Duration
 	for _, h := range l.groupLeases()[1:] {
@@ -82,18 +94,20 @@ func (l *lease) workLeft(now time.Time) time.Duration {
 	return l.timeLeft(now.Add(-paused))
 }
 
-// extendedFraction is the part of a block's extension that a member must have made, if its group still needs so much time.
+// extendedFraction estimates the fraction of a block's extension that the group has computed so far, given its
+// remaining time. The result is at least traceFraction.
 func (p *groups) extendedFraction(c *lease, left time.Duration) float64 {
 	return max(1-float64(left)/(float64(c.device.predictRunTime(c.job))*p.timeFractionOf(c)), traceFraction)
 }
 
-// costOfMove is the delay of all groups that give helpers up to a job. Only the job's own tenant is paid for becoming slower,
-// because no other tenant has a right to the devices.
+// costOfMove predicts the total delay of the groups that give these helpers up to the job to. The catch-up time always
+// counts. The slowdown counts only for groups of that job's own tenant, because other tenants have no right to the
+// devices.
 func (p *groups) costOfMove(helpers []*lease, to *job) (delay time.Duration) {
 	for i, h := range helpers {
 		ofOtherGroup := func(l *lease) bool { return l.group != h.group }
 		group := slices.DeleteFunc(slices.Clone(helpers), ofOtherGroup)
-		if slices.Index(helpers, group[0]) < i {
+		if slices.Index(helpers, group[0]) < i { // This group was already counted at its first helper.
 			continue
 		}
 		cost := p.costOfLosing(group...)
@@ -105,8 +119,9 @@ func (p *groups) costOfMove(helpers []*lease, to *job) (delay time.Duration) {
 	return delay
 }
 
-// isPauseCheaperThanRecall reports whether a pause of that length delays a helper's group less than a recall. Pauses are expected to continue
-// as they have come so far. They are therefore compared with the price of as many helpers as are usually paused together.
+// isPauseCheaperThanRecall reports whether a pause of the given length delays a helper's group no more than a recall
+// would. Pauses are expected to continue at their rate so far. Their total delay is therefore compared with the cost of
+// losing as many helpers as are usually paused together.
 func (p *groups) isPauseCheaperThanRecall(helper *lease, pause time.Duration) bool {
 	c := helper.job.coordinator(helper.group)
 	if c == nil {
@@ -120,19 +135,24 @@ func (p *groups) isPauseCheaperThanRecall(helper *lease, pause time.Duration) bo
 		underWay = max(underWay, p.s.preemption.preemptorTimeLeft(h.device))
 		paused += min(h.pausedFor, heldUp)
 	}
-	// The number is rounded up, because the pauses continue if fewer helpers are recalled.
+	// together is the average number of helpers that were paused at the same time. It is rounded up, because the pauses
+	// continue if fewer helpers are recalled.
 	together := min(max(int(math.Ceil(float64(paused)/float64(heldUp)-pauseOverlapTolerance)), 1), len(others)+1)
 
 	// The other members work on until the next barrier, so brief pauses of different helpers do not add up.
 	interval := float64(c.device.predictRunTime(c.job)) * p.timeFractionOf(c) / barrierCount
 	delayed := helper.pausedFor + clampDuration(float64(helper.stall.groupPausedFor-helper.pausedFor)*min(float64(pause)/interval, 1))
 	worked := max(helper.runTime(p.s.now)+helper.pausedFor-delayed, pause)
+	// further extrapolates the delay so far to the group's remaining work.
 	further := clampDuration(float64(max(c.workLeft(p.s.now), pause)) * float64(delayed) / float64(worked))
 	return max(pause-underWay, 0)+further <= p.costOfLosing(append(others[:together-1], helper)...).total()
 }
 
-// recordWastedTime adds the wasted part of a recalled helper's time to its group's debt, and subtracts the useful part. Helpers that
-// have joined together count once. The group then admits only devices that have been free for as long as the debt. One recall
+// recordWastedTime updates group.wastedTime for a helper that is being recalled. It adds the helper's wasted time (the
+// warm-up, and the catch-up that the recall causes), and subtracts its useful time. It starts from the value at the
+// helper's join, so helpers that joined together count once.
+//
+// The group then admits only devices that have been free for as long as the wasted time (joinerIdleMin). One recall
 // says little about the next, so the latest increase does not count yet.
 func (p *groups) recordWastedTime(helper *lease) {
 	stay := p.s.now.Sub(helper.grantedAt)

@@ -5,11 +5,17 @@ import (
 	"time"
 )
 
-// hold keeps a device for a job. See group_form.go for the bounds.
+// hold reserves a device for a job. The zero value is no hold. There are two kinds:
+//
+//   - A hold for the forming group collects devices for a job that fits no single device (groups.formingJob). It lasts
+//     until it is released.
+//   - A hold for a takeover keeps a former helper free to replace a lost coordinator. It expires.
+//
+// group_form.go explains what a held device may still run, and why no job waits for ever.
 type hold struct {
 	job     *job
-	since   time.Time // of a forming group: when the device was chosen
-	expires time.Time // zero for a forming group
+	since   time.Time // for the forming group: when the device was chosen
+	expires time.Time // for a takeover; zero for the forming group
 }
 
 // heldFor returns the job for which the device is held, or nil.
@@ -20,15 +26,17 @@ func (p *groups) heldFor(d *device) *job {
 	return nil
 }
 
-// admitsDespiteHold reports whether the hold on a device, if it has any, lets the job onto it.
+// admitsDespiteHold reports whether the job may use the device, as far as holds are concerned.
 func (p *groups) admitsDespiteHold(d *device, j *job) bool {
 	k := p.heldFor(d)
 	if k == nil || k == j {
 		return true
 	}
-	if k != p.formingJob {
+	if k != p.formingJob { // The device is held for a takeover.
 		return j.Class == Consensus
 	}
+	// Consensus jobs are the most urgent class, and may delay the forming group for Config.AgeStep. Other jobs may only
+	// fill the time in which the group still waits for work from before its holds.
 	if j.Class == Consensus {
 		return p.formingDelayedSince.IsZero() || p.s.now.Sub(p.formingDelayedSince) < p.s.config.AgeStep || p.endsBeforeGroup(d, j)
 	}
@@ -43,7 +51,8 @@ func (p *groups) endsBeforeGroup(d *device, j *job) bool {
 	})
 }
 
-// holdDevices holds the devices for the job's group, which becomes the forming group.
+// holdDevices holds the devices for the job's group, which becomes the forming group. It releases the job's other
+// holds, and updates formingReadyAt and formingDelayedSince.
 func (p *groups) holdDevices(j *job, devices []*device) {
 	for _, d := range p.s.devices {
 		if d.hold.job == j && (p.formingJob != j || !slices.Contains(devices, d)) {
@@ -53,12 +62,13 @@ func (p *groups) holdDevices(j *job, devices []*device) {
 	p.formingJob = j
 	p.formingReadyAt = p.s.now
 	j.groupState.holdsDevices = true
-	earlier := false // some device has a part from before its hold
+	earlier := false // whether some device still has a lease from before its hold
 	for _, d := range devices {
 		if d.hold.job != j {
 			d.hold = hold{job: j, since: p.s.now}
 		}
-		if at := p.s.freeAt(d); at.After(p.formingReadyAt) && p.optionalHelper(d) == nil { // A part that waits for its witness may never run.
+		// Use freeAt and not emptyAt, because a lease that waits for its witness may never run.
+		if at := p.s.freeAt(d); at.After(p.formingReadyAt) && p.optionalHelper(d) == nil {
 			p.formingReadyAt = at
 		}
 		earlier = earlier || slices.ContainsFunc(d.queue, func(l *lease) bool { return !l.grantedAt.After(d.hold.since) })
@@ -70,7 +80,8 @@ func (p *groups) holdDevices(j *job, devices []*device) {
 	}
 }
 
-// emptyAt is like freeAt, but includes a part that still waits for its witness.
+// emptyAt predicts when the device could join a group. Unlike freeAt, it includes a lease that still waits for its
+// witness, and it treats a device with only an optional helper (see optionalHelper) as empty now.
 func (p *groups) emptyAt(d *device) time.Time {
 	if p.optionalHelper(d) != nil {
 		return p.s.now
@@ -98,7 +109,8 @@ func (p *groups) releaseDevices(j *job) {
 	}
 }
 
-// endHolds frees the devices that are held for the job, and the part of its tenant's limit that is kept for it.
+// endHolds frees the devices that are held for the job. It also removes the job from pendingJobs, which frees the part
+// of its tenant's limit on devices that was kept for it.
 func (p *groups) endHolds(j *job) {
 	p.releaseDevices(j)
 	if j.groupState.devicesNeeded > 0 {
@@ -106,7 +118,7 @@ func (p *groups) endHolds(j *job) {
 	}
 }
 
-// addPending records that the job's turn has come, and how many devices its group needs.
+// addPending records that the job's turn in the queue has come, and how many devices its group needs.
 func (p *groups) addPending(j *job, devices int) {
 	if j.groupState.devicesNeeded == 0 {
 		p.pendingJobs = append(p.pendingJobs, j)
@@ -114,7 +126,8 @@ func (p *groups) addPending(j *job, devices int) {
 	j.groupState.devicesNeeded = devices
 }
 
-// wouldStarveTenantGroup reports whether the job would take a device that its tenant's limit must leave to another job's group.
+// wouldStarveTenantGroup reports whether the job would use up a part of its tenant's limit on devices that a pending
+// job of the same tenant needs for its group. Consensus jobs and pending jobs are exempt.
 func (p *groups) wouldStarveTenantGroup(j *job) bool {
 	return j.tenant.limits.Devices > 0 && j.Class != Consensus && j.groupState.devicesNeeded == 0 && slices.ContainsFunc(p.pendingJobs, func(k *job) bool {
 		return k.tenant == j.tenant && (j.tenant.remainingDevices() <= k.groupState.devicesNeeded || p.isOversized(j))

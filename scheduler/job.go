@@ -5,16 +5,16 @@ import (
 	"time"
 )
 
-// JobState is where a job is in this scheduler.
+// JobState is the stage that a job has reached in this scheduler.
 type JobState uint8
 
-// The states. A queued job has no lease, or fewer than it wants.
+// The states of a job. Only queued and leased jobs get new leases, and count as unproved work.
 const (
-	JobQueued JobState = iota + 1
-	JobLeased
-	JobAssembled
-	JobDisputed
-	JobEnded
+	JobQueued    JobState = iota + 1 // It has no lease, or fewer leases than it needs.
+	JobLeased                        // Devices are proving it.
+	JobAssembled                     // It has a proof, which waits for the voters to verify and release it.
+	JobDisputed                      // It waits for a voter's reference proof, which decides a dispute about its proof or witness.
+	JobEnded                         // It gets no more work, and waits until Raft has committed its end.
 )
 
 var jobStateNames = [...]string{
@@ -23,58 +23,60 @@ var jobStateNames = [...]string{
 
 func (s JobState) String() string { return jobStateNames[s] }
 
-// job is an accepted job and its history in this term.
+// job is an accepted job and its history in this Raft term. It stays in Scheduler.jobs until it is finished or
+// cancelled, or is replaced by a revival (a new start after its end). Like all state of the Scheduler, it has no lock.
 type job struct {
 	Job
 	tenant    *tenant
-	orderKey  int64 // place in the order of its class and of all: accepted, plus the class's handicap
-	rateIndex int   // index of RateKey
+	orderKey  int64 // OrderedAt in Unix nanoseconds, plus Config.AgeStep for each more urgent class; lower is older
+	rateIndex int   // the index of RateKey in the tables of rates
 	state     JobState
 
 	queued        bool
 	queuePosition queuePosition // valid while it is queued
-	// promoted: it has been overtaken for so long that it goes before all priorities.
+	// promoted is set once the job has been overtaken for so long that it goes before jobs of any priority.
 	promoted bool
 
-	// leases are its live attempts: whole proofs and coordinators, but no helpers.
+	// leases are the job's live attempts: whole proofs and coordinators of groups. Helpers are in groupState.
 	leases []*lease
-	// pastHolders are the devices that have had a lease of it in this term, latest last.
+	// pastHolders are the latest holdersMax devices that have had an attempt of the job in this term, oldest first.
 	pastHolders []leaseHolder
-	// strandedSince is since when no device can hold it; zero if one can.
+	// strandedSince is the time since which no device has been able to hold the job. It is zero otherwise.
 	strandedSince time.Time
-	parked        bool
-	// orphanedSince is since when a worker without a lease may be proving it; zero if none can be.
+	parked        bool // It is kept out of the queue and of the unproved work. See setParked.
+	// orphanedSince is the time since which a worker without a lease may be proving the job, or zero. A long job waits
+	// a while for that worker to reconnect.
 	orphanedSince time.Time
-	// inherited: it was accepted before this term.
+	// inherited is set if the job was accepted before this term.
 	inherited bool
 	// waitBegan is the start of its queue wait. An inherited job may have run until the election, so its wait begins there.
 	waitBegan time.Time
 
-	grantCount     int
-	reservedDevice *device
-	allotment      jobAllotment
-	waitCounted    bool
-	decision       explanation
-	groupEstimator progressEstimator // of its latest coordinator, for a successor
+	grantCount     int               // the number of attempts that were leased in this term
+	reservedDevice *device           // the device that is being emptied so that the job can run alone, or nil
+	allotment      jobAllotment      // see allot.go
+	waitCounted    bool              // Its queue wait has been added to the statistics.
+	decision       explanation       // why it waits, or the latest decision about it
+	groupEstimator progressEstimator // the progress of its latest coordinator, for a coordinator that takes over
 
 	// The policies own the remaining fields.
 	groupState jobGroupState
 	checks     jobChecks
 	blame      jobBlame
-	caller     callerState // of an attached job
-	// progressLost is the progress that kills for consensus jobs have cost it. It only grows.
+	caller     callerState // only for an attached job, whose caller sends the witness to the worker
+	// progressLost is the proving time that the job has lost by being killed for consensus jobs. It only grows.
 	progressLost time.Duration
 	// cancelling is true while cancelJobLeases ends its leases, each of which may end others.
 	cancelling bool
 }
 
-// leaseHolder is a device of one worker, not of a later worker with the same name.
+// leaseHolder identifies a device. The identity distinguishes its worker from a later worker with the same name.
 type leaseHolder struct {
 	device   DeviceID
 	identity [32]byte
 }
 
-// wasLeasedTo tells whether the device has had a lease of the job in this term.
+// wasLeasedTo reports whether the device is among the job's pastHolders.
 func (j *job) wasLeasedTo(d *device) bool {
 	return slices.Contains(j.pastHolders, leaseHolder{d.id, d.worker.identity})
 }
@@ -90,7 +92,8 @@ func (j *job) recordHolder(d *device) {
 	j.pastHolders = append(j.pastHolders, leaseHolder{d.id, d.worker.identity})
 }
 
-// leasesNeeded is how many more leases the job should have.
+// leasesNeeded returns how many more attempts the job needs. The result is negative if the job has a surplus attempt,
+// such as a hedge.
 func (j *job) leasesNeeded() int {
 	if j.state != JobQueued && j.state != JobLeased {
 		return 0
@@ -98,8 +101,9 @@ func (j *job) leasesNeeded() int {
 	return j.checks.proofsWanted - len(j.leases) - len(j.checks.roundResults)
 }
 
-// hasAttemptOn tells whether the device holds the job, or proved it in this round. A proof that is
-// repeated is repeated by another worker: one could make the same wrong one twice.
+// hasAttemptOn reports whether the device has an attempt of the job, or has proved it in this round (see jobChecks). If
+// the job needs two proofs for comparison, any device of the same worker counts, because one worker could make the same
+// wrong proof twice.
 func (j *job) hasAttemptOn(d *device) bool {
 	same := func(e *device) bool { return e == d || j.checks.proofsWanted > 1 && e.worker == d.worker }
 	for _, l := range j.leases {
@@ -115,15 +119,16 @@ func (j *job) hasAttemptOn(d *device) bool {
 	return false
 }
 
-// hasLeaseOnWorker tells whether the worker of the device holds the job.
+// hasLeaseOnWorker reports whether a device of the worker has a live attempt of the job.
 func (j *job) hasLeaseOnWorker(w *worker) bool {
 	return slices.ContainsFunc(j.leases, func(l *lease) bool { return l.device.worker == w })
 }
 
-// isUnproved tells whether the job still takes capacity.
+// isUnproved reports whether a job in this state still needs device time.
 func (s JobState) isUnproved() bool { return s == JobQueued || s == JobLeased }
 
-// setState keeps the sum of unproved work.
+// setState changes the job's state, and keeps the totals of unproved work up to date. It also unparks a job that is no
+// longer queued, and releases the devices that are held for a job that needs no more proving.
 func (s *Scheduler) setState(j *job, state JobState) {
 	if state != JobQueued {
 		s.setParked(j, false)
@@ -137,11 +142,13 @@ func (s *Scheduler) setState(j *job, state JobState) {
 	j.state = state
 }
 
-// accountJob adds the job to the unproved work, or takes it away.
+// accountJob adds the job to the totals of unproved work, or subtracts it.
 func (s *Scheduler) accountJob(j *job, add bool) {
 	s.accountWork(j.Class, j.rateIndex, j.Cells, add)
 }
 
+// handleJobAccepted creates and queues a job that Raft has committed. It ignores a replayed event, and replaces a known
+// job if the event is a later revival.
 func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 	asked := s.reservations.live[e.Reservation]
 	s.reservations.release(s, e.Reservation)
@@ -168,7 +175,7 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 		caller:        callerState{heapIndex: -1},
 	}
 	j.waitBegan = spec.Accepted
-	if asked == nil && s.now.Before(s.holdOffUntil) { // An earlier leader may have granted it.
+	if asked == nil && s.now.Before(s.holdOffUntil) { // This leader did not admit it, so an earlier leader may have granted it.
 		j.orphanedSince, j.inherited = s.now, true
 		j.waitBegan = s.now
 	}
@@ -198,7 +205,7 @@ func (s *Scheduler) handleJobFinished(e JobFinished) {
 	s.removeJobByID(e.ID, "the job has ended")
 }
 
-// removeJobByID forgets a job for good.
+// removeJobByID ends the job and removes it from the scheduler. It ignores an unknown ID.
 func (s *Scheduler) removeJobByID(id JobID, reason string) {
 	if j := s.jobs[id]; j != nil {
 		s.removeJob(j, reason)

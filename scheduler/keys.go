@@ -2,16 +2,20 @@ package scheduler
 
 import "slices"
 
-// A device's first job of a circuit downloads the preprocessed values and makes the key. That delays a group once, and the
-// circuit's later jobs gain from it. The delay is therefore part of a prediction, but not of the choice of a group's size.
+// This file predicts which proving keys a device has cached, and what a missing key costs. For its first job of a
+// circuit, a device downloads the preprocessed values and computes the key. That delays a group of devices once, and
+// the circuit's later jobs gain from it. The delay is therefore included in predicted times, but is ignored when the
+// size of a group is chosen.
+//
+// A plan (DevicePlan) is one way to prove a job on a device. Different plans may need different kinds of key.
 
 // cachedKeysMax is how many keys a device is assumed to keep.
 const cachedKeysMax = 4
 
 // Key describes the key of a user's circuit. It is zero if the circuit has no preprocessed values.
 type Key struct {
-	Circuit [32]byte
-	Bytes   uint64 // of the values
+	Circuit [32]byte // identifies the circuit
+	Bytes   uint64   // the size of the preprocessed values
 }
 
 // cachedKey is a key that a device has. Its kind is a PlanName.Key, or 0 for the kind that the circuit implies.
@@ -20,6 +24,7 @@ type cachedKey struct {
 	kind    uint32
 }
 
+// keyOf returns the key that the job needs under the named plan.
 func (j *Job) keyOf(n PlanName) cachedKey {
 	if n.Implied {
 		return cachedKey{circuit: j.Key.Circuit}
@@ -27,7 +32,8 @@ func (j *Job) keyOf(n PlanName) cachedKey {
 	return cachedKey{j.Key.Circuit, n.Key}
 }
 
-// hasKey reports whether the device has the very key of a plan. Another kind of key for the circuit saves it no work.
+// hasKey reports whether the device has exactly the key that the plan needs. Another kind of key for the same circuit
+// saves no work.
 func (d *device) hasKey(j *job, p *DevicePlan) bool { return slices.Contains(d.keys, j.keyOf(p.Name)) }
 
 func (d *device) lacksKey(j *job, p *DevicePlan) bool { return j.Key.Bytes > 0 && !d.hasKey(j, p) }
@@ -37,9 +43,11 @@ func (d *device) lacksValues(j *job) bool {
 	return j.Key.Bytes > 0 && !slices.ContainsFunc(d.keys, j.isOwnKey)
 }
 
+// isOwnKey reports whether k is a key of any kind for the job's circuit.
 func (j *Job) isOwnKey(k cachedKey) bool { return k.circuit == j.Key.Circuit }
 
-// recordKey records that the device has finished a part of the job under a plan.
+// recordKey records that the device has the plan's key, because it has finished work on the job under that plan. The
+// key replaces any other key for the circuit, and evicts the oldest key if the cache is full.
 func (d *device) recordKey(j *job, plan PlanName) {
 	if j.Key.Bytes == 0 {
 		return
@@ -48,7 +56,7 @@ func (d *device) recordKey(j *job, plan PlanName) {
 	d.keys = append(d.keys[max(len(d.keys)+1-cachedKeysMax, 0):], j.keyOf(plan))
 }
 
-// keyCells is the part of the job's work that its Shape leaves out.
+// keyCells returns the part of Job.Cells that is spent on the key. The fractions in the job's SplitProfile exclude it.
 func (j *Job) keyCells() uint64 {
 	if len(j.Plans) == 0 {
 		return 0
@@ -56,7 +64,8 @@ func (j *Job) keyCells() uint64 {
 	return j.Plans[0].KeyCells
 }
 
-// keyTimeFraction is the time in which the device makes all of a plan's key, as a fraction of its time for a proof that has the key.
+// keyTimeFraction returns the time that the device needs to compute the plan's whole key, as a fraction of its time for
+// a proof with a cached key. It returns 0 if the device does not lack the key.
 func (d *device) keyTimeFraction(j *job, p *DevicePlan) float64 {
 	if !d.lacksKey(j, p) || p.KeyCells >= j.Cells {
 		return 0
@@ -64,7 +73,8 @@ func (d *device) keyTimeFraction(j *job, p *DevicePlan) float64 {
 	return float64(p.KeyCells) / float64(j.Cells-p.KeyCells)
 }
 
-// keyTimeFractionOf is keyTimeFraction for a member of the group, which makes only the part of a shared key that its shards need.
+// keyTimeFractionOf is keyTimeFraction for g.devices[member]. If the plan shares the key among the group, the member
+// computes only the part that its shards need.
 func (g *groupPlan) keyTimeFractionOf(j *job, member int) float64 {
 	d := g.devices[member]
 	plan := j.memberPlan(d, false)
@@ -74,15 +84,16 @@ func (g *groupPlan) keyTimeFractionOf(j *job, member int) float64 {
 	return d.keyTimeFraction(j, plan) * float64(g.cut.Shares[member]) / float64(int(1)<<g.cut.LogShards)
 }
 
-// timeFractionWithKey is the share of a new group, including the time until all its members have the key. The coordinator's time
-// for the whole proof includes the key if the coordinator lacks it.
+// timeFractionWithKey is like g.timeFraction, but includes the time until all members of the new group have the key.
+// The result is a fraction of the coordinator's time for the whole proof, which also includes the key if the
+// coordinator lacks it.
 func (p *groups) timeFractionWithKey(j *job, g *groupPlan) float64 {
 	first := g.devices[0]
 	var making, downloads float64
 	for i, d := range g.devices {
 		making = max(making, float64(g.keyTimeFractionOf(j, i)*slowness(d, first, j)))
 		if d.lacksValues(j) {
-			downloads += float64(j.Key.Bytes) / p.s.config.SplitBandwidth // They share the leader's link.
+			downloads += float64(j.Key.Bytes) / p.s.config.SplitBandwidth // The downloads share the leader's link, so they add up.
 		}
 	}
 	return (g.timeFraction+making)/(1+first.keyTimeFraction(j, j.memberPlan(first, false))) + downloads/first.predictRunTime(j).Seconds()

@@ -2,13 +2,20 @@ package scheduler
 
 import "time"
 
-// leaseClock measures a part that has begun. It stands still while the part is paused.
+// leaseClock measures the running time of a part (one device's work on a job) against its prediction. It is valid once
+// the part has begun, and stands still while the part is paused for another job.
+//
+// A part that a reconnecting worker already had is adopted under a new lease, so it may have run before start:
+//
+//	|-- ranBeforeStart --|-- blockedFor --|--------------------|
+//	                   start         unblockedAt              now
+//	|------------------------ runTime -------------------------|
 type leaseClock struct {
-	start          time.Time     // as far as is known, and moved by the pauses
+	start          time.Time     // the best known start, moved later by each pause
 	predicted      time.Duration // how long the part should take in all
-	pausedFor      time.Duration // for guests
-	ranBeforeStart time.Duration // how long it ran before start, by its worker's word
-	blockedFor     time.Duration // for how long after start it has still waited for its GPU
+	pausedFor      time.Duration // the total time for which it was paused
+	ranBeforeStart time.Duration // how long it ran before start, as its worker reports
+	blockedFor     time.Duration // how long after start it still waited for a GPU that other devices share
 	ageUnknown     bool          // it was adopted while it ran, and no heartbeat has said for how long
 }
 
@@ -18,17 +25,18 @@ func (c *leaseClock) startClock(start time.Time, predicted time.Duration) {
 	c.predicted = predicted
 }
 
-// addPause keeps a pause from making the part late or slow.
+// addPause moves the start forward by a pause, so that the pause makes the part neither late nor slow.
 func (c *leaseClock) addPause(d time.Duration) {
 	c.start = c.start.Add(d)
 	c.pausedFor += d
 }
 
-// markBlockedUntil records that the part has waited for its GPU until now. It becomes late meanwhile, so that other devices take its
-// work, but the wait counts toward neither its time limit nor its device's rate.
+// markBlockedUntil records that the part has waited for its GPU until now. The wait can make the part late, so that
+// other devices take its work. However, it counts towards neither the part's time limit nor its device's measured
+// speed.
 func (c *leaseClock) markBlockedUntil(now time.Time) { c.blockedFor = now.Sub(c.start) }
 
-// unblockedAt is the earliest time at which the part can really have begun.
+// unblockedAt returns the earliest time at which the part can really have begun.
 func (c *leaseClock) unblockedAt() time.Time { return c.start.Add(c.blockedFor) }
 
 // setRanBeforeStart records the progress that an adopted part has made under earlier leases.
@@ -37,7 +45,7 @@ func (c *leaseClock) setRanBeforeStart(d time.Duration) {
 	c.ageUnknown = false
 }
 
-// markAgeUnknown is for a running part that has just been adopted.
+// markAgeUnknown records that a running part has just been adopted, so that ranBeforeStart is not known yet.
 func (c *leaseClock) markAgeUnknown() { c.ageUnknown = true }
 
 // isLong reports whether a begun part is known or predicted to take more than longPartThreshold.
@@ -45,25 +53,26 @@ func (c *leaseClock) isLong(now time.Time) bool {
 	return max(c.predicted, c.runTime(now)) > longPartThreshold
 }
 
-// setPredictedEnd replaces the prediction.
+// setPredictedEnd changes the prediction so that the part is expected to end at the given time.
 func (c *leaseClock) setPredictedEnd(at time.Time) { c.predicted = c.runTime(at) }
 
-// remainingSinceStart guesses how long a begun part still takes: one that is late is taken to need as
-// long again as it is late.
+// remainingSinceStart estimates how long the part still needs, ignoring ranBeforeStart. An overdue part is assumed to
+// need as long again as it is overdue. For example, a part that was predicted to take 10 s has 3 s left after 7 s, and
+// also after 13 s.
 func (c *leaseClock) remainingSinceStart(now time.Time) time.Duration {
 	left := c.predicted - now.Sub(c.start)
 	return max(left, -left)
 }
 
-// overrunFactor is how many times its prediction a begun part has run, at least 1.
+// overrunFactor returns the time since start divided by the prediction, clamped to the range from 1 to 100.
 func (c *leaseClock) overrunFactor(now time.Time) float64 {
 	return min(max(1, float64(now.Sub(c.start))/float64(max(c.predicted, 1))), 100)
 }
 
-// runTime is how long a begun part has run, also under earlier leaders.
+// runTime returns how long the part has run, including its time under earlier leases.
 func (c *leaseClock) runTime(now time.Time) time.Duration { return now.Sub(c.start) + c.ranBeforeStart }
 
-// timeLeft is like remaining, but knows what the part has done under earlier leaders.
+// timeLeft is like remainingSinceStart, but takes the part's time under earlier leases into account.
 func (c *leaseClock) timeLeft(now time.Time) time.Duration {
 	return (c.predicted - c.runTime(now)).Abs()
 }

@@ -5,46 +5,48 @@ import (
 	"time"
 )
 
-// What one scheduler holds at most. Beyond a limit input is cut or ignored, never an error:
-// whoever sends that much is not one of ours.
+// These limits bound the memory and the work of one scheduler. Input beyond a limit is truncated or ignored instead of
+// causing an error, because a correct node does not send that much.
 const (
-	// jobsMax bounds Config.JobsMax. Accepted jobs are never dropped: admission bounds them.
+	// jobsMax bounds Config.JobsMax. Admission enforces that limit, so an accepted job is never dropped.
 	jobsMax             = 1_000_000
-	queueDepthMax       = 16
+	queueDepthMax       = 16 // bounds Config.QueueDepth, the leases of one device
 	workersMax          = 1024
 	devicesPerWorkerMax = 64
-	residentsMax        = 256 // of one Hello
-	rateKeysMax         = 1024
-	disputesMax         = 256
-	quarantinesMax      = 65_536 // of devices, workers and specs, each
-	decisionsMax        = 65_536
+	residentsMax        = 256    // parts from an earlier session that a worker may announce when it connects
+	rateKeysMax         = 1024   // kinds of job (Job.RateKey) whose speeds are tracked
+	disputesMax         = 256    // open disputes, in which a voter's reference proof decides about a job
+	quarantinesMax      = 65_536 // quarantined devices, workers and specs, counted separately
+	decisionsMax        = 65_536 // bounds Config.DecisionsMax
 
-	invalidReportsMax   = 4    // times that devices call a witness invalid
-	avoidedMax          = 8    // devices that a job would rather not meet again
-	holdersMax          = 8    // former holders of a job that may bring it back
-	failedWorkersMax    = 100  // workers on which a job crashed
-	resultsMax          = 4    // digests kept of one job
-	reasonBytesMax      = 256  // of what workers and voters say
-	waitSamplesMax      = 512  // waits per class behind the quantiles
-	strandedFailuresMax = 1024 // stranded jobs that one survey fails: each is a command of the log
-	flowsTriedMax       = 64   // flows that one step tries to place in vain while no device is idle
+	invalidReportsMax   = 4    // recorded reports that one job's witness is invalid
+	avoidedMax          = 8    // devices that one job avoids because it has failed on them
+	holdersMax          = 8    // remembered former lease holders of one job, whose work may be adopted when they reconnect
+	failedWorkersMax    = 100  // remembered workers on which one job crashed or ran out of time
+	resultsMax          = 4    // remembered proof digests of one job
+	reasonBytesMax      = 256  // length of a reason that a worker or voter sends
+	waitSamplesMax      = 512  // queue waits per job class from which quantiles are computed
+	strandedFailuresMax = 1024 // jobs without a suitable device that one check fails; each failure is a Raft command
+	flowsTriedMax       = 64   // flows (queues of similar jobs) that one step tries to place while no device is idle
 
-	wallSlack   = 2 * time.Second // between what a worker and we say that a part took
-	durationMax = 365 * 24 * time.Hour
-	rateMax     = 1e15    // cells a second
-	cellsMax    = 1 << 46 // about 2,000 CPU hours
+	wallSlack   = 2 * time.Second      // tolerance between a worker's and the leader's measurement of a run time
+	durationMax = 365 * 24 * time.Hour // bounds predicted and reported durations
+	rateMax     = 1e15                 // trace cells per second, or bytes per second for a link
+	cellsMax    = 1 << 46              // trace cells of one job; about 2,000 CPU hours
 )
 
 // ParticipantsMax bounds the devices that share one proof at a time.
 const ParticipantsMax = 16
 
-// RanksMax bounds the seats of an open group, including those that have left. A position is never used again.
+// RanksMax bounds the participants that a group has over its lifetime, including those that have left, because a rank
+// (a participant's index) is never reused.
 const RanksMax = 240
 
-// AuditCellsMax is the most work that a voter repeats to find the wrong participant of a split.
+// AuditCellsMax is the size, in trace cells, of the largest split proof that a voter repeats to find the participant
+// whose result was wrong.
 const AuditCellsMax = 1 << 26
 
-// truncateReason bounds what somebody else wrote.
+// truncateReason cuts a text from another node to at most reasonBytesMax bytes, without leaving a partial character.
 func truncateReason(reason string) string {
 	if len(reason) > reasonBytesMax {
 		return strings.ToValidUTF8(reason[:reasonBytesMax], "")

@@ -7,10 +7,16 @@ import (
 	"time"
 )
 
+// The devices of a proving group exchange data directly between their workers. This file records what the leader learns
+// about those links: which workers could not connect to each other, so that they are kept out of the same group for a
+// while, and how fast each worker sends, so that the time of a split proof can be predicted.
+
 const (
-	// linkRateTTL is how long the measured speed of a worker's link counts. A slow link would never be measured again.
+	// linkRateTTL is how long the measured speed of a worker's link stays valid. Without an expiry, a link that was
+	// slow once would be avoided, and so would never be measured again.
 	linkRateTTL = time.Hour
-	// Two workers that could not connect share no proof for connectionBackoffMin. Each further failure doubles that time, up to connectionBackoffMax.
+	// Two workers that could not connect share no proof for connectionBackoffMin. Each further failure doubles that
+	// time, up to connectionBackoffMax.
 	connectionBackoffMin, connectionBackoffMax = 4 * time.Second, 10 * time.Minute
 	// unreachableShownMin is the least time for which View names two such workers, unless they connect again.
 	unreachableShownMin = time.Minute
@@ -20,7 +26,8 @@ const (
 type linkState struct {
 	supportsJoins       bool // the opposite of WorkerJoined.NoJoins
 	supportsFrugalJoins bool // the opposite of WorkerJoined.NoFrugalJoins
-	// rate is the bytes per second that the worker has sent to other workers, as of measured.
+	// rate is the speed in bytes per second at which the worker has sent to other workers, as of measuredAt. It is 0 if
+	// it was never measured.
 	rate       float64
 	measuredAt time.Time
 	// backoffs has the workers that it could not reach in a group. A successful connection removes an entry.
@@ -36,7 +43,8 @@ type connectionBackoff struct {
 // Unreachable says that one worker of a group could not connect to another.
 type Unreachable struct{ From, To WorkerID }
 
-// handleUnreachedHelper records that a coordinator could not connect to the worker of a seat, and frees that seat.
+// handleUnreachedHelper records that the coordinator c could not connect to the helper with the given rank, and cancels
+// that helper's lease. It ignores an invalid rank and a repeated report.
 func (p *groups) handleUnreachedHelper(c *lease, rank int) {
 	if rank <= 0 || rank >= len(c.group.participants) || c.group.participants[rank].unreached {
 		return
@@ -55,7 +63,8 @@ func (p *groups) handleUnreachedHelper(c *lease, rank int) {
 	}
 }
 
-// recordConnectionFailure keeps two workers apart for a while.
+// recordConnectionFailure keeps two workers out of the same group for a while. It also deletes the entries of from
+// whose back-off ended long ago.
 func (p *groups) recordConnectionFailure(from *worker, to WorkerID) {
 	maps.DeleteFunc(from.link.backoffs, func(_ WorkerID, cut connectionBackoff) bool { return p.s.now.Sub(cut.retryAt) > connectionBackoffMax })
 	if p.s.workers[to] == nil {
@@ -67,8 +76,9 @@ func (p *groups) recordConnectionFailure(from *worker, to WorkerID) {
 	from.link.backoffs[to] = cut
 }
 
-// noteHelperLink reads in a helper's report whether it could connect to its coordinator, from which it gets the witness
-// and the quotient if no other seat sends them. A fault can affect only this direction.
+// noteHelperLink records from a helper's report whether the helper could connect to its coordinator. The helper gets
+// the witness and the quotient from the coordinator if no other participant sends them. This direction is tracked
+// separately, because a network fault can affect only one direction.
 func (p *groups) noteHelperLink(helper *lease, r Report) {
 	coordinator, w := helper.group.participants[0], helper.device.worker
 	switch {
@@ -92,7 +102,7 @@ func (p *groups) canConnect(a, b *worker) bool {
 	return !p.s.now.Before(a.link.backoffs[b.id].retryAt) && !p.s.now.Before(b.link.backoffs[a.id].retryAt)
 }
 
-// canHelp reports whether a device can help a coordinator.
+// canHelp reports whether d can help the coordinator: both run the same build, and their workers can connect.
 func (p *groups) canHelp(coordinator, d *device) bool {
 	return coordinator.build == d.build && p.canConnect(coordinator.worker, d.worker)
 }
@@ -111,8 +121,9 @@ func (p *groups) unreachablePairs() (pairs []Unreachable) {
 	return pairs
 }
 
-// handleWorkerJoined has the worker's devices offered to the groups at once. If its process is new, the failures to connect to
-// the worker are forgotten, because the old process may have been dead.
+// handleWorkerJoined records which joins the worker supports, and offers its devices to the running groups at once. If
+// the worker has restarted, the failures to connect to it are forgotten, because the old process may have been dead.
+// Its devices also cannot take over from a coordinator any more, because their results are gone.
 func (p *groups) handleWorkerJoined(w *worker, e WorkerJoined) {
 	w.link.supportsJoins = !e.NoJoins
 	w.link.supportsFrugalJoins = !e.NoFrugalJoins
@@ -126,7 +137,8 @@ func (p *groups) handleWorkerJoined(w *worker, e WorkerJoined) {
 	p.removeTakeoverCandidatesOn(w)
 }
 
-// bandwidth is the bytes per second that a worker can send to other workers.
+// bandwidth returns the bytes per second that a worker can send to other workers: a recent measurement, or else the
+// configured value.
 func (p *groups) bandwidth(w *worker) float64 {
 	if p.linkMeasured(w) {
 		return w.link.rate
@@ -139,9 +151,9 @@ func (p *groups) linkMeasured(w *worker) bool {
 	return w.link.rate > 0 && p.s.now.Sub(w.link.measuredAt) < linkRateTTL
 }
 
-// recordLinkRate records the speed that a worker reports for its link.
+// recordLinkRate records the speed that a worker reports for its link, averaged with a recent earlier value.
 func (p *groups) recordLinkRate(w *worker, bytesPerSecond float64) {
-	if !(bytesPerSecond >= 1 && bytesPerSecond <= rateMax) {
+	if !(bytesPerSecond >= 1 && bytesPerSecond <= rateMax) { // This form also rejects NaN.
 		return
 	}
 	if p.linkMeasured(w) {

@@ -5,27 +5,30 @@ import (
 	"time"
 )
 
-// Before its prover begins, a part receives its witness, and its device may have to make the key. Either can take longer
-// than the proof, so workers report how far they have come.
+// Before a device can begin a part (its work on a job), it must receive the witness, and may have to compute the
+// proving key. Either stage can take longer than the proof, so workers report their progress in heartbeats. This file
+// tracks that progress, to detect stalls and to show users the remaining time.
 
 // StageReceive and StageKey replace StageLoad while the witness arrives, and while the device makes the key.
 const StageReceive, StageKey = "receive", "key"
 
-// loadingGainMin is the fraction of a stage from which its pace is known.
+// loadingGainMin is the fraction of a stage that must have been observed before its pace is extrapolated.
 const loadingGainMin = 0.01
 
 // loadingState is the state of a part in one of these stages. It is zero at any other time.
 type loadingState struct {
 	stage string
-	// done counts half of the work that is under way. firstDone is the work that was done at the time since.
+	// done is the completed fraction of the stage, counting work that is under way as half done. It never decreases.
+	// firstDone is the fraction that was complete when the stage was first reported.
 	done, firstDone float64
-	steps           uint64 // show the progress of a key more finely than done
-	since, lastSeen time.Time
-	advancedAt      time.Time
+	steps           uint64    // DeviceState.Steps, which shows the progress of a key more finely than done
+	since, lastSeen time.Time // the first and the latest heartbeat that reported the stage
+	advancedAt      time.Time // the latest heartbeat that showed progress
 }
 
-// loadingOf returns the stage before the proof that a heartbeat reports for a part, or the zero value.
+// loadingOf returns the loading stage and progress that a heartbeat reports for the lease, or the zero value.
 func loadingOf(l *lease, state DeviceState) Work {
+	// A device that takes over from a lost coordinator may work on the key before it lists the part as running.
 	takesOver := state.Running == Fence{} && l.group != nil && l.group.resumed
 	if (l.fence == state.Running || takesOver) && state.Key.Stage != "" && state.Key.Done < 1 {
 		return state.Key
@@ -36,7 +39,7 @@ func loadingOf(l *lease, state DeviceState) Work {
 	return Work{}
 }
 
-// updateLoading reads a heartbeat of the part's device.
+// updateLoading updates l.loading from a heartbeat of the lease's device.
 func (l *lease) updateLoading(state DeviceState, now time.Time) {
 	w, g := loadingOf(l, state), &l.loading
 	if w.Stage == "" {
@@ -53,7 +56,7 @@ func (l *lease) updateLoading(state DeviceState, now time.Time) {
 	g.done, g.steps, g.lastSeen = max(g.done, done), state.Steps, now
 }
 
-// advancedWithin reports whether the part is in such a stage, and has recently advanced in it.
+// advancedWithin reports whether the part is in a loading stage, and has advanced in it within the last d.
 func (g *loadingState) advancedWithin(d time.Duration, now time.Time) bool {
 	return g.stage != "" && now.Sub(g.advancedAt) <= d
 }
@@ -67,7 +70,7 @@ func (g *loadingState) timeLeft() time.Duration {
 	return clampDuration(float64(elapsed) * (1 - g.done) / gained)
 }
 
-// addTo puts the stage before the progress of a proof that has not begun.
+// addTo returns p, the progress of a proof that has not begun, with the loading stage and its remaining time added.
 func (g *loadingState) addTo(p Progress) Progress {
 	if g.stage == "" {
 		return p

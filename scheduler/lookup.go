@@ -1,7 +1,7 @@
 package scheduler
 
-// TimeFraction is how much of a whole proof's time a lease should take: 1 unless the proof is split, 0 if
-// that is not known.
+// TimeFraction returns the fraction of a whole proof's time that the lease with fence f should take. It is 1 unless the
+// proof is split over several devices. It is 0 if the lease or the fraction is unknown.
 func (s *Scheduler) TimeFraction(f Fence) float64 {
 	switch l := s.leases[f]; {
 	case l == nil:
@@ -12,7 +12,7 @@ func (s *Scheduler) TimeFraction(f Fence) float64 {
 	return 1
 }
 
-// ClassNamed is the class whose String is name.
+// ClassNamed returns the job class whose String is name, and reports whether that class exists.
 func ClassNamed(name string) (Class, bool) {
 	for c := range classCount {
 		if classNames[c] == name {
@@ -22,7 +22,8 @@ func ClassNamed(name string) (Class, bool) {
 	return 0, false
 }
 
-// DevicesInService lists the devices that take work, if only after a rest, in the order of their IDs.
+// DevicesInService lists the devices that accept work, in the order of their IDs. It includes devices that are only
+// backing off after a failure.
 func (s *Scheduler) DevicesInService() (list []DeviceID) {
 	for _, d := range s.devices {
 		if d.isInService() {
@@ -32,5 +33,5 @@ func (s *Scheduler) DevicesInService() (list []DeviceID) {
 	return list
 }
 
-// HasDevice tells whether a device is there, working or not.
+// HasDevice reports whether the scheduler knows the device, whether or not the device is in service.
 func (s *Scheduler) HasDevice(id DeviceID) bool { return s.deviceByID[id] != nil }
