@@ -35,7 +35,11 @@ func (s *Scheduler) longLeaseOnOtherSlot(d, e *device) *lease {
 	if e == d || !d.sharesGPU(e) {
 		return nil
 	}
-	if l := e.currentLease(); l != nil && !l.finished && (l.ageUnknown || l.isLong(s.now)) {
+	l := e.currentLease()
+	if l == nil || l.finished {
+		return nil
+	}
+	if l.ageUnknown || l.isLong(s.now) {
 		return l
 	}
 	return nil
@@ -63,7 +67,9 @@ func (s *Scheduler) waitForGPU(d *device, j *job) (wait time.Duration) {
 func (d *device) wouldOvertakeOtherSlot(j *job) bool {
 	return d.isGPU && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
 		l := e.currentLease()
-		return e != d && d.sharesGPU(e) && l != nil && !l.isRunning() && j.bytesOn(d) > e.memoryBytes
+		isOtherSlot := e != d && d.sharesGPU(e)
+		awaitsStart := l != nil && !l.isRunning()
+		return isOtherSlot && awaitsStart && j.bytesOn(d) > e.memoryBytes
 	})
 }
 
@@ -74,7 +80,8 @@ func (l *lease) waitsForOtherSlot() bool {
 	d := l.device
 	return d.isGPU && !l.isRunning() && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
 		other := e.currentLease()
-		return d.sharesGPU(e) && other != nil && other.isRunning() && !other.grantedAt.After(l.start)
+		runsOnSameGPU := d.sharesGPU(e) && other != nil && other.isRunning()
+		return runsOnSameGPU && !other.grantedAt.After(l.start)
 	})
 }
 
@@ -107,7 +114,11 @@ func (p *checks) takeSample(j *job, r result) bool {
 	due := binary.LittleEndian.Uint64(j.ID[:])%every == 0
 	var gpus []*device
 	for _, id := range r.participants() {
-		if d := p.s.deviceByID[id]; d != nil && IsGPU(d.kind) && (due || d.sampleDeferred) {
+		d := p.s.deviceByID[id]
+		if d == nil || !IsGPU(d.kind) {
+			continue
+		}
+		if due || d.sampleDeferred {
 			gpus = append(gpus, d)
 		}
 	}

@@ -150,8 +150,10 @@ func (r *role) wholeProofTime(took time.Duration) time.Duration {
 
 // isSplittable reports whether the job's next attempt may have helpers, although a single device could prove it.
 func (p *groups) isSplittable(j *job) bool {
-	closed := j.groupState.splitDisabled || j.blame.vanishedInOpenGroup && j.isSuspectedOfKillingWorkers()
-	return p.sizeLimit(&j.Job) > 1 && j.SplitProfile.Blocks > 1 && !closed && j.checks.proofsWanted == 1
+	suspectedInOpenGroup := j.blame.vanishedInOpenGroup && j.isSuspectedOfKillingWorkers()
+	closed := j.groupState.splitDisabled || suspectedInOpenGroup
+	divisible := p.sizeLimit(&j.Job) > 1 && j.SplitProfile.Blocks > 1
+	return divisible && !closed && j.checks.proofsWanted == 1
 }
 
 // isJoinable reports whether other devices could join the job if it began on this device alone. That is true for a long
@@ -191,7 +193,12 @@ func (p *groups) addParticipant(j *job, d *device, leaseRole role, shards int) *
 
 // startGroup grants the job to a new group.
 func (p *groups) startGroup(j *job, g *groupPlan, reason string) {
-	r := &group{open: allSupportJoins(g.devices), confirmed: true, timeFraction: g.timeFraction, keyFraction: max(p.timeFractionWithKey(j, g)-g.timeFraction, 0)}
+	r := &group{
+		open:         allSupportJoins(g.devices),
+		confirmed:    true,
+		timeFraction: g.timeFraction,
+		keyFraction:  max(p.timeFractionWithKey(j, g)-g.timeFraction, 0),
+	}
 	cut := g.initialCut(j)
 	r.division = Division{cut.LogShards, slices.ContainsFunc(g.devices, (*device).usesGPU)}
 	p.sendGrants(p.addParticipants(j, r, g.devices, cut.Shares), false, reason)
@@ -259,9 +266,10 @@ func (p *groups) handleLeaseLost(l *lease, reason string) {
 
 // handleHelperLost marks a helper as having left, unless its worker may reconnect, and predicts the group's end again.
 func (p *groups) handleHelperLost(l *lease) {
-	at := &l.group.participants[l.rank]
-	l.group.helperWasLost, at.Left = true, at.missingSince.IsZero()
-	at.hasResults = l.stall.steps > 0 && !p.s.now.Before(l.warmAt)
+	participant := &l.group.participants[l.rank]
+	l.group.helperWasLost = true
+	participant.Left = participant.missingSince.IsZero()
+	participant.hasResults = l.stall.steps > 0 && !p.s.now.Before(l.warmAt)
 	if l.job.isAttached() && !l.isFed() { // It never received the caller's witness, so it cannot take over.
 		l.job.groupState.removeTakeoverCandidate(l.device.id)
 	}
@@ -276,7 +284,7 @@ func (p *groups) handleHelperLost(l *lease) {
 	}
 	p.extendStepAfterHelperLoss(c, l)
 	p.updatePredictedEnd(c, max(l.warmAt.Sub(p.s.now), 0), p.costOfLosing(l).catchUp)
-	if at.Left {
+	if participant.Left {
 		p.sendRegroup(c)
 	}
 }

@@ -18,7 +18,8 @@ import (
 // keepRankAfterExpiry reserves the rank of a long part whose lease has expired, because its worker may still be proving
 // and may reconnect.
 func (p *groups) keepRankAfterExpiry(l *lease) {
-	if l.group != nil && l.mayBeRunning(p.s.now) && !l.dismissed && p.s.mayBeLong(l.job, l.device) {
+	mayBeWorking := l.group != nil && l.mayBeRunning(p.s.now) && !l.dismissed
+	if mayBeWorking && p.s.mayBeLong(l.job, l.device) {
 		l.group.participants[l.rank].missingSince = p.s.now
 		l.group.participants[l.rank].leaseExpiredHere = true
 		if l.unreachable && !l.job.hasHelpers(l.group) { // The former helpers keep their traces only briefly, so a takeover cannot wait long.
@@ -38,7 +39,8 @@ func (r Resident) isInGroup() bool { return r.IsHelper || r.IsCoordinator || r.O
 // hasValidRank reports whether the announcement is consistent: the list of participants has the part's device at the
 // part's rank, and the part is a helper exactly if that rank is not 0.
 func (r Resident) hasValidRank() bool {
-	return r.Rank < len(r.Participants) && len(r.Participants) <= RanksMax && r.Participants[r.Rank].Device == r.Device && r.IsHelper == (r.Rank > 0)
+	inRange := r.Rank < len(r.Participants) && len(r.Participants) <= RanksMax
+	return inRange && r.Participants[r.Rank].Device == r.Device && r.IsHelper == (r.Rank > 0)
 }
 
 // groupOf returns the group to which a resident part belongs, or nil if that is not the job's latest group.
@@ -82,18 +84,30 @@ func (p *groups) whyNotNeeded(j *job, d *device, r Resident, granted bool) strin
 	known := j.groupOf(r)
 	awaited := known != nil && known.expectsReturnOf(r)
 	otherGroup := j.hasOtherGroup(known)
-	switch {
-	case !granted && !(awaited && (known.confirmed || known.participants[r.Rank].leaseExpiredHere)):
+	rankIsCertain := awaited && (known.confirmed || known.participants[r.Rank].leaseExpiredHere)
+	if !granted && !rankIsCertain {
 		return "the job was not granted to this device"
-	case otherGroup && len(j.leases) == 0 && r.IsCoordinator && !(r.hasProgress(j) && r.canFinishAlone(j, d)):
+	}
+	// The helpers of another group are waiting for their own coordinator, or for a takeover.
+	competesWithHelpers := r.IsCoordinator && otherGroup && len(j.leases) == 0
+	if competesWithHelpers && !(r.hasProgress(j) && r.canFinishAlone(j, d)) {
 		return "the job has another group"
-	case !r.IsHelper:
+	}
+	if !r.IsHelper {
 		return ""
-	case !j.state.isUnproved() || len(j.groupState.helpers) >= ParticipantsMax-1 || otherGroup || !j.tenant.mayUse(d):
+	}
+	acceptsHelpers := j.state.isUnproved() && len(j.groupState.helpers) < ParticipantsMax-1 && !otherGroup
+	if !acceptsHelpers || !j.tenant.mayUse(d) {
 		return "the job does not need this helper"
-	case known == nil && (j.groupState.latest != nil || j.hasConnectedAttempt() || r.Fence.Term == p.s.term):
-		return "the helper's group has ended"
-	case known == nil: // The helper is the first of its group to reconnect after an election.
+	}
+	if known == nil {
+		superseded := j.groupState.latest != nil || j.hasConnectedAttempt()
+		if superseded || r.Fence.Term == p.s.term {
+			return "the helper's group has ended"
+		}
+		return "" // The helper is the first of its group to reconnect after an election.
+	}
+	switch {
 	case known.participants[0].missingSince.IsZero() && j.coordinator(known) == nil:
 		return "the coordinator is gone"
 	case !awaited && (known.confirmed || r.Rank < len(known.participants)):
@@ -109,9 +123,9 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 		known = &group{division: r.Division, open: r.Open, frugal: r.Frugal}
 	}
 	p.learnParticipants(known, r)
-	at := &known.participants[r.Rank]
-	at.missingSince = time.Time{}
-	at.Left = false
+	participant := &known.participants[r.Rank]
+	participant.missingSince = time.Time{}
+	participant.Left = false
 	j.groupState.coordinatorLost = nil
 	if r.IsCoordinator && j.hasOtherGroup(known) { // Another group has the helpers, so it continues alone as a second attempt.
 		for i := 1; i < len(known.participants); i++ {
@@ -120,14 +134,14 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	} else if r.IsCoordinator && j.groupState.latest != known {
 		j.groupState.latest, j.groupState.takeoverCandidates = known, nil
 	}
-	does := asWhole
+	kind := asWhole
 	if r.IsHelper {
-		does = asHelper
+		kind = asHelper
 	} else if r.IsCoordinator || j.groupState.latest == known { // A helper may have joined without the worker's knowledge.
-		does = asCoordinator
+		kind = asCoordinator
 	}
-	leaseRole := role{roleKind: does, group: known, rank: r.Rank}
-	leaseRole.peakBytes = participantBytes(j, d, leaseRole, at.Shards)
+	leaseRole := role{roleKind: kind, group: known, rank: r.Rank}
+	leaseRole.peakBytes = participantBytes(j, d, leaseRole, participant.Shards)
 	l := p.s.createLease(j, d, leaseRole)
 	known.predictedFraction = cmp.Or(known.predictedFraction, known.timeFraction)
 	if !r.IsHelper { // The new lease predicts the time of the whole proof.
@@ -136,12 +150,13 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	known.timeFraction = 0
 	// The coordinator may still be running without a lease. orphanedSince delays a new attempt, so that the coordinator
 	// has time to reconnect.
-	if r.IsHelper && !j.hasConnectedAttempt() && (j.orphanedSince.IsZero() || len(j.leases) > 0) {
+	lacksCoordinator := r.IsHelper && !j.hasConnectedAttempt()
+	if lacksCoordinator && (j.orphanedSince.IsZero() || len(j.leases) > 0) {
 		j.orphanedSince = p.s.now
 	}
 	if !r.IsHelper {
 		for _, h := range l.groupLeases()[1:] {
-			if at := known.participants[h.rank]; at.Left || at.Device != h.device.id {
+			if participant := known.participants[h.rank]; participant.Left || participant.Device != h.device.id {
 				p.s.cancelLease(h, "the coordinator does not know this helper")
 			}
 		}
@@ -155,16 +170,16 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 func (p *groups) learnParticipants(known *group, r Resident) {
 	confirms := !known.confirmed && !r.IsHelper
 	for i, announced := range r.Participants {
-		at := participantRecord{Participant: announced}
-		at.Left = announced.Left || known.confirmed
-		if !at.Left {
-			at.missingSince = p.s.now
+		record := participantRecord{Participant: announced}
+		record.Left = announced.Left || known.confirmed
+		if !record.Left {
+			record.missingSince = p.s.now
 		}
 		switch {
 		case i == len(known.participants):
-			known.participants = append(known.participants, at)
+			known.participants = append(known.participants, record)
 		case confirms && (known.participants[i].Device != announced.Device || announced.Left):
-			known.participants[i] = at
+			known.participants[i] = record
 		}
 	}
 	if confirms {

@@ -155,9 +155,11 @@ func (p *groups) placeOversized(j *job) bool {
 	case devices == nil:
 		p.endHolds(j)
 		j.decision = p.whyNoGroup(j)
+		return false
 	case p.s.now.Before(j.groupState.retryAt):
 		p.endHolds(j)
 		j.decision = waitingFor(WaitGroupRetry)
+		return false
 	case len(j.groupState.helpers) > 0:
 		j.decision = waitingFor(WaitOldHelpers)
 		for _, l := range j.groupState.helpers {
@@ -165,7 +167,11 @@ func (p *groups) placeOversized(j *job) bool {
 				p.s.cancelLease(l, "the job starts again")
 			}
 		}
-	case p.s.shouldWaitForEarlierWorker(j, devices[0]):
+		return false
+	}
+	mustWait := p.s.shouldWaitForEarlierWorker(j, devices[0]) // This also sets j.decision.
+	switch {
+	case mustWait:
 		p.endHolds(j)
 	case !j.tenant.mayUseAll(devices) || j.isAttached() && !p.s.attachments.mayFeed(j):
 		p.releaseDevices(j)
@@ -189,7 +195,9 @@ func (p *groups) placeOversized(j *job) bool {
 // optionalHelper returns the device's only lease if that is a helper without which its open group can finish. Otherwise
 // it returns nil.
 func (p *groups) optionalHelper(d *device) *lease {
-	if l := helperOn(d); l != nil && d.leaseCount() == 1 && l.isInOpenGroup() && p.canFinishWithout(l, false) {
+	l := helperOn(d)
+	onlyHelps := l != nil && d.leaseCount() == 1
+	if onlyHelps && l.isInOpenGroup() && p.canFinishWithout(l, false) {
 		return l
 	}
 	return nil
@@ -221,7 +229,10 @@ func (p *groups) freeHeldDevices(devices []*device) {
 // recallOwnHelpers recalls optional helpers of the job's tenant until the tenant's limit allows the given number of
 // further devices. It recalls no helper if all of them together would not be enough.
 func (p *groups) recallOwnHelpers(j *job, devices int) {
-	own := func(d *device) bool { l := p.optionalHelper(d); return l != nil && l.job.tenant == j.tenant }
+	own := func(d *device) bool {
+		l := p.optionalHelper(d)
+		return l != nil && l.job.tenant == j.tenant
+	}
 	optional := slices.DeleteFunc(slices.Clone(p.s.devices), func(d *device) bool { return !own(d) })
 	if j.tenant.remainingDevices()+len(optional) < devices {
 		return
@@ -276,13 +287,23 @@ func (p *groups) placeLaterJob(f *flow, open []*device) bool {
 			shortest = j
 		}
 	}
-	return next != nil && p.s.placeJob(next) || shortest != nil && shortest != next && p.s.placeJob(shortest)
+	if next != nil {
+		placed := p.s.placeJob(next)
+		if placed {
+			return true
+		}
+	}
+	if shortest == nil || shortest == next {
+		return false
+	}
+	return p.s.placeJob(shortest)
 }
 
 // grantOversized grants an oversized job to the devices, and to further idle devices if no other job waits.
 func (p *groups) grantOversized(j *job, devices []*device) {
 	g := p.planGroup(j, devices)
-	if !j.groupState.moreComing && !p.otherJobsWait(j) {
+	othersNeedDevices := j.groupState.moreComing || p.otherJobsWait(j)
+	if !othersNeedDevices {
 		g = p.bestEnlargement(j, p.appendIdleHelpers(j, devices), g)
 	}
 	p.s.fairness.recordGrant(j)

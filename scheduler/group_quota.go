@@ -71,7 +71,10 @@ func (p *groups) rebalance(quotas []*groupQuota) {
 		return
 	}
 	for _, c := range quotas {
-		if len(c.groupLeases()) >= c.quota || p.s.now.Sub(c.grantedAt) < joinDelay || p.s.now.Before(c.group.mayGrowAt) || p.s.now.Before(c.group.rebalancingUntil) {
+		hasQuota := len(c.groupLeases()) >= c.quota
+		justStarted := p.s.now.Sub(c.grantedAt) < joinDelay
+		mustWait := p.s.now.Before(c.group.mayGrowAt) || p.s.now.Before(c.group.rebalancingUntil)
+		if hasQuota || justStarted || mustWait {
 			continue
 		}
 		g := p.bestGrowth(c.lease, devicesOf(surplus), c.quota)
@@ -100,8 +103,8 @@ func (p *groups) rebalance(quotas []*groupQuota) {
 // gainOverWaiting predicts how much sooner a group ends if it grows now, instead of when the next split proof ends. The
 // devices of a finished proof come at no cost, whereas a recalled helper loses its work.
 func (p *groups) gainOverWaiting(c *groupQuota, g *growthPlan, quotas []*groupQuota) time.Duration {
-	share := p.timeFractionOf(c.lease)
-	if share >= stuckTimeFraction {
+	currentFraction := p.timeFractionOf(c.lease)
+	if currentFraction >= stuckTimeFraction {
 		return g.gain
 	}
 	wait := c.timeLeft(p.s.now)
@@ -110,7 +113,7 @@ func (p *groups) gainOverWaiting(c *groupQuota, g *growthPlan, quotas []*groupQu
 			wait = min(wait, other.timeLeft(p.s.now))
 		}
 	}
-	return clampDuration(float64(wait) * (1 - g.timeFraction/share))
+	return clampDuration(float64(wait) * (1 - g.timeFraction/currentFraction))
 }
 
 // allSurplusHelpers returns the surplus helpers of all groups, beginning with the group that has the highest load.
@@ -128,7 +131,10 @@ func (p *groups) surplusHelpers(c *groupQuota) (helpers []*lease) {
 	spare := c.spareBlocks()
 	for _, h := range slices.Backward(members[1:]) {
 		d := h.device
-		if len(members)-len(helpers) > c.quota && h.maxBlocks() <= spare && d.leaseCount() == 1 && p.s.isUsable(d) && !d.worker.isLeaving() && p.heldFor(d) == nil {
+		isSurplus := len(members)-len(helpers) > c.quota && h.maxBlocks() <= spare
+		staysUsable := p.s.isUsable(d) && !d.worker.isLeaving()
+		hasNoOtherWork := d.leaseCount() == 1 && p.heldFor(d) == nil
+		if isSurplus && staysUsable && hasNoOtherWork {
 			helpers = append(helpers, h)
 			spare -= h.maxBlocks()
 		}

@@ -116,7 +116,9 @@ func (p *groups) requeueAfterHelperLoss(c *lease, reason string) {
 		j.groupState.retryAt = p.s.now.Add(backoff(time.Second, j.groupState.connectionFailures, time.Minute) - time.Second)
 	}
 	p.s.requeueIfNeeded(j, reason)
-	if w := p.s.workers[lost.worker]; lost.worker != "" && (w == nil || !w.connected || w.process != lost.number) {
+	w := p.s.workers[lost.worker]
+	processIsGone := w == nil || !w.connected || w.process != lost.number
+	if lost.worker != "" && processIsGone {
 		p.s.blame.countLostWorker(j, lost)
 	}
 }
@@ -159,9 +161,12 @@ func (p *groups) requeueFailedAttempt(l *lease, reason string) {
 	j.blame.avoid(l.device)
 	p.excludeFromGroups(l.device.id)
 	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
-	if p.isOversized(j) && p.s.blame.countAttempt(j) {
-		p.s.failJob(j, CodeAttempts, fmt.Sprintf("%s; attempt %d of %d in a group, and no single device has the memory", reason, j.blame.attempts, p.s.config.AttemptsMax))
-		return
+	if p.isOversized(j) {
+		exhausted := p.s.blame.countAttempt(j)
+		if exhausted {
+			p.s.failJob(j, CodeAttempts, fmt.Sprintf("%s; attempt %d of %d in a group, and no single device has the memory", reason, j.blame.attempts, p.s.config.AttemptsMax))
+			return
+		}
 	}
 	p.s.requeueIfNeeded(j, reason)
 }

@@ -22,7 +22,11 @@ func (p *groups) planOnSmallDevices(j *job, candidates []*device, most int) *gro
 	spreadOverWorkers(nil, candidates)
 	devices := p.firstGroupThatFits(&j.Job, candidates, min(p.sizeLimit(&j.Job), most))
 	p.chooseCoordinator(j, devices)
-	if devices == nil || !p.allReachCoordinator(devices) || p.s.shouldWaitForEarlierWorker(j, devices[0]) {
+	if devices == nil || !p.allReachCoordinator(devices) {
+		return nil
+	}
+	mustWait := p.s.shouldWaitForEarlierWorker(j, devices[0]) // This also records the wait.
+	if mustWait {
 		return nil
 	}
 	return p.planGroup(j, devices)
@@ -47,7 +51,8 @@ func (p *groups) placeOnSmallDevices(j *job) bool {
 	if g == nil {
 		return false
 	}
-	if !p.otherJobsWait(j) {
+	othersWait := p.otherJobsWait(j)
+	if !othersWait {
 		g = p.bestEnlargement(j, p.appendIdleHelpers(j, g.devices), g)
 	}
 	if !p.beatsWaiting(j, g.predictRunTime(j)) {
@@ -73,7 +78,8 @@ func (p *groups) recallSmallDevices(j *job, helpers []*lease) bool {
 	spare := map[*group]int{}
 	for _, h := range helpers {
 		d, c := h.device, h.job.coordinator(h.group)
-		if c == nil || d.fits(j) || p.optionalHelper(d) != h || !feasible.allows(d) {
+		recallable := c != nil && !d.fits(j) && p.optionalHelper(d) == h
+		if !recallable || !feasible.allows(d) {
 			continue
 		}
 		if _, known := spare[h.group]; !known {

@@ -44,7 +44,8 @@ func (h *heap[T]) update(x T) {
 }
 
 func (h *heap[T]) fix(i int) {
-	if !h.down(i) {
+	moved := h.down(i)
+	if !moved {
 		h.up(i)
 	}
 }

@@ -114,7 +114,8 @@ func (p *groups) releaseDevices(j *job) {
 func (p *groups) endHolds(j *job) {
 	p.releaseDevices(j)
 	if j.groupState.devicesNeeded > 0 {
-		j.groupState.devicesNeeded, p.pendingJobs = 0, slices.DeleteFunc(p.pendingJobs, func(k *job) bool { return k == j })
+		j.groupState.devicesNeeded = 0
+		p.pendingJobs = slices.DeleteFunc(p.pendingJobs, func(k *job) bool { return k == j })
 	}
 }
 
@@ -129,7 +130,8 @@ func (p *groups) addPending(j *job, devices int) {
 // wouldStarveTenantGroup reports whether the job would use up a part of its tenant's limit on devices that a pending
 // job of the same tenant needs for its group. Consensus jobs and pending jobs are exempt.
 func (p *groups) wouldStarveTenantGroup(j *job) bool {
-	return j.tenant.limits.Devices > 0 && j.Class != Consensus && j.groupState.devicesNeeded == 0 && slices.ContainsFunc(p.pendingJobs, func(k *job) bool {
+	exempt := j.Class == Consensus || j.groupState.devicesNeeded != 0
+	return j.tenant.limits.Devices > 0 && !exempt && slices.ContainsFunc(p.pendingJobs, func(k *job) bool {
 		return k.tenant == j.tenant && (j.tenant.remainingDevices() <= k.groupState.devicesNeeded || p.isOversized(j))
 	})
 }

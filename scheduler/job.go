@@ -150,7 +150,7 @@ func (s *Scheduler) accountJob(j *job, add bool) {
 // handleJobAccepted creates and queues a job that Raft has committed. It ignores a replayed event, and replaces a known
 // job if the event is a later revival.
 func (s *Scheduler) handleJobAccepted(e JobAccepted) {
-	asked := s.reservations.live[e.Reservation]
+	reservation := s.reservations.live[e.Reservation]
 	s.reservations.release(s, e.Reservation)
 	spec := e.Job
 	spec.Class = min(spec.Class, classCount-1)
@@ -170,19 +170,20 @@ func (s *Scheduler) handleJobAccepted(e JobAccepted) {
 		orderKey:      spec.OrderedAt.UnixNano() + int64(spec.Class)*int64(s.config.AgeStep),
 		rateIndex:     s.rates.index(spec.RateKey),
 		queuePosition: queuePosition{flowIndex: -1, classIndex: -1},
-		groupState:    jobGroupState{moreComing: asked != nil && asked.moreComing},
+		groupState:    jobGroupState{moreComing: reservation != nil && reservation.moreComing},
 		checks:        jobChecks{proofsWanted: 1},
 		caller:        callerState{heapIndex: -1},
 	}
 	j.waitBegan = spec.Accepted
-	if asked == nil && s.now.Before(s.holdOffUntil) { // This leader did not admit it, so an earlier leader may have granted it.
+	if reservation == nil && s.now.Before(s.holdOffUntil) { // This leader did not admit it, so an earlier leader may have granted it.
 		j.orphanedSince, j.inherited = s.now, true
 		j.waitBegan = s.now
 	}
 	if j.isAttached() {
 		s.attachments.awaitCaller(j)
 	}
-	s.jobs[spec.ID], s.lastArrivalAt = j, s.now
+	s.jobs[spec.ID] = j
+	s.lastArrivalAt = s.now
 	s.fairness.addJob(j)
 	s.suspicion.track(j)
 	s.counters.Accepted++

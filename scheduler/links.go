@@ -66,14 +66,16 @@ func (p *groups) handleUnreachedHelper(c *lease, rank int) {
 // recordConnectionFailure keeps two workers out of the same group for a while. It also deletes the entries of from
 // whose back-off ended long ago.
 func (p *groups) recordConnectionFailure(from *worker, to WorkerID) {
-	maps.DeleteFunc(from.link.backoffs, func(_ WorkerID, cut connectionBackoff) bool { return p.s.now.Sub(cut.retryAt) > connectionBackoffMax })
+	maps.DeleteFunc(from.link.backoffs, func(_ WorkerID, entry connectionBackoff) bool {
+		return p.s.now.Sub(entry.retryAt) > connectionBackoffMax
+	})
 	if p.s.workers[to] == nil {
 		return
 	}
-	cut := from.link.backoffs[to]
-	cut.failures++
-	cut.failedAt, cut.retryAt = p.s.now, p.s.now.Add(backoff(connectionBackoffMin, cut.failures, connectionBackoffMax))
-	from.link.backoffs[to] = cut
+	entry := from.link.backoffs[to]
+	entry.failures++
+	entry.failedAt, entry.retryAt = p.s.now, p.s.now.Add(backoff(connectionBackoffMin, entry.failures, connectionBackoffMax))
+	from.link.backoffs[to] = entry
 }
 
 // noteHelperLink records from a helper's report whether the helper could connect to its coordinator. The helper gets
@@ -110,9 +112,11 @@ func (p *groups) canHelp(coordinator, d *device) bool {
 // unreachablePairs lists the pairs of connected workers whose latest connection has recently failed, in order.
 func (p *groups) unreachablePairs() (pairs []Unreachable) {
 	for _, from := range p.s.workers { // sorted below
-		for id, cut := range from.link.backoffs {
-			recent := p.s.now.Before(cut.retryAt) || p.s.now.Sub(cut.failedAt) < unreachableShownMin
-			if to := p.s.workers[id]; from.connected && to != nil && to.connected && recent {
+		for id, entry := range from.link.backoffs {
+			recent := p.s.now.Before(entry.retryAt) || p.s.now.Sub(entry.failedAt) < unreachableShownMin
+			to := p.s.workers[id]
+			bothConnected := from.connected && to != nil && to.connected
+			if bothConnected && recent {
 				pairs = append(pairs, Unreachable{from.id, id})
 			}
 		}

@@ -30,7 +30,9 @@ type loadingState struct {
 func loadingOf(l *lease, state DeviceState) Work {
 	// A device that takes over from a lost coordinator may work on the key before it lists the part as running.
 	takesOver := state.Running == Fence{} && l.group != nil && l.group.resumed
-	if (l.fence == state.Running || takesOver) && state.Key.Stage != "" && state.Key.Done < 1 {
+	ownsKeyWork := l.fence == state.Running || takesOver
+	keyInProgress := state.Key.Stage != "" && state.Key.Done < 1
+	if ownsKeyWork && keyInProgress {
 		return state.Key
 	}
 	if at := slices.IndexFunc(state.Receiving, func(r Receiving) bool { return r.Fence == l.fence }); at >= 0 {
@@ -53,7 +55,9 @@ func (l *lease) updateLoading(state DeviceState, now time.Time) {
 	if done > g.done || w.Stage == StageKey && state.Steps != g.steps {
 		g.advancedAt = now
 	}
-	g.done, g.steps, g.lastSeen = max(g.done, done), state.Steps, now
+	g.done = max(g.done, done)
+	g.steps = state.Steps
+	g.lastSeen = now
 }
 
 // advancedWithin reports whether the part is in a loading stage, and has advanced in it within the last d.
