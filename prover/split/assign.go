@@ -24,7 +24,8 @@ func (c *Coordinator) AssignShards(s *ParticipantState, shares []int) {
 	c.nextOwners = make([]*member, s.Job.Shards())
 	c.setShares(shares)
 	c.assignToLastHolders()
-	if !c.resumed && c.hasAllMembers() && (shares != nil || s.Job.Plan.Even) {
+	prefersRanges := shares != nil || s.Job.Plan.Even
+	if prefersRanges && !c.resumed && c.hasAllMembers() {
 		assignRanges(c.members, c.owners)
 	}
 	// Without an even plan, the first shards have the quotient's rows, so the shards are assigned round-robin.
@@ -52,7 +53,9 @@ func assignRanges(members, byShard []*member) {
 // member is the last choice at each load. If the shard fits no member, an open group waits for a joiner, and any other group fails.
 func (c *Coordinator) reassign(shard int) {
 	for _, loadFactor := range [...]int{1, Overload} {
-		candidates := slices.DeleteFunc(slices.Clone(c.members), func(m *member) bool { return m.joining || !c.fits(m, shard, loadFactor) })
+		candidates := slices.DeleteFunc(slices.Clone(c.members), func(m *member) bool {
+			return m.joining || !c.fits(m, shard, loadFactor)
+		})
 		if warm := slices.DeleteFunc(slices.Clone(candidates), c.needsWarmUp); len(warm) > 0 {
 			candidates = warm
 		}
@@ -73,7 +76,9 @@ func (c *Coordinator) reassign(shard int) {
 // needsWarmUp reports whether a member would have to catch up with a proof that is under way, and can instead do so by a warm-up.
 // Such a member owns no shard, so it would inherit all shards of a lost member, and the others would wait for its rows.
 func (c *Coordinator) needsWarmUp(m *member) bool {
-	return c.isOpen() && (c.resumed || len(c.finishedSteps) > 0) && m.link != nil && !slices.Contains(c.owners, m)
+	isUnderWay := c.resumed || len(c.finishedSteps) > 0
+	canWarmUp := c.isOpen() && m.link != nil
+	return isUnderWay && canWarmUp && !slices.Contains(c.owners, m)
 }
 
 // reassignExcessShards reassigns the shards for which a member has no memory. This is needed because shards are assigned

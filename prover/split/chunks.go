@@ -36,7 +36,8 @@ func (c *Coordinator) relayChunks() {
 	c.relayDone = written
 	go func() {
 		defer close(written)
-		if c.relay.send(c.chunkFrames...) == nil { // after a failure, the helpers lose their relay and are dropped
+		err := c.relay.send(c.chunkFrames...)
+		if err == nil { // after a failure, the helpers lose their relay and are dropped
 			_ = c.relay.Stream.Close()
 		}
 	}()

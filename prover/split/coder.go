@@ -54,14 +54,18 @@ func (c *coder) next(n int) (b []byte) {
 		c.buf = slices.Grow(c.buf, n)[:len(c.buf)+n]
 		return c.buf[len(c.buf)-n:]
 	}
-	if c.mode == modeDecode && c.require(n <= len(c.buf), "the message is too short") {
-		b, c.buf = c.buf[:n], c.buf[n:]
+	if c.mode == modeDecode {
+		ok := c.require(n <= len(c.buf), "the message is too short")
+		if ok {
+			b, c.buf = c.buf[:n], c.buf[n:]
+		}
 	}
 	return b
 }
 
 func (c *coder) bytes(v []byte) {
-	if b := c.next(len(v)); c.mode == modeDecode {
+	b := c.next(len(v))
+	if c.mode == modeDecode {
 		copy(v, b)
 	} else {
 		copy(b, v)
@@ -85,7 +89,8 @@ func (c *coder) words(v []uint32, limit uint32) {
 		v[i] = binary.LittleEndian.Uint32(b[4*i : 4*i+4])
 		largest = max(largest, v[i])
 	}
-	if !c.require(largest <= limit, "a word is out of range") {
+	ok := c.require(largest <= limit, "a word is out of range")
+	if !ok {
 		clear(v)
 	}
 }
@@ -93,7 +98,11 @@ func (c *coder) words(v []uint32, limit uint32) {
 // elems visits elements, whose bytes in memory are their encoding.
 func (c *coder) elems(x *field.Ext, v []field.Elem) {
 	c.bytes(field.Bytes(v))
-	if c.mode == modeDecode && !c.require(x.Base.Reduced(v), "a word is out of range") {
+	if c.mode != modeDecode {
+		return
+	}
+	ok := c.require(x.Base.Reduced(v), "a word is out of range")
+	if !ok {
 		clear(v)
 	}
 }
@@ -119,7 +128,8 @@ func (c *coder) stridedElems(x *field.Ext, v []field.Elem, stride int) {
 		return
 	}
 	copyRuns(field.Bytes(v), field.WordBytes*stride, b, field.WordBytes*x.D)
-	if !c.require(x.Base.Reduced(v), "a word is out of range") {
+	ok := c.require(x.Base.Reduced(v), "a word is out of range")
+	if !ok {
 		clear(v)
 	}
 }
@@ -156,7 +166,8 @@ func (c *coder) flag(value bool) bool {
 
 // boolean is flag for a field. Only reading writes to it, because several goroutines may encode one step.
 func (c *coder) boolean(v *bool) {
-	if value := c.flag(*v); c.mode == modeDecode {
+	value := c.flag(*v)
+	if c.mode == modeDecode {
 		*v = value
 	}
 }

@@ -12,7 +12,8 @@ const compareSlack = 10 * time.Second
 // computed again by the next member, step by step. At the first difference, all other members compute that result
 // too. Compare blames no member: each member's journal now has its results, so the journals can outvote a wrong member.
 func (c *Coordinator) Compare() (differ bool) {
-	if c.repeatDisputedCheck() {
+	hasDispute := c.repeatDisputedCheck()
+	if hasDispute {
 		return true
 	}
 	if len(c.members) < 2 || c.err != nil {
@@ -46,7 +47,9 @@ func (c *Coordinator) Compare() (differ bool) {
 // same possible causes as a whole proof.
 func (c *Coordinator) UsedNoHelper() bool {
 	byHelper := func(m *member) bool { return m != c.members[0] }
-	return c.isOpen() && !slices.ContainsFunc(c.finishedSteps, func(s *step) bool { return slices.ContainsFunc(s.computedBy, byHelper) })
+	return c.isOpen() && !slices.ContainsFunc(c.finishedSteps, func(s *step) bool {
+		return slices.ContainsFunc(s.computedBy, byHelper)
+	})
 }
 
 func (c *Coordinator) repeatTimeout() time.Duration {
@@ -73,7 +76,13 @@ func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf 
 		}
 	}
 	firstMismatch = -1
-	for timeout := c.clock.after(repeatTimeout); pending > 0 && (timeout != nil || !c.clock.hasTimeouts()) || c.members[0].inFlight != nil; {
+	timeout := c.clock.after(repeatTimeout)
+	for {
+		timedOut := timeout == nil && c.clock.hasTimeouts()
+		awaitsResults := pending > 0 && !timedOut
+		if !awaitsResults && c.members[0].inFlight == nil {
+			break
+		}
 		select {
 		case <-timeout:
 			timeout = nil
@@ -86,7 +95,9 @@ func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf 
 			missing -= len(r.shardResults)
 			for k, result := range r.shardResults {
 				b.recordResult("compare", r, k, "")
-				if i := r.shards[k]; result.digest != s.resultDigests[i] && (firstMismatch < 0 || i < firstMismatch) {
+				i := r.shards[k]
+				differs := result.digest != s.resultDigests[i]
+				if differs && (firstMismatch < 0 || i < firstMismatch) {
 					firstMismatch = i
 				}
 			}

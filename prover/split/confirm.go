@@ -32,13 +32,19 @@ func (c *Coordinator) confirmTrees() error {
 // FRI folds only the rows of owners, so nothing else finds the wrong traces or masks of a CPU that has lost all its shards.
 func (c *Coordinator) ownerMustConfirm(commit *step, shard int) bool {
 	builder := commit.computedBy[shard]
-	return commit.checksums[shard] != Digest{} && c.owners[shard] != nil && (!slices.Contains(c.owners, builder) || c.isUncheckedByFRI(builder))
+	hasChecksum := commit.checksums[shard] != Digest{}
+	if !hasChecksum || c.owners[shard] == nil {
+		return false
+	}
+	return !slices.Contains(c.owners, builder) || c.isUncheckedByFRI(builder)
 }
 
 // isUncheckedByFRI reports whether the last codeword has been gathered without a result of the member. Its degree then says nothing about
 // that member's rows, even if a hedge has given the member a shard since.
 func (c *Coordinator) isUncheckedByFRI(m *member) bool {
-	return slices.ContainsFunc(c.finishedSteps, func(s *step) bool { return s.kind == shard.Gather && !slices.Contains(s.computedBy, m) })
+	return slices.ContainsFunc(c.finishedSteps, func(s *step) bool {
+		return s.kind == shard.Gather && !slices.Contains(s.computedBy, m)
+	})
 }
 
 // needsRebuilding reports whether nothing has checked a subtree so far.

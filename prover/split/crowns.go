@@ -54,7 +54,10 @@ func (list crowns) find(step Digest) *crown {
 // add keeps the crowns that are new and fit within the limits.
 func (list *crowns) add(more ...crown) {
 	for _, k := range more {
-		if list.find(k.step) == nil && len(*list) < maxCrowns && encodedBytes(list.visit)+encodedBytes(k.visit) <= maxCrownBytes {
+		if list.find(k.step) != nil || len(*list) >= maxCrowns {
+			continue
+		}
+		if encodedBytes(list.visit)+encodedBytes(k.visit) <= maxCrownBytes {
 			*list = append(*list, k)
 		}
 	}
@@ -91,7 +94,8 @@ func (c *Coordinator) shouldShareCrown(s *step) bool {
 		return true
 	}
 	j := c.state.Job
-	return s.buildsSubtrees && s.tree.Folding && c.isOpen() && j.LogLeaves(s.tree) >= j.CrownLog()+logLeavesPerSharedNode
+	commitsFRIRound := s.buildsSubtrees && s.tree.Folding
+	return commitsFRIRound && c.isOpen() && j.LogLeaves(s.tree) >= j.CrownLog()+logLeavesPerSharedNode
 }
 
 // shareCrowns sends the new crowns to the helpers that wait for a request. The other helpers get them with their next request.
@@ -136,7 +140,8 @@ func (t *stepExecutor[T]) restore(k *crown) []shardResult {
 	shardResults := make([]shardResult, j.Shards())
 	for i := range shardResults {
 		result := shard.ResultOf[T]{Digests: slices.Clone(k.nodes[i*width:][:width])}
-		shardResults[i] = shardResult{result: result, digest: resultMessage[T]{job: j, result: &result}.resultDigest(), checksum: k.checksums[i]}
+		digest := resultMessage[T]{job: j, result: &result}.resultDigest()
+		shardResults[i] = shardResult{result: result, digest: digest, checksum: k.checksums[i]}
 	}
 	return shardResults
 }

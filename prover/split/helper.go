@@ -37,8 +37,12 @@ func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *optio
 	)
 	for limit := maxRequestBytes(s.Job); ; {
 		r := &request[T]{job: s.Job}
-		if err := l.receive(limit, r.visit); err != nil || r.isNotice() && len(r.crowns) == 0 {
+		if err := l.receive(limit, r.visit); err != nil {
 			return err
+		}
+		isDismissal := r.isNotice() && len(r.crowns) == 0
+		if isDismissal {
+			return nil
 		}
 		s.crowns.add(r.crowns...)
 		p.cacheKeyCrown(s.Job, r.crowns)
@@ -46,8 +50,13 @@ func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *optio
 			continue
 		}
 		if r.delivery != chunksAlreadySent {
+			source := l
+			if r.delivery == chunksViaRelay {
+				source = relay
+			}
 			var err error
-			if chunks, err = receiveChunks(map[chunkDelivery]*Link{chunksInline: l, chunksViaRelay: relay}[r.delivery], s.Job, p.dev.For, r.chunksDigest); err != nil {
+			chunks, err = receiveChunks(source, s.Job, p.dev.For, r.chunksDigest)
+			if err != nil {
 				return l.fail(err)
 			}
 			chunksDigest = r.chunksDigest

@@ -90,17 +90,18 @@ func (b *barrier) planWarmUp(r *call) (expected []int) {
 // pickSurplusShard chooses a shard that a member could take beside those that it is about to take, or returns -1. It prefers a
 // block that the member has, and otherwise the last shard of the member that is furthest above its share.
 func (c *Coordinator) pickSurplusShard(m *member, taking []int) int {
-	surplus := map[*member]int{}
+	shardCounts := map[*member]int{}
 	blocks := m.blocksIncluding(c, taking)
 	for i, owner := range c.owners {
-		surplus[cmp.Or(c.nextOwners[i], owner)]++
+		shardCounts[cmp.Or(c.nextOwners[i], owner)]++
 	}
 	best, bestScore := -1, 0
 	for i, owner := range slices.Backward(c.owners) {
-		if owner == nil || owner == m || c.nextOwners[i] != nil || surplus[owner] <= owner.share {
+		isAvailable := owner != nil && owner != m && c.nextOwners[i] == nil
+		if !isAvailable || shardCounts[owner] <= owner.share {
 			continue
 		}
-		score := surplus[owner] - owner.share
+		score := shardCounts[owner] - owner.share
 		if blocks[c.blockOf(i)] {
 			score += len(c.owners)
 		} else if m.capacity > 0 && len(blocks) >= m.capacity {
@@ -127,12 +128,13 @@ func (m *member) blocksIncluding(c *Coordinator, extraShards []int) map[int]bool
 // If the proof has reached a further matrix meanwhile, the member lacks its rows, and must warm up again.
 func (c *Coordinator) finishWarmUp(r *call) {
 	hasCurrentRows := r.barrier.step.extendable == c.extendable
+	canMove := r.err == nil && hasCurrentRows && !c.shardsPinned
 	for i, m := range c.nextOwners {
 		if m != r.member {
 			continue
 		}
 		c.nextOwners[i] = nil
-		if r.err == nil && hasCurrentRows && !c.shardsPinned && c.owners[i] != m {
+		if canMove && c.owners[i] != m {
 			c.owners[i] = m
 			c.unrecordedMoves[i] = Stolen
 		}
@@ -142,8 +144,12 @@ func (c *Coordinator) finishWarmUp(r *call) {
 // keepWithOldOwners keeps the shards for which a member has just warmed up with their present owners for the rest of this step, if
 // those have the rows. The new owner would otherwise compute all of them in turn, while the others are idle.
 func (b *barrier) keepWithOldOwners(joiner *member) {
+	if b.shardsPinned {
+		return
+	}
 	for i, owner := range b.owners {
-		if !b.shardsPinned && b.nextOwners[i] == joiner && b.assigned[i] == nil && owner != nil && b.hasBlock(owner, i) {
+		wouldMove := b.nextOwners[i] == joiner && b.assigned[i] == nil
+		if wouldMove && owner != nil && b.hasBlock(owner, i) {
 			b.assigned[i] = owner
 		}
 	}
@@ -184,7 +190,7 @@ const stopPollInterval = 50 * time.Millisecond
 func (b *barrier) checkUnownedShards() (left time.Duration) {
 	hasUnownedShard := false
 	for i, done := range b.done {
-		hasUnownedShard = hasUnownedShard || !done && b.assignee(i) == nil
+		hasUnownedShard = hasUnownedShard || (!done && b.assignee(i) == nil)
 	}
 	now := b.clock.now()
 	if !hasUnownedShard {

@@ -27,10 +27,12 @@ func (k *maskCheck) isStreamsCheck() bool { return k.tree == shard.StreamsTree }
 func (c *Coordinator) startMaskCheck(s *step) error {
 	k := &maskCheck{barrier: c.newBarrier(s)}
 	c.maskChecks = append(c.maskChecks, k)
-	c.awaitWrites(c.sendChecksToIdle(c.dueCheck))
+	written := c.sendChecksToIdle(c.dueCheck)
+	c.awaitWrites(written)
 	localCall := &call{member: c.members[0], shards: []int{0}, start: c.clock.now()}
 	before := c.clock.cpu()
-	if localCall.shardResults, localCall.err = s.executor.compute(localCall.shards, nil); localCall.err != nil {
+	localCall.shardResults, localCall.err = s.executor.compute(localCall.shards, nil)
+	if localCall.err != nil {
 		return localCall.err
 	}
 	localCall.cpu = c.clock.cpu() - before
@@ -46,17 +48,23 @@ func (c *Coordinator) dueCheck(m *member) *maskCheck {
 		return nil
 	}
 	return c.nextCheck(m, func(k *maskCheck) bool {
+		if k.isStreamsCheck() {
+			return true
+		}
 		awaited := func(other *member) bool {
 			return other.inFlight != nil && other.inFlight.maskCheck == k && slices.Contains(c.owners, other)
 		}
-		return k.isStreamsCheck() || !k.confirmed && slices.Contains(c.owners, m) && !slices.ContainsFunc(k.asked, awaited)
+		return !k.confirmed && slices.Contains(c.owners, m) && !slices.ContainsFunc(k.asked, awaited)
 	})
 }
 
 // nextCheck returns the first of the selected checks that a member can do, and has not been asked for.
 func (c *Coordinator) nextCheck(m *member, selected func(*maskCheck) bool) *maskCheck {
+	if m.link == nil || !m.supportsConfirm {
+		return nil
+	}
 	for _, k := range c.maskChecks {
-		if m.link != nil && m.supportsConfirm && !slices.Contains(k.asked, m) && selected(k) {
+		if !slices.Contains(k.asked, m) && selected(k) {
 			return k
 		}
 	}
@@ -135,7 +143,10 @@ func (c *Coordinator) finishMaskChecks() error {
 // because that helper may still be downloading the traces.
 func (c *Coordinator) shouldAwaitCheck(m *member) bool {
 	hasAnsweredInvitation := m.inFlight == nil || m.inFlight.barrier != nil || m.inFlight.isNotice
-	return (m.supportsConfirm || !hasAnsweredInvitation) && (m.rank < c.initialMemberCount || m.hasLoadedTraces && len(m.requestedShards) > 0)
+	maySupportConfirm := m.supportsConfirm || !hasAnsweredInvitation
+	isInitialMember := m.rank < c.initialMemberCount
+	hasHadRows := m.hasLoadedTraces && len(m.requestedShards) > 0
+	return maySupportConfirm && (isInitialMember || hasHadRows)
 }
 
 // repeatDisputedCheck has all other helpers repeat a disputed check, so that the journals can outvote the wrong member. It reports
@@ -147,7 +158,9 @@ func (c *Coordinator) repeatDisputedCheck() bool {
 	}
 	timeout := c.clock.after(c.repeatTimeout())
 	for {
-		c.sendChecksToIdle(func(m *member) *maskCheck { return c.nextCheck(m, func(k *maskCheck) bool { return k == disputed }) })
+		c.sendChecksToIdle(func(m *member) *maskCheck {
+			return c.nextCheck(m, func(k *maskCheck) bool { return k == disputed })
+		})
 		if !slices.ContainsFunc(c.members, func(m *member) bool { return m.inFlight != nil && m.inFlight.maskCheck != nil }) {
 			return true
 		}

@@ -130,13 +130,15 @@ func maxPuzzleWords(j *shard.Job) int {
 
 func visitSeen[T field.Element](c *coder, j *shard.Job, s *shard.SeenOf[T]) {
 	x := j.Sys.Ext
-	if visitOptional(c, &s.Lookups) {
+	hasLookups := visitOptional(c, &s.Lookups)
+	if hasLookups {
 		visitExt(c, x, &s.Lookups.Beta)
 		visitExts(c, x, sizedList(c, &s.Lookups.Prefix, len(j.Sys.Layout.BusNames)))
 	}
 	visitExt(c, x, &s.Alpha)
 	visitExt(c, x, &s.Zeta)
-	if visitOptional(c, &s.Claims) {
+	hasClaims := visitOptional(c, &s.Claims)
+	if hasClaims {
 		visitExt(c, x, &s.Claims.Alpha)
 		starts, sums := sizedList(c, &s.Claims.Starts, len(j.Rounds)), sizedList(c, &s.Claims.Sums, len(j.Rounds))
 		for r, round := range j.Rounds {
@@ -157,5 +159,7 @@ func maxRequestBytes(j *shard.Job) int {
 	for _, round := range j.Rounds {
 		elements += 4 * len(round.Mats)
 	}
-	return maxCrownBytes + 4*(numbers+2*j.Shards()+j.Sys.FRI.NumQueries*(1+2*maxLogHeight)+maxPuzzleWords(j)+field.ElemWords*j.Sys.Ext.D*elements)
+	queryWords := j.Sys.FRI.NumQueries * (1 + 2*maxLogHeight)
+	elementWords := field.ElemWords * j.Sys.Ext.D * elements
+	return maxCrownBytes + 4*(numbers+2*j.Shards()+queryWords+maxPuzzleWords(j)+elementWords)
 }

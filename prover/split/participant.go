@@ -72,7 +72,8 @@ type checksummer interface {
 
 // runRequest computes what is requested.
 func (p *participant[T]) runRequest(r *request[T]) ([]shardResult, []frame, error) {
-	if !p.recordChallenges(&r.step.Seen, r.chunksDigest) {
+	consistent := p.recordChallenges(&r.step.Seen, r.chunksDigest)
+	if !consistent {
 		return nil, nil, errChallengeChanged
 	}
 	p.Expect(r.expectedShards)
@@ -94,8 +95,14 @@ func (p *participant[T]) runRequest(r *request[T]) ([]shardResult, []frame, erro
 func (p *participant[T]) recordChallenges(seen *shard.SeenOf[T], chunksDigest Digest) bool {
 	known := &p.challenges
 	common := min(len(known.Betas), len(seen.Betas))
-	if !setOnce(&known.Lookups, seen.Lookups) || !setOnce(&p.chunksDigest, chunksDigest) || !setOnce(&known.Zeta, seen.Zeta) || !setOnce(&known.Claims, seen.Claims) ||
-		common > 0 && !reflect.DeepEqual(known.Betas[:common], seen.Betas[:common]) {
+	consistent := setOnce(&known.Lookups, seen.Lookups) &&
+		setOnce(&p.chunksDigest, chunksDigest) &&
+		setOnce(&known.Zeta, seen.Zeta) &&
+		setOnce(&known.Claims, seen.Claims)
+	if !consistent {
+		return false
+	}
+	if common > 0 && !reflect.DeepEqual(known.Betas[:common], seen.Betas[:common]) {
 		return false
 	}
 	known.Betas = append(known.Betas, seen.Betas[common:]...)
@@ -103,10 +110,10 @@ func (p *participant[T]) recordChallenges(seen *shard.SeenOf[T], chunksDigest Di
 }
 
 // setOnce sets a decision that is still zero, and reports whether a value that is not zero equals the decision.
-func setOnce[V comparable](decision *V, value V) bool {
+func setOnce[V comparable](known *V, value V) bool {
 	var zero V
-	if *decision == zero {
-		*decision = value
+	if *known == zero {
+		*known = value
 	}
-	return value == zero || reflect.DeepEqual(*decision, value)
+	return value == zero || reflect.DeepEqual(*known, value)
 }

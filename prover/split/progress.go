@@ -8,7 +8,8 @@ import (
 
 // dominatesStage reports whether the step is nearly all the work of its stage.
 func (s *step) dominatesStage() bool {
-	return s.isHeavy || s.buildsSubtrees && !s.tree.Folding && s.tree.Round != system.Random
+	isLargeCommitment := s.buildsSubtrees && !s.tree.Folding && s.tree.Round != system.Random
+	return s.isHeavy || isLargeCommitment
 }
 
 // reportProgress tells Coordinator.OnProgress how far the step has come.
@@ -64,7 +65,10 @@ func (b *barrier) awaitedRank() (rank int) {
 	var oldest *call
 	for i, done := range b.done {
 		m := b.assignee(i)
-		if !done && m != nil && m.inFlight != nil && (oldest == nil || m.inFlight.start.Before(oldest.start)) {
+		if done || m == nil || m.inFlight == nil {
+			continue
+		}
+		if oldest == nil || m.inFlight.start.Before(oldest.start) {
 			oldest = m.inFlight
 			rank = m.rank
 		}

@@ -72,7 +72,8 @@ func (m *readyMessage) visitSubtrees(c *coder, shards int) {
 // visitMilliseconds visits a duration.
 func visitMilliseconds(c *coder, d *time.Duration) {
 	n := int(min(d.Milliseconds(), math.MaxInt32))
-	if visitNumber(c, &n, math.MaxInt32); c.mode == modeDecode {
+	visitNumber(c, &n, math.MaxInt32)
+	if c.mode == modeDecode {
 		*d = time.Duration(n) * time.Millisecond
 	}
 }
@@ -84,7 +85,12 @@ func maxReadyBytes(plan shard.Plan) int {
 
 // readyMessage describes a loaded seat.
 func (s *ParticipantState) readyMessage() readyMessage {
-	m := readyMessage{capacity: s.capacity, crowns: slices.Clip(s.crowns), longestRequest: s.longestRequest, earlierTimePerShard: s.timePerShard}
+	m := readyMessage{
+		capacity:            s.capacity,
+		crowns:              slices.Clip(s.crowns),
+		longestRequest:      s.longestRequest,
+		earlierTimePerShard: s.timePerShard,
+	}
 	for i, recency := range s.recency {
 		if recency > 0 {
 			m.heldShards = append(m.heldShards, i)

@@ -31,7 +31,8 @@ type resultMessage[T field.Element] struct {
 
 // newResultMessage returns the answer to a step that reads or writes the given values.
 func newResultMessage[T field.Element](j *shard.Job, s *shard.StepOf[T], result *shard.ResultOf[T], checksum *Digest) resultMessage[T] {
-	if !j.Sys.Hides() || s.Kind != shard.Commit && s.Kind != shard.CommitFold && s.Kind != shard.Query {
+	usesSubtree := s.Kind == shard.Commit || s.Kind == shard.CommitFold || s.Kind == shard.Query
+	if !j.Sys.Hides() || !usesSubtree {
 		checksum = nil
 	}
 	return resultMessage[T]{job: j, result: result, checksum: checksum, isConfirm: s.Kind == shard.Confirm}

@@ -22,16 +22,25 @@ const (
 func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 	thief := r.member
 	wakeAfter = time.Hour
-	if !b.clock.hasTimeouts() || b.isOpen() && thief.link != nil && !thief.hasLoadedTraces && b.shardsPinned {
+	if !b.clock.hasTimeouts() {
 		return wakeAfter
 	}
+	lacksTraces := thief.link != nil && !thief.hasLoadedTraces
+	if b.isOpen() && b.shardsPinned && lacksTraces {
+		return wakeAfter
+	}
+	isSharedGrinding := b.isGrinding && b.isOpen()
 	cost := max(cmp.Or(thief.timePerShard, b.members[0].timePerShard), b.state.timePerShard)
 	for i := range slices.Backward(b.owners) {
 		owner := b.assignee(i)
-		if b.done[i] || owner == nil || owner.inFlight == nil || !b.fits(thief, i, Overload) && !(b.isGrinding && b.isOpen()) {
+		if b.done[i] || owner == nil || owner.inFlight == nil {
 			continue
 		}
-		steal := b.isFirst && !b.isComputing(owner, i) && thief.timePerShard > 0 && b.fits(thief, i, 1)
+		if !b.fits(thief, i, Overload) && !isSharedGrinding {
+			continue
+		}
+		isUnstarted := b.isFirst && !b.isComputing(owner, i)
+		steal := isUnstarted && thief.timePerShard > 0 && b.fits(thief, i, 1)
 		due := b.stepStart.Add(cost*3/2 + stealSlack)
 		if steal && !b.hasBlock(thief, i) {
 			due = b.idleSince(thief).Add(cost + stealSlack)
@@ -41,7 +50,7 @@ func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 				continue
 			}
 			due = b.idleSince(thief).Add(cost*time.Duration(max(len(b.shardsOf(owner)), 1)) + hedgeSlack)
-			if b.isGrinding && b.isOpen() { // It needs no rows, and took the thief as long as the step had run.
+			if isSharedGrinding { // It needs no rows, and took the thief as long as the step had run.
 				due = b.idleSince(thief).Add(b.idleSince(thief).Sub(b.stepStart) + hedgeSlack)
 			}
 		}
@@ -69,7 +78,9 @@ func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 
 // hasBlock reports whether a member has been given a shard in the block of this shard.
 func (b *barrier) hasBlock(m *member, shard int) bool {
-	return slices.ContainsFunc(slices.Concat(m.requestedShards, m.heldShards), func(i int) bool { return b.blockOf(i) == b.blockOf(shard) })
+	return slices.ContainsFunc(slices.Concat(m.requestedShards, m.heldShards), func(i int) bool {
+		return b.blockOf(i) == b.blockOf(shard)
+	})
 }
 
 // isComputing reports whether a member is computing a shard of this step.

@@ -19,7 +19,8 @@ func (c *Coordinator) helperHoldsShards() (holds bool) {
 // coordinator, which is about as long as the requests of the members that have answered.
 func (c *Coordinator) awaitReadyMessages() {
 	began := c.clock.now()
-	for slices.ContainsFunc(c.members, func(m *member) bool { return m.inFlight != nil && m.inFlight.barrier == nil && !m.joining }) {
+	isAwaited := func(m *member) bool { return m.inFlight != nil && m.inFlight.barrier == nil && !m.joining }
+	for slices.ContainsFunc(c.members, isAwaited) {
 		deadline := began
 		for _, m := range c.members {
 			if due := began.Add(2*m.longestRequest + resumeSlack); due.After(deadline) {
@@ -52,7 +53,11 @@ func (c *Coordinator) assignToLastHolders() {
 // revealsTakeover reports whether a call is the first sign of an earlier coordinator. That is possible if the successor had no
 // results itself, and has begun the first step while all other helpers were in a long request.
 func (b *barrier) revealsTakeover(r *call) bool {
-	return b.isFirst && !b.resumed && r.err == nil && len(r.ready.heldShards) > 0 && r.member.rank < b.initialMemberCount
+	if !b.isFirst || b.resumed {
+		return false
+	}
+	reportsHeldShards := r.err == nil && len(r.ready.heldShards) > 0
+	return reportsHeldShards && r.member.rank < b.initialMemberCount
 }
 
 // reassignAfterTakeover repeats AssignShards during the first step. A shard that no member holds stays with an owner that has begun it.
@@ -75,7 +80,7 @@ var departedMember = &member{lost: true}
 func (c *Coordinator) restoreStep(s *step) []any {
 	for _, m := range c.members {
 		k := m.crowns.find(s.digest)
-		if k == nil || !s.extendsMatrices && !s.buildsSubtrees {
+		if k == nil || (!s.extendsMatrices && !s.buildsSubtrees) {
 			continue
 		}
 		shardResults := s.executor.restore(k)
