@@ -5,6 +5,7 @@ import (
 	"rpp-node/prover/system"
 )
 
+// appendJournal adds an entry to the participant's record of results. It drops the entry if the journal is full.
 func (s *ParticipantState) appendJournal(e Entry) {
 	if len(s.Journal) < MaxEntries {
 		s.Journal = append(s.Journal, e)
@@ -16,6 +17,7 @@ var commitLabels = map[system.RoundKind]string{
 	system.Random: "commit-random",
 }
 
+// stepLabel returns the readable name of a step, for Entry.Name.
 func stepLabel(k shard.Kind, id shard.TreeID) string {
 	switch {
 	case k == shard.Commit:

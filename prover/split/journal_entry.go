@@ -4,25 +4,28 @@ package split
 
 import "time"
 
-// Entry is a journal's record of a result that a participant has computed, or has received from a helper.
+// Entry is a journal's record of the result of one step for one shard. The participant has either computed the result
+// or, as the coordinator, received it from a helper. After an invalid proof, the journals of a group are compared to
+// find the faulty participant.
 type Entry struct {
 	Name         string // the readable name of the step
 	Shard        int
-	Step, Result Digest
-	Conducted    bool // this participant has coordinated the step
+	Step, Result Digest // identify the inputs of the step, and the result
+	Conducted    bool   // this participant was the coordinator of the step
 	// CPU is the time that this participant has spent on the result, by Clock.CPU. It is recorded with the first
 	// shard of a request, and the first entry includes loading the traces.
 	CPU time.Duration
 
 	// The remaining fields are set only if Conducted is true.
-	By             int  // the position of the participant that computed the result; 0 is the coordinator
-	Moved          Move // why the shard has moved to that participant, if it has
-	From, To       time.Time
-	Sent, Received int64 // the bytes of a request, recorded with its first shard
+	By             int       // the rank of the participant that computed the result; 0 is the coordinator
+	Moved          Move      // why the shard has moved to that participant, if it has
+	From, To       time.Time // when the request began, and when its result was recorded
+	Sent, Received int64     // the bytes of a request, recorded with its first shard
 }
 
-// CommitKey and QueryKey are the names of the steps of a divided key. A coordinator skips them if its own key has the
-// results, so two correct runs of a proof may differ in them. A run with a new divided key has them all.
+// CommitKey and QueryKey are the names of the steps that commit to and open a divided key, which is a proving key whose
+// preprocessed columns are divided into shards. A coordinator skips these steps if its own key has the results, so two
+// correct runs of a proof may differ in them. A run with a new divided key has them all.
 const CommitKey, QueryKey = "commit-key", "query-key"
 
 // Move is the reason why a shard has a new owner.
@@ -30,8 +33,8 @@ type Move string
 
 // These are the reasons for a move.
 const (
-	Stolen    Move = "stolen"    // its owner had not started it
-	Hedged    Move = "hedged"    // its owner was late with it
+	Stolen    Move = "stolen"    // its owner had not started it, or a helper has prepared to take it over
+	Hedged    Move = "hedged"    // its owner was late, and another participant computed it first
 	Inherited Move = "inherited" // its owner was lost
 )
 

@@ -6,22 +6,24 @@ import "io"
 
 // Listener admits helpers to a proof that is running. A group with a listener is open.
 type Listener struct {
+	// Joins delivers the new helpers. The coordinator reads it while a step runs.
 	Joins <-chan Joiner
-	// OnResult is called for each answer that the coordinator accepts, and Close when no further joiner will be admitted.
-	// Both may be nil.
+	// OnResult is called for each answer that the coordinator accepts, and OnClose when no further joiner will be
+	// admitted. Both may be nil.
 	OnResult, OnClose func()
-	// OnWait, if set, gets the position of a helper whenever the coordinator has nothing to do but to wait for that helper's
-	// results. It gets 0 when the wait has ended.
+	// OnWait, if set, is called with a helper's rank whenever the coordinator has nothing to do but wait for that
+	// helper's results. It is called with 0 when the coordinator is not waiting for a helper.
 	OnWait func(rank int)
-	// OnJournal, if set, gets the journal, and an entry without an end for each shard that is being computed. It is called
-	// whenever either may have changed, and may keep both. The journal only grows.
+	// OnJournal, if set, is called with the coordinator's journal of results, and with an entry without an end time for
+	// each shard that is being computed. It is called whenever either may have changed, and may keep both slices. The
+	// journal only grows.
 	OnJournal func(journal, underWay []Entry)
 }
 
 // Joiner is a helper that joins a running proof. It has the witness.
 type Joiner struct {
-	Rank   int // in the group; no other participant has ever had it
+	Rank   int // its index in the group, which no other participant has ever had
 	Stream io.ReadWriteCloser
-	// Shares has the number of shards that each participant should own from now on, by position.
+	// Shares has the number of shards that each participant should own from now on, by rank.
 	Shares []int
 }
