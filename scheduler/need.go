@@ -153,7 +153,8 @@ func (p *groups) hypotheticalDevices(j *Job, present []*device) (added []*device
 	for range ParticipantsMax {
 		w := *model
 		for _, d := range model.devices {
-			if copied := *d; !d.isWithdrawn() {
+			if !d.isWithdrawn() {
+				copied := *d
 				copied.worker = &w
 				added = append(added, &copied)
 			}
@@ -293,7 +294,10 @@ func (p *groups) selectGroupIgnoring(waived Obstacle, j *Job, candidates []*devi
 		}
 		at := slices.IndexFunc(selections, func(s selection) bool { return s.build == d.build || waived&OtherBuild != 0 })
 		if at < 0 {
-			at, selections = len(selections), append(selections, selection{build: d.build, devices: make([]*device, 0, ParticipantsMax), maxBlocks: make([]int, 0, ParticipantsMax)})
+			at = len(selections)
+			selections = append(selections, selection{
+				build: d.build, devices: make([]*device, 0, ParticipantsMax), maxBlocks: make([]int, 0, ParticipantsMax),
+			})
 		}
 		s := &selections[at]
 		s.add(d, maxBlocks, j.SplitProfile.Blocks, limit)
@@ -320,7 +324,7 @@ func (s *selection) add(d *device, maxBlocks, blocks, limit int) {
 	}
 	s.devices = append(s.devices, d)
 	s.maxBlocks = append(s.maxBlocks, maxBlocks)
-	s.total = s.total + maxBlocks
+	s.total += maxBlocks
 	for len(s.devices) > 0 {
 		least, at := slices.Min(s.maxBlocks), len(s.maxBlocks)-1
 		if len(s.devices) <= limit && s.total-least < blocks {
@@ -329,6 +333,8 @@ func (s *selection) add(d *device, maxBlocks, blocks, limit int) {
 		for s.maxBlocks[at] != least {
 			at--
 		}
-		s.devices, s.maxBlocks, s.total = slices.Delete(s.devices, at, at+1), slices.Delete(s.maxBlocks, at, at+1), s.total-least
+		s.devices = slices.Delete(s.devices, at, at+1)
+		s.maxBlocks = slices.Delete(s.maxBlocks, at, at+1)
+		s.total -= least
 	}
 }

@@ -34,7 +34,8 @@ func (p *groups) describeRules(j *Job, n Need, group []*device) string {
 		if text.rule&workerFaults != 0 {
 			subject = p.excludedBy(text.rule, j, group)
 		}
-		clauses, remedies = append(clauses, fmt.Sprintf(text.clause, subject)), append(remedies, text.remedy)
+		clauses = append(clauses, fmt.Sprintf(text.clause, subject))
+		remedies = append(remedies, text.remedy)
 	}
 	if more := len(p.hypotheticalWorkers(group)); more > 0 {
 		clauses = append(clauses, "there are too few workers")
@@ -60,7 +61,8 @@ func (p *groups) excludedBy(rule Obstacle, j *Job, group []*device) string {
 	for _, d := range group {
 		excluded := p.excludingRules(d, j)&rule != 0 || rule == OtherBuild && d.build != p.s.config.Build
 		if excluded && !named[d.worker.id] {
-			names, named[d.worker.id] = append(names, string(d.worker.id)), true
+			names = append(names, string(d.worker.id))
+			named[d.worker.id] = true
 		}
 	}
 	return joinAbridged(names)
@@ -100,12 +102,14 @@ func (p *groups) describeMemory(j *Job, n Need) string {
 	if devices < 2 {
 		return text
 	}
-	blocks, each := (j.SplitProfile.Blocks+devices-1)/devices, uint64(0)
+	blocksEach := (j.SplitProfile.Blocks + devices - 1) / devices
+	var bytesEach uint64
 	for _, d := range p.s.devices {
-		each = max(each, j.leastMemberBytes(d, blocks))
+		bytesEach = max(bytesEach, j.leastMemberBytes(d, blocksEach))
 	}
-	if each < n.MemoryBytes {
-		text += fmt.Sprintf(", or have %d workers with at least %d MiB each", (j.SplitProfile.Blocks+blocks-1)/blocks, each>>20+1)
+	if bytesEach < n.MemoryBytes {
+		workers := (j.SplitProfile.Blocks + blocksEach - 1) / blocksEach
+		text += fmt.Sprintf(", or have %d workers with at least %d MiB each", workers, bytesEach>>20+1)
 	}
 	return text
 }

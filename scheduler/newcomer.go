@@ -61,7 +61,11 @@ func (l *lease) isCostlyToRepeat() bool {
 // hasTrustedAlternative tells whether the part is with a device that is not trusted, and a trusted device could have it.
 // A short part must be nowhere else. A long part may have a hedge, whose device may be lying too.
 func (s *Scheduler) hasTrustedAlternative(l *lease) bool {
-	if s.isTrusted(l.device) || len(l.job.leases) != 1 && !l.isCostlyToRepeat() || l.job.checks.proofsWanted != 1 || l.isHelper() || l.job.isAttached() {
+	if s.isTrusted(l.device) || l.isHelper() || l.job.isAttached() {
+		return false
+	}
+	shortAndHedged := len(l.job.leases) != 1 && !l.isCostlyToRepeat()
+	if shortAndHedged || l.job.checks.proofsWanted != 1 {
 		return false
 	}
 	for _, d := range s.devices {
@@ -76,9 +80,11 @@ func (s *Scheduler) hasTrustedAlternative(l *lease) bool {
 // had for longer than it should take. Its next proof says better.
 func (s *Scheduler) lowerUntrustedRate(l *lease) {
 	d, ran := l.device, s.now.Sub(l.unblockedAt())
-	if s.isTrusted(d) || !l.hasBegun() || l.isHelper() || ran <= l.predicted {
+	overran := l.hasBegun() && ran > l.predicted
+	if s.isTrusted(d) || l.isHelper() || !overran {
 		return
 	}
 	d.setCellTime(l.job.rateIndex, float64(ran)/float64(l.job.Cells))
-	d.rateOverridden, s.rates.capacityStale = true, true
+	d.rateOverridden = true
+	s.rates.capacityStale = true
 }

@@ -33,20 +33,20 @@ func (j *job) effectivePriority() int64 {
 
 // recordOvertake notes that a queued job is about to be granted, and promotes the lane's oldest job if it is time.
 func (p *fairness) recordOvertake(j *job) {
-	l := j.tenant.queues[j.Class]
-	if j.Priority <= l.lowestPriority {
+	q := j.tenant.queues[j.Class]
+	if j.Priority <= q.lowestPriority {
 		return
 	}
-	l.overtakes++
-	if l.overtakes == 1 {
-		l.overtakenSince = p.s.now
+	q.overtakes++
+	if q.overtakes == 1 {
+		q.overtakenSince = p.s.now
 	}
-	if l.overtakes < overtakesMax || p.s.now.Sub(l.overtakenSince) < overtakenTimeMin {
+	if q.overtakes < overtakesMax || p.s.now.Sub(q.overtakenSince) < overtakenTimeMin {
 		return
 	}
-	l.overtakes = 0
+	q.overtakes = 0
 	oldest := j
-	for _, f := range l.flows {
+	for _, f := range q.flows {
 		for _, k := range f.jobs.items {
 			if !k.promoted && k.isOlderThan(oldest) {
 				oldest = k
@@ -81,19 +81,19 @@ func (p *fairness) recordClassServed(first Class) {
 
 // shouldYield reports whether class a lets the less urgent class b go first. Both must have a lane to offer.
 func (p *fairness) shouldYield(a, b Class) bool {
-	x, y := p.s.classes[a], p.s.classes[b]
-	t, u := x.tenantQueues.first().tenant, y.tenantQueues.first().tenant
-	lead := p.s.config.AgeStep.Seconds() * float64(b-a) * float64(len(p.s.devices))
+	classA, classB := p.s.classes[a], p.s.classes[b]
+	tenantA, tenantB := classA.tenantQueues.first().tenant, classB.tenantQueues.first().tenant
+	leadMax := p.s.config.AgeStep.Seconds() * float64(b-a) * float64(len(p.s.devices))
 	switch {
-	case a == Consensus && t != u && !p.isWithinConsensusShare(t):
+	case a == Consensus && tenantA != tenantB && !p.isWithinConsensusShare(tenantA):
 		return true
-	case a != Consensus && math.Abs(t.virtualTime-u.virtualTime) > lead:
-		return t.virtualTime > u.virtualTime
+	case a != Consensus && math.Abs(tenantA.virtualTime-tenantB.virtualTime) > leadMax:
+		return tenantA.virtualTime > tenantB.virtualTime
 	}
-	if claimA, claimB := p.classOrderKey(x), p.classOrderKey(y); claimA != claimB {
-		return claimB < claimA
+	if keyA, keyB := p.classOrderKey(classA), p.classOrderKey(classB); keyA != keyB {
+		return keyB < keyA
 	}
-	return y.jobs.first().isOlderThan(x.jobs.first())
+	return classB.jobs.first().isOlderThan(classA.jobs.first())
 }
 
 // nextTenantQueue is the lane to serve next among the classes up to last, or nil.

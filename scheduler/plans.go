@@ -42,7 +42,8 @@ type KnownPlans struct{ Keys, Modes uint32 }
 var AllPlans = KnownPlans{Keys: ^uint32(0), Modes: ^uint32(0)}
 
 func (k KnownPlans) includes(n PlanName) bool {
-	return n.Implied || n.Key&^k.Keys == 0 && n.Mode&^k.Modes == 0
+	known := n.Key&^k.Keys == 0 && n.Mode&^k.Modes == 0
+	return n.Implied || known
 }
 
 // Use is the role of a device for which a plan is meant.

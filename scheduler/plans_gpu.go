@@ -22,7 +22,8 @@ func (j *Job) choosePlanByFootprint(d *device) (planChoice, bool) {
 		return planChoice{}, false
 	}
 	use := OnGPU
-	if unsupported := j.Needs&^d.features != 0; unsupported && !j.PlansPending && j.effectivePlans.first(OnGPU) == nil {
+	unsupported := j.Needs&^d.features != 0
+	if unsupported && !j.PlansPending && j.effectivePlans.first(OnGPU) == nil {
 		use = OnCPU
 	}
 	for i := range j.effectivePlans {
@@ -88,6 +89,6 @@ func (j *Job) fallsBackToCPU(d *device) bool {
 	if !d.isGPU {
 		return false
 	}
-	at := j.choosePlan(d)
-	return at.bytes <= d.memoryBytes && at.plan.Use == OnCPU && at.plan != j.effectivePlans.first(OnCPU)
+	choice := j.choosePlan(d)
+	return choice.bytes <= d.memoryBytes && choice.plan.Use == OnCPU && choice.plan != j.effectivePlans.first(OnCPU)
 }

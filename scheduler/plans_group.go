@@ -89,7 +89,8 @@ func (j *job) memberPlan(d *device, alone bool) *DevicePlan {
 	maxBlocks := j.maxBlocksOn(d)
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
-		if j.canUseAsMember(p, d) && j.maxBlocksWith(p, d) == maxBlocks && (best == nil || preference(p) > preference(best)) {
+		eligible := j.canUseAsMember(p, d) && j.maxBlocksWith(p, d) == maxBlocks
+		if eligible && (best == nil || preference(p) > preference(best)) {
 			best = p
 		}
 	}
@@ -143,7 +144,8 @@ func (j *Job) leastBytesWithKey(key uint32, d *device) (least uint64) {
 // canCoordinateFrugally reports whether other devices can join a frugal proof of the job on this device.
 func (d *device) canCoordinateFrugally(j *job) bool {
 	plan, bytes := j.frugalPlan(d)
-	return d.worker.link.supportsFrugalJoins && !d.isGPU && plan != nil && bytes <= d.memoryBytes
+	fits := plan != nil && bytes <= d.memoryBytes
+	return d.worker.link.supportsFrugalJoins && !d.isGPU && fits
 }
 
 // planOf returns the plan for a new lease in a role.

@@ -79,8 +79,8 @@ func (j *Job) leastBytes() uint64 {
 
 // slowdown is the device's time for the whole job, divided by its time in normal mode.
 func (d *device) slowdown(j *job) float64 {
-	if at := j.choosePlan(d); at.bytes <= d.memoryBytes {
-		return max(at.plan.Slowdown, 1)
+	if choice := j.choosePlan(d); choice.bytes <= d.memoryBytes {
+		return max(choice.plan.Slowdown, 1)
 	}
 	return 1
 }
@@ -88,20 +88,20 @@ func (d *device) slowdown(j *job) float64 {
 // wholePlan is the plan that a grant of the whole proof names. That is the plan of choosePlan, unless a later plan is as fast
 // with a key that the device has. The later plan needs less memory, so the bytes of choosePlan also do for it.
 func (j *job) wholePlan(d *device) *DevicePlan {
-	at := j.choosePlan(d)
-	if d.isGPU || j.Key.Bytes == 0 || d.hasKey(j, at.plan) {
-		return at.plan
+	choice := j.choosePlan(d)
+	if d.isGPU || j.Key.Bytes == 0 || d.hasKey(j, choice.plan) {
+		return choice.plan
 	}
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
 		// The members of a group have made a shared key, so a single device has only a part of it.
 		hasWholeKey := d.hasKey(j, p) && !p.SharesKey
-		asFast := p.Use == OnCPU && p.Slowdown <= at.plan.Slowdown
-		if hasWholeKey && asFast && j.hostBytesOn(p, d) <= at.bytes {
+		asFast := p.Use == OnCPU && p.Slowdown <= choice.plan.Slowdown
+		if hasWholeKey && asFast && j.hostBytesOn(p, d) <= choice.bytes {
 			return p
 		}
 	}
-	return at.plan
+	return choice.plan
 }
 
 // bytesAfterUpgrade is the memory of a plan that would fit the device if its worker knew all plans, or 0.

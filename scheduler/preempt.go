@@ -30,7 +30,11 @@ type preemption struct{ s *Scheduler }
 
 // longRunningLease is the device's running part if that is long and less urgent than consensus, and otherwise nil.
 func (p *preemption) longRunningLease(d *device) *lease {
-	if l := d.currentLease(); l != nil && l.job.Class != Consensus && !l.isHelper() && !l.finished && l.isLong(p.s.now) {
+	l := d.currentLease()
+	if l == nil || l.isHelper() || l.finished {
+		return nil
+	}
+	if l.job.Class != Consensus && l.isLong(p.s.now) {
 		return l
 	}
 	return nil
@@ -41,7 +45,8 @@ func (l *lease) canPauseFor(j *job) bool {
 	if l.isPreemptor() || l.job.blame.mustRunAlone { // A guest may have outlasted the part that it has paused.
 		return false
 	}
-	if l.job.isAttached() && l.isSplit() && l.group.resumed && !l.isRunning() { // Its worker would kill the former part, which has the traces.
+	pendingTakeover := l.isSplit() && l.group.resumed && !l.isRunning()
+	if l.job.isAttached() && pendingTakeover { // Its worker would kill the former part, which has the traces.
 		return false
 	}
 	d := l.device
@@ -54,7 +59,9 @@ func (l *lease) canPauseFor(j *job) bool {
 			need += other.job.AttachedBytes
 		}
 	}
-	return d.canPause && (!l.isSplit() || l.isInOpenGroup()) && need <= d.memoryBytes-d.memoryBytes/preemptorMargin
+	inClosedGroup := l.isSplit() && !l.isInOpenGroup()
+	bothFit := need <= d.memoryBytes-d.memoryBytes/preemptorMargin
+	return d.canPause && !inClosedGroup && bothFit
 }
 
 // totalRunTime is how long the whole part takes, as far as is known.
@@ -73,7 +80,11 @@ func (l *lease) progressLostByKill(now time.Time) time.Duration {
 // isKillable tells whether the part may be killed, which ends when its job has lost as much as the part takes. The job
 // thus loses less than two whole attempts. An attached job needs its caller for another feed.
 func (l *lease) isKillable(now time.Time) bool {
-	return l.job.progressLost < l.totalRunTime(now) && !l.job.caller.absent && !l.job.caller.absenceAllowed && !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
+	callerGone := l.job.caller.absent || l.job.caller.absenceAllowed
+	if l.job.progressLost >= l.totalRunTime(now) || callerGone {
+		return false
+	}
+	return !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
 		return other != l && !other.isCancelled() && (other.job.isAttached() || other.job.Class == Consensus)
 	})
 }
@@ -87,7 +98,11 @@ func (p *preemption) mayPause(l *lease) bool {
 // recall, unless all its pauses are brief.
 func (p *preemption) mayPauseHelperFor(helper *lease, j *job) bool {
 	d := helper.device
-	if helper != d.currentLease() || d.leaseCount() >= min(p.s.config.QueueDepth, 2) || helper.remainingSinceStart(p.s.now) <= pauseAfter || !helper.canPauseFor(j) {
+	if helper != d.currentLease() || d.leaseCount() >= min(p.s.config.QueueDepth, 2) {
+		return false
+	}
+	endsSoon := helper.remainingSinceStart(p.s.now) <= pauseAfter
+	if endsSoon || !helper.canPauseFor(j) {
 		return false
 	}
 	forgoesHelpers := d.predictRunTime(j) > recruitTimeMin && p.s.groups.isJoinable(j, d) && p.s.groups.shouldDisplace(j, helper) // No helper can join a guest.
@@ -112,32 +127,41 @@ func (p *preemption) isPreemptible(d *device) bool {
 		return true
 	}
 	l := p.longRunningLease(d)
-	return l != nil && d.preemptor() == nil && (d.canPause && p.mayPause(l) || l.isKillable(p.s.now))
+	if l == nil || d.preemptor() != nil {
+		return false
+	}
+	pausable := d.canPause && p.mayPause(l)
+	return pausable || l.isKillable(p.s.now)
 }
 
 // preempt grants a consensus job the device of a long part, unless another device is free soon enough.
 func (p *preemption) preempt(j *job) bool {
-	if j.blame.mustRunAlone || j.checks.proofsWanted > 1 || j.isAttached() || !p.s.fairness.isWithinConsensusShare(j.tenant) || !p.s.groups.lacksOnlyDevices(j) {
+	if j.blame.mustRunAlone || j.checks.proofsWanted > 1 || j.isAttached() {
+		return false
+	}
+	if !p.s.fairness.isWithinConsensusShare(j.tenant) || !p.s.groups.lacksOnlyDevices(j) {
 		return false
 	}
 	// The end of a long part is hard to predict, so only other parts count toward sure.
 	certainWait, likelyWait := durationMax, durationMax
-	var toPause, toKill, preemptor *lease
+	var toPause, toKill, preemptorToKill *lease
 	helperYields := false
 	feasible := p.s.filter(j, forPreempt)
 	for _, d := range p.s.devices {
 		if !feasible.allows(d) {
 			continue
 		}
-		l, wait := p.longRunningLease(d), max(p.s.freeAt(d).Sub(p.s.now), p.s.waitForGPU(d, j))
-		switch head := d.currentLease(); {
+		l := p.longRunningLease(d)
+		wait := max(p.s.freeAt(d).Sub(p.s.now), p.s.waitForGPU(d, j))
+		head := d.currentLease()
+		switch {
 		case head != nil && head.isHelper():
 			helperYields = helperYields || p.mayPauseHelperFor(head, j) || p.s.groups.shouldDisplace(j, head)
 			if p.yieldsAfterPreemptor(head, j) {
-				if g := p.killablePreemptor(d); g == nil {
+				if killable := p.killablePreemptor(d); killable == nil {
 					likelyWait = min(likelyWait, p.preemptorTimeLeft(d))
-				} else if preemptor == nil || g.grantedAt.After(preemptor.grantedAt) {
-					preemptor = g
+				} else if preemptorToKill == nil || killable.grantedAt.After(preemptorToKill.grantedAt) {
+					preemptorToKill = killable
 				}
 			}
 		case l == nil:
@@ -146,25 +170,31 @@ func (p *preemption) preempt(j *job) bool {
 			}
 		case d.preemptor() != nil:
 			likelyWait = min(likelyWait, d.preemptor().predictRunTime())
-		case d.leaseCount() >= p.s.config.QueueDepth, p.s.shouldWaitForEarlierWorker(j, d):
-		case l.canPauseFor(j):
-			if p.mayPause(l) && (toPause == nil || cmp.Or(len(l.job.groupState.helpers)-len(toPause.job.groupState.helpers), cmp.Compare(d.predictRunTime(j), toPause.device.predictRunTime(j))) < 0) {
-				toPause = l
+		case d.leaseCount() >= p.s.config.QueueDepth:
+		default:
+			awaitsWorker := p.s.shouldWaitForEarlierWorker(j, d)
+			switch {
+			case awaitsWorker:
+			case l.canPauseFor(j):
+				if p.mayPause(l) && (toPause == nil || l.isBetterToPause(toPause, j)) {
+					toPause = l
+				}
+			case l.isKillable(p.s.now) && (toKill == nil || l.runTime(p.s.now) < toKill.runTime(p.s.now)):
+				toKill = l
 			}
-		case l.isKillable(p.s.now) && (toKill == nil || l.runTime(p.s.now) < toKill.runTime(p.s.now)):
-			toKill = l
 		}
 		if l != nil {
 			likelyWait = min(likelyWait, l.timeLeft(p.s.now))
 		}
 	}
+	prefersHelper := helperYields && toPause != nil && toPause.isCoordinator()
 	switch {
-	case toPause != nil && certainWait > pauseAfter && !(helperYields && toPause.isCoordinator()):
+	case toPause != nil && certainWait > pauseAfter && !prefersHelper:
 		p.pauseFor(j, toPause)
 	case helperYields || min(certainWait, likelyWait) <= longPartThreshold:
 		return false
-	case preemptor != nil:
-		p.killPreemptor(j, preemptor)
+	case preemptorToKill != nil:
+		p.killPreemptor(j, preemptorToKill)
 		return false
 	case toKill != nil:
 		p.killFor(j, toKill)
@@ -173,6 +203,15 @@ func (p *preemption) preempt(j *job) bool {
 	}
 	p.s.dequeue(j)
 	return true
+}
+
+// isBetterToPause reports whether l should be paused for the job rather than other. It prefers the part whose job has
+// fewer helpers, and then the device that proves the job faster.
+func (l *lease) isBetterToPause(other *lease, j *job) bool {
+	return cmp.Or(
+		len(l.job.groupState.helpers)-len(other.job.groupState.helpers),
+		cmp.Compare(l.device.predictRunTime(j), other.device.predictRunTime(j)),
+	) < 0
 }
 
 // pauseFor pauses a part, and grants the job its device.
@@ -223,7 +262,9 @@ func (p *preemption) killFor(j *job, victim *lease) {
 // it takes far too long. Another part was granted ahead, because the long part seemed about to end.
 func (p *preemption) revokeDelayedConsensus(d *device) {
 	if l := d.preemptor(); l != nil {
-		if held := p.s.now.Sub(l.grantedAt) - longPartThreshold - l.job.valuesDownloadTime(); held > l.timeLimit || held > p.s.lateAfter(l.predictRunTime()) && p.s.hasUntriedWorker(l.job) {
+		held := p.s.now.Sub(l.grantedAt) - longPartThreshold - l.job.valuesDownloadTime()
+		late := held > p.s.lateAfter(l.predictRunTime())
+		if held > l.timeLimit || late && p.s.hasUntriedWorker(l.job) {
 			reason := fmt.Sprintf("%s has not finished the job in %s", d.id, roundDuration(p.s.now.Sub(l.grantedAt)))
 			p.s.recordDecision(Decision{Kind: "lost", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: reason})
 			l.job.blame.avoid(d)

@@ -10,14 +10,18 @@ import (
 
 // preemptor is the part for which the device's running part is paused, or nil.
 func (d *device) preemptor() *lease {
-	if len(d.queue) > 1 {
-		if head := d.currentLease(); head != nil {
-			if at := slices.IndexFunc(d.queue, func(l *lease) bool { return l.isPreemptor() && !l.isCancelled() && l != head }); at >= 0 {
-				return d.queue[at]
-			}
-		}
+	if len(d.queue) < 2 {
+		return nil
 	}
-	return nil
+	head := d.currentLease()
+	if head == nil {
+		return nil
+	}
+	at := slices.IndexFunc(d.queue, func(l *lease) bool { return l.isPreemptor() && !l.isCancelled() && l != head })
+	if at < 0 {
+		return nil
+	}
+	return d.queue[at]
 }
 
 // PausedFor returns the lease that is paused while a guest's lease lasts. It returns false for a lease that is no guest.
@@ -31,24 +35,24 @@ func (s *Scheduler) PausedFor(preemptor Fence) (Fence, bool) {
 
 // preemptorTimeLeft predicts how long the device's guest still takes. It is 0 if there is no guest.
 func (p *preemption) preemptorTimeLeft(d *device) time.Duration {
-	g := d.preemptor()
-	if g == nil {
+	l := d.preemptor()
+	if l == nil {
 		return 0
 	}
-	return (g.predictRunTime() - p.s.now.Sub(g.grantedAt)).Abs()
+	return (l.predictRunTime() - p.s.now.Sub(l.grantedAt)).Abs()
 }
 
 // killablePreemptor returns the device's guest if a consensus job should not wait for it, and otherwise nil. Only a job that has
 // never been killed qualifies, so no guest starves.
 func (p *preemption) killablePreemptor(d *device) *lease {
-	g := d.preemptor()
-	if g == nil || g.job.Class == Consensus || p.preemptorTimeLeft(d) <= longPartThreshold {
+	l := d.preemptor()
+	if l == nil || l.job.Class == Consensus || p.preemptorTimeLeft(d) <= longPartThreshold {
 		return nil
 	}
-	if g.job.progressLost > 0 || g.job.caller.absent {
+	if l.job.progressLost > 0 || l.job.caller.absent {
 		return nil
 	}
-	return g
+	return l
 }
 
 // yieldsAfterPreemptor reports whether only a guest, which may be cancelled, keeps a helper from making way for a consensus job.

@@ -54,27 +54,28 @@ type progressEstimator struct {
 }
 
 // speed is 1 for a proof that runs as predicted.
-func (g *progressEstimator) speed() float64 {
-	return (g.actualGain + initialSpeedWeight*cmp.Or(g.initialSpeed, 1)) / (g.predictedGain + initialSpeedWeight)
+func (e *progressEstimator) speed() float64 {
+	return (e.actualGain + initialSpeedWeight*cmp.Or(e.initialSpeed, 1)) / (e.predictedGain + initialSpeedWeight)
 }
 
 // advance takes a report of a part that has run for the given time. whole is the predicted time of the whole proof.
-func (g *progressEstimator) advance(w Work, ran, whole time.Duration) {
-	elapsed := max(ran-g.ran, 0)
-	due := float64(elapsed) / float64(whole)
-	done := min(max(min(g.done+due*g.speed(), w.Begun), w.Done, g.done), shownMax)
+func (e *progressEstimator) advance(w Work, ran, whole time.Duration) {
+	elapsed := max(ran-e.ran, 0)
+	predicted := float64(elapsed) / float64(whole)
+	extrapolated := min(e.done+predicted*e.speed(), w.Begun)
+	done := min(max(extrapolated, w.Done, e.done), shownMax)
 	stage := cmp.Or(w.Stage, StageLoad)
-	g.overrun += elapsed
-	if done > g.done || stage != g.stage {
-		g.overrun = 0
+	e.overrun += elapsed
+	if done > e.done || stage != e.stage {
+		e.overrun = 0
 	}
 	if stage != StageLoad { // Loading says nothing about the speed of the prover.
-		g.actualGain += done - g.done
-		g.predictedGain += due
+		e.actualGain += done - e.done
+		e.predictedGain += predicted
 	}
-	g.stage = stage
-	g.done = done
-	g.ran += elapsed
+	e.stage = stage
+	e.done = done
+	e.ran += elapsed
 }
 
 // updateEstimator reads the heartbeat of a running part.
@@ -101,14 +102,14 @@ func (l *lease) updateEstimator(state DeviceState) {
 
 // initialEstimator is the gauge of a new lease. A successor continues the gauge of the lost coordinator, because the
 // group keeps most of its results. That gauge stands still until the successor has caught up.
-func (l *lease) initialEstimator() (g progressEstimator) {
+func (l *lease) initialEstimator() (e progressEstimator) {
 	if l.group != nil && l.group.resumed {
-		g = l.job.groupEstimator
+		e = l.job.groupEstimator
 	}
-	g.stage = StageLoad
-	g.ran = 0
-	g.overrun = 0
-	return g
+	e.stage = StageLoad
+	e.ran = 0
+	e.overrun = 0
+	return e
 }
 
 // adoptedEstimator reconstructs a gauge as it was when the part last completed some work.
@@ -116,12 +117,12 @@ func (l *lease) adoptedEstimator(w Work, ran time.Duration) progressEstimator {
 	if w.Rough {
 		return progressEstimator{}
 	}
-	g := progressEstimator{done: min(w.Done, shownMax), ran: ran - min(max(w.DoneAgo, 0), ran)}
-	g.initialSpeed = (g.done + initialSpeedWeight) / (float64(g.ran)/float64(l.proofTime()) + initialSpeedWeight)
+	e := progressEstimator{done: min(w.Done, shownMax), ran: ran - min(max(w.DoneAgo, 0), ran)}
+	e.initialSpeed = (e.done + initialSpeedWeight) / (float64(e.ran)/float64(l.proofTime()) + initialSpeedWeight)
 	if l.isCoordinator() { // It may have inherited the work.
-		g.initialSpeed = min(g.initialSpeed, 1)
+		e.initialSpeed = min(e.initialSpeed, 1)
 	}
-	return g
+	return e
 }
 
 // proofTime predicts the whole proof for the attempt's present devices.
@@ -134,16 +135,16 @@ func (l *lease) proofTime() time.Duration {
 
 // shownProgress describes an attempt. A step that has overrun is expected to need half of its overrun again.
 func (l *lease) shownProgress() Progress {
-	g := l.estimator
-	if g.stage == "" {
-		g = l.initialEstimator()
+	e := l.estimator
+	if e.stage == "" {
+		e = l.initialEstimator()
 	}
 	whole := l.proofTime()
 	return l.loading.addTo(Progress{
-		Stage:  g.stage,
-		Done:   g.done,
-		Left:   max(clampDuration((1-g.done)*float64(whole)/g.speed()), g.overrun/2, time.Second),
-		Late:   g.stage != StageLoad && g.overrun > max(overrunMin, whole/overrunDivisor),
+		Stage:  e.stage,
+		Done:   e.done,
+		Left:   max(clampDuration((1-e.done)*float64(whole)/e.speed()), e.overrun/2, time.Second),
+		Late:   e.stage != StageLoad && e.overrun > max(overrunMin, whole/overrunDivisor),
 		Paused: l.isRunning() && l.device.preemptor() != nil && l.device.preemptor() != l,
 	})
 }

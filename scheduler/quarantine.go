@@ -79,8 +79,11 @@ func (p *quarantine) entryFor(d *device) DeviceID {
 
 // isQuarantined reports whether a device is quarantined, even if its worker no longer offers it.
 func (p *quarantine) isQuarantined(id DeviceID, w WorkerID) bool {
+	if p.devices[id] || p.workers[w] {
+		return true
+	}
 	d := p.s.deviceByID[id]
-	return p.devices[id] || p.workers[w] || d != nil && d.quarantined
+	return d != nil && d.quarantined
 }
 
 // proposeDevice proposes a device's quarantine, and its node's quarantine if enough of the node's devices are quarantined.

@@ -55,11 +55,11 @@ type flow struct {
 	blockedInPass uint64 // the pass that found that none of its jobs can be placed
 }
 
-func (l *tenantQueue) virtualTime() float64 {
-	if l.class == Consensus {
-		return l.tenant.consensusVirtualTime
+func (q *tenantQueue) virtualTime() float64 {
+	if q.class == Consensus {
+		return q.tenant.consensusVirtualTime
 	}
-	return l.tenant.virtualTime
+	return q.tenant.virtualTime
 }
 
 func (j *job) isOlderThan(k *job) bool {
@@ -79,7 +79,7 @@ func newClassQueue() *classQueue {
 				}
 				return a.tenant.name < b.tenant.name
 			},
-			indexOf: func(l *tenantQueue) *int { return &l.heapIndex },
+			indexOf: func(q *tenantQueue) *int { return &q.heapIndex },
 		},
 	}
 }
@@ -107,20 +107,20 @@ func (s *Scheduler) enqueue(j *job, reason explanation) {
 		j.decision = waitingFor(WaitCaller)
 		return
 	}
-	c, l := s.classes[j.Class], j.tenantQueue()
-	if l.count == 0 {
+	c, q := s.classes[j.Class], j.tenantQueue()
+	if q.count == 0 {
 		s.fairness.catchUpToBaseline(j.tenant, j.Class)
-		l.lowestPriority, l.overtakes = j.Priority, 0
-		c.tenantQueues.push(l)
+		q.lowestPriority, q.overtakes = j.Priority, 0
+		c.tenantQueues.push(q)
 	}
-	f := l.flowFor(j)
+	f := q.flowFor(j)
 	j.queued, j.queuePosition.flow = true, f
 	f.jobs.push(j)
 	c.jobs.push(j)
 	s.accountQueued(j, true)
-	l.count = l.count + 1
-	l.lowestPriority = min(l.lowestPriority, j.Priority)
-	f.cells = f.cells + j.Cells
+	q.count++
+	q.lowestPriority = min(q.lowestPriority, j.Priority)
+	f.cells += j.Cells
 }
 
 // dequeue takes the job out of its queue and gives back the device held for it.
@@ -133,37 +133,46 @@ func (s *Scheduler) dequeue(j *job) {
 	if !j.queued {
 		return
 	}
-	c, l := s.classes[j.Class], j.tenantQueue()
+	c, q := s.classes[j.Class], j.tenantQueue()
 	j.queuePosition.flow.jobs.remove(j)
 	j.queuePosition.flow.cells -= j.Cells
 	if j.queuePosition.flow.jobs.len() == 0 {
 		f := j.queuePosition.flow
-		l.flows = slices.DeleteFunc(l.flows, func(x *flow) bool { return x == f })
+		q.flows = slices.DeleteFunc(q.flows, func(x *flow) bool { return x == f })
 	}
 	c.jobs.remove(j)
 	s.accountQueued(j, false)
 	j.queued, j.queuePosition.flow = false, nil
-	l.count--
-	if l.count == 0 {
-		c.tenantQueues.remove(l)
+	q.count--
+	if q.count == 0 {
+		c.tenantQueues.remove(q)
 	}
 }
 
 // flowFor finds or makes the job's flow.
-func (l *tenantQueue) flowFor(j *job) *flow {
-	like := flowKey{j.blame.mustRunAlone, j.isAttached(), len(j.blame.avoided) > 0 || j.checks.proofsWanted > 1, bits.Len64(j.MemoryBytes + j.keptWitnessBytes()), bits.Len64(j.leastBytes()), j.Level, j.Needs, j.rateIndex}
-	if at := slices.IndexFunc(l.flows, func(f *flow) bool { return f.flowKey == like }); at >= 0 {
-		return l.flows[at]
+func (q *tenantQueue) flowFor(j *job) *flow {
+	key := flowKey{
+		alone:      j.blame.mustRunAlone,
+		attached:   j.isAttached(),
+		retried:    len(j.blame.avoided) > 0 || j.checks.proofsWanted > 1,
+		memoryBits: bits.Len64(j.MemoryBytes + j.keptWitnessBytes()),
+		leastBits:  bits.Len64(j.leastBytes()),
+		level:      j.Level,
+		needs:      j.Needs,
+		rate:       j.rateIndex,
 	}
-	f := &flow{flowKey: like, jobs: heap[*job]{less: (*job).precedes, indexOf: func(j *job) *int { return &j.queuePosition.flowIndex }}}
-	l.flows = append(l.flows, f)
+	if at := slices.IndexFunc(q.flows, func(f *flow) bool { return f.flowKey == key }); at >= 0 {
+		return q.flows[at]
+	}
+	f := &flow{flowKey: key, jobs: heap[*job]{less: (*job).precedes, indexOf: func(j *job) *int { return &j.queuePosition.flowIndex }}}
+	q.flows = append(q.flows, f)
 	return f
 }
 
 // nextFlow is the first flow, by its first job, that this pass has not found blocked.
-func (l *tenantQueue) nextFlow(pass uint64) *flow {
+func (q *tenantQueue) nextFlow(pass uint64) *flow {
 	var best *flow
-	for _, f := range l.flows {
+	for _, f := range q.flows {
 		if f.blockedInPass != pass && (best == nil || f.jobs.first().precedes(best.jobs.first())) {
 			best = f
 		}

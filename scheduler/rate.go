@@ -97,7 +97,8 @@ func (s *Scheduler) applyOfferedRates(d *device, offer Device) {
 			d.setCellTime(i, ns)
 		}
 	}
-	d.features, d.hostCellTime = offer.Supports, 1e9/(s.config.RateDefault*float64(max(1, d.threads)))
+	d.features = offer.Supports
+	d.hostCellTime = 1e9 / (s.config.RateDefault * float64(max(1, d.threads)))
 	if len(keys) > 0 {
 		// What was not measured is large: of small proofs a good part is grinding.
 		d.defaultCellTime = least
@@ -144,7 +145,8 @@ func (s *Scheduler) updateRate(d *device, j *job, wall time.Duration) {
 func (s *Scheduler) updateRatesFromReport(l *lease, r Report) {
 	took := s.plausibleRunTime(l, r.Wall)
 	whole := l.wholeProofTime(took)
-	switch beganAlone := l.initialShards == 1<<logShardsMax; {
+	beganAlone := l.initialShards == 1<<logShardsMax
+	switch {
 	case !l.isCoordinator():
 	case beganAlone && took > l.device.predictRunTime(l.job):
 		// It would have taken still longer alone. A device that seems too fast for any helper would otherwise stay so.

@@ -15,8 +15,8 @@ func (p *groups) waitingJobs() (jobs []*job) {
 		slices.SortFunc(queues, func(a, b *tenantQueue) int {
 			return cmp.Or(cmp.Compare(a.virtualTime(), b.virtualTime()), cmp.Compare(a.tenant.name, b.tenant.name))
 		})
-		for _, l := range queues {
-			for _, f := range l.flows {
+		for _, q := range queues {
+			for _, f := range q.flows {
 				if len(jobs) < flowsTriedMax {
 					jobs = append(jobs, f.jobs.first())
 				}
@@ -76,7 +76,11 @@ func (p *groups) displaceHelpers() {
 		if f.jobs.len() <= p.finishingSoonCount(j) {
 			continue
 		}
-		for j != nil && p.tryPauseHelper(j, helpers) {
+		for j != nil {
+			paused := p.tryPauseHelper(j, helpers)
+			if !paused {
+				break
+			}
 			j = nil
 			if f.jobs.len() > 0 {
 				j = f.jobs.first()
@@ -90,9 +94,11 @@ func (p *groups) displaceHelpers() {
 		p.recallForHedge(helpers)
 	}
 	recalling := slices.ContainsFunc(p.s.devices, p.isBeingFreed)
+	isOptional := func(h *lease) bool { return p.optionalHelper(h.device) != nil }
 	// No device may be open, so that an oversized job has not been tried.
 	for _, j := range p.waitingJobs() {
-		if p.formingJob == nil && j.groupState.devicesNeeded == 0 && p.needsGroup(j) && slices.ContainsFunc(helpers, func(h *lease) bool { return p.optionalHelper(h.device) != nil }) {
+		mayStartForming := p.formingJob == nil && j.groupState.devicesNeeded == 0 && p.needsGroup(j)
+		if mayStartForming && slices.ContainsFunc(helpers, isOptional) {
 			p.s.placeJob(j)
 		}
 		if !recalling && j.queued {
@@ -127,14 +133,26 @@ func (p *groups) tryPauseHelper(j *job, helpers []*lease) bool {
 	var best *lease
 	bestCost := 0
 	for _, h := range helpers {
-		if h.isCancelled() || h.job == j || !p.s.preemption.mayPauseHelperFor(h, j) || !p.wouldTakeDevice(j, h.device) || p.s.shouldWaitForEarlierWorker(j, h.device) {
+		if h.isCancelled() || h.job == j {
+			continue
+		}
+		if !p.s.preemption.mayPauseHelperFor(h, j) || !p.wouldTakeDevice(j, h.device) {
+			continue
+		}
+		awaitsWorker := p.s.shouldWaitForEarlierWorker(j, h.device)
+		if awaitsWorker {
 			continue
 		}
 		cost := len(h.job.groupState.helpers)
 		if slices.ContainsFunc(h.job.groupState.helpers, func(l *lease) bool { return l.device.preemptor() != nil }) {
 			cost = 0
 		}
-		if best == nil || cmp.Or(cost-bestCost, cmp.Compare(h.device.predictRunTime(j), best.device.predictRunTime(j)), cmp.Compare(h.pausedFor, best.pausedFor)) < 0 {
+		better := best == nil || cmp.Or(
+			cost-bestCost,
+			cmp.Compare(h.device.predictRunTime(j), best.device.predictRunTime(j)),
+			cmp.Compare(h.pausedFor, best.pausedFor),
+		) < 0
+		if better {
 			best, bestCost = h, cost
 		}
 	}
@@ -160,7 +178,11 @@ func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device
 	for ; jobs > 0; jobs-- {
 		var best *lease
 		for _, h := range helpers {
-			if (spare > 0 || h.job.tenant == j.tenant) && p.shouldDisplace(j, h) && (best == nil || p.isCheaperToRecall(h, best)) {
+			withinLimit := spare > 0 || h.job.tenant == j.tenant
+			if !withinLimit || !p.shouldDisplace(j, h) {
+				continue
+			}
+			if best == nil || p.isCheaperToRecall(h, best) {
 				best = h
 			}
 		}
@@ -178,7 +200,10 @@ func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device
 
 // shouldDisplace reports whether a waiting job should get a helper's device.
 func (p *groups) shouldDisplace(j *job, helper *lease) bool {
-	if helper.isCancelled() || helper.job == j || helper.device.leaseCount() > 1 || !p.canFinishWithout(helper, j.Class == Consensus) {
+	if helper.isCancelled() || helper.job == j || helper.device.leaseCount() > 1 {
+		return false
+	}
+	if !p.canFinishWithout(helper, j.Class == Consensus) {
 		return false
 	}
 	return p.isWorthInterrupting(helper, j) && p.wouldTakeDevice(j, helper.device) && !p.s.shouldWaitForEarlierWorker(j, helper.device)
@@ -230,20 +255,31 @@ func (p *groups) canFinishWithout(helper *lease, urgent bool) bool {
 			maxBlocks += l.maxBlocks()
 		}
 	}
-	return maxBlocks >= j.SplitProfile.Blocks || (urgent || !p.isOversized(j)) && (maxBlocks == 0 || overloadFactor*maxBlocks >= j.SplitProfile.Blocks)
+	if maxBlocks >= j.SplitProfile.Blocks {
+		return true
+	}
+	mayOverload := urgent || !p.isOversized(j)
+	return mayOverload && (maxBlocks == 0 || overloadFactor*maxBlocks >= j.SplitProfile.Blocks)
 }
 
 // recallForHedge recalls a helper if a proof without helpers is late, and no device is idle for its hedge.
 func (p *groups) recallForHedge(helpers []*lease) {
 	for _, d := range p.s.devices {
 		l := d.currentLease()
-		if l == nil || l.isSplit() && !l.stall.overdue || !p.s.needsHedge(l) || !p.s.isWithinHedgeBudget(l.job) || p.s.bestHedgeDevice(l.job) != nil {
+		if l == nil || l.isSplit() && !l.stall.overdue {
+			continue
+		}
+		if !p.s.needsHedge(l) || !p.s.isWithinHedgeBudget(l.job) || p.s.bestHedgeDevice(l.job) != nil {
 			continue
 		}
 		j := l.job
 		for _, h := range helpers {
 			e := h.device
-			if h.isCancelled() || e.leaseCount() > 1 || h.remainingSinceStart(p.s.now) <= longPartThreshold || !p.canFinishWithout(h, false) {
+			if h.isCancelled() || e.leaseCount() > 1 {
+				continue
+			}
+			endsSoon := h.remainingSinceStart(p.s.now) <= longPartThreshold
+			if endsSoon || !p.canFinishWithout(h, false) {
 				continue
 			}
 			if e.predictRunTime(j) < l.remainingSinceStart(p.s.now) && p.s.allows(forHedge, j, e) && p.wouldTakeDevice(j, e) {

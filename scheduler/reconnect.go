@@ -51,7 +51,8 @@ func (s *Scheduler) shouldWaitForEarlierWorker(j *job, d *device) bool {
 // attached part must have its witness, and ends an attempt that has none yet, so that the caller need not feed again.
 // A coordinator must still have helpers, or be able to finish without them.
 func (s *Scheduler) hasHeadStart(j *job, d *device, r Resident) bool {
-	if len(j.leases) != 1 || j.checks.proofsWanted != 1 || j.hasLeaseOnWorker(d.worker) || !s.mayBeLong(j, d) {
+	singleAttempt := len(j.leases) == 1 && j.checks.proofsWanted == 1
+	if !singleAttempt || j.hasLeaseOnWorker(d.worker) || !s.mayBeLong(j, d) {
 		return false
 	}
 	return r.hasProgress(j) && (r.canFinishAlone(j, d) || j.hasHelpers(j.groupOf(r)))
@@ -59,10 +60,14 @@ func (s *Scheduler) hasHeadStart(j *job, d *device, r Resident) bool {
 
 // hasProgress reports whether the part has begun to prove. An attached part needs its witness for that.
 func (r Resident) hasProgress(j *job) bool {
-	return r.Finished || r.Started && (!j.isAttached() || r.Fed)
+	hasWitness := !j.isAttached() || r.Fed
+	return r.Finished || r.Started && hasWitness
 }
 
 // canFinishAlone reports whether the part can make the proof without helpers.
 func (r Resident) canFinishAlone(j *job, d *device) bool {
-	return !r.IsCoordinator || r.Finished || r.Open && d.fits(j)
+	if !r.IsCoordinator || r.Finished {
+		return true
+	}
+	return r.Open && d.fits(j)
 }

@@ -18,16 +18,22 @@ const (
 // recruitHelpers is for a job that is about to be granted to a device. It recalls the helpers that the job should begin with,
 // and reports whether the job must wait for devices to become free.
 func (p *groups) recruitHelpers(j *job, first *device) (wait bool) {
-	if first.predictRunTime(j) < recruitTimeMin || !p.isJoinable(j, first) || len(j.leases)+len(j.groupState.helpers)+len(j.blame.avoided) > 0 {
+	hasOtherAttempt := len(j.leases)+len(j.groupState.helpers)+len(j.blame.avoided) > 0
+	if first.predictRunTime(j) < recruitTimeMin || !p.isJoinable(j, first) || hasOtherAttempt {
 		return false
 	}
 	if p.s.now.Sub(j.groupState.recruitedAt) > p.s.config.rebalanceGain() {
-		if j.groupState.moreComing || p.otherJobsWait(j) || !p.recallFairShare(j, first) {
+		if j.groupState.moreComing || p.otherJobsWait(j) {
+			return false
+		}
+		getsHelpers := p.recallFairShare(j, first)
+		if !getsHelpers {
 			return false
 		}
 		j.groupState.recruitedAt = p.s.now
 	}
-	if p.s.now.Sub(j.groupState.recruitedAt) > p.s.config.AheadTime+recruitWait || first.leaseCount() == 0 && !slices.ContainsFunc(p.s.devices, p.isBeingFreed) {
+	timedOut := p.s.now.Sub(j.groupState.recruitedAt) > p.s.config.AheadTime+recruitWait
+	if timedOut || first.leaseCount() == 0 && !slices.ContainsFunc(p.s.devices, p.isBeingFreed) {
 		return false
 	}
 	j.decision = waitingFor(WaitRecruits)
@@ -36,7 +42,8 @@ func (p *groups) recruitHelpers(j *job, first *device) (wait bool) {
 
 // isBeingFreed reports whether the device has nothing but a helper that was recalled.
 func (p *groups) isBeingFreed(d *device) bool {
-	return d.leaseCount() == 1 && len(d.queue) == 1 && d.queue[0].isHelper() && d.queue[0].isCancelled() && p.s.isUsable(d)
+	hasOneLease := d.leaseCount() == 1 && len(d.queue) == 1
+	return hasOneLease && d.queue[0].isHelper() && d.queue[0].isCancelled() && p.s.isUsable(d)
 }
 
 // recallFairShare recalls helpers for a new job, as far as the job gains more than their groups lose. It reports whether the
@@ -49,7 +56,8 @@ func (p *groups) recallFairShare(j *job, first *device) bool {
 	var gainThreshold time.Duration
 	for len(candidates) > 0 && len(idle)+len(taken) < quota {
 		at := p.cheapestCandidate(j, candidates, taken)
-		taken, candidates = append(taken, candidates[at]), slices.Delete(candidates, at, at+1)
+		taken = append(taken, candidates[at])
+		candidates = slices.Delete(candidates, at, at+1)
 		g := p.planGroup(j, p.appendHelpers(j, slices.Clone(idle), devicesOf(taken)))
 		if g == nil || !p.isWorthEnlarging(j, g, without) {
 			continue

@@ -46,8 +46,11 @@ func (s *Scheduler) handleReport(r Report) {
 		return
 	}
 	s.counters.Reports++
-	if l.isCoordinator() && s.groups.handleCoordinatorReport(l, r) {
-		return
+	if l.isCoordinator() {
+		handled := s.groups.handleCoordinatorReport(l, r)
+		if handled {
+			return
+		}
 	}
 	if j.isSampleCheck() && r.Outcome != Proved { // nothing is held against a job that has a proof
 		s.handleUnavailable(j, d, r)

@@ -191,7 +191,8 @@ func (s *Scheduler) handleEvent(e Event) {
 		s.groups.handleAudited(e)
 		s.suspicion.handleAudited(e)
 	case Configured:
-		s.config, s.strandedCheckAt = e.Config, s.now
+		s.config = e.Config
+		s.strandedCheckAt = s.now
 	case Resumed:
 		s.resumedAt = s.now
 	case Tick:

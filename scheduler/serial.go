@@ -26,9 +26,11 @@ func (s Serial) total(shards, members int) float64 {
 func (j *Job) SerialOn(threads int) Serial {
 	cells := serialCells + float64(serialCellsPerWireByte*float64(j.SplitProfile.WireBytes))
 	whole := float64(max(j.Cells-min(j.keyCells(), j.Cells), 1))
-	waiting, messages := min(max(threads, 1), threadsMax), cellsPerMember
+	waiting := min(max(threads, 1), threadsMax)
+	messages := cellsPerMember
 	if j.Cells < defaultSplitCells { // The operator has lowered the limit, and so accepts the costs that the limit stands for.
-		waiting, messages = waiting-1, 0
+		waiting--
+		messages = 0
 	}
 	perCell := float64(waiting) / whole
 	return Serial{Fixed: cells * perCell, PerShard: serialCellsPerShard * perCell, PerMember: messages / whole}

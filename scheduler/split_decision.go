@@ -39,7 +39,7 @@ func (p *groups) planSplit(j *job, first *device) (_ *groupPlan, why string) {
 		return nil, fmt.Sprintf("the job has %d cells of work, and limits.split_cells is %d", j.Cells, p.s.config.SplitCells)
 	case j.progressLost > 0 && j.groupState.latest != nil && !j.groupState.latest.open: // Such a group cannot be paused, so it would be killed again.
 		return nil, "its last group was pre-empted"
-	case j.groupState.splitDisabled || j.blame.mustRunAlone || j.checks.proofsWanted > 1 || len(j.blame.avoided) > 0 || len(j.groupState.helpers) > 0:
+	case j.hasFailedAttempt():
 		return nil, "an attempt has failed"
 	case j.groupState.moreComing || p.otherJobsWait(j):
 		return nil, "other jobs are waiting"
@@ -60,6 +60,13 @@ func (p *groups) planSplit(j *job, first *device) (_ *groupPlan, why string) {
 	alone := p.latency(j, first, 1)
 	return g, fmt.Sprintf("%s, split over %d devices: predicted %s instead of %s alone; %s",
 		jobKind(j.RateKey, j.Class), len(g.devices), roundDuration(p.latencyWithKey(j, g)), roundDuration(alone), p.describePrediction(j, g))
+}
+
+// hasFailedAttempt reports whether the job bears any mark of an earlier attempt that rules out a new split: a failure,
+// a proof that must be repeated, or helpers that still have leases.
+func (j *job) hasFailedAttempt() bool {
+	failed := j.groupState.splitDisabled || j.blame.mustRunAlone || len(j.blame.avoided) > 0
+	return failed || j.checks.proofsWanted > 1 || len(j.groupState.helpers) > 0
 }
 
 const reasonNoHelper = "no idle device can help"
@@ -220,7 +227,8 @@ func slowness(d, coordinator *device, j *job) float64 {
 // rateRatio is the coordinator's rate divided by a helper's rate. A helper is never timed alone, so it uses whichever of the
 // rates for such jobs and the devices' general rates makes the devices more alike.
 func rateRatio(d, coordinator *device, j *job) float64 {
-	specific, general := d.cellTime(j.rateIndex)/coordinator.cellTime(j.rateIndex), d.defaultCellTime/coordinator.defaultCellTime
+	specific := d.cellTime(j.rateIndex) / coordinator.cellTime(j.rateIndex)
+	general := d.defaultCellTime / coordinator.defaultCellTime
 	switch {
 	case min(specific, general) > similarSpeedFactor:
 		return min(specific, general)
@@ -243,7 +251,10 @@ func (p *groups) otherJobsWait(j *job) bool {
 			idle = append(idle, d)
 		}
 		for _, l := range slices.Concat(d.queue, d.incoming) {
-			if !l.isCancelled() && !l.hasBegun() && !l.isPreemptor() && !l.isHelper() && !l.job.isAttached() || l == d.currentLease() && p.s.isUntrustedAndLate(l) {
+			unstarted := !l.isCancelled() && !l.hasBegun()
+			tiedToDevice := l.isPreemptor() || l.isHelper() || l.job.isAttached()
+			couldMove := unstarted && !tiedToDevice
+			if couldMove || l == d.currentLease() && p.s.isUntrustedAndLate(l) {
 				others = append(others, l.job)
 			}
 		}
@@ -253,9 +264,9 @@ func (p *groups) otherJobsWait(j *job) bool {
 			others = append(others, k)
 		}
 	}
-	for _, l := range p.s.blockedQueues {
-		for _, f := range l.flows {
-			if l.tenant.remainingDevices() <= 0 { // It may have been blocked only by that limit.
+	for _, q := range p.s.blockedQueues {
+		for _, f := range q.flows {
+			if q.tenant.remainingDevices() <= 0 { // It may have been blocked only by that limit.
 				others = append(others, f.jobs.first())
 			}
 		}
