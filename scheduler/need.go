@@ -5,16 +5,24 @@ import (
 	"slices"
 )
 
+// This file decides whether the present workers could ever prove a job, regardless of their load, and if not, why.
+//
+// A job runs on one device if that device has the memory for the whole proof. Otherwise it needs a group of devices.
+// The proof's extended rows consist of blocks (SplitProfile.Blocks), a device's capacity is the number of blocks that
+// fit its memory, and the capacities of a group must add up to all blocks. If no such group exists, the search is
+// repeated with rules waived, to find the rules that are to blame. need_reason.go words the result.
+
 // Need states what a job needs in devices and memory, and what keeps the present workers from proving it. Refusals, the
 // reasons of waiting jobs, health, the autoscaling metric and the capacity planner all take their facts from it.
 type Need struct {
-	// MemoryBytes is the memory of the whole proof, with the threads of the largest device.
+	// MemoryBytes is the memory of the whole proof. It depends on the device, and is given for the first device that
+	// can prove the job alone, or else for the largest device.
 	MemoryBytes uint64
-	// Slowed says that the first device which holds the job needs a plan that is slower than normal mode.
+	// Slowed says that the first device that can prove the job alone needs a plan that is slower than normal mode.
 	Slowed bool
-	// Devices is the size of the smallest group that holds the job, or 1 if a single device does. Workers counts the
-	// workers of those devices, and MoreWorkers those of them that would have to be added, in the present size. All
-	// three are zero if no number of such workers could prove the job.
+	// Devices is the size of the smallest group that can prove the job, or 1 if a single device can. Workers counts the
+	// workers of those devices. MoreWorkers is how many of those workers would have to be added, if they were as large
+	// as the present workers. All three are zero if no number of such workers could prove the job.
 	Devices, Workers, MoreWorkers int
 	// Obstacles is zero if the present workers can prove the job. Otherwise Reason describes them, with a remedy.
 	Obstacles Obstacle
@@ -45,6 +53,7 @@ const (
 	// OtherRule is any other rule of feasible.go that applies to the capacity of a device.
 	OtherRule
 
+	// groupRules is the set of all obstacles from TooFewWorkers to OtherBuild.
 	groupRules = TooLittleMemory - 1
 	// workerFaults are the obstacles for which an operator must repair the workers.
 	workerFaults = NoSplits | MissingFeature | OldVersion | OutboundOnly | OtherBuild | NoDevice
@@ -53,8 +62,8 @@ const (
 // isStranded reports whether the job cannot run until a worker or a limit changes.
 func (n Need) isStranded() bool { return n.Obstacles&^NoConnection != 0 }
 
-// need compares a job with the devices that take work, whatever they do at the moment. The devices of a worker whose
-// session has ended count while their leases run.
+// need compares a job with the devices that accept work, whether they are busy or idle. The devices of a worker whose
+// session has ended still count while their leases run.
 func (p *groups) need(j *Job) Need {
 	candidate := p.s.candidateJob(j)
 	if i := p.firstCapableDevice(candidate); i >= 0 {
@@ -65,6 +74,8 @@ func (p *groups) need(j *Job) Need {
 	if len(present) == 0 {
 		return Need{MemoryBytes: j.MemoryBytes, Devices: 1, Workers: 1, MoreWorkers: 1, Obstacles: NoDevice, Reason: p.s.whyNoDevice()}
 	}
+	// needOfGroup examines memory and software versions itself, and a missing session is temporary, so only the
+	// remaining rules can exclude a device here.
 	lasting := p.s.filter(candidate, forCapacity).withoutRule(ruleInService).withoutRule(ruleWholeProof)
 	allowed := lasting.allowedDevices(present)
 	n := Need{MemoryBytes: j.MemoryBytes, Obstacles: OtherRule}
@@ -81,7 +92,7 @@ func (p *groups) need(j *Job) Need {
 	return n
 }
 
-// needOfGroup is need for a job that none of the present devices holds alone. It reorders those devices.
+// needOfGroup returns the Need of a job that none of the present devices can prove alone. It sorts present in place.
 func (p *groups) needOfGroup(j *Job, present []*device) Need {
 	largest := slices.MaxFunc(present, func(a, b *device) int { return cmp.Compare(a.memoryBytes, b.memoryBytes) })
 	n := Need{MemoryBytes: j.bytesOn(largest)}
@@ -109,6 +120,8 @@ func (p *groups) needOfGroup(j *Job, present []*device) Need {
 		n.Obstacles, n.Reason = TooLittleMemory, p.describeMemory(j, n)+describeUpgrade(j, present)
 		return n
 	}
+	// A group exists if all rules are waived. Reinstate the rules one by one, and keep each rule that still permits a
+	// group. The rules that remain waived are the obstacles.
 	n.Obstacles = groupRules
 	for rule := TooFewWorkers; rule&groupRules != 0; rule <<= 1 {
 		if groupWithout(n.Obstacles&^rule) != nil {
@@ -139,15 +152,15 @@ func sortByCapacity(j *Job, devices []*device) {
 	}
 }
 
-// fitsAfterUpgrade reports whether the devices would hold the job if all had one release. It does not count the workers
-// that have another build of the leader's release.
+// fitsAfterUpgrade reports whether the devices could form a group for the job if all ran the same release. It leaves
+// out the devices that a rule excludes, such as those with a different build of the leader's release.
 func (p *groups) fitsAfterUpgrade(j *Job, devices []*device) bool {
 	able := slices.DeleteFunc(slices.Clone(devices), func(d *device) bool { return p.excludingRules(d, j) != 0 })
 	return p.selectGroupIgnoring(OtherBuild, j, able, p.sizeLimit(j)) != nil
 }
 
-// hypotheticalDevices returns the devices of enough imaginary workers for the largest group. They are copies of the worker
-// that could contribute most. The present devices must be sorted by their capacity.
+// hypotheticalDevices returns the devices of ParticipantsMax imaginary workers, which suffice for the largest group.
+// The workers are copies of the worker whose device holds the most blocks. present must be sorted by sortByCapacity.
 func (p *groups) hypotheticalDevices(j *Job, present []*device) (added []*device) {
 	model := present[max(0, slices.IndexFunc(present, func(d *device) bool { return p.maxBlocksOf(d, j) > 0 }))].worker
 	for range ParticipantsMax {
@@ -163,7 +176,7 @@ func (p *groups) hypotheticalDevices(j *Job, present []*device) (added []*device
 	return added
 }
 
-// hypotheticalWorkers returns the imaginary workers of a group.
+// hypotheticalWorkers returns the workers of a group that hypotheticalDevices has invented.
 func (p *groups) hypotheticalWorkers(group []*device) []*worker {
 	return slices.DeleteFunc(workersOf(group), func(w *worker) bool { return p.s.workers[w.id] == w })
 }
@@ -177,8 +190,8 @@ func workersOf(devices []*device) (workers []*worker) {
 	return workers
 }
 
-// blockingPairs returns the failed connections between the devices' workers, if they leave no coordinator a group
-// that holds the job.
+// blockingPairs returns the pairs of workers that have failed to connect, if these failures prevent every group for the
+// job. It returns nil if some device, as the coordinator, can still reach enough helpers.
 func (p *groups) blockingPairs(j *Job, devices []*device) []Unreachable {
 	if !slices.ContainsFunc(devices, func(d *device) bool { return len(d.worker.link.backoffs) > 0 }) {
 		return nil
@@ -206,7 +219,8 @@ func (p *groups) blockingPairs(j *Job, devices []*device) []Unreachable {
 	return pairs
 }
 
-// firstCapableDevice returns the index of a device that takes work and holds the whole job, or -1. Its worker need not have a session.
+// firstCapableDevice returns the index in Scheduler.devices of the first device that accepts work and can prove the
+// whole job, or -1. The device's worker need not have a session.
 func (p *groups) firstCapableDevice(j *job) int {
 	capable := p.s.filter(j, forCapacity).withoutRule(ruleInService)
 	return slices.IndexFunc(p.s.devices, func(d *device) bool { return !d.isWithdrawn() && capable.allows(d) })
@@ -217,12 +231,13 @@ func (p *groups) isOversized(j *job) bool {
 	return j.SplitProfile.Blocks > 1 && p.firstCapableDevice(j) < 0
 }
 
-// configuredSizeLimit is the size of the largest group for a job with that Job.DevicesMax.
+// configuredSizeLimit returns the size of the largest group that the configuration and a job's DevicesMax allow.
 func (p *groups) configuredSizeLimit(devicesMax int) int {
 	return min(p.s.config.SplitMax, cmp.Or(devicesMax, ParticipantsMax))
 }
 
-// sizeLimit is the most devices that can ever share the job, also by its tenant's limit.
+// sizeLimit returns the most devices that may ever share the job. Unlike configuredSizeLimit, it also applies the
+// tenant's limit.
 func (p *groups) sizeLimit(j *Job) int { return p.sizeLimitIgnoring(0, j) }
 
 // sizeLimitIgnoring is sizeLimit without the waived limits.
@@ -270,16 +285,19 @@ func (p *groups) maxBlocksOf(d *device, j *Job) int {
 	return d.capacity(j)
 }
 
-// capacity is the number of the job's blocks for which the device has the memory.
+// capacity returns the number of the job's blocks that fit the device's memory. Unlike maxBlocksOf, it ignores the
+// rules of excludingRules.
 func (d *device) capacity(j *Job) int {
-	if d.usesGPU() && (j.bytesOn(d) > d.memoryBytes || j.fallsBackToCPU(d)) { // A GPU extends whole matrices.
+	// A GPU extends whole matrices, so it can take part only if the whole proof fits.
+	if d.usesGPU() && (j.bytesOn(d) > d.memoryBytes || j.fallsBackToCPU(d)) {
 		return 0
 	}
 	return j.maxBlocksOn(d)
 }
 
-// firstGroupThatFits returns the first candidates of one build that have room for the job together, without any that the
-// others make unnecessary. It returns nil if no group of at most limit devices has that room.
+// firstGroupThatFits takes candidates in order until those of one build can hold all blocks of the job together. It
+// returns those devices, without any that the others make unnecessary. It returns nil if no group of at most limit
+// devices can hold the blocks.
 func (p *groups) firstGroupThatFits(j *Job, candidates []*device, limit int) []*device {
 	return p.selectGroupIgnoring(0, j, candidates, limit)
 }
@@ -288,6 +306,7 @@ func (p *groups) firstGroupThatFits(j *Job, candidates []*device, limit int) []*
 func (p *groups) selectGroupIgnoring(waived Obstacle, j *Job, candidates []*device, limit int) []*device {
 	var selections []selection
 	for _, d := range candidates {
+		// No device counts for all blocks, so a group has at least two devices.
 		maxBlocks := min(d.capacity(j), j.SplitProfile.Blocks-1)
 		if maxBlocks <= 0 || p.excludingRules(d, j)&^waived != 0 {
 			continue
@@ -308,7 +327,8 @@ func (p *groups) selectGroupIgnoring(waived Obstacle, j *Job, candidates []*devi
 	return nil
 }
 
-// selection is the devices of one build that have been chosen for a group so far.
+// selection holds the devices of one build that have been chosen for a group so far. maxBlocks[i] is the capacity of
+// devices[i], and total is the sum of these capacities.
 type selection struct {
 	build     string
 	devices   []*device
@@ -316,8 +336,10 @@ type selection struct {
 	total     int
 }
 
-// add adds a device. It then drops the smallest devices, the latest first, while there are more than limit, or the
-// others have room for all blocks.
+// add adds a device, unless the selection already has a slot of the same GPU. It then drops the smallest device, the
+// latest among equals, for as long as there are more than limit devices or the others can hold all blocks.
+//
+// For example, with 8 blocks and a limit of 4, adding a capacity of 3 to the capacities 2, 1, 4 gives 2, 4, 3.
 func (s *selection) add(d *device, maxBlocks, blocks, limit int) {
 	if slices.ContainsFunc(s.devices, d.sharesGPU) {
 		return

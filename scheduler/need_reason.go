@@ -5,10 +5,14 @@ import (
 	"strings"
 )
 
+// This file words the obstacles of a Need (need.go) for users. A reason says what the job needs, what prevents that,
+// and what the user or the operator can do about it.
+
 // namedMax bounds the workers, or pairs of workers, that one reason names.
 const namedMax = 4
 
-// ruleTexts has a sentence and a remedy for each rule. The sentence takes a limit, or the names of workers.
+// ruleTexts has a clause and a remedy for each rule that can prevent a group. A clause is a format for one argument: a
+// limit (%d), or the names of workers (%s).
 var ruleTexts = []struct {
 	rule           Obstacle
 	clause, remedy string
@@ -23,7 +27,8 @@ var ruleTexts = []struct {
 	{OtherBuild, "the build of %s differs from the leader's", "run one build on the workers and the leader"},
 }
 
-// describeRules names the rules without which the group could prove the job, and the workers that they exclude.
+// describeRules explains the obstacles in n, and names the workers that they exclude. group is the group that could
+// prove the job if those obstacles did not exist.
 func (p *groups) describeRules(j *Job, n Need, group []*device) string {
 	var clauses, remedies []string
 	for _, text := range ruleTexts {
@@ -44,7 +49,7 @@ func (p *groups) describeRules(j *Job, n Need, group []*device) string {
 	return fmt.Sprintf("%s, but %s: %s", n.describeGroup(len(group)), strings.Join(clauses, ", and "), strings.Join(remedies, ", and "))
 }
 
-// whyNoCapacity says why the device can be in no group for the job.
+// whyNoCapacity explains why the device cannot be in any group for the job.
 func (p *groups) whyNoCapacity(d *device, j *Job) string {
 	for _, text := range ruleTexts {
 		if p.excludingRules(d, j)&text.rule != 0 {
@@ -68,7 +73,8 @@ func (p *groups) excludedBy(rule Obstacle, j *Job, group []*device) string {
 	return joinAbridged(names)
 }
 
-// describeRejected says why a filter rejects some of the devices, and then what the other devices lack.
+// describeRejected explains why the filter rejects some of the devices. It appends n.Reason, which is about the
+// remaining devices.
 func (n Need) describeRejected(f filter, devices []*device) string {
 	var reasons []string
 	for _, d := range devices {
@@ -94,8 +100,9 @@ func (n Need) describeLinks(pairs []Unreachable) string {
 	return fmt.Sprintf("%s, but connections have failed from %s: let the workers connect to each other's API ports", n.describeGroup(n.Devices), joinAbridged(names))
 }
 
-// describeMemory is for a job that no group of the present workers' size holds. It mentions the largest group that the
-// limits allow, if its devices need less memory than a single device.
+// describeMemory explains that the devices are too small for the job, however many there are. It suggests a larger
+// device. It also suggests the largest group that the limits allow, if each device of that group needs less memory than
+// the whole proof.
 func (p *groups) describeMemory(j *Job, n Need) string {
 	text := fmt.Sprintf("no device has the %d MiB that the job needs: add a worker with more memory", n.MemoryBytes>>20)
 	devices := min(p.sizeLimit(j), j.SplitProfile.Blocks)

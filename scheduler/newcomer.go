@@ -5,16 +5,21 @@ import (
 	"time"
 )
 
-// Until a proof of a device is released, its worker's word is all that is known of its speed.
-// One that boasts is chosen first for every job; so it holds one part, nobody waits for it, and
-// it loses a short part that others would have proved long ago. A long part is hedged like any late part, and is taken
-// away only after its time limit.
+// This file limits the harm that a new device can do by overstating its speed. Until the voters have released a proof
+// from a device, the device is untrusted: the scheduler knows only the speed that its worker claims. A device with an
+// exaggerated speed would be chosen first for every job. Therefore:
+//
+//   - An untrusted device holds only one lease, and no job waits for the device while it is busy.
+//   - It loses a short part (its work for one job) when that part is overdue and a trusted device could take it.
+//   - A long part is hedged with a second attempt like any late part, and is cancelled only after its time limit.
 
-// isTrusted tells whether the device's speed is more than its worker's word.
+// isTrusted reports whether the scheduler believes the device's speed, because a proof from the device has been
+// released or because Config.TrustClaims is set.
 func (s *Scheduler) isTrusted(d *device) bool { return d.verified || s.config.TrustClaims }
 
-// queueDepthOf is how many leases the device may hold. Attached parts may exceed it, up to Config.QueueDepth: another
-// part may overtake an unfed one, and a new leader adopts all of them.
+// queueDepthOf returns how many leases the device may hold. The parts of attached jobs, whose callers send the witness
+// directly to the worker, may exceed this number up to Config.QueueDepth. The reasons are that another part may
+// overtake a part that still awaits its witness, and that a new leader adopts all attached parts.
 func (s *Scheduler) queueDepthOf(d *device) int {
 	if s.isTrusted(d) {
 		return s.config.QueueDepth
@@ -22,9 +27,8 @@ func (s *Scheduler) queueDepthOf(d *device) int {
 	return 1
 }
 
-// cancelLateUntrusted takes late parts from devices that are not trusted, if one that is could have them.
-// The first part of an honest newcomer may be late because its key is on the way: it has a
-// lease's time beyond what makes others late.
+// cancelLateUntrusted cancels the overdue parts of untrusted devices and queues their jobs again, provided that a
+// trusted device could take them.
 func (s *Scheduler) cancelLateUntrusted() {
 	for _, d := range s.devices {
 		l := d.currentLease()
@@ -44,8 +48,11 @@ func (s *Scheduler) isUntrustedAndLate(l *lease) bool {
 	return !s.now.Before(s.untrustedDeadline(l)) && s.hasTrustedAlternative(l)
 }
 
-// untrustedDeadline is when an untrusted device loses its part. A tenant's circuit may be far from its prediction on any
-// device, and a long part has much to lose, so both get their whole time limit, by the leader's clock.
+// untrustedDeadline returns the time at which an untrusted device loses its part. That is usually one lease period
+// after the part became late, because an honest new device may still have to download its key.
+//
+// A tenant's own circuit may be far from its prediction on any device, and cancelling a long part wastes much work.
+// Both therefore get their whole time limit, measured by the leader's clock.
 func (s *Scheduler) untrustedDeadline(l *lease) time.Time {
 	if l.job.isRegistered() || l.isCostlyToRepeat() {
 		return l.unblockedAt().Add(l.timeLimitWithDownload() + s.config.Lease)
@@ -53,13 +60,15 @@ func (s *Scheduler) untrustedDeadline(l *lease) time.Time {
 	return s.lateAt(l).Add(l.blockedFor + s.config.Lease)
 }
 
-// isCostlyToRepeat tells whether the part is predicted to be long, or was long when this leader adopted it.
+// isCostlyToRepeat reports whether the part is predicted to be long, or had already run for long when this leader
+// adopted it.
 func (l *lease) isCostlyToRepeat() bool {
 	return max(l.predicted, l.ranBeforeStart) > longPartThreshold
 }
 
-// hasTrustedAlternative tells whether the part is with a device that is not trusted, and a trusted device could have it.
-// A short part must be nowhere else. A long part may have a hedge, whose device may be lying too.
+// hasTrustedAlternative reports whether the part is on an untrusted device, and a trusted device could take it over. A
+// short part qualifies only if it is the job's only attempt. A long part qualifies even if it has a hedge, because the
+// hedge's device may have overstated its speed too.
 func (s *Scheduler) hasTrustedAlternative(l *lease) bool {
 	if s.isTrusted(l.device) || l.isHelper() || l.job.isAttached() {
 		return false
@@ -76,8 +85,9 @@ func (s *Scheduler) hasTrustedAlternative(l *lease) bool {
 	return false
 }
 
-// lowerUntrustedRate takes back what a worker says of the speed of a device that loses a part which it has
-// had for longer than it should take. Its next proof says better.
+// lowerUntrustedRate is called when a lease is cancelled or expires. If an untrusted device has held the part for
+// longer than predicted, its claimed rate is replaced as if the part had taken exactly that long. The device's next
+// proof replaces this estimate with a measurement.
 func (s *Scheduler) lowerUntrustedRate(l *lease) {
 	d, ran := l.device, s.now.Sub(l.unblockedAt())
 	overran := l.hasBegun() && ran > l.predicted

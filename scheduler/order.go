@@ -6,17 +6,21 @@ import (
 	"time"
 )
 
-// The order of waiting jobs has three levels. Each class offers the tenant whose turn it is (fair_queueing.go). Of those offers,
-// the class with the oldest claim wins, unless that would take a tenant too far beyond its share. Within a tenant's
-// class, the highest priority goes first, and then the oldest job.
+// This file decides which waiting job is tried next. The order has three levels:
+//
+//   - Each class of urgency offers the queue of the tenant whose turn it is (fair_queueing.go).
+//   - Among these offers, the class with the least classOrderKey wins, unless that would take a tenant too far beyond
+//     its share of device time (shouldYield).
+//   - Within one tenant's queue, the highest priority goes first, and then the oldest job.
 
-// A tenant's oldest job goes first once overtakesMax jobs of higher priority have passed, over at least overtakenTimeMin.
+// So that no job starves, the oldest job of a tenant's queue is promoted above all priorities once overtakesMax jobs of
+// higher priority have been granted, over a period of at least overtakenTimeMin.
 const (
 	overtakesMax     = 10
 	overtakenTimeMin = 10 * time.Minute
 )
 
-// precedes orders the jobs of one lane.
+// precedes reports whether j goes before k in one tenant's queue.
 func (j *job) precedes(k *job) bool {
 	if a, b := j.effectivePriority(), k.effectivePriority(); a != b {
 		return a > b
@@ -31,7 +35,8 @@ func (j *job) effectivePriority() int64 {
 	return int64(j.Priority)
 }
 
-// recordOvertake notes that a queued job is about to be granted, and promotes the lane's oldest job if it is time.
+// recordOvertake is called when a queued job is about to be granted. It counts the grant as an overtake if the job's
+// priority is above the queue's lowestPriority, and promotes the queue's oldest job when the limits above are reached.
 func (p *fairness) recordOvertake(j *job) {
 	q := j.tenant.queues[j.Class]
 	if j.Priority <= q.lowestPriority {
@@ -57,9 +62,12 @@ func (p *fairness) recordOvertake(j *job) {
 	oldest.queuePosition.flow.jobs.update(oldest)
 }
 
-// classOrderKey is the key with which a class competes. It is that of its oldest job: the time of acceptance, plus AgeStep for
-// each class below consensus. Jobs of tenants' own circuits may be queued for days, and would then always win. Their age
-// therefore counts only from when another class went first.
+// classOrderKey returns the key with which a class competes, in Unix nanoseconds. The least key goes first. It is the
+// key of the class's oldest job: the time of acceptance, plus Config.AgeStep for each class below consensus. For
+// example, with an AgeStep of 30 s, a state job goes before a new consensus job after it has waited for 30 s.
+//
+// Jobs of tenants' own circuits may be queued for days, and would then always win. Their age therefore counts only from
+// the moment when another class went first.
 func (p *fairness) classOrderKey(c *classQueue) int64 {
 	j := c.jobs.first()
 	if !j.isRegistered() {
@@ -68,7 +76,8 @@ func (p *fairness) classOrderKey(c *classQueue) int64 {
 	return max(j.orderKey, cmp.Or(c.overtakenSince, p.s.now).UnixNano()+int64(j.Class)*int64(p.s.config.AgeStep))
 }
 
-// recordClassServed notes that a class has got a device before the others.
+// recordClassServed records that the class first has been given a device, and so has overtaken every other class that
+// has waiting jobs.
 func (p *fairness) recordClassServed(first Class) {
 	for i, c := range p.s.classes {
 		if Class(i) == first || c.jobs.len() == 0 {
@@ -79,10 +88,13 @@ func (p *fairness) recordClassServed(first Class) {
 	}
 }
 
-// shouldYield reports whether class a lets the less urgent class b go first. Both must have a lane to offer.
+// shouldYield reports whether class a lets the less urgent class b go first. Both classes must have a tenant queue.
 func (p *fairness) shouldYield(a, b Class) bool {
 	classA, classB := p.s.classes[a], p.s.classes[b]
 	tenantA, tenantB := classA.tenantQueues.first().tenant, classB.tenantQueues.first().tenant
+	// Urgency must not let a tenant exceed its share without bound. A tenant's virtual time measures the device time
+	// that it has been charged. If the two tenants differ by more than the delay between the classes on all devices,
+	// the tenant that is behind goes first. Consensus jobs have a separate allowance.
 	leadMax := p.s.config.AgeStep.Seconds() * float64(b-a) * float64(len(p.s.devices))
 	switch {
 	case a == Consensus && tenantA != tenantB && !p.isWithinConsensusShare(tenantA):
@@ -96,7 +108,7 @@ func (p *fairness) shouldYield(a, b Class) bool {
 	return classB.jobs.first().isOlderThan(classA.jobs.first())
 }
 
-// nextTenantQueue is the lane to serve next among the classes up to last, or nil.
+// nextTenantQueue returns the tenant queue to serve next among the classes up to and including last, or nil.
 func (p *fairness) nextTenantQueue(last Class) *tenantQueue {
 	var next *tenantQueue
 	for c := range last + 1 {

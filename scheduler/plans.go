@@ -2,43 +2,53 @@ package scheduler
 
 import "slices"
 
+// A job can be proved in several ways, which trade memory for time: with different kinds of proving key, in different
+// modes, on a CPU or a GPU, alone or in a group. Each way is a DevicePlan. This file defines a job's list of plans.
+// plans_whole.go, plans_gpu.go and plans_group.go choose from that list for a particular device.
+//
+// In a group, the proof's extended rows are divided into blocks, which a device keeps in memory, and into shards, which
+// are the units of work. Frugal mode recomputes rows instead of storing them.
+
 // DevicePlan is one way in which a device makes a job's proof, or its part of a split proof. The prover's planner lists a job's
 // plans, and the scheduler chooses among them without knowing what their keys and modes mean.
 type DevicePlan struct {
 	Name PlanName
 	Use  Use
-	// HostBytes is the main memory of a device with 1, 2, … threads. The last entry is also for more threads. For AsMember,
-	// it excludes the blocks.
+	// HostBytes[i] is the main memory that a device with i+1 threads needs. The last entry also applies to more
+	// threads. For AsMember, it excludes the blocks.
 	HostBytes []uint64
-	// GPUBytes is set for OnGPU.
+	// GPUBytes is the GPU memory that the plan needs. It is set only for OnGPU.
 	GPUBytes uint64
-	// For AsMember: each block needs BlockBytes. All blocks together need only AllBlocksBytes, because a device with all
-	// blocks cannot be overloaded.
+	// These are set for AsMember. Each block needs BlockBytes, which includes headroom for an overload: inheriting more
+	// blocks than fit. A device with all blocks cannot be overloaded, so all blocks together need only AllBlocksBytes.
 	BlockBytes, AllBlocksBytes uint64
-	// TakesWitness says that HostBytes is for a device that frees the witness while it copies it.
+	// TakesWitness says that HostBytes assumes that the device frees the witness while it copies it.
 	TakesWitness bool
 	// Slowdown is the time of a whole proof, divided by its time in normal mode. Zero means 1.
 	Slowdown float64
-	// KeyCells is the part of Job.Cells that a device saves if it has the key. The fractions of the job's Shape are those of
-	// the remaining work. If SharesKey is set, the members of a group divide that work.
+	// KeyCells is the part of Job.Cells that a device saves if it already has the key. The fractions in the job's
+	// SplitProfile refer to the remaining work. If SharesKey is set, the participants of a group divide the making of
+	// the key among them.
 	KeyCells  uint64
 	SharesKey bool
-	// Even, for AsFrugalCoordinator, says that the quotient and the openings lie with all shards, as in other groups of CPUs.
+	// Even is for AsFrugalCoordinator. It says that the work on the quotient and the openings is spread over all
+	// shards, as in other groups of CPUs. Otherwise the first shards have that work (Division.Accelerated).
 	Even bool
 }
 
-// PlanName is how a grant names a plan. The zero value names none, and leaves the choice to the device.
+// PlanName identifies a plan in a grant. The zero value names no plan, and leaves the choice to the device.
 type PlanName struct {
-	// Key has one bit, for the kind of key. Mode has a bit for each way in which the plan differs from normal mode.
+	// Key has exactly one bit set, for the kind of key. Mode has a bit for each way in which the plan differs from
+	// normal mode.
 	Key, Mode uint32
 	// Implied says that a worker which ignores the name uses the same plan.
 	Implied bool
 }
 
-// KnownPlans has the bits of all keys and modes that a worker knows. It is zero for an older release.
+// KnownPlans has the bits of all keys and modes that a worker supports. It is zero for a release that announces none.
 type KnownPlans struct{ Keys, Modes uint32 }
 
-// AllPlans is for an imaginary worker, which has the scheduler's own release.
+// AllPlans describes an imaginary worker that runs the scheduler's own release, and so supports every plan.
 var AllPlans = KnownPlans{Keys: ^uint32(0), Modes: ^uint32(0)}
 
 func (k KnownPlans) includes(n PlanName) bool {
@@ -60,11 +70,11 @@ const (
 	AsFrugalCoordinator
 )
 
-// Plans is the list of a job. Among the plans with one Use, an earlier plan is preferred. Many jobs share one list, so
-// nobody may change it.
+// Plans lists the plans of a job. Among the plans with the same Use, an earlier plan is preferred. Many jobs share one
+// list, so it must not be modified.
 type Plans []DevicePlan
 
-// PlansKnown supplies the plans of jobs that were accepted with PlansPending.
+// PlansKnown is the event that supplies the plans of jobs that were accepted with Job.PlansPending.
 type PlansKnown struct {
 	Jobs  []JobID
 	Plans Plans
@@ -82,7 +92,7 @@ func (list Plans) Fastest() (fastest Plans) {
 	return fastest
 }
 
-// first returns nil if no plan has that use.
+// first returns the preferred plan for a use, or nil if no plan has that use.
 func (list Plans) first(use Use) *DevicePlan {
 	for i := range list {
 		if list[i].Use == use {
@@ -92,7 +102,8 @@ func (list Plans) first(use Use) *DevicePlan {
 	return nil
 }
 
-// hostBytesWithThreads returns HostBytes for a number of threads. If that number is unknown, the result does for any number.
+// hostBytesWithThreads returns the entry of HostBytes for a number of threads. For 0, which means that the number is
+// unknown, it returns the largest entry.
 func (p *DevicePlan) hostBytesWithThreads(threads int) uint64 {
 	if threads < 1 {
 		return slices.Max(p.HostBytes)
@@ -100,8 +111,9 @@ func (p *DevicePlan) hostBytesWithThreads(threads int) uint64 {
 	return p.HostBytes[min(threads, len(p.HostBytes))-1]
 }
 
-// RecordedPlans converts what the log records of a job into plans. The record is all that a leader knows until it has the
-// job's own plans. Its memory does for any number of threads, with the key and the mode that a device chooses by itself.
+// RecordedPlans converts the memory and the split profile that the Raft log records for a job into two plans, for OnCPU
+// and AsMember. A leader has only this record until it has computed the job's own plans. memoryBytes suffices for any
+// number of threads, with the key and the mode that a device chooses by itself.
 func RecordedPlans(memoryBytes uint64, h SplitProfile) Plans {
 	member := DevicePlan{Use: AsMember, TakesWitness: true, BlockBytes: h.BlockBytes, AllBlocksBytes: uint64(h.Blocks) * h.BlockBytes}
 	member.HostBytes = []uint64{h.BaseBytes}
@@ -111,8 +123,8 @@ func RecordedPlans(memoryBytes uint64, h SplitProfile) Plans {
 	return Plans{{Use: OnCPU, TakesWitness: true, HostBytes: []uint64{memoryBytes}}, member}
 }
 
-// normalize bounds a job's shape, and takes the plans that its list lacks from its record. Afterwards, every worker knows a
-// plan for OnCPU and a plan for AsMember.
+// normalize discards an invalid SplitProfile, and sets effectivePlans to the job's plans plus the recorded plans that
+// are needed as a fallback. Afterwards, every worker supports a plan for OnCPU and a plan for AsMember.
 func (j *Job) normalize() {
 	j.SplitProfile = j.SplitProfile.validOrZero()
 	j.effectivePlans = j.Plans
@@ -124,7 +136,8 @@ func (j *Job) normalize() {
 	}
 }
 
-// handlePlansKnown replaces the recorded plans of jobs. A queued job moves to the flow of jobs with its new memory.
+// handlePlansKnown replaces the recorded plans of jobs with their own plans. A queued job is queued anew, because its
+// memory determines its flow (queue.go).
 func (s *Scheduler) handlePlansKnown(e PlansKnown) {
 	for _, id := range e.Jobs {
 		j := s.jobs[id]

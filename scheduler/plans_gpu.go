@@ -5,23 +5,34 @@ import (
 	"strings"
 )
 
-// A GPU device has two memories, but the scheduler and the worker compare single numbers. Device.MemoryBytes is so low
-// that any job with that peak on a CPU fits both. If a plan's own footprint is known, it counts as the same
-// fraction of Device.MemoryBytes that it takes of the scarcer memory.
+// This file decides which plan (plans.go) fits a GPU device, and how much memory it counts for.
+//
+// A GPU device has two memories, the GPU's and the host's, but the scheduler and the worker compare single numbers.
+// Device.MemoryBytes is set so low that any job with that peak on a CPU fits both memories. A plan's footprint is what
+// it needs of the two memories. If the footprint is known, the plan counts as the same fraction of Device.MemoryBytes
+// that it takes of the scarcer memory. For example:
+//
+//	          device   plan    fraction
+//	GPU        8 GiB   4 GiB   1/2
+//	host      32 GiB   8 GiB   1/4
+//
+// With a Device.MemoryBytes of 4 GiB, this plan counts as 2 GiB. Devices that share one GPU are called its slots.
 
-// GPUMemory is what a GPU device has, or what a plan needs of it. It is zero if that is unknown.
+// GPUMemory is the memory that a GPU device has, or that a plan needs on such a device. It is zero if that is unknown.
 type GPUMemory struct {
 	GPUBytes  uint64
-	HostBytes uint64 // of a device, 0 means no limit
+	HostBytes uint64 // For a device, 0 means no limit.
 }
 
-// choosePlanByFootprint returns the first plan whose footprint is known and fits some slot of the device's GPU. A job with a
-// feature that no GPU has never touches the GPU, so its plans for a CPU count with the main memory alone.
+// choosePlanByFootprint returns the first plan whose footprint fits some slot of the device's GPU. It returns false if
+// no plan fits, or if the device has not reported the memory of a GPU.
 func (j *Job) choosePlanByFootprint(d *device) (planChoice, bool) {
 	if !d.isGPU || d.gpuMemory.GPUBytes == 0 {
 		return planChoice{}, false
 	}
 	use := OnGPU
+	// A job that needs a missing feature and has no GPU plan never touches the GPU. Its CPU plans are therefore
+	// measured against the main memory alone.
 	unsupported := j.Needs&^d.features != 0
 	if unsupported && !j.PlansPending && j.effectivePlans.first(OnGPU) == nil {
 		use = OnCPU
@@ -38,7 +49,8 @@ func (j *Job) choosePlanByFootprint(d *device) (planChoice, bool) {
 	return planChoice{}, false
 }
 
-// slotBytes returns a plan's footprint in the measure of the device's memory, and whether it fits any slot of the GPU.
+// slotBytes returns a plan's footprint on the scale of device.memoryBytes, and reports whether the plan fits any slot
+// of the device's GPU.
 func (j *Job) slotBytes(p *DevicePlan, d *device) (bytes uint64, fits bool) {
 	bytes = j.scaledFootprint(p, d)
 	for _, slot := range d.worker.devices {
@@ -53,7 +65,8 @@ func (j *Job) slotBytes(p *DevicePlan, d *device) (bytes uint64, fits bool) {
 	return bytes, fits
 }
 
-// scaledFootprint is slotBytes without regard to other slots. A worker also requires its memory to hold an attached witness.
+// scaledFootprint converts a plan's footprint to the scale of d.memoryBytes, without regard to other slots. The result
+// is at least the size of an attached witness, because the worker requires the device's memory to hold that witness.
 func (j *Job) scaledFootprint(p *DevicePlan, d *device) uint64 {
 	need := j.footprintOn(p, d)
 	fraction := float64(need.GPUBytes) / float64(max(d.gpuMemory.GPUBytes, 1))
@@ -63,8 +76,8 @@ func (j *Job) scaledFootprint(p *DevicePlan, d *device) uint64 {
 	return max(uint64(min(math.Ceil(fraction*float64(d.memoryBytes)), math.MaxInt64)), j.AttachedBytes)
 }
 
-// footprintOn returns what a plan needs of a GPU device's two memories. A job that may exceed a buffer reserves the whole
-// device, and the CPU proves it if a commitment does not fit.
+// footprintOn returns what a plan needs of a GPU device's two memories. A job that may exceed the driver's largest
+// buffer reserves all of the device's GPU memory, and the CPU proves it if a commitment does not fit.
 func (j *Job) footprintOn(p *DevicePlan, d *device) GPUMemory {
 	need := GPUMemory{GPUBytes: p.GPUBytes, HostBytes: j.hostBytesOn(p, d)}
 	if j.exceedsBuffer(d) {
@@ -74,7 +87,8 @@ func (j *Job) footprintOn(p *DevicePlan, d *device) GPUMemory {
 }
 
 // exceedsBuffer reports whether the job fits the GPU, but may need a larger buffer than an OpenCL driver allows. Such a
-// device offers only one buffer as its GPUBytes, and any GPU has room for twice Device.MemoryBytes.
+// device offers only the size of one buffer as its GPUBytes. The GPU's real memory is at least twice
+// Device.MemoryBytes.
 func (j *Job) exceedsBuffer(d *device) bool {
 	offered := d.gpuMemory.GPUBytes
 	if offered == 0 || !strings.HasPrefix(d.kind, "opencl") {
@@ -84,7 +98,8 @@ func (j *Job) exceedsBuffer(d *device) bool {
 	return p != nil && p.GPUBytes > offered && p.GPUBytes <= 2*d.memoryBytes
 }
 
-// fallsBackToCPU reports whether a GPU device holds the job only with a plan that saves memory, which its CPU then follows.
+// fallsBackToCPU reports whether the job fits a GPU device only with a memory-saving CPU plan, so that the device would
+// prove it on its CPU.
 func (j *Job) fallsBackToCPU(d *device) bool {
 	if !d.isGPU {
 		return false

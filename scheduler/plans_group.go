@@ -1,11 +1,18 @@
 package scheduler
 
-// Each member of a group has its own plan. Members can have different keys, and a group's workers all run one build.
+// This file chooses the plan (plans.go) of a device in a group, which shares one proof. The proof's extended rows are
+// divided into blocks, and the plan determines how many blocks fit the device's memory. Each participant has its own
+// plan, so participants can have different kinds of key. All workers of a group run the same build.
+//
+// A device that lacks the memory for all blocks can still begin a proof alone, as a frugal coordinator. It then
+// recomputes rows instead of storing them, and helpers may join it later.
 
-// sharingCellsPerThread is the serial work of the steps with which a group shares the making of a key.
+// sharingCellsPerThread is the overhead, in cells of work for each thread, of the serial steps with which a group
+// shares the making of a key. Sharing pays only for a key that costs more than that.
 const sharingCellsPerThread = 5e4
 
-// memberSplitProfile is the job's shape with the memory that a member with that plan needs on the device.
+// memberSplitProfile returns the job's SplitProfile with the memory that the device needs under the plan. That includes
+// the witness if the device's worker cannot free it.
 func (j *Job) memberSplitProfile(p *DevicePlan, d *device) SplitProfile {
 	h := p.MemberSplitProfile(j.SplitProfile, d.threads)
 	if !d.worker.keepsWitness || j.witnessBytes() == 0 {
@@ -21,13 +28,15 @@ func (j *Job) memberSplitProfile(p *DevicePlan, d *device) SplitProfile {
 	return h
 }
 
-// MemberSplitProfile returns a job's shape with the memory of a plan for AsMember. Its BaseBytes include so many threads.
+// MemberSplitProfile returns h with the memory of this plan, which must be for a group. The result's BaseBytes covers
+// the given number of threads, so its ThreadBytes is zero.
 func (p *DevicePlan) MemberSplitProfile(h SplitProfile, threads int) SplitProfile {
 	h.BaseBytes, h.BlockBytes, h.ThreadBytes = p.hostBytesWithThreads(max(threads, 1)), p.BlockBytes, 0
 	return h
 }
 
-// allBlocksBytes is the memory of a member with all blocks. GPUs and older releases leave room for an overload even then.
+// allBlocksBytes returns the memory of a participant that holds all blocks. Such a participant cannot inherit more
+// blocks than fit, but GPUs and older releases reserve the headroom for that anyway.
 func (j *Job) allBlocksBytes(p *DevicePlan, d *device) uint64 {
 	h := j.memberSplitProfile(p, d)
 	if !d.worker.link.supportsJoins || d.isGPU {
@@ -48,7 +57,8 @@ func (j *Job) maxBlocksWith(p *DevicePlan, d *device) int {
 	return j.memberSplitProfile(p, d).MaxBlocks(hostBytes, 1)
 }
 
-// canUseAsMember reports whether the device can follow a plan as a member. A GPU keeps the key with which it fits the job.
+// canUseAsMember reports whether the device can follow the plan in a group. A GPU must keep the kind of key with which
+// the whole job fits it.
 func (j *Job) canUseAsMember(p *DevicePlan, d *device) bool {
 	if p.Use != AsMember || !d.knowsPlan(p) {
 		return false
@@ -72,8 +82,10 @@ func (j *Job) maxBlocksOn(d *device) (most int) {
 	return most
 }
 
-// memberPlan is the plan that the grant of a member names. It always has the room of maxBlocksOn, on which the group relies.
-// Among such plans, a key that the device has is best. Otherwise a member with partners shares the making of the key.
+// memberPlan returns the plan for a participant's grant. alone says that the device begins without helpers.
+//
+// The group relies on the capacity that maxBlocksOn reports, so only plans with that capacity qualify. Among them, a
+// plan whose key the device already has is best. Next comes a plan in which the group shares the making of the key.
 func (j *job) memberPlan(d *device, alone bool) *DevicePlan {
 	preference := func(p *DevicePlan) int {
 		sharingPays := p.SharesKey && float64(p.KeyCells) > sharingCellsPerThread*float64(min(d.threads, threadsMax))
@@ -100,7 +112,7 @@ func (j *job) memberPlan(d *device, alone bool) *DevicePlan {
 	return best
 }
 
-// leastMemberBytes is the least memory in which the device holds so many blocks.
+// leastMemberBytes returns the least memory in which the device could hold the given number of blocks.
 func (j *Job) leastMemberBytes(d *device, blocks int) uint64 {
 	least := j.memberSplitProfile(j.effectivePlans.first(AsMember), d).Bytes(blocks, 1)
 	for i := range j.effectivePlans {
@@ -111,8 +123,9 @@ func (j *Job) leastMemberBytes(d *device, blocks int) uint64 {
 	return least
 }
 
-// frugalPlan returns the first plan with which the device can coordinate the job in frugal mode, and its memory. If none
-// fits, it returns the plan that needs least. The plan is nil if the job has none.
+// frugalPlan returns the first plan with which the device can coordinate the job in frugal mode, and the memory of that
+// plan. If no such plan fits, it returns the plan that needs the least memory. It returns nil if the job has no frugal
+// plan that the worker supports.
 func (j *Job) frugalPlan(d *device) (plan *DevicePlan, bytes uint64) {
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
@@ -159,10 +172,12 @@ func (j *job) planOf(d *device, leaseRole role) *DevicePlan {
 	return j.memberPlan(d, leaseRole.roleKind == asWhole)
 }
 
-// isFrugal reports whether the lease is that of a frugal coordinator. Helpers and successors are never frugal.
+// isFrugal reports whether the role is that of a frugal coordinator. Helpers, and coordinators that have taken over
+// from another, are never frugal.
 func (r *role) isFrugal() bool { return r.group != nil && r.group.frugal && r.roleKind != asHelper }
 
-// maxBlocks is the number of blocks that a member of a group can own without an overload.
+// maxBlocks returns the number of blocks that a participant can own without exceeding its memory. A frugal coordinator
+// can own all blocks.
 func (l *lease) maxBlocks() int {
 	if l.isFrugal() {
 		return l.job.SplitProfile.Blocks

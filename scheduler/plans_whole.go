@@ -5,17 +5,21 @@ import (
 	"slices"
 )
 
+// This file chooses the plan (plans.go) with which one device makes a whole proof, and derives the job's memory and
+// slowdown on that device. The preferred plan that fits wins. Later plans need less memory, but may be slower.
+
 // planChoice is the plan with which a device would make a whole proof.
 type planChoice struct {
 	plan *DevicePlan
-	// bytes is the plan's memory in the measure of device.memoryBytes. It exceeds that memory if no plan fits.
+	// bytes is the plan's memory on the scale of device.memoryBytes (see plans_gpu.go for a GPU). It exceeds
+	// device.memoryBytes if no plan fits.
 	bytes uint64
 	// hostBytes is the main memory that the device has for the job.
 	hostBytes uint64
 }
 
-// choosePlan returns the first plan that the device's worker knows and that fits the device. If none fits, it returns the plan
-// that needs least.
+// choosePlan returns the first plan that the device's worker supports and that fits the device. If no plan fits, it
+// returns the plan that needs the least memory.
 func (j *Job) choosePlan(d *device) planChoice {
 	if onGPU, ok := j.choosePlanByFootprint(d); ok {
 		return onGPU
@@ -27,7 +31,9 @@ func (j *Job) choosePlan(d *device) planChoice {
 			continue
 		}
 		bytes := j.hostBytesOn(p, d)
-		if d.isGPU { // A GPU offers its memory as that of a recorded job, which does for any number of threads.
+		// A GPU's memoryBytes is meant for comparison with the recorded Job.MemoryBytes, which suffices for any number
+		// of threads.
+		if d.isGPU {
 			bytes = max(p.hostBytesWithThreads(d.threads), min(p.hostBytesWithThreads(0), j.MemoryBytes))
 		}
 		if least.plan == nil || bytes < least.bytes {
@@ -55,13 +61,15 @@ func (j *Job) hostBytesOn(p *DevicePlan, d *device) uint64 {
 	return bytes
 }
 
-// keptWitnessBytes counts the job's witness, and the witness of the previous stored job, which may not have been freed yet.
+// keptWitnessBytes returns the extra memory of a device that cannot free a witness while it copies it. It counts the
+// job's witness, and an estimate for the witness of the previous stored job, which may not have been freed yet.
 func (j *Job) keptWitnessBytes() uint64 {
 	const storedWitnessBytesMax = 64 << 20
 	return j.witnessBytes() + min(j.witnessBytes(), storedWitnessBytesMax)
 }
 
-// mayFit is fits, but believes a device for as long as the job's plans are pending. An earlier leader may have known them.
+// mayFit is like fits, but ignores memory while the job's plans are pending. An earlier leader may have known a plan
+// that fits, and have granted the job to this device.
 func (d *device) mayFit(j *job) bool {
 	return d.fits(j) || j.PlansPending && d.hasMemoryAndLevel(0, j.Level)
 }
@@ -85,8 +93,9 @@ func (d *device) slowdown(j *job) float64 {
 	return 1
 }
 
-// wholePlan is the plan that a grant of the whole proof names. That is the plan of choosePlan, unless a later plan is as fast
-// with a key that the device has. The later plan needs less memory, so the bytes of choosePlan also do for it.
+// wholePlan returns the plan for a grant of the whole proof. That is the result of choosePlan, unless the device
+// already has the key of another plan that is as fast and needs no more memory. The result of bytesOn therefore
+// suffices in either case.
 func (j *job) wholePlan(d *device) *DevicePlan {
 	choice := j.choosePlan(d)
 	if d.isGPU || j.Key.Bytes == 0 || d.hasKey(j, choice.plan) {
@@ -94,7 +103,7 @@ func (j *job) wholePlan(d *device) *DevicePlan {
 	}
 	for i := range j.effectivePlans {
 		p := &j.effectivePlans[i]
-		// The members of a group have made a shared key, so a single device has only a part of it.
+		// A shared key was made by a group, so a single device has only a part of it.
 		hasWholeKey := d.hasKey(j, p) && !p.SharesKey
 		asFast := p.Use == OnCPU && p.Slowdown <= choice.plan.Slowdown
 		if hasWholeKey && asFast && j.hostBytesOn(p, d) <= choice.bytes {
@@ -104,7 +113,8 @@ func (j *job) wholePlan(d *device) *DevicePlan {
 	return choice.plan
 }
 
-// bytesAfterUpgrade is the memory of a plan that would fit the device if its worker knew all plans, or 0.
+// bytesAfterUpgrade returns the memory of the plan that would fit the device if its worker supported all plans. It
+// returns 0 if no plan would fit.
 func (j *Job) bytesAfterUpgrade(d *device) uint64 {
 	w, upgraded := *d.worker, *d
 	w.plans = AllPlans

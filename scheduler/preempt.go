@@ -7,28 +7,35 @@ import (
 	"time"
 )
 
-// A consensus job that finds no device pre-empts a long job of another class. If the device can hold both, the long
-// part is paused. It then stays the device's running part, and the consensus part is its guest, which the worker lists
-// as waiting. Otherwise the long part is killed, and its job is queued again. The policy groups decides about helpers (recall.go).
+// Consensus jobs are the most urgent class, and must not wait behind long proofs. A consensus job that finds no device
+// therefore pre-empts a long part (one device's work for a job) of another class, in one of two ways:
+//
+//   - If the device has the memory for both, the long part is paused. The paused part remains the device's current
+//     lease. The consensus part is called its preemptor, and the worker lists the preemptor as waiting.
+//   - Otherwise the long part is killed, and its job is queued again.
+//
+// Both ways have a budget, so that long jobs do not starve (mayPause, isKillable). The helpers of a split proof can be
+// paused for jobs of any class. recall.go does that, and uses mayPauseHelperFor.
 
 const (
 	// longPartThreshold is the time above which a part is long. No part is killed to save less waiting than this.
 	longPartThreshold = 10 * time.Second
-	// pauseAfter is the wait above which a long part is paused.
+	// pauseAfter is the predicted wait of a consensus job above which a long part is paused for it.
 	pauseAfter = 500 * time.Millisecond
-	// A part may be paused for as long as it has run, and for at least pauseBudgetMin.
+	// The pauses of a part may total as long as it has run, and at least pauseBudgetMin.
 	pauseBudgetMin = time.Minute
 	// killCostMin is the least progress that a kill counts as, so that the number of kills is bounded too.
 	killCostMin = time.Second
-	// preemptorMargin is the share of a device's memory, as a divisor, that stays free for the guest's own process.
+	// During a pause, 1/preemptorMargin of the device's memory stays free for the preemptor's separate process.
 	preemptorMargin = 16
 )
 
-// preemption is the policy that pauses or kills long parts for consensus jobs. It owns a job's field killed, which stays
+// preemption is the policy that pauses or kills long parts for consensus jobs. It owns job.progressLost, which stays
 // below twice the length of an attempt.
 type preemption struct{ s *Scheduler }
 
-// longRunningLease is the device's running part if that is long and less urgent than consensus, and otherwise nil.
+// longRunningLease returns the device's running part if that is long, is less urgent than consensus, and is not a
+// helper. Otherwise it returns nil.
 func (p *preemption) longRunningLease(d *device) *lease {
 	l := d.currentLease()
 	if l == nil || l.isHelper() || l.finished {
@@ -40,14 +47,18 @@ func (p *preemption) longRunningLease(d *device) *lease {
 	return nil
 }
 
-// canPauseFor tells whether the part's device could run the job while the part is paused.
+// canPauseFor reports whether the part can be paused, and its device has the memory to run the job meanwhile.
 func (l *lease) canPauseFor(j *job) bool {
-	if l.isPreemptor() || l.job.blame.mustRunAlone { // A guest may have outlasted the part that it has paused.
+	// The running part is itself a preemptor if it has outlasted the part that it paused.
+	if l.isPreemptor() || l.job.blame.mustRunAlone {
 		return false
 	}
-	pendingTakeover := l.isSplit() && l.group.resumed && !l.isRunning()
-	if l.job.isAttached() && pendingTakeover { // Its worker would kill the former part, which has the traces.
-		return false
+	if l.job.isAttached() && l.isSplit() {
+		// Until a takeover runs, the worker would kill the device's former part, which has the attached traces.
+		pendingTakeover := l.group.resumed && !l.isRunning()
+		if pendingTakeover {
+			return false
+		}
 	}
 	d := l.device
 	need := j.bytesOn(d) + l.job.bytesOn(d)
@@ -59,17 +70,20 @@ func (l *lease) canPauseFor(j *job) bool {
 			need += other.job.AttachedBytes
 		}
 	}
+	// A participant can be paused only in an open group, which helpers can join and leave.
 	inClosedGroup := l.isSplit() && !l.isInOpenGroup()
 	bothFit := need <= d.memoryBytes-d.memoryBytes/preemptorMargin
 	return d.canPause && !inClosedGroup && bothFit
 }
 
-// totalRunTime is how long the whole part takes, as far as is known.
+// totalRunTime estimates the time of the whole part. It is the prediction, capped by the time limit, or the time so far
+// if that is longer.
 func (l *lease) totalRunTime(now time.Time) time.Duration {
 	return max(min(l.predicted, l.timeLimit), l.runTime(now))
 }
 
-// progressLostByKill is the progress that a kill of the part counts as. An attached job also loses its feed.
+// progressLostByKill returns the amount that a kill adds to job.progressLost. An attached job loses at least half of
+// its time, because its caller must send the witness again.
 func (l *lease) progressLostByKill(now time.Time) time.Duration {
 	if l.job.isAttached() {
 		return max(l.runTime(now), (l.totalRunTime(now)+1)/2)
@@ -77,13 +91,15 @@ func (l *lease) progressLostByKill(now time.Time) time.Duration {
 	return max(l.runTime(now), killCostMin)
 }
 
-// isKillable tells whether the part may be killed, which ends when its job has lost as much as the part takes. The job
-// thus loses less than two whole attempts. An attached job needs its caller for another feed.
+// isKillable reports whether the part may be killed. That is allowed until its job has lost as much time as the part
+// takes, so the job loses less than two whole attempts. An attached job is killed only while its caller is present to
+// send the witness again.
 func (l *lease) isKillable(now time.Time) bool {
 	callerGone := l.job.caller.absent || l.job.caller.absenceAllowed
 	if l.job.progressLost >= l.totalRunTime(now) || callerGone {
 		return false
 	}
+	// A kill cancels the device's whole queue, which therefore must not have another attached or consensus part.
 	return !slices.ContainsFunc(l.device.queue, func(other *lease) bool {
 		return other != l && !other.isCancelled() && (other.job.isAttached() || other.job.Class == Consensus)
 	})
@@ -94,8 +110,9 @@ func (p *preemption) mayPause(l *lease) bool {
 	return l.pausedFor < max(pauseBudgetMin, l.runTime(p.s.now))
 }
 
-// mayPauseHelperFor reports whether a helper may be paused for the job. For jobs other than consensus jobs, that must cost less than a
-// recall, unless all its pauses are brief.
+// mayPauseHelperFor reports whether a helper may be paused for the job. The alternative is a recall, which removes the
+// helper from its group. For a consensus job with a stored witness, the budget of mayPause applies. For any other job,
+// the pause must cost less than a recall, unless both this pause and the earlier pauses are brief.
 func (p *preemption) mayPauseHelperFor(helper *lease, j *job) bool {
 	d := helper.device
 	if helper != d.currentLease() || d.leaseCount() >= min(p.s.config.QueueDepth, 2) {
@@ -105,7 +122,8 @@ func (p *preemption) mayPauseHelperFor(helper *lease, j *job) bool {
 	if endsSoon || !helper.canPauseFor(j) {
 		return false
 	}
-	forgoesHelpers := d.predictRunTime(j) > recruitTimeMin && p.s.groups.isJoinable(j, d) && p.s.groups.shouldDisplace(j, helper) // No helper can join a guest.
+	// No helper can join a preemptor, so a long job may be better off with a recall, after which it can get helpers.
+	forgoesHelpers := d.predictRunTime(j) > recruitTimeMin && p.s.groups.isJoinable(j, d) && p.s.groups.shouldDisplace(j, helper)
 	if j.Class == Consensus && !j.isAttached() {
 		return !forgoesHelpers && p.mayPause(helper)
 	}
@@ -113,7 +131,7 @@ func (p *preemption) mayPauseHelperFor(helper *lease, j *job) bool {
 	switch {
 	case max(pause, helper.pausedFor) <= longPartThreshold:
 		return true
-	case pause > longPartThreshold && j.progressLost > 0: // It could not make way for a consensus job again.
+	case pause > longPartThreshold && j.progressLost > 0: // A consensus job could not kill this preemptor again.
 		return false
 	case forgoesHelpers && pause > helper.runTime(p.s.now): // The job has more to lose than the helper.
 		return false
@@ -134,7 +152,9 @@ func (p *preemption) isPreemptible(d *device) bool {
 	return pausable || l.isKillable(p.s.now)
 }
 
-// preempt grants a consensus job the device of a long part, unless another device is free soon enough.
+// preempt grants a consensus job the device of a long part, unless another device will be free soon enough. It reports
+// whether the job was granted. It may instead kill another job's preemptor, which frees a helper's device for the job
+// later, and then reports false.
 func (p *preemption) preempt(j *job) bool {
 	if j.blame.mustRunAlone || j.checks.proofsWanted > 1 || j.isAttached() {
 		return false
@@ -142,7 +162,8 @@ func (p *preemption) preempt(j *job) bool {
 	if !p.s.fairness.isWithinConsensusShare(j.tenant) || !p.s.groups.lacksOnlyDevices(j) {
 		return false
 	}
-	// The end of a long part is hard to predict, so only other parts count toward sure.
+	// Find the best victim of each kind, and the job's shortest wait without pre-emption. The end of a long part is
+	// hard to predict, so it counts only toward likelyWait. certainWait is for devices without a long part.
 	certainWait, likelyWait := durationMax, durationMax
 	var toPause, toKill, preemptorToKill *lease
 	helperYields := false
@@ -187,6 +208,8 @@ func (p *preemption) preempt(j *job) bool {
 			likelyWait = min(likelyWait, l.timeLeft(p.s.now))
 		}
 	}
+	// A pause loses no work, so it comes first. A coordinator, however, is paused only if no helper can give up its
+	// device, which displaceHelpers arranges later in this step. A kill must save more than longPartThreshold.
 	prefersHelper := helperYields && toPause != nil && toPause.isCoordinator()
 	switch {
 	case toPause != nil && certainWait > pauseAfter && !prefersHelper:
@@ -214,7 +237,7 @@ func (l *lease) isBetterToPause(other *lease, j *job) bool {
 	) < 0
 }
 
-// pauseFor pauses a part, and grants the job its device.
+// pauseFor pauses a part, and grants its device to the job. The caller must dequeue the job.
 func (p *preemption) pauseFor(j *job, paused *lease) {
 	d := paused.device
 	p.s.fairness.recordGrant(j)
@@ -222,6 +245,7 @@ func (p *preemption) pauseFor(j *job, paused *lease) {
 	l := p.s.createLease(j, d, role{})
 	l.setPreemptor(true)
 	l.displacedJob = paused.job.ID
+	// The preemptor runs at once, so it belongs directly behind the paused part.
 	d.queue = slices.DeleteFunc(d.queue, func(x *lease) bool { return x == l })
 	d.queue = slices.Insert(d.queue, slices.Index(d.queue, paused)+1, l)
 	p.s.recordQueueWait(j, p.s.now)
@@ -230,7 +254,7 @@ func (p *preemption) pauseFor(j *job, paused *lease) {
 
 const reasonPreempted = "pre-empted by a consensus job"
 
-// countKill records that a part is killed for a consensus job, whose tenant pays for it.
+// countKill records that a part is killed for a consensus job, and charges the lost time to that job's tenant.
 func (p *preemption) countKill(j *job, victim *lease, ran time.Duration) {
 	p.s.counters.Preemptions++
 	reason := fmt.Sprintf("%s after %s", reasonPreempted, roundDuration(ran))
@@ -258,8 +282,10 @@ func (p *preemption) killFor(j *job, victim *lease) {
 	p.s.emit(p.s.recordAttempt(l, "grant", "consensus: "+OtherJob+" was stopped for this job"))
 }
 
-// revokeDelayedConsensus takes back the consensus parts that a long part holds up. A guest is never hedged, so it ends here if
-// it takes far too long. Another part was granted ahead, because the long part seemed about to end.
+// revokeDelayedConsensus takes back the parts on a device that are delayed in one of two ways:
+//
+//   - A preemptor takes far too long. It never gets a hedge (a second, parallel attempt), so it is cancelled here.
+//   - A consensus part waits behind a long part. It was granted in advance, when the long part seemed about to end.
 func (p *preemption) revokeDelayedConsensus(d *device) {
 	if l := d.preemptor(); l != nil {
 		held := p.s.now.Sub(l.grantedAt) - longPartThreshold - l.job.valuesDownloadTime()

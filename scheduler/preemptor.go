@@ -5,10 +5,14 @@ import (
 	"time"
 )
 
-// A device has at most one guest, and a helper's guest may take minutes. A consensus job that would wait for such a
-// guest therefore kills it. The helper makes way for the consensus job once the worker has dropped the guest.
+// A preemptor is a part (one device's work for a job) that runs while the device's current part is paused; see
+// preempt.go. A device has at most one preemptor.
+//
+// A helper in a split proof can be paused for a job of any class, so its preemptor may take minutes. A consensus job
+// that would have to wait for such a preemptor kills it. Once the worker has dropped the preemptor, the helper is
+// paused or recalled for the consensus job.
 
-// preemptor is the part for which the device's running part is paused, or nil.
+// preemptor returns the lease for which the device's running part is paused, or nil.
 func (d *device) preemptor() *lease {
 	if len(d.queue) < 2 {
 		return nil
@@ -24,7 +28,8 @@ func (d *device) preemptor() *lease {
 	return d.queue[at]
 }
 
-// PausedFor returns the lease that is paused while a guest's lease lasts. It returns false for a lease that is no guest.
+// PausedFor takes the fence (the identifier) of a preemptor's lease, and returns the fence of the lease that is paused
+// for it. It returns false if the fence is not that of a device's present preemptor.
 func (s *Scheduler) PausedFor(preemptor Fence) (Fence, bool) {
 	l := s.leases[preemptor]
 	if l == nil || l != l.device.preemptor() {
@@ -33,7 +38,8 @@ func (s *Scheduler) PausedFor(preemptor Fence) (Fence, bool) {
 	return l.device.currentLease().fence, true
 }
 
-// preemptorTimeLeft predicts how long the device's guest still takes. It is 0 if there is no guest.
+// preemptorTimeLeft predicts how long the device's preemptor still takes, or returns 0 if there is no preemptor. An
+// overdue preemptor is assumed to need as long again as it is overdue.
 func (p *preemption) preemptorTimeLeft(d *device) time.Duration {
 	l := d.preemptor()
 	if l == nil {
@@ -42,8 +48,8 @@ func (p *preemption) preemptorTimeLeft(d *device) time.Duration {
 	return (l.predictRunTime() - p.s.now.Sub(l.grantedAt)).Abs()
 }
 
-// killablePreemptor returns the device's guest if a consensus job should not wait for it, and otherwise nil. Only a job that has
-// never been killed qualifies, so no guest starves.
+// killablePreemptor returns the device's preemptor if a consensus job should kill it rather than wait, and otherwise
+// nil. Only a job that has never been killed qualifies, so no preemptor starves.
 func (p *preemption) killablePreemptor(d *device) *lease {
 	l := d.preemptor()
 	if l == nil || l.job.Class == Consensus || p.preemptorTimeLeft(d) <= longPartThreshold {
@@ -55,7 +61,8 @@ func (p *preemption) killablePreemptor(d *device) *lease {
 	return l
 }
 
-// yieldsAfterPreemptor reports whether only a guest, which may be cancelled, keeps a helper from making way for a consensus job.
+// yieldsAfterPreemptor reports whether the helper could be paused or recalled for a consensus job once its present
+// preemptor is gone. That preemptor may already be cancelled.
 func (p *preemption) yieldsAfterPreemptor(helper *lease, j *job) bool {
 	d := helper.device
 	if len(d.queue) != 2 || !d.queue[1].isPreemptor() || !p.s.groups.wouldTakeDevice(j, d) {
@@ -64,7 +71,7 @@ func (p *preemption) yieldsAfterPreemptor(helper *lease, j *job) bool {
 	return helper.canPauseFor(j) && p.mayPause(helper) || p.s.groups.canFinishWithout(helper, true)
 }
 
-// killPreemptor cancels a guest for a consensus job, which stays queued.
+// killPreemptor cancels a preemptor for the consensus job j, which stays queued.
 func (p *preemption) killPreemptor(j *job, preemptor *lease) {
 	ran := p.s.now.Sub(preemptor.grantedAt)
 	preemptor.job.progressLost += max(ran, killCostMin)

@@ -5,9 +5,15 @@ import (
 	"time"
 )
 
-// A step of a large proof takes minutes, so workers can report only bounds: the work that is done, and the work that has
-// begun. A gauge moves between these bounds at the speed that the proof has shown so far. That speed is relative to the
-// prediction for the present group, so the gauge follows a change of members at once. No decision depends on a gauge.
+// This file estimates the progress that users see. No scheduling decision depends on it.
+//
+// A step of a large proof takes minutes, so workers can report only two bounds: the work that is done, and the work
+// that has begun. The estimate moves between these bounds at the speed that the proof has shown so far. That speed is
+// relative to the prediction for the present group of devices, so the estimate follows at once when a helper joins or
+// leaves.
+//
+// For example, a proof is predicted to take 100 s, has run as predicted, and is shown as 20 % done. A report comes 10 s
+// later. The estimate becomes 30 %, or only 25 % if no more than that has begun, or 35 % if that much is done.
 
 const (
 	// StageLoad is the stage of an attempt whose prover has not begun.
@@ -16,7 +22,8 @@ const (
 	shownMax = 0.99
 	// initialSpeedWeight is the fraction of a proof after which the measured speed counts as much as the first guess.
 	initialSpeedWeight = 0.05
-	// An attempt is shown as late if its gauge has stood still for overrunMin, and for 1/overrunDivisor of its predicted time.
+	// An attempt is shown as late if its estimate has stood still for longer than overrunMin, and for longer than
+	// 1/overrunDivisor of its predicted time.
 	overrunMin     = 10 * time.Second
 	overrunDivisor = 10
 )
@@ -45,20 +52,23 @@ type Progress struct {
 // progressEstimator estimates the progress of one attempt. The zero value has seen no report.
 type progressEstimator struct {
 	stage string
-	done  float64
-	ran   time.Duration // by the latest report
-	// actualGain is how far the gauge has moved, and due is how far the predictions would have moved it.
+	// done is the estimated fraction of the proof. It never decreases.
+	done float64
+	// ran is the part's running time at the latest report.
+	ran time.Duration
+	// actualGain is how far the estimate has moved, and predictedGain is how far the predictions would have moved it.
 	actualGain, predictedGain float64
 	initialSpeed              float64       // 0 stands for 1
-	overrun                   time.Duration // for which the gauge has stood still
+	overrun                   time.Duration // how long the estimate has stood still
 }
 
-// speed is 1 for a proof that runs as predicted.
+// speed returns the proof's speed relative to its prediction: 1 is as predicted, and 2 is twice as fast. The initial
+// guess is mixed in, so that the first reports do not make the result jump.
 func (e *progressEstimator) speed() float64 {
 	return (e.actualGain + initialSpeedWeight*cmp.Or(e.initialSpeed, 1)) / (e.predictedGain + initialSpeedWeight)
 }
 
-// advance takes a report of a part that has run for the given time. whole is the predicted time of the whole proof.
+// advance applies a report from a part that has run for the time ran. whole is the predicted time of the whole proof.
 func (e *progressEstimator) advance(w Work, ran, whole time.Duration) {
 	elapsed := max(ran-e.ran, 0)
 	predicted := float64(elapsed) / float64(whole)
@@ -78,7 +88,7 @@ func (e *progressEstimator) advance(w Work, ran, whole time.Duration) {
 	e.ran += elapsed
 }
 
-// updateEstimator reads the heartbeat of a running part.
+// updateEstimator applies the heartbeat of a running part. The first heartbeat initialises the estimator.
 func (l *lease) updateEstimator(state DeviceState) {
 	if l.isHelper() {
 		return
@@ -92,7 +102,7 @@ func (l *lease) updateEstimator(state DeviceState) {
 		l.estimator = l.initialEstimator()
 	}
 	l.estimator.advance(state.Work, ran, l.proofTime())
-	if l.loading.stage != "" { // That stage has its own estimate.
+	if l.loading.stage != "" { // Receiving the witness and making the key have their own estimate.
 		l.estimator.overrun = 0
 	}
 	if l.isCoordinator() {
@@ -100,8 +110,9 @@ func (l *lease) updateEstimator(state DeviceState) {
 	}
 }
 
-// initialEstimator is the gauge of a new lease. A successor continues the gauge of the lost coordinator, because the
-// group keeps most of its results. That gauge stands still until the successor has caught up.
+// initialEstimator returns the estimator of a new lease. A coordinator that takes over continues the estimate of the
+// lost coordinator, because the group keeps most of its results. The estimate stands still until the new coordinator
+// has caught up.
 func (l *lease) initialEstimator() (e progressEstimator) {
 	if l.group != nil && l.group.resumed {
 		e = l.job.groupEstimator
@@ -112,20 +123,21 @@ func (l *lease) initialEstimator() (e progressEstimator) {
 	return e
 }
 
-// adoptedEstimator reconstructs a gauge as it was when the part last completed some work.
+// adoptedEstimator returns the estimator of a part that was already running when it got this lease, for example after
+// an election. It reconstructs the state at the moment when the part last completed some work.
 func (l *lease) adoptedEstimator(w Work, ran time.Duration) progressEstimator {
 	if w.Rough {
 		return progressEstimator{}
 	}
 	e := progressEstimator{done: min(w.Done, shownMax), ran: ran - min(max(w.DoneAgo, 0), ran)}
 	e.initialSpeed = (e.done + initialSpeedWeight) / (float64(e.ran)/float64(l.proofTime()) + initialSpeedWeight)
-	if l.isCoordinator() { // It may have inherited the work.
+	if l.isCoordinator() { // It may have inherited the work from a lost coordinator, and so only seem fast.
 		e.initialSpeed = min(e.initialSpeed, 1)
 	}
 	return e
 }
 
-// proofTime predicts the whole proof for the attempt's present devices.
+// proofTime predicts the time of the whole proof on the attempt's present devices.
 func (l *lease) proofTime() time.Duration {
 	if r := l.group; r != nil && r.timeFraction > 0 && r.timeFraction < stuckTimeFraction {
 		return clampDuration(float64(l.device.predictRunTime(l.job)) * (r.timeFraction + r.keyFraction))
@@ -149,7 +161,7 @@ func (l *lease) shownProgress() Progress {
 	})
 }
 
-// shownProgress describes the attempt that should end first.
+// shownProgress describes the job's attempt that should end first.
 func (j *job) shownProgress(now time.Time) (best Progress) {
 	for _, l := range j.leases {
 		if l.adopted && l.estimator.stage == "" {
@@ -186,7 +198,8 @@ func (l *lease) shownWait(now time.Time) (wait time.Duration) {
 	return wait
 }
 
-// shownLeft is the time left of a part that has begun. It agrees with the job's progress once the prover runs.
+// shownLeft returns the remaining time of a part that has begun. Once the prover runs, it agrees with the progress that
+// is shown for the part's job.
 func (l *lease) shownLeft(now time.Time) time.Duration {
 	attempt := l
 	if l.isHelper() {

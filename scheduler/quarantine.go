@@ -6,17 +6,22 @@ import (
 	"time"
 )
 
+// specKey identifies a job's spec within one tenant. A spec is quarantined only for the tenant whose job has failed.
 type specKey struct {
 	tenant string
 	spec   [32]byte
 }
 
-// quarantine is the policy that keeps work away from quarantined devices, workers and specs. It has the entries of the
-// replicated state, and those that this scheduler has just proposed.
+// quarantine is the policy that keeps work away from faulty devices and workers, and fails the jobs of specs that crash
+// devices. It has the entries of the replicated Raft state. It also has the devices and workers that this scheduler has
+// just proposed, so that their quarantine takes effect before it is committed.
 //
-// It also owns a device's field quarantined. These invariants hold after each step:
+// If too many specs of one tenant are quarantined in a short time, the policy closes the tenant's intake: the tenant's
+// new jobs are refused for a while.
 //
-//   - A device's field quarantined equals holds, and a quarantined device has no live lease.
+// The policy also owns device.quarantined. These invariants hold after each step:
+//
+//   - d.quarantined equals covers(d), and a quarantined device has no live lease.
 //   - devices, workers and specs each have at most quarantinesMax entries.
 type quarantine struct {
 	s       *Scheduler
@@ -25,7 +30,8 @@ type quarantine struct {
 	specs   map[specKey]time.Time
 	// jobs has all jobs, by the key under which their spec would be quarantined.
 	jobs map[specKey][]*job
-	// recentSpecs has the times of each tenant's latest quarantined specs, and closed has the time when its intake opens again.
+	// recentSpecs has, by tenant, the times at which its latest specs were quarantined. intakeClosedUntil has the time
+	// at which the tenant's intake opens again.
 	recentSpecs       map[string][]time.Time
 	intakeClosedUntil map[string]time.Time
 }
@@ -53,15 +59,16 @@ func (p *quarantine) untrack(j *job) {
 // covers reports whether an entry quarantines the device, its GPU or its worker.
 func (p *quarantine) covers(d *device) bool { return p.entryFor(d) != "" || p.workers[d.worker.id] }
 
-// refreshJoinedWorker updates the devices of a worker that has joined. Its parts are checked afterwards.
+// refreshJoinedWorker sets quarantined on the devices of a worker that has joined. Unlike refreshWorker, it cancels no
+// lease, because the worker's parts are checked afterwards.
 func (p *quarantine) refreshJoinedWorker(w *worker) {
 	for _, d := range w.devices {
 		d.quarantined = p.covers(d)
 	}
 }
 
-// entryFor returns the name under which a device is quarantined: its own, that of its card, or that of another
-// slot of its GPU. It returns "" if there is none.
+// entryFor returns the ID under which a device is quarantined, or "". That is the device's own ID, the ID of its GPU,
+// or the ID of another slot (a device that shares that GPU).
 func (p *quarantine) entryFor(d *device) DeviceID {
 	if p.devices[d.id] {
 		return d.id
@@ -107,8 +114,8 @@ func (p *quarantine) proposeDevice(id DeviceID, w WorkerID, reason string) {
 	}
 }
 
-// countDevices counts the quarantined devices of a worker. The slots of a GPU count once. A card counts even if it
-// is no longer offered, or a worker could avoid the quarantine of its node by reporting ever new UUIDs.
+// countDevices counts the quarantined devices of a worker. The slots of a GPU count once. A GPU counts even if the
+// worker no longer offers it. Otherwise a worker could avoid the quarantine of its node by reporting ever new UUIDs.
 func (p *quarantine) countDevices(id WorkerID) int {
 	w := p.s.workers[id]
 	if w == nil {
@@ -120,7 +127,7 @@ func (p *quarantine) countDevices(id WorkerID) int {
 			n++
 		}
 	}
-	for gpuID := range p.devices { // a sum: any order
+	for gpuID := range p.devices { // The order of the map does not affect the count.
 		if gpuID.isGPUOf(id) && !slices.ContainsFunc(w.devices, func(d *device) bool { return d.gpuID() == gpuID }) {
 			n++
 		}
@@ -160,7 +167,7 @@ func (p *quarantine) refreshWorker(id WorkerID) {
 	}
 }
 
-// refreshDevice updates whether a device is quarantined, and takes its work away if so.
+// refreshDevice updates d.quarantined, and cancels the leases of a device that has just become quarantined.
 func (p *quarantine) refreshDevice(d *device) {
 	if d.quarantined == p.covers(d) {
 		return
@@ -172,8 +179,8 @@ func (p *quarantine) refreshDevice(d *device) {
 	}
 }
 
-// drainDevice gives no new work to the device that made a result, without blaming it. A device that now runs another
-// build is left alone.
+// drainDevice stops giving new work to the device that made a result, without quarantining it. It does nothing if the
+// device has changed its build since that result.
 func (p *quarantine) drainDevice(r result, reason string) {
 	d := p.s.deviceByID[r.device]
 	if d == nil || d.drained || d.build != r.build {
@@ -233,6 +240,7 @@ func (p *quarantine) countSpec(tenant string, at time.Time) {
 	p.s.emit(CloseIntake{Tenant: tenant, Until: until, Reason: reason})
 }
 
+// handleIntakeClosed closes a tenant's intake until the event's time, or opens it if that time has passed.
 func (p *quarantine) handleIntakeClosed(e IntakeClosed) {
 	if !e.Until.After(p.s.now) {
 		delete(p.intakeClosedUntil, e.Tenant)

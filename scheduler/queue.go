@@ -7,14 +7,23 @@ import (
 	"time"
 )
 
-// The queue has a class for each urgency, and each class a lane for each tenant. Inside a lane, jobs lie in flows of
-// like demand, so that a job which no device can take now holds back only its like. order.go says which goes first.
+// The queue of waiting jobs has three levels:
+//
+//	classQueue        one for each class of urgency
+//	  tenantQueue     one for each tenant with queued jobs in that class
+//	    flow          that tenant's jobs with similar demands on a device (flowKey)
+//
+// Because of the flows, a job that no device can take at the moment holds back only similar jobs. For example, a
+// tenant's small jobs pass its large job while the only large device is busy. order.go decides which job goes first.
 
 // classQueue is the queue of one class.
 type classQueue struct {
-	jobs           heap[*job]         // all queued, least key first
-	tenantQueues   heap[*tenantQueue] // of tenants that have queued jobs
-	overtakenSince time.Time          // when another class first went before its jobs; zero if none has
+	// jobs has all queued jobs of the class, with the oldest first.
+	jobs heap[*job]
+	// tenantQueues has the non-empty tenant queues. The first has the least virtual time, so it is that tenant's turn.
+	tenantQueues heap[*tenantQueue]
+	// overtakenSince is when another class first went before this class since this class was last served, or zero.
+	overtakenSince time.Time
 	waits          waitSamples
 }
 
@@ -25,13 +34,15 @@ type tenantQueue struct {
 	flows     []*flow
 	count     int
 	heapIndex int
-	// lowestPriority is the least priority since the lane was empty. overtakes jobs above it were granted since overtaken.
+	// lowestPriority is the least priority that has been queued since the queue was last empty. overtakes counts the
+	// jobs above that priority that have been granted since overtakenSince. See recordOvertake.
 	lowestPriority int32
 	overtakes      int
 	overtakenSince time.Time
 }
 
-// queuePosition is where a queued job is in its flow and in its class. The indices are -1 for other jobs.
+// queuePosition locates a queued job in the heaps of its flow and of its class. The indices are -1 while the job is not
+// queued.
 type queuePosition struct {
 	flow                  *flow
 	flowIndex, classIndex int
@@ -39,22 +50,27 @@ type queuePosition struct {
 
 // flowKey is what the jobs of a flow have in common.
 type flowKey struct {
+	// alone is for jobs that must have a device to themselves, attached for jobs whose caller sends the witness to the
+	// worker, and retried for jobs that avoid some devices or need two proofs.
 	alone, attached, retried bool
-	// The memory on any device has at most memoryBits bits, and at least leastBits.
+	// These are the bit lengths of the most and the least memory that the job needs on a device, so the jobs of a flow
+	// differ by less than a factor of two.
 	memoryBits, leastBits int
-	level                 uint32
-	needs                 uint64
-	rate                  int
+	level                 uint32 // Job.Level
+	needs                 uint64 // Job.Needs
+	rate                  int    // job.rateIndex
 }
 
-// flow holds a lane's queued jobs that are alike.
+// flow holds the jobs of a tenantQueue that have the same flowKey. It is removed when it becomes empty.
 type flow struct {
 	flowKey
 	jobs          heap[*job]
 	cells         uint64
-	blockedInPass uint64 // the pass that found that none of its jobs can be placed
+	blockedInPass uint64 // the latest placement pass that has failed to place a job of this flow
 }
 
+// virtualTime returns the tenant's clock for fair queueing (fair_queueing.go), which advances as the tenant is charged
+// for device time. Consensus jobs have a separate clock.
 func (q *tenantQueue) virtualTime() float64 {
 	if q.class == Consensus {
 		return q.tenant.consensusVirtualTime
@@ -84,7 +100,7 @@ func newClassQueue() *classQueue {
 	}
 }
 
-// tenantQueue finds or makes the lane of the job's tenant and class.
+// tenantQueue returns the queue of the job's tenant and class, and creates it if necessary.
 func (j *job) tenantQueue() *tenantQueue {
 	t := j.tenant
 	if t.queues[j.Class] == nil {
@@ -93,8 +109,9 @@ func (j *job) tenantQueue() *tenantQueue {
 	return t.queues[j.Class]
 }
 
-// enqueue lets the job wait for a device; it keeps its place by age. An attached job whose caller is
-// absent stays out of the queue until the caller is seen, and a parked job until a device can hold it.
+// enqueue queues the job, and records the reason why it waits. A job that returns to the queue regains its place by
+// age. Two kinds of job stay out of the queue: an attached job while its caller is absent, and a parked job, which no
+// present device can hold (stranded.go).
 func (s *Scheduler) enqueue(j *job, reason explanation) {
 	j.decision = reason
 	if len(j.leases) == 0 {
@@ -123,7 +140,7 @@ func (s *Scheduler) enqueue(j *job, reason explanation) {
 	f.cells += j.Cells
 }
 
-// dequeue takes the job out of its queue and gives back the device held for it.
+// dequeue removes the job from the queue, if it is there, and releases the devices that are reserved or held for it.
 func (s *Scheduler) dequeue(j *job) {
 	if j.reservedDevice != nil {
 		j.reservedDevice.reservedFor = nil
@@ -149,7 +166,7 @@ func (s *Scheduler) dequeue(j *job) {
 	}
 }
 
-// flowFor finds or makes the job's flow.
+// flowFor returns the job's flow, and creates it if necessary.
 func (q *tenantQueue) flowFor(j *job) *flow {
 	key := flowKey{
 		alone:      j.blame.mustRunAlone,
@@ -169,7 +186,8 @@ func (q *tenantQueue) flowFor(j *job) *flow {
 	return f
 }
 
-// nextFlow is the first flow, by its first job, that this pass has not found blocked.
+// nextFlow returns the flow whose first job goes first, among the flows that are not blocked in this placement pass. It
+// returns nil if all are blocked.
 func (q *tenantQueue) nextFlow(pass uint64) *flow {
 	var best *flow
 	for _, f := range q.flows {
@@ -189,7 +207,7 @@ func (s *Scheduler) queuedCount() int {
 	return n
 }
 
-// accountQueued keeps the sum of queued cells by rate key.
+// accountQueued adds the job's cells to Scheduler.queuedCells, or subtracts them.
 func (s *Scheduler) accountQueued(j *job, add bool) {
 	for len(s.queuedCells) <= j.rateIndex {
 		s.queuedCells = append(s.queuedCells, 0)

@@ -6,21 +6,27 @@ import (
 	"time"
 )
 
-// rates numbers the rate keys and sums what all devices can do.
+// This file predicts how long jobs take. A job's work is counted in cells (field elements of its traces), and a rate is
+// a device's speed in cells a second. The speed depends on the circuit, so a device has one rate for each Job.RateKey.
+// A rate begins as the worker's calibration, and is corrected by the proofs that the device makes.
+
+// rates assigns an index to each rate key, and caches the total rate of the cluster for each key.
 type rates struct {
 	byName map[string]int
-	// parentKey is, by key, the one whose rate is the best guess for it: family/variant for
-	// family/variant/profile/hash, the family for that, and for a family itself.
+	// parentKey has, for each key, the index of the more general key that is used while a device has no rate for the
+	// key itself. The parent of family/variant/profile/hash is family/variant, whose parent is family. A family is its
+	// own parent.
 	parentKey []int
-	// capacity is cells a second of all devices that take work, by key; recount says that
-	// devices have come, gone or changed their standing since.
+	// capacity has, for each key, the cells a second of all devices in service. capacityStale says that it must be
+	// recomputed, because devices or keys have changed.
 	capacity      []float64
 	capacityStale bool
 }
 
 func newRates() rates { return rates{byName: map[string]int{}, capacityStale: true} }
 
-// index numbers a key. Beyond rateKeysMax all share the first.
+// index returns the index of a rate key, and adds the key and its parents if they are new. Once there are rateKeysMax
+// keys, all further keys share index 0.
 func (r *rates) index(key string) int {
 	if i, ok := r.byName[key]; ok {
 		return i
@@ -42,7 +48,8 @@ func (r *rates) index(key string) int {
 	return i
 }
 
-// cellTime is nanoseconds a cell on the device.
+// cellTime returns the device's nanoseconds for one cell of the rate key with that index. If that time is unknown, it
+// falls back to the key's parents, and then to the device's default.
 func (d *device) cellTime(rate int) float64 {
 	parent := d.rates.parentKey
 	for _, r := range [...]int{rate, parent[rate], parent[parent[rate]]} {
@@ -68,7 +75,7 @@ func (d *device) predictRunTime(j *job) time.Duration {
 	return clampDuration(float64(j.Cells) * d.cellTime(j.rateIndex) * d.slowdown(j))
 }
 
-// clampDuration turns nanoseconds into a duration between a microsecond and durationMax.
+// clampDuration converts nanoseconds to a duration between a microsecond and durationMax. NaN becomes durationMax.
 func clampDuration(ns float64) time.Duration {
 	if !(ns < float64(durationMax)) {
 		return durationMax
@@ -76,7 +83,8 @@ func clampDuration(ns float64) time.Duration {
 	return max(time.Duration(ns), time.Microsecond)
 }
 
-// applyOfferedRates takes over the features and the rates that a worker offers, keeping what was measured here.
+// applyOfferedRates copies the features and the rates that a worker offers for a device. A rate that the device already
+// has is kept, because it may have been measured by this scheduler.
 func (s *Scheduler) applyOfferedRates(d *device, offer Device) {
 	keys := make([]string, 0, len(offer.Rates))
 	for key, rate := range offer.Rates {
@@ -89,7 +97,9 @@ func (s *Scheduler) applyOfferedRates(d *device, offer Device) {
 	least := 1e9
 	for _, key := range keys {
 		ns := 1e9 / offer.Rates[key]
-		if key != registeredFamily || len(keys) == 1 { // its cells are not those of a trace
+		// The cells of tenants' own circuits are a count of work rather than cells of a trace, so their rate is the
+		// default only if there is no other.
+		if key != registeredFamily || len(keys) == 1 {
 			least = min(least, ns)
 		}
 		i := s.rates.index(key)
@@ -100,7 +110,8 @@ func (s *Scheduler) applyOfferedRates(d *device, offer Device) {
 	d.features = offer.Supports
 	d.hostCellTime = 1e9 / (s.config.RateDefault * float64(max(1, d.threads)))
 	if len(keys) > 0 {
-		// What was not measured is large: of small proofs a good part is grinding.
+		// Assume the best offered rate for circuits that have not been measured. Grinding is a large part of a small
+		// calibration proof, which makes the device look slower than it is for a large proof.
 		d.defaultCellTime = least
 	} else {
 		d.defaultCellTime = d.hostCellTime
@@ -108,25 +119,27 @@ func (s *Scheduler) applyOfferedRates(d *device, offer Device) {
 	s.rates.capacityStale = true
 }
 
-// plausibleRunTime is how long a part took, by its worker's word as far as our own clock bears it
-// out: no longer than since its grant, and no shorter than since it began, less what messages
-// and the parts before it may have taken. It is zero if the part began before it was adopted,
-// because our clock has then seen only the end of the work.
+// plausibleRunTime clamps wall, the time that a worker reports for its part, by the leader's clock, so that a worker
+// cannot claim an arbitrary speed. The upper bound is the time since the grant. The lower bound is half of the time
+// since the part began, less wallSlack, which allows for messages and earlier parts.
+//
+// It returns zero if the part began before this leader adopted it, because the leader has then observed only the end of
+// the work.
 func (s *Scheduler) plausibleRunTime(l *lease, wall time.Duration) time.Duration {
 	if l.adopted && wall > s.now.Sub(l.grantedAt) {
 		return 0
 	}
 	least := s.now.Sub(l.unblockedAt())/2 - wallSlack
-	if l.job.isAttached() && !l.hasBegun() { // the end of the feed is not known
+	if l.job.isAttached() && !l.hasBegun() { // The leader does not know when the witness arrived.
 		least = 0
 	}
 	return min(max(wall, least), max(s.now.Sub(l.grantedAt), time.Microsecond))
 }
 
-// updateRate corrects the device's rate by what a part took. The mean is one of times, not of
-// rates, so that a device that has become slow is believed at once.
+// updateRate corrects the device's rate by the time of a whole proof, and ignores a time of zero. The moving average is
+// over times rather than rates, so that predictions follow a slowdown quickly.
 func (s *Scheduler) updateRate(d *device, j *job, wall time.Duration) {
-	if wall <= 0 || !d.supports(j) { // the time of its host says nothing about a GPU
+	if wall <= 0 || !d.supports(j) { // A GPU device proves such a job on its CPU, which says nothing about the GPU.
 		return
 	}
 	ns := float64(wall) / float64(j.Cells) / d.slowdown(j)
@@ -149,7 +162,8 @@ func (s *Scheduler) updateRatesFromReport(l *lease, r Report) {
 	switch {
 	case !l.isCoordinator():
 	case beganAlone && took > l.device.predictRunTime(l.job):
-		// It would have taken still longer alone. A device that seems too fast for any helper would otherwise stay so.
+		// Despite its helpers, the proof took longer than predicted for this device alone, so the device is at least
+		// this slow. Without this correction, a device that seems too fast to need helpers would always seem so.
 		whole = took
 	case r.StolenShards == 0:
 		s.updateHelperRates(l, whole)
@@ -157,8 +171,9 @@ func (s *Scheduler) updateRatesFromReport(l *lease, r Report) {
 	s.updateRate(l.device, l.job, whole)
 }
 
-// updateHelperRates corrects the rates of a coordinator's helpers by the same factor as its own rate, because all of them have kept
-// one pace. Otherwise the next group would get a coordinator that only seems faster, and whose rate is still a guess.
+// updateHelperRates corrects the rates of the helpers of coordinator c by the same factor as the coordinator's rate,
+// because all of them have kept the same pace. Otherwise the next group would be coordinated by a former helper that
+// only seems faster, because its rate is still a guess.
 func (s *Scheduler) updateHelperRates(c *lease, whole time.Duration) {
 	if whole <= 0 { // That includes every group that a helper has left or joined.
 		return
@@ -181,7 +196,7 @@ func (s *Scheduler) sumRates(rate int) float64 {
 	return sum
 }
 
-// totalRate is cells a second of all devices that take work, zero without any.
+// totalRate returns the cells a second of all devices in service for a rate key, or zero if there are no such devices.
 func (s *Scheduler) totalRate(rate int) float64 {
 	if s.rates.capacityStale {
 		s.rates.capacity = slices.Grow(s.rates.capacity[:0], len(s.rates.byName))[:len(s.rates.byName)]
@@ -212,7 +227,7 @@ func (s *Scheduler) clusterTime(cells uint64, rate int) time.Duration {
 	return clampDuration(float64(cells) / capacity * 1e9)
 }
 
-// accountWork adds or takes away unproved work.
+// accountWork adds cells to Scheduler.unprovedCells, or subtracts them.
 func (s *Scheduler) accountWork(c Class, rate int, cells uint64, add bool) {
 	for len(s.unprovedCells[c]) <= rate {
 		s.unprovedCells[c] = append(s.unprovedCells[c], 0)
@@ -224,7 +239,7 @@ func (s *Scheduler) accountWork(c Class, rate int, cells uint64, add bool) {
 	}
 }
 
-// backlog predicts how long the unproved work of the class and of more urgent ones lasts.
+// backlog predicts how long all devices together need for the unproved work of class c and of the more urgent classes.
 func (s *Scheduler) backlog(c Class) time.Duration {
 	var total time.Duration
 	for i := range int(c) + 1 {

@@ -5,10 +5,16 @@ import (
 	"slices"
 )
 
-// A helper has its device only because no other job wanted it. It therefore makes way for a job that finds no device. It
-// is paused if that costs less than its price (helper_cost.go), and then continues. Otherwise it is recalled, and may join again later.
+// A helper is a device that assists the coordinator of a split proof. It has that task only because no other job wanted
+// the device, so it gives the device up when a job finds no other. This happens in one of two ways:
+//
+//   - The helper is paused while the other job runs, and then continues. Its group is delayed meanwhile.
+//   - The helper is recalled: its lease is cancelled, and the rest of its group repeats its work. It may join again.
+//
+// mayPauseHelperFor chooses between them, mainly by which delays the group less (helper_cost.go).
 
-// waitingJobs returns the first job of each flow, by class and by the turns of the tenants. It returns at most flowsTriedMax jobs.
+// waitingJobs returns the first job of each flow of similar queued jobs (queue.go), ordered by class and then by the
+// tenants' turns. It returns at most flowsTriedMax jobs.
 func (p *groups) waitingJobs() (jobs []*job) {
 	for _, c := range p.s.classes {
 		queues := slices.Clone(c.tenantQueues.items)
@@ -31,7 +37,7 @@ func (p *groups) wouldTakeDevice(j *job, d *device) bool {
 	return p.s.allows(forDisplace, j, d) && p.lacksOnlyDevices(j)
 }
 
-// lacksOnlyDevices reports whether a waiting job lacks nothing but devices.
+// lacksOnlyDevices reports whether a free device is all that the queued job is waiting for.
 func (p *groups) lacksOnlyDevices(j *job) bool {
 	if j.isAttached() && !p.s.attachments.mayFeed(j) {
 		return false
@@ -51,13 +57,14 @@ func helperOn(d *device) *lease {
 	return l
 }
 
-// displaceHelpers pauses or recalls helpers for the jobs that have found no device, and for a hedge.
+// displaceHelpers runs after placement in each step. It pauses or recalls helpers for the jobs that are still queued,
+// and for a hedge (a second attempt at a late job).
 func (p *groups) displaceHelpers() {
 	if p.s.now.Before(p.s.holdOffUntil) {
 		return
 	}
 	var helpers []*lease
-	var freeing []*device // whose helper is already recalled
+	var freeing []*device // devices whose helper has been recalled, and on which no waiting job counts yet
 	for _, d := range p.s.devices {
 		if len(d.queue) == 0 || !p.s.isUsable(d) {
 			continue
@@ -76,6 +83,7 @@ func (p *groups) displaceHelpers() {
 		if f.jobs.len() <= p.finishingSoonCount(j) {
 			continue
 		}
+		// A pause grants the job at once, so continue with the flow's next job.
 		for j != nil {
 			paused := p.tryPauseHelper(j, helpers)
 			if !paused {
@@ -95,7 +103,8 @@ func (p *groups) displaceHelpers() {
 	}
 	recalling := slices.ContainsFunc(p.s.devices, p.isBeingFreed)
 	isOptional := func(h *lease) bool { return p.optionalHelper(h.device) != nil }
-	// No device may be open, so that an oversized job has not been tried.
+	// Jobs that need a group come last. If no device was available, placeQueuedJobs has not tried a job that fits no
+	// single device, so it is tried here.
 	for _, j := range p.waitingJobs() {
 		mayStartForming := p.formingJob == nil && j.groupState.devicesNeeded == 0 && p.needsGroup(j)
 		if mayStartForming && slices.ContainsFunc(helpers, isOptional) {
@@ -107,7 +116,8 @@ func (p *groups) displaceHelpers() {
 	}
 }
 
-// finishingSoonCount counts the devices for which a long job should wait, because they are about to become free. Short jobs pause a helper at once.
+// finishingSoonCount counts the devices that are about to become free, and for which the job should wait instead of
+// displacing a helper. Only a long job waits in this way. A short job pauses a helper at once.
 func (p *groups) finishingSoonCount(j *job) (devices int) {
 	for _, d := range p.s.devices {
 		last := d.preemptor()
@@ -124,8 +134,9 @@ func (p *groups) finishingSoonCount(j *job) (devices int) {
 	return devices
 }
 
-// tryPauseHelper pauses a helper for a job, and reports whether it has done so. A pause holds the whole
-// group up, so it prefers a group that is already held up, and then the smallest group.
+// tryPauseHelper pauses a helper and grants its device to the job, and reports whether it has done so. A pause delays
+// the whole group, so it prefers a group that already has a paused helper, and then the smallest group. Ties go to the
+// faster device, and then to the helper that has been paused least.
 func (p *groups) tryPauseHelper(j *job, helpers []*lease) bool {
 	if j.blame.mustRunAlone || j.checks.proofsWanted > 1 {
 		return false
@@ -164,8 +175,8 @@ func (p *groups) tryPauseHelper(j *job, helpers []*lease) bool {
 	return true
 }
 
-// recallFor recalls helpers for so many jobs that are like j. Devices that are already being freed count first, and the
-// others of them are returned.
+// recallFor recalls up to one helper for each of the given number of jobs, which are similar to j. It first counts on
+// the devices in freeing, whose helpers are already recalled, and returns the devices of freeing that it has not used.
 func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device) []*device {
 	spare := j.tenant.remainingDevices()
 	freeing = slices.DeleteFunc(freeing, func(d *device) bool {
@@ -178,6 +189,7 @@ func (p *groups) recallFor(j *job, jobs int, helpers []*lease, freeing []*device
 	for ; jobs > 0; jobs-- {
 		var best *lease
 		for _, h := range helpers {
+			// Replacing a helper of the same tenant does not raise that tenant's number of devices.
 			withinLimit := spare > 0 || h.job.tenant == j.tenant
 			if !withinLimit || !p.shouldDisplace(j, h) {
 				continue
@@ -209,7 +221,8 @@ func (p *groups) shouldDisplace(j *job, helper *lease) bool {
 	return p.isWorthInterrupting(helper, j) && p.wouldTakeDevice(j, helper.device) && !p.s.shouldWaitForEarlierWorker(j, helper.device)
 }
 
-// canDisplaceOwnHelper reports whether a job can make room within its tenant's limit by a recall.
+// canDisplaceOwnHelper reports whether the queued job could get a device by the recall of a helper of its own tenant,
+// which is possible even at the tenant's limit on devices.
 func (p *groups) canDisplaceOwnHelper(j *job) bool {
 	return j.queued && slices.ContainsFunc(p.s.devices, func(d *device) bool {
 		h := helperOn(d)
@@ -217,7 +230,7 @@ func (p *groups) canDisplaceOwnHelper(j *job) bool {
 	})
 }
 
-// isWorthInterrupting is false if the helper is about to finish, unless the job is more urgent.
+// isWorthInterrupting reports false if the helper is about to finish, unless the job is of a more urgent class.
 func (p *groups) isWorthInterrupting(helper *lease, j *job) bool {
 	return j.Class < helper.job.Class || !helper.hasBegun() || helper.remainingSinceStart(p.s.now) > min(helper.predicted/2, longPartThreshold)
 }
@@ -228,8 +241,8 @@ func (p *groups) prefersToWait(j *job, d *device) bool {
 	return p.s.betterToWait(j, d, p.s.now.Add(d.predictRunTime(j)), busyAt)
 }
 
-// isCheaperToRecall orders helpers for a recall: those of the group with the most members for its tenant's weight go first, and of
-// them the helper with the least work to repeat.
+// isCheaperToRecall reports whether helper a should be recalled before helper b. The group with the most helpers for
+// its tenant's weight goes first, then the helper with the least work to repeat, and then the latest helper.
 func (p *groups) isCheaperToRecall(a, b *lease) bool {
 	load := func(l *lease) float64 {
 		live := 0
@@ -246,8 +259,10 @@ func (p *groups) isCheaperToRecall(a, b *lease) bool {
 	return cmp.Or(cmp.Compare(p.costOfLosing(a).catchUp, p.costOfLosing(b).catchUp), b.grantedAt.Compare(a.grantedAt)) < 0
 }
 
-// canFinishWithout reports whether the rest of a group has the memory to finish without a helper. A job that fits no single device
-// is overloaded only for an urgent job.
+// canFinishWithout reports whether the rest of a group has the memory to finish without a helper. The others may be
+// overloaded with up to overloadFactor times the blocks (pieces of the extended rows) that fit, which they then
+// recompute in every step. If the group's job fits no single device, that is allowed only for the sake of an urgent
+// job.
 func (p *groups) canFinishWithout(helper *lease, urgent bool) bool {
 	j, maxBlocks := helper.job, 0
 	for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
@@ -262,7 +277,8 @@ func (p *groups) canFinishWithout(helper *lease, urgent bool) bool {
 	return mayOverload && (maxBlocks == 0 || overloadFactor*maxBlocks >= j.SplitProfile.Blocks)
 }
 
-// recallForHedge recalls a helper if a proof without helpers is late, and no device is idle for its hedge.
+// recallForHedge recalls one helper to free its device for a hedge, if no device is idle for that. The late proof must
+// be whole, or be a split proof whose present step is overdue.
 func (p *groups) recallForHedge(helpers []*lease) {
 	for _, d := range p.s.devices {
 		l := d.currentLease()
@@ -290,7 +306,8 @@ func (p *groups) recallForHedge(helpers []*lease) {
 	}
 }
 
-// recallHelper takes a helper out of its group.
+// recallHelper removes a helper from its group. Its device joins no running proof for joinCooldown, so that it stays
+// free for the other job.
 func (p *groups) recallHelper(l *lease, reason string) {
 	p.s.counters.Recalls++
 	p.s.recordDecision(Decision{Kind: "recall", Job: l.job.ID, Device: l.device.id, Fence: l.fence, Reason: reason})

@@ -2,21 +2,24 @@ package scheduler
 
 import "slices"
 
-// A worker that is only cut off from the leader is still proving, and its progress is worth keeping.
+// A worker that is only cut off from the leader keeps proving, and its progress is worth keeping. After an election or
+// an expired lease, a long job therefore waits briefly for its earlier worker before it is granted again. If the worker
+// returns later than that, its part (a Resident) may continue as a hedge, which is a second, parallel attempt.
 
 // reconnectWaitFraction is the share of its predicted time for which a long job waits for its earlier worker.
 const reconnectWaitFraction = 0.1
 
-// isLongOn tells whether repeating the job on the device would cost more than a lease period.
+// isLongOn reports whether repeating the job on the device would take more than a lease period.
 func (s *Scheduler) isLongOn(j *job, d *device) bool { return d.predictRunTime(j) > s.config.Lease }
 
-// mayBeLong is long for a part that is already running, which may take half as long again as predicted.
+// mayBeLong is like isLongOn, but for a part that is already running, which may take 1.5 times its prediction.
 func (s *Scheduler) mayBeLong(j *job, d *device) bool {
 	return d.predictRunTime(j) > s.config.Lease*2/3
 }
 
-// noteReachable is called before a worker joins. If the leader hears no other worker, it may have been cut off itself,
-// so the others get their time to reconnect from now on. The time for adoption likewise begins with the first worker.
+// noteReachable is called before a worker joins. If no other worker has been in contact recently, the leader itself may
+// have been cut off, so the other workers' time to reconnect starts again. The period in which this leader adopts the
+// parts of earlier terms likewise begins with its first worker.
 func (s *Scheduler) noteReachable() {
 	if !slices.ContainsFunc(s.devices, func(d *device) bool { return s.now.Sub(d.worker.lastSeen) <= s.config.SilentAfter }) {
 		if s.reachableSince.IsZero() {
@@ -26,7 +29,9 @@ func (s *Scheduler) noteReachable() {
 	}
 }
 
-// shouldWaitForEarlierWorker tells whether a job must not start on the device yet, because a worker that is proving it may reconnect.
+// shouldWaitForEarlierWorker reports whether a job must not start on the device yet, because a worker that is still
+// proving it may reconnect. If so, it also records that reason in j.decision, and the end of the wait in
+// reconnectWaitDue, so that the scheduler is woken then.
 func (s *Scheduler) shouldWaitForEarlierWorker(j *job, d *device) bool {
 	if j.orphanedSince.IsZero() || !s.isLongOn(j, d) {
 		return false
@@ -46,10 +51,12 @@ func (s *Scheduler) shouldWaitForEarlierWorker(j *job, d *device) bool {
 	return true
 }
 
-// hasHeadStart tells whether a long part that a worker brings back may continue as a hedge of the attempt that has
-// replaced it. That attempt is not cancelled, because only the worker's word says how far the part has come. An
-// attached part must have its witness, and ends an attempt that has none yet, so that the caller need not feed again.
-// A coordinator must still have helpers, or be able to finish without them.
+// hasHeadStart reports whether a long part that a worker brings back may continue as a hedge of the attempt that has
+// replaced it. That attempt is not cancelled, because only the worker's own claim says how far the part has come.
+//
+// The part of an attached job, whose caller sends the witness to the worker, must already have its witness. It then
+// ends an attempt that lacks the witness, so that the caller need not send it again. A coordinator must still have
+// helpers, or be able to finish without them.
 func (s *Scheduler) hasHeadStart(j *job, d *device, r Resident) bool {
 	singleAttempt := len(j.leases) == 1 && j.checks.proofsWanted == 1
 	if !singleAttempt || j.hasLeaseOnWorker(d.worker) || !s.mayBeLong(j, d) {

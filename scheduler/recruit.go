@@ -5,23 +5,28 @@ import (
 	"time"
 )
 
-// A participant extends all its blocks at the start of a proof, so a helper that joins even a moment later repeats that
-// work instead of sharing it. A long job therefore gets its share of the devices before it begins.
+// This file gives a long job its share of the devices before it begins, by recalling helpers from other split proofs
+// and waiting briefly until their devices are free.
+//
+// The reason is that a participant computes the low-degree extension of all its rows at the start of a proof. A helper
+// that joins even a moment later repeats that work instead of sharing it.
 
 const (
 	// recruitTimeMin is the predicted time from which a job waits for its helpers.
 	recruitTimeMin = 30 * time.Second
-	// recruitWait is how long it waits for them, beyond the time for which its own device may still be busy.
+	// recruitWait is how long the job waits for them beyond Config.AheadTime, for which its own device may be busy.
 	recruitWait = time.Second
 )
 
-// recruitHelpers is for a job that is about to be granted to a device. It recalls the helpers that the job should begin with,
-// and reports whether the job must wait for devices to become free.
+// recruitHelpers is called when a job is about to be granted to the device first. It recalls the helpers with which the
+// job should begin, and reports whether the job must wait for devices to become free. It is called again in each step
+// of that wait.
 func (p *groups) recruitHelpers(j *job, first *device) (wait bool) {
-	hasOtherAttempt := len(j.leases)+len(j.groupState.helpers)+len(j.blame.avoided) > 0
-	if first.predictRunTime(j) < recruitTimeMin || !p.isJoinable(j, first) || hasOtherAttempt {
+	triedBefore := len(j.leases)+len(j.groupState.helpers)+len(j.blame.avoided) > 0
+	if first.predictRunTime(j) < recruitTimeMin || !p.isJoinable(j, first) || triedBefore {
 		return false
 	}
+	// Recall helpers only if the job has not done so recently, and no other job competes for the devices.
 	if p.s.now.Sub(j.groupState.recruitedAt) > p.s.config.rebalanceGain() {
 		if j.groupState.moreComing || p.otherJobsWait(j) {
 			return false
@@ -46,8 +51,9 @@ func (p *groups) isBeingFreed(d *device) bool {
 	return hasOneLease && d.queue[0].isHelper() && d.queue[0].isCancelled() && p.s.isUsable(d)
 }
 
-// recallFairShare recalls helpers for a new job, as far as the job gains more than their groups lose. It reports whether the
-// job will have any helper.
+// recallFairShare recalls helpers for a new job, up to the job's quota of devices. It adds candidates in the order of
+// their cost, and recalls the prefix for which the job's gain exceeds the other groups' loss by most. It reports
+// whether the job will have any helper, whether recalled or idle.
 func (p *groups) recallFairShare(j *job, first *device) bool {
 	idle := p.appendIdleHelpers(j, []*device{first})
 	without := p.bestEnlargement(j, idle, &groupPlan{devices: idle[:1], timeFraction: 1})
@@ -72,10 +78,12 @@ func (p *groups) recallFairShare(j *job, first *device) bool {
 	return len(best) > 0 || len(without.devices) > 1
 }
 
-// recallCandidates returns the quota of a new job, and the helpers that it may take: those of its own tenant, and those that other
-// tenants have beyond their quotas. idle has the devices that the job gets anyway.
+// recallCandidates returns the helpers that a new job may take, and its quota, which is its fair number of devices
+// (group_quota.go). It may take the helpers of its own tenant, and those that other tenants have beyond their quotas.
+// idle has the devices that the job gets anyway, beginning with its coordinator.
 func (p *groups) recallCandidates(j *job, idle []*device) (helpers []*lease, quota int) {
 	running, _ := p.growableAndIdle()
+	// Compute the quotas as if the job were already running.
 	hypothetical := &lease{job: j, device: idle[0], leaseClock: leaseClock{start: p.s.now, predicted: idle[0].predictRunTime(j)}}
 	quotas := p.computeQuotas(append(running, hypothetical), len(idle)-1)
 	quota = quotas[slices.IndexFunc(quotas, func(c *groupQuota) bool { return c.lease == hypothetical })].quota
@@ -90,7 +98,8 @@ func (p *groups) recallCandidates(j *job, idle []*device) (helpers []*lease, quo
 	return helpers, min(quota, j.tenant.remainingDevices())
 }
 
-// cheapestCandidate returns the index of the helper whose move costs least after the moves of others.
+// cheapestCandidate returns the index of the candidate whose recall adds the least cost, given that the helpers in
+// taken are recalled too.
 func (p *groups) cheapestCandidate(j *job, candidates, taken []*lease) int {
 	best, least := -1, durationMax
 	for i, h := range candidates {

@@ -2,7 +2,8 @@ package scheduler
 
 import "strings"
 
-// registeredFamily is the first name in the rate key of a tenant's own circuit.
+// registeredFamily is the first element of Job.RateKey for a circuit that a tenant has registered, as in
+// "registered/field/hash". The key of a built-in circuit begins with the name of its family instead.
 const registeredFamily = "registered"
 
 func isRegistered(rateKey string) bool {
@@ -10,5 +11,5 @@ func isRegistered(rateKey string) bool {
 	return family == registeredFamily
 }
 
-// isRegistered reports whether the job is of a tenant's own circuit.
+// isRegistered reports whether the job proves a tenant's own circuit rather than a built-in circuit.
 func (j *job) isRegistered() bool { return isRegistered(j.RateKey) }

@@ -4,8 +4,12 @@ import (
 	"fmt"
 )
 
-// handleReport ends an attempt. One that does not match a living lease changes nothing, except
-// that a second digest of one job is evidence.
+// handleReport handles a worker's report that a part (one device's work for a job) has ended. It removes the part's
+// lease, and passes the outcome to the policy that is responsible for it.
+//
+// A report is discarded unless its fence, which identifies the lease, and its device and job all match. The report of a
+// cancelled lease is discarded too, but its proof is first compared with the job's earlier proofs, because different
+// digests are evidence of a faulty device.
 func (s *Scheduler) handleReport(r Report) {
 	l := s.leases[r.Fence]
 	switch {
@@ -17,7 +21,8 @@ func (s *Scheduler) handleReport(r Report) {
 		return
 	}
 	j, d := l.job, l.device
-	if l.isUnfed() { // The part may have run between two heartbeats.
+	// No heartbeat has confirmed that the attached witness arrived, but the part may have run since the last heartbeat.
+	if l.isUnfed() {
 		s.fairness.addDeviceTime(j, s.plausibleRunTime(l, r.Wall))
 	}
 	s.removeLease(l)
@@ -28,10 +33,10 @@ func (s *Scheduler) handleReport(r Report) {
 	switch r.Outcome {
 	case Proved, Helped:
 		d.recordKey(j, l.plan)
-	case Crashed, OutOfMemory, TimeLimit: // Its process has ended.
+	case Crashed, OutOfMemory, TimeLimit: // The device's process has ended, and its cached keys are gone.
 		d.keys = nil
 	}
-	if r.Wrong { // a worker's word is enough against its own device
+	if r.Wrong { // A worker that reports its own device as faulty needs no confirmation.
 		s.quarantine.proposeDevice(d.id, d.worker.id, "its worker reports: "+truncateReason(r.Reason))
 	}
 	if l.isCancelled() {
@@ -52,7 +57,8 @@ func (s *Scheduler) handleReport(r Report) {
 			return
 		}
 	}
-	if j.isSampleCheck() && r.Outcome != Proved { // nothing is held against a job that has a proof
+	// A sample check repeats a proof that the job already has, so its failure does not count against the job.
+	if j.isSampleCheck() && r.Outcome != Proved {
 		s.handleUnavailable(j, d, r)
 		return
 	}
@@ -60,10 +66,11 @@ func (s *Scheduler) handleReport(r Report) {
 	case Proved:
 		d.failures = 0
 		d.provedCount++
-		if l.isUnfed() { // the proof came before the next heartbeat
+		if l.isUnfed() { // The proof came before the heartbeat that would have counted the witness's transfer.
 			s.counters.Feeds++
 		}
-		if !l.isPreemptor() { // A guest also starts a process and loads its key.
+		// A part that has paused another part also had to start a process and load its key, so its time is misleading.
+		if !l.isPreemptor() {
 			s.updateRatesFromReport(l, r)
 		}
 		s.checks.handleProof(j, resultOf(l, r))
@@ -100,8 +107,8 @@ func (s *Scheduler) discardReport(f Fence, reason string) {
 // ReasonDraining is the reason with which a draining worker declines a part. It says nothing about the job.
 const ReasonDraining = "the worker is draining"
 
-// handleUnavailable is an infrastructure outcome: no attempt is used up, the device rests, and
-// the job prefers another.
+// handleUnavailable handles an outcome that is not the job's fault. The job is queued again without using up an
+// attempt, and the device backs off. The job prefers another device, unless the worker was only draining.
 func (s *Scheduler) handleUnavailable(j *job, d *device, r Report) {
 	reason := fmt.Sprintf("%s on %s", r.Outcome, d.id)
 	if r.Reason != "" {

@@ -2,12 +2,14 @@ package scheduler
 
 import "time"
 
-// reservations are admitted jobs on their way through Raft. They count like jobs, so that
-// submissions at one time cannot overshoot a bound together.
+// reservations tracks the jobs that have been admitted, but that Raft has not committed yet. They count toward the
+// limits and the backlog like accepted jobs, so that concurrent submissions cannot exceed a limit together.
+//
+// A reservation ends when its job is accepted, when it is released, or after Config.ReservationTTL.
 type reservations struct {
-	next uint64
+	next uint64 // the latest ID; the first ID is 1
 	live map[uint64]*reservation
-	// order holds them by age, those that are gone included until they are first.
+	// order holds the reservations with the oldest first. An ended reservation stays until removeExpired reaches it.
 	order []*reservation
 }
 
@@ -15,9 +17,9 @@ type reservation struct {
 	id         uint64
 	tenant     string
 	class      Class
-	rate       int
+	rate       int // the index of the job's rate key
 	cells      uint64
-	moreComing bool
+	moreComing bool // see AdmissionRequest.MoreComing
 	expires    time.Time
 }
 
@@ -27,6 +29,7 @@ func newReservations() reservations {
 
 func (r *reservations) count() int { return len(r.live) }
 
+// add reserves capacity for an admitted job, and returns the reservation's ID.
 func (r *reservations) add(s *Scheduler, a AdmissionRequest) uint64 {
 	r.next++
 	x := &reservation{
@@ -42,7 +45,7 @@ func (r *reservations) add(s *Scheduler, a AdmissionRequest) uint64 {
 	return x.id
 }
 
-// release ends a reservation, once.
+// release ends a reservation. It does nothing if the ID is unknown or the reservation has already ended.
 func (r *reservations) release(s *Scheduler, id uint64) {
 	x := r.live[id]
 	if x == nil {
@@ -56,7 +59,7 @@ func (r *reservations) release(s *Scheduler, id uint64) {
 	s.fairness.removeTenantIfUnused(t)
 }
 
-// removeExpired ends those that nobody used in time.
+// removeExpired releases the reservations whose jobs have not arrived in time.
 func (r *reservations) removeExpired(s *Scheduler) {
 	gone := 0
 	for _, x := range r.order {

@@ -5,29 +5,32 @@ import (
 	"time"
 )
 
-// Scheduler is one term's state. Its owner serialises all calls.
+// Scheduler is the scheduling state of one leader in one Raft term. It is a deterministic state machine, which Step
+// drives. It has no lock, so its owner must serialise all calls. The package's comment has its terms and invariants.
 type Scheduler struct {
 	config   Config
 	term     uint64
-	sequence uint64
-	// now is the greatest time that was handed in.
-	now            time.Time
-	holdOffUntil   time.Time
+	sequence uint64 // of the latest fence
+	// now is the latest time that the caller has passed. It never goes backwards.
+	now time.Time
+	// Before holdOffUntil, nothing is granted, so that workers can first announce the parts that they still have.
+	holdOffUntil time.Time
+	// Before joinGraceUntil, jobs are admitted even without any device, because workers are still reconnecting.
 	joinGraceUntil time.Time
-	// adoptUntil ends the time in which parts of earlier terms are adopted.
+	// adoptUntil ends the period in which this leader adopts the parts that earlier leaders have granted.
 	adoptUntil time.Time
-	// strandedCheckAt is when queued jobs are next compared with the devices.
+	// strandedCheckAt is the time of the next search for queued jobs that no device can hold.
 	strandedCheckAt time.Time
 	// reconnectWaitDue is when the next job stops waiting for its earlier worker.
 	reconnectWaitDue time.Time
-	// reachableSince is when a worker last joined while no other worker was heard.
+	// reachableSince is when a worker last joined while no other worker was in contact.
 	reachableSince time.Time
-	// resumedAt is the time of the latest Resumed.
+	// resumedAt is the time of the latest Resumed event, which follows a period in which the leader did not run.
 	resumedAt time.Time
 
 	jobs        map[JobID]*job
 	classes     [classCount]*classQueue
-	parkedCount int // the number of parked jobs
+	parkedCount int // the jobs that are kept out of the queue because no device can hold them
 
 	// Each policy owns a part of the state. See "Policies" in the package's comment.
 	groups      groups
@@ -40,43 +43,46 @@ type Scheduler struct {
 	preemption  preemption
 
 	workers    map[WorkerID]*worker
-	hadSession map[WorkerID]bool // the members of the term's beginning that have had a session
+	hadSession map[WorkerID]bool // the workers that were members when the term began, and have since connected
 	deviceByID map[DeviceID]*device
-	// devices is in the order of their IDs: whatever looks at all of them walks it.
+	// devices is sorted by ID. Loops over all devices use it, so that no decision depends on the order of a map.
 	devices []*device
 
 	leases   map[Fence]*lease
-	expiries heap[*lease]
+	expiries heap[*lease] // all leases, with the next to expire first
 
+	// Work is counted in cells, and summed by the index of its rate key (rate.go).
 	rates         rates
 	unprovedCells [classCount][]uint64   // cells not yet proved, by class and rate key
-	announcedWork map[[32]byte]WorkAhead // also a part of work
-	// queuedCells are those that wait for a device, by rate key.
+	announcedWork map[[32]byte]WorkAhead // the future jobs of aggregations, which unprovedCells includes
+	// queuedCells has the cells of the jobs that wait for a device, by rate key.
 	queuedCells []uint64
 
 	reservations  reservations
 	refusedGroups refusedGroups
 
-	// Of hedges: how many run now, and the cells granted in all and for hedges.
+	// A hedge is a second attempt at a late job. hedgeCount is the number of running hedges. grantedCells is the work
+	// that has been granted in this term, and hedgedCells is the part of it that was for hedges.
 	hedgeCount                int
 	grantedCells, hedgedCells uint64
 
-	allotment     *allotment // nil among devices that are alike
-	lastArrivalAt time.Time  // the latest job
+	// allotment is the planned division of jobs among devices of unequal speed (allot.go), or nil.
+	allotment     *allotment
+	lastArrivalAt time.Time // when the latest job was accepted
 
-	placementPass   uint64         // stamps what one round of placing has found blocked
-	availableBuffer []*device      // the buffer of assign
-	blockedQueues   []*tenantQueue // the blocked lanes, while assign has taken them out of their classes
-	wakeAt          time.Time
-	actions         []Action
+	placementPass   uint64         // numbers the passes of placeQueuedJobs
+	availableBuffer []*device      // reused by placeQueuedJobs
+	blockedQueues   []*tenantQueue // the queues that the running pass has taken out of their classes
+	wakeAt          time.Time      // the time of the latest WakeAt action
+	actions         []Action       // the actions that the running Step will return
 	counters        Counters
 	decisions       decisionLog
 }
 
-// New starts a term at now. The configuration must be valid.
+// New returns the scheduler for a term that begins at now. It panics if the configuration is invalid.
 func New(c Config, term uint64, now time.Time) *Scheduler {
 	if err := c.Validate(); err != nil {
-		panic(err) // the caller validates what people write; here it is a broken program
+		panic(err) // The caller validates the operator's input, so this is a programming error.
 	}
 	s := &Scheduler{
 		config: c, term: term, now: now,
@@ -106,13 +112,17 @@ func New(c Config, term uint64, now time.Time) *Scheduler {
 	return s
 }
 
-// Step lets time pass until now, lets e happen, and says what follows.
+// Step advances the clock to now, applies the event, and makes all decisions that have become possible. It returns the
+// actions that the caller must execute, in order.
 func (s *Scheduler) Step(now time.Time, e Event) []Action {
 	s.advanceClock(now)
 	s.expireLeases()
 	s.handleEvent(e)
 	s.attachments.checkCallers()
 	s.checkStranded(e)
+	// The order of these decisions gives out the devices by precedence. Groups that are being formed and queued jobs
+	// come first. Devices that remain free can then steal unstarted jobs, hedge late jobs, and at last join running
+	// proofs.
 	s.groups.formGroups()
 	s.allot()
 	s.placeQueuedJobs()
@@ -201,13 +211,13 @@ func (s *Scheduler) handleEvent(e Event) {
 
 func (s *Scheduler) emit(a Action) { s.actions = append(s.actions, a) }
 
-// nextFence makes the next one.
+// nextFence returns the identifier for a new lease. It is greater than all earlier fences.
 func (s *Scheduler) nextFence() Fence {
 	s.sequence++
 	return Fence{s.term, s.sequence}
 }
 
-// failJob proposes the job's failure and takes it out of all work.
+// failJob ends all work on the job, and asks the caller to commit the job's failure.
 func (s *Scheduler) failJob(j *job, code, reason string) {
 	s.endJob(j, reason)
 	s.counters.Failed++
@@ -215,7 +225,8 @@ func (s *Scheduler) failJob(j *job, code, reason string) {
 	s.emit(Fail{Job: j.ID, Code: code, Reason: reason})
 }
 
-// endJob leaves the job to Raft: it waits for JobFinished or for a revival.
+// endJob removes the job from the queue and cancels its leases. It leaves the job in s.jobs, where an ended job waits
+// for JobFinished, for JobCancelled, or to be accepted again.
 func (s *Scheduler) endJob(j *job, reason string) {
 	s.dequeue(j)
 	s.cancelJobLeases(j, reason)

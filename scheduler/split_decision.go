@@ -7,26 +7,35 @@ import (
 	"time"
 )
 
+// This file decides whether a job that fits one device should instead begin as a split: one proof that a group of
+// devices computes together. The first device is the coordinator, and the others are helpers.
+//
+// planSplit rules out the jobs that must stay whole, and lists the idle devices with the best helper first.
+// bestEnlargement then predicts the time of each prefix of that list, and keeps a larger group only if it saves enough.
+// For example, if the upload of the witness is negligible, a job that takes 100 s alone is split only if a group needs
+// at most 70 s. If two devices need 60 s, a larger group must need at most 55.2 s.
+
 const (
 	// SplitGain is the fraction of the latency that a split must save. GrowthGain is the fraction of a group's latency that
 	// a larger group must save.
 	SplitGain, GrowthGain = 0.3, 0.08
-	// similarSpeedFactor is how many times slower a device may seem before that counts: rates are noisy, and a
-	// device that is never chosen is never measured again. Equal cores whose other threads are busy differ by
-	// half; a helper that does take twice as long has a shard stolen.
+	// similarSpeedFactor is the factor by which two devices' rates may differ and still count as equal. Rates are
+	// noisy, and a device that is never chosen is never measured again. Even equal cores differ by half if their
+	// sibling threads are busy. If a helper really takes twice as long, another participant steals one of its shards.
 	similarSpeedFactor = 2
 )
 
-// groupPlan is the devices that are to share a job, the coordinator first.
+// groupPlan is a proposed group for a job, with its predicted time.
 type groupPlan struct {
-	devices      []*device
-	cut          Cut
+	devices      []*device // the coordinator first
+	cut          Cut       // the division of the proof's shards among the devices
 	networkTime  time.Duration
-	timeFraction float64 // of the coordinator's time for the whole proof; 0 if that is not known
+	timeFraction float64 // the group's time divided by the coordinator's time alone; 0 if unknown
 }
 
-// planSplit chooses the devices that should share a job which would otherwise be granted to first. The group is nil if the
-// job stays whole. The text is for the grant's reason.
+// planSplit chooses the devices that should share a job which would otherwise be granted to first. The group is nil if
+// the job stays whole. In either case, why explains the decision to users. It is empty if splits are disabled, or if
+// the job cannot be divided.
 func (p *groups) planSplit(j *job, first *device) (_ *groupPlan, why string) {
 	switch {
 	case p.s.config.SplitMax < 2 || j.SplitProfile.Blocks < 2:
@@ -37,7 +46,8 @@ func (p *groups) planSplit(j *job, first *device) (_ *groupPlan, why string) {
 		return nil, fmt.Sprintf("the tenant's limit on devices is %d", j.tenant.limits.Devices)
 	case j.Cells < p.s.config.SplitCells:
 		return nil, fmt.Sprintf("the job has %d cells of work, and limits.split_cells is %d", j.Cells, p.s.config.SplitCells)
-	case j.progressLost > 0 && j.groupState.latest != nil && !j.groupState.latest.open: // Such a group cannot be paused, so it would be killed again.
+	case j.progressLost > 0 && j.groupState.latest != nil && !j.groupState.latest.open:
+		// Only an open group, which helpers can join and leave, can be paused. This group would be killed again.
 		return nil, "its last group was pre-empted"
 	case j.hasFailedAttempt():
 		return nil, "an attempt has failed"
@@ -98,7 +108,7 @@ func (p *groups) whyIncompatible(coordinator, d *device) string {
 	return ""
 }
 
-// appendIdleHelpers appends the idle devices that could help the first device, beginning with the fastest and largest.
+// appendIdleHelpers appends the idle devices that could help devices[0], beginning with the fastest and largest.
 func (p *groups) appendIdleHelpers(j *job, devices []*device) []*device {
 	return p.appendHelpers(j, devices, p.s.filter(j, forParticipant).allowedDevices(p.s.devices))
 }
@@ -118,8 +128,9 @@ func (p *groups) appendHelpers(j *job, devices, candidates []*device) []*device 
 	return devices
 }
 
-// spreadOverWorkers orders the candidates so that each comes from the worker with the fewest busy or chosen devices. The devices of a
-// worker share its cores and its memory bandwidth, and they fail together.
+// spreadOverWorkers sorts the candidates so that each comes from the worker with the fewest busy or chosen devices. The
+// devices of a worker share its cores and its memory bandwidth, and they fail together. For example, the devices a/0,
+// a/1, b/0 of two idle workers are sorted as a/0, b/0, a/1.
 func spreadOverWorkers(chosen, candidates []*device) {
 	inUse := map[*worker]int{}
 	neighbours := make(map[*device]int, len(candidates))
@@ -137,7 +148,8 @@ func spreadOverWorkers(chosen, candidates []*device) {
 	slices.SortStableFunc(candidates, func(a, b *device) int { return cmp.Compare(neighbours[a], neighbours[b]) })
 }
 
-// bestEnlargement returns the best group that is a prefix of the devices. It returns g if no larger group pays.
+// bestEnlargement tries ever longer prefixes of devices, and keeps each prefix that saves enough over the best group so
+// far. It returns g if no larger group pays.
 func (p *groups) bestEnlargement(j *job, devices []*device, g *groupPlan) *groupPlan {
 	for k := len(g.devices) + 1; k <= min(len(devices), p.configuredSizeLimit(j.DevicesMax), j.tenant.remainingDevices()); k++ {
 		if larger := p.planGroup(j, devices[:k]); larger != nil && p.isWorthEnlarging(j, larger, g) {
@@ -176,7 +188,8 @@ func membersOf(j *job, devices []*device) []Member {
 	return members
 }
 
-// planWithNetworkTime returns the group with a cut, and adds the time of the quotient to so many seconds on the network.
+// planWithNetworkTime returns the plan of a group with the given cut. seconds is the group's time on the network for
+// the witness. The time for exchanging the quotient is added to it.
 func (p *groups) planWithNetworkTime(j *job, devices []*device, cut Cut, seconds float64) *groupPlan {
 	seconds += p.quotientSeconds(j, devices)
 	return &groupPlan{devices: devices, cut: cut, networkTime: clampDuration(seconds * 1e9), timeFraction: cut.Time + seconds/devices[0].predictRunTime(j).Seconds()}
@@ -186,11 +199,12 @@ func (g *groupPlan) predictRunTime(j *job) time.Duration {
 	return clampDuration(float64(g.devices[0].predictRunTime(j)) * g.timeFraction)
 }
 
-// The work in cells of a client, which reads and hashes the witness, and verifies the proof.
+// The client reads and hashes the witness, and verifies the proof. Its work in cells is clientCells, plus
+// clientCellsPerByte for each byte of the witness.
 const clientCells, clientCellsPerByte = 1e6, 0.012
 
-// latency is the time that a client waits, if the proof takes a share of the device's time for the whole proof. The client
-// is assumed to have a core like those of the device's worker.
+// latency predicts the time that a client waits if proving takes the fraction share of the device's time for the whole
+// proof. The client is assumed to have one core like those of the device's worker.
 func (p *groups) latency(j *job, d *device, share float64) time.Duration {
 	client := float64((clientCells + float64(clientCellsPerByte*float64(j.witnessBytes()))) * d.host(j).coreCellTime())
 	return clampDuration(client + float64(p.uploadSeconds(j, d)*1e9) + float64(float64(d.predictRunTime(j))*share))
@@ -219,13 +233,15 @@ func describeRepeatedWork(j *job) string {
 	return fmt.Sprintf("%.0f %% repeated work", 100*j.SplitProfile.Repeated)
 }
 
-// slowness is a member's time in normal mode, divided by the time that the coordinator would need alone.
+// slowness returns the time of device d for the whole proof in normal mode, divided by the time that the coordinator
+// would need alone, possibly in a slower mode that saves memory.
 func slowness(d, coordinator *device, j *job) float64 {
 	return rateRatio(d, coordinator, j) / coordinator.slowdown(j)
 }
 
-// rateRatio is the coordinator's rate divided by a helper's rate. A helper is never timed alone, so it uses whichever of the
-// rates for such jobs and the devices' general rates makes the devices more alike.
+// rateRatio returns how many times slower d is than the coordinator. A helper is never timed alone, so its rate is
+// uncertain. The result is therefore 1 unless both the rates for such jobs and the devices' general rates differ by
+// more than similarSpeedFactor, in the same direction. It is then the ratio that is closer to 1.
 func rateRatio(d, coordinator *device, j *job) float64 {
 	specific := d.cellTime(j.rateIndex) / coordinator.cellTime(j.rateIndex)
 	general := d.defaultCellTime / coordinator.defaultCellTime
@@ -238,13 +254,16 @@ func rateRatio(d, coordinator *device, j *job) float64 {
 	return 1
 }
 
-// otherJobsWait reports whether another job than j has yet to begin, and could use a device that is idle now.
+// otherJobsWait reports whether a job other than j has yet to begin, and could use a device that is idle now. If no
+// device is idle, any such job counts. So does every admitted job that Raft has not committed yet. As a side effect, it
+// removes expired reservations.
 func (p *groups) otherJobsWait(j *job) bool {
 	p.s.reservations.removeExpired(p.s)
 	if p.s.reservations.count() > 0 {
 		return true
 	}
 	var idle []*device
+	// others collects the jobs that could move from another device, and then the queued jobs.
 	var others []*job
 	for _, d := range p.s.devices {
 		if d.leaseCount() == 0 && p.s.isUsable(d) {
@@ -264,6 +283,7 @@ func (p *groups) otherJobsWait(j *job) bool {
 			others = append(others, k)
 		}
 	}
+	// waitingJobs omits the tenant queues that the running placement pass has set aside.
 	for _, q := range p.s.blockedQueues {
 		for _, f := range q.flows {
 			if q.tenant.remainingDevices() <= 0 { // It may have been blocked only by that limit.
@@ -279,6 +299,8 @@ func (p *groups) otherJobsWait(j *job) bool {
 	})
 }
 
+// maxBlocks returns how many of the job's blocks (pieces of the extended rows) fit the device's memory.
 func (d *device) maxBlocks(j *job) int { return j.maxBlocksOn(d) }
 
+// usesGPU reports whether the device is a GPU that has not been set aside after a failure.
 func (d *device) usesGPU() bool { return d.isGPU && !d.gpuSetAside }
