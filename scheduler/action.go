@@ -2,8 +2,11 @@ package scheduler
 
 import "time"
 
-// Action is what the caller is to do: one of the types below. Reason is always plain words
-// for status and logs.
+// Action is an instruction that Step returns, and that the Raft leader must execute. It is one of the types below.
+// Every Reason field is plain text for status output and logs.
+//
+// Most actions concern a part, which is one device's work for a job: the whole proof, or a share of a proof that a
+// group of devices makes together. A device runs a part under a lease, and a Fence identifies that lease.
 type Action interface{ action() }
 
 // Grant leases a job's part to a device.
@@ -12,87 +15,93 @@ type Grant struct {
 	Worker WorkerID
 	Device DeviceID
 	Fence  Fence
-	Lease  time.Duration
+	// Lease is how long the lease lasts without a heartbeat.
+	Lease time.Duration
 	// TimeLimit limits the time without progress, and TotalTimeLimit the time of a part that keeps advancing.
 	TimeLimit, TotalTimeLimit time.Duration
 	Predicted                 time.Duration // how long the part should take
-	// Alone: nothing else may be resident in the device meanwhile.
+	// Alone is true if the device must hold no other part while it has this part.
 	Alone bool
-	// Preempts: the device pauses its running part for this part.
+	// Preempts is true if the device must pause its running part for this part.
 	Preempts bool
-	// First says that the job has had no lease in this term. Waited is the time since its acceptance, or since the election if that was later.
+	// First is true if the job has had no earlier lease in this term. Waited is the time since the job's acceptance, or
+	// since the election if that was later.
 	First  bool
 	Waited time.Duration
 	Reason string
-	Other  JobID // see OtherJob
-	// Participants is set if the proof is split: its devices, the conductor first. Each gets a Grant in the
-	// same step. Resumes says that they go on from what they made for a conductor that was lost.
+	Other  JobID // the job that Reason calls OtherJob, if any
+	// Participants lists the group by rank, coordinator first, if the proof is split. Each participant gets a Grant in
+	// the same step. Resumes is true if they continue from the results that they made for a lost coordinator.
 	Participants []Participant
 	Resumes      bool
 	Division     Division
-	// Frugal says that the coordinator began alone in frugal mode.
+	// Frugal is true if the coordinator began alone in frugal mode, which recomputes rows to save memory.
 	Frugal bool
-	// Open says that seats may be added while the proof runs, and Joins that this grant adds one. Only the new
-	// seats get a Grant then, and the other seats get a Regroup.
+	// Open is true if participants may be added while the proof runs, and Joins is true if this grant adds a
+	// participant. Only the new participants get a Grant then, and the others get a Regroup.
 	Open, Joins bool
-	Plan        PlanName
-	PeakBytes   uint64 // the predicted memory of the part on its device
+	Plan        PlanName // how the device is to prove the part; see plans.go
+	PeakBytes   uint64   // the predicted memory of the part on its device
 }
 
-// Regroup gives a member of an open group the present seats. Seats keep their positions.
+// Regroup sends the current list of participants to a participant of an open group. Participants keep their ranks.
 type Regroup struct {
 	Worker       WorkerID
 	Fence        Fence
 	Participants []Participant
 }
 
-// Division says into which shards a proof is cut. Participants can use earlier results only under the same division.
+// Division describes how a split proof is cut into shards, which are ranges of its rows. Participants can reuse earlier
+// results only under the same division.
 type Division struct {
-	LogShards int
-	// Accelerated says that the quotient and the openings lie with the first shards, which suits a GPU and frugal mode.
+	LogShards int // log2 of the number of shards
+	// Accelerated is true if the quotient and the openings are computed with the first shards, which suits a GPU and
+	// frugal mode.
 	Accelerated bool
 }
 
-// Participant is a device's place in a proof that is split.
+// Participant is a device's entry in the group that makes a split proof.
 type Participant struct {
 	Worker WorkerID
 	Device DeviceID
-	Fence  Fence // of its grant; it names the seat also after the lease has got another fence
-	Shards int   // that it should own; 0 if a group that is not open resumes
+	Fence  Fence // the fence of its grant, which still identifies it after the lease has got another fence
+	Shards int   // the number of shards that it should own; 0 if a group that is not open resumes
 	Left   bool  // it no longer takes part, but its worker has seen the witness
 }
 
-// Revoke takes a lease back. With IfUnstarted the worker gives the part up only if it has
-// not begun; it answers Dropped in either case.
+// Revoke takes a lease back. With IfUnstarted, the worker gives the part up only if the part has not begun. The worker
+// answers with Dropped in either case.
 type Revoke struct {
 	Worker      WorkerID
 	Device      DeviceID
 	Fence       Fence
 	IfUnstarted bool
-	// Recoverable says that the lease of a long, running part has expired. The caller should end the worker's session
-	// instead of telling it, so that the worker announces the part again.
+	// Recoverable is true if the lease of a long, running part has expired. The leader should then close the worker's
+	// session instead of sending the revocation, so that the worker reconnects and announces the part again.
 	Recoverable bool
-	// JobEnded says that no other grant of the job will follow this helper's part, so its worker need not keep the witness.
+	// JobEnded is true if no other grant of the job will follow this helper's part, so that its worker need not keep
+	// the witness.
 	JobEnded bool
 	Reason   string
 }
 
-// Lost: a lease is over without a report.
+// Lost informs the leader that a lease has ended without a report.
 type Lost struct {
 	Fence  Fence
 	Reason string
 }
 
-// Renew answers a heartbeat: of the fences that it listed, these leases run on, for
-// Config.Lease from now; the others are over.
+// Renew answers a heartbeat. The leases in Fences last for another Config.Lease. Any other lease that the heartbeat
+// listed has ended.
 type Renew struct {
 	Worker WorkerID
 	Fences []Fence
 	Reason string
 }
 
-// Directive says what to do about a resident part of a worker that has joined. Renewed is
-// set with KeepComputing. Idle comes once, without a fence, if nothing is kept.
+// Directive instructs a worker that has just joined what to do with a part that it still has from an earlier session.
+// With the order KeepComputing, Renewed is the part's new fence. If no part is kept, the worker also gets one Directive
+// with the order Idle and no fence.
 type Directive struct {
 	Worker  WorkerID
 	Fence   Fence
@@ -101,7 +110,8 @@ type Directive struct {
 	Reason  string
 }
 
-// Assembled: the job has a proof; ask the voters for receipts.
+// Assembled announces that the job has a proof. The leader must request receipts from the voters, which store and
+// verify the proof.
 type Assembled struct {
 	Job         JobID
 	Device      DeviceID
@@ -110,20 +120,20 @@ type Assembled struct {
 	Reason      string
 }
 
-// Discard: a late, stale or foreign report was a no-op.
+// Discard informs the leader that a report was ignored because it was late, stale or from the wrong device.
 type Discard struct {
 	Fence  Fence
 	Reason string
 }
 
-// Fail: propose the job's failure.
+// Fail asks the leader to propose the job's failure to Raft.
 type Fail struct {
 	Job    JobID
 	Code   string
 	Reason string
 }
 
-// QuarantineSpec: propose that (tenant, spec) is not proved again; it ends Job too.
+// QuarantineSpec asks the leader to propose that the spec is not proved again for the tenant. That also ends Job.
 type QuarantineSpec struct {
 	Job    JobID
 	Tenant string
@@ -131,8 +141,9 @@ type QuarantineSpec struct {
 	Reason string
 }
 
-// RecordSuspects asks to replicate the suspects of a job, unless a later revision is already stored. Report, unless it is
-// zero, is the fence of the report that has caused the change. Its worker should keep that report until the change is committed.
+// RecordSuspects asks the leader to replicate the workers that may have caused a failed check of a job (suspicion.go),
+// unless a later revision is already stored. Report, unless it is zero, is the fence of the report that has caused the
+// change. The worker should keep that report until the change is committed.
 type RecordSuspects struct {
 	Job      JobID
 	Suspects Suspects
@@ -140,14 +151,14 @@ type RecordSuspects struct {
 	Reason   string
 }
 
-// CloseIntake: propose that nothing is accepted of the tenant until then.
+// CloseIntake asks the leader to propose that the tenant's new jobs are refused until the given time.
 type CloseIntake struct {
 	Tenant string
 	Until  time.Time
 	Reason string
 }
 
-// QuarantineDevice: propose it. The scheduler uses the device no more.
+// QuarantineDevice asks the leader to propose the device's quarantine. The scheduler has already stopped using it.
 type QuarantineDevice struct {
 	Device DeviceID
 	Worker WorkerID
@@ -155,27 +166,28 @@ type QuarantineDevice struct {
 	GPUID  DeviceID // see DeviceView.GPUID
 }
 
-// QuarantineNode: propose it.
+// QuarantineNode asks the leader to propose the quarantine of a worker with all its devices.
 type QuarantineNode struct {
 	Worker WorkerID
 	Reason string
 }
 
-// DrainDevice: the device runs another build and disagreed: it gets nothing more until it
-// joins with another, and nobody is blamed.
+// DrainDevice informs the leader that a device which does not run the cluster's build has given a conflicting result.
+// The device gets no more work until it joins with a different build. It is not quarantined.
 type DrainDevice struct {
 	Device DeviceID
 	Worker WorkerID
 	Reason string
 }
 
-// RunReference: let a voter's portable CPU kernels prove the job, and tell the digest.
+// RunReference asks the leader to have a voter prove the job with the portable CPU kernels, in order to settle a
+// dispute. The leader must answer with ReferenceResult.
 type RunReference struct {
 	Job    JobID
 	Reason string
 }
 
-// WakeAt: send a Tick then. It replaces the one before.
+// WakeAt asks the leader to send a Tick at the given time. It replaces the previous WakeAt.
 type WakeAt struct {
 	At     time.Time
 	Reason string

@@ -6,10 +6,14 @@ import (
 	"time"
 )
 
-// ErrOversized is for callers to wrap in the error of an Oversized verdict.
+// Admission decides whether a new job may enter the cluster, before the job is written to the Raft log. An admitted job
+// holds a reservation until then. Reservations count as unfinished jobs, so that concurrent submissions cannot exceed a
+// limit together.
+
+// ErrOversized is the error that callers should wrap when they report a Verdict with Oversized set.
 var ErrOversized = errors.New("the job needs more memory than any device has")
 
-// AdmissionRequest is a job that a client would like to submit.
+// AdmissionRequest describes a job that a client would like to submit. Fields without a comment are as in Job.
 type AdmissionRequest struct {
 	Tenant      string
 	Spec        [32]byte
@@ -24,12 +28,13 @@ type AdmissionRequest struct {
 	Needs        uint64
 	SplitProfile SplitProfile
 	DevicesMax   int
-	MoreComing   bool // jobs are about to come, so that this one is not split
-	// RefuseWithoutDevice refuses the job while there is no device, even though the leader is new.
+	MoreComing   bool // further jobs are about to arrive, so this job should not be split over idle devices
+	// RefuseWithoutDevice refuses the job while there is no device, even within Config.JoinGrace of the election. It
+	// does not override Config.DeviceWait.
 	RefuseWithoutDevice bool
 }
 
-// AdmissionRequest describes the job before it is accepted.
+// AdmissionRequest returns the request with which to admit the job.
 func (j *Job) AdmissionRequest() AdmissionRequest {
 	return AdmissionRequest{
 		Tenant: j.Tenant, Spec: j.Spec, RateKey: j.RateKey, Class: j.Class, Cells: j.Cells, MemoryBytes: j.MemoryBytes, Plans: j.Plans,
@@ -47,22 +52,27 @@ func (a *AdmissionRequest) job() *Job {
 	return j
 }
 
-// Verdict answers an Ask. With OK, Reservation keeps the job's place until JobAccepted or
-// Release names it; without, RetryAfter says when to ask again, zero for never.
+// Verdict answers an AdmissionRequest. If OK is true, Reservation keeps the job's place until it is passed to
+// JobAccepted or Release, or expires. Otherwise Code and Reason explain the refusal, and RetryAfter is how long the
+// client should wait before it tries again. A RetryAfter of zero means that a retry is pointless.
 type Verdict struct {
 	OK          bool
 	Reservation uint64
 	Code        string
 	Reason      string
 	RetryAfter  time.Duration
-	// Oversized says that the workers are in order, but that the job needs more memory than they have, or than its
-	// limits let it use. Such a refusal does not affect the cluster's health.
+	// Oversized is true if the workers are healthy, but the job needs more memory than they have, or than its limits
+	// let it use. Such a refusal does not affect the cluster's health.
 	Oversized bool
 }
 
-// Admit decides whether a job may be accepted: nothing of it is quarantined, some device or group
-// can hold it (at least after an upgrade that is under way), counts are within bounds, and its tenant's
-// work before it leaves it a bearable wait. A job of a tenant's own circuit may wait for any time.
+// Admit decides whether a job may be accepted, and reserves a place for it if so. It requires, in this order, that:
+//
+//   - the spec is not quarantined for the tenant, and the tenant is not barred from submitting jobs;
+//   - some device or group of devices can hold the job, at least after an upgrade that is under way, or there is no
+//     device at all but workers are expected;
+//   - the numbers of unfinished jobs are within their limits;
+//   - the predicted wait is at most Config.WaitMax, unless the job is for a circuit that a tenant has registered.
 func (s *Scheduler) Admit(now time.Time, a AdmissionRequest) Verdict {
 	v := s.CheckAdmission(now, a)
 	if v.OK {
@@ -73,7 +83,8 @@ func (s *Scheduler) Admit(now time.Time, a AdmissionRequest) Verdict {
 	return v
 }
 
-// CheckAdmission is Admit without a reservation. It is for an aggregation, whose work WorkAhead announces.
+// CheckAdmission is Admit without a reservation. It is used for an aggregation (a tree of jobs that combines proofs),
+// whose work the event WorkAhead announces instead.
 func (s *Scheduler) CheckAdmission(now time.Time, a AdmissionRequest) Verdict {
 	s.advanceClock(now)
 	s.reservations.removeExpired(s)
@@ -81,7 +92,7 @@ func (s *Scheduler) CheckAdmission(now time.Time, a AdmissionRequest) Verdict {
 	v := s.admissionVerdict(a)
 	if !v.OK {
 		if v.Code == CodeNoDevice {
-			s.refusedGroups.add(s.Need(a), s.now)
+			s.refusedGroups.add(s.Need(a), s.now) // The autoscaling metric counts the refusal as demand.
 		}
 		s.counters.Refused++
 		s.recordTenantDecision("refuse", a.Tenant, jobKind(a.RateKey, a.Class)+": "+v.Reason)
@@ -89,9 +100,8 @@ func (s *Scheduler) CheckAdmission(now time.Time, a AdmissionRequest) Verdict {
 	return v
 }
 
-// Full says whether any job of a tenant and a class would be refused now for the number of
-// unfinished ones. It is asked before it is known what the job is, which costs far more,
-// and reserves nothing.
+// Full checks only the limits on unfinished jobs, and returns a refusal if they would refuse any job of the tenant and
+// class. The leader calls it before the far more costly work of finding out what the job is. It reserves nothing.
 func (s *Scheduler) Full(now time.Time, tenant string, c Class) Verdict {
 	s.advanceClock(now)
 	s.reservations.removeExpired(s)
@@ -102,18 +112,19 @@ func (s *Scheduler) Full(now time.Time, tenant string, c Class) Verdict {
 	return v
 }
 
-// Need states what a job would need. It counts no refusal.
+// Need returns the devices and memory that a job would need, and any obstacles. It does not count as a refusal.
 func (s *Scheduler) Need(a AdmissionRequest) Need { return s.groups.need(a.job()) }
 
-// HasDeviceFor tells whether some device has that memory and that software level.
+// HasDeviceFor reports whether some device in service has that much memory and supports that software level.
 func (s *Scheduler) HasDeviceFor(memory uint64, level uint32) bool {
 	a := AdmissionRequest{MemoryBytes: memory, Level: level}
 	return s.groups.firstCapableDevice(s.candidateJob(a.job())) >= 0
 }
 
-// Release gives a reservation back: the job was not accepted after all.
+// Release cancels the reservation of a job that was admitted, but then not accepted.
 func (s *Scheduler) Release(reservation uint64) { s.reservations.release(s, reservation) }
 
+// admissionVerdict checks the conditions that Admit lists.
 func (s *Scheduler) admissionVerdict(a AdmissionRequest) Verdict {
 	if _, bad := s.quarantine.specs[specKey{a.Tenant, a.Spec}]; bad {
 		return Verdict{Code: CodeQuarantined, Reason: "this spec is quarantined for this tenant"}
@@ -143,11 +154,11 @@ func (s *Scheduler) admissionVerdict(a AdmissionRequest) Verdict {
 // noDeviceRetryMax keeps a long lease from delaying a client whose worker is about to connect.
 const noDeviceRetryMax = 10 * time.Second
 
-// jobsPerFreePlace keeps the end of the queue for tenants with few jobs: a tenant must leave a free place for so many
-// of its own jobs.
+// jobsPerFreePlace keeps the last places in the queue for tenants with few jobs. A tenant must leave one place free for
+// every jobsPerFreePlace of its own jobs.
 const jobsPerFreePlace = 10
 
-// checkJobLimits refuses what would be one job too many.
+// checkJobLimits returns a refusal if one more job of the tenant and class would exceed a limit on unfinished jobs.
 func (s *Scheduler) checkJobLimits(tenant string, c Class) Verdict {
 	n, own := s.unfinishedCount(), s.unfinishedCountOf(tenant)
 	switch limit := s.fairness.limitsOf(tenant).Jobs; {
@@ -161,7 +172,7 @@ func (s *Scheduler) checkJobLimits(tenant string, c Class) Verdict {
 	return Verdict{OK: true}
 }
 
-// whyNoDevice is the reason of a refusal when no device takes work.
+// whyNoDevice returns the reason for a refusal when no device takes work.
 func (s *Scheduler) whyNoDevice() string {
 	quarantined := 0
 	for _, d := range s.devices {
@@ -180,7 +191,8 @@ func (s *Scheduler) whyNoDevice() string {
 	return "every device is drained or quarantined"
 }
 
-// jobsLimit keeps the last tenth for consensus.
+// jobsLimit returns the number of unfinished jobs at which a job of the class is refused. The last tenth of the queue
+// is kept for consensus jobs, which are the most urgent class.
 func (s *Scheduler) jobsLimit(c Class) int {
 	if c == Consensus {
 		return s.config.JobsMax
@@ -188,8 +200,9 @@ func (s *Scheduler) jobsLimit(c Class) int {
 	return s.config.JobsMax - s.config.JobsMax/10
 }
 
-// oneTenantHasAllJobs reports whether one tenant has all unfinished jobs. In a small queue, its consensus jobs can
-// take the places that crowds keeps free. The last place is then kept for the first job of another tenant.
+// oneTenantHasAllJobs reports whether there are more than jobsPerFreePlace unfinished jobs, all of one tenant. In a
+// small queue, that tenant's consensus jobs can take the places that exceedsQueueShare keeps free. The last place is
+// then kept for the first job of another tenant.
 func (s *Scheduler) oneTenantHasAllJobs() bool {
 	n := s.unfinishedCount()
 	for name := range s.fairness.tenants { // At most one tenant matches.
@@ -200,8 +213,9 @@ func (s *Scheduler) oneTenantHasAllJobs() bool {
 	return false
 }
 
-// exceedsQueueShare tells whether another job of the tenant would take one of the places that are kept for tenants with few jobs.
-// A consensus job is judged by the tenant's consensus jobs alone.
+// exceedsQueueShare reports whether another job of the tenant would take one of the places that are kept for tenants
+// with few jobs. For example, with 5 places left below the limit for ordinary jobs, a tenant with 50 or more jobs is
+// refused. For a consensus job, only the tenant's consensus jobs are counted.
 func (s *Scheduler) exceedsQueueShare(tenant string, c Class) bool {
 	own := s.unfinishedCountOf(tenant)
 	if t := s.fairness.tenants[tenant]; t != nil && c == Consensus {
@@ -219,13 +233,13 @@ func (s *Scheduler) unfinishedCountOf(tenant string) int {
 	return 0
 }
 
-// retryAfterOneJob is how long the devices need for one of n jobs, on average.
+// retryAfterOneJob returns a retry delay of the average time that the cluster needs for one of its n unfinished jobs.
 func (s *Scheduler) retryAfterOneJob(n int) time.Duration {
 	return retryAfter(s.backlog(classCount-1) / time.Duration(max(n, 1)))
 }
 
-// retryAfter is between one second and ten minutes, in whole seconds: what a client can be
-// told.
+// retryAfter turns d into a retry delay for a client. It rounds up to whole seconds, between one second and ten
+// minutes.
 func retryAfter(d time.Duration) time.Duration {
 	return min(max((d+time.Second-1).Truncate(time.Second), time.Second), 10*time.Minute)
 }

@@ -6,28 +6,35 @@ import (
 	"time"
 )
 
-// Among unlike devices, to give each job to whoever finishes it first wastes the fast ones on what others do as
-// well, and leaves long jobs for last. So what has not begun is allotted as a whole: how many jobs of each lot
-// each device is to have. The order of the queue still says which.
+// If devices differ greatly in speed, it is wasteful to give each job to the device that would finish it first. The
+// fast devices spend time on jobs that others prove nearly as quickly, and long jobs are left for last. The scheduler
+// therefore plans all unstarted jobs together, so that the last device finishes early (balance.go has the algorithm and
+// an example). This plan, the allotment, says how many jobs of each type each device should get. The order of the queue
+// still decides which jobs those are.
+//
+// The unstarted jobs are those in the queue, and those that are leased to a device but wait behind its running job. The
+// latter are revoked if they are better placed elsewhere.
 
 const (
-	// speedRatioMin is how many times slower a device must be at some lot.
+	// speedRatioMin is how many times slower than another a device must be, for some job type, to warrant an allotment.
 	speedRatioMin = 3
-	// Beyond these there is no allotment: it is made anew in every step.
+	// There is no allotment beyond these sizes, because it is computed again in every step.
 	allotDevicesMax, allotJobTypesMax, allotJobsMax = 16, 8, 256
-	// allotGainMin is what taking parts back must save.
+	// allotGainMin is the fraction of the time until the last device finishes that revoking leases must save.
 	allotGainMin = 0.01
-	// movesMax is how often a job is asked back: the next step's deal may be another.
+	// movesMax is how often allotments may revoke one job. The next step's allotment may differ, so the job could
+	// otherwise move back and forth.
 	movesMax = 2
 	// consensusDelayMax is how much longer than on the fastest device a consensus job may run.
 	consensusDelayMax = 2 * time.Second
-	// allotWaitMax is how long jobs that keep coming may have one wait for its allotted device.
+	// allotWaitMax keeps a stream of new jobs from postponing a job for ever. The job leaves the allotment if another
+	// job arrives this long after an allotment first delayed it.
 	allotWaitMax = 5 * time.Second
 )
 
-// jobType is jobs that are alike.
+// jobType is the same for jobs that an allotment treats as interchangeable.
 type jobType struct {
-	rate          int
+	rate          int // job.rateIndex
 	cells, memory uint64
 	level         uint32
 	needs         uint64
@@ -35,20 +42,20 @@ type jobType struct {
 
 func jobTypeOf(j *job) jobType { return jobType{j.rateIndex, j.Cells, j.MemoryBytes, j.Level, j.Needs} }
 
-// allotment is that of one step.
+// allotment is the plan for the unstarted jobs. It is valid for one step.
 type allotment struct {
 	devices  []*device
 	jobTypes []jobType
-	loads    []deviceLoad // by device
+	loads    []deviceLoad // loads[i].count[k] is how many more jobs of jobTypes[k] devices[i] should get
 }
 
 // jobAllotment bounds how much allotments can delay a job.
 type jobAllotment struct {
-	delayedSince time.Time // when an allotment first made it wait
-	moves        int       // how often an allotment has asked for it back
+	delayedSince time.Time // when an allotment first made the job wait; zero if none has
+	moves        int       // how often an allotment has revoked a lease of the job
 }
 
-// isAllottable tells whether the job goes where an allotment says.
+// isAllottable reports whether an allotment may decide where the job runs. Other jobs are placed one by one.
 func (s *Scheduler) isAllottable(j *job) bool {
 	if j.needsSpecialPlacement() || len(j.blame.avoided) > 0 || j.Priority != 0 || j.tenant.limits.Devices > 0 {
 		return false
@@ -56,7 +63,8 @@ func (s *Scheduler) isAllottable(j *job) bool {
 	return j.allotment.delayedSince.IsZero() || s.lastArrivalAt.Sub(j.allotment.delayedSince) < allotWaitMax
 }
 
-// remainingAllotment is how many more such jobs the device is to have; nil if the allotment does not say.
+// remainingAllotment returns a pointer to the number of further jobs of j's type that the device should get. The caller
+// decrements the number when it uses one. The result is nil if no allotment covers the job and the device.
 func (s *Scheduler) remainingAllotment(d *device, j *job) *int {
 	if a := s.allotment; a != nil && s.isAllottable(j) {
 		if i, k := slices.Index(a.devices, d), slices.Index(a.jobTypes, jobTypeOf(j)); i >= 0 && k >= 0 {
@@ -66,7 +74,8 @@ func (s *Scheduler) remainingAllotment(d *device, j *job) *int {
 	return nil
 }
 
-// allot makes the step's allotment, and asks for the parts back that are better elsewhere.
+// allot computes this step's allotment, and revokes the unstarted leases that are better placed elsewhere. It leaves
+// s.allotment nil if an allotment is impossible or useless.
 func (s *Scheduler) allot() {
 	s.allotment = nil
 	if s.now.Before(s.holdOffUntil) || len(s.devices) > allotDevicesMax || s.queuedCount() > allotJobsMax {
@@ -80,7 +89,7 @@ func (s *Scheduler) allot() {
 			continue
 		}
 		if !s.isTrusted(d) || s.isRunningLate(d) || d.reservedFor != nil || !d.worker.reclaimAt.IsZero() {
-			return // nobody waits for such a one
+			return // No job should wait for a device whose finishing time is unreliable.
 		}
 		a.devices = append(a.devices, d)
 		for _, l := range d.queue {
@@ -101,6 +110,8 @@ func (s *Scheduler) allot() {
 	for _, j := range queued {
 		counts[slices.Index(a.jobTypes, jobTypeOf(j))]++
 	}
+	// unassign takes the movable leases that are, or are not, being revoked off their devices' loads, and adds their
+	// jobs to counts.
 	unassign := func(loads []deviceLoad, revoking bool) {
 		for _, l := range movable {
 			if k := slices.Index(a.jobTypes, jobTypeOf(l.job)); l.isBeingRevoked() == revoking {
@@ -109,6 +120,8 @@ func (s *Scheduler) allot() {
 			}
 		}
 	}
+	// Compare two plans. The first leaves the leases where they are, except for those that are already being revoked.
+	// The second distributes all movable leases again.
 	unassign(a.loads, true)
 	rebalanced := slices.Clone(a.loads)
 	end := balanceLoads(a.loads, counts[:len(a.jobTypes)])
@@ -119,7 +132,9 @@ func (s *Scheduler) allot() {
 	}
 }
 
-// fillAllotment fills in lots and times, and tells whether there is anything to gain.
+// fillAllotment fills in the job types, each device's current finishing time, and its time for each type. It reports
+// whether the speeds differ enough for an allotment. It also returns false if there are too many types, or if no device
+// can prove some type.
 func (s *Scheduler) fillAllotment(a *allotment, jobs []*job, movable []*lease) (speedsDiffer bool) {
 	for _, l := range movable {
 		jobs = append(jobs, l.job)
@@ -142,7 +157,7 @@ func (s *Scheduler) fillAllotment(a *allotment, jobs []*job, movable []*lease) (
 		for i, d := range a.devices {
 			runTime := d.predictRunTime(j)
 			if !s.allows(forLater, j, d) || j.Class == Consensus && runTime > least+consensusDelayMax {
-				runTime = durationMax
+				runTime = durationMax // This keeps the type off the device.
 			}
 			a.loads[i].timePerJob[len(a.jobTypes)] = float64(runTime)
 		}
@@ -154,7 +169,7 @@ func (s *Scheduler) fillAllotment(a *allotment, jobs []*job, movable []*lease) (
 	return speedsDiffer
 }
 
-// revokeBeyondAllotment counts the parts that devices hold against their shares, and asks for the others back.
+// revokeBeyondAllotment counts the movable leases against their devices' allotted numbers, and revokes the excess.
 func (s *Scheduler) revokeBeyondAllotment(movable []*lease) {
 	for _, l := range movable {
 		switch left := s.remainingAllotment(l.device, l.job); {

@@ -2,9 +2,13 @@ package scheduler
 
 import "time"
 
-// waitingWork predicts how long one average worker would need for the queued jobs. Running and parked
-// jobs do not count, nor those of a tenant at its limit on devices, because another worker would not
-// take them over. Without any worker, the prediction uses the default rate.
+// This file computes the metrics by which an external autoscaler sizes the fleet: how much work waits, how many workers
+// are busy, and how many workers are needed. A job that is too large for one device needs a group of devices, with a
+// coordinator and helpers, and so may need several workers at once.
+
+// waitingWork predicts how long one average worker would need for the queued jobs. It leaves out the jobs that another
+// worker would not take: those that are running, wait for their client, are parked because no device can hold them, or
+// whose tenant is at its limit on devices. Without any worker, the prediction uses the default rate.
 func (s *Scheduler) waitingWork() time.Duration {
 	working := map[*worker]bool{}
 	for _, d := range s.devices {
@@ -24,8 +28,9 @@ func (s *Scheduler) waitingWork() time.Duration {
 	return clampDuration(float64(total) * float64(max(len(working), 1)))
 }
 
-// busyWorkers counts the workers that an autoscaler must keep. A draining worker is already being removed, and
-// most helpers got their parts only because they were idle.
+// busyWorkers counts the workers that an autoscaler must keep. A draining worker does not count, because it is already
+// being removed. A helper counts only if its group needs its memory, because most helpers got their work only because
+// they were idle.
 func (s *Scheduler) busyWorkers() int {
 	busy := map[*worker]bool{}
 	keep := func(d *device) {
@@ -47,8 +52,8 @@ func (s *Scheduler) busyWorkers() int {
 	return len(busy)
 }
 
-// neededMembers returns the devices of a coordinator's group that the proof needs for their memory. It returns nil if the
-// lease's device holds the whole job.
+// neededMembers returns the devices of a coordinator's group that the proof needs for their memory. It returns nil if l
+// is not a coordinator's lease, or if its device can hold the whole job.
 func (p *groups) neededMembers(l *lease) []*device {
 	j := l.job
 	if !l.isCoordinator() || l.device.fits(j) {
@@ -66,11 +71,12 @@ func (p *groups) neededMembers(l *lease) []*device {
 	return members
 }
 
-// neededWorkers adds to the busy workers the most workers that one job lacks: a waiting job, or a job whose group has
-// lost members. Adding up all jobs would start a group for each of them, however short they are.
+// neededWorkers returns the number of busy workers plus the most workers that any one job lacks. That job is either
+// waiting, or has a group that has lost members. A sum over all jobs would start a group for each of them, however
+// short they are. The result is at least the number of workers that a recently refused job needed.
 func (p *groups) neededWorkers(busy int) int {
-	most, needs := 0, map[requirements]Need{}
-	for _, j := range p.s.jobs { // a maximum: any order
+	most, needs := 0, map[requirements]Need{} // needs is a cache for jobs with equal requirements
+	for _, j := range p.s.jobs {              // a maximum: any order
 		if !j.state.isUnproved() || j.state == JobQueued && j.caller.absent {
 			continue
 		}
@@ -95,11 +101,13 @@ func (p *groups) neededWorkers(busy int) int {
 // refusalRetention is how long a refused job counts as demand. An autoscaler needs a few minutes to start a group.
 const refusalRetention = 5 * time.Minute
 
-// refusedGroups has, for each number of workers, until when a job that was refused for lack of them counts as demand.
+// refusedGroups remembers the jobs that were refused for lack of workers. Element n is the time until which a refused
+// job that needs n workers counts as demand.
 type refusedGroups [ParticipantsMax + 1]time.Time
 
 func (r *refusedGroups) add(n Need, now time.Time) { r[n.Workers] = now.Add(refusalRetention) }
 
+// largest returns the most workers that a recently refused job needed, or 0.
 func (r *refusedGroups) largest(now time.Time) int {
 	workers := len(r) - 1
 	for workers > 0 && !now.Before(r[workers]) {

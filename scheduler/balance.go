@@ -6,28 +6,42 @@ import (
 	"slices"
 )
 
-// deviceLoad is a device's in an allotment. Times are nanoseconds.
+// This file distributes jobs over devices of different speeds so that the last device finishes early. Jobs come in a
+// few types, and each device has its own time for each type. The result is called an allotment (allot.go).
+//
+// For example, take one job of type A, four jobs of type B, and two idle devices:
+//
+//	        time per job    after the greedy pass    after swapping
+//	        A    B
+//	GPU     4    1          A B B B = 7              B B B B = 4
+//	CPU     6    5          B       = 5              A       = 6
+
+// deviceLoad is the work that is planned for one device. Times are in nanoseconds, and the arrays are indexed by job
+// type.
 type deviceLoad struct {
-	finishTime float64 // with all of it
+	finishTime float64 // from now until the device has finished its current work and the jobs in count
 	timePerJob [allotJobTypesMax]float64
 	count      [allotJobTypesMax]int
 }
 
+// add plans n more jobs of a type for the device. A negative n removes jobs.
 func (s *deviceLoad) add(typeIndex, n int) {
 	s.count[typeIndex] += n
-	s.finishTime += float64(float64(n) * s.timePerJob[typeIndex])
+	s.finishTime += float64(float64(n) * s.timePerJob[typeIndex]) // The conversion prevents a fused multiply-add.
 }
 
 const (
+	// balanceRounds bounds the passes over all pairs of devices.
 	balanceRounds = 16
-	// swapJobsMax jobs of one lot change hands at a time, against any number of another.
+	// swapJobsMax is the most jobs of one type that a swap moves, in exchange for any number of jobs of other types.
 	swapJobsMax = 8
 )
 
-// balanceLoads deals out so many jobs of each lot, and returns when the last device ends. The best deal is hard to
-// find (Lenstra, Shmoys, Tardos 1990, §4): this gives the longest jobs first to whoever ends them first, and then
-// lets pairs of devices trade.
+// balanceLoads adds counts[k] jobs of each type k to the loads, and returns the time at which the last device finishes.
+// The optimum is hard to find (Lenstra, Shmoys, Tardos 1990, §4), so this is a heuristic. A greedy pass gives each job,
+// longest type first, to the device that would finish it first. Pairs of devices then swap jobs.
 func balanceLoads(loads []deviceLoad, counts []int) (end float64) {
+	// Order the types by their time summed over all devices, longest first.
 	order, sums := make([]int, len(counts)), make([]float64, len(counts))
 	for k := range order {
 		for i := range loads {
@@ -60,8 +74,9 @@ func balanceLoads(loads []deviceLoad, counts []int) (end float64) {
 	return end
 }
 
-// swapJobs has the later of two devices end earlier, if it can: some jobs of a lot go one way or the other, and the
-// other lots, longest first, even that out.
+// swapJobs exchanges jobs between two devices if the later device then finishes earlier, and reports whether it has
+// done so. For each type k, it tries moving n jobs from a to b, or from b to a if n is negative. It then evens out the
+// two finishing times with the other types, in the given order.
 func swapJobs(a, b *deviceLoad, order []int) (swapped bool) {
 	for _, k := range order {
 		from, to := *a, *b

@@ -5,14 +5,18 @@ import (
 	"slices"
 )
 
-// blame is the policy that decides whether a job or a device has caused a failure, and when a job has had enough attempts.
-// Its state is in jobBlame.
+// blame is the policy that decides whether a job or a device has caused a failure, and when a job has had enough
+// attempts. One failure does not show the cause, so the job is retried alone and preferably on another worker. A job
+// that fails on several workers has its spec (the statement to prove) quarantined, and a device that fails on several
+// jobs gets no work for a while. vanished.go handles workers that disappear.
+//
+// The state for each job is in jobBlame.
 type blame struct {
 	s              *Scheduler
 	anyLostWorkers bool // some job has had an entry in lostWorkers
 }
 
-// jobBlame is a job's state in the policy blame. It lasts for one term.
+// jobBlame is the blame policy's state for one job. It is not replicated, so it lasts for one Raft term.
 type jobBlame struct {
 	// attempts counts the failed attempts. It only grows, and the job ends at a failure that reaches Config.AttemptsMax.
 	attempts int
@@ -21,12 +25,13 @@ type jobBlame struct {
 	avoided []DeviceID
 	// failedOn has at most failedWorkersMax workers on which the job crashed or ran out of time, each once.
 	failedOn []WorkerID
-	// lostWorkers has an entry for each time that a worker vanished while it ran the job, until that process reconnects or
-	// a report exceeds furthest. That is the largest fraction of the proof that any attempt has reported as done.
-	lostWorkers      []workerProcess
+	// lostWorkers has an entry for each time that a worker vanished while it ran the job. A process that reconnects
+	// loses its entries, and each report that exceeds furthestProgress removes the oldest entry.
+	lostWorkers []workerProcess
+	// furthestProgress is the largest fraction of the proof that any attempt has reported as done.
 	furthestProgress float64
-	// vanishedInOpenGroup says that a worker has vanished while it proved the job in the form that others can join. The job is
-	// then proved whole, for as long as it is suspected of killing workers.
+	// vanishedInOpenGroup is true if a worker has vanished while it proved the job in the form that other devices can
+	// join, which needs more memory. The job is then proved whole for as long as it is suspected of killing workers.
 	vanishedInOpenGroup bool
 	// outOfMemoryBytes is the memory of the largest device on which the job ran out of memory.
 	outOfMemoryBytes uint64
@@ -34,7 +39,7 @@ type jobBlame struct {
 	vanishedOnBytes uint64
 
 	timedOut     bool // an attempt has reached its time limit; never reset
-	mustRunAlone bool // the job is suspected, so nothing runs beside it; never reset
+	mustRunAlone bool // the job may have caused a failure, so its device holds no other job; never reset
 }
 
 // avoids reports whether the job has failed on the device's worker.
@@ -68,17 +73,19 @@ func (p *blame) countAttempt(j *job) (exhausted bool) {
 	return j.blame.attempts >= p.s.config.AttemptsMax
 }
 
-// handleCrashOrTimeout counts a crash or an exceeded time limit against every job that was running on the device, because the cause
-// is unknown. A suspected job runs alone in its next attempt. If it fails on enough workers, its spec is quarantined
-// for its tenant, but its witness is not. One worker is not enough, however many devices it has, because it may be
-// broken or dishonest.
+// handleCrashOrTimeout handles a crash or an exceeded time limit of job j on device d. The cause is unknown, so the
+// other jobs that were running on the device are suspected too. A suspected job runs alone in its next attempt.
+//
+// If j has failed on enough workers, its spec is quarantined for its tenant, but its witness is not. One worker is not
+// enough, however many devices it has, because it may be broken or dishonest.
 func (p *blame) handleCrashOrTimeout(j *job, d *device, o Outcome, reportedReason string) {
 	reason := fmt.Sprintf("%s on %s", o, d.id)
 	if reportedReason != "" {
 		reason += ": " + truncateReason(reportedReason)
 	}
 	for _, l := range slices.Clone(d.queue) {
-		if l.isRunning() && !l.isCancelled() && !l.isSplit() && l.pausedFor == 0 { // A guest has a process of its own.
+		// A paused job is not suspected, because the job for which it was paused runs in a separate process.
+		if l.isRunning() && !l.isCancelled() && !l.isSplit() && l.pausedFor == 0 {
 			p.isolate(l.job)
 			l.job.blame.addFailedWorker(d.worker.id)
 			p.s.recordDecision(Decision{Kind: "suspect", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: "ran at the same time as another job, whose outcome was: " + o.String()})
@@ -88,12 +95,14 @@ func (p *blame) handleCrashOrTimeout(j *job, d *device, o Outcome, reportedReaso
 	p.s.counters.Suspicions++
 	p.s.recordDecision(Decision{Kind: "suspect", Job: j.ID, Device: d.id, Reason: reason})
 	p.countFailure(j, d)
+	// limit is the number of workers on which the job must fail before its spec is quarantined.
 	limit := p.s.config.SuspicionsMax
 	if !p.s.now.Before(p.s.joinGraceUntil) { // Before that time, most workers may still be reconnecting.
 		limit = min(limit, p.workersInServiceCount())
 	}
 	limit = max(limit, 2)
-	// The cause may be in the code for shards, so the job must get a plain proof before it can be given up.
+	// The cause may lie in the code for split proofs, which also runs if other devices could have joined this attempt.
+	// The job must therefore be tried as a plain, unsplit proof before it is given up.
 	wasOpen := p.s.groups.isJoinable(j, d)
 	lastChance := len(j.blame.failedOn)+1 >= limit || j.blame.attempts+1 >= p.s.config.AttemptsMax
 	if lastChance || !p.onlyWorkerAtFault(j, d.worker) {
@@ -118,8 +127,8 @@ func (p *blame) onlyWorkerAtFault(j *job, w *worker) bool {
 	return !failedElsewhere && !vanishedElsewhere && p.s.hasUntriedWorker(j)
 }
 
-// countFailure counts an attempt, and makes the job run alone on another device. A device that fails repeatedly gets a
-// pause.
+// countFailure counts an attempt, and makes the job run alone, preferably on another worker. From its second failure in
+// a row, the device gets no work for a while.
 func (p *blame) countFailure(j *job, d *device) {
 	repeated := slices.Contains(j.blame.avoided, d.id)
 	j.blame.attempts++
@@ -156,7 +165,8 @@ func (p *blame) handleOutOfMemory(j *job, d *device, reportedReason string) {
 	p.s.requeueIfNeeded(j, reason+"; the next attempt runs alone")
 }
 
-// isolate makes a job run alone, and moves it to the matching flow if it is queued.
+// isolate makes a job run alone from now on. A queued job is enqueued again, because the queue keeps such jobs in
+// separate flows (queue.go).
 func (p *blame) isolate(j *job) {
 	if j.blame.mustRunAlone {
 		return

@@ -7,13 +7,20 @@ import (
 	"time"
 )
 
-// Only the caller of an attached job has the witness. The job therefore waits outside the queue while its
-// caller is absent, and fails if the caller stays absent. A new term knows no caller, and waits anew.
-
-// attachments is the policy for attached jobs. It follows their callers (this file) and the feeds of their witnesses
-// (feed.go).
+// The witness of an attached job is not stored in the cluster. Only the job's caller, which is the client that
+// submitted it, has the witness (the traces). The caller must stay present to send it to a worker, and that transfer is
+// called the feed. The job therefore waits outside the queue while its caller is absent, and fails if the caller stays
+// absent. With the default Config.CallerWait:
 //
-// It owns a job's caller. These invariants hold after each step:
+//	every 5 s             the caller shows that it is present (the event CallerSeen)
+//	after 15 s without    the caller is absent, and the job leaves the queue
+//	after 60 s without    the job fails, unless a worker has the witness or a proof exists
+//
+// Presence is not replicated, so a new leader regards every caller as absent, and starts the wait again.
+
+// attachments is the policy for attached jobs. It tracks their callers (this file) and their feeds (feed.go).
+//
+// It owns job.caller. These invariants hold after each step:
 //
 //   - callers has exactly the attached jobs that have not ended.
 //   - A job whose caller is absent is not in the queue.
@@ -26,23 +33,26 @@ func newAttachments(s *Scheduler) attachments {
 	return attachments{s: s, callers: heap[*job]{less: (*job).callerCheckDueBefore, indexOf: func(j *job) *int { return &j.caller.heapIndex }}}
 }
 
-// untrack stops following the caller of a job that has ended. It does nothing for a job that is not attached.
+// untrack stops tracking the caller of a job that has ended. It does nothing for a job that is not attached.
 func (p *attachments) untrack(j *job) { p.callers.remove(j) }
 
-// callerState is what the scheduler knows of the caller of an attached job.
+// callerState is the state of an attached job's caller. At most one of the two flags is set, and neither is set while
+// the caller is present.
 type callerState struct {
+	// absent is true if the caller is not present, and the job must stay out of the queue.
 	absent bool
-	// absenceAllowed says that the caller is not present, but that the job is queued so that its helpers can take over.
+	// absenceAllowed is true if the caller is not present, but the job may be queued anyway. The helpers of its split
+	// proof have the witness, and may take over from their lost coordinator.
 	absenceAllowed bool
-	lastSeen       time.Time // or when this term learned of the job
-	checkAt        time.Time // of the next check
-	heapIndex      int
+	lastSeen       time.Time // the latest CallerSeen, or else when this scheduler received the job
+	checkAt        time.Time // when checkCallers next examines the job
+	heapIndex      int       // in attachments.callers; -1 if the job is not tracked
 }
 
 func (c Config) callerWait() time.Duration { return cmp.Or(c.CallerWait, time.Minute) }
 
-// CallerInterval is how often the caller of an attached job should show that it is present. It can miss
-// two turns before the job gets no new lease.
+// CallerInterval returns how often the caller of an attached job should show that it is present. After three intervals
+// without that, the job gets no new lease.
 func (c Config) CallerInterval() time.Duration { return c.callerWait() / 12 }
 
 func (j *job) isAttached() bool { return j.AttachedBytes > 0 }
@@ -80,7 +90,8 @@ func (p *attachments) handleCallerSeen(id JobID) {
 	}
 }
 
-// allowAbsence lets a job do without its absent caller for a while, because its helpers have the traces.
+// allowAbsence lets a job be queued without its caller for the given time, because its helpers have the witness. It
+// does nothing if the caller is present, or if the job needs no lease.
 func (p *attachments) allowAbsence(j *job, most time.Duration) {
 	if (j.caller.absent || j.caller.absenceAllowed) && j.caller.heapIndex >= 0 && j.leasesNeeded() > 0 {
 		j.caller.absent, j.caller.absenceAllowed = false, true
@@ -91,13 +102,15 @@ func (p *attachments) allowAbsence(j *job, most time.Duration) {
 	}
 }
 
-// disallowAbsence is for a job whose helpers cannot take over. It leaves the queue in the next step.
+// disallowAbsence ends an allowed absence because the job's helpers cannot take over. It makes the caller's check due,
+// so that the job leaves the queue in the next step.
 func (p *attachments) disallowAbsence(j *job) {
 	p.checkCallerAt(j, p.s.now)
 	j.decision = waitingFor(WaitCaller)
 }
 
-// checkCallers takes the jobs of absent callers out of the queue, and fails those that have waited too long.
+// checkCallers examines the jobs whose checks are due. It takes the jobs of absent callers out of the queue, and fails
+// the jobs that have waited too long. Each case either moves the job's check to a new time or ends the job.
 func (p *attachments) checkCallers() {
 	wait := p.s.config.callerWait()
 	for p.callers.len() > 0 && !p.callers.first().caller.checkAt.After(p.s.now) {
@@ -120,32 +133,34 @@ func (p *attachments) checkCallers() {
 				p.s.cancelLease(l, reason)
 				p.requeueStalled(l, reason)
 			}
-		case j.needsCaller() && p.s.now.Sub(j.orphanedSince) < p.s.config.JoinGrace: // Its worker may return with the traces.
+		// The job may be running on a worker without a lease, and that worker may return with the witness.
+		case j.needsCaller() && p.s.now.Sub(j.orphanedSince) < p.s.config.JoinGrace:
 			p.checkCallerAt(j, j.orphanedSince.Add(p.s.config.JoinGrace))
+		// This leader was suspended, so the caller has not had the time to reach it.
 		case j.needsCaller() && len(j.leases) == 0 && p.s.now.Before(p.reconnectDeadline()):
 			p.checkCallerAt(j, p.reconnectDeadline())
 		case j.needsCaller():
 			p.s.counters.AbsentCallers++
 			p.s.failJob(j, CodeCallerAbsent, fmt.Sprintf("the caller has been absent for %s, and no worker has the traces", wait))
-		default: // it needs its caller again if its worker or its proof is lost
+		default: // The job will need its caller again if its worker or its proof is lost.
 			p.checkCallerAt(j, p.s.now.Add(p.s.config.CallerInterval()))
 		}
 	}
 }
 
-// isKnownUnfed reports whether a lease is known to be unfed. A worker that is cut off from the leader may
-// have received the traces.
+// isKnownUnfed reports whether the lease's worker is known to lack the witness. A worker that is cut off from the
+// leader may have received the witness without being able to report that.
 func (p *attachments) isKnownUnfed(l *lease) bool {
 	w := l.device.worker
 	return l.isUnfed() && w.connected && p.s.now.Sub(w.lastSeen) <= p.s.config.SilentAfter
 }
 
-// reconnectDeadline is when the callers and the workers should have reached a leader that was suspended.
+// reconnectDeadline returns when the callers and the workers should have reached a leader that was suspended.
 func (p *attachments) reconnectDeadline() time.Time {
 	return p.s.resumedAt.Add(max(p.s.config.callerWait(), p.s.config.JoinGrace))
 }
 
-// needsCaller tells whether an attached job has neither a proof nor a worker with its witness.
+// needsCaller reports whether an attached job has neither a proof nor a worker with its witness.
 func (j *job) needsCaller() bool {
 	if len(j.leases) > 0 {
 		return j.state.isUnproved() && j.leases[0].isUnfed()
@@ -153,7 +168,7 @@ func (j *job) needsCaller() bool {
 	return j.state.isUnproved() && !slices.ContainsFunc(j.groupState.helpers, func(h *lease) bool { return h.isFed() && !h.isCancelled() })
 }
 
-// waitsForCaller tells whether the job is held up by its caller, and not by the cluster.
+// waitsForCaller reports whether the job is held up by its caller, and not by the cluster.
 func (j *job) waitsForCaller() bool {
 	return j.isAttached() && j.needsCaller() && !j.queued && (!j.parked || j.caller.absent)
 }

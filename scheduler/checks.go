@@ -2,21 +2,27 @@ package scheduler
 
 import "slices"
 
-// checks is the policy that decides which proof goes to the voters, and whether a witness is invalid. It repeats rejected
-// and sampled proofs, and compares the results.
+// checks is the policy that decides which proof is assembled, which means sent to the Raft voters, and whether a
+// witness is invalid (witness.go). The voters verify the proof, and then release it as final or reject it.
 //
-// It also owns jobChecks. These invariants hold after each step:
+// Proving is deterministic, so a faulty device can be found by comparing digests. The policy therefore has two kinds of
+// proof repeated: those that the voters have rejected, and a sample of those from GPUs (takeSample). If two proofs
+// differ, it may open a dispute, which a voter settles by making a reference proof (dispute.go).
 //
-//   - There are at most disputesMax disputes, and an attached job has none.
-//   - Each dispute has requested one reference result, whose arrival ends it.
+// The policy owns jobChecks. These invariants hold after each step:
+//
+//   - There are at most disputesMax disputes, and an attached job, whose witness no voter has, has no dispute.
+//   - Each dispute has requested one reference result, whose arrival ends the dispute.
 type checks struct {
 	s        *Scheduler
 	disputes map[JobID]*dispute
 }
 
-// jobChecks is a job's state in the policy checks. A round begins whenever the job is queued to be proved anew.
+// jobChecks is the checks policy's state for one job. A job is proved in rounds, each of which collects proofsWanted
+// proofs and chooses one of them. Another round begins if the job must be proved again.
 type jobChecks struct {
-	// proofsWanted is the number of proofs that this round needs: 2 after a rejection and for a sample, and otherwise 1.
+	// proofsWanted is the number of proofs that this round needs. It is 2 for a sample, and after a rejection unless
+	// repeatedOnce is set. Otherwise it is 1.
 	proofsWanted int
 	// roundResults has the results of this round, and results has the latest resultsMax results of all rounds.
 	roundResults, results []result
@@ -24,7 +30,7 @@ type jobChecks struct {
 	assembled result
 	// rejectedDigests has the digests of the first and the latest proof that the voters have refused.
 	rejectedDigests [][32]byte
-	// rejectedFrom is the worker that made the first of those proofs.
+	// rejectedFrom is the worker that made the first rejected proof.
 	rejectedFrom WorkerID
 	// verified is set once the voters have released the assembled proof.
 	verified bool
@@ -43,11 +49,12 @@ type result struct {
 	fence   Fence
 	digest  [32]byte
 	split   bool
-	helpers []DeviceID // of a split proof
+	helpers []DeviceID // the other devices of a split proof, which device has coordinated
 }
 
 func (r result) participants() []DeviceID { return append(slices.Clip(r.helpers), r.device) }
 
+// recordResult adds r to results, and drops the oldest result if the list is full.
 func (c *jobChecks) recordResult(r result) {
 	if len(c.results) == resultsMax {
 		c.results = slices.Delete(c.results, 0, 1)
@@ -58,8 +65,8 @@ func (c *jobChecks) recordResult(r result) {
 // repeatOnce lets a single attempt repeat a rejected proof, instead of two.
 func (c *jobChecks) repeatOnce() { c.proofsWanted, c.repeatedOnce = 1, true }
 
-// handleProof handles a proof. The first proof of a round goes to the voters, unless the round repeats a rejected or sampled
-// proof. In that case, it waits for the second proof.
+// handleProof handles a device's proof. The proof goes straight to the voters, unless it is chosen as a sample or the
+// round already wants two proofs. In those cases, tryResolveRound compares the proofs once both have arrived.
 func (p *checks) handleProof(j *job, r result) {
 	j.checks.roundResults = append(j.checks.roundResults, r)
 	if p.takeSample(j, r) {
@@ -78,7 +85,7 @@ func (p *checks) handleProof(j *job, r result) {
 	p.assemble(j, r, "proved by "+string(r.device))
 }
 
-// assemble chooses the job's proof, and sends it to the voters.
+// assemble makes r the job's proof, cancels the other attempts, and sends the proof to the voters.
 func (p *checks) assemble(j *job, r result, reason string) {
 	p.s.dequeue(j)
 	p.s.cancelJobLeases(j, "another attempt has proved the job")
@@ -90,7 +97,7 @@ func (p *checks) assemble(j *job, r result, reason string) {
 	p.s.emit(Assembled{Job: j.ID, Device: r.device, Fence: r.fence, ProofDigest: r.digest, Reason: reason})
 }
 
-// handleProofLost proves a job again whose proof bytes are lost. No device is blamed.
+// handleProofLost queues a job again if the bytes of its assembled proof are lost. No device is blamed.
 func (p *checks) handleProofLost(e ProofLost) {
 	j := p.s.jobs[e.Job]
 	if j == nil || j.state != JobAssembled || j.checks.assembled.digest != e.ProofDigest {
@@ -106,12 +113,14 @@ func (p *checks) newRound(j *job, wanted int, reason string) {
 	p.s.enqueue(j, decisionText(reason))
 }
 
-// handleReleased trusts the device whose proof the voters have released, and blames the devices that the release shows to be wrong.
+// handleReleased marks the device whose proof the voters have released as trusted. It also blames the devices that the
+// release shows to be wrong.
 func (p *checks) handleReleased(j *job) {
 	if d := p.s.deviceByID[j.checks.assembled.device]; d != nil {
 		d.verified = true
 	}
 	p.blameFalseInvalidReports(j)
+	// Compare the other results only if the assembled proof can be taken for the released proof.
 	if j.state != JobAssembled || slices.Contains(j.checks.rejectedDigests, j.checks.assembled.digest) {
 		return
 	}

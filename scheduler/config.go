@@ -6,104 +6,113 @@ import (
 	"time"
 )
 
-// ErrConfig is what Validate's errors wrap.
+// ErrConfig is wrapped by every error that Validate returns.
 var ErrConfig = errors.New("scheduler: invalid configuration")
 
-// Config holds what an operator may turn. DefaultConfig is the place to start.
+// Config holds the scheduler's settings. Start from DefaultConfig, because the zero value is not valid.
+//
+// In the comments below, a part is one device's work for a job, which the device runs under a lease. A cell is one
+// field element of a trace, and is the unit of work. A term is a Raft term, each of which has its own Scheduler.
 type Config struct {
-	// Build is the cluster's program: a device of another build that disagrees is drained,
-	// not blamed.
+	// Build identifies the program that the cluster runs. If a device with another build gives a conflicting result, it
+	// is drained instead of quarantined.
 	Build string
 
 	// Lease is how long a part may go without a heartbeat.
 	Lease time.Duration
-	// HoldOff is how long after the term's start nothing is granted, so that workers can
-	// announce what they still have.
+	// HoldOff is how long after the term's start nothing is granted, so that workers can first announce the parts that
+	// they still have.
 	HoldOff time.Duration
-	// SilentAfter is when a connected worker that does not beat gets nothing more.
+	// SilentAfter is how long a connected worker may go without a heartbeat before it gets no more work.
 	SilentAfter time.Duration
-	// DeliveryGrace is how long a grant may be on its way before a heartbeat that does not
-	// list it counts as a loss.
+	// DeliveryGrace is how long a grant may take to reach its worker. After that time, a heartbeat that does not list
+	// the part means that the part is lost.
 	DeliveryGrace time.Duration
 
-	// QueueDepth is how many leases a device holds, the running one included.
+	// QueueDepth is the most leases that a device holds, including the running lease.
 	QueueDepth int
-	// TrustClaims has what a worker says of its speed count like a measurement. Without it a
-	// device of which no proof was released yet holds one lease, and nobody waits for it.
+	// TrustClaims makes the scheduler rely on the speeds that workers report. Otherwise a device is untrusted until the
+	// voters have verified one of its proofs. An untrusted device holds one lease, and no job waits for it.
 	TrustClaims bool
-	// AheadTime is how long before a device is predicted to be free it gets the next part:
-	// soon enough never to idle, late enough that more urgent jobs are not kept behind.
+	// AheadTime is how long before a device is predicted to be free it gets its next part. It should be long enough
+	// that the device never idles, and short enough that urgent jobs do not wait behind granted parts.
 	AheadTime time.Duration
 
-	// AttemptsMax is how many attempts may fail by the job's own or a device's fault.
+	// AttemptsMax is the number of failed attempts that ends a job. Only failures that the job or a device may have
+	// caused are counted.
 	AttemptsMax int
-	// SuspicionsMax quarantines a spec, or fewer on fewer devices.
+	// SuspicionsMax is the number of workers on which a job must crash or time out before its spec is quarantined. The
+	// number is lower if the cluster has fewer workers, but it is never less than two.
 	SuspicionsMax int
-	// IntakeSpecs specs quarantined within IntakeWindow close the tenant's intake for
+	// If IntakeSpecs specs of one tenant are quarantined within IntakeWindow, the tenant's new jobs are refused for
 	// IntakeClosedFor.
 	IntakeSpecs     int
 	IntakeWindow    time.Duration
 	IntakeClosedFor time.Duration
-	// NodeDevices quarantined devices quarantine their node.
+	// NodeDevices is the number of quarantined devices at which their whole node is quarantined.
 	NodeDevices int
-	// RepeatEvery is of how many proofs of GPUs one is made twice; 0 for none.
+	// RepeatEvery makes another worker repeat about one in so many GPU proofs, as a check. Zero turns this off.
 	RepeatEvery int
-	// RestMin is how long a device rests after a failure that may be its own; each further
-	// one doubles it up to RestMax, a proof ends it.
+	// RestMin is how long a device gets no work after a failure that it may have caused. Each further failure doubles
+	// that time, up to RestMax. A successful proof resets the count of failures.
 	RestMin, RestMax time.Duration
 
-	// AgeStep is how much older a job must be to pass one of the next class.
+	// AgeStep is how much older a job must be to overtake a job of the next more urgent class.
 	AgeStep time.Duration
 
-	// JobsMax bounds all unfinished jobs; the last tenth is for consensus.
+	// JobsMax bounds the number of unfinished jobs. The last tenth is kept for the most urgent class, Consensus.
 	JobsMax int
-	// TenantJobsMax bounds a tenant's, unless it has a limit of its own.
+	// TenantJobsMax bounds the unfinished jobs of each tenant whose TenantLimits set no such limit.
 	TenantJobsMax int
-	// WaitMax bounds the predicted wait of a job that is accepted, unless it is of a tenant's own circuit.
+	// WaitMax is the longest predicted wait with which a job is admitted. Jobs of tenants' own circuits are exempt.
 	WaitMax time.Duration
-	// ReservationTTL ends reservations that nobody used.
+	// ReservationTTL is how long Admit keeps a place in the queue for a job that has not been accepted yet.
 	ReservationTTL time.Duration
-	// JoinGrace is how long after the term's start jobs are accepted without any device.
+	// JoinGrace is how long after the term's start jobs are accepted without any device, while workers reconnect.
 	JoinGrace time.Duration
-	// DeviceWait, unless it is zero, has jobs accepted while there is no device at all. A queued job
-	// fails when no device could hold it for that long.
+	// DeviceWait, unless it is zero, lets jobs be accepted while there is no device at all. A queued job then fails
+	// when no device has been able to hold it for this long.
 	DeviceWait time.Duration
-	// CallerWait is how long the caller of an attached job may be absent before the job fails. Zero means
-	// one minute. After a quarter of this time, the job gets no new lease.
+	// CallerWait applies to attached jobs, whose witness the submitting client (the caller) sends to the worker. It is
+	// how long the caller may be absent before the job fails. Zero means one minute. After a quarter of this time, the
+	// job gets no new lease.
 	CallerWait time.Duration
 
-	// RateDefault is cells a second and thread of a device without any calibration.
+	// RateDefault is the assumed speed of a device without any calibration, in cells per second and thread.
 	RateDefault float64
-	// RateWeight is the share of the newest measurement in a device's rate.
+	// RateWeight is the weight of the newest measurement in the moving average of a device's time per cell.
 	RateWeight float64
 
-	// StealGain is how much of the remaining time a steal must save.
+	// StealGain is the fraction of a device's remaining time that must be saved for another device to steal one of its
+	// unstarted parts.
 	StealGain float64
-	// HedgeFactor is how many times its prediction a part runs before it is hedged.
+	// A part is late, and may get a second attempt on another device (a hedge), once it has run for HedgeFactor times
+	// its predicted time plus HedgeSlack.
 	HedgeFactor float64
-	// HedgeSlack is what it may take beyond that: grinding is a matter of luck, and the smaller
-	// a part, the more of it is grinding.
+	// HedgeSlack allows for the random duration of grinding, which matters most in small parts.
 	HedgeSlack time.Duration
-	// HedgeShare bounds hedged cells as a share of granted cells; one hedge at a time is
-	// always allowed.
+	// HedgeShare bounds the cells of hedges as a fraction of all granted cells. One hedge at a time is always allowed.
 	HedgeShare float64
 
-	// SplitMax devices share one proof at most, and only one of SplitCells cells or more.
-	// SplitBandwidth is bytes a second between two workers.
-	SplitMax       int
-	SplitCells     uint64
+	// SplitMax is the most devices that share one proof.
+	SplitMax int
+	// SplitCells is the size from which a job may be split to save time.
+	SplitCells uint64
+	// SplitBandwidth is the assumed bandwidth between two workers, in bytes per second.
 	SplitBandwidth float64
 
-	// RebalanceGain is the time that a proof must save by taking another proof's helpers, and the least time between two
-	// such moves for it. Zero means Lease.
+	// RebalanceGain is the time that a split proof must save by taking helper devices from another proof. It is also
+	// the least time between two such moves for one proof. Zero means Lease.
 	RebalanceGain time.Duration
 
-	// An attempt may take TimeLimitFactor times its prediction, within the bounds.
+	// An attempt may go without progress for TimeLimitFactor times its predicted time, but for at least TimeLimitMin.
+	// TimeLimitMax bounds the whole attempt.
 	TimeLimitFactor            float64
 	TimeLimitMin, TimeLimitMax time.Duration
 	// CircuitTimeLimit replaces TimeLimitMax for the jobs of tenants' own circuits, unless it is zero.
 	CircuitTimeLimit time.Duration
-	// LongCircuits lets the limit of such a job exceed CircuitTimeLimit if its prediction asks for that.
+	// LongCircuits removes the bound on the whole attempt for such jobs. Their limit without progress may then exceed
+	// CircuitTimeLimit too, if the predicted time requires that.
 	LongCircuits bool
 
 	// DecisionsMax is how many decisions View remembers.
@@ -151,7 +160,7 @@ func DefaultConfig() Config {
 	}
 }
 
-// Validate names the first field that is out of range.
+// Validate returns an error that names the first field that is out of range, or nil.
 func (c Config) Validate() error {
 	durations := []struct {
 		name     string
@@ -217,7 +226,7 @@ func (c Config) Validate() error {
 		{"TimeLimitFactor", c.TimeLimitFactor, 2, 1000},
 	}
 	for _, f := range factors {
-		if !(f.value >= f.min && f.value <= f.max) {
+		if !(f.value >= f.min && f.value <= f.max) { // This form also rejects NaN.
 			return fmt.Errorf("%w: %s is %v, want %v to %v", ErrConfig, f.name, f.value, f.min, f.max)
 		}
 	}

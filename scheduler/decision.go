@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Decision is one thing that the scheduler did, and why.
+// Decision records one thing that the scheduler did, and why. Decisions exist for status output and logs.
 type Decision struct {
 	At time.Time
 	// Kind is grant, split, join, recall, adopt, steal, steal-asked, steal-abandoned, hedge, move, pause, preempt,
@@ -15,17 +15,18 @@ type Decision struct {
 	Kind   string
 	Job    JobID
 	Device DeviceID
-	// From is the device that a part was taken from, whose slow attempt is hedged, or whose proof is joined.
+	// From is the other device involved: the device that lost a stolen job, whose slow attempt gets a parallel attempt
+	// (a hedge), whose proof is joined, or whose proof differs in a dispute.
 	From   DeviceID
-	Fence  Fence
+	Fence  Fence // identifies the lease concerned, if any
 	Reason string
-	Other  JobID // see OtherJob
+	Other  JobID // the job that Reason calls OtherJob, if any
 }
 
-// decisionLog is a ring of the latest.
+// decisionLog is a ring buffer of the latest Config.DecisionsMax decisions.
 type decisionLog struct {
 	ring []Decision
-	next int
+	next int // the index of the oldest decision, which is overwritten next; 0 until the ring is full
 	// untaken counts the decisions since the last call of TakeDecisions.
 	untaken int
 }
@@ -42,15 +43,16 @@ func (s *Scheduler) recordDecision(d Decision) {
 	r.next = (r.next + 1) % len(r.ring)
 }
 
-// recordTenantDecision notes a decision that names a tenant. It has no job, so no tenant is shown it.
+// recordTenantDecision records a decision whose reason names a tenant. Tenants see only the decisions about their own
+// jobs, and this decision has no job, so the name is not revealed to any tenant.
 func (s *Scheduler) recordTenantDecision(kind, tenant, reason string) {
 	s.recordDecision(Decision{Kind: kind, Reason: fmt.Sprintf("tenant %s: %s", truncateReason(tenant), reason)})
 }
 
-// latest is the decision that was noted last. There must be one.
+// latest returns the decision that was recorded last. The log must not be empty.
 func (r *decisionLog) latest() *Decision { return &r.ring[(r.next+len(r.ring)-1)%len(r.ring)] }
 
-// newestFirst copies the ring.
+// newestFirst returns a copy of the decisions, newest first.
 func (r *decisionLog) newestFirst() []Decision {
 	out := make([]Decision, 0, len(r.ring))
 	for i := len(r.ring) - 1; i >= 0; i-- {
@@ -70,7 +72,7 @@ func (s *Scheduler) TakeDecisions() ([]Decision, Counters) {
 	return taken, s.counters
 }
 
-// Counters only grow.
+// Counters counts events since the scheduler was created. The values only grow.
 type Counters struct {
 	Accepted, Released, Failed      uint64
 	Grants, Adoptions, Expiries     uint64
@@ -78,13 +80,14 @@ type Counters struct {
 	Reports, Discards, Unavailable  uint64
 	Assembled, Rejections           uint64
 	InvalidWitnesses, Suspicions    uint64
-	Shortages                       uint64 // of memory, within what was admitted
+	Shortages                       uint64 // attempts that ran out of memory although they were predicted to fit
 	Disputes, DevicesQuarantined    uint64
 	SpecsQuarantined, IntakesClosed uint64
 	Admitted, Refused               uint64
-	Pauses, Preemptions             uint64 // long parts that were paused, and killed, for consensus jobs
+	Pauses, Preemptions             uint64 // long proofs that were paused, and that were killed, for consensus jobs
 	Splits, Joins, Recalls          uint64
-	StolenShards                    uint64 // within the splits whose coordinators have reported
-	// Of attached jobs: the feeds that arrived, the feeds that did not, and the jobs that failed without a caller.
+	StolenShards                    uint64 // shards that moved within split proofs, as their coordinators have reported
+	// These concern attached jobs, whose client sends the witness to the worker. They count the transfers that arrived,
+	// the transfers that failed, and the jobs that failed because the client was absent.
 	Feeds, FailedFeeds, AbsentCallers uint64
 }

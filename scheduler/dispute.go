@@ -5,17 +5,26 @@ import (
 	"slices"
 )
 
-// A part's output is a pure function of the job, so two different digests mean that a device computes wrongly. If both
-// devices run the same build, the reference device of a voter decides. Otherwise nothing happens to either device
-// until the voters have verified one of the proofs.
+// This file finds the faulty device when two proofs of one job differ, or when the Raft voters reject a proof. A proof
+// is a pure function of the job, so two different digests mean that a device computes wrongly.
+//
+//   - If both devices run the same build, a voter makes a reference proof with the portable CPU kernels. A device whose
+//     proof differs from the reference is quarantined.
+//   - If the builds differ, nothing happens to either device until the voters have verified and released one of the
+//     proofs. See compareAcrossBuilds.
+//
+// A job is proved in rounds (see jobChecks). A round wants two proofs after a rejection, or as a sample check of a GPU.
+// The proof that a round chooses is assembled, which means that it is sent to the voters.
 
-// dispute is a question that waits for a reference result. It outlives its job.
+// dispute is a disagreement that waits for a voter's reference result. It outlives its job, so that a faulty device is
+// still found after the job has ended.
 type dispute struct {
-	results       []result
-	witnessReport string // a worker's report of an invalid witness, if the question is about the witness
+	results       []result // the conflicting proofs
+	witnessReport string   // a worker's report of an invalid witness, if the dispute is about the witness
 }
 
-// compareWithEarlier compares a new result with the job's earlier results, and remembers it.
+// compareWithEarlier compares a new result with the job's earlier results, and records it. A different proof from the
+// same build opens a dispute, unless the voters have already rejected that proof.
 func (p *checks) compareWithEarlier(j *job, r result) {
 	for _, old := range j.checks.results {
 		if old.digest != r.digest && old.build == r.build && !slices.Contains(j.checks.rejectedDigests, old.digest) {
@@ -28,7 +37,9 @@ func (p *checks) compareWithEarlier(j *job, r result) {
 	j.checks.recordResult(r)
 }
 
-// compareAcrossBuilds compares a result with the released proof, if another build has made that proof.
+// compareAcrossBuilds handles a result that differs from the released proof and comes from a different build. A device
+// with the cluster's build is quarantined, but only if the voters have rejected its proof. A device with any other
+// build is drained, so that it gets no more work.
 func (p *checks) compareAcrossBuilds(j *job, r result) {
 	released, rejected := j.checks.assembled, slices.Contains(j.checks.rejectedDigests, r.digest)
 	switch {
@@ -48,6 +59,7 @@ func (p *checks) compareAcrossBuilds(j *job, r result) {
 // whose proof was rejected, then a build that is not the cluster's, and then the GPU whose proof is sampled.
 func (p *checks) mostTrustedResult(j *job) result {
 	first, last := j.checks.roundResults[0], j.checks.roundResults[len(j.checks.roundResults)-1]
+	// The first result wins by default. In a sample check, that should be the repetition and not the GPU's proof.
 	if j.isSampleCheck() {
 		first, last = last, first
 	}
@@ -60,7 +72,8 @@ func (p *checks) mostTrustedResult(j *job) result {
 	return first
 }
 
-// requestReference requests a reference proof to decide between results. It returns false if no voter can make that proof.
+// requestReference opens a dispute about two or more results, or adds them to the job's open dispute. It returns false
+// if no voter can make the reference proof, or if too many disputes are open.
 func (p *checks) requestReference(j *job, disputed ...result) bool {
 	if j.isAttached() {
 		p.s.recordDecision(Decision{Kind: "dispute", Job: j.ID, Reason: "two proofs differ, but no voter has the witness, so no reference proof was requested"})
@@ -91,7 +104,8 @@ func (p *checks) requestReference(j *job, disputed ...result) bool {
 	return true
 }
 
-// handleReferenceResult handles the result of a voter's reference device.
+// handleReferenceResult ends a dispute with the voter's result, and blames the devices whose proofs differ from it. If
+// the job is waiting for the dispute, it continues with a matching proof, or else is proved again.
 func (p *checks) handleReferenceResult(e ReferenceResult) {
 	d := p.disputes[e.Job]
 	if d == nil {
@@ -119,7 +133,9 @@ func (p *checks) handleReferenceResult(e ReferenceResult) {
 			winner = i
 			continue
 		}
-		if r.split { // A helper may have skipped a smaller nonce.
+		// Any participant may be the cause. For example, a helper may have skipped a smaller nonce in grinding. The
+		// participants are therefore only kept out of groups for a while.
+		if r.split {
 			for _, id := range r.participants() {
 				p.s.groups.excludeFromGroups(id)
 			}
@@ -140,8 +156,9 @@ func (p *checks) handleReferenceResult(e ReferenceResult) {
 	}
 }
 
-// handleProofRejected handles a proof that the voters have refused. The job runs again on two devices at once, and their proofs
-// show which device is at fault. The rejection of a second worker's proof fails the job.
+// handleProofRejected handles a proof that the voters have refused. After the first rejection, the job normally runs
+// again on two devices at once, and their proofs show which device is at fault. A further rejection fails the job,
+// unless retryElsewhere can queue it.
 func (p *checks) handleProofRejected(e ProofRejected) {
 	j := p.s.jobs[e.Job]
 	if j == nil || j.state != JobAssembled || j.checks.assembled.digest != e.ProofDigest {
@@ -162,7 +179,8 @@ func (p *checks) handleProofRejected(e ProofRejected) {
 	}
 	j.checks.rejectedFrom = j.checks.assembled.worker
 	j.checks.rejectedDigests = append(j.checks.rejectedDigests, e.ProofDigest)
-	if j.isAttached() || p.s.groups.isOversized(j) { // Such a job has only one attempt at a time.
+	// A job whose client sends the witness, or which fits no single device, has only one attempt at a time.
+	if j.isAttached() || p.s.groups.isOversized(j) {
 		j.checks.repeatedOnce = true
 		if d := p.s.deviceByID[j.checks.assembled.device]; d != nil {
 			j.blame.avoid(d)
@@ -173,8 +191,9 @@ func (p *checks) handleProofRejected(e ProofRejected) {
 	p.newRound(j, 2, reason)
 }
 
-// retryElsewhere queues the job for another worker if all its invalid proofs, of which r is the latest, come from one
-// worker. It reports whether it has done so.
+// retryElsewhere queues the job for another worker if the invalid proof r comes from the same worker as the first
+// rejected proof, because that worker may be the cause. The retry costs an attempt. It reports whether the job was
+// queued.
 func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
 	if r.worker != j.checks.rejectedFrom {
 		return false
@@ -192,8 +211,8 @@ func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
 	return true
 }
 
-// tryResolveRound compares the proofs of a round that repeats a rejected or sampled proof. It returns false while a second proof
-// may still arrive.
+// tryResolveRound compares the proofs of a round that wants two. It concludes the round, or opens a dispute if the
+// proofs differ under the same build. It returns false, and does nothing, while a second proof may still arrive.
 func (p *checks) tryResolveRound(j *job) bool {
 	if len(j.checks.roundResults) < j.checks.proofsWanted && (len(j.leases) > 0 || p.s.hasUntriedWorker(j)) {
 		return false
@@ -217,13 +236,15 @@ func (p *checks) tryResolveRound(j *job) bool {
 	return true
 }
 
-// tryResolveWithOneProof ends the wait for a second proof if no second device exists.
+// tryResolveWithOneProof ends a round that has one of its two proofs if no other worker can make the second. It reports
+// whether it has done so.
 func (p *checks) tryResolveWithOneProof(j *job) bool {
 	return j.checks.proofsWanted > 1 && len(j.checks.roundResults) == 1 && p.tryResolveRound(j)
 }
 
-// concludeRound ends a comparison with the result r, and blames the device that made the rejected proof. If r equals that
-// proof, all devices agree, so the job fails and no device is blamed.
+// concludeRound ends a comparison with r as the chosen result. Normally it assembles r, and blames the devices that
+// made a rejected proof. If r is itself a rejected proof, no device is blamed. The job then fails, unless only one
+// worker has made that proof and another worker can try.
 func (p *checks) concludeRound(j *job, r result) {
 	if j.isSampleCheck() && p.s.quarantine.isQuarantined(r.device, r.worker) {
 		p.newRound(j, 1, "the device was quarantined while its proof waited for the sample check")
@@ -246,7 +267,8 @@ func (p *checks) concludeRound(j *job, r result) {
 	p.assemble(j, r, reason)
 }
 
-// blameRejected blames the devices whose proofs the voters rejected, given the different proof r of the same build.
+// blameRejected quarantines the devices whose proofs the voters rejected, if they run the build that made the different
+// proof r.
 func (p *checks) blameRejected(j *job, r result) {
 	for _, old := range j.checks.results {
 		if old.build == r.build && slices.Contains(j.checks.rejectedDigests, old.digest) {

@@ -5,39 +5,50 @@ import (
 	"time"
 )
 
-// Job is what the scheduler must know of an accepted job.
+// This file defines the inputs of Step: the events, and the descriptions of jobs and devices that they carry. It uses
+// these terms, which the package comment explains further:
+//
+//   - A part is one device's work for a job. It runs under a lease, which a Fence identifies.
+//   - A split proof is made by a group of participants. Rank 0 is the coordinator, and the others are helpers.
+//   - The witness of an attached job is not stored in the cluster. The submitting client (the caller) feeds it to the
+//     worker.
+//   - A cell is one field element of a trace, and is the unit of work.
+
+// Job describes an accepted job.
 type Job struct {
 	ID     JobID
 	Tenant string
 	Spec   [32]byte
-	// RateKey groups jobs that run at one speed in cells a second:
-	// family/variant/profile/hash, registered/field/hash for a tenant's own circuit, or aggregate/kind
-	// for the node of an aggregation.
+	// RateKey is the same for jobs that run at the same number of cells per second. It is family/variant/profile/hash
+	// for a built-in circuit, registered/field/hash for a tenant's own circuit, or aggregate/kind for a node of an
+	// aggregation, which is a tree of jobs that combines proofs.
 	RateKey string
 	Class   Class
 	Cells   uint64
-	// MemoryBytes and Shape are what the log records. The memory is that of the whole proof with any number of threads.
+	// MemoryBytes and SplitProfile come from the Raft log. MemoryBytes is the memory of the whole proof with any number
+	// of threads.
 	MemoryBytes  uint64
 	SplitProfile SplitProfile
-	// Plans lists the ways to prove the job. RecordedPlans supplies what the list lacks, so it may be nil. PlansPending says
-	// that the list will follow in the event PlansKnown.
+	// Plans lists the ways to prove the job. RecordedPlans supplies what the list lacks, so it may be nil. PlansPending
+	// is true if the list will follow in the event PlansKnown.
 	Plans        Plans
 	PlansPending bool
 	Key          Key
-	// DevicesMax is the most devices that its tenant lets share it, or 0 for no limit.
+	// DevicesMax is the most devices that the tenant allows to share the proof, or 0 for no limit.
 	DevicesMax int
-	// InputBytes is what each helper of a split must download before it begins, if that is much.
+	// InputBytes is the size of the input that each helper must download before it begins, if that input is large.
 	InputBytes uint64
 	// ValuesBytes is the size of the circuit's preprocessed values if they are large. A worker may have to download them.
 	ValuesBytes uint64
 	// AttachedBytes is the size of the witness if the job is attached, and otherwise zero. The caller of
 	// such a job sends the witness to the worker. MemoryBytes includes these bytes.
 	AttachedBytes uint64
-	// Hides says that the proof has zero knowledge.
+	// Hides is true if the proof is zero-knowledge.
 	Hides bool
-	// Suspects is the latest RecordSuspects of the job, also from an earlier term or before a revival. It is nil if there was none.
+	// Suspects comes from the job's latest RecordSuspects, even if that was in an earlier term or before the job was
+	// revived. It is nil if there was none.
 	Suspects *Suspects
-	// Level is what a worker's release must have to know the job's circuit.
+	// Level is the software level that a worker's release must support in order to know the job's circuit.
 	Level uint32
 	// Needs has one bit for each feature that a device must support. It is zero for a built-in family.
 	Needs    uint64
@@ -47,14 +58,14 @@ type Job struct {
 	OrderedAt time.Time
 	// Priority orders the jobs of one tenant and class. The highest goes first.
 	Priority int32
-	// Revived counts how often the job was taken up again after its end.
+	// Revived counts how often the job was started again after it had ended.
 	Revived uint32
 
-	effectivePlans Plans // see complete
+	effectivePlans Plans // Plans, completed by normalize
 }
 
-// jobKind says what a job is, for people: the family that its rate's key names, or, if that
-// names none, its class, which several families share. A tenant's own circuit has no family.
+// jobKind returns a description of a job for messages. That is "user circuit" for a tenant's own circuit, and otherwise
+// the circuit family that the rate key names. If the key names no family, it is the job's class.
 func jobKind(rateKey string, c Class) string {
 	if isRegistered(rateKey) {
 		return "user circuit"
@@ -65,27 +76,27 @@ func jobKind(rateKey string, c Class) string {
 	return c.String()
 }
 
-// Device is what a worker offers.
+// Device describes a device that a worker offers.
 type Device struct {
 	ID          DeviceID
 	Kind        string
 	Threads     int
 	MemoryBytes uint64
-	// GPU is the memory for plans that are OnGPU, and for jobs that need a feature outside Supports.
+	// GPU is the memory that applies to plans that are OnGPU, and to jobs that need a feature outside Supports.
 	GPU GPUMemory
 	// Supports has the bits of Job.Needs that the device's own hardware runs.
 	Supports uint64
-	// Rates are cells a second by RateKey, measured or remembered.
+	// Rates has the measured or remembered speeds in cells per second, by Job.RateKey.
 	Rates map[string]float64
-	// Reported are the rates as the worker gave them, before the caller bounded them. The scheduler ignores them.
+	// Reported has the rates as the worker gave them, before the leader bounded them. The scheduler ignores them.
 	Reported map[string]float64
-	// Build is the program that computes; empty means the worker's.
+	// Build identifies the program that computes the proofs. If it is empty, the worker's build applies.
 	Build string
 	// UUID identifies its GPU, if it has one whose driver reports that.
 	UUID string
-	// SetAside says that its GPU has failed, so that it proves on the CPU for now.
+	// SetAside is true if its GPU has failed, so that it proves on the CPU for the time being.
 	SetAside bool
-	// Pauses says that it can pause its running part for a part that pre-empts.
+	// Pauses is true if it can pause its running part for a more urgent part (see Grant.Preempts).
 	Pauses bool
 }
 
@@ -96,16 +107,16 @@ type Resident struct {
 	Device   DeviceID
 	Started  bool
 	Finished bool
-	// Of a proof that is split: whether the part is a helper's, or else the conductor's.
+	// IsHelper and IsCoordinator give the part's role in a split proof.
 	IsHelper, IsCoordinator bool
 	Division                Division
 	Frugal                  bool     // see Grant.Frugal
 	Plan                    PlanName // as in the part's Grant
-	// Participants has the seats of its group, as far as the worker knows them, and Position is the part's own seat.
+	// Participants lists the part's group as far as the worker knows it, and Rank is the part's index in that list.
 	Participants []Participant
 	Rank         int
 	Open         bool // as in the part's Grant
-	// Fed says that the part is attached, and that the worker has its witness.
+	// Fed is true if the job is attached and the worker has its witness.
 	Fed bool
 	// Preempts is as in the part's Grant.
 	Preempts bool
@@ -113,7 +124,7 @@ type Resident struct {
 	InvalidProof bool
 }
 
-// DeviceState is a device's line in a heartbeat.
+// DeviceState is one device's entry in a heartbeat. Running and Waiting identify the parts that the device holds.
 type DeviceState struct {
 	Device     DeviceID
 	Running    Fence
@@ -123,20 +134,21 @@ type DeviceState struct {
 	Fed           []Fence
 	ResidentBytes uint64
 	// If the running part belongs to a group, Pulses grows while the device's process runs, and Steps grows with each
-	// result. Both are zero if the worker has WorkerJoined.NoJoins.
+	// result. Together they distinguish a frozen process from a slow step. Both are zero if the worker has
+	// WorkerJoined.NoJoins.
 	Pulses, Steps uint64
-	// SteplessFor is the time since Steps last grew, and StepUnaided says that no helper had joined by then. Both are zero
+	// SteplessFor is the time since Steps last grew, and StepUnaided is true if no helper had joined by then. Both are zero
 	// if the worker's release does not report them.
 	SteplessFor time.Duration
 	StepUnaided bool
-	// Awaited is the position of the helper for which an idle coordinator waits. It is zero otherwise, or if the worker's
+	// Awaited is the rank of the helper for which an idle coordinator waits. It is zero otherwise, or if the worker's
 	// release does not report it.
 	Awaited int
-	// Unreached has the positions in its group whose workers a running coordinator could not reach.
+	// Unreached has the ranks of the participants whose workers a running coordinator could not reach.
 	Unreached []int
-	Work      Work // of the running part
-	// Key is the work on the key of the running part, or of a takeover that waits for the device.
-	// Its stage is StageKey, or empty if the device reports no such work.
+	Work      Work // the progress of the running part
+	// Key is the progress on the proving key of the running part, or of a part that waits for the device in order to
+	// take over from a lost coordinator. Its stage is StageKey, or empty if the device reports no such work.
 	Key Work
 	// Receiving lists the waiting parts whose witness is on its way.
 	Receiving []Receiving
@@ -148,11 +160,11 @@ type Receiving struct {
 	Done  float64
 }
 
-// Event is what happened: one of the types below.
+// Event is an input of Step. It is one of the types below, or PlansKnown.
 type Event interface{ event() }
 
-// JobAccepted: Raft holds a job, new or revived. Reservation is the verdict's that
-// admitted it, zero if this leader did not.
+// JobAccepted reports that a new or revived job is committed in Raft. Reservation comes from the Verdict that admitted
+// the job, and is zero if this leader did not admit it.
 type JobAccepted struct {
 	Job         Job
 	Reservation uint64
@@ -185,49 +197,50 @@ type WorkAhead struct {
 // CallerSeen says that the caller of an attached job is present, and can send the witness.
 type CallerSeen struct{ Job JobID }
 
-// JobCancelled: the last subscription is gone.
+// JobCancelled reports that the last subscription to a job is gone, so that no client wants its proof.
 type JobCancelled struct{ ID JobID }
 
-// JobFinished: Raft holds the job's end. Released tells a released proof from every other
-// end.
+// JobFinished reports that the job's end is committed in Raft. Released is true if the job has ended with a proof that
+// the voters have verified.
 type JobFinished struct {
 	ID       JobID
 	Released bool
 }
 
-// WorkerJoined: a session opened. It replaces an earlier one.
+// WorkerJoined reports that a worker has opened a session. The session replaces any earlier session of that worker.
 type WorkerJoined struct {
 	Worker WorkerID
-	// Identity tells apart the workers that have had one name. Newcomer says that the worker was no
-	// member when this term began, so that no earlier leader can have granted it anything.
+	// Identity distinguishes workers that have had the same name. Newcomer is true if the worker was not a member when
+	// this term began, so that no earlier leader can have granted it anything.
 	Identity [32]byte
 	Newcomer bool
 	// Process changes when the worker restarts. It is always zero for an older release.
 	Process uint64
-	// KeepsWitness says that its devices cannot free a witness while they copy it.
+	// KeepsWitness is true if its devices cannot free a witness while they copy it.
 	KeepsWitness bool
-	// Plans are those that a grant may name, beside the implied plans.
+	// Plans has the plans that a grant may name, besides those that the worker would choose by itself.
 	Plans KnownPlans
 
 	Build    string
-	Level    uint32 // of its release: jobs of a higher one pass it over
+	Level    uint32 // the software level of its release; it gets only jobs whose Level that supports
 	Devices  []Device
 	Resident []Resident
 	Draining bool
-	// NoSplits and NoJoins are limitations of older releases. The first worker takes no seat in a group. The second neither
-	// joins a running proof, nor lets others join its own.
+	// NoSplits and NoJoins are limitations of older releases. With NoSplits, the worker takes no part in groups. With
+	// NoJoins, it neither joins a running proof nor lets other devices join its own proofs.
 	NoSplits, NoJoins bool
-	// NoFrugalJoins is another such limitation: nobody can join the worker's proofs in frugal mode.
+	// NoFrugalJoins is another such limitation. No device can join a proof that the worker runs in frugal mode, which
+	// recomputes rows to save memory.
 	NoFrugalJoins bool
-	// OtherRelease says that the worker runs another release than the leader, and one that can form groups by itself.
-	// Any other worker whose build is not the leader's gets whole jobs only.
+	// OtherRelease is true if the worker's release differs from the leader's, but workers of that release can form
+	// groups among themselves. Any other worker whose build is not the leader's gets whole jobs only.
 	OtherRelease bool
-	// OutboundOnly says that other nodes cannot connect to the worker, so it gets whole jobs only.
+	// OutboundOnly is true if other nodes cannot connect to the worker, so it gets whole jobs only.
 	OutboundOnly bool
 }
 
-// WorkerLost: the session ended. Leases run on until they expire, unless the worker comes
-// back; Dead says that the process is known to be gone, so that they end at once.
+// WorkerLost reports that a worker's session has ended. Its leases continue until they expire, so that the worker can
+// reconnect and keep its parts. If Dead is true, the process is known to be gone, and the leases end at once.
 type WorkerLost struct {
 	Worker WorkerID
 	Reason string
@@ -239,21 +252,21 @@ type Heartbeat struct {
 	Worker   WorkerID
 	Devices  []DeviceState
 	Draining bool
-	// ReclaimAt is when the process will be taken away; zero if nobody said so.
+	// ReclaimAt is the announced time of the worker's shutdown, as for a spot instance. It is zero if there is none.
 	ReclaimAt time.Time
 	// OutboundOnly is as in WorkerJoined.
 	OutboundOnly bool
 }
 
-// Dropped answers Revoke. Started means, to a Revoke with IfUnstarted, that the part runs
-// on; to any other, only that work was thrown away.
+// Dropped answers Revoke. Started is true if the part had begun. After a Revoke with IfUnstarted, the part then keeps
+// running. After any other Revoke, Started only means that work was discarded.
 type Dropped struct {
 	Worker  WorkerID
 	Fence   Fence
 	Started bool
 }
 
-// Report ends an attempt.
+// Report gives the outcome of a part, and ends its lease.
 type Report struct {
 	Worker      WorkerID
 	Device      DeviceID
@@ -267,11 +280,14 @@ type Report struct {
 	CPU         time.Duration
 	Cells       uint64
 	PeakBytes   uint64
-	// Wrong says that the worker's processor contradicts the device.
+	// Wrong is true if the worker's own check on the CPU contradicts the device's result. The device is then
+	// quarantined.
 	Wrong bool
-	// LinkRate is the bytes a second that the worker has sent to other workers during the part, or 0 if it has sent too little to tell.
+	// LinkRate is the bytes per second that the worker has sent to other workers during the part, or 0 if it has sent
+	// too little for a measurement.
 	LinkRate float64
-	// Of a coordinator: Moved says that shards have changed hands, and Spoiled that the participants' results together were no proof.
+	// Only a coordinator sets these two. Moved is true if shards, which are ranges of rows, have moved between
+	// participants. InvalidProof is true if the participants' results did not combine into a valid proof.
 	Moved        bool
 	InvalidProof bool
 	// StolenShards counts the shards that a participant has taken from a busy participant.
@@ -280,7 +296,7 @@ type Report struct {
 	Unreached []DeviceID
 }
 
-// ProofRejected: voters' verifiers refused the assembled proof.
+// ProofRejected answers Assembled if the voters' verifiers have refused the proof.
 type ProofRejected struct {
 	Job         JobID
 	ProofDigest [32]byte
@@ -288,16 +304,16 @@ type ProofRejected struct {
 	Reason      string
 }
 
-// ProofLost: the assembled proof's bytes are gone before voters could sign. It costs no
-// attempt.
+// ProofLost answers Assembled if the proof's bytes were lost before the voters could sign receipts. It does not count
+// as a failed attempt.
 type ProofLost struct {
 	Job         JobID
 	ProofDigest [32]byte
 	Reason      string
 }
 
-// ReferenceResult answers RunReference. Err says that there is no proof, InvalidWitness that
-// there can be none.
+// ReferenceResult answers RunReference. Err is set if the voter has made no proof. InvalidWitness is true if no proof
+// can exist, because the witness violates a constraint.
 type ReferenceResult struct {
 	Job            JobID
 	ProofDigest    [32]byte
@@ -306,48 +322,50 @@ type ReferenceResult struct {
 	TooHeavy       bool // no voter proves such a job, whatever its memory
 }
 
-// Audited: the steps of a proof that a crew has spoiled were made again. False are the devices whose own
-// journals are contradicted by the reference, or by two other workers.
+// Audited reports the result of an audit, which repeats the steps of a group's invalid proof. Faulty lists the
+// participants whose own records of those steps are contradicted by a voter's reference result, or by two other
+// workers.
 type Audited struct {
 	Participants, Faulty []DeviceID
-	// Job is the job whose other suspects are cleared. If it is zero, the verdict holds for every job of that crew.
+	// Job is the job whose other suspects are cleared. If it is zero, the result holds for every job of that group.
 	Job JobID
 }
 
-// DeviceQuarantined: Raft holds the quarantine, ours or an operator's. Device is the name of a device or of a
-// card (see DeviceView.GPUID). The quarantine covers every slot of the same GPU.
+// DeviceQuarantined reports that a device's quarantine is committed in Raft, whether the scheduler or an operator
+// proposed it. Device names a device or a GPU (see DeviceView.GPUID). The quarantine covers all devices of that GPU.
 type DeviceQuarantined struct{ Device DeviceID }
 
-// DeviceLifted ends it.
+// DeviceLifted ends a device's quarantine.
 type DeviceLifted struct{ Device DeviceID }
 
-// WorkerQuarantined: the same for a node and all its devices.
+// WorkerQuarantined reports that the quarantine of a worker, with all its devices, is committed in Raft.
 type WorkerQuarantined struct{ Worker WorkerID }
 
-// WorkerLifted ends it. Quarantines of single devices stay.
+// WorkerLifted ends a worker's quarantine. Quarantines of single devices stay.
 type WorkerLifted struct{ Worker WorkerID }
 
-// SpecQuarantined: Raft holds the quarantine since At (zero: now).
+// SpecQuarantined reports that the quarantine of a spec for a tenant is committed in Raft. At is when the quarantine
+// began, and zero means now.
 type SpecQuarantined struct {
 	Tenant string
 	Spec   [32]byte
 	At     time.Time
 }
 
-// SpecLifted ends it.
+// SpecLifted ends a spec's quarantine for a tenant.
 type SpecLifted struct {
 	Tenant string
 	Spec   [32]byte
 }
 
-// IntakeClosed: Raft holds that nothing more is accepted of the tenant. A past Until opens
-// it again.
+// IntakeClosed reports that Raft has committed the refusal of the tenant's new jobs until the given time. An Until in
+// the past ends the refusal.
 type IntakeClosed struct {
 	Tenant string
 	Until  time.Time
 }
 
-// Drain: an operator wants no more work on the worker, or wants it again.
+// Drain reports that an operator has stopped new work for the worker (On), or has allowed it again.
 type Drain struct {
 	Worker WorkerID
 	On     bool
@@ -356,7 +374,8 @@ type Drain struct {
 // Configured replaces the configuration, which must be valid. Running leases keep their time limits.
 type Configured struct{ Config Config }
 
-// Resumed says that the leader has not run for a while, so nobody could reach it. It must be the first event after that gap.
+// Resumed reports that the leader's process was suspended for a while, so that no worker or client could reach it. It
+// must be the first event after that gap.
 type Resumed struct{}
 
 // Tick lets time pass.

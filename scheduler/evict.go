@@ -4,7 +4,11 @@ import (
 	"slices"
 )
 
-// handleDrain is an operator's word about a worker.
+// This file takes work away from workers and devices that are leaving service: those that are drained, quarantined, or
+// about to be reclaimed (shut down at an announced time). A part is one device's work for a job, and a device holds a
+// lease for each running or waiting part in its queue.
+
+// handleDrain applies an operator's decision to stop or resume new work for a worker.
 func (s *Scheduler) handleDrain(e Drain) {
 	w := s.workers[e.Worker]
 	if w == nil || w.drainedByOperator == e.On {
@@ -16,8 +20,9 @@ func (s *Scheduler) handleDrain(e Drain) {
 	s.evictUnstarted(w)
 }
 
-// evictUnstarted moves unstarted parts away from a worker that should not, or will not, come to
-// them.
+// evictUnstarted revokes the unstarted parts of a worker's devices if the worker or the device is drained, or if the
+// part would not finish before the worker is reclaimed. Running parts continue, except on a quarantined device, which
+// loses all its leases.
 func (s *Scheduler) evictUnstarted(w *worker) {
 	for _, d := range w.devices {
 		if d.quarantined {
@@ -45,6 +50,8 @@ func (s *Scheduler) evictUnstarted(w *worker) {
 			if why == "" && !d.isBeforeReclaim(at) {
 				why = "the node will be reclaimed before the job would finish"
 			}
+			// A part also stays if its client's witness is arriving or has arrived, or if the device has paused another
+			// part for it.
 			if why == "" || l.isRunning() || l.isBeingRevoked() || l.feed != feedAwaited || l.isPreemptor() {
 				continue
 			}
@@ -54,8 +61,8 @@ func (s *Scheduler) evictUnstarted(w *worker) {
 	}
 }
 
-// cancelDeviceLeases takes everything from a device that is no longer trusted; the jobs are queued
-// again at once.
+// cancelDeviceLeases cancels all leases of a device that is no longer trusted, and queues their jobs again at once. It
+// also ends the steals for the device, and its reservation for a job that must run alone.
 func (s *Scheduler) cancelDeviceLeases(d *device, reason string) {
 	for _, l := range slices.Clone(d.queue) {
 		if !l.isCancelled() {

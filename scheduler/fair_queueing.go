@@ -7,13 +7,23 @@ import (
 	"time"
 )
 
-// Tenants take turns by start-time fair queueing. A tenant's tag is the device time that it has used, in seconds,
-// divided by its weight, and the tenant with the least tag is served next. A grant is paid for in advance by its
-// predicted time. The payment is then corrected by the leader's clock, because a tenant's circuit can be far from its
-// prediction. A tenant that arrives starts at the virtual tag, which therefore contains no payment in advance.
+// Tenants share the devices by start-time fair queueing. A tenant's virtual time is the device time that it has used,
+// in seconds, divided by its weight. The tenant with the least virtual time is served next. For example, a 10 s job
+// advances a tenant of weight 1 by 10, and a tenant of weight 2 by 5, so the second tenant gets twice as many such
+// jobs.
+//
+// A lease is charged in advance with its predicted time (prepay). The charge is then corrected by the leader's clock
+// (meterDevice, refund), because a tenant's circuit can be far from its prediction.
+//
+// A tenant that begins to queue jobs starts no lower than fairness.baseline, which follows the virtual time of the
+// tenants that are being served. It therefore cannot save up turns while it is idle. The baseline excludes charges in
+// advance, so that other tenants' predictions do not delay the new tenant.
+//
+// Consensus jobs, the most urgent class, have a second virtual time and a limited allowance. See fairShare.
 
 const (
-	// creditMax is how far a tag may lag while its tenant finds no suitable device, or is at its limit.
+	// creditMax is how far a tenant's virtual time may lag behind the baseline. It lags while the tenant's jobs find no
+	// suitable device, or while the tenant is at its limit on devices.
 	creditMax = time.Hour
 	// debtsMax bounds fairness.debts.
 	debtsMax = 1024
@@ -21,17 +31,17 @@ const (
 	burstSteps = 3
 )
 
-// fairShare is a tenant's standing among the others.
+// fairShare records how much device time a tenant has used, in relation to its weight.
 type fairShare struct {
-	// virtualTime counts all of its work. consensusVirtualTime counts and orders only its consensus jobs, so that they do not wait
-	// for what the tenant's long jobs have used.
+	// virtualTime counts all of the tenant's work. consensusVirtualTime counts and orders only its consensus jobs, so
+	// that they are not delayed by what the tenant's long jobs have used. Both are in seconds divided by the weight.
 	virtualTime, consensusVirtualTime float64
-	// consensusPaidUntil is when its share of the devices has paid for the consensus jobs that it was granted.
+	// consensusPaidUntil is when the tenant's granted consensus jobs would finish on its weighted share of the cluster.
 	consensusPaidUntil time.Time
 }
 
-// rememberDebt remembers a tenant without jobs if it is ahead of the others. It could otherwise gain by submitting one
-// job at a time.
+// rememberDebt keeps the fairShare of a tenant that is being removed, if the tenant has used more than its share. The
+// tenant could otherwise reset its virtual time by submitting one job at a time.
 func (p *fairness) rememberDebt(t *tenant) {
 	paid := func(_ string, t fairShare) bool {
 		return t.virtualTime <= p.baseline.virtualTime && !t.consensusPaidUntil.After(p.s.now)
@@ -44,12 +54,13 @@ func (p *fairness) rememberDebt(t *tenant) {
 	}
 }
 
-// catchUpToBaseline is called before a job enters an empty lane. A tenant saves no turns while none of its jobs wait.
+// catchUpToBaseline raises the tenant's virtual times to the baseline, so that it saves no turns while none of its jobs
+// wait. It is called before a job enters the tenant's empty queue for class c.
 func (p *fairness) catchUpToBaseline(t *tenant, c Class) {
 	if c == Consensus {
 		t.consensusVirtualTime = max(t.consensusVirtualTime, p.baseline.consensusVirtualTime)
 	}
-	if !anyQueued(t.queues[State:]...) {
+	if !anyQueued(t.queues[State:]...) { // all classes but Consensus
 		t.virtualTime = max(t.virtualTime, p.baseline.virtualTime)
 	}
 }
@@ -58,10 +69,11 @@ func anyQueued(queues ...*tenantQueue) bool {
 	return slices.ContainsFunc(queues, func(l *tenantQueue) bool { return l != nil && l.count > 0 })
 }
 
-// virtualCost is how far some device time moves the tenant's tags.
+// virtualCost converts device time into the tenant's virtual time.
 func (t *tenant) virtualCost(d time.Duration) float64 { return d.Seconds() / float64(t.limits.Weight) }
 
-// recordGrant records that a queued job is about to be granted.
+// recordGrant is called just before a queued job is granted. It advances the baseline to the tenant's virtual time,
+// less the charges in advance. A consensus job also uses up some of the tenant's allowance.
 func (p *fairness) recordGrant(j *job) {
 	t := j.tenant
 	if j.Class == Consensus {
@@ -80,7 +92,8 @@ func (p *fairness) isWithinConsensusShare(t *tenant) bool {
 	return t.consensusPaidUntil.Sub(p.s.now) <= burstSteps*p.s.config.AgeStep
 }
 
-// charge moves the job's tenant behind the others by some device time, which is negative for a refund.
+// charge adds device time to the virtual time of the job's tenant, and reorders the tenant's queues among those of the
+// other tenants. A negative d is a refund.
 func (p *fairness) charge(j *job, d time.Duration) {
 	t := j.tenant
 	cost := t.virtualCost(d)
@@ -95,13 +108,13 @@ func (p *fairness) charge(j *job, d time.Duration) {
 	}
 }
 
-// prepay charges a new lease's predicted time.
+// prepay charges a new lease's predicted time in advance, up to the lease's time limit.
 func (p *fairness) prepay(l *lease) {
 	p.addPrepaid(l, min(l.predictRunTime(), l.timeLimit))
 	p.charge(l.job, l.prepaid)
 }
 
-// addPrepaid changes what is paid in advance for the lease, and its tenant's sums.
+// addPrepaid adds d to the time that is prepaid for the lease, and to its tenant's sums. It charges nothing.
 func (p *fairness) addPrepaid(l *lease, d time.Duration) {
 	t := l.job.tenant
 	l.prepaid += d
@@ -111,14 +124,14 @@ func (p *fairness) addPrepaid(l *lease, d time.Duration) {
 	}
 }
 
-// refund gives back what a lease has not used of its predicted time.
+// refund gives back the prepaid time that a lease has not used.
 func (p *fairness) refund(l *lease) {
 	p.credit(l.job, l.prepaid)
 	p.addPrepaid(l, -l.prepaid)
 }
 
-// credit gives device time back to the job's tenant. If that tenant has a queue, the virtual tags follow it down, so
-// that a tenant that arrives does not wait until the credit is spent.
+// credit gives device time back to the job's tenant. If that tenant has queued jobs, the baseline follows its virtual
+// time down, by at most the credit. A tenant that arrives would otherwise wait until the credit is spent.
 func (p *fairness) credit(j *job, d time.Duration) {
 	t := j.tenant
 	p.charge(j, -d)
@@ -131,8 +144,8 @@ func (p *fairness) credit(j *job, d time.Duration) {
 	}
 }
 
-// settleLease closes the accounts of a lease that is about to end. The time of a feed is not device time, but it costs
-// turns.
+// settleLease makes the final charges and the refund for a lease that is about to end. A cancelled lease has been
+// settled before.
 func (p *fairness) settleLease(l *lease) {
 	p.meterDevice(l.device)
 	if l.isCancelled() {
@@ -143,8 +156,10 @@ func (p *fairness) settleLease(l *lease) {
 	l.job.tenant.countLease(l.device, -1)
 }
 
-// meterDevice accounts the device's time since the last call. It is called with every heartbeat, and before the device's
-// leases change. The start of a paused part moves on, so that the pause makes it neither late nor slow.
+// meterDevice accounts the device's time since the last call to the lease that has been running. It is called with
+// every heartbeat, and before the device's leases change. If that lease is paused for a more urgent lease, the
+// preemptor, the time goes to the preemptor. The paused lease's start then moves forward, so that the pause makes it
+// neither late nor slow.
 func (p *fairness) meterDevice(d *device) {
 	elapsed := p.s.now.Sub(d.meteredUntil)
 	d.meteredUntil = p.s.now
@@ -158,7 +173,8 @@ func (p *fairness) meterDevice(d *device) {
 	}
 }
 
-// accountUsage accounts time that a live lease has had on its device.
+// accountUsage accounts time that a live lease has had on its device. It uses up the prepaid time first, and charges
+// only the excess.
 func (p *fairness) accountUsage(l *lease, d time.Duration) {
 	p.addDeviceTime(l.job, d)
 	l.used += d
@@ -169,10 +185,11 @@ func (p *fairness) accountUsage(l *lease, d time.Duration) {
 	}
 }
 
-// addDeviceTime adds to the usage that is reported for the job's tenant. It costs no turns.
+// addDeviceTime adds to the usage that is reported for the job's tenant. It does not affect the virtual time.
 func (p *fairness) addDeviceTime(j *job, d time.Duration) { p.deviceTime[j.Tenant] += d }
 
-// transferKillCost moves the cost of a part that is about to be killed from its tenant to the tenant of the consensus job.
+// transferKillCost is called before the lease victim is killed to free a device for the consensus job j. It moves the
+// charge for the discarded work, including that of a split proof's helpers, from the victim's tenant to j's tenant.
 func (p *fairness) transferKillCost(victim *lease, j *job) {
 	lost := []*lease{victim}
 	if victim.isCoordinator() {
@@ -188,22 +205,23 @@ func (p *fairness) transferKillCost(victim *lease, j *job) {
 	}
 }
 
-// chargeFeed moves a tenant behind the others by the time that its lease was unfed. It is called just before
-// a lease is fed or ends, and does nothing for other leases.
+// chargeFeed charges the time for which a lease has waited for its client to send the witness (the feed). That time
+// advances the virtual time, but is not reported as device time. chargeFeed is called just before a lease is fed or
+// ends, and does nothing unless the lease is unfed.
 func (p *fairness) chargeFeed(l *lease) {
 	if l.isUnfed() {
 		p.charge(l.job, p.s.now.Sub(l.grantedAt))
 	}
 }
 
-// DeviceTime is time that devices have spent on a tenant's parts, whatever became of those parts.
+// DeviceTime is time that devices have spent on a tenant's jobs, including work that failed or was discarded.
 type DeviceTime struct {
 	Tenant string
 	Time   time.Duration
 }
 
-// TakeDeviceTime returns the whole milliseconds since the last call, in the order of the tenants' names. A running part
-// is included up to its worker's last heartbeat.
+// TakeDeviceTime returns each tenant's device time since the last call, rounded to milliseconds and sorted by name.
+// Running work is included up to its worker's last heartbeat.
 func (s *Scheduler) TakeDeviceTime() []DeviceTime { return s.fairness.takeDeviceTime() }
 
 func (p *fairness) takeDeviceTime() (list []DeviceTime) {

@@ -6,44 +6,51 @@ import (
 	"time"
 )
 
-// This file is the only definition of where a job may run. Every decision asks a filter (filter.go) for the devices
-// that its purpose allows, and then only ranks them. A rule applies to every purpose that it does not waive.
+// This file is the only definition of where a job may run. Every decision filters the devices by the rules for its
+// purpose (filter.go), and then only ranks the devices that remain. A rule applies to every purpose that it does not
+// exempt. For example, the rule "responsive" keeps a grant away from a silent device, but exempts forCapacity, so that
+// the device still counts when a job is admitted.
+//
+// A part is one device's work for a job: the whole proof, or a share of a proof that a group (a coordinator and its
+// helpers) makes together. A device is held while a group is being formed for a job that fits no single device. It is
+// reserved while it is being emptied for a job that must run alone, because that job is suspected of causing a failure.
+// A worker is reclaimed when it shuts down at an announced time. Devices that share a GPU are its slots.
 
 // purpose says why a job is compared with a device. Purposes can be combined into a set.
 type purpose uint16
 
 const (
 	forCapacity     purpose = 1 << iota // The device could hold the whole job, even if another device is better.
-	forLater                            // It could prove the job, now or after a while.
-	forQueue                            // The job could wait for the parts that it has.
-	forGrant                            // It gets the job now.
-	forSteal                            // It takes the unstarted job from another device.
-	forHedge                            // It makes a second attempt.
-	forReserve                          // It is emptied for a suspected job.
-	forPreempt                          // Its long part is paused or killed for the job.
-	forDisplace                         // Its helper is paused or recalled for the job.
-	forGroupHold                        // It is held for the group of a job that fits no single device.
-	forParticipant                      // It begins a part in a group now.
-	forJoin                             // It could help with the running proof, once it is empty.
-	forBusyTakeover                     // It takes over from a coordinator, because only former helpers have the traces.
+	forLater                            // The device could prove the job, now or after a while.
+	forQueue                            // The job could wait until the device has finished its current parts.
+	forGrant                            // The device gets the job now.
+	forSteal                            // The device takes the unstarted job from another device.
+	forHedge                            // The device makes a second, parallel attempt at a late job.
+	forReserve                          // The device is emptied for a suspected job.
+	forPreempt                          // The device's long part is paused or killed for the job.
+	forDisplace                         // The device's work as a helper is paused or recalled for the job.
+	forGroupHold                        // The device is held for the group of a job that fits no single device.
+	forParticipant                      // The device begins a part in a group now.
+	forJoin                             // The device could help with the running proof, once it is empty.
+	forBusyTakeover                     // The busy device replaces a coordinator, as only former helpers have the traces.
 
-	// ignoringTransient ignore the conditions that end by themselves.
+	// ignoringTransient are the purposes that ignore conditions which end by themselves.
 	ignoringTransient = forCapacity | forLater
 	// inGroup are the purposes that give the device only a share of the proof.
 	inGroup = forGroupHold | forParticipant | forJoin | forBusyTakeover
 )
 
-// allBut is for a rule that only some purposes need.
+// allBut returns every purpose outside p. A rule with exemptPurposes allBut(p) therefore applies only to p.
 func allBut(p purpose) purpose { return ^p }
 
 // rule is one condition that keeps a job off a device.
 type rule struct {
-	name           string // as in the manual's table
+	name           string // as in the table of docs/internals/scheduling.md
 	exemptPurposes purpose
 	// appliesTo, which may be nil, reports whether the rule applies to the job at all.
 	appliesTo func(*job) bool
-	rejects   func(*Scheduler, *job, *device) bool
-	reason    func(*Scheduler, *job, *device) string
+	rejects   func(*Scheduler, *job, *device) bool   // true if the job may not use the device
+	reason    func(*Scheduler, *job, *device) string // explains a rejection to the user
 }
 
 // reasonWithDevice returns a reason that consists of the device's name and a text.
@@ -51,13 +58,14 @@ func reasonWithDevice(text string) func(*Scheduler, *job, *device) string {
 	return func(_ *Scheduler, _ *job, d *device) string { return string(d.id) + " " + text }
 }
 
-// rules has at most 64 entries. The first rule that rejects a device gives the reason.
+// rules has at most 64 entries, because a filter has one bit for each. The first rule that rejects a device gives the
+// reason.
 var rules []rule
 
-// Some rules ask whether another device is allowed, so the table cannot be the variable's initial value.
+// Some rules use a filter themselves, so the table as the variable's initial value would be an initialisation cycle.
 func init() { rules = slices.Concat(deviceRules(), jobRules(), groupMemberRules(), occupancyRules()) }
 
-// These rules have constants for their names, because Need judges their subjects in more detail.
+// These rules have constants for their names, because groups.need skips them and checks their subjects in more detail.
 const (
 	ruleInService  = "in service"
 	ruleWholeProof = "whole proof"
@@ -93,7 +101,7 @@ func deviceRules() []rule {
 		reason:         reasonWithDevice("lacks a feature that the circuit needs, or would exceed the time limit"),
 	}, {
 		name:           "free GPU",
-		exemptPurposes: ignoringTransient | forGroupHold, // A group that is being gathered waits for busy devices anyway.
+		exemptPurposes: ignoringTransient | forGroupHold, // A group that is being formed waits for busy devices anyway.
 		rejects:        func(s *Scheduler, _ *job, d *device) bool { return s.isGPUTakenByOtherSlot(d) },
 		reason:         reasonWithDevice("is a slot of a GPU that a long job needs for itself"),
 	}, {
@@ -144,7 +152,7 @@ func jobRules() []rule {
 		reason:         reasonWithDevice("is likely to repeat the failure of an earlier attempt"),
 	}, {
 		name:           "no failure",
-		exemptPurposes: allBut(forSteal | forHedge | forJoin), // The job can do without these, so it takes no risk.
+		exemptPurposes: allBut(forSteal | forHedge | forJoin), // These are optional, so they are not worth a risk.
 		appliesTo:      hasFailed,
 		rejects:        func(_ *Scheduler, j *job, d *device) bool { return j.blame.avoids(d) },
 		reason:         reasonWithDevice("belongs to a worker on which the job has failed"),
@@ -219,8 +227,9 @@ func occupancyRules() []rule {
 		rejects:        func(_ *Scheduler, _ *job, d *device) bool { return d.leaseCount() > 0 },
 		reason:         reasonWithDevice("is still busy"),
 	}, {
-		name:           "only a guest",
-		exemptPurposes: allBut(forBusyTakeover), // A guest has its own process, but any other part would replace the traces.
+		name: "only a guest",
+		// A preemptor, for which the helper was paused, has its own process. Any other part would replace the traces.
+		exemptPurposes: allBut(forBusyTakeover),
 		rejects: func(_ *Scheduler, _ *job, d *device) bool {
 			return d.leaseCount() > 1 || d.leaseCount() == 1 && !slices.ContainsFunc(d.queue, (*lease).isPreemptor)
 		},
@@ -228,8 +237,9 @@ func occupancyRules() []rule {
 	}}
 }
 
-// reservedForAnother reports whether the device is being emptied for another job. A group that is already forming yields only
-// to a consensus job, because it would lose all its holds if it could not replace a device.
+// reservedForAnother reports whether the device is being emptied for another job. The job whose group is being formed
+// ignores such a reservation unless it is for a consensus job, because the group would lose all its holds if it could
+// not replace a device.
 func (s *Scheduler) reservedForAnother(j *job, d *device) bool {
 	k := d.reservedFor
 	return k != nil && k != j && (j != s.groups.formingJob || k.Class == Consensus)
@@ -241,7 +251,7 @@ func (s *Scheduler) heldForAnother(j *job, d *device) bool {
 }
 
 // canQueueOn reports whether the job may wait behind the device's parts. A device that is late takes no job that another
-// device could prove, because relieve would ask for that job back at once.
+// device could prove, because revokeFromLateDevices would revoke that job at once.
 func (s *Scheduler) canQueueOn(j *job, d *device) bool {
 	if j.blame.mustRunAlone || !s.canTakeLease(d) {
 		return false
@@ -249,7 +259,8 @@ func (s *Scheduler) canQueueOn(j *job, d *device) bool {
 	return !(s.isRunningLate(d) && s.hasUntriedDeviceBesides(j, d)) && s.attachments.hasCapacityFor(d, j)
 }
 
-// predictFinishWithoutHelper is like finish, but assumes that a helper makes way for the job.
+// predictFinishWithoutHelper is like predictFinish, but assumes that a helper on the device is paused or recalled, so
+// that the job starts at once.
 func (s *Scheduler) predictFinishWithoutHelper(d *device, j *job) time.Time {
 	if helperOn(d) != nil {
 		return s.now.Add(d.predictRunTime(j))
@@ -277,13 +288,19 @@ func (s *Scheduler) hasMoreCapableDevice(j *job, d *device) bool {
 	})
 }
 
-// hasBetterRetryDevice reports whether a job that has failed has a better device than this device. It first avoids the devices with no
-// more memory than it has exhausted, then the worker whose proof was rejected, then the workers on which it has failed, and
-// at last only the very devices.
+// hasBetterRetryDevice reports whether a job that has failed has a better device than d for its next attempt. The job
+// avoids the following, in this order, as long as it has an alternative:
+//
+//   - devices with no more memory than the job has already exhausted;
+//   - the worker whose proof the voters rejected;
+//   - the workers on which the job has failed;
+//   - the individual devices on which the job has failed.
 func (s *Scheduler) hasBetterRetryDevice(j *job, d *device) bool {
 	small := func(e *device) bool { return j.exhaustedBytes() > 0 && e.memoryBytes <= j.exhaustedBytes() }
 	failed := func(e *device) bool { return slices.Contains(j.blame.avoided, e.id) }
 	madeRejectedProof := func(e *device) bool { return e.worker.id == j.checks.rejectedFrom }
+	// hasBetter reports whether some device avoids the drawback. A device that is too small cannot replace a d that is
+	// large enough.
 	hasBetter := func(worse func(*device) bool) bool {
 		return s.hasAlternative(j, func(e *device) bool { return worse(e) || small(e) && !small(d) })
 	}
@@ -307,7 +324,7 @@ func (s *Scheduler) hasAlternative(j *job, excluded func(*device) bool) bool {
 // hasUntriedWorker reports whether the job has an alternative on a worker on which it has not failed.
 func (s *Scheduler) hasUntriedWorker(j *job) bool { return s.hasAlternative(j, j.blame.avoids) }
 
-// hasUntriedDeviceBesides is like another, but also excludes one device.
+// hasUntriedDeviceBesides is like hasUntriedWorker, but also excludes one device.
 func (s *Scheduler) hasUntriedDeviceBesides(j *job, this *device) bool {
 	return s.hasAlternative(j, func(d *device) bool { return d == this || j.blame.avoids(d) })
 }

@@ -6,10 +6,15 @@ import (
 	"time"
 )
 
-// An unfed lease waits for its witness at the end of its device's queue. It has not begun, so the feed is
-// never taken for the device's slowness. Other parts overtake it, as far as they fit beside the witness.
+// The witness of an attached job is not stored in the cluster. The submitting client, called the caller, sends it to
+// the worker after the job is leased to a device. This transfer is the feed, and the lease is unfed until the worker
+// has checked the whole witness.
+//
+// An unfed lease waits at the end of its device's queue. It does not count as begun, so a slow feed is never mistaken
+// for a slow device. Other parts (the device's work for other jobs) overtake it, if they fit in memory beside the
+// witness.
 
-// feedRateMin is the slowest feed, in bytes a second, that may go on while other tenants' jobs wait.
+// feedRateMin is the slowest feed, in bytes per second, that may go on while other tenants' jobs wait.
 const feedRateMin = 4 << 20
 
 // tenantFeedsMax is how many unfed leases a tenant may be granted. The feeds of one caller share its link, and
@@ -18,7 +23,7 @@ const tenantFeedsMax = 2
 
 func (l *lease) isUnfed() bool { return l.job.isAttached() && !l.isFed() && !l.isCancelled() }
 
-// unfedLease is the device's lease that waits for its witness, or nil.
+// unfedLease returns the device's lease that waits for its witness, or nil.
 func (d *device) unfedLease() *lease {
 	if at := slices.IndexFunc(d.queue, (*lease).isUnfed); at >= 0 {
 		return d.queue[at]
@@ -26,8 +31,9 @@ func (d *device) unfedLease() *lease {
 	return nil
 }
 
-// mayFeed reports whether the tenant may be granted this attached job. One feed is kept for each of its jobs whose
-// turn for a group has come earlier.
+// mayFeed reports whether the attached job can be granted within its tenant's tenantFeedsMax. One feed is kept for each
+// of the tenant's attached jobs that is ahead of j in the wait for a group of devices. The helpers in a group do not
+// count, because they get the witness from other workers.
 func (p *attachments) mayFeed(j *job) bool {
 	feeds := 0
 	for _, k := range p.s.groups.pendingJobs {
@@ -46,7 +52,7 @@ func (p *attachments) mayFeed(j *job) bool {
 	return feeds < tenantFeedsMax
 }
 
-// enqueueLease adds a lease to the queue, before any that is unfed.
+// enqueueLease adds a lease to the queue, before any unfed lease.
 func (d *device) enqueueLease(l *lease) {
 	at := slices.IndexFunc(d.queue, (*lease).isUnfed)
 	if at < 0 {
@@ -55,8 +61,9 @@ func (d *device) enqueueLease(l *lease) {
 	d.queue = slices.Insert(d.queue, at, l)
 }
 
-// fitsBesideWitnesses tells whether the job, and each part that the device holds, has its memory while the
-// witnesses of all other attached parts wait in the device.
+// fitsBesideWitnesses reports whether the device has the memory to take the job. The witnesses of all its attached jobs
+// occupy memory at the same time, but only one part runs at a time. The device therefore needs the sum of the witnesses
+// plus the largest working memory. The result is true if there is no attached witness.
 func (d *device) fitsBesideWitnesses(j *job) bool {
 	witnesses, rest := j.AttachedBytes, j.workingBytes(d)
 	for _, leases := range [...][]*lease{d.queue, d.incoming} {
@@ -67,15 +74,15 @@ func (d *device) fitsBesideWitnesses(j *job) bool {
 	return witnesses == 0 || witnesses <= d.memoryBytes && rest <= d.memoryBytes-witnesses
 }
 
-// workingBytes is the memory that the job needs only while it runs on the device.
+// workingBytes returns the memory that the job needs only while it runs on the device.
 func (j *job) workingBytes(d *device) uint64 {
 	bytes := j.bytesOn(d)
 	return bytes - min(j.AttachedBytes, bytes)
 }
 
-// hasCapacityFor reports whether feeds allow the job on a device that is not empty. A device takes one feed at a time. If an
-// earlier job did not fit, the device must become empty first, or later jobs could delay that job for ever. The device
-// does not stay idle during a feed.
+// hasCapacityFor reports whether the feeds allow the job on a device that is not empty. A device takes one feed at a
+// time. If an earlier job in this placement pass did not fit beside the witnesses, the device must become empty first,
+// or later jobs could delay that job for ever. That does not apply during a feed, when the device would be idle.
 func (p *attachments) hasCapacityFor(d *device, j *job) bool {
 	if d.unfedLease() != nil {
 		return !j.isAttached() && d.fitsBesideWitnesses(j)
@@ -93,13 +100,14 @@ func (p *attachments) markFed(l *lease) {
 	p.s.fairness.meterDevice(d)
 	l.advanceFeed(feedComplete)
 	p.s.counters.Feeds++
+	// Move the lease ahead of any lease that is still unfed.
 	d.queue = slices.DeleteFunc(d.queue, func(x *lease) bool { return x == l })
 	d.enqueueLease(l)
 	p.s.startNextLease(d)
 }
 
-// updateFeeds reads a heartbeat for the attached parts of a device. Such a part is never hedged, so it is ended here if
-// it takes far too long, whatever the worker reports.
+// updateFeeds applies a heartbeat to the attached parts of a device, and cancels those whose feed or proof takes far
+// too long. An attached job gets no parallel second attempt, so the leader must end it whatever the worker reports.
 func (p *attachments) updateFeeds(d *device, state DeviceState) {
 	if !slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job.isAttached() }) {
 		return
@@ -121,7 +129,7 @@ func (p *attachments) updateFeeds(d *device, state DeviceState) {
 	}
 }
 
-// feedTime is a cautious prediction of how long the job's feed takes. It is 0 unless the job is attached.
+// feedTime returns a cautious prediction of the duration of the job's feed. It returns 0 unless the job is attached.
 func (j *job) feedTime() time.Duration {
 	if !j.isAttached() {
 		return 0
@@ -129,7 +137,8 @@ func (j *job) feedTime() time.Duration {
 	return time.Second + clampDuration(float64(j.AttachedBytes)/feedRateMin*1e9)
 }
 
-// feedTimeout is how long a lease of the job may stay unfed.
+// feedTimeout returns how long a lease of the job may stay unfed. The timeout is much longer while no other tenant has
+// queued jobs, because a slow feed then delays no other tenant.
 func (p *attachments) feedTimeout(j *job) time.Duration {
 	limit := p.s.config.callerWait() + clampDuration(float64(j.AttachedBytes)/feedRateMin*1e9)
 	for _, c := range p.s.classes {
@@ -154,8 +163,9 @@ func (p *attachments) handleFeedFailed(l *lease, r Report) {
 	}
 }
 
-// requeueStalled queues a job again whose lease has ended unfed. The job prefers another worker, in case the network
-// is at fault, but the device is neither blamed nor rested.
+// requeueStalled handles a lease that has ended unfed. It counts an attempt, and queues the job again unless its
+// attempts are used up. The job prefers another worker, in case the network is at fault, but the device is not blamed
+// and does not back off.
 func (p *attachments) requeueStalled(l *lease, reason string) {
 	j := l.job
 	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})

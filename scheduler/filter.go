@@ -5,14 +5,16 @@ import (
 	"slices"
 )
 
-// filter applies the rules of feasible.go to one job. It is valid until the job changes.
+// filter decides which devices one job may use for one purpose, such as a grant or a steal. It selects the relevant
+// entries of the table rules (feasible.go) once, so that many devices can be checked cheaply. It is valid until the job
+// changes.
 type filter struct {
 	s      *Scheduler
 	j      *job
-	active uint64 // has a bit for each index of rules
+	active uint64 // bit i is set if rules[i] is to be checked
 }
 
-// filter selects the rules that concern the job, and that the purpose does not waive.
+// filter returns a filter with the rules that apply to the job, and that do not exempt the purpose.
 func (s *Scheduler) filter(j *job, p purpose) filter {
 	f := filter{s: s, j: j}
 	for i := range rules {
@@ -38,7 +40,7 @@ func (f filter) withoutRule(name string) filter {
 	return f
 }
 
-// candidateJob returns a job without a history, so that the rules for capacity can judge it before it is accepted.
+// candidateJob returns a job without a history, so that the rules for capacity can be applied before it is accepted.
 func (s *Scheduler) candidateJob(j *Job) *job {
 	t := s.fairness.tenants[j.Tenant]
 	if t == nil {
@@ -49,7 +51,7 @@ func (s *Scheduler) candidateJob(j *Job) *job {
 
 // rejectingRule returns the first rule that keeps the job off the device, or nil.
 func (f filter) rejectingRule(d *device) *rule {
-	for left := f.active; left != 0; left &= left - 1 {
+	for left := f.active; left != 0; left &= left - 1 { // Visit the set bits, lowest first.
 		if r := &rules[bits.TrailingZeros64(left)]; r.rejects(f.s, f.j, d) {
 			return r
 		}
@@ -70,7 +72,7 @@ func (f filter) allowedDevices(devices []*device) []*device {
 	return allowed
 }
 
-// whyRejected says what keeps the job off the device. It returns "" if nothing does.
+// whyRejected returns the reason of the first rule that keeps the job off the device, or "" if the device is allowed.
 func (f filter) whyRejected(d *device) string {
 	if r := f.rejectingRule(d); r != nil {
 		return r.reason(f.s, f.j, d)

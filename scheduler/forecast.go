@@ -6,23 +6,33 @@ import (
 	"time"
 )
 
-// Forecast is what an idle cluster would do with one job.
+// This file tells the capacity planner what a hypothetical cluster would do with a job. It builds a Scheduler with
+// idle, equal workers, submits the job and reads the grant, so that the answer follows the real placement rules.
+//
+// A proof that is split over a group of devices is cut into shards, which are ranges of its rows. A block is a run of
+// shards that a device must hold as a whole, usually one coset. A group is open if devices may join it while it runs.
+
+// Forecast describes how an idle cluster would prove one job.
 type Forecast struct {
-	Devices int // that work on the job; 1 if it stays whole
+	Devices int // the number of devices that work on the job; 1 if it is not split
 	// Shards is the number of shards, and MostShards is the largest number on one device.
 	Shards, MostShards int
 	// MemoryBytes is the most that one of the devices needs.
 	MemoryBytes uint64
-	// Computing is the fraction of the whole proof's time in normal mode for which the slowest device computes.
+	// Computing is the time for which the slowest device computes, as a fraction of one device's time for the whole
+	// proof in normal (not frugal) mode. It can exceed 1.
 	Computing float64
-	// Wire is the time of the transfers, except that of the witness to the first device, which also depends on its sender.
+	// Wire is the time of the network transfers. It excludes the transfer of the witness to the first device, which
+	// also depends on the sender.
 	Wire time.Duration
-	// Frugal says that one device begins the proof in frugal mode. Any other devices join it, and their transfers count as computing.
+	// Frugal is true if one device begins the proof in frugal mode, which recomputes rows to save memory. Any other
+	// devices join it later, and their transfers are included in Computing.
 	Frugal bool
 }
 
-// ForecastOn places a job on so many idle workers that each offer one such device, and whose links were measured at
-// Config.SplitBandwidth. It reports false if neither a device nor a group holds the job. The configuration must be valid.
+// ForecastOn places a job on the given number of idle workers. Each worker has one device like offer, and links of
+// Config.SplitBandwidth. It returns false if neither a device nor a group can hold the job. The configuration must be
+// valid.
 func ForecastOn(c Config, spec Job, offer Device, workers int) (Forecast, bool) {
 	s := idleCluster(c, spec.Level, offer, workers)
 	now := s.now
@@ -35,13 +45,14 @@ func ForecastOn(c Config, spec Job, offer Device, workers int) (Forecast, bool) 
 	return Forecast{}, false
 }
 
-// NeedOn states what a job needs of workers that each offer one such device. It judges the largest number of workers
-// that a group can have, so the obstacles are those that no further worker removes.
+// NeedOn returns what a job needs of workers that each have one device like offer. It assumes as many workers as the
+// largest group can have, so further workers would remove none of the obstacles in the result.
 func NeedOn(c Config, spec Job, offer Device) Need {
 	spec.normalize()
 	return idleCluster(c, spec.Level, offer, ParticipantsMax).groups.need(&spec)
 }
 
+// idleCluster returns a scheduler with idle, trusted workers that each have one device like offer. It grants at once.
 func idleCluster(c Config, level uint32, offer Device, workers int) *Scheduler {
 	c.HoldOff = 0
 	c.JoinGrace = 0
@@ -56,6 +67,7 @@ func idleCluster(c Config, level uint32, offer Device, workers int) *Scheduler {
 	return s
 }
 
+// forecastOf derives the forecast from the job's first grant.
 func (s *Scheduler) forecastOf(grant Grant) Forecast {
 	j := s.jobs[grant.Job]
 	if len(grant.Participants) <= 1 {
@@ -66,7 +78,8 @@ func (s *Scheduler) forecastOf(grant Grant) Forecast {
 		devices = append(devices, s.deviceByID[participant.Device])
 	}
 	g := s.groups.planGroup(j, devices)
-	further := slices.Max(g.cut.refined(grant.Division.LogShards).Shares) - slices.Max(g.cut.Shares) // An open group has smaller shards.
+	// An open group has smaller shards than the planned cut, and each further shard costs some serial time.
+	further := slices.Max(g.cut.refined(grant.Division.LogShards).Shares) - slices.Max(g.cut.Shares)
 	wire := clampDuration((s.groups.downloadSeconds(j, len(devices)-1) + s.groups.quotientSeconds(j, devices)) * 1e9)
 	computing := g.cut.Time*devices[0].slowdown(j) + j.SerialOn(devices[0].threads).PerShard*float64(further)
 	return Forecast{
@@ -75,7 +88,8 @@ func (s *Scheduler) forecastOf(grant Grant) Forecast {
 	}
 }
 
-// forecastAlone is for a proof that begins on one device. Devices that lack the memory for a new group can still join it.
+// forecastAlone returns the forecast for a proof that begins on one device. If it begins in frugal mode, the other
+// devices lack the memory for a new group, but they may still join the running proof.
 func (s *Scheduler) forecastAlone(l *lease) Forecast {
 	j, d := l.job, l.device
 	f := Forecast{Devices: 1, Shards: 1, MostShards: 1, MemoryBytes: j.bytesOn(d), Computing: d.slowdown(j), Frugal: d.slowdown(j) > 1}
@@ -86,7 +100,8 @@ func (s *Scheduler) forecastAlone(l *lease) Forecast {
 		return f
 	}
 	l.startClock(s.now, d.predictRunTime(j))
-	l.initialShards /= j.SplitProfile.Blocks // It extends one block at a time, so joiners do not wait for its other blocks.
+	// In frugal mode, the device extends one block at a time, so joining devices do not wait for its other blocks.
+	l.initialShards /= j.SplitProfile.Blocks
 	g := s.groups.bestGrowth(l, s.devices, ParticipantsMax)
 	if g == nil {
 		return f
@@ -97,17 +112,19 @@ func (s *Scheduler) forecastAlone(l *lease) Forecast {
 	}
 }
 
-// Valid tells whether the scheduler can split a job of this shape.
+// Valid reports whether the scheduler can split a job with this profile.
 func (h SplitProfile) Valid() bool { return h.validOrZero().Blocks > 0 }
 
-// EvenCut is Cut for so many equal devices, each of which has room for all blocks. The shape must be valid, and the
-// number must be from 1 to ParticipantsMax.
+// EvenCut returns the Cut for the given number of equal devices, each of which has the memory for all blocks. The
+// profile must be valid, and the number must be from 1 to ParticipantsMax.
 func (h SplitProfile) EvenCut(devices int) Cut {
 	c, _ := h.Cut(slices.Repeat([]Member{{MaxBlocks: h.Blocks, Slowness: 1}}, devices))
 	return c
 }
 
-// ParticipantBytesOf is the most memory that a member of the cut needs with so many threads.
+// ParticipantBytesOf returns the most memory that a participant of the cut needs with the given number of threads. A
+// participant holds every block that its shards touch. For example, with 4 shards per block, shards 3 to 5 need 2
+// blocks.
 func (h SplitProfile) ParticipantBytesOf(c Cut, threads int) uint64 {
 	perBlock := (1 << c.LogShards) / h.Blocks
 	first := 0
