@@ -132,8 +132,13 @@ func (s *Scheduler) admissionVerdict(a AdmissionRequest) Verdict {
 	if until := s.quarantine.intakeClosedUntil[a.Tenant]; s.now.Before(until) {
 		return Verdict{Code: CodeIntakeClosed, Reason: "several specs of this tenant were quarantined", RetryAfter: until.Sub(s.now)}
 	}
-	expected := s.now.Before(s.joinGraceUntil) && !a.RefuseWithoutDevice || s.config.DeviceWait > 0
-	if n := s.Need(a); n.isStranded() && !n.upgrading && (n.Obstacles != NoDevice || !expected) {
+	// A cluster without any device still admits jobs while workers reconnect to a new leader, or if it is configured
+	// to wait for workers.
+	reconnecting := s.now.Before(s.joinGraceUntil) && !a.RefuseWithoutDevice
+	workersExpected := reconnecting || s.config.DeviceWait > 0
+	n := s.Need(a)
+	waitsForWorkers := n.Obstacles == NoDevice && workersExpected
+	if n.isStranded() && !n.upgrading && !waitsForWorkers {
 		return Verdict{Code: CodeNoDevice, Reason: n.Reason, RetryAfter: min(s.config.Lease, noDeviceRetryMax), Oversized: n.Obstacles&workerFaults == 0}
 	}
 	if v := s.checkJobLimits(a.Tenant, a.Class); !v.OK {
@@ -161,8 +166,10 @@ const jobsPerFreePlace = 10
 // checkJobLimits returns a refusal if one more job of the tenant and class would exceed a limit on unfinished jobs.
 func (s *Scheduler) checkJobLimits(tenant string, c Class) Verdict {
 	n, own := s.unfinishedCount(), s.unfinishedCountOf(tenant)
-	switch limit := s.fairness.limitsOf(tenant).Jobs; {
-	case n >= s.jobsLimit(c) && !(own == 0 && n < s.config.JobsMax && s.oneTenantHasAllJobs()):
+	limit := s.fairness.limitsOf(tenant).Jobs
+	mayTakeLastPlace := func() bool { return own == 0 && n < s.config.JobsMax && s.oneTenantHasAllJobs() }
+	switch {
+	case n >= s.jobsLimit(c) && !mayTakeLastPlace():
 		return Verdict{Code: CodeQueueFull, Reason: fmt.Sprintf("%d jobs are unfinished, and the limit for class %s is %d", n, c, s.jobsLimit(c)), RetryAfter: s.retryAfterOneJob(n)}
 	case own >= limit:
 		return Verdict{Code: CodeTenantQuota, Reason: fmt.Sprintf("the tenant has %d unfinished jobs, and its limit is %d", own, limit), RetryAfter: s.retryAfterOneJob(n)}

@@ -57,10 +57,24 @@ type jobAllotment struct {
 
 // isAllottable reports whether an allotment may decide where the job runs. Other jobs are placed one by one.
 func (s *Scheduler) isAllottable(j *job) bool {
-	if j.needsSpecialPlacement() || len(j.blame.avoided) > 0 || j.Priority != 0 || j.tenant.limits.Devices > 0 {
+	hasFailed := len(j.blame.avoided) > 0
+	if j.needsSpecialPlacement() || hasFailed {
+		return false
+	}
+	if j.Priority != 0 || j.tenant.limits.Devices > 0 {
 		return false
 	}
 	return j.allotment.delayedSince.IsZero() || s.lastArrivalAt.Sub(j.allotment.delayedSince) < allotWaitMax
+}
+
+// canReallot reports whether an allotment may plan the lease's job for another device.
+func (s *Scheduler) canReallot(l *lease) bool {
+	if !l.isMovable() || l.thief != nil {
+		return false
+	}
+	isOnlyAttempt := len(l.job.leases) == 1
+	mayMoveAgain := l.isBeingRevoked() || l.job.allotment.moves < movesMax
+	return isOnlyAttempt && s.isAllottable(l.job) && mayMoveAgain
 }
 
 // remainingAllotment returns a pointer to the number of further jobs of j's type that the device should get. The caller
@@ -88,12 +102,14 @@ func (s *Scheduler) allot() {
 		if !s.isUsable(d) || s.groups.heldFor(d) != nil || s.isGPUTakenByOtherSlot(d) {
 			continue
 		}
-		if !s.isTrusted(d) || s.isRunningLate(d) || d.reservedFor != nil || !d.worker.reclaimAt.IsZero() {
+		speedUnreliable := !s.isTrusted(d) || s.isRunningLate(d)
+		soonUnavailable := d.reservedFor != nil || !d.worker.reclaimAt.IsZero()
+		if speedUnreliable || soonUnavailable {
 			return // No job should wait for a device whose finishing time is unreliable.
 		}
 		a.devices = append(a.devices, d)
 		for _, l := range d.queue {
-			if l.isMovable() && l.thief == nil && len(l.job.leases) == 1 && s.isAllottable(l.job) && (l.isBeingRevoked() || l.job.allotment.moves < movesMax) {
+			if s.canReallot(l) {
 				movable = append(movable, l)
 			}
 		}
@@ -102,7 +118,11 @@ func (s *Scheduler) allot() {
 		queued = append(queued, c.jobs.items...)
 	}
 	queued = slices.DeleteFunc(queued, func(j *job) bool { return !s.isAllottable(j) })
-	if len(queued)+len(movable) < 2 || !s.fillAllotment(a, queued, movable) {
+	if len(queued)+len(movable) < 2 {
+		return
+	}
+	speedsDiffer := s.fillAllotment(a, queued, movable)
+	if !speedsDiffer {
 		return
 	}
 	s.allotment = a
@@ -126,7 +146,11 @@ func (s *Scheduler) allot() {
 	rebalanced := slices.Clone(a.loads)
 	end := balanceLoads(a.loads, counts[:len(a.jobTypes)])
 	unassign(rebalanced, false)
-	if len(movable) > 0 && balanceLoads(rebalanced, counts[:len(a.jobTypes)]) < (1-allotGainMin)*end {
+	if len(movable) == 0 {
+		return
+	}
+	rebalancedEnd := balanceLoads(rebalanced, counts[:len(a.jobTypes)])
+	if rebalancedEnd < (1-allotGainMin)*end {
 		a.loads = rebalanced
 		s.revokeBeyondAllotment(movable)
 	}
@@ -156,7 +180,8 @@ func (s *Scheduler) fillAllotment(a *allotment, jobs []*job, movable []*lease) (
 		}
 		for i, d := range a.devices {
 			runTime := d.predictRunTime(j)
-			if !s.allows(forLater, j, d) || j.Class == Consensus && runTime > least+consensusDelayMax {
+			tooSlow := j.Class == Consensus && runTime > least+consensusDelayMax
+			if !s.allows(forLater, j, d) || tooSlow {
 				runTime = durationMax // This keeps the type off the device.
 			}
 			a.loads[i].timePerJob[len(a.jobTypes)] = float64(runTime)
@@ -164,7 +189,8 @@ func (s *Scheduler) fillAllotment(a *allotment, jobs []*job, movable []*lease) (
 		if most == 0 {
 			return false
 		}
-		a.jobTypes, speedsDiffer = append(a.jobTypes, jobTypeOf(j)), speedsDiffer || most >= speedRatioMin*least
+		a.jobTypes = append(a.jobTypes, jobTypeOf(j))
+		speedsDiffer = speedsDiffer || most >= speedRatioMin*least
 	}
 	return speedsDiffer
 }

@@ -18,7 +18,8 @@ func (s *Scheduler) waitingWork() time.Duration {
 	}
 	var total time.Duration
 	for _, j := range s.jobs { // a sum: any order
-		if j.state == JobQueued && !j.caller.absent && !j.parked && j.tenant.remainingDevices() > 0 {
+		waitsForDevice := j.state == JobQueued && !j.caller.absent && !j.parked
+		if waitsForDevice && j.tenant.remainingDevices() > 0 {
 			total = min(total+s.clusterTimeFor(j), durationMax)
 		}
 	}
@@ -77,7 +78,8 @@ func (p *groups) neededMembers(l *lease) []*device {
 func (p *groups) neededWorkers(busy int) int {
 	most, needs := 0, map[requirements]Need{} // needs is a cache for jobs with equal requirements
 	for _, j := range p.s.jobs {              // a maximum: any order
-		if !j.state.isUnproved() || j.state == JobQueued && j.caller.absent {
+		waitsForClient := j.state == JobQueued && j.caller.absent
+		if !j.state.isUnproved() || waitsForClient {
 			continue
 		}
 		key := p.s.requirementsOf(j)

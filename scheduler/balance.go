@@ -45,7 +45,8 @@ func balanceLoads(loads []deviceLoad, counts []int) (end float64) {
 	order, sums := make([]int, len(counts)), make([]float64, len(counts))
 	for k := range order {
 		for i := range loads {
-			order[k], sums[k] = k, sums[k]+loads[i].timePerJob[k]
+			order[k] = k
+			sums[k] += loads[i].timePerJob[k]
 		}
 	}
 	slices.SortStableFunc(order, func(k, l int) int { return cmp.Compare(sums[l], sums[k]) })
@@ -86,13 +87,16 @@ func swapJobs(a, b *deviceLoad, order []int) (swapped bool) {
 			y.add(k, n)
 			for _, l := range order {
 				if l != k {
-					m := min(max(int(math.Round((x.finishTime-y.finishTime)/(x.timePerJob[l]+y.timePerJob[l]))), -y.count[l]), x.count[l])
+					// Each job of type l that moves from x to y narrows the gap by its time on both devices.
+					ideal := int(math.Round((x.finishTime - y.finishTime) / (x.timePerJob[l] + y.timePerJob[l])))
+					m := min(max(ideal, -y.count[l]), x.count[l])
 					x.add(l, -m)
 					y.add(l, m)
 				}
 			}
 			if max(x.finishTime, y.finishTime) < max(a.finishTime, b.finishTime)-1 {
-				*a, *b, swapped = x, y, true
+				*a, *b = x, y
+				swapped = true
 			}
 		}
 	}

@@ -85,7 +85,8 @@ func (p *blame) handleCrashOrTimeout(j *job, d *device, o Outcome, reportedReaso
 	}
 	for _, l := range slices.Clone(d.queue) {
 		// A paused job is not suspected, because the job for which it was paused runs in a separate process.
-		if l.isRunning() && !l.isCancelled() && !l.isSplit() && l.pausedFor == 0 {
+		runsWholeProof := l.isRunning() && !l.isCancelled() && !l.isSplit()
+		if runsWholeProof && l.pausedFor == 0 {
 			p.isolate(l.job)
 			l.job.blame.addFailedWorker(d.worker.id)
 			p.s.recordDecision(Decision{Kind: "suspect", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: "ran at the same time as another job, whose outcome was: " + o.String()})

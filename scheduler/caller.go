@@ -55,6 +55,8 @@ func (c Config) callerWait() time.Duration { return cmp.Or(c.CallerWait, time.Mi
 // without that, the job gets no new lease.
 func (c Config) CallerInterval() time.Duration { return c.callerWait() / 12 }
 
+func (c *callerState) isPresent() bool { return !c.absent && !c.absenceAllowed }
+
 func (j *job) isAttached() bool { return j.AttachedBytes > 0 }
 
 func (j *job) callerCheckDueBefore(k *job) bool {
@@ -66,7 +68,9 @@ func (j *job) callerCheckDueBefore(k *job) bool {
 
 // awaitCaller begins to wait for the caller of a job that is new in this term.
 func (p *attachments) awaitCaller(j *job) {
-	j.caller.absent, j.caller.lastSeen, j.caller.checkAt = true, p.s.now, p.s.now.Add(p.s.config.callerWait())
+	j.caller.absent = true
+	j.caller.lastSeen = p.s.now
+	j.caller.checkAt = p.s.now.Add(p.s.config.callerWait())
 	p.callers.push(j)
 }
 
@@ -92,10 +96,11 @@ func (p *attachments) handleCallerSeen(id JobID) {
 
 // allowAbsence lets a job be queued without its caller for the given time, because its helpers have the witness. It
 // does nothing if the caller is present, or if the job needs no lease.
-func (p *attachments) allowAbsence(j *job, most time.Duration) {
-	if (j.caller.absent || j.caller.absenceAllowed) && j.caller.heapIndex >= 0 && j.leasesNeeded() > 0 {
+func (p *attachments) allowAbsence(j *job, duration time.Duration) {
+	tracked := j.caller.heapIndex >= 0
+	if !j.caller.isPresent() && tracked && j.leasesNeeded() > 0 {
 		j.caller.absent, j.caller.absenceAllowed = false, true
-		p.checkCallerAt(j, p.s.now.Add(most))
+		p.checkCallerAt(j, p.s.now.Add(duration))
 		if j.state == JobQueued { // A job that is just losing its lease may be ending. Otherwise it is queued afterwards.
 			p.s.requeueIfNeeded(j, "the helpers have the traces")
 		}
@@ -114,18 +119,23 @@ func (p *attachments) disallowAbsence(j *job) {
 func (p *attachments) checkCallers() {
 	wait := p.s.config.callerWait()
 	for p.callers.len() > 0 && !p.callers.first().caller.checkAt.After(p.s.now) {
-		switch j := p.callers.first(); {
-		case !j.caller.absent && !j.caller.absenceAllowed && j.state == JobQueued && p.s.groups.mayTakeOver(j):
+		j := p.callers.first()
+		switch {
+		case j.caller.isPresent() && j.state == JobQueued && p.s.groups.mayTakeOver(j):
+			// The caller has just gone silent, but the helpers have the witness. Give them time to take over.
 			j.caller.absenceAllowed = true
 			p.checkCallerAt(j, p.s.now.Add(2*p.s.config.Lease))
 		case !j.caller.absent:
+			// The caller has just gone silent, or the time for a takeover has run out.
 			j.caller.absent, j.caller.absenceAllowed = true, false
 			p.checkCallerAt(j, j.caller.lastSeen.Add(wait))
 			if j.queued {
 				p.s.dequeue(j)
 				j.decision = waitingFor(WaitCaller)
 			}
-			if len(j.groupState.helpers) > 0 && len(j.leases) > 0 && p.isKnownUnfed(j.leases[0]) { // A whole group would wait for the traces.
+			// Cancel a group that lacks the witness, or all its devices would wait for the caller.
+			hasGroup := len(j.groupState.helpers) > 0 && len(j.leases) > 0
+			if hasGroup && p.isKnownUnfed(j.leases[0]) {
 				l, reason := j.leases[0], "the caller left before it had sent the traces"
 				if l.group == nil || !l.group.resumed {
 					j.groupState.resetSplitting() // The helpers have no results, so they do not take over.
@@ -170,5 +180,6 @@ func (j *job) needsCaller() bool {
 
 // waitsForCaller reports whether the job is held up by its caller, and not by the cluster.
 func (j *job) waitsForCaller() bool {
-	return j.isAttached() && j.needsCaller() && !j.queued && (!j.parked || j.caller.absent)
+	waitsForCluster := j.queued || j.parked && !j.caller.absent // A parked job is one that no device can hold.
+	return j.isAttached() && j.needsCaller() && !waitsForCluster
 }

@@ -69,14 +69,16 @@ func (c *jobChecks) repeatOnce() { c.proofsWanted, c.repeatedOnce = 1, true }
 // round already wants two proofs. In those cases, tryResolveRound compares the proofs once both have arrived.
 func (p *checks) handleProof(j *job, r result) {
 	j.checks.roundResults = append(j.checks.roundResults, r)
-	if p.takeSample(j, r) {
+	sampled := p.takeSample(j, r)
+	if sampled {
 		p.compareWithEarlier(j, r)
 		j.checks.proofsWanted = 2
 	} else if j.checks.proofsWanted > 1 {
 		j.checks.recordResult(r)
 	}
 	if j.checks.proofsWanted > 1 {
-		if !p.tryResolveRound(j) {
+		resolved := p.tryResolveRound(j)
+		if !resolved {
 			p.s.requeueIfNeeded(j, "a second device must repeat the proof")
 		}
 		return

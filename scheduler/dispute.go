@@ -41,7 +41,8 @@ func (p *checks) compareWithEarlier(j *job, r result) {
 // with the cluster's build is quarantined, but only if the voters have rejected its proof. A device with any other
 // build is drained, so that it gets no more work.
 func (p *checks) compareAcrossBuilds(j *job, r result) {
-	released, rejected := j.checks.assembled, slices.Contains(j.checks.rejectedDigests, r.digest)
+	released := j.checks.assembled
+	rejected := slices.Contains(j.checks.rejectedDigests, r.digest)
 	switch {
 	case r.build == released.build || r.digest == released.digest:
 	case r.build == p.s.config.Build:
@@ -79,7 +80,8 @@ func (p *checks) requestReference(j *job, disputed ...result) bool {
 		p.s.recordDecision(Decision{Kind: "dispute", Job: j.ID, Reason: "two proofs differ, but no voter has the witness, so no reference proof was requested"})
 		return false
 	}
-	if j.Cells > AuditCellsMax && slices.ContainsFunc(disputed, func(r result) bool { return r.split }) || p.s.groups.isOversized(j) {
+	isLargeSplit := j.Cells > AuditCellsMax && slices.ContainsFunc(disputed, func(r result) bool { return r.split })
+	if isLargeSplit || p.s.groups.isOversized(j) {
 		p.s.recordDecision(Decision{Kind: "dispute", Job: j.ID, Reason: "two proofs differ, but the job is too heavy for a voter, so no reference proof was requested"})
 		return false
 	}
@@ -148,7 +150,8 @@ func (p *checks) handleReferenceResult(e ReferenceResult) {
 	case winner >= 0:
 		p.concludeRound(j, d.results[winner])
 	default:
-		if p.s.blame.countAttempt(j) {
+		exhausted := p.s.blame.countAttempt(j)
+		if exhausted {
 			p.s.failJob(j, CodeAttempts, fmt.Sprintf("no device reproduced the reference proof in %s", plural(j.blame.attempts, "attempt")))
 			return
 		}
@@ -172,7 +175,8 @@ func (p *checks) handleProofRejected(e ProofRejected) {
 	p.s.recordDecision(Decision{Kind: "rejected", Job: j.ID, Device: j.checks.assembled.device, Reason: reason})
 	if len(j.checks.rejectedDigests) > 0 {
 		j.checks.rejectedDigests = append(j.checks.rejectedDigests[:1], e.ProofDigest)
-		if !p.retryElsewhere(j, j.checks.assembled, reason) {
+		retried := p.retryElsewhere(j, j.checks.assembled, reason)
+		if !retried {
 			p.s.failJob(j, CodeProofRejected, reason+"; an earlier proof was also rejected")
 		}
 		return
@@ -203,7 +207,11 @@ func (p *checks) retryElsewhere(j *job, r result, reason string) bool {
 	}
 	j.checks.roundResults = nil
 	others := p.s.hasAlternative(j, func(d *device) bool { return d.worker.id == r.worker })
-	if !others && !p.s.groups.isOversized(j) || p.s.blame.countAttempt(j) {
+	if !others && !p.s.groups.isOversized(j) { // hasAlternative finds only devices that hold the whole job.
+		return false
+	}
+	exhausted := p.s.blame.countAttempt(j)
+	if exhausted {
 		return false
 	}
 	j.checks.repeatOnce()
@@ -230,7 +238,8 @@ func (p *checks) tryResolveRound(j *job) bool {
 	}
 	p.s.setState(j, JobDisputed)
 	j.decision = decisionText("two devices disagree: a reference proof will decide")
-	if !p.requestReference(j, a, b) {
+	requested := p.requestReference(j, a, b)
+	if !requested {
 		p.concludeRound(j, p.mostTrustedResult(j))
 	}
 	return true
@@ -239,7 +248,11 @@ func (p *checks) tryResolveRound(j *job) bool {
 // tryResolveWithOneProof ends a round that has one of its two proofs if no other worker can make the second. It reports
 // whether it has done so.
 func (p *checks) tryResolveWithOneProof(j *job) bool {
-	return j.checks.proofsWanted > 1 && len(j.checks.roundResults) == 1 && p.tryResolveRound(j)
+	awaitsSecondProof := j.checks.proofsWanted > 1 && len(j.checks.roundResults) == 1
+	if !awaitsSecondProof {
+		return false
+	}
+	return p.tryResolveRound(j)
 }
 
 // concludeRound ends a comparison with r as the chosen result. Normally it assembles r, and blames the devices that
@@ -254,7 +267,12 @@ func (p *checks) concludeRound(j *job, r result) {
 	if slices.Contains(j.checks.rejectedDigests, r.digest) {
 		reason := fmt.Sprintf("%s made the same proof that the voters rejected", r.device)
 		confirmed := slices.ContainsFunc(j.checks.roundResults, func(other result) bool { return other.worker != r.worker && other.digest == r.digest })
-		if confirmed || !p.retryElsewhere(j, r, reason) {
+		if confirmed {
+			p.s.failJob(j, CodeProofRejected, reason)
+			return
+		}
+		retried := p.retryElsewhere(j, r, reason)
+		if !retried {
 			p.s.failJob(j, CodeProofRejected, reason)
 		}
 		return

@@ -36,23 +36,24 @@ func (s *Scheduler) evictUnstarted(w *worker) {
 		case d.drained:
 			reason = "the device is drained"
 		}
-		at := s.now
+		finishAt := s.now // the predicted end of each part in turn
 		for _, l := range d.queue {
 			if l.isCancelled() {
 				continue
 			}
 			if l.hasBegun() {
-				at = at.Add(l.remainingSinceStart(s.now))
+				finishAt = finishAt.Add(l.remainingSinceStart(s.now))
 			} else {
-				at = at.Add(d.predictRunTime(l.job))
+				finishAt = finishAt.Add(d.predictRunTime(l.job))
 			}
 			why := reason
-			if why == "" && !d.isBeforeReclaim(at) {
+			if why == "" && !d.isBeforeReclaim(finishAt) {
 				why = "the node will be reclaimed before the job would finish"
 			}
 			// A part also stays if its client's witness is arriving or has arrived, or if the device has paused another
 			// part for it.
-			if why == "" || l.isRunning() || l.isBeingRevoked() || l.feed != feedAwaited || l.isPreemptor() {
+			mustStay := l.isRunning() || l.feed != feedAwaited || l.isPreemptor()
+			if why == "" || mustStay || l.isBeingRevoked() {
 				continue
 			}
 			s.recordDecision(Decision{Kind: "move", Job: l.job.ID, Device: d.id, Fence: l.fence, Reason: why})

@@ -66,7 +66,7 @@ func (p *fairness) catchUpToBaseline(t *tenant, c Class) {
 }
 
 func anyQueued(queues ...*tenantQueue) bool {
-	return slices.ContainsFunc(queues, func(l *tenantQueue) bool { return l != nil && l.count > 0 })
+	return slices.ContainsFunc(queues, func(q *tenantQueue) bool { return q != nil && q.count > 0 })
 }
 
 // virtualCost converts device time into the tenant's virtual time.
@@ -78,11 +78,14 @@ func (p *fairness) recordGrant(j *job) {
 	t := j.tenant
 	if j.Class == Consensus {
 		p.baseline.consensusVirtualTime = max(p.baseline.consensusVirtualTime, t.consensusVirtualTime-t.virtualCost(t.consensusPrepaid))
-		debt := max(t.consensusPaidUntil.Sub(p.s.now), 0) + clampDuration(float64(p.s.clusterTimeFor(j))*float64(p.totalWeight)/float64(t.limits.Weight))
+		timeOnShare := clampDuration(float64(p.s.clusterTimeFor(j)) * float64(p.totalWeight) / float64(t.limits.Weight))
+		debt := max(t.consensusPaidUntil.Sub(p.s.now), 0) + timeOnShare
 		t.consensusPaidUntil = p.s.now.Add(min(debt, 2*burstSteps*p.s.config.AgeStep))
 	} else {
 		p.baseline.virtualTime = max(p.baseline.virtualTime, t.virtualTime-t.virtualCost(t.prepaid))
-		p.charge(j, clampDuration(max(p.baseline.virtualTime-creditMax.Seconds()-t.virtualTime, 0)*float64(t.limits.Weight)*1e9).Truncate(time.Second))
+		// The tenant forfeits any lag beyond creditMax, which limits how long it can go before all others.
+		excessLag := max(p.baseline.virtualTime-creditMax.Seconds()-t.virtualTime, 0)
+		p.charge(j, clampDuration(excessLag*float64(t.limits.Weight)*1e9).Truncate(time.Second))
 	}
 	p.recordOvertake(j)
 }
@@ -101,9 +104,9 @@ func (p *fairness) charge(j *job, d time.Duration) {
 	if j.Class == Consensus {
 		t.consensusVirtualTime += cost
 	}
-	for c, l := range t.queues {
-		if l != nil {
-			p.s.classes[c].tenantQueues.update(l)
+	for c, q := range t.queues {
+		if q != nil {
+			p.s.classes[c].tenantQueues.update(q)
 		}
 	}
 }
@@ -135,7 +138,7 @@ func (p *fairness) refund(l *lease) {
 func (p *fairness) credit(j *job, d time.Duration) {
 	t := j.tenant
 	p.charge(j, -d)
-	follow := func(virtual, tag float64) float64 { return min(virtual, max(tag, virtual-t.virtualCost(d))) }
+	follow := func(baseline, own float64) float64 { return min(baseline, max(own, baseline-t.virtualCost(d))) }
 	if anyQueued(t.queues[State:]...) {
 		p.baseline.virtualTime = follow(p.baseline.virtualTime, t.virtualTime)
 	}

@@ -242,7 +242,10 @@ func occupancyRules() []rule {
 // not replace a device.
 func (s *Scheduler) reservedForAnother(j *job, d *device) bool {
 	k := d.reservedFor
-	return k != nil && k != j && (j != s.groups.formingJob || k.Class == Consensus)
+	if k == nil || k == j {
+		return false
+	}
+	return j != s.groups.formingJob || k.Class == Consensus
 }
 
 func (s *Scheduler) heldForAnother(j *job, d *device) bool {
@@ -256,7 +259,10 @@ func (s *Scheduler) canQueueOn(j *job, d *device) bool {
 	if j.blame.mustRunAlone || !s.canTakeLease(d) {
 		return false
 	}
-	return !(s.isRunningLate(d) && s.hasUntriedDeviceBesides(j, d)) && s.attachments.hasCapacityFor(d, j)
+	if s.isRunningLate(d) && s.hasUntriedDeviceBesides(j, d) {
+		return false
+	}
+	return s.attachments.hasCapacityFor(d, j)
 }
 
 // predictFinishWithoutHelper is like predictFinish, but assumes that a helper on the device is paused or recalled, so
@@ -284,7 +290,11 @@ func (s *Scheduler) hasMoreCapableDevice(j *job, d *device) bool {
 		if !e.supports(j) || !capable.allows(e) || j.blame.avoids(e) {
 			return false
 		}
-		return !d.supports(j) || s.isTrusted(e) && !s.exceedsLongestLimit(e, j)
+		if !d.supports(j) {
+			return true
+		}
+		// d is only too slow, so e must be known to be fast enough.
+		return s.isTrusted(e) && !s.exceedsLongestLimit(e, j)
 	})
 }
 
@@ -311,8 +321,11 @@ func (s *Scheduler) hasBetterRetryDevice(j *job, d *device) bool {
 		return false
 	case madeRejectedProof(d) && hasBetter(madeRejectedProof):
 		return true
+	case hasBetter(j.blame.avoids):
+		return true
 	}
-	return hasBetter(j.blame.avoids) || failed(d) && hasBetter(func(e *device) bool { return failed(e) || madeRejectedProof(e) && !madeRejectedProof(d) })
+	noBetterThanD := func(e *device) bool { return failed(e) || madeRejectedProof(e) && !madeRejectedProof(d) }
+	return failed(d) && hasBetter(noBetterThanD)
 }
 
 // hasAlternative reports whether a device that is not excluded could make a further attempt at the job, now or soon.

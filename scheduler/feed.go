@@ -65,13 +65,14 @@ func (d *device) enqueueLease(l *lease) {
 // occupy memory at the same time, but only one part runs at a time. The device therefore needs the sum of the witnesses
 // plus the largest working memory. The result is true if there is no attached witness.
 func (d *device) fitsBesideWitnesses(j *job) bool {
-	witnesses, rest := j.AttachedBytes, j.workingBytes(d)
+	witnesses, working := j.AttachedBytes, j.workingBytes(d)
 	for _, leases := range [...][]*lease{d.queue, d.incoming} {
 		for _, l := range leases {
-			witnesses, rest = witnesses+l.job.AttachedBytes, max(rest, l.job.workingBytes(d))
+			witnesses += l.job.AttachedBytes
+			working = max(working, l.job.workingBytes(d))
 		}
 	}
-	return witnesses == 0 || witnesses <= d.memoryBytes && rest <= d.memoryBytes-witnesses
+	return witnesses == 0 || witnesses <= d.memoryBytes && working <= d.memoryBytes-witnesses
 }
 
 // workingBytes returns the memory that the job needs only while it runs on the device.
@@ -142,7 +143,9 @@ func (j *job) feedTime() time.Duration {
 func (p *attachments) feedTimeout(j *job) time.Duration {
 	limit := p.s.config.callerWait() + clampDuration(float64(j.AttachedBytes)/feedRateMin*1e9)
 	for _, c := range p.s.classes {
-		if c.tenantQueues.len() > 1 || c.tenantQueues.len() == 1 && c.tenantQueues.first().tenant != j.tenant {
+		tenants := c.tenantQueues.len()
+		otherTenantWaits := tenants > 1 || tenants == 1 && c.tenantQueues.first().tenant != j.tenant
+		if otherTenantWaits {
 			return limit
 		}
 	}
@@ -171,7 +174,8 @@ func (p *attachments) requeueStalled(l *lease, reason string) {
 	p.s.recordDecision(Decision{Kind: "lost", Job: j.ID, Device: l.device.id, Fence: l.fence, Reason: reason})
 	p.s.counters.FailedFeeds++
 	j.blame.avoid(l.device)
-	if p.s.blame.countAttempt(j) {
+	exhausted := p.s.blame.countAttempt(j)
+	if exhausted {
 		p.s.failJob(j, CodeFeedStalled, fmt.Sprintf("%s, attempt %d of %d", reason, j.blame.attempts, p.s.config.AttemptsMax))
 		return
 	}
