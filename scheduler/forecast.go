@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// This file tells the capacity planner what a hypothetical cluster would do with a job. It builds a Scheduler with
+// This file predicts, for the capacity planner, what a cluster would do with a job. It builds a Scheduler with
 // idle, equal workers, submits the job and reads the grant, so that the answer follows the real placement rules.
 //
 // A proof that is split over a group of devices is cut into shards, which are ranges of its rows. A block is a run of
