@@ -2,7 +2,8 @@ package leaderstate
 
 import "rpp-node/scheduler"
 
-// AdmissionError is the error that any new job of a class would get now, or nil if one could be accepted.
+// AdmissionError returns the error with which the scheduler would refuse any new job of a priority class at the time of
+// the view. It returns nil if such a job could be accepted, or if the view does not list the class.
 func (v *View) AdmissionError(class scheduler.Class) error {
 	for _, c := range v.Classes {
 		if c.Class == class {

@@ -7,16 +7,22 @@ import (
 	"rpp-node/scheduler"
 )
 
-// Admit asks whether a job may be proposed now, and reserves its place: the reservation is
-// used up when the job is accepted, given back by Forget, and expires.
+// Admission control decides whether a submitted job may enter the queue, before the job is proposed to the Raft log.
+// The scheduler makes the decision. An admitted job holds a reservation until it is committed, so that concurrent
+// submissions cannot exceed the queue's limits together.
+
+// Admit returns nil if a job may be proposed now, and reserves a place in the queue for it. The reservation ends when
+// the job is accepted, when CancelReservation is called, or when it expires. more is set if further jobs of the same
+// bundle are about to be submitted.
 func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 	job := fsm.JobIDOf(c.Spec)
-	if t.acceptIndexes[job] != 0 { // it is on its way: a further subscription costs nothing
+	if t.acceptIndexes[job] != 0 { // The job is already active, and a further subscriber adds no work.
 		return nil
 	}
 	request := t.admissionRequest(c)
 	request.MoreComing = more
-	// No worker is about to reconnect, and any future worker is unlikely to suit a heavy job by chance.
+	// A heavy job (one with very much work or data) is refused, not queued, if the cluster has no workers at all. No
+	// worker is about to reconnect then, and a future worker is unlikely to suit such a job by chance.
 	request.RefuseWithoutDevice = request.Level >= fsm.HeavyVersion && !t.hasWorkers
 	v := t.scheduler.Admit(t.cfg.Now(), request)
 	if v.OK {
@@ -37,7 +43,8 @@ func (t *Term) admissionRequest(c *fsm.SubmitJob) scheduler.AdmissionRequest {
 	}
 }
 
-// largeWitnessBytes is the size of a registered job's witness. That of any other job is too small to count.
+// largeWitnessBytes returns the witness size of a job of a registered (user-defined) circuit. It returns 0 for any
+// other job, whose witness is too small to matter.
 func largeWitnessBytes(p *fsm.Statement) uint64 {
 	if jobspec.KindOfJob(p).Key != jobspec.RegisteredKey {
 		return 0
@@ -45,8 +52,10 @@ func largeWitnessBytes(p *fsm.Statement) uint64 {
 	return p.WitnessBytes
 }
 
-// FitMemory lowers a job's recorded memory to frugalBytes if no device holds its fastest plan. A leader without the job's
-// plans then still finds a device for it. Zero means that a device never chooses frugal mode for the job by itself.
+// FitMemory lowers c.MemoryBytes to frugalBytes if no single device can run the job's fastest plan. frugalBytes is the
+// job's memory in frugal mode, which recomputes rows instead of storing them. The log records only c.MemoryBytes, so
+// this lets a later leader that lacks the job's plans still find a device for it. A frugalBytes of zero means that a
+// device never chooses frugal mode for the job by itself.
 func (t *Term) FitMemory(c *fsm.SubmitJob, frugalBytes uint64) {
 	if frugalBytes == 0 {
 		return
@@ -58,11 +67,12 @@ func (t *Term) FitMemory(c *fsm.SubmitJob, frugalBytes uint64) {
 	}
 }
 
-// jobOfSubmission returns the parts of a job that decide its circuit and its shape.
+// jobOfSubmission returns a partial job, with only the fields that determine its circuit and its resource needs.
 func jobOfSubmission(c *fsm.SubmitJob) *fsm.Job {
 	return &fsm.Job{Statement: c.Statement, Demand: c.Demand, Subscriptions: []fsm.Subscription{{Tenant: c.Tenant}}}
 }
 
+// admissionError converts the scheduler's verdict to an API error. It returns nil if the job is admitted.
 func admissionError(v scheduler.Verdict) error {
 	if v.OK {
 		return nil
@@ -74,32 +84,34 @@ func admissionError(v scheduler.Verdict) error {
 	return err
 }
 
-// CheckQueueLimits refuses if any new job of a tenant and a class would be refused now for the number
-// of jobs there are. It spares the work of finding out what the job is.
+// CheckQueueLimits returns an error if the number of existing jobs rules out any new job of this tenant and class. It
+// lets the caller refuse a submission without the cost of examining the job.
 func (t *Term) CheckQueueLimits(tenant string, c scheduler.Class) error {
 	return admissionError(t.scheduler.Full(t.cfg.Now(), tenant, c))
 }
 
-// CancelReservation gives a reservation back: the job was not accepted after all.
+// CancelReservation returns a job's reservation, if it has one, to the scheduler. It is called when an admitted job is
+// not accepted after all.
 func (t *Term) CancelReservation(job fsm.JobID) {
 	if r := t.takeReservation(job); r != 0 {
 		t.scheduler.Release(r)
 	}
 }
 
-// reserve keeps a job's reservation. Of two for one job the first is given back.
+// reserve stores a job's reservation, and cancels any earlier reservation for the same job.
 func (t *Term) reserve(job fsm.JobID, r uint64) {
 	t.CancelReservation(job)
 	t.reservations[job] = r
 }
 
-// takeReservation takes a job's reservation, zero if it has none.
+// takeReservation removes and returns a job's reservation. It returns 0 if the job has no reservation.
 func (t *Term) takeReservation(job fsm.JobID) uint64 {
 	r := t.reservations[job]
 	delete(t.reservations, job)
 	return r
 }
 
+// admissionCodes maps the scheduler's reasons for refusing a submission to API error codes.
 var admissionCodes = map[string]fault.Code{
 	scheduler.CodeQueueFull:    fault.CodeQueueFull,
 	scheduler.CodeTenantQuota:  fault.CodeTenantQuota,
@@ -116,6 +128,7 @@ func admissionCode(code string) fault.Code {
 	return fault.CodeOverload
 }
 
+// failureCodes maps the scheduler's reasons for failing an accepted job to API error codes.
 var failureCodes = map[string]fault.Code{
 	scheduler.CodeInvalidWitness: fault.CodeInvalidWitness,
 	scheduler.CodeAttempts:       fault.CodeAttempts,

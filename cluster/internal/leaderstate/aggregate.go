@@ -12,17 +12,28 @@ import (
 	"rpp-node/scheduler"
 )
 
-// aggregation is what a term keeps of a live aggregation. Its progress is only in the replicated state.
+// An aggregation combines the proofs of several input jobs into one proof, by a tree of recursive proofs. Each node of
+// the tree is a job, which the leader submits once the node's children are released (proved and verified by the
+// voters).
+//
+//	beginAggregation -> effect PlanAggregation -> AggregationPlanned -> submitReadyNodes (repeated)
+//
+// Changes of the replicated state only mark an aggregation as dirty. Term.Effects then calls advanceAggregations, which
+// takes the next step for each dirty aggregation.
+
+// aggregation is the leader's state for a live aggregation. Progress is kept only in the replicated state, so a new
+// leader can continue after it has planned the tree again.
 type aggregation struct {
 	id           fsm.AggregationID
-	acceptIndex  uint64
+	acceptIndex  uint64             // the log index of its acceptance; distinguishes submissions with the same ID
 	tree         *Tree              // nil while it is being planned, and after its failure has been proposed
 	jobs         map[fsm.JobID]bool // all inputs and nodes of the tree
-	proposing    map[uint32]bool    // the nodes whose commands have not been answered
-	pendingCells uint64             // the cells that the scheduler expects
+	proposing    map[uint32]bool    // the indices of the nodes whose SubmitNode command is unanswered
+	pendingCells uint64             // the trace cells of the unsubmitted nodes, as last reported to the scheduler
 }
 
-// AdmitAggregation asks whether an aggregation may be proposed now. Its nodes are not asked about again.
+// AdmitAggregation returns nil if an aggregation may be proposed now. The check uses the node that needs the most
+// memory. The nodes do not pass admission control again when they are submitted.
 func (t *Term) AdmitAggregation(l *fsm.AggregationLayout, tree *Tree) error {
 	if len(tree.Nodes) == 0 {
 		return nil
@@ -37,7 +48,8 @@ func (t *Term) AdmitAggregation(l *fsm.AggregationLayout, tree *Tree) error {
 	return admissionError(t.scheduler.CheckAdmission(t.cfg.Now(), request))
 }
 
-// syncAggregations makes the term's aggregations those of the state, whatever was missed.
+// syncAggregations marks every aggregation in the replicated state or in the term as dirty, so that advanceAggregations
+// catches up with any missed change.
 func (t *Term) syncAggregations() {
 	t.cfg.State.View(func(s *fsm.State) {
 		for _, a := range s.LiveAggregations() {
@@ -49,7 +61,7 @@ func (t *Term) syncAggregations() {
 	}
 }
 
-// markAggregationsDirty notes that a job has changed, so that its parents may be ready.
+// markAggregationsDirty marks the aggregations that contain a changed job, because the job's parent may be ready.
 func (t *Term) markAggregationsDirty(job fsm.JobID) {
 	for id, g := range t.aggregations {
 		if g.jobs[job] {
@@ -58,7 +70,8 @@ func (t *Term) markAggregationsDirty(job fsm.JobID) {
 	}
 }
 
-// advanceAggregations looks at each aggregation for which something has changed.
+// advanceAggregations takes the next step for each dirty aggregation. It drops an aggregation that has ended, begins a
+// new aggregation, or submits the ready nodes of a planned aggregation.
 func (t *Term) advanceAggregations() {
 	if len(t.dirtyAggregations) == 0 {
 		return
@@ -71,7 +84,7 @@ func (t *Term) advanceAggregations() {
 		g := t.aggregations[id]
 		if g != nil && (a == nil || !a.IsLive() || a.AcceptIndex != g.acceptIndex) {
 			delete(t.aggregations, id)
-			t.step(scheduler.WorkAhead{ID: id})
+			t.step(scheduler.WorkAhead{ID: id}) // zero cells clear the aggregation's backlog in the scheduler
 			g = nil
 		}
 		if g == nil {
@@ -82,7 +95,8 @@ func (t *Term) advanceAggregations() {
 	}
 }
 
-// beginAggregation asks for the tree of an aggregation, if it is live.
+// beginAggregation requests the tree of an aggregation, if the aggregation is live. It fails an aggregation that needs
+// other recursion programs than this leader has.
 func (t *Term) beginAggregation(id fsm.AggregationID) {
 	var p PlanAggregation
 	t.cfg.State.View(func(s *fsm.State) {
@@ -101,11 +115,11 @@ func (t *Term) beginAggregation(id fsm.AggregationID) {
 	t.emit(p)
 }
 
-// AggregationPlanned takes the tree of an aggregation, or why there is none.
+// AggregationPlanned handles the result of a PlanAggregation effect.
 func (t *Term) AggregationPlanned(p PlanAggregation, tree *Tree, err error) {
 	g := p.of
 	switch {
-	case t.aggregations[g.id] != g: // it has ended
+	case t.aggregations[g.id] != g: // The aggregation ended while it was being planned.
 	case err != nil:
 		t.failAggregation(g, fault.Of(err))
 	case tree.Root != p.Layout.Root || len(tree.Nodes) != len(p.Layout.Nodes):
@@ -121,8 +135,9 @@ func (t *Term) AggregationPlanned(p PlanAggregation, tree *Tree, err error) {
 	}
 }
 
-// submitReadyNodes proposes the nodes whose children are released, from left to right, as long as the
-// aggregation has fewer than liveNodesMax live nodes. It tells the scheduler what work is still to come.
+// submitReadyNodes proposes the nodes whose children are released, from left to right, as long as the aggregation has
+// fewer than liveNodesMax live nodes. It also reports the cells of the unsubmitted nodes to the scheduler, which counts
+// them as the tenant's backlog.
 func (t *Term) submitReadyNodes(g *aggregation) {
 	var ready []uint32
 	work := scheduler.WorkAhead{ID: g.id, RateKey: joinRateKey}
@@ -134,7 +149,7 @@ func (t *Term) submitReadyNodes(g *aggregation) {
 		work.Tenant, work.Class = a.Tenant, scheduler.Class(a.Class)
 		nodesAllowed := liveNodesMax - s.Progress(a).NodesLive - len(g.proposing)
 		for i, job := range a.Jobs {
-			if job == (fsm.JobID{}) {
+			if job == (fsm.JobID{}) { // node i has not been submitted
 				work.Cells += g.tree.Nodes[i].Cells
 			}
 			if len(ready) < nodesAllowed && !g.proposing[uint32(i)] && s.IsNodeReady(a, i) {
@@ -153,7 +168,9 @@ func (t *Term) submitReadyNodes(g *aggregation) {
 	}
 }
 
-// nodeProposalDone takes the answer of the state machine to a node, which is nil if it has accepted the node.
+// nodeProposalDone handles the state machine's answer to a SubmitNode command. refusal is nil if the node was accepted.
+// A refusal fails the aggregation, unless its cause is a frozen circuit family or that the aggregation has already
+// ended.
 func (t *Term) nodeProposalDone(c *fsm.SubmitNode, refusal *fault.Error) {
 	g := t.aggregations[c.Aggregation]
 	if g == nil || g.acceptIndex != c.AcceptIndex || g.tree == nil {
@@ -166,13 +183,15 @@ func (t *Term) nodeProposalDone(c *fsm.SubmitNode, refusal *fault.Error) {
 	}
 }
 
+// failAggregation stops the submission of nodes, and proposes the aggregation's failure.
 func (t *Term) failAggregation(g *aggregation, why *fault.Error) {
 	g.tree = nil
 	t.cfg.Log.Warn("aggregation failed", "aggregation", g.id, "error", why)
 	t.propose(&fsm.FailAggregation{ID: g.id, AcceptIndex: g.acceptIndex, Code: why.Code, Reason: fsm.TruncateReason(why.Message)})
 }
 
-// orderedAt returns when the oldest live aggregation that has a node was accepted. It is zero for other jobs.
+// orderedAt returns the acceptance time of the oldest live aggregation of which j is a node. The scheduler uses that
+// time to order the job in the queue. The result is zero for any other job.
 func (t *Term) orderedAt(j *fsm.Job) (at time.Time) {
 	if jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromChildren {
 		return at

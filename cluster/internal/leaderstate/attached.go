@@ -9,21 +9,27 @@ import (
 	"rpp-node/scheduler"
 )
 
-// CallerPresent records that a caller of an attached job is present, and lets that caller feed the job's next lease.
-// It does nothing for other jobs. Presence is not replicated, because callers repeat the call to every leader.
+// The cluster does not store the witness of an attached job. The submitting program (the caller) stays connected, and
+// sends the witness directly to the worker that gets the lease. That transfer is called a feed.
+
+// CallerPresent records that a caller of an attached job is present, and lets that caller feed the job's next lease. It
+// does nothing for other jobs. Presence is not replicated, because callers repeat the call to every leader.
 func (t *Term) CallerPresent(id fsm.JobID, caller fsm.NodeID) {
 	if j := t.job(id); j == nil || jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromCaller {
 		return
 	}
-	if t.syncJob(id); t.acceptIndexes[id] == 0 { // the caller can know of the acceptance before this term does
+	// The caller can learn of the job's acceptance before StateChanged reports it to this term.
+	if t.syncJob(id); t.acceptIndexes[id] == 0 {
 		return
 	}
+	// Move the caller to the end of the list, and keep only the latest feedersMax callers.
 	callers := append(slices.DeleteFunc(t.callers[id], func(c fsm.NodeID) bool { return c == caller }), caller)
 	t.callers[id] = callers[max(len(callers)-feedersMax, 0):]
 	t.step(scheduler.CallerSeen{Job: scheduler.JobID(id)})
 }
 
-// Feed says where the witness of an attached job must go. It is nil unless a lease waits for the witness.
+// Feed returns the worker and the lease to which the caller must send the witness of an attached job. It returns nil
+// unless a lease is waiting for the witness. The address is empty if the worker accepts no connections.
 func (t *Term) Feed(id fsm.JobID) *rppv1.Feed {
 	v, _ := t.Job(id)
 	if v.UnfedOn == "" {

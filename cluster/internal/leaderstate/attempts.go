@@ -7,15 +7,16 @@ import (
 	"rpp-node/prover/definition"
 )
 
-// recentJobsMax bounds how many jobs that have ended are remembered.
+// recentJobsMax is the capacity of a recentByJob.
 const recentJobsMax = 10_000
 
-// recentByJob remembers one fact about each of the latest jobs. The scheduler forgets a job that
-// has ended, and the log does not hold what only people want to know.
+// recentByJob is a bounded map that evicts its oldest key when it is full. The zero value is ready for use. It keeps
+// details of jobs that are available nowhere else: the scheduler forgets a job that has ended, and the Raft log omits
+// purely diagnostic data. It also serves as the cache in jobPlans.
 type recentByJob[V any] struct {
 	values map[fsm.JobID]V
-	order  []fsm.JobID // a ring
-	next   int
+	order  []fsm.JobID // the keys in order of insertion, as a ring buffer
+	next   int         // the index of the oldest key, once order is full
 }
 
 func (a *recentByJob[V]) add(id fsm.JobID, value V) {
@@ -34,8 +35,8 @@ func (a *recentByJob[V]) add(id fsm.JobID, value V) {
 	a.values[id] = value
 }
 
-// Attempts tells how often a job was given to a device, whether it has ended or not; 0 if
-// another leader saw its end.
+// Attempts returns how often a job, live or ended, was given to a device. It returns 0 if the job ended under another
+// leader, or was evicted from t.attempts.
 func (t *Term) Attempts(id fsm.JobID) int {
 	if v, ok := t.Job(id); ok {
 		return v.Attempts
@@ -43,8 +44,9 @@ func (t *Term) Attempts(id fsm.JobID) int {
 	return t.attempts.values[id]
 }
 
-// recordViolation remembers the place in a report of an invalid witness. The latest such report counts, as it does
-// for the job's reason. Names that no circuit can have are dropped.
+// recordViolation remembers where a worker found a job's witness invalid, such as the table, row and constraint. The
+// latest report wins, as it does for the job's failure reason. A location is dropped if its names are longer than any
+// circuit allows.
 func (t *Term) recordViolation(id fsm.JobID, r *internalv1.PartReport) {
 	if r.Outcome != internalv1.Outcome_OUTCOME_INVALID_WITNESS || t.acceptIndexes[id] == 0 {
 		return
@@ -56,7 +58,9 @@ func (t *Term) recordViolation(id fsm.JobID, r *internalv1.PartReport) {
 	t.violations.add(id, kept)
 }
 
-// withViolation adds the reported place to the verdict on an invalid witness, if the log has room for it.
+// withViolation upgrades the failure of a job with an invalid witness to a FailInvalid command, which includes the
+// recorded location. It returns c unchanged for other failures, if no location is known, or if the cluster's log
+// version does not have that command.
 func (t *Term) withViolation(c *fsm.FailJob) fsm.Command {
 	v, allowed := t.violations.values[c.Job], false
 	t.cfg.State.View(func(s *fsm.State) { allowed = s.CheckLogVersion(&fsm.FailInvalid{}) == nil })

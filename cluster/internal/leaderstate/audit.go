@@ -12,30 +12,42 @@ import (
 	"rpp-node/scheduler"
 )
 
-// The participants of a spoiled proof repeat each other's results before they report. Each participant is judged by its own
-// journal, never by another's: a conductor can't have an honest helper blamed. A result is false if two other workers agree on
-// another result. If the voters have the witness and the job is light, the reference makes the steps too, which also finds
-// a fault in the crown. A participant that lies in its journal is not found; its crew gets whole jobs for a while.
+// An audit finds the faulty device after a split proof, which a group of devices computed together, turns out invalid
+// although its witness is valid. Each participant reports a journal with digests of the inputs and the result of each
+// step. The participants of an invalid proof repeat each other's steps before they report, so the journals overlap.
+// There are two checks:
 //
-// The steps of two builds may differ although both are correct. Only results of one build are therefore compared, and the
-// reference judges only workers of the leader's build.
+//   - compareJournals blames a participant if at least two other workers agree on a different result and outvote it.
+//   - AuditDone compares the journals with that of the reference prover, which runs on the leader. This also finds a
+//     fault in the crown, the work that is too small to divide among the devices. It requires that the voters
+//     have the witness and that the job is small.
+//
+// A participant is blamed only for entries of its own journal, so a coordinator cannot get an honest helper blamed. A
+// participant that falsifies its journal is not found; its group then gets only unsplit jobs for a while.
+//
+// The steps of two builds may differ although both are correct. Only results of the same build are therefore compared,
+// and the reference prover checks only workers of the leader's build.
+//
+// In the wire messages, a Crew is a group, and Seat is a rank in the group (0 is the coordinator). Spoiled marks an
+// invalid proof, and Conducted marks a step that the journal's writer coordinated.
 
-// audit is the journals of a job's participants.
+// audit holds the latest journal of each device that has worked on a split proof of one job.
 type audit struct {
 	job              fsm.JobID
 	journals         map[scheduler.DeviceID]*participantJournal
-	group            *internalv1.Crew // that has spoiled the proof; nil until then
-	referenceStarted bool             // the reference was called
+	group            *internalv1.Crew // the group that made the invalid proof; nil until its coordinator reports that
+	referenceStarted bool             // a RunAudit effect was emitted; there is at most one for each audit
 }
 
 type participantJournal struct {
 	*internalv1.Journal
 	worker  scheduler.WorkerID
 	build   string
-	attempt scheduler.Fence // that of its conductor
-	blamed  bool
+	attempt scheduler.Fence // see attemptOf
+	blamed  bool            // the device has already been reported to the scheduler as faulty
 }
 
+// attemptOf identifies a group's attempt by the fence (lease ID) of its coordinator.
 func attemptOf(c *internalv1.Crew) scheduler.Fence {
 	if len(c.GetSeats()) == 0 {
 		return scheduler.Fence{}
@@ -43,7 +55,8 @@ func attemptOf(c *internalv1.Crew) scheduler.Fence {
 	return fenceOf(c.Seats[0].Fence)
 }
 
-// recordJournal keeps a journal, and looks for the wrong participant if the proof is spoiled.
+// recordJournal stores the journal from a participant's report. If a coordinator reports an invalid proof,
+// recordJournal enables compareJournals, and starts the reference prover if possible.
 func (t *Term) recordJournal(p *part, journal *internalv1.Journal) {
 	if journal == nil || p.group == nil || t.acceptIndexes[p.job] == 0 {
 		return
@@ -67,7 +80,9 @@ func (t *Term) recordJournal(p *part, journal *internalv1.Journal) {
 	}
 }
 
-// compareJournals blames the participants of a job's spoiled proof whose results are outvoted.
+// compareJournals blames the participants of an invalid proof whose results are outvoted. Each worker has one vote for
+// a result, however many devices it has. For example, if workers A and B have result x for a step and C has y, then C
+// is blamed. If D also has y, the vote is tied and no worker is blamed.
 func (t *Term) compareJournals(job fsm.JobID) {
 	a := t.audits[job]
 	if a == nil || a.group == nil {
@@ -77,8 +92,8 @@ func (t *Term) compareJournals(job fsm.JobID) {
 		shardStep
 		build string
 	}
-	votes := map[voteKey]map[string][]scheduler.WorkerID{} // by result
-	for _, j := range a.journals {                         // any order
+	votes := map[voteKey]map[string][]scheduler.WorkerID{} // for each step, the workers that computed each result
+	for _, j := range a.journals {                         // The order does not affect the counts.
 		for e := range j.ownEntries() {
 			key := voteKey{shardStep{string(e.Step), e.Shard}, j.build}
 			if votes[key] == nil {
@@ -92,7 +107,7 @@ func (t *Term) compareJournals(job fsm.JobID) {
 	outvoted := func(j *participantJournal) bool {
 		for e := range j.ownEntries() {
 			results := votes[voteKey{shardStep{string(e.Step), e.Shard}, j.build}]
-			for _, voters := range results { // any order
+			for _, voters := range results { // The order does not affect the answer.
 				if others := len(voters) - votesOf(voters, j.worker); others >= 2 && others > len(results[string(e.Result)]) {
 					return true
 				}
@@ -105,6 +120,7 @@ func (t *Term) compareJournals(job fsm.JobID) {
 	}
 }
 
+// votesOf returns 1 if w is among workers, and otherwise 0.
 func votesOf(workers []scheduler.WorkerID, w scheduler.WorkerID) int {
 	if slices.Contains(workers, w) {
 		return 1
@@ -112,7 +128,8 @@ func votesOf(workers []scheduler.WorkerID, w scheduler.WorkerID) int {
 	return 0
 }
 
-// ownEntries lists the results that a participant has computed itself.
+// ownEntries yields the results that the participant computed itself. It skips the results that a coordinator received
+// from helpers, which have the helper's rank in Seat.
 func (j *participantJournal) ownEntries() iter.Seq[*internalv1.JournalEntry] {
 	return func(yield func(*internalv1.JournalEntry) bool) {
 		for _, e := range j.Entries {
@@ -123,7 +140,8 @@ func (j *participantJournal) ownEntries() iter.Seq[*internalv1.JournalEntry] {
 	}
 }
 
-// blame names the wrong participants that have not been named before.
+// blame returns the event that reports the audit to the scheduler. The event lists as faulty the devices that satisfy
+// isFaulty and were not blamed before, and blame marks those devices as blamed.
 func (a *audit) blame(isFaulty func(*participantJournal) bool) scheduler.Audited {
 	e := scheduler.Audited{Job: scheduler.JobID(a.job), Participants: slices.Sorted(maps.Keys(a.journals))}
 	for _, d := range e.Participants {
@@ -131,7 +149,8 @@ func (a *audit) blame(isFaulty func(*participantJournal) bool) scheduler.Audited
 			j.blamed, e.Faulty = true, append(e.Faulty, d)
 		}
 	}
-	for _, participant := range a.group.GetSeats() { // A helper that has left sends no journal, but is suspected like the others.
+	// A helper that has left sends no journal, but is a suspect like the other participants.
+	for _, participant := range a.group.GetSeats() {
 		if id := scheduler.DeviceID(participant.Device); a.journals[id] == nil && !slices.Contains(e.Participants, id) {
 			e.Participants = append(e.Participants, id)
 		}
@@ -139,8 +158,9 @@ func (a *audit) blame(isFaulty func(*participantJournal) bool) scheduler.Audited
 	return e
 }
 
-// AuditDone takes the reference's journal, or why there is none. It says nothing about the job's other attempts, which
-// may have divided the proof differently, and then have other steps.
+// AuditDone handles the result of a RunAudit effect: it blames the participants whose journals contradict the reference
+// prover's journal. It ignores the job's other attempts, which may have divided the proof differently and so have other
+// steps.
 func (t *Term) AuditDone(a RunAudit, reference *internalv1.Journal, err error) {
 	t.runningAudits--
 	if err != nil || len(reference.GetEntries()) >= proving.MaxEntries {
@@ -156,20 +176,20 @@ func (t *Term) AuditDone(a RunAudit, reference *internalv1.Journal, err error) {
 	}))
 }
 
-// shardStep is a step for one shard.
+// shardStep identifies one step of the prover, by the digest of its inputs, for one shard (a range of rows).
 type shardStep struct {
 	step  string
 	shard uint32
 }
 
-// causedFirstMismatch tells whether the first thing that is false in a journal is its writer's own. All that
-// comes after it may be false through no fault of anybody's.
+// causedFirstMismatch reports whether the writer of a journal caused the journal's first deviation from the expected
+// results. Later entries prove nothing, because a correct device gets wrong results from wrong inputs.
 func causedFirstMismatch(expected map[shardStep]string, j *internalv1.Journal) bool {
 	for _, e := range j.Entries {
 		switch result, known := expected[shardStep{string(e.Step), e.Shard}]; {
-		case !known:
+		case !known: // The step has wrong inputs, for which the step's coordinator is responsible.
 			return e.Conducted
-		case result != string(e.Result):
+		case result != string(e.Result): // The inputs are right, so the device that computed the result is at fault.
 			return e.Seat == 0
 		}
 	}

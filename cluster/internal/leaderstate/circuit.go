@@ -8,12 +8,17 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// joinRateKey stands for all nodes of an aggregation that have not been submitted yet.
+// joinRateKey is the rate key (see rateKey) that is assumed for all nodes of an aggregation that have not been
+// submitted yet.
 const joinRateKey = fsm.AggregateFamily + "/join"
 
-// rateKey groups the jobs that run at one speed. The jobs of all registered circuits with the same field
-// and hash suite are one group, so a new circuit needs no calibration and adds no key. The nodes of
-// aggregations have one group for each kind of program.
+// rateKey returns the key under which the scheduler tracks a device's proving speed for this statement. Jobs with the
+// same key are assumed to run at the same number of trace cells per second.
+//
+//   - The nodes of aggregations have one key for each kind of recursion program.
+//   - Each variant of a built-in circuit has its own key.
+//   - All registered (user-defined) circuits with the same field and hash suite share a key, so a new circuit needs no
+//     calibration and adds no key.
 func rateKey(p *fsm.Statement) string {
 	kind := jobspec.KindOfJob(p)
 	if kind.Recursive {

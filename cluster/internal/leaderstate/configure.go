@@ -12,7 +12,8 @@ import (
 // errHeartbeatIntervalChanged ends a session, because a worker learns the interval of its heartbeats only when a session begins.
 var errHeartbeatIntervalChanged = errors.New("the interval between heartbeats has changed")
 
-// Configure replaces the term's settings. The scheduler's configuration must be valid.
+// Configure replaces the scheduler's configuration, which must be valid, and the heartbeat interval. A new interval
+// closes all sessions, so that the workers reconnect and learn it.
 func (t *Term) Configure(c scheduler.Config, heartbeat time.Duration) {
 	if c != t.cfg.Scheduler {
 		t.cfg.Scheduler = c

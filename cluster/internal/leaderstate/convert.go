@@ -21,8 +21,13 @@ import (
 	"rpp-node/scheduler"
 )
 
-// What follows translates between the wire's words and the scheduler's. The wire's are
-// checked: a worker may send anything.
+// This file converts the workers' wire messages and the replicated state's jobs to the scheduler's types. A worker is
+// not trusted, so the parse functions validate its messages and bound their sizes.
+//
+// A part is a device's work on one job under one lease, and a fence is the unique ID of that lease. A resident part is
+// a part that a worker still holds from an earlier session. Some wire names differ from the scheduler's: a Crew is a
+// group of devices that share a proof, Seats are its participants, Seat is a rank (0 is the coordinator), Spoiled marks
+// an invalid proof, and CardBytes is a GPU's memory.
 
 func fenceOf(f *internalv1.Fence) scheduler.Fence {
 	return scheduler.Fence{Term: f.GetTerm(), Sequence: f.GetSequence()}
@@ -40,6 +45,7 @@ func protoFences(list []scheduler.Fence) []*internalv1.Fence {
 	return out
 }
 
+// digestOf converts b to a digest. ok is false unless b has exactly 32 bytes.
 func digestOf(b []byte) (d [32]byte, ok bool) {
 	if len(b) != len(d) {
 		return d, false
@@ -62,7 +68,8 @@ var outcomes = map[internalv1.Outcome]scheduler.Outcome{
 	internalv1.Outcome_OUTCOME_ORPHANED:        scheduler.Orphaned,
 }
 
-// feedOutcomes are the codes with which a worker reports that an attached witness is unavailable.
+// feedOutcomes refines the outcome Unavailable, by the report's error code, when the transfer of a witness from the
+// submitting program to the worker (the feed) has failed.
 var feedOutcomes = map[fault.Code]scheduler.Outcome{
 	fault.CodeBadFeed:     scheduler.BadFeed,
 	fault.CodeFeedStalled: scheduler.FeedStalled,
@@ -77,8 +84,11 @@ var orders = map[scheduler.Order]internalv1.Order{
 // gpuUUID matches the UUID of a GPU, which becomes a part of quarantine entries.
 var gpuUUID = regexp.MustCompile("^" + scheduler.UUIDPrefix + "[0-9a-f-]{36}$")
 
-// parseHello reads a worker's Hello. The devices' names must be the worker's own.
+// parseHello validates the first message of worker w, and converts it to the scheduler's event. The devices must be
+// named as deviceName names them, so that a worker cannot claim another worker's device.
 func parseHello(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, error) {
+	// An older worker omits CommandVersion, and supports version 1. The bit LevelAggregates is cleared because only
+	// Term.Join may set it, after it has compared the worker's aggregation programs with the leader's.
 	e := scheduler.WorkerJoined{Worker: w, Build: h.Build, Level: max(h.CommandVersion&^scheduler.LevelAggregates, 1), Draining: h.Draining, NoSplits: !h.Shares, NoJoins: !h.Grows, Process: h.Process}
 	e.KeepsWitness = !h.FreesWitness
 	e.NoFrugalJoins = !h.GrowsFrugally
@@ -101,7 +111,7 @@ func parseHello(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoin
 			continue
 		}
 		memory := d.MemoryBytes
-		if memory == 0 { // no limit of its own
+		if memory == 0 { // the device has no memory limit
 			memory = math.MaxInt64
 		}
 		e.Devices = append(e.Devices, scheduler.Device{
@@ -134,7 +144,8 @@ func parseHello(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoin
 	return e, nil
 }
 
-// reportedRates are the rates that a worker has measured for a device, without those that no measurement can give.
+// reportedRates returns the proving speeds, in cells per second, that a worker has measured for a device. It omits
+// values that no measurement can give: zero, negative, infinite and NaN.
 func reportedRates(d *internalv1.DeviceOffer) map[string]float64 {
 	rates := map[string]float64{}
 	maps.Copy(rates, d.Rates)
@@ -143,9 +154,9 @@ func reportedRates(d *internalv1.DeviceOffer) map[string]float64 {
 	return rates
 }
 
-// clampedRates are the rates that a worker says a device has, as far as they are believed until its
-// proofs are timed here: one that claims more than any machine does would get every job, one
-// that claims next to nothing would have submissions refused for the wait.
+// clampedRates returns a device's reported speeds, clamped to a plausible range. The scheduler uses them until it has
+// timed the device's proofs. Without the clamp, a device that claims an impossible speed would get every job, and a
+// device that claims almost no speed would cause submissions to be refused for their predicted wait.
 func clampedRates(d *internalv1.DeviceOffer) map[string]float64 {
 	rateMax := claimedThreadRateMax * float64(min(max(d.Threads, 1), claimedThreadsMax))
 	if scheduler.IsGPU(d.Kind) {
@@ -160,6 +171,7 @@ func clampedRates(d *internalv1.DeviceOffer) map[string]float64 {
 	return out
 }
 
+// parseHeartbeat validates a heartbeat of worker w, and converts it to the scheduler's event.
 func parseHeartbeat(w scheduler.WorkerID, h *internalv1.Heartbeat) (scheduler.Heartbeat, error) {
 	e := scheduler.Heartbeat{Worker: w, Draining: h.Draining}
 	if len(h.Devices) > maxDevices {
@@ -194,6 +206,8 @@ func parseHeartbeat(w scheduler.WorkerID, h *internalv1.Heartbeat) (scheduler.He
 	return e, nil
 }
 
+// parseReport validates worker w's report on a finished part, and converts it to the scheduler's event. It does not
+// check the proof file or set ProofDigest; Session.Parse does that.
 func parseReport(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Report, error) {
 	e := scheduler.Report{
 		Worker: w, Device: scheduler.DeviceID(r.Device), Fence: fenceOf(r.Fence), Outcome: outcomes[r.Outcome],
@@ -222,7 +236,7 @@ func parseReport(w scheduler.WorkerID, r *internalv1.PartReport) (scheduler.Repo
 	return e, nil
 }
 
-// schedulerJob is what the scheduler must know of a job.
+// schedulerJob converts a job of the replicated state to the scheduler's description of it.
 func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	job := scheduler.Job{
 		ID: scheduler.JobID(j.ID), Tenant: tenantOf(j), Spec: j.ID, RateKey: rateKey(&j.Statement),
@@ -236,7 +250,7 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	job.Level = t.jobLevel(j)
 	switch kind := jobspec.KindOfJob(&j.Statement); {
 	case kind.Witness == jobspec.FromCaller:
-		job.AttachedBytes = max(j.WitnessBytes, 1)
+		job.AttachedBytes = max(j.WitnessBytes, 1) // zero would mean that the witness is not attached
 	case kind.Key == jobspec.RegisteredKey:
 		job.InputBytes = j.WitnessBytes
 	}
@@ -251,13 +265,17 @@ func (t *Term) schedulerJob(j *fsm.Job) scheduler.Job {
 	return job
 }
 
-// splitProfileOf says how a job divides among devices, and which features they need.
+// splitProfileOf returns how a job can be divided among devices, and the capability bits that those devices need. The
+// zero profile means that the job is not split. If the log records no profile for a splittable job, a profile is
+// estimated from the job's size.
 func (t *Term) splitProfileOf(j *fsm.Job) (_ scheduler.SplitProfile, needs uint64) {
 	kind, circuit := jobspec.KindOfJob(&j.Statement), t.circuitOf(j)
 	switch {
 	case j.SplitProfile != fsm.StoredSplitProfile{}:
 		return jobspec.SchedulerSplitProfile(j.SplitProfile), circuit.Needs
-	case !kind.Splittable || kind.Witness == jobspec.FromCaller: // its caller could not limit the workers
+	// Without a recorded profile, an attached job (whose caller sends the witness directly to a worker) is not split,
+	// because its caller could not limit the number of workers.
+	case !kind.Splittable || kind.Witness == jobspec.FromCaller:
 		return scheduler.SplitProfile{}, circuit.Needs
 	}
 	profile, _ := soundness.ProfileByName(j.Profile) // an unknown profile has one block
@@ -265,7 +283,8 @@ func (t *Term) splitProfileOf(j *fsm.Job) (_ scheduler.SplitProfile, needs uint6
 	return scheduler.AssumedSplitProfile(blocks, uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)), j.Cells), circuit.Needs
 }
 
-// variantLevel is what a worker's release must know to prove a job of that key.
+// variantLevel returns the level that a worker needs for a variant of a built-in circuit. A level is the log version
+// that the worker's software supports, plus the bit LevelAggregates for the recursion programs of aggregations.
 func (t *Term) variantLevel(k fsm.VariantID) (level uint32) {
 	if t.cfg.VariantVersion != nil {
 		level = t.cfg.VariantVersion(k)
@@ -276,14 +295,15 @@ func (t *Term) variantLevel(k fsm.VariantID) (level uint32) {
 	return level
 }
 
-// jobLevel is level for a job. An older worker could not even read a circuit with later features, or download a large circuit.
-// It would call the witness of a heavy job invalid.
+// jobLevel returns the level (see variantLevel) that a worker needs for a job. An older worker could not read a circuit
+// with later features or download a large circuit, and it would report the witness of a heavy job as invalid.
 func (t *Term) jobLevel(j *fsm.Job) uint32 {
 	circuit := t.circuitOf(j)
 	return max(t.variantLevel(j.VariantID), jobspec.VersionOfNeeds(circuit.Needs), circuit.RequiredLogVersion(), jobspec.VersionOfJob(j))
 }
 
-// tenantOf is whose quota a job counts against: the first whose wish for it stands.
+// tenantOf returns the tenant whose quota a job counts against: the first tenant with an active subscription to the
+// job. It returns "" if there is no such tenant.
 func tenantOf(j *fsm.Job) string {
 	for _, s := range j.Subscriptions {
 		if s.Status == fsm.Active {
@@ -293,7 +313,7 @@ func tenantOf(j *fsm.Job) string {
 	return ""
 }
 
-// deviceName names a worker's device in the cluster.
+// deviceName returns the cluster-wide name of a worker's device i, such as "w1/0".
 func deviceName(w scheduler.WorkerID, i int) scheduler.DeviceID {
 	return scheduler.DeviceID(string(w) + "/" + strconv.Itoa(i))
 }

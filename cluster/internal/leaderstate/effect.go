@@ -9,59 +9,66 @@ import (
 	"rpp-node/cluster/release"
 )
 
-// Effect is what a term's owner is to do: one of the types below.
+// Effect is an action that a Term asks its owner to perform. It is one of the types below. Where a type names a method
+// of Term, the owner must call that method exactly once with the result, unless the term ends first.
 type Effect interface{ effect() }
 
-// Send has a message sent, after those before it. With Inline it is a grant whose witness must be
-// put in first; Term.WithdrawGrant hears if that fails.
+// Send asks the owner to send a message to a worker, after the earlier messages of that session. If InlineWitness is
+// set, the message is a grant into which the owner must first load the job's witness. If loading fails, the owner calls
+// Term.WithdrawGrant.
 type Send struct {
 	To            *Session
 	Message       *internalv1.LeaderMessage
 	InlineWitness bool
 }
 
-// CloseSession ends a session's stream.
+// CloseSession asks the owner to close a session's stream.
 type CloseSession struct {
 	Session *Session
 	Cause   error
 }
 
-// RequestReceipt asks a voter for a receipt. Term.ReceiptAnswered hears of it once.
+// RequestReceipt asks the owner to get a receipt from a voter: a signed statement that the voter has stored and
+// verified a proof. The result goes to Term.ReceiptAnswered.
 type RequestReceipt struct {
 	Voter   fsm.NodeID
 	Request release.ReceiptRequest
 	pending *pendingRelease
 }
 
-// Propose makes one attempt to commit a command, after a pause. Term.ProposeDone hears of it once,
-// within ProposeTimeout.
+// Propose asks the owner to wait for Delay, and then to make one attempt to commit a command to the Raft log. The
+// attempt is limited by ProposeTimeout. The result goes to Term.ProposeDone.
 type Propose struct {
 	Command fsm.Command
-	Data    []byte
+	Data    []byte // the encoded Command
 	Delay   time.Duration
 }
 
-// RunReference has a job proved on this node's portable kernels. Term.ReferenceDone hears of it once.
+// RunReference asks the owner to prove a job with the reference prover, which uses this node's portable CPU kernels.
+// The result goes to Term.ReferenceDone.
 type RunReference struct{ Job *fsm.Job }
 
-// RunAudit is Reference for the steps of a proof that is cut. Term.AuditDone hears of it once.
+// RunAudit asks the owner to repeat the steps of an invalid split proof with the reference prover (see audit.go). The
+// result goes to Term.AuditDone.
 type RunAudit struct {
 	Job   *fsm.Job
-	Group *internalv1.Crew // says how it was cut
+	Group *internalv1.Crew // the group of devices, which determines how the proof was divided
 	audit *audit
 }
 
-// PlanAggregation has the tree of an aggregation planned from the specs of its inputs. Term.AggregationPlanned hears of it once.
+// PlanAggregation asks the owner to compute the Tree of an aggregation from the specs of its inputs. The result goes to
+// Term.AggregationPlanned.
 type PlanAggregation struct {
 	Layout *fsm.AggregationLayout
 	Specs  [][]byte
 	of     *aggregation
 }
 
-// ListPlans has the plans of a job computed from its circuit and its record. Term.PlansListed hears of it once.
+// ListPlans asks the owner to compute the ways in which a job can be proved (see plans.go). The result goes to
+// Term.PlansListed.
 type ListPlans struct{ Job *fsm.Job }
 
-// StoreTimeline stores the timeline of a job that has ended.
+// StoreTimeline asks the owner to store the timeline of a job that has ended.
 type StoreTimeline struct {
 	Job      *fsm.Job
 	Timeline *rppv1.Timeline

@@ -12,26 +12,41 @@ import (
 	"rpp-node/scheduler"
 )
 
-// part is a lease that the worker may hold.
+// This file tracks leases, and sends the scheduler's decisions about them to the workers. A part is a device's work on
+// one job under one lease: a whole proof, or a share of a split proof. A fence (the Raft term and a sequence number)
+// identifies the lease. In the wire messages, a Crew is the group of devices of a split proof, and Seat is a rank in
+// the group, where 0 is the coordinator.
+
+// part is the leader's record of a lease that a worker may hold. It enters Term.parts when the leader grants the lease
+// (sendGrant), adopts it from a worker's earlier session (addDirective), or gets a report with an unknown fence
+// (handleReport). It then has these states:
+//
+//   - Leased: the worker may be computing. It may download the witness if the part is in Term.witnessLeases.
+//   - Ended (endLease): the lease was revoked or lost. The worker may no longer download the witness, but it may still
+//     report, or announce the part in a new session.
+//   - Reported: the worker keeps its report, and repeats it in each new session, until ackReport removes the part.
 type part struct {
 	job            fsm.JobID
 	worker         scheduler.WorkerID
 	device         scheduler.DeviceID
-	epoch          uint64 // of the job's keys; 0 if that is not known
-	reported       bool   // its report waits for the job's end
-	resultObserved bool   // the observer knows its result, which the worker repeats in each session
-	awaitsCommit   bool   // its report waits until the job's suspects are recorded
-	grantedAt      time.Time
-	group          *internalv1.Crew // nil for a whole proof
-	span           *rppv1.Span      // in its job's timeline
-	pauseSpan      *rppv1.Span      // the latest pause in which it was the guest or the paused part
+	epoch          uint64           // the generation of the circuit keys that the lease uses; 0 if unknown
+	reported       bool             // a report has arrived, and has not been acknowledged
+	resultObserved bool             // the Observer has the result, so a repeated report is not counted again
+	awaitsCommit   bool             // the acknowledgement waits until the job's suspects are in the log (suspects.go)
+	grantedAt      time.Time        // zero unless sendGrant created this record
+	group          *internalv1.Crew // nil for an unsplit proof that no device may join
+	span           *rppv1.Span      // the lease's span in the job's timeline; may be nil
+	pauseSpan      *rppv1.Span      // the latest pause in which this part was the preemptor or was paused
 }
 
+// sendGrant records a lease that the scheduler has granted, and sends the grant to the worker.
 func (t *Term) sendGrant(a scheduler.Grant) {
 	j := t.job(fsm.JobID(a.Job))
-	if j != nil && t.isHeld(j) && !t.isRunning(j.ID) { // it was under way when its family was frozen, and is to be tried again
+	// The job was put on hold during an earlier attempt, and this grant is a retry, which must not start. The job
+	// leaves the scheduler until the hold ends.
+	if j != nil && t.isHeld(j) && !t.isRunning(j.ID) {
 		t.removeJob(j.ID, nil)
-		t.step(scheduler.Dropped{Worker: a.Worker, Fence: a.Fence}) // which the worker never heard of
+		t.step(scheduler.Dropped{Worker: a.Worker, Fence: a.Fence}) // on behalf of the worker, which never gets the grant
 		return
 	}
 	now := t.cfg.Now()
@@ -48,7 +63,7 @@ func (t *Term) sendGrant(a scheduler.Grant) {
 		}
 	}
 	s := t.sessions[a.Worker]
-	if s == nil { // it left in this very step
+	if s == nil { // An earlier action of the same scheduler step has closed the session.
 		return
 	}
 	g := &internalv1.Grant{
@@ -71,6 +86,8 @@ func (t *Term) sendGrant(a scheduler.Grant) {
 	}
 	g.QuotientBytes = j.SplitProfile.WireBytes
 	kind := jobspec.KindOfJob(&j.Statement)
+	// PeakBytes is the predicted peak memory. The scheduler's prediction for this device replaces the job's recorded
+	// memory for an unsplit proof and for an open group.
 	if kind.Key == jobspec.RegisteredKey {
 		g.PeakBytes = j.MemoryBytes
 	}
@@ -80,6 +97,7 @@ func (t *Term) sendGrant(a scheduler.Grant) {
 	if a.Open {
 		g.PeakBytes, g.WitnessBytes = a.PeakBytes, j.WitnessBytes
 	}
+	// The cluster does not store an attached witness. The grant lists the clients that may send it to the worker.
 	if kind.Witness == jobspec.FromCaller {
 		g.Attached, g.WitnessBytes = true, j.WitnessBytes
 		for _, id := range t.callers[j.ID] {
@@ -88,11 +106,13 @@ func (t *Term) sendGrant(a scheduler.Grant) {
 			}
 		}
 	}
+	// A small witness travels in the grant. A device that joins a running proof gets the witness from its group.
 	inline := kind.Witness == jobspec.FromVoters && j.WitnessBytes <= inlineWitnessBytes && !a.Joins
 	t.sendAfterWelcome(Send{s, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}}, inline})
 }
 
-// addChildProofs tells the worker of a node of an aggregate which proofs it must download.
+// addChildProofs adds to the grant of an aggregation's node the digests of the child proofs that the worker must
+// download. It does nothing for other jobs.
 func (t *Term) addChildProofs(g *internalv1.Grant, j *fsm.Job) (err error) {
 	if jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromChildren {
 		return nil
@@ -105,7 +125,7 @@ func (t *Term) addChildProofs(g *internalv1.Grant, j *fsm.Job) (err error) {
 	return err
 }
 
-// isRunning tells whether a device holds the job, before another gets it as well.
+// isRunning reports whether the job has an unreported part that is a whole proof or a coordinator's part.
 func (t *Term) isRunning(id fsm.JobID) bool {
 	for _, p := range t.parts {
 		if p.job == id && !p.reported && p.group.GetSeat() == 0 {
@@ -115,7 +135,8 @@ func (t *Term) isRunning(id fsm.JobID) bool {
 	return false
 }
 
-// WithdrawGrant ends a lease that could not be handed over: no fault of the job or the worker.
+// WithdrawGrant ends a lease whose grant could not be completed or sent. The scheduler gets the outcome Unavailable,
+// because neither the job nor the worker is at fault.
 func (t *Term) WithdrawGrant(s *Session, g *internalv1.Grant, why error) {
 	t.cfg.Log.Warn("grant withdrawn", "job", scheduler.JobID(g.Job), "device", g.Device, "error", why)
 	t.endLease(fenceOf(g.Fence), "withdrawn")
@@ -126,7 +147,7 @@ func (t *Term) WithdrawGrant(s *Session, g *internalv1.Grant, why error) {
 	})
 }
 
-// AuthorizeWitnessRead says whether a worker holds a lease whose witness this is.
+// AuthorizeWitnessRead returns an error unless the worker may download the job's witness under the given lease.
 func (t *Term) AuthorizeWitnessRead(worker string, job fsm.JobID, fence scheduler.Fence) error {
 	if p := t.witnessLeases[fence]; p == nil || p.job != job || string(p.worker) != worker {
 		return fault.New(fault.CodeNoLease, "worker %s does not hold a lease on job %x with fence %s", worker, job[:6], fence)
@@ -140,7 +161,7 @@ func revokeMessage(a scheduler.Revoke) *internalv1.LeaderMessage {
 	}}}
 }
 
-// sendRenewal answers a heartbeat.
+// sendRenewal answers the worker's latest heartbeat with the list of the renewed leases.
 func (t *Term) sendRenewal(a scheduler.Renew) {
 	s := t.sessions[a.Worker]
 	if s == nil {
@@ -151,9 +172,12 @@ func (t *Term) sendRenewal(a scheduler.Renew) {
 	}}}})
 }
 
-// addDirective is part of the answer to Hello. A part is the worker's by the scheduler's word,
-// not by the worker's. A part that this term has not granted opens no witness: a worker that
-// really got it from an earlier leader has the witness, or else hands the part back.
+// addDirective applies the scheduler's decision about a part that a joining worker has announced in its Hello, and adds
+// the decision to the session's Welcome message. Only a part that the scheduler keeps is tracked, under the fence
+// a.Renewed; the worker's claim alone is not enough.
+//
+// A part that this term did not grant gives no access to the witness. A worker that really got the part from an earlier
+// leader already has the witness, or else hands the part back.
 func (t *Term) addDirective(a scheduler.Directive) {
 	s := t.sessions[a.Worker]
 	if s == nil {
@@ -163,11 +187,12 @@ func (t *Term) addDirective(a scheduler.Directive) {
 	if a.Order != scheduler.Idle {
 		d.Fence = protoFence(a.Fence)
 	}
+	// If this term already tracks the part, the announced record r replaces the old record p and inherits its state.
 	if p := t.parts[a.Fence]; p != nil && p.worker == a.Worker {
 		if r := s.resident[a.Fence]; r != nil && r.job == p.job {
 			r.span, r.resultObserved = p.span, p.resultObserved
-			if r.span != nil && !p.reported && a.Order == scheduler.KeepComputing { // The lease may have counted as lost.
-				r.span.Outcome = ""
+			if r.span != nil && !p.reported && a.Order == scheduler.KeepComputing {
+				r.span.Outcome = "" // Reopen the span, which may have been ended as lost.
 			}
 			if t.witnessLeases[a.Fence] != nil && a.Order == scheduler.KeepComputing {
 				t.witnessLeases[a.Renewed] = r
@@ -183,7 +208,7 @@ func (t *Term) addDirective(a scheduler.Directive) {
 	s.directives = append(s.directives, d)
 }
 
-// ackReport tells the worker that a report need not be kept.
+// ackReport removes a part, and sends Taken to its worker, which may then discard its report.
 func (t *Term) ackReport(f scheduler.Fence) {
 	p := t.parts[f]
 	if p == nil {
@@ -193,7 +218,7 @@ func (t *Term) ackReport(f scheduler.Fence) {
 	t.send(p.worker, takenMessage(f))
 }
 
-// removePart forgets a part.
+// removePart stops tracking a part.
 func (t *Term) removePart(f scheduler.Fence) {
 	t.endPause(f)
 	delete(t.parts, f)

@@ -11,7 +11,15 @@ import (
 	"rpp-node/scheduler"
 )
 
-// protoGroup tells a seat's worker where the others are.
+// A group is the set of devices that compute one split proof together. The participant of rank 0 is the coordinator,
+// and the others are helpers. Each participant owns some shards (ranges of rows) and has its own lease, which a fence
+// identifies. Devices may join an open group while its proof runs.
+//
+// In the wire messages, a Crew is a group, a Seat message is a participant, and the field Crew.Seat is the rank of the
+// device that the message is for.
+
+// protoGroup returns the group to include in a grant, so that the worker can connect to the other participants. It
+// returns nil if the grant has no group.
 func (t *Term) protoGroup(a scheduler.Grant) *internalv1.Crew {
 	if a.Participants == nil {
 		return nil
@@ -22,6 +30,8 @@ func (t *Term) protoGroup(a scheduler.Grant) *internalv1.Crew {
 	}
 }
 
+// protoParticipants converts participants to the wire format, and adds their node IDs and addresses. A participant that
+// has left keeps its entry, so that the ranks do not change.
 func (t *Term) protoParticipants(list []scheduler.Participant) (participants []*internalv1.Seat) {
 	for _, at := range list {
 		participant := &internalv1.Seat{Device: string(at.Device), Left: at.Left}
@@ -36,7 +46,7 @@ func (t *Term) protoParticipants(list []scheduler.Participant) (participants []*
 	return participants
 }
 
-// participantsOf reads the seats that a worker has announced. c may be nil.
+// participantsOf converts the participants of a group that a worker has announced. c may be nil.
 func participantsOf(c *internalv1.Crew) (participants []scheduler.Participant) {
 	for _, participant := range c.GetSeats() {
 		device := participant.Device[:min(len(participant.Device), maxReasonBytes)]
@@ -48,11 +58,12 @@ func participantsOf(c *internalv1.Crew) (participants []scheduler.Participant) {
 	return participants
 }
 
-// sendRegroup gives a member of an open group the present seats.
+// sendRegroup sends the current list of participants to one participant of an open group, and updates the leader's
+// record of that participant's lease.
 func (t *Term) sendRegroup(a scheduler.Regroup) {
 	participants := t.protoParticipants(a.Participants)
 	if p := t.parts[a.Fence]; p != nil && p.group != nil {
-		p.group = proto.CloneOf(p.group) // The grant may still be on its way out.
+		p.group = proto.CloneOf(p.group) // A grant that is still waiting to be sent may share the old message.
 		p.group.Seats = participants
 		if p.span != nil {
 			p.updateSpan()
@@ -61,7 +72,8 @@ func (t *Term) sendRegroup(a scheduler.Regroup) {
 	t.send(a.Worker, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Regroup{Regroup: &internalv1.Regroup{Fence: protoFence(a.Fence), Seats: participants}}})
 }
 
-// updateSpan gives the part's span its current role and share. Once a proof has helpers, the reason why it was not split is obsolete.
+// updateSpan updates the role and the number of shards in the part's timeline span. Once a proof has helpers, the
+// scheduler's reason for not splitting it is obsolete, and is replaced.
 func (p *part) updateSpan() {
 	p.span.Name, p.span.PlannedShards = p.role(), p.plannedShards()
 	if placement, _, alone := strings.Cut(p.span.Reason, "; not split: "); alone && hasHadHelpers(p.group) {
@@ -69,7 +81,8 @@ func (p *part) updateSpan() {
 	}
 }
 
-// role names the part's span in a timeline.
+// role returns the name of the part's span in a timeline: "help" for a helper, "conduct" for a coordinator that has had
+// helpers, and otherwise "prove".
 func (p *part) role() string {
 	switch {
 	case p.group.GetSeat() > 0:
@@ -88,7 +101,8 @@ func (p *part) plannedShards() uint32 {
 	return 0
 }
 
-// hasHadHelpers reports whether a group is more than a whole proof that others may join. c may be nil.
+// hasHadHelpers reports whether a group's proof is or was really split. It is false for nil, and for a proof that one
+// device began alone in an open group and that no other device has joined.
 func hasHadHelpers(c *internalv1.Crew) bool {
 	return c != nil && (!c.Open || len(c.Seats) > 1 || c.Resumes)
 }

@@ -3,39 +3,40 @@ package leaderstate
 import "time"
 
 const (
-	// maxDevices, maxResident and maxRates bound what a worker may announce.
+	// maxDevices, maxResident and maxRates bound the devices, the parts (leases held) and the speeds per device that a
+	// worker may list in a message.
 	maxDevices  = 64
 	maxResident = 1024
 	maxRates    = 256
-	// claimedRateMin and claimedThreadRateMax bound the rate, in cells a second and most for each thread,
-	// that a device is taken to have by its worker's word; of threads claimedThreadsMax count.
+	// A device's self-reported speed, in trace cells per second, is clamped to at least claimedRateMin, and to at most
+	// claimedThreadRateMax for each of up to claimedThreadsMax threads.
 	claimedRateMin       = 1e6
 	claimedThreadRateMax = 100e6
 	claimedThreadsMax    = 256
-	// maxNameBytes and maxReasonBytes bound a worker's words.
+	// maxNameBytes and maxReasonBytes bound the strings in a worker's messages.
 	maxNameBytes   = 64
 	maxReasonBytes = 4 << 10
-	// feedersMax identities may feed one lease of an attached job.
+	// feedersMax is the number of clients that may send the witness for one lease of an attached job.
 	feedersMax = 16
-	// auditsMax spoiled proofs may wait for the reference.
+	// auditsMax is the number of invalid split proofs that may wait for the reference prover at one time.
 	auditsMax = 4
 	// liveNodesMax bounds the live nodes of one aggregation, in place of the limits on live jobs.
 	liveNodesMax = 64
-	// receivedProofsMax proofs of one job are kept at most while it is disputed.
+	// receivedProofsMax is the number of different proofs of one job that are kept until the scheduler chooses one.
 	receivedProofsMax = 4
-	// SendQueueMax messages may wait for a worker's connection. One that is slower is
-	// gone for us.
+	// SendQueueMax is the number of messages that may wait for a worker's connection. A worker that falls further
+	// behind is treated as disconnected.
 	SendQueueMax = 256
-	// inlineWitnessBytes is the largest witness that travels with its grant.
+	// inlineWitnessBytes is the size of the largest witness that is sent inside a grant.
 	inlineWitnessBytes = 1 << 20
 	// ProposeTimeout bounds one attempt to commit a command.
 	ProposeTimeout = 5 * time.Second
-	// proposeRetryDelay is what lies between two attempts.
+	// proposeRetryDelay is the delay between two attempts to commit a command.
 	proposeRetryDelay = 100 * time.Millisecond
-	// releaseRetryDelay is how long a release that was refused waits before it is proposed again.
+	// releaseRetryDelay is the delay before a ReleaseJob command that the state machine refused is reconsidered.
 	releaseRetryDelay = time.Second
-	// usageInterval is how often device time is proposed.
+	// usageInterval is how often the tenants' device time is proposed to the log.
 	usageInterval = 10 * time.Second
-	// tickIntervalMax is the longest time between two looks at the clock.
+	// tickIntervalMax is the longest delay that Term.Effects allows before the next Tick.
 	tickIntervalMax = time.Second
 )

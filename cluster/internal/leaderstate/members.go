@@ -9,13 +9,15 @@ import (
 	"rpp-node/scheduler"
 )
 
-// The scheduler knows workers by name, and a name is free again when its member is removed. What
-// follows keeps the next worker of a name from inheriting leases, trust or the node's quarantine.
+// This file keeps the scheduler consistent with the cluster's membership. The scheduler identifies workers by name, but
+// a name can be reused after its member is removed. The code here compares node IDs, so that a new worker does not
+// inherit the leases, the trust or the quarantine of an earlier worker with the same name.
 
 // errRemoved ends the session of a worker that is no longer a member.
 var errRemoved = errors.New("the worker was removed from the cluster")
 
-// syncMembers follows who is a member, and who is drained.
+// syncMembers reads the members from the replicated state. It reports to the scheduler which workers were removed, and
+// which began or ceased to be drained (given no new work) or quarantined.
 func (t *Term) syncMembers() {
 	var members []*fsm.Member
 	t.cfg.State.View(func(s *fsm.State) { members = s.Members() })
@@ -35,7 +37,7 @@ func (t *Term) syncMembers() {
 			gone = append(gone, w)
 		}
 	}
-	slices.Sort(gone) // so that equal states give equal steps
+	slices.Sort(gone) // for a deterministic order of events
 	for _, w := range gone {
 		t.removeWorker(w)
 	}
@@ -48,7 +50,7 @@ func (t *Term) syncMembers() {
 	t.syncQuarantinedWorkers()
 }
 
-// isRemoved tells whether a session's worker was removed, or its name belongs to another member by now.
+// isRemoved reports whether a session's node was removed from the cluster, or its name belongs to another node.
 func (t *Term) isRemoved(s *Session) (revoked bool) {
 	t.cfg.State.View(func(state *fsm.State) { revoked = state.IsRevoked(s.node) })
 	owner, taken := t.members[s.worker]
@@ -63,10 +65,10 @@ func (t *Term) removeWorker(w scheduler.WorkerID) {
 	}
 	t.step(scheduler.WorkerLost{Worker: w, Reason: errRemoved.Error(), Dead: true})
 	delete(t.quarantinedWorkers, w)
-	t.step(scheduler.WorkerLifted{Worker: w}) // also a quarantine that the log does not hold yet
+	t.step(scheduler.WorkerLifted{Worker: w}) // unconditional, because a quarantine may not be in the log yet
 }
 
-// syncQuarantinedWorkers tells the scheduler which names belong to quarantined nodes.
+// syncQuarantinedWorkers translates the quarantined node IDs to worker names, and reports the changes to the scheduler.
 func (t *Term) syncQuarantinedWorkers() {
 	quarantined := map[scheduler.WorkerID]bool{}
 	t.cfg.State.View(func(s *fsm.State) {
@@ -89,7 +91,7 @@ func (t *Term) syncQuarantinedWorkers() {
 	t.quarantinedWorkers = quarantined
 }
 
-// nodeOf is the identifier of a worker.
+// nodeOf returns the node ID of a worker, or zero if the worker is unknown.
 func (t *Term) nodeOf(w scheduler.WorkerID) fsm.NodeID {
 	if s := t.sessions[w]; s != nil {
 		return s.node

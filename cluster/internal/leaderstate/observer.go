@@ -7,35 +7,36 @@ import (
 	"rpp-node/scheduler"
 )
 
-// Observer is told what happens, for metrics and health. Its methods must not block.
+// Observer receives the leader's events, for metrics and health checks. Its methods must not block.
 type Observer interface {
-	// Decided tells what one step of the scheduler has decided, oldest first, and how its counters have changed.
+	// Decided receives the decisions of one scheduler step, oldest first, and the counters before and after them.
 	Decided(decisions []scheduler.Decision, before, after scheduler.Counters)
-	// Granted tells how long a job waited for its first device.
+	// Granted receives the time that a job waited for its first device.
 	Granted(class string, waited time.Duration)
-	// Proved and Failed tell the result that a worker has reported for an attempt, once for each attempt in a term.
+	// Proved and Failed receive the result that a worker has reported for an attempt, once for each attempt in a term.
+	// bytes is the size of the proof file.
 	Proved(family string, took time.Duration, bytes int)
 	Failed(family string, outcome scheduler.Outcome)
-	// Refused tells what is not what it claims to be: a "worker"'s proof, a "witness", or the
-	// released "child" of a node. The job is nil if it is gone.
+	// Refused is called when data fails a check. what is "worker" for a worker's proof, "witness" for a job's witness,
+	// or "child" for a verified proof that an aggregation's recursive circuit rejects. j may be nil.
 	Refused(what string, j *fsm.Job)
 }
 
-// Tracer is an Observer that also wants to know how each job spent its time. Span tells what
-// it has done, from when on, and names and values of what is known of it.
+// Tracer is an optional interface of an Observer that records how each job spent its time. Span is called at the end of
+// a phase that began at from. details alternates between attribute names and values.
 type Tracer interface {
 	Span(job fsm.JobID, what Span, from time.Time, details ...string)
 }
 
-// Span is what a job has done.
+// Span names a phase in the life of a job.
 type Span string
 
-// The spans that a leader knows of.
+// The phases that the leader traces.
 const (
-	SpanQueue   Span = "queue"   // until its first device
-	SpanLease   Span = "lease"   // until the worker's report
-	SpanRelease Span = "release" // of a finished proof, until the cluster agrees that it is one
-	SpanJob     Span = "job"     // from its acceptance to its end
+	SpanQueue   Span = "queue"   // waiting for the first device
+	SpanLease   Span = "lease"   // from a grant until the worker's report
+	SpanRelease Span = "release" // from a finished proof until the voters have verified it and the log records that
+	SpanJob     Span = "job"     // from the job's acceptance until its end
 )
 
 type noopObserver struct{}

@@ -6,8 +6,12 @@ import (
 	"rpp-node/scheduler"
 )
 
-// beginPause begins a pause in the timeline of the job that is paused for a lease. It does nothing if the lease is no
-// guest, or if it has done so before.
+// A device can pause its running part (its work under one lease) to run a more urgent part, the preemptor. The
+// scheduler decides that. This file only records the pause as a span in the timeline of the paused job. Both parts
+// point to the span, so that the end of either lease ends it.
+
+// beginPause begins the span of the pause that the lease f causes. It does nothing if f is not a preemptor, or already
+// has a pause span.
 func (t *Term) beginPause(f scheduler.Fence) {
 	preemptor := t.parts[f]
 	if preemptor == nil || preemptor.pauseSpan != nil {
@@ -25,7 +29,7 @@ func (t *Term) beginPause(f scheduler.Fence) {
 	t.addSpan(pausedPart.job, preemptor.pauseSpan, t.cfg.Now())
 }
 
-// endPause ends the pause in which a lease is the guest or the paused part, if there is one.
+// endPause ends the span of the pause, if any, in which the lease f is the preemptor or the paused part.
 func (t *Term) endPause(f scheduler.Fence) {
 	if p := t.parts[f]; p != nil {
 		timeline.End(p.pauseSpan, t.cfg.Now(), "ended")

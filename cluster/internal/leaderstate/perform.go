@@ -10,10 +10,14 @@ import (
 	"rpp-node/scheduler"
 )
 
+// The scheduler is a state machine that takes events and returns actions. This file has the loop that drives it (step),
+// and turns each action into messages to workers, proposals to the Raft log, or other effects.
+
 // suspensionGapMin is the gap between two steps which shows that the process or its machine was suspended.
 const suspensionGapMin = tickIntervalMax + 3*time.Second
 
-// detectSuspension tells the scheduler of such a gap. That can end sessions, so it must precede the use of a session.
+// detectSuspension sends the event Resumed to the scheduler if more than suspensionGapMin has passed since the previous
+// call. The event can close sessions, so a caller must run detectSuspension before it looks up a session.
 func (t *Term) detectSuspension() {
 	last := t.lastStepAt
 	t.lastStepAt = t.cfg.Now()
@@ -22,13 +26,14 @@ func (t *Term) detectSuspension() {
 	}
 }
 
-// step lets the scheduler decide about an event, and does what it says. An event that comes
-// of an action waits until the actions before it are done.
+// step passes an event to the scheduler, and performs the resulting actions. An action may call step again. Such a
+// nested call only queues its event, so that all actions of one event are performed before the scheduler gets the next
+// event.
 func (t *Term) step(e scheduler.Event) {
 	t.detectSuspension()
 	t.events = append(t.events, e)
 	if len(t.events) > 1 {
-		return // within the loop below
+		return // a nested call: the outer call's loop processes the event
 	}
 	for ; len(t.events) > 0; t.events = t.events[1:] {
 		for _, a := range t.scheduler.Step(t.cfg.Now(), t.events[0]) {
@@ -47,7 +52,7 @@ func (t *Term) observeDecisions() {
 	}
 }
 
-// perform does one thing that the scheduler decided.
+// perform carries out one action of the scheduler.
 func (t *Term) perform(a scheduler.Action) {
 	switch a := a.(type) {
 	case scheduler.WakeAt:
@@ -57,9 +62,12 @@ func (t *Term) perform(a scheduler.Action) {
 	case scheduler.Regroup:
 		t.sendRegroup(a)
 	case scheduler.Revoke:
+		// A conditional revocation leaves the lease in place until the worker answers with Dropped.
 		if !a.IfUnstarted {
 			t.endLease(a.Fence, "revoked: "+a.Reason)
 		}
+		// The lease of a long-running part has expired. Closing the session, instead of sending the revocation, makes
+		// the worker reconnect and announce the part again, so that its work can be kept.
 		if s := t.sessions[a.Worker]; s != nil && a.Recoverable {
 			t.emit(CloseSession{s, errHeartbeatTimeout})
 			t.Leave(s, errHeartbeatTimeout)
@@ -85,7 +93,7 @@ func (t *Term) perform(a scheduler.Action) {
 	}
 }
 
-// performProposal proposes what only the whole cluster can decide.
+// performProposal carries out the actions that change the replicated state, by proposing a command to the Raft log.
 func (t *Term) performProposal(a scheduler.Action) {
 	switch a := a.(type) {
 	case scheduler.Fail:
@@ -103,8 +111,9 @@ func (t *Term) performProposal(a scheduler.Action) {
 	}
 }
 
-// quarantineDevice proposes the quarantine of a device, or of its card if that is possible. The scheduler has
-// noted the device's name. It must hold the name in the entry instead, because a lift will give that name.
+// quarantineDevice proposes to exclude a faulty device from work. If possible, the log entry names the device's GPU by
+// its UUID instead. The scheduler has already quarantined the device's name, so that quarantine is then moved to the
+// GPU's name: a later lift will carry the name in the log entry.
 func (t *Term) quarantineDevice(a scheduler.QuarantineDevice) {
 	c := &fsm.QuarantineDevice{Node: t.nodeOf(a.Worker), Reason: a.Reason}
 	t.cfg.State.View(func(s *fsm.State) { c.Device = s.DeviceSubject(string(a.Device), string(a.GPUID)) })
@@ -116,8 +125,9 @@ func (t *Term) quarantineDevice(a scheduler.QuarantineDevice) {
 	t.propose(c)
 }
 
-// failJob proposes the scheduler's verdict on a job. The input of a node or an import has been verified, so
-// if the job finds that input invalid, neither its tenant nor a device is at fault.
+// failJob proposes the failure of a job. The inputs of a recursive job are proofs that the cluster has already
+// verified. If such a job finds its input invalid, neither its tenant nor a device is at fault, and the job fails with
+// CodeVerifiersDisagree.
 func (t *Term) failJob(a scheduler.Fail) {
 	c := &fsm.FailJob{Job: fsm.JobID(a.Job), AcceptIndex: t.acceptIndexes[fsm.JobID(a.Job)], Code: failureCode(a.Code), Reason: a.Reason}
 	if a.Code == scheduler.CodeInvalidWitness {

@@ -14,18 +14,22 @@ import (
 	"rpp-node/scheduler"
 )
 
-// The log records only one number for the memory of a job, which every release understands. The job's plans follow from
-// its circuit and that record, and only the leader keeps them. A submission or an aggregation brings its plans. For any other job, the
-// leader has them listed, and schedules the job by its record until they arrive.
+// A plan is one way to prove a job, such as normal mode or the slower frugal mode, with the memory that it needs. The
+// Raft log records only one number for a job's memory, which every software version understands. The plans can be
+// derived from the job's circuit and its record in the log, and only the leader keeps them.
+//
+// A new submission or aggregation comes with its plans. For any other job, such as a job that an earlier leader
+// accepted, the leader emits a ListPlans effect, and schedules the job by its recorded memory until the plans arrive.
 
-// jobPlans has the plans by plansKey.
+// jobPlans caches plans. The keys of both maps come from plansKey; they are not job IDs, despite their type.
 type jobPlans struct {
 	cache       recentByJob[scheduler.Plans]
-	waitingJobs map[fsm.JobID][]fsm.JobID // the jobs for which a ListPlans effect is under way
+	waitingJobs map[fsm.JobID][]fsm.JobID // the jobs that wait for each unanswered ListPlans effect
 }
 
-// plansKey names what the plans of a job depend on. The recorded shape stands for the statement. It returns false for a job
-// that has only its record.
+// plansKey returns a digest of everything that a job's plans depend on, so that similar jobs share a cache entry. For a
+// registered circuit, the recorded sizes stand in for the statement. The result is false if no plans can be derived for
+// the job.
 func plansKey(j *fsm.Job) (fsm.JobID, bool) {
 	switch jobspec.KindOfJob(&j.Statement).Key {
 	case jobspec.NoKey:
@@ -40,12 +44,12 @@ func plansKey(j *fsm.Job) (fsm.JobID, bool) {
 	return blake3.Sum256(fmt.Append(j.Fingerprint[:], sp.LogHeights, j.WitnessBytes, j.SplitProfile.BaseBytes)), true
 }
 
-// CachePlans keeps the plans of a job that is about to be admitted.
+// CachePlans caches the plans of a job that is about to be admitted.
 func (t *Term) CachePlans(c *fsm.SubmitJob, plans scheduler.Plans) {
 	t.cachePlans(jobOfSubmission(c), plans)
 }
 
-// cachePlans keeps an equal list that it already has, so that like jobs share one list.
+// cachePlans caches a job's plans. It does not replace an equal list, so that similar jobs share one slice.
 func (t *Term) cachePlans(j *fsm.Job, plans scheduler.Plans) {
 	key, ok := plansKey(j)
 	if ok && plans != nil && !reflect.DeepEqual(t.plans.cache.values[key], plans) {
@@ -53,7 +57,8 @@ func (t *Term) cachePlans(j *fsm.Job, plans scheduler.Plans) {
 	}
 }
 
-// plansOf returns the plans of a job, or says that they are not known yet.
+// plansOf returns the cached plans of a job. pending is true if they are missing and a ListPlans effect can supply
+// them.
 func (t *Term) plansOf(j *fsm.Job) (_ scheduler.Plans, pending bool) {
 	key, ok := plansKey(j)
 	if plans, known := t.plans.cache.values[key]; ok && known {
@@ -62,7 +67,7 @@ func (t *Term) plansOf(j *fsm.Job) (_ scheduler.Plans, pending bool) {
 	return nil, ok && t.cfg.ListsPlans
 }
 
-// requestPlans has the plans of a job listed, unless that is already under way.
+// requestPlans adds a job to those that wait for its plans. Only the first job with a given key emits ListPlans.
 func (t *Term) requestPlans(j *fsm.Job) {
 	key, _ := plansKey(j)
 	if t.plans.waitingJobs[key] == nil {
@@ -71,7 +76,8 @@ func (t *Term) requestPlans(j *fsm.Job) {
 	t.plans.waitingJobs[key] = append(t.plans.waitingJobs[key], j.ID)
 }
 
-// PlansListed takes the answer to a ListPlans effect. After an error, it asks again for the jobs that remain.
+// PlansListed handles the result of a ListPlans effect, and passes the plans to the scheduler. After an error, it
+// requests the plans again if any waiting job is still active.
 func (t *Term) PlansListed(e ListPlans, plans scheduler.Plans, err error) {
 	key, _ := plansKey(e.Job)
 	waiting := slices.DeleteFunc(t.plans.waitingJobs[key], func(id fsm.JobID) bool { return t.acceptIndexes[id] == 0 })

@@ -8,8 +8,10 @@ import (
 	"rpp-node/scheduler"
 )
 
-// stageBounds has, for each stage, the fractions of the work between which the stage lies in most proofs. An older worker
-// omits a stage that begins just after another stage, so it reports the trace stage as prepare.
+// stageBounds gives, for each stage of the prover, the fractions of the total work between which the stage lies in most
+// proofs. For example, a proof in the quotient stage is usually 25% to 90% done. Prepare has the bounds of the trace
+// stage, because an older worker omits a stage that begins just after another stage, and so reports the trace stage as
+// prepare.
 var stageBounds = map[stark.Stage][2]float64{
 	stark.StagePrepare:  {0, 0.7},
 	stark.StageTrace:    {0, 0.7},
@@ -23,7 +25,8 @@ var stageBounds = map[stark.Stage][2]float64{
 	stark.StageQuery:    {0.85, 1},
 }
 
-// workOf reads how far a device's running part has come. If the device does not measure its work, the stage gives bounds.
+// workOf returns the progress of a device's running proof, from the device's entry in a heartbeat. The heartbeat counts
+// in millionths of the proof. If the device does not measure its work, stageBounds gives a rough estimate.
 func workOf(d *internalv1.DeviceState) scheduler.Work {
 	if d.Work == nil {
 		bounds := stageBounds[stark.Stage(d.Stage)]
@@ -35,7 +38,8 @@ func workOf(d *internalv1.DeviceState) scheduler.Work {
 	}
 }
 
-// keyWorkOf reads how far a device has come with the key of its running part.
+// keyWorkOf returns a device's progress in preparing the proving key for its running proof. The result is zero if the
+// heartbeat reports no such work.
 func keyWorkOf(d *internalv1.DeviceState) scheduler.Work {
 	if d.Key == nil {
 		return scheduler.Work{}

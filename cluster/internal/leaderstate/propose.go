@@ -8,20 +8,22 @@ import (
 	"rpp-node/scheduler"
 )
 
-// propose commits a command, trying again until it is answered or the term ends. Commands
-// are idempotent, so one whose fate is unknown is simply proposed again. What came of it
-// is learned from the state's changes, like everything else.
+// propose stamps a command with the time and the leader's name, and emits the effect that commits it to the Raft log.
+// ProposeDone retries until the state machine answers or the term ends. Commands are idempotent, so it is safe to
+// repeat a command that may already be committed. The resulting changes of state reach the term through StateChanged,
+// like all other changes.
 func (t *Term) propose(c fsm.Command) {
 	*c.CommandHeader() = fsm.Header{NowMS: t.cfg.Now().UnixMilli(), Actor: t.cfg.Name}
 	data, err := fsm.Encode(c)
-	if err != nil { // a bound that nothing we propose reaches
+	if err != nil { // not expected: the leader's commands stay within the limits of the encoding
 		t.cfg.Log.Error("could not propose a command", "error", err)
 		return
 	}
 	t.emit(Propose{Command: c, Data: data})
 }
 
-// ProposeDone takes what came of an attempt: the state machine's error, or the log's.
+// ProposeDone handles the result of a Propose effect. err is nil if the command was applied, the state machine's error
+// if the command was refused, or Raft's error if the outcome is unknown.
 func (t *Term) ProposeDone(p Propose, err error) {
 	var answer *fault.Error
 	switch {
@@ -30,7 +32,7 @@ func (t *Term) ProposeDone(p Propose, err error) {
 	case errors.As(err, &answer) && answer.Kind != fault.Unavailable:
 		t.cfg.Log.Warn("command refused", "error", err)
 		t.commandRefused(p.Command, answer)
-	default:
+	default: // There is no definite answer, so try again.
 		p.Delay = proposeRetryDelay
 		t.emit(p)
 		return
@@ -41,8 +43,7 @@ func (t *Term) ProposeDone(p Propose, err error) {
 	}
 }
 
-// commandAccepted looks at what a command has left over. A spec that is quarantined for one tenant
-// may be wanted by another, for whom its job goes on; for the scheduler it has ended.
+// commandAccepted does the follow-up work for a command that the state machine has applied.
 func (t *Term) commandAccepted(c fsm.Command) {
 	if n, ok := c.(*fsm.SubmitNode); ok {
 		t.nodeProposalDone(n, nil)
@@ -51,6 +52,9 @@ func (t *Term) commandAccepted(c fsm.Command) {
 	if !ok {
 		return
 	}
+	// A spec (the description of a job, whose digest is the job's ID) is quarantined for one tenant only. If another
+	// tenant has submitted the same spec, the job stays live in the replicated state although the scheduler has ended
+	// it. The job must then be given to the scheduler again.
 	j := t.job(fsm.JobID(q.Spec))
 	if j == nil || !j.IsLive() || t.acceptIndexes[j.ID] != j.AcceptIndex {
 		return
@@ -61,13 +65,13 @@ func (t *Term) commandAccepted(c fsm.Command) {
 	}
 }
 
-// commandRefused undoes what stood on a command that the state machine did not accept: a release
-// is judged anew a while later, when voters may have changed or a family been unfrozen.
+// commandRefused does the follow-up work for a command that the state machine has refused.
 func (t *Term) commandRefused(c fsm.Command, answer *fault.Error) {
 	if n, ok := c.(*fsm.SubmitNode); ok {
 		t.nodeProposalDone(n, answer)
 	}
-	if q, ok := c.(*fsm.QuarantineSpec); ok { // the list is full; the job ends in any case
+	// The quarantine list is full, but the job must still end.
+	if q, ok := c.(*fsm.QuarantineSpec); ok {
 		t.propose(&fsm.FailJob{Job: fsm.JobID(q.Spec), Code: fault.CodeQuarantined, Reason: q.Reason})
 		return
 	}
@@ -75,6 +79,8 @@ func (t *Term) commandRefused(c fsm.Command, answer *fault.Error) {
 	if !ok {
 		return
 	}
+	// The release of a proof is reconsidered after a delay. By then the voters may have changed, or the job's circuit
+	// family may no longer be frozen.
 	if a := t.pendingReleases[r.Job]; a != nil && a.digest == r.ProofDigest {
 		a.proposing, a.proposalRefused = false, true
 		a.gather.SetVoters(t.cfg.Voters())

@@ -7,13 +7,17 @@ import (
 	"rpp-node/scheduler"
 )
 
-// ErrInvalidWitness is Reference's answer that a job has no proof.
+// The reference prover runs on the leader, and uses only the portable CPU kernels. The scheduler asks for it when it
+// needs a result that does not depend on any worker, and compares that result with the workers' results.
+
+// ErrInvalidWitness is the reference prover's error for a job whose witness does not satisfy the circuit.
 var ErrInvalidWitness = errors.New("the witness is invalid")
 
-// ErrTooHeavy is Reference's answer that it will never prove a job of this size.
+// ErrTooHeavy is the reference prover's error for a job that is too large for it. A retry cannot succeed.
 var ErrTooHeavy = errors.New("the job is too heavy for a voter")
 
-// startReference has the job proved on the portable kernels.
+// startReference emits the effect that runs the reference prover. If the job no longer exists, it reports that to the
+// scheduler instead.
 func (t *Term) startReference(a scheduler.RunReference) {
 	if j := t.job(fsm.JobID(a.Job)); j != nil {
 		t.emit(RunReference{Job: j})
@@ -22,7 +26,7 @@ func (t *Term) startReference(a scheduler.RunReference) {
 	}
 }
 
-// ReferenceDone takes the digest of the reference's proof file, or why there is none.
+// ReferenceDone passes the result of a RunReference effect to the scheduler. file is the digest of the proof file.
 func (t *Term) ReferenceDone(r RunReference, file fsm.Digest, err error) {
 	e := scheduler.ReferenceResult{Job: scheduler.JobID(r.Job.ID), ProofDigest: file, InvalidWitness: errors.Is(err, ErrInvalidWitness)}
 	if err != nil {

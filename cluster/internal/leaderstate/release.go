@@ -10,20 +10,29 @@ import (
 	"rpp-node/scheduler"
 )
 
-// pendingRelease is a finished proof on its way to release.
+// To release a proof is to make it final and visible to clients. The leader sends the proof to the voters, and each
+// voter stores it, verifies it and answers with a signed receipt or a rejection. With receipts from a quorum, the
+// leader proposes a ReleaseJob command:
+//
+//	beginRelease -> requestReceipts -> ReceiptAnswered -> applyVerdict -> propose(ReleaseJob)
+
+// pendingRelease is a finished proof that has not been released yet. It collects receipts while proposing is false.
+// Once a quorum has signed, proposing is true, and no more receipts are requested. If the state machine refuses the
+// command, commandRefused clears proposing again. The pendingRelease is dropped when the job is removed, the voters
+// reject the proof, or the scheduler chooses another proof.
 type pendingRelease struct {
 	job             fsm.JobID
-	assembler       fsm.NodeID
+	assembler       fsm.NodeID // the worker that reported the proof
 	file            []byte
 	digest          fsm.Digest
-	gather          Gather
-	retryAt         time.Time // when a voter may be asked again; zero if all have been asked
-	proposing       bool      // receipts suffice
-	proposalRefused bool      // the state machine did not accept the release: judge again
+	gather          Gather    // chooses the voters to ask, and counts their answers
+	retryAt         time.Time // when to call gather.Next again; zero means in the next Effects, without a timer
+	proposing       bool      // the ReleaseJob command has been proposed
+	proposalRefused bool      // the command was refused, so the verdict must be applied again at retryAt
 	startedAt       time.Time
 }
 
-// beginRelease begins to collect receipts.
+// beginRelease begins to collect receipts for the proof that the scheduler has chosen among those in receivedProofs.
 func (t *Term) beginRelease(a scheduler.Assembled) {
 	id := fsm.JobID(a.Job)
 	if t.pendingReleases[id] != nil && t.pendingReleases[id].digest == a.ProofDigest {
@@ -39,19 +48,20 @@ func (t *Term) beginRelease(a scheduler.Assembled) {
 		t.step(scheduler.ProofLost{Job: a.Job, ProofDigest: a.ProofDigest, Reason: "the leader no longer has the proof file"})
 		return
 	}
-	delete(t.receivedProofs, id) // the others are not needed any more: they have been compared
+	delete(t.receivedProofs, id) // The scheduler has compared the other proofs, so they are no longer needed.
 	t.pendingReleases[id] = &pendingRelease{
 		job: id, assembler: proof.node, file: proof.file, digest: proof.digest,
 		gather: t.cfg.Seams.gather(release.NewGather(proof.node, t.cfg.Voters())), startedAt: t.cfg.Now(),
 	}
 }
 
-// requestReceipts puts the questions that are due to the voters.
+// requestReceipts emits the receipt requests that are due, and sets t.receiptRetryAt to the time of the next retry.
 func (t *Term) requestReceipts() {
 	now := t.cfg.Now()
 	t.receiptRetryAt = time.Time{}
 	for _, id := range sortedJobIDs(t.pendingReleases) {
 		a := t.pendingReleases[id]
+		// a is nil if a verdict in an earlier iteration has removed the entry.
 		if a == nil || a.proposing {
 			continue
 		}
@@ -72,11 +82,13 @@ func (t *Term) requestReceipts() {
 	}
 }
 
-// ReceiptAnswered takes a voter's answer: a receipt that is checked, a *release.Rejection, or why there is neither.
+// ReceiptAnswered handles the result of a RequestReceipt effect. If err is nil, r is a receipt that the caller has
+// already checked. A *release.Rejection means that the voter refuses the proof. Any other error means that the voter
+// gave no answer.
 func (t *Term) ReceiptAnswered(q RequestReceipt, r fsm.Receipt, err error) {
 	a, voter := q.pending, q.Voter
 	if t.pendingReleases[a.job] != a {
-		return // it is over
+		return // The release has ended or was replaced since the request.
 	}
 	var rejection *release.Rejection
 	switch {
@@ -92,7 +104,7 @@ func (t *Term) ReceiptAnswered(q RequestReceipt, r fsm.Receipt, err error) {
 	}
 }
 
-// proofLogAttrs begins a log line about the proof of a job.
+// proofLogAttrs returns the leading attributes of a log line about a job's proof.
 func (t *Term) proofLogAttrs(id fsm.JobID) []any {
 	attrs := []any{"target", "plonky3", "job", id}
 	if j := t.job(id); j != nil {
@@ -101,7 +113,8 @@ func (t *Term) proofLogAttrs(id fsm.JobID) []any {
 	return attrs
 }
 
-// applyVerdict acts on what the answers amount to.
+// applyVerdict proposes the release if the voters have accepted the proof, and reports the rejection to the scheduler
+// if they have refused it. It does nothing while the verdict is open or the release is being proposed.
 func (t *Term) applyVerdict(a *pendingRelease, v release.Verdict) {
 	switch {
 	case a.proposing:
@@ -113,17 +126,17 @@ func (t *Term) applyVerdict(a *pendingRelease, v release.Verdict) {
 		code, reason := a.gather.Rejection()
 		t.observeRefusedInput("worker", a.job)
 		delete(t.pendingReleases, a.job)
-		t.ackReportsOfJob(a.job) // or the worker would report the same proof again, instead of proving
+		t.ackReportsOfJob(a.job) // Otherwise the worker would report the same proof again instead of proving anew.
 		t.step(scheduler.ProofRejected{Job: scheduler.JobID(a.job), ProofDigest: a.digest, Code: code, Reason: reason})
 	}
 }
 
-// observeRefusedInput tells the observer of something that is not what it claims to be.
+// observeRefusedInput calls Observer.Refused for a job.
 func (t *Term) observeRefusedInput(what string, id fsm.JobID) {
 	t.cfg.Observer.Refused(what, t.job(id))
 }
 
-// ackReportsOfJob tells workers that reports of the job need not be kept.
+// ackReportsOfJob acknowledges all reports of a job, so that the workers can discard them.
 func (t *Term) ackReportsOfJob(id fsm.JobID) {
 	var reported []scheduler.Fence
 	for fence, p := range t.parts {

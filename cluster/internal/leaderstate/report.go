@@ -12,7 +12,13 @@ import (
 	"rpp-node/scheduler"
 )
 
-// verifyProofDigest is that of the proof file in a report.
+// A worker sends a report when a part (a device's work on a job under one lease) ends, with a proof or with a failure.
+// The worker keeps the report, and repeats it in each new session, until the leader acknowledges it. A fence is the ID
+// of a lease. In the wire messages, Seats are the participants of a split proof, and Seat is a rank among them. Rank 0
+// is the coordinator, or the only device of an unsplit proof; only that rank delivers a proof.
+
+// verifyProofDigest checks the size and the digest of the proof file in a report, and returns the digest. It does not
+// verify the proof.
 func verifyProofDigest(r *internalv1.PartReport) (d fsm.Digest, err *fault.Error) {
 	if len(r.ProofFile) > container.MaxRegisteredBytes {
 		return d, fault.New(fault.CodeTooBig, "the proof file has %d bytes, but the limit is %d", len(r.ProofFile), container.MaxRegisteredBytes)
@@ -24,26 +30,30 @@ func verifyProofDigest(r *internalv1.PartReport) (d fsm.Digest, err *fault.Error
 	return d, nil
 }
 
-// receivedProof is a finished proof as it came in.
+// receivedProof is a proof file from a worker's report. The voters have not verified it yet.
 type receivedProof struct {
-	node   fsm.NodeID
+	node   fsm.NodeID // the worker that reported it
 	file   []byte
 	digest fsm.Digest
 }
 
-// handleReport lets the scheduler decide about a report. The worker keeps a proof until its job
-// has ended, so that a leader that dies meanwhile costs no second one.
+// handleReport checks a worker's report, records it, and passes it to the scheduler. Most failures are acknowledged at
+// once. A usable proof is acknowledged only when its job ends or the proof is discarded, so that the job need not be
+// proved again if this leader fails before the release.
 func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
 	r := m.raw.GetReport()
 	epoch, file := r.Epoch, r.ProofFile
-	if m.proofErr != nil { // it ends the attempt, not the session: in the next, the worker would say the same
+	// A corrupt proof file ends the attempt but not the session, because the worker would only repeat the same report
+	// in its next session.
+	if m.proofErr != nil {
 		t.cfg.Log.Error("refused a worker's report of a proof", "target", "plonky3", "worker", s.worker, "job", fsm.JobID(e.Job), "epoch", epoch, "fence", e.Fence, "error", m.proofErr)
 		t.cfg.Observer.Refused("worker", nil)
 		e.Outcome, e.Code, e.Reason = scheduler.Unavailable, string(m.proofErr.Code), m.proofErr.Error()
 	}
 	id := fsm.JobID(e.Job)
 	j, p := t.job(id), t.parts[e.Fence]
-	if epoch == 0 && p != nil { // a release that does not say works in the epoch of its lease
+	// The epoch is the generation of the circuit's keys. An older worker omits it, and uses the epoch of its lease.
+	if epoch == 0 && p != nil {
 		epoch = p.epoch
 	}
 	if e.Outcome == scheduler.Proved && t.isEpochOver(j, epoch) {
@@ -56,13 +66,15 @@ func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
 		t.send(s.worker, takenMessage(e.Fence))
 		return
 	}
-	// Bytes are kept of a job's holders only: others could fill its place with garbage.
+	// A proof file is kept only if it comes from a lease on this job. Otherwise any worker could displace the real
+	// proof from receivedProofs with garbage.
 	proved := e.Outcome == scheduler.Proved && t.acceptIndexes[id] != 0 && p != nil && p.job == id && p.group.GetSeat() == 0
 	if p != nil && !p.reported && p.job == id {
 		t.recordViolation(id, r)
 		t.observeAttempt(p, j, e, r)
 	}
-	if p == nil { // nobody's lease any more; the scheduler will say so
+	// The lease is unknown. It is tracked so that the report can be acknowledged; the scheduler decides what it means.
+	if p == nil {
 		p = &part{job: id, worker: s.worker, device: e.Device}
 		t.parts[e.Fence] = p
 	}
@@ -70,6 +82,7 @@ func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
 		t.recordReport(p, e, r)
 		t.recordJournal(p, r.Journal)
 	}
+	// Translate the ranks that the device could not connect to into device IDs.
 	for i, participant := range p.group.GetSeats() {
 		if slices.Contains(r.Unreached, uint32(i)) {
 			e.Unreached = append(e.Unreached, scheduler.DeviceID(participant.Device))
@@ -91,8 +104,9 @@ func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
 	}
 }
 
-// observeAttempt tells the observer the result of an attempt. Like the worker's own metrics, it leaves out the failures
-// that another member of a group may have caused, and the grants that a worker declines without an attempt.
+// observeAttempt passes the result of an attempt to the Observer, once for each part. Like the worker's own metrics, it
+// leaves out the failures that another participant of a group may have caused, and the grants that a worker declines
+// without an attempt.
 func (t *Term) observeAttempt(p *part, j *fsm.Job, e scheduler.Report, r *internalv1.PartReport) {
 	if j == nil || p.resultObserved {
 		return
@@ -119,7 +133,7 @@ func (t *Term) observeAttempt(p *part, j *fsm.Job, e scheduler.Report, r *intern
 	}
 }
 
-// keepProof holds a proof until the scheduler has settled which one counts.
+// keepProof stores a proof until the scheduler chooses which proof of the job to release. It ignores a duplicate.
 func (t *Term) keepProof(id fsm.JobID, a *receivedProof) {
 	list := t.receivedProofs[id]
 	for _, b := range list {
@@ -127,7 +141,7 @@ func (t *Term) keepProof(id fsm.JobID, a *receivedProof) {
 			return
 		}
 	}
-	if len(list) == receivedProofsMax { // the oldest has been judged long since
+	if len(list) == receivedProofsMax { // Drop the oldest proof, which the scheduler evaluated long ago.
 		list = slices.Delete(list, 0, 1)
 	}
 	t.receivedProofs[id] = append(list, a)

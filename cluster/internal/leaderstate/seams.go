@@ -9,7 +9,7 @@ import (
 	"rpp-node/scheduler"
 )
 
-// Scheduler is what a leader uses of scheduler.Scheduler.
+// Scheduler is the subset of scheduler.Scheduler that a Term uses. It is an interface so that Seams can wrap it.
 type Scheduler interface {
 	Step(now time.Time, e scheduler.Event) []scheduler.Action
 	Admit(now time.Time, a scheduler.AdmissionRequest) scheduler.Verdict
@@ -24,7 +24,7 @@ type Scheduler interface {
 	TakeDecisions() ([]scheduler.Decision, scheduler.Counters)
 }
 
-// Gather is what a leader uses of release.Gather.
+// Gather is the subset of release.Gather, which collects the voters' receipts for a proof, that a Term uses.
 type Gather interface {
 	Next(now time.Time) ([]release.Asking, time.Time)
 	Signed(r fsm.Receipt) release.Verdict
@@ -36,8 +36,8 @@ type Gather interface {
 	Rejection() (code, reason string)
 }
 
-// Seams wrap the pieces of a term, for the record of the load, the simulator's oracle and its planted
-// bugs. What is nil is taken as it is.
+// Seams holds optional hooks that wrap the components of a Term. The real leader uses them to record the cluster's
+// load. The simulator uses them to check invariants and to inject bugs. A nil hook leaves its component unwrapped.
 type Seams struct {
 	Scheduler func(*scheduler.Scheduler) Scheduler
 	Gather    func(*release.Gather) Gather
@@ -57,7 +57,8 @@ func (s *Seams) gather(inner *release.Gather) Gather {
 	return s.Gather(inner)
 }
 
-// CheckInvariants says what the term keeps that nothing will ever need.
+// CheckInvariants returns an error if the term has leaked state, such as proofs or leases of jobs that are no longer in
+// the scheduler.
 func (t *Term) CheckInvariants() error {
 	for _, id := range sortedJobIDs(t.receivedProofs) {
 		if n := len(t.receivedProofs[id]); n > receivedProofsMax || t.acceptIndexes[id] == 0 {
@@ -73,7 +74,8 @@ func (t *Term) CheckInvariants() error {
 	return nil
 }
 
-// RetainedCounts counts the leases that the term remembers, and the proofs that it has not settled.
+// RetainedCounts returns the number of leases that the term tracks, and the number of reported proofs among which the
+// scheduler has not chosen yet.
 func (t *Term) RetainedCounts() (parts, proofs int) {
 	for _, list := range t.receivedProofs {
 		proofs += len(list)

@@ -13,34 +13,49 @@ import (
 	"rpp-node/scheduler"
 )
 
-// Session is a worker that is connected.
+// A session is one connection of a worker to the leader:
+//
+//	worker                leader
+//	Hello             ->  NewSession, Term.Join
+//	                  <-  Welcome, with a directive for each resident part
+//	Heartbeat, Report ->  Session.Parse, Term.Receive
+//	(disconnects)         Term.Leave
+//
+// A part is a device's work on a job under one lease, and a fence is the ID of that lease. A resident part is a part
+// that the worker still holds from an earlier session, possibly with an earlier leader. A directive says whether the
+// worker may continue that part.
+
+// Session is the leader's state for one connection of a worker. A worker has at most one current session, in
+// Term.sessions, and messages from its other sessions are ignored. Parse reads only the immutable field worker, so it
+// may run on any goroutine. The other fields belong to the Term from the call of Join.
 type Session struct {
 	worker       scheduler.WorkerID
 	node         fsm.NodeID
-	version      string
-	aggregateSet []byte // of the aggregation programs that the worker has
+	version      string // the worker's software version
+	aggregateSet []byte // identifies the aggregation programs that the worker has
 	hello        scheduler.WorkerJoined
 	slowRates    slowRates
-	// resident is what Hello names, until the scheduler has said which of it counts; directives
-	// are its answers, collected while it takes the worker in.
+	// resident has the parts that Hello announced, and directives collects the scheduler's decisions about them for the
+	// Welcome message. Both are nil after the worker has joined.
 	resident          map[scheduler.Fence]*part
 	directives        []*internalv1.Directive
-	welcomed          bool
-	beforeWelcome     []Send    // what waits for the welcome
-	heartbeatSequence uint64    // sequence of the heartbeat that is being answered
+	welcomed          bool      // messages may be sent; until then they are queued in beforeWelcome
+	beforeWelcome     []Send    // messages that must follow the Welcome message
+	heartbeatSequence uint64    // the number of the latest heartbeat, which a renewal echoes
 	lastHeartbeatAt   time.Time // when the worker joined or sent its last heartbeat
 }
 
 // errReplaced ends a session whose worker has opened another.
 var errReplaced = errors.New("the worker has opened another session")
 
-// errHeartbeatTimeout ends a session in which the lease of a long part has expired.
+// errHeartbeatTimeout ends a session in which the lease of a long-running part has expired.
 var errHeartbeatTimeout = errors.New("the worker's heartbeats have not arrived")
 
 // supersededTimeout is longer than a leader needs to notice that it has been replaced.
 const supersededTimeout = 10 * time.Second
 
-// NewSession reads the first message of a worker whose certificate names it.
+// NewSession validates the first message of a worker, which must be Hello. node and name must come from the worker's
+// certificate.
 func NewSession(node fsm.NodeID, name string, first *internalv1.WorkerMessage) (*Session, error) {
 	h := first.GetHello()
 	if h == nil {
@@ -59,14 +74,14 @@ func NewSession(node fsm.NodeID, name string, first *internalv1.WorkerMessage) (
 	return s, nil
 }
 
-// Message is a worker's, checked.
+// Message is a worker's message that Session.Parse has validated.
 type Message struct {
 	raw      *internalv1.WorkerMessage
 	event    scheduler.Event
-	proofErr *fault.Error // of a report's proof file
+	proofErr *fault.Error // set if a report's proof file is too large or corrupt
 }
 
-// Parse checks a later message. An error ends the session.
+// Parse validates a message that follows Hello. After an error, the caller must end the session.
 func (s *Session) Parse(raw *internalv1.WorkerMessage) (m Message, err error) {
 	m.raw = raw
 	switch of := raw.Of.(type) {
@@ -86,7 +101,7 @@ func (s *Session) Parse(raw *internalv1.WorkerMessage) (m Message, err error) {
 	return m, err
 }
 
-// Receive takes a message, unless its worker has another session by now.
+// Receive handles a worker's message. It ignores the message if s is no longer the worker's current session.
 func (t *Term) Receive(s *Session, m Message) {
 	t.detectSuspension()
 	if t.sessions[s.worker] != s {
@@ -101,6 +116,7 @@ func (t *Term) Receive(s *Session, m Message) {
 	case scheduler.Report:
 		t.handleReport(s, e, m)
 	case scheduler.Dropped:
+		// Dropped answers a revocation. A worker may answer only for its own leases.
 		if p := t.parts[e.Fence]; p != nil && p.worker != s.worker {
 			return
 		}
@@ -114,8 +130,10 @@ func (t *Term) Receive(s *Session, m Message) {
 
 var errSuperseded = errors.New("the worker has a part from a later leader")
 
-// isSuperseded tells whether the worker's parts show that this leader has been replaced. It would cancel what its successor has
-// granted. The doubt ends after supersededTimeout, because a cluster that is restored from a backup may have an earlier term.
+// isSuperseded reports whether the worker holds a lease of a later Raft term, which suggests that this leader has been
+// replaced. If this leader accepted the worker, it would cancel leases that its successor has granted. The first such
+// worker starts a timer. After supersededTimeout the result is always false, because a cluster that was restored from a
+// backup may really have an earlier term.
 func (t *Term) isSuperseded(s *Session) bool {
 	if !slices.ContainsFunc(s.hello.Resident, func(r scheduler.Resident) bool { return r.Fence.Term > t.number }) {
 		return false
@@ -126,10 +144,11 @@ func (t *Term) isSuperseded(s *Session) bool {
 	return t.cfg.Now().Sub(t.laterTermSeenAt) < supersededTimeout
 }
 
-// Join takes a worker in.
+// Join makes s the worker's current session, registers the worker with the scheduler, and sends the Welcome message. It
+// closes the session instead if the worker was removed, or if this leader seems to have been replaced.
 func (t *Term) Join(s *Session) {
 	t.detectSuspension()
-	if t.members[s.worker] != s.node { // it may be faster than the news of its membership
+	if t.members[s.worker] != s.node { // A new worker can connect before StateChanged reports its membership.
 		t.syncMembers()
 	}
 	if t.isRemoved(s) {
@@ -151,10 +170,11 @@ func (t *Term) Join(s *Session) {
 	if bytes.Equal(s.aggregateSet, t.cfg.AggregateSet[:]) {
 		e.Level |= scheduler.LevelAggregates
 	}
+	// Work with circuit keys that have expired is useless, so the scheduler must not adopt it.
 	e.Resident = slices.DeleteFunc(e.Resident, func(r scheduler.Resident) bool {
 		return t.isEpochOver(t.job(fsm.JobID(r.Job)), s.resident[r.Fence].epoch)
 	})
-	// The scheduler learns only of workers that it knows who is drained.
+	// The scheduler ignores Drain for an unknown worker, so the event is repeated once the worker has joined.
 	drained := t.drained[s.worker]
 	e.Draining = e.Draining || drained
 	t.step(e)
@@ -177,24 +197,24 @@ func (t *Term) isOutboundOnly(s *Session) bool {
 	return t.cfg.OutboundOnly != nil && t.cfg.OutboundOnly(s.node)
 }
 
-// Leave ends a session.
+// Leave handles the end of a session, and reports the loss of the worker to the scheduler.
 func (t *Term) Leave(s *Session, why error) {
 	if t.sessions[s.worker] != s {
-		return // it has another by now
+		return // The session was already replaced or removed.
 	}
 	delete(t.sessions, s.worker)
 	t.step(scheduler.WorkerLost{Worker: s.worker, Reason: why.Error()})
 	t.cfg.Log.Info("worker left", "worker", s.worker, "reason", why)
 }
 
-// send gives a worker a message, if it is connected.
+// send sends a message to a worker. The message is dropped if the worker is not connected.
 func (t *Term) send(w scheduler.WorkerID, m *internalv1.LeaderMessage) {
 	if s := t.sessions[w]; s != nil {
 		t.sendAfterWelcome(Send{To: s, Message: m})
 	}
 }
 
-// sendAfterWelcome has a message sent. Welcome goes before everything else.
+// sendAfterWelcome emits a message, or queues it if the Welcome message, which must come first, has not been sent.
 func (t *Term) sendAfterWelcome(m Send) {
 	if m.To.welcomed {
 		t.emit(m)

@@ -7,8 +7,9 @@ import (
 	"rpp-node/scheduler"
 )
 
-// slowRates are the rates below claimedRateMin that a worker has measured, by device and key. The
-// scheduler plans with claimedRateMin until it has timed a proof, but operators see the measurement.
+// slowRates holds the proving speeds below claimedRateMin that a worker has measured, in trace cells per second, by
+// device and rate key (see rateKey). The scheduler assumes claimedRateMin for such a device until it has timed a proof,
+// but the status shows operators the real measurement.
 type slowRates map[scheduler.DeviceID]map[string]float64
 
 func slowRatesOf(offers []*internalv1.DeviceOffer) slowRates {
@@ -21,7 +22,7 @@ func slowRatesOf(offers []*internalv1.DeviceOffer) slowRates {
 	return slow
 }
 
-// applyTo replaces those rates of a device that are still the lower bound.
+// applyTo edits d.Rates in place: it restores the measured value of each rate that is still clamped to claimedRateMin.
 func (s slowRates) applyTo(d scheduler.DeviceView) {
 	for key, rate := range s[d.ID] {
 		if d.Rates[key] == claimedRateMin {

@@ -5,23 +5,24 @@ import (
 	"rpp-node/scheduler"
 )
 
-// View is what the leader knows beyond the replicated state.
+// View is a snapshot of the leader's state that is not replicated: the scheduler's state and the connected workers.
 type View struct {
 	scheduler.View
-	Workers map[string]Worker // connected, by name
+	Workers map[string]Worker // the connected workers, by name
 }
 
-// Worker is a worker that is connected.
+// Worker describes a connected worker.
 type Worker struct {
 	Version string
 	Build   string
 	Silent  bool // its heartbeats have stopped
 }
 
-// View tells how things stand.
+// View returns a snapshot of the scheduler and the connected workers.
 func (t *Term) View() View {
 	v := View{t.scheduler.View(), make(map[string]Worker, len(t.sessions))}
-	// The scheduler's clock advances only with events, and no event may arrive while a job waits for a worker.
+	// The scheduler's clock advances only with events, and no event may arrive while a job waits for a worker. So add
+	// the time since the last event, unless every job is only waiting for its client to connect or to send the witness.
 	if v.Queued+v.Leased > v.CallerAbsent+v.Unfed {
 		v.OldestUnproven += max(t.cfg.Now().Sub(v.Now), 0)
 	}
@@ -36,12 +37,12 @@ func (t *Term) View() View {
 	return v
 }
 
-// Job tells what the scheduler knows of a job; false if it has none of that name.
+// Job returns the scheduler's view of a job, or false if the scheduler does not have the job.
 func (t *Term) Job(id fsm.JobID) (scheduler.JobView, bool) {
 	return t.scheduler.Job(scheduler.JobID(id))
 }
 
-// AttemptedJobs returns the views of the live jobs that have had a lease in this term. All other live jobs wait.
+// AttemptedJobs returns the views of the live jobs that have had a lease in this term. All other live jobs are waiting.
 func (t *Term) AttemptedJobs() map[fsm.JobID]scheduler.JobView {
 	views := make(map[fsm.JobID]scheduler.JobView, len(t.timelines))
 	for id := range t.timelines {
@@ -52,7 +53,8 @@ func (t *Term) AttemptedJobs() map[fsm.JobID]scheduler.JobView {
 	return views
 }
 
-// OtherJob converts the scheduler's field Other to the field other_job of a message.
+// OtherJob encodes the ID of the job that a scheduler's reason refers to (its field Other) for the field other_job of a
+// message. It returns nil for the zero ID.
 func OtherJob(id scheduler.JobID) []byte {
 	if id == (scheduler.JobID{}) {
 		return nil

@@ -6,7 +6,12 @@ import (
 	"rpp-node/scheduler"
 )
 
-// suspectsOf is scheduler.Job.Suspects.
+// A hiding job asks for a zero-knowledge proof. When a check of such a job's proof fails, the scheduler marks workers
+// that took part as suspects, which must not be given the job again. This file stores the suspects in the Raft log, so
+// that the restriction survives a change of leader.
+
+// suspectsOf converts a job's replicated suspects to the scheduler's type. It returns nil if no suspects were ever
+// recorded.
 func suspectsOf(j *fsm.Job) *scheduler.Suspects {
 	if j.Suspects.Revision == 0 {
 		return nil
@@ -32,6 +37,7 @@ func (t *Term) recordSuspects(a scheduler.RecordSuspects) {
 		reason := fsm.TruncateReason(a.Reason + ", but the cluster cannot record that: " + err.Message)
 		command = &fsm.FailJob{Job: id, AcceptIndex: t.acceptIndexes[id], Code: fault.CodeSuspectWorkers, Reason: reason}
 	}
+	// Delay the acknowledgement of the report that caused the change; see ackCommittedReport.
 	if p := t.parts[a.Report]; p != nil {
 		p.awaitsCommit = true
 		t.reportsAwaitingCommit[command] = a.Report
@@ -39,7 +45,7 @@ func (t *Term) recordSuspects(a scheduler.RecordSuspects) {
 	t.propose(command)
 }
 
-// checkRecordable says why the log cannot hold a command.
+// checkRecordable returns an error if a command cannot be encoded, or needs a later log version than the cluster uses.
 func (t *Term) checkRecordable(c fsm.Command) (refusal *fault.Error) {
 	if _, err := fsm.Encode(c); err != nil {
 		return fault.Of(err)
@@ -48,8 +54,8 @@ func (t *Term) checkRecordable(c fsm.Command) (refusal *fault.Error) {
 	return refusal
 }
 
-// ackCommittedReport lets a coordinator drop the report of a failed check, once the command that records it has been answered.
-// Until then, the coordinator would repeat the report to the next leader.
+// ackCommittedReport acknowledges the report of a failed check, if one is waiting for the answer to command c. Until
+// then the worker keeps the report, and would repeat it to the next leader if the command were lost.
 func (t *Term) ackCommittedReport(c fsm.Command) {
 	if fence, ok := t.reportsAwaitingCommit[c]; ok {
 		delete(t.reportsAwaitingCommit, c)

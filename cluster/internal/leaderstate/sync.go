@@ -12,7 +12,11 @@ import (
 	"rpp-node/scheduler"
 )
 
-// syncAll gives the scheduler what the replicated state knows.
+// This file keeps the scheduler consistent with the replicated state. An event from the state machine only says what
+// has changed. Each sync function reads the current state and compares it with the term's copy, so repeating a sync is
+// harmless, and syncAll recovers from missed events.
+
+// syncAll brings the term and the scheduler up to date with the whole replicated state.
 func (t *Term) syncAll() {
 	t.syncQuarantine()
 	t.syncMembers()
@@ -22,7 +26,7 @@ func (t *Term) syncAll() {
 	t.syncAggregations()
 }
 
-// StateChanged follows one change of the replicated state.
+// StateChanged handles one change of the replicated state.
 func (t *Term) StateChanged(e fsm.Event) {
 	switch e.Kind {
 	case fsm.Resync:
@@ -47,6 +51,7 @@ func (t *Term) StateChanged(e fsm.Event) {
 	case fsm.MembersChanged:
 		t.syncMembers()
 	case fsm.VotersChanged:
+		// The quorum has changed, so count the receipts of each unreleased proof again.
 		for _, id := range sortedJobIDs(t.pendingReleases) {
 			a := t.pendingReleases[id]
 			if a == nil {
@@ -59,19 +64,21 @@ func (t *Term) StateChanged(e fsm.Event) {
 	}
 }
 
-// traceSpan tells who traces what a job has done until now.
+// traceSpan reports a phase of a job that ends now, if the Observer is a Tracer.
 func (t *Term) traceSpan(job fsm.JobID, what Span, from time.Time, details ...string) {
 	if tracer, ok := t.cfg.Observer.(Tracer); ok {
 		tracer.Span(job, what, from, details...)
 	}
 }
 
+// job returns a job from the replicated state, or nil if there is no such job.
 func (t *Term) job(id fsm.JobID) (j *fsm.Job) {
 	t.cfg.State.View(func(s *fsm.State) { j, _ = s.Job(id) })
 	return j
 }
 
-// isEpochOver says whether work for a job counts for nothing because its keys' epoch is over.
+// isEpochOver reports whether the given generation (epoch) of the job's circuit keys has expired, so that work with
+// those keys must be discarded. It is false if j is nil.
 func (t *Term) isEpochOver(j *fsm.Job, epoch uint64) (over bool) {
 	if j != nil {
 		t.cfg.State.View(func(s *fsm.State) { over = s.IsEpochOver(j.VariantID, epoch) })
@@ -79,7 +86,8 @@ func (t *Term) isEpochOver(j *fsm.Job, epoch uint64) (over bool) {
 	return over
 }
 
-// syncJobs makes the scheduler's jobs those of the state, whatever was missed.
+// syncJobs makes the scheduler's jobs equal to the live jobs of the replicated state, except for the held jobs that
+// have not started (see isHeld).
 func (t *Term) syncJobs() {
 	var jobs []*fsm.Job
 	t.cfg.State.View(func(s *fsm.State) {
@@ -97,10 +105,11 @@ func (t *Term) syncJobs() {
 	}
 }
 
+// syncJob does the work of syncJobs for one job.
 func (t *Term) syncJob(id fsm.JobID) {
 	j := t.job(id)
 	if j != nil && j.IsLive() && (!t.isHeld(j) || t.hasStarted(id)) {
-		if t.acceptIndexes[id] != j.AcceptIndex { // ended and revived since we looked
+		if t.acceptIndexes[id] != j.AcceptIndex { // The job is new, or it ended and was submitted again.
 			t.removeJob(id, nil)
 		}
 		t.addJob(j)
@@ -109,6 +118,7 @@ func (t *Term) syncJob(id fsm.JobID) {
 	t.removeJob(id, j)
 }
 
+// addJob gives a job to the scheduler. If the scheduler already has the job, addJob only updates its settings.
 func (t *Term) addJob(j *fsm.Job) {
 	if t.acceptIndexes[j.ID] != 0 {
 		t.syncSubscriptions(j)
@@ -122,21 +132,21 @@ func (t *Term) addJob(j *fsm.Job) {
 	t.step(scheduler.JobAccepted{Job: job, Reservation: t.takeReservation(j.ID)})
 }
 
-// hasStarted says whether a device has a job, or has proved it.
+// hasStarted reports whether the scheduler has the job and the job is not queued, as when it is running or proved.
 func (t *Term) hasStarted(id fsm.JobID) bool {
 	v, ok := t.scheduler.Job(scheduler.JobID(id))
 	return ok && t.acceptIndexes[id] != 0 && v.State != scheduler.JobQueued
 }
 
-// isHeld says whether no device may begin with a live job. The scheduler does not know of those
-// that wait: they come as new ones when they are let go. What is under way goes on, and is not
-// released until then.
+// isHeld reports whether a live job is on hold, because its circuit family is frozen or its witness is quarantined. A
+// held job that is waiting is removed from the scheduler, and is added as a new job when the hold ends. A held job that
+// has started continues, but its proof is not released until the hold ends.
 func (t *Term) isHeld(j *fsm.Job) (held bool) {
 	t.cfg.State.View(func(s *fsm.State) { held = s.CheckJobRunnable(j) != nil })
 	return held
 }
 
-// frozenFamilies is the set of frozen families.
+// frozenFamilies returns the names of the circuit families that an operator has frozen.
 func (t *Term) frozenFamilies() map[string]bool {
 	frozen := map[string]bool{}
 	t.cfg.State.View(func(s *fsm.State) {
@@ -149,7 +159,9 @@ func (t *Term) frozenFamilies() map[string]bool {
 	return frozen
 }
 
-// removeJob ends what goes on for a job that has ended.
+// removeJob removes a job from the scheduler, acknowledges its reports, and drops the term's state for it. j is the
+// job's replicated record, which says how the job ended. It is nil if the record is gone, or if the job is removed only
+// to be added again later.
 func (t *Term) removeJob(id fsm.JobID, j *fsm.Job) {
 	if t.acceptIndexes[id] == 0 {
 		return
@@ -183,7 +195,7 @@ func (t *Term) removeJob(id fsm.JobID, j *fsm.Job) {
 	}
 }
 
-// syncQuarantine follows the quarantine list.
+// syncQuarantine reports the added and the lifted entries of the replicated quarantine list to the scheduler.
 func (t *Term) syncQuarantine() {
 	var list []fsm.Quarantine
 	t.cfg.State.View(func(s *fsm.State) { list = s.Quarantine() })
@@ -191,7 +203,7 @@ func (t *Term) syncQuarantine() {
 	for _, q := range t.quarantines {
 		before[q] = true
 	}
-	witnessesChanged := false // came or went
+	witnessesChanged := false // A witness was quarantined or cleared, which changes the set of held jobs.
 	for _, q := range list {
 		current[q] = true
 		witnessesChanged = witnessesChanged || q.Kind == fsm.QuarantinedWitness && !before[q]
@@ -212,7 +224,7 @@ func (t *Term) syncQuarantine() {
 	}
 }
 
-// isStillQuarantined says whether an entry was only replaced by a newer one.
+// isStillQuarantined reports whether list has an entry for the same subject as q, in which case q was only replaced.
 func isStillQuarantined(list []fsm.Quarantine, q fsm.Quarantine) bool {
 	for _, r := range list {
 		if r.Kind == q.Kind && r.Subject == q.Subject && r.Tenant == q.Tenant {
@@ -222,6 +234,7 @@ func isStillQuarantined(list []fsm.Quarantine, q fsm.Quarantine) bool {
 	return false
 }
 
+// applyQuarantine reports a new entry to the scheduler. syncQuarantine handles nodes and witnesses separately.
 func (t *Term) applyQuarantine(q fsm.Quarantine) {
 	switch q.Kind {
 	case fsm.QuarantinedDevice:
@@ -235,8 +248,9 @@ func (t *Term) applyQuarantine(q fsm.Quarantine) {
 	}
 }
 
-// applySpecQuarantine tells the scheduler of a quarantined spec. If that tenant's job is still live, another
-// tenant wants it: it begins again as the other tenant's job, or the scheduler would fail it.
+// applySpecQuarantine reports to the scheduler that a spec (whose digest is the job's ID) is quarantined for one
+// tenant. If that tenant's job is still live, another tenant has submitted it too. The job is then removed first and
+// added again under the other tenant, because the scheduler would otherwise fail it.
 func (t *Term) applySpecQuarantine(q fsm.Quarantine, spec [32]byte) {
 	j := t.job(spec)
 	v, _ := t.Job(spec)
@@ -250,6 +264,7 @@ func (t *Term) applySpecQuarantine(q fsm.Quarantine, spec [32]byte) {
 	}
 }
 
+// liftQuarantine undoes applyQuarantine.
 func (t *Term) liftQuarantine(q fsm.Quarantine) {
 	switch q.Kind {
 	case fsm.QuarantinedDevice:
@@ -259,7 +274,7 @@ func (t *Term) liftQuarantine(q fsm.Quarantine) {
 			t.step(scheduler.SpecLifted{Tenant: q.Tenant, Spec: d})
 		}
 	case fsm.ClosedTenant:
-		t.step(scheduler.IntakeClosed{Tenant: q.Subject})
+		t.step(scheduler.IntakeClosed{Tenant: q.Subject}) // a zero Until reopens the tenant's intake
 	}
 }
 

@@ -24,7 +24,8 @@ func (t *Term) syncTenants() {
 	t.step(e)
 }
 
-// syncSubscriptions tells the scheduler if a job that it knows has another tenant, priority or limit on workers by now.
+// syncSubscriptions updates the scheduler if the tenant, the priority or the device limit of one of its jobs has
+// changed. Several tenants can subscribe to the same job, and these values follow from the subscriptions.
 func (t *Term) syncSubscriptions(j *fsm.Job) {
 	tenant := tenantOf(j)
 	priority, devicesMax := j.UrgencyFor(tenant).Priority, int(j.WorkersMax())
@@ -33,16 +34,18 @@ func (t *Term) syncSubscriptions(j *fsm.Job) {
 	}
 }
 
-// usageProposals is the state of the proposals of device time. Only one is open at a time, because the state machine
-// recognises a repeated batch only if no other batch came in between.
+// usageProposals tracks the RecordUsage commands, which record in the Raft log how much device time each tenant has
+// used. At most one command is in flight, because the state machine recognises a retried batch only if no other batch
+// came in between.
 type usageProposals struct {
-	dueAt      time.Time
-	batchCount uint64
-	inFlight   bool
-	remaining  []fsm.DeviceTime // what did not fit into the last batch
+	dueAt      time.Time        // when to collect device time from the scheduler again
+	batchCount uint64           // the number of batches proposed in this term
+	inFlight   bool             // a batch is unanswered; ProposeDone clears this
+	remaining  []fsm.DeviceTime // collected times that did not fit into the last batch
 }
 
-// proposeUsage proposes the tenants' device time when that is due. Time is dropped while the log's version has no usage.
+// proposeUsage proposes the next batch of the tenants' device time, if a batch is due. The batch is dropped if the
+// cluster's log version does not have the RecordUsage command yet.
 func (t *Term) proposeUsage() {
 	u := &t.usage
 	if u.inFlight || len(u.remaining) == 0 && t.cfg.Now().Before(u.dueAt) {
@@ -59,7 +62,7 @@ func (t *Term) proposeUsage() {
 	t.cfg.State.View(func(s *fsm.State) { u.inFlight = len(c.Times) > 0 && s.CheckLogVersion(c) == nil })
 	if u.inFlight {
 		u.batchCount++
-		c.Batch = t.number<<32 + u.batchCount
+		c.Batch = t.number<<32 + u.batchCount // unique across terms
 		t.propose(c)
 	}
 }

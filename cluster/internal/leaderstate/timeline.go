@@ -11,6 +11,11 @@ import (
 	"rpp-node/scheduler"
 )
 
+// A job's timeline records, as a list of spans, which device worked on the job and when. It is purely diagnostic. The
+// leader builds it in memory from grants, heartbeats and reports, starting with the job's first lease in this term, and
+// has it stored when the job ends. Each part (a device's work under one lease, identified by a fence) has one lease
+// span. In the wire messages, Seats are the participants of a split proof.
+
 // addSpan adds a span that ends now to a job's timeline, if it has one.
 func (t *Term) addSpan(id fsm.JobID, s *rppv1.Span, from time.Time) {
 	if r := t.timelines[id]; r != nil {
@@ -18,7 +23,8 @@ func (t *Term) addSpan(id fsm.JobID, s *rppv1.Span, from time.Time) {
 	}
 }
 
-// beginLeaseSpan begins a part's span, unless it has one.
+// beginLeaseSpan begins a part's span, and creates the job's timeline if necessary. It does nothing if the part already
+// has a span, or if the scheduler does not have the job. other is the job that reason refers to, or zero.
 func (t *Term) beginLeaseSpan(p *part, reason string, other scheduler.JobID) {
 	if p.span != nil || t.acceptIndexes[p.job] == 0 {
 		return
@@ -34,7 +40,9 @@ func (t *Term) beginLeaseSpan(p *part, reason string, other scheduler.JobID) {
 // recordHeartbeat adds what a heartbeat says about its worker's parts to their timelines.
 func (t *Term) recordHeartbeat(s *Session, h *internalv1.Heartbeat) {
 	beat := timeline.Beat{At: t.cfg.Now(), Every: t.cfg.Heartbeat}
-	for _, d := range h.Devices { // A guest that an earlier leader has granted is among the waiting parts.
+	// A preemptor that an earlier leader granted did not pass through sendGrant, so its pause is recorded here.
+	// Heartbeats list a preemptor among the waiting parts.
+	for _, d := range h.Devices {
 		for _, f := range d.Waiting {
 			t.beginPause(fenceOf(f))
 		}
@@ -47,6 +55,7 @@ func (t *Term) recordHeartbeat(s *Session, h *internalv1.Heartbeat) {
 	if len(h.Parts) > 0 {
 		return
 	}
+	// The heartbeat has no details of parts, so fall back on the stage that each device reports.
 	for _, d := range h.Devices {
 		if p, r := t.partAndRecorder(s, d.Running); r != nil {
 			r.Staged(p.span, beat, time.Duration(d.RunningMs)*time.Millisecond, d.Stage)
@@ -54,7 +63,8 @@ func (t *Term) recordHeartbeat(s *Session, h *internalv1.Heartbeat) {
 	}
 }
 
-// partAndRecorder returns a worker's own part with the recorder of its job, which is nil if there is no such part.
+// partAndRecorder returns the part with fence f and the recorder of its job's timeline. Both are nil unless the part
+// belongs to the session's worker. The recorder is also nil if the job has no timeline.
 func (t *Term) partAndRecorder(s *Session, f *internalv1.Fence) (*part, *timeline.Recorder) {
 	p := t.parts[fenceOf(f)]
 	if p == nil || p.worker != s.worker {
@@ -63,7 +73,7 @@ func (t *Term) partAndRecorder(s *Session, f *internalv1.Fence) (*part, *timelin
 	return p, t.timelines[p.job]
 }
 
-// endLease ends the span of a lease, and the right to read its witness.
+// endLease ends the span of a lease with the given outcome, and withdraws the worker's right to download the witness.
 func (t *Term) endLease(f scheduler.Fence, outcome string) {
 	delete(t.witnessLeases, f)
 	t.endPause(f)
@@ -72,7 +82,8 @@ func (t *Term) endLease(f scheduler.Fence, outcome string) {
 	}
 }
 
-// recordReport ends it by its report, which says more than whatever has ended it before.
+// recordReport ends a part's span with the outcome in its report. That outcome replaces an earlier outcome, such as
+// "lost", because the report is more informative.
 func (t *Term) recordReport(p *part, e scheduler.Report, m *internalv1.PartReport) {
 	if r := t.timelines[p.job]; r != nil && p.span != nil {
 		p.span.Outcome = ""
@@ -81,7 +92,8 @@ func (t *Term) recordReport(p *part, e scheduler.Report, m *internalv1.PartRepor
 	}
 }
 
-// storeTimeline lets the timeline of a job go that the scheduler has no more.
+// storeTimeline drops the timeline of a job that has left the scheduler. If the job has ended, it first emits the
+// effect that stores the timeline, and adds the job's work to the recent activity.
 func (t *Term) storeTimeline(id fsm.JobID, j *fsm.Job) {
 	if r := t.timelines[id]; r != nil && j != nil && !j.IsLive() {
 		t.emit(StoreTimeline{j, r.Timeline(t.cfg.Now(), timeline.NotReported)})
@@ -90,7 +102,7 @@ func (t *Term) storeTimeline(id fsm.JobID, j *fsm.Job) {
 	delete(t.timelines, id)
 }
 
-// Timeline is that of a live job; nil if it has had no lease in this term.
+// Timeline returns the timeline of a live job, or nil if the job has had no lease in this term.
 func (t *Term) Timeline(id fsm.JobID) *rppv1.Timeline {
 	if r := t.timelines[id]; r != nil {
 		return r.Timeline(t.cfg.Now(), "")
@@ -98,7 +110,7 @@ func (t *Term) Timeline(id fsm.JobID) *rppv1.Timeline {
 	return nil
 }
 
-// LeaseTimeline is Timeline without the steps.
+// LeaseTimeline is like Timeline, but omits the prover's steps within the leases.
 func (t *Term) LeaseTimeline(id fsm.JobID) *rppv1.Timeline {
 	if r := t.timelines[id]; r != nil {
 		return r.Leases(t.cfg.Now())

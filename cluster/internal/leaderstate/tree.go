@@ -5,15 +5,17 @@ import (
 	"rpp-node/scheduler"
 )
 
-// Tree is the plan of an aggregation, with the job of each node. It follows from the aggregation's
-// request and the specs of its inputs, so every leader with the same set plans the same tree.
+// Tree is the plan of an aggregation, which combines several proofs into one by a tree of recursive proofs. The tree
+// depends only on the aggregation's request and the specs of its inputs, so every leader with the same set of recursion
+// programs plans the same tree.
 type Tree struct {
 	Nodes  []TreeNode // each node after its children
-	Root   fsm.JobID
-	Leaves uint32
+	Root   fsm.JobID  // the job whose proof is the result of the aggregation
+	Leaves uint32     // the number of original proofs that the result covers
 }
 
-// TreeNode is a node of a Tree.
+// TreeNode is one recursive proof of a Tree: its place in the tree, the statement and the resource demand of its job,
+// and the ways in which a device can prove it.
 type TreeNode struct {
 	fsm.TreeNode
 	fsm.Statement
@@ -21,7 +23,8 @@ type TreeNode struct {
 	Plans scheduler.Plans
 }
 
-// Fill enters the shape of the tree into the layout that it was planned for.
+// Fill copies the root, the number of leaves and the structure of the tree into the layout that the tree was planned
+// for.
 func (t *Tree) Fill(l *fsm.AggregationLayout) {
 	l.Root, l.Leaves, l.Nodes = t.Root, t.Leaves, make([]fsm.TreeNode, len(t.Nodes))
 	for i, n := range t.Nodes {
