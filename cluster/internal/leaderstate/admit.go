@@ -93,8 +93,9 @@ func (t *Term) CheckQueueLimits(tenant string, c scheduler.Class) error {
 // CancelReservation returns a job's reservation, if it has one, to the scheduler. It is called when an admitted job is
 // not accepted after all.
 func (t *Term) CancelReservation(job fsm.JobID) {
-	if r := t.takeReservation(job); r != 0 {
-		t.scheduler.Release(r)
+	reservation := t.takeReservation(job)
+	if reservation != 0 {
+		t.scheduler.Release(reservation)
 	}
 }
 

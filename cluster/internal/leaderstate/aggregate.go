@@ -32,6 +32,11 @@ type aggregation struct {
 	pendingCells uint64             // the trace cells of the unsubmitted nodes, as last reported to the scheduler
 }
 
+// isLiveIn reports whether the replicated record a, which may be nil, is live and belongs to the same submission as g.
+func (g *aggregation) isLiveIn(a *fsm.Aggregation) bool {
+	return a != nil && a.IsLive() && a.AcceptIndex == g.acceptIndex
+}
+
 // AdmitAggregation returns nil if an aggregation may be proposed now. The check uses the node that needs the most
 // memory. The nodes do not pass admission control again when they are submitted.
 func (t *Term) AdmitAggregation(l *fsm.AggregationLayout, tree *Tree) error {
@@ -82,7 +87,7 @@ func (t *Term) advanceAggregations() {
 		var a *fsm.Aggregation
 		t.cfg.State.View(func(s *fsm.State) { a, _ = s.Aggregation(id) })
 		g := t.aggregations[id]
-		if g != nil && (a == nil || !a.IsLive() || a.AcceptIndex != g.acceptIndex) {
+		if g != nil && !g.isLiveIn(a) {
 			delete(t.aggregations, id)
 			t.step(scheduler.WorkAhead{ID: id}) // zero cells clear the aggregation's backlog in the scheduler
 			g = nil
@@ -101,7 +106,11 @@ func (t *Term) beginAggregation(id fsm.AggregationID) {
 	var p PlanAggregation
 	t.cfg.State.View(func(s *fsm.State) {
 		if a, ok := s.Aggregation(id); ok && a.IsLive() {
-			p = PlanAggregation{&a.AggregationLayout, s.InputSpecs(&a.AggregationLayout), &aggregation{id: id, acceptIndex: a.AcceptIndex, proposing: map[uint32]bool{}}}
+			p = PlanAggregation{
+				Layout: &a.AggregationLayout,
+				Specs:  s.InputSpecs(&a.AggregationLayout),
+				of:     &aggregation{id: id, acceptIndex: a.AcceptIndex, proposing: map[uint32]bool{}},
+			}
 		}
 	})
 	if p.of == nil {
@@ -125,7 +134,8 @@ func (t *Term) AggregationPlanned(p PlanAggregation, tree *Tree, err error) {
 	case tree.Root != p.Layout.Root || len(tree.Nodes) != len(p.Layout.Nodes):
 		t.failAggregation(g, fault.New(fault.CodeAggregateSet, "leader %s plans another tree than the leader that accepted the aggregation", t.cfg.Name))
 	default:
-		g.tree, g.jobs, t.dirtyAggregations[g.id] = tree, map[fsm.JobID]bool{}, true
+		g.tree, g.jobs = tree, map[fsm.JobID]bool{}
+		t.dirtyAggregations[g.id] = true
 		for _, in := range p.Layout.Inputs {
 			g.jobs[in.Job] = true
 		}
@@ -143,7 +153,7 @@ func (t *Term) submitReadyNodes(g *aggregation) {
 	work := scheduler.WorkAhead{ID: g.id, RateKey: joinRateKey}
 	t.cfg.State.View(func(s *fsm.State) {
 		a, ok := s.Aggregation(g.id)
-		if !ok || !a.IsLive() || a.AcceptIndex != g.acceptIndex || s.CheckAggregationRunnable(a) != nil {
+		if !ok || !g.isLiveIn(a) || s.CheckAggregationRunnable(a) != nil {
 			return
 		}
 		work.Tenant, work.Class = a.Tenant, scheduler.Class(a.Class)

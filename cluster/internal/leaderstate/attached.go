@@ -19,7 +19,8 @@ func (t *Term) CallerPresent(id fsm.JobID, caller fsm.NodeID) {
 		return
 	}
 	// The caller can learn of the job's acceptance before StateChanged reports it to this term.
-	if t.syncJob(id); t.acceptIndexes[id] == 0 {
+	t.syncJob(id)
+	if t.acceptIndexes[id] == 0 {
 		return
 	}
 	// Move the caller to the end of the list, and keep only the latest feedersMax callers.

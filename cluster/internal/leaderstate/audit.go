@@ -115,8 +115,9 @@ func (t *Term) compareJournals(job fsm.JobID) {
 		}
 		return false
 	}
-	if e := a.blame(outvoted); len(e.Faulty) > 0 {
-		t.step(e)
+	audited := a.blame(outvoted)
+	if len(audited.Faulty) > 0 {
+		t.step(audited)
 	}
 }
 
@@ -146,7 +147,8 @@ func (a *audit) blame(isFaulty func(*participantJournal) bool) scheduler.Audited
 	e := scheduler.Audited{Job: scheduler.JobID(a.job), Participants: slices.Sorted(maps.Keys(a.journals))}
 	for _, d := range e.Participants {
 		if j := a.journals[d]; !j.blamed && isFaulty(j) {
-			j.blamed, e.Faulty = true, append(e.Faulty, d)
+			j.blamed = true
+			e.Faulty = append(e.Faulty, d)
 		}
 	}
 	// A helper that has left sends no journal, but is a suspect like the other participants.

@@ -126,11 +126,11 @@ func parseHello(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoin
 		if !ok {
 			return e, fault.New(fault.CodeField, "hello.resident: the job ID has %d bytes, but must have 32", len(r.Job))
 		}
-		if f := fenceOf(r.Fence); seen[f] {
+		f := fenceOf(r.Fence)
+		if seen[f] {
 			return e, fault.New(fault.CodeField, "hello.resident: fence %s is listed twice", f)
-		} else {
-			seen[f] = true
 		}
+		seen[f] = true
 		if participantCount := len(r.Crew.GetSeats()); participantCount > scheduler.RanksMax {
 			return e, fault.New(fault.CodeTooBig, "hello.resident: a group has %d seats, but the limit is %d", participantCount, scheduler.RanksMax)
 		}

@@ -104,5 +104,8 @@ func (p *part) plannedShards() uint32 {
 // hasHadHelpers reports whether a group's proof is or was really split. It is false for nil, and for a proof that one
 // device began alone in an open group and that no other device has joined.
 func hasHadHelpers(c *internalv1.Crew) bool {
-	return c != nil && (!c.Open || len(c.Seats) > 1 || c.Resumes)
+	if c == nil {
+		return false
+	}
+	return !c.Open || len(c.Seats) > 1 || c.Resumes
 }

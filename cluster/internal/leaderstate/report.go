@@ -68,7 +68,8 @@ func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
 	}
 	// A proof file is kept only if it comes from a lease on this job. Otherwise any worker could displace the real
 	// proof from receivedProofs with garbage.
-	proved := e.Outcome == scheduler.Proved && t.acceptIndexes[id] != 0 && p != nil && p.job == id && p.group.GetSeat() == 0
+	mayDeliverProof := p != nil && p.job == id && p.group.GetSeat() == 0
+	proved := e.Outcome == scheduler.Proved && t.acceptIndexes[id] != 0 && mayDeliverProof
 	if p != nil && !p.reported && p.job == id {
 		t.recordViolation(id, r)
 		t.observeAttempt(p, j, e, r)
@@ -96,7 +97,8 @@ func (t *Term) handleReport(s *Session, e scheduler.Report, m Message) {
 	if proved {
 		t.keepProof(id, &receivedProof{node: s.node, file: file, digest: e.ProofDigest})
 	}
-	if t.step(e); r.Journal != nil {
+	t.step(e)
+	if r.Journal != nil {
 		t.compareJournals(id)
 	}
 	if !proved && !p.awaitsCommit {

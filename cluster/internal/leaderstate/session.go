@@ -91,7 +91,8 @@ func (s *Session) Parse(raw *internalv1.WorkerMessage) (m Message, err error) {
 		m.event = scheduler.Dropped{Worker: s.worker, Fence: fenceOf(of.Dropped.Fence), Started: of.Dropped.Started}
 	case *internalv1.WorkerMessage_Report:
 		var e scheduler.Report
-		if e, err = parseReport(s.worker, of.Report); err == nil && e.Outcome == scheduler.Proved {
+		e, err = parseReport(s.worker, of.Report)
+		if err == nil && e.Outcome == scheduler.Proved {
 			e.ProofDigest, m.proofErr = verifyProofDigest(of.Report)
 		}
 		m.event = e
@@ -155,7 +156,8 @@ func (t *Term) Join(s *Session) {
 		t.emit(CloseSession{s, errRemoved})
 		return
 	}
-	if t.isSuperseded(s) {
+	superseded := t.isSuperseded(s) // may start the timer
+	if superseded {
 		t.emit(CloseSession{s, errSuperseded})
 		return
 	}
@@ -164,7 +166,8 @@ func (t *Term) Join(s *Session) {
 	}
 	t.sessions[s.worker] = s
 	e := s.hello
-	s.lastHeartbeatAt, e.OutboundOnly = t.cfg.Now(), t.isOutboundOnly(s)
+	s.lastHeartbeatAt = t.cfg.Now()
+	e.OutboundOnly = t.isOutboundOnly(s)
 	e.Identity, e.Newcomer = s.node, t.initialMembers[s.worker] != s.node
 	e.OtherRelease = s.version != t.cfg.Version && e.Level >= fsm.TenantsVersion
 	if bytes.Equal(s.aggregateSet, t.cfg.AggregateSet[:]) {

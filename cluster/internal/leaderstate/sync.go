@@ -108,7 +108,8 @@ func (t *Term) syncJobs() {
 // syncJob does the work of syncJobs for one job.
 func (t *Term) syncJob(id fsm.JobID) {
 	j := t.job(id)
-	if j != nil && j.IsLive() && (!t.isHeld(j) || t.hasStarted(id)) {
+	live := j != nil && j.IsLive()
+	if live && (!t.isHeld(j) || t.hasStarted(id)) {
 		if t.acceptIndexes[id] != j.AcceptIndex { // The job is new, or it ended and was submitted again.
 			t.removeJob(id, nil)
 		}
@@ -206,13 +207,17 @@ func (t *Term) syncQuarantine() {
 	witnessesChanged := false // A witness was quarantined or cleared, which changes the set of held jobs.
 	for _, q := range list {
 		current[q] = true
-		witnessesChanged = witnessesChanged || q.Kind == fsm.QuarantinedWitness && !before[q]
+		if q.Kind == fsm.QuarantinedWitness && !before[q] {
+			witnessesChanged = true
+		}
 		if !before[q] {
 			t.applyQuarantine(q)
 		}
 	}
 	for _, q := range t.quarantines {
-		witnessesChanged = witnessesChanged || q.Kind == fsm.QuarantinedWitness && !current[q]
+		if q.Kind == fsm.QuarantinedWitness && !current[q] {
+			witnessesChanged = true
+		}
 		if !current[q] && !isStillQuarantined(list, q) {
 			t.liftQuarantine(q)
 		}

@@ -29,7 +29,11 @@ func (t *Term) syncTenants() {
 func (t *Term) syncSubscriptions(j *fsm.Job) {
 	tenant := tenantOf(j)
 	priority, devicesMax := j.UrgencyFor(tenant).Priority, int(j.WorkersMax())
-	if v, ok := t.Job(j.ID); ok && (v.Tenant != tenant || v.Priority != priority || v.DevicesMax != devicesMax) {
+	v, ok := t.Job(j.ID)
+	if !ok {
+		return
+	}
+	if v.Tenant != tenant || v.Priority != priority || v.DevicesMax != devicesMax {
 		t.step(scheduler.JobChanged{ID: scheduler.JobID(j.ID), Tenant: tenant, Priority: priority, DevicesMax: devicesMax})
 	}
 }
@@ -48,10 +52,13 @@ type usageProposals struct {
 // cluster's log version does not have the RecordUsage command yet.
 func (t *Term) proposeUsage() {
 	u := &t.usage
-	if u.inFlight || len(u.remaining) == 0 && t.cfg.Now().Before(u.dueAt) {
+	if u.inFlight {
 		return
 	}
 	if len(u.remaining) == 0 {
+		if t.cfg.Now().Before(u.dueAt) {
+			return
+		}
 		u.dueAt = t.cfg.Now().Add(usageInterval)
 		for _, d := range t.scheduler.TakeDeviceTime() {
 			u.remaining = append(u.remaining, fsm.DeviceTime{Tenant: d.Tenant, MS: uint64(d.Time.Milliseconds())})

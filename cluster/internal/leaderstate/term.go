@@ -139,7 +139,8 @@ func (t *Term) Tick() {
 func (t *Term) Effects() (list []Effect, tick time.Duration) {
 	t.advanceAggregations()
 	t.requestReceipts()
-	list, t.effects, tick = t.effects, nil, tickIntervalMax
+	list, t.effects = t.effects, nil
+	tick = tickIntervalMax
 	for _, at := range []time.Time{t.schedulerTickAt, t.receiptRetryAt} {
 		if !at.IsZero() {
 			tick = min(tick, at.Sub(t.cfg.Now()))
