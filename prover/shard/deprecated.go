@@ -10,8 +10,8 @@ import (
 	"rpp-node/prover/system"
 )
 
-// TaskOf is one kernel over one shard. Only the fields that its Kind reads are set. The quotient is
-// its conductor's, and the tasks of a shard from Reduce on run in order, on one participant.
+// TaskOf is one kernel over one shard. Only the fields that its Kind reads are set. The coordinator commits to the
+// quotient and opens it. From Reduce on, the tasks of a shard must run in order, on one participant.
 //
 // Deprecated: a Step has no such conditions.
 type TaskOf[T field.Element] struct {
@@ -20,7 +20,7 @@ type TaskOf[T field.Element] struct {
 
 	Round    system.RoundKind // Commit
 	Claims   *ClaimsOf[T]     // Reduce
-	Addends  map[int][]T      // Reduce: by log height, the conductor's part of the shard's rows
+	Addends  map[int][]T      // Reduce: by log height, the coordinator's contribution to the shard's rows
 	LogArity int              // CommitFold, Fold
 	Beta     T                // Fold
 	Tree     TreeID           // CommitFold, Query
@@ -42,6 +42,8 @@ type Executor interface {
 	Run(tasks []Task) ([]Result, error)
 }
 
+// Run translates a task into a step. Tasks carry only the latest claims or challenge, so Run accumulates them by shard,
+// and drops the cached codewords and trees that a task invalidates.
 func (p *participant[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
 	if p.taskSeenByShard[t.Shard] == nil || t.Kind == Reduce {
 		p.taskSeenByShard[t.Shard] = &SeenOf[T]{Claims: t.Claims}
@@ -56,7 +58,7 @@ func (p *participant[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
 			delete(p.reducedOpenings, codewordKey{h, t.Shard})
 			delete(p.claimsVerified, h)
 			word := p.reduce(seen, h, t.Shard)
-			delete(p.directlyReducedShard, h) // a task has its own claims and addends: no other word follows from this one
+			delete(p.directlyReducedShard, h) // Claims and addends differ by task, so no other shard may extend this one.
 			if add := t.Addends[h]; add != nil {
 				p.x.ScaleAddVec(word, p.x.One(), add)
 			}
@@ -68,7 +70,7 @@ func (p *participant[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
 		id, p.arities[round] = TreeID{Folding: true, Index: round}, t.LogArity
 		if t.Kind == Fold {
 			seen.Betas = append(seen.Betas, t.Beta)
-		} else if key := (treeKey{id, t.Shard}); p.trees[key] != nil { // of another codeword or arity
+		} else if key := (treeKey{id, t.Shard}); p.trees[key] != nil { // it may be of another codeword or arity
 			p.trees[key].Release()
 			delete(p.trees, key)
 		}
@@ -85,7 +87,7 @@ func (p *participant[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
 
 // SetChallenges implements Executor.
 //
-// Deprecated: a Step has them.
+// Deprecated: a Step carries the challenges.
 func (l *InProcess[T]) SetChallenges(c *system.Challenges[T]) error {
 	for _, p := range l.participants {
 		if err := p.SetChallenges(c); err != nil {

@@ -4,12 +4,13 @@ package shard
 
 import "errors"
 
-// ErrWrong says that an accelerator has given a result that the processor contradicts. Nothing that it has
-// given before can be trusted, so the proof ends.
+// ErrWrong means that a check on the CPU contradicts a result of the accelerator. The accelerator's earlier results
+// cannot be trusted either, so the proof ends.
 var ErrWrong = errors.New("the GPU computed a wrong result")
 
-// ErrDenominator is a lookup message that met the challenge: as likely as guessing it.
+// ErrDenominator means that a lookup message equals the random challenge, so that its LogUp denominator is zero. That
+// is as unlikely as guessing the challenge.
 var ErrDenominator = errors.New("shard: a lookup denominator is zero")
 
-// ErrStep is wrapped by the error for a step that is none of its job.
+// ErrStep is wrapped by the error for a step that is invalid for its job.
 var ErrStep = errors.New("shard: invalid step")

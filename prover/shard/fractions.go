@@ -9,10 +9,15 @@ import (
 	"rpp-node/prover/matrix"
 )
 
-// addFractionOutputs makes the outputs of the lookup columns: the D coefficients of every fraction,
-// those of their sum, then for each denominator its norm and its count. A message with
-// count 0 is left out, whatever its denominator, because the inverse of 0 comes out as 0;
-// one that counts must not have norm 0.
+// This file computes the LogUp fractions count/denominator of a table's lookups, for the 31-bit fields. A compiled
+// program does all the arithmetic over the base field, including the division. For a denominator d in the extension
+// field of degree D, 1/d = conjugates/norm, where conjugates is the product of d's other conjugates and the norm
+// d·conjugates lies in the base field.
+
+// addFractionOutputs defines the outputs of the program; each assertion in the graph is one output. They are the D
+// coefficients of every fraction column, the D coefficients of their sum, and then the norm and the count of each
+// denominator. A message with count 0 contributes nothing, even if its denominator is 0, because inverse maps 0 to 0.
+// For any other message, fillPacket checks that the norm is not 0.
 func (g *lookupGraph) addFractionOutputs() {
 	var total extExpr
 	var checks []air.Expr
@@ -43,11 +48,11 @@ func (g *lookupGraph) addFractionOutputs() {
 	}
 }
 
-// inverse is a^(p-2): 1/a, and 0 for 0. Both fields have p - 2 = 2^31 - 2^k - 1, so that
-// the exponent is made of runs of ones.
+// inverse returns a^(p-2), which is 1/a, and 0 for 0. Both fields have p - 2 = 2^31 - 2^k - 1, whose binary digits are
+// mostly long runs of ones, so the exponent is processed one run at a time.
 func (g *extGraph) inverse(a air.Expr) air.Expr {
 	e := g.x.Base.Modulus() - 2
-	// ones(n) is a^(2^n - 1).
+	// run(n) is a^(2^n - 1), and ones caches it.
 	ones := map[int]air.Expr{1: a}
 	var run func(n int) air.Expr
 	run = func(n int) air.Expr {
@@ -104,8 +109,7 @@ type fractionWorker[T field.Element] struct {
 	periodic matrix.Matrix
 }
 
-// fillRows fills rows [from, to) and reports whether every denominator that counts had an
-// inverse.
+// fillRows fills rows [from, to) and reports whether every denominator with a non-zero count had an inverse.
 func (w *fractionWorker[T]) fillRows(from, to int) bool {
 	for ; from < to; from += w.machine.Lanes() {
 		n := min(w.machine.Lanes(), to-from)
@@ -117,6 +121,7 @@ func (w *fractionWorker[T]) fillRows(from, to int) bool {
 	return true
 }
 
+// fillPacket is fillRows for the n rows that the machine has loaded. addFractionOutputs gives the order of the outputs.
 func (w *fractionWorker[T]) fillPacket(from, n int) bool {
 	d := w.p.job.Sys.Ext.D
 	fractions := w.columns.Width - d // outputs
@@ -125,7 +130,7 @@ func (w *fractionWorker[T]) fillPacket(from, n int) bool {
 	w.machine.Run(n, func(k int, values []field.Elem) {
 		switch {
 		case k < w.columns.Width:
-			at := (k + d) % w.columns.Width // the sum comes last, its column first
+			at := (k + d) % w.columns.Width // the sum is output after the fractions, but is stored before them
 			column := w.columns.Values[from*w.columns.Width+at:]
 			for i, v := range values {
 				column[i*w.columns.Width] = v

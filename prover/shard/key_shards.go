@@ -8,6 +8,11 @@ import (
 	"rpp-node/prover/system"
 )
 
+// This file handles the preprocessed columns, which belong to the proving key. An ordinary key stores their whole LDE
+// and Merkle tree. A divided key stores only their values: each participant extends the blocks (ranges of rows, see
+// buffers) of its shards, and leaves them in the key's cache for the next proof. The crown is the top of a tree, which
+// the coordinator builds from the shards' nodes.
+
 // keyCache returns nil unless the job's key is divided (see package divided).
 func (j *Job) keyCache() *divided.Cache {
 	if j.Prep == nil {
@@ -39,7 +44,7 @@ func (j *Job) keyBlock(mat, blockIndex int) divided.Block {
 	return divided.Block{Mat: mat, First: blockIndex * height, Height: height}
 }
 
-// takeCachedBlock fills an empty slot with a block that an earlier proof has made, if there is one.
+// takeCachedBlock fills an empty slot with a block that an earlier proof has cached, if there is one.
 func (p *participant[T]) takeCachedBlock(key slotKey, blockIndex int) {
 	if _, full := p.blocks[key]; full {
 		return
@@ -49,7 +54,7 @@ func (p *participant[T]) takeCachedBlock(key slotKey, blockIndex int) {
 	}
 }
 
-// evictCachedRows frees cached rows for those of the blocks that need a new buffer.
+// evictCachedRows frees cached rows for each given block that needs a new buffer, so that the key does not grow.
 func (p *participant[T]) evictCachedRows(mat int, blockIndices []int) {
 	for _, blockIndex := range blockIndices {
 		if _, full := p.blocks[slotKey{system.Preprocessed, mat, p.slotOf(blockIndex)}]; !full {
@@ -60,10 +65,12 @@ func (p *participant[T]) evictCachedRows(mat int, blockIndices []int) {
 
 // cacheKeyBlocks leaves the participant's rows of the key for the next proof. It does so only if this proof has reached its
 // queries, because the coordinator has then compared the openings with the constraints. The participant's own digests are
-// not cached: nobody has checked them if the coordinator has used another member's result.
+// not cached: they are unchecked if the coordinator has used another member's result.
 func (p *participant[T]) cacheKeyBlocks() {
 	j := p.job
-	if p.usedCachedKeyNodes && p.runCounts[Evaluate] == 0 { // The proof has ended at the comparison, so a cached digest may be wrong.
+	// A proof that never reached Evaluate may have failed when the key's digests were compared with the circuit's
+	// commitment, so a cached digest may be wrong.
+	if p.usedCachedKeyNodes && p.runCounts[Evaluate] == 0 {
 		j.keyCache().Clear()
 	}
 	if j.keyCache() == nil || p.runCounts[Query] == 0 || p.hasUnfilledSlots {
@@ -78,7 +85,7 @@ func (p *participant[T]) cacheKeyBlocks() {
 	})
 }
 
-// keyCrownNodes returns the level at which a shard of the key's tree ends.
+// keyCrownNodes returns a shard's nodes in the widest level of the crown of the key's tree.
 func (p *participant[T]) keyCrownNodes(shard int) []merkle.Digest {
 	j := p.job
 	width := 1 << (j.logCrown - j.Plan.LogShards)

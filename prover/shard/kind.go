@@ -4,20 +4,20 @@ package shard
 
 import "rpp-node/prover/system"
 
-// Kind is what a task computes.
+// Kind is the operation that a step performs for each shard.
 type Kind int
 
-// The tasks, in the order of a proof's stages.
+// The kinds of step, in the order of a proof's stages. The shard's result follows the arrow.
 const (
 	Commit     Kind = iota // rows and subtree of one commitment → digests
 	Evaluate               // constraints on the shard's quotient rows → values
 	Open                   // what the rows contribute to the openings → partial sums
-	Reduce                 // reduced openings of the shard's rows → codewords, kept
-	Fold                   // folds the codeword with a challenge, rolls inputs in
+	Reduce                 // DEEP quotients of the shard's rows; the participant keeps them as FRI's inputs
+	Fold                   // folds the FRI codeword with a challenge, and adds the input of the new length
 	CommitFold             // rows and subtree of the codeword → digests
-	Gather                 // the codeword, and the inputs that are not rolled in yet
+	Gather                 // → the codeword, and the inputs that have not been added to it yet
 	Query                  // rows and nodes of one tree
-	Grind                  // a range of witnesses for the proof of work → the smallest
+	Grind                  // a range of nonces for the proof of work → the smallest valid nonce
 	Confirm                // masks that only the coordinator applies → checksum, which is the same for every shard
 )
 
@@ -25,13 +25,13 @@ func (k Kind) String() string {
 	return [...]string{"commit", "evaluate", "open", "reduce", "fold", "commit-fold", "gather", "query", "grind", "confirm"}[k]
 }
 
-// TreeID names a tree that is cut into shards: of a commitment, or of folding round
-// Index.
+// TreeID names a Merkle tree: that of FRI's folding round Index if Folding is set, and otherwise that of the commitment
+// Round.
 type TreeID struct {
 	Round   system.RoundKind
 	Folding bool
 	Index   int
 }
 
-// Work counts what is dear to make again, of the commitments that are cut.
+// Work counts the expensive operations that a participant has done for sharded matrices and trees.
 type Work struct{ RowsExtended, LeavesHashed int64 }

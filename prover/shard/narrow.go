@@ -26,9 +26,9 @@ type (
 	Reducer     = ReducerOf[field.E]
 )
 
-// NewLocal prepares a job on count participants, at least one. With more than one, shards
-// go round, and what one participant needs of another's shard it makes again. With one,
-// consume lets it use up the traces (Part.Consume).
+// NewLocal prepares a job on count participants, but at least one. Several participants get the shards round-robin, and
+// each recomputes any data that it needs from the other shards. consume (Part.Consume) applies only to a single
+// participant.
 func NewLocal(j *Job, traces []matrix.Matrix, dev device.Device, count int, consume bool) *Local {
 	part := Part{Alone: count <= 1, Consume: consume && count <= 1}
 	participants := make([]*Participant, max(1, count))
@@ -71,22 +71,23 @@ func RollIn(x *field.Ext, codeword, input []field.E, logArity int, beta field.E)
 	RollInOf(field.Over[field.E](x), codeword, input, logArity, beta)
 }
 
-// Check refuses a step that asks for what the job does not have, or that lacks a decision that it
-// depends on.
+// Check returns an error that wraps ErrStep if a step refers to something that the job does not have, or lacks a
+// challenge or value on which it depends.
 func (j *Job) Check(s *Step) error { return checkStep(j, s) }
 
 // Points returns the points at which a matrix is opened.
 func (j *Job) Points(m *system.Mat, zeta field.E) []field.E { return openingPoints(j, m, zeta) }
 
-// Chunks makes the chunks of the quotient, for Seen, from what all shards have evaluated. They may lie
-// in the results' Values, and are empty for a table that the results lack.
+// Chunks returns the chunks of the quotient for Seen, from the Evaluate results of all shards. The chunks may alias the
+// results' Values, and are empty for a table that the results lack.
 func (j *Job) Chunks(results []Result) []matrix.Matrix { return chunksOf(j, device.NewCPU(1), results) }
 
-// Constraints says how a table's quotient is evaluated. The terminal counts if the table has lookups.
+// Constraints returns the program and inputs that evaluate a table's quotient. terminal is the total of the table's
+// lookup fractions, and may be nil if the table has no lookups.
 func (j *Job) Constraints(table int, c *Challenges, terminal *field.E) Evaluation {
 	return constraintEvaluation(j, table, c, terminal)
 }
 
-// Fractions says how the lookup columns of a table are evaluated. The outputs are each fraction,
+// Fractions returns the program and inputs that compute the lookup columns of a table. The outputs are each fraction,
 // their sum, and then the norm and the count of each denominator.
 func (j *Job) Fractions(table int, c *Challenges) Evaluation { return fractionEvaluation(j, table, c) }

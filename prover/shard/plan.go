@@ -7,21 +7,22 @@ import (
 	"fmt"
 )
 
-// Plan says how a proof is cut. It changes who computes what, never a byte of the proof.
+// Plan says how a proof is divided into shards, which are equal ranges of the committed rows. The coordinator computes
+// the rest, which is called the crown. A plan changes the distribution of the work, but never a byte of the proof.
 type Plan struct {
 	LogShards int // 2^LogShards shards
-	LogCrown  int // the conductor owns all levels of at most 2^LogCrown nodes
-	LogGather int // codewords of at most 2^LogGather values are folded by the conductor
+	LogCrown  int // the coordinator computes all Merkle levels of at most 2^LogCrown nodes
+	LogGather int // the coordinator folds FRI codewords of at most 2^LogGather values
 	// Even gives every shard an equal part of each quotient, each opening and each long proof of work. The
-	// shards' results then differ from those of the same plan without it. No participant is alone, and only an
+	// shards' results then differ from those of the same plan without it. Part.Alone is ignored, and only an
 	// accelerator that supports even plans is used (see Accelerator).
 	Even bool
 }
 
-// DefaultPlan is one shard, with a crown and a gathering point that keep small work whole.
+// DefaultPlan returns a plan with one shard, whose LogCrown and LogGather leave small trees and codewords undivided.
 func DefaultPlan() Plan { return Plan{LogShards: 0, LogCrown: 12, LogGather: 13} }
 
-// MaxLogShards bounds how far a proof is cut.
+// MaxLogShards is the largest valid LogShards.
 const MaxLogShards = 10
 
 // ErrPlan is wrapped by Validate's errors.
@@ -38,7 +39,6 @@ func (p Plan) Validate() error {
 	return nil
 }
 
-// CrownLog is the width of the crown: levels as narrow as 2^CrownLog are the conductor's,
-// and so are matrices of at most that many rows. The cap and the shards' roots always lie
-// in it.
+// CrownLog returns the log width of the crown. The coordinator computes the Merkle levels of at most 2^CrownLog nodes,
+// and the matrices of at most that many committed rows. The crown always includes the cap and the shards' roots.
 func (p Plan) CrownLog(capHeight int) int { return max(p.LogShards, p.LogCrown, capHeight) }

@@ -13,12 +13,17 @@ import (
 	"rpp-node/prover/system"
 )
 
-// The queries read a few rows of every block. For the blocks that are not in their shared slot, a pruned NTT computes
-// just these rows. It takes only memory that the proof has used before, so the peak does not rise.
+// A participant with limited memory holds only some blocks (ranges of committed rows) of each matrix: several blocks
+// take turns in one buffer, the shared slot (see buffers). The queries read a few rows of every block, and loading each
+// block in turn would take a full NTT. A pruned NTT instead computes only the queried rows of the absent blocks. It
+// takes only memory that the proof has used before, so the peak does not rise.
+//
+// computePrunedRows plans and runs these NTTs once for a Query step. overlayPrunedRows then swaps a shard's rows into
+// the slot while the shard's queries are answered.
 
 // prunedRows are some rows of one shard, by matrix.
 type prunedRows struct {
-	slotRows   []matrix.Matrix // of the shard in its slot
+	slotRows   []matrix.Matrix // the shard's part of the slot's buffer
 	rowIndices [][]int         // the numbers of the rows in the whole extension
 	values     []matrix.Matrix
 }
@@ -28,7 +33,7 @@ type prunedMatrix struct {
 	*system.Mat
 	index             int
 	rows              []int
-	missingBlockCount int // that are not held
+	missingBlockCount int // the number of requested blocks that are not held
 	workers           int
 }
 
@@ -41,8 +46,8 @@ func (p *participant[T]) Discard(k system.RoundKind) {
 	}
 }
 
-// reserveForQueries replaces Discard for a frugal coordinator, whose steps may come again. Package footprint
-// counts this memory.
+// reserveForQueries allows the pruned NTTs an eighth of one block of each matrix. It replaces Discard for a frugal
+// coordinator with helpers, whose steps may be repeated. Package footprint counts this memory.
 func (p *participant[T]) reserveForQueries() {
 	for _, r := range p.job.Rounds {
 		for _, mat := range p.job.shardedMatrices(r.Kind) {
@@ -171,8 +176,8 @@ func prunedIsFaster(plan []prunedMatrix, workers int) bool {
 	return pruned < holding
 }
 
-// overlayPrunedRows puts picked rows in the places that they would have if their shard were held, where the shard's subtree finds
-// them. The returned function restores the shard that is held. No trace is recovered in between.
+// overlayPrunedRows swaps the pruned rows into the positions that they would have if their shard were held, where the
+// shard's subtree finds them. The returned function restores the shard that is held. No trace is recovered in between.
 func (p *participant[T]) overlayPrunedRows(pruned prunedRows) (restore func()) {
 	swap := func() {
 		for mat, slotRows := range pruned.slotRows {

@@ -7,8 +7,12 @@ import (
 	"rpp-node/prover/goldilocks/matrix"
 )
 
-// An inverse by exponentiation takes over 70 products in this field. So the program leaves the
-// divisions to the worker, which inverts the norms of many rows together, for three products each.
+// This file computes the LogUp fractions count/denominator of a table's lookups, for Goldilocks. For a denominator d in
+// the extension field of degree D, 1/d = conjugates/norm, where conjugates is the product of d's other conjugates and
+// the norm d·conjugates lies in the base field.
+//
+// An inverse by exponentiation takes over 70 products in this field. The compiled program therefore leaves the
+// divisions to fractionWorker, which inverts the norms of many rows together, for three products each.
 
 // addFractionOutputs makes the outputs of the lookup columns. For each denominator, they are its norm, its count,
 // and the D coefficients of the numerator, which is the fraction times the norm.
@@ -37,7 +41,8 @@ const (
 	numeratorOutput
 )
 
-// batchNorms norms are enough to share an inversion, and their outputs stay in the cache.
+// batchNorms is the target number of norms in one batch inversion. It is enough to amortise the inversion, and the
+// batch's outputs still fit in the cache.
 const batchNorms = 1 << 10
 
 // fractionWorker fills the fraction columns of one table, and each row's sum of them in
@@ -55,7 +60,7 @@ type fractionWorker[T field.Element] struct {
 	sums    []field.Elem // the coefficients of one column, and of all columns so far
 }
 
-// fillRows fills rows [from, to), a power of two of them, and reports whether every denominator that counts had an
+// rows fills rows [from, to), a power of two of them, and reports whether every denominator with a non-zero count had an
 // inverse. A message with count 0 is left out, whatever its denominator.
 func (w *fractionWorker[T]) fillRows(from, to int) bool {
 	kinds := numeratorOutput + w.p.x.D
@@ -85,7 +90,7 @@ func (w *fractionWorker[T]) fillRows(from, to int) bool {
 	return true
 }
 
-// divide replaces the numerators by the fractions, unless a denominator that counts is zero.
+// divide replaces the numerators by the fractions. It returns false if a denominator with a non-zero count is zero.
 func (w *fractionWorker[T]) divide() bool {
 	f, norms, counts := w.p.x.Base, w.outputs.Row(normOutput), w.outputs.Row(countOutput)
 	for i, norm := range norms {
