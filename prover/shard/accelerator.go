@@ -49,7 +49,10 @@ func acceleratorFor(plan Plan, a Accelerator) Accelerator {
 // fallBackToCPU reports whether err is a failure of the accelerator after which the CPU can take over. If so, it
 // releases the accelerator, and the caller must repeat the operation.
 func (p *participant[T]) fallBackToCPU(err error) bool {
-	if p.accel == nil || err == nil || errors.Is(err, ErrDenominator) || errors.Is(err, ErrWrong) {
+	if p.accel == nil || err == nil {
+		return false
+	}
+	if errors.Is(err, ErrDenominator) || errors.Is(err, ErrWrong) { // These errors end the proof.
 		return false
 	}
 	p.accel.Release()
@@ -63,7 +66,11 @@ func (p *participant[T]) fallBackToCPU(err error) bool {
 // it missed the smallest nonce, the proof would still be valid, and another attempt would open the same masks at other
 // rows. Steps for the preprocessed tree and Confirm steps also run on the CPU.
 func (p *participant[T]) runsOnAccelerator(s *StepOf[T]) bool {
-	return p.accel != nil && (s.Kind != Grind || !p.job.Sys.Hides()) && s.Tree != keyTree && s.Kind != Confirm
+	if p.accel == nil {
+		return false
+	}
+	grindsHidingProof := s.Kind == Grind && p.job.Sys.Hides()
+	return !grindsHidingProof && s.Tree != keyTree && s.Kind != Confirm
 }
 
 func (p *participant[T]) Start(s *StepOf[T], shards ...int) {
@@ -84,7 +91,8 @@ func (p *participant[T]) doOnAccelerator(s *StepOf[T], shard int) (ResultOf[T], 
 	if err == nil && s.Kind == Commit && !slices.Contains(p.accelShards, shard) {
 		p.accelShards = append(p.accelShards, shard)
 	}
-	if err == nil && p.job.Sys.Hides() && (s.Kind == Commit || s.Kind == CommitFold) {
+	buildsSubtree := s.Kind == Commit || s.Kind == CommitFold
+	if err == nil && p.job.Sys.Hides() && buildsSubtree {
 		p.accelCrownNodes[treeKey{s.Tree, shard}] = slices.Clone(r.Digests)
 	}
 	p.accelKeptQuotient = p.accelKeptQuotient || r.Kept
@@ -94,7 +102,12 @@ func (p *participant[T]) doOnAccelerator(s *StepOf[T], shard int) (ResultOf[T], 
 // checkAcceleratorSubtree compares the CPU's subtree with the subtree that a failed accelerator has contributed to a hiding
 // proof. The accelerator may have failed before it could check its masks.
 func (p *participant[T]) checkAcceleratorSubtree(s *StepOf[T], shard int) error {
-	if top, ok := p.accelCrownNodes[treeKey{s.Tree, shard}]; ok && !slices.Equal(top, p.subtree(&s.Seen, s.Tree, shard).Top()) {
+	top, ok := p.accelCrownNodes[treeKey{s.Tree, shard}]
+	if !ok {
+		return nil
+	}
+	rebuilt := p.subtree(&s.Seen, s.Tree, shard)
+	if !slices.Equal(top, rebuilt.Top()) {
 		return fmt.Errorf("%w: a Merkle tree that it built before it failed differs from the tree on the CPU", ErrWrong)
 	}
 	return nil

@@ -28,7 +28,8 @@ func (p *participant[T]) Checksum(id TreeID, shard int) [32]byte {
 
 // needsChecksum reports whether another participant may answer the queries for a subtree of a hiding proof.
 func (p *participant[T]) needsChecksum(id TreeID) bool {
-	return p.job.Sys.Hides() && !p.alone && !p.frugal && id != keyTree
+	doesAllShards := p.alone || p.frugal
+	return p.job.Sys.Hides() && !doesAllShards && id != keyTree
 }
 
 // rowsPerCRC is the number of rows in a piece, which one CRC covers. A cryptographic hash of the cells would cost as

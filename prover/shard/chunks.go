@@ -22,7 +22,8 @@ func chunkValues[T field.Element](j *Job, m *system.Mat, results []ResultOf[T]) 
 		v := r.Values[m.Table]
 		from := min(skip, len(v))
 		skip -= from
-		if v = v[from:min(len(v), from+n-len(values))]; len(v) == n {
+		v = v[from:min(len(v), from+n-len(values))]
+		if len(v) == n {
 			return v
 		}
 		if len(v) > 0 {

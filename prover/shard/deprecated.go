@@ -104,7 +104,8 @@ func (l *InProcess[T]) Run(tasks []TaskOf[T]) ([]ResultOf[T], error) {
 	out := make([]ResultOf[T], len(tasks))
 	for i := range tasks {
 		var err error
-		if out[i], err = l.participants[tasks[i].Shard%len(l.participants)].Run(&tasks[i]); err != nil {
+		out[i], err = l.participants[tasks[i].Shard%len(l.participants)].Run(&tasks[i])
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -114,7 +114,8 @@ func (w *fractionWorker[T]) fillRows(from, to int) bool {
 	for ; from < to; from += w.machine.Lanes() {
 		n := min(w.machine.Lanes(), to-from)
 		w.loadRows(from, n)
-		if !w.fillPacket(from, n) {
+		ok := w.fillPacket(from, n)
+		if !ok {
 			return false
 		}
 	}

@@ -49,7 +49,8 @@ func (p *participant[T]) takeCachedBlock(key slotKey, blockIndex int) {
 	if _, full := p.blocks[key]; full {
 		return
 	}
-	if rows, ok := p.job.keyCache().Take(p.job.keyBlock(key.mat, blockIndex)); ok {
+	rows, ok := p.job.keyCache().Take(p.job.keyBlock(key.mat, blockIndex))
+	if ok {
 		p.setSlot(key, block{rows, blockIndex})
 	}
 }

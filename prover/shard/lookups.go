@@ -98,7 +98,8 @@ func (p *participant[T]) makePermutationTrace(table int) (matrix.Matrix, T, erro
 		w := &fractionWorker[T]{p: p, table: table, program: e.Program, machine: machines.take(), columns: columns, periodic: periodic}
 		defer machines.put(w.machine)
 		for b := from; b < to; b++ {
-			if !w.fillRows(b*fractionRowsPerTask, b*fractionRowsPerTask+block(b).Height()) {
+			ok := w.fillRows(b*fractionRowsPerTask, b*fractionRowsPerTask+block(b).Height())
+			if !ok {
 				failed.Store(true)
 				return
 			}
@@ -167,7 +168,9 @@ func (w *fractionWorker[T]) setSelectors(from, n, height int) {
 		values := w.machine.Selector(o)[:n]
 		for i := range values {
 			first, last := from+i == 0, from+i == height-1
-			if values[i] = 0; o == air.OpFirst && first || o == air.OpLast && last || o == air.OpTrans && !last {
+			values[i] = 0
+			switch {
+			case o == air.OpFirst && first, o == air.OpLast && last, o == air.OpTrans && !last:
 				values[i] = w.p.job.Sys.Ext.Base.One()
 			}
 		}

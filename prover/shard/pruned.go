@@ -40,7 +40,8 @@ type prunedMatrix struct {
 // Discard frees the rows and subtrees of a commitment whose queries have been answered, if the participant is frugal
 // and consumes its witness. The traces stay, because they may still be recovered. Package stark calls it.
 func (p *participant[T]) Discard(k system.RoundKind) {
-	if p.frugal && p.ownsTraces && k != system.Main && k != system.Preprocessed {
+	discardable := k != system.Main && k != system.Preprocessed
+	if p.frugal && p.ownsTraces && discardable {
 		p.discard(k)
 		memory.Shed()
 	}
@@ -69,7 +70,8 @@ func (p *participant[T]) planPruning(s *StepOf[T], shards []int) (plan []prunedM
 		m := &j.Round(k).Mats[mat]
 		absent := map[int]bool{}
 		for _, shard := range shards {
-			if p.missingBlocks(k, mat, []int{shard}) != nil {
+			missing := p.missingBlocks(k, mat, []int{shard})
+			if missing != nil {
 				absent[j.blockOf(shard)] = true
 			}
 		}
@@ -86,7 +88,8 @@ func (p *participant[T]) computePrunedRows(s *StepOf[T], shards []int) map[int]p
 		return nil
 	}
 	plan := p.planPruning(s, shards)
-	if !p.assignWorkers(plan) || !prunedIsFaster(plan, p.dev.Workers()) {
+	fitsMemory := p.assignWorkers(plan)
+	if !fitsMemory || !prunedIsFaster(plan, p.dev.Workers()) {
 		return nil
 	}
 	j, k, f := p.job, s.Tree.Round, p.job.Sys.Ext.Base

@@ -144,7 +144,9 @@ func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight,
 	known := p.reducedOpenings[codewordKey{logHeight, source}]
 	// If no whole coset has been reduced yet, this shard's first coset becomes the source.
 	if !ok || cap(known) < n {
-		if p.directlyReducedShard[logHeight], source = shard, shard; len(codeword) == n {
+		p.directlyReducedShard[logHeight] = shard
+		source = shard
+		if len(codeword) == n { // There is no other coset to extend to.
 			return false
 		}
 		known = codeword[:n]
@@ -161,7 +163,8 @@ func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight,
 	}
 	// Skip the check below if its rows would cost an NTT, and the claims either were computed by this participant or
 	// have passed the check before.
-	if p.frugal || j.keyLacksRows(logHeight) || p.sharesSlot() && p.claimsVerified[logHeight] {
+	ownClaims := p.frugal || j.keyLacksRows(logHeight) // Both imply that the participant does all shards.
+	if ownClaims || p.sharesSlot() && p.claimsVerified[logHeight] {
 		return true
 	}
 	// Another participant may have supplied false claims. The extension would then differ from the direct reduction,

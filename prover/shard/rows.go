@@ -74,8 +74,9 @@ func (p *participant[T]) unmaskedSourceValues(k system.RoundKind) (mats []matrix
 	case system.Quotient:
 		return p.chunks, p.ownsChunks
 	}
-	// The lookup columns are made from the traces.
-	return p.traces, p.ownsTraces && (!p.job.Sys.Circuit.HasLookups() || p.terminals != nil && p.accel == nil)
+	// The lookup columns are computed from the traces, so the traces must stay until the CPU has computed those columns.
+	hasLookupColumns := p.terminals != nil && p.accel == nil
+	return p.traces, p.ownsTraces && (!p.job.Sys.Circuit.HasLookups() || hasLookupColumns)
 }
 
 // extensionOfValues describes the extension of a matrix from its source values. The destination (Rows) is not set.

@@ -62,7 +62,9 @@ func checkStep[T field.Element](j *Job, s *StepOf[T]) error {
 	case Reduce, Fold, Gather:
 		ok = claimed
 	case Grind:
-		ok = (s.Bits == 0 || j.Plan.Even && s.Bits > 0 && s.Bits <= challenger.MaxBits) && s.Batch >= 0 && s.Batch < j.BatchesOf(s.Bits)
+		bitsInRange := s.Bits > 0 && s.Bits <= challenger.MaxBits
+		validBits := s.Bits == 0 || j.Plan.Even && bitsInRange
+		ok = validBits && s.Batch >= 0 && s.Batch < j.BatchesOf(s.Bits)
 	case Confirm:
 		ok = isValidConfirmStep(j, s)
 	case Commit, CommitFold, Query:
@@ -93,7 +95,10 @@ func isQueryInRange[T field.Element](j *Job, s *StepOf[T]) bool {
 		}
 	}
 	for _, n := range s.Nodes {
-		if n.Width <= 1<<j.logCrown || n.Width > leaves || n.Width&(n.Width-1) != 0 || n.Index < 0 || n.Index >= n.Width {
+		isLevel := n.Width <= leaves && n.Width&(n.Width-1) == 0
+		belowCrown := n.Width > 1<<j.logCrown
+		inLevel := n.Index >= 0 && n.Index < n.Width
+		if !isLevel || !belowCrown || !inLevel {
 			return false
 		}
 	}

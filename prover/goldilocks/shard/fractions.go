@@ -77,12 +77,14 @@ func (w *fractionWorker[T]) fillRows(from, to int) bool {
 			w.loadRows(from+at, lanes)
 			w.machine.Run(lanes, func(_ int, values []field.Elem) {
 				copy(w.outputs.Row(kind)[place:], values)
-				if kind++; kind == kinds {
+				kind++
+				if kind == kinds {
 					kind, place = 0, place+n
 				}
 			})
 		}
-		if !w.divide() {
+		ok := w.divide()
+		if !ok {
 			return false
 		}
 		w.store(w.columns.Rows(from, from+n))

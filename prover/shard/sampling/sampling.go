@@ -56,7 +56,8 @@ func (s Set) LagrangeBasis(f *field.Field, shard int) []field.Elem {
 		scale := f.Inv(f.Sub(own, c))
 		basis = append(basis, 0)
 		for k := len(basis) - 1; k >= 0; k-- { // multiplies by (Y - c)·scale
-			if basis[k] = f.Neg(f.Mul(basis[k], c)); k > 0 {
+			basis[k] = f.Neg(f.Mul(basis[k], c))
+			if k > 0 {
 				basis[k] = f.Add(basis[k], basis[k-1])
 			}
 			basis[k] = f.Mul(basis[k], scale)
