@@ -6,7 +6,7 @@ import (
 	"rpp-node/prover/matrix"
 )
 
-// A deferred trace is a table of Poseidon2 permutations whose cells have not been written yet, because an accelerator
+// A deferred trace is a trace with Poseidon2 permutations whose cells have not been written yet, because an accelerator
 // can compute them from a few given columns. The CPU writes the cells only if it needs them itself.
 
 // PermutingAccelerator is an Accelerator that can compute the columns of Poseidon2 permutations itself.

@@ -29,8 +29,8 @@ func (j *Job) keyHoldsRows(k system.RoundKind) bool {
 // keyTree names the tree over the preprocessed columns.
 var keyTree = TreeID{Round: system.Preprocessed}
 
-// acceptsTreeSteps reports whether a participant answers the steps of a tree. Unlike Cut, it includes the tree of an ordinary key,
-// because the coordinator's key may be divided.
+// acceptsTreeSteps reports whether a participant answers the steps of a tree. Unlike Cut, it includes the tree of an
+// ordinary key, because the coordinator's key may be divided.
 func (j *Job) acceptsTreeSteps(id TreeID) bool {
 	if id != keyTree || j.Prep == nil {
 		return j.Cut(id)
@@ -64,9 +64,9 @@ func (p *participant[T]) evictCachedRows(mat int, blockIndices []int) {
 	}
 }
 
-// cacheKeyBlocks leaves the participant's rows of the key for the next proof. It does so only if this proof has reached its
-// queries, because the coordinator has then compared the openings with the constraints. The participant's own digests are
-// not cached: they are unchecked if the coordinator has used another member's result.
+// cacheKeyBlocks leaves the participant's rows of the key for the next proof. It does so only if this proof has reached
+// its queries, because the coordinator has then compared the openings with the constraints. The participant's own
+// digests are not cached: they are unchecked if the coordinator has used another member's result.
 func (p *participant[T]) cacheKeyBlocks() {
 	j := p.job
 	// A proof that never reached Evaluate may have failed when the key's digests were compared with the circuit's

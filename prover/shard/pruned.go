@@ -81,8 +81,8 @@ func (p *participant[T]) planPruning(s *StepOf[T], shards []int) (plan []prunedM
 	return plan
 }
 
-// computePrunedRows computes the rows that a Query step reads in blocks that are not held, and returns them by shard. The result
-// is nil for other steps, and if it is better to hold each block in turn.
+// computePrunedRows computes the rows that a Query step reads in blocks that are not held, and returns them by shard.
+// The result is nil for other steps, and if it is better to hold each block in turn.
 func (p *participant[T]) computePrunedRows(s *StepOf[T], shards []int) map[int]prunedRows {
 	if s.Kind != Query || s.Tree.Folding || !p.sharesSlot() {
 		return nil
