@@ -14,7 +14,7 @@ import (
 // An inverse by exponentiation takes over 70 products in this field. The compiled program therefore leaves the
 // divisions to fractionWorker, which inverts the norms of many rows together, for three products each.
 
-// addFractionOutputs makes the outputs of the lookup columns. For each denominator, they are its norm, its count,
+// addFractionOutputs defines the outputs of the program. For each denominator, they are its norm, its count,
 // and the D coefficients of the numerator, which is the fraction times the norm.
 func (g *lookupGraph) addFractionOutputs() {
 	output := func(count air.Expr, denominator extExpr) {
@@ -60,7 +60,7 @@ type fractionWorker[T field.Element] struct {
 	sums    []field.Elem // the coefficients of one column, and of all columns so far
 }
 
-// rows fills rows [from, to), a power of two of them, and reports whether every denominator with a non-zero count had an
+// fillRows fills rows [from, to), a power of two of them, and reports whether every denominator with a non-zero count had an
 // inverse. A message with count 0 is left out, whatever its denominator.
 func (w *fractionWorker[T]) fillRows(from, to int) bool {
 	kinds := numeratorOutput + w.p.x.D
