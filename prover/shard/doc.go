@@ -1,8 +1,8 @@
 // Package shard computes the part of a proof that belongs to one shard, which is a contiguous range
 // of committed rows. At depth s, shard j holds rows [j·M, (j+1)·M) of every table that is tall
 // enough to be divided, where M = height/2^s. Committed rows are in bit-reversed order, so this
-// range is a coset. It needs one NTT of size M, it forms one complete Merkle subtree, and its FRI
-// folds use no other rows. docs/internals/architecture.md explains the algebra. For example, row i of 8 committed
+// range is a coset. It can be computed without extending the whole table, it forms one complete Merkle subtree, and its
+// FRI folds use no other rows. docs/internals/architecture.md explains the algebra. For example, row i of 8 committed
 // rows holds the value at g·ω^rev(i), where ω has order 8:
 //
 //	row i     0 1 2 3 | 4 5 6 7

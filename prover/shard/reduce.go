@@ -130,8 +130,8 @@ func (p *participant[T]) extendsCodeword(logHeight int) bool {
 }
 
 // extendReduced fills codeword, which begins at the given shard, by extending the reduced openings of one coset. That
-// works because, if the claims are true, the codeword is a polynomial of lower degree than the traces. If it returns
-// false, the contents of codeword are unspecified, and the caller must reduce the rows directly.
+// works because, if the claims are true, the codeword is a polynomial that, like the columns, is determined by any one
+// coset. If it returns false, the contents of codeword are unspecified, and the caller must reduce the rows directly.
 func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight, shard int) bool {
 	j := p.job
 	f, b := j.Sys.Ext.Base, j.Sys.FRI.LogBlowup

@@ -60,8 +60,8 @@ type fractionWorker[T field.Element] struct {
 	sums    []field.Elem // the coefficients of one column, and of all columns so far
 }
 
-// fillRows fills rows [from, to), a power of two of them, and reports whether every denominator with a non-zero count had an
-// inverse. A message with count 0 is left out, whatever its denominator.
+// fillRows fills rows [from, to), a power of two of them, and reports whether every denominator with a non-zero count
+// had an inverse. A message with count 0 is left out, whatever its denominator.
 func (w *fractionWorker[T]) fillRows(from, to int) bool {
 	kinds := numeratorOutput + w.p.x.D
 	denominators, n := w.program.Outputs()/kinds, to-from
