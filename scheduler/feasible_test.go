@@ -32,7 +32,7 @@ func TestManualHasEveryRule(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(rules) > 64 {
-		t.Errorf("a filter has no room for %d rules", len(rules))
+		t.Errorf("a filter has no space for %d rules", len(rules))
 	}
 	for _, r := range rules {
 		if !regexp.MustCompile(`(?m)^\| ` + regexp.QuoteMeta(r.name) + ` \|.*\| ` + r.describe() + ` \|$`).Match(page) {

@@ -97,7 +97,7 @@ func (b *bytesOf) duration() time.Duration {
 	return time.Duration(b.number()) * time.Millisecond
 }
 
-// splitProfile is mostly valid, and then a device of a usual size has room for some of its blocks.
+// splitProfile is mostly valid, and then a device of a usual size has memory for some of its blocks.
 func (b *bytesOf) splitProfile() SplitProfile {
 	if b.next()%4 == 0 {
 		return SplitProfile{Blocks: int(b.next() % 40), BaseBytes: b.number(), BlockBytes: b.number(), ThreadBytes: b.number(), Repeated: float64(b.next()) / 200}

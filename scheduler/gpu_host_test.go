@@ -2,7 +2,7 @@ package scheduler
 
 import "testing"
 
-// A GPU worker has no CPU device by default. It proves a Goldilocks job on its CPU, so the card's size should not limit that job.
+// A GPU worker has no CPU device by default. It proves a Goldilocks job on its CPU, so the GPU's memory should not limit that job.
 func TestGPUWorkerOffersItsMainMemoryToAJobForTheCPU(t *testing.T) {
 	const goldilocks = 1 << 14
 	l := newLive(t, 0)
@@ -31,7 +31,7 @@ func TestJobForTheCPUSharesTheMainMemoryOfSlots(t *testing.T) {
 	}
 }
 
-// joinOpenCL adds a worker whose driver allows buffers of 4 GiB on a card with room for two.
+// joinOpenCL adds a worker whose driver allows buffers of 4 GiB on a GPU with memory for two.
 func (l *live) joinOpenCL(hostBytes uint64) {
 	hello := joinOf("g", 1)
 	hello.Devices[0].Kind = "opencl:0"

@@ -70,7 +70,7 @@ func TestGPUJoinsAGroupByItsFootprint(t *testing.T) {
 	l.wantMembers(1, 2)
 }
 
-// The job takes less than half of the first slot, but the second slot has less than half of the card.
+// The job takes less than half of the first slot, but the second slot has less than half of the GPU.
 func TestJobBeyondASlotsShareGetsTheWholeGPU(t *testing.T) {
 	l := newLive(t, 0)
 	l.joinGPU(GPUMemory{8 << 30, 4 << 30}, GPUMemory{3 << 30, 2 << 30})

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// heavy takes 100 s and 8 GiB on one device. A device of a fleet has room for 4 of its 16 blocks.
+// heavy takes 100 s and 8 GiB on one device. A device of a fleet has memory for 4 of its 16 blocks.
 func heavy(id byte, tenant string) JobAccepted {
 	profile := SplitProfile{Blocks: 16, BaseBytes: 256 << 20, BlockBytes: 400 << 20, Repeated: 0.05, Extension: 0.3, WireBytes: 8 << 20}
 	return JobAccepted{Job: Job{ID: JobID{id}, Spec: JobID{id}, Tenant: tenant, Class: State, Cells: 1e9, MemoryBytes: 8 << 30, SplitProfile: profile, Accepted: start}}

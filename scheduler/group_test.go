@@ -165,7 +165,7 @@ func TestGroupIsAdopted(t *testing.T) {
 	}
 }
 
-// A conductor that beats and never ends can't keep all devices from hedging it.
+// A coordinator that sends heartbeats and never finishes can't keep all devices from hedging it.
 func TestStalledCoordinatorIsHedged(t *testing.T) {
 	f := newFleet(t, 2, func(_ *Config, w *WorkerJoined) { w.NoJoins = true })
 	members := f.step(cuttable(1, State, 40e6))

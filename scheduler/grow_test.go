@@ -162,7 +162,7 @@ func TestGroupStopsGrowingAtTheLimitOnRanks(t *testing.T) {
 	}
 	l.pass(time.Minute)
 	if v, participantCount := l.wantMembers(1, 1), len(l.workers["a"].parts[0].Participants); v.Attempts != 1 || participantCount != RanksMax {
-		t.Errorf("the group has %d seats: %+v", participantCount, v)
+		t.Errorf("the group has %d participants: %+v", participantCount, v)
 	}
 	l.prove(1)
 }

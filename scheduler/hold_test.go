@@ -38,7 +38,7 @@ func TestNothingIsHeldWhileTheTenantIsAtItsLimit(t *testing.T) {
 		t.Errorf("%v are held", f.heldDevices())
 	}
 	if next := f.step(owned("t", whole(11, State, time.Minute))); next != nil {
-		t.Errorf("a later job takes the room of the group: %+v", next)
+		t.Errorf("a later job takes the capacity of the group: %+v", next)
 	}
 	wantGrants(t, f.step(whole(12, State, 2*time.Minute)), 1, "")
 	wantGrants(t, f.finish(own), 4, "split over 4")
@@ -217,7 +217,7 @@ func TestGroupAvoidsAWorkerThatWasNotReached(t *testing.T) {
 	r.Unreached = []DeviceID{first[1].Device}
 	second := f.step(r)
 	if wantGrants(t, second, 4, "split over 4"); slices.ContainsFunc(second, func(g Grant) bool { return g.Device == first[1].Device }) {
-		t.Errorf("%s has a seat again", first[1].Device)
+		t.Errorf("%s is a participant again", first[1].Device)
 	}
 }
 

@@ -2,7 +2,7 @@ package scheduler
 
 import "testing"
 
-// A worker that keeps the witness beside its blocks would decline a seat for which it lacks that memory.
+// A worker that keeps the witness beside its blocks would decline a part for which it lacks that memory.
 func TestWorkersThatKeepTheWitnessNeedMemoryForIt(t *testing.T) {
 	for kept, members := range map[uint64]int{1 << 20: 2, 2 << 30: 1} {
 		l := newLive(t, 1)

@@ -38,7 +38,7 @@ func TestKeyDelaysOnlyTheFirstProofAndNeverShrinksTheGroup(t *testing.T) {
 		prove(keyed(10+circuit, 10+circuit))
 	}
 	if evicted := prove(keyed(4, 1)); evicted < 28*time.Second {
-		t.Errorf("predicted %v after the key had to make room", evicted)
+		t.Errorf("predicted %v after the key was evicted", evicted)
 	}
 }
 

@@ -82,7 +82,7 @@ func TestHelperStaysInItsGroupWhileItLoads(t *testing.T) {
 		l.wantMembers(1, 4)
 		l.pass(limit + 2*l.config.Lease)
 		if len(helper.parts) != 0 {
-			t.Errorf("stage %s: a helper that has stopped advancing keeps its seat", stage)
+			t.Errorf("stage %s: a helper that has stopped advancing stays in the group", stage)
 		}
 	}
 }

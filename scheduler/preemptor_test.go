@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// withLongPreemptor has job 2 as a guest of 50 s on b, which helps a. Only b holds the consensus job that is returned.
+// withLongPreemptor has job 2 as a preemptor of 50 s on b, which helps a. Only b holds the consensus job that is returned.
 func withLongPreemptor(t *testing.T) (*live, JobAccepted) {
 	l := newLive(t, 1)
 	l.join("b", 8<<30)
 	l.step(lengthy(1, "t"))
 	l.pass(2 * time.Minute)
 	if g := l.step(whole(2, State, 50*time.Second)); len(g) != 1 || !g[0].Preempts {
-		t.Fatalf("granted %+v, want a guest", g)
+		t.Fatalf("granted %+v, want a preemptor", g)
 	}
 	urgent := whole(3, Consensus, time.Second)
 	urgent.Job.MemoryBytes = 3 << 30
@@ -39,7 +39,7 @@ func TestConsensusJobWaitsForAPreemptorThatEndsSoon(t *testing.T) {
 	l.prove(3)
 }
 
-// A worker does not pause a guest, even if the part that it has paused is gone.
+// A worker does not pause a preemptor, even if the part that it has paused is gone.
 func TestPreemptorThatOutlastsItsHostIsKilled(t *testing.T) {
 	l, urgent := withLongPreemptor(t)
 	l.step(JobCancelled{ID: JobID{1}})
@@ -60,6 +60,6 @@ func TestPreemptorThatOutlastsItsHostIsNotPausedAfterAReconnection(t *testing.T)
 	l.pass(5 * time.Second)
 	l.step(urgent)
 	if first := b.parts[0].Grant; first.Job != (JobID{3}) || first.Preempts {
-		t.Errorf("b runs %+v, want the consensus job instead of the guest", first)
+		t.Errorf("b runs %+v, want the consensus job instead of the preemptor", first)
 	}
 }

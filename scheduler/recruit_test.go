@@ -22,7 +22,7 @@ func TestLongJobBeginsWithItsShareOfTheDevices(t *testing.T) {
 func TestNewJobTakesNoHelpersThatWouldLoseMoreThanItGains(t *testing.T) {
 	l, short := newLive(t, 4), lengthy(2, "t")
 	short.Job.Cells /= 20
-	short.Job.MemoryBytes = l.workers["b"].hello.Devices[0].MemoryBytes // It cannot be a guest.
+	short.Job.MemoryBytes = l.workers["b"].hello.Devices[0].MemoryBytes // It cannot be a preemptor.
 	l.step(lengthy(1, "t"))
 	l.pass(2 * time.Minute)
 	l.step(short)

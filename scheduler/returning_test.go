@@ -33,7 +33,7 @@ func TestWorkerReturnsWithALongAttachedProof(t *testing.T) {
 	}
 }
 
-// The guest's lease is younger than that of the paused part, so it can be the only valid lease when the worker reconnects.
+// The preemptor's lease is younger than that of the paused part, so it can be the only valid lease when the worker reconnects.
 func TestNewDeviceReturnsWithAPausedPart(t *testing.T) {
 	l := newLive(t, 1)
 	l.config.TrustClaims = false

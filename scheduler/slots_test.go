@@ -53,11 +53,11 @@ func TestNodeIsQuarantinedForTwoGPUsAndNotForTwoSlots(t *testing.T) {
 		f.step(withGPUSlots("GPU-x", "GPU-y"))
 		f.step(DeviceQuarantined{"a/GPU-x"})
 		if f.quarantine.proposeDevice("a/2", "a", "wrong"); f.quarantine.workers["a"] || f.quarantine.countDevices("a") != 1 {
-			t.Errorf("one card counts as %d devices", f.quarantine.countDevices("a"))
+			t.Errorf("one GPU counts as %d devices", f.quarantine.countDevices("a"))
 		}
 		f.step(withGPUSlots(uuids...))
 		if f.quarantine.proposeDevice("a/1", "a", "wrong"); !f.quarantine.workers["a"] {
-			t.Errorf("with the cards %v, a second wrong card does not quarantine the node", uuids)
+			t.Errorf("with the GPUs %v, a second wrong GPU does not quarantine the node", uuids)
 		}
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// gpuAndCPU is a fleet in which a/0 announces nothing, b/0 is a fast card with feature 1, and c/0 is a CPU with the features 1 and 2.
+// gpuAndCPU is a fleet in which a/0 announces nothing, b/0 is a fast GPU with feature 1, and c/0 is a CPU with the features 1 and 2.
 func gpuAndCPU(t *testing.T) *live {
 	return newFleet(t, 3, func(_ *Config, e *WorkerJoined) {
 		d := &e.Devices[0]
@@ -36,7 +36,7 @@ func TestJobGoesOnlyToDevicesThatSupportIt(t *testing.T) {
 		t.Fatalf("%d grants, and %d jobs wait", len(grants), f.queuedCount())
 	}
 	if next := f.step(needing(9, 1)); len(next) != 1 || next[0].Device != "b/0" {
-		t.Errorf("a job that the card supports, behind jobs that wait for the CPU: %+v", next)
+		t.Errorf("a job that the GPU supports, behind jobs that wait for the CPU: %+v", next)
 	}
 }
 
@@ -55,6 +55,6 @@ func TestHostProvesWhatNoDeviceSupports(t *testing.T) {
 	before, report := gpu.cellTime(j.rateIndex), reportOf(grants[0], Proved)
 	report.Wall, f.at = time.Second, f.at.Add(time.Second)
 	if f.step(report); j.state.isUnproved() || gpu.cellTime(j.rateIndex) != before {
-		t.Errorf("the job is %s, and the card's time for a cell went from %v to %v ns", j.state, before, gpu.cellTime(j.rateIndex))
+		t.Errorf("the job is %s, and the GPU's time for a cell went from %v to %v ns", j.state, before, gpu.cellTime(j.rateIndex))
 	}
 }

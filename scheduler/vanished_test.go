@@ -142,7 +142,7 @@ func TestPreemptorIsBlamedInsteadOfThePausedJob(t *testing.T) {
 			}
 			checkAll(s)
 			if len(host.blame.lostWorkers) != 0 || len(preemptor.blame.lostWorkers) != 1 {
-				t.Errorf("restarts %v, listed %v: the paused job is blamed %d times, and the guest %d times", restarts, listed, len(host.blame.lostWorkers), len(preemptor.blame.lostWorkers))
+				t.Errorf("restarts %v, listed %v: the paused job is blamed %d times, and the preemptor %d times", restarts, listed, len(host.blame.lostWorkers), len(preemptor.blame.lostWorkers))
 			}
 		}
 	}

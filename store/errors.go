@@ -17,7 +17,7 @@ var (
 	ErrCorrupt = errors.New("store: damaged data")
 	// ErrFailed: an earlier fault has stopped the store for good; open it again.
 	ErrFailed = errors.New("store: stopped after a fault")
-	// ErrDiskFull: the write would take the disk's head-room, or there is none left.
+	// ErrDiskFull means that the write would use the disk's headroom, or that no space is left.
 	ErrDiskFull = errors.New("store: disk full")
 	// ErrVersion: the folder belongs to another release, or to another program.
 	ErrVersion = errors.New("store: unsupported format version")

@@ -32,16 +32,16 @@ func (db *DB) Space() (Space, error) {
 	return Space{FreeBytes: u.AvailBytes, TotalBytes: u.TotalBytes, KeptBytes: keep}, nil
 }
 
-// Admit says whether bytes more may be written: ErrDiskFull if that would take the
-// head-room. Nothing is reserved. What Raft needs to go on is not asked for here: the
-// head-room and the ballast are for it.
+// Admit returns ErrDiskFull if writing this many more bytes would use the disk's
+// headroom. Nothing is reserved. Raft's own writes are not checked here, because the
+// headroom and the ballast exist for them.
 func (db *DB) Admit(bytes int64) error { return db.admit(bytes, 1) }
 
-// AdmitOwed says so of what was promised before space ran short, and must be written to
-// keep the promise: it may take half of the head-room.
+// AdmitOwed is Admit for data that was promised before space ran short, and must be written to
+// keep the promise. Such data may use half of the headroom.
 func (db *DB) AdmitOwed(bytes int64) error { return db.admit(bytes, 2) }
 
-// admit leaves the head-room, divided.
+// admit checks that a write leaves the headroom, divided by divisor, free.
 func (db *DB) admit(bytes int64, divisor uint64) error {
 	s, err := db.Space()
 	if err != nil || s.TotalBytes == 0 {
@@ -73,7 +73,7 @@ func (db *DB) Missing() bool {
 // ReleaseBallast deletes the ballast, if there is one. A full disk does the same.
 func (db *DB) ReleaseBallast() { db.gate.ballast.release() }
 
-// RestoreBallast makes the ballast again; ErrDiskFull if that would take the head-room.
+// RestoreBallast makes the ballast again; ErrDiskFull if that would take the headroom.
 func (db *DB) RestoreBallast() error {
 	if err := db.enter(); err != nil {
 		return err

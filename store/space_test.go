@@ -85,7 +85,7 @@ func TestBallast(t *testing.T) {
 	}
 	fsys.TestingSetDiskUsage(vfs.DiskUsage{AvailBytes: 1 << 20, TotalBytes: 1 << 21})
 	if err := db.RestoreBallast(); !errors.Is(err, ErrDiskFull) || size() != 0 {
-		t.Errorf("without head-room: %v, %d bytes", err, size())
+		t.Errorf("without headroom: %v, %d bytes", err, size())
 	}
 	fsys.TestingSetDiskUsage(vfs.DiskUsage{AvailBytes: 1 << 30, TotalBytes: 1 << 31})
 	if err := db.RestoreBallast(); err != nil || size() != o.BallastBytes {
@@ -114,7 +114,7 @@ func TestDiskFullReleasesBallast(t *testing.T) {
 				return nil
 			}
 			if _, err := mem.Stat("db/" + ballastName); err != nil && ballastBytes > 0 {
-				return nil // it has made room
+				return nil // it has freed space
 			}
 			return syscall.ENOSPC
 		}))

@@ -23,7 +23,7 @@ import (
 	"rpp-node/prover/testenv"
 )
 
-// Bodies in memory are bounded: the one too many is refused, and there is room again when
+// Bodies in memory are bounded: the one too many is refused, and there is capacity again when
 // another call ends.
 func TestBodyBytesAreBounded(t *testing.T) {
 	w, n := solo(t, func(c *Config) { c.BodyBytes = 3 << 20 })

@@ -347,7 +347,7 @@ func (d *fakeBackend) NoteFetched(ctx context.Context, c Caller, r *internalv1.N
 	return note(ctx, d, c, r, &internalv1.NoteFetchedResponse{})
 }
 
-// Conduct answers the first piece.
+// Conduct serves a coordinator's stream by answering its first message.
 func (d *fakeBackend) Conduct(ctx context.Context, c Caller, stream ShardStream) error {
 	m, err := stream.Receive()
 	if err == nil {

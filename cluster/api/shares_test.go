@@ -28,8 +28,8 @@ func takeSlots(a *admission, c callClass, role identity.Role, tenant string) (pe
 	}
 }
 
-// Tenants take every slot and every byte that they can. A few of them leave room for another
-// tenant, and any number of them leave room for the other roles.
+// Tenants take every slot and every byte that they can. A few of them leave capacity for another
+// tenant, and any number of them leave capacity for the other roles.
 func TestTenantsCannotStarveOthers(t *testing.T) {
 	for _, c := range []callClass{classSmall, classLarge, classStream} {
 		a := newAdmission(256 << 20)
@@ -74,7 +74,7 @@ func TestDeclaredBytesCountAgainstTheirTenantOnly(t *testing.T) {
 			}
 		}
 		if accepted < 1 || accepted > 2 {
-			t.Errorf("tenant %d may declare %d bodies of a quarter of the room", i, accepted)
+			t.Errorf("tenant %d may declare %d bodies of a quarter of the capacity", i, accepted)
 		}
 	}
 	if held := a.heldBytes(); held != 0 {

@@ -1,8 +1,8 @@
-// Package console serves the web console (docs/operate/console.md). It has two kinds of endpoint, each a Door. A node's
+// Package console serves the web console (docs/operate/console.md). It has two kinds of Endpoint. A node's
 // endpoint is read-only and shows no jobs. A user's endpoint requires a session and acts with that user's identity.
 //
 // A node and 'rpp-node console' call it. It runs on the goroutines of their HTTP servers; a session has a timer.
-// Requests from another origin or for another host name are refused. Only the calls that a Door lists reach the cluster.
+// Requests from another origin or for another host name are refused. Only the calls that an Endpoint lists reach the cluster.
 //
 // The page's source is in web, and its TypeScript types are generated from the protobuf definitions. The directory
 // page holds the built files. The page uses Preact and uPlot, whose MIT licences head the bundle. 'make generate'

@@ -21,21 +21,21 @@ var page embed.FS
 
 var pageFiles = map[string]string{"/{$}": "index.html", "/console.js": "console.js", "/console.css": "console.css"}
 
-// policy lets the page run its own script, and speak to its door. Trusted types forbid every way from text to markup.
+// policy lets the page run its own script, and call its endpoint. Trusted types forbid turning text into markup.
 const policy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; " +
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
 
 // Status returns the status of a cluster. The caller may modify the result.
 type Status func(context.Context) (*rppv1.StatusResponse, error)
 
-// Endpoint is an endpoint of the console. It defines what the page can see and do.
+// Endpoint serves the console, and defines what the page can see and do.
 type Endpoint struct {
 	Name, Tenant, Flags string // as in consolev1.Viewer
 	Status              Status
 	Calls               map[string]Call
 }
 
-// WithHistory gives a door the call that the plots of the last hour need.
+// WithHistory adds to an endpoint the call that the plots of the last hour need.
 func WithHistory(history func(context.Context, *rppv1.HistoryQuery) (*rppv1.History, error)) func(*Endpoint) {
 	return func(d *Endpoint) { d.Calls["Console/History"] = Answer(history) }
 }

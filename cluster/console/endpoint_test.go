@@ -93,7 +93,7 @@ func TestSession(t *testing.T) {
 	})
 }
 
-// A node's door names no job and no tenant, sends a node again only if it has changed, and asks once for all pages.
+// A node's endpoint names no job and no tenant, sends a node again only if it has changed, and asks once for all pages.
 func TestNodeEndpointStreams(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		asked := 0

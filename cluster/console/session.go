@@ -13,7 +13,7 @@ import (
 
 const cookieName = "rpp-console"
 
-// session lets one browser in: the first that shows the ticket.
+// session admits only the first browser that presents the ticket, a single-use token in the invitation's path.
 type session struct {
 	ctx    context.Context
 	idle   time.Duration
@@ -28,8 +28,8 @@ type session struct {
 	end            *time.Timer
 }
 
-// Private serves a door to whoever opens the path that invite is given. That works once. When no page has been in
-// view for so long, the session ends and invite is given another.
+// Private serves the endpoint to the first browser that opens the path passed to invite. When no page has been in
+// view for the idle time, the session ends and invite is called with a new path.
 func (d Endpoint) Private(ctx context.Context, idle time.Duration, invite func(path string)) http.Handler {
 	s := &session{ctx: ctx, idle: idle, invite: invite, base: "/" + rand.Text()}
 	mux := d.routes(ctx, s.base, s.admit)

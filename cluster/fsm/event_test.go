@@ -107,7 +107,7 @@ func TestSlowSubscriber(t *testing.T) {
 	if got := drain(sub); !slices.Equal(got, []Event{{Index: 6, Kind: JobChanged}}) {
 		t.Errorf("%v", got)
 	}
-	// Reread that still waits stands for all that follows.
+	// A Resync event that is still queued stands for all later events.
 	send(7, 9)
 	<-sub.C
 	send(10, 10)
@@ -116,7 +116,7 @@ func TestSlowSubscriber(t *testing.T) {
 	if got := drain(sub); !slices.Equal(kindsOf(got), []EventKind{Resync}) {
 		t.Errorf("%v", got)
 	}
-	// A state that was replaced does not make room where there is none.
+	// Replacing the state does not let a full queue grow.
 	send(12, 13)
 	m.publish([]Event{{Index: 14, Kind: Resync}, {Index: 15, Kind: Resync}})
 	if got := drain(sub); !slices.Equal(kindsOf(got), []EventKind{JobChanged, JobChanged, Resync}) {

@@ -29,7 +29,7 @@ func TestContain(t *testing.T) {
 	l.refuses(t, &Contain{ID: "one", Family: "pruning"}, fault.CodeField)
 }
 
-// Incidents that are over make room; those that last are never forgotten.
+// Incidents that have ended are evicted for new ones. Open incidents are never evicted.
 func TestIncidentsAreBounded(t *testing.T) {
 	l := laterLab(t)
 	l.must(t, &LiftIncident{ID: "forged"})

@@ -190,12 +190,12 @@ func TestQuarantineOfATenantIsLimited(t *testing.T) {
 		l.must(t, &QuarantineSpec{Tenant: "a", Spec: numbered[Digest](i)})
 	}
 	if l.s.SpecQuarantined("a", numbered[JobID](0)) || !l.s.SpecQuarantined("a", numbered[JobID](1)) || !l.s.SpecQuarantined("b", JobID(d(1))) {
-		t.Error("another entry made room than the tenant's oldest")
+		t.Error("the evicted entry is not the tenant's oldest")
 	}
 	if got := len(l.s.Quarantine()); got != maxQuarantinePerTenant+1 {
 		t.Errorf("%d entries", got)
 	}
-	l.must(t, &QuarantineSpec{Tenant: "a", Spec: numbered[Digest](5)}) // known: nothing makes room
+	l.must(t, &QuarantineSpec{Tenant: "a", Spec: numbered[Digest](5)}) // already known, so nothing is evicted
 	if !l.s.SpecQuarantined("a", numbered[JobID](1)) {
 		t.Error("an entry that was there pushed another out")
 	}

@@ -65,7 +65,7 @@ func newTable(c *Config) *table {
 	}
 }
 
-// hasCapacityFor says whether a member may be added or updated; those that are gone make room.
+// hasCapacityFor reports whether a member may be added or updated. Members that are gone can be evicted.
 func (t *table) hasCapacityFor(name string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

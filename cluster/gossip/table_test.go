@@ -103,28 +103,28 @@ func TestStatusLimits(t *testing.T) {
 	}
 }
 
-// Members that are up are never pushed out; those that are gone make room, and are forgotten
+// Members that are up are never pushed out; those that are gone are evicted, and are forgotten
 // after a while.
 func TestMemberLimits(t *testing.T) {
 	tb := tableOf(ID{1})
 	name := func(i int) string { return fmt.Sprint("n", i) }
 	for i := range MemberCountMax {
 		if !tb.hasCapacityFor(name(i)) {
-			t.Fatalf("no room for %d", i)
+			t.Fatalf("no capacity for %d", i)
 		}
 		tb.join(name(i), "x", nil)
 	}
 	if tb.hasCapacityFor("more") {
-		t.Error("room for one too many")
+		t.Error("capacity for one too many")
 	}
 	if !tb.hasCapacityFor(name(3)) {
-		t.Error("no room for one that is known")
+		t.Error("no capacity for one that is known")
 	}
 	tb.leave(name(7))
 	advance(t, time.Second)
 	tb.leave(name(8))
 	if !tb.hasCapacityFor("more") {
-		t.Error("no room although two are gone")
+		t.Error("no capacity although two are gone")
 	}
 	tb.join("more", "x", nil)
 	if _, ok := tb.member(name(7)); ok || len(tb.members) != MemberCountMax {

@@ -63,7 +63,7 @@ func (a *assessment) admission() {
 	}
 }
 
-// fullVoters checks that a majority of the voters has room for a witness. The leader's own disk
+// fullVoters checks that a majority of the voters has disk space for a witness. The leader's own disk
 // is among the conditions that it reports.
 func (a *assessment) fullVoters() {
 	voters, able := 0, 0

@@ -2,8 +2,8 @@ package identity
 
 import "rpp-node/cluster/fault"
 
-// ScopeOf is how far a role's right to an action reaches. The edge asks it before it
-// knows whose thing a request is about; Allow must still follow.
+// ScopeOf returns how far a role's right to an action reaches. The API's middleware calls it before it
+// knows who owns the object of a request, so Allow must still be called afterwards.
 func ScopeOf(role Role, action Action) Scope { return rights[action][role] }
 
 // Allow says whether the caller may do it to a thing of that tenant (empty for what

@@ -50,7 +50,7 @@ type Config struct {
 type Cache struct {
 	cfg      Config
 	decoded  *lru.Cache[fsm.Digest, *key.Verifying]
-	unstored *lru.Cache[fsm.Digest, []byte] // by digest: the blobs for which the disk has no room
+	unstored *lru.Cache[fsm.Digest, []byte] // by digest: the blobs for which the disk has no space
 	held     held
 	flights  flights
 	kick     chan struct{}

@@ -106,7 +106,7 @@ func (c *Cache) deriveBlob(k fsm.Key, b blob) ([]byte, error) {
 	return data, nil
 }
 
-// derivedInMemory returns a blob for which the disk has no room. Without it, a worker's devices would try
+// derivedInMemory returns a blob for which the disk has no space. Without it, a worker's devices would try
 // the job again and again while other jobs wait.
 func (c *Cache) derivedInMemory(ctx context.Context, k fsm.Key, kind keycache.Kind) ([]byte, error) {
 	blobs := blobsOf(k)

@@ -13,8 +13,8 @@ import (
 	"rpp-node/scheduler"
 )
 
-// Config is what a Leader is made of. All of it is needed, but for Observer, Since,
-// OutboundOnly, Quota, Shelve, ListPlans and Settings.
+// Config holds a Leader's dependencies and settings. All fields are required except Observer, VariantVersion,
+// OutboundOnly, Quota, StoreTimeline, ListPlans and Settings.
 type Config struct {
 	Name           string
 	Version        string
@@ -81,6 +81,6 @@ type Witnesses interface {
 // Reference proves a job once more, on the portable kernels of this node's CPU.
 type Reference interface {
 	Prove(ctx context.Context, job *fsm.Job) (fileDigest fsm.Digest, err error)
-	// Audit proves it as a conductor without helpers, in the shards of a group.
+	// Audit proves it as a coordinator without helpers, in the shards of a group.
 	Audit(ctx context.Context, job *fsm.Job, group *internalv1.Crew) (*internalv1.Journal, error)
 }

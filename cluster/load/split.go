@@ -27,7 +27,7 @@ type RecordedSplitProfile struct {
 	WireBytes   uint64  `json:"wire_bytes"`
 }
 
-// SplitProfileOf returns the zero Shape for a job that the scheduler never splits.
+// SplitProfileOf returns the zero profile for a job that the scheduler never splits.
 func SplitProfileOf(h scheduler.SplitProfile) RecordedSplitProfile {
 	if !h.Valid() {
 		return RecordedSplitProfile{}

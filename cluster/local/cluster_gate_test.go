@@ -8,7 +8,7 @@ import (
 )
 
 // TestClusterGate runs what takes long: nodes that die under load, and lose their disks; a flipped bit in every kind of file of a voter, and
-// sixty-four clients more than a full cluster has room for.
+// sixty-four clients more than a full cluster has capacity for.
 func TestClusterGate(t *testing.T) {
 	testenv.Gate(t, "gate-cluster")
 	kills := 0

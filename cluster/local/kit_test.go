@@ -31,7 +31,7 @@ import (
 	"rpp-node/prover/testenv"
 )
 
-// These limits only end a test that hangs. They leave room for a machine that is ten times slower than usual.
+// These limits only end a test that hangs. They allow for a machine that is ten times slower than usual.
 const (
 	waitLimit = 10 * time.Minute // for one condition or call
 	testLimit = 45 * time.Minute
@@ -387,7 +387,7 @@ func (w *world) inOneTerm(ctx context.Context, t *testing.T, check func() error)
 	}
 }
 
-// callAt calls one node as whoever the directory belongs to, without patience.
+// callAt calls one node with the identity in the directory, and does not wait while the cluster is overloaded.
 func (w *world) callAt(t *testing.T, dir string, addresses ...string) *caller.Caller {
 	t.Helper()
 	c, err := caller.Open(caller.Options{

@@ -47,7 +47,7 @@ func multiples(unit float64, counts ...float64) (edges []float64) {
 // bucketRatio is the largest ratio of the two edges of a subdivided bucket, before rounding.
 const bucketRatio = 1.25
 
-// subdivided splits the wide buckets from an edge on. Proofs of one circuit have nearly equal times and sizes, so a
+// subdivided splits the wide buckets above a boundary. Proofs of one circuit have nearly equal times and sizes, so a
 // quantile is only as exact as their bucket is narrow. All given edges stay, because users' queries may name them.
 func subdivided(edges []float64, from float64) []float64 {
 	all := slices.Clone(edges)

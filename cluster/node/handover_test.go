@@ -99,7 +99,7 @@ func TestLeaderStaysIfNoVoterIsBetter(t *testing.T) {
 		w.setFree(belowReserve, voters...)
 		time.Sleep(30 * time.Second)
 		wantCode(t, "a transfer among full voters", w.requestTransfer(ctx, &rppv1.TransferLeadershipRequest{}), fault.CodeCannotLead)
-		for i := range 12 { // One disk after the other has room for a moment.
+		for i := range 12 { // One disk after the other has free space for a moment.
 			w.setFree(fakedisk.TotalBytes, voters[i%3])
 			time.Sleep(8 * time.Second)
 			w.setFree(belowReserve, voters...)

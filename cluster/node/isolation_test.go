@@ -166,7 +166,7 @@ func (s *isolation) cancelAll() {
 	s.watchers.Wait()
 }
 
-// pauseSplit lets a small job of the guest pause a split of the host, and kills the leader during the pause. It ends
+// pauseSplit lets a small job of the preemptor pause a split of the host, and kills the leader during the pause. It ends
 // the test unless an operator sees each event, with the IDs and names that a tenant must not see.
 func (s *isolation) pauseSplit(host, preemptor *tenantUser) {
 	split := s.submit(host, &rppv1.SubmitRequest{Family: "pruning", Witness: s.witness()})

@@ -273,7 +273,7 @@ func TestQueueWait(t *testing.T) {
 	})
 }
 
-// TestRepeatedSubmitFindsItsJob: without asking whether there is room for another.
+// TestRepeatedSubmitFindsItsJob: it does so without checking the capacity for another job.
 func TestRepeatedSubmitFindsItsJob(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, w := start(t, 1, 0)

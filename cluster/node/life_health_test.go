@@ -92,7 +92,7 @@ func (s *story) acceptJob(what string) {
 	s.audit["job.accept"]++
 }
 
-// diskFills leaves one voter without room. That voter may lead, restart, or be a candidate when the leader restarts.
+// diskFills leaves one voter without disk space. That voter may lead, restart, or be a candidate when the leader restarts.
 func (s *story) diskFills() {
 	full := pick(s, s.voters())
 	if s.chance(2) {

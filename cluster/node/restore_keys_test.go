@@ -19,7 +19,7 @@ import (
 	"rpp-node/prover/testenv"
 )
 
-// keyHolder is a device that keeps as many keys as it has room for.
+// keyHolder is a device that keeps as many keys as fit into its memory.
 type keyHolder struct {
 	standIn
 	failsOnce atomic.Bool
@@ -63,7 +63,7 @@ func (d *keyHolder) restart(capacity int) (tries int) {
 	return tries
 }
 
-// addPreloadedWorker adds a worker with room for so many keys, and returns the number of keys that it has preloaded.
+// addPreloadedWorker adds a worker with memory for so many keys, and returns the number of keys that it has preloaded.
 func addPreloadedWorker(ctx context.Context, t *testing.T, w *world, capacity int) (d *keyHolder, loaded int) {
 	t.Helper()
 	d = &keyHolder{standIn: standIn{w, "worker-1/0"}, capacity: capacity}
@@ -140,7 +140,7 @@ func TestPreloadedKeysDisplaceOnlyUnusedKeys(t *testing.T) {
 		d.proveWith(preloaded[0])
 		time.Sleep(5 * time.Second)
 		if !d.failsOnce.Load() {
-			t.Error("a key that does not fit was tried again after a job that made no room")
+			t.Error("a key that does not fit was tried again after a job that freed no memory")
 		}
 	})
 }

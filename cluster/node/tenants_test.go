@@ -46,7 +46,7 @@ func TestTenantAtItsLimitFreesSpaceByDeleting(t *testing.T) {
 		wantCode(t, "deleting another tenant's job", err, fault.CodeNoJob)
 		_, err = one.Tenants.DeleteJobs(ctx, connect.NewRequest(&rppv1.DeleteJobsRequest{Jobs: [][]byte{job.Id}}))
 		check(t, err)
-		w.release(ctx, one, second) // A patient caller waits for the space.
+		w.release(ctx, one, second) // A caller that retries waits for the space.
 		if w.stores(first) || w.stores(proof) || !w.stores(other) {
 			t.Error("the voter has kept the deleted job's data, or has deleted another job's data")
 		}

@@ -31,7 +31,7 @@ func grantedTime(t *testing.T, c config.Config, cells uint64) time.Duration {
 // By default, a job must be able to finish even if a single core is left of its group.
 func TestTimeLimitFollowsTheWork(t *testing.T) {
 	const (
-		mispredicted = 2 // the count of work, and the luck of grinding
+		mispredicted = 2 // the count of work, and the randomness of grinding
 		repeated     = 3 // frugal mode, or a job without a valid proof that is checked row by row and proved again
 		slowed       = 2 // a core that is slower, or shared
 	)

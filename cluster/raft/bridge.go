@@ -137,7 +137,7 @@ func (b *bridge) pass(r hraft.RPC) (open bool) {
 	}
 	select {
 	case resp := <-done:
-		answer <- resp // has room for one
+		answer <- resp // has a capacity of one
 		return true
 	case <-b.closed:
 		return false

@@ -142,7 +142,7 @@ func (c *confirmations) end(id string, term, upTo uint64, yes bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.term != term {
-		return // these are another term's books
+		return // the recorded state belongs to another term
 	}
 	a := c.peers[hraft.ServerID(id)]
 	a.busy = false

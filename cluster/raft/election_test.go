@@ -44,7 +44,7 @@ func TestLateVoteDoesNotDelayTheNextFailover(t *testing.T) {
 			time.Sleep(partition + time.Second)
 			c.agree()
 
-			// Only the heir can win the next election, because the first leader misses an entry.
+			// Only the chosen successor can win the next election, because the first leader misses an entry.
 			last := c.others(first)[0]
 			if last == heir {
 				last = c.others(first)[1]

@@ -12,7 +12,7 @@ const (
 	ServerCountMax = 32
 	// NameBytesMax bounds an id and an address.
 	NameBytesMax = 256
-	// ConnCountMax bounds accepted connections: members × (pool + pipeline), with room.
+	// ConnCountMax bounds accepted connections: members × (pool + pipeline), with headroom.
 	ConnCountMax = 8 * ServerCountMax
 
 	// The election timeout is at least voteTimeFactor times as long as voters take to answer,

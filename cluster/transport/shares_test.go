@@ -29,7 +29,7 @@ func TestConnectionsAreShared(t *testing.T) {
 		fill(identity.Validator, fmt.Sprint("more-", i))
 	}
 	if workers, operators := fill(identity.Worker, ""), fill(identity.Operator, ""); workers != 1792 || operators != 256 {
-		t.Errorf("beside all tenants there is room for %d workers, and then for %d operators", workers, operators)
+		t.Errorf("beside all tenants there is capacity for %d workers, and then for %d operators", workers, operators)
 	}
 	for _, c := range all {
 		p.release(c)

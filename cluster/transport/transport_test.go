@@ -131,7 +131,7 @@ func renew(t *testing.T, ca *identity.CA, k *identity.Keeper) {
 	}
 }
 
-// A client that would resume its session has no ticket to do it with: every connection
+// A client that would resume its session gets no TLS session ticket, so every connection
 // shows its certificate.
 func TestSessionsAreNotResumed(t *testing.T) {
 	p := open(t, transport.Limits{}, nil)
@@ -144,7 +144,7 @@ func TestSessionsAreNotResumed(t *testing.T) {
 	}
 	for i := range 2 {
 		conn := must(tls.Dial("tcp", p.address, cfg))(t)
-		// A ticket would come with the first answer.
+		// A session ticket would come with the first answer.
 		io.WriteString(conn, "GET / HTTP/1.1\r\nHost: alpha\r\nConnection: close\r\n\r\n")
 		answer, err := io.ReadAll(io.LimitReader(conn, 4<<10))
 		if err != nil || !strings.Contains(string(answer), "/worker/") {

@@ -174,7 +174,7 @@ func (e *pipeEnd) Close() {
 	}
 }
 
-// wantAtWork checks that all members but the frozen seats have begun, and that the coordinator's links reach them.
+// wantAtWork checks that all members but those of the frozen ranks have begun, and that the coordinator's links reach them.
 func (g *group) wantAtWork(frozen []int) {
 	t, coordinator := g.members[0].t, g.members[0].task()
 	for _, m := range g.members[1:] {
@@ -183,17 +183,17 @@ func (g *group) wantAtWork(frozen []int) {
 		}
 		task := m.task()
 		if task == nil {
-			t.Fatalf("seat %d has not begun after %v", m.rank, time.Since(g.began))
+			t.Fatalf("rank %d has not begun after %v", m.rank, time.Since(g.began))
 		}
 		go coordinator.Links[m.rank-1].Send(&internalv1.Piece{Data: []byte{byte(m.rank)}})
 		if got, err := task.Links[0].Receive(); err != nil || got.Data[0] != byte(m.rank) {
-			t.Errorf("seat %d gets %v from its coordinator (%v)", m.rank, got, err)
+			t.Errorf("rank %d gets %v from its coordinator (%v)", m.rank, got, err)
 		}
 		m.leader.quiet(t)
 	}
 }
 
-// wantHandovers checks that no device waits a second timeout for a frozen seat before it takes its witness over.
+// wantHandovers checks that no device waits a second timeout for a frozen participant before it takes its witness over.
 func (g *group) wantHandovers(frozen []int) {
 	began := time.Now()
 	var yielding sync.WaitGroup
@@ -214,12 +214,12 @@ func (g *group) wantUnreached(ranks []int) {
 		got = append(got, int(rank))
 	}
 	if slices.Sort(got); !slices.Equal(got, ranks) {
-		c.t.Errorf("the coordinator cannot reach the seats %v, want %v", got, ranks)
+		c.t.Errorf("the coordinator cannot reach the ranks %v, want %v", got, ranks)
 	}
 }
 
 func TestFrozenHelpersCostTheOthersOneWait(t *testing.T) {
-	const slack = time.Second // for the requests to further seats
+	const slack = time.Second // for the requests to further participants
 	for name, frozen := range map[string][]int{"first": {1, 2, 3, 4}, "adjacent": {6, 7, 8, 9}, "scattered": {2, 6, 11, 15}, "pairs": {3, 4, 9, 10}} {
 		t.Run(name+" before their grants", func(t *testing.T) {
 			withWorkers(t, func(g *group) {
@@ -301,7 +301,7 @@ func TestShortProofReportsTheHelpersThatHaveNotAnswered(t *testing.T) {
 		g.feed()
 		time.Sleep(workerstate.AnswerTimeout + time.Second)
 		if report := c.leader.report(c.t, fence(1), internalv1.Outcome_OUTCOME_PROVED); !slices.Equal(report.Unreached, []uint32{7}) {
-			c.t.Errorf("the report names the seats %v", report.Unreached)
+			c.t.Errorf("the report names the ranks %v", report.Unreached)
 		}
 	})
 }

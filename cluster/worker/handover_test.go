@@ -40,7 +40,7 @@ func tableGrant(t *testing.T, sequence uint64) *internalv1.Grant {
 	return g
 }
 
-// pullTable asks the worker for the witness as the fourth seat, and puts the pieces of either order in their places.
+// pullTable asks the worker for the witness as the fourth participant, and puts the pieces of either order in their places.
 func pullTable(r *rig, g *internalv1.Grant) ([]byte, error) {
 	witness, rows := make([]byte, len(tableWitness)), 0
 	err := r.ServePeer(r.t.Context(), [32]byte{3}, newScripted(func(m *internalv1.Piece) []*internalv1.Piece {
@@ -54,7 +54,7 @@ func pullTable(r *rig, g *internalv1.Grant) ([]byte, error) {
 	return witness, err
 }
 
-// startHelper grants a seat, connects its coordinator, and returns the task that the device gets.
+// startHelper grants a helper's part, connects its coordinator, and returns the task that the device gets.
 func startHelper(r *rig, leader *conn, g *internalv1.Grant) (task *Task) {
 	leader.grant(g)
 	go r.ServePeer(r.t.Context(), [32]byte{0}, newScripted(func(*internalv1.Piece) []*internalv1.Piece { return nil }, &internalv1.Piece{Seat: g.Fence}))
@@ -78,7 +78,7 @@ func TestHelperGetsTheWitnessInPanelOrder(t *testing.T) {
 				leader.grant(g)
 				go r.ServePeer(r.t.Context(), [32]byte{0}, newScripted(func(*internalv1.Piece) []*internalv1.Piece { return nil }, &internalv1.Piece{Seat: g.Fence}))
 				if got, err := pullTable(r, g); err != nil || !bytes.Equal(got, tableWitness) {
-					r.t.Errorf("the fourth seat gets %v (%v)", got, err)
+					r.t.Errorf("the fourth participant gets %v (%v)", got, err)
 				}
 				synctest.Wait()
 				r.dev.set(func() {
@@ -118,12 +118,12 @@ func TestLaterParticipantGetsTheWitnessFromTheDevice(t *testing.T) {
 			r.t.Error("the worker has kept its memory file")
 		}
 		if got, err := pullTable(r, g); err != nil || !bytes.Equal(got, tableWitness) {
-			r.t.Errorf("the fourth seat gets %v (%v)", got, err)
+			r.t.Errorf("the fourth participant gets %v (%v)", got, err)
 		}
 		owned.paused.Store(true)
 		began := time.Now()
 		if _, err := pullTable(r, g); err == nil || time.Since(began) > 0 {
-			r.t.Errorf("with a paused device, the fourth seat gets %v after %v", err, time.Since(began))
+			r.t.Errorf("with a paused device, the fourth participant gets %v after %v", err, time.Since(began))
 		}
 	})
 }
@@ -279,7 +279,7 @@ func TestLaterParticipantWaitsForABusyDeviceButNotForASilentDevice(t *testing.T)
 			}()
 			got, err := pullTable(r, g)
 			if took := time.Since(began); took != want || bytes.Equal(got, tableWitness) != runs {
-				r.t.Errorf("runs=%t: the fourth seat gets %v (%v) after %v", runs, got, err, took)
+				r.t.Errorf("runs=%t: the fourth participant gets %v (%v) after %v", runs, got, err, took)
 			}
 			time.Sleep(time.Second)
 		})

@@ -51,7 +51,7 @@ func TestProvesAPart(t *testing.T) {
 		c.quiet(t)
 		r.locked(func() {
 			if len(r.parts) != 0 || len(r.state.Parts()) != 0 {
-				t.Error("a part that was taken is still in the books")
+				t.Error("a part that was taken is still in the worker state")
 			}
 		})
 		if rate := r.Rates()["cpu0"]["pruning"]; rate < 3333 || rate > 3334 {
@@ -215,7 +215,7 @@ func TestDeclines(t *testing.T) {
 				}
 				r.locked(func() {
 					if len(r.state.Parts()) != 0 {
-						t.Error("a declined part is in the books")
+						t.Error("a declined part is in the worker state")
 					}
 				})
 			})

@@ -56,7 +56,7 @@ type earlierPeers struct {
 	answers     map[string][]*internalv1.Piece
 	unreachable bool
 	mu          sync.Mutex
-	asked       []string // the seats and offsets of these requests
+	asked       []string // the ranks and offsets of these requests
 }
 
 func (e *earlierPeers) OpenLink(_ context.Context, to *internalv1.Seat) (Link, error) {
@@ -74,7 +74,7 @@ func (e *earlierPeers) OpenLink(_ context.Context, to *internalv1.Seat) (Link, e
 	}), nil
 }
 
-// thirdOfFour is the grant of the attached job 1, whose witness is the byte 1, to the third seat of a group.
+// thirdOfFour is the grant of the attached job 1, whose witness is the byte 1, to the third participant of a group.
 func thirdOfFour(sequence uint64) *internalv1.Grant {
 	g := registeredGrant(1)
 	g.Fence.Sequence = sequence
@@ -90,7 +90,7 @@ func withGroup(t *testing.T, peers *earlierPeers, test func(r *rig, leader *conn
 	bubbleWith(t, func(c *Config) { c.Circuits, c.Peers = anyCircuit{}, peers }, func(r *rig) { test(r, r.connect()) })
 }
 
-// pullAs asks the worker for the traces of a grant, as the node of a seat.
+// pullAs asks the worker for the traces of a grant, as the node of a participant.
 func pullAs(r *rig, rank byte, g *internalv1.Grant) (got []byte, err error) {
 	err = r.ServePeer(r.t.Context(), [32]byte{rank}, newScripted(func(m *internalv1.Piece) []*internalv1.Piece {
 		got = append(got, m.Data...)
@@ -118,7 +118,7 @@ func TestHelperGetsTheTracesFromEarlierParticipants(t *testing.T) {
 				leader.grant(g)
 				go r.ServePeer(r.t.Context(), [32]byte{0}, newScripted(func(*internalv1.Piece) []*internalv1.Piece { return nil }, &internalv1.Piece{Seat: g.Fence}))
 				if got, err := pullAs(r, 3, g); err != nil || !slices.Equal(got, []byte{1}) {
-					r.t.Errorf("the fourth seat gets %v (%v)", got, err)
+					r.t.Errorf("the fourth participant gets %v (%v)", got, err)
 				}
 				if synctest.Wait(); !slices.Equal(peers.asked, c.asked) {
 					r.t.Errorf("asked %v, want %v", peers.asked, c.asked)
@@ -135,7 +135,7 @@ func TestHelperReportsThatItCannotReachItsCoordinator(t *testing.T) {
 		time.Sleep(workerstate.PeerTimeout + workerstate.GrantSkew)
 		synctest.Wait()
 		if report := leader.report(r.t, workerstate.FenceOf(g.Fence), internalv1.Outcome_OUTCOME_ORPHANED); !slices.Equal(report.Unreached, []uint32{0}) {
-			r.t.Errorf("the report names the seats %v", report.Unreached)
+			r.t.Errorf("the report names the ranks %v", report.Unreached)
 		}
 	})
 }

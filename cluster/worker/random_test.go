@@ -248,7 +248,7 @@ func (x *chaos) settle() {
 	}
 	x.locked(func() {
 		if len(x.parts) != 0 || len(x.state.Parts()) != 0 || x.state.Devices[0].Running() != nil {
-			x.t.Error("the books are not empty")
+			x.t.Error("the worker state is not empty")
 		}
 	})
 }

@@ -526,7 +526,7 @@ func (r *rig) stored(g *internalv1.Grant, delay time.Duration) *internalv1.Grant
 	return g
 }
 
-// books reads the books, once the bubble is at rest.
+// locked calls read with the worker's lock held, once the bubble is at rest.
 func (r *rig) locked(read func()) {
 	synctest.Wait()
 	r.Worker.mu.Lock()
@@ -534,7 +534,7 @@ func (r *rig) locked(read func()) {
 	read()
 }
 
-// under is the part that stands in the books under a fence.
+// under returns the part that has the given fence in the worker state.
 func (r *rig) under(f workerstate.Fence) *workerstate.Part {
 	for _, p := range r.state.Parts() {
 		if p.Fence() == f {

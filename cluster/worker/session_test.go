@@ -143,7 +143,7 @@ func TestCutOff(t *testing.T) {
 		synctest.Wait()
 		r.locked(func() {
 			if parts := r.state.Parts(); len(parts) != 1 || parts[0] != r.state.Devices[0].Running() {
-				t.Errorf("%d parts are in the books, want only the running part", len(parts))
+				t.Errorf("%d parts are in the worker state, want only the running part", len(parts))
 			}
 		})
 		time.Sleep(lease)
@@ -294,7 +294,7 @@ func TestBadLeaders(t *testing.T) {
 	}
 }
 
-// Heartbeats take no lock of the books, and go before a report that waits to be sent.
+// Heartbeats do not lock the worker state, and go before a report that waits to be sent.
 func TestHeartbeatsAreNotDelayed(t *testing.T) {
 	bubble(t, func(r *rig) {
 		r.dev.takes = time.Hour
@@ -436,7 +436,7 @@ func TestRunEnds(t *testing.T) {
 		synctest.Wait()
 		r.stop()
 		if _, killed := r.dev.count(); killed != 1 || len(r.state.Parts()) != 0 {
-			t.Errorf("%d killed, %d in the books", killed, len(r.state.Parts()))
+			t.Errorf("%d killed, %d in the worker state", killed, len(r.state.Parts()))
 		}
 	})
 }

@@ -159,7 +159,7 @@ func TestIdleValuesLeaveMemoryForWaitingPartsAndParticipants(t *testing.T) {
 			r.parts[groupPart] = nil
 			defer delete(r.parts, groupPart)
 			if got := r.unreservedBytes(); got != 0 {
-				r.t.Errorf("%d bytes are spare beside a seat", got)
+				r.t.Errorf("%d bytes are spare beside a participant", got)
 			}
 		})
 	})

@@ -22,7 +22,7 @@ import (
 // deviceCmd is the process of one device of an embedded cluster.
 type deviceCmd struct {
 	Threads int  `default:"1"`
-	GPU     bool `name:"gpu" env:"RPP_SIMNET_GPU"` // the first card
+	GPU     bool `name:"gpu" env:"RPP_SIMNET_GPU"` // the first GPU
 }
 
 func (c *deviceCmd) Run(*env) error {

@@ -49,7 +49,7 @@ func programsFor(matches func(*circuit.Variant) bool) []listing {
 }
 
 // TestCatalog compiles every program of the release, from its system alone, and compares the commitments
-// with the catalog. Each program must leave some room in every unit.
+// with the catalog. Each program must leave some headroom in every unit.
 func TestCatalog(t *testing.T) {
 	testenv.FullOnly(t, "commits to every program")
 	const mostPercent = 97

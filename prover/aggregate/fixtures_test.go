@@ -109,7 +109,7 @@ func leaves(s *Set, family, variant string, n int) (files []*container.File) {
 	return files
 }
 
-// proveLeaf proves a witness on the set's chain. If change is not nil, it may spoil the traces.
+// proveLeaf proves a witness on the set's chain. If change is not nil, it may corrupt the traces.
 func proveLeaf(s *Set, family string, w circuit.Witness, change func([]matrix.Matrix)) *container.File {
 	l := s.named("lift/" + family + "/" + w.Variant())
 	k := must(s.scheme.leafKey(l))

@@ -15,7 +15,7 @@ import (
 
 // Limits of a record.
 const (
-	// MaxChains is the number of linked families that a record has room for. Their counts share a
+	// MaxChains is the number of linked families that a record has space for. Their counts share a
 	// block with the total.
 	MaxChains = machine.BlockLen - 1
 	// MaxLeaves is the largest count. The sum of two counts must stay below the modulus, which the

@@ -55,7 +55,7 @@ func refuse(t *testing.T, what, section string, l *loaded, in any, change cheat)
 
 func (w *world) program(name string) *loaded { return must(w.prover.load(w.set.named(name), cpu)) }
 
-// alone commits to a program of a test, in the shortest table that has room for it.
+// alone commits to a program of a test, in the shortest table that has space for it.
 func alone(t *testing.T, p *program.Program) *loaded {
 	small := &layer{logRows: 1, system: smallScheme().inner.system}
 	for u, n := range p.Code.Counts() {

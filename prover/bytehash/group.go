@@ -32,7 +32,7 @@ type chains [wideBatch * digestWords]uint32
 // with either hash.
 const chunkBlocks = 16
 
-// pitch is the distance between the gathered blocks of two messages. It leaves room for gather,
+// pitch is the distance between the gathered blocks of two messages. It leaves space for gather,
 // which writes a whole block from any word of a block on.
 const pitch = 2 * blockWords
 

@@ -163,7 +163,7 @@ type Key interface {
 	Circuit() Circuit
 	// CheckValues is engine.Key.CheckValues.
 	CheckValues(cpu *CPU) error
-	// Prove is engine.Order.Make for a plan with the key's kind. The caller has made room for the plan.
+	// Prove is engine.Order.Make for a plan with the key's kind. The caller has reserved memory for the plan.
 	Prove(p driver.ProvingPlan, t Traces, seed *Seed, o engine.Options) ([]byte, error)
 	// Diagnose is engine.Diagnose.
 	Diagnose(t Traces, cpu *CPU, stop func() error) error

@@ -158,7 +158,7 @@ func TestJoinerConfirmsEarlierCommitments(t *testing.T) {
 	wantFault(t, "a joiner", nil, err)
 }
 
-// A successor with an empty seat would otherwise drop the helpers, because they refuse its challenges.
+// A successor with an empty participant state would otherwise drop the helpers, because they refuse its challenges.
 func TestHelpersConfirmTheCrownOfASuccessor(t *testing.T) {
 	for _, at := range []stark.Stage{stark.StageLookup, stark.StageOpen, stark.StageQuery} {
 		m := newCrownTeam(t, 3)

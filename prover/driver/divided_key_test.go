@@ -96,7 +96,7 @@ func TestParticipantsBuildAndCacheOnlyTheirCosets(t *testing.T) {
 }
 
 // keyWork proves with all members, and returns the results of the key's commitment that each has computed, and the leaves
-// that each has hashed. It then empties their seats.
+// that each has hashed. It then clears their states.
 func (m *team) keyWork(t *testing.T) (commits []int, leaves []int64) {
 	if got, err := m.split(t, 0, nil); err != nil || !bytes.Equal(got, m.whole(t)) {
 		t.Fatalf("the proof differs from the whole proof (%v)", err)

@@ -283,7 +283,7 @@ func TestTooManyLostHelpersEndTheProof(t *testing.T) {
 	}
 }
 
-// The coordinator gives out the shards of unreachable helpers before it knows how much room the others have.
+// The coordinator gives out the shards of unreachable helpers before it knows how much memory the others have.
 func TestHelpersThatAnswerLateAreNotOverloaded(t *testing.T) {
 	for lost, want := range map[int]error{4: nil, 5: split.ErrTooFew} {
 		m := newTeam(t, hidingDesign, 8)

@@ -27,7 +27,7 @@ import (
 type openGroup struct {
 	*team
 	joins   chan Joiner
-	streams []net.Conn // the coordinator's ends, by position
+	streams []net.Conn // the coordinator's ends, by rank
 	paused  []time.Time
 	relay   *split.Link // of the helpers; may be nil
 	helping sync.WaitGroup
@@ -210,7 +210,7 @@ func TestPausedHelperGetsItsShardsBack(t *testing.T) {
 	}
 }
 
-// The coordinator has room for a quarter of the blocks, so it cannot finish alone.
+// The coordinator has memory for a quarter of the blocks, so it cannot finish alone.
 func TestGroupWaitsForTheReplacementOfALostHelper(t *testing.T) {
 	for delay, want := range map[time.Duration]error{3 * time.Second: nil, 10 * time.Minute: nil, 2 * time.Hour: split.ErrTooFew} {
 		m := newTeam(t, hidingDesign, 3)

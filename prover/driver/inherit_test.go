@@ -104,7 +104,7 @@ func TestTakeoverRepeatsNoCommitment(t *testing.T) {
 	}
 }
 
-// Each seed loses up to three coordinators in turn, at random steps. Helpers are slow, lost, or replaced by empty seats.
+// Each seed loses up to three coordinators in turn, at random steps. Helpers are slow, lost, or replaced by helpers without state.
 func TestRandomTakeoversGiveTheWholeProof(t *testing.T) {
 	seeds := 15
 	if testenv.InGate() { // gate-shards
@@ -160,7 +160,7 @@ func TestRandomTakeoversGiveTheWholeProof(t *testing.T) {
 	fmt.Printf("random-takeovers seeds=%d resumed=%d\n", seeds, resumed)
 }
 
-// The heir of a lost helper has the rows of a shard, but not its first subtree.
+// The participant that replaces a lost helper has the rows of a shard, but not its first subtree.
 func TestHeirKeepsItsShardAtATakeover(t *testing.T) {
 	const inherited = 3
 	m := newTeam(t, sparseDesign(true), 4)
@@ -176,11 +176,11 @@ func TestHeirKeepsItsShardAtATakeover(t *testing.T) {
 		t.Fatalf("the proof differs from the whole proof (%v)", err)
 	}
 	if !slices.ContainsFunc(successor.Journal, opened) {
-		t.Error("the shard has left its heir")
+		t.Error("the shard has left its new owner")
 	}
 }
 
-// A helper has answered the step and is then lost, while another helper is slow. The heirs are idle meanwhile.
+// A helper has answered the step and is then lost, while another helper is slow. The new owners of its shards are idle meanwhile.
 func TestIdleHeirsExtendTheirRowsBeforeTheNextStep(t *testing.T) {
 	rows := func(lostAt int) (sum int64) {
 		m := newTeam(t, sparseDesign(false), 4)
@@ -192,7 +192,7 @@ func TestIdleHeirsExtendTheirRowsBeforeTheNextStep(t *testing.T) {
 	}
 	const shardRows = 128
 	if more := rows(3) - rows(0); more < 2*shardRows {
-		t.Errorf("the heirs have extended %d further rows, want those of two shards", more)
+		t.Errorf("the new owners have extended %d further rows, want those of two shards", more)
 	}
 }
 
@@ -319,7 +319,7 @@ func (r emulatedRun) Do(s *shard.Step, at int) (shard.Result, error) {
 
 func (r emulatedRun) Release() { r.cpu.Release() }
 
-// Each fault spoils only the commitment to the traces, after which the faulty participant leaves. The other participants
+// Each fault corrupts only the commitment to the traces, after which the faulty participant leaves. The other participants
 // have right rows, so the degree of the last codeword shows nothing, and the single query misses the fault.
 func TestHidingProofChecksAParticipantThatHasLeft(t *testing.T) {
 	for name, fault := range map[string]struct {
@@ -401,11 +401,11 @@ func TestOnlyTheSubtreeOfALostGPUIsBuiltAgain(t *testing.T) {
 		}
 		return m.leaves(0) - m.members[7].Made().LeavesHashed
 	}
-	allInherited := hashed(2, nil) // The heir builds the first subtree too.
+	allInherited := hashed(2, nil) // The shard's new owner builds the first subtree too.
 	if saved := allInherited - hashed(3, nil); saved < subtreeLeaves*9/10 {
-		t.Errorf("the subtree of a lost CPU saves its heir %d of %d leaves", saved, subtreeLeaves)
+		t.Errorf("the subtree of a lost CPU saves the new owner %d of %d leaves", saved, subtreeLeaves)
 	}
 	if saved := allInherited - hashed(3, emulatedGPU{}); saved > 0 {
-		t.Errorf("the subtree of a lost GPU saves its heir %d leaves", saved)
+		t.Errorf("the subtree of a lost GPU saves the new owner %d leaves", saved)
 	}
 }

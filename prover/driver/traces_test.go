@@ -81,7 +81,7 @@ var traceKinds = map[string]traceKind{
 	"a new kind": {make: func(c *traceCase) (Traces, func()) { return &mastered{c, LentTraces(c.copies())}, nil }},
 }
 
-// overwritten is the memory of a witness, in which the freed bytes are spoiled.
+// overwritten is the memory of a witness, in which the freed bytes are corrupted.
 type overwritten []byte
 
 func (overwritten) Claim() error              { return nil }
@@ -107,7 +107,7 @@ func (m *mastered) Release() {
 	m.LentTraces = nil
 }
 
-// prove runs a tenant's job in a mode. If failsAt is a stage, the first attempt is spoiled there.
+// prove runs a tenant's job in a mode. If failsAt is a stage, the first attempt is corrupted there.
 func (c *traceCase) prove(traces Traces, m Mode, failsAt stark.Stage) ([]byte, error) {
 	job := Job{Key: c.key, Policy: Tenant, Traces: traces, Statement: c.design.Statement()}
 	job.Diagnose = func() error {
@@ -139,7 +139,7 @@ func (c *traceCase) prove(traces Traces, m Mode, failsAt stark.Stage) ([]byte, e
 	return job.Prove(o)
 }
 
-// check proves with a new owner, first with a spoiled attempt unless failsAt is empty, and then counts the buffers.
+// check proves with a new owner, first with a corrupted attempt unless failsAt is empty, and then counts the buffers.
 func (c *traceCase) check(t *testing.T, kind traceKind, m Mode, failsAt stark.Stage, want []byte) {
 	memory.Trim()
 	before, _ := memory.Mapped()
@@ -153,7 +153,7 @@ func (c *traceCase) check(t *testing.T, kind traceKind, m Mode, failsAt stark.St
 			wantErr = ErrTracesConsumed
 		}
 		if _, err := c.prove(traces, m, failsAt); !errors.Is(err, wantErr) {
-			t.Errorf("after a spoiled attempt: %v, want %v", err, wantErr)
+			t.Errorf("after a corrupted attempt: %v, want %v", err, wantErr)
 		}
 	}
 	if failsAt == "" || !kind.once {

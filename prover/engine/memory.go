@@ -37,7 +37,7 @@ func SystemLimit(plans driver.ProvingPlans, heldBytes int64) (limit int64, err e
 	return 1, err
 }
 
-// Admit refuses a proof that exceeds the limit, and otherwise makes room for the proof. A limit of 0 means no limit.
+// Admit refuses a proof that exceeds the limit, and otherwise frees memory for the proof. A limit of 0 means no limit.
 // keep is Options.KeepMemory. The caller calls the result when a stage begins, so that the Go heap stays within
 // the part of the limit that the stage's mappings leave.
 func Admit(f stark.Footprint, limit int64, keep bool) (begin func(stark.Stage), err error) {

@@ -58,9 +58,9 @@ type Group struct {
 	Listener *driver.Listener
 }
 
-// StateHolder holds a participant's data of one proof, for any field and any kind of circuit. The zero value is an empty seat.
+// StateHolder holds a participant's data of one proof, for any field and any kind of circuit. The zero value is empty.
 type StateHolder struct {
-	// Held is the *Participant of the field whose proof has taken the seat.
+	// Held is the *Participant of the field whose proof uses the holder.
 	Held interface {
 		Journal() []split.Entry
 		Made() shard.Work
@@ -76,7 +76,7 @@ func (s *StateHolder) Progress() ([]split.Entry, shard.Work) {
 	return s.Held.Journal(), s.Held.Made()
 }
 
-// Release gives the buffers back, and leaves an empty seat.
+// Release gives the buffers back, and leaves the holder empty.
 func (s *StateHolder) Release() {
 	if s.Held != nil {
 		s.Held.Release()

@@ -38,7 +38,7 @@ func Serve(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) 
 	}
 }
 
-// loadState expands the witness of an invitation into the group's seat.
+// loadState expands the witness of an invitation into the group's participant state.
 func loadState(g *driver.Group, in *split.Invitation, k *Keys, dev *device.CPU) error {
 	p, err := Prepare(dev.For, k.VK.Family, in.Witness, nil)
 	if err != nil {

@@ -6,7 +6,7 @@ package field
 type extState[T Element] struct {
 	extConstants
 	// With n = len(T), the first n² words hold a matrix of D rows and D columns, and the next n
-	// hold an element to be added. The rest is room for the kernel's own vectors, which it aligns.
+	// hold an element to be added. The rest is scratch space for the kernel's own vectors, which it aligns.
 	words [104]T
 }
 

@@ -67,7 +67,7 @@ func invTree[T comparable, F inverter[T]](f F, a, scratch []T) bool {
 	return true
 }
 
-// invChain inverts what is not zero, with room for as many prefixes as elements.
+// invChain inverts what is not zero, with space for as many prefixes as elements.
 func (f *Field) invChain(a, prefix []Elem) {
 	acc := f.one
 	for i, v := range a {
@@ -85,7 +85,7 @@ func (f *Field) invChain(a, prefix []Elem) {
 	}
 }
 
-// invChain inverts what is not zero, with room for as many prefixes as elements.
+// invChain inverts what is not zero, with space for as many prefixes as elements.
 func (x Arithmetic[T]) invChain(a, prefix []T) {
 	var zero T
 	acc := x.One()

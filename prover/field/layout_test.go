@@ -11,7 +11,7 @@ func TestLayout(t *testing.T) {
 	checkLayout[E8](t, 32, 288, 320, 46)
 }
 
-// checkLayout takes the size of an element, the offsets of the addend and of the room for the
+// checkLayout takes the size of an element, the offsets of the addend and of the space for the
 // kernels' vectors, and the number of those vectors.
 func checkLayout[T Element](t *testing.T, size, add, scratch, slots uintptr) {
 	var s extState[T]
@@ -36,6 +36,6 @@ func checkLayout[T Element](t *testing.T, size, add, scratch, slots uintptr) {
 	}
 	// The vectors have 64 bytes each, and begin at an address that 64 divides.
 	if left := unsafe.Sizeof(s) - scratch; left < slots*64+63 {
-		t.Errorf("room of %d bytes for %d vectors", left, slots)
+		t.Errorf("space of %d bytes for %d vectors", left, slots)
 	}
 }

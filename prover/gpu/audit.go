@@ -25,7 +25,7 @@ type paths struct {
 }
 
 // audit has the CPU hash samples of a subtree again, whose top level has the given width. Trees need this most:
-// a wrong number spoils a proof, but a wrong node that no query meets gives another proof that is valid.
+// a wrong number makes a proof invalid, but a wrong node that no query meets gives another proof that is valid.
 //
 // The samples arrive with the top, so the tree is checked before its result is given out. They are drawn from
 // the trees that the device has made before, which is enough against faults, but not against an enemy.

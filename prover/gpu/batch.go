@@ -61,7 +61,7 @@ type batch struct {
 // padded is the space that constants take. The interpreter loads four words at a time, which must be aligned.
 func (c *constants) padded() int { return 4 * pieces(len(c.words), 4) }
 
-// reserve makes room for the constants and the results among the arguments of a launch.
+// reserve allocates space for the constants and the results among the arguments of a launch.
 func (d *Device) reserve(args []any) {
 	var all, missing, results int
 	given := false

@@ -10,7 +10,7 @@ import (
 	"rpp-node/prover/shard"
 )
 
-// A worker announces SlotUsableBytes as the memory of its card, and the leader sends it every job whose planned footprint fits.
+// A worker announces SlotUsableBytes as the memory of its GPU, and the leader sends it every job whose planned footprint fits.
 // The device must not leave such a job to the CPU.
 func TestDeviceTakesWhatItsWorkerAnnounces(t *testing.T) {
 	key := newScene(field.KoalaBear4, 5, 250, false).order(t).Key

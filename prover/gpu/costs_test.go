@@ -32,7 +32,7 @@ func benchmarkSystem(t *testing.T, name string, logRows int) *system.System {
 	return s
 }
 
-// A wide table needs little more of the card than its extension. At blow-up 2, a whole copy by rows would add half.
+// A wide table needs little more GPU memory than its extension. At blow-up 2, a whole copy by rows would add half.
 // The gate checks elsewhere that proofs stay within their Footprint.
 func TestFootprintOfWideTables(t *testing.T) {
 	const maxShare = 1.2

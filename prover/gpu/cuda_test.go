@@ -13,7 +13,7 @@ import (
 	"rpp-node/prover/testenv"
 )
 
-// standInModel is the name of the card that the CUDA stand-in shows. See cmd/tools/standin.
+// standInModel is the name of the GPU that the CUDA stand-in shows. See cmd/tools/standin.
 const standInModel = "PTX stand-in"
 
 // kernelsOf returns the names of the kernels in a program's PTX.
@@ -65,7 +65,7 @@ func TestOnStandIn(t *testing.T) {
 	}
 }
 
-// A card in the exclusive compute mode accepts one process, unless MPS shares it.
+// A GPU in the exclusive compute mode accepts one process, unless MPS shares it.
 func testComputeMode(t *testing.T) {
 	var setenv func(name, value string, overwrite int32) int32 // of the C library, which the stand-in reads
 	must(t, driver.Bind("libcuda.so.1", map[string]any{"setenv": &setenv}))

@@ -28,7 +28,7 @@ type Device struct {
 	stripWords int   // gpusize.StripWords, except during smallStrips
 	err        error // the job's first
 	usage      Usage
-	takeTurn   func() (give func())  // nil unless the card is shared
+	takeTurn   func() (give func())  // nil unless the GPU is shared
 	samples    sequence              // chooses the leaves to audit, and the point of checksums
 	passed     map[*field.Field]bool // the known-answer test
 }

@@ -75,7 +75,7 @@ func TestWrongResults(t *testing.T) {
 	}
 }
 
-// A GPU conducts, a processor helps.
+// A GPU coordinates, a processor helps.
 func TestSharedWithAProcessor(t *testing.T) {
 	d, s := open(t), smallest(t, "pruning", "fast", merkle.Keccak)
 	want, err := s.prove(nil)

@@ -105,7 +105,7 @@ func (c *loopClock) Run(n int, task func(i int)) {
 	c.depth--
 }
 
-// measure makes the proof on the card, and records the host's tasks and the calls of the driver.
+// measure makes the proof on the GPU, and records the host's tasks and the calls of the driver.
 func (f *feeding) measure(want []byte) (p feed.Proof) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // Work on other goroutines then counts as serial.
 	path, clock := filepath.Join(f.TempDir(), "trace"), &loopClock{now: f.hostTime}
@@ -140,7 +140,7 @@ func (f *feeding) measure(want []byte) (p feed.Proof) {
 }
 
 // release builds testdata/hosttime in the source of baseRelease. It returns a function that makes a warm proof
-// with that program, on a card that takes no time, and returns the host's CPU time. The program records
+// with that program, on a GPU that takes no time, and returns the host's CPU time. The program records
 // its tape in the background until the function is first called.
 func (f *feeding) release() func() time.Duration {
 	dir := f.TempDir()
@@ -210,7 +210,7 @@ func feedGate(t *testing.T) {
 	}
 }
 
-// TestMeasureHost times the host's part of a warm proof beside baseRelease, and simulates how busy it keeps a card.
+// TestMeasureHost times the host's part of a warm proof beside baseRelease, and simulates how busy it keeps a GPU.
 // It runs again in a process that has the stand-in.
 func TestMeasureHost(t *testing.T) {
 	paired.Only(t)

@@ -72,7 +72,7 @@ func listOf(api string) ([]Info, error) {
 
 // List finds the devices of this machine, and loads the drivers into this process. If there is no device, the
 // error says why in one line. Otherwise the error, if any, is that of a driver that is installed but has
-// failed, and the list has the devices of the other driver. A card that CUDA can use is not listed for OpenCL.
+// failed, and the list has the devices of the other driver. A GPU that CUDA can use is not listed for OpenCL.
 func List() ([]Info, error) {
 	first, noCUDA := listOf("cuda")
 	second, noOpenCL := listOf("opencl")
@@ -95,7 +95,7 @@ func failure(err error) error {
 	return err
 }
 
-// find looks a device up by its name or UUID. A UUID means the CUDA device if CUDA can use the card.
+// find looks a device up by its name or UUID. A UUID means the CUDA device if CUDA can use the GPU.
 func find(name string) (Info, error) {
 	if api, index, ok := parse(name); ok {
 		list, err := listOf(api)

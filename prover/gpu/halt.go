@@ -9,7 +9,7 @@ import (
 
 // Halt prepares the process to exit during a proof. It lets no further call reach the driver, and waits until the GPU
 // has done all queued work. Under NVIDIA's Multi-Process Service (MPS), a process that ends with work in flight can hang
-// or corrupt the other processes on the card. Halt then wipes the device's buffers, until the context ends.
+// or corrupt the other processes on the GPU. Halt then wipes the device's buffers, until the context ends.
 //
 // Any goroutine may call Halt. It does not wait for the host's part of the proof. Every later use of the device,
 // including a second Halt, blocks forever.

@@ -185,7 +185,7 @@ func testFallBackOfAHelper(t *testing.T, d *Device) {
 		must(t, err)
 		launches := d.Usage().Launches
 		for part := range 4 {
-			left = part * launches / 5 // the last launches only wipe the card
+			left = part * launches / 5 // the last launches only wipe the GPU
 			if _, err := joinedExam(seed).help(t, d, someShards(seed)); err != nil || d.Usage().Fallbacks != 1 {
 				t.Errorf("seed %d, after %d fifths of the launches: %v", seed, part, err)
 			}

@@ -36,7 +36,7 @@ type lossy struct {
 	driver.Driver
 	loss          loss
 	target, count int // operations are numbered from 1
-	lastDownload  int // later operations only wipe the card
+	lastDownload  int // later operations only wipe the GPU
 	waits         int // since the loss
 }
 

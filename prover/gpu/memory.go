@@ -19,7 +19,7 @@ type pool struct {
 	residents            map[residentKey]*resident // those that no job has claimed
 	liveBytes, idleBytes int64                     // idleBytes includes these residents
 
-	slots         int   // the number of Devices that share the card
+	slots         int   // the number of Devices that share the GPU
 	capacityBytes int64 // the pool frees its idle buffers rather than grow beyond so many bytes
 }
 
@@ -39,19 +39,19 @@ const (
 	contextBytes = 512 << 20
 )
 
-// UsableBytes is the memory that jobs may take on a card that nobody else uses. It leaves out what the driver needs for
+// UsableBytes is the memory that jobs may take on a GPU that nobody else uses. It leaves out what the driver needs for
 // its context and the kernels, and is small enough for Admits to keep each commitment within one buffer.
 func UsableBytes(i Info) int64 {
 	return min(i.MemoryBytes-min(i.MemoryBytes/8, 1<<30), cmp.Or(2*i.BufferBytes, i.MemoryBytes))
 }
 
-// SlotUsableBytes is the largest footprint with which any job fits each of so many processes when all of them use the card.
+// SlotUsableBytes is the largest footprint with which any job fits each of so many processes when all of them use the GPU.
 // It is at most one of the driver's buffers, because one commitment can be nearly the whole footprint.
 func SlotUsableBytes(i Info, slots int) int64 {
 	return min(SlotShare(i, slots), cmp.Or(i.BufferBytes, i.MemoryBytes))
 }
 
-// SlotShare is the memory that each of so many processes may take when all of them use the card.
+// SlotShare is the memory that each of so many processes may take when all of them use the GPU.
 func SlotShare(i Info, slots int) int64 {
 	n := int64(slots)
 	return max(UsableBytes(i)-(n-1)*contextBytes, 0) / n
@@ -70,13 +70,13 @@ func (d *Device) available() (int64, error) {
 	return free, err
 }
 
-// Usable returns the memory that a job could take now, beside the other programs on the card.
+// Usable returns the memory that a job could take now, beside the other programs on the GPU.
 func (d *Device) Usable() (int64, error) {
 	free, err := d.available()
 	return max(min(UsableBytes(d.Info), d.liveBytes+d.idleBytes+min(free, d.MemoryBytes)-spareBytes), 0), err
 }
 
-// plan sets the room for a job with the given Footprint, from what the pool holds and what is free now. It fails
+// plan sets the memory capacity for a job with the given Footprint, from what the pool holds and what is free now. It fails
 // a job that cannot fit. Small jobs use little of the Footprint's fixed allowances, so these need not be free.
 func (d *Device) plan(need int64) {
 	free, err := d.available()
@@ -121,7 +121,7 @@ func (d *Device) alloc(words int) (b driver.Buffer) {
 	return b
 }
 
-// grow asks the driver for a buffer. The idle buffers are given back first if the pool would outgrow its room.
+// grow asks the driver for a buffer. The idle buffers are given back first if the pool would exceed its capacity.
 // They are also given back if the driver refuses, because another program may have taken what was free.
 func (d *Device) grow(words int) (b driver.Buffer) {
 	if d.idleBytes > 0 && d.liveBytes+d.idleBytes+4*int64(words) > d.capacityBytes {
@@ -212,7 +212,7 @@ func (d *Device) Trim() {
 	d.unpin()
 }
 
-// Admits is the most that a proof may take on a processor, if it is to fit a GPU with that room, and a host
+// Admits is the most that a proof may take on a processor, if it is to fit a GPU with that capacity, and a host
 // that may have to finish it; 0 for a host without a bound.
 func Admits(capacityBytes, host int64) int64 {
 	return min(capacityBytes/2, cmp.Or(host/5*2, capacityBytes))

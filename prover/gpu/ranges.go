@@ -8,7 +8,7 @@ import (
 	"rpp-node/prover/shard"
 )
 
-// The kernels of a stream run one after another, so each launch must fill the card by itself. One shard of 32 rarely
+// The kernels of a stream run one after another, so each launch must fill the GPU by itself. One shard of 32 rarely
 // does, so a launch covers all neighbouring shards of a request.
 
 // shardRange is the shards [from, to), which share their launches and buffers. Their number is a power of two, which
@@ -62,7 +62,7 @@ func (r *run) cover(id shard.TreeID, shards []int) (ranges []shardRange) {
 	return slices.Compact(ranges)
 }
 
-// neighbourhood returns a shard and as many of its neighbours as fill the card with the leaves of a tree.
+// neighbourhood returns a shard and as many of its neighbours as fill the GPU with the leaves of a tree.
 func (r *run) neighbourhood(id shard.TreeID, at int) (shards []int) {
 	n := min(pieces(gpusize.FillThreads, r.shardLength(r.job.LogLeaves(id))), r.job.Shards())
 	for i := range n {

@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/system"
 )
 
-// resident is data that depends on no witness, and stays on the card between proofs: the twiddles of one height,
+// resident is data that depends on no witness, and stays on the GPU between proofs: the twiddles of one height,
 // or the extended preprocessed columns of one key.
 //
 // While no job has claimed a resident, its bytes count as idle, and the pool frees it together with the idle
@@ -27,7 +27,7 @@ type resident struct {
 type residentKey struct {
 	field *field.Field // nil for preprocessed columns
 	prep  weak.Pointer[shard.Preprocessed]
-	log   int // of the number of twiddles, or of the crown, whose matrices are not on the card
+	log   int // of the number of twiddles, or of the crown, whose matrices are not on the GPU
 }
 
 func twiddlesKey(j *shard.Job) residentKey {
@@ -55,7 +55,7 @@ func (r *run) claimResidents() {
 	r.fillTwiddles(j.LogMax())
 }
 
-// claim returns a resident for the job's use, or nil if the card does not have it.
+// claim returns a resident for the job's use, or nil if the GPU does not have it.
 func (r *run) claim(key residentKey) *resident {
 	kept := r.withdraw(key)
 	if kept != nil {

@@ -60,7 +60,7 @@ func TestResidentsServeLaterProofs(t *testing.T) {
 	}
 }
 
-// A plan with another crown has other matrices on the card.
+// A plan with another crown has other matrices on the GPU.
 func TestResidentsFollowTheCrown(t *testing.T) {
 	d, e := open(t), standardExam(field.KoalaBear4, merkle.Keccak)
 	prove := proverOf(t, e)

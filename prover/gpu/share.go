@@ -10,18 +10,18 @@ const TurnTimeoutMillis = 100
 // steps of a smaller job are mostly the host's work.
 const turnLevels = 4
 
-// Share says that so many open Devices, in any processes, use the card. Between jobs, this one then keeps at
+// Share says that so many open Devices, in any processes, use the GPU. Between jobs, this one then keeps at
 // most its SlotShare. A single job may take more than that, if the memory is free.
 //
 // The Devices take turns at beginning a proof. The first steps are the longest, so the proofs would otherwise catch up
-// with each other there, and then leave the card idle together. A Device calls takeTurn before the first step. It
+// with each other there, and then leave the GPU idle together. A Device calls takeTurn before the first step. It
 // calls the function that takeTurn returns when it has queued the second step.
 func (d *Device) Share(slots int, takeTurn func() (give func())) {
 	d.slots, d.takeTurn = max(slots, 1), takeTurn
 }
 
 // beginTurn takes the turn for a job whose first step has so many shards. A job goes without the turn if it would keep the
-// card idle meanwhile: if it is small, waits for other devices, or has the host derive masks.
+// GPU idle meanwhile: if it is small, waits for other devices, or has the host derive masks.
 func (r *run) beginTurn(shards int) {
 	j := r.job
 	worthwhile := j.LogMax() >= j.CrownLog()+turnLevels && shards == j.Shards() && !j.Sys.Hides()
@@ -30,7 +30,7 @@ func (r *run) beginTurn(shards int) {
 	}
 }
 
-// endTurn lets the next Device of the card begin its proof.
+// endTurn lets the next Device of the GPU begin its proof.
 func (r *run) endTurn() {
 	if r.giveTurn != nil {
 		r.giveTurn()

@@ -53,7 +53,7 @@ func TestUploadInStrips(t *testing.T) {
 		t.Errorf("the ranges arrive in the order %v, want %v", ends, want)
 	}
 	if held, want := (d.liveBytes+d.idleBytes)/4, int64(len(m.Values)+2*rows*width); held != want {
-		t.Errorf("the card holds %d words, want %d", held, want)
+		t.Errorf("the GPU holds %d words, want %d", held, want)
 	}
 	must(t, d.compare("the matrix", v, func(row, column int) field.Elem { return m.Row(field.ReverseBits(row, log))[column] }))
 }

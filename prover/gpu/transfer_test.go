@@ -199,7 +199,7 @@ func TestWipe(t *testing.T) {
 	}
 }
 
-// Idle buffers make room for a proof, whether or not the driver has said how little is free.
+// Idle buffers are freed for a proof, whether or not the driver has said how little is free.
 func TestIdleBuffersAreFreedForNewBuffers(t *testing.T) {
 	prove := examProver(t, 0)
 	for _, claimed := range []int64{0, 1 << 30} {
@@ -218,11 +218,11 @@ func TestIdleBuffersAreFreedForNewBuffers(t *testing.T) {
 	}
 }
 
-// A job may take more than the device's share of the card, but the device does not keep it.
+// A job may take more than the device's share of the GPU, but the device does not keep it.
 func TestShare(t *testing.T) {
 	d, prove := open(t), examProver(t, 0)
 	if prove(d); d.idleBytes == 0 {
-		t.Error("a device that has the card to itself keeps nothing")
+		t.Error("a device that has the GPU to itself keeps nothing")
 	}
 	d.Share(int(UsableBytes(d.Info)/d.idleBytes)*2, nil)
 	if prove(d); d.usage.Fallbacks > 0 || d.idleBytes > 0 {

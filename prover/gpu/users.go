@@ -36,9 +36,9 @@ func (d *Device) declines(j *shard.Job) error {
 	return nil
 }
 
-// userLimit is the most memory that the job of a user's circuit may take. That is the device's share of the card,
-// or the whole card if the job was planned to need more, because the worker has then emptied the other slots.
-// It is never more than is free, unless so little is free that the card is of no use to any job.
+// userLimit is the most memory that the job of a user's circuit may take. That is the device's share of the GPU,
+// or the whole GPU if the job was planned to need more, because the worker has then emptied the other slots.
+// It is never more than is free, unless so little is free that the GPU is of no use to any job.
 func (d *Device) userLimit(j *shard.Job) int64 {
 	const leastBytes = 2 * gpusize.AllowanceBytes
 	limit := d.share()

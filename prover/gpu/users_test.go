@@ -251,7 +251,7 @@ func (sc *scene) order(t testing.TB) order {
 	return newOrder(t, s, st, traces.Bytes())
 }
 
-// With a fixed seed, a hiding proof has the CPU's bytes, and nothing of its witness stays on the card.
+// With a fixed seed, a hiding proof has the CPU's bytes, and nothing of its witness stays on the GPU.
 func testHiding(t *testing.T, d *Device) {
 	sc := newScene(field.KoalaBear4, 6, 3, true)
 	sc.protocol.Hiding = system.Hiding{RandomCodewords: 4, Salt: 4, FoldSalt: 4}
@@ -345,7 +345,7 @@ func testExtremes(t *testing.T, d *Device) {
 	wantOnGPU(t, d, "no constraints")
 }
 
-// What a device does not support, or has no room for, goes to the CPU and is no failure of the card.
+// What a device does not support, or has no memory for, goes to the CPU and is no failure of the GPU.
 func testDeclined(t *testing.T, d *Device) {
 	check := func(sc *scene, reason string) {
 		t.Helper()
@@ -368,7 +368,7 @@ func testDeclined(t *testing.T, d *Device) {
 	d.Take(shard.NewJob(key.Sys, key.Prep, key.Programs, []int{18}, nil, lowCrown), nil).Release()
 	d.driver = crowded.Driver
 	if u := d.Usage(); u.Failure != "" || !strings.Contains(u.Declined, "may take only 184 MiB") {
-		t.Errorf("on a crowded card: %+v", u)
+		t.Errorf("on a crowded GPU: %+v", u)
 	}
 
 	defer func(bytes int64) { d.MemoryBytes = bytes }(d.MemoryBytes)

@@ -1,4 +1,4 @@
-// Package gpusize gives the sizes of a GPU's launches and buffers, and predicts the memory of a proof on the card.
+// Package gpusize gives the sizes of a GPU's launches and buffers, and predicts the memory of a proof on the GPU.
 //
 // Package gpu allocates by these sizes, and a leader schedules by the prediction. It is a separate package because
 // package gpu links the drivers.

@@ -8,7 +8,7 @@ import (
 	"rpp-node/prover/system"
 )
 
-// scratchWords bounds the registers of all rows that are evaluated at once: about a large card's cache. A large table of a
+// scratchWords bounds the registers of all rows that are evaluated at once: about a large GPU's cache. A large table of a
 // user's circuit may take more.
 const scratchWords = 12 << 20
 
@@ -29,7 +29,7 @@ const GroupRows = Group * Rows
 func RegisterWords(registers, rows int) int { return (rows + Rows - 1) / Rows * Rows * registers }
 
 // LaunchRows is the most rows of a table that one launch of the interpreter evaluates. A user's circuit gets enough
-// threads to fill the card, as far as the bounds on time and memory allow.
+// threads to fill the GPU, as far as the bounds on time and memory allow.
 func LaunchRows(j *shard.Job, table int, p *flat.Program) int {
 	most := registerBudget(j, table, p.Registers) / p.Registers
 	if j.Sys.Custom != nil {

@@ -16,7 +16,7 @@ const (
 )
 
 const (
-	// FillThreads keep a large card busy. That is about 500 for each multiprocessor.
+	// FillThreads keep a large GPU busy. That is about 500 for each multiprocessor.
 	FillThreads = 1 << 16
 	// StripWords bounds the strips of rows in which a matrix is uploaded.
 	StripWords = 2 << 20

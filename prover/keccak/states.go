@@ -131,7 +131,7 @@ func (s *states) pad() {
 	}
 }
 
-// digests writes the leaves' digests, as many as dst has room for.
+// digests writes the leaves' digests, as many as dst has space for.
 func (s *states) digests(dst []uint32) {
 	if len(dst) >= s.count()*DigestWords {
 		s.squeeze(dst)

@@ -21,7 +21,7 @@ func workOn(b *air.Builder) (findings []Finding, steps int64) {
 }
 
 // expectLinearWork checks that a table has one finding at each size, and that 16 times the size at most doubles
-// the steps for each node. That leaves room for a logarithm.
+// the steps for each node. That allows for a logarithm.
 func expectLinearWork(t *testing.T, name string, want Code, size int, build func(size int) *air.Builder) {
 	t.Helper()
 	var steps []int64

@@ -54,7 +54,7 @@ func TestPool(t *testing.T) {
 	}
 }
 
-// TestGrow: a trace grows into its extension without moving, as far as it has room.
+// TestGrow: a trace grows into its extension without moving, as far as its capacity allows.
 func TestGrow(t *testing.T) {
 	for _, rows := range []int{2, 1 << 18} {
 		m := GetWithin(rows, 4*rows, 3)

@@ -8,7 +8,7 @@ import (
 )
 
 // hugePage is the size of a huge page on the architectures that we run on. Mappings that
-// have room for one begin at one.
+// are large enough for one begin at one.
 const hugePage = 2 << 20
 
 // mapRegion maps n words, rounded up to whole pages. It panics where the system has no

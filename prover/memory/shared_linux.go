@@ -7,7 +7,7 @@ import (
 	"unsafe"
 )
 
-// GetShared returns a buffer of n words with room for capacity, whose first n words are a shared
+// GetShared returns a buffer of n words that can grow to capacity, and whose first n words are a shared
 // mapping of a memory file from the given offset. Writing to them changes the file, and giving
 // the buffer back frees those pages of the file, unless Unshare follows. The offset is a multiple of 64 KiB, and the file
 // goes on to the next such multiple after the words.

@@ -29,7 +29,7 @@ func (w *worker) pack() {
 func (w *worker) packed() bool { return w.padded != nil }
 
 // leaves runs the pass at the leaves of a packed panel, for consecutive blocks that begin at a node and a row.
-// The buffer src has room for padded rows, so the vector of the last row lies within it.
+// The buffer src has space for padded rows, so the vector of the last row lies within it.
 func (w *worker) leaves(k kernel, node, blocks, row int, src []field.Elem, dst view) {
 	p, r, c, padded := &w.p, w.radices[len(w.radices)-1], w.columns, bufferColumns(w.inside)
 	p.srcStep, p.srcGap, p.dstStep, p.dstGap = c<<r, c, padded<<r, padded

@@ -86,7 +86,7 @@ func TestFloatServesDefaultConstants(t *testing.T) {
 	}
 }
 
-// With less room than the generator has proved, no constants fit. The integer kernel must then take over.
+// With less headroom than the generator has proved, no constants fit. The integer kernel must then take over.
 func TestConstantsBeyondTheLimits(t *testing.T) {
 	useKernel(t, kernels.Float)
 	for name, p := range instances {

@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/verifier"
 )
 
-// Accelerate makes an attempt, which returns ErrFault if its proof is spoiled. The accelerator of the
+// Accelerate makes an attempt, which returns ErrFault if its proof is invalid. The accelerator of the
 // options is blamed for that only if the processor does better: a fault of the program must not cost a
 // cluster its GPUs.
 //

@@ -44,7 +44,7 @@ func largest(b *testing.B, hash merkle.Kind) (*Prepared, *Keys) {
 }
 
 // BenchmarkProve is a device's work for the largest pruning proof of profile production.
-// Grinding, which is luck but the same for the same witness, is told apart.
+// Grinding, whose time is random but fixed by the witness, is reported separately.
 func BenchmarkProve(b *testing.B) {
 	p, keys := largest(b, merkle.Poseidon2)
 	defer keys.Release()

@@ -47,7 +47,7 @@ func TestFalseRowOfAHelper(t *testing.T) {
 	f := fix(t)
 	for table, log := range f.keys.VK.Heights[0] {
 		if log == 0 {
-			continue // a single row is the conductor's
+			continue // a single row is the coordinator's
 		}
 		o, end := helped(func(c net.Conn) error {
 			s := Seat{Expanded: add(table, 0)}

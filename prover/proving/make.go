@@ -46,7 +46,7 @@ func makeOrder(order *family.Order, fingerprint [32]byte, chainID uint64, o *Opt
 	return order.Make(options.ForEngine(o))
 }
 
-// Help takes part in the proofs under these keys that the other end of a stream conducts, until it
+// Help takes part in the proofs under these keys that the other end of a stream coordinates, until it
 // has gone, and closes the stream.
 func Help(stream io.ReadWriteCloser, k *Keys, chainID uint64, dev *device.CPU) error {
 	if err := required.NonNil("stream", stream); err != nil {

@@ -135,7 +135,7 @@ func TestMemoryLimit(t *testing.T) {
 }
 
 // A process that goes on proving makes the same proofs, and goes back to the tight pace for
-// one that leaves it no room.
+// one that leaves it no spare memory.
 func TestKeepMemory(t *testing.T) {
 	f := fix(t)
 	var p Predictor

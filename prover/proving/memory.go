@@ -16,7 +16,7 @@ func CheckMemory(need, limit int64) error {
 	return engine.CheckMemory(need, limit)
 }
 
-// Admit refuses a proof that does not fit the limit, 0 for none, and makes room for one
+// Admit refuses a proof that does not fit the limit, 0 for none, and frees memory for one
 // that does. It returns a function to be told when a stage begins, which has the collector
 // keep the Go heap within what the stage's mappings leave of the limit.
 func Admit(f stark.Footprint, limit int64) (begin func(stark.Stage), err error) {

@@ -17,7 +17,7 @@ type Helper = options.Helper
 // if the helper fails; closing it is how to give up on one that stands still.
 func NewHelper(stream io.ReadWriteCloser) *Helper { return options.NewHelper(stream) }
 
-// Seat is what a participant has of one proof: traces, rows, subtrees and a journal. The zero value is an empty seat.
+// Seat is a participant's state for one proof: traces, rows, subtrees and a journal. The zero value is empty.
 type Seat = options.Seat
 
 // Entry is a line of a journal: a result of a step, by digests. Clock lets a coordinator detect late participants.

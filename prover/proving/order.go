@@ -23,7 +23,7 @@ type Order struct {
 	Statement *verifier.Statement
 	Traces    definition.TraceFile
 	// TracesInMemory, if set, holds the same file. A participant of a split then needs no copy of the traces,
-	// but the file must stay as it is until the seat is released.
+	// but the file must stay as it is until the Seat is released.
 	TracesInMemory []byte
 	Seed           *[mask.SeedBytes]byte // of the masks, if the circuit hides
 	// OtherBytes is the memory that the process needs for the job beside CustomFootprint.

@@ -88,7 +88,7 @@ func TestCPUConfirmsTheTreesOfAFailedAccelerator(t *testing.T) {
 			return nil
 		}})
 		if exists := wrong.Index == 0; corrupted != exists || exists && !errors.Is(err, shard.ErrWrong) || !exists && !bytes.Equal(got, want) {
-			t.Errorf("%+v is spoiled: %t; the proof has %d bytes: %v", wrong, corrupted, len(got), err)
+			t.Errorf("%+v is invalid: %t; the proof has %d bytes: %v", wrong, corrupted, len(got), err)
 		}
 	}
 }

@@ -163,7 +163,7 @@ func (b *byTasks) quotientsPart(s *shard.Step, i int) map[int][]field.E {
 	return words
 }
 
-// A conductor that is written against Executor gets the results of the steps.
+// A coordinator that is written against Executor gets the results of the steps.
 func TestTasksAreSteps(t *testing.T) {
 	k, in := mixed(t)
 	tasksAreSteps(t, k, &stark.Witness{Traces: in.Traces, Publics: in.Publics}, 2)

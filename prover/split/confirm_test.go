@@ -318,7 +318,7 @@ func TestCompareHasAllMembersRepeatTheFirstWrongResult(t *testing.T) {
 	j := twoShards(t)
 	for _, c := range []struct {
 		makers [2]int
-		wrong  bool    // position 1 is faulty
+		wrong  bool    // rank 1 is faulty
 		built  [][]int // by position
 	}{
 		{[2]int{1, 3}, false, [][]int{{1}, nil, {0}, nil}},

@@ -53,7 +53,7 @@ func (v *vector) newState(plan shard.Plan) (*ParticipantState, *participant[fiel
 	return s, s.Participant.(*participant[field.E])
 }
 
-// tap is a direction of a stream. It keeps its frames, and may spoil one.
+// tap is a direction of a stream. It keeps its frames, and may corrupt one.
 type tap struct {
 	frames  [][]byte
 	begun   []byte // the parts of the next frame

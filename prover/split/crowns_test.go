@@ -43,13 +43,13 @@ func TestStateKeepsEachCrownOnceAndWithinItsLimits(t *testing.T) {
 	large := make([]merkle.Digest, maxCrownBytes/2/digestBytes)
 	list.add(crown{step: Digest{1}, nodes: large}, crown{step: Digest{1}}, crown{step: Digest{2}, nodes: large})
 	if len(list) != 1 || len(list[0].nodes) != len(large) {
-		t.Fatalf("the seat has %d crowns", len(list))
+		t.Fatalf("the state has %d crowns", len(list))
 	}
 	list = nil
 	for i := range maxCrowns + 1 {
 		list.add(crown{step: Digest{byte(i)}})
 	}
 	if len(list) != maxCrowns {
-		t.Errorf("the seat has %d crowns, want %d", len(list), maxCrowns)
+		t.Errorf("the state has %d crowns, want %d", len(list), maxCrowns)
 	}
 }

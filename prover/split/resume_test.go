@@ -13,7 +13,7 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// helpSlowly has the seats help with a whole proof, with clocks by which each request takes the given time.
+// helpSlowly has the participants help with a whole proof, with clocks by which each request takes the given time.
 func (v *vector) helpSlowly(t *testing.T, plan shard.Plan, request time.Duration, states ...*ParticipantState) {
 	var links []*Link
 	var all sync.WaitGroup

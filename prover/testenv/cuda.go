@@ -6,7 +6,7 @@ import (
 )
 
 // CUDAStandIn builds the stand-in for NVIDIA's driver library, and returns its folder. A process with this
-// folder in LD_LIBRARY_PATH finds a CUDA card, which executes PTX on the CPU. See cmd/tools/standin.
+// folder in LD_LIBRARY_PATH finds a CUDA GPU, which executes PTX on the CPU. See cmd/tools/standin.
 func CUDAStandIn(tb testing.TB) string {
 	tb.Helper()
 	if _, err := exec.LookPath("cc"); err != nil || !Linux {

@@ -23,7 +23,7 @@ var (
 	ErrVersion  = errors.New("unsupported format version")
 )
 
-// IsOutOfSpace reports whether an error means that the disk or the quota has no room for an artifact.
+// IsOutOfSpace reports whether an error means that the disk or the quota has no space for an artifact.
 func IsOutOfSpace(err error) bool {
 	return errors.Is(err, store.ErrDiskFull) || errors.Is(err, ErrQuota)
 }

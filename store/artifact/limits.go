@@ -17,7 +17,7 @@ const (
 
 	// What an artifact of each kind holds at most.
 	MaxWitnessBytes = 72 << 20 // the blobs of registered circuits have this kind too
-	MaxProofBytes   = 24 << 20 // a proof file, and room for its format to grow
+	MaxProofBytes   = 24 << 20 // a proof file, and space for its format to grow
 	MaxKeyBytes     = 1 << 30
 	MaxOtherBytes   = 64 << 20
 

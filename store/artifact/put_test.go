@@ -307,7 +307,7 @@ func TestLimits(t *testing.T) {
 		t.Errorf("put: %v", err)
 	}
 	if u := n.Usage(); u.HeldBytes != 0 || u.ReservedBytes != 0 {
-		t.Errorf("refusals took room: %+v", u)
+		t.Errorf("refusals took space: %+v", u)
 	}
 }
 

@@ -176,8 +176,8 @@ func (s *Store) SetQuota(bytes int64) {
 	s.opt.QuotaBytes = bytes
 }
 
-// reserve takes room for an artifact, or says what there is none of. Proofs and keys are
-// what accepted jobs need to end: the head-room is for them too.
+// reserve sets space aside for an artifact, or returns an error that names the exhausted limit. Accepted jobs
+// need proofs and keys to finish, so these may also use the disk's headroom.
 func (s *Store) reserve(kind Kind, sizeBytes int64) error {
 	admit := s.db.Admit
 	if kind == Proof || kind == Key {

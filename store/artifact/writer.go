@@ -39,7 +39,7 @@ const (
 	chunkWritten
 )
 
-// NewWriter starts an artifact of which digest and size are known, and takes room for it.
+// NewWriter starts an artifact of which digest and size are known, and reserves space for it.
 func (s *Store) NewWriter(kind Kind, d Digest, sizeBytes int64) (*Writer, error) {
 	w, err := s.begin(kind, d, sizeBytes)
 	if err != nil {

@@ -236,7 +236,7 @@ func TestDiskFull(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	disk.freeBytes = 10 << 30 // the head-room
+	disk.freeBytes = 10 << 30 // the headroom
 	if _, err := s.Put(Other, []byte("no more")); !errors.Is(err, store.ErrDiskFull) {
 		t.Errorf("%v", err)
 	}
@@ -258,6 +258,6 @@ func TestDiskFull(t *testing.T) {
 	}
 	disk.freeBytes = 20 << 30
 	if _, err := s.Put(Proof, []byte("no more")); err != nil {
-		t.Errorf("with room again: %v", err)
+		t.Errorf("with space again: %v", err)
 	}
 }

@@ -19,7 +19,7 @@ type Log struct {
 	snapshots
 
 	mu          sync.Mutex // held while the log is changed, so that first and last fit it
-	first, last uint64     // guarded by edge; both 0 if the log is empty
+	first, last uint64     // guarded by boundsMu; both 0 if the log is empty
 	boundsMu    sync.RWMutex
 }
 

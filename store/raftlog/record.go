@@ -37,7 +37,7 @@ func (r record) chunkCount() uint32 {
 	return uint32((r.meta.Size + chunkBytes - 1) / chunkBytes)
 }
 
-// check refuses what the layout has no room for.
+// check refuses what the layout cannot represent.
 func (r record) check() error {
 	m := r.meta
 	switch {

@@ -16,7 +16,7 @@ type chunker struct {
 	pieces [][]byte
 	offset int // into pieces[0]
 
-	raw, packed   []byte        // each starts with room for a head
+	raw, packed   []byte        // each starts with space for a header
 	encoder       *zstd.Encoder // nil if nothing is compressed
 	skip, skipped int           // chunks to skip from now on, and after the last attempt
 	bottleneck    bottleneck

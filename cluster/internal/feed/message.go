@@ -69,7 +69,7 @@ const (
 
 var (
 	// ErrNotWaiting means that the worker does not wait for this job from this caller under this
-	// fence, or that the relays have no room. No traces were sent, and the caller may try again.
+	// fence, or that the relays have no capacity. No traces were sent, and the caller may try again.
 	ErrNotWaiting = errors.New("the worker does not wait for these traces now")
 	// ErrRejected means that the traces are not those of the job. The worker has ended the lease.
 	ErrRejected = errors.New("the worker rejected the traces")

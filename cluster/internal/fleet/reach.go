@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// retryMin is the pause after a first failed probe, which may have been bad luck. Each
+	// retryMin is the pause after a first failed probe, whose failure may be transient. Each
 	// further failure doubles it, up to pauseMax, which is also the pause after a success.
 	retryMin = 2 * time.Second
 	pauseMax = time.Minute

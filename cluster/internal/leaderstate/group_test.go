@@ -11,7 +11,7 @@ import (
 	"rpp-node/scheduler"
 )
 
-// split is a rig in which worker a conducts the job "job", and worker b helps.
+// split is a rig in which worker a coordinates the job "job", and worker b helps.
 type split struct {
 	*rig
 	a, b               *Session
@@ -28,7 +28,7 @@ func splitting(t *testing.T) split {
 	return s
 }
 
-// journal has one step with a result, which the device of a seat has made; 0 is the writer.
+// journal has one step with a result, made by the participant of the given rank. Rank 0 is the journal's writer.
 func journal(result string, invalid bool, rank uint32) *internalv1.Journal {
 	return &internalv1.Journal{Spoiled: invalid, Entries: []*internalv1.JournalEntry{{Step: []byte("step"), Result: []byte(result), Seat: rank}}}
 }
@@ -42,7 +42,7 @@ func journalReport(g *internalv1.Grant, j *internalv1.Journal) *internalv1.PartR
 func TestParticipantsOfAGroup(t *testing.T) {
 	s := splitting(t)
 	if s.coordinates.Crew.GetSeat() != 0 || s.helps.Crew.GetSeat() != 1 || len(s.helps.Crew.Seats) != 2 {
-		t.Fatalf("seats: %v and %v", s.coordinates.Crew, s.helps.Crew)
+		t.Fatalf("participants: %v and %v", s.coordinates.Crew, s.helps.Crew)
 	}
 	var names []string
 	for _, span := range s.Timeline(fsm.JobID(s.helps.Job)).Spans {
@@ -123,7 +123,7 @@ func TestOnlyAnInvalidProofIsAudited(t *testing.T) {
 // The job is too heavy for the reference, so only the journals of other workers can show a false result.
 func TestJournalsOutvoteTheLiar(t *testing.T) {
 	for name, c := range map[string]struct {
-		results [4]string // by seat
+		results [4]string // by rank
 		liars   []uint32
 	}{
 		"a helper":        {[4]string{"right", "false", "right", "right"}, []uint32{1}},

@@ -78,7 +78,7 @@ func TestGPUIsGrantedAJobByItsFootprint(t *testing.T) {
 	}
 	r.commit(c)
 	if g := r.granted(s); g.PeakBytes != 75 {
-		t.Errorf("the worker is to reserve %d of 100 bytes for three quarters of its card", g.PeakBytes)
+		t.Errorf("the worker is to reserve %d of 100 bytes for three quarters of its GPU", g.PeakBytes)
 	}
 }
 

@@ -127,7 +127,7 @@ func TestOnlyALastingOrFrequentProblemCausesAHandover(t *testing.T) {
 	}
 }
 
-// One disk after the other has room for a while.
+// One disk after the other has free space for a while.
 func TestHoveringDisksStopMovingTheLeadership(t *testing.T) {
 	for _, ticksWithSpace := range []int{1, 5, 15, 30, steadyAgainTicks - 1} {
 		c, early := newCluster(), 0
@@ -141,11 +141,11 @@ func TestHoveringDisksStopMovingTheLeadership(t *testing.T) {
 			}
 		}
 		if c.handovers != early || ticksWithSpace < steadyTicks && early > 0 {
-			t.Errorf("room for %d ticks: %d handovers, of which %d were in the first rounds", ticksWithSpace, c.handovers, early)
+			t.Errorf("space for %d ticks: %d handovers, of which %d were in the first rounds", ticksWithSpace, c.handovers, early)
 		}
 		c.voters[0].Findings, c.voters[1].Findings, c.voters[2].Findings = full, nil, full
 		if c.run(steadyAgainTicks + 1); c.leader() != "b" {
-			t.Errorf("room for %d ticks: the voter that was repaired does not lead", ticksWithSpace)
+			t.Errorf("space for %d ticks: the voter that was repaired does not lead", ticksWithSpace)
 		}
 	}
 }

@@ -2,7 +2,7 @@
 // (docs/formats/timeline.md).
 //
 // The leader's state machine writes to a Recorder for each live job, and the node stores the result
-// in a Shelf. While a lease runs, its steps come from heartbeats; its final report replaces them. A Stream keeps the
+// in a Store. While a lease runs, its steps come from heartbeats; its final report replaces them. A Stream keeps the
 // last minutes of all jobs in the leader's memory, for the view of the fleet.
 //
 // A timeline is only shown to users; no decision depends on it. Regardless of what a worker reports, a

@@ -70,7 +70,7 @@ func (r *Recorder) hear(lease *rppv1.Span, b Beat) *liveSteps {
 
 func micros(us uint64) int64 { return int64(min(us, uint64(durationMax.Microseconds()))) }
 
-// Heard adds the steps that a heartbeat has for a lease. seats are the devices of its group.
+// Heard adds the steps that a heartbeat has for a lease. participants are the devices of its group.
 func (r *Recorder) Heard(lease *rppv1.Span, b Beat, m *internalv1.PartSteps, participants []*internalv1.Seat) {
 	l := r.hear(lease, b)
 	if l == nil {

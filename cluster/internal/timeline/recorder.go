@@ -16,7 +16,7 @@ const (
 	// MaxSpans bounds a timeline. It holds a full journal with a pause after each entry, or two attempts of the
 	// largest group that each end with a comparison.
 	MaxSpans = 10_000
-	// keptFromSteps is the room that reported steps and pauses leave for later leases and for the release.
+	// keptFromSteps is the capacity that reported steps and pauses leave for later leases and for the release.
 	keptFromSteps = 1000
 )
 
@@ -82,7 +82,7 @@ var stages = []stark.Stage{
 	stark.StageReduce, stark.StageFold, stark.StageGrind, stark.StageQuery,
 }
 
-// Reported adds what a report says about a lease that ends now. seats are the devices of its crew.
+// Reported adds what a report says about a lease that ends now. participants are the devices of its group.
 func (r *Recorder) Reported(lease *rppv1.Span, now time.Time, m *internalv1.PartReport, participants []*internalv1.Seat) {
 	j := m.GetJournal()
 	lease.CpuUs, lease.PeakBytes = millis(m.CpuMs).Microseconds(), m.PeakBytes
@@ -123,7 +123,7 @@ func hasStages(m *internalv1.PartReport) bool {
 	return slices.ContainsFunc(stages, func(stage stark.Stage) bool { return m.StagesMs[string(stage)] > 0 })
 }
 
-// steps adds a span for each request of a conductor.
+// steps adds a span for each request of a coordinator.
 func (r *Recorder) steps(entries []*internalv1.JournalEntry, participants []*internalv1.Seat, back func(time.Duration) time.Time) {
 	var last *internalv1.JournalEntry
 	var s *rppv1.Span

@@ -17,7 +17,7 @@ import (
 
 var update = flag.Bool("update", false, "write the golden file")
 
-// sample is a conductor's report of two requests; the second says that it began a year ago.
+// sample is a coordinator's report of two requests; the second says that it began a year ago.
 func sample() *rppv1.Timeline {
 	var r Recorder
 	began, now := time.Unix(100, 0), time.Unix(102, 0)

@@ -3,7 +3,7 @@
 // reports.
 //
 // In each term, the leader wraps the scheduler in a Recorder. The node stores the Recorder's lines in a
-// Shelf.
+// Store.
 //
 // The Recorder passes the scheduler's results on unchanged, and no decision depends on the recorded
 // data. Memory use is bounded even if the lines are never collected. The package starts no goroutines.

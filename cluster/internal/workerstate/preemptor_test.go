@@ -43,7 +43,7 @@ func TestPauseStopsTheClockOfAPart(t *testing.T) {
 	b.now = b.now.Add(3 * time.Second)
 	preemptor := b.add(&Part{fetched: true, peakBytes: 40, preempts: true})
 	if !b.begins(Run{Part: preemptor, PausedPart: host}) {
-		t.Fatal("the guest does not begin")
+		t.Fatal("the preemptor does not begin")
 	}
 	b.now = b.now.Add(time.Minute)
 	b.session.QueueHeartbeat(b.now)
@@ -54,7 +54,7 @@ func TestPauseStopsTheClockOfAPart(t *testing.T) {
 	b.now = b.now.Add(2 * time.Second)
 	b.RunDone(host, &Result{}, nil)
 	if host.report.WallMs != 5000 || preemptor.report.WallMs != 60_000 {
-		t.Errorf("the paused part ran for %v ms, and the guest for %v ms", host.report.WallMs, preemptor.report.WallMs)
+		t.Errorf("the paused part ran for %v ms, and the preemptor for %v ms", host.report.WallMs, preemptor.report.WallMs)
 	}
 }
 
@@ -66,10 +66,10 @@ func TestPreemptorOutlastsACancelledPart(t *testing.T) {
 	b.Effects()
 	b.abandon(host)
 	if b.RunDone(host, &Result{}, nil); b.begins(Run{Part: next}) {
-		t.Error("the next part begins beside the guest")
+		t.Error("the next part begins beside the preemptor")
 	}
 	if b.RunDone(preemptor, &Result{}, nil); !b.begins(Run{Part: next}) {
-		t.Error("the next part does not begin after the guest")
+		t.Error("the next part does not begin after the preemptor")
 	}
 }
 
@@ -94,7 +94,7 @@ func TestPreemptorMustFitBesideResidentMemory(t *testing.T) {
 		b.Effects()
 		host.Device.ResidentBytes.Store(resident)
 		if preemptor := b.add(&Part{fetched: true, peakBytes: 40, preempts: true}); b.begins(Run{Part: preemptor, PausedPart: host}) != want {
-			t.Errorf("beside %d resident bytes, the guest begins: %v", resident, !want)
+			t.Errorf("beside %d resident bytes, the preemptor begins: %v", resident, !want)
 		}
 	}
 }

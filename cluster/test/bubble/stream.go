@@ -47,7 +47,7 @@ type end struct {
 	in       *lane
 }
 
-// lane is one direction.
+// lane is one direction of a stream.
 type lane struct {
 	mu    sync.Mutex
 	queue []message

@@ -91,7 +91,7 @@ func (r *trial) prove(witness []byte) (ms float64) {
 	return float64(job.GetFinishedMs() - job.GetAcceptedMs())
 }
 
-// play has the same arrivals in every trial, and other jobs: how long each takes is a trial's own luck.
+// play has the same arrivals in every trial, but different jobs, so their durations vary at random between trials.
 func (r *trial) play(episodes int, wait time.Duration) {
 	r.began, r.episodes = time.Now().Add(wait), make([][]float64, episodes)
 	random := rand.New(rand.NewPCG(1, 1))

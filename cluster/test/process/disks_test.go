@@ -88,7 +88,7 @@ func (r *rig) handsOver(leader *process) {
 }
 
 // diskFull fills disks: a follower's, without which the others go on; the leader's; those of
-// a majority; to the head-room, and to the last byte.
+// a majority; to the headroom, and to the last byte.
 func diskFull(r *rig) {
 	r.start(6)
 	for _, leave := range []int64{freeBytes / 2, 0} {

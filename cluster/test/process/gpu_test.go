@@ -146,7 +146,7 @@ func cpuTicks(pid int) (ticks int) {
 	return ticks
 }
 
-// useBusyGPU restarts a worker on a card whose memory another program holds: the known answers fit, but no proof does.
+// useBusyGPU restarts a worker on a GPU whose memory another program holds: the known answers fit, but no proof does.
 func (s *sharing) useBusyGPU(p *process) {
 	libraries := os.Getenv("LD_LIBRARY_PATH")
 	s.t.Setenv("LD_LIBRARY_PATH", testenv.CUDAStandIn(s.t))
@@ -173,16 +173,16 @@ func (s *sharing) proveOn(p *process, jobs int) time.Duration {
 	return time.Duration(cpuTicks(pid)-before) * tick
 }
 
-// checkBusyGPU checks that a card which is set aside costs a job nothing: no job tries the card, or restarts the device.
+// checkBusyGPU checks that a GPU which is set aside costs a job nothing: no job tries the GPU, or restarts the device.
 func (s *sharing) checkBusyGPU(p *process) {
 	s.useBusyGPU(p)
 	s.proveOn(p, testenv.Scaled(s.t, 100))
 	if d := s.gpuOf(p).Devices[0]; d.UUID == "" || d.PCI == "" || d.SetAside == "" || d.Fallbacks > 0 {
-		s.t.Errorf("a busy card: %+v", d)
+		s.t.Errorf("a busy GPU: %+v", d)
 	}
 }
 
-// TestMeasureBusyGPU compares the CPU time of a worker whose card is set aside with that of a CPU worker.
+// TestMeasureBusyGPU compares the CPU time of a worker whose GPU is set aside with that of a CPU worker.
 func TestMeasureBusyGPU(t *testing.T) {
 	paired.Only(t)
 	const jobs = 20 // Grinding takes a random time.
@@ -220,7 +220,7 @@ func (s *sharing) joinCPU(p *process, c *noiseCircuit, want []byte) (tasks uint6
 	return d.Tasks - before.Tasks
 }
 
-// A GPU worker among CPU workers: its card is busy; then it proves a user's circuit in two slots, joins a CPU's proof, proves a
+// A GPU worker among CPU workers: its GPU is busy; then it proves a user's circuit in two slots, joins a CPU's proof, proves a
 // family, shares a proof, fails, returns, is killed, computes wrongly, and is switched off.
 func TestGPUWorkerGate(t *testing.T) {
 	gpu := os.Getenv("RPP_TEST_GPU")

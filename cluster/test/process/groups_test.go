@@ -26,7 +26,7 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// Crews in this process: what can happen between participants, at any frame, many times a second.
+// These tests run groups in this process, so that they can inject faults between participants at any frame, many times a second.
 
 // task is a witness with its keys, and the proof that one participant makes of it.
 type task struct {
@@ -95,7 +95,7 @@ const (
 	troubles
 )
 
-// share has the first seat conduct and the others help. At one of its frames the last meets trouble.
+// share has the first participant coordinate and the others help. The last one meets the trouble at the given frame.
 func (k *task) share(states []*proving.Seat, o proving.Options, what trouble, frame int32) (*proving.Made, error) {
 	var ends []net.Conn
 	var helpers sync.WaitGroup
@@ -152,7 +152,7 @@ func (k *task) play(t *testing.T, seed uint64, n *shardTally) {
 		for _, s := range states[1:] {
 			kept += s.Made().LeavesHashed
 		}
-		whole := states[0].Made().LeavesHashed + kept // at least: the first conductor went on to the end
+		whole := states[0].Made().LeavesHashed + kept // at least: the first coordinator went on to the end
 		states = states[1:]
 		made, err = k.share(states, o, calm, 0)
 		for _, s := range states {

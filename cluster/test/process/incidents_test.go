@@ -42,7 +42,7 @@ func incidentOf(section string) *incident {
 // misses begins the series that count the keys which a node has had to fetch or derive.
 const misses = `rpp_runtime_proof_cache_misses_total{cache="node-keys",`
 
-// evictKeys has the worker lose its store of keys, as when somebody made room on its disk: a proof
+// evictKeys has the worker lose its store of keys, as when somebody freed space on its disk: a proof
 // has to wait for its key.
 func evictKeys(o *operator) error {
 	w := o.machines["w1"]

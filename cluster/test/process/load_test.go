@@ -38,7 +38,7 @@ type load struct {
 	clients int // so far
 	running sync.WaitGroup
 
-	refused  atomic.Int64 // for now: too much to do, or no room
+	refused  atomic.Int64 // for now: too much to do, or no capacity
 	unheard  atomic.Int64 // calls without an answer
 	released atomic.Int64 // jobs that a client has seen released
 

@@ -131,7 +131,7 @@ func newWatched(ctx context.Context, t *testing.T) *watched {
 }
 
 // adaptToWatch makes the counts independent of the machine's speed: no election or lease times out by chance, and no
-// split depends on the network. A device has room for the keys of the family state, and for little else.
+// split depends on the network. A device has memory for the keys of the family state, and for little else.
 func adaptToWatch(c *config.Config) {
 	c.Log.Level, c.Log.Format = "debug", "text"
 	c.Advanced.Election, c.Advanced.Lease = config.Duration(3*time.Second), config.Duration(20*time.Second)

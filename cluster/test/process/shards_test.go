@@ -28,7 +28,7 @@ import (
 
 // shardTally counts what the gate has done. Kills are those of real processes.
 type shardTally struct {
-	mu                         sync.Mutex // guards the rest, while crews play
+	mu                         sync.Mutex // guards the rest, while groups run
 	runs, real, digests, flips int
 	wrong, honest              int
 	groups                     [5]int // by size
@@ -38,7 +38,7 @@ type shardTally struct {
 // stopsEnv names the folder in which the test and the nodes of its program leave each other notes.
 const stopsEnv = "RPP_PROCESSTEST_STOPS"
 
-// stopping makes a release whose conductors wait at a stage while the test says so, and of which a helper
+// stopping makes a release whose coordinators wait at a stage while the test says so, and of which a helper
 // makes a false row when it is told to. Nobody is late or slow in it, so that what is made twice can be counted.
 var stopping = []patch{
 	{"cluster/worker/device/participant.go", "import (", "import (\n\"os\"\n\"strconv\"\n\"rpp-node/prover/matrix\"\n\"rpp-node/prover/stark\""},

@@ -94,7 +94,7 @@ func (s *watch) checkAttachedAction(now time.Time, action scheduler.Action) {
 			return
 		}
 		witnesses := w.spec(fsm.JobID(a.Job)).witnesses
-		sameWorker := len(s.groupDevices[a.Job]) > 1 && slices.Contains(witnesses, s.t.joined[a.Worker]) // It had several seats.
+		sameWorker := len(s.groupDevices[a.Job]) > 1 && slices.Contains(witnesses, s.t.joined[a.Worker]) // It had several ranks.
 		if a.Resumes && (len(witnesses) > 1 || sameWorker) {                                             // The helpers have the traces.
 			p.resumed = now
 			return
@@ -135,21 +135,21 @@ func (s *watch) device(id scheduler.DeviceID) scheduler.DeviceView {
 	return scheduler.DeviceView{}
 }
 
-// checkMemory says that each job of a device fits beside the attached witnesses of the others. A seat has its device to
+// checkMemory says that each job of a device fits beside the attached witnesses of the others. A participant has its device to
 // itself, and checkParticipantsFit looks at its memory.
 func (s *watch) checkMemory(g scheduler.Grant) {
 	var witnesses, working uint64
 	id, d := g.Device, s.device(g.Device)
 	if jobs := remove(append(slices.Clone(d.Waiting), d.Running, d.Paused), scheduler.JobID{}); (len(g.Participants) > 1 || g.Resumes) && s.t.w.spec(fsm.JobID(g.Job)).hasSplitProfile() {
-		if d.Paused == g.Job { // It has got a guest in the same step.
+		if d.Paused == g.Job { // It has been paused for a preemptor in the same step.
 			jobs = remove(jobs, d.Running)
 		}
-		if slices.Contains(jobs, g.Job) && len(remove(jobs, g.Job)) > 0 { // The same step may have pre-empted the seat.
+		if slices.Contains(jobs, g.Job) && len(remove(jobs, g.Job)) > 0 { // The same step may have pre-empted the participant.
 			s.t.w.violate("%s: %s has other jobs beside its seat in job %x", s.t.v.name, id, g.Job[:4])
 		}
 		return
 	}
-	if m := s.t.joined[g.Worker].members[s.slot(id).part]; g.Preempts && m != nil { // The seat has only its own blocks.
+	if m := s.t.joined[g.Worker].members[s.slot(id).part]; g.Preempts && m != nil { // The participant has only its own blocks.
 		return
 	}
 	for _, job := range append(d.Waiting, d.Running) {

@@ -63,7 +63,7 @@ func devicesOf(v scheduler.View, tenant string) int {
 	return 0
 }
 
-// present returns the seats that have not left.
+// present returns the participants that have not left.
 func present(participants []scheduler.Participant) []scheduler.Participant {
 	return slices.DeleteFunc(slices.Clone(participants), func(at scheduler.Participant) bool { return at.Left })
 }
@@ -106,7 +106,7 @@ func (s *watch) checkGroupGrant(g scheduler.Grant, step []scheduler.Action) {
 	}
 }
 
-// joined says that a new seat of a running proof is within the limits, holds a block, and is not wanted by a waiting job.
+// joined says that a new participant of a running proof is within the limits, holds a block, and is not wanted by a waiting job.
 func (s *watch) joined(g scheduler.Grant) {
 	w := s.t.w
 	sp := s.t.w.spec(fsm.JobID(g.Job))
@@ -152,7 +152,7 @@ func (s *watch) checkRivals(v scheduler.View, g scheduler.Grant, helpers []sched
 	}
 }
 
-// needsAll tells whether the job would lack memory without any one of the seats.
+// needsAll tells whether the job would lack memory without any one of the participants.
 func (s *watch) needsAll(sp *spec, participants []scheduler.Participant) bool {
 	total, least := 0, int(sp.demand.SplitProfile.Blocks)
 	for _, at := range participants {
@@ -165,7 +165,7 @@ func (s *watch) needsAll(sp *spec, participants []scheduler.Participant) bool {
 	return total-least < int(sp.demand.SplitProfile.Blocks)
 }
 
-// checkParticipantsFit says that every seat fits its device. A new group has all shards. A group that resumes holds half of the
+// checkParticipantsFit says that every participant fits its device. A new group has all shards. A group that resumes holds half of the
 // blocks, unless others can join it.
 func (s *watch) checkParticipantsFit(sp *spec, g scheduler.Grant) {
 	w := s.t.w

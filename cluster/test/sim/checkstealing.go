@@ -27,9 +27,9 @@ type outlook struct {
 	device    *slot // of the coordinator
 	step      int
 	left      float64 // the fraction of that step
-	// participantCount counts the devices that have the proof, and witnesses the workers that have ever had a seat.
+	// participantCount counts the devices that have the proof, and witnesses the workers that have ever taken part.
 	participantCount, witnesses int
-	// fastest and slowest are the seats' times for the whole proof.
+	// fastest and slowest are the participants' times for the whole proof.
 	fastest, slowest time.Duration
 	// jobLeft is the time until the first attempt of the job ends, without further devices.
 	jobLeft time.Duration

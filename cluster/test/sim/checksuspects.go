@@ -8,13 +8,13 @@ import (
 	"rpp-node/scheduler"
 )
 
-// The oracle's rule for Seams.Hiding: once a leader can know that a split has failed a check, the worker that has spoiled it
+// The oracle's rule for Seams.Hiding: once a leader can know that a split has failed a check, the worker that has corrupted it
 // gets no part of that job. A leader knows of the reports that it has heard, and of the suspects in the replicated state.
 
 // hides reports whether the job is a hiding job, of which the simulated circuits have no definition.
 func (w *world) hides(sp *spec) bool { return w.seams.Hiding && sp.circuit != nil }
 
-// recordCorruptingWorker remembers which worker has spoiled the proof of a coordinator's device.
+// recordCorruptingWorker remembers which worker has corrupted the proof of a coordinator's device.
 func (s *spec) recordCorruptingWorker(coordinator, liar string) {
 	if s.corruptingWorkers == nil {
 		s.corruptingWorkers = map[scheduler.DeviceID]scheduler.WorkerID{}
@@ -45,7 +45,7 @@ func (s *watch) learnSuspects(e scheduler.Event, lives bool) {
 	}
 }
 
-// checkSuspects looks for a part on a worker that has spoiled its job, and for a record that is missing or omits such a worker.
+// checkSuspects looks for a part on a worker that has corrupted its job, and for a record that is missing or omits such a worker.
 func (s *watch) checkSuspects(e scheduler.Event, lives bool, actions []scheduler.Action) {
 	w := s.t.w
 	isRecord := func(a scheduler.Action) bool {

@@ -56,7 +56,8 @@ type spec struct {
 	mishaps    int       // how many of its parts have ended by a fault, other than one of the links between workers
 	distrusted bool      // a proof of it was invalid, so it may be proved whole
 	witnesses  []*worker // of its latest group
-	// corruptingWorkers has, by coordinator, the worker that has spoiled its latest group. exposed lists those whose failed check a leader has heard of.
+	// corruptingWorkers has, by coordinator, the worker that has corrupted its latest group.
+	// exposed lists the workers whose failed check was reported to a leader.
 	corruptingWorkers map[scheduler.DeviceID]scheduler.WorkerID
 	exposed           []scheduler.WorkerID
 

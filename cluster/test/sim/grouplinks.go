@@ -40,7 +40,7 @@ type group struct {
 	invalidProof bool   // a false result has been used
 }
 
-// dial is a coordinator's attempt to connect to a seat.
+// dial is a coordinator's attempt to connect to a participant.
 type dial struct {
 	began           time.Duration
 	over, unreached bool
@@ -92,7 +92,7 @@ func (w *worker) addToGroup(p *workerstate.Part) {
 	}
 }
 
-// workerOf returns the worker of a seat, or nil if the seat has left or its worker was replaced.
+// workerOf returns the worker of a participant, or nil if the participant has left or its worker was replaced.
 func (w *world) workerOf(participant *internalv1.Seat) *worker {
 	if at := slices.IndexFunc(w.workers, func(o *worker) bool { return bytes.Equal(o.nodeID[:], participant.Node) }); at >= 0 {
 		return w.workers[at]
@@ -100,7 +100,7 @@ func (w *world) workerOf(participant *internalv1.Seat) *worker {
 	return nil
 }
 
-// reach returns the worker of a seat if this worker can call it, and otherwise nil.
+// reach returns the worker of a participant if this worker can call it, and otherwise nil.
 func (w *worker) reach(participant *internalv1.Seat) *worker {
 	if o := w.w.workerOf(participant); o != nil && w.hears(o) {
 		return o
@@ -177,7 +177,7 @@ func (m *member) leave() {
 	}
 }
 
-// connect calls the seats that are new, and reports whether the coordinator has stopped waiting for their answers.
+// connect calls the participants that are new, and reports whether the coordinator has stopped waiting for their answers.
 func (c *group) connect() (settled bool) {
 	w, participants := c.lead.worker, c.lead.part.Participants()
 	for len(c.calls) < len(participants) {
@@ -218,14 +218,14 @@ func (c *group) connect() (settled bool) {
 	return settled
 }
 
-// giveUp ends the call to a seat whose worker has not answered.
+// giveUp ends the call to a participant whose worker has not answered.
 func (c *group) giveUp(rank int) {
 	c.w.hit(seenUnreached)
 	c.calls[rank].over, c.calls[rank].unreached = true, true
 	c.w.noteUnreached(c.lead.worker, c.w.workerOf(c.lead.part.Participants()[rank]))
 }
 
-// dropLost drops the helpers whose stream has ended or timed out, and those whose seat has left.
+// dropLost drops the helpers whose stream has ended or timed out, and those that have left the group.
 func (c *group) dropLost() {
 	participants := c.lead.part.Participants()
 	for _, joined := range slices.Backward(c.proof.Members()[1:]) {

@@ -256,7 +256,7 @@ func (s referring) Step(now time.Time, e scheduler.Event) []scheduler.Action {
 	return actions
 }
 
-// misdirecting names the last seat of a group as the one that waits for the caller.
+// misdirecting names the last participant of a group as the one that waits for the caller.
 type misdirecting struct {
 	*scheduler.Scheduler
 	last map[scheduler.JobID]scheduler.Grant

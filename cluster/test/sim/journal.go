@@ -18,7 +18,7 @@ func journal(c *internalv1.Crew, right bool) *internalv1.Journal {
 	return &internalv1.Journal{Entries: []*internalv1.JournalEntry{{Name: "commit-trace", Step: fmt.Append(nil, c.LogShards), Result: result, Conducted: c.Seat == 0}}}
 }
 
-// invalidProofJournal is a conductor's. It has the liar's result, and then the conductor's own.
+// invalidProofJournal is a coordinator's. It has the liar's result, and then the coordinator's own.
 func invalidProofJournal(c *internalv1.Crew, liar uint32) *internalv1.Journal {
 	j := journal(c, true)
 	lie := &internalv1.JournalEntry{Name: "commit-trace", Step: j.Entries[0].Step, Result: []byte("false"), Conducted: true, Seat: liar}

@@ -22,7 +22,7 @@ func (m *member) beginLastStep() time.Duration {
 	return m.TaskLeft()
 }
 
-// limitLastStep asks the worker's books regularly whether the helper may go on.
+// limitLastStep checks the worker's state regularly for whether the helper may go on.
 func (m *member) limitLastStep() {
 	pulses := m.part.Pulses.Load()
 	m.worker.after(workerstate.TakeoverWait, func() {

@@ -132,7 +132,7 @@ func TestUselessHelpersCostLittle(t *testing.T) {
 }
 
 // A job of one second arrives every 20 s, and is too large to pause a helper. Six workers arrive after these jobs have ended.
-// Each vain join uses up one of the attempt's 240 seats, so after 80 minutes nobody can join the proof any more.
+// Each failed join uses up one of the attempt's 240 ranks, so after 80 minutes nobody can join the proof any more.
 func TestShortJobsDoNotCloseALongProof(t *testing.T) {
 	run := func(until time.Duration) time.Duration {
 		latency, _ := sharedCluster{

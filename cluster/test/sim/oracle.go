@@ -59,7 +59,7 @@ type watch struct {
 	last    scheduler.Fence
 	latest  map[place]scheduler.Fence
 	grants  map[scheduler.JobID]*burst
-	barred  map[scheduler.JobID][]scheduler.WorkerID // the workers that are known to have spoiled a hiding job
+	barred  map[scheduler.JobID][]scheduler.WorkerID // the workers that are known to have corrupted a hiding job
 	proved  map[scheduler.JobID]scheduler.DeviceID   // whose proof was assembled
 	repeat  map[scheduler.JobID]rejected
 	callers map[scheduler.JobID]*presence // of attached jobs

@@ -11,7 +11,7 @@ import (
 
 // A model of how a witness passes through a group. See cluster/worker/pipeline.go.
 
-// sourceWait is how long a helper looks for a seat that has its part.
+// sourceWait is how long a helper looks for a participant that has its part.
 const sourceWait = 10 * time.Second
 
 // keptWitness is what a device has left of a helper's part.
@@ -75,7 +75,7 @@ func (w *worker) getWitness(p *workerstate.Part) {
 		if p.Attached != nil {
 			w.state.FeedBegan(p)
 		}
-		end := w.w.now // The first seats get the traces while the coordinator does.
+		end := w.w.now // The first participants get the traces while the coordinator does.
 		if p.Group.Joins {
 			end += w.slots[p.Device.Index].transferTime(w.w.spec(p.Job).statement.WitnessBytes)
 		}
@@ -93,7 +93,7 @@ func (w *worker) getWitness(p *workerstate.Part) {
 	}
 }
 
-// pull reads the witness from another seat. The transfer is complete at end, if that seat has the whole witness by then.
+// pull reads the witness from another participant. The transfer is complete at end, if the source has the whole witness by then.
 func (w *worker) pull(p *workerstate.Part, end, until time.Duration) {
 	if w.arrivals[p] == nil {
 		return
@@ -112,7 +112,7 @@ func (w *worker) pull(p *workerstate.Part, end, until time.Duration) {
 	}
 }
 
-// source is the arrival at the nearest earlier seat that a helper can read from, or nil.
+// source is the arrival at the nearest earlier participant that a helper can read from, or nil.
 func (w *worker) source(p *workerstate.Part) *arrival {
 	for _, at := range slices.Backward(p.Participants()[:p.Group.Seat]) {
 		if o := w.reach(at); o != nil {

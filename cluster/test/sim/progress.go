@@ -174,7 +174,7 @@ func (j eagerJob) mayHave(d scheduler.DeviceView) bool {
 // feedsMost is how many of a tenant's attached jobs may get their witness at once.
 const feedsMost = 2
 
-// mayFeed reports whether an attached job has its caller, and its tenant has room for another feed. A job that waits for a
+// mayFeed reports whether an attached job has its caller, and its tenant has capacity for another feed. A job that waits for a
 // group may have a feed kept for it.
 func (s *watch) mayFeed(v scheduler.View, id scheduler.JobID, tenant string, live []*fsm.Job) bool {
 	feeds := 0

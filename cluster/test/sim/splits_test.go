@@ -118,7 +118,7 @@ func withoutUnreached(e scheduler.Event, _ bool) scheduler.Event {
 	return rewriteStates(e, func(d *scheduler.DeviceState) { d.Unreached = nil })
 }
 
-// withoutParticipants hides the seats of the parts that a worker brings back.
+// withoutParticipants hides the participants of the parts that a worker brings back.
 func withoutParticipants(e scheduler.Event, _ bool) scheduler.Event {
 	j, ok := e.(scheduler.WorkerJoined)
 	if !ok {

@@ -51,7 +51,7 @@ func (c *group) reportWork() {
 	c.lead.part.SetProgress(uint32(done*millionths), uint32(begun*millionths), c.lead.worker.wall())
 }
 
-// readShares takes the shares from the leader's list of seats. A coordinator does so only when it admits a helper.
+// readShares takes the shares from the leader's list of participants. A coordinator does so only when it admits a helper.
 func (c *group) readShares() {
 	for _, m := range c.proof.Members() {
 		m.Share = max(int(c.lead.part.Participants()[m.Rank].Shards), 1)

@@ -128,7 +128,7 @@ func (w *worker) crash(power bool) {
 	w.w.severed(w.node, power)
 }
 
-// input gives the books something, and does what they say.
+// input applies an input to the worker state, and carries out the resulting actions.
 func (w *worker) input(give func()) {
 	give()
 	for _, e := range w.state.Effects() {
@@ -181,7 +181,7 @@ func (w *worker) run(p *workerstate.Part) {
 	}
 }
 
-// stopPart ends a part that has left the books. Stopping a device takes a moment.
+// stopPart ends a part that has been removed from the worker state. Stopping a device takes a moment.
 func (w *worker) stopPart(e workerstate.Stop) {
 	p := e.Part
 	w.keepWitness(p)
@@ -195,7 +195,7 @@ func (w *worker) stopPart(e workerstate.Stop) {
 		if m := w.members[p]; m != nil && p.IsHelper() {
 			took += m.beginLastStep()
 		}
-		if last := (ending{took: took, err: context.Canceled}); s.paused && p.IsHelper() { // It ends its step after the guest.
+		if last := (ending{took: took, err: context.Canceled}); s.paused && p.IsHelper() { // It ends its step after the preemptor.
 			s.ending = last
 			s.ends = s.preemptor.ends + took
 		} else {

@@ -46,7 +46,7 @@ func (r *rig) keep(t *testing.T, task *worker.Task, beside ...*worker.Task) {
 
 func TestKeepDisplacesOnlyOtherKeys(t *testing.T) {
 	on := small(t).onChain
-	r := open(t, func(o *Options) { o.Env = append(o.Env, keysVariable+"=3000000") }) // room for two keys
+	r := open(t, func(o *Options) { o.Env = append(o.Env, keysVariable+"=3000000") }) // memory for two keys
 	r.keep(t, on(0))
 	r.keep(t, on(1))
 	r.keep(t, on(2), on(0), on(1))
@@ -103,7 +103,7 @@ func TestKeepGetsItsTurnOnABusyDevice(t *testing.T) {
 	}
 }
 
-// A device takes keys into memory before they are needed, as far as there is room, and counts
+// A device takes keys into memory before they are needed, as far as they fit, and counts
 // those that had to go for a task's.
 func TestKeys(t *testing.T) {
 	j := small(t)

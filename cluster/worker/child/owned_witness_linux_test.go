@@ -48,7 +48,7 @@ func (p *pipeEnd) Receive() (*internalv1.Piece, error) {
 	}
 }
 
-// groupTaskInFile returns a copy of a task that has a seat, and its witness in a memory file.
+// groupTaskInFile returns a copy of a task as part of a group, and its witness in a memory file.
 func groupTaskInFile(t *testing.T, whole *worker.Task, role device.Role, link worker.Link) *worker.Task {
 	fd, err := unix.MemfdCreate("witness", unix.MFD_CLOEXEC)
 	if err != nil {

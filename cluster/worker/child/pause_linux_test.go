@@ -43,7 +43,7 @@ func TestPausedTaskContinuesInItsProcess(t *testing.T) {
 			}
 		})
 		if err != nil || !bytes.Equal(result.ProofFile, j.file) {
-			t.Errorf("the guest: %v", err)
+			t.Errorf("the preemptor: %v", err)
 		}
 	}
 	result, err := r.Run(t.Context(), &host, func(stage string) {
@@ -82,7 +82,7 @@ func TestPausedTaskCanBeCancelled(t *testing.T) {
 		<-ctx.Done()
 	})
 	if err != nil || !bytes.Equal(result.ProofFile, j.file) {
-		t.Errorf("the guest: %v", err)
+		t.Errorf("the preemptor: %v", err)
 	}
 	if err := <-ended; !errors.Is(err, context.Canceled) {
 		t.Errorf("the paused task: %v", err)

@@ -209,8 +209,8 @@ func TestServeFailures(t *testing.T) {
 	}
 }
 
-// The keys that are kept are the most recently used that there is room for. A spare key makes
-// none go, and is the first that goes.
+// A device keeps the most recently used keys that fit. A spare key evicts
+// no other key, and is the first to be evicted.
 func TestServeKeepsKeys(t *testing.T) {
 	j := small(t)
 	size := keyProgramBytes + keyExpansionFactor*int64(len(j.blob))

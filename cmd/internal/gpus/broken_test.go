@@ -16,7 +16,7 @@ import (
 	"rpp-node/prover/system"
 )
 
-// A card that is gone costs no proof; one that has given wrong answers makes none.
+// A GPU that is gone costs no proof; one that has given wrong answers makes none.
 func TestBroken(t *testing.T) {
 	b, err := circuit.BenchmarkByName("fibonacci")
 	if err != nil {

@@ -24,7 +24,7 @@ func circuitFlags(stem string) []string {
 	return []string{"--circuit", stem + ".circuit", "--statement", stem + ".statement", "--traces", stem + ".traces"}
 }
 
-// pairsPerCluster limits the samples that share the luck of one start, such as the placement of a process's memory.
+// pairsPerCluster limits the samples that share the random effects of one start, such as the placement of a process's memory.
 const pairsPerCluster = 20
 
 func clusterMeasurement() measurement {

@@ -9,13 +9,13 @@
 //
 // These environment variables change the behaviour of the library:
 //
-//	CARDS=n        The machine has n cards. Default: 1.
-//	CAPABILITY=n   The compute capability, times ten. A module for a newer card is refused. Default: 89.
-//	COMPUTE_MODE=n The compute mode that the card reports, such as 3 for one process at a time. Default: 0.
-//	MPS=1          The card reports that the Multi-Process Service shares it.
-//	MIG=1          The card is an instance of a Multi-Instance GPU.
-//	CARD_MIB=n     The card has n MiB of memory. Default: 24576.
-//	FREE_MIB=n     Other processes have left only n MiB of the card's memory.
+//	CARDS=n        The machine has n GPUs. Default: 1.
+//	CAPABILITY=n   The compute capability, times ten. A module for a newer GPU is refused. Default: 89.
+//	COMPUTE_MODE=n The compute mode that the GPU reports, such as 3 for one process at a time. Default: 0.
+//	MPS=1          The GPU reports that the Multi-Process Service shares it.
+//	MIG=1          The GPU is an instance of a Multi-Instance GPU.
+//	CARD_MIB=n     The GPU has n MiB of memory. Default: 24576.
+//	FREE_MIB=n     Other processes have left only n MiB of the GPU's memory.
 //	FAIL_AT=n      Launch number n and all later calls fail with an ECC error.
 //	HANG_AT=n      Launch number n never ends.
 //	BROKEN=FILE    While FILE exists, the library cannot be initialised.

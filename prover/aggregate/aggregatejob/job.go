@@ -8,7 +8,7 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// Dimensions describes the proof of a node job on a device with that many workers. Its Plans are those from which that device
+// Dimensions describes the proof of a node job on a device with that many workers. Its ProvingPlans are those from which that device
 // chooses. An import has no proof to make, so only aggregate.Set.Cost describes it.
 func Dimensions(sp *spec.Spec, workers int) (driver.Dimensions, error) {
 	if _, err := aggregate.RecordOf(sp); err != nil {
@@ -17,7 +17,7 @@ func Dimensions(sp *spec.Spec, workers int) (driver.Dimensions, error) {
 	return ProgramDimensions(aggregate.SetOf(sp.ChainID), sp.Variant, workers), nil
 }
 
-// ProgramDimensions is Shape for any node of a program.
+// ProgramDimensions is Dimensions for any node of a program.
 func ProgramDimensions(s *aggregate.Set, program string, workers int) driver.Dimensions {
 	return hidden.Of(s).(func(string, int) driver.Dimensions)(program, workers)
 }

@@ -72,7 +72,7 @@ func digitSum(v uint32) int {
 }
 
 // DigestInput is what the permutation takes to give the digest of a message. The leaf's
-// number is added to the last element of the key: so both have room, and no two leaves of
+// number is added to the last element of the key: so both have space, and no two leaves of
 // a key share an input.
 func DigestInput(key, message native.Digest, leaf uint32, salt Salt) (s native.State) {
 	copy(s[:], message[:])

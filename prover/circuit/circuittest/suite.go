@@ -224,7 +224,7 @@ func (s *Suite[V, W, P]) RefusesJSON(tb testing.TB, name, text, old, replacement
 	WantError(tb, name, err, s.ErrWitness, says)
 }
 
-// RefusesBinary checks the error of DecodeBinary for a spoilt copy of a valid encoding.
+// RefusesBinary checks the error of DecodeBinary for a corrupt copy of a valid encoding.
 func (s *Suite[V, W, P]) RefusesBinary(tb testing.TB, name string, raw []byte, corrupt func([]byte) []byte, says string) {
 	tb.Helper()
 	_, err := s.DecodeBinary(corrupt(bytes.Clone(raw)))

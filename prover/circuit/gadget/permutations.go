@@ -30,7 +30,7 @@ type Permutations struct {
 
 	lists    [][]question // in the order of the questions
 	merged   bool         // no two questions have the same input
-	expected int          // the number of questions that have been announced and have no room yet
+	expected int          // the number of questions that have been announced but not yet allocated
 }
 
 // NewPermutations starts a record.

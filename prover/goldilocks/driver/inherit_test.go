@@ -104,7 +104,7 @@ func TestHeirsHashATenthOfAnInheritedShardOfH(t *testing.T) {
 		if err != nil || !bytes.Equal(got, want) {
 			t.Fatalf("participant %d is lost: the proof differs (%v)", lost, err)
 		}
-		// The heirs also do the lost participant's part of FRI, which nobody had hashed yet.
+		// The shards' new owners also do the lost participant's part of FRI, which nobody had hashed yet.
 		j := calm.states[lost].Job
 		var fresh int64
 		for k := range j.Arities {

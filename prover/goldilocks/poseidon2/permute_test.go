@@ -115,7 +115,7 @@ func TestExtremeStatesAndConstants(t *testing.T) {
 			for _, edge := range edges {
 				state := slices.Repeat([]field.Elem{edge}, width)
 				checkDefinition(t, state, fullRoundsHalf, partialRounds, func(field.Elem) field.Elem { return edge })
-				// With these constants, every S-box receives an edge.
+				// With these constants, every S-box receives an edge value.
 				checkDefinition(t, state, fullRoundsHalf, partialRounds, func(x field.Elem) field.Elem { return f.Sub(edge, x) })
 				checkDefinition(t, state, fullRoundsHalf, partialRounds, func(x field.Elem) field.Elem { return f.Sub(mixed(rng, 1)[0], x) })
 			}

@@ -182,7 +182,7 @@ func (g Goldilocks) SplatHalves(offset int, base string) Halves {
 // At is the address at an offset from a general register.
 func At(offset int, base string) string { return fmt.Sprintf("%d(%s)", offset, base) }
 
-// Mul is x·y, for any 64-bit factors. A product of two halves is at most 2^64 - 2φ + 1, so it has room
+// Mul is x·y, for any 64-bit factors. A product of two halves is at most 2^64 - 2φ + 1, so it has headroom
 // for two more halves.
 func (g Goldilocks) Mul(x, y Halves) *Value {
 	first := g.times(x.Lo, y.Lo)

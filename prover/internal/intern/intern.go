@@ -50,7 +50,7 @@ func (x *Index[T]) Add(list []T, v T, hash uint32) int {
 	}
 }
 
-// Reserve makes room for n values in total.
+// Reserve allocates capacity for n values in total.
 func (x *Index[T]) Reserve(n int) {
 	if 2*n <= len(x.slots) {
 		return

@@ -12,7 +12,7 @@ type Slab[T any] struct {
 // of all pieces is then little more than that of the lists.
 const share = 32
 
-// Take returns n items that may hold anything. If there is no room for them, a short list
+// Take returns n items that may hold anything. If there is no space for them, a short list
 // comes from a new piece of so many items, and any other has memory of its own.
 func (s *Slab[T]) Take(n, piece int) []T {
 	s.taken += n
@@ -30,7 +30,7 @@ func (s *Slab[T]) Take(n, piece int) []T {
 	return out
 }
 
-// Zeros returns n zeros, with memory of their own if there is no room for them.
+// Zeros returns n zeros, with memory of their own if there is no space for them.
 func (s *Slab[T]) Zeros(n int) []T {
 	out := s.Take(n, 0)
 	clear(out)
@@ -41,7 +41,7 @@ func (s *Slab[T]) Zeros(n int) []T {
 // of changing lengths, and does not keep the memory of the most that there ever were.
 const slack = 4
 
-// Reuse takes back all lists. From now on there is room for as many items as they had, in
+// Reuse takes back all lists. From now on there is space for as many items as they had, in
 // one piece.
 func (s *Slab[T]) Reuse() {
 	if s.taken > len(s.whole) || s.taken < len(s.whole)/slack {

@@ -77,7 +77,7 @@ func TestShrinks(t *testing.T) {
 	for _, c := range []struct{ take, keep int }{{1 << 20, 1 << 20}, {1 << 18, 1 << 20}, {1<<18 - 1, 1<<18 - 1}, {0, 0}} {
 		s.Take(c.take, 0)
 		if s.Reuse(); len(s.free) != c.keep {
-			t.Errorf("room for %d items after %d were taken, want %d", len(s.free), c.take, c.keep)
+			t.Errorf("space for %d items after %d were taken, want %d", len(s.free), c.take, c.keep)
 		}
 	}
 }

@@ -32,7 +32,7 @@ type Options struct {
 	// Frugal takes less memory and more time: see stark.Options.
 	Frugal bool
 	// Helpers share the work. One that fails costs its shards only; the proof is verified, and a
-	// helper's false result that spoils it is an ErrFault. Not with Frugal.
+	// wrong result from a helper that makes it invalid is an ErrFault. Not with Frugal.
 	Helpers []*Helper
 	// Shares, if set, is the number of shards with which each participant begins, this process first. Otherwise
 	// the numbers are equal.
@@ -45,8 +45,8 @@ type Options struct {
 	// Clock, if set, has shards taken from participants who are late. A helper who still is when the
 	// proof ends is dropped.
 	Clock *split.Clock
-	// Seat, if set, has the proof cut even without Helpers, and keeps its journal. It is empty or of
-	// this very proof, and stays the caller's.
+	// Seat is this participant's state. If set, the proof is sharded even without Helpers, and Seat keeps its journal.
+	// It must be empty or belong to this proof. The caller keeps ownership.
 	Seat *Seat
 	// Checked, if set, is told the bits that the proof will have, before it is made.
 	Checked func(soundness.Report)
@@ -67,7 +67,7 @@ func ForEngine(o *Options) engine.Options {
 	}
 }
 
-// AdmitTraces makes room for the proof of traces that lie outside the Go heap, and for otherBytes beside it. It returns the options
+// AdmitTraces frees memory for the proof of traces that lie outside the Go heap, and for otherBytes beside it. It returns the options
 // with which to call stark.Prove, which name the mode that fits the memory limit. If no mode fits, the error is a *proving.MemoryError.
 func (o *Options) AdmitTraces(pk *stark.Key, heights []int, otherBytes int64) (stark.Options, error) {
 	if err := required.NonZero("proving key", pk); err != nil {

@@ -13,8 +13,8 @@ import (
 	"rpp-node/prover/split"
 )
 
-// Seat is what a participant has of one proof: traces, rows, subtrees and a journal. If the conductor
-// is lost, the seat is good for the next one, or for conducting. The zero value is an empty one.
+// Seat is a participant's state for one proof: traces, rows, subtrees and a journal. If the coordinator
+// is lost, the state can be used to help the next coordinator, or to coordinate. The zero value is empty.
 type Seat struct {
 	// Expanded, if set, is shown the traces before anything is made of them.
 	Expanded func([]matrix.Matrix)
@@ -29,10 +29,10 @@ func (s *Seat) Journal() []split.Entry { return s.state.Journal }
 // Made is the work so far.
 func (s *Seat) Made() shard.Work { return s.state.Made() }
 
-// Release gives the buffers back, and leaves an empty seat.
+// Release gives the buffers back, and leaves the state empty.
 func (s *Seat) Release() { s.state.Release() }
 
-// Help takes part in the proof of a spec, which the other end of a stream conducts with
+// Help takes part in the proof of a spec, which the other end of a stream coordinates with
 // Options.HelpersHaveWitness and the same plan. Of the options it reads those about devices, plan,
 // relay, clock and memory.
 func (s *Seat) Help(stream io.ReadWriteCloser, k *family.Keys, sp *spec.Spec, witness []byte, o Options) error {
@@ -47,7 +47,7 @@ func (s *Seat) Help(stream io.ReadWriteCloser, k *family.Keys, sp *spec.Spec, wi
 	return order.Help(stream, ForEngine(&o))
 }
 
-// HelperGroup returns a group without helpers, in which this process has the seat.
+// HelperGroup returns a group without helpers, in which s is the state of this process.
 func HelperGroup(s *Seat, o *Options, fingerprint [32]byte, chainID uint64) *driver.Group {
 	g := &driver.Group{State: &s.state, OnTraces: s.Expanded, Shares: o.Shares, Clock: o.Clock, Invitation: split.Invitation{Fingerprint: fingerprint, ChainID: chainID}}
 	if o.Relay != nil {

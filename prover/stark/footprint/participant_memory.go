@@ -20,13 +20,13 @@ type ParticipantMemory struct {
 	Rows   int64 // of one block
 	Trees  int64 // the Merkle trees, the FRI codewords and the constants of one block, which lie mostly in the Go heap
 	// Relayed is for the copy of the quotient that the participant's worker keeps outside this process, as far as Other
-	// does not leave room for that copy.
+	// does not leave memory for that copy.
 	Relayed int64
 	// Frugal says that the participant has the trees of all blocks, however few rows it holds.
 	Frugal bool
 }
 
-// Bytes is the memory of a participant with room for so many blocks. It may keep the trees of more blocks than that.
+// Bytes is the memory of a participant with capacity for the given number of blocks. It may keep the trees of more blocks than that.
 func (z ParticipantMemory) Bytes(blocks int) int64 {
 	return z.mappedBytes(blocks) + z.Other + z.treesBytes(blocks) + z.Relayed
 }
@@ -40,8 +40,8 @@ func (z ParticipantMemory) mappedBytes(blocks int) int64 {
 	return mapped
 }
 
-// treesBytes is the memory for the trees of a participant with room for so many blocks. Unless the participant is overloaded,
-// the room for the further trees holds the garbage of the heap.
+// treesBytes is the memory for the trees of a participant that may hold this many blocks. Unless the participant is overloaded,
+// the memory for the further trees holds the garbage of the heap.
 func (z ParticipantMemory) treesBytes(blocks int) int64 {
 	if z.Frugal {
 		blocks = z.Blocks
@@ -61,7 +61,7 @@ func (z ParticipantMemory) MaxBlocks(limit int64) int {
 	return blocks
 }
 
-// Footprint is Bytes for an admission. With 0 blocks, it has room for all.
+// Footprint is Bytes for an admission. With 0 blocks, it covers all blocks.
 func (z ParticipantMemory) Footprint(blocks int) Footprint {
 	blocks = cmp.Or(blocks, z.Blocks)
 	mapped := z.mappedBytes(blocks)

@@ -28,7 +28,7 @@ type Footprint struct {
 	Mapped map[Stage]int64 // the most that lies outside the Go heap, by stage
 
 	// A process that keeps its memory from one proof to the next holds the maxima of all stages at once.
-	Buffers int64 // the most that prover/memory maps at once, including room that is not yet written
+	Buffers int64 // the most that prover/memory maps at once, including capacity that is not yet written
 	Heap    int64 // the most that the proof holds in the Go heap, without its key and the constants of transforms
 	Excess  int64 // what such a process needs beyond Peak
 

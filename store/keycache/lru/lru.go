@@ -20,7 +20,7 @@ type Options[K comparable, V any] struct {
 	Free func(K, V)
 
 	// Hit and Miss are told of every Acquire: whether the value was there, or being
-	// loaded already. Evicted is told of every value that made room for others.
+	// loaded already. Evicted is called for every value that is evicted for others.
 	Hit, Miss func(K)
 	Evicted   func(key K, sizeBytes int64)
 }

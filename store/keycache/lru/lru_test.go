@@ -192,7 +192,7 @@ func TestGivingUp(t *testing.T) {
 				defer cancel()
 				_, release, err := c.Acquire(ctx, 1, slow)
 				if !errors.Is(err, want) {
-					t.Errorf("patience %v: %v, want %v", timeout, err, want)
+					t.Errorf("timeout %v: %v, want %v", timeout, err, want)
 				}
 				if err == nil {
 					release()

@@ -17,7 +17,7 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
-// own are the calls that a door answers itself, with request and answer.
+// own are the calls that an endpoint answers itself, with request and answer.
 var own = map[string][2]proto.Message{
 	"Viewer":    {&consolev1.Nothing{}, &consolev1.Viewer{}},
 	"History":   {&rppv1.HistoryQuery{}, &rppv1.History{}},

@@ -28,7 +28,7 @@ type preloader struct {
 	device    worker.Device // as NewDevice returned it
 	index     int           // among the worker's devices
 	spell     idleSpell     // it belongs to run
-	refusedAt keyCapacity   // when a lost key last had no room; it belongs to run
+	refusedAt keyCapacity   // when a lost key last did not fit; only run uses it
 	retryAt   time.Time     // after a lost key has failed to load; it belongs to run
 	retryWait time.Duration // the latest such wait; it belongs to run
 
@@ -126,7 +126,7 @@ func byUse(list []fsm.Key) (defaults, others []fsm.Key) {
 	return defaults, others
 }
 
-// load loads a key unless the device has it. To make room, the device may evict every key except those that stay.
+// load loads a key unless the device has it. To free memory, the device may evict every key except those that stay.
 // If staying is nil, it evicts no key.
 func (p *preloader) load(ctx context.Context, k fsm.Key, staying []fsm.Key) keyState {
 	if p.holds(k) {

@@ -19,7 +19,7 @@ const retryAfter, retryAfterMax = time.Minute, 24 * time.Hour
 // take long to build, so it must survive the pause between two of its jobs.
 const displaceAfter = 5 * time.Minute
 
-// keyCapacity describes the room that a device has for a key.
+// keyCapacity describes a device's capacity for another key.
 type keyCapacity struct {
 	loads     uint64
 	held      int
@@ -31,7 +31,7 @@ func keyCapacityOf(use worker.KeyStats, preloaded []fsm.Key, displace bool) keyC
 	return keyCapacity{loads: use.Loads, held: len(use.Held), preloaded: len(preloaded), displace: displace}
 }
 
-// mayExceed reports whether a key may fit that did not fit into an earlier room.
+// mayExceed reports whether a key may fit that did not fit with an earlier capacity.
 func (r keyCapacity) mayExceed(earlier keyCapacity) bool {
 	return r.loads != earlier.loads || r.held != earlier.held || r.preloaded != earlier.preloaded || r.displace && !earlier.displace
 }
@@ -43,7 +43,7 @@ type idleSpell struct {
 }
 
 // restore loads the preloaded keys that the device has lost to a restart or to other keys, and stops when the device
-// gets work. A key that does not fit is tried again only after the room for it has changed.
+// gets work. A key that does not fit is tried again only after the capacity for it has changed.
 func (p *preloader) restore(ctx context.Context) {
 	use, _ := worker.KeysOf(p.device)
 	if len(use.Lost) == 0 || !p.idle() {

@@ -101,7 +101,7 @@ func (svc *Service) Quarantine(ctx context.Context, caller api.Caller, req *rppv
 }
 
 // deviceEntry returns the subject of the entry that a lift of this name removes. That is the name itself if the list
-// has it. Otherwise the entry may name the device's card, or another slot of that card.
+// has it. Otherwise the entry may name the device's GPU, or another slot of that GPU.
 func (svc *Service) deviceEntry(ctx context.Context, name string) string {
 	var listed bool
 	svc.Machine.View(func(s *fsm.State) {
@@ -113,7 +113,7 @@ func (svc *Service) deviceEntry(ctx context.Context, name string) string {
 	return cmp.Or(string(svc.device(ctx, name).QuarantinedAs), name)
 }
 
-// device finds a connected device by its name or by the name of its card. It returns zeros if there is none.
+// device finds a connected device by its name or by the name of its GPU. It returns zeros if there is none.
 func (svc *Service) device(ctx context.Context, name string) scheduler.DeviceView {
 	view, _ := svc.Leader.View(ctx)
 	for _, d := range view.Devices {

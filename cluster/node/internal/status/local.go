@@ -182,7 +182,7 @@ func (loc *Local) spaceFindings() []health.Finding {
 	}
 	err := loc.Stores.Data.Admit(0)
 	if loc.Machine != nil {
-		err = loc.Replica.CheckSpace() // A voter also keeps room for the proofs of the accepted jobs.
+		err = loc.Replica.CheckSpace() // A voter also reserves space for the proofs of the accepted jobs.
 	}
 	switch {
 	case err == nil:

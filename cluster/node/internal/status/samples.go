@@ -15,7 +15,7 @@ const (
 	// samplePause is the time between two samples, and historySpan how long a sample is kept.
 	samplePause = 10 * time.Second
 	historySpan = time.Hour
-	// samplesMax leaves room for the extra samples around elections.
+	// samplesMax allows for the extra samples around elections.
 	samplesMax = int(historySpan/samplePause) + 40
 
 	// aheadMax is how far the clock of a sample's author may be ahead of this node's.

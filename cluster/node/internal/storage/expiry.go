@@ -34,7 +34,7 @@ func (ex *Expiry) Run(ctx context.Context) {
 		case <-ex.Tasks.Next(expiryPause):
 		}
 		if !ex.Stores.Data.BallastHeld() { // This does not wait for a round, because the disk may soon fill again.
-			_ = ex.Stores.Data.RestoreBallast() // It fails while the disk has no room.
+			_ = ex.Stores.Data.RestoreBallast() // It fails while the disk has no space.
 		}
 		var keepMS int64
 		ex.Machine.View(func(s *fsm.State) { keepMS = s.Configuration().RetentionMS })

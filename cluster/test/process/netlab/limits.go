@@ -3,7 +3,7 @@
 package netlab
 
 const (
-	// hostsMax is what one /24 has room for.
+	// hostsMax is the number of hosts that fit into one /24.
 	hostsMax = 250
 	// mtu is that of large local networks; a proof is then some fifty frames.
 	mtu = 9000

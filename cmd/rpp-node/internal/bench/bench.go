@@ -108,7 +108,7 @@ func longestStop() float64 {
 	return 0
 }
 
-// emptyTraces are matrices for the traces of c, with room for their extension or without.
+// emptyTraces are matrices for the traces of c, with or without capacity for their extension.
 func emptyTraces(c *air.Circuit, logHeights []int, logBlowup int, reserveExtension bool) []matrix.Matrix {
 	traces := make([]matrix.Matrix, len(logHeights))
 	for i, h := range logHeights {
@@ -182,7 +182,7 @@ func (c *benchRunCmd) Run(e *cli.Env) error {
 		return err
 	}
 	// Lookup columns are made from the traces after these are extended, so that traces with
-	// lookups cannot be extended where they lie, and room would be of no use.
+	// lookups cannot be extended where they lie, and extra capacity would be of no use.
 	reserveExtension := !built.HasLookups() && !mode.GPU && !mode.Frugal
 	start = time.Now()
 	w := &stark.Witness{Traces: emptyTraces(&built, heights, profile.LogBlowup, reserveExtension), Publics: make([][]field.Elem, len(heights))}

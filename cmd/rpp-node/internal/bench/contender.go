@@ -28,7 +28,7 @@ type contender struct {
 // benchRun is what one process did. Trace generation is in none of the times.
 type benchRun struct {
 	ProveMS    float64            `json:"prove_ms"`
-	GrindMS    float64            `json:"grind_ms"` // of the proving: the search for a nonce, which is luck
+	GrindMS    float64            `json:"grind_ms"` // of the proving: the search for a nonce, whose time is random
 	VerifyMS   float64            `json:"verify_ms"`
 	PeakBytes  int64              `json:"peak_memory_bytes"` // of the whole process; 0 if unknown
 	CPUSeconds float64            `json:"cpu_s"`             // of the whole process

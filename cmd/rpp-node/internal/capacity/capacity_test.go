@@ -69,7 +69,7 @@ func TestAgainstTheory(t *testing.T) {
 	near(t, "p95", f.All.P95.Value, quantile(want, 0.95), 0)
 	near(t, "busy", f.Busy.Value, 0.7, 0.02)
 	if p := f.All.P95; p.Service.Low != p.Service.High || p.Arrivals.Low >= p.Value || p.Arrivals.High <= p.Value || !f.Assumed {
-		t.Errorf("want luck of arrivals only, and assumed times: %+v", f)
+		t.Errorf("want randomness of arrivals only, and assumed times: %+v", f)
 	}
 }
 

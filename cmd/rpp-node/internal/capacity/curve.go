@@ -1,7 +1,7 @@
 package capacity
 
 const (
-	// CurveSeeds are few: jobs have the same luck at every point, so that differences are steady.
+	// CurveSeeds can be few, because jobs draw the same random numbers at every point, which keeps differences steady.
 	CurveSeeds = 5
 	pointsMax  = 24
 	// KneeGain is the share of p95 below which a step gains little.

@@ -63,7 +63,7 @@ func (d recorded) proved(s jobKind) (timing, bool) {
 	return t, true
 }
 
-// estimated is a time for which there are no proofs. It varies only by the luck of grinding, whose time is
+// estimated is a time for which there are no proofs. It varies only by the randomness of grinding, whose time is
 // exponentially distributed.
 func estimated(s jobKind, seconds float64, basis Basis, source string) timing {
 	const quantiles = 100

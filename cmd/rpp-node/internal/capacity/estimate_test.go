@@ -80,7 +80,7 @@ func TestOnlyTheTraceCostGrows(t *testing.T) {
 	r := recordingOf(worker{name: "a", calibrated: map[string]float64{"pruning/block-16": 1}})
 	small, large := timeOn(r, "a", jobKindNamed("pruning/block-16")), timeOn(r, "a", jobKindNamed("pruning/range-4x512"))
 	near(t, "fixed cost", large.fixed, small.fixed, 0.02)
-	// Luck adds the same time to both, because they grind equally.
+	// Randomness adds the same time to both, because they grind equally.
 	near(t, "p95 less the mean", large.draw(0.95, 0)-large.mean, small.draw(0.95, 0)-small.mean, 0.01)
 	near(t, "p95 of a proof that is mostly grinding", small.draw(0.95, 0), 3, 0.15) // -ln(0.05) times the mean
 

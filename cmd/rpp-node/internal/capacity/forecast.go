@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Figure is the median of runs with the arrivals as they came. Its Interval has both kinds of luck.
+// Figure is the median of runs with the arrivals as they came. Its Interval covers random arrivals and proof times.
 type Figure struct {
 	Value float64 `json:"value"`
 	Interval

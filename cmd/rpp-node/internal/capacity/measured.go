@@ -125,7 +125,7 @@ func newRecorded(d load.Device) recorded {
 	return r
 }
 
-// KindOf names devices that should be alike, whichever card of their machine they are.
+// KindOf names devices that should be alike, whichever GPU of their machine they are.
 func KindOf(d load.Device) string {
 	kernels, _, _ := strings.Cut(d.Kernels, ":")
 	return fmt.Sprintf("%s-%dt", kernels, d.Threads)

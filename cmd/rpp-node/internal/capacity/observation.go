@@ -22,7 +22,7 @@ const (
 	timerNoise           = 0.1  // of any measurement
 	preciseNoise         = 0.35 // the most for a point of a line
 	speedNoise           = 0.4  // of a device's general speed, which its fastest sample gives
-	chanceNoiseThreshold = 0.5  // above it, luck can explain a clear difference between two devices
+	chanceNoiseThreshold = 0.5  // above it, chance can explain a clear difference between two devices
 	vagueNoise           = 2    // of a rate whose variant is not known
 )
 

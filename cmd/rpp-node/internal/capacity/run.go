@@ -14,7 +14,7 @@ import (
 	"rpp-node/scheduler"
 )
 
-// setup is all of a run but its luck.
+// setup holds all inputs of a run except its randomness.
 type setup struct {
 	*demand
 	delays    []delays
@@ -71,7 +71,7 @@ type job struct {
 	begun    bool
 }
 
-// play makes one run. Under one seed a job has the same luck on every fleet, so that fleets differ by
+// play makes one run. Under one seed a job draws the same random numbers on every fleet, so that fleets differ by
 // what they are.
 func (s *setup) play(ctx context.Context, l randomness, seed, number uint64) outcome {
 	c := s.limits.Config()

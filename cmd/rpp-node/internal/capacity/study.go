@@ -17,7 +17,7 @@ import (
 const waysToRates = "measure your circuit or a built-in family with 'rpp-node capacity measure NAME -o rates.jsonl' and add " +
 	"--rates rates.jsonl, use a cluster's times with --rates live"
 
-// Chance is where luck comes from, and how many runs make a figure.
+// Chance sets the random seed, and the number of runs that make a figure.
 type Chance struct {
 	Seed  uint64
 	Seeds int
@@ -75,7 +75,7 @@ type study struct {
 	labels   labels
 	models   []*model // by kind
 	played   map[string][]outcome
-	fleets   [][]int // those that have runs with both kinds of luck, by which a plan decides
+	fleets   [][]int // those that have runs with both kinds of randomness, by which a plan decides
 	ceilings []int   // by kind, where its curve ends; nil for no limit
 }
 

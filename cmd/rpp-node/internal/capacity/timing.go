@@ -39,7 +39,7 @@ func timed(took []float64) timing {
 	return t
 }
 
-// draw is a proof's time by its luck, from 0 to 1, if the mean is off by so many standard errors.
+// draw returns a proof's time at a quantile from 0 to 1, if the mean is wrong by off standard errors.
 func (t *timing) draw(quantile, off float64) float64 {
 	if len(t.scatter) == 0 {
 		return t.mean

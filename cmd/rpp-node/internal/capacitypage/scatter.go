@@ -81,7 +81,7 @@ func (p scatter) draw(m *markup) {
 		taken = append(taken, box{x(d.cost) - 4, y(d.p95) - 4, x(d.cost) + 4, y(d.p95) + 4}, box{x(d.cost), high, x(d.cost), low})
 	}
 	taken.write(m, besides(right+labelGap, y(p.target)-labelGap, "target "+millis(p.target))[1])
-	// A fleet with a note gets its label first. If there is no room beside its point, the note stands above its bar.
+	// A fleet with a note gets its label first. If there is no space beside its point, the note stands above its bar.
 	for _, d := range p.dots {
 		at, level := x(d.cost), y(d.p95)
 		if d.note != "" && !taken.label(m, at, level, d.name+" ("+d.note+")") && !taken.label(m, at, level, d.note) {
@@ -137,7 +137,7 @@ func besides(x, y float64, text string) [2]placement {
 	}
 }
 
-// label writes a text beside a point, and reports whether there was room.
+// label writes a text beside a point, and reports whether there was space.
 func (taken *boxes) label(m *markup, x, y float64, text string) bool {
 	for _, p := range besides(x, y, text) {
 		if p.left >= left && p.right <= pictureWidth && !slices.ContainsFunc(*taken, p.overlaps) {

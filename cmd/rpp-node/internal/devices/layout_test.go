@@ -53,7 +53,7 @@ func TestSlotsKeepTheNamesAndTheLargestJobOfAGPU(t *testing.T) {
 		o := l.options(i, nil)
 		kinds = append(kinds, o.Name+" "+o.Command[1])
 		if want := []int64{0, 23 << 30, 23 << 30, 11520 << 20, 11520 << 20}[i]; o.GPUMemoryBytes != want {
-			t.Errorf("%s offers %d bytes of its card, want %d", o.Name, o.GPUMemoryBytes, want)
+			t.Errorf("%s offers %d bytes of its GPU, want %d", o.Name, o.GPUMemoryBytes, want)
 		}
 		if i < one.Count() {
 			if before := one.options(i, nil); o.GPUBytes != before.GPUBytes || !slices.Equal(o.CPUCommand, before.CPUCommand) {

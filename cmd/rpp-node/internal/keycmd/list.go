@@ -142,7 +142,7 @@ func (c *keysCoverageCmd) Run(e *cli.Env) error {
 			_ = output.Line(e.Err, 0, "note: the cluster has no keys yet; 'rpp-node validator proofs preload' derives them")
 		}
 		for _, g := range Gaps(m.Keys) {
-			if g.State == keys.LoadFailed || g.State == keys.LoadUnknown { // The table has no room for the reason.
+			if g.State == keys.LoadFailed || g.State == keys.LoadUnknown { // The table has no space for the reason.
 				_ = output.Line(e.Err, 0, "warning: %s", g)
 			}
 		}

@@ -18,7 +18,7 @@ import (
 	"rpp-node/prover/testenv"
 )
 
-// The sizes that scripts/try_gpu.sh chooses must fit the card by the prover's own prediction.
+// The sizes that scripts/try_gpu.sh chooses must fit the GPU by the prover's own prediction.
 func TestTryGPUChoosesSizesThatFit(t *testing.T) {
 	if _, err := exec.LookPath("bash"); err != nil {
 		testenv.SkipMissing(t, "bash is not installed")

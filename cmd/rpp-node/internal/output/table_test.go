@@ -39,7 +39,7 @@ func TestTable(t *testing.T) {
 	}
 }
 
-// The last column wraps below itself, if it has room.
+// The last column wraps below itself, if it has space.
 func TestTableWrapsText(t *testing.T) {
 	t.Setenv("COLUMNS", "40")
 	var b bytes.Buffer

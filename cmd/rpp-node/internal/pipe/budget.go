@@ -29,7 +29,7 @@ type budget struct {
 	ledger         ledger
 	waiting        map[*claim]chan<- grant
 	availableBytes int64
-	measured       time.Time // when room was measured
+	measured       time.Time // when availableBytes was measured
 	heapLimit      int64
 	timer          *time.Timer
 }
@@ -83,7 +83,7 @@ func (b *budget) endEarly() {
 	})
 }
 
-// capacity is ledger.capacity for the latest measurement of the room.
+// capacity is ledger.capacity for the latest measurement of the available memory.
 func (b *budget) capacity(traces int64) int64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -150,7 +150,7 @@ func (b *budget) update(event func()) {
 	}
 }
 
-// read measures the memory. Measuring the room reads several files, which would slow a series of small
+// read measures the memory. Measuring the available memory reads several files, which would slow a series of small
 // proofs down, so these use a recent value.
 func (b *budget) read() reading {
 	r := reading{now: time.Now(), held: heapBytes()}

@@ -22,7 +22,7 @@ const (
 
 var errTooManyCalls = fmt.Errorf("the engine cannot accept another call: %w", unix.EMFILE)
 
-// receiveCall waits for the message that opens a call. Descriptors are missing if the process had no room for them.
+// receiveCall waits for the message that opens a call. Descriptors are missing if the process was at its limit of open files.
 func receiveCall(control *net.UnixConn) (version byte, fds []int, err error) {
 	const descriptorBytes = 4
 	var spoken [1]byte

@@ -54,7 +54,7 @@ func TestOrphanedEngineEnds(t *testing.T) {
 	}
 }
 
-// Linux drops the descriptors for which a process has no room.
+// Linux drops the descriptors that exceed a process's limit of open files.
 func TestCallWithMissingDescriptorsFailsAlone(t *testing.T) {
 	c := start(t)
 	must(c.control.Write([]byte{version1}))

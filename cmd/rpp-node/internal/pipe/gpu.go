@@ -21,23 +21,23 @@ type GPUDevice interface {
 	Usage() gpu.Usage
 	Wipe()
 	Close() error
-	// Lost and Halt may be called while a call uses the card.
+	// Lost and Halt may be called while a call uses the GPU.
 	Lost() error
 	Halt(wiping context.Context)
 }
 
-// GPU lets the calls of an engine use a card, one call at a time.
+// GPU lets the calls of an engine use a GPU, one call at a time.
 type GPU struct {
 	startOpening func()
-	settled      chan struct{}             // closed when calls need no longer wait for the card to open
-	turn         chan GPUDevice            // holds the card while no call uses it; the card is nil until it is open
-	opened       atomic.Pointer[GPUDevice] // the card, whichever call has it; nil until it is open
+	settled      chan struct{}             // closed when calls need no longer wait for the GPU to open
+	turn         chan GPUDevice            // holds the GPU while no call uses it; nil until it is open
+	opened       atomic.Pointer[GPUDevice] // the GPU, whichever call has it; nil until it is open
 	unusable     atomic.Pointer[error]     // why calls prove on the CPU, or nil
-	hasProved    atomic.Bool               // the card has made a whole proof
-	lost         chan struct{}             // closed when the card's driver has failed for good
+	hasProved    atomic.Bool               // the GPU has made a whole proof
+	lost         chan struct{}             // closed when the GPU's driver has failed for good
 	loseOnce     sync.Once
 	clientAge    time.Duration   // when the engine started
-	givenUp      context.Context // ends when the engine must exit, because the card hangs or is lost
+	givenUp      context.Context // ends when the engine must exit, because the GPU hangs or is lost
 	giveUp       context.CancelCauseFunc
 }
 
@@ -52,14 +52,14 @@ func NewGPU(open func() (GPUDevice, error)) *GPU {
 }
 
 const (
-	// gpuOpenTimeout is how long calls wait for the card to open. They then use the CPU until it is open.
+	// gpuOpenTimeout is how long calls wait for the GPU to open. They then use the CPU until it is open.
 	gpuOpenTimeout = 10 * time.Second
 	// One step of a proof may take gpuStepTimeout, plus a second for each bytesPerSecond of the proof's memory.
-	// That leaves time to compile kernels, and for the CPU to take over from a card that has failed.
+	// That leaves time to compile kernels, and for the CPU to take over from a GPU that has failed.
 	gpuStepTimeout = 2 * time.Minute
 	bytesPerSecond = 16 << 20
-	// gpuCloseTimeout is the time in which a running call must end, and the card must be wiped and closed. Otherwise the
-	// card gets as long again to halt. The crate kills an engine that has not exited after five seconds.
+	// gpuCloseTimeout is the time in which a running call must end, and the GPU must be wiped and closed. Otherwise the
+	// GPU gets as long again to halt. The crate kills an engine that has not exited after five seconds.
 	gpuCloseTimeout = 2 * time.Second
 )
 
@@ -100,8 +100,8 @@ func (g *GPU) openDevice(open func() (GPUDevice, error)) {
 	g.turn <- dev
 }
 
-// Close waits until no call uses the card, and closes it. If that takes too long, it halts the card, so that the engine
-// exits without work in flight. It gives up on a card that hangs.
+// Close waits until no call uses the GPU, and closes it. If that takes too long, it halts the GPU, so that the engine
+// exits without work in flight. It gives up on a GPU that hangs.
 func (g *GPU) Close() error {
 	closed := make(chan error, 1)
 	go func() {
@@ -145,7 +145,7 @@ func (c *call) usable() bool {
 	return reason == nil
 }
 
-// acquireGPU waits for the call's turn. It returns nil if the card is unusable, or if the client has gone.
+// acquireGPU waits for the call's turn. It returns nil if the GPU is unusable, or if the client has gone.
 func (c *call) acquireGPU(client context.Context) GPUDevice {
 	c.GPU.startOpening()
 	select {
@@ -158,7 +158,7 @@ func (c *call) acquireGPU(client context.Context) GPUDevice {
 	}
 	select {
 	case dev := <-c.GPU.turn:
-		if c.usable() { // the card may have failed another call while this call waited
+		if c.usable() { // the GPU may have failed another call while this call waited
 			return dev
 		}
 		c.GPU.turn <- dev
@@ -183,7 +183,7 @@ func (g *GPU) watch(client context.Context, proofBytes int64, secondsInStep *ato
 	})
 }
 
-// noteLoss sends all waiting and later calls to the CPU if the card's driver has failed for good, and reports whether it has.
+// noteLoss sends all waiting and later calls to the CPU if the GPU's driver has failed for good, and reports whether it has.
 func (g *GPU) noteLoss(dev GPUDevice) bool {
 	err := dev.Lost()
 	if err != nil {
@@ -196,8 +196,8 @@ func (g *GPU) noteLoss(dev GPUDevice) bool {
 	return err != nil
 }
 
-// onGPU waits for the card, and proves with it. The card is wiped afterwards, because the next call may
-// never come. A card that has computed a wrong result is not chosen again.
+// onGPU waits for the GPU, and proves with it. The GPU is wiped afterwards, because the next call may
+// never come. A GPU that has computed a wrong result is not chosen again.
 func (c *call) onGPU(client context.Context, proofBytes int64, prove func(dev shard.Accelerator, beforeStep func() error) ([]byte, error)) ([]byte, error) {
 	dev := c.acquireGPU(client)
 	if dev == nil {
@@ -212,7 +212,7 @@ func (c *call) onGPU(client context.Context, proofBytes int64, prove func(dev sh
 	}()
 	defer func() {
 		if dev.Wipe(); c.GPU.noteLoss(dev) {
-			_ = dev.Close() // It fails like every call of this driver, but may free the card's memory.
+			_ = dev.Close() // It fails like every call of this driver, but may free the GPU's memory.
 		}
 	}()
 	proof, err := prove(dev, func() error {

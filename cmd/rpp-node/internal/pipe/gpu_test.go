@@ -17,7 +17,7 @@ import (
 	"rpp-node/prover/shard"
 )
 
-// fakeGPU does its steps on the CPU. Like a real card, it takes one job at a time.
+// fakeGPU does its steps on the CPU. Like a real GPU, it takes one job at a time.
 type fakeGPU struct {
 	t           *testing.T
 	lies        bool
@@ -33,7 +33,7 @@ func (c *fakeGPU) open() (GPUDevice, error) {
 
 func (c *fakeGPU) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
 	if c.busy.Swap(true) || c.dirty.Swap(true) {
-		c.t.Error("the card is in use, or has not been wiped")
+		c.t.Error("the GPU is in use, or has not been wiped")
 	}
 	c.jobs.Add(1)
 	c.part = shard.NewParticipant(j, traces, device.NewCPU(1), shard.Part{})
@@ -79,7 +79,7 @@ func TestCallsTakeTurnsOnTheGPU(t *testing.T) {
 	g := NewGPU(dev.open)
 	c, j := startOnGPU(t, g), newJob(12, 3, 0)
 	if dev.opens.Load() != 0 {
-		t.Error("the card was opened before the greeting")
+		t.Error("the GPU was opened before the greeting")
 	}
 	var calls sync.WaitGroup
 	for range 3 {
@@ -91,7 +91,7 @@ func TestCallsTakeTurnsOnTheGPU(t *testing.T) {
 	}
 	calls.Wait()
 	if n := dev.opens.Load(); n != 1 {
-		t.Errorf("the card was opened %d times", n)
+		t.Errorf("the GPU was opened %d times", n)
 	}
 	if err := g.Close(); err != nil || dev.jobs.Load() != 3 || dev.dirty.Load() {
 		t.Errorf("%d jobs, wiped %v: %v", dev.jobs.Load(), !dev.dirty.Load(), err)
@@ -117,7 +117,7 @@ func TestWrongGPUIsNotUsedAgain(t *testing.T) {
 		t.Errorf("frame %d, %.200q", a.last, a.payload)
 	}
 	if wantNotice(t, c.proveWith(j, proveRequest(j)), shard.ErrWrong.Error()); dev.jobs.Load() != 1 {
-		t.Errorf("the card has had %d jobs", dev.jobs.Load())
+		t.Errorf("the GPU has had %d jobs", dev.jobs.Load())
 	}
 }
 
@@ -129,7 +129,7 @@ func TestWaitingCallsAvoidAWrongGPU(t *testing.T) {
 		calls.Go(func() { c.call(j, proveRequest(j)) })
 	}
 	if calls.Wait(); dev.jobs.Load() != 1 {
-		t.Errorf("the card has had %d jobs", dev.jobs.Load())
+		t.Errorf("the GPU has had %d jobs", dev.jobs.Load())
 	}
 }
 
@@ -153,11 +153,11 @@ func TestCallsUseTheCPUUntilASlowGPUIsOpen(t *testing.T) {
 		began := time.Now()
 		for range 2 {
 			if dev := c.acquireGPU(t.Context()); dev != nil || time.Since(began) != gpuOpenTimeout {
-				t.Errorf("the call has the card %v after %v", dev, time.Since(began))
+				t.Errorf("the call has the GPU %v after %v", dev, time.Since(began))
 			}
 		}
 		if time.Sleep(time.Hour); c.acquireGPU(t.Context()) == nil {
-			t.Error("the open card is not used")
+			t.Error("the open GPU is not used")
 		}
 	})
 }

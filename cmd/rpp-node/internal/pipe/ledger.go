@@ -33,7 +33,7 @@ const (
 	// thread computes the values, it can steal a task that makes another call with the same definition.
 	valuesTimeout = 3 * time.Second
 
-	// settleTime is how long after its arrival a call distrusts the machine's room. When calls arrive in a burst,
+	// settleTime is how long after its arrival a call distrusts the machine's available memory. When calls arrive in a burst,
 	// the client's other threads are still allocating and copying their traces.
 	settleTime = time.Second
 )
@@ -268,7 +268,7 @@ func (l *ledger) admit(c *claim, key *entry, r reading, d *decisions) bool {
 }
 
 // shrinkCache evicts the unused keys that have expired, or whose memory the client may need. All but
-// the newest of them share a third of the machine's room.
+// the newest of them share a third of the machine's available memory.
 func (l *ledger) shrinkCache(r reading, d *decisions) {
 	spare, _ := l.unusedKeys()
 	lasting, left := make([]bool, len(spare)), int64(smallKeysBytes)

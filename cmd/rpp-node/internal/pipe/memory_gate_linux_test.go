@@ -105,7 +105,7 @@ func startLimited(t *testing.T, bin string, limit int64) *engineProcess {
 	return startProcess(t, cmd)
 }
 
-// startInContainer shows the engine the files of a cgroup in which other processes leave it the given room.
+// startInContainer shows the engine the files of a cgroup in which other processes leave it the given memory.
 // The kernel does not enforce that limit, so the peak shows any excess.
 func startInContainer(t *testing.T, bin string, availableBytes int64) *engineProcess {
 	const others = 1 << 30

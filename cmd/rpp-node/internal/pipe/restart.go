@@ -90,7 +90,7 @@ func startTime(pid int) time.Duration {
 	return time.Duration(ticks) * tick
 }
 
-// restartWhenLost ends the engine after it has lost its card, once it is old enough and idle.
+// restartWhenLost ends the engine after it has lost its GPU, once it is old enough and idle.
 func (g *GPU) restartWhenLost(calls *activity, done <-chan struct{}) {
 	started := time.Now()
 	select {

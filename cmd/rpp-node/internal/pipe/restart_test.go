@@ -16,7 +16,7 @@ import (
 
 var errSticky = errors.New("CUDA error 700")
 
-// losableGPU is a card whose driver fails for good when the test says so.
+// losableGPU is a GPU whose driver fails for good when the test says so.
 type losableGPU struct {
 	fakeGPU
 	failed, closed, halted atomic.Bool
@@ -54,7 +54,7 @@ func TestCallsDoNotQueueForALostGPU(t *testing.T) {
 			<-fail
 			dev.failed.Store(true)
 			must(0, beforeStep())
-			<-finish // on the CPU, with the card's turn
+			<-finish // on the CPU, with the GPU's turn
 		})
 		var onCPU atomic.Int32
 		another := func() {
@@ -76,7 +76,7 @@ func TestCallsDoNotQueueForALostGPU(t *testing.T) {
 		}
 		close(finish)
 		if synctest.Wait(); !dev.closed.Load() {
-			t.Error("the lost card keeps its memory")
+			t.Error("the lost GPU keeps its memory")
 		}
 	})
 }

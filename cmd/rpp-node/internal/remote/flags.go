@@ -81,7 +81,7 @@ func (f *Flags) IdentityFiles() (files []overwrite.File) {
 // Open returns a client for the cluster. The caller must close it.
 func (f *Flags) Open() (*caller.Caller, error) { return f.OpenWith(false) }
 
-// OpenWith is like Open. If patient is true, the client waits while the cluster is overloaded.
+// OpenWith is like Open. If waitOnOverload is true, the client waits while the cluster is overloaded.
 func (f *Flags) OpenWith(waitOnOverload bool) (*caller.Caller, error) {
 	with, err := f.Options()
 	if err != nil {

@@ -101,7 +101,7 @@ func (f *Flags) noteStoppedNode() {
 	})
 }
 
-// awaitStart calls stopped until it returns no advice or the patience ends, and returns the last advice.
+// awaitStart calls stopped until it returns no advice or the timeout expires, and returns the last advice.
 func awaitStart(stopped func() string, timeout time.Duration) string {
 	advice := stopped()
 	for ; advice != "" && timeout > 0; timeout -= startPause {

@@ -33,7 +33,7 @@ func (f *nodeFlags) unapplied(k config.Config) []string {
 	return bootstrap.Unapplied(identity.OS, k)
 }
 
-// checkSettings reports the values that will not apply, and how many jobs the retention has room for.
+// checkSettings reports the values that will not apply, and how many jobs the retention has capacity for.
 func (f *nodeFlags) checkSettings(k config.Config) (out []check) {
 	for _, warning := range f.unapplied(k) {
 		out = append(out, check{"settings", checkWarn, warning})

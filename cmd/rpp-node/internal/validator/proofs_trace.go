@@ -20,7 +20,7 @@ type traceEvent struct {
 }
 
 // ChromeTrace writes a timeline as a Chrome trace, with a process for each device. Its leases and its steps
-// are two threads: a helper's steps are timed by its conductor, and need not lie within its lease.
+// are two threads: a helper's steps are timed by its coordinator, and need not lie within its lease.
 func ChromeTrace(t *rppv1.Timeline) ([]byte, error) {
 	events, processes := []traceEvent{}, map[string]int{}
 	for _, s := range t.GetSpans() {

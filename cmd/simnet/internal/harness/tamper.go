@@ -69,7 +69,7 @@ func (t *tampering) tamper(ctx context.Context, a *asked) (string, error) {
 	return strings.Join(said, "; "), nil
 }
 
-// takes says whether the cluster proves a witness that has been spoilt.
+// takes reports whether the cluster proves a corrupted witness.
 func (l *load) takes(ctx context.Context, honest *consensus.Witness, corrupt func(*consensus.Witness)) (bool, error) {
 	ctx = api.WithStallLimit(ctx, api.StallLimit{After: jobTimeout})
 	w := *honest

@@ -94,7 +94,7 @@ func defaults() Scenario {
 	}
 }
 
-// Bounds of a scenario. The circuit has room for so many validators and commitments.
+// Bounds of a scenario. The circuit has capacity for this many validators and commitments.
 const (
 	MinValidators  = 4 // so that one may be absent whoever it is
 	MaxValidators  = 128

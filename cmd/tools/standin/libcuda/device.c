@@ -1,4 +1,4 @@
-// Initialisation, the properties of the cards, and contexts.
+// Initialisation, the properties of the GPUs, and contexts.
 #include "library.h"
 
 #include <stdarg.h>
@@ -49,7 +49,7 @@ EXPORT int cuGetErrorName(int status, const char **name) {
   return INVALID_VALUE;
 }
 
-// The handle of a card differs from its ordinal, so that a caller cannot confuse the two unnoticed.
+// The handle of a GPU differs from its ordinal, so that a caller cannot confuse the two unnoticed.
 enum { FIRST_HANDLE = 700 };
 #define CARD(d)                       \
   if (!cards) return NOT_INITIALIZED; \

@@ -81,7 +81,7 @@ int execute(const struct kernel *k, struct thread launch) {
     fibers[i].thread = &threads[i];
   }
   for (u64 b = 0; b < blocks && !fault; b++) {
-    // A search ends early once an atomic operation has published a result, so it runs in the order of a real card.
+    // A search ends early once an atomic operation has published a result, so it runs in the order of a real GPU.
     place(launch.ctaid, launch.nctaid, k->atomics ? b : blocks - 1 - b);
     for (u32 i = 0; i < count; i++) memcpy(threads[i].ctaid, launch.ctaid, sizeof launch.ctaid);
     memset(shared, POISON_BYTE, launch.sharedBytes);

@@ -16,7 +16,7 @@ enum {
   SYSTEM_NOT_READY = 802, SYSTEM_DRIVER_MISMATCH = 803, COMPAT_NOT_SUPPORTED_ON_DEVICE = 804,
 };
 
-// The default memory of a card, the shared memory of a block, and the default compute capability.
+// The default memory of a GPU, the shared memory of a block, and the default compute capability.
 enum { CARD_MIB = 24 << 10, MAX_SHARED_BYTES = 48 << 10, CAPABILITY = 89 };
 
 #define EXPORT __attribute__((visibility("default")))
@@ -28,7 +28,7 @@ enum { CARD_MIB = 24 << 10, MAX_SHARED_BYTES = 48 << 10, CAPABILITY = 89 };
   if (sticky) return sticky
 
 // device.c
-extern __thread long context; // the number of the card, plus 1
+extern __thread long context; // the number of the GPU, plus 1
 extern int sticky;            // the error with which every further call fails
 long setting(const char *name, long otherwise);
 int complain(int status, const char *format, ...) __attribute__((format(printf, 2, 3)));

@@ -1,4 +1,4 @@
-// The card's memory, pinned host memory, and copies between the two.
+// The GPU's memory, pinned host memory, and copies between the two.
 #include "library.h"
 
 #include <sys/mman.h>

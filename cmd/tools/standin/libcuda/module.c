@@ -36,7 +36,7 @@ static bool compile(const char *ptx, char answer[PATH_MAX]) {
 }
 
 // load returns the kernels of a module, or 0 and a message. Compiled code stays loaded, so that a process
-// that opens a card again does not translate its modules again.
+// that opens a GPU again does not translate its modules again.
 static const struct kernel *load(const char *ptx, char message[PATH_MAX]) {
   static struct loaded {
     struct loaded *next;

@@ -8,7 +8,7 @@ import (
 // traceRows is the number of rows that are filled together, so that they stay in the cache.
 const traceRows = 64
 
-// Trace returns the main columns of a run in 2^logRows rows, which must have room for the code. The
+// Trace returns the main columns of a run in 2^logRows rows, which must have space for the code. The
 // caller puts the matrix back. The function parallel is a device's For.
 func (c *Code) Trace(m Memory, logRows int, parallel func(n int, body func(from, to int))) matrix.Matrix {
 	asked := map[uint32]int64{}

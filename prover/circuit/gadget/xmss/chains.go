@@ -19,7 +19,7 @@ var permutation = bench.NewPermutation(gadget.Field, gadget.StateLen)
 
 // Columns of Chains. Every row permutes a value and, on a step, the label of the step or,
 // at the end of a chain, the capacity of the leaf's sponge. The one of the two that the
-// row does not need waits in Kept.
+// row does not need waits in chainsKept.
 var (
 	chainsKept  = permutation.Width()
 	chainsEnd   = chainsKept + gadget.DigestLen // the row absorbs the end of a chain

@@ -1,7 +1,7 @@
 package main
 
 // The state that a kernel of extension vectors is given (extState in Go): constants, a
-// matrix and a constant element, and room for vectors ("slots"), aligned here.
+// matrix and a constant element, and space for vectors ("slots"), aligned here.
 const (
 	stateP    = 0
 	stateMU   = 4

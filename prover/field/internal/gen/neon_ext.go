@@ -68,7 +68,7 @@ func (e neonExt) kernel(name string, a, b operand, words []int, body func(quad))
 	e.Return()
 }
 
-// clearFifthWords completes four elements of degree 4 at rDst, if they have room for five coefficients.
+// clearFifthWords completes four elements of degree 4 at rDst, if they have space for five coefficients.
 func clearFifthWords(f *asm.File, shape *ext) {
 	if shape.d == 4 && shape.words == 5 {
 		for i := range f.Lanes() {

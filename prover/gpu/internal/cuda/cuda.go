@@ -24,7 +24,7 @@ func ptx(name, text string) (string, error) {
 	return string(b), err
 }
 
-// session is an open device. The sessions of one card share its primary context, but nothing else.
+// session is an open device. The sessions of one GPU share its primary context, but nothing else.
 type session struct {
 	device        int32
 	context       handle

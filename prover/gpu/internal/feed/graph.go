@@ -6,7 +6,7 @@ import (
 	"rpp-node/prover/span"
 )
 
-// Proof is what the host and the card do for one proof.
+// Proof is what the host and the GPU do for one proof.
 type Proof struct {
 	Host span.Task
 	// Ends has, for each step of Host, the host's CPU time at which its serial part ended.

@@ -34,9 +34,9 @@ type simulation struct {
 	owner   int                       // the process whose kernel ran last
 }
 
-// Simulate has several processes make the same proof over and over, on so many cores and one card.
+// Simulate has several processes make the same proof over and over, on so many cores and one GPU.
 //
-// Every resource serves the activity that has waited longest. The exception is that the card stays with
+// Every resource serves the activity that has waited longest. The exception is that the GPU stays with
 // one process for as long as that process has a kernel ready. Kernels never overlap each other.
 // The processes share one turn, for which they wait without a limit.
 func Simulate(p Proof, gpu GPUModel, cores, processes int) (r Result) {

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// These kinds of calls are not in the stand-in's trace. They take and give the turn that the processes of a card share.
+// These kinds of calls are not in the stand-in's trace. They take and give the turn that the processes of a GPU share.
 const TakeTurn, GiveTurn = "take", "give"
 
 // Call is a call of the driver, or a call for the turn.

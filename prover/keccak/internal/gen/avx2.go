@@ -8,7 +8,7 @@ import (
 )
 
 // narrow emits AVX2 kernels for four states in memory, lane after lane. Registers: R12
-// addresses the state and R13 room for another, between which the rounds go back and
+// addresses the state and R13 space for another, between which the rounds go back and
 // forth; Y0 … Y4 hold the columns' sums from one round to the next.
 type narrow struct {
 	*asm.File

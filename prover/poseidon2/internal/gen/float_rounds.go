@@ -235,7 +235,7 @@ func (p floatPass) trim(l floatLane, x number) number {
 	return p.reduce(x)
 }
 
-// small returns an integer that leaves room for two more terms in the input of a full round.
+// small returns an integer that leaves headroom for two more terms in the input of a full round.
 func (p floatPass) small(x number) number {
 	if x.fraction > 0 {
 		x = p.settle(x)

@@ -12,7 +12,7 @@ const (
 const GroupLen = 8
 
 // The floating-point kernels add a full round's constants before the preceding external matrix, as integers that are
-// called offsets. The generator proves that the kernels are exact for all offsets within MostOffset and Room,
+// called offsets. The generator proves that the kernels are exact for all offsets within MostOffset and Headroom,
 // and the code that fills the table checks these two limits.
 
 // MostOffset is the largest magnitude of an offset.

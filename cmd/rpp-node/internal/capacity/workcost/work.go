@@ -14,7 +14,7 @@ import (
 // Work is the computed cost of a proof, in the unit of driver.Cells.
 type Work struct {
 	fixed    float64 // start-up, grinding and the encoding of the proof
-	grinding float64 // the part of fixed whose time depends on luck
+	grinding float64 // the part of fixed whose time is random
 	growing  float64 // proportional to the size of the trace
 }
 

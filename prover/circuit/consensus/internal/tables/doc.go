@@ -9,6 +9,6 @@
 // values). Render writes the tables. These steps do not reject false values, because that is the
 // task of the circuit. Package consensus checks a witness before it calls this package.
 //
-// Package consensus and the negative test cases in consensustest use this package. A Sheet, which
+// Package consensus and the negative test cases in consensustest use this package. An Assignment, which
 // is the trace builder, is not safe for concurrent use. Parallel work runs in a gadget.Loop.
 package tables

@@ -11,7 +11,7 @@ import (
 	"rpp-node/prover/field"
 )
 
-// ConsensusSize is what a variant fixes of the circuit: how much there is room for.
+// ConsensusSize holds the capacities of the circuit, which a variant fixes.
 type ConsensusSize struct {
 	Validators int // of the set, a multiple of VoterWords; all may vote
 	Witnesses  int // witness commitments

@@ -8,6 +8,6 @@
 // tables. These steps do not reject false values, because that is the task of the circuit. Package
 // ledger checks a witness before it calls this package.
 //
-// Package ledger and the negative test cases in ledgertest use this package. A Sheet, which is the
+// Package ledger and the negative test cases in ledgertest use this package. An Assignment, which is the
 // trace builder, is not safe for concurrent use. Parallel work runs in a gadget.Loop.
 package tables

@@ -58,7 +58,7 @@ const (
 	limbsOfClose      = 3
 )
 
-// LogHeights is the log2 of every table's height. A variant has one vector: it has room for
+// LogHeights is the log2 of every table's height. A variant has one vector: it has space for
 // lists of which every transaction opens an account.
 func (s LedgerSize) LogHeights() []int {
 	n := s.Transactions

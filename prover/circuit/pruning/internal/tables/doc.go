@@ -9,6 +9,6 @@
 // public values). Render writes the tables. These steps do not reject false values, because that is
 // the task of the circuit. Package pruning checks a witness before it calls this package.
 //
-// Package pruning and the negative test cases in pruningtest use this package. A Sheet, which is
+// Package pruning and the negative test cases in pruningtest use this package. An Assignment, which is
 // the trace builder, is not safe for concurrent use. Parallel work runs in a gadget.Loop.
 package tables

@@ -10,6 +10,6 @@
 // false values, because that is the task of the circuit. Package uptime checks a witness before it
 // calls this package.
 //
-// Package uptime and the negative test cases in uptimetest use this package. A Sheet, which is the
+// Package uptime and the negative test cases in uptimetest use this package. An Assignment, which is the
 // trace builder, is not safe for concurrent use. Parallel work runs in a gadget.Loop.
 package tables

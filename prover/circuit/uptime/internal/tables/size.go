@@ -12,7 +12,7 @@ import (
 )
 
 // UptimeSize is what a variant fixes of the circuit: so many windows, each of so many rows, both
-// powers of two. A window's first row is where it starts; the others have room for a
+// powers of two. A window's first row is where it starts; the others have space for a
 // heartbeat each.
 type UptimeSize struct {
 	Windows int

@@ -121,7 +121,7 @@ func (p *pass) external(width, limb int) {
 
 // internal multiplies the states by the internal matrix, whose diagonal begins with -2, and adds the constant to every element.
 // It carries the new first element and derives the sum of all elements from it, so that each other element grows only by its
-// own factor. The elements that have fractions are summed separately, because the others leave no room for a fraction.
+// own factor. The elements that have fractions are summed separately, because the others leave no headroom for a fraction.
 // The same carry serves the S-box of the next round, which follows.
 func (p *pass) internal(width int) {
 	diagonal := plan.Diagonals[width]
