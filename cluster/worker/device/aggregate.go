@@ -18,8 +18,12 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// KeyIDOf names the key that a spec needs. The fingerprint of a node of an aggregate is that of its whole set,
-// so the name of the node's program is hashed into it.
+// An aggregate combines many proofs into one, through a tree of recursive proofs. Each node of the tree runs a program
+// that verifies the proofs of the node's children. The programs form a fixed set (aggregate.SetOf), so the device
+// compiles a program's key itself instead of receiving the key from the worker.
+
+// KeyIDOf returns the ID of the key that a spec needs. The spec of an aggregate's node has the fingerprint of the whole
+// set of programs, but each program has its own key, so the program's name is hashed into the ID.
 func KeyIDOf(sp *spec.Spec) KeyID {
 	k := KeyID{ChainID: sp.ChainID, Fingerprint: sp.Fingerprint}
 	if jobspec.KindOf(sp).Recursive {
@@ -32,7 +36,7 @@ func programFingerprint(set [32]byte, program string) [32]byte {
 	return blake3.Sum256(append(set[:], program...))
 }
 
-// AppendChild adds the proof file of a child to the witness of a node's task.
+// AppendChild appends the length and the bytes of a child's proof file to the witness of a node's task.
 func AppendChild(witness, file []byte) []byte {
 	return append(binary.LittleEndian.AppendUint32(witness, uint32(len(file))), file...)
 }
@@ -49,7 +53,7 @@ func decodeChildren(witness []byte, n int) ([][]byte, error) {
 	return children, nil
 }
 
-// loadProgram compiles a program of this release's set, and keeps its key.
+// loadProgram compiles a program of this release's set, caches its key, and answers with Held or Failed.
 func (s *server) loadProgram(l *Load) error {
 	set := aggregate.SetOf(l.ChainID)
 	if l.Fingerprint != programFingerprint(set.ID(), l.Variant) {
@@ -57,7 +61,9 @@ func (s *server) loadProgram(l *Load) error {
 	}
 	loaded := loadedKey{fingerprint: l.Fingerprint, chainID: l.ChainID}
 	k, err := set.LoadKey(l.Variant, s.cpu, func(peakBytes int64) error {
-		loaded.peakBytes = peakBytes // Other keys give way before a node switches to frugal mode.
+		// Record the peak of the normal mode, so that other keys are evicted before a node falls back to frugal mode,
+		// which is slower but needs less memory.
+		loaded.peakBytes = peakBytes
 		plans := aggregatejob.ProgramDimensions(set, l.Variant, s.cpu.Workers()).Plans(driver.Mode{})
 		return s.reserveKeyMemory(plans.Choose(s.o.MemoryLimit).Footprint.Peak)
 	})
@@ -89,11 +95,11 @@ func (programKey) Help(io.ReadWriteCloser, *spec.Spec, []byte, engine.Options) e
 	return errNodeSplit
 }
 
-// PeakBytes is 0, because room for a node is made whenever a key is loaded.
+// PeakBytes returns 0, because addKey already leaves enough memory for a node whenever a key is loaded.
 func (programKey) PeakBytes([]byte, int) int64 { return 0 }
 
-// importProof returns the proof of an import, which is a copy of its witness. It counts no cells, because it
-// says nothing about the device's speed.
+// importProof handles an import, a job whose witness is an existing proof. It checks the witness's digest and returns a
+// copy. It counts no cells, because an import says nothing about the device's speed.
 func importProof(sp *spec.Spec, witness []byte) (proof, error) {
 	if d := blake3.Sum256(witness); d != sp.Witness {
 		return proof{}, fmt.Errorf("%w: %x, want %x", proving.ErrDigest, d, sp.Witness)

@@ -20,21 +20,22 @@ import (
 	"rpp-node/prover/system"
 )
 
-// calibrationProfile is what most jobs use; grinding is part of what they take.
+// Calibration measures the speed of a device by timing the proof of a sample witness of a built-in circuit family. Work
+// is counted in trace cells, so a speed is Usage.Cells divided by Usage.Wall.
+
+// calibrationProfile is the soundness profile of most jobs. Its grinding (proof of work) is part of their run time.
 const calibrationProfile = "production"
 
-// calibrate proves a family's sample and answers with what that takes at average luck: it is
-// proved without grinding, whose mean time is added. The first proof of a process warms it up,
-// and is made again.
+// calibrate measures the requested sample, and answers with Measured or Failed.
 func (s *server) calibrate(c *Calibrate) error {
 	usage, err := s.measure(c.Family)
 	if errors.Is(err, shard.ErrWrong) {
-		s.calibrationErr = err
+		s.calibrationErr = err // A GPU that has computed a wrong result must not prove any task.
 	}
 	if s.gpu != nil {
 		if w := s.gpu.takeWorkReport(0); w.Failure != "" {
 			err = errors.New(w.Failure)
-			_ = s.write(w) // A broken pipe shows when the answer is written.
+			_ = s.write(w) // A broken pipe is detected when the answer is written.
 		}
 	}
 	if err != nil {
@@ -43,9 +44,10 @@ func (s *server) calibrate(c *Calibrate) error {
 	return s.write(&Measured{usage})
 }
 
-// measureRegistered gives the speed for users' circuits. It needs no proof of its own, because the work of the samples
-// that this process has proved can be counted in the same way as that of a user's circuit. The fastest sample counts:
-// each is timed for only a few hundredths of a second, so other activity of the machine can multiply its time.
+// measureRegistered returns the speed for registered circuits, which users define. It proves a sample only if this
+// process has proved none, because the work of any sample can be counted in the same way as that of a user's circuit.
+// It uses the fastest sample: each sample is timed for only a few hundredths of a second, so other activity on the
+// machine can multiply its time.
 func (s *server) measureRegistered() (Usage, error) {
 	if s.fastestSample.Cells == 0 {
 		if usage, err := s.measure(circuit.Families()[0].Name); err != nil {
@@ -55,6 +57,8 @@ func (s *server) measureRegistered() (Usage, error) {
 	return s.fastestSample, nil
 }
 
+// measure times the proof of a sample, which is named "family", "family/variant" or spec.Registered. The time of
+// grinding is random, so measure proves without grinding and adds the mean time of grinding.
 func (s *server) measure(sample string) (Usage, error) {
 	if sample == spec.Registered {
 		return s.measureRegistered()
@@ -97,11 +101,12 @@ func (s *server) measure(sample string) (Usage, error) {
 	}
 	var usage Usage
 	var logHeights []int
+	// The first proof of a process only warms the process up, so that proof is repeated.
 	for isTimedRun := false; !isTimedRun; s.warmedUp = true {
 		isTimedRun = s.warmedUp
 		m := newMeter(s.o.Now)
 		o := s.engineOptions(func(stage stark.Stage) { m.beginStage(stage) })
-		// Unlike a job, the sample has been read before its time begins.
+		// Unlike a job's time, this time does not include reading the witness.
 		made, err := order.Make(o)
 		usage = m.end()
 		if err != nil {
@@ -111,6 +116,7 @@ func (s *server) measure(sample string) (Usage, error) {
 	}
 	grind, err := s.meanGrindTime(k.PK.Sys, bits)
 	usage.Wall += grind
+	// Count the same work as that of a registered circuit, for measureRegistered.
 	withGrinding := *k.PK.Sys
 	withGrinding.FRI.QueryPoWBits = bits
 	s.fastestSample = faster(s.fastestSample, Usage{Wall: usage.Wall, Cells: driver.Cells(&withGrinding, logHeights)})
@@ -125,15 +131,16 @@ func faster(a, b Usage) Usage {
 	return a
 }
 
-// grindTriesPerWorker is how many witnesses each worker tries at a time for meanGrindTime.
+// grindTriesPerWorker is the number of nonces that each thread tries in one search of meanGrindTime.
 const grindTriesPerWorker = 1 << 14
 
-// meanGrindTime is the time of 2^bits tries: by the median of a few short searches, because one stall of
-// the machine would count many times over.
+// meanGrindTime estimates the time of 2^bits tries, which is the mean time of grinding. It extrapolates from the median
+// of a few short searches, because the extrapolation would multiply a single stall of the machine.
 func (s *server) meanGrindTime(sys *system.System, bits int) (time.Duration, error) {
 	puzzle, workers, now := challenger.New(sys.Hash, sys.Ext).Puzzle(), s.cpu.Workers(), s.o.Now
+	// A search starts at nonce 0, and returns its solution or the end of its range, so its result counts the tries.
 	search := func() (uint32, error) {
-		if s.gpu != nil { // as many as in a step
+		if s.gpu != nil { // as many nonces as in one step of a proof
 			return s.gpu.Solve(puzzle, sys, challenger.MaxPoWBits, 0, 4*grindTriesPerWorker)
 		}
 		return puzzle.Solve(sys.Hash, sys.Ext.Base, challenger.MaxPoWBits, 0, uint32(workers)*grindTriesPerWorker, workers)

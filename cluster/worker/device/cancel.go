@@ -10,7 +10,8 @@ import (
 // Cancel stops all requests that were sent before it. Each of them still gets its answer, and Cancelled follows those answers.
 type Cancel struct{}
 
-// Cancelled answers a Cancel. The device now holds only its keys: it has left its seat, and has wiped and freed its buffers.
+// Cancelled answers a Cancel. The device then holds only its keys: it has released its state of any split proof, and
+// has wiped and freed its buffers.
 type Cancelled struct{}
 
 func (*Cancel) kind() Kind    { return KindCancel }
@@ -18,7 +19,7 @@ func (*Cancelled) kind() Kind { return KindCancelled }
 
 var errCancelled = errors.New("device: the worker has cancelled the task")
 
-// checkCancelled returns errCancelled while a Cancel waits behind the request at hand. Any goroutine may call it.
+// checkCancelled returns errCancelled if a Cancel is queued behind the current request. Any goroutine may call it.
 func (s *server) checkCancelled() error {
 	if s.pendingCancels.Load() > 0 {
 		return errCancelled
@@ -26,7 +27,7 @@ func (s *server) checkCancelled() error {
 	return nil
 }
 
-// finishCancel answers a Cancel, after the requests before it have ended and the seat has been left.
+// finishCancel answers a Cancel. The earlier requests have ended, and server.handle has released the participant state.
 func (s *server) finishCancel() error {
 	s.freeBuffers()
 	memory.Wipe() // The working memory of the kernels is not among the freed buffers.

@@ -14,8 +14,8 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// decodeMessage reads a payload. It accepts exactly what encode writes. Large parts of the
-// message alias b.
+// decodeMessage parses the payload of a frame (docs/formats/device.md). It accepts exactly what Message.encode writes.
+// Large fields of the message alias b. The fields are read in the order in which the calls of the reader appear.
 func decodeMessage(k Kind, b []byte) (Message, error) {
 	r := reader{wire.NewReader(b)}
 	var m Message
@@ -72,11 +72,12 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 			t.Role, t.LinkCount = Role(r.u8()), r.u8()
 		}
 		if k == KindCutGroupTask {
+			// The witness is in the frame (0), in a memory file (1), or kept from the device's last task (2).
 			source := r.count(uint32(r.u8()), 2)
 			t.WitnessInFile, t.UsesKeptWitness = source == 1, source == 2
 			t.Cut = Cut{LogShards: r.u8(), Accelerated: r.flag(), Relayed: r.flag()}
 			t.Cut.Shares = append(t.Cut.Shares, r.take(int(r.u8()))...)
-			r.require(t.kind() == k)
+			r.require(t.kind() == k) // A task that fits KindGroupTask must use that kind.
 		}
 		if role, links := t.Role&^Resumes, int(t.LinkCount)-int(boolByte(t.Cut.Relayed)); k == KindGroupTask || k == KindCutGroupTask {
 			r.require(role&^AcceptsHelpers == Coordinates && links >= 0 || role == Helps && links == 1)
@@ -153,6 +154,7 @@ func (r *reader) u16() uint16 { return binary.LittleEndian.Uint16(r.take(2)) }
 func (r *reader) u32() uint32 { return binary.LittleEndian.Uint32(r.take(4)) }
 func (r *reader) u64() uint64 { return binary.LittleEndian.Uint64(r.take(8)) }
 
+// count returns v as an int. If v exceeds the limit, count fails the frame and returns 0.
 func (r *reader) count(v uint32, limit int) int {
 	if !r.require(uint64(v) <= uint64(limit)) {
 		return 0
@@ -160,7 +162,7 @@ func (r *reader) count(v uint32, limit int) int {
 	return int(v)
 }
 
-// rest is what remains.
+// rest reads the remainder of the payload, and fails the frame if that has more than limit bytes.
 func (r *reader) rest(limit int) []byte {
 	r.require(r.Left() <= limit)
 	return r.take(r.Left())
@@ -183,7 +185,7 @@ func (r *reader) name() string { return string(r.take(r.count(uint32(r.u8()), Ma
 
 func (r *reader) duration() time.Duration { return time.Duration(r.i64()) }
 
-// i64 reads a number that is not negative.
+// i64 reads a u64, and fails the frame if the value does not fit an int64.
 func (r *reader) i64() int64 {
 	v := r.u64()
 	if !r.require(v <= math.MaxInt64) {

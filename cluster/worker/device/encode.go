@@ -2,6 +2,9 @@ package device
 
 import "encoding/binary"
 
+// This file has the encode method of every Message; docs/formats/device.md specifies the layouts. A payload is head
+// followed by tail. The tail is the message's last, possibly large field, which is returned without a copy.
+
 func (m *Load) encode() (head, tail []byte) {
 	if m.kind() == KindPreloadEvicting {
 		head = appendKeyIDs(head, m.Evictable)
@@ -23,6 +26,7 @@ func (m *Task) encode() (head, tail []byte) {
 		head = append(head, byte(m.Role), m.LinkCount)
 	}
 	if m.kind() == KindCutGroupTask {
+		// The first byte says where the witness is: in the frame (0), in a memory file (1), or kept by the device (2).
 		head = append(head, boolByte(m.WitnessInFile)+2*boolByte(m.UsesKeptWitness), m.Cut.LogShards, boolByte(m.Cut.Accelerated), boolByte(m.Cut.Relayed), byte(len(m.Cut.Shares)))
 		head = append(head, m.Cut.Shares...)
 	}
@@ -142,7 +146,7 @@ func boolByte(set bool) byte {
 	return 0
 }
 
-// appendName writes a name, cut to what a reader takes.
+// appendName appends a length byte and the name, which is truncated to MaxNameBytes so that the reader accepts it.
 func appendName(b []byte, s string) []byte {
 	s = s[:min(len(s), MaxNameBytes)]
 	return append(append(b, byte(len(s))), s...)

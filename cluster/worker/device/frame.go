@@ -7,18 +7,22 @@ import (
 	"io"
 )
 
+// Each direction of the pipes between a worker and a device's process carries Magic and then frames. A frame consists
+// of the payload's length (u32, little-endian), a Kind (one byte) and the payload.
+
 // Magic is the first thing that each side sends: the protocol and its version.
 const Magic = "RPPDEV\x00\x01"
 
-// DetailVariable is set in a device's environment by a worker that reads KindAdvance and KindAwaiting. A worker of 0.5.0 would
-// take those frames for a crash. Such a worker starts this program if a package was installed, but its node not yet restarted.
+// DetailVariable is the environment variable by which a worker enables frames that older workers do not know. Any value
+// enables KindAdvance and KindAwaiting, which a worker of 0.5.0 would treat as a crash. An older worker starts this
+// program if a new package has been installed but the node has not been restarted yet.
 const DetailVariable = "RPP_DEVICE_DETAIL"
 
-// With detailSteps as the value of DetailVariable, a worker of 0.7.0 also asks for KindSteps. DetailAll adds KindKeyProgress.
-// A worker of 0.6.0 sets "1".
+// These are values of DetailVariable. A worker of 0.6.0 sets "1". A worker of 0.7.0 sets detailSteps, which also
+// enables KindSteps. DetailAll enables KindKeyProgress in addition.
 const detailSteps, DetailAll = "2", "3"
 
-// ErrFrame is wrapped by every error about what was received, but for those of reading.
+// ErrFrame is wrapped by every error about an invalid, oversized or truncated payload, and about a wrong Magic.
 var ErrFrame = errors.New("device: invalid frame")
 
 const headerBytes = 4 + 1
@@ -39,7 +43,7 @@ func Write(w io.Writer, m Message) error {
 	return err
 }
 
-// Read reads one frame: io.EOF where the input ends between frames.
+// Read reads one frame. It returns io.EOF itself, unwrapped, if the input ends between two frames.
 func Read(r io.Reader) (Message, error) {
 	var h [headerBytes]byte
 	if _, err := io.ReadFull(r, h[:]); err != nil {
@@ -71,13 +75,13 @@ func readPayload(r io.Reader, size int) ([]byte, error) {
 	return b, err
 }
 
-// WriteMagic and ReadMagic open a stream.
+// WriteMagic writes Magic, with which every stream begins.
 func WriteMagic(w io.Writer) error {
 	_, err := io.WriteString(w, Magic)
 	return err
 }
 
-// ReadMagic refuses another protocol, or another version of this one.
+// ReadMagic reads the beginning of a stream, and returns an error for another protocol or another version.
 func ReadMagic(r io.Reader) error {
 	b := make([]byte, len(Magic))
 	if _, err := io.ReadFull(r, b); err != nil {

@@ -11,28 +11,33 @@ import (
 	"rpp-node/prover/system"
 )
 
-// GPU does the steps of a device's proofs. The program hands it in: whoever links the drivers needs glibc,
-// and clients of a cluster must not.
+// GPU computes the steps of a device's proofs. The main program supplies the implementation, because a binary that
+// links the GPU drivers needs glibc, and a cluster's clients must not depend on glibc.
 type GPU interface {
 	shard.Accelerator
-	// Kind is its name, such as cuda:0.
+	// Kind returns the GPU's name, such as cuda:0.
 	Kind() string
+	// Solve searches the nonces in [from, to) for a proof of work, as challenger.Puzzle.Solve does.
 	Solve(p challenger.Puzzle, s *system.System, bits int, from, to uint32) (uint32, error)
-	// Tally says what it has done after it was last asked: tasks, and why the processor had to take over.
+	// Tally returns the number of tasks that the GPU has run since the last call, and the reason why the CPU had to
+	// take over, or "" if it did not.
 	Tally() (tasks int, failure string)
-	// Wipe overwrites what witnesses have left in its buffers, and keeps the buffers. Trim overwrites and frees them all.
+	// Wipe overwrites the witness data in the GPU's buffers, and keeps the buffers.
 	Wipe()
+	// Trim overwrites and frees all buffers.
 	Trim()
 }
 
-// timedGPU adds up how long a GPU's steps take.
+// timedGPU wraps a GPU, and adds up the time that its steps take. It serves one proof at a time, so it also acts as
+// that proof's shard.Accelerated.
 type timedGPU struct {
 	GPU
-	shard.Accelerated // its one job
+	shard.Accelerated // the current proof, from the last call of Take
 	now               func() time.Time
-	busy              time.Duration
+	busy              time.Duration // since the last call of takeWorkReport
 }
 
+// Take starts a proof on the GPU. It returns g itself, so that the proof's steps pass through the timing methods.
 func (g *timedGPU) Take(j *shard.Job, traces []matrix.Matrix) shard.Accelerated {
 	g.Accelerated = g.GPU.Take(j, traces)
 	return g
@@ -66,7 +71,7 @@ func (g *timedGPU) TakesEvenPlans() bool { return true }
 
 func (g *timedGPU) addBusyTime(began time.Time) { g.busy += max(g.now().Sub(began), 0) }
 
-// takeWorkReport ends the count of a task.
+// takeWorkReport returns the GPU's work since the last report, labelled with a task's ID, and resets the counters.
 func (g *timedGPU) takeWorkReport(id uint64) *GPUWork {
 	tasks, failure := g.Tally()
 	w := &GPUWork{ID: id, Tasks: uint32(tasks), Busy: g.busy, Failure: failure}

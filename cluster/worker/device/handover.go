@@ -9,17 +9,26 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// A split or frugal proof takes over a witness that is in a memory file, and frees the file as it copies the traces. The
-// worker may still be passing that file on, so the device asks first. From then on, the worker gets the witness from the device.
+// A large witness arrives in a memory file that the worker and the device share. To avoid holding the witness twice, a
+// proof that is split among devices or runs in frugal (low-memory) mode takes the file over: it frees the file's pages
+// as it copies the traces. The worker may still be sending the file to other participants, so the device asks first.
+// Afterwards, the worker can get the witness only from the device, which recomputes it (see package handover).
+//
+//	device                  worker
+//	  Claim      ------->
+//	             <-------   Yield      the worker has stopped reading the file
+//	             <-------   Recover    any number of times, while the task runs
+//	  Recovered  ------->
 
-// Claim says that a task wants to take its memory file over. The task waits for Yield.
+// Claim asks the worker to let a task take its memory file over. The task waits for Yield.
 type Claim struct{ ID uint64 }
 
 // Yield answers a Claim: the worker no longer reads the task's memory file.
 type Yield struct{ ID uint64 }
 
-// Recover asks for the witness that a task has taken over, from a position in panel order on. The device
-// answers with Recovered, while the task goes on.
+// Recover asks for a piece of the witness that a task has taken over. The device answers with Recovered while the task
+// continues. Position is a byte offset in panel order, in which each table is listed as all rows of its first few
+// columns, then all rows of the next few columns, and so on.
 type Recover struct {
 	ID       uint64
 	Position int64
@@ -31,7 +40,8 @@ type Recovered struct {
 	handover.Piece
 }
 
-// Leave says that no task will need the seat and the witness that an orphaned task has left. It has no answer.
+// Leave lets the device release the participant state and the witness of the task with this ID, which were kept because
+// the task had lost its coordinator. It has no answer.
 type Leave struct{ ID uint64 }
 
 func (*Claim) kind() Kind     { return KindClaim }
@@ -40,7 +50,7 @@ func (*Recover) kind() Kind   { return KindRecover }
 func (*Recovered) kind() Kind { return KindRecovered }
 func (*Leave) kind() Kind     { return KindLeave }
 
-// errWitnessGone fails a task whose witness the device should have kept.
+// errWitnessGone fails a task with UsesKeptWitness if the device no longer has that witness.
 var errWitnessGone = errors.New("device: the witness of the earlier task is gone")
 
 // fileWitness is a witness that has come in a memory file, and the last task that has used it.
@@ -49,10 +59,14 @@ type fileWitness struct {
 	taskID uint64
 }
 
-// witnessOwner is the device's side of a handover. Its methods are safe for concurrent use.
+// witnessOwner is the device's side of a handover. Its methods are safe for concurrent use, except for wakeClaim.
 type witnessOwner struct {
-	current atomic.Pointer[fileWitness] // nil unless the task at hand or the kept seat has one
-	yielded chan uint64                 // of one: the last task with an unread Yield, or 0 after a Cancel; closed when the input has ended
+	// current is the witness of the running task or of the kept participant state, or nil if that witness did not come
+	// in a memory file.
+	current atomic.Pointer[fileWitness]
+	// yielded has capacity 1. It holds the ID of the latest task with an unread Yield, or 0 to wake claimWitness after
+	// a Cancel. It is closed when the input has ended.
+	yielded chan uint64
 
 	recoverMu sync.Mutex // held while a Recover is answered
 }
@@ -65,7 +79,7 @@ func (c *witnessOwner) claimedWitness() *fileWitness {
 	return nil
 }
 
-// witnessOfTask returns the witness of a task, or nil if the device has none of that task.
+// witnessOfTask returns the current witness if the given task was the last to use it, and otherwise nil.
 func (c *witnessOwner) witnessOfTask(taskID uint64) *fileWitness {
 	if w := c.current.Load(); w != nil && w.taskID == taskID {
 		return w
@@ -90,8 +104,9 @@ func (s *server) claimWitness(taskID uint64) error {
 	return errCancelled
 }
 
-// wakeClaim puts a task into yielded. A later task that is still there stays, because the late Yield of a cancelled task
-// must not replace the Yield of the next task. Only the goroutine that reads the input calls it.
+// wakeClaim sends a task's ID to claimWitness without blocking. If an ID is still unread, the larger ID stays, because
+// the late Yield of a cancelled task must not replace the Yield of the next task. Only the goroutine that reads the
+// input may call it.
 func (c *witnessOwner) wakeClaim(taskID uint64) {
 	select {
 	case unread := <-c.yielded:
@@ -101,7 +116,8 @@ func (c *witnessOwner) wakeClaim(taskID uint64) {
 	c.yielded <- taskID
 }
 
-// handleUrgent handles a message that must not wait for the task at hand, and reports whether m needs nothing more. It does not block.
+// handleUrgent acts on the messages that must not wait for the running task. It reports whether m is fully handled, and
+// so need not be queued. It runs on the goroutine that reads the input, and does not block.
 func (s *server) handleUrgent(m Message) bool {
 	switch m := m.(type) {
 	case *Yield:
@@ -109,7 +125,7 @@ func (s *server) handleUrgent(m Message) bool {
 	case *Cancel:
 		s.pendingCancels.Add(1)
 		s.witnessOwner.wakeClaim(0)
-		return false // It is answered in its turn.
+		return false // finishCancel answers it after the earlier requests.
 	case *Recover:
 		go s.recoverPiece(m)
 	default:
@@ -128,5 +144,5 @@ func (s *server) recoverPiece(r *Recover) {
 		defer clear(buffer)
 		answer.Piece, _ = w.Read(r.Position, buffer)
 	}
-	_ = s.write(answer) // A broken pipe shows when the task's answer is written.
+	_ = s.write(answer) // A broken pipe is detected when the task's answer is written.
 }

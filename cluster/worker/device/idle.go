@@ -7,10 +7,13 @@ import (
 	"rpp-node/prover/spec"
 )
 
+// A device without requests gives up its memory in two steps (see Serve). After idleTimeout, it releases its state of
+// any split proof, and overwrites its buffers, which hold witness data. After a further bufferRetention, it frees them.
+
 // idleAfter is how long a device waits for another task before it overwrites or frees its buffers.
 const idleAfter = 2 * time.Second
 
-// gpuBufferRetention is how long a GPU device keeps its overwritten buffers. To allocate them again would take about as
+// gpuBufferRetention is how long a GPU device keeps its overwritten buffers. Allocating them again would take about as
 // long as a proof.
 const gpuBufferRetention = 5 * time.Minute
 
@@ -22,7 +25,8 @@ const (
 	cpuRetainedBytesMax = 1 << 30
 )
 
-// idleTimeout is how long the device waits for another message before it gives up its seat and becomes idle.
+// idleTimeout returns how long the device waits for another message before it becomes idle. The wait is longer while
+// the device keeps the state of a split proof, which a new coordinator may resume.
 func (s *server) idleTimeout() time.Duration {
 	switch {
 	case s.witnessOwner.claimedWitness() != nil:
@@ -33,7 +37,7 @@ func (s *server) idleTimeout() time.Duration {
 	return idleAfter
 }
 
-// bufferRetention is how long a device that has become idle keeps its buffers.
+// bufferRetention returns how long a device that has become idle keeps its buffers, or 0 to free them at once.
 func (s *server) bufferRetention() time.Duration {
 	if s.gpu != nil {
 		return gpuBufferRetention

@@ -7,33 +7,37 @@ import (
 	"sync"
 )
 
-// inbox takes messages in while a task is proved, so that the next one can begin at once.
+// inbox reads the worker's messages while a task is being proved, so that the next task can begin at once, and so that
+// data from the other participants of a split proof reaches the running task. One goroutine runs readLoop, and Serve
+// takes the queued requests in order.
 type inbox struct {
-	notify chan struct{} // of one: something was put since the last take
+	notify chan struct{} // capacity 1; signalled after an entry has been queued
 	// handleUrgent, if set, is offered each message at once, and reports whether it has handled it.
 	handleUrgent func(Message) bool
-	// quotientBytes is the size of the largest quotient that the device could hold.
+	// quotientBytes is the size of the largest quotient that the device could hold. It bounds each link's Queue.
 	quotientBytes int64
 
 	mu      sync.Mutex
 	pending []inboxEntry // guarded by mu; oldest first
 }
 
+// inboxEntry is a queued request, or the error that has ended the input.
 type inboxEntry struct {
 	message Message
 	err     error
-	links   *taskLinks // of a task that has a seat
+	links   *taskLinks // those of the latest group task; meaningful only if message is that task
 }
 
-// taskLinks are the inputs of a task's streams.
+// taskLinks holds the incoming data of a group task, which is one participant's task in a split proof. A link is a
+// numbered byte stream to another participant, which the worker relays as Piece messages.
 type taskLinks struct {
 	taskID  uint64
-	initial []*Queue // with the task
-	joins   chan pendingJoin
-	byLink  map[uint8]*Queue // only the intake uses it
+	initial []*Queue         // the links with which the task began, by link number
+	joins   chan pendingJoin // the helpers that have joined since
+	byLink  map[uint8]*Queue // all links; only the goroutine of readLoop uses the map
 }
 
-// pendingJoin is a Join with the input of its stream.
+// pendingJoin is a Join together with the queue for the data from the joining helper.
 type pendingJoin struct {
 	*Join
 	in *Queue
@@ -48,16 +52,17 @@ func (b *inbox) newLinks(t *Task) *taskLinks {
 	return l
 }
 
-// closeAll lets the task's reads fail instead of waiting.
+// closeAll ends all incoming streams, so that the task's reads fail instead of blocking.
 func (l *taskLinks) closeAll() {
 	for _, q := range l.byLink {
 		q.Put(nil)
 	}
 }
 
-// readLoop takes in messages until the input ends or makes no sense, which is the last of them.
+// readLoop reads messages until the input ends or a frame is invalid, and queues that error as the last entry. Piece
+// and Join messages go directly to the latest group task, and are discarded if they belong to another task.
 func (b *inbox) readLoop(in io.Reader) {
-	latest := new(taskLinks) // of the latest task that has a seat
+	latest := new(taskLinks) // the links of the latest group task; empty if there is none
 	for {
 		m, err := Read(in)
 		if b.handleUrgent != nil && b.handleUrgent(m) {
@@ -72,7 +77,7 @@ func (b *inbox) readLoop(in io.Reader) {
 		case *Join:
 			if m.ID == latest.taskID && latest.byLink != nil && latest.byLink[m.Rank] == nil {
 				latest.byLink[m.Rank] = NewQueue(b.quotientBytes)
-				latest.joins <- pendingJoin{m, latest.byLink[m.Rank]} // There is room for every position.
+				latest.joins <- pendingJoin{m, latest.byLink[m.Rank]} // This cannot block: the channel has space for every rank.
 			}
 			continue
 		case *Cancel:
@@ -90,6 +95,7 @@ func (b *inbox) readLoop(in io.Reader) {
 	}
 }
 
+// put queues an entry. A Drop is not queued: it removes its task from the queue, and wipes that task's witness.
 func (b *inbox) put(entry inboxEntry) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -110,6 +116,7 @@ func (b *inbox) put(entry inboxEntry) {
 	}
 }
 
+// take removes and returns the oldest entry. It does not block, and reports false if the queue is empty.
 func (b *inbox) take() (entry inboxEntry, ok bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -19,17 +19,27 @@ import (
 	"rpp-node/prover/spec"
 )
 
+// This file manages server.keys, the device's cache of proving keys, which is ordered from least to most recently used.
+// Two limits cause evictions: the budget for keys that are not in use (fitsKeyBudget), and the memory limit of the
+// process, which the keys share with the running proof (fitsMemoryLimit, freeMemory). Held and Evicted messages keep
+// the worker informed of the cache's contents.
+//
+// A key belongs to a built-in circuit family, to a program of aggregates, or to a registered circuit, which a user has
+// defined. The device computes a registered circuit's key from its definition and its preprocessed values.
+
+// loadedKey is an entry of the key cache.
 type loadedKey struct {
 	fingerprint key.Digest
 	chainID     uint64
-	bytes       int64 // that it takes in memory, about; see size
-	peakBytes   int64 // of the largest proof with it; read only if the memory has a bound; 0 for a registered circuit
+	bytes       int64 // approximate size in memory; unused for a registered circuit (see sizeBytes)
+	peakBytes   int64 // peak memory of its largest proof; read only with a memory limit; 0 for a registered circuit
 	prover      prover
 }
 
 func (k loadedKey) id() KeyID { return KeyID{ChainID: k.chainID, Fingerprint: k.fingerprint} }
 
-// sizeBytes is about the memory of the key. That of a registered circuit can change with each proof.
+// sizeBytes returns the approximate size of the key in memory. A registered circuit's key can change size with each
+// proof.
 func (k loadedKey) sizeBytes() int64 {
 	if circuit, ok := k.prover.(circuitKey); ok {
 		return circuit.Bytes()
@@ -72,7 +82,8 @@ func (s *server) lookUpKey(sp *spec.Spec) (prover, error) {
 	return nil, fmt.Errorf("%w: %x on chain %d", errNoKey, want.Fingerprint, want.ChainID)
 }
 
-// loadKey reads a key and makes room for it, unless it is a spare one that has none.
+// loadKey handles a Load, and answers with Held or Failed. Like the other handlers, it returns only errors that end the
+// process.
 func (s *server) loadKey(l *Load) error {
 	if l.Family == spec.Aggregate {
 		return s.loadProgram(l)
@@ -84,8 +95,8 @@ func (s *server) loadKey(l *Load) error {
 	return s.addKey(k, l)
 }
 
-// loadCircuit makes the key of a registered circuit. If the circuit has none, the answer fails the
-// job that waits for it.
+// loadCircuit computes the key of a registered circuit, and answers with Held or Failed. If the circuit is invalid, the
+// worker fails the job that waits for the key.
 func (s *server) loadCircuit(l *LoadCircuit) error {
 	if l.ValuesInFile && l.KeyKind.Traits().Streamed {
 		return s.loadStreamed(l)
@@ -114,11 +125,12 @@ func (s *server) loadCircuit(l *LoadCircuit) error {
 	return s.addKey(loadedKey{fingerprint: l.Fingerprint, prover: k}, &Load{})
 }
 
-// dropKey frees a key that another key of the same circuit is about to replace. A plan has no memory for both.
+// dropKey evicts a key, if it is cached, before another key of the same circuit is built. A job's memory plan does not
+// allow for both keys.
 func (s *server) dropKey(id KeyID) {
 	if at := slices.IndexFunc(s.keys, func(k loadedKey) bool { return k.id() == id }); at >= 0 {
 		s.evict(at)
-		_ = s.write(&Evicted{Keys: []KeyID{id}}) // A broken pipe shows when the answer is written.
+		_ = s.write(&Evicted{Keys: []KeyID{id}}) // A broken pipe is detected when the answer is written.
 	}
 }
 
@@ -141,18 +153,21 @@ func (s *server) buildCircuitKey(l *LoadCircuit, values driver.KeyValues) (custo
 	return decode.JobKey(l.Body, values, l.KeyKind, s.circuitCPU(), s.reserveKeyMemory, s.recordKeyProgress)
 }
 
-// recordKeyProgress records that the key at hand has advanced. The next pulse reports it.
+// recordKeyProgress records the fractions of the key being built that are done, and that are done or under way. The
+// next heartbeat reports them.
 func (s *server) recordKeyProgress(done, begun float64) {
 	s.stepCount.Add(1)
 	s.keyProgress.Store(&KeyProgress{Done: uint32(done * 1e6), Begun: uint32(begun * 1e6)})
 }
 
-// reserveKeyMemory makes room for a key that the device computes, or refuses it if its work cannot fit the memory limit.
+// reserveKeyMemory frees memory before the device computes a key. It returns an error if needBytes exceeds the memory
+// limit, or if the request has been cancelled.
 func (s *server) reserveKeyMemory(needBytes int64) error {
 	err := cmp.Or(s.checkCancelled(), proving.CheckMemory(needBytes, s.o.MemoryLimit))
 	if err == nil && s.o.MemoryLimit > 0 {
 		s.freeMemory(needBytes, 0)
 		debug.FreeOSMemory() // An evicted key may lie in the Go heap.
+		// Buffers that earlier proofs have left for reuse count towards the limit too.
 		if mapped, _ := memory.Mapped(); mapped > s.o.MemoryLimit-needBytes {
 			memory.Trim()
 		}
@@ -160,8 +175,8 @@ func (s *server) reserveKeyMemory(needBytes int64) error {
 	return err
 }
 
-// freeMemory shrinks and then evicts keys until work that needs so many bytes fits the memory limit beside those that
-// are left. The last inUse keys are part of the work, and stay.
+// freeMemory shrinks keys, and then evicts the oldest keys, until needBytes and the remaining keys fit the memory
+// limit. The last inUse keys are already counted in needBytes, and are left alone.
 func (s *server) freeMemory(needBytes int64, inUse int) {
 	var evicted []KeyID
 	for len(s.keys) > inUse {
@@ -169,22 +184,25 @@ func (s *server) freeMemory(needBytes int64, inUse int) {
 		if needBytes+totalKeyBytes(others) <= s.o.MemoryLimit {
 			break
 		}
+		// ContainsFunc stops at the first key that shrinks. A key is evicted only if no key can shrink.
 		if !slices.ContainsFunc(others, loadedKey.shrink) {
 			evicted = append(evicted, s.keys[0].id())
 			s.evict(0)
 		}
 	}
 	if len(evicted) > 0 {
-		_ = s.write(&Evicted{Keys: evicted}) // A broken pipe shows when the answer is written.
+		_ = s.write(&Evicted{Keys: evicted}) // A broken pipe is detected when the answer is written.
 	}
 }
 
-// freeMemoryForMode is freeMemory for a whole proof that has no memory to spare in normal mode. The choice of the mode ignores
-// the other keys, so they never make a proof frugal.
+// freeMemoryForMode is the engine.Options.FreeMemory of an unsplit proof that exceeds the memory limit in normal mode.
+// It evicts all other keys, unless the proof runs in frugal (slower, low-memory) mode and leaves headroom; the keys may
+// then keep three quarters of that headroom. The choice of the mode ignores the other keys, so they never make a proof
+// frugal.
 func (s *server) freeMemoryForMode(m driver.Mode, peakBytes int64) {
 	needBytes := s.o.MemoryLimit
 	if headroom := needBytes - peakBytes; m.Frugal && headroom > 0 {
-		needBytes = peakBytes + headroom/4 // The keys that stay let the Go heap gather more garbage.
+		needBytes = peakBytes + headroom/4 // The keys that stay let the Go heap accumulate more garbage.
 	}
 	s.freeMemory(needBytes, 1)
 }
@@ -194,7 +212,7 @@ func (s *server) evict(index int) {
 	s.keys = slices.Delete(s.keys, index, index+1)
 }
 
-// addKey adds a key, evicts those that no longer fit, and tells the worker which ones are held.
+// addKey caches a key in place of any key with the same ID, evicts the keys that no longer fit, and answers with Held.
 func (s *server) addKey(k loadedKey, request *Load) error {
 	s.keys = slices.DeleteFunc(s.keys, func(old loadedKey) bool {
 		same := old.fingerprint == k.fingerprint && old.chainID == k.chainID
@@ -224,8 +242,9 @@ func (s *server) addKey(k loadedKey, request *Load) error {
 	return s.write(h)
 }
 
-// insertPreloaded adds a key that no task waits for, if it fits beside the keys that must stay. The keys that it may
-// displace become the oldest, and it follows them. If it does not fit, no key is evicted.
+// insertPreloaded adds a key that no task is waiting for, if it fits beside the keys that are not evictable. Otherwise
+// it releases the new key and leaves the cache unchanged. The new order is: the evictable keys, k, the other keys.
+// addKey then evicts from the front as far as necessary.
 func (s *server) insertPreloaded(k loadedKey, evictable []KeyID) {
 	var oldest []loadedKey
 	staying := []loadedKey{k}
@@ -243,7 +262,8 @@ func (s *server) insertPreloaded(k loadedKey, evictable []KeyID) {
 	s.keys = append(oldest, staying...)
 }
 
-// maxLargeKeys is the number of large keys that stay until a job needs their memory. Without a memory limit, only one does.
+// maxLargeKeys is the number of large keys that are exempt from the budget, and so stay until a job needs their memory.
+// Without a memory limit, only one large key is exempt.
 const maxLargeKeys = 4
 
 // budgetedKeys returns the keys that count against Options.KeyCacheBytes, which are all but the latest large keys.
@@ -262,21 +282,22 @@ func (s *server) budgetedKeys(keys []loadedKey) []loadedKey {
 	return counted
 }
 
-// fitsKeyBudget reports whether the keys that are not in use stay within their budget, whichever key is in use.
-// A single key always does, or no proof would be made.
+// fitsKeyBudget reports whether there are at most MaxKeys keys, and the keys that are not in use stay within their
+// budget, whichever key is in use. A single key always fits, or no proof could be made. With a budget of 64 MiB, keys
+// of 50 and 40 MiB fit, but a third key of 30 MiB does not: while it is in use, the others take 90 MiB.
 func (s *server) fitsKeyBudget(keys []loadedKey) bool {
 	counted := s.budgetedKeys(keys)
 	total := totalKeyBytes(counted)
 	return len(keys) <= MaxKeys && !slices.ContainsFunc(counted, func(k loadedKey) bool { return total-k.sizeBytes() > s.o.keyCacheLimit() })
 }
 
-// fitsMemoryLimit reports whether the other keys fit the memory limit beside each key and its largest proof.
+// fitsMemoryLimit reports whether, for each key, all other keys fit the memory limit beside that key's largest proof.
 func (s *server) fitsMemoryLimit(keys []loadedKey) bool {
 	total := totalKeyBytes(keys)
 	return s.o.MemoryLimit <= 0 || !slices.ContainsFunc(keys, func(k loadedKey) bool { return total-k.sizeBytes() > max(s.o.MemoryLimit-k.peakBytes, 0) })
 }
 
-// keyCacheLimit bounds what keys that are not in use may take.
+// keyCacheLimit returns the budget, in bytes, for the keys that are not in use.
 func (o Options) keyCacheLimit() int64 {
 	if o.KeyCacheBytes == 0 {
 		return DefaultKeyCacheBytes
@@ -284,14 +305,14 @@ func (o Options) keyCacheLimit() int64 {
 	return o.KeyCacheBytes
 }
 
-// What a key takes in memory: its columns and the tree over them, by the bytes of its encoding,
-// and the circuit's programs.
+// The size of a built-in family's key in memory is estimated as keyExpansionFactor times the size of its encoding, for
+// its columns and their Merkle tree, plus keyProgramBytes for the circuit's compiled programs.
 const (
 	keyExpansionFactor = 4
 	keyProgramBytes    = 2 << 20
 )
 
-// decodeKey reads a key for the circuit, in the version, that it is of.
+// decodeKey decodes the key of a built-in family, and checks that it is the key that the request names.
 func (s *server) decodeKey(l *Load) (loadedKey, error) {
 	vk, pk, err := derive.Open(l.Blob, l.ChainID, s.cpu)
 	if err != nil {

@@ -11,16 +11,16 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// What is accepted at most.
+// These are the limits of the protocol's fields and of the key cache.
 const (
 	// MaxKeyBytes bounds an encoded proving key.
 	MaxKeyBytes = 1 << 30
-	// MaxKeys bounds the keys that a device keeps, least recently used first to go.
+	// MaxKeys bounds the number of keys that a device caches. The least recently used key is evicted first.
 	MaxKeys = 32
 	// DefaultKeyCacheBytes bounds the memory of the keys that are kept beside the one in use, unless
 	// Options say otherwise.
 	DefaultKeyCacheBytes = 64 << 20
-	// MaxNameBytes bounds the names of kernels, stages and families, and codes.
+	// MaxNameBytes bounds error codes and the names of kernels, stages, families and variants.
 	MaxNameBytes = 64
 	// MaxReasonBytes bounds the reason of a failure.
 	MaxReasonBytes = 1 << 10
@@ -32,22 +32,26 @@ const (
 	MaxPieceBytes = 256 << 10
 	// maxInlineValuesBytes bounds the preprocessed values in a frame. A worker passes large values in a memory file.
 	maxInlineValuesBytes = 256 << 20
-	// maxRecoveredBytes bounds the data of a Recovered. Each answer waits for a time slice beside the running step, so it is large.
+	// maxRecoveredBytes bounds the data of a Recovered. It is large because each answer must wait for CPU time beside
+	// the running proof.
 	maxRecoveredBytes = 4 << 20
-	// maxJournalBytes holds proving.MaxEntries.
+	// maxJournalBytes is enough for a journal with proving.MaxEntries entries.
 	maxJournalBytes = 1 << 20
 )
 
-// MaxUnreadBytes bounds what waits in a stream between the participants of a proof whose quotient has at most that size.
-// An older leader does not state the size, but splits no quotient above 1 GiB.
+// MaxUnreadBytes returns how many bytes may be buffered in a stream between two participants of a split proof. The
+// stream must be able to hold the proof's quotient, whose size is at most quotientBytes. The result is at least 1 GiB,
+// because an older leader does not state the size, but splits no proof with a larger quotient.
 func MaxUnreadBytes(quotientBytes int64) int64 {
 	bytes := min(max(quotientBytes, 1<<30), driver.MaxWireBytes)
 	return bytes + bytes/16
 }
 
+// usageBytes is the largest size of an encoded Usage.
 const usageBytes = 4*8 + 1 + MaxStages*(1+MaxNameBytes+8)
 
-// maxPayloadBytes bounds the payload of each kind of frame, before it is read.
+// maxPayloadBytes bounds the payload of each kind of frame. Read checks it before it allocates the payload. The terms
+// are the sizes of the fields in docs/formats/device.md; for example, a task's ID has 8 bytes and a KeyID has 40.
 var maxPayloadBytes = map[Kind]int{
 	KindLoad:            40 + 2*(1+MaxNameBytes) + MaxKeyBytes,
 	KindPreload:         40 + 2*(1+MaxNameBytes) + MaxKeyBytes,

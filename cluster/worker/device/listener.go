@@ -7,9 +7,12 @@ import (
 	"rpp-node/prover/driver"
 )
 
-// openListener passes the helpers that join a task on to its proof. Those that come too late have their streams closed.
-// The caller calls shut when the task has ended.
+// openListener returns the listener through which the coordinator of a split proof admits helpers while the proof runs.
+// A goroutine forwards each Join of the task to the listener, or closes the helper's stream if the proof admits no more
+// helpers. The listener also updates the counters that the heartbeat reports. The caller must call closeListener when
+// the task has ended.
 func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeListener func()) {
+	// The channel closed signals that the proof admits no more helpers, and ended that the task is over.
 	joiners, closed, ended := make(chan driver.Joiner), make(chan struct{}), make(chan struct{})
 	listener = &driver.Listener{Joins: joiners, OnResult: func() { s.stepCount.Add(1) }, OnClose: sync.OnceFunc(func() { close(closed) })}
 	listener.OnWait = func(rank int) { s.awaitedRank.Store(uint32(rank)) }
@@ -27,7 +30,7 @@ func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeLis
 				select {
 				case joiners <- joiner:
 				case <-closed:
-					_ = joiner.Stream.Close() // A broken pipe shows when the answer is written.
+					_ = joiner.Stream.Close() // A broken pipe is detected when the answer is written.
 				}
 			}
 		}
@@ -39,8 +42,9 @@ func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeLis
 	}
 }
 
-// startHeartbeat writes a Progress at every Options.HeartbeatInterval until stop is called. A whole proof needs none, because its worker
-// may not be reading yet.
+// startHeartbeat writes a Progress at every Options.HeartbeatInterval while the request m is handled, until stop is
+// called. It writes nothing for a Leave, which has no answer, or for an unsplit proof, whose worker may not be reading
+// yet.
 func (s *server) startHeartbeat(m Message) (stop func()) {
 	_, isLeave := m.(*Leave)
 	if t, ok := m.(*Task); s.o.HeartbeatInterval == 0 || isLeave || ok && t.Role == Whole {
@@ -52,9 +56,10 @@ func (s *server) startHeartbeat(m Message) (stop func()) {
 		for {
 			select {
 			case <-ticker.C:
-				_ = s.write(&Progress{StepCount: s.stepCount.Load(), AwaitedRank: uint8(s.awaitedRank.Load())}) // as above
+				// A broken pipe is detected when the answer is written.
+				_ = s.write(&Progress{StepCount: s.stepCount.Load(), AwaitedRank: uint8(s.awaitedRank.Load())})
 				if key := s.keyProgress.Swap(nil); key != nil && s.o.ReportKeyProgress {
-					_ = s.write(key) // as above
+					_ = s.write(key)
 				}
 			case <-stopped:
 				return

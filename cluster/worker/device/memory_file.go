@@ -11,6 +11,10 @@ import (
 	"rpp-node/prover/registered"
 )
 
+// A large witness does not pass through the pipes. The worker puts it in a memory file (anonymous shared memory), and
+// passes the file's descriptor over a Unix socket. The device maps the file read-only. "Attached traces" in the error
+// messages means such a witness. Large preprocessed values of a circuit arrive in the same way.
+
 // fileSocketFD is the descriptor of the Unix socket on which a device's process receives memory files.
 const fileSocketFD = 3
 
@@ -27,7 +31,8 @@ func SendFile(socket, file *os.File, padding int64) error {
 	return errors.Join(controlErr, os.NewSyscallError("sendmsg", err))
 }
 
-// ReceiveFile receives the next file that the worker has passed to this process and its padding, for Options.ReceiveFile.
+// ReceiveFile returns the next file that the worker has passed to this process, and the file's padding. It does not
+// block, because the worker sends a file before the frame that needs it. It implements Options.ReceiveFile.
 func ReceiveFile() (file *os.File, padding uint64, err error) {
 	const descriptorBytes = 4
 	data, control := make([]byte, binary.MaxVarintLen64), make([]byte, syscall.CmsgSpace(descriptorBytes))
@@ -45,14 +50,16 @@ func ReceiveFile() (file *os.File, padding uint64, err error) {
 	return nil, 0, errors.New("the worker's message has no file")
 }
 
-// openWitness gives a task its witness, and returns the function that removes the witness from this process.
+// openWitness makes t.Witness refer to the task's witness, which is in the frame, in a memory file, or kept from the
+// last task. It returns the function that removes the witness from this process. If a kept witness is gone, t.Witness
+// stays nil.
 func (s *server) openWitness(t *Task) (release func(), err error) {
 	if t.UsesKeptWitness {
 		if kept := s.witnessOwner.claimedWitness(); kept != nil {
 			t.Witness = kept.Bytes()
 			s.witnessOwner.current.Store(&fileWitness{kept.Witness, t.ID})
 		}
-		return func() {}, nil
+		return func() {}, nil // The release function of the earlier task is still pending.
 	}
 	if !t.WitnessInFile {
 		return func() { clear(t.Witness) }, nil
@@ -72,13 +79,14 @@ func (s *server) openWitness(t *Task) (release func(), err error) {
 	}, nil
 }
 
-// mappedFile is the memory file of a witness. It implements handover.Memory.
+// mappedFile is a mapped memory file. It implements handover.Memory, through which a proof can take a witness over and
+// free the file while it copies the traces (see handover.go).
 type mappedFile struct {
 	file  *os.File
 	bytes []byte
-	claim func() error
+	claim func() error // waits until the worker no longer reads the file; set only for a witness
 
-	freesLate bool        // the system cannot punch holes into the file
+	freesLate bool        // the system cannot free a part of the file, so Settle frees it as a whole
 	freed     freedRanges // only if freesLate is set
 }
 
@@ -116,6 +124,6 @@ func (s *server) mapFile() (_ *mappedFile, err error) {
 func (m *mappedFile) Claim() error { return m.claim() }
 
 func (m *mappedFile) close() {
-	_ = syscall.Munmap(m.bytes) // It fails only for what Mmap has not returned.
+	_ = syscall.Munmap(m.bytes) // It fails only for a slice that Mmap has not returned.
 	m.file.Close()
 }

@@ -10,7 +10,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// freedRanges records what is no longer needed of a memory file that can be freed only as a whole.
+// A proof that takes a witness over frees the witness's memory file while it copies the traces: it calls Free for each
+// range that it has copied, and Settle at the end. Where the system can punch holes into a file, Free releases the
+// pages at once. Elsewhere (mappedFile.freesLate), Free only records the range, and Settle releases the whole file.
+
+// freedRanges records the unneeded ranges of a memory file that can be freed only as a whole.
 type freedRanges struct {
 	mu     sync.Mutex
 	ranges []byteRange // guarded by mu
@@ -24,7 +28,7 @@ func (m *mappedFile) FreesLate() bool { return m.freesLate }
 // Free implements handover.Memory.
 func (m *mappedFile) Free(offset, size int64) {
 	if !m.freesLate {
-		_ = punchHole(int(m.file.Fd()), offset, size) // After a failure, the pages go with the file.
+		_ = punchHole(int(m.file.Fd()), offset, size) // If this fails, the pages are freed with the file.
 		return
 	}
 	m.freed.mu.Lock()
@@ -32,13 +36,14 @@ func (m *mappedFile) Free(offset, size int64) {
 	m.freed.ranges = append(m.freed.ranges, byteRange{offset, offset + size})
 }
 
-// Settle implements handover.Memory. It replaces a file without holes by anonymous memory, in which only the
-// bytes that are still needed take up pages.
+// Settle implements handover.Memory. If Free could not punch holes, Settle replaces the file's mapping with anonymous
+// memory at the same address, and copies back the bytes that were not freed. Only those bytes then occupy pages.
 func (m *mappedFile) Settle() {
 	if !m.freesLate {
 		return
 	}
 	size := int64(len(m.bytes))
+	// Save the gaps between the freed ranges, by offset. The empty range at the end makes the file's tail such a gap.
 	freed := append(m.freed.ranges, byteRange{size, size})
 	slices.SortFunc(freed, func(a, b byteRange) int { return cmp.Compare(a.from, b.from) })
 	kept, end := map[int64][]byte{}, int64(0)
@@ -58,7 +63,7 @@ func (m *mappedFile) Settle() {
 			panic("device: cannot restore the statement of a witness: " + err.Error())
 		}
 		copy(m.bytes[offset:], b)
-		clear(b) // It may hold the seed.
+		clear(b) // It may hold the witness's secret seed.
 	}
 	m.file.Close()
 }

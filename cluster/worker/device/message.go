@@ -7,10 +7,18 @@ import (
 	"rpp-node/prover/driver"
 )
 
-// Kind is the kind of a frame.
+// This file defines the messages between a worker and the process of one of its devices (docs/formats/device.md). The
+// worker sends requests, and the device answers them in order. Other messages report on the running request.
+//
+// A task is either a whole proof, or a group task: one participant's work on a proof that is split into shards among a
+// group of devices. The participant of rank 0 is the coordinator, and the others are helpers. Participants exchange
+// bytes over links, which their workers relay as Piece messages.
+
+// Kind identifies the layout of a frame. Some messages have several kinds, and their kind methods choose by the fields
+// that are set.
 type Kind uint8
 
-// The kinds: to the device below 128, from it above. They are never reused.
+// Kinds below 128 go to the device, and kinds above 128 come from it. A number is never reused.
 const (
 	KindLoad            Kind = 1
 	KindTask            Kind = 2
@@ -30,7 +38,7 @@ const (
 	KindLeave           Kind = 16
 	KindMapped          Kind = 17
 	KindCancel          Kind = 18
-	// These two are KindCircuit and KindMapped with a kind of key.
+	// These two are KindCircuit and KindMapped with a LoadCircuit.KeyKind.
 	KindPlannedCircuit Kind = 19
 	KindPlannedMapped  Kind = 20
 
@@ -53,28 +61,28 @@ const (
 	KindCancelled   Kind = 145
 )
 
-// Message is what one frame says.
+// Message is the content of one frame.
 type Message interface {
 	kind() Kind
-	// encode gives the payload in two parts, the second possibly large and not copied.
+	// encode returns the payload in two parts. The tail may be large, and is not copied.
 	encode() (head, tail []byte)
 }
 
-// Load hands over a proving key. The device answers with Held or Failed. A spare key, which no
-// task waits for, is kept only if no key except those in Displace must be evicted for it. For a node of an
-// aggregate, the variant names a program, which the device compiles, and there is no blob.
+// Load sends an encoded proving key to the device, which answers with Held or Failed. For a node of an aggregate (a
+// recursive proof), Variant names a program that the device compiles, and Blob is empty.
 type Load struct {
 	KeyID
 	Family, Variant string
 	Blob            []byte
-	// These two tell the kind of the frame. Only a spare key has Displace.
+	// IsPreload marks a key that no task is waiting for. The device keeps such a key only if it need not evict any key
+	// except those in Evictable, which must be empty for any other key. These two fields select the frame's kind.
 	IsPreload bool
 	Evictable []KeyID
 }
 
-// LoadCircuit hands over a registered circuit: the body of its definition, and its preprocessed
-// values. The device answers with Held or Failed. It holds the key under chain 0, in place of any
-// earlier key with the same fingerprint.
+// LoadCircuit sends a registered (user-defined) circuit: the body of its definition, and its preprocessed values. The
+// device computes the key, and answers with Held or Failed. It holds the key under chain ID 0, in place of any earlier
+// key with the same fingerprint.
 type LoadCircuit struct {
 	Fingerprint  [32]byte
 	Body, Values []byte
@@ -85,99 +93,103 @@ type LoadCircuit struct {
 	KeyKind driver.KeyKind
 }
 
-// Task asks for a proof. The device answers with a Stage when one begins, unless it has
-// just told of another, then with Proved or Failed. A task may be sent while another is
-// proved: it waits.
+// Task asks for a proof. The device reports its stages with Stage messages, and answers with Proved or Failed. A task
+// that is sent while another task is being proved waits in a queue.
 type Task struct {
 	ID      uint64 // chosen by the worker, repeated in the answers
 	Spec    []byte // encoded
 	Witness []byte
-	// Of a proof that is split; they tell the kind of the frame. A Journal goes before the answer.
+	// Role, LinkCount and Cut are set only for a group task. LinkCount is the number of links with which the task
+	// begins.
 	Role      Role
 	LinkCount uint8
 	Cut       Cut
-	// WitnessInFile means that the witness is in the memory file that SendFile has passed. For a whole
-	// proof, it tells the kind of the frame. Such a task is not dropped.
+	// WitnessInFile means that the witness is in the memory file that SendFile has passed, instead of in Witness. The
+	// worker never sends a Drop for such a task.
 	WitnessInFile bool
-	// UsesKeptWitness means that the witness is the one that the device has taken over in its last task. It excludes Attached, and is otherwise like it.
+	// UsesKeptWitness means that the task uses the witness that the device has taken over in its last task (see Claim).
+	// It excludes WitnessInFile, and the same rules apply to it.
 	UsesKeptWitness bool
 }
 
-// Cut is how a coordinator divides its proof.
+// Cut says how a coordinator divides its proof into shards.
 type Cut struct {
-	LogShards   uint8 // 0 lets the coordinator choose, and the other fields do not count
+	LogShards   uint8 // log2 of the number of shards; 0 lets the coordinator choose, and the other fields are unused
 	Accelerated bool  // a GPU takes part
-	Relayed     bool  // the task's last link is the relay for the quotient
+	Relayed     bool  // the task's last link is a relay, which carries the quotient to all helpers
 	// Shares has the number of shards of each participant, the coordinator's first. It is empty for equal numbers.
 	Shares []uint8
 }
 
-// Role is a device's in a proof. Only a conductor's answer has a proof file.
+// Role is the function of a device in a proof. A helper's answer has no proof file.
 type Role uint8
 
-// The roles.
+// A role is Whole for a proof that is not split, and otherwise Coordinates or Helps with optional flags.
 const (
 	Whole       Role = 0
 	Coordinates Role = 1
 	Helps       Role = 2
-	// Resumes is added to either: the device goes on with the seat that it has of this proof, if any.
+	// Resumes is a flag for both roles. The device continues from the state that it has kept of this proof, if any.
 	Resumes Role = 4
-	// AcceptsHelpers is added to a coordinator's role if helpers may join its proof.
+	// AcceptsHelpers is a flag for a coordinator. Helpers may join its proof while the proof runs.
 	AcceptsHelpers Role = 8
 )
 
-// Piece is bytes of a stream between two participants of a task. One without any ends the stream.
+// Piece carries bytes of a link between two participants. ID is the task's ID. A piece without data closes the link.
 type Piece struct {
 	ID   uint64
 	Link uint8
 	Data []byte
 }
 
-// Join adds a helper to the running task of an open coordinator. The position is also the number of its link.
+// Join adds a helper to the running task of a coordinator with AcceptsHelpers. Rank is also the number of the helper's
+// link.
 type Join struct {
 	ID     uint64
 	Rank   uint8
-	Shares []uint8 // the number of shards that each participant should own from now on, by position
+	Shares []uint8 // the number of shards that each participant should own after the join, by rank
 }
 
-// Progress shows that the device's process runs, while it loads a key or has a seat. It is not an answer.
+// Progress is the device's heartbeat while it handles a request other than a whole proof. It is not an answer.
 type Progress struct {
-	StepCount   uint64 // the stages, results and pieces of keys so far, of all tasks
-	AwaitedRank uint8  // the position of the helper for which an idle coordinator waits, or 0
+	StepCount   uint64 // the number of stages, results and pieces of keys so far, over all requests
+	AwaitedRank uint8  // the rank of the helper for which an idle coordinator waits, or 0
 }
 
-// Journal is an rpp.internal.v1.Journal of the task at hand.
+// Journal is an encoded rpp.internal.v1.Journal, which lists the results that a group task has computed or received. It
+// precedes the task's answer.
 type Journal struct{ Message []byte }
 
-// GPUWork goes before each answer of a device that is a GPU.
+// GPUWork reports the work of a GPU. A GPU device sends it before its answer to each task, and with ID 0 before its
+// answer to a calibration in which the GPU has failed.
 type GPUWork struct {
 	ID      uint64
 	Tasks   uint32
 	Busy    time.Duration
-	Failure string // why the processor has taken over, if it has
+	Failure string // why the CPU had to take over, or ""
 }
 
-// Drop takes back a task that has not begun; neither has an answer then. One that has begun
-// goes on.
+// Drop withdraws a task that has not begun, and that task gets no answer. A task that has begun continues. Drop itself
+// has no answer.
 type Drop struct{ ID uint64 }
 
-// Calibrate asks for the proof of a sample, of a family or a family/variant, which nobody wants.
-// The device answers with Measured or Failed.
+// Calibrate asks the device to measure its speed by proving a sample. Family is "family", "family/variant" or
+// spec.Registered. The device answers with Measured or Failed.
 type Calibrate struct{ Family string }
 
 // Ready is the device's first message.
 type Ready struct {
 	Threads uint32
-	Kernels string
+	Kernels string // the name of the CPU's kernels, or of the GPU
 }
 
-// Held lists the keys that the device now has, as they were loaded.
+// Held answers a Load or a LoadCircuit. It lists all keys that the device has, least recently used first.
 type Held struct{ Keys []KeyID }
 
-// Evicted lists keys that the device has just evicted to make room for its work. It is not an answer.
+// Evicted lists keys that the device has just evicted to free memory for its work. It is not an answer.
 type Evicted struct{ Keys []KeyID }
 
-// KeyID names a loaded key: a verifying key's fingerprint, and a chain.
+// KeyID identifies a loaded key by a chain ID and the fingerprint of a verifying key or circuit (see KeyIDOf).
 type KeyID struct {
 	ChainID     uint64
 	Fingerprint [32]byte
@@ -201,20 +213,21 @@ type Steps struct {
 	Message []byte
 }
 
-// Stage says that a stage of a task begins.
+// Stage reports the current stage of a task. A Stage without a name says that a group task is ready for its links'
+// data.
 type Stage struct {
 	ID   uint64
 	Name string
 }
 
-// Proved is the proof that a task asked for.
+// Proved is the answer to a task that has succeeded.
 type Proved struct {
 	ID    uint64
 	Usage Usage
 	File  []byte
 }
 
-// Failed says why there is none. ID is 0 if no task was meant.
+// Failed is the answer to a request that has failed. ID is 0 if the request was not a task.
 type Failed struct {
 	ID      uint64
 	Outcome Outcome
@@ -225,20 +238,20 @@ type Failed struct {
 	Violation []byte
 }
 
-// Measured is what a calibration took.
+// Measured is the answer to a Calibrate that has succeeded.
 type Measured struct{ Usage Usage }
 
-// Usage is what a task took.
+// Usage is the time and the memory that a task has used, and the work that it has done.
 type Usage struct {
 	Wall, CPU time.Duration
-	PeakBytes uint64 // resident, of the device's process
-	Cells     uint64 // of the traces
+	PeakBytes uint64 // peak resident memory of the device's process; 0 if unknown
+	Cells     uint64 // the work, in trace cells
 	Stages    []StageUsage
-	Journal   *internalv1.Journal // of a proof that is split; it has a frame of its own
-	GPU       GPUWork             // likewise
+	Journal   *internalv1.Journal // not encoded here; the worker fills it in from a group task's Journal frame
+	GPU       GPUWork             // not encoded here; the worker fills it in from the GPUWork frame
 }
 
-// StageUsage is what one stage of it took.
+// StageUsage is the duration of one stage of a task.
 type StageUsage struct {
 	Name string
 	Wall time.Duration

@@ -7,13 +7,13 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// meter measures one task.
+// meter measures the wall time, the CPU time, the peak memory and the stages of one task.
 type meter struct {
 	now               func() time.Time
 	start, stageStart time.Time
-	cpuAtStart        time.Duration // of the process when the task began
-	stage             stark.Stage
-	stages            []StageUsage
+	cpuAtStart        time.Duration // the CPU time of the process when the task began
+	stage             stark.Stage   // the current stage; empty before the first
+	stages            []StageUsage  // the stages that have ended
 }
 
 func newMeter(now func() time.Time) *meter {
@@ -22,7 +22,7 @@ func newMeter(now func() time.Time) *meter {
 	return m
 }
 
-// beginStage is told when a stage begins.
+// beginStage records the duration of the current stage, if any, and begins the stage s.
 func (m *meter) beginStage(s stark.Stage) {
 	at := m.now()
 	if m.stage != "" {
@@ -31,13 +31,14 @@ func (m *meter) beginStage(s stark.Stage) {
 	m.stage, m.stageStart = s, at
 }
 
+// end returns the usage so far. It omits the current stage, which is stark.StageDone after a complete proof.
 func (m *meter) end() Usage {
 	return Usage{
 		Wall: max(m.now().Sub(m.start), 0), CPU: max(cpuTime()-m.cpuAtStart, 0), PeakBytes: peakBytes(), Stages: m.stages,
 	}
 }
 
-// cpuTime is what this process has used of the processor.
+// cpuTime returns the user and system CPU time of this process, or 0 if it is unknown.
 func cpuTime() time.Duration {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {

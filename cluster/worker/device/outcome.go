@@ -15,19 +15,19 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// Outcome is how an attempt ended. The numbers are those of the cluster's contracts.
+// Outcome is the way in which an attempt at a proof has failed. The numbers are those of rpp.internal.v1.Outcome.
 type Outcome uint8
 
-// The outcomes but for success.
+// These are the outcomes of a failed attempt.
 const (
 	InvalidWitness Outcome = iota + 2 // a broken constraint, or a witness that cannot be read
-	Crashed                           // the device's process ended by itself
+	Crashed                           // the device's process has exited unexpectedly, or an internal error has occurred
 	OutOfMemory
 	TimeLimit
-	Declined    // it does not fit the device, or no device can do it
-	Unavailable // no witness or no key: nobody's attempt
-	_           // a helper's success
-	Orphaned    // a helper has lost its conductor
+	Declined    // the task does not fit the device, or no device can prove it
+	Unavailable // a cause for which the job is not to blame, such as a missing witness or key
+	_           // the number of a helper's success
+	Orphaned    // a helper in a split proof has lost its coordinator
 )
 
 var outcomeNames = [...]string{
@@ -48,15 +48,16 @@ type Error struct {
 	Code      fault.Code
 	Reason    string
 	Usage     Usage
-	Violation *rppv1.Violation // of an invalid witness, if the place is known
+	Violation *rppv1.Violation // where an invalid witness breaks the circuit; nil if unknown
 }
 
 func (e *Error) Error() string { return fmt.Sprintf("%s: %s: %s", e.Outcome, e.Code, e.Reason) }
 
-// errNoKey says that a key was not loaded, or is not one.
+// errNoKey says that a key is not loaded, or that the data from which it should be loaded is unusable.
 var errNoKey = errors.New("device: no such key")
 
-// failureMessage says what an error means for the task.
+// failureMessage returns the answer to a request that has failed with err. It maps the error to an outcome and a code;
+// an unknown error counts as Crashed. id is the task's ID, or 0 for another request.
 func failureMessage(id uint64, u Usage, err error) *Failed {
 	f := &Failed{ID: id, Outcome: Crashed, Usage: u, Code: string(fault.CodeInternal), Reason: err.Error()}
 	var witness *proving.InvalidWitness
@@ -70,7 +71,7 @@ func failureMessage(id uint64, u Usage, err error) *Failed {
 		f.Outcome, f.Code = Unavailable, string(fault.CodeNoLease)
 	case errors.As(err, &witness):
 		f.Outcome, f.Code = InvalidWitness, string(fault.CodeInvalidWitness)
-		f.Violation, _ = proto.Marshal(violationOf(err)) // the names of a circuit are valid UTF-8
+		f.Violation, _ = proto.Marshal(violationOf(err)) // This cannot fail: a circuit's names are valid UTF-8.
 	case errors.As(err, &memory), errors.Is(err, driver.ErrTooFew):
 		f.Outcome, f.Code = Declined, string(fault.CodeNoDevice)
 	case errors.Is(err, proving.ErrSpec), errors.Is(err, spec.ErrSpec):
@@ -83,8 +84,8 @@ func failureMessage(id uint64, u Usage, err error) *Failed {
 	return f
 }
 
-// violationOf returns the place that an error names, or nil. It reveals no more about a hiding job than the
-// text of the error.
+// violationOf returns the table and the row at which an error says that the witness breaks the circuit, or nil. It
+// reveals no more about a hiding (zero-knowledge) job than the text of the error does.
 func violationOf(err error) *rppv1.Violation {
 	if e, ok := errors.AsType[*air.ConstraintError](err); ok {
 		return &rppv1.Violation{Table: e.Table, Row: uint32(e.Row), Constraint: uint32(e.Constraint)}

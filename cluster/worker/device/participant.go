@@ -17,24 +17,31 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// StateRetention is how long a helper keeps what it has made for a conductor that is lost: until the
-// conductor's lease is over, and the next is granted.
+// This file runs a group task: the device's work as the coordinator or as a helper of a proof that is split among
+// several devices. The data that the device holds of that proof is its participant state (server.state). A helper that
+// loses its coordinator is orphaned. It keeps its state for a while, so that the proof can resume under a new
+// coordinator without repeating the helper's work.
+
+// StateRetention is how long an orphaned helper keeps its participant state. It allows for the lost coordinator's lease
+// to expire, and for the next lease to be granted.
 const StateRetention = 15 * time.Second
 
-// witnessRetention replaces StateRetention if the seat has the only copy of its witness. The worker normally sends a Leave much
-// earlier, but it may have promised that witness to a part that still waits for its coordinator.
+// witnessRetention replaces StateRetention if the participant state has the only copy of its witness. The worker
+// normally sends a Leave much earlier, but it may have reserved that witness for an assignment that still waits for its
+// coordinator.
 const witnessRetention = 4 * StateRetention
 
 var errOrphaned = errors.New("device: lost the connection to the coordinator")
 
-// linkStream is a device's end of one between two participants.
+// linkStream is this device's end of a link, the byte stream between two participants. The worker relays the bytes in
+// both directions as Piece messages.
 type linkStream struct {
 	server *server
 	taskID uint64
 	link   uint8
-	in     *Queue
-	unread []byte
-	closed atomic.Bool // by a participant that has lost the other, or can't understand it
+	in     *Queue      // the pieces that have arrived
+	unread []byte      // the rest of the piece that Read has taken last
+	closed atomic.Bool // set by Close, which the prover calls if it has lost the peer or cannot decode its data
 }
 
 func (l *linkStream) Read(b []byte) (int, error) {
@@ -63,9 +70,12 @@ func (l *linkStream) Close() error {
 	return l.server.write(&Piece{ID: l.taskID, Link: l.link})
 }
 
-// proveInGroup takes a seat in a proof. A helper makes nothing.
+// proveInGroup runs a group task, and sends its Journal. A helper returns the zero proof, and errOrphaned if it has
+// lost its coordinator.
 func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k prover, sp *spec.Spec, o engine.Options) (result proof, err error) {
-	_ = s.write(&Stage{ID: t.ID}) // The worker relays the links from now on. A broken pipe shows when the answer is written.
+	// The worker starts to relay the links only after this nameless Stage, so it can resend a task whose key was
+	// missing. Here and below, a broken pipe is detected when the answer is written.
+	_ = s.write(&Stage{ID: t.ID})
 	in := links.initial
 	s.stateSpecID = sp.ID()
 	g := &engine.Group{State: &s.state, Clock: &proving.Clock{Now: s.o.Now, After: time.After}}
@@ -79,6 +89,7 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 	if last := len(in) - 1; t.Cut.Relayed {
 		g.Relay, in = &linkStream{server: s, taskID: t.ID, link: uint8(last), in: in[last]}, in[:last]
 	}
+	// A resumed proof already has work in its state, which the journal reports separately.
 	_, priorWork := s.state.Progress()
 	if t.Role&Helps != 0 {
 		l := &linkStream{server: s, taskID: t.ID, in: in[0]}
@@ -99,20 +110,21 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 		}
 		result, err = k.Make(sp, t.Witness, o)
 	}
-	// The journal of a proof that nobody has joined would say no more than its stages.
+	// The journal of a coordinator that began alone and used no helper would say no more than the task's stages.
 	if journal := s.buildJournal(priorWork, errors.Is(err, proving.ErrFault)); t.Role != Coordinates|AcceptsHelpers || len(in) > 0 || usedHelperResult(journal) {
-		b, _ := proto.Marshal(journal) // Every field can be written.
-		_ = s.write(&Journal{b})       // A broken pipe shows when the answer is written.
+		b, _ := proto.Marshal(journal) // No value of these fields can make it fail.
+		_ = s.write(&Journal{b})
 	}
 	return result, err
 }
 
-// usedHelperResult reports whether a coordinator has used any result of a helper.
+// usedHelperResult reports whether a coordinator has used any result of a helper. An entry's Seat is the rank of the
+// participant that computed the result, and the coordinator has rank 0.
 func usedHelperResult(j *internalv1.Journal) bool {
 	return slices.ContainsFunc(j.Entries, func(e *internalv1.JournalEntry) bool { return e.Seat != 0 })
 }
 
-// releaseState gives the seat up.
+// releaseState frees the participant state, and the witnesses of the tasks since the last call.
 func (s *server) releaseState() {
 	s.state.Release()
 	for _, release := range s.stateWitnessReleases {
@@ -121,8 +133,8 @@ func (s *server) releaseState() {
 	s.stateSpecID, s.stateWitnessReleases = spec.ID{}, nil
 }
 
-// wipeAfterHidingTask overwrites the buffers that a hiding task has left, unless its seat is still kept. After a cancellation,
-// finishCancel frees them instead, which is faster.
+// wipeAfterHidingTask overwrites the buffers that a hiding (zero-knowledge) task has left, unless its participant state
+// is still kept. After a cancellation, finishCancel frees the buffers instead, which is faster.
 func (s *server) wipeAfterHidingTask() {
 	if s.needsWipe && s.stateSpecID == (spec.ID{}) && s.checkCancelled() == nil {
 		memory.Wipe()
@@ -130,6 +142,9 @@ func (s *server) wipeAfterHidingTask() {
 	}
 }
 
+// buildJournal lists the results that this participant has computed or received. priorWork is the work that the state
+// held before this task. In the message, Spoiled means that the proof was invalid, and Conducted that this participant
+// coordinated the entry's step.
 func (s *server) buildJournal(priorWork shard.Work, invalidProof bool) *internalv1.Journal {
 	entries, totalWork := s.state.Progress()
 	now := s.o.Now()

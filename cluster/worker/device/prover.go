@@ -11,16 +11,20 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// prover is a loaded key, of a built-in family, of a registered circuit or of a program of aggregates.
+// prover proves tasks with one loaded key. Its implementations are familyKeys for a built-in circuit family, circuitKey
+// for a registered (user-defined) circuit, and programKey for the recursive proofs of an aggregate.
 type prover interface {
+	// Make computes a proof, either alone or as the coordinator of o.Group.
 	Make(sp *spec.Spec, witness []byte, o engine.Options) (proof, error)
+	// Help works as a helper in a split proof, for the coordinator at the other end of the stream.
 	Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o engine.Options) error
-	// PeakBytes is the memory for which other keys must make room before a witness is proved.
+	// PeakBytes returns the memory that must be available, if necessary by evicting other keys, to prove the witness.
 	PeakBytes(witness []byte, workers int) int64
+	// Release frees the key.
 	Release()
 }
 
-// proof is the file that a task has made, and the work that it took. A helper's proof is the zero value.
+// proof is the file that a task has made, and its work in trace cells. A helper's proof is the zero value.
 type proof struct {
 	file  []byte
 	cells uint64
@@ -36,11 +40,12 @@ func encodeProof(made *engine.Made, err error) (proof, error) {
 // circuitKey is the prover of a registered circuit.
 type circuitKey struct {
 	custom.JobKey
-	values *mappedFile // nil unless the preprocessed values are large; the key may use them in place
+	values *mappedFile // the memory file of the preprocessed values, or nil; the key may use them in place
 	buffer []uint32    // holds the values that came in a frame, if the key uses them in place
 	// streamed says that the values came through a pipe, so the worker may have to download them for another key.
 	streamed bool
-	// witnessInfo is what the device knows about the witness of the task at hand, without its bytes. It is zero in the list of keys.
+	// witnessInfo describes the running task's witness, except for its bytes. It is set only on the copy of the key
+	// that server.runProver makes for a task, and is zero in the key cache.
 	witnessInfo registered.Witness
 }
 
@@ -85,6 +90,7 @@ func (k familyKeys) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byt
 	return order.Help(stream, o)
 }
 
+// order combines the keys, the spec and the witness into a family.Order, which is a job that is ready to be proved.
 func (k familyKeys) order(sp *spec.Spec, witness []byte, o engine.Options) (*family.Order, error) {
 	order, err := family.OrderOf(k.Keys, sp, witness, o.Device)
 	if err != nil {
@@ -94,5 +100,6 @@ func (k familyKeys) order(sp *spec.Spec, witness []byte, o engine.Options) (*fam
 	return order, nil
 }
 
-// PeakBytes is 0, because room for the variant's largest proof is made whenever a key is loaded.
+// PeakBytes returns 0, because addKey already leaves enough memory for the variant's largest proof whenever a key is
+// loaded.
 func (familyKeys) PeakBytes([]byte, int) int64 { return 0 }

@@ -2,26 +2,28 @@ package device
 
 import "sync"
 
-// Queue holds the pieces of one direction of a stream, so that who puts them never waits: the pipes of a
-// device carry several streams.
+// Queue buffers the pieces of one direction of a stream between two participants of a split proof. Put never blocks,
+// because a device's pipes carry several streams, and one slow reader must not stall the others. Instead, a stream that
+// exceeds its limit is ended. After the end, Put ignores pieces, and Take returns those that are still queued.
 type Queue struct {
-	notify     chan struct{} // of one
+	notify     chan struct{} // capacity 1; wakes Take after a Put
 	limitBytes int
 
 	mu     sync.Mutex // guards the rest
 	pieces [][]byte
-	bytes  int
+	bytes  int // the total length of pieces
 	ended  bool
 }
 
-// NewQueue returns an empty queue with room for a quotient of that size.
+// NewQueue returns an empty queue that can hold a proof's quotient of the given size (see MaxUnreadBytes).
 func NewQueue(quotientBytes int64) *Queue {
 	return &Queue{notify: make(chan struct{}, 1), limitBytes: int(MaxUnreadBytes(quotientBytes))}
 }
 
-// Put adds a piece. An empty one ends the stream, and so does more than any step has.
+// Put adds a piece without copying it. An empty piece ends the stream. So does a piece that would exceed the limit,
+// which is more than any step of a proof sends.
 func (q *Queue) Put(piece []byte) {
-	const overhead = 64
+	const overhead = 64 // bytes charged for each queued piece, so that tiny pieces also reach the limit
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.ended = q.ended || len(piece) == 0 || q.bytes+len(piece)+overhead*len(q.pieces) > q.limitBytes; !q.ended {
@@ -41,7 +43,8 @@ func (q *Queue) Discard() {
 	q.pieces, q.bytes = nil, 0
 }
 
-// Take waits for the next piece; nil after the last. One goroutine at a time calls it.
+// Take waits for the next piece. It returns nil once the stream has ended and is empty. Only one goroutine may call it
+// at a time.
 func (q *Queue) Take() (piece []byte) {
 	for ; ; <-q.notify {
 		q.mu.Lock()

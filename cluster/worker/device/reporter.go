@@ -10,21 +10,22 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// reportDelay is how long a change waits for later changes. Each report wakes the worker, which costs a small
-// proof more than it is worth. The task's answer lists all stages.
+// reportDelay is how long a report is delayed, so that it also covers later changes. Each report wakes the worker,
+// which slows a small proof noticeably. No stage is lost, because the task's answer lists all stages.
 const reportDelay = 250 * time.Millisecond
 
-// reporter tells the worker how far one task has come. It sends the first stage at once, and the latest state after
-// every other change. Errors are ignored, because a broken pipe shows when the answer is written.
+// reporter sends the progress of one task to the worker. It sends the first stage at once. After any change, it sends
+// the latest state within reportDelay. It ignores write errors, because a broken pipe is detected when the answer is
+// written.
 type reporter struct {
 	taskID uint64
 	write  func(Message) error
 
-	mu            sync.Mutex // guards the rest
-	stage         stark.Stage
-	latestAdvance *Advance // nil if the prover does not measure its work
-	steps         *stepLog // nil unless the worker has asked for steps
-	pending       *time.Timer
+	mu            sync.Mutex  // guards the rest
+	stage         stark.Stage // the current stage; empty before the first
+	latestAdvance *Advance    // nil if the prover does not measure its work
+	steps         *stepLog    // nil unless the worker has asked for steps
+	pending       *time.Timer // the timer of the next report; nil if none is scheduled
 }
 
 func (r *reporter) beginStage(stage stark.Stage) {
@@ -43,7 +44,7 @@ func (r *reporter) beginStage(stage stark.Stage) {
 	r.schedule()
 }
 
-// observe is split.Listener.Observe.
+// observe implements split.Listener.OnJournal. It requires that r.steps is set.
 func (r *reporter) observe(journal, underWay []split.Entry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -51,6 +52,7 @@ func (r *reporter) observe(journal, underWay []split.Entry) {
 	r.schedule()
 }
 
+// recordProgress records the fractions of the task's work that are done, and that are done or under way.
 func (r *reporter) recordProgress(done, begun float64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -61,7 +63,7 @@ func (r *reporter) recordProgress(done, begun float64) {
 	}
 }
 
-// schedule arranges a report. The caller holds mu.
+// schedule starts the timer for a report, unless it is already running. The caller must hold r.mu.
 func (r *reporter) schedule() {
 	if r.pending == nil {
 		r.pending = time.AfterFunc(reportDelay, r.send)
@@ -77,12 +79,13 @@ func (r *reporter) send() {
 	r.pending = nil
 	r.writeStage(r.stage)
 	if r.steps != nil {
-		b, _ := proto.Marshal(r.steps.takeReport()) // Every field can be written.
+		b, _ := proto.Marshal(r.steps.takeReport()) // No value of these fields can make it fail.
 		_ = r.write(&Steps{r.taskID, b})
 	}
 }
 
-// writeStage sends a stage after the work so far. From a stage alone, the leader could only guess the work. The caller holds mu.
+// writeStage sends the latest Advance, if any, and then the stage. From a stage alone, the leader could only guess how
+// much work is done. The caller must hold r.mu.
 func (r *reporter) writeStage(stage stark.Stage) {
 	if r.latestAdvance != nil {
 		_ = r.write(r.latestAdvance)

@@ -23,26 +23,26 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// Options say how a device works.
+// Options configure a device's process.
 type Options struct {
 	Threads       int
-	MemoryLimit   int64 // bytes of the process; 0 for none
-	KeyCacheBytes int64 // of memory for keys that are kept beside the one in use; 0 for DefaultKeyCacheBytes
+	MemoryLimit   int64 // bytes for the whole process; 0 for no limit
+	KeyCacheBytes int64 // budget for the cached keys that are not in use; 0 for DefaultKeyCacheBytes
 	Now           func() time.Time
 	GPU           GPU // nil for none
-	// OnTaskStart, if set, is told of each task before it is proved. Tests make a device fail
-	// there.
+	// OnTaskStart, if set, is called before a task is proved. Tests use it to make a device fail.
 	OnTaskStart func(witness []byte)
-	// HeartbeatInterval is the time between two Progress messages, or 0 for none. A worker's device needs them, because the
-	// leader ends a group's part if its device has been silent for one lease period.
+	// HeartbeatInterval is the time between two Progress messages, or 0 for none. A worker's device needs them, because
+	// the leader ends a participant's work on a split proof if its device has been silent for one lease period.
 	HeartbeatInterval time.Duration
 	// OmitDetailFrames leaves out the frames that a worker must ask for with DetailVariable.
 	OmitDetailFrames bool
-	// ReportSteps has the device report the steps of a running task.
+	// ReportSteps enables Steps messages, which list the stages and requests of a running task.
 	ReportSteps bool
-	// ReportKeyProgress has the device report how far it has come with a key.
+	// ReportKeyProgress enables KeyProgress messages while the device computes a key.
 	ReportKeyProgress bool
-	// ReceiveFile receives the memory file of an attached task; see ReceiveFile. Nil refuses such tasks.
+	// ReceiveFile returns the next file that the worker has passed, such as a large witness; see the function
+	// ReceiveFile. If it is nil, a request that needs a file ends Serve with an error.
 	ReceiveFile func() (file *os.File, padding uint64, err error)
 }
 
@@ -56,7 +56,8 @@ func (o *Options) SetDetail(value string) {
 // DefaultHeartbeatInterval is the Options.HeartbeatInterval of a worker's device. It is well below the shortest useful lease period.
 const DefaultHeartbeatInterval = 250 * time.Millisecond
 
-// Serve speaks for a device until the input ends, which is no error.
+// Serve runs a device: it reads the worker's requests from in, handles them one at a time, and writes the answers to
+// out. It returns nil when the input ends between two frames.
 func Serve(in io.Reader, out io.Writer, o Options) error {
 	s := &server{o: o, out: out, cpu: device.NewCPU(o.Threads)}
 	kind := s.cpu.Name()
@@ -79,11 +80,13 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 		defer close(s.witnessOwner.yielded)
 		incoming.readLoop(in)
 	}()
+	// The idle timer fires up to twice after the last request: first to wipe the buffers, and then to free them.
 	idle, wiped := time.NewTimer(idleAfter), false
 	for {
 		select {
 		case <-incoming.notify:
 			for entry, ok := incoming.take(); ok; entry, ok = incoming.take() {
+				// A truncated frame can wrap io.EOF too, but is not a clean end of the input.
 				if errors.Is(entry.err, io.EOF) && !errors.Is(entry.err, ErrFrame) {
 					return nil
 				}
@@ -112,6 +115,12 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 	}
 }
 
+// server is the state of a device's process. Its mutable fields belong to the goroutine of Serve, except for the atomic
+// fields, witnessOwner and out, which the goroutines for input, heartbeats, reports and links also use.
+//
+// Between two requests, the participant state (the data that the device holds of one split proof) is normally empty. It
+// is kept only after a helper has lost its coordinator, so that a later task can resume the proof. keepsStateFor and
+// idleTimeout decide when it is released.
 type server struct {
 	o              Options
 	out            io.Writer
@@ -119,24 +128,26 @@ type server struct {
 	gpu            *timedGPU   // nil for none
 	keys           []loadedKey // most recently used last
 	predictor      proving.Predictor
-	warmedUp       bool  // it has proved a sample
-	calibrationErr error // with a sample: every task is answered with it, for the leader to hear
+	warmedUp       bool  // the process has proved a calibration sample
+	calibrationErr error // the GPU computed a sample wrongly; every task fails with this error, to inform the leader
 	// fastestSample is the time of the fastest sample, and its work as driver.Cells counts it.
 	fastestSample Usage
 
-	state       engine.StateHolder
-	stateSpecID spec.ID // zero while it is empty
-	// stateWitnessReleases release the witnesses of the seat's earlier tasks. The seat may read its traces from there.
+	state       engine.StateHolder // the participant state
+	stateSpecID spec.ID            // the spec of the proof to which state belongs; zero while state is empty
+	// stateWitnessReleases release the witnesses of the tasks that have used state. They are deferred until
+	// releaseState, because the state may still read its traces from those witnesses.
 	stateWitnessReleases []func()
 	witnessOwner         witnessOwner
-	needsWipe            bool                        // a hiding task has run since the buffers were last wiped
+	needsWipe            bool                        // a hiding (zero-knowledge) task has run since the last wipe
 	pendingCancels       atomic.Int32                // the Cancel messages that have arrived and have no answer yet
-	stepCount            atomic.Uint64               // for Progress
-	awaitedRank          atomic.Uint32               // for Progress
-	keyProgress          atomic.Pointer[KeyProgress] // nil unless a key has advanced since the last pulse
+	stepCount            atomic.Uint64               // see Progress.StepCount
+	awaitedRank          atomic.Uint32               // see Progress.AwaitedRank
+	keyProgress          atomic.Pointer[KeyProgress] // nil unless a key has advanced since the last heartbeat
 	writeMu              sync.Mutex                  // guards out
 }
 
+// write sends a message to the worker, without the details that an older worker cannot read. Any goroutine may call it.
 func (s *server) write(m Message) error {
 	if s.o.OmitDetailFrames {
 		switch detailed := m.(type) {
@@ -151,7 +162,8 @@ func (s *server) write(m Message) error {
 	return Write(s.out, m)
 }
 
-// handle does what a message asks. Its errors are those of the pipes: they end the device.
+// handle carries out one request, and writes its answer. A failed request is answered with Failed. handle returns only
+// errors of the pipes, of passed files and of the protocol, which end the process.
 func (s *server) handle(m Message, links *taskLinks) error {
 	if !s.keepsStateFor(m) {
 		s.releaseState()
@@ -176,17 +188,19 @@ func (s *server) handle(m Message, links *taskLinks) error {
 	return fmt.Errorf("%w: kind %d: not a message for a device", ErrFrame, m.kind())
 }
 
-// keepsStateFor reports whether the seat of the last task, with its witness, stays for a message.
+// keepsStateFor reports whether the participant state and the witness of the last task must be kept while m is handled.
+// They are kept for a task that continues the same proof, and for a Leave that does not name the task of that witness.
 func (s *server) keepsStateFor(m Message) bool {
 	switch m := m.(type) {
 	case *Leave:
 		return s.witnessOwner.witnessOfTask(m.ID) == nil
-	case *Task: // A seat that has its witness has no room for another copy.
+	case *Task:
 		return spec.IDOf(m.Spec) == s.stateSpecID && (m.UsesKeptWitness || m.Role&Resumes != 0 && s.witnessOwner.claimedWitness() == nil)
 	}
 	return false
 }
 
+// handleTask proves a task, reports its progress, and answers with Proved or Failed.
 func (s *server) handleTask(t *Task, links *taskLinks) error {
 	release, err := s.openWitness(t)
 	if err != nil {
@@ -206,12 +220,14 @@ func (s *server) handleTask(t *Task, links *taskLinks) error {
 	result, err := s.runProver(t, links, reports, o)
 	reports.stop()
 	s.stateWitnessReleases = append(s.stateWitnessReleases, release)
+	// Only a helper that has lost its coordinator keeps its state, and only if the state does not depend on a memory
+	// file that still belongs to the worker.
 	if dropsState := t.WitnessInFile && s.witnessOwner.claimedWitness() == nil; dropsState || !errors.Is(err, errOrphaned) {
 		s.releaseState()
 	}
 	usage := meter.end()
 	if s.gpu != nil {
-		_ = s.write(s.gpu.takeWorkReport(t.ID)) // as above
+		_ = s.write(s.gpu.takeWorkReport(t.ID)) // A broken pipe is detected when the answer is written.
 		if errors.Is(err, shard.ErrWrong) {
 			s.gpu.Trim() // The fault may lie in what the GPU keeps between proofs.
 		}
@@ -223,6 +239,7 @@ func (s *server) handleTask(t *Task, links *taskLinks) error {
 	return s.write(&Proved{ID: t.ID, Usage: usage, File: result.file})
 }
 
+// runProver finds the task's key, frees memory for the proof, and computes the proof or this device's share of it.
 func (s *server) runProver(t *Task, links *taskLinks, reports *reporter, o engine.Options) (proof, error) {
 	sp, err := spec.Decode(t.Spec)
 	if err = cmp.Or(s.calibrationErr, s.checkCancelled(), err); err != nil {
@@ -242,20 +259,24 @@ func (s *server) runProver(t *Task, links *taskLinks, reports *reporter, o engin
 		o.Device = s.circuitCPU()
 		begin := o.Begin
 		o.Begin = func(stage stark.Stage) {
-			if stage == stark.StagePrepare { // the buffers of a larger job before this one have just been given back
+			// The buffers of a larger, earlier job have just been freed, and must not count as this task's peak.
+			if stage == stark.StagePrepare {
 				resetPeak()
 			}
 			begin(stage)
 		}
 	}
-	// A proof that begins alone holds all its blocks, so the witness adds little. If there is room, the worker keeps the
-	// witness, and can send it to a joiner while this process is busy.
+	// A coordinator that begins alone holds the data of all shards, so the witness adds little. If the memory suffices,
+	// the device does not take the witness over (see Claim). The worker can then send the witness to a joining helper
+	// while this process is busy.
 	workerKeepsWitness := t.Role == Coordinates|AcceptsHelpers && len(t.Cut.Shares) == 1
 	if s.o.MemoryLimit > 0 {
 		needBytes, witnessBytes := k.PeakBytes(t.Witness, o.Device.Workers()), int64(len(t.Witness))
 		if workerKeepsWitness = workerKeepsWitness && needBytes+witnessBytes <= s.o.MemoryLimit; workerKeepsWitness {
 			needBytes += witnessBytes
 		}
+		// A proof that does not fit in normal mode may run in a mode that needs less, so its evictions wait until the
+		// engine has chosen the mode. lookUpKey has moved the task's own key to the end, where freeMemory leaves it.
 		if t.Role == Whole && needBytes > s.o.MemoryLimit {
 			o.FreeMemory = s.freeMemoryForMode
 		} else {
@@ -282,7 +303,8 @@ func (s *server) runProver(t *Task, links *taskLinks, reports *reporter, o engin
 // CircuitThreads is the number of threads for which registered.Prepare predicts the memory of a job.
 const CircuitThreads = driver.PlannedWorkers
 
-// circuitCPU proves registered circuits. With more threads, a job could need more memory than the leader planned.
+// circuitCPU returns the CPU device for registered (user-defined) circuits, which has at most CircuitThreads threads.
+// With more threads, a job could need more memory than the leader planned.
 func (s *server) circuitCPU() *device.CPU {
 	return device.NewCPU(min(s.cpu.Workers(), CircuitThreads))
 }

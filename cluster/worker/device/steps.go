@@ -8,7 +8,9 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// stepLog collects the stages and the requests of a running task between two reports. Its reporter guards it.
+// stepLog collects the steps of a running task between two reports, for the job's live timeline. A step is either a
+// stage of the proof, or a request by which the coordinator of a split proof has a participant compute some shards.
+// reporter.mu guards all fields.
 type stepLog struct {
 	now   func() time.Time
 	began time.Time // when the task began
@@ -16,6 +18,7 @@ type stepLog struct {
 	stage  *internalv1.PartStep   // the stage that is under way, or nil
 	stages []*internalv1.PartStep // the stages that have ended since the last report
 
+	// journal has an entry for each shard's result so far, and only grows. underWay has the shards being computed.
 	journal, underWay []split.Entry
 	reportedCount     int // the number of journal entries in earlier reports
 }
@@ -33,7 +36,8 @@ func (l *stepLog) beginStage(stage stark.Stage) {
 	l.stage = &internalv1.PartStep{Name: string(stage), StartUs: at}
 }
 
-// takeReport returns the next report. It is valid until the next call of begin.
+// takeReport returns the steps that have ended since the last report, and all steps that are under way. The result is
+// valid until the next call of beginStage, which modifies the current stage's step.
 func (l *stepLog) takeReport() *internalv1.PartSteps {
 	fresh := l.journal[min(l.reportedCount, len(l.journal)):]
 	m := &internalv1.PartSteps{AgeUs: l.microsSinceStart(l.now()), Ended: append(l.stages, l.groupByRequest(fresh)...), UnderWay: l.groupByRequest(l.underWay)}
@@ -44,7 +48,9 @@ func (l *stepLog) takeReport() *internalv1.PartSteps {
 	return m
 }
 
-// groupByRequest joins the entries of each request into one step. It leaves out what the device has computed as a helper.
+// groupByRequest merges the entries of each request, one for each shard, into one step. Adjacent entries belong to the
+// same request if they have the same participant, start time and reason for a move. It skips the entries that this
+// device has computed as a helper, for which Conducted is false. A step's Seat is the rank of the participant.
 func (l *stepLog) groupByRequest(entries []split.Entry) (steps []*internalv1.PartStep) {
 	var last split.Entry
 	for _, e := range entries {

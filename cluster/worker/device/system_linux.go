@@ -8,13 +8,13 @@ import (
 	"strconv"
 )
 
-// resetPeak makes the peak of this process's memory what it is now.
+// resetPeak resets the kernel's record of this process's peak resident memory to the current size.
 func resetPeak() {
-	// Without the right to, peaks are those of the process's whole life.
+	// If the write is not permitted, peakBytes returns the peak of the process's whole life.
 	_ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0)
 }
 
-// peakBytes is the most that this process has had in memory, 0 if nobody knows.
+// peakBytes returns this process's peak resident memory since resetPeak, or 0 if it is unknown.
 func peakBytes() uint64 {
 	b, err := os.ReadFile("/proc/self/status")
 	if err != nil {

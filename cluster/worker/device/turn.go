@@ -8,14 +8,16 @@ import (
 	"time"
 )
 
-// The processes that share a GPU take turns at the longest steps of a proof (docs/internals/worker.md). The turn is a lock on a
-// file that they all inherit, so the operating system takes it back from a process that dies.
+// The processes that share a GPU take turns at the longest steps of a proof. Otherwise their proofs would synchronise,
+// and would all leave the GPU idle at the same time (docs/internals/worker.md). The turn is a lock on a file that they
+// all inherit, so the operating system releases it if a process dies. It only improves throughput: a process that
+// cannot get the turn in time continues without it.
 
 // turnLockFD is the descriptor of that file in a device's process.
 const turnLockFD = 4
 
-// NewTurnFile returns a file for the processes of one GPU. It is the end of a pipe, which needs no writable
-// folder. Linux can lock it; on other systems the processes go without turns.
+// NewTurnFile returns the file that the processes of one GPU lock. It is one end of a pipe, so it needs no writable
+// directory. Linux can lock a pipe; on other systems the processes run without turns.
 func NewTurnFile() (*os.File, error) {
 	unused, file, err := os.Pipe()
 	if err != nil {
@@ -24,20 +26,22 @@ func NewTurnFile() (*os.File, error) {
 	return file, unused.Close()
 }
 
-// TurnLock is one process's access to the turn.
+// TurnLock is one process's handle on the lock of the shared file.
 type TurnLock struct {
 	fd        uintptr
 	timeout   time.Duration
 	requestMu sync.Mutex // held from the request for the file's lock until that lock is released
 }
 
-// InheritedTurnLock returns the turn on the file that the worker has passed to this process. Take waits for at most the given time.
+// InheritedTurnLock returns the lock on the file that the worker has passed to this process. Take waits for at most
+// timeout.
 func InheritedTurnLock(timeout time.Duration) *TurnLock {
 	return &TurnLock{fd: turnLockFD, timeout: timeout}
 }
 
-// Take waits until the process has the turn, or has waited for too long. It does not wait while a request
-// that took too long is still unanswered. The caller must call give once.
+// Take waits until the process has the turn, or until the timeout. It returns at once, without the turn, while an
+// earlier request of this process is still waiting for the lock or holding it. In every case, the caller must call
+// release once.
 func (t *TurnLock) Take() (release func()) {
 	if !t.requestMu.TryLock() {
 		return func() {}
@@ -56,6 +60,7 @@ func (t *TurnLock) Take() (release func()) {
 	case <-granted:
 		return unlock
 	case <-time.After(t.timeout):
+		// The blocked system call cannot be cancelled, so release the lock as soon as it is granted.
 		go unlock()
 		return func() {}
 	}

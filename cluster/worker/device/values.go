@@ -7,7 +7,8 @@ import (
 	"rpp-node/prover/driver"
 )
 
-// loadStreamed is loadCircuit for preprocessed values that come through a pipe.
+// loadStreamed computes the key of a registered (user-defined) circuit whose preprocessed values come through a pipe,
+// and answers with Held or Failed. The values are read directly into the key, so they need no memory file.
 func (s *server) loadStreamed(l *LoadCircuit) error {
 	if s.o.ReceiveFile == nil {
 		return fmt.Errorf("%w: this device takes no files", ErrFrame)
@@ -29,7 +30,8 @@ func (s *server) loadStreamed(l *LoadCircuit) error {
 	return s.addKey(loadedKey{fingerprint: l.Fingerprint, prover: circuitKey{JobKey: jobKey, streamed: true}}, &Load{})
 }
 
-// valuesStream remembers why the values have not arrived, and ends when the request is cancelled.
+// valuesStream reads the preprocessed values from the pipe, and fails once the request is cancelled. It records the
+// error of the last read, so that loadStreamed can distinguish a failed transfer from an invalid circuit.
 type valuesStream struct {
 	server *server
 	pipe   io.Reader
