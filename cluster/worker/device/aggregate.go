@@ -47,7 +47,8 @@ func decodeChildren(witness []byte, n int) ([][]byte, error) {
 	for i := range children {
 		children[i] = r.take(r.count(r.u32(), len(witness)))
 	}
-	if r.End(); r.Err() != nil {
+	r.End()
+	if r.Err() != nil {
 		return nil, fmt.Errorf("%w: it does not consist of the proofs of %d children", proving.ErrDigest, n)
 	}
 	return children, nil

@@ -33,7 +33,8 @@ func (s *server) calibrate(c *Calibrate) error {
 		s.calibrationErr = err // A GPU that has computed a wrong result must not prove any task.
 	}
 	if s.gpu != nil {
-		if w := s.gpu.takeWorkReport(0); w.Failure != "" {
+		w := s.gpu.takeWorkReport(0)
+		if w.Failure != "" {
 			err = errors.New(w.Failure)
 			_ = s.write(w) // A broken pipe is detected when the answer is written.
 		}
@@ -87,10 +88,12 @@ func (s *server) measure(sample string) (Usage, error) {
 	bits := profile.QueryPoWBits
 	profile.QueryPoWBits = 0
 	k := &family.Keys{}
-	if k.VK, err = derive.Verifying(p.Variant, profile, merkle.Poseidon2, s.cpu); err != nil {
+	k.VK, err = derive.Verifying(p.Variant, profile, merkle.Poseidon2, s.cpu)
+	if err != nil {
 		return Usage{}, err
 	}
-	if k.PK, err = derive.Proving(k.VK, p.Variant.Circuit(), 0, s.cpu); err != nil {
+	k.PK, err = derive.Proving(k.VK, p.Variant.Circuit(), 0, s.cpu)
+	if err != nil {
 		return Usage{}, err
 	}
 	defer k.Release()
@@ -102,7 +105,7 @@ func (s *server) measure(sample string) (Usage, error) {
 	var usage Usage
 	var logHeights []int
 	// The first proof of a process only warms the process up, so that proof is repeated.
-	for isTimedRun := false; !isTimedRun; s.warmedUp = true {
+	for isTimedRun := false; !isTimedRun; {
 		isTimedRun = s.warmedUp
 		m := newMeter(s.o.Now)
 		o := s.engineOptions(func(stage stark.Stage) { m.beginStage(stage) })
@@ -113,6 +116,7 @@ func (s *server) measure(sample string) (Usage, error) {
 			return usage, err
 		}
 		usage.Cells, logHeights = made.Cells, made.File.LogHeights
+		s.warmedUp = true
 	}
 	grind, err := s.meanGrindTime(k.PK.Sys, bits)
 	usage.Wall += grind

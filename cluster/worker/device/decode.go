@@ -79,8 +79,12 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 			t.Cut.Shares = append(t.Cut.Shares, r.take(int(r.u8()))...)
 			r.require(t.kind() == k) // A task that fits KindGroupTask must use that kind.
 		}
-		if role, links := t.Role&^Resumes, int(t.LinkCount)-int(boolByte(t.Cut.Relayed)); k == KindGroupTask || k == KindCutGroupTask {
-			r.require(role&^AcceptsHelpers == Coordinates && links >= 0 || role == Helps && links == 1)
+		if k == KindGroupTask || k == KindCutGroupTask {
+			role := t.Role &^ Resumes
+			peerLinks := int(t.LinkCount) - int(boolByte(t.Cut.Relayed)) // the links other than the relay
+			validCoordinator := role&^AcceptsHelpers == Coordinates && peerLinks >= 0
+			validHelper := role == Helps && peerLinks == 1
+			r.require(validCoordinator || validHelper)
 		}
 		t.Spec = r.take(r.count(r.u32(), spec.MaxBytes))
 		if !t.WitnessInFile && !t.UsesKeptWitness {
@@ -128,7 +132,8 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 	default:
 		return nil, fmt.Errorf("%w: kind %d", ErrFrame, k)
 	}
-	if r.End(); r.Err() != nil {
+	r.End()
+	if r.Err() != nil {
 		return nil, fmt.Errorf("%w: kind %d: malformed or non-canonical encoding", ErrFrame, k)
 	}
 	return m, nil

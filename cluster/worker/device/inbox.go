@@ -88,7 +88,8 @@ func (b *inbox) readLoop(in io.Reader) {
 				latest = b.newLinks(m)
 			}
 		}
-		if b.put(inboxEntry{m, err, latest}); err != nil {
+		b.put(inboxEntry{m, err, latest})
+		if err != nil {
 			latest.closeAll()
 			return
 		}
@@ -100,12 +101,13 @@ func (b *inbox) put(entry inboxEntry) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if drop, ok := entry.message.(*Drop); ok {
-		b.pending = slices.DeleteFunc(b.pending, func(w inboxEntry) bool {
-			t, ok := w.message.(*Task)
-			if ok = ok && t.ID == drop.ID; ok {
+		b.pending = slices.DeleteFunc(b.pending, func(queued inboxEntry) bool {
+			t, isTask := queued.message.(*Task)
+			isDropped := isTask && t.ID == drop.ID
+			if isDropped {
 				clear(t.Witness)
 			}
-			return ok
+			return isDropped
 		})
 		return
 	}

@@ -185,7 +185,8 @@ func (s *server) freeMemory(needBytes int64, inUse int) {
 			break
 		}
 		// ContainsFunc stops at the first key that shrinks. A key is evicted only if no key can shrink.
-		if !slices.ContainsFunc(others, loadedKey.shrink) {
+		shrunk := slices.ContainsFunc(others, loadedKey.shrink)
+		if !shrunk {
 			evicted = append(evicted, s.keys[0].id())
 			s.evict(0)
 		}
@@ -231,7 +232,8 @@ func (s *server) addKey(k loadedKey, request *Load) error {
 		s.evict(slices.IndexFunc(s.keys, func(k loadedKey) bool { return k.id() == oldest }))
 	}
 	for !s.fitsMemoryLimit(s.keys) {
-		if !slices.ContainsFunc(s.keys, loadedKey.shrink) {
+		shrunk := slices.ContainsFunc(s.keys, loadedKey.shrink)
+		if !shrunk {
 			s.evict(0)
 		}
 	}
@@ -288,13 +290,17 @@ func (s *server) budgetedKeys(keys []loadedKey) []loadedKey {
 func (s *server) fitsKeyBudget(keys []loadedKey) bool {
 	counted := s.budgetedKeys(keys)
 	total := totalKeyBytes(counted)
-	return len(keys) <= MaxKeys && !slices.ContainsFunc(counted, func(k loadedKey) bool { return total-k.sizeBytes() > s.o.keyCacheLimit() })
+	othersExceedBudget := func(inUse loadedKey) bool { return total-inUse.sizeBytes() > s.o.keyCacheLimit() }
+	return len(keys) <= MaxKeys && !slices.ContainsFunc(counted, othersExceedBudget)
 }
 
 // fitsMemoryLimit reports whether, for each key, all other keys fit the memory limit beside that key's largest proof.
 func (s *server) fitsMemoryLimit(keys []loadedKey) bool {
 	total := totalKeyBytes(keys)
-	return s.o.MemoryLimit <= 0 || !slices.ContainsFunc(keys, func(k loadedKey) bool { return total-k.sizeBytes() > max(s.o.MemoryLimit-k.peakBytes, 0) })
+	othersExceedLimit := func(inUse loadedKey) bool {
+		return total-inUse.sizeBytes() > max(s.o.MemoryLimit-inUse.peakBytes, 0)
+	}
+	return s.o.MemoryLimit <= 0 || !slices.ContainsFunc(keys, othersExceedLimit)
 }
 
 // keyCacheLimit returns the budget, in bytes, for the keys that are not in use.
@@ -322,7 +328,12 @@ func (s *server) decodeKey(l *Load) (loadedKey, error) {
 		pk.Release()
 		return loadedKey{}, fmt.Errorf("got key %s of %s/%s, but requested %x of %.64q/%.64q", fp, vk.Family, vk.Variant, l.Fingerprint, l.Family, l.Variant)
 	}
-	k := loadedKey{l.Fingerprint, l.ChainID, keyProgramBytes + keyExpansionFactor*int64(len(l.Blob)), 0, familyKeys{&proving.Keys{VK: vk, PK: pk}}}
+	k := loadedKey{
+		fingerprint: l.Fingerprint,
+		chainID:     l.ChainID,
+		bytes:       keyProgramBytes + keyExpansionFactor*int64(len(l.Blob)),
+		prover:      familyKeys{&proving.Keys{VK: vk, PK: pk}},
+	}
 	if s.o.MemoryLimit > 0 {
 		cost, err := s.predictor.Cost(&spec.Spec{Family: vk.Family, Variant: vk.Variant, Profile: vk.Profile.Name, Hash: vk.Hash.String()}, s.cpu.Workers())
 		if err != nil {

@@ -14,7 +14,11 @@ import (
 func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeListener func()) {
 	// The channel closed signals that the proof admits no more helpers, and ended that the task is over.
 	joiners, closed, ended := make(chan driver.Joiner), make(chan struct{}), make(chan struct{})
-	listener = &driver.Listener{Joins: joiners, OnResult: func() { s.stepCount.Add(1) }, OnClose: sync.OnceFunc(func() { close(closed) })}
+	listener = &driver.Listener{
+		Joins:    joiners,
+		OnResult: func() { s.stepCount.Add(1) },
+		OnClose:  sync.OnceFunc(func() { close(closed) }),
+	}
 	listener.OnWait = func(rank int) { s.awaitedRank.Store(uint32(rank)) }
 	var forwarder sync.WaitGroup
 	forwarder.Go(func() {
@@ -47,7 +51,9 @@ func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeLis
 // yet.
 func (s *server) startHeartbeat(m Message) (stop func()) {
 	_, isLeave := m.(*Leave)
-	if t, ok := m.(*Task); s.o.HeartbeatInterval == 0 || isLeave || ok && t.Role == Whole {
+	t, isTask := m.(*Task)
+	isWholeProof := isTask && t.Role == Whole
+	if s.o.HeartbeatInterval == 0 || isLeave || isWholeProof {
 		return func() {}
 	}
 	ticker, stopped := time.NewTicker(s.o.HeartbeatInterval), make(chan struct{})
@@ -58,8 +64,9 @@ func (s *server) startHeartbeat(m Message) (stop func()) {
 			case <-ticker.C:
 				// A broken pipe is detected when the answer is written.
 				_ = s.write(&Progress{StepCount: s.stepCount.Load(), AwaitedRank: uint8(s.awaitedRank.Load())})
-				if key := s.keyProgress.Swap(nil); key != nil && s.o.ReportKeyProgress {
-					_ = s.write(key)
+				keyProgress := s.keyProgress.Swap(nil)
+				if keyProgress != nil && s.o.ReportKeyProgress {
+					_ = s.write(keyProgress)
 				}
 			case <-stopped:
 				return

@@ -304,7 +304,8 @@ func (m *Load) kind() Kind {
 }
 
 func (m *Task) kind() Kind {
-	if m.Role != Whole && (m.WitnessInFile || m.UsesKeptWitness || m.Cut.LogShards > 0) {
+	witnessOutsideFrame := m.WitnessInFile || m.UsesKeptWitness
+	if m.Role != Whole && (witnessOutsideFrame || m.Cut.LogShards > 0) {
 		return KindCutGroupTask
 	}
 	if m.Role != Whole {

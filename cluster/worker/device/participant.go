@@ -46,7 +46,8 @@ type linkStream struct {
 
 func (l *linkStream) Read(b []byte) (int, error) {
 	if len(l.unread) == 0 {
-		if l.unread = l.in.Take(); l.unread == nil {
+		l.unread = l.in.Take()
+		if l.unread == nil {
 			return 0, io.EOF
 		}
 	}
@@ -80,20 +81,26 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 	s.stateSpecID = sp.ID()
 	g := &engine.Group{State: &s.state, Clock: &proving.Clock{Now: s.o.Now, After: time.After}}
 	o.Group = g
-	if o.Plan.LogShards = int(t.Cut.LogShards); t.Cut.LogShards > 0 {
+	o.Plan.LogShards = int(t.Cut.LogShards)
+	if t.Cut.LogShards > 0 {
 		o.Plan.Even = !t.Cut.Accelerated
 	}
 	for _, shards := range t.Cut.Shares {
 		g.Shares = append(g.Shares, int(shards))
 	}
-	if last := len(in) - 1; t.Cut.Relayed {
-		g.Relay, in = &linkStream{server: s, taskID: t.ID, link: uint8(last), in: in[last]}, in[:last]
+	if t.Cut.Relayed {
+		last := len(in) - 1
+		g.Relay = &linkStream{server: s, taskID: t.ID, link: uint8(last), in: in[last]}
+		in = in[:last]
 	}
 	// A resumed proof already has work in its state, which the journal reports separately.
 	_, priorWork := s.state.Progress()
 	if t.Role&Helps != 0 {
 		l := &linkStream{server: s, taskID: t.ID, in: in[0]}
-		if err = k.Help(l, sp, t.Witness, o); err != nil && !errors.Is(err, shard.ErrWrong) && (l.closed.Load() || errors.Is(err, shard.ErrPlan)) {
+		err = k.Help(l, sp, t.Witness, o)
+		// A wrong result of this device's GPU is reported as such, even if the link has been closed too.
+		mayBeOrphaned := err != nil && !errors.Is(err, shard.ErrWrong)
+		if mayBeOrphaned && (l.closed.Load() || errors.Is(err, shard.ErrPlan)) {
 			err = errOrphaned
 		}
 	} else {
@@ -110,8 +117,10 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 		}
 		result, err = k.Make(sp, t.Witness, o)
 	}
+	journal := s.buildJournal(priorWork, errors.Is(err, proving.ErrFault))
 	// The journal of a coordinator that began alone and used no helper would say no more than the task's stages.
-	if journal := s.buildJournal(priorWork, errors.Is(err, proving.ErrFault)); t.Role != Coordinates|AcceptsHelpers || len(in) > 0 || usedHelperResult(journal) {
+	beganAlone := t.Role == Coordinates|AcceptsHelpers && len(in) == 0
+	if !beganAlone || usedHelperResult(journal) {
 		b, _ := proto.Marshal(journal) // No value of these fields can make it fail.
 		_ = s.write(&Journal{b})
 	}

@@ -26,8 +26,13 @@ func (q *Queue) Put(piece []byte) {
 	const overhead = 64 // bytes charged for each queued piece, so that tiny pieces also reach the limit
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.ended = q.ended || len(piece) == 0 || q.bytes+len(piece)+overhead*len(q.pieces) > q.limitBytes; !q.ended {
-		q.pieces, q.bytes = append(q.pieces, piece), q.bytes+len(piece)
+	exceedsLimit := q.bytes+len(piece)+overhead*len(q.pieces) > q.limitBytes
+	if len(piece) == 0 || exceedsLimit {
+		q.ended = true
+	}
+	if !q.ended {
+		q.pieces = append(q.pieces, piece)
+		q.bytes += len(piece)
 	}
 	select {
 	case q.notify <- struct{}{}:

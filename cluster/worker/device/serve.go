@@ -195,7 +195,14 @@ func (s *server) keepsStateFor(m Message) bool {
 	case *Leave:
 		return s.witnessOwner.witnessOfTask(m.ID) == nil
 	case *Task:
-		return spec.IDOf(m.Spec) == s.stateSpecID && (m.UsesKeptWitness || m.Role&Resumes != 0 && s.witnessOwner.claimedWitness() == nil)
+		if spec.IDOf(m.Spec) != s.stateSpecID {
+			return false
+		}
+		if m.UsesKeptWitness {
+			return true
+		}
+		// The task brings its own witness. A state that has taken a witness over has no memory for a second copy.
+		return m.Role&Resumes != 0 && s.witnessOwner.claimedWitness() == nil
 	}
 	return false
 }
@@ -222,7 +229,8 @@ func (s *server) handleTask(t *Task, links *taskLinks) error {
 	s.stateWitnessReleases = append(s.stateWitnessReleases, release)
 	// Only a helper that has lost its coordinator keeps its state, and only if the state does not depend on a memory
 	// file that still belongs to the worker.
-	if dropsState := t.WitnessInFile && s.witnessOwner.claimedWitness() == nil; dropsState || !errors.Is(err, errOrphaned) {
+	workerOwnsFile := t.WitnessInFile && s.witnessOwner.claimedWitness() == nil
+	if workerOwnsFile || !errors.Is(err, errOrphaned) {
 		s.releaseState()
 	}
 	usage := meter.end()
@@ -242,7 +250,8 @@ func (s *server) handleTask(t *Task, links *taskLinks) error {
 // runProver finds the task's key, frees memory for the proof, and computes the proof or this device's share of it.
 func (s *server) runProver(t *Task, links *taskLinks, reports *reporter, o engine.Options) (proof, error) {
 	sp, err := spec.Decode(t.Spec)
-	if err = cmp.Or(s.calibrationErr, s.checkCancelled(), err); err != nil {
+	err = cmp.Or(s.calibrationErr, s.checkCancelled(), err)
+	if err != nil {
 		return proof{}, err
 	}
 	if t.UsesKeptWitness && t.Witness == nil {
@@ -272,7 +281,8 @@ func (s *server) runProver(t *Task, links *taskLinks, reports *reporter, o engin
 	workerKeepsWitness := t.Role == Coordinates|AcceptsHelpers && len(t.Cut.Shares) == 1
 	if s.o.MemoryLimit > 0 {
 		needBytes, witnessBytes := k.PeakBytes(t.Witness, o.Device.Workers()), int64(len(t.Witness))
-		if workerKeepsWitness = workerKeepsWitness && needBytes+witnessBytes <= s.o.MemoryLimit; workerKeepsWitness {
+		workerKeepsWitness = workerKeepsWitness && needBytes+witnessBytes <= s.o.MemoryLimit
+		if workerKeepsWitness {
 			needBytes += witnessBytes
 		}
 		// A proof that does not fit in normal mode may run in a mode that needs less, so its evictions wait until the

@@ -57,7 +57,8 @@ func (l *stepLog) groupByRequest(entries []split.Entry) (steps []*internalv1.Par
 		if !e.Conducted {
 			continue
 		}
-		if len(steps) == 0 || e.By != last.By || !e.From.Equal(last.From) || e.Moved != last.Moved {
+		sameRequest := e.By == last.By && e.From.Equal(last.From) && e.Moved == last.Moved
+		if len(steps) == 0 || !sameRequest {
 			steps = append(steps, &internalv1.PartStep{
 				Name: e.Name, StartUs: l.microsSinceStart(e.From), TookUs: uint64(max(e.To.Sub(e.From).Microseconds(), 0)), Seat: uint32(e.By), Moved: string(e.Moved),
 			})

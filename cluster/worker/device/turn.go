@@ -43,7 +43,8 @@ func InheritedTurnLock(timeout time.Duration) *TurnLock {
 // earlier request of this process is still waiting for the lock or holding it. In every case, the caller must call
 // release once.
 func (t *TurnLock) Take() (release func()) {
-	if !t.requestMu.TryLock() {
+	locked := t.requestMu.TryLock()
+	if !locked {
 		return func() {}
 	}
 	granted := make(chan struct{})
