@@ -75,7 +75,7 @@ type Load struct {
 	Family, Variant string
 	Blob            []byte
 	// IsPreload marks a key that no task is waiting for. The device keeps such a key only if it need not evict any key
-	// except those in Evictable, which must be empty for any other key. These two fields select the frame's kind.
+	// except those in Evictable. Evictable is empty unless IsPreload is set. These two fields select the frame's kind.
 	IsPreload bool
 	Evictable []KeyID
 }

@@ -27,8 +27,8 @@ import (
 const StateRetention = 15 * time.Second
 
 // witnessRetention replaces StateRetention if the participant state has the only copy of its witness. The worker
-// normally sends a Leave much earlier, but it may have reserved that witness for an assignment that still waits for its
-// coordinator.
+// normally sends a Leave much earlier, but it may have reserved that witness for a helper's task that is still waiting
+// for its coordinator.
 const witnessRetention = 4 * StateRetention
 
 var errOrphaned = errors.New("device: lost the connection to the coordinator")
