@@ -65,19 +65,21 @@ func newAdmission(largeBytes int64) *admission {
 }
 
 func (a *admission) poolFor(c callClass, role identity.Role) *pool {
-	l := a.pools[poolKey{c, role}]
-	if l == nil {
-		slots, receivedBytes := int64(a.limits[c].slots), a.limits[c].bytes
-		l = &pool{
-			slots: share.Pool{Size: slots, Spare: slots / 4}, receivedBytes: &share.Pool{Size: receivedBytes, Spare: receivedBytes / 8},
-			declaredBytes: share.Pool{Size: 1 << 62}, callsByCaller: map[identity.NodeID]int{},
+	p := a.pools[poolKey{c, role}]
+	if p == nil {
+		slots, bodyBytes := int64(a.limits[c].slots), a.limits[c].bytes
+		p = &pool{
+			slots:         share.Pool{Size: slots, Spare: slots / 4},
+			receivedBytes: &share.Pool{Size: bodyBytes, Spare: bodyBytes / 8},
+			declaredBytes: share.Pool{Size: 1 << 62},
+			callsByCaller: map[identity.NodeID]int{},
 		}
 		if c == classLarge {
-			l.receivedBytes = &a.largeBodyBytes
+			p.receivedBytes = &a.largeBodyBytes
 		}
-		a.pools[poolKey{c, role}] = l
+		a.pools[poolKey{c, role}] = p
 	}
-	return l
+	return p
 }
 
 // partyOf names whose share a call takes: that of a tenant, of a worker, or of an auditor.
@@ -106,71 +108,75 @@ type permit struct {
 func (a *admission) acquire(c callClass, who identity.Identity) (*permit, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	limits, l, party := a.limits[c], a.poolFor(c, who.Role), partyOf(who)
+	limits, p, party := a.limits[c], a.poolFor(c, who.Role), partyOf(who)
 	switch {
-	case limits.perCaller > 0 && l.callsByCaller[who.ID] >= limits.perCaller:
+	case limits.perCaller > 0 && p.callsByCaller[who.ID] >= limits.perCaller:
 		return nil, overloadError("this caller already has %d calls of this class in progress", limits.perCaller)
-	case party != share.Privileged && l.slots.Held(party) >= l.slots.Size/2:
-		return nil, overloadError("this tenant already has %d calls of this class in progress", l.slots.Held(party))
-	case !l.slots.Take(party, 1):
-		return nil, overloadError("%d calls of this class are already in progress", l.slots.Used())
+	case party != share.Privileged && p.slots.Held(party) >= p.slots.Size/2:
+		return nil, overloadError("this tenant already has %d calls of this class in progress", p.slots.Held(party))
 	}
-	l.callsByCaller[who.ID]++
-	return &permit{admission: a, pool: l, caller: who.ID, party: party}, nil
+	taken := p.slots.Take(party, 1)
+	if !taken {
+		return nil, overloadError("%d calls of this class are already in progress", p.slots.Used())
+	}
+	p.callsByCaller[who.ID]++
+	return &permit{admission: a, pool: p, caller: who.ID, party: party}, nil
 }
 
 // release gives back the slot and the bytes.
-func (t *permit) release() {
-	t.admission.mu.Lock()
-	defer t.admission.mu.Unlock()
-	l := t.pool
-	l.slots.Release(t.party, 1)
-	l.receivedBytes.Release(t.party, t.receivedBytes)
-	l.declaredBytes.Release(t.party, t.declaredBytes)
-	if l.callsByCaller[t.caller]--; l.callsByCaller[t.caller] == 0 {
-		delete(l.callsByCaller, t.caller)
+func (p *permit) release() {
+	p.admission.mu.Lock()
+	defer p.admission.mu.Unlock()
+	p.pool.slots.Release(p.party, 1)
+	p.pool.receivedBytes.Release(p.party, p.receivedBytes)
+	p.pool.declaredBytes.Release(p.party, p.declaredBytes)
+	p.pool.callsByCaller[p.caller]--
+	if p.pool.callsByCaller[p.caller] == 0 {
+		delete(p.pool.callsByCaller, p.caller)
 	}
 }
 
 // declareBytes takes the declared length of the body, and refuses a body that would not fit now.
-func (t *permit) declareBytes(bytes int64) error {
-	t.admission.mu.Lock()
-	defer t.admission.mu.Unlock()
-	if !t.pool.receivedBytes.Fits(t.party, bytes) {
-		return t.errBytesExhausted()
+func (p *permit) declareBytes(bytes int64) error {
+	p.admission.mu.Lock()
+	defer p.admission.mu.Unlock()
+	if !p.pool.receivedBytes.Fits(p.party, bytes) {
+		return p.errBytesExhausted()
 	}
-	return t.chargeDeclared(bytes)
+	return p.chargeDeclared(bytes)
 }
 
 // addReceivedBytes takes room for bytes that have been read.
-func (t *permit) addReceivedBytes(bytes int64) error {
-	t.admission.mu.Lock()
-	defer t.admission.mu.Unlock()
-	if undeclared := t.receivedBytes + bytes - t.declaredBytes; undeclared > 0 {
-		if err := t.chargeDeclared(undeclared); err != nil {
+func (p *permit) addReceivedBytes(bytes int64) error {
+	p.admission.mu.Lock()
+	defer p.admission.mu.Unlock()
+	if undeclared := p.receivedBytes + bytes - p.declaredBytes; undeclared > 0 {
+		if err := p.chargeDeclared(undeclared); err != nil {
 			return err
 		}
 	}
-	if !t.pool.receivedBytes.Take(t.party, bytes) {
-		return t.errBytesExhausted()
+	taken := p.pool.receivedBytes.Take(p.party, bytes)
+	if !taken {
+		return p.errBytesExhausted()
 	}
-	t.receivedBytes += bytes
+	p.receivedBytes += bytes
 	return nil
 }
 
 // chargeDeclared counts bytes against the party's half. A party's only body may be larger than that.
-func (t *permit) chargeDeclared(bytes int64) error {
-	held, half := t.pool.declaredBytes.Held(t.party), t.pool.receivedBytes.Size/2
-	if t.party != share.Privileged && held > t.declaredBytes && held+bytes > half {
+func (p *permit) chargeDeclared(bytes int64) error {
+	held, half := p.pool.declaredBytes.Held(p.party), p.pool.receivedBytes.Size/2
+	hasOtherBodies := held > p.declaredBytes
+	if p.party != share.Privileged && hasOtherBodies && held+bytes > half {
 		return overloadError("this tenant's request bodies fill its share of %d MiB", half>>20)
 	}
-	t.pool.declaredBytes.Take(t.party, bytes)
-	t.declaredBytes += bytes
+	p.pool.declaredBytes.Take(p.party, bytes)
+	p.declaredBytes += bytes
 	return nil
 }
 
-func (t *permit) errBytesExhausted() error {
-	return overloadError("request bodies fill the %d MiB that are reserved for them", t.pool.receivedBytes.Size>>20)
+func (p *permit) errBytesExhausted() error {
+	return overloadError("request bodies fill the %d MiB that are reserved for them", p.pool.receivedBytes.Size>>20)
 }
 
 // heldBytes is how many bytes of bodies are in memory.
@@ -178,9 +184,9 @@ func (a *admission) heldBytes() int64 {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	sum := a.largeBodyBytes.Used()
-	for key, l := range a.pools {
+	for key, p := range a.pools {
 		if key.class != classLarge {
-			sum += l.receivedBytes.Used()
+			sum += p.receivedBytes.Used()
 		}
 	}
 	return sum

@@ -38,7 +38,8 @@ func (b *limitedBody) Read(p []byte) (int, error) {
 		}
 	}
 	if b.minRate != nil {
-		if err = b.minRate.afterRead(n, err); err != nil {
+		err = b.minRate.afterRead(n, err)
+		if err != nil {
 			b.minRate = nil
 		}
 	}
@@ -58,17 +59,17 @@ func (r *route) bodyLimit(contentType string) int64 {
 }
 
 // limitBody wraps the body of a call that is not a stream of requests. The ticket holds its bytes.
-func limitBody(w *responseWriter, r *http.Request, rt *route, t *permit) error {
+func limitBody(w *responseWriter, r *http.Request, rt *route, p *permit) error {
 	limit := rt.bodyLimit(r.Header.Get("Content-Type"))
 	if r.ContentLength > limit {
 		return tooBigError(limit)
 	}
 	if r.ContentLength > 0 { // known: refuse before a byte is read
-		if err := t.declareBytes(r.ContentLength); err != nil {
+		if err := p.declareBytes(r.ContentLength); err != nil {
 			return err
 		}
 	}
-	b := &limitedBody{ReadCloser: r.Body, remainingBytes: limit, limitBytes: limit, admit: t.addReceivedBytes}
+	b := &limitedBody{ReadCloser: r.Body, remainingBytes: limit, limitBytes: limit, admit: p.addReceivedBytes}
 	if rt.class != classStream {
 		b.minRate = &minRateEnforcer{control: w.control}
 		b.minRate.extendDeadline()
@@ -91,7 +92,8 @@ func (p *minRateEnforcer) extendDeadline() {
 
 // afterRead takes the result of a read, and returns its error with the reason if the body was late.
 func (p *minRateEnforcer) afterRead(n int, err error) error {
-	switch p.bytesSinceExtension += n; {
+	p.bytesSinceExtension += n
+	switch {
 	case err == io.EOF: // a deadline that outlives the body would end the call itself on HTTP/1.1
 		p.control.SetReadDeadline(time.Time{})
 	case errors.Is(err, os.ErrDeadlineExceeded):

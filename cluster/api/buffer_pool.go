@@ -25,7 +25,9 @@ func (s *bufferPool) get(n int) []byte {
 	if n < bulkBytesMin {
 		return make([]byte, n)
 	}
-	if b := s.take(func(p *pooledBuffer) bool { return n <= cap(p.buffer) && cap(p.buffer) <= 2*n }); b != nil {
+	fits := func(p *pooledBuffer) bool { return n <= cap(p.buffer) && cap(p.buffer) <= 2*n }
+	b := s.take(fits)
+	if b != nil {
 		return b[:n]
 	}
 	return make([]byte, n, n+bodyOverheadBytes) // The next request may have a longer idempotency key, for example.

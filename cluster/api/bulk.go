@@ -23,7 +23,7 @@ const bulkBytesMin = 1 << 20
 // readBulk reads a large or secret protobuf request of a known length into c, and leaves an empty body for connect. The
 // interceptor decodeBulk then fills the message.
 func (c *call) readBulk(r *http.Request, buffers *bufferPool) {
-	wanted := r.ContentLength >= bulkBytesMin || r.ContentLength > 0 && c.route.hasSecret
+	wanted := r.ContentLength >= bulkBytesMin || (r.ContentLength > 0 && c.route.hasSecret)
 	if !wanted || r.Header.Get("Content-Type") != "application/proto" || r.Header.Get("Content-Encoding") != "" {
 		return
 	}
@@ -96,7 +96,8 @@ func unmarshalSharing(b []byte, m proto.Message) error {
 			return protowire.ParseError(size)
 		}
 		start := at
-		if at += size; size < bulkBytesMin || kind != protowire.BytesType {
+		at += size
+		if size < bulkBytesMin || kind != protowire.BytesType {
 			continue
 		}
 		field := fields.ByNumber(number)

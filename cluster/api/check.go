@@ -129,7 +129,10 @@ func checkAddress(field, s string) error {
 	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 {
 		return badField(field, "%q is not a valid port", port)
 	}
-	if _, err := netip.ParseAddr(host); err != nil && strings.Trim(strings.ToLower(host), "abcdefghijklmnopqrstuvwxyz0123456789-.") != "" || host == "" {
+	_, err = netip.ParseAddr(host)
+	isIP := err == nil
+	isHostName := host != "" && strings.Trim(strings.ToLower(host), "abcdefghijklmnopqrstuvwxyz0123456789-.") == ""
+	if !isIP && !isHostName {
 		return badField(field, "%q is not a valid host", host)
 	}
 	return nil
@@ -176,7 +179,8 @@ func (s *Server) checkFamilyOfJobs(field, family string) error {
 
 // checkPeriod takes 0 for an end that does not bound.
 func checkPeriod(sinceMS, untilMS int64) error {
-	if sinceMS < 0 || untilMS < 0 || untilMS > 0 && untilMS < sinceMS {
+	reversed := untilMS > 0 && untilMS < sinceMS
+	if sinceMS < 0 || untilMS < 0 || reversed {
 		return badField("since_ms, until_ms", "%d to %d is not a valid period", sinceMS, untilMS)
 	}
 	return nil

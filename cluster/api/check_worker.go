@@ -11,8 +11,8 @@ import (
 type sessionChecker struct{ gotHello bool }
 
 func (c *sessionChecker) check(m *internalv1.WorkerMessage) error {
-	hello := m.GetHello()
-	if (hello != nil) == c.gotHello {
+	isHello, isFirst := m.GetHello() != nil, !c.gotHello
+	if isHello != isFirst {
 		return badField("of", "a session must have exactly one hello, as its first message")
 	}
 	c.gotHello = true

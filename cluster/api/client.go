@@ -155,7 +155,8 @@ func (c *Client) Address() string {
 // or the next in the list. When the list starts again, the idle connections are closed, because a load
 // balancer may give a new connection to another node.
 func (c *Client) Avoid(failed, suggested string) {
-	if c.switchAddress(failed, suggested) && c.http != nil {
+	wrapped := c.switchAddress(failed, suggested)
+	if wrapped && c.http != nil {
 		c.http.CloseIdleConnections()
 	}
 }

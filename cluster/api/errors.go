@@ -192,7 +192,10 @@ func wasNeverSent(err error) bool {
 	}
 	var op *net.OpError
 	var dialErr *fault.Error
-	return errors.As(err, &dialErr) || errors.As(err, &op) && (op.Op == "dial" || isCertificateRefused(op))
+	if errors.As(err, &dialErr) {
+		return true
+	}
+	return errors.As(err, &op) && (op.Op == "dial" || isCertificateRefused(op))
 }
 
 // isCertificateRefused reports a failed handshake. In TLS 1.3, a client learns of it only when it reads the first answer.

@@ -94,7 +94,8 @@ func (s *Server) authenticateForwarded(r *http.Request, via identity.Identity, r
 	if err != nil {
 		return Caller{}, err
 	}
-	if caller.Identity, err = s.Verify(chain); err != nil {
+	caller.Identity, err = s.Verify(chain)
+	if err != nil {
 		return Caller{}, err
 	}
 	if caller.Role.Node() {
@@ -133,7 +134,8 @@ func (s *Server) forward(w *responseWriter, r *http.Request, rt *route, c Caller
 		return fault.New(fault.CodeUnauthenticated, "the connection has no client certificate to forward")
 	}
 	var grace time.Duration
-	if (rt.safety == dedupedByRequestID || rt.safety == unrepeatable) && rt.class != classStream {
+	hardToRepeat := rt.safety == dedupedByRequestID || rt.safety == unrepeatable
+	if hardToRepeat && rt.class != classStream {
 		grace = formerLeaderGrace
 	}
 	ctx, cancel := s.cancelOnLeaderChange(r.Context(), address, grace)
@@ -190,7 +192,9 @@ func (s *Server) cancelOnLeaderChange(ctx context.Context, address string, grace
 				return
 			case <-ticker.C:
 			}
-			if current, local := s.Leader(); local || current != "" && current != address {
+			current, local := s.Leader()
+			movedElsewhere := current != "" && current != address
+			if local || movedElsewhere {
 				time.AfterFunc(grace, func() { cancel(errLeaderChanged) })
 				return
 			}

@@ -45,7 +45,8 @@ func (s *Server) filterForwarded(res *http.Response, action identity.Action, c C
 	if err != nil {
 		return err
 	}
-	if body, err = f.apply(body); err != nil {
+	body, err = f.apply(body)
+	if err != nil {
 		return err
 	}
 	res.Body = io.NopCloser(bytes.NewReader(body))
@@ -94,7 +95,8 @@ type filteredEnvelopes struct {
 
 func (e *filteredEnvelopes) Read(p []byte) (n int, err error) {
 	if len(e.unread) == 0 {
-		if e.unread, err = e.next(); err != nil {
+		e.unread, err = e.next()
+		if err != nil {
 			return 0, err
 		}
 	}
@@ -117,7 +119,8 @@ func (e *filteredEnvelopes) next() ([]byte, error) {
 		return nil, io.ErrUnexpectedEOF
 	}
 	if flags == 0 { // Nodes do not compress, so a flag marks the end of the stream, which has no message.
-		if payload, err = e.filter.apply(payload); err != nil {
+		payload, err = e.filter.apply(payload)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -40,7 +40,8 @@ func (j jobService) Cancel(ctx context.Context, req *connect.Request[rppv1.Cance
 
 // checkJobLookup decides about a job that is named by its identifier, or by a key of a tenant.
 func (j jobService) checkJobLookup(ctx context.Context, id []byte, tenant *string) error {
-	if err := resolveTenant(ctx, tenant, len(id) == 0); err != nil || len(id) == 0 {
+	byKey := len(id) == 0
+	if err := resolveTenant(ctx, tenant, byKey); err != nil || byKey {
 		return err
 	}
 	return j.s.checkJobVisible(ctx, id)

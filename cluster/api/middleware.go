@@ -118,7 +118,8 @@ func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 	if isSingleRequest { // after the charge, so that a refused request is not read
 		c.readBulk(r, &s.buffers)
 	}
-	if s.mux.ServeHTTP(w, r); c.errorCode != "" {
+	s.mux.ServeHTTP(w, r)
+	if c.errorCode != "" {
 		refund()
 	}
 	return nil
@@ -159,7 +160,7 @@ func (s *Server) withCertificateDeadline(ctx context.Context, rt *route, c Calle
 
 // destination says whether a call must go away to the leader, and where that is.
 func (s *Server) destination(rt *route, c Caller) (address string, mustForward bool, err error) {
-	if rt.target == anyNode || rt.target == anyVoter && s.Role == identity.Voter {
+	if rt.target == anyNode || (rt.target == anyVoter && s.Role == identity.Voter) {
 		return "", false, nil
 	}
 	address, local := s.Leader()

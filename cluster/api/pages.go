@@ -11,13 +11,13 @@ func (s *Server) Pages(pages http.Handler) http.Handler {
 			http.Error(w, err.Error(), http.StatusForbidden)
 			return
 		}
-		t, err := s.admission.acquire(classPage, who)
+		permit, err := s.admission.acquire(classPage, who)
 		if err != nil {
 			w.Header().Set(headerRetryAfter, "1")
 			http.Error(w, err.Error(), http.StatusTooManyRequests)
 			return
 		}
-		defer t.release()
+		defer permit.release()
 		pages.ServeHTTP(w, r)
 	})
 }

@@ -29,8 +29,9 @@ type progressReporter struct {
 // reportProgress wraps the body of an upload if its client has asked for reports. Only the node that has the client's
 // connection reports, because a voter of an earlier release would take the leader's report for the answer.
 func (w *responseWriter) reportProgress(r *http.Request, rt *route, c Caller) {
-	uploads := rt.class == classLarge || rt.class == classPeer || rt.action == identity.ClusterRestore
-	if uploads && r.Header.Get(headerProgress) != "" && r.ProtoMajor == 2 && !c.Forwarded {
+	isUpload := rt.class == classLarge || rt.class == classPeer || rt.action == identity.ClusterRestore
+	wantsReports := r.Header.Get(headerProgress) != "" && r.ProtoMajor == 2
+	if isUpload && wantsReports && !c.Forwarded {
 		w.reporter = &progressReporter{ReadCloser: r.Body, writer: w.ResponseWriter, lastReport: time.Now()}
 		r.Body = w.reporter
 	}

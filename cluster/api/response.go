@@ -53,7 +53,8 @@ func (w *responseWriter) Write(p []byte) (written int, _ error) {
 	}
 	for {
 		n, err := w.writeFrame(p[written:min(len(p), written+size)])
-		if written += n; err != nil || written == len(p) {
+		written += n
+		if err != nil || written == len(p) {
 			return written, err
 		}
 	}

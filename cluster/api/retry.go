@@ -103,8 +103,13 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 	var firstFailure time.Time
 	for failures, began := 1, time.Now(); ; failures++ {
 		sent := time.Now()
-		a := attempt{address: c.Address(), requestID: r.requestID, resent: r.uncertainErr != nil && r.safety == dedupedByRequestID}
-		a.timeout, a.traffic = budget.timeout(), new(attemptTraffic)
+		a := attempt{
+			address:   c.Address(),
+			requestID: r.requestID,
+			resent:    r.uncertainErr != nil && r.safety == dedupedByRequestID,
+			timeout:   budget.timeout(),
+			traffic:   new(attemptTraffic),
+		}
 		err := try(context.WithValue(ctx, attemptKey{}, a))
 		if err == nil {
 			return nil
@@ -140,12 +145,18 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 		c.notifyRetry(e, failures, time.Since(began))
 		wait := max(e.RetryAfter, backoff)
 		jittered := c.jitter(wait)
-		switch {
-		case r.retryFor > 0 && time.Since(firstFailure)+wait > r.retryFor:
+		if r.retryFor > 0 && time.Since(firstFailure)+wait > r.retryFor {
 			return withLimitMessage(cause, StallLimit{After: r.retryFor, Name: c.stallLimit.Name})
-		case budget.endsWithin(jittered, isBusy(e)):
+		}
+		budgetSpent := budget.endsWithin(jittered, isBusy(e))
+		if budgetSpent {
 			return withLimitMessage(cause, budget.limit)
-		case r.deadline.endsWithin(wait) || !sleep(ctx, jittered):
+		}
+		if r.deadline.endsWithin(wait) {
+			return cause
+		}
+		slept := sleep(ctx, jittered)
+		if !slept {
 			return cause
 		}
 		r.deadline.update()
@@ -208,7 +219,7 @@ func promisesNoEffect(e *fault.Error) bool {
 }
 
 func mayHaveTakenEffect(e *fault.Error, err error) bool {
-	return e.Code == fault.CodeNoQuorum || e.Code == fault.CodeUnreachable && !wasNeverSent(err)
+	return e.Code == fault.CodeNoQuorum || (e.Code == fault.CodeUnreachable && !wasNeverSent(err))
 }
 
 // voterRefusal is the latest refusal of a call by a voter that had no leader or no quorum.

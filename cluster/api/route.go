@@ -72,26 +72,26 @@ const (
 	dedupedByRequestID
 )
 
-func (e retrySafety) mutates() bool { return e == dedupedByContent || e.hasRequestID() }
+func (s retrySafety) mutates() bool { return s == dedupedByContent || s.hasRequestID() }
 
-func (e retrySafety) hasRequestID() bool { return e == idempotent || e == dedupedByRequestID }
+func (s retrySafety) hasRequestID() bool { return s == idempotent || s == dedupedByRequestID }
 
-func shortRoute(target routeTarget, e retrySafety) route {
-	return route{target: target, class: classSmall, bodyBytesMax: smallBodyMax, timeout: smallTimeout, safety: e}
+func shortRoute(target routeTarget, safety retrySafety) route {
+	return route{target: target, class: classSmall, bodyBytesMax: smallBodyMax, timeout: smallTimeout, safety: safety}
 }
 
-func longRoute(target routeTarget, e retrySafety) route {
-	r := shortRoute(target, e)
+func longRoute(target routeTarget, safety retrySafety) route {
+	r := shortRoute(target, safety)
 	r.timeout = longWaitTimeout
 	return r
 }
 
-func largeBodyRoute(target routeTarget, c callClass, bodyMax int64, e retrySafety) route {
-	return route{target: target, class: c, bodyBytesMax: bodyMax, timeout: largeTimeout, safety: e}
+func largeBodyRoute(target routeTarget, c callClass, bodyMax int64, safety retrySafety) route {
+	return route{target: target, class: c, bodyBytesMax: bodyMax, timeout: largeTimeout, safety: safety}
 }
 
-func witnessRoute(target routeTarget, c callClass, e retrySafety) route {
-	r := largeBodyRoute(target, c, witnessBodyMax, e)
+func witnessRoute(target routeTarget, c callClass, safety retrySafety) route {
+	r := largeBodyRoute(target, c, witnessBodyMax, safety)
 	r.hasSecret = true
 	return r
 }
@@ -102,8 +102,8 @@ func profileRoute(target routeTarget) route {
 	return r
 }
 
-func streamRoute(target routeTarget, bodyMax int64, e retrySafety) route {
-	return route{target: target, class: classStream, bodyBytesMax: bodyMax, safety: e}
+func streamRoute(target routeTarget, bodyMax int64, safety retrySafety) route {
+	return route{target: target, class: classStream, bodyBytesMax: bodyMax, safety: safety}
 }
 
 // routes has a row for every procedure; a test compares it with the contracts.

@@ -193,7 +193,8 @@ func (s *Server) toWire(ctx context.Context, err error) *connect.Error {
 	address, _ := s.Leader()
 	sent := toWire(err, address)
 	c := callOf(ctx)
-	if c.errorCode = sent.Meta().Get(headerCode); c.errorCode == "" {
+	c.errorCode = sent.Meta().Get(headerCode)
+	if c.errorCode == "" {
 		c.errorCode = sent.Code().String()
 	}
 	if sent.Code() == connect.CodeInternal {

@@ -137,7 +137,9 @@ func (c *Client) doWithWatchdog(r *http.Request, current attempt, limit StallLim
 			return nil
 		},
 	}))
-	if r.Body != nil && r.Body != http.NoBody && (r.ContentLength <= 0 || r.ContentLength > frameBytes) {
+	hasBody := r.Body != nil && r.Body != http.NoBody
+	fitsOneFrame := r.ContentLength > 0 && r.ContentLength <= frameBytes
+	if hasBody && !fitsOneFrame {
 		w.watchUpload(r)
 	}
 	w.start(cmp.Or(current.timeout, limit.After))
@@ -258,7 +260,8 @@ func (a *watchedResponse) Read(p []byte) (int, error) {
 	w.resume()
 	n, err := a.ReadCloser.Read(p)
 	w.pause()
-	if a.received += int64(n); n > 0 && a.received >= frameBytes {
+	a.received += int64(n)
+	if n > 0 && a.received >= frameBytes {
 		w.traffic.add(n)
 		w.transfers.recordProgress(w.stallErr.address)
 	}

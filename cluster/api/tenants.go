@@ -70,7 +70,8 @@ func (t tenantService) DeleteJobs(ctx context.Context, req *connect.Request[rppv
 
 func (t tenantService) Usage(ctx context.Context, req *connect.Request[rppv1.UsageRequest]) (*connect.Response[rppv1.UsageResponse], error) {
 	return handleUnary(ctx, t.s, req, func(r *rppv1.UsageRequest) error {
-		if r.SinceMs < 0 || r.UntilMs != 0 && r.UntilMs <= r.SinceMs {
+		isEmptyPeriod := r.UntilMs != 0 && r.UntilMs <= r.SinceMs
+		if r.SinceMs < 0 || isEmptyPeriod {
 			return badField("since_ms", "must not be negative, and must be before until_ms")
 		}
 		r.Period = cmp.Or(r.Period, "day")
