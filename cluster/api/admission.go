@@ -8,16 +8,17 @@ import (
 	"rpp-node/cluster/internal/share"
 )
 
-// classLimits is what one class of calls may take up. Each role has these slots for itself, so no
+// classLimits bounds the concurrent calls of one callClass. Each role has a separate pool with these limits, so no
 // number of tenants can take a slot from an operator or a node.
 type classLimits struct {
-	slots     int
-	perCaller int   // 0: no bound of its own
-	bytes     int64 // of bodies
+	slots     int   // calls in progress
+	perCaller int   // calls in progress of one caller; 0 means no limit
+	bytes     int64 // request bodies in memory
 }
 
-// limitsByClass has a row for every class. largeBytes bounds the bodies of clients. The leader passes those on to the other
-// voters, so the peers get as much. One tenant could otherwise fill their room with its half.
+// limitsByClass returns the limits of every class. largeBytes bounds the large request bodies of clients. The leader
+// sends their contents on to the other voters, so classPeer gets at least as many bytes. Otherwise one tenant's half of
+// largeBytes could fill the pool of classPeer.
 func limitsByClass(largeBytes int64) [classCount]classLimits {
 	return [classCount]classLimits{
 		classSmall:  {smallSlots, smallSlotsPerCaller, smallBodyBytes},
@@ -30,12 +31,12 @@ func limitsByClass(largeBytes int64) [classCount]classLimits {
 	}
 }
 
-// pool is the room of one role in one class.
+// pool tracks the slots and the body bytes that the calls of one role use in one class.
 type pool struct {
 	slots         share.Pool
-	receivedBytes *share.Pool             // that have arrived
-	declaredBytes share.Pool              // bytes that calls have declared or sent; only counts
-	callsByCaller map[identity.NodeID]int // only callers with calls
+	receivedBytes *share.Pool             // bytes that have arrived; in classLarge, it is admission.largeBodyBytes
+	declaredBytes share.Pool              // bytes that calls have declared or sent; only a counter, so its size is no limit
+	callsByCaller map[identity.NodeID]int // has entries only for callers with calls in progress
 }
 
 type poolKey struct {
@@ -43,18 +44,19 @@ type poolKey struct {
 	role  identity.Role
 }
 
-// admission counts the calls that go on and the bytes that they hold. It never waits: a caller
-// that finds no room is told to come back.
+// admission limits the calls in progress and the memory of their request bodies. It never blocks. A call that does not
+// fit fails with fault.CodeOverload, which tells the caller to retry later.
 //
-// A tenant has at most half of the slots and bytes of its lane, and the last part of each is kept
-// for tenants that hold little. A declared length counts against the tenant's own half at once,
-// but takes common room only as the bytes arrive: declaring costs other tenants nothing.
+// Usage is counted per party, which is usually a tenant (see partyOf). A party may use at most half of the slots and
+// bytes of its pool, and the last portion of each (share.Pool.Spare) is kept for parties that hold little. A declared
+// Content-Length counts against the party's half at once, but uses the pool's shared bytes only as the body arrives. A
+// caller therefore cannot block other tenants by declaring a body that it never sends.
 type admission struct {
 	limits [classCount]classLimits
 
-	mu             sync.Mutex // guards the rest, and every ticket
+	mu             sync.Mutex // guards the fields below, every pool and every permit
 	pools          map[poolKey]*pool
-	largeBodyBytes share.Pool // the bytes of the large class, which the configuration bounds for all roles together
+	largeBodyBytes share.Pool // the bytes of classLarge, which Config.BodyBytes bounds for all roles together
 }
 
 func newAdmission(largeBytes int64) *admission {
@@ -64,6 +66,7 @@ func newAdmission(largeBytes int64) *admission {
 	}
 }
 
+// poolFor returns the pool of a class and a role, and creates it on first use. The caller must hold a.mu.
 func (a *admission) poolFor(c callClass, role identity.Role) *pool {
 	p := a.pools[poolKey{c, role}]
 	if p == nil {
@@ -82,8 +85,9 @@ func (a *admission) poolFor(c callClass, role identity.Role) *pool {
 	return p
 }
 
-// partyOf names whose share a call takes: that of a tenant, of a worker, or of an auditor.
-// Operators and voters are trusted with all of their lanes, and nothing tells newcomers apart.
+// partyOf returns the party to which a call is charged: a validator's tenant, or an individual worker or auditor. The
+// other callers are share.Privileged and may use their whole pool, because operators and voters are trusted, and
+// anonymous callers cannot be distinguished.
 func partyOf(who identity.Identity) string {
 	switch who.Role {
 	case identity.Validator:
@@ -94,7 +98,7 @@ func partyOf(who identity.Identity) string {
 	return share.Privileged
 }
 
-// permit is what one call holds until it leaves.
+// permit records the slot and the bytes that one admitted call holds until release.
 type permit struct {
 	admission *admission
 	pool      *pool
@@ -104,7 +108,7 @@ type permit struct {
 	declaredBytes, receivedBytes int64
 }
 
-// acquire takes a slot.
+// acquire takes a slot for a call, or returns an overload error. The permit must be released exactly once.
 func (a *admission) acquire(c callClass, who identity.Identity) (*permit, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -123,7 +127,7 @@ func (a *admission) acquire(c callClass, who identity.Identity) (*permit, error)
 	return &permit{admission: a, pool: p, caller: who.ID, party: party}, nil
 }
 
-// release gives back the slot and the bytes.
+// release returns the slot and the bytes to the pool.
 func (p *permit) release() {
 	p.admission.mu.Lock()
 	defer p.admission.mu.Unlock()
@@ -136,7 +140,8 @@ func (p *permit) release() {
 	}
 }
 
-// declareBytes takes the declared length of the body, and refuses a body that would not fit now.
+// declareBytes charges the body's declared length to the party. It refuses a body that would not fit in the pool at
+// present, but reserves none of the pool's shared bytes.
 func (p *permit) declareBytes(bytes int64) error {
 	p.admission.mu.Lock()
 	defer p.admission.mu.Unlock()
@@ -146,7 +151,8 @@ func (p *permit) declareBytes(bytes int64) error {
 	return p.chargeDeclared(bytes)
 }
 
-// addReceivedBytes takes room for bytes that have been read.
+// addReceivedBytes takes bytes that have been read from the pool's shared bytes. Bytes beyond the declared length are
+// first charged to the party, as if they had been declared.
 func (p *permit) addReceivedBytes(bytes int64) error {
 	p.admission.mu.Lock()
 	defer p.admission.mu.Unlock()
@@ -163,7 +169,8 @@ func (p *permit) addReceivedBytes(bytes int64) error {
 	return nil
 }
 
-// chargeDeclared counts bytes against the party's half. A party's only body may be larger than that.
+// chargeDeclared counts bytes against the party's half of the pool. A body may exceed that half if it is the party's
+// only body. The caller must hold p.admission.mu.
 func (p *permit) chargeDeclared(bytes int64) error {
 	held, half := p.pool.declaredBytes.Held(p.party), p.pool.receivedBytes.Size/2
 	hasOtherBodies := held > p.declaredBytes
@@ -179,7 +186,7 @@ func (p *permit) errBytesExhausted() error {
 	return overloadError("request bodies fill the %d MiB that are reserved for them", p.pool.receivedBytes.Size>>20)
 }
 
-// heldBytes is how many bytes of bodies are in memory.
+// heldBytes returns the received body bytes of all calls in progress.
 func (a *admission) heldBytes() int64 {
 	a.mu.Lock()
 	defer a.mu.Unlock()

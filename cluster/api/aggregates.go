@@ -11,9 +11,12 @@ import (
 	"rpp-node/prover/aggregate"
 )
 
-// Aggregates is AggregateService. The tenant of a request is filled in. It is empty only in a Get, a Cancel or a list
-// of a caller who may act for all tenants. The backend must treat the jobs and the aggregations of other tenants as
-// if they did not exist.
+// Aggregates is the backend of AggregateService. An aggregation combines the proofs of several jobs into one proof, an
+// aggregate. A history is a named aggregate that later aggregations extend, and its head is its latest version.
+//
+// If a request names no tenant, the Server fills in the caller's tenant. The field stays empty only in Get, Cancel,
+// List and ListHistories, for a caller who may act for all tenants. The backend must treat the jobs and the
+// aggregations of other tenants as if they did not exist.
 type Aggregates interface {
 	Submit(context.Context, Caller, *rppv1.SubmitAggregationRequest) (*rppv1.SubmitAggregationResponse, error)
 	Get(context.Context, Caller, *rppv1.GetAggregationRequest) (*rppv1.GetAggregationResponse, error)
@@ -25,7 +28,8 @@ type Aggregates interface {
 	RemoveHistory(context.Context, Caller, *rppv1.RemoveHistoryRequest) (*rppv1.RemoveHistoryResponse, error)
 }
 
-// HistoryRewinder is the optional method of an Aggregates backend that can rewind a history.
+// HistoryRewinder is an optional extension of Aggregates. RewindHistory makes an earlier head of a history its head
+// again.
 type HistoryRewinder interface {
 	RewindHistory(context.Context, Caller, *rppv1.RewindHistoryRequest) (*rppv1.RewindHistoryResponse, error)
 }
@@ -94,6 +98,7 @@ func (a aggregateService) RewindHistory(ctx context.Context, req *connect.Reques
 }
 
 func checkSubmitAggregation(r *rppv1.SubmitAggregationRequest) error {
+	// The first input may state the head that the history is expected to have. It does not count as an input.
 	heads := 0
 	if len(r.Inputs) > 0 && r.Inputs[0].GetHead() != nil {
 		heads = 1
@@ -117,6 +122,7 @@ func checkSubmitAggregation(r *rppv1.SubmitAggregationRequest) error {
 	)
 }
 
+// checkExpectedHead checks an input that states the expected head of the request's history.
 func checkExpectedHead(field string, r *rppv1.SubmitAggregationRequest, in *rppv1.AggregationInput) error {
 	switch {
 	case r.History == "" || in != r.Inputs[0]:

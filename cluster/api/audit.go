@@ -10,12 +10,13 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// Audit is AuditService.
+// Audit is the backend of AuditService. ReadAudit sends the records of this node's audit log, oldest first.
 type Audit interface {
 	ReadAudit(ctx context.Context, caller Caller, req *rppv1.ReadAuditRequest, send func(*rppv1.ReadAuditResponse) error) error
 }
 
-// lossAccepter is the optional method of an Audit backend that can accept a loss.
+// lossAccepter is an optional extension of Audit. AcceptLoss lets a node continue although its audit log has lost
+// records, for example because its disk was rolled back.
 type lossAccepter interface {
 	AcceptLoss(context.Context, Caller, *rppv1.AcceptLossRequest) (*rppv1.AcceptLossResponse, error)
 }

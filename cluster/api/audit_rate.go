@@ -9,14 +9,15 @@ import (
 	"rpp-node/cluster/internal/share"
 )
 
-// auditRateLimiter bounds how often a caller and a tenant may make the calls that add a record to the
-// audit log at no other cost. That log has no limit on its size. Submissions need no rate here,
-// because the quota of jobs bounds them.
+// auditRateLimiter limits the rate of the calls that add a record to the audit log but cost the caller nothing else.
+// The log has no size limit, so such calls could otherwise fill the disk. Job submissions need no rate limit, because
+// the tenant's job quota bounds them.
 type auditRateLimiter struct {
 	mu    sync.Mutex // guards the rates
 	rates map[identity.Action]*auditRates
 }
 
+// auditRates are the two limits of one action: for each caller, and for each party (see partyOf), usually a tenant.
 type auditRates struct{ caller, tenant share.Rate }
 
 func newAuditRateLimiter() *auditRateLimiter {
@@ -36,14 +37,15 @@ func newAuditRateLimiter() *auditRateLimiter {
 		identity.CircuitRegister:      {caller: registrations, tenant: registrations},
 		identity.JobCancel:            {caller: cancels, tenant: cancels},
 
-		// An aggregation of nodes that are already released needs no new job, so the quota of jobs does not bound it.
+		// An aggregation whose proofs all exist already needs no new job, so the job quota does not bound it.
 		identity.AggregateSubmit:        {caller: aggregations, tenant: aggregations},
 		identity.AggregateCancel:        {caller: cancels, tenant: cancels},
 		identity.AggregateRemoveHistory: {caller: cancels, tenant: cancels},
 	}}
 }
 
-// charge counts a call, or refuses it. refund is for a call that fails, and so records nothing.
+// charge counts a call against both rates, or returns an overload error if either is used up. Operators and voters are
+// exempt. Call refund if the call fails, because a failed call adds no record.
 func (r *auditRateLimiter) charge(action identity.Action, who identity.Identity, now time.Time) (refund func(), err error) {
 	rates, party, caller := r.rates[action], partyOf(who), who.ID.String()
 	if rates == nil || party == share.Privileged {

@@ -7,27 +7,35 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
-// The backends do what was asked. Requests reach them checked: sizes, identifiers, closed
-// sets, rights, tenants. They return *fault.Error; anything else is shown to the caller as
-// an internal error and logged. CodeNoLeader and CodeStarting promise that nothing was
-// done; whoever is unsure (leadership lost while committing) returns CodeNoQuorum.
-// All methods may be called concurrently, and end soon after their context does.
+// A backend implements the calls of one RPC service. The .proto files document the individual calls. The following
+// contract applies to every backend interface of this package.
+//
+// Before the Server calls a backend, it checks the caller's permissions and tenant, and the request's sizes,
+// identifiers and enumerated values.
+//
+// A backend returns a *fault.Error. The Server logs an unexpected error of another type, and sends the caller only an
+// internal error. The codes CodeNoLeader and CodeStarting promise that the call has had no effect. If the outcome is
+// unknown, for example because leadership was lost during a commit, the backend must return CodeNoQuorum.
+//
+// All methods must be safe for concurrent use, and must return soon after their context ends.
 
-// Jobs is JobService. Where a request has a tenant, it is filled in: the caller's own if
-// it named none, empty only for those who may see all.
+// Jobs is the backend of JobService, which accepts proving jobs and returns their proofs. If a request leaves its
+// tenant field empty, the Server fills in the caller's tenant. The field stays empty only for a caller who may access
+// all tenants.
 type Jobs interface {
-	// Tenants lists everybody who has ever subscribed to a job; known is false if there is
-	// no such job. The edge asks it before it shows or changes a job by its identifier.
+	// Tenants returns every tenant that has ever subscribed to a job, and reports whether the job exists. Tenants that
+	// submit equal requests share one job. The Server uses the list to authorise a call that names a job by its ID.
 	Tenants(ctx context.Context, job [32]byte) (tenants []string, known bool, err error)
 
 	Submit(context.Context, Caller, *rppv1.SubmitRequest) (*rppv1.SubmitResponse, error)
 	Get(context.Context, Caller, *rppv1.GetRequest) (*rppv1.GetResponse, error)
-	// Watch sends until the job is final or the context ends. send blocks on a slow reader,
-	// and fails when that lasts too long.
+	// Watch sends the job's current state and then every change, until the state is [Final] or ctx ends. send blocks
+	// while the client is not reading, and fails if that lasts too long.
 	Watch(ctx context.Context, caller Caller, req *rppv1.WatchRequest, send func(*rppv1.WatchResponse) error) error
-	// Attend records that the caller of an attached job is present.
+	// Attend records that the submitter of an attached job is present. The submitter of such a job keeps the witness,
+	// and sends it to a worker when the job runs.
 	Attend(context.Context, Caller, *rppv1.AttendRequest) (*rppv1.AttendResponse, error)
-	// List returns only the tenant's jobs, if the request has one.
+	// List must return only the jobs of the request's tenant, unless that field is empty.
 	List(context.Context, Caller, *rppv1.ListRequest) (*rppv1.ListResponse, error)
 	Cancel(context.Context, Caller, *rppv1.CancelRequest) (*rppv1.CancelResponse, error)
 	FetchProof(context.Context, Caller, *rppv1.FetchProofRequest) (*rppv1.FetchProofResponse, error)
@@ -36,7 +44,7 @@ type Jobs interface {
 	GetBundle(context.Context, Caller, *rppv1.GetBundleRequest) (*rppv1.GetBundleResponse, error)
 }
 
-// Cluster is ClusterService.
+// Cluster is the backend of ClusterService, which administers the cluster.
 type Cluster interface {
 	Status(context.Context, Caller, *rppv1.StatusRequest) (*rppv1.StatusResponse, error)
 	Members(context.Context, Caller, *rppv1.MembersRequest) (*rppv1.MembersResponse, error)
@@ -50,8 +58,8 @@ type Cluster interface {
 	Backup(ctx context.Context, caller Caller, req *rppv1.BackupRequest, send func(*rppv1.BackupResponse) error) error
 	BackupVoter(ctx context.Context, caller Caller, req *rppv1.BackupVoterRequest, send func(*rppv1.BackupVoterResponse) error) error
 	RecordBackup(context.Context, Caller, *rppv1.RecordBackupRequest) (*rppv1.RecordBackupResponse, error)
-	// Restore reads messages until receive returns io.EOF. The first names digest and size;
-	// that the data has that size is checked, that it has that digest is not.
+	// Restore calls receive until it returns io.EOF. The first message states the digest and the size of the backup.
+	// The Server checks that the data has that size, but the backend must check the digest.
 	Restore(ctx context.Context, caller Caller, receive func() (*rppv1.RestoreRequest, error)) (*rppv1.RestoreResponse, error)
 	RestoreProof(context.Context, Caller, *rppv1.RestoreProofRequest) (*rppv1.RestoreProofResponse, error)
 	RotateGossipKey(context.Context, Caller, *rppv1.RotateGossipKeyRequest) (*rppv1.RotateGossipKeyResponse, error)
@@ -66,7 +74,7 @@ type Cluster interface {
 	Profile(context.Context, Caller, *rppv1.ProfileRequest) (*rppv1.ProfileResponse, error)
 }
 
-// Keys is KeyService.
+// Keys is the backend of KeyService, which manages the circuits' keys and the keys of the built-in chain's validators.
 type Keys interface {
 	Preload(context.Context, Caller, *rppv1.PreloadRequest) (*rppv1.PreloadResponse, error)
 	Coverage(context.Context, Caller, *rppv1.CoverageRequest) (*rppv1.CoverageResponse, error)
@@ -76,16 +84,17 @@ type Keys interface {
 	ListValidators(context.Context, Caller, *rppv1.ListValidatorsRequest) (*rppv1.ListValidatorsResponse, error)
 }
 
-// Joiner is JoinService. The caller is anonymous: the token decides.
+// Joiner is the backend of JoinService, which admits new members. The caller needs no certificate, so the backend must
+// authenticate it by the request's join token.
 type Joiner interface {
 	Join(context.Context, Caller, *internalv1.JoinRequest) (*internalv1.JoinResponse, error)
 }
 
-// Peer is PeerService. Renew is about the caller's own certificate; Chunk decides which
-// artifacts the caller may have (the ArtifactX actions).
+// Peer is the backend of PeerService, which has the calls between nodes.
 type Peer interface {
+	// Renew replaces the caller's own certificate, which may have expired.
 	Renew(context.Context, Caller, *internalv1.RenewRequest) (*internalv1.RenewResponse, error)
-	// AdmitOperator is about somebody else than the caller, who is a voter.
+	// AdmitOperator issues a certificate for an operator, not for the caller, which is a voter.
 	AdmitOperator(context.Context, Caller, *internalv1.AdmitOperatorRequest) (*internalv1.AdmitOperatorResponse, error)
 	RenewIssuer(context.Context, Caller, *internalv1.RenewIssuerRequest) (*internalv1.RenewIssuerResponse, error)
 	OfferIssuer(context.Context, Caller, *internalv1.OfferIssuerRequest) (*internalv1.OfferIssuerResponse, error)
@@ -94,6 +103,8 @@ type Peer interface {
 	StoreWitness(context.Context, Caller, *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error)
 	StoreCircuit(context.Context, Caller, *internalv1.StoreCircuitRequest) (*internalv1.StoreCircuitResponse, error)
 	Receipt(context.Context, Caller, *internalv1.ReceiptRequest) (*internalv1.ReceiptResponse, error)
+	// Chunk returns one chunk of an artifact, such as a witness, a proof or a key. The backend must check that the
+	// caller may read that artifact (see identity.ArtifactWitness and the related actions).
 	Chunk(context.Context, Caller, *internalv1.ChunkRequest) (*internalv1.ChunkResponse, error)
 	GossipKey(context.Context, Caller, *internalv1.GossipKeyRequest) (*internalv1.GossipKeyResponse, error)
 	Report(context.Context, Caller, *internalv1.ReportRequest) (*internalv1.ReportResponse, error)
@@ -105,26 +116,28 @@ type Peer interface {
 	TakeProfile(context.Context, Caller, *rppv1.ProfileRequest) (*rppv1.ProfileResponse, error)
 }
 
-// WorkerStream is the leader's end of a worker's session. Every message received is
-// checked; the first is a Hello, and no other is. Receive returns io.EOF when the worker
-// has closed its side. One goroutine may receive while another sends.
+// WorkerStream is the leader's end of a session, which is the long-lived stream between a worker and the leader.
+// Receive returns only validated messages. The first message is a Hello, and no later message is. Receive returns
+// io.EOF when the worker has closed its side. One goroutine may receive while another sends.
 type WorkerStream interface {
 	Receive() (*internalv1.WorkerMessage, error)
 	Send(*internalv1.LeaderMessage) error
 }
 
-// Workers is WorkerService. Session returns when the session is over.
+// Workers is the backend of WorkerService. Session serves one worker's stream, and returns when the session ends.
 type Workers interface {
 	Session(ctx context.Context, caller Caller, stream WorkerStream) error
 }
 
-// ShardStream is a helper's end of its conductor's stream.
+// ShardStream is the called worker's end of a stream between two workers that compute one proof together. Usually the
+// group's coordinator opens the stream to a helper.
 type ShardStream interface {
 	Receive() (*internalv1.Piece, error)
 	Send(*internalv1.Piece) error
 }
 
-// Shards is ShardService. Conduct decides whether the caller holds the lease.
+// Shards is the backend of ShardService. Conduct serves one ShardStream. The backend must check that the caller holds
+// the lease for the proof, because the Server does not know about leases.
 type Shards interface {
 	Conduct(ctx context.Context, caller Caller, stream ShardStream) error
 }

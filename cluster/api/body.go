@@ -13,17 +13,19 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// limitedBody bounds a request's body and counts what has arrived of it. Errors are in the form
-// that connect passes on as they are. One goroutine reads at a time.
+// limitedBody wraps a request body to enforce its size limit, its memory budget and the minimum upload rate. Its own
+// errors are *connect.Error, which the connect library sends to the caller unchanged. It is not safe for concurrent
+// use.
 type limitedBody struct {
 	io.ReadCloser
 	remainingBytes int64 // bytes that may still come
 	limitBytes     int64
-	admit          func(bytes int64) error // nil: not kept in memory
-	minRate        *minRateEnforcer        // nil: no minimum rate
+	admit          func(bytes int64) error // charges bytes that were read; nil if the body is only forwarded
+	minRate        *minRateEnforcer        // nil if there is no minimum rate, and after the body has ended
 }
 
 func (b *limitedBody) Read(p []byte) (int, error) {
+	// Reading one byte beyond the limit distinguishes a body that is too long from a body that ends at the limit.
 	if int64(len(p)) > b.remainingBytes+1 {
 		p = p[:b.remainingBytes+1]
 	}
@@ -50,7 +52,7 @@ func tooBigError(max int64) error {
 	return fault.New(fault.CodeTooBig, "the request is longer than %d bytes", max)
 }
 
-// bodyLimit is how long the body of a call may be: JSON needs a third more, for base64.
+// bodyLimit returns the largest permitted body in bytes. JSON gets a third more, because it encodes bytes in base64.
 func (r *route) bodyLimit(contentType string) int64 {
 	if isJSON(contentType) {
 		return r.bodyBytesMax/3*4 + bodyOverheadBytes
@@ -58,13 +60,14 @@ func (r *route) bodyLimit(contentType string) int64 {
 	return r.bodyBytesMax
 }
 
-// limitBody wraps the body of a call that is not a stream of requests. The ticket holds its bytes.
+// limitBody replaces r.Body with a limitedBody that charges its bytes to p. It is not for client streams, in which only
+// the individual messages are bounded.
 func limitBody(w *responseWriter, r *http.Request, rt *route, p *permit) error {
 	limit := rt.bodyLimit(r.Header.Get("Content-Type"))
 	if r.ContentLength > limit {
 		return tooBigError(limit)
 	}
-	if r.ContentLength > 0 { // known: refuse before a byte is read
+	if r.ContentLength > 0 { // A body of known length can be refused before any byte is read.
 		if err := p.declareBytes(r.ContentLength); err != nil {
 			return err
 		}
@@ -90,11 +93,12 @@ func (p *minRateEnforcer) extendDeadline() {
 	p.control.SetReadDeadline(time.Now().Add(readTimeout))
 }
 
-// afterRead takes the result of a read, and returns its error with the reason if the body was late.
+// afterRead updates the read deadline after a read that returned n and err. It returns err, but replaces a timeout with
+// an error that explains the minimum rate.
 func (p *minRateEnforcer) afterRead(n int, err error) error {
 	p.bytesSinceExtension += n
 	switch {
-	case err == io.EOF: // a deadline that outlives the body would end the call itself on HTTP/1.1
+	case err == io.EOF: // On HTTP/1.1, a deadline that outlived the body would cancel the call itself.
 		p.control.SetReadDeadline(time.Time{})
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		return connect.NewError(connect.CodeDeadlineExceeded, fmt.Errorf(

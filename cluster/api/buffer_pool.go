@@ -7,17 +7,18 @@ import (
 	"time"
 )
 
-// bufferPool keeps the buffers of large bodies for later requests. The page faults of a new buffer cost more than the
-// decryption of its bytes. A sync.Pool would rarely help: it keeps a single buffer for the core that returned it.
+// bufferPool keeps the buffers of large request bodies for later requests, because the page faults of a new buffer cost
+// more than the TLS decryption of its bytes. A sync.Pool would rarely help, because it keeps a single buffer private to
+// the core that returned it. The zero value is an empty pool.
 type bufferPool struct {
 	mu    sync.Mutex
 	idle  []*pooledBuffer // guarded by mu
-	bytes int             // guarded by mu; the capacity of all buffers in the list
+	bytes int             // guarded by mu; the total capacity of idle, at most pooledBytesMax
 }
 
 type pooledBuffer struct {
 	buffer []byte
-	expiry *time.Timer
+	expiry *time.Timer // drops the buffer from the pool after pooledBufferTTL
 }
 
 // get returns a buffer of n bytes with unspecified contents. It occupies at most about twice that memory.
@@ -33,8 +34,8 @@ func (s *bufferPool) get(n int) []byte {
 	return make([]byte, n, n+bodyOverheadBytes) // The next request may have a longer idempotency key, for example.
 }
 
-// put takes a buffer that nobody uses any more. It wipes the buffer's bytes, which can be a secret witness, and keeps
-// the buffer for pooledBufferTTL if there is room.
+// put wipes b, which may hold a secret witness. If b is large and the pool has capacity, put keeps b for
+// pooledBufferTTL. The caller must not use b afterwards.
 func (s *bufferPool) put(b []byte) {
 	clear(b)
 	s.mu.Lock()
@@ -47,7 +48,7 @@ func (s *bufferPool) put(b []byte) {
 	s.idle, s.bytes = append(s.idle, p), s.bytes+cap(b)
 }
 
-// take removes the first buffer that suits, or returns nil.
+// take removes and returns the first idle buffer that matches. It returns nil if no buffer matches.
 func (s *bufferPool) take(matches func(*pooledBuffer) bool) (b []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -62,9 +63,10 @@ func (s *bufferPool) take(matches func(*pooledBuffer) bool) (b []byte) {
 	return b
 }
 
-// BodyRecycler returns a function that wipes the body of the request that a handler serves, and with it the request's
-// large byte fields, and lets later requests use that memory. It may be called after the handler has returned, but
-// only when nothing reads those fields any more. If it is never called, their memory is left to the garbage collector.
+// BodyRecycler returns a function that wipes the body of the request in ctx, and makes its memory available to later
+// requests. The request's large bytes fields share that memory, so the function may be called only when nothing reads
+// them any more. It may be called after the handler has returned. If it is never called, the memory is left to the
+// garbage collector.
 func BodyRecycler(ctx context.Context) func() {
 	if c := callOf(ctx); c.recycle != nil {
 		return c.recycle

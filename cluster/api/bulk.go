@@ -15,13 +15,14 @@ import (
 	"rpp-node/cluster/internal/wipe"
 )
 
-// bulkBytesMin is the size from which a request, and a field of it, is not copied. The connect library reads a body
-// into a buffer that doubles, and protobuf copies each field out of that buffer. Together they would allocate five
-// times the size of a witness.
+// bulkBytesMin is the size from which a request bypasses the normal decoding, and from which a bytes field shares the
+// memory of the body. The connect library reads a body into a buffer that doubles, and protobuf copies each field out
+// of that buffer. Together they would allocate five times the size of a witness.
 const bulkBytesMin = 1 << 20
 
-// readBulk reads a large or secret protobuf request of a known length into c, and leaves an empty body for connect. The
-// interceptor decodeBulk then fills the message.
+// readBulk reads the body into c.bulkBody if it is uncompressed protobuf of a known length, and is large or may contain
+// a secret. The connect library then sees an empty body and decodes an empty message, which the interceptor decodeBulk
+// fills. If the read fails, connect gets the error when it reads the body.
 func (c *call) readBulk(r *http.Request, buffers *bufferPool) {
 	wanted := r.ContentLength >= bulkBytesMin || (r.ContentLength > 0 && c.route.hasSecret)
 	if !wanted || r.Header.Get("Content-Type") != "application/proto" || r.Header.Get("Content-Encoding") != "" {
@@ -32,8 +33,8 @@ func (c *call) readBulk(r *http.Request, buffers *bufferPool) {
 	r.Body = drainedBody{r.Body, err}
 }
 
-// readDeclared reads size bytes. It allocates the whole size only after a quarter has arrived, so a caller cannot
-// occupy memory by declaring a length.
+// readDeclared reads exactly size bytes into a buffer that grows in steps. It allocates the whole size only after a
+// quarter has arrived, so a caller cannot occupy much memory merely by declaring a length.
 func readDeclared(r io.Reader, size int, buffers *bufferPool) ([]byte, error) {
 	var b []byte
 	for _, next := range []int{size / 256, size / 64, size / 16, size / 4, size} {
@@ -52,7 +53,8 @@ func readDeclared(r io.Reader, size int, buffers *bufferPool) ([]byte, error) {
 	return b, nil
 }
 
-// drainedBody is a body whose bytes have been read. It repeats the error of that read, or else reads the body's end.
+// drainedBody replaces a body that readBulk has consumed. Read returns the error of readBulk's read, if there was an
+// error. Otherwise it reads the underlying body, which is at its end.
 type drainedBody struct {
 	io.ReadCloser
 	err error
@@ -86,10 +88,11 @@ func wipeRefusedRequest(ctx context.Context, request any) {
 	}
 }
 
-// unmarshalSharing merges an encoded message into m. The large byte fields of m then share b's memory.
+// unmarshalSharing merges the encoded message b into m. A top-level, non-repeated bytes field of at least bulkBytesMin
+// is not copied, but becomes a slice of b. The runs of other fields around such fields are decoded normally.
 func unmarshalSharing(b []byte, m proto.Message) error {
 	merge, fields := proto.UnmarshalOptions{Merge: true}, m.ProtoReflect().Descriptor().Fields()
-	merged := 0
+	merged := 0 // b[:merged] has been merged into m
 	for at := 0; at < len(b); {
 		number, kind, size := protowire.ConsumeField(b[at:])
 		if size < 0 {

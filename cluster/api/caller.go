@@ -6,16 +6,16 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// Caller is who asks, as this node has verified it.
+// Caller describes the sender of a request, as this node has verified it.
 type Caller struct {
 	identity.Identity
 
-	// Forwarded says that a voter passed the call on; Via is that voter.
+	// Forwarded is true if a voter forwarded the call to this node. Via is then that voter.
 	Forwarded bool
 	Via       identity.NodeID
 
-	// Origin is the address that the call came from first, for the audit only: behind a
-	// voter it is that voter's word.
+	// Origin is the caller's network address. Use it only for audit records, because for a forwarded call it is merely
+	// what the voter has reported.
 	Origin string
 
 	// Request is equal in all attempts of one mutation. It is zero if the caller has sent no request ID.
@@ -25,32 +25,34 @@ type Caller struct {
 
 type callKey struct{}
 
-// call is what the edge found out about a request. Its own goroutine writes it.
+// call is the server's state for one request. ServeHTTP puts it into the request's context. Only the goroutine that
+// serves the request writes it.
 type call struct {
 	caller    Caller
 	route     *route
-	resent    bool   // see resentSuffix
-	errorCode string // how, if by an error
+	resent    bool   // the path had resentSuffix
+	errorCode string // the code of the error that this node has returned; empty if there is none
 
-	forwardedToLeader bool // to the leader; ended is then set only if forwarding has failed
+	// forwardedToLeader is true if the call was forwarded. errorCode is then set only if the forwarding has failed.
+	forwardedToLeader bool
 
 	admission *admission
 	large     *permit // see AdmitLargeAnswer
 	bulkBody  []byte  // see readBulk
-	recycle   func()  // see BodyRecycler; nil without bulk
+	recycle   func()  // see BodyRecycler; nil unless readBulk has read the body
 }
 
-// CallerOf finds the caller of the request that a handler serves.
+// CallerOf returns the caller of the request that ctx belongs to. It returns the zero Caller for any other context.
 func CallerOf(ctx context.Context) Caller { return callOf(ctx).caller }
 
 func callOf(ctx context.Context) *call {
 	if c, ok := ctx.Value(callKey{}).(*call); ok {
 		return c
 	}
-	return &call{route: &route{}} // not through the edge: nobody, and nothing
+	return &call{route: &route{}} // The context is not from ServeHTTP, so the caller is anonymous.
 }
 
-// canAccessAllTenants says whether the caller's right to the action reaches beyond its own tenant.
+// canAccessAllTenants reports whether the caller may perform the action for every tenant.
 func (c Caller) canAccessAllTenants(action identity.Action) bool {
 	return identity.ScopeOf(c.Role, action) == identity.All
 }

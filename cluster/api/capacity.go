@@ -8,7 +8,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
-// Capacity is CapacityService.
+// Capacity is the backend of CapacityService, which provides data for capacity planning. ReadLoad sends the load that
+// each voter has recorded while it was the leader.
 type Capacity interface {
 	ReadLoad(ctx context.Context, caller Caller, req *rppv1.ReadLoadRequest, send func(*rppv1.ReadLoadResponse) error) error
 }

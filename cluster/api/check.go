@@ -13,13 +13,15 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// Checks refuse what no backend should see. Each names the field.
+// The check functions validate the fields of a request before a backend sees it. Each error names the invalid field.
+// This file has the general checks, and the files check_*.go combine them for each message.
 
 func badField(field, format string, args ...any) error {
 	return fault.New(fault.CodeField, field+": "+format, args...)
 }
 
-// firstError is the first error there is.
+// firstError returns the first error that is not nil. All arguments have been evaluated by then, so a check in the list
+// must not rely on the success of an earlier check.
 func firstError(errs ...error) error {
 	for _, err := range errs {
 		if err != nil {
@@ -36,7 +38,7 @@ func checkDigest(field string, d []byte) error {
 	return nil
 }
 
-// checkOptionalDigest also allows an empty field.
+// checkOptionalDigest is like checkDigest, but also accepts an empty field.
 func checkOptionalDigest(field string, d []byte) error {
 	if len(d) == 0 {
 		return nil
@@ -44,7 +46,7 @@ func checkOptionalDigest(field string, d []byte) error {
 	return checkDigest(field, d)
 }
 
-// checkBytes refuses none, and more than max.
+// checkBytes requires 1 to max bytes.
 func checkBytes(field string, b []byte, max int) error {
 	if len(b) == 0 {
 		return badField(field, "is empty")
@@ -55,7 +57,7 @@ func checkBytes(field string, b []byte, max int) error {
 	return nil
 }
 
-// checkText allows what can be printed on one line.
+// checkText requires at most max bytes of printable characters, which excludes line breaks. s may be empty.
 func checkText(field, s string, max int) error {
 	if len(s) > max {
 		return badField(field, "has %d bytes, but the limit is %d", len(s), max)
@@ -66,7 +68,7 @@ func checkText(field, s string, max int) error {
 	return nil
 }
 
-// checkName allows what needs no escape anywhere.
+// checkName requires a short, non-empty name of ASCII letters, digits and the characters - _ . / + :
 func checkName(field, s string) error { return checkNameUpTo(field, s, nameBytesMax) }
 
 // checkDeviceID checks the cluster's name for a device, which is node/index.
@@ -87,6 +89,7 @@ func checkNameUpTo(field, s string, bytesMax int) error {
 	return nil
 }
 
+// optional returns a check that also accepts an empty string.
 func optional(check func(field, s string) error) func(field, s string) error {
 	return func(field, s string) error {
 		if s == "" {
@@ -96,9 +99,11 @@ func optional(check func(field, s string) error) func(field, s string) error {
 	}
 }
 
-// checkNode allows a NodeID in hexadecimal and a node's name.
+// checkNode accepts a node's name or its NodeID in hexadecimal.
 var checkNode = checkName
 
+// checkTenant accepts a valid tenant name or an empty string. It does not check the caller's rights; resolveTenant
+// does.
 func checkTenant(field, s string) error {
 	if s == "" {
 		return nil
@@ -109,7 +114,7 @@ func checkTenant(field, s string) error {
 	return nil
 }
 
-// checkOneOf holds a field to a closed set.
+// checkOneOf requires one of the allowed values.
 func checkOneOf(field, s string, allowed ...string) error {
 	if !slices.Contains(allowed, s) {
 		return badField(field, "%.32q must be one of %s", s, strings.Join(allowed, ", "))
@@ -117,7 +122,7 @@ func checkOneOf(field, s string, allowed ...string) error {
 	return nil
 }
 
-// checkAddress allows host:port; whether anybody is there is not asked.
+// checkAddress requires the form host:port. It does not resolve or contact the host.
 func checkAddress(field, s string) error {
 	if len(s) > addressBytesMax {
 		return badField(field, "has %d bytes, but the limit is %d", len(s), addressBytesMax)
@@ -145,7 +150,7 @@ func checkCount(field string, n, max int) error {
 	return nil
 }
 
-// checkEach holds every element of a bounded list to a check.
+// checkEach requires a list of at most max elements, and applies check to each element.
 func checkEach[T any](field string, list []T, max int, check func(field string, v T) error) error {
 	if err := checkCount(field, len(list), max); err != nil {
 		return err
@@ -160,7 +165,7 @@ func checkEach[T any](field string, list []T, max int, check func(field string, 
 
 func checkReason(field, s string) error { return checkText(field, s, textBytesMax) }
 
-// checkFamily holds a family to those that this release proves.
+// checkFamily requires one of the families of built-in circuits in Config.Families.
 func (s *Server) checkFamily(field, family string) error {
 	if !s.families[family] {
 		return fault.New(fault.CodeFamily, "%s: unknown family %.64q", field, family)
@@ -168,8 +173,8 @@ func (s *Server) checkFamily(field, family string) error {
 	return nil
 }
 
-// checkFamilyOfJobs also allows the names that stand for the family in the jobs of registered circuits and in the
-// nodes of aggregations.
+// checkFamilyOfJobs is like checkFamily, but also accepts the two pseudo-families that a job can have: that of users'
+// registered circuits, and that of the jobs that aggregate other proofs.
 func (s *Server) checkFamilyOfJobs(field, family string) error {
 	if family == spec.Registered || family == spec.Aggregate {
 		return nil
@@ -177,7 +182,7 @@ func (s *Server) checkFamilyOfJobs(field, family string) error {
 	return s.checkFamily(field, family)
 }
 
-// checkPeriod takes 0 for an end that does not bound.
+// checkPeriod checks a range of Unix times in milliseconds. Zero leaves that end of the range open.
 func checkPeriod(sinceMS, untilMS int64) error {
 	reversed := untilMS > 0 && untilMS < sinceMS
 	if sinceMS < 0 || untilMS < 0 || reversed {

@@ -11,7 +11,9 @@ import (
 	"rpp-node/cluster/internal/profiling"
 )
 
-// noCheck is the check of a request without fields.
+// This file validates the requests of ClusterService and KeyService. The general checks are in check.go.
+
+// noCheck accepts every request. It is for requests that have no fields for the Server to validate.
 func noCheck[T any](*T) error { return nil }
 
 func checkCreateToken(r *rppv1.CreateTokenRequest) error {
@@ -19,6 +21,7 @@ func checkCreateToken(r *rppv1.CreateTokenRequest) error {
 	if err != nil {
 		return badField("role", "%w", err)
 	}
+	// Validator is the role of a user who submits jobs. Only that role belongs to a tenant.
 	if (role == identity.Validator) != (r.Tenant != "") {
 		return badField("tenant", "required for a validator, and not allowed for other roles")
 	}
@@ -38,6 +41,8 @@ func checkCreateToken(r *rppv1.CreateTokenRequest) error {
 // PoolTokenLifetimeMax is how long the reusable token of a pool of workers can be valid.
 const PoolTokenLifetimeMax = 366 * 24 * time.Hour
 
+// checkPool checks a request for a pool token, which is a reusable join token for a limited number of workers. A pool's
+// name follows the rules for a tenant's name.
 func checkPool(r *rppv1.CreateTokenRequest, role identity.Role) error {
 	switch {
 	case role != identity.Worker:
@@ -105,9 +110,10 @@ func checkRecordBackup(r *rppv1.RecordBackupRequest) error {
 	return nil
 }
 
-// restoreChecker checks the messages of a backup that is sent back.
+// restoreChecker validates the stream of a Restore call. Only the first message states the size and the digest of the
+// backup, and the data of all messages must add up to that size.
 type restoreChecker struct {
-	started        bool
+	started        bool   // the first message has arrived
 	remainingBytes uint64 // bytes that are still to come
 }
 
@@ -136,7 +142,7 @@ func (c *restoreChecker) check(r *rppv1.RestoreRequest) error {
 	return nil
 }
 
-// end is io.EOF, or why the stream ended too early.
+// end is called when the stream has ended. It returns io.EOF if the backup is complete, and otherwise an error.
 func (c *restoreChecker) end() error {
 	if !c.started || c.remainingBytes > 0 {
 		return badField("data", "%d bytes are missing", c.remainingBytes)

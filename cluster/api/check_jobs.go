@@ -7,7 +7,10 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// Profiles and hashes that a client may ask for; empty is the default.
+// This file validates the requests of JobService. The general checks are in check.go. A job proves either a built-in
+// circuit, which the request names by its family, or a user's registered circuit, which it names by its fingerprint.
+
+// The proof profiles (sets of STARK parameters) and the hashes that a request may name. Empty selects the default.
 var (
 	profiles = []string{"", "production", "production-fast", "fast", "bench"}
 	hashes   = []string{"", "poseidon2", "keccak"}
@@ -52,7 +55,9 @@ func checkTraceFiles(r *rppv1.SubmitRequest) error {
 	return checkBytes("statement", r.Statement, StatementBytesMax)
 }
 
-// checkWitness requires a witness, or the statement with the traces, or the statement with the digest of an attached job.
+// checkWitness requires exactly one of three forms of input: an encoded witness, a statement with its traces, or a
+// statement with the digest of a witness. The last form submits an attached job, whose submitter keeps the witness and
+// sends it to a worker later.
 func checkWitness(r *rppv1.SubmitRequest) error {
 	switch {
 	case len(r.Traces) != 0:
@@ -82,7 +87,7 @@ func (s *Server) checkFamilyOrCircuit(r *rppv1.SubmitRequest) error {
 	return checkDigest("circuit_fingerprint", r.CircuitFingerprint)
 }
 
-// checkIDOrKey wants a job by its identifier or by its idempotency key.
+// checkIDOrKey requires that a request name a job by either its ID or its idempotency key, but not by both.
 func checkIDOrKey(id []byte, key, tenant string) error {
 	switch {
 	case len(id) == 0 && key == "":

@@ -5,6 +5,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
+// This file validates the requests of JoinService and PeerService. The general checks are in check.go.
+
 func checkJoin(r *internalv1.JoinRequest) error {
 	if r.Token == "" {
 		return badField("token", "is empty")
@@ -127,7 +129,7 @@ func checkFinding(field string, f *rppv1.HealthFinding) error {
 // statusBytesMax bounds a worker's description of itself.
 const statusBytesMax = 16 << 10
 
-// checkInstance takes none as well: older releases have none.
+// checkInstance checks the ID of one run of a node's process. It may be empty, because older releases do not send it.
 func checkInstance(b []byte) error {
 	if len(b) != 0 && len(b) != instanceBytes {
 		return badField("instance", "has %d bytes, but must have %d", len(b), instanceBytes)
@@ -135,10 +137,11 @@ func checkInstance(b []byte) error {
 	return nil
 }
 
-// instanceBytes is the length of what a run of a node is named by.
+// instanceBytes is the length of that ID.
 const instanceBytes = 16
 
-// checkFence refuses the fence that nobody holds.
+// checkFence checks a fence, which identifies a lease by the leader's Raft term and a sequence number. Neither number
+// is 0 in a valid fence.
 func checkFence(field string, f *internalv1.Fence) error {
 	if f.GetTerm() == 0 || f.GetSequence() == 0 {
 		return badField(field, "is (%d, %d)", f.GetTerm(), f.GetSequence())

@@ -2,6 +2,9 @@ package api
 
 import rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 
+// This file validates the requests with which a validator of the built-in chain registers its public keys, and marks a
+// leaf of its signing key as used.
+
 func checkRegisterValidator(r *rppv1.RegisterValidatorRequest) error {
 	return firstError(
 		checkDigest("public_key", r.PublicKey),

@@ -7,7 +7,10 @@ import (
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
-// sessionChecker checks the messages of a worker's stream: a Hello first, and only first.
+// This file validates the messages that a worker sends to the leader in its session. The general checks are in
+// check.go. A part is the work on a job that is leased to one device, and a fence identifies that lease.
+
+// sessionChecker validates the messages of one session. The first message must be a Hello, and no later message may be.
 type sessionChecker struct{ gotHello bool }
 
 func (c *sessionChecker) check(m *internalv1.WorkerMessage) error {
@@ -52,6 +55,8 @@ func checkDeviceOffer(field string, d *internalv1.DeviceOffer) error {
 	)
 }
 
+// checkResident checks a part that a worker still holds when it opens a session. In the wire format, Crew is the group
+// of devices that share the proof, and a Seat is one participant of that group.
 func checkResident(field string, r *internalv1.Resident) error {
 	return firstError(
 		checkDigest(field+".job", r.GetJob()),
@@ -139,7 +144,7 @@ func checkJournalEntry(field string, e *internalv1.JournalEntry) error {
 	)
 }
 
-// checkAmount wants a figure that can be added up.
+// checkAmount requires a finite, non-negative number, which is safe to add to totals.
 func checkAmount(field string, v float64) error {
 	if math.IsNaN(v) || math.IsInf(v, 0) || v < 0 {
 		return badField(field, "%v is not a finite, non-negative number", v)

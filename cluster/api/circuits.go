@@ -10,8 +10,9 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// Circuits is CircuitService. The tenant of a request is filled in. It is empty only in a List of a caller who
-// may see all tenants.
+// Circuits is the backend of CircuitService, which registers tenants' own circuits so that jobs can prove them. If a
+// request names no tenant, the Server fills in the caller's tenant. The field stays empty only in List, for a caller
+// who may access all tenants.
 type Circuits interface {
 	Register(context.Context, Caller, *rppv1.RegisterCircuitRequest) (*rppv1.RegisterCircuitResponse, error)
 	Get(context.Context, Caller, *rppv1.GetCircuitRequest) (*rppv1.GetCircuitResponse, error)
@@ -20,7 +21,8 @@ type Circuits interface {
 	Configure(context.Context, Caller, *rppv1.ConfigureCircuitsRequest) (*rppv1.ConfigureCircuitsResponse, error)
 }
 
-// pieceStore is the optional part of Circuits. That interface is promised, and cannot get another method.
+// pieceStore is an optional extension of Circuits, which receives large preprocessed values in pieces. It is separate
+// because a new method in the exported interface would break compatibility.
 type pieceStore interface {
 	StorePiece(context.Context, Caller, *rppv1.StorePieceRequest) (*rppv1.StorePieceResponse, error)
 }

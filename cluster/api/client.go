@@ -20,31 +20,32 @@ import (
 	"rpp-node/cluster/internal/upload"
 )
 
-// ClientConfig is what a Client needs.
+// ClientConfig configures a Client.
 type ClientConfig struct {
-	// HTTP carries the caller's certificate and trusts the cluster's roots only. If it is nil, every call fails.
+	// HTTP must present the caller's certificate and trust only the cluster's roots. If it is nil, every call fails.
 	HTTP *http.Client
 
-	// Addresses of nodes, host:port; one is enough. With a scheme, http:// for instance,
-	// it is taken as it stands.
+	// Addresses lists nodes as host:port. One address is enough. The client uses HTTPS, unless an address begins with
+	// another scheme, such as http://.
 	Addresses []string
 
-	// Rand spreads the waits between tries. It is the client's from then on. If it is nil, the client seeds its own.
+	// Rand randomises the waits between attempts. The caller must not use it afterwards. If it is nil, the client
+	// creates a generator.
 	Rand *rand.Rand
 
-	// Patient makes a client wait when the cluster says that it has too much to do, or no device;
-	// otherwise that is the call's error.
+	// Patient makes the client wait and retry when the cluster is overloaded, a queue or quota is full, or no device is
+	// available. Otherwise the call fails with that error.
 	Patient bool
 
-	// Once makes no call again: the caller has other nodes to ask, or asks again itself.
+	// Once disables retries, for a caller that tries other nodes or repeats calls itself. Watch still reconnects.
 	Once bool
 
 	// Retrying, if set, is called with the latest error before each wait of a call that keeps failing. It is not
 	// called for a quick change to another node. It may be called from several goroutines.
 	Retrying func(*fault.Error)
 
-	// RetryFor, if set, limits how long a call is made again after its first failure. It does not end an attempt, so it
-	// suits calls that take long when they work.
+	// RetryFor, if set, limits how long a call is retried after its first failure. It never interrupts an attempt, so
+	// it suits calls that take long when they succeed.
 	RetryFor time.Duration
 
 	// StallLimit applies to calls, but not streams, whose context has neither a deadline nor a limit of
@@ -52,13 +53,15 @@ type ClientConfig struct {
 	StallLimit StallLimit
 }
 
-// Client calls a cluster through any of its nodes. Errors of all calls are *fault.Error,
-// of streams too. A call that found no leader, or no node, is made again until its context
-// ends or its [StallLimit] expires, at other addresses and ever more slowly. All attempts of a mutation have the same
-// request ID, so the mutation takes effect once. If the client gives up without knowing the result, the error wraps
-// ErrUncertain.
+// Client calls a cluster through any of its nodes. It is safe for concurrent use. Calls and streams fail with a
+// *fault.Error.
 //
-// Streams are opened again only by Client.Stream and Client.Watch.
+// If a call finds no leader or reaches no node, the client retries it at other addresses, with exponential backoff,
+// until its context ends or its [StallLimit] expires. The cluster recognises the attempts of one mutation by their
+// request ID or their content, so the mutation takes effect once. If the client gives up without knowing the result,
+// the error wraps [ErrUncertain].
+//
+// Only [Client.Stream] and [Client.Watch] reopen a stream that has failed.
 type Client struct {
 	Jobs       rppv1connect.JobServiceClient
 	Cluster    rppv1connect.ClusterServiceClient
@@ -77,8 +80,8 @@ type Client struct {
 	Health     *grpchealth.Client
 
 	http            *http.Client
-	waitsOnOverload bool
-	noRetry         bool
+	waitsOnOverload bool // ClientConfig.Patient
+	noRetry         bool // ClientConfig.Once
 
 	onRetry  func(*fault.Error)
 	retryFor time.Duration
@@ -86,13 +89,13 @@ type Client struct {
 	stallLimit StallLimit
 	transfers  transferTracker
 
-	mu             sync.Mutex // guards the rest
+	mu             sync.Mutex // guards the fields below
 	rand           *rand.Rand
 	addresses      []string
-	currentAddress string
+	currentAddress string // the target of the next attempt; after a redirect, it need not be in addresses
 }
 
-// NewClient makes a client. It opens no connection.
+// NewClient returns a Client. It does not open a connection.
 func NewClient(c ClientConfig) *Client {
 	if c.Rand == nil {
 		c.Rand = rand.New(rand.NewSource(rand.Int63()))
@@ -126,7 +129,7 @@ func NewClient(c ClientConfig) *Client {
 	return client
 }
 
-// SetAddresses replaces the nodes to ask.
+// SetAddresses replaces the list of nodes, and makes the next call go to the first of them.
 func (c *Client) SetAddresses(addresses []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -137,23 +140,23 @@ func (c *Client) SetAddresses(addresses []string) {
 	}
 }
 
-// UpdateAddresses replaces the nodes to ask when the current node fails.
+// UpdateAddresses replaces the list of nodes, but keeps calling the current node until it fails.
 func (c *Client) UpdateAddresses(addresses []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.addresses = append([]string(nil), addresses...)
 }
 
-// Address is the node that the next call goes to, empty if there is none.
+// Address returns the address that the next call goes to, or an empty string if there is no address.
 func (c *Client) Address() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.currentAddress
 }
 
-// Avoid makes later calls go to another node than the one that failed: to the one advised,
-// or the next in the list. When the list starts again, the idle connections are closed, because a load
-// balancer may give a new connection to another node.
+// Avoid moves later calls away from the address failed, if that is still the current address. They go to suggested or,
+// if it is empty, to the next address in the list. When the list starts again, a client that retries closes its idle
+// connections, because a load balancer may route a new connection to another node.
 func (c *Client) Avoid(failed, suggested string) {
 	wrapped := c.switchAddress(failed, suggested)
 	if wrapped && c.http != nil {
@@ -161,7 +164,8 @@ func (c *Client) Avoid(failed, suggested string) {
 	}
 }
 
-// switchAddress reports whether the client has returned to its first address.
+// switchAddress changes the current address for Avoid. It reports whether the list has started again, but always
+// reports false for a client that does not retry.
 func (c *Client) switchAddress(failed, suggested string) (wrapped bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -184,22 +188,23 @@ func (c *Client) switchAddress(failed, suggested string) (wrapped bool) {
 	return next == 0 && !c.noRetry
 }
 
-// placeholderURL stands for the address in what connect builds.
+// placeholderURL is the base URL of the generated clients. addressingClient replaces it in each request.
 const placeholderURL = "https://cluster.invalid"
 
-// attempt describes how one attempt of a call is sent.
+// attempt describes how one attempt of a call is sent. The retry loop passes it to addressingClient in the context.
 type attempt struct {
 	address   string
 	requestID string
 	resent    bool // see resentSuffix
 
-	timeout time.Duration // until its first progress, if it has a StallLimit
+	timeout time.Duration // how long to wait for the first progress, if the call has a StallLimit
 	traffic *attemptTraffic
 }
 
 type attemptKey struct{}
 
-// addressingClient sends a request to the address that was chosen for it.
+// addressingClient is the HTTP client of the generated clients. It gives each request the address and the request ID of
+// its attempt, and applies the StallLimit and the route's limit on the response.
 type addressingClient struct{ c *Client }
 
 var errNoAddress = errors.New("no node address is known")
@@ -225,6 +230,7 @@ func (a addressingClient) Do(r *http.Request) (*http.Response, error) {
 	if current.resent {
 		r.URL.Path += resentSuffix
 	}
+	// If the call was made through upload.Call, this adds the witness to the body.
 	r, err := upload.Complete(r)
 	if err != nil {
 		return nil, err
@@ -241,7 +247,7 @@ func (a addressingClient) Do(r *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-// faultStream turns the errors of a stream into the other side's.
+// faultStream converts the errors of a stream's Receive, except io.EOF, to *fault.Error.
 type faultStream struct{ connect.StreamingClientConn }
 
 func (t faultStream) Receive(m any) error {

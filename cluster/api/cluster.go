@@ -11,7 +11,8 @@ import (
 	"rpp-node/cluster/internal/redact"
 )
 
-// clusterService serves ClusterService.
+// clusterService serves ClusterService. Its handlers validate each request (see check_cluster.go and handleUnary), call
+// the Cluster backend, and remove other tenants' data from the answers.
 type clusterService struct{ s *Server }
 
 func (c clusterService) Status(ctx context.Context, req *connect.Request[rppv1.StatusRequest]) (*connect.Response[rppv1.StatusResponse], error) {
@@ -20,7 +21,8 @@ func (c clusterService) Status(ctx context.Context, req *connect.Request[rppv1.S
 		if err != nil {
 			return nil, err
 		}
-		// An older node would pass the field on to a tenant, because protobuf keeps unknown fields.
+		// A node of an older release, which does not send redact.Header, would pass OtherJob on to a tenant, because
+		// protobuf keeps unknown fields. That job may belong to another tenant.
 		if caller.Role.Node() && req.Header().Get(redact.Header) == "" {
 			for _, d := range res.Decisions {
 				d.OtherJob = nil
@@ -40,7 +42,7 @@ func (c clusterService) Members(ctx context.Context, req *connect.Request[rppv1.
 	})
 }
 
-// ListQuarantine shows a tenant its own entries.
+// ListQuarantine returns only the entries of the tenants that the caller may access.
 func (c clusterService) ListQuarantine(ctx context.Context, req *connect.Request[rppv1.ListQuarantineRequest]) (*connect.Response[rppv1.ListQuarantineResponse], error) {
 	return handleUnary(ctx, c.s, req, noCheck[rppv1.ListQuarantineRequest], func(ctx context.Context, caller Caller, r *rppv1.ListQuarantineRequest) (*rppv1.ListQuarantineResponse, error) {
 		res, err := c.s.Cluster.ListQuarantine(ctx, caller, r)

@@ -12,9 +12,9 @@ import (
 	"rpp-node/prover/plaintext"
 )
 
-// strictJSON refuses fields that it does not know: JSON is written by people, and a
-// misspelt field must not become a default. It takes the encodings in which people save
-// files. Nodes speak protobuf, which tolerates what a newer release adds.
+// strictJSON is the server's JSON codec. It refuses unknown fields, because people write JSON by hand, and a misspelt
+// field must not silently get its default. It also accepts the other text encodings in which editors save files (see
+// plaintext.UTF8). Nodes use protobuf instead, which tolerates the fields that a newer release adds.
 type strictJSON struct{ name string }
 
 func (c strictJSON) Name() string { return c.name }
@@ -37,12 +37,12 @@ func (strictJSON) Unmarshal(data []byte, message any) error {
 		return err
 	}
 	if err := protojson.Unmarshal(text, m); err != nil {
-		return errors.New(plaintext.Cut(err.Error())) // it repeats what it met
+		return errors.New(plaintext.Cut(err.Error())) // The error quotes the input, which may be long.
 	}
 	return nil
 }
 
-// jsonCodecs stand under the names that connect knows.
+// jsonCodecs replaces the connect library's JSON codec under both of its names.
 var jsonCodecs = []connect.HandlerOption{
 	connect.WithCodec(strictJSON{"json"}),
 	connect.WithCodec(strictJSON{"json; charset=utf-8"}),

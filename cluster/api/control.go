@@ -9,7 +9,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
-// Control is ControlService.
+// Control is the backend of ControlService, which manages dual control. Under dual control, a dangerous call runs only
+// after designated approvers have approved it.
 type Control interface {
 	GetControl(context.Context, Caller, *rppv1.GetControlRequest) (*rppv1.GetControlResponse, error)
 	SetApprovers(context.Context, Caller, *rppv1.SetApproversRequest) (*rppv1.SetApproversResponse, error)
@@ -17,7 +18,7 @@ type Control interface {
 	Reject(context.Context, Caller, *rppv1.RejectRequest) (*rppv1.RejectResponse, error)
 }
 
-// approverCountMax bounds the people of a policy.
+// approverCountMax bounds the list of approvers.
 const approverCountMax = 16
 
 // controlService serves ControlService.

@@ -8,8 +8,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
-// deadlineCountdown keeps the deadline of a job from moving when its submission is repeated. The request states the deadline
-// as a duration, so every try must state what is left of it. A nil countdown does nothing.
+// deadlineCountdown keeps a job's deadline fixed while a Client retries the submission. The request states the deadline
+// as a duration, so each retry must state the remaining time. The methods of a nil countdown do nothing.
 type deadlineCountdown struct {
 	request    *rppv1.SubmitRequest
 	originalMS int64
@@ -26,17 +26,19 @@ func countdownOf(req connect.AnyRequest) *deadlineCountdown {
 	return &deadlineCountdown{r, ms, time.Now().Add(time.Duration(ms) * time.Millisecond)}
 }
 
+// endsWithin reports whether the job's deadline is at most d away.
 func (c *deadlineCountdown) endsWithin(d time.Duration) bool {
 	return c != nil && time.Until(c.deadline) <= d
 }
 
+// update writes the remaining time into the request.
 func (c *deadlineCountdown) update() {
 	if c != nil {
 		c.request.DeadlineInMs = max(time.Until(c.deadline).Milliseconds(), 1) // 0 would mean no deadline
 	}
 }
 
-// restore leaves the request as its caller has made it.
+// restore writes the original duration back, because the request belongs to the Client's caller.
 func (c *deadlineCountdown) restore() {
 	if c != nil && c.request.DeadlineInMs != c.originalMS {
 		c.request.DeadlineInMs = c.originalMS

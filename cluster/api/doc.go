@@ -1,10 +1,12 @@
 // Package api implements the cluster's RPC API: the protobuf definitions, the server that
 // authenticates, authorises and validates each request, and the client.
 //
-// A node creates one Server over its backends, which cluster/node implements, and serves its
-// Handler on the TLS port. gRPC, gRPC-web and JSON use the same routes. The server handles a
-// request in the following steps. A request that fails a step does not incur the cost of the
-// later steps.
+// A node is a voter, which takes part in Raft, or a worker, which makes proofs. A tenant is the
+// account that owns jobs.
+//
+// A node creates one Server over its backends, which cluster/node implements, and serves it on
+// the TLS port. gRPC, gRPC-web and JSON use the same routes. The server handles a request in the
+// following steps. A request that fails a step does not incur the cost of the later steps.
 //
 //  1. The path must be in the route table.
 //  2. The server identifies the caller by the connection's certificate. If a voter forwarded
@@ -17,7 +19,7 @@
 //  6. The message is decoded within the route's size limits, and each field is validated.
 //  7. The tenant must be the caller's own, unless the role may act for all tenants. Another
 //     tenant's job is reported as not found.
-//  8. The backend runs the call.
+//  8. The backend runs the call. The contract of all backends is at the top of backend.go.
 //  9. The texts of the answer are filtered for the caller (cluster/internal/redact).
 //
 // The leader repeats all of these steps for a forwarded call. Errors are *fault.Error in both the

@@ -18,16 +18,20 @@ import (
 	"rpp-node/prover/plaintext"
 )
 
-// Headers of errors: trailers in gRPC and in streams.
+// This file converts errors between *fault.Error, which backends and clients use, and *connect.Error, which is sent.
+// The fault code, the remedy and the retry delay travel in an rppv1.ErrorDetail. toWire encodes an error, and FromError
+// decodes it.
+
+// Headers of an error response. gRPC and streams send them as trailers.
 const (
 	headerCode       = "Rpp-Code"
 	headerRetryAfter = "Retry-After"
 )
 
-// messageBytesMax bounds the message of an error, which may repeat what it is about.
+// messageBytesMax bounds the message of an error, which may quote the request.
 const messageBytesMax = 4 << 10
 
-// wireStatus is what a kind becomes: a code of connect and an HTTP status.
+// wireStatus is the Connect code and the HTTP status that represent a fault.Kind.
 type wireStatus struct {
 	code   connect.Code
 	status int
@@ -47,7 +51,7 @@ var wireStatusByKind = map[fault.Kind]wireStatus{
 	fault.Internal:        {connect.CodeInternal, http.StatusInternalServerError},
 }
 
-// httpStatusOf is the HTTP status of an error, 0 for a code that nobody knows.
+// httpStatusOf returns the HTTP status for a fault code, or 0 if the code is unknown.
 func httpStatusOf(code fault.Code) int {
 	if code == fault.CodeTooBig {
 		return http.StatusRequestEntityTooLarge
@@ -55,8 +59,9 @@ func httpStatusOf(code fault.Code) int {
 	return wireStatusByKind[fault.KindOf(code)].status
 }
 
-// toWire makes what is sent of an error; leader, if known, goes with no-leader. What is
-// not a *fault.Error is nobody's business but the log's.
+// toWire converts an error to the form that is sent to the caller. A CodeNoLeader error includes the address leader,
+// which may be empty. A *connect.Error is returned unchanged. Any other error that is neither a *fault.Error nor a
+// context's error becomes a generic internal error, because its text is not meant for the caller.
 func toWire(err error, leader string) *connect.Error {
 	var connectErr *connect.Error
 	if errors.As(err, &connectErr) {
@@ -87,9 +92,9 @@ func toWire(err error, leader string) *connect.Error {
 	return out
 }
 
-// FromError turns what a call returned into the error that the other side made. An error
-// without a detail was made before any of ours: by a connection, a proxy, or the decoding
-// of a message. Nil stays nil.
+// FromError converts the error of a call to the *fault.Error that the server has returned. An error without an
+// rppv1.ErrorDetail comes from elsewhere, such as the connection, a proxy or the decoding of a message, and gets the
+// closest fault code. FromError returns nil for nil.
 func FromError(err error) *fault.Error {
 	if err == nil {
 		return nil
@@ -127,27 +132,28 @@ func FromError(err error) *fault.Error {
 	return e
 }
 
-// isTruncated says that an answer ended before it was whole, whatever reason the other side has: a
-// node that passes a call on may have lost the leader, or close down itself.
+// isTruncated reports whether a response was cut off, for any reason. For example, a forwarding voter may have lost its
+// connection to the leader, or may be shutting down.
 func isTruncated(err *connect.Error) bool {
 	return errors.As(err, new(http2.StreamError)) ||
-		!connect.IsWireError(err) && strings.Contains(err.Message(), "incomplete envelope") // whatever ended the connection
+		!connect.IsWireError(err) && strings.Contains(err.Message(), "incomplete envelope") // the connection ended inside a message
 }
 
-// faultCodeByConnectCode is what an error without a detail means.
+// faultCodeByConnectCode gives the fault code for an error that has no rppv1.ErrorDetail.
 var faultCodeByConnectCode = map[connect.Code]fault.Code{
 	connect.CodeInvalidArgument:   fault.CodeField,
-	connect.CodeResourceExhausted: fault.CodeTooBig, // ours of this code have a detail
+	connect.CodeResourceExhausted: fault.CodeTooBig, // the library's size limit; an overload would have a detail
 	connect.CodeUnauthenticated:   fault.CodeUnauthenticated,
 	connect.CodePermissionDenied:  fault.CodeDenied,
 	connect.CodeUnimplemented:     fault.CodeVersion,
 	connect.CodeUnavailable:       fault.CodeUnreachable,
 	connect.CodeCanceled:          fault.CodeUnreachable,
 	connect.CodeDeadlineExceeded:  fault.CodeUnreachable,
-	connect.CodeUnknown:           fault.CodeUnreachable, // the connection broke in between
+	connect.CodeUnknown:           fault.CodeUnreachable, // the connection broke during the call
 }
 
-// kindOf is the kind of a code, of a newer release's too.
+// kindOf returns the kind of a fault code. For a code that only a newer release knows, it derives the kind from the
+// Connect code. If several kinds match, it takes the lowest, so that the result does not depend on the map's order.
 func kindOf(code string, connectCode connect.Code) fault.Kind {
 	if kind := fault.KindOf(fault.Code(code)); kind != 0 {
 		return kind
@@ -161,7 +167,7 @@ func kindOf(code string, connectCode connect.Code) fault.Kind {
 	return best
 }
 
-// detailOf finds the detail of an error, nil if it has none.
+// detailOf returns the rppv1.ErrorDetail of an error, or nil if there is none.
 func detailOf(err *connect.Error) *rppv1.ErrorDetail {
 	for _, d := range err.Details() {
 		if v, e := d.Value(); e == nil {
@@ -173,7 +179,7 @@ func detailOf(err *connect.Error) *rppv1.ErrorDetail {
 	return nil
 }
 
-// LeaderIn is the address that an error advises to ask instead, empty if none.
+// LeaderIn returns the leader's address from an error that redirects the caller, or an empty string.
 func LeaderIn(err error) string {
 	var connectErr *connect.Error
 	if errors.As(err, &connectErr) {
@@ -184,10 +190,11 @@ func LeaderIn(err error) string {
 	return ""
 }
 
-// wasNeverSent says that a call did not reach anybody: no connection was made. The errors of
-// ours that did not come over the wire are those of whoever dials.
+// wasNeverSent reports whether a call failed before any node could receive it, because no connection was established. A
+// *fault.Error inside the transport's error counts too. It was created locally, by the dialler, because a fault from
+// the server arrives as an rppv1.ErrorDetail.
 func wasNeverSent(err error) bool {
-	if connectErr, ok := errors.AsType[*connect.Error](err); ok { // A stream has already wrapped it in an error of ours.
+	if connectErr, ok := errors.AsType[*connect.Error](err); ok { // Skip the *fault.Error that faultStream has wrapped around it.
 		err = connectErr
 	}
 	var op *net.OpError
@@ -198,7 +205,8 @@ func wasNeverSent(err error) bool {
 	return errors.As(err, &op) && (op.Op == "dial" || isCertificateRefused(op))
 }
 
-// isCertificateRefused reports a failed handshake. In TLS 1.3, a client learns of it only when it reads the first answer.
+// isCertificateRefused reports whether the server has refused the client's certificate. In TLS 1.3, the client learns
+// this only at its first read, so it is not a dial error.
 func isCertificateRefused(op *net.OpError) bool {
 	return op.Op == "remote error" && strings.Contains(op.Error(), "bad certificate")
 }

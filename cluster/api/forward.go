@@ -18,17 +18,22 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// Headers of a call that a voter passes on. From anybody else they are refused, not
-// ignored: whoever sends them tries something.
+// A voter that is not the leader forwards users' calls to the leader, as a reverse proxy. The voter connects with its
+// own certificate, and puts the user's certificate chain into a header. Server.forward is the voter's side, and
+// Server.authenticateForwarded is the leader's side.
+
+// Headers of a forwarded call. If a caller other than a voter sends them, the request is refused, because that is an
+// attempt at impersonation.
 const (
-	headerForwarded = "Rpp-Forwarded"    // always "1": a second hop is refused
+	headerForwarded = "Rpp-Forwarded"    // always forwardedOnce; a second hop is refused
 	headerChain     = "Rpp-Caller-Chain" // base64 of DER certificates, leaf first
 	headerOrigin    = "Rpp-Caller-Origin"
 )
 
 const forwardedOnce = "1"
 
-// encodeChain writes the certificates that a caller showed. The root is the receiver's own.
+// encodeChain encodes the certificates that a caller has presented, for headerChain. The receiver verifies them against
+// its own root certificates.
 func encodeChain(chain []*x509.Certificate) string {
 	var der []byte
 	for _, c := range chain {
@@ -37,7 +42,7 @@ func encodeChain(chain []*x509.Certificate) string {
 	return base64.StdEncoding.EncodeToString(der)
 }
 
-// decodeChain reads what encodeChain wrote. It says nothing about who signed it.
+// decodeChain parses the output of encodeChain. It does not verify the certificates.
 func decodeChain(header string) ([]*x509.Certificate, error) {
 	if len(header) > base64.StdEncoding.EncodedLen(chainBytesMax) {
 		return nil, fault.New(fault.CodeUnauthenticated, "%s is longer than %d bytes", headerChain, chainBytesMax)
@@ -64,10 +69,12 @@ func decodeChain(header string) ([]*x509.Certificate, error) {
 	return chain, nil
 }
 
-// authenticateForwarded reads the caller that a voter has passed on. Certificates are no secret, so a
-// voter can name whoever has ever called it: that is for people only, whose voters they
-// chose. What nodes say of themselves (sessions, addresses, heads of audit logs) counts on
-// their own connections alone, and they are sent to the leader as if they had asked a worker.
+// authenticateForwarded returns the original caller of a call that the voter via has forwarded.
+//
+// Certificates are not secret, so a voter could impersonate any member that has ever called it. This is accepted only
+// for users, who choose the voters that they call. A node's claims about itself, such as its session, its addresses and
+// the head of its audit log, are trusted only on the node's own connection. A forwarded call of a node is therefore
+// refused with CodeNoLeader, which redirects the node to the leader.
 func (s *Server) authenticateForwarded(r *http.Request, via identity.Identity, rt *route) (Caller, error) {
 	if err := identity.Allow(via, identity.ActFor, ""); err != nil {
 		return Caller{}, err
@@ -104,7 +111,7 @@ func (s *Server) authenticateForwarded(r *http.Request, via identity.Identity, r
 	return caller, nil
 }
 
-// parseOrigin keeps an address and nothing else.
+// parseOrigin returns header in canonical form if it is an IP address with a port, and otherwise an empty string.
 func parseOrigin(header string) string {
 	if len(header) > originBytesMax {
 		return ""
@@ -116,14 +123,15 @@ func parseOrigin(header string) string {
 	return addr.String()
 }
 
-// isForwarded says whether a request claims to be passed on.
+// isForwarded reports whether a request has any of the headers of a forwarded call.
 func isForwarded(h http.Header) bool {
 	return h.Values(headerForwarded) != nil || h.Values(headerChain) != nil || h.Values(headerOrigin) != nil
 }
 
-// forward passes a call on to the leader, streams and trailers as they come.
+// forward proxies a call to the leader at address, and relays the response, including streams and trailers. It returns
+// an error only if it refuses to forward the call. It writes later errors to w itself.
 func (s *Server) forward(w *responseWriter, r *http.Request, rt *route, c Caller, address string) error {
-	if s.Role != identity.Voter { // nobody would believe it
+	if s.Role != identity.Voter { // The leader accepts forwarded calls only from voters.
 		return redirectToLeader("this node cannot forward calls", address)
 	}
 	var chain []*x509.Certificate
@@ -168,15 +176,15 @@ func (s *Server) forward(w *responseWriter, r *http.Request, rt *route, c Caller
 	return nil
 }
 
-// redirectToLeader sends a caller to the leader. There is one, so the usual remedy of the code, to wait
-// for an election, would be wrong.
+// redirectToLeader returns an error that tells the caller to call the leader at address. It replaces the usual remedy
+// of CodeNoLeader, which is to wait for an election, because a leader exists.
 func redirectToLeader(why, address string) error {
 	e := fault.New(fault.CodeNoLeader, "%s: ask %s", why, address)
 	e.Remedy = "send the call to the leader at " + address
 	return e
 }
 
-// errLeaderChanged ends the calls that were passed on to a leader when there is another one.
+// errLeaderChanged is the cause with which a forwarded call is cancelled when the leader changes.
 var errLeaderChanged = errors.New("another node is now the leader")
 
 // cancelOnLeaderChange returns a context that ends a grace period after another node has replaced the leader at an address.
@@ -203,10 +211,11 @@ func (s *Server) cancelOnLeaderChange(ctx context.Context, address string, grace
 	return ctx, func() { cancel(nil) }
 }
 
-// forwardingError says whether the leader may have acted: a client repeats a call that
-// did not reach it, and thinks before it repeats another.
+// forwardingError converts a proxy's error to a code that tells the client whether the leader may have acted.
+// CodeNoLeader means that the call was never sent, so a retry is always safe. CodeUnreachable means that the outcome is
+// unknown.
 func forwardingError(err error, address string) error {
-	var bodyErr *connect.Error // the body's
+	var bodyErr *connect.Error // from reading the request's body, for example because it is too long
 	if errors.As(err, &bodyErr) {
 		return bodyErr
 	}

@@ -21,7 +21,10 @@ import (
 // envelopeHeaderBytes is the size of the flags and the length that precede a message in gRPC and in streams.
 const envelopeHeaderBytes = 5
 
-// filterForwarded filters the answer of an older leader for a tenant. It leaves every other answer as it is.
+// filterForwarded removes from a forwarded answer the texts that a tenant may not read, such as the IDs of other
+// tenants' jobs. The leader normally does this itself, and then sets redact.Header. A leader of an older release does
+// not, so the forwarding voter must decode, filter and encode its answer. Errors, and the answers to callers without a
+// tenant, are not changed.
 func (s *Server) filterForwarded(res *http.Response, action identity.Action, c Caller) error {
 	filtered := res.Header.Get(redact.Header) != ""
 	res.Header.Del(redact.Header)
@@ -55,6 +58,7 @@ func (s *Server) filterForwarded(res *http.Response, action identity.Action, c C
 	return nil
 }
 
+// responseTypeOf returns the type of a procedure's response. The action is the path /package.Service/Method.
 func responseTypeOf(action identity.Action) (protoreflect.MessageType, error) {
 	name := strings.ReplaceAll(strings.TrimPrefix(string(action), "/"), "/", ".")
 	descriptor, err := protoregistry.GlobalFiles.FindDescriptorByName(protoreflect.FullName(name))
@@ -71,6 +75,7 @@ type encodedFilter struct {
 	json         bool
 }
 
+// apply returns the filtered form of one encoded message. It returns encoded itself if nothing has to change.
 func (f encodedFilter) apply(encoded []byte) ([]byte, error) {
 	unmarshal, marshal := proto.Unmarshal, proto.Marshal
 	if f.json {
@@ -86,11 +91,12 @@ func (f encodedFilter) apply(encoded []byte) ([]byte, error) {
 	return encoded, nil
 }
 
-// filteredEnvelopes passes each message of a body on as soon as it is whole.
+// filteredEnvelopes is a response body that filters a sequence of enveloped messages. It delivers each message as soon
+// as that message is complete, so that a stream is not delayed.
 type filteredEnvelopes struct {
 	io.ReadCloser
 	filter encodedFilter
-	unread []byte
+	unread []byte // the rest of the current, filtered envelope
 }
 
 func (e *filteredEnvelopes) Read(p []byte) (n int, err error) {
@@ -105,6 +111,7 @@ func (e *filteredEnvelopes) Read(p []byte) (n int, err error) {
 	return n, nil
 }
 
+// next reads one envelope, and returns it with the filtered message and the new length.
 func (e *filteredEnvelopes) next() ([]byte, error) {
 	var header [envelopeHeaderBytes]byte
 	if _, err := io.ReadFull(e.ReadCloser, header[:]); err != nil {

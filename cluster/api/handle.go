@@ -6,8 +6,9 @@ import (
 	"connectrpc.com/connect"
 )
 
-// handleUnary is what every call of one request and one answer has in common: check, act, filter, and
-// an error that the caller can read.
+// handleUnary runs the steps that all unary calls share. It validates the request with check, and calls handle unless
+// an earlier attempt has stored an answer (see runOnce). It then removes from the answer the texts that the caller may
+// not read. Errors are converted to their wire form.
 func handleUnary[Req, Res any](
 	ctx context.Context, s *Server, req *connect.Request[Req],
 	check func(*Req) error, handle func(context.Context, Caller, *Req) (*Res, error),
@@ -23,7 +24,7 @@ func handleUnary[Req, Res any](
 	return connect.NewResponse(redactResponse(ctx, s, res)), nil
 }
 
-// streamError is the error of a stream, nil if it ended well.
+// streamError converts the result of a stream's handler to its wire form. It returns nil for nil.
 func (s *Server) streamError(ctx context.Context, err error) error {
 	if err == nil {
 		return nil

@@ -9,7 +9,9 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
-// Incidents is IncidentService.
+// Incidents is the backend of IncidentService, with which an operator responds to a suspected fault. Contain opens an
+// incident and freezes a circuit family, Recheck verifies the proofs of the incident's period again, and Lift ends the
+// incident. Quarantine excludes a witness, a job's spec, a device or a node from use.
 type Incidents interface {
 	Contain(context.Context, Caller, *rppv1.ContainRequest) (*rppv1.ContainResponse, error)
 	Recheck(ctx context.Context, caller Caller, req *rppv1.RecheckRequest, send func(*rppv1.RecheckResponse) error) error
@@ -51,6 +53,7 @@ func (s *Server) checkContain(r *rppv1.ContainRequest) error {
 	return firstError(s.checkFamilyOfJobs("family", r.Family), optional(checkName)("id", r.Id), checkReason("reason", r.Reason))
 }
 
+// checkQuarantine requires a name as the subject for a device or a node, and a hexadecimal digest for the other kinds.
 func checkQuarantine(r *rppv1.QuarantineRequest) error {
 	if err := firstError(checkOneOf("kind", r.Kind, "witness", "spec", "device", "node"), checkReason("reason", r.Reason), checkTenant("tenant", r.Tenant)); err != nil {
 		return err

@@ -8,7 +8,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
-// jobService serves JobService.
+// jobService serves JobService. Each handler validates the request, checks that the caller may access its tenant and
+// the jobs that it names (see tenant_access.go), and then calls the Jobs backend.
 type jobService struct{ s *Server }
 
 func (j jobService) Submit(ctx context.Context, req *connect.Request[rppv1.SubmitRequest]) (*connect.Response[rppv1.SubmitResponse], error) {
@@ -38,7 +39,8 @@ func (j jobService) Cancel(ctx context.Context, req *connect.Request[rppv1.Cance
 	}, j.s.Jobs.Cancel)
 }
 
-// checkJobLookup decides about a job that is named by its identifier, or by a key of a tenant.
+// checkJobLookup authorises a request that names a job by its ID or, if id is empty, by an idempotency key. A key is
+// unique only within a tenant, so a lookup by key requires a tenant.
 func (j jobService) checkJobLookup(ctx context.Context, id []byte, tenant *string) error {
 	byKey := len(id) == 0
 	if err := resolveTenant(ctx, tenant, byKey); err != nil || byKey {
@@ -96,7 +98,7 @@ func (j jobService) GetBundle(ctx context.Context, req *connect.Request[rppv1.Ge
 	}, j.s.Jobs.GetBundle)
 }
 
-// checkJobReference decides about a job that a request refers to.
+// checkJobReference checks that id is a valid ID of a job that the caller may access.
 func (j jobService) checkJobReference(ctx context.Context, field string, id []byte) error {
 	if err := checkDigest(field, id); err != nil {
 		return err

@@ -8,7 +8,8 @@ import (
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 )
 
-// keyService serves KeyService.
+// keyService serves KeyService. Each handler passes a validation function and a method of the Keys backend to
+// handleUnary.
 type keyService struct{ s *Server }
 
 func (k keyService) Preload(ctx context.Context, req *connect.Request[rppv1.PreloadRequest]) (*connect.Response[rppv1.PreloadResponse], error) {

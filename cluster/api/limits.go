@@ -7,24 +7,24 @@ import (
 	"rpp-node/prover/container"
 )
 
-// What a request may hold.
+// Limits on the fields of a request.
 const (
 	WitnessBytesMax      = 64 << 20
 	ProofBytesMax        = 5 << 20
-	CircuitBytesMax      = 64 << 20 // DefinitionBytesMax for a cluster that uses log version 6 or lower
-	StatementBytesMax    = 4 << 20  // in the field statement
+	CircuitBytesMax      = 64 << 20 // replaces DefinitionBytesMax in a cluster that uses log version 6 or lower
+	StatementBytesMax    = 4 << 20  // the field statement of a submission
 	ListCountMax         = 1000
 	BundleCountMax       = 256
 	AggregationInputsMax = 1024
 	KeyGraceMax          = 7 * 24 * time.Hour
 	DeadlineMax          = 366 * 24 * time.Hour
-	PriorityMax          = 1000 // and its negative is the lowest priority
+	PriorityMax          = 1000 // the lowest priority is -PriorityMax
 
 	// DefinitionBytesMax bounds the body of a definition together with its preprocessed values, in one request.
 	// Larger values are sent in pieces.
 	DefinitionBytesMax = 72 << 20
 
-	valuesPieceBytesMax = 16 << 20 // fsm.PieceBytes
+	valuesPieceBytesMax = 16 << 20 // equals fsm.PieceBytes
 
 	// peerProofBytesMax bounds the proof files that nodes exchange. Those of registered circuits are the largest.
 	peerProofBytesMax = container.MaxRegisteredBytes
@@ -47,16 +47,16 @@ const (
 	reasonCountMax      = 32
 	gossipKeysMax       = 2
 	deviceCountMax      = 64
-	residentCountMax    = 1024
-	fenceCountMax       = 1024
+	residentCountMax    = 1024 // parts (a device's work on a job) that a worker reports in one list
+	fenceCountMax       = 1024 // leases that wait for one device; a fence identifies a lease
 	familyCountMax      = 16
 	variantCountMax     = 128
 	stageCountMax       = 32
-	rankCountMax        = 240 // scheduler.RanksMax, because a group also lists the seats that have left
-	entryCountMax       = 4096
+	rankCountMax        = 240  // equals scheduler.RanksMax; a group also lists the participants that have left
+	entryCountMax       = 4096 // entries of a journal, and ended steps in a heartbeat
 	shardCountMax       = 64
 	underWayCountMax    = 1024 // a step for each shard of each participant
-	laneCountMax        = 64
+	laneCountMax        = 64   // devices in one GetActivity request
 )
 
 // deviceIDBytesMax holds the longest name of a node with the index of its last device.
@@ -65,13 +65,14 @@ const deviceIDBytesMax = nameBytesMax + len("/63")
 // subjectBytesMax holds the longest subject of a quarantine, which is the name of a node with the UUID of its GPU.
 const subjectBytesMax = nameBytesMax + len("/GPU-00000000-0000-0000-0000-000000000000")
 
-// activityWindowMax is timeline.StreamWindow, which a client must not link.
+// activityWindowMax equals timeline.StreamWindow. It is repeated here so that clients do not link that package.
 const activityWindowMax = 15 * time.Minute
 
-// TokenLifetimeMax is how long a join token can be good for.
+// TokenLifetimeMax is the longest validity of a single-use join token.
 const TokenLifetimeMax = 24 * time.Hour
 
-// What a body may be, message and envelope. JSON writes bytes in base64.
+// Limits on a body in bytes, including the message's other fields and its envelope. JSON bodies may be larger (see
+// route.bodyLimit).
 const (
 	bodyOverheadBytes = 64 << 10
 	smallBodyMax      = 64 << 10
@@ -80,7 +81,7 @@ const (
 	proofBodyMax      = ProofBytesMax + bodyOverheadBytes
 	peerProofBodyMax  = peerProofBytesMax + bodyOverheadBytes
 	reportBodyMax     = 128 << 10
-	restoreBodyMax    = restoreChunkMax + bodyOverheadBytes // a message
+	restoreBodyMax    = restoreChunkMax + bodyOverheadBytes // for each message of the stream
 	pieceBodyMax      = 256<<10 + bodyOverheadBytes
 	profileBodyMax    = profiling.MaxBytes + bodyOverheadBytes
 	journalBytesMax   = 1 << 20
@@ -89,7 +90,7 @@ const (
 	aggregationBodyMax = 128 << 10
 )
 
-// How much may go on at once, by class, for each role.
+// Limits on concurrent calls, for each callClass and role (see admission). A call in progress holds one slot.
 const (
 	smallSlots, smallSlotsPerCaller   = 1024, 256
 	joinSlots                         = 16
@@ -106,17 +107,18 @@ const (
 	largeBodyBytes = 128 << 20
 	peerBodyBytes  = 128 << 20
 
-	// pooledBytesMax of buffers wait for further bodies, each for at most pooledBufferTTL. The largest witness needs 86 MiB.
+	// A bufferPool keeps at most pooledBytesMax of idle buffers, each for at most pooledBufferTTL. Reading the largest
+	// witness needs 86 MiB of buffers.
 	pooledBytesMax  = 96 << 20
 	pooledBufferTTL = time.Minute
 
-	// overloadRetry is when a refused caller should try again; electionRetry when there
-	// may be a leader.
+	// These are the delays that an error recommends before a retry, after an overload and when there is no leader.
 	overloadRetry = time.Second
 	electionRetry = 200 * time.Millisecond
 )
 
-// How many calls that only add an audit record may be made at once, and how often after that.
+// Rates of the calls that add an audit record (see auditRateLimiter). The counts are bursts. After a burst, one call is
+// allowed in each interval.
 const (
 	recordsPerCaller, recordIntervalOfCaller = 100, time.Minute
 	recordsPerTenant, recordIntervalOfTenant = 1000, 5 * time.Second
@@ -125,55 +127,56 @@ const (
 	aggregateInterval                        = 100 * time.Millisecond
 )
 
-// uploadStepBytes of a body must arrive within each readTimeout.
+// uploadStepBytes sets the minimum upload rate. That many bytes of a body must arrive within each readTimeout.
 const uploadStepBytes = 64 << 10
 
 // Transfers over slow links.
 const (
 	// frameBytes is the size of an HTTP/2 frame on a link that may be slow. It must arrive well within readTimeout.
 	frameBytes = 32 << 10
-	// nodeFrameBytes replaces it in answers to nodes, which adapt the size of their messages to the link.
+	// nodeFrameBytes replaces frameBytes in answers to nodes, which adapt the size of their messages to the link.
 	nodeFrameBytes = 512 << 10
-	// An upload uses full frames once it has exceeded fastLinkRate, in bytes a second. bufferedBytesMax of a user's
-	// upload may not have arrived yet, so they do not count.
+	// An upload uses frames larger than frameBytes while its average rate exceeds fastLinkRate, in bytes a second. The
+	// last bufferedBytesMax that were sent may still be in buffers, so they do not count towards that rate.
 	fastLinkRate     = 4 << 20
 	bufferedBytesMax = 4 << 20
 	// progressInterval is the least time between two reports on the arrival of a body.
 	progressInterval = 100 * time.Millisecond
 )
 
-// How long things may take. The time of a call starts when its request has arrived.
+// Timeouts of the server. The timeout of a call starts when its whole request has arrived.
 const (
 	smallTimeout    = 30 * time.Second
 	largeTimeout    = 2 * time.Minute  // parses and replicates up to 72 MiB
-	longWaitTimeout = 10 * time.Minute // waits for other nodes on purpose
+	longWaitTimeout = 10 * time.Minute // for calls that wait for other nodes
 
-	// readTimeout is for each step of a body.
+	// readTimeout applies to each uploadStepBytes of a request body.
 	readTimeout = 15 * time.Second
-	// writeTimeout is for each piece of an answer.
+	// writeTimeout applies to each write of a response.
 	writeTimeout = 30 * time.Second
 )
 
-// A call that is passed on.
+// Limits and intervals for calls that a voter forwards to the leader.
 const (
 	chainBytesMax       = 12 << 10
-	chainLengthMax      = 6 // a leaf, its issuers
+	chainLengthMax      = 6 // the caller's certificate and its issuers
 	certificateBytesMax = 2 << 10
 	originBytesMax      = 64
 
-	// leaderCheckInterval is how often a passed-on call makes sure that its leader leads.
+	// leaderCheckInterval is how often a forwarded call checks whether the leader has changed.
 	leaderCheckInterval = 100 * time.Millisecond
 	// formerLeaderGrace is how long a former leader may still answer a forwarded call that cannot be repeated.
 	// The answer to a transfer of leadership always comes after the change.
 	formerLeaderGrace = 3 * time.Second
 )
 
-// The client.
+// Retry timing of a Client.
 const (
 	backoffMin = 25 * time.Millisecond
 	backoffMax = 2 * time.Second
 	// stallLimitDefault is the StallLimit of a call that has neither another limit nor a deadline.
 	stallLimitDefault = 30 * time.Second
-	// attemptTimeoutMin lets the last attempt before a StallLimit get an answer, which says more than a timeout.
+	// attemptTimeoutMin gives the last attempt before a StallLimit enough time to get the node's error, which is more
+	// informative than a timeout.
 	attemptTimeoutMin = 2 * time.Second
 )

@@ -15,10 +15,10 @@ import (
 	"rpp-node/cluster/internal/redact"
 )
 
-// errCertificateExpired ends the streams of a caller whose certificate has run out.
+// errCertificateExpired is the cause with which a stream is cancelled when the caller's certificate expires.
 var errCertificateExpired = errors.New("certificate expired")
 
-// ServeHTTP takes a request through the steps of the package's comment.
+// ServeHTTP handles one request in the steps that the package comment lists, and reports its outcome to the Observer.
 func (s *Server) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 	r, resent := trimResentSuffix(r)
 	rt := routes[r.URL.Path]
@@ -33,7 +33,9 @@ func (s *Server) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 	if err := s.serve(w, r, c); err != nil {
 		s.writeError(w, r, err)
 	}
-	if c.forwardedToLeader && c.errorCode == "" { // The leader records it, because streams and gRPC have no error code in their headers.
+	// The leader records the outcome of a forwarded call. This node cannot always see it, because streams and gRPC have
+	// no error code in their headers.
+	if c.forwardedToLeader && c.errorCode == "" {
 		return
 	}
 	code := cmp.Or(c.errorCode, w.errorCode, "ok")
@@ -45,7 +47,8 @@ func (s *Server) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// serve answers, or returns the reason why not.
+// serve authenticates, authorises and admits a call, and then forwards it to the leader or runs its handler. It returns
+// an error, which the caller must write, if it refuses the call before either of these.
 func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 	rt := c.route
 	caller, err := s.authenticate(r, rt)
@@ -64,6 +67,8 @@ func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 	if caller.Ended(s.Now()) && rt.action != identity.PeerRenew {
 		return fault.New(fault.CodeUnauthenticated, "the certificate expired at %s: it can only be used for renewal ('rpp-node renew')", caller.NotAfter.Format(time.RFC3339))
 	}
+	// A role without any right to the action is refused here, and Allow builds the error. The handler checks the tenant
+	// later, when the message has been decoded.
 	if identity.ScopeOf(caller.Role, rt.action) == identity.None {
 		return identity.Allow(caller.Identity, rt.action, "")
 	}
@@ -99,6 +104,7 @@ func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 		c.forwardedToLeader, w.forwarded = true, true
 		return s.forward(w, r, rt, caller, address)
 	}
+	// The header tells the forwarding voter that the answer is already filtered for the caller (see filterForwarded).
 	if caller.Forwarded {
 		w.Header().Set(redact.Header, "1")
 	}
@@ -119,13 +125,14 @@ func (s *Server) serve(w *responseWriter, r *http.Request, c *call) error {
 		c.readBulk(r, &s.buffers)
 	}
 	s.mux.ServeHTTP(w, r)
-	if c.errorCode != "" {
+	if c.errorCode != "" { // A failed call adds no audit record.
 		refund()
 	}
 	return nil
 }
 
-// authenticate finds out who asks.
+// authenticate identifies the caller by the connection's certificate or, for a forwarded call, by the certificate that
+// the forwarding voter has put into the headers.
 func (s *Server) authenticate(r *http.Request, rt *route) (Caller, error) {
 	id := s.Identity(r.Context())
 	if isForwarded(r.Header) {
@@ -137,7 +144,7 @@ func (s *Server) authenticate(r *http.Request, rt *route) (Caller, error) {
 	return Caller{Identity: id, Origin: parseOrigin(r.RemoteAddr)}, nil
 }
 
-// checkAccess returns an error if the holder of a connection has lost its access since the handshake.
+// checkAccess returns an error if id has lost its access since the TLS handshake of its connection.
 func (s *Server) checkAccess(id identity.Identity) error {
 	switch {
 	case id.Role == identity.Anonymous:
@@ -150,7 +157,8 @@ func (s *Server) checkAccess(id identity.Identity) error {
 	return nil
 }
 
-// withCertificateDeadline ends a stream when the caller's certificate ends. withHandlerTimeout and withForwardingTimeout end the other calls.
+// withCertificateDeadline returns a context that, for a stream, ends when the caller's certificate expires. Other calls
+// need no such deadline, because withHandlerTimeout or withForwardingTimeout bounds them.
 func (s *Server) withCertificateDeadline(ctx context.Context, rt *route, c Caller) (context.Context, context.CancelFunc) {
 	if rt.class == classStream && !c.NotAfter.IsZero() {
 		return context.WithTimeoutCause(ctx, c.NotAfter.Sub(s.Now()), errCertificateExpired)
@@ -158,7 +166,9 @@ func (s *Server) withCertificateDeadline(ctx context.Context, rt *route, c Calle
 	return context.WithCancel(ctx)
 }
 
-// destination says whether a call must go away to the leader, and where that is.
+// destination decides where a call runs. It returns the leader's address and true if this node must forward the call,
+// and false if this node handles it. It returns a CodeNoLeader error if the call needs another node but cannot be
+// forwarded.
 func (s *Server) destination(rt *route, c Caller) (address string, mustForward bool, err error) {
 	if rt.target == anyNode || (rt.target == anyVoter && s.Role == identity.Voter) {
 		return "", false, nil
@@ -167,7 +177,7 @@ func (s *Server) destination(rt *route, c Caller) (address string, mustForward b
 	switch {
 	case local:
 		return "", false, nil
-	case c.Forwarded:
+	case c.Forwarded: // A call is forwarded at most once.
 		return "", false, fault.New(fault.CodeNoLeader, "this node is no longer the leader").After(electionRetry)
 	case address == "" && s.Role != identity.Voter:
 		e := fault.New(fault.CodeNoLeader, "this node is a worker and does not know the leader").After(electionRetry)
@@ -175,13 +185,13 @@ func (s *Server) destination(rt *route, c Caller) (address string, mustForward b
 		return "", false, e
 	case address == "":
 		return "", false, fault.New(fault.CodeNoLeader, "no leader is known").After(electionRetry)
-	case rt.target == leaderDirect || c.Role.Node(): // no voter speaks for another node: see forwarded
+	case rt.target == leaderDirect || c.Role.Node(): // A node's calls are never forwarded; see authenticateForwarded.
 		return "", false, redirectToLeader("only the leader handles this call", address)
 	}
 	return address, true, nil
 }
 
-// writeError answers with an error in the caller's protocol, unless an answer has begun.
+// writeError sends an error in the caller's protocol, unless the response has already begun.
 func (s *Server) writeError(w *responseWriter, r *http.Request, err error) {
 	if w.wrote {
 		return
@@ -189,8 +199,8 @@ func (s *Server) writeError(w *responseWriter, r *http.Request, err error) {
 	sent := s.toWire(r.Context(), err)
 	w.errorCode = sent.Meta().Get(headerCode)
 	if strings.HasPrefix(strings.ToLower(r.Header.Get("Content-Type")), "application/connect+") {
-		// The answer to a stream has the error in its body alone. Everywhere else Write puts
-		// these into headers or trailers, and they must stand there once.
+		// In Connect's streaming protocol, errorWriter puts the error only into the body, so the headers are set here.
+		// In the other protocols it sets them as headers or trailers, and they must not appear twice.
 		for _, h := range []string{headerCode, headerRetryAfter} {
 			if v := sent.Meta().Get(h); v != "" {
 				w.Header().Set(h, v)
@@ -200,12 +210,14 @@ func (s *Server) writeError(w *responseWriter, r *http.Request, err error) {
 	s.errorWriter.Write(w, r, sent)
 }
 
-// isClientStream says whether the caller streams, so that only messages are bounded.
+// isClientStream reports whether the caller sends a stream of messages. Each message is then bounded, but the whole
+// body is not.
 func (r *route) isClientStream() bool {
 	return r.action == identity.ClusterRestore || r.action == identity.WorkerSession || r.action == identity.ShardConduct
 }
 
-// readLimitOptions bound what connect reads of a message.
+// readLimitOptions bounds the size of each message that the connect library reads. The content type is not known here,
+// so it uses the larger limit, which is that of JSON.
 func readLimitOptions(spec connect.Spec) []connect.HandlerOption {
 	rt := routes[spec.Procedure]
 	return []connect.HandlerOption{connect.WithReadMaxBytes(int(rt.bodyLimit("json")))}

@@ -2,8 +2,9 @@ package api
 
 import "net/http"
 
-// Pages bounds the requests for the plain pages that share the port with the API. A page such
-// as the cluster's status costs the leader as much as a call does.
+// Pages wraps the handler of the plain HTTP pages that share the port with the API. The wrapper refuses members that
+// have lost their access, and limits concurrent requests, because a page such as the cluster's status costs the leader
+// as much as a call does.
 func (s *Server) Pages(pages http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		who := s.Identity(r.Context())

@@ -12,6 +12,9 @@ import (
 	"rpp-node/cluster/internal/pacing"
 )
 
+// The handlers in this file serve the internal services, which nodes call. Most of them pass a validation function (see
+// check_peer.go) and a backend method (see backend.go) to handleUnary.
+
 // joinService serves JoinService.
 type joinService struct{ s *Server }
 
@@ -101,15 +104,16 @@ func (h shardService) Conduct(ctx context.Context, stream *connect.BidiStream[in
 type workerService struct{ s *Server }
 
 func (w workerService) Session(ctx context.Context, stream *connect.BidiStream[internalv1.WorkerMessage, internalv1.LeaderMessage]) error {
+	// Pacing sends large messages in fragments, so that a proof on a slow link does not delay the heartbeats.
 	paced := pacing.NewLeaderEnd(stream, peerProofBodyMax+journalBytesMax, time.Now)
 	defer paced.Close()
 	return w.s.streamError(ctx, w.s.Workers.Session(ctx, CallerOf(ctx), &checkedStream{stream: paced}))
 }
 
-// checkedStream checks each whole message that a worker sends.
+// checkedStream is a WorkerStream that validates each message of a worker, after its fragments have been joined.
 type checkedStream struct {
 	stream  WorkerStream
-	checker sessionChecker // of the goroutine that receives
+	checker sessionChecker // used only by the goroutine that calls Receive
 }
 
 func (c *checkedStream) Receive() (*internalv1.WorkerMessage, error) {

@@ -11,11 +11,12 @@ import (
 	"rpp-node/cluster/internal/upload"
 )
 
-// peerClient is the generated client, except that it sends a witness without copying it.
+// peerClient is the generated client of PeerService, except that it sends a witness without copying it.
 type peerClient struct {
 	internalv1connect.PeerServiceClient
 }
 
+// StoreWitness encodes the request without the witness, and lets package upload add the witness to the HTTP body.
 func (p peerClient) StoreWitness(ctx context.Context, req *connect.Request[internalv1.StoreWitnessRequest]) (*connect.Response[internalv1.StoreWitnessResponse], error) {
 	rest := connect.NewRequest(&internalv1.StoreWitnessRequest{Digest: req.Msg.GetDigest(), Job: req.Msg.GetJob(), Tenant: req.Msg.GetTenant()})
 	maps.Copy(rest.Header(), req.Header())

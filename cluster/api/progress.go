@@ -14,10 +14,14 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// headerProgress asks a node for the informational response 102 while the request's body arrives.
+// This file keeps slow transfers from being mistaken for stalled calls. A progressReporter tells the client that its
+// upload is still arriving, and the server's timeouts do not count the time in which bytes are transferred.
+
+// headerProgress asks a node to send the informational response 102 (Processing) repeatedly while the request's body
+// arrives. The client's watchdog counts these responses as progress.
 const headerProgress = "Rpp-Progress"
 
-// progressReporter is a request's body that tells the client about its arrival.
+// progressReporter is a request body that sends those responses as it is read, at most one in each progressInterval.
 type progressReporter struct {
 	io.ReadCloser
 
@@ -48,7 +52,7 @@ func (p *progressReporter) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// stop ends the reports. A nil value does nothing.
+// stop ends the reports. It does nothing if p is nil.
 func (p *progressReporter) stop() {
 	if p != nil {
 		p.mu.Lock()
@@ -57,8 +61,8 @@ func (p *progressReporter) stop() {
 	}
 }
 
-// withHandlerTimeout gives a backend its route's time. That time starts when the request has arrived, and does not cover
-// the sending of the answer, so a slow link uses none of it.
+// withHandlerTimeout is an interceptor that applies the route's timeout to a unary handler. The timeout starts when the
+// request has arrived, and does not cover the sending of the answer, so a slow link uses none of it.
 func withHandlerTimeout(next connect.UnaryFunc) connect.UnaryFunc {
 	return func(ctx context.Context, req connect.AnyRequest) (connect.AnyResponse, error) {
 		rt := callOf(ctx).route
@@ -68,6 +72,7 @@ func withHandlerTimeout(next connect.UnaryFunc) connect.UnaryFunc {
 		limited, cancel := context.WithTimeout(ctx, rt.timeout)
 		defer cancel()
 		resp, err := next(limited, req)
+		// If the route's timeout has expired, and not the caller's deadline, the error names the node's limit.
 		if limited.Err() != nil && ctx.Err() == nil && connect.CodeOf(err) == connect.CodeDeadlineExceeded {
 			err = connect.NewError(connect.CodeDeadlineExceeded, fmt.Errorf("the call was not finished within the node's limit of %s", rt.timeout))
 		}

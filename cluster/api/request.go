@@ -12,22 +12,27 @@ import (
 	"rpp-node/cluster/fault"
 )
 
+// This file makes mutations safe to retry. A client sends the same request ID with every attempt of a mutation. The
+// server hashes the ID with the caller, the route and the message into Caller.Request. The cluster stores the answer
+// under that identity, and runOnce returns the stored answer to a later attempt instead of running the call again.
+
 const (
-	// HeaderRequestID has a random text that is the same in all attempts of a mutation. A Client sets it, unless
-	// the request has it.
+	// HeaderRequestID is the header with the request ID, a random text that is the same in all attempts of a mutation.
+	// A Client sets it, unless the request already has it.
 	HeaderRequestID = "Rpp-Request-Id"
 
 	requestIDBytesMin = 16
 	requestIDBytesMax = 128
 
-	// resentSuffix ends the path of a unique call that may already have taken effect. It is not a header, because
-	// an earlier release would ignore a header and run the call twice.
+	// resentSuffix is appended to the path when a dedupedByRequestID call is repeated after an attempt that may have
+	// taken effect. A node of an earlier release refuses the unknown path, whereas it would ignore a header and run the
+	// call twice.
 	resentSuffix = "/resent"
 )
 
-// Requests is the cluster's memory of recent mutations.
+// Requests is the cluster's record of recent mutations and their answers. Caller.Request identifies a mutation.
 type Requests interface {
-	// Remembers reports whether the cluster's log version has that memory.
+	// Remembers reports whether the cluster's log version is new enough to keep that record.
 	Remembers() bool
 	// Began reports whether an attempt of the caller's request has had an effect.
 	Began(Caller) bool
@@ -35,7 +40,8 @@ type Requests interface {
 	Recall(caller Caller, answer proto.Message) bool
 }
 
-// lostAnswerReporter is the optional method of a Requests that can remember a call without its answer.
+// lostAnswerReporter is an optional extension of Requests. AnswerLost reports whether the caller's request has
+// completed, but its answer was too long to store.
 type lostAnswerReporter interface{ AnswerLost(Caller) bool }
 
 // trimResentSuffix returns the request with the path of its route, and reports whether the path had resentSuffix.
@@ -48,7 +54,8 @@ func trimResentSuffix(r *http.Request) (*http.Request, bool) {
 	return r, resent
 }
 
-// identifyRequest sets Caller.Request from the request ID, the caller and the route.
+// identifyRequest sets Caller.Request from the request ID, the caller and the route. It refuses a resent call if the
+// cluster keeps no record of requests, because the call could then take effect twice.
 func (s *Server) identifyRequest(r *http.Request, c *call) error {
 	id := r.Header.Get(HeaderRequestID)
 	switch {
@@ -64,7 +71,8 @@ func (s *Server) identifyRequest(r *http.Request, c *call) error {
 	return nil
 }
 
-// callerForMessage binds the caller's request to a message, so that an ID that is used for another message is another request.
+// callerForMessage returns the caller in ctx, with the message hashed into Caller.Request. A request ID that is reused
+// with a different message therefore counts as a different request.
 func callerForMessage(ctx context.Context, message any) Caller {
 	c := CallerOf(ctx)
 	if m, ok := message.(proto.Message); ok && c.Request != [32]byte{} {
@@ -96,6 +104,7 @@ func runOnce[Res any](s *Server, c Caller, run func(Caller) (*Res, error)) (*Res
 	case recall(): // An earlier attempt was committed while this attempt ran.
 		return stored, nil
 	case promisesNoEffect(fault.Of(err)) && s.Requests.Began(c):
+		// The error would promise that nothing has happened, but some attempt has already had an effect.
 		return nil, fault.New(fault.CodeNoQuorum, "the call has begun, but was interrupted: %s", fault.Of(err).Message)
 	}
 	return nil, err

@@ -8,26 +8,28 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// responseWriter gives errors their HTTP status, which connect knows too few of, and each piece
-// of an answer a deadline: a reader that stands still must not keep a call for ever.
+// responseWriter wraps the http.ResponseWriter of a call for two purposes. It gives an error the HTTP status of its
+// fault code, because the connect library distinguishes too few statuses. It also sets a deadline for each write, so
+// that a client that stops reading cannot keep a call open for ever.
 type responseWriter struct {
 	http.ResponseWriter
 	control   *http.ResponseController
 	isStream  bool
-	wrote     bool
-	errorCode string // how the call ended, if by an error of ours
+	wrote     bool   // the response has begun
+	errorCode string // the fault code of the response; empty if there is none
 
 	toNode     bool              // the caller is a node
-	forwarded  bool              // another goroutine reads the request's body
-	reporter   *progressReporter // nil unless the caller has asked for them
-	onProgress func()            // if not nil, it is called after each piece
+	forwarded  bool              // the call is forwarded, so another goroutine reads the request's body
+	reporter   *progressReporter // nil unless the caller has requested reports on its upload
+	onProgress func()            // if not nil, it is called after each piece that Write sends
 }
 
 func newResponseWriter(w http.ResponseWriter, stream bool) *responseWriter {
 	return &responseWriter{ResponseWriter: w, control: http.NewResponseController(w), isStream: stream}
 }
 
-// Header ends the reports on a forwarded body, because they read the headers concurrently.
+// Header returns the response headers. For a forwarded call it first stops the progress reports, because they read the
+// headers on another goroutine.
 func (w *responseWriter) Header() http.Header {
 	if w.forwarded {
 		w.reporter.stop()
@@ -45,7 +47,8 @@ func (w *responseWriter) WriteHeader(status int) {
 	w.ResponseWriter.WriteHeader(status)
 }
 
-// Write sends small pieces, so that a reader on a slow link meets each deadline, and sees that the answer advances.
+// Write sends p in small pieces, each with a new deadline. A client on a slow link can then meet every deadline, and
+// sees that the response advances.
 func (w *responseWriter) Write(p []byte) (written int, _ error) {
 	size := frameBytes
 	if w.toNode {
@@ -69,16 +72,17 @@ func (w *responseWriter) writeFrame(p []byte) (int, error) {
 	return w.ResponseWriter.Write(p)
 }
 
-// Flush implements http.Flusher, which connect asks of a stream's writer.
+// Flush implements http.Flusher, which the connect library requires for streams.
 func (w *responseWriter) Flush() {
 	defer w.beginWrite()()
 	w.wrote = true
-	// An error here shows at the next write.
+	// An error is ignored here, because the next write reports it.
 	w.control.Flush()
 }
 
-// beginWrite begins a write, and returns the function that ends it. That function lifts the deadline of a stream,
-// because in HTTP/2 it would end an idle stream too. Other answers keep it for their last buffered bytes.
+// beginWrite stops the progress reports and sets the write deadline. It returns a function to call after the write. For
+// a stream, that function clears the deadline, because in HTTP/2 the deadline would also end an idle stream. Other
+// responses keep the deadline for their last buffered bytes.
 func (w *responseWriter) beginWrite() func() {
 	w.reporter.stop()
 	w.control.SetWriteDeadline(time.Now().Add(writeTimeout))
@@ -88,5 +92,5 @@ func (w *responseWriter) beginWrite() func() {
 	return func() { w.control.SetWriteDeadline(time.Time{}) }
 }
 
-// Unwrap lets http.ResponseController find the writer below.
+// Unwrap lets http.ResponseController find the underlying writer.
 func (w *responseWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }

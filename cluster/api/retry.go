@@ -13,7 +13,8 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// retryInterceptor makes calls again, as Client promises.
+// retryInterceptor retries the unary calls of a Client, as the comment of Client describes. For streams, it only
+// converts the errors.
 type retryInterceptor struct{ c *Client }
 
 func (t retryInterceptor) WrapUnary(next connect.UnaryFunc) connect.UnaryFunc {
@@ -50,9 +51,9 @@ func (c *Client) callWithRetry(ctx context.Context, req connect.AnyRequest, next
 	return res, err
 }
 
-// Stream runs a streaming call by the rules that the client applies to other calls. use must open the stream of that
-// procedure with the context that it is given, and may be called several times. An error that is not a *fault.Error
-// ends the call.
+// Stream runs a streaming call with the retry rules of unary calls. The function use must open the stream of that
+// procedure with the context that it is given, and may be called several times. If use returns an error that is neither
+// a *fault.Error nor a *connect.Error, Stream returns that error without a retry.
 func (c *Client) Stream(ctx context.Context, procedure string, use func(context.Context) error) error {
 	r := c.newRetryState(procedure)
 	if _, hasDeadline := ctx.Deadline(); !hasDeadline && r.retryFor == 0 && stallLimitOf(ctx).After == 0 {
@@ -64,7 +65,7 @@ func (c *Client) Stream(ctx context.Context, procedure string, use func(context.
 		if errors.As(err, new(*fault.Error)) || errors.As(err, new(*connect.Error)) {
 			return err
 		}
-		callerErr = err
+		callerErr = err // Reporting success to the retry loop ends it.
 		return nil
 	})
 	return cmp.Or(err, callerErr)
@@ -74,10 +75,10 @@ func (c *Client) Stream(ctx context.Context, procedure string, use func(context.
 type retryState struct {
 	client    *Client
 	safety    retrySafety
-	requestID string
-	retryFor  time.Duration // see ClientConfig.RetryFor
-	deadline  *deadlineCountdown
-	// isWatch makes the call outlast every outage.
+	requestID string             // empty if the route needs no request ID
+	retryFor  time.Duration      // see ClientConfig.RetryFor
+	deadline  *deadlineCountdown // nil unless the call submits a job with a deadline
+	// isWatch makes the call retry every error of the kind fault.Unavailable, even with ClientConfig.Once.
 	isWatch bool
 
 	lastRefusal  voterRefusal
@@ -95,12 +96,14 @@ func (c *Client) newRetryState(procedure string) *retryState {
 	return r
 }
 
-// run makes attempts until one succeeds, or until another attempt is unsafe, useless or too late.
+// run calls try until it succeeds, or until another attempt would be unsafe, useless or too late. The wait between
+// attempts doubles from backoffMin to backoffMax, unless the error recommends a longer wait. Four limits can end the
+// retries: r.retryFor, the StallLimit, the deadline of a submitted job, and ctx.
 func (r *retryState) run(ctx context.Context, try func(context.Context) error) error {
 	c := r.client
 	backoff := backoffMin
 	budget := newStallBudget(stallLimitOf(ctx))
-	var firstFailure time.Time
+	var firstFailure time.Time // the time from which r.retryFor counts
 	for failures, began := 1, time.Now(); ; failures++ {
 		sent := time.Now()
 		a := attempt{
@@ -118,6 +121,7 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 		if r.safety.mutates() && mayHaveTakenEffect(e, err) {
 			r.uncertainErr = e
 		}
+		// cause is the error to return if this attempt is the last.
 		cause := r.withUncertainty(r.lastRefusal.recordAndExplain(e, err, failures, c.addressCount()))
 		advanced := budget.recordAttempt(a.traffic)
 		if budget.everConnected {
@@ -125,7 +129,7 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 		}
 		stalled := errors.As(err, new(*stallError))
 		if stalled || errors.Is(ctx.Err(), context.DeadlineExceeded) {
-			c.Avoid(a.address, "") // it may stand still: the next call asks another
+			c.Avoid(a.address, "") // The node may be hung, so the next call goes to another node.
 		}
 		if stalled || ctx.Err() != nil || !r.shouldRetry(e, err) {
 			return cause
@@ -133,7 +137,9 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 		switch {
 		case failures == 1 && wasNeverSent(err):
 			firstFailure = sent
-		case failures == 1, advanced, time.Since(sent) > stallLimitDefault: // A node has worked on such a long attempt.
+		// The period of r.retryFor also starts again after an attempt that made progress, or that lasted so long that a
+		// node must have worked on it.
+		case failures == 1, advanced, time.Since(sent) > stallLimitDefault:
 			firstFailure = time.Now()
 		}
 		if r.isWatch { // The time for which a stream has worked does not count.
@@ -187,8 +193,9 @@ func withReachedRemedy(last *fault.Error) *fault.Error {
 // ErrUncertain is in the chain of an error if a mutation has failed, but may have taken effect.
 var ErrUncertain = errors.New("the call may have taken effect")
 
-// withUncertainty returns the error of a call whose last attempt has failed with last. Some refusals say nothing about
-// an earlier attempt.
+// withUncertainty returns the error to report for a call whose latest attempt has failed with last. If an attempt may
+// have taken effect and last does not settle the outcome, the result wraps ErrUncertain. An overload, for example, says
+// nothing about an earlier attempt. Any other error is the call's definite answer, and is returned unchanged.
 func (r *retryState) withUncertainty(last *fault.Error) *fault.Error {
 	if r.uncertainErr == nil {
 		return last
@@ -199,8 +206,11 @@ func (r *retryState) withUncertainty(last *fault.Error) *fault.Error {
 		fault.CodeApproval, fault.CodeFilesMissing:
 		e = *last
 	case fault.CodeNoLeader, fault.CodeStarting:
+		// These codes would promise that the call has had no effect.
 		e = *fault.New(fault.CodeNoQuorum, "%s", last.Message)
 	case fault.CodeVersion, fault.CodeNotFinalised:
+		// A cluster that keeps no record of requests refuses a resent call with these codes (see resentSuffix). The
+		// uncertain attempt's error is then reported instead.
 		if r.safety != dedupedByRequestID {
 			return last
 		}
@@ -214,10 +224,12 @@ func (r *retryState) withUncertainty(last *fault.Error) *fault.Error {
 	return &e
 }
 
+// promisesNoEffect reports whether e has one of the codes by which a backend guarantees that it has changed nothing.
 func promisesNoEffect(e *fault.Error) bool {
 	return e.Code == fault.CodeNoLeader || e.Code == fault.CodeStarting
 }
 
+// mayHaveTakenEffect reports whether the outcome of a failed attempt is unknown. e is FromError(err).
 func mayHaveTakenEffect(e *fault.Error, err error) bool {
 	return e.Code == fault.CodeNoQuorum || (e.Code == fault.CodeUnreachable && !wasNeverSent(err))
 }
@@ -261,7 +273,7 @@ func (c *Client) notifyRetry(e *fault.Error, failures int, elapsed time.Duration
 	}
 }
 
-// shouldRetry says whether a failed call may be made again, and whether that may help.
+// shouldRetry reports whether a retry after this error is safe and may succeed. e is FromError(err).
 func (r *retryState) shouldRetry(e *fault.Error, err error) bool {
 	if r.isWatch && e.Kind == fault.Unavailable {
 		return true
@@ -276,7 +288,7 @@ func (r *retryState) shouldRetry(e *fault.Error, err error) bool {
 	return isBusy(e) && r.client.waitsOnOverload
 }
 
-// isBusy reports whether an error is a refusal after which a patient client waits.
+// isBusy reports whether e is a refusal for lack of capacity, which a client retries only with ClientConfig.Patient.
 func isBusy(e *fault.Error) bool {
 	switch e.Code {
 	case fault.CodeQueueFull, fault.CodeOverload, fault.CodeTenantQuota, fault.CodeStorageQuota, fault.CodeNoDevice:
@@ -285,7 +297,7 @@ func isBusy(e *fault.Error) bool {
 	return false
 }
 
-// jitter lengthens a wait a little at random, so that many clients do not come back at once.
+// jitter lengthens a wait at random by up to a half, so that many clients do not retry at the same moment.
 func (c *Client) jitter(d time.Duration) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()

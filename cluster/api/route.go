@@ -12,57 +12,60 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// routeTarget is who can answer.
+// routeTarget says which nodes can handle a call. Server.destination applies it.
 type routeTarget uint8
 
 const (
-	anyNode         routeTarget = iota // the node that is asked
-	anyVoter                           // any voter; a worker sends the caller to the leader
-	leaderForwarded                    // the leader: others pass people's calls on, and send nodes to it
-	leaderDirect                       // the leader, but the caller must call it itself
+	anyNode         routeTarget = iota // the node that receives the call
+	anyVoter                           // any voter; a worker redirects the caller to the leader
+	leaderForwarded                    // the leader; a voter forwards a user's call, and other calls are redirected
+	leaderDirect                       // the leader; other nodes always redirect the caller
 )
 
-// callClass is which room a call takes.
+// callClass selects the admission pool from which a call takes its slot and its body bytes. Calls of one class cannot
+// starve those of another.
 type callClass uint8
 
 const (
 	classSmall callClass = iota
 	classJoin
-	classLarge // bodies of clients
-	classPeer  // bodies of nodes: clients cannot starve them
+	classLarge // large requests of users
+	classPeer  // large requests of nodes
 	classStream
-	classReport // what nodes tell the leader: their other calls cannot starve it
-	classPage   // the plain pages
+	classReport // the status reports of nodes to the leader
+	classPage   // plain HTTP pages; see Server.Pages
 	classCount
 )
 
-// route is what the edge knows about a procedure.
+// route describes one RPC procedure: where it runs, its limits, and whether it may be retried. The Server and the
+// Client both use it.
 type route struct {
 	target routeTarget
 	class  callClass
 
-	// bodyBytesMax bounds the whole body; in streams of requests, each message.
+	// bodyBytesMax bounds the whole request body or, in a client stream, each message.
 	bodyBytesMax int64
-	timeout      time.Duration // of a stream: none
+	timeout      time.Duration // the handler's time limit; 0 for streams, which have no limit
 
 	// responseBytesMax bounds the body that a client reads of an answer. It is 0 for no bound.
 	responseBytesMax int64
 
 	safety retrySafety
 
-	// hasSecret requests can carry the witness of a hiding proof, so they are read into buffers that can be wiped.
+	// hasSecret is true if a request can carry the witness of a zero-knowledge proof. Such a request is read into a
+	// buffer that can be wiped.
 	hasSecret bool
 
-	action identity.Action // also the path
+	action identity.Action // the permission that the caller needs; its value is the URL path
 }
 
-// retrySafety says what a second run of a call would do.
+// retrySafety says what would happen if a call ran twice, and so whether a Client may retry it.
 type retrySafety uint8
 
 const (
 	// unrepeatable calls, such as sessions and profiles, are not sent again once a node may have received them.
 	unrepeatable retrySafety = iota
-	// sideEffectFree calls read, or change nothing that a caller could notice twice.
+	// sideEffectFree calls only read, or have no effect that a caller could notice when they are repeated.
 	sideEffectFree
 	// dedupedByContent calls are mutations that the cluster recognises by their content, such as a job's idempotency key.
 	dedupedByContent
@@ -106,7 +109,7 @@ func streamRoute(target routeTarget, bodyMax int64, safety retrySafety) route {
 	return route{target: target, class: classStream, bodyBytesMax: bodyMax, safety: safety}
 }
 
-// routes has a row for every procedure; a test compares it with the contracts.
+// routes maps the URL path of every procedure to its route. A test compares it with the .proto files.
 var routes = routesByPath(map[identity.Action]route{
 	identity.JobSubmit:     witnessRoute(leaderForwarded, classLarge, dedupedByContent),
 	identity.JobGet:        shortRoute(leaderForwarded, sideEffectFree),
@@ -220,7 +223,7 @@ var routes = routesByPath(map[identity.Action]route{
 	identity.HealthWatch: streamRoute(anyNode, smallBodyMax, sideEffectFree),
 })
 
-// routesByPath writes each route's key into it and turns the keys into paths.
+// routesByPath sets the action of each route, and indexes the routes by their URL paths.
 func routesByPath(rows map[identity.Action]route) map[string]*route {
 	table := make(map[string]*route, len(rows))
 	for action, r := range rows {
@@ -254,7 +257,7 @@ var protoFiles = []protoreflect.FileDescriptor{
 	internalv1.File_rpp_internal_v1_internal_proto,
 }
 
-// checkRoutes refuses to serve a procedure that the table does not know.
+// checkRoutes returns an error if a procedure of protoFiles has no route.
 func checkRoutes() error {
 	for _, file := range protoFiles {
 		for i := range file.Services().Len() {

@@ -20,29 +20,30 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// Observer is told how each request ended: the metrics.
+// Observer receives the outcome of each request, for metrics. The code is "ok" or an error code. A forwarded call is
+// reported only by the leader, unless the forwarding fails.
 type Observer interface {
 	Requested(route, code string, took time.Duration)
 }
 
-// Config is what a Server needs. Every field is required, unless it is Observer or its comment allows nil.
+// Config configures a Server. Every field is required, unless its comment allows nil or zero. If an optional backend is
+// nil, the Server does not serve that service.
 type Config struct {
-	// Role of this node: a worker sends callers to the leader, a voter passes them on.
+	// Role is the role of this node. A voter forwards users' calls to the leader, and a worker redirects the callers.
 	Role identity.Role
 
-	// Families are the circuit families that requests may name.
+	// Families are the families of built-in circuits that requests may name.
 	Families []string
 
-	// Identity finds who is at the other end of a request's connection: the identity of
-	// the certificate that the handshake verified, or the anonymous one.
-	// Its certificate may have ended: then it may have it renewed, and nothing else.
+	// Identity returns the identity in the certificate that the TLS handshake of a request's connection has verified,
+	// or the anonymous identity. The certificate may have expired, and the Server then allows only its renewal.
 	Identity func(context.Context) identity.Identity
 
-	// Now is the clock that certificates are judged by; nil is the machine's.
+	// Now returns the time against which certificates are checked. If it is nil, the Server uses time.Now.
 	Now func() time.Time
 
-	// Verify checks a chain that a voter has passed on as a handshake does: signatures up
-	// to the cluster's roots, times, revocation.
+	// Verify checks the certificate chain of a forwarded call as a handshake would. It must check the signatures up to
+	// the cluster's roots, the validity periods and revocation.
 	Verify func([]*x509.Certificate) (identity.Identity, error)
 
 	// Revoked reports whether the holder of a certificate was removed from the cluster. It may be nil.
@@ -55,11 +56,12 @@ type Config struct {
 	// Requests may be nil if this server does not remember requests.
 	Requests Requests
 
-	// Leader is the API address of the leader, empty if none is known, and whether it is
-	// this node.
+	// Leader returns the leader's API address, which is empty if no leader is known, and reports whether this node is
+	// the leader.
 	Leader func() (address string, local bool)
 
-	// Transport reaches the leader, and only a voter, with this node's certificate.
+	// Transport carries forwarded calls to the leader. It must present this node's certificate, and connect only to
+	// voters.
 	Transport http.RoundTripper
 
 	Jobs    Jobs
@@ -71,31 +73,32 @@ type Config struct {
 	Aggregates Aggregates
 	// Tenants may be nil if this server does not administer tenants.
 	Tenants Tenants
-	// Incidents may be nil: then nobody contains any here.
+	// Incidents may be nil if this server does not manage incidents.
 	Incidents Incidents
-	// Control may be nil: then nobody approves anything here.
+	// Control may be nil if this server does not manage approvals.
 	Control Control
-	// Audit may be nil: then nobody reads the node's log through it.
+	// Audit may be nil if this server does not serve the node's audit log.
 	Audit   Audit
 	Joiner  Joiner
 	Peer    Peer
 	Workers Workers
-	// Shards may be nil: then nobody helps here.
+	// Shards may be nil if this node does not help other workers with their proofs.
 	Shards Shards
-	// Capacity may be nil: then nobody reads the recorded load here.
+	// Capacity may be nil if this server does not serve the recorded load.
 	Capacity Capacity
 
 	// Health answers gRPC health checks.
 	Health grpchealth.Checker
 
-	// BodyBytes bounds the request bodies of clients in memory, 0 means 128 MiB.
+	// BodyBytes bounds the total size of the users' large request bodies in memory. Zero means 128 MiB.
 	BodyBytes int64
 
 	Log      *slog.Logger
-	Observer Observer
+	Observer Observer // may be nil
 }
 
-// Server is the edge of one node. It is an http.Handler.
+// Server is the http.Handler that serves the API of one node. It checks each request in the steps that the package
+// comment lists, and passes the request to a backend. It is safe for concurrent use.
 type Server struct {
 	Config
 	families     map[string]bool
@@ -107,7 +110,7 @@ type Server struct {
 	httpLog      *log.Logger
 }
 
-// New makes the edge of a node.
+// New returns a Server, or an error if the configuration lacks a required function or backend.
 func New(c Config) (*Server, error) {
 	if err := checkRoutes(); err != nil {
 		return nil, err
@@ -137,7 +140,8 @@ func New(c Config) (*Server, error) {
 		connect.WithConditionalHandlerOptions(readLimitOptions),
 		connect.WithRecover(s.handlePanic),
 		connect.WithInterceptors(connect.UnaryInterceptorFunc(withHandlerTimeout), connect.UnaryInterceptorFunc(decodeBulk)),
-		// Witnesses and proofs do not compress, and a body's size is what was counted.
+		// This disables gzip. Witnesses and proofs do not compress, and a decompressed body would be larger than the
+		// bytes that admission has counted.
 		connect.WithCompression("gzip", nil, nil),
 	}, jsonCodecs...)
 	s.errorWriter = connect.NewErrorWriter()
@@ -176,16 +180,17 @@ func New(c Config) (*Server, error) {
 	return s, nil
 }
 
-// BodyBytesHeld is how many bytes of request bodies are in memory.
+// BodyBytesHeld returns how many bytes of request bodies the calls in progress have received.
 func (s *Server) BodyBytesHeld() int64 { return s.admission.heldBytes() }
 
-// handlePanic turns a panic of a backend into an error: one call fails, not the node.
+// handlePanic logs a backend's panic and turns it into an internal error, so that only the call fails.
 func (s *Server) handlePanic(_ context.Context, spec connect.Spec, _ http.Header, panicked any) error {
 	s.Log.Error("a call panicked", "route", spec.Procedure, "panic", crash.Redact(panicked), "stack", crash.Redact(string(debug.Stack())))
 	return toWire(fault.New(fault.CodeInternal, "the node had an internal error"), "")
 }
 
-// toWire is the error that a call ends with. It logs what the caller is not told.
+// toWire converts an error to the form that is sent to the caller, and records its code in the call. It logs internal
+// errors, whose cause may be hidden from the caller.
 func (s *Server) toWire(ctx context.Context, err error) *connect.Error {
 	if errors.Is(context.Cause(ctx), errCertificateExpired) {
 		err = fault.New(fault.CodeUnauthenticated, "%w", errCertificateExpired)

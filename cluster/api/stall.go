@@ -12,6 +12,10 @@ import (
 	"time"
 )
 
+// A fixed deadline would end a large transfer on a slow link, so a Client limits the time without progress instead. A
+// watchdog enforces the StallLimit during one HTTP request, and records the progress in an attemptTraffic. The retry
+// loop passes that record to a stallBudget, which enforces the limit across all attempts of the call.
+
 // StallLimit limits the time for which one call of a Client may make no progress. A call makes progress while a node
 // receives its request or sends its answer. Failed attempts are no progress, so the limit also ends the retries. The
 // caller's own work does not count, neither between two calls nor between two messages of a stream.
@@ -20,7 +24,8 @@ type StallLimit struct {
 	After time.Duration
 	// Name is the flag or setting that errors name, such as "--timeout". It is empty for a fixed limit.
 	Name string
-	// Busy, if it is longer than After, is how long a patient client waits for a cluster that answers but is busy.
+	// Busy, if it is longer than After, is how long a client with ClientConfig.Patient waits for a cluster that answers
+	// but is busy.
 	Busy time.Duration
 }
 
@@ -64,12 +69,12 @@ func (e *stallError) Error() string {
 
 func (*stallError) Unwrap() error { return context.DeadlineExceeded }
 
-// attemptTraffic is what one attempt of a call has achieved. A nil traffic records nothing.
+// attemptTraffic records the progress of one attempt of a call. markConnected and add do nothing on a nil pointer.
 type attemptTraffic struct {
 	mu           sync.Mutex // guards the following
 	connected    bool
 	bytes        int64     // of the request and the answer
-	lastProgress time.Time // the latest progress
+	lastProgress time.Time // zero before the first progress
 }
 
 func (t *attemptTraffic) markConnected() {
@@ -111,7 +116,9 @@ func (t *transferTracker) lastProgress(address string) time.Time {
 	return moved
 }
 
-// watchdog ends one HTTP request when it has stalled.
+// watchdog cancels one HTTP request when it has stalled. It runs while the caller waits for the response's headers or
+// is inside a Read of the response's body, and is paused in between. Progress only moves the deadline. When the timer
+// fires, check compares the time with the deadline and restarts the timer if necessary.
 type watchdog struct {
 	stallErr  *stallError
 	traffic   *attemptTraffic
@@ -131,6 +138,7 @@ func (c *Client) doWithWatchdog(r *http.Request, current attempt, limit StallLim
 	w.ctx, w.cancel = context.WithCancelCause(r.Context())
 	r = r.WithContext(httptrace.WithClientTrace(w.ctx, &httptrace.ClientTrace{
 		GotConn: func(httptrace.GotConnInfo) { w.traffic.markConnected() },
+		// The node reports that more of the request's body has arrived (see headerProgress).
 		Got1xxResponse: func(int, textproto.MIMEHeader) error {
 			w.transfers.recordProgress(w.stallErr.address)
 			w.recordProgress(0)
@@ -200,6 +208,8 @@ func (w *watchdog) resume() {
 	w.timer.Reset(w.stallErr.limit.After)
 }
 
+// check runs when the timer fires. It cancels the request, unless the request or a large transfer with the same node
+// has advanced within the limit.
 func (w *watchdog) check() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -214,7 +224,7 @@ func (w *watchdog) check() {
 	w.cancel(w.stallErr)
 }
 
-// translateError replaces an error that the watchdog has caused.
+// translateError returns the stallError instead of err if the watchdog has cancelled the request.
 func (w *watchdog) translateError(err error) error {
 	if err != nil && err != io.EOF && context.Cause(w.ctx) == error(w.stallErr) {
 		return w.stallErr
@@ -222,7 +232,7 @@ func (w *watchdog) translateError(err error) error {
 	return err
 }
 
-// watchedUpload is the body of a request.
+// watchedUpload is a request body that reports each read to the watchdog as progress.
 type watchedUpload struct {
 	io.ReadCloser
 	watchdog *watchdog
@@ -248,7 +258,7 @@ func (u *watchedUpload) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// watchedResponse is the body of a response.
+// watchedResponse is a response body that runs the watchdog during each read.
 type watchedResponse struct {
 	io.ReadCloser
 	watchdog *watchdog
@@ -261,6 +271,7 @@ func (a *watchedResponse) Read(p []byte) (int, error) {
 	n, err := a.ReadCloser.Read(p)
 	w.pause()
 	a.received += int64(n)
+	// Only a large response counts as a transfer. A short response, such as an error, is no progress for the retries.
 	if n > 0 && a.received >= frameBytes {
 		w.traffic.add(n)
 		w.transfers.recordProgress(w.stallErr.address)
@@ -278,7 +289,7 @@ type stallBudget struct {
 	limit           StallLimit
 	began           time.Time
 	idleSince       time.Time // the start of the call, or its latest progress
-	attemptBytesMax int64     // that one attempt has moved
+	attemptBytesMax int64     // the most bytes that a single attempt has transferred
 	everConnected   bool      // some attempt had a connection to a node
 }
 
@@ -304,7 +315,9 @@ func (b *stallBudget) recordAttempt(t *attemptTraffic) bool {
 	return true
 }
 
-// endsWithin reports whether the limit expires during a wait. busy says that the cluster has asked for the wait.
+// endsWithin reports whether the limit would expire during a wait. busy says that the cluster has refused the call for
+// lack of capacity. As long as StallLimit.Busy leaves time for the wait and another attempt, such a wait does not
+// count, and endsWithin moves b.idleSince to its end.
 func (b *stallBudget) endsWithin(wait time.Duration, busy bool) bool {
 	if busy && time.Since(b.began)+wait+b.limit.After <= b.limit.Busy {
 		b.idleSince = time.Now().Add(wait)

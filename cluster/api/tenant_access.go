@@ -11,8 +11,11 @@ import (
 	"rpp-node/cluster/internal/redact"
 )
 
-// resolveTenant fills in the caller's tenant where a request names none, and refuses one that
-// the caller has no right to. Whoever has none of its own must name one, if needed.
+// This file isolates tenants, which are the accounts that own jobs. It decides which tenant a request acts for, and
+// removes other tenants' data from answers.
+
+// resolveTenant sets an empty *tenant to the caller's tenant, and returns an error if the caller may not act for
+// *tenant. If required is true, a caller without a tenant, such as an operator, must name a tenant.
 func resolveTenant(ctx context.Context, tenant *string, required bool) error {
 	c := callOf(ctx)
 	if *tenant == "" {
@@ -24,8 +27,8 @@ func resolveTenant(ctx context.Context, tenant *string, required bool) error {
 	return identity.Allow(c.caller.Identity, c.route.action, *tenant)
 }
 
-// checkJobVisible refuses a job that the caller has nothing to do with in the very words that an
-// unknown one is refused with.
+// checkJobVisible returns an error unless the job exists and the caller may access it. Both failures give the same
+// error, so that a tenant cannot learn which jobs other tenants have. job must have digestBytes bytes.
 func (s *Server) checkJobVisible(ctx context.Context, job []byte) error {
 	c := callOf(ctx)
 	tenants, known, err := s.Jobs.Tenants(ctx, [digestBytes]byte(job))
@@ -38,6 +41,7 @@ func (s *Server) checkJobVisible(ctx context.Context, job []byte) error {
 	return fault.New(fault.CodeNoJob, "job %x does not exist", job)
 }
 
+// canAccessAny reports whether the caller may perform the action for all tenants, or for at least one of tenants.
 func (s *Server) canAccessAny(c Caller, action identity.Action, tenants []string) bool {
 	if c.canAccessAllTenants(action) {
 		return true
@@ -50,7 +54,7 @@ func (s *Server) canAccessAny(c Caller, action identity.Action, tenants []string
 	return false
 }
 
-// filterStatus leaves of an answer what the caller may see: its own jobs.
+// filterStatus removes from status the scheduling decisions and the running jobs that the caller may not see.
 func (s *Server) filterStatus(ctx context.Context, status *rppv1.StatusResponse) error {
 	if c := callOf(ctx); c.caller.canAccessAllTenants(c.route.action) {
 		return nil
@@ -69,6 +73,7 @@ func (s *Server) filterStatus(ctx context.Context, status *rppv1.StatusResponse)
 	return s.filterMembers(ctx, status.Members)
 }
 
+// filterMembers clears the running job of each device if the caller may not see that job.
 func (s *Server) filterMembers(ctx context.Context, members []*rppv1.Member) error {
 	if c := callOf(ctx); c.caller.canAccessAllTenants(c.route.action) {
 		return nil
@@ -96,11 +101,13 @@ func (s *Server) isJobVisible(ctx context.Context, job []byte) (bool, error) {
 	return known && s.canAccessAny(c.caller, c.route.action, tenants), err
 }
 
-// ownerChecker is the optional part of Jobs. Without it, a tenant's texts name only what their own answer is about.
+// ownerChecker is an optional extension of Jobs. Owns reports whether a tenant has a job, a circuit or an aggregation
+// with that ID. Without it, the texts of an answer to a tenant keep only the IDs of the answer's own subject.
 type ownerChecker interface {
 	Owns(tenant string, id [digestBytes]byte) bool
 }
 
+// redactionReader describes to package redact which IDs the caller may read.
 func (s *Server) redactionReader(c Caller) redact.Reader {
 	r := redact.Reader{All: c.canAccessAllTenants(identity.JobGet)}
 	if backend, ok := s.Jobs.(ownerChecker); ok {
@@ -109,8 +116,8 @@ func (s *Server) redactionReader(c Caller) redact.Reader {
 	return r
 }
 
-// redactResponse returns an answer with the texts that its caller may read. A node gets the answer as it is, because it
-// may pass the answer on to any user, and filters it then.
+// redactResponse returns res without the texts that the caller may not read. A node gets res unchanged, because the
+// node may pass it on to any user, and filters it for that user.
 func redactResponse[Res any](ctx context.Context, s *Server, res *Res) *Res {
 	c := CallerOf(ctx)
 	if c.Role.Node() || res == nil {

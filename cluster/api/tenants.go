@@ -12,8 +12,9 @@ import (
 // deletedJobsMax bounds the jobs that one request names for deletion.
 const deletedJobsMax = 1024
 
-// Tenants is TenantService. The tenant of a request is filled in. It is empty only in a List or a Usage of a caller
-// who may see all tenants.
+// Tenants is the backend of TenantService, which administers the accounts that own jobs. If a request names no tenant,
+// the Server fills in the caller's tenant. The field stays empty only in List and Usage, for a caller who may access
+// all tenants.
 type Tenants interface {
 	List(context.Context, Caller, *rppv1.ListTenantsRequest) (*rppv1.ListTenantsResponse, error)
 	Set(context.Context, Caller, *rppv1.SetTenantRequest) (*rppv1.SetTenantResponse, error)
@@ -37,7 +38,7 @@ func (t tenantService) Set(ctx context.Context, req *connect.Request[rppv1.SetTe
 		switch {
 		case r.Weight == nil && r.Jobs == nil && r.Devices == nil && r.StoredBytes == nil:
 			return badField("weight, jobs, devices, stored_bytes", "at least one of them is required")
-		case r.Tenant == "*":
+		case r.Tenant == "*": // "*" sets the default limits of all tenants.
 			return nil
 		}
 		return firstError(checkTenant("tenant", r.Tenant), resolveTenant(ctx, &r.Tenant, true))

@@ -12,7 +12,8 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// Final says whether a job in this state stays in it, until somebody revives it.
+// Final reports whether s is a state in which a job has ended. The job stays in such a state unless a later call
+// restarts it.
 func Final(s rppv1.JobState) bool {
 	switch s {
 	case rppv1.JobState_JOB_STATE_RELEASED, rppv1.JobState_JOB_STATE_FAILED,
@@ -22,10 +23,14 @@ func Final(s rppv1.JobState) bool {
 	return false
 }
 
-// Watch calls see for the present state of a job and every change until a final one, which
-// it returns. A stream that breaks is opened again, at another node; see does not hear the
-// same state twice in a row. It ends early with the context, or with see's error.
-// The function see may be nil.
+// Watch follows a job until its state is [Final], and returns the job in that state. It calls onChange, which may be
+// nil, with the current job and after every change.
+//
+// If the stream breaks or the cluster is unavailable, Watch opens a new stream, at another node if possible. No
+// [StallLimit] applies. A new stream begins with the current job, but onChange never gets two equal jobs in a row.
+//
+// Watch returns early if ctx ends, if onChange returns an error, or if a node refuses the call with an error that is
+// not retried. It then returns the error with the last job for which onChange has succeeded, or with a nil job.
 func (c *Client) Watch(ctx context.Context, id [32]byte, onChange func(*rppv1.Job) error) (*rppv1.Job, error) {
 	if onChange == nil {
 		onChange = func(*rppv1.Job) error { return nil }
@@ -36,9 +41,10 @@ func (c *Client) Watch(ctx context.Context, id [32]byte, onChange func(*rppv1.Jo
 	err := r.run(WithStallLimit(ctx, StallLimit{}), func(ctx context.Context) error {
 		job, err := c.watchOnce(ctx, id, &last, onChange)
 		switch {
+		// Reporting success to the retry loop ends it. The callback's error is returned below.
 		case errors.As(err, &callbackErr):
 			return nil
-		case err == nil && job == nil: // The node is shutting down.
+		case err == nil && job == nil: // The node is shutting down. This error makes the loop try another node.
 			return fault.New(fault.CodeUnreachable, "the stream ended early")
 		}
 		return err
@@ -52,14 +58,15 @@ func (c *Client) Watch(ctx context.Context, id [32]byte, onChange func(*rppv1.Jo
 	return last, nil
 }
 
-// callbackError carries the error of whoever watches past the retries.
+// callbackError marks an error of Watch's onChange, so that it is not mistaken for a failed call and retried.
 type callbackError struct{ err error }
 
 func (s *callbackError) Error() string { return s.err.Error() }
 
-// watchOnce follows one stream. It returns the final job, or none if the stream ended.
+// watchOnce follows a single stream. It returns the job in its final state, or nil and no error if the stream ends
+// cleanly before that state. It keeps the latest job in *last, so that the next stream does not report it again.
 func (c *Client) watchOnce(ctx context.Context, id [32]byte, last **rppv1.Job, onChange func(*rppv1.Job) error) (*rppv1.Job, error) {
-	ctx, cancel := context.WithCancel(ctx) // takes the stream down on every way out
+	ctx, cancel := context.WithCancel(ctx) // closes the stream on every return path
 	defer cancel()
 	stream, err := c.Jobs.Watch(ctx, connect.NewRequest(&rppv1.WatchRequest{Id: id[:]}))
 	if err != nil {

@@ -58,7 +58,7 @@ func generate() error {
 	return nil
 }
 
-// contracts lists the .proto files, relative to root.
+// contracts returns the paths of the .proto files, relative to root.
 func contracts() ([]string, error) {
 	var names []string
 	err := filepath.WalkDir(root, func(path string, _ fs.DirEntry, err error) error {
@@ -71,7 +71,7 @@ func contracts() ([]string, error) {
 	return names, err
 }
 
-// run gives the contracts to a plugin and writes what it answers.
+// run passes the parsed .proto files to a protoc plugin, and writes the files that the plugin generates.
 func run(plugin string, names []string, files []*descriptorpb.FileDescriptorProto) error {
 	request, err := proto.Marshal(&pluginpb.CodeGeneratorRequest{
 		FileToGenerate: names,

@@ -13,20 +13,20 @@ import (
 
 const redacted = "[redacted]"
 
-// Format prints a message for package fmt.
+// Format prints m without its secrets, for an implementation of fmt.Formatter.
 func Format(f fmt.State, m proto.Message) { fmt.Fprint(f, redactedText(m)) }
 
-// LogValue is a message for package slog.
+// LogValue returns m without its secrets, for an implementation of slog.LogValuer.
 func LogValue(m proto.Message) slog.Value { return slog.StringValue(redactedText(m)) }
 
-// JSON is a message for package encoding/json.
+// JSON encodes m without its secrets, for an implementation of json.Marshaler.
 func JSON(m proto.Message) ([]byte, error) { return protojson.Marshal(redactedCopy(m)) }
 
 func redactedText(m proto.Message) string {
 	return prototext.MarshalOptions{}.Format(redactedCopy(m))
 }
 
-// redactedCopy is a copy without secrets.
+// redactedCopy returns a copy of m in which each secret field that is set holds a placeholder.
 func redactedCopy(m proto.Message) proto.Message {
 	if m == nil || !m.ProtoReflect().IsValid() {
 		return m
@@ -45,7 +45,7 @@ func redactInPlace(m protoreflect.Message) {
 			}
 		case Secret(f):
 			m.Set(f, placeholder(f))
-		case f.Message() == nil || f.IsMap():
+		case f.Message() == nil || f.IsMap(): // Scalars need no change, and the values of maps are not searched.
 		case f.IsList():
 			for i := range v.List().Len() {
 				redactInPlace(v.List().Get(i).Message())
@@ -57,7 +57,7 @@ func redactInPlace(m protoreflect.Message) {
 	})
 }
 
-// Secret says whether the contract marks a field, of text or bytes, as a secret.
+// Secret reports whether the .proto file marks a field with debug_redact. Only string and bytes fields may be marked.
 func Secret(f protoreflect.FieldDescriptor) bool {
 	o, ok := f.Options().(*descriptorpb.FieldOptions)
 	return ok && o.GetDebugRedact()
