@@ -9,26 +9,32 @@ const (
 	BuiltInWorkers = 512
 )
 
-// ClusterPlan is one way in which a device of a cluster makes a job's proof, or its part of a split proof.
+// ClusterPlan is one way in which a device of a cluster makes a job's proof, or takes part in a split proof.
+// Workload.Plans lists the plans of a job, and the scheduler's grant, which assigns the job to a device, may name one
+// of them.
 type ClusterPlan struct {
 	Key KeyKind
 	// Mode has no shards and no blocks, because the scheduler chooses those.
 	Mode Mode
-	// Implied says that a device also uses this plan if its grant names none. Workers of 0.7.0 have only such plans.
+	// Implied says that a device may also choose this plan by itself, if its grant names no plan. Workers of release
+	// 0.7.0 have only such plans.
 	Implied bool
 	// HostBytes is the main memory of a device with 1, 2, … threads. The last entry is also for more threads. For a split in
 	// normal mode, it excludes the blocks.
 	HostBytes []int64
 	GPUBytes  int64
-	// A member of a split in normal mode needs BlockBytes for each block, which leaves room for an overload. A member with
-	// all blocks cannot be overloaded, and needs only AllBlocksBytes for them.
+	// A participant of a split in normal mode needs BlockBytes for each block of extended rows that it holds. That
+	// includes a reserve for an overload, in which it serves more blocks than it can hold (see split.Overload). A
+	// participant that holds all blocks cannot be overloaded, and needs only AllBlocksBytes for them.
 	BlockBytes, AllBlocksBytes int64
 	// Slowdown is the plan's time, divided by the time in normal mode.
 	Slowdown float64
-	// KeyCells is the work on the key that the job's Split leaves out. If SharesKey is set, the members of a split divide it.
+	// KeyCells is the work of making the key, in the unit of Cells, as far as the job's Split model omits it (see
+	// RepeatedKeyCost). If SharesKey is set, the participants of a split divide that work.
 	KeyCells  uint64
 	SharesKey bool
-	// Even says that a frugal coordinator leaves the quotient and the openings with all shards.
+	// Even says that a frugal coordinator uses an even plan, which divides the quotient and the openings among all
+	// shards (see shard.Plan.Even).
 	Even bool
 }
 
@@ -37,7 +43,8 @@ func (p *ClusterPlan) BytesWith(threads int) int64 {
 	return p.HostBytes[min(max(threads, 1), len(p.HostBytes))-1]
 }
 
-// LeastBytes is the least memory in which one CPU with so many threads makes the whole proof. The list begins with such a plan.
+// LeastBytes returns the least memory in which one CPU with that many threads makes the whole proof. The first plan
+// must be a plan for a whole proof on a CPU, as it is in the result of Workload.Plans.
 func LeastBytes(plans []ClusterPlan, threads int) int64 {
 	least := plans[0].BytesWith(threads)
 	for i := range plans {

@@ -9,15 +9,19 @@ import (
 	"rpp-node/prover/stark/footprint"
 )
 
-// Mode is how an attempt is made. No mode changes the bytes of the proof.
+// Mode is how an attempt at a proof is made. The zero value is normal mode, in which one CPU stores all extended rows.
+// No mode changes the bytes of the proof.
 type Mode struct {
-	// A split is frugal if its coordinator does all shards until helpers join, although it cannot hold their rows.
+	// Frugal recomputes extended rows instead of storing them, which takes less memory and more time. GPU uses a GPU.
+	// Split shares the proof among a group of processes. In a frugal split, the coordinator computes all shards until
+	// helpers join, although it cannot hold all their rows.
 	Frugal, GPU, Split bool
-	// Of a split: the plan has 2^LogShards shards, and this participant holds so many blocks of rows, or all if that is 0.
+	// These apply only to a split. The rows are divided into 2^LogShards shards, and this participant holds at most
+	// Blocks blocks of rows (usually one coset each). If Blocks is 0, it may hold all blocks.
 	LogShards, Blocks int
 }
 
-// ModeBits is the form in which a grant names a mode. Normal mode on one CPU is 0.
+// ModeBits is the form in which the scheduler's grant names a mode to a device. Normal mode on one CPU is 0.
 type ModeBits uint8
 
 const (
@@ -33,7 +37,8 @@ const (
 // CPUModes lists the modes of a whole proof on a CPU, the fastest first.
 func CPUModes() []Mode { return []Mode{{}, {Frugal: true}} }
 
-// Implied reports whether a device of any release since 0.7.0 chooses the mode by itself. A new mode is not implied.
+// Implied reports whether a device of every release since 0.7.0 can choose the mode by itself, when its grant names no
+// plan. For a built-in circuit, that excludes frugal mode. A mode that is added later is not implied.
 func (m Mode) Implied(builtIn bool) bool {
 	implied := modeGPU | modeSplit
 	if !builtIn {
@@ -89,8 +94,10 @@ func CPUFallbackNotice(reason string) string {
 // Mebibytes converts bytes to MiB, rounding up.
 func Mebibytes(bytes int64) int64 { return footprint.Mebibytes(bytes) }
 
-// Fits compares whole mebibytes, as messages print them. A limit of 0 is no limit.
+// Fits reports whether need bytes are within limit bytes. It compares whole mebibytes, as messages print them. A limit
+// of 0 means no limit.
 func Fits(need, limit int64) bool { return footprint.Fits(need, limit) }
 
-// ParticipantBytes bounds the memory of a participant that holds all shards and the traces, given the memory and the trace cells of the same proof made alone.
+// ParticipantBytes bounds the memory of a participant that holds all shards and the traces. alone is the memory of the
+// same proof without a split, and cells is the number of its trace cells.
 func ParticipantBytes(alone int64, cells uint64) int64 { return alone + 12*int64(cells) + 32<<20 }

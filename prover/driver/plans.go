@@ -31,9 +31,9 @@ const (
 // KeyTraits are the properties of a kind of key on which plans depend.
 type KeyTraits struct {
 	Name string
-	// ReadsAllRows says that the key can supply every row of the LDE, as a GPU and a member of a split require.
+	// ReadsAllRows says that the key can supply every row of the LDE, as a GPU and a participant of a split require.
 	ReadsAllRows bool
-	// Shared says that each member of a split makes only its own part of the key.
+	// Shared says that each participant of a split makes only its own part of the key.
 	Shared bool
 	// InFootprint says that package footprint predicts the key. Only KeyPlan.Memory predicts any other key.
 	InFootprint bool
@@ -55,10 +55,10 @@ func (k KeyKind) Traits() KeyTraits { return traitsOfKeys[k] }
 // Name is empty unless k is a single, known kind.
 func (k KeyKind) Name() string { return k.Traits().Name }
 
-// ServesSplits reports whether a member of a split can have such a key. That is true of 0, which stands for DefaultClusterKey.
+// ServesSplits reports whether a participant of a split can use such a key. That includes 0, which stands for DefaultClusterKey.
 func (k KeyKind) ServesSplits() bool { return k == 0 || k.Traits().ReadsAllRows }
 
-// ReadsInPlace reports whether a device's key uses the preprocessed values where they have arrived.
+// ReadsInPlace reports whether a device's key refers to the buffer in which the values arrived, without a copy.
 func (k KeyKind) ReadsInPlace() bool {
 	t := k.Traits()
 	return t.Name != "" && t.ValuesCopies == 0 && !t.Streamed
@@ -78,7 +78,7 @@ type ProvingPlan struct {
 	// Footprint is the memory of a process that makes the key and the proof.
 	Footprint stark.Footprint
 	KeyMemory KeyMemory
-	// Notice tells the user why the proof is not made as it was wanted. It is empty otherwise.
+	// Notice explains to the user why the plan differs from the wanted mode. It is empty if there is nothing to explain.
 	Notice string
 }
 
@@ -89,7 +89,7 @@ type ProvingPlans []ProvingPlan
 func (p ProvingPlans) Smallest() ProvingPlan { return p[len(p)-1] }
 
 // Index returns the position of the first plan that fits all limits. The limits are in bytes, and 0 is no limit. If no plan
-// fits, the result is the first plan that needs no more than Least, and the caller decides whether to refuse it.
+// fits, the result is the first plan that needs no more than Smallest, and the caller decides whether to refuse it.
 func (p ProvingPlans) Index(limits ...int64) int {
 	available := tightestLimit(limits)
 	if i := slices.IndexFunc(p, func(plan ProvingPlan) bool { return Fits(plan.Footprint.Peak, available) }); i >= 0 {
@@ -99,7 +99,7 @@ func (p ProvingPlans) Index(limits ...int64) int {
 	return slices.IndexFunc(p, func(plan ProvingPlan) bool { return !plan.Split && Fits(plan.Footprint.Peak, least) })
 }
 
-// Choose returns the plan at Index, with a notice that says what the limits have cost.
+// Choose returns the plan at Index, with a notice if the limits have ruled out the GPU or have forced frugal mode.
 func (p ProvingPlans) Choose(limits ...int64) ProvingPlan {
 	chosen, available := p[p.Index(limits...)], tightestLimit(limits)>>20
 	var notices []string

@@ -10,8 +10,9 @@ import (
 	"rpp-node/prover/split"
 )
 
-// Policy says how far a circuit is trusted. Under every policy, a contradiction is first blamed on the witness if
-// Job.Diagnose finds a reason. A failure is then blamed on a GPU without helpers (shard.ErrWrong) if the CPU does better.
+// Policy says how far a circuit is trusted, which decides what is blamed if an attempt gives no valid proof. Two rules
+// hold under every policy. If the prover finds a contradiction and Job.Diagnose finds the reason, the witness is
+// blamed. Otherwise, if a GPU without helpers has failed and the CPU succeeds, the GPU is blamed (shard.ErrWrong).
 type Policy uint8
 
 const (
@@ -21,17 +22,18 @@ const (
 	// Local is for a user's circuit or aggregate on the user's machine. The CPU's proof or error is final, because our
 	// verifier refuses some proofs that Plonky3 accepts, such as those of tables below the Merkle cap.
 	Local
-	// Tenant is for a user's circuit in a cluster, which may have no proof although every row is right. The
-	// voters would blame the device for that, so every proof is verified and every failure is diagnosed and repeated.
-	// Proving is deterministic: a second failure is ErrUnprovable, and a success shows an ErrFault. A split proof
-	// is an ErrFault at once if its participants differ, or if it does not fit one process.
+	// Tenant is for a user's circuit in a cluster, which may have no valid proof although every row satisfies it. The
+	// voters would blame the device for an invalid proof, so every proof is verified, and every failed attempt is
+	// diagnosed and repeated. Proving is deterministic, so a second failure is ErrUnprovable, and a success shows that
+	// the first attempt had a fault. A split proof is not repeated, and fails with ErrFault, if its participants'
+	// results differ or if it does not fit one process.
 	Tenant
 )
 
 var (
 	// ErrFault says that a proof of a valid witness went wrong.
 	ErrFault = errors.New("proving: hardware fault or software bug")
-	// ErrUnprovable says that a tenant's circuit rules a valid proof out.
+	// ErrUnprovable says that a tenant's circuit has no valid proof, although the witness satisfies it.
 	ErrUnprovable = errors.New("every row satisfies the circuit, but two attempts gave no valid proof")
 	// ErrKey says that a key differs from the key that a spec or a coordinator names.
 	ErrKey = errors.New("proving: the key does not match the spec")
@@ -39,7 +41,7 @@ var (
 	ErrTooFew = split.ErrTooFew
 )
 
-// BlameGPU returns the error for a proof that a GPU has spoiled.
+// BlameGPU returns the error for a proof that failed on a GPU but succeeded on the CPU.
 func BlameGPU(proofErr error) error {
 	return fmt.Errorf("%w: the CPU made a valid proof of the same witness, but the GPU did not (%v)", shard.ErrWrong, proofErr)
 }

@@ -6,7 +6,7 @@ import (
 	"rpp-node/prover/stark/footprint"
 )
 
-// MaxLogShards bounds the shards of a split proof. With more, its steps would not fit a journal.
+// MaxLogShards bounds the shards of a split proof. With more, its steps would not fit the journal in which a participant records them.
 const MaxLogShards = 5
 
 // ParticipantMemory is the memory of one participant of a split proof.
@@ -23,11 +23,12 @@ type KeyMemory struct {
 	InFootprint int64
 }
 
-// Bytes is the memory that a process needs for holding the key. The collector needs some room above the live heap.
+// Bytes is the memory that a process needs for holding the key. It includes headroom for the garbage collector.
 func (m KeyMemory) Bytes() int64 { return m.Heap + m.Heap/16 + m.Tree }
 
-// BeyondFootprint is the memory that package footprint omits of a key. That package knows only some kinds, and omits the
-// values that an ordinary key keeps beside their extension. The result is negative for a key that stores less.
+// BeyondFootprint returns the memory of a key that package footprint omits. That package models only some kinds of key,
+// and omits the values that an ordinary key keeps beside their LDE. For the other kinds, it assumes an ordinary key, so
+// the result is negative if the key stores less.
 func (m KeyMemory) BeyondFootprint(kind KeyKind) int64 {
 	bytes := m.Bytes() + m.Querying - m.InFootprint
 	if kind.Traits().InFootprint {
@@ -36,12 +37,15 @@ func (m KeyMemory) BeyondFootprint(kind KeyKind) int64 {
 	return bytes
 }
 
-// Split is what a planner must know about a proof to share it among devices. A proof that is not to be split has
-// one block, because a cluster assumes a shape for a job that has none.
+// Split is the model of memory and time with which the scheduler shares a proof among devices. SplitOf computes it. A
+// proof that must not be split has Blocks = 1 and not the zero value, because a cluster assumes a default model for a
+// job without one.
 type Split struct {
-	// Blocks is the number of independent parts of the extension. A participant extends each block of which it has a shard.
+	// Blocks is the number of independent parts of the LDE. A block has one or more shards, which are the units of
+	// work. A participant extends a whole block if it has any shard of that block.
 	Blocks int
 	// A participant with n blocks needs SeatBytes + n·BlockBytes, and ThreadBytes for each thread after the first.
+	// SeatBytes is the base memory, which every participant needs regardless of its shards.
 	SeatBytes, BlockBytes, ThreadBytes int64
 	// These are fractions of the time of the whole proof. Every participant does the repeated work, or waits while the
 	// coordinator does. The extension is divided by blocks, and all other work by shards.
@@ -50,5 +54,5 @@ type Split struct {
 	WireBytes int64
 }
 
-// MaxWireBytes guards the size of the quotient of a proof that a cluster splits. Each worker buffers all of it.
+// MaxWireBytes limits the size of the quotient of a proof that a cluster splits. Each worker buffers all of it.
 const MaxWireBytes = 256 << 30

@@ -9,8 +9,9 @@ import "errors"
 type TraceMemory struct {
 	// InPlace says that a participant of a split reads the traces from memory that Dimensions.OtherBytes includes.
 	InPlace bool
-	// HeldBytes is the size of a witness that a split or frugal proof takes over, and that other proofs keep beside
-	// their own memory. Dimensions.OtherBytes does not include it.
+	// HeldBytes is the size of the witness of a HandoverTraces. A split or frugal proof takes that witness over, which
+	// means that it moves the traces out and frees their bytes. Any other proof needs HeldBytes beside its own memory.
+	// Dimensions.OtherBytes does not include it.
 	HeldBytes int64
 	// FreesLate says that such a witness is freed only when all of it has been copied.
 	FreesLate bool

@@ -11,8 +11,12 @@ import (
 	"rpp-node/prover/stark"
 )
 
-// witnessOwner keeps track of the only copy of a job's traces, and implements handover.Holder. During an attempt and after it, the
-// traces are in the attempt's participant. They are recovered from there when something else needs them.
+// witnessOwner tracks the only copy of a job's traces, after HandoverTraces has moved them out of the witness. It
+// implements handover.Holder. The traces are in one of three places:
+//   - In holder, during an attempt and after it. The holder is the attempt's shard.ParticipantOf, which can recover the
+//     traces from the rows that it has extended.
+//   - In traces, after reclaim has recovered them.
+//   - With an attempt that has received them but has not yet called setHolder. Both fields are then nil.
 type witnessOwner struct {
 	traces []matrix.Matrix // nil while an attempt or its participant has them
 
@@ -20,7 +24,7 @@ type witnessOwner struct {
 	holder traceHolder // guarded by mu; nil unless a participant has the traces
 }
 
-// traceHolder is the hidden part of a shard.ParticipantOf any element type.
+// traceHolder has the internal methods of a shard.ParticipantOf, for any element type. hidden.Of exposes them.
 type traceHolder interface {
 	TraceColumns(table, first, width int) (columns matrix.Matrix, ok bool)
 	ReleaseToTraces() []matrix.Matrix
@@ -35,7 +39,8 @@ func (c *witnessOwner) swapHolder(holder traceHolder) (previous traceHolder) {
 	return previous
 }
 
-// reclaim releases the participant that has the traces, and keeps them. It must precede any other release of that participant.
+// reclaim recovers the traces from the holder into c.traces, and releases the holder. It must precede any other release
+// of that participant, which would lose the traces.
 func (c *witnessOwner) reclaim() {
 	if holder := c.swapHolder(nil); holder != nil {
 		c.traces = holder.ReleaseToTraces()

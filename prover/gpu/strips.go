@@ -11,23 +11,43 @@ import (
 	"rpp-node/prover/ntt"
 )
 
-// The host has its matrices by rows, and the GPU by columns. A matrix is uploaded in strips of
-// rows, so the card holds only two strips by rows, and can work on a strip while the next strip arrives.
+// The host stores a matrix by rows. The GPU stores it by columns, with the rows in committed (bit-reversed) order. This
+// file uploads a matrix in strips of rows, which a kernel then transposes into place. The GPU thus needs only two
+// row-major buffers of one strip each, and works on one strip while the next strip arrives:
+//
+//	upload:   | strip 0 -> A | strip 1 -> B | strip 2 -> A |
+//	kernels:                 | transpose A  | transpose B  | transpose A |
+//
+// If the host's rows are already in committed order, a strip is a contiguous range of them. If they are in natural
+// order, neighbouring committed rows lie far apart on the host, and must be gathered. Gathering short rows one by one
+// is slow, so the host copies runs of neighbouring rows. With runs of k rows, the committed rows fall into k equal
+// parts, and each row of a run belongs to a different part. A strip therefore fills one range in each part.
+//
+// This scaled-down example has 16 rows, strips of 4 rows, and runs of 2 rows. Host row r becomes committed row
+// ReverseBits(r, 4):
+//
+//	strip   runs of host rows   committed rows in part 0   committed rows in part 1
+//	0       (0 1) (8 9)         0 1 (host rows 0, 8)        8  9 (host rows 1, 9)
+//	1       (4 5) (12 13)       2 3 (host rows 4, 12)      10 11 (host rows 5, 13)
+//	2       (2 3) (10 11)       4 5 (host rows 2, 10)      12 13 (host rows 3, 11)
+//	3       (6 7) (14 15)       6 7 (host rows 6, 14)      14 15 (host rows 7, 15)
 //
 // Strips of columns would let the whole NTT overlap the upload, and not only its first pass. However, the host would
 // visit each page of the trace once for every strip. Gathering 1,312 columns took twice as long as a plain copy with
 // strips of 256 columns, and over four times as long with strips of 32.
 
-// copyRunWords are neighbours that the host should copy together. Gathering runs of 82 words took five times as long as a plain copy.
+// copyRunWords is the number of contiguous words that a run should at least have. Gathering runs of 82 words took five
+// times as long as a plain copy.
 const copyRunWords = 512
 
-// rowsPerCopyRun returns how many neighbouring rows of a matrix in natural order the host copies together, for strips of that height.
-// A strip has at least as many runs as a sector of the GPU's memory has words.
+// rowsPerCopyRun returns the number of rows in a run, for strips of that height and width. It is the least power of two
+// that gives copyRunWords words, but small enough to leave a strip 2^sectorBits runs. The strip's range of each column
+// and part then fills a sector, the smallest unit in which a GPU accesses memory.
 func rowsPerCopyRun(height, width int) int {
 	return min(1<<bits.Len(uint((copyRunWords-1)/width)), max(1, height>>sectorBits))
 }
 
-// strip is rows of equal width that lie at a fixed distance from each other in the host's memory.
+// strip describes height rows of width words in the host's memory. Each row begins stride words after the previous row.
 type strip struct {
 	words                 []uint32 // from the first cell on
 	height, width, stride int
@@ -36,8 +56,9 @@ type strip struct {
 // contiguousStrip returns words as a strip of one row.
 func contiguousStrip(words []uint32) strip { return strip{words, 1, len(words), len(words)} }
 
-// stripOf returns the rows of a matrix that become the committed rows [from, to). They keep the matrix's order. In natural
-// order, their number must be a power of two that divides from.
+// stripOf returns the rows of a matrix that become the committed rows [from, to). The strip lists them in the matrix's
+// order. For a matrix in natural order, to-from must be a power of two that divides from, so that the rows are evenly
+// spaced.
 func stripOf(m matrix.Matrix, order ntt.Order, from, to int) strip {
 	if order != ntt.Natural || to-from == m.Height() {
 		return contiguousStrip(field.Words(m.Rows(from, to).Values))
@@ -48,35 +69,37 @@ func stripOf(m matrix.Matrix, order ntt.Order, from, to int) strip {
 
 func (s strip) cells() int { return s.height * s.width }
 
-// read fills dst with the cells from number at on, one row after another.
+// read fills dst with the strip's cells, row by row, beginning with the cell at offset.
 func (s strip) read(dst []uint32, offset int) {
 	for row, column := offset/s.width*s.stride, offset%s.width; len(dst) > 0; row, column = row+s.stride, 0 {
 		dst = dst[copy(dst, s.words[row+column:row+s.width]):]
 	}
 }
 
-// uploadMatrix puts a matrix, whose rows are in that order, into the first rows of views, in committed order.
+// uploadMatrix copies a matrix, whose rows are in the given order, into the first rows of each view in dst, in
+// committed order.
 func (d *Device) uploadMatrix(m matrix.Matrix, order ntt.Order, dst ...view) {
 	d.uploadStrips(m, order, dst, func(int, int) {})
 }
 
-// uploadStrips is ship, and calls arrived for each range of committed rows that is in place. Two buffers alternate, so the next
-// strip is uploaded beside all kernels of a strip, including those that arrived launches. Once a range ends at a multiple
-// of a power of two, so many rows before its end are in place.
+// uploadStrips is uploadMatrix, and calls onUploaded for each range [from, to) of committed rows whose transposition
+// has been launched. Kernels that onUploaded launches can read these rows, and run while the next strip is uploaded.
 //
-// Each row of a run belongs to another part of the committed rows, so a strip has a range in each part.
-func (d *Device) uploadStrips(m matrix.Matrix, order ntt.Order, dst []view, onUploaded func(from, dst int)) {
+// The ranges of each part arrive in ascending order, and part 0 is first within a strip. If a range ends at a multiple
+// of 2^n, the 2^n rows before its end are therefore in place.
+func (d *Device) uploadStrips(m matrix.Matrix, order ntt.Order, dst []view, onUploaded func(from, to int)) {
 	stripRows, parts := gpusize.StripRows(m.Height(), m.Width, order, d.stripWords), 1
 	if order == ntt.Natural && stripRows < m.Height() {
 		parts = rowsPerCopyRun(stripRows, m.Width)
 	}
+	// View the same memory as a matrix in which each row is one run.
 	runs := matrix.Matrix{Width: parts * m.Width, Values: m.Values}
-	partHeight, stripCount := runs.Height(), pieces(m.Height(), stripRows) // height is that of a part
+	partHeight, stripCount := runs.Height(), pieces(m.Height(), stripRows)
 	send := d.send
 	if d.hides {
-		send = d.sendDouble
+		send = d.sendDouble // This path lets the host's staging memory be wiped afterwards.
 	}
-	d.submit()
+	d.submit() // Pending launches must be submitted before any other copy.
 	buffers := make([]driver.Buffer, min(stripCount, gpusize.StripBuffers))
 	for i := range buffers {
 		buffers[i] = d.alloc(stripRows * m.Width)
@@ -86,7 +109,7 @@ func (d *Device) uploadStrips(m matrix.Matrix, order ntt.Order, dst []view, onUp
 		b, from, end := buffers[i%len(buffers)], i*stripRows/parts, min((i+1)*stripRows/parts, partHeight)
 		last := i == stripCount-1
 		send(b, stripOf(runs, order, from, end))
-		if i > 0 && !last { // The next strip takes the buffer of the previous strip.
+		if i > 0 && !last { // The next upload reuses the previous strip's buffer, so it must wait for that strip's kernels.
 			d.fence()
 		}
 		sent := byRows(b, end-from, runs.Width)
@@ -97,13 +120,15 @@ func (d *Device) uploadStrips(m matrix.Matrix, order ntt.Order, dst []view, onUp
 			onUploaded(part*partHeight+from, part*partHeight+end)
 		}
 		if !last {
-			d.flush()
+			d.flush() // Start this strip's kernels while the host gathers the next strip.
 		}
 	}
 }
 
-// transposeParts is arrange for a power of two of matrices that lie side by side in bit-reversed order. Their copies begin
-// partRows rows apart. One launch covers them all, because one part would not fill a large GPU.
+// transposeParts copies an uploaded strip into place. from consists of parts matrices that lie side by side, in
+// bit-reversed order of the parts, and parts is a power of two. Each matrix is copied as by arrange, which reverses
+// that many bits of each row's number. The copies begin partRows rows apart in to. One launch covers all parts, because
+// one part would not fill a large GPU.
 func (d *Device) transposeParts(to, from view, bits, parts, partRows int) {
 	width := from.width / parts
 	d.launch(moving, "transposeParts", from.height, parts*pieces(width, source.Strip), to, from, width, bits, ntt.Log(parts), partRows)
