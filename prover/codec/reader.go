@@ -124,7 +124,8 @@ func listInSlab[T field.Element, V any](d *decoder[T], itemBytesMin int, readIte
 			if len(out) == 0 {
 				capacity = min(capacity, listCapacityMax)
 			}
-			if d.memoryBudget -= capacity * int(reflect.TypeFor[V]().Size()); d.memoryBudget < 0 {
+			d.memoryBudget -= capacity * int(reflect.TypeFor[V]().Size())
+			if d.memoryBudget < 0 {
 				d.fail(fmt.Errorf("%w: too many small lists", ErrTooLarge))
 				return nil
 			}
@@ -152,7 +153,8 @@ func (d *decoder[T]) fixedSizeListLen(encodedBytes, decodedBytes int) int {
 		d.fail(fmt.Errorf("%w: a list declares %d elements", ErrTruncated, n))
 		return 0
 	}
-	if d.memoryBudget -= int(n) * decodedBytes; d.memoryBudget < 0 {
+	d.memoryBudget -= int(n) * decodedBytes
+	if d.memoryBudget < 0 {
 		d.fail(fmt.Errorf("%w: too many small lists", ErrTooLarge))
 		return 0
 	}
@@ -199,7 +201,8 @@ func (d *decoder[T]) exts() []T {
 	n := d.fixedSizeListLen(size, field.WordBytes*field.Stride[T]())
 	out := d.lists.extLists.Take(n, extPiece)
 	degree, packed := d.Ext.D, field.Flatten(out)
-	if d.words(packed[:n*degree]); d.err != nil {
+	d.words(packed[:n*degree])
+	if d.err != nil {
 		return nil
 	}
 	// The input has degree words for each element, but T may be wider. Spread the elements out in place, beginning with

@@ -89,7 +89,11 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 // commitment again on this device. If that differs too, the preprocessed values are wrong. Otherwise a participant has
 // hashed them wrongly. A Local proof without a split is not checked again.
 func (j *Job) blameKey(m Mode, o stark.Options) error {
-	if j.Policy == Local && !m.Split || !slices.Equal(CommitKey(j.Key, o.Device), j.Key.Sys.PrepCap) {
+	if j.Policy == Local && !m.Split {
+		return divided.ErrCommitment
+	}
+	commitment := CommitKey(j.Key, o.Device)
+	if !slices.Equal(commitment, j.Key.Sys.PrepCap) {
 		return divided.ErrCommitment
 	}
 	return faultError(errors.New("a Merkle subtree of the preprocessed columns is wrong"), m, false)
@@ -104,7 +108,8 @@ func (j *Job) fitsAlone() bool {
 // whether the check has run and found all rows valid. An error of the check, such as a violated constraint, is
 // returned.
 func (j *Job) diagnose(proofErr error) (satisfied bool, err error) {
-	if j.Diagnose == nil || j.Policy != Tenant && !errors.Is(proofErr, stark.ErrContradiction) {
+	witnessIsSuspect := j.Policy == Tenant || errors.Is(proofErr, stark.ErrContradiction)
+	if j.Diagnose == nil || !witnessIsSuspect {
 		return false, nil
 	}
 	err = j.Diagnose()

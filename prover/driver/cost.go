@@ -246,7 +246,8 @@ func liveNodes(nodes []air.Node) (peak int) {
 		if n.Op.Leaf() {
 			continue
 		}
-		if read(n.A); n.Op != air.OpNeg {
+		read(n.A)
+		if n.Op != air.OpNeg {
 			read(n.B)
 		}
 		peak = max(peak, live)

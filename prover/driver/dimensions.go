@@ -34,7 +34,8 @@ type Dimensions struct {
 
 // footprintInput converts the dimensions to the input of package footprint.
 func (s Dimensions) footprintInput() footprint.Proof {
-	if unknownKind := s.Keys.Name() != "" && !s.Keys.Traits().InFootprint; unknownKind && s.CountsValues {
+	keyIsUnmodelled := s.Keys.Name() != "" && !s.Keys.Traits().InFootprint
+	if keyIsUnmodelled && s.CountsValues {
 		s.extraKeyBytes = PlanKey(s.Sys, s.Keys).Memory(s.Workers).BeyondFootprint(s.Keys)
 	}
 	return footprint.Proof{
@@ -91,7 +92,8 @@ func (s Dimensions) ParticipantMemory(logShards int) ParticipantMemory {
 		return z
 	}
 	extended, heap := s.extraBytes(true)
-	if z.Other += extended + heap + s.OtherBytes; s.Traces.InPlace {
+	z.Other += extended + heap + s.OtherBytes
+	if s.Traces.InPlace {
 		z.Traces = 0
 	}
 	z.Mapped += s.panelBytes()

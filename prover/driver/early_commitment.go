@@ -86,8 +86,8 @@ func beginEarly[T field.Element](e *EarlyCommitment, dev device.Device) {
 // Matches reports whether a system with these heights has the same commitment.
 func (e *EarlyCommitment) Matches(s *system.System, logHeights []int) bool {
 	sameWidth := func(a, b air.Table) bool { return a.Width == b.Width }
-	return slices.Equal(LogHeights(e.traceHeaders), logHeights) && slices.EqualFunc(e.outline.Circuit.Tables, s.Circuit.Tables, sameWidth) &&
-		e.hasLookups == s.Circuit.HasLookups() && bytes.Equal(encodeScheme(e.outline), encodeScheme(s))
+	sameSizes := slices.Equal(LogHeights(e.traceHeaders), logHeights) && slices.EqualFunc(e.outline.Circuit.Tables, s.Circuit.Tables, sameWidth)
+	return sameSizes && e.hasLookups == s.Circuit.HasLookups() && bytes.Equal(encodeScheme(e.outline), encodeScheme(s))
 }
 
 // encodeScheme returns the body of a definition without tables.

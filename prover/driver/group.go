@@ -84,7 +84,8 @@ func (j *Job) LoadState(o stark.Options) (*stark.Witness, error) {
 		j.Group.OnTraces(w.Traces)
 	}
 	heights := LogHeights(w.Traces)
-	if err = k.Sys.CheckHeights(heights); err == nil && k.Sys.Hides() && w.Masks == nil {
+	err = k.Sys.CheckHeights(heights)
+	if err == nil && k.Sys.Hides() && w.Masks == nil {
 		err = stark.ErrNoMasks
 	}
 	if err != nil {
@@ -120,7 +121,11 @@ func (j *Job) splitMode(m Mode, p shard.Plan) Mode {
 // for all blocks but could finish the proof by itself.
 func (j *Job) shouldStartFrugal(p shard.Plan) bool {
 	g := j.Group
-	if j.Dimensions == nil || len(g.Helpers) > 0 || g.State.Listener == nil || g.State.Job != nil {
+	if j.Dimensions == nil || len(g.Helpers) > 0 {
+		return false
+	}
+	helpersMayJoin, isLoaded := g.State.Listener != nil, g.State.Job != nil
+	if !helpersMayJoin || isLoaded {
 		return false
 	}
 	blocks := j.maxBlocks(p)
@@ -182,7 +187,8 @@ func (j *Job) Help(stream io.ReadWriteCloser, o stark.Options) error {
 	if err != nil {
 		return err
 	}
-	if o.Plan.LogShards, o.Plan.Even = in.Plan.LogShards, in.Plan.Even; in.Plan != o.Plan { // the memory is predicted for our crown
+	o.Plan.LogShards, o.Plan.Even = in.Plan.LogShards, in.Plan.Even
+	if in.Plan != o.Plan { // The other fields must match, because the memory prediction assumes our LogCrown.
 		return fmt.Errorf("%w: the coordinator's plan is %v, want %v", shard.ErrPlan, in.Plan, o.Plan)
 	}
 	mode := j.chooseMode(j.splitMode(Mode{GPU: o.Accelerator != nil, Split: true}, o.Plan))

@@ -63,7 +63,8 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 		o.Device = new(device.CPU)
 	}
 	// soloOptions are for an attempt without the group, so they have no shards.
-	want, soloOptions := Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: j.Group != nil}, o
+	soloOptions := o
+	want := Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: j.Group != nil}
 	if want.Split {
 		if err := j.planShards(&o); err != nil {
 			return nil, err
@@ -82,7 +83,8 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 		j.dismissHelpers(o.Plan)
 		o = soloOptions
 	}
-	first, err := j.attempt(mode, o, mode.GPU || mode.Split || j.Policy == Tenant)
+	verify := mode.GPU || mode.Split || j.Policy == Tenant
+	first, err := j.attempt(mode, o, verify)
 	if err != nil || first.proofErr == nil {
 		return first.proof, err
 	}
@@ -236,7 +238,8 @@ func (j *Job) runProver(prove proveFunc, w *stark.Witness, onStage StageHook, me
 			meter.initCosts(j.Key.Sys, st.LogHeights)
 		}
 		meter.begin(s)
-		if onStage(s); begin != nil {
+		onStage(s)
+		if begin != nil {
 			begin(s)
 		}
 	}
@@ -262,7 +265,8 @@ func proveEncoded[T field.Element](k *stark.Key, w *stark.Witness, o stark.Optio
 
 // optionsForMode returns the options for an attempt in a mode.
 func optionsForMode(m Mode, o stark.Options) stark.Options {
-	if o.Frugal = m.Frugal; !m.GPU {
+	o.Frugal = m.Frugal
+	if !m.GPU {
 		o.Accelerator = nil
 	}
 	return o

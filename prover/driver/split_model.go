@@ -28,7 +28,8 @@ func SplitOf(s *system.System, logHeights []int, size func(workers, logShards in
 	m := Split{Blocks: z.Blocks, SeatBytes: z.Bytes(0), BlockBytes: z.Rows + split.Overload*z.Trees}
 	m.ThreadBytes = size(2, MaxLogShards).Bytes(0) - m.SeatBytes // No further thread adds more than the second.
 	h, d := hashCostsOf(s), float64(s.Ext.D)
-	repeated, extension := baseCost+proofByteCost*float64(s.LeastProofBytes(logHeights))+compileCost*float64(Operations(s)), 0.0
+	repeated := baseCost + proofByteCost*float64(s.LeastProofBytes(logHeights)) + compileCost*float64(Operations(s))
+	extension := 0.0
 	for _, r := range s.Rounds(logHeights) {
 		if r.Kind == system.Preprocessed && DefaultClusterKey(s) == KeyOrdinary { // See RepeatedKeyCost.
 			continue
@@ -40,7 +41,8 @@ func SplitOf(s *system.System, logHeights []int, size func(workers, logShards in
 				repeated += extendCost*cells + h.treeCost(logRows, mat.Width)
 				continue
 			}
-			if extension += blockCellCost * cells; s.Hides() {
+			extension += blockCellCost * cells
+			if s.Hides() {
 				repeated += math.Ldexp(maskedCellCost*float64(mat.Width), mat.LogHeight-1)
 			}
 		}

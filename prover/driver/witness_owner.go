@@ -42,7 +42,8 @@ func (c *witnessOwner) swapHolder(holder traceHolder) (previous traceHolder) {
 // reclaim recovers the traces from the holder into c.traces, and releases the holder. It must precede any other release
 // of that participant, which would lose the traces.
 func (c *witnessOwner) reclaim() {
-	if holder := c.swapHolder(nil); holder != nil {
+	holder := c.swapHolder(nil)
+	if holder != nil {
 		c.traces = holder.ReleaseToTraces()
 	}
 }
@@ -64,8 +65,9 @@ func (c *witnessOwner) Columns(table, first, width int) (rows []byte, free func(
 
 // Release implements handover.Holder. It also releases the participant that has the traces.
 func (c *witnessOwner) Release() {
-	if part := c.swapHolder(nil); part != nil {
-		part.Release()
+	holder := c.swapHolder(nil)
+	if holder != nil {
+		holder.Release()
 	}
 	PutTraces(c.traces)
 	c.traces = nil
@@ -81,7 +83,9 @@ func (c *witnessOwner) prove(k *stark.Key, w *stark.Witness, o stark.Options) ([
 
 func proveKeepingTraces[T field.Element](c *witnessOwner, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
 	part := shard.Part{Alone: o.Accelerator == nil, Consume: true, Frugal: o.Frugal, Accelerator: o.Accelerator}
-	if o.Plan.Even, o.Consume = false, false; part.Alone && part.Frugal {
+	o.Plan.Even = false
+	o.Consume = false // The participant owns the traces.
+	if part.Alone && part.Frugal {
 		o.Plan.LogShards = k.Sys.FRI.LogBlowup
 	}
 	participant := shard.NewParticipantOf[T](shardJob(k, w, o), w.Traces, o.Device, part)

@@ -109,7 +109,11 @@ func (t *table) relatedCells(countCells []cell) []cell {
 						related = appendNew(related, c.shifted(in.shift))
 					}
 				}
-				if len(related) > maxWindowCells || !t.work.spend(8+8*len(cells)) {
+				if len(related) > maxWindowCells {
+					return nil
+				}
+				withinBudget := t.work.spend(8 + 8*len(cells))
+				if !withinBudget {
 					return nil
 				}
 			}
@@ -214,7 +218,8 @@ func (s *countSearch) assignFrom(index, choiceBudget int) {
 		}
 		s.stepsLeft--
 		s.assign(index, value)
-		if slices.ContainsFunc(s.stages[index+1].clauses, func(c clause) bool { return len(c.bodies) == 0 && !s.hasZeroFactor(c) }) {
+		isViolated := func(c clause) bool { return len(c.bodies) == 0 && !s.hasZeroFactor(c) }
+		if slices.ContainsFunc(s.stages[index+1].clauses, isViolated) {
 			continue
 		}
 		if cost > choiceBudget {
@@ -229,7 +234,10 @@ func (s *countSearch) assignFrom(index, choiceBudget int) {
 // hasKnownValue reports whether the count's current value is small and lies within the ranges that have been found.
 func (s *countSearch) hasKnownValue() bool {
 	value := s.t.integer(s.slots[s.target].value)
-	return max(value, -value) <= largeCount && s.foundRange.covers(value) && (s.certainRange == nil || s.certainRange.covers(value))
+	if max(value, -value) > largeCount || !s.foundRange.covers(value) {
+		return false
+	}
+	return s.certainRange == nil || s.certainRange.covers(value)
 }
 
 func (s *countSearch) hasZeroFactor(c clause) bool {
@@ -268,7 +276,8 @@ func (s *countSearch) roots(index int) (roots []field.Elem) {
 		for _, id := range c.factors {
 			slot := &s.slots[id]
 			switch {
-			case len(c.bodies) > 0 || slot.stage != index+1 || s.t.isBitFactor(slot.node) || slices.Contains(factors, id):
+			case len(c.bodies) > 0 || slot.stage != index+1: // The clause need not hold by this factor, or the factor does not read the cell.
+			case s.t.isBitFactor(slot.node) || slices.Contains(factors, id): // The factor adds no new candidate.
 			case len(factors) < s.limits.factors:
 				factors = append(factors, id)
 			default:
@@ -306,7 +315,11 @@ func (s *countSearch) record() {
 	free := max(value, -value) > largeCount && slices.Contains(s.assignment, s.other)
 	isNew := func(known *span) bool { return known != nil && (free || !known.covers(value)) }
 	isCertain := isNew(s.certainRange) && s.allClausesHaveZeroFactor()
-	if !isCertain && !isNew(s.foundRange) || s.carriesValueToLaterRow() || s.bodiesMayConflict() {
+	if !isCertain && !isNew(s.foundRange) {
+		return
+	}
+	mayBeRejected := s.carriesValueToLaterRow() || s.bodiesMayConflict()
+	if mayBeRejected {
 		return
 	}
 	example := s.describe(value)
