@@ -18,8 +18,9 @@ type KeyExchange struct {
 	// Write receives the whole preprocessed commitment, apart from the salts, but including the rows and the levels that
 	// the key does not keep.
 	//
-	// The parts are numbered byte streams: the bit-reversed LDEs in the order of the commitment, and then the levels of the tree from
-	// the leaves to the root. Each byte is written once. Calls do not overlap, and must not keep the data.
+	// The parts are numbered byte streams: the bit-reversed LDEs in the order of the commitment, and then the levels of
+	// the tree from the leaves to the root. Each byte is written once. Calls do not overlap, and must not keep the
+	// data.
 	Write func(part int, offset int64, data []byte)
 	// Nodes is the level of the Merkle tree that has KeyPlan.ImportedNodes nodes. The rows below it are not hashed.
 	//

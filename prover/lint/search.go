@@ -276,7 +276,7 @@ func (s *countSearch) roots(index int) (roots []field.Elem) {
 		for _, id := range c.factors {
 			slot := &s.slots[id]
 			switch {
-			case len(c.bodies) > 0 || slot.stage != index+1: // The clause need not hold by this factor, or the factor does not read the cell.
+			case len(c.bodies) > 0 || slot.stage != index+1: // A body may satisfy the clause, or the factor does not read the cell.
 			case s.t.isBitFactor(slot.node) || slices.Contains(factors, id): // The factor adds no new candidate.
 			case len(factors) < s.limits.factors:
 				factors = append(factors, id)
