@@ -58,7 +58,9 @@ func (d *Device) measure(ctx context.Context, family string) (device.Usage, erro
 	if errors.Is(err, errStaleTask) {
 		return d.measure(ctx, family)
 	}
-	if _, measured := m.(*device.Measured); err != nil || cancelled && !measured {
+	_, measured := m.(*device.Measured)
+	interrupted := cancelled && !measured
+	if err != nil || interrupted {
 		if ctx.Err() != nil {
 			return device.Usage{}, ctx.Err()
 		}

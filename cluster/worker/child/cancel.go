@@ -36,9 +36,10 @@ func (d *Device) runExchange(ctx context.Context, p *process, needed func() <-ch
 	cancelled = !stopCancel() || stale
 	if cancelled && usable {
 		cancel()
-		err := p.awaitCancelled()
+		stopErr := p.awaitCancelled()
 		endStopWait()
-		usable = !<-killed && err == nil
+		wasKilled := <-killed
+		usable = !wasKilled && stopErr == nil
 	}
 	closed := !stopClose()
 	if closed || !usable {

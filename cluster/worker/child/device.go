@@ -196,7 +196,11 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 	var m device.Message
 	cancelled, err := d.runExchange(limited, p, needed, func() (err error) {
 		m, err = d.runTask(ctx, p, t, onStage, clock)
-		if err == nil && p.recordIfKeyMissing(t, m) {
+		if err != nil {
+			return err
+		}
+		keyMissing := p.recordIfKeyMissing(t, m)
+		if keyMissing {
 			m, err = d.runTask(ctx, p, t, onStage, clock)
 		}
 		return err
@@ -254,7 +258,8 @@ func (d *Device) Next(t *worker.Task) {
 
 // runTask hands a task to a process, with its key if need be, and waits for the answer.
 func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, onStage func(stage string), clock *taskClock) (device.Message, error) {
-	if p.onProgress = t.Progress; t.Progress != nil {
+	p.onProgress = t.Progress
+	if t.Progress != nil {
 		t.Progress(device.Progress{}) // From now on, the process must show that it runs.
 	}
 	defer func() { p.onProgress = nil }()
@@ -280,7 +285,8 @@ func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, onStag
 		switch m := m.(type) {
 		case *device.Stage:
 			clock.recordProgress()
-			if startRelay(); onStage != nil && m.Name != "" {
+			startRelay()
+			if onStage != nil && m.Name != "" {
 				onStage(m.Name)
 			}
 			continue
@@ -307,7 +313,8 @@ func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, onStag
 			work = *m
 			continue
 		case *device.Journal:
-			if journal = new(internalv1.Journal); proto.Unmarshal(m.Message, journal) == nil {
+			journal = new(internalv1.Journal)
+			if err := proto.Unmarshal(m.Message, journal); err == nil {
 				continue
 			}
 		case *device.Proved:

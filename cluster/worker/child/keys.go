@@ -171,7 +171,8 @@ func (d *Device) tryPreload(ctx context.Context, t *worker.Task) error {
 		if p.hasKey(t) {
 			return nil
 		}
-		if busy = p.queuedTask != nil || p.hasKeptWitness(); busy { // To load a key would displace the witness.
+		busy = p.queuedTask != nil || p.hasKeptWitness() // Loading a key would make the process discard the witness.
+		if busy {
 			return nil
 		}
 		refusal, err = p.loadKey(t, true)
@@ -267,7 +268,8 @@ func (p *process) hasKey(t *worker.Task) bool {
 		return true
 	}
 	held, wanted := p.keyValues[keyIDOf(t)], valuesIDOf(t)
-	if continues := t.KeptWitness != nil || t.Role&device.Resumes != 0; continues && held.kind.ServesSplits() {
+	continuesEarlierTask := t.KeptWitness != nil || t.Role&device.Resumes != 0
+	if continuesEarlierTask && held.kind.ServesSplits() {
 		wanted.kind = held.kind // A new key would cost the process the witness and the results of its earlier task.
 	}
 	return slices.Contains(p.loadedKeyIDs(), keyIDOf(t)) && held == wanted

@@ -77,7 +77,8 @@ type startResult struct {
 }
 
 func (d *Device) finishStart(s startResult) (*process, error) {
-	if d.pendingStart = nil; s.err != nil {
+	d.pendingStart = nil
+	if s.err != nil {
 		d.recordFailure()
 		return nil, &device.Error{Outcome: device.Unavailable, Code: fault.CodeAttempts, Reason: s.err.Error()}
 	}

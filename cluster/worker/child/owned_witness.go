@@ -53,10 +53,11 @@ func (c *ownedWitness) beginTask(taskID uint64) {
 // refuses a task whose witness the process has not kept. The caller holds sending.
 func (p *process) reuseOrDropWitness(t *worker.Task) (refusal device.Message) {
 	c := p.ownedWitness.Load()
+	wantsThisWitness := c != nil && t.KeptWitness == c
 	switch {
 	case t.KeptWitness == nil:
 		p.dropOwnedWitness()
-	case c != nil && t.KeptWitness == c && c.Kept() && p.hasKey(t):
+	case wantsThisWitness && c.Kept() && p.hasKey(t):
 		c.beginTask(p.lastTaskID + 1)
 	default:
 		return &device.Failed{Outcome: device.Unavailable, Code: string(fault.CodeNoLease), Reason: errWitnessGone.Error()}
@@ -66,7 +67,8 @@ func (p *process) reuseOrDropWitness(t *worker.Task) (refusal device.Message) {
 
 // dropOwnedWitness records that the process no longer has a witness that it has taken over.
 func (p *process) dropOwnedWitness() {
-	if c := p.ownedWitness.Swap(nil); c != nil {
+	c := p.ownedWitness.Swap(nil)
+	if c != nil {
 		c.orphaned.Store(false)
 	}
 }
@@ -75,7 +77,11 @@ func (p *process) dropOwnedWitness() {
 // only until its next task.
 func (p *process) updateWitnessAfterTask(reply device.Message) {
 	c := p.ownedWitness.Load()
-	if c == nil || !c.running.Swap(false) {
+	if c == nil {
+		return
+	}
+	wasRunning := c.running.Swap(false)
+	if !wasRunning {
 		return
 	}
 	p.sendMu.Lock()
@@ -86,7 +92,8 @@ func (p *process) updateWitnessAfterTask(reply device.Message) {
 		c.orphaned.Store(true)
 		return
 	}
-	if p.dropOwnedWitness(); orphaned { // The next task has been sent, but may be dropped before it begins.
+	p.dropOwnedWitness()
+	if orphaned { // The next task has been sent, but may be dropped before it begins.
 		c.Release()
 	}
 }

@@ -17,7 +17,8 @@ func (d *Device) runAsPreemptor(ctx context.Context, t *worker.Task, onStage fun
 	defer cancel()
 	defer context.AfterFunc(d.ctx, cancel)()
 	if paused := d.currentAtomic.Load(); paused != nil { // A process that is still starting has nothing to pause.
-		defer d.pauseClock.begin()()
+		endPause := d.pauseClock.begin()
+		defer endPause()
 		_ = paused.cmd.Process.Signal(syscall.SIGSTOP) // This fails only if the process has ended.
 		defer func() { _ = paused.cmd.Process.Signal(syscall.SIGCONT) }()
 	}
@@ -44,7 +45,8 @@ func (p *pauseClock) begin() (end func()) {
 	return func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		p.completed, p.pausedAt = p.completed+time.Since(p.pausedAt), time.Time{}
+		p.completed += time.Since(p.pausedAt)
+		p.pausedAt = time.Time{}
 	}
 }
 

@@ -39,9 +39,21 @@ func (p *process) queueNext(t *worker.Task) {
 	if p.keyTracker.activePreloads.Load() > 0 || p.hasKeptWitness() { // A key is to be loaded first, or the task would displace the witness.
 		return
 	}
-	if t != nil && !t.Alone && !t.Exclusive && t.Role == device.Whole && t.WitnessFile == nil && t.KeptWitness == nil && !isTooLargeToQueue(t) && p.hasKey(t) && p.writeTask(t) == nil {
+	if t == nil || !canQueue(t) || !p.hasKey(t) {
+		return
+	}
+	if err := p.writeTask(t); err == nil {
 		p.queuedTask = t
 	}
+}
+
+func canQueue(t *worker.Task) bool {
+	needsPreparation := t.Alone || t.Exclusive
+	if needsPreparation || t.Role != device.Whole {
+		return false
+	}
+	witnessInMessage := t.WitnessFile == nil && t.KeptWitness == nil
+	return witnessInMessage && !isTooLargeToQueue(t)
 }
 
 // maxQueuedWitnessBytes bounds the witness of a registered job that waits in a process beside another
@@ -167,7 +179,8 @@ func (p *process) calibrate(family string) (device.Message, error) {
 	}
 	m, err := p.readReply(p.lastTaskID + 1)
 	if work, ok := m.(*device.GPUWork); ok {
-		if m, err = p.readReply(p.lastTaskID + 1); err == nil {
+		m, err = p.readReply(p.lastTaskID + 1)
+		if err == nil {
 			if f, ok := m.(*device.Failed); ok {
 				f.Usage.GPU = *work
 			}

@@ -64,7 +64,10 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 	if o.SharedGPU != nil && !onGPU {
 		o.Command, o.GPUBytes = o.CPUCommand, 0
 	}
-	p := &process{stderr: &stderrLog{log: o.Log}, onGPU: onGPU, device: d, done: make(chan struct{}), abandoned: make(chan struct{}), oomKillsAtStart: oomKillCount()}
+	p := &process{
+		stderr: &stderrLog{log: o.Log}, onGPU: onGPU, device: d,
+		done: make(chan struct{}), abandoned: make(chan struct{}), oomKillsAtStart: oomKillCount(),
+	}
 	p.keyTracker = &d.keyTracker
 	p.cmd = exec.Command(o.Command[0], o.Command[1:]...)
 	p.cmd.Env = environment(o)
@@ -76,7 +79,8 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 	}
 	var turnLockFile *os.File // Without a GPU, its descriptor stays closed.
 	if onGPU {
-		if turnLockFile, err = o.SharedGPU.turnFile(); err != nil {
+		turnLockFile, err = o.SharedGPU.turnFile()
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -189,7 +193,8 @@ func (p *process) handshake(ctx context.Context, o Options) error {
 	if err := setPriorityAndAffinity(p.cmd.Process.Pid, o); err != nil {
 		return err
 	}
-	if !stop() { // The process is being killed.
+	terminating := !stop()
+	if terminating {
 		return ctx.Err()
 	}
 	return device.WriteMagic(p.stdin)

@@ -27,7 +27,9 @@ func (d *Device) Profile(ctx context.Context, kind string, duration time.Duratio
 		}
 	}()
 	profile, err := p.profiles.Profile(running, kind, duration)
-	if _, refused := errors.AsType[*fault.Error](err); err != nil && !refused && ctx.Err() == nil {
+	_, refused := errors.AsType[*fault.Error](err)
+	processGone := err != nil && !refused && ctx.Err() == nil
+	if processGone {
 		return nil, d.errNoProcess()
 	}
 	return profile, err

@@ -52,7 +52,11 @@ func (r *relay) acceptJoins(ctx context.Context, joins <-chan worker.Joiner) {
 		select {
 		case j := <-joins:
 			r.process.helperJoined.Store(true)
-			if r.startSender(j.Rank, j.Link) && r.process.writeMessage(&device.Join{ID: r.taskID, Rank: j.Rank, Shares: j.Shares}) == nil {
+			started := r.startSender(j.Rank, j.Link)
+			if !started {
+				continue
+			}
+			if err := r.process.writeMessage(&device.Join{ID: r.taskID, Rank: j.Rank, Shares: j.Shares}); err == nil {
 				go r.forwardInbound(ctx, j.Rank, j.Link)
 			}
 		case <-r.closed:
@@ -72,7 +76,11 @@ func (r *relay) forwardInbound(ctx context.Context, link uint8, l worker.Link) {
 	defer context.AfterFunc(ctx, sendEOF)()
 	defer sendEOF()
 	for {
-		if m, err := l.Receive(); err != nil || len(m.Data) == 0 || r.process.writeMessage(&device.Piece{ID: r.taskID, Link: link, Data: m.Data}) != nil {
+		m, err := l.Receive()
+		if err != nil || len(m.Data) == 0 {
+			return
+		}
+		if err := r.process.writeMessage(&device.Piece{ID: r.taskID, Link: link, Data: m.Data}); err != nil {
 			return
 		}
 	}
@@ -89,8 +97,10 @@ func (r *relay) startSender(link uint8, l worker.Link) bool {
 	out := device.NewQueue(r.quotientBytes)
 	r.outbound[link] = out
 	r.senders.Go(func() {
-		for data := out.Take(); data != nil && l.Send(&internalv1.Piece{Data: data}) == nil; {
-			data = out.Take()
+		for data := out.Take(); data != nil; data = out.Take() {
+			if err := l.Send(&internalv1.Piece{Data: data}); err != nil {
+				break
+			}
 		}
 		l.Close()
 	})
@@ -111,7 +121,8 @@ func (r *relay) close() {
 	out := r.outbound
 	r.outbound = nil
 	r.mu.Unlock()
-	if close(r.closed); len(out) == 0 {
+	close(r.closed)
+	if len(out) == 0 {
 		return
 	}
 	for _, q := range out {

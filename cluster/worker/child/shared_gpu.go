@@ -55,8 +55,10 @@ func (c *SharedGPU) turnFile() (_ *os.File, err error) {
 func (c *SharedGPU) update(change func(*workerstate.GPUHealth)) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	inService := c.state.Failure() == ""
-	if change(&c.state); inService != (c.state.Failure() == "") {
+	wasInService := c.state.Failure() == ""
+	change(&c.state)
+	isInService := c.state.Failure() == ""
+	if isInService != wasInService {
 		close(c.changed)
 		c.changed = make(chan struct{})
 	}

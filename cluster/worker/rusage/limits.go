@@ -66,8 +66,11 @@ func describeLimits(err error) string {
 	var found []string
 	for _, l := range shellLimits {
 		value, _ := Limit(l.resource)
+		if value == Unlimited {
+			continue
+		}
 		unusual := value < l.usualMin || value > l.usualMax
-		if value != Unlimited && (err == nil && unusual || hasCause(err, l.errno)) {
+		if (err == nil && unusual) || hasCause(err, l.errno) {
 			found = append(found, fmt.Sprintf(l.format, value/l.unit))
 		}
 	}
