@@ -8,8 +8,10 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// Calibrate measures the device on a family's sample, in cells a second. A process that hangs is replaced, and the
-// measurement is repeated. If every attempt hangs, the error has the outcome device.TimeLimit.
+// Calibrate measures the speed of the device, in trace cells per second, by proving a sample of a circuit family. The
+// measurement is repeated if it times out, if the device is unavailable, or if the process was suspended, up to
+// calibrationAttempts attempts in all. If the last attempt times out, the error has the outcome device.TimeLimit, and
+// the device's GPU, if any, is taken out of service.
 func (d *Device) Calibrate(ctx context.Context, family string) (float64, error) {
 	if err := d.lock(ctx); err != nil {
 		return 0, err
@@ -22,7 +24,7 @@ func (d *Device) Calibrate(ctx context.Context, family string) (float64, error) 
 		switch {
 		case err == nil && (last || !d.wasSuspended(usage)):
 			return float64(usage.Cells) / usage.Wall.Seconds(), nil
-		case err == nil:
+		case err == nil: // The process was suspended, so measure again.
 		case !errors.As(err, &failed), failed.Outcome != device.TimeLimit && failed.Outcome != device.Unavailable:
 			return 0, err
 		case !last:
@@ -36,13 +38,13 @@ func (d *Device) Calibrate(ctx context.Context, family string) (float64, error) 
 	}
 }
 
-// wasSuspended reports whether a CPU's process has stood still for most of a sample, whose time then says nothing about
-// the speed of the device.
+// wasSuspended reports whether the process of a CPU device did not run for most of a measurement. The wall time then
+// says nothing about the speed of the device.
 func (d *Device) wasSuspended(u device.Usage) bool {
 	return d.o.GPUBytes == 0 && u.Wall > suspendedWallMin && u.Wall > suspendedWallFactor*u.CPU
 }
 
-// measure has the current process prove a family's sample once.
+// measure has the current process prove a family's sample once. The caller must hold the device lock.
 func (d *Device) measure(ctx context.Context, family string) (device.Usage, error) {
 	p, err := d.ensureProcess(ctx)
 	if err != nil {
@@ -55,7 +57,7 @@ func (d *Device) measure(ctx context.Context, family string) (device.Usage, erro
 		m, err = p.calibrate(family)
 		return err
 	})
-	if errors.Is(err, errStaleTask) {
+	if errors.Is(err, errStaleTask) { // The process was busy with a withdrawn task, which runExchange has stopped.
 		return d.measure(ctx, family)
 	}
 	_, measured := m.(*device.Measured)
@@ -76,7 +78,8 @@ func (d *Device) measure(ctx context.Context, family string) (device.Usage, erro
 		p.reportedCPU += m.Usage.CPU
 		return m.Usage, nil
 	case *device.Failed:
-		// After a wrong result the process must stay: it reports that result with its next task, so that the leader hears of it.
+		// The failure is not passed on, because a wrong result would then end the process. The process must stay: it
+		// reports the wrong result with its next task, and that report reaches the leader.
 		d.checkGPUFailure(p, family, device.Whole, m.Usage, nil)
 		return device.Usage{}, m.Err()
 	}

@@ -10,22 +10,36 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// errCancelled refuses a request to a process that is being cancelled.
+// Cancelling work normally keeps the process, because a new process would have to start and load its keys again. The
+// worker sends Cancel, discards replies until Cancelled arrives, and terminates the process only if that takes too
+// long:
+//
+//	Cancel is sent         another task needs the device,          the process
+//	|                      or idleStopTimeout has passed           is terminated
+//	|----------------------|------------ restartCost --------------|
+
+// errCancelled is returned for a request to a process that is being cancelled.
 var errCancelled = errors.New("child: the process is being cancelled")
 
-// neededImmediately is for converse, if the caller waits for the device itself.
+// neededImmediately is the needed argument of runExchange for a caller that itself waits for the device.
 func neededImmediately() <-chan struct{} { return nil }
 
-// runExchange talks with a process. If ctx ends meanwhile, or if the process is busy with a stale task, converse cancels the
-// requests of the process and waits until they have stopped. It then calls needed for a channel like Task.Needed.
+// runExchange calls exchange, which sends requests to p and reads the replies, and returns its error. The caller must
+// hold the device lock.
 //
-// The process is ended if it does not stop in time, if the conversation breaks, or if the device is closed.
+// If ctx ends meanwhile, or if exchange returns errStaleTask, runExchange cancels the requests of the process, waits
+// until they have stopped, and reports cancelled. When the cancellation begins, it calls needed for a channel that is
+// closed once another task waits for the device; a nil channel counts as closed.
+//
+// The process is ended if it does not stop in time, if exchange fails with an error other than errStaleTask or
+// errCancelled, or if the device is closed.
 func (d *Device) runExchange(ctx context.Context, p *process, needed func() <-chan struct{}, exchange func() error) (cancelled bool, err error) {
 	stopClose := context.AfterFunc(d.ctx, p.terminate)
 	stopWait, endStopWait := context.WithCancel(context.Background())
 	defer endStopWait()
 	killed := make(chan bool, 1)
 	cancel := sync.OnceFunc(func() {
+		// The timeout starts first, because sendCancel blocks if the process no longer reads its input.
 		go func() { killed <- p.killAfterStopTimeout(stopWait, needed()) }()
 		p.sendCancel()
 	})
@@ -54,7 +68,7 @@ func (p *process) sendCancel() {
 	p.writeMu.Lock()
 	defer p.writeMu.Unlock()
 	p.cancelling = true
-	_ = device.Write(p.stdin, &device.Cancel{}) // A broken pipe shows where it is read.
+	_ = device.Write(p.stdin, &device.Cancel{}) // The reader of the replies detects a dead process.
 }
 
 // awaitCancelled discards the output of the cancelled requests, until the process has stopped.
@@ -70,7 +84,7 @@ func (p *process) awaitCancelled() error {
 	}
 	p.sendMu.Lock()
 	defer p.sendMu.Unlock()
-	p.queuedTask = nil // It was cancelled too, and is sent again when it is asked for.
+	p.queuedTask = nil // The queued task was cancelled too. It is sent again when Run is called for it.
 	p.dropOwnedWitness()
 	p.writeMu.Lock()
 	defer p.writeMu.Unlock()
@@ -78,8 +92,9 @@ func (p *process) awaitCancelled() error {
 	return nil
 }
 
-// killAfterStopTimeout kills a cancelled process unless stopping ends first, and reports whether it has done so. The timeout
-// begins when the device is needed, and stands still while the process is paused.
+// killAfterStopTimeout terminates a cancelled process unless stopWait ends first, and reports whether it has done so.
+// The timeout begins when needed is nil or closed, or at the latest after idleStopTimeout. Time during which the
+// process is paused does not count.
 func (p *process) killAfterStopTimeout(stopWait context.Context, needed <-chan struct{}) (killed bool) {
 	d := p.device
 	if needed != nil {
@@ -108,10 +123,11 @@ func (p *process) restartCost() time.Duration {
 	return min(max(p.startDuration+keys, stopTimeoutMin), stopTimeoutMax)
 }
 
-// cancelAndFreeBuffers has the device's process stop all work and free its buffers. The caller has the turn.
+// cancelAndFreeBuffers makes the device's process stop all work and free its buffers. The caller must hold the device
+// lock.
 func (d *Device) cancelAndFreeBuffers() {
 	if p := d.current; p != nil {
-		// Nobody waits for anything that the process does or holds, as with a stale task.
+		// Returning errStaleTask makes runExchange send Cancel, on which the process also frees its buffers.
 		_, _ = d.runExchange(d.ctx, p, neededImmediately, func() error { return errStaleTask })
 	}
 }

@@ -10,12 +10,12 @@ import (
 // cpuMeter adds up the CPU time of all processes that a device has started.
 type cpuMeter struct {
 	mu          sync.Mutex
-	exitedTotal time.Duration              // guarded by mu
+	exitedTotal time.Duration              // guarded by mu; the sum for the processes that have exited
 	running     map[*process]time.Duration // guarded by mu; the latest reading of each process
 }
 
 func (m *cpuMeter) add(p *process) {
-	m.total() // forgets the processes that have ended
+	m.total() // Called for its side effect: it removes the exited processes from running.
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.running == nil {
@@ -24,6 +24,8 @@ func (m *cpuMeter) add(p *process) {
 	m.running[p] = 0
 }
 
+// total returns the CPU time so far. The result never falls, because a reading that is lower than the previous one,
+// such as the 0 of a failed reading, is ignored.
 func (m *cpuMeter) total() time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -40,7 +42,7 @@ func (m *cpuMeter) total() time.Duration {
 	return m.exitedTotal + running
 }
 
-// CPUTime implements worker.CPUTimer. Outside Linux, it counts a process only after its end.
+// CPUTime implements worker.CPUTimer. Outside Linux, it counts a process only after the process has exited.
 func (d *Device) CPUTime() time.Duration { return d.cpuMeter.total() }
 
 var _ worker.CPUTimer = (*Device)(nil)

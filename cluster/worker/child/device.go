@@ -20,35 +20,42 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// Options say how the processes of a device run.
+// Options configure a Device and the child processes that it starts.
 type Options struct {
+	// Name identifies the device in logs and in its Info. Kind names its hardware; if Kind is empty, the Info has the
+	// name of the kernels that the first process reports.
 	Name, Kind string
 	// Command starts a process that serves the device protocol on its standard input and
 	// output (device.Serve); Env is its environment.
 	Command []string
 	Env     []string
-	Threads int
-	// MemoryBytes bounds its memory, 0 for no bound. See EnforcesMemory and FitMemory.
+	Threads int // the process's GOMAXPROCS; 0 leaves it unset
+	// MemoryBytes limits the main memory of the process; 0 means no limit. See EnforcesMemory and FitMemory.
 	MemoryBytes int64
-	// GPUBytes, for a GPU, is offered in place of MemoryBytes: the peak on a processor of the largest proof
-	// that fits. Its process has time to compile kernels, and no RLIMIT_DATA, which counts what drivers map.
+	// GPUBytes is the size of the largest proof that a GPU device can take, expressed as the peak memory that this
+	// proof would need on a CPU. It is not an amount of GPU memory. It replaces MemoryBytes as Info.MemoryBytes, and is
+	// 0 for a CPU device. If it is set, the process gets more time to start, because it compiles kernels, and
+	// MemoryBytes is not enforced, because RLIMIT_DATA also counts the memory that GPU drivers map.
 	GPUBytes int64
-	// GPUMemoryBytes is what a job may take of that GPU.
+	// GPUMemoryBytes is the amount of the GPU's own memory that a job may use. This package only copies it into the
+	// Info of a slot of a SharedGPU.
 	GPUMemoryBytes int64
 	// ContextFraction is the fraction of the GPU's memory that the driver takes for the processes of the other slots.
 	ContextFraction float64
-	// SharedGPU, if set, makes the device a slot of a GPU. While that is set aside, CPUCommand replaces Command.
+	// SharedGPU, if set, makes the device one of the slots that share this GPU. While the GPU is out of service after a
+	// failure, new processes run CPUCommand instead of Command.
 	SharedGPU  *SharedGPU
 	CPUCommand []string
-	// UsesGPU says that Command uses a GPU although the device has no Card.
+	// UsesGPU says that Command uses a GPU although SharedGPU is nil.
 	UsesGPU bool
-	// Nice is added to the worker's nice value, so that the worker's own threads go first.
+	// Nice is added to the worker's nice value for the process, so that the worker's own threads have priority.
 	Nice int
-	CPUs []int // that it may run on, on Linux; empty for all
+	CPUs []int // the CPUs on which the process may run, on Linux; empty for all
 	Log  *slog.Logger
 	Now  func() time.Time
 
-	// Tests replace the signal, to have a process that cannot be killed, and the time limits.
+	// Tests set the remaining fields; zero selects the default. They replace kill to simulate a process that cannot be
+	// killed.
 	kill        func(*os.Process)
 	haltTimeout time.Duration
 	killTimeout time.Duration
@@ -57,40 +64,49 @@ type Options struct {
 	stopTimeout, idleStopTimeout   time.Duration
 }
 
-// DefaultNice is the priority of a device below its worker.
+// DefaultNice is the usual value of Options.Nice.
 const DefaultNice = 5
 
-// Device is a device in a process of its own. Calls may come from any goroutine; tasks run
-// one after another, except for a task that pauses another.
+// Device implements worker.Device by proving tasks in a child process, which it replaces when necessary. Its methods
+// may be called from any goroutine. Tasks run one after another, except that a pre-empting task runs in a second
+// process while the first is paused (pause.go).
+//
+// Between calls, an open device is in one of these states (lifecycle.go has the transitions):
+//
+//	running:    current is set, and the next task uses it unless it has exited or must be replaced.
+//	starting:   pendingStart is set, and the next task waits for that process.
+//	no process: both are nil, and the next task starts a process, but not before restartNotBefore.
 type Device struct {
 	o         Options
 	watchdogs *watchdogs
 	info      worker.Info
-	lockToken chan struct{} // holds one token: who has it owns the fields below
+	lockToken chan struct{} // the device lock: it holds one token while the device is unlocked; see lock
 
-	current          *process         // nil if the last one has ended
-	pendingStart     chan startResult // nil unless the next one is on its way
-	awaitedTaskID    uint64           // the task whose answer Run waits for
-	failureCount     int              // processes that ended by themselves since the last answer
-	restartNotBefore time.Time
+	// The device lock guards this group of fields. It is held for the whole of a task.
+	current          *process         // nil if the device has no process
+	pendingStart     chan startResult // non-nil from the start of a process until finishStart takes the result
+	awaitedTaskID    uint64           // the ID of the task whose reply Run waits for
+	failureCount     int              // crashes and failed starts since the last reply to a task
+	restartNotBefore time.Time        // the end of the backoff after the last such failure
 	closed           bool
 
-	pid           atomic.Int64            // of current, 0 for none
-	currentAtomic atomic.Pointer[process] // current, for Next
+	// The remaining fields may be used without the device lock.
+	pid           atomic.Int64            // the process ID of current, or 0
+	currentAtomic atomic.Pointer[process] // a copy of current
 	keyTracker    keyTracker
 	cpuMeter      cpuMeter
 	pauseClock    pauseClock
 	stuck         stuckState
-	gpuTests      sync.WaitGroup // of its GPU
-	ctx           context.Context
+	gpuTests      sync.WaitGroup  // the goroutines that run retestGPU
+	ctx           context.Context // ends when Close is called
 	cancel        context.CancelFunc
 }
 
 // ErrClosed is returned by calls after Close.
 var ErrClosed = errors.New("child: the device is closed")
 
-// Open starts a device's first process and waits until it is ready. It replaces a process that is too slow, until ctx
-// ends. A process that fails by itself is an error.
+// Open starts a device's first process and waits until it is ready. A process that starts too slowly is replaced, until
+// ctx ends. Any other failure to start is returned as an error.
 func Open(ctx context.Context, o Options) (*Device, error) {
 	o.Log = o.Log.With("target", "plonky3")
 	if o.kill == nil {
@@ -99,6 +115,7 @@ func Open(ctx context.Context, o Options) (*Device, error) {
 	return openWith(ctx, o, newWatchdogs(o), (*Device).startWithRetries)
 }
 
+// openWith creates a Device whose first process comes from start.
 func openWith(ctx context.Context, o Options, watchdogs *watchdogs, start func(*Device, context.Context) (*process, error)) (*Device, error) {
 	d := &Device{o: o, watchdogs: watchdogs, lockToken: make(chan struct{}, 1)}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
@@ -111,7 +128,8 @@ func openWith(ctx context.Context, o Options, watchdogs *watchdogs, start func(*
 	d.setCurrent(p)
 	d.info = worker.Info{
 		Name: o.Name, Kind: o.Kind, Threads: int(p.ready.Threads), MemoryBytes: cmp.Or(o.GPUBytes, o.MemoryBytes),
-		CanPause: o.SharedGPU == nil && o.GPUBytes == 0, // A stopped process would keep its GPU's memory and turn.
+		// A stopped process would keep its GPU memory, and the lock by which the slots take turns on the GPU.
+		CanPause: o.SharedGPU == nil && o.GPUBytes == 0,
 	}
 	if d.info.Kind == "" {
 		d.info.Kind = p.ready.Kernels
@@ -123,13 +141,14 @@ func openWith(ctx context.Context, o Options, watchdogs *watchdogs, start func(*
 	return d, nil
 }
 
-// Info says what the device is.
+// Info implements worker.Device.
 func (d *Device) Info() worker.Info { return d.info }
 
-// PID identifies its process. It is 0 while the device has none.
+// PID returns the ID of the device's process, or 0 while the device has no process.
 func (d *Device) PID() int { return int(d.pid.Load()) }
 
-// ResidentBytes is what its process has in memory now.
+// ResidentBytes returns the resident memory of the device's process, or 0 if there is no process or its size is
+// unknown.
 func (d *Device) ResidentBytes() int64 {
 	if pid := d.pid.Load(); pid != 0 {
 		return residentBytes(int(pid))
@@ -137,8 +156,9 @@ func (d *Device) ResidentBytes() int64 {
 	return 0
 }
 
-// Run proves a task. begin is told of its stages. A task that gives no proof is a
-// *device.Error; if ctx ends first, the task is cancelled and the error is ctx's.
+// Run proves a task. It calls onStage, if set, with "" once the task has been sent, and then with the name of each
+// stage that the process reports. If the task fails, the error is a *device.Error. If ctx ends first, Run cancels the
+// task and returns ctx's error.
 func (d *Device) Run(ctx context.Context, t *worker.Task, onStage func(stage string)) (*worker.Result, error) {
 	if t.Preempts {
 		return d.runAsPreemptor(ctx, t, onStage)
@@ -146,13 +166,14 @@ func (d *Device) Run(ctx context.Context, t *worker.Task, onStage func(stage str
 	return d.run(ctx, t, onStage)
 }
 
+// run proves a task in the device's own process, under the device lock.
 func (d *Device) run(ctx context.Context, t *worker.Task, onStage func(stage string)) (*worker.Result, error) {
 	if err := d.lock(ctx); err != nil {
 		return nil, err
 	}
 	defer d.unlock()
 	if t.Alone {
-		d.closeProcess()
+		d.closeProcess() // The task needs a fresh process, in which nothing of earlier tasks is left.
 	}
 	if t.Exclusive {
 		if err := d.reclaimGPUMemory(ctx, t.PeakBytes); err != nil {
@@ -168,16 +189,20 @@ func (d *Device) run(ctx context.Context, t *worker.Task, onStage func(stage str
 		}
 		if !errors.Is(err, errStaleTask) {
 			return r, err
-		} // The stale task has been stopped, so the next attempt finds the process idle.
+		}
+		// The process was busy with a withdrawn task. That task has been stopped, so the next attempt finds it idle.
 	}
 }
 
-// runOnce has the current process prove a task.
+// runOnce sends a task to the current process, which it starts if necessary, and classifies the outcome. It returns
+// errStaleTask if the task must be sent again. The caller must hold the device lock.
 func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage string)) (*worker.Result, error) {
 	p, err := d.ensureProcess(ctx)
 	if err != nil {
 		return nil, err
 	}
+	// The end of limited cancels the task in the process. A helper in a split proof may outlive ctx until t.Displaced
+	// is closed, because a new coordinator can still use its results.
 	limited := ctx
 	if t.Role&device.Helps != 0 {
 		var cancel context.CancelFunc
@@ -188,7 +213,7 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 	limited, stopClock := clock.watch(limited)
 	defer stopClock()
 	needed := func() <-chan struct{} {
-		if ctx.Err() == nil { // The task has reached a time limit, or waits behind a stale task.
+		if ctx.Err() == nil { // The cause is a time limit or a stale task, so the device is needed immediately.
 			return nil
 		}
 		return t.Needed
@@ -200,7 +225,7 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 			return err
 		}
 		keyMissing := p.recordIfKeyMissing(t, m)
-		if keyMissing {
+		if keyMissing { // The second call loads the key again.
 			m, err = d.runTask(ctx, p, t, onStage, clock)
 		}
 		return err
@@ -217,6 +242,7 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 		}
 		usage = device.Usage{CPU: f.Usage.CPU, PeakBytes: f.Usage.PeakBytes}
 	}
+	// There is no usable reply. Rule out the other causes before blaming a time limit or a crash.
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
@@ -224,7 +250,7 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 		return nil, ErrClosed
 	case errors.Is(err, errStaleTask):
 		return nil, err
-	case d.current != p && !p.hasExited():
+	case d.current != p && !p.hasExited(): // The process was killed, but has not exited.
 		return nil, errStuck()
 	}
 	var f *device.Error
@@ -237,10 +263,12 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 	return nil, f
 }
 
-// handleCrash says how a process failed with which the conversation ended in err.
+// handleCrash returns the task's error for a process that has been reaped after an exchange failed with err. It also
+// logs the crash and starts the backoff before the next process. The caller must hold the device lock.
 func (d *Device) handleCrash(p *process, err error) *device.Error {
 	f := p.exitInfo().taskError()
-	if errors.Is(err, device.ErrFrame) && !errors.Is(err, io.ErrUnexpectedEOF) { // it did not end by itself
+	if errors.Is(err, device.ErrFrame) && !errors.Is(err, io.ErrUnexpectedEOF) {
+		// The worker has ended the process for breaking the protocol, so the exit status does not show the cause.
 		f = &device.Error{Outcome: device.Crashed, Code: fault.CodeAttempts, Reason: err.Error()}
 	}
 	f.Usage = p.unreportedUsage()
@@ -256,11 +284,12 @@ func (d *Device) Next(t *worker.Task) {
 	}
 }
 
-// runTask hands a task to a process, with its key if need be, and waits for the answer.
+// runTask sends a task to a process, preceded by its key if necessary, and handles the task's intermediate messages. It
+// returns the first other message, normally Proved or Failed, or the message with which the task was refused.
 func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, onStage func(stage string), clock *taskClock) (device.Message, error) {
 	p.onProgress = t.Progress
 	if t.Progress != nil {
-		t.Progress(device.Progress{}) // From now on, the process must show that it runs.
+		t.Progress(device.Progress{}) // From this call on, the worker expects regular signs of life.
 	}
 	defer func() { p.onProgress = nil }()
 	id, refusal, err := p.submitWithKeyProgress(t, clock)
@@ -273,7 +302,8 @@ func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, onStag
 	}
 	relay := p.newRelay(id)
 	defer relay.close()
-	// The links stay untouched until the process has begun the task, so that the task can be sent again.
+	// The links to the other participants of a split proof are not read until the process has begun the task, so that
+	// the task can be sent again if its key is missing.
 	startRelay := sync.OnceFunc(func() { relay.start(ctx, t) })
 	var journal *internalv1.Journal
 	var work device.GPUWork
@@ -326,7 +356,7 @@ func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, onStag
 	}
 }
 
-// resultFromReply turns a process's answer into the caller's.
+// resultFromReply converts the process's final reply to a task into the results of Run.
 func (d *Device) resultFromReply(p *process, t *worker.Task, m device.Message) (*worker.Result, error) {
 	switch m := m.(type) {
 	case *device.Proved:
@@ -337,7 +367,7 @@ func (d *Device) resultFromReply(p *process, t *worker.Task, m device.Message) (
 			return &worker.Result{ProofFile: m.File, Usage: m.Usage}, nil
 		}
 	case *device.Failed:
-		if m.ID == d.awaitedTaskID || m.ID == 0 {
+		if m.ID == d.awaitedTaskID || m.ID == 0 { // The ID is 0 if the task failed before it was sent.
 			d.failureCount = 0
 			p.reportedCPU += m.Usage.CPU
 			f := m.Err()
@@ -348,21 +378,21 @@ func (d *Device) resultFromReply(p *process, t *worker.Task, m device.Message) (
 	return nil, d.handleUnexpectedReply(p, m)
 }
 
-// handleUnexpectedReply ends a process that answers what it was not asked.
+// handleUnexpectedReply ends a process whose reply does not match the request, and treats that as a crash.
 func (d *Device) handleUnexpectedReply(p *process, m device.Message) *device.Error {
 	p.killAndReap()
 	d.clearCurrent(p)
 	return d.handleCrash(p, fmt.Errorf("%w: unexpected message %T", device.ErrFrame, m))
 }
 
-// Close ends the device's process, and with it the task that runs if there is one.
+// Close ends the device's process, which aborts any running task.
 func (d *Device) Close() error {
 	d.cancel()
 	<-d.lockToken
 	defer d.unlock()
 	d.closed = true
 	if d.pendingStart != nil {
-		_, _ = d.finishStart(<-d.pendingStart) // to end it
+		_, _ = d.finishStart(<-d.pendingStart) // This makes the new process current, so that it is closed below.
 	}
 	d.closeProcess()
 	d.gpuTests.Wait()

@@ -6,11 +6,11 @@
 // in time. If the process exits by itself, the package determines whether it crashed or ran out of memory.
 // A new process is started when the next task needs one, after a backoff that grows while processes keep failing.
 //
-// A task that pre-empts runs in a second process, while the first is stopped with SIGSTOP.
+// A task that pre-empts another task runs in a second process, while the first process is stopped with SIGSTOP.
 //
-// A GPU is a Card. Each of its slots is a Device. When the GPU fails, the slots prove with CPU processes, and
-// one goroutine tests the GPU from time to time in a process of its own, until it passes. A process that uses a GPU
-// is asked to halt, and is killed only if it does not.
+// Several Devices, called slots, can share one GPU (SharedGPU). When the GPU fails, it is set aside: the slots prove
+// with CPU processes, and one goroutine tests the GPU from time to time in a separate process, until it passes.
+// A process that uses a GPU is first asked by a signal to halt, and is killed only if it does not exit in time.
 //
 // Each process has one goroutine that waits for it to exit and one that reads its standard error. Both
 // exit with the process, and Close ends the process.

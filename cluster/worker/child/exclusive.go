@@ -5,8 +5,9 @@ import (
 	"slices"
 )
 
-// reclaimGPUMemory makes room on the device's GPU for a task that exceeds a slot's share. The other slots free their buffers. Their
-// processes end only if the task also needs the memory that an idle process takes.
+// reclaimGPUMemory prepares for an exclusive task: a task that needs more than one slot's share of a GPU that several
+// devices (slots) share. The other slots free their buffers. Their processes are shut down only if the task may also
+// need the memory that an idle process takes. peakBytes is the task's worker.Task.PeakBytes.
 func (d *Device) reclaimGPUMemory(ctx context.Context, peakBytes int64) error {
 	others := d.otherSlots()
 	if err := forEachLocked(ctx, others, (*Device).cancelAndFreeBuffers); err != nil {
@@ -25,7 +26,7 @@ func (d *Device) otherSlots() []*Device {
 	return slices.DeleteFunc(slices.Clone(c.slots), func(slot *Device) bool { return slot == d })
 }
 
-// forEachLocked calls a method of each device while it has the device's turn.
+// forEachLocked calls method on each device in turn, while holding the lock of that device.
 func forEachLocked(ctx context.Context, devices []*Device, method func(*Device)) error {
 	for _, d := range devices {
 		if err := d.lock(ctx); err != nil {
@@ -37,8 +38,12 @@ func forEachLocked(ctx context.Context, devices []*Device, method func(*Device))
 	return nil
 }
 
-// fitsWithIdleSlots reports whether a task is known to fit beside the idle processes of other slots. A task takes no larger a
-// fraction of the GPU's memory, or of the main memory, than its peak is of Options.GPUBytes.
+// fitsWithIdleSlots reports whether a task is known to fit beside the idle processes of the other slots.
+//
+// The task takes at most the fraction peakBytes/Options.GPUBytes of both the GPU's memory and the main memory. The idle
+// processes take GPU memory for their driver contexts, and main memory. The task fits if its fraction and the larger of
+// those two fractions add up to at most 1. For example, with a ContextFraction of 0.05, which contextMargin doubles,
+// and idle processes that take 4% of the main memory, the task may take up to 90%.
 func (d *Device) fitsWithIdleSlots(others []*Device, peakBytes int64) bool {
 	if peakBytes == 0 || d.o.GPUBytes == 0 {
 		return false
@@ -46,7 +51,7 @@ func (d *Device) fitsWithIdleSlots(others []*Device, peakBytes int64) bool {
 	var hostBytes int64
 	for _, other := range others {
 		resident := other.ResidentBytes()
-		if resident == 0 && other.PID() != 0 { // The system does not report it.
+		if resident == 0 && other.PID() != 0 { // The process exists, but its size is unknown.
 			return false
 		}
 		hostBytes += resident

@@ -11,21 +11,22 @@ import (
 	"rpp-node/cluster/worker/rusage"
 )
 
-// exitInfo is how a process ended by itself.
+// exitInfo describes how a device's process has ended.
 type exitInfo struct {
 	exitCode   int
-	signal     syscall.Signal // 0 if it exited
-	stderrTail string         // its last ones
-	// oomKillOccurred says that the system killed some process for its memory meanwhile.
+	signal     syscall.Signal // the signal that terminated the process, or 0
+	stderrTail string         // the part of its standard error that stderrLog has kept
+	// oomKillOccurred says that the kernel's out-of-memory killer has killed some process, not necessarily this one,
+	// since this process started.
 	oomKillOccurred bool
-	// stuck says that it has not ended, although it was killed.
+	// stuck says that the process has not exited, although it was killed.
 	stuck bool
 }
 
-// outOfMemoryMessages are words of a Go program that was refused memory.
+// outOfMemoryMessages are phrases that a Go program prints when an allocation fails.
 var outOfMemoryMessages = []string{"out of memory", "cannot allocate memory"}
 
-// taskError says what the ending means for the task that ran.
+// taskError returns the error for the task that was running when the process ended.
 func (e exitInfo) taskError() *device.Error {
 	f := &device.Error{Outcome: device.Crashed, Code: fault.CodeAttempts}
 	switch {
@@ -51,7 +52,8 @@ func (e exitInfo) taskError() *device.Error {
 	return f
 }
 
-// errStuck is the failure of a device whose process cannot be killed. The job is not to blame.
+// errStuck returns the error of a device whose process cannot be killed. Its outcome is Unavailable, because the job is
+// not at fault.
 func errStuck() *device.Error {
 	return &device.Error{Outcome: device.Unavailable, Code: fault.CodeAttempts, Reason: "the device's process hangs and cannot be killed"}
 }

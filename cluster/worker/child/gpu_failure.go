@@ -7,8 +7,8 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// effectiveRole is the role that the process has had in its last task. The coordinator of an open group that has never had a
-// helper has made a whole proof.
+// effectiveRole returns the role that the process has really had in t, its most recent task. A coordinator that
+// accepted helpers but never had any has made the whole proof alone.
 func (p *process) effectiveRole(t *worker.Task) device.Role {
 	if t.Role == device.Coordinates|device.AcceptsHelpers && t.Helpers() == 0 && !p.helperJoined.Load() {
 		return device.Whole
@@ -16,9 +16,12 @@ func (p *process) effectiveRole(t *worker.Task) device.Role {
 	return t.Role
 }
 
-// checkGPUFailure decides whether the GPU is to blame for how a process has ended its work on a family or a sample.
-// f is the failure to judge, or nil. A process whose GPU has failed or erred is ended, because a driver's errors last,
-// and the next process begins with known answers.
+// checkGPUFailure decides, after a task or a calibration of a circuit family, whether the GPU is at fault. f is the
+// error of that work, or nil. A GPU that has failed is set aside, which means that its devices prove on the CPU until
+// it passes a test (shared_gpu.go).
+//
+// After a GPU failure or a wrong result, the process is shut down, because the errors of a GPU driver persist within a
+// process, and a new process begins with known-answer tests. The caller must hold the device lock.
 func (d *Device) checkGPUFailure(p *process, family string, role device.Role, usage device.Usage, f *device.Error) {
 	switch {
 	case usage.GPU.Failure != "":
@@ -27,8 +30,9 @@ func (d *Device) checkGPUFailure(p *process, family string, role device.Role, us
 	case f == nil:
 	case f.Code == fault.CodeWrongResult: // The leader quarantines the GPU.
 		d.closeProcess()
-	case !p.onGPU || jobspec.KindOfFamily(family).Untrusted: // A tenant's circuit may itself be slow, or crash in every attempt.
-	case f.Outcome == device.TimeLimit && role == device.Whole, // A shared proof may have waited for another device.
+	case !p.onGPU || jobspec.KindOfFamily(family).Untrusted:
+		// A tenant's own circuit may be slow or crash on any device, so its failure is no evidence against the GPU.
+	case f.Outcome == device.TimeLimit && role == device.Whole, // A split proof may have waited for another device.
 		f.Outcome == device.Crashed && d.failureCount >= gpuCrashesMax:
 		d.setGPUAside(f.Reason, "")
 		d.closeProcess()

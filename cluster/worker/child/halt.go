@@ -7,14 +7,16 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// haltSignalInterval is the time between two requests to halt. A process that has only just started misses the signal.
+// haltSignalInterval is the time between two halt signals. The signal is repeated because a process that has only just
+// started misses it.
 const haltSignalInterval = 100 * time.Millisecond
 
 // usesGPU reports whether the process uses a GPU.
 func (p *process) usesGPU() bool { return p.onGPU || p.device.o.UsesGPU }
 
-// halt ends a process that uses a GPU. SIGKILL could leave work in flight, which under NVIDIA's Multi-Process
-// Service harms the other slots of the card. So the process is killed only if it has not exited in time.
+// halt ends a process that uses a GPU, by sending device.HaltSignal, on which the process lets the GPU finish its
+// current step and exits. SIGKILL could leave work in flight, which under NVIDIA's Multi-Process Service harms the
+// other processes on the GPU. The process is therefore killed only if it has not exited in time.
 func (p *process) halt() {
 	deadline := time.After(cmp.Or(p.device.o.haltTimeout, device.HaltTimeout))
 	for {

@@ -8,5 +8,6 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// haltWithParent has the death of the worker halt a process instead of killing it.
+// haltWithParent makes the kernel send device.HaltSignal instead of SIGKILL to the process when the worker dies. See
+// process.halt for the reason.
 func haltWithParent(a *syscall.SysProcAttr) { a.Pdeathsig = device.HaltSignal }

@@ -16,8 +16,9 @@ import (
 
 // A device's process inherits the priority and the resource limits of the shell that started the worker.
 
-// FitMemory returns how much of the wanted memory a device with so many threads can use under the inherited limits
-// on data and address space. Zero stands for no bound. The error says that those limits leave no room for a device.
+// FitMemory returns how much of wantedBytes a device with the given number of threads can use under the inherited
+// limits on data and address space. Zero means no limit, both in wantedBytes and in the result. It returns an error if
+// the limits reduce the memory to less than deviceBytesMin.
 func FitMemory(wantedBytes int64, threads int) (int64, error) {
 	mappable := dataLimit()
 	if addresses, _ := rusage.Limit(unix.RLIMIT_AS); addresses != rusage.Unlimited {
@@ -26,6 +27,7 @@ func FitMemory(wantedBytes int64, threads int) (int64, error) {
 	if mappable == rusage.Unlimited {
 		return wantedBytes, nil
 	}
+	// A device with m bytes of memory maps m + m/reservedDivisor + fixedOverheadBytes. Solve that for m.
 	usableBytes := (mappable - fixedOverheadBytes(threads)) / (reservedDivisor + 1) * reservedDivisor
 	switch {
 	case wantedBytes > 0 && wantedBytes <= usableBytes:
@@ -36,12 +38,12 @@ func FitMemory(wantedBytes int64, threads int) (int64, error) {
 	return usableBytes, nil
 }
 
-// fixedOverheadBytes is the memory that a process maps whatever the size of its proofs.
+// fixedOverheadBytes returns the memory that a process maps regardless of the size of its proofs.
 func fixedOverheadBytes(threads int) int64 {
 	return reservedBytes + int64(max(threads-1, 0))*stackBytes
 }
 
-// environment returns the variables of a device's process.
+// environment returns the environment variables of a device's process.
 func environment(o Options) []string {
 	env := append(slices.Clone(o.Env), "GOTRACEBACK=single", device.DetailVariable+"="+device.DetailAll)
 	if o.Threads > 0 {
@@ -53,8 +55,9 @@ func environment(o Options) []string {
 	return env
 }
 
-// setChildStackLimit gives later children stacks of stackBytes, or as close to that as the hard limit allows. glibc
-// reads the limit when a program starts, so the limit must be inherited, and this process keeps its own stacks.
+// setChildStackLimit gives later children thread stacks of stackBytes, or as close to that as the hard limit allows.
+// glibc reads the limit when a program starts, so the limit is set in this process for the children to inherit. For the
+// same reason, the stacks of this process do not change.
 func setChildStackLimit() {
 	var l unix.Rlimit
 	if unix.Getrlimit(unix.RLIMIT_STACK, &l) == nil {
@@ -71,15 +74,17 @@ func lowerPriority(id, increment int) {
 	}
 }
 
+// niceOf returns the nice value of a process.
 func niceOf(pid int) (int, error) {
 	value, err := unix.Getpriority(unix.PRIO_PROCESS, pid)
-	if runtime.GOOS == "linux" { // The system call avoids negative results.
+	if runtime.GOOS == "linux" { // The system call returns 20 - nice, to avoid negative results.
 		value = 20 - value
 	}
 	return value, err
 }
 
-// isNearCPULimit reports whether a process has used half of the CPU time after which the system kills it.
+// isNearCPULimit reports whether a process has used half of its RLIMIT_CPU, the CPU time after which the system kills
+// it.
 func (p *process) isNearCPULimit() bool {
 	_, seconds := rusage.Limit(unix.RLIMIT_CPU)
 	return int64(2*p.reportedCPU/time.Second) >= seconds

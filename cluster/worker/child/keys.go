@@ -17,18 +17,23 @@ import (
 	"rpp-node/prover/driver"
 )
 
-// keyTracker records which keys the processes of a device have loaded and evicted.
+// A device's process caches proving keys, and evicts them when it needs memory. This file sends keys to the process,
+// either for a task or in advance (a preload, see Keep), and mirrors the contents of the cache from the process's
+// replies, so that a key is sent only when it is missing.
+
+// keyTracker records which keys the processes of a device have loaded and evicted. It outlives each process.
 type keyTracker struct {
 	activePreloads atomic.Int32 // the calls of Keep that are under way
 
-	mu                sync.Mutex              // guards the rest, and the field held of every process
-	families          map[device.KeyID]string // of the keys that are held
-	evictionsByFamily map[string]int          // evictions by family, until Evicted is called
-	everLoaded        map[device.KeyID]bool   // the keys of built-in circuits that any process has held
-	counters          worker.KeyStats         // only its counters
+	mu                sync.Mutex              // guards the fields below, and loadedKeys of every process
+	families          map[device.KeyID]string // the circuit family of each loaded key
+	evictionsByFamily map[string]int          // the evictions since the last call of Evicted
+	everLoaded        map[device.KeyID]bool   // built-in circuits' keys once loaded, unless a preload evicted them
+	counters          worker.KeyStats         // Held and Lost stay empty here; Keys computes them
 }
 
-// recordLoad records the keys that a process holds after it was sent the key of a task.
+// recordLoad records the reply to a request to load t's key. held lists all keys that the process has afterwards; it
+// lacks t's key if a preload did not fit.
 func (p *process) recordLoad(t *worker.Task, isPreload bool, held []device.KeyID) {
 	e, key := p.keyTracker, keyIDOf(t)
 	e.mu.Lock()
@@ -56,7 +61,8 @@ func (p *process) recordEviction(keys ...device.KeyID) {
 	p.setLoadedKeys(slices.DeleteFunc(slices.Clone(p.loadedKeys), func(k device.KeyID) bool { return slices.Contains(keys, k) }), false)
 }
 
-// setLoadedKeys replaces the list of a process's keys, and counts the keys that have left it. The caller holds gone.mu.
+// setLoadedKeys replaces the list of a process's keys, and counts the keys that have left it as evictions. The caller
+// must hold p.keyTracker.mu.
 func (p *process) setLoadedKeys(held []device.KeyID, isPreload bool) {
 	e := p.keyTracker
 	for _, old := range p.loadedKeys {
@@ -68,7 +74,7 @@ func (p *process) setLoadedKeys(held []device.KeyID, isPreload bool) {
 		}
 		e.evictionsByFamily[e.families[old]]++
 		if isPreload {
-			delete(e.everLoaded, old) // The operator has chosen other keys.
+			delete(e.everLoaded, old) // The operator has chosen other keys, so Keys must not report this one as lost.
 		} else {
 			e.counters.Evictions++
 		}
@@ -77,7 +83,8 @@ func (p *process) setLoadedKeys(held []device.KeyID, isPreload bool) {
 	p.loadedKeys = held
 }
 
-// loadedKeyIDs returns the keys that the process has, as far as it has said. The caller must not change the list.
+// loadedKeyIDs returns the keys that the process has, according to the replies read so far. The caller must not change
+// the list.
 func (p *process) loadedKeyIDs() []device.KeyID {
 	p.keyTracker.mu.Lock()
 	defer p.keyTracker.mu.Unlock()
@@ -93,7 +100,7 @@ func (e *keyTracker) recordHit(t *worker.Task) {
 	}
 }
 
-// addLookups adds to the counts of lookups. The caller holds mu.
+// addLookups adds delta to the hits and misses of a family, and to the totals. The caller must hold e.mu.
 func (e *keyTracker) addLookups(family string, delta worker.Lookups) {
 	if e.counters.ByFamily == nil {
 		e.counters.ByFamily = map[string]worker.Lookups{}
@@ -132,13 +139,14 @@ func (d *Device) Keys() worker.KeyStats {
 
 var _ worker.KeyHolder = (*Device)(nil)
 
-// preloadRetryInterval is the time that Keep leaves for a task that the process has begun early to take its turn.
+// preloadRetryInterval is how long Keep leaves the device unlocked between two attempts, so that Run can take the lock
+// for the task that the process is busy with.
 const preloadRetryInterval = 20 * time.Millisecond
 
 var errBusy = errors.New("child: the process has begun its next task, or keeps a witness for it")
 
-// Keep implements worker.Device. Until it returns, no further task is sent early, so it gets its turn also on a
-// device that always has tasks waiting.
+// Keep implements worker.Device: it preloads the key of a task. Until it returns, Next sends no further task in
+// advance, so that the preload also succeeds on a device that always has tasks waiting.
 func (d *Device) Keep(ctx context.Context, t *worker.Task) error {
 	d.keyTracker.activePreloads.Add(1)
 	defer d.keyTracker.activePreloads.Add(-1)
@@ -154,6 +162,7 @@ func (d *Device) Keep(ctx context.Context, t *worker.Task) error {
 	}
 }
 
+// tryPreload makes one attempt to preload t's key. It returns errBusy if the attempt must be repeated later.
 func (d *Device) tryPreload(ctx context.Context, t *worker.Task) error {
 	if err := d.lock(ctx); err != nil {
 		return err
@@ -201,12 +210,15 @@ func (d *Device) tryPreload(ctx context.Context, t *worker.Task) error {
 	return d.handleCrash(p, err)
 }
 
-// loadKey gives a process the key of a task. It returns a message that refuses the key. The caller holds sending.
+// loadKey sends t's key to the process, and records the result. If the reply is not the list of held keys, loadKey
+// returns that reply as refusal. The caller must hold p.sendMu.
 func (p *process) loadKey(t *worker.Task, isPreload bool) (refusal device.Message, err error) {
 	key := keyIDOf(t)
 	began := time.Now()
 	m, err := p.requestKey(t, isPreload)
-	if errors.Is(err, errStaleTask) { // The answer will be discarded, so the values behind this key become unknown.
+	if errors.Is(err, errStaleTask) {
+		// The reply will be discarded, so it is unknown which preprocessed values the process has for this key.
+		// Treating the key as evicted makes its next task load it again.
 		p.recordEviction(key)
 	}
 	if err != nil {
@@ -219,6 +231,7 @@ func (p *process) loadKey(t *worker.Task, isPreload bool) (refusal device.Messag
 	p.keyLoadNanos.Add(int64(time.Since(began)))
 	p.recordLoad(t, isPreload, h.Keys)
 	p.device.o.Log.Debug("key loaded", "target", "plonky3", "device", p.device.o.Name, "family", t.Spec.Family, "preload", isPreload, "keys_held", len(h.Keys))
+	// Rebuild keyValues, so that it has no entries for evicted keys.
 	values := map[device.KeyID]valuesID{key: valuesIDOf(t)}
 	for _, k := range h.Keys {
 		if k != key {
@@ -229,7 +242,7 @@ func (p *process) loadKey(t *worker.Task, isPreload bool) (refusal device.Messag
 	return nil, nil
 }
 
-// requestKey sends the key of a task, and returns the answer. The caller holds sending.
+// requestKey sends t's key, and returns the reply. The caller must hold p.sendMu.
 func (p *process) requestKey(t *worker.Task, isPreload bool) (device.Message, error) {
 	if t.KeyKind.Traits().Streamed {
 		return p.requestStreamedKey(t)
@@ -245,11 +258,13 @@ func (p *process) requestKey(t *worker.Task, isPreload bool) (device.Message, er
 type valuesID struct {
 	digest [32]byte
 	file   *os.File
-	kind   driver.KeyKind // of the key that was made from them
+	kind   driver.KeyKind // the kind of key that was built from the values
 }
 
 func valuesIDOf(t *worker.Task) valuesID { return valuesID{t.ValuesDigest, t.ValuesFile, t.KeyKind} }
 
+// loadMessage returns the request that loads t's key. The process builds the key of a circuit that a tenant has
+// registered from the circuit's definition and preprocessed values.
 func (p *process) loadMessage(t *worker.Task, isPreload bool) device.Message {
 	if jobspec.KindOf(t.Spec).Key == jobspec.RegisteredKey {
 		return &device.LoadCircuit{Fingerprint: t.Spec.Fingerprint, Body: t.Key, Values: t.Values, ValuesInFile: t.ValuesFile != nil, KeyKind: t.KeyKind}
@@ -261,8 +276,8 @@ func (p *process) loadMessage(t *worker.Task, isPreload bool) device.Message {
 	return load
 }
 
-// hasKey reports whether the process has the key of a task, as far as it has said. An import needs no key.
-// The caller holds sending.
+// hasKey reports whether the process has t's key, built from the same values, according to the replies read so far. It
+// is true for a task that needs no key. The caller must hold p.sendMu.
 func (p *process) hasKey(t *worker.Task) bool {
 	if jobspec.KindOf(t.Spec).Key == jobspec.NoKey {
 		return true
@@ -270,13 +285,16 @@ func (p *process) hasKey(t *worker.Task) bool {
 	held, wanted := p.keyValues[keyIDOf(t)], valuesIDOf(t)
 	continuesEarlierTask := t.KeptWitness != nil || t.Role&device.Resumes != 0
 	if continuesEarlierTask && held.kind.ServesSplits() {
-		wanted.kind = held.kind // A new key would cost the process the witness and the results of its earlier task.
+		// Accept the kind of key that is loaded. Loading another kind would make the process discard the witness and
+		// the results of its earlier task.
+		wanted.kind = held.kind
 	}
 	return slices.Contains(p.loadedKeyIDs(), keyIDOf(t)) && held == wanted
 }
 
-// recordIfKeyMissing reports whether an answer says that the process lacks the key of a task. That happens if the task before
-// it has evicted the key, and either of them was sent early. The key is then loaded again.
+// recordIfKeyMissing reports whether answer says that the process lacks t's key. If so, it records the key as evicted,
+// so that the next submission loads it again. A key can be missing if the preceding task has evicted it, and either
+// task was sent in advance (see pipeline).
 func (p *process) recordIfKeyMissing(t *worker.Task, answer device.Message) bool {
 	if f, ok := answer.(*device.Failed); !ok || f.ID == 0 || f.Code != string(fault.CodeKeyMissing) {
 		return false
@@ -285,7 +303,8 @@ func (p *process) recordIfKeyMissing(t *worker.Task, answer device.Message) bool
 	return true
 }
 
-// submitWithKeyProgress is process.submitTask, and counts the work on a key as the task's progress.
+// submitWithKeyProgress calls submitTask. While the process builds the key, its progress reports reset the task's stall
+// limit, and are passed to t.KeyProgress.
 func (p *process) submitWithKeyProgress(t *worker.Task, clock *taskClock) (id uint64, refusal device.Message, err error) {
 	reported := false
 	p.onKeyProgress = func(m device.KeyProgress) {
@@ -298,7 +317,7 @@ func (p *process) submitWithKeyProgress(t *worker.Task, clock *taskClock) (id ui
 	defer func() { p.onKeyProgress = nil }()
 	id, refusal, err = p.submitTask(t)
 	if reported {
-		p.onKeyProgress(device.KeyProgress{Done: 1e6, Begun: 1e6})
+		p.onKeyProgress(device.KeyProgress{Done: 1e6, Begun: 1e6}) // The unit is millionths, so this reports completion.
 	}
 	return id, refusal, err
 }

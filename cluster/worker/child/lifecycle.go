@@ -8,7 +8,11 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// lock waits for the turn to use the device.
+// This file has the device lock, and the code that starts and replaces a Device's current process. The methods after
+// lock require that the caller holds the device lock.
+
+// lock acquires the device lock. The lock is a channel and not a mutex, so that the wait can end with ctx or with
+// Close.
 func (d *Device) lock(ctx context.Context) error {
 	select {
 	case <-d.lockToken:
@@ -26,11 +30,12 @@ func (d *Device) lock(ctx context.Context) error {
 
 func (d *Device) unlock() { d.lockToken <- struct{}{} }
 
-// ensureProcess is the running process, or a new one after the pause that is due.
+// ensureProcess returns the current process if it is still suitable. Otherwise it waits for the restart backoff, and
+// starts a new process.
 func (d *Device) ensureProcess(ctx context.Context) (*process, error) {
 	if p := d.current; p != nil {
 		select {
-		case <-p.done: // it ended while nobody used it
+		case <-p.done: // The process has exited between two tasks.
 			p.reap()
 			d.clearCurrent(p)
 			d.recordFailure()
@@ -38,10 +43,11 @@ func (d *Device) ensureProcess(ctx context.Context) (*process, error) {
 			if p.onGPU == d.shouldUseGPU() && !p.isNearCPULimit() {
 				return p, nil
 			}
+			// The GPU has left or re-entered service, or the system may soon kill the process for its CPU time.
 			d.closeProcess()
 		}
 	}
-	if stuck, _ := d.Stuck(); stuck { // Another process would hang in the same driver.
+	if stuck, _ := d.Stuck(); stuck { // A killed process has not exited. A new one would hang in the same GPU driver.
 		return nil, errStuck()
 	}
 	backoff := time.NewTimer(d.restartNotBefore.Sub(d.o.Now()))
@@ -53,7 +59,8 @@ func (d *Device) ensureProcess(ctx context.Context) (*process, error) {
 	case <-d.ctx.Done():
 		return nil, ErrClosed
 	}
-	// A start outlasts the task that has asked for it: a GPU's takes longer than a hedge, and would never end.
+	// The start continues if ctx ends, and a later task takes its result. A GPU process takes longer to start than a
+	// hedged (duplicate) attempt lasts, so a start that was cancelled with each such task would never finish.
 	if d.pendingStart == nil {
 		done := make(chan startResult, 1)
 		d.pendingStart = done
@@ -70,12 +77,13 @@ func (d *Device) ensureProcess(ctx context.Context) (*process, error) {
 	}
 }
 
-// startResult is how a start has ended.
+// startResult is the result of a call of startProcess in the background.
 type startResult struct {
 	p   *process
 	err error
 }
 
+// finishStart takes the result that was received from pendingStart. The new process becomes the current process.
 func (d *Device) finishStart(s startResult) (*process, error) {
 	d.pendingStart = nil
 	if s.err != nil {
@@ -92,7 +100,7 @@ func (d *Device) setCurrent(p *process) {
 	d.pid.Store(int64(p.cmd.Process.Pid))
 }
 
-// clearCurrent forgets a process that has ended, or is ending.
+// clearCurrent forgets p, which has exited or is being ended, if p is the current process.
 func (d *Device) clearCurrent(p *process) {
 	if d.current == p {
 		d.current = nil
@@ -101,18 +109,18 @@ func (d *Device) clearCurrent(p *process) {
 	}
 }
 
-// recordFailure notes that a process ended by itself.
+// recordFailure counts a crash or a failed start, and delays the start of the next process.
 func (d *Device) recordFailure() {
 	d.restartNotBefore = d.o.Now().Add(restartBackoff(d.failureCount))
 	d.failureCount++
 }
 
-// restartBackoff is how long to wait after that many failures before the last.
+// restartBackoff returns the delay after a failure, given the number of consecutive failures before it.
 func restartBackoff(failures int) time.Duration {
 	return min(restartBackoffMin<<min(failures, 16), restartBackoffMax)
 }
 
-// closeProcess lets the current process go.
+// closeProcess shuts down the current process, if there is one. This does not count as a failure.
 func (d *Device) closeProcess() {
 	if p := d.current; p != nil {
 		p.shutDown()

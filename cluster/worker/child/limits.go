@@ -3,63 +3,68 @@ package child
 import "time"
 
 const (
-	// MaxCrashTextBytes bounds what is kept of a process's last words.
+	// MaxCrashTextBytes bounds the part of a process's standard error that is kept for the report of a crash.
 	MaxCrashTextBytes = 4 << 10
 	// MaxLineBytes bounds a line of standard error that is logged.
 	MaxLineBytes = 1 << 10
 
-	// These four limits are the first values of allowances.
-	// startTimeout is how long a process may take to be ready.
+	// The next four timeouts are the initial limits of watchdogs, which double when they expire (watchdog.go).
+
+	// startTimeout and gpuStartTimeout are how long a process may take to become ready.
 	startTimeout    = 10 * time.Second
 	gpuStartTimeout = 5 * time.Minute
-	// gpuTestTimeout is how long the test of a GPU that is set aside may take, after its process is ready.
+	// gpuTestTimeout is how long the test of a GPU that is out of service may take, after the test's process is ready.
 	gpuTestTimeout = 2 * time.Minute
 	// calibrateTimeout is how long the calibration of one family may take.
 	calibrateTimeout = 30 * time.Second
 
-	// doublingsMax is how often an allowance doubles.
+	// doublingsMax is how many times the limit of a watchdog can double.
 	doublingsMax = 6
-	// pollsPerLimit is how often the CPU time of a process is read within an allowance.
+	// pollsPerLimit is how many times a watchdog reads the CPU time of a process in the span of its limit.
 	pollsPerLimit = 20
-	// A process is idle while it uses less than this fraction of a core. A GPU's driver may poll while it hangs.
+	// A watchdog counts a process as idle while it uses less than this fraction of a core. The fraction for a GPU is
+	// higher, because its driver may poll while it hangs.
 	cpuIdleFraction, gpuIdleFraction = 0.002, 0.05
-	// calibrationAttempts is how often one family is measured at most. The other devices of the worker wait meanwhile.
+	// calibrationAttempts bounds the measurements of one circuit family. The other devices of the worker wait
+	// meanwhile.
 	calibrationAttempts = 3
-	// A sample is measured again if it has taken more than suspendedWallMin, and suspendedWallFactor times its CPU time.
+	// A calibration is repeated if its wall time exceeds both suspendedWallMin and suspendedWallFactor times its CPU
+	// time.
 	suspendedWallMin, suspendedWallFactor = 2 * time.Second, 10
 
-	// A cancelled process may take as long to stop as a restart would cost, within these bounds. Its keys count for
-	// at most stopTimeoutForKeys, because the next task may need none of them.
+	// A cancelled process may take as long to stop as a restart would cost, within these bounds. The time to reload its
+	// keys counts for at most stopTimeoutForKeys, because the next task may need none of them.
 	stopTimeoutMin, stopTimeoutMax = 250 * time.Millisecond, 10 * time.Second
 	stopTimeoutForKeys             = 2 * time.Second
-	// idleStopTimeout is how much longer it may take while no other task needs its device.
+	// idleStopTimeout is the extra time that a cancelled process gets while no other task needs its device.
 	idleStopTimeout = 15 * time.Second
 	// contextMargin multiplies Options.ContextFraction, which is only an estimate.
 	contextMargin = 2
 
-	// gpuCrashesMax processes that crash in a row set their GPU aside. One crash may be the fault of a job.
+	// gpuCrashesMax is the number of consecutive crashes that take a GPU out of service. A single crash may be the
+	// fault of a job.
 	gpuCrashesMax = 3
-	// closeTimeout is how long an idle process may take to end by itself.
+	// closeTimeout is how long an idle process may take to exit after its input is closed.
 	closeTimeout = time.Second
 	// killTimeout is how long a killed process may take to end before the device counts as stuck.
 	killTimeout = 5 * time.Second
-	// restartBackoffMin is the pause after one process that ended by itself; each further one
-	// doubles it up to restartBackoffMax.
+	// restartBackoffMin is the delay before a new process after one crash or failed start. Each further consecutive
+	// failure doubles the delay, up to restartBackoffMax.
 	restartBackoffMin = 50 * time.Millisecond
 	restartBackoffMax = 10 * time.Second
 
-	// reservedBytes, and reservedDivisor of a device's memory, are mapped and not used: by the
-	// Go runtime, and as room for what is extended where it lies. The system counts them
-	// against RLIMIT_DATA all the same.
+	// A process maps more memory than it uses: reservedBytes for the Go runtime, and 1/reservedDivisor of the device's
+	// memory so that data can be extended in place. The system counts both against RLIMIT_DATA.
 	reservedBytes   = 128 << 20
 	reservedDivisor = 8
-	// stackBytes more are mapped for each further thread, in a program that is linked with glibc.
+	// stackBytes is the stack that each thread after the first maps, in a program that is linked with glibc.
 	stackBytes = 8 << 20
-	// runtimeAddressBytes of address space hold the program and the Go runtime's empty tables. They count only against RLIMIT_AS.
+	// runtimeAddressBytes of address space hold the program and the Go runtime's empty tables. They count only
+	// against RLIMIT_AS.
 	runtimeAddressBytes = 1408 << 20
 	// deviceBytesMin is the smallest memory for which a device is worth starting.
 	deviceBytesMin = 64 << 20
 
-	// niceMax is the lowest priority.
+	// niceMax is the nice value of the lowest priority.
 	niceMax = 19
 )

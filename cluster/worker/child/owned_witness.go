@@ -12,7 +12,18 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// recoverRetryInterval is the time between two tries to get a witness from a process that cannot recover it yet.
+// A large witness reaches the process as a memory file. So that the witness is not in memory twice, the process can
+// take the file over and free it while copying from it. The process then has the only copy on this worker:
+//
+//	process -> worker: Claim    the process wants to take the file over
+//	worker -> process: Yield    the worker no longer reads the file
+//	worker -> process: Recover  asks for a piece of the witness while a task runs; the reply is Recovered
+//	worker -> process: Leave    the process may free a witness that it has kept
+//
+// The witness normally ends with its task. A helper in a split proof that loses its coordinator is orphaned, and keeps
+// the witness so that its next task can use it.
+
+// recoverRetryInterval is the time between two attempts to get a witness from a process that cannot recover it yet.
 const recoverRetryInterval = 20 * time.Millisecond
 
 var (
@@ -20,16 +31,19 @@ var (
 	errWitnessGone = errors.New("child: the device no longer has the witness")
 )
 
-// ownedWitness is a witness that a process has taken over. It implements worker.OwnedWitness.
+// ownedWitness is the worker's handle for a witness that a process has taken over. It implements worker.OwnedWitness.
+// The handle is valid while p.ownedWitness points to it. While running is set, Recover can send requests. While
+// orphaned is set, a new task can use the witness.
 type ownedWitness struct {
 	p        *process
-	replies  chan *device.Recovered // of one: the latest
+	replies  chan *device.Recovered // has capacity 1, and holds the latest reply to a Recover request
 	taskID   atomic.Uint64          // the last task that has used the witness
-	running  atomic.Bool            // somebody reads the answers of that task
+	running  atomic.Bool            // that task is under way, so runTask reads the process's replies
 	orphaned atomic.Bool            // that task has ended, and the process has kept the witness
 }
 
-// handleClaim answers a task's Claim, once the worker no longer reads the task's memory file.
+// handleClaim passes a handle for the witness to the worker, and sends Yield once the worker no longer reads the task's
+// memory file. It waits for that in the background, so that the caller can go on reading replies.
 func (p *process) handleClaim(t *worker.Task, id uint64) {
 	c := &ownedWitness{p: p, replies: make(chan *device.Recovered, 1)}
 	c.beginTask(id)
@@ -38,7 +52,7 @@ func (p *process) handleClaim(t *worker.Task, id uint64) {
 		if t.HandOverWitness != nil {
 			t.HandOverWitness(c)
 		}
-		_ = p.writeMessage(&device.Yield{ID: id}) // A broken pipe shows where it is read.
+		_ = p.writeMessage(&device.Yield{ID: id}) // The reader of the replies detects a dead process.
 	}()
 }
 
@@ -49,8 +63,9 @@ func (c *ownedWitness) beginTask(taskID uint64) {
 	c.orphaned.Store(false)
 }
 
-// reuseOrDropWitness precedes a task and its key. The process gives up a kept witness unless the task uses it. The result
-// refuses a task whose witness the process has not kept. The caller holds sending.
+// reuseOrDropWitness updates the handle before t and its key are sent. If t does not use a kept witness, the process
+// will discard any that it has. If t needs a kept witness, but the process lacks that witness or t's key, the result is
+// the failure to report for t. The caller must hold p.sendMu.
 func (p *process) reuseOrDropWitness(t *worker.Task) (refusal device.Message) {
 	c := p.ownedWitness.Load()
 	wantsThisWitness := c != nil && t.KeptWitness == c
@@ -58,7 +73,7 @@ func (p *process) reuseOrDropWitness(t *worker.Task) (refusal device.Message) {
 	case t.KeptWitness == nil:
 		p.dropOwnedWitness()
 	case wantsThisWitness && c.Kept() && p.hasKey(t):
-		c.beginTask(p.lastTaskID + 1)
+		c.beginTask(p.lastTaskID + 1) // writeTask is about to give t this ID.
 	default:
 		return &device.Failed{Outcome: device.Unavailable, Code: string(fault.CodeNoLease), Reason: errWitnessGone.Error()}
 	}
@@ -73,8 +88,8 @@ func (p *process) dropOwnedWitness() {
 	}
 }
 
-// updateWitnessAfterTask records how a task has ended. The process keeps a witness only after it has lost its coordinator, and
-// only until its next task.
+// updateWitnessAfterTask updates the handle, given the final reply to a task. The process keeps a witness only after it
+// has lost its coordinator, and only until its next task.
 func (p *process) updateWitnessAfterTask(reply device.Message) {
 	c := p.ownedWitness.Load()
 	if c == nil {
@@ -93,18 +108,21 @@ func (p *process) updateWitnessAfterTask(reply device.Message) {
 		return
 	}
 	p.dropOwnedWitness()
-	if orphaned { // The next task has been sent, but may be dropped before it begins.
+	if orphaned {
+		// The next task has already been sent, and would make the process discard the witness. That task may still be
+		// withdrawn before it begins, so release the witness explicitly.
 		c.Release()
 	}
 }
 
-// hasKeptWitness reports whether the process waits for a task that needs its witness.
+// hasKeptWitness reports whether the process keeps the witness of an orphaned task for a later task.
 func (p *process) hasKeptWitness() bool {
 	c := p.ownedWitness.Load()
 	return c != nil && c.Kept()
 }
 
-// deliverRecovered passes an answer to whoever waits for it. It replaces an answer that nobody has taken.
+// deliverRecovered passes a reply to ownedWitness.Recover without blocking. It replaces a reply that has not been
+// received. Discarded replies are wiped, because they contain parts of a witness.
 func (p *process) deliverRecovered(m *device.Recovered) {
 	c := p.ownedWitness.Load()
 	if c == nil {
@@ -116,7 +134,7 @@ func (p *process) deliverRecovered(m *device.Recovered) {
 		clear(stale.Data)
 	default:
 	}
-	c.replies <- m // Only the goroutine that reads the process's output sends.
+	c.replies <- m // This cannot block: only the goroutine that reads the process's output sends.
 }
 
 // Kept implements worker.OwnedWitness.
@@ -130,11 +148,12 @@ func (c *ownedWitness) Release() {
 	go func() { _ = c.p.writeMessage(leave) }() // A process that has ended has nothing left to give up.
 }
 
-// Recover implements worker.OwnedWitness.
+// Recover implements worker.OwnedWitness. It repeats its request until the process returns data. It sends requests only
+// while a task runs, because the replies are not read otherwise.
 func (c *ownedWitness) Recover(ctx context.Context, position int64) (handover.Piece, error) {
 	tick := time.NewTicker(recoverRetryInterval)
 	defer tick.Stop()
-	var pending *device.Recover
+	var pending *device.Recover // the request whose reply is awaited, or nil
 	for {
 		switch running := c.running.Load(); {
 		case c.p.device.pauseClock.isPaused():
@@ -144,18 +163,19 @@ func (c *ownedWitness) Recover(ctx context.Context, position int64) (handover.Pi
 		case running && (pending == nil || pending.ID != c.taskID.Load()):
 			request := &device.Recover{ID: c.taskID.Load(), Position: position}
 			pending = request
-			go func() { _ = c.p.writeMessage(request) }() // The pipe of a process that is being paused may be full.
+			// The write can block, because the pipe of a process that is being paused may be full.
+			go func() { _ = c.p.writeMessage(request) }()
 		}
 		select {
 		case m := <-c.replies:
-			if pending == nil || m.Recover != *pending {
+			if pending == nil || m.Recover != *pending { // This is the reply to an earlier request.
 				clear(m.Data)
 				continue
 			}
 			if len(m.Data) > 0 {
 				return m.Piece, nil
 			}
-			pending = nil
+			pending = nil // An empty reply means that the process cannot recover the witness yet.
 			<-tick.C
 		case <-tick.C:
 		case <-ctx.Done():

@@ -11,7 +11,9 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// runAsPreemptor stops the device's process, proves the task in a process of its own, and lets the first process continue.
+// runAsPreemptor runs a task that pre-empts the device's running task. It stops the device's process with SIGSTOP,
+// proves t on a temporary Device with a new process, and then lets the first process continue. It does not take the
+// device lock, which the paused task holds.
 func (d *Device) runAsPreemptor(ctx context.Context, t *worker.Task, onStage func(stage string)) (*worker.Result, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -22,22 +24,26 @@ func (d *Device) runAsPreemptor(ctx context.Context, t *worker.Task, onStage fun
 		_ = paused.cmd.Process.Signal(syscall.SIGSTOP) // This fails only if the process has ended.
 		defer func() { _ = paused.cmd.Process.Signal(syscall.SIGCONT) }()
 	}
-	preemptor, err := openWith(ctx, d.o, d.watchdogs, (*Device).startProcess) // A second attempt would prolong the pause.
+	// Unlike Open, this does not retry a slow start, because a second attempt would prolong the pause.
+	preemptor, err := openWith(ctx, d.o, d.watchdogs, (*Device).startProcess)
 	if err != nil {
 		return nil, &device.Error{Outcome: device.Unavailable, Code: fault.CodeAttempts, Reason: err.Error()}
 	}
 	defer preemptor.Close()
-	defer context.AfterFunc(ctx, preemptor.cancel)() // Its process ends anyway, so the paused task need not wait for a step.
+	// If ctx ends, terminate the temporary process at once. It is not reused, so waiting for the task to stop between
+	// two steps would only delay the paused task.
+	defer context.AfterFunc(ctx, preemptor.cancel)()
 	return preemptor.run(ctx, t, onStage)
 }
 
 // pauseClock adds up the time for which a device has been paused.
 type pauseClock struct {
 	mu        sync.Mutex
-	completed time.Duration // guarded by mu
-	pausedAt  time.Time     // guarded by mu; zero unless it is paused now
+	completed time.Duration // guarded by mu; the sum of the pauses that have ended
+	pausedAt  time.Time     // guarded by mu; the start of the current pause, or zero
 }
 
+// begin records the start of a pause, and returns the function that records its end. Pauses must not overlap.
 func (p *pauseClock) begin() (end func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -56,6 +62,7 @@ func (p *pauseClock) isPaused() bool {
 	return !p.pausedAt.IsZero()
 }
 
+// total returns the duration of all pauses, including the current one.
 func (p *pauseClock) total() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()

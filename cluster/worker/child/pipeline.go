@@ -10,25 +10,34 @@ import (
 	"rpp-node/prover/registered"
 )
 
-// pipeline is what a process was sent. Its mutex is held while requests are sent, and while a key is loaded.
+// pipeline records the keys and tasks that have been sent to a process.
+//
+// So that the process does not idle between two tasks, Device.Next can send one task in advance. The process starts
+// this queued task as soon as the running task ends, and a later Device.Run for the same *worker.Task only reads the
+// replies. If the worker's plan changes, a Drop message withdraws the queued task. The Drop can come too late: the
+// process then proves a stale task, which must be cancelled (see errStaleTask).
+//
+// Task IDs count up from 1, so the replies to a withdrawn task have a lower ID than any later task.
 type pipeline struct {
+	// sendMu is held while a request is sent, and for the whole time that a key is being loaded.
 	sendMu     sync.Mutex
-	loadedKeys []device.KeyID // guarded by gone.mu
-	// keyValues identifies the preprocessed values behind each held key. Two registrations can
-	// give one fingerprint different values, and the false ones must fail on every device.
-	keyValues  map[device.KeyID]valuesID // guarded by sending
+	loadedKeys []device.KeyID // guarded by keyTracker.mu
+	// keyValues identifies the preprocessed values from which each loaded key was built. Two registrations of a circuit
+	// can have the same fingerprint but different values. The registration with wrong values must fail on every device,
+	// even on a device that has the key from the correct registration.
+	keyValues  map[device.KeyID]valuesID // guarded by sendMu
 	keyTracker *keyTracker
-	// onProgress is the Task.Progress of the task whose answer is being read. It belongs to whoever has the device's turn.
+	// onProgress is the Task.Progress of the task whose replies are being read, or nil. The device lock guards it.
 	onProgress func(device.Progress)
-	// onKeyProgress is like progress, for the key that is loaded for that task.
+	// onKeyProgress is like onProgress, for the progress of the key that is being loaded for that task.
 	onKeyProgress func(device.KeyProgress)
-	lastTaskID    uint64       // guarded by sending; of the task sent last
-	awaitedTask   *worker.Task // guarded by sending; whose answer somebody waits for
-	queuedTask    *worker.Task // guarded by sending; sent, and not asked for yet
+	lastTaskID    uint64       // guarded by sendMu; the ID of the task that was sent last
+	awaitedTask   *worker.Task // guarded by sendMu; the task for which Run is waiting, or nil
+	queuedTask    *worker.Task // guarded by sendMu; the task sent in advance, or nil; its ID is lastTaskID
 }
 
-// queueNext sends the task that will be asked for after the one that runs, or takes back what was
-// sent. If the pipe is broken, whoever asks for the task finds out.
+// queueNext withdraws the queued task and, if possible, queues t instead. t may be nil. Nothing changes if t is already
+// queued or awaited. Write errors are ignored, because the next Run detects a broken pipe.
 func (p *process) queueNext(t *worker.Task) {
 	p.sendMu.Lock()
 	defer p.sendMu.Unlock()
@@ -36,7 +45,8 @@ func (p *process) queueNext(t *worker.Task) {
 		return
 	}
 	_ = p.dropQueued()
-	if p.keyTracker.activePreloads.Load() > 0 || p.hasKeptWitness() { // A key is to be loaded first, or the task would displace the witness.
+	// A preload (Device.Keep) needs an idle process, and a new task would make the process discard a kept witness.
+	if p.keyTracker.activePreloads.Load() > 0 || p.hasKeptWitness() {
 		return
 	}
 	if t == nil || !canQueue(t) || !p.hasKey(t) {
@@ -47,6 +57,8 @@ func (p *process) queueNext(t *worker.Task) {
 	}
 }
 
+// canQueue reports whether a task may be sent in advance. It must be an unsplit proof whose witness travels in the
+// task's message, and must not need Device.run to replace the process or to reclaim GPU memory first.
 func canQueue(t *worker.Task) bool {
 	needsPreparation := t.Alone || t.Exclusive
 	if needsPreparation || t.Role != device.Whole {
@@ -56,15 +68,15 @@ func canQueue(t *worker.Task) bool {
 	return witnessInMessage && !isTooLargeToQueue(t)
 }
 
-// maxQueuedWitnessBytes bounds the witness of a registered job that waits in a process beside another
-// proof, whose predicted memory has only a little room for it.
+// maxQueuedWitnessBytes bounds the witness of a queued task of a tenant's registered circuit. That witness waits in the
+// process during another proof, whose memory prediction leaves little headroom for it.
 const maxQueuedWitnessBytes = registered.MaxInlineBytes
 
 func isTooLargeToQueue(t *worker.Task) bool {
 	return jobspec.KindOf(t.Spec).Untrusted && len(t.Witness) > maxQueuedWitnessBytes
 }
 
-// clearAwaited forgets a task that was asked for.
+// clearAwaited records that Run no longer waits for t.
 func (p *process) clearAwaited(t *worker.Task) {
 	p.sendMu.Lock()
 	defer p.sendMu.Unlock()
@@ -73,7 +85,7 @@ func (p *process) clearAwaited(t *worker.Task) {
 	}
 }
 
-// dropQueued takes back the task that was sent early, if there is one. The caller holds sending.
+// dropQueued withdraws the queued task, if there is one. The caller must hold p.sendMu.
 func (p *process) dropQueued() error {
 	if p.queuedTask == nil {
 		return nil
@@ -82,8 +94,9 @@ func (p *process) dropQueued() error {
 	return p.writeMessage(&device.Drop{ID: p.lastTaskID})
 }
 
-// submitTask has the process prove a task, if it does not already, and gives it the key first if
-// need be. It returns the number that the answer has; or a message that refuses the key.
+// submitTask sends t to the process unless t is already queued there, and first loads its key if necessary. It returns
+// the ID that the replies to t will have. If the key is refused, or a kept witness that t needs is gone, t is not sent,
+// and refusal is the message that says why.
 func (p *process) submitTask(t *worker.Task) (id uint64, refusal device.Message, err error) {
 	p.sendMu.Lock()
 	defer p.sendMu.Unlock()
@@ -108,7 +121,7 @@ func (p *process) submitTask(t *worker.Task) (id uint64, refusal device.Message,
 	return p.lastTaskID, nil, err
 }
 
-// writeTask writes a task. The caller holds sending.
+// writeTask sends t under the next task ID. The caller must hold p.sendMu.
 func (p *process) writeTask(t *worker.Task) error {
 	p.lastTaskID++
 	m := &device.Task{ID: p.lastTaskID, Spec: t.Spec.Encode(), Witness: t.Witness, Role: t.Role, LinkCount: uint8(len(t.Links)), Cut: t.Cut}
@@ -116,18 +129,23 @@ func (p *process) writeTask(t *worker.Task) error {
 	return p.writeRequest(m, t.WitnessFile, t.WitnessPadding)
 }
 
-// errStaleTask says that the process proves a task that was taken back too late.
+// errStaleTask says that the process is proving a task that was withdrawn too late. Device.runExchange cancels that
+// task, and its caller then repeats the request.
 var errStaleTask = errors.New("child: the process is proving a task that was cancelled")
 
-// readReply reads what comes next, but for answers to earlier tasks than id: one that was taken
-// back may have begun, and ended. If it still runs, the error is errStaleTask.
+// readReply returns the next message that the caller must handle. It handles evictions, recovered witnesses and
+// progress reports itself.
+//
+// Tasks with an ID below id have been withdrawn, but may have run nevertheless. readReply skips their results, and
+// returns errStaleTask if one of them reports a stage. To wait for the reply to a request that is not a task, pass
+// lastTaskID + 1. With an id of 0, no task counts as withdrawn.
 func (p *process) readReply(id uint64) (device.Message, error) {
 	for {
 		m, err := device.Read(p.stdout)
 		if err != nil {
 			return nil, err
 		}
-		var taskID uint64
+		var taskID uint64 // stays 0 for a message that is never skipped
 		switch m := m.(type) {
 		case *device.Stage:
 			if m.ID < id {
@@ -166,7 +184,7 @@ func (p *process) readReply(id uint64) (device.Message, error) {
 	}
 }
 
-// calibrate asks for a family's rate.
+// calibrate asks the process to prove a sample of a circuit family, and returns the reply, normally Measured or Failed.
 func (p *process) calibrate(family string) (device.Message, error) {
 	p.sendMu.Lock()
 	defer p.sendMu.Unlock()
@@ -178,6 +196,7 @@ func (p *process) calibrate(family string) (device.Message, error) {
 		return nil, err
 	}
 	m, err := p.readReply(p.lastTaskID + 1)
+	// If the GPU has failed, a GPUWork message with the reason precedes the reply.
 	if work, ok := m.(*device.GPUWork); ok {
 		m, err = p.readReply(p.lastTaskID + 1)
 		if err == nil {

@@ -18,42 +18,48 @@ import (
 	"rpp-node/cluster/worker/rusage"
 )
 
-// process is one process of a device. One task at a time uses it.
+// process is one child process of a Device, with the worker's ends of its pipes and sockets. Requests go to its
+// standard input and replies come from its standard output, as the messages of package device. One goroutine at a time
+// reads the replies: the holder of the device lock, or testGPU for its separate process.
+//
+// Locks are taken in the order sendMu (in pipeline), then writeMu or keyTracker.mu.
 type process struct {
 	cmd        *exec.Cmd
 	stdin      io.WriteCloser
 	stdout     *os.File
-	fileSocket *os.File // the socket on which it receives memory files
+	fileSocket *os.File // passes file descriptors, such as those of large witnesses, to the process
 	stderr     *stderrLog
-	ready      device.Ready
-	onGPU      bool // it uses the GPU of Options.SharedGPU
+	ready      device.Ready // the first message of the process
+	onGPU      bool         // the process uses the GPU of Options.SharedGPU
 	pipeline
-	// writeMu is held while a frame is written. A process always reads, unless it is paused or hangs.
+	// writeMu is held while a message is written. The process keeps reading its input unless it is paused or hangs, so
+	// a write normally does not block for long.
 	writeMu    sync.Mutex
-	cancelling bool // guarded by writing; a Cancel has no answer yet
+	cancelling bool // guarded by writeMu; a Cancel has been sent, and its reply has not been read yet
 
-	startDuration time.Duration // until it was ready
-	keyLoadNanos  atomic.Int64  // the nanoseconds that all its keys have taken
+	startDuration time.Duration // the time that the process took to become ready
+	keyLoadNanos  atomic.Int64  // the total time that the process has spent loading keys
 
-	ownedWitness atomic.Pointer[ownedWitness] // nil unless the running task or the last task has taken its witness over
-	helperJoined atomic.Bool                  // a helper has joined the running task or the last task
-	// reportedCPU is the processor time that its answers told of.
+	ownedWitness atomic.Pointer[ownedWitness] // the witness that the process has taken over from the worker, or nil
+	helperJoined atomic.Bool                  // a helper has joined the current or most recent task
+	// reportedCPU is the sum of the CPU times in the replies of the process. The device lock guards it.
 	reportedCPU     time.Duration
-	oomKillsAtStart uint64 // kills of the system for memory, when it started
+	oomKillsAtStart uint64 // the value of oomKillCount when the process was started
 
 	// profiles has its own socket, because the pipes are read only while a task runs.
 	profiles profiling.Remote
 
-	done  chan struct{} // closed when it has ended
-	state *os.ProcessState
+	done  chan struct{}    // closed when the process has exited
+	state *os.ProcessState // may be read only after done is closed
 
 	device    *Device
 	haltOnce  sync.Once
 	killOnce  sync.Once
-	abandoned chan struct{} // closed when it has not ended within killTimeout of being killed
+	abandoned chan struct{} // closed if the process has not exited within killTimeout of SIGKILL
 }
 
-// spawn starts a process and waits until it is ready.
+// spawn starts a process and waits until it is ready. For a slot of a SharedGPU, onGPU chooses between Options.Command
+// and Options.CPUCommand.
 func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) {
 	defer func() {
 		if err != nil {
@@ -77,7 +83,7 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 	if p.usesGPU() {
 		haltWithParent(p.cmd.SysProcAttr)
 	}
-	var turnLockFile *os.File // Without a GPU, its descriptor stays closed.
+	var turnLockFile *os.File // Without a GPU this stays nil, and the child's descriptor stays closed.
 	if onGPU {
 		turnLockFile, err = o.SharedGPU.turnFile()
 		if err != nil {
@@ -104,6 +110,7 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 	enlargePipe(in)
 	enlargePipe(out)
 	p.stdin, p.stdout, p.fileSocket = in, out, files
+	// The child expects the extra files in this order, as its descriptors 3, 4 and 5.
 	p.cmd.Stdin, p.cmd.Stdout, p.cmd.ExtraFiles = childStdin, childStdout, []*os.File{childFiles, turnLockFile, childProfiles}
 	setChildStackLimit()
 	began := time.Now()
@@ -117,7 +124,7 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 	}
 	d.cpuMeter.add(p)
 	go func() {
-		p.cmd.Wait() // the state tells more than its error
+		p.cmd.Wait() // The error is ignored, because ProcessState has more detail.
 		p.state = p.cmd.ProcessState
 		close(p.done)
 	}()
@@ -139,7 +146,8 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 	return p, nil
 }
 
-// startWithRetries starts one process after another, until one of them becomes ready or fails by itself.
+// startWithRetries starts a process, and tries again for as long as the start fails by exceeding its time limit. That
+// limit grows with each expiry (see watchdog).
 func (d *Device) startWithRetries(ctx context.Context) (*process, error) {
 	for {
 		p, err := d.startProcess(ctx)
@@ -147,7 +155,8 @@ func (d *Device) startWithRetries(ctx context.Context) (*process, error) {
 			return p, err
 		}
 		d.o.Log.Warn("starting the device again, with a longer time limit", "device", d.o.Name, "error", err)
-		for stuck, changed := d.Stuck(); stuck; stuck, changed = d.Stuck() { // Another process would hang in the same way.
+		// Wait while a killed process has not exited, because another process would hang in the same way.
+		for stuck, changed := d.Stuck(); stuck; stuck, changed = d.Stuck() {
 			select {
 			case <-changed:
 			case <-ctx.Done():
@@ -170,7 +179,8 @@ func socketPair() (a, b *os.File, err error) {
 	return os.NewFile(uintptr(fds[0]), "socket"), os.NewFile(uintptr(fds[1]), "socket"), nil
 }
 
-// handshake bounds the process before it does any work, and greets it.
+// handshake limits the memory of a new process, reads its Ready message, sets its priority and CPUs, and only then
+// sends the protocol header that precedes all requests. If ctx ends first, the process is terminated.
 func (p *process) handshake(ctx context.Context, o Options) error {
 	stop := context.AfterFunc(ctx, p.terminate)
 	defer stop()
@@ -189,7 +199,7 @@ func (p *process) handshake(ctx context.Context, o Options) error {
 		return fmt.Errorf("%w: %T before it was ready", device.ErrFrame, m)
 	}
 	p.ready = *ready
-	// All threads of the runtime are there by now; later ones inherit.
+	// The runtime of the process has started its threads by this point, and later threads inherit the settings.
 	if err := setPriorityAndAffinity(p.cmd.Process.Pid, o); err != nil {
 		return err
 	}
@@ -200,14 +210,15 @@ func (p *process) handshake(ctx context.Context, o Options) error {
 	return device.WriteMagic(p.stdin)
 }
 
-// writeMessage writes a message that is not a request.
+// writeMessage writes a message that starts no work, and is therefore allowed during a cancellation.
 func (p *process) writeMessage(m device.Message) error {
 	p.writeMu.Lock()
 	defer p.writeMu.Unlock()
 	return device.Write(p.stdin, m)
 }
 
-// writeRequest writes a message that makes the process work, after its memory file if it has one.
+// writeRequest writes a message that starts work in the process. If file is not nil, it is passed first; padding is the
+// number of unused bytes at its end. During a cancellation, writeRequest returns errCancelled.
 func (p *process) writeRequest(m device.Message, file *os.File, padding int64) error {
 	p.writeMu.Lock()
 	defer p.writeMu.Unlock()
@@ -222,7 +233,7 @@ func (p *process) writeRequest(m device.Message, file *os.File, padding int64) e
 	return device.Write(p.stdin, m)
 }
 
-// terminate begins to end the process. It may be called at any time.
+// terminate begins to end the process, without waiting for its exit. It may be called at any time, and repeatedly.
 func (p *process) terminate() {
 	if p.usesGPU() {
 		p.haltOnce.Do(func() { go p.halt() })
@@ -240,13 +251,14 @@ func (p *process) killNow() {
 	p.killOnce.Do(func() { go p.awaitExitAfterKill() })
 }
 
-// killAndReap kills the process, waits for its end and gives back what it had.
+// killAndReap terminates the process and then reaps it.
 func (p *process) killAndReap() {
 	p.terminate()
 	p.reap()
 }
 
-// reap waits until the process has ended or is abandoned, and gives back what it had.
+// reap waits until the process has exited, and closes its pipes and sockets. It returns early if the process is
+// abandoned because it does not react to SIGKILL.
 func (p *process) reap() {
 	select {
 	case <-p.done:
@@ -259,7 +271,8 @@ func (p *process) reap() {
 	p.profiles.Socket.Close()
 }
 
-// shutDown lets an idle process end by itself.
+// shutDown closes the input of an idle process, which makes it exit, and reaps it. The process is terminated if it
+// takes longer than closeTimeout.
 func (p *process) shutDown() {
 	p.stdin.Close()
 	killTimer := time.AfterFunc(closeTimeout, p.terminate)
@@ -267,7 +280,7 @@ func (p *process) shutDown() {
 	p.reap()
 }
 
-// exitInfo says how the process ended, after it was reaped.
+// exitInfo describes how the process has ended. It must be called after reap.
 func (p *process) exitInfo() exitInfo {
 	if !p.hasExited() {
 		return exitInfo{stuck: true, stderrTail: p.stderr.tailText()}
@@ -280,7 +293,8 @@ func (p *process) exitInfo() exitInfo {
 	return e
 }
 
-// unreportedUsage is what the process took beyond what its answers told. It is known only once the process has ended.
+// unreportedUsage returns the CPU time that the replies of the process have not accounted for, and the peak memory of
+// the process. Both are zero until the process has exited.
 func (p *process) unreportedUsage() device.Usage {
 	if !p.hasExited() {
 		return device.Usage{}

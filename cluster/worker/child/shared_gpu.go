@@ -15,11 +15,18 @@ import (
 	"rpp-node/prover/circuit"
 )
 
-// SharedGPU is a GPU, which one or more devices share as its slots.
+// SharedGPU is a GPU that one or more Devices share. These devices are its slots, and each slot has its own process.
+// The GPU is in one of two states:
+//
+//	in service: the slots start processes that use the GPU.
+//	set aside:  the GPU has failed. The slots start CPU processes instead, and the slot that reported the
+//	            failure tests the GPU at growing intervals (retestGPU). A passed test returns it to service.
+//
+// A slot replaces a process of the wrong kind before its next task (see ensureProcess).
 type SharedGPU struct {
 	uuid       string
-	shareBytes int64
-	after      func(time.Duration) <-chan time.Time // tests replace it
+	shareBytes int64                                // reported as Info.ShareBytes of each slot
+	after      func(time.Duration) <-chan time.Time // time.After, unless a test replaces it
 
 	mu           sync.Mutex
 	state        workerstate.GPUHealth // guarded by mu
@@ -33,6 +40,7 @@ func NewSharedGPU(uuid string, shareBytes int64) *SharedGPU {
 	return &SharedGPU{uuid: uuid, shareBytes: shareBytes, after: time.After, changed: make(chan struct{})}
 }
 
+// addSlot registers d as a slot, and fills in the GPU's fields of d's Info.
 func (c *SharedGPU) addSlot(d *Device) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -41,7 +49,8 @@ func (c *SharedGPU) addSlot(d *Device) {
 	c.slots = append(c.slots, d)
 }
 
-// turnFile returns the file by which the processes of the slots take turns on the GPU.
+// turnFile returns the file that the processes of the slots lock in order to take turns on the GPU (see
+// device.TurnLock).
 func (c *SharedGPU) turnFile() (_ *os.File, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -51,7 +60,8 @@ func (c *SharedGPU) turnFile() (_ *os.File, err error) {
 	return c.turnLockFile, err
 }
 
-// update changes the state of the GPU, and returns the pause before its next test.
+// update applies change to the state of the GPU, and closes c.changed if the GPU has left or entered service. It
+// returns the delay before the next test of the GPU.
 func (c *SharedGPU) update(change func(*workerstate.GPUHealth)) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -82,8 +92,8 @@ func (d *Device) shouldUseGPU() bool {
 	return d.o.SharedGPU != nil && reason == ""
 }
 
-// startProcess starts the process that the device needs now. If the process of a GPU does not become ready, the GPU
-// is set aside.
+// startProcess starts a GPU process if the device is a slot of a GPU in service. If that process does not become ready,
+// the GPU is set aside, and a CPU process is started instead. A device without a SharedGPU just runs Options.Command.
 func (d *Device) startProcess(ctx context.Context) (*process, error) {
 	if d.shouldUseGPU() {
 		p, err := d.spawn(ctx, true)
@@ -95,7 +105,9 @@ func (d *Device) startProcess(ctx context.Context) (*process, error) {
 	return d.spawn(ctx, false)
 }
 
-// setGPUAside takes the device's GPU out of service, until it passes a test with a sample like the one that it has failed on.
+// setGPUAside takes the device's GPU out of service and starts to test it in the background, unless the GPU is already
+// set aside. sample is the circuit family, or "family/variant", on which the GPU has failed. The tests prove a sample
+// of it, or of the first built-in family if sample names no built-in family.
 func (d *Device) setGPUAside(reason, sample string) {
 	if d.o.SharedGPU == nil {
 		return
@@ -114,7 +126,7 @@ func (d *Device) setGPUAside(reason, sample string) {
 	d.gpuTests.Go(func() { d.retestGPU(sample, retestDelay, log) })
 }
 
-// retestGPU tests the GPU after each pause, until it passes or the device is closed.
+// retestGPU tests the GPU, first after delay and then at growing intervals, until it passes or the device is closed.
 func (d *Device) retestGPU(sample string, delay time.Duration, log *slog.Logger) {
 	for {
 		select {
@@ -136,10 +148,10 @@ func (d *Device) retestGPU(sample string, delay time.Duration, log *slog.Logger)
 	}
 }
 
-// testGPU proves a sample on the GPU, in a process of its own, so that no job waits for it. The known answers alone would
-// not do: they also fit a GPU whose memory is nearly full.
+// testGPU proves a sample on the GPU, in a separate process, so that no job waits for the test. The known-answer tests
+// that a process runs at its start are not enough, because they also pass on a GPU whose memory is nearly full.
 func (d *Device) testGPU(sample string) error {
-	if stuck, _ := d.Stuck(); stuck { // Another process would hang in the same driver.
+	if stuck, _ := d.Stuck(); stuck { // A killed process has not exited. A new one would hang in the same driver.
 		return errors.New(errStuck().Reason)
 	}
 	p, err := d.spawn(d.ctx, true)
@@ -156,7 +168,8 @@ func (d *Device) testGPU(sample string) error {
 		return cmp.Or(timeoutErr, errors.New(p.exitInfo().taskError().Reason))
 	}
 	p.shutDown()
-	// A sample that is too large for this slot says nothing against the GPU, which has given the known answers.
+	// The process declines a sample that is too large for this slot. That counts as a pass, because the GPU has passed
+	// the known-answer tests.
 	if f, ok := m.(*device.Failed); ok && (f.Outcome != device.Declined || f.Usage.GPU.Failure != "") {
 		return errors.New(f.Reason)
 	}

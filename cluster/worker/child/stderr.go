@@ -7,19 +7,19 @@ import (
 	"sync"
 )
 
-// stderrLog listens to a process's standard error: each line is logged, and the last words
-// are kept. Those of a Go program that dies begin with a line that says why, and may be
-// followed by more goroutines than anybody keeps.
+// stderrLog receives a process's standard error. It logs each line, and keeps up to MaxCrashTextBytes for the report of
+// a crash. It normally keeps the end of the output. A crashing Go program, however, prints the cause first and long
+// stack traces after it, so once such a cause appears, stderrLog keeps the text that begins there.
 type stderrLog struct {
 	log *slog.Logger
 
 	mu          sync.Mutex
-	partialLine []byte // guarded by mu; not ended yet
-	tail        []byte // guarded by mu
-	crashSeen   bool   // guarded by mu; kept begins with the reason
+	partialLine []byte // guarded by mu; the unfinished line, cut off at MaxLineBytes
+	tail        []byte // guarded by mu; the text that is kept
+	crashSeen   bool   // guarded by mu; tail begins with the cause of a crash
 }
 
-// crashPrefixes begin the line in which a Go program says why it dies.
+// crashPrefixes are the beginnings of the lines in which a Go program prints the cause of a crash.
 var crashPrefixes = []string{"panic: ", "fatal error: ", "runtime: ", "fakecgo: ", "SIG"}
 
 // Write implements io.Writer.
@@ -37,7 +37,7 @@ func (w *stderrLog) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// flushLine takes in a line.
+// flushLine logs partialLine and moves it to tail. The caller must hold w.mu.
 func (w *stderrLog) flushLine() {
 	line := string(w.partialLine)
 	w.partialLine = w.partialLine[:0]
@@ -62,7 +62,7 @@ func (w *stderrLog) flushLine() {
 	}
 }
 
-// tailText are the last words.
+// tailText returns the text that is kept, including an unfinished last line.
 func (w *stderrLog) tailText() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -8,12 +8,12 @@ import (
 	"time"
 )
 
-// stuckState counts the processes of a device that were killed and have not ended. A process
-// that waits inside a GPU driver ignores even SIGKILL.
+// stuckState counts the processes of a device that have not exited within killTimeout of being killed. A process that
+// waits inside a GPU driver ignores even SIGKILL. The device is stuck while the count is positive.
 type stuckState struct {
 	mu      sync.Mutex
 	count   int           // guarded by mu
-	changed chan struct{} // guarded by mu; nil until somebody waits
+	changed chan struct{} // guarded by mu; created by Stuck, and closed when count changes
 }
 
 func (s *stuckState) add(delta int) {
@@ -37,14 +37,14 @@ func (d *Device) Stuck() (stuck bool, changed <-chan struct{}) {
 	return s.count > 0, s.changed
 }
 
-// killGroup sends SIGKILL to a process that has not been reaped, and to whatever it has started.
+// killGroup sends SIGKILL to a process that has not been reaped, and to its process group.
 func killGroup(p *os.Process) {
 	_ = syscall.Kill(-p.Pid, syscall.SIGKILL)
 	_ = p.Kill()
 }
 
-// awaitExitAfterKill gives up on a killed process that does not end in time: it releases everyone who
-// waits for the process, and marks the device as stuck until the process does end.
+// awaitExitAfterKill waits for a killed process to exit. If that takes longer than killTimeout, it unblocks the
+// goroutines that wait for the process, and marks the device as stuck until the process does exit.
 func (p *process) awaitExitAfterKill() {
 	d := p.device
 	deadline := time.NewTimer(cmp.Or(d.o.killTimeout, killTimeout))
@@ -57,6 +57,7 @@ func (p *process) awaitExitAfterKill() {
 	d.o.Log.Error("a device process cannot be killed, so the device gets no work until it ends", "device", d.o.Name, "pid", p.cmd.Process.Pid)
 	d.stuck.add(1)
 	close(p.abandoned)
+	// Closing the pipes interrupts blocked reads and writes.
 	p.stdin.Close()
 	p.stdout.Close()
 	<-p.done
@@ -64,7 +65,7 @@ func (p *process) awaitExitAfterKill() {
 	d.stuck.add(-1)
 }
 
-// hasExited reports whether the process has ended. Only then may its state be read.
+// hasExited reports whether the process has exited. Only then may p.state be read.
 func (p *process) hasExited() bool {
 	select {
 	case <-p.done:

@@ -19,8 +19,9 @@ import (
 // EnforcesMemory says whether the system keeps a device's process within Options.MemoryBytes.
 const EnforcesMemory = true
 
-// sysProcAttr has a process in a group of its own, which dies with the thread that started
-// it; Go's threads live as long as the program.
+// sysProcAttr puts a child into its own process group, and has the kernel kill the child when the worker dies.
+// Strictly, the signal is sent when the thread that started the child exits, but Go's threads normally live as long as
+// the program.
 func sysProcAttr() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }
@@ -31,7 +32,9 @@ func dataLimit() int64 {
 	return hard
 }
 
-// limitMemory bounds a process's memory.
+// limitMemory sets the RLIMIT_DATA of a process to Options.MemoryBytes plus the memory that a process maps without
+// using it, but at most to the inherited hard limit. A GPU process, or a process without MemoryBytes, gets that hard
+// limit.
 func limitMemory(pid int, o Options) error {
 	bytes := dataLimit()
 	if o.MemoryBytes > 0 && o.GPUBytes == 0 {
@@ -39,7 +42,7 @@ func limitMemory(pid int, o Options) error {
 	}
 	data := unix.Rlimit{Cur: uint64(bytes), Max: uint64(bytes)}
 	if bytes == rusage.Unlimited {
-		if soft, _ := rusage.Limit(unix.RLIMIT_DATA); soft == bytes {
+		if soft, _ := rusage.Limit(unix.RLIMIT_DATA); soft == bytes { // The process has inherited no limit.
 			return nil
 		}
 		data = unix.Rlimit{Cur: unix.RLIM_INFINITY, Max: unix.RLIM_INFINITY}
@@ -50,9 +53,9 @@ func limitMemory(pid int, o Options) error {
 	return nil
 }
 
-// setPriorityAndAffinity gives every thread of a process a low priority and the processors it may use. New
-// threads inherit both from the one that starts them, so the work is done when a pass
-// finds no thread that an earlier one has not seen.
+// setPriorityAndAffinity lowers the priority of every thread of a process, and binds the threads to Options.CPUs. Linux
+// keeps both settings per thread, and the process may start threads meanwhile. A new thread inherits the settings of
+// its creator, so the work is done when a pass over the threads finds no new thread.
 func setPriorityAndAffinity(pid int, o Options) error {
 	set := unix.CPUSet{}
 	for _, c := range o.CPUs {
@@ -77,7 +80,8 @@ func setPriorityAndAffinity(pid int, o Options) error {
 	return nil
 }
 
-// threadIDs lists the threads of a process. If /proc hides the process, the list has only its first thread.
+// threadIDs lists the threads of a process; the first thread may appear twice. If /proc hides the process, the list has
+// only the first thread.
 func threadIDs(pid int) []int {
 	ids := []int{pid}
 	entries, _ := os.ReadDir(filepath.Join("/proc", strconv.Itoa(pid), "task"))
@@ -89,20 +93,21 @@ func threadIDs(pid int) []int {
 	return ids
 }
 
-// pipeBytes holds a usual proof file or witness, so that no side waits for the other to read.
+// pipeBytes is a pipe capacity that holds a typical proof file or witness, so that the writer need not wait for the
+// reader.
 const pipeBytes = 1 << 20
 
-// enlargePipe makes a pipe larger, if the system lets it.
+// enlargePipe sets the capacity of a pipe to pipeBytes, if the system allows that.
 func enlargePipe(f *os.File) {
 	if c, err := f.SyscallConn(); err == nil {
 		c.Control(func(fd uintptr) { unix.FcntlInt(fd, unix.F_SETPIPE_SZ, pipeBytes) })
 	}
 }
 
-// oomKillCount counts the processes that the system has killed for their memory.
+// oomKillCount returns the number of processes that the kernel's out-of-memory killer has killed on the whole machine.
 func oomKillCount() uint64 { return readCounter("/proc/vmstat", "oom_kill") }
 
-// readCounter reads a figure of a file with a name and a figure a line, 0 if it is not there.
+// readCounter returns the named value from a file of "name value" lines, or 0 if the file or the name is missing.
 func readCounter(file, name string) uint64 {
 	b, err := os.ReadFile(file)
 	if err != nil {
@@ -117,7 +122,7 @@ func readCounter(file, name string) uint64 {
 	return 0
 }
 
-// residentBytes is what a process has in memory, 0 if it has ended.
+// residentBytes returns the resident memory of a process, or 0 if the process has exited or /proc hides it.
 func residentBytes(pid int) int64 {
 	b, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(pid), "statm"))
 	if f := bytes.Fields(b); err == nil && len(f) > 1 {

@@ -10,11 +10,11 @@ import (
 	"rpp-node/cluster/worker/rusage"
 )
 
-// EnforcesMemory says whether the system keeps a device's process within Options.MemoryBytes. Outside
-// Linux, only the predictions of jobs do that.
+// EnforcesMemory says whether the system keeps a device's process within Options.MemoryBytes. Outside Linux it does
+// not, and the only protection is that jobs are admitted by their predicted memory.
 const EnforcesMemory = false
 
-// sysProcAttr has a process in a group of its own. If the worker dies, the process exits at the end of its input.
+// sysProcAttr puts a child into its own process group. If the worker dies, the child exits at the end of its input.
 func sysProcAttr() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
 
 // dataLimit returns the RLIMIT_DATA that a device's process inherits.
@@ -30,6 +30,8 @@ func setPriorityAndAffinity(pid int, o Options) error {
 	lowerPriority(pid, o.Nice)
 	return nil
 }
+
+// The remaining functions need Linux. Here they do nothing, or return 0 for an unknown value.
 
 func enlargePipe(*os.File)    {}
 func oomKillCount() uint64    { return 0 }

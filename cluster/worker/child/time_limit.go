@@ -10,29 +10,32 @@ import (
 	"rpp-node/cluster/worker"
 )
 
-// taskClock applies the time limits of a task. It stands still while the task is paused.
+// taskClock enforces the two time limits of a task: one on its total time, and one on the time without progress (a
+// stall). The clock stands still while the device is paused for a pre-empting task.
 type taskClock struct {
 	pauseClock             *pauseClock
-	origin                 time.Time     // the task's start, less the pauses of earlier tasks
-	totalLimit, stallLimit time.Duration // the task's TimeLimit and StallLimit
-	lastProgress           atomic.Int64  // the elapsed time at the latest progress
+	origin                 time.Time     // the task's start minus all earlier pauses, which cancel out in elapsed
+	totalLimit, stallLimit time.Duration // the task's TimeLimit and StallLimit; 0 means no limit
+	lastProgress           atomic.Int64  // the value of elapsed at the latest progress, in nanoseconds
 }
 
 func newTaskClock(p *pauseClock, t *worker.Task) *taskClock {
 	return &taskClock{pauseClock: p, origin: time.Now().Add(-p.total()), totalLimit: t.TimeLimit, stallLimit: t.StallLimit}
 }
 
-// withTimeout is context.WithTimeout for a time that stands still during pauses.
+// withTimeout is like context.WithTimeout, but the time during which the device is paused does not count.
 func (p *pauseClock) withTimeout(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
 	return newTaskClock(p, &worker.Task{TimeLimit: timeout}).watch(ctx)
 }
 
+// elapsed returns the time since the task's start, without the pauses since then.
 func (c *taskClock) elapsed() time.Duration { return time.Since(c.origin) - c.pauseClock.total() }
 
-// recordProgress starts the limit on the time without progress again.
+// recordProgress restarts the stall limit.
 func (c *taskClock) recordProgress() { c.lastProgress.Store(int64(c.elapsed())) }
 
-// nextExpiry returns the time until the first limit expires, and the error that names that limit.
+// nextExpiry returns the time until the first limit expires, and the error that names that limit. Without limits, it
+// returns the longest duration and nil.
 func (c *taskClock) nextExpiry() (left time.Duration, expired error) {
 	left = math.MaxInt64
 	now := c.elapsed()
@@ -52,6 +55,7 @@ func (c *taskClock) watch(ctx context.Context) (context.Context, context.CancelF
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
 		for ctx.Err() == nil {
+			// Progress or a pause during the wait postpones the expiry, so it is computed again after each wait.
 			left, expired := c.nextExpiry()
 			if left <= 0 {
 				cancel(expired)

@@ -9,10 +9,11 @@ import (
 	"time"
 )
 
-// watchdog is a time limit for work that reports no steps, so that only its CPU time shows whether it advances.
-// The limit doubles whenever it expires, so a machine that is always slow succeeds in the end.
+// watchdog is a time limit for work that reports no progress, such as the start of a process, so that only its CPU time
+// shows whether it advances. The limit doubles each time that it expires, up to doublingsMax times, so that the work
+// eventually succeeds on a machine that is always slow.
 type watchdog struct {
-	name         string // of the limited work
+	name         string // describes the work, for the error message
 	initialLimit time.Duration
 	expiryCount  atomic.Int32
 }
@@ -31,12 +32,19 @@ func newWatchdogs(o Options) *watchdogs {
 	}
 }
 
-// errWatchdogExpired is in the chain of the error of an allowance.
+// errWatchdogExpired is wrapped by the error with which a watchdog cancels its context.
 var errWatchdogExpired = errors.New("has expired")
 
-// watch returns a context that ends with errWatchdogExpired if a process is idle for the whole limit, or computes for the whole
-// limit. Time in which the process waits for a CPU counts toward neither. A process is idle while it uses less than the
-// fraction idleFraction of a core. Outside Linux, cpuTime is constant, so every process seems idle.
+// watch returns a context that ends, with a cause that wraps errWatchdogExpired, once a process has been idle for the
+// whole limit without a break, or has computed for the whole limit in total. A process is idle while it uses less than
+// idleFraction of a core. A process that advances slowly on a busy machine thus gets more time. For example, with a
+// limit of 10 s, the context ends:
+//
+//	after 10 s if the process uses no CPU (it hangs),
+//	after 10 s if it uses one or more full cores (it may be in an endless loop),
+//	after 40 s if it gets a quarter of a core.
+//
+// Outside Linux, cpuTime is constant, so every process seems idle.
 func (a *watchdog) watch(ctx context.Context, cpuTime func() time.Duration, idleFraction float64) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	limit := a.initialLimit << min(a.expiryCount.Load(), doublingsMax)
@@ -63,7 +71,7 @@ func (a *watchdog) watch(ctx context.Context, cpuTime func() time.Duration, idle
 	return ctx, func() { cancel(nil) }
 }
 
-// withWatchdog applies an allowance to the process.
+// withWatchdog returns a context that ends when the process exceeds the limit of a watchdog.
 func (p *process) withWatchdog(ctx context.Context, a *watchdog) (context.Context, context.CancelFunc) {
 	idleFraction := cpuIdleFraction
 	if p.usesGPU() {
@@ -72,14 +80,14 @@ func (p *process) withWatchdog(ctx context.Context, a *watchdog) (context.Contex
 	return a.watch(ctx, func() time.Duration { return cpuTimeOf(p.cmd.Process.Pid) }, idleFraction)
 }
 
-// WatchGPUProcess returns a context that ends once another process that uses a GPU has been idle, or has computed, for
-// the whole limit.
+// WatchGPUProcess applies a watchdog to a process that uses a GPU but does not belong to a Device. The returned context
+// ends once that process has been idle, or has computed, for the whole limit.
 func WatchGPUProcess(ctx context.Context, pid int, limit time.Duration) (context.Context, context.CancelFunc) {
 	a := &watchdog{name: "a GPU's process", initialLimit: limit}
 	return a.watch(ctx, func() time.Duration { return cpuTimeOf(pid) }, gpuIdleFraction)
 }
 
-// watchdogError returns the error of the allowance that has ended ctx, or nil.
+// watchdogError returns the error of the watchdog that has ended ctx, or nil if no watchdog has.
 func watchdogError(ctx context.Context) error {
 	if cause := context.Cause(ctx); errors.Is(cause, errWatchdogExpired) {
 		return cause

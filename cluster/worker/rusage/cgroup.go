@@ -9,10 +9,15 @@ import (
 	"strings"
 )
 
-// cgroupMount is where the limits of one version of control groups are found.
+// This file finds the memory limits that Linux control groups (cgroups, version 1 or 2) set for this process.
+// /proc/self/cgroup names the groups of the process, /proc/self/mountinfo says where their hierarchies are mounted, and
+// the directory of each group and of its ancestors may have a limit. A rootDir parameter is prepended to all paths; it
+// is "/" except in tests.
+
+// cgroupMount describes where a cgroup hierarchy is mounted.
 type cgroupMount struct {
-	dir  string // in this machine's files
-	root string // the group that lies there: in a container not the topmost
+	dir  string // the mount point
+	root string // the group that appears at the mount point; in a container, this may not be the topmost group
 }
 
 // cgroupLimit is the memory limit of one group.
@@ -21,10 +26,11 @@ type cgroupLimit struct {
 	bytes int64
 }
 
-// ContainerBytes returns the smallest memory limit that containers and units set for this process, or 0 if there is none.
+// ContainerBytes returns the smallest cgroup memory limit of this process, such as that of a container or a systemd
+// unit, or 0 if there is no limit.
 func ContainerBytes() int64 { return cgroupMemory("/") }
 
-// cgroupMemory is ContainerBytes for the system files of Linux below a directory.
+// cgroupMemory computes ContainerBytes from the files below rootDir.
 func cgroupMemory(rootDir string) (minBytes int64) {
 	for _, l := range cgroupLimits(rootDir) {
 		if minBytes == 0 || l.bytes < minBytes {
@@ -34,8 +40,7 @@ func cgroupMemory(rootDir string) (minBytes int64) {
 	return minBytes
 }
 
-// cgroupLimits lists the memory limits of this process. Each group up the tree can have a limit
-// of its own, and all of them hold.
+// cgroupLimits lists the memory limits of this process's group and of its ancestors. All of these limits apply.
 func cgroupLimits(rootDir string) (limits []cgroupLimit) {
 	v1, v2 := cgroupMounts(rootDir)
 	addLimits := func(m cgroupMount, group string, names ...string) {
@@ -57,7 +62,7 @@ func cgroupLimits(rootDir string) (limits []cgroupLimit) {
 		for _, controller := range strings.Split(fields[1], ",") {
 			switch {
 			case fields[0] == "0" && fields[1] == "":
-				// Above memory.high the kernel slows a group down to a crawl.
+				// memory.high counts as a limit, because the kernel throttles a group severely above it.
 				addLimits(v2, fields[2], "memory.max", "memory.high")
 			case controller == "memory":
 				addLimits(v1, fields[2], "memory.limit_in_bytes", "memory.stat")
@@ -67,11 +72,13 @@ func cgroupLimits(rootDir string) (limits []cgroupLimit) {
 	return limits
 }
 
-// cgroupMounts finds both versions where they are mounted, or where they usually are.
+// cgroupMounts returns the mounts of version 1's memory controller and of version 2. For a mount that mountinfo does
+// not list, it returns the usual location.
 func cgroupMounts(rootDir string) (v1, v2 cgroupMount) {
 	v1, v2 = cgroupMount{"/sys/fs/cgroup/memory", "/"}, cgroupMount{"/sys/fs/cgroup", "/"}
 	b, _ := os.ReadFile(filepath.Join(rootDir, "proc/self/mountinfo"))
 	for _, line := range strings.Split(string(b), "\n") {
+		// A line reads "id parent device root mountpoint options... - type source superoptions".
 		mountPart, filesystemPart, _ := strings.Cut(line, " - ")
 		mountFields, filesystemFields := strings.Fields(mountPart), strings.Fields(filesystemPart)
 		if len(mountFields) < 5 || len(filesystemFields) < 3 {
@@ -88,7 +95,7 @@ func cgroupMounts(rootDir string) (v1, v2 cgroupMount) {
 	return v1, v2
 }
 
-// unescapeOctal undoes what the kernel writes for spaces and the like: \040.
+// unescapeOctal decodes the octal escapes in a path from mountinfo, such as \040 for a space.
 func unescapeOctal(s string) string {
 	var b strings.Builder
 	for i := 0; i < len(s); i++ {
@@ -104,13 +111,16 @@ func unescapeOctal(s string) string {
 	return b.String()
 }
 
-// ancestorDirs lists the folders of a group and of all above it that can be seen.
+// ancestorDirs lists the directories of a group and of its ancestors, as far up as the mount shows them. For example,
+// if the group /a is mounted at /cg, the group /a/b/c gives /cg/b/c, /cg/b and /cg.
 func ancestorDirs(m cgroupMount, group string) []string {
 	group = path.Clean("/" + group)
 	if inside, ok := strings.CutPrefix(group, strings.TrimSuffix(m.root, "/")); ok && (inside == "" || inside[0] == '/') {
 		group = "/" + inside
 	} else {
-		group = "/" // a container that sees its own group only, under the name it has outside
+		// The group's name is not below the mount's root. This happens in a container that sees only its own group,
+		// but under the name that the group has outside.
+		group = "/"
 	}
 	var list []string
 	for group = path.Clean(group); ; group = path.Dir(group) {
@@ -121,8 +131,9 @@ func ancestorDirs(m cgroupMount, group string) []string {
 	}
 }
 
-// readMemoryLimit reads a file with one number, or memory.stat of version 1, which also knows
-// of the groups that cannot be seen. Without a limit it is the largest number.
+// readMemoryLimit returns the limit in bytes from a file with a single number, or from version 1's memory.stat, whose
+// hierarchical_memory_limit also covers ancestors outside the mount. It returns math.MaxInt64 if there is no limit or
+// the file cannot be read.
 func readMemoryLimit(file string) int64 {
 	b, err := os.ReadFile(file)
 	if err != nil {
@@ -133,7 +144,7 @@ func readMemoryLimit(file string) int64 {
 		_, text, _ = strings.Cut("\n"+text, "\nhierarchical_memory_limit ")
 		text, _, _ = strings.Cut(text, "\n")
 	}
-	// "max", and numbers beyond any machine's memory, are how the kernel says "none".
+	// The kernel writes "max", or a number beyond any machine's memory, for a group without a limit.
 	n, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || n <= 0 || n >= 1<<60 {
 		return math.MaxInt64

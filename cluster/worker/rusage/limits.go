@@ -22,13 +22,14 @@ func Limit(resource int) (soft, hard int64) {
 	return int64(min(l.Cur, Unlimited)), int64(min(l.Max, Unlimited))
 }
 
-// shellLimits are the limits that can stop the program. A value from least to most is harmless.
+// shellLimits lists the resource limits (ulimit) that can make the program fail, so that error messages can name them.
+// A value from usualMin to usualMax is considered harmless.
 var shellLimits = []struct {
 	resource           int
 	format             string
-	unit               int64
+	unit               int64 // the limit is divided by this for format
 	usualMin, usualMax int64
-	errno              unix.Errno // the error of a system call that exceeds the limit
+	errno              unix.Errno // the error of a system call that exceeds the limit, or 0
 }{
 	{unix.RLIMIT_AS, "%d KiB of address space (ulimit -v)", 1 << 10, Unlimited, Unlimited, unix.ENOMEM},
 	{unix.RLIMIT_DATA, "%d KiB of data (ulimit -d)", 1 << 10, Unlimited, Unlimited, unix.ENOMEM},
@@ -42,10 +43,12 @@ var shellLimits = []struct {
 // hintPrefix begins every list of limits.
 const hintPrefix = "the limits of the process are "
 
-// UnusualLimits names the limits of this process that can stop it or its children. It is empty if there are none.
+// UnusualLimits describes the limits of this process that are set to values which can make it or its children fail. It
+// returns "" if there are no such limits.
 func UnusualLimits() string { return describeLimits(nil) }
 
-// LimitHint returns the text to append to a failed system call's error if a limit can have caused it, or else "".
+// LimitHint returns the text to append to a failed system call's error if a limit may have caused it. It returns ""
+// otherwise, and if the error already names the limits.
 func LimitHint(err error) string {
 	if hint := describeLimits(err); err != nil && hint != "" && !strings.Contains(err.Error(), hintPrefix) {
 		return "; " + hint
@@ -53,7 +56,8 @@ func LimitHint(err error) string {
 	return ""
 }
 
-// WithLimits adds the limits that can be its cause to the error of a child process, unless the error names the limits already.
+// WithLimits appends to the error of a child process the limits that may have caused it, or else all unusual limits. It
+// returns err unchanged if there are no such limits, or if err already names them. err must not be nil.
 func WithLimits(err error) error {
 	if hint := cmp.Or(describeLimits(err), UnusualLimits()); hint != "" && !strings.Contains(err.Error(), hintPrefix) {
 		return fmt.Errorf("%w; %s", err, hint)
@@ -80,7 +84,8 @@ func describeLimits(err error) string {
 	return hintPrefix + strings.Join(found, ", ")
 }
 
-// hasCause is errors.Is, except that EAGAIN points to a limit only when a process starts. Otherwise it means that a lock is held.
+// hasCause is like errors.Is, except that EAGAIN matches only if it comes from starting a process. Elsewhere, EAGAIN
+// means that a lock is held, and not that a limit was reached.
 func hasCause(err error, cause unix.Errno) bool {
 	return errors.Is(err, cause) && (cause != unix.EAGAIN || strings.Contains(err.Error(), "fork/exec"))
 }
