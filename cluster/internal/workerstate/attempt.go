@@ -22,18 +22,18 @@ type Result struct {
 }
 
 // FetchDone says that a part's inputs are here, or will not come.
-func (b *State) FetchDone(p *Part) {
-	p.fetched, p.fetchedAt = true, b.cfg.Now()
+func (s *State) FetchDone(p *Part) {
+	p.fetched, p.fetchedAt = true, s.cfg.Now()
 	p.recordWaitSteps()
 }
 
 // startNext has a free device run its next part, and a busy device a part that pre-empts.
-func (b *State) startNext(d *Device) {
+func (s *State) startNext(d *Device) {
 	if d.preemptor != nil {
 		return
 	}
 	if d.running != nil {
-		b.admitPreemptor(d)
+		s.admitPreemptor(d)
 		return
 	}
 	p := d.Next()
@@ -41,18 +41,18 @@ func (b *State) startNext(d *Device) {
 		return
 	}
 	d.queue = slices.DeleteFunc(d.queue, func(q *Part) bool { return q == p })
-	d.running, p.phase, p.startedAt = p, running, b.cfg.Now()
+	d.running, p.phase, p.startedAt = p, running, s.cfg.Now()
 	p.recordWaitSteps()
 	d.Stage.Store(nil)
-	b.emit(Run{Part: p})
+	s.emit(Run{Part: p})
 }
 
 // RunDone takes what came of a Run, and reports it. An attempt that failed is a *device.Error.
-func (b *State) RunDone(p *Part, result *Result, err error) {
+func (s *State) RunDone(p *Part, result *Result, err error) {
 	p.markWitnessInherited()
-	b.freeDevice(p)
+	s.freeDevice(p)
 	r := newReport(result, err)
-	r.Job, r.Fence, r.Epoch, r.Device, r.WallMs = p.Job[:], p.fence.Message(), p.epoch, p.Device.Name, millis(p.elapsed(b.cfg.Now()))
+	r.Job, r.Fence, r.Epoch, r.Device, r.WallMs = p.Job[:], p.fence.Message(), p.epoch, p.Device.Name, millis(p.elapsed(s.cfg.Now()))
 	if r.Unreached = p.unreached; p.IsHelper() && err == nil {
 		r.Outcome, r.ProofFile, r.ProofDigest = internalv1.Outcome_OUTCOME_HELPED, nil, nil
 	}
@@ -60,7 +60,7 @@ func (b *State) RunDone(p *Part, result *Result, err error) {
 		r.StagesMs = map[string]float64{}
 	}
 	r.StagesMs[timeline.Fetch], r.StagesMs[timeline.Wait] = millis(max(p.fetchedAt.Sub(p.grantedAt), 0)), millis(max(p.startedAt.Sub(p.fetchedAt), 0))
-	b.logResult(p, r)
+	s.logResult(p, r)
 	if p.abandoned {
 		return
 	}
@@ -68,9 +68,9 @@ func (b *State) RunDone(p *Part, result *Result, err error) {
 		p.Device.updateRate(p.Spec.Family, result.Usage.Cells, result.Usage.Wall)
 	}
 	p.phase, p.report = finished, r
-	b.reports = append(b.reports, p)
-	b.trimReports()
-	b.send(reportMessage(r))
+	s.reports = append(s.reports, p)
+	s.trimReports()
+	s.send(reportMessage(r))
 }
 
 // newReport is the report of an attempt, but for what the part says.
@@ -104,35 +104,35 @@ func addUsage(r *internalv1.PartReport, u *device.Usage) {
 func millis(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
 
 // trimReports lets the oldest reports go that are more than a worker keeps.
-func (b *State) trimReports() {
+func (s *State) trimReports() {
 	size := 0
-	for _, p := range b.reports {
+	for _, p := range s.reports {
 		size += len(p.report.ProofFile)
 	}
-	for len(b.reports) > MaxReports || (size > MaxReportBytes && len(b.reports) > 1) {
-		p := b.reports[0]
+	for len(s.reports) > MaxReports || (size > MaxReportBytes && len(s.reports) > 1) {
+		p := s.reports[0]
 		size -= len(p.report.ProofFile)
-		b.cfg.Log.Warn("report dropped: too many reports are waiting for a leader", "fence", p.fence)
-		b.abandon(p)
+		s.cfg.Log.Warn("report dropped: too many reports are waiting for a leader", "fence", p.fence)
+		s.abandon(p)
 	}
 }
 
-func (b *State) logResult(p *Part, r *internalv1.PartReport) {
+func (s *State) logResult(p *Part, r *internalv1.PartReport) {
 	args := []any{
 		"target", "plonky3", "device", p.Device.Name, "job", p.Spec.ID(), "family", p.Spec.Family, "variant", p.Spec.Variant, "epoch", p.epoch,
 		"fingerprint", fmt.Sprintf("%x", p.Spec.Fingerprint), "ms", r.WallMs, "bytes", len(r.ProofFile),
 	}
 	if r.Outcome == internalv1.Outcome_OUTCOME_PROVED {
-		b.cfg.Log.Info("proved", args...)
+		s.cfg.Log.Info("proved", args...)
 		return
 	}
 	if r.Outcome == internalv1.Outcome_OUTCOME_HELPED {
-		b.cfg.Log.Info("helped", args...)
+		s.cfg.Log.Info("helped", args...)
 		return
 	}
 	if p.abandoned && r.Outcome == internalv1.Outcome_OUTCOME_UNAVAILABLE {
-		b.cfg.Log.Info("proving stopped", args...)
+		s.cfg.Log.Info("proving stopped", args...)
 		return
 	}
-	b.cfg.Log.Warn("proving failed", append(args, "outcome", r.Outcome, "code", r.Code, "reason", r.Reason)...)
+	s.cfg.Log.Warn("proving failed", append(args, "outcome", r.Outcome, "code", r.Code, "reason", r.Reason)...)
 }

@@ -7,48 +7,48 @@ import (
 
 // Drain closes intake and hands back what waits. A part whose feed has begun stays, because its
 // caller would have to send the witness again.
-func (b *State) Drain() {
-	b.draining = true
-	for _, d := range b.Devices {
+func (s *State) Drain() {
+	s.draining = true
+	for _, d := range s.Devices {
 		for _, p := range slices.Clone(d.queue) {
 			if !p.isFedOrFeeding() {
-				b.handBack(p, "the worker is draining")
+				s.handBack(p, "the worker is draining")
 			}
 		}
 	}
 }
 
 // handBack gives a part up and tells the leader.
-func (b *State) handBack(p *Part, why string) {
-	b.cfg.Log.Info("part returned to the leader", "fence", p.fence, "started", p.phase != waiting, "reason", why)
-	b.abandon(p)
-	b.send(droppedMessage(p.fence, p.phase != waiting))
-	if p.phase != waiting && b.session != nil { // Only a heartbeat that omits a running part ends its lease.
-		b.session.handedBack, b.heartbeatNow = append(b.session.handedBack, p.fence), true
+func (s *State) handBack(p *Part, why string) {
+	s.cfg.Log.Info("part returned to the leader", "fence", p.fence, "started", p.phase != waiting, "reason", why)
+	s.abandon(p)
+	s.send(droppedMessage(p.fence, p.phase != waiting))
+	if p.phase != waiting && s.session != nil { // Only a heartbeat that omits a running part ends its lease.
+		s.session.handedBack, s.heartbeatNow = append(s.session.handedBack, p.fence), true
 	}
 }
 
 // Drained tells whether the worker can exit: it has no part, and the leader knows that.
-func (b *State) Drained() bool {
-	return len(b.parts) == 0 && (b.session == nil || len(b.session.handedBack) == 0)
+func (s *State) Drained() bool {
+	return len(s.parts) == 0 && (s.session == nil || len(s.session.handedBack) == 0)
 }
 
 // AwaitsLeader tells whether nothing is left to prove, and there is no leader that could take the reports.
-func (b *State) AwaitsLeader() bool { return b.session == nil && len(b.parts) == len(b.reports) }
+func (s *State) AwaitsLeader() bool { return s.session == nil && len(s.parts) == len(s.reports) }
 
 // Reclaim says that the machine will be gone at that time (a spot instance's notice). The
 // worker drains; parts that will not be proved in time are handed back at once, others
 // when their time comes.
-func (b *State) Reclaim(at time.Time) {
-	b.reclaimAt = at
-	b.Drain()
-	for _, d := range b.Devices {
+func (s *State) Reclaim(at time.Time) {
+	s.reclaimAt = at
+	s.Drain()
+	for _, d := range s.Devices {
 		p := d.running
 		if p == nil || p.abandoned {
 			continue
 		}
-		if now := b.cfg.Now(); now.Add(p.predictedDuration() - p.elapsed(now)).After(at.Add(-ReclaimMargin)) {
-			b.handBack(p, "the machine will be reclaimed before the proof can finish")
+		if now := s.cfg.Now(); now.Add(p.predictedDuration() - p.elapsed(now)).After(at.Add(-ReclaimMargin)) {
+			s.handBack(p, "the machine will be reclaimed before the proof can finish")
 		}
 	}
 }

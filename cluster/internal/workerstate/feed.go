@@ -44,7 +44,7 @@ func (p *Part) isFedOrFeeding() bool { return p.feed == feeding || p.feed == fed
 
 // AwaitsFeed reports whether a part may be fed now. A device holds at most one witness besides that
 // of its running part, and only if the device's memory has room for both.
-func (b *State) AwaitsFeed(p *Part) bool {
+func (s *State) AwaitsFeed(p *Part) bool {
 	d := p.Device
 	switch {
 	case p.Attached == nil || p.abandoned || p.fetched || p.feed != unfed:
@@ -60,8 +60,8 @@ func (b *State) AwaitsFeed(p *Part) bool {
 }
 
 // FeedablePart returns the part that a caller may feed now, or nil.
-func (b *State) FeedablePart(caller, job [32]byte, f Fence) *Part {
-	if p := b.parts[f]; p != nil && p.Job == job && b.AwaitsFeed(p) && slices.Contains(p.Attached.Feeders, caller) {
+func (s *State) FeedablePart(caller, job [32]byte, f Fence) *Part {
+	if p := s.parts[f]; p != nil && p.Job == job && s.AwaitsFeed(p) && slices.Contains(p.Attached.Feeders, caller) {
 		return p
 	}
 	return nil
@@ -69,14 +69,14 @@ func (b *State) FeedablePart(caller, job [32]byte, f Fence) *Part {
 
 // FeedBegan says that a feed of a part from Feedable has begun, or that a helper has begun to get its witness. Fed, FeedBroke or FeedFailed must
 // follow, unless the part ends.
-func (b *State) FeedBegan(p *Part) { p.feed = feeding }
+func (s *State) FeedBegan(p *Part) { p.feed = feeding }
 
 // FeedBroke says that a feed has ended without the witness, and that another may begin.
-func (b *State) FeedBroke(p *Part) { p.feed = unfed }
+func (s *State) FeedBroke(p *Part) { p.feed = unfed }
 
 // FeedFailed says that a part takes no further feed.
-func (b *State) FeedFailed(p *Part) { p.feed = feedFailed }
+func (s *State) FeedFailed(p *Part) { p.feed = feedFailed }
 
 // FeedDone says that a part's witness is complete and has the right digest. The leader hears of it at once,
 // because the tenant's next feed may be waiting for this one.
-func (b *State) FeedDone(p *Part) { p.feed, b.heartbeatNow = fed, true }
+func (s *State) FeedDone(p *Part) { p.feed, s.heartbeatNow = fed, true }

@@ -23,16 +23,16 @@ type Message struct {
 }
 
 // Parse prepares a message for Receive.
-func (b *State) Parse(raw *internalv1.LeaderMessage) Message {
+func (s *State) Parse(raw *internalv1.LeaderMessage) Message {
 	m := Message{raw: raw}
 	if g := raw.GetGrant(); g != nil {
-		m.part, m.code, m.reason = b.newPart(g)
+		m.part, m.code, m.reason = s.newPart(g)
 	}
 	return m
 }
 
-func (b *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
-	d := b.device(g.Device)
+func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
+	d := s.device(g.Device)
 	if d == nil {
 		return nil, fault.CodeNoDevice, "this worker has no device with that name"
 	}
@@ -45,7 +45,7 @@ func (b *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 	}
 	kind := jobspec.KindOf(sp)
 	if kind.Recursive {
-		if code, reason := b.checkAggregateNode(sp, g); code != "" {
+		if code, reason := s.checkAggregateNode(sp, g); code != "" {
 			return nil, code, reason
 		}
 	}
@@ -53,7 +53,7 @@ func (b *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 	// device declines such a job if it does not fit.
 	var cost proving.Cost
 	if kind.Key != jobspec.RegisteredKey {
-		if cost, err = b.cfg.Cost(sp, d.Threads); err != nil {
+		if cost, err = s.cfg.Cost(sp, d.Threads); err != nil {
 			return nil, fault.CodeFamily, err.Error()
 		}
 	}
@@ -61,7 +61,7 @@ func (b *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 		cost.PeakBytes = 0
 	}
 	if c := g.Crew; c != nil {
-		if !b.canJoinGroup(c) || c.LogShards > driver.MaxLogShards {
+		if !s.canJoinGroup(c) || c.LogShards > driver.MaxLogShards {
 			return nil, fault.CodeField, "this worker cannot take that position in a proving group"
 		}
 		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells)
@@ -91,15 +91,15 @@ func (b *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 		Attached: attached, peakBytes: max(cost.PeakBytes, int64(g.PeakBytes)), predictedTime: time.Duration(max(g.PredictedMs, 0)) * time.Millisecond,
 		Job: [32]byte(g.Job), Spec: sp, Device: d, TimeLimit: time.Duration(max(g.TimeLimitMs, 0)) * time.Millisecond,
 		TotalTimeLimit: time.Duration(max(g.TotalTimeLimitMs, 0)) * time.Millisecond,
-		Alone:          g.Alone, preempts: g.Preempts && !g.Alone && g.Crew == nil, Group: g.Crew, cells: cost.Cells, epoch: g.Epoch, fence: FenceOf(g.Fence), grantedAt: b.cfg.Now(),
+		Alone:          g.Alone, preempts: g.Preempts && !g.Alone && g.Crew == nil, Group: g.Crew, cells: cost.Cells, epoch: g.Epoch, fence: FenceOf(g.Fence), grantedAt: s.cfg.Now(),
 	}, "", ""
 }
 
 // checkAggregateNode says why the grant for a node of an aggregate is declined, if it is. An import runs no program,
 // so it may belong to an earlier set.
-func (b *State) checkAggregateNode(sp *spec.Spec, g *internalv1.Grant) (fault.Code, string) {
+func (s *State) checkAggregateNode(sp *spec.Spec, g *internalv1.Grant) (fault.Code, string) {
 	switch kind := jobspec.KindOf(sp); {
-	case kind.Key == jobspec.CompiledKey && !bytes.Equal(sp.Fingerprint[:], b.cfg.AggregateSet):
+	case kind.Key == jobspec.CompiledKey && !bytes.Equal(sp.Fingerprint[:], s.cfg.AggregateSet):
 		return fault.CodeAggregateSet, "this worker does not have the programs of the node's set"
 	case len(g.ChildProofs) != len(sp.Children) || g.Crew != nil && !kind.Splittable || g.Attached:
 		return fault.CodeField, "the grant for a node must list the proof of each child, and must not be split or attached"
@@ -108,36 +108,36 @@ func (b *State) checkAggregateNode(sp *spec.Spec, g *internalv1.Grant) (fault.Co
 }
 
 // handleGrant takes a part in, or declines it.
-func (b *State) handleGrant(m Message) {
+func (s *State) handleGrant(m Message) {
 	g, p := m.raw.GetGrant(), m.part
-	lease := leaseOr(g.LeaseMs, b.session.Lease)
+	lease := leaseOr(g.LeaseMs, s.session.Lease)
 	if p != nil {
-		m.code, m.reason = b.admit(g, p.Device, lease)
+		m.code, m.reason = s.admit(g, p.Device, lease)
 	}
 	if m.code != "" {
-		b.send(declinedMessage(g, m.code, m.reason))
+		s.send(declinedMessage(g, m.code, m.reason))
 		return
 	}
-	if b.parts[p.fence] != nil {
+	if s.parts[p.fence] != nil {
 		return // known already, or an older lease of it renewed
 	}
-	p.deadline = b.cfg.Now().Add(lease)
-	b.parts[p.fence] = p
+	p.deadline = s.cfg.Now().Add(lease)
+	s.parts[p.fence] = p
 	p.Device.queue = append(p.Device.queue, p)
-	b.emit(Fetch{p, g})
+	s.emit(Fetch{p, g})
 }
 
 // admit says whether a part may be taken in, and why not. A lease of a job that the device
 // has already takes the place of the older one.
-func (b *State) admit(g *internalv1.Grant, d *Device, lease time.Duration) (fault.Code, string) {
+func (s *State) admit(g *internalv1.Grant, d *Device, lease time.Duration) (fault.Code, string) {
 	f := FenceOf(g.Fence)
-	if p := b.parts[f]; p != nil {
+	if p := s.parts[f]; p != nil {
 		if p.report != nil { // the leader has not heard of it
-			b.send(reportMessage(p.report))
+			s.send(reportMessage(p.report))
 		}
 		return "", ""
 	}
-	for _, p := range b.parts {
+	for _, p := range s.parts {
 		if p.Device != d || !bytes.Equal(p.Job[:], g.Job) {
 			continue
 		}
@@ -145,22 +145,22 @@ func (b *State) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 			return fault.CodeStaleFence, "the device already has the job with a newer fence"
 		}
 		if p.Group != nil || g.Crew != nil { // a seat is good in its own crew only
-			b.abandon(p)
+			s.abandon(p)
 			break
 		}
 		if p.epoch != 0 && p.epoch < g.Epoch { // what was made for it may count no more
-			b.cfg.Log.Info("part abandoned: it belongs to an earlier key epoch", "fence", p.fence, "epoch", p.epoch, "wanted", g.Epoch)
-			b.abandon(p)
+			s.cfg.Log.Info("part abandoned: it belongs to an earlier key epoch", "fence", p.fence, "epoch", p.epoch, "wanted", g.Epoch)
+			s.abandon(p)
 			break
 		}
 		if p.report != nil && p.report.Outcome != internalv1.Outcome_OUTCOME_PROVED {
-			b.abandon(p) // The grant is a retry, and the leader would count the repeated report as a second failure.
+			s.abandon(p) // The grant is a retry, and the leader would count the repeated report as a second failure.
 			break
 		}
-		p.deadline = b.cfg.Now().Add(lease)
-		b.changeFence(p, f)
+		p.deadline = s.cfg.Now().Add(lease)
+		s.changeFence(p, f)
 		if p.report != nil {
-			b.send(reportMessage(p.report))
+			s.send(reportMessage(p.report))
 		}
 		return "", ""
 	}
@@ -168,7 +168,7 @@ func (b *State) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 	switch {
 	case d.stuck:
 		return fault.CodeNoDevice, reasonStuck
-	case b.draining:
+	case s.draining:
 		return fault.CodeNoDevice, scheduler.ReasonDraining
 	case d.hasPart(isAlone):
 		return fault.CodeNoDevice, "the device has a part that needs exclusive use of it"

@@ -14,8 +14,8 @@ import (
 func (p *Part) IsHelper() bool { return p.Group.GetSeat() > 0 }
 
 // HelperPart finds the helper's part that was granted under a fence, if a node is its conductor.
-func (b *State) HelperPart(coordinator [32]byte, f Fence) *Part {
-	for _, p := range b.Parts() {
+func (s *State) HelperPart(coordinator [32]byte, f Fence) *Part {
+	for _, p := range s.Parts() {
 		if p.IsHelper() && FenceOf(p.Group.Seats[p.Group.Seat].Fence) == f && bytes.Equal(p.Group.Seats[0].Node, coordinator[:]) {
 			return p
 		}
@@ -25,8 +25,8 @@ func (b *State) HelperPart(coordinator [32]byte, f Fence) *Part {
 
 // PartForPeer returns the part that was granted under a fence, if the caller may get data from it. That is true for every
 // seat of an open group, and otherwise for the later seats.
-func (b *State) PartForPeer(caller [32]byte, f Fence) *Part {
-	for _, p := range b.Parts() {
+func (s *State) PartForPeer(caller [32]byte, f Fence) *Part {
+	for _, p := range s.Parts() {
 		if p.Group == nil || FenceOf(p.Group.Seats[p.Group.Seat].Fence) != f {
 			continue
 		}
@@ -34,7 +34,7 @@ func (b *State) PartForPeer(caller [32]byte, f Fence) *Part {
 		if !p.Group.Open {
 			participants = participants[p.Group.Seat+1:]
 		}
-		if slices.ContainsFunc(participants, func(s *internalv1.Seat) bool { return !s.Left && bytes.Equal(s.Node, caller[:]) }) {
+		if slices.ContainsFunc(participants, func(peer *internalv1.Seat) bool { return !peer.Left && bytes.Equal(peer.Node, caller[:]) }) {
 			return p
 		}
 	}
@@ -60,17 +60,17 @@ func (p *Part) currentGroup() *internalv1.Crew {
 }
 
 // canJoinGroup reports whether this worker can take the seat of a grant.
-func (b *State) canJoinGroup(c *internalv1.Crew) bool {
+func (s *State) canJoinGroup(c *internalv1.Crew) bool {
 	most := scheduler.ParticipantsMax
 	if c.Open {
 		most = scheduler.RanksMax
 	}
-	return b.cfg.CanSplit && (b.cfg.CanJoin || !c.Open) && int(c.Seat) < len(c.Seats) && len(c.Seats) <= most
+	return s.cfg.CanSplit && (s.cfg.CanJoin || !c.Open) && int(c.Seat) < len(c.Seats) && len(c.Seats) <= most
 }
 
 // handleRegroup replaces the seats of a part's open group. Seats are never removed or replaced, so any other list is ignored.
-func (b *State) handleRegroup(m *internalv1.Regroup) {
-	p := b.parts[FenceOf(m.Fence)]
+func (s *State) handleRegroup(m *internalv1.Regroup) {
+	p := s.parts[FenceOf(m.Fence)]
 	if p == nil || !p.Group.GetOpen() || p.phase == finished || len(m.Seats) < len(p.Participants()) || len(m.Seats) > scheduler.RanksMax {
 		return
 	}
@@ -80,13 +80,13 @@ func (b *State) handleRegroup(m *internalv1.Regroup) {
 		}
 	}
 	p.participants.Store(&m.Seats)
-	b.emit(Regrouped{p})
+	s.emit(Regrouped{p})
 }
 
 // MarkUnreached records that a participant could not connect to the worker of a seat. The leader hears of it at once.
-func (b *State) MarkUnreached(p *Part, rank uint32) {
+func (s *State) MarkUnreached(p *Part, rank uint32) {
 	if !slices.Contains(p.unreached, rank) {
-		p.unreached, b.heartbeatNow = append(slices.Clip(p.unreached), rank), true
+		p.unreached, s.heartbeatNow = append(slices.Clip(p.unreached), rank), true
 	}
 }
 

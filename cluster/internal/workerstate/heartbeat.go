@@ -28,16 +28,16 @@ type deviceSnapshot struct {
 	queued    []fencedPart
 }
 
-func (b *State) snapshot() *snapshot {
-	s := &snapshot{draining: b.draining, reclaimAt: b.reclaimAt}
-	for _, dev := range b.Devices {
+func (s *State) snapshot() *snapshot {
+	snap := &snapshot{draining: s.draining, reclaimAt: s.reclaimAt}
+	for _, dev := range s.Devices {
 		d := deviceSnapshot{Device: dev}
 		for _, p := range [...]*Part{dev.running, dev.preemptor} {
 			if p == nil || p.abandoned {
 				continue
 			}
 			f := p.fence
-			s.parts = append(s.parts, fencedPart{p, f})
+			snap.parts = append(snap.parts, fencedPart{p, f})
 			if d.runningFence == nil {
 				d.runningFence, d.part = &f, p
 				d.runClock, d.unreached = p.runClock, p.unreached
@@ -49,7 +49,7 @@ func (b *State) snapshot() *snapshot {
 			}
 		}
 		for _, p := range dev.queue {
-			s.parts = append(s.parts, fencedPart{p, p.fence})
+			snap.parts = append(snap.parts, fencedPart{p, p.fence})
 			if p.takesOverStoppedHelper() {
 				d.stopping = dev.running
 			}
@@ -59,9 +59,9 @@ func (b *State) snapshot() *snapshot {
 				d.fed = append(d.fed, p.fence)
 			}
 		}
-		s.devices = append(s.devices, d)
+		snap.devices = append(snap.devices, d)
 	}
-	return s
+	return snap
 }
 
 // fences are the leases that the snapshot announces.

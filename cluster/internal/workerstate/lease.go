@@ -9,18 +9,18 @@ import (
 
 // handleRevoke gives a part up. One that has begun, or whose feed has, goes on if only an unstarted one
 // was meant; the report of a finished one stays until it is taken.
-func (b *State) handleRevoke(m *internalv1.Revoke) {
+func (s *State) handleRevoke(m *internalv1.Revoke) {
 	f := FenceOf(m.Fence)
 	if m.JobEnded {
-		b.emit(JobEnded{f})
+		s.emit(JobEnded{f})
 	}
-	p := b.parts[f]
+	p := s.parts[f]
 	started := p != nil && (p.phase != waiting || m.IfUnstarted && p.isFedOrFeeding())
 	if p != nil && p.phase != finished && !(started && m.IfUnstarted) {
-		b.cfg.Log.Info("part revoked", "fence", f, "started", started, "reason", m.Reason)
-		b.abandon(p)
+		s.cfg.Log.Info("part revoked", "fence", f, "started", started, "reason", m.Reason)
+		s.abandon(p)
 	}
-	b.send(droppedMessage(f, started))
+	s.send(droppedMessage(f, started))
 }
 
 func droppedMessage(f Fence, started bool) *internalv1.WorkerMessage {
@@ -32,19 +32,19 @@ func droppedMessage(f Fence, started bool) *internalv1.WorkerMessage {
 // handleRenewal prolongs the leases that the answer to a heartbeat lists, from when it was sent.
 // Those that it announced and the answer does not list are over; parts granted since are
 // not meant.
-func (b *State) handleRenewal(m *internalv1.Renewal) {
-	a, ok := b.session.ackHeartbeat(m.Heartbeat)
+func (s *State) handleRenewal(m *internalv1.Renewal) {
+	a, ok := s.session.ackHeartbeat(m.Heartbeat)
 	if !ok {
 		return // from an earlier session, or far too late
 	}
-	b.session.handedBack = slices.DeleteFunc(b.session.handedBack, func(f Fence) bool { return !slices.Contains(a.fences, f) })
-	lease := leaseOr(m.LeaseMs, b.session.Lease)
+	s.session.handedBack = slices.DeleteFunc(s.session.handedBack, func(f Fence) bool { return !slices.Contains(a.fences, f) })
+	lease := leaseOr(m.LeaseMs, s.session.Lease)
 	listed := map[Fence]bool{}
 	for _, f := range m.Fences {
 		listed[FenceOf(f)] = true
 	}
 	for _, f := range a.fences {
-		p := b.parts[f]
+		p := s.parts[f]
 		if p == nil || p.phase == finished {
 			continue
 		}
@@ -54,8 +54,8 @@ func (b *State) handleRenewal(m *internalv1.Renewal) {
 			}
 			continue
 		}
-		b.cfg.Log.Info("part abandoned: its lease was not renewed", "fence", f)
-		b.abandon(p)
+		s.cfg.Log.Info("part abandoned: its lease was not renewed", "fence", f)
+		s.abandon(p)
 	}
 }
 
@@ -68,24 +68,24 @@ func leaseOr(ms int64, session time.Duration) time.Duration {
 }
 
 // Lease is the length of a lease in the present session, or 0 without a session.
-func (b *State) Lease() time.Duration {
-	if b.session == nil {
+func (s *State) Lease() time.Duration {
+	if s.session == nil {
 		return 0
 	}
-	return b.session.Lease
+	return s.session.Lease
 }
 
 // handleTaken lets a report go.
-func (b *State) handleTaken(f Fence) {
-	if p := b.parts[f]; p != nil && p.phase == finished {
-		b.abandon(p)
+func (s *State) handleTaken(f Fence) {
+	if p := s.parts[f]; p != nil && p.phase == finished {
+		s.abandon(p)
 	}
 }
 
 // NextDeadline is when the next part must be given up: Expire is due then.
-func (b *State) NextDeadline() (next time.Time, ok bool) {
-	for _, p := range b.parts {
-		if at, ends := b.abandonTime(p); ends && (!ok || at.Before(next)) {
+func (s *State) NextDeadline() (next time.Time, ok bool) {
+	for _, p := range s.parts {
+		if at, ends := s.abandonTime(p); ends && (!ok || at.Before(next)) {
 			next, ok = at, true
 		}
 	}
@@ -97,25 +97,25 @@ func (b *State) NextDeadline() (next time.Time, ok bool) {
 func (p *Part) outlivesLease() bool { return p.phase == running || p.hasWitness() }
 
 // abandonTime is when a part must be given up, for its lease or for a reclaim. ends is false if there is no such time.
-func (b *State) abandonTime(p *Part) (at time.Time, ok bool) {
-	at = b.reclaimAt.Add(-ReclaimMargin)
-	if !p.outlivesLease() && (b.reclaimAt.IsZero() || p.deadline.Before(at)) {
+func (s *State) abandonTime(p *Part) (at time.Time, ok bool) {
+	at = s.reclaimAt.Add(-ReclaimMargin)
+	if !p.outlivesLease() && (s.reclaimAt.IsZero() || p.deadline.Before(at)) {
 		return p.deadline, p.phase != finished
 	}
-	return at, p.phase != finished && !b.reclaimAt.IsZero()
+	return at, p.phase != finished && !s.reclaimAt.IsZero()
 }
 
 // Expire gives up every part whose time is over.
-func (b *State) Expire() {
-	now := b.cfg.Now()
-	for _, p := range b.Parts() {
-		switch at, ends := b.abandonTime(p); {
+func (s *State) Expire() {
+	now := s.cfg.Now()
+	for _, p := range s.Parts() {
+		switch at, ends := s.abandonTime(p); {
 		case !ends || now.Before(at):
 		case p.outlivesLease() || now.Before(p.deadline):
-			b.handBack(p, "the machine is being reclaimed")
+			s.handBack(p, "the machine is being reclaimed")
 		default:
-			b.cfg.Log.Warn("part abandoned: its lease has expired", "fence", p.fence)
-			b.abandon(p)
+			s.cfg.Log.Warn("part abandoned: its lease has expired", "fence", p.fence)
+			s.abandon(p)
 		}
 	}
 }

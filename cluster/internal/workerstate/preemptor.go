@@ -9,9 +9,9 @@ import (
 // and the paused part as running, so that a leader that knows nothing of pauses keeps both.
 
 // admitPreemptor pauses a busy device's part if a part that pre-empts is ready, and the device can hold both.
-func (b *State) admitPreemptor(d *Device) {
+func (s *State) admitPreemptor(d *Device) {
 	pausedPart := d.running
-	if !d.CanPause || pausedPart.abandoned || pausedPart.preempts || pausedPart.Alone || pausedPart.Group != nil && !b.cfg.CanJoin {
+	if !d.CanPause || pausedPart.abandoned || pausedPart.preempts || pausedPart.Alone || pausedPart.Group != nil && !s.cfg.CanJoin {
 		return
 	}
 	usedBytes := max(pausedPart.peakBytes, d.ResidentBytes.Load())
@@ -23,22 +23,22 @@ func (b *State) admitPreemptor(d *Device) {
 	}
 	p := d.queue[at]
 	d.queue = slices.Delete(d.queue, at, at+1)
-	d.preemptor, p.phase, p.startedAt = p, running, b.cfg.Now()
+	d.preemptor, p.phase, p.startedAt = p, running, s.cfg.Now()
 	p.recordWaitSteps()
 	pausedPart.pausedAt = p.startedAt
-	b.cfg.Log.Info("part paused for an urgent part", "fence", pausedPart.fence, "urgent", p.fence)
-	b.emit(Run{Part: p, PausedPart: pausedPart})
+	s.cfg.Log.Info("part paused for an urgent part", "fence", pausedPart.fence, "urgent", p.fence)
+	s.emit(Run{Part: p, PausedPart: pausedPart})
 }
 
 // freeDevice frees the place of a part that has ended. If that was a guest, the paused part continues.
-func (b *State) freeDevice(p *Part) {
+func (s *State) freeDevice(p *Part) {
 	d := p.Device
 	if d.preemptor != p {
 		d.running = nil
 		return
 	}
 	if d.preemptor = nil; d.running != nil {
-		d.running.paused, d.running.pausedAt = d.running.paused+b.cfg.Now().Sub(d.running.pausedAt), time.Time{}
+		d.running.paused, d.running.pausedAt = d.running.paused+s.cfg.Now().Sub(d.running.pausedAt), time.Time{}
 	}
 }
 

@@ -59,17 +59,17 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 }
 
 // OpenSession begins a session.
-func (b *State) OpenSession() *Session {
-	s := &Session{openedAt: b.cfg.Now(), helloParts: b.Parts(), unanswered: map[uint64]sentHeartbeat{}}
+func (s *State) OpenSession() *Session {
+	session := &Session{openedAt: s.cfg.Now(), helloParts: s.Parts(), unanswered: map[uint64]sentHeartbeat{}}
 	h := &internalv1.Hello{
-		Version: b.cfg.Version, Build: b.cfg.Build, CommandVersion: b.cfg.CommandVersion, AggregateSet: b.cfg.AggregateSet,
-		Draining: b.draining, Shares: b.cfg.CanSplit, Grows: b.cfg.CanJoin, FreesWitness: !b.cfg.KeepsWitness, Process: uint64(b.createdAt.UnixNano()),
-		GrowsFrugally: b.cfg.CanJoin, KnownPlans: knownPlans(),
+		Version: s.cfg.Version, Build: s.cfg.Build, CommandVersion: s.cfg.CommandVersion, AggregateSet: s.cfg.AggregateSet,
+		Draining: s.draining, Shares: s.cfg.CanSplit, Grows: s.cfg.CanJoin, FreesWitness: !s.cfg.KeepsWitness, Process: uint64(s.createdAt.UnixNano()),
+		GrowsFrugally: s.cfg.CanJoin, KnownPlans: knownPlans(),
 	}
-	for _, d := range b.Devices {
+	for _, d := range s.Devices {
 		h.Devices = append(h.Devices, d.offer())
 	}
-	for _, p := range s.helloParts {
+	for _, p := range session.helloParts {
 		list := &h.Resident
 		if p.IsHelper() {
 			list = &h.Helping
@@ -80,12 +80,12 @@ func (b *State) OpenSession() *Session {
 			Plan: p.plan,
 		})
 	}
-	s.Hello = &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: h}}
-	return s
+	session.Hello = &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Hello{Hello: h}}
+	return session
 }
 
 // Welcome takes the leader's first message. An error ends the session.
-func (b *State) Welcome(s *Session, first *internalv1.LeaderMessage) error {
+func (s *State) Welcome(session *Session, first *internalv1.LeaderMessage) error {
 	m := first.GetWelcome()
 	if m == nil {
 		return fmt.Errorf("worker: the leader's first message is %T, but must be a welcome", first.GetOf())
@@ -94,17 +94,17 @@ func (b *State) Welcome(s *Session, first *internalv1.LeaderMessage) error {
 	if interval < MinHeartbeat || interval > MaxHeartbeat || lease < interval || lease > MaxLease {
 		return fmt.Errorf("worker: the leader sent an invalid combination of heartbeat interval %s and lease duration %s", interval, lease)
 	}
-	b.cfg.Log.Info("session with the leader", "leader", m.Leader, "term", m.Term)
-	s.HeartbeatInterval, s.Lease, b.session = interval, lease, s
-	b.applyDirectives(m.Directives)
-	for _, p := range b.reports {
-		b.send(reportMessage(p.report))
+	s.cfg.Log.Info("session with the leader", "leader", m.Leader, "term", m.Term)
+	session.HeartbeatInterval, session.Lease, s.session = interval, lease, session
+	s.applyDirectives(m.Directives)
+	for _, p := range s.reports {
+		s.send(reportMessage(p.report))
 	}
 	return nil
 }
 
 // applyDirectives gives up those parts of Hello that the leader does not want kept.
-func (b *State) applyDirectives(directives []*internalv1.Directive) {
+func (s *State) applyDirectives(directives []*internalv1.Directive) {
 	keep := map[Fence]Fence{}
 	for _, d := range directives {
 		if d.Order == internalv1.Order_ORDER_KEEP_COMPUTING {
@@ -112,36 +112,36 @@ func (b *State) applyDirectives(directives []*internalv1.Directive) {
 		}
 	}
 	var kept []*Part
-	for _, p := range b.session.helloParts {
+	for _, p := range s.session.helloParts {
 		switch renewed, ok := keep[p.fence]; {
 		case p.abandoned:
 		case !ok:
-			b.cfg.Log.Info("part abandoned: the leader no longer needs it", "fence", p.fence)
-			b.abandon(p)
+			s.cfg.Log.Info("part abandoned: the leader no longer needs it", "fence", p.fence)
+			s.abandon(p)
 		default: // all leave their old fences before any takes its new one
-			delete(b.parts, p.fence)
-			p.fence, p.deadline = renewed, b.cfg.Now().Add(b.session.Lease)
+			delete(s.parts, p.fence)
+			p.fence, p.deadline = renewed, s.cfg.Now().Add(s.session.Lease)
 			kept = append(kept, p)
 		}
 	}
 	for _, p := range kept {
-		b.changeFence(p, p.fence)
+		s.changeFence(p, p.fence)
 	}
 }
 
 // Receive does what a later message asks. An error ends the session.
-func (b *State) Receive(m Message) error {
+func (s *State) Receive(m Message) error {
 	switch of := m.raw.GetOf().(type) {
 	case *internalv1.LeaderMessage_Grant:
-		b.handleGrant(m)
+		s.handleGrant(m)
 	case *internalv1.LeaderMessage_Revoke:
-		b.handleRevoke(of.Revoke)
+		s.handleRevoke(of.Revoke)
 	case *internalv1.LeaderMessage_Regroup:
-		b.handleRegroup(of.Regroup)
+		s.handleRegroup(of.Regroup)
 	case *internalv1.LeaderMessage_Renewal:
-		b.handleRenewal(of.Renewal)
+		s.handleRenewal(of.Renewal)
 	case *internalv1.LeaderMessage_Taken:
-		b.handleTaken(FenceOf(of.Taken.GetFence()))
+		s.handleTaken(FenceOf(of.Taken.GetFence()))
 	default:
 		return fmt.Errorf("worker: unexpected message %T from the leader", of)
 	}
@@ -150,14 +150,14 @@ func (b *State) Receive(m Message) error {
 
 // SessionEnded ends a session, or an attempt to open one, and says how long to pause before the next.
 // chance is from 0 to 1.
-func (b *State) SessionEnded(jitter float64) time.Duration {
+func (s *State) SessionEnded(jitter float64) time.Duration {
 	// One that ends at once was taken over: by a copy of this node, for instance.
-	if b.session != nil && b.cfg.Now().Sub(b.session.openedAt) > ReconnectDelayMax {
-		b.failedSessions = 0
+	if s.session != nil && s.cfg.Now().Sub(s.session.openedAt) > ReconnectDelayMax {
+		s.failedSessions = 0
 	}
-	d := min(reconnectDelayMin<<min(b.failedSessions, 10), ReconnectDelayMax)
-	b.session = nil
-	b.failedSessions++
+	d := min(reconnectDelayMin<<min(s.failedSessions, 10), ReconnectDelayMax)
+	s.session = nil
+	s.failedSessions++
 	return d/2 + time.Duration(jitter*float64(d/2))
 }
 

@@ -3,9 +3,9 @@ package workerstate
 import "slices"
 
 // linkSiblingSlots tells each slot of a GPU about the others.
-func (b *State) linkSiblingSlots() {
-	for _, d := range b.Devices {
-		for _, e := range b.Devices {
+func (s *State) linkSiblingSlots() {
+	for _, d := range s.Devices {
+		for _, e := range s.Devices {
 			if d != e && d.ShareBytes > 0 && d.Kind == e.Kind {
 				d.Siblings = append(d.Siblings, e)
 			}
@@ -28,7 +28,7 @@ func (p *Part) waitsForGPU() bool {
 
 // SetAside notes whether a device's GPU is set aside, and reports whether that is a change. The next hello then
 // offers the rates of the hardware that proves now.
-func (b *State) SetAside(d *Device, aside bool) (changed bool) {
+func (s *State) SetAside(d *Device, aside bool) (changed bool) {
 	changed, d.gpuSetAside = d.gpuSetAside != aside, aside
 	return changed
 }

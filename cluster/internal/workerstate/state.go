@@ -84,20 +84,20 @@ func (Stop) effect()      {}
 
 // New opens empty books.
 func New(cfg Config) (*State, error) {
-	b := &State{cfg: cfg, parts: map[Fence]*Part{}}
+	s := &State{cfg: cfg, parts: map[Fence]*Part{}}
 	for i, info := range cfg.Devices {
-		if b.device(info.Name) != nil {
+		if s.device(info.Name) != nil {
 			return nil, fmt.Errorf("worker: two devices have the name %q", info.Name)
 		}
-		b.Devices = append(b.Devices, &Device{Info: info, Index: i, Rates: map[string]float64{}, CPUFallbackRates: map[string]float64{}})
+		s.Devices = append(s.Devices, &Device{Info: info, Index: i, Rates: map[string]float64{}, CPUFallbackRates: map[string]float64{}})
 	}
-	b.linkSiblingSlots()
-	b.createdAt = cfg.Now()
-	return b, nil
+	s.linkSiblingSlots()
+	s.createdAt = cfg.Now()
+	return s, nil
 }
 
-func (b *State) device(name string) *Device {
-	for _, d := range b.Devices {
+func (s *State) device(name string) *Device {
+	for _, d := range s.Devices {
 		if d.Name == name {
 			return d
 		}
@@ -106,62 +106,62 @@ func (b *State) device(name string) *Device {
 }
 
 // Effects takes what is to be done, in order. Heartbeats tell of the books as they are then.
-func (b *State) Effects() (list []Effect) {
-	for _, d := range b.Devices {
-		b.startNext(d)
+func (s *State) Effects() (list []Effect) {
+	for _, d := range s.Devices {
+		s.startNext(d)
 	}
-	if b.session != nil {
-		b.session.snapshot.Store(b.snapshot())
-		if b.heartbeatNow {
-			b.session.QueueHeartbeat(b.cfg.Now())
-			b.emit(Send{})
+	if s.session != nil {
+		s.session.snapshot.Store(s.snapshot())
+		if s.heartbeatNow {
+			s.session.QueueHeartbeat(s.cfg.Now())
+			s.emit(Send{})
 		}
 	}
-	list, b.effects, b.heartbeatNow = b.effects, nil, false
+	list, s.effects, s.heartbeatNow = s.effects, nil, false
 	return list
 }
 
-func (b *State) emit(e Effect) { b.effects = append(b.effects, e) }
+func (s *State) emit(e Effect) { s.effects = append(s.effects, e) }
 
 // Parts lists what waits, runs or is finished, by fence.
-func (b *State) Parts() []*Part {
-	return slices.SortedFunc(maps.Values(b.parts), func(p, q *Part) int { return p.fence.Compare(q.fence) })
+func (s *State) Parts() []*Part {
+	return slices.SortedFunc(maps.Values(s.parts), func(p, q *Part) int { return p.fence.Compare(q.fence) })
 }
 
 // Close gives everything up, and takes nothing more.
-func (b *State) Close() {
-	b.draining = true
-	for _, p := range b.Parts() {
-		b.abandon(p)
+func (s *State) Close() {
+	s.draining = true
+	for _, p := range s.Parts() {
+		s.abandon(p)
 	}
 }
 
 // send gives a message to the open session, if there is one.
-func (b *State) send(m *internalv1.WorkerMessage) {
-	if b.session != nil {
-		b.session.enqueue(m)
-		b.emit(Send{})
+func (s *State) send(m *internalv1.WorkerMessage) {
+	if s.session != nil {
+		s.session.enqueue(m)
+		s.emit(Send{})
 	}
 }
 
 // abandon takes a part out of the books and stops what is done for it.
-func (b *State) abandon(p *Part) {
+func (s *State) abandon(p *Part) {
 	if p.abandoned {
 		return
 	}
 	p.abandoned, p.report = true, nil
-	delete(b.parts, p.fence)
+	delete(s.parts, p.fence)
 	same := func(q *Part) bool { return q == p }
 	p.Device.queue = slices.DeleteFunc(p.Device.queue, same)
-	b.reports = slices.DeleteFunc(b.reports, same)
-	b.emit(Stop{p, p.phase == running})
+	s.reports = slices.DeleteFunc(s.reports, same)
+	s.emit(Stop{p, p.phase == running})
 }
 
 // changeFence puts a part under another fence.
-func (b *State) changeFence(p *Part, f Fence) {
-	delete(b.parts, p.fence)
+func (s *State) changeFence(p *Part, f Fence) {
+	delete(s.parts, p.fence)
 	p.fence = f
-	b.parts[f] = p
+	s.parts[f] = p
 	if p.report != nil {
 		p.report = proto.CloneOf(p.report) // the other may be on its way out
 		p.report.Fence = f.Message()
