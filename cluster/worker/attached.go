@@ -66,7 +66,8 @@ func (w *Worker) beginFeed(ctx context.Context, caller identity.NodeID, r feed.R
 	find := func() *part { return w.parts[w.state.FeedablePart(caller, r.Job, workerstate.Fence(r.Fence))] }
 	for p == nil && w.await(ctx, func() bool { return find() != nil }) {
 		w.update(func() {
-			if p = find(); p != nil {
+			p = find()
+			if p != nil {
 				w.state.FeedBegan(p.Part)
 			}
 		})
@@ -107,7 +108,8 @@ func (w *Worker) spoolWitness(p *part, size int64, create func(size int64) (*spo
 
 // endFeed records the result of a feed. The books are locked.
 func (w *Worker) endFeed(p *part, s *spool, err error) {
-	switch p.witness.spool = nil; {
+	p.witness.spool = nil
+	switch {
 	case p.ctx.Err() != nil:
 		s.Close()
 	case err == nil:
@@ -136,19 +138,21 @@ func (w *Worker) failFeed(p *part, err error) {
 func (w *Worker) awaitWitness(p *part) error {
 	for {
 		w.mu.Lock()
-		a, awaits, fence, changed := p.witness, w.state.AwaitsFeed(p.Part), p.Fence(), w.changed
+		witness, fence := p.witness, p.Fence()
+		awaitsFeed := w.state.AwaitsFeed(p.Part)
+		changed := w.changed
 		w.mu.Unlock()
 		switch {
-		case a.complete:
+		case witness.complete:
 			return nil
-		case a.err != nil:
-			return a.err
+		case witness.err != nil:
+			return witness.err
 		case p.ctx.Err() != nil:
 			return p.ctx.Err()
 		case p.IsHelper():
 			w.pullWitness(p)
 			continue
-		case awaits:
+		case awaitsFeed:
 			w.offerFeed(p, fence)
 			continue
 		}
@@ -172,7 +176,8 @@ func (w *Worker) offerFeed(p *part, fence workerstate.Fence) {
 		w.goroutines.Go(func() { w.cfg.Relays.Offer(ctx, terms) })
 	}
 	isOpen := func() bool { return w.state.AwaitsFeed(p.Part) && p.Fence() == fence }
-	if w.await(ctx, func() bool { return !isOpen() }) {
+	offerEnded := w.await(ctx, func() bool { return !isOpen() })
+	if offerEnded {
 		return
 	}
 	w.update(func() {

@@ -55,7 +55,8 @@ func (w *Worker) connectOnce(ctx context.Context, to *internalv1.Seat, request *
 	stop := context.AfterFunc(ctx, l.Close)
 	_ = l.Send(request) // Receive says why not
 	answer, err := l.Receive()
-	if !stop() {
+	closedByContext := !stop()
+	if closedByContext {
 		return nil, nil, ctx.Err()
 	}
 	if err != nil {

@@ -26,7 +26,8 @@ func (w *Worker) watchGPU(d *workerstate.Device) {
 			return
 		}
 		w.update(func() {
-			if w.state.SetAside(d, reason != "") && w.endSession != nil {
+			isChange := w.state.SetAside(d, reason != "")
+			if isChange && w.endSession != nil {
 				w.endSession(errSpeedChanged)
 			}
 		})

@@ -53,7 +53,8 @@ func (s *witnessSender) sendFromDevice(ctx context.Context, c OwnedWitness, size
 			return err
 		}
 		err = s.sendPanelFromDevice(ctx, c, size)
-		if <-s.part.panelLock; err != nil {
+		<-s.part.panelLock
+		if err != nil {
 			return err
 		}
 	}
@@ -76,7 +77,8 @@ func (s *witnessSender) sendPanelFromDevice(ctx context.Context, c OwnedWitness,
 			return fmt.Errorf("the device does not give the witness: %w", err)
 		}
 		err = s.sendPanels(piece)
-		if clear(piece.Data); err != nil {
+		clear(piece.Data)
+		if err != nil {
 			return err
 		}
 		continues = piece.Continues
@@ -101,7 +103,8 @@ func (s *witnessSender) withKeepAlive(ctx context.Context, get func(context.Cont
 		}
 		if failure := s.to.Send(&internalv1.Piece{}); failure != nil {
 			cancel()
-			if <-done; err == nil {
+			<-done
+			if err == nil {
 				undo()
 			}
 			return handover.Piece{}, failure

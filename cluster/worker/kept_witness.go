@@ -34,13 +34,14 @@ func (h heldWitness) release() {
 }
 
 // releaseWitness frees the witness of a part that has ended, unless another part of the job may follow. The books are locked.
-func (w *Worker) releaseWitness(p *part, orphaned bool) {
+func (w *Worker) releaseWitness(p *part, failed bool) {
 	held, complete := p.witness.heldWitness, p.witness.complete
 	p.witness.heldWitness, p.witness.complete = heldWitness{}, false
 	if !complete {
 		return // The goroutine that receives the witness closes it.
 	}
-	if !orphaned || !p.IsHelper() || p.jobEnded || !held.usable() {
+	mayTakeOver := failed && p.IsHelper() && !p.jobEnded
+	if !mayTakeOver || !held.usable() {
 		held.release()
 		return
 	}
@@ -90,7 +91,10 @@ func (w *Worker) adoptKeptWitness(p *part) (adopted bool) {
 	}
 	w.update(func() {
 		kept := w.takeKeptWitness(p.Device)
-		adopted = kept.job == p.Job && kept.usable() && p.Group != nil && p.ctx.Err() == nil && (p.Attached == nil || w.state.AwaitsFeed(p.Part))
+		available := kept.job == p.Job && kept.usable()
+		if available && p.Group != nil && p.ctx.Err() == nil {
+			adopted = p.Attached == nil || w.state.AwaitsFeed(p.Part)
+		}
 		if !adopted {
 			kept.release()
 			if p.NeedsKeptWitness() {
@@ -111,7 +115,8 @@ func (w *Worker) adoptKeptWitness(p *part) (adopted bool) {
 func (w *Worker) awaitRevokedPart(p *part) {
 	w.await(p.ctx, func() bool {
 		for _, earlier := range w.parts {
-			if earlier != p && earlier.Device == p.Device && earlier.Job == p.Job && earlier.ctx.Err() != nil {
+			isPredecessor := earlier != p && earlier.Device == p.Device && earlier.Job == p.Job
+			if isPredecessor && earlier.ctx.Err() != nil {
 				return false
 			}
 		}

@@ -47,7 +47,8 @@ func (f *memoryFile) withContents(use func(contents []byte)) (err error) {
 		return os.ErrClosed
 	}
 	if f.mapped == nil {
-		if f.mapped, err = unix.Mmap(int(f.Fd()), 0, int(f.size), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED); err != nil {
+		f.mapped, err = unix.Mmap(int(f.Fd()), 0, int(f.size), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
+		if err != nil {
 			return os.NewSyscallError("mmap", err)
 		}
 	}

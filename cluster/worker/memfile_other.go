@@ -35,7 +35,8 @@ func newMemoryFile(size int64) (*memoryFile, error) {
 	}
 	defer writable.Close()
 	f := &memoryFile{File: readable, size: size, padding: -size & int64(os.Getpagesize()-1)}
-	if err = writable.Truncate(size + f.padding); err == nil {
+	err = writable.Truncate(size + f.padding)
+	if err == nil {
 		f.mapped, err = unix.Mmap(int(writable.Fd()), 0, int(size), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
 		err = os.NewSyscallError("mmap", err)
 	}
@@ -53,11 +54,13 @@ func newGrowingFile(maxBytes int64) (*memoryFile, error) { return newMemoryFile(
 // createSharedMemory returns two descriptors of a new, empty object that has no name.
 func createSharedMemory() (writable, readable *os.File, err error) {
 	name := "/rpp-" + rand.Text()[:24] // macOS allows 31 bytes.
-	if writable, err = shmOpen(name, unix.O_RDWR|unix.O_CREAT|unix.O_EXCL); err != nil {
+	writable, err = shmOpen(name, unix.O_RDWR|unix.O_CREAT|unix.O_EXCL)
+	if err != nil {
 		return nil, nil, err
 	}
 	readable, err = shmOpen(name, unix.O_RDONLY)
-	if err = errors.Join(err, shmUnlink(name)); err != nil {
+	err = errors.Join(err, shmUnlink(name))
+	if err != nil {
 		writable.Close()
 		readable.Close() // This does nothing for a nil file.
 		return nil, nil, err

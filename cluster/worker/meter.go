@@ -33,7 +33,8 @@ func (m *sendMeter) rate() float64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	slowLink := m.busyTime >= busyTimeMin && m.slowSendCount >= slowSendsMin
-	if m.bytes < meteredBytesMin && !slowLink || m.busyTime <= 0 {
+	sentEnough := m.bytes >= meteredBytesMin || slowLink
+	if !sentEnough || m.busyTime <= 0 {
 		return 0
 	}
 	return float64(m.bytes) / m.busyTime.Seconds()
@@ -50,7 +51,9 @@ func (m *sendMeter) record(calls, bytes int, now time.Time) {
 			m.slowSendCount++
 		}
 	}
-	m.activeSends, m.since, m.bytes = m.activeSends+calls, now, m.bytes+int64(bytes)
+	m.activeSends += calls
+	m.since = now
+	m.bytes += int64(bytes)
 }
 
 // wrap returns a stream whose large pieces are measured.

@@ -49,7 +49,8 @@ func (w *Worker) pull(p *part, rank int, payload internalv1.Cargo, maxBytes int6
 		}
 	}
 	for headStart := stretch.Timeout(workerstate.AnswerTimeout); len(c.ranks) > 0 && p.ctx.Err() == nil; headStart = fallbackDelay {
-		if c.resume(headStart) {
+		complete := c.resume(headStart)
+		if complete {
 			return nil
 		}
 	}

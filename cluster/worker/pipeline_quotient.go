@@ -23,7 +23,8 @@ type quotientRelay struct {
 
 // startQuotientRelay returns the relay of a part, or nil if its group has none. A helper begins to pull at once.
 func (w *Worker) startQuotientRelay(p *part, size int64) Link {
-	if len(p.Group.GetSeats()) < relayParticipantsMin && !p.Group.GetOpen() || p.Group.LogShards == 0 {
+	needsRelay := len(p.Group.GetSeats()) >= relayParticipantsMin || p.Group.GetOpen()
+	if !needsRelay || p.Group.LogShards == 0 {
 		return nil
 	}
 	maxBytes := device.MaxUnreadBytes(size)
@@ -31,9 +32,11 @@ func (w *Worker) startQuotientRelay(p *part, size int64) Link {
 	context.AfterFunc(p.ctx, s.Close)
 	w.update(func() { p.quotient = s })
 	r := &quotientRelay{spool: s, isHelper: p.IsHelper()}
-	if r.ctx, r.cancel = context.WithCancel(p.ctx); r.isHelper {
+	r.ctx, r.cancel = context.WithCancel(p.ctx)
+	if r.isHelper {
 		w.goroutines.Go(func() {
-			if w.pull(p, int(p.Group.Seat)-1, internalv1.Cargo_CARGO_QUOTIENT, maxBytes, s) == nil {
+			err := w.pull(p, int(p.Group.Seat)-1, internalv1.Cargo_CARGO_QUOTIENT, maxBytes, s)
+			if err == nil {
 				s.finish()
 			} else {
 				r.cancel()
@@ -63,7 +66,8 @@ func (r *quotientRelay) Receive() (*internalv1.Piece, error) {
 }
 
 func (r *quotientRelay) Close() {
-	if r.cancel(); !r.isHelper {
+	r.cancel()
+	if !r.isHelper {
 		r.spool.finish()
 	}
 }

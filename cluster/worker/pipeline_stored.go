@@ -44,7 +44,8 @@ func (w *Worker) fetchStoredWitness(p *part, g *internalv1.Grant, in *inputs) (e
 		w.setStoredWitness(p, s)
 		return err
 	}
-	if in.task.Witness = witness; err == nil && p.Group.GetOpen() {
+	in.task.Witness = witness
+	if err == nil && p.Group.GetOpen() {
 		w.shareStoredWitness(p, in)
 	}
 	return err

@@ -60,7 +60,8 @@ func (w *Worker) runSession(ctx context.Context) error {
 	if err != nil {
 		return causeOr(ctx, err)
 	}
-	if w.update(func() { err = w.state.Welcome(s, m) }); err != nil {
+	w.update(func() { err = w.state.Welcome(s, m) })
+	if err != nil {
 		return err
 	}
 	loops.Go(func() {
@@ -77,7 +78,8 @@ func (w *Worker) runSession(ctx context.Context) error {
 			return causeOr(ctx, err)
 		}
 		parsed := w.state.Parse(m)
-		if w.update(func() { err = w.state.Receive(parsed) }); err != nil {
+		w.update(func() { err = w.state.Receive(parsed) })
+		if err != nil {
 			return err
 		}
 	}

@@ -139,7 +139,8 @@ func (g *growingStore) Write(b []byte) (_ int, err error) {
 		return 0, os.ErrClosed
 	}
 	if g.file == nil {
-		if g.file, err = newGrowingFile(g.maxBytes); err != nil {
+		g.file, err = newGrowingFile(g.maxBytes)
+		if err != nil {
 			return 0, fmt.Errorf("memory file: %w%s", err, rusage.LimitHint(err))
 		}
 	}

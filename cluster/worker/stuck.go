@@ -15,7 +15,8 @@ func (w *Worker) watchStuck(d *workerstate.Device, dev StuckReporter) {
 	for {
 		stuck, changed := dev.Stuck()
 		w.update(func() {
-			if w.state.SetStuck(d, stuck) && w.endSession != nil {
+			isChange := w.state.SetStuck(d, stuck)
+			if isChange && w.endSession != nil {
 				w.endSession(errDevicesChanged)
 			}
 		})

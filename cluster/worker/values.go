@@ -90,7 +90,8 @@ func checkPieceSize(piece []byte, valuesBytes uint64, index int) error {
 // abortFeed ends the wait for the traces of a part that cannot be proved.
 func (w *Worker) abortFeed(p *part, cause error) {
 	w.update(func() {
-		if p.Attached != nil && p.ctx.Err() == nil && !p.witness.complete && p.witness.err == nil {
+		witnessPending := !p.witness.complete && p.witness.err == nil
+		if p.Attached != nil && p.ctx.Err() == nil && witnessPending {
 			w.failFeed(p, cause)
 		}
 	})
@@ -112,7 +113,9 @@ func (w *Worker) acquireValues(p *part, pieces fsm.Pieces, size uint64) (*largeV
 	if pieces == "" {
 		return nil, nil
 	}
-	if limit := uint64(p.Device.MemoryBytes); !pieces.Covers(size) || limit > 0 && size > limit {
+	limit := uint64(p.Device.MemoryBytes)
+	tooLarge := limit > 0 && size > limit
+	if !pieces.Covers(size) || tooLarge {
 		return nil, fault.New(fault.CodeField, "grant: %d bytes of preprocessed values do not fit their pieces or the device", size)
 	}
 	if p.KeyKind().Traits().Streamed {

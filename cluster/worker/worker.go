@@ -88,14 +88,21 @@ func New(cfg Config) (*Worker, error) {
 	for _, d := range cfg.Devices {
 		c.Devices = append(c.Devices, d.Info())
 	}
-	b, err := workerstate.New(c)
+	state, err := workerstate.New(c)
 	if err != nil {
 		return nil, err
 	}
-	for _, d := range b.Devices {
+	for _, d := range state.Devices {
 		maps.Copy(d.Rates, cfg.Rates[d.Name])
 	}
-	return &Worker{cfg: cfg, sendReady: make(chan struct{}, 1), state: b, parts: map[*workerstate.Part]*part{}, keptWitnesses: map[*workerstate.Device]keptWitness{}, changed: make(chan struct{})}, nil
+	return &Worker{
+		cfg:           cfg,
+		sendReady:     make(chan struct{}, 1),
+		state:         state,
+		parts:         map[*workerstate.Part]*part{},
+		keptWitnesses: map[*workerstate.Device]keptWitness{},
+		changed:       make(chan struct{}),
+	}, nil
 }
 
 // defaultCostFunc returns a function that predicts the jobs of the built-in families, and the nodes of aggregates.

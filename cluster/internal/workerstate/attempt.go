@@ -41,7 +41,8 @@ func (s *State) startNext(d *Device) {
 		return
 	}
 	d.queue = slices.DeleteFunc(d.queue, func(q *Part) bool { return q == p })
-	d.running, p.phase, p.startedAt = p, running, s.cfg.Now()
+	d.running = p
+	p.phase, p.startedAt = running, s.cfg.Now()
 	p.recordWaitSteps()
 	d.Stage.Store(nil)
 	s.emit(Run{Part: p})
@@ -52,14 +53,18 @@ func (s *State) RunDone(p *Part, result *Result, err error) {
 	p.markWitnessInherited()
 	s.freeDevice(p)
 	r := newReport(result, err)
-	r.Job, r.Fence, r.Epoch, r.Device, r.WallMs = p.Job[:], p.fence.Message(), p.epoch, p.Device.Name, millis(p.elapsed(s.cfg.Now()))
-	if r.Unreached = p.unreached; p.IsHelper() && err == nil {
+	r.Job, r.Fence, r.Epoch, r.Device = p.Job[:], p.fence.Message(), p.epoch, p.Device.Name
+	r.WallMs = millis(p.elapsed(s.cfg.Now()))
+	r.Unreached = p.unreached
+	if p.IsHelper() && err == nil {
 		r.Outcome, r.ProofFile, r.ProofDigest = internalv1.Outcome_OUTCOME_HELPED, nil, nil
 	}
-	if r.LinkBytesPerSecond = p.LinkRate; r.StagesMs == nil {
+	r.LinkBytesPerSecond = p.LinkRate
+	if r.StagesMs == nil {
 		r.StagesMs = map[string]float64{}
 	}
-	r.StagesMs[timeline.Fetch], r.StagesMs[timeline.Wait] = millis(max(p.fetchedAt.Sub(p.grantedAt), 0)), millis(max(p.startedAt.Sub(p.fetchedAt), 0))
+	r.StagesMs[timeline.Fetch] = millis(max(p.fetchedAt.Sub(p.grantedAt), 0))
+	r.StagesMs[timeline.Wait] = millis(max(p.startedAt.Sub(p.fetchedAt), 0))
 	s.logResult(p, r)
 	if p.abandoned {
 		return

@@ -24,7 +24,8 @@ func (s *State) handBack(p *Part, why string) {
 	s.abandon(p)
 	s.send(droppedMessage(p.fence, p.phase != waiting))
 	if p.phase != waiting && s.session != nil { // Only a heartbeat that omits a running part ends its lease.
-		s.session.handedBack, s.heartbeatNow = append(s.session.handedBack, p.fence), true
+		s.session.handedBack = append(s.session.handedBack, p.fence)
+		s.heartbeatNow = true
 	}
 }
 
@@ -47,7 +48,9 @@ func (s *State) Reclaim(at time.Time) {
 		if p == nil || p.abandoned {
 			continue
 		}
-		if now := s.cfg.Now(); now.Add(p.predictedDuration() - p.elapsed(now)).After(at.Add(-ReclaimMargin)) {
+		now := s.cfg.Now()
+		predictedEnd := now.Add(p.predictedDuration() - p.elapsed(now))
+		if predictedEnd.After(at.Add(-ReclaimMargin)) {
 			s.handBack(p, "the machine will be reclaimed before the proof can finish")
 		}
 	}

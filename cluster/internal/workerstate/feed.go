@@ -47,7 +47,9 @@ func (p *Part) isFedOrFeeding() bool { return p.feed == feeding || p.feed == fed
 func (s *State) AwaitsFeed(p *Part) bool {
 	d := p.Device
 	switch {
-	case p.Attached == nil || p.abandoned || p.fetched || p.feed != unfed:
+	case p.Attached == nil || p.abandoned:
+		return false
+	case p.fetched || p.feed != unfed:
 		return false
 	case slices.ContainsFunc(d.queue, (*Part).isFedOrFeeding):
 		return false
@@ -61,7 +63,11 @@ func (s *State) AwaitsFeed(p *Part) bool {
 
 // FeedablePart returns the part that a caller may feed now, or nil.
 func (s *State) FeedablePart(caller, job [32]byte, f Fence) *Part {
-	if p := s.parts[f]; p != nil && p.Job == job && s.AwaitsFeed(p) && slices.Contains(p.Attached.Feeders, caller) {
+	p := s.parts[f]
+	if p == nil || p.Job != job {
+		return nil
+	}
+	if s.AwaitsFeed(p) && slices.Contains(p.Attached.Feeders, caller) {
 		return p
 	}
 	return nil
@@ -79,4 +85,7 @@ func (s *State) FeedFailed(p *Part) { p.feed = feedFailed }
 
 // FeedDone says that a part's witness is complete and has the right digest. The leader hears of it at once,
 // because the tenant's next feed may be waiting for this one.
-func (s *State) FeedDone(p *Part) { p.feed, s.heartbeatNow = fed, true }
+func (s *State) FeedDone(p *Part) {
+	p.feed = fed
+	s.heartbeatNow = true
+}

@@ -53,7 +53,8 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 	// device declines such a job if it does not fit.
 	var cost proving.Cost
 	if kind.Key != jobspec.RegisteredKey {
-		if cost, err = s.cfg.Cost(sp, d.Threads); err != nil {
+		cost, err = s.cfg.Cost(sp, d.Threads)
+		if err != nil {
 			return nil, fault.CodeFamily, err.Error()
 		}
 	}
@@ -78,7 +79,8 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 	}
 	var attached *Attachment
 	if g.Attached {
-		if attached = attachmentOf(g); attached == nil {
+		attached = attachmentOf(g)
+		if attached == nil {
 			return nil, fault.CodeField, "the grant describes its attached traces wrongly"
 		}
 		if d.MemoryBytes > 0 && attached.Bytes > d.MemoryBytes {
@@ -87,21 +89,34 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 		}
 	}
 	return &Part{
-		plan:     g.Plan,
-		Attached: attached, peakBytes: max(cost.PeakBytes, int64(g.PeakBytes)), predictedTime: time.Duration(max(g.PredictedMs, 0)) * time.Millisecond,
-		Job: [32]byte(g.Job), Spec: sp, Device: d, TimeLimit: time.Duration(max(g.TimeLimitMs, 0)) * time.Millisecond,
+		Job:            [32]byte(g.Job),
+		Spec:           sp,
+		Device:         d,
+		TimeLimit:      time.Duration(max(g.TimeLimitMs, 0)) * time.Millisecond,
 		TotalTimeLimit: time.Duration(max(g.TotalTimeLimitMs, 0)) * time.Millisecond,
-		Alone:          g.Alone, preempts: g.Preempts && !g.Alone && g.Crew == nil, Group: g.Crew, cells: cost.Cells, epoch: g.Epoch, fence: FenceOf(g.Fence), grantedAt: s.cfg.Now(),
+		Alone:          g.Alone,
+		Group:          g.Crew,
+		Attached:       attached,
+		plan:           g.Plan,
+		peakBytes:      max(cost.PeakBytes, int64(g.PeakBytes)),
+		predictedTime:  time.Duration(max(g.PredictedMs, 0)) * time.Millisecond,
+		preempts:       g.Preempts && !g.Alone && g.Crew == nil,
+		cells:          cost.Cells,
+		epoch:          g.Epoch,
+		fence:          FenceOf(g.Fence),
+		grantedAt:      s.cfg.Now(),
 	}, "", ""
 }
 
 // checkAggregateNode says why the grant for a node of an aggregate is declined, if it is. An import runs no program,
 // so it may belong to an earlier set.
 func (s *State) checkAggregateNode(sp *spec.Spec, g *internalv1.Grant) (fault.Code, string) {
-	switch kind := jobspec.KindOf(sp); {
+	kind := jobspec.KindOf(sp)
+	wronglySplit := g.Crew != nil && !kind.Splittable
+	switch {
 	case kind.Key == jobspec.CompiledKey && !bytes.Equal(sp.Fingerprint[:], s.cfg.AggregateSet):
 		return fault.CodeAggregateSet, "this worker does not have the programs of the node's set"
-	case len(g.ChildProofs) != len(sp.Children) || g.Crew != nil && !kind.Splittable || g.Attached:
+	case len(g.ChildProofs) != len(sp.Children) || wronglySplit || g.Attached:
 		return fault.CodeField, "the grant for a node must list the proof of each child, and must not be split or attached"
 	}
 	return "", ""

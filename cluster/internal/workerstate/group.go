@@ -61,17 +61,22 @@ func (p *Part) currentGroup() *internalv1.Crew {
 
 // canJoinGroup reports whether this worker can take the seat of a grant.
 func (s *State) canJoinGroup(c *internalv1.Crew) bool {
-	most := scheduler.ParticipantsMax
+	sizeMax := scheduler.ParticipantsMax
 	if c.Open {
-		most = scheduler.RanksMax
+		sizeMax = scheduler.RanksMax
 	}
-	return s.cfg.CanSplit && (s.cfg.CanJoin || !c.Open) && int(c.Seat) < len(c.Seats) && len(c.Seats) <= most
+	supported := s.cfg.CanSplit && (s.cfg.CanJoin || !c.Open)
+	wellFormed := int(c.Seat) < len(c.Seats) && len(c.Seats) <= sizeMax
+	return supported && wellFormed
 }
 
 // handleRegroup replaces the seats of a part's open group. Seats are never removed or replaced, so any other list is ignored.
 func (s *State) handleRegroup(m *internalv1.Regroup) {
 	p := s.parts[FenceOf(m.Fence)]
-	if p == nil || !p.Group.GetOpen() || p.phase == finished || len(m.Seats) < len(p.Participants()) || len(m.Seats) > scheduler.RanksMax {
+	if p == nil || !p.Group.GetOpen() || p.phase == finished {
+		return
+	}
+	if len(m.Seats) < len(p.Participants()) || len(m.Seats) > scheduler.RanksMax {
 		return
 	}
 	for i, participant := range p.Participants() {
@@ -86,7 +91,8 @@ func (s *State) handleRegroup(m *internalv1.Regroup) {
 // MarkUnreached records that a participant could not connect to the worker of a seat. The leader hears of it at once.
 func (s *State) MarkUnreached(p *Part, rank uint32) {
 	if !slices.Contains(p.unreached, rank) {
-		p.unreached, s.heartbeatNow = append(slices.Clip(p.unreached), rank), true
+		p.unreached = append(slices.Clip(p.unreached), rank) // Clip forces a copy, because snapshots share the slice.
+		s.heartbeatNow = true
 	}
 }
 

@@ -15,8 +15,13 @@ func (s *State) handleRevoke(m *internalv1.Revoke) {
 		s.emit(JobEnded{f})
 	}
 	p := s.parts[f]
-	started := p != nil && (p.phase != waiting || m.IfUnstarted && p.isFedOrFeeding())
-	if p != nil && p.phase != finished && !(started && m.IfUnstarted) {
+	if p == nil {
+		s.send(droppedMessage(f, false))
+		return
+	}
+	started := p.phase != waiting || (m.IfUnstarted && p.isFedOrFeeding())
+	exempt := started && m.IfUnstarted
+	if p.phase != finished && !exempt {
 		s.cfg.Log.Info("part revoked", "fence", f, "started", started, "reason", m.Reason)
 		s.abandon(p)
 	}
@@ -33,23 +38,23 @@ func droppedMessage(f Fence, started bool) *internalv1.WorkerMessage {
 // Those that it announced and the answer does not list are over; parts granted since are
 // not meant.
 func (s *State) handleRenewal(m *internalv1.Renewal) {
-	a, ok := s.session.ackHeartbeat(m.Heartbeat)
+	sent, ok := s.session.ackHeartbeat(m.Heartbeat)
 	if !ok {
 		return // from an earlier session, or far too late
 	}
-	s.session.handedBack = slices.DeleteFunc(s.session.handedBack, func(f Fence) bool { return !slices.Contains(a.fences, f) })
+	s.session.handedBack = slices.DeleteFunc(s.session.handedBack, func(f Fence) bool { return !slices.Contains(sent.fences, f) })
 	lease := leaseOr(m.LeaseMs, s.session.Lease)
 	listed := map[Fence]bool{}
 	for _, f := range m.Fences {
 		listed[FenceOf(f)] = true
 	}
-	for _, f := range a.fences {
+	for _, f := range sent.fences {
 		p := s.parts[f]
 		if p == nil || p.phase == finished {
 			continue
 		}
 		if listed[f] {
-			if d := a.sentAt.Add(lease); d.After(p.deadline) {
+			if d := sent.sentAt.Add(lease); d.After(p.deadline) {
 				p.deadline = d
 			}
 			continue

@@ -129,7 +129,8 @@ func (d *Device) nextReady() (next *Part) {
 		switch {
 		case !p.fetched:
 			shortPartPending = shortPartPending || p.Attached == nil && p.predictedTime <= longPartTime
-		case p.Alone && len(d.queue) > 1, shortPartPending && p.predictedTime > longPartTime:
+		case p.Alone && len(d.queue) > 1: // It waits until the other parts have left the queue.
+		case shortPartPending && p.predictedTime > longPartTime: // It would delay the earlier short part.
 		case next == nil || p.preempts && !next.preempts:
 			next = p
 		}

@@ -11,19 +11,25 @@ import (
 // admitPreemptor pauses a busy device's part if a part that pre-empts is ready, and the device can hold both.
 func (s *State) admitPreemptor(d *Device) {
 	pausedPart := d.running
-	if !d.CanPause || pausedPart.abandoned || pausedPart.preempts || pausedPart.Alone || pausedPart.Group != nil && !s.cfg.CanJoin {
+	if !d.CanPause || pausedPart.abandoned {
+		return
+	}
+	unpausableGroup := pausedPart.Group != nil && !s.cfg.CanJoin
+	if pausedPart.preempts || pausedPart.Alone || unpausableGroup {
 		return
 	}
 	usedBytes := max(pausedPart.peakBytes, d.ResidentBytes.Load())
 	at := slices.IndexFunc(d.queue, func(p *Part) bool {
-		return p.preempts && p.fetched && (d.MemoryBytes == 0 || p.peakBytes <= d.MemoryBytes-usedBytes)
+		fits := d.MemoryBytes == 0 || p.peakBytes <= d.MemoryBytes-usedBytes
+		return p.preempts && p.fetched && fits
 	})
 	if at < 0 {
 		return
 	}
 	p := d.queue[at]
 	d.queue = slices.Delete(d.queue, at, at+1)
-	d.preemptor, p.phase, p.startedAt = p, running, s.cfg.Now()
+	d.preemptor = p
+	p.phase, p.startedAt = running, s.cfg.Now()
 	p.recordWaitSteps()
 	pausedPart.pausedAt = p.startedAt
 	s.cfg.Log.Info("part paused for an urgent part", "fence", pausedPart.fence, "urgent", p.fence)
@@ -37,8 +43,10 @@ func (s *State) freeDevice(p *Part) {
 		d.running = nil
 		return
 	}
-	if d.preemptor = nil; d.running != nil {
-		d.running.paused, d.running.pausedAt = d.running.paused+s.cfg.Now().Sub(d.running.pausedAt), time.Time{}
+	d.preemptor = nil
+	if d.running != nil {
+		d.running.paused += s.cfg.Now().Sub(d.running.pausedAt)
+		d.running.pausedAt = time.Time{}
 	}
 }
 

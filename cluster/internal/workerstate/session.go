@@ -42,7 +42,8 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 		Rates: map[string]float64{}, VariantRates: map[string]float64{}, Uuid: d.UUID, SetAside: d.gpuSetAside, Pauses: d.CanPause,
 		CardBytes: uint64(d.GPUMemoryBytes), HostBytes: uint64(d.HostBytes),
 	}
-	if o.Supports = uint64(capability.CPU); scheduler.IsGPU(d.Kind) {
+	o.Supports = uint64(capability.CPU)
+	if scheduler.IsGPU(d.Kind) {
 		o.Supports = uint64(capability.GPU)
 	}
 	if d.stuck {
@@ -91,11 +92,14 @@ func (s *State) Welcome(session *Session, first *internalv1.LeaderMessage) error
 		return fmt.Errorf("worker: the leader's first message is %T, but must be a welcome", first.GetOf())
 	}
 	interval, lease := time.Duration(m.HeartbeatMs)*time.Millisecond, time.Duration(m.LeaseMs)*time.Millisecond
-	if interval < MinHeartbeat || interval > MaxHeartbeat || lease < interval || lease > MaxLease {
+	validInterval := MinHeartbeat <= interval && interval <= MaxHeartbeat
+	validLease := interval <= lease && lease <= MaxLease
+	if !validInterval || !validLease {
 		return fmt.Errorf("worker: the leader sent an invalid combination of heartbeat interval %s and lease duration %s", interval, lease)
 	}
 	s.cfg.Log.Info("session with the leader", "leader", m.Leader, "term", m.Term)
-	session.HeartbeatInterval, session.Lease, s.session = interval, lease, session
+	session.HeartbeatInterval, session.Lease = interval, lease
+	s.session = session
 	s.applyDirectives(m.Directives)
 	for _, p := range s.reports {
 		s.send(reportMessage(p.report))
@@ -171,7 +175,9 @@ func (s *Session) enqueue(m *internalv1.WorkerMessage) {
 func (s *Session) Next() (m *internalv1.WorkerMessage) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if m, s.pendingHeartbeat = s.pendingHeartbeat, nil; m != nil {
+	m = s.pendingHeartbeat
+	s.pendingHeartbeat = nil
+	if m != nil {
 		listQueuedReports(m.GetHeartbeat(), s.queue)
 	} else if len(s.queue) > 0 {
 		m = s.queue[0]

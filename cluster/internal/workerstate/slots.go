@@ -29,7 +29,8 @@ func (p *Part) waitsForGPU() bool {
 // SetAside notes whether a device's GPU is set aside, and reports whether that is a change. The next hello then
 // offers the rates of the hardware that proves now.
 func (s *State) SetAside(d *Device, aside bool) (changed bool) {
-	changed, d.gpuSetAside = d.gpuSetAside != aside, aside
+	changed = d.gpuSetAside != aside
+	d.gpuSetAside = aside
 	return changed
 }
 

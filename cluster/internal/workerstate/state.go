@@ -117,7 +117,9 @@ func (s *State) Effects() (list []Effect) {
 			s.emit(Send{})
 		}
 	}
-	list, s.effects, s.heartbeatNow = s.effects, nil, false
+	list = s.effects
+	s.effects = nil
+	s.heartbeatNow = false
 	return list
 }
 

@@ -47,7 +47,8 @@ func (p *Part) NeedsKeptWitness() bool { return p.inheritsWitness && p.feed == u
 // OtherJobIsReady reports whether the device's running part has been stopped, and another job is ready for the device.
 func (d *Device) OtherJobIsReady() bool {
 	next := d.Next()
-	return d.running != nil && d.running.abandoned && next != nil && next.Job != d.running.Job
+	stopped := d.running != nil && d.running.abandoned
+	return stopped && next != nil && next.Job != d.running.Job
 }
 
 // BlocksOtherPart reports whether the device's running part has been stopped, and holds up another part. That part may still
