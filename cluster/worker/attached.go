@@ -13,20 +13,25 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 )
 
+// The cluster does not store the witness of an attached job. The submitting program (the caller) sends it to the
+// worker, directly or through a voter that acts as a relay. That transfer is a feed. Feed receives it on the
+// connection's goroutine, while the part (the device's work on the job) waits in awaitWitness.
+
 const (
-	// feedStartTimeout is how long a part waits for a feed to begin, once its device has room for the feed.
+	// feedStartTimeout is how long a part waits for a feed to begin, once its device has the memory for it.
 	feedStartTimeout = time.Minute
 	// maxBrokenFeeds is the number of broken connections after which a lease ends.
 	maxBrokenFeeds = 3
 )
 
-// witnessState is the witness that a part can pass on, and the result of an attached part's feeds. Worker.mu guards it.
+// witnessState holds the witness that a part can pass on to other participants of a split proof, and the result of an
+// attached part's feeds. Worker.mu guards it.
 type witnessState struct {
 	heldWitness                   // its spool is set while the witness is arriving, too
 	complete        bool          // the witness has been checked, and its memory file has been sealed
-	fillTime        time.Duration // to fill that file
-	idleTime        time.Duration // the part of that time in which the earlier seats had nothing to send
-	err             error         // why it will not come
+	fillTime        time.Duration // how long it took to fill that file
+	idleTime        time.Duration // the share of fillTime in which the sending participants had nothing to send
+	err             error         // why the witness will not arrive, or nil
 	brokenFeedCount int
 }
 
@@ -59,11 +64,12 @@ func (w *Worker) Feed(ctx context.Context, caller identity.NodeID, c net.Conn) {
 }
 
 // beginFeed returns the part that a request is for, or nil if the caller may not feed it. It waits a
-// moment, because the caller may have heard of the lease before this worker.
+// moment, because the caller may have learnt of the lease before this worker.
 func (w *Worker) beginFeed(ctx context.Context, caller identity.NodeID, r feed.Request) (p *part) {
 	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(grantWait))
 	defer cancel()
 	find := func() *part { return w.parts[w.state.FeedablePart(caller, r.Job, workerstate.Fence(r.Fence))] }
+	// await releases the lock, so another feed may claim the part before update looks it up again.
 	for p == nil && w.await(ctx, func() bool { return find() != nil }) {
 		w.update(func() {
 			p = find()
@@ -75,14 +81,15 @@ func (w *Worker) beginFeed(ctx context.Context, caller identity.NodeID, r feed.R
 	return p
 }
 
-// receiveWitness receives a feed into a new memory file, which nobody can change afterwards.
+// receiveWitness receives a feed into a new memory file, checks it and seals the file.
 func (w *Worker) receiveWitness(c net.Conn, r feed.Request, p *part) (*spool, error) {
 	return w.spoolWitness(p, p.Attached.Bytes, newFileSpool, func(s *spool) error {
 		return feed.Receive(c, r, feed.Witness{Size: p.Attached.Bytes, Digest: p.Spec.Witness}, s, feed.DefaultPace)
 	})
 }
 
-// spoolWitness has fill write and check a part's witness, which the later seats of its group can read meanwhile.
+// spoolWitness creates a spool for a part's witness, and calls fill to write and check the contents. It publishes the
+// spool first, so that other participants can read the witness while it arrives. After an error, the spool is closed.
 func (w *Worker) spoolWitness(p *part, size int64, create func(size int64) (*spool, error), fill func(*spool) error) (*spool, error) {
 	s, err := create(size)
 	if err != nil {
@@ -106,7 +113,8 @@ func (w *Worker) spoolWitness(p *part, size int64, create func(size int64) (*spo
 	return s, nil
 }
 
-// endFeed records the result of a feed. The books are locked.
+// endFeed records the result of a feed. After a broken connection, another feed may begin, up to maxBrokenFeeds in all.
+// Any other error fails the part. The caller must hold w.mu.
 func (w *Worker) endFeed(p *part, s *spool, err error) {
 	p.witness.spool = nil
 	switch {
@@ -128,13 +136,14 @@ func (w *Worker) endFeed(p *part, s *spool, err error) {
 	}
 }
 
-// failFeed ends the wait for a part's witness. The books are locked.
+// failFeed makes awaitWitness return err. The caller must hold w.mu.
 func (w *Worker) failFeed(p *part, err error) {
 	p.witness.err = err
 	w.state.FeedFailed(p.Part)
 }
 
-// awaitWitness returns once an attached part has been fed.
+// awaitWitness waits until an attached part has its witness, or has failed or ended. A helper downloads the witness
+// from its group instead of waiting for a feed.
 func (w *Worker) awaitWitness(p *part) error {
 	for {
 		w.mu.Lock()
@@ -163,8 +172,8 @@ func (w *Worker) awaitWitness(p *part) error {
 	}
 }
 
-// offerFeed tells the relays that a part may be fed under a fence, for as long as that is true. The part
-// fails if no feed begins within feedStartTimeout.
+// offerFeed announces to the relays that a part may be fed under a fence (the ID of its lease), for as long as that is
+// true. The part fails if no feed begins within feedStartTimeout.
 func (w *Worker) offerFeed(p *part, fence workerstate.Fence) {
 	ctx, cancel := context.WithTimeout(p.ctx, feedStartTimeout)
 	defer cancel()

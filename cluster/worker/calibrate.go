@@ -15,12 +15,15 @@ import (
 	"rpp-node/scheduler"
 )
 
+// Before its first session, a worker measures each device's rate in trace cells per second, from which the leader
+// predicts how long jobs take. A family is a kind of built-in circuit, and a variant is one size of it. A GPU that
+// fails is set aside, and its device proves on the CPU instead.
+
 // sampleTimeMax bounds the predicted time of a GPU's larger sample.
 const sampleTimeMax = 10 * time.Second
 
-// calibrate measures each device on the families of which no rate is remembered, all
-// devices at once, as they will work. Of a GPU it measures only the first slot, which has room
-// for every sample.
+// calibrate measures the rates that Config.Rates lacks. It measures all devices at once, because they will also work at
+// once. Of the devices that share a GPU (its slots), it measures only the first, which has the memory for every sample.
 func (w *Worker) calibrate() {
 	var all sync.WaitGroup
 	for _, d := range w.state.Devices {
@@ -79,7 +82,8 @@ func (w *Worker) calibrateGPU(d *workerstate.Device) {
 	})
 }
 
-// measureRate returns cells a second on a sample, 0 if that fails. It also reports whether the device hangs.
+// measureRate returns a device's saved rate for a sample, or else measures it. The rate is 0 if that fails. It also
+// reports whether the device hangs.
 func (w *Worker) measureRate(d *workerstate.Device, sample string) (rate float64, hangs bool) {
 	if rate, known := w.cfg.Rates[d.Name][sample]; known || w.ctx.Err() != nil {
 		return rate, false
@@ -94,9 +98,13 @@ func (w *Worker) measureRate(d *workerstate.Device, sample string) (rate float64
 	return rate, false
 }
 
-// variantRates gives each variant of a family a rate of its own, by time = a + b·cells: a GPU is slow at small
-// proofs and fast at large ones. The line goes through the smallest variant and the largest that is sure to end
-// in time; through the origin if there is none far enough from the first to tell a slope from noise.
+// variantRates estimates a rate for each variant of a family from at most two measurements. A GPU is slow at small
+// proofs and fast at large proofs, so the model is time = a + b·cells. The line goes through the smallest variant and
+// the largest variant that would take at most sampleTimeMax at the smallest variant's rate. That variant must be at
+// least four times as large, so that the slope is not noise. Without such a variant, the line goes through the origin.
+//
+// For example, if 1 million cells take 1 s and 9 million take 3 s, then 5 million are predicted to take 2 s, which is a
+// rate of 2.5 million cells per second.
 func variantRates(f *circuit.Family, measure func(sample string) float64) map[string]float64 {
 	bySize := slices.SortedStableFunc(slices.Values(f.Variants), func(a, b circuit.Variant) int { return cmp.Compare(a.Cells(), b.Cells()) })
 	smallestCells, rate := float64(bySize[0].Cells()), measure(f.Name+"/"+bySize[0].Name)
@@ -116,15 +124,15 @@ func variantRates(f *circuit.Family, measure func(sample string) float64) map[st
 	for _, v := range slices.Concat(f.Variants, f.Former) {
 		cells := float64(v.Cells())
 		rates[f.Name+"/"+v.KeyName()] = cells / (smallestCells/rate + slope*max(cells-smallestCells, 0))
-		if v.Name == f.Default { // for leaders that know no others
+		if v.Name == f.Default { // for leaders that do not know the rates of variants
 			rates[f.Name] = rates[f.Name+"/"+v.KeyName()]
 		}
 	}
 	return rates
 }
 
-// Rates are the devices' cells a second, by device and family, as corrected by what parts
-// took: for Config.Rates of the next start.
+// Rates returns the devices' cells per second, by device and family, as corrected by finished proofs. The result is
+// meant for Config.Rates at the next start.
 func (w *Worker) Rates() map[string]map[string]float64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()

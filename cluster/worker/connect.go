@@ -10,15 +10,18 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 )
 
-// grantWait is how long a stream waits for the grant that it names.
+// grantWait is how long an incoming connection waits for this worker to receive the leader's grant that it refers to.
 const grantWait = workerstate.GrantSkew
 
-// errUnreachable is in the chain of the error of a stream whose worker has not answered.
+// errUnreachable is wrapped in the error of connect if the other worker has not answered.
 var errUnreachable = errors.New("the worker cannot be reached")
 
-// connect opens a stream to the worker of a seat, sends a request, and returns the first answer. The link lasts as long
-// as ctx. A busy worker may miss the timeouts of a handshake, or get its grant late, so connect tries again until the
-// part's peer timeout. A failure that comes at once is final. refused is called whenever the worker answers that it lacks the grant.
+// connect opens a link to the worker of another participant of a split proof, sends a request, and returns the first
+// answer. The link is closed when ctx ends.
+//
+// A busy worker may miss the timeouts of a handshake, or get its grant late, so connect tries again until p.peerTimeout
+// has passed. A try that fails in less than grantWait is final. onNoGrant is called whenever the worker answers that it
+// lacks the grant.
 func (w *Worker) connect(ctx context.Context, p *part, to *internalv1.Seat, request *internalv1.Piece, onNoGrant func()) (Link, *internalv1.Piece, error) {
 	retryCtx, cancel := context.WithTimeout(ctx, p.peerTimeout)
 	defer cancel()
@@ -35,7 +38,7 @@ func (w *Worker) connect(ctx context.Context, p *part, to *internalv1.Seat, requ
 			onNoGrant()
 		}
 		switch {
-		case retryCtx.Err() == nil && w.cfg.Now().Sub(began) >= grantWait:
+		case retryCtx.Err() == nil && w.cfg.Now().Sub(began) >= grantWait: // Try again.
 		case ctx.Err() != nil:
 			return nil, nil, ctx.Err()
 		case refusal != nil:
@@ -53,7 +56,7 @@ func (w *Worker) connectOnce(ctx context.Context, to *internalv1.Seat, request *
 		return nil, nil, err
 	}
 	stop := context.AfterFunc(ctx, l.Close)
-	_ = l.Send(request) // Receive says why not
+	_ = l.Send(request) // If Send fails, Receive returns the cause.
 	answer, err := l.Receive()
 	closedByContext := !stop()
 	if closedByContext {

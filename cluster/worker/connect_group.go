@@ -13,17 +13,23 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// A coordinator calls all its helpers at once, and waits only briefly for their answers. It then begins the proof, and
-// treats a helper that has not answered like any slow helper: the others take its shards, until it answers or the call fails.
+// The devices that compute a split proof form a group, whose participants are numbered by rank. Rank 0 is the
+// coordinator, and the others are helpers. Each has a part (its work on the job) on its own worker. On the wire, a
+// participant is a Seat.
+//
+// The coordinator dials all helpers at once, and waits only briefly for their answers. It then begins the proof, and
+// treats a helper that has not answered like any slow helper: the other participants take its shards, until it answers
+// or the dial fails.
 
-// helperDial is a coordinator's call to one helper. It is also a Link, whose methods wait for the helper's answer.
+// helperDial is a coordinator's attempt to connect to one helper. It is also a Link, whose Send and Receive block until
+// the attempt has ended.
 type helperDial struct {
 	startedAt time.Time
 	cancel    context.CancelFunc
-	done      chan struct{} // closed when link is set
+	done      chan struct{} // closed when the attempt has ended; link may be read only afterwards
 
-	link       Link // nowhere if the call has failed
-	unanswered bool // guarded by Worker.mu; the helper's worker has not answered, and its seat has not left
+	link       Link // closedLink if the attempt has failed
+	unanswered bool // guarded by Worker.mu; the helper has not answered, left or been reported as unreached
 }
 
 func (c *helperDial) Send(m *internalv1.Piece) error {
@@ -38,7 +44,8 @@ func (c *helperDial) Receive() (*internalv1.Piece, error) {
 
 func (c *helperDial) Close() { c.cancel() }
 
-// currentLink returns the link of a call that has succeeded, nil for a call that has failed, and otherwise the call itself.
+// currentLink returns the link if the dial has succeeded, nil if it has failed, and the dial itself while it is
+// pending.
 func (c *helperDial) currentLink() Link {
 	select {
 	case <-c.done:
@@ -51,17 +58,23 @@ func (c *helperDial) currentLink() Link {
 	}
 }
 
-// closedLink keeps the number of a seat that stays empty.
+// closedLink is the placeholder for a helper without a connection, so that the other links keep their indices.
 type closedLink struct{}
 
 func (closedLink) Send(*internalv1.Piece) error        { return io.ErrClosedPipe }
 func (closedLink) Receive() (*internalv1.Piece, error) { return nil, io.EOF }
 func (closedLink) Close()                              {}
 
-// awaitLinksFunc waits for the links of a part, which end with the part. Those that could not be had are nil.
+// awaitLinksFunc waits for a part's links, which are closed when the part ends. A helper gets one link, to its
+// coordinator. A coordinator gets an entry for each initial helper, in the order of their ranks.
 type awaitLinksFunc func() ([]Link, error)
 
-// connectGroup begins to link a part with the others of its group. The books are locked.
+// connectGroup starts to connect a part to its group, in the background. The caller must hold w.mu.
+//
+// A coordinator dials its helpers, and the returned function waits for them until AnswerTimeout has passed. A helper
+// whose dial has failed gets a nil entry, and a helper that is still being dialled gets a link that blocks until it
+// answers, so the proof can start without either. A helper does not dial: its function waits for the coordinator's
+// connection. A part without a group gets no links.
 func (w *Worker) connectGroup(p *part) awaitLinksFunc {
 	if p.IsHelper() {
 		timeout := time.After(p.peerTimeout + stretch.Timeout(workerstate.GrantSkew))
@@ -80,6 +93,7 @@ func (w *Worker) connectGroup(p *part) awaitLinksFunc {
 			case <-answerCtx.Done():
 			}
 		}
+		// Skip rank 0, the coordinator itself.
 		for _, c := range initial[min(len(initial), 1):] {
 			links = append(links, c.currentLink())
 		}
@@ -87,7 +101,7 @@ func (w *Worker) connectGroup(p *part) awaitLinksFunc {
 	}
 }
 
-// awaitCoordinator returns a helper's link to its coordinator.
+// awaitCoordinator waits until ServePeer delivers a helper's link to its coordinator.
 func (p *part) awaitCoordinator(timeout <-chan time.Time) ([]Link, error) {
 	select {
 	case l := <-p.coordinatorLink:
@@ -95,13 +109,15 @@ func (p *part) awaitCoordinator(timeout <-chan time.Time) ([]Link, error) {
 	case <-timeout:
 	case <-p.ctx.Done():
 	}
-	if len(p.coordinatorLink) > 0 { // while the inputs took their time
+	// If fetching the inputs outlasted the timeout, the select may have chosen the timeout although the link was ready.
+	if len(p.coordinatorLink) > 0 {
 		return []Link{<-p.coordinatorLink}, nil
 	}
 	return nil, &device.Error{Outcome: device.Orphaned, Code: fault.CodeNoLease, Reason: "the coordinator did not connect"}
 }
 
-// dialHelper begins to call a seat. The call to the coordinator's own seat, or to a seat that has left, fails at once.
+// dialHelper starts to dial a participant. The dial for the coordinator's own rank, or for a participant that has left,
+// fails at once.
 func (w *Worker) dialHelper(p *part, rank int, to *internalv1.Seat) *helperDial {
 	ctx, cancel := context.WithCancel(p.ctx)
 	c := &helperDial{startedAt: w.cfg.Now(), cancel: cancel, done: make(chan struct{}), link: closedLink{}, unanswered: rank > 0 && !to.Left}
@@ -124,15 +140,16 @@ func (w *Worker) dialHelper(p *part, rank int, to *internalv1.Seat) *helperDial 
 	return c
 }
 
-// reportUnreached tells the leader that a helper's worker does not answer. The books are locked.
+// reportUnreached reports to the leader that a helper's worker does not answer. The caller must hold w.mu.
 func (w *Worker) reportUnreached(p *part, rank int, err error) {
 	p.dials[rank].unanswered = false
 	w.cfg.Log.Warn("a helper cannot be reached", "device", p.Participants()[rank].Device, "error", err)
 	w.state.MarkUnreached(p.Part, uint32(rank))
 }
 
-// reportUnansweredDials is for a coordinator whose part has ended. A proof that is shorter than the peer timeout would otherwise never
-// report a helper that cannot be reached. The books are locked.
+// reportUnansweredDials reports the helpers that have not answered within AnswerTimeout, when a coordinator's run has
+// ended. A proof that is shorter than the peer timeout would otherwise never report a helper that cannot be reached.
+// The caller must hold w.mu.
 func (w *Worker) reportUnansweredDials(p *part) {
 	for rank, c := range p.dials {
 		if c.unanswered && w.cfg.Now().Sub(c.startedAt) >= stretch.Timeout(workerstate.AnswerTimeout) {
@@ -141,7 +158,8 @@ func (w *Worker) reportUnansweredDials(p *part) {
 	}
 }
 
-// regroup calls the new seats of a coordinator's group, and ends the links to the seats that have left. The books are locked.
+// regroup dials the new participants of a coordinator's group, and closes the links to those that have left. The caller
+// must hold w.mu.
 func (w *Worker) regroup(p *part) {
 	participants := p.Participants()
 	for rank, participant := range participants {
@@ -161,6 +179,6 @@ func (w *Worker) regroup(p *part) {
 func (p *part) addJoiner(c *helperDial, participants []*internalv1.Seat, rank int) {
 	<-c.done
 	if l := c.currentLink(); l != nil {
-		p.joins <- Joiner{Link: l, Rank: uint8(rank), Shares: sharesOf(participants)} // There is room for every position.
+		p.joins <- Joiner{Link: l, Rank: uint8(rank), Shares: sharesOf(participants)} // never blocks: buffered for all ranks
 	}
 }

@@ -1,24 +1,25 @@
 // Package worker runs a worker: it receives parts of jobs from the cluster's leader and proves them on its
-// devices (docs/internals/worker.md).
+// devices (docs/internals/worker.md). A part is one device's work on one job.
 //
 // A Worker keeps one session with the current leader, which grants parts over that session. Each part waits
 // in its device's queue while its witness and key are fetched. The part is then proved, and the report is
 // repeated until the leader has accepted it.
 //
-// A worker works on a part only while it holds the lease. It abandons a part whose lease is not renewed in
-// time, so a worker that is cut off from the leader stops by itself. If the session breaks, the worker opens
-// a new session, and the leader says which parts continue and with which fences. A witness is overwritten
-// as soon as its part ends, regardless of the outcome.
+// Each part has a lease, whose ID is its fence. If no leader renews the lease in time, the worker abandons a
+// waiting part. A part that runs, or whose attached witness has arrived, continues until a leader decides about it.
+// If the session breaks, the worker opens a new session, and the leader says which parts continue and with
+// which fences. A witness is overwritten or freed as soon as its part ends, regardless of the outcome, except
+// that a helper in a split proof may keep it briefly for a takeover (kept_witness.go).
 //
-// The witness of an attached job comes from its caller instead (Worker.Feed). It is written to a memory file,
-// which is closed as soon as its part ends.
+// The witness of an attached job comes from the submitting program instead of the cluster (Worker.Feed). It is
+// written to a memory file.
 //
 // Run owns all goroutines, and they have all exited when it returns:
 //
 //	session    one that opens sessions and receives; while a session is open, one that
 //	           sends messages and one that sends heartbeats
 //	leases     one that abandons waiting parts whose lease has expired
-//	devices    one for each running task, and one for each that announces the next task to its device;
+//	devices    one for each running task, and one for each device that announces its next task;
 //	           two more for each device watch whether it is stuck, and whether its GPU is set aside
 //	fetches    one for each part that is waiting for its witness or key, and one more while an
 //	           attached part is offered to the relays

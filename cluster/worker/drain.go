@@ -10,9 +10,9 @@ import (
 
 var errNoLeader = errors.New("no leader has taken the devices' proofs")
 
-// Drain has the worker take no more parts. Parts that wait are handed back; Drain returns
-// when those that run have been reported and the reports taken, or with ctx's error. ctx may allow an hour for a
-// long proof, but the wait for a leader afterwards is short, because the whole cluster may be shutting down.
+// Drain makes the worker decline new work, and hands the work that has not begun back to the leader. It returns when
+// the leader has acknowledged the reports of the remaining work, or with ctx's error. ctx may allow an hour for a long
+// proof, but Drain then waits only workerstate.ReportWait for a leader, because the whole cluster may be shutting down.
 func (w *Worker) Drain(ctx context.Context) error {
 	w.update(w.state.Drain)
 	var noLeader <-chan time.Time
@@ -38,5 +38,6 @@ func (w *Worker) Drain(ctx context.Context) error {
 	}
 }
 
-// Reclaim says that the machine will be gone at that time (a spot instance's notice).
+// Reclaim announces that the machine will be shut down at the given time (a spot instance's notice). The worker drains,
+// and hands back the work that cannot finish in time.
 func (w *Worker) Reclaim(at time.Time) { w.update(func() { w.state.Reclaim(at) }) }

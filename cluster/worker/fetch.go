@@ -16,7 +16,9 @@ import (
 	"rpp-node/prover/container"
 )
 
-// fetchInputs gets what a part is proved from, while earlier parts run.
+// fetchInputs builds the Task of a part (a device's work on one job) from the leader's grant g. It gets the witness,
+// the key, any preprocessed values, and the links to the other participants of a split proof. It runs on its own
+// goroutine while earlier parts are proved. An error is stored in the inputs, and runPart reports it.
 func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinksFunc) {
 	in := &inputs{}
 	adopted := w.adoptKeptWitness(p)
@@ -52,6 +54,7 @@ func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinks
 	}
 	in.err = err
 	w.update(func() {
+		// If the part was removed meanwhile, removePart could not wipe these inputs.
 		if p.ctx.Err() != nil {
 			in.wipe()
 			return
@@ -76,7 +79,8 @@ func (w *Worker) assignRole(p *part, t *Task, links []Link, relay Link) {
 	}
 }
 
-// attachWitness names a part's memory file in its task, or the device's own copy, if the part has either. They remain the part's.
+// attachWitness points a task to the part's complete witness, if that is in a memory file or already in the device. The
+// part remains the owner.
 func (w *Worker) attachWitness(p *part, t *Task) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -90,7 +94,8 @@ func (w *Worker) attachWitness(p *part, t *Task) {
 	}
 }
 
-// fetchWitness returns the witness of a part, checked.
+// fetchWitness takes a part's witness from the grant, or downloads it if the grant does not include it. It checks the
+// size and the digest.
 func (w *Worker) fetchWitness(p *part, g *internalv1.Grant) ([]byte, error) {
 	b := g.Witness
 	g.Witness = nil
@@ -162,7 +167,7 @@ func (w *Worker) fetchKey(p *part, g *internalv1.Grant, t *Task) (err error) {
 	return nil
 }
 
-// timeLimit returns the shorter of the leader's and the worker's limit on the total time of a part. 0 means none.
+// timeLimit returns the shorter of the leader's and the worker's limit on the total time of a part. 0 means no limit.
 func (w *Worker) timeLimit(p *part) time.Duration {
 	var own, forCircuits time.Duration
 	if w.cfg.TimeLimits != nil {

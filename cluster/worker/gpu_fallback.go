@@ -6,6 +6,8 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 )
 
+// A GPU that fails is set aside: its device proves on the CPU until the GPU passes a test (see workerstate.GPUHealth).
+
 // errSpeedChanged ends a session so that the next one offers the speed that a device has now.
 var errSpeedChanged = errors.New("worker: a GPU was set aside, or has returned to service")
 
@@ -17,7 +19,7 @@ func SetAsideReason(d Device) (reason string, changed <-chan struct{}) {
 	return "", nil
 }
 
-// watchGPU tells the leader when a device changes between its GPU and the CPU. The leader learns of a worker's
+// watchGPU informs the leader when a device changes between its GPU and the CPU. The leader learns of a worker's
 // devices only when a session begins, so each change ends the session. All parts continue.
 func (w *Worker) watchGPU(d *workerstate.Device) {
 	for {

@@ -11,7 +11,13 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// initialParticipants returns the seats of a new group, without those at the end that only name the workers of an earlier group.
+// A group is the set of devices that compute one split proof. Its participants are numbered by rank: rank 0 is the
+// coordinator, and the others are helpers. This file translates a group for the device, and accepts connections from
+// other participants; connect_group.go dials them. On the wire, Crew is the group, Crew.Seats lists the participants,
+// Crew.Seat is this worker's rank, and Cargo names a payload to download (the witness or the quotient).
+
+// initialParticipants returns the participants with which a group starts. It omits trailing entries that have left,
+// which only name the workers of an earlier group.
 func initialParticipants(c *internalv1.Crew) []*internalv1.Seat {
 	participants := c.GetSeats()
 	for len(participants) > 1 && participants[len(participants)-1].Left {
@@ -20,6 +26,7 @@ func initialParticipants(c *internalv1.Crew) []*internalv1.Seat {
 	return participants
 }
 
+// sharesOf returns the number of shards that each participant should own.
 func sharesOf(participants []*internalv1.Seat) (shares []uint8) {
 	for _, s := range participants {
 		shares = append(shares, uint8(s.Shards))
@@ -27,7 +34,7 @@ func sharesOf(participants []*internalv1.Seat) (shares []uint8) {
 	return shares
 }
 
-// CutOf is how a group's devices are to divide its proof. c may be nil.
+// CutOf returns how a group's devices divide the proof into shards. c may be nil.
 func CutOf(c *internalv1.Crew) device.Cut {
 	cut := device.Cut{LogShards: uint8(c.GetLogShards()), Accelerated: c.GetAccelerated()}
 	if c.GetSeat() == 0 && (!c.GetResumes() || c.GetOpen()) {
@@ -36,8 +43,9 @@ func CutOf(c *internalv1.Crew) device.Cut {
 	return cut
 }
 
-// roleOf is what a device is told of its crew. A conductor without any helper, and with nothing to go on
-// from, is faster with the whole proof, unless helpers may still join it.
+// roleOf returns a device's role in its group, and its links, with nil entries replaced by closedLink. A coordinator
+// that has no helper and no earlier results to resume makes the whole proof instead, which is faster, unless helpers
+// may still join it.
 func roleOf(c *internalv1.Crew, links []Link) (device.Role, []Link) {
 	role, alone := device.Coordinates, true
 	for i, l := range links {
@@ -60,9 +68,11 @@ func roleOf(c *internalv1.Crew, links []Link) (device.Role, []Link) {
 	return role, links
 }
 
-// ServePeer serves a node whose certificate names it, if a grant of this worker names it as the conductor, or
-// as a later seat that asks for cargo.
-// It sends nothing after it has returned; a Receive that waits must fail then.
+// ServePeer serves a stream from another worker, whose authenticated identity is caller. The first piece names a part
+// (a device's work on a job) of this worker. The stream is either the coordinator's link to that helper, or another
+// participant's download of a payload. The part's grant must list the caller in that role.
+//
+// ServePeer sends nothing after it has returned. The stream's owner must then make a blocked Receive fail.
 func (w *Worker) ServePeer(ctx context.Context, caller [32]byte, stream PieceStream) error {
 	first, err := stream.Receive()
 	if err != nil {
@@ -79,6 +89,7 @@ func (w *Worker) ServePeer(ctx context.Context, caller [32]byte, stream PieceStr
 	l.ctx, l.cancel = context.WithCancel(p.ctx)
 	defer l.cancel()
 	p.coordinatorLink <- l
+	// The first, empty piece answers the coordinator's dial. All sends happen here, so that none can outlast this call.
 	for m := new(internalv1.Piece); ; {
 		if err := stream.Send(m); err != nil {
 			return err
@@ -93,7 +104,8 @@ func (w *Worker) ServePeer(ctx context.Context, caller [32]byte, stream PieceStr
 	}
 }
 
-// awaitRequestedPart waits for the part that the first piece of a stream asks for.
+// awaitRequestedPart returns the part that the first piece of a stream names. It waits up to grantWait, because the
+// caller may have received its grant first. A helper accepts only one link from its coordinator.
 func (w *Worker) awaitRequestedPart(ctx context.Context, caller [32]byte, first *internalv1.Piece) (*part, error) {
 	f, find := workerstate.FenceOf(first.Seat), w.state.HelperPart
 	pulls := first.Cargo != internalv1.Cargo_CARGO_UNSPECIFIED
@@ -117,7 +129,7 @@ func (w *Worker) awaitRequestedPart(ctx context.Context, caller [32]byte, first 
 	return p, nil
 }
 
-// helperLink is a helper's end of a link.
+// helperLink is a helper's end of the link to its coordinator. Send passes each piece to the loop in ServePeer.
 type helperLink struct {
 	PieceStream
 	out    chan *internalv1.Piece

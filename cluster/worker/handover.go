@@ -12,14 +12,17 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// The device of a split or frugal proof takes over a witness that is in a memory file, and the worker keeps no copy.
-// A later seat then gets the witness from that device, in panel order (see package handover).
+// To save memory, the device of a split or frugal (low-memory) proof takes over a witness that is in a memory file, and
+// the worker keeps no copy. If another participant of the proof downloads (pulls) the witness afterwards, the device
+// recovers it one panel at a time. A panel is a few whole columns of a table, so the bytes come in panel order instead
+// of file order (see package handover).
 
-// handoverTimeout is how long a device waits for the pulls that are under way, beyond the time that its own witness took
-// to arrive, without gaps. A pull that takes longer starts again in panel order.
+// handoverTimeout is how long a device waits for the pulls that are under way, in addition to the time that its own
+// witness took to arrive (not counting idle gaps). A pull that takes longer starts again in panel order.
 const handoverTimeout = 2 * time.Second
 
-// handOverWitness gives up a part's memory file for the device, once the later seats have read it or have stopped reading.
+// handOverWitness closes a part's memory file and records that the device owns the witness. It first waits until the
+// pulls from the file have finished, stalled or timed out.
 func (w *Worker) handOverWitness(p *part, c OwnedWitness) {
 	w.mu.Lock()
 	timeout := handoverTimeout + max(p.witness.fillTime-p.witness.idleTime, 0)
@@ -61,8 +64,9 @@ func (s *witnessSender) sendFromDevice(ctx context.Context, c OwnedWitness, size
 	return s.to.Send(&internalv1.Piece{Last: true})
 }
 
-// sendPanelFromDevice sends the rest of one panel. If the device is paused, lost or silent, the error sends the caller to another seat.
-// A device that is only busy cannot answer while it extends a matrix, so only its task's limit on the time without progress ends that wait.
+// sendPanelFromDevice sends the rest of one panel. If the device is paused, lost or silent, it returns an error, and
+// the receiver turns to another participant. A device that is merely busy cannot answer while it extends a matrix, but
+// its Pulses (signs of life) continue, so only its task's limit on the time without progress ends that wait.
 func (s *witnessSender) sendPanelFromDevice(ctx context.Context, c OwnedWitness, size int64) error {
 	for continues := true; continues; {
 		piece, err := s.withKeepAlive(ctx, func(ctx context.Context) (handover.Piece, error) {
@@ -86,7 +90,8 @@ func (s *witnessSender) sendPanelFromDevice(ctx context.Context, c OwnedWitness,
 	return nil
 }
 
-// withKeepAlive calls get, and meanwhile tells the caller that more will come. If that fails although get has succeeded, it calls undo.
+// withKeepAlive calls get, and meanwhile sends empty pieces so that the receiver does not time out. If such a send
+// fails, it cancels get, and calls undo if get has succeeded nevertheless.
 func (s *witnessSender) withKeepAlive(ctx context.Context, get func(context.Context) (handover.Piece, error), undo func()) (piece handover.Piece, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -101,7 +106,8 @@ func (s *witnessSender) withKeepAlive(ctx context.Context, get func(context.Cont
 			return piece, err
 		case <-time.After(keepAliveInterval):
 		}
-		if failure := s.to.Send(&internalv1.Piece{}); failure != nil {
+		failure := s.to.Send(&internalv1.Piece{})
+		if failure != nil {
 			cancel()
 			<-done
 			if err == nil {
@@ -112,7 +118,7 @@ func (s *witnessSender) withKeepAlive(ctx context.Context, get func(context.Cont
 	}
 }
 
-// sendPanels sends the next bytes in panel order, as pieces of whole runs.
+// sendPanels sends the next bytes in panel order, in pieces of whole runs. A run is one row of a panel.
 func (s *witnessSender) sendPanels(p handover.Piece) error {
 	for data := range slices.Chunk(p.Data, int(device.MaxPieceBytes/p.Run*p.Run)) {
 		if err := s.to.Send(&internalv1.Piece{Data: data, Extent: &internalv1.Extent{Offset: p.Offset, Run: p.Run, Stride: p.Stride}}); err != nil {

@@ -16,16 +16,20 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// Leader is whoever leads the cluster now.
+// This file defines what a Worker needs from its node: connections, sources of inputs, and devices. A grant is the
+// leader's message that assigns a part (work on one job) to a device. A split proof is computed by a group of
+// participants: a coordinator and its helpers.
+
+// Leader connects to the cluster's current leader.
 type Leader interface {
 	// Session opens a stream to the leader that is known now; it fails if there is none.
 	// The stream ends with ctx.
 	Session(ctx context.Context) (Stream, error)
 }
 
-// Stream is one session. One goroutine sends, one receives; Close may come from others,
-// more than once, and ends both. Once the leader has ended it, Send returns an io.EOF and
-// Receive the reason.
+// Stream is the connection of one session. One goroutine sends and one receives. Close may be called from any
+// goroutine, more than once, and ends both. Once the leader has ended the stream, Send returns io.EOF and Receive
+// returns the reason.
 type Stream interface {
 	Send(*internalv1.WorkerMessage) error
 	Receive() (*internalv1.LeaderMessage, error)
@@ -34,25 +38,26 @@ type Stream interface {
 
 // Peers are the other workers.
 type Peers interface {
-	// OpenLink opens a link to the worker of a seat, within ctx. It also serves to get cargo from that worker.
+	// OpenLink opens a link to the worker of a participant (a Seat on the wire), within ctx. A link connects a
+	// coordinator to a helper, or downloads the witness or quotient from that worker.
 	OpenLink(ctx context.Context, to *internalv1.Seat) (Link, error)
 }
 
-// PieceStream go between a conductor and a helper. One goroutine sends, one receives.
-// Receive may overwrite the data of the last but one piece that had data and no extent.
+// PieceStream carries messages between two participants of a split proof. One goroutine sends and one receives. Receive
+// reuses buffers: it may overwrite the data of the last but one piece that had data and no extent.
 type PieceStream interface {
 	Send(*internalv1.Piece) error
 	Receive() (*internalv1.Piece, error)
 }
 
-// Link is one end of such a stream. Close may come from any goroutine, more than once; what was sent
-// still goes out, and calls that wait end soon.
+// Link is a PieceStream that can be closed. Close may be called from any goroutine, more than once. Pieces that were
+// sent are still delivered, and blocked calls return soon.
 type Link interface {
 	PieceStream
 	Close()
 }
 
-// Relays are the voters through which a caller can feed attached traces.
+// Relays are the voters through which a submitting program can send attached traces to the worker.
 type Relays interface {
 	// Offer lets the feeders reach Worker.Feed through the relays, and returns when ctx has ended.
 	Offer(ctx context.Context, t feed.Terms)
@@ -69,14 +74,13 @@ type Circuits interface {
 	// Leased returns the body of the definition and the preprocessed values that a grant names,
 	// checked against their digests. The worker only reads them.
 	Leased(ctx context.Context, g *internalv1.Grant) (body, values []byte, err error)
-	// Download returns a piece of large values, which Leased leaves out, checked against its digest.
+	// Download returns one piece of preprocessed values that are too large for Leased, checked against its digest.
 	Download(ctx context.Context, g *internalv1.Grant, piece fsm.Digest) ([]byte, error)
 }
 
 // Witnesses finds the witnesses of granted parts.
 type Witnesses interface {
-	// Fetch returns the witness that a grant names, which is the worker's from then on: it
-	// overwrites it after use.
+	// Fetch returns the witness that a grant names. The worker owns the result, and overwrites it after use.
 	Fetch(ctx context.Context, g *internalv1.Grant) ([]byte, error)
 }
 
@@ -89,24 +93,24 @@ type Children interface {
 // Device proves one task at a time.
 type Device interface {
 	Info() Info
-	// Run proves a task; begin is told at once when the device has it, with no stage, and of
-	// stages that take long, on Run's goroutine. A task that gives
-	// no proof is a *device.Error. If ctx ends, Run gives the attempt up and returns ctx's error
-	// once the device is free; see Task.Needed. Run must not keep the task's witness.
+	// Run proves a task. It calls begin with an empty stage as soon as the device has the task, and then for each long
+	// stage, always on the goroutine that called Run. If the task fails, the error is a *device.Error. If ctx ends, Run
+	// stops the attempt and returns ctx's error once the device is free; see Task.Needed. Run must not keep the task's
+	// witness.
 	Run(ctx context.Context, t *Task, begin func(stage string)) (*Result, error)
-	// Next says what Run will most likely be asked for after the task that runs, nil if that
-	// is no longer known; the device may begin it early. It may be called at any time, from one
-	// goroutine, and keeps the witness no longer than the call.
+	// Next announces the task that will most likely follow the running task, so that the device may begin it early. A
+	// nil task withdraws the announcement. Next may be called at any time, from one goroutine, and must not keep the
+	// witness after it returns.
 	Next(t *Task)
 	// Keep has the device take a task's key into memory, without its witness, if the key fits beside
 	// the keys in Task.ProtectedKeys. It waits for the running task.
 	Keep(ctx context.Context, t *Task) error
-	// Evicted counts, by family, the keys that had to go for others since it was asked last.
+	// Evicted counts, by family, the keys that were evicted for other keys since the last call.
 	Evicted() map[string]int
 	// Calibrate measures cells a second on a sample of a family, or of a family/variant. It has no deadline: a device
 	// that hangs must give up by itself, with the outcome device.TimeLimit.
 	Calibrate(ctx context.Context, family string) (float64, error)
-	// ResidentBytes is the memory that it takes now.
+	// ResidentBytes returns the memory that the device uses now.
 	ResidentBytes() int64
 	Close() error
 }
@@ -126,8 +130,8 @@ type CPUFallback interface {
 // Task is one part to prove.
 type Task struct {
 	Spec      *spec.Spec
-	Key       []byte        // encoded proving key, or the body of a registered circuit's definition; a node has none
-	Witness   []byte        // of a node: its children's proofs, as device.AppendChild writes them
+	Key       []byte        // encoded proving key, or the body of a registered circuit's definition; nil for an aggregate's node
+	Witness   []byte        // for a node of an aggregate, its children's proofs, as device.AppendChild writes them
 	TimeLimit time.Duration // 0 for none
 	// StallLimit limits the time in which the proof does not advance. 0 means none.
 	StallLimit time.Duration
@@ -139,14 +143,15 @@ type Task struct {
 	Exclusive bool
 	// PeakBytes is the task's predicted memory in the measure of Info.MemoryBytes, or 0 if it is unknown.
 	PeakBytes int64
-	// Preempts, for a device whose Info has Pauses, says that another Run is under way. The device pauses that task until
+	// Preempts, for a device whose Info has CanPause, says that another Run is under way. The device pauses that task until
 	// this task has ended, and the pause counts toward neither its time limit nor its usage.
 	Preempts bool
-	// Of a proof that is split: Links lead to the helpers, or to the conductor.
+	// Role, Links and Cut describe a split proof. Links lead from a coordinator to its helpers, or from a helper to its
+	// coordinator. If Cut.Relayed is set, a last link leads to the relay for the quotient.
 	Role  device.Role
 	Links []Link
 	Cut   device.Cut
-	// Joins brings the links to the helpers that join the proof of an open coordinator.
+	// Joins delivers the links to the helpers that join a coordinator's proof while it runs.
 	Joins <-chan Joiner
 	// Progress, if set, is called whenever the device shows that it runs.
 	Progress func(device.Progress)
@@ -156,13 +161,13 @@ type Task struct {
 	KeyProgress func(done, begun uint32)
 	// Steps, if set, gets the contents of each device.Steps, and may keep them.
 	Steps func(*internalv1.PartSteps)
-	// Displaced is closed if the task's context has ended, and nobody waits for the task's results any longer. Until
-	// then, a helper may end its step.
+	// Displaced is closed if the task's context has ended, and no takeover will use the task's results. Until then, a
+	// helper may finish its current step.
 	Displaced <-chan struct{}
 	// Needed is closed if the task's context has ended, and another task waits for the device. From then on, the device
 	// takes about as long to stop the task as a restart would cost. Nil counts as closed.
 	Needed <-chan struct{}
-	// Of a registered circuit: its preprocessed values and their digest, both zero if it has none.
+	// Values and ValuesDigest are a registered circuit's preprocessed values and their digest, or zero if it has none.
 	Values       []byte
 	ValuesDigest [32]byte
 	// KeyKind is the kind of key that the grant's plan names for a registered circuit, or 0 for the implied kind.
@@ -195,8 +200,9 @@ func (t *Task) Helpers() int {
 
 // OwnedWitness is a witness that a device has taken over. Its methods may be called from any goroutine.
 type OwnedWitness interface {
-	// Recover returns the next bytes from a position in panel order on (see package handover), while a task that has
-	// the witness runs. They become the caller's. It fails if the device is paused. Only one call may be under way.
+	// Recover returns the next bytes of the witness from a position in panel order (see package handover), while a task
+	// that has the witness runs. The caller owns the bytes. It fails if the device is paused. Only one call may be
+	// under way.
 	Recover(ctx context.Context, position int64) (handover.Piece, error)
 	// Kept reports whether the last task has ended and left the witness for another task. It does not wait.
 	Kept() bool
@@ -214,7 +220,7 @@ type Joiner struct {
 // MaxDevices bounds the devices of a worker.
 const MaxDevices = workerstate.MaxDevices
 
-// Info is what a device is, Result what it makes.
+// Info describes a device, and Result is the outcome of a successful task.
 type (
 	Info   = workerstate.Info
 	Result = workerstate.Result

@@ -6,13 +6,17 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 )
 
-// keptWitnessTimeout is how long a helper keeps its witness for the coordinator that may follow a lost coordinator.
+// When the coordinator of a split proof is lost, the helpers' parts (their devices' work on the job) end, and the
+// leader grants new parts that take the proof over. A helper therefore keeps its witness for a short time, so that the
+// new part on the same device need not receive it again. Each device keeps at most one witness.
+
+// keptWitnessTimeout is how long a witness is kept for a takeover.
 const keptWitnessTimeout = workerstate.TakeoverWait
 
-// keptWitness is the witness of a helper whose part has ended without a proof.
+// keptWitness is the witness of a helper whose part has failed or was stopped.
 type keptWitness struct {
 	job   [32]byte
-	fence workerstate.Fence // of that part
+	fence workerstate.Fence // the lease ID of that part
 	heldWitness
 }
 
@@ -33,7 +37,8 @@ func (h heldWitness) release() {
 	}
 }
 
-// releaseWitness frees the witness of a part that has ended, unless another part of the job may follow. The books are locked.
+// releaseWitness frees the witness of a part that has ended, or keeps it if a takeover may follow. The caller must hold
+// w.mu.
 func (w *Worker) releaseWitness(p *part, failed bool) {
 	held, complete := p.witness.heldWitness, p.witness.complete
 	p.witness.heldWitness, p.witness.complete = heldWitness{}, false
@@ -62,7 +67,8 @@ func (w *Worker) releaseWitness(p *part, failed bool) {
 	})
 }
 
-// handleJobEnded makes sure that the witness of the part with a fence is not kept. That part may have ended. The books are locked.
+// handleJobEnded makes sure that the witness of the part with fence f is not kept, whether or not that part has already
+// ended. The caller must hold w.mu.
 func (w *Worker) handleJobEnded(f workerstate.Fence) {
 	for _, p := range w.parts {
 		if p.Fence() == f {
@@ -77,14 +83,15 @@ func (w *Worker) handleJobEnded(f workerstate.Fence) {
 	}
 }
 
-// takeKeptWitness removes the witness that is kept for a device, and returns it or the zero value. The books are locked.
+// takeKeptWitness removes the witness that is kept for a device, and returns it or the zero value. The caller must hold
+// w.mu.
 func (w *Worker) takeKeptWitness(d *workerstate.Device) keptWitness {
 	defer delete(w.keptWitnesses, d)
 	return w.keptWitnesses[d]
 }
 
-// adoptKeptWitness gives a new part the witness that is kept for its job, and reports whether there was one. A witness
-// of another job must make room.
+// adoptKeptWitness gives a new part the witness that its device has kept for the same job, and reports whether it did.
+// A kept witness that the part cannot use is freed, because the part needs the memory.
 func (w *Worker) adoptKeptWitness(p *part) (adopted bool) {
 	if p.Group.GetResumes() {
 		w.awaitRevokedPart(p)

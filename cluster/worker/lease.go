@@ -6,7 +6,8 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 )
 
-// watchLeases gives parts up whose deadline has passed.
+// watchLeases calls State.Expire at each deadline, which abandons the work whose lease has run out. It recomputes the
+// next deadline after every change of the state, until the worker stops.
 func (w *Worker) watchLeases() {
 	for w.ctx.Err() == nil {
 		w.mu.Lock()

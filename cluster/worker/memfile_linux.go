@@ -18,7 +18,7 @@ type memoryFile struct {
 	size    int64
 
 	mu     sync.Mutex
-	mapped []byte // guarded by mu; nil until access is called
+	mapped []byte // guarded by mu; nil until withContents is called
 	closed bool   // guarded by mu
 }
 
@@ -39,7 +39,7 @@ func newMemoryFile(size int64) (*memoryFile, error) {
 // newGrowingFile returns a file to which at least so many bytes can be appended. It is only for Write and ReadAt.
 func newGrowingFile(int64) (*memoryFile, error) { return newMemoryFile(0) }
 
-// withContents has use read or write the contents.
+// withContents maps the file if necessary, and calls use, which may read or write the contents but must not keep them.
 func (f *memoryFile) withContents(use func(contents []byte)) (err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

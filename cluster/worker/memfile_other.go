@@ -110,7 +110,8 @@ func (f *memoryFile) ReadAt(b []byte, offset int64) (int, error) {
 	return len(b), nil
 }
 
-// withContents has use read the contents, or write them if the file is not yet sealed.
+// withContents calls use with the contents, which use must not keep. It may write them only if the file is not yet
+// sealed.
 func (f *memoryFile) withContents(use func(contents []byte)) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()

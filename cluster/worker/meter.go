@@ -7,7 +7,7 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
-// meteredBytesMin is how many bytes a part must send before its rate counts. Fewer bytes may all fit into buffers.
+// meteredBytesMin is how many bytes must be sent before the rate counts. Fewer bytes may all fit into buffers.
 const meteredBytesMin = 12 << 20
 
 // On a slow link, the rate counts earlier: after busyTimeMin, if slowSendsMin pieces have each waited for slowSendTime.
@@ -18,17 +18,18 @@ const (
 	slowSendTime = 100 * time.Millisecond
 )
 
-// sendMeter measures how fast a part sends to other workers, over all its links together.
+// sendMeter measures how fast one participant of a split proof sends to other workers, over all its links together. The
+// rate is reported to the leader. Only the time in which at least one Send is under way counts.
 type sendMeter struct {
 	mu            sync.Mutex
 	bytes         int64
 	activeSends   int           // calls under way
-	since         time.Time     // when the first of them began
+	since         time.Time     // when a call last began or ended
 	busyTime      time.Duration // with at least one call under way
 	slowSendCount int           // periods of at least slowSendTime in which no call began or ended
 }
 
-// rate is in bytes a second, or 0 if too little was sent.
+// rate returns bytes per second, or 0 if too little was sent.
 func (m *sendMeter) rate() float64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -6,7 +6,7 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// KeyHolder is a Device that can tell which keys it has in memory.
+// KeyHolder is a Device that can report which proving keys it has in memory.
 type KeyHolder interface {
 	// Keys returns at once, also while a task runs.
 	Keys() KeyStats
@@ -48,7 +48,7 @@ func KeysOf(d Device) (use KeyStats, ok bool) {
 type Activity struct {
 	Job     []byte // nil while the device is idle
 	Stage   string
-	Waiting int
+	Waiting int // the length of its queue
 }
 
 // Activities returns the activity of each device, in the order of Config.Devices.

@@ -11,13 +11,17 @@ import (
 	"rpp-node/scheduler"
 )
 
-// part is what is done for a part of the books.
+// part is one device's work on one job. It adds the goroutines' shared data (context, inputs, connections) to the state
+// machine's workerstate.Part. It exists from the Fetch effect until removePart.
+//
+// In a split proof, the part is one participant of a group: the coordinator or a helper. Other participants may
+// download (pull) the witness and the quotient from it; see pipeline.go.
 type part struct {
 	*workerstate.Part
-	ctx           context.Context // ends when it is given up
+	ctx           context.Context // ends when the part is abandoned or removed
 	cancel        context.CancelFunc
-	deviceStarted bool    // guarded by Worker.mu; its device works on it
-	inputs        *inputs // guarded by Worker.mu; nil until they are here
+	deviceStarted bool    // guarded by Worker.mu; the device has begun the task
+	inputs        *inputs // guarded by Worker.mu; nil until fetchInputs has ended
 
 	peerTimeout time.Duration // how long another worker of its group, or its own device, may be silent
 
@@ -25,9 +29,9 @@ type part struct {
 
 	witness  witnessState
 	quotient *spool    // guarded by Worker.mu; nil unless its group relays the quotient
-	meter    sendMeter // of what it sends to its group
+	meter    sendMeter // measures what the part sends to its group
 
-	activePulls int           // guarded by Worker.mu; the later seats that are reading its witness
+	activePulls int           // guarded by Worker.mu; the number of participants that are reading its witness
 	piecesSent  atomic.Uint64 // grows while they read its memory file
 	panelLock   chan struct{} // holds a token while one of them reads a panel from the device
 	jobEnded    bool          // guarded by Worker.mu; no other part of the job will follow
@@ -35,15 +39,15 @@ type part struct {
 	needed     chan struct{} // see Task.Needed
 	markNeeded func()        // closes that channel, once
 
-	// Of a helper: its link, once.
+	// These fields are for a helper. coordinatorLink delivers the one link from its coordinator.
 	coordinatorLink      chan Link
 	coordinatorConnected bool          // guarded by Worker.mu
 	displaced            chan struct{} // see Task.Displaced
 	markDisplaced        func()        // closes that channel, once
 
-	// Of a coordinator: the helpers that have joined, and the calls by position.
+	// These fields are for a coordinator. joins delivers the helpers that join the running proof.
 	joins chan Joiner
-	dials []*helperDial // guarded by Worker.mu
+	dials []*helperDial // guarded by Worker.mu; indexed by rank
 }
 
 func newPart(ctx context.Context, statePart *workerstate.Part, peerTimeout time.Duration) *part {
@@ -59,17 +63,18 @@ func newPart(ctx context.Context, statePart *workerstate.Part, peerTimeout time.
 	return p
 }
 
-// inputs are what a part is proved from, or why they are not here.
+// inputs holds a part's task, and the error if fetching has failed. The witness is secret, so it is overwritten when
+// the part ends. Device.Next may be reading it at that moment; withTask then overwrites it afterwards.
 type inputs struct {
 	task *Task
 	err  error
 
 	mu    sync.Mutex
-	inUse bool // guarded by mu; a device reads the witness ahead of its turn
-	wiped bool // guarded by mu; nobody else needs it
+	inUse bool // guarded by mu; withTask is reading the witness
+	wiped bool // guarded by mu; wipe has been called
 }
 
-// wipe overwrites the witness, as soon as nobody reads it.
+// wipe overwrites the witness, or leaves that to a withTask that is under way. It does nothing for nil inputs.
 func (in *inputs) wipe() {
 	if in == nil {
 		return
@@ -82,7 +87,7 @@ func (in *inputs) wipe() {
 	}
 }
 
-// withTask has use read the witness, unless it is overwritten already.
+// withTask calls use, and keeps the witness intact meanwhile. It does nothing after wipe.
 func (in *inputs) withTask(use func(*Task)) {
 	in.mu.Lock()
 	in.inUse = !in.wiped
@@ -100,7 +105,8 @@ func (in *inputs) withTask(use func(*Task)) {
 	}
 }
 
-// recordProgress records that the device of a group's part runs. Only the parts of an open group report that to the leader.
+// recordProgress records a sign of life from the device of a group's part. Only the parts of an open group, which
+// helpers can still join, report it to the leader.
 func (w *Worker) recordProgress(p *part, m device.Progress) {
 	p.Pulses.Add(1)
 	if !p.Group.Open {

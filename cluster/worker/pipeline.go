@@ -11,19 +11,25 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// All participants of a split need the attached traces and the quotient, and only the coordinator has them at first.
-// Each helper reads such cargo from the seat before its own, while that seat is still receiving it. So every link
-// carries it once. If a seat fails, the helper continues at an earlier seat.
+// All participants of a split proof need two payloads, the attached traces and the quotient, and only the coordinator
+// (rank 0) has them at first. Each helper downloads (pulls) a payload from the rank before its own, while that
+// participant is still receiving it:
+//
+//	rank 0 --> rank 1 --> rank 2 --> rank 3
+//
+// Every link thus carries the payload once. If a source fails, the helper continues from a lower rank. This file is the
+// sending side, and pipeline_pull.go is the receiving side. On the wire, Cargo names the payload.
 
-// A sender that waits for more cargo says so every keepAliveInterval. A sender that is silent for the peer timeout has failed.
+// keepAliveInterval is how often a sender that waits for more data sends an empty piece. A sender that is silent for
+// the peer timeout counts as failed.
 const keepAliveInterval = 2 * time.Second
 
-// servePull sends the cargo that a later seat of a part's group asks for.
+// servePull sends the payload that another participant requests from p, this worker's part of the proof.
 func (w *Worker) servePull(ctx context.Context, p *part, request *internalv1.Piece, to PieceStream) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(p.ctx, cancel)()
-	if err := to.Send(&internalv1.Piece{}); err != nil { // Without a prompt answer, the caller would ask other seats too.
+	if err := to.Send(&internalv1.Piece{}); err != nil { // Without a prompt answer, the caller would also ask other participants.
 		return err
 	}
 	to = p.meter.wrap(to, w.cfg.Now)

@@ -13,13 +13,18 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// fallbackDelay is the time between the requests to further seats, after a helper's first source has failed or is late.
-// The requests overlap, so that several silent seats cost one timeout.
+// This file is the receiving side of the pipeline in pipeline.go. A helper in a split proof downloads (pulls) a
+// payload, the witness or the quotient, from a participant of lower rank. If that source fails, the helper continues
+// from another source, at the offset that it has reached. Rank 0 is the coordinator. On the wire, Cargo names the
+// payload, and Seats lists the participants.
+
+// fallbackDelay is the time between the requests to further sources, after a helper's first source has failed or is
+// late. The requests overlap, so that several silent sources cost only one timeout.
 const fallbackDelay = 100 * time.Millisecond
 
 var errNoSource = errors.New("no earlier seat is left")
 
-// sourceReply is the result of a request for cargo.
+// sourceReply is the result of a request to one source: its link and first piece, or an error.
 type sourceReply struct {
 	rank  int
 	link  Link
@@ -27,19 +32,19 @@ type sourceReply struct {
 	err   error
 }
 
-// payloadPull is a helper's download of one cargo. One goroutine uses it.
+// payloadPull is a helper's download of one payload. One goroutine uses it.
 type payloadPull struct {
 	worker     *Worker
 	part       *part
-	next       *internalv1.Piece // the cargo, and the offsets that have been reached
+	next       *internalv1.Piece // the next request: the payload, and the offsets that have been reached
 	maxBytes   uint64
 	dst        io.Writer
-	ranks      []int     // the seats that have not failed, the nearest first
-	err        error     // of the seat that has failed last
+	ranks      []int     // the sources that have not failed, the highest rank first
+	err        error     // the error of the source that failed last
 	lastDataAt time.Time // when the last data came, or else when the pull began
 }
 
-// pull writes a cargo of at most so many bytes to dst. It prefers the given seat, and then the seats before that.
+// pull writes a payload of at most maxBytes to dst. It prefers the given rank as its source, and then the lower ranks.
 func (w *Worker) pull(p *part, rank int, payload internalv1.Cargo, maxBytes int64, dst io.Writer) error {
 	c := &payloadPull{worker: w, part: p, next: &internalv1.Piece{Cargo: payload}, maxBytes: uint64(maxBytes), dst: dst, err: errNoSource}
 	c.lastDataAt = w.cfg.Now()
@@ -57,7 +62,7 @@ func (w *Worker) pull(p *part, rank int, payload internalv1.Cargo, maxBytes int6
 	return errors.Join(c.err, p.ctx.Err())
 }
 
-// resume reads from the first seat that answers, and reports whether the cargo is complete.
+// resume reads from the first source that answers, and reports whether the payload is complete.
 func (c *payloadPull) resume(headStart time.Duration) bool {
 	s, closeLink := c.firstToAnswer(headStart)
 	if s == nil {
@@ -71,8 +76,9 @@ func (c *payloadPull) resume(headStart time.Duration) bool {
 	return s.err == nil
 }
 
-// firstToAnswer asks the nearest seat, and after its head start one further seat after another, without ending the
-// earlier requests. It returns nil if all seats fail.
+// firstToAnswer sends a request to the preferred source. After headStart, and then after each fallbackDelay, it adds a
+// request to the next source; a failure adds the next request at once. It returns the first successful reply and
+// cancels the other requests, or returns nil if all sources fail.
 func (c *payloadPull) firstToAnswer(headStart time.Duration) (_ *sourceReply, closeLink context.CancelFunc) {
 	ranks := slices.Clone(c.ranks)
 	results := make(chan *sourceReply, len(ranks))
@@ -103,7 +109,7 @@ func (c *payloadPull) firstToAnswer(headStart time.Duration) (_ *sourceReply, cl
 	return nil, nil
 }
 
-// requestFrom asks a seat for the rest of the cargo. The returned function ends the request and its link.
+// requestFrom asks a source for the rest of the payload. The returned function ends the request and its link.
 func (c *payloadPull) requestFrom(rank int, results chan<- *sourceReply) context.CancelFunc {
 	ctx, cancel := context.WithCancel(c.part.ctx)
 	from := c.part.Group.Seats[rank]
@@ -116,7 +122,7 @@ func (c *payloadPull) requestFrom(rank int, results chan<- *sourceReply) context
 	return cancel
 }
 
-// dropSource gives up a seat that has failed.
+// dropSource removes a source that has failed. If the coordinator is unreachable, it reports that to the leader.
 func (c *payloadPull) dropSource(s *sourceReply) {
 	w, p := c.worker, c.part
 	c.ranks = slices.DeleteFunc(c.ranks, func(rank int) bool { return rank == s.rank })
@@ -146,7 +152,8 @@ func (c *payloadPull) read(s *sourceReply) error {
 	}
 }
 
-// recordDataGap records a long gap before a piece of the witness. Such a gap says nothing about the speed of the links.
+// recordDataGap adds a long gap before a piece of the witness to the part's idle time. Such a gap says nothing about
+// the speed of the links, so handOverWitness does not count it.
 func (c *payloadPull) recordDataGap() {
 	now := c.worker.cfg.Now()
 	if gap := now.Sub(c.lastDataAt); gap >= keepAliveInterval && c.next.Cargo == internalv1.Cargo_CARGO_TRACES {
@@ -155,7 +162,8 @@ func (c *payloadPull) recordDataGap() {
 	c.lastDataAt = now
 }
 
-// storePiece writes a piece of a cargo, and advances the offset of the request in the order of that piece.
+// storePiece writes a piece of a payload to dst, and advances the request's offset. A piece with an extent is in panel
+// order (a few columns at a time, see package handover), which has a separate offset.
 func storePiece(dst io.Writer, m, request *internalv1.Piece, maxBytes uint64) error {
 	if e := m.Extent; e != nil {
 		file, ok := dst.(panelWriter)

@@ -8,6 +8,10 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
+// In a split proof, every helper needs the quotient from the coordinator. Instead of sending it to each helper, the
+// coordinator's device writes it once to a spool, and each helper's worker downloads it from the previous participant
+// (see pipeline.go). The device sees this as one more link, the relay.
+
 // relayParticipantsMin is the size of the smallest group that passes its quotient on. A single helper gets it on its own link.
 // An open group always has a relay, and its coordinator decides whether to use it.
 const relayParticipantsMin = 3
@@ -21,7 +25,8 @@ type quotientRelay struct {
 	cancel   context.CancelFunc
 }
 
-// startQuotientRelay returns the relay of a part, or nil if its group has none. A helper begins to pull at once.
+// startQuotientRelay returns the relay for a participant, or nil if its group has no relay. A helper begins to download
+// at once. size is the size of the quotient in bytes.
 func (w *Worker) startQuotientRelay(p *part, size int64) Link {
 	needsRelay := len(p.Group.GetSeats()) >= relayParticipantsMin || p.Group.GetOpen()
 	if !needsRelay || p.Group.LogShards == 0 {
@@ -40,7 +45,7 @@ func (w *Worker) startQuotientRelay(p *part, size int64) Link {
 				s.finish()
 			} else {
 				r.cancel()
-				s.Close() // the later seats must ask elsewhere
+				s.Close() // This makes the participants that read from this helper turn to another source.
 			}
 		})
 	}

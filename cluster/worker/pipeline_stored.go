@@ -15,7 +15,9 @@ import (
 	"rpp-node/prover/registered"
 )
 
-// A helper that joins a running proof gets a stored witness from the group too, so that growth costs the voters nothing.
+// A stored witness is a witness that the cluster's voters hold. A worker normally downloads it for its part (its
+// device's work on the job). A helper that joins a running split proof pulls it from the other participants instead
+// (see pipeline.go), so that a growing group costs the voters nothing.
 
 // forceGCBytes is the size above which a witness in the Go heap is collected at once. Until the next collection,
 // it would let the heap hold as much other garbage.
@@ -83,11 +85,13 @@ func (w *Worker) storeInFile(p *part, witness []byte) (*spool, error) {
 func wipePages(b []byte) {
 	clear(b)
 	page := os.Getpagesize()
+	// Only whole pages can be given back, so skip to the first page boundary.
 	b = b[min(len(b), int(-uintptr(unsafe.Pointer(unsafe.SliceData(b)))%uintptr(page))):]
 	_ = unix.Madvise(b[:len(b)/page*page], unix.MADV_DONTNEED) // A failure only costs memory.
 }
 
-// storedWitness is a spool's store in the witness of a part's inputs.
+// storedWitness lets a spool read and write a witness in the Go heap. It uses the mutex of the part's inputs, so that a
+// reader never gets bytes that have been wiped.
 type storedWitness struct {
 	in     *inputs
 	bytes  []byte // guarded by in.mu
@@ -121,7 +125,7 @@ func (s *storedWitness) discard() {
 	s.bytes = nil
 }
 
-// shareStoredWitness lets the later seats of the part's group read its stored witness.
+// shareStoredWitness lets the other participants of the part's group read its stored witness.
 func (w *Worker) shareStoredWitness(p *part, in *inputs) {
 	s := &spool{store: &storedWitness{in: in, bytes: in.task.Witness}, size: int64(len(in.task.Witness)), finished: true, changed: make(chan struct{})}
 	w.update(func() { p.witness.spool = s })

@@ -14,9 +14,16 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
+// This file passes the witness between the participants of a split proof (see pipeline.go). A helper downloads (pulls)
+// it from a lower rank into a spool; rank 0 is the coordinator, and Group.Seat is the helper's own rank.
+//
+// The bytes can come in two orders. A worker that has the witness in a spool sends it in file order. Once a device has
+// taken the witness over, it is only available in panel order, a few columns at a time (see package handover).
+
 var errWrongWitness = fault.New(fault.CodeCorrupt, "witness: the traces from the proving group have the wrong digest")
 
-// pullWitness gets an attached helper's witness from its group.
+// pullWitness gets the witness of an attached job from the helper's group. The pull takes the place of a feed, the
+// transfer from the submitting program.
 func (w *Worker) pullWitness(p *part) {
 	w.update(func() { w.state.FeedBegan(p.Part) })
 	s, err := w.pullToFile(p, p.Attached.Bytes)
@@ -34,8 +41,8 @@ func (w *Worker) pullToFile(p *part, size int64) (*spool, error) {
 	return w.pullToSpool(p, size, newFileSpool)
 }
 
-// pullToSpool gets a witness of so many bytes into a new spool. A wrong witness may be the fault of any earlier seat, so
-// the second try asks the coordinator.
+// pullToSpool gets a witness of size bytes into a new spool. A wrong digest may be the fault of any lower rank, so the
+// second try asks the coordinator directly.
 func (w *Worker) pullToSpool(p *part, size int64, create func(size int64) (*spool, error)) (s *spool, err error) {
 	for _, rank := range []int{int(p.Group.Seat) - 1, 0} {
 		s, err = w.spoolWitness(p, size, create, func(s *spool) error { return w.pullChecked(p, rank, size, s) })
@@ -46,7 +53,7 @@ func (w *Worker) pullToSpool(p *part, size int64, create func(size int64) (*spoo
 	return s, err
 }
 
-// pullChecked fills a spool with the witness, beginning at a seat, and checks its digest.
+// pullChecked fills a spool with the witness, from the given rank or a lower rank, and checks its digest.
 func (w *Worker) pullChecked(p *part, rank int, size int64, s *spool) error {
 	sink := feed.NewSink(s)
 	pullErr := w.pull(p, rank, internalv1.Cargo_CARGO_TRACES, size, panelWriter{sink, s})
@@ -54,6 +61,7 @@ func (w *Worker) pullChecked(p *part, rank int, size int64, s *spool) error {
 	if err := cmp.Or(err, pullErr); err != nil {
 		return &device.Error{Outcome: device.Orphaned, Code: fault.CodeNoLease, Reason: "the coordinator did not send the traces: " + err.Error()}
 	}
+	// Pieces in panel order bypass the sink, which hashes only the bytes in file order.
 	if s.scatteredBytes() > 0 {
 		digest, err = s.digest()
 	}
@@ -69,8 +77,9 @@ type panelWriter struct {
 	panels *spool
 }
 
-// witnessSender sends a part's witness to a later seat. It counts what that seat has in each order, and sends
-// whichever order is available. The witness is complete when either count has reached its size.
+// witnessSender sends a part's witness to another participant. It counts the bytes that the receiver has in file order
+// (offset) and in panel order (panelOffset), and sends whichever order is available. The witness is complete when
+// either count has reached its size.
 type witnessSender struct {
 	part                *part
 	to                  PieceStream
@@ -100,7 +109,8 @@ func (w *Worker) serveWitnessPull(ctx context.Context, p *part, request *interna
 			return to.Send(&internalv1.Piece{Last: true})
 		case ctx.Err() != nil:
 			return fmt.Errorf("this worker's part has ended: %w", ctx.Err())
-		case errors.Is(err, os.ErrClosed) && held.spool.isClosed(): // the next feed may succeed, or the device has the witness
+		case errors.Is(err, os.ErrClosed) && held.spool.isClosed():
+			// Look again: the next feed may succeed, or the device has taken the witness over.
 		case errors.Is(err, context.DeadlineExceeded):
 			if err := to.Send(&internalv1.Piece{}); err != nil {
 				return err

@@ -12,7 +12,7 @@ const (
 	Calibrating = "the worker is calibrating its devices"
 )
 
-// NotReadyReason says why the worker can get no work, and is empty while it has a session with the leader.
+// NotReadyReason returns why the worker can get no work, or "" if it is ready.
 func (w *Worker) NotReadyReason() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -6,8 +6,12 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 )
 
-// announceNextTasks tells a device that runs a part of the one after it, so that the device need not wait
-// in between.
+// This file runs parts on devices. A part is one device's work on one job; a helper is a part of a split proof that
+// another device coordinates.
+
+// announceNextTasks announces a device's next task while the current task runs, so that the device is not idle in
+// between. It also signals to a stopped task when other work is waiting for the device (see Task.Displaced and
+// Task.Needed). It runs until the worker stops.
 func (w *Worker) announceNextTasks(d *workerstate.Device) {
 	dev := w.cfg.Devices[d.Index]
 	var announced *inputs
@@ -26,16 +30,16 @@ func (w *Worker) announceNextTasks(d *workerstate.Device) {
 			busy.markNeeded()
 		}
 		if busy != nil && busy.inputs == announced {
-			announced = nil // it was needed
+			announced = nil // The announced task has become the running task.
 		}
 		changed := w.changed
 		w.mu.Unlock()
 		switch {
-		case next == announced || starting:
+		case next == announced || starting: // Nothing has changed, or the device must first get the current task.
 		case next != nil:
 			next.withTask(dev.Next)
 			announced = next
-		default: // it was taken back
+		default: // The announced task is no longer next.
 			dev.Next(nil)
 			announced = nil
 		}
@@ -46,7 +50,9 @@ func (w *Worker) announceNextTasks(d *workerstate.Device) {
 	}
 }
 
-// limitStoppedHelper displaces a helper that has been stopped, as soon as its step is no longer worth waiting for.
+// limitStoppedHelper bounds how long a stopped helper may continue its step. The helper continues because a part that
+// takes the proof over could use its results. The function closes Task.Displaced once that is no longer worth waiting
+// for.
 func (w *Worker) limitStoppedHelper(p *part) {
 	defer p.markDisplaced()
 	select {
@@ -68,7 +74,8 @@ func (w *Worker) limitStoppedHelper(p *part) {
 	}
 }
 
-// runPart runs a part, as a guest if the device's running part is to be paused.
+// runPart runs a part on its device, and passes the result to the state machine. If preemptor is set, the device pauses
+// its running part meanwhile. A part whose inputs could not be fetched fails without reaching the device.
 func (w *Worker) runPart(p *part, preemptor bool) {
 	dev := w.cfg.Devices[p.Device.Index]
 	var result *Result
@@ -83,7 +90,7 @@ func (w *Worker) runPart(p *part, preemptor bool) {
 			w.goroutines.Go(func() { w.limitStoppedHelper(p) })
 		}
 		result, err = dev.Run(p.ctx, p.inputs.task, func(stage string) {
-			if !p.deviceStarted { // written here only
+			if !p.deviceStarted { // Only this goroutine writes the field, so it may read it without the lock.
 				w.update(func() { p.deviceStarted = true })
 			}
 			p.Device.Stage.Store(&stage)

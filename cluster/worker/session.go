@@ -11,10 +11,11 @@ import (
 	"rpp-node/cluster/internal/workerstate"
 )
 
-// errLeaderTimeout ends a session whose leader has said nothing for the length of a lease.
+// errLeaderTimeout ends a session whose leader has not answered Hello in time, or has been silent for the length of a
+// lease.
 var errLeaderTimeout = errors.New("worker: the leader has stopped responding")
 
-// runSessions opens one session after another.
+// runSessions opens one session with the leader after another, with a backoff in between, until the worker stops.
 func (w *Worker) runSessions() {
 	for w.ctx.Err() == nil {
 		err := w.runSession(w.ctx)
@@ -33,7 +34,8 @@ func (w *Worker) runSessions() {
 	}
 }
 
-// runSession runs one session.
+// runSession connects to the leader, exchanges Hello and Welcome, and then processes the leader's messages. Two more
+// goroutines send messages and queue heartbeats. It returns why the session has ended, once both have exited.
 func (w *Worker) runSession(ctx context.Context) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -51,8 +53,8 @@ func (w *Worker) runSession(ctx context.Context) error {
 
 	var s *workerstate.Session
 	w.update(func() { s, w.endSession = w.state.OpenSession(), cancel })
-	// Who does not want this worker may have said so before it took the hello: then Send says
-	// only that the stream is over, and Receive why.
+	// A leader that rejects this worker may end the stream before it reads Hello. Send then returns only io.EOF, and
+	// Receive returns the reason.
 	if err := stream.Send(s.Hello); err != nil && !errors.Is(err, io.EOF) {
 		return causeOr(ctx, err)
 	}
@@ -65,19 +67,19 @@ func (w *Worker) runSession(ctx context.Context) error {
 		return err
 	}
 	loops.Go(func() {
-		if err := w.sendLoop(ctx, s, stream); err != nil && !errors.Is(err, io.EOF) { // Receive knows why it is over
+		if err := w.sendLoop(ctx, s, stream); err != nil && !errors.Is(err, io.EOF) { // After io.EOF, Receive returns the reason.
 			cancel(err)
 		}
 	})
 	loops.Go(func() { w.heartbeatLoop(ctx, s) })
-	defer cancel(nil) // before helpers.Wait
+	defer cancel(nil) // This runs before loops.Wait, and stops both loops.
 	for {
 		silenceTimer.Reset(s.Lease)
 		m, err := stream.Receive()
 		if err != nil {
 			return causeOr(ctx, err)
 		}
-		parsed := w.state.Parse(m)
+		parsed := w.state.Parse(m) // Parsing can be slow, so it happens outside the lock.
 		w.update(func() { err = w.state.Receive(parsed) })
 		if err != nil {
 			return err
@@ -85,7 +87,7 @@ func (w *Worker) runSession(ctx context.Context) error {
 	}
 }
 
-// causeOr is why ctx ended if it has, else err.
+// causeOr returns the cause of ctx if ctx has ended, and otherwise err.
 func causeOr(ctx context.Context, err error) error {
 	if c := context.Cause(ctx); c != nil {
 		return c
@@ -93,7 +95,7 @@ func causeOr(ctx context.Context, err error) error {
 	return err
 }
 
-// heartbeatLoop beats until ctx ends, without the lock of the books.
+// heartbeatLoop queues a heartbeat at each interval until ctx ends. It never takes w.mu, so other work cannot delay it.
 func (w *Worker) heartbeatLoop(ctx context.Context, s *workerstate.Session) {
 	t := time.NewTicker(s.HeartbeatInterval)
 	defer t.Stop()

@@ -10,7 +10,11 @@ import (
 	"rpp-node/cluster/worker/rusage"
 )
 
-// spool holds bytes that others can read while they are written.
+// spool is a buffer with one writer, whose readers can follow the writer while it is still writing. A worker uses it to
+// pass a witness or a quotient on to other workers while it is still receiving it.
+//
+// A spool starts open, and a reader at its end waits for more. After finish, such a reader gets io.EOF. After Close,
+// all reads fail with os.ErrClosed. A witness can also arrive out of file order, in panel order; see spool_panels.go.
 type spool struct {
 	store interface {
 		io.WriteCloser
@@ -57,6 +61,7 @@ func (s *spool) finish() {
 	s.update(0, true)
 }
 
+// update adds written bytes to the size, optionally marks the spool as finished, and wakes the readers.
 func (s *spool) update(written int64, finished bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

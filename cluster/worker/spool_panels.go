@@ -12,8 +12,10 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// A witness can also arrive in panel order (see package handover). Its spool then records where each piece belongs,
-// so that it can pass the pieces on before the witness is complete.
+// A witness can also arrive in panel order: all rows of a table's first few columns, then all rows of the next few
+// columns, and so on (see package handover). A position counts bytes in that order. Each piece consists of equal runs,
+// one for each row, and its extent says where they belong in the file. The spool records the extents, so that it can
+// pass the pieces on before the witness is complete.
 
 // placedPiece is a piece in panel order that a spool has received.
 type placedPiece struct {
@@ -53,8 +55,8 @@ func (s *spool) receivedBytes() int64 {
 	return max(size, s.scatteredBytes())
 }
 
-// gather returns the rest of the piece that contains a position in panel order, which must be less than scattered. The
-// buffer has device.MaxPieceBytes.
+// gather copies the rest of the piece that contains a position into buffer, and returns it. The position must be less
+// than scatteredBytes, and the buffer must have device.MaxPieceBytes.
 func (s *spool) gather(buffer []byte, position int64) (handover.Piece, error) {
 	s.mu.Lock()
 	i := sort.Search(len(s.placed), func(i int) bool { return s.placed[i].end > position })

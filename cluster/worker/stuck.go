@@ -9,8 +9,9 @@ import (
 // errDevicesChanged ends a session so that the next one offers the devices that work now.
 var errDevicesChanged = errors.New("worker: the set of working devices has changed")
 
-// watchStuck fences a device off while it is stuck. The leader learns of a worker's devices only
-// when a session begins, so each change ends the session. Parts on other devices continue.
+// watchStuck takes a device out of service while it is stuck, which means that its process hangs and cannot be killed.
+// The leader learns of a worker's devices only when a session begins, so each change ends the session. The work on
+// other devices continues.
 func (w *Worker) watchStuck(d *workerstate.Device, dev StuckReporter) {
 	for {
 		stuck, changed := dev.Stuck()
@@ -28,7 +29,7 @@ func (w *Worker) watchStuck(d *workerstate.Device, dev StuckReporter) {
 	}
 }
 
-// StuckDevices names the devices that are fenced off because their processes cannot be killed.
+// StuckDevices names the devices that are out of service because their processes cannot be killed.
 func (w *Worker) StuckDevices() (names []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

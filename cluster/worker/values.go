@@ -12,6 +12,9 @@ import (
 	"rpp-node/cluster/fsm"
 )
 
+// A registered (user-defined) circuit can have large preprocessed values, which the cluster stores in pieces. This file
+// downloads them for a part (a device's work on one job), and caches them for later parts while memory allows.
+
 // maxIdleValues bounds the memory files of preprocessed values that no part uses.
 const maxIdleValues = 4
 
@@ -21,13 +24,13 @@ type largeValues struct {
 	pieces fsm.Pieces
 	file   *memoryFile
 
-	downloadLock  chan struct{} // holds a token while a part downloads; that part owns the field below
+	downloadLock  chan struct{} // holds a token while a part downloads; that part owns receivedCount
 	receivedCount int           // pieces; a later part continues the download of a part that has ended
 }
 
 // fetchValues begins to download the large values of a part's circuit, if it has any. The returned function waits for
-// them, and names them in the task. For every part, fetchValues first frees the values for which there is no room.
-// The values of a streamed key get no memory file, because the key's plan has no memory for one.
+// them, and adds them to the task. For every part, fetchValues first evicts the cached values that no longer fit. If
+// the device streams the values straight into its key, they get no memory file, because no memory is planned for one.
 func (w *Worker) fetchValues(p *part, g *internalv1.Grant) (await func(*Task) error) {
 	pieces, size := fsm.Pieces(g.CircuitPieces), g.CircuitValuesBytes
 	v, err := w.acquireValues(p, pieces, size)
@@ -87,7 +90,7 @@ func checkPieceSize(piece []byte, valuesBytes uint64, index int) error {
 	return nil
 }
 
-// abortFeed ends the wait for the traces of a part that cannot be proved.
+// abortFeed fails a part that is still waiting for attached traces, because it could not be proved even with them.
 func (w *Worker) abortFeed(p *part, cause error) {
 	w.update(func() {
 		witnessPending := !p.witness.complete && p.witness.err == nil
@@ -135,7 +138,8 @@ func (w *Worker) acquireValues(p *part, pieces fsm.Pieces, size uint64) (*largeV
 	return p.values, nil
 }
 
-// trimValues frees the unused values that do not fit the devices' memory beside the present parts. The books are locked.
+// trimValues frees the unused values that do not fit the devices' memory beside the present parts, or that exceed
+// maxIdleValues. The caller must hold w.mu.
 func (w *Worker) trimValues() {
 	if len(w.values) == 0 {
 		return
@@ -160,13 +164,13 @@ func (w *Worker) trimValues() {
 	})
 }
 
-// unreservedBytes is the memory of the devices that no part may need. The needs of a device's parts add up, because a waiting
-// part holds its inputs, and a guest runs beside a paused part. The books are locked.
+// unreservedBytes returns the memory of the devices that no part may need. The needs of a device's parts add up,
+// because a waiting part holds its inputs, and an urgent part runs beside a paused part. The caller must hold w.mu.
 func (w *Worker) unreservedBytes() (unreserved int64) {
 	needs := make([]int64, len(w.state.Devices))
 	for p := range w.parts {
 		need := min(p.PeakBytes(), p.Device.MemoryBytes)
-		if p.Group != nil { // A seat can take over the shards of other seats.
+		if p.Group != nil { // A participant of a split proof can take over the shards of other participants.
 			need = p.Device.MemoryBytes
 		}
 		needs[p.Device.Index] += need

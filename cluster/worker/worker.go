@@ -18,12 +18,13 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// Config is what a worker is made of.
+// Config holds a worker's settings and dependencies.
 type Config struct {
 	Version, Build string
 	// CommandVersion is the newest version of the log's commands that this release knows.
 	CommandVersion uint32
-	// AggregateSet is the ID of the set whose nodes it proves. If it is empty, Children may be nil.
+	// AggregateSet is the ID of the set of aggregation programs that the worker has. If it is empty, Children may be
+	// nil.
 	AggregateSet []byte
 
 	Leader    Leader
@@ -31,17 +32,16 @@ type Config struct {
 	Circuits  Circuits
 	Witnesses Witnesses
 	Children  Children
-	Peers     Peers  // nil: it gets whole jobs only
-	Relays    Relays // nil: attached traces reach it only directly
+	Peers     Peers  // if nil, the worker takes no part in split proofs
+	Relays    Relays // if nil, callers can send attached traces only directly
 	// Devices are closed when Run returns.
 	Devices []Device
-	// TimeLimits returns the present bounds on each part of a user's circuit and on every other part, which apply
-	// whatever the leader allows. A nil function or a 0 leaves it to the leader.
+	// TimeLimits returns the worker's current time limits for a part of a built-in circuit and of a user's circuit.
+	// They apply even if the leader allows more. With a nil function or a 0, only the leader's limit applies.
 	TimeLimits func() (builtIn, circuit time.Duration)
 
-	// Families are measured on each device before the first session, but for those of
-	// which Rates remembers a figure (cells a second, by device and family; see
-	// Worker.Rates).
+	// Families lists the circuit families on which each CPU device is calibrated before the first session. A family is
+	// skipped if Rates has a saved rate for it (cells per second, by device and family; see Worker.Rates).
 	Families []string
 	Rates    map[string]map[string]float64
 
@@ -50,30 +50,33 @@ type Config struct {
 
 	Log *slog.Logger
 	Now func() time.Time
-	// Jitter gives numbers from 0 to 1, for pauses.
+	// Jitter returns random numbers from 0 to 1, for the backoff between sessions.
 	Jitter func() float64
 }
 
-// Worker proves parts for the leader.
+// Worker proves parts for the leader. A part is one device's work on one job.
+//
+// The decisions are made by state, a state machine without I/O. Every change to it goes through update, which performs
+// the resulting effects and wakes all goroutines that wait in await. mu is never held during a blocking call.
 type Worker struct {
 	cfg       Config
 	sendReady chan struct{} // holds a token if the session may have something to send
 
-	mu            sync.Mutex
+	mu            sync.Mutex // guards the fields from here to endSession
 	state         *workerstate.State
 	parts         map[*workerstate.Part]*part         // waiting or running
-	keptWitnesses map[*workerstate.Device]keptWitness // guarded by mu
-	values        []*largeValues                      // guarded by mu; the most recently used come first
-	changed       chan struct{}
+	keptWitnesses map[*workerstate.Device]keptWitness // at most one for each device
+	values        []*largeValues                      // cached preprocessed values; the most recently used come first
+	changed       chan struct{}                       // closed and replaced by every update
 
-	calibrated bool                    // guarded by mu
-	endSession context.CancelCauseFunc // guarded by mu; of the latest session, nil before the first
+	calibrated bool
+	endSession context.CancelCauseFunc // ends the latest session; nil before the first
 
 	ctx        context.Context // of Run
 	goroutines sync.WaitGroup  // goroutines of Run
 }
 
-// New makes a worker. Run sets it going.
+// New returns a worker, which does nothing until Run is called.
 func New(cfg Config) (*Worker, error) {
 	if len(cfg.Devices) == 0 || len(cfg.Devices) > workerstate.MaxDevices {
 		return nil, fmt.Errorf("worker: got %d devices, but expected 1 to %d", len(cfg.Devices), workerstate.MaxDevices)
@@ -116,8 +119,7 @@ func defaultCostFunc() func(*spec.Spec, int) (proving.Cost, error) {
 	}
 }
 
-// Run works until ctx ends, then gives up what it has and closes the devices. It is
-// called once.
+// Run works until ctx ends, then abandons all parts and closes the devices. It must be called only once.
 func (w *Worker) Run(ctx context.Context) error {
 	w.ctx = ctx
 	for _, d := range w.state.Devices {
@@ -136,7 +138,7 @@ func (w *Worker) Run(ctx context.Context) error {
 	<-ctx.Done()
 	w.update(w.state.Close)
 	errs := make([]error, len(w.cfg.Devices))
-	for i, d := range w.cfg.Devices { // All at once, because one that is stuck takes seconds.
+	for i, d := range w.cfg.Devices { // In parallel, because closing a stuck device takes seconds.
 		w.goroutines.Go(func() { errs[i] = d.Close() })
 	}
 	w.goroutines.Wait()
@@ -144,7 +146,8 @@ func (w *Worker) Run(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// update changes the books, and does what follows. change must not wait for anything.
+// update calls change with w.mu held, performs the effects that the state machine then asks for, and wakes the waiting
+// goroutines. change must not block.
 func (w *Worker) update(change func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -156,8 +159,8 @@ func (w *Worker) update(change func()) {
 	w.changed = make(chan struct{})
 }
 
-// await waits until a condition is true, and reports false if ctx ends first. The books are locked while the condition is
-// evaluated, which happens at once and after each update.
+// await waits until a condition is true, and reports false if ctx ends first. It evaluates the condition with w.mu
+// held, at once and after each update.
 func (w *Worker) await(ctx context.Context, condition func() bool) bool {
 	for {
 		w.mu.Lock()
@@ -174,7 +177,7 @@ func (w *Worker) await(ctx context.Context, condition func() bool) bool {
 	}
 }
 
-// perform begins what the books ask for. They are locked.
+// perform starts the action for an effect, without blocking. The caller must hold w.mu.
 func (w *Worker) perform(e workerstate.Effect) {
 	switch e := e.(type) {
 	case workerstate.Send:
@@ -195,14 +198,14 @@ func (w *Worker) perform(e workerstate.Effect) {
 		w.goroutines.Go(func() { w.runPart(p, e.PausedPart != nil) })
 	case workerstate.Stop:
 		if p := w.parts[e.Part]; e.Running {
-			p.cancel() // its device still reads the witness
+			p.cancel() // The device still reads the witness, so runPart removes the part later.
 		} else if p != nil {
 			w.removePart(p, false)
 		}
 	}
 }
 
-// removePart ends a part that does not run, with or without success. The books are locked.
+// removePart cancels a part that is not on its device, and wipes or releases its witness. The caller must hold w.mu.
 func (w *Worker) removePart(p *part, succeeded bool) {
 	p.cancel()
 	p.inputs.wipe()

@@ -14,20 +14,24 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// Result is a proof.
+// This file takes a part (one device's work on one job) from its fetched inputs through its run to its report.
+
+// Result is the outcome of a successful run.
 type Result struct {
 	ProofFile []byte
 	Usage     device.Usage
-	Paused    time.Duration // for guests; Usage.Wall leaves it out
+	Paused    time.Duration // how long more urgent parts paused the run; not included in Usage.Wall
 }
 
-// FetchDone says that a part's inputs are here, or will not come.
+// FetchDone records that a part's inputs have arrived, or that fetching them has failed. In both cases the part becomes
+// ready to run; the owner reports a failure through RunDone.
 func (s *State) FetchDone(p *Part) {
 	p.fetched, p.fetchedAt = true, s.cfg.Now()
 	p.recordWaitSteps()
 }
 
-// startNext has a free device run its next part, and a busy device a part that pre-empts.
+// startNext starts the next ready part on an idle device. On a busy device, it can only start a preemptor: an urgent
+// part for which the running part is paused.
 func (s *State) startNext(d *Device) {
 	if d.preemptor != nil {
 		return
@@ -48,7 +52,9 @@ func (s *State) startNext(d *Device) {
 	s.emit(Run{Part: p})
 }
 
-// RunDone takes what came of a Run, and reports it. An attempt that failed is a *device.Error.
+// RunDone records the result of a Run effect and frees the device. Unless the part has been abandoned, it sends a
+// report to the leader, and keeps the report until the leader acknowledges it. A *device.Error determines the reported
+// outcome; any other error is reported as unavailable.
 func (s *State) RunDone(p *Part, result *Result, err error) {
 	p.markWitnessInherited()
 	s.freeDevice(p)
@@ -78,7 +84,8 @@ func (s *State) RunDone(p *Part, result *Result, err error) {
 	s.send(reportMessage(r))
 }
 
-// newReport is the report of an attempt, but for what the part says.
+// newReport builds the fields of a report that follow from the result or the error. RunDone adds the fields that
+// describe the part.
 func newReport(result *Result, err error) *internalv1.PartReport {
 	if err == nil {
 		digest := blake3.Sum256(result.ProofFile)
@@ -108,7 +115,7 @@ func addUsage(r *internalv1.PartReport, u *device.Usage) {
 
 func millis(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
 
-// trimReports lets the oldest reports go that are more than a worker keeps.
+// trimReports drops the oldest reports until MaxReports and MaxReportBytes hold. The newest report always stays.
 func (s *State) trimReports() {
 	size := 0
 	for _, p := range s.reports {

@@ -5,8 +5,11 @@ import (
 	"time"
 )
 
-// Drain closes intake and hands back what waits. A part whose feed has begun stays, because its
-// caller would have to send the witness again.
+// A worker drains before it exits: it accepts no new parts (work that the leader grants to a device), returns waiting
+// parts to the leader, and finishes the running parts.
+
+// Drain makes the worker decline further grants, and hands the waiting parts back. A part stays if its feed (the
+// transfer of its witness) has begun, because its caller would have to send the witness again.
 func (s *State) Drain() {
 	s.draining = true
 	for _, d := range s.Devices {
@@ -18,7 +21,7 @@ func (s *State) Drain() {
 	}
 }
 
-// handBack gives a part up and tells the leader.
+// handBack abandons a part and notifies the leader, so that the leader can grant the job elsewhere.
 func (s *State) handBack(p *Part, why string) {
 	s.cfg.Log.Info("part returned to the leader", "fence", p.fence, "started", p.phase != waiting, "reason", why)
 	s.abandon(p)
@@ -29,17 +32,18 @@ func (s *State) handBack(p *Part, why string) {
 	}
 }
 
-// Drained tells whether the worker can exit: it has no part, and the leader knows that.
+// Drained reports whether the worker can exit: it has no parts, and the leader of its session, if there is one, has
+// acknowledged the running parts that were handed back.
 func (s *State) Drained() bool {
 	return len(s.parts) == 0 && (s.session == nil || len(s.session.handedBack) == 0)
 }
 
-// AwaitsLeader tells whether nothing is left to prove, and there is no leader that could take the reports.
+// AwaitsLeader reports whether nothing is left to prove, and there is no leader that could accept the reports.
 func (s *State) AwaitsLeader() bool { return s.session == nil && len(s.parts) == len(s.reports) }
 
-// Reclaim says that the machine will be gone at that time (a spot instance's notice). The
-// worker drains; parts that will not be proved in time are handed back at once, others
-// when their time comes.
+// Reclaim records that the machine will be shut down at the given time (a spot instance's notice), and drains the
+// worker. A running part that is predicted to end too late is handed back at once. Expire hands back any part that is
+// still unfinished ReclaimMargin before that time.
 func (s *State) Reclaim(at time.Time) {
 	s.reclaimAt = at
 	s.Drain()
@@ -56,8 +60,9 @@ func (s *State) Reclaim(at time.Time) {
 	}
 }
 
-// predictedDuration predicts how long a part runs, or is zero if that is unknown. The worker knows neither the cost of a user's
-// circuit nor its own share of a split proof, so the leader's prediction comes first. An older leader sends none.
+// predictedDuration returns how long a part is expected to run, or zero if that is unknown. The worker knows neither
+// the cost of a user's circuit nor its own share of a split proof, so it prefers the leader's prediction. An older
+// leader sends no prediction.
 func (p *Part) predictedDuration() time.Duration {
 	if rate := p.Device.currentRates()[p.Spec.Family]; p.predictedTime == 0 && rate > 0 {
 		return time.Duration(float64(p.cells) / rate * float64(time.Second))

@@ -7,8 +7,10 @@ import (
 	"rpp-node/prover/registered"
 )
 
-// Attachment is what a grant says about the witness of an attached job, which a caller feeds to the
-// worker.
+// The cluster does not store the witness of an attached job. Instead, the submitting program (the caller) sends it to
+// the worker that was granted the job. That transfer is a feed. This file decides when a feed may begin.
+
+// Attachment is what a grant says about the witness of an attached job.
 type Attachment struct {
 	Bytes   int64
 	Feeders [][32]byte // the identities that may feed
@@ -29,21 +31,26 @@ func attachmentOf(g *internalv1.Grant) *Attachment {
 	return a
 }
 
-// feedState is how far the witness of an attached part has come.
+// feedState is the progress of an attached part's witness.
+//
+//	unfed --FeedBegan--> feeding --FeedDone--> fed
+//	unfed <--FeedBroke-- feeding
+//
+// FeedFailed leads to feedFailed. A part that inherits its witness goes from unfed straight to fed.
 type feedState uint8
 
 const (
 	unfed feedState = iota
 	feeding
 	fed        // complete, with the right digest
-	feedFailed // it will not come under this lease
+	feedFailed // the witness will not arrive under this lease
 )
 
 // isFedOrFeeding reports whether a part has been fed, or is being fed.
 func (p *Part) isFedOrFeeding() bool { return p.feed == feeding || p.feed == fed }
 
 // AwaitsFeed reports whether a part may be fed now. A device holds at most one witness besides that
-// of its running part, and only if the device's memory has room for both.
+// of its running part, and only if the device's memory can hold both.
 func (s *State) AwaitsFeed(p *Part) bool {
 	d := p.Device
 	switch {
@@ -55,7 +62,9 @@ func (s *State) AwaitsFeed(p *Part) bool {
 		return false
 	case p.Group.GetResumes() && d.running != nil && d.running.Job == p.Job: // The running part may leave its witness to this part.
 		return false
-	case p.Alone: // It would hold the only place for a witness, and wait for parts that need that place.
+	// A part that runs alone waits for all other parts. If it were fed first, it would hold the only place for a
+	// witness, which those parts may need.
+	case p.Alone:
 		return len(d.queue) == 1 && d.running == nil
 	}
 	return d.running == nil || d.MemoryBytes == 0 || max(d.running.peakBytes, d.ResidentBytes.Load()) <= d.MemoryBytes-p.Attached.Bytes
@@ -73,18 +82,18 @@ func (s *State) FeedablePart(caller, job [32]byte, f Fence) *Part {
 	return nil
 }
 
-// FeedBegan says that a feed of a part from Feedable has begun, or that a helper has begun to get its witness. Fed, FeedBroke or FeedFailed must
-// follow, unless the part ends.
+// FeedBegan records that a feed of a part from FeedablePart has begun, or that a helper has begun to download the
+// witness from its group. FeedDone, FeedBroke or FeedFailed must follow, unless the part ends.
 func (s *State) FeedBegan(p *Part) { p.feed = feeding }
 
 // FeedBroke says that a feed has ended without the witness, and that another may begin.
 func (s *State) FeedBroke(p *Part) { p.feed = unfed }
 
-// FeedFailed says that a part takes no further feed.
+// FeedFailed records that a part accepts no further feed.
 func (s *State) FeedFailed(p *Part) { p.feed = feedFailed }
 
-// FeedDone says that a part's witness is complete and has the right digest. The leader hears of it at once,
-// because the tenant's next feed may be waiting for this one.
+// FeedDone records that a part's witness is complete and has the right digest. It triggers a heartbeat at once, because
+// the tenant's next feed may be waiting for this feed.
 func (s *State) FeedDone(p *Part) {
 	p.feed = fed
 	s.heartbeatNow = true

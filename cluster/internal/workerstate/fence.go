@@ -7,7 +7,8 @@ import (
 	internalv1 "rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
-// Fence names a lease. Later leases have larger ones.
+// Fence is the fencing token that identifies a lease: the leader's Raft term and a sequence number. A later lease has a
+// larger fence, so stale messages can be recognised.
 type Fence struct{ Term, Sequence uint64 }
 
 func (f Fence) String() string { return fmt.Sprintf("%d.%d", f.Term, f.Sequence) }
@@ -17,10 +18,10 @@ func (f Fence) Compare(g Fence) int {
 	return cmp.Or(cmp.Compare(f.Term, g.Term), cmp.Compare(f.Sequence, g.Sequence))
 }
 
-// FenceOf reads a fence.
+// FenceOf converts a fence from its wire format. A nil message gives the zero Fence.
 func FenceOf(m *internalv1.Fence) Fence { return Fence{m.GetTerm(), m.GetSequence()} }
 
-// Message is the fence on the wire.
+// Message converts the fence to its wire format.
 func (f Fence) Message() *internalv1.Fence {
 	return &internalv1.Fence{Term: f.Term, Sequence: f.Sequence}
 }

@@ -2,15 +2,16 @@ package workerstate
 
 import "time"
 
-// GPUHealth decides whether a GPU is in service. The first failure sets it aside, because every further attempt would
-// cost a job a new process and a proof that is begun twice. The GPU is then tested after a pause, and returns to
-// service when it passes. The pause doubles with each failure, until the GPU has worked for a while.
+// GPUHealth decides whether a GPU is in service. The first failure sets it aside, so that the CPU proves instead,
+// because every further attempt would cost a job a new process and a proof that is begun twice. The GPU is then tested
+// after a pause, and returns to service when it passes. The pause doubles with each failure, until the GPU has worked
+// for a while.
 //
 // The zero value is a GPU in service.
 type GPUHealth struct {
 	failure  string
 	pause    time.Duration
-	returned time.Time // to service, the last time
+	returned time.Time // when the GPU last returned to service
 }
 
 // Failure says why the GPU is set aside. It is empty while the GPU is in service.
@@ -19,7 +20,7 @@ func (c *GPUHealth) Failure() string { return c.failure }
 // Pause is the time from the latest failure to the next test.
 func (c *GPUHealth) Pause() time.Duration { return c.pause }
 
-// Failed sets the GPU aside. It returns false if another slot has done that already.
+// Failed sets the GPU aside. It returns false if another slot (a device on the same GPU) has done that already.
 func (c *GPUHealth) Failed(now time.Time, reason string) bool {
 	if c.failure != "" {
 		return false

@@ -13,16 +13,20 @@ import (
 	"rpp-node/scheduler"
 )
 
-// Message is a leader's, with what takes time to find out about it.
+// A grant is the leader's message that leases a part (work on one job) to a device. It is handled in two steps. Parse
+// does the slow checks, which need no mutable state. handleGrant then queues the part or declines it. The grant's fence
+// is the ID of the lease, and Grant.Crew is the group of a split proof.
+
+// Message is a message from the leader, together with the results of Parse.
 type Message struct {
 	raw *internalv1.LeaderMessage
-	// Of a grant: its part, or why it is declined.
+	// For a grant, either part is set, or code and reason say why the grant is declined.
 	part   *Part
 	code   fault.Code
 	reason string
 }
 
-// Parse prepares a message for Receive.
+// Parse prepares a message for Receive. It reads only fields that never change, so it needs no lock.
 func (s *State) Parse(raw *internalv1.LeaderMessage) Message {
 	m := Message{raw: raw}
 	if g := raw.GetGrant(); g != nil {
@@ -31,6 +35,7 @@ func (s *State) Parse(raw *internalv1.LeaderMessage) Message {
 	return m
 }
 
+// newPart validates a grant and predicts its cost. It returns the part, or the code and reason for declining it.
 func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 	d := s.device(g.Device)
 	if d == nil {
@@ -66,12 +71,12 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 			return nil, fault.CodeField, "this worker cannot take that position in a proving group"
 		}
 		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells)
-		if c.Open { // The leader knows the seat's share.
+		if c.Open { // Only the leader knows this participant's share, so the grant's figure applies.
 			cost.PeakBytes = 0
 		}
 	}
-	// A participant holds as many shards as fit, and its device declines if it has no room for any. A device also declines
-	// by itself if it fits none of the plans that a leader has listed.
+	// The memory check is left to the device in two cases. A participant of a group holds as many shards as fit, and
+	// its device declines if no shard fits. With a plan, the device declines if none of the leader's plans fits.
 	deviceDecides := g.Crew != nil || g.Plan != nil
 	if !deviceDecides && d.MemoryBytes > 0 && cost.PeakBytes > d.MemoryBytes {
 		err := proving.MemoryError{Need: cost.PeakBytes, Limit: d.MemoryBytes}
@@ -108,8 +113,8 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 	}, "", ""
 }
 
-// checkAggregateNode says why the grant for a node of an aggregate is declined, if it is. An import runs no program,
-// so it may belong to an earlier set.
+// checkAggregateNode returns why the grant for a node of an aggregate (a recursive proof) is declined, or an empty
+// code. An import runs no program, so it may belong to an earlier set of programs.
 func (s *State) checkAggregateNode(sp *spec.Spec, g *internalv1.Grant) (fault.Code, string) {
 	kind := jobspec.KindOf(sp)
 	wronglySplit := g.Crew != nil && !kind.Splittable
@@ -122,7 +127,7 @@ func (s *State) checkAggregateNode(sp *spec.Spec, g *internalv1.Grant) (fault.Co
 	return "", ""
 }
 
-// handleGrant takes a part in, or declines it.
+// handleGrant queues the part of a grant and starts to fetch its inputs, or declines the grant.
 func (s *State) handleGrant(m Message) {
 	g, p := m.raw.GetGrant(), m.part
 	lease := leaseOr(g.LeaseMs, s.session.Lease)
@@ -134,7 +139,7 @@ func (s *State) handleGrant(m Message) {
 		return
 	}
 	if s.parts[p.fence] != nil {
-		return // known already, or an older lease of it renewed
+		return // The grant is a repeat, or admit has moved an existing part to this fence.
 	}
 	p.deadline = s.cfg.Now().Add(lease)
 	s.parts[p.fence] = p
@@ -142,12 +147,12 @@ func (s *State) handleGrant(m Message) {
 	s.emit(Fetch{p, g})
 }
 
-// admit says whether a part may be taken in, and why not. A lease of a job that the device
-// has already takes the place of the older one.
+// admit returns why a grant must be declined, or an empty code. If the device already has the job under an older fence,
+// admit either moves that part to the new fence, which saves its work, or abandons it so that the job starts again.
 func (s *State) admit(g *internalv1.Grant, d *Device, lease time.Duration) (fault.Code, string) {
 	f := FenceOf(g.Fence)
 	if p := s.parts[f]; p != nil {
-		if p.report != nil { // the leader has not heard of it
+		if p.report != nil { // The leader repeats the grant, so it has not received the report.
 			s.send(reportMessage(p.report))
 		}
 		return "", ""
@@ -159,11 +164,11 @@ func (s *State) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 		if p.fence.Compare(f) > 0 {
 			return fault.CodeStaleFence, "the device already has the job with a newer fence"
 		}
-		if p.Group != nil || g.Crew != nil { // a seat is good in its own crew only
+		if p.Group != nil || g.Crew != nil { // A participant's work is valid only in its own group.
 			s.abandon(p)
 			break
 		}
-		if p.epoch != 0 && p.epoch < g.Epoch { // what was made for it may count no more
+		if p.epoch != 0 && p.epoch < g.Epoch { // A proof made with the earlier keys may no longer be accepted.
 			s.cfg.Log.Info("part abandoned: it belongs to an earlier key epoch", "fence", p.fence, "epoch", p.epoch, "wanted", g.Epoch)
 			s.abandon(p)
 			break
@@ -193,8 +198,8 @@ func (s *State) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 	return "", ""
 }
 
-// declinedMessage is the report of a part that was not taken in. It is sent once: a worker that
-// reconnects does not list the part, which says the same.
+// declinedMessage returns the report for a declined grant. It is sent only once. If it is lost with the session, the
+// next Hello omits the part, which has the same effect.
 func declinedMessage(g *internalv1.Grant, code fault.Code, reason string) *internalv1.WorkerMessage {
 	return reportMessage(&internalv1.PartReport{
 		Job: g.Job, Fence: g.Fence, Device: g.Device,

@@ -10,10 +10,16 @@ import (
 	"rpp-node/scheduler"
 )
 
-// IsHelper says whether the part is a helper's.
+// A group is the set of devices that compute one split proof. Its participants are numbered by rank: rank 0 is the
+// coordinator, and the others are helpers. The leader may add helpers to an open group while the proof runs. On the
+// wire, Crew is the group, Crew.Seats lists the participants, and Crew.Seat is the rank of this part. Workers identify
+// a participant by the fence (lease ID) of its original grant, even after the lease has got a new fence.
+
+// IsHelper reports whether the part is a helper in a group.
 func (p *Part) IsHelper() bool { return p.Group.GetSeat() > 0 }
 
-// HelperPart finds the helper's part that was granted under a fence, if a node is its conductor.
+// HelperPart returns the helper part that was granted under fence f, if the given node is its coordinator. Otherwise it
+// returns nil.
 func (s *State) HelperPart(coordinator [32]byte, f Fence) *Part {
 	for _, p := range s.Parts() {
 		if p.IsHelper() && FenceOf(p.Group.Seats[p.Group.Seat].Fence) == f && bytes.Equal(p.Group.Seats[0].Node, coordinator[:]) {
@@ -23,8 +29,8 @@ func (s *State) HelperPart(coordinator [32]byte, f Fence) *Part {
 	return nil
 }
 
-// PartForPeer returns the part that was granted under a fence, if the caller may get data from it. That is true for every
-// seat of an open group, and otherwise for the later seats.
+// PartForPeer returns the part that was granted under fence f, if the calling node may download data from it, or else
+// nil. In an open group, every participant that has not left may do so. In other groups, only those of higher rank may.
 func (s *State) PartForPeer(caller [32]byte, f Fence) *Part {
 	for _, p := range s.Parts() {
 		if p.Group == nil || FenceOf(p.Group.Seats[p.Group.Seat].Fence) != f {
@@ -41,7 +47,8 @@ func (s *State) PartForPeer(caller [32]byte, f Fence) *Part {
 	return nil
 }
 
-// Participants returns the present seats of the part's group. It may be called at any time, and the caller must not change them.
+// Participants returns the current participants of the part's group, by rank. It needs no lock, and the caller must not
+// change the result.
 func (p *Part) Participants() []*internalv1.Seat {
 	if participants := p.participants.Load(); participants != nil {
 		return *participants
@@ -49,7 +56,7 @@ func (p *Part) Participants() []*internalv1.Seat {
 	return p.Group.GetSeats()
 }
 
-// currentGroup is the part's group with its present seats, or nil.
+// currentGroup returns the part's group with its current participants, or nil for a part without a group.
 func (p *Part) currentGroup() *internalv1.Crew {
 	if p.participants.Load() == nil {
 		return p.Group
@@ -59,7 +66,7 @@ func (p *Part) currentGroup() *internalv1.Crew {
 	return c
 }
 
-// canJoinGroup reports whether this worker can take the seat of a grant.
+// canJoinGroup reports whether this worker supports the group of a grant, and the group's size and rank are valid.
 func (s *State) canJoinGroup(c *internalv1.Crew) bool {
 	sizeMax := scheduler.ParticipantsMax
 	if c.Open {
@@ -70,7 +77,8 @@ func (s *State) canJoinGroup(c *internalv1.Crew) bool {
 	return supported && wellFormed
 }
 
-// handleRegroup replaces the seats of a part's open group. Seats are never removed or replaced, so any other list is ignored.
+// handleRegroup updates the participants of a part's open group. The list can only grow, and a rank never changes its
+// device (a participant that leaves is only marked), so any other list is ignored.
 func (s *State) handleRegroup(m *internalv1.Regroup) {
 	p := s.parts[FenceOf(m.Fence)]
 	if p == nil || !p.Group.GetOpen() || p.phase == finished {
@@ -88,7 +96,8 @@ func (s *State) handleRegroup(m *internalv1.Regroup) {
 	s.emit(Regrouped{p})
 }
 
-// MarkUnreached records that a participant could not connect to the worker of a seat. The leader hears of it at once.
+// MarkUnreached records that a part could not connect to the worker of the given rank, and triggers a heartbeat that
+// reports this to the leader.
 func (s *State) MarkUnreached(p *Part, rank uint32) {
 	if !slices.Contains(p.unreached, rank) {
 		p.unreached = append(slices.Clip(p.unreached), rank) // Clip forces a copy, because snapshots share the slice.

@@ -7,27 +7,34 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
-// snapshot is what a heartbeat says of the books.
+// Heartbeats renew the leases of a worker's parts (its devices' work on jobs), and report their progress. They must
+// never wait for the lock of the State, so State.Effects publishes an immutable snapshot, and Session.QueueHeartbeat
+// builds each heartbeat from the latest snapshot and from atomic progress counters. A fence is the ID of a lease.
+
+// snapshot is a copy of the fields of State that a heartbeat needs. It never changes once it is published.
 type snapshot struct {
 	devices   []deviceSnapshot
-	parts     []fencedPart // that wait or run
+	parts     []fencedPart // the waiting and running parts
 	draining  bool
 	reclaimAt time.Time
 }
 
+// deviceSnapshot is the state of one device in a snapshot.
 type deviceSnapshot struct {
 	*Device
-	runningFence *Fence
-	part         *Part // that is running
-	// stopping is a stopped helper whose device must end its step or its key before a waiting part takes over.
+	runningFence *Fence // nil if no part runs
+	part         *Part  // the running part, even if it is paused
+	// stopping is an abandoned helper that is still finishing its step or its key, while a waiting part is about to
+	// take over its work (see takeover.go). It is nil otherwise.
 	stopping *Part
 	runClock
-	unreached []uint32
-	waiting   []Fence
-	fed       []Fence
+	unreached []uint32 // the ranks in its group that the running part could not connect to
+	waiting   []Fence  // the queued parts, and a preemptor that runs while the running part is paused
+	fed       []Fence  // the parts whose attached witness has arrived
 	queued    []fencedPart
 }
 
+// snapshot copies the current state for the heartbeats.
 func (s *State) snapshot() *snapshot {
 	snap := &snapshot{draining: s.draining, reclaimAt: s.reclaimAt}
 	for _, dev := range s.Devices {
@@ -64,7 +71,7 @@ func (s *State) snapshot() *snapshot {
 	return snap
 }
 
-// fences are the leases that the snapshot announces.
+// fences returns the leases that a heartbeat from this snapshot lists.
 func (s *snapshot) fences() []Fence {
 	var list []Fence
 	for _, d := range s.devices {
@@ -114,14 +121,15 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 	return &internalv1.WorkerMessage{Of: &internalv1.WorkerMessage_Heartbeat{Heartbeat: h}}
 }
 
-// sentHeartbeat is what a heartbeat said, until it is answered.
+// sentHeartbeat remembers a heartbeat until the leader answers it.
 type sentHeartbeat struct {
 	sentAt time.Time
 	fences []Fence
 	steps  map[Fence]int // by part, the ended steps that the leader has once it has answered
 }
 
-// QueueHeartbeat has a heartbeat sent. It goes before all that waits, and replaces one that has not gone yet.
+// QueueHeartbeat builds a heartbeat for Next. The heartbeat overtakes all queued messages, and replaces an earlier
+// heartbeat that has not been sent yet.
 func (s *Session) QueueHeartbeat(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -133,7 +141,8 @@ func (s *Session) QueueHeartbeat(now time.Time) {
 	s.unanswered[s.heartbeatSequence] = sentHeartbeat{now, current.fences(), steps}
 }
 
-// ackHeartbeat takes a heartbeat out, and all before it.
+// ackHeartbeat returns the heartbeat that the leader has answered, if it is still remembered, and forgets it and all
+// earlier heartbeats.
 func (s *Session) ackHeartbeat(sequence uint64) (sentHeartbeat, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

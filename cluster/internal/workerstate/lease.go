@@ -7,8 +7,12 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
-// handleRevoke gives a part up. One that has begun, or whose feed has, goes on if only an unstarted one
-// was meant; the report of a finished one stays until it is taken.
+// A lease is a device's right to work on a job until a deadline; that work is a Part, and its fence is the lease's ID.
+// The leader renews leases in its answers to heartbeats, and can revoke them. This file handles those messages, and the
+// expiry of leases when no answer comes.
+
+// handleRevoke abandons a part, and answers whether it had started. With IfUnstarted, a part continues if it has
+// started or its witness has begun to arrive. A finished part keeps its report until the leader acknowledges it.
 func (s *State) handleRevoke(m *internalv1.Revoke) {
 	f := FenceOf(m.Fence)
 	if m.JobEnded {
@@ -34,14 +38,15 @@ func droppedMessage(f Fence, started bool) *internalv1.WorkerMessage {
 	}}
 }
 
-// handleRenewal prolongs the leases that the answer to a heartbeat lists, from when it was sent.
-// Those that it announced and the answer does not list are over; parts granted since are
-// not meant.
+// handleRenewal processes the leader's answer to a heartbeat. It extends the leases that the answer lists, and abandons
+// the parts that the heartbeat listed but the answer omits. Parts granted after the heartbeat are not affected. A lease
+// counts from when the heartbeat was sent, so a delayed answer cannot make it last longer here than on the leader.
 func (s *State) handleRenewal(m *internalv1.Renewal) {
 	sent, ok := s.session.ackHeartbeat(m.Heartbeat)
 	if !ok {
 		return // from an earlier session, or far too late
 	}
+	// A part that was handed back is settled once the leader has answered a heartbeat that omits it.
 	s.session.handedBack = slices.DeleteFunc(s.session.handedBack, func(f Fence) bool { return !slices.Contains(sent.fences, f) })
 	lease := leaseOr(m.LeaseMs, s.session.Lease)
 	listed := map[Fence]bool{}
@@ -64,7 +69,7 @@ func (s *State) handleRenewal(m *internalv1.Renewal) {
 	}
 }
 
-// leaseOr is the length of a lease that a message gives, or else the session's.
+// leaseOr returns the lease duration that a message gives in milliseconds, or the session's if that is out of range.
 func leaseOr(ms int64, session time.Duration) time.Duration {
 	if d := time.Duration(ms) * time.Millisecond; d > 0 && d <= MaxLease {
 		return d
@@ -80,14 +85,14 @@ func (s *State) Lease() time.Duration {
 	return s.session.Lease
 }
 
-// handleTaken lets a report go.
+// handleTaken discards a finished part, because the leader has acknowledged its report.
 func (s *State) handleTaken(f Fence) {
 	if p := s.parts[f]; p != nil && p.phase == finished {
 		s.abandon(p)
 	}
 }
 
-// NextDeadline is when the next part must be given up: Expire is due then.
+// NextDeadline returns when the owner must next call Expire. ok is false if no part has a deadline.
 func (s *State) NextDeadline() (next time.Time, ok bool) {
 	for _, p := range s.parts {
 		if at, ends := s.abandonTime(p); ends && (!ok || at.Before(next)) {
@@ -97,11 +102,12 @@ func (s *State) NextDeadline() (next time.Time, ok bool) {
 	return next, ok
 }
 
-// outlivesLease tells whether a part continues while no leader answers. Its progress or its attached witness would be
+// outlivesLease reports whether a part continues while no leader answers. Its progress or its attached witness would be
 // expensive to replace, so the next leader decides about it. Its time limit still applies.
 func (p *Part) outlivesLease() bool { return p.phase == running || p.hasWitness() }
 
-// abandonTime is when a part must be given up, for its lease or for a reclaim. ends is false if there is no such time.
+// abandonTime returns when a part must be abandoned, because its lease expires or the machine is about to be reclaimed
+// (see Reclaim). ok is false if there is no such time.
 func (s *State) abandonTime(p *Part) (at time.Time, ok bool) {
 	at = s.reclaimAt.Add(-ReclaimMargin)
 	if !p.outlivesLease() && (s.reclaimAt.IsZero() || p.deadline.Before(at)) {
@@ -110,7 +116,7 @@ func (s *State) abandonTime(p *Part) (at time.Time, ok bool) {
 	return at, p.phase != finished && !s.reclaimAt.IsZero()
 }
 
-// Expire gives up every part whose time is over.
+// Expire abandons every part whose abandonTime has passed. If the cause is a reclaim, it also notifies the leader.
 func (s *State) Expire() {
 	now := s.cfg.Now()
 	for _, p := range s.Parts() {

@@ -7,28 +7,28 @@ import (
 )
 
 const (
-	// MaxWaiting bounds the parts that wait for a device.
+	// MaxWaiting bounds the parts (granted pieces of work) that wait for one device.
 	MaxWaiting = 4
-	// MaxReports and MaxReportBytes bound the reports that are kept until they are taken;
-	// the oldest goes first. The leader notices that a part is gone.
+	// MaxReports and MaxReportBytes bound the reports that are kept until the leader acknowledges them. The oldest
+	// report is dropped first, and the leader then treats its part as lost.
 	MaxReports     = 16
 	MaxReportBytes = 64 << 20
-	// MaxLease bounds what a leader may ask for; MinHeartbeat and MaxHeartbeat too.
+	// MaxLease, MinHeartbeat and MaxHeartbeat bound the lease duration and heartbeat interval that a leader may set.
 	MaxLease     = time.Hour
 	MinHeartbeat = 10 * time.Millisecond
 	MaxHeartbeat = 30 * time.Second
 	// MaxDevices bounds the devices of a worker.
 	MaxDevices = 64
 
-	// MaxReasonBytes bounds the reason in a report; a leader takes no longer one.
+	// MaxReasonBytes bounds the reason in a report. The leader rejects a longer reason.
 	MaxReasonBytes = 512
 
-	// PeerTimeout is how long a worker of a group may be silent before another gives it up, unless a lease is longer.
+	// PeerTimeout is how long a worker in a split proof waits for a silent peer. A longer lease duration replaces it.
 	PeerTimeout = 10 * time.Second
 	// AnswerTimeout is how long a participant waits for another worker's answer before it goes on without that answer.
 	AnswerTimeout = 2 * time.Second
-	// GrantSkew is the usual limit on the time between the grants of a group's seats. A helper waits for its coordinator's call
-	// for that much longer than the coordinator tries.
+	// GrantSkew is the usual limit on the time between the grants to the participants of one split proof. A helper
+	// waits that much longer for its coordinator's connection than the coordinator tries to connect.
 	GrantSkew = time.Second
 
 	// longPartTime is the predicted time above which a part does not overtake a short part.
@@ -43,8 +43,8 @@ const (
 	maxUnansweredHeartbeats = 64
 	// WelcomeTimeout is how long a leader may take to answer Hello.
 	WelcomeTimeout = 3 * time.Second
-	// reconnectDelayMin is the pause before the second attempt to open a session; each further one
-	// doubles it up to ReconnectDelayMax, and half of each pause is chance.
+	// reconnectDelayMin is the pause before the second attempt to open a session. It doubles with each further attempt,
+	// up to ReconnectDelayMax. Jitter shortens each pause by up to half.
 	reconnectDelayMin = 50 * time.Millisecond
 	ReconnectDelayMax = time.Second
 	// gpuPauseMin and gpuPauseMax bound the pause before a GPU that has failed is tested. It is the shortest
@@ -54,6 +54,6 @@ const (
 	gpuTrustedAfter = 30 * time.Minute
 	// ReportWait is how long a draining worker that has finished its parts waits for a leader.
 	ReportWait = time.Minute
-	// ReclaimMargin is how long before a reclaim a running part is handed back.
+	// ReclaimMargin is how long before the announced shutdown of a spot instance a running part is handed back.
 	ReclaimMargin = 2 * time.Second
 )

@@ -8,69 +8,78 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// partPhase is how far a part has come. A part that is given up leaves the books.
+// partPhase is the stage of a part's life.
+//
+//	grant --> waiting --Run--> running --RunDone--> finished
+//
+// A part can be abandoned in any phase, which removes it from the State and leaves its phase unchanged.
 type partPhase uint8
 
 const (
-	waiting partPhase = iota
-	running
-	finished // its report waits to be taken
+	waiting  partPhase = iota // in its device's queue, while its inputs are fetched and afterwards
+	running                   // on its device, possibly paused
+	finished                  // its report waits for the leader's acknowledgement
 )
 
-// Part is a lease to work on a job on a device. Its exported fields never change, except for the measurements.
+// Part is one device's work on one job under a lease: a whole proof, or one participant's share of a split proof.
+//
+// The fields from Job to Attached never change. The atomic fields carry progress to the heartbeats, and need no lock.
+// The other fields belong to the State, and need its owner's lock, unless their comment says otherwise.
 type Part struct {
 	Job    [32]byte
 	Spec   *spec.Spec
 	Device *Device
 	// TimeLimit limits the time without progress. An older leader sends no TotalTimeLimit, and means the whole time.
 	TimeLimit, TotalTimeLimit time.Duration
-	Alone                     bool
-	Group                     *internalv1.Crew // as granted; nil for a whole proof
-	Attached                  *Attachment      // nil unless a caller feeds the witness
+	Alone                     bool             // the device must have no other part at the same time
+	Group                     *internalv1.Crew // the devices that share the proof, as granted; nil for a whole proof
+	Attached                  *Attachment      // nil unless the submitting program sends the witness (see feed.go)
 
-	// LinkRate is the bytes a second that it has sent to other workers, or 0. Whoever runs the part sets it before Ended.
+	// LinkRate is the rate at which the part has sent to other workers, in bytes per second, or 0 if it is unknown. The
+	// owner sets it before State.RunDone.
 	LinkRate float64
-	// Pulses grows while the device of a group's part shows that it runs. Whoever runs the part writes it, at any time.
+	// Pulses counts the signs of life from the device's process, if the part belongs to a group. The goroutine that
+	// runs the part increments it.
 	Pulses atomic.Uint64
-	// AwaitedRank is the position of the helper for which an idle coordinator waits, or 0. It is written like Pulses.
+	// AwaitedRank is the rank of the helper for which an idle coordinator waits, or 0. It is written like Pulses.
 	AwaitedRank atomic.Uint32
 
 	proofProgress   atomic.Pointer[progress]           // nil until the device reports its work
 	keyProgress     atomic.Pointer[progress]           // nil unless the device has reported its work on the key
-	incoming        atomic.Pointer[incomingWitness]    // nil unless the witness is on its way
+	incoming        atomic.Pointer[incomingWitness]    // nil unless the witness is being received
 	step            atomic.Pointer[currentStep]        // nil until the first step has ended
 	timeline        atomic.Pointer[partTimeline]       // nil while the part waits for its inputs
-	participants    atomic.Pointer[[]*internalv1.Seat] // nil until a Regroup replaces those of Crew
-	cells           uint64
-	predictedTime   time.Duration    // by the leader
-	peakBytes       int64            // predicted
-	plan            *internalv1.Plan // as granted; nil if the leader names none
-	preempts        bool
+	participants    atomic.Pointer[[]*internalv1.Seat] // nil until a Regroup message replaces those of Group
+	cells           uint64                             // predicted trace cells, the unit of proving cost; 0 if unknown
+	predictedTime   time.Duration                      // by the leader; 0 if unknown
+	peakBytes       int64                              // predicted
+	plan            *internalv1.Plan                   // as granted; nil if the leader names none
+	preempts        bool                               // the device may pause its running part for this part
 	feed            feedState
-	inheritsWitness bool   // it counted as fed until the helper that it succeeds had ended
+	inheritsWitness bool   // it was reported as fed because the stopped helper before it had the witness
 	epoch           uint64 // of the job's keys; 0 if the leader does not say
-	fence           Fence
+	fence           Fence  // the ID of the current lease
 	phase           partPhase
-	deadline        time.Time
+	deadline        time.Time // the end of the lease
 	runClock
 	grantedAt time.Time
-	fetched   bool
+	fetched   bool // the inputs have arrived, or fetching them has failed
 	fetchedAt time.Time
-	unreached []uint32 // seats
-	abandoned bool     // given up
-	report    *internalv1.PartReport
+	unreached []uint32               // the ranks in its group that it could not connect to
+	abandoned bool                   // it has been removed from the State
+	report    *internalv1.PartReport // nil unless it is finished and not abandoned
 
 	taskOffsetUs *uint64 // from the grant to the start of the device's task; only AddSteps uses it
 }
 
-// Deadline is when its lease ends, Fence the one under which it stands at present.
+// Deadline returns the end of the part's lease, and Fence returns the lease's current ID.
 func (p *Part) Deadline() time.Time { return p.deadline }
 func (p *Part) Fence() Fence        { return p.fence }
 
 // PeakBytes is the memory that the part is predicted to need.
 func (p *Part) PeakBytes() int64 { return p.peakBytes }
 
-// Info is what a device is; it does not change.
+// Info describes a device. It never changes.
 type Info struct {
 	Name    string // unique on its worker
 	Kind    string // cpu-avx512, …
@@ -84,36 +93,38 @@ type Info struct {
 	// ShareBytes is 0 unless its GPU has several slots, which are the devices with the same Kind. A task that
 	// takes more than this runs alone on the GPU. Only the first slot accepts such a task.
 	ShareBytes  int64
-	IsExtraSlot bool // it is not the first slot
-	// CanPause says that it can pause its running task for another task.
+	IsExtraSlot bool // the device is not the first slot of its GPU
+	// CanPause says that the device can pause its running task for another task.
 	CanPause bool
 }
 
 // Device is a device with its queue.
 type Device struct {
 	Info
-	Index int
-	Rates map[string]float64 // cells a second, by family
-	// CPUFallbackRates replace Rates while its GPU is set aside.
+	Index int                // in State.Devices
+	Rates map[string]float64 // trace cells per second, by family or by "family/variant"
+	// CPUFallbackRates replace Rates while the device's GPU is set aside after a failure, and the CPU proves instead.
 	CPUFallbackRates map[string]float64
 	// Siblings are the other slots of its GPU.
 	Siblings []*Device
-	// Stage and ResidentBytes are for heartbeats. Whoever runs a part writes them, at any time.
+	// Stage and ResidentBytes (the memory that the device uses now) are for heartbeats. The goroutine that runs a part
+	// writes them without a lock.
 	Stage         atomic.Pointer[string]
 	ResidentBytes atomic.Int64
 
 	queue       []*Part // oldest first
-	running     *Part
-	preemptor   *Part // runs while busy is paused, and may outlast it
-	stuck       bool
-	gpuSetAside bool // its GPU is set aside
+	running     *Part   // set from Run until RunDone, even if the part is paused or abandoned
+	preemptor   *Part   // runs while the running part is paused, and may outlast that part
+	stuck       bool    // its process hangs and cannot be killed
+	gpuSetAside bool    // its GPU is set aside
 }
 
-// Running is the part that runs, if any does; Waiting counts those behind it.
+// Running returns the running part or nil, and WaitingCount returns the number of queued parts.
 func (d *Device) Running() *Part    { return d.running }
 func (d *Device) WaitingCount() int { return len(d.queue) }
 
-// Next is the part to run next, unless that has to wait for another slot of the GPU.
+// Next returns the part to run next. It returns nil if no part is ready, or if that part must wait for another slot of
+// the GPU.
 func (d *Device) Next() *Part {
 	if p := d.nextReady(); p != nil && !p.waitsForGPU() {
 		return p
@@ -121,8 +132,9 @@ func (d *Device) Next() *Part {
 	return nil
 }
 
-// nextReady is the oldest part whose inputs are here, or known to be missing. A part that pre-empts goes first. A
-// part that must be alone waits until it is, and a long part waits for the download of an earlier short part.
+// nextReady returns the oldest queued part whose fetch has ended, or nil. A part that pre-empts goes first. A part that
+// must run alone waits until the queue has no other part, and a long part waits for the download of an earlier short
+// part.
 func (d *Device) nextReady() (next *Part) {
 	shortPartPending := false
 	for _, p := range d.queue {
@@ -138,7 +150,7 @@ func (d *Device) nextReady() (next *Part) {
 	return next
 }
 
-// hasPart says whether a part of that kind waits or runs.
+// hasPart reports whether a queued part, or the running part unless it is abandoned, matches.
 func (d *Device) hasPart(matches func(*Part) bool) bool {
 	for _, p := range d.queue {
 		if matches(p) {
@@ -148,7 +160,7 @@ func (d *Device) hasPart(matches func(*Part) bool) bool {
 	return d.running != nil && !d.running.abandoned && matches(d.running)
 }
 
-// updateRate corrects a device's rate by what a part took.
+// updateRate adds a finished proof to the exponential moving average of the device's rate for a family.
 func (d *Device) updateRate(family string, cells uint64, took time.Duration) {
 	if cells == 0 || took <= 0 {
 		return

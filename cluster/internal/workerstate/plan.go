@@ -6,7 +6,10 @@ import (
 	"rpp-node/prover/driver"
 )
 
-// knownPlans is Hello.known_plans.
+// A plan says how a device makes a proof: with which kind of proving key, and in which mode (for example on a GPU, or
+// split). No plan changes the bytes of the proof. A plan is implied if the device would choose it anyway.
+
+// knownPlans returns the bit masks of the key kinds and modes that this release supports, for the worker's Hello.
 func knownPlans() *internalv1.Plan {
 	return &internalv1.Plan{Key: uint32(driver.AnyKey), Mode: uint32(driver.AnyMode)}
 }

@@ -5,10 +5,12 @@ import (
 	"time"
 )
 
-// A part that pre-empts runs as a guest while its device's running part is paused. Heartbeats list the guest as waiting
-// and the paused part as running, so that a leader that knows nothing of pauses keeps both.
+// A preemptor is an urgent part (a device's work on one job) that runs while the device's running part is paused.
+// Heartbeats list the preemptor as waiting and the paused part as running, so that a leader that does not support
+// pauses keeps both leases.
 
-// admitPreemptor pauses a busy device's part if a part that pre-empts is ready, and the device can hold both.
+// admitPreemptor pauses a busy device's part and starts a preemptor, if a preemptor is ready and the device's memory
+// can hold both.
 func (s *State) admitPreemptor(d *Device) {
 	pausedPart := d.running
 	if !d.CanPause || pausedPart.abandoned {
@@ -36,7 +38,8 @@ func (s *State) admitPreemptor(d *Device) {
 	s.emit(Run{Part: p, PausedPart: pausedPart})
 }
 
-// freeDevice frees the place of a part that has ended. If that was a guest, the paused part continues.
+// freeDevice removes a part whose run has ended from its device. If the part was a preemptor, the clock of the paused
+// part continues.
 func (s *State) freeDevice(p *Part) {
 	d := p.Device
 	if d.preemptor != p {
@@ -50,10 +53,10 @@ func (s *State) freeDevice(p *Part) {
 	}
 }
 
-// runClock is the clock of a part that has begun. It stands still while the part is paused.
+// runClock measures how long a part has run. It stands still while the part is paused.
 type runClock struct {
 	startedAt time.Time     // zero while the part waits
-	paused    time.Duration // in earlier pauses
+	paused    time.Duration // the total of the pauses that have ended
 	pausedAt  time.Time     // zero unless the part is paused now
 }
 

@@ -6,18 +6,21 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
-// progress is how far a part's proof has come, in millionths.
+// The methods in this file record the progress of a part (a device's work on one job) for the heartbeats. They replace
+// immutable values atomically, so they do not need the lock of the State.
+
+// progress is the share of some work, in millionths, that is finished (done), and finished or under way (begun).
 type progress struct {
 	done, begun uint32
 	doneAt      time.Time // when done last changed
 }
 
-// SetProgress records a device's report for the heartbeats. Whoever runs the part calls it, at any time.
+// SetProgress records the progress of the proof, as the device reports it.
 func (p *Part) SetProgress(done, begun uint32, now time.Time) {
 	p.proofProgress.Store(p.proofProgress.Load().next(done, begun, now))
 }
 
-// SetKeyProgress is Advance for the key that the device makes before the proof.
+// SetKeyProgress records the progress of the proving key that the device makes before the proof.
 func (p *Part) SetKeyProgress(done, begun uint32, now time.Time) {
 	p.keyProgress.Store(p.keyProgress.Load().next(done, begun, now))
 }
@@ -44,8 +47,8 @@ type incomingWitness struct {
 	received func() int64
 }
 
-// TrackWitness has the heartbeats report how many bytes of a witness have been received. They call that function at
-// any time. A size of 0 ends the reports. Whoever fetches the witness calls it, at any time.
+// TrackWitness makes the heartbeats report how much of a witness of size bytes has arrived. They call received from any
+// goroutine. A size of 0 ends the reports.
 func (p *Part) TrackWitness(size int64, received func() int64) {
 	if size == 0 {
 		p.incoming.Store(nil)
@@ -54,7 +57,7 @@ func (p *Part) TrackWitness(size int64, received func() int64) {
 	p.incoming.Store(&incomingWitness{size, received})
 }
 
-// describeWitness adds a witness that is on its way to a heartbeat.
+// describeWitness adds the received share of an incoming witness, in millionths, to a heartbeat.
 func (p fencedPart) describeWitness(m *internalv1.DeviceState) {
 	if a := p.incoming.Load(); a != nil {
 		m.Receiving = append(m.Receiving, &internalv1.Receiving{Fence: p.fence.Message(), Done: uint32(1e6 * a.received() / a.size)})

@@ -14,28 +14,33 @@ import (
 	"rpp-node/scheduler"
 )
 
-// Session is one with a leader. Nobody waits for its stream: messages queue up, bounded by the
-// parts that there are.
+// Session is the worker's side of one connection to a leader. OpenSession creates it with a Hello, which lists the
+// devices and the parts (granted work) that remain from earlier sessions. The leader's Welcome makes it the current
+// session, and SessionEnded ends it.
+//
+// State never blocks on the connection. It queues messages here, and the owner takes them with Next. The number of
+// parts bounds the queue. The exported methods of Session do not need the lock of the State.
 type Session struct {
-	Hello *internalv1.WorkerMessage // goes first
-	// Once it is welcome: how often to Beat, and how long the leader may be silent.
+	Hello *internalv1.WorkerMessage // the first message, which the owner sends itself
+	// Welcome sets these: how often the owner must call QueueHeartbeat, and how long the leader may be silent.
 	HeartbeatInterval, Lease time.Duration
 
 	openedAt   time.Time
-	helloParts []*Part // that Hello names
+	helloParts []*Part // the parts that Hello lists
 	// handedBack lists the running parts that were handed back, until the leader has answered a heartbeat without them.
 	handedBack []Fence
 	snapshot   atomic.Pointer[snapshot]
 
 	mu                sync.Mutex // guards the rest
 	heartbeatSequence uint64
-	unanswered        map[uint64]sentHeartbeat
-	pendingHeartbeat  *internalv1.WorkerMessage
+	unanswered        map[uint64]sentHeartbeat  // by sequence number
+	pendingHeartbeat  *internalv1.WorkerMessage // nil unless a heartbeat waits to be sent
 	queue             []*internalv1.WorkerMessage
 	// ackedSteps has, by part, the number of ended steps that the leader has received in this session.
 	ackedSteps map[Fence]int
 }
 
+// offer describes a device for Hello. CardBytes is the memory of its GPU.
 func (d *Device) offer() *internalv1.DeviceOffer {
 	o := &internalv1.DeviceOffer{
 		Name: d.Name, Kind: d.Kind, Threads: uint32(d.Threads), MemoryBytes: uint64(max(d.MemoryBytes, 0)),
@@ -59,7 +64,7 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 	return o
 }
 
-// OpenSession begins a session.
+// OpenSession returns a new session with its Hello. The session is not used until Welcome accepts the leader's answer.
 func (s *State) OpenSession() *Session {
 	session := &Session{openedAt: s.cfg.Now(), helloParts: s.Parts(), unanswered: map[uint64]sentHeartbeat{}}
 	h := &internalv1.Hello{
@@ -85,7 +90,8 @@ func (s *State) OpenSession() *Session {
 	return session
 }
 
-// Welcome takes the leader's first message. An error ends the session.
+// Welcome processes the leader's first message, and makes the session the current session. It resends all reports that
+// no leader has acknowledged. After an error, the owner must end the session.
 func (s *State) Welcome(session *Session, first *internalv1.LeaderMessage) error {
 	m := first.GetWelcome()
 	if m == nil {
@@ -107,7 +113,8 @@ func (s *State) Welcome(session *Session, first *internalv1.LeaderMessage) error
 	return nil
 }
 
-// applyDirectives gives up those parts of Hello that the leader does not want kept.
+// applyDirectives abandons the parts in Hello that the leader does not keep. The other parts get a fresh lease, under a
+// new fence (lease ID) if the leader names one.
 func (s *State) applyDirectives(directives []*internalv1.Directive) {
 	keep := map[Fence]Fence{}
 	for _, d := range directives {
@@ -122,7 +129,7 @@ func (s *State) applyDirectives(directives []*internalv1.Directive) {
 		case !ok:
 			s.cfg.Log.Info("part abandoned: the leader no longer needs it", "fence", p.fence)
 			s.abandon(p)
-		default: // all leave their old fences before any takes its new one
+		default: // All parts leave the map first, because a new fence may equal another part's old fence.
 			delete(s.parts, p.fence)
 			p.fence, p.deadline = renewed, s.cfg.Now().Add(s.session.Lease)
 			kept = append(kept, p)
@@ -133,7 +140,7 @@ func (s *State) applyDirectives(directives []*internalv1.Directive) {
 	}
 }
 
-// Receive does what a later message asks. An error ends the session.
+// Receive processes a message that follows the leader's Welcome. After an error, the owner must end the session.
 func (s *State) Receive(m Message) error {
 	switch of := m.raw.GetOf().(type) {
 	case *internalv1.LeaderMessage_Grant:
@@ -152,10 +159,11 @@ func (s *State) Receive(m Message) error {
 	return nil
 }
 
-// SessionEnded ends a session, or an attempt to open one, and says how long to pause before the next.
-// chance is from 0 to 1.
+// SessionEnded records the end of a session, or of an attempt to open a session, and returns how long to wait before
+// the next attempt. jitter is a random number from 0 to 1.
 func (s *State) SessionEnded(jitter float64) time.Duration {
-	// One that ends at once was taken over: by a copy of this node, for instance.
+	// Only a session that has lasted resets the backoff. A session that ends at once may have been replaced by another
+	// session, for instance from a copy of this node.
 	if s.session != nil && s.cfg.Now().Sub(s.session.openedAt) > ReconnectDelayMax {
 		s.failedSessions = 0
 	}
@@ -171,7 +179,7 @@ func (s *Session) enqueue(m *internalv1.WorkerMessage) {
 	s.queue = append(s.queue, m)
 }
 
-// Next takes the message to send, nil if there is none.
+// Next removes and returns the next message to send, or nil. A heartbeat goes before all queued messages.
 func (s *Session) Next() (m *internalv1.WorkerMessage) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -2,7 +2,11 @@ package workerstate
 
 import "slices"
 
-// linkSiblingSlots tells each slot of a GPU about the others.
+// Several devices, called slots, can share one GPU. Each slot has a share of the GPU's memory, and runs one part (its
+// work on one job) at a time. A part that needs more than a share is exclusive: the other slots stay idle while it
+// runs.
+
+// linkSiblingSlots fills in Device.Siblings.
 func (s *State) linkSiblingSlots() {
 	for _, d := range s.Devices {
 		for _, e := range s.Devices {
@@ -26,8 +30,8 @@ func (p *Part) waitsForGPU() bool {
 	})
 }
 
-// SetAside notes whether a device's GPU is set aside, and reports whether that is a change. The next hello then
-// offers the rates of the hardware that proves now.
+// SetAside records whether a device's GPU is out of service, so that the CPU proves instead, and reports whether that
+// is a change. The next Hello offers the rates of the hardware that is in use.
 func (s *State) SetAside(d *Device, aside bool) (changed bool) {
 	changed = d.gpuSetAside != aside
 	d.gpuSetAside = aside

@@ -14,13 +14,13 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// Config is what books are kept by.
+// Config describes the worker that a State belongs to.
 type Config struct {
 	Version, Build string
 	CommandVersion uint32 // the newest version of the log's commands that this release knows
-	AggregateSet   []byte // the ID of the set whose nodes it proves; empty for none
-	CanSplit       bool   // it takes seats in proofs that are split
-	CanJoin        bool   // it joins running proofs, and lets others join its own
+	AggregateSet   []byte // the ID of the set of aggregation programs that the worker has; empty for none
+	CanSplit       bool   // the worker can take part in split proofs
+	CanJoin        bool   // the worker can join running proofs, and lets other workers join its proofs
 	KeepsWitness   bool   // its devices can free a witness only after they have copied all of it
 	Devices        []Info
 	// Cost predicts what a spec takes on that many threads.
@@ -29,35 +29,44 @@ type Config struct {
 	Now  func() time.Time
 }
 
-// State are a worker's parts, queues and reports.
+// State holds a worker's parts, its devices' queues and its unacknowledged reports. A part is one device's work on one
+// job (see Part), and its fence is the ID of its lease.
+//
+// The owner calls an input method, such as Receive or RunDone, and then performs what Effects returns. State has no
+// lock, so the owner must serialise these calls.
+//
+// Every part in parts is in exactly one further place: a waiting part is in its device's queue, a running part is its
+// device's running part or preemptor, and a finished part is in reports. An abandoned part is in neither parts, a queue
+// nor reports, but if it was running, it occupies its device until RunDone.
 type State struct {
 	Devices []*Device // as in Config
 
 	cfg            Config
-	createdAt      time.Time       // tells this process from earlier processes of the worker
+	createdAt      time.Time       // distinguishes this process from earlier processes of the worker
 	parts          map[Fence]*Part // waiting, running or finished
 	reports        []*Part         // finished, oldest first
-	session        *Session        // that is open, once it is welcome
-	failedSessions int             // sessions in a row that did not last
-	draining       bool
-	reclaimAt      time.Time // zero if there is no notice
-	effects        []Effect
-	heartbeatNow   bool // Effects sends a heartbeat ahead of its time
+	session        *Session        // nil unless a leader has welcomed the current session
+	failedSessions int             // consecutive sessions that failed or ended quickly; sets the backoff
+	draining       bool            // the worker accepts no further parts
+	reclaimAt      time.Time       // when the machine will be shut down (see Reclaim); zero without a notice
+	effects        []Effect        // collected for the next call of Effects
+	heartbeatNow   bool            // the next call of Effects queues an extra heartbeat
 }
 
-// Effect is what the owner is to do: one of the types below.
+// Effect is an action that the owner of a State must perform. It is one of the types below.
 type Effect interface{ effect() }
 
-// Send says that the session has something for Session.Next.
+// Send signals that Session.Next has a message to send.
 type Send struct{}
 
-// Fetch gets what a part is proved from. State.FetchDone hears of it, unless Stop comes first.
+// Fetch asks the owner to get a part's inputs (its witness and key), and then to call State.FetchDone, unless Stop
+// comes first.
 type Fetch struct {
 	Part  *Part
 	Grant *internalv1.Grant
 }
 
-// Run has a part's device work on it. State.RunDone hears of it once, even after Stop.
+// Run asks the owner to run a part on its device, and then to call State.RunDone exactly once, even after Stop.
 type Run struct {
 	Part       *Part
 	PausedPart *Part // the running part that is paused meanwhile, or nil
@@ -66,13 +75,14 @@ type Run struct {
 // Regrouped says that Part.Participants has changed.
 type Regrouped struct{ Part *Part }
 
-// JobEnded says that the job of the part with this fence has ended, so its witness is of no further use. The part may have left the books.
+// JobEnded says that the job of the part with this fence has ended, so its witness is of no further use. The part may
+// already have been removed from the State.
 type JobEnded struct{ Fence Fence }
 
-// Stop ends what is done for a part: it has left the books.
+// Stop asks the owner to cancel all work for a part, which has been removed from the State.
 type Stop struct {
 	Part    *Part
-	Running bool
+	Running bool // the part is on its device, so State.RunDone must still follow
 }
 
 func (Send) effect()      {}
@@ -82,7 +92,7 @@ func (Regrouped) effect() {}
 func (JobEnded) effect()  {}
 func (Stop) effect()      {}
 
-// New opens empty books.
+// New returns a State without parts and without a session.
 func New(cfg Config) (*State, error) {
 	s := &State{cfg: cfg, parts: map[Fence]*Part{}}
 	for i, info := range cfg.Devices {
@@ -105,7 +115,8 @@ func (s *State) device(name string) *Device {
 	return nil
 }
 
-// Effects takes what is to be done, in order. Heartbeats tell of the books as they are then.
+// Effects starts the parts that are ready, and then returns and clears the pending effects, in order. It also publishes
+// the snapshot from which heartbeats are built until the next call.
 func (s *State) Effects() (list []Effect) {
 	for _, d := range s.Devices {
 		s.startNext(d)
@@ -125,12 +136,12 @@ func (s *State) Effects() (list []Effect) {
 
 func (s *State) emit(e Effect) { s.effects = append(s.effects, e) }
 
-// Parts lists what waits, runs or is finished, by fence.
+// Parts returns the waiting, running and finished parts, sorted by fence.
 func (s *State) Parts() []*Part {
 	return slices.SortedFunc(maps.Values(s.parts), func(p, q *Part) int { return p.fence.Compare(q.fence) })
 }
 
-// Close gives everything up, and takes nothing more.
+// Close abandons all parts, and makes the worker decline further grants.
 func (s *State) Close() {
 	s.draining = true
 	for _, p := range s.Parts() {
@@ -138,7 +149,7 @@ func (s *State) Close() {
 	}
 }
 
-// send gives a message to the open session, if there is one.
+// send queues a message in the current session. Without a session, it discards the message.
 func (s *State) send(m *internalv1.WorkerMessage) {
 	if s.session != nil {
 		s.session.enqueue(m)
@@ -146,7 +157,7 @@ func (s *State) send(m *internalv1.WorkerMessage) {
 	}
 }
 
-// abandon takes a part out of the books and stops what is done for it.
+// abandon removes a part and its report from the State, and emits Stop. It does not notify the leader.
 func (s *State) abandon(p *Part) {
 	if p.abandoned {
 		return
@@ -159,13 +170,13 @@ func (s *State) abandon(p *Part) {
 	s.emit(Stop{p, p.phase == running})
 }
 
-// changeFence puts a part under another fence.
+// changeFence records a part, and its report if it has one, under a new fence.
 func (s *State) changeFence(p *Part, f Fence) {
 	delete(s.parts, p.fence)
 	p.fence = f
 	s.parts[f] = p
 	if p.report != nil {
-		p.report = proto.CloneOf(p.report) // the other may be on its way out
+		p.report = proto.CloneOf(p.report) // Another goroutine may be sending the original.
 		p.report.Fence = f.Message()
 	}
 }

@@ -6,6 +6,9 @@ import (
 	"rpp-node/cluster/api/proto/rpp/internalv1"
 )
 
+// In a split proof, a step ends whenever the device computes or receives a result. Heartbeats report the number of
+// steps and the time since the last step, from which the leader detects a participant that has stalled.
+
 // currentStep is the step of a group's part that is under way.
 type currentStep struct {
 	finishedCount uint64 // the number of steps that have ended
@@ -21,7 +24,7 @@ func (p *Part) Steps() uint64 {
 	return 0
 }
 
-// SetSteps records that number. The goroutine that runs the part may call it at any time.
+// SetSteps records the number that Steps returns. The goroutine that runs the part calls it without a lock.
 func (p *Part) SetSteps(steps uint64, now time.Time) {
 	if steps != p.Steps() {
 		p.step.Store(&currentStep{finishedCount: steps, startedAt: now, unaided: len(p.Participants()) == 1})

@@ -2,11 +2,11 @@ package workerstate
 
 const reasonStuck = "the device's process hangs and cannot be killed"
 
-// Stuck reports whether the device is fenced off.
+// Stuck reports whether the device is out of service because its process hangs and cannot be killed.
 func (d *Device) Stuck() bool { return d.stuck }
 
-// SetStuck fences a device off, or returns it to service, and reports whether that is a change.
-// A stuck device hands its parts back, declines grants, and is marked in the next hello.
+// SetStuck takes a device out of service or returns it, and reports whether that is a change. A stuck device hands its
+// waiting parts back to the leader, declines grants, and is marked in the next Hello.
 func (s *State) SetStuck(d *Device, stuck bool) (changed bool) {
 	changed = d.stuck != stuck
 	d.stuck = stuck

@@ -7,8 +7,12 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// A helper that is stopped first ends its step, because to kill its process would lose the traces and the results with
-// which it may take over. A step can take many minutes.
+// When the coordinator of a split proof is lost, the leader revokes the helpers' parts (their devices' work on the
+// job), and grants new parts that resume the proof from the helpers' results. That is a takeover.
+//
+// A stopped (abandoned) helper therefore finishes its current step first, which can take many minutes. Killing its
+// process would lose the traces and results that the new part needs. A part is "fed" once its attached witness has
+// arrived (see feed.go).
 
 // TakeoverWait is how long a helper keeps its traces and results for a takeover that has not been granted.
 const TakeoverWait = 15 * time.Second
@@ -22,12 +26,14 @@ func (p *Part) takesOverStoppedHelper() bool {
 	return p.Group.GetResumes() && p.Job == old.Job
 }
 
-// hasWitness reports whether an attached part has been fed, or will get the witness from the helper that it succeeds.
+// hasWitness reports whether an attached part has been fed, or will inherit the witness of the stopped helper whose
+// work it takes over.
 func (p *Part) hasWitness() bool {
 	return p.feed == fed || p.takesOverStoppedHelper() && p.Device.running.feed == fed
 }
 
-// markWitnessInherited is for a part that is about to leave its device. It marks the parts that count on its witness.
+// markWitnessInherited marks the queued parts that rely on the witness of p. It must be called before p leaves its
+// device, because takesOverStoppedHelper is false afterwards.
 func (p *Part) markWitnessInherited() {
 	if p != p.Device.running || p.feed != fed {
 		return
@@ -61,8 +67,9 @@ func (d *Device) BlocksOtherPart() bool {
 	return len(d.queue) > 0 || slices.ContainsFunc(d.Siblings, func(slot *Device) bool { return slices.ContainsFunc(slot.queue, excluded) })
 }
 
-// MayFinishStep reports whether a stopped helper gets more time for its step. It is asked after each TakeoverWait, with the
-// part's pulses from the beginning of that time. A takeover must be waiting, and the process must be paused, or run for an open group.
+// MayFinishStep reports whether a stopped helper gets more time for its step. The owner calls it after each
+// TakeoverWait, with the value that Part.Pulses had at the start of that wait. A takeover must be queued, and the
+// helper's process must either be paused, or belong to an open group and have shown a sign of life since.
 func (p *Part) MayFinishStep(pulses uint64) bool {
 	d := p.Device
 	isAlive := p.Group.GetOpen() && p.Pulses.Load() != pulses

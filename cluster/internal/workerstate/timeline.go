@@ -7,8 +7,13 @@ import (
 	"rpp-node/cluster/internal/timeline"
 )
 
+// A timeline lists the timed steps of a part (a device's work on one job): fetching, waiting, and the steps that the
+// device reports. Each heartbeat carries the ended steps that the leader has not acknowledged, and the steps in
+// progress.
+
 // partTimeline has a part's steps so far, with times since its grant. Neither it nor its steps change once it is
-// stored, because heartbeats read it without a lock. The books write it until the part runs, and then its runner does.
+// stored, because heartbeats read it without a lock. The State replaces it until the part runs, and then the goroutine
+// that runs the part does.
 type partTimeline struct {
 	ended, inProgress []*internalv1.PartStep
 }
@@ -19,6 +24,7 @@ type fencedPart struct {
 	fence Fence
 }
 
+// sinceGrant returns the microseconds from the part's grant to t.
 func (p *Part) sinceGrant(t time.Time) uint64 {
 	return uint64(max(t.Sub(p.grantedAt).Microseconds(), 0))
 }
@@ -37,9 +43,10 @@ func (p *Part) recordWaitSteps() {
 	p.timeline.Store(t)
 }
 
-// AddSteps takes over a report of the part's device. Only the goroutine that runs the part may call it.
+// AddSteps adds the steps that the part's device reports. It shifts their times in place, from the start of the
+// device's task to the grant, and keeps them. Only the goroutine that runs the part may call it.
 func (p *Part) AddSteps(m *internalv1.PartSteps, now time.Time) {
-	if p.taskOffsetUs == nil { // All reports use one offset, so that steps which touch on the device also touch here.
+	if p.taskOffsetUs == nil { // All reports use one offset, so that adjacent steps stay adjacent.
 		age := p.sinceGrant(now)
 		p.taskOffsetUs = new(age - min(m.AgeUs, age))
 	}
@@ -56,7 +63,7 @@ func (p *Part) AddSteps(m *internalv1.PartSteps, now time.Time) {
 // fetchingTimeline is the timeline of every part that waits for its inputs.
 var fetchingTimeline = &partTimeline{inProgress: []*internalv1.PartStep{{Name: timeline.Fetch}}}
 
-// addSteps gives a heartbeat the steps that the leader has not taken yet, as far as they fit. It returns how many
+// addSteps gives a heartbeat the steps that the leader has not acknowledged yet, as far as they fit. It returns how many
 // steps of each part the leader has after that heartbeat.
 func (s *snapshot) addSteps(h *internalv1.Heartbeat, acked map[Fence]int, now time.Time) map[Fence]int {
 	if len(s.parts) == 0 {
