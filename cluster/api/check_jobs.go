@@ -147,7 +147,7 @@ func checkGetActivity(r *rppv1.GetActivityRequest) error {
 		return badField("until_ms", "is negative")
 	}
 	return firstError(
-		checkEach("devices", r.Devices, laneCountMax, checkDeviceID),
+		checkEach("devices", r.Devices, activityDeviceCountMax, checkDeviceID),
 		checkTenant("tenant", r.Tenant),
 	)
 }

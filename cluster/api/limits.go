@@ -29,34 +29,34 @@ const (
 	// peerProofBytesMax bounds the proof files that nodes exchange. Those of registered circuits are the largest.
 	peerProofBytesMax = container.MaxRegisteredBytes
 
-	listCountDefault    = 100
-	digestBytes         = 32
-	seedBytes           = 32
-	idempotencyBytesMax = 128
-	nameBytesMax        = 64 // nodes, devices, families, variants, versions
-	addressBytesMax     = 255
-	textBytesMax        = 512 // reasons
-	pageTokenBytesMax   = 256
-	tokenBytesMax       = 4 << 10
-	csrBytesMax         = 2 << 10
-	gossipKeyBytes      = 32
-	restoreBytesMax     = 1 << 30
-	restoreChunkMax     = 1 << 20
-	chunkIndexMax       = 1 << 14
-	reportKeysMax       = 1024
-	reasonCountMax      = 32
-	gossipKeysMax       = 2
-	deviceCountMax      = 64
-	residentCountMax    = 1024 // parts (a device's work on a job) that a worker reports in one list
-	fenceCountMax       = 1024 // leases that wait for one device; a fence identifies a lease
-	familyCountMax      = 16
-	variantCountMax     = 128
-	stageCountMax       = 32
-	rankCountMax        = 240  // equals scheduler.RanksMax; a group also lists the participants that have left
-	entryCountMax       = 4096 // entries of a journal, and ended steps in a heartbeat
-	shardCountMax       = 64
-	underWayCountMax    = 1024 // a step for each shard of each participant
-	laneCountMax        = 64   // devices in one GetActivity request
+	listCountDefault       = 100
+	digestBytes            = 32
+	seedBytes              = 32
+	idempotencyBytesMax    = 128
+	nameBytesMax           = 64 // nodes, devices, families, variants, versions
+	addressBytesMax        = 255
+	textBytesMax           = 512 // reasons
+	pageTokenBytesMax      = 256
+	tokenBytesMax          = 4 << 10
+	csrBytesMax            = 2 << 10
+	gossipKeyBytes         = 32
+	restoreBytesMax        = 1 << 30
+	restoreChunkMax        = 1 << 20
+	chunkIndexMax          = 1 << 14
+	reportKeysMax          = 1024
+	reasonCountMax         = 32
+	gossipKeysMax          = 2
+	deviceCountMax         = 64
+	residentCountMax       = 1024 // parts (a device's work on a job) that a worker reports in one list
+	fenceCountMax          = 1024 // leases that wait for one device; a fence identifies a lease
+	familyCountMax         = 16
+	variantCountMax        = 128
+	stageCountMax          = 32
+	rankCountMax           = 240  // equals scheduler.RanksMax; a group also lists the participants that have left
+	entryCountMax          = 4096 // entries of a journal, and ended steps in a heartbeat
+	shardCountMax          = 64
+	underWayCountMax       = 1024 // a step for each shard of each participant
+	activityDeviceCountMax = 64   // devices in one GetActivity request
 )
 
 // deviceIDBytesMax holds the longest name of a node with the index of its last device.

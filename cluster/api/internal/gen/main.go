@@ -34,7 +34,7 @@ func main() {
 }
 
 func generate() error {
-	names, err := contracts()
+	names, err := protoFileNames()
 	if err != nil {
 		return err
 	}
@@ -58,8 +58,8 @@ func generate() error {
 	return nil
 }
 
-// contracts returns the paths of the .proto files, relative to root.
-func contracts() ([]string, error) {
+// protoFileNames returns the paths of the .proto files, relative to root.
+func protoFileNames() ([]string, error) {
 	var names []string
 	err := filepath.WalkDir(root, func(path string, _ fs.DirEntry, err error) error {
 		if err == nil && strings.HasSuffix(path, ".proto") {
