@@ -41,7 +41,7 @@ func (d *Device) Calibrate(ctx context.Context, family string) (float64, error) 
 // wasSuspended reports whether the process of a CPU device did not run for most of a measurement. The wall time then
 // says nothing about the speed of the device.
 func (d *Device) wasSuspended(u device.Usage) bool {
-	return d.o.GPUBytes == 0 && u.Wall > suspendedWallMin && u.Wall > suspendedWallFactor*u.CPU
+	return d.o.ProofPeakBytesMax == 0 && u.Wall > suspendedWallMin && u.Wall > suspendedWallFactor*u.CPU
 }
 
 // measure has the current process prove a family's sample once. The caller must hold the device lock.

@@ -52,7 +52,7 @@ func TestExclusiveTaskEndsOtherSlotsOnlyIfItNeedsTheirMemory(t *testing.T) {
 	} {
 		sharedGPU := newTestedGPU()
 		first, second := sharedGPU.slot(t), sharedGPU.slot(t)
-		first.o.GPUBytes, first.o.MemoryBytes, first.o.ContextFraction = gpuBytes, c.hostBytes, 0.05
+		first.o.ProofPeakBytesMax, first.o.MemoryBytes, first.o.ContextFraction = gpuBytes, c.hostBytes, 0.05
 		second.o.stopTimeout = time.Hour
 		pid, large := second.PID(), *small(t)
 		large.task.Exclusive, large.task.PeakBytes = true, c.peakBytes

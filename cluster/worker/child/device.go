@@ -32,11 +32,11 @@ type Options struct {
 	Threads int // the process's GOMAXPROCS; 0 leaves it unset
 	// MemoryBytes limits the main memory of the process; 0 means no limit. See EnforcesMemory and FitMemory.
 	MemoryBytes int64
-	// GPUBytes is the size of the largest proof that a GPU device can take, expressed as the peak memory that this
+	// ProofPeakBytesMax is the size of the largest proof that a GPU device can take, expressed as the peak memory that this
 	// proof would need on a CPU. It is not an amount of GPU memory. It replaces MemoryBytes as Info.MemoryBytes, and is
 	// 0 for a CPU device. If it is set, the process gets more time to start, because it compiles kernels, and
 	// MemoryBytes is not enforced, because RLIMIT_DATA also counts the memory that GPU drivers map.
-	GPUBytes int64
+	ProofPeakBytesMax int64
 	// GPUMemoryBytes is the amount of the GPU's own memory that a job may use. This package only copies it into the
 	// Info of a slot of a SharedGPU.
 	GPUMemoryBytes int64
@@ -127,9 +127,9 @@ func openWith(ctx context.Context, o Options, watchdogs *watchdogs, start func(*
 	}
 	d.setCurrent(p)
 	d.info = worker.Info{
-		Name: o.Name, Kind: o.Kind, Threads: int(p.ready.Threads), MemoryBytes: cmp.Or(o.GPUBytes, o.MemoryBytes),
+		Name: o.Name, Kind: o.Kind, Threads: int(p.ready.Threads), MemoryBytes: cmp.Or(o.ProofPeakBytesMax, o.MemoryBytes),
 		// A stopped process would keep its GPU memory, and the lock by which the slots take turns on the GPU.
-		CanPause: o.SharedGPU == nil && o.GPUBytes == 0,
+		CanPause: o.SharedGPU == nil && o.ProofPeakBytesMax == 0,
 	}
 	if d.info.Kind == "" {
 		d.info.Kind = p.ready.Kernels

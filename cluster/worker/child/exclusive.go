@@ -40,12 +40,12 @@ func forEachLocked(ctx context.Context, devices []*Device, method func(*Device))
 
 // fitsWithIdleSlots reports whether a task is known to fit beside the idle processes of the other slots.
 //
-// The task takes at most the fraction peakBytes/Options.GPUBytes of both the GPU's memory and the main memory. The idle
+// The task takes at most the fraction peakBytes/Options.ProofPeakBytesMax of both the GPU's memory and the main memory. The idle
 // processes take GPU memory for their driver contexts, and main memory. The task fits if its fraction and the larger of
 // those two fractions add up to at most 1. For example, with a ContextFraction of 0.05, which contextMargin doubles,
 // and idle processes that take 4% of the main memory, the task may take up to 90%.
 func (d *Device) fitsWithIdleSlots(others []*Device, peakBytes int64) bool {
-	if peakBytes == 0 || d.o.GPUBytes == 0 {
+	if peakBytes == 0 || d.o.ProofPeakBytesMax == 0 {
 		return false
 	}
 	var hostBytes int64
@@ -60,5 +60,5 @@ func (d *Device) fitsWithIdleSlots(others []*Device, peakBytes int64) bool {
 	if d.o.MemoryBytes > 0 {
 		usedFraction = max(usedFraction, float64(hostBytes)/float64(d.o.MemoryBytes))
 	}
-	return float64(peakBytes)/float64(d.o.GPUBytes)+usedFraction <= 1
+	return float64(peakBytes)/float64(d.o.ProofPeakBytesMax)+usedFraction <= 1
 }

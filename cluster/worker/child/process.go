@@ -68,7 +68,7 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 	}()
 	o := d.o
 	if o.SharedGPU != nil && !onGPU {
-		o.Command, o.GPUBytes = o.CPUCommand, 0
+		o.Command, o.ProofPeakBytesMax = o.CPUCommand, 0
 	}
 	p := &process{
 		stderr: &stderrLog{log: o.Log}, onGPU: onGPU, device: d,
@@ -129,7 +129,7 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 		close(p.done)
 	}()
 	timeout := &d.watchdogs.start
-	if o.GPUBytes > 0 {
+	if o.ProofPeakBytesMax > 0 {
 		timeout = &d.watchdogs.gpuStart
 	}
 	ctx, cancel := p.withWatchdog(ctx, timeout)

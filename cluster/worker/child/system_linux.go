@@ -37,7 +37,7 @@ func dataLimit() int64 {
 // limit.
 func limitMemory(pid int, o Options) error {
 	bytes := dataLimit()
-	if o.MemoryBytes > 0 && o.GPUBytes == 0 {
+	if o.MemoryBytes > 0 && o.ProofPeakBytesMax == 0 {
 		bytes = min(bytes, o.MemoryBytes+o.MemoryBytes/reservedDivisor+fixedOverheadBytes(o.Threads))
 	}
 	data := unix.Rlimit{Cur: uint64(bytes), Max: uint64(bytes)}

@@ -116,7 +116,7 @@ func (l *Layout) options(index int, log *slog.Logger) child.Options {
 	s.Memory /= int64(sharing)
 	o := s.options(l.Name(index), gpus.Handle(at.Info), log)
 	o.Command = append(o.Command, fmt.Sprint("--gpu-slots=", at.slots))
-	o.Kind, o.GPUBytes, o.SharedGPU, o.CPUCommand = at.Name, admits, at.shared, s.arguments(l.kernels)
+	o.Kind, o.ProofPeakBytesMax, o.SharedGPU, o.CPUCommand = at.Name, admits, at.shared, s.arguments(l.kernels)
 	o.GPUMemoryBytes = gpu.SlotUsableBytes(at.Info, sharing)
 	o.ContextFraction = 1 - float64(int64(at.slots)*gpu.SlotShare(at.Info, at.slots))/float64(max(gpu.UsableBytes(at.Info), 1))
 	return o

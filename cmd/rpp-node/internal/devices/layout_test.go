@@ -56,10 +56,10 @@ func TestSlotsKeepTheNamesAndTheLargestJobOfAGPU(t *testing.T) {
 			t.Errorf("%s offers %d bytes of its GPU, want %d", o.Name, o.GPUMemoryBytes, want)
 		}
 		if i < one.Count() {
-			if before := one.options(i, nil); o.GPUBytes != before.GPUBytes || !slices.Equal(o.CPUCommand, before.CPUCommand) {
+			if before := one.options(i, nil); o.ProofPeakBytesMax != before.ProofPeakBytesMax || !slices.Equal(o.CPUCommand, before.CPUCommand) {
 				t.Errorf("%s has changed from %+v to %+v", o.Name, before, o)
 			}
-		} else if first := l.options(i-len(gpuInfos), nil); o.SharedGPU != first.SharedGPU || 2*o.GPUBytes > first.GPUBytes || 2*o.MemoryBytes != s.Memory {
+		} else if first := l.options(i-len(gpuInfos), nil); o.SharedGPU != first.SharedGPU || 2*o.ProofPeakBytesMax > first.ProofPeakBytesMax || 2*o.MemoryBytes != s.Memory {
 			t.Errorf("%s does not have half of %s: %+v", o.Name, first.Name, o)
 		}
 	}
