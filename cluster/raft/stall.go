@@ -193,7 +193,7 @@ func (n *Node) stepDown(reason string) bool {
 	if len(sound) <= voters/2 {
 		return false
 	}
-	heir := heirAmong(sound, n.conf.Successors())
+	heir := successorAmong(sound, n.conf.Successors())
 	n.contacts.stall.resign(term)
 	n.announce(false)
 	n.supervising.Go(func() {
@@ -205,9 +205,9 @@ func (n *Node) stepDown(reason string) bool {
 	return true
 }
 
-// heirAmong returns the most preferred of the members with the longest log. A member with a shorter log could lose
+// successorAmong returns the most preferred of the members with the longest log. A member with a shorter log could lose
 // the election.
-func heirAmong(members []Member, preferred []string) Member {
+func successorAmong(members []Member, preferred []string) Member {
 	preference := map[string]int{}
 	for i, id := range preferred {
 		preference[id] = len(preferred) - i
