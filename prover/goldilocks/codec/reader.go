@@ -11,21 +11,26 @@ import (
 	"rpp-node/prover/internal/slab"
 )
 
-// decoder keeps the first error; after it every read returns zero values and every list
-// is empty, so that callers need not look until the end.
+// decoder reads the primitives of an encoded proof from untrusted bytes: varints, field elements, digests, and lists
+// with a length prefix. T is the type of an extension field element. The decoder accepts only canonical encodings, and
+// bounds its allocations by the size of the input (see memoryPerByte).
+//
+// The first error is sticky. After it, every read returns zero values and every list is empty, so callers need to check
+// for an error only once, with finish.
 type decoder[T field.Element] struct {
 	Format
 	b            []byte
-	offset       int // of b, what has been read
-	memoryBudget int // bytes that lists may still take
+	offset       int // the number of bytes of b that have been read
+	memoryBudget int // the bytes that may still be allocated for lists
 	err          error
-	lists        *lists[T]
+	lists        *lists[T] // the slabs from which short lists are allocated
 }
 
 func newDecoder[T field.Element](c Format, m *MemoryOf[T], b []byte) *decoder[T] {
 	return &decoder[T]{Format: c, b: b, memoryBudget: memoryPerByte*len(b) + memoryBaseBytes, lists: reuse(m)}
 }
 
+// fail records the first error. It also skips the rest of the input, so that all later reads fail.
 func (d *decoder[T]) fail(err error) {
 	if d.err == nil {
 		d.err = err
@@ -36,6 +41,7 @@ func (d *decoder[T]) fail(err error) {
 // remainingBytes is the number of bytes that have not been read.
 func (d *decoder[T]) remainingBytes() int { return len(d.b) - d.offset }
 
+// finish returns the first error, or ErrTrailing if some bytes have not been read.
 func (d *decoder[T]) finish() error {
 	if d.err == nil && d.remainingBytes() > 0 {
 		d.err = fmt.Errorf("%w: %d", ErrTrailing, d.remainingBytes())
@@ -57,7 +63,7 @@ func (d *decoder[T]) u8() uint8 {
 func (d *decoder[T]) uvarint() uint64 {
 	var v uint64
 	for i, c := range d.b[d.offset:] {
-		if i == 9 && c > 1 {
+		if i == 9 && c > 1 { // Nine bytes hold 63 bits, so the tenth byte may add only one bit.
 			d.fail(fmt.Errorf("%w: a varint exceeds 64 bits", ErrNonCanonical))
 			return 0
 		}
@@ -75,6 +81,7 @@ func (d *decoder[T]) uvarint() uint64 {
 	return 0
 }
 
+// optionTag reads the byte that precedes an optional value, and reports whether the value is present.
 func (d *decoder[T]) optionTag() bool {
 	switch d.u8() {
 	case 0:
@@ -86,24 +93,26 @@ func (d *decoder[T]) optionTag() bool {
 	return false
 }
 
-// Memory that decoding may ask for: room for an honest proof of any shape, and no more for
-// an input whose items are empty lists, each a byte here and a header in memory.
+// Decoding may allocate memoryBaseBytes for lists, plus memoryPerByte for each byte of the input. That is enough for an
+// honest proof of any shape. The limit stops an input that consists of empty lists, each of which takes one byte in the
+// input but a whole slice header in memory.
 const (
 	memoryPerByte   = 4
 	memoryBaseBytes = 12 << 20
 )
 
-// listCapacityMax is how many items a list has room for before any has been read. More would
-// let one claimed length after another, nested, multiply the memory of an input that
-// holds none of the items.
+// listCapacityMax is the largest capacity that a list gets before any item has been read. The list grows to its
+// declared length only once that many items have really been read. Otherwise nested lists could each declare a large
+// length, and cause large allocations for an input that holds none of the items.
 const listCapacityMax = 256
 
-// list reads a length and that many items of at least size bytes each.
+// list reads a length and that many items, each of which takes at least itemBytesMin bytes of the input.
 func list[T field.Element, V any](d *decoder[T], itemBytesMin int, readItem func(*decoder[T]) V) []V {
 	return listInSlab(d, itemBytesMin, readItem, &slab.Slab[V]{}, 0)
 }
 
-// listInSlab is list in the memory of a slab with pieces of so many items.
+// listInSlab is list, but takes its memory from a slab, which allocates pieceLen items at a time and divides them among
+// short lists.
 func listInSlab[T field.Element, V any](d *decoder[T], itemBytesMin int, readItem func(*decoder[T]) V, pool *slab.Slab[V], pieceLen int) []V {
 	n := d.uvarint()
 	if n > uint64(d.remainingBytes()/itemBytesMin) {
@@ -117,7 +126,8 @@ func listInSlab[T field.Element, V any](d *decoder[T], itemBytesMin int, readIte
 			if len(out) == 0 {
 				capacity = min(capacity, listCapacityMax)
 			}
-			if d.memoryBudget -= capacity * int(reflect.TypeFor[V]().Size()); d.memoryBudget < 0 {
+			d.memoryBudget -= capacity * int(reflect.TypeFor[V]().Size())
+			if d.memoryBudget < 0 {
 				d.fail(fmt.Errorf("%w: too many small lists", ErrTooLarge))
 				return nil
 			}
@@ -136,22 +146,25 @@ func (d *decoder[T]) rows() [][]field.Elem {
 	return listInSlab(d, 1, (*decoder[T]).elems, &d.lists.rowLists, listPiece)
 }
 
-// fixedSizeListLen reads the length of a list whose items have a fixed size and hold no lists, and
-// accounts for their memory. What it grants is bounded by the bytes that are left.
+// fixedSizeListLen reads the length of a list whose items have a fixed size and contain no lists, and charges their
+// memory to the budget. An item takes encodedBytes in the input and decodedBytes in memory. The rest of the input is
+// long enough for the returned length, so the caller may allocate the whole list at once.
 func (d *decoder[T]) fixedSizeListLen(encodedBytes, decodedBytes int) int {
 	n := d.uvarint()
 	if n > uint64(d.remainingBytes()/encodedBytes) {
 		d.fail(fmt.Errorf("%w: a list declares %d elements", ErrTruncated, n))
 		return 0
 	}
-	if d.memoryBudget -= int(n) * decodedBytes; d.memoryBudget < 0 {
+	d.memoryBudget -= int(n) * decodedBytes
+	if d.memoryBudget < 0 {
 		d.fail(fmt.Errorf("%w: too many small lists", ErrTooLarge))
 		return 0
 	}
 	return int(n)
 }
 
-// words reads elements: the bulk of a proof goes through here.
+// words fills dst with base field elements. Most of a proof is read here, so it copies the bytes at once and checks
+// them afterwards.
 func (d *decoder[T]) words(dst []field.Elem) {
 	if d.remainingBytes() < field.WordBytes*len(dst) {
 		d.fail(ErrTruncated)
@@ -184,15 +197,19 @@ func (d *decoder[T]) elems() []field.Elem {
 	return out
 }
 
+// exts reads a list of extension field elements.
 func (d *decoder[T]) exts() []T {
 	size := field.WordBytes * d.Ext.D
 	n := d.fixedSizeListLen(size, field.WordBytes*field.Stride[T]())
 	out := d.lists.extLists.Take(n, extPiece)
 	degree, packed := d.Ext.D, field.Flatten(out)
-	if d.words(packed[:n*degree]); d.err != nil {
+	d.words(packed[:n*degree])
+	if d.err != nil {
 		return nil
 	}
-	if degree < field.Stride[T]() { // the elements move to their places, the last first
+	// The input has degree words for each element, but T may be wider. Spread the elements out in place, beginning with
+	// the last, so that no element is overwritten before it has moved.
+	if degree < field.Stride[T]() {
 		for i := n - 1; i >= 0; i-- {
 			var v T
 			for k, c := range packed[i*degree:][:degree] {
@@ -204,7 +221,7 @@ func (d *decoder[T]) exts() []T {
 	return out
 }
 
-// lanes reads a digest of 64-bit lanes, each a number.
+// lanes reads a Keccak digest, which is encoded as four 64-bit lanes, each a varint.
 func (d *decoder[T]) lanes() (g merkle.Digest) {
 	for i := range 4 {
 		v := d.uvarint()
@@ -213,8 +230,9 @@ func (d *decoder[T]) lanes() (g merkle.Digest) {
 	return g
 }
 
+// digests reads a list of Merkle digests.
 func (d *decoder[T]) digests() []merkle.Digest {
-	if d.Hash == merkle.Keccak { // of no fixed size
+	if d.Hash == merkle.Keccak { // Its digests consist of varints, so they have no fixed size.
 		return listInSlab(d, 4, (*decoder[T]).lanes, &d.lists.digestLists, 0)
 	}
 	const size = 32
@@ -222,7 +240,7 @@ func (d *decoder[T]) digests() []merkle.Digest {
 	if all := merkle.Elements(out); d.Hash.Algebraic() {
 		d.words(all)
 	} else {
-		d.offset += copy(field.Bytes(all), d.b[d.offset:]) // any bytes are a digest
+		d.offset += copy(field.Bytes(all), d.b[d.offset:]) // Any 32 bytes are a valid digest of a byte hash.
 	}
 	if d.err != nil {
 		return nil

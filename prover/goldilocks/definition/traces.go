@@ -90,12 +90,12 @@ type TraceFile struct {
 	// Read does not check that mapped words are below the modulus, because that would be one more
 	// pass over the memory. Other words give an invalid proof, and cause no other harm.
 	Map func(offset int64, words, capacity int) []uint32
-	// NoRoom leaves out the room for the extension, for a prover that holds only a part of it.
+	// NoRoom omits the spare capacity for the extension, for a prover that holds only a part of it.
 	NoRoom bool
 }
 
 // Read returns the traces of a statement with the given heights, which have been checked. Their
-// buffers have room to be extended in place where the prover can do that (stark.Options.Consume).
+// buffers have the capacity to be extended in place where the prover can do that (stark.Options.Consume).
 // each calls its function over ranges that cover [0, n), perhaps concurrently.
 // If each is nil, Read uses all CPU cores.
 func (f TraceFile) Read(s *system.System, logHeights []int, each func(n int, body func(from, to int))) ([]matrix.Matrix, error) {

@@ -18,18 +18,23 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
+// maxProofBytes is the size of the largest proof that the verifier accepts, by Policy.
 var maxProofBytes = [...]int{BuiltIn: codec.MaxProofBytes, Local: definition.MaxProofBytes, Tenant: container.MaxRegisteredProofBytes}
 
-// indicatesInvalidProof reports whether an error of the prove function may come from a false witness or a false result.
+// indicatesInvalidProof reports whether an error of the prove function may come from an invalid witness or a wrong
+// computation. Other errors, such as a cancellation, end the job without blame.
 func indicatesInvalidProof(err error) bool {
 	return errors.Is(err, stark.ErrContradiction) || errors.Is(err, stark.ErrResult) ||
 		errors.Is(err, system.ErrZeta) || errors.Is(err, challenger.ErrUnsolvable) || errors.Is(err, divided.ErrCommitment)
 }
 
-// blame finds out why the first attempt, in mode m, is spoiled. It returns a proof only if the policy is
-// Local and the CPU makes the same bytes.
+// blame finds out why the first attempt, in mode m, gave no valid proof. The cause may be the witness, the circuit, a
+// GPU, a helper or this machine. blame first checks the witness row by row (see diagnose). If the attempt used a GPU
+// without helpers, or if the policy is Tenant, it then repeats the proof on this CPU alone, and compares the outcomes.
+//
+// It returns a proof only if the policy is Local and the CPU produces the same bytes as the GPU.
 func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
-	if m.Split && o.Stop != nil { // A caller that stops a split also ends its links, which may have spoiled the attempt.
+	if m.Split && o.Stop != nil { // A caller that stops a split also ends its links, which may be why the attempt failed.
 		if err := o.Stop(); err != nil {
 			return nil, err
 		}
@@ -49,11 +54,14 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	// A second attempt is needless if participants have contradicted each other, and impossible if it does not fit in
+	// memory.
 	if first.resultsDiffer || m.Split && !j.fitsAlone() {
 		return nil, faultError(first.proofErr, m, satisfied)
 	}
+	// If no helper has contributed a result, the attempt counts as this process's alone.
 	m.Split = m.Split && !first.coordinatorOnly
-	if j.Policy == Local { // the user has seen the stages once
+	if j.Policy == Local { // Do not show the user the stages a second time.
 		o.Begin = nil
 	}
 	last, gpuAlone := first, m.GPU && !m.Split
@@ -67,21 +75,27 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 		}
 	}
 	switch failed := last.proofErr != nil; {
-	case failed && j.Policy == Tenant:
+	case failed && j.Policy == Tenant: // Proving is deterministic, so two failures point to the circuit.
 		return nil, fmt.Errorf("%w: %v", ErrUnprovable, last.proofErr)
-	case failed && j.Policy == Local && !m.Split:
+	case failed && j.Policy == Local && !m.Split: // The CPU's error is final.
 		return nil, last.proofErr
-	case failed || !gpuAlone:
+	case failed || !gpuAlone: // Nothing singles out the GPU.
 		return nil, faultError(cmp.Or(last.proofErr, first.proofErr), m, satisfied)
-	case j.Policy == Local && bytes.Equal(last.proof, first.proof):
+	case j.Policy == Local && bytes.Equal(last.proof, first.proof): // The GPU was right, although our verifier refuses the proof.
 		return last.proof, nil
 	}
 	return nil, BlameGPU(first.proofErr)
 }
 
-// blameKey finds out whether the values of a divided key are wrong, or a participant has hashed them wrongly.
+// blameKey handles a divided key (see NewDividedKey) that did not match its commitment during a proof. It computes the
+// commitment again on this device. If that differs too, the preprocessed values are wrong. Otherwise a participant has
+// hashed them wrongly. A Local proof without a split is not checked again.
 func (j *Job) blameKey(m Mode, o stark.Options) error {
-	if j.Policy == Local && !m.Split || !slices.Equal(CommitKey(j.Key, o.Device), j.Key.Sys.PrepCap) {
+	if j.Policy == Local && !m.Split {
+		return divided.ErrCommitment
+	}
+	commitment := CommitKey(j.Key, o.Device)
+	if !slices.Equal(commitment, j.Key.Sys.PrepCap) {
 		return divided.ErrCommitment
 	}
 	return faultError(errors.New("a Merkle subtree of the preprocessed columns is wrong"), m, false)
@@ -92,9 +106,12 @@ func (j *Job) fitsAlone() bool {
 	return j.Dimensions == nil || Fits(j.Dimensions.Plans(Mode{}).Smallest().Footprint.Peak, j.MemoryLimit)
 }
 
-// diagnose checks the rows if they may explain a failure. It reports whether it has found them all valid.
+// diagnose checks the traces row by row, if the policy is Tenant or the prover has found a contradiction. It reports
+// whether the check has run and found all rows valid. An error of the check, such as a violated constraint, is
+// returned.
 func (j *Job) diagnose(proofErr error) (satisfied bool, err error) {
-	if j.Diagnose == nil || j.Policy != Tenant && !errors.Is(proofErr, stark.ErrContradiction) {
+	witnessIsSuspect := j.Policy == Tenant || errors.Is(proofErr, stark.ErrContradiction)
+	if j.Diagnose == nil || !witnessIsSuspect {
 		return false, nil
 	}
 	err = j.Diagnose()
@@ -104,7 +121,7 @@ func (j *Job) diagnose(proofErr error) (satisfied bool, err error) {
 	return err == nil, err
 }
 
-// faultError returns the ErrFault for a proof in mode m.
+// faultError wraps proofErr in ErrFault, for a proof in mode m. satisfied says that diagnose has found all rows valid.
 func faultError(proofErr error, m Mode, satisfied bool) error {
 	if satisfied {
 		proofErr = fmt.Errorf("the witness satisfies the circuit, but %w", proofErr)

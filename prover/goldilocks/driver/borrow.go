@@ -15,12 +15,16 @@ import (
 	"rpp-node/prover/internal/parallel"
 )
 
-// CanBorrow reports whether the words of a traces file in memory are aligned.
+// To borrow traces or preprocessed values is to use the bytes of their file as field elements, in place. That saves a
+// copy of data that can be very large. In this file, each is a parallel loop over [0, n), such as device.Device.For.
+
+// CanBorrow reports whether a file in memory is non-empty, and aligned so that it can be read as field elements.
 func CanBorrow(file []byte) bool {
 	return len(file) > 0 && uintptr(unsafe.Pointer(&file[0]))%field.WordBytes == 0
 }
 
-// borrowTraces returns the traces of such a file where they lie, and whether the file is valid. The caller must not change them.
+// borrowTraces returns matrices that point into a traces file, and reports whether the file is valid. The file must
+// satisfy CanBorrow. The caller must not change the matrices.
 func borrowTraces(file []byte, s *system.System, logHeights []int, each func(n int, body func(from, to int))) (traces []matrix.Matrix, valid bool) {
 	_, tables, err := definition.SplitTraces(file, s, logHeights)
 	valid = err == nil
@@ -32,7 +36,8 @@ func borrowTraces(file []byte, s *system.System, logHeights []int, each func(n i
 	return traces, valid
 }
 
-// BorrowValues is definition.ReadValues for values in memory. The system then refers to them, unless they are not aligned.
+// BorrowValues is definition.ReadValues for preprocessed values that are already in memory. The system's tables then
+// point into values. If values is not aligned or has the wrong size, ReadValues copies it or reports the error.
 func BorrowValues(values []byte, s *system.System, each func(n int, body func(from, to int))) error {
 	if !CanBorrow(values) || int64(len(values)) != definition.ValuesBytes(s) {
 		return definition.ReadValues(bytes.NewReader(values), int64(len(values)), s)

@@ -8,21 +8,25 @@ import (
 	"rpp-node/prover/goldilocks/stark"
 )
 
-// Workload describes a job of a cluster to the planner.
+// Workload describes the memory needs of a cluster's job. Its method Plans derives every way in which a device can run
+// the job (see ClusterPlan). In this file, workers is a device's number of threads, and a member is a participant of a
+// split proof.
 type Workload struct {
-	// Dimensions returns the shape from which a device with so many threads and such a key chooses its mode.
+	// Dimensions returns the dimensions from which a device with that many threads and that kind of key chooses its
+	// mode.
 	Dimensions func(workers int, key KeyKind) Dimensions
-	// ImpliedBytes, if set, is what a worker of 0.7.0 predicts beyond Shape. The implied plans include it.
+	// ImpliedBytes, if set, returns the memory that a worker node of release 0.7.0 predicts in addition to Dimensions.
+	// The implied plans, which such a node chooses by itself (see ClusterPlan.Implied), include that memory.
 	ImpliedBytes func(workers int) int64
-	// LoadBytes, if set, is the memory of such a device while it makes the key.
+	// LoadBytes, if set, returns the memory of a device while it makes the key.
 	LoadBytes func(workers int, key KeyKind) int64
 	// SpareBytes, if set, is the further memory that a proof in normal mode uses if the device has it.
 	SpareBytes func(stark.Footprint) int64
-	// GPUBytes is what the job takes of a GPU. It is 0 if that is not known, or if no GPU supports the job.
+	// GPUBytes is the GPU memory that the job needs. It is 0 if that is not known, or if no GPU supports the job.
 	GPUBytes int64
-	// Splits says that the list has the plans for the members of a split.
+	// Splits says that Plans includes the plans for the members of a split.
 	Splits bool
-	// MemberBytes is what a member needs beyond the prediction for its Shape.
+	// MemberBytes is the memory that a member needs beyond the prediction of Dimensions.
 	MemberBytes int64
 }
 
@@ -59,7 +63,8 @@ func (w Workload) Plans() []ClusterPlan {
 	return plans
 }
 
-// cpuPlans is wholePlans. If an implied plan has memory that only older workers need, the same plans follow without it.
+// cpuPlans returns the result of wholePlans. If p is implied and includes memory that only older worker nodes need, it
+// appends the same plans without that memory, which are not implied.
 func (w Workload) cpuPlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 	plans := w.wholePlans(p, key)
 	if p.Implied && w.ImpliedBytes != nil && w.ImpliedBytes(PlannedWorkers) > 0 {
@@ -69,7 +74,7 @@ func (w Workload) cpuPlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 	return plans
 }
 
-// dimensionsOf returns the shape from which the memory of a plan is predicted.
+// dimensionsOf returns the dimensions from which the memory of a plan is predicted.
 func (w Workload) dimensionsOf(p *ClusterPlan, workers int) Dimensions {
 	dims := w.Dimensions(workers, p.Key)
 	if p.Implied && w.ImpliedBytes != nil {
@@ -78,7 +83,7 @@ func (w Workload) dimensionsOf(p *ClusterPlan, workers int) Dimensions {
 	return dims
 }
 
-// savesMemory reports whether a plan needs less memory than all earlier plans, with some number of threads.
+// savesMemory reports whether a plan needs less memory than all earlier plans, for at least one number of threads.
 func savesMemory(p *ClusterPlan, earlier []ClusterPlan) bool {
 	for i, bytes := range p.HostBytes {
 		if !slices.ContainsFunc(earlier, func(e ClusterPlan) bool { return e.HostBytes[i] <= bytes }) {
@@ -88,8 +93,8 @@ func savesMemory(p *ClusterPlan, earlier []ClusterPlan) bool {
 	return false
 }
 
-// clusterKeys lists the keys that a device may make, beginning with the implied key. A key that is too large to be an
-// implied ordinary key is never ordinary.
+// clusterKeys lists the keys that a device may make, beginning with the implied key. An ordinary key is listed only if
+// it is the implied key, so a circuit that is too large for that (see DefaultClusterKey) never gets an ordinary key.
 func (s Dimensions) clusterKeys() []KeyPlan {
 	implied := PlanKey(s.Sys, s.impliedKey())
 	if s.BuiltIn { // The key comes from the cluster.
@@ -100,6 +105,7 @@ func (s Dimensions) clusterKeys() []KeyPlan {
 	return append([]KeyPlan{implied}, others...)
 }
 
+// impliedKey returns the kind of key that a device makes if the scheduler names no kind.
 func (s Dimensions) impliedKey() KeyKind {
 	if s.BuiltIn {
 		return KeyOrdinary
@@ -107,7 +113,7 @@ func (s Dimensions) impliedKey() KeyKind {
 	return DefaultClusterKey(s.Sys)
 }
 
-// workersMax is the most threads for which a device is planned.
+// workersMax returns the largest number of threads for which memory is predicted.
 func (s Dimensions) workersMax() int {
 	if s.BuiltIn {
 		return BuiltInWorkers
@@ -115,7 +121,7 @@ func (s Dimensions) workersMax() int {
 	return PlannedWorkers
 }
 
-// clusterPlan returns a plan without its memory.
+// clusterPlan returns a plan whose memory fields are not yet set.
 func (s Dimensions) clusterPlan(m Mode, key KeyKind) ClusterPlan {
 	p := ClusterPlan{Key: key, Mode: m, Slowdown: m.Slowdown(), SharesKey: key.Traits().Shared}
 	p.Implied = key == s.impliedKey() && m.Implied(s.BuiltIn)
@@ -125,8 +131,9 @@ func (s Dimensions) clusterPlan(m Mode, key KeyKind) ClusterPlan {
 	return p
 }
 
-// wholePlans completes a plan for a whole proof. If the proof can use spare memory, a plan with that memory comes first.
-// The memory is in whole mebibytes, as a device compares it with its limit.
+// wholePlans fills in the memory of a plan for a proof that is not split. If the proof can use spare memory, a second
+// plan that includes that memory comes first. Sizes are rounded up to whole mebibytes, because a device rounds likewise
+// when it compares them with its limit.
 func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 	workers := w.Dimensions(1, p.Key).workersMax()
 	withExtraMemory := p
@@ -149,7 +156,8 @@ func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 	return []ClusterPlan{withExtraMemory, p}
 }
 
-// splitPlans returns the plans of a member in normal mode, and of a coordinator that begins alone in frugal mode.
+// splitPlans returns two plans: for a member in normal mode, and for a coordinator that begins alone in frugal mode, in
+// which it holds one block of rows at a time.
 func (w Workload) splitPlans(base Dimensions, key KeyKind) []ClusterPlan {
 	member := base.clusterPlan(Mode{Split: true}, key)
 	frugal := base.clusterPlan(Mode{Split: true, Frugal: true}, key)

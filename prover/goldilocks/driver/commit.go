@@ -15,9 +15,17 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// A cosetWalk commits to the preprocessed columns in 2^logCosets equal ranges of the committed rows. Each range is a coset,
-// and has a Merkle subtree of its own. The keys and the set-ups differ in the cosetSource that computes the rows, and in
-// the cosetSink that keeps the results.
+// A cosetWalk commits to the preprocessed columns piece by piece, so that it need not hold their whole LDE. It divides
+// the committed rows, which are in bit-reversed order, into 2^logCosets equal ranges. Each range is a coset, and has
+// its own Merkle subtree. With logCosets = 2:
+//
+//	           commitment           returned by run
+//	    /      /       \      \
+//	tree 0  tree 1  tree 2  tree 3  passed to cosetSink.takeSubtree
+//	rows 0  rows 1  rows 2  rows 3  computed by the cosetSource, in the order 3, 2, 1, 0
+//
+// The kinds of key and the exports differ only in the cosetSource that computes the rows, and in the cosetSink that
+// keeps the results.
 type cosetWalk struct {
 	sys       *system.System
 	tables    []keyTable
@@ -26,16 +34,16 @@ type cosetWalk struct {
 	importedNodes []merkle.Digest
 }
 
-// A cosetSource returns the rows of a coset, by table. It is asked for each coset once, from the last coset to the first.
+// A cosetSource returns the rows of a coset, by table. It is called once for each coset, from the last coset to the first.
 type cosetSource func(coset int) []matrix.Matrix
 
 // A cosetSink receives the results of a walk. Its functions may be nil, and their calls do not overlap. An error ends the walk.
 type cosetSink struct {
 	// beforeCoset is called before each coset.
 	beforeCoset func(done, cosets int) error
-	// onRows gets the rows of a coset without their salts, while they are hashed.
+	// onRows receives the rows of a coset without their salts. It runs concurrently with their hashing.
 	onRows func(coset int, ldes []matrix.Matrix)
-	// onLevel gets every node of the tree once, up to the root, in ranges that it must not keep. The leaves have depth 0.
+	// onLevel receives every node of the tree once, up to the root, in ranges that it must not keep. The leaves have depth 0.
 	onLevel func(depth, first int, nodes []merkle.Digest)
 	// takeSubtree takes over the subtree of a coset, which ends at the Merkle cap or at the coset's root.
 	takeSubtree func(coset int, t *tree.Tree)
@@ -48,9 +56,11 @@ func (p KeyPlan) newWalk(logCosets int) cosetWalk {
 	return cosetWalk{sys: p.Sys, tables: p.tables(), logCosets: logCosets}
 }
 
-// run returns the levels of the tree above the subtrees. Their top is the commitment. The caller releases them.
+// run commits to all cosets, and returns the levels of the tree above the subtrees. The top level is the commitment.
+// The caller must release the tree.
 func (w cosetWalk) run(dev device.Device, source cosetSource, sink cosetSink) (*tree.Tree, error) {
 	cosets, capWidth := 1<<w.logCosets, 1<<merkle.LogCap(w.sys.FRI.CapHeight, w.logLeaves())
+	// A subtree ends at its share of the Merkle cap, or at its root if the cap has fewer nodes than there are cosets.
 	topWidth := max(1, capWidth>>w.logCosets)
 	tops, roots := make([]merkle.Digest, topWidth*cosets), make([]merkle.Digest, cosets)
 	for done := range cosets {
@@ -79,7 +89,8 @@ func (w cosetWalk) run(dev device.Device, source cosetSource, sink cosetSink) (*
 	return dev.Tree(w.sys.Suite(), tops, nil, capWidth), nil
 }
 
-// hashCoset builds the subtree of a coset up to the level of width stop. If the sink takes levels, hash also sets the coset's root.
+// hashCoset builds the subtree of a coset, up to the level that has stop nodes. If the sink has onLevel, hashCoset also
+// stores the coset's root in *root.
 func (w cosetWalk) hashCoset(dev device.Device, coset int, ldes []matrix.Matrix, stop int, sink cosetSink, root *merkle.Digest) *tree.Tree {
 	var leaves []matrix.Matrix
 	for m, t := range w.tables {
@@ -94,7 +105,7 @@ func (w cosetWalk) hashCoset(dev device.Device, coset int, ldes []matrix.Matrix,
 	switch importedWidth := width >> logLeafGroup; {
 	case sink.onLevel != nil:
 		return tree.BuildVisited(suite, dev.For, leaves, stop, func(level []merkle.Digest) {
-			rowsSent.Wait()
+			rowsSent.Wait() // The sink's calls must not overlap.
 			sink.onLevel(ntt.Log(width/len(level)), coset*len(level), level)
 			*root = level[0] // The last level has only the root.
 		})
@@ -149,7 +160,7 @@ type walkMemory struct {
 
 func (m walkMemory) total() int64 { return m.rows + m.subtree + m.transforms }
 
-// memory predicts the memory of the walk, for a device with so many workers.
+// memory predicts the memory of the walk, for a device with that many threads.
 func (w cosetWalk) memory(workers int) (m walkMemory) {
 	if len(w.tables) == 0 {
 		return m
@@ -171,8 +182,8 @@ func (w cosetWalk) memory(workers int) (m walkMemory) {
 	return m
 }
 
-// extensionScratch is the scratch memory with which a CPU extends a matrix of 2^log rows to 2^logCosets cosets, in all and
-// for each worker. An extension in blocks needs no buffer of the matrix's height.
+// extensionScratch returns the scratch memory with which a CPU extends a matrix of 2^log rows to 2^logCosets cosets, in
+// total and for each thread. An extension in blocks needs no buffer of the matrix's height.
 func extensionScratch(width, log, logCosets, workers int) (all, each int64) {
 	if ntt.InBlocks(width, log, workers) {
 		each = int64(ntt.BlockBytes(log))

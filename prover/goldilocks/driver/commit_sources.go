@@ -9,10 +9,19 @@ import (
 	"rpp-node/prover/internal/parallel"
 )
 
-// extensionSource returns a source that computes each coset from the previous coset, and so needs no copy of the values.
+// extensionSource returns a source that computes each coset from the previous coset, and so needs no copy of the
+// values.
 //
-// Each table has a buffer for the first cosets of its LDE. The buffer begins with the values, including the zero rows of a
-// hiding circuit. A coset that has no place of its own borrows the place of coset 0, which comes last.
+// Each table has a buffer for the first cosets of its LDE. The buffer begins with the values, including the zero rows
+// of a hiding circuit. A coset that lies beyond the buffer is computed in the place of coset 0. That place is available
+// because the walk visits coset 0 last. For example, with four cosets and a buffer for two:
+//
+//	step     place 0   place 1
+//	start    values    -
+//	coset 3  coset 3   -
+//	coset 2  coset 2   -
+//	coset 1  coset 2   coset 1
+//	coset 0  coset 0   coset 1
 func (w cosetWalk) extensionSource(dev device.Device, buffers []matrix.Matrix) cosetSource {
 	f, steps := w.sys.Ext.Base, make([]device.Extension, len(w.tables))
 	for m, t := range w.tables {
@@ -38,7 +47,7 @@ func (w cosetWalk) extensionSource(dev device.Device, buffers []matrix.Matrix) c
 }
 
 // evaluationSource returns a source that evaluates the polynomials of the values on each coset, into the given buffers. That
-// spares each coset an inverse NTT, but overwrites the system's values. The cosets must be as tall as the values.
+// saves each coset an inverse NTT, but overwrites the system's values. The cosets must be as tall as the values.
 func (w cosetWalk) evaluationSource(dev device.Device, buffers []matrix.Matrix) cosetSource {
 	var wide, narrow []tablePolynomials
 	for m, t := range w.tables {
@@ -69,14 +78,14 @@ func (w cosetWalk) evaluationSource(dev device.Device, buffers []matrix.Matrix) 
 // tablePolynomials are the preprocessed columns of one table.
 type tablePolynomials struct {
 	keyTable
-	// columns has the coefficients if interpolated is set. Only an extension can divide a narrow table among many
-	// workers, so such a table keeps its values.
+	// columns holds the coefficients if interpolated is set, and otherwise the values. A narrow table keeps its values,
+	// because only Device.Extend can divide the work on few columns among many threads.
 	columns      matrix.Matrix
 	interpolated bool
 	rows         matrix.Matrix // of the latest coset
 }
 
-// evaluate sets the rows of a table to a coset.
+// evaluate fills p.rows with the table's LDE on a coset.
 //
 // A hiding circuit commits to its n values with a zero after each value. If g interpolates the values alone, the committed
 // polynomial is g(X)·(1 + X^n)/2. The second factor is constant on a coset of n points, so the zeros need no NTT.

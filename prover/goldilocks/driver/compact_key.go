@@ -22,7 +22,7 @@ import (
 type CompactKey struct {
 	*stark.Key
 	tables   []keyTable
-	subtrees []*tree.Tree // by coset; Prep.Tree has the levels above them
+	subtrees []*tree.Tree // the Merkle subtree of each coset; Prep.Tree has the levels above them
 }
 
 // logLeafGroup is the number of levels at the bottom of a subtree that package tree may omit. They are hashed
@@ -40,7 +40,9 @@ func NewCompactKey(p KeyPlan, dev device.Device, x KeyExchange) *CompactKey {
 	return k
 }
 
-// open implements shard.Preprocessed.Open.
+// open implements shard.Preprocessed.Open. It returns each table's row at each of the leaves, and the digests of the
+// nodes. The subtrees may omit their lowest levels, so open also computes the other rows of each leaf's group of
+// 2^logLeafGroup leaves, and hashes the group again.
 func (k *CompactKey) open(dev device.Device, leaves []int, nodes []tree.Node) (map[int][][]field.Elem, []merkle.Digest) {
 	b := k.Sys.FRI.LogBlowup
 	logMax := ntt.Log(k.subtrees[0].Width()) + b
@@ -66,12 +68,16 @@ func (k *CompactKey) open(dev device.Device, leaves []int, nodes []tree.Node) (m
 			}
 		}
 	}
+	// Rebuild the lowest levels above each group.
 	suite, bottoms := k.Sys.Suite(), map[int]*tree.Tree{}
 	for q, leaf := range leaves {
 		bottoms[leaf>>logLeafGroup] = tree.Build(suite, tree.Sequential, nil, groups[q], 2)
 	}
 	digests := make([]merkle.Digest, len(nodes))
 	for i, n := range nodes {
+		// A node is named by its level's width and its index. It lies in the levels above the subtrees, in the rebuilt
+		// levels of a group, or in the subtree of a coset. inGroup and inCoset count the level's nodes in one group and
+		// one coset.
 		switch inGroup, inCoset := n.Width>>(logMax-logLeafGroup), n.Width>>b; {
 		case n.Width <= k.Prep.Tree.Width():
 			digests[i] = k.Prep.Tree.At(n.Width, n.Index)
@@ -84,7 +90,8 @@ func (k *CompactKey) open(dev device.Device, leaves []int, nodes []tree.Node) (m
 	return opened, digests
 }
 
-// rows returns the wanted rows of a matrix of the commitment. Their numbers ascend.
+// rows returns some rows of the LDE with index mat. The row numbers in wanted must ascend. Stored rows are copied, and
+// the others are computed from the first coset.
 func (k *CompactKey) rows(dev device.Device, mat int, wanted []int) matrix.Matrix {
 	f, t, stored := k.Sys.Ext.Base, k.tables[mat], k.Prep.LDE[mat]
 	rows := matrix.New(len(wanted), t.width)
@@ -109,11 +116,12 @@ func (k *CompactKey) WithValues(dev device.Device) *system.System {
 		if !t.dropsValues {
 			continue
 		}
+		// Recover the values from the first coset of the LDE.
 		values := matrix.New(1<<t.logHeight, t.width)
 		dev.Extend(f, []device.Extension{{
 			Rows: values, Values: k.Prep.LDE[m].Rows(0, values.Height()), Order: ntt.Reversed, From: f.Generator(), Shift: f.One(),
 		}})
-		// In bit-reversed order, the zero rows of a hiding circuit are the second half.
+		// In bit-reversed order, the zero rows of a hiding circuit are the second half. Put the other rows into natural order.
 		log, swapRow := t.logHeight-s.LogMasking(), make([]field.Elem, t.width)
 		for r := range 1 << log {
 			if other := field.ReverseBits(r, log); r < other {
@@ -127,7 +135,7 @@ func (k *CompactKey) WithValues(dev device.Device) *system.System {
 	return &s
 }
 
-// Release gives back what the key holds outside the Go heap. The key must not be used again.
+// Release frees the memory that the key holds outside the Go heap. The key must not be used again.
 func (k *CompactKey) Release() {
 	k.Key.Release()
 	for _, t := range k.subtrees {

@@ -16,12 +16,16 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
+// This file predicts the CPU time of a proof from its circuit and the heights of its traces. The prediction is a sum
+// over the prover's steps, each a count (of cells, rows, hashes, expression nodes) times a unit cost. Cells gives the
+// total. A cluster converts that into a duration with each device's calibrated speed.
+
 // The costs of the steps of a proof, in nanoseconds of one AVX2 core. Only their ratios matter, because each device is
 // calibrated. They are a least-squares fit to the CPU times of 47 circuits from cluster/test/prediction, each proved by a new
 // device process. The costs of hashing were held fixed in the fit, because most of a calibration's work is grinding.
 // constraintCost and cacheMissCost were measured separately, on tables of 2^20 constraints or nodes.
 const (
-	// CellCost is the unit of the result. It is about the cost of one trace cell of a large proof of a built-in family.
+	// CellCost is the unit of the result of Cells. It is about the cost of one trace cell of a large proof of a built-in family.
 	CellCost = 100
 	// baseCost is what a job costs however small it is.
 	baseCost = CellCost << 16
@@ -52,11 +56,11 @@ const (
 	compileCost = 400
 
 	keccakCost = 113 // one permutation
-	// keccakTryCost is for one witness of a proof of work. With Poseidon2, a try costs one permutation.
+	// keccakTryCost is for one try of a proof of work. With Poseidon2, a try costs one permutation.
 	keccakTryCost = 190
 	// The costs of one block of SHA-256 with SHA-NI, and of BLAKE3. They are scaled from keccakCost by the kernels' times.
 	sha256Cost, blake3Cost = 22, 17
-	// blockTryCost is for one witness with either of these hashes.
+	// blockTryCost is for one try of a proof of work with either of these hashes.
 	blockTryCost = 34
 )
 
@@ -85,7 +89,7 @@ func rowsCost(s *system.System, logHeights []int, h hashCosts) float64 {
 	return cost
 }
 
-// GrindingTries is the expected number of witnesses that a proof tries.
+// GrindingTries returns the expected number of tries in all proofs of work of a proof.
 func GrindingTries(s *system.System, logHeights []int) float64 {
 	p := s.Protocol()
 	bits := append(slices.Repeat([]int{s.FRI.CommitPoWBits}, len(s.Arities(logHeights))), s.FRI.QueryPoWBits, p.OODPoWBits, p.BatchPoWBits)
@@ -158,9 +162,9 @@ func foldsCost(s *system.System, logHeights []int, h hashCosts) (cost float64) {
 
 // hashCosts are the costs of a system's hash functions.
 type hashCosts struct {
-	leaf, node, powAttempt float64
-	rate                   int // the elements that one permutation of a leaf absorbs
-	padding                int // the elements that are appended to a leaf
+	leaf, node, powAttempt float64 // one permutation of a leaf, one inner node, and one try of a proof of work
+	rate                   int     // the elements that one permutation of a leaf absorbs
+	padding                int     // the elements that are appended to a leaf
 }
 
 func hashCostsOf(s *system.System) hashCosts {
@@ -224,10 +228,11 @@ func LiveVectors(s *system.System, t *air.Table) int {
 	return peak + 2*(t.Width+t.PrepWidth) + t.Periodic
 }
 
-// liveNodes returns the most results of operations that are computed and still have a reader. It walks backwards, so a result
-// becomes live at its last reader. One byte for each node keeps the random accesses within the processor's caches.
+// liveNodes returns the largest number of intermediate results that are live at once, if the nodes are evaluated in
+// order. A result is live from its operation until its last use. The function walks backwards, so it meets the last use
+// first. One byte for each node keeps the random accesses within the processor's caches.
 func liveNodes(nodes []air.Node) (peak int) {
-	unread := make([]uint8, len(nodes)) // 1 for an operation of which no reader has been seen
+	unread := make([]uint8, len(nodes)) // 1 for an operation of which the walk has not yet met a use
 	for i := range nodes {
 		if !nodes[i].Op.Leaf() {
 			unread[i] = 1
@@ -243,11 +248,12 @@ func liveNodes(nodes []air.Node) (peak int) {
 		if n.Op.Leaf() {
 			continue
 		}
-		if read(n.A); n.Op != air.OpNeg {
+		read(n.A)
+		if n.Op != air.OpNeg {
 			read(n.B)
 		}
 		peak = max(peak, live)
-		live -= 1 - int(unread[i])
+		live -= 1 - int(unread[i]) // Node i is not live before it is computed. An unused node was never counted.
 	}
 	return peak
 }

@@ -11,29 +11,33 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// Dimensions is all that the memory of a proof depends on.
+// Dimensions holds everything on which the memory of a proof depends. Its methods predict that memory for each Mode.
+// Package footprint models the prover's own buffers, and this file adds what depends on the caller and on a user's
+// circuit: the witness, the periodic columns and the encoded proof. All sizes are in bytes.
 type Dimensions struct {
 	Sys        *system.System
 	Statement  *verifier.Statement
-	Workers    int
+	Workers    int   // the device's threads
 	OtherBytes int64 // the memory that the process needs beside the proof
 	Traces     TraceMemory
-	// Keys are the kinds of key that Plans may use, which is only one kind if the key exists. The zero value is
-	// KeyOrdinary. Without CountsValues, the other methods predict an ordinary key unless this is KeyDivided.
+	// Keys is the set of kinds of key that Plans may use. If the key already exists, the set has only its kind. The
+	// zero value stands for KeyOrdinary. Unless CountsValues is set, Footprint and ParticipantMemory predict an
+	// ordinary key for every kind but KeyDivided.
 	Keys KeyKind
-	// CountsValues says that OtherBytes includes the preprocessed values and the making of the key, as the demand of a
-	// cluster's job does. Each plan then has exactly the result of Footprint.
+	// CountsValues says that OtherBytes includes the preprocessed values and the making of the key, as it does for a
+	// cluster's job. The footprint of each plan is then exactly the result of Footprint.
 	CountsValues bool
 	// BuiltIn says that the circuit is a family's or an aggregate's. Its traces are generated outside the Go heap from a small
 	// witness, and its proof is small. Only the heights of the statement are read.
 	BuiltIn bool
 
-	extraKeyBytes int64 // of a plan's key, as for footprint.Proof
+	extraKeyBytes int64 // the memory of a plan's key that package footprint omits; see KeyMemory.BeyondFootprint
 }
 
-// footprintInput describes the shape to the memory model.
+// footprintInput converts the dimensions to the input of package footprint.
 func (s Dimensions) footprintInput() footprint.Proof {
-	if unknownKind := s.Keys.Name() != "" && !s.Keys.Traits().InFootprint; unknownKind && s.CountsValues {
+	keyIsUnmodelled := s.Keys.Name() != "" && !s.Keys.Traits().InFootprint
+	if keyIsUnmodelled && s.CountsValues {
 		s.extraKeyBytes = PlanKey(s.Sys, s.Keys).Memory(s.Workers).BeyondFootprint(s.Keys)
 	}
 	return footprint.Proof{
@@ -81,7 +85,8 @@ func (s Dimensions) Footprint(m Mode) stark.Footprint {
 	return f
 }
 
-// ParticipantMemory is Footprint for any number of blocks of a split with 2^logShards shards.
+// ParticipantMemory predicts the memory of a participant of a split with 2^logShards shards, as a function of the
+// number of blocks of rows that the participant holds.
 func (s Dimensions) ParticipantMemory(logShards int) ParticipantMemory {
 	z := s.footprintInput().Participant(logShards)
 	if s.BuiltIn {
@@ -89,15 +94,18 @@ func (s Dimensions) ParticipantMemory(logShards int) ParticipantMemory {
 		return z
 	}
 	extended, heap := s.extraBytes(true)
-	if z.Other += extended + heap + s.OtherBytes; s.Traces.InPlace {
+	z.Other += extended + heap + s.OtherBytes
+	if s.Traces.InPlace {
 		z.Traces = 0
 	}
 	z.Mapped += s.panelBytes()
+	// Even with a single block, the prediction must cover the peak while the witness is loaded.
 	z.Traces += max(0, s.loadingBytes()+z.Relayed-z.Bytes(1))
 	return z
 }
 
-// loadingBytes is the memory of the process while it takes a witness over, if that can be its peak.
+// loadingBytes returns the memory of the process while it moves the traces out of a witness that is freed only
+// afterwards, so that both copies exist. It returns 0 for any other witness.
 func (s Dimensions) loadingBytes() int64 {
 	if !s.Traces.FreesLate {
 		return 0
@@ -105,7 +113,8 @@ func (s Dimensions) loadingBytes() int64 {
 	return footprint.ParticipantProcessBytes + s.OtherBytes + 2*s.Traces.HeldBytes
 }
 
-// panelBytes is the memory in which a participant recovers the witness for a participant that joins it.
+// panelBytes returns the size of the buffer in which a participant recovers the witness from its own rows, a few
+// columns (a panel) at a time, for a helper that joins the proof.
 func (s Dimensions) panelBytes() (peak int64) {
 	if s.Traces.HeldBytes == 0 {
 		return 0
@@ -153,11 +162,11 @@ func (s Dimensions) cpuFallbackBytes() (n int64) {
 	return n
 }
 
-// builtInWitnessBytes is what the witness of a built-in circuit takes, as it came and as it was read, with what its traces
-// are made from.
+// builtInWitnessBytes is the memory for the witness of a built-in circuit: its encoded form, its decoded form, and the
+// data from which the traces are generated.
 const builtInWitnessBytes = 22 << 20
 
-// BuiltInDimensions returns the shape of a family's or an aggregate's proof.
+// BuiltInDimensions returns the dimensions of a family's or an aggregate's proof.
 func BuiltInDimensions(s *system.System, logHeights []int, workers int) Dimensions {
 	return Dimensions{Sys: s, Statement: &verifier.Statement{LogHeights: logHeights}, Workers: workers, CountsValues: true, BuiltIn: true}
 }

@@ -18,8 +18,9 @@ import (
 	"rpp-node/prover/internal/hidden"
 )
 
-// DefaultClusterKey is the kind of key that a device has for a circuit if its grant names no kind. Workers that know no plans
-// use it for every proof, and the log's records of demands assume it, so the threshold must not change.
+// DefaultClusterKey returns the kind of key that a device makes for a circuit if the scheduler's grant names no kind.
+// Older workers, whose grants have no plans, use it for every proof, and the memory demands in the Raft log assume it.
+// The threshold must therefore not change.
 func DefaultClusterKey(s *system.System) KeyKind {
 	const ordinaryBytesMax = 72 << 20
 	if definition.ValuesBytes(s) > ordinaryBytesMax {
@@ -28,8 +29,10 @@ func DefaultClusterKey(s *system.System) KeyKind {
 	return KeyOrdinary
 }
 
-// NewDividedKey returns a key that reads the system's preprocessed values where they lie (see package divided). Its first
-// proof compares them with the system's commitment. If the system has no commitment, it receives the result of CommitKey.
+// NewDividedKey returns a divided key. Such a key only refers to the system's preprocessed values, and each participant
+// of a proof extends and hashes the cosets that it needs (see package divided). The key's first proof compares the
+// values with the system's commitment. If the system has no commitment, NewDividedKey sets it to the result of
+// CommitKey.
 func NewDividedKey(s *system.System, dev device.Device) *stark.Key {
 	k := &stark.Key{Sys: s, Programs: shard.NewPrograms(s)}
 	if !s.HasPreprocessed() {
@@ -43,7 +46,7 @@ func NewDividedKey(s *system.System, dev device.Device) *stark.Key {
 	return k
 }
 
-// KeyCache returns nil unless the key is divided.
+// KeyCache returns the rows and digests that a divided key keeps between proofs. It returns nil for any other key.
 func KeyCache(k *stark.Key) *divided.Cache {
 	if k.Prep == nil {
 		return nil
@@ -51,13 +54,14 @@ func KeyCache(k *stark.Key) *divided.Cache {
 	return divided.CacheOf(k.Prep)
 }
 
-// CommitKey computes the commitment of a divided key from its values, one coset at a time. It replaces the key's cache by
-// the digests at which the shards end.
+// CommitKey computes the commitment of a divided key from its values, one coset at a time. It clears the key's cache,
+// and stores there the lowest level of the crown. The crown is the top of the Merkle tree, which the coordinator builds
+// on the shards' subtrees.
 func CommitKey(k *stark.Key, dev device.Device) []merkle.Digest {
 	s, cache, w := k.Sys, KeyCache(k), dividedWalk(k.Sys)
 	cache.Clear()
 	logCrown := defaultCrownLog(s)
-	if w.logLeaves() <= logCrown { // No shard has a part of the tree.
+	if w.logLeaves() <= logCrown { // The whole tree lies in the crown.
 		return w.commitValues(dev, cosetSink{})
 	}
 	n := 1 << (logCrown - w.logCosets)
@@ -76,12 +80,12 @@ func CommitSystem(s *system.System, dev device.Device, afterCoset func()) []merk
 	}})
 }
 
-// CommitKeyBytes is the memory that CommitKey and CommitSystem need beside the values, on a device with so many workers.
+// CommitKeyBytes is the memory that CommitKey and CommitSystem need beside the values, on a device with that many threads.
 func CommitKeyBytes(s *system.System, workers int) int64 {
 	return dividedWalk(s).memory(workers).total()
 }
 
-// dividedWalk has one coset for each unit of the blow-up, unless a plan cannot have so many shards.
+// dividedWalk returns a walk with as many cosets as the blow-up factor, but no more than the largest number of shards.
 func dividedWalk(s *system.System) cosetWalk {
 	return KeyPlan{Sys: s}.newWalk(min(s.FRI.LogBlowup, shard.MaxLogShards))
 }

@@ -19,11 +19,21 @@ import (
 	"rpp-node/prover/internal/hidden"
 )
 
-// EarlyCommitment is a commitment to traces that begins before their constraints are known. It needs only an outline, which is a
-// system with the circuit's scheme and the widths of its tables. The commitment runs on a goroutine of its own. The
-// methods implement Traces, for a key that the commitment fits. Like Given traces, they serve only one attempt on a CPU.
+// EarlyCommitment commits to the traces in the background while the caller is still loading the circuit's constraints.
+// It needs only an outline, which is a system with the circuit's scheme and the widths of its tables. The work is done
+// by a shard.ParticipantOf, which holds the extended rows and their Merkle tree, and with which the proof later
+// continues.
+//
+// EarlyCommitment implements Traces for a key whose system satisfies Matches. Like OwnedTraces, it serves only one
+// attempt on a CPU. It is in one of three states:
+//   - Pending: participant is set, and fallback.supplied is not. An attempt in normal mode with the default plan
+//     continues from the commitment. Any other attempt, and Inspect, abandon the commitment.
+//   - Used: participant and fallback.supplied are set. Supply and Inspect return ErrTracesConsumed.
+//   - Abandoned or released: participant is nil, and fallback handles all calls.
+//
+// The background goroutine has exclusive use of the participant until it closes done.
 type EarlyCommitment struct {
-	traceHeaders []matrix.Matrix // the traces, of which only the shapes are valid while the participant has them
+	traceHeaders []matrix.Matrix // the traces; only their widths and heights are valid while the participant owns them
 	fallback     *OwnedTraces    // the traces, while the participant does not own them
 
 	outline     *system.System
@@ -34,7 +44,7 @@ type EarlyCommitment struct {
 	failure     any // the error or the panic that has ended the commitment; valid once done is closed
 }
 
-// earlyParticipant is the hidden part of a shard.ParticipantOf any element type.
+// earlyParticipant has the internal methods of a shard.ParticipantOf, for any element type. hidden.Of exposes them.
 type earlyParticipant interface {
 	traceHolder
 	Adopt(*shard.Job)
@@ -52,6 +62,7 @@ func CommitEarly(outline *system.System, hasLookups bool, traces []matrix.Matrix
 	return e
 }
 
+// beginEarly creates the participant, and starts the goroutine that commits to the main traces.
 func beginEarly[T field.Element](e *EarlyCommitment, dev device.Device) {
 	job := shard.NewJob(e.outline, nil, nil, LogHeights(e.traceHeaders), nil, e.plan)
 	if e.hasLookups { // Lookup columns are made from the traces after their extension.
@@ -77,8 +88,8 @@ func beginEarly[T field.Element](e *EarlyCommitment, dev device.Device) {
 // Matches reports whether a system with these heights has the same commitment.
 func (e *EarlyCommitment) Matches(s *system.System, logHeights []int) bool {
 	sameWidth := func(a, b air.Table) bool { return a.Width == b.Width }
-	return slices.Equal(LogHeights(e.traceHeaders), logHeights) && slices.EqualFunc(e.outline.Circuit.Tables, s.Circuit.Tables, sameWidth) &&
-		e.hasLookups == s.Circuit.HasLookups() && bytes.Equal(encodeScheme(e.outline), encodeScheme(s))
+	sameSizes := slices.Equal(LogHeights(e.traceHeaders), logHeights) && slices.EqualFunc(e.outline.Circuit.Tables, s.Circuit.Tables, sameWidth)
+	return sameSizes && e.hasLookups == s.Circuit.HasLookups() && bytes.Equal(encodeScheme(e.outline), encodeScheme(s))
 }
 
 // encodeScheme returns the body of a definition without tables.
@@ -97,7 +108,7 @@ func (e *EarlyCommitment) wait() {
 	}
 }
 
-// abandon gives the commitment up, unless an attempt has begun. The traces are then in e.rest.
+// abandon discards the commitment and moves the traces into e.fallback. It does nothing once an attempt has begun.
 func (e *EarlyCommitment) abandon() {
 	if e.participant == nil || e.fallback.supplied {
 		return
@@ -138,7 +149,8 @@ func (e *EarlyCommitment) Release() {
 	e.fallback.Release()
 }
 
-// No seat gets the participant of the commitment, and that needs no more memory than any other participant.
+// Reclaim has nothing to do, because the participant never enters a SplitState. Memory adds nothing, because the
+// participant needs no more memory than that of any other proof.
 func (*EarlyCommitment) Reclaim()            {}
 func (*EarlyCommitment) Memory() TraceMemory { return TraceMemory{} }
 
@@ -157,8 +169,10 @@ func (e *EarlyCommitment) prove(k *stark.Key, w *stark.Witness, o stark.Options)
 	return proveEarly[field.E](e, k, w, o)
 }
 
+// proveEarly runs the proof with the participant of the commitment.
 func proveEarly[T field.Element](e *EarlyCommitment, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
-	// The proof waits only before its first step, so that it can compile the constraints beside the commitment.
+	// The prover calls o.Stop before its first step, so that hook is used to wait for the commitment. Waiting no
+	// earlier lets the prover compile the constraints while the commitment is still running.
 	adopt := sync.OnceFunc(func() {
 		e.wait()
 		hidden.Of(e.participant).(earlyParticipant).Adopt(shardJob(k, w, o))

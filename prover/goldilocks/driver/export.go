@@ -10,10 +10,12 @@ import (
 	"rpp-node/prover/goldilocks/merkle"
 )
 
-// batchCells is about the number of cells that all matrices together write in one turn.
+// batchCells is the approximate number of cells, of all matrices together, that are written in one batch.
 const batchCells = 1 << 18
 
-// exporter writes a commitment in the parts that KeyExchange.Write describes.
+// exporter streams the commitment to the preprocessed columns to a client, while a cosetWalk computes it. The output
+// consists of numbered byte streams, called parts: one for each LDE, and then one for each level of the Merkle tree,
+// from the leaves to the root (see KeyExchange.Write).
 type exporter struct {
 	write        func(part int, offset int64, data []byte)
 	tables       int  // the number of LDEs
@@ -22,8 +24,8 @@ type exporter struct {
 
 func (e exporter) sink() cosetSink { return cosetSink{onRows: e.writeRows, onLevel: e.writeLevel} }
 
-// writeRows writes one coset of each LDE. The matrices take turns, so that a reader which hashes their rows together
-// need not hold a whole coset.
+// writeRows writes one coset of each LDE. It interleaves the matrices in batches of rows, so that a reader that hashes
+// their rows together need not hold a whole coset.
 func (e exporter) writeRows(coset int, ldes []matrix.Matrix) {
 	columns := 0
 	for _, m := range ldes {
@@ -43,6 +45,7 @@ func (e exporter) writeRows(coset int, ldes []matrix.Matrix) {
 	}
 }
 
+// writeLevel writes the nodes, from index first on, of the level that lies depth levels above the leaves.
 func (e exporter) writeLevel(depth, first int, nodes []merkle.Digest) {
 	const digestBytes = int(unsafe.Sizeof(merkle.Digest{}))
 	e.write(e.tables+depth, int64(first)*int64(digestBytes), unsafe.Slice((*byte)(unsafe.Pointer(&nodes[0])), len(nodes)*digestBytes))

@@ -14,23 +14,25 @@ import (
 	"rpp-node/prover/internal/parallel"
 )
 
-// auditWriter sends an Auditor the weighted sum of each row of the tallest LDEs, and their sampled rows.
+// auditWriter sends an Auditor the data that replace the tallest LDEs in KeyPlan.ExportCommitment: the weighted sum of
+// each of their rows, and the rows that the auditor samples. It works on one coset at a time.
 type auditWriter struct {
 	Auditor
 	field    *field.Field
 	tallest  []auditedLDE
-	sumsPart int
+	sumsPart int          // the output stream for the sums, which follows those of the LDEs and of the tree's levels
 	sums     []field.Elem // of the latest coset
 }
 
 // auditedLDE is one of the tallest LDEs.
 type auditedLDE struct {
-	part    int
+	part    int           // the LDE's output stream
 	rows    matrix.Matrix // of the latest coset
-	weights []field.Elem
+	weights []field.Elem  // by column
 }
 
-// newAuditWriter asks for the weights. The buffers have the rows of the latest coset, by table.
+// newAuditWriter gets the weights from the auditor. The buffers, one for each table, must hold the rows of the current
+// coset whenever writeSums or writeSample is called.
 func newAuditWriter(auditor Auditor, f *field.Field, buffers []matrix.Matrix, logLeaves int) (*auditWriter, error) {
 	a := &auditWriter{Auditor: auditor, field: f, sumsPart: len(buffers) + logLeaves + 1}
 	height := maxHeight(buffers)
@@ -84,8 +86,8 @@ func (a *auditWriter) writeSums(dev device.Device, coset int) error {
 	return nil
 }
 
-// writeSample asks for the sample of a coset whose leaves have been written, and writes the sampled rows. The LDEs take
-// turns, as in exporter.writeRows.
+// writeSample gets the auditor's sample of a coset whose leaves have been written, and writes the sampled rows. It
+// interleaves the LDEs in batches, as exporter.writeRows does.
 func (a *auditWriter) writeSample(coset int) error {
 	first := coset * len(a.sums)
 	leaves, before, err := a.Sample(first, len(a.sums))

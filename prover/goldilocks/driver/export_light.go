@@ -9,11 +9,12 @@ import (
 	"rpp-node/prover/goldilocks/matrix"
 )
 
-// ExportCommitment passes the preprocessed commitment to an auditor, without building a key. It holds one coset of the
-// values' domain at a time, and overwrites the system's values.
+// ExportCommitment streams the commitment to the preprocessed columns to an auditor, without building a key. It holds
+// only one coset of each LDE at a time, and overwrites the system's preprocessed values.
 //
-// The parts are those of KeyExchange.Write, but the part of each of the tallest LDEs has only the sampled rows. A further,
-// last part has the weighted sum of each row of those LDEs.
+// The output streams (parts) are those of KeyExchange.Write: the LDEs, and then the levels of the Merkle tree. However,
+// the part of each of the tallest LDEs has only the rows that the auditor samples. A further, last part has the
+// weighted sum of each row of those LDEs.
 func (p KeyPlan) ExportCommitment(dev device.Device, auditor Auditor) error {
 	w := p.newWalk(p.Sys.LogCosets())
 	var buffers []matrix.Matrix
@@ -42,7 +43,7 @@ func (p KeyPlan) ExportCommitment(dev device.Device, auditor Auditor) error {
 	return err
 }
 
-// ExportMemory predicts the memory of ExportCommitment, for a device with so many workers.
+// ExportMemory predicts the memory of ExportCommitment, for a device with that many threads.
 func (p KeyPlan) ExportMemory(workers int) KeyMemory {
 	const levelsBytes = 64 // for each leaf of a tree that has all its levels
 	w := p.newWalk(p.Sys.LogCosets())

@@ -15,25 +15,28 @@ import (
 	"rpp-node/prover/internal/hidden"
 )
 
-// Group is one participant's view of a split proof.
+// Group is one participant's view of a split proof, which several processes compute together. The coordinator calls
+// Job.Prove and runs the transcript, and each helper calls Job.Help. They divide the committed rows in ranges called
+// shards. A participant stores its rows in blocks, usually one coset each, and its memory limits the number of blocks.
 type Group struct {
-	State   *SplitState   // empty or of this very proof; it stays the caller's
-	Helpers []*split.Link // if this participant is the coordinator
+	State   *SplitState   // must be empty or belong to this proof; the caller owns it
+	Helpers []*split.Link // the connections to the helpers, if this participant is the coordinator
 	Shares  []int         // if it is not nil, each participant's number of shards, the coordinator's first
 	Relay   *split.Link   // if it is not nil, what the coordinator writes there reaches every helper
 	Clock   *split.Clock
 	// Invitation names the key and the chain, and may contain the witness. The driver adds the plan.
 	Invitation split.Invitation
-	// OnTraces, if set, sees the traces before the seat uses them.
+	// OnTraces, if set, is called with the traces before they are loaded into State, and may change them.
 	OnTraces func([]matrix.Matrix)
 }
 
-// SplitState is what a participant holds of one proof. The zero value is an empty seat.
+// SplitState is the data that a participant holds of one proof. It outlives an attempt, so that a later attempt with
+// the same plan can continue with it. The zero value is empty. The state is loaded while Job is not nil.
 type SplitState struct {
 	split.ParticipantState
-	// Listener, if set, admits helpers to the next proof that this seat coordinates. Release keeps it.
+	// Listener, if set, admits helpers to the next proof that this participant coordinates. Release keeps it.
 	Listener *Listener
-	witness  *stark.Witness // the participant uses its traces up, so only their shapes are valid
+	witness  *stark.Witness // the participant uses its traces up, so only their widths and heights are valid
 }
 
 // Listener and Joiner let helpers join a running proof.
@@ -42,7 +45,7 @@ type (
 	Joiner   = split.Joiner
 )
 
-// Made returns the work so far.
+// Made returns the work that the participant has done so far.
 func (s *SplitState) Made() shard.Work {
 	if s.Participant == nil {
 		return shard.Work{}
@@ -50,13 +53,13 @@ func (s *SplitState) Made() shard.Work {
 	return s.Participant.Made()
 }
 
-// Release gives the buffers back, and leaves an empty seat.
+// Release frees the buffers, and empties the state except for Listener.
 func (s *SplitState) Release() {
 	s.freeBuffers()
 	*s = SplitState{Listener: s.Listener}
 }
 
-// freeBuffers gives the buffers back, but keeps the journal and the count of the work.
+// freeBuffers frees the buffers, but keeps the journal of the proof's steps and the count of the work.
 func (s *SplitState) freeBuffers() {
 	if s.Participant != nil {
 		s.Participant.Release()
@@ -64,7 +67,8 @@ func (s *SplitState) freeBuffers() {
 	s.Job, s.witness = nil, nil
 }
 
-// LoadState loads the witness into the group's seat, unless the seat already has it for the plan of the options.
+// LoadState loads the witness into Group.State, and returns it. If the state is already loaded for o.Plan, it is
+// reused.
 func (j *Job) LoadState(o stark.Options) (*stark.Witness, error) {
 	s, k := j.Group.State, j.Key
 	if s.Job != nil && s.Job.Plan == o.Plan {
@@ -72,6 +76,7 @@ func (j *Job) LoadState(o stark.Options) (*stark.Witness, error) {
 		return s.witness, nil
 	}
 	j.Traces.Reclaim()
+	// The release must follow Reclaim, because the old participant may hold the only copy of the traces.
 	s.Release()
 	supplied, w, err := j.supplyWitness(Mode{GPU: o.Accelerator != nil, Split: true}, o.Device)
 	if err != nil {
@@ -81,7 +86,8 @@ func (j *Job) LoadState(o stark.Options) (*stark.Witness, error) {
 		j.Group.OnTraces(w.Traces)
 	}
 	heights := LogHeights(w.Traces)
-	if err = k.Sys.CheckHeights(heights); err == nil && k.Sys.Hides() && w.Masks == nil {
+	err = k.Sys.CheckHeights(heights)
+	if err == nil && k.Sys.Hides() && w.Masks == nil {
 		err = stark.ErrNoMasks
 	}
 	if err != nil {
@@ -100,7 +106,7 @@ func (j *Job) LoadState(o stark.Options) (*stark.Witness, error) {
 // maxBlocks is the number of blocks of rows that this participant may hold under a plan, or 0 for any number.
 func (j *Job) maxBlocks(p shard.Plan) int { return j.splitMode(Mode{}, p).Blocks }
 
-// splitMode completes the mode of a split with its plan.
+// splitMode returns m with the plan's number of shards, and with the number of blocks that MemoryLimit allows.
 func (j *Job) splitMode(m Mode, p shard.Plan) Mode {
 	m.LogShards = p.LogShards
 	if j.ParticipantMemory != nil && j.MemoryLimit != 0 {
@@ -112,19 +118,25 @@ func (j *Job) splitMode(m Mode, p shard.Plan) Mode {
 	return m
 }
 
-// shouldStartFrugal reports whether the coordinator of an open proof has neither helpers nor the memory for all rows,
-// but could finish the proof by itself.
+// shouldStartFrugal reports whether the coordinator should begin in frugal mode, in which it recomputes rows instead of
+// storing them. That is so if it begins a new proof without helpers, helpers may join later, and it lacks the memory
+// for all blocks but could finish the proof by itself.
 func (j *Job) shouldStartFrugal(p shard.Plan) bool {
 	g := j.Group
-	if j.Dimensions == nil || len(g.Helpers) > 0 || g.State.Listener == nil || g.State.Job != nil {
+	if j.Dimensions == nil || len(g.Helpers) > 0 {
+		return false
+	}
+	helpersMayJoin, isLoaded := g.State.Listener != nil, g.State.Job != nil
+	if !helpersMayJoin || isLoaded {
 		return false
 	}
 	blocks := j.maxBlocks(p)
 	return blocks > 0 && blocks < j.ParticipantMemory(p.LogShards).Blocks && j.fitsAlone()
 }
 
-// planShards completes a plan without shards for the group. The shards are the cosets of the trace domain, which are
-// independent of each other, unless there are more participants than cosets.
+// planShards chooses the number of shards if o.Plan has none, and validates the plan. By default, the shards are the
+// cosets of the trace domain, which are independent of each other. There are more shards if the participants outnumber
+// the cosets.
 func (j *Job) planShards(o *stark.Options) error {
 	helpers := len(j.Group.Helpers)
 	if o.Frugal {
@@ -134,7 +146,7 @@ func (j *Job) planShards(o *stark.Options) error {
 		o.Plan.LogShards = max(min(j.Key.Sys.FRI.LogBlowup, MaxLogShards), bits.Len(uint(helpers)))
 		o.Plan.Even = o.Accelerator == nil
 	}
-	if held := j.Group.State.Job; held != nil && held.Plan.LogShards == o.Plan.LogShards { // A frugal predecessor has chosen for itself.
+	if held := j.Group.State.Job; held != nil && held.Plan.LogShards == o.Plan.LogShards { // A frugal attempt may have loaded the state without Even.
 		o.Plan.Even = o.Plan.Even && held.Plan.Even
 	}
 	if err := o.Plan.Validate(); err != nil {
@@ -146,21 +158,22 @@ func (j *Job) planShards(o *stark.Options) error {
 	return nil
 }
 
-// invite asks the helpers into the proof. The caller must dismiss them.
+// invite sends the helpers an invitation with the plan. The caller must call Dismiss on the result.
 func (j *Job) invite(p shard.Plan) *split.Coordinator {
 	in := j.Group.Invitation
 	in.Plan = p
 	return split.Invite(j.Group.Helpers, j.Group.Relay, j.Group.State.Listener, &in, j.Group.Clock)
 }
 
-// dismissHelpers frees the seat and the helpers, which wait for an invitation, of a proof that is not split after all.
+// dismissHelpers ends the split of a proof that is made alone after all. The helpers are waiting for an invitation, so
+// it invites and dismisses them. It also frees the state's buffers.
 func (j *Job) dismissHelpers(p shard.Plan) {
 	j.invite(p).Dismiss()
 	j.Group.State.freeBuffers()
 }
 
-// Accept waits for an invitation to a proof with the group's key and chain.
-// room returns the capacity, as for split.ParticipantState.Accept.
+// Accept waits for an invitation, and returns ErrKey unless it names the group's key and chain. maxBlocks returns how
+// many blocks this participant can hold under a plan, as for split.ParticipantState.Accept.
 func (g *Group) Accept(l *split.Link, maxWitnessBytes int, maxBlocks func(shard.Plan) int) (*split.Invitation, error) {
 	in, err := g.State.Accept(l, maxWitnessBytes, maxBlocks)
 	if err == nil && (in.Fingerprint != g.Invitation.Fingerprint || in.ChainID != g.Invitation.ChainID) {
@@ -176,15 +189,16 @@ func (j *Job) Help(stream io.ReadWriteCloser, o stark.Options) error {
 	if err != nil {
 		return err
 	}
-	if o.Plan.LogShards, o.Plan.Even = in.Plan.LogShards, in.Plan.Even; in.Plan != o.Plan { // the memory is predicted for our crown
+	o.Plan.LogShards, o.Plan.Even = in.Plan.LogShards, in.Plan.Even
+	if in.Plan != o.Plan { // The other fields must match, because the memory prediction assumes our LogCrown.
 		return fmt.Errorf("%w: the coordinator's plan is %v, want %v", shard.ErrPlan, in.Plan, o.Plan)
 	}
 	mode := j.chooseMode(j.splitMode(Mode{GPU: o.Accelerator != nil, Split: true}, o.Plan))
-	mode = j.splitMode(Mode{GPU: mode.GPU, Split: true}, o.Plan) // the admission refuses a seat that does not fit
+	mode = j.splitMode(Mode{GPU: mode.GPU, Split: true}, o.Plan) // A helper cannot prove alone. Admit refuses a split that does not fit.
 	_, onStage, err := j.admitAndLoadState(mode, optionsForMode(mode, o))
 	if err != nil {
 		return err
 	}
-	onStage(stark.StageFold) // this stage leaves the heap least room
+	onStage(stark.StageFold) // Use the heap limit of the stage that leaves the heap the least memory.
 	return j.Group.State.Serve(link, j.Group.Relay, j.Group.Clock)
 }

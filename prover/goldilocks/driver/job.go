@@ -17,42 +17,46 @@ import (
 	"rpp-node/prover/internal/required"
 )
 
-// Job is one proof to make. Key and Traces are required. An error from one of its functions ends the
-// job, and is returned unchanged.
+// Job is one proof to make. Prove chooses a Mode, makes an attempt in that mode, and verifies the proof if a GPU or a
+// helper may have contributed or the policy is Tenant. If there is no valid proof, it finds the cause (see Job.blame).
+//
+// Key and Traces are required. An error from one of the job's callbacks ends the job, and is returned unchanged.
 type Job struct {
 	Key    *stark.Key
 	Policy Policy
 	Group  *Group // nil unless the proof is split
 	// Dimensions, if set, lets each attempt give up the GPU or the group, or become frugal, as the circuit and
-	// MemoryLimit require. Without a shape, the caller has chosen the mode.
+	// MemoryLimit require. If it is nil, the options and Group alone decide the mode.
 	Dimensions  *Dimensions
-	MemoryLimit int64
+	MemoryLimit int64 // in bytes; 0 means no limit
 	// ParticipantMemory, if set, predicts all memory of a participant for a plan with 2^logShards shards. The participant
 	// then holds only as many rows as MemoryLimit allows.
 	ParticipantMemory func(logShards int) ParticipantMemory
 
-	// Traces owns the traces. It stays the caller's.
+	// Traces supplies the traces for each attempt. The caller releases it after the job.
 	Traces Traces
-	// Statement is required unless the traces are Generated. Seed is for the masks of a hiding circuit.
+	// Statement is required unless Traces is a GeneratedTraces. Seed is for the masks of a hiding circuit.
 	Statement *verifier.Statement
 	Seed      *[mask.SeedBytes]byte
-	// Admit, if set, makes room in the process for an attempt, before its traces exist.
+	// Admit, if set, reserves the memory for an attempt, or refuses the attempt. It is called before the traces are supplied.
 	Admit func(Mode) (StageHook, error)
 	// CheckWitness, if set, may refuse the witness of an attempt before it is proved. It must not read the cells of the traces,
-	// which the seat of an earlier attempt may have used up.
+	// which the participant state of an earlier attempt may have used up.
 	CheckWitness func(*stark.Witness) error
-	// Diagnose checks the traces row by row, and returns nil if they satisfy the circuit. ErrTracesConsumed leaves that open.
+	// Diagnose, if set, checks the traces row by row, and returns nil if they satisfy the circuit. It returns
+	// ErrTracesConsumed if the traces no longer exist, which does not end the job.
 	Diagnose func() error
-	// Progress, if set, gets the fractions of an attempt's work that are done, and that are done or under way. It is called
-	// before each stage, and between the shards of a split or frugal proof, perhaps concurrently.
+	// Progress, if set, receives two fractions of an attempt's work: done is finished, and started is finished or under
+	// way. It is called before each stage, and between the shards of a split or frugal proof, perhaps concurrently.
 	Progress func(done, started float64)
 }
 
 // StageHook is called when a stage begins, to keep the process within the memory that was admitted.
 type StageHook = func(stark.Stage)
 
-// Prove returns the encoded proof. If the first attempt gives no valid proof, the error says what is to
-// blame (see Policy). Finding that out may take a second attempt, whose stages o.Begin sees unless the policy is Local.
+// Prove returns the encoded proof. If the first attempt gives no valid proof, the error says what is to blame (see
+// Policy). Finding that out may take a second attempt, for whose stages o.Begin is called again unless the policy is
+// Local.
 func (j *Job) Prove(o stark.Options) ([]byte, error) {
 	if err := cmp.Or(required.NonZero("proving key", j.Key), required.NonNil("owner of the traces", j.Traces)); err != nil {
 		return nil, err
@@ -60,7 +64,9 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 	if o.Device == nil {
 		o.Device = new(device.CPU)
 	}
-	want, soloOptions := Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: j.Group != nil}, o
+	// soloOptions are for an attempt without the group, so they have no shards.
+	soloOptions := o
+	want := Mode{Frugal: o.Frugal, GPU: o.Accelerator != nil, Split: j.Group != nil}
 	if want.Split {
 		if err := j.planShards(&o); err != nil {
 			return nil, err
@@ -79,14 +85,16 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 		j.dismissHelpers(o.Plan)
 		o = soloOptions
 	}
-	first, err := j.attempt(mode, o, mode.GPU || mode.Split || j.Policy == Tenant)
+	verify := mode.GPU || mode.Split || j.Policy == Tenant
+	first, err := j.attempt(mode, o, verify)
 	if err != nil || first.proofErr == nil {
 		return first.proof, err
 	}
 	return j.blame(mode, first, soloOptions)
 }
 
-// ExceedsBlowup reports whether a quotient has more chunks than the blow-up. Only an even plan divides such a quotient.
+// ExceedsBlowup reports whether a quotient has more chunks than the blow-up. Only an even plan (see shard.Plan.Even)
+// divides such a quotient among the shards.
 func ExceedsBlowup(s *system.System) bool {
 	for table := range s.Circuit.Tables {
 		if s.LogExtension(table) > s.LogCosets() {
@@ -96,6 +104,8 @@ func ExceedsBlowup(s *system.System) bool {
 	return false
 }
 
+// chooseMode returns the wanted mode, or the mode to fall back on if the circuit or MemoryLimit rules the wanted mode
+// out.
 func (j *Job) chooseMode(want Mode) Mode {
 	if j.Dimensions == nil {
 		return want
@@ -105,10 +115,10 @@ func (j *Job) chooseMode(want Mode) Mode {
 
 // outcome is the result of an attempt that could read its inputs and was not stopped.
 type outcome struct {
-	proof           []byte // also if the verifier has rejected it
+	proof           []byte // set even if the verifier has rejected the proof
 	proofErr        error  // why there is no valid proof, or nil
 	resultsDiffer   bool   // two participants gave different results for one step, so the witness is not the only cause
-	coordinatorOnly bool   // the group was open, but the coordinator has computed every result itself
+	coordinatorOnly bool   // the attempt was a split, but the coordinator has computed every result itself
 }
 
 // attempt proves once, and verifies the proof if verify is set.
@@ -118,9 +128,9 @@ func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
 		proof, st, err := j.proveAlone(m, meter, o)
 		return j.classifyResult(proof, st, err, o, verify)
 	}
-	helpers := j.invite(o.Plan) // they load their traces while this process does
+	helpers := j.invite(o.Plan) // Invite first, so that the helpers load their traces while this process does.
 	defer helpers.Dismiss()
-	fresh := j.Group.State.Job == nil // Otherwise its results may rest on the steps of an earlier coordinator.
+	fresh := j.Group.State.Job == nil // A loaded state's results may rest on the steps of an earlier coordinator.
 	w, onStage, err := j.admitAndLoadState(m, o)
 	if err != nil {
 		return outcome{}, err
@@ -174,7 +184,7 @@ func (j *Job) proveAlone(m Mode, meter *progressMeter, o stark.Options) ([]byte,
 	return j.runProver(prove, w, onStage, meter, o)
 }
 
-// admitAndLoadState admits an attempt of a split, and returns the witness in its seat.
+// admitAndLoadState admits an attempt of a split, loads Group.State, and checks the witness.
 func (j *Job) admitAndLoadState(m Mode, o stark.Options) (*stark.Witness, StageHook, error) {
 	onStage, err := j.admit(m)
 	if err != nil {
@@ -201,7 +211,7 @@ func (j *Job) checkWitness(w *stark.Witness) error {
 	return j.CheckWitness(w)
 }
 
-// supplyWitness asks the owner for the traces of an attempt, and completes them to a witness.
+// supplyWitness gets the traces of an attempt from j.Traces, and builds the witness from them.
 func (j *Job) supplyWitness(m Mode, dev device.Device) (AttemptTraces, *stark.Witness, error) {
 	supplied, err := j.Traces.Supply(m)
 	if err != nil || supplied.witness != nil {
@@ -216,6 +226,7 @@ type proveFunc = func(*stark.Key, *stark.Witness, stark.Options) ([]byte, error)
 // runProver calls the prove function, and returns the proof with the statement that it proves.
 func (j *Job) runProver(prove proveFunc, w *stark.Witness, onStage StageHook, meter *progressMeter, o stark.Options) (proof []byte, st *verifier.Statement, err error) {
 	defer func() {
+		// The challenger reports a proof of work without a solution by panicking. Any other panic continues.
 		if cause := recover(); cause == challenger.ErrUnsolvable {
 			err = challenger.ErrUnsolvable
 		} else if cause != nil {
@@ -229,7 +240,8 @@ func (j *Job) runProver(prove proveFunc, w *stark.Witness, onStage StageHook, me
 			meter.initCosts(j.Key.Sys, st.LogHeights)
 		}
 		meter.begin(s)
-		if onStage(s); begin != nil {
+		onStage(s)
+		if begin != nil {
 			begin(s)
 		}
 	}
@@ -255,7 +267,8 @@ func proveEncoded[T field.Element](k *stark.Key, w *stark.Witness, o stark.Optio
 
 // optionsForMode returns the options for an attempt in a mode.
 func optionsForMode(m Mode, o stark.Options) stark.Options {
-	if o.Frugal = m.Frugal; !m.GPU {
+	o.Frugal = m.Frugal
+	if !m.GPU {
 		o.Accelerator = nil
 	}
 	return o

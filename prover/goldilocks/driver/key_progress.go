@@ -18,21 +18,23 @@ import (
 // keyReportsMin is the least number of reports while the rows of a large key are hashed.
 const keyReportsMin = 256
 
-// keyProgressDevice is a device that reports how far it has come with a key.
+// keyProgressDevice wraps a device to report progress while a proving key is made. Making a key consists mostly of
+// calls of Extend and Tree, so the wrapper divides these calls into small tasks, and reports after each task.
 type keyProgressDevice struct {
 	device.Device
 	report func(done, started float64)
 	// These are the fractions of the work that extending one cell and hashing one leaf take.
 	perCell, perLeaf float64
-	leavesLeft       int
+	leavesLeft       int // the leaves of the key's Merkle tree that are not yet hashed
 
-	mu            sync.Mutex // guards the rest
+	mu sync.Mutex // guards done and started, and serialises the calls of report
+	// done is the fraction of the work that is finished, and started is the fraction that is finished or under way.
 	done, started float64
 }
 
-// WithKeyProgress returns the device on which to make a system's ordinary or compact key. It calls report whenever the work has
-// advanced. The arguments are the fractions of the key that are done, and that are done or under way. They stay the same
-// during an extension.
+// WithKeyProgress returns a wrapper of dev, on which to make a system's ordinary or compact key. The wrapper calls
+// report whenever the work has advanced, with two fractions of the work: done is finished, and started is finished or
+// under way. During an extension, the calls repeat the same fractions, and only show that the work goes on.
 func WithKeyProgress(s *system.System, dev device.Device, report func(done, started float64)) device.Device {
 	w := KeyPlan{Sys: s}.newWalk(0)
 	var cells float64
@@ -54,7 +56,8 @@ func (d *keyProgressDevice) advance(done, underWay float64) {
 	d.report(d.done, d.started)
 }
 
-// Extend implements device.Device. A recorded CPU cuts its loops into tasks only if it has two workers or more.
+// Extend implements device.Device. It extends on a CPU from device.NewRecorded, which passes each of its loops to Run
+// as a list of tasks. That CPU divides its loops only if it has at least two threads.
 func (d *keyProgressDevice) Extend(f *field.Field, list []device.Extension) {
 	var share float64
 	for _, e := range list {

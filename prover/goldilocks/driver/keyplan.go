@@ -12,7 +12,9 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// KeyPlan says how much of the preprocessed LDE a proving key stores, and predicts the key's memory.
+// KeyPlan says how much of the preprocessed LDE a proving key stores, and predicts the key's memory. An ordinary key
+// stores all of the LDE, a compact key only the rows of the quotient domain, and a divided key only the preprocessed
+// values (see KeyKind). A plan with only Sys set is for an ordinary key.
 type KeyPlan struct {
 	Sys *system.System
 	// Compact marks the tables whose LDE is stored only on the quotient domain. It is nil for an ordinary key.
@@ -31,8 +33,8 @@ func (p KeyPlan) Kind() KeyKind {
 	return KeyOrdinary
 }
 
-// panelsPerWorker limits the workers that recompute the queried rows of a table, so that their buffers
-// take at most half the size of its values.
+// panelsPerWorker limits the threads that recompute the queried rows of a table, so that their buffers take at most
+// half the size of its values. A panel is a group of columns that the NTT transforms together.
 const panelsPerWorker = 4
 
 // PlanKey plans a key of one kind. The result is an ordinary key if that kind would store just as much.
@@ -52,17 +54,18 @@ func PlanKey(s *system.System, kind KeyKind) KeyPlan {
 	return compact
 }
 
-// defaultCrownLog is the log of the width at which the shards' subtrees end under the default plan.
+// defaultCrownLog returns the log of the width of the crown under the default plan. The crown is the top of a Merkle
+// tree, which the coordinator builds on the shards' subtrees.
 func defaultCrownLog(s *system.System) int {
 	return shard.DefaultPlan().CrownLog(max(s.FRI.CapHeight, s.Protocol().FoldCapHeight))
 }
 
 // keyTable is the shape of one table's preprocessed columns in a key.
 type keyTable struct {
-	index, width int
-	// These count the rows of one coset (with the zero rows of a hiding circuit), the stored rows, and all rows.
+	index, width int // the table's index in the circuit, and its number of preprocessed columns
+	// The logs of the heights of one coset (with the zero rows of a hiding circuit), of the stored rows, and of the LDE.
 	logHeight, logStored, logLDE int
-	dropsValues                  bool // a proof needs the values themselves only for lookups
+	dropsValues                  bool // the key discards the values, which a proof needs only for lookups
 }
 
 func (t keyTable) bytes(logRows int) int64 { return field.WordBytes * int64(t.width) << logRows }
@@ -94,7 +97,7 @@ func (p KeyPlan) reusesValues(t keyTable) bool {
 	return t.dropsValues && t.logStored == t.logHeight && !p.Sys.Hides()
 }
 
-// Memory predicts the memory of the key, for a device with so many workers.
+// Memory predicts the memory of the key, for a device with that many threads.
 func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 	s, b := p.Sys, p.Sys.FRI.LogBlowup
 	if !s.HasPreprocessed() {

@@ -11,11 +11,12 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// Plans lists the ways to make the proof. The commands, the pipe, package p3, a worker's devices and the leader's
-// predictions all choose from this list, so a rule about modes or keys belongs into this file.
+// Plans lists the ways to make the proof, the preferred way first. The commands, the pipe, package p3, a worker's
+// devices and the leader's predictions all choose from this list, so a rule about modes or keys belongs in this file.
 //
-// The wanted split is first, and then the wanted GPU if it supports the circuit. Each further plan is for this CPU alone,
-// and needs less memory than the previous plan. A wish for frugal mode leaves only the least of the frugal plans.
+// A split is first if want has one. A GPU follows if want has one and it supports the circuit and the key. Each further
+// plan is for this CPU alone, and needs less memory than the previous such plan. If want is frugal and not split, the
+// list has only the frugal plan that needs the least memory.
 func (s Dimensions) Plans(want Mode) ProvingPlans {
 	keys := s.keyPlans()
 	var plans ProvingPlans
@@ -66,7 +67,7 @@ func dropDominated(all ProvingPlans) ProvingPlans {
 	return plans
 }
 
-// keyPlans lists the keys that the shape permits, the fastest first. It is never empty.
+// keyPlans lists the keys that s.Keys permits, the fastest first. It is never empty.
 func (s Dimensions) keyPlans() (keys []KeyPlan) {
 	for kind := KeyOrdinary; kind&AnyKey != 0; kind <<= 1 {
 		if s.Keys&kind == 0 {
@@ -89,6 +90,8 @@ func (s Dimensions) plan(m Mode, key KeyPlan) ProvingPlan {
 	if s.CountsValues || !s.Sys.HasPreprocessed() {
 		return ProvingPlan{Mode: m, Key: s.Keys, Footprint: s.Footprint(m), KeyMemory: k}
 	}
+	// OtherBytes does not cover the key. The process loads the values, builds the key and then proves, so its peak is
+	// the largest of these three phases.
 	s.extraKeyBytes = k.BeyondFootprint(s.Keys)
 	k.InFootprint += s.extraKeyBytes
 	f := s.Footprint(m)
@@ -103,8 +106,9 @@ func DeviceValuesBytes(s *system.System, kind KeyKind) int64 {
 	return kind.Traits().ValuesCopies * definition.ValuesBytes(s)
 }
 
-// DeviceKeyBytes predicts the memory that a worker's device holds for a key, and the most that it needs while it makes the
-// key. The footprint of a proof covers the scratch memory for a kind that it knows.
+// DeviceKeyBytes predicts the memory that a worker's device holds for a key, and the most that it needs while it makes
+// the key. making omits the scratch memory for a kind with KeyTraits.InFootprint, because the footprint of a proof
+// covers it.
 func DeviceKeyBytes(s *system.System, kind KeyKind, workers int) (held, making int64) {
 	m := PlanKey(s, kind).Memory(workers)
 	held = m.Heap + m.Tree

@@ -58,7 +58,8 @@ func stageCosts(s *system.System, logHeights []int, recomputes bool) []stageCost
 	}
 }
 
-// progressMeter converts the stages and the shards of one attempt into fractions of its work. A nil progress reports nothing.
+// progressMeter converts the stages and the shards of one attempt into fractions of its work, for Job.Progress. It
+// weights each stage by its predicted cost. On a nil meter, initCosts and begin do nothing.
 type progressMeter struct {
 	report         func(done, started float64)
 	recomputesRows bool
@@ -68,8 +69,8 @@ type progressMeter struct {
 	finishedCost, currentCost float64
 }
 
-// newProgressMeter returns the progress of an attempt, or nil if nobody follows the job. It also returns the options through which
-// the participant reports its shards.
+// newProgressMeter returns the meter for an attempt, or nil if j.Progress is not set. It also returns the options for
+// the attempt, through which the prover may report finished shards to the meter.
 func (j *Job) newProgressMeter(o stark.Options) (*progressMeter, stark.Options) {
 	if j.Progress == nil {
 		return nil, o
@@ -81,7 +82,7 @@ func (j *Job) newProgressMeter(o stark.Options) (*progressMeter, stark.Options) 
 	return p, o
 }
 
-// initCosts learns the heights, before the first stage begins.
+// initCosts predicts the cost of each stage from the heights of the traces. It must be called before the first stage begins.
 func (p *progressMeter) initCosts(s *system.System, logHeights []int) {
 	if p == nil {
 		return
@@ -117,7 +118,8 @@ func (p *progressMeter) begin(stage stark.Stage) {
 	}
 }
 
-// advance takes fractions of the present stage.
+// advance reports progress within the current stage. done is the fraction of the stage that is finished, and started is
+// the fraction that is finished or under way.
 func (p *progressMeter) advance(done, started float64) {
 	p.report((p.finishedCost+done*p.currentCost)/p.totalCost, (p.finishedCost+started*p.currentCost)/p.totalCost)
 }

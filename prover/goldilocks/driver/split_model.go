@@ -19,13 +19,19 @@ const (
 	wireByteCost = 4
 )
 
-// SplitOf models the split of a proof. size predicts all memory of a participant.
+// SplitOf predicts the memory and the time of a proof that is split among devices. size predicts all memory of a
+// participant.
+//
+// The work falls into three classes. Every participant repeats, or waits for, the work on the traces and the lookups,
+// the small matrices, and the encoding of the proof (Split.Repeated). The extension is divided by blocks of rows
+// (Split.Extension). The remainder is divided by shards.
 func SplitOf(s *system.System, logHeights []int, size func(workers, logShards int) ParticipantMemory) Split {
 	z := size(1, MaxLogShards) // the smallest shards have the most memory in their trees
 	m := Split{Blocks: z.Blocks, SeatBytes: z.Bytes(0), BlockBytes: z.Rows + split.Overload*z.Trees}
-	m.ThreadBytes = size(2, MaxLogShards).Bytes(0) - m.SeatBytes // no later thread adds more
+	m.ThreadBytes = size(2, MaxLogShards).Bytes(0) - m.SeatBytes // No further thread adds more than the second.
 	h, d := hashCostsOf(s), float64(s.Ext.D)
-	repeated, extension := baseCost+proofByteCost*float64(s.LeastProofBytes(logHeights))+compileCost*float64(Operations(s)), 0.0
+	repeated := baseCost + proofByteCost*float64(s.LeastProofBytes(logHeights)) + compileCost*float64(Operations(s))
+	extension := 0.0
 	for _, r := range s.Rounds(logHeights) {
 		if r.Kind == system.Preprocessed && DefaultClusterKey(s) == KeyOrdinary { // See RepeatedKeyCost.
 			continue
@@ -33,11 +39,12 @@ func SplitOf(s *system.System, logHeights []int, size func(workers, logShards in
 		for _, mat := range r.Mats {
 			logRows := mat.LogHeight + s.FRI.LogBlowup
 			cells := math.Ldexp(float64(mat.Width), logRows)
-			if logRows <= shard.DefaultPlan().LogCrown { // The coordinator makes it.
+			if logRows <= shard.DefaultPlan().LogCrown { // The coordinator commits to such a small matrix alone.
 				repeated += extendCost*cells + h.treeCost(logRows, mat.Width)
 				continue
 			}
-			if extension += blockCellCost * cells; s.Hides() {
+			extension += blockCellCost * cells
+			if s.Hides() {
 				repeated += math.Ldexp(maskedCellCost*float64(mat.Width), mat.LogHeight-1)
 			}
 		}
@@ -60,9 +67,9 @@ func SplitOf(s *system.System, logHeights []int, size func(workers, logShards in
 	return m
 }
 
-// RepeatedKeyCost is the work on the key that a Split leaves out, because only a device's first proof of a circuit has it.
-// A member with an ordinary key does all of that work, and members with divided keys share it. The result is 0 if
-// DefaultClusterKey is divided, because the Split then includes the key.
+// RepeatedKeyCost returns the work on the key that a Split omits, because a device does it only for its first proof of
+// a circuit. A participant with an ordinary key does all of that work, and participants with divided keys share it. The
+// result is 0 if DefaultClusterKey is divided, because the Split then includes the key.
 func RepeatedKeyCost(s *system.System) float64 {
 	if DefaultClusterKey(s) == KeyDivided {
 		return 0

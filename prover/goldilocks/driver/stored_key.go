@@ -14,13 +14,15 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// KeyExchange connects the making of an ordinary or compact key to the set-up of a client. At most one field is set.
+// KeyExchange shares the work on an ordinary or compact key with a client that needs the same commitment to the preprocessed
+// columns. Write exports the commitment to the client, and Nodes imports hashes from it. At most one field is set.
 type KeyExchange struct {
 	// Write receives the whole preprocessed commitment, apart from the salts, but including the rows and the levels that
 	// the key does not keep.
 	//
-	// The parts are the bit-reversed LDEs in the order of the commitment, and then the levels of the tree from
-	// the leaves to the root. Each byte is written once. Calls do not overlap, and must not keep the data.
+	// The parts are numbered byte streams: the bit-reversed LDEs in the order of the commitment, and then the levels of
+	// the tree from the leaves to the root. Each byte is written once. Calls do not overlap, and must not keep the
+	// data.
 	Write func(part int, offset int64, data []byte)
 	// Nodes is the level of the Merkle tree that has KeyPlan.ImportedNodes nodes. The rows below it are not hashed.
 	//
@@ -32,7 +34,7 @@ type KeyExchange struct {
 // ImportedNodes is the length of KeyExchange.Nodes, or 0 if the key's Merkle tree has no such level.
 func (p KeyPlan) ImportedNodes() int { return 1 << p.newWalk(0).logLeaves() >> logLeafGroup }
 
-// NewOrdinaryKey is stark.NewKey with an exchange.
+// NewOrdinaryKey is stark.NewKey, but exports or imports the commitment as x specifies.
 func NewOrdinaryKey(s *system.System, dev device.Device, x KeyExchange) *stark.Key {
 	exchanges := x.Write != nil || x.Nodes != nil
 	if !exchanges || !s.HasPreprocessed() {
@@ -62,7 +64,8 @@ func (p KeyPlan) commitAndStore(dev device.Device, logCosets int, x KeyExchange)
 	return ldes, subtrees, top
 }
 
-// takeValues returns the matrix for a table's stored rows, with the table's values at its start.
+// takeValues returns the matrix for a table's stored rows, with the table's values at its start. For a hiding circuit,
+// a zero row follows each row of values. If the plan drops the values, takeValues removes them from the system.
 func (p KeyPlan) takeValues(t keyTable) matrix.Matrix {
 	table := &p.Sys.Circuit.Tables[t.index]
 	values := matrix.Matrix{Width: t.width, Values: table.Prep}

@@ -7,12 +7,19 @@ import (
 	"rpp-node/prover/goldilocks/stark"
 )
 
-// Traces is the owner of a job's traces. It alone knows where they are, and who frees them. The kinds of owner are Generated,
-// Lent, Given, File, SharedFileTraces, Early and Handover. No method is called concurrently with another.
+// Traces is the owner of a job's traces. Traces are large, and the prover saves memory by overwriting them, but a
+// second attempt or a diagnosis needs them again. The implementations differ in how they provide the traces again:
+//   - GeneratedTraces generates them, and FileTraces and SharedFileTraces read them from a file.
+//   - LentTraces never lets the prover overwrite them.
+//   - HandoverTraces recovers them from the prover's extended rows.
+//   - OwnedTraces and EarlyCommitment cannot provide them after an attempt on a CPU.
+//
+// Only the owner knows where the traces are, and which code frees them. No method is called concurrently with another.
 type Traces interface {
 	// Supply returns the traces for an attempt in a mode. If an earlier attempt has used them up, the error is ErrTracesConsumed.
 	Supply(Mode) (AttemptTraces, error)
-	// Reclaim takes the traces back from the seat that has them, if they are the only copy. A job calls it before it empties a seat.
+	// Reclaim takes the traces back from the participant that holds them, if they are the only copy. A job calls it
+	// before it releases a SplitState.
 	Reclaim()
 	// Inspect lets check read the traces, and returns its error. It may also return ErrTracesConsumed.
 	Inspect(check func([]matrix.Matrix) error) error
@@ -26,12 +33,12 @@ type Traces interface {
 type AttemptTraces struct {
 	Traces []matrix.Matrix
 	// Consume says that the attempt may overwrite the traces, and must free them. Otherwise it only reads them, and
-	// they must stay as they are until the attempt has ended and its seat is released.
+	// they must stay as they are until the attempt has ended and its SplitState, if any, is released.
 	Consume bool
 
 	witness       *stark.Witness    // if it is set, it has the traces and replaces Job.Statement
 	prove         proveFunc         // if it is set, it replaces ProveUnchecked in a proof without a group
-	onStateLoaded func(traceHolder) // if it is set, it gets the participant of the seat that has taken the traces
+	onStateLoaded func(traceHolder) // if it is set, it receives the participant into which Job.LoadState has loaded the traces
 }
 
 // discard frees the traces of an attempt that does not begin.
@@ -63,12 +70,12 @@ func (g GeneratedTraces) Inspect(check func([]matrix.Matrix) error) error {
 	return check(w.Traces)
 }
 
-// Generated has nothing between its calls.
+// GeneratedTraces holds no memory between calls, so these methods have nothing to do.
 func (GeneratedTraces) Reclaim()            {}
 func (GeneratedTraces) Memory() TraceMemory { return TraceMemory{} }
 func (GeneratedTraces) Release()            {}
 
-// LentTraces traces stay their caller's, and are only read.
+// LentTraces are traces that the caller still owns. The prover only reads them.
 type LentTraces []matrix.Matrix
 
 // Supply implements Traces.
@@ -82,11 +89,11 @@ func (LentTraces) Reclaim()            {}
 func (LentTraces) Memory() TraceMemory { return TraceMemory{InPlace: true} }
 func (LentTraces) Release()            {}
 
-// OwnedTraces traces have been given away, and there is no other copy. The first attempt on a CPU uses them up. They can be
-// inspected only before the first attempt.
+// OwnedTraces holds the only copy of traces that the caller has given up. The first attempt on a CPU uses them up. They
+// can be inspected only before the first attempt.
 type OwnedTraces struct {
 	traces   []matrix.Matrix // nil when an attempt has used them up
-	supplied bool
+	supplied bool            // Supply or Release has been called
 }
 
 // NewOwnedTraces returns the owner of traces that the caller no longer uses.
@@ -119,6 +126,6 @@ func (g *OwnedTraces) Release() {
 	g.traces, g.supplied = nil, true
 }
 
-// A seat that has given traces uses them up like any other attempt.
+// Reclaim has nothing to do, because a split uses owned traces up like any other attempt.
 func (*OwnedTraces) Reclaim()            {}
 func (*OwnedTraces) Memory() TraceMemory { return TraceMemory{} }

@@ -23,7 +23,7 @@ func (f FileTraces) Supply(m Mode) (AttemptTraces, error) {
 	return AttemptTraces{Traces: traces, Consume: true}, err
 }
 
-// read returns a new copy of the traces, with or without room for their whole extension.
+// read returns a new copy of the traces, in buffers with capacity for their whole LDE if reserveExtension is set.
 func (f FileTraces) read(reserveExtension bool) ([]matrix.Matrix, error) {
 	f.Source.NoRoom = !reserveExtension
 	traces, err := f.Source.Read(f.Sys, f.LogHeights, f.Each)
@@ -51,12 +51,12 @@ func (f FileTraces) Memory() (m TraceMemory) {
 	return m
 }
 
-// The source stays its caller's.
+// The caller owns the source, so Reclaim and Release have nothing to do.
 func (FileTraces) Reclaim() {}
 func (FileTraces) Release() {}
 
-// SharedFileTraces is a File whose bytes lie in memory, where a participant of a split reads them without a copy. They must
-// stay as they are until the seat is released.
+// SharedFileTraces is a FileTraces whose bytes lie in memory, where a participant of a split reads them without a copy.
+// The bytes must not change until the SplitState is released.
 type SharedFileTraces struct {
 	FileTraces
 	bytes []byte
@@ -64,7 +64,7 @@ type SharedFileTraces struct {
 
 // SharedWith returns a SharedFileTraces for the bytes of the file, or the file itself if the group cannot read them in place.
 func (f FileTraces) SharedWith(bytes []byte, g *Group) Traces {
-	if g == nil || g.OnTraces != nil || !CanBorrow(bytes) { // Expanded may change the traces.
+	if g == nil || g.OnTraces != nil || !CanBorrow(bytes) { // OnTraces may change the traces.
 		return f
 	}
 	return SharedFileTraces{f, bytes}
@@ -77,7 +77,7 @@ func (f SharedFileTraces) Supply(m Mode) (AttemptTraces, error) {
 	}
 	traces, valid := borrowTraces(f.bytes, f.Sys, f.LogHeights, f.Each)
 	if !valid {
-		return f.FileTraces.Supply(m) // for its error
+		return f.FileTraces.Supply(m) // Reading the file produces the precise error.
 	}
 	return AttemptTraces{Traces: traces}, nil
 }

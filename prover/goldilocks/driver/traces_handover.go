@@ -12,8 +12,12 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// HandoverTraces is a File within a witness that a split or frugal attempt takes over. From then on, the traces exist only once,
-// and all later attempts and jobs recover them from the participant that has them. Releasing the witness frees them.
+// HandoverTraces is a FileTraces whose file lies within a witness in memory. An attempt that is neither split nor
+// frugal (see Mode) copies the traces from the file. A split or frugal attempt is meant to save memory, so it takes the
+// witness over: it moves the traces out, and the witness frees their bytes.
+//
+// From then on, the traces exist only once, and a witnessOwner tracks them. All later attempts and jobs recover them
+// from the participant that holds them. Releasing the witness frees them.
 type HandoverTraces struct {
 	FileTraces
 	Bytes   []byte // of the file
@@ -63,8 +67,8 @@ func (h HandoverTraces) takeOver(c *witnessOwner) (traces []matrix.Matrix, err e
 	return traces, err
 }
 
-// recoverTraces takes the traces out of their custody. It checks their digest, because the fault that has spoiled an
-// attempt may also have changed the rows from which they are recovered, and the witness must not be blamed for that.
+// recoverTraces takes the traces out of c. It checks their digest, because a fault that made an attempt fail may also
+// have corrupted the rows from which they are recovered, and the witness must not be blamed for that.
 func (h HandoverTraces) recoverTraces(c *witnessOwner) ([]matrix.Matrix, error) {
 	c.reclaim()
 	traces := c.traces

@@ -18,7 +18,7 @@ func NewWitness(s *system.System, st *verifier.Statement, traces []matrix.Matrix
 	return NewWitnessOn(device.NewCPU(1), s, st, traces, seed)
 }
 
-// NewWitnessOn is NewWitness, for which the workers of a device hash the traces. A nil device stands for all cores.
+// NewWitnessOn is NewWitness, but hashes the traces for the masks on the threads of dev. A nil device stands for all cores.
 func NewWitnessOn(dev device.Device, s *system.System, st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte) *stark.Witness {
 	if dev == nil {
 		dev = new(device.CPU)
@@ -39,14 +39,14 @@ func LogHeights(traces []matrix.Matrix) []int {
 	return heights
 }
 
-// PutTraces gives back the buffers of traces.
+// PutTraces frees the buffers of traces, which must not be used again.
 func PutTraces(traces []matrix.Matrix) {
 	for _, t := range traces {
 		t.Put()
 	}
 }
 
-// PutDeferred gives back the columns from which deferred traces are computed.
+// PutDeferred frees the input columns of deferred traces, whose other columns are computed on demand.
 func PutDeferred(deferred []*matrix.Deferred) {
 	for _, d := range deferred {
 		if d != nil {

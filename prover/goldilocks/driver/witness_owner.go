@@ -13,8 +13,12 @@ import (
 	"rpp-node/prover/internal/hidden"
 )
 
-// witnessOwner keeps track of the only copy of a job's traces, and implements handover.Holder. During an attempt and after it, the
-// traces are in the attempt's participant. They are recovered from there when something else needs them.
+// witnessOwner tracks the only copy of a job's traces, after HandoverTraces has moved them out of the witness. It
+// implements handover.Holder. The traces are in one of three places:
+//   - In holder, during an attempt and after it. The holder is the attempt's shard.ParticipantOf, which can recover the
+//     traces from the rows that it has extended.
+//   - In traces, after reclaim has recovered them.
+//   - With an attempt that has received them but has not yet called setHolder. Both fields are then nil.
 type witnessOwner struct {
 	traces []matrix.Matrix // nil while an attempt or its participant has them
 
@@ -22,7 +26,7 @@ type witnessOwner struct {
 	holder traceHolder // guarded by mu; nil unless a participant has the traces
 }
 
-// traceHolder is the hidden part of a shard.ParticipantOf any element type.
+// traceHolder has the internal methods of a shard.ParticipantOf, for any element type. hidden.Of exposes them.
 type traceHolder interface {
 	TraceColumns(table, first, width int) (columns matrix.Matrix, ok bool)
 	ReleaseToTraces() []matrix.Matrix
@@ -37,9 +41,11 @@ func (c *witnessOwner) swapHolder(holder traceHolder) (previous traceHolder) {
 	return previous
 }
 
-// reclaim releases the participant that has the traces, and keeps them. It must precede any other release of that participant.
+// reclaim recovers the traces from the holder into c.traces, and releases the holder. It must precede any other release
+// of that participant, which would lose the traces.
 func (c *witnessOwner) reclaim() {
-	if holder := c.swapHolder(nil); holder != nil {
+	holder := c.swapHolder(nil)
+	if holder != nil {
 		c.traces = holder.ReleaseToTraces()
 	}
 }
@@ -61,8 +67,9 @@ func (c *witnessOwner) Columns(table, first, width int) (rows []byte, free func(
 
 // Release implements handover.Holder. It also releases the participant that has the traces.
 func (c *witnessOwner) Release() {
-	if part := c.swapHolder(nil); part != nil {
-		part.Release()
+	holder := c.swapHolder(nil)
+	if holder != nil {
+		holder.Release()
 	}
 	PutTraces(c.traces)
 	c.traces = nil
@@ -78,7 +85,9 @@ func (c *witnessOwner) prove(k *stark.Key, w *stark.Witness, o stark.Options) ([
 
 func proveKeepingTraces[T field.Element](c *witnessOwner, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
 	part := shard.Part{Alone: o.Accelerator == nil, Consume: true, Frugal: o.Frugal, Accelerator: o.Accelerator}
-	if o.Plan.Even, o.Consume = false, false; part.Alone && part.Frugal {
+	o.Plan.Even = false
+	o.Consume = false // The participant owns the traces.
+	if part.Alone && part.Frugal {
 		o.Plan.LogShards = k.Sys.FRI.LogBlowup
 	}
 	participant := shard.NewParticipantOf[T](shardJob(k, w, o), w.Traces, o.Device, part)

@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// Participant is the content of a Seat.
+// Participant is the participant state that a StateHolder holds.
 type Participant struct {
 	driver.SplitState
 	// Expanded, if set, sees the traces before the participant uses them.
@@ -19,7 +19,7 @@ type Participant struct {
 // Journal lists the results so far, in order.
 func (p *Participant) Journal() []split.Entry { return p.SplitState.Journal }
 
-// DriverGroup takes the group's seat for a job, and returns the group for its Order. It returns nil if g is nil.
+// DriverGroup claims the group's StateHolder for a job, and returns the group for its Order. It returns nil if g is nil.
 func DriverGroup(g *Group, sp *spec.Spec) *driver.Group {
 	if g == nil {
 		return nil

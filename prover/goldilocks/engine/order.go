@@ -23,7 +23,7 @@ type Order struct {
 	Statement *verifier.Statement
 	Traces    driver.Traces         // stays the caller's
 	Seed      *[mask.SeedBytes]byte // of the masks, if the circuit hides; it must be secret and random
-	// Plan is set on the user's machine, where the caller has chosen it for the key and has made room for it. The policy is
+	// Plan is set on the user's machine, where the caller has chosen it for the key and has reserved memory for it. The policy is
 	// then driver.Local. Without a plan, each attempt chooses its own within Options.MemoryLimit.
 	Plan *driver.ProvingPlan
 	// Explain, if set, searches for the fault of invalid traces before Diagnose does. It returns nil if it finds none.
@@ -123,7 +123,8 @@ func (r *Order) Help(stream io.ReadWriteCloser, o Options) error {
 	return blameTenant(r.planningJob(&o).Help(stream, ProverOptions(o)))
 }
 
-// LoadState puts the traces into the group's seat, for a helper that has accepted its invitation itself. It admits nothing.
+// LoadState puts the traces into the group's participant state, for a helper that has accepted its invitation itself.
+// It admits nothing.
 func (r *Order) LoadState(o Options) error {
 	_, err := r.planningJob(&o).LoadState(ProverOptions(o))
 	return err
@@ -183,13 +184,13 @@ func (r *Order) addPlanning(job *driver.Job, workers int, o *Options) {
 	job.Admit = func(m driver.Mode) (driver.StageHook, error) { return r.admit(m, dims, o) }
 }
 
-// admit makes room for an attempt.
+// admit checks that an attempt fits, and frees memory for it.
 func (r *Order) admit(m driver.Mode, dims *driver.Dimensions, o *Options) (driver.StageHook, error) {
 	f := dims.Footprint(m)
 	if o.FreeMemory != nil {
 		o.FreeMemory(m, f.Peak)
 	}
-	var file int64 // The heap must leave room for the files that are mapped.
+	var file int64 // The heap must leave memory for the files that are mapped.
 	if cache := driver.KeyCache(r.Key.Key); cache != nil {
 		file = definition.ValuesBytes(r.Key.Sys)
 		if cache.Bytes() > dims.KeyBytes(m) {

@@ -69,7 +69,7 @@ func invTree[T comparable, F inverter[T]](f F, a, scratch []T) bool {
 	return true
 }
 
-// invChain inverts what is not zero, and needs scratch space for one prefix product per element.
+// invChain inverts what is not zero, with space for as many prefixes as elements.
 func (f *Field) invChain(a, prefix []Elem) {
 	acc := f.one
 	for i, v := range a {
@@ -87,7 +87,7 @@ func (f *Field) invChain(a, prefix []Elem) {
 	}
 }
 
-// invChain inverts what is not zero, and needs scratch space for one prefix product per element.
+// invChain inverts what is not zero, with space for as many prefixes as elements.
 func (x Arithmetic[T]) invChain(a, prefix []T) {
 	var zero T
 	acc := x.One()

@@ -7,7 +7,7 @@ import "rpp-node/prover/goldilocks/field"
 // foldPairs pairs of values are folded at a time, in the first level of cache.
 const foldPairs = 512
 
-// buffers returns room for the pairs of some rows, and the number of those rows. The room is the
+// buffers returns buffers for the pairs of some rows, and the number of those rows. It uses the
 // given arrays, unless a single row has more pairs.
 func (d *FolderOf[T]) buffers(values *[foldPairs]T, inverses *[foldPairs]field.Elem) ([]T, []field.Elem, int) {
 	pairs := 1 << (d.logArity - 1)

@@ -12,12 +12,41 @@ import (
 	"rpp-node/prover/goldilocks/field"
 )
 
+// This file searches for the values that a count can take. A count is the expression for the multiplicity of a lookup's
+// message. The search assigns values to the few cells that are related to the count, by backtracking, and keeps the
+// assignments that satisfy the constraints. A constraint is treated as a clause: a product of factors, one of which
+// must be zero. Factors that read cells outside the search are called bodies. A clause with a body rejects no partial
+// assignment, because the other cells may make the body zero (see window and clause).
+//
+// For example, let the count be the cell m, under the constraints
+//
+//	s·(s − 1) = 0
+//	m − 2·s   = 0
+//
+// relatedCells finds s through the second constraint, and orders it before m. The candidates for a cell are 0, 1, the
+// roots of the factors that the cell completes, −1, and window.other, which stands for an arbitrary element:
+//
+//	s = 0       m = 0            valid, so the count can be 0
+//	            m = 1, −1, other rejected by the second constraint
+//	s = 1       m = 0, 1         rejected by the second constraint
+//	            m = 2, the root  valid, so the count can be 2
+//	            m = −1, other    rejected by the second constraint
+//	s = −1, other                rejected by the first constraint
+//
+// The result is the range from 0 to 2, with an example for each end. Without the first constraint, s = other and the
+// root m = 2·other would be valid too. That value exceeds largeCount, so the count would be free: it can be any
+// element.
+//
+// The same search also runs "by classes" on wide expressions, where one cell stands for many similar cells (see
+// classes.go).
+
 // largeCount is the magnitude beyond which a count that depends on an arbitrary cell is taken to be free.
 const largeCount = 1 << 20
 
-// countSearch looks for the least and the greatest value of a count. It must not blame a correct circuit, so it assumes the best
-// of what it cannot see: an argument over many rows, a lookup in another table, or a large constraint. A cell that such
-// things may bound is trusted. It is a bit, and at most one trusted cell of a row is 1.
+// countSearch looks for the least and the greatest value of a count. It must not report a correct circuit, so it makes
+// the most favourable assumption about what it cannot analyse: an argument over many rows, a lookup in another table,
+// or a large constraint. A cell that these may bound is called trusted. The search assumes that a trusted cell is a
+// bit, and that at most one trusted cell of a row is 1.
 type countSearch struct {
 	*window
 	countCells []cell // the cells of the count
@@ -25,20 +54,22 @@ type countSearch struct {
 	// sameValueCells has, for each cell of a search by classes, the other cells that have its value.
 	sameValueCells [][]cell
 	limits         searchLimits
-	row            int
+	row            int  // the row under examination, which decides the fixed values, such as preprocessed cells
 	stepsLeft      int  // the steps that are left for this row
-	hitChoiceLimit bool // the limit on choices has hidden a part of the assignments
-	hitOtherLimit  bool // one of the other limits has done so
+	hitChoiceLimit bool // the choice budget has cut off some assignments in this pass (see searchRow)
+	hitOtherLimit  bool // one of the limits has cut off some assignments, so the search is incomplete
 	// shouldStop may be nil. It ends the search early.
 	shouldStop func() bool
 	// byClasses marks a search by classes. It skips the assignments of the remaining cells once the target has a known value.
 	byClasses  bool
-	foundRange *span
-	// certainRange may be nil. It receives the examples that need no body to be zero.
+	foundRange *span // receives the values that the search finds
+	// certainRange may be nil. It receives only the values whose assignments satisfy every clause without relying on a body.
 	certainRange *span
 }
 
-// searchCountRange returns the values that a small count with cells has been seen to take, and whether no limit was in the way.
+// searchCountRange returns the range of values that the search finds for a count, and reports whether the search was
+// complete, which means that it reached no limit. The count must be a small expression (see maxSmallNodes) that reads
+// cells.
 func (t *table) searchCountRange(count node) (found *span, complete bool) {
 	found = new(span)
 	countCells, _ := t.cellsOf(count)
@@ -50,18 +81,21 @@ func (t *table) searchCountRange(count node) (found *span, complete bool) {
 	if found.seen && found.magnitude() > 0 {
 		return found, complete
 	}
-	// Without their neighbours, only the cells that serve as mere factors are known to be free.
+	// No value other than 0 was found, so search again with only the count's own cells. Without the related cells, a
+	// cell is known to be unconstrained only if it occurs in constraints just as a factor by itself. All other cells
+	// are trusted.
 	s := t.newCountSearch(count, countCells, found)
 	for i, c := range s.cells {
 		s.trusted[i] = s.trusted[i] || t.uses.restricted[c.column]
 	}
 	s.run()
-	// The count may be 0 on every row, which is only known if the proof has been within its limits.
+	// The count may be 0 on every row. The result is complete only if proveBounds can examine that within its limits.
 	return found, complete && t.proveBounds(count, 0, 0, 0) != tooLarge
 }
 
-// relatedCells returns the given cells, those that share a factor with a related cell, and the flags that share a constraint
-// with one. A cell follows those that led away from it, because they usually decide its value. The result is nil if they are too many.
+// relatedCells returns the cells to search, in the order of the search. They are the count's cells and, transitively,
+// the cells that share a factor with a related cell, and the flags (cells that a constraint treats as bits) that share
+// a constraint with a related cell. It returns nil if there are too many cells or the work budget is used up.
 func (t *table) relatedCells(countCells []cell) []cell {
 	u, top := t.columnUses(), topRow(countCells)
 	related := slices.Clone(countCells)
@@ -77,7 +111,11 @@ func (t *table) relatedCells(countCells []cell) []cell {
 						related = appendNew(related, c.shifted(in.shift))
 					}
 				}
-				if len(related) > maxWindowCells || !t.work.spend(8+8*len(cells)) {
+				if len(related) > maxWindowCells {
+					return nil
+				}
+				withinBudget := t.work.spend(8 + 8*len(cells))
+				if !withinBudget {
 					return nil
 				}
 			}
@@ -87,6 +125,8 @@ func (t *table) relatedCells(countCells []cell) []cell {
 	return related
 }
 
+// orderForSearch reverses the order of discovery, so that a cell follows the cells that were found through it, which
+// usually decide its value. Cells of earlier rows than the row under examination come first.
 func orderForSearch(related []cell) {
 	slices.Reverse(related)
 	slices.SortStableFunc(related, func(a, b cell) int { return int(min(a.row, 0) - min(b.row, 0)) })
@@ -102,7 +142,9 @@ func (t *table) newCountSearch(count node, cells []cell, found *span) *countSear
 	return s
 }
 
-// trustedCells returns a test for the cells that other rows, other tables or the statement may bound.
+// trustedCells returns a predicate for the cells that other rows, other tables or the statement may bound. These are
+// the cells outside the main trace, the cells of earlier rows, the other cells in the count's columns, and the cells
+// that a message with a different count reads.
 func (t *table) trustedCells(count node, countCells []cell, carriers map[column][]node) func(cell) bool {
 	isCountCell, isCountColumn := map[cell]bool{}, map[column]bool{}
 	for _, c := range countCells {
@@ -115,6 +157,8 @@ func (t *table) trustedCells(count node, countCells []cell, carriers map[column]
 	}
 }
 
+// run searches one row of each class of rows, until it has an answer or reaches a limit. Rows whose fixed values agree
+// in their leading bits form a class.
 func (s *countSearch) run() {
 	total := 0
 	for s.row = range s.rows(s.t.roundToLeadingBits) {
@@ -129,7 +173,9 @@ func (s *countSearch) run() {
 	}
 }
 
-// searchRow returns the number of its steps.
+// searchRow searches the current row, and returns the number of steps that it took. It repeats the search with a choice
+// budget of 0, 1, 2, … until the budget cuts nothing off (limited discrepancy search). Assignments that differ from the
+// first valid assignment in few cells are thus tried before the steps run out.
 func (s *countSearch) searchRow() int {
 	s.stepsLeft, s.hitChoiceLimit = s.limits.rowSteps, true
 	for choiceBudget := 0; s.hitChoiceLimit && s.canContinue(); choiceBudget++ {
@@ -140,6 +186,8 @@ func (s *countSearch) searchRow() int {
 	return s.limits.rowSteps - s.stepsLeft
 }
 
+// hasAnswer reports whether further searching is needless, because the count is free or the caller has found what it
+// needs.
 func (s *countSearch) hasAnswer() bool {
 	return s.foundRange.free || s.shouldStop != nil && s.shouldStop()
 }
@@ -155,7 +203,8 @@ func (s *countSearch) canContinue() bool {
 	return s.stepsLeft > 0 && !s.hasAnswer() && s.t.work.left >= 0
 }
 
-// assignFrom tries values for the cells from an index on. At most so many cells may take another value than their first valid one.
+// assignFrom tries all candidates for the cells from index on, and records each complete assignment. A cell's first
+// valid candidate costs nothing, and any later candidate costs 1 of choiceBudget.
 func (s *countSearch) assignFrom(index, choiceBudget int) {
 	if index == len(s.cells) {
 		s.record()
@@ -171,7 +220,8 @@ func (s *countSearch) assignFrom(index, choiceBudget int) {
 		}
 		s.stepsLeft--
 		s.assign(index, value)
-		if slices.ContainsFunc(s.stages[index+1].clauses, func(c clause) bool { return len(c.bodies) == 0 && !s.hasZeroFactor(c) }) {
+		isViolated := func(c clause) bool { return len(c.bodies) == 0 && !s.hasZeroFactor(c) }
+		if slices.ContainsFunc(s.stages[index+1].clauses, isViolated) {
 			continue
 		}
 		if cost > choiceBudget {
@@ -183,18 +233,25 @@ func (s *countSearch) assignFrom(index, choiceBudget int) {
 	}
 }
 
+// hasKnownValue reports whether the count's current value is small and lies within the ranges that have been found.
 func (s *countSearch) hasKnownValue() bool {
 	value := s.t.integer(s.slots[s.target].value)
-	return max(value, -value) <= largeCount && s.foundRange.covers(value) && (s.certainRange == nil || s.certainRange.covers(value))
+	if max(value, -value) > largeCount || !s.foundRange.covers(value) {
+		return false
+	}
+	return s.certainRange == nil || s.certainRange.covers(value)
 }
 
 func (s *countSearch) hasZeroFactor(c clause) bool {
 	return slices.ContainsFunc(c.factors, func(id int32) bool { return s.slots[id].value == 0 })
 }
 
+// candidates returns the values to try for a cell. The earlier cells must have been assigned.
 func (s *countSearch) candidates(index int) []field.Elem {
 	f := s.t.f
 	if s.trusted[index] {
+		// At most one trusted cell of a row is 1. That rules out a cell that stands for several cells, and a cell in a
+		// row that already has a 1.
 		if len(s.sameValueCells[index]) > 0 {
 			return []field.Elem{0}
 		}
@@ -212,14 +269,17 @@ func (s *countSearch) candidates(index int) []field.Elem {
 	return appendNew(appendNew(values, f.Neg(f.One())), s.other)
 }
 
-// roots returns the values of a cell that make factors zero, if these factors are linear in it.
+// roots returns the values of a cell that make a factor zero, for the factors whose last unassigned cell it is. It
+// assumes that a factor f is linear in the cell, so that its root is f(0) / (f(0) − f(1)). For any other factor, the
+// result is merely one more candidate, which assignFrom checks like the others. roots overwrites the cell's assignment.
 func (s *countSearch) roots(index int) (roots []field.Elem) {
 	var factors []int32
 	for _, c := range s.stages[index+1].clauses {
 		for _, id := range c.factors {
 			slot := &s.slots[id]
 			switch {
-			case len(c.bodies) > 0 || slot.stage != index+1 || s.t.isBitFactor(slot.node) || slices.Contains(factors, id):
+			case len(c.bodies) > 0 || slot.stage != index+1: // A body may satisfy the clause, or the factor does not read the cell.
+			case s.t.isBitFactor(slot.node) || slices.Contains(factors, id): // The factor adds no new candidate.
 			case len(factors) < s.limits.factors:
 				factors = append(factors, id)
 			default:
@@ -239,8 +299,8 @@ func (s *countSearch) roots(index int) (roots []field.Elem) {
 	s.assign(index, f.One())
 	for i, id := range factors {
 		switch decrease := f.Sub(atZero[i], s.slots[id].value); {
-		case decrease == 0 || atZero[i] == 0:
-		case decrease == f.One() || decrease == f.Neg(f.One()):
+		case decrease == 0 || atZero[i] == 0: // There is no single root, or it is 0, which is a candidate anyway.
+		case decrease == f.One() || decrease == f.Neg(f.One()): // ±1 is its own inverse, which saves an inversion.
 			roots = append(roots, f.Mul(atZero[i], decrease))
 		default:
 			s.t.work.spend(64)
@@ -250,13 +310,18 @@ func (s *countSearch) roots(index int) (roots []field.Elem) {
 	return roots
 }
 
-// record notes the value of the count under an assignment that satisfies the clauses without bodies.
+// record adds the count's value to the ranges, for a complete assignment that satisfies all clauses without bodies. It
+// skips an assignment that constraints outside the search might reject.
 func (s *countSearch) record() {
 	value := s.t.integer(s.slots[s.target].value)
 	free := max(value, -value) > largeCount && slices.Contains(s.assignment, s.other)
 	isNew := func(known *span) bool { return known != nil && (free || !known.covers(value)) }
 	isCertain := isNew(s.certainRange) && s.allClausesHaveZeroFactor()
-	if !isCertain && !isNew(s.foundRange) || s.carriesValueToLaterRow() || s.bodiesMayConflict() {
+	if !isCertain && !isNew(s.foundRange) {
+		return
+	}
+	mayBeRejected := s.carriesValueToLaterRow() || s.bodiesMayConflict()
+	if mayBeRejected {
 		return
 	}
 	example := s.describe(value)

@@ -45,19 +45,19 @@ func GetZero(height, width int) Matrix {
 	return Over(memory.GetZero(field.ElemWords*height*width), width)
 }
 
-// GetWithin returns a matrix with unspecified contents whose buffer has room for capacity
+// GetWithin returns a matrix with unspecified contents whose buffer can hold capacity
 // rows: a trace that is to be extended where it lies.
 func GetWithin(height, capacity, width int) Matrix {
 	return Over(memory.Get(field.ElemWords * capacity * width)[:field.ElemWords*height*width], width)
 }
 
-// Over returns the matrix whose elements lie in the given words. It keeps their capacity as room.
+// Over returns the matrix whose elements lie in the given words. It can grow into their capacity.
 func Over(words []uint32, width int) Matrix {
 	all := unsafe.Slice((*field.Elem)(unsafe.Pointer(unsafe.SliceData(words))), cap(words)/field.ElemWords)
 	return Matrix{Width: width, Values: all[:len(words)/field.ElemWords]}
 }
 
-// Grow returns the same buffer as a matrix of height rows, and whether it has room.
+// Grow returns the same buffer as a matrix of height rows, and whether the buffer is large enough.
 func (m Matrix) Grow(height int) (Matrix, bool) {
 	n := height * m.Width
 	if cap(m.Values) < n {

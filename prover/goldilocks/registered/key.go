@@ -36,8 +36,9 @@ type Key struct {
 // The kind is that of a plan, or 0 for driver.DefaultClusterKey. A divided key reads the values where they lie until it is
 // released, and its first proof checks the commitment.
 //
-// Before it extends the preprocessed columns, Load calls room with the most memory that the process
-// needs for loading. An error from room is returned as it is. progress, unless it is nil, is called as by driver.WithKeyProgress.
+// Before it extends the preprocessed columns, Load calls checkMemory with the most memory that the process
+// needs for loading. An error from checkMemory is returned as it is. progress, unless it is nil, is called as by
+// driver.WithKeyProgress.
 func Load(body []byte, values driver.KeyValues, kind driver.KeyKind, dev device.Device, checkMemory func(bytes int64) error,
 	progress func(done, begun float64),
 ) (*Key, error) {
@@ -163,7 +164,7 @@ func (k *Key) Make(sp *spec.Spec, witness Witness, o engine.Options) (*engine.Ma
 	}}, nil
 }
 
-// Help takes part in a split proof, in the group of the options. The witness must stay as it is until the seat is released.
+// Help takes part in a split proof, in the group of the options. The witness must stay as it is until the state is released.
 func (k *Key) Help(stream io.ReadWriteCloser, sp *spec.Spec, witness Witness, o engine.Options) error {
 	order, _, err := k.order(sp, witness, o)
 	if err != nil {

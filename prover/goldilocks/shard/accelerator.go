@@ -13,18 +13,18 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// Accelerator is a device with memory of its own, which does the steps of a participant. The crown stays
-// with the participant's processor. Under an even plan, an accelerator is used only if it has a method
-// TakesEvenPlans() bool that returns true.
+// Accelerator is a device with separate memory, such as a GPU, which does the steps of a participant. The crown (the
+// tree tops and the short matrices, which are not sharded) stays on the CPU. Under Plan.Even, an accelerator is used
+// only if it has a method TakesEvenPlans() bool that returns true.
 type Accelerator interface {
-	// Take begins a job. The traces stay unchanged until it is released.
+	// Take begins a job. The traces must stay unchanged until the returned job is released.
 	Take(j *Job, traces []matrix.Matrix) AcceleratedOf[field.E]
 }
 
-// AcceleratedOf is a job on an Accelerator. After any error but ErrDenominator and ErrWrong it is released,
-// and the processor does that step and all later ones.
+// AcceleratedOf is a job on an Accelerator. After any error except ErrDenominator and ErrWrong it is released,
+// and the CPU does that step and all later ones.
 type AcceleratedOf[T field.Element] interface {
-	// Terminal is the total of the lookup columns of a table that is cut.
+	// Terminal returns the total of the lookup fractions of a sharded table.
 	Terminal(c *system.Challenges[T], table int) (T, error)
 	// Do is Participant.Do for a step that has been checked.
 	Do(s *StepOf[T], shard int) (ResultOf[T], error)
@@ -48,23 +48,31 @@ func acceleratorFor(plan Plan, a Accelerator) Accelerator {
 	return a
 }
 
-// fallBackToCPU reports whether the accelerator has failed with err, and if so lets it go.
+// fallBackToCPU reports whether err is a failure of the accelerator after which the CPU can take over. If so, it
+// releases the accelerator, and the caller must repeat the operation.
 func (p *participant[T]) fallBackToCPU(err error) bool {
-	if p.accel == nil || err == nil || errors.Is(err, ErrDenominator) || errors.Is(err, ErrWrong) {
+	if p.accel == nil || err == nil {
+		return false
+	}
+	if errors.Is(err, ErrDenominator) || errors.Is(err, ErrWrong) { // These errors end the proof.
 		return false
 	}
 	p.accel.Release()
-	p.dropLookups() // they lack the tables that are cut
+	p.dropLookups() // they lack the sharded tables, which the accelerator computed
 	p.dropMasked()  // likewise
 	p.accel, p.accelShards = nil, nil
 	return true
 }
 
-// runsOnAccelerator reports whether the accelerator does a step. It does not grind for a hiding proof: if it missed the smallest
-// nonce, the proof would be valid, and another attempt would open the same masks at other rows. Nor does it hash a key, or
-// confirm the crown.
+// runsOnAccelerator reports whether the accelerator does a step. The accelerator does not grind for a hiding proof: if
+// it missed the smallest nonce, the proof would still be valid, and another attempt would open the same masks at other
+// rows. Steps for the preprocessed tree and Confirm steps also run on the CPU.
 func (p *participant[T]) runsOnAccelerator(s *StepOf[T]) bool {
-	return p.accel != nil && (s.Kind != Grind || !p.job.Sys.Hides()) && s.Tree != keyTree && s.Kind != Confirm
+	if p.accel == nil {
+		return false
+	}
+	grindsHidingProof := s.Kind == Grind && p.job.Sys.Hides()
+	return !grindsHidingProof && s.Tree != keyTree && s.Kind != Confirm
 }
 
 func (p *participant[T]) Start(s *StepOf[T], shards ...int) {
@@ -73,18 +81,20 @@ func (p *participant[T]) Start(s *StepOf[T], shards ...int) {
 	}
 }
 
-// extendOnAccelerator lets the accelerator extend the matrices of a commitment. It starts the Commit step for no shard.
+// extendOnAccelerator lets the accelerator extend the matrices of a commitment. It starts the Commit step with an empty
+// list of shards.
 func (p *participant[T]) extendOnAccelerator(k system.RoundKind) {
 	p.Start(&StepOf[T]{Kind: Commit, Tree: TreeID{Round: k}, Seen: SeenOf[T]{Challenges: p.challenges, Chunks: p.chunks}})
 }
 
-// doOnAccelerator has the accelerator do a step.
+// doOnAccelerator runs a step on the accelerator, and records what the CPU needs if it has to take over later.
 func (p *participant[T]) doOnAccelerator(s *StepOf[T], shard int) (ResultOf[T], error) {
 	r, err := p.accel.Do(s, shard)
 	if err == nil && s.Kind == Commit && !slices.Contains(p.accelShards, shard) {
 		p.accelShards = append(p.accelShards, shard)
 	}
-	if err == nil && p.job.Sys.Hides() && (s.Kind == Commit || s.Kind == CommitFold) {
+	buildsSubtree := s.Kind == Commit || s.Kind == CommitFold
+	if err == nil && p.job.Sys.Hides() && buildsSubtree {
 		p.accelCrownNodes[treeKey{s.Tree, shard}] = slices.Clone(r.Digests)
 	}
 	p.accelKeptQuotient = p.accelKeptQuotient || r.Kept
@@ -94,7 +104,12 @@ func (p *participant[T]) doOnAccelerator(s *StepOf[T], shard int) (ResultOf[T], 
 // checkAcceleratorSubtree compares the CPU's subtree with the subtree that a failed accelerator has contributed to a hiding
 // proof. The accelerator may have failed before it could check its masks.
 func (p *participant[T]) checkAcceleratorSubtree(s *StepOf[T], shard int) error {
-	if top, ok := p.accelCrownNodes[treeKey{s.Tree, shard}]; ok && !slices.Equal(top, p.subtree(&s.Seen, s.Tree, shard).Top()) {
+	top, ok := p.accelCrownNodes[treeKey{s.Tree, shard}]
+	if !ok {
+		return nil
+	}
+	rebuilt := p.subtree(&s.Seen, s.Tree, shard)
+	if !slices.Equal(top, rebuilt.Top()) {
 		return fmt.Errorf("%w: a Merkle tree that it built before it failed differs from the tree on the CPU", ErrWrong)
 	}
 	return nil

@@ -11,17 +11,17 @@ import (
 	"rpp-node/prover/internal/parallel"
 )
 
-// What an accelerator needs of a user's circuit, beside the traces.
+// This file gives an accelerator the inputs that it needs for a user's circuit besides the traces: the compiled
+// constraint programs, and the random masks and Merkle salts of a hiding proof.
 
-// Mask returns the beginning of a stream of masks for one matrix of a commitment. The caller puts it back.
+// Mask returns the beginning of a stream of masks for one matrix of a commitment. The caller frees it with Put.
 //
 // Deprecated: an accelerator derives its masks piece by piece, with Job.Masks.
 func (j *Job) Mask(dev device.Device, purpose mask.Purpose, k system.RoundKind, mat, height, width int) matrix.Matrix {
 	return masker{j, dev}.randomMatrix(height, width, maskStream(purpose, k, mat))
 }
 
-// SaltRows returns the salts of so many rows of one matrix of a tree, from the given row on. The caller
-// puts them back.
+// SaltRows returns the salts of rows [first, first+height) of one matrix of a tree. The caller frees them with Put.
 //
 // Deprecated: an accelerator derives its salts piece by piece, with Job.Masks.
 func (j *Job) SaltRows(dev device.Device, id TreeID, mat, first, height int) matrix.Matrix {

@@ -14,16 +14,26 @@ import (
 	"rpp-node/prover/memory"
 )
 
+// This file computes the low-degree extension (LDE) of the matrices on demand, in blocks. A block is the unit that a
+// participant extends and stores: one shard, or one coset of the trace's height if shards are smaller than that. A slot
+// is the buffer that holds a block. If memory is limited, several blocks take turns in the last slot (see buffers). At
+// blow-up 2 with 4 shards, a trace of N rows has this layout:
+//
+//	rows    0         N/2       N         3N/2      2N
+//	shard   |    0    |    1    |    2    |    3    |
+//	block   |         0         |         1         |
+
 // logBlocks is the log of the number of blocks.
 func (j *Job) logBlocks() int { return min(j.Plan.LogShards, j.Sys.FRI.LogBlowup) }
 
 // blockOf is the block that holds a shard's rows.
 func (j *Job) blockOf(shard int) int { return shard >> (j.Plan.LogShards - j.logBlocks()) }
 
-// blockHeight is the number of rows in each block of a matrix that is cut.
+// blockHeight is the number of rows in each block of a sharded matrix.
 func (j *Job) blockHeight(m *system.Mat) int { return 1 << (j.LDELog(m) - j.logBlocks()) }
 
-// slotRows returns the place of a shard in its slot, whichever block the slot has now.
+// slotRows returns the part of a slot's buffer that belongs to a shard. It does not check that the slot currently holds
+// the shard's block.
 func (p *participant[T]) slotRows(k system.RoundKind, mat, shard int) matrix.Matrix {
 	j := p.job
 	held := p.blocks[slotKey{k, mat, p.slotOf(j.blockOf(shard))}]
@@ -32,15 +42,16 @@ func (p *participant[T]) slotRows(k system.RoundKind, mat, shard int) matrix.Mat
 	return held.Rows(shard%perBlock*n, (shard%perBlock+1)*n)
 }
 
-// extensionSource is an extension without its destination.
+// extensionSource is the input of an LDE. The destination (Rows) is not set yet.
 type extensionSource struct {
 	device.Extension
 	isCoefficients bool          // Values are the coefficients of the polynomials
 	reusable       matrix.Matrix // the buffer of the values, if nothing needs it after this extension
 }
 
-// extensionSource says from what a matrix can be extended now: a block that is held, or else the matrix's values. If the result
-// is to become a block of so many rows, the values may be spent.
+// extensionSource returns the data from which a matrix can be extended: a block that is held, or else the matrix's
+// original values. blockHeight is the height of the result if it will be kept as a block, which allows the values'
+// buffer to be reused. It is 0 if the witness's values must be preserved.
 func (p *participant[T]) extensionSource(k system.RoundKind, mat, blockHeight int) (e extensionSource) {
 	j, f := p.job, p.job.Sys.Ext.Base
 	m := &j.Round(k).Mats[mat]
@@ -78,7 +89,8 @@ func (p *participant[T]) heldCoset(k system.RoundKind, mat int) (traceForm, bool
 	return traceForm{held.Rows(0, 1<<m.LogHeight), ntt.Reversed, j.rowPoint(j.LDELog(m), held.index*held.Height())}, true
 }
 
-// missingBlocks lists the blocks of some shards that a matrix lacks. Among blocks that share a slot, it considers the first.
+// missingBlocks lists the blocks of some shards that a matrix lacks. Among blocks that share a slot, it considers only
+// the first. It assigns slots, and first fills empty slots of a preprocessed matrix from the key's cache.
 func (p *participant[T]) missingBlocks(k system.RoundKind, mat int, shards []int) (missing []int) {
 	var taken []int
 	for _, shard := range shards {
@@ -98,7 +110,7 @@ func (p *participant[T]) missingBlocks(k system.RoundKind, mat int, shards []int
 	return missing
 }
 
-// shardedMatrices lists the matrices of a commitment that are cut.
+// shardedMatrices lists the sharded matrices of a commitment.
 func (j *Job) shardedMatrices(k system.RoundKind) (mats []int) {
 	for i, m := range j.Round(k).Mats {
 		if j.Sharded(&m) {
@@ -108,7 +120,8 @@ func (j *Job) shardedMatrices(k system.RoundKind) (mats []int) {
 	return mats
 }
 
-// extendShards makes some shards of every matrix of a commitment that is kept in blocks, as far as the slots allow.
+// extendShards computes the blocks of the given shards for every sharded matrix of a commitment, as far as the slots
+// allow. It does nothing for a commitment whose rows are not kept in blocks.
 func (p *participant[T]) extendShards(k system.RoundKind, shards ...int) {
 	p.extendSelected(k, func(*system.Mat) bool { return true }, shards...)
 }
@@ -129,7 +142,7 @@ func (p *participant[T]) extendMatrices(k system.RoundKind, mats, shards []int) 
 		return
 	}
 	if k != system.Preprocessed {
-		p.sourceValues(k) // Masking changes the forms too, so it comes before the lock.
+		p.sourceValues(k) // Masking takes the same lock, so it must come first.
 	}
 	defer p.lockTraceForms(k)()
 	p.hasUnfilledSlots = true
@@ -163,7 +176,8 @@ func (p *participant[T]) extendMatrices(k system.RoundKind, mats, shards []int) 
 	memory.Shed()
 }
 
-// allocateBlocks puts the buffers for some blocks of a matrix into their slots. The caller extends the origin into them.
+// allocateBlocks puts the buffers for some blocks of a matrix into their slots. The caller extends the returned source
+// into them.
 func (p *participant[T]) allocateBlocks(k system.RoundKind, mat int, blockIndices []int) (e extensionSource, blocks []block) {
 	m := &p.job.Round(k).Mats[mat]
 	height := p.job.blockHeight(m)
@@ -184,7 +198,8 @@ func (p *participant[T]) allocateBlocks(k system.RoundKind, mat int, blockIndice
 	return e, blocks
 }
 
-// takeBuffer returns a matrix for extended rows, which lies where the spent values do if they have room.
+// takeBuffer returns a matrix for extended rows. It reuses the buffer of the source values if that is reusable and
+// large enough.
 func (e *extensionSource) takeBuffer(height, width int) matrix.Matrix {
 	if rows, fits := e.reusable.Grow(height); fits && rows.Width > 0 {
 		e.reusable = matrix.Matrix{}
@@ -193,7 +208,8 @@ func (e *extensionSource) takeBuffer(height, width int) matrix.Matrix {
 	return matrix.Get(height, width)
 }
 
-// cosetsOf returns the places of a matrix's cosets in some blocks. The other cosets are nil.
+// cosetsOf returns, for each coset of a matrix's LDE, its memory within the given blocks, or nil if it is in none of
+// them.
 func (j *Job) cosetsOf(m *system.Mat, blocks ...block) [][]field.Elem {
 	cosets := make([][]field.Elem, 1<<j.Sys.FRI.LogBlowup)
 	for _, b := range blocks {
@@ -217,7 +233,8 @@ func (p *participant[T]) wholeRows(k system.RoundKind, mat int) matrix.Matrix {
 	return p.blocks[key].Matrix
 }
 
-// assignSlots reports whether the participant can hold the rows of some shards at once, beside those of its earlier shards.
+// assignSlots assigns slots to the blocks of some shards. It reports whether the participant can hold their rows at
+// once, together with those of its earlier shards.
 func (p *participant[T]) assignSlots(shards []int) bool {
 	for _, shard := range shards {
 		p.slotOf(p.job.blockOf(shard))
@@ -225,7 +242,7 @@ func (p *participant[T]) assignSlots(shards []int) bool {
 	return !p.sharesSlot()
 }
 
-// sharedSlotBlockFor returns the block that the shared slot has of the rows which a step reads.
+// sharedSlotBlockFor returns the block that currently occupies the shared slot, for the commitments that a step reads.
 func (p *participant[T]) sharedSlotBlockFor(s *StepOf[T]) int {
 	if s.Kind == Query && !s.Tree.Folding { // It reads only one commitment.
 		return p.sharedSlotBlockByRound[s.Tree.Round]
@@ -233,7 +250,8 @@ func (p *participant[T]) sharedSlotBlockFor(s *StepOf[T]) int {
 	return p.sharedSlotBlock
 }
 
-// orderHeldBlockFirst orders the places in a list of shards so that each slot changes its block as rarely as possible.
+// orderHeldBlockFirst returns the indices of shards, rotated to begin with the first shard in the block held. That
+// saves one conversion of the shared slot.
 func (p *participant[T]) orderHeldBlockFirst(held int, shards []int) []int {
 	first := max(0, slices.IndexFunc(shards, func(shard int) bool { return p.job.blockOf(shard) == held }))
 	order := make([]int, len(shards))
@@ -243,7 +261,8 @@ func (p *participant[T]) orderHeldBlockFirst(held int, shards []int) []int {
 	return order
 }
 
-// dropExtendedTraces gives up the traces that have a block or a masked copy. The lookup columns have been made.
+// dropExtendedTraces drops the traces that can be recovered from a block or a masked copy. The lookup columns, which
+// are computed from the traces, must already exist.
 func (p *participant[T]) dropExtendedTraces() {
 	defer p.lockTraceForms(system.Main)()
 	for table := range p.traces {

@@ -16,11 +16,13 @@ import (
 //
 // Committed rows are kept in blocks. A block is one shard, or one coset of the trace's height if shards are smaller than
 // that. Each block determines the polynomials, so the participant gives up a matrix's values once it has a block, and
-// extends any further block from a block that it has. A matrix that is not cut is one block, and so is every matrix
-// of the witness if the participant is alone.
+// extends any further block from a block that it has. A matrix that is not sharded is one block, and so is every matrix
+// of the witness if the participant is Part.Alone.
 //
 // A block lives in a slot. If the slots are limited, the last slot is shared: it is converted in place into whichever of
-// its blocks is needed. A block never changes its slot, because its subtree refers to the buffer. Frugal mode has one slot.
+// its blocks is needed. A block never changes its slot, because its subtree refers to the buffer. Frugal mode
+// (Part.Frugal) has one slot. For example, with a limit of 2, blocks that are first used in the order 3, 0, 1 get the
+// slots 0, 1, 1.
 type buffers struct {
 	// These are the values from which rows are extended, by matrix.
 	traces, lookups, chunks []matrix.Matrix
@@ -32,13 +34,13 @@ type buffers struct {
 	blocks                 map[slotKey]block
 	sharedSlotBlock        int                      // the block that has entered the shared slot last, for any matrix
 	sharedSlotBlockByRound map[system.RoundKind]int // the same for each commitment
-	hasUnfilledSlots       bool                     // some slots do not have their rows yet, which stays so if the system refuses memory
+	hasUnfilledSlots       bool                     // slots are being filled; stays set if a refused allocation interrupts that
 
 	trees       map[treeKey]*tree.Tree
 	unusedBytes int64 // the bytes that discard has freed, or that are reserved for the queries
 }
 
-// allRows is the number of the shard and of the slot that have all rows of a matrix.
+// allRows is the shard number and the slot number that stand for all rows of a matrix.
 const allRows = -1
 
 type slotKey struct {
@@ -104,7 +106,7 @@ func (b *buffers) anyBlock(k system.RoundKind, mat int) (block, bool) {
 	return block{}, false
 }
 
-// takeBlocks gives the blocks of a commitment away.
+// takeBlocks removes the blocks of a commitment, and passes their ownership to take.
 func (b *buffers) takeBlocks(k system.RoundKind, take func(slotKey, block)) {
 	for key, held := range b.blocks {
 		if key.round == k {
@@ -129,7 +131,7 @@ func (b *buffers) discard(k system.RoundKind) {
 	})
 }
 
-// dropTrace ends the use of a trace.
+// dropTrace forgets a trace, and frees it if the participant owns it.
 func (b *buffers) dropTrace(table int) {
 	if b.ownsTraces {
 		b.traces[table].Put()
@@ -137,7 +139,7 @@ func (b *buffers) dropTrace(table int) {
 	b.traces[table] = matrix.Matrix{}
 }
 
-// dropMasked gives the masked matrices back. They are made again where they are needed.
+// dropMasked frees the masked matrices. They are computed again when they are needed.
 func (b *buffers) dropMasked() {
 	for _, mats := range b.maskedValues {
 		putAll(mats)
@@ -145,7 +147,7 @@ func (b *buffers) dropMasked() {
 	clear(b.maskedValues)
 }
 
-// release gives all buffers back, except those that begin at the given elements.
+// release frees all owned buffers, except those whose first element's address is in kept.
 func (b *buffers) release(kept map[*field.Elem]bool) {
 	for _, t := range b.trees {
 		t.Release()

@@ -18,8 +18,9 @@ import (
 
 // A checksum lets the coordinator of a hiding proof compare the inputs of two participants for one Merkle subtree, although
 // only one of them has built it (docs/operate/security.md). It covers every cell, which finds a wrong trace, a lost mask
-// and a single wrong cell. It also covers the subtree's first node in the crown, which finds wrong salts and a wrong
-// hash function. It detects faults, but not an attack. It depends on secrets, and must not appear in an error.
+// and a single wrong cell. It also covers the subtree's first node in the crown (the top levels, which the coordinator
+// builds), which finds wrong salts and a wrong hash function. It detects faults, but not an attack. It depends on
+// secrets, and must not appear in an error.
 
 // Checksum returns the checksum of a subtree that the CPU has built or answered a query for. It is zero for any other
 // subtree, and unless the proof is hiding and split. Package split calls it.
@@ -29,14 +30,16 @@ func (p *participant[T]) Checksum(id TreeID, shard int) [32]byte {
 
 // needsChecksum reports whether another participant may answer the queries for a subtree of a hiding proof.
 func (p *participant[T]) needsChecksum(id TreeID) bool {
-	return p.job.Sys.Hides() && !p.alone && !p.frugal && id != keyTree
+	doesAllShards := p.alone || p.frugal
+	return p.job.Sys.Hides() && !doesAllShards && id != keyTree
 }
 
-// rowsPerCRC rows have one CRC. Hashing the cells instead would cost as much as the subtree.
+// rowsPerCRC is the number of rows in a piece, which one CRC covers. A cryptographic hash of the cells would cost as
+// much as the subtree.
 const rowsPerCRC = 16
 
-// rowChecksum adds up the pieces of a shard's rows in any order. The maker of a subtree can therefore add each piece right
-// after it has hashed it, while the piece is in the cache.
+// rowChecksum is a sum over the pieces of a shard's rows, so their order does not matter. The builder of a subtree can
+// therefore add each piece right after it has hashed it, while the piece is in the cache.
 type rowChecksum struct {
 	rows  []matrix.Matrix
 	table *crc32.Table

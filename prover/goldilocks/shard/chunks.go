@@ -11,8 +11,12 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// chunkValues returns a chunk of the quotient from results that have its table's values one after
-// another: chunk c is committed rows [br(c)·N, (br(c)+1)·N). They are lent where one result has them all.
+// A table's quotient is committed to as several chunks, each with as many values as the trace has rows (N). This file
+// assembles the chunks from the results of the Evaluate step.
+
+// chunkValues returns the values of the chunk m. The results hold consecutive ranges of the table's quotient domain in
+// bit-reversed order, so chunk c is the rows [rev(c)·N, (rev(c)+1)·N). Four chunks, for example, lie in the order 0, 2,
+// 1, 3. If one result holds the whole chunk, the returned slice aliases that result.
 func chunkValues[T field.Element](j *Job, m *system.Mat, results []ResultOf[T]) (values []T) {
 	n := 1 << j.LogHeights[m.Table]
 	skip := field.ReverseBits(m.Chunk, j.Sys.Layout.Tables[m.Table].LogChunks) * n
@@ -20,7 +24,8 @@ func chunkValues[T field.Element](j *Job, m *system.Mat, results []ResultOf[T]) 
 		v := r.Values[m.Table]
 		from := min(skip, len(v))
 		skip -= from
-		if v = v[from:min(len(v), from+n-len(values))]; len(v) == n {
+		v = v[from:min(len(v), from+n-len(values))]
+		if len(v) == n {
 			return v
 		}
 		if len(v) > 0 {
@@ -30,8 +35,8 @@ func chunkValues[T field.Element](j *Job, m *system.Mat, results []ResultOf[T]) 
 	return values
 }
 
-// chunksOf makes those of the quotient, for Seen, from what all shards have evaluated; of a table that the
-// results lack they are empty. They may lie in the results' Values.
+// chunksOf returns the chunks for Seen.Chunks from the results of all shards. The chunks of a table that the results
+// lack are empty. A chunk may alias the results' Values.
 func chunksOf[T field.Element](j *Job, dev device.Device, results []ResultOf[T]) (chunks []matrix.Matrix) {
 	results = inChunkOrder(j, dev, results)
 	for _, m := range j.Round(system.Quotient).Mats {
@@ -56,7 +61,7 @@ func (p *participant[T]) Split(results []ResultOf[T]) []matrix.Matrix {
 	return slices.Clone(p.chunks)
 }
 
-// restoreChunks evaluates the chunks again that an accelerator had kept when it failed.
+// restoreChunks recomputes on the CPU the chunks that were lost because only a failed accelerator held them.
 func (p *participant[T]) restoreChunks() {
 	p.accelKeptQuotient = false
 	shards := make([]int, p.job.Shards())

@@ -14,11 +14,12 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// FRI finds a lost mask only if two participants have masked the same matrix. The coordinator masks the crown by itself,
-// so a second participant confirms it with Confirm steps:
+// FRI finds a lost mask only if two participants have masked the same matrix. In a hiding proof, only the coordinator
+// masks the matrices and salts the trees that are too small to be sharded. A second participant therefore confirms
+// those masks by a checksum, in Confirm steps:
 //
-//   - The step for a commitment covers all rows and salts of its matrices that are not cut.
-//   - The step for the streams covers all salts of FRI's trees that are not cut, and the beginning of every stream of masks.
+//   - The step for a commitment covers all rows and salts of its matrices that are not sharded.
+//   - The step for the streams covers all salts of FRI's unsharded trees, and the start of every random stream.
 //     It needs no challenge and no rows.
 //
 // The verifier ties the salts that a proof reveals to its trees, so the salts need not be hashed again.
@@ -29,13 +30,14 @@ var StreamsTree = TreeID{Folding: true}
 // streamSampleLength is the number of elements of each stream that are compared.
 const streamSampleLength = 64
 
-// HasUncut reports whether a commitment has a matrix that is not cut.
+// HasUncut reports whether a commitment has a matrix that is not sharded.
 func (j *Job) HasUncut(k system.RoundKind) bool {
 	r := j.Round(k)
 	return r != nil && slices.ContainsFunc(r.Mats, func(m system.Mat) bool { return !j.Sharded(&m) })
 }
 
-// isValidConfirmStep reports whether a Confirm step names masks of the job, and has the decisions on which they depend.
+// isValidConfirmStep reports whether a Confirm step names masks that the job has, and carries the challenges or chunks
+// on which the masked matrices depend.
 func isValidConfirmStep[T field.Element](j *Job, s *StepOf[T]) bool {
 	known := false
 	switch s.Tree {
@@ -66,7 +68,7 @@ func (p *participant[T]) maskChecksum(id TreeID) [32]byte {
 	return p.checksumOf(covered)
 }
 
-// checksumOf covers every cell of some matrices, which may be empty.
+// checksumOf returns a checksum of every cell of some matrices, which may be empty.
 func (p *participant[T]) checksumOf(mats []matrix.Matrix) [32]byte {
 	mats, _ = nonEmptyMatrices(mats)
 	sum := newRowChecksum(mats)
@@ -74,7 +76,7 @@ func (p *participant[T]) checksumOf(mats []matrix.Matrix) [32]byte {
 	return blake3.Sum256(binary.LittleEndian.AppendUint64(nil, sum.total.Load()))
 }
 
-// allSalts returns the salts of a matrix that is not cut. The result is empty if its tree has no salts.
+// allSalts returns the salts of a matrix that is not sharded. The result is empty if its tree has no salts.
 func (j *Job) allSalts(id TreeID, mat, height int) matrix.Matrix {
 	if j.Trees(id).Salt == 0 {
 		return matrix.Matrix{}
@@ -91,7 +93,7 @@ func (j *Job) unshardedFoldSalts() (salts []matrix.Matrix) {
 	return salts
 }
 
-// streamSamples has a row with the beginning of each stream that the job can name.
+// streamSamples returns a matrix with one row for the beginning of each stream that the job can name.
 func (j *Job) streamSamples() matrix.Matrix {
 	var streams []mask.Stream
 	for _, r := range j.Rounds {

@@ -8,8 +8,11 @@ import (
 	"rpp-node/prover/goldilocks/matrix"
 )
 
+// A deferred trace is a trace with Poseidon2 permutations whose cells have not been written yet, because an accelerator
+// can compute them from a few given columns. The CPU writes the cells only if it needs them itself.
+
 // PermutingAccelerator is an Accelerator that can compute the columns of Poseidon2 permutations itself.
-// It must ask Job.Given before it reads a trace.
+// It must call Job.Given before it reads a trace.
 type PermutingAccelerator interface {
 	Accelerator
 	// FillsPermutations reports whether it can do so for the permutation of width 16 over the field.
@@ -38,7 +41,7 @@ func (j *Job) completeTraces(traces []matrix.Matrix, dev device.Device) {
 	}
 }
 
-// completeTrace writes the cells of a trace if it is deferred. It precedes every use of a trace on the processor.
+// completeTrace writes the cells of a trace if it is deferred. It must precede every use of a trace on the CPU.
 func (p *participant[T]) completeTrace(table int) {
 	if table < len(p.job.Deferred) {
 		p.job.Deferred[table].Complete(p.traces[table], p.dev.For)

@@ -19,7 +19,8 @@ type Evaluation struct {
 	Coefficients [][]field.Elem
 }
 
-// constraintEvaluation says how a table's quotient is evaluated. The terminal counts if the table has lookups.
+// constraintEvaluation returns the program and inputs that evaluate a table's quotient. terminal is the total of the
+// table's lookup fractions, and may be nil if the table has no lookups.
 func constraintEvaluation[T field.Element](j *Job, table int, c *system.Challenges[T], terminal *T) Evaluation {
 	s := j.Sys
 	e := Evaluation{Program: j.Programs.quotient[table](), Publics: j.Publics[table], Coefficients: constraintWeights(j, table, c.Alpha)}
@@ -29,23 +30,24 @@ func constraintEvaluation[T field.Element](j *Job, table int, c *system.Challeng
 	return e
 }
 
-// fractionEvaluation says how the lookup columns of a table that has some are evaluated. lookupGraph.addFractionOutputs
-// describes the outputs.
+// fractionEvaluation returns the program and inputs that compute the lookup columns of a table, which must have
+// lookups. lookupGraph.addFractionOutputs describes the outputs.
 func fractionEvaluation[T field.Element](j *Job, table int, c *system.Challenges[T]) Evaluation {
 	x := field.Over[T](j.Sys.Ext)
 	values := lookupPublicValues(x, j.Sys.Layout, c.Lookups, x.Zero())
 	return Evaluation{Program: j.Programs.fractions[table](), Publics: slices.Concat(j.Publics[table], values)}
 }
 
-// constraintWeights are, for each chunk of committed rows, what the outputs of the program are
-// multiplied by before they are added up: a power of α over the value that the vanishing
-// polynomial has there, for a coefficient i of a lookup constraint also times X^i.
+// constraintWeights returns the weights with which the program's outputs are summed into the quotient, for each coset
+// of the trace domain. The vanishing polynomial Z is constant on such a coset, and constraint k of n has the weight
+// α^(n-1-k)/Z. A lookup constraint is over the extension field, so it has D outputs, and output i has the further
+// factor X^i. Each weight is stored as its D coefficients.
 func constraintWeights[T field.Element](j *Job, table int, alpha T) [][]field.Elem {
 	x, l, domain := field.Over[T](j.Sys.Ext), &j.Sys.Layout.Tables[table], j.quotientDomain(table)
 	constraints, columns := len(j.Sys.Circuit.Tables[table].Constraints), len(l.Columns)
 	count := constraints
 	if columns > 0 {
-		count += columns + 3
+		count += columns + 3 // one for each fraction column, and three for the running sum
 	}
 	powers := x.Powers(alpha, count)
 	out := make([][]field.Elem, 1<<j.logEvaluatedCosets(table))
@@ -66,7 +68,8 @@ func constraintWeights[T field.Element](j *Job, table int, alpha T) [][]field.El
 	return out
 }
 
-// lookupPublicValues are the public values that a table's lookups add (lookupPublicCount).
+// lookupPublicValues returns the public values that a table's lookups add, in the order of newLookupGraph: the powers
+// of β, the prefix of each bus, and the terminal.
 func lookupPublicValues[T field.Element](x field.Arithmetic[T], l *lookup.Layout, ch *lookup.ChallengesOf[T], terminal T) []field.Elem {
 	var out []field.Elem
 	put := func(values ...T) {

@@ -16,11 +16,15 @@ import (
 	"rpp-node/prover/goldilocks/device"
 )
 
-// Under Plan.Even, every shard has an equal part of each quotient and of each opening: its sample. Package sampling
-// defines the samples, and the polynomials r_j and L_j.
+// This file implements Plan.Even, under which every shard does an equal part of each quotient and of each opening.
+// Otherwise, only the shards that hold the quotient domain or the opened coset would have work.
 //
-// If a quotient is sampled, each shard gives the coefficients of its r_j, and the table's chunks in Seen are
-// coefficients too. Each of them is a linear combination of the r_j, so the conductor needs no transform.
+// Each shard j uses its first K rows, called its sample. They form a coset, on which a polynomial f agrees with a
+// remainder r_j of degree below K. Then f(X) = Σ L_j(X^K)·r_j(X), for Lagrange polynomials L_j. Package sampling has
+// the details and an example.
+//
+// If a quotient is sampled, each shard returns the coefficients of its r_j, and the table's chunks in Seen are
+// coefficients too. Each chunk is a linear combination of the r_j, so the coordinator needs no NTT.
 
 // rowRange is a range of rows of a quotient domain, or of committed rows.
 type rowRange struct{ from, to int }
@@ -56,7 +60,8 @@ func (j *Job) logEvaluatedCosets(table int) int {
 }
 
 // evaluatedRows returns the rows on which a shard evaluates a table's constraints. If the quotient domain is larger
-// than the committed domain, the shard has the same place in each further part of that size.
+// than the committed domain, it is divided into parts of the committed size, and the shard has the same range within
+// each part.
 func (j *Job) evaluatedRows(table, shard int) (rows []rowRange) {
 	if !j.EvaluatedByShards(table) {
 		return nil
@@ -87,8 +92,9 @@ func (p *participant[T]) interpolateSample(table, shard int, values []T) {
 	ntt.Interpolate(j.Sys.Ext.Base, p.dev.For, words, words, field.Stride[T](), ntt.Log(len(values)), ntt.Reversed, j.shardShift(j.logCommittedRows(table), shard))
 }
 
-// inChunkOrder returns one result that holds each table's chunks where the rows of the quotient domain have them.
-// The first results are the shards'.
+// inChunkOrder rearranges the results of an Evaluate step under Plan.Even into a single result, which has each table's
+// chunks in the order that chunkValues expects. results begins with one entry for each shard. Its last entry has the
+// tables that the coordinator has evaluated. Under other plans, results is already in order.
 func inChunkOrder[T field.Element](j *Job, dev device.Device, results []ResultOf[T]) []ResultOf[T] {
 	if !j.Plan.Even {
 		return results
@@ -117,7 +123,7 @@ func orderedValues[T field.Element](j *Job, each tree.For, table int, results []
 	return values
 }
 
-// chunksFromRemainders adds the coefficients of a table's chunks to dst, from the coefficients of the shards' r_j.
+// chunksFromRemainders sets dst to the coefficients of a table's chunks, from the coefficients of the shards' r_j.
 // A chunk with the shift s is the quotient modulo X^N - s^N, so it is Σ (L_j(Y) mod Y^(N/K) - s^N)·r_j for Y = X^K.
 func (j *Job) chunksFromRemainders(each tree.For, table int, dst []field.Elem, remainder func(shard int) []field.Elem) {
 	const pieceWords = 1 << 9 // a piece of every remainder stays in the cache
@@ -126,6 +132,8 @@ func (j *Job) chunksFromRemainders(each tree.For, table int, dst []field.Elem, r
 	log, words := set.LogLength(), len(dst)/shards
 	perChunk := 1 << (j.LogHeights[table] - log)
 	weights := matrix.New(shards, shards) // by K coefficients of dst, and by shard
+	// Reducing L_j modulo Y^perChunk - wrap, where wrap = s^N, moves its coefficient k to the position k%perChunk and
+	// multiplies it by wrap^(k/perChunk).
 	weigh := func(shard int) {
 		basis := set.LagrangeBasis(f, shard)
 		for first := 0; first < shards; first += perChunk {
@@ -144,7 +152,8 @@ func (j *Job) chunksFromRemainders(each tree.For, table int, dst []field.Elem, r
 			weigh(shard)
 		}
 	})
-	parallel.Blocks(each, len(dst), 4*copyValuesPerTask, func(from, to int) { clear(dst[from:to]) }) // A read would fault each page twice.
+	// Writing first saves page faults: a fresh page that is read and then written faults twice.
+	parallel.Blocks(each, len(dst), 4*copyValuesPerTask, func(from, to int) { clear(dst[from:to]) })
 	parallel.Blocks(each, words, 2*pieceWords, func(from, to int) {
 		var scratch [pieceWords]field.Elem
 		for ; from < to; from += pieceWords {
@@ -158,7 +167,7 @@ func (j *Job) chunksFromRemainders(each tree.For, table int, dst []field.Elem, r
 	})
 }
 
-// openSample returns what a shard's sample contributes to the openings of a matrix.
+// openSample returns a shard's term L_j(z^K)·r_j(z) of the openings of a matrix, by point z and column.
 func (o *OpenerOf[T]) openSample(m *system.Mat, set sampling.Set, rows matrix.Matrix, shard int) [][]T {
 	x := field.Over[T](o.j.Sys.Ext)
 	from, _ := set.Rows(shard)

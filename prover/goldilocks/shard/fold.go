@@ -14,9 +14,14 @@ import (
 	"rpp-node/prover/memory"
 )
 
+// This file computes FRI's folding rounds for single shards. A codeword is in bit-reversed order, so the 2^logArity
+// values that fold into one are adjacent, and a shard needs no values of other shards. The inputs of FRI are the
+// reduced openings (reduce.go), one for each matrix height. The tallest input is the first codeword. A shorter input is
+// added ("rolled in") when the folded codeword reaches its length.
+
 // CodewordRowsOf lays a codeword out as the matrix that a folding round commits to: rows
-// of 2^logArity neighbours, each element as its D coefficients. Elements without unused
-// coefficients are that already, and the matrix aliases word.
+// of 2^logArity neighbours, each element as its D coefficients. If T has exactly D coefficients, the codeword already
+// has that layout, and the matrix aliases it.
 func CodewordRowsOf[T field.Element](x field.Arithmetic[T], codeword []T, logArity int) matrix.Matrix {
 	return codewordRows(tree.Sequential, x, codeword, logArity)
 }
@@ -46,8 +51,8 @@ func packCoefficients[T field.Element](each tree.For, dst []field.Elem, values [
 	})
 }
 
-// FoldWordOf folds committed rows of a codeword of 2^log values in all, starting at row
-// from.
+// FoldWordOf folds a contiguous part of a codeword that has 2^log values in all. from is the index of the first result
+// within the whole folded codeword.
 func FoldWordOf[T field.Element](dev device.Device, x field.Arithmetic[T], codeword []T, log, logArity, from int, beta T) []T {
 	out := make([]T, len(codeword)>>logArity)
 	folder := fri.NewFolderOf(x, log, logArity, beta)
@@ -62,30 +67,30 @@ func RollInOf[T field.Element](x field.Arithmetic[T], codeword, input []T, logAr
 	x.ScaleAddVec(codeword, x.Exp2(beta, logArity), input)
 }
 
-// foldRowsPerTask rows are folded at a time; fewer are not worth a second core.
+// foldRowsPerTask is the number of rows in one parallel task. Fewer are not worth a second core.
 const foldRowsPerTask = 256
 
-// copyValuesPerTask values are copied or scaled at a time; fewer are not worth a second core.
+// copyValuesPerTask is the number of values that one parallel task copies or scales. Fewer are not worth a second core.
 const copyValuesPerTask = 1 << 13
 
 type codewordKey struct{ logHeight, shard int }
 
-// codeword returns the shard of the codeword after so many rounds, with the input of its height
-// rolled in if that is cut.
+// codeword returns a shard's part of the codeword after the given number of rounds, and computes it if necessary. It
+// includes the input of the same height if the matrices of that height are sharded.
 func (p *participant[T]) codeword(seen *SeenOf[T], rounds, shard int) []T {
 	key := codewordKey{p.job.logFolded(p.arities[:rounds]), shard}
 	switch {
 	case p.codewords[key] != nil:
 	case rounds == 0:
 		p.codewords[key] = p.reduce(seen, key.logHeight, shard)
-		memory.Shed() // the buffers of the reduction, before the trees of folding need more
+		memory.Shed() // Free the reduction's buffers before the folding trees are allocated.
 	default:
 		p.fold(seen, rounds, []int{shard})
 	}
 	return p.codewords[key]
 }
 
-// fold makes the missing codewords of some shards after so many rounds, side by side.
+// fold computes, in parallel, the missing codewords of some shards after the given number of rounds.
 func (p *participant[T]) fold(seen *SeenOf[T], rounds int, shards []int) {
 	log, a, beta := p.job.logFolded(p.arities[:rounds]), p.arities[rounds-1], seen.Betas[rounds-1]
 	shards = slices.DeleteFunc(slices.Clone(shards), func(shard int) bool { return p.codewords[codewordKey{log, shard}] != nil })
@@ -103,11 +108,12 @@ func (p *participant[T]) fold(seen *SeenOf[T], rounds int, shards []int) {
 	})
 	for i, shard := range shards {
 		p.codewords[codewordKey{log, shard}] = codewords[i]
-		delete(p.reducedOpenings, codewordKey{log, shard}) // Only a step that comes again needs it.
+		delete(p.reducedOpenings, codewordKey{log, shard}) // Only a repeated step would need it.
 	}
 }
 
-// gather returns the shard of the codeword, and of every shorter input.
+// gather returns a shard's part of the current codeword and of every shorter sharded input, by log height. The
+// coordinator continues to fold from these.
 func (p *participant[T]) gather(seen *SeenOf[T], shard int) ResultOf[T] {
 	rounds := len(seen.Betas)
 	top := p.job.logFolded(p.arities[:rounds])

@@ -14,34 +14,37 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// Job is one proof to make, as every participant knows it.
+// Job describes one proof, and is the same for all participants. Its methods derive the layout of the proof: which
+// matrices and trees are divided among the shards, and which belong to the crown. The crown is the part that the
+// coordinator computes alone: the narrow top levels of each Merkle tree, and the matrices that are no taller than
+// those.
 type Job struct {
 	Sys        *system.System
 	Prep       *Preprocessed // nil without preprocessed columns
 	Programs   *Programs
-	LogHeights []int
+	LogHeights []int // of the traces, by table
 	Publics    [][]field.Elem
 	Plan       Plan
 	Suite      merkle.Suite
-	Rounds     []system.Round
-	Arities    []int // of the rounds of folding, as logs
+	Rounds     []system.Round // the commitments, each of which is a set of matrices under one Merkle tree
+	Arities    []int          // the log arity of each FRI folding round
 	Folds      fri.Trees
-	// Periodic is set by whoever makes the job, if the circuit has periodic columns.
+	// Periodic is set by the job's creator if the circuit has periodic columns.
 	Periodic air.Periodic
-	// Masks is set by whoever makes the job, if the system hides.
+	// Masks is set by the job's creator if the proof is hiding (zero-knowledge).
 	Masks mask.Generator
-	// Deferred is set by whoever makes the job, if some traces have not been written yet. It is indexed
+	// Deferred is set by the job's creator if some traces have not been written yet. It is indexed
 	// by table, and has nil for a complete trace.
 	Deferred []*matrix.Deferred
 	// Progress, if set, is called by a participant that does all shards of a commitment or of the quotient, before each of
-	// them. It gets the fractions of the shards that are done, and that are done or under way.
+	// them. done is the fraction of the shards that are finished, and begun also counts those in progress.
 	Progress func(done, begun float64)
 
 	logCrown         int
-	shardedFoldCount int // rounds that the shards make
+	shardedFoldCount int // the number of initial folding rounds that the shards compute; the coordinator does the rest
 }
 
-// NewJob puts a job together. Heights and public values have been checked.
+// NewJob returns a job. The caller must have checked the heights and the public values.
 func NewJob(s *system.System, prep *Preprocessed, programs *Programs, logHeights []int, publics [][]field.Elem, plan Plan) *Job {
 	j := &Job{
 		Sys: s, Prep: prep, Programs: programs, LogHeights: logHeights, Publics: publics, Plan: plan,
@@ -51,6 +54,8 @@ func NewJob(s *system.System, prep *Preprocessed, programs *Programs, logHeights
 		Arities:  s.Arities(logHeights),
 		logCrown: plan.CrownLog(max(s.FRI.CapHeight, s.Protocol().FoldCapHeight)),
 	}
+	// The shards fold until the codeword is short enough for the coordinator, or until one fold would combine more
+	// values than a shard has.
 	for k, a := range j.Arities {
 		if h := j.LogCodeword(k); h <= max(plan.LogGather, j.logCrown) || a > h-plan.LogShards {
 			break
@@ -60,10 +65,10 @@ func NewJob(s *system.System, prep *Preprocessed, programs *Programs, logHeights
 	return j
 }
 
-// Shards is their number.
+// Shards returns the number of shards.
 func (j *Job) Shards() int { return 1 << j.Plan.LogShards }
 
-// Cut reports whether the lower levels of a tree lie with the shards.
+// Cut reports whether a tree is sharded, which means that the shards compute its levels below the crown.
 func (j *Job) Cut(id TreeID) bool {
 	if id.Folding {
 		return id.Index < j.shardedFoldCount
@@ -72,7 +77,7 @@ func (j *Job) Cut(id TreeID) bool {
 	return r != nil && !j.keyHoldsRows(r.Kind) && j.ShardedRound(r)
 }
 
-// Trees says how a tree is hashed and where it ends.
+// Trees returns the hash suite, the cap height and the salt length of a tree.
 func (j *Job) Trees(id TreeID) fri.Trees {
 	if id.Folding {
 		return j.Folds
@@ -80,9 +85,9 @@ func (j *Job) Trees(id TreeID) fri.Trees {
 	return fri.Trees{Suite: j.Suite, CapHeight: j.Sys.FRI.CapHeight, Salt: j.Sys.Hiding().Salt}
 }
 
-// EvaluatedByShards reports whether the shards evaluate a table's quotient. The conductor evaluates
-// those of the tables that are not cut. Unless the plan is even, it also evaluates those whose domain is
-// larger than the committed domain.
+// EvaluatedByShards reports whether the shards evaluate a table's quotient. The coordinator evaluates the quotient of a
+// table that is not sharded. Unless Plan.Even is set, it also evaluates a quotient whose domain is larger than the
+// committed domain.
 func (j *Job) EvaluatedByShards(table int) bool {
 	return j.Sharded(&j.Round(system.Main).Mats[table]) && (j.Plan.Even || j.Sys.LogExtension(table) == j.Sys.LogCosets())
 }
@@ -100,7 +105,7 @@ func (j *Job) LogLeaves(id TreeID) int {
 	return j.Sys.Shape(j.Round(id.Round)).LogMax()
 }
 
-// LogCodeword is the log length of the codeword after so many rounds of folding.
+// LogCodeword is the log length of the codeword after the given number of rounds of folding.
 func (j *Job) LogCodeword(rounds int) int { return j.logFolded(j.Arities[:rounds]) }
 
 func (j *Job) logFolded(arities []int) int {
@@ -111,7 +116,7 @@ func (j *Job) logFolded(arities []int) int {
 	return h
 }
 
-// CutHeights are the log heights of the committed matrices that are cut, ascending.
+// CutHeights returns the distinct log heights of the sharded matrices after extension, in ascending order.
 func (j *Job) CutHeights() (heights []int) {
 	for _, m := range j.Round(system.Main).Mats {
 		if j.Sharded(&m) {
@@ -122,8 +127,8 @@ func (j *Job) CutHeights() (heights []int) {
 	return slices.Compact(heights)
 }
 
-// Among returns those of the first 2^log committed rows of a matrix that a shard has: none of a
-// matrix that is not cut.
+// Among returns the intersection of a shard with the first 2^log committed rows of a matrix. The range is empty if the
+// matrix is not sharded.
 func (j *Job) Among(m *system.Mat, log, shard int) (from, to int) {
 	if !j.Sharded(m) {
 		return 0, 0
@@ -148,11 +153,10 @@ func (j *Job) CrownLog() int { return j.logCrown }
 // LDELog is the log height of a committed matrix.
 func (j *Job) LDELog(m *system.Mat) int { return m.LogHeight + j.Sys.FRI.LogBlowup }
 
-// Sharded reports whether a matrix is cut into shards; the conductor makes the others
-// whole.
+// Sharded reports whether a matrix is divided into shards. The coordinator computes all rows of the other matrices.
 func (j *Job) Sharded(m *system.Mat) bool { return j.LDELog(m) > j.logCrown }
 
-// ShardedRound reports whether the tree of a commitment is cut.
+// ShardedRound reports whether a commitment has a sharded matrix.
 func (j *Job) ShardedRound(r *system.Round) bool {
 	for i := range r.Mats {
 		if j.Sharded(&r.Mats[i]) {
@@ -171,7 +175,7 @@ func (j *Job) LogMax() int {
 	return m + j.Sys.LogCosets()
 }
 
-// rowPoint is the point of a row among 2^log committed rows.
+// rowPoint returns the evaluation point g·ω^rev(row) of one of 2^log committed rows, where ω has order 2^log.
 func (j *Job) rowPoint(log, row int) field.Elem {
 	f := j.Sys.Ext.Base
 	return f.Mul(f.Generator(), f.Exp(f.Root(log), uint64(field.ReverseBits(row, log))))

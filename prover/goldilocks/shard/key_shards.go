@@ -10,6 +10,11 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
+// This file handles the preprocessed columns, which belong to the proving key. An ordinary key stores their whole LDE
+// and Merkle tree. A divided key stores only their values: each participant extends the blocks (ranges of rows, see
+// buffers) of its shards, and leaves them in the key's cache for the next proof. The crown is the top of a tree, which
+// the coordinator builds from the shards' nodes.
+
 // keyCache returns nil unless the job's key is divided (see package divided).
 func (j *Job) keyCache() *divided.Cache {
 	if j.Prep == nil {
@@ -26,8 +31,8 @@ func (j *Job) keyHoldsRows(k system.RoundKind) bool {
 // keyTree names the tree over the preprocessed columns.
 var keyTree = TreeID{Round: system.Preprocessed}
 
-// acceptsTreeSteps reports whether a participant answers the steps of a tree. Unlike Cut, it includes the tree of an ordinary key,
-// because the coordinator's key may be divided.
+// acceptsTreeSteps reports whether a participant answers the steps of a tree. Unlike Cut, it includes the tree of an
+// ordinary key, because the coordinator's key may be divided.
 func (j *Job) acceptsTreeSteps(id TreeID) bool {
 	if id != keyTree || j.Prep == nil {
 		return j.Cut(id)
@@ -41,17 +46,18 @@ func (j *Job) keyBlock(mat, blockIndex int) divided.Block {
 	return divided.Block{Mat: mat, First: blockIndex * height, Height: height}
 }
 
-// takeCachedBlock fills an empty slot with a block that an earlier proof has made, if there is one.
+// takeCachedBlock fills an empty slot with a block that an earlier proof has cached, if there is one.
 func (p *participant[T]) takeCachedBlock(key slotKey, blockIndex int) {
 	if _, full := p.blocks[key]; full {
 		return
 	}
-	if rows, ok := p.job.keyCache().Take(p.job.keyBlock(key.mat, blockIndex)); ok {
+	rows, ok := p.job.keyCache().Take(p.job.keyBlock(key.mat, blockIndex))
+	if ok {
 		p.setSlot(key, block{rows, blockIndex})
 	}
 }
 
-// evictCachedRows frees cached rows for those of the blocks that need a new buffer.
+// evictCachedRows frees cached rows for each given block that needs a new buffer, so that the key does not grow.
 func (p *participant[T]) evictCachedRows(mat int, blockIndices []int) {
 	for _, blockIndex := range blockIndices {
 		if _, full := p.blocks[slotKey{system.Preprocessed, mat, p.slotOf(blockIndex)}]; !full {
@@ -60,12 +66,14 @@ func (p *participant[T]) evictCachedRows(mat int, blockIndices []int) {
 	}
 }
 
-// cacheKeyBlocks leaves the participant's rows of the key for the next proof. It does so only if this proof has reached its
-// queries, because the coordinator has then compared the openings with the constraints. The participant's own digests are
-// not cached: nobody has checked them if the coordinator has used another member's result.
+// cacheKeyBlocks leaves the participant's rows of the key for the next proof. It does so only if this proof has reached
+// its queries, because the coordinator has then compared the openings with the constraints. The participant's own
+// digests are not cached: they are unchecked if the coordinator has used another member's result.
 func (p *participant[T]) cacheKeyBlocks() {
 	j := p.job
-	if p.usedCachedKeyNodes && p.runCounts[Evaluate] == 0 { // The proof has ended at the comparison, so a cached digest may be wrong.
+	// A proof that never reached Evaluate may have failed when the key's digests were compared with the circuit's
+	// commitment, so a cached digest may be wrong.
+	if p.usedCachedKeyNodes && p.runCounts[Evaluate] == 0 {
 		j.keyCache().Clear()
 	}
 	if j.keyCache() == nil || p.runCounts[Query] == 0 || p.hasUnfilledSlots {
@@ -80,7 +88,7 @@ func (p *participant[T]) cacheKeyBlocks() {
 	})
 }
 
-// keyCrownNodes returns the level at which a shard of the key's tree ends.
+// keyCrownNodes returns a shard's nodes in the widest level of the crown of the key's tree.
 func (p *participant[T]) keyCrownNodes(shard int) []merkle.Digest {
 	j := p.job
 	width := 1 << (j.logCrown - j.Plan.LogShards)

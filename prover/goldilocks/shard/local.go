@@ -4,16 +4,16 @@ package shard
 
 import "rpp-node/prover/goldilocks/field"
 
-// InProcess is the Runner of one process: participants that share its device. Tasks run one
-// after the other, each on all of the device's workers.
+// InProcess is the Runner of one process: participants that share a device. With n participants, shard i goes to
+// participant i mod n. They run one after the other, each on all of the device's workers.
 type InProcess[T field.Element] struct{ participants []*ParticipantOf[T] }
 
-// NewInProcess runs steps on participants of one job, at least one.
+// NewInProcess returns a runner over one or more participants of the same job.
 func NewInProcess[T field.Element](participants ...*ParticipantOf[T]) *InProcess[T] {
 	return &InProcess[T]{participants}
 }
 
-// Conductor is the participant on whose device the crown is made.
+// Conductor returns the coordinator's participant, which also computes everything that is too small to be sharded.
 func (l *InProcess[T]) Conductor() *ParticipantOf[T] { return l.participants[0] }
 
 // RunStep implements Runner.
@@ -35,7 +35,7 @@ func (l *InProcess[T]) RunStep(s *StepOf[T]) ([]ResultOf[T], error) {
 	return out, nil
 }
 
-// Ran is how many tasks of each kind have run, over all participants.
+// Ran returns the number of shards that all participants together have run, by kind of step.
 func (l *InProcess[T]) Ran() map[Kind]int {
 	sum := map[Kind]int{}
 	for _, p := range l.participants {
@@ -46,7 +46,7 @@ func (l *InProcess[T]) Ran() map[Kind]int {
 	return sum
 }
 
-// Release gives the participants' buffers back, once the proof is made.
+// Release frees the participants' buffers. Call it when the proof is complete.
 func (l *InProcess[T]) Release() {
 	for _, p := range l.participants {
 		p.Release()

@@ -15,10 +15,18 @@ import (
 	"rpp-node/prover/memory"
 )
 
+// This file computes the permutation trace (the lookup columns) of the LogUp argument. In each row, a fraction column
+// holds Σ count/denominator over its messages. Column 0 holds the sum of all fractions in the earlier rows, and the sum
+// over the whole table is its terminal. Every entry is an extension element, stored as D base columns. For example:
+//
+//	row   column 0   fractions
+//	0     0          a, b
+//	1     a+b        c, d        terminal = a+b+c+d
+
 func (p *participant[T]) Terminals() []*T { return p.terminals }
 
-// makeLookups makes the permutation columns of every table, whole: sums in a field are
-// exact, so every participant gets the same bytes.
+// makeLookups computes the whole permutation trace and the terminal of every table with lookups. Field sums are exact
+// in any order, so every participant gets the same bytes.
 func (p *participant[T]) makeLookups() error {
 	s := p.job.Sys
 	p.terminals = make([]*T, len(s.Circuit.Tables))
@@ -64,8 +72,9 @@ func fractionProgram(s *system.System, table int) *packet.Program {
 	return packet.Compile(s.Ext.Base, &all, t.Width, all.Width-t.Width)
 }
 
-// makePermutationTrace makes one table's running sum and fractions: rows of the trace domain in
-// natural order, in a buffer with room for their extension if the participant is alone.
+// makePermutationTrace returns one table's permutation trace, in natural row order, and its terminal. If the
+// participant is alone, the buffer has the capacity for the extension. For a table that the accelerator computes, the
+// matrix is empty.
 func (p *participant[T]) makePermutationTrace(table int) (matrix.Matrix, T, error) {
 	if p.accel != nil && p.job.Sharded(&p.job.Round(system.Main).Mats[table]) {
 		terminal, err := p.accel.Terminal(&p.challenges, table)
@@ -84,12 +93,15 @@ func (p *participant[T]) makePermutationTrace(table int) (matrix.Matrix, T, erro
 	block := func(b int) matrix.Matrix {
 		return columns.Rows(b*fractionRowsPerTask, min((b+1)*fractionRowsPerTask, 1<<log))
 	}
+	// The running sum is a parallel prefix sum. The first pass computes the fractions, and the running sum within each
+	// block of rows.
 	machines := scratchPool[*packet.Machine]{newValue: func() *packet.Machine { return e.Program.NewMachine(e.Publics) }}
 	p.dev.For(len(sums), func(from, to int) {
 		w := &fractionWorker[T]{p: p, table: table, program: e.Program, machine: machines.take(), columns: columns, periodic: periodic}
 		defer machines.put(w.machine)
 		for b := from; b < to; b++ {
-			if !w.fillRows(b*fractionRowsPerTask, b*fractionRowsPerTask+block(b).Height()) {
+			ok := w.fillRows(b*fractionRowsPerTask, b*fractionRowsPerTask+block(b).Height())
+			if !ok {
 				failed.Store(true)
 				return
 			}
@@ -101,6 +113,7 @@ func (p *participant[T]) makePermutationTrace(table int) (matrix.Matrix, T, erro
 		return matrix.Matrix{}, x.Zero(), ErrDenominator
 	}
 	var total T
+	// Replace each block's sum by the sum of all earlier blocks, which the second pass adds to the block's column 0.
 	for b, sum := range sums {
 		sums[b], total = total, x.Add(total, sum)
 	}
@@ -133,7 +146,8 @@ func runningSum[T field.Element](x field.Arithmetic[T], rows matrix.Matrix) (tot
 // fractionRowsPerTask is a multiple of every packet's size.
 const fractionRowsPerTask = 1 << 8
 
-// loadRows gives the machine n rows of the table.
+// loadRows gives the machine n rows of the table and their successors. The program's matrices are the trace (0), the
+// permutation trace (1, not read), the preprocessed columns (2) and the periodic columns (3).
 func (w *fractionWorker[T]) loadRows(from, n int) {
 	t, trace := &w.p.job.Sys.Circuit.Tables[w.table], w.p.traces[w.table]
 	prep := matrix.Matrix{Width: t.PrepWidth, Values: t.Prep}
@@ -156,14 +170,16 @@ func (w *fractionWorker[T]) setSelectors(from, n, height int) {
 		values := w.machine.Selector(o)[:n]
 		for i := range values {
 			first, last := from+i == 0, from+i == height-1
-			if values[i] = 0; o == air.OpFirst && first || o == air.OpLast && last || o == air.OpTrans && !last {
+			values[i] = 0
+			switch {
+			case o == air.OpFirst && first, o == air.OpLast && last, o == air.OpTrans && !last:
 				values[i] = w.p.job.Sys.Ext.Base.One()
 			}
 		}
 	}
 }
 
-// fillTrace sets rows to n rows of a trace; the one after the last is the first.
+// fillTrace sets rows to n rows of a trace, wrapping around after the last row.
 func fillTrace(rows [][]field.Elem, trace matrix.Matrix, from, n int) {
 	if rows == nil {
 		return

@@ -11,13 +11,14 @@ import (
 // coefficient.
 type extExpr []air.Expr
 
-// extGraph is extension arithmetic in a builder's graph.
+// extGraph builds extension-field arithmetic from base-field expressions, so that a program over the base field can
+// evaluate it. An element is a polynomial in X of degree below D, and p is the characteristic.
 type extGraph struct {
 	x *field.Ext
 	b *air.Builder
-	// reduced[k] is X^(D+k)
+	// reduced[k] holds the coefficients of X^(D+k), with which mul reduces a product.
 	reduced [][]field.Elem
-	// conjugates[k][i] is (X^i)^(p^k)
+	// conjugates[k][i] holds the coefficients of (X^i)^(p^k). The Frobenius map is linear, so these determine it.
 	conjugates [][][]field.Elem
 }
 
@@ -113,14 +114,13 @@ func (g *extGraph) frobenius(a extExpr, k int) extExpr {
 	return g.addLinearCombination(g.lift(g.b.Const(0)), a, g.conjugates[k])
 }
 
-// norm returns the product of a's conjugates other than a, and the product of all, which
-// lies in the base field: the first is the inverse of a times the second (Itoh and
-// Tsujii).
+// norm returns conjugates = a^(p + p² + … + p^(D-1)) and norm = a·conjugates, which lies in the base field. Hence 1/a =
+// conjugates/norm, which needs only an inversion in the base field (Itoh and Tsujii).
 func (g *extGraph) norm(a extExpr) (conjugates extExpr, norm air.Expr) {
 	if g.x.D == 8 {
 		return g.towerNorm(a)
 	}
-	// a^p, a^(p + p²), and for D = 4 and 5 what is left of a^(p + … + p^(D-1)).
+	// The exponent grows from p to p + p². D = 4 then adds p³, and D = 5 adds p³ + p⁴.
 	conjugates = g.frobenius(a, 1)
 	if g.x.D > 2 {
 		conjugates = g.mul(conjugates, g.frobenius(conjugates, 1))

@@ -8,16 +8,19 @@ import (
 	"rpp-node/prover/goldilocks/lookup"
 )
 
-// lookupGraph writes a table's lookups into its graph, over the base field: an element of
-// the extension is one expression for each coefficient, and the challenges are public
-// values. So one compiled program does it all.
+// lookupGraph adds a table's LogUp lookups to its constraint graph. An extension element is one base-field expression
+// for each of its D coefficients, and the challenges are public values. One compiled program therefore serves every
+// proof.
+//
+// A message (air.Tuple) on a bus contributes the fraction count/denominator. The permutation columns are a running sum,
+// followed by fraction columns, each of which sums the fractions of some messages of its row.
 type lookupGraph struct {
 	*extGraph
 	layout   *lookup.Layout
 	table    *lookup.Table
-	beta     []extExpr // its powers
-	prefix   []extExpr // by bus
-	terminal extExpr   // the terminal
+	beta     []extExpr // the powers of the challenge β, from β^0
+	prefix   []extExpr // by bus, the challenge from which a denominator is formed
+	terminal extExpr   // the claimed sum of all fractions of the table
 }
 
 // lookupPublicCount is the number of public values that a table's lookups add.
@@ -44,7 +47,7 @@ func newLookupGraph(x *field.Ext, t *air.Table, l *lookup.Layout, table *lookup.
 	return g
 }
 
-// denominator is prefix - Σ field_k·β^(w-1-k).
+// denominator returns prefix - Σ field_k·β^(w-1-k) for a message of w fields.
 func (g *lookupGraph) denominator(c *lookup.Column, tp *air.Tuple) extExpr {
 	d := g.prefix[c.Bus]
 	for k, id := range tp.Fields {
@@ -53,8 +56,9 @@ func (g *lookupGraph) denominator(c *lookup.Column, tp *air.Tuple) extExpr {
 	return d
 }
 
-// activeBranch is 1 + Σ flag·(denominator - 1) and Σ flag·count over the branches of an exclusive
-// column: of the branch whose flag is set, if there is one.
+// activeBranch returns the denominator 1 + Σ flag·(denominator - 1) and the count Σ flag·count of an exclusive column,
+// in which at most one message of a row has its flag set. They are those of the flagged message, or 1 and 0 if there is
+// no such message.
 func (g *lookupGraph) activeBranch(c *lookup.Column) (denominator extExpr, count air.Expr) {
 	denominator, count = g.one(), g.b.Const(0)
 	for i := range c.Tuples {
@@ -66,7 +70,8 @@ func (g *lookupGraph) activeBranch(c *lookup.Column) (denominator extExpr, count
 	return denominator, count
 }
 
-// constraintSides are the two sides of a column's constraint U·f = V.
+// constraintSides returns U and V of the constraint U·f = V on a fraction column f. For example, f = c₁/d₁ + c₂/d₂
+// gives U = d₁·d₂ and V = c₁·d₂ + c₂·d₁.
 func (g *lookupGraph) constraintSides(c *lookup.Column) (u, v extExpr) {
 	if c.Exclusive {
 		u, count := g.activeBranch(c)
@@ -82,8 +87,13 @@ func (g *lookupGraph) constraintSides(c *lookup.Column) (u, v extExpr) {
 	return u, v
 }
 
-// assertColumns asserts the lookup constraints, in the verifier's order, on the
-// permutation columns, which begin at main column at: D constraints for each of its.
+// assertColumns asserts the lookup constraints in the verifier's order, each as D constraints over the base field. The
+// permutation columns begin at the main column at. With s for the running sum, the constraints are:
+//
+//	every row     U·f = V, for each fraction column f
+//	first row     s = 0
+//	transition    next s = s + Σ f
+//	last row      terminal = s + Σ f
 func (g *lookupGraph) assertColumns(at int) {
 	perm := func(k int) extExpr { return g.fromLeaves(at+k*g.x.D, g.b.Main) }
 	sum := perm(0)

@@ -69,7 +69,7 @@ func (k masker) maskTrace(dst, trace matrix.Matrix, kind system.RoundKind, mat i
 // then becomes q + Z·t for a random t of degree below N. The t of the last chunk is the negated sum
 // of the others. The masks then cancel in the quotient, because all chunks have the same Lagrange
 // constant. dst[c] receives the values on the coset of 2N points through s, in bit-reversed order.
-// If the chunks are coefficients, so is dst.
+// If the chunks are coefficients (see even.go), so is dst.
 func (k masker) maskQuotient(dst, chunks []matrix.Matrix, first int) {
 	f, mats := k.Sys.Ext.Base, k.Round(system.Quotient).Mats[first:]
 	n, width, log := chunks[0].Height(), dst[0].Width, ntt.Log(chunks[0].Height())
@@ -125,7 +125,8 @@ func (k masker) appendColumns(dst, chunk matrix.Matrix, mat int) {
 	})
 }
 
-// eachChunkMask calls use for pieces of the mask t of each of a table's chunks. A mask has so many elements.
+// eachChunkMask calls use for pieces of the mask t of each of a table's chunks. elements is the length of one mask, and
+// at is the offset of the piece.
 func (k masker) eachChunkMask(first, chunks, elements int, use func(chunk, at int, t []field.Elem)) {
 	const piece = mask.BlockElements
 	scratch := scratchPool[[]field.Elem]{newValue: func() []field.Elem { return make([]field.Elem, 2*min(piece, elements)) }}
@@ -146,9 +147,9 @@ func (k masker) eachChunkMask(first, chunks, elements int, use func(chunk, at in
 	})
 }
 
-// maskedMatrices returns the masked matrices of a commitment, and makes them at the first call. They replace
-// their source, and for a participant that is alone they have room for their extension.
-// The matrices that an accelerator makes stay empty, because the participant may not have their source.
+// maskedMatrices returns the masked matrices of a commitment, and computes them at the first call. It frees their
+// sources if nothing else needs them. If the participant is alone, the buffers have the capacity for their extension.
+// The matrices that an accelerator computes stay empty, because the participant may not have their source.
 func (p *participant[T]) maskedMatrices(kind system.RoundKind) []matrix.Matrix {
 	if made := p.maskedValues[kind]; made != nil {
 		return made

@@ -9,7 +9,15 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// opening is one shard's rows of one matrix, and the place for their sums.
+// This file evaluates the committed columns at the out-of-domain point ζ, and at the next row's point where needed. A
+// polynomial f of degree below N is determined by its values on a coset s·H of N points (the barycentric formula):
+//
+//	f(z) = Σ w_x·f(x) over x in s·H,   w_x = ((z/s)^N - 1)/N · x/(z - x)
+//
+// Each shard sums over its rows of the coset, and the coordinator adds the partial sums. Under Plan.Even, every shard
+// uses a smaller coset instead, called its sample (even.go).
+
+// opening is one shard's rows of one matrix, which begin at the committed row from.
 type opening struct {
 	mat      *system.Mat
 	rows     matrix.Matrix
@@ -17,8 +25,8 @@ type opening struct {
 	sumIndex int // in the shard's result
 }
 
-// open evaluates, for every matrix that is cut, the part of its polynomials that its rows in each shard contribute.
-// The shards must all fit the slots at once.
+// open returns each shard's partial sums for every sharded matrix. The participant must be able to hold the rows of all
+// these shards at once (see assignSlots).
 func (p *participant[T]) open(s *StepOf[T], shards ...int) []ResultOf[T] {
 	out := make([]ResultOf[T], len(shards))
 	var tasks []func()
@@ -36,8 +44,8 @@ func (p *participant[T]) open(s *StepOf[T], shards ...int) []ResultOf[T] {
 	return out
 }
 
-// openings lists what a shard opens by log height, because the matrices of one height share their weights. It adds
-// an empty sum to the result for each of them.
+// openings groups the rows that a shard opens by log height, because the matrices of one height share their weights. It
+// adds an empty sum to the result for each of them.
 func (p *participant[T]) openings(s *StepOf[T], shard int, out *ResultOf[T]) map[int][]opening {
 	byHeight := map[int][]opening{}
 	for _, r := range p.job.Rounds {
@@ -73,8 +81,9 @@ func (j *Job) Opens(s *StepOf[field.E], m *system.Mat, shard int) (from, to int)
 	return j.openedRows(s.Spread, m, shard)
 }
 
-// openedRows returns the committed rows of a matrix whose sums a shard gives in an Open step: its sample, or those that it has of
-// one coset. Matrices of one height share their weights, so they share the coset.
+// openedRows returns the committed rows of a matrix that a shard sums in an Open step: its sample, or its intersection
+// with one coset. The range is empty if from >= to. The coset is the first, unless spread selects it by the matrix's
+// height. Matrices of one height use the same coset, so that they can share their weights.
 func (j *Job) openedRows(spread bool, m *system.Mat, shard int) (from, to int) {
 	if set, ok := j.matrixSamples(m); ok {
 		return set.Rows(shard)
@@ -109,8 +118,8 @@ func NewOpenerOf[T field.Element](j *Job, each func(n int, body func(from, to in
 	return &OpenerOf[T]{j: j, each: each, zeta: zeta, weights: map[weightsKey][]T{}}
 }
 
-// Sums returns, for each point of a matrix, the parts of its columns' values that rows
-// contributes, its committed rows from, from+1, …; nil if none of them counts.
+// Sums returns the partial sums of some rows of a matrix, by opening point and column. rows begins at the committed row
+// from. Only the rows in the first coset count, and the result is nil if there are no such rows.
 func (o *OpenerOf[T]) Sums(m *system.Mat, rows matrix.Matrix, from int) [][]T {
 	n := min(rows.Height(), 1<<m.LogHeight-from)
 	if n <= 0 {
@@ -151,7 +160,7 @@ func (o *OpenerOf[T]) sums(m *system.Mat, rows matrix.Matrix, from, log int) [][
 	return out
 }
 
-// merge adds up the sums of all workers, in groups that are added up at the same time.
+// merge adds up the sums of all workers, as a tree of fan-in 8 whose groups are added in parallel.
 func (o *OpenerOf[T]) merge(parts []*field.RowSumOf[T]) *field.RowSumOf[T] {
 	const group = 8
 	for step := 1; step < len(parts); step *= group {
@@ -166,12 +175,12 @@ func (o *OpenerOf[T]) merge(parts []*field.RowSumOf[T]) *field.RowSumOf[T] {
 	return parts[0]
 }
 
-// openRowsPerTask rows are the least that a worker takes at a time.
+// openRowsPerTask is the minimum number of rows that a worker takes at a time.
 const openRowsPerTask = 256
 
-// rowWeights returns the weights of committed rows [from, from+n) for the value at z. z is
-// never in the domain: ζ lies outside every trace domain and the cosets of the base field
-// alike, but for a chance of 2^-100, which the verifier would refuse.
+// rowWeights returns the barycentric weights at z of the committed rows [from, from+n), which lie in one coset of 2^log
+// points among 2^logRows rows. z must not be in that coset. The cosets lie in the base field, and a random ζ does so
+// only with negligible probability.
 func (o *OpenerOf[T]) rowWeights(logRows, log, from, n int, z T) []T {
 	x, f := field.Over[T](o.j.Sys.Ext), o.j.Sys.Ext.Base
 	shift := o.j.rowPoint(logRows, from>>log<<log)

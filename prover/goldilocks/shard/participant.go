@@ -16,54 +16,60 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// participant implements ParticipantOf, which documents the exported methods.
+// participant implements ParticipantOf, which documents the exported methods. It computes rows, subtrees and codewords
+// on demand, and caches them. A step's result never depends on the contents of these caches. One goroutine at a time
+// uses a participant; only forms has a lock.
+//
+// A participant is in one of three modes. If alone is set, it extends each matrix once, into one buffer. If frugal is
+// set, it holds one coset of each matrix, and converts that in place into the coset that it needs next. Otherwise, it
+// may be given any shards, and holds their rows in blocks (see buffers) or passes the steps to an accelerator.
 type participant[T field.Element] struct {
 	job        *Job
 	x          field.Arithmetic[T]
 	dev        device.Device
 	challenges system.Challenges[T]
 
-	// Both say that the participant does all shards of all steps. At most one of them is set.
+	// Either flag means that the participant does all shards of all steps. At most one of them is set.
 	alone, frugal bool
 
 	accel             AcceleratedOf[T]            // nil without an accelerator, or after its failure
-	accelShards       []int                       // shards
-	accelKeptQuotient bool                        // the accelerator has kept values of the quotient, which chunks therefore lacks
-	accelCrownNodes   map[treeKey][]merkle.Digest // of the accelerator's subtrees, if the proof hides
+	accelShards       []int                       // the shards for which the accelerator has done a Commit step
+	accelKeptQuotient bool                        // the accelerator has kept some quotient values, so chunks lacks them
+	accelCrownNodes   map[treeKey][]merkle.Digest // the top level of each of the accelerator's subtrees, in a hiding proof
 
 	buffers
 	forms traceForms
 
-	// These lie in the Go heap, and are made again where they are missing.
-	terminals            []*T                    // of the lookup columns, by table
-	keyCrownNodesByShard map[int][]merkle.Digest // by shard
+	// These lie in the Go heap, and are computed when they are first needed.
+	terminals            []*T                    // the total of the lookup fractions, by table; nil until makeLookups
+	keyCrownNodesByShard map[int][]merkle.Digest // the top level of each subtree over the preprocessed columns
 	checksums            map[treeKey][32]byte    // zero unless the proof needs them
-	usedCachedKeyNodes   bool                    // a shard of the key has come from its cache
+	usedCachedKeyNodes   bool                    // keyCrownNodes has returned digests from the key's cache
 	reducedOpenings      map[codewordKey][]T
-	codewords            map[codewordKey][]T // as committed to
-	directlyReducedShard map[int]int         // by log height, the shard whose reduced openings the others' are extended from
-	claimsVerified       map[int]bool        // by log height, whether such an extension has been found right
-	reduceShardCount     int                 // the number of shards of the latest step that reduces
+	codewords            map[codewordKey][]T // the FRI codewords, as they are committed to
+	directlyReducedShard map[int]int         // by log height, the shard from which extendReduced extends
+	claimsVerified       map[int]bool        // by log height, whether that extension has passed its check
+	reduceShardCount     int                 // the number of shards requested in the latest Reduce step
 	prunedByShard        map[int]prunedRows  // by shard, during a Query step
 
-	arities         []int              // of the job, unless tasks say otherwise
-	taskSeenByShard map[int]*SeenOf[T] // by shard, what tasks have said
-	taskTreeIDs     map[TreeID]TreeID  // what tasks have called the trees of folding
-	runCounts       map[Kind]int       // tasks run, for reports
+	arities         []int              // Job.Arities, unless deprecated tasks (TaskOf) override them
+	taskSeenByShard map[int]*SeenOf[T] // the claims and challenges that deprecated tasks have supplied
+	taskTreeIDs     map[TreeID]TreeID  // maps a deprecated task's ID of a folding tree to the internal ID
+	runCounts       map[Kind]int       // the number of shards run, by kind of step
 	work            Work
 }
 
 // Part says how much of a job a participant does.
 type Part struct {
-	// Alone is set where every shard is this participant's: it extends each matrix once,
-	// whole, and keeps nothing to make rows again from.
+	// Alone means that the participant does every shard. It extends each matrix once, as a whole.
 	Alone bool
-	// Consume lets it extend a trace where it lies, if its buffer has room, and give the
-	// buffers of the traces back (matrix.Put) at their last use. A frugal participant then serves
-	// only one proof, because it also frees the other commitments when their queries are answered.
+	// Consume lets the participant extend a trace in place if its buffer has the capacity, and free the buffers of the
+	// traces (matrix.Put) after their last use. A frugal participant then serves only one proof, because it also frees
+	// the other commitments when their queries are answered.
 	Consume bool
-	// Frugal has one that is alone hold a single shard of every extension, and turn that into
-	// the next. It counts only where there are as many shards as the blow-up.
+	// Frugal makes a participant that is Alone hold a single shard of every extension, and convert it in place into the
+	// next shard. That requires the number of shards to equal the blow-up. If the participant is not Alone, Frugal with
+	// a limit on Blocks only reserves memory for the queries.
 	Frugal bool
 	// Blocks, unless it is 0, limits the rows that a participant holds if it is not alone. The unit is a shard, or a
 	// coset of the traces' height if that is larger. The participant computes the rows of further shards again in every step.
@@ -142,14 +148,14 @@ func (p *participant[T]) Expect(shards []int) {
 		case len(shards) == 0 || !p.canExtend(r.Kind):
 		case p.accel != nil:
 			p.extendOnAccelerator(r.Kind)
-		case r.Kind == system.Main || !p.sharesSlot(): // A shared slot would be converted in vain.
+		case r.Kind == system.Main || !p.sharesSlot(): // A shared slot would be overwritten before its use.
 			p.extendShards(r.Kind, shards...)
 		}
 	}
 }
 
-// canExtend reports whether a commitment can be extended by now. The random polynomials could be extended at any
-// time, but they wait for the quotient, so that they never exist beside the traces.
+// canExtend reports whether a commitment has its inputs yet, so that it can be extended. The random polynomials could
+// be extended at any time, but they wait for the quotient, so that they never exist beside the traces.
 func (p *participant[T]) canExtend(k system.RoundKind) bool {
 	switch k {
 	case system.Main, system.Preprocessed:
@@ -167,14 +173,17 @@ func (p *participant[T]) SetChallenges(c *system.Challenges[T]) error {
 	if c.Lookups == nil || p.terminals != nil {
 		return nil
 	}
-	if err := p.makeLookups(); p.fallBackToCPU(err) {
+	err := p.makeLookups()
+	retryOnCPU := p.fallBackToCPU(err)
+	if retryOnCPU {
 		return p.SetChallenges(c)
-	} else if err != nil {
+	}
+	if err != nil {
 		p.dropLookups()
 		return err
 	}
 	if p.alone {
-		p.extendAll(system.Main) // by now committed to, but for a step out of order
+		p.extendAll(system.Main) // This does nothing unless the steps have come out of order.
 		p.dropExtendedTraces()
 	} else if p.ownsTraces && p.accel == nil {
 		p.dropExtendedTraces()
@@ -187,7 +196,7 @@ func (p *participant[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) 
 	if err := p.checkShards(s, shards); err != nil {
 		return nil, err
 	}
-	p.Start(s, shards...) // before the terminals are waited for
+	p.Start(s, shards...) // The accelerator starts first, because SetChallenges may wait for it.
 	if err := p.SetChallenges(&s.Seen.Challenges); err != nil {
 		return nil, err
 	}
@@ -202,7 +211,8 @@ func (p *participant[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) 
 	}
 	order := p.orderHeldBlockFirst(p.sharedSlotBlockFor(s), shards)
 	if !p.runsOnAccelerator(s) && len(shards) > 0 {
-		if results := p.doBatch(s, shards, order[0]); results != nil {
+		results := p.doBatch(s, shards, order[0])
+		if results != nil {
 			p.runCounts[s.Kind] += len(shards)
 			return results, nil
 		}
@@ -214,28 +224,40 @@ func (p *participant[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) 
 			p.reportProgress(k, k+1, len(shards))
 		}
 		var err error
-		if out[i], err = p.doShard(s, shards[i]); p.runsOnAccelerator(s) && p.fallBackToCPU(err) {
-			return p.Do(s, shards...)
-		} else if err != nil {
+		out[i], err = p.doShard(s, shards[i])
+		if p.runsOnAccelerator(s) {
+			retryOnCPU := p.fallBackToCPU(err)
+			if retryOnCPU {
+				return p.Do(s, shards...)
+			}
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
 	return out, nil
 }
 
-// doBatch does the part of a step that is faster for all shards at once, beginning at the given place in their list.
-// It returns the results if that is the whole step.
+// doBatch does the part of a step that is faster for all shards at once, beginning with shards[first]. It returns the
+// results if that completes the step, and nil if doShard must still run for each shard.
 func (p *participant[T]) doBatch(s *StepOf[T], shards []int, first int) []ResultOf[T] {
 	switch {
 	case s.Kind == Evaluate:
 		return p.evaluate(shards)
-	case s.Kind == Open && p.assignSlots(shards):
-		return p.open(s, shards...)
+	case s.Kind == Open:
+		allFit := p.assignSlots(shards)
+		if allFit {
+			return p.open(s, shards...)
+		}
 	case s.Kind == Query:
 		p.prunedByShard = p.computePrunedRows(s, shards)
 	case s.Kind == Commit && !s.Tree.Folding: // The blocks share an interpolation.
 		p.extendShards(s.Tree.Round, slices.Concat(shards[first:], shards[:first])...)
-		if s.Tree != keyTree && p.assignSlots(shards) {
+		if s.Tree == keyTree {
+			return nil
+		}
+		allFit := p.assignSlots(shards)
+		if allFit {
 			p.buildSubtrees(&s.Seen, s.Tree, shards)
 		}
 	case s.Kind == CommitFold && s.Tree.Folding:
@@ -246,7 +268,7 @@ func (p *participant[T]) doBatch(s *StepOf[T], shards []int, first int) []Result
 	return nil
 }
 
-// checkShards refuses a step or a shard that is none of the job.
+// checkShards returns ErrStep if the step or a shard is invalid for the job.
 func (p *participant[T]) checkShards(s *StepOf[T], shards []int) error {
 	if err := checkStep(p.job, s); err != nil {
 		return err
@@ -257,6 +279,7 @@ func (p *participant[T]) checkShards(s *StepOf[T], shards []int) error {
 	return nil
 }
 
+// doShard runs a step for one shard. Reduce and Fold only fill the participant's caches, and have an empty result.
 func (p *participant[T]) doShard(s *StepOf[T], shard int) (r ResultOf[T], err error) {
 	j, seen := p.job, &s.Seen
 	p.runCounts[s.Kind]++
@@ -279,7 +302,8 @@ func (p *participant[T]) doShard(s *StepOf[T], shard int) (r ResultOf[T], err er
 	case Gather:
 		r = p.gather(seen, shard)
 	case Query:
-		if err = p.checkAcceleratorSubtree(s, shard); err == nil {
+		err = p.checkAcceleratorSubtree(s, shard)
+		if err == nil {
 			r = p.query(s, shard)
 		}
 	case Grind:
@@ -298,7 +322,7 @@ func (p *participant[T]) Release() {
 	p.releaseExcept(nil)
 }
 
-// releaseExcept gives all buffers back, except those that begin at the given elements.
+// releaseExcept frees all buffers, except those whose first element's address is in kept.
 func (p *participant[T]) releaseExcept(kept map[*field.Elem]bool) {
 	if p.accel != nil {
 		p.accel.Release()

@@ -10,7 +10,8 @@ import (
 	"rpp-node/prover/internal/hidden"
 )
 
-// ParticipantOf is one device's part in one job.
+// ParticipantOf computes the steps of one job on one device, for the shards (ranges of committed rows) that it is
+// given. It caches rows and Merkle subtrees between steps. It is not safe for concurrent use.
 type ParticipantOf[T field.Element] struct {
 	job  *Job
 	impl participantMethods[T]
@@ -60,54 +61,53 @@ func participantFor(stride int, j *Job, traces []matrix.Matrix, dev device.Devic
 	return newParticipant[field.E](j, traces, dev, part)
 }
 
-// Ran is how many tasks of each kind have run here.
+// Ran returns the number of shards that the participant has run, by kind of step.
 func (p *ParticipantOf[T]) Ran() map[Kind]int { return p.impl.Ran() }
 
-// Made is the work so far of a participant that is not alone.
+// Made returns the work done so far. It is meaningful only if the participant is not Part.Alone.
 func (p *ParticipantOf[T]) Made() Work { return p.impl.Made() }
 
-// Holds lists the shards whose rows of the traces it has hashed.
+// Holds lists the shards whose trace rows the participant has hashed.
 func (p *ParticipantOf[T]) Holds() (shards []int) { return p.impl.Holds() }
 
-// Expect extends the traces for shards that steps will ask for one by one: together, they share
-// an interpolation. It also extends the later commitments whose values an earlier step has determined.
+// Expect extends the traces in advance for shards that steps will request one by one, so that the shards share one
+// interpolation. It also extends the later commitments whose values an earlier step has determined.
 func (p *ParticipantOf[T]) Expect(shards []int) { p.impl.Expect(shards) }
 
-// SetChallenges takes the challenges so far, which Do does by itself. The lookup columns are made
-// as soon as theirs are known.
+// SetChallenges records the challenges drawn so far, and computes the lookup columns as soon as the lookup challenges
+// are known. Do calls it implicitly.
 func (p *ParticipantOf[T]) SetChallenges(c *system.Challenges[T]) error {
 	return p.impl.SetChallenges(c)
 }
 
 // Do returns the results of a step for some shards. They depend on the job, the step and the shard
-// alone: not on what this participant has done before. The caller does not change their Values.
+// only, and not on earlier calls. The caller must not modify their Values.
 func (p *ParticipantOf[T]) Do(s *StepOf[T], shards ...int) ([]ResultOf[T], error) {
 	return p.impl.Do(s, shards...)
 }
 
-// Release gives all buffers back. The participant must not be used again.
+// Release frees all buffers. The participant must not be used again.
 func (p *ParticipantOf[T]) Release() { p.impl.Release() }
 
 // Start lets an accelerator begin a step for which Do will be called, with the same pointer and shards. It
 // does nothing without an accelerator, or for a step that Do refuses.
 func (p *ParticipantOf[T]) Start(s *StepOf[T], shards ...int) { p.impl.Start(s, shards...) }
 
-// Split makes all chunks for Seen, from results that have the values of every table. They stay the
-// participant's; one that is alone extends them where they lie.
+// Split divides the quotients into the chunks for Seen.Chunks. The results must have the values of every table. The
+// participant keeps the ownership of the chunks, and extends them in place if it is Part.Alone.
 func (p *ParticipantOf[T]) Split(results []ResultOf[T]) []matrix.Matrix { return p.impl.Split(results) }
 
-// Terminals are the totals of the lookup columns, one for each table, nil where a table
-// has none.
+// Terminals returns the total of each table's lookup fractions, or nil for a table without lookups.
 func (p *ParticipantOf[T]) Terminals() []*T { return p.impl.Terminals() }
 
-// Quotient evaluates the folded constraints of a table over the vanishing polynomial, on
+// Quotient evaluates the folded constraints of a table divided by the vanishing polynomial, on
 // committed rows [from, to).
 func (p *ParticipantOf[T]) Quotient(table, from, to int) []T { return p.impl.Quotient(table, from, to) }
 
-// NewReducer prepares a reduction. The conductor has one for what is not cut.
+// NewReducer prepares a DEEP reduction. The coordinator uses it for the matrices that are not sharded.
 func (p *ParticipantOf[T]) NewReducer(c *ClaimsOf[T]) *ReducerOf[T] { return p.impl.NewReducer(c) }
 
-// Whole returns a matrix that is not cut, all rows.
+// Whole returns all committed rows of a matrix that is not sharded.
 func (p *ParticipantOf[T]) Whole(k system.RoundKind, mat int) matrix.Matrix {
 	return p.impl.Whole(k, mat)
 }

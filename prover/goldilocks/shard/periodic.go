@@ -26,7 +26,8 @@ func (j *Job) PeriodicMatrix(table int) matrix.Matrix {
 
 // periodicRows are the periodic columns of a table on its quotient domain. With N rows and a
 // longest period P, the columns are polynomials in X^(N/P). That power is the same on N/P
-// consecutive committed rows, so only one period is extended.
+// consecutive committed rows, so only one period is extended. For example, with N = 8 and P = 2, committed rows 0 to 3
+// use row 0 of the matrix, and rows 4 to 7 use row 1.
 type periodicRows struct {
 	matrix.Matrix
 	logRepeats int // log of N/P

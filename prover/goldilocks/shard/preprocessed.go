@@ -13,14 +13,15 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// Preprocessed is the proving key's part: the preprocessed columns of every table that
-// has some, their extension and the tree over it.
+// Preprocessed is the part of a proving key that covers the preprocessed columns: their low-degree extension (LDE) and
+// its Merkle tree. An ordinary key stores both in full. To save memory, a compact key stores only a part (see Open),
+// and a divided key leaves both to the shards (see package divided).
 type Preprocessed struct {
 	LDE  []matrix.Matrix // by matrix of the commitment; whole, bit-reversed
 	Tree *tree.Tree
-	// Open is nil unless the key is compact. A matrix that is cut may then end after the quotient domain,
-	// Tree has only the top levels, and the participant must be alone, with one shard or in frugal mode. Open returns
-	// the rows at the given leaves, by leaf and matrix, and the digests of nodes on their authentication paths.
+	// Open is nil unless the key is compact. A sharded matrix may then end after the quotient domain,
+	// Tree has only the top levels, and the participant must be Part.Alone, with one shard or with Part.Frugal. Open
+	// returns the rows at the given leaves, by leaf and matrix, and the digests of nodes on their authentication paths.
 	Open func(dev device.Device, leaves []int, nodes []tree.Node) (map[int][][]field.Elem, []merkle.Digest)
 
 	// Package divided finds the cache of a divided key here. The other fields of such a key are empty.
@@ -28,8 +29,8 @@ type Preprocessed struct {
 	hiddenValue
 }
 
-// Preprocess extends the preprocessed columns of s and builds the tree over them; nil if
-// there are none. Its top is the commitment that belongs to the circuit.
+// Preprocess extends the preprocessed columns of s and builds the tree over them. It returns nil if there are no such
+// columns. The tree's top is the circuit's preprocessed commitment.
 func Preprocess(s *system.System, dev device.Device) *Preprocessed {
 	if dev == nil {
 		dev = new(device.CPU)

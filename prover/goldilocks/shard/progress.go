@@ -2,8 +2,8 @@
 
 package shard
 
-// reportProgress is called when some shards of a request begin, after those that are done. It informs Job.Progress if the
-// request is a whole step.
+// reportProgress calls Job.Progress if the request covers all shards of the job. Of the requested shards, done are
+// finished, and begun are finished or about to start.
 func (p *participant[T]) reportProgress(done, begun, requested int) {
 	if report := p.job.Progress; report != nil && requested == p.job.Shards() {
 		report(float64(done)/float64(requested), float64(begun)/float64(requested))

@@ -15,12 +15,17 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// The queries read a few rows of every block. For the blocks that are not in their shared slot, a pruned NTT computes
-// just these rows. It takes only memory that the proof has used before, so the peak does not rise.
+// A participant with limited memory holds only some blocks (ranges of committed rows) of each matrix: several blocks
+// take turns in one buffer, the shared slot (see buffers). The queries read a few rows of every block, and loading each
+// block in turn would take a full NTT. A pruned NTT instead computes only the queried rows of the absent blocks. It
+// takes only memory that the proof has used before, so the peak does not rise.
+//
+// computePrunedRows plans and runs these NTTs once for a Query step. overlayPrunedRows then swaps a shard's rows into
+// the slot while the shard's queries are answered.
 
 // prunedRows are some rows of one shard, by matrix.
 type prunedRows struct {
-	slotRows   []matrix.Matrix // of the shard in its slot
+	slotRows   []matrix.Matrix // the shard's part of the slot's buffer
 	rowIndices [][]int         // the numbers of the rows in the whole extension
 	values     []matrix.Matrix
 }
@@ -30,21 +35,22 @@ type prunedMatrix struct {
 	*system.Mat
 	index             int
 	rows              []int
-	missingBlockCount int // that are not held
+	missingBlockCount int // the number of requested blocks that are not held
 	workers           int
 }
 
 // Discard frees the rows and subtrees of a commitment whose queries have been answered, if the participant is frugal
 // and consumes its witness. The traces stay, because they may still be recovered. Package stark calls it.
 func (p *participant[T]) Discard(k system.RoundKind) {
-	if p.frugal && p.ownsTraces && k != system.Main && k != system.Preprocessed {
+	discardable := k != system.Main && k != system.Preprocessed
+	if p.frugal && p.ownsTraces && discardable {
 		p.discard(k)
 		memory.Shed()
 	}
 }
 
-// reserveForQueries replaces Discard for a frugal coordinator, whose steps may come again. Package footprint
-// counts this memory.
+// reserveForQueries allows the pruned NTTs an eighth of one block of each matrix. It replaces Discard for a frugal
+// coordinator with helpers, whose steps may be repeated. Package footprint counts this memory.
 func (p *participant[T]) reserveForQueries() {
 	for _, r := range p.job.Rounds {
 		for _, mat := range p.job.shardedMatrices(r.Kind) {
@@ -66,7 +72,8 @@ func (p *participant[T]) planPruning(s *StepOf[T], shards []int) (plan []prunedM
 		m := &j.Round(k).Mats[mat]
 		absent := map[int]bool{}
 		for _, shard := range shards {
-			if p.missingBlocks(k, mat, []int{shard}) != nil {
+			missing := p.missingBlocks(k, mat, []int{shard})
+			if missing != nil {
 				absent[j.blockOf(shard)] = true
 			}
 		}
@@ -76,14 +83,15 @@ func (p *participant[T]) planPruning(s *StepOf[T], shards []int) (plan []prunedM
 	return plan
 }
 
-// computePrunedRows computes the rows that a Query step reads in blocks that are not held, and returns them by shard. The result
-// is nil for other steps, and if it is better to hold each block in turn.
+// computePrunedRows computes the rows that a Query step reads in blocks that are not held, and returns them by shard.
+// The result is nil for other steps, and if it is better to hold each block in turn.
 func (p *participant[T]) computePrunedRows(s *StepOf[T], shards []int) map[int]prunedRows {
 	if s.Kind != Query || s.Tree.Folding || !p.sharesSlot() {
 		return nil
 	}
 	plan := p.planPruning(s, shards)
-	if !p.assignWorkers(plan) || !prunedIsFaster(plan, p.dev.Workers()) {
+	fitsMemory := p.assignWorkers(plan)
+	if !fitsMemory || !prunedIsFaster(plan, p.dev.Workers()) {
 		return nil
 	}
 	j, k, f := p.job, s.Tree.Round, p.job.Sys.Ext.Base
@@ -173,8 +181,8 @@ func prunedIsFaster(plan []prunedMatrix, workers int) bool {
 	return pruned < holding
 }
 
-// overlayPrunedRows puts picked rows in the places that they would have if their shard were held, where the shard's subtree finds
-// them. The returned function restores the shard that is held. No trace is recovered in between.
+// overlayPrunedRows swaps the pruned rows into the positions that they would have if their shard were held, where the
+// shard's subtree finds them. The returned function restores the shard that is held. No trace is recovered in between.
 func (p *participant[T]) overlayPrunedRows(pruned prunedRows) (restore func()) {
 	swap := func() {
 		for mat, slotRows := range pruned.slotRows {

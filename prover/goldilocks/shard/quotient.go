@@ -11,7 +11,12 @@ import (
 	"slices"
 )
 
-// evaluate computes the shards' values of the quotient of each table that is cut.
+// This file evaluates a table's quotient Σ α^(n-1-k)·C_k(x)/Z(x), for its n constraints C_k and the vanishing
+// polynomial Z of the trace domain. The shards are processed one block at a time, where a block is the range of rows
+// that the participant stores as a unit (see buffers). A quotientEvaluator collects the rows of one table, and its
+// quotientWorkers run the compiled constraints on packets, which are small batches of rows.
+
+// evaluate computes the shards' values of the quotient of each table for which Job.EvaluatedByShards holds.
 func (p *participant[T]) evaluate(shards []int) []ResultOf[T] {
 	j := p.job
 	out := make([]ResultOf[T], len(shards))
@@ -20,6 +25,7 @@ func (p *participant[T]) evaluate(shards []int) []ResultOf[T] {
 	for k, i := range order {
 		out[i].Values = map[int][]T{}
 		block = append(block, shardValues[T]{shards[i], out[i].Values})
+		// Collect adjacent shards of one block, and evaluate them before another block can replace its rows.
 		if k+1 < len(order) && j.blockOf(shards[order[k+1]]) == j.blockOf(shards[i]) {
 			continue
 		}
@@ -103,13 +109,13 @@ func (q *quotientEvaluator[T]) evaluate(from, to int) []T {
 	return out
 }
 
-// quotientEvaluator is what the workers of one table share.
+// quotientEvaluator holds the inputs that the workers of one table share.
 type quotientEvaluator[T field.Element] struct {
 	p        *participant[T]
 	domain   *quotientDomain
 	prog     *packet.Program
-	publics  []field.Elem // public values and what stands for the challenges
-	coefs    [][]field.Elem
+	publics  []field.Elem   // the table's public values, then the lookup challenges and the terminal
+	coefs    [][]field.Elem // Evaluation.Coefficients
 	main     *rowSource[T]
 	perm     *rowSource[T]
 	prep     *rowSource[T]
@@ -132,7 +138,7 @@ func (p *participant[T]) newQuotientEvaluator(table int, rows rowRange) *quotien
 	return q
 }
 
-// close gives back the rows that were made only for this quotient.
+// close frees the rows that were made only for this quotient.
 func (q *quotientEvaluator[T]) close() {
 	for _, s := range q.sources() {
 		s.extraRows.Put()
@@ -190,12 +196,12 @@ type quotientWorker[T field.Element] struct {
 	*quotientEvaluator[T]
 	machine    *packet.Machine
 	packetRows int // rows of a packet
-	// Selectors of some rows, of which a packet takes its own.
+	// The selectors are computed for a batch of rows at a time, and each packet copies its part.
 	selectors                       [3][]field.Elem // from air.OpFirst on; nil if the program does not read it
-	selectorStart, selectorRowCount int             // of these rows; first is below 0 before there are any
+	selectorStart, selectorRowCount int             // the batch's first row (-1 before the first batch) and its length
 }
 
-// selectorRowsPerBatch rows share an inversion: enough for it to cost nothing.
+// selectorRowsPerBatch is the number of rows that share one batch inversion, which makes its cost negligible.
 const selectorRowsPerBatch = 512
 
 // selectorOps are the selectors, in the order of their numbers.
@@ -216,8 +222,8 @@ func (q *quotientEvaluator[T]) newWorker() *quotientWorker[T] {
 	return w
 }
 
-// evaluatePacket computes the quotient on committed rows [from, from+len(out)): an aligned power
-// of two of them, in one chunk and one shard.
+// evaluatePacket computes the quotient on committed rows [from, from+len(out)). The range must be an aligned power of
+// two, within one coset of the trace domain and one shard.
 func (w *quotientWorker[T]) evaluatePacket(from int, out []T) {
 	for m, s := range w.sources() {
 		s.fill(w.machine.Rows(m, 0), from, len(out))

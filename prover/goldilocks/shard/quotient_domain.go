@@ -7,13 +7,19 @@ import (
 	"rpp-node/prover/goldilocks/field"
 )
 
-// quotientDomain is the coset of a table's committed rows. Row r is the point g·w^rev(r),
-// w of order B·N; the first N of them are one coset of the trace domain, the next N
-// another, and the vanishing polynomial is constant on each. If the quotient has more chunks than
-// the blow-up, B is the number of chunks, and the committed rows are the first of the domain.
+// quotientDomain is the coset on which a table of N rows is evaluated. Row r is the point g·w^rev(r), where w has order
+// B·N and B is the blow-up. Each run of N rows is a coset of the trace domain, on which the vanishing polynomial Z =
+// X^N - 1 is constant. If the quotient has more chunks than the blow-up, B is the number of chunks, and the committed
+// rows are the first rows of the domain.
+//
+// The next trace row is at the point times w^B. For N = 4 and B = 2:
+//
+//	row r      0 1 2 3 | 4 5 6 7
+//	rev(r)     0 4 2 6 | 1 5 3 7
+//	next(r)    2 3 1 0 | 6 7 5 4
 type quotientDomain struct {
 	f        *field.Field
-	log      int // of the committed height
+	log      int // of the number of rows, B·N
 	logTrace int
 	last     field.Elem   // the last point of the trace domain
 	roots    []field.Elem // roots[k] is w^(2^k)
@@ -55,12 +61,13 @@ func (d *quotientDomain) vanishing(chunk int) field.Elem {
 
 func (d *quotientDomain) vanishingInv(chunk int) field.Elem { return d.f.Inv(d.vanishing(chunk)) }
 
-// selector sets out to a selector's values on rows from, from+1, …: an aligned power of
-// two of them, in one chunk.
+// selector sets out to a selector's values on the rows from, from+1, …. len(out) must be a power of two that divides
+// from, and at most N. The selectors are Z(x)/(x - 1) for the first row, Z(x)/(x - last) for the last row, and x - last
+// for transitions.
 func (d *quotientDomain) selector(out []field.Elem, o air.Op, from int) {
 	f := d.f
-	// Row from + i is the point of from times that of i over g, by halves: rows with bit k
-	// set are w^(2^(log-1-k)) times those without.
+	// Compute the points x by doubling the filled range: setting bit k of a row multiplies its point by
+	// w^(2^(log-1-k)).
 	out[0] = d.point(from)
 	for k := 0; 1<<k < len(out); k++ {
 		f.ScaleVec(out[1<<k:2<<k], out[:1<<k], d.roots[d.log-1-k])

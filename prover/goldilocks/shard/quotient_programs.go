@@ -9,9 +9,9 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// Programs are a system's tables, compiled: its constraints with those of its lookups, and
-// the lookups' fractions. Each is made on first use and kept; they are part of the proving
-// key. Safe for concurrent use.
+// Programs holds the compiled programs of a system's tables. A table has one program for its constraints, including
+// those of its lookups, and another for the lookups' fractions. Each is compiled at its first use and then kept with
+// the proving key. Programs is safe for concurrent use.
 type Programs struct {
 	quotient, fractions []func() *packet.Program // by table; no fractions without lookups
 }
@@ -28,8 +28,8 @@ func NewPrograms(s *system.System) *Programs {
 	return p
 }
 
-// Compile makes all programs now, so that the first proof need not: to compile a large
-// table takes as long as to prove a small one.
+// Compile compiles all programs in advance, so that the first proof does not wait for them. Compiling a large table
+// takes as long as proving a small table.
 func (p *Programs) Compile() {
 	for i := range p.quotient {
 		p.quotient[i]().Prepare()

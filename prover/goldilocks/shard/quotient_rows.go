@@ -11,15 +11,17 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// rowSource gives the rows of one commitment for one table.
+// rowSource supplies the quotient's workers with the extended rows of one table in one commitment. prefetch may compute
+// rows, so it must be called before the workers start. fill and fillNext only read, and may run concurrently.
 type rowSource[T field.Element] struct {
 	p            *participant[T]
 	kind         system.RoundKind
 	mat          int
 	sharded      bool
-	logShardRows int // log of a shard's rows
-	byShard      map[int]matrix.Matrix
-	// extraRows holds rows of the quotient domain from the row first on, if some of them are not committed rows.
+	logShardRows int                   // log of a shard's rows
+	byShard      map[int]matrix.Matrix // the prefetched rows; the only key is allRows unless sharded is set
+	// extraRows holds rows of the quotient domain from extraRowsStart on. It is used only if the requested rows go
+	// beyond the committed rows, which happens if the quotient has more chunks than the blow-up.
 	extraRows      matrix.Matrix
 	extraRowsStart int
 }
@@ -49,6 +51,7 @@ func (p *participant[T]) newRowSource(k system.RoundKind, table int, rows rowRan
 // extendExtraRows extends the matrix to the smallest coset that holds the given rows of the quotient domain.
 func (s *rowSource[T]) extendExtraRows(m *system.Mat, rows rowRange) {
 	j := s.p.job
+	// The highest bit in which the first and the last row differ gives the smallest aligned range that holds both.
 	log := max(m.LogHeight, bits.Len(uint(rows.from^(rows.to-1))))
 	s.extraRowsStart, s.extraRows = rows.from>>log<<log, matrix.Get(1<<log, m.Width)
 	e := s.p.extensionSource(s.kind, s.mat, 0)
@@ -66,7 +69,7 @@ func (s *rowSource[T]) prefetch(row int) {
 	}
 }
 
-// locate returns a row's shard and place there.
+// locate returns a row's shard and its index within that shard.
 func (s *rowSource[T]) locate(row int) (shard, at int) {
 	if !s.sharded {
 		return allRows, row - s.extraRowsStart
@@ -86,8 +89,8 @@ func (s *rowSource[T]) fill(rows [][]field.Elem, from, n int) {
 	}
 }
 
-// fillNext sets rows to the successors of n committed rows of one shard, which are in one
-// shard as well.
+// fillNext sets rows to the successors (the next trace rows) of n committed rows of one shard. The successors also lie
+// in a single shard.
 func (s *rowSource[T]) fillNext(rows [][]field.Elem, d *quotientDomain, from, n int) {
 	shard, _ := s.locate(d.next(from))
 	part := s.byShard[shard]

@@ -16,9 +16,11 @@ import (
 )
 
 // A participant that consumes its traces has each of them in one form at a time: as the trace itself, as its masked copy,
-// or as one coset of its extension. Each form determines the trace, so nobody else needs to keep a copy.
+// or as one coset of its extension. Each form determines the trace, so the caller need not keep a copy for a retry.
+// This file recovers the traces from these forms. H is the subgroup on which the trace, or its masked copy, has its
+// values.
 
-// traceForm holds the values of a trace's polynomials on the coset from·H.
+// traceForm holds the values of a trace's polynomials on the coset shift·H.
 type traceForm struct {
 	values matrix.Matrix
 	order  ntt.Order // Natural only for the trace and for its masked copy
@@ -33,7 +35,8 @@ type traceForms struct {
 	byTable []traceForm // nil once the participant is released
 }
 
-// lockTraceForms must precede a change of a commitment's buffers, and the returned function must follow it.
+// lockTraceForms locks p.forms.mu, and must precede a change of a commitment's buffers. The returned function records
+// the new forms if the commitment is that of the traces, and unlocks.
 func (p *participant[T]) lockTraceForms(k system.RoundKind) (done func()) {
 	p.forms.mu.Lock()
 	return func() {
@@ -91,8 +94,8 @@ func unreverseRows(each tree.For, m matrix.Matrix) {
 }
 
 // TraceColumns returns some adjacent columns of a table's trace, even if the participant has consumed that trace. The
-// trace must not be deferred. The caller puts the columns back. Unlike the other methods, TraceColumns may be called from
-// any goroutine at any time, and reports false if the participant has been released.
+// trace must not be deferred. The caller frees the columns with Put. Unlike the other methods, TraceColumns may be
+// called from any goroutine at any time, and reports false if the participant has been released.
 func (p *participant[T]) TraceColumns(table, first, width int) (columns matrix.Matrix, ok bool) {
 	p.forms.mu.Lock()
 	defer p.forms.mu.Unlock()

@@ -15,6 +15,18 @@ import (
 	"rpp-node/prover/memory"
 )
 
+// This file computes the reduced openings (the DEEP quotients), which are the inputs of FRI. There is one codeword for
+// each matrix height. Its value at the point x of a committed row is
+//
+//	Σ α^k·(f_k(z_k) - f_k(x))/(z_k - x)
+//
+// where k counts the columns f of all matrices of that height, once for each point z at which they are opened. For
+// example, if a matrix of 3 columns is opened at ζ and at the next row's point, and a matrix of 2 columns at ζ only,
+// the three openings start at α^0, α^3 and α^6. The claims are the opened values f(z).
+//
+// A row's value depends only on that row, so each shard can be reduced directly. For wide tables, it is cheaper to
+// reduce one coset and to extend the result by an NTT (extendReduced).
+
 // NewClaimsOf prepares the opened values for the reduction: values[r][m][k] are those of
 // opening k of matrix m of commitment r. Powers of α are counted for each height.
 func NewClaimsOf[T field.Element](j *Job, alpha T, values [][][][]T) *ClaimsOf[T] {
@@ -55,7 +67,7 @@ func (p *participant[T]) reduce(seen *SeenOf[T], logHeight, shard int) []T {
 	first, codeword := shard-shard%count, make([]T, count*size)
 	extended := p.extendReduced(codeword, seen, logHeight, first)
 	for k := range count {
-		part := codeword[k*size:][:size] // The first part keeps the capacity of the whole word, for extendReduced.
+		part := codeword[k*size:][:size] // The first part keeps the whole codeword's capacity, for extendReduced.
 		if !extended {
 			parallel.Blocks(p.dev.For, size, 4*copyValuesPerTask, func(from, to int) { clear(part[from:to]) })
 			p.shardReducer(seen, logHeight, first+k).AddTo(part, logHeight, (first+k)*size, p.challenges.Zeta)
@@ -76,7 +88,7 @@ func (p *participant[T]) reduceBatchSize(logHeight int) int {
 	return perCoset
 }
 
-// shardReducer has taken the shard's rows of one log height.
+// shardReducer returns a reducer over the shard's rows of all matrices of one log height.
 func (p *participant[T]) shardReducer(seen *SeenOf[T], logHeight, shard int) *ReducerOf[T] {
 	j, red := p.job, p.NewReducer(seen.Claims)
 	for r, round := range j.Rounds {
@@ -89,9 +101,10 @@ func (p *participant[T]) shardReducer(seen *SeenOf[T], logHeight, shard int) *Re
 	return red
 }
 
-// extendColumnsPerWorkerMin is how many columns for each worker make it cheaper to extend a codeword than to
-// reduce more rows: the extension is one panel, and so the work of one, unless it is made in blocks.
-// It is 48 in a 31-bit field, and 12 in Goldilocks, where reducing a column costs more.
+// extendColumnsPerWorkerMin is the number of columns per worker from which extending a codeword is cheaper than
+// reducing more rows. The threshold grows with the workers because a codeword is a single NTT panel (a group of
+// adjacent columns), which one worker extends unless ntt.InBlocks holds. It is 48 in a 31-bit field, and 12 in
+// Goldilocks, where reducing a column costs more.
 const extendColumnsPerWorkerMin = 48 * 16 / (field.WordBytes * field.WordBytes)
 
 // ExtendsCodeword reports whether the reduced openings of traces of one log height are extended from
@@ -111,15 +124,16 @@ func ExtendsCodeword(rounds []system.Round, logHeight, workers int) bool {
 	return columns >= extendColumnsPerWorkerMin*workers
 }
 
-// extendsCodeword is ExtendsCodeword for the committed rows of one log height, which may not be at hand.
+// extendsCodeword is ExtendsCodeword for the committed rows of one log height. It is also true if the rows may not be
+// in memory, because blocks share a buffer or a compact key omits them.
 func (p *participant[T]) extendsCodeword(logHeight int) bool {
 	j := p.job
 	return p.sharesSlot() || j.keyLacksRows(logHeight) || ExtendsCodeword(j.Rounds, logHeight-j.Sys.FRI.LogBlowup, p.dev.Workers())
 }
 
-// extendReduced makes the reduced openings from a shard on from one coset of them, and reports whether it could.
-// Where the opened values are those of the columns' polynomials, the codeword is a polynomial too, of
-// less than the traces' degree.
+// extendReduced fills codeword, which begins at the given shard, by extending the reduced openings of one coset. That
+// works because, if the claims are true, the codeword is a polynomial that, like the columns, is determined by any one
+// coset. If it returns false, the contents of codeword are unspecified, and the caller must reduce the rows directly.
 func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight, shard int) bool {
 	j := p.job
 	f, b := j.Sys.Ext.Base, j.Sys.FRI.LogBlowup
@@ -130,8 +144,11 @@ func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight,
 	}
 	source, ok := p.directlyReducedShard[logHeight]
 	known := p.reducedOpenings[codewordKey{logHeight, source}]
+	// If no whole coset has been reduced yet, this shard's first coset becomes the source.
 	if !ok || cap(known) < n {
-		if p.directlyReducedShard[logHeight], source = shard, shard; len(codeword) == n {
+		p.directlyReducedShard[logHeight] = shard
+		source = shard
+		if len(codeword) == n { // There is no other coset to extend to.
 			return false
 		}
 		known = codeword[:n]
@@ -146,21 +163,24 @@ func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight,
 	if size >= n {
 		memory.Shed()
 	}
-	// Other rows would cost a transform, and the claims are the participant's own or have been checked.
-	if p.frugal || j.keyLacksRows(logHeight) || p.sharesSlot() && p.claimsVerified[logHeight] {
+	// Skip the check below if its rows would cost an NTT, and the claims either were computed by this participant or
+	// have passed the check before.
+	ownClaims := p.frugal || j.keyLacksRows(logHeight) // Both imply that the participant does all shards.
+	if ownClaims || p.sharesSlot() && p.claimsVerified[logHeight] {
 		return true
 	}
-	// The claims may be another's, and false, and a result must not depend on how it is made. Claims
-	// that are off by δ at the points z put the extension off by a multiple of Σ δ/(Z(z)·(z - x)) at x,
-	// where Z vanishes on the known coset: for two points that is zero at two x only if every δ is.
+	// Another participant may have supplied false claims. The extension would then differ from the direct reduction,
+	// but a result must not depend on the method. Comparing two rows is enough to detect that. Claims that are off by δ
+	// at the points z put the extension off by a multiple of Σ δ/(Z(z)·(z - x)) at x, where Z vanishes on the known
+	// coset. With at most two points z, that sum is zero at two values of x only if every δ is zero.
 	var direct [2]T
 	p.shardReducer(seen, logHeight, shard).addRows(direct[:], logHeight, from, size-len(direct), p.challenges.Zeta)
 	p.claimsVerified[logHeight] = slices.Equal(direct[:], codeword[size-len(direct):size])
 	return p.claimsVerified[logHeight]
 }
 
-// ReducerOf adds up reduced openings: Σ α^k (f(z) - f(x))/(z - x) over the matrices of a
-// height that it has taken.
+// ReducerOf computes reduced openings, Σ α^k·(f(z) - f(x))/(z - x). Take adds a matrix to the sum of its height, and
+// AddTo evaluates that sum.
 type ReducerOf[T field.Element] struct {
 	dev         device.Device
 	j           *Job
@@ -171,7 +191,7 @@ type ReducerOf[T field.Element] struct {
 	addRows func(codeword []T, logHeight, from, skip int, zeta T)
 }
 
-// reductionInput is one matrix's part.
+// reductionInput holds one matrix's rows, and its entries of ClaimsOf.Starts and ClaimsOf.Sums.
 type reductionInput[T field.Element] struct {
 	rows         matrix.Matrix
 	starts, sums []T // by point
@@ -192,8 +212,8 @@ func (p *participant[T]) NewReducer(c *ClaimsOf[T]) *ReducerOf[T] {
 	return r
 }
 
-// Take notes committed rows of a matrix, from the same place on for all matrices of a
-// height.
+// Take adds committed rows of a matrix to the reduction. For all matrices of one height, rows must begin at the same
+// committed row.
 func (r *ReducerOf[T]) Take(round, mat int, rows matrix.Matrix) {
 	logHeight := r.j.LDELog(&r.j.Rounds[round].Mats[mat])
 	r.byLogHeight[logHeight] = append(r.byLogHeight[logHeight], reductionInput[T]{rows, r.claims.Starts[round][mat], r.claims.Sums[round][mat]})
@@ -202,16 +222,18 @@ func (r *ReducerOf[T]) Take(round, mat int, rows matrix.Matrix) {
 // Heights are the log heights of the matrices taken, in ascending order.
 func (r *ReducerOf[T]) Heights() []int { return slices.Sorted(maps.Keys(r.byLogHeight)) }
 
-// reduceRowsPerTask rows are reduced at a time: their points' inverses serve all matrices of the
-// height, and stay in the first level of cache.
+// reduceRowsPerTask is the number of rows that are reduced at a time. The inverses 1/(z - x) of these rows serve all
+// matrices of the height, and stay in the first-level cache.
 const reduceRowsPerTask = 512
 
-// AddTo adds to word, the codeword of log height h at committed rows from, from+1, …, the
-// openings of the matrices taken.
+// AddTo adds the reduced openings of the taken matrices of one log height to codeword. Both codeword and the taken rows
+// begin at the committed row from.
 func (r *ReducerOf[T]) AddTo(codeword []T, logHeight, from int, zeta T) {
 	r.addRows(codeword, logHeight, from, 0, zeta)
 }
 
+// addRows implements ReducerOf.addRows. For each point z, it adds (Σ start·sum - Σ start·dot)/(z - x), where the sums
+// are over the matrices, and dot = Σ α^j·row[j]. A row's dot serves both points, so each matrix is read once.
 func addRows[T field.Element](r *ReducerOf[T], powers *field.PowersOf[T], codeword []T, logHeight, from, skip int, zeta T) {
 	x, f := field.Over[T](r.j.Sys.Ext), r.j.Sys.Ext.Base
 	points := []T{zeta, x.MulBase(zeta, f.Root(logHeight-r.j.Sys.LogCosets()))}

@@ -8,22 +8,22 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// ClaimsOf are the opened values with what the reduction needs of them.
+// ClaimsOf holds the opened values, combined with powers of α for the DEEP reduction (see reduce.go).
 type ClaimsOf[T field.Element] struct {
 	Alpha T
-	// Starts[r][m][k] is the power of α at which the columns of opening k of matrix m of
-	// commitment r begin; Sums the same for Σ α^j·value_j.
+	// Both are indexed by commitment, matrix and opening point. Starts is the power of α that multiplies the opening's
+	// first column. Sums is Σ α^j·value_j over the opening's columns j.
 	Starts, Sums [][][]T
 }
 
-// ResultOf is a task's output, as its Kind says.
+// ResultOf is the output of a step for one shard. The comment on each field names the kinds of step that set it.
 type ResultOf[T field.Element] struct {
 	Digests  []merkle.Digest  // Commit, CommitFold, Query (nodes, in order)
 	Values   map[int][]T      // Evaluate: by table; Gather: by log height
 	Kept     bool             // Evaluate: the accelerator has kept the values, as Step.Keep allows
 	Sums     []OpenSumOf[T]   // Open
-	Opened   [][][]field.Elem // Query: for each row asked for, the row of every matrix
-	Nonce    uint32           // Grind: the smallest witness of the range, or its end
+	Opened   [][][]field.Elem // Query: for each queried leaf in the shard, the row of every matrix
+	Nonce    uint32           // Grind: the smallest valid nonce of the range, or the range's end if there is none
 	Checksum [32]byte         // Confirm
 }
 

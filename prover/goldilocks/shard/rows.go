@@ -11,6 +11,10 @@ import (
 	"rpp-node/prover/memory"
 )
 
+// This file gives access to the committed rows of a matrix, which are its low-degree extension, and selects the values
+// from which they are extended. A participant that is alone (Part.Alone) extends whole matrices. Other participants
+// extend blocks of rows on demand (blocks.go).
+
 func (p *participant[T]) Whole(k system.RoundKind, mat int) matrix.Matrix {
 	return p.shardRows(k, mat, allRows)
 }
@@ -20,7 +24,8 @@ func (p *participant[T]) extendsWhole(k system.RoundKind) bool {
 	return p.alone && k != system.Preprocessed
 }
 
-// rowCapacity is the number of rows for which a buffer with 2^log unmasked values needs room, to be extended in place.
+// rowCapacity returns the capacity, in rows, to allocate for 2^log unmasked rows, so that a participant that is alone
+// can extend them in place.
 func (p *participant[T]) rowCapacity(log int) int {
 	if p.alone {
 		log += p.job.Sys.LogRoom()
@@ -28,8 +33,8 @@ func (p *participant[T]) rowCapacity(log int) int {
 	return 1 << log
 }
 
-// shardRows returns the rows of one shard of a matrix, from memory or made: the values on the
-// coset that the shard is.
+// shardRows returns the committed rows of one shard of a matrix, or all rows if shard is allRows. It computes them if
+// they are not in memory. If blocks share a buffer, a later call may overwrite the rows.
 func (p *participant[T]) shardRows(k system.RoundKind, mat, shard int) matrix.Matrix {
 	j := p.job
 	var all matrix.Matrix
@@ -52,7 +57,8 @@ func (p *participant[T]) shardRows(k system.RoundKind, mat, shard int) matrix.Ma
 	return all.Rows(shard*h, min((shard+1)*h, all.Height())) // a compact key has only the first rows
 }
 
-// sourceValues are what the matrices of a commitment extend, and whether their first extension is the last use of them.
+// sourceValues returns the values from which the matrices of a commitment are extended, and whether their first
+// extension is their last use. In a hiding proof, these are the masked values.
 func (p *participant[T]) sourceValues(k system.RoundKind) (mats []matrix.Matrix, isLastUse bool) {
 	if p.job.Sys.Hides() {
 		return p.maskedMatrices(k), true
@@ -60,7 +66,7 @@ func (p *participant[T]) sourceValues(k system.RoundKind) (mats []matrix.Matrix,
 	return p.unmaskedSourceValues(k)
 }
 
-// unmaskedSourceValues is values without the masks of a hiding proof.
+// unmaskedSourceValues is sourceValues without the masks of a hiding proof.
 func (p *participant[T]) unmaskedSourceValues(k system.RoundKind) (mats []matrix.Matrix, isLastUse bool) {
 	switch k {
 	case system.Random:
@@ -70,11 +76,12 @@ func (p *participant[T]) unmaskedSourceValues(k system.RoundKind) (mats []matrix
 	case system.Quotient:
 		return p.chunks, p.ownsChunks
 	}
-	// The lookup columns are made from the traces.
-	return p.traces, p.ownsTraces && (!p.job.Sys.Circuit.HasLookups() || p.terminals != nil && p.accel == nil)
+	// The lookup columns are computed from the traces, so the traces must stay until the CPU has computed those columns.
+	hasLookupColumns := p.terminals != nil && p.accel == nil
+	return p.traces, p.ownsTraces && (!p.job.Sys.Circuit.HasLookups() || hasLookupColumns)
 }
 
-// extensionOfValues says how a matrix is extended, but not to where.
+// extensionOfValues describes the extension of a matrix from its source values. The destination (Rows) is not set.
 func (p *participant[T]) extensionOfValues(k system.RoundKind, mat int) device.Extension {
 	f, m := p.job.Sys.Ext.Base, &p.job.Round(k).Mats[mat]
 	if k == system.Main && !p.job.Sys.Hides() {
@@ -93,7 +100,7 @@ func (j *Job) shardShift(log, shard int) field.Elem {
 	return j.rowPoint(log, shard<<(log-j.Plan.LogShards))
 }
 
-// extendAll makes the matrices of a commitment for a participant that is alone, once.
+// extendAll extends all matrices of a commitment for a participant that is alone. Later calls do nothing.
 func (p *participant[T]) extendAll(k system.RoundKind) {
 	if _, ok := p.blocks[slotKey{k, 0, allRows}]; ok {
 		return
@@ -116,5 +123,5 @@ func (p *participant[T]) extendAll(k system.RoundKind) {
 	}
 	p.dev.Extend(j.Sys.Ext.Base, list)
 	putAll(used)
-	memory.Shed() // what the extension needed beside its result, before the tree needs more
+	memory.Shed() // Free the extension's scratch memory before the tree is allocated.
 }

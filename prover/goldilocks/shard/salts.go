@@ -14,13 +14,18 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
+// This file builds Merkle trees, with salts in a hiding proof. A salt is a few random elements that are hashed with a
+// row. Salts are derived from the job's mask generator when they are needed, so every participant gets the same salts
+// without storing them. Only the salts of the preprocessed columns are stored, in the system. Each shard builds a
+// subtree, and the coordinator builds the levels above the subtrees, which are called the crown.
+
 // saltRows is a matrix of salts, or a mask.Reader that derives them.
 type saltRows interface {
 	tree.SaltReader
 	Row(int) []field.Elem
 }
 
-// saltReader reads the salts of one matrix of a tree, for so many rows from the given row on.
+// saltReader returns a reader for the salts of rows [first, first+height) of one matrix of a tree.
 func (j *Job) saltReader(id TreeID, mat, first, height int) saltRows {
 	r := &mask.Reader{Generator: j.Masks, Stream: maskStream(mask.Salts, id.Round, mat), Width: j.Trees(id).Salt, Height: height, First: first}
 	switch {
@@ -32,13 +37,13 @@ func (j *Job) saltReader(id TreeID, mat, first, height int) saltRows {
 	return r
 }
 
-// Crown builds the top of a tree, up to its cap. base holds the digests of the shards, if the tree is
-// cut. rows has every matrix of the tree, but is empty for those that are cut.
+// Crown builds the top of a tree, up to its cap. base holds the digests of the shards, if the tree is sharded. rows has
+// an entry for every matrix of the tree, which is empty if the matrix is sharded.
 func (j *Job) Crown(dev device.Device, id TreeID, base []merkle.Digest, rows []matrix.Matrix) *tree.Tree {
 	return j.buildTree(dev, id, base, rows, 0, 1<<merkle.LogCap(j.Trees(id).CapHeight, j.LogLeaves(id)))
 }
 
-// buildTree builds a part of a tree over a shard's rows of each matrix, up to the level of width stop. Empty
+// buildTree builds a part of a tree over a shard's rows of each matrix, up to the level of stopWidth nodes. Empty
 // matrices are left out.
 func (j *Job) buildTree(dev device.Device, id TreeID, base []merkle.Digest, rows []matrix.Matrix, shard, stopWidth int) *tree.Tree {
 	mats, indices := nonEmptyMatrices(rows)
@@ -56,7 +61,7 @@ func (j *Job) buildSubtreeWithChecksum(dev device.Device, id TreeID, rows []matr
 	return t, sum.finish(t.Top()[0])
 }
 
-// nonEmptyMatrices returns the matrices that are not empty, and their places in the list.
+// nonEmptyMatrices returns the matrices that are not empty, and their indices in rows.
 func nonEmptyMatrices(rows []matrix.Matrix) (mats []matrix.Matrix, indices []int) {
 	for i, m := range rows {
 		if m.Width > 0 {
@@ -66,7 +71,8 @@ func nonEmptyMatrices(rows []matrix.Matrix) (mats []matrix.Matrix, indices []int
 	return mats, indices
 }
 
-// salter gives the salts of a shard's rows of the matrices at some places. It is nil if the tree has no salts.
+// salter returns the source of the salts for a shard's rows of the matrices at the given indices. It returns nil if the
+// tree has no salts.
 func (j *Job) salter(id TreeID, rows []matrix.Matrix, indices []int, shard int) tree.Salter {
 	if j.Trees(id).Salt == 0 {
 		return nil
@@ -88,8 +94,8 @@ func (j *Job) Salts(id TreeID, leaves []int) [][][]field.Elem {
 	if !id.Folding {
 		logHeights = j.Sys.Shape(j.Round(id.Round)).LogHeights
 	}
-	// A reader derives a block of the stream from its start. In descending order, it can stop at the row that is asked
-	// for, and still has the next rows if they lie in the same block.
+	// A reader derives a block of the stream from its start. In descending order, it can stop at the requested row, and
+	// still has the next rows if they lie in the same block.
 	descending := make([]int, len(leaves))
 	for q := range descending {
 		descending[q] = q

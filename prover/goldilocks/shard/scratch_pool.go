@@ -4,16 +4,17 @@ package shard
 
 import "sync"
 
-// scratchPool keeps what the tasks of a loop work with, so that one is made for each worker and not for
+// scratchPool holds reusable scratch values for a parallel loop, so that a value is created for each worker instead of
 // each task. It is safe for concurrent use.
 type scratchPool[T any] struct {
 	newValue func() T
 
 	mu   sync.Mutex
-	idle []T // all that were made, once the loop has ended
+	idle []T // once the loop has ended, every value that was created
 }
 
-// take returns an idle value or a new one. Many workers can make theirs at the same time.
+// take returns an idle value or a new value. newValue runs without the lock, so that workers can create values in
+// parallel.
 func (s *scratchPool[T]) take() T {
 	s.mu.Lock()
 	n := len(s.idle)

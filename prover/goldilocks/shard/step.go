@@ -12,15 +12,15 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// StepOf is one barrier of a proof: the same task for every shard, with all that the conductor has
-// decided before it. Nobody changes a step, so it can be given to anyone, at any time until the
-// proof ends: then the memory of its chunks is gone.
+// StepOf is one operation that every shard must finish before the proof continues. It carries all challenges and values
+// that the coordinator has fixed before it. A step is immutable, so any participant can run it at any time until the
+// proof ends, when the memory of Seen.Chunks is freed. Comments name the kinds of step that read a field.
 type StepOf[T field.Element] struct {
 	Kind Kind
 	Seen SeenOf[T]
 
 	Tree  TreeID      // Commit, CommitFold, Query, Confirm
-	Rows  []int       // Query: leaves of the whole tree; a shard answers for those that it has
+	Rows  []int       // Query: leaves of the whole tree; a shard answers for those that lie in it
 	Nodes []tree.Node // Query: likewise
 
 	// Keep, in Evaluate, says that one participant does all shards of all steps. Its accelerator may then
@@ -34,26 +34,26 @@ type StepOf[T field.Element] struct {
 	Bits   int               // Grind, if the plan is even: the difficulty, or 0 for the proof of work before the queries
 }
 
-// SeenOf is what the conductor has decided so far. Each part is set once.
+// SeenOf holds the challenges and values that the coordinator has fixed so far. Each field is set once.
 type SeenOf[T field.Element] struct {
 	system.Challenges[T]
-	Chunks []matrix.Matrix // of the quotient, by matrix of its commitment: Participant.Split
-	Claims *ClaimsOf[T]
-	Betas  []T // by round of folding
+	Chunks []matrix.Matrix // the quotient's chunks, by matrix of its commitment; see Participant.Split
+	Claims *ClaimsOf[T]    // the opened values
+	Betas  []T             // the FRI challenges, by folding round
 }
 
-// RunnerOf has every shard do a step, anywhere, in any order and as often as it likes, and returns
-// the results in the order of the shards. They become the caller's, who changes all but their Values.
+// RunnerOf runs a step for every shard, and returns the results in shard order. It may run a shard on any participant,
+// in any order and more than once. The caller owns the results, and may modify everything except their Values.
 type RunnerOf[T field.Element] interface {
 	RunStep(s *StepOf[T]) ([]ResultOf[T], error)
 }
 
-// checkStep refuses a step that asks for what the job does not have, or lacks a decision that it
-// depends on. The lengths of the decisions themselves are their maker's to get right.
+// checkStep returns ErrStep if a step refers to something that the job does not have, or if Seen lacks a value on which
+// the step depends. It does not check the lengths of the values in Seen; the step's creator is responsible for those.
 func checkStep[T field.Element](j *Job, s *StepOf[T]) error {
 	seen := &s.Seen
 	lookups := seen.Lookups != nil || !j.Sys.Circuit.HasLookups()
-	opened := lookups && seen.Chunks != nil && seen.Zeta != field.Over[T](j.Sys.Ext).FromBase(seen.Zeta[0]) // outside every domain
+	opened := lookups && seen.Chunks != nil && seen.Zeta != field.Over[T](j.Sys.Ext).FromBase(seen.Zeta[0]) // a ζ outside the base field is outside every domain
 	claimed := opened && seen.Claims != nil && j.LogMax() > j.logCrown
 	ok := false
 	switch s.Kind {
@@ -64,7 +64,9 @@ func checkStep[T field.Element](j *Job, s *StepOf[T]) error {
 	case Reduce, Fold, Gather:
 		ok = claimed
 	case Grind:
-		ok = (s.Bits == 0 || j.Plan.Even && s.Bits > 0 && s.Bits <= challenger.MaxBits) && s.Batch >= 0 && s.Batch < j.BatchesOf(s.Bits)
+		bitsInRange := s.Bits > 0 && s.Bits <= challenger.MaxBits
+		validBits := s.Bits == 0 || j.Plan.Even && bitsInRange
+		ok = validBits && s.Batch >= 0 && s.Batch < j.BatchesOf(s.Bits)
 	case Confirm:
 		ok = isValidConfirmStep(j, s)
 	case Commit, CommitFold, Query:
@@ -86,7 +88,7 @@ func checkStep[T field.Element](j *Job, s *StepOf[T]) error {
 	return nil
 }
 
-// isQueryInRange reports whether all that a query asks for lies with the shards.
+// isQueryInRange reports whether all queried leaves and nodes exist, and the nodes lie below the crown.
 func isQueryInRange[T field.Element](j *Job, s *StepOf[T]) bool {
 	leaves := 1 << j.LogLeaves(s.Tree)
 	for _, r := range s.Rows {
@@ -95,22 +97,26 @@ func isQueryInRange[T field.Element](j *Job, s *StepOf[T]) bool {
 		}
 	}
 	for _, n := range s.Nodes {
-		if n.Width <= 1<<j.logCrown || n.Width > leaves || n.Width&(n.Width-1) != 0 || n.Index < 0 || n.Index >= n.Width {
+		isLevel := n.Width <= leaves && n.Width&(n.Width-1) == 0
+		belowCrown := n.Width > 1<<j.logCrown
+		inLevel := n.Index >= 0 && n.Index < n.Width
+		if !isLevel || !belowCrown || !inLevel {
 			return false
 		}
 	}
 	return true
 }
 
-// Owner is the shard in which a node lies, of a level that is at least as wide as there are shards.
+// Owner returns the shard that contains a node. The node's level must have at least as many nodes as there are shards.
 func (j *Job) Owner(n tree.Node) int { return n.Index / (n.Width >> j.Plan.LogShards) }
 
-// MaxPuzzle is the most words of the puzzle of a step that has Bits.
+// MaxPuzzle is the maximum number of words in the Puzzle of a step whose Bits is not zero.
 const MaxPuzzle = 1 << 10
 
-// logBatch is the log of the witnesses that all shards try in one step, for a Step.Bits. Before the queries, that is a
-// sixteenth of those that are tried on average, so that a thirty-second is tried in vain. The other proofs of work
-// are many and shorter, so they take fewer steps.
+// logBatch returns the log of the number of proof-of-work nonces that all shards together try in one step with the
+// given Step.Bits. Before the queries, a batch is 1/16 of the expected number of tries, so that about 1/32 of that
+// number is wasted. The other proofs of work are many and shorter, so their batch is half of it, which takes fewer
+// steps.
 func (j *Job) logBatch(bits int) int {
 	if bits == 0 {
 		return max(j.Sys.FRI.QueryPoWBits-4, j.Plan.LogShards)
@@ -118,16 +124,17 @@ func (j *Job) logBatch(bits int) int {
 	return max(bits-1, j.Plan.LogShards)
 }
 
-// nonceEnd bounds the witnesses that shards try. That is every element of a 31-bit field.
+// nonceEnd is the exclusive upper bound of the nonces. It admits every element of a 31-bit field.
 func (j *Job) nonceEnd() uint32 { return uint32(min(j.Sys.Ext.Base.Modulus(), 1<<31)) }
 
-// Batches is how many steps of grinding before the queries try every element of the field below 2^31.
+// Batches returns the number of Grind steps before the queries that are needed to try every field element below 2^31.
 func (j *Job) Batches() int { return j.BatchesOf(0) }
 
 // BatchesOf is Batches for any Step.Bits.
 func (j *Job) BatchesOf(bits int) int { return int(j.nonceEnd()-1)>>j.logBatch(bits) + 1 }
 
-// Nonces are the witnesses that a shard tries in a batch before the queries. They ascend with both.
+// Nonces returns the range of nonces that a shard tries in a batch of the proof of work before the queries. The ranges
+// are consecutive, ordered by batch and then by shard.
 func (j *Job) Nonces(batch, shard int) (from, to uint32) { return j.NoncesOf(0, batch, shard) }
 
 // NoncesOf is Nonces for any Step.Bits.
@@ -137,7 +144,8 @@ func (j *Job) NoncesOf(bits, batch, shard int) (from, to uint32) {
 	return min(from, p), min(from+n, p)
 }
 
-// includesRound reports whether shards open a commitment: all, but for tasks.
+// includesRound reports whether the shards open a commitment. They open every commitment, except that the deprecated
+// tasks (TaskOf) have no chunks and leave the quotient to the coordinator.
 func (s *SeenOf[T]) includesRound(k system.RoundKind) bool {
 	return k != system.Quotient || s.Chunks != nil
 }

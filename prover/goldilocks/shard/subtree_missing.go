@@ -8,8 +8,10 @@ import (
 	"rpp-node/prover/goldilocks/merkle/tree"
 )
 
-// A participant answers queries without a subtree if another participant has built it, or if it is a part of a divided key.
-// It then hashes only the rows below the queried nodes of the crown.
+// A participant answers queries without a shard's Merkle subtree if another participant has built it, or if it belongs
+// to a divided key (see package divided). The coordinator already has the top levels of the tree, called the crown. The
+// participant therefore hashes only the rows below those crown nodes that are ancestors of a queried node. If a shard
+// has 1,024 crown nodes, the path of one leaf costs 1/1,024 of its subtree.
 
 // leafCount is the number of leaves of a tree over some matrices.
 func leafCount(rows []matrix.Matrix) (leaves int) {
@@ -24,7 +26,8 @@ func (j *Job) crownNodeCount(rows []matrix.Matrix) int {
 	return min(1<<(j.logCrown-j.Plan.LogShards), leafCount(rows))
 }
 
-// buildBranch builds the part of a shard's subtree that lies below one of its nodes in the crown, up to the level of width stop.
+// buildBranch builds the part of a shard's subtree that lies below one of its nodes in the crown, up to the level of
+// stopWidth nodes.
 func (p *participant[T]) buildBranch(id TreeID, rows []matrix.Matrix, shard, ancestor, stopWidth int) *tree.Tree {
 	width := p.job.crownNodeCount(rows)
 	part := make([]matrix.Matrix, len(rows))
@@ -40,7 +43,7 @@ func (p *participant[T]) buildBranch(id TreeID, rows []matrix.Matrix, shard, anc
 // digestsFromRows returns nodes of a shard's subtree. It hashes the rows below their ancestors in the crown.
 func (p *participant[T]) digestsFromRows(id TreeID, rows []matrix.Matrix, shard int, nodes []tree.Node) []merkle.Digest {
 	width := p.job.crownNodeCount(rows)
-	below := map[int][]int{} // the places in nodes, by ancestor
+	below := map[int][]int{} // the indices into nodes, by ancestor
 	for k, n := range nodes {
 		ancestor := n.Index / (n.Width / width)
 		below[ancestor] = append(below[ancestor], k)

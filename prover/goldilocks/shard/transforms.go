@@ -14,11 +14,13 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// extendOnDevice writes those cosets of an extension to 2^log rows that are not nil. A coset may lie where the values do.
+// extendOnDevice computes a part of a low-degree extension to 2^log rows. cosets has the destination of each coset of
+// the source's height, or nil to skip that coset. One destination may alias the source values.
 func (p *participant[T]) extendOnDevice(cosets [][]field.Elem, e extensionSource, log int) {
 	f, width, logHeight := p.job.Sys.Ext.Base, e.Values.Width, ntt.Log(e.Values.Height())
 	_, cpu := p.dev.(*device.CPU)
 	if cpu && e.isCoefficients {
+		// The coset that overwrites the coefficients must come last.
 		for _, inPlace := range [...]bool{false, true} {
 			device.Each(p.dev, len(cosets), func(c int) {
 				if rows := cosets[c]; rows != nil && inPlace == (&rows[0] == &e.Values.Values[0]) {
@@ -56,8 +58,10 @@ func (p *participant[T]) extendOnDevice(cosets [][]field.Elem, e extensionSource
 	}
 }
 
-// evaluateCoset evaluates polynomials on the coset that begins at the given one of 2^log committed rows. A chunk of the
-// quotient is a single panel, so several workers first reduce it to the remainders of 64 smaller cosets.
+// evaluateCoset evaluates polynomials on the coset that begins at the row first of 2^log committed rows. A quotient
+// chunk has too few columns to divide them among the workers, so a large coset is split into 64 smaller cosets. With m
+// = height/64, write f(X) = Σ X^(m·i)·f_i(X), where each f_i has degree below m. X^m is constant on a smaller coset, so
+// one NTT of size 64 over i gives the remainders of f on all 64 cosets. These are then evaluated in parallel.
 func (p *participant[T]) evaluateCoset(rows []field.Elem, coeffs matrix.Matrix, log, first int) {
 	const logParts, leastLogPart = 6, 6
 	f, logHeight := p.job.Sys.Ext.Base, ntt.Log(coeffs.Height())

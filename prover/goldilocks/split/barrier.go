@@ -8,36 +8,64 @@ import (
 	"time"
 )
 
+// This file runs one step of a proof on the group. A step needs one result for every shard (a range of the committed
+// rows), and the next step cannot begin before all results are there. runStep alternates between dispatch, which gives
+// each idle member a request, and waiting for an answer, a joiner or a timer.
+//
+// Some rules apply only to an open group, which helpers can join while it proves (join.go).
+
 const (
-	// batchStepAfter is the time from which a member of an open group gets the shards of a heavy step in several requests,
-	// so that the later shards can still move. Each request has 1/batchDivisor of the shards that are left,
-	// rounded up to whole blocks if the step widens.
+	// batchStepAfter is the estimated duration of a member's pending shards above which an open group requests a heavy
+	// step in several batches, so that the later shards can still move to a joiner. Each batch has 1/batchDivisor of
+	// the pending shards; see firstBatch.
 	batchStepAfter = 2 * time.Second
 	batchDivisor   = 4
-	// batchCommitAfter replaces batchStepAfter for a later commitment, whose parts cost a further interpolation.
+	// batchCommitAfter replaces batchStepAfter for the commitments after the first. It is higher, because each batch of
+	// a commitment costs a further interpolation.
 	batchCommitAfter = 20 * time.Second
-	// relayMembersMin is the size of the smallest open group that passes its quotient on through the relay.
+	// relayMembersMin is the size of the smallest open group that sends the quotient's chunks through the relay, and
+	// not to each helper directly (chunks.go).
 	relayMembersMin = 3
 )
 
-// barrier is the state of a running step. The step ends when every shard has a result.
+// barrier is the state of one running step. Only the coordinator's goroutine uses it. Each shard is in one of these
+// states:
+//
+//   - Unowned: assignee returns nil, because the shard fits no member. The step waits for a joiner until
+//     unownedDeadline.
+//   - Pending: the shard has an assignee, but is not in a request to it yet. It can still go to another member.
+//   - Requested: the shard is in its assignee's call in flight. If the assignee is late, another member may compute the
+//     shard too (a hedge, see steal.go). If the assignee is lost, the shard is pending or unowned again.
+//   - Done: the first result has been accepted. This state is final, and later results are ignored.
+//
+// The step ends when every shard is done and the coordinator's own call has returned. A helper's call may outlast the
+// step. Its results are then discarded, because call.barrier is not the current barrier.
 type barrier struct {
 	*Coordinator
 	*step
 	stepStart time.Time
-	results   []any
-	done      []bool
-	// assigned has, by shard, the member that computes it in this step. If an entry is nil, the owner computes it.
+	results   []any  // by shard, a shard.ResultOf; nil until the shard is done
+	done      []bool // by shard
+	// assigned has, by shard, the member that computes the shard in this step, whichever member owns it. If an entry is
+	// nil or its member is lost, the owner computes the shard.
 	assigned        []*member
-	unownedDeadline time.Time // when the proof fails if a shard still has no owner
+	unownedDeadline time.Time // when the wait for a joiner ends; zero while no shard is unowned
 }
 
 func (c *Coordinator) newBarrier(s *step) *barrier {
 	shards := c.state.Job.Shards()
-	return &barrier{Coordinator: c, step: s, stepStart: c.clock.now(), results: make([]any, shards), done: make([]bool, shards), assigned: make([]*member, shards)}
+	return &barrier{
+		Coordinator: c,
+		step:        s,
+		stepStart:   c.clock.now(),
+		results:     make([]any, shards),
+		done:        make([]bool, shards),
+		assigned:    make([]*member, shards),
+	}
 }
 
-// beginStep makes a step the current step.
+// beginStep makes s the current step, and returns its barrier. Unlike newBarrier, it resets the step's record of
+// results.
 func (c *Coordinator) beginStep(s *step) *barrier {
 	b := c.newBarrier(s)
 	s.computedBy = make([]*member, len(b.results))
@@ -48,15 +76,19 @@ func (c *Coordinator) beginStep(s *step) *barrier {
 	return b
 }
 
-// runStep returns the results of a step, by shard.
+// runStep runs a step to its end, and returns its results by shard. It skips the work if a member has kept the results
+// from an earlier coordinator.
 func (c *Coordinator) runStep(s *step) ([]any, error) {
-	if restored := c.restoreStep(s); restored != nil {
+	restored := c.restoreStep(s)
+	if restored != nil {
 		return restored, c.err
 	}
 	b := c.beginStep(s)
 	self := c.members[0]
 	b.overrideAssignees()
-	for slices.Contains(b.done, false) && c.err == nil || self.inFlight != nil {
+	// The loop waits for the coordinator's own call even after an error, because that call uses the participant state,
+	// which is not safe for concurrent use.
+	for (slices.Contains(b.done, false) && c.err == nil) || self.inFlight != nil {
 		wakeUp := b.dispatch()
 		b.reportProgress()
 		b.reportRequests()
@@ -69,6 +101,7 @@ func (c *Coordinator) runStep(s *step) ([]any, error) {
 			c.admit(j)
 		case r := <-c.finishedCalls:
 			b.reportWait(0)
+			// This must precede finishCall, which transfers the ownership of the warmed-up shards.
 			if r.isWarmUp {
 				b.keepWithOldOwners(r.member)
 			}
@@ -90,9 +123,10 @@ func (c *Coordinator) runStep(s *step) ([]any, error) {
 	return b.results, nil
 }
 
-// overrideAssignees chooses other members than the owners where that is cheaper. A query goes to the member that has built the
-// Merkle subtree, unless the owner must confirm that subtree. A proof of work needs no rows, so all idle members of an
-// open group share it.
+// overrideAssignees assigns shards to members other than their owners where that is cheaper. A query goes to the member
+// that has built the Merkle subtree, if that member is idle, so that nothing is hashed twice. The exception is a
+// subtree that the owner must confirm (confirm.go). A proof of work needs no rows, so an open group divides it among
+// the coordinator and all idle helpers that have loaded the traces and are not backing off after being late.
 func (b *barrier) overrideAssignees() {
 	if commit := b.commitStepOf(b.step); commit != nil {
 		for i, m := range commit.computedBy {
@@ -103,7 +137,10 @@ func (b *barrier) overrideAssignees() {
 	}
 	if b.isGrinding && b.isOpen() {
 		candidates := slices.DeleteFunc(slices.Clone(b.members), func(m *member) bool {
-			return m.link != nil && (m.inFlight != nil || !m.hasLoadedTraces || b.clock.now().Before(m.backoffUntil))
+			if m.link == nil {
+				return false
+			}
+			return m.inFlight != nil || !m.hasLoadedTraces || b.clock.now().Before(m.backoffUntil)
 		})
 		assignRanges(candidates, b.assigned)
 	}
@@ -126,7 +163,7 @@ func (b *barrier) assignee(shard int) *member {
 	return b.owners[shard]
 }
 
-// pendingShards lists the shards that a member has yet to do in this step.
+// pendingShards returns the shards that are assigned to m and have no result yet.
 func (b *barrier) pendingShards(m *member) (shards []int) {
 	for i, done := range b.done {
 		if !done && b.assignee(i) == m {
@@ -136,7 +173,9 @@ func (b *barrier) pendingShards(m *member) (shards []int) {
 	return shards
 }
 
-// acceptResults keeps the first result for each shard. A hedged shard moves to the member that has computed it.
+// acceptResults keeps those results of a call that are the first for their shards. If a hedge wins, the hedging member
+// becomes the shard's owner, because it has the rows. A hedged proof of work of an open group moves no shard, because
+// it needs no rows.
 func (b *barrier) acceptResults(r *call) {
 	for k, i := range r.shards {
 		if b.done[i] {
@@ -149,6 +188,7 @@ func (b *barrier) acceptResults(r *call) {
 		if r.isHedge && !(b.isGrinding && b.isOpen()) {
 			b.owners[i] = r.member
 		}
+		// The journal records a move once, with the first result of the new owner or of the hedge.
 		var moved Move
 		if b.owners[i] == r.member || r.isHedge {
 			moved = b.unrecordedMoves[i]
@@ -162,7 +202,7 @@ func (b *barrier) acceptResults(r *call) {
 	}
 }
 
-// setResult uses a member's result for a shard.
+// setResult marks a shard as done, and records its result and the member that has computed it.
 func (b *barrier) setResult(shard int, r shardResult, by *member) {
 	b.results[shard] = r.result
 	b.done[shard] = true
@@ -171,16 +211,26 @@ func (b *barrier) setResult(shard int, r shardResult, by *member) {
 	b.checksums[shard] = r.checksum
 }
 
-// recordResult enters one result of a call in the journal. The first entry has the call's bytes and CPU time.
+// recordResult appends the k-th result of a call to the journal. It then clears the call's bytes and CPU time, so that
+// only the call's first entry counts them.
 func (b *barrier) recordResult(label string, r *call, k int, moved Move) {
 	b.state.appendJournal(Entry{
 		Name: label, Shard: r.shards[k], Step: b.digest, Result: r.shardResults[k].digest, CPU: r.cpu, Conducted: true,
 		By: r.member.rank, Moved: moved, From: r.start, To: b.clock.now(), Sent: r.sentBytes, Received: r.receivedBytes,
 	})
-	r.sentBytes, r.receivedBytes, r.cpu = 0, 0, 0
+	r.sentBytes, r.receivedBytes = 0, 0
+	r.cpu = 0
 }
 
-// dispatch gives work to the idle members, the coordinator last. The returned channel fires when it should run again.
+// dispatch starts a call for each idle member that has work. A member gets the first of these that exists:
+//
+//   - its pending shards of this step;
+//   - the extension of rows that it lacks for shards that it owns;
+//   - a warm-up, in which it extends the rows of shards that it is about to own (join.go);
+//   - a shard of a late member (steal.go).
+//
+// The coordinator comes last, so that the helpers' requests are written before its own work occupies all cores. The
+// returned channel fires when dispatch should run again even if no call has finished.
 func (b *barrier) dispatch() <-chan time.Time {
 	if b.checkStop != nil {
 		b.err = cmp.Or(b.err, b.checkStop())
@@ -195,37 +245,42 @@ func (b *barrier) dispatch() <-chan time.Time {
 		r := &call{member: m, barrier: b}
 		expected := b.fillRequest(r)
 		if len(r.shards) == 0 {
-			if expected = b.shardsWithoutRows(m); expected != nil {
+			expected = b.shardsWithoutRows(m)
+			if expected != nil {
 				written = b.startCall(r, expected, written)
 				continue
 			}
 			expected = b.planWarmUp(r)
 		}
 		if len(r.shards) == 0 {
-			wakeAfter = min(wakeAfter, b.stealOrHedge(r))
+			nextDue := b.stealOrHedge(r)
+			wakeAfter = min(wakeAfter, nextDue)
 			if len(r.shards) == 0 {
 				continue
 			}
 		}
 		written = b.startCall(r, expected, written)
 	}
+	// The step has failed and need not wait for anything, so wake runStep at once.
 	if b.err != nil && b.members[0].inFlight == nil {
 		return b.clock.expired()
 	}
 	return b.clock.after(cmp.Or(wakeAfter, time.Hour))
 }
 
-// fillRequest fills r with some of the member's pending shards. It returns the shards whose rows the member
-// should extend together.
+// fillRequest fills r with all of its member's pending shards, or with a first batch of them if the others should
+// remain free to move. It returns the expected shards: those that the member will be asked for soon and should extend
+// together, so that they share one interpolation.
 func (b *barrier) fillRequest(r *call) (expected []int) {
 	m := r.member
 	r.shards = b.pendingShards(m)
 	switch {
 	case len(r.shards) == 0:
-	case b.isFirst:
+	case b.isFirst: // One shard at a time, so that the others can be stolen from a slow starter.
 		expected = b.shardsToExtendTogether(r.shards)
 		r.shards = r.shards[:1]
-	case !b.isOpen() || !b.fits(m, r.shards[0], 1) && !b.isFrugal(m):
+	case !b.isOpen(): // No helper can join, so one request has all shards.
+	case !b.fits(m, r.shards[0], 1) && !b.isFrugal(m): // An overloaded member gets one request too.
 	case b.isHeavy && m.timePerShard*time.Duration(len(r.shards)) > batchStepAfter:
 		r.shards = b.firstBatch(r.shards, b.extendsExtraCosets)
 	case b.extendsMatrices && m.timePerShard*time.Duration(len(r.shards)) > batchCommitAfter:
@@ -235,15 +290,17 @@ func (b *barrier) fillRequest(r *call) (expected []int) {
 		r.shards = b.firstBatch(r.shards, true)
 		r.totalShardCount = len(b.shardsOf(m))
 	}
+	// A requested shard stays with this member for the step, even if its owner changes meanwhile.
 	for _, i := range r.shards {
 		b.assigned[i] = m
 	}
 	return expected
 }
 
-// shardsWithoutRows returns the shards that an idle member has inherited after they were done in this step. The member extends
-// their rows now, so that the next step does not wait for that. It does so even if a joiner warms up for them, because a
-// warm-up can outlast several steps. A request for them has no shards.
+// shardsWithoutRows returns the shards that an idle member owns and has the capacity for, but has never been asked for.
+// The member has inherited them after they were done in this step. It extends their rows at once, so that the next step
+// does not wait for that. It does so even if a joiner warms up for them, because a warm-up can outlast several steps.
+// The request lists them only as expected shards, and yields no results.
 func (b *barrier) shardsWithoutRows(m *member) (shards []int) {
 	if b.isGrinding || b.isQuery {
 		return nil
@@ -256,7 +313,8 @@ func (b *barrier) shardsWithoutRows(m *member) (shards []int) {
 	return shards
 }
 
-// firstBatch returns the shards for one of several requests.
+// firstBatch returns the first 1/batchDivisor of the shards, rounded up: 4 of 16 shards, or 3 of the remaining 12. If
+// wholeBlocks is set, the batch grows to the end of its last block (a run of shards that are extended together).
 func (b *barrier) firstBatch(shards []int, wholeBlocks bool) []int {
 	n := (len(shards) + batchDivisor - 1) / batchDivisor
 	for wholeBlocks && n < len(shards) && b.blockOf(shards[n]) == b.blockOf(shards[n-1]) {
@@ -265,7 +323,9 @@ func (b *barrier) firstBatch(shards []int, wholeBlocks bool) []int {
 	return shards[:n]
 }
 
-// startCall starts a call. Before the coordinator starts its own work, it waits until the helpers' requests are written.
+// startCall starts a call on a helper or on the coordinator. written has a channel for each request that may still be
+// being written, and startCall returns the updated list. Before the coordinator starts its own work, it waits for those
+// writes; see awaitWrites.
 func (b *barrier) startCall(r *call, expected []int, written []<-chan struct{}) []<-chan struct{} {
 	for _, i := range slices.Concat(r.shards, expected) {
 		if !b.isGrinding && !slices.Contains(r.member.requestedShards, i) {
@@ -275,6 +335,7 @@ func (b *barrier) startCall(r *call, expected []int, written []<-chan struct{}) 
 	if r.member.link != nil {
 		return append(written, b.startRemote(r, expected))
 	}
+	// The write to the relay belongs to no helper's call, so its bytes are counted once, with this call.
 	if b.relayDone != nil && !b.relayRecorded && b.hasChunks {
 		written = append(written, b.relayDone)
 		b.relayRecorded = true
@@ -299,7 +360,8 @@ func (b *barrier) startRemote(r *call, expected []int) <-chan struct{} {
 			b.relayChunks()
 		}
 	}
-	frames := []frame{b.executor.request(r.shards, expected, chunks, b.takeUnsentCrowns(m))}
+	unsent := b.takeUnsentCrowns(m)
+	frames := []frame{b.executor.request(r.shards, expected, chunks, unsent)}
 	if chunks == chunksInline {
 		frames = append(frames, b.chunkFrames...)
 	}
@@ -322,7 +384,8 @@ func (b *barrier) startRemote(r *call, expected []int) <-chan struct{} {
 func (b *barrier) startLocal(r *call, expected []int) {
 	r.member.inFlight = r
 	r.start = b.clock.now()
-	var before time.Duration // its first entry includes loading the traces, as a helper's does
+	// before stays zero for the first call, so that its CPU time includes loading the traces, as a helper's does.
+	var before time.Duration
 	if b.startedLocalWork {
 		before = b.clock.cpu()
 	}

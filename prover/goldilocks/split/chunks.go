@@ -16,20 +16,22 @@ import (
 	"rpp-node/prover/internal/parallel"
 )
 
-// The chunks of the quotient are the one large part of a step. Each helper gets them once, in a frame for each
-// chunk, and later steps refer to them by name. If the group has a relay, the coordinator writes the frames only there, so
-// that its link carries them once however many helpers there are.
+// The chunks of the quotient polynomial are the only large input of a step. Each helper gets them once, in one frame
+// for each chunk, and later steps refer to them by their digest. A group may have a relay, which is a further stream
+// whose data reaches every helper. The coordinator can then write the frames only to the relay, so that it sends them
+// once however many helpers there are.
 
 // chunkDelivery says how the chunks come with a request.
 type chunkDelivery int
 
 const (
-	chunksAlreadySent chunkDelivery = iota // or not needed
+	chunksAlreadySent chunkDelivery = iota // the helper has them, or the step does not need them
 	chunksInline                           // their frames follow the request
 	chunksViaRelay                         // their frames come through the relay
 )
 
-// relayChunks starts to write the chunks to the relay, at most once. Afterwards it closes the relay, and then c.relaying.
+// relayChunks starts to write the chunks to the relay in the background, unless an earlier call has done so. When the
+// write ends, the relay is closed, and then c.relayDone.
 func (c *Coordinator) relayChunks() {
 	if c.relayDone != nil {
 		return
@@ -38,14 +40,17 @@ func (c *Coordinator) relayChunks() {
 	c.relayDone = written
 	go func() {
 		defer close(written)
-		if c.relay.send(c.chunkFrames...) == nil { // after a failure, the helpers lose their relay and are dropped
+		err := c.relay.send(c.chunkFrames...)
+		// After a failure, send has closed the stream. The helpers then fail to read the chunks, and are dropped.
+		if err == nil {
 			_ = c.relay.Stream.Close()
 		}
 	}()
 }
 
-// encodeChunks encodes the chunks without copying them, and returns their name. Each frame is in three parts: the header,
-// the chunk's own memory, and the digest.
+// encodeChunks encodes the chunks without copying them, and returns the digest that identifies them. Each frame is
+// returned as three consecutive parts: the header, the chunk's own memory, and the frame's digest. each runs a loop in
+// parallel.
 func encodeChunks(each tree.For, chunks []matrix.Matrix) (parts []frame, digest Digest) {
 	digests := hashChunks(each, chunks)
 	for i, chunk := range chunks {
@@ -65,7 +70,8 @@ func hashChunks(each tree.For, chunks []matrix.Matrix) []Digest {
 	return digests
 }
 
-// receiveChunks returns the chunks if they have the given name.
+// receiveChunks reads the chunks from l, which is nil if the request names a relay that this helper lacks. It checks
+// each frame's digest, that the chunks as a whole have the digest want, and that all elements are reduced.
 func receiveChunks(l *Link, j *shard.Job, each tree.For, want Digest) ([]matrix.Matrix, error) {
 	if l == nil {
 		return nil, fmt.Errorf("%w: the chunks are to come through a relay, but there is none", ErrFrame)
@@ -75,7 +81,7 @@ func receiveChunks(l *Link, j *shard.Job, each tree.For, want Digest) ([]matrix.
 	each(len(mats), func(from, to int) {
 		for i := from; i < to; i++ {
 			chunks[i] = matrix.New(1<<j.LogHeights[mats[i].Table], j.Sys.Ext.D)
-			clear(chunks[i].Values) // The workers share the page faults.
+			clear(chunks[i].Values) // Touch the pages here, so that the page faults happen in parallel.
 		}
 	})
 	for i, chunk := range chunks {
@@ -98,7 +104,7 @@ func receiveChunks(l *Link, j *shard.Job, each tree.For, want Digest) ([]matrix.
 	return chunks, l.fail(err)
 }
 
-// digestOfChunks names the chunks by the digests of their frames.
+// digestOfChunks returns the digest that identifies the chunks, which is the hash of their frames' digests.
 func digestOfChunks(frames []Digest) Digest {
 	var all []byte
 	for i := range frames {

@@ -12,6 +12,7 @@ import (
 	"rpp-node/prover/goldilocks/merkle"
 )
 
+// coderMode says what a coder does with the values that it visits.
 type coderMode int
 
 const (
@@ -20,21 +21,32 @@ const (
 	modeDecode
 )
 
-// A coder visits the values of a message, so that a single function can measure, encode and decode the message.
-// Only decoding changes the values. After the first error, it leaves the remaining values zero.
+// A coder visits the values of a message in their wire order, so that a single function can measure, encode and decode
+// the message. For example, this function describes a list of at most 8 numbers up to 100:
+//
+//	func(c *coder) {
+//		for i := range visitLength(c, &list, 8) {
+//			visitNumber(c, &list[i], 100)
+//		}
+//	}
+//
+// Only decoding changes the values, and only decoding enforces the limits. After the first error, decoding leaves the
+// remaining values zero, so a visiting function need not check for errors.
 type coder struct {
 	mode coderMode
-	size int
+	size int    // the bytes visited so far
 	buf  []byte // written so far, or left to read
 	err  error
 }
 
+// encodedBytes returns the length of the message that visit describes.
 func encodedBytes(visit func(*coder)) int {
 	c := &coder{mode: modeMeasure}
 	visit(c)
 	return c.size
 }
 
+// decode fills the values of visit from b, which must hold exactly one message.
 func decode(b []byte, visit func(*coder)) error {
 	c := &coder{mode: modeDecode, buf: b}
 	visit(c)
@@ -42,6 +54,8 @@ func decode(b []byte, visit func(*coder)) error {
 	return c.err
 }
 
+// require records an error unless ok is true or an error is already recorded. It reports whether the coder is still
+// free of errors.
 func (c *coder) require(ok bool, message string) bool {
 	if !ok && c.err == nil {
 		c.err = fmt.Errorf("%w: %s", ErrFrame, message)
@@ -49,21 +63,25 @@ func (c *coder) require(ok bool, message string) bool {
 	return c.err == nil
 }
 
-// next returns the next n bytes of the buffer. It returns nil when counting, and after a decoding error.
+// next returns the next n bytes of the buffer. It returns nil when measuring, and after a decoding error.
 func (c *coder) next(n int) (b []byte) {
 	c.size += n
 	if c.mode == modeEncode {
 		c.buf = slices.Grow(c.buf, n)[:len(c.buf)+n]
 		return c.buf[len(c.buf)-n:]
 	}
-	if c.mode == modeDecode && c.require(n <= len(c.buf), "the message is too short") {
-		b, c.buf = c.buf[:n], c.buf[n:]
+	if c.mode == modeDecode {
+		ok := c.require(n <= len(c.buf), "the message is too short")
+		if ok {
+			b, c.buf = c.buf[:n], c.buf[n:]
+		}
 	}
 	return b
 }
 
 func (c *coder) bytes(v []byte) {
-	if b := c.next(len(v)); c.mode == modeDecode {
+	b := c.next(len(v))
+	if c.mode == modeDecode {
 		copy(v, b)
 	} else {
 		copy(b, v)
@@ -87,26 +105,34 @@ func (c *coder) words(v []uint32, limit uint32) {
 		v[i] = binary.LittleEndian.Uint32(b[4*i : 4*i+4])
 		largest = max(largest, v[i])
 	}
-	if !c.require(largest <= limit, "a word is out of range") {
+	ok := c.require(largest <= limit, "a word is out of range")
+	if !ok {
 		clear(v)
 	}
 }
 
-// elems visits elements, whose bytes in memory are their encoding.
+// elems visits elements of the base field, whose bytes in memory are their encoding. Decoding refuses an element that
+// is not reduced.
 func (c *coder) elems(x *field.Ext, v []field.Elem) {
 	c.bytes(field.Bytes(v))
-	if c.mode == modeDecode && !c.require(x.Base.Reduced(v), "a word is out of range") {
+	if c.mode != modeDecode {
+		return
+	}
+	ok := c.require(x.Base.Reduced(v), "a word is out of range")
+	if !ok {
 		clear(v)
 	}
 }
 
+// visitExt visits one element of the extension field, as its x.D coefficients.
 func visitExt[T field.Element](c *coder, x *field.Ext, v *T) { c.elems(x, field.Parts(v)[:x.D]) }
 
 func visitExts[T field.Element](c *coder, x *field.Ext, v []T) {
 	c.stridedElems(x, field.Flatten(v), field.Stride[T]())
 }
 
-// stridedElems visits elements of the extension, each of which takes stride words of memory.
+// stridedElems visits elements of the extension field. Each takes stride base elements in memory, of which only the
+// first x.D are encoded.
 func (c *coder) stridedElems(x *field.Ext, v []field.Elem, stride int) {
 	if x.D == stride {
 		c.elems(x, v)
@@ -121,7 +147,8 @@ func (c *coder) stridedElems(x *field.Ext, v []field.Elem, stride int) {
 		return
 	}
 	copyRuns(field.Bytes(v), field.WordBytes*stride, b, field.WordBytes*x.D)
-	if !c.require(x.Base.Reduced(v), "a word is out of range") {
+	ok := c.require(x.Base.Reduced(v), "a word is out of range")
+	if !ok {
 		clear(v)
 	}
 }
@@ -156,13 +183,16 @@ func (c *coder) flag(value bool) bool {
 	return n == 1
 }
 
-// boolean is flag for a field. Only reading writes to it, because several goroutines may encode one step.
+// boolean is like flag, but stores the decoded value in *v. The other modes must not write to *v, because several
+// goroutines may encode one step.
 func (c *coder) boolean(v *bool) {
-	if value := c.flag(*v); c.mode == modeDecode {
+	value := c.flag(*v)
+	if c.mode == modeDecode {
 		*v = value
 	}
 }
 
+// visitNumber visits a number as one 32-bit word. Decoding refuses a number above the limit.
 func visitNumber[T ~int | ~uint32](c *coder, v *T, limit T) {
 	w := [1]uint32{uint32(*v)}
 	c.words(w[:], uint32(limit))
@@ -179,14 +209,17 @@ func sizedList[S ~[]T, T any](c *coder, v *S, n int) S {
 	return *v
 }
 
-// visitLength visits the length of a list, and returns the list.
+// visitLength visits the length of a list, and returns the list, whose items the caller must visit. Decoding allocates
+// the list. It refuses a length above the limit or above the number of bytes left, so a corrupt length cannot cause a
+// huge allocation.
 func visitLength[S ~[]T, T any](c *coder, v *S, limit int) S {
 	n := len(*v)
 	visitNumber(c, &n, min(limit, len(c.buf)))
 	return sizedList(c, v, n)
 }
 
-// visitOptional visits whether there is a value.
+// visitOptional visits a flag that says whether *v is set, and returns the flag. Decoding allocates the value, which
+// the caller must visit.
 func visitOptional[T any](c *coder, v **T) bool {
 	present := c.flag(*v != nil)
 	if present && c.mode == modeDecode {

@@ -10,11 +10,16 @@ import (
 // compareSlack is how long a member may take for a repeated step, beyond twice the time of the whole proof.
 const compareSlack = 10 * time.Second
 
-// Compare looks for the cause of an invalid proof, and reports whether two members differ. It has every result
-// computed again by the next member, step by step. At the first difference, all other members compute that result
-// too. Compare blames no member: each member's journal now has its results, so the journals can outvote a wrong member.
+// Compare looks for the cause of an invalid proof, and reports whether two members have computed different results.
+// Step by step, it has every result computed again by the member that follows the result's source in rank. At the first
+// difference, all other members compute that result too. If a helper has already disputed the coordinator's masks
+// (masks.go), Compare repeats only that check.
+//
+// Compare does not decide which member is wrong. Each member's journal records the digests of its results, so the
+// caller can find the wrong member by a majority of the journals.
 func (c *Coordinator) Compare() (differ bool) {
-	if c.repeatDisputedCheck() {
+	hasDispute := c.repeatDisputedCheck()
+	if hasDispute {
 		return true
 	}
 	if len(c.members) < 2 || c.err != nil {
@@ -44,29 +49,32 @@ func (c *Coordinator) Compare() (differ bool) {
 	return false
 }
 
-// UsedNoHelper reports whether the group is open, and no result of a helper has been used. An invalid proof then has the
-// same possible causes as a whole proof.
+// UsedNoHelper reports whether the group is open to joiners, but no result of a helper has been used. An invalid proof
+// then has the same possible causes as a proof that was made on one device.
 func (c *Coordinator) UsedNoHelper() bool {
 	byHelper := func(m *member) bool { return m != c.members[0] }
-	return c.isOpen() && !slices.ContainsFunc(c.finishedSteps, func(s *step) bool { return slices.ContainsFunc(s.computedBy, byHelper) })
+	return c.isOpen() && !slices.ContainsFunc(c.finishedSteps, func(s *step) bool {
+		return slices.ContainsFunc(s.computedBy, byHelper)
+	})
 }
 
 func (c *Coordinator) repeatTimeout() time.Duration {
 	return 2*c.clock.now().Sub(c.proofStart) + compareSlack
 }
 
-// nextMember returns the next remaining member by position. The coordinator follows the last helper.
+// nextMember returns the remaining member with the next higher rank than m. The coordinator follows the last helper.
 func (c *Coordinator) nextMember(m *member) *member {
 	return c.members[max(0, slices.IndexFunc(c.members, func(next *member) bool { return next.rank > m.rank }))]
 }
 
-// repeatStep has the idle members repeat a step for some shards. It returns the first shard with a different result,
-// or -1, and whether all results have arrived.
+// repeatStep has each idle member compute a finished step again, for the shards that shardsOf returns for it. It
+// returns the lowest shard whose result differs from the result that the proof has used, or -1. complete is false if a
+// result is missing, because its member was busy, has failed or has exceeded the timeout.
 func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf func(*member) []int) (firstMismatch int, complete bool) {
 	b := c.newBarrier(s)
-	pending, missing := 0, 0
+	pending, missing := 0, 0 // calls in flight, and results that have not arrived
 	var written []<-chan struct{}
-	for _, m := range slices.Backward(c.members) {
+	for _, m := range slices.Backward(c.members) { // The coordinator starts last, when the requests are written.
 		shards := shardsOf(m)
 		missing += len(shards)
 		if m.inFlight == nil && len(shards) > 0 {
@@ -75,7 +83,14 @@ func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf 
 		}
 	}
 	firstMismatch = -1
-	for timeout := c.clock.after(repeatTimeout); pending > 0 && (timeout != nil || !c.clock.hasTimeouts()) || c.members[0].inFlight != nil; {
+	timeout := c.clock.after(repeatTimeout)
+	for {
+		timedOut := timeout == nil && c.clock.hasTimeouts()
+		awaitsResults := pending > 0 && !timedOut
+		// The coordinator's own call uses the participant state, so it is awaited even after the timeout.
+		if !awaitsResults && c.members[0].inFlight == nil {
+			break
+		}
 		select {
 		case <-timeout:
 			timeout = nil
@@ -88,7 +103,9 @@ func (c *Coordinator) repeatStep(s *step, repeatTimeout time.Duration, shardsOf 
 			missing -= len(r.shardResults)
 			for k, result := range r.shardResults {
 				b.recordResult("compare", r, k, "")
-				if i := r.shards[k]; result.digest != s.resultDigests[i] && (firstMismatch < 0 || i < firstMismatch) {
+				i := r.shards[k]
+				differs := result.digest != s.resultDigests[i]
+				if differs && (firstMismatch < 0 || i < firstMismatch) {
 					firstMismatch = i
 				}
 			}

@@ -10,8 +10,17 @@ import (
 	"rpp-node/prover/goldilocks/stark"
 )
 
-// confirmTrees checks each Merkle subtree of a hiding proof whose maker has not answered the queries. No query may read a
-// wrong part of it. Such a proof is valid, but it must not exist, because it can reveal the witness.
+// In a hiding (zero-knowledge) proof, a Merkle subtree that was built from wrong rows, masks or salts can reveal the
+// witness. The verifier does not notice this if no query reads the wrong part, so the coordinator checks before it
+// releases the proof.
+//
+// The builder of a shard's subtree usually answers the queries for it too, and FRI's degree check covers that member's
+// rows. This file handles the other cases, which arise when shards move. A CPU returns a checksum of the subtree's
+// inputs both when it builds a subtree and when it answers queries, so two CPUs can be compared at no further cost. If
+// no such comparison is possible, a second member builds the subtree again.
+
+// confirmTrees checks the subtrees of every tree that was queried. It returns an error that wraps stark.ErrResult if
+// two members disagree about a subtree.
 func (c *Coordinator) confirmTrees() error {
 	for _, query := range c.finishedSteps {
 		commit := c.commitStepOf(query)
@@ -30,35 +39,47 @@ func (c *Coordinator) confirmTrees() error {
 	return nil
 }
 
-// ownerMustConfirm reports whether a shard's owner should answer the queries even if the maker of the subtree is still a member.
-// FRI folds only the rows of owners, so nothing else finds the wrong traces or masks of a CPU that has lost all its shards.
+// ownerMustConfirm reports whether a shard's owner should answer the queries even if the builder of the subtree is
+// still a member, so that there are two checksums to compare. FRI folds only the rows of owners, so nothing else finds
+// the wrong traces or masks of a CPU that has lost all its shards.
 func (c *Coordinator) ownerMustConfirm(commit *step, shard int) bool {
 	builder := commit.computedBy[shard]
-	return commit.checksums[shard] != Digest{} && c.owners[shard] != nil && (!slices.Contains(c.owners, builder) || c.isUncheckedByFRI(builder))
+	hasChecksum := commit.checksums[shard] != Digest{}
+	if !hasChecksum || c.owners[shard] == nil {
+		return false
+	}
+	return !slices.Contains(c.owners, builder) || c.isUncheckedByFRI(builder)
 }
 
-// isUncheckedByFRI reports whether the last codeword has been gathered without a result of the member. Its degree then says nothing about
-// that member's rows, even if a hedge has given the member a shard since.
+// isUncheckedByFRI reports whether the last sharded FRI codeword has been gathered without a result from m. The
+// codeword's degree then says nothing about m's rows, even if m has since won a shard by duplicating a late member's
+// work.
 func (c *Coordinator) isUncheckedByFRI(m *member) bool {
-	return slices.ContainsFunc(c.finishedSteps, func(s *step) bool { return s.kind == shard.Gather && !slices.Contains(s.computedBy, m) })
+	return slices.ContainsFunc(c.finishedSteps, func(s *step) bool {
+		return s.kind == shard.Gather && !slices.Contains(s.computedBy, m)
+	})
 }
 
-// needsRebuilding reports whether nothing has checked a subtree so far.
+// needsRebuilding reports whether neither FRI, nor a second member's checksum, nor a GPU's own check covers a shard's
+// subtree.
 func (c *Coordinator) needsRebuilding(commit, query *step, shard int) bool {
 	builder := commit.computedBy[shard]
-	if query.computedBy[shard] == builder { // A GPU checks its own masks before it answers.
+	if query.computedBy[shard] == builder { // A zero checksum means a GPU, which checks its masks before it answers.
 		return commit.checksums[shard] != Digest{} && c.isUncheckedByFRI(builder)
 	}
 	return !hasChecksums(commit, query, shard)
 }
 
-// hasChecksums reports whether both the maker of a subtree and the member that has answered its queries have used a CPU.
+// hasChecksums reports whether both the builder of a subtree and the member that has answered its queries have used a CPU.
 func hasChecksums(commit, query *step, shard int) bool {
 	return commit.checksums[shard] != Digest{} && query.checksums[shard] != Digest{}
 }
 
-// rebuildTrees has another member build those subtrees again for which a second checksum is missing. A GPU gives no
-// checksum, and if it has left early, it has not checked its masks either. A CPU may have hedged the queries for its own subtree.
+// rebuildTrees has a second member build each subtree for which needsRebuilding is true, and compares the results.
+// There are two such cases. A GPU gives no checksum, and if it has left before the queries, it has not checked its
+// masks either. A CPU that FRI has not checked may have answered the queries for its own subtree, as a hedge.
+//
+// A helper that does not deliver in time is dropped, and the next pass picks another member.
 func (c *Coordinator) rebuildTrees(commit, query *step) error {
 	unconfirmedShardsOf := func(m *member) (shards []int) {
 		for i, builder := range commit.computedBy {
@@ -83,7 +104,9 @@ func (c *Coordinator) rebuildTrees(commit, query *step) error {
 	}
 }
 
-// pickConfirmer chooses the member that checks a subtree. The member that has answered the queries already has its rows.
+// pickConfirmer chooses the member that builds a subtree again. It prefers the member that has answered the queries,
+// which already has the rows, and then the shard's owner. If both are lost or are the builder, it returns the
+// coordinator.
 func (c *Coordinator) pickConfirmer(shard int, builder, answerer *member) *member {
 	for _, m := range [...]*member{answerer, c.owners[shard]} {
 		if c.isMember(m) && m != builder {
@@ -93,7 +116,8 @@ func (c *Coordinator) pickConfirmer(shard int, builder, answerer *member) *membe
 	return c.members[0]
 }
 
-// dropLateHelpers closes the links of the busy helpers that have shards to compute, and reassigns their shards.
+// dropLateHelpers closes the links of the busy helpers for which shardsOf returns shards, and waits until their calls
+// have ended. finishCall drops each helper whose call has failed, and reassigns its shards.
 func (c *Coordinator) dropLateHelpers(shardsOf func(*member) []int) {
 	var late []*member
 	for _, m := range c.members[1:] {

@@ -10,63 +10,78 @@ import (
 
 // These timeouts limit how long the coordinator waits for a helper.
 const (
-	writeTimeout   = 250 * time.Millisecond // to read a request, before the coordinator starts its own shards
-	resumeSlack    = 10 * time.Second       // to report the shards that it holds from an earlier coordinator, after its last request
-	dismissTimeout = 100 * time.Millisecond // to send an answer that is no longer needed
+	writeTimeout   = 250 * time.Millisecond // for a helper to read a message, before the coordinator goes on
+	resumeSlack    = 10 * time.Second       // for its answer after a takeover; see awaitReadyMessages
+	dismissTimeout = 100 * time.Millisecond // for an answer that is no longer needed, at the end
 )
 
-// Coordinator distributes the steps of one proof among its participants. Call Invite, AssignShards, Prove and
-// Dismiss in this order, from one goroutine.
+// Coordinator distributes the steps of one proof among its participants. Call Invite, AssignShards, Prove and Dismiss
+// in this order, from one goroutine.
+//
+// That goroutine owns the mutable fields, so there is no lock. Each request runs as a call in a goroutine of its own,
+// and comes back through finishedCalls. A member has at most one call in flight.
+//
+// Every shard (a range of the committed rows) has at most one owner, which computes it from step to step. A lost
+// member never stays an owner. A group is open if it has a listener, through which helpers join the running proof.
 type Coordinator struct {
-	// OnProgress, if set, follows the step that is most of a stage's work. It gets the fractions of the shards that have a
-	// result, and that have a result or are being computed.
+	// OnProgress, if set, is called during the step that does most of a stage's work. done is the fraction of the
+	// shards that have a result, and begun also includes the shards that are being computed.
 	OnProgress func(done, begun float64)
 
 	clock              *optionalClock
 	checkStop          func() error // stark.Options.Stop, or nil
 	proofStart         time.Time
 	state              *ParticipantState
-	members            []*member // the coordinator, then the remaining helpers by position
+	members            []*member // the coordinator, then the remaining helpers by rank
 	initialMemberCount int       // the number of members at the start
 	listener           *Listener // nil unless helpers can join
 	invitation         *Invitation
 	invitationFrame    frame // encoded on first use
 	finishedCalls      chan *call
 	owners             []*member // by shard; nil in an open group if the shard fits no member
-	nextOwners         []*member // by shard, the member that warms up for it
-	unrecordedMoves    []Move    // by shard, a move that is not yet in the journal
-	chunkFrames        []frame   // the encoded quotient, once it exists
-	chunksDigest       Digest
-	relay              *Link // for the chunks; nil if they go to each helper
-	// relayDone is closed when the chunks are written to the relay. relayRecorded says that the journal has their size.
+	nextOwners         []*member // by shard, the helper that prepares to own it (join.go), or nil
+	unrecordedMoves    []Move    // by shard, why its owner has changed, until the journal has recorded that
+	chunkFrames        []frame   // the encoded chunks of the quotient (chunks.go); nil before they exist
+	chunksDigest       Digest    // identifies chunkFrames
+	relay              *Link     // carries the chunks to all helpers at once; may be nil
+	// relayDone is nil until the write to the relay starts, and is closed when the write ends.
 	relayDone        <-chan struct{}
-	relayRecorded    bool
-	finishedSteps    []*step // the finished steps
-	maskChecks       []*maskCheck
-	extendable       extendableRounds // of the latest step
-	startedLocalWork bool             // the coordinator has begun a shard
-	resumed          bool             // a member has held shards from an earlier coordinator
-	shardsPinned     bool             // moving a shard to a joiner would now cost more than it saves
+	relayRecorded    bool             // the bytes written to the relay have been counted for the journal
+	finishedSteps    []*step          // in the order in which they ran
+	maskChecks       []*maskCheck     // the checks of a hiding proof so far (masks.go)
+	extendable       extendableRounds // the commitments that can be extended as of the latest step
+	startedLocalWork bool             // the coordinator has started a call of its own
+	resumed          bool             // this is a takeover: a member holds shards from an earlier coordinator
+	shardsPinned     bool             // moving a shard to a joiner would cost more than it saves
 	err              error            // why the proof cannot go on
 }
 
-// member is the coordinator's record of one participant.
+// member is the coordinator's record of one participant. A helper is in one of these states:
+//
+//   - Invited: inFlight is the invitation. An initial helper may already own shards. A joiner (joining is set) owns
+//     none.
+//   - Idle: inFlight is nil. Only an idle member can be sent a message.
+//   - Busy: inFlight is a request or a notice. The call's goroutine uses the link, which others may only close.
+//   - Lost: a call has failed. The helper is removed from Coordinator.members for good, and its shards are reassigned.
+//
+// The coordinator's own member has rank 0 and no link, and is only ever idle or busy.
 type member struct {
-	rank         int   // its position in the group
-	link         *Link // nil for the coordinator
-	inFlight     *call // its unanswered call; nil while it is idle
-	readyMessage       // its answer to the invitation; the list of crowns grows with those that it is sent
-	share        int   // its weight when shards are assigned
-	hasChunks    bool
-	idleBarrier  *barrier // the step to which idleStart refers
-	idleStart    time.Time
-	timePerShard time.Duration // its time for one shard, summed over the steps so far
+	rank         int           // its index in the group
+	link         *Link         // nil for the coordinator
+	inFlight     *call         // its unanswered call; nil while it is idle
+	readyMessage               // its answer to the invitation; crowns also gains the crowns sent to it later
+	share        int           // its weight when shards are assigned
+	hasChunks    bool          // the quotient's chunks have been sent to it
+	idleBarrier  *barrier      // the step to which idleStart refers
+	idleStart    time.Time     // see barrier.idleSince
+	timePerShard time.Duration // its time for one shard, summed over the steps so far; 0 until measured
 
 	requestedShards []int // the shards whose rows it has been asked for
 	joining         bool  // it has joined the running proof, and has not answered the invitation yet
 	hasLoadedTraces bool  // it has answered a request, so it has loaded the traces
 	lost            bool
-	// lateCount counts how often it has lost shards by being late. It does not warm up before backoffUntil.
+	// lateCount counts the back-offs that it has had for being late (markLate). Before backoffUntil, it gets neither a
+	// warm-up nor a share of a proof of work.
 	lateCount    int
 	backoffUntil time.Time
 }
@@ -75,17 +90,17 @@ type member struct {
 // until it sends the call to Coordinator.finishedCalls.
 type call struct {
 	member          *member
-	barrier         *barrier   // nil for the answer to the invitation, and for a notice
+	barrier         *barrier   // its step; nil for the invitation and for a notice
 	maskCheck       *maskCheck // nil unless it asks for a Confirm step
-	isNotice        bool       // it has no answer
-	shards          []int
-	totalShardCount int // if the step is requested in parts, the number of shards in all of them
+	isNotice        bool       // the message has no answer
+	shards          []int      // the shards whose results are requested; empty if the member only extends rows
+	totalShardCount int        // for a batch of a commitment, the number of shards that the member owns; otherwise 0
 	start           time.Time
-	isHedge         bool
+	isHedge         bool // it duplicates the work of a late member
 	isWarmUp        bool // the member prepares to own more shards, and the step does not wait for it
 
-	ready                    readyMessage
-	shardResults             []shardResult
+	ready                    readyMessage  // the answer, if the call is the invitation
+	shardResults             []shardResult // in the order of shards
 	sentBytes, receivedBytes int64
 	cpu                      time.Duration // of the coordinator's own work
 	err                      error
@@ -96,8 +111,14 @@ type call struct {
 // and the clock may be nil.
 func Invite(helpers []*Link, relay *Link, listener *Listener, in *Invitation, clock *Clock) *Coordinator {
 	c := &Coordinator{
-		clock: (*optionalClock)(clock), relay: relay, listener: listener, invitation: in, proofStart: (*optionalClock)(clock).now(),
-		initialMemberCount: 1 + len(helpers), members: []*member{{}}, finishedCalls: make(chan *call, 1+len(helpers)),
+		clock:              (*optionalClock)(clock),
+		relay:              relay,
+		listener:           listener,
+		invitation:         in,
+		proofStart:         (*optionalClock)(clock).now(),
+		initialMemberCount: 1 + len(helpers),
+		members:            []*member{{}},
+		finishedCalls:      make(chan *call, 1+len(helpers)),
 	}
 	var written []<-chan struct{}
 	for i, l := range helpers {
@@ -114,8 +135,11 @@ func (c *Coordinator) invite(m *member) <-chan struct{} {
 	if c.invitationFrame == nil {
 		c.invitationFrame = encodeFrame(c.invitation.visit)
 	}
-	r, plan := &call{member: m}, c.invitation.Plan
-	return c.startExchange(r, []frame{c.invitationFrame}, func() error { return m.link.receive(maxReadyBytes(plan), r.ready.visitor(plan)) })
+	r := &call{member: m}
+	plan := c.invitation.Plan
+	return c.startExchange(r, []frame{c.invitationFrame}, func() error {
+		return m.link.receive(maxReadyBytes(plan), r.ready.visitor(plan))
+	})
 }
 
 // sendNotice sends an idle helper a message that has no answer.
@@ -149,8 +173,8 @@ func (c *Coordinator) startExchange(r *call, frames []frame, receive func() erro
 	return written
 }
 
-// awaitWrites waits until the requests are written. While kernels occupy all cores, a writing goroutine could fill its
-// pipe only once per time slice.
+// awaitWrites waits until the requests are written, for at most writeTimeout. Once the coordinator's own computation
+// occupies all cores, a writing goroutine could fill its pipe only once per time slice, which would delay the helpers.
 func (c *Coordinator) awaitWrites(written []<-chan struct{}) {
 	timeout := c.clock.after(writeTimeout)
 	for _, done := range written {
@@ -162,12 +186,13 @@ func (c *Coordinator) awaitWrites(written []<-chan struct{}) {
 	}
 }
 
-// awaitCalls waits until no call is in flight, or until late fires.
+// awaitCalls finishes calls until none is in flight, or until timeout fires. A nil timeout never fires.
 func (c *Coordinator) awaitCalls(timeout <-chan time.Time) {
 	c.awaitSelectedCalls(func(*call) bool { return true }, timeout)
 }
 
-// awaitSelectedCalls is awaitCalls for the selected calls.
+// awaitSelectedCalls is like awaitCalls, but waits only for the selected calls. It also finishes any other call that
+// returns meanwhile.
 func (c *Coordinator) awaitSelectedCalls(selected func(*call) bool, timeout <-chan time.Time) {
 	for slices.ContainsFunc(c.members, func(m *member) bool { return m.inFlight != nil && selected(m.inFlight) }) {
 		select {
@@ -179,17 +204,20 @@ func (c *Coordinator) awaitSelectedCalls(selected func(*call) bool, timeout <-ch
 	}
 }
 
-// finishCall marks a member as idle and updates its timing. It drops a failed helper, and reassigns its shards.
+// finishCall marks a call's member as idle, and applies the outcome, except for the results of a step, which are left
+// to the caller. If a helper's call has failed, finishCall drops the helper and reassigns its shards. If the
+// coordinator's own call has failed, the proof fails.
 func (c *Coordinator) finishCall(r *call) {
 	m := r.member
 	m.inFlight = nil
-	switch took := c.clock.now().Sub(r.start); {
+	took := c.clock.now().Sub(r.start)
+	switch {
 	case r.isNotice:
 	case r.maskCheck != nil:
 		if r.err == nil {
 			r.maskCheck.compareAnswer(r)
 		}
-	case r.barrier == nil:
+	case r.barrier == nil: // The call is the invitation.
 		c.deduplicateCrowns(r.ready.crowns)
 		m.readyMessage = r.ready
 		if r.err == nil && m.joining {

@@ -9,23 +9,28 @@ import (
 	"rpp-node/prover/goldilocks/shard"
 )
 
-// When a commitment is complete, the coordinator sends its results to the helpers. A helper that takes over then has the
-// results of the lost participants too, so it does not run that step again.
+// The crown of a Merkle tree is its top, which is too small to divide into shards. A crown is stored here as its lowest
+// level: the digests at which the shards' subtrees meet it. Those digests are the results of the step that has
+// committed to the tree.
+//
+// When a commitment is complete, the coordinator sends its crown to the helpers. A helper that takes over from a lost
+// coordinator then has the results of the lost participants too, so it does not run that step again.
 
-// These bound the crowns that a seat keeps. A crown usually has 128 KiB, and a proof has one for each Merkle tree.
+// These bound the crowns that a participant keeps. A crown usually has 128 KiB, and a proof has one for each Merkle tree.
 const (
 	maxCrowns     = 2 * maxLogHeight
 	maxCrownBytes = 16 << 20 // of all crowns together
 )
 
-// logLeavesPerSharedNode is the log of the fewest leaves below each node of the crown of a FRI round that is sent to the helpers.
+// logLeavesPerSharedNode limits which FRI rounds have their crown sent to the helpers: each of the crown's digests must
+// cover at least 2^logLeavesPerSharedNode leaves.
 const logLeavesPerSharedNode = 6
 
 // crown holds the results of a step that has built Merkle subtrees.
 type crown struct {
-	step      Digest
-	nodes     []merkle.Digest // of all shards
-	checksums []Digest        // by shard; see reply
+	step      Digest          // see stepDigest
+	nodes     []merkle.Digest // the digests of all shards, in shard order
+	checksums []Digest        // by shard; see shardResult.checksum
 }
 
 func (k *crown) visit(c *coder) {
@@ -56,13 +61,17 @@ func (list crowns) find(step Digest) *crown {
 // add keeps the crowns that are new and fit within the limits.
 func (list *crowns) add(more ...crown) {
 	for _, k := range more {
-		if list.find(k.step) == nil && len(*list) < maxCrowns && encodedBytes(list.visit)+encodedBytes(k.visit) <= maxCrownBytes {
+		if list.find(k.step) != nil || len(*list) >= maxCrowns {
+			continue
+		}
+		if encodedBytes(list.visit)+encodedBytes(k.visit) <= maxCrownBytes {
 			*list = append(*list, k)
 		}
 	}
 }
 
-// deduplicateCrowns replaces a helper's crowns by those that another member has brought, so that each takes memory only once.
+// deduplicateCrowns replaces each crown in a helper's list by a member's copy for the same step, if there is one, so
+// that each crown takes memory only once.
 func (c *Coordinator) deduplicateCrowns(list crowns) {
 	for i := range list {
 		for _, m := range c.members {
@@ -74,7 +83,7 @@ func (c *Coordinator) deduplicateCrowns(list crowns) {
 	}
 }
 
-// takeUnsentCrowns returns the crowns that a helper lacks. The caller sends them.
+// takeUnsentCrowns returns the crowns that a helper lacks, and records them as sent. The caller must send them.
 func (c *Coordinator) takeUnsentCrowns(m *member) (unsent crowns) {
 	for _, k := range c.state.crowns {
 		if m.crowns.find(k.step) == nil {
@@ -85,18 +94,21 @@ func (c *Coordinator) takeUnsentCrowns(m *member) (unsent crowns) {
 	return unsent
 }
 
-// shouldShareCrown reports whether the helpers get the crown of a step. Every proof pays for sending it, while only a takeover
-// gains. A short proof therefore sends no crown of a FRI round. Nor does any proof send the crowns of the last rounds,
-// whose trees a successor builds again in about the time that the sending takes.
+// shouldShareCrown reports whether the helpers get the crown of a step. Every proof pays for sending a crown, while
+// only a takeover gains from it. The crowns of matrix commitments are always sent. The crowns of FRI rounds are sent
+// only in a group that helpers can join, because other proofs are short. Even there, the last rounds are left out,
+// since a new coordinator builds their trees again in about the time that the sending takes.
 func (c *Coordinator) shouldShareCrown(s *step) bool {
 	if s.extendsMatrices {
 		return true
 	}
 	j := c.state.Job
-	return s.buildsSubtrees && s.tree.Folding && c.isOpen() && j.LogLeaves(s.tree) >= j.CrownLog()+logLeavesPerSharedNode
+	commitsFRIRound := s.buildsSubtrees && s.tree.Folding
+	return commitsFRIRound && c.isOpen() && j.LogLeaves(s.tree) >= j.CrownLog()+logLeavesPerSharedNode
 }
 
-// shareCrowns sends the new crowns to the helpers that wait for a request. The other helpers get them with their next request.
+// shareCrowns sends the new crowns to the idle helpers that have loaded the traces, and briefly waits for the writes.
+// The other helpers get the crowns with their next request.
 func (c *Coordinator) shareCrowns() {
 	var (
 		calls   []*call
@@ -120,7 +132,7 @@ func (c *Coordinator) shareCrowns() {
 	c.awaitSelectedCalls(func(r *call) bool { return slices.Contains(calls, r) }, c.clock.after(writeTimeout))
 }
 
-// recordCrown records the results of a step that has just ended.
+// recordCrown keeps the results of a step that has just ended as a crown in the coordinator's state.
 func (r runner[T]) recordCrown(s *step, results []shard.ResultOf[T]) {
 	k := crown{step: s.digest, checksums: s.checksums}
 	for _, result := range results {
@@ -129,6 +141,7 @@ func (r runner[T]) recordCrown(s *step, results []shard.ResultOf[T]) {
 	r.state.crowns.add(k)
 }
 
+// restore splits a crown into the results by shard. It returns nil if the crown has the wrong shape or invalid digests.
 func (t *stepExecutor[T]) restore(k *crown) []shardResult {
 	j := t.template.job
 	width := len(blankResult(j, &t.template.step, 0).Digests)
@@ -138,7 +151,8 @@ func (t *stepExecutor[T]) restore(k *crown) []shardResult {
 	shardResults := make([]shardResult, j.Shards())
 	for i := range shardResults {
 		result := shard.ResultOf[T]{Digests: slices.Clone(k.nodes[i*width:][:width])}
-		shardResults[i] = shardResult{result: result, digest: resultMessage[T]{job: j, result: &result}.resultDigest(), checksum: k.checksums[i]}
+		digest := resultMessage[T]{job: j, result: &result}.resultDigest()
+		shardResults[i] = shardResult{result: result, digest: digest, checksum: k.checksums[i]}
 	}
 	return shardResults
 }

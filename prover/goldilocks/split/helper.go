@@ -9,8 +9,13 @@ import (
 	"rpp-node/prover/goldilocks/shard"
 )
 
-// Accept waits for an invitation, and answers with what the seat already holds. capacity, which may be nil,
-// returns the seat's shard.Part.Blocks under a plan. Accept returns io.EOF if the coordinator has closed the stream.
+// This file is the helper's side of the protocol. For each proof, a helper calls Accept, loads its state unless it has
+// kept the state from an earlier coordinator, and calls Serve. Serve answers one request at a time.
+
+// Accept waits for an invitation, and answers with the shards and results that s holds from an earlier coordinator
+// under the same plan. If s has no such job, the answer has only the capacity: the number of blocks of rows that fit in
+// memory under the plan (shard.Part.Blocks). A nil capacity function means no limit. Accept returns io.EOF if the
+// coordinator has closed the stream.
 func (s *ParticipantState) Accept(l *Link, maxWitnessBytes int, capacity func(shard.Plan) int) (*Invitation, error) {
 	in := &Invitation{}
 	if err := l.receive(encodedBytes(in.visit)+maxWitnessBytes, in.visit); err != nil {
@@ -26,36 +31,49 @@ func (s *ParticipantState) Accept(l *Link, maxWitnessBytes int, capacity func(sh
 	return in, l.send(encodeFrame(m.visitor(in.Plan)))
 }
 
-// Serve answers the coordinator until it ends the job. relay is nil if the group has none.
+// Serve answers the coordinator's requests on l, and returns nil when the coordinator ends the job. s must be loaded.
+// relay is the stream that brings the quotient's chunks to all helpers, or nil if the group has none.
 func (s *ParticipantState) Serve(l, relay *Link, clock *Clock) error {
 	return s.Participant.serve(s, l, relay, (*optionalClock)(clock))
 }
 
 func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *optionalClock) error {
 	var (
-		chunks       []matrix.Matrix
-		chunksDigest Digest        // of the chunks
-		recordedCPU  time.Duration // the CPU time that the journal has accounted for
+		chunks       []matrix.Matrix // of the quotient; sent once, and used by all later steps
+		chunksDigest Digest          // of the chunks
+		recordedCPU  time.Duration   // the CPU time that the journal has accounted for
 	)
 	for limit := maxRequestBytes(s.Job); ; {
 		r := &request[T]{job: s.Job}
-		if err := l.receive(limit, r.visit); err != nil || r.isNotice() && len(r.crowns) == 0 {
+		if err := l.receive(limit, r.visit); err != nil {
 			return err
 		}
+		isDismissal := r.isNotice() && len(r.crowns) == 0
+		if isDismissal {
+			return nil
+		}
+		// Any message may bring crowns (the results of finished commitments), which are kept for a takeover.
 		s.crowns.add(r.crowns...)
 		p.cacheKeyCrown(s.Job, r.crowns)
-		if r.isNotice() {
+		if r.isNotice() { // A notice has no step, and gets no answer.
 			continue
 		}
 		if r.delivery != chunksAlreadySent {
+			source := l
+			if r.delivery == chunksViaRelay {
+				source = relay
+			}
 			var err error
-			if chunks, err = receiveChunks(map[chunkDelivery]*Link{chunksInline: l, chunksViaRelay: relay}[r.delivery], s.Job, p.dev.For, r.chunksDigest); err != nil {
+			chunks, err = receiveChunks(source, s.Job, p.dev.For, r.chunksDigest)
+			if err != nil {
 				return l.fail(err)
 			}
 			chunksDigest = r.chunksDigest
 		}
-		if r.delivery == chunksInline && relay != nil { // A helper that joins later may make the relay bring a second copy.
-			_ = relay.Stream.Close() // The relay is of no further use.
+		// The chunks have come directly. Close the relay, which would bring a second copy if a later joiner makes the
+		// coordinator use it.
+		if r.delivery == chunksInline && relay != nil {
+			_ = relay.Stream.Close() // The relay is not read again, so an error does not matter.
 		}
 		if r.chunksDigest == chunksDigest {
 			r.step.Seen.Chunks = chunks
@@ -65,11 +83,12 @@ func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *optio
 		shardResults, frames, err := p.runRequest(r)
 		took := clock.now().Sub(began)
 		s.longestRequest = max(s.longestRequest, took)
-		if err != nil { // The failed step may have changed the seat, so the journal gets an entry that matches no step.
+		// The failed step may have changed the participant state, so the journal gets an entry that matches no step.
+		if err != nil {
 			s.appendJournal(Entry{Name: "refused"})
 			return l.fail(err)
 		}
-		if len(r.shards) == 0 {
+		if len(r.shards) == 0 { // The request has only asked to extend rows.
 			s.updateRecency(r.step.Kind, r.expectedShards)
 			frames = []frame{encodeFrame(visitAcknowledgement)}
 		} else if r.step.Kind != shard.Confirm {

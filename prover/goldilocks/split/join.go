@@ -8,17 +8,35 @@ import (
 	"time"
 )
 
-// In an open group, a member that owns fewer shards than its share takes shards from members that own more. It first warms
-// up: it gets the current step for one of those shards, with all of them as the expected shards. The proof does not wait
-// for that answer. When the answer arrives, the member has the rows, and the shards become its own.
+// A group is open if helpers can join it while it proves. A joiner has no rows, and the proof should not wait while the
+// joiner extends them. A helper that owns fewer shards than its share therefore takes further shards in three stages:
+//
+//   - Reserved: planWarmUp picks shards of members that own more than their share, and marks them in nextOwners.
+//   - Warming up: the helper gets the current step for one of those shards, and extends the rows of all of them. The
+//     old owners go on computing the shards, and no step waits for the helper's answer.
+//   - Owned: when the answer arrives, the helper has the rows, and finishWarmUp makes it the owner. If the rows are out
+//     of date by then, or the shards are pinned (too costly to move this late in the proof), the reservation is
+//     dropped.
+//
+// For example, a coordinator C owns eight shards when J joins with the shares 4 and 4. J's warm-up asks for the result
+// of shard 7, and lists shards 4 to 7 as expected, which means that their rows are to be extended:
+//
+//	                   owners     nextOwners
+//	J has joined       CCCCCCCC   --------
+//	J warms up         CCCCCCCC   ----JJJJ
+//	J has answered     CCCCJJJJ   --------
+//
+// A helper that has lost its shards by being late regains shards in the same way, after a back-off.
 
 const (
-	// minBackoff is the least time until a member that was late may take shards again. It doubles each time.
+	// minBackoff is the least time until a member that was late may warm up again; see markLate.
 	minBackoff = 2 * time.Second
-	// A group that lacks the memory for all shards waits for a joiner for half as long as it has run, within these bounds.
+	// A group that lacks the memory for all shards waits for a joiner for half as long as the proof has run, but at
+	// least joinWaitMin and at most joinWaitMax.
 	joinWaitMin = 5 * time.Second
 	joinWaitMax = 20 * time.Second
-	// It waits joinerLoadTimeout longer for a joiner that has come, but must still get gigabytes of traces or preprocessed values.
+	// joinerLoadTimeout extends that wait while a joiner has connected but not answered the invitation. The joiner may
+	// still have to get gigabytes of traces or preprocessed values.
 	joinerLoadTimeout = time.Hour
 )
 
@@ -33,7 +51,8 @@ func (c *Coordinator) joins() <-chan Joiner {
 	return c.listener.Joins
 }
 
-// admit invites a joiner. It gets shards once it has answered.
+// admit adds a joiner to the members and invites it. The joiner gets no shards before it has answered. If its rank is
+// in use, admit closes its stream instead.
 func (c *Coordinator) admit(j Joiner) {
 	at, taken := slices.BinarySearchFunc(c.members, j.Rank, func(m *member, rank int) int { return m.rank - rank })
 	if taken {
@@ -46,7 +65,8 @@ func (c *Coordinator) admit(j Joiner) {
 	c.invite(m)
 }
 
-// setShares gives each member its share. A member that the list does not have keeps its share, which is at least 1.
+// setShares sets the members' shares from a list by rank. A member beyond the end of the list keeps its share. Every
+// share is raised to at least 1.
 func (c *Coordinator) setShares(shares []int) {
 	for _, m := range c.members {
 		if m.rank < len(shares) {
@@ -56,21 +76,24 @@ func (c *Coordinator) setShares(shares []int) {
 	}
 }
 
-// planWarmUp fills r with a request by which an idle helper prepares to own more shards, and returns those shards. It
-// leaves r without shards if the helper should get no more.
+// planWarmUp reserves further shards for an idle helper, fills r with the warm-up request, and returns the reserved
+// shards. It leaves r without shards if the helper should not warm up.
 func (b *barrier) planWarmUp(r *call) (expected []int) {
 	m := r.member
 	if !b.isOpen() || m.link == nil || b.clock.now().Before(m.backoffUntil) {
 		return nil
 	}
-	if b.shardsPinned { // Only the proofs of work can still be shared, and they need no rows.
+	// Once the shards are pinned, only the proofs of work can still be shared. They need no rows, but go only to helpers
+	// that have answered a request, so a new helper gets one request that reserves nothing.
+	if b.shardsPinned {
 		if b.isGrinding && !m.hasLoadedTraces {
 			r.shards = []int{len(b.owners) - 1}
 			r.isWarmUp = true
 		}
 		return nil
 	}
-	if b.hasChunks && slices.Contains(b.owners, m) { // Its own shards would wait for the warm-up, and little work is left to share.
+	// Once the quotient exists, little work is left to share, and the helper's own shards would wait for its warm-up.
+	if b.hasChunks && slices.Contains(b.owners, m) {
 		return nil
 	}
 	for len(b.shardsOf(m))+len(expected) < m.share {
@@ -89,22 +112,25 @@ func (b *barrier) planWarmUp(r *call) (expected []int) {
 	return expected
 }
 
-// pickSurplusShard chooses a shard that a member could take beside those that it is about to take, or returns -1. It prefers a
-// block that the member has, and otherwise the last shard of the member that is furthest above its share.
+// pickSurplusShard returns a shard that m could take in addition to those in taking, or -1. It considers only
+// unreserved shards whose owner is above its share. It prefers a shard in a block (a run of shards that are extended
+// together) that m already has, and adds a block only within m's capacity. Among the remaining choices, it picks the
+// last shard of the owner that is furthest above its share.
 func (c *Coordinator) pickSurplusShard(m *member, taking []int) int {
-	surplus := map[*member]int{}
+	shardCounts := map[*member]int{} // as they will be when all warm-ups have succeeded
 	blocks := m.blocksIncluding(c, taking)
 	for i, owner := range c.owners {
-		surplus[cmp.Or(c.nextOwners[i], owner)]++
+		shardCounts[cmp.Or(c.nextOwners[i], owner)]++
 	}
 	best, bestScore := -1, 0
 	for i, owner := range slices.Backward(c.owners) {
-		if owner == nil || owner == m || c.nextOwners[i] != nil || surplus[owner] <= owner.share {
+		isAvailable := owner != nil && owner != m && c.nextOwners[i] == nil
+		if !isAvailable || shardCounts[owner] <= owner.share {
 			continue
 		}
-		score := surplus[owner] - owner.share
+		score := shardCounts[owner] - owner.share
 		if blocks[c.blockOf(i)] {
-			score += len(c.owners)
+			score += len(c.owners) // This outweighs any surplus.
 		} else if m.capacity > 0 && len(blocks) >= m.capacity {
 			continue
 		}
@@ -116,7 +142,7 @@ func (c *Coordinator) pickSurplusShard(m *member, taking []int) int {
 	return best
 }
 
-// blocksIncluding returns the blocks of all shards that the member has ever been given, and of further shards.
+// blocksIncluding returns the blocks of the shards that m owns or has ever been asked for, and of extraShards.
 func (m *member) blocksIncluding(c *Coordinator, extraShards []int) map[int]bool {
 	blocks := map[int]bool{}
 	for _, i := range slices.Concat(m.requestedShards, c.shardsOf(m), extraShards) {
@@ -125,16 +151,18 @@ func (m *member) blocksIncluding(c *Coordinator, extraShards []int) map[int]bool
 	return blocks
 }
 
-// finishWarmUp gives a member the shards for which it has warmed up, unless it has failed or they can no longer move.
-// If the proof has reached a further matrix meanwhile, the member lacks its rows, and must warm up again.
+// finishWarmUp ends the reservations of a warm-up, and makes its member the owner of the shards, unless the call has
+// failed or the shards are pinned. If a further commitment has become extendable meanwhile, the member lacks the rows
+// of that commitment, so it gets no shards and must warm up again.
 func (c *Coordinator) finishWarmUp(r *call) {
 	hasCurrentRows := r.barrier.step.extendable == c.extendable
+	canMove := r.err == nil && hasCurrentRows && !c.shardsPinned
 	for i, m := range c.nextOwners {
 		if m != r.member {
 			continue
 		}
 		c.nextOwners[i] = nil
-		if r.err == nil && hasCurrentRows && !c.shardsPinned && c.owners[i] != m {
+		if canMove && c.owners[i] != m {
 			c.owners[i] = m
 			c.unrecordedMoves[i] = Stolen
 		}
@@ -144,14 +172,20 @@ func (c *Coordinator) finishWarmUp(r *call) {
 // keepWithOldOwners keeps the shards for which a member has just warmed up with their present owners for the rest of this step, if
 // those have the rows. The new owner would otherwise compute all of them in turn, while the others are idle.
 func (b *barrier) keepWithOldOwners(joiner *member) {
+	if b.shardsPinned {
+		return
+	}
 	for i, owner := range b.owners {
-		if !b.shardsPinned && b.nextOwners[i] == joiner && b.assigned[i] == nil && owner != nil && b.hasBlock(owner, i) {
+		wouldMove := b.nextOwners[i] == joiner && b.assigned[i] == nil
+		if wouldMove && owner != nil && b.hasBlock(owner, i) {
 			b.assigned[i] = owner
 		}
 	}
 }
 
-// takeUnstartedShard gives an idle member one of its new shards that the earlier owner has not begun.
+// takeUnstartedShard assigns to an idle member without pending shards one shard that it owns, but that is assigned to
+// another member which has not begun it. A shard that keepWithOldOwners has held back thus goes to whichever of its two
+// owners is idle first.
 func (b *barrier) takeUnstartedShard(m *member) {
 	if b.shardsPinned || b.pendingShards(m) != nil {
 		return
@@ -164,7 +198,9 @@ func (b *barrier) takeUnstartedShard(m *member) {
 	}
 }
 
-// markLate records that another member has had to take a shard from this member.
+// markLate starts a back-off for a member from which a shard had to be taken. The back-off is minBackoff plus the
+// member's time for a shard, doubled for each earlier back-off. Shards that are lost during a back-off do not extend
+// it. m may be nil.
 func (c *Coordinator) markLate(m *member) {
 	if now := c.clock.now(); m != nil && !now.Before(m.backoffUntil) {
 		m.backoffUntil = now.Add((minBackoff + m.timePerShard) << min(m.lateCount, 16))
@@ -179,14 +215,15 @@ func (c *Coordinator) assignUnownedShards() {
 	}
 }
 
-// stopPollInterval is how often a coordinator that waits for a joiner asks whether to stop.
+// stopPollInterval is how often a coordinator that waits for a joiner calls checkStop.
 const stopPollInterval = 50 * time.Millisecond
 
-// checkUnownedShards fails the proof if a shard of this step has had no owner for too long. It returns the remaining time.
+// checkUnownedShards fails the proof with ErrTooFew if an unfinished shard has had no owner for too long, or at once if
+// there is no clock to wait by. It returns the time until it should be called again.
 func (b *barrier) checkUnownedShards() (left time.Duration) {
 	hasUnownedShard := false
 	for i, done := range b.done {
-		hasUnownedShard = hasUnownedShard || !done && b.assignee(i) == nil
+		hasUnownedShard = hasUnownedShard || (!done && b.assignee(i) == nil)
 	}
 	now := b.clock.now()
 	if !hasUnownedShard {
@@ -204,14 +241,15 @@ func (b *barrier) checkUnownedShards() (left time.Duration) {
 		b.err = cmp.Or(b.err, ErrTooFew)
 	}
 	left = max(deadline.Sub(now), 0)
-	if b.checkStop != nil { // No answer may be due that would end this wait.
+	if b.checkStop != nil { // Poll, because there may be no call in flight whose answer would wake the coordinator.
 		return min(left, stopPollInterval)
 	}
 	return left
 }
 
-// shardsToExtendTogether returns those of a member's pending shards that it should extend together with the first of them.
-// It leaves out the shards for which a joiner warms up, and those that are put off for later joiners.
+// shardsToExtendTogether returns the first of a member's pending shards, and those that the member should extend
+// together with it. It leaves out the shards for which a joiner warms up, and those from extensionBatchEnd on, which
+// later joiners may take.
 func (b *barrier) shardsToExtendTogether(pending []int) []int {
 	first := pending[0]
 	end := b.extensionBatchEnd(first)
@@ -220,9 +258,10 @@ func (b *barrier) shardsToExtendTogether(pending []int) []int {
 	})
 }
 
-// extensionBatchEnd returns the first shard that is not extended together with the given shard. An extension cannot be interrupted,
-// so in the first step a coordinator that began alone extends an eighth of the shards, then the rest of the first half, and
-// then the second half. Each further part costs an interpolation, but joiners do not wait for rows that they will take.
+// extensionBatchEnd returns the first shard that is not extended together with the given shard. An extension cannot be
+// interrupted, so in the first step the coordinator of an open group that began alone extends an eighth of the shards,
+// then the rest of the first half, and then the second half: of 32 shards, 0-3, 4-15 and 16-31. Each further batch
+// costs an interpolation, but the proof does not wait for rows that joiners will take over.
 func (b *barrier) extensionBatchEnd(shard int) int {
 	shards := len(b.owners)
 	if b.isFirst && b.isOpen() && b.initialMemberCount == 1 {

@@ -7,6 +7,7 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
+// appendJournal adds an entry to the participant's record of results. It drops the entry if the journal is full.
 func (s *ParticipantState) appendJournal(e Entry) {
 	if len(s.Journal) < MaxEntries {
 		s.Journal = append(s.Journal, e)
@@ -18,6 +19,7 @@ var commitLabels = map[system.RoundKind]string{
 	system.Random: "commit-random",
 }
 
+// stepLabel returns the readable name of a step, for Entry.Name.
 func stepLabel(k shard.Kind, id shard.TreeID) string {
 	switch {
 	case k == shard.Commit:

@@ -12,30 +12,33 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// In a first proof, the members hash a divided key together. Each member then caches the digests of all shards, so that any
-// of them can coordinate a later proof without that step.
+// A divided key is a proving key that stores the preprocessed columns without their LDE and Merkle tree. In the first
+// proof with such a key, the members build that tree together, in shards. Each member then caches the tree's crown (the
+// digests at which the shards' subtrees end), so that any member can coordinate a later proof without that step.
 
-// logLeavesPerKeyNode is the log of the fewest leaves below each node of a cached key's crown that is sent to the helpers
-// again. Only a helper that has missed the first proof gains from it, and a short proof would notice the bytes.
+// logLeavesPerKeyNode limits which cached crowns are sent to the helpers again in later proofs: each digest must cover
+// at least 2^logLeavesPerKeyNode leaves. Only a helper that has missed the first proof gains from the crown, and
+// sending it would noticeably slow a short proof.
 const logLeavesPerKeyNode = 8
 
 // keyTree names the tree over the preprocessed columns.
 var keyTree = shard.TreeID{Round: system.Preprocessed}
 
-// keyStepDigest is the name of the step that hashes a divided key.
+// keyStepDigest returns the digest that identifies the step that hashes a divided key.
 func keyStepDigest[T field.Element](j *shard.Job) Digest {
 	return stepDigest(j, &shard.StepOf[T]{Kind: shard.Commit, Tree: keyTree}, Digest{})
 }
 
-// recordCachedKeyCrown records the crown of a divided key that an earlier proof has hashed. This coordinator skips that step,
-// and its successor can then skip it too.
+// recordCachedKeyCrown adds the cached crown of a divided key to the crowns that the helpers get. This coordinator
+// skips the step that hashes the key, and a helper that takes over can then skip it too.
 func (r runner[T]) recordCachedKeyCrown() {
 	j := r.state.Job
 	if !j.Cut(keyTree) {
 		return
 	}
 	cache, width := divided.CacheOf(j.Prep), 1<<j.CrownLog()
-	// The coordinator may have hashed the key alone, so the helpers of its first split get the crown of any key.
+	// The coordinator may have hashed the key alone, so the first group that it coordinates with this key gets
+	// the crown, however small the key is.
 	first := cache.MarkCoordinated()
 	if !first && j.LogLeaves(keyTree) < j.CrownLog()+logLeavesPerKeyNode {
 		return
@@ -57,6 +60,7 @@ func (p *participant[T]) cacheKeyCrown(j *shard.Job, received crowns) {
 	if !wellFormed || cache.Digests(width, 0, width) != nil {
 		return
 	}
+	// The commitment also covers the matrices that are too short to divide into shards.
 	mats := j.Round(keyTree.Round).Mats
 	small := make([]matrix.Matrix, len(mats))
 	for i := range mats {

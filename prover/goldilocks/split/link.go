@@ -12,13 +12,16 @@ import (
 
 const headerBytes, digestBytes = 8, 32
 
-// Link is one end of a stream of frames. Its first error closes the stream.
+// Link is one end of a stream of frames. A frame is an 8-byte header with the length of the payload, the payload, and
+// its 32-byte digest. The first error closes the stream and stays in Err, and all later operations return it. A Link is
+// not safe for concurrent use, but Stream may be closed to interrupt an operation.
 type Link struct {
 	Stream         io.ReadWriteCloser
 	Err            error
 	Sent, Received int64 // bytes
 }
 
+// fail records err and closes the stream, if err is the link's first error. It returns the first error, or nil.
 func (l *Link) fail(err error) error {
 	if l.Err == nil && err != nil {
 		l.Err = err
@@ -35,17 +38,21 @@ type frame []byte
 
 var errChecksum = fmt.Errorf("%w: checksum mismatch", ErrFrame)
 
-// repeatByte repeats a byte in a word.
+// repeatByte, multiplied by a byte, repeats that byte in all four bytes of a word.
 const repeatByte = 0x01010101
 
-// appendHeader encodes the length of a payload and its complement, because a reader would wait
-// forever for the end of a frame whose length was increased by corruption. Bits 32 to 39 of the length flip
-// each byte of the complement.
+// appendHeader appends the header for a payload of n bytes: the low 32 bits of n, and then their complement. The
+// complement exposes a corrupt length, which could otherwise make the reader wait forever for the end of the frame.
+// Bits 32 to 39 of n are XORed into each byte of the complement:
+//
+//	n = 5          0x00000005 0xfffffffa
+//	n = 2^32 + 5   0x00000005 0xfefefefb
 func appendHeader(b []byte, n int) []byte {
 	b = binary.LittleEndian.AppendUint32(b, uint32(n))
 	return binary.LittleEndian.AppendUint32(b, ^uint32(n)^uint32(n>>32)*repeatByte)
 }
 
+// parseHeader is the inverse of appendHeader. valid is false if the two words are inconsistent.
 func parseHeader(header []byte) (n int, valid bool) {
 	low := binary.LittleEndian.Uint32(header)
 	flipped := binary.LittleEndian.Uint32(header[4:]) ^ ^low
@@ -82,6 +89,7 @@ func (l *Link) receive(limit int, visit func(*coder)) error {
 	return err
 }
 
+// receiveFrame is like receive, but also returns the frame's digest.
 func (l *Link) receiveFrame(limit int, visit func(*coder)) (digest Digest, err error) {
 	n, err := l.readHeader(0, limit)
 	if err != nil {

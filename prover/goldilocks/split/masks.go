@@ -10,10 +10,17 @@ import (
 	"rpp-node/prover/goldilocks/stark"
 )
 
-// The helpers confirm the masks that only the coordinator applies (see shard.Confirm). A helper does so while it would wait
-// for the crown anyway, and before its next step, so that it has confirmed a commitment even if it leaves later.
+// A hiding (zero-knowledge) proof masks its matrices with random values. The coordinator alone masks the tables and
+// trees that are too small to divide into shards, so a fault there could reveal the witness unnoticed. A helper
+// therefore computes a checksum of the same masks in a Confirm step (see shard.Confirm), and the coordinator compares
+// the two checksums.
+//
+// The proof does not stop for these checks. A helper does a check while it would wait for the coordinator anyway, and
+// before its next step, so that a commitment is confirmed even if the helper leaves later. finishMaskChecks collects
+// the missing answers at the end.
 
-// maskCheck is a Confirm step, which has a result only for shard 0.
+// maskCheck is the state of one Confirm step, which has a result only for shard 0. One matching answer confirms the
+// check. One differing answer disputes it and fails the proof, even if another answer has confirmed it.
 type maskCheck struct {
 	*barrier
 	want      Digest    // the coordinator's result
@@ -22,17 +29,20 @@ type maskCheck struct {
 	disputed  bool      // a helper has given another result
 }
 
-// isStreamsCheck reports whether the check needs no rows. It is so cheap that every helper does it.
+// isStreamsCheck reports whether the check covers the random streams from which masks and salts are drawn, and not the
+// rows of a commitment. It needs no rows, and is so cheap that every helper does it.
 func (k *maskCheck) isStreamsCheck() bool { return k.tree == shard.StreamsTree }
 
 // startMaskCheck computes the coordinator's result of a Confirm step, while the idle helpers compute theirs.
 func (c *Coordinator) startMaskCheck(s *step) error {
 	k := &maskCheck{barrier: c.newBarrier(s)}
 	c.maskChecks = append(c.maskChecks, k)
-	c.awaitWrites(c.sendChecksToIdle(c.dueCheck))
+	written := c.sendChecksToIdle(c.dueCheck)
+	c.awaitWrites(written)
 	localCall := &call{member: c.members[0], shards: []int{0}, start: c.clock.now()}
 	before := c.clock.cpu()
-	if localCall.shardResults, localCall.err = s.executor.compute(localCall.shards, nil); localCall.err != nil {
+	localCall.shardResults, localCall.err = s.executor.compute(localCall.shards, nil)
+	if localCall.err != nil {
 		return localCall.err
 	}
 	localCall.cpu = c.clock.cpu() - before
@@ -41,24 +51,35 @@ func (c *Coordinator) startMaskCheck(s *step) error {
 	return nil
 }
 
-// dueCheck returns the check that a helper should do before its next step, or nil. A helper without shards would first
-// have to mask all tables. It may also have lost its shards by being late, so its answer is not awaited.
+// dueCheck returns the check that a helper should do before its next step, or nil. A helper that has not worked on the
+// proof yet gets no check. Every other helper gets the streams check. Any other check goes to one helper at a time
+// until it is confirmed.
+//
+// That helper must own shards, because a helper without shards would first have to mask all tables. A helper that was
+// asked and has no shards any more may have lost them by being late, so a further helper is asked without waiting for
+// its answer.
 func (c *Coordinator) dueCheck(m *member) *maskCheck {
 	if !m.hasLoadedTraces && len(m.heldShards) == 0 {
 		return nil
 	}
 	return c.nextCheck(m, func(k *maskCheck) bool {
+		if k.isStreamsCheck() {
+			return true
+		}
 		awaited := func(other *member) bool {
 			return other.inFlight != nil && other.inFlight.maskCheck == k && slices.Contains(c.owners, other)
 		}
-		return k.isStreamsCheck() || !k.confirmed && slices.Contains(c.owners, m) && !slices.ContainsFunc(k.asked, awaited)
+		return !k.confirmed && slices.Contains(c.owners, m) && !slices.ContainsFunc(k.asked, awaited)
 	})
 }
 
 // nextCheck returns the first of the selected checks that a member can do, and has not been asked for.
 func (c *Coordinator) nextCheck(m *member, selected func(*maskCheck) bool) *maskCheck {
+	if m.link == nil || !m.supportsConfirm {
+		return nil
+	}
 	for _, k := range c.maskChecks {
-		if m.link != nil && m.supportsConfirm && !slices.Contains(k.asked, m) && selected(k) {
+		if !slices.Contains(k.asked, m) && selected(k) {
 			return k
 		}
 	}
@@ -111,8 +132,9 @@ func (c *Coordinator) maskError() error {
 	}
 }
 
-// finishMaskChecks completes the checks before the proof is given out. If no helper is left, or none answers in time, the
-// remaining masks are as unchecked as those of a whole proof.
+// finishMaskChecks waits for the unconfirmed checks before the proof is released, and returns an error if a check is
+// disputed. If no helper is left, or none answers in time, it returns nil: the remaining masks are then as unchecked as
+// those of a proof on one device.
 func (c *Coordinator) finishMaskChecks() error {
 	isUnconfirmed := func(k *maskCheck) bool { return !k.confirmed }
 	timeout := c.clock.after(compareSlack + c.members[0].timePerShard)
@@ -133,15 +155,19 @@ func (c *Coordinator) finishMaskChecks() error {
 	return c.maskError()
 }
 
-// shouldAwaitCheck reports whether a finished proof waits for a helper. It does not wait for a joiner that has had no rows,
-// because that helper may still be downloading the traces.
+// shouldAwaitCheck reports whether a finished proof waits for a helper to do a check. It does not wait for a helper
+// that is known not to support Confirm steps. Nor does it wait for a joiner that has had no rows, because that helper
+// may still be downloading the traces.
 func (c *Coordinator) shouldAwaitCheck(m *member) bool {
 	hasAnsweredInvitation := m.inFlight == nil || m.inFlight.barrier != nil || m.inFlight.isNotice
-	return (m.supportsConfirm || !hasAnsweredInvitation) && (m.rank < c.initialMemberCount || m.hasLoadedTraces && len(m.requestedShards) > 0)
+	maySupportConfirm := m.supportsConfirm || !hasAnsweredInvitation
+	isInitialMember := m.rank < c.initialMemberCount
+	hasHadRows := m.hasLoadedTraces && len(m.requestedShards) > 0
+	return maySupportConfirm && (isInitialMember || hasHadRows)
 }
 
-// repeatDisputedCheck has all other helpers repeat a disputed check, so that the journals can outvote the wrong member. It reports
-// whether there is such a check.
+// repeatDisputedCheck has all other helpers repeat a disputed check, so that a majority of the members' journals can
+// show which member is wrong. It reports whether there is such a check.
 func (c *Coordinator) repeatDisputedCheck() bool {
 	disputed := c.disputedCheck()
 	if disputed == nil {
@@ -149,7 +175,9 @@ func (c *Coordinator) repeatDisputedCheck() bool {
 	}
 	timeout := c.clock.after(c.repeatTimeout())
 	for {
-		c.sendChecksToIdle(func(m *member) *maskCheck { return c.nextCheck(m, func(k *maskCheck) bool { return k == disputed }) })
+		c.sendChecksToIdle(func(m *member) *maskCheck {
+			return c.nextCheck(m, func(k *maskCheck) bool { return k == disputed })
+		})
 		if !slices.ContainsFunc(c.members, func(m *member) bool { return m.inFlight != nil && m.inFlight.maskCheck != nil }) {
 			return true
 		}

@@ -12,6 +12,10 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
+// This file defines the coordinator's messages to a helper: one invitation, then requests and notices, and a final
+// dismissal (docs/formats/step.md). Each visit function lists the fields of a message in wire order, and a coder uses
+// it to measure, encode or decode the message.
+
 // magic begins an invitation; its last byte is the oldest version of the format that the coordinator speaks.
 // A helper announces a later version in its answer.
 var magic = [8]byte{'R', 'P', 'P', 'S', 'T', 'E', 'P', 5}
@@ -21,7 +25,7 @@ const maxLogHeight = 32
 
 // Invitation asks a helper to take part in a proof.
 type Invitation struct {
-	Fingerprint [32]byte // of the key
+	Fingerprint [32]byte // of the circuit's key
 	ChainID     uint64
 	Plan        shard.Plan
 	Witness     []byte // empty if the helpers already have it
@@ -54,18 +58,19 @@ func visitShards(c *coder, shards *[]int, shardCount int) {
 	}
 }
 
-// request brings crowns, and asks for the results of a step for some shards, or only for the rows of the expected shards.
+// request asks a helper for the results of a step for some shards. If shards is empty, it asks only to extend the rows
+// of expectedShards. If both lists are empty, it is a notice, which has no step and gets no answer.
 type request[T field.Element] struct {
-	job            *shard.Job
-	crowns         crowns
+	job            *shard.Job // not sent; it gives the lengths and limits of the fields
+	crowns         crowns     // the results of finished commitments that the helper lacks
 	shards         []int
-	expectedShards []int  // see shard.Participant.Expect
+	expectedShards []int  // their rows are extended together, ahead of their requests; see shard.ParticipantOf.Expect
 	chunksDigest   Digest // identifies the chunks of the quotient; zero before they exist
 	delivery       chunkDelivery
 	step           shard.StepOf[T]
 }
 
-// visitNotice is the request for neither results nor rows. It has no answer.
+// visitNotice returns the visit function of a notice, which only delivers crowns.
 func visitNotice(list crowns) func(*coder) {
 	return func(c *coder) {
 		list.visit(c)
@@ -94,7 +99,8 @@ func (m *request[T]) visit(c *coder) {
 	visitStep(c, m.job, &m.step)
 }
 
-// stepDigest is the digest of all that a step's results depend on.
+// stepDigest identifies a step by the digest of its inputs: the plan, the step's fields and the quotient's chunks.
+// Journals and crowns use it, because it is the same for every participant and every coordinator.
 func stepDigest[T field.Element](j *shard.Job, s *shard.StepOf[T], chunksDigest Digest) Digest {
 	return encodeFrame(func(c *coder) {
 		visitPlan(c, &j.Plan)
@@ -130,15 +136,19 @@ func maxPuzzleWords(j *shard.Job) int {
 	return max(shard.MaxPuzzle, field.ElemWords*(2*maxLogHeight+j.Sys.Ext.D<<j.Sys.FRI.LogFinalPolyLen))
 }
 
+// visitSeen visits the challenges and claims that the coordinator has determined so far. The quotient's chunks are sent
+// separately (chunks.go).
 func visitSeen[T field.Element](c *coder, j *shard.Job, s *shard.SeenOf[T]) {
 	x := j.Sys.Ext
-	if visitOptional(c, &s.Lookups) {
+	hasLookups := visitOptional(c, &s.Lookups)
+	if hasLookups {
 		visitExt(c, x, &s.Lookups.Beta)
 		visitExts(c, x, sizedList(c, &s.Lookups.Prefix, len(j.Sys.Layout.BusNames)))
 	}
 	visitExt(c, x, &s.Alpha)
 	visitExt(c, x, &s.Zeta)
-	if visitOptional(c, &s.Claims) {
+	hasClaims := visitOptional(c, &s.Claims)
+	if hasClaims {
 		visitExt(c, x, &s.Claims.Alpha)
 		starts, sums := sizedList(c, &s.Claims.Starts, len(j.Rounds)), sizedList(c, &s.Claims.Sums, len(j.Rounds))
 		for r, round := range j.Rounds {
@@ -152,12 +162,17 @@ func visitSeen[T field.Element](c *coder, j *shard.Job, s *shard.SeenOf[T]) {
 	visitExts(c, x, visitLength(c, &s.Betas, len(j.Arities)))
 }
 
-// maxRequestBytes bounds the bytes of a job's requests.
+// maxRequestBytes returns an upper bound on the length of a job's requests, so that a helper can refuse a longer frame
+// without reading it.
 func maxRequestBytes(j *shard.Job) int {
+	// numbers bounds the words of the fixed fields and list lengths, and challenges counts the single extension
+	// elements.
 	const numbers, challenges = 27, 4
 	elements := challenges + len(j.Sys.Layout.BusNames) + len(j.Arities)
 	for _, round := range j.Rounds {
-		elements += 4 * len(round.Mats)
+		elements += 4 * len(round.Mats) // a start and a sum, at up to two points
 	}
-	return maxCrownBytes + 4*(numbers+2*j.Shards()+j.Sys.FRI.NumQueries*(1+2*maxLogHeight)+maxPuzzleWords(j)+field.ElemWords*j.Sys.Ext.D*elements)
+	queryWords := j.Sys.FRI.NumQueries * (1 + 2*maxLogHeight)
+	elementWords := field.ElemWords * j.Sys.Ext.D * elements
+	return maxCrownBytes + 4*(numbers+2*j.Shards()+queryWords+maxPuzzleWords(j)+elementWords)
 }

@@ -4,7 +4,8 @@ package split
 
 import "time"
 
-// optionalClock reads a Clock, which may be nil.
+// optionalClock reads a Clock that may be nil or have nil fields. Missing times are zero, and missing timers never
+// fire.
 type optionalClock Clock
 
 func (c *optionalClock) now() time.Time {

@@ -15,21 +15,25 @@ import (
 	"rpp-node/prover/internal/hidden"
 )
 
-// ParticipantState holds one participant's data for a proof. It survives the loss of the coordinator: the next coordinator
-// skips the commitments whose crowns a seat has kept, and its other steps reuse the rows and Merkle subtrees.
+// ParticipantState holds one participant's data for a proof. The zero value is empty, and Load fills it. It is not safe
+// for concurrent use.
+//
+// The state survives the loss of the coordinator. The next coordinator skips the commitments whose results (crowns) a
+// participant has kept, and its other steps reuse the rows and Merkle subtrees.
 type ParticipantState struct {
 	Job         *shard.Job
 	Participant Participant
-	Journal     []Entry
+	Journal     []Entry // the results that it has computed or, as the coordinator, received
 
-	capacity     int           // shard.Part.Blocks
-	frugal       bool          // it has the memory for the Merkle trees and codewords of all shards
+	capacity     int           // the number of blocks of rows that fit in its memory; 0 is unlimited
+	frugal       bool          // it recomputes rows, and has the memory for the trees and codewords of all shards
 	timePerShard time.Duration // its time for one shard as a helper, which estimates a shard's cost if it becomes the coordinator
 	// longestRequest is the longest time that it has taken as a helper for one request.
 	longestRequest time.Duration
 
 	crowns crowns
-	// recency has, by shard, a number that grows with the proof's progress at the seat's last work on it, or 0 if there was none.
+	// recency has, by shard, how far the proof had come when this participant last worked on the shard, or 0 if it
+	// never has. See updateRecency.
 	recency []int
 }
 
@@ -42,7 +46,7 @@ type Participant interface {
 	coordinate(c *Coordinator, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error)
 }
 
-// Load gives an empty seat its job and traces.
+// Load gives an empty state its job and traces, and the device that computes on them.
 func (s *ParticipantState) Load(j *shard.Job, traces []matrix.Matrix, dev device.Device, part shard.Part) {
 	s.Job = j
 	s.capacity = part.Blocks
@@ -56,31 +60,34 @@ func (s *ParticipantState) Load(j *shard.Job, traces []matrix.Matrix, dev device
 	}
 }
 
-// participant refuses a step that contradicts an earlier step. It would otherwise answer from what it has made for
-// the earlier step, and a coordinator could have it blamed for that answer.
+// participant implements Participant for the element type T. It remembers the challenges of earlier steps, and refuses
+// a step that contradicts them. It would otherwise answer from data that it has cached for the earlier challenges, and
+// a faulty coordinator could have it blamed for that wrong answer.
 type participant[T field.Element] struct {
 	*shard.ParticipantOf[T]
 	dev          device.Device
 	challenges   shard.SeenOf[T]
-	chunksDigest Digest // names decided.Chunks
+	chunksDigest Digest // identifies the quotient's chunks; zero before they exist
 }
 
 var errChallengeChanged = fmt.Errorf("%w: a step contradicts the challenges of an earlier step", stark.ErrResult)
 
-// checksummer is the hidden part of a shard.ParticipantOf.
+// checksummer is a method of shard.ParticipantOf that is not in its public API, and is reached through hidden.Of.
 type checksummer interface {
 	Checksum(id shard.TreeID, shard int) Digest
 }
 
-// runRequest computes what is requested.
+// runRequest extends the rows of the request's expected shards, and computes its step. For each requested shard, it
+// returns the result and the frame that encodes the result.
 func (p *participant[T]) runRequest(r *request[T]) ([]shardResult, []frame, error) {
-	if !p.recordChallenges(&r.step.Seen, r.chunksDigest) {
+	consistent := p.recordChallenges(&r.step.Seen, r.chunksDigest)
+	if !consistent {
 		return nil, nil, errChallengeChanged
 	}
 	p.Expect(r.expectedShards)
 	results, err := p.Do(&r.step, r.shards...)
 	if err == nil && (r.step.Seen.Lookups != nil || r.step.Seen.Chunks != nil) {
-		p.Expect(r.expectedShards) // The step has brought the values of later commitments.
+		p.Expect(r.expectedShards) // The step's inputs may have made later commitments extendable.
 	}
 	shardResults, frames := make([]shardResult, len(results)), make([]frame, len(results))
 	device.Each(p.dev, len(results), func(k int) {
@@ -92,23 +99,31 @@ func (p *participant[T]) runRequest(r *request[T]) ([]shardResult, []frame, erro
 	return shardResults, frames, err
 }
 
-// recordChallenges records the decisions of a step, and reports whether none of them differs from an earlier decision.
+// recordChallenges records a step's lookup challenges, chunks, opening point, claims and folding challenges. It reports
+// whether they agree with those of the earlier steps.
 func (p *participant[T]) recordChallenges(seen *shard.SeenOf[T], chunksDigest Digest) bool {
 	known := &p.challenges
 	common := min(len(known.Betas), len(seen.Betas))
-	if !setOnce(&known.Lookups, seen.Lookups) || !setOnce(&p.chunksDigest, chunksDigest) || !setOnce(&known.Zeta, seen.Zeta) || !setOnce(&known.Claims, seen.Claims) ||
-		common > 0 && !reflect.DeepEqual(known.Betas[:common], seen.Betas[:common]) {
+	consistent := setOnce(&known.Lookups, seen.Lookups) &&
+		setOnce(&p.chunksDigest, chunksDigest) &&
+		setOnce(&known.Zeta, seen.Zeta) &&
+		setOnce(&known.Claims, seen.Claims)
+	if !consistent {
+		return false
+	}
+	if common > 0 && !reflect.DeepEqual(known.Betas[:common], seen.Betas[:common]) {
 		return false
 	}
 	known.Betas = append(known.Betas, seen.Betas[common:]...)
 	return true
 }
 
-// setOnce sets a decision that is still zero, and reports whether a value that is not zero equals the decision.
-func setOnce[V comparable](decision *V, value V) bool {
+// setOnce stores value in *known if *known is still zero. It reports whether value is zero (absent) or deeply equals
+// *known.
+func setOnce[V comparable](known *V, value V) bool {
 	var zero V
-	if *decision == zero {
-		*decision = value
+	if *known == zero {
+		*known = value
 	}
-	return value == zero || reflect.DeepEqual(*decision, value)
+	return value == zero || reflect.DeepEqual(*known, value)
 }

@@ -8,12 +8,17 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// dominatesStage reports whether the step is nearly all the work of its stage.
+// This file reports the state of a running step to the coordinator's optional callbacks. Nothing here affects the
+// proof.
+
+// dominatesStage reports whether the step is nearly all the work of its stage of the prover, so that the step's
+// progress can stand for the stage's progress.
 func (s *step) dominatesStage() bool {
-	return s.isHeavy || s.buildsSubtrees && !s.tree.Folding && s.tree.Round != system.Random
+	isLargeCommitment := s.buildsSubtrees && !s.tree.Folding && s.tree.Round != system.Random
+	return s.isHeavy || isLargeCommitment
 }
 
-// reportProgress tells Coordinator.OnProgress how far the step has come.
+// reportProgress calls Coordinator.OnProgress with the fractions of the step that are done and begun.
 func (b *barrier) reportProgress() {
 	if b.OnProgress == nil || !b.dominatesStage() {
 		return
@@ -30,7 +35,8 @@ func (b *barrier) reportProgress() {
 	b.OnProgress(done/shards, (done+inFlight)/shards)
 }
 
-// reportRequests tells the listener which results the group has, and which results it is computing.
+// reportRequests calls Listener.OnJournal with the finished results, and with an entry for each shard that is being
+// computed.
 func (b *barrier) reportRequests() {
 	if !b.isOpen() || b.listener.OnJournal == nil {
 		return
@@ -46,7 +52,7 @@ func (b *barrier) reportRequests() {
 			switch {
 			case r.isHedge:
 				e.Moved = Hedged
-			case b.nextOwners[i] == m: // The member warms up, and owns the shard only when it has answered.
+			case b.nextOwners[i] == m: // The member prepares to own the shard, and owns it once it has answered.
 				e.Moved = Stolen
 			case b.owners[i] == m:
 				e.Moved = b.unrecordedMoves[i]
@@ -57,8 +63,8 @@ func (b *barrier) reportRequests() {
 	b.listener.OnJournal(b.state.Journal, inFlight)
 }
 
-// awaitedRank returns the position of the helper that has the oldest request among those that the step still needs. It returns 0
-// while the coordinator computes, or if the step needs no helper.
+// awaitedRank returns the rank of the helper with the oldest call in flight, among the helpers that have unfinished
+// shards in this step. It returns 0 while the coordinator computes, or if there is no such helper.
 func (b *barrier) awaitedRank() (rank int) {
 	if b.members[0].inFlight != nil {
 		return 0
@@ -66,7 +72,10 @@ func (b *barrier) awaitedRank() (rank int) {
 	var oldest *call
 	for i, done := range b.done {
 		m := b.assignee(i)
-		if !done && m != nil && m.inFlight != nil && (oldest == nil || m.inFlight.start.Before(oldest.start)) {
+		if done || m == nil || m.inFlight == nil {
+			continue
+		}
+		if oldest == nil || m.inFlight.start.Before(oldest.start) {
 			oldest = m.inFlight
 			rank = m.rank
 		}
@@ -74,18 +83,18 @@ func (b *barrier) awaitedRank() (rank int) {
 	return rank
 }
 
-// reportWait tells the listener for which helper the coordinator waits.
+// reportWait calls Listener.OnWait with the rank of the helper for which the coordinator waits, or with 0 for none.
 func (b *barrier) reportWait(rank int) {
 	if b.isOpen() && b.listener.OnWait != nil {
 		b.listener.OnWait(rank)
 	}
 }
 
-// extensionFraction is about the largest part of a commitment's work that its extension takes.
+// extensionFraction is roughly the largest fraction of a commitment's work that goes into the low-degree extension.
 const extensionFraction = 0.5
 
-// inFlightFraction is the part of a shard's work that its member has been asked for. In the first step, a member extends
-// shards before their own request.
+// inFlightFraction returns the fraction of an unfinished shard's work that its member has been asked for. In the first
+// step, a member extends the rows of a shard before the shard itself is requested, which counts as extensionFraction.
 func (b *barrier) inFlightFraction(shard int) float64 {
 	switch m := b.assignee(shard); {
 	case m == nil || m.inFlight == nil:

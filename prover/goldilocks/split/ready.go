@@ -11,14 +11,15 @@ import (
 	"rpp-node/prover/goldilocks/shard"
 )
 
-// readyMessage answers an invitation with what the helper has from an earlier coordinator, and with its shard.Part.Blocks.
+// readyMessage is a helper's answer to an invitation. It has the helper's memory capacity, and the work that the helper
+// has kept from an earlier coordinator of the same proof, so that the new coordinator need not repeat that work.
 type readyMessage struct {
-	heldShards      []int // the shards that it has computed
-	recency         []int // for each of them, see ParticipantState.recency
-	capacity        int   // the blocks whose rows it can hold; 0 if unlimited or not yet reported
-	crowns          crowns
-	builtSubtrees   []subtreeID
-	supportsConfirm bool // it speaks version 6, and so takes Confirm steps
+	heldShards      []int       // the shards that it has computed
+	recency         []int       // for each of them, see ParticipantState.recency
+	capacity        int         // the blocks whose rows it can hold; 0 if unlimited or not yet reported
+	crowns          crowns      // the results of the finished commitments that it has kept
+	builtSubtrees   []subtreeID // the subtrees that it has built, and can answer queries from
+	supportsConfirm bool        // it supports protocol version 6, which adds Confirm steps
 	// These are ParticipantState.longestRequest and ParticipantState.timePerShard.
 	longestRequest, earlierTimePerShard time.Duration
 }
@@ -30,11 +31,12 @@ type subtreeID struct {
 	result Digest
 }
 
-// version6Marker is the subtree with which a helper announces version 6. A coordinator of version 5 refuses any further field,
-// but ignores a subtree of an unknown step.
+// version6Marker is a dummy entry at the start of the list of subtrees, by which a helper announces protocol version 6.
+// A coordinator of version 5 would refuse a further field, but ignores a subtree of an unknown step.
 var version6Marker = subtreeID{step: Digest{'R', 'P', 'P', 'S', 'T', 'E', 'P', 6}}
 
-// visitor returns the encoding of the answer under a plan.
+// visitor returns the function by which a coder measures, encodes or decodes the message. The plan limits the shard
+// numbers.
 func (m *readyMessage) visitor(plan shard.Plan) func(*coder) {
 	shards := 1 << plan.LogShards
 	return func(c *coder) {
@@ -71,10 +73,11 @@ func (m *readyMessage) visitSubtrees(c *coder, shards int) {
 	m.builtSubtrees = list
 }
 
-// visitMilliseconds visits a duration.
+// visitMilliseconds visits a duration as whole milliseconds, capped at math.MaxInt32.
 func visitMilliseconds(c *coder, d *time.Duration) {
 	n := int(min(d.Milliseconds(), math.MaxInt32))
-	if visitNumber(c, &n, math.MaxInt32); c.mode == modeDecode {
+	visitNumber(c, &n, math.MaxInt32)
+	if c.mode == modeDecode {
 		*d = time.Duration(n) * time.Millisecond
 	}
 }
@@ -84,9 +87,14 @@ func maxReadyBytes(plan shard.Plan) int {
 	return 4*(5+2<<plan.LogShards) + maxCrownBytes + MaxEntries*(4+2*digestBytes)
 }
 
-// readyMessage describes a loaded seat.
+// readyMessage returns the answer to an invitation for a state that is already loaded.
 func (s *ParticipantState) readyMessage() readyMessage {
-	m := readyMessage{capacity: s.capacity, crowns: slices.Clip(s.crowns), longestRequest: s.longestRequest, earlierTimePerShard: s.timePerShard}
+	m := readyMessage{
+		capacity:            s.capacity,
+		crowns:              slices.Clip(s.crowns),
+		longestRequest:      s.longestRequest,
+		earlierTimePerShard: s.timePerShard,
+	}
 	for i, recency := range s.recency {
 		if recency > 0 {
 			m.heldShards = append(m.heldShards, i)
@@ -94,6 +102,7 @@ func (s *ParticipantState) readyMessage() readyMessage {
 		}
 	}
 	for _, e := range s.Journal {
+		// By is 0 if this participant has computed the result itself, as a helper or as the coordinator.
 		if e.By == 0 && strings.HasPrefix(e.Name, shard.Commit.String()) {
 			m.builtSubtrees = append(m.builtSubtrees, subtreeID{e.Step, e.Shard, e.Result})
 		}
@@ -101,8 +110,12 @@ func (s *ParticipantState) readyMessage() readyMessage {
 	return m
 }
 
-// updateRecency records that the seat has computed a step for some shards. Queries, proofs of work and confirmations do not
-// count, because they do not go to a shard's owner.
+// updateRecency records that the participant has computed a step for some shards. After a takeover, each shard goes to
+// the participant with the highest recency. Queries, proofs of work and confirmations do not count, because they need
+// not go to a shard's owner.
+//
+// Progress is measured by the number of crowns, which the coordinator sends to all helpers. With n crowns, a commitment
+// gives a recency of 2n+2, and any other step gives 2n+1.
 func (s *ParticipantState) updateRecency(k shard.Kind, shards []int) {
 	if k == shard.Query || k == shard.Grind || k == shard.Confirm {
 		return

@@ -18,12 +18,14 @@ import (
 type shardResult struct {
 	result any    // a shard.ResultOf
 	digest Digest // identifies the result in journals
-	// checksum covers the inputs of a Merkle subtree of a hiding proof. It is zero for other results, and for those of a GPU.
+	// checksum covers the inputs of a Merkle subtree of a hiding proof, so that two members can be compared
+	// (confirm.go). It is zero for other results, and for those of a GPU.
 	checksum Digest
 }
 
-// resultMessage is the result of a step for one shard. Its encoding has no lengths, because the coordinator knows
-// them all and decodes into a blank result.
+// resultMessage is a helper's message with the result of a step for one shard. Its encoding has no lengths, because the
+// coordinator derives them from the job and decodes into a blankResult. A result of the wrong size thus fails to
+// decode.
 type resultMessage[T field.Element] struct {
 	job       *shard.Job
 	result    *shard.ResultOf[T]
@@ -31,9 +33,11 @@ type resultMessage[T field.Element] struct {
 	isConfirm bool    // the step is a Confirm, whose checksum is the result itself
 }
 
-// newResultMessage returns the answer to a step that reads or writes the given values.
+// newResultMessage returns the message that encodes from, or decodes into, result and checksum. The checksum is part of
+// the message only in a hiding proof, for the steps that build or open a Merkle subtree.
 func newResultMessage[T field.Element](j *shard.Job, s *shard.StepOf[T], result *shard.ResultOf[T], checksum *Digest) resultMessage[T] {
-	if !j.Sys.Hides() || s.Kind != shard.Commit && s.Kind != shard.CommitFold && s.Kind != shard.Query {
+	usesSubtree := s.Kind == shard.Commit || s.Kind == shard.CommitFold || s.Kind == shard.Query
+	if !j.Sys.Hides() || !usesSubtree {
 		checksum = nil
 	}
 	return resultMessage[T]{job: j, result: result, checksum: checksum, isConfirm: s.Kind == shard.Confirm}
@@ -53,7 +57,8 @@ func (m resultMessage[T]) shardResult(frame Digest) shardResult {
 	return shardResult{result: *m.result, digest: m.resultDigest(), checksum: *m.checksum}
 }
 
-// validDigests reports whether the job's hash function could have made the digests.
+// validDigests reports whether the job's hash function could have made the digests. The digests of an algebraic hash
+// must consist of reduced field elements, while other hashes can yield any bytes.
 func validDigests(j *shard.Job, digests []merkle.Digest) bool {
 	return !j.Sys.Hash.Algebraic() || !slices.ContainsFunc(digests, func(d merkle.Digest) bool {
 		var elements [digestBytes / field.WordBytes]field.Elem
@@ -87,7 +92,7 @@ func (m resultMessage[T]) visit(c *coder) {
 	}
 }
 
-// blankResult returns a result of the shape that a step has for a shard.
+// blankResult returns a zeroed result with the lengths that step s yields for shard i.
 func blankResult[T field.Element](j *shard.Job, s *shard.StepOf[T], i int) shard.ResultOf[T] {
 	r := shard.ResultOf[T]{Values: map[int][]T{}}
 	switch s.Kind {
@@ -124,6 +129,7 @@ func blankResult[T field.Element](j *shard.Job, s *shard.StepOf[T], i int) shard
 	return r
 }
 
+// blankSums returns the zeroed partial sums that shard i contributes to the openings.
 func blankSums[T field.Element](j *shard.Job, spread bool, i int) (sums []shard.OpenSumOf[T]) {
 	for _, round := range j.Rounds {
 		for k, m := range round.Mats {
@@ -139,6 +145,7 @@ func blankSums[T field.Element](j *shard.Job, spread bool, i int) (sums []shard.
 	return sums
 }
 
+// blankRows returns the zeroed rows of one leaf of a tree. A matrix that is not divided into shards gets a nil row.
 func blankRows(j *shard.Job, id shard.TreeID) [][]field.Elem {
 	if id.Folding {
 		return [][]field.Elem{make([]field.Elem, j.Sys.Ext.D<<j.Arities[id.Index])}

@@ -8,6 +8,20 @@ import (
 	"time"
 )
 
+// An idle member can take a shard from a late member in two ways, so that one slow machine does not hold up a step:
+//
+//   - Stealing moves a shard of which no row has been hashed yet. That is possible only in the first step, before the
+//     shard has been requested. The thief becomes the owner at once, and the old owner is not asked for the shard.
+//   - Hedging computes the shard a second time, from the traces. The first result is used, and the ownership moves only
+//     if the hedge wins (barrier.acceptResults).
+//
+// For example, a shard takes 1 s in the first step. The coordinator owns shards 0 and 1, and a helper owns shards 2 and
+// 3. Each pair is one block, that is, its rows are extended together. The helper stalls in shard 2:
+//
+//	2.00 s  The coordinator becomes idle. It lacks the helper's block, so shard 3 is due at 2 s + 1 s + stealSlack.
+//	3.05 s  The coordinator steals shard 3. The helper has one shard left, which is due at 2 s + 1·1 s + hedgeSlack.
+//	4.05 s  The coordinator is idle again, and hedges shard 2.
+
 // A member may exceed its expected time by this slack before it loses a shard. Networks and busy
 // machines cause short delays that do not predict later steps.
 const (
@@ -15,39 +29,55 @@ const (
 	hedgeSlack = time.Second
 )
 
-// stealOrHedge fills r with a late member's shard for an idle member. It returns the time until another shard is due.
+// stealOrHedge fills r, the call of an idle member (the thief), with one shard of a late member, if a shard is due.
+// Otherwise it leaves r empty, and returns the time until the next shard is due, which is at most an hour.
 //
-// A shard that has not been started in the first step is cheap to move. It is stolen once the step has lasted 1.5 times
-// the thief's time for a shard. If the thief lacks the shard's block, the move costs an LDE and that block's memory, so the
-// thief first stays idle for the time of one shard. Any other shard must be computed again from the traces. It is hedged
-// when the wait has cost as much as that computation would.
+// A shard can be stolen once the step has lasted 1.5 times the thief's time for a shard. If the thief lacks the shard's
+// block, the move costs an LDE and that block's memory, so the thief instead first stays idle for the time of one
+// shard. A shard is hedged once the thief has been idle for as long as it would need to compute all of the owner's
+// shards. stealSlack or hedgeSlack is added to each of these times.
 func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 	thief := r.member
 	wakeAfter = time.Hour
-	if !b.clock.hasTimeouts() || b.isOpen() && thief.link != nil && !thief.hasLoadedTraces && b.shardsPinned {
+	if !b.clock.hasTimeouts() {
 		return wakeAfter
 	}
+	// Late in the proof (shardsPinned), a helper that has not answered a request yet takes no shards.
+	lacksTraces := thief.link != nil && !thief.hasLoadedTraces
+	if b.isOpen() && b.shardsPinned && lacksTraces {
+		return wakeAfter
+	}
+	isSharedGrinding := b.isGrinding && b.isOpen()
+	// cost estimates the thief's time to bring one shard up to this step. The coordinator's time stands in for a thief
+	// that has not been measured. After a takeover, the coordinator's earlier time as a helper is a lower bound.
 	cost := max(cmp.Or(thief.timePerShard, b.members[0].timePerShard), b.state.timePerShard)
+	// Owners work through their shards in ascending order, so the last shards are the furthest from being done.
 	for i := range slices.Backward(b.owners) {
 		owner := b.assignee(i)
-		if b.done[i] || owner == nil || owner.inFlight == nil || !b.fits(thief, i, Overload) && !(b.isGrinding && b.isOpen()) {
+		if b.done[i] || owner == nil || owner.inFlight == nil {
 			continue
 		}
-		steal := b.isFirst && !b.isComputing(owner, i) && thief.timePerShard > 0 && b.fits(thief, i, 1)
+		if !b.fits(thief, i, Overload) && !isSharedGrinding {
+			continue
+		}
+		isUnstarted := b.isFirst && !b.isComputing(owner, i)
+		steal := isUnstarted && thief.timePerShard > 0 && b.fits(thief, i, 1)
 		due := b.stepStart.Add(cost*3/2 + stealSlack)
 		if steal && !b.hasBlock(thief, i) {
 			due = b.idleSince(thief).Add(cost + stealSlack)
 		}
 		if !steal {
-			if owner.link == nil { // the coordinator's participant is needed between steps anyway
+			if owner.link == nil { // A step waits for the coordinator's own call anyway, so a hedge gains nothing.
 				continue
 			}
 			due = b.idleSince(thief).Add(cost*time.Duration(max(len(b.shardsOf(owner)), 1)) + hedgeSlack)
-			if b.isGrinding && b.isOpen() { // It needs no rows, and took the thief as long as the step had run.
+			// A proof of work needs no rows, so the estimate is the time that the thief took for its own part.
+			if isSharedGrinding {
 				due = b.idleSince(thief).Add(b.idleSince(thief).Sub(b.stepStart) + hedgeSlack)
 			}
 		}
-		for _, m := range b.members { // A member that already hedges the shard gets time to finish, but it may stall too.
+		// A member that already hedges the shard gets time to finish, but not forever, because it may stall too.
+		for _, m := range b.members {
 			if m != owner && b.isComputing(m, i) {
 				due = slices.MaxFunc([]time.Time{due, m.inFlight.start.Add(2*cost + hedgeSlack)}, time.Time.Compare)
 			}
@@ -69,17 +99,21 @@ func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 	return wakeAfter
 }
 
-// hasBlock reports whether a member has been given a shard in the block of this shard.
+// hasBlock reports whether m has been asked for a shard in the same block as this shard, or holds such a shard from an
+// earlier coordinator.
 func (b *barrier) hasBlock(m *member, shard int) bool {
-	return slices.ContainsFunc(slices.Concat(m.requestedShards, m.heldShards), func(i int) bool { return b.blockOf(i) == b.blockOf(shard) })
+	return slices.ContainsFunc(slices.Concat(m.requestedShards, m.heldShards), func(i int) bool {
+		return b.blockOf(i) == b.blockOf(shard)
+	})
 }
 
-// isComputing reports whether a member is computing a shard of this step.
+// isComputing reports whether m's call in flight belongs to this step and includes the shard.
 func (b *barrier) isComputing(m *member, shard int) bool {
 	return m.inFlight != nil && m.inFlight.barrier == b && slices.Contains(m.inFlight.shards, shard)
 }
 
-// idleSince returns when a member first became idle in this step.
+// idleSince returns when m was first found waiting for a late member in this step. The first call for m in a step
+// records the current time, and later calls return that time, even if m has worked in between.
 func (b *barrier) idleSince(m *member) time.Time {
 	if m.idleBarrier != b {
 		m.idleBarrier = b

@@ -4,24 +4,32 @@ package split
 
 import "slices"
 
-// A new coordinator learns from the answers to its invitation which shards and crowns its helpers have kept.
+// When a coordinator is lost, a helper takes over and runs the proof again from the start. The members' answers to its
+// invitation list the shards whose rows they hold, and the results of the finished commitments (crowns). The new
+// coordinator leaves each shard with its last holder, and skips every step for which a member has a crown.
+//
+// A Coordinator has no flag for a takeover among its inputs. It detects one from its own state, from an answer that has
+// arrived before AssignShards (helperHoldsShards), or from an answer during the first step (revealsTakeover).
 
-// helperHoldsShards reports whether an answer that has already arrived shows work under an earlier coordinator. A successor
-// that had only just joined learns of the takeover in this way. The answers stay in their channel.
+// helperHoldsShards reports whether an answer that has already arrived lists shards from an earlier coordinator. A new
+// coordinator that had only just joined holds no shards itself, and detects the takeover in this way. The answers are
+// put back into their channel.
 func (c *Coordinator) helperHoldsShards() (holds bool) {
 	for range len(c.finishedCalls) {
 		r := <-c.finishedCalls
 		holds = holds || len(r.ready.heldShards) > 0
-		c.finishedCalls <- r // The channel has room for one call of each helper.
+		c.finishedCalls <- r // This cannot block, because the buffer holds one call for each member.
 	}
 	return holds
 }
 
-// awaitReadyMessages waits for the remaining answers to the invitation. A helper first ends its last request from the earlier
-// coordinator, which is about as long as the requests of the members that have answered.
+// awaitReadyMessages waits for the initial helpers' remaining answers to the invitation. A helper must first finish its
+// last request from the earlier coordinator. That takes about as long as the requests of the members that have
+// answered, so the wait ends after twice their longest request plus resumeSlack.
 func (c *Coordinator) awaitReadyMessages() {
 	began := c.clock.now()
-	for slices.ContainsFunc(c.members, func(m *member) bool { return m.inFlight != nil && m.inFlight.barrier == nil && !m.joining }) {
+	isAwaited := func(m *member) bool { return m.inFlight != nil && m.inFlight.barrier == nil && !m.joining }
+	for slices.ContainsFunc(c.members, isAwaited) {
 		deadline := began
 		for _, m := range c.members {
 			if due := began.Add(2*m.longestRequest + resumeSlack); due.After(deadline) {
@@ -51,13 +59,19 @@ func (c *Coordinator) assignToLastHolders() {
 	}
 }
 
-// revealsTakeover reports whether a call is the first sign of an earlier coordinator. That is possible if the successor had no
-// results itself, and has begun the first step while all other helpers were in a long request.
+// revealsTakeover reports whether a call is the first sign of an earlier coordinator. That happens if the new
+// coordinator had no results itself, and began the first step while all helpers were still busy with a long request.
 func (b *barrier) revealsTakeover(r *call) bool {
-	return b.isFirst && !b.resumed && r.err == nil && len(r.ready.heldShards) > 0 && r.member.rank < b.initialMemberCount
+	if !b.isFirst || b.resumed {
+		return false
+	}
+	reportsHeldShards := r.err == nil && len(r.ready.heldShards) > 0
+	return reportsHeldShards && r.member.rank < b.initialMemberCount
 }
 
-// reassignAfterTakeover repeats AssignShards during the first step. A shard that no member holds stays with an owner that has begun it.
+// reassignAfterTakeover assigns the shards again when a takeover is detected during the first step. It first waits for
+// the other answers and for the coordinator's own call. A shard that no member holds from the earlier coordinator stays
+// with its owner if that owner has begun it.
 func (c *Coordinator) reassignAfterTakeover() {
 	c.awaitReadyMessages()
 	c.awaitSelectedCalls(func(r *call) bool { return r.member.link == nil }, nil)
@@ -70,14 +84,15 @@ func (c *Coordinator) reassignAfterTakeover() {
 	c.assignUnownedShards()
 }
 
-// departedMember stands for the maker of a subtree that has left before this coordinator began.
+// departedMember stands for the builder of a subtree, if that builder has left before this coordinator began.
 var departedMember = &member{lost: true}
 
-// restoreStep returns the results that a step had under an earlier coordinator, or nil if no member has kept them.
+// restoreStep finishes a step with the results that it had under an earlier coordinator, and returns them. It returns
+// nil if no member has kept a well-formed crown of the step.
 func (c *Coordinator) restoreStep(s *step) []any {
 	for _, m := range c.members {
 		k := m.crowns.find(s.digest)
-		if k == nil || !s.extendsMatrices && !s.buildsSubtrees {
+		if k == nil || (!s.extendsMatrices && !s.buildsSubtrees) {
 			continue
 		}
 		shardResults := s.executor.restore(k)
@@ -88,9 +103,12 @@ func (c *Coordinator) restoreStep(s *step) []any {
 		for i, r := range shardResults {
 			b.setResult(i, r, c.builderOf(subtreeID{s.digest, i, r.digest}))
 		}
-		// The entry matches no step. It tells an audit that the later steps rest on the results of other participants.
+		// The entry matches no step. It shows an audit of the journals that the later steps depend on results
+		// of other participants.
 		c.state.appendJournal(Entry{Name: "resumed"})
-		for _, other := range c.members { // No request measures the skipped work.
+		// No request measures the skipped work, but a member that takes over a shard would have to repeat that work.
+		// The estimates therefore start from the time under the earlier coordinator.
+		for _, other := range c.members {
 			other.timePerShard = max(other.timePerShard, m.earlierTimePerShard)
 		}
 		c.finishedSteps = append(c.finishedSteps, s)
@@ -99,7 +117,7 @@ func (c *Coordinator) restoreStep(s *step) []any {
 	return nil
 }
 
-// builderOf returns a member that has built a subtree under an earlier coordinator.
+// builderOf returns a member that has built a subtree under an earlier coordinator, or departedMember.
 func (c *Coordinator) builderOf(t subtreeID) *member {
 	if at := slices.IndexFunc(c.members, func(m *member) bool { return slices.Contains(m.builtSubtrees, t) }); at >= 0 {
 		return c.members[at]

@@ -20,7 +20,7 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// coordinator is the coordinator of one proof. It keeps the transcript, and computes the crown: the
+// coordinator runs the stages of one proof. It keeps the transcript, and computes the crown: the
 // tables and Merkle tree levels that are too small to divide into shards.
 type coordinator[T field.Element] struct {
 	job    *shard.Job
@@ -40,7 +40,7 @@ type coordinator[T field.Element] struct {
 	trees map[system.RoundKind]*cutTree
 }
 
-// release gives back what the conductor holds.
+// release gives back what the coordinator holds.
 func (c *coordinator[T]) release() {
 	for k, t := range c.trees {
 		if k != system.Preprocessed || t.crown != c.job.Prep.Tree {
@@ -152,7 +152,7 @@ func (c *coordinator[T]) prove() (*codec.ProofOf[T], error) {
 	return p, nil
 }
 
-// step has every shard do a step, if what it is about is cut at all. Afterwards the conductor's
+// step has every shard do a step, if what it is about is cut at all. Afterwards the coordinator's
 // participant is ready for the rest: not before, or the others would wait for its lookup columns.
 func (c *coordinator[T]) step(cut bool, s shard.StepOf[T]) ([]shard.ResultOf[T], error) {
 	s.Seen = c.seen

@@ -59,7 +59,7 @@ const chunksPerStop = 64
 // stoppedSearch is the panic that leaves a search for a proof of work.
 type stoppedSearch struct{ err error }
 
-// grindHere finds a proof of work on the conductor's device. The search can take minutes, so it asks Options.Stop as it goes.
+// grindHere finds a proof of work on the coordinator's device. The search can take minutes, so it asks Options.Stop as it goes.
 func (c *coordinator[T]) grindHere(live *challenger.Live, label string, bits int) (_ field.Elem, err error) {
 	if c.stop == nil {
 		return live.GrindOn(label, bits, c.dev.For), nil

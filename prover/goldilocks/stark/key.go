@@ -49,14 +49,14 @@ func (k *Key) Release() {
 
 // Footprint predicts the peak of a proof by one participant with that many workers.
 // consume and mapped say whether the traces may be used up (Options.Consume) and whether
-// they lie outside the Go heap, with room for their extension unless lookups need them
+// they lie outside the Go heap, with capacity for their extension unless lookups need them
 // (matrix.GetWithin). The key is counted; what else the process holds is not.
 func (k *Key) Footprint(logHeights []int, workers int, consume, mapped bool) Footprint {
 	return footprint.Proof{Sys: k.Sys, LogHeights: logHeights, Workers: workers}.Whole(consume, mapped)
 }
 
 // FrugalFootprint is Footprint for Options.Frugal with the default plan, and traces outside the Go
-// heap that may be used up. They need no room.
+// heap that may be used up. They need no spare capacity.
 func (k *Key) FrugalFootprint(logHeights []int, workers int) Footprint {
 	return footprint.Proof{Sys: k.Sys, LogHeights: logHeights, Workers: workers}.Frugal()
 }

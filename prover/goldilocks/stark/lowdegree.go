@@ -303,7 +303,7 @@ func (c *coordinator[T]) elements(flat []field.Elem) []T {
 type treeQuery[T field.Element] struct {
 	tree           *cutTree
 	leaves         []int       // by query
-	nodes, inCrown []tree.Node // of the pruned multiproof: all, and those that the conductor has
+	nodes, inCrown []tree.Node // of the pruned multiproof: all, and those that the coordinator has
 	step           shard.StepOf[T]
 }
 

@@ -24,17 +24,17 @@ type Options struct {
 	// Accelerator, if set, does the steps of the first participant. Prove does not verify what comes of it.
 	// An invalid proof does not hide, so verify a hiding proof before it leaves the process, as package proving does.
 	Accelerator shard.Accelerator
-	// Runner, if set, is asked who runs the job's steps instead. own is the conductor's participant:
+	// Runner, if set, is asked who runs the job's steps instead. own is the coordinator's participant:
 	// it may be given shards like any other, and is left alone between steps.
 	Runner func(job *shard.Job, own *shard.ParticipantOf[field.E]) shard.RunnerOf[field.E]
-	// Own, with Runner, is the conductor's participant: one of the same key, traces and plan that
+	// Own, with Runner, is the coordinator's participant: one of the same key, traces and plan that
 	// may have made shards already. It stays the caller's.
 	Own *shard.ParticipantOf[field.E]
 	// Frugal has a single participant hold one coset of every extension at a time, and make
 	// the others again in every stage (Key.FrugalFootprint). It chooses the number of shards.
 	Frugal bool
 	// Consume gives the traces away: they are extended where they lie, if their buffers
-	// have room (matrix.GetWithin), and put back. The witness must not be used again, even
+	// have the capacity (matrix.GetWithin), and put back. The witness must not be used again, even
 	// after an error.
 	Consume bool
 	// Force goes on with a witness that breaks the circuit, to a proof that the verifier
@@ -64,8 +64,8 @@ func ProveOf[T field.Element](k *Key, w *Witness, o Options) (*codec.ProofOf[T],
 	return ConductOf(k, w, o, own, runner)
 }
 
-// ConductOf is ProveOf with arguments of any element type in place of Options.Own and Options.Runner. If own
-// is given without a runner, it does all steps, and its plan must be the one that the options lead to.
+// ConductOf coordinates a proof. It is ProveOf with arguments of any element type in place of Options.Own and
+// Options.Runner. If own is given without a runner, it does all steps, and its plan must be the one that the options lead to.
 func ConductOf[T field.Element](
 	k *Key, w *Witness, o Options, own *shard.ParticipantOf[T], runner func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T],
 ) (*codec.ProofOf[T], error) {
@@ -76,8 +76,8 @@ type coordinateFunc[T field.Element] func(
 	*Key, *Witness, Options, *shard.ParticipantOf[T], func(*shard.Job, *shard.ParticipantOf[T]) shard.RunnerOf[T],
 ) (*codec.ProofOf[T], error)
 
-// coordinateFor instantiates conduct in this package alone, for the element type with this stride.
-// Otherwise every package that calls ConductOf would compile the whole conductor again.
+// coordinateFor instantiates coordinate in this package alone, for the element type with this stride.
+// Otherwise every package that calls ConductOf would compile the whole coordinator again.
 //
 //go:noinline
 func coordinateFor(stride int) any {

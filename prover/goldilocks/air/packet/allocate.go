@@ -86,7 +86,7 @@ func (a *allocator) forward() {
 	}
 }
 
-// reads returns the values that an operation reads from registers, in room.
+// reads returns the values that an operation reads from registers. The result uses buf.
 func (a *allocator) reads(id int32, buf *[2]int32) []int32 {
 	x, y, n := a.values[id].operands()
 	out := buf[:0]

@@ -74,7 +74,7 @@ func newGraph(f *field.Field, t *air.Table, widths []int) *graph {
 	return g
 }
 
-// reserve makes room for one scalar or value for each needed node. Growing the lists would take a third of the compilation.
+// reserve allocates capacity for one scalar or value for each needed node. Growing the lists would take a third of the compilation.
 func (g *graph) reserve(t *air.Table, needed []bool) {
 	var scalars, values int
 	for i, n := range t.Nodes {

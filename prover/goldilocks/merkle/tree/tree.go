@@ -264,7 +264,7 @@ func (t *Tree) widest(dst []merkle.Digest, from int) {
 	t.inject(dst, t.width, from)
 }
 
-// subtrees is fromRows with room for the levels below.
+// subtrees is fromRows with space for the levels below.
 func (t *Tree) subtrees(dst []merkle.Digest, below, from int, nodes, next []merkle.Digest) {
 	t.widest(nodes, from<<below)
 	for k := 1; k <= below; k++ {

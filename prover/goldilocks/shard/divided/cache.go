@@ -13,13 +13,15 @@ import (
 	"rpp-node/prover/internal/hidden"
 )
 
-// Cache has the rows and digests that earlier proofs have made of a key. The zero value is empty.
+// Cache holds the extended rows and Merkle digests of a key's preprocessed columns that earlier proofs have computed. A
+// block has one owner at a time: Take passes it to a participant, and Put passes it back. The zero value is empty. mu
+// guards all fields.
 type Cache struct {
 	mu     sync.Mutex
 	blocks map[Block]matrix.Matrix
 	levels map[int][]merkle.Digest // by width; the zero digest is an unknown node
-	closed bool
-	// coordinated says that this key has coordinated a split.
+	closed bool                    // Put frees its block instead of storing it
+	// coordinated is set once the key has been used by the coordinator of a split (a proof with several participants).
 	coordinated bool
 }
 
@@ -41,8 +43,8 @@ func (c *Cache) Take(b Block) (matrix.Matrix, bool) {
 	return rows, ok
 }
 
-// EvictFor frees as many rows of a matrix as a new block has, so that the key does not grow when a participant gets
-// other shards than in its previous proof.
+// EvictFor frees cached blocks of b's matrix, the last first, until it has freed at least b.Height rows or none are
+// left, so that the key does not grow when a participant gets other shards than in its previous proof.
 func (c *Cache) EvictFor(b Block) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -56,7 +58,8 @@ func (c *Cache) EvictFor(b Block) {
 	}
 }
 
-// Put takes over the buffer of a block.
+// Put takes the ownership of a block's buffer. It frees the buffer if the block is already cached, or the cache is
+// closed.
 func (c *Cache) Put(b Block, rows matrix.Matrix) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -81,7 +84,7 @@ func (c *Cache) Digests(width, first, n int) []merkle.Digest {
 	return slices.Clone(level[first : first+n])
 }
 
-// PutDigests records nodes of a level. They must have led to the circuit's commitment.
+// PutDigests records nodes of a level. The caller must have checked that they hash to the circuit's commitment.
 func (c *Cache) PutDigests(width, first int, nodes []merkle.Digest) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -104,7 +107,7 @@ func (c *Cache) Bytes() (n int64) {
 	return n
 }
 
-// Shrink frees the rows. It keeps the digests, which are small and cost most of the time.
+// Shrink frees the rows. It keeps the digests, which are small and take most of the time to recompute.
 func (c *Cache) Shrink() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

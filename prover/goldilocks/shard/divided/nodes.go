@@ -7,8 +7,9 @@ import (
 	"rpp-node/prover/goldilocks/merkle/tree"
 )
 
-// CrownNodes returns n nodes of a tree's level as shards end in them, which is before the rows of a matrix with that height are
-// hashed into them. The tree must be wider than the level.
+// CrownNodes returns the nodes [first, first+n) of a tree's level of the given width, as the shards' subtrees would
+// return them to the coordinator. The tree's own nodes may differ, because they also include the rows of any matrix
+// whose height equals width. CrownNodes therefore compresses the children again. The tree must be wider than the level.
 func CrownNodes(s merkle.Suite, t *tree.Tree, width, first, n int) []merkle.Digest {
 	children := make([]tree.Node, 2*n)
 	for i := range children {

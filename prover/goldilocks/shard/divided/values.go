@@ -11,9 +11,9 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// CopyValues returns a copy of the values that a table's preprocessed matrix extends, in a buffer with room for so many rows.
-// In a hiding circuit, a row of zeros follows each row: the columns are public and need no masks, but they must have the
-// height of the masked trace. The caller puts the copy back.
+// CopyValues returns a copy of the values that a table's preprocessed matrix extends, in a buffer with capacity for at
+// least rowCapacity rows. In a hiding circuit, a row of zeros follows each row: the columns are public and need no
+// masks, but they must have the height of the masked trace. The caller frees the copy with Put.
 func CopyValues(s *system.System, table, rowCapacity int, each tree.For) matrix.Matrix {
 	const pieceRows = 1 << 10
 	t, step := &s.Circuit.Tables[table], 1<<s.LogMasking()

@@ -9,8 +9,10 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// Set is the samples that 2^LogShards shards take of a polynomial with 2^Log values, which is committed to on
-// 2^LogRows rows.
+// Set describes how S = 2^LogShards shards sample a polynomial f of degree below 2^LogValues that is committed on
+// 2^LogRows rows. The sample of shard j is its first K = 2^LogValues/S rows, which form a coset with the shift h_j. If
+// r_j interpolates f on that sample, then f(X) = Σ L_j(X^K)·r_j(X), where the L_j are the Lagrange basis of the points
+// h_j^K. The package comment has an example.
 type Set struct{ LogValues, LogRows, LogShards int }
 
 // OfMatrix returns the samples from which a committed matrix is opened, and whether it has any.
@@ -56,7 +58,8 @@ func (s Set) LagrangeBasis(f *field.Field, shard int) []field.Elem {
 		scale := f.Inv(f.Sub(own, c))
 		basis = append(basis, 0)
 		for k := len(basis) - 1; k >= 0; k-- { // multiplies by (Y - c)·scale
-			if basis[k] = f.Neg(f.Mul(basis[k], c)); k > 0 {
+			basis[k] = f.Neg(f.Mul(basis[k], c))
+			if k > 0 {
 				basis[k] = f.Add(basis[k], basis[k-1])
 			}
 			basis[k] = f.Mul(basis[k], scale)
@@ -65,7 +68,7 @@ func (s Set) LagrangeBasis(f *field.Field, shard int) []field.Elem {
 	return basis
 }
 
-// Weight returns L_j(z^K), the factor of a shard's r_j(z) in f(z), from the shard's Basis.
+// Weight returns L_j(z^K), the factor of a shard's r_j(z) in f(z), from the shard's LagrangeBasis.
 func Weight[T field.Element](x field.Arithmetic[T], s Set, basis []field.Elem, z T) T {
 	weight, y := x.Zero(), x.Exp2(z, s.LogLength())
 	for _, coefficient := range slices.Backward(basis) {

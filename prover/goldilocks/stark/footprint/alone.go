@@ -136,7 +136,7 @@ func (t *timeline) addTree(logLeaves int) {
 func (t *timeline) extend(stage Stage, mats []mat, inPlace bool) {
 	t.mapped -= t.again
 	scratch := t.sideBySide(stage, mats)
-	// The masks of one matrix, and the unmasked columns of all, exist beside the room for all extensions.
+	// The masks of one matrix, and the unmasked columns of all, exist beside the capacity reserved for all extensions.
 	var masks, sources int64
 	if t.Sys.Hides() && stage != StageTrace {
 		sources = sum(mats, t.unmasked)
@@ -162,7 +162,7 @@ func (t *timeline) extend(stage Stage, mats []mat, inPlace bool) {
 	t.at(stage, t.sideBySide(stage, mats), 0)
 	t.result.Buffers = max(t.result.Buffers, t.mapped+sources+max(masks+scratch, t.masking()))
 	if t.logBlocks > 0 {
-		t.at(stage, sources+t.masking(), 0) // No unwritten room makes up for them.
+		t.at(stage, sources+t.masking(), 0) // No unwritten capacity makes up for them.
 		t.again = max(t.again, scratch)
 	}
 	t.mapped += t.again

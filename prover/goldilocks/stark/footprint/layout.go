@@ -23,7 +23,7 @@ type Proof struct {
 	// DividedKey says that the preprocessed rows are held in blocks, like all other rows (see package divided).
 	DividedKey bool
 	// MoreKeyBytes is how much more the key holds than its stored rows and their tree. It is negative for a key that omits rows.
-	// Seat ignores it.
+	// Proof.Participant ignores it.
 	MoreKeyBytes int64
 }
 
