@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// This file computes how much of a voter's disk counts against a tenant's limit (see Space), and which stored files
-// that figure includes. A voter needs the second answer to charge the tenant for its other files, without counting a
-// file twice.
+// This file computes, from the replicated state, the disk space that counts against a tenant's limit on a voter (see
+// Space). It also reports whether that space includes a given stored file. A voter can then charge the tenant for the
+// files that the state does not account for, without counting a file twice.
 
 // File is an artifact (a witness, a proof or a blob of a circuit) that a voter stores for a tenant.
 type File struct {
@@ -56,6 +56,7 @@ func (s *State) AccountOf(tenant string, nowMS int64, keepWitnesses time.Duratio
 			}
 		}
 	}
+	// The nodes of an aggregation's tree that are not jobs yet also need space for their proofs.
 	a.Reserved += uint64(s.unsubmittedNodes[tenant]) * NodeProofBytes
 	for d := range a.discarded() {
 		a.Proofs += d.proofBytes
@@ -79,8 +80,9 @@ func (a *Account) addCircuit(c *Circuit) {
 	}
 }
 
-// discarded yields the tenant's jobs that were forgotten early (see Discarded), and whose files the voter may not have
-// deleted yet. It clears the witness fields of a job that ended too long ago for its witness to count.
+// discarded yields the tenant's jobs that were removed from the state before their retention period ended (see
+// Discarded), and whose files the voter may not have deleted yet. It clears the witness fields of a job that ended too
+// long ago for its witness to count.
 func (a *Account) discarded() iter.Seq[Discarded] {
 	return func(yield func(Discarded) bool) {
 		for _, d := range a.state.discarded {
@@ -110,7 +112,7 @@ func (a *Account) DiscardedFiles(visit func(Digest)) {
 func (a *Account) Includes(f File) bool { return a.blobs[f.Digest] || a.IncludesForJob(f) }
 
 // IncludesForJob reports whether the Space includes a file as the witness or the proof of the job f.Job. Any proof of a
-// live job is included, because the Space has a reservation for that proof.
+// live (waiting or running) job is included, because the Space has a reservation for that proof.
 func (a *Account) IncludesForJob(f File) bool {
 	j := a.state.jobs[f.Job]
 	switch {

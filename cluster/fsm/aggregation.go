@@ -9,7 +9,7 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// AggregationID names an aggregation. It is a digest of the request: see AggregationLayout.ID.
+// AggregationID identifies an aggregation. It is a digest of the request: see AggregationLayout.ID.
 type AggregationID [32]byte
 
 func (id AggregationID) String() string { return hex.EncodeToString(id[:]) }
@@ -47,7 +47,8 @@ type Aggregation struct {
 // IsLive reports whether the aggregation has not ended.
 func (a *Aggregation) IsLive() bool { return a.State == Accepted }
 
-// ContainsFamily reports whether the aggregation may contain proofs of a family.
+// ContainsFamily reports whether the aggregation may contain proofs of a circuit family. It is always true for
+// AggregateFamily, the family of the nodes' own jobs.
 func (a *Aggregation) ContainsFamily(family string) bool {
 	return family == AggregateFamily || mayContain(a.Families, family)
 }
@@ -121,8 +122,9 @@ func (s *State) aggregationsWhere(match func(*Aggregation) bool) (list []*Aggreg
 	return list
 }
 
-// CheckAggregationRunnable returns an error while an operator has frozen AggregateFamily, or a family that the
-// aggregation may contain. No node can be submitted during that time.
+// CheckAggregationRunnable returns an error while an operator has frozen (suspended) either AggregateFamily, which is
+// the family of the nodes' own jobs, or a circuit family whose proofs the aggregation may contain. No node can be
+// submitted during that time.
 func (s *State) CheckAggregationRunnable(a *Aggregation) *fault.Error {
 	return s.checkLeavesNotFrozen(a.Families)
 }

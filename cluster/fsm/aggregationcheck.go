@@ -11,7 +11,9 @@ import (
 // This file checks the invariants of aggregations and histories, for CheckInvariants. An aggregation combines the
 // proofs of its input jobs in a tree, whose nodes are further jobs (see Aggregation). A history is a named aggregate
 // that grows by one aggregation at a time, and its head is the job of its latest aggregate (see History). Both pin the
-// jobs that they need, so that those jobs are not forgotten (see pin.go).
+// jobs that they need, so that those jobs stay in the state (see pin.go). An aggregation or a job is live until it
+// ends, and is released if it ends with a verified proof. A position is an input or a node of the tree; error messages
+// call it a place.
 
 // checkAggregations checks the aggregations, the histories and their limits.
 func (s *State) checkAggregations() error {
@@ -54,6 +56,7 @@ func (s *State) isHistoryConsistent(h *History) bool {
 		return false
 	}
 	hasHead := h.Head != JobID{}
+	// Each completed append has made one head. The last of those is Head, so fewer than AppendCount are earlier heads.
 	if hasHead != (h.AppendCount > 0) || uint64(len(h.EarlierHeads)) >= max(h.AppendCount, 1) {
 		return false
 	}
@@ -120,7 +123,7 @@ func (s *State) checkLiveAggregation(a *Aggregation) error {
 }
 
 // checkPins compares the counts of pins and of unsubmitted nodes with a recount, and checks that every live node
-// belongs to a live aggregation. As with checkCircuitJobs, a snapshot does not have to pass this check to be read.
+// belongs to a live aggregation. Only CheckInvariants runs this check; loading a snapshot does not.
 func (s *State) checkPins() error {
 	fresh := New(s.cluster)
 	for id, a := range s.aggregations {

@@ -10,8 +10,9 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// This file has the ways in which a live Aggregation ends: its tenant cancels it, the leader fails it, one of its jobs
-// ends without a proof, or the root of its tree is released. Every way leads to endAggregation. The record of a
+// An Aggregation combines the proofs of its input jobs in a tree, whose nodes are further jobs. It is live until it
+// ends in one of four ways: its tenant cancels it, the leader fails it, one of its jobs ends without a proof, or the
+// root of its tree is released (its proof is verified and final). Every way leads to endAggregation. The record of a
 // finished aggregation stays until the retention period ends or a limit is exceeded.
 
 // CancelAggregation ends a live aggregation at its tenant's request. It cancels the unfinished nodes that no other live
@@ -47,7 +48,7 @@ func (c *CancelAggregation) apply(t *transition) *fault.Error {
 type FailAggregation struct {
 	Header
 	ID          AggregationID
-	AcceptIndex uint64 // of the aggregation, so that a late command does not affect a revived aggregation
+	AcceptIndex uint64 // must equal Aggregation.AcceptIndex, so that a late command does not end a resubmitted aggregation
 	Code        fault.Code
 	Reason      string
 }
@@ -73,7 +74,7 @@ func (c *FailAggregation) apply(t *transition) *fault.Error {
 }
 
 // liveAggregation returns the live aggregation with that ID. It returns an error if the aggregation does not exist, has
-// ended, or has been revived since acceptIndex.
+// ended, or has been revived (submitted again after its end) since the log index acceptIndex.
 func (s *State) liveAggregation(id AggregationID, acceptIndex uint64) (*Aggregation, *fault.Error) {
 	a := s.aggregations[id]
 	if a == nil || !a.IsLive() || a.AcceptIndex != acceptIndex {
@@ -106,7 +107,7 @@ func (l *AggregationLayout) describeFailure(position int, j *Job) string {
 // propagateJobEnd releases or fails the live aggregations that contain j, which has just ended.
 func (t *transition) propagateJobEnd(j *Job) {
 	if !t.isPinned(j.ID) {
-		return // A live aggregation pins all of its jobs, so no live aggregation contains j.
+		return // A live aggregation pins all of its jobs (pin.go), so no live aggregation contains j.
 	}
 	for _, listed := range t.LiveAggregations() {
 		a := t.aggregations[listed.ID] // Ending an earlier aggregation in this loop may have ended this aggregation.
@@ -117,7 +118,7 @@ func (t *transition) propagateJobEnd(j *Job) {
 			t.releaseIfComplete(a)
 		} else if position := a.positionOf(j.ID); position >= 0 {
 			code := fault.CodeChildFailed
-			if j.Code == fault.CodeVerifiersDisagree { // This is a defect of the software, so it keeps its code.
+			if j.Code == fault.CodeVerifiersDisagree { // This code indicates a software defect, so the aggregation reports it too.
 				code = j.Code
 			}
 			t.endAggregation(a.withFailure(code, a.describeFailure(position, j), j.ID), Failed)
@@ -147,9 +148,9 @@ func (t *transition) endAggregation(a Aggregation, state JobState) *Aggregation 
 	return &a
 }
 
-// withdrawFromNode ends a tenant's subscriptions to the job of a live node, unless another live aggregation of that
-// tenant has the node. If no live aggregation has the node, all subscriptions end and the job is cancelled, because
-// nothing keeps its children from expiring.
+// withdrawFromNode ends a tenant's subscriptions (its requests for the proof) to j, the job of a live node, unless
+// another live aggregation of that tenant has the node. If no live aggregation has the node, all subscriptions end and
+// the job is cancelled, because nothing keeps the proofs of the node's children from expiring.
 func (t *transition) withdrawFromNode(j *Job, tenant string) {
 	others := t.aggregationsWhere(func(a *Aggregation) bool { return a.IsLive() && slices.Contains(a.Jobs, j.ID) })
 	if !slices.ContainsFunc(others, func(a *Aggregation) bool { return a.Tenant == tenant }) {
@@ -187,7 +188,7 @@ func (t *transition) trimAggregations() {
 		}
 		t.forgetAggregation(slices.MinFunc(finished, func(a, b *Aggregation) int {
 			return cmp.Or(
-				cmp.Compare(usedByTenant[b.Tenant], usedByTenant[a.Tenant]),
+				cmp.Compare(usedByTenant[b.Tenant], usedByTenant[a.Tenant]), // descending
 				cmp.Compare(a.FinishIndex, b.FinishIndex),
 				compareAggregations(a, b),
 			)

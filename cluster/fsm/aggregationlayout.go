@@ -23,12 +23,12 @@ import (
 // latest aggregate, is then the first input, unless this is the first append.
 type AggregationLayout struct {
 	Tenant  string
-	Set     Digest // identifies the programs and keys that the aggregate allows
+	Set     Digest // identifies the recursion programs and circuit keys whose proofs the result may contain
 	Seal    string // the name of the Merkle hash function of a final SealNode, or empty for no seal
 	History string // the history to append to, or empty
 	Class   uint8  // the priority class of the nodes' jobs
 	Inputs  []Input
-	// OntoHead says that the first input is the history's head, which the tenant has not named.
+	// OntoHead is true if the first input is the history's head. The leader adds that input to the tenant's request.
 	OntoHead bool
 	// Nodes lists each node after its children. It is empty if the only input is already the result.
 	Nodes  []TreeNode
@@ -39,7 +39,7 @@ type AggregationLayout struct {
 // Input is a job whose proof is aggregated.
 type Input struct {
 	Job   JobID
-	Loose bool // the proof need not begin where the previous proof of its family ends
+	Loose bool // the proof's statement need not continue that of the previous proof of its circuit family
 }
 
 // TreeNode is an inner node of the tree.
@@ -55,7 +55,7 @@ type NodeKind uint8
 const (
 	LiftNode  NodeKind = iota + 1 // verifies one proof of a built-in circuit family
 	JoinNode                      // verifies two nodes
-	AdoptNode                     // verifies one node that an earlier release made
+	AdoptNode                     // verifies one node that an earlier software version made
 	SealNode                      // verifies one node as the last step; the result cannot be aggregated further
 )
 
@@ -79,7 +79,7 @@ func (l *AggregationLayout) requestedInputs() []Input {
 
 // ID returns the ID of the aggregation, which is a digest of the request and does not depend on the tree. The ID of an
 // append to a history leaves out the head and Set, so that a repeated append has the same ID after the head has moved,
-// and after an upgrade.
+// and after a software upgrade has changed Set.
 func (l *AggregationLayout) ID() AggregationID {
 	request := AggregationLayout{Tenant: l.Tenant, Seal: l.Seal, History: l.History, Inputs: l.requestedInputs()}
 	if l.History == "" {
@@ -159,6 +159,7 @@ func (l *AggregationLayout) checkTree() *fault.Error {
 			return fault.New(fault.CodeField, "nodes: a %s has %d children", n.Kind, len(n.Children))
 		}
 		for _, position := range n.Children {
+			// A child must come before its parent, and must have no other parent.
 			if int(position) >= len(l.Inputs)+i || hasParent[position] {
 				return fault.New(fault.CodeField, "nodes: place %d cannot be a child of node %d", position, i+1)
 			}

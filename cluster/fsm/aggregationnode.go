@@ -10,11 +10,11 @@ import (
 
 // An Aggregation combines proofs in a tree, and each node of the tree is proved by a job of its own. An import is a job
 // that brings in an aggregate from a file. The leaves of an aggregate are the ordinary proofs that it covers. Nodes and
-// imports record the circuit families of their leaves, so that freezing a family during an incident also stops the
-// aggregates that may contain its proofs.
+// imports record the circuit families of their leaves, because an operator can freeze a family, which stops its jobs.
+// The freeze must also stop the aggregates that may contain the family's proofs.
 
-// AggregateFamily is the family of the jobs that are nodes of aggregations, and of imported
-// aggregates. It has no keys and no epochs.
+// AggregateFamily is the family of the jobs that are nodes of aggregations, and of imported aggregates. Unlike a
+// built-in family, it has no Key records and no key epochs.
 const AggregateFamily = "aggregate"
 
 // AggregatesVersion is the log version that introduces aggregations and histories.
@@ -45,7 +45,8 @@ func (j *Job) ContainsFamily(family string) bool {
 }
 
 // mayContain reports whether an aggregate whose leaves have those families may contain a proof of family. In the list,
-// AggregateFamily stands for unknown leaves, which may be of any family except RegisteredFamily.
+// AggregateFamily stands for unknown leaves, which may be of any family except RegisteredFamily: the proofs of circuits
+// that tenants upload cannot be aggregated.
 func mayContain(families []string, family string) bool {
 	return slices.Contains(families, family) || family != RegisteredFamily && slices.Contains(families, AggregateFamily)
 }
@@ -89,12 +90,13 @@ func (s *State) checkLeavesNotFrozen(families []string) *fault.Error {
 	return s.checkNotFrozen(slices.Min(frozen)) // The error must not depend on map order.
 }
 
-// SubmitNode submits the job of a node whose children are released. Only the leader proposes it. The
-// limits on live jobs do not apply, because the aggregation was admitted as a whole.
+// SubmitNode submits the job of a node whose children are released, which means that their proofs are verified and
+// final. Only the leader proposes it. The limits on live jobs do not apply, because the aggregation was admitted as a
+// whole.
 type SubmitNode struct {
 	Header
 	Aggregation AggregationID
-	AcceptIndex uint64 // of the aggregation, so that a late command does not affect a revived aggregation
+	AcceptIndex uint64 // must equal Aggregation.AcceptIndex, so that a late command does not affect a resubmission
 	Node        uint32 // the index in AggregationLayout.Nodes
 	Statement
 	Demand

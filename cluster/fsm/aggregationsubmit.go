@@ -6,9 +6,11 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// SubmitAggregation accepts an Aggregation, which combines the proofs of some jobs into one proof. The leader first
-// checks the request with PrepareAggregation, then plans the tree, and then proposes this command. A repeated request
-// returns the existing aggregation, and revives it if it has failed or was cancelled.
+// SubmitAggregation accepts an Aggregation, which combines the proofs of some jobs (the inputs) into one proof, through
+// a tree of further jobs (the nodes). The aggregation is live until it ends, and is released if it ends with a verified
+// proof. The leader first checks the request with PrepareAggregation, then plans the tree, and then proposes this
+// command. A repeated request returns the existing aggregation, and revives (restarts) it if it has failed or was
+// cancelled.
 type SubmitAggregation struct {
 	Header
 	AggregationLayout
@@ -32,6 +34,7 @@ func (c *SubmitAggregation) apply(t *transition) *fault.Error {
 	if err := cmp.Or(c.checkTree(), t.checkAggregationLimits(&c.AggregationLayout)); err != nil {
 		return err
 	}
+	// Earlier log versions lack this rule, and their entries must be replayed without it.
 	if t.logVersion() >= TenantsVersion {
 		if err := t.checkInputsNotWithdrawn(&c.AggregationLayout); err != nil {
 			return err
@@ -54,8 +57,8 @@ func (c *SubmitAggregation) apply(t *transition) *fault.Error {
 
 // PrepareAggregation is the leader's first step with a request, whose tree is not planned yet. If the request repeats a
 // live or released aggregation, PrepareAggregation returns that aggregation. Otherwise it makes the checks that need no
-// tree, and returns the inputs' specs. If the request appends to a History that has a head (the job of its latest
-// aggregate), it modifies l to put that head in front of the inputs.
+// tree, and returns the inputs' specs (the encoded descriptions of what they prove). If the request appends to a
+// History that has a head (the job of its latest aggregate), it modifies l to put that head in front of the inputs.
 func (s *State) PrepareAggregation(l *AggregationLayout) (repeated *Aggregation, specs [][]byte, err *fault.Error) {
 	if err := cmp.Or(s.CheckAggregatesEnabled(), l.checkRequest()); err != nil {
 		return nil, nil, err

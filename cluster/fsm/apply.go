@@ -10,14 +10,14 @@ type Result struct {
 	Job *Job
 	// Existing is true if the job, approval request, circuit or aggregation existed before the command.
 	Existing bool
-	// Token is the join token that the command has spent.
+	// Token is the single-use token for joining the cluster that the command has spent.
 	Token *Token
 	// Request is the approval request that the command was about.
 	Request *ApprovalRequest
 	// Circuit is the registration that a PutCircuit or a RenameCircuit has made or found.
 	Circuit *Circuit
 	// Partial is true if the command has done only some of its work, and must be proposed again. A PutCircuit or a
-	// DropCircuit has then only forgotten jobs.
+	// DropCircuit has then only removed finished jobs, and has not yet changed any circuit.
 	Partial bool
 	// Count is the number of jobs that a CancelTenantJobs has cancelled, or that a DeleteJobs has deleted.
 	Count int
@@ -41,7 +41,7 @@ type Result struct {
 // There is no rollback, so a command must make all of its checks before its first change.
 type transition struct {
 	*State
-	actor         string // from the command's Header
+	actor         string // the member that requested the command, from the command's Header
 	commandTimeMS int64  // the command's timestamp, which may differ from State.nowMS; see advanceClock
 	result        Result
 }
@@ -52,8 +52,8 @@ func (t *transition) emit(e Event) {
 }
 
 // Apply applies c, the command at that index of the Raft log, to s. A refused command changes only the applied index
-// and the clock. A command whose log version is not enabled changes only the index, because that is what happens on a
-// node whose release cannot decode the command.
+// and the clock. A command that belongs to a log version which the cluster has not enabled (see finalise.go) changes
+// only the index, because the same happens on a node whose software is too old to decode the command.
 func Apply(s *State, index uint64, c Command) Result {
 	h := c.CommandHeader()
 	s.applied = index

@@ -13,8 +13,8 @@ const (
 	maxDetails      = 12
 )
 
-// AuditNote describes a command for the audit log. The leader puts it in the Call that wraps the command. A command
-// whose note has no Action is not audited.
+// AuditNote describes a command for the audit log. The leader puts it in the Call, the log entry that wraps a command
+// of an API call. A command whose note has no Action is not audited.
 type AuditNote struct {
 	Action, Subject string
 	Details         []AuditDetail
@@ -73,8 +73,8 @@ func (e *AuditEvent) serialize(w *wire.Coder) {
 }
 
 // AuditEvent returns the audit record for r, the result of the call's command at that log index. It returns nil if the
-// call has no note, or if the command was refused. A command that does not complete its API call (Final is false) gets
-// a record only if it has done something new, because a retry of the call may propose it again.
+// call has no note, or if the command was refused. A command that does not complete its API call (c.Final is false)
+// gets a record only if it has done something new, because a retry of the call may propose it again.
 func (c *Call) AuditEvent(index uint64, r *Result) *AuditEvent {
 	isNew := len(r.Events) > 0 && !r.Existing && !r.Partial
 	needsRecord := c.Final || isNew
@@ -82,7 +82,7 @@ func (c *Call) AuditEvent(index uint64, r *Result) *AuditEvent {
 		return nil
 	}
 	note := c.Note
-	if r.Request != nil {
+	if r.Request != nil { // The command was about an ApprovalRequest, so the ID of that request is the subject.
 		note.Subject = strconv.FormatUint(r.Request.ID, 10)
 	}
 	if r.Count > 0 {

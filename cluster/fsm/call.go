@@ -75,7 +75,7 @@ func effectiveKind(command []byte) kind {
 	if len(command) < 2 {
 		return 0
 	}
-	k := command[1]
+	k := command[1] // A command begins with its log version (1 byte) and its kind (1), and then has its Header.
 	if kind(k) == kindCall {
 		r := wire.NewReader(command[2:])
 		new(Header).serializeHeader(r)
@@ -105,10 +105,12 @@ func (c *Call) apply(t *transition) *fault.Error {
 	// The count accumulates over all commands and attempts of the call. It includes the jobs that were quarantined.
 	outcome.Count += uint32(t.result.Count) + uint32(t.totals.Quarantined-quarantinedBefore)
 	switch c.Command.(type) {
-	case *CloseRequest: // An approval can be used only once, so a retry must not request it again; see isRepeat.
+	case *CloseRequest:
+		// A dangerous action needs an approval (see DualControl), which CloseRequest uses up. A retry of the call must
+		// not request that approval again; see isRepeat.
 		outcome.approvedAction = DigestOf([]byte(t.result.Request.Action))
 	case *RevokeVRFRoot:
-		if len(t.result.Events) > 0 { // Without an event, the root was already revoked.
+		if len(t.result.Events) > 0 { // Count the revoked root. Without an event, it was already revoked.
 			outcome.Count++
 		}
 	}
@@ -136,7 +138,7 @@ func (c *Call) complete(o *Outcome) {
 	o.Answer = c.Answer
 }
 
-// RecordRestore records the API call that restores a backup as complete, in s, the state of that backup. A restore is
+// RecordRestore marks c, the API call that restores a backup, as complete. s is the state of that backup. A restore is
 // not a log entry, so the state itself must carry the call's outcome and its audit record. index is the last log index
 // before the restore.
 func (s *State) RecordRestore(c *Call, index uint64) {

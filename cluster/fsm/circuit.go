@@ -17,8 +17,9 @@ import (
 // state has only their digests and sizes. This file has the records and their index of jobs. The commands are in
 // circuitregister.go, and the quotas are enforced in circuitevict.go.
 
-// RegisteredFamily stands in place of the family, the variant and the profile in the jobs of
-// registered circuits. It has no keys and no epochs. Freezing it stops all of those jobs.
+// RegisteredFamily stands in place of the family, the variant and the profile in the jobs of registered circuits.
+// Unlike a built-in family, it has no Key records and no key epochs. An operator can stop all of those jobs by freezing
+// this family (see FreezeFamily).
 const RegisteredFamily = "registered"
 
 // CircuitsVersion is the log version that introduces registered circuits.
@@ -41,9 +42,10 @@ type CircuitBlobs struct {
 	ValuesBytes  uint64
 	// Pieces is set if the values are stored in pieces. ValuesDigest is then Pieces.Digest, and names no blob.
 	Pieces Pieces
-	// Shards is the number of blocks into which the proof of a job without a SplitProfile can be divided among devices.
-	// If it is 1, such a job is never split. If it is 0, the leader uses the blow-up of the job's profile. It follows
-	// from the body, and is recorded so that scheduling does not need the body.
+	// Shards is the number of blocks into which a proof can be split among devices. It applies only to a job that has
+	// no SplitProfile of its own. If Shards is 1, such a job is never split. If it is 0, the leader uses the FRI
+	// blow-up factor of the job's STARK parameters. Shards follows from the body, and is recorded so that scheduling
+	// does not need the body.
 	Shards uint32
 	// Needs are the features that a device must have, as a capability.Set. They follow from the body too.
 	Needs uint64
@@ -66,7 +68,7 @@ func (b CircuitBlobs) Blobs() iter.Seq2[Digest, uint64] {
 	}
 }
 
-// HasBlob reports whether Blobs yields a digest.
+// HasBlob reports whether d is the digest of one of the circuit's blobs.
 func (b CircuitBlobs) HasBlob(d Digest) bool {
 	for blob := range b.Blobs() {
 		if blob == d {
@@ -88,6 +90,7 @@ func (b CircuitBlobs) QuotaBytes() uint64 {
 	return b.Bytes()
 }
 
+// serialize omits Pieces, which the commands and snapshots that have pieces encode separately.
 func (b *CircuitBlobs) serialize(w *wire.Coder) {
 	w.Fixed(b.Fingerprint[:], "fingerprint")
 	w.U64(&b.BodyBytes, "body bytes")
@@ -97,7 +100,7 @@ func (b *CircuitBlobs) serialize(w *wire.Coder) {
 	w.U64(&b.Needs, "needs")
 }
 
-// LargeCircuitsVersion is the log version from which a circuit may have more than smallCircuitBytes. Earlier
+// LargeCircuitsVersion is the log version from which a circuit may have more than smallCircuitBytes. Earlier software
 // releases can neither store nor download the blobs of such a circuit.
 const LargeCircuitsVersion = 7
 

@@ -110,9 +110,10 @@ func (s *State) evictableCircuits(match func(*Circuit) bool) []*Circuit {
 	return list
 }
 
-// needsCircuit reports whether a circuit's jobs protect it from eviction. Live jobs do, and so do finished jobs that
-// cannot be forgotten early. While an operator has frozen RegisteredFamily, every job does, because the proof may have
-// to be rechecked for an incident.
+// needsCircuit reports whether a circuit's jobs protect it from eviction. Waiting or running jobs protect it, and so do
+// finished jobs that must still be kept (see canForgetEarly). While an operator has frozen the jobs of all registered
+// circuits (RegisteredFamily), every job protects its circuit, because its proof may have to be verified again (see
+// Incident).
 func (s *State) needsCircuit(jobs circuitJobs) bool {
 	for id := range jobs.finished {
 		if !s.canForgetEarly(s.jobs[id]) {

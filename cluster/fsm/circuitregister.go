@@ -8,10 +8,11 @@ import (
 // This file has the commands with which a tenant registers, renames and removes its own circuits (see Circuit), and the
 // expiry of unused circuits.
 
-// PutCircuit registers a circuit for a tenant, and evicts other circuits if a quota requires it. The blobs are stored
-// on a quorum of voters before the command is proposed. Registering the same blobs again changes nothing. Other
-// preprocessed values for the same body replace the registration. This lets a tenant correct values that do not match
-// their commitment, which only a worker can detect.
+// PutCircuit registers a circuit for a tenant, and evicts other circuits if a quota requires it. The circuit's blobs
+// (the body of its definition, and its preprocessed values) are stored on a quorum of voters before the command is
+// proposed. Registering the same blobs again changes nothing. Registering the same body with different values replaces
+// the registration. This lets a tenant correct values that do not match their commitment, which only a worker can
+// detect.
 type PutCircuit struct {
 	Header
 	Tenant string
@@ -117,7 +118,7 @@ func (c *RenameCircuit) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// DropCircuit removes a tenant's circuit that has no live job, together with its finished jobs and
+// DropCircuit removes a tenant's circuit that has no live (waiting or running) job, together with its finished jobs and
 // their proofs.
 type DropCircuit struct {
 	Header
@@ -141,7 +142,7 @@ func (c *DropCircuit) apply(t *transition) *fault.Error {
 		return err
 	}
 	if err := t.checkNotFrozen(RegisteredFamily); err != nil && !t.jobsByCircuit[key].isEmpty() {
-		return err // An operator has frozen registered circuits, and the proofs may have to be rechecked.
+		return err // An operator has frozen registered circuits, and their proofs may have to be verified again.
 	}
 	removed := t.removeCircuits(t.circuits[key])
 	if removed {

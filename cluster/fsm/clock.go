@@ -55,9 +55,10 @@ type clockJump struct {
 }
 
 // advanceClock moves the replicated clock forward to a command's timestamp. From log version 2 on, a jump of more than
-// maxJumpMS takes effect only as far as two commands confirm it. A single timestamp from a malicious leader or a wrong
-// clock therefore makes nothing expire, and does not stop the clock for later commands. A cluster that was off for
-// months has the right time again after its second command. For example, if the clock is at 10:00:
+// maxJumpMS needs two commands, and the clock moves only to the earlier of their timestamps. A single timestamp from a
+// malicious leader or a wrong clock therefore makes nothing expire, and does not stop the clock for later commands. A
+// cluster that was off for months has the right time again after its second command. For example, if the clock is at
+// 10:00:
 //
 //	timestamp   clock afterwards   jump.toMS
 //	15:00       10:00              15:00       unconfirmed

@@ -50,8 +50,8 @@ const (
 	JobsPerTenantKey = "limits.tenant_jobs"
 )
 
-// Setting returns the value of the field for a setting's key. The retention is in nanoseconds. Setting returns false if
-// the key names no field.
+// Setting returns the value of the field that corresponds to one of the keys above. It returns the retention in
+// nanoseconds. Setting returns false if the key names no field.
 func (c Configuration) Setting(key string) (uint64, bool) {
 	switch key {
 	case RetentionKey:
@@ -148,7 +148,7 @@ func (c *Keyring) apply(t *transition) *fault.Error {
 		return nil
 	}
 	// A rotation that has only installed its key may be abandoned for a new rotation. Once the key is in use, only the
-	// next step is safe. The first version may start at any step.
+	// next step is safe. The first Keyring command of a cluster may record any step.
 	isSafeStart := c.Step == KeyInstalled && k.Step != KeyUsed
 	startsRotation := c.Version == k.Version+1 && (k.Version == 0 || isSafeStart)
 	isNextStep := c.Version == k.Version && c.Step == k.Step+1

@@ -10,9 +10,9 @@
 //
 // # Use
 //
-// The leader proposes a command. Encode validates and encodes it, Raft orders it, and every
-// node's Machine applies it. Apply is the underlying stateless function, which replay and the
-// simulators use. Services read the state through Machine.View and follow changes with Subscribe.
+// The leader proposes a command. Encode validates and encodes it, Raft orders it, and every voter's Machine applies it.
+// The function Apply does the same for a bare State, without locks or subscribers; replay and the simulators use it.
+// Services read the state through Machine.View and follow changes with Subscribe.
 //
 // If a command is refused, its Result contains an error of package fault, and only the applied
 // index and the clock change. An entry that cannot be decoded changes only the index. Skipping
@@ -26,12 +26,12 @@
 //   - The state machine is deterministic. The same state, index and entry give the same new
 //     state on every machine and in every software version. It uses no system clock, no
 //     randomness and no map order. Its time comes from the timestamps that leaders write into
-//     commands. That time is kept monotonic, and no single command can advance it far (clock.go).
+//     commands. Only a Rewind sets that time back, and no single command can advance it far (clock.go).
 //   - No decision may depend on a table that later versions extend, such as the codes of package
 //     fault. The text of an error may.
 //   - Every command is idempotent: applying it a second time changes nothing.
 //   - A released job never changes its proof, and has receipts from a quorum of voters.
-//   - A job is in the state Accepted if and only if it has an active subscription.
+//   - A job in the state Accepted has an active subscription. A Cancelled or Quarantined job has none.
 //   - A live job of a registered circuit has one tenant, whose registration of the circuit exists.
 //   - A node of an aggregation is submitted only when its children are released. Every job of a live
 //     aggregation is live or released, and is not forgotten (pin.go).
@@ -43,9 +43,9 @@
 //
 // # Records
 //
-// Jobs, keys, members and the other records are immutable: a change replaces the record. A
-// snapshot therefore only copies pointers, and can be encoded while more commands are applied.
-// Reads return copies, except that an Aggregation is large and is therefore shared.
+// Jobs, keys, members and the other records are immutable: a change replaces the record. A snapshot therefore only
+// copies pointers, and can be encoded while more commands are applied. Reads return copies, unless their comments say
+// that the result is shared, as for the large Aggregation.
 //
 // # Mixed versions
 //
@@ -54,6 +54,6 @@
 // transition.logVersion, and a field is encoded only from its version on. Once every voter has announced
 // support for a version, an operator enables it with Finalise.
 //
-// docs/formats/command.md and docs/formats/snapshot.md describe the formats. The only goroutines
-// verify the receipts of a snapshot, and they exit before Restore returns.
+// docs/formats/command.md and docs/formats/snapshot.md describe the formats. The package starts goroutines only to
+// verify receipts, and they exit before the function that started them returns.
 package fsm

@@ -13,7 +13,7 @@ import (
 // Under dual control, an operator cannot perform a dangerous action alone. A request goes through these commands:
 //   - AskApproval opens the request, which expires after requestLifetimeMS.
 //   - Approve adds an approval. The request is approved when ApprovalsNeeded approvers have agreed, or when the holder
-//     of the cluster's root CA key has agreed.
+//     of the cluster's root CA key has agreed. A requester who is an approver counts as one of them.
 //   - CloseRequest removes the request when it is used, withdrawn or rejected.
 //
 // The state machine only records the requests. The leader checks IsApproved before it performs the action.
@@ -22,8 +22,9 @@ import (
 const ApprovalsNeeded = 2
 
 // DualControl lists the approvers, and the requests for their approval. Approvers are identified by their keys, never
-// by role. An operator therefore does not gain a second approval by obtaining a second operator's certificate, from a
-// join token or from a renewal on a voter's machine. The slices are replaced, never modified in place.
+// by role. An operator may be able to obtain a second certificate with the operator role, from a join token or from a
+// renewal on a voter's machine, but that certificate does not count as a second approver. The slices are replaced,
+// never modified in place.
 type DualControl struct {
 	Approvers []NodeID          // sorted; empty while dual control is off
 	Requests  []ApprovalRequest // oldest first
@@ -72,8 +73,9 @@ func (c *DualControl) serialize(w *wire.Coder) {
 
 func (c *DualControl) hasApprover(id NodeID) bool { return slices.Contains(c.Approvers, id) }
 
-// CheckApprovers returns an error unless a sorted list is empty, or names at least ApprovalsNeeded different members,
-// all of them operators or auditors. A shorter list could never approve a request.
+// CheckApprovers checks a new list of approvers, which must be sorted. The list must either be empty, or name at least
+// ApprovalsNeeded different members, because fewer could never approve a request. Each must be an operator or an
+// auditor.
 func (s *State) CheckApprovers(list []NodeID) *fault.Error {
 	if len(list) > 0 && (len(list) < ApprovalsNeeded || !isStrictlyAscending(list, compareNodeIDs)) {
 		return fault.New(fault.CodeField, "approvers: name at least %d different users", ApprovalsNeeded)
@@ -150,8 +152,8 @@ func (s *State) canApprove(id NodeID) bool {
 	return s.dualControl.hasApprover(id) && s.members[id] != nil
 }
 
-// openRequests returns a copy of the requests without those that have expired. As for tokens, it uses the command's
-// timestamp if that is later than the state's clock, which lags after the cluster has been off (see advanceClock).
+// openRequests returns a copy of the requests without those that have expired. It uses the command's timestamp if that
+// is later than the state's clock, which lags after the cluster has been off (see advanceClock).
 func (t *transition) openRequests() []ApprovalRequest {
 	isExpired := func(r ApprovalRequest) bool { return r.UntilMS <= max(t.nowMS, t.commandTimeMS) }
 	return slices.DeleteFunc(slices.Clone(t.dualControl.Requests), isExpired)

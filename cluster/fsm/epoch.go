@@ -6,9 +6,10 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// A circuit key is derived deterministically from its circuit, so rotating the keys of a circuit family does not change
-// them. Instead, a rotation starts a new epoch. Each job records its epoch, and so do the leases under which devices
-// work on it. An earlier epoch stays valid for a grace period. After that, no proof of a job of that epoch is released.
+// A family is a group of built-in circuits, and each variant of it has its own proving and verifying key (key.go). Keys
+// are derived deterministically from their circuits, so rotating a family's keys does not change their values. Instead,
+// a rotation starts a new epoch. Each job records its epoch, and so do the leases under which devices work on it. An
+// earlier epoch stays valid for a grace period. After that, no proof of a job of that epoch is released to a tenant.
 //
 // Jobs that were accepted before log version 2 was enabled have epoch 0, which never ends.
 
@@ -44,7 +45,7 @@ func (s *State) IsEpochOver(id VariantID, epoch uint64) bool {
 }
 
 // RotatedMS returns the latest time at which a family's keys were rotated or a validator registered keys, or 0 if
-// neither has happened. It is called for every node's status report, so it copies no records.
+// neither has happened. It is called for every node's status report, so it must be cheap and copies no records.
 func (s *State) RotatedMS() (ms int64) {
 	for _, f := range s.families {
 		ms = max(ms, f.RotatedMS)

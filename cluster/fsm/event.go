@@ -92,8 +92,8 @@ func (s *Subscriber) send(e Event) {
 	if s.jobFilter != (JobID{}) && e.Job != s.jobFilter && e.Kind != Resync {
 		return
 	}
-	// The Resync is last in the queue, so it has not been received while the queue is not empty. The event can be
-	// dropped, because the subscriber will read a state that includes this change after it receives the Resync.
+	// If missed is set, a Resync is last in the queue, so a queue that is not empty still contains it. The event can
+	// then be dropped, because the subscriber will read a state that includes this change after it receives the Resync.
 	if s.missed && len(s.c) > 0 {
 		return
 	}

@@ -6,8 +6,8 @@ import (
 )
 
 // Expire removes the records whose lifetime has ended by the state's clock. The leader proposes it periodically,
-// because only a command can advance that clock or change the state. One Expire forgets at most maxJobsPerCommand
-// expired jobs, so that it never takes long.
+// because only a command can advance that clock or change the state. One Expire forgets (removes from the state) at
+// most maxJobsPerCommand expired jobs, so that it never takes long.
 type Expire struct{ Header }
 
 func (*Expire) kind() kind { return kindExpire }
@@ -81,8 +81,8 @@ func (t *transition) expireJobs() {
 }
 
 // expireKeys forgets the circuit keys of earlier epochs whose grace period is over (see epoch.go). Before log version
-// 2, it keeps the keys that a live job needs. It always keeps the newest key of a variant, so that the variant stays
-// known.
+// 2, it keeps the keys that an unfinished job needs. It always keeps the newest key of each circuit variant, because a
+// variant without keys would accept jobs with any key (see checkKeyCurrent).
 func (t *transition) expireKeys() {
 	expired := 0
 	for id, list := range t.keys {

@@ -7,9 +7,10 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// This file ends live jobs, and limits the number of finished jobs that the state keeps. Equal requests share one job,
-// and each request is a Subscription to that job. A job ends when its proof is released (see ReleaseJob), when it is
-// failed, or when its last active subscription is withdrawn. Each of these leads to finishJob.
+// This file ends live (waiting or running) jobs, and limits the number of finished jobs that the state keeps. Equal
+// requests share one job, and each request is a Subscription to that job. A job ends when a quorum of voters has
+// verified its proof (see ReleaseJob), when it fails, or when its last active subscription is withdrawn. Each of these
+// leads to finishJob.
 
 // CancelJob withdraws the tenant's subscription with that idempotency key or, without a key, all of the tenant's
 // subscriptions to Job. A live job is cancelled when it has no active subscription left.
@@ -93,9 +94,9 @@ func (c *FailJob) fail(t *transition, v *Violation) *fault.Error {
 	return nil
 }
 
-// withdrawSubscriptions gives the matching active subscriptions of j that status. If a live job then has no active
-// subscription left, the job ends as cancelled, quarantined or failed, according to the status. reason is used only for
-// a quarantine.
+// withdrawSubscriptions sets the status of each active subscription of j for which match returns true. If a live job
+// then has no active subscription left, the job ends as cancelled, quarantined or failed, according to the status.
+// reason is used only for a quarantine.
 func (t *transition) withdrawSubscriptions(j *Job, status SubscriptionStatus, reason string, match func(Subscription) bool) {
 	next := *j
 	next.Subscriptions = slices.Clone(j.Subscriptions)
@@ -153,12 +154,12 @@ func (t *transition) finishJob(old, next *Job, state JobState) {
 }
 
 // trimFinished forgets the finished jobs beyond FinishedJobsMax, oldest first. It keeps pinned jobs, which an
-// aggregation or a history still needs. Its work per call is bounded, so it may take several calls to reach a lowered
-// limit.
+// aggregation or a history still needs (pin.go), and those jobs do not count against the limit. Its work per call is
+// bounded, so it may take several calls to reach a lowered limit.
 //
 // From TenantsVersion on, the jobs of a tenant that has at most an equal share of the limit are forgotten last, so that
-// no tenant can displace another tenant's proofs. The search has to skip those jobs each time, so it forgets an extra
-// batch of limit/trimBatches jobs and runs less often.
+// no tenant can displace another tenant's proofs. Every search has to skip those jobs, which is slow. To search less
+// often, trimFinished forgets an extra limit/trimBatches jobs of the other tenants.
 func (t *transition) trimFinished() {
 	limit := int(t.config.FinishedJobsMax)
 	excess := min(t.unpinnedFinishedCount()-limit, maxJobsPerCommand)

@@ -10,7 +10,8 @@ import (
 
 // History is a named aggregate of a tenant that grows over time. An aggregate is one proof that other proofs are valid.
 // The history's head is the job that has the latest aggregate. An append is an Aggregation of the head (if there is
-// one) and further jobs. When the append is released, its root job becomes the new head:
+// one) and further jobs. The append is live until it ends. If it is released, which means that it ends with a verified
+// proof, the root job of its tree becomes the new head:
 //
 //	append 1: jobs A, B       -> head H1
 //	append 2: H1, jobs C, D   -> head H2, earlier heads [H1]
@@ -153,7 +154,7 @@ func (t *transition) endAppend(a *Aggregation) {
 	}
 	h.Appending = AggregationID{}
 	if a.State == Released {
-		if t.logVersion() >= TenantsVersion {
+		if t.logVersion() >= TenantsVersion { // Earlier log versions keep no earlier heads.
 			heads := h.Heads()
 			h.EarlierHeads = heads[max(len(heads)-MaxEarlierHeads, 0):]
 		}

@@ -10,8 +10,9 @@ import (
 )
 
 // An operator opens an incident when the proofs of a circuit family can no longer be trusted. Contain opens the
-// incident and freezes the family, so that none of its jobs is accepted or released. The voters can then verify the
-// affected proofs again (a recheck), and RecordCheck stores the result. LiftIncident ends the incident.
+// incident and freezes the family, so that the cluster accepts no job of the family and releases none of its proofs to
+// tenants. The voters can then verify the affected proofs again (a recheck), and RecordCheck stores the result.
+// LiftIncident ends the incident.
 
 // Incident is the record of an incident. The incident is open while LiftedMS is 0. A lifted incident cannot be
 // reopened, and its record is kept until a new incident needs the space.
@@ -171,7 +172,7 @@ func (c *RecordCheck) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// incidentReasonPrefix begins Family.Reason if an incident has frozen the family.
+// incidentReasonPrefix is the prefix of Family.Reason if an incident has frozen the family.
 const incidentReasonPrefix = "incident "
 
 // LiftIncident ends an incident and unfreezes its family. The family stays frozen if it has another open incident, or
@@ -202,7 +203,7 @@ func (c *LiftIncident) apply(t *transition) *fault.Error {
 		}
 	}
 	if f := t.families[next.Family]; f == nil || !strings.HasPrefix(f.Reason, incidentReasonPrefix) {
-		return nil // no incident caused the present freeze, if there is one
+		return nil // the family is not frozen, or was not frozen by an incident
 	}
 	return (&UnfreezeFamily{Family: next.Family}).apply(t)
 }

@@ -31,8 +31,9 @@ func CheckInvariants(s *State) error {
 	return s.checkReceipts()
 }
 
-// checkReceipts verifies that every released job has valid receipts (signed statements that the proof was stored and
-// verified) from a quorum of voters. A signature takes about 50 µs, so the jobs are divided among all cores.
+// checkReceipts verifies that every released job (a job that has ended with a proof) has valid receipts (signed
+// statements that the proof was stored and verified) from a quorum of voters. A signature takes about 50 µs, so the
+// jobs are divided among all cores.
 func (s *State) checkReceipts() error {
 	var released []*Job
 	for j := range s.finishedJobs.jobs() {
@@ -108,7 +109,7 @@ func (s *State) checkJobs() error {
 	if hasDuplicate(acceptIndexes) {
 		return fmt.Errorf("jobs: two jobs were accepted by the same log entry")
 	}
-	if subscriptions != len(s.bySubscription) {
+	if subscriptions != len(s.bySubscription) { // Two subscriptions with the same tenant and key would share an entry.
 		return fmt.Errorf("jobs: %d subscriptions under %d idempotency keys", subscriptions, len(s.bySubscription))
 	}
 	// The jobs that aggregations and histories pin (pin.go) may exceed both limits.
@@ -121,7 +122,7 @@ func (s *State) checkJobs() error {
 	return nil
 }
 
-// checkJob checks the record j, which is stored under id.
+// checkJob checks the record j, which is stored under id, against the invariants in the comment of Job.
 func (s *State) checkJob(id JobID, j *Job) error {
 	wanted := false
 	for _, sub := range j.Subscriptions {
@@ -219,7 +220,7 @@ func jobIDs(l *jobList) (list []JobID) {
 	return list
 }
 
-// checkTotals checks that the jobs that have begun and not ended are as many as the live jobs.
+// checkTotals checks the lifetime counters: the jobs begun, minus the jobs ended, must equal the number of live jobs.
 func (s *State) checkTotals() error {
 	t := s.totals
 	begun := t.Accepted + t.Revived

@@ -61,8 +61,8 @@ func (v *VariantID) serialize(w *wire.Coder) {
 	w.Text(&v.Hash, maxNameBytes, "hash")
 }
 
-// Statement describes what a job proves. It holds the spec, which is opaque to the state machine, and the values from
-// the spec that the rules of commands need.
+// Statement describes what a job proves. It holds the spec, which is the encoded description of the job. The state
+// machine does not parse the spec, so the other fields repeat the values that commands need.
 type Statement struct {
 	Spec []byte // the canonical encoding; its digest is the JobID
 	VariantID
@@ -71,8 +71,8 @@ type Statement struct {
 	WitnessBytes  uint64
 	// Attached is true if no voter stores the witness, because the submitting program sends it directly to the worker.
 	// Only the job of a registered circuit (a circuit that a tenant has uploaded) can be attached. The digest has not
-	// been checked against a witness, so such a job must never give access to a stored witness, or keep one from
-	// deletion.
+	// been checked against a witness, so such a job must never give access to a stored witness, or prevent the deletion
+	// of a stored witness.
 	Attached bool
 }
 
@@ -95,7 +95,7 @@ type Demand struct {
 	ProvenBits, ConjecturedBits float64
 	// ProofBytesMax bounds the size of the proof file, unless it is zero.
 	ProofBytesMax uint64
-	SplitProfile  StoredSplitProfile
+	SplitProfile  StoredSplitProfile // how the work divides among devices that compute the proof together
 }
 
 func (d *Demand) hasSecurity() bool { return d.ProvenBits != 0 || d.ConjecturedBits != 0 }
@@ -145,7 +145,7 @@ type Job struct {
 	Reason      string
 	Violation   *Violation // why the witness is invalid, if that is known
 
-	Epoch         uint64 // the key epoch of the job (epoch.go); 0 if it has none, as before log version 2
+	Epoch         uint64 // the generation of the family's keys that the job uses (epoch.go), or 0 for none
 	RevivalCount  uint32
 	PastEndings   []PastEnding // how the job ended before each of its latest revivals, oldest first
 	Subscriptions []Subscription

@@ -15,7 +15,8 @@ import (
 // A family's keys belong to numbered epochs. RotateKeys begins the next epoch, and gives the existing keys a grace
 // period, during which new jobs may still use them. PutKey then records each variant's key for the new epoch.
 
-// Family is the record of a circuit family. No job of a frozen family is accepted or released.
+// Family is the record of a circuit family. While a family is frozen, the cluster accepts none of its jobs and releases
+// none of its proofs to tenants.
 type Family struct {
 	Name      string
 	Epoch     uint64 // the current epoch, counted from 1
@@ -157,7 +158,7 @@ func (c *RotateKeys) apply(t *transition) *fault.Error {
 	switch {
 	case f == nil, t.isRegistered(VariantID{Family: c.Family}):
 		return fault.New(fault.CodeNoEntry, "family %q has no keys", c.Family)
-	case f.Epoch == c.Epoch && f.RotatedMS > 0: // the command is a repetition
+	case f.Epoch == c.Epoch && f.RotatedMS > 0: // the command is a repeat
 		return nil
 	case f.Epoch+1 != c.Epoch:
 		return fault.New(fault.CodeKeyEpoch, "family %s is in epoch %d, so the next epoch cannot be %d", c.Family, f.Epoch, c.Epoch)

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// The times of the last backups are stored as cluster settings (settings.go). They need no new log version that way,
-// because every release since SettingsVersion preserves settings that it does not know. Restoring a backup keeps the
-// cluster's current values.
+// The times of the last backups are stored as cluster settings (settings.go). A new field of the state would need a new
+// log version, whereas all software that supports SettingsVersion preserves settings that it does not know. Restoring a
+// backup keeps the cluster's current values.
 const (
 	lastBackupKey       = "backup.last_ms"
 	lastProofsBackupKey = "backup.last_proofs_ms"
@@ -23,7 +23,7 @@ func NewRecordBackup(takenMS int64, allProofs bool) Command {
 	return c
 }
 
-// BackupAges returns the age of the last complete backup, and of the last one with all proofs.
+// BackupAges returns the age of the last complete backup, and of the last backup that also has all proofs.
 func (s *State) BackupAges(nowMS int64) (last, withProofs time.Duration) {
 	return s.backupAge(lastBackupKey, nowMS), s.backupAge(lastProofsBackupKey, nowMS)
 }
@@ -32,7 +32,7 @@ func (s *State) BackupAges(nowMS int64) (last, withProofs time.Duration) {
 // the oldest member joined, so that a new cluster has time to make its first backup.
 func (s *State) backupAge(key string, nowMS int64) time.Duration {
 	if at, found := slices.BinarySearchFunc(s.clusterSettings, Setting{Key: key}, compareSettings); found {
-		// A backup that is dated far in the future must not count as recent until that date.
+		// Without Abs, a backup that is dated far in the future would count as recent until that date.
 		return (time.Duration(nowMS-int64(s.clusterSettings[at].Value)) * time.Millisecond).Abs()
 	}
 	sinceMS := nowMS

@@ -9,7 +9,7 @@ import "time"
 const (
 	// MaxEntryBytes bounds an encoded command.
 	MaxEntryBytes = 64 << 10
-	// MaxSpecBytes bounds a canonical spec.
+	// MaxSpecBytes bounds a spec, the encoded description of what a job proves.
 	MaxSpecBytes = 32 << 10
 
 	maxNameBytes      = 64  // families, variants, profiles, tenants, clusters, nodes
@@ -19,7 +19,7 @@ const (
 	maxBuildBytes     = 128
 	maxAddressBytes   = 256
 	maxReasonBytes    = 1024
-	maxSPKIBytes      = 512
+	maxSPKIBytes      = 512 // a member's public key, as a DER-encoded SubjectPublicKeyInfo
 	maxPublicKeyBytes = 128 // a validator's public key, in its own scheme
 	maxKeyDigests     = 8   // keys in the gossip keyring
 )
@@ -84,7 +84,7 @@ const (
 	FailureLifetime = 10 * time.Minute
 	// maxSuspectWorkers bounds the workers that are excluded from one job (see Suspects).
 	maxSuspectWorkers = 1024
-	// MaxFetched bounds the jobs of one NoteFetched.
+	// MaxFetched bounds the jobs that one NoteFetched command lists.
 	MaxFetched = 1024
 
 	// circuitFreshMS is how long a new registration is expected to wait for its first job.
@@ -107,8 +107,8 @@ const (
 	// MaxEarlierHeads bounds the earlier heads to which a history can be rewound.
 	MaxEarlierHeads = 64
 
-	// maxNodes allows one node above each input and the history's head, the nodes that join those in pairs, and one
-	// final node (see NodeKind).
+	// maxNodes is the size of the largest tree (see NodeKind). With a history's head, there are n = MaxInputs+1 inputs.
+	// They need n nodes that each verify one input, n-1 nodes that join two nodes, and one final node.
 	maxNodes                = 2 * (MaxInputs + 1)
 	maxTenantPositions      = 1 << 14 // in all live aggregations of one tenant
 	maxLiveAggregations     = 1024
@@ -124,11 +124,11 @@ const (
 
 // Bounds of tenants and their usage.
 const (
-	// MaxWeight bounds the weight of a tenant.
+	// MaxWeight bounds the weight of a tenant, which determines its share of the devices.
 	MaxWeight = 1000
-	// MaxPriority bounds the priority of a job in both directions.
+	// MaxPriority bounds the absolute value of a job's priority.
 	MaxPriority = 1000
-	// MaxDeleted bounds the jobs of one DeleteJobs.
+	// MaxDeleted bounds the jobs that one DeleteJobs command lists.
 	MaxDeleted = 1024
 	// MaxUsageTimes bounds the tenants whose usage one RecordUsage command reports.
 	MaxUsageTimes = 512
@@ -148,7 +148,7 @@ const (
 	discardDelayMS = int64(3 * time.Minute / time.Millisecond)
 )
 
-// Defaults of Configuration.
+// Defaults of Configuration, and the default size of a page of State.Jobs.
 const (
 	defaultJobsPerTenant = 1000
 	defaultRetention     = 24 * time.Hour

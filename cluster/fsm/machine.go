@@ -142,9 +142,8 @@ func (m *Machine) Snapshot() (io.WriterTo, error) {
 
 // Restore replaces the state with a snapshot of the same cluster. If it fails, the state is unchanged.
 //
-// Restore verifies the voters' signed receipts for every released proof, on all cores. A snapshot comes from a single
-// node, and that node must not be able to release a proof through a snapshot that it could not release through a
-// command.
+// Restore verifies the voters' signed receipts for the proof of every released (successfully finished) job, on all
+// cores. A snapshot comes from a single node, which could otherwise use it to pass off a proof as verified by a quorum.
 func (m *Machine) Restore(r io.Reader) error {
 	state, err := ReadSnapshot(r)
 	if err != nil {

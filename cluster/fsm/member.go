@@ -37,7 +37,7 @@ type Revocation struct {
 	AtMS int64
 }
 
-// spkiPrefix begins the SPKI of every Ed25519 key (RFC 8410).
+// spkiPrefix is the start of the SPKI of every Ed25519 key (RFC 8410).
 var spkiPrefix = []byte{0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00}
 
 // SPKI returns the DER-encoded SubjectPublicKeyInfo of a key. NodeIDOf derives a member's ID from this encoding.
@@ -91,7 +91,8 @@ func (r *Revocation) serialize(w *wire.Coder) {
 }
 
 // PutMember adds a member or updates its record. NodeID must be the digest of PublicKey. Otherwise a leader could give
-// a voter another key, and forge that voter's receipts for proofs. Log version 1 checks this only for a new member.
+// a voter another key, and forge the receipts with which that voter attests that it has verified proofs. Log version 1
+// checks this only for a new member.
 type PutMember struct {
 	Header
 	NodeID        NodeID
@@ -206,8 +207,8 @@ func membersMax(version uint32) int {
 	return maxMembers + MaxWorkers
 }
 
-// RemoveMember removes a member and revokes its ID permanently. From log version 4 on, the join tokens that the member
-// created end too.
+// RemoveMember removes a member and revokes its ID permanently. From log version 4 on, it also invalidates the join
+// tokens that the member created.
 type RemoveMember struct {
 	Header
 	NodeID NodeID

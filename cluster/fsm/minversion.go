@@ -10,7 +10,7 @@ import (
 func (s *State) MinCircuitVersion() uint32 { return max(1, s.minCircuitVersion) }
 
 // SetMinVersion sets the minimum circuit version. The state machine only stores the minimum, and the nodes enforce it,
-// because it depends on the software release which versions are superseded.
+// because only a node's software knows which versions are superseded.
 type SetMinVersion struct {
 	Header
 	Version uint32

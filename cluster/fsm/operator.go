@@ -37,7 +37,7 @@ type RemoveVoter struct {
 	Header
 	Voter, Operator NodeID
 	// KeepPoolTokens transfers the operator's pool tokens (reusable join tokens for workers) to the command's actor.
-	// Otherwise they end when the operator is removed.
+	// Otherwise the tokens become invalid when the operator is removed.
 	KeepPoolTokens bool
 }
 
@@ -68,7 +68,8 @@ func (c *RemoveVoter) apply(t *transition) *fault.Error {
 	return nil
 }
 
-// takeOverPoolTokens makes the command's actor the creator of the pool tokens that the member from has created.
+// takeOverPoolTokens makes the command's actor the creator of every pool token whose creator is the member with the ID
+// from.
 func (t *transition) takeOverPoolTokens(from NodeID) {
 	for id, k := range t.tokens { // map order does not matter, because the tokens are independent
 		if creator, ok := k.Creator(); ok && creator == from && k.Pool != "" {

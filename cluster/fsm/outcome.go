@@ -22,7 +22,7 @@ const (
 // Outcome records what the attempts of one call have done so far.
 type Outcome struct {
 	FirstLeader NodeID // the leader that proposed the call's first command
-	Count       uint32 // the jobs that the call has ended or deleted, or the VRF roots that it has revoked
+	Count       uint32 // the number of jobs that the call has ended or deleted, or of RevokeVRFRoot revocations
 	Done        bool   // the call is complete, so further attempts are not applied
 	Subject     string // the subject of the call's audit record; set with Done
 	Answer      Answer // set with Done

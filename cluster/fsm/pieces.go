@@ -12,8 +12,8 @@ import (
 // memory. The state records only the digests of the pieces. For example, 40 MiB of values have pieces of 16, 16 and 8
 // MiB.
 
-// HeavyVersion is the log version that introduces preprocessed values in pieces, and jobs beyond the fixed limits of
-// earlier releases.
+// HeavyVersion is the log version that introduces preprocessed values in pieces, and jobs whose traces exceed the fixed
+// size limits of earlier software releases.
 const HeavyVersion = 8
 
 const (
@@ -21,8 +21,8 @@ const (
 	PieceBytes = 16 << 20
 	// MaxPieces bounds the pieces of one circuit.
 	MaxPieces = 1024
-	// PiecesDiscount is the divisor for the size of values in pieces when they count against MaxTenantCircuitBytes.
-	// Their real limit is the tenant's disk space, which an operator can set.
+	// PiecesDiscount reduces the quota that values in pieces use: only 1/PiecesDiscount of their size counts against
+	// MaxTenantCircuitBytes. Their real limit is the tenant's disk space, which an operator can set.
 	PiecesDiscount = 256
 
 	digestBytes = len(Digest{})
@@ -83,8 +83,8 @@ func (s *State) ValuesInPieces(tenant string) map[Digest]bool {
 	return set
 }
 
-// encodedPieces is the type into which a PutCircuit with pieces is decoded. A PutCircuit chooses its encoding by
-// whether it has pieces, so an empty PutCircuit would read the encoding without them.
+// encodedPieces is the type into which a PutCircuit with pieces is decoded. PutCircuit.serialize handles Pieces only if
+// that field is already set, so decoding into an empty PutCircuit would not read the pieces.
 type encodedPieces struct{ PutCircuit }
 
 func (*encodedPieces) kind() kind { return kindPutPieces }

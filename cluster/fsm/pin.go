@@ -1,10 +1,11 @@
 package fsm
 
 // A finished job is normally deleted after a retention period. A pinned job is not, so its proof stays on the voters
-// and in backups. State.pins is a reference count for each job, which these records hold:
+// and in backups. State.pins counts the references to each job from these records:
 //
-//   - A live Aggregation, which combines proofs through a tree of jobs, pins its inputs and the nodes of its tree.
-//   - A released Aggregation pins its root, the job that has the combined proof.
+//   - An Aggregation combines proofs through a tree of jobs. While it is live (in the state Accepted), it pins its
+//     inputs and the nodes of its tree.
+//   - A released (successfully finished) Aggregation pins its root, the job that has the combined proof.
 //   - A History, which is an aggregate that grows by appends, pins its current head and its earlier heads.
 //
 // The counts stay correct because these records change only through replaceAggregation and replaceHistory.
@@ -86,8 +87,8 @@ func (t *transition) setHistory(key historyKey, next *History) {
 // NeededProofs lists the released jobs without which a live aggregation or a history cannot continue,
 // in the order in which they were released.
 func (s *State) NeededProofs() (jobs []*Job) {
-	// s.pins also covers the roots of released aggregations and the earlier heads, which are not needed to continue. A
-	// scratch state counts only the pins that are.
+	// s.pins also covers the roots of released aggregations and the earlier heads, which are not needed to continue.
+	// The remaining pins are therefore counted again, in a scratch state.
 	needed := New(s.cluster)
 	for _, a := range s.LiveAggregations() {
 		a.pinJobs(needed, 1)

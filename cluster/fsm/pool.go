@@ -105,7 +105,8 @@ func (s *State) PoolSize(pool string) (count int) {
 	return count
 }
 
-// IsRestricted reports whether a member is draining or quarantined, or has a quarantined device.
+// IsRestricted reports whether a member is kept from getting work: it is draining or quarantined, or has a quarantined
+// device.
 func (s *State) IsRestricted(id NodeID) bool {
 	for _, q := range s.quarantine { // map order does not affect the result
 		if q.Node == id && (q.Kind == QuarantinedDevice || q.Kind == QuarantinedNode) {
@@ -122,9 +123,9 @@ func MayRestrictMember(command []byte) bool {
 	return k == kindDrain || k == kindQuarantineDevice || k == kindQuarantineNode
 }
 
-// RetireWorkers removes pool workers that have stopped. It ignores every ID that is not that of a pool worker. A
-// worker's drain is lost with its record, so the leader must not propose the command for a restricted worker (see
-// IsRestricted).
+// RetireWorkers removes pool workers that have stopped. It ignores every ID that is not that of a pool worker. Removing
+// a worker's record also removes its Draining flag, so the leader must not propose the command for a restricted worker
+// (see IsRestricted).
 type RetireWorkers struct {
 	Header
 	Workers []NodeID
@@ -143,7 +144,8 @@ func (c *RetireWorkers) apply(t *transition) *fault.Error {
 		if m == nil || m.Pool == "" {
 			continue
 		}
-		// A quarantined worker is revoked, so that a restart does not lift its quarantine.
+		// If the command does name a quarantined worker, the worker is revoked, so that a restart does not lift its
+		// quarantine.
 		wasQuarantined := t.forgetQuarantineOf(id)
 		if wasQuarantined && len(t.revoked) < maxRevoked {
 			t.revoked[id] = &Revocation{ID: id, Name: m.Name, By: t.actor, AtMS: t.nowMS}

@@ -85,8 +85,8 @@ func (q *Quarantine) serialize(w *wire.Coder) {
 	w.U64(&q.Index, "index")
 }
 
-// QuarantineSpec forbids a tenant to submit a spec, and withdraws the tenant's subscriptions to the spec's job. A live
-// job ends as Quarantined if no other tenant has an active subscription to it.
+// QuarantineSpec forbids a tenant to submit a spec, and withdraws the tenant's subscriptions to (requests for) the
+// spec's job. A waiting or running job ends as Quarantined if no other tenant has an active subscription to it.
 type QuarantineSpec struct {
 	Header
 	Tenant string
@@ -241,6 +241,7 @@ func (c *LiftQuarantine) apply(t *transition) *fault.Error {
 // Under dual control, which requires two approvers for dangerous actions, an operator's entries neither cause an
 // eviction nor are evicted. Otherwise a single operator could lift an entry by adding many others.
 func (t *transition) evictOldestQuarantine(tenant string) {
+	// An actor is the URI in the requester's certificate, which contains the requester's role.
 	exempt := func(actor string) bool {
 		return len(t.dualControl.Approvers) > 0 && strings.HasPrefix(actor, "rpp://"+t.cluster+"/operator/")
 	}

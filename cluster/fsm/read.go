@@ -57,7 +57,7 @@ type Filter struct {
 	Circuit Digest
 	// SinceMS and UntilMS limit the time of acceptance. UntilMS is excluded, and 0 sets no limit.
 	SinceMS, UntilMS int64
-	// Ended leaves out the live jobs.
+	// Ended leaves out the live (waiting or running) jobs.
 	Ended bool
 }
 
@@ -157,7 +157,8 @@ func cloneJobs(records []*Job) []*Job {
 	return jobs
 }
 
-// ReleasedSince lists the jobs of a family whose proofs were released at or after sinceMS.
+// ReleasedSince lists the jobs of a family whose proofs were released (verified by a quorum of voters and made final)
+// at or after sinceMS.
 func (m *Machine) ReleasedSince(family string, sinceMS int64) []*Job {
 	var found []*Job
 	m.View(func(s *State) {

@@ -12,7 +12,8 @@ import (
 const receiptDomain = "rpp-receipt-1\x00"
 
 // Receipt is a voter's signature of a ReceiptClaim. With it, the voter states that it has stored the proof, and has
-// verified the proof against its own record of the job. A job is released only with receipts from a quorum of voters.
+// verified the proof against its own record of the job. A job's proof is released to its tenants only with receipts
+// from a quorum of voters.
 type Receipt struct {
 	Voter     NodeID
 	Signature [64]byte
@@ -29,7 +30,7 @@ func (r *Receipt) serialize(w *wire.Coder) {
 type ReceiptClaim struct {
 	Cluster     string
 	Job         JobID
-	Spec        Digest // of the canonical spec
+	Spec        Digest // of the canonical spec, the encoded description of what the job proves
 	Proof       Digest // of the proof file
 	Fingerprint Digest // of the verifying key
 	Build       string // the software build that verified the proof
