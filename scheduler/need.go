@@ -7,10 +7,11 @@ import (
 
 // This file decides whether the present workers could ever prove a job, regardless of their load, and if not, why.
 //
-// A job runs on one device if that device has the memory for the whole proof. Otherwise it needs a group of devices.
-// The proof's extended rows consist of blocks (SplitProfile.Blocks), a device's capacity is the number of blocks that
-// fit its memory, and the capacities of a group must add up to all blocks. If no such group exists, the search is
-// repeated with rules waived, to find the rules that are to blame. need_reason.go words the result.
+// A job runs on one device if that device has the memory for the whole proof. Otherwise it needs a group of devices, a
+// coordinator and its helpers. The proof's extended rows consist of blocks (SplitProfile.Blocks), a device's capacity
+// is the number of blocks that fit its memory, and the capacities of a group must add up to all blocks. If no such
+// group exists, the search is repeated with rules waived, to find the rules that are to blame. need_reason.go words the
+// result.
 
 // Need states what a job needs in devices and memory, and what keeps the present workers from proving it. Refusals, the
 // reasons of waiting jobs, health, the autoscaling metric and the capacity planner all take their facts from it.
@@ -37,18 +38,19 @@ type Obstacle uint16
 // The obstacles. Those from TooFewWorkers to OtherBuild are the rules for groups. If either of two rules could be
 // waived to form a group, a Need names the later rule, which says more about the cause.
 const (
-	TooFewWorkers Obstacle = 1 << iota
-	MaxWorkers             // the job's own limit
-	TenantDevices
-	SplitMax
-	NoSplits // a worker takes no part in groups
-	MissingFeature
-	OldVersion // a worker's release lacks the job's circuit
-	OutboundOnly
-	OtherBuild
-	TooLittleMemory // for any group
-	NoDevice
-	// NoConnection is the only obstacle with which a job is accepted and tried, because only an attempt shows that it has ended.
+	TooFewWorkers   Obstacle = 1 << iota
+	MaxWorkers               // the job's own limit
+	TenantDevices            // the tenant's limit on devices
+	SplitMax                 // Config.SplitMax, the limit on the size of any group
+	NoSplits                 // a worker takes no part in groups
+	MissingFeature           // a device's hardware lacks a feature that the circuit needs
+	OldVersion               // a worker's release lacks the job's circuit
+	OutboundOnly             // other nodes cannot connect to a worker
+	OtherBuild               // a worker's build differs from the leader's, or from the rest of the group
+	TooLittleMemory          // no group of such devices would have enough memory
+	NoDevice                 // no device accepts work
+	// NoConnection is the only obstacle with which a job is accepted and tried, because only a new attempt can show
+	// that the workers can connect again.
 	NoConnection
 	// OtherRule is any other rule of feasible.go that applies to the capacity of a device.
 	OtherRule

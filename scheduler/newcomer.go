@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// This file limits the harm that a new device can do by overstating its speed. Until the voters have released a proof
-// from a device, the device is untrusted: the scheduler knows only the speed that its worker claims. A device with an
-// exaggerated speed would be chosen first for every job. Therefore:
+// This file limits the harm that a new device can do by overstating its speed. Until the voters (the Raft members) have
+// verified and released a proof from a device, the device is untrusted: the scheduler knows only the speed that its
+// worker claims. A device with an exaggerated speed would be chosen first for every job. Therefore:
 //
 //   - An untrusted device holds only one lease, and no job waits for the device while it is busy.
 //   - It loses a short part (its work for one job) when that part is overdue and a trusted device could take it.
@@ -18,8 +18,8 @@ import (
 func (s *Scheduler) isTrusted(d *device) bool { return d.verified || s.config.TrustClaims }
 
 // queueDepthOf returns how many leases the device may hold. The parts of attached jobs, whose callers send the witness
-// directly to the worker, may exceed this number up to Config.QueueDepth. The reasons are that another part may
-// overtake a part that still awaits its witness, and that a new leader adopts all attached parts.
+// directly to the worker, may exceed this number up to Config.QueueDepth. That happens when a part overtakes another
+// part that still awaits its witness, or when a new leader adopts the attached parts that the device already has.
 func (s *Scheduler) queueDepthOf(d *device) int {
 	if s.isTrusted(d) {
 		return s.config.QueueDepth
@@ -51,8 +51,8 @@ func (s *Scheduler) isUntrustedAndLate(l *lease) bool {
 // untrustedDeadline returns the time at which an untrusted device loses its part. That is usually one lease period
 // after the part became late, because an honest new device may still have to download its key.
 //
-// A tenant's own circuit may be far from its prediction on any device, and cancelling a long part wastes much work.
-// Both therefore get their whole time limit, measured by the leader's clock.
+// A tenant's own circuit may be far from its prediction on any device, and cancelling a long part wastes much work. The
+// parts of such circuits, and long parts, therefore get their whole time limit, measured by the leader's clock.
 func (s *Scheduler) untrustedDeadline(l *lease) time.Time {
 	if l.job.isRegistered() || l.isCostlyToRepeat() {
 		return l.unblockedAt().Add(l.timeLimitWithDownload() + s.config.Lease)

@@ -76,11 +76,11 @@ func (p *fairness) classOrderKey(c *classQueue) int64 {
 	return max(j.orderKey, cmp.Or(c.overtakenSince, p.s.now).UnixNano()+int64(j.Class)*int64(p.s.config.AgeStep))
 }
 
-// recordClassServed records that the class first has been given a device, and so has overtaken every other class that
+// recordClassServed records that the class served has been given a device, and so has overtaken every other class that
 // has waiting jobs.
-func (p *fairness) recordClassServed(first Class) {
+func (p *fairness) recordClassServed(served Class) {
 	for i, c := range p.s.classes {
-		if Class(i) == first || c.jobs.len() == 0 {
+		if Class(i) == served || c.jobs.len() == 0 {
 			c.overtakenSince = time.Time{}
 		} else if c.overtakenSince.IsZero() {
 			c.overtakenSince = p.s.now
@@ -93,8 +93,9 @@ func (p *fairness) shouldYield(a, b Class) bool {
 	classA, classB := p.s.classes[a], p.s.classes[b]
 	tenantA, tenantB := classA.tenantQueues.first().tenant, classB.tenantQueues.first().tenant
 	// Urgency must not let a tenant exceed its share without bound. A tenant's virtual time measures the device time
-	// that it has been charged. If the two tenants differ by more than the delay between the classes on all devices,
-	// the tenant that is behind goes first. Consensus jobs have a separate allowance.
+	// that it has been charged. If the two tenants differ by more than leadMax, which is the head start of class a
+	// multiplied by the number of devices, the tenant that is behind goes first. The most urgent class, Consensus, is
+	// limited by isWithinConsensusShare instead.
 	leadMax := p.s.config.AgeStep.Seconds() * float64(b-a) * float64(len(p.s.devices))
 	switch {
 	case a == Consensus && tenantA != tenantB && !p.isWithinConsensusShare(tenantA):

@@ -19,8 +19,9 @@ type DevicePlan struct {
 	HostBytes []uint64
 	// GPUBytes is the GPU memory that the plan needs. It is set only for OnGPU.
 	GPUBytes uint64
-	// These are set for AsMember. Each block needs BlockBytes, which includes headroom for an overload: inheriting more
-	// blocks than fit. A device with all blocks cannot be overloaded, so all blocks together need only AllBlocksBytes.
+	// These are set for AsMember. Each block needs BlockBytes, which includes headroom for an overload, in which the
+	// device inherits more blocks from lost devices than fit its memory. A device with all blocks cannot be overloaded,
+	// so all blocks together need only AllBlocksBytes.
 	BlockBytes, AllBlocksBytes uint64
 	// TakesWitness says that HostBytes assumes that the device frees the witness while it copies it.
 	TakesWitness bool
@@ -65,8 +66,8 @@ const (
 	OnGPU
 	// AsMember is for a coordinator or a helper that holds the rows of its blocks.
 	AsMember
-	// AsFrugalCoordinator begins an open proof alone although it lacks the memory for all blocks. It can own any number of
-	// shards, and so never depends on its helpers.
+	// AsFrugalCoordinator begins a proof alone, in frugal mode, because it lacks the memory for all blocks. Helpers may
+	// join later. The coordinator can own any number of shards, and so never depends on its helpers.
 	AsFrugalCoordinator
 )
 

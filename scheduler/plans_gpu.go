@@ -66,7 +66,8 @@ func (j *Job) slotBytes(p *DevicePlan, d *device) (bytes uint64, fits bool) {
 }
 
 // scaledFootprint converts a plan's footprint to the scale of d.memoryBytes, without regard to other slots. The result
-// is at least the size of an attached witness, because the worker requires the device's memory to hold that witness.
+// is at least the size of an attached witness (a witness that the submitting program sends to the worker), because the
+// worker requires the device's memory to hold that witness.
 func (j *Job) scaledFootprint(p *DevicePlan, d *device) uint64 {
 	need := j.footprintOn(p, d)
 	fraction := float64(need.GPUBytes) / float64(max(d.gpuMemory.GPUBytes, 1))

@@ -35,8 +35,9 @@ func (p *DevicePlan) MemberSplitProfile(h SplitProfile, threads int) SplitProfil
 	return h
 }
 
-// allBlocksBytes returns the memory of a participant that holds all blocks. Such a participant cannot inherit more
-// blocks than fit, but GPUs and older releases reserve the headroom for that anyway.
+// allBlocksBytes returns the memory of a participant that holds all blocks. BlockBytes includes headroom for inheriting
+// the blocks of lost participants. This participant does not need that headroom, but GPUs and older releases reserve it
+// anyway.
 func (j *Job) allBlocksBytes(p *DevicePlan, d *device) uint64 {
 	h := j.memberSplitProfile(p, d)
 	if !d.worker.link.supportsJoins || d.isGPU {
@@ -87,7 +88,7 @@ func (j *Job) maxBlocksOn(d *device) (most int) {
 // The group relies on the capacity that maxBlocksOn reports, so only plans with that capacity qualify. Among them, a
 // plan whose key the device already has is best. Next comes a plan in which the group shares the making of the key.
 func (j *job) memberPlan(d *device, alone bool) *DevicePlan {
-	preference := func(p *DevicePlan) int {
+	preference := func(p *DevicePlan) int { // A higher value is better.
 		sharingPays := p.SharesKey && float64(p.KeyCells) > sharingCellsPerThread*float64(min(d.threads, threadsMax))
 		switch {
 		case d.hasKey(j, p) && !(alone && p.SharesKey): // A device that works alone has only a part of a shared key.

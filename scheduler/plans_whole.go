@@ -62,7 +62,8 @@ func (j *Job) hostBytesOn(p *DevicePlan, d *device) uint64 {
 }
 
 // keptWitnessBytes returns the extra memory of a device that cannot free a witness while it copies it. It counts the
-// job's witness, and an estimate for the witness of the previous stored job, which may not have been freed yet.
+// job's witness, and an estimate for the witness of the device's previous job, which came from the cluster's store and
+// may not have been freed yet.
 func (j *Job) keptWitnessBytes() uint64 {
 	const storedWitnessBytesMax = 64 << 20
 	return j.witnessBytes() + min(j.witnessBytes(), storedWitnessBytesMax)

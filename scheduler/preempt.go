@@ -54,7 +54,8 @@ func (l *lease) canPauseFor(j *job) bool {
 		return false
 	}
 	if l.job.isAttached() && l.isSplit() {
-		// Until a takeover runs, the worker would kill the device's former part, which has the attached traces.
+		// The device is taking over from a lost coordinator. Until the new part runs, a pause would make the worker
+		// kill the device's former part, which has the witness.
 		pendingTakeover := l.group.resumed && !l.isRunning()
 		if pendingTakeover {
 			return false
@@ -82,8 +83,9 @@ func (l *lease) totalRunTime(now time.Time) time.Duration {
 	return max(min(l.predicted, l.timeLimit), l.runTime(now))
 }
 
-// progressLostByKill returns the amount that a kill adds to job.progressLost. An attached job loses at least half of
-// its time, because its caller must send the witness again.
+// progressLostByKill returns the amount that a kill adds to job.progressLost. An attached job, whose witness the
+// submitting program (its caller) sends to the worker, loses at least half of its time, because the witness must be
+// sent again.
 func (l *lease) progressLostByKill(now time.Time) time.Duration {
 	if l.job.isAttached() {
 		return max(l.runTime(now), (l.totalRunTime(now)+1)/2)
@@ -131,7 +133,8 @@ func (p *preemption) mayPauseHelperFor(helper *lease, j *job) bool {
 	switch {
 	case max(pause, helper.pausedFor) <= longPartThreshold:
 		return true
-	case pause > longPartThreshold && j.progressLost > 0: // A consensus job could not kill this preemptor again.
+	case pause > longPartThreshold && j.progressLost > 0:
+		// A job that was killed before cannot be killed as a preemptor, so it could delay a consensus job for long.
 		return false
 	case forgoesHelpers && pause > helper.runTime(p.s.now): // The job has more to lose than the helper.
 		return false
@@ -191,7 +194,7 @@ func (p *preemption) preempt(j *job) bool {
 			}
 		case d.preemptor() != nil:
 			likelyWait = min(likelyWait, d.preemptor().predictRunTime())
-		case d.leaseCount() >= p.s.config.QueueDepth:
+		case d.leaseCount() >= p.s.config.QueueDepth: // The device cannot take another lease.
 		default:
 			awaitsWorker := p.s.shouldWaitForEarlierWorker(j, d)
 			switch {

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// This file estimates the progress that users see. No scheduling decision depends on it.
+// This file estimates the progress that users see. No scheduling decision depends on it. A part is one device's work
+// for a job, and an attempt is a part that makes a whole proof or coordinates a split proof.
 //
 // A step of a large proof takes minutes, so workers can report only two bounds: the work that is done, and the work
 // that has begun. The estimate moves between these bounds at the speed that the proof has shown so far. That speed is
@@ -137,7 +138,8 @@ func (l *lease) adoptedEstimator(w Work, ran time.Duration) progressEstimator {
 	return e
 }
 
-// proofTime predicts the time of the whole proof on the attempt's present devices.
+// proofTime predicts the time of the whole proof on the attempt's present devices. If the group's time is unknown, or
+// the group lacks the memory to continue (stuckTimeFraction), it returns the lease's own prediction.
 func (l *lease) proofTime() time.Duration {
 	if r := l.group; r != nil && r.timeFraction > 0 && r.timeFraction < stuckTimeFraction {
 		return clampDuration(float64(l.device.predictRunTime(l.job)) * (r.timeFraction + r.keyFraction))

@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// specKey identifies a job's spec within one tenant. A spec is quarantined only for the tenant whose job has failed.
+// specKey identifies a job's spec (the description of what to prove) within one tenant. A spec is quarantined only for
+// the tenant whose job has failed.
 type specKey struct {
 	tenant string
 	spec   [32]byte

@@ -198,7 +198,7 @@ func (q *tenantQueue) nextFlow(pass uint64) *flow {
 	return best
 }
 
-// queuedCount counts queued jobs.
+// queuedCount counts the jobs in the queues of all classes.
 func (s *Scheduler) queuedCount() int {
 	n := 0
 	for _, c := range s.classes {

@@ -110,8 +110,8 @@ func (s *Scheduler) applyOfferedRates(d *device, offer Device) {
 	d.features = offer.Supports
 	d.hostCellTime = 1e9 / (s.config.RateDefault * float64(max(1, d.threads)))
 	if len(keys) > 0 {
-		// Assume the best offered rate for circuits that have not been measured. Grinding is a large part of a small
-		// calibration proof, which makes the device look slower than it is for a large proof.
+		// Assume the best offered rate for circuits that have not been measured. Proof-of-work grinding is a large part
+		// of a small calibration proof, which makes the device look slower than it is for a large proof.
 		d.defaultCellTime = least
 	} else {
 		d.defaultCellTime = d.hostCellTime
@@ -119,9 +119,9 @@ func (s *Scheduler) applyOfferedRates(d *device, offer Device) {
 	s.rates.capacityStale = true
 }
 
-// plausibleRunTime clamps wall, the time that a worker reports for its part, by the leader's clock, so that a worker
-// cannot claim an arbitrary speed. The upper bound is the time since the grant. The lower bound is half of the time
-// since the part began, less wallSlack, which allows for messages and earlier parts.
+// plausibleRunTime clamps wall, the time that a worker reports for its part (one device's work for a job), by the
+// leader's clock, so that a worker cannot claim an arbitrary speed. The upper bound is the time since the grant. The
+// lower bound is half of the time since the part began, less wallSlack, which allows for messages and earlier parts.
 //
 // It returns zero if the part began before this leader adopted it, because the leader has then observed only the end of
 // the work.
@@ -154,7 +154,8 @@ func (s *Scheduler) updateRate(d *device, j *job, wall time.Duration) {
 	}
 }
 
-// updateRatesFromReport corrects the rates of the devices that have made a proof.
+// updateRatesFromReport corrects the rates of the devices that have made a proof. For a split proof, the coordinator's
+// time is first converted to the time that its device would have needed alone.
 func (s *Scheduler) updateRatesFromReport(l *lease, r Report) {
 	took := s.plausibleRunTime(l, r.Wall)
 	whole := l.wholeProofTime(took)
@@ -165,7 +166,7 @@ func (s *Scheduler) updateRatesFromReport(l *lease, r Report) {
 		// Despite its helpers, the proof took longer than predicted for this device alone, so the device is at least
 		// this slow. Without this correction, a device that seems too fast to need helpers would always seem so.
 		whole = took
-	case r.StolenShards == 0:
+	case r.StolenShards == 0: // No work has moved between the devices.
 		s.updateHelperRates(l, whole)
 	}
 	s.updateRate(l.device, l.job, whole)
@@ -175,7 +176,7 @@ func (s *Scheduler) updateRatesFromReport(l *lease, r Report) {
 // because all of them have kept the same pace. Otherwise the next group would be coordinated by a former helper that
 // only seems faster, because its rate is still a guess.
 func (s *Scheduler) updateHelperRates(c *lease, whole time.Duration) {
-	if whole <= 0 { // That includes every group that a helper has left or joined.
+	if whole <= 0 { // The time is unknown, as in every group that a helper has left or joined.
 		return
 	}
 	factor := float64(whole) / float64(c.device.predictRunTime(c.job))

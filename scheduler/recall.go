@@ -261,8 +261,8 @@ func (p *groups) isCheaperToRecall(a, b *lease) bool {
 
 // canFinishWithout reports whether the rest of a group has the memory to finish without a helper. The others may be
 // overloaded with up to overloadFactor times the blocks (pieces of the extended rows) that fit, which they then
-// recompute in every step. If the group's job fits no single device, that is allowed only for the sake of an urgent
-// job.
+// recompute in every step. If the group's job fits no single device, that is allowed only if the job that wants the
+// device is urgent.
 func (p *groups) canFinishWithout(helper *lease, urgent bool) bool {
 	j, maxBlocks := helper.job, 0
 	for _, l := range slices.Concat(j.leases, j.groupState.helpers) {
@@ -274,6 +274,7 @@ func (p *groups) canFinishWithout(helper *lease, urgent bool) bool {
 		return true
 	}
 	mayOverload := urgent || !p.isOversized(j)
+	// maxBlocks is zero if no other participant is left that could be overloaded.
 	return mayOverload && (maxBlocks == 0 || overloadFactor*maxBlocks >= j.SplitProfile.Blocks)
 }
 

@@ -4,7 +4,8 @@ import "slices"
 
 // A worker that is only cut off from the leader keeps proving, and its progress is worth keeping. After an election or
 // an expired lease, a long job therefore waits briefly for its earlier worker before it is granted again. If the worker
-// returns later than that, its part (a Resident) may continue as a hedge, which is a second, parallel attempt.
+// returns later than that, the work that it still has (a part, described by a Resident) may continue as a hedge, which
+// is a second, parallel attempt.
 
 // reconnectWaitFraction is the share of its predicted time for which a long job waits for its earlier worker.
 const reconnectWaitFraction = 0.1
@@ -54,9 +55,9 @@ func (s *Scheduler) shouldWaitForEarlierWorker(j *job, d *device) bool {
 // hasHeadStart reports whether a long part that a worker brings back may continue as a hedge of the attempt that has
 // replaced it. That attempt is not cancelled, because only the worker's own claim says how far the part has come.
 //
-// The part of an attached job, whose caller sends the witness to the worker, must already have its witness. It then
-// ends an attempt that lacks the witness, so that the caller need not send it again. A coordinator must still have
-// helpers, or be able to finish without them.
+// The part of an attached job, whose caller sends the witness to the worker, must already have its witness. If the
+// other attempt still lacks the witness, keepAdoptOrCancel cancels that attempt, so that the caller need not send the
+// witness again. A coordinator must still have helpers, or be able to finish without them.
 func (s *Scheduler) hasHeadStart(j *job, d *device, r Resident) bool {
 	singleAttempt := len(j.leases) == 1 && j.checks.proofsWanted == 1
 	if !singleAttempt || j.hasLeaseOnWorker(d.worker) || !s.mayBeLong(j, d) {

@@ -6,7 +6,8 @@ import (
 )
 
 // This file gives a long job its share of the devices before it begins, by recalling helpers from other split proofs
-// and waiting briefly until their devices are free.
+// and waiting briefly until their devices are free. A split proof is made by a group of devices, a coordinator and its
+// helpers. A recall cancels a helper's lease.
 //
 // The reason is that a participant computes the low-degree extension of all its rows at the start of a proof. A helper
 // that joins even a moment later repeats that work instead of sharing it.
@@ -14,13 +15,14 @@ import (
 const (
 	// recruitTimeMin is the predicted time from which a job waits for its helpers.
 	recruitTimeMin = 30 * time.Second
-	// recruitWait is how long the job waits for them beyond Config.AheadTime, for which its own device may be busy.
+	// recruitWait is how long the job waits for its helpers, in addition to Config.AheadTime, during which the job's
+	// own device may still be busy.
 	recruitWait = time.Second
 )
 
-// recruitHelpers is called when a job is about to be granted to the device first. It recalls the helpers with which the
-// job should begin, and reports whether the job must wait for devices to become free. It is called again in each step
-// of that wait.
+// recruitHelpers is called when a job is about to be granted to first, the device that will coordinate it. It recalls
+// the helpers with which the job should begin, and reports whether the job must wait for devices to become free. It is
+// called again in each step of that wait.
 func (p *groups) recruitHelpers(j *job, first *device) (wait bool) {
 	triedBefore := len(j.leases)+len(j.groupState.helpers)+len(j.blame.avoided) > 0
 	if first.predictRunTime(j) < recruitTimeMin || !p.isJoinable(j, first) || triedBefore {

@@ -69,7 +69,8 @@ func (s *Scheduler) handleReport(r Report) {
 		if l.isUnfed() { // The proof came before the heartbeat that would have counted the witness's transfer.
 			s.counters.Feeds++
 		}
-		// A part that has paused another part also had to start a process and load its key, so its time is misleading.
+		// A preemptor, for which another part was paused, also had to start a process and load its key, so its time is
+		// misleading.
 		if !l.isPreemptor() {
 			s.updateRatesFromReport(l, r)
 		}

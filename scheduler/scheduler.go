@@ -10,10 +10,11 @@ import (
 type Scheduler struct {
 	config   Config
 	term     uint64
-	sequence uint64 // of the latest fence
-	// now is the latest time that the caller has passed. It never goes backwards.
+	sequence uint64 // of the latest Fence, which identifies a lease
+	// now is the latest time that the owner has passed. It never goes backwards.
 	now time.Time
-	// Before holdOffUntil, nothing is granted, so that workers can first announce the parts that they still have.
+	// Before holdOffUntil, nothing is granted, so that workers can first announce the parts that they still have. A
+	// part is one device's work for a job.
 	holdOffUntil time.Time
 	// Before joinGraceUntil, jobs are admitted even without any device, because workers are still reconnecting.
 	joinGraceUntil time.Time
@@ -82,7 +83,7 @@ type Scheduler struct {
 // New returns the scheduler for a term that begins at now. It panics if the configuration is invalid.
 func New(c Config, term uint64, now time.Time) *Scheduler {
 	if err := c.Validate(); err != nil {
-		panic(err) // The caller validates the operator's input, so this is a programming error.
+		panic(err) // The owner validates the operator's input, so this is a programming error.
 	}
 	s := &Scheduler{
 		config: c, term: term, now: now,
@@ -113,7 +114,7 @@ func New(c Config, term uint64, now time.Time) *Scheduler {
 }
 
 // Step advances the clock to now, applies the event, and makes all decisions that have become possible. It returns the
-// actions that the caller must execute, in order.
+// actions that the owner must execute, in order.
 func (s *Scheduler) Step(now time.Time, e Event) []Action {
 	s.advanceClock(now)
 	s.expireLeases()
@@ -217,7 +218,7 @@ func (s *Scheduler) nextFence() Fence {
 	return Fence{s.term, s.sequence}
 }
 
-// failJob ends all work on the job, and asks the caller to commit the job's failure.
+// failJob ends all work on the job, and asks the owner to commit the job's failure.
 func (s *Scheduler) failJob(j *job, code, reason string) {
 	s.endJob(j, reason)
 	s.counters.Failed++

@@ -6,6 +6,8 @@ package scheduler
 //
 // Serial work keeps all threads of a device waiting, so it weighs more on a larger device. For example, serialCells
 // alone adds 1.25 % to a proof of 24 million cells on one thread, but 10 % on eight threads.
+//
+// The float64 conversions around products prevent fused multiply-adds, whose rounding would vary with the platform.
 
 // The amounts of serial work in cells, the unit of Job.Cells. They were measured with the benchmark circuits, on a core
 // that needs 130 ns for a cell.

@@ -21,7 +21,8 @@ const (
 	SplitGain, GrowthGain = 0.3, 0.08
 	// similarSpeedFactor is the factor by which two devices' rates may differ and still count as equal. Rates are
 	// noisy, and a device that is never chosen is never measured again. Even equal cores differ by half if their
-	// sibling threads are busy. If a helper really takes twice as long, another participant steals one of its shards.
+	// sibling threads are busy. If a helper really takes twice as long, another participant steals one of its shards
+	// (units of work).
 	similarSpeedFactor = 2
 )
 
@@ -113,7 +114,7 @@ func (p *groups) appendIdleHelpers(j *job, devices []*device) []*device {
 	return p.appendHelpers(j, devices, p.s.filter(j, forParticipant).allowedDevices(p.s.devices))
 }
 
-// appendHelpers is appendIdleHelpers for any candidates.
+// appendHelpers is like appendIdleHelpers, but chooses from the given candidates, which may be busy.
 func (p *groups) appendHelpers(j *job, devices, candidates []*device) []*device {
 	first, given := devices[0], len(devices)
 	for _, d := range candidates {
@@ -159,8 +160,8 @@ func (p *groups) bestEnlargement(j *job, devices []*device, g *groupPlan) *group
 	return g
 }
 
-// isWorthEnlarging reports whether a larger group saves enough of a smaller group's latency. That latency includes the upload of the
-// witness, which no group shortens.
+// isWorthEnlarging reports whether a larger group saves enough of a smaller group's latency. That latency includes the
+// upload of the witness, which no group shortens.
 func (p *groups) isWorthEnlarging(j *job, larger, smaller *groupPlan) bool {
 	first := smaller.devices[0]
 	upload := p.uploadSeconds(j, first) / first.predictRunTime(j).Seconds()

@@ -34,7 +34,7 @@ const (
 	// threadsMax is the most threads with which a device proves a tenant's circuit. A recorded SplitProfile is not
 	// valid for more threads.
 	threadsMax = 32
-	// overloadFactor times its capacity is the most blocks that a device may own after other devices are lost. The
+	// After other devices are lost, a device may own up to overloadFactor times as many blocks as fit its memory. The
 	// device recomputes the blocks that do not fit in every step.
 	overloadFactor = 2
 	// finerCutGainMin is the fraction of the time that a cut with smaller shards must save to be preferred.
@@ -113,8 +113,8 @@ func (c Cut) refined(logShards int) Cut {
 //	shard   0 1 2 3 4 5 6 7
 //	member  0 0 1 1 1 2 2 2
 //
-// Members 1 and 2 both extend block 2. With Repeated = 0.2, Extension = 0.4 and no serial work, each of them needs 0.2
-// + 0.4·2/4 + 0.4·3/8 = 0.55 of the whole proof's time.
+// Members 1 and 2 both extend block 2. With Repeated = 0.2, Extension = 0.4 and no serial work, each of them needs
+// 0.2 + 0.4·2/4 + 0.4·3/8 = 0.55 of the whole proof's time.
 func (h SplitProfile) cutInto(logShards int, members []Member) (c Cut, fits bool) {
 	shards := 1 << logShards
 	perBlock := shards / h.Blocks

@@ -15,7 +15,8 @@ import (
 //   - Steps grow while the proof makes progress. Only the coordinator's steps are timed, against stepLimit, or against
 //     soloStepLimit if the coordinator works on the step without helpers (a solo step).
 //
-// In this file, c is the lease of a group's coordinator.
+// A step is a phase of the proof at whose end the coordinator needs the results of all participants. In this file, c is
+// the lease of a group's coordinator, or of a proof that has begun alone and becomes the coordinator if helpers join.
 
 // stepLeasePeriods is the number of lease periods for which a coordinator may wait for a helper that is lost.
 const stepLeasePeriods = 3
@@ -46,8 +47,9 @@ type stallTracker struct {
 	// during that step. longestStep is the longest time that a step is known to have taken, which reveals a proof that
 	// is slower than predicted.
 	expectedStepTime, longestStep time.Duration
-	// soloStepTime is zero unless the coordinator makes the present step without helpers, because none had joined or all have left.
-	// It is then the step's expected time, which ignores how long the step had lasted, because the coordinator may have hung.
+	// soloStepTime is zero unless the coordinator makes the present step without helpers, because none had joined or
+	// all have left. It is then the step's expected time. The time that the step has already taken does not raise it,
+	// because the coordinator may have been hanging.
 	soloStepTime time.Duration
 	// overdue is true if a solo step has exceeded its limit. Until its next step, the proof is then treated as a late
 	// whole proof, which may get a hedge (a second, parallel attempt).
@@ -104,7 +106,7 @@ func (p *groups) detectStall(l *lease, state DeviceState) {
 	case tracker.sinceLastPulse > p.s.config.Lease:
 		p.cancelHung(l, fmt.Sprintf("the process of %s has not responded for %s", l.device.id, roundDuration(tracker.sinceLastPulse)))
 	case !l.isCoordinator(): // Only a coordinator's steps are timed.
-	case tracker.soloStepTime > 0: // Without helpers, nothing but the time limit would have ended this step.
+	case tracker.soloStepTime > 0: // No helper can be the cause, so a separate limit applies.
 		if tracker.sinceLastStep-tracker.helperWait > p.soloStepLimit(l) {
 			p.handleSoloStepOverdue(l)
 		}
@@ -221,7 +223,7 @@ func (p *groups) keepStepLimit(c *lease) {
 	tracker := &c.stall
 	p.markSoloStep(c)
 	tracker.expectedStepTime = p.expectedStepTime(c)
-	if !c.isCoordinator() {
+	if !c.isCoordinator() { // The first helpers are joining. The present step began without them, and is timed from now.
 		tracker.soloStepTime = max(c.device.predictRunTime(c.job), tracker.longestStep, tracker.soloStepTime)
 		tracker.longestStep = max(tracker.longestStep, tracker.sinceLastStep)
 		c.capStallTime(0)
@@ -233,8 +235,9 @@ func (p *groups) expectedStepTime(c *lease) time.Duration {
 	return max(clampDuration(float64(c.device.predictRunTime(c.job))*p.stepFraction(c)), c.stall.expectedStepTime, c.stall.longestStep)
 }
 
-// stepFraction is the largest fraction of the whole proof's time that one step should take. An overloaded group takes longer than
-// one device, but only because it repeats work in every step.
+// stepFraction is the largest fraction of the whole proof's time that one step should take. The result is capped even
+// for an overloaded group, which lacks the memory for all its rows. Such a group may be slower than one device, but
+// only because it recomputes rows in every step.
 func (p *groups) stepFraction(c *lease) float64 {
 	if len(c.groupLeases()) == 1 && p.timeFractionOf(c) < stuckTimeFraction {
 		return min(p.timeFractionOf(c), 1)
@@ -242,8 +245,9 @@ func (p *groups) stepFraction(c *lease) float64 {
 	return min(p.timeFractionOf(c)+c.group.keyFraction, stepFractionMax)
 }
 
-// pairTime is a cautious prediction of the whole proof on a coordinator and its slowest helper. Two equal members gain at least
-// half as much as all members. Without helpers, it is the time on the coordinator's device.
+// pairTime is a cautious prediction of the whole proof on a coordinator and its slowest helper. Two equal devices are
+// assumed to save at least half of the time that the whole group saves. With a helper that is s times slower, the pair
+// needs at least s/(1+s) of the time. Without helpers, it is the time on the coordinator's device.
 func (p *groups) pairTime(c *lease) time.Duration {
 	share := (1 + p.stepFraction(c)) / 2
 	for _, h := range c.groupLeases()[1:] {

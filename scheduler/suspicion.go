@@ -66,7 +66,8 @@ func (p *suspicion) failedCheckInReport(r Report) failedCheck {
 }
 
 // failedCheckInRejection returns the failed check that the voters' rejection of a split proof shows, if any. It must be
-// called before the rejection is handled. A coordinator verifies its own proof, so only its worker is suspected.
+// called before the rejection is handled. The voters are the Raft members, which verify each proof. An honest
+// coordinator would have verified the proof first, so only its worker is suspected.
 func (p *suspicion) failedCheckInRejection(e ProofRejected) failedCheck {
 	j := p.s.jobs[e.Job]
 	isCurrentProof := j != nil && j.state == JobAssembled && j.checks.assembled.digest == e.ProofDigest

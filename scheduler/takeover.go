@@ -44,7 +44,8 @@ func (p *groups) holdTakeoverCandidates(j *job, most time.Duration) {
 	}
 }
 
-// removeTakeoverCandidatesOn records that a worker has restarted, so that its devices have no results with which they could take over.
+// removeTakeoverCandidatesOn records that a worker has restarted, so that its devices have no results with which they
+// could take over.
 func (p *groups) removeTakeoverCandidatesOn(w *worker) {
 	for _, d := range w.devices { // A worker that is new to this leader has no devices yet.
 		for _, j := range p.s.jobs { // any order
@@ -64,16 +65,16 @@ func (p *groups) isWorthHolding(j *job, helper *device) bool {
 // awaitsCoordinator reports whether the job should still wait for the coordinator of its latest group to reconnect. It
 // may update the job's decision and the time of the next wake-up; see shouldWaitForEarlierWorker.
 func (p *groups) awaitsCoordinator(j *job) bool {
-	r := j.groupState.latest
-	if r == nil || r.participants[0].missingSince.IsZero() || len(p.s.devices) == 0 {
+	latest := j.groupState.latest
+	if latest == nil || latest.participants[0].missingSince.IsZero() || len(p.s.devices) == 0 {
 		return false
 	}
-	// No helper can reach the coordinator either. It gets only the time that any worker needs to reconnect after an
-	// outage of the leader itself.
-	if j.groupState.coordinatorLost == r {
+	// If no helper can reach the coordinator either, the coordinator gets only the time that any worker needs to
+	// reconnect after an outage of the leader itself.
+	if j.groupState.coordinatorLost == latest {
 		return p.s.now.Sub(p.s.reachableSince) < p.s.config.SilentAfter
 	}
-	if !r.confirmed && p.s.now.Before(p.s.joinGraceUntil) {
+	if !latest.confirmed && p.s.now.Before(p.s.joinGraceUntil) {
 		return true
 	}
 	// The wait depends on the job's predicted time, so some device must stand in for the coordinator's.
@@ -84,12 +85,13 @@ func (p *groups) awaitsCoordinator(j *job) bool {
 	return p.s.shouldWaitForEarlierWorker(j, timed)
 }
 
-// cancelHelpersIfAbandoned cancels the helpers of a coordinator that has not reconnected in time. The helpers also keep waiting if
-// an earlier attempt has reconnected first, because the order in which workers reconnect says nothing about their progress.
+// cancelHelpersIfAbandoned cancels the helpers of a coordinator that has not reconnected in time. It also cancels them
+// if a connected worker has been granted a new attempt. An adopted attempt, which a reconnecting worker brought back,
+// does not end the wait, because the order in which workers reconnect says nothing about their progress.
 func (p *groups) cancelHelpersIfAbandoned(j *job) {
-	r := j.groupState.latest
+	latest := j.groupState.latest
 	replaced := slices.ContainsFunc(j.leases, func(l *lease) bool { return !l.adopted && l.device.worker.connected })
-	if r == nil || r.participants[0].missingSince.IsZero() {
+	if latest == nil || latest.participants[0].missingSince.IsZero() {
 		return
 	}
 	if !replaced {
@@ -98,8 +100,8 @@ func (p *groups) cancelHelpersIfAbandoned(j *job) {
 			return
 		}
 	}
-	r.participants[0].missingSince = time.Time{}
-	if j.groupState.coordinatorLost == r {
+	latest.participants[0].missingSince = time.Time{}
+	if j.groupState.coordinatorLost == latest {
 		j.orphanedSince = time.Time{}
 	}
 	if j.leasesNeeded() > 0 {
@@ -145,8 +147,8 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 	return true, false
 }
 
-// takeOverOnBusyDevices tries the takeover of each job whose only copy of the traces is on a busy device. It is needed
-// because assign considers a job only if some device can accept a lease.
+// takeOverOnBusyDevices tries the takeover of each job whose only copy of the witness is on a busy device. It is needed
+// because placeQueuedJobs considers a job only if some device can accept a lease.
 func (p *groups) takeOverOnBusyDevices() {
 	if p.s.now.Before(p.s.holdOffUntil) {
 		return
@@ -201,24 +203,24 @@ func totalMaxBlocks(j *job, devices []*device) (blocks int) {
 // participants, because they have seen the same witness.
 func (p *groups) resumeGroup(j *job, devices []*device, open bool, reason string) {
 	last := j.groupState.latest
-	r := &group{division: last.division, open: open, resumed: true, confirmed: true}
+	next := &group{division: last.division, open: open, resumed: true, confirmed: true}
 	shares := make([]int, len(devices))
-	r.predecessors = last.contributors()
-	if g := p.planWithDivision(j, devices, r); g != nil && open {
+	next.predecessors = last.contributors()
+	if g := p.planWithDivision(j, devices, next); g != nil && open {
 		shares = g.cut.Shares
 	}
-	leases := p.addParticipants(j, r, devices, shares)
+	leases := p.addParticipants(j, next, devices, shares)
 	leases[0].stall.longestStep = j.groupState.longestStep
 	if open {
-		r.addFormerParticipants(last.participants)
+		next.addFormerParticipants(last.participants)
 	}
 	p.sendGrants(leases, true, reason)
 }
 
 // needsTieBreakRun reports whether the device must repeat an invalid split proof with the same steps. An audit finds
 // the faulty participant by comparing journals, which are the participants' records of their steps. Two workers cannot
-// outvote each other, and no voter repeats a job that is heavy or has an attached witness, so a third journal is
-// needed.
+// outvote each other, and no voter (Raft member) repeats a job that is heavy or whose witness the cluster does not
+// store, so a third journal is needed.
 func (p *groups) needsTieBreakRun(j *job, d *device) bool {
 	pairFailed := j.groupState.hadInvalidProof && j.groupState.splitDisabled && len(j.groupState.latest.workers()) == 2
 	if !pairFailed || j.blame.avoids(d) {

@@ -20,7 +20,7 @@ type TenantLimits struct {
 // fairness is the policy that applies the tenants' limits, and shares device time by their weights (fair_queueing.go). It also
 // decides which waiting job goes first (order.go).
 //
-// It owns each tenant's limits and fairShare, a job's tenant and promoted, and a lease's prepaid and used. These
+// It owns the fields tenant.limits, tenant.fairShare, job.tenant, job.promoted, lease.prepaid and lease.used. These
 // invariants hold after each step:
 //
 //   - A tenant is in tenants if and only if it has a job or a reservation, and totalWeight is the sum of their weights.

@@ -8,8 +8,8 @@ import (
 
 // This file limits the running time of an attempt, so that a hung proof does not keep a device for ever. The limit is
 // derived from the predicted time, and is extended while the proof advances. The worker enforces it, and the leader
-// steps in only if the worker fails to. A registered job proves a tenant's own circuit; other jobs prove built-in
-// circuits.
+// steps in only if the worker fails to. A part is one device's work for a job. A registered job proves a tenant's own
+// circuit; other jobs prove built-in circuits.
 
 // milestones is the number of equal fractions into which a proof's work, and the work on its key, is divided. Each
 // completed fraction restarts the time limit. A worker reports its own progress, so this bounds how often a dishonest
@@ -137,10 +137,10 @@ func (p *blame) cancelOverdue(l *lease) {
 	p.handleTimeLimit(l, "the worker did not stop the job")
 }
 
-// handleTimeLimit handles an attempt that has ended at its time limit. A job of a built-in family is then suspected of hanging.
-// A tenant's circuit is more likely too much work for the device, and each attempt is expensive. It gets one more attempt
-// if more time or another worker could help, and then fails. It is not quarantined, so that it can be submitted again
-// with a higher limit.
+// handleTimeLimit handles an attempt that has ended at its time limit. A job of a built-in family is then suspected of
+// hanging. A tenant's circuit is more likely too much work for the device, and each attempt is expensive. It gets one
+// more attempt if more time or another worker could help, and then fails. It is not quarantined, so that it can be
+// submitted again with a higher limit.
 func (p *blame) handleTimeLimit(l *lease, reportedReason string) {
 	j, d := l.job, l.device
 	if !j.isRegistered() {

@@ -60,7 +60,8 @@ func (p *groups) pipelineRate(j *job, devices []*device) float64 {
 	slowest := p.transferRate(devices[0], j)
 	for _, d := range devices {
 		host := d.host(j)
-		if first := devices[0]; !d.isGPU && !first.isGPU { // The slowest of many noisy rates would be too slow.
+		// Measured rates are noisy, so their minimum would be too pessimistic. rateRatio ignores small differences.
+		if first := devices[0]; !d.isGPU && !first.isGPU {
 			host.CellTime = first.cellTime(j.rateIndex) * rateRatio(d, first, j)
 		}
 		slowest = min(slowest, host.RelayRate(p.bandwidth(d.worker)))

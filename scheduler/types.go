@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// JobID is the digest of a job's spec.
+// JobID is the digest of a job's spec, which says what to prove.
 type JobID [32]byte
 
 // OtherJob is the placeholder with which a reason (an explanatory text about a job) refers to a different job. The ID
@@ -121,8 +121,8 @@ func (o Order) String() string {
 	return fmt.Sprintf("order %d", uint8(o))
 }
 
-// The values of Fail.Code (first group) and Verdict.Code (second group); a few occur in both. The scheduler's caller
-// maps them to the errors that users see.
+// The values of Fail.Code (first group) and Verdict.Code (second group); a few occur in both. The leader maps them to
+// the errors that users see.
 const (
 	CodeInvalidWitness = "invalid-witness"
 	CodeAttempts       = "attempts"

@@ -59,8 +59,8 @@ func (p *blame) countLostWorker(j *job, process workerProcess) {
 }
 
 // recordProgress forgets the oldest of a job's lost workers whenever an attempt reports more progress than any earlier
-// report. An advancing proof soon clears them all. A job that kills every worker in the same step gains little if a
-// report happens to come later in that step.
+// report. An advancing proof soon clears them all. Only one is forgotten at a time, because a job that kills every
+// worker in the same step can also seem to advance, if a report happens to come later in that step.
 func (p *blame) recordProgress(l *lease, w Work) {
 	if b := &l.job.blame; !l.isHelper() && w.Done > b.furthestProgress {
 		b.furthestProgress = w.Done

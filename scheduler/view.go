@@ -13,8 +13,8 @@ type View struct {
 	Classes []ClassView
 	Devices []DeviceView
 	Tenants []TenantView // those with unfinished jobs, by name
-	// These fields count the jobs in each state. An assembled job has a proof and awaits the voters' receipts. A
-	// disputed job awaits a voter's check. An ended job awaits the commit of its end in Raft.
+	// These fields count the jobs in each state. An assembled job has a proof and awaits its verification by the voters
+	// (the Raft members). A disputed job awaits a voter's check. An ended job awaits the commit of its end in Raft.
 	Queued, Leased, Assembled, Disputed, Ended int
 	Reserved                                   int // jobs that are admitted, but not yet accepted
 	Leases                                     int // including those of helpers and hedges
@@ -64,7 +64,7 @@ type DeviceView struct {
 	// UUID is that of its GPU, and GPUID is the worker's name, a slash and the UUID. Both may be empty.
 	UUID  string
 	GPUID DeviceID
-	// QuarantinedAs is the name in the entry that quarantines the device or its GPU, if there is one.
+	// QuarantinedAs is the ID under which the device or its GPU is quarantined, or "".
 	QuarantinedAs DeviceID
 	// Standing is the reason why the device gets no work, or "" if it gets work.
 	Standing string

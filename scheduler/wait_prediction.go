@@ -63,11 +63,11 @@ func (d *device) isUnused() bool {
 // do not fit the smallest suitable device are omitted, because they do not delay the new job on that device.
 func (s *Scheduler) tenantBacklog(t *tenant, c Class, smallest *device) (total time.Duration) {
 	add := func(d time.Duration) { total = min(total+d, durationMax) } // a sum: any order
-	for _, l := range t.queues[:c+1] {
-		if l == nil {
+	for _, q := range t.queues[:c+1] {
+		if q == nil {
 			continue
 		}
-		for _, f := range l.flows {
+		for _, f := range q.flows {
 			if j := f.jobs.first(); s.allows(forCapacity, j, smallest) {
 				add(clampDuration(float64(f.cells) / s.totalRateFor(j) * 1e9))
 			}
@@ -104,17 +104,17 @@ func (s *Scheduler) addOtherTenantsTurns(t *tenant, c Class, own time.Duration) 
 		return 0
 	}
 	total := own
-	for _, u := range s.fairness.tenants { // a sum: any order
+	for _, otherTenant := range s.fairness.tenants { // a sum: any order
 		var queued time.Duration
-		for _, l := range u.queues[:c+1] {
-			if l == nil || u == t {
+		for _, q := range otherTenant.queues[:c+1] {
+			if q == nil || otherTenant == t {
 				continue
 			}
-			for _, f := range l.flows {
+			for _, f := range q.flows {
 				queued = min(queued+s.clusterTime(f.cells, f.rate), durationMax)
 			}
 		}
-		total = min(total+min(queued, clampDuration(float64(own)*float64(u.limits.Weight)/float64(t.limits.Weight))), durationMax)
+		total = min(total+min(queued, clampDuration(float64(own)*float64(otherTenant.limits.Weight)/float64(t.limits.Weight))), durationMax)
 	}
 	return total
 }
@@ -123,8 +123,8 @@ func (s *Scheduler) addOtherTenantsTurns(t *tenant, c Class, own time.Duration) 
 // the time that all the devices would need together. Each device starts on it after the tenant's jobs that it already
 // has.
 //
-// For example, three devices are busy for 0, 4 and 20 s, and work is 2 s, or 6 device-seconds. The first device does 5
-// s of it and the second 1 s, so the result is 5 s. The third device is free too late to contribute.
+// For example, three devices are busy for 0, 4 and 20 s, and work is 2 s, or 6 device-seconds. The first device does
+// 5 s of it and the second 1 s, so the result is 5 s. The third device is free too late to contribute.
 func (s *Scheduler) timeUntilDeviceFree(devices []*device, t *tenant, c Class, work time.Duration) time.Duration {
 	busy := make([]time.Duration, len(devices))
 	for i, d := range devices {

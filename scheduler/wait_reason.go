@@ -194,8 +194,8 @@ func (s *Scheduler) whyNotInGroup(j *job) string {
 	return ""
 }
 
-// whyNoGrant is whyWaiting for a job that fits a single device. It names the rule that keeps the job off an idle
-// device, off a helper's device, or off all devices.
+// whyNoGrant does the work of whyWaiting for a job that fits a single device. It names the rule that keeps the job off
+// an idle device, off a helper's device, or off all devices.
 func (s *Scheduler) whyNoGrant(j *job) explanation {
 	if w := j.decision.wait; w != WaitNew && w != WaitTurn && w != WaitRetry {
 		return j.decision
@@ -235,8 +235,8 @@ func (s *Scheduler) whyNoGrant(j *job) explanation {
 	return j.decision
 }
 
-// explainBusyDevices says when the first of some busy devices should be free. The time is in whole minutes, because each change of
-// the reason is sent to the job's watchers.
+// explainBusyDevices says when the first of some busy devices should be free. The time is in whole minutes, because
+// each change of the reason is sent to the job's watchers.
 func (s *Scheduler) explainBusyDevices(busy []*device) explanation {
 	wait := durationMax
 	for _, d := range busy {

@@ -4,7 +4,7 @@ import "time"
 
 // scheduleTick emits WakeAt for the next time at which the scheduler must act even if no event arrives, for example
 // because a lease expires, a backoff ends, or a part (a device's work for a job) becomes late while another device is
-// idle. The scheduler has no timers, so its caller sends a Tick at that time.
+// idle. The scheduler has no timers, so its owner sends a Tick at that time.
 //
 // It emits nothing if a Tick is already requested for that time or earlier.
 func (s *Scheduler) scheduleTick() {

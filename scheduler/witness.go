@@ -87,9 +87,10 @@ func (p *checks) retryUncheckedWitness(j *job, reportedReason, why string) {
 	p.newRound(j, 1, reportedReason+"; no voter could check the witness: "+why)
 }
 
-// blameFalseInvalidReports is called when a job's proof is released, which shows that its witness was valid. It
-// proposes a quarantine for each device that reported the witness as invalid. A device whose build is neither the
-// prover's nor the leader's is only drained, because the difference in builds may explain its report.
+// blameFalseInvalidReports is called when the voters have verified and released a job's proof, which shows that its
+// witness was valid. It proposes a quarantine for each device that reported the witness as invalid. A device whose
+// build matches neither the device that made the proof nor the leader is only drained (given no new work), because the
+// difference in builds may explain its report.
 func (p *checks) blameFalseInvalidReports(j *job) {
 	for _, id := range j.checks.invalidOn {
 		d := p.s.deviceByID[id]

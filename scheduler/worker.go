@@ -9,13 +9,13 @@ type worker struct {
 	id             WorkerID
 	identity       [32]byte // distinguishes workers that have had the same name
 	process        uint64   // changes when the worker restarts
-	newcomer       bool     // It was not a member when this term began.
-	level          uint32   // see levelSupports
+	newcomer       bool     // It was not a member of the cluster when this Raft term began.
+	level          uint32   // which circuits it knows; see levelSupports
 	supportsSplits bool
-	keepsWitness   bool // see WorkerJoined.KeepsWitness
+	keepsWitness   bool // Its devices cannot free a witness while they copy it.
 	plans          KnownPlans
 	outboundOnly   bool // other nodes cannot connect to it
-	otherRelease   bool // see WorkerJoined
+	otherRelease   bool // Its release differs from the leader's, but can form groups of its own.
 	link           linkState
 	connected      bool // It has a session.
 	lastSeen       time.Time

@@ -182,7 +182,8 @@ func (s *Scheduler) keepAdoptOrCancel(w *worker, r Resident, kept map[Fence]bool
 	} else {
 		l = s.createLease(j, d, role{})
 	}
-	l.exclusive = l.exclusive && d.leaseCount() == 1 && !r.Finished // The part began before its job was isolated.
+	// The part may have begun before its job had to run alone, so it may share the device with other parts.
+	l.exclusive = l.exclusive && d.leaseCount() == 1 && !r.Finished
 	l.adopted = true
 	l.plan = r.Plan
 	if r.Started {

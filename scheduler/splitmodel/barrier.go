@@ -109,8 +109,8 @@ func (p *Proof) takeUnstartedShard(to *Member) {
 	}
 }
 
-// commitmentsKnownAt counts the commitments whose rows a participant can extend in a step. A member that has warmed up for fewer
-// commitments must warm up again.
+// commitmentsKnownAt counts the commitments whose rows a participant can extend in a step. A member that has warmed up
+// for fewer commitments must warm up again.
 func commitmentsKnownAt(step int) (commitments int) {
 	for _, s := range proofSteps[:step+1] {
 		if s.extension > 0 {
@@ -137,8 +137,8 @@ func (p *Proof) acceptResults(m *Member, shards bitSet, kind taskKind) {
 	p.host.Observe(ResultUsed, m)
 }
 
-// shardsInProgress returns the shards on which members other than m have a task of the given kind in this step. A
-// silent member's task counts only if its kind is requested.
+// shardsInProgress returns the shards on which members other than m have a task of the given kind in this step. The
+// task of a member that does not answer counts only if the task is a request from the coordinator.
 func (p *Proof) shardsInProgress(m *Member, kind taskKind) (shards bitSet) {
 	for _, other := range p.members {
 		t := other.task

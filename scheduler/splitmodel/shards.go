@@ -11,7 +11,7 @@ import (
 // extends their blocks and repeats the earlier steps' common work.
 
 const (
-	// overloadFactor times MaxBlocks is the most blocks that a member may own. It recomputes those that do not fit.
+	// A member may own up to overloadFactor times MaxBlocks blocks. It recomputes those that do not fit.
 	overloadFactor = 2
 	// stealBackoffMin is the least time until a member that was late may take shards again.
 	stealBackoffMin = 2 * time.Second
@@ -87,10 +87,10 @@ func (p *Proof) needsCatchUp(m *Member) bool {
 }
 
 // chooseOwner returns the member that would have the fewest shards, relative to its Share, after taking the shard, or
-// nil. It considers only members for which the shard fits at the given load, and whose needsCatchUp equals cold.
-func (p *Proof) chooseOwner(shard, load int, cold bool) (best *Member) {
+// nil. It considers only members for which the shard fits at the given load, and whose needsCatchUp equals catchingUp.
+func (p *Proof) chooseOwner(shard, load int, catchingUp bool) (best *Member) {
 	for _, m := range p.members {
-		if m.joinedLate && !m.Device.Running() || p.needsCatchUp(m) != cold {
+		if m.joinedLate && !m.Device.Running() || p.needsCatchUp(m) != catchingUp {
 			continue
 		}
 		if p.fits(m, 1<<shard, load) && (best == nil || (1+m.owned.count())*best.Share < (1+best.owned.count())*m.Share) {
