@@ -55,8 +55,8 @@ type Regroup struct {
 // results only under the same division.
 type Division struct {
 	LogShards int // log2 of the number of shards
-	// Accelerated is true if the quotient and the openings are computed with the first shards, which suits a GPU and
-	// frugal mode.
+	// Accelerated is true if the work on the quotient and the openings belongs to the first shards, instead of being
+	// spread over all shards. That suits a GPU and frugal mode.
 	Accelerated bool
 }
 
@@ -110,8 +110,8 @@ type Directive struct {
 	Reason  string
 }
 
-// Assembled announces that the job has a proof. The leader must request receipts from the voters, which store and
-// verify the proof.
+// Assembled announces that the job has a proof. The leader must ask the Raft voters to store and verify the proof, and
+// to confirm that with signed receipts.
 type Assembled struct {
 	Job         JobID
 	Device      DeviceID
@@ -133,7 +133,8 @@ type Fail struct {
 	Reason string
 }
 
-// QuarantineSpec asks the leader to propose that the spec is not proved again for the tenant. That also ends Job.
+// QuarantineSpec asks the leader to propose that the spec (the statement to prove) is not proved again for the tenant.
+// That also ends Job.
 type QuarantineSpec struct {
 	Job    JobID
 	Tenant string

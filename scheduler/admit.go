@@ -167,6 +167,7 @@ const jobsPerFreePlace = 10
 func (s *Scheduler) checkJobLimits(tenant string, c Class) Verdict {
 	n, own := s.unfinishedCount(), s.unfinishedCountOf(tenant)
 	limit := s.fairness.limitsOf(tenant).Jobs
+	// See oneTenantHasAllJobs for why the last place is kept for a tenant without jobs.
 	mayTakeLastPlace := func() bool { return own == 0 && n < s.config.JobsMax && s.oneTenantHasAllJobs() }
 	switch {
 	case n >= s.jobsLimit(c) && !mayTakeLastPlace():

@@ -25,7 +25,7 @@ const (
 	// movesMax is how often allotments may revoke one job. The next step's allotment may differ, so the job could
 	// otherwise move back and forth.
 	movesMax = 2
-	// consensusDelayMax is how much longer than on the fastest device a consensus job may run.
+	// consensusDelayMax is how much longer than on the fastest device a consensus job (the most urgent class) may run.
 	consensusDelayMax = 2 * time.Second
 	// allotWaitMax keeps a stream of new jobs from postponing a job for ever. The job leaves the allotment if another
 	// job arrives this long after an allotment first delayed it.
@@ -99,6 +99,7 @@ func (s *Scheduler) allot() {
 	var queued []*job
 	var movable []*lease
 	for _, d := range s.devices {
+		// A device that cannot take ordinary work now is left out of the plan.
 		if !s.isUsable(d) || s.groups.heldFor(d) != nil || s.isGPUTakenByOtherSlot(d) {
 			continue
 		}
@@ -172,7 +173,7 @@ func (s *Scheduler) fillAllotment(a *allotment, jobs []*job, movable []*lease) (
 		} else if len(a.jobTypes) == allotJobTypesMax {
 			return false
 		}
-		least, most := durationMax, time.Duration(0)
+		least, most := durationMax, time.Duration(0) // the job's run times on its fastest and its slowest device
 		for _, d := range a.devices {
 			if s.allows(forLater, j, d) {
 				least, most = min(least, d.predictRunTime(j)), max(most, d.predictRunTime(j))
@@ -186,7 +187,7 @@ func (s *Scheduler) fillAllotment(a *allotment, jobs []*job, movable []*lease) (
 			}
 			a.loads[i].timePerJob[len(a.jobTypes)] = float64(runTime)
 		}
-		if most == 0 {
+		if most == 0 { // No device can prove the job.
 			return false
 		}
 		a.jobTypes = append(a.jobTypes, jobTypeOf(j))

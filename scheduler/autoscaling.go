@@ -7,8 +7,8 @@ import "time"
 // coordinator and helpers, and so may need several workers at once.
 
 // waitingWork predicts how long one average worker would need for the queued jobs. It leaves out the jobs that another
-// worker would not take: those that are running, wait for their client, are parked because no device can hold them, or
-// whose tenant is at its limit on devices. Without any worker, the prediction uses the default rate.
+// worker would not take: those that are running, wait for their client's witness, are parked because no device can hold
+// them, or whose tenant is at its limit on devices. Without any worker, the prediction uses the default rate.
 func (s *Scheduler) waitingWork() time.Duration {
 	working := map[*worker]bool{}
 	for _, d := range s.devices {

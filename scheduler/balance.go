@@ -94,6 +94,7 @@ func swapJobs(a, b *deviceLoad, order []int) (swapped bool) {
 					y.add(l, m)
 				}
 			}
+			// Require a gain of more than 1 ns, so that a rounding error does not count as a gain.
 			if max(x.finishTime, y.finishTime) < max(a.finishTime, b.finishTime)-1 {
 				*a, *b = x, y
 				swapped = true

@@ -30,8 +30,9 @@ type jobBlame struct {
 	lostWorkers []workerProcess
 	// furthestProgress is the largest fraction of the proof that any attempt has reported as done.
 	furthestProgress float64
-	// vanishedInOpenGroup is true if a worker has vanished while it proved the job in the form that other devices can
-	// join, which needs more memory. The job is then proved whole for as long as it is suspected of killing workers.
+	// vanishedInOpenGroup is true if a worker has vanished while it proved the job as an open group (a proof that other
+	// devices can join), which needs more memory. The job is then proved whole for as long as it is suspected of
+	// killing workers.
 	vanishedInOpenGroup bool
 	// outOfMemoryBytes is the memory of the largest device on which the job ran out of memory.
 	outOfMemoryBytes uint64
@@ -76,15 +77,16 @@ func (p *blame) countAttempt(j *job) (exhausted bool) {
 // handleCrashOrTimeout handles a crash or an exceeded time limit of job j on device d. The cause is unknown, so the
 // other jobs that were running on the device are suspected too. A suspected job runs alone in its next attempt.
 //
-// If j has failed on enough workers, its spec is quarantined for its tenant, but its witness is not. One worker is not
-// enough, however many devices it has, because it may be broken or dishonest.
+// If j has failed on enough workers, its spec is quarantined for its tenant. Other specs with the same witness are not
+// affected. One worker is not enough, however many devices it has, because it may be broken or dishonest.
 func (p *blame) handleCrashOrTimeout(j *job, d *device, o Outcome, reportedReason string) {
 	reason := fmt.Sprintf("%s on %s", o, d.id)
 	if reportedReason != "" {
 		reason += ": " + truncateReason(reportedReason)
 	}
 	for _, l := range slices.Clone(d.queue) {
-		// A paused job is not suspected, because the job for which it was paused runs in a separate process.
+		// A job that has been paused under this lease is not suspected, because a job for which another is paused runs
+		// in a separate process.
 		runsWholeProof := l.isRunning() && !l.isCancelled() && !l.isSplit()
 		if runsWholeProof && l.pausedFor == 0 {
 			p.isolate(l.job)
@@ -167,7 +169,7 @@ func (p *blame) handleOutOfMemory(j *job, d *device, reportedReason string) {
 }
 
 // isolate makes a job run alone from now on. A queued job is enqueued again, because the queue keeps such jobs in
-// separate flows (queue.go).
+// separate sub-queues (flows, see queue.go).
 func (p *blame) isolate(j *job) {
 	if j.blame.mustRunAlone {
 		return

@@ -16,6 +16,9 @@ import (
 //	after 15 s without    the caller is absent, and the job leaves the queue
 //	after 60 s without    the job fails, unless a worker has the witness or a proof exists
 //
+// A proof may be split over a coordinator and helper devices. Helpers that have the witness can take over from a lost
+// coordinator without the caller (takeover.go).
+//
 // Presence is not replicated, so a new leader regards every caller as absent, and starts the wait again.
 
 // attachments is the policy for attached jobs. It tracks their callers (this file) and their feeds (feed.go).
@@ -88,7 +91,7 @@ func (p *attachments) handleCallerSeen(id JobID) {
 	j.caller.absent = false
 	j.caller.absenceAllowed = false
 	j.caller.lastSeen = p.s.now
-	p.checkCallerAt(j, p.s.now.Add(p.s.config.callerWait()/4))
+	p.checkCallerAt(j, p.s.now.Add(p.s.config.callerWait()/4)) // three times CallerInterval
 	if !j.queued && !j.parked && j.leasesNeeded() > 0 {
 		p.s.enqueue(j, newJobExplanation(j))
 	}
@@ -101,7 +104,9 @@ func (p *attachments) allowAbsence(j *job, duration time.Duration) {
 	if !j.caller.isPresent() && tracked && j.leasesNeeded() > 0 {
 		j.caller.absent, j.caller.absenceAllowed = false, true
 		p.checkCallerAt(j, p.s.now.Add(duration))
-		if j.state == JobQueued { // A job that is just losing its lease may be ending. Otherwise it is queued afterwards.
+		// A job that is just losing its lease is not queued here, because it may be ending. If it is not ending, it is
+		// queued once the lease is gone.
+		if j.state == JobQueued {
 			p.s.requeueIfNeeded(j, "the helpers have the traces")
 		}
 	}
@@ -143,7 +148,7 @@ func (p *attachments) checkCallers() {
 				p.s.cancelLease(l, reason)
 				p.requeueStalled(l, reason)
 			}
-		// The job may be running on a worker without a lease, and that worker may return with the witness.
+		// The job may still be running on a worker that has lost its lease, and that worker may return with the witness.
 		case j.needsCaller() && p.s.now.Sub(j.orphanedSince) < p.s.config.JoinGrace:
 			p.checkCallerAt(j, j.orphanedSince.Add(p.s.config.JoinGrace))
 		// This leader was suspended, so the caller has not had the time to reach it.

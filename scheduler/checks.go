@@ -11,7 +11,8 @@ import "slices"
 //
 // The policy owns jobChecks. These invariants hold after each step:
 //
-//   - There are at most disputesMax disputes, and an attached job, whose witness no voter has, has no dispute.
+//   - There are at most disputesMax disputes, and none is about an attached job. Its client sends the witness only to
+//     the worker, so no voter could make the reference proof.
 //   - Each dispute has requested one reference result, whose arrival ends the dispute.
 type checks struct {
 	s        *Scheduler
@@ -49,7 +50,7 @@ type result struct {
 	fence   Fence
 	digest  [32]byte
 	split   bool
-	helpers []DeviceID // the other devices of a split proof, which device has coordinated
+	helpers []DeviceID // if several devices shared the proof (split): all but the coordinator, which is in device
 }
 
 func (r result) participants() []DeviceID { return append(slices.Clip(r.helpers), r.device) }

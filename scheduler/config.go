@@ -96,7 +96,7 @@ type Config struct {
 
 	// SplitMax is the most devices that share one proof.
 	SplitMax int
-	// SplitCells is the size from which a job may be split to save time.
+	// SplitCells is the number of cells from which a job may be split to save time.
 	SplitCells uint64
 	// SplitBandwidth is the assumed bandwidth between two workers, in bytes per second.
 	SplitBandwidth float64
@@ -115,7 +115,7 @@ type Config struct {
 	// CircuitTimeLimit too, if the predicted time requires that.
 	LongCircuits bool
 
-	// DecisionsMax is how many decisions View remembers.
+	// DecisionsMax is how many of the latest decisions are kept for View and TakeDecisions.
 	DecisionsMax int
 }
 

@@ -11,7 +11,7 @@ type Decision struct {
 	// Kind is grant, split, join, recall, adopt, steal, steal-asked, steal-abandoned, hedge, move, pause, preempt,
 	// lost, unavailable, invalid-witness, suspect, short, assembled, rejected, dispute, reference, fail,
 	// discard, refuse, worker-lost, drain-device, close-intake, quarantine-spec,
-	// quarantine-device or quarantine-node.
+	// quarantine-device or quarantine-node. The kind short means that an attempt ran out of memory.
 	Kind   string
 	Job    JobID
 	Device DeviceID
@@ -84,7 +84,7 @@ type Counters struct {
 	Disputes, DevicesQuarantined    uint64
 	SpecsQuarantined, IntakesClosed uint64
 	Admitted, Refused               uint64
-	Pauses, Preemptions             uint64 // long proofs that were paused, and that were killed, for consensus jobs
+	Pauses, Preemptions             uint64 // pauses of running work for another job, and kills for a consensus job
 	Splits, Joins, Recalls          uint64
 	StolenShards                    uint64 // shards that moved within split proofs, as their coordinators have reported
 	// These concern attached jobs, whose client sends the witness to the worker. They count the transfers that arrived,

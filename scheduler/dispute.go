@@ -24,7 +24,7 @@ type dispute struct {
 }
 
 // compareWithEarlier compares a new result with the job's earlier results, and records it. A different proof from the
-// same build opens a dispute, unless the voters have already rejected that proof.
+// same build opens a dispute, unless the voters have already rejected the earlier proof.
 func (p *checks) compareWithEarlier(j *job, r result) {
 	for _, old := range j.checks.results {
 		if old.digest != r.digest && old.build == r.build && !slices.Contains(j.checks.rejectedDigests, old.digest) {
@@ -44,7 +44,7 @@ func (p *checks) compareAcrossBuilds(j *job, r result) {
 	released := j.checks.assembled
 	rejected := slices.Contains(j.checks.rejectedDigests, r.digest)
 	switch {
-	case r.build == released.build || r.digest == released.digest:
+	case r.build == released.build || r.digest == released.digest: // There is no conflict between builds.
 	case r.build == p.s.config.Build:
 		if rejected {
 			p.s.quarantine.proposeDevice(r.device, r.worker, "the voters rejected its proof, and released the proof of another device")
@@ -56,8 +56,9 @@ func (p *checks) compareAcrossBuilds(j *job, r result) {
 	}
 }
 
-// mostTrustedResult returns the proof of this round that goes to the voters if no reference proof decides. It distrusts a worker
-// whose proof was rejected, then a build that is not the cluster's, and then the GPU whose proof is sampled.
+// mostTrustedResult returns the proof of this round that goes to the voters if no reference proof decides. It avoids,
+// in this order, a proof from the worker whose proof was rejected, from a build that is not the cluster's, and from the
+// GPU that is being sampled.
 func (p *checks) mostTrustedResult(j *job) result {
 	first, last := j.checks.roundResults[0], j.checks.roundResults[len(j.checks.roundResults)-1]
 	// The first result wins by default. In a sample check, that should be the repetition and not the GPU's proof.
@@ -135,8 +136,8 @@ func (p *checks) handleReferenceResult(e ReferenceResult) {
 			winner = i
 			continue
 		}
-		// Any participant may be the cause. For example, a helper may have skipped a smaller nonce in grinding. The
-		// participants are therefore only kept out of groups for a while.
+		// If several devices shared the proof, any of them may be the cause. For example, a helper may have skipped a
+		// smaller nonce in grinding. The participants are therefore only kept out of groups for a while.
 		if r.split {
 			for _, id := range r.participants() {
 				p.s.groups.excludeFromGroups(id)

@@ -18,7 +18,7 @@
 //   - An attempt is the lease of a whole proof or of a coordinator, from its grant to its report. A hedge is a second,
 //     parallel attempt at a late job.
 //   - A preemptor is a part for which a device pauses its running part. It belongs to a job of the most urgent class,
-//     Consensus, or to a job for which pausing a helper costs less than recalling the helper.
+//     Consensus, or to a job for which pausing a helper costs less than recalling it (cancelling its lease).
 //   - The witness of an attached job is not stored in the cluster. The job's caller, which is the submitting client,
 //     feeds it to the worker that holds the lease. The lease is unfed until the worker has checked the witness.
 //

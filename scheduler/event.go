@@ -33,20 +33,22 @@ type Job struct {
 	// is true if the list will follow in the event PlansKnown.
 	Plans        Plans
 	PlansPending bool
-	Key          Key
+	Key          Key // describes the circuit's proving key
 	// DevicesMax is the most devices that the tenant allows to share the proof, or 0 for no limit.
 	DevicesMax int
 	// InputBytes is the size of the input that each helper must download before it begins, if that input is large.
 	InputBytes uint64
-	// ValuesBytes is the size of the circuit's preprocessed values if they are large. A worker may have to download them.
+	// ValuesBytes is the size of the circuit's preprocessed values if they are large. A worker may have to download
+	// them.
 	ValuesBytes uint64
 	// AttachedBytes is the size of the witness if the job is attached, and otherwise zero. The caller of
 	// such a job sends the witness to the worker. MemoryBytes includes these bytes.
 	AttachedBytes uint64
 	// Hides is true if the proof is zero-knowledge.
 	Hides bool
-	// Suspects comes from the job's latest RecordSuspects, even if that was in an earlier term or before the job was
-	// revived. It is nil if there was none.
+	// Suspects lists the workers that may have caused a failed check of the job (suspicion.go). It comes from the job's
+	// latest RecordSuspects, even if that was in an earlier term or before the job was revived. It is nil if there was
+	// none.
 	Suspects *Suspects
 	// Level is the software level that a worker's release must support in order to know the job's circuit.
 	Level uint32
@@ -82,7 +84,8 @@ type Device struct {
 	Kind        string
 	Threads     int
 	MemoryBytes uint64
-	// GPU is the memory that applies to plans that are OnGPU, and to jobs that need a feature outside Supports.
+	// GPU is the memory that applies to plans that run on the GPU (OnGPU), and to jobs that need a feature
+	// outside Supports.
 	GPU GPUMemory
 	// Supports has the bits of Job.Needs that the device's own hardware runs.
 	Supports uint64
@@ -137,8 +140,8 @@ type DeviceState struct {
 	// result. Together they distinguish a frozen process from a slow step. Both are zero if the worker has
 	// WorkerJoined.NoJoins.
 	Pulses, Steps uint64
-	// SteplessFor is the time since Steps last grew, and StepUnaided is true if no helper had joined by then. Both are zero
-	// if the worker's release does not report them.
+	// SteplessFor is the time since Steps last grew, and StepUnaided is true if no helper had joined by then. Both are
+	// zero if the worker's release does not report them.
 	SteplessFor time.Duration
 	StepUnaided bool
 	// Awaited is the rank of the helper for which an idle coordinator waits. It is zero otherwise, or if the worker's
@@ -292,7 +295,8 @@ type Report struct {
 	InvalidProof bool
 	// StolenShards counts the shards that a participant has taken from a busy participant.
 	StolenShards int
-	// Unreached has the helpers to which a coordinator could not connect, or the coordinator if a helper could not connect to it.
+	// Unreached has the helpers to which a coordinator could not connect, or the coordinator if a helper could not
+	// connect to it.
 	Unreached []DeviceID
 }
 
@@ -319,7 +323,7 @@ type ReferenceResult struct {
 	ProofDigest    [32]byte
 	Err            string
 	InvalidWitness bool
-	TooHeavy       bool // no voter proves such a job, whatever its memory
+	TooHeavy       bool // the job is too large for any voter, however much memory the voter has
 }
 
 // Audited reports the result of an audit, which repeats the steps of a group's invalid proof. Faulty lists the

@@ -19,7 +19,9 @@ import (
 // tenants that are being served. It therefore cannot save up turns while it is idle. The baseline excludes charges in
 // advance, so that other tenants' predictions do not delay the new tenant.
 //
-// Consensus jobs, the most urgent class, have a second virtual time and a limited allowance. See fairShare.
+// Consensus jobs, the most urgent class, have a second virtual time (see fairShare). They go before other tenants' jobs
+// only within an allowance: each grant moves the tenant's consensusPaidUntil into the future, and the tenant loses that
+// precedence while this time is too far ahead (isWithinConsensusShare).
 
 const (
 	// creditMax is how far a tenant's virtual time may lag behind the baseline. It lags while the tenant's jobs find no
@@ -80,6 +82,7 @@ func (p *fairness) recordGrant(j *job) {
 		p.baseline.consensusVirtualTime = max(p.baseline.consensusVirtualTime, t.consensusVirtualTime-t.virtualCost(t.consensusPrepaid))
 		timeOnShare := clampDuration(float64(p.s.clusterTimeFor(j)) * float64(p.totalWeight) / float64(t.limits.Weight))
 		debt := max(t.consensusPaidUntil.Sub(p.s.now), 0) + timeOnShare
+		// The debt is capped at twice the allowance, which bounds how long a burst costs the tenant its precedence.
 		t.consensusPaidUntil = p.s.now.Add(min(debt, 2*burstSteps*p.s.config.AgeStep))
 	} else {
 		p.baseline.virtualTime = max(p.baseline.virtualTime, t.virtualTime-t.virtualCost(t.prepaid))
@@ -90,7 +93,8 @@ func (p *fairness) recordGrant(j *job) {
 	p.recordOvertake(j)
 }
 
-// isWithinConsensusShare reports whether the tenant's consensus jobs are within its share, so that they go before other tenants' jobs.
+// isWithinConsensusShare reports whether the tenant's consensus jobs are within its share, so that they go before other
+// tenants' jobs.
 func (p *fairness) isWithinConsensusShare(t *tenant) bool {
 	return t.consensusPaidUntil.Sub(p.s.now) <= burstSteps*p.s.config.AgeStep
 }
@@ -139,6 +143,7 @@ func (p *fairness) credit(j *job, d time.Duration) {
 	t := j.tenant
 	p.charge(j, -d)
 	follow := func(baseline, own float64) float64 { return min(baseline, max(own, baseline-t.virtualCost(d))) }
+	// State is the class after Consensus, so the slice has all classes but Consensus.
 	if anyQueued(t.queues[State:]...) {
 		p.baseline.virtualTime = follow(p.baseline.virtualTime, t.virtualTime)
 	}

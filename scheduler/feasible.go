@@ -62,7 +62,8 @@ func reasonWithDevice(text string) func(*Scheduler, *job, *device) string {
 // reason.
 var rules []rule
 
-// Some rules use a filter themselves, so the table as the variable's initial value would be an initialisation cycle.
+// init fills the table. An initial value for the variable would be an initialisation cycle, because some rules use a
+// filter, which reads the table.
 func init() { rules = slices.Concat(deviceRules(), jobRules(), groupMemberRules(), occupancyRules()) }
 
 // These rules have constants for their names, because groups.need skips them and checks their subjects in more detail.
@@ -212,8 +213,9 @@ func occupancyRules() []rule {
 		rejects:        (*Scheduler).heldForAnother,
 		reason:         held,
 	}, {
+		// A job may fill the idle time of a held device. The exempt purposes add nothing to the end of its queue.
 		name:           "backfill",
-		exemptPurposes: ignoringTransient | inGroup | forQueue | forPreempt | forDisplace, // These add nothing to the end of the device's queue.
+		exemptPurposes: ignoringTransient | inGroup | forQueue | forPreempt | forDisplace,
 		rejects:        func(s *Scheduler, j *job, d *device) bool { return !s.groups.admitsDespiteHold(d, j) },
 		reason:         held,
 	}, {
@@ -228,7 +230,8 @@ func occupancyRules() []rule {
 		reason:         reasonWithDevice("is still busy"),
 	}, {
 		name: "only a guest",
-		// A preemptor, for which the helper was paused, has its own process. Any other part would replace the traces.
+		// The only part that the device may have is a preemptor (the job for which the former helper was paused),
+		// because a preemptor has its own process. Any other part would replace the helper's traces.
 		exemptPurposes: allBut(forBusyTakeover),
 		rejects: func(_ *Scheduler, _ *job, d *device) bool {
 			return d.leaseCount() > 1 || d.leaseCount() == 1 && !slices.ContainsFunc(d.queue, (*lease).isPreemptor)
@@ -274,13 +277,15 @@ func (s *Scheduler) predictFinishWithoutHelper(d *device, j *job) time.Time {
 	return s.predictFinish(d, j)
 }
 
-// supports reports whether the device's own hardware has every feature that the job needs, and enough memory in large enough buffers.
+// supports reports whether the device's own hardware has every feature that the job needs, and enough memory in large
+// enough buffers.
 func (d *device) supports(j *job) bool {
 	return j.Needs&^d.features == 0 && !j.exceedsBuffer(d) && !j.fallsBackToCPU(d)
 }
 
-// hasMoreCapableDevice reports whether the device does not support the job, or would reach the longest time limit, while another device does
-// not. Without such a device, a GPU may prove the job on the CPU of its host, so that a fleet of GPUs strands no job.
+// hasMoreCapableDevice reports whether the device does not support the job, or would reach the longest time limit,
+// while another device does not. Without such a device, a GPU may prove the job on the CPU of its host, so that a fleet
+// of GPUs strands no job.
 func (s *Scheduler) hasMoreCapableDevice(j *job, d *device) bool {
 	if d.supports(j) && !s.exceedsLongestLimit(d, j) {
 		return false
@@ -309,8 +314,8 @@ func (s *Scheduler) hasBetterRetryDevice(j *job, d *device) bool {
 	small := func(e *device) bool { return j.exhaustedBytes() > 0 && e.memoryBytes <= j.exhaustedBytes() }
 	failed := func(e *device) bool { return slices.Contains(j.blame.avoided, e.id) }
 	madeRejectedProof := func(e *device) bool { return e.worker.id == j.checks.rejectedFrom }
-	// hasBetter reports whether some device avoids the drawback. A device that is too small cannot replace a d that is
-	// large enough.
+	// hasBetter reports whether the job has an alternative for which worse is false. A device that is too small cannot
+	// replace a d that is large enough.
 	hasBetter := func(worse func(*device) bool) bool {
 		return s.hasAlternative(j, func(e *device) bool { return worse(e) || small(e) && !small(d) })
 	}

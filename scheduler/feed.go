@@ -32,8 +32,8 @@ func (d *device) unfedLease() *lease {
 }
 
 // mayFeed reports whether the attached job can be granted within its tenant's tenantFeedsMax. One feed is kept for each
-// of the tenant's attached jobs that is ahead of j in the wait for a group of devices. The helpers in a group do not
-// count, because they get the witness from other workers.
+// of the tenant's attached jobs that is ahead of j in the wait for a group of devices. The helpers in a group (all
+// members but its coordinator) do not count, because they get the witness from other workers.
 func (p *attachments) mayFeed(j *job) bool {
 	feeds := 0
 	for _, k := range p.s.groups.pendingJobs {
@@ -124,6 +124,7 @@ func (p *attachments) updateFeeds(d *device, state DeviceState) {
 			if !l.isHelper() {
 				p.requeueStalled(l, reason)
 			}
+		// The proof has exceeded its time limit by two lease periods.
 		case l.isFed() && l == d.currentLease() && p.s.now.Sub(l.unblockedAt()) > l.timeLimitWithDownload()+2*p.s.config.Lease:
 			p.s.blame.cancelOverdue(l)
 		}

@@ -79,9 +79,9 @@ func (s *Scheduler) forecastOf(grant Grant) Forecast {
 	}
 	g := s.groups.planGroup(j, devices)
 	// An open group has smaller shards than the planned cut, and each further shard costs some serial time.
-	further := slices.Max(g.cut.refined(grant.Division.LogShards).Shares) - slices.Max(g.cut.Shares)
+	furtherShards := slices.Max(g.cut.refined(grant.Division.LogShards).Shares) - slices.Max(g.cut.Shares)
 	wire := clampDuration((s.groups.downloadSeconds(j, len(devices)-1) + s.groups.quotientSeconds(j, devices)) * 1e9)
-	computing := g.cut.Time*devices[0].slowdown(j) + j.SerialOn(devices[0].threads).PerShard*float64(further)
+	computing := g.cut.Time*devices[0].slowdown(j) + j.SerialOn(devices[0].threads).PerShard*float64(furtherShards)
 	return Forecast{
 		Devices: len(devices), Shards: 1 << g.cut.LogShards, MostShards: slices.Max(g.cut.Shares),
 		MemoryBytes: j.memberSplitProfile(j.memberPlan(devices[0], false), devices[0]).ParticipantBytesOf(g.cut, 1), Computing: computing, Wire: wire,
@@ -99,6 +99,7 @@ func (s *Scheduler) forecastAlone(l *lease) Forecast {
 	if !l.isFrugal() {
 		return f
 	}
+	// Treat the proof as just begun, and ask which devices would join it.
 	l.startClock(s.now, d.predictRunTime(j))
 	// In frugal mode, the device extends one block at a time, so joining devices do not wait for its other blocks.
 	l.initialShards /= j.SplitProfile.Blocks

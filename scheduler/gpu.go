@@ -63,7 +63,8 @@ func (s *Scheduler) waitForGPU(d *device, j *job) (wait time.Duration) {
 	return wait
 }
 
-// wouldOvertakeOtherSlot reports whether the job would take the device's whole GPU while another slot still downloads a witness.
+// wouldOvertakeOtherSlot reports whether the job would take the device's whole GPU while another slot still downloads a
+// witness.
 func (d *device) wouldOvertakeOtherSlot(j *job) bool {
 	return d.isGPU && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
 		l := e.currentLease()
@@ -125,11 +126,12 @@ func (p *checks) takeSample(j *job, r result) bool {
 	if gpus == nil {
 		return false
 	}
+	// Another worker counts if it will be free within the GPU's own time for the job, or within longPartThreshold.
 	soon := p.s.now.Add(max(longPartThreshold, gpus[0].predictRunTime(j)))
 	unavailable := func(d *device) bool {
 		return d.worker.id == r.worker || j.blame.avoids(d) || p.s.groups.emptyAt(d).After(soon)
 	}
-	taken := every == 1 || p.s.hasAlternative(j, unavailable)
+	taken := every == 1 || p.s.hasAlternative(j, unavailable) // If every proof is sampled, no sample is deferred.
 	if !taken && due && slices.ContainsFunc(gpus, func(d *device) bool { return d.sampleDeferred }) {
 		return true // An earlier sample is still deferred, so take this sample even though it must wait.
 	}

@@ -27,7 +27,7 @@ const (
 // The policy owns jobGroupState, every group, a device's hold and excludedUntil, and a worker's link. These invariants
 // hold after each step:
 //
-//   - All live helpers of a job that are not dismissed belong to the group jobGroupState.latest.
+//   - All live helpers of a job that are not dismissed (see role) belong to the group jobGroupState.latest.
 //   - At most one group is forming. Its job is queued, and is in pendingJobs.
 //   - A job is in pendingJobs if and only if its jobGroupState.devicesNeeded is not zero.
 //   - A device is held either for the forming job, or until a time at most two lease periods away.
@@ -59,15 +59,18 @@ type jobGroupState struct {
 	// coordinatorLost equals latest if that group's coordinator has no lease, and all its helpers have lost their
 	// connection to the coordinator. The leader then waits only briefly for the coordinator to reconnect.
 	coordinatorLost *group
-	// takeoverCandidates are the helpers' devices that may have results of that attempt, and could take over from its coordinator.
+	// takeoverCandidates are the helpers' devices that may have results of that attempt, and could take over from its
+	// coordinator.
 	// There are fewer than ParticipantsMax.
 	takeoverCandidates []DeviceID
-	// devicesNeeded is the number of devices that the group needs while the job is in groups.pendingJobs, and otherwise 0.
+	// devicesNeeded is the number of devices that the group needs while the job is in groups.pendingJobs, and otherwise
+	// 0.
 	devicesNeeded int
 	// failures counts the coordinators that have crashed or hung, and the helpers that have delayed a step beyond its
 	// time limit. crashes counts only the crashed coordinators. Neither count decreases.
 	failures, crashes int
-	// connectionFailures counts the groups that have ended because connections to their helpers failed. No group is formed before retryAt.
+	// connectionFailures counts the groups that have ended because connections to their helpers failed. No group is
+	// formed before retryAt.
 	connectionFailures int
 	retryAt            time.Time
 	// recruitedAt is when the job last began to wait for the devices of a new group.
@@ -77,7 +80,7 @@ type jobGroupState struct {
 	longestStep time.Duration
 
 	splitDisabled   bool // a group has failed, so only an oversized job gets another group
-	declined        bool // a coordinator has declined for an unknown reason; the next such decline closes the job
+	declined        bool // a coordinator has declined for an unknown reason; the next such decline sets splitDisabled
 	moreComing      bool // see AdmissionRequest.MoreComing
 	hadInvalidProof bool // a group has given an invalid proof; never reset
 	holdsDevices    bool // true whenever a device is held for the job
@@ -137,7 +140,8 @@ type role struct {
 // isInOpenGroup reports whether the lease belongs to a group that can grow.
 func (r *role) isInOpenGroup() bool { return r.group != nil && r.group.open }
 
-// wholeProofTime converts the time of a part to the time that its device would have taken alone. It returns 0 if that is unknown.
+// wholeProofTime converts the time of a part to the time that its device would have taken alone. It returns 0 if that
+// is unknown.
 func (r *role) wholeProofTime(took time.Duration) time.Duration {
 	switch {
 	case !r.isSplit():
@@ -151,9 +155,9 @@ func (r *role) wholeProofTime(took time.Duration) time.Duration {
 // isSplittable reports whether the job's next attempt may have helpers, although a single device could prove it.
 func (p *groups) isSplittable(j *job) bool {
 	suspectedInOpenGroup := j.blame.vanishedInOpenGroup && j.isSuspectedOfKillingWorkers()
-	closed := j.groupState.splitDisabled || suspectedInOpenGroup
+	mustStayWhole := j.groupState.splitDisabled || suspectedInOpenGroup
 	divisible := p.sizeLimit(&j.Job) > 1 && j.SplitProfile.Blocks > 1
-	return divisible && !closed && j.checks.proofsWanted == 1
+	return divisible && !mustStayWhole && j.checks.proofsWanted == 1
 }
 
 // isJoinable reports whether other devices could join the job if it began on this device alone. That is true for a long
@@ -174,11 +178,14 @@ func (p *groups) createSoloLease(j *job, d *device) *lease {
 		return p.s.createLease(j, d, role{})
 	}
 	r := &group{division: Division{logShardsMax, d.usesGPU()}, open: true, confirmed: true}
+	// Cutting the proof into shards adds serial work, even while the device is alone.
 	r.timeFraction = 1 + j.SerialOn(d.threads).total(1<<logShardsMax, 1)
-	if d.maxBlocks(j) < j.SplitProfile.Blocks {
+	if d.maxBlocks(j) < j.SplitProfile.Blocks { // The device cannot store all blocks, so it uses frugal mode.
 		plan, _ := j.frugalPlan(d)
 		r.frugal = true
-		r.division.Accelerated = !plan.Even // A successor and an audit need the plan that the device chooses.
+		// Record the division that the device will choose. A coordinator that takes over, and an audit that repeats the
+		// proof's steps, must use the same division.
+		r.division.Accelerated = !plan.Even
 	}
 	return p.addParticipant(j, d, role{group: r}, 1<<logShardsMax)
 }

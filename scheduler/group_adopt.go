@@ -22,7 +22,9 @@ func (p *groups) keepRankAfterExpiry(l *lease) {
 	if mayBeWorking && p.s.mayBeLong(l.job, l.device) {
 		l.group.participants[l.rank].missingSince = p.s.now
 		l.group.participants[l.rank].leaseExpiredHere = true
-		if l.unreachable && !l.job.hasHelpers(l.group) { // The former helpers keep their traces only briefly, so a takeover cannot wait long.
+		// The helpers have lost this coordinator too. They keep their traces only briefly, so a takeover by one of them
+		// cannot wait long.
+		if l.unreachable && !l.job.hasHelpers(l.group) {
 			l.job.groupState.coordinatorLost = l.group
 		}
 	}
@@ -78,8 +80,9 @@ func (r *group) expectsReturnOf(part Resident) bool {
 }
 
 // whyNotNeeded returns the reason for not adopting a resident part of a group, or "" if there is no such reason.
-// granted says whether this leader or an earlier leader can have granted the part to the device. Otherwise the part is
-// accepted only if its rank is reserved on better evidence than a helper's announcement.
+// granted says whether this leader or an earlier leader can have granted the part to the device. If not, the part is
+// accepted only if its rank is reserved, and either the list of participants is confirmed (see learnParticipants) or
+// the part's lease expired under this leader.
 func (p *groups) whyNotNeeded(j *job, d *device, r Resident, granted bool) string {
 	known := j.groupOf(r)
 	awaited := known != nil && known.expectsReturnOf(r)
@@ -110,6 +113,7 @@ func (p *groups) whyNotNeeded(j *job, d *device, r Resident, granted bool) strin
 	switch {
 	case known.participants[0].missingSince.IsZero() && j.coordinator(known) == nil:
 		return "the coordinator is gone"
+	// A helper without a reserved rank is accepted only if it extends a list that is not confirmed yet.
 	case !awaited && (known.confirmed || r.Rank < len(known.participants)):
 		return "the helper's seat is no longer kept"
 	}
@@ -143,6 +147,8 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	leaseRole := role{roleKind: kind, group: known, rank: r.Rank}
 	leaseRole.peakBytes = participantBytes(j, d, leaseRole, participant.Shards)
 	l := p.s.createLease(j, d, leaseRole)
+	// The members have changed, so the group's time fraction must be computed again. Keep the fraction on which the
+	// present prediction is based, for updatePredictedEnd.
 	known.predictedFraction = cmp.Or(known.predictedFraction, known.timeFraction)
 	if !r.IsHelper { // The new lease predicts the time of the whole proof.
 		known.predictedFraction = 1
@@ -154,7 +160,7 @@ func (p *groups) adopt(j *job, d *device, r Resident) *lease {
 	if lacksCoordinator && (j.orphanedSince.IsZero() || len(j.leases) > 0) {
 		j.orphanedSince = p.s.now
 	}
-	if !r.IsHelper {
+	if !r.IsHelper { // Cancel the helpers that were adopted earlier, but that the coordinator's list contradicts.
 		for _, h := range l.groupLeases()[1:] {
 			if participant := known.participants[h.rank]; participant.Left || participant.Device != h.device.id {
 				p.s.cancelLease(h, "the coordinator does not know this helper")

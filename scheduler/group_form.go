@@ -63,10 +63,12 @@ func (p *groups) earliestGroup(j *job) []*device {
 
 // chooseCoordinator moves the device that should coordinate to the front of group. The second rule overrides the first:
 //
-//   - A worker whose proof of the job was rejected should only help, because an audit can check a helper's results.
-//   - A device coordinates if the other devices could not compute its blocks even when overloaded, unless it has
-//     recently failed. If such a device hung as a helper, a coordinator of release 0.5.0 would be blamed, because that
-//     release does not report which helper it waits for.
+//   - A worker whose proof of the job was rejected should only help, because an audit, which repeats the steps
+//     of an invalid proof, can check a helper's results.
+//   - A device coordinates if the other devices could not cover all blocks of the proof without it, even if each took
+//     overloadFactor times the blocks that fit its memory. If such a device hung as a helper, a coordinator of release
+//     0.5.0 would be blamed, because that release does not report which helper it waits for. A device that has recently
+//     failed is exempt from this rule.
 func (p *groups) chooseCoordinator(j *job, group []*device) {
 	if i := slices.IndexFunc(group, func(d *device) bool { return d.worker.id != j.checks.rejectedFrom }); i > 0 {
 		group[0], group[i] = group[i], group[0]
@@ -163,7 +165,9 @@ func (p *groups) placeOversized(j *job) bool {
 	case len(j.groupState.helpers) > 0:
 		j.decision = waitingFor(WaitOldHelpers)
 		for _, l := range j.groupState.helpers {
-			if !l.dismissed { // A dismissed helper's report has its journal, which may show which device made the proof invalid.
+			// A dismissed helper, whose coordinator has already reported, is about to report too. That report has the
+			// record of the helper's steps, which may show which device made the proof invalid.
+			if !l.dismissed {
 				p.s.cancelLease(l, "the job starts again")
 			}
 		}
@@ -255,6 +259,7 @@ func (p *groups) placeLaterJob(f *flow, open []*device) bool {
 		return false
 	}
 	idle := slices.DeleteFunc(slices.Clone(open), func(d *device) bool { return !p.s.isIdle(d) || !d.worker.reclaimAt.IsZero() })
+	// holdsAll reports whether the device alone could prove any job of the flow.
 	holdsAll := func(d *device) bool {
 		return d.memoryBytes >= 1<<min(f.memoryBits, 63) && levelSupports(d.worker.level, f.level)
 	}

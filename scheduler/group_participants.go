@@ -22,8 +22,8 @@ type group struct {
 	predecessors []WorkerID
 	// confirmed is false while a new leader knows the participants only from the announcements of helpers.
 	confirmed bool
-	// timeFraction is the fraction of the coordinator's time for the whole proof that the present members are predicted to
-	// need. It is 0 if that is not known.
+	// timeFraction is the fraction of the coordinator's time for the whole proof that the present members are predicted
+	// to need. It is 0 if that is not known.
 	timeFraction float64
 	// keyFraction is what the first members add to timeFraction, because some of them lacked the job's proving key.
 	keyFraction float64
@@ -35,8 +35,8 @@ type group struct {
 	// before which no device joins. See backOffGrowth.
 	helperDropouts int
 	mayGrowAt      time.Time
-	// wastedTime is the time that recalled helpers have wasted beyond their useful time. A device may join only if it has been
-	// free for joinerIdleMin. See recordWastedTime.
+	// wastedTime is the time that recalled helpers (those taken away for other jobs) have wasted beyond their useful
+	// time. A device may join only if it has been free for joinerIdleMin. See recordWastedTime.
 	wastedTime, joinerIdleMin time.Duration
 	// rebalancingUntil is the time until which the group waits for the helpers that were recalled from other groups for
 	// it.
@@ -179,6 +179,7 @@ func participantBytes(j *job, d *device, leaseRole role, shards int) uint64 {
 	if onGPU, ok := j.choosePlanByFootprint(d); ok {
 		return onGPU.bytes
 	}
+	// Convert the shards to blocks, rounding up.
 	blocks := j.SplitProfile.Blocks
 	if all := 1 << leaseRole.group.division.LogShards; shards > 0 {
 		blocks = (shards*blocks + all - 1) / all

@@ -41,7 +41,8 @@ func (p *groups) computeQuotas(running []*lease, idle int) []*groupQuota {
 		}
 		spare += size - 1
 	}
-	// Every group keeps its coordinator. Each other device goes to the group that has the lowest load with it.
+	// Every group keeps its coordinator. Each other device goes to the group whose load would be lowest after getting
+	// it.
 	for ; spare > 0; spare-- {
 		var next *groupQuota
 		for _, c := range quotas {
@@ -62,9 +63,9 @@ func (p *groups) computeQuotas(running []*lease, idle int) []*groupQuota {
 // rebalanceGain returns Config.RebalanceGain, or its default.
 func (c *Config) rebalanceGain() time.Duration { return cmp.Or(c.RebalanceGain, c.Lease) }
 
-// rebalance recalls helpers from groups above their quota, for at most one group below its quota. The freed devices
-// join that group in a later call of growGroups. The predicted gain must be at least rebalanceGain, and at least the
-// cost to the groups that lose the helpers.
+// rebalance recalls helpers (cancels their leases) from groups above their quota, for at most one group below its
+// quota. The freed devices join that group in a later call of growGroups. The predicted gain must be at least
+// rebalanceGain, and at least the cost to the groups that lose the helpers.
 func (p *groups) rebalance(quotas []*groupQuota) {
 	surplus := p.allSurplusHelpers(quotas)
 	if len(surplus) == 0 {

@@ -30,8 +30,8 @@ func (p *groups) handleCoordinatorReport(l *lease, r Report) bool {
 	}
 	lostHelper := p.detectLostHelper(l)
 	for _, h := range l.groupLeases()[1:] {
-		// After a proof, valid or not, the helpers' reports are on their way, with the journals that an audit needs.
-		// The helpers therefore keep their leases.
+		// After a proof, valid or not, the helpers' reports are on their way, with the records of their steps that an
+		// audit needs (see handleAudited). The helpers therefore keep their leases, and are only marked as dismissed.
 		h.dismissed = r.Outcome == Proved || r.InvalidProof
 		if !h.dismissed {
 			p.s.cancelLease(h, "the coordinator has stopped")
@@ -48,7 +48,8 @@ func (p *groups) handleCoordinatorReport(l *lease, r Report) bool {
 	case r.Outcome == InvalidWitness:
 		j.groupState.disableSplitting()
 		return false
-	case l.group.resumed && (r.Outcome == Unavailable || r.Outcome == FeedStalled): // The coordinator that took over has lost the traces, but other helpers have them.
+	case l.group.resumed && (r.Outcome == Unavailable || r.Outcome == FeedStalled):
+		// The coordinator that took over has lost the traces, but other helpers have them.
 		p.holdTakeoverCandidates(j, 2*p.s.config.Lease)
 		return false
 	default:
@@ -73,7 +74,9 @@ func (p *groups) handleCoordinatorDeclined(l *lease, r Report, lostHelper bool, 
 	case j.groupState.declined:
 		j.groupState.disableSplitting()
 		return false
-	default: // The cause may be a join that never came, or a lost connection that an older release does not report.
+	default:
+		// Allow one more group. The cause may be a helper that never joined, or a lost connection that an older release
+		// does not report.
 		j.groupState.declined = true
 		j.groupState.takeoverCandidates = nil
 		return false
@@ -123,7 +126,8 @@ func (p *groups) requeueAfterHelperLoss(c *lease, reason string) {
 	}
 }
 
-// handleCoordinatorFailure handles a coordinator that has crashed or hung. The helpers take over, unless that has happened too often.
+// handleCoordinatorFailure handles a coordinator that has crashed or hung. The helpers take over, unless that has
+// happened too often.
 func (p *groups) handleCoordinatorFailure(l *lease, reason string) {
 	j := l.job
 	j.groupState.failures++
@@ -205,8 +209,8 @@ func (p *groups) backOffGrowth(r *group) {
 // handleOrphanedHelper handles a helper that has lost the connection to its coordinator.
 func (p *groups) handleOrphanedHelper(l *lease) {
 	j := l.job
-	// Move the device to the end of the list. A helper that was still in a step reports later, and keeps its traces
-	// longer.
+	// Make the device the newest takeover candidate. A helper that was still in a step reports later, and keeps its
+	// traces longer.
 	if slices.Contains(j.groupState.takeoverCandidates, l.device.id) {
 		j.groupState.removeTakeoverCandidate(l.device.id)
 		j.groupState.takeoverCandidates = append(j.groupState.takeoverCandidates, l.device.id)
@@ -222,6 +226,7 @@ func (p *groups) handleOrphanedHelper(l *lease) {
 		p.endIfUnreachable(c)
 		p.s.removeWorkerIfUnused(c.device.worker)
 	case l.group == j.groupState.latest && len(j.leases) == 0 && !slices.ContainsFunc(j.groupState.helpers, func(h *lease) bool { return !h.isCancelled() }):
+		// The coordinator has no lease, and its last helper has now lost it too.
 		j.groupState.coordinatorLost = l.group
 	}
 }

@@ -32,12 +32,12 @@ func (p *groups) planOnSmallDevices(j *job, candidates []*device, most int) *gro
 	return p.planGroup(j, devices)
 }
 
-// beatsWaiting reports whether a group whose predicted run time is takes would finish the job earlier than any single
+// beatsWaiting reports whether a group with the given predicted run time would finish the job earlier than any single
 // device, by at least the fraction SplitGain.
-func (p *groups) beatsWaiting(j *job, takes time.Duration) bool {
+func (p *groups) beatsWaiting(j *job, groupTime time.Duration) bool {
 	capable := p.s.filter(j, forCapacity)
 	return !slices.ContainsFunc(p.s.devices, func(d *device) bool {
-		return capable.allows(d) && p.s.isResponsive(d) && float64(takes) > (1-SplitGain)*float64(p.s.predictFinish(d, j).Sub(p.s.now))
+		return capable.allows(d) && p.s.isResponsive(d) && float64(groupTime) > (1-SplitGain)*float64(p.s.predictFinish(d, j).Sub(p.s.now))
 	})
 }
 
@@ -74,7 +74,8 @@ func (p *groups) recallSmallDevices(j *job, helpers []*lease) bool {
 	}
 	feasible := p.s.filter(j, forJoin)
 	candidates := slices.DeleteFunc(feasible.allowedDevices(p.s.devices), func(d *device) bool { return d.leaseCount() > 0 })
-	// spare is how many blocks of capacity each group can still give up and keep the memory for its own proof.
+	// spare is how much memory each group can still give up without lacking any for its own proof. It is counted in
+	// blocks, the units in which a proof's extended rows are stored.
 	spare := map[*group]int{}
 	for _, h := range helpers {
 		d, c := h.device, h.job.coordinator(h.group)

@@ -17,9 +17,11 @@ import (
 const (
 	// traceFraction is the part of a proof's extension that is assumed to be for the traces.
 	traceFraction = 0.6
-	// commitFraction is the part of the work on a shard that a large commitment takes. Most of a proof's time is spent in such steps.
+	// commitFraction is the part of the work on a shard that a large commitment takes. Most of a proof's time is spent
+	// in such steps.
 	commitFraction = 0.4
-	// barrierCount is about how often the members of a group wait for each other during a proof.
+	// barrierCount is the approximate number of barriers in a proof, at which the members of a group wait for each
+	// other.
 	barrierCount = 6
 	// pauseOverlapTolerance is the fraction of the time for which a further helper may be paused without counting as
 	// one of the helpers that are usually paused together.
@@ -100,10 +102,10 @@ func (p *groups) extendedFraction(c *lease, left time.Duration) float64 {
 	return max(1-float64(left)/(float64(c.device.predictRunTime(c.job))*p.timeFractionOf(c)), traceFraction)
 }
 
-// costOfMove predicts the total delay of the groups that give these helpers up to the job to. The catch-up time always
-// counts. The slowdown counts only for groups of that job's own tenant, because other tenants have no right to the
-// devices.
-func (p *groups) costOfMove(helpers []*lease, to *job) (delay time.Duration) {
+// costOfMove predicts the total delay of the groups that lose these helpers to the job receiver. The catch-up time
+// always counts. The slowdown counts only for groups of that job's own tenant, because other tenants have no right to
+// the devices.
+func (p *groups) costOfMove(helpers []*lease, receiver *job) (delay time.Duration) {
 	for i, h := range helpers {
 		ofOtherGroup := func(l *lease) bool { return l.group != h.group }
 		group := slices.DeleteFunc(slices.Clone(helpers), ofOtherGroup)
@@ -112,7 +114,7 @@ func (p *groups) costOfMove(helpers []*lease, to *job) (delay time.Duration) {
 		}
 		cost := p.costOfLosing(group...)
 		delay += cost.catchUp
-		if h.job.tenant == to.tenant {
+		if h.job.tenant == receiver.tenant {
 			delay += cost.slowdown
 		}
 	}
@@ -128,7 +130,8 @@ func (p *groups) isPauseCheaperThanRecall(helper *lease, pause time.Duration) bo
 		return false
 	}
 	others := slices.DeleteFunc(c.groupLeases()[1:], func(h *lease) bool { return h == helper })
-	// heldUp is the time in which some helper was paused. Heartbeats measure less than longPartThreshold too coarsely.
+	// paused sums the pauses of all helpers, and heldUp is the time in which at least one helper was paused. heldUp is
+	// raised to longPartThreshold, because heartbeats measure shorter times too coarsely.
 	paused, heldUp := helper.pausedFor, max(helper.stall.groupPausedFor, helper.pausedFor, longPartThreshold)
 	var underWay time.Duration // A pause adds no delay while the group waits for another helper anyway.
 	for _, h := range others {
@@ -139,7 +142,9 @@ func (p *groups) isPauseCheaperThanRecall(helper *lease, pause time.Duration) bo
 	// continue if fewer helpers are recalled.
 	together := min(max(int(math.Ceil(float64(paused)/float64(heldUp)-pauseOverlapTolerance)), 1), len(others)+1)
 
-	// The other members work on until the next barrier, so brief pauses of different helpers do not add up.
+	// delayed is the group's delay so far. This helper's pauses count in full. Those of other helpers count only in the
+	// ratio of pause to the interval between barriers, because the other members work on until the next barrier, so
+	// that brief pauses of different helpers do not add up.
 	interval := float64(c.device.predictRunTime(c.job)) * p.timeFractionOf(c) / barrierCount
 	delayed := helper.pausedFor + clampDuration(float64(helper.stall.groupPausedFor-helper.pausedFor)*min(float64(pause)/interval, 1))
 	worked := max(helper.runTime(p.s.now)+helper.pausedFor-delayed, pause)

@@ -43,7 +43,8 @@ func (p *groups) admitsDespiteHold(d *device, j *job) bool {
 	return p.formingDelayedSince.IsZero() && p.endsBeforeGroup(d, j)
 }
 
-// endsBeforeGroup reports whether a held device would finish the job while another device of the forming group is still busy.
+// endsBeforeGroup reports whether a held device would finish the job while another device of the forming group is still
+// busy.
 func (p *groups) endsBeforeGroup(d *device, j *job) bool {
 	end := p.s.predictFinish(d, j).Add(j.feedTime())
 	return !end.After(p.formingReadyAt) && slices.ContainsFunc(p.s.devices, func(e *device) bool {

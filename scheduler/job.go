@@ -43,13 +43,14 @@ type job struct {
 	pastHolders []leaseHolder
 	// strandedSince is the time since which no device has been able to hold the job. It is zero otherwise.
 	strandedSince time.Time
-	parked        bool // It is kept out of the queue and of the unproved work. See setParked.
+	parked        bool // No device can hold it, so it is out of the queue and of the unproved work (setParked).
 	// orphanedSince is the time since which a worker without a lease may be proving the job, or zero. A long job waits
 	// a while for that worker to reconnect.
 	orphanedSince time.Time
 	// inherited is set if the job was accepted before this term.
 	inherited bool
-	// waitBegan is the start of its queue wait. An inherited job may have run until the election, so its wait begins there.
+	// waitBegan is the start of its queue wait. An inherited job may have run until the election, so its wait begins
+	// there.
 	waitBegan time.Time
 
 	grantCount     int               // the number of attempts that were leased in this term

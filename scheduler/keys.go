@@ -89,7 +89,7 @@ func (g *groupPlan) keyTimeFractionOf(j *job, member int) float64 {
 // coordinator lacks it.
 func (p *groups) timeFractionWithKey(j *job, g *groupPlan) float64 {
 	first := g.devices[0]
-	var making, downloads float64
+	var making, downloads float64 // the slowest member's time fraction for its key, and the seconds of all downloads
 	for i, d := range g.devices {
 		making = max(making, float64(g.keyTimeFractionOf(j, i)*slowness(d, first, j)))
 		if d.lacksValues(j) {

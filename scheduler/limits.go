@@ -27,7 +27,7 @@ const (
 	reasonBytesMax      = 256  // length of a reason that a worker or voter sends
 	waitSamplesMax      = 512  // queue waits per job class from which quantiles are computed
 	strandedFailuresMax = 1024 // jobs without a suitable device that one check fails; each failure is a Raft command
-	flowsTriedMax       = 64   // flows (queues of similar jobs) that one step tries to place while no device is idle
+	flowsTriedMax       = 64   // flows (queues of similar jobs) that one step fails to place before it stops, if no device is idle
 
 	wallSlack   = 2 * time.Second      // tolerance between a worker's and the leader's measurement of a run time
 	durationMax = 365 * 24 * time.Hour // bounds predicted and reported durations

@@ -63,8 +63,8 @@ func (p *groups) handleUnreachedHelper(c *lease, rank int) {
 	}
 }
 
-// recordConnectionFailure keeps two workers out of the same group for a while. It also deletes the entries of from
-// whose back-off ended long ago.
+// recordConnectionFailure keeps two workers out of the same group for a while. It also deletes the entries in
+// from.link.backoffs that ended more than connectionBackoffMax ago.
 func (p *groups) recordConnectionFailure(from *worker, to WorkerID) {
 	maps.DeleteFunc(from.link.backoffs, func(_ WorkerID, entry connectionBackoff) bool {
 		return p.s.now.Sub(entry.retryAt) > connectionBackoffMax

@@ -51,6 +51,7 @@ func (l *lease) updateLoading(state DeviceState, now time.Time) {
 	if w.Stage != g.stage {
 		*g = loadingState{stage: w.Stage, firstDone: w.Done, since: now, advancedAt: now}
 	}
+	// Work between Done and Begun is under way, and counts half. An unfinished stage never shows more than shownMax.
 	done := min((w.Done+max(w.Begun, w.Done))/2, shownMax)
 	if done > g.done || w.Stage == StageKey && state.Steps != g.steps {
 		g.advancedAt = now
@@ -65,7 +66,8 @@ func (g *loadingState) advancedWithin(d time.Duration, now time.Time) bool {
 	return g.stage != "" && now.Sub(g.advancedAt) <= d
 }
 
-// timeLeft predicts the rest of the stage from its pace so far. Until that is known, the stage is expected to last as long again.
+// timeLeft predicts the rest of the stage from its pace so far. Until that pace is known, it assumes that the stage is
+// half done.
 func (g *loadingState) timeLeft() time.Duration {
 	elapsed, gained := g.lastSeen.Sub(g.since), g.done-g.firstDone
 	if gained < loadingGainMin {
