@@ -21,7 +21,8 @@ import (
 // The costs of the steps of a proof, in nanoseconds of one AVX2 core. Only their ratios matter, because each device is
 // calibrated. They are a least-squares fit to the CPU times of 47 circuits from cluster/test/prediction, each proved by a new
 // device process. The costs of hashing were held fixed in the fit, because most of a calibration's work is grinding.
-// constraintCost and cacheMissCost were measured separately, on tables of 2^20 constraints or nodes.
+// constraintCost and cacheMissCost were measured separately, on tables of 2^20 constraints or nodes. cellFactor and
+// productFactor (width.go) scale the costs to the size of a field element, and are 1 for 31-bit fields.
 const (
 	// CellCost is the unit of the result of Cells. It is about the cost of one trace cell of a large proof of a built-in family.
 	CellCost = 100
@@ -62,8 +63,8 @@ const (
 	blockTryCost = 34
 )
 
-// Cells counts the work of a proof. It also accepts the system of a built-in family, so that the time of a family's proof
-// can calibrate a device for users' circuits.
+// Cells returns the predicted work of a proof, in units of CellCost. It also accepts the system of a built-in circuit
+// family, so that the time of a family's proof can calibrate a device for users' circuits.
 func Cells(s *system.System, logHeights []int) uint64 {
 	h := hashCostsOf(s)
 	cost := baseCost + rowsCost(s, logHeights, h) + h.powAttempt*GrindingTries(s, logHeights) +
@@ -183,6 +184,7 @@ func hashCostsOf(s *system.System) hashCosts {
 
 // byteHashCostsOf is hashCostsOf without Poseidon2. The trees and the transcript may have different hashes.
 func byteHashCostsOf(s *system.System) hashCosts {
+	// Keccak-256 absorbs 136 bytes at a time, and the other hashes 64. SHA-256 appends a marker and an 8-byte length.
 	const keccakRate, blockRate, sha256Padding = 136 / field.WordBytes, 64 / field.WordBytes, 1 + 8/field.WordBytes
 	try := float64(blockTryCost)
 	if s.Protocol().Challenger == challenger.Keccak256 {

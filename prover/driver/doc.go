@@ -8,8 +8,8 @@
 //   - Dimensions.Plans lists the ways to make a proof, each with its Mode, its kind of key and its memory. Cells
 //     predicts the work.
 //   - A proving key holds the preprocessed columns. KeyPlan predicts its memory, and CompactKey trades time for less of
-//     that memory. The participants of a proof share a key from NewDividedKey. These keys, and the exports of a
-//     commitment to a client, all compute the commitment with a cosetWalk.
+//     that memory. The participants of a proof share a key from NewDividedKey. A cosetWalk computes the commitment to
+//     the preprocessed columns for NewCompactKey and CommitKey, and for an export to a client.
 //
 // Job.Prove verifies every proof to which a GPU or a helper has contributed. A GPU is blamed only if the CPU does
 // better with the same witness, so that a bug or an invalid witness cannot cost a cluster its GPUs.

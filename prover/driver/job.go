@@ -71,7 +71,9 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 		}
 		if !want.GPU && j.shouldStartFrugal(o.Plan) {
 			want.Frugal = true
-			o.Plan.Even = ExceedsBlowup(j.Key.Sys) // An even plan reads every coset in two further steps.
+			// An even plan reads every coset in two further steps, and a frugal coordinator recomputes the rows that it
+			// reads. The plan is therefore even only if the quotient cannot be divided otherwise.
+			o.Plan.Even = ExceedsBlowup(j.Key.Sys)
 		}
 		want = j.splitMode(want, o.Plan)
 		soloOptions.Plan.LogShards = 0

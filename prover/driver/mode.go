@@ -21,7 +21,8 @@ type Mode struct {
 	LogShards, Blocks int
 }
 
-// ModeBits is the form in which the scheduler's grant names a mode to a device. Normal mode on one CPU is 0.
+// ModeBits is the form in which a grant, the scheduler's message that assigns a job to a device, names a mode. Normal
+// mode on one CPU is 0.
 type ModeBits uint8
 
 const (

@@ -12,9 +12,12 @@ import (
 // Plans lists the ways to make the proof, the preferred way first. The commands, the pipe, package p3, a worker's
 // devices and the leader's predictions all choose from this list, so a rule about modes or keys belongs in this file.
 //
-// A split is first if want has one. A GPU follows if want has one and it supports the circuit and the key. Each further
-// plan is for this CPU alone, and needs less memory than the previous such plan. If want is frugal and not split, the
-// list has only the frugal plan that needs the least memory.
+// The list has, in this order:
+//   - a split among several processes, if want.Split is set;
+//   - a proof on a GPU, if want.GPU is set and a GPU supports the circuit and the key;
+//   - the plans for this CPU alone, each of which needs less memory than the previous such plan.
+//
+// If want is frugal (see Mode) and not split, the list has only the frugal plan that needs the least memory.
 func (s Dimensions) Plans(want Mode) ProvingPlans {
 	keys := s.keyPlans()
 	var plans ProvingPlans
@@ -99,7 +102,8 @@ func (s Dimensions) plan(m Mode, key KeyPlan) ProvingPlan {
 	return ProvingPlan{Mode: m, Key: s.Keys, Footprint: f, KeyMemory: k}
 }
 
-// DeviceValuesBytes is the memory of the preprocessed values that a worker's device has beside the footprint of a proof.
+// DeviceValuesBytes is the memory of the preprocessed values that a worker's device has in addition to the
+// predicted memory of a proof.
 func DeviceValuesBytes(s *system.System, kind KeyKind) int64 {
 	return kind.Traits().ValuesCopies * definition.ValuesBytes(s)
 }

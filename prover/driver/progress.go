@@ -13,7 +13,7 @@ type stageCost struct {
 	cost  float64
 }
 
-// stageCosts divides the work of a proof among its stages, in their order. The key is not included. If recomputes is
+// stageCosts divides the work of a proof among its stages, in their order. It omits making the key. If recomputes is
 // set, the prover extends the committed rows again for the quotient and for the queries.
 func stageCosts(s *system.System, logHeights []int, recomputes bool) []stageCost {
 	h := hashCostsOf(s)

@@ -19,16 +19,17 @@ type KeyMemory struct {
 	Querying   int64 // further memory in each proof
 	Omitted    int64 // the part of the LDE that a compact key does not store
 	Dropped    int64 // the values that CompactKey.WithValues restores
-	// InFootprint is the part of a footprint that stands for the key. Parallel proofs need it only once.
+	// InFootprint is the part of a proof's footprint (its predicted memory) that stands for the key.
+	// Parallel proofs need it only once.
 	InFootprint int64
 }
 
 // Bytes is the memory that a process needs for holding the key. It includes headroom for the garbage collector.
 func (m KeyMemory) Bytes() int64 { return m.Heap + m.Heap/16 + m.Tree }
 
-// BeyondFootprint returns the memory of a key that package footprint omits. That package models only some kinds of key,
-// and omits the values that an ordinary key keeps beside their LDE. For the other kinds, it assumes an ordinary key, so
-// the result is negative if the key stores less.
+// BeyondFootprint returns the correction to add to the prediction of package footprint, for a key of this kind. That
+// package omits the values that an ordinary key keeps beside their LDE. It also takes a kind that it does not model
+// (see KeyTraits.InFootprint) for an ordinary key, so the correction is negative if such a key stores less.
 func (m KeyMemory) BeyondFootprint(kind KeyKind) int64 {
 	bytes := m.Bytes() + m.Querying - m.InFootprint
 	if kind.Traits().InFootprint {
@@ -37,9 +38,8 @@ func (m KeyMemory) BeyondFootprint(kind KeyKind) int64 {
 	return bytes
 }
 
-// Split is the model of memory and time with which the scheduler shares a proof among devices. SplitOf computes it. A
-// proof that must not be split has Blocks = 1 and not the zero value, because a cluster assumes a default model for a
-// job without one.
+// Split is the model of memory and time with which the scheduler shares a proof among devices. SplitOf computes it.
+// Split{Blocks: 1} forbids a split. The zero value does not, because a cluster replaces it with a default model.
 type Split struct {
 	// Blocks is the number of independent parts of the LDE. A block has one or more shards, which are the units of
 	// work. A participant extends a whole block if it has any shard of that block.

@@ -9,7 +9,7 @@ import (
 	"rpp-node/prover/system"
 )
 
-// The costs, like those of Cells, that differ between a participant and a whole proof.
+// These costs apply only to a participant of a split proof. Their unit is that of the costs in cost.go.
 const (
 	// blockCellCost is the part of extendCost that a participant pays for a whole block, even if it has only some of the shards.
 	blockCellCost = 4.5 * cellFactor

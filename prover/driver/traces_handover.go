@@ -65,7 +65,7 @@ func (h HandoverTraces) takeOver(c *witnessOwner) (traces []matrix.Matrix, err e
 	return traces, err
 }
 
-// recoverTraces takes the traces out of c. It checks their digest, because a fault that made an attempt fail may also
+// recoverTraces takes the traces back from their owner c. It checks their digest, because a fault that made an attempt fail may also
 // have corrupted the rows from which they are recovered, and the witness must not be blamed for that.
 func (h HandoverTraces) recoverTraces(c *witnessOwner) ([]matrix.Matrix, error) {
 	c.reclaim()

@@ -85,10 +85,11 @@ func (d *Device) uploadMatrix(m matrix.Matrix, order ntt.Order, dst ...view) {
 // uploadStrips is uploadMatrix, and calls onUploaded for each range [from, to) of committed rows whose transposition
 // has been launched. Kernels that onUploaded launches can read these rows, and run while the next strip is uploaded.
 //
-// The ranges of each part arrive in ascending order, and part 0 is first within a strip. If a range ends at a multiple
+// The ranges of each part arrive in ascending order, and so do the parts within a strip. If a range ends at a multiple
 // of 2^n, the 2^n rows before its end are therefore in place.
 func (d *Device) uploadStrips(m matrix.Matrix, order ntt.Order, dst []view, onUploaded func(from, to int)) {
-	stripRows, parts := gpusize.StripRows(m.Height(), m.Width, order, d.stripWords), 1
+	stripRows := gpusize.StripRows(m.Height(), m.Width, order, d.stripWords)
+	parts := 1 // also the number of rows in a run
 	if order == ntt.Natural && stripRows < m.Height() {
 		parts = rowsPerCopyRun(stripRows, m.Width)
 	}
@@ -96,8 +97,8 @@ func (d *Device) uploadStrips(m matrix.Matrix, order ntt.Order, dst []view, onUp
 	runs := matrix.Matrix{Width: parts * m.Width, Values: m.Values}
 	partHeight, stripCount := runs.Height(), pieces(m.Height(), stripRows)
 	send := d.send
-	if d.hides {
-		send = d.sendDouble // This path lets the host's staging memory be wiped afterwards.
+	if d.hides { // A zero-knowledge proof uses the staging buffers that the host wipes afterwards.
+		send = d.sendDouble
 	}
 	d.submit() // Pending launches must be submitted before any other copy.
 	buffers := make([]driver.Buffer, min(stripCount, gpusize.StripBuffers))
@@ -106,7 +107,8 @@ func (d *Device) uploadStrips(m matrix.Matrix, order ntt.Order, dst []view, onUp
 	}
 	defer d.free(buffers...)
 	for i := range stripCount {
-		b, from, end := buffers[i%len(buffers)], i*stripRows/parts, min((i+1)*stripRows/parts, partHeight)
+		b := buffers[i%len(buffers)]
+		from, end := i*stripRows/parts, min((i+1)*stripRows/parts, partHeight) // the strip's rows within each part
 		last := i == stripCount-1
 		send(b, stripOf(runs, order, from, end))
 		if i > 0 && !last { // The next upload reuses the previous strip's buffer, so it must wait for that strip's kernels.
@@ -125,10 +127,10 @@ func (d *Device) uploadStrips(m matrix.Matrix, order ntt.Order, dst []view, onUp
 	}
 }
 
-// transposeParts copies an uploaded strip into place. from consists of parts matrices that lie side by side, in
-// bit-reversed order of the parts, and parts is a power of two. Each matrix is copied as by arrange, which reverses
-// that many bits of each row's number. The copies begin partRows rows apart in to. One launch covers all parts, because
-// one part would not fill a large GPU.
+// transposeParts copies an uploaded strip, the view from, into place in the view to. The strip has one matrix for each
+// part. These lie side by side, in bit-reversed order of the parts, whose number must be a power of two. Each matrix is
+// copied as by arrange, and the argument bits says how many bits of each row's number are reversed. The copies begin
+// partRows rows apart. One launch covers all parts, because one part would not fill a large GPU.
 func (d *Device) transposeParts(to, from view, bits, parts, partRows int) {
 	width := from.width / parts
 	d.launch(moving, "transposeParts", from.height, parts*pieces(width, source.Strip), to, from, width, bits, ntt.Log(parts), partRows)

@@ -36,7 +36,7 @@ import (
 // element.
 //
 // The same search also runs "by classes" on wide expressions, where one cell stands for many similar cells (see
-// classes.go).
+// classes.go). Calls of work.spend charge a rough cost to the linter's budget, which bounds its running time.
 
 // largeCount is the magnitude beyond which a count that depends on an arbitrary cell is taken to be free.
 const largeCount = 1 << 20
@@ -46,6 +46,7 @@ const largeCount = 1 << 20
 // or a large constraint. A cell that these may bound is called trusted. The search assumes that a trusted cell is a
 // bit, and that at most one trusted cell of a row is 1.
 type countSearch struct {
+	// The window has the cells and clauses under examination. Its target is the count.
 	*window
 	countCells []cell // the cells of the count
 	trusted    []bool // by cell
@@ -58,7 +59,7 @@ type countSearch struct {
 	hitOtherLimit  bool // one of the limits has cut off some assignments, so the search is incomplete
 	// shouldStop may be nil. It ends the search early.
 	shouldStop func() bool
-	// byClasses marks a search by classes. It skips the assignments of the remaining cells once the target has a known value.
+	// byClasses marks a search by classes. It skips the remaining cells once the count has a value that was already found.
 	byClasses  bool
 	foundRange *span // receives the values that the search finds
 	// certainRange may be nil. It receives only the values whose assignments satisfy every clause without relying on a body.
@@ -142,7 +143,7 @@ func (t *table) newCountSearch(count node, cells []cell, found *span) *countSear
 
 // trustedCells returns a predicate for the cells that other rows, other tables or the statement may bound. These are
 // the cells outside the main trace, the cells of earlier rows, the other cells in the count's columns, and the cells
-// that a message with a different count reads.
+// that a message with a different count reads. carriers has, by column, the counts of messages that read it.
 func (t *table) trustedCells(count node, countCells []cell, carriers map[column][]node) func(cell) bool {
 	isCountCell, isCountColumn := map[cell]bool{}, map[column]bool{}
 	for _, c := range countCells {
@@ -155,8 +156,8 @@ func (t *table) trustedCells(count node, countCells []cell, carriers map[column]
 	}
 }
 
-// run searches one row of each class of rows, until it has an answer or reaches a limit. Rows whose fixed values agree
-// in their leading bits form a class.
+// run searches the table's rows, until it has an answer or reaches a limit. Of the rows whose fixed values agree in
+// their leading bits, it searches only one.
 func (s *countSearch) run() {
 	total := 0
 	for s.row = range s.rows(s.t.roundToLeadingBits) {
@@ -212,6 +213,7 @@ func (s *countSearch) assignFrom(index, choiceBudget int) {
 		return
 	}
 	cost := 0
+	// stages[index+1] has the clauses that can be evaluated once this cell has a value.
 	for _, value := range s.candidates(index) {
 		if !s.canContinue() {
 			return

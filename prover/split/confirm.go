@@ -12,10 +12,12 @@ import (
 // witness. The verifier does not notice this if no query reads the wrong part, so the coordinator checks before it
 // releases the proof.
 //
-// The builder of a shard's subtree usually answers the queries for it too, and FRI's degree check covers that member's
-// rows. This file handles the other cases, which arise when shards move. A CPU returns a checksum of the subtree's
-// inputs both when it builds a subtree and when it answers queries, so two CPUs can be compared at no further cost. If
-// no such comparison is possible, a second member builds the subtree again.
+// Each shard (a range of the committed rows) has a subtree. The member that has built it usually answers the queries
+// for it too, and FRI's degree check covers that member's rows.
+//
+// This file handles the other cases, which arise when shards move. A CPU returns a checksum of the subtree's
+// inputs both when it builds a subtree and when it answers queries, so two CPUs can be compared without a further step.
+// If no such comparison is possible, a second member builds the subtree again.
 
 // confirmTrees checks the subtrees of every tree that was queried. It returns an error that wraps stark.ErrResult if
 // two members disagree about a subtree.
@@ -74,8 +76,11 @@ func hasChecksums(commit, query *step, shard int) bool {
 }
 
 // rebuildTrees has a second member build each subtree for which needsRebuilding is true, and compares the results.
-// There are two such cases. A GPU gives no checksum, and if it has left before the queries, it has not checked its
-// masks either. A CPU that FRI has not checked may have answered the queries for its own subtree, as a hedge.
+// There are two such cases:
+//   - One member has built the subtree, another has answered its queries, and either has used a GPU. A GPU gives no
+//     checksum, and checks its own masks only before it answers queries.
+//   - A CPU that FRI has not checked has answered the queries for its own subtree, for example by duplicating the work
+//     of a late member.
 //
 // A helper that does not deliver in time is dropped, and the next pass picks another member.
 func (c *Coordinator) rebuildTrees(commit, query *step) error {

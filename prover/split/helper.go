@@ -11,9 +11,9 @@ import (
 // kept the state from an earlier coordinator, and calls Serve. Serve answers one request at a time.
 
 // Accept waits for an invitation, and answers with the shards and results that s holds from an earlier coordinator
-// under the same plan. If s has no such job, the answer has only the capacity: the number of blocks of rows that fit in
-// memory under the plan (shard.Part.Blocks). A nil capacity function means no limit. Accept returns io.EOF if the
-// coordinator has closed the stream.
+// under the same plan. If s is not loaded for that plan, the answer has only the capacity: the number of blocks of
+// rows that fit in memory (shard.Part.Blocks). A nil capacity function means no limit. maxWitnessBytes limits the
+// witness in the invitation. Accept returns io.EOF if the coordinator has closed the stream.
 func (s *ParticipantState) Accept(l *Link, maxWitnessBytes int, capacity func(shard.Plan) int) (*Invitation, error) {
 	in := &Invitation{}
 	if err := l.receive(encodedBytes(in.visit)+maxWitnessBytes, in.visit); err != nil {

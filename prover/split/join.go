@@ -167,8 +167,9 @@ func (c *Coordinator) finishWarmUp(r *call) {
 	}
 }
 
-// keepWithOldOwners keeps the shards for which a member has just warmed up with their present owners for the rest of this step, if
-// those have the rows. The new owner would otherwise compute all of them in turn, while the others are idle.
+// keepWithOldOwners is called when a joiner's warm-up has ended. For the current step, it assigns each reserved shard to
+// its old owner, if that owner has been asked for the rows of the shard's block. The joiner would otherwise compute all
+// these shards in turn, while their old owners are idle.
 func (b *barrier) keepWithOldOwners(joiner *member) {
 	if b.shardsPinned {
 		return
@@ -181,9 +182,9 @@ func (b *barrier) keepWithOldOwners(joiner *member) {
 	}
 }
 
-// takeUnstartedShard assigns to an idle member without pending shards one shard that it owns, but that is assigned to
-// another member which has not begun it. A shard that keepWithOldOwners has held back thus goes to whichever of its two
-// owners is idle first.
+// takeUnstartedShard finds work for an idle member that has no pending shards. It takes back the last of the member's
+// own shards that is assigned to another member but not yet begun. A shard that keepWithOldOwners has held back thus
+// goes to whichever of its old and its new owner is idle first.
 func (b *barrier) takeUnstartedShard(m *member) {
 	if b.shardsPinned || b.pendingShards(m) != nil {
 		return
@@ -201,7 +202,7 @@ func (b *barrier) takeUnstartedShard(m *member) {
 // it. m may be nil.
 func (c *Coordinator) markLate(m *member) {
 	if now := c.clock.now(); m != nil && !now.Before(m.backoffUntil) {
-		m.backoffUntil = now.Add((minBackoff + m.timePerShard) << min(m.lateCount, 16))
+		m.backoffUntil = now.Add((minBackoff + m.timePerShard) << min(m.lateCount, 16)) // The cap prevents an overflow.
 		m.lateCount++
 	}
 }

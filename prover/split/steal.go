@@ -6,10 +6,12 @@ import (
 	"time"
 )
 
-// An idle member can take a shard from a late member in two ways, so that one slow machine does not hold up a step:
+// An idle member of a proving group can take a shard (a range of the committed rows) from a late member in two ways, so
+// that one slow machine does not hold up a step:
 //
-//   - Stealing moves a shard of which no row has been hashed yet. That is possible only in the first step, before the
-//     shard has been requested. The thief becomes the owner at once, and the old owner is not asked for the shard.
+//   - Stealing moves a shard of which no row has been hashed yet. That is possible only in the first step, which
+//     commits to the traces, and only before the shard has been requested. The thief becomes the owner at once, and the
+//     old owner is not asked for the shard.
 //   - Hedging computes the shard a second time, from the traces. The first result is used, and the ownership moves only
 //     if the hedge wins (barrier.acceptResults).
 //
@@ -20,8 +22,8 @@ import (
 //	3.05 s  The coordinator steals shard 3. The helper has one shard left, which is due at 2 s + 1·1 s + hedgeSlack.
 //	4.05 s  The coordinator is idle again, and hedges shard 2.
 
-// A member may exceed its expected time by this slack before it loses a shard. Networks and busy
-// machines cause short delays that do not predict later steps.
+// A member may exceed its expected time by this slack before it loses a shard. Networks and busy machines
+// cause short delays that do not predict later steps.
 const (
 	stealSlack = 50 * time.Millisecond
 	hedgeSlack = time.Second
