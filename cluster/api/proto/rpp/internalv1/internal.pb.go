@@ -22,7 +22,7 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Cargo is what the participants of a group pass on to each other.
+// Cargo is the kind of payload that the participants of a group pass on to each other.
 type Cargo int32
 
 const (
@@ -209,7 +209,7 @@ type Piece struct {
 	// Only in the first piece: what a helper asks for, and from which byte on.
 	Cargo  Cargo  `protobuf:"varint,3,opt,name=cargo,proto3,enum=rpp.internal.v1.Cargo" json:"cargo,omitempty"`
 	Offset uint64 `protobuf:"varint,4,opt,name=offset,proto3" json:"offset,omitempty"`
-	// The cargo ends with this piece.
+	// The payload ends with this piece.
 	Last bool `protobuf:"varint,5,opt,name=last,proto3" json:"last,omitempty"`
 	// A worker whose device has taken the witness over can send it only in panel order (see package handover). Only in the
 	// first piece: how many bytes the helper has in that order.
@@ -3878,8 +3878,8 @@ type DeviceOffer struct {
 	SetAside bool `protobuf:"varint,10,opt,name=set_aside,json=setAside,proto3" json:"set_aside,omitempty"`
 	// The device can pause its running part for a part that pre-empts.
 	Pauses bool `protobuf:"varint,11,opt,name=pauses,proto3" json:"pauses,omitempty"`
-	// For a GPU: what a job may take of the card, and of the main memory (0 for no limit). Its memory_bytes is
-	// less than both, and is for jobs of which only the peak on a CPU is known. An older worker sends 0.
+	// For a GPU: what a job may take of the GPU's memory (card_bytes), and of the main memory (0 for no limit). Its
+	// memory_bytes is less than both, and is for jobs of which only the peak on a CPU is known. An older worker sends 0.
 	CardBytes     uint64 `protobuf:"varint,12,opt,name=card_bytes,json=cardBytes,proto3" json:"card_bytes,omitempty"`
 	HostBytes     uint64 `protobuf:"varint,13,opt,name=host_bytes,json=hostBytes,proto3" json:"host_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -4022,7 +4022,7 @@ type Resident struct {
 	Fed bool `protobuf:"varint,8,opt,name=fed,proto3" json:"fed,omitempty"`
 	// As in the part's grant.
 	Preempts bool `protobuf:"varint,9,opt,name=preempts,proto3" json:"preempts,omitempty"`
-	// The part has finished, and its journal says that the split has failed a check.
+	// The part has finished, and its journal says that the split proof is invalid.
 	Spoiled bool `protobuf:"varint,10,opt,name=spoiled,proto3" json:"spoiled,omitempty"`
 	// As in the part's grant.
 	Plan          *Plan `protobuf:"bytes,11,opt,name=plan,proto3" json:"plan,omitempty"`
@@ -4315,11 +4315,12 @@ type PartStep struct {
 	// 0 while the step is under way.
 	TookUs uint64 `protobuf:"varint,3,opt,name=took_us,json=tookUs,proto3" json:"took_us,omitempty"`
 	// The remaining fields are set only for a request, as in JournalEntry.
-	Shards        []uint32 `protobuf:"varint,4,rep,packed,name=shards,proto3" json:"shards,omitempty"`
-	Seat          uint32   `protobuf:"varint,5,opt,name=seat,proto3" json:"seat,omitempty"`
-	Moved         string   `protobuf:"bytes,6,opt,name=moved,proto3" json:"moved,omitempty"`
-	SentBytes     uint64   `protobuf:"varint,7,opt,name=sent_bytes,json=sentBytes,proto3" json:"sent_bytes,omitempty"`
-	ReceivedBytes uint64   `protobuf:"varint,8,opt,name=received_bytes,json=receivedBytes,proto3" json:"received_bytes,omitempty"`
+	Shards []uint32 `protobuf:"varint,4,rep,packed,name=shards,proto3" json:"shards,omitempty"`
+	// A rank in the group.
+	Seat          uint32 `protobuf:"varint,5,opt,name=seat,proto3" json:"seat,omitempty"`
+	Moved         string `protobuf:"bytes,6,opt,name=moved,proto3" json:"moved,omitempty"`
+	SentBytes     uint64 `protobuf:"varint,7,opt,name=sent_bytes,json=sentBytes,proto3" json:"sent_bytes,omitempty"`
+	ReceivedBytes uint64 `protobuf:"varint,8,opt,name=received_bytes,json=receivedBytes,proto3" json:"received_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4985,8 +4986,9 @@ type JournalEntry struct {
 	Step   []byte `protobuf:"bytes,3,opt,name=step,proto3" json:"step,omitempty"`
 	Result []byte `protobuf:"bytes,4,opt,name=result,proto3" json:"result,omitempty"`
 	// The remaining fields are set for steps that this participant coordinated.
-	Conducted bool   `protobuf:"varint,5,opt,name=conducted,proto3" json:"conducted,omitempty"`
-	Seat      uint32 `protobuf:"varint,6,opt,name=seat,proto3" json:"seat,omitempty"`
+	Conducted bool `protobuf:"varint,5,opt,name=conducted,proto3" json:"conducted,omitempty"`
+	// The rank of the participant that computed the result.
+	Seat uint32 `protobuf:"varint,6,opt,name=seat,proto3" json:"seat,omitempty"`
 	// stolen, hedged or inherited.
 	Moved string `protobuf:"bytes,7,opt,name=moved,proto3" json:"moved,omitempty"`
 	// How long before the end of the journal the step began, and how long it took.
@@ -5817,7 +5819,7 @@ func (x *Plan) GetImplied() bool {
 type Crew struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Seats []*Seat                `protobuf:"bytes,1,rep,name=seats,proto3" json:"seats,omitempty"`
-	// The position in the group that this grant is for.
+	// The rank that this grant is for: an index into the participants above. The coordinator has rank 0.
 	Seat uint32 `protobuf:"varint,2,opt,name=seat,proto3" json:"seat,omitempty"`
 	// The devices have helped a coordinator that failed, and continue with the results that they have.
 	Resumes bool `protobuf:"varint,3,opt,name=resumes,proto3" json:"resumes,omitempty"`
@@ -5825,9 +5827,9 @@ type Crew struct {
 	LogShards uint32 `protobuf:"varint,4,opt,name=log_shards,json=logShards,proto3" json:"log_shards,omitempty"`
 	// A GPU takes part or the proof began in frugal mode, so the quotient and the openings lie with the first shards.
 	Accelerated bool `protobuf:"varint,5,opt,name=accelerated,proto3" json:"accelerated,omitempty"`
-	// The leader may add seats while the proof runs. Such a group may begin with one seat.
+	// The leader may add participants while the proof runs. Such a group may begin with one participant.
 	Open bool `protobuf:"varint,6,opt,name=open,proto3" json:"open,omitempty"`
-	// The seat of this grant was added to a running proof, so it gets the witness from the other seats.
+	// The device of this grant was added to a running proof, so it gets the witness from the other participants.
 	Joins bool `protobuf:"varint,7,opt,name=joins,proto3" json:"joins,omitempty"`
 	// The coordinator began alone in frugal mode, so it can own any number of shards. A worker only repeats this to the next leader.
 	Frugal        bool `protobuf:"varint,8,opt,name=frugal,proto3" json:"frugal,omitempty"`
@@ -5921,7 +5923,8 @@ func (x *Crew) GetFrugal() bool {
 	return false
 }
 
-// Regroup gives a part the present seats of its open group. Seats keep their positions, and new seats follow them.
+// Regroup gives a part the present participants of its open group. Participants keep their ranks, and new
+// participants follow them.
 type Regroup struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Fence         *Fence                 `protobuf:"bytes,1,opt,name=fence,proto3" json:"fence,omitempty"`
@@ -5974,12 +5977,13 @@ func (x *Regroup) GetSeats() []*Seat {
 	return nil
 }
 
+// Seat is one participant of a proving group.
 type Seat struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Device  string                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
 	Node    []byte                 `protobuf:"bytes,2,opt,name=node,proto3" json:"node,omitempty"`
 	Address string                 `protobuf:"bytes,3,opt,name=address,proto3" json:"address,omitempty"`
-	// The fence of the seat's grant. It names the seat also after the lease has got another fence.
+	// The fence of the participant's grant. It names the participant also after the lease has got another fence.
 	Fence *Fence `protobuf:"bytes,4,opt,name=fence,proto3" json:"fence,omitempty"`
 	// The number of shards that the device should own; 0 if a group that is not open resumes.
 	Shards uint32 `protobuf:"varint,5,opt,name=shards,proto3" json:"shards,omitempty"`

@@ -347,7 +347,7 @@ type TreeEntry struct {
 	Kind string `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
 	// Empty for a node that has not been submitted yet, unless it is the root.
 	Job []byte `protobuf:"bytes,2,opt,name=job,proto3" json:"job,omitempty"`
-	// The places of the children in the tree, which are lower than the entry's own place.
+	// The positions of the children in the tree, which are lower than the entry's own position.
 	Children []uint32 `protobuf:"varint,3,rep,packed,name=children,proto3" json:"children,omitempty"`
 	// Unspecified if the job has not been submitted yet, or has expired.
 	State JobState `protobuf:"varint,4,opt,name=state,proto3,enum=rpp.v1.JobState" json:"state,omitempty"`

@@ -2109,7 +2109,7 @@ type ProverReport struct {
 	KeyMisses uint64 `protobuf:"varint,3,opt,name=key_misses,json=keyMisses,proto3" json:"key_misses,omitempty"`
 	// The keys that the devices have loaded, for jobs and for preloading.
 	KeyLoads uint64 `protobuf:"varint,4,opt,name=key_loads,json=keyLoads,proto3" json:"key_loads,omitempty"`
-	// The keys that the devices have evicted to make room for a job, in total and since the latest preload.
+	// The keys that the devices have evicted to free memory for a job, in total and since the latest preload.
 	KeyEvictions       uint64 `protobuf:"varint,5,opt,name=key_evictions,json=keyEvictions,proto3" json:"key_evictions,omitempty"`
 	RecentKeyEvictions uint64 `protobuf:"varint,6,opt,name=recent_key_evictions,json=recentKeyEvictions,proto3" json:"recent_key_evictions,omitempty"`
 	ArtifactBytes      uint64 `protobuf:"varint,7,opt,name=artifact_bytes,json=artifactBytes,proto3" json:"artifact_bytes,omitempty"`

@@ -789,8 +789,8 @@ func (UnimplementedWorkerServiceHandler) Session(context.Context, *connect.BidiS
 
 // ShardServiceClient is a client for the rpp.internal.v1.ShardService service.
 type ShardServiceClient interface {
-	// The coordinator opens the Conduct stream. If the helper's own grant names the caller, the helper answers
-	// the first piece with an empty piece. All later pieces carry the devices' messages (docs/formats/step.md).
+	// Conduct is the stream that a coordinator opens to a helper. If the helper's own grant names the caller, the helper
+	// answers the first piece with an empty piece. All later pieces carry the devices' messages (docs/formats/step.md).
 	//
 	// A helper also opens this stream to an earlier participant of its group, to get the attached traces or the
 	// quotient. All answers then carry those bytes; an empty piece says that the sender is waiting for more.
@@ -829,8 +829,8 @@ func (c *shardServiceClient) Conduct(ctx context.Context) *connect.BidiStreamFor
 
 // ShardServiceHandler is an implementation of the rpp.internal.v1.ShardService service.
 type ShardServiceHandler interface {
-	// The coordinator opens the Conduct stream. If the helper's own grant names the caller, the helper answers
-	// the first piece with an empty piece. All later pieces carry the devices' messages (docs/formats/step.md).
+	// Conduct is the stream that a coordinator opens to a helper. If the helper's own grant names the caller, the helper
+	// answers the first piece with an empty piece. All later pieces carry the devices' messages (docs/formats/step.md).
 	//
 	// A helper also opens this stream to an earlier participant of its group, to get the attached traces or the
 	// quotient. All answers then carry those bytes; an empty piece says that the sender is waiting for more.
