@@ -219,7 +219,7 @@ func occupancyRules() []rule {
 		rejects:        func(s *Scheduler, j *job, d *device) bool { return !s.groups.admitsDespiteHold(d, j) },
 		reason:         held,
 	}, {
-		name:           "room in queue",
+		name:           "space in queue",
 		exemptPurposes: allBut(forGrant | forSteal), // Only these queue the job behind other parts.
 		rejects:        func(s *Scheduler, j *job, d *device) bool { return d.leaseCount() > 0 && !s.canQueueOn(j, d) },
 		reason:         reasonWithDevice("is busy"),
@@ -229,7 +229,7 @@ func occupancyRules() []rule {
 		rejects:        func(_ *Scheduler, _ *job, d *device) bool { return d.leaseCount() > 0 },
 		reason:         reasonWithDevice("is still busy"),
 	}, {
-		name: "only a guest",
+		name: "only a preemptor",
 		// The only part that the device may have is a preemptor (the job for which the former helper was paused),
 		// because a preemptor has its own process. Any other part would replace the helper's traces.
 		exemptPurposes: allBut(forBusyTakeover),

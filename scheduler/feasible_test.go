@@ -10,7 +10,7 @@ import (
 // describe lists the purposes to which a rule applies, as the manual does.
 func (r *rule) describe() string {
 	var applied, waived []string
-	for i, name := range strings.Fields("capacity later queue grant steal hedge reserve pre-empt displace gather seat join rescue") {
+	for i, name := range strings.Fields("capacity later queue grant steal hedge reserve pre-empt displace gather participate join rescue") {
 		if r.exemptPurposes&(1<<i) == 0 {
 			applied = append(applied, name)
 		} else {

@@ -115,7 +115,7 @@ func (p *groups) whyNotNeeded(j *job, d *device, r Resident, granted bool) strin
 		return "the coordinator is gone"
 	// A helper without a reserved rank is accepted only if it extends a list that is not confirmed yet.
 	case !awaited && (known.confirmed || r.Rank < len(known.participants)):
-		return "the helper's seat is no longer kept"
+		return "the helper's rank is no longer kept"
 	}
 	return ""
 }

@@ -35,7 +35,7 @@ func checkAll(s *Scheduler) {
 			if !l.isCancelled() {
 				leases++
 				at := l.group.participants[l.rank]
-				must((l.group == j.groupState.latest || l.dismissed) && at.Device == l.device.id && !at.Left, "job %s: helper %s has the seat %+v", id, l.device.id, at)
+				must((l.group == j.groupState.latest || l.dismissed) && at.Device == l.device.id && !at.Left, "job %s: helper %s has the participant entry %+v", id, l.device.id, at)
 			}
 		}
 		must(len(j.groupState.helpers) < ParticipantsMax && len(j.groupState.takeoverCandidates) < ParticipantsMax, "job %s has %d helpers", id, len(j.groupState.helpers))
@@ -167,7 +167,7 @@ func checkHolds(s *Scheduler, must func(bool, string, ...any)) {
 		maxBlocks += s.groups.maxBlocksOf(d, &j.Job)
 	}
 	must(j.groupState.holdsDevices && j.groupState.devicesNeeded == len(group) && s.groups.isOversized(j), "job %s holds %d devices, and needs %d", j.ID, len(group), j.groupState.devicesNeeded)
-	must(maxBlocks >= j.SplitProfile.Blocks, "the devices that are held for job %s have room for %d of %d blocks", j.ID, maxBlocks, j.SplitProfile.Blocks)
+	must(maxBlocks >= j.SplitProfile.Blocks, "the devices that are held for job %s have memory for %d of %d blocks", j.ID, maxBlocks, j.SplitProfile.Blocks)
 	must(slices.ContainsFunc(group, func(d *device) bool { return d.leaseCount() > 0 }), "all devices that are held for job %s are idle", j.ID)
 }
 
@@ -193,7 +193,7 @@ func checkGroups(s *Scheduler, actions []Action) {
 				maxBlocks = j.SplitProfile.Blocks
 			}
 			if at.Fence == g.Fence && (maxBlocks == 0 || at.Shards*j.SplitProfile.Blocks > load*maxBlocks<<g.Division.LogShards) {
-				panic(fmt.Sprintf("invariant: %s has room for %d blocks, and the seat %+v", at.Device, maxBlocks, at))
+				panic(fmt.Sprintf("invariant: %s has memory for %d blocks, and the participant entry %+v", at.Device, maxBlocks, at))
 			}
 			members, shards = members+1, shards+at.Shards
 		}

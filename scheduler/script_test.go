@@ -304,7 +304,7 @@ func parseEvent(verb string, o operands, now time.Time) (Event, error) {
 	return nil, fmt.Errorf("no event %q", verb)
 }
 
-// parseJoin reads "w w/0:1000 w/1:500 resident=job,fence,device,started|finished|waiting|fed|guest".
+// parseJoin reads "w w/0:1000 w/1:500 resident=job,fence,device,started|finished|waiting|fed|preemptor".
 // The number is cells a second.
 func parseJoin(o operands) Event {
 	words := o.words()
@@ -329,7 +329,7 @@ func parseJoin(o operands) Event {
 			p := strings.Split(v, ",")
 			e.Resident = append(e.Resident, Resident{
 				Job: named(p[0]), Fence: parseFence(p[1]), Device: DeviceID(p[2]),
-				Started: p[3] != "waiting" && p[3] != "fed", Finished: p[3] == "finished", Fed: p[3] == "fed", Preempts: p[3] == "guest",
+				Started: p[3] != "waiting" && p[3] != "fed", Finished: p[3] == "finished", Fed: p[3] == "fed", Preempts: p[3] == "preemptor",
 			})
 		}
 	}

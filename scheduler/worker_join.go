@@ -267,7 +267,7 @@ func (s *Scheduler) whyNotAdoptable(w *worker, r Resident) string {
 	case r.Fence.Term > s.term:
 		return "the fence is from a later term"
 	case r.isInGroup() && !r.hasValidRank():
-		return "the part's seat is invalid"
+		return "the part's rank is invalid"
 	case !d.mayFit(j) && !(r.isInGroup() && s.groups.maxBlocksOf(d, &j.Job) > 0):
 		return "the job does not fit the device"
 	case s.isQueueFullFor(j, d, r):

@@ -145,7 +145,7 @@ func (s *watch) checkMemory(g scheduler.Grant) {
 			jobs = remove(jobs, d.Running)
 		}
 		if slices.Contains(jobs, g.Job) && len(remove(jobs, g.Job)) > 0 { // The same step may have pre-empted the participant.
-			s.t.w.violate("%s: %s has other jobs beside its seat in job %x", s.t.v.name, id, g.Job[:4])
+			s.t.w.violate("%s: %s has other jobs beside its part in job %x", s.t.v.name, id, g.Job[:4])
 		}
 		return
 	}

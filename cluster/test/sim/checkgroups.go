@@ -86,7 +86,7 @@ func (s *watch) checkGroupGrant(g scheduler.Grant, step []scheduler.Action) {
 		}
 	}
 	if len(devices) != len(g.Participants) {
-		w.violate("%s: %d of %d seats of job %x are granted", s.t.v.name, len(devices), len(g.Participants), g.Job[:4])
+		w.violate("%s: %d of %d ranks of job %x are granted", s.t.v.name, len(devices), len(g.Participants), g.Job[:4])
 	}
 	if !g.Resumes && !s.needsAll(sp, g.Participants) {
 		s.checkRivals(v, g, g.Participants[1:])
@@ -126,7 +126,7 @@ func (s *watch) checkLimits(v scheduler.View, g scheduler.Grant) {
 	w, name := s.t.w, s.t.v.name
 	job, _ := s.Job(g.Job)
 	if participants, most := 1+len(job.Helpers), lowest(participantsMax, int(w.spec(fsm.JobID(g.Job)).workersMax)); participants > most {
-		w.violate("%s: job %x has %d seats, but the job's limit is %d", name, g.Job[:4], participants, most)
+		w.violate("%s: job %x has %d participants, but the job's limit is %d", name, g.Job[:4], participants, most)
 	}
 	if limit, used := s.deviceLimit(job.Tenant), devicesOf(v, job.Tenant); limit > 0 && used > limit {
 		w.violate("%s: with the group of job %x, %s has %d devices, but the tenant's limit is %d", name, g.Job[:4], job.Tenant, used, limit)
@@ -180,7 +180,7 @@ func (s *watch) checkParticipantsFit(sp *spec, g scheduler.Grant) {
 		first = first + at.Shards
 		total = total + maxBlocks
 		if needed > maxBlocks {
-			w.violate("%s: a seat of job %x has %d blocks, but %s has the memory for %d", s.t.v.name, g.Job[:4], needed, at.Device, maxBlocks)
+			w.violate("%s: a participant of job %x has %d blocks, but %s has the memory for %d", s.t.v.name, g.Job[:4], needed, at.Device, maxBlocks)
 		}
 	}
 	if g.Resumes && !g.Open && 2*total < blocks || !g.Resumes && first != shards {

@@ -53,11 +53,11 @@ func (s *watch) checkSuspects(e scheduler.Event, lives bool, actions []scheduler
 		return is
 	}
 	if r, ok := e.(scheduler.Report); ok && r.InvalidProof && lives && len(s.barred[r.Job]) > 0 && !slices.ContainsFunc(actions, isRecord) {
-		w.violate("%s: a worker has spoiled a split of the hiding job %x, but no suspects are recorded", s.t.v.name, r.Job[:4])
+		w.violate("%s: a worker has corrupted a split of the hiding job %x, but no suspects are recorded", s.t.v.name, r.Job[:4])
 	}
 	checkPart := func(job scheduler.JobID, worker scheduler.WorkerID) {
 		if slices.Contains(s.barred[job], worker) {
-			w.violate("%s: %s has spoiled a split of the hiding job %x, and gets that job again", s.t.v.name, worker, job[:4])
+			w.violate("%s: %s has corrupted a split of the hiding job %x, and gets that job again", s.t.v.name, worker, job[:4])
 		}
 	}
 	for _, a := range actions {
@@ -71,7 +71,7 @@ func (s *watch) checkSuspects(e scheduler.Event, lives bool, actions []scheduler
 		case scheduler.RecordSuspects:
 			for _, worker := range s.barred[a.Job] {
 				if !slices.Contains(a.Suspects.Workers, worker) {
-					w.violate("%s: %s has spoiled a split of the hiding job %x, but is no suspect", s.t.v.name, worker, a.Job[:4])
+					w.violate("%s: %s has corrupted a split of the hiding job %x, but is no suspect", s.t.v.name, worker, a.Job[:4])
 				}
 			}
 		}

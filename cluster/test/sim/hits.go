@@ -164,7 +164,7 @@ var hitNames = [hitsCount]string{
 	seenStaleReport: "stale reports", seenSteal: "steals", seenHedge: "hedges", seenRepeat: "jobs repeated on two devices",
 	seenAdopted: "parts kept across sessions", seenCancel: "cancels", seenRevived: "jobs revived",
 	seenQuarantine: "quarantines", seenClosed: "intakes closed", seenRefusal: "submits refused",
-	seenSplit: "proofs split", seenTakeOver: "conductors replaced", seenUnreached: "helpers not reached", seenBlame: "helpers blamed",
+	seenSplit: "proofs split", seenTakeOver: "coordinators replaced", seenUnreached: "helpers not reached", seenBlame: "helpers blamed",
 	seenHungLeader: "leaders that stepped down for their disk", seenRetired: "pool workers retired",
 	seenRead: "rights to a witness checked", seenAccusation: "devices accused by their worker",
 
@@ -190,7 +190,7 @@ var hitNames = [hitsCount]string{
 	seenTooFew: "groups left with too little memory", seenTracesPassed: "traces passed to a helper",
 	seenKeptTraces: "traces kept for the next coordinator", seenOutvoted: "liars outvoted without a voter",
 	seenPeersCut: "links between workers cut", seenDeviceHung: "participants hung", seenOutage: "outages of all voters during a split",
-	seenShardHedged: "shards of late helpers computed again", seenJoin: "seats added to running proofs", seenShardMoved: "shards moved to newcomers",
+	seenShardHedged: "shards of late helpers computed again", seenJoin: "participants added to running proofs", seenShardMoved: "shards moved to newcomers",
 	seenLongLastStep: "long steps that a takeover waits for", seenLostTraces: "helpers killed with their traces",
 	seenGPUGrant: "parts granted to GPUs", seenFrugal: "frugal proofs",
 	seenFailedCheck: "failed checks of hiding splits", seenSuspectsInherited: "suspects read from the replicated state",

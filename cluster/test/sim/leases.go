@@ -238,7 +238,7 @@ func (o *oracle) audit() {
 		o.terms[t].checkAccess()
 		o.terms[t].checkProgress()
 		if n, _ := t.RetainedCounts(); n > max(partsMost, 4*len(w.workers)) {
-			w.violate("%s keeps books on %d parts", v.name, n)
+			w.violate("%s still tracks %d parts", v.name, n)
 		}
 	}
 	for _, x := range w.workers {

@@ -233,7 +233,7 @@ func (o *oracle) mayRecall(m *member, reason string) bool {
 	if lead == nil || m.group.ended || !m.called || m.lost || lead.slot.troubled || lead.worker.reclaimed || lead.worker.distrusted {
 		return true
 	}
-	abandoned := strings.Contains(reason, "coordinator") || strings.Contains(reason, "seat is no longer kept")
+	abandoned := strings.Contains(reason, "coordinator") || strings.Contains(reason, "rank is no longer kept")
 	if o.w.attempts(m.group.job) > 1 || abandoned && !lead.worker.hasSession() {
 		return true
 	}

@@ -23,7 +23,7 @@ func TestOracleNoticesASuspectThatProvesAgain(t *testing.T) {
 			for seed := range uint64(plantedSeeds / 10) {
 				seams := misread(change)()
 				seams.Groups, seams.Hiding = true, true
-				if o := Run(seed, seams, nil); says("has spoiled a split of the hiding job")(&o) {
+				if o := Run(seed, seams, nil); says("has corrupted a split of the hiding job")(&o) {
 					t.Logf("caught by seed %d", seed)
 					return
 				}
