@@ -54,7 +54,7 @@ type Devices struct {
 	TimeLimit        Duration `toml:"time_limit" comment:"Time limit for one proof, such as 10m, except for users' circuits. The shorter of the worker's and the cluster's value applies, unless 'rpp-node cluster settings set' has set it."`
 	CircuitTimeLimit Duration `toml:"circuit_time_limit" comment:"Time limit for one proof of a user's circuit. With 0s, an attempt ends only after a time without progress, which is 20 times the predicted time of one thread, at least two minutes, and at least an hour in a second attempt. The shorter of the worker's and the cluster's value applies, unless 'rpp-node cluster settings set' has set it."`
 	UseGPU           bool     `toml:"use_gpu_acceleration" comment:"Prove on GPUs. Each GPU counts as one device for threads and memory, and count = -1 then adds no CPU device. PLONKY3_GPU_DISABLE=1 overrides this setting."`
-	GPUs             []string `toml:"gpus" comment:"GPUs to use, by UUID or by names such as cuda:0 or opencl:1. Empty means the cards that 'rpp-node gpu list' shows."`
+	GPUs             []string `toml:"gpus" comment:"GPUs to use, by UUID or by names such as cuda:0 or opencl:1. Empty means the GPUs that 'rpp-node gpu list' shows."`
 	GPUSlots         int      `toml:"gpu_slots" comment:"Number of proofs that each GPU makes at a time, from 1 to 8. 0 means up to 4, as far as the GPU's threads and memory allow."`
 }
 

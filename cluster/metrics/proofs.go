@@ -52,7 +52,7 @@ func (m *Metrics) newProofs() proofs {
 		cacheMisses: m.counters("rpp_runtime_proof_cache_misses_total",
 			"Number of key lookups that had to load, fetch or derive the key.", "cache", "proof"),
 		cacheOut: m.counters("rpp_runtime_proof_cache_evictions_total",
-			"Number of keys that were evicted from memory to make room.", "cache", "proof"),
+			"Number of keys that were evicted to free memory.", "cache", "proof"),
 		lastSuccess: m.gauge("rpp_runtime_proof_generation_last_success_ms",
 			"Time of the last successful proof, in Unix milliseconds, or 0 if there was none."),
 		lastError: m.gauge("rpp_runtime_proof_generation_last_error_ms",

@@ -57,7 +57,7 @@ func (c compiler) lift(k *leafKey) (*program.Program, error) {
 	if s.Link != nil {
 		i := slices.Index(ChainFamilies(), k.variant.Family)
 		if i >= MaxChains {
-			return nil, fmt.Errorf("a record has room for %d linked families", MaxChains)
+			return nil, fmt.Errorf("a record has space for %d linked families", MaxChains)
 		}
 		c.Section("the joints")
 		linked = c.Bit(c.advise(func(in *input) Digest { return Digest{flag(in.leaf.linked)} }))

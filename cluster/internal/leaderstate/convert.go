@@ -132,7 +132,7 @@ func parseHello(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoin
 		}
 		seen[f] = true
 		if participantCount := len(r.Crew.GetSeats()); participantCount > scheduler.RanksMax {
-			return e, fault.New(fault.CodeTooBig, "hello.resident: a group has %d seats, but the limit is %d", participantCount, scheduler.RanksMax)
+			return e, fault.New(fault.CodeTooBig, "hello.resident: a group has %d participants, but the limit is %d", participantCount, scheduler.RanksMax)
 		}
 		e.Resident = append(e.Resident, scheduler.Resident{
 			Participants: participantsOf(r.Crew), Rank: int(r.Crew.GetSeat()), Open: r.Crew.GetOpen(), Frugal: r.Crew.GetFrugal(), Plan: planNameOf(r.Plan),

@@ -45,7 +45,7 @@ done
 "$RPP" witness sample --family state --variant segment-4 --bundle 2 --seed 1 -o ../segment.json
 submit --family state --bundle ../segment-001.json ../segment-002.json -o files/state.bundle
 
-# A registered circuit with a released job, a history of one proof, and a pool with room for one worker.
+# A registered circuit with a released job, a history of one proof, and a pool with capacity for one worker.
 "$RPP" cluster circuits enable
 "$RPP" circuits sample files/mine
 submit --circuit files/mine.circuit --statement files/mine.statement --traces files/mine.traces \

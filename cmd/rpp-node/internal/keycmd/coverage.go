@@ -95,13 +95,13 @@ func (g Gap) String() string {
 	case keys.LoadUnknown:
 		return fmt.Sprintf("%s: it is unknown which keys are loaded, because %s", g.Where, g.Reason)
 	case keys.NoCapacity:
-		return fmt.Sprintf("%s: no room for %s; raise store.key_cache or the device's memory, or preload fewer families", g.Where, list)
+		return fmt.Sprintf("%s: not enough memory for %s; raise store.key_cache or the device's memory, or preload fewer families", g.Where, list)
 	case keys.LoadFailed:
 		return fmt.Sprintf("%s: failed to load %s: %s", g.Where, list, g.Reason)
 	case keys.Loading:
 		return fmt.Sprintf("%s: still loading %s; a device loads keys only between jobs", g.Where, list)
 	case keys.Evicted:
-		return fmt.Sprintf("%s: evicted %s, for other work or in a restart of the device; preloaded keys return when the device is idle and has room, or when you run 'rpp-node validator proofs preload --wait'", g.Where, list)
+		return fmt.Sprintf("%s: evicted %s, for other work or in a restart of the device; preloaded keys return when the device is idle and has enough free memory, or when you run 'rpp-node validator proofs preload --wait'", g.Where, list)
 	}
 	return fmt.Sprintf("%s: has not loaded %s", g.Where, list)
 }

@@ -32,7 +32,7 @@ type proofsPreloadCmd struct {
 
 func (c *proofsPreloadCmd) Help() string {
 	return "The keys are derived once, and the other nodes download them. Each device then loads them into its memory, " +
-		"and evicts other keys if it needs the room. With --wait, the command fails if a device cannot load a key. It " +
+		"and evicts other keys if it needs the memory. With --wait, the command fails if a device cannot load a key. It " +
 		"warns of keys that do not fit, of devices that are still busy when the time is over, and of workers that " +
 		"cannot report.\n\nExamples:\n  rpp-node validator proofs " +
 		"preload --backend plonky3 --wait --as me\n  rpp-node validator proofs preload --backend plonky3 --family " +

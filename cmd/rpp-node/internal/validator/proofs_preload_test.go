@@ -18,7 +18,7 @@ func TestPreloadIsReadyOnlyIfEveryDeviceHasTheKey(t *testing.T) {
 		fails         bool
 	}{
 		{&rppv1.KeyLoad{State: keys.Loaded}, "ready", "", false},
-		{&rppv1.KeyLoad{State: keys.NoCapacity}, "no-room", "w/1: no room for state/small", false},
+		{&rppv1.KeyLoad{State: keys.NoCapacity}, "no-room", "w/1: not enough memory for state/small", false},
 		{&rppv1.KeyLoad{State: keys.Loading}, "loading", "w/1: still loading state/small", false},
 		{&rppv1.KeyLoad{State: keys.LoadUnknown, Reason: "it is old"}, "stored", "because it is old", false},
 		{&rppv1.KeyLoad{State: keys.LoadFailed, Reason: "it crashed"}, "failed", "w/1: failed to load state/small//: it crashed", true},

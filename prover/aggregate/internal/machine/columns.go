@@ -22,7 +22,7 @@ func (c *Code) Columns(logRows int) ([]field.Elem, error) {
 	counts := c.Counts()
 	for u := range Units {
 		if capacity := u.Lanes() << logRows; counts[u] > capacity {
-			return nil, fmt.Errorf("%w: %d operations of unit %s, but there is room for %d", ErrCode, counts[u], u, capacity)
+			return nil, fmt.Errorf("%w: %d operations of unit %s, but the capacity is %d", ErrCode, counts[u], u, capacity)
 		}
 	}
 	wire(w, UnitALU, logRows, c.ALU, w.alu)
