@@ -59,6 +59,8 @@ type admission struct {
 	largeBodyBytes share.Pool // the bytes of classLarge, which Config.BodyBytes bounds for all roles together
 }
 
+// newAdmission returns an admission that allows largeBytes of large request bodies. All roles share those bytes, so a
+// sixteenth of them is reserved for the privileged callers (see partyOf).
 func newAdmission(largeBytes int64) *admission {
 	return &admission{
 		limits: limitsByClass(largeBytes), pools: map[poolKey]*pool{},
@@ -85,9 +87,9 @@ func (a *admission) poolFor(c callClass, role identity.Role) *pool {
 	return p
 }
 
-// partyOf returns the party to which a call is charged: a validator's tenant, or an individual worker or auditor. The
-// other callers are share.Privileged and may use their whole pool, because operators and voters are trusted, and
-// anonymous callers cannot be distinguished.
+// partyOf returns the party to which a call is charged. That is the tenant for a validator (the role of a user who
+// submits jobs), and the caller itself for a worker or an auditor. The other callers are share.Privileged and may use
+// their whole pool, because operators and voters are trusted, and anonymous callers cannot be distinguished.
 func partyOf(who identity.Identity) string {
 	switch who.Role {
 	case identity.Validator:
@@ -151,7 +153,7 @@ func (p *permit) declareBytes(bytes int64) error {
 	return p.chargeDeclared(bytes)
 }
 
-// addReceivedBytes takes bytes that have been read from the pool's shared bytes. Bytes beyond the declared length are
+// addReceivedBytes charges newly arrived bytes to the pool's shared bytes. Bytes beyond the declared length are
 // first charged to the party, as if they had been declared.
 func (p *permit) addReceivedBytes(bytes int64) error {
 	p.admission.mu.Lock()

@@ -13,6 +13,7 @@ import (
 
 // Aggregates is the backend of AggregateService. An aggregation combines the proofs of several jobs into one proof, an
 // aggregate. A history is a named aggregate that later aggregations extend, and its head is its latest version.
+// A seal is an optional last proof, which makes the aggregate smaller.
 //
 // If a request names no tenant, the Server fills in the caller's tenant. The field stays empty only in Get, Cancel,
 // List and ListHistories, for a caller who may act for all tenants. The backend must treat the jobs and the

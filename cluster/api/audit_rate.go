@@ -17,7 +17,7 @@ type auditRateLimiter struct {
 	rates map[identity.Action]*auditRates
 }
 
-// auditRates are the two limits of one action: for each caller, and for each party (see partyOf), usually a tenant.
+// auditRates are the two limits of one action. One applies to each caller, and the other to each tenant (see partyOf).
 type auditRates struct{ caller, tenant share.Rate }
 
 func newAuditRateLimiter() *auditRateLimiter {

@@ -65,10 +65,12 @@ type Cluster interface {
 	RotateGossipKey(context.Context, Caller, *rppv1.RotateGossipKeyRequest) (*rppv1.RotateGossipKeyResponse, error)
 	ListQuarantine(context.Context, Caller, *rppv1.ListQuarantineRequest) (*rppv1.ListQuarantineResponse, error)
 	LiftQuarantine(context.Context, Caller, *rppv1.LiftQuarantineRequest) (*rppv1.LiftQuarantineResponse, error)
+	// Finalise completes an upgrade by enabling the newest format of the Raft log that every voter supports.
 	Finalise(context.Context, Caller, *rppv1.FinaliseRequest) (*rppv1.FinaliseResponse, error)
 	SetMinVersion(context.Context, Caller, *rppv1.SetMinVersionRequest) (*rppv1.SetMinVersionResponse, error)
 	SetSetting(context.Context, Caller, *rppv1.SetSettingRequest) (*rppv1.SetSettingResponse, error)
 	ApplySettings(context.Context, Caller, *rppv1.ApplySettingsRequest) (*rppv1.ApplySettingsResponse, error)
+	// RequestIssuer and TakeIssuer replace the certificate of the issuer, which is the cluster's intermediate CA.
 	RequestIssuer(context.Context, Caller, *rppv1.RequestIssuerRequest) (*rppv1.RequestIssuerResponse, error)
 	TakeIssuer(context.Context, Caller, *rppv1.TakeIssuerRequest) (*rppv1.TakeIssuerResponse, error)
 	Profile(context.Context, Caller, *rppv1.ProfileRequest) (*rppv1.ProfileResponse, error)
@@ -80,6 +82,7 @@ type Keys interface {
 	Coverage(context.Context, Caller, *rppv1.CoverageRequest) (*rppv1.CoverageResponse, error)
 	Rotate(context.Context, Caller, *rppv1.RotateRequest) (*rppv1.RotateResponse, error)
 	RegisterValidator(context.Context, Caller, *rppv1.RegisterValidatorRequest) (*rppv1.RegisterValidatorResponse, error)
+	// SpendLeaf marks a leaf of the caller's signing key as used, so that no leaf signs twice.
 	SpendLeaf(context.Context, Caller, *rppv1.SpendLeafRequest) (*rppv1.SpendLeafResponse, error)
 	ListValidators(context.Context, Caller, *rppv1.ListValidatorsRequest) (*rppv1.ListValidatorsResponse, error)
 }
@@ -99,9 +102,11 @@ type Peer interface {
 	RenewIssuer(context.Context, Caller, *internalv1.RenewIssuerRequest) (*internalv1.RenewIssuerResponse, error)
 	OfferIssuer(context.Context, Caller, *internalv1.OfferIssuerRequest) (*internalv1.OfferIssuerResponse, error)
 	ReadTrust(context.Context, Caller, *internalv1.ReadTrustRequest) (*internalv1.ReadTrustResponse, error)
+	// ReadHistory returns audit records, which the other voters copy.
 	ReadHistory(context.Context, Caller, *internalv1.ReadHistoryRequest) (*internalv1.ReadHistoryResponse, error)
 	StoreWitness(context.Context, Caller, *internalv1.StoreWitnessRequest) (*internalv1.StoreWitnessResponse, error)
 	StoreCircuit(context.Context, Caller, *internalv1.StoreCircuitRequest) (*internalv1.StoreCircuitResponse, error)
+	// Receipt has a voter store and verify a proof, and sign a receipt for it.
 	Receipt(context.Context, Caller, *internalv1.ReceiptRequest) (*internalv1.ReceiptResponse, error)
 	// Chunk returns one chunk of an artifact, such as a witness, a proof or a key. The backend must check that the
 	// caller may read that artifact (see identity.ArtifactWitness and the related actions).
@@ -137,7 +142,7 @@ type ShardStream interface {
 }
 
 // Shards is the backend of ShardService. Conduct serves one ShardStream. The backend must check that the caller holds
-// the lease for the proof, because the Server does not know about leases.
+// the job's lease (the leader's grant to work on it), because the Server does not know about leases.
 type Shards interface {
 	Conduct(ctx context.Context, caller Caller, stream ShardStream) error
 }

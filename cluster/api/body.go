@@ -81,8 +81,7 @@ func limitBody(w *responseWriter, r *http.Request, rt *route, p *permit) error {
 	return nil
 }
 
-// minRateEnforcer enforces the minimum upload rate: each uploadStepBytes of a body must arrive within
-// readTimeout.
+// minRateEnforcer enforces the minimum upload rate: each uploadStepBytes of a body must arrive within readTimeout.
 type minRateEnforcer struct {
 	control             *http.ResponseController
 	bytesSinceExtension int // bytes since the deadline was last extended

@@ -18,7 +18,8 @@ type Caller struct {
 	// what the voter has reported.
 	Origin string
 
-	// Request is equal in all attempts of one mutation. It is zero if the caller has sent no request ID.
+	// Request identifies a mutation, and is equal in all its attempts (see request.go). It is zero if the call has no
+	// request ID, or if the server does not remember requests.
 	// It must not be stored or logged, because secrets are derived from it.
 	Request [32]byte
 }
@@ -30,7 +31,7 @@ type callKey struct{}
 type call struct {
 	caller    Caller
 	route     *route
-	resent    bool   // the path had resentSuffix
+	resent    bool   // the client is repeating an attempt that may have taken effect; see resentSuffix
 	errorCode string // the code of the error that this node has returned; empty if there is none
 
 	// forwardedToLeader is true if the call was forwarded. errorCode is then set only if the forwarding has failed.

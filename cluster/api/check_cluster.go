@@ -65,6 +65,7 @@ func checkTransferLeadership(r *rppv1.TransferLeadershipRequest) error {
 	return optional(checkNode)("node", r.Node)
 }
 
+// checkTakeIssuer checks the certificates for the issuer, which is the cluster's intermediate CA.
 func checkTakeIssuer(r *rppv1.TakeIssuerRequest) error {
 	if len(r.Chain) == 0 || len(r.Chain) > identity.MaxIssuers {
 		return badField("chain", "has %d certificates, but must have 1 to %d", len(r.Chain), identity.MaxIssuers)

@@ -81,7 +81,7 @@ func (s *Server) checkFamilyOrCircuit(r *rppv1.SubmitRequest) error {
 		return s.checkFamily("family", r.Family)
 	case r.Family != "" || r.Profile != "" || r.Hash != "":
 		return badField("circuit_fingerprint", "family, profile and hash must be empty, because the circuit's definition has its own parameters")
-	case len(r.Follows) != 0:
+	case len(r.Follows) != 0: // Follows names the previous job of a bundle, a sequence of jobs that continue each other.
 		return badField("follows", "a job of a registered circuit cannot be part of a bundle")
 	}
 	return checkDigest("circuit_fingerprint", r.CircuitFingerprint)

@@ -62,6 +62,7 @@ func checkReceipt(r *internalv1.ReceiptRequest) error {
 	)
 }
 
+// checkChunk checks a request for one chunk of a stored file. It may name a job and its lease (see checkFence).
 func checkChunk(r *internalv1.ChunkRequest) error {
 	if r.Index > chunkIndexMax {
 		return badField("index", "%d is more than the maximum of %d", r.Index, chunkIndexMax)
@@ -77,6 +78,15 @@ func checkChunk(r *internalv1.ChunkRequest) error {
 	return checkDigest("digest", r.Digest)
 }
 
+func checkNoteFetched(r *internalv1.NoteFetchedRequest) error {
+	for _, id := range r.Jobs {
+		if err := checkDigest("jobs", id); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // keptFilesMax limits the digests of one KeepFiles call.
 const keptFilesMax = 1024
 
@@ -84,6 +94,7 @@ func checkKeepFiles(r *internalv1.KeepFilesRequest) error {
 	return checkEach("digests", r.Digests, keptFilesMax, checkDigest)
 }
 
+// checkGossipKey checks one step in the rotation of the key that encrypts the gossip between nodes.
 func checkGossipKey(r *internalv1.GossipKeyRequest) error {
 	if r.Version == 0 {
 		return badField("version", "is 0")
@@ -115,7 +126,8 @@ func checkReport(r *internalv1.ReportRequest) error {
 	)
 }
 
-// checkFinding allows causes and levels that this release does not know, since a later one may send them.
+// checkFinding checks a problem that a node's health check has found. It allows causes and levels that this release
+// does not know, because a later release may send them.
 func checkFinding(field string, f *rppv1.HealthFinding) error {
 	return firstError(
 		checkText(field+".level", f.GetLevel(), nameBytesMax),
@@ -137,7 +149,7 @@ func checkInstance(b []byte) error {
 	return nil
 }
 
-// instanceBytes is the length of that ID.
+// instanceBytes is the length of the ID of one run of a node's process.
 const instanceBytes = 16
 
 // checkFence checks a fence, which identifies a lease by the leader's Raft term and a sequence number. Neither number

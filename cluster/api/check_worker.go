@@ -78,6 +78,7 @@ func checkHeartbeat(h *internalv1.Heartbeat) error {
 	)
 }
 
+// checkPartSteps checks the progress of a running part. A step is a stage of the proof, or a request for some shards.
 func checkPartSteps(field string, p *internalv1.PartSteps) error {
 	return firstError(
 		checkFence(field+".fence", p.GetFence()),
@@ -135,6 +136,7 @@ func checkPartReport(r *internalv1.PartReport) error {
 	)
 }
 
+// checkJournalEntry checks the record of one result of a proof that is split among devices.
 func checkJournalEntry(field string, e *internalv1.JournalEntry) error {
 	return firstError(
 		checkName(field+".name", e.GetName()),

@@ -5,7 +5,6 @@ import (
 
 	"connectrpc.com/connect"
 
-	"rpp-node/cluster/api/proto/rpp/internalv1"
 	rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 	"rpp-node/cluster/fault"
 )
@@ -68,6 +67,8 @@ func (c circuitService) Configure(ctx context.Context, req *connect.Request[rppv
 	return handleUnary(ctx, c.s, req, checkConfigureCircuits, c.s.Circuits.Configure)
 }
 
+// checkRegisterCircuit checks a circuit's definition. Its preprocessed values are either in the request, or have been
+// sent before with StorePiece and are named by their digests.
 func checkRegisterCircuit(r *rppv1.RegisterCircuitRequest) error {
 	if n := len(r.Body) + len(r.Values); n > DefinitionBytesMax {
 		return fault.New(fault.CodeTooBig, "body, values: have %d bytes together, but the limit is %d; send larger values in pieces", n, DefinitionBytesMax)
@@ -89,15 +90,6 @@ func checkRegistration(tenant string, fingerprint []byte) error {
 func checkConfigureCircuits(r *rppv1.ConfigureCircuitsRequest) error {
 	if r.Settings == nil {
 		return badField("settings", "is missing")
-	}
-	return nil
-}
-
-func checkNoteFetched(r *internalv1.NoteFetchedRequest) error {
-	for _, id := range r.Jobs {
-		if err := checkDigest("jobs", id); err != nil {
-			return err
-		}
 	}
 	return nil
 }

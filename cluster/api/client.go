@@ -59,7 +59,8 @@ type ClientConfig struct {
 // If a call finds no leader or reaches no node, the client retries it at other addresses, with exponential backoff,
 // until its context ends or its [StallLimit] expires. The cluster recognises the attempts of one mutation by their
 // request ID or their content, so the mutation takes effect once. If the client gives up without knowing the result,
-// the error wraps [ErrUncertain].
+// the error wraps [ErrUncertain]. A call that is unsafe to repeat, such as taking a profile, is not retried once a node
+// may have received it.
 //
 // Only [Client.Stream] and [Client.Watch] reopen a stream that has failed.
 type Client struct {
@@ -83,7 +84,7 @@ type Client struct {
 	waitsOnOverload bool // ClientConfig.Patient
 	noRetry         bool // ClientConfig.Once
 
-	onRetry  func(*fault.Error)
+	onRetry  func(*fault.Error) // ClientConfig.Retrying
 	retryFor time.Duration
 
 	stallLimit StallLimit

@@ -141,6 +141,8 @@ func (s *Server) forward(w *responseWriter, r *http.Request, rt *route, c Caller
 	if len(chain) == 0 && rt.action != identity.Join {
 		return fault.New(fault.CodeUnauthenticated, "the connection has no client certificate to forward")
 	}
+	// After a change of leader, the client can repeat most calls at the new leader. For the other calls, the former
+	// leader gets time to answer.
 	var grace time.Duration
 	hardToRepeat := rt.safety == dedupedByRequestID || rt.safety == unrepeatable
 	if hardToRepeat && rt.class != classStream {
@@ -187,8 +189,8 @@ func redirectToLeader(why, address string) error {
 // errLeaderChanged is the cause with which a forwarded call is cancelled when the leader changes.
 var errLeaderChanged = errors.New("another node is now the leader")
 
-// cancelOnLeaderChange returns a context that ends a grace period after another node has replaced the leader at an address.
-// A paused leader keeps its connections open, so a call would otherwise wait until its deadline.
+// cancelOnLeaderChange returns a context that ends once another node has replaced the leader at address and grace has
+// passed. A paused leader keeps its connections open, so a call would otherwise wait until its deadline.
 func (s *Server) cancelOnLeaderChange(ctx context.Context, address string, grace time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {

@@ -11,7 +11,7 @@ import (
 const (
 	WitnessBytesMax      = 64 << 20
 	ProofBytesMax        = 5 << 20
-	CircuitBytesMax      = 64 << 20 // replaces DefinitionBytesMax in a cluster that uses log version 6 or lower
+	CircuitBytesMax      = 64 << 20 // replaces DefinitionBytesMax while the Raft log's format has version 6 or lower
 	StatementBytesMax    = 4 << 20  // the field statement of a submission
 	ListCountMax         = 1000
 	BundleCountMax       = 256
@@ -82,7 +82,7 @@ const (
 	peerProofBodyMax  = peerProofBytesMax + bodyOverheadBytes
 	reportBodyMax     = 128 << 10
 	restoreBodyMax    = restoreChunkMax + bodyOverheadBytes // for each message of the stream
-	pieceBodyMax      = 256<<10 + bodyOverheadBytes
+	pieceBodyMax      = 256<<10 + bodyOverheadBytes         // for each message between two workers that share a proof
 	profileBodyMax    = profiling.MaxBytes + bodyOverheadBytes
 	journalBytesMax   = 1 << 20
 
@@ -100,9 +100,9 @@ const (
 	reportSlots, reportSlotsPerCaller = 1024, 8
 	pageSlots, pageSlotsPerCaller     = 128, 32
 
-	// Bodies are counted as they arrive. A message costs about four times its body while
-	// it is decoded (a doubling buffer, then the message itself), so 128 MiB of bodies
-	// are half a GiB of memory.
+	// Bodies are counted as they arrive. A message costs about four times its body while it is decoded (a doubling
+	// buffer, then the message itself), so 128 MiB of bodies can take half a GiB of memory. Large protobuf bodies
+	// avoid those copies (see readBulk).
 	smallBodyBytes = 16 << 20
 	largeBodyBytes = 128 << 20
 	peerBodyBytes  = 128 << 20
@@ -165,8 +165,8 @@ const (
 
 	// leaderCheckInterval is how often a forwarded call checks whether the leader has changed.
 	leaderCheckInterval = 100 * time.Millisecond
-	// formerLeaderGrace is how long a former leader may still answer a forwarded call that cannot be repeated.
-	// The answer to a transfer of leadership always comes after the change.
+	// formerLeaderGrace is how long a former leader may still answer a forwarded call that is hard to repeat. For
+	// example, the answer to a transfer of leadership always comes after the leader has changed.
 	formerLeaderGrace = 3 * time.Second
 )
 

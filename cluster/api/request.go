@@ -32,7 +32,7 @@ const (
 
 // Requests is the cluster's record of recent mutations and their answers. Caller.Request identifies a mutation.
 type Requests interface {
-	// Remembers reports whether the cluster's log version is new enough to keep that record.
+	// Remembers reports whether the version of the Raft log's format is new enough to keep that record.
 	Remembers() bool
 	// Began reports whether an attempt of the caller's request has had an effect.
 	Began(Caller) bool

@@ -104,7 +104,8 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 	backoff := backoffMin
 	budget := newStallBudget(stallLimitOf(ctx))
 	var firstFailure time.Time // the time from which r.retryFor counts
-	for failures, began := 1, time.Now(); ; failures++ {
+	began := time.Now()        // the time from which notifyRetry's quickRetryPeriod counts
+	for failures := 1; ; failures++ {
 		sent := time.Now()
 		a := attempt{
 			address:   c.Address(),
@@ -142,7 +143,7 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 		case failures == 1, advanced, time.Since(sent) > stallLimitDefault:
 			firstFailure = time.Now()
 		}
-		if r.isWatch { // The time for which a stream has worked does not count.
+		if r.isWatch { // A watch may have worked for a long time before this failure, which is not time spent retrying.
 			began = time.Now()
 		}
 		if e.Kind == fault.Unavailable {
@@ -180,7 +181,8 @@ func withLimitMessage(last *fault.Error, limit StallLimit) *fault.Error {
 	return &e
 }
 
-// withReachedRemedy replaces the advice to check the address and the firewall, for a call that has reached a node.
+// withReachedRemedy is for a call that has reached a node. It replaces the default remedy of CodeUnreachable, which
+// advises checking the address and the firewall.
 func withReachedRemedy(last *fault.Error) *fault.Error {
 	if last.Code != fault.CodeUnreachable || last.Remedy != fault.New(fault.CodeUnreachable, "").Remedy {
 		return last
@@ -237,7 +239,7 @@ func mayHaveTakenEffect(e *fault.Error, err error) bool {
 // voterRefusal is the latest refusal of a call by a voter that had no leader or no quorum.
 type voterRefusal struct {
 	err     *fault.Error
-	attempt int
+	attempt int // the number of the refused attempt
 }
 
 // recordAndExplain records a failed attempt, and returns the error that explains the call if this attempt is its last.

@@ -17,8 +17,9 @@ import (
 // loop passes that record to a stallBudget, which enforces the limit across all attempts of the call.
 
 // StallLimit limits the time for which one call of a Client may make no progress. A call makes progress while a node
-// receives its request or sends its answer. Failed attempts are no progress, so the limit also ends the retries. The
-// caller's own work does not count, neither between two calls nor between two messages of a stream.
+// receives its request or sends its answer. A failed attempt is progress only if it transferred more than every
+// earlier attempt, so the limit also ends the retries. Time that the caller spends between two calls, or between two
+// messages of a stream, does not count.
 type StallLimit struct {
 	// After is the limit. Zero means no limit.
 	After time.Duration
@@ -100,8 +101,8 @@ func (t *attemptTraffic) snapshot() (connected bool, bytes int64, lastProgress t
 	return t.connected, t.bytes, t.lastProgress
 }
 
-// transferTracker remembers when a large transfer last advanced at each node. Other calls to that node share its connection,
-// so their bytes may be waiting behind the transfer.
+// transferTracker remembers when a large transfer last advanced at each node. Other calls to that node share its
+// connection, so their bytes may be waiting behind the transfer.
 type transferTracker struct {
 	progressByAddress sync.Map // from address to time.Time
 }
@@ -246,7 +247,7 @@ func (u *watchedUpload) Read(p []byte) (int, error) {
 	if u.began.IsZero() {
 		u.began = time.Now()
 	}
-	arrived := float64(u.sent - bufferedBytesMax)
+	arrived := float64(u.sent - bufferedBytesMax) // The latest bytes may still be in buffers.
 	if arrived <= time.Since(u.began).Seconds()*fastLinkRate {
 		p = p[:min(len(p), frameBytes)]
 	}
@@ -303,8 +304,8 @@ func (b *stallBudget) timeout() time.Duration {
 	return max(b.limit.After-time.Since(b.idleSince), min(b.limit.After, attemptTimeoutMin))
 }
 
-// recordAttempt takes the result of a failed attempt, and reports whether it was progress. An attempt counts only if it got
-// further than all earlier attempts, because otherwise a request that is always refused would be sent for ever.
+// recordAttempt takes the result of a failed attempt, and reports whether it was progress. An attempt counts only if it
+// got further than all earlier attempts, because otherwise a request that is always refused would be sent for ever.
 func (b *stallBudget) recordAttempt(t *attemptTraffic) bool {
 	connected, bytes, lastProgress := t.snapshot()
 	b.everConnected = b.everConnected || connected

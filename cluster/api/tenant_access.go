@@ -102,7 +102,7 @@ func (s *Server) isJobVisible(ctx context.Context, job []byte) (bool, error) {
 }
 
 // ownerChecker is an optional extension of Jobs. Owns reports whether a tenant has a job, a circuit or an aggregation
-// with that ID. Without it, the texts of an answer to a tenant keep only the IDs of the answer's own subject.
+// with that ID. Without this extension, redaction keeps only the IDs of the objects that the answer describes.
 type ownerChecker interface {
 	Owns(tenant string, id [digestBytes]byte) bool
 }

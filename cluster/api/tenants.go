@@ -62,7 +62,7 @@ func (t tenantService) CancelJobs(ctx context.Context, req *connect.Request[rppv
 
 func (t tenantService) DeleteJobs(ctx context.Context, req *connect.Request[rppv1.DeleteJobsRequest]) (*connect.Response[rppv1.DeleteJobsResponse], error) {
 	return handleUnary(ctx, t.s, req, func(r *rppv1.DeleteJobsRequest) error {
-		if r.Fetched != (len(r.Jobs) == 0) {
+		if r.Fetched != (len(r.Jobs) == 0) { // Fetched selects jobs whose proofs the tenant has downloaded.
 			return badField("jobs, fetched", "exactly one of them is required")
 		}
 		return firstError(checkEach("jobs", r.Jobs, deletedJobsMax, checkDigest), checkTenant("tenant", r.Tenant), resolveTenant(ctx, &r.Tenant, true))

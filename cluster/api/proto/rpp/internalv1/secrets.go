@@ -7,8 +7,8 @@ import (
 	"rpp-node/cluster/api/internal/redact"
 )
 
-// Messages that hold secrets, at any depth, show none of them: neither to package fmt nor to
-// logs nor as JSON of package encoding/json.
+// These methods hide the secret fields (those marked debug_redact) of a message from the packages fmt, log/slog and
+// encoding/json. Every message that contains such a field, directly or in a nested message, needs them.
 
 func (x *JoinRequest) Format(f fmt.State, _ rune)   { redact.Format(f, x) }
 func (x *JoinRequest) LogValue() slog.Value         { return redact.LogValue(x) }
