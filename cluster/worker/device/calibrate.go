@@ -104,7 +104,7 @@ func (s *server) measure(sample string) (Usage, error) {
 	}
 	var usage Usage
 	var logHeights []int
-	// The first proof of a process only warms the process up, so that proof is repeated.
+	// The first sample of a process is proved twice, because the first run only warms the process up.
 	for isTimedRun := false; !isTimedRun; {
 		isTimedRun = s.warmedUp
 		m := newMeter(s.o.Now)
@@ -142,7 +142,8 @@ const grindTriesPerWorker = 1 << 14
 // of a few short searches, because the extrapolation would multiply a single stall of the machine.
 func (s *server) meanGrindTime(sys *system.System, bits int) (time.Duration, error) {
 	puzzle, workers, now := challenger.New(sys.Hash, sys.Ext).Puzzle(), s.cpu.Workers(), s.o.Now
-	// A search starts at nonce 0, and returns its solution or the end of its range, so its result counts the tries.
+	// A search starts at nonce 0, and returns its solution or the end of its range, so its result counts the tries. It
+	// uses the highest difficulty, so that it rarely ends early.
 	search := func() (uint32, error) {
 		if s.gpu != nil { // as many nonces as in one step of a proof
 			return s.gpu.Solve(puzzle, sys, challenger.MaxPoWBits, 0, 4*grindTriesPerWorker)

@@ -7,7 +7,8 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// Cancel stops all requests that were sent before it. Each of them still gets its answer, and Cancelled follows those answers.
+// Cancel stops all requests that were sent before it. Each of them still gets its answer, and Cancelled follows those
+// answers.
 type Cancel struct{}
 
 // Cancelled answers a Cancel. The device then holds only its keys: it has released its state of any split proof, and
@@ -27,7 +28,8 @@ func (s *server) checkCancelled() error {
 	return nil
 }
 
-// finishCancel answers a Cancel. The earlier requests have ended, and server.handle has released the participant state.
+// finishCancel answers a Cancel. The earlier requests have ended, and server.handle has released the state of any
+// split proof.
 func (s *server) finishCancel() error {
 	s.freeBuffers()
 	memory.Wipe() // The working memory of the kernels is not among the freed buffers.

@@ -80,6 +80,7 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 			r.require(t.kind() == k) // A task that fits KindGroupTask must use that kind.
 		}
 		if k == KindGroupTask || k == KindCutGroupTask {
+			// A group task is one device's share of a split proof. A helper has one link, to the coordinator.
 			role := t.Role &^ Resumes
 			peerLinks := int(t.LinkCount) - int(boolByte(t.Cut.Relayed)) // the links other than the relay
 			validCoordinator := role&^AcceptsHelpers == Coordinates && peerLinks >= 0

@@ -66,7 +66,8 @@ func (g *timedGPU) FillsPermutations(f *field.Field) bool {
 	return shard.FillsPermutations(g.GPU, f)
 }
 
-// TakesEvenPlans reports that a worker's GPU can join a proof that has begun on CPUs (see shard.Accelerator).
+// TakesEvenPlans reports that the GPU supports shard.Plan.Even, which CPUs choose for a split proof. The GPU can
+// therefore join a proof that has begun on CPUs.
 func (g *timedGPU) TakesEvenPlans() bool { return true }
 
 func (g *timedGPU) addBusyTime(began time.Time) { g.busy += max(g.now().Sub(began), 0) }

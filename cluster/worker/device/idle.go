@@ -17,9 +17,9 @@ const idleAfter = 2 * time.Second
 // long as a proof.
 const gpuBufferRetention = 5 * time.Minute
 
-// A CPU device keeps its overwritten buffers for cpuBufferRetention, because page faults can cost a sixth of a proof's time.
-// It frees them at once if they exceed cpuRetainedBytesMax, because other programs on the machine may need that memory.
-// It also does so if they exceed half of its memory limit, because the next task's witness arrives beside them.
+// A CPU device keeps its overwritten buffers for cpuBufferRetention, because page faults can cost a sixth of a proof's
+// time. It frees them at once if they exceed cpuRetainedBytesMax, because other programs on the machine may need that
+// memory, or if they exceed half of its memory limit, because the next task's witness needs memory in addition.
 const (
 	cpuBufferRetention  = time.Minute
 	cpuRetainedBytesMax = 1 << 30

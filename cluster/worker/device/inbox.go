@@ -12,7 +12,8 @@ import (
 // takes the queued requests in order.
 type inbox struct {
 	notify chan struct{} // capacity 1; signalled after an entry has been queued
-	// handleUrgent, if set, is offered each message at once, and reports whether it has handled it.
+	// handleUrgent, if set, is called with each message as it arrives, and with nil after a read error. If it returns
+	// true, the message is not queued.
 	handleUrgent func(Message) bool
 	// quotientBytes is the size of the largest quotient that the device could hold. It bounds each link's Queue.
 	quotientBytes int64
@@ -25,7 +26,7 @@ type inbox struct {
 type inboxEntry struct {
 	message Message
 	err     error
-	links   *taskLinks // those of the latest group task; meaningful only if message is that task
+	links   *taskLinks // the links of the latest group task; meaningful only if message is that task
 }
 
 // taskLinks holds the incoming data of a group task, which is one participant's task in a split proof. A link is a

@@ -24,8 +24,9 @@ import (
 // process, which the keys share with the running proof (fitsMemoryLimit, freeMemory). Held and Evicted messages keep
 // the worker informed of the cache's contents.
 //
-// A key belongs to a built-in circuit family, to a program of aggregates, or to a registered circuit, which a user has
-// defined. The device computes a registered circuit's key from its definition and its preprocessed values.
+// A key belongs to a built-in circuit family, to a program that verifies other proofs (aggregate.go), or to a
+// registered circuit, which a user has defined. The device computes a registered circuit's key from its definition and
+// its preprocessed values.
 
 // loadedKey is an entry of the key cache.
 type loadedKey struct {
@@ -47,7 +48,8 @@ func (k loadedKey) sizeBytes() int64 {
 	return k.bytes
 }
 
-// isLarge reports whether the key got its values in a memory file or through a pipe. It may take minutes to build such a key again.
+// isLarge reports whether the key got its values in a memory file or through a pipe. It may take minutes to
+// build such a key again.
 func (k loadedKey) isLarge() bool {
 	circuit, ok := k.prover.(circuitKey)
 	return ok && (circuit.values != nil || circuit.streamed)
@@ -134,8 +136,8 @@ func (s *server) dropKey(id KeyID) {
 	}
 }
 
-// copyOffHeap copies values to an aligned buffer outside the Go heap, where the memory model expects the values that a key
-// reads in place. The caller gives the buffer to memory.Put.
+// copyOffHeap copies values to an aligned buffer outside the Go heap, where the prediction of a job's memory expects
+// the values that a key reads in place. The caller gives the buffer to memory.Put.
 func copyOffHeap(values []byte) (buffer []uint32, copied []byte, err error) {
 	defer memory.Catch(&err)
 	buffer = memory.Get(len(values)/4 + 1)
@@ -154,7 +156,7 @@ func (s *server) buildCircuitKey(l *LoadCircuit, values driver.KeyValues) (custo
 }
 
 // recordKeyProgress records the fractions of the key being built that are done, and that are done or under way. The
-// next heartbeat reports them.
+// next heartbeat reports them, in millionths.
 func (s *server) recordKeyProgress(done, begun float64) {
 	s.stepCount.Add(1)
 	s.keyProgress.Store(&KeyProgress{Done: uint32(done * 1e6), Begun: uint32(begun * 1e6)})

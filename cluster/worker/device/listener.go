@@ -12,19 +12,20 @@ import (
 // helpers. The listener also updates the counters that the heartbeat reports. The caller must call closeListener when
 // the task has ended.
 func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeListener func()) {
-	// The channel closed signals that the proof admits no more helpers, and ended that the task is over.
-	joiners, closed, ended := make(chan driver.Joiner), make(chan struct{}), make(chan struct{})
+	joiners := make(chan driver.Joiner)
+	joinsClosed := make(chan struct{}) // closed when the proof admits no more helpers
+	taskEnded := make(chan struct{})
 	listener = &driver.Listener{
 		Joins:    joiners,
 		OnResult: func() { s.stepCount.Add(1) },
-		OnClose:  sync.OnceFunc(func() { close(closed) }),
+		OnClose:  sync.OnceFunc(func() { close(joinsClosed) }),
 	}
 	listener.OnWait = func(rank int) { s.awaitedRank.Store(uint32(rank)) }
 	var forwarder sync.WaitGroup
 	forwarder.Go(func() {
 		for {
 			select {
-			case <-ended:
+			case <-taskEnded:
 				return
 			case j := <-l.joins:
 				joiner := driver.Joiner{Rank: int(j.Rank), Stream: &linkStream{server: s, taskID: j.ID, link: j.Rank, in: j.in}}
@@ -33,7 +34,7 @@ func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeLis
 				}
 				select {
 				case joiners <- joiner:
-				case <-closed:
+				case <-joinsClosed:
 					_ = joiner.Stream.Close() // A broken pipe is detected when the answer is written.
 				}
 			}
@@ -41,7 +42,7 @@ func (s *server) openListener(l *taskLinks) (listener *driver.Listener, closeLis
 	})
 	return listener, func() {
 		listener.OnClose()
-		close(ended)
+		close(taskEnded)
 		forwarder.Wait()
 	}
 }

@@ -19,7 +19,7 @@ import (
 const fileSocketFD = 3
 
 // SendFile passes a memory file over a Unix socket. It must precede the frame that needs the file.
-// The padding is the number of bytes that the file has after the witness.
+// padding is the number of unused bytes at the end of the file, whose size may be rounded up to whole pages.
 func SendFile(socket, file *os.File, padding int64) error {
 	c, err := file.SyscallConn()
 	if err != nil {

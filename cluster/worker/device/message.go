@@ -26,17 +26,17 @@ const (
 	KindDrop            Kind = 4
 	KindPreload         Kind = 5
 	KindGroupTask       Kind = 6
-	KindPiece           Kind = 7 // both ways
-	KindCircuit         Kind = 8
-	KindAttached        Kind = 9
-	KindCutGroupTask    Kind = 10
-	KindPreloadEvicting Kind = 11
+	KindPiece           Kind = 7  // both ways
+	KindCircuit         Kind = 8  // a LoadCircuit with its values in the frame
+	KindAttached        Kind = 9  // a whole proof's Task with WitnessInFile
+	KindCutGroupTask    Kind = 10 // a group task with a Cut, or with a witness outside the frame
+	KindPreloadEvicting Kind = 11 // a Load with Evictable
 	KindJoin            Kind = 12
-	KindKept            Kind = 13
+	KindKept            Kind = 13 // a whole proof's Task with UsesKeptWitness
 	KindYield           Kind = 14
 	KindRecover         Kind = 15
 	KindLeave           Kind = 16
-	KindMapped          Kind = 17
+	KindMapped          Kind = 17 // a LoadCircuit with ValuesInFile
 	KindCancel          Kind = 18
 	// These two are KindCircuit and KindMapped with a LoadCircuit.KeyKind.
 	KindPlannedCircuit Kind = 19
@@ -55,7 +55,7 @@ const (
 	KindClaim       Kind = 139
 	KindRecovered   Kind = 140
 	KindAdvance     Kind = 141
-	KindAwaiting    Kind = 142
+	KindAwaiting    Kind = 142 // a Progress with AwaitedRank
 	KindSteps       Kind = 143
 	KindKeyProgress Kind = 144
 	KindCancelled   Kind = 145
@@ -108,14 +108,15 @@ type Task struct {
 	// worker never sends a Drop for such a task.
 	WitnessInFile bool
 	// UsesKeptWitness means that the task uses the witness that the device has taken over in its last task (see Claim).
-	// It excludes WitnessInFile, and the same rules apply to it.
+	// It excludes WitnessInFile. The worker never sends a Drop for such a task either.
 	UsesKeptWitness bool
 }
 
-// Cut says how a coordinator divides its proof into shards.
+// Cut says how a coordinator divides its proof into shards. It is not transmitted if LogShards is 0 and the witness is
+// in the frame.
 type Cut struct {
-	LogShards   uint8 // log2 of the number of shards; 0 lets the coordinator choose, and the other fields are unused
-	Accelerated bool  // a GPU takes part
+	LogShards   uint8 // log2 of the number of shards; 0 lets the coordinator choose
+	Accelerated bool  // a GPU takes part; ignored if LogShards is 0
 	Relayed     bool  // the task's last link is a relay, which carries the quotient to all helpers
 	// Shares has the number of shards of each participant, the coordinator's first. It is empty for equal numbers.
 	Shares []uint8

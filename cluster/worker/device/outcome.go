@@ -18,7 +18,7 @@ import (
 // Outcome is the way in which an attempt at a proof has failed. The numbers are those of rpp.internal.v1.Outcome.
 type Outcome uint8
 
-// These are the outcomes of a failed attempt.
+// These are the outcomes of a failed attempt. They begin at 2, because 0 is unspecified and 1 is success.
 const (
 	InvalidWitness Outcome = iota + 2 // a broken constraint, or a witness that cannot be read
 	Crashed                           // the device's process has exited unexpectedly, or an internal error has occurred

@@ -83,6 +83,8 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 	o.Group = g
 	o.Plan.LogShards = int(t.Cut.LogShards)
 	if t.Cut.LogShards > 0 {
+		// An even plan gives every shard an equal part of the quotient and the openings. As in the coordinator's own
+		// choice of a plan, it is used unless a GPU takes part.
 		o.Plan.Even = !t.Cut.Accelerated
 	}
 	for _, shards := range t.Cut.Shares {
@@ -98,7 +100,8 @@ func (s *server) proveInGroup(t *Task, links *taskLinks, reports *reporter, k pr
 	if t.Role&Helps != 0 {
 		l := &linkStream{server: s, taskID: t.ID, in: in[0]}
 		err = k.Help(l, sp, t.Witness, o)
-		// A wrong result of this device's GPU is reported as such, even if the link has been closed too.
+		// The helper counts as orphaned if the link has been closed, or if it cannot follow the coordinator's plan. A
+		// wrong result of this device's GPU is reported as such in either case.
 		mayBeOrphaned := err != nil && !errors.Is(err, shard.ErrWrong)
 		if mayBeOrphaned && (l.closed.Load() || errors.Is(err, shard.ErrPlan)) {
 			err = errOrphaned

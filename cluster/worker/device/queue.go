@@ -20,8 +20,8 @@ func NewQueue(quotientBytes int64) *Queue {
 	return &Queue{notify: make(chan struct{}, 1), limitBytes: int(MaxUnreadBytes(quotientBytes))}
 }
 
-// Put adds a piece without copying it. An empty piece ends the stream. So does a piece that would exceed the limit,
-// which is more than any step of a proof sends.
+// Put adds a piece without copying it. An empty piece ends the stream. So does a piece that would exceed the limit.
+// No step of a proof sends enough to reach that limit.
 func (q *Queue) Put(piece []byte) {
 	const overhead = 64 // bytes charged for each queued piece, so that tiny pieces also reach the limit
 	q.mu.Lock()

@@ -53,7 +53,8 @@ func (o *Options) SetDetail(value string) {
 	o.ReportKeyProgress = value == DetailAll
 }
 
-// DefaultHeartbeatInterval is the Options.HeartbeatInterval of a worker's device. It is well below the shortest useful lease period.
+// DefaultHeartbeatInterval is the Options.HeartbeatInterval of a worker's device. It is well below the shortest useful
+// lease period.
 const DefaultHeartbeatInterval = 250 * time.Millisecond
 
 // Serve runs a device: it reads the worker's requests from in, handles them one at a time, and writes the answers to
@@ -75,6 +76,7 @@ func Serve(in io.Reader, out io.Writer, o Options) error {
 		return fmt.Errorf("device: %w", err)
 	}
 	s.witnessOwner.yielded = make(chan uint64, 1)
+	// No quotient that the device can hold is larger than its memory limit.
 	incoming := inbox{notify: make(chan struct{}, 1), handleUrgent: s.handleUrgent, quotientBytes: cmp.Or(o.MemoryLimit, math.MaxInt64)}
 	go func() {
 		defer close(s.witnessOwner.yielded)
@@ -297,7 +299,8 @@ func (s *server) runProver(t *Task, links *taskLinks, reports *reporter, o engin
 		s.o.OnTaskStart(t.Witness)
 	}
 	if circuit, ok := k.(circuitKey); ok {
-		circuit.witnessInfo.Checked = t.WitnessInFile || t.UsesKeptWitness // The worker has checked a witness that is in a memory file.
+		// The worker has already checked the digest of a witness that came in a memory file.
+		circuit.witnessInfo.Checked = t.WitnessInFile || t.UsesKeptWitness
 		s.needsWipe = s.needsWipe || circuit.Hides()
 		if w := s.witnessOwner.witnessOfTask(t.ID); w != nil && !workerKeepsWitness {
 			circuit.witnessInfo.Handover = w.Witness

@@ -49,8 +49,9 @@ func (l *stepLog) takeReport() *internalv1.PartSteps {
 }
 
 // groupByRequest merges the entries of each request, one for each shard, into one step. Adjacent entries belong to the
-// same request if they have the same participant, start time and reason for a move. It skips the entries that this
-// device has computed as a helper, for which Conducted is false. A step's Seat is the rank of the participant.
+// same request if they have the same participant (By), start time (From) and reason why the shard was reassigned, if it
+// was (Moved). It skips the entries that this device has computed as a helper, for which Conducted is false. A step's
+// Seat is the rank of the participant.
 func (l *stepLog) groupByRequest(entries []split.Entry) (steps []*internalv1.PartStep) {
 	var last split.Entry
 	for _, e := range entries {

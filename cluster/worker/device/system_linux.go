@@ -10,7 +10,8 @@ import (
 
 // resetPeak resets the kernel's record of this process's peak resident memory to the current size.
 func resetPeak() {
-	// If the write is not permitted, peakBytes returns the peak of the process's whole life.
+	// 5 is the command for that reset (see proc(5)). If the write is not permitted, peakBytes returns the peak of the
+	// process's whole life.
 	_ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0)
 }
 
@@ -25,6 +26,6 @@ func peakBytes() uint64 {
 	if len(fields) == 0 {
 		return 0
 	}
-	kib, _ := strconv.ParseUint(string(fields[0]), 10, 54)
+	kib, _ := strconv.ParseUint(string(fields[0]), 10, 54) // With at most 54 bits, the shift cannot overflow.
 	return kib << 10
 }

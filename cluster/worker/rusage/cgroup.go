@@ -61,7 +61,7 @@ func cgroupLimits(rootDir string) (limits []cgroupLimit) {
 		}
 		for _, controller := range strings.Split(fields[1], ",") {
 			switch {
-			case fields[0] == "0" && fields[1] == "":
+			case fields[0] == "0" && fields[1] == "": // the single hierarchy of version 2
 				// memory.high counts as a limit, because the kernel throttles a group severely above it.
 				addLimits(v2, fields[2], "memory.max", "memory.high")
 			case controller == "memory":
