@@ -19,7 +19,8 @@ type RecoveryOptions struct {
 	HasCircuit func(Digest) bool
 	// HasWitness reports whether the witness of an unfinished job is still stored. Nil means that all are lost.
 	HasWitness func(Digest) bool
-	// KeepOperators keeps the operators whose keys are in the lost voters' data directories.
+	// An operator is a member that may administer the cluster, and a voter's data directory can hold an operator's
+	// private key (Member.Operator). KeepOperators keeps those operators, who are otherwise removed with the voters.
 	KeepOperators bool
 	// Isolated makes a copy of the cluster for a recovery drill. The copy has another root certificate and none of the
 	// former members.
@@ -68,8 +69,9 @@ func (s *State) Recover(opts RecoveryOptions) (*RecoveryResult, *fault.Error) {
 	}
 	s.issuer = Issuer{} // The intermediate CA's private key was lost with the voters.
 	s.outcomes = nil
-	s.dualControl.Requests = nil // an approval may have been used after the backup
-	// A leaf of a validator's signing key may sign only once, and more leaves may have signed since the backup.
+	// An approval of a dangerous command may be used only once, and may have been used since the backup.
+	s.dualControl.Requests = nil
+	// A validator's signing key consists of one-time keys (leaves), and more leaves may have signed since the backup.
 	for id, v := range s.validators {
 		s.validators[id] = v.withAllLeavesSpent()
 	}
@@ -84,6 +86,7 @@ func (s *State) Recover(opts RecoveryOptions) (*RecoveryResult, *fault.Error) {
 		leaving = s.Members()
 		s.recovery.roots, s.dualControl = nil, DualControl{}
 	}
+	// The removals and Finalise are applied like log entries, each at the next index.
 	for _, m := range leaving {
 		t.applied++
 		if err := (&RemoveMember{NodeID: m.ID}).apply(t); err != nil {
@@ -123,9 +126,10 @@ type Lost struct {
 	Circuits     []Circuit // registrations that were removed, because a blob and all of their proofs are gone
 }
 
-// FailLost ends the jobs of a backup whose witness or proof is not stored any more. Submitting such
-// a job again proves it again. It also ends the unfinished jobs of a registered circuit whose blobs
-// are not stored any more. An aggregation fails with a job that it needs.
+// FailLost fails the jobs of a backup whose witness or proof is not stored any more, and the unfinished jobs of a
+// registered (user-defined) circuit that has lost a blob. Submitting such a job again proves it again. An aggregation,
+// which combines the proofs of several jobs, fails if it needs such a job. cause begins the reason of each failure.
+//
 // FailLost must not be called on a state that is in use.
 func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool) (lost Lost) {
 	incomplete := map[circuitKey]bool{} // the circuits that have lost a blob
@@ -143,10 +147,11 @@ func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool)
 		}
 	}
 	for _, j := range s.liveRecords() {
-		missing := "witness"
 		// A job without a stored witness has no witness to lose. For example, the witness of an attached job comes from
 		// the submitting program, which may still be running.
-		if !j.HasWitness() || isStored(WitnessArtifact, j.WitnessDigest) {
+		lacksWitness := j.HasWitness() && !isStored(WitnessArtifact, j.WitnessDigest)
+		missing := "witness"
+		if !lacksWitness {
 			if key, _ := j.circuitKey(); !incomplete[key] && !s.lacksCircuit(j) {
 				continue
 			}
@@ -189,7 +194,8 @@ func (s *State) hasStoredProof(c Circuit, isStored func(ArtifactKind, Digest) bo
 }
 
 // failLostAggregations fails the released aggregations whose root has lost its proof, so that they can be submitted
-// again. An aggregation that was appended to a history stays released, because it must not be appended twice.
+// again. An aggregation that was appended to a history (history.go) stays released, because it must not be appended
+// twice.
 func (s *State) failLostAggregations(cause string) {
 	for _, a := range s.Aggregations("") {
 		if a.State == Released && a.History == "" && s.stateOf(a.Root) != Released {

@@ -7,7 +7,7 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// maxRoots bounds the recorded root keys.
+// maxRoots bounds the recorded root keys. A cluster has several after its root certificate was replaced.
 const maxRoots = 8
 
 // recoveryInfo holds the root keys that a recovery from a backup checks, and the time of the last recovery. A recovery

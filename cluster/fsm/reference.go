@@ -9,6 +9,7 @@ import (
 
 // An artifact is a file that is named by its digest. The state holds only the digests, and the voters store the files.
 // The queries in this file report which artifacts the state refers to, and which of them must therefore be kept.
+// A job is live until it ends, and is released once a quorum of voters has verified its proof.
 
 // ArtifactKind is the purpose of an artifact.
 type ArtifactKind uint8
@@ -19,7 +20,7 @@ const (
 	ProofArtifact
 	VerifyingKeyArtifact
 	ProvingKeyArtifact
-	CircuitArtifact // the body or the preprocessed values of a registered circuit
+	CircuitArtifact // the body or the preprocessed values of a circuit that a tenant has registered
 )
 
 // References calls visit for every artifact that must be kept:

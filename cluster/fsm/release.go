@@ -75,6 +75,7 @@ func (c *ReleaseJob) apply(t *transition) *fault.Error {
 	if err := t.CheckJobRunnable(j); err != nil {
 		return err
 	}
+	// A rotation of the circuit's keys may have ended the job's key epoch.
 	if err := t.checkEpochActive(j); err != nil {
 		return err
 	}
@@ -109,6 +110,7 @@ func (r *Release) check(cluster string, j *Job) *fault.Error {
 		if i > 0 && compareNodeIDs(r.Receipts[i-1].Voter, s.Voter) >= 0 {
 			return fault.New(fault.CodeReceipts, "duplicate receipt from voter %s", s.Voter)
 		}
+		// A job's ID is the digest of its spec, so it fills both fields.
 		claim := ReceiptClaim{Cluster: cluster, Job: j.ID, Spec: Digest(j.ID), Proof: r.ProofDigest, Fingerprint: j.Fingerprint, Build: s.Build}
 		if !VerifyReceipt(s.PublicKey[:], claim, s.Signature) {
 			return fault.New(fault.CodeReceipts, "the signature of voter %s is not valid", s.Voter)

@@ -14,9 +14,10 @@ import (
 // Jobs, circuit keys and registered circuits come from the backup. However, a restore must not allow anything again
 // that was stopped after the backup was made:
 //   - Removed members stay removed, and a spent join token cannot be used again.
-//   - Validators' signing keys, incidents, frozen families, quarantine entries and dual control (the approval of
-//     dangerous commands) keep their present records.
-//   - The epoch of a family's circuit keys does not go back, so no epoch number is used twice.
+//   - Validators' signing keys, incidents, quarantine entries and dual control (the approval of dangerous commands)
+//     keep their present records.
+//   - A family (a group of built-in circuits) that an operator has frozen stays frozen.
+//   - From log version 2 on, the epoch (generation) of a family's keys does not go back, so no epoch is used twice.
 //
 // The members, the heads of their audit logs and the gossip keyring describe the running nodes, so they come from the
 // present state. Members that only the backup knows become members again; mergeMembers has the exceptions.
@@ -24,6 +25,7 @@ func (s *State) MergeForRestore(present *State) *fault.Error {
 	if v := s.LogVersion(); v > present.LogVersion() {
 		return fault.New(fault.CodeNotFinalised, "the backup has log version %d, but this cluster uses version %d", v, present.LogVersion())
 	}
+	// A restore never sets the clock back, so the cluster would adopt a backup's time even if it is far in the future.
 	if present.nowMS != 0 && s.nowMS > present.latestMS()+maxJumpMS {
 		return fault.New(fault.CodeBackup, "the backup's timestamp is %d hours ahead of this cluster's clock", (s.nowMS-present.nowMS)/maxJumpMS)
 	}
@@ -46,7 +48,7 @@ func (s *State) MergeForRestore(present *State) *fault.Error {
 			s.mergeEpoch(f)
 		}
 	}
-	// A family that is frozen in the present state stays frozen.
+	// Copy each freeze from the present state, but keep the epoch that s already has.
 	for name, f := range present.families {
 		if !f.Frozen {
 			continue
@@ -71,7 +73,8 @@ func (s *State) MergeForRestore(present *State) *fault.Error {
 }
 
 // mergeTenants merges the tenants' settings and usage of both states. Where both have a record, the present record
-// wins. A tenant's usage comes from one state only, because the states may have merged its periods differently.
+// wins. A tenant's usage comes from one state only, because the states may have merged its hours into days
+// differently (usage.go).
 func (s *State) mergeTenants(present *State) {
 	settings, usage, used := s.TenantSettings(), s.Usage(""), present.UsageTotals()
 	s.tenantSettings, s.usage, s.usageBatch = maps.Clone(present.tenantSettings), maps.Clone(present.usage), present.usageBatch
@@ -90,8 +93,8 @@ func (s *State) mergeTenants(present *State) {
 // mergeMembers merges the members and the revocations of both states. Where they differ, the present state wins.
 // recovered is true if either state descends from a recovery (see Recover), which replaces all voters.
 //
-// A member that only the backup knows becomes a member again, unless it is a worker of a pool, a recovery has replaced
-// it, or a present member has its name.
+// A member that only the backup knows becomes a member again, unless it is a worker of a pool (pool.go), a recovery
+// has replaced it, or a present member has its name.
 func (s *State) mergeMembers(present *State, recovered bool) *fault.Error {
 	names := map[string]bool{}
 	for _, m := range present.members {
@@ -104,7 +107,7 @@ func (s *State) mergeMembers(present *State, recovered bool) *fault.Error {
 			s.revoked[id] = r
 		}
 	}
-	lost := map[NodeID]bool{} // the backup's voters that a recovery separates from this cluster, and their operators
+	lost := map[NodeID]bool{} // the backup's voters that a recovery has replaced, and their operators
 	for _, m := range fromBackup {
 		if m.Role == RoleVoter && recovered && s.members[m.ID] == nil {
 			lost[m.ID], lost[m.Operator] = true, true
@@ -140,7 +143,8 @@ func (s *State) mergeValidators(present *State) {
 }
 
 // mergeQuarantine keeps every present quarantine entry, and adds the backup's entries up to the limit. It then
-// withdraws the subscriptions to the backup's live jobs that an entry forbids, and fails the affected aggregations.
+// withdraws each subscription (a tenant's request for a live job) that an entry forbids, and fails the affected
+// aggregations.
 func (s *State) mergeQuarantine(present *State) {
 	fromBackup := s.Quarantine()
 	s.quarantine = maps.Clone(present.quarantine)

@@ -3,8 +3,8 @@ package fsm
 import "time"
 
 // A finished job is kept for the retention period, but the number of finished jobs is limited too. The queries in this
-// file predict the effect of both settings. A pinned job is a job that an aggregation or a history needs (pin.go). It
-// does not expire, and does not count against the limit.
+// file predict the effect of both settings. A job is pinned while an aggregate proof, which combines several proofs,
+// needs it (pin.go). A pinned job does not expire, and does not count against the limit.
 
 // CountExpiring returns how many finished jobs would have expired by atMS under the given retention, and how many of
 // those jobs have a proof.

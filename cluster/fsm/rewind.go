@@ -112,7 +112,7 @@ func (r clockRewind) rewindIntakes() {
 	r.emit(Event{Kind: QuarantineChanged})
 }
 
-// rewindRequests shifts the expiry of the requests for approval under dual control.
+// rewindRequests shifts the expiry of the requests for a second operator's approval (dualcontrol.go).
 func (r clockRewind) rewindRequests() {
 	r.dualControl.Requests = slices.Clone(r.dualControl.Requests)
 	for i := range r.dualControl.Requests {
@@ -120,6 +120,7 @@ func (r clockRewind) rewindRequests() {
 	}
 }
 
+// rewindCircuits ensures that no registered circuit has a time of registration or of last use after toMS.
 func (r clockRewind) rewindCircuits() {
 	for key, c := range r.State.circuits {
 		if c.LastUsedMS > r.toMS {

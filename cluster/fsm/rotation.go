@@ -7,8 +7,9 @@ import (
 	"rpp-node/cluster/fault"
 )
 
-// Rotation is a request by a validator of the built-in chain (see Validator) to register a new signing key and VRF root
-// and, optionally, to revoke all earlier ones. It takes several commands, which NextStep returns one at a time.
+// Rotation is a request by a validator of the built-in blockchain (see Validator) to register a new signing key and the
+// root of a new VRF (verifiable random function). It can also revoke all earlier registrations. A rotation takes
+// several commands, which NextStep returns one at a time. Epochs in this file are those of the blockchain.
 type Rotation struct {
 	Keys         RegisterValidator
 	RevokeReason string // If it is empty, nothing is revoked, and the earlier keys stay active until the new keys are.

@@ -8,7 +8,7 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// The signing key of a validator of the built-in chain (see Validator) is a Merkle tree of one-time keys, called
+// The signing key of a validator of the built-in blockchain (see Validator) is a Merkle tree of one-time keys, called
 // leaves. A leaf must never sign twice, so the cluster records the first unspent leaf of each key in
 // Registration.NextLeaf.
 

@@ -29,7 +29,7 @@ type Snapshot struct {
 	nowMS                int64
 	jump                 clockJump
 	clockPeakMS          int64
-	version              uint32 // the log version, which is also the version of the encoding
+	version              uint32 // the version of the Raft log's format, and also of the snapshot's encoding
 	config               Configuration
 	voters               []NodeID
 	totals               Totals
@@ -46,7 +46,7 @@ type Snapshot struct {
 	revoked              []*Revocation
 	quarantine           []*Quarantine
 	incidents            []*Incident
-	quarantinedWitnesses []*Quarantine // apart from the other quarantine entries, because version 1 cannot encode them
+	quarantinedWitnesses []*Quarantine // a separate list, because version 1 cannot encode these quarantine entries
 	circuits             []*Circuit
 	circuitPolicy        storedCircuitPolicy
 
@@ -203,8 +203,8 @@ func (snap *Snapshot) write(w io.Writer) (int64, Digest, error) {
 	return c.Count(), d, c.Err()
 }
 
-// ReadSnapshot decodes a state. It accepts only what WriteTo writes. It does not verify the signatures of receipts;
-// Machine.Restore does.
+// ReadSnapshot decodes a state. It accepts only what WriteTo writes. It does not verify the voters' signatures on
+// released proofs; Machine.Restore does.
 func ReadSnapshot(r io.Reader) (*State, error) { return readSnapshot(r, maxSnapshotBytes) }
 
 func readSnapshot(r io.Reader, limit int64) (*State, error) {

@@ -15,7 +15,7 @@ func (snap *Snapshot) toState() (*State, error) {
 	}
 	s := New(snap.cluster)
 	s.applied, s.nowMS, s.jump, s.config = snap.applied, snap.nowMS, snap.jump, snap.config
-	// A State represents log version 1 as 0, because no Finalise has been applied yet.
+	// A State represents log version 1 as 0, because no Finalise command has enabled a later version yet.
 	if snap.version > 1 {
 		s.version = snap.version
 	}

@@ -10,7 +10,8 @@ import (
 )
 
 // This file accounts for the disk space that tenants use on the voters, and lets a tenant free space by deleting jobs.
-// A tenant "knows" a job if it has any subscription to the job, and "wants" the job if that subscription is active.
+// Tenants that submit the same job share it, and each submission is a Subscription. A tenant "knows" a job if it has
+// any subscription to the job, and "wants" the job if such a subscription is active, that is, not withdrawn.
 
 // Space is what a tenant occupies on each voter's disk, in bytes. Tenants that share a job are each charged an equal
 // share of it.
@@ -54,7 +55,9 @@ func (p *Statement) StoredBytes() uint64 {
 	return 0
 }
 
-// countSpace adds a job to the sums of its tenants if sign is 1, and takes it away if sign is -1.
+// countSpace adds a job to the sums of its tenants if sign is 1, and takes it away if sign is -1. For example, if
+// tenants A and B want a released job and C has cancelled it, A and B are each charged half of the proof, and all three
+// a third of the witness.
 func (s *State) countSpace(j *Job, sign int) {
 	if j.IsLive() {
 		s.reservedBytes += uint64(sign) * j.ReservedBytes(j.VariantID)
@@ -102,8 +105,9 @@ func (u *jobSpace) equal(other *jobSpace) bool {
 	return u.Space == other.Space && u.jobCount == other.jobCount && maps.Equal(u.witnessBytesByEndMinute, other.witnessBytesByEndMinute)
 }
 
-// countUnsubmittedNodes adds to its tenant's count the nodes of a live aggregation's tree that have no job yet. If sign
-// is -1, it subtracts them. Space is reserved for their proofs in advance.
+// countUnsubmittedNodes adds the nodes of a live aggregation that have no job yet to the tenant's count, or subtracts
+// them if sign is -1. An aggregation combines proofs through a tree of further jobs, its nodes. Space is reserved for
+// their proofs in advance.
 func (s *State) countUnsubmittedNodes(a *Aggregation, sign int) {
 	for _, id := range a.Jobs {
 		if a.IsLive() && id == (JobID{}) {

@@ -7,16 +7,16 @@ const WholeTime = 1_000_000
 
 // StoredSplitProfile describes how the work and the memory of a job divide among the devices that compute one proof
 // together. It is the replicated form of scheduler.SplitProfile, with integers for the fractions. It is zero if the job
-// was accepted before TenantsVersion, or cannot be split.
+// was accepted before the log version TenantsVersion, or cannot be split.
 type StoredSplitProfile struct {
-	// Blocks is the number of independent parts of the proof's low-degree extension.
+	// Blocks is the number of independent parts (usually cosets) of the proof's low-degree extension.
 	Blocks uint8
 	// A device with n blocks needs BaseBytes + n*BlockBytes, and ThreadBytes for each thread after the first.
 	BaseBytes, BlockBytes, ThreadBytes uint64
 	// Repeated is the work that every device repeats, and Extension is the work of extending all blocks. Both are
 	// fractions of WholeTime.
 	Repeated, Extension uint32
-	// WireBytes is the size of the quotient, which the devices exchange.
+	// WireBytes is the size of the quotient polynomial's values, which the devices exchange.
 	WireBytes uint64
 }
 

@@ -14,7 +14,7 @@ type State struct {
 	nowMS       int64     // the replicated clock, which follows the timestamps of commands (clock.go)
 	jump        clockJump // a large advance of the clock that a second command has yet to confirm
 	clockPeakMS int64     // the latest time from which a Rewind has set the clock back; 0 if there was no Rewind
-	version     uint32    // the enabled log version; 0 before the first Finalise, which means version 1
+	version     uint32    // the enabled version of the log's format; 0 means 1, until a Finalise command raises it
 	config      Configuration
 	voters      []NodeID // sorted
 
@@ -23,7 +23,7 @@ type State struct {
 
 	families          map[string]*Family         // groups of built-in circuits, by name
 	keys              map[VariantID][]*Key       // the circuit keys of each variant of a family, in order of epoch
-	validators        map[ValidatorID]*Validator // of the built-in chain
+	validators        map[ValidatorID]*Validator // of the built-in blockchain
 	tokens            map[string]*Token          // join tokens, by ID
 	members           map[NodeID]*Member
 	revoked           map[NodeID]*Revocation // removed members
@@ -32,7 +32,7 @@ type State struct {
 	incidents         map[string]*Incident
 	dualControl       DualControl // the approval of dangerous commands
 	recovery          recoveryInfo
-	minCircuitVersion uint32 // see SetMinVersion
+	minCircuitVersion uint32 // superseded built-in circuits below this version are refused; see SetMinVersion
 
 	circuits      map[circuitKey]*Circuit // the circuits that tenants have registered
 	circuitPolicy storedCircuitPolicy
@@ -99,5 +99,5 @@ func SetVoters(s *State, index uint64, voters []NodeID) {
 	s.applied = max(s.applied, index)
 }
 
-// quorum returns the smallest majority of that many voters.
+// quorum returns the size of the smallest majority of that many voters.
 func quorum(voters int) int { return voters/2 + 1 }

@@ -147,7 +147,8 @@ func (c *SubmitJob) isRepeat(old *Job) bool {
 	return liveOrReleased && old.hasActiveSubscription(c.Tenant, c.IdempotencyKey)
 }
 
-// subscribeToJob adds the subscription, and creates or revives its job if necessary.
+// subscribeToJob adds the subscription, and creates or revives its job if necessary. families becomes Job.Families of
+// a new job.
 func (c *SubmitJob) subscribeToJob(t *transition, id JobID, old *Job, families []string) *Job {
 	var j Job
 	switch {
@@ -172,7 +173,8 @@ func (c *SubmitJob) subscribeToJob(t *transition, id JobID, old *Job, families [
 	if t.isRegistered(c.VariantID) { // Only the keys of built-in circuits are rotated, so this job has no epoch.
 		t.markCircuitUsed(c.Tenant, c.Fingerprint)
 	} else if t.logVersion() >= 2 && j.IsLive() && !t.isAggregate(c.VariantID) {
-		// This also updates a job that was already live, because the new subscription wants it in this key epoch.
+		// This also updates a job that was already live, because the new subscription wants it in this epoch
+		// (generation) of the circuit's keys.
 		j.Epoch = t.epochOf(c.VariantID, c.Fingerprint)
 	}
 	if !c.isRepeat(old) {
@@ -264,11 +266,12 @@ func (s *State) checkIntakeOpen(tenant string) *fault.Error {
 }
 
 // checkCircuit returns an error unless the tenant may use the job's circuit. There are three cases:
-//   - The job imports an aggregate proof. Its contents are unknown, so no family that it may contain may be frozen. A
-//     job for an inner node of an aggregation's tree is refused, because only SubmitNode may create it.
-//   - The circuit belongs to a built-in family. If the state has keys for its variant, the job must name a key that
-//     is current or in its grace period.
-//   - The circuit is a registered circuit. The tenant must have registered it.
+//   - The job imports an aggregate proof, which combines other proofs. Its contents are unknown, so it is refused while
+//     an operator has frozen any family (group of built-in circuits) that it may contain. A job for a node of an
+//     aggregation's tree is refused, because only SubmitNode may create it.
+//   - The circuit is built in. If the state has keys for it, the job must name a key that is current, or is in its
+//     grace period after a rotation.
+//   - The circuit is user-defined. The tenant must have registered it.
 func (c *SubmitJob) checkCircuit(t *transition, old *Job) *fault.Error {
 	if t.isAggregate(c.VariantID) {
 		if c.IsNode() || old != nil && old.IsNode() {

@@ -25,8 +25,8 @@ func (s *Suspects) serialize(w *wire.Coder) {
 
 func (s Suspects) clone() Suspects { return Suspects{s.Revision, slices.Clone(s.Workers)} }
 
-// SuspectWorkers replaces the suspects of a job, unless the job has that revision or a later revision. The job may have ended,
-// because a submission can revive it.
+// SuspectWorkers replaces the suspects of a job, unless the job already has that revision or a later revision. The job
+// may have ended, because a submission can revive it.
 type SuspectWorkers struct {
 	Header
 	Job JobID

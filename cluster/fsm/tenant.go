@@ -13,7 +13,7 @@ import (
 // their limits, their suspension, and the cancellation of all their jobs.
 
 // TenantsVersion is the log version that introduces the settings and the usage of tenants, deadlines,
-// priorities, and the earlier heads of histories.
+// priorities, and History.EarlierHeads.
 const TenantsVersion = 6
 
 // DefaultTenant is the name under which an operator sets the limits of all tenants that have no limits of their own.
@@ -100,7 +100,7 @@ func (s *State) JobsLimit(tenant string) uint32 {
 	return cmp.Or(s.LimitsOf(tenant).Jobs, s.config.JobsPerTenantMax)
 }
 
-// LiveJobsOf counts the live jobs to which a tenant has an active subscription.
+// LiveJobsOf counts the live jobs that a tenant has submitted and not withdrawn from.
 func (s *State) LiveJobsOf(tenant string) int { return s.liveCountByTenant[tenant] }
 
 // TenantNames lists every tenant that has a user, settings, jobs or circuits, sorted.

@@ -77,8 +77,8 @@ func (j *Job) latestSubscription(tenant string) (latest Subscription) {
 }
 
 // ViewFor returns the job as a tenant sees it. The caller must not modify the result. If all of the tenant's
-// subscriptions were withdrawn, the job appears to have ended for the same reason as the latest subscription, even if
-// the job continues for another tenant.
+// subscriptions were withdrawn, the job appears to have ended for the reason that ended the latest subscription: a
+// cancellation, a deadline or a quarantine. That holds even if the job continues for another tenant.
 func (j *Job) ViewFor(tenant string) *Job {
 	if j.IsWantedBy(tenant) || !j.IsKnownTo(tenant) {
 		return j

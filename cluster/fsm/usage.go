@@ -16,9 +16,9 @@ const (
 
 // Usage is what a tenant has used in one period. To bound the number of records, periods are merged as they age:
 //   - Usage is first recorded by the hour (UTC).
-//   - When the duration HourlyUsage has passed since the end of a day, its hours are merged into one record.
-//   - When the duration DailyUsage has passed since the end of a day, it is added to the tenant's catch-all record,
-//     whose StartMS is zero. That record never expires, so a tenant's totals never fall.
+//   - Three days (HourlyUsage) after the end of a day, its hours are merged into one record.
+//   - 400 days (DailyUsage) after the end of a day, its record is added to the tenant's catch-all record, whose StartMS
+//     is zero. That record never expires, so a tenant's totals never fall.
 type Usage struct {
 	Tenant  string
 	StartMS int64 // the start of the period in Unix milliseconds; 0 for the catch-all record

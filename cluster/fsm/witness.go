@@ -6,8 +6,8 @@ import (
 )
 
 // QuarantineWitness forbids all tenants to prove a witness, the private input of a proof. Live jobs with that witness
-// end as Quarantined, live aggregations whose inputs cover it fail, and new jobs with it are refused. If Lift is set,
-// the command removes the quarantine instead.
+// end as Quarantined, and new jobs with it are refused. A live aggregation, which combines several proofs into one,
+// fails if any of those proofs derives from the witness. If Lift is set, the command removes the quarantine instead.
 type QuarantineWitness struct {
 	Header
 	Witness Digest
@@ -55,7 +55,7 @@ func (s *State) CheckJobRunnable(j *Job) *fault.Error {
 	if err := s.checkNotFrozen(j.Family); err != nil {
 		return err
 	}
-	if len(j.Families) > 0 {
+	if len(j.Families) > 0 { // The job is an aggregate. If it is a node of an aggregation, it has no witness to check.
 		if err := s.checkLeavesNotFrozen(j.Families); err != nil || j.IsNode() {
 			return err
 		}

@@ -13,7 +13,7 @@ import (
 
 // Admit returns nil if a job may be proposed now, and reserves a place in the queue for it. The reservation ends when
 // the job is accepted, when CancelReservation is called, or when it expires. more is set if further jobs of the same
-// bundle are about to be submitted.
+// bundle (a set of jobs that a client submits together) are about to be submitted.
 func (t *Term) Admit(c *fsm.SubmitJob, more bool) error {
 	job := fsm.JobIDOf(c.Spec)
 	if t.acceptIndexes[job] != 0 { // The job is already active, and a further subscriber adds no work.
@@ -52,10 +52,10 @@ func largeWitnessBytes(p *fsm.Statement) uint64 {
 	return p.WitnessBytes
 }
 
-// FitMemory lowers c.MemoryBytes to frugalBytes if no single device can run the job's fastest plan. frugalBytes is the
-// job's memory in frugal mode, which recomputes rows instead of storing them. The log records only c.MemoryBytes, so
-// this lets a later leader that lacks the job's plans still find a device for it. A frugalBytes of zero means that a
-// device never chooses frugal mode for the job by itself.
+// FitMemory lowers c.MemoryBytes to frugalBytes if no single device can run the fastest of the job's plans (the ways to
+// prove it; see plans.go). frugalBytes is the job's memory in frugal mode, which recomputes rows instead of storing
+// them. The log records only c.MemoryBytes, so this lets a later leader that lacks the plans still find a device for
+// the job. A frugalBytes of zero means that a device never chooses frugal mode for the job by itself.
 func (t *Term) FitMemory(c *fsm.SubmitJob, frugalBytes uint64) {
 	if frugalBytes == 0 {
 		return

@@ -29,7 +29,7 @@ type aggregation struct {
 	tree         *Tree              // nil while it is being planned, and after its failure has been proposed
 	jobs         map[fsm.JobID]bool // all inputs and nodes of the tree
 	proposing    map[uint32]bool    // the indices of the nodes whose SubmitNode command is unanswered
-	pendingCells uint64             // the trace cells of the unsubmitted nodes, as last reported to the scheduler
+	pendingCells uint64             // the unsubmitted nodes' work in trace cells, as last reported to the scheduler
 }
 
 // isLiveIn reports whether the replicated record a, which may be nil, is live and belongs to the same submission as g.
@@ -179,8 +179,8 @@ func (t *Term) submitReadyNodes(g *aggregation) {
 }
 
 // nodeProposalDone handles the state machine's answer to a SubmitNode command. refusal is nil if the node was accepted.
-// A refusal fails the aggregation, unless its cause is a frozen circuit family or that the aggregation has already
-// ended.
+// A refusal fails the aggregation, unless the aggregation has already ended, or an operator has frozen (suspended) a
+// circuit family that it needs.
 func (t *Term) nodeProposalDone(c *fsm.SubmitNode, refusal *fault.Error) {
 	g := t.aggregations[c.Aggregation]
 	if g == nil || g.acceptIndex != c.AcceptIndex || g.tree == nil {

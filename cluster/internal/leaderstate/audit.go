@@ -19,8 +19,8 @@ import (
 //
 //   - compareJournals blames a participant if at least two other workers agree on a different result and outvote it.
 //   - AuditDone compares the journals with that of the reference prover, which runs on the leader. This also finds a
-//     fault in the crown, the work that is too small to divide among the devices. It requires that the voters
-//     have the witness and that the job is small.
+//     fault in the crown, the work that is too small to divide among the devices. It requires that the Raft voters
+//     store the witness and that the job is small.
 //
 // A participant is blamed only for entries of its own journal, so a coordinator cannot get an honest helper blamed. A
 // participant that falsifies its journal is not found; its group then gets only unsplit jobs for a while.
@@ -71,7 +71,8 @@ func (t *Term) recordJournal(p *part, journal *internalv1.Journal) {
 	if j := t.job(p.job); j != nil && journal.Spoiled && p.group.Seat == 0 {
 		a.group = p.group
 		t.cfg.Log.Error("a split proof is invalid: its steps are compared to find the faulty participant", append(t.proofLogAttrs(p.job), "conductor", p.device)...)
-		repeatable := build == t.cfg.Scheduler.Build && jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromCaller && j.Cells <= scheduler.AuditCellsMax
+		leaderHasWitness := jobspec.KindOfJob(&j.Statement).Witness != jobspec.FromCaller
+		repeatable := build == t.cfg.Scheduler.Build && leaderHasWitness && j.Cells <= scheduler.AuditCellsMax
 		if repeatable && !a.referenceStarted && t.runningAudits < auditsMax {
 			a.referenceStarted = true
 			t.runningAudits++
@@ -99,16 +100,18 @@ func (t *Term) compareJournals(job fsm.JobID) {
 			if votes[key] == nil {
 				votes[key] = map[string][]scheduler.WorkerID{}
 			}
-			if voters := votes[key][string(e.Result)]; !slices.Contains(voters, j.worker) {
-				votes[key][string(e.Result)] = append(voters, j.worker)
+			if workers := votes[key][string(e.Result)]; !slices.Contains(workers, j.worker) {
+				votes[key][string(e.Result)] = append(workers, j.worker)
 			}
 		}
 	}
 	outvoted := func(j *participantJournal) bool {
 		for e := range j.ownEntries() {
 			results := votes[voteKey{shardStep{string(e.Step), e.Shard}, j.build}]
-			for _, voters := range results { // The order does not affect the answer.
-				if others := len(voters) - votesOf(voters, j.worker); others >= 2 && others > len(results[string(e.Result)]) {
+			ownVotes := len(results[string(e.Result)])
+			for _, workers := range results { // The order does not affect the answer.
+				otherVotes := len(workers) - votesOf(workers, j.worker)
+				if otherVotes >= 2 && otherVotes > ownVotes {
 					return true
 				}
 			}

@@ -9,7 +9,7 @@ import (
 )
 
 // joinRateKey is the rate key (see rateKey) that is assumed for all nodes of an aggregation that have not been
-// submitted yet.
+// submitted yet. An aggregation combines proofs through a tree of recursive proofs, its nodes.
 const joinRateKey = fsm.AggregateFamily + "/join"
 
 // rateKey returns the key under which the scheduler tracks a device's proving speed for this statement. Jobs with the
@@ -25,7 +25,7 @@ func rateKey(p *fsm.Statement) string {
 		program, _, _ := strings.Cut(p.Variant, "/")
 		return fsm.AggregateFamily + "/" + program
 	}
-	if kind.Key == jobspec.DerivedKey {
+	if kind.Key == jobspec.DerivedKey { // a built-in circuit
 		return p.VariantID.String()
 	}
 	sp, err := spec.Decode(p.Spec)

@@ -9,7 +9,8 @@ import (
 	"rpp-node/scheduler"
 )
 
-// errHeartbeatIntervalChanged ends a session, because a worker learns the interval of its heartbeats only when a session begins.
+// errHeartbeatIntervalChanged ends a session (a worker's connection to the leader), because a worker learns the interval
+// of its heartbeats only when a session begins.
 var errHeartbeatIntervalChanged = errors.New("the interval between heartbeats has changed")
 
 // Configure replaces the scheduler's configuration, which must be valid, and the heartbeat interval. A new interval

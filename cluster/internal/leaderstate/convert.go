@@ -87,9 +87,13 @@ var gpuUUID = regexp.MustCompile("^" + scheduler.UUIDPrefix + "[0-9a-f-]{36}$")
 // parseHello validates the first message of worker w, and converts it to the scheduler's event. The devices must be
 // named as deviceName names them, so that a worker cannot claim another worker's device.
 func parseHello(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoined, error) {
-	// An older worker omits CommandVersion, and supports version 1. The bit LevelAggregates is cleared because only
+	// An older worker omits CommandVersion, and supports log version 1. The bit LevelAggregates is cleared because only
 	// Term.Join may set it, after it has compared the worker's aggregation programs with the leader's.
-	e := scheduler.WorkerJoined{Worker: w, Build: h.Build, Level: max(h.CommandVersion&^scheduler.LevelAggregates, 1), Draining: h.Draining, NoSplits: !h.Shares, NoJoins: !h.Grows, Process: h.Process}
+	level := max(h.CommandVersion&^scheduler.LevelAggregates, 1)
+	e := scheduler.WorkerJoined{Worker: w, Build: h.Build, Level: level, Draining: h.Draining, Process: h.Process}
+	// Hello lists the features that the worker has, whereas the event lists the features that it lacks.
+	e.NoSplits = !h.Shares
+	e.NoJoins = !h.Grows
 	e.KeepsWitness = !h.FreesWitness
 	e.NoFrugalJoins = !h.GrowsFrugally
 	e.Plans = scheduler.KnownPlans{Keys: h.KnownPlans.GetKey(), Modes: h.KnownPlans.GetMode()}
@@ -107,7 +111,7 @@ func parseHello(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoin
 		if d.Uuid != "" && !gpuUUID.MatchString(d.Uuid) {
 			return e, fault.New(fault.CodeField, "hello.devices: %s has the malformed UUID %.64q", d.Name, d.Uuid)
 		}
-		if d.Stuck {
+		if d.Stuck { // The device's process cannot be killed, so the device accepts no work.
 			continue
 		}
 		memory := d.MemoryBytes
@@ -134,10 +138,11 @@ func parseHello(w scheduler.WorkerID, h *internalv1.Hello) (scheduler.WorkerJoin
 		if participantCount := len(r.Crew.GetSeats()); participantCount > scheduler.RanksMax {
 			return e, fault.New(fault.CodeTooBig, "hello.resident: a group has %d participants, but the limit is %d", participantCount, scheduler.RanksMax)
 		}
+		isHelper := i >= len(h.Resident) // The part comes from h.Helping.
 		e.Resident = append(e.Resident, scheduler.Resident{
 			Participants: participantsOf(r.Crew), Rank: int(r.Crew.GetSeat()), Open: r.Crew.GetOpen(), Frugal: r.Crew.GetFrugal(), Plan: planNameOf(r.Plan),
-			Job: job, Fence: fenceOf(r.Fence), Device: scheduler.DeviceID(r.Device), Started: r.Started, Finished: r.Finished,
-			IsHelper: i >= len(h.Resident), IsCoordinator: i < len(h.Resident) && hasHadHelpers(r.Crew), Fed: r.Fed, Preempts: r.Preempts, InvalidProof: r.Spoiled,
+			Job: job, Fence: f, Device: scheduler.DeviceID(r.Device), Started: r.Started, Finished: r.Finished,
+			IsHelper: isHelper, IsCoordinator: !isHelper && hasHadHelpers(r.Crew), Fed: r.Fed, Preempts: r.Preempts, InvalidProof: r.Spoiled,
 			Division: scheduler.Division{LogShards: int(min(r.Crew.GetLogShards(), driver.MaxLogShards)), Accelerated: r.Crew.GetAccelerated()},
 		})
 	}
@@ -195,7 +200,7 @@ func parseHeartbeat(w scheduler.WorkerID, h *internalv1.Heartbeat) (scheduler.He
 		for _, f := range d.Waiting {
 			s.Waiting = append(s.Waiting, fenceOf(f))
 		}
-		for _, r := range d.Receiving {
+		for _, r := range d.Receiving { // r.Done is in millionths.
 			s.Receiving = append(s.Receiving, scheduler.Receiving{Fence: fenceOf(r.Fence), Done: float64(r.Done) / 1e6})
 		}
 		for _, f := range d.Fed {
@@ -278,7 +283,8 @@ func (t *Term) splitProfileOf(j *fsm.Job) (_ scheduler.SplitProfile, needs uint6
 	case !kind.Splittable || kind.Witness == jobspec.FromCaller:
 		return scheduler.SplitProfile{}, circuit.Needs
 	}
-	profile, _ := soundness.ProfileByName(j.Profile) // an unknown profile has one block
+	profile, _ := soundness.ProfileByName(j.Profile) // the job's security parameters; zero if unknown, which gives one block
+	// Devices divide the low-degree extension by blocks. Unless the circuit records their number, each coset is a block.
 	blocks := cmp.Or(int(circuit.Shards), 1<<profile.LogBlowup)
 	return scheduler.AssumedSplitProfile(blocks, uint64(proving.SeatBytes(int64(j.MemoryBytes), j.Cells)), j.Cells), circuit.Needs
 }
@@ -296,7 +302,7 @@ func (t *Term) variantLevel(k fsm.VariantID) (level uint32) {
 }
 
 // jobLevel returns the level (see variantLevel) that a worker needs for a job. An older worker could not read a circuit
-// with later features or download a large circuit, and it would report the witness of a heavy job as invalid.
+// with later features or download a large circuit, and it would report the witness of a very large job as invalid.
 func (t *Term) jobLevel(j *fsm.Job) uint32 {
 	circuit := t.circuitOf(j)
 	return max(t.variantLevel(j.VariantID), jobspec.VersionOfNeeds(circuit.Needs), circuit.RequiredLogVersion(), jobspec.VersionOfJob(j))

@@ -36,14 +36,14 @@ type part struct {
 	grantedAt      time.Time        // zero unless sendGrant created this record
 	group          *internalv1.Crew // nil for an unsplit proof that no device may join
 	span           *rppv1.Span      // the lease's span in the job's timeline; may be nil
-	pauseSpan      *rppv1.Span      // the latest pause in which this part was the preemptor or was paused
+	pauseSpan      *rppv1.Span      // the latest pause that this part caused or underwent (pause.go)
 }
 
 // sendGrant records a lease that the scheduler has granted, and sends the grant to the worker.
 func (t *Term) sendGrant(a scheduler.Grant) {
 	j := t.job(fsm.JobID(a.Job))
-	// The job was put on hold during an earlier attempt, and this grant is a retry, which must not start. The job
-	// leaves the scheduler until the hold ends.
+	// The job was put on hold (see isHeld) during an earlier attempt, and this grant is a retry, which must not start.
+	// The job leaves the scheduler until the hold ends.
 	if j != nil && t.isHeld(j) && !t.isRunning(j.ID) {
 		t.removeJob(j.ID, nil)
 		t.step(scheduler.Dropped{Worker: a.Worker, Fence: a.Fence}) // on behalf of the worker, which never gets the grant
@@ -80,35 +80,43 @@ func (t *Term) sendGrant(a scheduler.Grant) {
 		t.WithdrawGrant(s, g, err)
 		return
 	}
-	if c := t.circuitOf(j); c.ValuesBytes != 0 {
+	t.addJobDetails(g, j, a)
+	// A small witness travels in the grant. A device that joins a running proof gets the witness from its group.
+	inline := jobspec.KindOfJob(&j.Statement).Witness == jobspec.FromVoters && j.WitnessBytes <= inlineWitnessBytes && !a.Joins
+	t.sendAfterWelcome(Send{s, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}}, inline})
+}
+
+// addJobDetails adds to the grant g what the worker needs in order to reserve memory and to obtain the job's inputs.
+func (t *Term) addJobDetails(g *internalv1.Grant, j *fsm.Job, a scheduler.Grant) {
+	if c := t.circuitOf(j); c.ValuesBytes != 0 { // The circuit has preprocessed values.
 		g.CircuitValuesDigest = c.ValuesDigest[:]
 		g.CircuitPieces, g.CircuitValuesBytes = []byte(c.Pieces), c.ValuesBytes
 	}
 	g.QuotientBytes = j.SplitProfile.WireBytes
 	kind := jobspec.KindOfJob(&j.Statement)
-	// PeakBytes is the predicted peak memory. The scheduler's prediction for this device replaces the job's recorded
-	// memory for an unsplit proof and for an open group.
-	if kind.Key == jobspec.RegisteredKey {
+	// PeakBytes is the predicted peak memory. A job of a user-defined circuit defaults to its recorded memory. The
+	// scheduler's prediction for this device is used for an unsplit proof of such a circuit or with a plan (plans.go),
+	// and for an open group, which other devices may still join.
+	userDefined := kind.Key == jobspec.RegisteredKey
+	if userDefined {
 		g.PeakBytes = j.MemoryBytes
 	}
-	if a.Participants == nil && (kind.Key == jobspec.RegisteredKey || g.Plan != nil) {
+	if a.Participants == nil && (userDefined || g.Plan != nil) {
 		g.PeakBytes = a.PeakBytes
 	}
 	if a.Open {
 		g.PeakBytes, g.WitnessBytes = a.PeakBytes, j.WitnessBytes
 	}
-	// The cluster does not store an attached witness. The grant lists the clients that may send it to the worker.
+	// The cluster does not store the witness of an attached job. The grant lists the clients that may send it to the
+	// worker.
 	if kind.Witness == jobspec.FromCaller {
 		g.Attached, g.WitnessBytes = true, j.WitnessBytes
 		for _, id := range t.callers[j.ID] {
-			if p.group.GetSeat() == 0 { // the helpers get the witness from the group
+			if g.Crew.GetSeat() == 0 { // the helpers get the witness from the group
 				g.Feeders = append(g.Feeders, id[:])
 			}
 		}
 	}
-	// A small witness travels in the grant. A device that joins a running proof gets the witness from its group.
-	inline := kind.Witness == jobspec.FromVoters && j.WitnessBytes <= inlineWitnessBytes && !a.Joins
-	t.sendAfterWelcome(Send{s, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Grant{Grant: g}}, inline})
 }
 
 // addChildProofs adds to the grant of an aggregation's node the digests of the child proofs that the worker must

@@ -24,8 +24,9 @@ func (t *Term) protoGroup(a scheduler.Grant) *internalv1.Crew {
 	if a.Participants == nil {
 		return nil
 	}
+	rank := slices.IndexFunc(a.Participants, func(p scheduler.Participant) bool { return p.Fence == a.Fence })
 	return &internalv1.Crew{
-		Seats: t.protoParticipants(a.Participants), Seat: uint32(slices.IndexFunc(a.Participants, func(s scheduler.Participant) bool { return s.Fence == a.Fence })),
+		Seats: t.protoParticipants(a.Participants), Seat: uint32(rank),
 		Resumes: a.Resumes, LogShards: uint32(a.Division.LogShards), Accelerated: a.Division.Accelerated, Open: a.Open, Joins: a.Joins, Frugal: a.Frugal,
 	}
 }
@@ -49,6 +50,7 @@ func (t *Term) protoParticipants(list []scheduler.Participant) (participants []*
 // participantsOf converts the participants of a group that a worker has announced. c may be nil.
 func participantsOf(c *internalv1.Crew) (participants []scheduler.Participant) {
 	for _, participant := range c.GetSeats() {
+		// A device's name has the form "worker/index". Its length is bounded because the worker is not trusted.
 		device := participant.Device[:min(len(participant.Device), maxReasonBytes)]
 		worker, _, _ := strings.Cut(device, "/")
 		participants = append(participants, scheduler.Participant{
@@ -72,8 +74,8 @@ func (t *Term) sendRegroup(a scheduler.Regroup) {
 	t.send(a.Worker, &internalv1.LeaderMessage{Of: &internalv1.LeaderMessage_Regroup{Regroup: &internalv1.Regroup{Fence: protoFence(a.Fence), Seats: participants}}})
 }
 
-// updateSpan updates the role and the number of shards in the part's timeline span. Once a proof has helpers, the
-// scheduler's reason for not splitting it is obsolete, and is replaced.
+// updateSpan updates the role and the number of shards that the job's timeline shows for the part (one participant's
+// work). Once a proof has helpers, the scheduler's reason for not splitting it is obsolete, and is replaced.
 func (p *part) updateSpan() {
 	p.span.Name, p.span.PlannedShards = p.role(), p.plannedShards()
 	if placement, _, alone := strings.Cut(p.span.Reason, "; not split: "); alone && hasHadHelpers(p.group) {
@@ -102,7 +104,8 @@ func (p *part) plannedShards() uint32 {
 }
 
 // hasHadHelpers reports whether a group's proof is or was really split. It is false for nil, and for a proof that one
-// device began alone in an open group and that no other device has joined.
+// device began alone in an open group and that no other device has joined. Resumes means that the group
+// continues a split proof whose coordinator was lost.
 func hasHadHelpers(c *internalv1.Crew) bool {
 	if c == nil {
 		return false

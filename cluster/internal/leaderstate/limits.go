@@ -16,11 +16,12 @@ const (
 	// maxNameBytes and maxReasonBytes bound the strings in a worker's messages.
 	maxNameBytes   = 64
 	maxReasonBytes = 4 << 10
-	// feedersMax is the number of clients that may send the witness for one lease of an attached job.
+	// feedersMax is the number of clients that may send a job's witness directly to a worker (attached.go).
 	feedersMax = 16
-	// auditsMax is the number of invalid split proofs that may wait for the reference prover at one time.
+	// auditsMax is the number of invalid proofs that may wait for the leader to find the faulty device (audit.go).
 	auditsMax = 4
-	// liveNodesMax bounds the live nodes of one aggregation, in place of the limits on live jobs.
+	// liveNodesMax bounds the unfinished jobs of one aggregation's tree (aggregate.go), in place of the limits
+	// on live jobs.
 	liveNodesMax = 64
 	// receivedProofsMax is the number of different proofs of one job that are kept until the scheduler chooses one.
 	receivedProofsMax = 4

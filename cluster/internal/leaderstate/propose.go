@@ -9,9 +9,9 @@ import (
 )
 
 // propose stamps a command with the time and the leader's name, and emits the effect that commits it to the Raft log.
-// ProposeDone retries until the state machine answers or the term ends. Commands are idempotent, so it is safe to
-// repeat a command that may already be committed. The resulting changes of state reach the term through StateChanged,
-// like all other changes.
+// ProposeDone retries until the state machine answers or the term ends. The commands that a Term proposes are
+// idempotent, so it is safe to repeat a command that may already be committed. The resulting changes of state reach the
+// term through StateChanged, like all other changes.
 func (t *Term) propose(c fsm.Command) {
 	*c.CommandHeader() = fsm.Header{NowMS: t.cfg.Now().UnixMilli(), Actor: t.cfg.Name}
 	data, err := fsm.Encode(c)
@@ -70,7 +70,7 @@ func (t *Term) commandRefused(c fsm.Command, answer *fault.Error) {
 	if n, ok := c.(*fsm.SubmitNode); ok {
 		t.nodeProposalDone(n, answer)
 	}
-	// The quarantine list is full, but the job must still end.
+	// QuarantineSpec is refused if the quarantine list is full, but the job must still end.
 	if q, ok := c.(*fsm.QuarantineSpec); ok {
 		t.propose(&fsm.FailJob{Job: fsm.JobID(q.Spec), Code: fault.CodeQuarantined, Reason: q.Reason})
 		return
@@ -79,8 +79,8 @@ func (t *Term) commandRefused(c fsm.Command, answer *fault.Error) {
 	if !ok {
 		return
 	}
-	// The release of a proof is reconsidered after a delay. By then the voters may have changed, or the job's circuit
-	// family may no longer be frozen.
+	// ReleaseJob makes a proof final (release.go). It is reconsidered after a delay. By then the voters may have
+	// changed, or an operator may have lifted the freeze of the job's circuit family.
 	if a := t.pendingReleases[r.Job]; a != nil && a.digest == r.ProofDigest {
 		a.proposing, a.proposalRefused = false, true
 		a.gather.SetVoters(t.cfg.Voters())

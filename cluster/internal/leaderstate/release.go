@@ -66,13 +66,13 @@ func (t *Term) requestReceipts() {
 			continue
 		}
 		if !a.retryAt.After(now) {
-			var list []release.Asking
-			list, a.retryAt = a.gather.Next(now)
+			var due []release.Asking
+			due, a.retryAt = a.gather.Next(now)
 			if a.proposalRefused {
 				a.proposalRefused = false
 				t.applyVerdict(a, a.gather.Verdict())
 			}
-			for _, q := range list {
+			for _, q := range due {
 				t.emit(RequestReceipt{q.Voter, release.ReceiptRequest{Job: a.job, File: a.file, Digest: a.digest}, a})
 			}
 		}

@@ -127,7 +127,7 @@ func (t *Term) observeAttempt(p *part, j *fsm.Job, e scheduler.Report, r *intern
 		failed = !isHelper
 	case scheduler.Declined:
 		failed = e.Wall > 0
-	case scheduler.Unavailable: // The leader also gives this outcome to a proof of an earlier key epoch.
+	case scheduler.Unavailable: // Count only the worker's own outcome, not a proof that handleReport has refused.
 		failed = r.Outcome == internalv1.Outcome_OUTCOME_UNAVAILABLE
 	}
 	if failed && !e.InvalidProof {

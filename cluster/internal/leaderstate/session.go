@@ -169,6 +169,8 @@ func (t *Term) Join(s *Session) {
 	s.lastHeartbeatAt = t.cfg.Now()
 	e.OutboundOnly = t.isOutboundOnly(s)
 	e.Identity, e.Newcomer = s.node, t.initialMembers[s.worker] != s.node
+	// Workers of another software version can share proofs among themselves if they support TenantsVersion. Level is
+	// the log version that the worker supports, plus a bit that is set if it has the leader's aggregation programs.
 	e.OtherRelease = s.version != t.cfg.Version && e.Level >= fsm.TenantsVersion
 	if bytes.Equal(s.aggregateSet, t.cfg.AggregateSet[:]) {
 		e.Level |= scheduler.LevelAggregates
@@ -177,7 +179,8 @@ func (t *Term) Join(s *Session) {
 	e.Resident = slices.DeleteFunc(e.Resident, func(r scheduler.Resident) bool {
 		return t.isEpochOver(t.job(fsm.JobID(r.Job)), s.resident[r.Fence].epoch)
 	})
-	// The scheduler ignores Drain for an unknown worker, so the event is repeated once the worker has joined.
+	// A drained worker gets no new work. The scheduler ignores Drain for an unknown worker, so the event is repeated
+	// once the worker has joined.
 	drained := t.drained[s.worker]
 	e.Draining = e.Draining || drained
 	t.step(e)

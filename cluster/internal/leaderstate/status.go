@@ -21,8 +21,9 @@ type Worker struct {
 // View returns a snapshot of the scheduler and the connected workers.
 func (t *Term) View() View {
 	v := View{t.scheduler.View(), make(map[string]Worker, len(t.sessions))}
-	// The scheduler's clock advances only with events, and no event may arrive while a job waits for a worker. So add
-	// the time since the last event, unless every job is only waiting for its client to connect or to send the witness.
+	// The scheduler's clock advances only with events, and there may be no event while a job waits for a worker. So
+	// add the time since the last event to the age of the oldest job, unless every job is only waiting for its client
+	// to connect (CallerAbsent) or to send the witness (Unfed).
 	if v.Queued+v.Leased > v.CallerAbsent+v.Unfed {
 		v.OldestUnproven += max(t.cfg.Now().Sub(v.Now), 0)
 	}
@@ -53,8 +54,8 @@ func (t *Term) AttemptedJobs() map[fsm.JobID]scheduler.JobView {
 	return views
 }
 
-// OtherJob encodes the ID of the job that a scheduler's reason refers to (its field Other) for the field other_job of a
-// message. It returns nil for the zero ID.
+// OtherJob encodes a job ID for the field other_job of a message, and returns nil for the zero ID. That field names the
+// second job in the scheduler's explanation of a decision, such as the urgent job for which a proof was paused.
 func OtherJob(id scheduler.JobID) []byte {
 	if id == (scheduler.JobID{}) {
 		return nil

@@ -23,8 +23,8 @@ func suspectsOf(j *fsm.Job) *scheduler.Suspects {
 	return s
 }
 
-// recordSuspects proposes the suspects of a hiding job. If the log cannot hold them, the job fails, because the next leader
-// could give it to a suspect.
+// recordSuspects proposes the suspects of a hiding job. If the log cannot hold them, the job fails, because the next
+// leader could give it to a suspect.
 func (t *Term) recordSuspects(a scheduler.RecordSuspects) {
 	id := fsm.JobID(a.Job)
 	t.cfg.Log.Warn("the suspects of a hiding job have changed", append(t.proofLogAttrs(id), "suspects", a.Suspects.Workers, "reason", a.Reason)...)

@@ -85,7 +85,7 @@ type Term struct {
 	timelines       map[fsm.JobID]*timeline.Recorder // for the jobs that have had a lease in this term
 	activity        *timeline.Stream                 // the devices' recent work on jobs that have ended
 	audits          map[fsm.JobID]*audit             // the evidence on which device made a split proof invalid
-	callers         map[fsm.JobID][]fsm.NodeID       // the clients that may send an attached job's witness, latest last
+	callers         map[fsm.JobID][]fsm.NodeID       // the clients that may send a job's witness to a worker, latest last
 	runningAudits   int                              // the number of unanswered RunAudit effects
 
 	aggregations      map[fsm.AggregationID]*aggregation // the live aggregations
@@ -99,7 +99,7 @@ type Term struct {
 	initialMembers     map[scheduler.WorkerID]fsm.NodeID // the members at the beginning of the term
 	drained            map[scheduler.WorkerID]bool       // members that must get no new work
 	quarantinedWorkers map[scheduler.WorkerID]bool       // members whose node is quarantined
-	frozen             map[string]bool                   // the names of the frozen circuit families
+	frozen             map[string]bool                   // the circuit families whose jobs an operator has put on hold
 	quarantines        []fsm.Quarantine                  // the quarantine list as it was last given to the scheduler
 }
 

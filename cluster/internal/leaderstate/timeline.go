@@ -40,8 +40,8 @@ func (t *Term) beginLeaseSpan(p *part, reason string, other scheduler.JobID) {
 // recordHeartbeat adds what a heartbeat says about its worker's parts to their timelines.
 func (t *Term) recordHeartbeat(s *Session, h *internalv1.Heartbeat) {
 	beat := timeline.Beat{At: t.cfg.Now(), Every: t.cfg.Heartbeat}
-	// A preemptor that an earlier leader granted did not pass through sendGrant, so its pause is recorded here.
-	// Heartbeats list a preemptor among the waiting parts.
+	// A preemptor is an urgent part for which a device pauses its running part, and heartbeats list it as waiting. If
+	// an earlier leader granted the preemptor, it did not pass through sendGrant, so the pause is recorded here.
 	for _, d := range h.Devices {
 		for _, f := range d.Waiting {
 			t.beginPause(fenceOf(f))
