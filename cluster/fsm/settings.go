@@ -14,7 +14,8 @@ import (
 // setting is overridden if an operator has set it with a command (override.go), which takes precedence over the voters'
 // configuration files.
 
-// SettingsVersion is the log version (the version of the Raft log's format) from which the state stores every cluster setting.
+// SettingsVersion is the log version (the version of the Raft log's format) from which the state stores every cluster
+// setting.
 const SettingsVersion = 9
 
 // maxSettings bounds the stored settings.
