@@ -14,7 +14,9 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// This file takes a part (one device's work on one job) from its fetched inputs through its run to its report.
+// This file takes a part (one device's work on one job) from its fetched inputs through its run to its report. The
+// owner of the State does the fetching and the running, and passes the results to FetchDone and RunDone. A fence is
+// the ID of a part's lease.
 
 // Result is the outcome of a successful run.
 type Result struct {
@@ -62,7 +64,7 @@ func (s *State) RunDone(p *Part, result *Result, err error) {
 	r.Job, r.Fence, r.Epoch, r.Device = p.Job[:], p.fence.Message(), p.epoch, p.Device.Name
 	r.WallMs = millis(p.elapsed(s.cfg.Now()))
 	r.Unreached = p.unreached
-	if p.IsHelper() && err == nil {
+	if p.IsHelper() && err == nil { // In a split proof, only the coordinator has the proof file.
 		r.Outcome, r.ProofFile, r.ProofDigest = internalv1.Outcome_OUTCOME_HELPED, nil, nil
 	}
 	r.LinkBytesPerSecond = p.LinkRate
@@ -75,6 +77,7 @@ func (s *State) RunDone(p *Part, result *Result, err error) {
 	if p.abandoned {
 		return
 	}
+	// Only a whole proof that did not pre-empt another part updates the estimate of the device's speed.
 	if result != nil && p.provesWhole() && !p.preempts {
 		p.Device.updateRate(p.Spec.Family, result.Usage.Cells, result.Usage.Wall)
 	}

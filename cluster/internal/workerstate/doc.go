@@ -1,12 +1,12 @@
 // Package workerstate contains a worker's logic, as a state machine without I/O. It decides which parts the worker
 // accepts, runs, reports and abandons (docs/internals/worker.md). A part is one device's work on one job: a whole
 // proof, or a share of a split proof. The methods of State are the inputs, and State.Effects returns the actions that
-// the caller must perform.
+// the owner of the State must perform.
 //
 // cluster/worker runs it on a real node, and cluster/test/sim runs it in simulated time.
 //
-// The package starts no goroutines, and the owner must serialise all calls. State.Parse and the methods of a Session
-// are exempt, so that neither work nor a lock can delay a heartbeat. So are the methods of Part that record progress.
+// The package starts no goroutines, and the owner must serialise all calls. The exceptions are State.Parse, the methods
+// of a Session, and the methods of Part that record progress, so that neither work nor a lock can delay a heartbeat.
 //
 // Invariants:
 //

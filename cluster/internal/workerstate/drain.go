@@ -9,7 +9,7 @@ import (
 // parts to the leader, and finishes the running parts.
 
 // Drain makes the worker decline further grants, and hands the waiting parts back. A part stays if its feed (the
-// transfer of its witness) has begun, because its caller would have to send the witness again.
+// transfer of its witness) has begun, because the submitting program would have to send the witness again.
 func (s *State) Drain() {
 	s.draining = true
 	for _, d := range s.Devices {

@@ -8,7 +8,8 @@ import (
 )
 
 // The cluster does not store the witness of an attached job. Instead, the submitting program (the caller) sends it to
-// the worker that was granted the job. That transfer is a feed. This file decides when a feed may begin.
+// the worker that was granted the job. That transfer is a feed. This file decides when a feed may begin for a part,
+// which is one device's work on the job.
 
 // Attachment is what a grant says about the witness of an attached job.
 type Attachment struct {
@@ -36,7 +37,8 @@ func attachmentOf(g *internalv1.Grant) *Attachment {
 //	unfed --FeedBegan--> feeding --FeedDone--> fed
 //	unfed <--FeedBroke-- feeding
 //
-// FeedFailed leads to feedFailed. A part that inherits its witness goes from unfed straight to fed.
+// FeedFailed leads to feedFailed, which is final. A part that reuses the witness of an earlier part on its device
+// (see takeover.go) goes from unfed straight to fed.
 type feedState uint8
 
 const (
@@ -60,7 +62,8 @@ func (s *State) AwaitsFeed(p *Part) bool {
 		return false
 	case slices.ContainsFunc(d.queue, (*Part).isFedOrFeeding):
 		return false
-	case p.Group.GetResumes() && d.running != nil && d.running.Job == p.Job: // The running part may leave its witness to this part.
+	// This part resumes a split proof, and may be able to reuse the witness of the job's running part.
+	case p.Group.GetResumes() && d.running != nil && d.running.Job == p.Job:
 		return false
 	// A part that runs alone waits for all other parts. If it were fed first, it would hold the only place for a
 	// witness, which those parts may need.
@@ -70,7 +73,7 @@ func (s *State) AwaitsFeed(p *Part) bool {
 	return d.running == nil || d.MemoryBytes == 0 || max(d.running.peakBytes, d.ResidentBytes.Load()) <= d.MemoryBytes-p.Attached.Bytes
 }
 
-// FeedablePart returns the part that a caller may feed now, or nil.
+// FeedablePart returns the job's part with the fence (lease ID) f if the caller may feed it now, or else nil.
 func (s *State) FeedablePart(caller, job [32]byte, f Fence) *Part {
 	p := s.parts[f]
 	if p == nil || p.Job != job {
@@ -93,7 +96,7 @@ func (s *State) FeedBroke(p *Part) { p.feed = unfed }
 func (s *State) FeedFailed(p *Part) { p.feed = feedFailed }
 
 // FeedDone records that a part's witness is complete and has the right digest. It triggers a heartbeat at once, because
-// the tenant's next feed may be waiting for this feed.
+// the leader may be holding back another attached job of the same tenant until this feed has ended.
 func (s *State) FeedDone(p *Part) {
 	p.feed = fed
 	s.heartbeatNow = true

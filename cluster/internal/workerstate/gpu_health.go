@@ -15,27 +15,27 @@ type GPUHealth struct {
 }
 
 // Failure says why the GPU is set aside. It is empty while the GPU is in service.
-func (c *GPUHealth) Failure() string { return c.failure }
+func (h *GPUHealth) Failure() string { return h.failure }
 
 // Pause is the time from the latest failure to the next test.
-func (c *GPUHealth) Pause() time.Duration { return c.pause }
+func (h *GPUHealth) Pause() time.Duration { return h.pause }
 
 // Failed sets the GPU aside. It returns false if another slot (a device on the same GPU) has done that already.
-func (c *GPUHealth) Failed(now time.Time, reason string) bool {
-	if c.failure != "" {
+func (h *GPUHealth) Failed(now time.Time, reason string) bool {
+	if h.failure != "" {
 		return false
 	}
-	if now.Sub(c.returned) >= gpuTrustedAfter {
-		c.pause = 0
+	if now.Sub(h.returned) >= gpuTrustedAfter {
+		h.pause = 0
 	}
-	c.TestFailed(reason)
+	h.TestFailed(reason)
 	return true
 }
 
 // TestFailed keeps the GPU set aside for a longer pause.
-func (c *GPUHealth) TestFailed(reason string) {
-	c.failure, c.pause = reason, min(max(2*c.pause, gpuPauseMin), gpuPauseMax)
+func (h *GPUHealth) TestFailed(reason string) {
+	h.failure, h.pause = reason, min(max(2*h.pause, gpuPauseMin), gpuPauseMax)
 }
 
 // TestPassed returns the GPU to service.
-func (c *GPUHealth) TestPassed(now time.Time) { c.failure, c.returned = "", now }
+func (h *GPUHealth) TestPassed(now time.Time) { h.failure, h.returned = "", now }

@@ -54,8 +54,8 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 			return nil, code, reason
 		}
 	}
-	// The cost of a registered job follows from its circuit, which has not been fetched yet. The
-	// device declines such a job if it does not fit.
+	// The cost of a job with a registered (user-defined) circuit follows from that circuit, which has not been fetched
+	// yet. The device declines such a job if it does not fit.
 	var cost proving.Cost
 	if kind.Key != jobspec.RegisteredKey {
 		cost, err = s.cfg.Cost(sp, d.Threads)
@@ -63,15 +63,19 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 			return nil, fault.CodeFamily, err.Error()
 		}
 	}
-	if isExplicitPlan(g.Plan) { // The cost is that of the implied plan, and the grant has the memory of its own plan.
+	// A plan says how to make the proof (see plan.go). Config.Cost assumes the device's default plan, so for any other
+	// plan only the grant's PeakBytes applies.
+	if isExplicitPlan(g.Plan) {
 		cost.PeakBytes = 0
 	}
 	if c := g.Crew; c != nil {
 		if !s.canJoinGroup(c) || c.LogShards > driver.MaxLogShards {
 			return nil, fault.CodeField, "this worker cannot take that position in a proving group"
 		}
-		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells)
-		if c.Open { // Only the leader knows this participant's share, so the grant's figure applies.
+		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells) // for a participant that holds all shards
+		// Helpers can still join an open group. Only the leader knows this participant's share, so the grant's figure
+		// applies.
+		if c.Open {
 			cost.PeakBytes = 0
 		}
 	}
@@ -114,7 +118,8 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 }
 
 // checkAggregateNode returns why the grant for a node of an aggregate (a recursive proof) is declined, or an empty
-// code. An import runs no program, so it may belong to an earlier set of programs.
+// code. A node that runs an aggregation program needs this worker's set of programs. A node that only verifies an
+// imported proof runs no program, so it may belong to an earlier set.
 func (s *State) checkAggregateNode(sp *spec.Spec, g *internalv1.Grant) (fault.Code, string) {
 	kind := jobspec.KindOf(sp)
 	wronglySplit := g.Crew != nil && !kind.Splittable
@@ -168,7 +173,8 @@ func (s *State) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 			s.abandon(p)
 			break
 		}
-		if p.epoch != 0 && p.epoch < g.Epoch { // A proof made with the earlier keys may no longer be accepted.
+		// The epoch counts rotations of circuit keys. A proof made with earlier keys may no longer be accepted.
+		if p.epoch != 0 && p.epoch < g.Epoch {
 			s.cfg.Log.Info("part abandoned: it belongs to an earlier key epoch", "fence", p.fence, "epoch", p.epoch, "wanted", g.Epoch)
 			s.abandon(p)
 			break
@@ -199,7 +205,7 @@ func (s *State) admit(g *internalv1.Grant, d *Device, lease time.Duration) (faul
 }
 
 // declinedMessage returns the report for a declined grant. It is sent only once. If it is lost with the session, the
-// next Hello omits the part, which has the same effect.
+// next session's Hello omits the part from its list, which has the same effect.
 func declinedMessage(g *internalv1.Grant, code fault.Code, reason string) *internalv1.WorkerMessage {
 	return reportMessage(&internalv1.PartReport{
 		Job: g.Job, Fence: g.Fence, Device: g.Device,

@@ -10,10 +10,11 @@ import (
 	"rpp-node/scheduler"
 )
 
-// A group is the set of devices that compute one split proof. Its participants are numbered by rank: rank 0 is the
-// coordinator, and the others are helpers. The leader may add helpers to an open group while the proof runs. On the
-// wire, Crew is the group, Crew.Seats lists the participants, and Crew.Seat is the rank of this part. Workers identify
-// a participant by the fence (lease ID) of its original grant, even after the lease has got a new fence.
+// A group is the set of devices that compute one split proof. Each device's work is a Part. The participants are
+// numbered by rank: rank 0 is the coordinator, and the others are helpers. The leader may add helpers to an open group
+// while the proof runs. On the wire, Crew is the group, Crew.Seats lists the participants, and Crew.Seat is the rank of
+// this part. Workers identify a participant by the fence (lease ID) of its original grant, even after the lease has got
+// a new fence.
 
 // IsHelper reports whether the part is a helper in a group.
 func (p *Part) IsHelper() bool { return p.Group.GetSeat() > 0 }
@@ -105,7 +106,8 @@ func (s *State) MarkUnreached(p *Part, rank uint32) {
 	}
 }
 
-// provesWhole reports whether the part does all the work of its proof.
+// provesWhole reports whether the part does all the work of its proof: it has no group, or it has never had a helper
+// and does not resume the work of an earlier group.
 func (p *Part) provesWhole() bool {
 	return p.Group == nil || len(p.Participants()) == 1 && !p.Group.Resumes
 }

@@ -24,12 +24,12 @@ type deviceSnapshot struct {
 	*Device
 	runningFence *Fence // nil if no part runs
 	part         *Part  // the running part, even if it is paused
-	// stopping is an abandoned helper that is still finishing its step or its key, while a waiting part is about to
-	// take over its work (see takeover.go). It is nil otherwise.
+	// stopping is an abandoned helper of a split proof that is still finishing a step or building its proving key, while
+	// a waiting part is about to take over its work (see takeover.go). It is nil otherwise.
 	stopping *Part
 	runClock
 	unreached []uint32 // the ranks in its group that the running part could not connect to
-	waiting   []Fence  // the queued parts, and a preemptor that runs while the running part is paused
+	waiting   []Fence  // the queued parts, and an urgent part that runs while the running part is paused
 	fed       []Fence  // the parts whose attached witness has arrived
 	queued    []fencedPart
 }
@@ -48,7 +48,7 @@ func (s *State) snapshot() *snapshot {
 			if d.runningFence == nil {
 				d.runningFence, d.part = &f, p
 				d.runClock, d.unreached = p.runClock, p.unreached
-			} else {
+			} else { // A heartbeat can list only one running part for a device (see preemptor.go).
 				d.waiting = append(d.waiting, f)
 			}
 			if p.hasWitness() {
@@ -83,6 +83,7 @@ func (s *snapshot) fences() []Fence {
 	return list
 }
 
+// message builds a heartbeat from the snapshot and from the current values of the progress counters.
 func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMessage {
 	h := &internalv1.Heartbeat{Sequence: sequence, Draining: s.draining}
 	if !s.reclaimAt.IsZero() {
@@ -125,7 +126,7 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 type sentHeartbeat struct {
 	sentAt time.Time
 	fences []Fence
-	steps  map[Fence]int // by part, the ended steps that the leader has once it has answered
+	steps  map[Fence]int // for each part, how many timeline steps the leader has once this heartbeat has arrived
 }
 
 // QueueHeartbeat builds a heartbeat for Next. The heartbeat overtakes all queued messages, and replaces an earlier

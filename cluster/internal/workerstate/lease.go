@@ -46,7 +46,7 @@ func (s *State) handleRenewal(m *internalv1.Renewal) {
 	if !ok {
 		return // from an earlier session, or far too late
 	}
-	// A part that was handed back is settled once the leader has answered a heartbeat that omits it.
+	// The leader has ended the lease of a part that was handed back once it has answered a heartbeat that omits the part.
 	s.session.handedBack = slices.DeleteFunc(s.session.handedBack, func(f Fence) bool { return !slices.Contains(sent.fences, f) })
 	lease := leaseOr(m.LeaseMs, s.session.Lease)
 	listed := map[Fence]bool{}
@@ -106,8 +106,8 @@ func (s *State) NextDeadline() (next time.Time, ok bool) {
 // expensive to replace, so the next leader decides about it. Its time limit still applies.
 func (p *Part) outlivesLease() bool { return p.phase == running || p.hasWitness() }
 
-// abandonTime returns when a part must be abandoned, because its lease expires or the machine is about to be reclaimed
-// (see Reclaim). ok is false if there is no such time.
+// abandonTime returns when a part must be abandoned, because its lease expires or a spot instance is about to be
+// reclaimed (see Reclaim), whichever comes first. ok is false if there is no such time, as for every finished part.
 func (s *State) abandonTime(p *Part) (at time.Time, ok bool) {
 	at = s.reclaimAt.Add(-ReclaimMargin)
 	if !p.outlivesLease() && (s.reclaimAt.IsZero() || p.deadline.Before(at)) {
@@ -121,8 +121,8 @@ func (s *State) Expire() {
 	now := s.cfg.Now()
 	for _, p := range s.Parts() {
 		switch at, ends := s.abandonTime(p); {
-		case !ends || now.Before(at):
-		case p.outlivesLease() || now.Before(p.deadline):
+		case !ends || now.Before(at): // The part continues.
+		case p.outlivesLease() || now.Before(p.deadline): // The cause is not the lease, so it is a reclaim.
 			s.handBack(p, "the machine is being reclaimed")
 		default:
 			s.cfg.Log.Warn("part abandoned: its lease has expired", "fence", p.fence)

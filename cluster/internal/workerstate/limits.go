@@ -28,27 +28,29 @@ const (
 	// AnswerTimeout is how long a participant waits for another worker's answer before it goes on without that answer.
 	AnswerTimeout = 2 * time.Second
 	// GrantSkew is the usual limit on the time between the grants to the participants of one split proof. A helper
-	// waits that much longer for its coordinator's connection than the coordinator tries to connect.
+	// therefore waits for its coordinator's connection for the peer timeout plus GrantSkew.
 	GrantSkew = time.Second
 
-	// longPartTime is the predicted time above which a part does not overtake a short part.
+	// longPartTime is the predicted time above which a part counts as long. A long part does not overtake an earlier
+	// short part whose inputs are still being downloaded.
 	longPartTime = 10 * time.Second
 
-	// maxPartSteps bounds the ended steps that a part keeps, however long it runs. It holds a full journal and the stages.
+	// maxPartSteps bounds the ended steps in a part's timeline, however long the part runs. It allows one step for each
+	// entry in the journal (the list of results) of a split proof, and 64 steps for the stages of the proof.
 	maxPartSteps = proving.MaxEntries + 64
 	// maxHeartbeatSteps bounds the ended steps in one heartbeat, which must stay small on a slow link.
 	maxHeartbeatSteps = 256
 
-	// maxUnansweredHeartbeats is how many heartbeats may wait for their renewal.
+	// maxUnansweredHeartbeats is how many heartbeats are remembered until the leader answers them.
 	maxUnansweredHeartbeats = 64
-	// WelcomeTimeout is how long a leader may take to answer Hello.
+	// WelcomeTimeout is how long a leader may take to answer Hello, the first message of a session.
 	WelcomeTimeout = 3 * time.Second
 	// reconnectDelayMin is the pause before the second attempt to open a session. It doubles with each further attempt,
 	// up to ReconnectDelayMax. Jitter shortens each pause by up to half.
 	reconnectDelayMin = 50 * time.Millisecond
 	ReconnectDelayMax = time.Second
-	// gpuPauseMin and gpuPauseMax bound the pause before a GPU that has failed is tested. It is the shortest
-	// again once the GPU has been in service for gpuTrustedAfter.
+	// gpuPauseMin and gpuPauseMax bound the pause before a GPU that has failed is tested. The pause returns to
+	// gpuPauseMin once the GPU has been in service for gpuTrustedAfter.
 	gpuPauseMin     = 30 * time.Second
 	gpuPauseMax     = 15 * time.Minute
 	gpuTrustedAfter = 30 * time.Minute

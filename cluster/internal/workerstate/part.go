@@ -23,13 +23,15 @@ const (
 
 // Part is one device's work on one job under a lease: a whole proof, or one participant's share of a split proof.
 //
-// The fields from Job to Attached never change. The atomic fields carry progress to the heartbeats, and need no lock.
-// The other fields belong to the State, and need its owner's lock, unless their comment says otherwise.
+// The fields from Job to Attached and from cells to preempts never change, nor do epoch and grantedAt. The atomic
+// fields carry progress to the heartbeats, and need no lock. The other fields belong to the State, and need its owner's
+// lock, unless their comment says otherwise.
 type Part struct {
 	Job    [32]byte
 	Spec   *spec.Spec
 	Device *Device
-	// TimeLimit limits the time without progress. An older leader sends no TotalTimeLimit, and means the whole time.
+	// TimeLimit limits the time without progress, and TotalTimeLimit the whole run. An older leader sends no
+	// TotalTimeLimit, and TimeLimit then limits the whole run too.
 	TimeLimit, TotalTimeLimit time.Duration
 	Alone                     bool             // the device must have no other part at the same time
 	Group                     *internalv1.Crew // the devices that share the proof, as granted; nil for a whole proof
@@ -53,11 +55,11 @@ type Part struct {
 	cells           uint64                             // predicted trace cells, the unit of proving cost; 0 if unknown
 	predictedTime   time.Duration                      // by the leader; 0 if unknown
 	peakBytes       int64                              // predicted
-	plan            *internalv1.Plan                   // as granted; nil if the leader names none
+	plan            *internalv1.Plan                   // how to make the proof (see plan.go); nil if the leader names no plan
 	preempts        bool                               // the device may pause its running part for this part
 	feed            feedState
-	inheritsWitness bool   // it was reported as fed because the stopped helper before it had the witness
-	epoch           uint64 // of the job's keys; 0 if the leader does not say
+	inheritsWitness bool   // it relies on the witness of its device's previous part (see takeover.go)
+	epoch           uint64 // the number of the rotation of the job's keys; 0 if the leader does not say
 	fence           Fence  // the ID of the current lease
 	phase           partPhase
 	deadline        time.Time // the end of the lease
@@ -86,12 +88,13 @@ type Info struct {
 	Threads int
 	// MemoryBytes is the most that a task may take, 0 for no limit.
 	MemoryBytes int64
-	// GPUMemoryBytes and HostBytes are 0 unless it is a GPU. See scheduler.Device.GPU.
+	// GPUMemoryBytes and HostBytes are the GPU memory and the main memory that a task on a GPU may take. Both are 0 for
+	// a CPU.
 	GPUMemoryBytes, HostBytes int64
-	// UUID identifies its GPU, if it has one whose driver reports that.
+	// UUID identifies the device's GPU. It is empty for a CPU, or if the driver reports no UUID.
 	UUID string
-	// ShareBytes is 0 unless its GPU has several slots, which are the devices with the same Kind. A task that
-	// takes more than this runs alone on the GPU. Only the first slot accepts such a task.
+	// Several devices with the same Kind, called slots, can share one GPU. ShareBytes is then the memory of each slot,
+	// and is otherwise 0. A task that takes more runs alone on the GPU, and only the first slot accepts such a task.
 	ShareBytes  int64
 	IsExtraSlot bool // the device is not the first slot of its GPU
 	// CanPause says that the device can pause its running task for another task.
@@ -116,7 +119,7 @@ type Device struct {
 	running     *Part   // set from Run until RunDone, even if the part is paused or abandoned
 	preemptor   *Part   // runs while the running part is paused, and may outlast that part
 	stuck       bool    // its process hangs and cannot be killed
-	gpuSetAside bool    // its GPU is set aside
+	gpuSetAside bool    // its GPU is out of service after a failure
 }
 
 // Running returns the running part or nil, and WaitingCount returns the number of queued parts.

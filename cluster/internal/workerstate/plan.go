@@ -26,8 +26,9 @@ func supportsPlan(plan *internalv1.Plan) bool {
 	return knownKey && plan.Mode&^uint32(driver.AnyMode) == 0
 }
 
-// KeyKind is the kind of key that the part's device needs, or 0 for the kind that the circuit implies. An implied plan and
-// a grant without a plan thus share one cached key. So do all plans of a built-in circuit, which has only one kind of key.
+// KeyKind returns the kind of key that the plan demands, or 0 if the device chooses the kind. It is 0 for an implied
+// plan, so that such a grant shares a cached key with grants that have no plan. It is also 0 unless a user has
+// registered the circuit, because a built-in circuit has only one kind of key.
 func (p *Part) KeyKind() driver.KeyKind {
 	if !isExplicitPlan(p.plan) || jobspec.KindOf(p.Spec).Key != jobspec.RegisteredKey {
 		return 0

@@ -16,6 +16,7 @@ func (s *State) admitPreemptor(d *Device) {
 	if !d.CanPause || pausedPart.abandoned {
 		return
 	}
+	// A worker announces with CanJoin that it can also pause a participant of a split proof.
 	unpausableGroup := pausedPart.Group != nil && !s.cfg.CanJoin
 	if pausedPart.preempts || pausedPart.Alone || unpausableGroup {
 		return

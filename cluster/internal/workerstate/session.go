@@ -36,7 +36,7 @@ type Session struct {
 	unanswered        map[uint64]sentHeartbeat  // by sequence number
 	pendingHeartbeat  *internalv1.WorkerMessage // nil unless a heartbeat waits to be sent
 	queue             []*internalv1.WorkerMessage
-	// ackedSteps has, by part, the number of ended steps that the leader has received in this session.
+	// ackedSteps has, for each part, the number of timeline steps that the leader has received in this session.
 	ackedSteps map[Fence]int
 }
 
@@ -52,6 +52,7 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 		o.Supports = uint64(capability.GPU)
 	}
 	if d.stuck {
+		// An older leader ignores Stuck, but finds no job that fits into one byte.
 		o.Stuck, o.MemoryBytes = true, 1
 	}
 	for key, rate := range d.currentRates() {
@@ -67,6 +68,8 @@ func (d *Device) offer() *internalv1.DeviceOffer {
 // OpenSession returns a new session with its Hello. The session is not used until Welcome accepts the leader's answer.
 func (s *State) OpenSession() *Session {
 	session := &Session{openedAt: s.cfg.Now(), helloParts: s.Parts(), unanswered: map[uint64]sentHeartbeat{}}
+	// On the wire, Shares means that the worker supports split proofs, and Grows that helpers can join a running proof
+	// (GrowsFrugally: also in low-memory mode). Process changes when the worker restarts.
 	h := &internalv1.Hello{
 		Version: s.cfg.Version, Build: s.cfg.Build, CommandVersion: s.cfg.CommandVersion, AggregateSet: s.cfg.AggregateSet,
 		Draining: s.draining, Shares: s.cfg.CanSplit, Grows: s.cfg.CanJoin, FreesWitness: !s.cfg.KeepsWitness, Process: uint64(s.createdAt.UnixNano()),
@@ -75,6 +78,8 @@ func (s *State) OpenSession() *Session {
 	for _, d := range s.Devices {
 		h.Devices = append(h.Devices, d.offer())
 	}
+	// Helpers have their own list, so that a leader without support for split proofs does not take them for attempts.
+	// Crew is the group of a split proof, and Spoiled says that its combined results were invalid.
 	for _, p := range session.helloParts {
 		list := &h.Resident
 		if p.IsHelper() {
@@ -167,7 +172,7 @@ func (s *State) SessionEnded(jitter float64) time.Duration {
 	if s.session != nil && s.cfg.Now().Sub(s.session.openedAt) > ReconnectDelayMax {
 		s.failedSessions = 0
 	}
-	d := min(reconnectDelayMin<<min(s.failedSessions, 10), ReconnectDelayMax)
+	d := min(reconnectDelayMin<<min(s.failedSessions, 10), ReconnectDelayMax) // The 10 only prevents an overflow.
 	s.session = nil
 	s.failedSessions++
 	return d/2 + time.Duration(jitter*float64(d/2))

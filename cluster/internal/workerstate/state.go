@@ -17,13 +17,13 @@ import (
 // Config describes the worker that a State belongs to.
 type Config struct {
 	Version, Build string
-	CommandVersion uint32 // the newest version of the log's commands that this release knows
+	CommandVersion uint32 // the newest version of the Raft log's commands that this release knows
 	AggregateSet   []byte // the ID of the set of aggregation programs that the worker has; empty for none
 	CanSplit       bool   // the worker can take part in split proofs
 	CanJoin        bool   // the worker can join running proofs, and lets other workers join its proofs
-	KeepsWitness   bool   // its devices can free a witness only after they have copied all of it
+	KeepsWitness   bool   // its devices cannot free a witness piece by piece while they copy it
 	Devices        []Info
-	// Cost predicts what a spec takes on that many threads.
+	// Cost predicts the resources that a job needs on that many threads.
 	Cost func(s *spec.Spec, threads int) (proving.Cost, error)
 	Log  *slog.Logger
 	Now  func() time.Time
@@ -72,7 +72,7 @@ type Run struct {
 	PausedPart *Part // the running part that is paused meanwhile, or nil
 }
 
-// Regrouped says that Part.Participants has changed.
+// Regrouped says that the participants of a split proof (Part.Participants) have changed.
 type Regrouped struct{ Part *Part }
 
 // JobEnded says that the job of the part with this fence has ended, so its witness is of no further use. The part may

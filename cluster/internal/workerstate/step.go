@@ -7,7 +7,8 @@ import (
 )
 
 // In a split proof, a step ends whenever the device computes or receives a result. Heartbeats report the number of
-// steps and the time since the last step, from which the leader detects a participant that has stalled.
+// steps and the time since the last step, from which the leader detects a participant that has stalled. A part is
+// one participant's work. Its steps here are only counted; the named steps in timeline.go are a separate list.
 
 // currentStep is the step of a group's part that is under way.
 type currentStep struct {
@@ -31,13 +32,14 @@ func (p *Part) SetSteps(steps uint64, now time.Time) {
 	}
 }
 
-// describeStep adds the present step to a heartbeat. All pauses of the part are assumed to lie in that step.
+// describeStep adds the present step to a heartbeat. SteplessMs is the time since the last step ended, minus all pauses
+// of the part, which are assumed to lie in the present step.
 func (p *Part) describeStep(m *internalv1.DeviceState, clock runClock, now time.Time) {
 	if s := p.step.Load(); s != nil {
 		m.Steps = s.finishedCount
 		m.SteplessMs = max(clock.elapsed(now)-s.startedAt.Sub(clock.startedAt), 0).Milliseconds()
 		m.StepUnaided = s.unaided
-	} else if p.Group.GetOpen() {
+	} else if p.Group.GetOpen() { // Only a group that helpers can join reports steps. Its first step is under way.
 		m.SteplessMs = clock.elapsed(now).Milliseconds()
 		m.StepUnaided = len(p.Group.Seats) == 1
 	}

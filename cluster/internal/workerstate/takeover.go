@@ -46,8 +46,8 @@ func (p *Part) markWitnessInherited() {
 // ErrWitnessLost ends a coordinator whose inherited witness is gone.
 var ErrWitnessLost = fault.New(fault.CodeFeedStalled, "the device lost the traces before it could take over")
 
-// NeedsKeptWitness reports whether the part must fail with ErrWitnessLost unless its device has kept the witness. The leader
-// counts such a coordinator as fed, so no caller would ever feed it.
+// NeedsKeptWitness reports whether the part must fail with ErrWitnessLost unless its device has kept the witness. The
+// leader counts such a coordinator as fed, so the submitting program would never send the witness again.
 func (p *Part) NeedsKeptWitness() bool { return p.inheritsWitness && p.feed == unfed && !p.IsHelper() }
 
 // OtherJobIsReady reports whether the device's running part has been stopped, and another job is ready for the device.
@@ -57,8 +57,9 @@ func (d *Device) OtherJobIsReady() bool {
 	return stopped && next != nil && next.Job != d.running.Job
 }
 
-// BlocksOtherPart reports whether the device's running part has been stopped, and holds up another part. That part may still
-// wait for its inputs, because a feed needs the memory of the stopped part. It may also belong to another slot of the GPU.
+// BlocksOtherPart reports whether the device's running part has been stopped, and holds up another part. A queued part
+// counts even before it has its inputs, because receiving its witness may need the memory of the stopped part. A part
+// on another slot (a device on the same GPU) counts if either of the two parts needs the whole GPU.
 func (d *Device) BlocksOtherPart() bool {
 	if d.running == nil || !d.running.abandoned {
 		return false

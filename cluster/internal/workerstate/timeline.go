@@ -12,13 +12,13 @@ import (
 // progress.
 
 // partTimeline has a part's steps so far, with times since its grant. Neither it nor its steps change once it is
-// stored, because heartbeats read it without a lock. The State replaces it until the part runs, and then the goroutine
-// that runs the part does.
+// stored, because heartbeats read it without a lock. An update stores a new partTimeline instead: the State does so
+// until the part runs, and afterwards the goroutine that runs the part.
 type partTimeline struct {
 	ended, inProgress []*internalv1.PartStep
 }
 
-// fencedPart is a part with the fence that it had when a snapshot was taken.
+// fencedPart is a part with the fence (lease ID) that it had when a snapshot was taken.
 type fencedPart struct {
 	*Part
 	fence Fence
@@ -29,7 +29,8 @@ func (p *Part) sinceGrant(t time.Time) uint64 {
 	return uint64(max(t.Sub(p.grantedAt).Microseconds(), 0))
 }
 
-// recordWaitSteps records that the part has its inputs, or that it has begun.
+// recordWaitSteps stores the first two steps: the fetch, which has ended, and the wait for the device, which ends when
+// the part runs.
 func (p *Part) recordWaitSteps() {
 	fetched := p.sinceGrant(p.fetchedAt)
 	t := &partTimeline{ended: []*internalv1.PartStep{{Name: timeline.Fetch, TookUs: fetched}}}
@@ -43,8 +44,9 @@ func (p *Part) recordWaitSteps() {
 	p.timeline.Store(t)
 }
 
-// AddSteps adds the steps that the part's device reports. It shifts their times in place, from the start of the
-// device's task to the grant, and keeps them. Only the goroutine that runs the part may call it.
+// AddSteps adds the steps that the part's device reports. The device counts from the start of its task, so AddSteps
+// shifts the times in m to count from the grant, and keeps m's steps. For example, if the grant came 5 s ago and the
+// task began 2 s ago (m.AgeUs), every step moves by 3 s. Only the goroutine that runs the part may call AddSteps.
 func (p *Part) AddSteps(m *internalv1.PartSteps, now time.Time) {
 	if p.taskOffsetUs == nil { // All reports use one offset, so that adjacent steps stay adjacent.
 		age := p.sinceGrant(now)
