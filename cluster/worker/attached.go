@@ -63,8 +63,8 @@ func (w *Worker) Feed(ctx context.Context, caller identity.NodeID, c net.Conn) {
 	feed.Answer(c, err)
 }
 
-// beginFeed returns the part that a request is for, or nil if the caller may not feed it. It waits a
-// moment, because the caller may have learnt of the lease before this worker.
+// beginFeed returns the part that a request is for, or nil if the caller may not feed it. It waits up to
+// grantWait, because the caller may have learnt of the lease before this worker.
 func (w *Worker) beginFeed(ctx context.Context, caller identity.NodeID, r feed.Request) (p *part) {
 	ctx, cancel := context.WithTimeout(ctx, stretch.Timeout(grantWait))
 	defer cancel()
@@ -88,8 +88,9 @@ func (w *Worker) receiveWitness(c net.Conn, r feed.Request, p *part) (*spool, er
 	})
 }
 
-// spoolWitness creates a spool for a part's witness, and calls fill to write and check the contents. It publishes the
-// spool first, so that other participants can read the witness while it arrives. After an error, the spool is closed.
+// spoolWitness creates a spool (a buffer that can be read while it is written) for a part's witness, and calls fill to
+// write and check the contents. It publishes the spool first, so that other participants can read the witness while it
+// arrives. After an error, the spool is closed.
 func (w *Worker) spoolWitness(p *part, size int64, create func(size int64) (*spool, error), fill func(*spool) error) (*spool, error) {
 	s, err := create(size)
 	if err != nil {
@@ -126,7 +127,8 @@ func (w *Worker) endFeed(p *part, s *spool, err error) {
 	case errors.Is(err, feed.ErrRejected) || errors.Is(err, feed.ErrStalled):
 		w.failFeed(p, err)
 	case !fault.Is(err, fault.CodeUnreachable):
-		// With any other code, the leader would grant the job again without limit.
+		// The connection is not the cause. With a code other than CodeFeedStalled, the leader would grant the job again
+		// without limit.
 		w.failFeed(p, fault.New(fault.CodeFeedStalled, "the worker cannot keep the traces: %w", err))
 	case p.witness.brokenFeedCount+1 == maxBrokenFeeds:
 		w.failFeed(p, fault.New(fault.CodeFeedStalled, "the connection for the traces broke %d times", maxBrokenFeeds))

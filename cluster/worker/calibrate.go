@@ -40,7 +40,7 @@ func (w *Worker) calibrate() {
 func (w *Worker) calibrateCPU(d *workerstate.Device, rates map[string]float64) {
 	for _, family := range w.cfg.Families {
 		rate, hangs := w.measureRate(d, family)
-		if hangs { // The other devices would wait as long again for each further family.
+		if hangs { // Each further family would time out too, and the first session waits for all devices.
 			return
 		}
 		if rate > 0 {
@@ -64,7 +64,7 @@ func (w *Worker) calibrateGPU(d *workerstate.Device) {
 		w.update(func() { maps.Copy(d.Rates, rates) })
 	}
 	if !isSetAside() {
-		if rate, _ := w.measureRate(d, spec.Registered); rate > 0 {
+		if rate, _ := w.measureRate(d, spec.Registered); rate > 0 { // one rate for all user-defined circuits
 			w.update(func() { d.Rates[spec.Registered] = rate })
 		}
 	}
@@ -82,8 +82,8 @@ func (w *Worker) calibrateGPU(d *workerstate.Device) {
 	})
 }
 
-// measureRate returns a device's saved rate for a sample, or else measures it. The rate is 0 if that fails. It also
-// reports whether the device hangs.
+// measureRate returns a device's saved rate for a sample, which is a family or "family/variant", or else measures it.
+// The rate is 0 if that fails. It also reports whether the device hangs.
 func (w *Worker) measureRate(d *workerstate.Device, sample string) (rate float64, hangs bool) {
 	if rate, known := w.cfg.Rates[d.Name][sample]; known || w.ctx.Err() != nil {
 		return rate, false

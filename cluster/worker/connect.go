@@ -16,8 +16,8 @@ const grantWait = workerstate.GrantSkew
 // errUnreachable is wrapped in the error of connect if the other worker has not answered.
 var errUnreachable = errors.New("the worker cannot be reached")
 
-// connect opens a link to the worker of another participant of a split proof, sends a request, and returns the first
-// answer. The link is closed when ctx ends.
+// connect opens a link to the worker of another participant (a Seat on the wire) of a split proof, sends a request, and
+// returns the first answer. p is this worker's part of that proof. The link is closed when ctx ends.
 //
 // A busy worker may miss the timeouts of a handshake, or get its grant late, so connect tries again until p.peerTimeout
 // has passed. A try that fails in less than grantWait is final. onNoGrant is called whenever the worker answers that it

@@ -32,29 +32,29 @@ type helperDial struct {
 	unanswered bool // guarded by Worker.mu; the helper has not answered, left or been reported as unreached
 }
 
-func (c *helperDial) Send(m *internalv1.Piece) error {
-	<-c.done
-	return c.link.Send(m)
+func (dial *helperDial) Send(m *internalv1.Piece) error {
+	<-dial.done
+	return dial.link.Send(m)
 }
 
-func (c *helperDial) Receive() (*internalv1.Piece, error) {
-	<-c.done
-	return c.link.Receive()
+func (dial *helperDial) Receive() (*internalv1.Piece, error) {
+	<-dial.done
+	return dial.link.Receive()
 }
 
-func (c *helperDial) Close() { c.cancel() }
+func (dial *helperDial) Close() { dial.cancel() }
 
 // currentLink returns the link if the dial has succeeded, nil if it has failed, and the dial itself while it is
 // pending.
-func (c *helperDial) currentLink() Link {
+func (dial *helperDial) currentLink() Link {
 	select {
-	case <-c.done:
-		if c.link == (closedLink{}) {
+	case <-dial.done:
+		if dial.link == (closedLink{}) {
 			return nil
 		}
-		return c.link
+		return dial.link
 	default:
-		return c
+		return dial
 	}
 }
 
@@ -87,15 +87,15 @@ func (w *Worker) connectGroup(p *part) awaitLinksFunc {
 	answerCtx, cancel := context.WithTimeout(p.ctx, stretch.Timeout(workerstate.AnswerTimeout))
 	return func() (links []Link, _ error) {
 		defer cancel()
-		for _, c := range initial {
+		for _, dial := range initial {
 			select {
-			case <-c.done:
+			case <-dial.done:
 			case <-answerCtx.Done():
 			}
 		}
 		// Skip rank 0, the coordinator itself.
-		for _, c := range initial[min(len(initial), 1):] {
-			links = append(links, c.currentLink())
+		for _, dial := range initial[min(len(initial), 1):] {
+			links = append(links, dial.currentLink())
 		}
 		return links, nil
 	}
@@ -120,24 +120,24 @@ func (p *part) awaitCoordinator(timeout <-chan time.Time) ([]Link, error) {
 // fails at once.
 func (w *Worker) dialHelper(p *part, rank int, to *internalv1.Seat) *helperDial {
 	ctx, cancel := context.WithCancel(p.ctx)
-	c := &helperDial{startedAt: w.cfg.Now(), cancel: cancel, done: make(chan struct{}), link: closedLink{}, unanswered: rank > 0 && !to.Left}
-	if !c.unanswered {
-		close(c.done)
-		return c
+	dial := &helperDial{startedAt: w.cfg.Now(), cancel: cancel, done: make(chan struct{}), link: closedLink{}, unanswered: rank > 0 && !to.Left}
+	if !dial.unanswered {
+		close(dial.done)
+		return dial
 	}
 	w.goroutines.Go(func() {
-		defer close(c.done)
-		answered := func() { w.update(func() { c.unanswered = false }) }
+		defer close(dial.done)
+		answered := func() { w.update(func() { dial.unanswered = false }) }
 		l, _, err := w.connect(ctx, p, to, &internalv1.Piece{Seat: to.Fence}, answered)
 		switch {
 		case err == nil:
-			c.link = meteredLink{p.meter.wrap(l, w.cfg.Now), l}
+			dial.link = meteredLink{p.meter.wrap(l, w.cfg.Now), l}
 			answered()
 		case errors.Is(err, errUnreachable):
 			w.update(func() { w.reportUnreached(p, rank, err) })
 		}
 	})
-	return c
+	return dial
 }
 
 // reportUnreached reports to the leader that a helper's worker does not answer. The caller must hold w.mu.
@@ -151,8 +151,8 @@ func (w *Worker) reportUnreached(p *part, rank int, err error) {
 // ended. A proof that is shorter than the peer timeout would otherwise never report a helper that cannot be reached.
 // The caller must hold w.mu.
 func (w *Worker) reportUnansweredDials(p *part) {
-	for rank, c := range p.dials {
-		if c.unanswered && w.cfg.Now().Sub(c.startedAt) >= stretch.Timeout(workerstate.AnswerTimeout) {
+	for rank, dial := range p.dials {
+		if dial.unanswered && w.cfg.Now().Sub(dial.startedAt) >= stretch.Timeout(workerstate.AnswerTimeout) {
 			w.reportUnreached(p, rank, errors.New("it has not answered before the end of the proof"))
 		}
 	}
@@ -163,22 +163,22 @@ func (w *Worker) reportUnansweredDials(p *part) {
 func (w *Worker) regroup(p *part) {
 	participants := p.Participants()
 	for rank, participant := range participants {
-		if rank == len(p.dials) {
-			c := w.dialHelper(p, rank, participant)
-			p.dials = append(p.dials, c)
-			w.goroutines.Go(func() { p.addJoiner(c, participants, rank) })
+		if rank == len(p.dials) { // Ranks are never reused, so this participant is new.
+			dial := w.dialHelper(p, rank, participant)
+			p.dials = append(p.dials, dial)
+			w.goroutines.Go(func() { p.addJoiner(dial, participants, rank) })
 		}
-		if c := p.dials[rank]; participant.Left {
-			c.unanswered = false
-			c.cancel()
+		if dial := p.dials[rank]; participant.Left {
+			dial.unanswered = false
+			dial.cancel()
 		}
 	}
 }
 
 // addJoiner gives the device the link to a helper that has joined, once that helper has answered.
-func (p *part) addJoiner(c *helperDial, participants []*internalv1.Seat, rank int) {
-	<-c.done
-	if l := c.currentLink(); l != nil {
+func (p *part) addJoiner(dial *helperDial, participants []*internalv1.Seat, rank int) {
+	<-dial.done
+	if l := dial.currentLink(); l != nil {
 		p.joins <- Joiner{Link: l, Rank: uint8(rank), Shares: sharesOf(participants)} // never blocks: buffered for all ranks
 	}
 }

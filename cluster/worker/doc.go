@@ -14,7 +14,7 @@
 // The witness of an attached job comes from the submitting program instead of the cluster (Worker.Feed). It is
 // written to a memory file.
 //
-// Run owns all goroutines, and they have all exited when it returns:
+// Run owns the following goroutines, and they have all exited when it returns:
 //
 //	session    one that opens sessions and receives; while a session is open, one that
 //	           sends messages and one that sends heartbeats
@@ -22,7 +22,8 @@
 //	devices    one for each running task, and one for each device that announces its next task;
 //	           two more for each device watch whether it is stuck, and whether its GPU is set aside
 //	fetches    one for each part that is waiting for its witness or key, and one more while an
-//	           attached part is offered to the relays
+//	           attached part is offered to the relays (the voters that pass its witness on)
+//	groups     in a split proof, one for each attempt to connect to another worker
 //
 // The state machine in cluster/internal/workerstate makes the decisions. One mutex guards it. The mutex is
 // held only briefly, and never during a blocking call. The heartbeat goroutine does not use the mutex: it

@@ -10,7 +10,8 @@ import (
 )
 
 // After an election or a broken session, a download for a part (a device's work on one job) fails until the leader has
-// adopted the part's lease. It is retried every downloadRetryDelay, for up to adoptionTimeout.
+// adopted the part's lease from the worker's new session. It is retried every downloadRetryDelay, for up to
+// adoptionTimeout.
 const (
 	downloadRetryDelay = 250 * time.Millisecond
 	adoptionTimeout    = 15 * time.Second
@@ -18,7 +19,8 @@ const (
 
 // downloadWithRetry calls download, and retries while the leader is missing, unreachable or unaware of the lease. Each
 // try gets a copy of the grant with the part's current fence (lease ID), which changes with each new session. An
-// election must not fail the part, because its job would then avoid this worker, even if all others are busy.
+// election must not fail the part, because the leader would then avoid this worker for the job, even if all other
+// workers are busy.
 func (w *Worker) downloadWithRetry(p *part, g *internalv1.Grant, download func(current *internalv1.Grant) error) error {
 	var timeout <-chan time.Time
 	for {

@@ -11,8 +11,9 @@ import (
 var errNoLeader = errors.New("no leader has taken the devices' proofs")
 
 // Drain makes the worker decline new work, and hands the work that has not begun back to the leader. It returns when
-// the leader has acknowledged the reports of the remaining work, or with ctx's error. ctx may allow an hour for a long
-// proof, but Drain then waits only workerstate.ReportWait for a leader, because the whole cluster may be shutting down.
+// the leader has acknowledged the reports of the remaining work, or with ctx's error. If only reports are left and there
+// is no leader, Drain gives up after workerstate.ReportWait, however much time ctx allows for long proofs, because the
+// whole cluster may be shutting down.
 func (w *Worker) Drain(ctx context.Context) error {
 	w.update(w.state.Drain)
 	var noLeader <-chan time.Time

@@ -21,7 +21,7 @@ import (
 // goroutine while earlier parts are proved. An error is stored in the inputs, and runPart reports it.
 func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinksFunc) {
 	in := &inputs{}
-	adopted := w.adoptKeptWitness(p)
+	adopted := w.adoptKeptWitness(p) // The device may still have the witness from an earlier part of the job.
 	in.task = &Task{Spec: p.Spec, TimeLimit: w.timeLimit(p), StallLimit: p.TimeLimit, Alone: p.Alone, Exclusive: p.Exclusive()}
 	in.task.PeakBytes, in.task.Needed = p.PeakBytes(), p.needed
 	in.task.KeyKind = p.KeyKind()
@@ -29,6 +29,8 @@ func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinks
 	in.task.KeyProgress = func(done, begun uint32) { p.SetKeyProgress(done, begun, w.cfg.Now()) }
 	in.task.Steps = func(m *internalv1.PartSteps) { p.AddSteps(m, w.cfg.Now()) }
 	in.task.QuotientBytes = boundedOffset(g.QuotientBytes)
+
+	// These two downloads run in the background, while the witness and the key are fetched.
 	relay := w.startQuotientRelay(p, in.task.QuotientBytes)
 	awaitValues := w.fetchValues(p, g)
 	var err error
@@ -40,7 +42,7 @@ func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinks
 	if err == nil {
 		err = w.fetchKey(p, g, in.task)
 	}
-	if err == nil && p.Attached != nil {
+	if err == nil && p.Attached != nil { // The submitting program sends this witness (see attached.go).
 		err = w.awaitWitness(p)
 	}
 	if err == nil {
@@ -64,7 +66,8 @@ func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinks
 	})
 }
 
-// assignRole gives a task its role and its links in the part's group, if it has one.
+// assignRole gives a task its role and its links in the group of a split proof, or the role device.Whole. relay is the
+// extra link that carries the quotient (see pipeline_quotient.go), or nil.
 func (w *Worker) assignRole(p *part, t *Task, links []Link, relay Link) {
 	t.Role, t.Links = roleOf(p.Group, links)
 	t.Cut = CutOf(p.Group)
@@ -84,13 +87,13 @@ func (w *Worker) assignRole(p *part, t *Task, links []Link, relay Link) {
 func (w *Worker) attachWitness(p *part, t *Task) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	switch a := p.witness; {
-	case !a.complete:
-	case a.owned != nil:
-		t.KeptWitness = a.owned
+	switch witness := p.witness; {
+	case !witness.complete:
+	case witness.owned != nil:
+		t.KeptWitness = witness.owned
 	default:
-		t.WitnessFile, t.WitnessPadding = a.spool.file.File, a.spool.file.padding
-		t.HandOverWitness = func(c OwnedWitness) { w.handOverWitness(p, c) }
+		t.WitnessFile, t.WitnessPadding = witness.spool.file.File, witness.spool.file.padding
+		t.HandOverWitness = func(owned OwnedWitness) { w.handOverWitness(p, owned) }
 	}
 }
 
@@ -119,7 +122,8 @@ func (w *Worker) fetchWitness(p *part, g *internalv1.Grant) ([]byte, error) {
 	return b, nil
 }
 
-// fetchChildProofs returns the witness of a node of an aggregate, which consists of its children's checked proofs.
+// fetchChildProofs returns the witness of a node in a tree of recursive proofs (an aggregate). That witness consists of
+// the proofs of the node's children, which are checked against their digests.
 func (w *Worker) fetchChildProofs(p *part, g *internalv1.Grant) (witness []byte, err error) {
 	for i, digest := range g.ChildProofs {
 		var file []byte
@@ -144,7 +148,7 @@ func (w *Worker) fetchChildProofs(p *part, g *internalv1.Grant) (witness []byte,
 // fetchKey gives the task of a part its proving key, or its registered circuit.
 func (w *Worker) fetchKey(p *part, g *internalv1.Grant, t *Task) (err error) {
 	switch jobspec.KindOf(p.Spec).Key {
-	case jobspec.CompiledKey, jobspec.NoKey:
+	case jobspec.CompiledKey, jobspec.NoKey: // The device compiles the key itself, or needs no key.
 		return nil
 	case jobspec.RegisteredKey:
 		err = w.downloadWithRetry(p, g, func(current *internalv1.Grant) (err error) {
@@ -176,6 +180,6 @@ func (w *Worker) timeLimit(p *part) time.Duration {
 	if jobspec.KindOf(p.Spec).Untrusted {
 		own = forCircuits
 	}
-	granted := cmp.Or(p.TotalTimeLimit, p.TimeLimit)
-	return min(cmp.Or(granted, own), cmp.Or(own, granted))
+	granted := cmp.Or(p.TotalTimeLimit, p.TimeLimit)       // An older leader sends only TimeLimit.
+	return min(cmp.Or(granted, own), cmp.Or(own, granted)) // A limit of 0 is replaced by the other limit.
 }

@@ -14,12 +14,13 @@ import (
 // A group is the set of devices that compute one split proof. Its participants are numbered by rank: rank 0 is the
 // coordinator, and the others are helpers. This file translates a group for the device, and accepts connections from
 // other participants; connect_group.go dials them. On the wire, Crew is the group, Crew.Seats lists the participants,
-// Crew.Seat is this worker's rank, and Cargo names a payload to download (the witness or the quotient).
+// Crew.Seat is this worker's rank, and Cargo names a payload to download (the witness or the quotient). The leader
+// may add helpers to an open group while the proof runs.
 
 // initialParticipants returns the participants with which a group starts. It omits trailing entries that have left,
 // which only name the workers of an earlier group.
-func initialParticipants(c *internalv1.Crew) []*internalv1.Seat {
-	participants := c.GetSeats()
+func initialParticipants(group *internalv1.Crew) []*internalv1.Seat {
+	participants := group.GetSeats()
 	for len(participants) > 1 && participants[len(participants)-1].Left {
 		participants = participants[:len(participants)-1]
 	}
@@ -34,11 +35,12 @@ func sharesOf(participants []*internalv1.Seat) (shares []uint8) {
 	return shares
 }
 
-// CutOf returns how a group's devices divide the proof into shards. c may be nil.
-func CutOf(c *internalv1.Crew) device.Cut {
-	cut := device.Cut{LogShards: uint8(c.GetLogShards()), Accelerated: c.GetAccelerated()}
-	if c.GetSeat() == 0 && (!c.GetResumes() || c.GetOpen()) {
-		cut.Shares = sharesOf(initialParticipants(c))
+// CutOf returns how a group's devices divide the proof into shards. group may be nil. Only a coordinator gets the
+// shares, and not if it resumes an earlier group's work in a group that helpers cannot join.
+func CutOf(group *internalv1.Crew) device.Cut {
+	cut := device.Cut{LogShards: uint8(group.GetLogShards()), Accelerated: group.GetAccelerated()}
+	if group.GetSeat() == 0 && (!group.GetResumes() || group.GetOpen()) {
+		cut.Shares = sharesOf(initialParticipants(group))
 	}
 	return cut
 }
@@ -46,7 +48,7 @@ func CutOf(c *internalv1.Crew) device.Cut {
 // roleOf returns a device's role in its group, and its links, with nil entries replaced by closedLink. A coordinator
 // that has no helper and no earlier results to resume makes the whole proof instead, which is faster, unless helpers
 // may still join it.
-func roleOf(c *internalv1.Crew, links []Link) (device.Role, []Link) {
+func roleOf(group *internalv1.Crew, links []Link) (device.Role, []Link) {
 	role, alone := device.Coordinates, true
 	for i, l := range links {
 		if l == nil {
@@ -55,12 +57,12 @@ func roleOf(c *internalv1.Crew, links []Link) (device.Role, []Link) {
 			alone = false
 		}
 	}
-	if c.GetSeat() > 0 {
+	if group.GetSeat() > 0 {
 		role = device.Helps
-	} else if c.GetOpen() {
+	} else if group.GetOpen() {
 		role, alone = role|device.AcceptsHelpers, false
 	}
-	if c.GetResumes() {
+	if group.GetResumes() {
 		return role | device.Resumes, links
 	} else if alone {
 		return device.Whole, nil

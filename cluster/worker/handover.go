@@ -21,9 +21,9 @@ import (
 // witness took to arrive (not counting idle gaps). A pull that takes longer starts again in panel order.
 const handoverTimeout = 2 * time.Second
 
-// handOverWitness closes a part's memory file and records that the device owns the witness. It first waits until the
-// pulls from the file have finished, stalled or timed out.
-func (w *Worker) handOverWitness(p *part, c OwnedWitness) {
+// handOverWitness closes the memory file of a part (a device's work on one job), and records that the device owns the
+// witness. It first waits until the pulls from the file have finished, stalled or timed out.
+func (w *Worker) handOverWitness(p *part, owned OwnedWitness) {
 	w.mu.Lock()
 	timeout := handoverTimeout + max(p.witness.fillTime-p.witness.idleTime, 0)
 	w.mu.Unlock()
@@ -33,17 +33,18 @@ func (w *Worker) handOverWitness(p *part, c OwnedWitness) {
 	defer stop()
 	w.await(ctx, func() bool { return p.activePulls == 0 })
 	w.update(func() {
-		if a := &p.witness; a.complete { // otherwise the part has ended
-			a.spool.Close()
-			a.spool, a.owned = nil, c
+		if witness := &p.witness; witness.complete { // otherwise the part has ended
+			witness.spool.Close()
+			witness.spool, witness.owned = nil, owned
 		}
 	})
 }
 
 // sendFromDevice sends the rest of a witness that the part's device has taken over. The device holds one panel at a time,
 // so the pulls of a part take turns, each for a whole panel.
-func (s *witnessSender) sendFromDevice(ctx context.Context, c OwnedWitness, size int64) error {
+func (s *witnessSender) sendFromDevice(ctx context.Context, owned OwnedWitness, size int64) error {
 	for s.panelOffset < size {
+		// Wait for this pull's turn. No piece is fetched here; withKeepAlive only keeps the receiver from timing out.
 		_, err := s.withKeepAlive(ctx, func(ctx context.Context) (handover.Piece, error) {
 			select {
 			case s.part.panelLock <- struct{}{}:
@@ -55,7 +56,7 @@ func (s *witnessSender) sendFromDevice(ctx context.Context, c OwnedWitness, size
 		if err != nil {
 			return err
 		}
-		err = s.sendPanelFromDevice(ctx, c, size)
+		err = s.sendPanelFromDevice(ctx, owned, size)
 		<-s.part.panelLock
 		if err != nil {
 			return err
@@ -67,14 +68,14 @@ func (s *witnessSender) sendFromDevice(ctx context.Context, c OwnedWitness, size
 // sendPanelFromDevice sends the rest of one panel. If the device is paused, lost or silent, it returns an error, and
 // the receiver turns to another participant. A device that is merely busy cannot answer while it extends a matrix, but
 // its Pulses (signs of life) continue, so only its task's limit on the time without progress ends that wait.
-func (s *witnessSender) sendPanelFromDevice(ctx context.Context, c OwnedWitness, size int64) error {
+func (s *witnessSender) sendPanelFromDevice(ctx context.Context, owned OwnedWitness, size int64) error {
 	for continues := true; continues; {
 		piece, err := s.withKeepAlive(ctx, func(ctx context.Context) (handover.Piece, error) {
 			ctx, cancel := untilStalled(ctx, &s.part.Pulses, s.part.peerTimeout)
 			defer cancel()
-			return c.Recover(ctx, s.panelOffset)
+			return owned.Recover(ctx, s.panelOffset)
 		}, func() {})
-		if err == nil && !piece.Fits(len(piece.Data), size) || piece.Run > device.MaxPieceBytes {
+		if (err == nil && !piece.Fits(len(piece.Data), size)) || piece.Run > device.MaxPieceBytes {
 			err = errors.New("its answer lies outside the witness")
 		}
 		if err != nil {

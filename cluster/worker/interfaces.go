@@ -44,7 +44,8 @@ type Peers interface {
 }
 
 // PieceStream carries messages between two participants of a split proof. One goroutine sends and one receives. Receive
-// reuses buffers: it may overwrite the data of the last but one piece that had data and no extent.
+// alternates between two buffers, so it may overwrite the Data of the last but one piece that had data. Pieces with an
+// Extent are exempt, and do not count.
 type PieceStream interface {
 	Send(*internalv1.Piece) error
 	Receive() (*internalv1.Piece, error)
@@ -102,13 +103,13 @@ type Device interface {
 	// nil task withdraws the announcement. Next may be called at any time, from one goroutine, and must not keep the
 	// witness after it returns.
 	Next(t *Task)
-	// Keep has the device take a task's key into memory, without its witness, if the key fits beside
+	// Keep preloads a task's key into the device's memory, without proving the task, if the key fits beside
 	// the keys in Task.ProtectedKeys. It waits for the running task.
 	Keep(ctx context.Context, t *Task) error
 	// Evicted counts, by family, the keys that were evicted for other keys since the last call.
 	Evicted() map[string]int
-	// Calibrate measures cells a second on a sample of a family, or of a family/variant. It has no deadline: a device
-	// that hangs must give up by itself, with the outcome device.TimeLimit.
+	// Calibrate measures trace cells per second on a sample of a circuit family, or of "family/variant". It has no
+	// deadline: a device that hangs must give up by itself, with the outcome device.TimeLimit.
 	Calibrate(ctx context.Context, family string) (float64, error)
 	// ResidentBytes returns the memory that the device uses now.
 	ResidentBytes() int64
@@ -137,9 +138,9 @@ type Task struct {
 	StallLimit time.Duration
 	// ProtectedKeys, for Keep, lists the keys that must not be evicted for this key. If it is nil, no key may be evicted.
 	ProtectedKeys []device.KeyID
-	// Alone asks for a device in which nothing of other tasks is left.
+	// Alone asks for a fresh process, which holds no keys or buffers of other tasks.
 	Alone bool
-	// Exclusive says that the task needs the memory of the other slots of its GPU. They are idle meanwhile.
+	// Exclusive says that the task needs the memory of the other devices (slots) on its GPU. They are idle meanwhile.
 	Exclusive bool
 	// PeakBytes is the task's predicted memory in the measure of Info.MemoryBytes, or 0 if it is unknown.
 	PeakBytes int64
@@ -153,34 +154,35 @@ type Task struct {
 	Cut   device.Cut
 	// Joins delivers the links to the helpers that join a coordinator's proof while it runs.
 	Joins <-chan Joiner
-	// Progress, if set, is called whenever the device shows that it runs.
+	// Progress, if set, is called for each sign of life from the device.
 	Progress func(device.Progress)
-	// Advance, if set, gets the contents of each device.Advance.
+	// Advance, if set, gets the share of the proof that is done, and that is done or under way, in millionths.
 	Advance func(done, begun uint32)
-	// KeyProgress, if set, gets the contents of each device.KeyProgress of the task's key. Its last call says that all is done.
+	// KeyProgress is like Advance, for building the task's key. Its last call says that all is done.
 	KeyProgress func(done, begun uint32)
-	// Steps, if set, gets the contents of each device.Steps, and may keep them.
+	// Steps, if set, gets the timed steps that the device reports, and may keep them.
 	Steps func(*internalv1.PartSteps)
-	// Displaced is closed if the task's context has ended, and no takeover will use the task's results. Until then, a
-	// helper may finish its current step.
+	// Displaced is closed if the task's context has ended, and no new coordinator will take the proof over and use the
+	// task's results. Until then, a helper may finish its current step.
 	Displaced <-chan struct{}
 	// Needed is closed if the task's context has ended, and another task waits for the device. From then on, the device
-	// takes about as long to stop the task as a restart would cost. Nil counts as closed.
+	// waits for the task to stop only about as long as a restart of its process would take. Nil counts as closed.
 	Needed <-chan struct{}
 	// Values and ValuesDigest are a registered circuit's preprocessed values and their digest, or zero if it has none.
 	Values       []byte
 	ValuesDigest [32]byte
-	// KeyKind is the kind of key that the grant's plan names for a registered circuit, or 0 for the implied kind.
+	// KeyKind is the kind of key that the grant's plan names for a registered circuit, or 0 if the device chooses.
 	KeyKind driver.KeyKind
 	// ValuesFile is the memory file that replaces large Values. It has ValuesPadding further bytes. The worker closes it.
 	ValuesFile    *os.File
 	ValuesPadding int64
-	// DownloadValues replaces ValuesFile if the kind of key is streamed. It is called only if the device lacks the key, and
-	// returns at the latest when the task's context has ended.
+	// DownloadValues replaces ValuesFile if the device builds the key while the values stream in. It is called only if
+	// the device lacks the key, and returns at the latest when the task's context has ended.
 	DownloadValues func(to io.Writer) error
 	// QuotientBytes is the size of the quotient that a group passes on, or 0 if it is unknown.
 	QuotientBytes int64
-	// WitnessFile is the memory file that replaces Witness in an attached job, and in a large stored job. The worker closes it.
+	// WitnessFile is the memory file that replaces Witness if the submitting program has sent the witness (an attached
+	// job), or if the witness of a registered circuit is large. The worker closes it.
 	WitnessFile *os.File
 	// WitnessPadding is the number of bytes that WitnessFile has after the witness.
 	WitnessPadding int64

@@ -20,7 +20,8 @@ type keptWitness struct {
 	heldWitness
 }
 
-// heldWitness is a witness that is in a spool or in a device. The zero value holds nothing.
+// heldWitness is a witness that is in a spool (a buffer of the worker), or that a device has taken over. The zero
+// value holds nothing.
 type heldWitness struct {
 	spool *spool
 	owned OwnedWitness
@@ -60,6 +61,7 @@ func (w *Worker) releaseWitness(p *part, failed bool) {
 			w.takeKeptWitness(p.Device).release()
 		}
 	}
+	// Drop the witness after the timeout, or when the worker stops.
 	ctx, cancel := context.WithTimeout(w.ctx, keptWitnessTimeout)
 	context.AfterFunc(ctx, func() {
 		cancel()
@@ -93,7 +95,7 @@ func (w *Worker) takeKeptWitness(d *workerstate.Device) keptWitness {
 // adoptKeptWitness gives a new part the witness that its device has kept for the same job, and reports whether it did.
 // A kept witness that the part cannot use is freed, because the part needs the memory.
 func (w *Worker) adoptKeptWitness(p *part) (adopted bool) {
-	if p.Group.GetResumes() {
+	if p.Group.GetResumes() { // This part is a takeover.
 		w.awaitRevokedPart(p)
 	}
 	w.update(func() {

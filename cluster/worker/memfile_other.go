@@ -19,7 +19,7 @@ import (
 // object has no seals, and only a shared mapping can read or write it.
 type memoryFile struct {
 	*os.File       // a descriptor that allows only reading
-	padding  int64 // the bytes after the contents
+	padding  int64 // the bytes after the contents, up to the end of the last page
 	size     int64
 
 	mu      sync.RWMutex

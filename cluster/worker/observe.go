@@ -37,11 +37,11 @@ type CPUTimer interface {
 }
 
 // KeysOf returns the keys of a device. ok is false if the device cannot tell.
-func KeysOf(d Device) (use KeyStats, ok bool) {
+func KeysOf(d Device) (stats KeyStats, ok bool) {
 	if h, ok := d.(KeyHolder); ok {
 		return h.Keys(), true
 	}
-	return use, false
+	return stats, false
 }
 
 // Activity is what a device is doing.

@@ -25,15 +25,15 @@ type part struct {
 
 	peerTimeout time.Duration // how long another worker of its group, or its own device, may be silent
 
-	values *largeValues // guarded by Worker.mu; nil unless its circuit has values in pieces
+	values *largeValues // guarded by Worker.mu; nil unless its circuit has large preprocessed values
 
 	witness  witnessState
 	quotient *spool    // guarded by Worker.mu; nil unless its group relays the quotient
 	meter    sendMeter // measures what the part sends to its group
 
 	activePulls int           // guarded by Worker.mu; the number of participants that are reading its witness
-	piecesSent  atomic.Uint64 // grows while they read its memory file
-	panelLock   chan struct{} // holds a token while one of them reads a panel from the device
+	piecesSent  atomic.Uint64 // counts the pieces sent to them from the worker's copy of the witness
+	panelLock   chan struct{} // holds a token while one of them reads from the device (see handover.go)
 	jobEnded    bool          // guarded by Worker.mu; no other part of the job will follow
 
 	needed     chan struct{} // see Task.Needed

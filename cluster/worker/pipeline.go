@@ -11,9 +11,9 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// All participants of a split proof need two payloads, the attached traces and the quotient, and only the coordinator
-// (rank 0) has them at first. Each helper downloads (pulls) a payload from the rank before its own, while that
-// participant is still receiving it:
+// All participants of a split proof need two payloads, the witness (the traces) and the quotient, and only the
+// coordinator (rank 0) has them at first. Each helper downloads (pulls) a payload from the rank before its own, while
+// that participant is still receiving it:
 //
 //	rank 0 --> rank 1 --> rank 2 --> rank 3
 //
@@ -49,6 +49,7 @@ func (w *Worker) servePull(ctx context.Context, p *part, request *internalv1.Pie
 		case err != nil && !errors.Is(err, context.DeadlineExceeded):
 			return fmt.Errorf("reading the cargo: %w", err)
 		}
+		// After a timeout, data is empty, and the piece only keeps the link alive.
 		if err := to.Send(&internalv1.Piece{Data: data}); err != nil {
 			return err
 		}
@@ -56,10 +57,12 @@ func (w *Worker) servePull(ctx context.Context, p *part, request *internalv1.Pie
 	}
 }
 
-// boundedOffset converts an offset that another worker has sent, so that it cannot overflow.
+// boundedOffset converts an offset or a size that another node has sent. It keeps only the low 62 bits, so that the
+// result is not negative and adding to it cannot overflow.
 func boundedOffset(request uint64) int64 { return int64(request & (1<<62 - 1)) }
 
-// awaitQuotient returns the spool of the quotient, or nil if there is none before ctx ends.
+// awaitQuotient returns the spool (a buffer that can be read while it is written) of the quotient, or nil if there is
+// none before ctx ends.
 func (w *Worker) awaitQuotient(ctx context.Context, p *part) (s *spool) {
 	w.await(ctx, func() bool {
 		s = p.quotient

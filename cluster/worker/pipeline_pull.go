@@ -46,41 +46,41 @@ type payloadPull struct {
 
 // pull writes a payload of at most maxBytes to dst. It prefers the given rank as its source, and then the lower ranks.
 func (w *Worker) pull(p *part, rank int, payload internalv1.Cargo, maxBytes int64, dst io.Writer) error {
-	c := &payloadPull{worker: w, part: p, next: &internalv1.Piece{Cargo: payload}, maxBytes: uint64(maxBytes), dst: dst, err: errNoSource}
-	c.lastDataAt = w.cfg.Now()
+	download := &payloadPull{worker: w, part: p, next: &internalv1.Piece{Cargo: payload}, maxBytes: uint64(maxBytes), dst: dst, err: errNoSource}
+	download.lastDataAt = w.cfg.Now()
 	for ; rank >= 0; rank-- {
 		if !p.Participants()[rank].Left {
-			c.ranks = append(c.ranks, rank)
+			download.ranks = append(download.ranks, rank)
 		}
 	}
-	for headStart := stretch.Timeout(workerstate.AnswerTimeout); len(c.ranks) > 0 && p.ctx.Err() == nil; headStart = fallbackDelay {
-		complete := c.resume(headStart)
+	for headStart := stretch.Timeout(workerstate.AnswerTimeout); len(download.ranks) > 0 && p.ctx.Err() == nil; headStart = fallbackDelay {
+		complete := download.resume(headStart)
 		if complete {
 			return nil
 		}
 	}
-	return errors.Join(c.err, p.ctx.Err())
+	return errors.Join(download.err, p.ctx.Err())
 }
 
 // resume reads from the first source that answers, and reports whether the payload is complete.
-func (c *payloadPull) resume(headStart time.Duration) bool {
-	s, closeLink := c.firstToAnswer(headStart)
-	if s == nil {
+func (download *payloadPull) resume(headStart time.Duration) bool {
+	reply, closeLink := download.firstToAnswer(headStart)
+	if reply == nil {
 		return false
 	}
 	defer closeLink()
-	s.err = c.read(s)
-	if s.err != nil {
-		c.dropSource(s)
+	reply.err = download.read(reply)
+	if reply.err != nil {
+		download.dropSource(reply)
 	}
-	return s.err == nil
+	return reply.err == nil
 }
 
 // firstToAnswer sends a request to the preferred source. After headStart, and then after each fallbackDelay, it adds a
 // request to the next source; a failure adds the next request at once. It returns the first successful reply and
 // cancels the other requests, or returns nil if all sources fail.
-func (c *payloadPull) firstToAnswer(headStart time.Duration) (_ *sourceReply, closeLink context.CancelFunc) {
-	ranks := slices.Clone(c.ranks)
+func (download *payloadPull) firstToAnswer(headStart time.Duration) (_ *sourceReply, closeLink context.CancelFunc) {
+	ranks := slices.Clone(download.ranks)
 	results := make(chan *sourceReply, len(ranks))
 	requests := map[int]context.CancelFunc{}
 	defer func() {
@@ -91,60 +91,60 @@ func (c *payloadPull) firstToAnswer(headStart time.Duration) (_ *sourceReply, cl
 	for delay := headStart; len(ranks)+len(requests) > 0; delay = fallbackDelay {
 		var next <-chan time.Time
 		if len(ranks) > 0 {
-			requests[ranks[0]] = c.requestFrom(ranks[0], results)
+			requests[ranks[0]] = download.requestFrom(ranks[0], results)
 			ranks, next = ranks[1:], time.After(delay)
 		}
 		select {
 		case <-next:
-		case s := <-results:
-			closeLink = requests[s.rank]
-			delete(requests, s.rank)
-			if s.err == nil {
-				return s, closeLink
+		case reply := <-results:
+			closeLink = requests[reply.rank]
+			delete(requests, reply.rank)
+			if reply.err == nil {
+				return reply, closeLink
 			}
 			closeLink()
-			c.dropSource(s)
+			download.dropSource(reply)
 		}
 	}
 	return nil, nil
 }
 
 // requestFrom asks a source for the rest of the payload. The returned function ends the request and its link.
-func (c *payloadPull) requestFrom(rank int, results chan<- *sourceReply) context.CancelFunc {
-	ctx, cancel := context.WithCancel(c.part.ctx)
-	from := c.part.Group.Seats[rank]
-	request := &internalv1.Piece{Seat: from.Fence, Cargo: c.next.Cargo, Offset: c.next.Offset, PanelOffset: c.next.PanelOffset}
-	c.worker.goroutines.Go(func() {
-		s := &sourceReply{rank: rank}
-		s.link, s.first, s.err = c.worker.connect(ctx, c.part, from, request, func() {})
-		results <- s
+func (download *payloadPull) requestFrom(rank int, results chan<- *sourceReply) context.CancelFunc {
+	ctx, cancel := context.WithCancel(download.part.ctx)
+	from := download.part.Group.Seats[rank]
+	request := &internalv1.Piece{Seat: from.Fence, Cargo: download.next.Cargo, Offset: download.next.Offset, PanelOffset: download.next.PanelOffset}
+	download.worker.goroutines.Go(func() {
+		reply := &sourceReply{rank: rank}
+		reply.link, reply.first, reply.err = download.worker.connect(ctx, download.part, from, request, func() {})
+		results <- reply
 	})
 	return cancel
 }
 
 // dropSource removes a source that has failed. If the coordinator is unreachable, it reports that to the leader.
-func (c *payloadPull) dropSource(s *sourceReply) {
-	w, p := c.worker, c.part
-	c.ranks = slices.DeleteFunc(c.ranks, func(rank int) bool { return rank == s.rank })
-	c.err = s.err
-	w.cfg.Log.Debug("a participant does not pass its data on", "device", p.Group.Seats[s.rank].Device, "cargo", c.next.Cargo.String(), "error", s.err)
-	if s.rank == 0 && errors.Is(s.err, errUnreachable) {
+func (download *payloadPull) dropSource(reply *sourceReply) {
+	w, p := download.worker, download.part
+	download.ranks = slices.DeleteFunc(download.ranks, func(rank int) bool { return rank == reply.rank })
+	download.err = reply.err
+	w.cfg.Log.Debug("a participant does not pass its data on", "device", p.Group.Seats[reply.rank].Device, "cargo", download.next.Cargo.String(), "error", reply.err)
+	if reply.rank == 0 && errors.Is(reply.err, errUnreachable) {
 		w.update(func() { w.state.MarkUnreached(p.Part, 0) })
 	}
 }
 
 // read stores the pieces of a source until the last piece, or until the source is silent for the peer timeout.
-func (c *payloadPull) read(s *sourceReply) error {
-	for m := s.first; ; {
+func (download *payloadPull) read(reply *sourceReply) error {
+	for m := reply.first; ; {
 		if len(m.Data) > 0 {
-			c.recordDataGap()
+			download.recordDataGap()
 		}
-		err := storePiece(c.dst, m, c.next, c.maxBytes)
+		err := storePiece(download.dst, m, download.next, download.maxBytes)
 		if err != nil || m.Last {
 			return err
 		}
-		silence := time.AfterFunc(c.part.peerTimeout, s.link.Close)
-		m, err = s.link.Receive()
+		silence := time.AfterFunc(download.part.peerTimeout, reply.link.Close)
+		m, err = reply.link.Receive()
 		silence.Stop()
 		if err != nil {
 			return err
@@ -154,12 +154,12 @@ func (c *payloadPull) read(s *sourceReply) error {
 
 // recordDataGap adds a long gap before a piece of the witness to the part's idle time. Such a gap says nothing about
 // the speed of the links, so handOverWitness does not count it.
-func (c *payloadPull) recordDataGap() {
-	now := c.worker.cfg.Now()
-	if gap := now.Sub(c.lastDataAt); gap >= keepAliveInterval && c.next.Cargo == internalv1.Cargo_CARGO_TRACES {
-		c.worker.update(func() { c.part.witness.idleTime += gap })
+func (download *payloadPull) recordDataGap() {
+	now := download.worker.cfg.Now()
+	if gap := now.Sub(download.lastDataAt); gap >= keepAliveInterval && download.next.Cargo == internalv1.Cargo_CARGO_TRACES {
+		download.worker.update(func() { download.part.witness.idleTime += gap })
 	}
-	c.lastDataAt = now
+	download.lastDataAt = now
 }
 
 // storePiece writes a piece of a payload to dst, and advances the request's offset. A piece with an extent is in panel

@@ -9,11 +9,12 @@ import (
 )
 
 // In a split proof, every helper needs the quotient from the coordinator. Instead of sending it to each helper, the
-// coordinator's device writes it once to a spool, and each helper's worker downloads it from the previous participant
-// (see pipeline.go). The device sees this as one more link, the relay.
+// coordinator's device writes it once to a buffer (a spool), and each helper's worker downloads it from the previous
+// participant (see pipeline.go). The device sees this as one more link, the relay.
 
-// relayParticipantsMin is the size of the smallest group that passes its quotient on. A single helper gets it on its own link.
-// An open group always has a relay, and its coordinator decides whether to use it.
+// relayParticipantsMin is the size of the smallest group that needs a relay. A single helper gets the quotient on its
+// own link. An open group, which helpers can still join, has a relay at any size, and its coordinator decides whether
+// to use it.
 const relayParticipantsMin = 3
 
 // quotientRelay is a device's link to its group's pipeline. A coordinator writes the quotient to it, and a helper reads it.
@@ -29,7 +30,7 @@ type quotientRelay struct {
 // at once. size is the size of the quotient in bytes.
 func (w *Worker) startQuotientRelay(p *part, size int64) Link {
 	needsRelay := len(p.Group.GetSeats()) >= relayParticipantsMin || p.Group.GetOpen()
-	if !needsRelay || p.Group.LogShards == 0 {
+	if !needsRelay || p.Group.LogShards == 0 { // With LogShards 0, the coordinator chooses its own layout, without a relay.
 		return nil
 	}
 	maxBytes := device.MaxUnreadBytes(size)

@@ -19,8 +19,8 @@ import (
 // device's work on the job). A helper that joins a running split proof pulls it from the other participants instead
 // (see pipeline.go), so that a growing group costs the voters nothing.
 
-// forceGCBytes is the size above which a witness in the Go heap is collected at once. Until the next collection,
-// it would let the heap hold as much other garbage.
+// forceGCBytes is the size above which a witness in the Go heap is collected at once. The collector's next
+// target grows with the live heap, so the witness would otherwise let as much other garbage pile up.
 const forceGCBytes = 16 << 20
 
 // fetchStoredWitness gets a stored witness. A large witness of a registered circuit goes into a memory file, which the
@@ -29,6 +29,7 @@ func (w *Worker) fetchStoredWitness(p *part, g *internalv1.Grant, in *inputs) (e
 	needsFile := func(size int64) bool {
 		return jobspec.KindOf(p.Spec).Key == jobspec.RegisteredKey && size > registered.MaxInlineBytes && size <= circuit.MaxWitnessBytes
 	}
+	// Joins says that this part was added to a running proof.
 	if size := int64(g.WitnessBytes); p.Group.GetJoins() && needsFile(size) {
 		s, err := w.pullToFile(p, size)
 		w.setStoredWitness(p, s)
@@ -47,13 +48,13 @@ func (w *Worker) fetchStoredWitness(p *part, g *internalv1.Grant, in *inputs) (e
 		return err
 	}
 	in.task.Witness = witness
-	if err == nil && p.Group.GetOpen() {
+	if err == nil && p.Group.GetOpen() { // Helpers may join later, and will pull the witness.
 		w.shareStoredWitness(p, in)
 	}
 	return err
 }
 
-// setStoredWitness makes a complete spool the witness of a part. It does nothing for a nil spool.
+// setStoredWitness makes a complete spool (see spool.go) the witness of a part. It does nothing for a nil spool.
 func (w *Worker) setStoredWitness(p *part, s *spool) {
 	w.update(func() {
 		if p.ctx.Err() != nil {

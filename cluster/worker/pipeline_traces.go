@@ -15,7 +15,8 @@ import (
 )
 
 // This file passes the witness between the participants of a split proof (see pipeline.go). A helper downloads (pulls)
-// it from a lower rank into a spool; rank 0 is the coordinator, and Group.Seat is the helper's own rank.
+// it from a lower rank into a spool, a buffer that can be read while it is written. Rank 0 is the coordinator, and
+// Group.Seat is the helper's own rank. A part is one participant's work.
 //
 // The bytes can come in two orders. A worker that has the witness in a spool sends it in file order. Once a device has
 // taken the witness over, it is only available in panel order, a few columns at a time (see package handover).
@@ -111,7 +112,7 @@ func (w *Worker) serveWitnessPull(ctx context.Context, p *part, request *interna
 			return fmt.Errorf("this worker's part has ended: %w", ctx.Err())
 		case errors.Is(err, os.ErrClosed) && held.spool.isClosed():
 			// Look again: the next feed may succeed, or the device has taken the witness over.
-		case errors.Is(err, context.DeadlineExceeded):
+		case errors.Is(err, context.DeadlineExceeded): // No data has come yet, so keep the link alive.
 			if err := to.Send(&internalv1.Piece{}); err != nil {
 				return err
 			}
@@ -139,6 +140,7 @@ func (s *witnessSender) sendNext(ctx context.Context, from *spool) error {
 		switch {
 		case errors.Is(err, os.ErrClosed), err == io.EOF && max(s.offset, s.panelOffset) >= size:
 			return err
+		// Use panel order if the receiver has come further in that order, or if file order has nothing to send.
 		case hasPanels && (s.panelOffset > s.offset || s.offset >= size):
 			piece, err := from.gather(s.buffer, s.panelOffset)
 			if err != nil {

@@ -18,18 +18,18 @@ func (w *Worker) announceNextTasks(d *workerstate.Device) {
 	for w.ctx.Err() == nil {
 		var next *inputs
 		w.mu.Lock()
-		p, busy := w.parts[d.Next()], w.parts[d.Running()]
-		starting := busy != nil && !busy.deviceStarted
+		p, running := w.parts[d.Next()], w.parts[d.Running()]
+		starting := running != nil && !running.deviceStarted
 		if p != nil && p.inputs.err == nil && !p.Alone {
 			next = p.inputs
 		}
-		if busy != nil && d.OtherJobIsReady() {
-			busy.markDisplaced()
+		if running != nil && d.OtherJobIsReady() {
+			running.markDisplaced()
 		}
-		if busy != nil && d.BlocksOtherPart() {
-			busy.markNeeded()
+		if running != nil && d.BlocksOtherPart() {
+			running.markNeeded()
 		}
-		if busy != nil && busy.inputs == announced {
+		if running != nil && running.inputs == announced {
 			announced = nil // The announced task has become the running task.
 		}
 		changed := w.changed
@@ -50,9 +50,10 @@ func (w *Worker) announceNextTasks(d *workerstate.Device) {
 	}
 }
 
-// limitStoppedHelper bounds how long a stopped helper may continue its step. The helper continues because a part that
-// takes the proof over could use its results. The function closes Task.Displaced once that is no longer worth waiting
-// for.
+// limitStoppedHelper bounds how long a helper may continue its current step after its part has been cancelled. The
+// helper continues because a new coordinator that takes the proof over could use its results. The function closes
+// Task.Displaced once no such takeover is queued, or the helper's signs of life (Pulses) have stopped; see
+// Part.MayFinishStep.
 func (w *Worker) limitStoppedHelper(p *part) {
 	defer p.markDisplaced()
 	select {

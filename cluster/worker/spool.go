@@ -27,7 +27,7 @@ type spool struct {
 	placed   []placedPiece // guarded by mu; what has arrived in panel order
 	finished bool          // guarded by mu; no more will be written
 	closed   bool          // guarded by mu
-	changed  chan struct{} // guarded by mu; it is closed when one of these changes
+	changed  chan struct{} // guarded by mu; closed and replaced when one of the fields above changes
 }
 
 // newFileSpool returns an empty spool in a memory file of the given size.
@@ -70,8 +70,8 @@ func (s *spool) update(written int64, finished bool) {
 	s.changed = make(chan struct{})
 }
 
-// status returns the size so far, and a channel that is closed at the next change. The error says why the spool cannot
-// grow any more. A nil spool is empty.
+// status returns the size so far, and a channel that is closed at the next change. The error is io.EOF after finish,
+// and os.ErrClosed after Close. A nil spool is empty.
 func (s *spool) status() (size int64, changed <-chan struct{}, err error) {
 	if s == nil {
 		return 0, nil, nil
@@ -115,7 +115,7 @@ func (s *spool) readAt(ctx context.Context, buffer []byte, offset int64) ([]byte
 	}
 }
 
-// Close frees the memory. It does not wait, because that takes long for gigabytes. It does nothing for a nil spool.
+// Close frees the memory in the background, because freeing gigabytes is slow. It does nothing for a nil spool.
 func (s *spool) Close() {
 	if s == nil {
 		return

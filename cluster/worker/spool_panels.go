@@ -15,7 +15,10 @@ import (
 // A witness can also arrive in panel order: all rows of a table's first few columns, then all rows of the next few
 // columns, and so on (see package handover). A position counts bytes in that order. Each piece consists of equal runs,
 // one for each row, and its extent says where they belong in the file. The spool records the extents, so that it can
-// pass the pieces on before the witness is complete.
+// pass the pieces on before the witness is complete. For example, with 2 rows, 4 columns and panels of 2 columns:
+//
+//	file order:   a0 a1 a2 a3  b0 b1 b2 b3
+//	panel order:  a0 a1 b0 b1  a2 a3 b2 b3   (the runs are a0 a1, b0 b1, a2 a3 and b2 b3)
 
 // placedPiece is a piece in panel order that a spool has received.
 type placedPiece struct {

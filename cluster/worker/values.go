@@ -90,7 +90,8 @@ func checkPieceSize(piece []byte, valuesBytes uint64, index int) error {
 	return nil
 }
 
-// abortFeed fails a part that is still waiting for attached traces, because it could not be proved even with them.
+// abortFeed fails a part that is still waiting for the submitting program to send its witness (a feed). The part could
+// not be proved without its values anyway.
 func (w *Worker) abortFeed(p *part, cause error) {
 	w.update(func() {
 		witnessPending := !p.witness.complete && p.witness.err == nil
@@ -159,7 +160,7 @@ func (w *Worker) trimValues() {
 			freeBytes -= v.file.size
 			return false
 		}
-		w.goroutines.Go(func() { v.file.Close() }) // To free gigabytes takes too long for the lock.
+		w.goroutines.Go(func() { v.file.Close() }) // Freeing gigabytes is too slow to do while w.mu is held.
 		return true
 	})
 }

@@ -21,7 +21,7 @@ import (
 // Config holds a worker's settings and dependencies.
 type Config struct {
 	Version, Build string
-	// CommandVersion is the newest version of the log's commands that this release knows.
+	// CommandVersion is the newest version of the Raft log's commands that this release knows.
 	CommandVersion uint32
 	// AggregateSet is the ID of the set of aggregation programs that the worker has. If it is empty, Children may be
 	// nil.
@@ -45,7 +45,7 @@ type Config struct {
 	Families []string
 	Rates    map[string]map[string]float64
 
-	// Cost predicts what a spec takes on that many threads; nil for the predictions of the prover.
+	// Cost predicts the resources that a job needs on that many threads. If it is nil, the prover's predictions apply.
 	Cost func(s *spec.Spec, threads int) (proving.Cost, error)
 
 	Log *slog.Logger

@@ -78,8 +78,8 @@ func (d *Device) measure(ctx context.Context, family string) (device.Usage, erro
 		p.reportedCPU += m.Usage.CPU
 		return m.Usage, nil
 	case *device.Failed:
-		// The failure is not passed on, because a wrong result would then end the process. The process must stay: it
-		// reports the wrong result with its next task, and that report reaches the leader.
+		// checkGPUFailure gets no error, because it would end a process that has computed a wrong result. The process
+		// must stay: it reports the wrong result with its next task, and that report reaches the leader.
 		d.checkGPUFailure(p, family, device.Whole, m.Usage, nil)
 		return device.Usage{}, m.Err()
 	}

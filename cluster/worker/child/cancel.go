@@ -27,9 +27,10 @@ func neededImmediately() <-chan struct{} { return nil }
 // runExchange calls exchange, which sends requests to p and reads the replies, and returns its error. The caller must
 // hold the device lock.
 //
-// If ctx ends meanwhile, or if exchange returns errStaleTask, runExchange cancels the requests of the process, waits
-// until they have stopped, and reports cancelled. When the cancellation begins, it calls needed for a channel that is
-// closed once another task waits for the device; a nil channel counts as closed.
+// If ctx ends meanwhile, or if exchange returns errStaleTask (the process is busy with a withdrawn task), runExchange
+// cancels the requests of the process, waits until they have stopped, and reports cancelled. When the cancellation
+// begins, it calls needed for a channel that is closed once another task waits for the device; a nil channel counts as
+// closed.
 //
 // The process is ended if it does not stop in time, if exchange fails with an error other than errStaleTask or
 // errCancelled, or if the device is closed.
@@ -47,7 +48,7 @@ func (d *Device) runExchange(ctx context.Context, p *process, needed func() <-ch
 	err = exchange()
 	stale := errors.Is(err, errStaleTask)
 	usable := err == nil || stale || errors.Is(err, errCancelled)
-	cancelled = !stopCancel() || stale
+	cancelled = !stopCancel() || stale // stopCancel returns false if the end of ctx has already triggered cancel.
 	if cancelled && usable {
 		cancel()
 		stopErr := p.awaitCancelled()

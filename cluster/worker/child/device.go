@@ -40,7 +40,8 @@ type Options struct {
 	// GPUMemoryBytes is the amount of the GPU's own memory that a job may use. This package only copies it into the
 	// Info of a slot of a SharedGPU.
 	GPUMemoryBytes int64
-	// ContextFraction is the fraction of the GPU's memory that the driver takes for the processes of the other slots.
+	// ContextFraction is the fraction of the GPU's memory that the driver takes for the processes of the other devices
+	// (slots) on the same GPU.
 	ContextFraction float64
 	// SharedGPU, if set, makes the device one of the slots that share this GPU. While the GPU is out of service after a
 	// failure, new processes run CPUCommand instead of Command.
@@ -54,8 +55,8 @@ type Options struct {
 	Log  *slog.Logger
 	Now  func() time.Time
 
-	// Tests set the remaining fields; zero selects the default. They replace kill to simulate a process that cannot be
-	// killed.
+	// Only tests set the remaining fields; zero selects the default. A test replaces kill to simulate a process that
+	// cannot be killed.
 	kill        func(*os.Process)
 	haltTimeout time.Duration
 	killTimeout time.Duration
@@ -128,7 +129,7 @@ func openWith(ctx context.Context, o Options, watchdogs *watchdogs, start func(*
 	d.setCurrent(p)
 	d.info = worker.Info{
 		Name: o.Name, Kind: o.Kind, Threads: int(p.ready.Threads), MemoryBytes: cmp.Or(o.ProofPeakBytesMax, o.MemoryBytes),
-		// A stopped process would keep its GPU memory, and the lock by which the slots take turns on the GPU.
+		// A GPU cannot pause: a stopped process would keep its GPU memory, and the lock by which the slots take turns.
 		CanPause: o.SharedGPU == nil && o.ProofPeakBytesMax == 0,
 	}
 	if d.info.Kind == "" {
@@ -175,7 +176,7 @@ func (d *Device) run(ctx context.Context, t *worker.Task, onStage func(stage str
 	if t.Alone {
 		d.closeProcess() // The task needs a fresh process, in which nothing of earlier tasks is left.
 	}
-	if t.Exclusive {
+	if t.Exclusive { // The task needs the memory of the other slots of its GPU.
 		if err := d.reclaimGPUMemory(ctx, t.PeakBytes); err != nil {
 			return nil, err
 		}
@@ -236,7 +237,8 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 	if err == nil {
 		r, err := d.resultFromReply(p, t, m)
 		f, failed := errors.AsType[*device.Error](err)
-		// A cancellation can cause other failures, such as a lost link, but never a wrong result.
+		// After a cancellation, a failure such as a lost link may be only its consequence, and is therefore ignored. A
+		// wrong result cannot be such a consequence.
 		if !cancelled || !failed || f.Code == fault.CodeWrongResult {
 			return r, err
 		}
@@ -336,10 +338,10 @@ func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, onStag
 			clock.recordProgress() // A helper shows its progress by the results that it sends.
 			relay.enqueueOutbound(m)
 			continue
-		case *device.Claim:
+		case *device.Claim: // The process wants to take the witness's memory file over (see owned_witness.go).
 			p.handleClaim(t, id)
 			continue
-		case *device.GPUWork:
+		case *device.GPUWork: // This message and Journal precede the final reply, and are added to its Usage.
 			work = *m
 			continue
 		case *device.Journal:

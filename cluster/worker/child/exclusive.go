@@ -20,10 +20,10 @@ func (d *Device) reclaimGPUMemory(ctx context.Context, peakBytes int64) error {
 }
 
 func (d *Device) otherSlots() []*Device {
-	c := d.o.SharedGPU
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(c.slots), func(slot *Device) bool { return slot == d })
+	gpu := d.o.SharedGPU
+	gpu.mu.Lock()
+	defer gpu.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(gpu.slots), func(slot *Device) bool { return slot == d })
 }
 
 // forEachLocked calls method on each device in turn, while holding the lock of that device.

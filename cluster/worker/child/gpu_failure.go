@@ -32,7 +32,9 @@ func (d *Device) checkGPUFailure(p *process, family string, role device.Role, us
 		d.closeProcess()
 	case !p.onGPU || jobspec.KindOfFamily(family).Untrusted:
 		// A tenant's own circuit may be slow or crash on any device, so its failure is no evidence against the GPU.
-	case f.Outcome == device.TimeLimit && role == device.Whole, // A split proof may have waited for another device.
+	// The GPU is blamed for a timeout, unless the proof was split and may have waited for another device, and for
+	// repeated crashes.
+	case f.Outcome == device.TimeLimit && role == device.Whole,
 		f.Outcome == device.Crashed && d.failureCount >= gpuCrashesMax:
 		d.setGPUAside(f.Reason, "")
 		d.closeProcess()

@@ -67,7 +67,7 @@ func setChildStackLimit() {
 }
 
 // lowerPriority gives a process, or a thread on Linux, the nice value of this process plus an increment. Only root may
-// lower a nice value, so an absolute value would fail below a worker that has a low priority itself.
+// lower a nice value, so setting an absolute value would fail if the worker's own nice value were already higher.
 func lowerPriority(id, increment int) {
 	if own, err := niceOf(os.Getpid()); err == nil {
 		_ = unix.Setpriority(unix.PRIO_PROCESS, id, min(own+increment, niceMax)) // A device works at any priority.
@@ -84,7 +84,7 @@ func niceOf(pid int) (int, error) {
 }
 
 // isNearCPULimit reports whether a process has used half of its RLIMIT_CPU, the CPU time after which the system kills
-// it.
+// it. Such a process is replaced between two tasks.
 func (p *process) isNearCPULimit() bool {
 	_, seconds := rusage.Limit(unix.RLIMIT_CPU)
 	return int64(2*p.reportedCPU/time.Second) >= seconds

@@ -35,20 +35,20 @@ type keyTracker struct {
 // recordLoad records the reply to a request to load t's key. held lists all keys that the process has afterwards; it
 // lacks t's key if a preload did not fit.
 func (p *process) recordLoad(t *worker.Task, isPreload bool, held []device.KeyID) {
-	e, key := p.keyTracker, keyIDOf(t)
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if e.families == nil {
-		e.families, e.everLoaded = map[device.KeyID]string{}, map[device.KeyID]bool{}
+	tracker, key := p.keyTracker, keyIDOf(t)
+	tracker.mu.Lock()
+	defer tracker.mu.Unlock()
+	if tracker.families == nil {
+		tracker.families, tracker.everLoaded = map[device.KeyID]string{}, map[device.KeyID]bool{}
 	}
 	if !isPreload {
-		e.addLookups(t.Spec.Family, worker.Lookups{Misses: 1})
+		tracker.addLookups(t.Spec.Family, worker.Lookups{Misses: 1})
 	}
 	if slices.Contains(held, key) {
-		e.counters.Loads++
-		e.families[key] = t.Spec.Family
+		tracker.counters.Loads++
+		tracker.families[key] = t.Spec.Family
 		if jobspec.KindOf(t.Spec).Key == jobspec.DerivedKey {
-			e.everLoaded[key] = true
+			tracker.everLoaded[key] = true
 		}
 	}
 	p.setLoadedKeys(held, isPreload)
@@ -64,22 +64,22 @@ func (p *process) recordEviction(keys ...device.KeyID) {
 // setLoadedKeys replaces the list of a process's keys, and counts the keys that have left it as evictions. The caller
 // must hold p.keyTracker.mu.
 func (p *process) setLoadedKeys(held []device.KeyID, isPreload bool) {
-	e := p.keyTracker
+	tracker := p.keyTracker
 	for _, old := range p.loadedKeys {
 		if slices.Contains(held, old) {
 			continue
 		}
-		if e.evictionsByFamily == nil {
-			e.evictionsByFamily = map[string]int{}
+		if tracker.evictionsByFamily == nil {
+			tracker.evictionsByFamily = map[string]int{}
 		}
-		e.evictionsByFamily[e.families[old]]++
+		tracker.evictionsByFamily[tracker.families[old]]++
 		if isPreload {
-			delete(e.everLoaded, old) // The operator has chosen other keys, so Keys must not report this one as lost.
+			delete(tracker.everLoaded, old) // The operator has chosen other keys, so Keys must not report this one as lost.
 		} else {
-			e.counters.Evictions++
+			tracker.counters.Evictions++
 		}
 	}
-	maps.DeleteFunc(e.families, func(k device.KeyID, _ string) bool { return !slices.Contains(held, k) })
+	maps.DeleteFunc(tracker.families, func(k device.KeyID, _ string) bool { return !slices.Contains(held, k) })
 	p.loadedKeys = held
 }
 
@@ -92,23 +92,23 @@ func (p *process) loadedKeyIDs() []device.KeyID {
 }
 
 // recordHit counts a task whose key was in memory.
-func (e *keyTracker) recordHit(t *worker.Task) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
+func (tracker *keyTracker) recordHit(t *worker.Task) {
+	tracker.mu.Lock()
+	defer tracker.mu.Unlock()
 	if jobspec.KindOf(t.Spec).Key != jobspec.NoKey {
-		e.addLookups(t.Spec.Family, worker.Lookups{Hits: 1})
+		tracker.addLookups(t.Spec.Family, worker.Lookups{Hits: 1})
 	}
 }
 
-// addLookups adds delta to the hits and misses of a family, and to the totals. The caller must hold e.mu.
-func (e *keyTracker) addLookups(family string, delta worker.Lookups) {
-	if e.counters.ByFamily == nil {
-		e.counters.ByFamily = map[string]worker.Lookups{}
+// addLookups adds delta to the hits and misses of a family, and to the totals. The caller must hold tracker.mu.
+func (tracker *keyTracker) addLookups(family string, delta worker.Lookups) {
+	if tracker.counters.ByFamily == nil {
+		tracker.counters.ByFamily = map[string]worker.Lookups{}
 	}
-	previous := e.counters.ByFamily[family]
-	e.counters.ByFamily[family] = worker.Lookups{Hits: previous.Hits + delta.Hits, Misses: previous.Misses + delta.Misses}
-	e.counters.Hits += delta.Hits
-	e.counters.Misses += delta.Misses
+	previous := tracker.counters.ByFamily[family]
+	tracker.counters.ByFamily[family] = worker.Lookups{Hits: previous.Hits + delta.Hits, Misses: previous.Misses + delta.Misses}
+	tracker.counters.Hits += delta.Hits
+	tracker.counters.Misses += delta.Misses
 }
 
 // Evicted implements worker.Device.
@@ -124,17 +124,17 @@ func (d *Device) Evicted() map[string]int {
 func (d *Device) Keys() worker.KeyStats {
 	d.keyTracker.mu.Lock()
 	defer d.keyTracker.mu.Unlock()
-	use := d.keyTracker.counters
-	use.ByFamily = maps.Clone(use.ByFamily)
+	stats := d.keyTracker.counters
+	stats.ByFamily = maps.Clone(stats.ByFamily)
 	if p := d.currentAtomic.Load(); p != nil && !p.hasExited() {
-		use.Held = slices.Clone(p.loadedKeys)
+		stats.Held = slices.Clone(p.loadedKeys)
 	}
 	for k := range d.keyTracker.everLoaded {
-		if !slices.Contains(use.Held, k) {
-			use.Lost = append(use.Lost, k)
+		if !slices.Contains(stats.Held, k) {
+			stats.Lost = append(stats.Lost, k)
 		}
 	}
-	return use
+	return stats
 }
 
 var _ worker.KeyHolder = (*Device)(nil)
@@ -250,7 +250,7 @@ func (p *process) requestKey(t *worker.Task, isPreload bool) (device.Message, er
 	if err := p.writeRequest(p.loadMessage(t, isPreload), t.ValuesFile, t.ValuesPadding); err != nil {
 		return nil, err
 	}
-	return p.readReply(p.lastTaskID + 1)
+	return p.readReply(p.lastTaskID + 1) // This ID skips the late replies to all earlier tasks.
 }
 
 // valuesID identifies the preprocessed values behind a key. If the worker has downloaded the same values into another
@@ -270,7 +270,7 @@ func (p *process) loadMessage(t *worker.Task, isPreload bool) device.Message {
 		return &device.LoadCircuit{Fingerprint: t.Spec.Fingerprint, Body: t.Key, Values: t.Values, ValuesInFile: t.ValuesFile != nil, KeyKind: t.KeyKind}
 	}
 	load := &device.Load{KeyID: keyIDOf(t), Family: t.Spec.Family, Variant: t.Spec.Variant, Blob: t.Key, IsPreload: isPreload}
-	if isPreload && t.ProtectedKeys != nil {
+	if isPreload && t.ProtectedKeys != nil { // With a nil list, the preload may evict nothing.
 		load.Evictable = slices.DeleteFunc(slices.Clone(p.loadedKeyIDs()), func(k device.KeyID) bool { return slices.Contains(t.ProtectedKeys, k) })
 	}
 	return load
@@ -293,8 +293,8 @@ func (p *process) hasKey(t *worker.Task) bool {
 }
 
 // recordIfKeyMissing reports whether answer says that the process lacks t's key. If so, it records the key as evicted,
-// so that the next submission loads it again. A key can be missing if the preceding task has evicted it, and either
-// task was sent in advance (see pipeline).
+// so that the next submission loads it again. This happens if the preceding task has evicted the key, and the worker
+// could not know that yet because one of the two tasks was sent in advance (see pipeline).
 func (p *process) recordIfKeyMissing(t *worker.Task, answer device.Message) bool {
 	if f, ok := answer.(*device.Failed); !ok || f.ID == 0 || f.Code != string(fault.CodeKeyMissing) {
 		return false

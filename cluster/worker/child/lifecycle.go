@@ -59,8 +59,9 @@ func (d *Device) ensureProcess(ctx context.Context) (*process, error) {
 	case <-d.ctx.Done():
 		return nil, ErrClosed
 	}
-	// The start continues if ctx ends, and a later task takes its result. A GPU process takes longer to start than a
-	// hedged (duplicate) attempt lasts, so a start that was cancelled with each such task would never finish.
+	// The start continues if ctx ends, and a later task takes its result. A GPU process can take so long to start that
+	// the leader meanwhile has the job proved elsewhere (a hedge) and cancels this task. A start that was cancelled
+	// with each such task would never finish.
 	if d.pendingStart == nil {
 		done := make(chan startResult, 1)
 		d.pendingStart = done
@@ -117,7 +118,7 @@ func (d *Device) recordFailure() {
 
 // restartBackoff returns the delay after a failure, given the number of consecutive failures before it.
 func restartBackoff(failures int) time.Duration {
-	return min(restartBackoffMin<<min(failures, 16), restartBackoffMax)
+	return min(restartBackoffMin<<min(failures, 16), restartBackoffMax) // The 16 only prevents an overflow.
 }
 
 // closeProcess shuts down the current process, if there is one. This does not count as a failure.

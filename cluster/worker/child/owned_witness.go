@@ -45,35 +45,35 @@ type ownedWitness struct {
 // handleClaim passes a handle for the witness to the worker, and sends Yield once the worker no longer reads the task's
 // memory file. It waits for that in the background, so that the caller can go on reading replies.
 func (p *process) handleClaim(t *worker.Task, id uint64) {
-	c := &ownedWitness{p: p, replies: make(chan *device.Recovered, 1)}
-	c.beginTask(id)
-	p.ownedWitness.Store(c)
+	owned := &ownedWitness{p: p, replies: make(chan *device.Recovered, 1)}
+	owned.beginTask(id)
+	p.ownedWitness.Store(owned)
 	go func() {
 		if t.HandOverWitness != nil {
-			t.HandOverWitness(c)
+			t.HandOverWitness(owned)
 		}
 		_ = p.writeMessage(&device.Yield{ID: id}) // The reader of the replies detects a dead process.
 	}()
 }
 
 // beginTask records that a task uses the witness.
-func (c *ownedWitness) beginTask(taskID uint64) {
-	c.taskID.Store(taskID)
-	c.running.Store(true)
-	c.orphaned.Store(false)
+func (owned *ownedWitness) beginTask(taskID uint64) {
+	owned.taskID.Store(taskID)
+	owned.running.Store(true)
+	owned.orphaned.Store(false)
 }
 
 // reuseOrDropWitness updates the handle before t and its key are sent. If t does not use a kept witness, the process
 // will discard any that it has. If t needs a kept witness, but the process lacks that witness or t's key, the result is
 // the failure to report for t. The caller must hold p.sendMu.
 func (p *process) reuseOrDropWitness(t *worker.Task) (refusal device.Message) {
-	c := p.ownedWitness.Load()
-	wantsThisWitness := c != nil && t.KeptWitness == c
+	owned := p.ownedWitness.Load()
+	wantsThisWitness := owned != nil && t.KeptWitness == owned
 	switch {
 	case t.KeptWitness == nil:
 		p.dropOwnedWitness()
-	case wantsThisWitness && c.Kept() && p.hasKey(t):
-		c.beginTask(p.lastTaskID + 1) // writeTask is about to give t this ID.
+	case wantsThisWitness && owned.Kept() && p.hasKey(t):
+		owned.beginTask(p.lastTaskID + 1) // writeTask is about to give t this ID.
 	default:
 		return &device.Failed{Outcome: device.Unavailable, Code: string(fault.CodeNoLease), Reason: errWitnessGone.Error()}
 	}
@@ -82,20 +82,20 @@ func (p *process) reuseOrDropWitness(t *worker.Task) (refusal device.Message) {
 
 // dropOwnedWitness records that the process no longer has a witness that it has taken over.
 func (p *process) dropOwnedWitness() {
-	c := p.ownedWitness.Swap(nil)
-	if c != nil {
-		c.orphaned.Store(false)
+	owned := p.ownedWitness.Swap(nil)
+	if owned != nil {
+		owned.orphaned.Store(false)
 	}
 }
 
 // updateWitnessAfterTask updates the handle, given the final reply to a task. The process keeps a witness only after it
 // has lost its coordinator, and only until its next task.
 func (p *process) updateWitnessAfterTask(reply device.Message) {
-	c := p.ownedWitness.Load()
-	if c == nil {
+	owned := p.ownedWitness.Load()
+	if owned == nil {
 		return
 	}
-	wasRunning := c.running.Swap(false)
+	wasRunning := owned.running.Swap(false)
 	if !wasRunning {
 		return
 	}
@@ -103,71 +103,71 @@ func (p *process) updateWitnessAfterTask(reply device.Message) {
 	defer p.sendMu.Unlock()
 	f, failed := reply.(*device.Failed)
 	orphaned := failed && f.Outcome == device.Orphaned
-	if orphaned && p.lastTaskID == c.taskID.Load() {
-		c.orphaned.Store(true)
+	if orphaned && p.lastTaskID == owned.taskID.Load() {
+		owned.orphaned.Store(true)
 		return
 	}
 	p.dropOwnedWitness()
 	if orphaned {
 		// The next task has already been sent, and would make the process discard the witness. That task may still be
 		// withdrawn before it begins, so release the witness explicitly.
-		c.Release()
+		owned.Release()
 	}
 }
 
 // hasKeptWitness reports whether the process keeps the witness of an orphaned task for a later task.
 func (p *process) hasKeptWitness() bool {
-	c := p.ownedWitness.Load()
-	return c != nil && c.Kept()
+	owned := p.ownedWitness.Load()
+	return owned != nil && owned.Kept()
 }
 
 // deliverRecovered passes a reply to ownedWitness.Recover without blocking. It replaces a reply that has not been
 // received. Discarded replies are wiped, because they contain parts of a witness.
 func (p *process) deliverRecovered(m *device.Recovered) {
-	c := p.ownedWitness.Load()
-	if c == nil {
+	owned := p.ownedWitness.Load()
+	if owned == nil {
 		clear(m.Data)
 		return
 	}
 	select {
-	case stale := <-c.replies:
+	case stale := <-owned.replies:
 		clear(stale.Data)
 	default:
 	}
-	c.replies <- m // This cannot block: only the goroutine that reads the process's output sends.
+	owned.replies <- m // This cannot block: only the goroutine that reads the process's output sends.
 }
 
 // Kept implements worker.OwnedWitness.
-func (c *ownedWitness) Kept() bool { return c.orphaned.Load() && !c.p.hasExited() }
+func (owned *ownedWitness) Kept() bool { return owned.orphaned.Load() && !owned.p.hasExited() }
 
 // Release implements worker.OwnedWitness.
-func (c *ownedWitness) Release() {
-	c.p.ownedWitness.CompareAndSwap(c, nil)
-	c.orphaned.Store(false)
-	leave := &device.Leave{ID: c.taskID.Load()}
-	go func() { _ = c.p.writeMessage(leave) }() // A process that has ended has nothing left to give up.
+func (owned *ownedWitness) Release() {
+	owned.p.ownedWitness.CompareAndSwap(owned, nil)
+	owned.orphaned.Store(false)
+	leave := &device.Leave{ID: owned.taskID.Load()}
+	go func() { _ = owned.p.writeMessage(leave) }() // A process that has ended has nothing left to give up.
 }
 
 // Recover implements worker.OwnedWitness. It repeats its request until the process returns data. It sends requests only
 // while a task runs, because the replies are not read otherwise.
-func (c *ownedWitness) Recover(ctx context.Context, position int64) (handover.Piece, error) {
+func (owned *ownedWitness) Recover(ctx context.Context, position int64) (handover.Piece, error) {
 	tick := time.NewTicker(recoverRetryInterval)
 	defer tick.Stop()
 	var pending *device.Recover // the request whose reply is awaited, or nil
 	for {
-		switch running := c.running.Load(); {
-		case c.p.device.pauseClock.isPaused():
+		switch running := owned.running.Load(); {
+		case owned.p.device.pauseClock.isPaused():
 			return handover.Piece{}, errPaused
-		case c.p.hasExited() || c.p.ownedWitness.Load() != c:
+		case owned.p.hasExited() || owned.p.ownedWitness.Load() != owned:
 			return handover.Piece{}, errWitnessGone
-		case running && (pending == nil || pending.ID != c.taskID.Load()):
-			request := &device.Recover{ID: c.taskID.Load(), Position: position}
+		case running && (pending == nil || pending.ID != owned.taskID.Load()):
+			request := &device.Recover{ID: owned.taskID.Load(), Position: position}
 			pending = request
 			// The write can block, because the pipe of a process that is being paused may be full.
-			go func() { _ = c.p.writeMessage(request) }()
+			go func() { _ = owned.p.writeMessage(request) }()
 		}
 		select {
-		case m := <-c.replies:
+		case m := <-owned.replies:
 			if pending == nil || m.Recover != *pending { // This is the reply to an earlier request.
 				clear(m.Data)
 				continue

@@ -41,49 +41,49 @@ func NewSharedGPU(uuid string, shareBytes int64) *SharedGPU {
 }
 
 // addSlot registers d as a slot, and fills in the GPU's fields of d's Info.
-func (c *SharedGPU) addSlot(d *Device) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	d.info.UUID, d.info.ShareBytes, d.info.IsExtraSlot = c.uuid, c.shareBytes, len(c.slots) > 0
+func (gpu *SharedGPU) addSlot(d *Device) {
+	gpu.mu.Lock()
+	defer gpu.mu.Unlock()
+	d.info.UUID, d.info.ShareBytes, d.info.IsExtraSlot = gpu.uuid, gpu.shareBytes, len(gpu.slots) > 0
 	d.info.GPUMemoryBytes, d.info.HostBytes = d.o.GPUMemoryBytes, d.o.MemoryBytes
-	c.slots = append(c.slots, d)
+	gpu.slots = append(gpu.slots, d)
 }
 
 // turnFile returns the file that the processes of the slots lock in order to take turns on the GPU (see
 // device.TurnLock).
-func (c *SharedGPU) turnFile() (_ *os.File, err error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.turnLockFile == nil {
-		c.turnLockFile, err = device.NewTurnFile()
+func (gpu *SharedGPU) turnFile() (_ *os.File, err error) {
+	gpu.mu.Lock()
+	defer gpu.mu.Unlock()
+	if gpu.turnLockFile == nil {
+		gpu.turnLockFile, err = device.NewTurnFile()
 	}
-	return c.turnLockFile, err
+	return gpu.turnLockFile, err
 }
 
-// update applies change to the state of the GPU, and closes c.changed if the GPU has left or entered service. It
+// update applies change to the state of the GPU, and closes gpu.changed if the GPU has left or entered service. It
 // returns the delay before the next test of the GPU.
-func (c *SharedGPU) update(change func(*workerstate.GPUHealth)) time.Duration {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	wasInService := c.state.Failure() == ""
-	change(&c.state)
-	isInService := c.state.Failure() == ""
+func (gpu *SharedGPU) update(change func(*workerstate.GPUHealth)) time.Duration {
+	gpu.mu.Lock()
+	defer gpu.mu.Unlock()
+	wasInService := gpu.state.Failure() == ""
+	change(&gpu.state)
+	isInService := gpu.state.Failure() == ""
 	if isInService != wasInService {
-		close(c.changed)
-		c.changed = make(chan struct{})
+		close(gpu.changed)
+		gpu.changed = make(chan struct{})
 	}
-	return c.state.Pause()
+	return gpu.state.Pause()
 }
 
 // SetAside implements worker.CPUFallback.
 func (d *Device) SetAside() (reason string, changed <-chan struct{}) {
-	c := d.o.SharedGPU
-	if c == nil {
+	gpu := d.o.SharedGPU
+	if gpu == nil {
 		return "", nil
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.state.Failure(), c.changed
+	gpu.mu.Lock()
+	defer gpu.mu.Unlock()
+	return gpu.state.Failure(), gpu.changed
 }
 
 // shouldUseGPU reports whether the device is a slot of a GPU that is in service.
@@ -113,7 +113,7 @@ func (d *Device) setGPUAside(reason, sample string) {
 		return
 	}
 	var wasInService bool
-	retestDelay := d.o.SharedGPU.update(func(c *workerstate.GPUHealth) { wasInService = c.Failed(d.o.Now(), reason) })
+	retestDelay := d.o.SharedGPU.update(func(h *workerstate.GPUHealth) { wasInService = h.Failed(d.o.Now(), reason) })
 	if !wasInService {
 		return
 	}
@@ -140,10 +140,10 @@ func (d *Device) retestGPU(sample string, delay time.Duration, log *slog.Logger)
 		}
 		if err == nil {
 			log.Info("a GPU has passed its test and is in service again")
-			d.o.SharedGPU.update(func(c *workerstate.GPUHealth) { c.TestPassed(d.o.Now()) })
+			d.o.SharedGPU.update(func(h *workerstate.GPUHealth) { h.TestPassed(d.o.Now()) })
 			return
 		}
-		delay = d.o.SharedGPU.update(func(c *workerstate.GPUHealth) { c.TestFailed(err.Error()) })
+		delay = d.o.SharedGPU.update(func(h *workerstate.GPUHealth) { h.TestFailed(err.Error()) })
 		log.Warn("a GPU has failed its test and stays set aside", "error", err, "next_test_in", delay)
 	}
 }

@@ -45,9 +45,9 @@ var errWatchdogExpired = errors.New("has expired")
 //	after 40 s if it gets a quarter of a core.
 //
 // Outside Linux, cpuTime is constant, so every process seems idle.
-func (a *watchdog) watch(ctx context.Context, cpuTime func() time.Duration, idleFraction float64) (context.Context, context.CancelFunc) {
+func (w *watchdog) watch(ctx context.Context, cpuTime func() time.Duration, idleFraction float64) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	limit := a.initialLimit << min(a.expiryCount.Load(), doublingsMax)
+	limit := w.initialLimit << min(w.expiryCount.Load(), doublingsMax)
 	period, before := limit/pollsPerLimit, cpuTime()
 	go func() {
 		// The loop counts its own periods, so a suspension of the whole machine counts as one period.
@@ -65,26 +65,26 @@ func (a *watchdog) watch(ctx context.Context, cpuTime func() time.Duration, idle
 				idle = 0
 			}
 		}
-		a.expiryCount.Add(1)
-		cancel(fmt.Errorf("the limit of %s for %s %w", limit, a.name, errWatchdogExpired))
+		w.expiryCount.Add(1)
+		cancel(fmt.Errorf("the limit of %s for %s %w", limit, w.name, errWatchdogExpired))
 	}()
 	return ctx, func() { cancel(nil) }
 }
 
 // withWatchdog returns a context that ends when the process exceeds the limit of a watchdog.
-func (p *process) withWatchdog(ctx context.Context, a *watchdog) (context.Context, context.CancelFunc) {
+func (p *process) withWatchdog(ctx context.Context, w *watchdog) (context.Context, context.CancelFunc) {
 	idleFraction := cpuIdleFraction
 	if p.usesGPU() {
 		idleFraction = gpuIdleFraction
 	}
-	return a.watch(ctx, func() time.Duration { return cpuTimeOf(p.cmd.Process.Pid) }, idleFraction)
+	return w.watch(ctx, func() time.Duration { return cpuTimeOf(p.cmd.Process.Pid) }, idleFraction)
 }
 
 // WatchGPUProcess applies a watchdog to a process that uses a GPU but does not belong to a Device. The returned context
 // ends once that process has been idle, or has computed, for the whole limit.
 func WatchGPUProcess(ctx context.Context, pid int, limit time.Duration) (context.Context, context.CancelFunc) {
-	a := &watchdog{name: "a GPU's process", initialLimit: limit}
-	return a.watch(ctx, func() time.Duration { return cpuTimeOf(pid) }, gpuIdleFraction)
+	w := &watchdog{name: "a GPU's process", initialLimit: limit}
+	return w.watch(ctx, func() time.Duration { return cpuTimeOf(pid) }, gpuIdleFraction)
 }
 
 // watchdogError returns the error of the watchdog that has ended ctx, or nil if no watchdog has.
