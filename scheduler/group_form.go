@@ -173,7 +173,7 @@ func (p *groups) placeOversized(j *job) bool {
 		}
 		return false
 	}
-	mustWait := p.s.shouldWaitForEarlierWorker(j, devices[0]) // This also sets j.decision.
+	mustWait := p.s.deferForEarlierWorker(j, devices[0]) // This also sets j.decision.
 	switch {
 	case mustWait:
 		p.endHolds(j)

@@ -25,7 +25,7 @@ func (p *groups) planOnSmallDevices(j *job, candidates []*device, most int) *gro
 	if devices == nil || !p.allReachCoordinator(devices) {
 		return nil
 	}
-	mustWait := p.s.shouldWaitForEarlierWorker(j, devices[0]) // This also records the wait.
+	mustWait := p.s.deferForEarlierWorker(j, devices[0]) // This also records the wait.
 	if mustWait {
 		return nil
 	}

@@ -196,7 +196,7 @@ func (p *preemption) preempt(j *job) bool {
 			likelyWait = min(likelyWait, d.preemptor().predictRunTime())
 		case d.leaseCount() >= p.s.config.QueueDepth: // The device cannot take another lease.
 		default:
-			awaitsWorker := p.s.shouldWaitForEarlierWorker(j, d)
+			awaitsWorker := p.s.deferForEarlierWorker(j, d)
 			switch {
 			case awaitsWorker:
 			case l.canPauseFor(j):

@@ -42,7 +42,7 @@ func (p *groups) lacksOnlyDevices(j *job) bool {
 	if j.isAttached() && !p.s.attachments.mayFeed(j) {
 		return false
 	}
-	return !p.wouldStarveTenantGroup(j) && !p.awaitsCoordinator(j) && !p.awaitsTakeOver(j)
+	return !p.wouldStarveTenantGroup(j) && !p.deferForCoordinator(j) && !p.awaitsTakeOver(j)
 }
 
 // helperOn returns the live helper that is first on the device, or nil.
@@ -150,7 +150,7 @@ func (p *groups) tryPauseHelper(j *job, helpers []*lease) bool {
 		if !p.s.preemption.mayPauseHelperFor(h, j) || !p.wouldTakeDevice(j, h.device) {
 			continue
 		}
-		awaitsWorker := p.s.shouldWaitForEarlierWorker(j, h.device)
+		awaitsWorker := p.s.deferForEarlierWorker(j, h.device)
 		if awaitsWorker {
 			continue
 		}
@@ -218,7 +218,7 @@ func (p *groups) shouldDisplace(j *job, helper *lease) bool {
 	if !p.canFinishWithout(helper, j.Class == Consensus) {
 		return false
 	}
-	return p.isWorthInterrupting(helper, j) && p.wouldTakeDevice(j, helper.device) && !p.s.shouldWaitForEarlierWorker(j, helper.device)
+	return p.isWorthInterrupting(helper, j) && p.wouldTakeDevice(j, helper.device) && !p.s.deferForEarlierWorker(j, helper.device)
 }
 
 // canDisplaceOwnHelper reports whether the queued job could get a device by the recall of a helper of its own tenant,

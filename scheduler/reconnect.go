@@ -30,10 +30,10 @@ func (s *Scheduler) noteReachable() {
 	}
 }
 
-// shouldWaitForEarlierWorker reports whether a job must not start on the device yet, because a worker that is still
+// deferForEarlierWorker reports whether a job must not start on the device yet, because a worker that is still
 // proving it may reconnect. If so, it also records that reason in j.decision, and the end of the wait in
 // reconnectWaitDue, so that the scheduler is woken then.
-func (s *Scheduler) shouldWaitForEarlierWorker(j *job, d *device) bool {
+func (s *Scheduler) deferForEarlierWorker(j *job, d *device) bool {
 	if j.orphanedSince.IsZero() || !s.isLongOn(j, d) {
 		return false
 	}

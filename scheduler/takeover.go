@@ -62,9 +62,9 @@ func (p *groups) isWorthHolding(j *job, helper *device) bool {
 	return p.s.isLongOn(j, helper) || p.isOversized(j) || j.caller.absenceAllowed
 }
 
-// awaitsCoordinator reports whether the job should still wait for the coordinator of its latest group to reconnect. It
-// may update the job's decision and the time of the next wake-up; see shouldWaitForEarlierWorker.
-func (p *groups) awaitsCoordinator(j *job) bool {
+// deferForCoordinator reports whether the job should still wait for the coordinator of its latest group to reconnect. It
+// may update the job's decision and the time of the next wake-up; see deferForEarlierWorker.
+func (p *groups) deferForCoordinator(j *job) bool {
 	latest := j.groupState.latest
 	if latest == nil || latest.participants[0].missingSince.IsZero() || len(p.s.devices) == 0 {
 		return false
@@ -82,7 +82,7 @@ func (p *groups) awaitsCoordinator(j *job) bool {
 	if len(j.groupState.helpers) > 0 {
 		timed = j.groupState.helpers[0].device
 	}
-	return p.s.shouldWaitForEarlierWorker(j, timed)
+	return p.s.deferForEarlierWorker(j, timed)
 }
 
 // cancelHelpersIfAbandoned cancels the helpers of a coordinator that has not reconnected in time. It also cancels them
@@ -95,7 +95,7 @@ func (p *groups) cancelHelpersIfAbandoned(j *job) {
 		return
 	}
 	if !replaced {
-		stillWaiting := p.awaitsCoordinator(j)
+		stillWaiting := p.deferForCoordinator(j)
 		if stillWaiting {
 			return
 		}
@@ -115,7 +115,7 @@ func (p *groups) cancelHelpersIfAbandoned(j *job) {
 // false, there is no takeover.
 func (p *groups) takeOver(j *job) (placed, wait bool) {
 	p.cancelHelpersIfAbandoned(j)
-	stillWaiting := p.awaitsCoordinator(j)
+	stillWaiting := p.deferForCoordinator(j)
 	if stillWaiting {
 		j.decision = waitingFor(WaitCoordinator)
 		return false, true

@@ -160,7 +160,7 @@ func (p *Proof) Advance(now time.Duration) State {
 	p.collectResults()
 	p.detectEarlierResults()
 	if !p.shardsAssigned {
-		mustWait := p.awaitsEarlierResults()
+		mustWait := p.waitForEarlierResults()
 		if mustWait {
 			return Working
 		}

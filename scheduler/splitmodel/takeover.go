@@ -38,9 +38,9 @@ func (p *Proof) detectEarlierResults() {
 	}
 }
 
-// awaitsEarlierResults reports whether the coordinator must still wait before it assigns the shards, either for its own
+// waitForEarlierResults reports whether the coordinator must still wait before it assigns the shards, either for its own
 // task or for its helpers' reports. If so, it asks the host for a wake-up.
-func (p *Proof) awaitsEarlierResults() bool {
+func (p *Proof) waitForEarlierResults() bool {
 	silent := func(m *Member) bool { return !m.joinedLate && !m.Device.Running() }
 	switch own := p.members[0]; {
 	case own.task.busy:
