@@ -106,7 +106,7 @@ func (s *State) checkJobs() error {
 		acceptIndexes = append(acceptIndexes, j.AcceptIndex)
 		subscriptions += len(j.Subscriptions)
 	}
-	if hasDuplicate(acceptIndexes) {
+	if sortAndFindDuplicate(acceptIndexes) {
 		return fmt.Errorf("jobs: two jobs were accepted by the same log entry")
 	}
 	if subscriptions != len(s.bySubscription) { // Two subscriptions with the same tenant and key would share an entry.
@@ -169,8 +169,8 @@ func (s *State) checkJob(id JobID, j *Job) error {
 	return nil
 }
 
-// hasDuplicate reports whether a value occurs twice in list. It overwrites list.
-func hasDuplicate(list []uint64) bool {
+// sortAndFindDuplicate reports whether a value occurs twice in list. It overwrites list.
+func sortAndFindDuplicate(list []uint64) bool {
 	slices.Sort(list)
 	return len(slices.Compact(list)) != len(list)
 }
@@ -196,19 +196,19 @@ func (s *State) checkIndex() error {
 		return fmt.Errorf("index: deadlines")
 	case fresh.countByState != s.countByState:
 		return fmt.Errorf("index: counters %v, recounted %v", s.countByState, fresh.countByState)
-	case !slices.Equal(fresh.allJobs.sortedIDs(), jobIDs(&s.allJobs)):
+	case !slices.Equal(fresh.allJobs.sortAndListIDs(), jobIDs(&s.allJobs)):
 		return fmt.Errorf("index: order of jobs")
-	case !slices.Equal(fresh.liveJobs.sortedIDs(), jobIDs(&s.liveJobs)):
+	case !slices.Equal(fresh.liveJobs.sortAndListIDs(), jobIDs(&s.liveJobs)):
 		return fmt.Errorf("index: order of live jobs")
-	case !slices.Equal(fresh.finishedJobs.sortedIDs(), jobIDs(&s.finishedJobs)):
+	case !slices.Equal(fresh.finishedJobs.sortAndListIDs(), jobIDs(&s.finishedJobs)):
 		return fmt.Errorf("index: order of finished jobs")
 	}
 	return nil
 }
 
-// sortedIDs sorts the list in place and returns the IDs of its jobs. checkIndex needs this because it fills its lists
+// sortAndListIDs sorts the list in place and returns the IDs of its jobs. checkIndex needs this because it fills its lists
 // in map order. The list must have no stale entries.
-func (l *jobList) sortedIDs() []JobID {
+func (l *jobList) sortAndListIDs() []JobID {
 	slices.SortFunc(l.entries, compareEntries)
 	return jobIDs(l)
 }
