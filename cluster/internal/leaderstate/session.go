@@ -131,11 +131,11 @@ func (t *Term) Receive(s *Session, m Message) {
 
 var errSuperseded = errors.New("the worker has a part from a later leader")
 
-// isSuperseded reports whether the worker holds a lease of a later Raft term, which suggests that this leader has been
+// detectSuperseded reports whether the worker holds a lease of a later Raft term, which suggests that this leader has been
 // replaced. If this leader accepted the worker, it would cancel leases that its successor has granted. The first such
 // worker starts a timer. After supersededTimeout the result is always false, because a cluster that was restored from a
 // backup may really have an earlier term.
-func (t *Term) isSuperseded(s *Session) bool {
+func (t *Term) detectSuperseded(s *Session) bool {
 	if !slices.ContainsFunc(s.hello.Resident, func(r scheduler.Resident) bool { return r.Fence.Term > t.number }) {
 		return false
 	}
@@ -156,7 +156,7 @@ func (t *Term) Join(s *Session) {
 		t.emit(CloseSession{s, errRemoved})
 		return
 	}
-	superseded := t.isSuperseded(s) // may start the timer
+	superseded := t.detectSuperseded(s) // may start the timer
 	if superseded {
 		t.emit(CloseSession{s, errSuperseded})
 		return
