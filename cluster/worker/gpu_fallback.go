@@ -28,7 +28,7 @@ func (w *Worker) watchGPU(d *workerstate.Device) {
 			return
 		}
 		w.update(func() {
-			isChange := w.state.SetAside(d, reason != "")
+			isChange := w.state.SetGPUAside(d, reason != "")
 			if isChange && w.endSession != nil {
 				w.endSession(errSpeedChanged)
 			}

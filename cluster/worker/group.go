@@ -80,7 +80,7 @@ func (w *Worker) ServePeer(ctx context.Context, caller [32]byte, stream PieceStr
 	if err != nil {
 		return err
 	}
-	p, err := w.awaitRequestedPart(ctx, caller, first)
+	p, err := w.claimRequestedPart(ctx, caller, first)
 	if err != nil {
 		return err
 	}
@@ -106,9 +106,9 @@ func (w *Worker) ServePeer(ctx context.Context, caller [32]byte, stream PieceStr
 	}
 }
 
-// awaitRequestedPart returns the part that the first piece of a stream names. It waits up to grantWait, because the
+// claimRequestedPart returns the part that the first piece of a stream names. It waits up to grantWait, because the
 // caller may have received its grant first. A helper accepts only one link from its coordinator.
-func (w *Worker) awaitRequestedPart(ctx context.Context, caller [32]byte, first *internalv1.Piece) (*part, error) {
+func (w *Worker) claimRequestedPart(ctx context.Context, caller [32]byte, first *internalv1.Piece) (*part, error) {
 	f, find := workerstate.FenceOf(first.Seat), w.state.HelperPart
 	pulls := first.Cargo != internalv1.Cargo_CARGO_UNSPECIFIED
 	if pulls {

@@ -83,7 +83,7 @@ func New(cfg Config) (*Worker, error) {
 	}
 	c := workerstate.Config{
 		Version: cfg.Version, Build: cfg.Build, CommandVersion: cfg.CommandVersion, AggregateSet: cfg.AggregateSet, CanSplit: cfg.Peers != nil, CanJoin: cfg.Peers != nil,
-		KeepsWitness: !device.CanPunchHoles(), Cost: cfg.Cost, Log: cfg.Log, Now: cfg.Now,
+		CopiesWholeWitness: !device.CanPunchHoles(), Cost: cfg.Cost, Log: cfg.Log, Now: cfg.Now,
 	}
 	if c.Cost == nil {
 		c.Cost = defaultCostFunc()

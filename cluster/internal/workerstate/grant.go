@@ -137,7 +137,7 @@ func (s *State) handleGrant(m Message) {
 	g, p := m.raw.GetGrant(), m.part
 	lease := leaseOr(g.LeaseMs, s.session.Lease)
 	if p != nil {
-		m.code, m.reason = s.admit(g, p.Device, lease)
+		m.code, m.reason = s.admitOrMove(g, p.Device, lease)
 	}
 	if m.code != "" {
 		s.send(declinedMessage(g, m.code, m.reason))
@@ -152,9 +152,9 @@ func (s *State) handleGrant(m Message) {
 	s.emit(Fetch{p, g})
 }
 
-// admit returns why a grant must be declined, or an empty code. If the device already has the job under an older fence,
+// admitOrMove returns why a grant must be declined, or an empty code. If the device already has the job under an older fence,
 // admit either moves that part to the new fence, which saves its work, or abandons it so that the job starts again.
-func (s *State) admit(g *internalv1.Grant, d *Device, lease time.Duration) (fault.Code, string) {
+func (s *State) admitOrMove(g *internalv1.Grant, d *Device, lease time.Duration) (fault.Code, string) {
 	f := FenceOf(g.Fence)
 	if p := s.parts[f]; p != nil {
 		if p.report != nil { // The leader repeats the grant, so it has not received the report.

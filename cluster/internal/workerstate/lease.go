@@ -85,8 +85,8 @@ func (s *State) Lease() time.Duration {
 	return s.session.Lease
 }
 
-// handleTaken discards a finished part, because the leader has acknowledged its report.
-func (s *State) handleTaken(f Fence) {
+// handleReportAck discards a finished part, because the leader has acknowledged its report.
+func (s *State) handleReportAck(f Fence) {
 	if p := s.parts[f]; p != nil && p.phase == finished {
 		s.abandon(p)
 	}

@@ -72,7 +72,7 @@ func (s *State) OpenSession() *Session {
 	// (GrowsFrugally: also in low-memory mode). Process changes when the worker restarts.
 	h := &internalv1.Hello{
 		Version: s.cfg.Version, Build: s.cfg.Build, CommandVersion: s.cfg.CommandVersion, AggregateSet: s.cfg.AggregateSet,
-		Draining: s.draining, Shares: s.cfg.CanSplit, Grows: s.cfg.CanJoin, FreesWitness: !s.cfg.KeepsWitness, Process: uint64(s.createdAt.UnixNano()),
+		Draining: s.draining, Shares: s.cfg.CanSplit, Grows: s.cfg.CanJoin, FreesWitness: !s.cfg.CopiesWholeWitness, Process: uint64(s.createdAt.UnixNano()),
 		GrowsFrugally: s.cfg.CanJoin, KnownPlans: knownPlans(),
 	}
 	for _, d := range s.Devices {
@@ -157,7 +157,7 @@ func (s *State) Receive(m Message) error {
 	case *internalv1.LeaderMessage_Renewal:
 		s.handleRenewal(of.Renewal)
 	case *internalv1.LeaderMessage_Taken:
-		s.handleTaken(FenceOf(of.Taken.GetFence()))
+		s.handleReportAck(FenceOf(of.Taken.GetFence()))
 	default:
 		return fmt.Errorf("worker: unexpected message %T from the leader", of)
 	}

@@ -30,9 +30,9 @@ func (p *Part) waitsForGPU() bool {
 	})
 }
 
-// SetAside records whether a device's GPU is out of service, so that the CPU proves instead, and reports whether that
+// SetGPUAside records whether a device's GPU is out of service, so that the CPU proves instead, and reports whether that
 // is a change. The next Hello offers the rates of the hardware that is in use.
-func (s *State) SetAside(d *Device, aside bool) (changed bool) {
+func (s *State) SetGPUAside(d *Device, aside bool) (changed bool) {
 	changed = d.gpuSetAside != aside
 	d.gpuSetAside = aside
 	return changed

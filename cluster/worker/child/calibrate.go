@@ -70,7 +70,7 @@ func (d *Device) measure(ctx context.Context, family string) (device.Usage, erro
 			return device.Usage{}, &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Reason: timeoutErr.Error()}
 		}
 		f := d.handleCrash(p, err)
-		d.checkGPUFailure(p, family, device.Whole, f.Usage, f)
+		d.handleGPUFault(p, family, device.Whole, f.Usage, f)
 		return device.Usage{}, f
 	}
 	switch m := m.(type) {
@@ -78,9 +78,9 @@ func (d *Device) measure(ctx context.Context, family string) (device.Usage, erro
 		p.reportedCPU += m.Usage.CPU
 		return m.Usage, nil
 	case *device.Failed:
-		// checkGPUFailure gets no error, because it would end a process that has computed a wrong result. The process
+		// handleGPUFault gets no error, because it would end a process that has computed a wrong result. The process
 		// must stay: it reports the wrong result with its next task, and that report reaches the leader.
-		d.checkGPUFailure(p, family, device.Whole, m.Usage, nil)
+		d.handleGPUFault(p, family, device.Whole, m.Usage, nil)
 		return device.Usage{}, m.Err()
 	}
 	return device.Usage{}, d.handleUnexpectedReply(p, m)

@@ -261,7 +261,7 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 	} else {
 		f = d.handleCrash(p, err)
 	}
-	d.checkGPUFailure(p, t.Spec.Family, p.effectiveRole(t), f.Usage, f)
+	d.handleGPUFault(p, t.Spec.Family, p.effectiveRole(t), f.Usage, f)
 	return nil, f
 }
 
@@ -365,7 +365,7 @@ func (d *Device) resultFromReply(p *process, t *worker.Task, m device.Message) (
 		if m.ID == d.awaitedTaskID {
 			d.failureCount = 0
 			p.reportedCPU += m.Usage.CPU
-			d.checkGPUFailure(p, t.Spec.Family, t.Role, m.Usage, nil)
+			d.handleGPUFault(p, t.Spec.Family, t.Role, m.Usage, nil)
 			return &worker.Result{ProofFile: m.File, Usage: m.Usage}, nil
 		}
 	case *device.Failed:
@@ -373,7 +373,7 @@ func (d *Device) resultFromReply(p *process, t *worker.Task, m device.Message) (
 			d.failureCount = 0
 			p.reportedCPU += m.Usage.CPU
 			f := m.Err()
-			d.checkGPUFailure(p, t.Spec.Family, t.Role, m.Usage, f)
+			d.handleGPUFault(p, t.Spec.Family, t.Role, m.Usage, f)
 			return nil, f
 		}
 	}

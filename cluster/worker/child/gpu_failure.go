@@ -16,13 +16,13 @@ func (p *process) effectiveRole(t *worker.Task) device.Role {
 	return t.Role
 }
 
-// checkGPUFailure decides, after a task or a calibration of a circuit family, whether the GPU is at fault. f is the
+// handleGPUFault decides, after a task or a calibration of a circuit family, whether the GPU is at fault. f is the
 // error of that work, or nil. A GPU that has failed is set aside, which means that its devices prove on the CPU until
 // it passes a test (shared_gpu.go).
 //
 // After a GPU failure or a wrong result, the process is shut down, because the errors of a GPU driver persist within a
 // process, and a new process begins with known-answer tests. The caller must hold the device lock.
-func (d *Device) checkGPUFailure(p *process, family string, role device.Role, usage device.Usage, f *device.Error) {
+func (d *Device) handleGPUFault(p *process, family string, role device.Role, usage device.Usage, f *device.Error) {
 	switch {
 	case usage.GPU.Failure != "":
 		d.setGPUAside(usage.GPU.Failure, family)
