@@ -155,7 +155,7 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 		if r.retryFor > 0 && time.Since(firstFailure)+wait > r.retryFor {
 			return withLimitMessage(cause, StallLimit{After: r.retryFor, Name: c.stallLimit.Name})
 		}
-		budgetSpent := budget.endsWithin(jittered, isBusy(e))
+		budgetSpent := budget.chargeWait(jittered, isBusy(e))
 		if budgetSpent {
 			return withLimitMessage(cause, budget.limit)
 		}

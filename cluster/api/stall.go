@@ -184,7 +184,7 @@ func (w *watchdog) start(timeout time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.deadline = time.Now().Add(timeout)
-	w.timer = time.AfterFunc(timeout, w.check)
+	w.timer = time.AfterFunc(timeout, w.cancelIfStalled)
 }
 
 func (w *watchdog) recordProgress(bytes int) {
@@ -209,9 +209,9 @@ func (w *watchdog) resume() {
 	w.timer.Reset(w.stallErr.limit.After)
 }
 
-// check runs when the timer fires. It cancels the request, unless the request or a large transfer with the same node
+// cancelIfStalled runs when the timer fires. It cancels the request, unless the request or a large transfer with the same node
 // has advanced within the limit.
-func (w *watchdog) check() {
+func (w *watchdog) cancelIfStalled() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.paused {
@@ -316,10 +316,10 @@ func (b *stallBudget) recordAttempt(t *attemptTraffic) bool {
 	return true
 }
 
-// endsWithin reports whether the limit would expire during a wait. busy says that the cluster has refused the call for
+// chargeWait reports whether the limit would expire during a wait. busy says that the cluster has refused the call for
 // lack of capacity. As long as StallLimit.Busy leaves time for the wait and another attempt, such a wait does not
 // count, and endsWithin moves b.idleSince to its end.
-func (b *stallBudget) endsWithin(wait time.Duration, busy bool) bool {
+func (b *stallBudget) chargeWait(wait time.Duration, busy bool) bool {
 	if busy && time.Since(b.began)+wait+b.limit.After <= b.limit.Busy {
 		b.idleSince = time.Now().Add(wait)
 		return false
