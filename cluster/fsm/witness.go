@@ -76,7 +76,9 @@ func (s *State) checkWitnessNotQuarantined(witness Digest) *fault.Error {
 // serializeWitness writes or reads the quarantine entry of a witness. Log version 1 has no such entries, so a snapshot
 // lists them separately, without their Kind.
 func (q *Quarantine) serializeWitness(w *wire.Coder) {
-	q.Kind = QuarantinedWitness
+	if w.Reading() { // A snapshot that is being written shares the entry with the live state, so it must not change it.
+		q.Kind = QuarantinedWitness
+	}
 	w.Text(&q.Subject, maxDeviceBytes, "witness")
 	w.Text(&q.Reason, maxReasonBytes, "reason")
 	w.Text(&q.By, maxActorBytes, "by")
