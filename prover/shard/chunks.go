@@ -73,7 +73,8 @@ func (p *participant[T]) restoreChunks() {
 	}
 }
 
-// chunkShift is the first point of the coset g·w^c·H on which chunk c of a quotient has its values.
+// chunkShift is the first point of the coset g·w^c·H on which chunk c of a quotient has its values. g is the field's
+// generator, H is the trace domain, and the order of w is the size of the quotient domain.
 func (j *Job) chunkShift(m *system.Mat) field.Elem {
 	f := j.Sys.Ext.Base
 	return f.Mul(f.Generator(), f.Exp(f.Root(j.LogQuotient(m.Table)), uint64(m.Chunk)))

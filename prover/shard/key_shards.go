@@ -66,7 +66,7 @@ func (p *participant[T]) evictCachedRows(mat int, blockIndices []int) {
 
 // cacheKeyBlocks leaves the participant's rows of the key for the next proof. It does so only if this proof has reached
 // its queries, because the coordinator has then compared the openings with the constraints. The participant's own
-// digests are not cached: they are unchecked if the coordinator has used another member's result.
+// digests are not cached: they are unchecked if the coordinator has used another participant's result.
 func (p *participant[T]) cacheKeyBlocks() {
 	j := p.job
 	// A proof that never reached Evaluate may have failed when the key's digests were compared with the circuit's

@@ -16,7 +16,7 @@ const (
 	Fold                   // folds the FRI codeword with a challenge, and adds the input of the new length
 	CommitFold             // rows and subtree of the codeword → digests
 	Gather                 // → the codeword, and the inputs that have not been added to it yet
-	Query                  // rows and nodes of one tree
+	Query                  // → the queried rows and nodes of one tree
 	Grind                  // a range of nonces for the proof of work → the smallest valid nonce
 	Confirm                // masks that only the coordinator applies → checksum, which is the same for every shard
 )

@@ -21,8 +21,8 @@ import (
 // traceForm holds the values of a trace's polynomials on the coset shift·H.
 type traceForm struct {
 	values matrix.Matrix
-	order  ntt.Order // Natural only for the trace and for its masked copy
-	shift  field.Elem
+	order  ntt.Order  // Natural only for the trace and for its masked copy
+	shift  field.Elem // unset if the order is Natural, where the coset is H itself
 }
 
 // traceForms lets other goroutines recover the traces while the participant runs its steps.

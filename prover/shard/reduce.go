@@ -18,7 +18,7 @@ import (
 //
 //	Σ α^k·(f_k(z_k) - f_k(x))/(z_k - x)
 //
-// where k counts the columns f of all matrices of that height, once for each point z at which they are opened. For
+// where k numbers the pairs of a column f_k of that height and a point z_k at which that column is opened. For
 // example, if a matrix of 3 columns is opened at ζ and at the next row's point, and a matrix of 2 columns at ζ only,
 // the three openings start at α^0, α^3 and α^6. The claims are the opened values f(z).
 //
@@ -157,7 +157,8 @@ func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight,
 		cosets[from/n+k] = field.Flatten(codeword[k*n:][:n])
 	}
 	p.extendCosets(cosets, field.Flatten(known[:n]), field.Stride[T](), logHeight-b, ntt.Reversed, j.shardShift(logHeight, source), f.Generator())
-	// This frees the transform's buffers. Shards smaller than a coset keep them for the next coset, and codeword frees them.
+	// Free the transform's buffers. If shards are smaller than a coset, the buffers stay for the next coset, and
+	// participant.codeword frees them.
 	if size >= n {
 		memory.Shed()
 	}
@@ -170,7 +171,8 @@ func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight,
 	// Another participant may have supplied false claims. The extension would then differ from the direct reduction,
 	// but a result must not depend on the method. Comparing two rows is enough to detect that. Claims that are off by δ
 	// at the points z put the extension off by a multiple of Σ δ/(Z(z)·(z - x)) at x, where Z vanishes on the known
-	// coset. With at most two points z, that sum is zero at two values of x only if every δ is zero.
+	// coset. With at most two points z, that sum is zero at two values of x only if every δ is zero. The multiple is
+	// Z(x), so the comparison takes the shard's last rows: its first rows may lie in the known coset.
 	var direct [2]T
 	p.shardReducer(seen, logHeight, shard).addRows(direct[:], logHeight, from, size-len(direct), p.challenges.Zeta)
 	p.claimsVerified[logHeight] = slices.Equal(direct[:], codeword[size-len(direct):size])
