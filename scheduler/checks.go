@@ -2,11 +2,11 @@ package scheduler
 
 import "slices"
 
-// checks is the policy that decides which proof is assembled, which means sent to the Raft voters, and whether a
-// witness is invalid (witness.go). The voters verify the proof, and then release it as final or reject it.
+// checks is the policy that decides which of a job's proofs goes to the Raft voters, and whether a witness is invalid
+// (witness.go). The chosen proof is called assembled. The voters verify it, and then release it as final or reject it.
 //
-// Proving is deterministic, so a faulty device can be found by comparing digests. The policy therefore has two kinds of
-// proof repeated: those that the voters have rejected, and a sample of those from GPUs (takeSample). If two proofs
+// Proving is deterministic, so a faulty device can be found by comparing digests. The policy therefore repeats two
+// kinds of proof: those that the voters have rejected, and a sample of those from GPUs (takeSample). If two proofs
 // differ, it may open a dispute, which a voter settles by making a reference proof (dispute.go).
 //
 // The policy owns jobChecks. These invariants hold after each step:
@@ -68,6 +68,9 @@ func (c *jobChecks) repeatOnce() { c.proofsWanted, c.repeatedOnce = 1, true }
 
 // handleProof handles a device's proof. The proof goes straight to the voters, unless it is chosen as a sample or the
 // round already wants two proofs. In those cases, tryResolveRound compares the proofs once both have arrived.
+//
+// Each path records r once. compareWithEarlier records it and may open a dispute, so it is skipped in a round that
+// already wants two proofs, where tryResolveRound makes that decision.
 func (p *checks) handleProof(j *job, r result) {
 	j.checks.roundResults = append(j.checks.roundResults, r)
 	sampled := p.takeSample(j, r)
@@ -123,7 +126,8 @@ func (p *checks) handleReleased(j *job) {
 		d.verified = true
 	}
 	p.blameFalseInvalidReports(j)
-	// Compare the other results only if the assembled proof can be taken for the released proof.
+	// JobFinished does not say which proof was released. Take it to be the assembled proof, unless the job has left that
+	// state or the voters have rejected that digest. In those cases there is nothing to compare the other results with.
 	if j.state != JobAssembled || slices.Contains(j.checks.rejectedDigests, j.checks.assembled.digest) {
 		return
 	}

@@ -12,7 +12,9 @@ var ErrConfig = errors.New("scheduler: invalid configuration")
 // Config holds the scheduler's settings. Start from DefaultConfig, because the zero value is not valid.
 //
 // In the comments below, a part is one device's work for a job, which the device runs under a lease. A cell is one
-// field element of a trace, and is the unit of work. A term is a Raft term, each of which has its own Scheduler.
+// field element of a trace, and is the unit of work. A term is a Raft term, each of which has its own Scheduler. A
+// spec is the statement that a job proves. A drained device gets no new work. Quarantine bars a device that is
+// considered faulty, or a spec that is considered harmful, until it is lifted.
 type Config struct {
 	// Build identifies the program that the cluster runs. If a device with another build gives a conflicting result, it
 	// is drained instead of quarantined.
@@ -89,7 +91,7 @@ type Config struct {
 	// A part is late, and may get a second attempt on another device (a hedge), once it has run for HedgeFactor times
 	// its predicted time plus HedgeSlack.
 	HedgeFactor float64
-	// HedgeSlack allows for the random duration of grinding, which matters most in small parts.
+	// HedgeSlack allows for the random duration of grinding (the proof of work), which matters most in small parts.
 	HedgeSlack time.Duration
 	// HedgeShare bounds the cells of hedges as a fraction of all granted cells. One hedge at a time is always allowed.
 	HedgeShare float64

@@ -13,6 +13,9 @@ import (
 //   - The witness of an attached job is not stored in the cluster. The submitting client (the caller) feeds it to the
 //     worker.
 //   - A cell is one field element of a trace, and is the unit of work.
+//   - A plan is one way to prove a job on a device, with the memory that it needs.
+//   - A worker's release is its software version. To release a job or a proof is to make the verified proof final.
+//   - The voters are the Raft voters. They verify each proof and sign receipts for it.
 
 // Job describes an accepted job.
 type Job struct {
@@ -26,7 +29,7 @@ type Job struct {
 	Class   Class
 	Cells   uint64
 	// MemoryBytes and SplitProfile come from the Raft log. MemoryBytes is the memory of the whole proof with any number
-	// of threads.
+	// of threads. SplitProfile describes how the proof can be divided among devices.
 	MemoryBytes  uint64
 	SplitProfile SplitProfile
 	// Plans lists the ways to prove the job. RecordedPlans supplies what the list lacks, so it may be nil. PlansPending
@@ -112,13 +115,13 @@ type Resident struct {
 	Finished bool
 	// IsHelper and IsCoordinator give the part's role in a split proof.
 	IsHelper, IsCoordinator bool
-	Division                Division
+	Division                Division // how the split proof is cut into ranges of rows
 	Frugal                  bool     // see Grant.Frugal
 	Plan                    PlanName // as in the part's Grant
 	// Participants lists the part's group as far as the worker knows it, and Rank is the part's index in that list.
 	Participants []Participant
 	Rank         int
-	Open         bool // as in the part's Grant
+	Open         bool // further devices may join its group, as in the part's Grant
 	// Fed is true if the job is attached and the worker has its witness.
 	Fed bool
 	// Preempts is as in the part's Grant.
@@ -163,7 +166,8 @@ type Receiving struct {
 	Done  float64
 }
 
-// Event is an input of Step. It is one of the types below, or PlansKnown.
+// Event is an input of Step. It is one of the types below, or PlansKnown. Some events answer an output of an earlier
+// Step: Revoke (take a part back), Assembled (send a proof to the voters) or RunReference (have a voter prove the job).
 type Event interface{ event() }
 
 // JobAccepted reports that a new or revived job is committed in Raft. Reservation comes from the Verdict that admitted
@@ -225,7 +229,7 @@ type WorkerJoined struct {
 	Plans KnownPlans
 
 	Build    string
-	Level    uint32 // the software level of its release; it gets only jobs whose Level that supports
+	Level    uint32 // the software level of its release, which must support a job's Level (levelSupports)
 	Devices  []Device
 	Resident []Resident
 	Draining bool

@@ -51,7 +51,7 @@ func (s *Scheduler) evictUnstarted(w *worker) {
 				why = "the node will be reclaimed before the job would finish"
 			}
 			// A part also stays if its client's witness is arriving or has arrived, or if the device has paused another
-			// part for it.
+			// part for it. feedAwaited is also the state of a part whose witness does not come from a client.
 			mustStay := l.isRunning() || l.feed != feedAwaited || l.isPreemptor()
 			if why == "" || mustStay || l.isBeingRevoked() {
 				continue
@@ -63,7 +63,8 @@ func (s *Scheduler) evictUnstarted(w *worker) {
 }
 
 // cancelDeviceLeases cancels all leases of a device that is no longer trusted, and queues their jobs again at once. It
-// also ends the steals for the device, and its reservation for a job that must run alone.
+// also ends the steals for the device (pending moves of other devices' unstarted parts to it), and its reservation for a
+// job that must run alone.
 func (s *Scheduler) cancelDeviceLeases(d *device, reason string) {
 	for _, l := range slices.Clone(d.queue) {
 		if !l.isCancelled() {

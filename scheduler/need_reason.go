@@ -6,7 +6,8 @@ import (
 )
 
 // This file words the obstacles of a Need (need.go) for users. A reason says what the job needs, what prevents that,
-// and what the user or the operator can do about it.
+// and what the user or the operator can do about it. A job that fits no single device needs a group of devices, which
+// share the proof's blocks (pieces of the extended rows).
 
 // namedMax bounds the workers, or pairs of workers, that one reason names.
 const namedMax = 4
@@ -35,6 +36,7 @@ func (p *groups) describeRules(j *Job, n Need, group []*device) string {
 		if n.Obstacles&text.rule == 0 {
 			continue
 		}
+		// The clause's argument is a limit on the group's size, or the workers' names if the rule is about workers.
 		var subject any = p.sizeLimitByRule(text.rule, j)
 		if text.rule&workerFaults != 0 {
 			subject = p.excludedBy(text.rule, j, group)
@@ -42,7 +44,7 @@ func (p *groups) describeRules(j *Job, n Need, group []*device) string {
 		clauses = append(clauses, fmt.Sprintf(text.clause, subject))
 		remedies = append(remedies, text.remedy)
 	}
-	if more := len(p.hypotheticalWorkers(group)); more > 0 {
+	if more := len(p.hypotheticalWorkers(group)); more > 0 { // The group includes workers that do not exist yet.
 		clauses = append(clauses, "there are too few workers")
 		remedies = append(remedies, "add "+plural(more, "more worker")+" of the present size")
 	}
@@ -115,13 +117,15 @@ func (p *groups) describeMemory(j *Job, n Need) string {
 		bytesEach = max(bytesEach, j.leastMemberBytes(d, blocksEach))
 	}
 	if bytesEach < n.MemoryBytes {
+		// blocksEach was rounded up, so fewer workers than devices may suffice.
 		workers := (j.SplitProfile.Blocks + blocksEach - 1) / blocksEach
 		text += fmt.Sprintf(", or have %d workers with at least %d MiB each", workers, bytesEach>>20+1)
 	}
 	return text
 }
 
-// describeUpgrade names a worker whose release lacks a plan that would fit its device. It returns "" if there is none.
+// describeUpgrade names a worker whose release lacks a plan (a way to prove the job) that would fit its device. It
+// returns "" if there is none.
 func describeUpgrade(j *Job, present []*device) string {
 	for _, d := range present {
 		if bytes := j.bytesAfterUpgrade(d); bytes > 0 {

@@ -41,13 +41,14 @@ type Work struct {
 // Progress is what users see of a running proof.
 type Progress struct {
 	Stage string
-	Done  float64 // from 0 to 0.99
-	// StageDone is the fraction of StageReceive or StageKey that is done. Done does not include these stages.
+	Done  float64 // from 0 to shownMax
+	// StageDone is the fraction that is done of receiving the witness (StageReceive) or of making the proving key
+	// (StageKey). Done does not include these stages.
 	StageDone float64
 	Left      time.Duration // at least a second
 	Late      bool          // the present step takes much longer than expected
-	Paused    bool
-	Queued    bool // the device first proves other jobs, whose time Left includes
+	Paused    bool          // the device has paused the proof for a more urgent part
+	Queued    bool          // the device first proves other jobs, whose time Left includes
 }
 
 // progressEstimator estimates the progress of one attempt. The zero value has seen no report.
@@ -96,7 +97,7 @@ func (l *lease) updateEstimator(state DeviceState) {
 	}
 	ran := min(max(state.RunningFor, 0), durationMax)
 	switch {
-	case l.estimator.stage != "":
+	case l.estimator.stage != "": // It is already initialised.
 	case l.adopted:
 		l.estimator = l.adoptedEstimator(state.Work, ran)
 	default:
@@ -106,7 +107,7 @@ func (l *lease) updateEstimator(state DeviceState) {
 	if l.loading.stage != "" { // Receiving the witness and making the key have their own estimate.
 		l.estimator.overrun = 0
 	}
-	if l.isCoordinator() {
+	if l.isCoordinator() { // Keep a copy for a coordinator that may take over (initialEstimator).
 		l.job.groupEstimator = l.estimator
 	}
 }
@@ -131,6 +132,7 @@ func (l *lease) adoptedEstimator(w Work, ran time.Duration) progressEstimator {
 		return progressEstimator{}
 	}
 	e := progressEstimator{done: min(w.Done, shownMax), ran: ran - min(max(w.DoneAgo, 0), ran)}
+	// This is the formula of speed: the fraction that is done, over the fraction that was predicted for that time.
 	e.initialSpeed = (e.done + initialSpeedWeight) / (float64(e.ran)/float64(l.proofTime()) + initialSpeedWeight)
 	if l.isCoordinator() { // It may have inherited the work from a lost coordinator, and so only seem fast.
 		e.initialSpeed = min(e.initialSpeed, 1)
@@ -166,7 +168,7 @@ func (l *lease) shownProgress() Progress {
 // shownProgress describes the job's attempt that should end first.
 func (j *job) shownProgress(now time.Time) (best Progress) {
 	for _, l := range j.leases {
-		if l.adopted && l.estimator.stage == "" {
+		if l.adopted && l.estimator.stage == "" { // Its progress is unknown until its first heartbeat.
 			continue
 		}
 		p := l.shownProgress()

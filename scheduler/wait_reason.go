@@ -8,7 +8,8 @@ import (
 
 // This file produces the explanation that a user sees for a job: why it is still queued, or why it runs on only one
 // device. The explanations are computed on request. An oversized job fits no single device, so it needs a group of
-// devices, which the scheduler collects by holding them idle.
+// devices, which the scheduler collects by holding them idle. In a group, one device coordinates and the others are
+// its helpers. Helpers can also join a proof that has begun on one device.
 
 // Wait says what a queued job waits for. Code compares this value, and never the text of a reason.
 type Wait uint8
@@ -66,7 +67,11 @@ var waitTexts = [...]string{
 	WaitRecruits:       "waiting briefly for the devices of its group",
 }
 
-// explanation is the latest decision about a job, or the reason why it waits.
+// explanation is the latest decision about a job, or the reason why it waits. There are three kinds:
+//
+//   - A reason for waiting has wait set, and detail continues its text in waitTexts.
+//   - A plain decision has its whole text in detail.
+//   - A decision to prove on one device may also have whyNotSplit.
 type explanation struct {
 	wait        Wait
 	detail      string
@@ -126,6 +131,9 @@ func (s *Scheduler) explain(j *job) explanation {
 
 // whyNotJoined returns the reason why the idle devices do not join a long proof that runs on one device, or "" if it
 // finds none. Frugal mode, which recomputes rows instead of storing them, lets a device coordinate with less memory.
+//
+// To accept helpers, the proof's group must already be open to them, or its device must be able to coordinate: either
+// it has the memory for all blocks (pieces of the extended rows), or it can use frugal mode.
 func (p *groups) whyNotJoined(l *lease) string {
 	j, d := l.job, l.device
 	switch {
@@ -141,13 +149,13 @@ func (p *groups) whyNotJoined(l *lease) string {
 		return fmt.Sprintf("%s runs a release whose proofs cannot be joined", d.id)
 	case l.isInOpenGroup() || d.maxBlocks(j) == j.SplitProfile.Blocks || d.canCoordinateFrugally(j):
 		// The proof can be joined, so the obstacle must lie with the idle devices.
-	case d.isGPU || j.effectivePlans.first(AsFrugalCoordinator) == nil:
+	case d.isGPU || j.effectivePlans.first(AsFrugalCoordinator) == nil: // Frugal mode is not an option.
 		return fmt.Sprintf("the proof cannot be joined, because %s lacks the memory for all its blocks", d.id)
 	case !d.worker.link.supportsFrugalJoins:
 		return fmt.Sprintf("%s runs a release whose frugal proofs cannot be joined", d.id)
 	default:
 		_, bytes := j.frugalPlan(d)
-		return fmt.Sprintf("the proof cannot be joined, because %s would need %d MiB for that", d.id, (bytes-1)>>20+1)
+		return fmt.Sprintf("the proof cannot be joined, because %s would need %d MiB for that", d.id, (bytes-1)>>20+1) // rounded up
 	}
 	if why := p.whyNoHelper(d, j, forJoin); why != "" {
 		return reasonNoHelper + ": " + why
@@ -158,6 +166,7 @@ func (p *groups) whyNotJoined(l *lease) string {
 // whyWaiting returns the present reason why a queued job has no device. Scheduler.Step skips a job that no free device
 // could take, so the job's latest decision may be out of date.
 func (s *Scheduler) whyWaiting(j *job) explanation {
+	// The latest decision stands if the client that must send the witness is absent, or no device can hold the job.
 	if j.caller.absent || !j.strandedSince.IsZero() {
 		return j.decision
 	}
@@ -169,7 +178,7 @@ func (s *Scheduler) whyWaiting(j *job) explanation {
 		return j.decision
 	case n.Obstacles != 0:
 		return explanation{wait: WaitBlocked, detail: n.Reason}
-	case len(j.groupState.helpers) > 0:
+	case len(j.groupState.helpers) > 0: // The job already has helpers, so it does not wait for a new group.
 		return j.decision
 	case t.limits.Devices > 0 && t.remainingDevices() < n.Devices:
 		return waitingf(WaitTenantLimit, "%s: its other jobs use %d, and this job needs %d", plural(t.limits.Devices, "device"), len(t.devices), n.Devices)
@@ -177,7 +186,7 @@ func (s *Scheduler) whyWaiting(j *job) explanation {
 		return s.whyNoGrant(j)
 	case forming != nil && forming != j:
 		return waitingf(WaitOtherGroup, "%s, for whose group devices are being held: %s", OtherJob, n.describeGroup(n.Devices)).withOtherJob(forming.ID)
-	case j.grantCount == 0 && j.groupState.devicesNeeded == 0:
+	case j.grantCount == 0 && j.groupState.devicesNeeded == 0: // It has had no lease, and is not among the pending groups.
 		return explanation{wait: WaitGroupDevices, detail: n.describeGroup(n.Devices)}.withClause(s.whyNotInGroup(j))
 	}
 	return j.decision
@@ -194,12 +203,15 @@ func (s *Scheduler) whyNotInGroup(j *job) string {
 	return ""
 }
 
-// whyNoGrant does the work of whyWaiting for a job that fits a single device. It names the rule that keeps the job off
-// an idle device, off a helper's device, or off all devices.
+// whyNoGrant does the work of whyWaiting for a job that fits a single device. It replaces a generic decision (new,
+// in the queue, or queued again) with what the job waits for: devices that are held for a group, or busy devices. It also
+// names a rule that excludes a device, if that device is idle or merely helps another proof, or if there is no busy
+// device to wait for.
 func (s *Scheduler) whyNoGrant(j *job) explanation {
 	if w := j.decision.wait; w != WaitNew && w != WaitTurn && w != WaitRetry {
 		return j.decision
 	}
+	// The job could wait for an eligible device, and could start now on a grantable device.
 	eligible, grantable := s.filter(j, forQueue), s.filter(j, forGrant)
 	available := func(d *device) bool { return d.leaseCount() == 0 || helperOn(d) != nil }
 	var busy []*device   // could take the job after their present work
@@ -210,7 +222,7 @@ func (s *Scheduler) whyNoGrant(j *job) explanation {
 		case !d.isInService() || !d.fits(j):
 		case eligible.allows(d) && d.leaseCount() > 0:
 			busy = append(busy, d)
-		case grantable.allows(d):
+		case grantable.allows(d): // Nothing keeps the job off this device, so there is nothing to add.
 			return j.decision
 		case eligible.allows(d) && s.heldForAnother(j, d):
 			held++

@@ -1,8 +1,8 @@
 package scheduler
 
-// LevelAggregates is a flag in a level. A level's other bits are a number that says which circuits a worker's release
-// knows, or which a job requires (Job.Level). A job with the flag goes only to workers with the flag, which are those
-// that have the leader's set of aggregation programs.
+// LevelAggregates is the top bit of a level. A level says which circuits a worker's software knows, or which a job
+// requires (Job.Level). Its lower 31 bits are a number, and a worker's number must be at least the job's. A job with the
+// top bit goes only to workers with that bit, which are those that have the leader's set of aggregation programs.
 const LevelAggregates uint32 = 1 << 31
 
 // levelSupports reports whether a worker with the level worker can prove a job that requires the level job. The flag
@@ -12,7 +12,8 @@ func levelSupports(worker, job uint32) bool {
 }
 
 // handleWorkAhead records how much work of an aggregation (a tree of recursive proofs) has not become jobs yet, so that
-// admission control counts it as backlog. It replaces the earlier amount with the same ID. Zero cells remove the entry.
+// admission control counts it as backlog. It replaces the earlier amount with the same ID. The work is measured in trace
+// cells, and an amount of zero removes the entry.
 func (s *Scheduler) handleWorkAhead(e WorkAhead) {
 	if old, ok := s.announcedWork[e.ID]; ok {
 		s.accountAhead(old, false)

@@ -23,12 +23,15 @@ const bulkBytesMin = 1 << 20
 // readBulk reads the body into c.bulkBody if it is uncompressed protobuf of a known length, and is large or may contain
 // a secret. The connect library then sees an empty body and decodes an empty message, which the interceptor decodeBulk
 // fills. If the read fails, connect gets the error when it reads the body.
+//
+// A secret takes this path so that its buffer can be wiped: c.recycle wipes the buffer and returns it to the pool.
 func (c *call) readBulk(r *http.Request, buffers *bufferPool) {
 	wanted := r.ContentLength >= bulkBytesMin || (r.ContentLength > 0 && c.route.hasSecret)
 	if !wanted || r.Header.Get("Content-Type") != "application/proto" || r.Header.Get("Content-Encoding") != "" {
 		return
 	}
 	b, err := readDeclared(r.Body, int(r.ContentLength), buffers)
+	// After an error b is nil, so decodeBulk does nothing.
 	c.bulkBody, c.recycle = b, sync.OnceFunc(func() { buffers.put(b) })
 	r.Body = drainedBody{r.Body, err}
 }
@@ -110,6 +113,7 @@ func unmarshalSharing(b []byte, m proto.Message) error {
 		if err := merge.Unmarshal(b[merged:start], m); err != nil {
 			return err
 		}
+		// ConsumeField has validated the field. The capacity is cut, so that an append cannot overwrite the rest of b.
 		_, _, tag := protowire.ConsumeTag(b[start:])
 		value, _ := protowire.ConsumeBytes(b[start+tag : at : at])
 		m.ProtoReflect().Set(field, protoreflect.ValueOfBytes(value))

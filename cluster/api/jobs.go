@@ -17,6 +17,7 @@ func (j jobService) Submit(ctx context.Context, req *connect.Request[rppv1.Submi
 		if err := firstError(j.s.checkSubmit(r), resolveTenant(ctx, &r.Tenant, true)); err != nil || len(r.Follows) == 0 {
 			return err
 		}
+		// Follows names the previous job of a chain, so the caller must have access to that job too.
 		return j.checkJobReference(ctx, "follows", r.Follows)
 	}, j.s.Jobs.Submit)
 }
@@ -60,6 +61,7 @@ func (j jobService) Watch(ctx context.Context, req *connect.Request[rppv1.WatchR
 	return j.s.streamError(ctx, j.s.Jobs.Watch(ctx, CallerOf(ctx), req.Msg, send))
 }
 
+// Attend reports that a client which will send its job's traces straight to a worker is still present.
 func (j jobService) Attend(ctx context.Context, req *connect.Request[rppv1.AttendRequest]) (*connect.Response[rppv1.AttendResponse], error) {
 	return handleUnary(ctx, j.s, req, func(r *rppv1.AttendRequest) error { return j.checkJobReference(ctx, "id", r.Id) }, j.s.Jobs.Attend)
 }

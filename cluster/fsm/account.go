@@ -50,6 +50,7 @@ func (s *State) AccountOf(tenant string, nowMS int64, keepWitnesses time.Duratio
 	a := &Account{state: s, tenant: tenant, nowMS: nowMS, keptAfterMS: keptAfterMS, blobs: map[Digest]bool{}}
 	if u := s.spaceByTenant[tenant]; u != nil {
 		a.Space = u.Space
+		// Add the witnesses of recently finished jobs, which the state totals by the minute in which they ended.
 		for minute, bytes := range u.witnessBytesByEndMinute { // Map order does not affect a sum.
 			if minute*minuteMS > a.keptAfterMS {
 				a.Witnesses += bytes

@@ -14,6 +14,8 @@ import (
 // ends in one of four ways: its tenant cancels it, the leader fails it, one of its jobs ends without a proof, or the
 // root of its tree is released (its proof is verified and final). Every way leads to endAggregation. The record of a
 // finished aggregation stays until the retention period ends or a limit is exceeded.
+//
+// A position is an index into the tree's jobs: the inputs come first, then the nodes, and the root is last.
 
 // CancelAggregation ends a live aggregation at its tenant's request. It cancels the unfinished nodes that no other live
 // aggregation uses, but never an input.
@@ -133,8 +135,9 @@ func (t *transition) releaseIfComplete(a *Aggregation) {
 	}
 }
 
-// endAggregation ends a live aggregation in the given state, and returns its new record. It also ends the append to a
-// history, if any, and withdraws the tenant from the nodes that are still live.
+// endAggregation ends a live aggregation in the given state, and returns its new record. If the aggregation was
+// appending to a history (a chain of aggregates), that history becomes free for the next append. The tenant is
+// withdrawn from the nodes that are still live, which means in the state Accepted.
 func (t *transition) endAggregation(a Aggregation, state JobState) *Aggregation {
 	a.State, a.FinishedMS, a.FinishIndex = state, max(t.nowMS, a.AcceptedMS), t.applied
 	t.setAggregation(&a)

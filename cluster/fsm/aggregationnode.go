@@ -17,7 +17,7 @@ import (
 // built-in family, it has no Key records and no key epochs.
 const AggregateFamily = "aggregate"
 
-// AggregatesVersion is the log version that introduces aggregations and histories.
+// AggregatesVersion is the log version that introduces aggregations and histories (chains of aggregates).
 const AggregatesVersion = 5
 
 // IsAggregate reports whether v is the variant of a node or of an import.
@@ -33,7 +33,8 @@ func (t *transition) isAggregate(v VariantID) bool {
 // An import is not a node: its witness is the imported file.
 func (p *Statement) IsNode() bool { return p.IsAggregate() && p.WitnessBytes == 0 }
 
-// HasWitness reports whether the voters store a witness for the job.
+// HasWitness reports whether the voters store a witness for the job. They do not for a node, or for an attached job,
+// whose client sends the witness straight to the worker.
 func (p *Statement) HasWitness() bool { return !p.Attached && !p.IsNode() }
 
 // CheckAggregatesEnabled returns an error until the cluster uses the log version of aggregations.

@@ -8,8 +8,9 @@ import (
 // A pool is a set of workers that join with a reusable token, and that the leader removes (retires) after they have
 // stopped. A pool has no record of its own: tokens and members carry its name.
 //
-// A retired worker normally leaves no Revocation, so the state does not grow with the number of workers that a pool has
-// ever had. Its certificate is still refused, because a worker's certificate is valid only while the worker is a member.
+// A retired worker normally leaves no Revocation (the record that bans a removed member), so the state does not grow
+// with the number of workers that a pool has ever had. Its certificate is still refused, because a worker's certificate
+// is valid only while the worker is a member.
 
 // CreatePoolToken makes a token that any number of workers may join with, as long as their
 // pool has fewer than Limit members.

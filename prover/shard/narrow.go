@@ -9,7 +9,11 @@ import (
 	"rpp-node/prover/system"
 )
 
-// The generic types for the element type field.E, which holds the extensions of degree 4 and 5.
+// This file names this package's generic types and functions for the element type field.E, so that callers need no type
+// argument. The marker width:31 above restricts the file to the 31-bit fields: the generator that copies this package
+// for the 64-bit Goldilocks field skips it (see prover/goldilocks/doc.go).
+
+// These are the generic types for field.E, which holds the extensions of degree 4 and 5.
 type (
 	Step        = StepOf[field.E]
 	Seen        = SeenOf[field.E]
@@ -26,9 +30,9 @@ type (
 	Reducer     = ReducerOf[field.E]
 )
 
-// NewLocal prepares a job on count participants, but at least one. Several participants get the shards round-robin, and
-// each recomputes any data that it needs from the other shards. consume (Part.Consume) applies only to a single
-// participant.
+// NewLocal prepares a job on count participants in this process, but at least one. Several participants get the shards
+// (ranges of committed rows) round-robin, and each recomputes any data that it needs from the other shards. consume
+// lets a single participant overwrite and free the traces (Part.Consume), and is ignored if there are several.
 func NewLocal(j *Job, traces []matrix.Matrix, dev device.Device, count int, consume bool) *Local {
 	part := Part{Alone: count <= 1, Consume: consume && count <= 1}
 	participants := make([]*Participant, max(1, count))
@@ -78,8 +82,8 @@ func (j *Job) Check(s *Step) error { return checkStep(j, s) }
 // Points returns the points at which a matrix is opened.
 func (j *Job) Points(m *system.Mat, zeta field.E) []field.E { return openingPoints(j, m, zeta) }
 
-// Chunks returns the chunks of the quotient for Seen, from the Evaluate results of all shards. The chunks may alias the
-// results' Values, and are empty for a table that the results lack.
+// Chunks returns the chunks of the quotient for Seen.Chunks, from all shards' results of the Evaluate step. The chunks
+// may alias the results' Values, and are empty for a table that the results lack.
 func (j *Job) Chunks(results []Result) []matrix.Matrix { return chunksOf(j, device.NewCPU(1), results) }
 
 // Constraints returns the program and inputs that evaluate a table's quotient. terminal is the total of the table's

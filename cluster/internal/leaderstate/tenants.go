@@ -69,7 +69,7 @@ func (t *Term) proposeUsage() {
 	t.cfg.State.View(func(s *fsm.State) { u.inFlight = len(c.Times) > 0 && s.CheckLogVersion(c) == nil })
 	if u.inFlight {
 		u.batchCount++
-		c.Batch = t.number<<32 + u.batchCount // unique across terms
+		c.Batch = t.number<<32 + u.batchCount // The Raft term in the high half makes it unique across terms.
 		t.propose(c)
 	}
 }

@@ -43,7 +43,8 @@ type Part struct {
 	// Pulses counts the signs of life from the device's process, if the part belongs to a group. The goroutine that
 	// runs the part increments it.
 	Pulses atomic.Uint64
-	// AwaitedRank is the rank of the helper for which an idle coordinator waits, or 0. It is written like Pulses.
+	// AwaitedRank is the rank of the helper for which an idle coordinator waits, or 0. The goroutine that runs
+	// the part sets it.
 	AwaitedRank atomic.Uint32
 
 	proofProgress   atomic.Pointer[progress]           // nil until the device reports its work
@@ -57,10 +58,10 @@ type Part struct {
 	peakBytes       int64                              // predicted
 	plan            *internalv1.Plan                   // how to make the proof (see plan.go); nil if the leader names no plan
 	preempts        bool                               // the device may pause its running part for this part
-	feed            feedState
-	inheritsWitness bool   // it relies on the witness of its device's previous part (see takeover.go)
-	epoch           uint64 // the number of the rotation of the job's keys; 0 if the leader does not say
-	fence           Fence  // the ID of the current lease
+	feed            feedState                          // how far the submitting program is with sending the witness (see feed.go)
+	inheritsWitness bool                               // it relies on the witness of its device's previous part (see takeover.go)
+	epoch           uint64                             // the number of the rotation of the job's keys; 0 if the leader does not say
+	fence           Fence                              // the ID of the current lease
 	phase           partPhase
 	deadline        time.Time // the end of the lease
 	runClock
@@ -137,7 +138,7 @@ func (d *Device) Next() *Part {
 
 // nextReady returns the oldest queued part whose fetch has ended, or nil. A part that pre-empts goes first. A part that
 // must run alone waits until the queue has no other part, and a long part waits for the download of an earlier short
-// part.
+// part. It does not wait for a short part whose witness the submitting program has yet to send (Attached).
 func (d *Device) nextReady() (next *Part) {
 	shortPartPending := false
 	for _, p := range d.queue {

@@ -58,8 +58,8 @@ type process struct {
 	abandoned chan struct{} // closed if the process has not exited within killTimeout of SIGKILL
 }
 
-// spawn starts a process and waits until it is ready. For a slot of a SharedGPU, onGPU chooses between Options.Command
-// and Options.CPUCommand.
+// spawn starts a process and waits until it is ready. For a slot (one of the devices that share a GPU), onGPU chooses
+// between Options.Command and Options.CPUCommand.
 func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) {
 	defer func() {
 		if err != nil {
@@ -83,7 +83,8 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 	if p.usesGPU() {
 		haltWithParent(p.cmd.SysProcAttr)
 	}
-	var turnLockFile *os.File // Without a GPU this stays nil, and the child's descriptor stays closed.
+	// The slots of a GPU take turns by locking this file. Without a GPU it is nil, and the child's descriptor is closed.
+	var turnLockFile *os.File
 	if onGPU {
 		turnLockFile, err = o.SharedGPU.turnFile()
 		if err != nil {
@@ -129,7 +130,7 @@ func (d *Device) spawn(ctx context.Context, onGPU bool) (_ *process, err error) 
 		close(p.done)
 	}()
 	timeout := &d.watchdogs.start
-	if o.ProofPeakBytesMax > 0 {
+	if o.ProofPeakBytesMax > 0 { // This is set for a GPU device, which compiles its kernels when it starts.
 		timeout = &d.watchdogs.gpuStart
 	}
 	ctx, cancel := p.withWatchdog(ctx, timeout)
@@ -203,6 +204,7 @@ func (p *process) handshake(ctx context.Context, o Options) error {
 	if err := setPriorityAndAffinity(p.cmd.Process.Pid, o); err != nil {
 		return err
 	}
+	// stop returns false if ctx has already ended and triggered p.terminate.
 	terminating := !stop()
 	if terminating {
 		return ctx.Err()

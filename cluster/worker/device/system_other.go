@@ -9,6 +9,8 @@ import (
 	"rpp-node/cluster/worker/rusage"
 )
 
+// This file measures a task's peak memory for meter.go where the Linux version (system_linux.go) is not built.
+
 // earlierPeak is the process's peak memory at the last call of resetPeak. The system cannot reset the peak.
 var earlierPeak atomic.Int64
 
@@ -22,6 +24,7 @@ func peakBytes() uint64 {
 	return 0
 }
 
+// lifetimePeak returns the most resident memory that the process has had, in bytes, or 0 if that is unknown.
 func lifetimePeak() int64 {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {
