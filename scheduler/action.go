@@ -29,7 +29,7 @@ type Grant struct {
 	First  bool
 	Waited time.Duration
 	Reason string
-	Other  JobID // the job that Reason calls OtherJob, if any
+	Other  JobID // the job for which the placeholder OtherJob in Reason stands, if any
 	// Participants lists the group by rank, coordinator first, if the proof is split. Each participant gets a Grant in
 	// the same step. Resumes is true if they continue from the results that they made for a lost coordinator.
 	Participants []Participant

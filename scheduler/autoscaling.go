@@ -26,6 +26,7 @@ func (s *Scheduler) waitingWork() time.Duration {
 	if total == 0 {
 		return 0
 	}
+	// total is the time that all workers together would need, so one average worker needs that many times as long.
 	return clampDuration(float64(total) * float64(max(len(working), 1)))
 }
 
@@ -92,6 +93,7 @@ func (p *groups) neededWorkers(busy int) int {
 			most = max(most, n.Workers)
 		}
 		for _, l := range j.leases {
+			// A running group lacks the workers that the job needs beyond its present members.
 			if members := p.neededMembers(l); members != nil {
 				most = max(most, n.Workers-len(workersOf(members)))
 			}

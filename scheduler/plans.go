@@ -19,17 +19,16 @@ type DevicePlan struct {
 	HostBytes []uint64
 	// GPUBytes is the GPU memory that the plan needs. It is set only for OnGPU.
 	GPUBytes uint64
-	// These are set for AsMember. Each block needs BlockBytes, which includes headroom for an overload, in which the
-	// device inherits more blocks from lost devices than fit its memory. A device with all blocks cannot be overloaded,
-	// so all blocks together need only AllBlocksBytes.
+	// These are set for AsMember. Each block needs BlockBytes, which includes headroom in case the device inherits
+	// blocks from lost devices. A device that has all blocks can inherit none, so it needs only AllBlocksBytes for them.
 	BlockBytes, AllBlocksBytes uint64
 	// TakesWitness says that HostBytes assumes that the device frees the witness while it copies it.
 	TakesWitness bool
 	// Slowdown is the time of a whole proof, divided by its time in normal mode. Zero means 1.
 	Slowdown float64
-	// KeyCells is the part of Job.Cells that a device saves if it already has the key. The fractions in the job's
-	// SplitProfile refer to the remaining work. If SharesKey is set, the participants of a group divide the making of
-	// the key among them.
+	// KeyCells is the part of Job.Cells (the job's work, in table elements) that a device saves if it already has the
+	// key. The fractions in the job's SplitProfile refer to the remaining work. If SharesKey is set, the participants of
+	// a group divide the making of the key among them.
 	KeyCells  uint64
 	SharesKey bool
 	// Even is for AsFrugalCoordinator. It says that the work on the quotient and the openings is spread over all
@@ -138,7 +137,7 @@ func (j *Job) normalize() {
 }
 
 // handlePlansKnown replaces the recorded plans of jobs with their own plans. A queued job is queued anew, because its
-// memory determines its flow (queue.go).
+// memory determines its flow, the sub-queue in which it waits (queue.go).
 func (s *Scheduler) handlePlansKnown(e PlansKnown) {
 	for _, id := range e.Jobs {
 		j := s.jobs[id]

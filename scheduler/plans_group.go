@@ -7,8 +7,9 @@ package scheduler
 // A device that lacks the memory for all blocks can still begin a proof alone, as a frugal coordinator. It then
 // recomputes rows instead of storing them, and helpers may join it later.
 
-// sharingCellsPerThread is the overhead, in cells of work for each thread, of the serial steps with which a group
-// shares the making of a key. Sharing pays only for a key that costs more than that.
+// sharingCellsPerThread is an estimate of the overhead of the serial steps with which a group shares the making of a
+// proving key. Its unit is cells (table elements, the scheduler's measure of work) for each thread of the device.
+// Sharing pays only for a key that costs more than that.
 const sharingCellsPerThread = 5e4
 
 // memberSplitProfile returns the job's SplitProfile with the memory that the device needs under the plan. That includes
@@ -20,7 +21,8 @@ func (j *Job) memberSplitProfile(p *DevicePlan, d *device) SplitProfile {
 	}
 	h.BaseBytes += j.keptWitnessBytes()
 	if !d.worker.link.supportsJoins {
-		// An older release also reserves more for the constants of transforms, for the quotient and for the Merkle trees.
+		// A worker without joins runs an older release, which reserves more. WireBytes is the size of the quotient. The
+		// three terms are for the constants of transforms (at most 80 MiB), the quotient, and a block's Merkle trees.
 		const mostConstantsBytes = 80 << 20
 		h.BaseBytes += min(5*h.WireBytes*uint64(h.Blocks), mostConstantsBytes) + 4*h.WireBytes
 		h.BlockBytes += h.BlockBytes / 4
@@ -64,12 +66,13 @@ func (j *Job) canUseAsMember(p *DevicePlan, d *device) bool {
 	if p.Use != AsMember || !d.knowsPlan(p) {
 		return false
 	}
-	if !d.isGPU || p.Name.Key == 0 {
+	if !d.isGPU || p.Name.Key == 0 { // A Key of 0 leaves the choice to the device.
 		return true
 	}
 	if whole := j.choosePlan(d).plan; whole.Use == OnGPU {
 		return p.Name.Key == whole.Name.Key
 	}
+	// The whole job has no GPU plan on this device, so allow only the plan that a worker uses by default.
 	return p.Name.Implied
 }
 
@@ -170,6 +173,7 @@ func (j *job) planOf(d *device, leaseRole role) *DevicePlan {
 	if plan, _ := j.frugalPlan(d); plan != nil && leaseRole.isFrugal() {
 		return plan
 	}
+	// A role with a group and the kind asWhole is the only participant of a group that others may join.
 	return j.memberPlan(d, leaseRole.roleKind == asWhole)
 }
 

@@ -14,6 +14,7 @@ const reconnectWaitFraction = 0.1
 func (s *Scheduler) isLongOn(j *job, d *device) bool { return d.predictRunTime(j) > s.config.Lease }
 
 // mayBeLong is like isLongOn, but for a part that is already running, which may take 1.5 times its prediction.
+// It therefore compares the prediction with 2/3 of a lease period.
 func (s *Scheduler) mayBeLong(j *job, d *device) bool {
 	return d.predictRunTime(j) > s.config.Lease*2/3
 }
@@ -23,7 +24,7 @@ func (s *Scheduler) mayBeLong(j *job, d *device) bool {
 // parts of earlier terms likewise begins with its first worker.
 func (s *Scheduler) noteReachable() {
 	if !slices.ContainsFunc(s.devices, func(d *device) bool { return s.now.Sub(d.worker.lastSeen) <= s.config.SilentAfter }) {
-		if s.reachableSince.IsZero() {
+		if s.reachableSince.IsZero() { // This is the term's first worker.
 			s.adoptUntil = s.now.Add(max(s.config.HoldOff, s.config.JoinGrace, s.config.Lease))
 		}
 		s.reachableSince = s.now
@@ -59,6 +60,7 @@ func (s *Scheduler) deferForEarlierWorker(j *job, d *device) bool {
 // other attempt still lacks the witness, keepAdoptOrCancel cancels that attempt, so that the caller need not send the
 // witness again. A coordinator must still have helpers, or be able to finish without them.
 func (s *Scheduler) hasHeadStart(j *job, d *device, r Resident) bool {
+	// A job wants more than one proof if its result is being cross-checked.
 	singleAttempt := len(j.leases) == 1 && j.checks.proofsWanted == 1
 	if !singleAttempt || j.hasLeaseOnWorker(d.worker) || !s.mayBeLong(j, d) {
 		return false
@@ -72,7 +74,8 @@ func (r Resident) hasProgress(j *job) bool {
 	return r.Finished || r.Started && hasWitness
 }
 
-// canFinishAlone reports whether the part can make the proof without helpers.
+// canFinishAlone reports whether the part can make the proof without helpers. An unfinished coordinator can do so only
+// if its group is open (its participants may change while it proves) and the whole job fits its device.
 func (r Resident) canFinishAlone(j *job, d *device) bool {
 	if !r.IsCoordinator || r.Finished {
 		return true

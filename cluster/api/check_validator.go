@@ -3,7 +3,8 @@ package api
 import rppv1 "rpp-node/cluster/api/proto/rpp/v1"
 
 // This file validates the requests with which a validator of the built-in chain registers its public keys, and marks a
-// leaf of its signing key as used.
+// leaf (a one-time key) of its hash-based signing key as used. The built-in chain is the blockchain whose circuits
+// ship with the prover.
 
 func checkRegisterValidator(r *rppv1.RegisterValidatorRequest) error {
 	return firstError(

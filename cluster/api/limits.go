@@ -7,6 +7,8 @@ import (
 	"rpp-node/prover/container"
 )
 
+// This file collects the API's limits and timeouts, for both the Server and the Client.
+
 // Limits on the fields of a request.
 const (
 	WitnessBytesMax      = 64 << 20
@@ -53,9 +55,9 @@ const (
 	variantCountMax        = 128
 	stageCountMax          = 32
 	rankCountMax           = 240  // equals scheduler.RanksMax; a group also lists the participants that have left
-	entryCountMax          = 4096 // entries of a journal, and ended steps in a heartbeat
+	entryCountMax          = 4096 // entries of a journal (a split proof's record of results), and ended steps in a heartbeat
 	shardCountMax          = 64
-	underWayCountMax       = 1024 // a step for each shard of each participant
+	underWayCountMax       = 1024 // steps in progress: one for each shard of each participant
 	activityDeviceCountMax = 64   // devices in one GetActivity request
 )
 
@@ -122,9 +124,12 @@ const (
 const (
 	recordsPerCaller, recordIntervalOfCaller = 100, time.Minute
 	recordsPerTenant, recordIntervalOfTenant = 1000, 5 * time.Second
-	cancelInterval                           = time.Second
-	registerInterval                         = 100 * time.Millisecond // some programs register a new circuit for every proof
-	aggregateInterval                        = 100 * time.Millisecond
+
+	// These intervals apply to cancellations and removals of circuits, to registrations of circuits and to aggregations,
+	// each with a burst of recordsPerTenant.
+	cancelInterval    = time.Second
+	registerInterval  = 100 * time.Millisecond // some programs register a new circuit for every proof
+	aggregateInterval = 100 * time.Millisecond
 )
 
 // uploadStepBytes sets the minimum upload rate. That many bytes of a body must arrive within each readTimeout.

@@ -36,7 +36,8 @@ func (s *State) IsOverridden(key string) bool {
 	return slices.ContainsFunc(s.overrides, func(o Override) bool { return o.Key == key })
 }
 
-// withOverrides returns c with each overridden field replaced by its current value in the state.
+// withOverrides returns c with each overridden field replaced by its current value in the state. An override whose key
+// names no field of Configuration leaves c unchanged.
 func (s *State) withOverrides(c Configuration) Configuration {
 	for _, o := range s.overrides {
 		present, _ := s.config.Setting(o.Key)

@@ -11,7 +11,7 @@ import (
 )
 
 // This file has the general read-only queries of the state. Services call the methods of State inside Machine.View. The
-// methods return copies of the records, so the results stay valid after View has returned.
+// exported methods return copies of the records, so the results stay valid after View has returned.
 
 // Cluster returns the cluster's name.
 func (s *State) Cluster() string { return s.cluster }
@@ -205,7 +205,8 @@ func (s *State) Families() []Family {
 	return sortedCopies(s.families, func(f *Family) Family { return *f }, func(a, b Family) int { return cmp.Compare(a.Name, b.Name) })
 }
 
-// Keys lists the circuit keys of all retained epochs, sorted by variant and epoch.
+// Keys lists the circuit keys of all retained epochs, sorted by variant and epoch. A variant is one circuit of a
+// family, and each rotation of the family's keys begins a new epoch.
 func (s *State) Keys() []Key {
 	var list []Key
 	for _, keys := range s.keys {
@@ -219,13 +220,13 @@ func (s *State) Keys() []Key {
 
 // CurrentKey returns a variant's key for the current epoch of its family, if that key has been recorded.
 func (s *State) CurrentKey(id VariantID) (Key, bool) {
-	if k := newestKey(s.keys[id]); k != nil && k.GraceUntilMS == 0 {
+	if k := newestKey(s.keys[id]); k != nil && k.GraceUntilMS == 0 { // A rotation gives the old keys a grace period.
 		return *k, true
 	}
 	return Key{}, false
 }
 
-// Validator returns the validator with the given ID.
+// Validator returns the registration of a validator of the built-in chain.
 func (s *State) Validator(id ValidatorID) (*Validator, bool) {
 	if v := s.validators[id]; v != nil {
 		return v.clone(), true
@@ -278,7 +279,7 @@ func (s *State) Quarantine() []Quarantine {
 	return sortedCopies(s.quarantine, func(q *Quarantine) Quarantine { return *q }, func(a, b Quarantine) int { return compareQuarantine(&a, &b) })
 }
 
-// SpecQuarantined reports whether the spec of the job id is quarantined for the tenant.
+// SpecQuarantined reports whether the spec (the statement to prove) of the job id is quarantined for the tenant.
 func (s *State) SpecQuarantined(tenant string, id JobID) bool {
 	return s.quarantine[specKey(tenant, id)] != nil
 }

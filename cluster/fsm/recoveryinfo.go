@@ -7,6 +7,8 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
+// This file has the state and the commands that support the recovery of a cluster from a backup.
+
 // maxRoots bounds the recorded root keys. A cluster has several after its root certificate was replaced.
 const maxRoots = 8
 
@@ -70,6 +72,7 @@ func (c *RevokeStranger) apply(t *transition) *fault.Error {
 	switch {
 	case t.revoked[c.NodeID] != nil:
 		return nil
+	// The proposer found no such member, so the node has joined since then and needs an ordinary removal.
 	case t.members[c.NodeID] != nil || slices.Contains(t.voters, c.NodeID):
 		return fault.New(fault.CodeField, "node %s has just become a member: run the removal again", c.NodeID)
 	case len(t.revoked) >= maxRevoked:

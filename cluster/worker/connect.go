@@ -20,8 +20,9 @@ var errUnreachable = errors.New("the worker cannot be reached")
 // returns the first answer. p is this worker's part of that proof. The link is closed when ctx ends.
 //
 // A busy worker may miss the timeouts of a handshake, or get its grant late, so connect tries again until p.peerTimeout
-// has passed. A try that fails in less than grantWait is final. onNoGrant is called whenever the worker answers that it
-// lacks the grant.
+// has passed. Such tries are slow, because the other worker waits grantWait for its grant, so a try that fails sooner is
+// final. onNoGrant is called whenever the other worker answers that it lacks the grant. That refusal is returned in
+// preference to the error of a later try.
 func (w *Worker) connect(ctx context.Context, p *part, to *internalv1.Seat, request *internalv1.Piece, onNoGrant func()) (Link, *internalv1.Piece, error) {
 	retryCtx, cancel := context.WithTimeout(ctx, p.peerTimeout)
 	defer cancel()

@@ -33,7 +33,7 @@ func (w *Worker) handOverWitness(p *part, owned OwnedWitness) {
 	defer stop()
 	w.await(ctx, func() bool { return p.activePulls == 0 })
 	w.update(func() {
-		if witness := &p.witness; witness.complete { // otherwise the part has ended
+		if witness := &p.witness; witness.complete { // releaseWitness clears this if the part has ended during the wait.
 			witness.spool.Close()
 			witness.spool, witness.owned = nil, owned
 		}
@@ -44,7 +44,9 @@ func (w *Worker) handOverWitness(p *part, owned OwnedWitness) {
 // so the pulls of a part take turns, each for a whole panel.
 func (s *witnessSender) sendFromDevice(ctx context.Context, owned OwnedWitness, size int64) error {
 	for s.panelOffset < size {
-		// Wait for this pull's turn. No piece is fetched here; withKeepAlive only keeps the receiver from timing out.
+		// Acquire panelLock. No piece is fetched here; withKeepAlive only keeps the receiver from timing out during the
+		// wait. If it returns an error, the lock is not held: either it was not acquired, or the undo function has
+		// released it. Otherwise it is released after the panel.
 		_, err := s.withKeepAlive(ctx, func(ctx context.Context) (handover.Piece, error) {
 			select {
 			case s.part.panelLock <- struct{}{}:
@@ -65,9 +67,10 @@ func (s *witnessSender) sendFromDevice(ctx context.Context, owned OwnedWitness, 
 	return s.to.Send(&internalv1.Piece{Last: true})
 }
 
-// sendPanelFromDevice sends the rest of one panel. If the device is paused, lost or silent, it returns an error, and
-// the receiver turns to another participant. A device that is merely busy cannot answer while it extends a matrix, but
-// its Pulses (signs of life) continue, so only its task's limit on the time without progress ends that wait.
+// sendPanelFromDevice sends the rest of one panel. If it returns an error, the receiver turns to another participant.
+//
+// A device cannot answer while it extends a matrix, so the wait for a piece has no fixed timeout. It fails if the device
+// is paused or lost, or if the device's Pulses (periodic signs of life) stop for peerTimeout.
 func (s *witnessSender) sendPanelFromDevice(ctx context.Context, owned OwnedWitness, size int64) error {
 	for continues := true; continues; {
 		piece, err := s.withKeepAlive(ctx, func(ctx context.Context) (handover.Piece, error) {
@@ -75,6 +78,7 @@ func (s *witnessSender) sendPanelFromDevice(ctx context.Context, owned OwnedWitn
 			defer cancel()
 			return owned.Recover(ctx, s.panelOffset)
 		}, func() {})
+		// Check the device's answer. sendPanels needs whole runs within the witness, each of which fits one message.
 		if (err == nil && !piece.Fits(len(piece.Data), size)) || piece.Run > device.MaxPieceBytes {
 			err = errors.New("its answer lies outside the witness")
 		}
@@ -82,7 +86,7 @@ func (s *witnessSender) sendPanelFromDevice(ctx context.Context, owned OwnedWitn
 			return fmt.Errorf("the device does not give the witness: %w", err)
 		}
 		err = s.sendPanels(piece)
-		clear(piece.Data)
+		clear(piece.Data) // The witness may be secret, so wipe this copy.
 		if err != nil {
 			return err
 		}
@@ -119,13 +123,15 @@ func (s *witnessSender) withKeepAlive(ctx context.Context, get func(context.Cont
 	}
 }
 
-// sendPanels sends the next bytes in panel order, in pieces of whole runs. A run is one row of a panel.
+// sendPanels sends the next bytes in panel order, in pieces of whole runs. A run is one row of a panel: p.Run
+// bytes, which must be between 1 and device.MaxPieceBytes. In the file, successive runs begin p.Stride bytes apart.
 func (s *witnessSender) sendPanels(p handover.Piece) error {
+	// The size of a message is MaxPieceBytes, rounded down to a multiple of the run.
 	for data := range slices.Chunk(p.Data, int(device.MaxPieceBytes/p.Run*p.Run)) {
 		if err := s.to.Send(&internalv1.Piece{Data: data, Extent: &internalv1.Extent{Offset: p.Offset, Run: p.Run, Stride: p.Stride}}); err != nil {
 			return err
 		}
-		p.Extent = p.Skip(int64(len(data)))
+		p.Extent = p.Skip(int64(len(data))) // Advance Offset to the next run's place in the file.
 		s.panelOffset += int64(len(data))
 	}
 	return nil

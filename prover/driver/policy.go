@@ -10,14 +10,17 @@ import (
 	"rpp-node/prover/split"
 )
 
+// The directive at the top says that this file does not depend on the width of a field element, so the provers for
+// 31-bit and 64-bit fields share it.
+
 // Policy says how far a circuit is trusted, which decides what is blamed if an attempt gives no valid proof. Two rules
 // hold under every policy. If the prover finds a contradiction and Job.Diagnose finds the reason, the witness is
 // blamed. Otherwise, if a GPU without helpers has failed and the CPU succeeds, the GPU is blamed (shard.ErrWrong).
 type Policy uint8
 
 const (
-	// BuiltIn is for the families and a cluster's aggregates. Every valid witness has a proof, so any
-	// other failure is an ErrFault.
+	// BuiltIn is for the built-in circuit families and a cluster's aggregates (recursive proofs). Every valid witness
+	// has a proof, so any other failure is an ErrFault.
 	BuiltIn Policy = iota
 	// Local is for a user's circuit or aggregate on the user's machine. The CPU's proof or error is final, because our
 	// verifier refuses some proofs that Plonky3 accepts, such as those of tables below the Merkle cap.
@@ -37,7 +40,7 @@ var (
 	ErrUnprovable = errors.New("every row satisfies the circuit, but two attempts gave no valid proof")
 	// ErrKey says that a key differs from the key that a spec or a coordinator names.
 	ErrKey = errors.New("proving: the key does not match the spec")
-	// ErrTooFew ends a split whose remaining participants lack the memory for the shards of the lost helpers.
+	// ErrTooFew ends a split proof whose remaining participants lack the memory for the shards of the lost helpers.
 	ErrTooFew = split.ErrTooFew
 )
 

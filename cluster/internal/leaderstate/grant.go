@@ -42,8 +42,8 @@ type part struct {
 // sendGrant records a lease that the scheduler has granted, and sends the grant to the worker.
 func (t *Term) sendGrant(a scheduler.Grant) {
 	j := t.job(fsm.JobID(a.Job))
-	// The job was put on hold (see isHeld) during an earlier attempt, and this grant is a retry, which must not start.
-	// The job leaves the scheduler until the hold ends.
+	// The job was put on hold (its family is frozen or its witness is quarantined) during an earlier attempt, and this
+	// grant is a retry, which must not start. The job leaves the scheduler until the hold ends.
 	if j != nil && t.isHeld(j) && !t.isRunning(j.ID) {
 		t.removeJob(j.ID, nil)
 		t.step(scheduler.Dropped{Worker: a.Worker, Fence: a.Fence}) // on behalf of the worker, which never gets the grant
@@ -92,11 +92,14 @@ func (t *Term) addJobDetails(g *internalv1.Grant, j *fsm.Job, a scheduler.Grant)
 		g.CircuitValuesDigest = c.ValuesDigest[:]
 		g.CircuitPieces, g.CircuitValuesBytes = []byte(c.Pieces), c.ValuesBytes
 	}
-	g.QuotientBytes = j.SplitProfile.WireBytes
+	g.QuotientBytes = j.SplitProfile.WireBytes // the size of the quotient, which each helper of a split proof needs
 	kind := jobspec.KindOfJob(&j.Statement)
-	// PeakBytes is the predicted peak memory. A job of a user-defined circuit defaults to its recorded memory. The
-	// scheduler's prediction for this device is used for an unsplit proof of such a circuit or with a plan (plans.go),
-	// and for an open group, which other devices may still join.
+	// PeakBytes is the predicted peak memory. The first matching row applies:
+	//
+	//	an open group, which other devices may still join          the scheduler's prediction for this device
+	//	no group, and a user-defined circuit or a plan (plans.go)  the scheduler's prediction for this device
+	//	any other group with a user-defined circuit                the job's recorded memory
+	//	otherwise                                                  0; the worker makes its own prediction
 	userDefined := kind.Key == jobspec.RegisteredKey
 	if userDefined {
 		g.PeakBytes = j.MemoryBytes
@@ -195,7 +198,8 @@ func (t *Term) addDirective(a scheduler.Directive) {
 	if a.Order != scheduler.Idle {
 		d.Fence = protoFence(a.Fence)
 	}
-	// If this term already tracks the part, the announced record r replaces the old record p and inherits its state.
+	// s.resident has a new record for each part in the Hello. If this term already tracks the part, the new record r
+	// inherits the state of the old record p, which is removed.
 	if p := t.parts[a.Fence]; p != nil && p.worker == a.Worker {
 		if r := s.resident[a.Fence]; r != nil && r.job == p.job {
 			r.span, r.resultObserved = p.span, p.resultObserved

@@ -58,6 +58,7 @@ func (s *State) startNext(d *Device) {
 // report to the leader, and keeps the report until the leader acknowledges it. A *device.Error determines the reported
 // outcome; any other error is reported as unavailable.
 func (s *State) RunDone(p *Part, result *Result, err error) {
+	// This must precede freeDevice, because it applies only while p is its device's running part.
 	p.markWitnessInherited()
 	s.freeDevice(p)
 	r := newReport(result, err)
@@ -77,7 +78,7 @@ func (s *State) RunDone(p *Part, result *Result, err error) {
 	if p.abandoned {
 		return
 	}
-	// Only a whole proof that did not pre-empt another part updates the estimate of the device's speed.
+	// Only a whole proof whose grant did not allow it to pause another part updates the estimate of the device's speed.
 	if result != nil && p.provesWhole() && !p.preempts {
 		p.Device.updateRate(p.Spec.Family, result.Usage.Cells, result.Usage.Wall)
 	}
@@ -128,7 +129,7 @@ func (s *State) trimReports() {
 		p := s.reports[0]
 		size -= len(p.report.ProofFile)
 		s.cfg.Log.Warn("report dropped: too many reports are waiting for a leader", "fence", p.fence)
-		s.abandon(p)
+		s.abandon(p) // This also removes p from s.reports.
 	}
 }
 

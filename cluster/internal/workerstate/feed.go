@@ -58,6 +58,7 @@ func (s *State) AwaitsFeed(p *Part) bool {
 	switch {
 	case p.Attached == nil || p.abandoned:
 		return false
+	// The part no longer waits for its inputs, or a feed has already begun, ended or failed.
 	case p.fetched || p.feed != unfed:
 		return false
 	case slices.ContainsFunc(d.queue, (*Part).isFedOrFeeding):
@@ -70,6 +71,8 @@ func (s *State) AwaitsFeed(p *Part) bool {
 	case p.Alone:
 		return len(d.queue) == 1 && d.running == nil
 	}
+	// The witness must fit beside the running part's predicted or measured memory, whichever is larger. A MemoryBytes of
+	// 0 sets no limit.
 	return d.running == nil || d.MemoryBytes == 0 || max(d.running.peakBytes, d.ResidentBytes.Load()) <= d.MemoryBytes-p.Attached.Bytes
 }
 

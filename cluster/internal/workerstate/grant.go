@@ -42,6 +42,7 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 		return nil, fault.CodeNoDevice, "this worker has no device with that name"
 	}
 	sp, err := spec.Decode(g.Spec)
+	// The spec is the statement to prove. It determines the job's ID, and contains the digest of the witness.
 	if id := spec.IDOf(g.Spec); err != nil || !bytes.Equal(g.Job, id[:]) || !bytes.Equal(g.WitnessDigest, sp.Witness[:]) {
 		return nil, fault.CodeField, "this version cannot read the job in the grant"
 	}
@@ -73,8 +74,8 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 			return nil, fault.CodeField, "this worker cannot take that position in a proving group"
 		}
 		cost.PeakBytes = proving.SeatBytes(cost.PeakBytes, cost.Cells) // for a participant that holds all shards
-		// Helpers can still join an open group. Only the leader knows this participant's share, so the grant's figure
-		// applies.
+		// Helpers can still join an open group. Only the leader knows this participant's share, so the local figure
+		// is dropped. The part gets the larger of that figure and the grant's.
 		if c.Open {
 			cost.PeakBytes = 0
 		}
@@ -87,6 +88,7 @@ func (s *State) newPart(g *internalv1.Grant) (*Part, fault.Code, string) {
 		return nil, fault.CodeNoDevice, err.Error()
 	}
 	var attached *Attachment
+	// The witness of an attached job comes directly from the program that has submitted it (feed.go).
 	if g.Attached {
 		attached = attachmentOf(g)
 		if attached == nil {
@@ -144,7 +146,7 @@ func (s *State) handleGrant(m Message) {
 		return
 	}
 	if s.parts[p.fence] != nil {
-		return // The grant is a repeat, or admit has moved an existing part to this fence.
+		return // The grant is a repeat, or admitOrMove has moved an existing part to this fence.
 	}
 	p.deadline = s.cfg.Now().Add(lease)
 	s.parts[p.fence] = p
@@ -152,8 +154,9 @@ func (s *State) handleGrant(m Message) {
 	s.emit(Fetch{p, g})
 }
 
-// admitOrMove returns why a grant must be declined, or an empty code. If the device already has the job under an older fence,
-// admit either moves that part to the new fence, which saves its work, or abandons it so that the job starts again.
+// admitOrMove returns why a grant must be declined, or an empty code. If the device already has the job under an
+// older fence, it either moves that part to the new fence, which saves its work, or abandons it so that the job starts
+// again.
 func (s *State) admitOrMove(g *internalv1.Grant, d *Device, lease time.Duration) (fault.Code, string) {
 	f := FenceOf(g.Fence)
 	if p := s.parts[f]; p != nil {

@@ -8,8 +8,8 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
-// This file has the device lock, and the code that starts and replaces a Device's current process. The methods after
-// lock require that the caller holds the device lock.
+// This file has the device lock, and the code that starts and replaces a Device's current process. A Device proves in a
+// child process. The methods other than lock require that the caller holds the device lock.
 
 // lock acquires the device lock. The lock is a channel and not a mutex, so that the wait can end with ctx or with
 // Close.

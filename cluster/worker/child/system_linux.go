@@ -37,7 +37,7 @@ func dataLimit() int64 {
 // limit.
 func limitMemory(pid int, o Options) error {
 	bytes := dataLimit()
-	if o.MemoryBytes > 0 && o.ProofPeakBytesMax == 0 {
+	if o.MemoryBytes > 0 && o.ProofPeakBytesMax == 0 { // ProofPeakBytesMax is 0 for a CPU device.
 		bytes = min(bytes, o.MemoryBytes+o.MemoryBytes/reservedDivisor+fixedOverheadBytes(o.Threads))
 	}
 	data := unix.Rlimit{Cur: uint64(bytes), Max: uint64(bytes)}
@@ -134,7 +134,8 @@ func residentBytes(pid int) int64 {
 
 // cpuTimeOf returns the CPU time of a running process, or 0.
 func cpuTimeOf(pid int) time.Duration {
-	const processClock = 2 // the kernel's CPUCLOCK_SCHED, as clock_getcpuclockid(3) encodes it
+	// As in clock_getcpuclockid(3), the clock's ID is the complement of the PID above three bits for the kind of clock.
+	const processClock = 2 // the kernel's CPUCLOCK_SCHED
 	var t unix.Timespec
 	if unix.ClockGettime(int32(^pid<<3|processClock), &t) != nil {
 		return 0

@@ -28,6 +28,7 @@ func (p *process) requestStreamedKey(t *worker.Task) (device.Message, error) {
 		written <- writeValues(t, pipeWriter)
 		pipeWriter.Close()
 	}()
+	// This request is not a task. The ID after the last task's makes readReply treat earlier tasks as withdrawn.
 	m, err := p.readReply(p.lastTaskID + 1)
 	if _, failed := m.(*device.Failed); failed && len(written) > 0 {
 		// Prefer the writer's error, because the process knows only that the values have ended early. The writer

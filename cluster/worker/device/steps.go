@@ -48,10 +48,9 @@ func (l *stepLog) takeReport() *internalv1.PartSteps {
 	return m
 }
 
-// groupByRequest merges the entries of each request, one for each shard, into one step. Adjacent entries belong to the
-// same request if they have the same participant (By), start time (From) and reason why the shard was reassigned, if it
-// was (Moved). It skips the entries that this device has computed as a helper, for which Conducted is false. A step's
-// Seat is the rank of the participant.
+// groupByRequest merges the entries of each request, one for each shard, into one step. Adjacent entries are merged if
+// they agree in By (the participant's rank, which becomes the step's Seat), From (the start time) and Moved (why the
+// shard was reassigned, or empty). Entries that this device has computed as a helper (Conducted is false) are skipped.
 func (l *stepLog) groupByRequest(entries []split.Entry) (steps []*internalv1.PartStep) {
 	var last split.Entry
 	for _, e := range entries {
