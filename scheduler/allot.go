@@ -13,7 +13,7 @@ import (
 // still decides which jobs those are.
 //
 // The unstarted jobs are those in the queue, and those that are leased to a device but wait behind its running job. The
-// latter are revoked if they are better placed elsewhere.
+// latter are revoked if they are better placed elsewhere. A step is the scheduler's handling of one event.
 
 const (
 	// speedRatioMin is how many times slower than another a device must be, for some job type, to warrant an allotment.
@@ -34,9 +34,9 @@ const (
 
 // jobType is the same for jobs that an allotment treats as interchangeable.
 type jobType struct {
-	rate          int // job.rateIndex
-	cells, memory uint64
-	level         uint32
+	rate          int    // job.rateIndex, which selects a device's measured speed for such jobs
+	cells, memory uint64 // the predicted work, and the memory in bytes
+	level         uint32 // Job.Level and Job.Needs restrict the devices that can prove the job
 	needs         uint64
 }
 
@@ -69,6 +69,7 @@ func (s *Scheduler) isAllottable(j *job) bool {
 
 // canReallot reports whether an allotment may plan the lease's job for another device.
 func (s *Scheduler) canReallot(l *lease) bool {
+	// A thief is another device that is already taking the lease over.
 	if !l.isMovable() || l.thief != nil {
 		return false
 	}
@@ -127,12 +128,12 @@ func (s *Scheduler) allot() {
 		return
 	}
 	s.allotment = a
-	var counts [allotJobTypesMax]int
+	var counts [allotJobTypesMax]int // the jobs to distribute, by type
 	for _, j := range queued {
 		counts[slices.Index(a.jobTypes, jobTypeOf(j))]++
 	}
-	// unassign takes the movable leases that are, or are not, being revoked off their devices' loads, and adds their
-	// jobs to counts.
+	// unassign takes movable leases off their devices' loads, and adds their jobs to counts. It handles the leases for
+	// which isBeingRevoked equals revoking.
 	unassign := func(loads []deviceLoad, revoking bool) {
 		for _, l := range movable {
 			if k := slices.Index(a.jobTypes, jobTypeOf(l.job)); l.isBeingRevoked() == revoking {
@@ -142,7 +143,8 @@ func (s *Scheduler) allot() {
 		}
 	}
 	// Compare two plans. The first leaves the leases where they are, except for those that are already being revoked.
-	// The second distributes all movable leases again.
+	// The second distributes all movable leases again. balanceLoads fills in the loads, and returns when the last
+	// device finishes.
 	unassign(a.loads, true)
 	rebalanced := slices.Clone(a.loads)
 	end := balanceLoads(a.loads, counts[:len(a.jobTypes)])

@@ -28,13 +28,13 @@ func (s *Scheduler) handleHeartbeat(e Heartbeat) {
 		renewed = s.handleDeviceState(d, state, renewed)
 	}
 	s.emit(Renew{Worker: w.id, Fences: renewed, Reason: "heartbeat"})
-	s.evictUnstarted(w)
+	s.evictUnstarted(w) // The worker may have announced that it is draining, or that its machine will be reclaimed.
 }
 
 // handleDeviceState applies a heartbeat to the leases of one device. It appends the fences that the worker may keep to
 // renewed, and returns the result.
 func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fence) []Fence {
-	s.fairness.meterDevice(d)
+	s.fairness.meterDevice(d) // Account for the device's time so far, before its leases change.
 	// Remove the leases that the worker does not have. Go backwards, because removing the first lease starts the clock
 	// of the next lease, which may be lost too. A lease that was never listed gets Config.DeliveryGrace, because its
 	// grant may still be on the way.
@@ -51,6 +51,7 @@ func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fe
 	if l := d.currentLease(); l != nil && l.fence != state.Running && l.waitsForOtherSlot() {
 		l.markBlockedUntil(s.now)
 	}
+	// Record which parts have received a witness that the job's caller sends directly to the worker.
 	s.attachments.updateFeeds(d, state)
 	// Record the progress of the running part, and check that it has not exceeded its time limit or stalled.
 	if l := s.leases[state.Running]; l != nil && l.device == d && !l.isCancelled() {
@@ -67,14 +68,18 @@ func (s *Scheduler) handleDeviceState(d *device, state DeviceState, renewed []Fe
 		}
 		s.groups.detectStall(l, state)
 	}
+	// Two more checks concern parts that are not listed as running: a helper that hangs while it takes over as the
+	// coordinator of a split proof, and a delayed job of the most urgent class, consensus.
 	s.groups.detectSuccessorStall(d, state)
 	s.preemption.revokeDelayedConsensus(d)
+	// Correct the parts that were wrongly thought to be running, and renew the leases.
 	for i, l := range d.queue {
 		if i > 0 && !l.isCancelled() && slices.Contains(state.Waiting, l.fence) {
 			l.markWaiting()
 		}
 		// A lease that is being revoked is not renewed, so it ends even if the worker never answers. A dismissed
-		// helper, whose coordinator has already reported, keeps its lease only until the current expiry.
+		// helper is one whose coordinator has already reported. Its fence is returned, so that the worker keeps the
+		// part and can deliver its journal for the audit, but the leader does not extend the lease.
 		if l.listed && !l.isCancelled() && !l.isBeingRevoked() {
 			if !l.dismissed {
 				s.renewLease(l)

@@ -14,6 +14,9 @@ import (
 // bestEnlargement then predicts the time of each prefix of that list, and keeps a larger group only if it saves enough.
 // For example, if the upload of the witness is negligible, a job that takes 100 s alone is split only if a group needs
 // at most 70 s. If two devices need 60 s, a larger group must need at most 55.2 s.
+//
+// Work is measured in cells, a unit of about one trace cell. The extended rows of a proof are divided into blocks, the
+// units of memory, and each block into shards, the units of work.
 
 const (
 	// SplitGain is the fraction of the latency that a split must save. GrowthGain is the fraction of a group's latency that
@@ -48,7 +51,8 @@ func (p *groups) planSplit(j *job, first *device) (_ *groupPlan, why string) {
 	case j.Cells < p.s.config.SplitCells:
 		return nil, fmt.Sprintf("the job has %d cells of work, and limits.split_cells is %d", j.Cells, p.s.config.SplitCells)
 	case j.progressLost > 0 && j.groupState.latest != nil && !j.groupState.latest.open:
-		// Only an open group, which helpers can join and leave, can be paused. This group would be killed again.
+		// The job has been killed for a more urgent job. Its group could not be paused instead, because it was not
+		// open (helpers could not join and leave it). A new group would be killed again.
 		return nil, "its last group was pre-empted"
 	case j.hasFailedAttempt():
 		return nil, "an attempt has failed"
@@ -164,6 +168,7 @@ func (p *groups) bestEnlargement(j *job, devices []*device, g *groupPlan) *group
 // upload of the witness, which no group shortens.
 func (p *groups) isWorthEnlarging(j *job, larger, smaller *groupPlan) bool {
 	first := smaller.devices[0]
+	// Like timeFraction, upload is a fraction of the coordinator's time alone.
 	upload := p.uploadSeconds(j, first) / first.predictRunTime(j).Seconds()
 	gain := GrowthGain
 	if len(smaller.devices) == 1 {
@@ -201,7 +206,7 @@ func (g *groupPlan) predictRunTime(j *job) time.Duration {
 }
 
 // The client reads and hashes the witness, and verifies the proof. Its work in cells is clientCells, plus
-// clientCellsPerByte for each byte of the witness.
+// clientCellsPerByte for each byte of the witness. Both are estimates.
 const clientCells, clientCellsPerByte = 1e6, 0.012
 
 // latency predicts the time that a client waits if proving takes the fraction share of the device's time for the whole
@@ -280,6 +285,8 @@ func (p *groups) otherJobsWait(j *job) bool {
 		}
 	}
 	for _, k := range p.waitingJobs() {
+		// waitingJobs returns just the first job of each flow (a queue of similar jobs). If that is j, it stands in for
+		// any jobs behind it.
 		if k != j || k.queuePosition.flow.jobs.len() > 1 {
 			others = append(others, k)
 		}
@@ -293,6 +300,8 @@ func (p *groups) otherJobsWait(j *job) bool {
 		}
 	}
 	return slices.ContainsFunc(others, func(k *job) bool {
+		// A job whose tenant is at its limit of devices could not start anyway, unless it may replace one of that
+		// tenant's helpers.
 		if k.tenant.remainingDevices() <= 0 && !p.canDisplaceOwnHelper(k) {
 			return false
 		}

@@ -16,14 +16,15 @@ import (
 // A hang is more often a wrong prediction or a faulty machine, so its limit is Config.AttemptsMax.
 const crashesMax = 2
 
-// mayTakeOver reports whether the job's helpers may still replace a lost coordinator.
+// mayTakeOver reports whether the job's helpers may still replace a lost coordinator. They may not if the job must be
+// proved twice, as a check.
 func (p *groups) mayTakeOver(j *job) bool {
 	return len(j.groupState.takeoverCandidates) > 0 && j.checks.proofsWanted == 1
 }
 
 // holdTakeoverCandidates keeps other jobs off the devices that may take over from a coordinator, for at most the given
-// time. The helpers already have the witness, so meanwhile the job does not need its caller, which would otherwise
-// supply it.
+// time. The helpers already have the witness, so meanwhile the job does not need its caller, the client that would
+// otherwise supply it.
 func (p *groups) holdTakeoverCandidates(j *job, most time.Duration) {
 	if p.mayTakeOver(j) {
 		p.s.attachments.allowAbsence(j, most)
@@ -51,6 +52,8 @@ func (p *groups) removeTakeoverCandidatesOn(w *worker) {
 		for _, j := range p.s.jobs { // any order
 			j.groupState.removeTakeoverCandidate(d.id)
 		}
+		// A hold for a takeover is now useless. A hold for formingJob, which is collecting devices for a new group,
+		// does not depend on results.
 		if d.hold.job != p.formingJob {
 			d.hold = hold{}
 		}
@@ -58,6 +61,7 @@ func (p *groups) removeTakeoverCandidatesOn(w *worker) {
 }
 
 // isWorthHolding reports whether a helper's results are worth more than its device is to the waiting jobs.
+// They are if the job is long, if it fits no single device, or if the helpers have its only available witness.
 func (p *groups) isWorthHolding(j *job, helper *device) bool {
 	return p.s.isLongOn(j, helper) || p.isOversized(j) || j.caller.absenceAllowed
 }
@@ -66,6 +70,7 @@ func (p *groups) isWorthHolding(j *job, helper *device) bool {
 // may update the job's decision and the time of the next wake-up; see deferForEarlierWorker.
 func (p *groups) deferForCoordinator(j *job) bool {
 	latest := j.groupState.latest
+	// The coordinator is participants[0]. Its missingSince is set while it has no lease but may still be proving.
 	if latest == nil || latest.participants[0].missingSince.IsZero() || len(p.s.devices) == 0 {
 		return false
 	}
@@ -74,6 +79,7 @@ func (p *groups) deferForCoordinator(j *job) bool {
 	if j.groupState.coordinatorLost == latest {
 		return p.s.now.Sub(p.s.reachableSince) < p.s.config.SilentAfter
 	}
+	// A new leader that knows the group only from its helpers gives the coordinator's worker time to reconnect.
 	if !latest.confirmed && p.s.now.Before(p.s.joinGraceUntil) {
 		return true
 	}
@@ -100,6 +106,8 @@ func (p *groups) cancelHelpersIfAbandoned(j *job) {
 			return
 		}
 	}
+	// Stop waiting for the coordinator. The helpers' leases are cancelled, but their devices may be held, so that
+	// takeOver can grant them new leases.
 	latest.participants[0].missingSince = time.Time{}
 	if j.groupState.coordinatorLost == latest {
 		j.orphanedSince = time.Time{}
@@ -128,10 +136,12 @@ func (p *groups) takeOver(j *job) (placed, wait bool) {
 	if othersWait && !slices.ContainsFunc(j.groupState.takeoverCandidates, worthIt) {
 		return false, false
 	}
+	// A helper on a usable device has yet to release its former lease.
 	if slices.ContainsFunc(j.groupState.helpers, func(l *lease) bool { return p.s.isUsable(l.device) }) {
 		return false, true
 	}
 	successors := p.chooseSuccessors(j, forParticipant)
+	// The caller is absent, so only the former helpers have the witness. Even busy devices must then do.
 	if successors == nil && j.caller.absenceAllowed {
 		successors = p.chooseSuccessors(j, forBusyTakeover)
 	}
@@ -185,6 +195,8 @@ func (p *groups) chooseSuccessors(j *job, usedFor purpose) (devices []*device) {
 	if allSupportJoins(devices) {
 		all = p.limitToMaxWorkers(j, j.groupState.latest, p.appendIdleHelpers(j, slices.Clone(devices)), len(devices))
 	}
+	// A block is a piece of the extended rows. A device may own overloadFactor times as many blocks as fit its memory,
+	// because it can recompute them.
 	if overloadFactor*totalMaxBlocks(j, all[:min(len(all), limit)]) < j.SplitProfile.Blocks {
 		return nil
 	}
@@ -219,8 +231,9 @@ func (p *groups) resumeGroup(j *job, devices []*device, open bool, reason string
 
 // needsTieBreakRun reports whether the device must repeat an invalid split proof with the same steps. An audit finds
 // the faulty participant by comparing journals, which are the participants' records of their steps. Two workers cannot
-// outvote each other, and no voter (Raft member) repeats a job that is heavy or whose witness the cluster does not
-// store, so a third journal is needed.
+// outvote each other, so a third journal is needed. A voter (Raft member) normally supplies it, but not for a job
+// above AuditCellsMax, or for an attached job, whose witness the cluster does not store. The device must then supply
+// it, and needs the memory for all blocks.
 func (p *groups) needsTieBreakRun(j *job, d *device) bool {
 	pairFailed := j.groupState.hadInvalidProof && j.groupState.splitDisabled && len(j.groupState.latest.workers()) == 2
 	if !pairFailed || j.blame.avoids(d) {

@@ -22,8 +22,8 @@ func (p *blame) handleWorkerVanished(l *lease, reason string) {
 	w := l.device.worker
 	// When the running part's lease expires, the next part is presumed to start at that instant. It has not really run.
 	ran := l.isRunning() || l.hasBegun() && l.start.Before(p.s.now)
-	// The two leases end in separate calls, and the first call ends the pause. Both roles are recorded for the second
-	// call.
+	// A paused part and its preemptor end in separate calls of this function. After the first call, the device no
+	// longer shows a pause, so both leases are marked now.
 	if preemptor := d.preemptor(); preemptor != nil {
 		d.currentLease().wasPaused, preemptor.wasPreemptor = true, true
 	}
@@ -43,7 +43,9 @@ func (p *blame) handleWorkerVanished(l *lease, reason string) {
 	if len(j.blame.lostWorkers) >= isolateAfter && j.state != JobEnded {
 		j.blame.avoid(d)
 		p.isolate(j)
-		if l.isInOpenGroup() && !l.isCoordinator() && !p.onlyWorkerAtFault(j, w) { // A proof that can be joined needs more memory.
+		// The device was proving alone, but in a form that helpers can join, which needs more memory. That may be the
+		// cause unless the worker is to blame, so the next attempts use an ordinary, unsplit proof.
+		if l.isInOpenGroup() && !l.isCoordinator() && !p.onlyWorkerAtFault(j, w) {
 			j.blame.vanishedInOpenGroup = true
 		}
 	}
@@ -53,6 +55,7 @@ func (p *blame) handleWorkerVanished(l *lease, reason string) {
 func (p *blame) countLostWorker(j *job, process workerProcess) {
 	j.blame.lostWorkers = append(j.blame.lostWorkers, process)
 	p.anyLostWorkers = true
+	// The limit exceeds isolateAfter, so that the job gets a chance to run alone. A job with a lease may yet succeed.
 	if lost := len(j.blame.lostWorkers); lost >= max(p.s.config.AttemptsMax, isolateAfter+1) && len(j.leases) == 0 {
 		p.s.failJob(j, CodeAttempts, fmt.Sprintf("a worker has vanished %d times while it ran the job, most recently %s; the job may exceed the memory of a worker's machine or container", lost, process.worker))
 	}

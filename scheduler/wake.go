@@ -26,12 +26,14 @@ func (s *Scheduler) scheduleTick() {
 		considerWake(s.holdOffUntil, "grants begin")
 		considerWake(s.reconnectWaitDue, "a job stops waiting for its earlier worker")
 	}
+	// A job is stranded if no device can take it. It is then either still queued, or parked outside the queue.
 	mayBeStranded := waiting || s.parkedCount > 0
 	strandedJobsTimeOut := s.config.DeviceWait > 0 || len(s.suspicion.jobs) > 0
 	if mayBeStranded && strandedJobsTimeOut {
 		considerWake(s.strandedCheckAt, "jobs may lack a device")
 	}
-	// Joins and hedges need an idle device.
+	// Joining a running proof as a helper needs an idle device, and so does a hedge (see hedgeAt). Nothing is granted
+	// before holdOffUntil.
 	idle := !s.now.Before(s.holdOffUntil) && s.anyIdle()
 	for _, d := range s.devices {
 		if waiting {
@@ -40,14 +42,17 @@ func (s *Scheduler) scheduleTick() {
 		if d.failures > 0 {
 			considerWake(d.backoffUntil, "a device's pause after a failure ends")
 		}
+		// A busy device gets its next part AheadTime before it is predicted to be free.
 		if waiting && len(d.queue) > 0 && len(d.queue) < s.queueDepthOf(d) {
 			considerWake(s.freeAt(d).Add(-s.config.AheadTime), "a device will soon be free")
 		}
+		// The parts that wait behind a late part may have to move to another device.
 		if waiting && len(d.queue) > 1 {
 			if head := d.currentLease(); head != nil {
 				considerWake(s.lateAt(head), "a part is late")
 			}
 		}
+		// An untrusted device may have overstated its speed, so its part has a deadline of its own.
 		if l := d.currentLease(); l != nil && s.hasTrustedAlternative(l) {
 			considerWake(s.untrustedDeadline(l), "a new device is late")
 		}

@@ -37,10 +37,10 @@ type call struct {
 	// forwardedToLeader is true if the call was forwarded. errorCode is then set only if the forwarding has failed.
 	forwardedToLeader bool
 
-	admission *admission
-	large     *permit // see AdmitLargeAnswer
-	bulkBody  []byte  // see readBulk
-	recycle   func()  // see BodyRecycler; nil unless readBulk has read the body
+	admission *admission // the server's limits on concurrent calls and their bytes
+	large     *permit    // the slot that the call holds for a large answer, or nil; see AdmitLargeAnswer
+	bulkBody  []byte     // a large or secret body that readBulk has read, bypassing the connect library
+	recycle   func()     // wipes bulkBody and frees it for reuse (see BodyRecycler); nil without such a body
 }
 
 // CallerOf returns the caller of the request that ctx belongs to. It returns the zero Caller for any other context.

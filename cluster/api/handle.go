@@ -14,6 +14,7 @@ func handleUnary[Req, Res any](
 	check func(*Req) error, handle func(context.Context, Caller, *Req) (*Res, error),
 ) (*connect.Response[Res], error) {
 	if err := check(req.Msg); err != nil {
+		// The request may hold a secret, and handle will not get the chance to wipe it.
 		wipeRefusedRequest(ctx, req.Msg)
 		return nil, s.toWire(ctx, err)
 	}

@@ -11,6 +11,9 @@ import (
 // responseWriter wraps the http.ResponseWriter of a call for two purposes. It gives an error the HTTP status of its
 // fault code, because the connect library distinguishes too few statuses. It also sets a deadline for each write, so
 // that a client that stops reading cannot keep a call open for ever.
+//
+// While a request's body arrives, the reporter may send the client reports on the upload. They must stop before the
+// response begins.
 type responseWriter struct {
 	http.ResponseWriter
 	control   *http.ResponseController

@@ -11,6 +11,8 @@ import (
 // requests share one job, and each request is a Subscription to that job. A job ends when a quorum of voters has
 // verified its proof (see ReleaseJob), when it fails, or when its last active subscription is withdrawn. Each of these
 // leads to finishJob.
+//
+// A rule that depends on logVersion was introduced in that version. Older entries must still replay without it.
 
 // CancelJob withdraws the tenant's subscription with that idempotency key or, without a key, all of the tenant's
 // subscriptions to Job. A live job is cancelled when it has no active subscription left.
@@ -84,7 +86,8 @@ func (c *FailJob) fail(t *transition, v *Violation) *fault.Error {
 	case c.Code == "":
 		return fault.New(fault.CodeField, "code: must not be empty")
 	case c.Code == fault.CodeKeyEpoch && t.logVersion() >= 2 && t.checkEpochActive(j) == nil:
-		// The job's key epoch has not ended. A resubmission may have moved it to a newer epoch in the meantime.
+		// The command fails the job because its key epoch (a generation of proving keys) has ended, but the job's
+		// present epoch is active. A resubmission may have moved it to a newer epoch in the meantime.
 		return fault.New(fault.CodeFinal, "job %s continues in key epoch %d", c.Job, j.Epoch)
 	}
 	next := *j
@@ -124,6 +127,7 @@ func (t *transition) withdrawSubscriptions(j *Job, status SubscriptionStatus, re
 	default:
 		t.replaceJob(j, &next)
 		t.emit(Event{Kind: JobChanged, Job: j.ID, State: j.State})
+		// An aggregation, which combines the proofs of several jobs, may depend on a withdrawn subscription.
 		t.failWithdrawnAggregations(j, &next)
 	}
 }
@@ -132,7 +136,7 @@ func (t *transition) withdrawSubscriptions(j *Job, status SubscriptionStatus, re
 // tenants' usage and the aggregations that contain the job, and forgets old jobs if too many have finished.
 func (t *transition) finishJob(old, next *Job, state JobState) {
 	next.State = state
-	// After a Rewind, the clock may be earlier than the time at which the job was accepted.
+	// A Rewind command sets the replicated clock back, so it may be earlier than the time at which the job was accepted.
 	next.FinishedMS, next.FinishIndex = max(t.nowMS, next.AcceptedMS), t.applied
 	t.replaceJob(old, next)
 	switch state {

@@ -13,7 +13,7 @@ import (
 // MiB.
 
 // HeavyVersion is the log version that introduces preprocessed values in pieces, and jobs whose traces exceed the fixed
-// size limits of earlier software releases.
+// size limits of earlier software releases. Such jobs are called heavy.
 const HeavyVersion = 8
 
 const (

@@ -35,8 +35,9 @@ func sharesOf(participants []*internalv1.Seat) (shares []uint8) {
 	return shares
 }
 
-// CutOf returns how a group's devices divide the proof into shards. group may be nil. Only a coordinator gets the
-// shares, and not if it resumes an earlier group's work in a group that helpers cannot join.
+// CutOf returns how a group's devices divide the proof into shards. group may be nil. The shares, which are the
+// participants' numbers of shards, are set only for the coordinator. They are left empty, which means equal shares, if
+// the group resumes an earlier group's work and is not open.
 func CutOf(group *internalv1.Crew) device.Cut {
 	cut := device.Cut{LogShards: uint8(group.GetLogShards()), Accelerated: group.GetAccelerated()}
 	if group.GetSeat() == 0 && (!group.GetResumes() || group.GetOpen()) {
@@ -45,9 +46,9 @@ func CutOf(group *internalv1.Crew) device.Cut {
 	return cut
 }
 
-// roleOf returns a device's role in its group, and its links, with nil entries replaced by closedLink. A coordinator
-// that has no helper and no earlier results to resume makes the whole proof instead, which is faster, unless helpers
-// may still join it.
+// roleOf returns a device's role in its group, and its links to other participants, with nil entries replaced by
+// closedLink. A coordinator gets the role Whole, an unsplit proof, which is faster, if it has no link, has no earlier
+// results to resume, and is not in an open group.
 func roleOf(group *internalv1.Crew, links []Link) (device.Role, []Link) {
 	role, alone := device.Coordinates, true
 	for i, l := range links {
@@ -84,6 +85,7 @@ func (w *Worker) ServePeer(ctx context.Context, caller [32]byte, stream PieceStr
 	if err != nil {
 		return err
 	}
+	// A first piece that names a payload asks for a download. Any other opens the coordinator's link.
 	if first.Cargo != internalv1.Cargo_CARGO_UNSPECIFIED {
 		return w.servePull(ctx, p, first, stream)
 	}
@@ -109,6 +111,7 @@ func (w *Worker) ServePeer(ctx context.Context, caller [32]byte, stream PieceStr
 // claimRequestedPart returns the part that the first piece of a stream names. It waits up to grantWait, because the
 // caller may have received its grant first. A helper accepts only one link from its coordinator.
 func (w *Worker) claimRequestedPart(ctx context.Context, caller [32]byte, first *internalv1.Piece) (*part, error) {
+	// Piece.Seat is the fence (the lease's identifier) of the requested part, and not a rank.
 	f, find := workerstate.FenceOf(first.Seat), w.state.HelperPart
 	pulls := first.Cargo != internalv1.Cargo_CARGO_UNSPECIFIED
 	if pulls {

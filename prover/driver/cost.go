@@ -26,7 +26,7 @@ import (
 const (
 	// CellCost is the unit of the result of Cells. It is about the cost of one trace cell of a large proof of a built-in family.
 	CellCost = 100
-	// baseCost is what a job costs however small it is.
+	// baseCost is what a job costs however small it is: 2^16 cells, or about 6.6 ms.
 	baseCost = CellCost << 16
 
 	// The costs of cells include the page faults of their buffers.
@@ -74,6 +74,7 @@ func Cells(s *system.System, logHeights []int) uint64 {
 
 // CommittedCells is the part of the work that grows with the heights. Its unit is about one cell of a wide commitment.
 func CommittedCells(s *system.System, logHeights []int) float64 {
+	// An estimate, in nanoseconds like the costs above.
 	const committedCellCost = 20
 	return rowsCost(s, logHeights, hashCostsOf(s)) / committedCellCost
 }
@@ -133,6 +134,7 @@ func roundCosts(s *system.System, r system.Round, logHeights []int, h hashCosts)
 	for _, m := range r.Mats {
 		logRows := m.LogHeight + s.FRI.LogBlowup
 		commit += math.Ldexp(extendCost*float64(m.Width)+matrixRowCost, logRows)
+		// If the quotient needs more rows than are committed, the table's columns are extended again.
 		if log := s.LogExtension(m.Table); log > s.LogCosets() && r.Kind != system.Quotient && r.Kind != system.Random {
 			reextend += math.Ldexp(reextendCost*float64(m.Width), logHeights[m.Table]+log)
 		}
@@ -172,12 +174,15 @@ func hashCostsOf(s *system.System) hashCosts {
 	}
 	p, element := s.Protocol(), poseidon2Cost(s.Ext.Base)
 	if p.Permutations != nil {
+		// The protocol has its own permutations. Scale the cost by the largest ratio of their rounds to the standard
+		// rounds.
 		var slowest float64
 		for _, own := range p.Permutations.All() {
 			slowest = max(slowest, weightedRounds(own)/weightedRounds(poseidon2.New(own.Field(), own.Width())))
 		}
 		element *= slowest
 	}
+	// element is the cost of a permutation for each element of its width. A leaf's sponge has a capacity of one digest.
 	leaf := s.Hash.LeafWidth()
 	return hashCosts{element * float64(leaf), element * float64(s.Hash.NodeWidth()), element * float64(p.Challenger.Width()), leaf - poseidon2.DigestLen, 0}
 }
@@ -218,6 +223,8 @@ func Operations(s *system.System) (n int64) {
 }
 
 // LiveVectors estimates how many values of one row an evaluator of a table holds at once.
+// It counts the live intermediate results, each message's fields and an allowance of four extension elements, the
+// current and the next row of each column, and the periodic columns.
 func LiveVectors(s *system.System, t *air.Table) int {
 	peak := liveNodes(t.Nodes)
 	for _, l := range t.Lookups {

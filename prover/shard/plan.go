@@ -7,15 +7,21 @@ import (
 	"fmt"
 )
 
-// Plan says how a proof is divided into shards, which are equal ranges of the committed rows. The coordinator computes
-// the rest, which is called the crown. A plan changes the distribution of the work, but never a byte of the proof.
+// The width:any directive above says that this file does not depend on the size of a field element. It is therefore not
+// duplicated in the generated copy of the prover for the 64-bit Goldilocks field.
+
+// Plan says how a proof is divided into shards, which are equal ranges of the committed rows. The coordinator, the
+// participant that leads the proof, computes what is too small to divide: the top levels of each Merkle tree, which
+// are called the crown, and the short FRI codewords. A plan changes the distribution of the work, but never a byte of
+// the proof.
 type Plan struct {
 	LogShards int // 2^LogShards shards
 	LogCrown  int // the coordinator computes all Merkle levels of at most 2^LogCrown nodes
 	LogGather int // the coordinator folds FRI codewords of at most 2^LogGather values
 	// Even gives every shard an equal part of each quotient, each opening and each long proof of work. The
-	// shards' results then differ from those of the same plan without it. Part.Alone is ignored, and only an
-	// accelerator that supports even plans is used (see Accelerator).
+	// shards' intermediate results then differ from those without Even, although the proof is the same. With Even, the
+	// shortcut for a participant that does every shard (Part.Alone) is not taken, and an Accelerator, such as a GPU, is
+	// used only if it supports this division.
 	Even bool
 }
 
@@ -40,5 +46,6 @@ func (p Plan) Validate() error {
 }
 
 // CrownLog returns the log width of the crown. The coordinator computes the Merkle levels of at most 2^CrownLog nodes,
-// and the matrices of at most that many committed rows. The crown always includes the cap and the shards' roots.
+// and the matrices of at most that many committed rows. The crown always includes the shards' roots and the Merkle
+// cap, which is the level of 2^capHeight nodes that serves as the commitment.
 func (p Plan) CrownLog(capHeight int) int { return max(p.LogShards, p.LogCrown, capHeight) }

@@ -7,6 +7,8 @@ import (
 
 // This file models how a new coordinator, which has taken over from a lost one, finds the members' results of the
 // earlier attempt. Each helper first finishes its last request from the old coordinator, and then reports its results.
+// The members are the coordinator, which is members[0], and its helpers. A task is a member's work on one request.
+// The host runs the model, and times are durations on its clock.
 
 // resumeSlack is how long a new coordinator waits for its helpers, beyond twice the longest task of a member.
 const resumeSlack = 10 * time.Second
@@ -19,17 +21,19 @@ type takeover struct {
 }
 
 // detectEarlierResults makes Advance assign the shards again when the first member reports results. A coordinator
-// without results of its own has begun the first step meanwhile. Reports after that step are ignored.
+// without results of its own does not wait for reports, but begins the first step, traceStep. Reports that come after
+// that step are ignored.
 func (p *Proof) detectEarlierResults() {
 	if !p.mayHaveResults || p.foundResults || p.step > traceStep {
 		return
 	}
 	for _, m := range p.members {
+		// A member counts as reporting as soon as its device runs its part of the new attempt.
 		if m.joinedLate || m.reportedResults || !m.Device.Running() {
 			continue
 		}
 		m.reportedResults = true
-		if m.repeatedSteps > 0 {
+		if m.repeatedSteps > 0 { // The member has completed at least one step, so it has results.
 			p.foundResults = true
 			p.shardsAssigned = false
 			p.answersDue = p.now + 2*m.longestTask + resumeSlack

@@ -18,11 +18,13 @@ func (s *State) admitPreemptor(d *Device) {
 	}
 	// A worker announces with CanJoin that it can also pause a participant of a split proof.
 	unpausableGroup := pausedPart.Group != nil && !s.cfg.CanJoin
+	// A part that is itself urgent, or that must have the device to itself, is not paused.
 	if pausedPart.preempts || pausedPart.Alone || unpausableGroup {
 		return
 	}
 	usedBytes := max(pausedPart.peakBytes, d.ResidentBytes.Load())
 	at := slices.IndexFunc(d.queue, func(p *Part) bool {
+		// A MemoryBytes of 0 means no limit. The paused part keeps its memory.
 		fits := d.MemoryBytes == 0 || p.peakBytes <= d.MemoryBytes-usedBytes
 		return p.preempts && p.fetched && fits
 	})

@@ -213,6 +213,8 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 	clock := newTaskClock(&d.pauseClock, t)
 	limited, stopClock := clock.watch(limited)
 	defer stopClock()
+	// After a cancellation, runExchange waits for the task to stop. It cuts that wait short once the channel from
+	// needed is closed, which means that another task waits for the device. A nil channel counts as closed.
 	needed := func() <-chan struct{} {
 		if ctx.Err() == nil { // The cause is a time limit or a stale task, so the device is needed immediately.
 			return nil
@@ -256,6 +258,7 @@ func (d *Device) runOnce(ctx context.Context, t *worker.Task, onStage func(stage
 		return nil, errStuck()
 	}
 	var f *device.Error
+	// ctx is still live, so it was the task's clock that ended limited, if anything did.
 	if limited.Err() != nil {
 		f = &device.Error{Outcome: device.TimeLimit, Code: fault.CodeAttempts, Usage: usage, Reason: context.Cause(limited).Error()}
 	} else {
@@ -279,7 +282,7 @@ func (d *Device) handleCrash(p *process, err error) *device.Error {
 	return f
 }
 
-// Next implements worker.Device.
+// Next implements worker.Device. It tells the current process, if any, which task is to follow (see pipeline.go).
 func (d *Device) Next(t *worker.Task) {
 	if p := d.currentAtomic.Load(); p != nil {
 		p.queueNext(t)
@@ -302,6 +305,7 @@ func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, onStag
 	if onStage != nil {
 		onStage("")
 	}
+	// The relay carries the messages of a split proof (Pieces) between the process and the other participants.
 	relay := p.newRelay(id)
 	defer relay.close()
 	// The links to the other participants of a split proof are not read until the process has begun the task, so that
@@ -349,6 +353,7 @@ func (d *Device) runTask(ctx context.Context, p *process, t *worker.Task, onStag
 			if err := proto.Unmarshal(m.Message, journal); err == nil {
 				continue
 			}
+			// A malformed journal is returned as the reply, which resultFromReply treats as a crash.
 		case *device.Proved:
 			m.Usage.Journal, m.Usage.GPU = journal, work
 		case *device.Failed:
@@ -390,7 +395,7 @@ func (d *Device) handleUnexpectedReply(p *process, m device.Message) *device.Err
 // Close ends the device's process, which aborts any running task.
 func (d *Device) Close() error {
 	d.cancel()
-	<-d.lockToken
+	<-d.lockToken // Take the device lock, which the cancellation makes a running task release.
 	defer d.unlock()
 	d.closed = true
 	if d.pendingStart != nil {
