@@ -15,8 +15,13 @@ import (
 //   - Steps grow while the proof makes progress. Only the coordinator's steps are timed, against stepLimit, or against
 //     soloStepLimit if the coordinator works on the step without helpers (a solo step).
 //
-// A step is a phase of the proof at whose end the coordinator needs the results of all participants. In this file, c is
-// the lease of a group's coordinator, or of a proof that has begun alone and becomes the coordinator if helpers join.
+// A group is a coordinator and its helpers. A step is a phase of the proof at whose end the coordinator needs the
+// results of all of them. A group's time fraction is its predicted time, divided by the time of the coordinator's device
+// alone; stuckTimeFraction marks a group that lacks the memory to continue. An attached job gets its witness from its
+// caller instead of the cluster, and a part is fed once it has that witness.
+//
+// In this file, c is the lease of a group's coordinator, or of a proof that has begun alone and becomes the coordinator
+// if helpers join.
 
 // stepLeasePeriods is the number of lease periods for which a coordinator may wait for a helper that is lost.
 const stepLeasePeriods = 3
@@ -27,8 +32,8 @@ const overdueFactor = 4
 // stepFractionMax is the largest fraction of the whole proof's time that one step of a split is expected to take.
 const stepFractionMax = 0.75
 
-// stallTracker records the progress of one part of a group, as its heartbeats report it. Only the groups policy changes
-// it.
+// stallTracker records the progress of one part of a group, as its heartbeats report it. Only the code that manages
+// groups changes it.
 type stallTracker struct {
 	pulses, steps uint64    // the latest counters; pulses is zero until the device has begun the proof
 	residentBytes uint64    // of the device's process
@@ -93,6 +98,7 @@ func (p *groups) detectStall(l *lease, state DeviceState) {
 	if state.Pulses != tracker.pulses {
 		tracker.pulses, tracker.sinceLastPulse = state.Pulses, 0
 	}
+	// The time before the first pulse belongs to no step, so the timing restarts until then.
 	if state.Steps != tracker.steps || tracker.pulses == 0 {
 		l.recordStep(state.Steps, p.s.now)
 	}
@@ -167,7 +173,12 @@ func (p *groups) handleSoloStepOverdue(c *lease) {
 	}
 }
 
-// needsRestart reports whether a coordinator's job gets no hedge, but could begin again on other devices.
+// needsRestart reports whether a coordinator's job gets no hedge, but could begin again on other devices:
+//
+//   - If the caller is absent, it cannot, because nobody supplies the witness.
+//   - If another worker has a device that could run the job, a hedge is used, unless the job is never hedged.
+//   - Otherwise it needs a new group: either no single device can run it, or the devices of the other workers can
+//     together hold all its blocks of rows.
 func (p *groups) needsRestart(c *lease) bool {
 	j := c.job
 	if j.caller.absent {
@@ -196,11 +207,12 @@ func (l *lease) recordStep(steps uint64, now time.Time) {
 // initAdoptedStep initialises the stall tracker from the first counters of an adopted part, which is a part that was
 // already running when this leader gave it a lease. Its longest step took at most as long as all its finished steps
 // together. The group that began the present step is unknown, so the step is allowed at least the time that the
-// smallest possible group would need.
+// smallest possible group would need. That is the device alone if the step began without helpers (unaided) or a helper
+// has left, and otherwise a pair.
 func (p *groups) initAdoptedStep(l *lease, state DeviceState) {
 	tracker := &l.stall
 	alone := l.device.predictRunTime(l.job)
-	stepless := max(state.SteplessFor, 0)
+	stepless := max(state.SteplessFor, 0) // the age of the present step
 	tracker.steps = state.Steps
 	tracker.steppedAt = p.s.now
 	unaided := state.StepUnaided || !l.isSplit()
@@ -208,8 +220,10 @@ func (p *groups) initAdoptedStep(l *lease, state DeviceState) {
 	if !unaided && l.isCoordinator() && !slices.ContainsFunc(l.group.participants, func(at participantRecord) bool { return at.Left }) {
 		smallest = p.pairTime(l)
 	}
+	// RunningFor-stepless is the time of the finished steps.
 	tracker.expectedStepTime = max(smallest, min(state.RunningFor-stepless, l.timeLimit))
 	if unaided {
+		// soloStepTime leaves out the age of the present step, which may be a hang. expectedStepTime includes it.
 		tracker.soloStepTime = tracker.expectedStepTime
 		tracker.expectedStepTime = max(alone, min(state.RunningFor, l.timeLimit))
 	} else if l.isCoordinator() { // It may have waited for its helpers, so it gets the time for its work again.
@@ -235,9 +249,10 @@ func (p *groups) expectedStepTime(c *lease) time.Duration {
 	return max(clampDuration(float64(c.device.predictRunTime(c.job))*p.stepFraction(c)), c.stall.expectedStepTime, c.stall.longestStep)
 }
 
-// stepFraction is the largest fraction of the whole proof's time that one step should take. The result is capped even
-// for an overloaded group, which lacks the memory for all its rows. Such a group may be slower than one device, but
-// only because it recomputes rows in every step.
+// stepFraction is the largest fraction of the whole proof's time that one step should take. It is the group's time
+// fraction, capped at 1 for a lone coordinator that can continue. Otherwise it includes the making of missing keys
+// (keyFraction), and is capped at stepFractionMax. That cap also applies to an overloaded group, which lacks the memory
+// for all its rows. Such a group may be slower than one device, but only because it recomputes rows in every step.
 func (p *groups) stepFraction(c *lease) float64 {
 	if len(c.groupLeases()) == 1 && p.timeFractionOf(c) < stuckTimeFraction {
 		return min(p.timeFractionOf(c), 1)
@@ -271,6 +286,7 @@ func (p *groups) detectSuccessorStall(d *device, state DeviceState) {
 		l.extendIfAdvanced(DeviceState{Key: state.Key, RunningFor: l.runTime(p.s.now)}, p.s.now)
 	}
 	if !l.job.isAttached() || slices.ContainsFunc(l.groupLeases()[1:], (*lease).isFed) {
+		// The part is not running yet, so it is checked as a part without pulses.
 		p.detectStall(l, DeviceState{})
 	}
 }
@@ -288,6 +304,7 @@ func (p *groups) accountStepWait(l *lease, elapsed time.Duration) {
 		if heldUp {
 			h.stall.groupPausedFor += elapsed
 		}
+		// A helper that has not begun is assumed to be downloading the preprocessed values, for the predicted time.
 		downloads := h.stall.pulses == 0 && h.stall.helperWait < l.job.valuesDownloadTime()
 		// A coordinator that is still making its own key waits for no helper.
 		loads := l.loading.stage == "" && h.loading.advancedWithin(p.s.config.Lease, p.s.now)
@@ -316,7 +333,8 @@ func (p *groups) stepLimit(c *lease) time.Duration {
 	return backoff(p.s.lateAfter(p.expectedStepTime(c))+stepLeasePeriods*p.s.config.Lease, c.job.groupState.failures+1, durationMax)
 }
 
-// soloStepLimit is how long helpers wait for the end of a step that began without them. Such a step waits for no lost helper.
+// soloStepLimit is how long helpers wait for the end of a solo step. Such a step waits for no lost helper, so the limit
+// includes one lease period instead of stepLeasePeriods.
 func (p *groups) soloStepLimit(c *lease) time.Duration {
 	return backoff(p.s.lateAfter(c.stall.soloStepTime)+p.s.config.Lease, c.job.groupState.failures+1, durationMax)
 }

@@ -55,9 +55,13 @@ func checkTraceFiles(r *rppv1.SubmitRequest) error {
 	return checkBytes("statement", r.Statement, StatementBytesMax)
 }
 
-// checkWitness requires exactly one of three forms of input: an encoded witness, a statement with its traces, or a
-// statement with the digest of a witness. The last form submits an attached job, whose submitter keeps the witness and
-// sends it to a worker later.
+// checkWitness requires exactly one of three forms of input:
+//
+//	Witness                      an encoded witness
+//	Statement, Traces, [Seed]    files from which the witness is built; Seed is for the zero-knowledge masks
+//	Statement, WitnessDigest     an attached job, whose submitter keeps the witness and sends it to a worker later
+//
+// The last two forms need a registered circuit.
 func checkWitness(r *rppv1.SubmitRequest) error {
 	switch {
 	case len(r.Traces) != 0:

@@ -110,7 +110,7 @@ func NewClient(c ClientConfig) *Client {
 	httpClient := addressingClient{client}
 	options := connect.WithClientOptions(
 		connect.WithInterceptors(retryInterceptor{client}),
-		connect.WithAcceptCompression("gzip", nil, nil),
+		connect.WithAcceptCompression("gzip", nil, nil), // The nil arguments disable gzip.
 	)
 	client.Jobs = rppv1connect.NewJobServiceClient(httpClient, placeholderURL, options)
 	client.Cluster = rppv1connect.NewClusterServiceClient(httpClient, placeholderURL, options)

@@ -13,7 +13,7 @@ import (
 // that grows by one aggregation at a time, and its head is the job of its latest aggregate (see History). Both pin the
 // jobs that they need, so that those jobs stay in the state (see pin.go). An aggregation or a job is live until it
 // ends, and is released if it ends with a verified proof. A position is an input or a node of the tree; error messages
-// call it a place.
+// call it a place. Positions number the inputs first and then the nodes, with the root last.
 
 // checkAggregations checks the aggregations, the histories and their limits.
 func (s *State) checkAggregations() error {
@@ -102,7 +102,8 @@ func (s *State) checkLiveAggregation(a *Aggregation) error {
 		}
 		state := s.stateOf(id)
 		isRoot := position == a.PositionCount()-1
-		// A job that ends without a proof fails the aggregation, and a released root releases it.
+		// Each job is live (Accepted) or released, and the root is not released. Any other state would have ended the
+		// aggregation.
 		if state != Accepted && (state != Released || isRoot) {
 			return fmt.Errorf("it is live, but the state of %s is %s", a.DescribePosition(position, id), state)
 		}
@@ -125,6 +126,7 @@ func (s *State) checkLiveAggregation(a *Aggregation) error {
 // checkPins compares the counts of pins and of unsubmitted nodes with a recount, and checks that every live node
 // belongs to a live aggregation. Only CheckInvariants runs this check; loading a snapshot does not.
 func (s *State) checkPins() error {
+	// Inserting the records into an empty state rebuilds both counts.
 	fresh := New(s.cluster)
 	for id, a := range s.aggregations {
 		fresh.replaceAggregation(id, a)

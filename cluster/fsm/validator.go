@@ -9,7 +9,8 @@ import (
 )
 
 // Validator is a validator of the built-in blockchain, with the keys that it has registered. It is not a Raft voter.
-// Epochs in this file are those of the chain.
+// Epochs in this file are those of the chain. The log version is the version of the rules by which commands are applied;
+// the rules of earlier versions remain, so that an old log replays to the same state.
 type Validator struct {
 	ID            ValidatorID
 	Registrations []Registration // in order of epoch; never empty, and only the latest maxRegistrations
@@ -110,6 +111,7 @@ func (c *RegisterValidator) apply(t *transition) *fault.Error {
 		if other := t.validatorWithKey(c.PublicKey); other != nil && other.ID != c.ID {
 			return fault.New(fault.CodeField, "public key: validator %s has registered this key and may have used its leaves: move the folder 'validator' away and rotate again", other.ID)
 		}
+		// From log version 4, checkUnused has already refused a repeated key, so the loop finds none.
 		r.AtMS = t.nowMS
 		for _, old := range next.Registrations {
 			if bytes.Equal(old.PublicKey, c.PublicKey) { // Registering a key again must not make its spent leaves usable.

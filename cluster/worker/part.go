@@ -12,7 +12,7 @@ import (
 )
 
 // part is one device's work on one job. It adds the goroutines' shared data (context, inputs, connections) to the state
-// machine's workerstate.Part. It exists from the Fetch effect until removePart.
+// machine's workerstate.Part. It exists from the state machine's order to fetch its inputs (Fetch) until removePart.
 //
 // In a split proof, the part is one participant of a group: the coordinator or a helper. Other participants may
 // download (pull) the witness and the quotient from it; see pipeline.go.
@@ -28,21 +28,21 @@ type part struct {
 	values *largeValues // guarded by Worker.mu; nil unless its circuit has large preprocessed values
 
 	witness  witnessState
-	quotient *spool    // guarded by Worker.mu; nil unless its group relays the quotient
+	quotient *spool    // guarded by Worker.mu; the buffered quotient, if its group passes that from worker to worker
 	meter    sendMeter // measures what the part sends to its group
 
 	activePulls int           // guarded by Worker.mu; the number of participants that are reading its witness
 	piecesSent  atomic.Uint64 // counts the pieces sent to them from the worker's copy of the witness
-	panelLock   chan struct{} // holds a token while one of them reads from the device (see handover.go)
+	panelLock   chan struct{} // a lock, held while one of them reads a panel (a few columns) from the device
 	jobEnded    bool          // guarded by Worker.mu; no other part of the job will follow
 
-	needed     chan struct{} // see Task.Needed
+	needed     chan struct{} // closed when the part should stop because another task waits for the device (Task.Needed)
 	markNeeded func()        // closes that channel, once
 
 	// These fields are for a helper. coordinatorLink delivers the one link from its coordinator.
 	coordinatorLink      chan Link
 	coordinatorConnected bool          // guarded by Worker.mu
-	displaced            chan struct{} // see Task.Displaced
+	displaced            chan struct{} // closed when no new coordinator will use its results (Task.Displaced)
 	markDisplaced        func()        // closes that channel, once
 
 	// These fields are for a coordinator. joins delivers the helpers that join the running proof.
@@ -64,7 +64,8 @@ func newPart(ctx context.Context, statePart *workerstate.Part, peerTimeout time.
 }
 
 // inputs holds a part's task, and the error if fetching has failed. The witness is secret, so it is overwritten when
-// the part ends. Device.Next may be reading it at that moment; withTask then overwrites it afterwards.
+// the part ends. Device.Next, which sends a task to the device in advance, may be reading it at that moment; withTask
+// then overwrites it afterwards.
 type inputs struct {
 	task *Task
 	err  error

@@ -17,19 +17,20 @@ import (
 
 // A stored witness is a witness that the cluster's voters hold. A worker normally downloads it for its part (its
 // device's work on the job). A helper that joins a running split proof pulls it from the other participants instead
-// (see pipeline.go), so that a growing group costs the voters nothing.
+// (see pipeline.go), so that a growing group costs the voters nothing. A spool (spool.go) is a buffer, in a memory file
+// or in the Go heap, that others can read while it is being filled. A witness is secret, so copies are overwritten.
 
 // forceGCBytes is the size above which a witness in the Go heap is collected at once. The collector's next
 // target grows with the live heap, so the witness would otherwise let as much other garbage pile up.
 const forceGCBytes = 16 << 20
 
 // fetchStoredWitness gets a stored witness. A large witness of a registered circuit goes into a memory file, which the
-// device can take over. Any other witness goes into the task.
+// device can take over. Any other witness goes into the task. Either kind is pulled from the group if the part was added
+// to a running proof (Group.Joins), and otherwise comes from the grant or the voters.
 func (w *Worker) fetchStoredWitness(p *part, g *internalv1.Grant, in *inputs) (err error) {
 	needsFile := func(size int64) bool {
 		return jobspec.KindOf(p.Spec).Key == jobspec.RegisteredKey && size > registered.MaxInlineBytes && size <= circuit.MaxWitnessBytes
 	}
-	// Joins says that this part was added to a running proof.
 	if size := int64(g.WitnessBytes); p.Group.GetJoins() && needsFile(size) {
 		s, err := w.pullToFile(p, size)
 		w.setStoredWitness(p, s)
@@ -39,6 +40,7 @@ func (w *Worker) fetchStoredWitness(p *part, g *internalv1.Grant, in *inputs) (e
 		return err
 	}
 	witness, err := w.fetchWitness(p, g)
+	// After an error the witness is nil, so it needs no file, and the error is returned at the end.
 	if size := int64(len(witness)); needsFile(size) {
 		s, err := w.storeInFile(p, witness)
 		if size > forceGCBytes {
@@ -54,7 +56,8 @@ func (w *Worker) fetchStoredWitness(p *part, g *internalv1.Grant, in *inputs) (e
 	return err
 }
 
-// setStoredWitness makes a complete spool (see spool.go) the witness of a part. It does nothing for a nil spool.
+// setStoredWitness makes a complete spool (see spool.go) the witness of a part. If the part has already ended, it closes
+// the spool instead. A nil spool leaves the part without a witness.
 func (w *Worker) setStoredWitness(p *part, s *spool) {
 	w.update(func() {
 		if p.ctx.Err() != nil {
@@ -86,7 +89,7 @@ func (w *Worker) storeInFile(p *part, witness []byte) (*spool, error) {
 func wipePages(b []byte) {
 	clear(b)
 	page := os.Getpagesize()
-	// Only whole pages can be given back, so skip to the first page boundary.
+	// Only whole pages can be given back, so skip to the first page boundary, which is -address mod page bytes away.
 	b = b[min(len(b), int(-uintptr(unsafe.Pointer(unsafe.SliceData(b)))%uintptr(page))):]
 	_ = unix.Madvise(b[:len(b)/page*page], unix.MADV_DONTNEED) // A failure only costs memory.
 }

@@ -6,7 +6,12 @@ import (
 	"rpp-node/prover/stark/footprint"
 )
 
-// MaxLogShards bounds the shards of a split proof. With more, its steps would not fit the journal in which a participant records them.
+// This file has the types that describe the memory of keys and of split proofs, which several devices (participants)
+// compute together. The directive above says that the file does not depend on the width of a field element, so the
+// generator of prover/goldilocks refers to it instead of copying it.
+
+// MaxLogShards bounds log2 of the number of shards (ranges of rows) of a split proof. With more shards, the proof's
+// steps would not fit the journal in which a participant records them.
 const MaxLogShards = 5
 
 // ParticipantMemory is the memory of one participant of a split proof.
@@ -17,19 +22,21 @@ type KeyMemory struct {
 	Heap, Tree int64 // what the key holds in the Go heap, and outside it
 	Building   int64 // further memory while the key is built
 	Querying   int64 // further memory in each proof
-	Omitted    int64 // the part of the LDE that a compact key does not store
-	Dropped    int64 // the values that CompactKey.WithValues restores
+	Omitted    int64 // the part of the low-degree extension (LDE) that a compact key recomputes instead of storing
+	Dropped    int64 // the preprocessed values that the key does not keep (see CompactKey.WithValues)
 	// InFootprint is the part of a proof's footprint (its predicted memory) that stands for the key.
 	// Parallel proofs need it only once.
 	InFootprint int64
 }
 
-// Bytes is the memory that a process needs for holding the key. It includes headroom for the garbage collector.
+// Bytes is the memory that a process needs for holding the key. It adds 1/16 of the heap for the garbage collector.
 func (m KeyMemory) Bytes() int64 { return m.Heap + m.Heap/16 + m.Tree }
 
-// BeyondFootprint returns the correction to add to the prediction of package footprint, for a key of this kind. That
-// package omits the values that an ordinary key keeps beside their LDE. It also takes a kind that it does not model
-// (see KeyTraits.InFootprint) for an ordinary key, so the correction is negative if such a key stores less.
+// BeyondFootprint returns the correction to add to the prediction of package footprint, for a key of this kind:
+//
+//   - If that package models the kind (KeyTraits.InFootprint), the correction covers what it omits, such as the values
+//     that an ordinary key keeps beside their LDE, and is not negative.
+//   - Otherwise that package assumes an ordinary key, so the correction is negative if this key stores less.
 func (m KeyMemory) BeyondFootprint(kind KeyKind) int64 {
 	bytes := m.Bytes() + m.Querying - m.InFootprint
 	if kind.Traits().InFootprint {
@@ -47,10 +54,12 @@ type Split struct {
 	// A participant with n blocks needs SeatBytes + n·BlockBytes, and ThreadBytes for each thread after the first.
 	// SeatBytes is the base memory, which every participant needs regardless of its shards.
 	SeatBytes, BlockBytes, ThreadBytes int64
-	// These are fractions of the time of the whole proof. Every participant does the repeated work, or waits while the
-	// coordinator does. The extension is divided by blocks, and all other work by shards.
+	// These are fractions of the time of the whole proof. Repeated is the work that a split does not shorten: every
+	// participant does it, or waits while the coordinator does. Extension is the computing of the LDE, which is divided
+	// by blocks. The remaining work is divided by shards.
 	Repeated, Extension float64
-	// WireBytes is the size of the quotient. The coordinator collects it, and the participants then pass it on to each other.
+	// WireBytes is the size of the quotient polynomials' values, which cross the network. The coordinator collects them,
+	// and the participants then pass them on to each other.
 	WireBytes int64
 }
 

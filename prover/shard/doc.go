@@ -1,5 +1,5 @@
 // Package shard computes the part of a proof that belongs to one shard, which is a contiguous range
-// of committed rows. At depth s, shard j holds rows [j·M, (j+1)·M) of every table that is tall
+// of committed rows. With 2^s shards, shard j holds rows [j·M, (j+1)·M) of every table that is tall
 // enough to be divided, where M = height/2^s. Committed rows are in bit-reversed order, so this
 // range is a coset. It can be computed without extending the whole table, it forms one complete Merkle subtree, and its
 // FRI folds use no other rows. docs/internals/architecture.md explains the algebra. For example, row i of 8 committed

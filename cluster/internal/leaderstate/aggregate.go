@@ -38,11 +38,14 @@ func (g *aggregation) isLiveIn(a *fsm.Aggregation) bool {
 }
 
 // AdmitAggregation returns nil if an aggregation may be proposed now. The check uses the node that needs the most
-// memory. The nodes do not pass admission control again when they are submitted.
+// memory, with its plans (the ways in which a device can prove it). The nodes do not pass admission control again when
+// they are submitted.
 func (t *Term) AdmitAggregation(l *fsm.AggregationLayout, tree *Tree) error {
 	if len(tree.Nodes) == 0 {
 		return nil
 	}
+	// joinRateKey selects the measured proving speed that is assumed for the nodes. Level is the software level that a
+	// worker needs for them.
 	request := scheduler.AdmissionRequest{Tenant: l.Tenant, RateKey: joinRateKey, Class: scheduler.Class(l.Class), Level: t.variantLevel(tree.Nodes[0].VariantID)}
 	for _, n := range tree.Nodes {
 		t.cachePlans(&fsm.Job{Statement: n.Statement}, n.Plans)
@@ -101,7 +104,7 @@ func (t *Term) advanceAggregations() {
 }
 
 // beginAggregation requests the tree of an aggregation, if the aggregation is live. It fails an aggregation that needs
-// other recursion programs than this leader has.
+// another set of recursion programs and circuit keys (Layout.Set) than this leader has.
 func (t *Term) beginAggregation(id fsm.AggregationID) {
 	var p PlanAggregation
 	t.cfg.State.View(func(s *fsm.State) {
@@ -188,6 +191,7 @@ func (t *Term) nodeProposalDone(c *fsm.SubmitNode, refusal *fault.Error) {
 	}
 	delete(g.proposing, c.Node)
 	t.dirtyAggregations[g.id] = true
+	// CodeFinal means that the aggregation has ended.
 	if refusal != nil && refusal.Code != fault.CodeFrozen && refusal.Code != fault.CodeFinal {
 		t.failAggregation(g, fault.New(refusal.Code, "node %d was refused: %s", c.Node+1, refusal.Message))
 	}

@@ -33,6 +33,7 @@ func (t *Term) syncMembers() {
 	}
 	var gone []scheduler.WorkerID
 	for w, id := range before {
+		// The name is gone, or now belongs to another node.
 		if t.members[w] != id {
 			gone = append(gone, w)
 		}
@@ -65,7 +66,8 @@ func (t *Term) removeWorker(w scheduler.WorkerID) {
 	}
 	t.step(scheduler.WorkerLost{Worker: w, Reason: errRemoved.Error(), Dead: true})
 	delete(t.quarantinedWorkers, w)
-	t.step(scheduler.WorkerLifted{Worker: w}) // unconditional, because a quarantine may not be in the log yet
+	// Lift any quarantine of the name, even one that this term has not recorded, because it may not be in the log yet.
+	t.step(scheduler.WorkerLifted{Worker: w})
 }
 
 // syncQuarantinedWorkers translates the quarantined node IDs to worker names, and reports the changes to the scheduler.

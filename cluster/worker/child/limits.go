@@ -2,6 +2,8 @@ package child
 
 import "time"
 
+// This file has the timeouts and limits with which a worker supervises the child process of each of its devices.
+
 const (
 	// MaxCrashTextBytes bounds the part of a process's standard error that is kept for the report of a crash.
 	MaxCrashTextBytes = 4 << 10
@@ -15,7 +17,7 @@ const (
 	gpuStartTimeout = 5 * time.Minute
 	// gpuTestTimeout is how long the test of a GPU that is out of service may take, after the test's process is ready.
 	gpuTestTimeout = 2 * time.Minute
-	// calibrateTimeout is how long the calibration of one family may take.
+	// calibrateTimeout is how long the calibration (speed measurement) of one circuit family may take.
 	calibrateTimeout = 30 * time.Second
 
 	// doublingsMax is how many times the limit of a watchdog can double.
@@ -28,8 +30,8 @@ const (
 	// calibrationAttempts bounds the measurements of one circuit family. The other devices of the worker wait
 	// meanwhile.
 	calibrationAttempts = 3
-	// A calibration is repeated if its wall time exceeds both suspendedWallMin and suspendedWallFactor times its CPU
-	// time.
+	// A calibration is repeated if the process seems to have been suspended: its wall time exceeds suspendedWallMin, and
+	// is more than suspendedWallFactor times its CPU time.
 	suspendedWallMin, suspendedWallFactor = 2 * time.Second, 10
 
 	// A cancelled process may take as long to stop as a restart would cost, within these bounds. The time to reload its
@@ -38,7 +40,8 @@ const (
 	stopTimeoutForKeys             = 2 * time.Second
 	// idleStopTimeout is the extra time that a cancelled process gets while no other task needs its device.
 	idleStopTimeout = 15 * time.Second
-	// contextMargin multiplies Options.ContextFraction, which is only an estimate.
+	// contextMargin is a safety factor for Options.ContextFraction, an estimate of the GPU memory that the driver takes for
+	// the other processes on the same GPU.
 	contextMargin = 2
 
 	// gpuCrashesMax is the number of consecutive crashes that take a GPU out of service. A single crash may be the

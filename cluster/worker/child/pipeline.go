@@ -14,7 +14,7 @@ import (
 //
 // So that the process does not idle between two tasks, Device.Next can send one task in advance. The process starts
 // this queued task as soon as the running task ends, and a later Device.Run for the same *worker.Task only reads the
-// replies. If the worker's plan changes, a Drop message withdraws the queued task. The Drop can come too late: the
+// replies. If the worker chooses another task, a Drop message withdraws the queued task. The Drop can come too late: the
 // process then proves a stale task, which must be cancelled (see errStaleTask).
 //
 // Task IDs count up from 1, so the replies to a withdrawn task have a lower ID than any later task.
@@ -45,7 +45,8 @@ func (p *process) queueNext(t *worker.Task) {
 		return
 	}
 	_ = p.dropQueued()
-	// A preload (Device.Keep) needs an idle process, and a new task would make the process discard a kept witness.
+	// Loading a key in advance (Device.Keep) needs an idle process. A new task would also make the process discard a
+	// witness that it has kept from its last task.
 	if p.keyTracker.activePreloads.Load() > 0 || p.hasKeptWitness() {
 		return
 	}

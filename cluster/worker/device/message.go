@@ -13,9 +13,12 @@ import (
 // A task is either a whole proof, or a group task: one participant's work on a proof that is split into shards among a
 // group of devices. The participant of rank 0 is the coordinator, and the others are helpers. Participants exchange
 // bytes over links, which their workers relay as Piece messages.
+//
+// Cancel and Cancelled are in cancel.go. The messages with which a device takes over the memory of a witness, and gives
+// pieces of it back (Claim, Yield, Recover and Recovered), are in handover.go.
 
-// Kind identifies the layout of a frame. Some messages have several kinds, and their kind methods choose by the fields
-// that are set.
+// Kind identifies the layout of a frame. Some message types have several layouts, and their kind methods choose one by
+// the fields that are set.
 type Kind uint8
 
 // Kinds below 128 go to the device, and kinds above 128 come from it. A number is never reused.
@@ -24,8 +27,8 @@ const (
 	KindTask            Kind = 2
 	KindCalibrate       Kind = 3
 	KindDrop            Kind = 4
-	KindPreload         Kind = 5
-	KindGroupTask       Kind = 6
+	KindPreload         Kind = 5  // a Load with IsPreload
+	KindGroupTask       Kind = 6  // a Task whose Role is not Whole
 	KindPiece           Kind = 7  // both ways
 	KindCircuit         Kind = 8  // a LoadCircuit with its values in the frame
 	KindAttached        Kind = 9  // a whole proof's Task with WitnessInFile
@@ -86,10 +89,10 @@ type Load struct {
 type LoadCircuit struct {
 	Fingerprint  [32]byte
 	Body, Values []byte
-	// ValuesInFile says that a file, which SendFile has passed before, replaces Values. It is a pipe if the kind of key is
-	// streamed, and otherwise a memory file.
+	// ValuesInFile says that a file, which SendFile has passed before, replaces Values. It is a pipe if the device reads
+	// the values straight into the key (driver.KeyTraits.Streamed), and otherwise a memory file.
 	ValuesInFile bool
-	// KeyKind is the kind of key to make, or 0 for the kind that the circuit implies.
+	// KeyKind says how the key stores its data (ordinary, compact and so on), or is 0 for the circuit's default.
 	KeyKind driver.KeyKind
 }
 
@@ -246,7 +249,7 @@ type Measured struct{ Usage Usage }
 type Usage struct {
 	Wall, CPU time.Duration
 	PeakBytes uint64 // peak resident memory of the device's process; 0 if unknown
-	Cells     uint64 // the work, in trace cells
+	Cells     uint64 // the work, in trace cells (rows times columns)
 	Stages    []StageUsage
 	Journal   *internalv1.Journal // not encoded here; the worker fills it in from a group task's Journal frame
 	GPU       GPUWork             // not encoded here; the worker fills it in from the GPUWork frame

@@ -13,7 +13,7 @@ import (
 // all inherit, so the operating system releases it if a process dies. It only improves throughput: a process that
 // cannot get the turn in time continues without it.
 
-// turnLockFD is the descriptor of that file in a device's process.
+// turnLockFD is the descriptor under which a device's process inherits the lock file.
 const turnLockFD = 4
 
 // NewTurnFile returns the file that the processes of one GPU lock. It is one end of a pipe, so it needs no writable
