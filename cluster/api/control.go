@@ -45,6 +45,7 @@ func checkApprovers(r *rppv1.SetApproversRequest) error {
 }
 
 func checkApprove(r *rppv1.ApproveRequest) error {
+	// The signature is optional. If present, it is made with the root key, and replaces the approval of all approvers.
 	if n := len(r.RootSignature); n != 0 && n != ed25519.SignatureSize {
 		return badField("root_signature", "has %d bytes, but must have %d", n, ed25519.SignatureSize)
 	}

@@ -21,10 +21,10 @@ import (
 // envelopeHeaderBytes is the size of the flags and the length that precede a message in gRPC and in streams.
 const envelopeHeaderBytes = 5
 
-// filterForwarded removes from a forwarded answer the texts that a tenant may not read, such as the IDs of other
-// tenants' jobs. The leader normally does this itself, and then sets redact.Header. A leader of an older release does
-// not, so the forwarding voter must decode, filter and encode its answer. Errors, and the answers to callers without a
-// tenant, are not changed.
+// filterForwarded filters the leader's answer to a call that this voter has forwarded. It removes the texts that a
+// tenant may not read, such as the IDs of other tenants' jobs. The leader normally does this itself, and then sets
+// redact.Header. A leader of an older release does not, so this voter must decode, filter and encode its answer. Errors,
+// and the answers to callers without a tenant, are not changed.
 func (s *Server) filterForwarded(res *http.Response, action identity.Action, c Caller) error {
 	filtered := res.Header.Get(redact.Header) != ""
 	res.Header.Del(redact.Header)
@@ -37,6 +37,7 @@ func (s *Server) filterForwarded(res *http.Response, action identity.Action, c C
 	}
 	contentType := strings.ToLower(res.Header.Get("Content-Type"))
 	f := encodedFilter{reader: s.redactionReader(c), responseType: responseType, json: isJSON(contentType)}
+	// gRPC and Connect streams wrap each message in an envelope. The body of a unary Connect call is one bare message.
 	if strings.HasPrefix(contentType, "application/grpc") || strings.HasPrefix(contentType, "application/connect+") {
 		res.Body = &filteredEnvelopes{ReadCloser: res.Body, filter: f}
 		res.ContentLength = -1
@@ -125,7 +126,9 @@ func (e *filteredEnvelopes) next() ([]byte, error) {
 	if int64(len(payload)) < size {
 		return nil, io.ErrUnexpectedEOF
 	}
-	if flags == 0 { // Nodes do not compress, so a flag marks the end of the stream, which has no message.
+	// A flag marks either a compressed message or the stream's final envelope, which has no message. Nodes do not
+	// compress, so an envelope with a flag has nothing to filter.
+	if flags == 0 {
 		payload, err = e.filter.apply(payload)
 		if err != nil {
 			return nil, err

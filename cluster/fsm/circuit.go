@@ -18,11 +18,12 @@ import (
 // circuitregister.go, and the quotas are enforced in circuitevict.go.
 
 // RegisteredFamily stands in place of the family, the variant and the profile in the jobs of registered circuits.
-// Unlike a built-in family, it has no Key records and no key epochs. An operator can stop all of those jobs by freezing
-// this family (see FreezeFamily).
+// Unlike a built-in family, it has no Key records and no key epochs (the successive generations of a family's keys). An
+// operator can stop all of those jobs by freezing this family (see FreezeFamily).
 const RegisteredFamily = "registered"
 
-// CircuitsVersion is the log version that introduces registered circuits.
+// CircuitsVersion is the log version that introduces registered circuits. The log version says which commands and rules
+// are in force in the Raft log.
 const CircuitsVersion = 5
 
 // IsRegistered reports whether v is the variant of a registered circuit, not of a built-in family.
@@ -40,9 +41,10 @@ type CircuitBlobs struct {
 	BodyBytes    uint64
 	ValuesDigest Digest // of the preprocessed values; zero if the circuit has none
 	ValuesBytes  uint64
-	// Pieces is set if the values are stored in pieces. ValuesDigest is then Pieces.Digest, and names no blob.
+	// Pieces is set if the values are stored as several blobs, and has the digests of those blobs. ValuesDigest is then
+	// Pieces.Digest, and names no blob.
 	Pieces Pieces
-	// Shards is the number of blocks into which a proof can be split among devices. It applies only to a job that has
+	// Shards is the number of units into which a proof can be split among devices. It applies only to a job that has
 	// no SplitProfile of its own. If Shards is 1, such a job is never split. If it is 0, the leader uses the FRI
 	// blow-up factor of the job's STARK parameters. Shards follows from the body, and is recorded so that scheduling
 	// does not need the body.
@@ -215,7 +217,7 @@ func (s *State) Circuits(tenant string) []Circuit {
 	return list
 }
 
-// CircuitJobs counts a tenant's jobs of a circuit that are live, and those that have finished and
+// CircuitJobs counts a tenant's jobs of a circuit that are live (waiting or running), and those that have finished and
 // are still retained.
 func (s *State) CircuitJobs(tenant string, fingerprint Digest) (live, finished int) {
 	n := s.jobsByCircuit[circuitKey{tenant, fingerprint}]
@@ -235,7 +237,7 @@ func (n circuitJobs) equal(other circuitJobs) bool {
 }
 
 // Owner returns the tenant that has registered the job's circuit, which is the tenant of all of the
-// job's subscriptions. It is empty for a built-in family.
+// job's subscriptions (the submissions that share the job). It is empty for a built-in family.
 func (j *Job) Owner() string {
 	if !j.IsRegistered() || len(j.Subscriptions) == 0 {
 		return ""
@@ -301,7 +303,7 @@ func (s *State) checkCircuitJobs() error {
 		key, ok := j.circuitKey()
 		switch {
 		case !ok:
-		case (j.IsLive() || j.State == Released) && s.lacksCircuit(j):
+		case (j.IsLive() || j.State == Released) && s.lacksCircuit(j): // A released job has a verified proof.
 			return fmt.Errorf("job %s is %s, but its circuit is not registered", j.ID, j.State)
 		case j.Fetched && j.State != Released:
 			return fmt.Errorf("job %s is %s, but its proof was fetched", j.ID, j.State)

@@ -51,7 +51,7 @@ func (s *State) circuitsToEvict(key circuitKey, bytes uint64) ([]*Circuit, *faul
 			evicted = append(evicted, c)
 			own = circuitUsage{own.count - 1, own.bytes - c.QuotaBytes()}
 			if !own.exceedsQuota() {
-				return evicted, nil
+				return evicted, nil // At least one circuit is evicted, so the cluster's quota is met too.
 			}
 		}
 		return nil, fault.New(fault.CodeCircuitQuota, "tenant %s may have %d circuits and %d MiB, and its circuits have unfinished jobs, proofs that were not fetched, or recent failures",

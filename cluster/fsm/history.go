@@ -119,6 +119,7 @@ func (s *State) checkAppend(l *AggregationLayout, id AggregationID) *fault.Error
 	if l.OntoHead {
 		plannedHead = l.Inputs[0].Job
 	}
+	// An aggregation's ID derives from its inputs, so a known ID means that the same inputs are being appended again.
 	switch {
 	case !exists && (len(s.histories) >= maxHistories || len(s.Histories(l.Tenant)) >= MaxTenantHistories):
 		return fault.New(fault.CodeAggregateQuota, "a tenant may have %d histories, and the cluster may have %d", MaxTenantHistories, maxHistories)

@@ -3,7 +3,8 @@ package fsm
 // jobIndex holds the lookup tables, counters and ordered lists that are derived from State.jobs, so that commands and
 // reads need not scan all jobs. replaceJob keeps it up to date. Snapshots omit it, and loading a snapshot rebuilds it.
 //
-// A job is live while its state is Accepted, and finished in every other state.
+// A job is live while its state is Accepted, and finished in every other state. A finished job is revived if it becomes
+// live again. A subscription is one tenant's submission of a job, and several can share the job.
 type jobIndex struct {
 	bySubscription         map[subscriptionKey]JobID  // includes withdrawn subscriptions
 	liveCountByTenant      map[string]int             // live jobs to which the tenant has an active subscription
@@ -12,10 +13,10 @@ type jobIndex struct {
 	spaceByTenant          map[string]*jobSpace       // the disk space of each tenant's jobs
 	reservedBytes          uint64                     // disk space reserved for the proofs of live jobs
 	deadlines              map[JobID]int64            // the earliest deadline of each live job that has one, in Unix ms
-	countByState           [Quarantined + 1]int
-	allJobs                jobList // in the order in which they were accepted or last revived
-	liveJobs               jobList // in the same order as allJobs
-	finishedJobs           jobList // in the order in which they finished
+	countByState           [Quarantined + 1]int       // Quarantined is the last state
+	allJobs                jobList                    // in the order in which they were accepted or last revived
+	liveJobs               jobList                    // in the same order as allJobs
+	finishedJobs           jobList                    // in the order in which they finished
 }
 
 // subscriptionKey identifies a Subscription by its tenant and the idempotency key that the tenant chose.
@@ -34,7 +35,7 @@ func newJobIndex() jobIndex {
 			if j.IsLive() {
 				return j.AcceptIndex
 			}
-			return 0
+			return 0 // not in the list
 		}},
 		finishedJobs: jobList{logIndex: func(j *Job) uint64 { return j.FinishIndex }},
 	}

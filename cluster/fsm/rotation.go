@@ -11,14 +11,23 @@ import (
 // root of a new VRF (verifiable random function). It can also revoke all earlier registrations. A rotation takes
 // several commands, which NextStep returns one at a time. Epochs in this file are those of the blockchain.
 type Rotation struct {
-	Keys         RegisterValidator
-	RevokeReason string // If it is empty, nothing is revoked, and the earlier keys stay active until the new keys are.
-	// NewlyGenerated says that the keys were generated for this request. If they are already registered,
-	// the request is a retry.
+	// Keys is the command that registers the new keys.
+	Keys RegisterValidator
+	// RevokeReason, if set, revokes the registrations of earlier epochs. If it is empty, the earlier keys stay active
+	// until the new keys become active.
+	RevokeReason string
+	// NewlyGenerated says that the caller generated the keys for this request. If such keys are already registered, an
+	// earlier attempt of this request registered them.
 	NewlyGenerated bool
 }
 
-// Validate checks a rotation against the state before its first step.
+// Validate checks a rotation against the state before its first step. The result depends on whether the validator
+// already has exactly this registration:
+//
+//	not registered               valid, unless another registration has the key or the root
+//	registered and revoked       refused
+//	registered, no RevokeReason  valid, with nothing left to do
+//	registered, RevokeReason     valid if NewlyGenerated (a retry, which finishes the revocations), and otherwise refused
 func (r *Rotation) Validate(s *State) *fault.Error {
 	v := s.validators[r.Keys.ID]
 	if v == nil {
@@ -32,6 +41,8 @@ func (r *Rotation) Validate(s *State) *fault.Error {
 	case v.Registrations[at].Revoked:
 		return fault.New(fault.CodeField, "public key: the key is revoked and cannot be registered again: rotate with a later epoch")
 	case r.RevokeReason != "" && !r.NewlyGenerated:
+		// The caller wants to revoke its existing keys, but has offered one of them as the new key. NextStep revokes only
+		// earlier epochs, so the rotation would report success and leave that key valid.
 		return fault.New(fault.CodeField, "public key: it is already registered, so it is one of the keys to revoke, and nothing was revoked: rotate with epoch %d",
 			v.Registrations[len(v.Registrations)-1].Epoch+1)
 	}
@@ -54,16 +65,16 @@ func (r *Rotation) NextStep(s *State) Command {
 	return nil
 }
 
-// matches reports whether r is the registration that the command makes.
-func (c *RegisterValidator) matches(r Registration) bool {
-	return r.Epoch == c.Epoch && r.VRFRoot == c.VRFRoot && bytes.Equal(r.PublicKey, c.PublicKey)
+// matches reports whether reg is the registration that the command makes.
+func (c *RegisterValidator) matches(reg Registration) bool {
+	return reg.Epoch == c.Epoch && reg.VRFRoot == c.VRFRoot && bytes.Equal(reg.PublicKey, c.PublicKey)
 }
 
 // checkUnused refuses a signing key or a VRF root that one of the registrations already has.
 func (c *RegisterValidator) checkUnused(registrations []Registration) *fault.Error {
-	for _, r := range registrations {
-		if r.VRFRoot == c.VRFRoot || bytes.Equal(r.PublicKey, c.PublicKey) {
-			return fault.New(fault.CodeField, "public key or VRF root: it was registered in epoch %d, and a key is registered only once: generate new keys", r.Epoch)
+	for _, reg := range registrations {
+		if reg.VRFRoot == c.VRFRoot || bytes.Equal(reg.PublicKey, c.PublicKey) {
+			return fault.New(fault.CodeField, "public key or VRF root: it was registered in epoch %d, and a key is registered only once: generate new keys", reg.Epoch)
 		}
 	}
 	return nil

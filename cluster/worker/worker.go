@@ -32,16 +32,17 @@ type Config struct {
 	Circuits  Circuits
 	Witnesses Witnesses
 	Children  Children
-	Peers     Peers  // if nil, the worker takes no part in split proofs
-	Relays    Relays // if nil, callers can send attached traces only directly
+	Peers     Peers  // if nil, the worker is not used in split proofs, which several devices make together
+	Relays    Relays // if nil, a submitting program can send attached traces only directly, not through a voter
 	// Devices are closed when Run returns.
 	Devices []Device
 	// TimeLimits returns the worker's current time limits for a part of a built-in circuit and of a user's circuit.
 	// They apply even if the leader allows more. With a nil function or a 0, only the leader's limit applies.
 	TimeLimits func() (builtIn, circuit time.Duration)
 
-	// Families lists the circuit families on which each CPU device is calibrated before the first session. A family is
-	// skipped if Rates has a saved rate for it (cells per second, by device and family; see Worker.Rates).
+	// Families lists the circuit families on which each CPU device is calibrated before the first session with the
+	// leader. A family is skipped if Rates has a saved rate for it (trace cells per second, by device and family; see
+	// Worker.Rates).
 	Families []string
 	Rates    map[string]map[string]float64
 
@@ -65,11 +66,11 @@ type Worker struct {
 	mu            sync.Mutex // guards the fields from here to endSession
 	state         *workerstate.State
 	parts         map[*workerstate.Part]*part         // waiting or running
-	keptWitnesses map[*workerstate.Device]keptWitness // at most one for each device
+	keptWitnesses map[*workerstate.Device]keptWitness // kept for a takeover of a split proof; at most one per device
 	values        []*largeValues                      // cached preprocessed values; the most recently used come first
 	changed       chan struct{}                       // closed and replaced by every update
 
-	calibrated bool
+	calibrated bool                    // Run has finished calibrating the devices
 	endSession context.CancelCauseFunc // ends the latest session; nil before the first
 
 	ctx        context.Context // of Run
@@ -183,6 +184,7 @@ func (w *Worker) perform(e workerstate.Effect) {
 	case workerstate.Send:
 		w.wakeSender()
 	case workerstate.Fetch:
+		// The last argument is the part's timeout for its peers, the other workers of a split proof.
 		p := newPart(w.ctx, e.Part, max(stretch.Timeout(workerstate.PeerTimeout), w.state.Lease()))
 		w.parts[e.Part] = p
 		awaitLinks := w.connectGroup(p)
@@ -197,7 +199,7 @@ func (w *Worker) perform(e workerstate.Effect) {
 		p := w.parts[e.Part]
 		w.goroutines.Go(func() { w.runPart(p, e.PausedPart != nil) })
 	case workerstate.Stop:
-		if p := w.parts[e.Part]; e.Running {
+		if p := w.parts[e.Part]; e.Running { // p is nil if the part has already finished, but not while it runs.
 			p.cancel() // The device still reads the witness, so runPart removes the part later.
 		} else if p != nil {
 			w.removePart(p, false)

@@ -14,7 +14,8 @@ import (
 // message. The search assigns values to the few cells that are related to the count, by backtracking, and keeps the
 // assignments that satisfy the constraints. A constraint is treated as a clause: a product of factors, one of which
 // must be zero. Factors that read cells outside the search are called bodies. A clause with a body rejects no partial
-// assignment, because the other cells may make the body zero (see window and clause).
+// assignment, because the other cells may make the body zero (see window and clause). A cell is one
+// column at a row offset from the row under examination.
 //
 // For example, let the count be the cell m, under the constraints
 //
@@ -50,7 +51,7 @@ type countSearch struct {
 	*window
 	countCells []cell // the cells of the count
 	trusted    []bool // by cell
-	// sameValueCells has, for each cell of a search by classes, the other cells that have its value.
+	// sameValueCells has, for each cell of a search by classes, the other cells for which it stands. They get its value.
 	sameValueCells [][]cell
 	limits         searchLimits
 	row            int  // the row under examination, which decides the fixed values, such as preprocessed cells
@@ -88,7 +89,8 @@ func (t *table) searchCountRange(count node) (found *span, complete bool) {
 		s.trusted[i] = s.trusted[i] || t.uses.restricted[c.column]
 	}
 	s.run()
-	// The count may be 0 on every row. The result is complete only if proveBounds can examine that within its limits.
+	// The first search suggests that the count is 0 on every row. The result is complete only if proveBounds can examine
+	// that claim within its limits.
 	return found, complete && t.proveBounds(count, 0, 0, 0) != tooLarge
 }
 
@@ -102,6 +104,7 @@ func (t *table) relatedCells(countCells []cell) []cell {
 		if related[i].op != air.OpMain {
 			continue
 		}
+		// An instance is a constraint that reads the cell, applied at the row offset in.shift.
 		for in := range u.instancesOf(u.readers, related[i], top) {
 			for _, factor := range u.factors[in.constraint] {
 				cells, _ := t.cellsOf(factor)
@@ -113,7 +116,7 @@ func (t *table) relatedCells(countCells []cell) []cell {
 				if len(related) > maxWindowCells {
 					return nil
 				}
-				withinBudget := t.work.spend(8 + 8*len(cells))
+				withinBudget := t.work.spend(8 + 8*len(cells)) // an estimate, in the budget's units
 				if !withinBudget {
 					return nil
 				}
@@ -209,10 +212,11 @@ func (s *countSearch) assignFrom(index, choiceBudget int) {
 		s.record()
 		return
 	}
+	// Once the cells that the count reads are assigned, the remaining cells cannot change its value.
 	if s.byClasses && index >= s.slots[s.target].stage && s.hasKnownValue() {
 		return
 	}
-	cost := 0
+	cost := 0 // of the next valid candidate
 	// stages[index+1] has the clauses that can be evaluated once this cell has a value.
 	for _, value := range s.candidates(index) {
 		if !s.canContinue() {
@@ -303,7 +307,7 @@ func (s *countSearch) roots(index int) (roots []field.Elem) {
 		case decrease == f.One() || decrease == f.Neg(f.One()): // ±1 is its own inverse, which saves an inversion.
 			roots = append(roots, f.Mul(atZero[i], decrease))
 		default:
-			s.t.work.spend(64)
+			s.t.work.spend(64) // the estimated cost of an inversion
 			roots = append(roots, f.Mul(atZero[i], f.Inv(decrease)))
 		}
 	}
@@ -316,6 +320,7 @@ func (s *countSearch) record() {
 	value := s.t.integer(s.slots[s.target].value)
 	free := max(value, -value) > largeCount && slices.Contains(s.assignment, s.other)
 	isNew := func(known *span) bool { return known != nil && (free || !known.covers(value)) }
+	// isCertain is also false if certainRange is nil or would gain nothing from the value.
 	isCertain := isNew(s.certainRange) && s.allClausesHaveZeroFactor()
 	if !isCertain && !isNew(s.foundRange) {
 		return

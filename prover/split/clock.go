@@ -4,7 +4,11 @@ package split
 
 import "time"
 
-// Clock lets a coordinator detect late participants. Without a clock, or with a zero Clock, no participant is late.
+// The width:any directive above says that this file does not depend on the width of a field element, so the generator
+// of prover/goldilocks (the prover for a 64-bit field) does not copy it.
+
+// Clock lets the coordinator of a split proof detect participants whose answers are late. Without a clock, or with a zero
+// Clock, no participant is late.
 type Clock struct {
 	Now   func() time.Time
 	After func(time.Duration) <-chan time.Time // if it is nil, no participant is late

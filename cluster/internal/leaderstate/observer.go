@@ -34,7 +34,7 @@ type Span string
 // The phases that the leader traces.
 const (
 	SpanQueue   Span = "queue"   // waiting for the first device
-	SpanLease   Span = "lease"   // from a grant until the worker's report
+	SpanLease   Span = "lease"   // from the assignment to a device until the worker's report
 	SpanRelease Span = "release" // from a finished proof until the voters have verified it and the log records that
 	SpanJob     Span = "job"     // from the job's acceptance until its end
 )

@@ -8,7 +8,7 @@ import (
 
 // A device can pause its running part (its work under one lease) to run a more urgent part, the preemptor. The
 // scheduler decides that. This file only records the pause as a span in the timeline of the paused job. Both parts
-// point to the span, so that the end of either lease ends it.
+// point to the span, so that the end of either lease ends it. A fence is the ID of a lease.
 
 // beginPause begins the span of the pause that the lease f causes. It does nothing if f is not a preemptor, or already
 // has a pause span.
@@ -22,6 +22,8 @@ func (t *Term) beginPause(f scheduler.Fence) {
 	if !paused || pausedPart == nil {
 		return
 	}
+	// The paused job's tenant can read the reason, so it has a placeholder in place of the preemptor's job. The ID is in
+	// the field OtherJob.
 	preemptor.pauseSpan = &rppv1.Span{
 		Kind: timeline.Pause, Device: string(pausedPart.device), Reason: "paused for " + scheduler.OtherJob, OtherJob: OtherJob(scheduler.JobID(preemptor.job)),
 	}

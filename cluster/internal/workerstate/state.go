@@ -30,14 +30,18 @@ type Config struct {
 }
 
 // State holds a worker's parts, its devices' queues and its unacknowledged reports. A part is one device's work on one
-// job (see Part), and its fence is the ID of its lease.
+// job (see Part). The leader assigns it with a grant, which begins a lease, and its fence is the ID of that lease. A
+// report is the result of a part, and a session is one connection to the leader.
 //
 // The owner calls an input method, such as Receive or RunDone, and then performs what Effects returns. State has no
 // lock, so the owner must serialise these calls.
 //
-// Every part in parts is in exactly one further place: a waiting part is in its device's queue, a running part is its
-// device's running part or preemptor, and a finished part is in reports. An abandoned part is in neither parts, a queue
-// nor reports, but if it was running, it occupies its device until RunDone.
+// Where a part is recorded depends on its phase:
+//
+//	waiting    in parts, and in its device's queue
+//	running    in parts, and as its device's running part or preemptor (the part for which the former is paused)
+//	finished   in parts, and in reports
+//	abandoned  nowhere, except that a part that was running occupies its device until RunDone
 type State struct {
 	Devices []*Device // as in Config
 
@@ -72,7 +76,8 @@ type Run struct {
 	PausedPart *Part // the running part that is paused meanwhile, or nil
 }
 
-// Regrouped says that the participants of a split proof (Part.Participants) have changed.
+// Regrouped says that the participants of a split proof, which several devices make together, have changed (see
+// Part.Participants).
 type Regrouped struct{ Part *Part }
 
 // JobEnded says that the job of the part with this fence has ended, so its witness is of no further use. The part may

@@ -85,6 +85,7 @@ func (r *relay) forwardInbound(ctx context.Context, link uint8, l worker.Link) {
 			_ = r.process.writeMessage(&device.Piece{ID: r.taskID, Link: link}) // The reader detects a dead process.
 		}
 	}
+	// Receive does not watch ctx, so AfterFunc sends the empty piece if ctx ends first. The deferred call unregisters it.
 	defer context.AfterFunc(ctx, sendEOF)()
 	defer sendEOF()
 	for {
@@ -142,7 +143,7 @@ func (r *relay) close() {
 		return
 	}
 	for _, q := range out {
-		q.Put(nil)
+		q.Put(nil) // nil ends the queue
 	}
 	flushed := make(chan struct{})
 	go func() {

@@ -14,8 +14,11 @@ import (
 	"rpp-node/prover/spec"
 )
 
-// decodeMessage parses the payload of a frame (docs/formats/device.md). It accepts exactly what Message.encode writes.
-// Large fields of the message alias b. The fields are read in the order in which the calls of the reader appear.
+// decodeMessage parses the payload of a frame between a worker and its device's process (docs/formats/device.md). It
+// accepts exactly what Message.encode writes. Large fields of the message alias b. The fields are read in the order in
+// which the calls of the reader appear, and the reader's first error is checked at the end.
+//
+// Several kinds can decode to one type of message. The kind then says which optional fields the frame has.
 func decodeMessage(k Kind, b []byte) (Message, error) {
 	r := reader{wire.NewReader(b)}
 	var m Message
@@ -30,6 +33,8 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 		l.Blob = r.rest(MaxKeyBytes)
 		m = l
 	case KindCircuit, KindMapped, KindPlannedCircuit, KindPlannedMapped:
+		// The "mapped" kinds have the preprocessed values in a file instead of the frame. The "planned" kinds begin with
+		// the kind of proving key to build.
 		l := &LoadCircuit{ValuesInFile: k == KindMapped || k == KindPlannedMapped}
 		if k == KindPlannedCircuit || k == KindPlannedMapped {
 			l.KeyKind = driver.KeyKind(r.u8())
@@ -67,6 +72,14 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 	case KindJournal:
 		m = &Journal{r.rest(maxJournalBytes)}
 	case KindTask, KindGroupTask, KindCutGroupTask, KindAttached, KindKept:
+		// A task is a whole proof, or one device's share of a proof that a group of devices splits (a group task):
+		//
+		// 	kind              proof  witness
+		// 	KindTask          whole  in the frame
+		// 	KindAttached      whole  in a memory file
+		// 	KindKept          whole  kept from the device's last task
+		// 	KindGroupTask     split  in the frame
+		// 	KindCutGroupTask  split  any of the three; also has a Cut, which says how the proof is divided into shards
 		t := &Task{ID: r.u64(), WitnessInFile: k == KindAttached, UsesKeptWitness: k == KindKept}
 		if k == KindGroupTask || k == KindCutGroupTask {
 			t.Role, t.LinkCount = Role(r.u8()), r.u8()
@@ -80,7 +93,8 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 			r.require(t.kind() == k) // A task that fits KindGroupTask must use that kind.
 		}
 		if k == KindGroupTask || k == KindCutGroupTask {
-			// A group task is one device's share of a split proof. A helper has one link, to the coordinator.
+			// A helper has one link, to the coordinator, and a coordinator has any number. Either may also have a link to a
+			// relay. Resumes is a flag for both roles, and AcceptsHelpers is a flag for a coordinator.
 			role := t.Role &^ Resumes
 			peerLinks := int(t.LinkCount) - int(boolByte(t.Cut.Relayed)) // the links other than the relay
 			validCoordinator := role&^AcceptsHelpers == Coordinates && peerLinks >= 0
@@ -126,6 +140,7 @@ func decodeMessage(k Kind, b []byte) (Message, error) {
 		if r.Left() > 0 {
 			f.Violation = r.rest(maxViolationBytes)
 		}
+		// The number between Unavailable and Orphaned stands for a helper's success, which is not a failure.
 		r.require(f.Outcome >= InvalidWitness && (f.Outcome <= Unavailable || f.Outcome == Orphaned))
 		m = f
 	case KindMeasured:
