@@ -75,7 +75,7 @@ func (p *blame) countAttempt(j *job) (exhausted bool) {
 }
 
 // handleCrashOrTimeout handles a crash or an exceeded time limit of job j on device d. The cause is unknown, so the
-// other jobs that were running on the device are suspected too. A suspected job runs alone in its next attempt.
+// other jobs that were running on the device are suspected too. A suspected job runs alone from then on.
 //
 // If j has failed on enough workers, its spec is quarantined for its tenant. Other specs with the same witness are not
 // affected. One worker is not enough, however many devices it has, because it may be broken or dishonest.
@@ -85,8 +85,8 @@ func (p *blame) handleCrashOrTimeout(j *job, d *device, o Outcome, reportedReaso
 		reason += ": " + truncateReason(reportedReason)
 	}
 	for _, l := range slices.Clone(d.queue) {
-		// A job that has been paused under this lease is not suspected, because a job for which another is paused runs
-		// in a separate process.
+		// A job that has been paused under this lease is not suspected, because it did not share a process with the job
+		// that pre-empted it.
 		runsWholeProof := l.isRunning() && !l.isCancelled() && !l.isSplit()
 		if runsWholeProof && l.pausedFor == 0 {
 			p.isolate(l.job)
@@ -103,9 +103,10 @@ func (p *blame) handleCrashOrTimeout(j *job, d *device, o Outcome, reportedReaso
 	if !p.s.now.Before(p.s.joinGraceUntil) { // Before that time, most workers may still be reconnecting.
 		limit = min(limit, p.workersInServiceCount())
 	}
-	limit = max(limit, 2)
+	limit = max(limit, 2) // One worker is not enough.
 	// The cause may lie in the code for split proofs, which also runs if other devices could have joined this attempt.
-	// The job must therefore be tried as a plain, unsplit proof before it is given up.
+	// Such an attempt (wasOpen) therefore leads to a quarantine only if it was the last. The next attempt is a plain,
+	// unsplit proof, unless this worker may be the only cause and the job can afford another failure.
 	wasOpen := p.s.groups.isJoinable(j, d)
 	lastChance := len(j.blame.failedOn)+1 >= limit || j.blame.attempts+1 >= p.s.config.AttemptsMax
 	if lastChance || !p.onlyWorkerAtFault(j, d.worker) {
@@ -138,10 +139,11 @@ func (p *blame) countFailure(j *job, d *device) {
 	j.blame.avoid(d)
 	p.isolate(j)
 	switch {
-	case d.failures == 0:
+	case d.failures == 0: // d.failures counts the device's failures since its last proof.
 		d.failures++
 	case repeated:
-		// This does not count against the device, or a few bad jobs could keep the only device paused.
+		// The same job has failed here before. The pause grows with that job's attempts and not with d.failures, or a
+		// few bad jobs could keep the only device paused.
 		p.s.setBackoff(d, j.blame.attempts)
 	default:
 		p.s.backOffDevice(d) // After several failures in a row, the device may be the cause.
@@ -185,7 +187,7 @@ func (p *blame) isolate(j *job) {
 // workersInServiceCount counts the workers with a device that takes work.
 func (p *blame) workersInServiceCount() int {
 	n := 0
-	for _, w := range p.s.workers { // a sum: any order
+	for _, w := range p.s.workers { // The map's random order does not affect a count.
 		if slices.ContainsFunc(w.devices, (*device).isInService) {
 			n++
 		}

@@ -23,8 +23,8 @@ func IsGPU(kind string) bool {
 // UUIDPrefix begins the UUID of every GPU.
 const UUIDPrefix = "GPU-"
 
-// sharesGPU reports whether two devices are slots of one GPU. Such devices have the same worker, so they never check
-// each other's proofs, because hedges, samples and disputes all use another worker.
+// sharesGPU reports whether two devices are slots of one GPU. Such devices have the same worker, so they do not check
+// each other's proofs: a proof is repeated on another worker.
 func (d *device) sharesGPU(e *device) bool {
 	return d.isGPU && d.worker == e.worker && d.kind == e.kind
 }
@@ -64,7 +64,7 @@ func (s *Scheduler) waitForGPU(d *device, j *job) (wait time.Duration) {
 }
 
 // wouldOvertakeOtherSlot reports whether the job would take the device's whole GPU while another slot still downloads a
-// witness.
+// witness. That slot's part was granted first, but would have to wait.
 func (d *device) wouldOvertakeOtherSlot(j *job) bool {
 	return d.isGPU && slices.ContainsFunc(d.worker.devices, func(e *device) bool {
 		l := e.currentLease()
@@ -109,6 +109,8 @@ func (id DeviceID) isGPUOf(w WorkerID) bool {
 // deferred only until another sample is due.
 func (p *checks) takeSample(j *job, r result) bool {
 	every := uint64(p.s.config.RepeatEvery)
+	// There is no sample if sampling is off, if the job is already being proved twice, or if the job is attached, which
+	// means that its caller streams the witness and the cluster does not store it.
 	if every == 0 || j.checks.proofsWanted > 1 || j.isAttached() {
 		return false
 	}

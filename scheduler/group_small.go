@@ -10,7 +10,8 @@ import (
 // none of which could prove it alone. placeOnSmallDevices starts such a group on idle devices. recallSmallDevices frees
 // devices for it by recalling helpers (the participants other than the coordinator) from other groups.
 
-// mayUseSmallDevices reports whether a group of smaller devices may begin the job now.
+// mayUseSmallDevices reports whether a group of smaller devices may begin the job now: the job can be split, no device
+// works on it yet, and its next attempt as a group is due.
 func (p *groups) mayUseSmallDevices(j *job) bool {
 	return p.isSplittable(j) && len(j.leases)+len(j.groupState.helpers) == 0 && !p.s.now.Before(j.groupState.retryAt)
 }
@@ -21,11 +22,13 @@ func (p *groups) planOnSmallDevices(j *job, candidates []*device, most int) *gro
 	candidates = slices.DeleteFunc(candidates, func(d *device) bool { return d.fits(j) || j.blame.avoids(d) })
 	spreadOverWorkers(nil, candidates)
 	devices := p.firstGroupThatFits(&j.Job, candidates, min(p.sizeLimit(&j.Job), most))
+	// Move the coordinator to devices[0].
 	p.chooseCoordinator(j, devices)
 	if devices == nil || !p.allReachCoordinator(devices) {
 		return nil
 	}
-	mustWait := p.s.deferForEarlierWorker(j, devices[0]) // This also records the wait.
+	// A worker that is still proving the job may reconnect. If the job must wait for it, the call records that too.
+	mustWait := p.s.deferForEarlierWorker(j, devices[0])
 	if mustWait {
 		return nil
 	}
@@ -52,7 +55,7 @@ func (p *groups) placeOnSmallDevices(j *job) bool {
 		return false
 	}
 	othersWait := p.otherJobsWait(j)
-	if !othersWait {
+	if !othersWait { // No other job needs the remaining idle devices, so the group may take more than it must.
 		g = p.bestEnlargement(j, p.appendIdleHelpers(j, g.devices), g)
 	}
 	if !p.beatsWaiting(j, g.predictRunTime(j)) {
@@ -72,6 +75,7 @@ func (p *groups) recallSmallDevices(j *job, helpers []*lease) bool {
 	if !p.mayUseSmallDevices(j) || p.isOversized(j) || !p.lacksOnlyDevices(j) {
 		return false
 	}
+	// The candidates are the empty devices, followed by the devices of the helpers that can be recalled.
 	feasible := p.s.filter(j, forJoin)
 	candidates := slices.DeleteFunc(feasible.allowedDevices(p.s.devices), func(d *device) bool { return d.leaseCount() > 0 })
 	// spare is how much memory each group can still give up without lacking any for its own proof. It is counted in
@@ -79,6 +83,7 @@ func (p *groups) recallSmallDevices(j *job, helpers []*lease) bool {
 	spare := map[*group]int{}
 	for _, h := range helpers {
 		d, c := h.device, h.job.coordinator(h.group)
+		// The device must be too small for j alone, and its present group must be able to finish without it.
 		recallable := c != nil && !d.fits(j) && p.optionalHelper(d) == h
 		if !recallable || !feasible.allows(d) {
 			continue
@@ -92,6 +97,7 @@ func (p *groups) recallSmallDevices(j *job, helpers []*lease) bool {
 		}
 	}
 	g := p.planOnSmallDevices(j, candidates, j.tenant.remainingDevices())
+	// recruitWait allows for the time that the recalled helpers need to leave.
 	if g == nil || !p.beatsWaiting(j, g.predictRunTime(j)+recruitWait) {
 		return false
 	}

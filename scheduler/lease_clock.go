@@ -5,7 +5,8 @@ import "time"
 // leaseClock measures the running time of a part (one device's work on a job) against its prediction. It is valid once
 // the part has begun, and stands still while the part is paused for another job.
 //
-// A part that a reconnecting worker already had is adopted under a new lease, so it may have run before start:
+// A lease is the scheduler's grant of a part to a device. A part that a reconnecting worker already had is adopted
+// under a new lease, so it may have run before start:
 //
 //	|-- ranBeforeStart --|-- blockedFor --|--------------------|
 //	                   start         unblockedAt              now
@@ -19,6 +20,7 @@ type leaseClock struct {
 	ageUnknown     bool          // it was adopted while it ran, and no heartbeat has said for how long
 }
 
+// startClock sets the start and the prediction, and forgets any earlier wait for the GPU.
 func (c *leaseClock) startClock(start time.Time, predicted time.Duration) {
 	c.start = start
 	c.blockedFor = 0

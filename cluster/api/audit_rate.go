@@ -17,7 +17,8 @@ type auditRateLimiter struct {
 	rates map[identity.Action]*auditRates
 }
 
-// auditRates are the two limits of one action. One applies to each caller, and the other to each tenant (see partyOf).
+// auditRates are the two limits of one action. One applies to each caller, and the other to each party: the
+// caller's tenant, or the caller itself if it has none (see partyOf). A share.Rate is a token bucket for each key.
 type auditRates struct{ caller, tenant share.Rate }
 
 func newAuditRateLimiter() *auditRateLimiter {

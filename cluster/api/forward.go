@@ -18,16 +18,16 @@ import (
 	"rpp-node/cluster/identity"
 )
 
-// A voter that is not the leader forwards users' calls to the leader, as a reverse proxy. The voter connects with its
-// own certificate, and puts the user's certificate chain into a header. Server.forward is the voter's side, and
-// Server.authenticateForwarded is the leader's side.
+// A voter (a Raft member) that is not the leader forwards users' calls to the leader, as a reverse proxy. The voter
+// connects with its own certificate, and puts the user's certificate chain into a header. Server.forward is the voter's
+// side, and Server.authenticateForwarded is the leader's side.
 
 // Headers of a forwarded call. If a caller other than a voter sends them, the request is refused, because that is an
 // attempt at impersonation.
 const (
-	headerForwarded = "Rpp-Forwarded"    // always forwardedOnce; a second hop is refused
-	headerChain     = "Rpp-Caller-Chain" // base64 of DER certificates, leaf first
-	headerOrigin    = "Rpp-Caller-Origin"
+	headerForwarded = "Rpp-Forwarded"     // always forwardedOnce; a second hop is refused
+	headerChain     = "Rpp-Caller-Chain"  // base64 of DER certificates, leaf first
+	headerOrigin    = "Rpp-Caller-Origin" // the caller's IP address and port
 )
 
 const forwardedOnce = "1"
@@ -156,7 +156,7 @@ func (s *Server) forward(w *responseWriter, r *http.Request, rt *route, c Caller
 		Transport: s.Transport,
 		Rewrite: func(p *httputil.ProxyRequest) {
 			p.SetURL(target)
-			if callOf(ctx).resent {
+			if callOf(ctx).resent { // The client has marked the call as a repetition, which the leader must know too.
 				p.Out.URL.Path += resentSuffix
 			}
 			p.Out.Header.Set(headerForwarded, forwardedOnce)

@@ -36,11 +36,14 @@ func (retryInterceptor) WrapStreamingHandler(next connect.StreamingHandlerFunc) 
 	return next
 }
 
+// callWithRetry makes a unary call. If ctx has neither a deadline nor a StallLimit (a limit on the time without
+// progress), the client's own StallLimit applies.
 func (c *Client) callWithRetry(ctx context.Context, req connect.AnyRequest, next connect.UnaryFunc) (connect.AnyResponse, error) {
 	if _, hasDeadline := ctx.Deadline(); !hasDeadline && stallLimitOf(ctx).After == 0 {
 		ctx = WithStallLimit(ctx, c.stallLimit)
 	}
 	r := c.newRetryState(req.Spec().Procedure)
+	// A job's deadline is a duration in the request. It is shortened before each retry, and restored at the end.
 	r.deadline = countdownOf(req)
 	defer r.deadline.restore()
 	var res connect.AnyResponse
@@ -135,6 +138,7 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 		if stalled || ctx.Err() != nil || !r.shouldRetry(e, err) {
 			return cause
 		}
+		// r.retryFor counts from the end of the first attempt, or from its start if it was spent trying to connect.
 		switch {
 		case failures == 1 && wasNeverSent(err):
 			firstFailure = sent
@@ -147,7 +151,7 @@ func (r *retryState) run(ctx context.Context, try func(context.Context) error) e
 			began = time.Now()
 		}
 		if e.Kind == fault.Unavailable {
-			c.Avoid(a.address, LeaderIn(err))
+			c.Avoid(a.address, LeaderIn(err)) // Try another node next: the leader, if the error names it.
 		}
 		c.notifyRetry(e, failures, time.Since(began))
 		wait := max(e.RetryAfter, backoff)
@@ -206,6 +210,7 @@ func (r *retryState) withUncertainty(last *fault.Error) *fault.Error {
 	switch last.Code {
 	case fault.CodeNoQuorum, fault.CodeUnreachable, fault.CodeRevoked, fault.CodeUnauthenticated, fault.CodeOverload,
 		fault.CodeApproval, fault.CodeFilesMissing:
+		// These codes say nothing about the outcome of an earlier attempt.
 		e = *last
 	case fault.CodeNoLeader, fault.CodeStarting:
 		// These codes would promise that the call has had no effect.
@@ -219,7 +224,7 @@ func (r *retryState) withUncertainty(last *fault.Error) *fault.Error {
 	default:
 		return last
 	}
-	if !strings.Contains(e.Message, "take effect") {
+	if !strings.Contains(e.Message, "take effect") { // Some messages already say that the call may take effect.
 		e.Message += " (" + ErrUncertain.Error() + ")"
 	}
 	e.Err = errors.Join(ErrUncertain, e.Err)

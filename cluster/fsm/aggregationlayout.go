@@ -122,6 +122,7 @@ func (l *AggregationLayout) serialize(w *wire.Coder) {
 	wire.List(w, &l.Nodes, maxNodes, "nodes", func(n *TreeNode) {
 		wire.Enum(w, &n.Kind, LiftNode, SealNode, "node's kind")
 		wire.List(w, &n.Children, 2, "children", func(position *uint16) {
+			// A Coder either writes or reads. When it reads, Fixed overwrites b.
 			b := binary.LittleEndian.AppendUint16(nil, *position)
 			w.Fixed(b, "child")
 			if w.Reading() {

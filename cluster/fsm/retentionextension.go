@@ -15,14 +15,16 @@ type RetentionExtension struct {
 	UntilMS int64 // when the proofs expire after the extension
 }
 
-// ExtendExpired postpones the expiry of the released jobs that have expired or expire soon, and for which isRestored
-// returns true. They are kept for maxRetentionExtension from now, or for one retention period if that is shorter.
+// ExtendExpired postpones the expiry of the released (successfully finished) jobs that have expired or expire soon, and
+// for which isRestored returns true. They are kept for maxRetentionExtension from now, or for one retention period if
+// that is shorter.
 // Pinned jobs (pin.go) are skipped, because they do not expire.
 //
-// It moves each job's FinishedMS forward, because expiry counts from that time under every log version. For example,
-// with a retention of 7 days, a job with less than 12 hours left is dated 6 days ago, and so expires in 24 hours.
+// It moves each job's FinishedMS forward, because every version of the state machine counts the expiry from that time.
+// For example, with a retention of 7 days, a job with less than 12 hours left is dated 6 days ago, and so expires in
+// 24 hours.
 //
-// ExtendExpired must not be called on a state that is in use.
+// ExtendExpired changes the state outside the Raft log, so it must not be called on a state that is in use.
 func (s *State) ExtendExpired(isRestored func(JobID) bool) RetentionExtension {
 	e := RetentionExtension{UntilMS: s.nowMS + min(s.config.RetentionMS, maxRetentionExtension.Milliseconds())}
 	endMS := e.UntilMS - s.config.RetentionMS

@@ -7,14 +7,15 @@ import (
 )
 
 // watchLeases calls State.Expire at each deadline, which abandons the work whose lease has run out. It recomputes the
-// next deadline after every change of the state, until the worker stops.
+// next deadline after every change of the state, until the worker stops. A lease is the leader's permission, for a
+// limited time, to work on a job.
 func (w *Worker) watchLeases() {
 	for w.ctx.Err() == nil {
 		w.mu.Lock()
 		next, ok := w.state.NextDeadline()
 		changed := w.changed
 		w.mu.Unlock()
-		wait := workerstate.MaxLease
+		wait := workerstate.MaxLease // Without a deadline, any long wait will do, because a change ends it.
 		if ok {
 			wait = next.Sub(w.cfg.Now())
 		}

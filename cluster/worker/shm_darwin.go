@@ -6,6 +6,8 @@ import (
 	"unsafe"
 )
 
+// This file has the macOS system calls for POSIX shared memory, on which createSharedMemory builds.
+
 // shmOpen is shm_open(2), which Go's libraries do not offer. The kernel sets close-on-exec, and refuses O_CLOEXEC.
 func shmOpen(name string, flags int) (*os.File, error) {
 	text, err := syscall.BytePtrFromString(name)

@@ -22,20 +22,20 @@ import (
 // example, if a matrix of 3 columns is opened at ζ and at the next row's point, and a matrix of 2 columns at ζ only,
 // the three openings start at α^0, α^3 and α^6. The claims are the opened values f(z).
 //
-// A row's value depends only on that row, so each shard can be reduced directly. For wide tables, it is cheaper to
-// reduce one coset and to extend the result by an NTT (extendReduced).
+// A row's value depends only on that row, so each shard (a range of the committed rows) can be reduced directly. For
+// wide tables, it is cheaper to reduce one coset and to extend the result by an NTT (extendReduced).
 
 // NewClaimsOf prepares the opened values for the reduction: values[r][m][k] are those of
 // opening k of matrix m of commitment r. Powers of α are counted for each height.
 func NewClaimsOf[T field.Element](j *Job, alpha T, values [][][][]T) *ClaimsOf[T] {
 	x := field.Over[T](j.Sys.Ext)
 	c := &ClaimsOf[T]{Alpha: alpha}
-	next := map[int]T{}
+	next := map[int]T{} // by log height, the power of α at which the next opening starts
 	for r := range j.Rounds {
 		var starts, sums [][]T
 		for m := range j.Rounds[r].Mats {
 			mat := &j.Rounds[r].Mats[m]
-			var st, su []T
+			var matStarts, matSums []T
 			for _, v := range values[r][m] {
 				start, ok := next[mat.LogHeight]
 				if !ok {
@@ -45,17 +45,18 @@ func NewClaimsOf[T field.Element](j *Job, alpha T, values [][][][]T) *ClaimsOf[T
 				for k := len(v) - 1; k >= 0; k-- {
 					sum = x.Add(x.Mul(sum, alpha), v[k])
 				}
-				st, su = append(st, start), append(su, sum)
+				matStarts, matSums = append(matStarts, start), append(matSums, sum)
 				next[mat.LogHeight] = x.Mul(start, x.Exp(alpha, uint64(len(v))))
 			}
-			starts, sums = append(starts, st), append(sums, su)
+			starts, sums = append(starts, matStarts), append(sums, matSums)
 		}
 		c.Starts, c.Sums = append(c.Starts, starts), append(c.Sums, sums)
 	}
 	return c
 }
 
-// reduce returns the reduced openings of the shard's rows of one log height.
+// reduce returns the reduced openings of the shard's rows of one log height. It computes and caches those of the shard's
+// whole batch (see reduceBatchSize). seen has the step's inputs, including the claims.
 func (p *participant[T]) reduce(seen *SeenOf[T], logHeight, shard int) []T {
 	key := codewordKey{logHeight, shard}
 	if p.reducedOpenings[key] != nil {
@@ -80,6 +81,8 @@ func (p *participant[T]) reduce(seen *SeenOf[T], logHeight, shard int) []T {
 func (p *participant[T]) reduceBatchSize(logHeight int) int {
 	j := p.job
 	perCoset := 1 << (j.Plan.LogShards - j.logBlocks())
+	// Reduce shard by shard if the requested shards amount to less than 1.5 cosets, if a shard has only one row, or if
+	// the extension does not pay.
 	if 2*p.reduceShardCount < 3*perCoset || logHeight-j.Plan.LogShards < 1 || !p.extendsCodeword(logHeight) {
 		return 1
 	}
@@ -123,7 +126,8 @@ func ExtendsCodeword(rounds []system.Round, logHeight, workers int) bool {
 }
 
 // extendsCodeword is ExtendsCodeword for the committed rows of one log height. It is also true if the rows may not be
-// in memory, because blocks share a buffer or a compact key omits them.
+// in memory, so that reading them would cost an NTT: several cosets take turns in one buffer (sharesSlot), or the
+// proving key does not store them (keyLacksRows).
 func (p *participant[T]) extendsCodeword(logHeight int) bool {
 	j := p.job
 	return p.sharesSlot() || j.keyLacksRows(logHeight) || ExtendsCodeword(j.Rounds, logHeight-j.Sys.FRI.LogBlowup, p.dev.Workers())
@@ -135,14 +139,15 @@ func (p *participant[T]) extendsCodeword(logHeight int) bool {
 func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight, shard int) bool {
 	j := p.job
 	f, b := j.Sys.Ext.Base, j.Sys.FRI.LogBlowup
-	n, size := 1<<(logHeight-b), 1<<(logHeight-j.Plan.LogShards)
+	n, size := 1<<(logHeight-b), 1<<(logHeight-j.Plan.LogShards) // the rows of a coset, and of a shard
 	from := shard * size
 	if len(codeword) < n || n < 2 || !p.extendsCodeword(logHeight) {
 		return false
 	}
 	source, ok := p.directlyReducedShard[logHeight]
 	known := p.reducedOpenings[codewordKey{logHeight, source}]
-	// If no whole coset has been reduced yet, this shard's first coset becomes the source.
+	// known may be shorter than a coset, but its capacity covers its whole batch (see reduce), so known[:n] is the source
+	// coset. If no whole coset has been reduced yet, this shard's first coset becomes the source.
 	if !ok || cap(known) < n {
 		p.directlyReducedShard[logHeight] = shard
 		source = shard
@@ -152,7 +157,7 @@ func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight,
 		known = codeword[:n]
 		p.shardReducer(seen, logHeight, shard).AddTo(known, logHeight, from, p.challenges.Zeta)
 	}
-	cosets := make([][]field.Elem, 1<<b)
+	cosets := make([][]field.Elem, 1<<b) // the destinations; nil for the cosets outside codeword
 	for k := range len(codeword) / n {
 		cosets[from/n+k] = field.Flatten(codeword[k*n:][:n])
 	}
@@ -197,6 +202,7 @@ type reductionInput[T field.Element] struct {
 	starts, sums []T // by point
 }
 
+// NewReducer returns a reducer for the claims, which has no matrices yet.
 func (p *participant[T]) NewReducer(c *ClaimsOf[T]) *ReducerOf[T] {
 	widest := 0
 	for _, r := range p.job.Rounds {
@@ -236,8 +242,8 @@ func (r *ReducerOf[T]) AddTo(codeword []T, logHeight, from int, zeta T) {
 // are over the matrices, and dot = Σ α^j·row[j]. A row's dot serves both points, so each matrix is read once.
 func addRows[T field.Element](r *ReducerOf[T], powers *field.PowersOf[T], codeword []T, logHeight, from, skip int, zeta T) {
 	x, f := field.Over[T](r.j.Sys.Ext), r.j.Sys.Ext.Base
-	points := []T{zeta, x.MulBase(zeta, f.Root(logHeight-r.j.Sys.LogCosets()))}
-	var claimed []T // by point: Σ start·sum over the matrices
+	points := []T{zeta, x.MulBase(zeta, f.Root(logHeight-r.j.Sys.LogCosets()))} // ζ and the next row's point
+	var claimed []T                                                             // by point: Σ start·sum over the matrices
 	for _, m := range r.byLogHeight[logHeight] {
 		for k := range m.starts {
 			if k == len(claimed) {

@@ -42,12 +42,13 @@ func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 	if !b.clock.hasTimeouts() {
 		return wakeAfter
 	}
-	// Late in the proof (shardsPinned), a helper that has not answered a request yet takes no shards.
+	// In an open group (one that helpers can join), a helper that has not answered a request yet takes no shards once
+	// shardsPinned is set, because catching up would cost more than it saves. Only the coordinator has a nil link.
 	lacksTraces := thief.link != nil && !thief.hasLoadedTraces
 	if b.isOpen() && b.shardsPinned && lacksTraces {
 		return wakeAfter
 	}
-	isSharedGrinding := b.isGrinding && b.isOpen()
+	isSharedGrinding := b.isGrinding && b.isOpen() // The step is the proof of work of an open group.
 	// cost estimates the thief's time to bring one shard up to this step. The coordinator's time stands in for a thief
 	// that has not been measured. After a takeover, the coordinator's earlier time as a helper is a lower bound.
 	cost := max(cmp.Or(thief.timePerShard, b.members[0].timePerShard), b.state.timePerShard)
@@ -57,6 +58,8 @@ func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 		if b.done[i] || owner == nil || owner.inFlight == nil {
 			continue
 		}
+		// A hedge may fill the thief to Overload times its capacity in blocks, whereas a steal must stay within that
+		// capacity (the factor 1 below). A proof of work needs no blocks.
 		if !b.fits(thief, i, Overload) && !isSharedGrinding {
 			continue
 		}

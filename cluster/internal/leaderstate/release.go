@@ -10,9 +10,9 @@ import (
 	"rpp-node/scheduler"
 )
 
-// To release a proof is to make it final and visible to clients. The leader sends the proof to the voters, and each
-// voter stores it, verifies it and answers with a signed receipt or a rejection. With receipts from a quorum, the
-// leader proposes a ReleaseJob command:
+// To release a proof is to make it final and visible to clients. The leader sends the proof to the voters (the Raft
+// members), and each voter stores it, verifies it and answers with a signed receipt or a rejection. With receipts from
+// a quorum, the leader proposes a ReleaseJob command:
 //
 //	beginRelease -> requestReceipts -> ReceiptAnswered -> applyVerdict -> propose(ReleaseJob)
 
@@ -26,7 +26,7 @@ type pendingRelease struct {
 	file            []byte
 	digest          fsm.Digest
 	gather          Gather    // chooses the voters to ask, and counts their answers
-	retryAt         time.Time // when to call gather.Next again; zero means in the next Effects, without a timer
+	retryAt         time.Time // when to call gather.Next again; if zero, in the next requestReceipts, and no timer is set
 	proposing       bool      // the ReleaseJob command has been proposed
 	proposalRefused bool      // the command was refused, so the verdict must be applied again at retryAt
 	startedAt       time.Time
@@ -49,6 +49,7 @@ func (t *Term) beginRelease(a scheduler.Assembled) {
 		return
 	}
 	delete(t.receivedProofs, id) // The scheduler has compared the other proofs, so they are no longer needed.
+	// Seams.gather returns its argument, unless a test has replaced the Gather.
 	t.pendingReleases[id] = &pendingRelease{
 		job: id, assembler: proof.node, file: proof.file, digest: proof.digest,
 		gather: t.cfg.Seams.gather(release.NewGather(proof.node, t.cfg.Voters())), startedAt: t.cfg.Now(),
@@ -100,7 +101,7 @@ func (t *Term) ReceiptAnswered(q RequestReceipt, r fsm.Receipt, err error) {
 	default:
 		t.cfg.Log.Warn("could not get a receipt from a voter", "job", a.job, "voter", voter, "error", err)
 		a.gather.Failed(voter, t.cfg.Now())
-		a.retryAt = time.Time{}
+		a.retryAt = time.Time{} // The next requestReceipts asks gather when to try this voter again.
 	}
 }
 
@@ -117,7 +118,7 @@ func (t *Term) proofLogAttrs(id fsm.JobID) []any {
 // if they have refused it. It does nothing while the verdict is open or the release is being proposed.
 func (t *Term) applyVerdict(a *pendingRelease, v release.Verdict) {
 	switch {
-	case a.proposing:
+	case a.proposing: // A late answer changes nothing.
 	case v == release.Released:
 		a.proposing = true
 		c := &fsm.ReleaseJob{Job: a.job, ProofDigest: a.digest, ProofBytes: uint64(len(a.file)), Assembler: a.assembler, Receipts: a.gather.Receipts()}
@@ -131,12 +132,13 @@ func (t *Term) applyVerdict(a *pendingRelease, v release.Verdict) {
 	}
 }
 
-// observeRefusedInput calls Observer.Refused for a job.
+// observeRefusedInput reports that a job's data has failed a check. Observer.Refused lists the values of what.
 func (t *Term) observeRefusedInput(what string, id fsm.JobID) {
 	t.cfg.Observer.Refused(what, t.job(id))
 }
 
-// ackReportsOfJob acknowledges all reports of a job, so that the workers can discard them.
+// ackReportsOfJob acknowledges all reports of a job, so that the workers can discard them. A report is the outcome of
+// a part (one device's work on the job), and a fence is the ID of that part's lease.
 func (t *Term) ackReportsOfJob(id fsm.JobID) {
 	var reported []scheduler.Fence
 	for fence, p := range t.parts {

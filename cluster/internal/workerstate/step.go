@@ -33,7 +33,8 @@ func (p *Part) SetSteps(steps uint64, now time.Time) {
 }
 
 // describeStep adds the present step to a heartbeat. SteplessMs is the time since the last step ended, minus all pauses
-// of the part, which are assumed to lie in the present step.
+// of the part, which are assumed to lie in the present step. StepUnaided says that the group had no helper when the step
+// began.
 func (p *Part) describeStep(m *internalv1.DeviceState, clock runClock, now time.Time) {
 	if s := p.step.Load(); s != nil {
 		m.Steps = s.finishedCount
@@ -41,6 +42,6 @@ func (p *Part) describeStep(m *internalv1.DeviceState, clock runClock, now time.
 		m.StepUnaided = s.unaided
 	} else if p.Group.GetOpen() { // Only a group that helpers can join reports steps. Its first step is under way.
 		m.SteplessMs = clock.elapsed(now).Milliseconds()
-		m.StepUnaided = len(p.Group.Seats) == 1
+		m.StepUnaided = len(p.Group.Seats) == 1 // Seats lists the participants, including the coordinator.
 	}
 }

@@ -11,9 +11,9 @@ import (
 // device reports. Each heartbeat carries the ended steps that the leader has not acknowledged, and the steps in
 // progress.
 
-// partTimeline has a part's steps so far, with times since its grant. Neither it nor its steps change once it is
-// stored, because heartbeats read it without a lock. An update stores a new partTimeline instead: the State does so
-// until the part runs, and afterwards the goroutine that runs the part.
+// partTimeline has a part's steps so far, with times since the leader granted the part. Neither it nor its steps change
+// once it is stored, because heartbeats read it without a lock. An update stores a new partTimeline instead: the State
+// does so until the part runs, and afterwards the goroutine that runs the part.
 type partTimeline struct {
 	ended, inProgress []*internalv1.PartStep
 }
@@ -57,6 +57,7 @@ func (p *Part) AddSteps(m *internalv1.PartSteps, now time.Time) {
 			s.StartUs += *p.taskOffsetUs
 		}
 	}
+	// Appending leaves the elements that readers of the old timeline see unchanged. Steps beyond maxPartSteps are dropped.
 	ended := p.timeline.Load().ended
 	ended = append(ended, m.Ended[:min(len(m.Ended), maxPartSteps-len(ended))]...)
 	p.timeline.Store(&partTimeline{ended, m.UnderWay})
@@ -66,7 +67,7 @@ func (p *Part) AddSteps(m *internalv1.PartSteps, now time.Time) {
 var fetchingTimeline = &partTimeline{inProgress: []*internalv1.PartStep{{Name: timeline.Fetch}}}
 
 // addSteps gives a heartbeat the steps that the leader has not acknowledged yet, as far as they fit. It returns how many
-// steps of each part the leader has after that heartbeat.
+// ended steps of each part the leader has after that heartbeat. acked has those counts for the acknowledged heartbeats.
 func (s *snapshot) addSteps(h *internalv1.Heartbeat, acked map[Fence]int, now time.Time) map[Fence]int {
 	if len(s.parts) == 0 {
 		return nil

@@ -26,7 +26,7 @@ func (s *stuckState) add(delta int) {
 	}
 }
 
-// Stuck implements worker.StuckReporter.
+// Stuck implements worker.StuckReporter. The returned channel is closed when the answer may have changed.
 func (d *Device) Stuck() (stuck bool, changed <-chan struct{}) {
 	s := &d.stuck
 	s.mu.Lock()

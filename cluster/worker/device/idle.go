@@ -29,9 +29,9 @@ const (
 // the device keeps the state of a split proof, which a new coordinator may resume.
 func (s *server) idleTimeout() time.Duration {
 	switch {
-	case s.witnessOwner.claimedWitness() != nil:
+	case s.witnessOwner.claimedWitness() != nil: // The state has the only copy of its witness.
 		return witnessRetention
-	case s.stateSpecID != (spec.ID{}):
+	case s.stateSpecID != (spec.ID{}): // The device has the state of a split proof.
 		return StateRetention
 	}
 	return idleAfter
@@ -42,7 +42,7 @@ func (s *server) bufferRetention() time.Duration {
 	if s.gpu != nil {
 		return gpuBufferRetention
 	}
-	mapped, _ := memory.Mapped()
+	mapped, _ := memory.Mapped() // the size of the buffers, in bytes
 	if mapped > cpuRetainedBytesMax || s.o.MemoryLimit > 0 && mapped > s.o.MemoryLimit/2 {
 		return 0
 	}

@@ -15,7 +15,8 @@ type inbox struct {
 	// handleUrgent, if set, is called with each message as it arrives, and with nil after a read error. If it returns
 	// true, the message is not queued.
 	handleUrgent func(Message) bool
-	// quotientBytes is the size of the largest quotient that the device could hold. It bounds each link's Queue.
+	// quotientBytes is the size of the largest quotient polynomial that the device could hold. It bounds the Queue of
+	// each link (see taskLinks), because a link may carry the whole quotient.
 	quotientBytes int64
 
 	mu      sync.Mutex
@@ -56,7 +57,7 @@ func (b *inbox) newLinks(t *Task) *taskLinks {
 // closeAll ends all incoming streams, so that the task's reads fail instead of blocking.
 func (l *taskLinks) closeAll() {
 	for _, q := range l.byLink {
-		q.Put(nil)
+		q.Put(nil) // Empty data marks the end of the stream.
 	}
 }
 
@@ -75,17 +76,17 @@ func (b *inbox) readLoop(in io.Reader) {
 				q.Put(m.Data)
 			}
 			continue
-		case *Join:
+		case *Join: // A helper's rank (its index in the group) is also the number of its link.
 			if m.ID == latest.taskID && latest.byLink != nil && latest.byLink[m.Rank] == nil {
 				latest.byLink[m.Rank] = NewQueue(b.quotientBytes)
 				latest.joins <- pendingJoin{m, latest.byLink[m.Rank]} // This cannot block: the channel has space for every rank.
 			}
 			continue
-		case *Cancel:
+		case *Cancel: // It stops all earlier requests. It is also queued, to be answered after them.
 			latest.closeAll()
 			latest = new(taskLinks)
 		case *Task:
-			if m.Role != Whole {
+			if m.Role != Whole { // Any other role is one in a split proof.
 				latest = b.newLinks(m)
 			}
 		}
