@@ -19,6 +19,8 @@
 //     parallel attempt at a late job.
 //   - A preemptor is a part for which a device pauses its running part. It belongs to a job of the most urgent class,
 //     Consensus, or to a job for which pausing a helper costs less than recalling it (cancelling its lease).
+//   - A reference proof is a repetition of a job's proof on a voter (checks.go).
+//   - A reservation holds a job's place between its admission (Admit) and its acceptance in Raft (JobAccepted).
 //   - The witness of an attached job is not stored in the cluster. The job's caller, which is the submitting client,
 //     feeds it to the worker that holds the lease. The lease is unfed until the worker has checked the witness.
 //
@@ -36,7 +38,7 @@
 //
 //   - groups splits proofs, holds devices for them, and lets idle devices join them. helper_cost.go estimates what a
 //     helper is worth.
-//   - checks compares proofs, and decides whether a witness is invalid.
+//   - checks has some proofs made twice and compares them, and decides whether a witness is invalid.
 //   - blame counts failures against jobs and devices.
 //   - suspicion keeps a zero-knowledge job from the workers that may have caused a failed check of its split proof.
 //   - quarantine keeps work away from quarantined devices, workers and specs.
@@ -60,7 +62,7 @@
 //   - Replicate every RecordSuspects, and pass the latest revision in each later JobAccepted of that job.
 //   - Keep each reported proof, by digest, until the job is assembled with another proof or ends. A repeated proof is
 //     compared before it is assembled.
-//   - Follow each admission with JobAccepted, which carries the reservation, or with Release.
+//   - Follow each admission with JobAccepted, which carries the reservation, or with Release, which gives it up.
 //   - Admit an aggregation, which is a tree of jobs that combines proofs, with CheckAdmission. Keep its WorkAhead up to
 //     date until it has ended.
 //   - Take the names of workers, devices and builds from the authenticated session.
@@ -80,7 +82,8 @@
 //     that was cut off returns with the witness of a long proof.
 //   - A device holds at most Config.QueueDepth leases.
 //   - A step costs O(devices + log jobs) for each flow of similar jobs (queue.go) that it tries to place. Only View,
-//     the check for stranded jobs every few seconds, and events that add devices iterate over all jobs.
+//     the check every few seconds for jobs that no device can run (stranded.go), and events that add devices iterate
+//     over all jobs.
 //   - Leases are needed for efficiency, not for safety. Work that runs twice gives the same bytes, and only the voters
 //     release proofs.
 package scheduler

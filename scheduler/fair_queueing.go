@@ -29,7 +29,8 @@ const (
 	creditMax = time.Hour
 	// debtsMax bounds fairness.debts.
 	debtsMax = 1024
-	// burstSteps times Config.AgeStep is how far a tenant's consensus jobs may run ahead of its share.
+	// burstSteps sets the allowance: consensusPaidUntil may be up to burstSteps times Config.AgeStep in the future.
+	// AgeStep is the difference in age at which a job overtakes one of the next more urgent class.
 	burstSteps = 3
 )
 
@@ -45,8 +46,8 @@ type fairShare struct {
 // rememberDebt keeps the fairShare of a tenant that is being removed, if the tenant has used more than its share. The
 // tenant could otherwise reset its virtual time by submitting one job at a time.
 func (p *fairness) rememberDebt(t *tenant) {
-	paid := func(_ string, t fairShare) bool {
-		return t.virtualTime <= p.baseline.virtualTime && !t.consensusPaidUntil.After(p.s.now)
+	paid := func(_ string, share fairShare) bool {
+		return share.virtualTime <= p.baseline.virtualTime && !share.consensusPaidUntil.After(p.s.now)
 	}
 	if len(p.debts) >= debtsMax {
 		maps.DeleteFunc(p.debts, paid)
@@ -62,7 +63,8 @@ func (p *fairness) catchUpToBaseline(t *tenant, c Class) {
 	if c == Consensus {
 		t.consensusVirtualTime = max(t.consensusVirtualTime, p.baseline.consensusVirtualTime)
 	}
-	if !anyQueued(t.queues[State:]...) { // all classes but Consensus
+	// State is the class after Consensus, so the slice has all classes but Consensus.
+	if !anyQueued(t.queues[State:]...) {
 		t.virtualTime = max(t.virtualTime, p.baseline.virtualTime)
 	}
 }
@@ -80,6 +82,8 @@ func (p *fairness) recordGrant(j *job) {
 	t := j.tenant
 	if j.Class == Consensus {
 		p.baseline.consensusVirtualTime = max(p.baseline.consensusVirtualTime, t.consensusVirtualTime-t.virtualCost(t.consensusPrepaid))
+		// The tenant's share of the cluster is its weight divided by totalWeight, and the job takes that much longer on
+		// it.
 		timeOnShare := clampDuration(float64(p.s.clusterTimeFor(j)) * float64(p.totalWeight) / float64(t.limits.Weight))
 		debt := max(t.consensusPaidUntil.Sub(p.s.now), 0) + timeOnShare
 		// The debt is capped at twice the allowance, which bounds how long a burst costs the tenant its precedence.
@@ -138,7 +142,8 @@ func (p *fairness) refund(l *lease) {
 }
 
 // credit gives device time back to the job's tenant. If that tenant has queued jobs, the baseline follows its virtual
-// time down, by at most the credit. A tenant that arrives would otherwise wait until the credit is spent.
+// time down, by at most the credit. A new tenant would otherwise start at the old baseline, and wait until this tenant
+// had caught up with it.
 func (p *fairness) credit(j *job, d time.Duration) {
 	t := j.tenant
 	p.charge(j, -d)

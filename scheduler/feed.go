@@ -81,9 +81,12 @@ func (j *job) workingBytes(d *device) uint64 {
 	return bytes - min(j.AttachedBytes, bytes)
 }
 
-// hasCapacityFor reports whether the feeds allow the job on a device that is not empty. A device takes one feed at a
-// time. If an earlier job in this placement pass did not fit beside the witnesses, the device must become empty first,
-// or later jobs could delay that job for ever. That does not apply during a feed, when the device would be idle.
+// hasCapacityFor reports whether the feeds allow the job on a device that is not empty. The job must fit beside the
+// device's witnesses, and one more rule applies:
+//
+//   - During a feed, the job must not be attached, because a device takes one feed at a time.
+//   - Otherwise, no earlier job in this pass over the queue may have failed to fit (noSpaceInPass). The device is left
+//     to become empty for that job, which later jobs could otherwise delay for ever.
 func (p *attachments) hasCapacityFor(d *device, j *job) bool {
 	if d.unfedLease() != nil {
 		return !j.isAttached() && d.fitsBesideWitnesses(j)
@@ -108,7 +111,8 @@ func (p *attachments) markFed(l *lease) {
 }
 
 // updateFeeds applies a heartbeat to the attached parts of a device, and cancels those whose feed or proof takes far
-// too long. An attached job gets no parallel second attempt, so the leader must end it whatever the worker reports.
+// too long. An attached job gets no parallel second attempt that could overtake a stuck one, so the leader enforces
+// these limits itself.
 func (p *attachments) updateFeeds(d *device, state DeviceState) {
 	if !slices.ContainsFunc(d.queue, func(l *lease) bool { return l.job.isAttached() }) {
 		return
@@ -136,6 +140,7 @@ func (j *job) feedTime() time.Duration {
 	if !j.isAttached() {
 		return 0
 	}
+	// Allow a second for the start, and assume the slowest tolerated rate.
 	return time.Second + clampDuration(float64(j.AttachedBytes)/feedRateMin*1e9)
 }
 
@@ -157,7 +162,7 @@ func (p *attachments) feedTimeout(j *job) time.Duration {
 func (p *attachments) handleFeedFailed(l *lease, r Report) {
 	reason := fmt.Sprintf("%s on %s: %s", r.Outcome, l.device.id, truncateReason(r.Reason))
 	switch {
-	case !l.job.isAttached():
+	case !l.job.isAttached(): // The job has no feed, so the failure is not its fault.
 		p.s.handleUnavailable(l.job, l.device, r)
 	case r.Outcome == BadFeed:
 		p.s.counters.FailedFeeds++

@@ -10,7 +10,8 @@ import (
 // idle, equal workers, submits the job and reads the grant, so that the answer follows the real placement rules.
 //
 // A proof that is split over a group of devices is cut into shards, which are ranges of its rows. A block is a run of
-// shards that a device must hold as a whole, usually one coset. A group is open if devices may join it while it runs.
+// shards that a device must hold as a whole, usually one coset. A cut says how many shards each device gets.
+// A group is open if devices may join it while it runs.
 
 // Forecast describes how an idle cluster would prove one job.
 type Forecast struct {
@@ -37,6 +38,7 @@ func ForecastOn(c Config, spec Job, offer Device, workers int) (Forecast, bool) 
 	s := idleCluster(c, spec.Level, offer, workers)
 	now := s.now
 	spec.Accepted = now
+	// A job whose client sends the witness is granted only once that client, its caller, has been seen.
 	for _, a := range append(s.Step(now, JobAccepted{Job: spec}), s.Step(now, CallerSeen{Job: spec.ID})...) {
 		if g, ok := a.(Grant); ok {
 			return s.forecastOf(g), true
@@ -54,6 +56,7 @@ func NeedOn(c Config, spec Job, offer Device) Need {
 
 // idleCluster returns a scheduler with idle, trusted workers that each have one device like offer. It grants at once.
 func idleCluster(c Config, level uint32, offer Device, workers int) *Scheduler {
+	// Skip the waits of a new leader, and believe the speeds that the devices claim.
 	c.HoldOff = 0
 	c.JoinGrace = 0
 	c.TrustClaims = true
@@ -101,7 +104,8 @@ func (s *Scheduler) forecastAlone(l *lease) Forecast {
 	}
 	// Treat the proof as just begun, and ask which devices would join it.
 	l.startClock(s.now, d.predictRunTime(j))
-	// In frugal mode, the device extends one block at a time, so joining devices do not wait for its other blocks.
+	// A join saves no time until the device has extended its initialShards (see predictWarmUp). In frugal mode, it
+	// extends one block at a time, so only the shards of one block count.
 	l.initialShards /= j.SplitProfile.Blocks
 	g := s.groups.bestGrowth(l, s.devices, ParticipantsMax)
 	if g == nil {

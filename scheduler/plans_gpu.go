@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// This file decides which plan (plans.go) fits a GPU device, and how much memory it counts for.
+// A plan is one way to prove a job, with its own memory needs (plans.go). This file decides which plan fits a GPU
+// device, and how much memory it counts for.
 //
 // A GPU device has two memories, the GPU's and the host's, but the scheduler and the worker compare single numbers.
 // Device.MemoryBytes is set so low that any job with that peak on a CPU fits both memories. A plan's footprint is what
@@ -31,8 +32,8 @@ func (j *Job) choosePlanByFootprint(d *device) (planChoice, bool) {
 		return planChoice{}, false
 	}
 	use := OnGPU
-	// A job that needs a missing feature and has no GPU plan never touches the GPU. Its CPU plans are therefore
-	// measured against the main memory alone.
+	// A job that needs a feature that the device lacks, and that is known to have no GPU plan, never touches the GPU.
+	// Its CPU plans are therefore measured against the main memory alone.
 	unsupported := j.Needs&^d.features != 0
 	if unsupported && !j.PlansPending && j.effectivePlans.first(OnGPU) == nil {
 		use = OnCPU
@@ -50,15 +51,16 @@ func (j *Job) choosePlanByFootprint(d *device) (planChoice, bool) {
 }
 
 // slotBytes returns a plan's footprint on the scale of device.memoryBytes, and reports whether the plan fits any slot
-// of the device's GPU.
+// of the device's GPU. If the plan is too large for some slot, bytes is raised above that slot's memory, because a job
+// of that size makes the worker empty the slot.
 func (j *Job) slotBytes(p *DevicePlan, d *device) (bytes uint64, fits bool) {
 	bytes = j.scaledFootprint(p, d)
 	for _, slot := range d.worker.devices {
 		switch {
-		case !d.sharesGPU(slot):
+		case !d.sharesGPU(slot): // This device is not a slot of the same GPU.
 		case j.scaledFootprint(p, slot) <= slot.memoryBytes:
 			fits = true
-		default: // The worker empties the other slots for a job that exceeds their memory.
+		default:
 			bytes = max(bytes, slot.memoryBytes+1)
 		}
 	}

@@ -5,8 +5,9 @@ import (
 	"slices"
 )
 
-// This file chooses the plan (plans.go) with which one device makes a whole proof, and derives the job's memory and
-// slowdown on that device. The preferred plan that fits wins. Later plans need less memory, but may be slower.
+// A plan is one way to prove a job, with its own kind of proving key, memory and speed (plans.go). This file chooses
+// the plan with which one device makes a whole (not split) proof, and derives the job's memory and slowdown on that
+// device. The first of the job's plans that fits wins. Later plans need less memory, but may be slower.
 
 // planChoice is the plan with which a device would make a whole proof.
 type planChoice struct {
@@ -32,7 +33,8 @@ func (j *Job) choosePlan(d *device) planChoice {
 		}
 		bytes := j.hostBytesOn(p, d)
 		// A GPU's memoryBytes is meant for comparison with the recorded Job.MemoryBytes, which suffices for any number
-		// of threads.
+		// of threads. So take the plan's need for any number of threads (the argument 0), capped at Job.MemoryBytes,
+		// but no less than its need with this device's threads.
 		if d.isGPU {
 			bytes = max(p.hostBytesWithThreads(d.threads), min(p.hostBytesWithThreads(0), j.MemoryBytes))
 		}
@@ -69,8 +71,8 @@ func (j *Job) keptWitnessBytes() uint64 {
 	return j.witnessBytes() + min(j.witnessBytes(), storedWitnessBytesMax)
 }
 
-// mayFit is like fits, but ignores memory while the job's plans are pending. An earlier leader may have known a plan
-// that fits, and have granted the job to this device.
+// mayFit is like fits, but ignores memory while this leader still waits for the list of the job's plans. An earlier
+// leader may have known a plan that fits, and have granted the job to this device.
 func (d *device) mayFit(j *job) bool {
 	return d.fits(j) || j.PlansPending && d.hasMemoryAndLevel(0, j.Level)
 }
@@ -86,7 +88,8 @@ func (j *Job) leastBytes() uint64 {
 	return least
 }
 
-// slowdown is the device's time for the whole job, divided by its time in normal mode.
+// slowdown is the device's time for the whole job, divided by its time with a plan that does not trade speed for
+// memory. It is 1 if no plan fits.
 func (d *device) slowdown(j *job) float64 {
 	if choice := j.choosePlan(d); choice.bytes <= d.memoryBytes {
 		return max(choice.plan.Slowdown, 1)

@@ -14,8 +14,9 @@ import (
 //     lease. The consensus part is called its preemptor, and the worker lists the preemptor as waiting.
 //   - Otherwise the long part is killed, and its job is queued again.
 //
-// Both ways have a budget, so that long jobs do not starve (mayPause, isKillable). The helpers of a split proof can be
-// paused for jobs of any class. recall.go does that, and uses mayPauseHelperFor.
+// Both ways have a budget, so that long jobs do not starve (mayPause, isKillable). A split proof is made by a group of
+// devices: a coordinator and its helpers. Helpers can be paused for jobs of any class. recall.go does that, and uses
+// mayPauseHelperFor. A job is attached if its client, the caller, sends the witness straight to the worker.
 
 const (
 	// longPartThreshold is the time above which a part is long. No part is killed to save less waiting than this.
@@ -63,6 +64,7 @@ func (l *lease) canPauseFor(j *job) bool {
 	}
 	d := l.device
 	need := j.bytesOn(d) + l.job.bytesOn(d)
+	// A member of an open group counts with the memory of its own share, or with what it is reported to hold.
 	if l.isInOpenGroup() {
 		need = j.bytesOn(d) + max(l.peakBytes, l.stall.residentBytes)
 	}
@@ -83,9 +85,8 @@ func (l *lease) totalRunTime(now time.Time) time.Duration {
 	return max(min(l.predicted, l.timeLimit), l.runTime(now))
 }
 
-// progressLostByKill returns the amount that a kill adds to job.progressLost. An attached job, whose witness the
-// submitting program (its caller) sends to the worker, loses at least half of its time, because the witness must be
-// sent again.
+// progressLostByKill returns the amount that a kill adds to job.progressLost. An attached job loses at least half of
+// its time (rounded up), because the witness must be sent again.
 func (l *lease) progressLostByKill(now time.Time) time.Duration {
 	if l.job.isAttached() {
 		return max(l.runTime(now), (l.totalRunTime(now)+1)/2)
@@ -117,6 +118,7 @@ func (p *preemption) mayPause(l *lease) bool {
 // the pause must cost less than a recall, unless both this pause and the earlier pauses are brief.
 func (p *preemption) mayPauseHelperFor(helper *lease, j *job) bool {
 	d := helper.device
+	// The helper must be running, and must be the device's only lease. The queue must have room for a second.
 	if helper != d.currentLease() || d.leaseCount() >= min(p.s.config.QueueDepth, 2) {
 		return false
 	}
@@ -159,6 +161,8 @@ func (p *preemption) isPreemptible(d *device) bool {
 // whether the job was granted. It may instead kill another job's preemptor, which frees a helper's device for the job
 // later, and then reports false.
 func (p *preemption) preempt(j *job) bool {
+	// A job does not pre-empt if it must have a device to itself, is being proved twice, or must first be sent its
+	// witness.
 	if j.blame.mustRunAlone || j.checks.proofsWanted > 1 || j.isAttached() {
 		return false
 	}
@@ -167,6 +171,14 @@ func (p *preemption) preempt(j *job) bool {
 	}
 	// Find the best victim of each kind, and the job's shortest wait without pre-emption. The end of a long part is
 	// hard to predict, so it counts only toward likelyWait. certainWait is for devices without a long part.
+	//
+	//	the device runs                 what it offers
+	//	a helper                        helperYields; if the helper is paused, preemptorToKill or likelyWait
+	//	no long part                    certainWait
+	//	a long part that is paused      likelyWait
+	//	a long part that is not paused  likelyWait, and perhaps toPause or, if it cannot be paused, toKill
+	//
+	// Among the candidates for a kill, the one that has run for the shortest time is chosen.
 	certainWait, likelyWait := durationMax, durationMax
 	var toPause, toKill, preemptorToKill *lease
 	helperYields := false
@@ -198,7 +210,7 @@ func (p *preemption) preempt(j *job) bool {
 		default:
 			awaitsWorker := p.s.deferForEarlierWorker(j, d)
 			switch {
-			case awaitsWorker:
+			case awaitsWorker: // A worker that is still proving this job may reconnect.
 			case l.canPauseFor(j):
 				if p.mayPause(l) && (toPause == nil || l.isBetterToPause(toPause, j)) {
 					toPause = l
@@ -291,6 +303,8 @@ func (p *preemption) killFor(j *job, victim *lease) {
 //   - A consensus part waits behind a long part. It was granted in advance, when the long part seemed about to end.
 func (p *preemption) revokeDelayedConsensus(d *device) {
 	if l := d.preemptor(); l != nil {
+		// Allow longPartThreshold and the download of the preprocessed values before any time counts. A preemptor that
+		// is merely late is cancelled only if another worker could try the job.
 		held := p.s.now.Sub(l.grantedAt) - longPartThreshold - l.job.valuesDownloadTime()
 		late := held > p.s.lateAfter(l.predictRunTime())
 		if held > l.timeLimit || late && p.s.hasUntriedWorker(l.job) {

@@ -8,9 +8,9 @@ import (
 // A preemptor is a part (one device's work for a job) that runs while the device's current part is paused; see
 // preempt.go. A device has at most one preemptor.
 //
-// A helper in a split proof can be paused for a job of any class, so its preemptor may take minutes. A consensus job
-// that would have to wait for such a preemptor kills it. Once the worker has dropped the preemptor, the helper is
-// paused or recalled for the consensus job.
+// A helper (a device that assists in another device's proof) can be paused for a job of any class, so its preemptor may
+// take minutes. A job of the most urgent class, Consensus, may kill such a preemptor instead of waiting. Once the worker
+// has dropped the preemptor, the helper is paused for the consensus job, or recalled, which removes it from its proof.
 
 // preemptor returns the lease for which the device's running part is paused, or nil.
 func (d *device) preemptor() *lease {
@@ -21,6 +21,7 @@ func (d *device) preemptor() *lease {
 	if head == nil {
 		return nil
 	}
+	// The head is itself marked as a preemptor if it has outlasted the part that it paused.
 	at := slices.IndexFunc(d.queue, func(l *lease) bool { return l.isPreemptor() && !l.isCancelled() && l != head })
 	if at < 0 {
 		return nil
@@ -49,7 +50,8 @@ func (p *preemption) preemptorTimeLeft(d *device) time.Duration {
 }
 
 // killablePreemptor returns the device's preemptor if a consensus job should kill it rather than wait, and otherwise
-// nil. Only a job that has never been killed qualifies, so no preemptor starves.
+// nil. Only a job that has never been killed qualifies, so no preemptor starves. A job is also spared if its
+// client (the caller) would have to send the witness again, but is absent.
 func (p *preemption) killablePreemptor(d *device) *lease {
 	l := d.preemptor()
 	if l == nil || l.job.Class == Consensus || p.preemptorTimeLeft(d) <= longPartThreshold {

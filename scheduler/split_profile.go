@@ -14,15 +14,18 @@ type SplitProfile struct {
 	Blocks int
 	// A device with n blocks needs BaseBytes + n·BlockBytes, and ThreadBytes for each thread after the first.
 	BaseBytes, BlockBytes, ThreadBytes uint64
-	// These are fractions of the whole proof's time. Every device does the repeated work. It does the extension
-	// of each block of which it has a shard, and the remaining work only for its shards.
+	// These are fractions of the whole proof's time. Repeated is work that every device does in full. Extension is the
+	// work of extending all blocks; a device extends each block of which it has a shard. The remaining work divides by
+	// shards.
 	Repeated, Extension float64
-	// WireBytes is the size of the quotient, which the coordinator collects and every helper needs.
+	// WireBytes is the size of the quotient polynomial's values. They cross the network, because the coordinator
+	// collects them and every helper needs them.
 	WireBytes uint64
 }
 
 // AssumedSplitProfile returns a profile for a job that was accepted without one. Its numbers come from measurements of
-// the circuit state/block-512. BlockBytes is zero, so baseBytes must be enough for a device to hold all blocks.
+// the built-in circuit state/block-512: 16% of the time is repeated, and the quotient has one byte for every three cells
+// (field elements of the traces). BlockBytes is zero, so baseBytes must be enough for a device to hold all blocks.
 func AssumedSplitProfile(blocks int, baseBytes, cells uint64) SplitProfile {
 	const repeated = 0.16
 	return SplitProfile{Blocks: min(blocks, 1<<logShardsMax), BaseBytes: baseBytes, Repeated: repeated, Extension: 1 - repeated, WireBytes: cells / 3}
@@ -62,7 +65,7 @@ func (h SplitProfile) MaxBlocks(memory uint64, threads int) int {
 type Member struct {
 	MaxBlocks int     // the number of blocks that fit its memory
 	Slowness  float64 // its time for the whole proof, divided by the coordinator's
-	Serial    Serial
+	Serial    Serial  // the extra time that it loses to work that does not run in parallel
 }
 
 // Cut is the division of a proof among a group.
@@ -75,6 +78,7 @@ type Cut struct {
 // Cut returns the division with which the members finish first. members[0] is the coordinator. ok is false if the
 // members lack the memory for the proof.
 func (h SplitProfile) Cut(members []Member) (best Cut, ok bool) {
+	// Begin with the smallest power of two that has a shard for each block and for each member.
 	for log := bits.Len(uint(max(h.Blocks, len(members)) - 1)); log <= logShardsMax; log++ {
 		if c, fits := h.cutInto(log, members); fits && (!ok || c.Time < (1-finerCutGainMin)*best.Time) {
 			best, ok = c, true
@@ -125,7 +129,7 @@ func (h SplitProfile) cutInto(logShards int, members []Member) (c Cut, fits bool
 	}
 	c = Cut{LogShards: logShards, Shares: make([]int, len(members))}
 	for given := range shards {
-		next, least := given, 0.0
+		next, least := given, 0.0 // next is the member that gets this shard. The first shards go to one member each.
 		if given >= len(members) {
 			next = -1
 			for i, m := range members {

@@ -46,10 +46,10 @@ type tenant struct {
 	name                       string
 	limits                     TenantLimits
 	jobCount, reservationCount int
-	consensusJobs              int // how many of its jobs have the class Consensus
-	parkedAggregationJobs      int // how many of its jobs belong to aggregations and are parked (stranded.go)
+	consensusJobs              int // how many of its jobs have the most urgent class, Consensus
+	parkedAggregationJobs      int // how many of its jobs belong to aggregations (trees of proofs) and are parked (stranded.go)
 	queues                     [classCount]*tenantQueue
-	reservedCells              map[workKey]uint64 // the cells of its reservations
+	reservedCells              map[workKey]uint64 // the trace cells (a measure of work) of its reservations
 	devices                    map[*device]int    // the number of its live leases by device, without zero entries
 	// prepaid is the device time that its leases were charged in advance and have not used yet. consensusPrepaid is the
 	// part of that time that belongs to consensus jobs.
@@ -111,7 +111,8 @@ func (t *tenant) mayUseAll(devices []*device) bool {
 	return further <= t.remainingDevices()
 }
 
-// remainingDevices is how many further devices the tenant may use.
+// remainingDevices is how many further devices the tenant may use. Without a limit, it counts from the size of the
+// largest possible cluster. It is negative if the limit was lowered below the present use.
 func (t *tenant) remainingDevices() int {
 	return cmp.Or(t.limits.Devices, workersMax*devicesPerWorkerMax) - len(t.devices)
 }
@@ -124,7 +125,8 @@ func (t *tenant) countLease(d *device, n int) {
 	}
 }
 
-// addJob makes the job count against its tenant.
+// addJob makes the job count against its tenant. It also registers the job with the quarantine policy, because a spec is
+// quarantined per tenant.
 func (p *fairness) addJob(j *job) {
 	j.tenant = p.ensureTenant(j.Tenant)
 	p.s.quarantine.track(j)

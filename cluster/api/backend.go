@@ -82,7 +82,7 @@ type Keys interface {
 	Coverage(context.Context, Caller, *rppv1.CoverageRequest) (*rppv1.CoverageResponse, error)
 	Rotate(context.Context, Caller, *rppv1.RotateRequest) (*rppv1.RotateResponse, error)
 	RegisterValidator(context.Context, Caller, *rppv1.RegisterValidatorRequest) (*rppv1.RegisterValidatorResponse, error)
-	// SpendLeaf marks a leaf of the caller's signing key as used, so that no leaf signs twice.
+	// SpendLeaf marks a leaf of the caller's signing key as used. Each leaf is a one-time key, and must not sign twice.
 	SpendLeaf(context.Context, Caller, *rppv1.SpendLeafRequest) (*rppv1.SpendLeafResponse, error)
 	ListValidators(context.Context, Caller, *rppv1.ListValidatorsRequest) (*rppv1.ListValidatorsResponse, error)
 }
@@ -93,7 +93,8 @@ type Joiner interface {
 	Join(context.Context, Caller, *internalv1.JoinRequest) (*internalv1.JoinResponse, error)
 }
 
-// Peer is the backend of PeerService, which has the calls between nodes.
+// Peer is the backend of PeerService, which has the calls between nodes. A voter is a node that is a Raft member, and
+// the issuer is the cluster's intermediate CA.
 type Peer interface {
 	// Renew replaces the caller's own certificate, which may have expired.
 	Renew(context.Context, Caller, *internalv1.RenewRequest) (*internalv1.RenewResponse, error)

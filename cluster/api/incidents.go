@@ -10,8 +10,9 @@ import (
 )
 
 // Incidents is the backend of IncidentService, with which an operator responds to a suspected fault. Contain opens an
-// incident and freezes a circuit family, Recheck verifies the proofs of the incident's period again, and Lift ends the
-// incident. Quarantine excludes a witness, a job's spec, a device or a node from use.
+// incident and freezes a family of circuits, so that its jobs are refused. Recheck verifies the proofs of the
+// incident's period again, and Lift ends the incident. Quarantine excludes a witness, a job's spec (the description of
+// what it proves), a device or a node from use.
 type Incidents interface {
 	Contain(context.Context, Caller, *rppv1.ContainRequest) (*rppv1.ContainResponse, error)
 	Recheck(ctx context.Context, caller Caller, req *rppv1.RecheckRequest, send func(*rppv1.RecheckResponse) error) error
@@ -54,6 +55,7 @@ func (s *Server) checkContain(r *rppv1.ContainRequest) error {
 }
 
 // checkQuarantine requires a name as the subject for a device or a node, and a hexadecimal digest for the other kinds.
+// A spec is quarantined for one tenant, so that kind also needs the tenant's name.
 func checkQuarantine(r *rppv1.QuarantineRequest) error {
 	if err := firstError(checkOneOf("kind", r.Kind, "witness", "spec", "device", "node"), checkReason("reason", r.Reason), checkTenant("tenant", r.Tenant)); err != nil {
 		return err

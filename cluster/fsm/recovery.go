@@ -49,7 +49,7 @@ type RecoveryResult struct {
 	// OperatorsKnown is false if the backup is too old to record the voters' operators.
 	OperatorsKnown bool
 	Lost
-	Extension RetentionExtension
+	Extension RetentionExtension // the finished jobs that would have expired soon, and are kept for longer
 }
 
 // Recover turns the state of a backup into the initial state of the recovered cluster. This step is in no log. It runs
@@ -68,7 +68,7 @@ func (s *State) Recover(opts RecoveryOptions) (*RecoveryResult, *fault.Error) {
 		}
 	}
 	s.issuer = Issuer{} // The intermediate CA's private key was lost with the voters.
-	s.outcomes = nil
+	s.outcomes = nil    // These are the results that were kept for retried API calls.
 	// An approval of a dangerous command may be used only once, and may have been used since the backup.
 	s.dualControl.Requests = nil
 	// A validator's signing key consists of one-time keys (leaves), and more leaves may have signed since the backup.
@@ -86,7 +86,8 @@ func (s *State) Recover(opts RecoveryOptions) (*RecoveryResult, *fault.Error) {
 		leaving = s.Members()
 		s.recovery.roots, s.dualControl = nil, DualControl{}
 	}
-	// The removals and Finalise are applied like log entries, each at the next index.
+	// The removals, and the Finalise that enables the newest log version, are applied like log entries, each at the
+	// next index.
 	for _, m := range leaving {
 		t.applied++
 		if err := (&RemoveMember{NodeID: m.ID}).apply(t); err != nil {
@@ -167,6 +168,7 @@ func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool)
 			lost.MissingProof = append(lost.MissingProof, j)
 		}
 	}
+	// These jobs have already finished, so they are rewritten in place and moved between the totals.
 	for i, old := range lost.MissingProof {
 		next := *old
 		next.State, next.Release, next.Fetched = Failed, nil, false
@@ -176,6 +178,7 @@ func (s *State) FailLost(cause string, isStored func(ArtifactKind, Digest) bool)
 		s.totals.Failed++
 		lost.MissingProof[i] = next.clone()
 	}
+	// Pass the failures on to the aggregations that need these jobs.
 	for _, j := range lost.MissingProof {
 		s.transitionOutsideLog().propagateJobEnd(j)
 	}

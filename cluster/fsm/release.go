@@ -8,8 +8,8 @@ import (
 	"rpp-node/cluster/internal/wire"
 )
 
-// ReleaseJob makes a job's proof final and visible to its tenants. It carries the receipts of a quorum of voters. A
-// receipt is a voter's signed statement that it has stored and verified the proof.
+// ReleaseJob is the command that makes a job's proof final and visible to its tenants. It carries the receipts of a
+// quorum of voters (Raft members). A receipt is a voter's signed statement that it has stored and verified the proof.
 //
 // The first release of a job is final. Repeating it succeeds without a change, and a release with another proof is
 // refused. With more than one voter a quorum has at least two, so at least one receipt is not from the node that
@@ -86,6 +86,8 @@ func (c *ReleaseJob) apply(t *transition) *fault.Error {
 			return fault.New(fault.CodeReceipts, "node %s is not a voter", r.Voter)
 		}
 		key, ok := ed25519Key(m.PublicKey)
+		// A node's ID is derived from its public key. Version 1 of the log did not check that, and its entries must
+		// still replay with the same result.
 		if !ok || t.logVersion() >= 2 && NodeIDOf(m.PublicKey) != m.ID {
 			return fault.New(fault.CodeReceipts, "voter %s has no Ed25519 key that matches its ID", m.Name)
 		}
@@ -110,7 +112,7 @@ func (r *Release) check(cluster string, j *Job) *fault.Error {
 		if i > 0 && compareNodeIDs(r.Receipts[i-1].Voter, s.Voter) >= 0 {
 			return fault.New(fault.CodeReceipts, "duplicate receipt from voter %s", s.Voter)
 		}
-		// A job's ID is the digest of its spec, so it fills both fields.
+		// A job's ID is the digest of its spec (the description of what it proves), so it fills both Job and Spec.
 		claim := ReceiptClaim{Cluster: cluster, Job: j.ID, Spec: Digest(j.ID), Proof: r.ProofDigest, Fingerprint: j.Fingerprint, Build: s.Build}
 		if !VerifyReceipt(s.PublicKey[:], claim, s.Signature) {
 			return fault.New(fault.CodeReceipts, "the signature of voter %s is not valid", s.Voter)

@@ -13,6 +13,7 @@ type Violation struct {
 	Unbalanced      bool // If true, the row has a message on Bus that does not balance. Otherwise Constraint fails.
 }
 
+// serialize writes or reads the violation, according to the direction of w.
 func (v *Violation) serialize(w *wire.Coder) {
 	// The names are encoded as bytes, because a tenant's names may contain control characters, which Text refuses.
 	for _, name := range []*string{&v.Table, &v.Bus} {
@@ -39,7 +40,8 @@ func serializeViolation(w *wire.Coder, v **Violation) {
 	}
 }
 
-// FailInvalid is FailJob for an invalid witness whose violation is known.
+// FailInvalid is a command in the Raft log. Like FailJob, it ends a job as failed, but it also records the violation that
+// makes the job's witness invalid.
 type FailInvalid struct {
 	FailJob
 	Violation Violation

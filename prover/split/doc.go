@@ -11,16 +11,17 @@
 // helper generates the traces from the witness itself.
 //
 // A helper is dropped if its stream fails, or if it sends a result with the wrong shape for the job. The remaining
-// participants then compute its shards, but do not build its Merkle subtrees again. The helpers keep the results of
-// each commitment (crowns.go), so that a helper can take over from a lost coordinator without repeating the commitment
-// (takeover.go). If a Clock is set, idle participants steal or hedge the shards of late participants (steal.go). A
-// group with a Listener is open: it admits further helpers while it proves, and moves shards to them (join.go).
+// participants then compute its shards, but do not build its Merkle subtrees again. The helpers keep the top of each
+// commitment's Merkle tree, its crown (crowns.go), so that a helper can take over from a lost coordinator without
+// repeating the commitment (takeover.go). If a Clock is set, idle participants take over (steal) or duplicate (hedge)
+// the shards of late participants (steal.go). A group with a Listener is open: it admits further helpers while it
+// proves, and moves shards to them (join.go).
 //
 // This package does not check whether a well-formed result is correct, except in a hiding (zero-knowledge) proof. There
 // the members confirm the subtrees of shards that have moved (confirm.go), and the masks that only the coordinator
 // applies (masks.go). Each participant keeps a journal of its results. After an invalid proof, Coordinator.Compare has
 // the members repeat each other's results, so that the journals show which result was wrong.
 //
-// Package prover/driver uses this package. Each member has one goroutine while its answer is pending, and no goroutine
-// outlives Dismiss.
+// Package prover/driver uses this package. A member is a participant as the coordinator sees it. Each member has one
+// goroutine while its answer is pending, and no goroutine outlives Coordinator.Dismiss.
 package split

@@ -6,6 +6,10 @@ import (
 	"time"
 )
 
+// The members of a group are a coordinator and its helpers. Each member owns some shards (ranges of the proof's rows),
+// and its share is the number that it should own. A barrier is the coordinator's state for one step of the proof, and a
+// call is one request to a member.
+//
 // A group is open if helpers can join it while it proves. A joiner has no rows, and the proof should not wait while the
 // joiner extends them. A helper that owns fewer shards than its share therefore takes further shards in three stages:
 //
@@ -90,7 +94,8 @@ func (b *barrier) planWarmUp(r *call) (expected []int) {
 		}
 		return nil
 	}
-	// Once the quotient exists, little work is left to share, and the helper's own shards would wait for its warm-up.
+	// Once the quotient's chunks exist, little work is left to share, and a helper's own shards would wait for its
+	// warm-up. Only a helper without shards still warms up.
 	if b.hasChunks && slices.Contains(b.owners, m) {
 		return nil
 	}
@@ -150,8 +155,9 @@ func (m *member) blocksIncluding(c *Coordinator, extraShards []int) map[int]bool
 }
 
 // finishWarmUp ends the reservations of a warm-up, and makes its member the owner of the shards, unless the call has
-// failed or the shards are pinned. If a further commitment has become extendable meanwhile, the member lacks the rows
-// of that commitment, so it gets no shards and must warm up again.
+// failed or the shards are pinned. A warm-up extends only the commitments whose inputs were known when it began. If the
+// lookup columns or the quotient have become known since, the member lacks their rows, so it gets no shards and must
+// warm up again.
 func (c *Coordinator) finishWarmUp(r *call) {
 	hasCurrentRows := r.barrier.step.extendable == c.extendable
 	canMove := r.err == nil && hasCurrentRows && !c.shardsPinned
@@ -227,7 +233,7 @@ func (b *barrier) checkUnownedShards() (left time.Duration) {
 	now := b.clock.now()
 	if !hasUnownedShard {
 		b.unownedDeadline = time.Time{}
-		return time.Hour
+		return time.Hour // There is no deadline, so any long time will do.
 	}
 	if b.unownedDeadline.IsZero() {
 		b.unownedDeadline = now.Add(min(max(now.Sub(b.Coordinator.proofStart)/2, joinWaitMin), joinWaitMax))

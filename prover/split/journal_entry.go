@@ -4,16 +4,21 @@ package split
 
 import "time"
 
+// The directive above says that this file also serves the 64-bit field, and is not copied to prover/goldilocks.
+//
+// The participants of a split proof are a coordinator and its helpers. They compute each step of the prover separately
+// for each shard, which is a range of rows, and each participant keeps a journal of its results.
+
 // Entry is a journal's record of the result of one step for one shard. The participant has either computed the result
 // or, as the coordinator, received it from a helper. After an invalid proof, the journals of a group are compared to
 // find the faulty participant.
 type Entry struct {
 	Name         string // the readable name of the step
 	Shard        int
-	Step, Result Digest // identify the inputs of the step, and the result
+	Step, Result Digest // the digests of the step's inputs and of the result
 	Conducted    bool   // this participant was the coordinator of the step
-	// CPU is the time that this participant has spent on the result, by Clock.CPU. It is recorded with the first
-	// shard of a request, and the first entry includes loading the traces.
+	// CPU is the time that this participant has spent on the result, by Clock.CPU. One request can cover several shards,
+	// and its whole time is recorded with the first of them. The journal's first entry includes loading the traces.
 	CPU time.Duration
 
 	// The remaining fields are set only if Conducted is true.
@@ -38,5 +43,6 @@ const (
 	Inherited Move = "inherited" // its owner was lost
 )
 
-// MaxEntries limits the length of a journal. Only very unlucky grinding comes near the limit.
+// MaxEntries limits the length of a journal. Only a very unlucky search for a proof of work (grinding), which takes
+// many steps, comes near the limit.
 const MaxEntries = 4096

@@ -6,6 +6,9 @@ import (
 	"time"
 )
 
+// A group of members computes one proof. The first member is its coordinator, and the others are helpers. A shard is a
+// range of the proof's rows. A block is a run of shards whose low-degree extension is computed and stored as a whole.
+//
 // This file models how a coordinator assigns shards to the members, and moves them when its group changes. Memory
 // limits the blocks in which a member's shards may lie. A member that steals shards first warms up, which means that it
 // extends their blocks and repeats the earlier steps' common work.
@@ -38,6 +41,7 @@ func (p *Proof) assignInitialShards() {
 	slices.SortFunc(p.members, func(a, b *Member) int { return cmp.Compare(a.Rank, b.Rank) })
 	if p.mayHaveResults {
 		for _, m := range p.members {
+			// Keep only the shards of the member's present task. The next loop adds those that it has computed.
 			m.owned &= m.task.shards | m.task.toExtend
 		}
 		for step := range proofSteps {
@@ -79,7 +83,8 @@ func (p *Proof) assignOwnerless() bool {
 	return true
 }
 
-// needsCatchUp reports whether a member would first have to catch up with a proof that is under way.
+// needsCatchUp reports whether a member would first have to catch up with a proof that is under way. Only an open group,
+// which members can join late, is modelled with such members.
 func (p *Proof) needsCatchUp(m *Member) bool {
 	underWay := p.step > traceStep || p.foundResults
 	isHelperWithoutShards := m != p.members[0] && m.owned == 0
@@ -93,6 +98,7 @@ func (p *Proof) chooseOwner(shard, load int, catchingUp bool) (best *Member) {
 		if m.joinedLate && !m.Device.Running() || p.needsCatchUp(m) != catchingUp {
 			continue
 		}
+		// Compare (1 + owned) / Share of the two members by cross-multiplication.
 		if p.fits(m, 1<<shard, load) && (best == nil || (1+m.owned.count())*best.Share < (1+best.owned.count())*m.Share) {
 			best = m
 		}
@@ -127,6 +133,7 @@ func (p *Proof) shardsToSteal(m *Member) (taking bitSet) {
 		best, bestScore := bitSet(0), 0
 		for _, owner := range p.members {
 			spare := owner.owned &^ promised &^ taking
+			// The score is the owner's surplus over its Share, once the moves that are already planned have happened.
 			score := (spare | owner.warmingShards()).count() - owner.Share
 			if owner == m || score <= 0 {
 				continue
@@ -157,7 +164,7 @@ func (p *Proof) allWarmingShards() (shards bitSet) {
 }
 
 // backOffAfterLate keeps a member from stealing for a while, because another member has had to compute one of its
-// shards. The delay doubles each time.
+// shards. The delay is stealBackoffMin plus the member's time for one shard, doubled for each earlier back-off.
 func (m *Member) backOffAfterLate() {
 	if now := m.proof.now; now >= m.mayStealAt {
 		m.mayStealAt = now + (stealBackoffMin+m.Whole/time.Duration(m.Fractions.Shards))<<min(m.lateCount, 16)

@@ -14,7 +14,8 @@ import (
 	"rpp-node/cluster/worker/rusage"
 )
 
-// A device's process inherits the priority and the resource limits of the shell that started the worker.
+// A device proves in a child process of the worker. That process inherits the priority and the resource limits (ulimit)
+// of the shell that started the worker. This file adapts the process to them.
 
 // FitMemory returns how much of wantedBytes a device with the given number of threads can use under the inherited
 // limits on data and address space. Zero means no limit, both in wantedBytes and in the result. It returns an error if
@@ -83,7 +84,7 @@ func niceOf(pid int) (int, error) {
 	return value, err
 }
 
-// isNearCPULimit reports whether a process has used half of its RLIMIT_CPU, the CPU time after which the system kills
+// isNearCPULimit reports whether a process has used half of its hard RLIMIT_CPU, the CPU time after which the system kills
 // it. Such a process is replaced between two tasks.
 func (p *process) isNearCPULimit() bool {
 	_, seconds := rusage.Limit(unix.RLIMIT_CPU)

@@ -12,6 +12,8 @@ import (
 	"rpp-node/prover/handover"
 )
 
+// The worker runs each device's prover in a child process, and sends it tasks.
+//
 // A large witness reaches the process as a memory file. So that the witness is not in memory twice, the process can
 // take the file over and free it while copying from it. The process then has the only copy on this worker:
 //
@@ -63,9 +65,9 @@ func (owned *ownedWitness) beginTask(taskID uint64) {
 	owned.orphaned.Store(false)
 }
 
-// reuseOrDropWitness updates the handle before t and its key are sent. If t does not use a kept witness, the process
-// will discard any that it has. If t needs a kept witness, but the process lacks that witness or t's key, the result is
-// the failure to report for t. The caller must hold p.sendMu.
+// reuseOrDropWitness updates the handle before t and its proving key are sent. If t does not use a kept witness, the
+// process will discard any that it has. If t needs a kept witness, but the process lacks that witness or t's key, the
+// result is the failure to report for t. The caller must hold p.sendMu.
 func (p *process) reuseOrDropWitness(t *worker.Task) (refusal device.Message) {
 	owned := p.ownedWitness.Load()
 	wantsThisWitness := owned != nil && t.KeptWitness == owned
@@ -148,8 +150,9 @@ func (owned *ownedWitness) Release() {
 	go func() { _ = owned.p.writeMessage(leave) }() // A process that has ended has nothing left to give up.
 }
 
-// Recover implements worker.OwnedWitness. It repeats its request until the process returns data. It sends requests only
-// while a task runs, because the replies are not read otherwise.
+// Recover implements worker.OwnedWitness. It reads a piece of the witness back from the process, and repeats its request
+// until the process returns data. It sends requests only while a task runs, because the replies are not read otherwise.
+// A request that was sent during an earlier task is sent again.
 func (owned *ownedWitness) Recover(ctx context.Context, position int64) (handover.Piece, error) {
 	tick := time.NewTicker(recoverRetryInterval)
 	defer tick.Stop()

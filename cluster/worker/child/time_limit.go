@@ -13,7 +13,7 @@ import (
 // taskClock enforces the two time limits of a task: one on its total time, and one on the time without progress (a
 // stall). The clock stands still while the device is paused for a pre-empting task.
 type taskClock struct {
-	pauseClock             *pauseClock
+	pauseClock             *pauseClock   // sums the pauses of the device, including those before this task
 	origin                 time.Time     // the task's start minus all earlier pauses, which cancel out in elapsed
 	totalLimit, stallLimit time.Duration // the task's TimeLimit and StallLimit; 0 means no limit
 	lastProgress           atomic.Int64  // the value of elapsed at the latest progress, in nanoseconds
