@@ -13,7 +13,10 @@ import (
 // ErrOversized is the error that callers should wrap when they report a Verdict with Oversized set.
 var ErrOversized = errors.New("the job needs more memory than any device has")
 
-// AdmissionRequest describes a job that a client would like to submit. Fields without a comment are as in Job.
+// AdmissionRequest describes a job that a client would like to submit. Fields without a comment are as in Job. In
+// short, Spec is the digest of the job's description, Cells is its size in trace elements, RateKey selects the measured
+// speeds that predict its time, Plans are its ways of trading time for memory, and Level and Needs are the software
+// level and the device features that it requires.
 type AdmissionRequest struct {
 	Tenant      string
 	Spec        [32]byte
@@ -76,6 +79,7 @@ type Verdict struct {
 func (s *Scheduler) Admit(now time.Time, a AdmissionRequest) Verdict {
 	v := s.CheckAdmission(now, a)
 	if v.OK {
+		// CheckAdmission has clamped only its own copy of the request.
 		a.Class, a.Cells = min(a.Class, classCount-1), min(max(a.Cells, 1), cellsMax)
 		v.Reservation = s.reservations.add(s, a)
 		s.counters.Admitted++
@@ -138,6 +142,7 @@ func (s *Scheduler) admissionVerdict(a AdmissionRequest) Verdict {
 	workersExpected := reconnecting || s.config.DeviceWait > 0
 	n := s.Need(a)
 	waitsForWorkers := n.Obstacles == NoDevice && workersExpected
+	// A stranded job cannot run until a worker or a limit changes. It is admitted if such a change is expected.
 	if n.isStranded() && !n.upgrading && !waitsForWorkers {
 		return Verdict{Code: CodeNoDevice, Reason: n.Reason, RetryAfter: min(s.config.Lease, noDeviceRetryMax), Oversized: n.Obstacles&workerFaults == 0}
 	}
@@ -164,6 +169,13 @@ const noDeviceRetryMax = 10 * time.Second
 const jobsPerFreePlace = 10
 
 // checkJobLimits returns a refusal if one more job of the tenant and class would exceed a limit on unfinished jobs.
+// The limits are, in this order:
+//
+//   - the cluster's limit for the class (jobsLimit), which a tenant without jobs may exceed, up to Config.JobsMax, if
+//     one other tenant has all jobs;
+//   - the tenant's own quota;
+//   - the places that a tenant with many jobs must leave free (exceedsQueueShare), and the very last place if this
+//     tenant has all jobs.
 func (s *Scheduler) checkJobLimits(tenant string, c Class) Verdict {
 	n, own := s.unfinishedCount(), s.unfinishedCountOf(tenant)
 	limit := s.fairness.limitsOf(tenant).Jobs

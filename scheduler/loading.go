@@ -9,7 +9,8 @@ import (
 // proving key. Either stage can take longer than the proof, so workers report their progress in heartbeats. This file
 // tracks that progress, to detect stalls and to show users the remaining time.
 
-// StageReceive and StageKey replace StageLoad while the witness arrives, and while the device makes the key.
+// StageReceive is the stage that is shown while the witness arrives, and StageKey while the device makes the key. At
+// other times, a proof that has not begun shows StageLoad.
 const StageReceive, StageKey = "receive", "key"
 
 // loadingGainMin is the fraction of a stage that must have been observed before its pace is extrapolated.
@@ -28,7 +29,8 @@ type loadingState struct {
 
 // loadingOf returns the loading stage and progress that a heartbeat reports for the lease, or the zero value.
 func loadingOf(l *lease, state DeviceState) Work {
-	// A device that takes over from a lost coordinator may work on the key before it lists the part as running.
+	// state.Key does not name a lease, and normally belongs to the running part. But if the lease resumes a split proof
+	// whose coordinator was lost, the device may work on its key while it lists no part as running.
 	takesOver := state.Running == Fence{} && l.group != nil && l.group.resumed
 	ownsKeyWork := l.fence == state.Running || takesOver
 	keyInProgress := state.Key.Stage != "" && state.Key.Done < 1
@@ -43,46 +45,46 @@ func loadingOf(l *lease, state DeviceState) Work {
 
 // updateLoading updates l.loading from a heartbeat of the lease's device.
 func (l *lease) updateLoading(state DeviceState, now time.Time) {
-	w, g := loadingOf(l, state), &l.loading
-	if w.Stage == "" {
-		*g = loadingState{}
+	work, loading := loadingOf(l, state), &l.loading
+	if work.Stage == "" {
+		*loading = loadingState{}
 		return
 	}
-	if w.Stage != g.stage {
-		*g = loadingState{stage: w.Stage, firstDone: w.Done, since: now, advancedAt: now}
+	if work.Stage != loading.stage {
+		*loading = loadingState{stage: work.Stage, firstDone: work.Done, since: now, advancedAt: now}
 	}
 	// Work between Done and Begun is under way, and counts half. An unfinished stage never shows more than shownMax.
-	done := min((w.Done+max(w.Begun, w.Done))/2, shownMax)
-	if done > g.done || w.Stage == StageKey && state.Steps != g.steps {
-		g.advancedAt = now
+	done := min((work.Done+max(work.Begun, work.Done))/2, shownMax)
+	if done > loading.done || work.Stage == StageKey && state.Steps != loading.steps {
+		loading.advancedAt = now
 	}
-	g.done = max(g.done, done)
-	g.steps = state.Steps
-	g.lastSeen = now
+	loading.done = max(loading.done, done)
+	loading.steps = state.Steps
+	loading.lastSeen = now
 }
 
 // advancedWithin reports whether the part is in a loading stage, and has advanced in it within the last d.
-func (g *loadingState) advancedWithin(d time.Duration, now time.Time) bool {
-	return g.stage != "" && now.Sub(g.advancedAt) <= d
+func (loading *loadingState) advancedWithin(d time.Duration, now time.Time) bool {
+	return loading.stage != "" && now.Sub(loading.advancedAt) <= d
 }
 
 // timeLeft predicts the rest of the stage from its pace so far. Until that pace is known, it assumes that the stage is
 // half done.
-func (g *loadingState) timeLeft() time.Duration {
-	elapsed, gained := g.lastSeen.Sub(g.since), g.done-g.firstDone
+func (loading *loadingState) timeLeft() time.Duration {
+	elapsed, gained := loading.lastSeen.Sub(loading.since), loading.done-loading.firstDone
 	if gained < loadingGainMin {
 		return elapsed
 	}
-	return clampDuration(float64(elapsed) * (1 - g.done) / gained)
+	return clampDuration(float64(elapsed) * (1 - loading.done) / gained)
 }
 
 // addTo returns p, the progress of a proof that has not begun, with the loading stage and its remaining time added.
-func (g *loadingState) addTo(p Progress) Progress {
-	if g.stage == "" {
+func (loading *loadingState) addTo(p Progress) Progress {
+	if loading.stage == "" {
 		return p
 	}
-	p.Stage, p.StageDone = g.stage, g.done
-	p.Left += g.timeLeft()
-	p.Late = g.lastSeen.Sub(g.advancedAt) > overrunMin
+	p.Stage, p.StageDone = loading.stage, loading.done
+	p.Left += loading.timeLeft()
+	p.Late = loading.lastSeen.Sub(loading.advancedAt) > overrunMin
 	return p
 }

@@ -12,6 +12,9 @@ import (
 // is the number of blocks that fit its memory, and the capacities of a group must add up to all blocks. If no such
 // group exists, the search is repeated with rules waived, to find the rules that are to blame. need_reason.go words the
 // result.
+//
+// A worker's release is its software version, and its build identifies the exact program. The devices of a group must
+// have the same build.
 
 // Need states what a job needs in devices and memory, and what keeps the present workers from proving it. Refusals, the
 // reasons of waiting jobs, health, the autoscaling metric and the capacity planner all take their facts from it.
@@ -19,7 +22,7 @@ type Need struct {
 	// MemoryBytes is the memory of the whole proof. It depends on the device, and is given for the first device that
 	// can prove the job alone, or else for the largest device.
 	MemoryBytes uint64
-	// Slowed says that the first device that can prove the job alone needs a plan that is slower than normal mode.
+	// Slowed says that the first device that can prove the job alone must save memory in a way that costs time.
 	Slowed bool
 	// Devices is the size of the smallest group that can prove the job, or 1 if a single device can. Workers counts the
 	// workers of those devices. MoreWorkers is how many of those workers would have to be added, if they were as large
@@ -56,7 +59,7 @@ const (
 	OtherRule
 
 	// groupRules is the set of all obstacles from TooFewWorkers to OtherBuild.
-	groupRules = TooLittleMemory - 1
+	groupRules = TooLittleMemory - 1 // all lower bits
 	// workerFaults are the obstacles for which an operator must repair the workers.
 	workerFaults = NoSplits | MissingFeature | OldVersion | OutboundOnly | OtherBuild | NoDevice
 )
@@ -106,6 +109,7 @@ func (p *groups) needOfGroup(j *Job, present []*device) Need {
 		}
 		return n
 	}
+	// If a device has the memory for the whole proof, its software version is the one rule left to have excluded it.
 	if slices.ContainsFunc(present, func(d *device) bool { return j.bytesOn(d) <= d.memoryBytes }) {
 		n.Obstacles, n.Reason = OldVersion, "every worker with enough memory runs a software version that lacks the job's circuit: upgrade a worker"
 		return n
@@ -130,6 +134,7 @@ func (p *groups) needOfGroup(j *Job, present []*device) Need {
 			n.Obstacles &^= rule
 		}
 	}
+	// Report the size of the group that adding workers would permit, with all other rules in force.
 	if group := groupWithout(TooFewWorkers); group != nil {
 		n.Devices, n.Workers, n.MoreWorkers = len(group), len(workersOf(group)), len(p.hypotheticalWorkers(group))
 	}
@@ -162,7 +167,8 @@ func (p *groups) fitsAfterUpgrade(j *Job, devices []*device) bool {
 }
 
 // hypotheticalDevices returns the devices of ParticipantsMax imaginary workers, which suffice for the largest group.
-// The workers are copies of the worker whose device holds the most blocks. present must be sorted by sortByCapacity.
+// The workers are copies of the worker whose device can hold the most blocks in a group, or of the first device's worker
+// if no device can join a group. present must be sorted by sortByCapacity.
 func (p *groups) hypotheticalDevices(j *Job, present []*device) (added []*device) {
 	model := present[max(0, slices.IndexFunc(present, func(d *device) bool { return p.maxBlocksOf(d, j) > 0 }))].worker
 	for range ParticipantsMax {
@@ -275,6 +281,8 @@ func (p *groups) excludingRules(d *device, j *Job) (rules Obstacle) {
 	add(MissingFeature, j.Needs&^d.features != 0)
 	add(OldVersion, !levelSupports(d.worker.level, j.Level))
 	add(OutboundOnly, d.worker.outboundOnly)
+	// A worker of another release may form groups with workers of its own build, as during an upgrade. A worker of the
+	// leader's release must have the leader's build.
 	add(OtherBuild, d.build != p.s.config.Build && !d.worker.otherRelease)
 	return rules
 }
@@ -338,7 +346,7 @@ type selection struct {
 	total     int
 }
 
-// add adds a device, unless the selection already has a slot of the same GPU. It then drops the smallest device, the
+// add adds a device, unless the selection already has a device on the same GPU. It then drops the smallest device, the
 // latest among equals, for as long as there are more than limit devices or the others can hold all blocks.
 //
 // For example, with 8 blocks and a limit of 4, adding a capacity of 3 to the capacities 2, 1, 4 gives 2, 4, 3.

@@ -35,7 +35,7 @@ type tenantQueue struct {
 	count     int
 	heapIndex int
 	// lowestPriority is the least priority that has been queued since the queue was last empty. overtakes counts the
-	// jobs above that priority that have been granted since overtakenSince. See recordOvertake.
+	// jobs above that priority that have been granted (given a device) since overtakenSince. See recordOvertake.
 	lowestPriority int32
 	overtakes      int
 	overtakenSince time.Time
@@ -50,23 +50,24 @@ type queuePosition struct {
 
 // flowKey is what the jobs of a flow have in common.
 type flowKey struct {
-	// alone is for jobs that must have a device to themselves, attached for jobs whose caller sends the witness to the
-	// worker, and retried for jobs that avoid some devices or need two proofs.
+	// alone is for jobs that must have a device to themselves, and attached for jobs whose caller (the submitting
+	// program) sends the witness to the worker. retried is for jobs that avoid some devices after a failure, or that
+	// need proofs from two devices.
 	alone, attached, retried bool
 	// These are the bit lengths of the most and the least memory that the job needs on a device, so the jobs of a flow
 	// differ by less than a factor of two.
 	memoryBits, leastBits int
-	level                 uint32 // Job.Level
-	needs                 uint64 // Job.Needs
-	rate                  int    // job.rateIndex
+	level                 uint32 // Job.Level, the software level that a worker must support
+	needs                 uint64 // Job.Needs, the features that a device must have
+	rate                  int    // job.rateIndex, which selects the measured speeds that apply to the job
 }
 
 // flow holds the jobs of a tenantQueue that have the same flowKey. It is removed when it becomes empty.
 type flow struct {
 	flowKey
 	jobs          heap[*job]
-	cells         uint64
-	blockedInPass uint64 // the latest placement pass that has failed to place a job of this flow
+	cells         uint64 // the total size of the jobs, in trace elements
+	blockedInPass uint64 // the latest pass over the queue that has found no device for a job of this flow
 }
 
 // virtualTime returns the tenant's clock for fair queueing (fair_queueing.go), which advances as the tenant is charged
@@ -114,7 +115,7 @@ func (j *job) tenantQueue() *tenantQueue {
 // present device can hold (stranded.go).
 func (s *Scheduler) enqueue(j *job, reason explanation) {
 	j.decision = reason
-	if len(j.leases) == 0 {
+	if len(j.leases) == 0 { // A job that waits for a second device keeps the state of its running attempt.
 		s.setState(j, JobQueued)
 	}
 	if j.queued || j.parked {
@@ -126,6 +127,7 @@ func (s *Scheduler) enqueue(j *job, reason explanation) {
 	}
 	c, q := s.classes[j.Class], j.tenantQueue()
 	if q.count == 0 {
+		// Advance the tenant's virtual time, so that it cannot save up turns while it has nothing queued.
 		s.fairness.catchUpToBaseline(j.tenant, j.Class)
 		q.lowestPriority, q.overtakes = j.Priority, 0
 		c.tenantQueues.push(q)

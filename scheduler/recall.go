@@ -39,13 +39,14 @@ func (p *groups) wouldTakeDevice(j *job, d *device) bool {
 
 // lacksOnlyDevices reports whether a free device is all that the queued job is waiting for.
 func (p *groups) lacksOnlyDevices(j *job) bool {
-	if j.isAttached() && !p.s.attachments.mayFeed(j) {
+	if j.isAttached() && !p.s.attachments.mayFeed(j) { // The submitting program may not send the witness yet.
 		return false
 	}
 	return !p.wouldStarveTenantGroup(j) && !p.deferForCoordinator(j) && !p.awaitsTakeOver(j)
 }
 
-// helperOn returns the live helper that is first on the device, or nil.
+// helperOn returns the lease that the device is working on, or else the lease that waits for its witness, if that is
+// the lease of a helper. It returns nil otherwise, and for a helper that is dismissed because its proof has ended.
 func helperOn(d *device) *lease {
 	l := d.currentLease()
 	if l == nil {
@@ -57,10 +58,14 @@ func helperOn(d *device) *lease {
 	return l
 }
 
-// displaceHelpers runs after placement in each step. It pauses or recalls helpers for the jobs that are still queued,
-// and for a hedge (a second attempt at a late job).
+// displaceHelpers runs in each step of the scheduler, after placeQueuedJobs has given out the free devices. It takes
+// devices from helpers for three purposes, in this order:
+//
+//  1. For each flow of queued jobs, it pauses helpers while it can, and then recalls helpers for the remaining jobs.
+//  2. It recalls a helper for a hedge (a second attempt at a late job), unless a spare device is already being freed.
+//  3. It makes room for the queued jobs that need a group of devices.
 func (p *groups) displaceHelpers() {
-	if p.s.now.Before(p.s.holdOffUntil) {
+	if p.s.now.Before(p.s.holdOffUntil) { // Nothing is granted until the workers have announced their running work.
 		return
 	}
 	var helpers []*lease
@@ -103,8 +108,8 @@ func (p *groups) displaceHelpers() {
 	}
 	recalling := slices.ContainsFunc(p.s.devices, p.isBeingFreed)
 	isOptional := func(h *lease) bool { return p.optionalHelper(h.device) != nil }
-	// Jobs that need a group come last. If no device was available, placeQueuedJobs has not tried a job that fits no
-	// single device, so it is tried here.
+	// If no device was available, placeQueuedJobs has not tried a job that fits no single device. Try it here, so that it
+	// starts to collect devices for its group. Only one job at a time (formingJob) does so.
 	for _, j := range p.waitingJobs() {
 		mayStartForming := p.formingJob == nil && j.groupState.devicesNeeded == 0 && p.needsGroup(j)
 		if mayStartForming && slices.ContainsFunc(helpers, isOptional) {
@@ -127,6 +132,7 @@ func (p *groups) finishingSoonCount(j *job) (devices int) {
 		if last == nil || last.isSplit() || d.predictRunTime(j) <= longPartThreshold {
 			continue
 		}
+		// left is negative for work that is overdue, which counts as about to end only if it is slightly overdue.
 		if left := last.predictRunTime() - p.s.now.Sub(last.grantedAt); left.Abs() <= pauseAfter && p.wouldTakeDevice(j, d) {
 			devices++
 		}
@@ -230,7 +236,7 @@ func (p *groups) canDisplaceOwnHelper(j *job) bool {
 	})
 }
 
-// isWorthInterrupting reports false if the helper is about to finish, unless the job is of a more urgent class.
+// isWorthInterrupting reports false if the helper is about to finish, unless the job is of a more urgent (lower) class.
 func (p *groups) isWorthInterrupting(helper *lease, j *job) bool {
 	return j.Class < helper.job.Class || !helper.hasBegun() || helper.remainingSinceStart(p.s.now) > min(helper.predicted/2, longPartThreshold)
 }
@@ -274,12 +280,12 @@ func (p *groups) canFinishWithout(helper *lease, urgent bool) bool {
 		return true
 	}
 	mayOverload := urgent || !p.isOversized(j)
-	// maxBlocks is zero if no other participant is left that could be overloaded.
+	// If maxBlocks is zero, no other participant is left that could be overloaded, so overloadFactor does not apply.
 	return mayOverload && (maxBlocks == 0 || overloadFactor*maxBlocks >= j.SplitProfile.Blocks)
 }
 
 // recallForHedge recalls one helper to free its device for a hedge, if no device is idle for that. The late proof must
-// be whole, or be a split proof whose present step is overdue.
+// run on a single device, or be a split proof whose present step is overdue.
 func (p *groups) recallForHedge(helpers []*lease) {
 	for _, d := range p.s.devices {
 		l := d.currentLease()

@@ -17,9 +17,9 @@ type reservation struct {
 	id         uint64
 	tenant     string
 	class      Class
-	rate       int // the index of the job's rate key
-	cells      uint64
-	moreComing bool // see AdmissionRequest.MoreComing
+	rate       int    // the index of the job's RateKey, which selects the measured speeds that predict its time
+	cells      uint64 // the job's size, in trace elements
+	moreComing bool   // see AdmissionRequest.MoreComing
 	expires    time.Time
 }
 

@@ -9,10 +9,16 @@ import (
 // the claim is confirmed where possible: by another worker, or else by a voter (a Raft member), which tries to prove
 // the job itself. A device whose claim turns out to be false is quarantined or drained.
 
-// handleInvalidWitness handles a device's report that the witness violates a constraint. The job fails once a device of
-// another worker agrees. If there is no other worker, a voter checks the witness. That is impossible in two cases, in
-// which the job fails unconfirmed: at once if the witness is attached (the submitting program sends it only to
-// workers), and after invalidReportsMax reports if the job is too large for a single device.
+// handleInvalidWitness handles a device's report that the witness violates a constraint. The first case that applies
+// decides what happens to the job:
+//
+//	another worker has reported the same                              it fails
+//	another worker is proving it                                      that attempt continues
+//	another worker has not tried it yet                               it is queued again
+//	it needs a group, and has fewer than invalidReportsMax reports    it is queued again
+//	its witness is attached (sent to workers only, not to voters)     it fails unconfirmed
+//	it needs a group of devices, so it is too large for a voter       it fails unconfirmed
+//	otherwise                                                         a voter checks the witness
 func (p *checks) handleInvalidWitness(j *job, d *device, r Report) {
 	otherWorkerAgrees := slices.ContainsFunc(j.checks.invalidOn, func(id DeviceID) bool { return id.worker() != d.worker.id })
 	if len(j.checks.invalidOn) < invalidReportsMax {
@@ -41,7 +47,9 @@ func (p *checks) handleInvalidWitness(j *job, d *device, r Report) {
 	}
 }
 
-// requestWitnessCheck asks a voter whether the witness is invalid, because no other worker can check it.
+// requestWitnessCheck asks a voter whether the witness is invalid, because no other worker can check it. Such an open
+// question is a dispute, and the voter's run of the prover is a reference run. If the job already has a dispute or there
+// are too many, the job is charged an attempt and retried instead.
 func (p *checks) requestWitnessCheck(j *job, d *device, reason string) {
 	if p.disputes[j.ID] != nil || len(p.disputes) >= disputesMax {
 		p.s.blame.countAttempt(j)
@@ -65,7 +73,7 @@ func (p *checks) handleWitnessResult(j *job, d *dispute, e ReferenceResult) {
 		p.s.failJob(j, CodeInvalidWitness, d.witnessReport+"; a voter agrees")
 	case e.TooHeavy && !p.s.hasUntriedWorker(j):
 		p.s.failJob(j, CodeInvalidWitness, d.witnessReport+"; there is no other worker to ask, and the job is too heavy for a voter")
-	case e.Err != "":
+	case e.Err != "": // The voter could not check the witness.
 		p.s.blame.countAttempt(j)
 		p.retryUncheckedWitness(j, d.witnessReport, truncateReason(e.Err))
 	default: // The voter has made a proof, so the reports were false.
@@ -78,7 +86,8 @@ func (p *checks) handleWitnessResult(j *job, d *dispute, e ReferenceResult) {
 	}
 }
 
-// retryUncheckedWitness requeues a job whose witness no voter could check, or fails it if it has no attempts left.
+// retryUncheckedWitness queues a job whose witness no voter could check for one new proof (a new round), or fails it if
+// it has no attempts left.
 func (p *checks) retryUncheckedWitness(j *job, reportedReason, why string) {
 	if j.blame.attempts >= p.s.config.AttemptsMax {
 		p.s.failJob(j, CodeAttempts, fmt.Sprintf("%s; there is no other worker to ask, and no voter could check the witness: %s", reportedReason, why))

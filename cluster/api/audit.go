@@ -21,7 +21,7 @@ type lossAccepter interface {
 	AcceptLoss(context.Context, Caller, *rppv1.AcceptLossRequest) (*rppv1.AcceptLossResponse, error)
 }
 
-// auditService serves AuditService.
+// auditService handles the RPCs of AuditService. It validates each request, and passes it to the Audit backend.
 type auditService struct{ s *Server }
 
 func (a auditService) ReadAudit(ctx context.Context, req *connect.Request[rppv1.ReadAuditRequest], out *connect.ServerStream[rppv1.ReadAuditResponse]) error {
@@ -29,7 +29,7 @@ func (a auditService) ReadAudit(ctx context.Context, req *connect.Request[rppv1.
 	if err := checkPeriod(r.SinceMs, r.UntilMs); err != nil {
 		return a.s.toWire(ctx, err)
 	}
-	if r.To > 0 && r.To < r.From {
+	if r.To > 0 && r.To < r.From { // From and To select records by number, and a To of 0 sets no upper limit.
 		return a.s.toWire(ctx, badField("from, to", "%d to %d is not a valid range", r.From, r.To))
 	}
 	return a.s.streamError(ctx, a.s.Audit.ReadAudit(ctx, CallerOf(ctx), r, out.Send))

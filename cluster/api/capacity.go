@@ -9,12 +9,12 @@ import (
 )
 
 // Capacity is the backend of CapacityService, which provides data for capacity planning. ReadLoad sends the load that
-// each voter has recorded while it was the leader.
+// each voter (Raft member) has recorded while it was the leader.
 type Capacity interface {
 	ReadLoad(ctx context.Context, caller Caller, req *rppv1.ReadLoadRequest, send func(*rppv1.ReadLoadResponse) error) error
 }
 
-// capacityService serves CapacityService.
+// capacityService handles the RPCs of CapacityService. It validates each request, and passes it to the Capacity backend.
 type capacityService struct{ s *Server }
 
 func (c capacityService) ReadLoad(ctx context.Context, req *connect.Request[rppv1.ReadLoadRequest], out *connect.ServerStream[rppv1.ReadLoadResponse]) error {

@@ -16,7 +16,8 @@ type deadlineCountdown struct {
 	deadline   time.Time
 }
 
-// countdownOf returns nil unless the request submits a job with a deadline.
+// countdownOf starts the countdown for a request. It returns nil unless the request submits a job with a valid deadline,
+// so that an invalid deadline reaches the server unchanged.
 func countdownOf(req connect.AnyRequest) *deadlineCountdown {
 	r, _ := req.Any().(*rppv1.SubmitRequest)
 	ms := r.GetDeadlineInMs()

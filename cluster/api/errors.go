@@ -59,9 +59,9 @@ func httpStatusOf(code fault.Code) int {
 	return wireStatusByKind[fault.KindOf(code)].status
 }
 
-// toWire converts an error to the form that is sent to the caller. A CodeNoLeader error includes the address leader,
-// which may be empty. A *connect.Error is returned unchanged. Any other error that is neither a *fault.Error nor a
-// context's error becomes a generic internal error, because its text is not meant for the caller.
+// toWire converts an error to the form that is sent to the caller. leader is the leader's address, or empty, and is sent
+// with a CodeNoLeader error. A *connect.Error is returned unchanged. Any other error that is neither a *fault.Error nor
+// a context's error becomes a generic internal error, because its text is not meant for the caller.
 func toWire(err error, leader string) *connect.Error {
 	var connectErr *connect.Error
 	if errors.As(err, &connectErr) {
@@ -190,11 +190,12 @@ func LeaderIn(err error) string {
 	return ""
 }
 
-// wasNeverSent reports whether a call failed before any node could receive it, because no connection was established. A
-// *fault.Error inside the transport's error counts too. It was created locally, by the dialler, because a fault from
-// the server arrives as an rppv1.ErrorDetail.
+// wasNeverSent reports whether a call failed before any node could receive it: the dial failed, the server refused the
+// client's certificate, or the client's own dialler returned a *fault.Error. A *fault.Error inside a *connect.Error
+// cannot be the server's, because the server's faults arrive as an rppv1.ErrorDetail.
 func wasNeverSent(err error) bool {
-	if connectErr, ok := errors.AsType[*connect.Error](err); ok { // Skip the *fault.Error that faultStream has wrapped around it.
+	// faultStream wraps a *fault.Error around the *connect.Error. Strip it, so that it is not taken for the dialler's.
+	if connectErr, ok := errors.AsType[*connect.Error](err); ok {
 		err = connectErr
 	}
 	var op *net.OpError

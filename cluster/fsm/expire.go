@@ -80,9 +80,12 @@ func (t *transition) expireJobs() {
 	}
 }
 
-// expireKeys forgets the circuit keys of earlier epochs whose grace period is over (see epoch.go). Before log version
-// 2, it keeps the keys that an unfinished job needs. It always keeps the newest key of each circuit variant, because a
-// variant without keys would accept jobs with any key (see checkKeyCurrent).
+// expireKeys forgets the circuit keys that a rotation has replaced, once their grace period is over (see epoch.go). It
+// always keeps the newest key of each circuit variant, because a variant without keys would accept jobs with any key
+// (see checkKeyCurrent).
+//
+// Before log version 2 (the version of the rules that all voters apply), it also keeps the keys that an unfinished job
+// needs. From that version on, a job records the epoch (generation) of its key, and cannot be released after it ends.
 func (t *transition) expireKeys() {
 	expired := 0
 	for id, list := range t.keys {

@@ -11,6 +11,8 @@ import (
 // The quarantine is a list of things that the cluster refuses to use: a tenant's spec (the description of a job, whose
 // digest is the job's ID), a witness, a device, a node, or all new submissions of a tenant. The entry for a tenant
 // expires. The other entries normally stay until an operator lifts them.
+//
+// The types that embed Header are commands of the Raft log. serialize writes or reads a command, and apply executes it.
 
 // QuarantineKind is the kind of thing that an entry quarantines. Only an operator quarantines a witness, because other
 // specs may use the same witness.
@@ -108,7 +110,7 @@ func (c *QuarantineSpec) apply(t *transition) *fault.Error {
 	}
 	id := JobID(c.Spec)
 	j := t.jobs[id]
-	if j != nil && j.State == Released {
+	if j != nil && j.State == Released { // Its proof has been verified and handed out.
 		return fault.New(fault.CodeFinal, "job %s is already released", id)
 	}
 	key := specKey(c.Tenant, id)

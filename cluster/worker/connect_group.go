@@ -42,6 +42,7 @@ func (dial *helperDial) Receive() (*internalv1.Piece, error) {
 	return dial.link.Receive()
 }
 
+// Close cancels the attempt, or closes the link that it has made.
 func (dial *helperDial) Close() { dial.cancel() }
 
 // currentLink returns the link if the dial has succeeded, nil if it has failed, and the dial itself while it is
@@ -83,6 +84,7 @@ func (w *Worker) connectGroup(p *part) awaitLinksFunc {
 	for rank, participant := range p.Group.GetSeats() {
 		p.dials = append(p.dials, w.dialHelper(p, rank, participant))
 	}
+	// Entries after the initial participants have left, and only name the workers of an earlier group.
 	initial := p.dials[:len(initialParticipants(p.Group))]
 	answerCtx, cancel := context.WithTimeout(p.ctx, stretch.Timeout(workerstate.AnswerTimeout))
 	return func() (links []Link, _ error) {
@@ -127,6 +129,8 @@ func (w *Worker) dialHelper(p *part, rank int, to *internalv1.Seat) *helperDial 
 	}
 	w.goroutines.Go(func() {
 		defer close(dial.done)
+		// connect also calls answered if the helper replies that it has no grant for the job yet, which shows that its
+		// worker can be reached.
 		answered := func() { w.update(func() { dial.unanswered = false }) }
 		l, _, err := w.connect(ctx, p, to, &internalv1.Piece{Seat: to.Fence}, answered)
 		switch {

@@ -30,7 +30,8 @@ func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinks
 	in.task.Steps = func(m *internalv1.PartSteps) { p.AddSteps(m, w.cfg.Now()) }
 	in.task.QuotientBytes = boundedOffset(g.QuotientBytes)
 
-	// These two downloads run in the background, while the witness and the key are fetched.
+	// Two downloads run in the background, while the witness and the key are fetched: the quotient's values, if they
+	// reach this helper over an extra link (the relay), and the circuit's preprocessed values.
 	relay := w.startQuotientRelay(p, in.task.QuotientBytes)
 	awaitValues := w.fetchValues(p, g)
 	var err error
@@ -48,6 +49,7 @@ func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinks
 	if err == nil {
 		err = awaitValues(in.task)
 	}
+	// The next two calls are made even after an error. The first error is the one that is reported.
 	w.attachWitness(p, in.task)
 	links, linkErr := awaitLinks()
 	err = cmp.Or(err, linkErr)
@@ -66,11 +68,11 @@ func (w *Worker) fetchInputs(p *part, g *internalv1.Grant, awaitLinks awaitLinks
 	})
 }
 
-// assignRole gives a task its role and its links in the group of a split proof, or the role device.Whole. relay is the
-// extra link that carries the quotient (see pipeline_quotient.go), or nil.
+// assignRole gives a task its role and its links in the group of a split proof, or the role device.Whole if the device
+// proves alone. relay is the extra link that carries the quotient (see pipeline_quotient.go), or nil.
 func (w *Worker) assignRole(p *part, t *Task, links []Link, relay Link) {
 	t.Role, t.Links = roleOf(p.Group, links)
-	t.Cut = CutOf(p.Group)
+	t.Cut = CutOf(p.Group) // how the proof is divided into shards
 	if relay != nil && t.Role != device.Whole {
 		t.Links = append(t.Links, relay)
 		t.Cut.Relayed = true
@@ -89,9 +91,9 @@ func (w *Worker) attachWitness(p *part, t *Task) {
 	defer w.mu.Unlock()
 	switch witness := p.witness; {
 	case !witness.complete:
-	case witness.owned != nil:
+	case witness.owned != nil: // The device has the witness.
 		t.KeptWitness = witness.owned
-	default:
+	default: // The witness is in a memory file, which the device may take over (see handover.go).
 		t.WitnessFile, t.WitnessPadding = witness.spool.file.File, witness.spool.file.padding
 		t.HandOverWitness = func(owned OwnedWitness) { w.handOverWitness(p, owned) }
 	}
@@ -101,7 +103,7 @@ func (w *Worker) attachWitness(p *part, t *Task) {
 // size and the digest.
 func (w *Worker) fetchWitness(p *part, g *internalv1.Grant) ([]byte, error) {
 	b := g.Witness
-	g.Witness = nil
+	g.Witness = nil // The caller becomes the only holder of the witness.
 	if len(b) == 0 {
 		err := w.downloadWithRetry(p, g, func(current *internalv1.Grant) (err error) {
 			b, err = w.cfg.Witnesses.Fetch(p.ctx, current)
@@ -177,7 +179,7 @@ func (w *Worker) timeLimit(p *part) time.Duration {
 	if w.cfg.TimeLimits != nil {
 		own, forCircuits = w.cfg.TimeLimits()
 	}
-	if jobspec.KindOf(p.Spec).Untrusted {
+	if jobspec.KindOf(p.Spec).Untrusted { // Circuits that tenants supply have a separate limit.
 		own = forCircuits
 	}
 	granted := cmp.Or(p.TotalTimeLimit, p.TimeLimit)       // An older leader sends only TimeLimit.

@@ -17,7 +17,15 @@ import (
 //
 // This file handles the other cases, which arise when shards move. A CPU returns a checksum of the subtree's
 // inputs both when it builds a subtree and when it answers queries, so two CPUs can be compared without a further step.
-// If no such comparison is possible, a second member builds the subtree again.
+// A GPU returns a zero checksum, but checks its own masks before it answers. The remaining subtrees are built again:
+//
+//	built by   queries answered by   check
+//	CPU        the same member       FRI, or rebuilding if FRI has not covered that member (isUncheckedByFRI)
+//	GPU        the same member       the GPU's own check
+//	CPU        another CPU           the two checksums
+//	any        another member        rebuilding, if either of the two has used a GPU
+//
+// Below, commit is the step that has built a tree, and query is the step that has opened it.
 
 // confirmTrees checks the subtrees of every tree that was queried. It returns an error that wraps stark.ErrResult if
 // two members disagree about a subtree.
@@ -52,8 +60,8 @@ func (c *Coordinator) ownerMustConfirm(commit *step, shard int) bool {
 }
 
 // isUncheckedByFRI reports whether the last sharded FRI codeword has been gathered without a result from m. The
-// codeword's degree then says nothing about m's rows, even if m has since won a shard by duplicating a late member's
-// work.
+// codeword's degree then says nothing about m's rows. That holds even if m has since become the owner of a shard, by
+// computing it in place of a late member.
 func (c *Coordinator) isUncheckedByFRI(m *member) bool {
 	return slices.ContainsFunc(c.finishedSteps, func(s *step) bool {
 		return s.kind == shard.Gather && !slices.Contains(s.computedBy, m)

@@ -5,6 +5,9 @@ import (
 	"rpp-node/scheduler"
 )
 
+// This file has the read-only queries with which the leader reports on its workers and jobs. A Term is the leader's
+// state during one Raft term.
+
 // View is a snapshot of the leader's state that is not replicated: the scheduler's state and the connected workers.
 type View struct {
 	scheduler.View
@@ -30,6 +33,7 @@ func (t *Term) View() View {
 	for w, s := range t.sessions {
 		v.Workers[string(w)] = Worker{Version: s.version, Build: s.hello.Build, Silent: t.cfg.Now().Sub(s.lastHeartbeatAt) > t.cfg.Scheduler.SilentAfter}
 	}
+	// The scheduler knows very slow proving rates only as claimedRateMin. Show the measured values instead.
 	for _, d := range v.Devices {
 		if s := t.sessions[d.Worker]; s != nil {
 			s.slowRates.applyTo(d)

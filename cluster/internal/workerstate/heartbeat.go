@@ -10,6 +10,9 @@ import (
 // Heartbeats renew the leases of a worker's parts (its devices' work on jobs), and report their progress. They must
 // never wait for the lock of the State, so State.Effects publishes an immutable snapshot, and Session.QueueHeartbeat
 // builds each heartbeat from the latest snapshot and from atomic progress counters. A fence is the ID of a lease.
+//
+// A part is abandoned once it has been told to stop, and heartbeats then no longer list its lease. A witness is attached
+// if the submitting program sends it directly to the worker.
 
 // snapshot is a copy of the fields of State that a heartbeat needs. It never changes once it is published.
 type snapshot struct {
@@ -94,7 +97,7 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 		if d.runningFence != nil {
 			m.Running = d.runningFence.Message()
 			m.RunningMs = d.elapsed(now).Milliseconds()
-			if d.part.Group.GetOpen() {
+			if d.part.Group.GetOpen() { // An open group is one that helpers can join. Pulses counts signs of life.
 				m.Pulses = d.part.Pulses.Load()
 			}
 			m.Awaited = d.part.AwaitedRank.Load()
@@ -106,6 +109,7 @@ func (s *snapshot) message(sequence uint64, now time.Time) *internalv1.WorkerMes
 			m.Work = d.part.proofProgress.Load().message(now)
 			m.Key = d.part.keyProgress.Load().message(now)
 		} else if d.stopping != nil {
+			// The waiting part will inherit this work, so report its progress although no part is listed as running.
 			m.Key, m.Steps = d.stopping.keyProgress.Load().message(now), d.stopping.Steps()
 		}
 		for _, p := range d.queued {
@@ -156,8 +160,10 @@ func (s *Session) ackHeartbeat(sequence uint64) (sentHeartbeat, bool) {
 }
 
 // listQueuedReports adds the leases of the queued reports to a heartbeat that goes ahead of them. Otherwise the leader
-// would end those leases, discard the reports, and have the jobs proved again. A large report that has left the
-// queue may still be in transit; package pacing lists it from then on, because only it knows when the report has arrived.
+// would end those leases, discard the reports (the parts' results), and have the jobs proved again.
+//
+// A large report may still be in transit after it has left the queue. Package pacing, which knows when the report has
+// arrived, adds its lease to the heartbeats during that time.
 func listQueuedReports(h *internalv1.Heartbeat, queue []*internalv1.WorkerMessage) {
 	for _, m := range queue {
 		for _, d := range h.Devices {

@@ -25,7 +25,7 @@ func (p *Part) SetKeyProgress(done, begun uint32, now time.Time) {
 	p.keyProgress.Store(p.keyProgress.Load().next(done, begun, now))
 }
 
-// next returns the state that follows w, which may be nil.
+// next returns a new progress with the given values. It keeps the doneAt of w, which may be nil, if done is unchanged.
 func (w *progress) next(done, begun uint32, now time.Time) *progress {
 	if w != nil && w.done == done {
 		now = w.doneAt
@@ -33,7 +33,7 @@ func (w *progress) next(done, begun uint32, now time.Time) *progress {
 	return &progress{done, begun, now}
 }
 
-// message returns nil if w is nil.
+// message encodes w for a heartbeat. It returns nil if w is nil.
 func (w *progress) message(now time.Time) *internalv1.Work {
 	if w == nil {
 		return nil

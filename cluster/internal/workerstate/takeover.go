@@ -11,8 +11,8 @@ import (
 // job), and grants new parts that resume the proof from the helpers' results. That is a takeover.
 //
 // A stopped (abandoned) helper therefore finishes its current step first, which can take many minutes. Killing its
-// process would lose the traces and results that the new part needs. A part is "fed" once its attached witness has
-// arrived (see feed.go).
+// process would lose the traces and results that the new part needs. A part is attached if the submitting
+// program sends its witness to the worker, and is fed once that witness has arrived (see feed.go).
 
 // TakeoverWait is how long a helper keeps its traces and results for a takeover that has not been granted.
 const TakeoverWait = 15 * time.Second
@@ -68,9 +68,12 @@ func (d *Device) BlocksOtherPart() bool {
 	return len(d.queue) > 0 || slices.ContainsFunc(d.Siblings, func(slot *Device) bool { return slices.ContainsFunc(slot.queue, excluded) })
 }
 
-// MayFinishStep reports whether a stopped helper gets more time for its step. The owner calls it after each
-// TakeoverWait, with the value that Part.Pulses had at the start of that wait. A takeover must be queued, and the
-// helper's process must either be paused, or belong to an open group and have shown a sign of life since.
+// MayFinishStep reports whether a stopped helper gets more time for its step. The worker calls it after each
+// TakeoverWait, with the value that Part.Pulses (a count of signs of life) had at the start of that wait.
+//
+// A takeover must be queued, and one of the following must hold:
+//   - The helper belongs to an open group (one that helpers can join), and has shown a sign of life during the wait.
+//   - The helper is paused for an urgent part (the preemptor), and so cannot show signs of life.
 func (p *Part) MayFinishStep(pulses uint64) bool {
 	d := p.Device
 	isAlive := p.Group.GetOpen() && p.Pulses.Load() != pulses

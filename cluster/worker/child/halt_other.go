@@ -4,5 +4,6 @@ package child
 
 import "syscall"
 
-// haltWithParent does nothing, because the signal on the death of the parent is used only on Linux.
+// haltWithParent does nothing in this build. The Linux version has the kernel send device.HaltSignal to a child process
+// that uses a GPU when its parent, the worker, dies.
 func haltWithParent(*syscall.SysProcAttr) {}

@@ -4,6 +4,10 @@ import "encoding/binary"
 
 // This file has the encode method of every Message; docs/formats/device.md specifies the layouts. A payload is head
 // followed by tail. The tail is the message's last, possibly large field, which is returned without a copy.
+//
+// The messages pass between a worker and its device process, in frames whose header has the message's Kind. Some types
+// have several kinds, and their kind method picks one from the fields that are set. The kind tells the reader which of
+// the optional fields below are present.
 
 func (m *Load) encode() (head, tail []byte) {
 	if m.kind() == KindPreloadEvicting {
