@@ -47,7 +47,7 @@ func (w *Worker) servePull(ctx context.Context, p *part, request *internalv1.Pie
 		case ctx.Err() != nil:
 			return fmt.Errorf("this worker's part has ended: %w", ctx.Err())
 		case err != nil && !errors.Is(err, context.DeadlineExceeded):
-			return fmt.Errorf("reading the cargo: %w", err)
+			return fmt.Errorf("reading the payload: %w", err)
 		}
 		// After a timeout, data is empty, and the piece only keeps the link alive.
 		if err := to.Send(&internalv1.Piece{Data: data}); err != nil {

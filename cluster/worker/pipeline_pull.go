@@ -22,7 +22,7 @@ import (
 // late. The requests overlap, so that several silent sources cost only one timeout.
 const fallbackDelay = 100 * time.Millisecond
 
-var errNoSource = errors.New("no earlier seat is left")
+var errNoSource = errors.New("no participant of a lower rank is left")
 
 // sourceReply is the result of a request to one source: its link and first piece, or an error.
 type sourceReply struct {
@@ -168,7 +168,7 @@ func storePiece(dst io.Writer, m, request *internalv1.Piece, maxBytes uint64) er
 	if e := m.Extent; e != nil {
 		file, ok := dst.(panelWriter)
 		if !ok || file.panels.file == nil {
-			return errors.New("it sends the cargo in panel order")
+			return errors.New("it sends the payload in panel order")
 		}
 		err := file.panels.scatter(handover.Extent{Offset: e.Offset, Run: e.Run, Stride: e.Stride}, m.Data)
 		request.PanelOffset = uint64(file.panels.scatteredBytes())
