@@ -163,23 +163,49 @@ func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 	return []ClusterPlan{withExtraMemory, p}
 }
 
-// splitPlans returns two plans: for a member in normal mode, and for a coordinator that begins alone in frugal mode, in
-// which it holds one block of rows at a time.
+// splitPlans returns the plans for a member in normal mode, and for a coordinator that begins alone in frugal mode, in
+// which it holds one block of rows at a time. An implied member plan has the memory that older worker nodes predict,
+// so it is followed by the same plan for newer nodes if those need less.
 func (w Workload) splitPlans(base Dimensions, key KeyKind) []ClusterPlan {
 	member := base.clusterPlan(Mode{Split: true}, key)
+	plans := []ClusterPlan{w.memberPlan(base, member)}
+	if member.Implied {
+		member.Implied = false
+		leaner := w.memberPlan(base, member)
+		if savesMemory(&leaner, plans) {
+			plans = append(plans, leaner)
+		}
+	}
 	frugal := base.clusterPlan(Mode{Split: true, Frugal: true}, key)
 	// A quotient with more chunks than the blow-up can be divided only in equal parts among all shards.
 	frugal.Even = ExceedsBlowup(base.Sys)
 	for workers := 1; workers <= base.workersMax(); workers++ {
-		// Assume the largest number of shards, for which the Merkle trees need the most memory. memory.Bytes(n) is the
-		// total for a member that holds n blocks.
-		memory := w.dimensionsOf(&member, workers).ParticipantMemory(MaxLogShards)
-		memory.Other += w.MemberBytes
-		member.HostBytes = append(member.HostBytes, memory.Bytes(0))
-		// The memory of a block does not depend on the threads.
-		member.BlockBytes, member.AllBlocksBytes = memory.Bytes(1)-memory.Bytes(0), memory.Bytes(memory.Blocks)-memory.Bytes(0)
+		memory := w.memberMemory(&plans[0], workers)
 		memory.Frugal = true
 		frugal.HostBytes = append(frugal.HostBytes, memory.Bytes(1))
 	}
-	return []ClusterPlan{member, frugal}
+	return append(plans, frugal)
+}
+
+// memberPlan fills in the memory of a plan for a member in normal mode.
+func (w Workload) memberPlan(base Dimensions, p ClusterPlan) ClusterPlan {
+	for workers := 1; workers <= base.workersMax(); workers++ {
+		memory := w.memberMemory(&p, workers)
+		p.HostBytes = append(p.HostBytes, memory.Bytes(0))
+		// The memory of a block does not depend on the threads.
+		p.BlockBytes, p.AllBlocksBytes = memory.Bytes(1)-memory.Bytes(0), memory.Bytes(memory.Blocks)-memory.Bytes(0)
+	}
+	return p
+}
+
+// memberMemory predicts the memory of a member that follows a plan with that many threads. The result's Bytes(n) is
+// the total for n blocks.
+func (w Workload) memberMemory(p *ClusterPlan, workers int) ParticipantMemory {
+	// Assume the largest number of shards, for which the Merkle trees need the most memory.
+	memory := w.dimensionsOf(p, workers).ParticipantMemory(MaxLogShards)
+	memory.Other += w.MemberBytes
+	if p.Implied {
+		return memory.WithoutOverlap()
+	}
+	return memory
 }

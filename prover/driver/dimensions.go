@@ -100,7 +100,9 @@ func (s Dimensions) ParticipantMemory(logShards int) ParticipantMemory {
 	}
 	z.Mapped += s.panelBytes()
 	// Even with a single block, the prediction must cover the peak while the witness is loaded.
-	z.Traces += max(0, s.loadingBytes()+z.Relayed-z.Bytes(1))
+	surplus := z.WithoutOverlap().Bytes(1) - z.Relayed - s.loadingBytes()
+	z.Traces += max(0, -surplus)
+	z.Overlap = min(z.Overlap, max(0, surplus))
 	return z
 }
 

@@ -6,8 +6,10 @@ import (
 	"testing"
 
 	"rpp-node/prover/air"
+	"rpp-node/prover/definition"
 	"rpp-node/prover/driver"
 	"rpp-node/prover/field"
+	"rpp-node/prover/shapetest"
 	"rpp-node/prover/system"
 	"rpp-node/prover/verifier"
 )
@@ -73,5 +75,27 @@ func TestPlanOfAGPUHasItsExtension(t *testing.T) {
 		if extension := int64(field.WordBytes*width) << (20 + s.FRI.LogBlowup); p.GPUBytes < extension {
 			t.Errorf("%d columns: %d bytes of the GPU for an extension of %d", width, p.GPUBytes, extension)
 		}
+	}
+}
+
+// A worker of 0.7.0 predicts the recorded memory. A newer worker does not count the second NTT buffer beside the FRI codewords.
+func TestMemberPlanOfANewerWorkerOmitsTheSecondBuffer(t *testing.T) {
+	const secondBufferBytes = 16 << 20 // 16 columns of 2^18 rows
+	c := shapetest.Copy{LogRows: 18, Width: 60, LogBlowup: 3}
+	s := c.Body(t)
+	job := must(Estimate(s, definition.EncodeStatement(c.Statement())))
+	members := slices.DeleteFunc(Plans(s, []int{c.LogRows}, job.Record()), func(p driver.ClusterPlan) bool {
+		return p.Mode != driver.Mode{Split: true}
+	})
+	if len(members) != 2 || !members[0].Implied || members[1].Implied {
+		t.Fatalf("the plans for a member are %+v, want an implied plan and a leaner plan", members)
+	}
+	if got := members[0].BytesWith(1); got != job.Split.SeatBytes {
+		t.Errorf("the implied plan has %d bytes, but the log records %d", got, job.Split.SeatBytes)
+	}
+	// This circuit's codewords and FRI trees cover only a part of the buffer.
+	saved := members[0].BytesWith(1) - members[1].BytesWith(1)
+	if saved < secondBufferBytes/2 || saved > secondBufferBytes {
+		t.Errorf("the leaner plan saves %d bytes, want at least half of the buffer's %d, and no more than all", saved, secondBufferBytes)
 	}
 }

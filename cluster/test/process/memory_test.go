@@ -119,10 +119,18 @@ func (c memoryCase) reservation(t *testing.T, circuit, statement []byte) int64 {
 	if err != nil {
 		t.Fatal(err)
 	}
+	plans := opened.ClusterPlans(sp.LogHeights, job.Record())
 	if c.workers == 1 {
-		return driver.LeastBytes(opened.ClusterPlans(sp.LogHeights, job.Record()), 1)
+		return driver.LeastBytes(plans, 1)
 	}
-	return job.Split.SeatBytes + int64((job.Split.Blocks+c.workers-1)/c.workers)*job.Split.BlockBytes
+	blocks := int64((job.Split.Blocks + c.workers - 1) / c.workers)
+	least := job.Split.SeatBytes + blocks*job.Split.BlockBytes
+	for _, p := range plans {
+		if p.Mode == (driver.Mode{Split: true}) {
+			least = min(least, p.BytesWith(1)+blocks*p.BlockBytes)
+		}
+	}
+	return least
 }
 
 // frugalPeak proves the job in the files with 'prove --frugal' on one thread, and returns the peak memory.

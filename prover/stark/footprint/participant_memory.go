@@ -22,6 +22,9 @@ type ParticipantMemory struct {
 	// Relayed is for the copy of the quotient that the participant's worker keeps outside this process, as far as Other
 	// does not leave memory for that copy.
 	Relayed int64
+	// Overlap is the part of Mapped that is freed before the FRI codewords and trees are made, and so shares their memory.
+	// It is not subtracted in frugal mode.
+	Overlap int64
 	// Frugal says that the participant has the trees of all blocks, however few rows it holds.
 	Frugal bool
 }
@@ -35,9 +38,15 @@ func (z ParticipantMemory) Bytes(blocks int) int64 {
 func (z ParticipantMemory) mappedBytes(blocks int) int64 {
 	mapped := z.Traces + z.Mapped + int64(blocks)*z.Rows
 	if z.Frugal {
-		mapped += z.Rows / 8 // for the pruned NTTs of the queries
+		return mapped + z.Rows/8 // for the pruned NTTs of the queries
 	}
-	return mapped
+	return mapped - z.Overlap
+}
+
+// WithoutOverlap returns the larger prediction that the Raft log records, and that workers of release 0.7.0 make.
+func (z ParticipantMemory) WithoutOverlap() ParticipantMemory {
+	z.Overlap = 0
+	return z
 }
 
 // treesBytes is the memory for the trees of a participant that may hold this many blocks. Unless the participant is overloaded,
