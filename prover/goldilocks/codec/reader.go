@@ -102,8 +102,8 @@ const (
 )
 
 // listCapacityMax is the largest capacity that a list gets before any item has been read. The list grows to its
-// declared length only once that many items have really been read. Otherwise nested lists could each declare a large
-// length, and cause large allocations for an input that holds none of the items.
+// declared length only after listCapacityMax items have really been read. Otherwise nested lists could each declare a
+// large length, and cause large allocations for an input that holds none of the items.
 const listCapacityMax = 256
 
 // list reads a length and that many items, each of which takes at least itemBytesMin bytes of the input.
@@ -141,7 +141,7 @@ func listInSlab[T field.Element, V any](d *decoder[T], itemBytesMin int, readIte
 	return out
 }
 
-// rows reads the rows that a query opens.
+// rows reads the rows that a query opens. An empty row takes one byte, for its length.
 func (d *decoder[T]) rows() [][]field.Elem {
 	return listInSlab(d, 1, (*decoder[T]).elems, &d.lists.rowLists, listPiece)
 }
@@ -232,7 +232,7 @@ func (d *decoder[T]) lanes() (g merkle.Digest) {
 
 // digests reads a list of Merkle digests.
 func (d *decoder[T]) digests() []merkle.Digest {
-	if d.Hash == merkle.Keccak { // Its digests consist of varints, so they have no fixed size.
+	if d.Hash == merkle.Keccak { // Its digests consist of varints, so they have no fixed size, but at least 4 bytes.
 		return listInSlab(d, 4, (*decoder[T]).lanes, &d.lists.digestLists, 0)
 	}
 	const size = 32

@@ -29,8 +29,9 @@ func indicatesInvalidProof(err error) bool {
 }
 
 // blame finds out why the first attempt, in mode m, gave no valid proof. The cause may be the witness, the circuit, a
-// GPU, a helper or this machine. blame first checks the witness row by row (see diagnose). If the attempt used a GPU
-// without helpers, or if the policy is Tenant, it then repeats the proof on this CPU alone, and compares the outcomes.
+// GPU, a helper or this machine. If the witness is suspect, blame first checks it row by row (see diagnose). If the
+// attempt used a GPU without helpers, or if the policy is Tenant, blame then repeats the proof on this CPU alone where
+// that is possible, and compares the outcomes.
 //
 // It returns a proof only if the policy is Local and the CPU produces the same bytes as the GPU.
 func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
@@ -39,6 +40,7 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 			return nil, err
 		}
 	}
+	// Take the traces back before the participant's buffers are freed, because those may hold the only copy.
 	if m.Split {
 		j.Traces.Reclaim()
 		j.Group.State.freeBuffers()
@@ -64,7 +66,8 @@ func (j *Job) blame(m Mode, first outcome, o stark.Options) ([]byte, error) {
 	if j.Policy == Local { // Do not show the user the stages a second time.
 		o.Begin = nil
 	}
-	last, gpuAlone := first, m.GPU && !m.Split
+	last := first
+	gpuAlone := m.GPU && !m.Split
 	if gpuAlone || j.Policy == Tenant {
 		last, err = j.attempt(j.chooseMode(Mode{Frugal: o.Frugal}), o, j.Policy != Local)
 		if err == nil && !satisfied {

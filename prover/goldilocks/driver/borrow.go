@@ -16,7 +16,8 @@ import (
 )
 
 // To borrow traces or preprocessed values is to use the bytes of their file as field elements, in place. That saves a
-// copy of data that can be very large. In this file, each is a parallel loop over [0, n), such as device.Device.For.
+// copy of data that can be very large. In this file, the parameter named each is a parallel loop over [0, n), such as
+// device.Device.For.
 
 // CanBorrow reports whether a file in memory is non-empty, and aligned so that it can be read as field elements.
 func CanBorrow(file []byte) bool {
@@ -58,6 +59,7 @@ func BorrowValues(values []byte, s *system.System, each func(n int, body func(fr
 	for i := range tables {
 		tables[i].Prep = take(tables[i].PrepWidth * tables[i].PrepHeight())
 	}
+	// In a hiding circuit, the salts of the Merkle leaves follow the values of all tables.
 	if s.Hiding().Salt > 0 {
 		s.PrepSalts = make(system.Salts, len(tables))
 		for i := range tables {
@@ -69,7 +71,7 @@ func BorrowValues(values []byte, s *system.System, each func(n int, body func(fr
 
 // borrowWords returns aligned bytes as elements, and whether all of them are below the modulus.
 func borrowWords(data []byte, s *system.System, each func(n int, body func(from, to int))) ([]field.Elem, bool) {
-	const pieceWords = 1 << 16
+	const pieceWords = 1 << 16 // the words that one parallel task checks
 	words := unsafe.Slice((*field.Elem)(unsafe.Pointer(&data[0])), len(data)/field.WordBytes)
 	var unreduced atomic.Bool
 	parallel.Blocks(each, len(words), pieceWords, func(from, to int) {

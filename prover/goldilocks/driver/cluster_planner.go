@@ -9,8 +9,14 @@ import (
 )
 
 // Workload describes the memory needs of a cluster's job. Its method Plans derives every way in which a device can run
-// the job (see ClusterPlan). In this file, workers is a device's number of threads, and a member is a participant of a
-// split proof.
+// the job. A plan (ClusterPlan) is a kind of proving key, a mode, and the memory that they need. The main modes are:
+//
+//	normal   one device holds the whole low-degree extension (LDE)
+//	frugal   it holds one block of the LDE's rows at a time, and recomputes the others
+//	split    several devices, called members here, share the rows
+//
+// A plan or key is implied if a device may choose it by itself when the scheduler names none. In this file, workers is
+// a device's number of threads, and a worker node is a machine of the cluster.
 type Workload struct {
 	// Dimensions returns the dimensions from which a device with that many threads and that kind of key chooses its
 	// mode.
@@ -32,8 +38,9 @@ type Workload struct {
 
 // Plans lists the plans of the job. The leader, the capacity planner and 'circuits inspect' all use this list.
 //
-// The plans for a whole proof on a CPU are first, in the order of Dimensions.Plans. A device that has the key of the first such
-// plan that fits therefore chooses that plan's mode. Among the plans for a GPU or for a split, the implied key is first.
+// The plans for a whole proof on a CPU are first. They are in the order of Dimensions.Plans, by which a device chooses
+// its mode, so a device that is given the key of the first plan that fits also chooses that plan's mode. Among the
+// plans for a GPU or for a split, the implied key is first.
 func (w Workload) Plans() []ClusterPlan {
 	base := w.Dimensions(1, KeyOrdinary)
 	keys := base.clusterKeys()
@@ -48,10 +55,12 @@ func (w Workload) Plans() []ClusterPlan {
 		}
 	}
 	for _, key := range keys {
+		// A GPU and a member of a split need a key that can supply every row of the LDE.
 		if !key.Kind().Traits().ReadsAllRows {
 			continue
 		}
 		if w.GPUBytes > 0 {
+			// If there are two plans, take the one with spare memory.
 			p := w.wholePlans(base.clusterPlan(Mode{GPU: true}, key.Kind()), key)[0]
 			p.GPUBytes = w.GPUBytes
 			plans = append(plans, p)
@@ -93,8 +102,8 @@ func savesMemory(p *ClusterPlan, earlier []ClusterPlan) bool {
 	return false
 }
 
-// clusterKeys lists the keys that a device may make, beginning with the implied key. An ordinary key is listed only if
-// it is the implied key, so a circuit that is too large for that (see DefaultClusterKey) never gets an ordinary key.
+// clusterKeys lists the keys that a device may make, beginning with the implied key. An ordinary key, which stores the
+// whole LDE of the preprocessed columns, is listed only if it is the implied key (see DefaultClusterKey).
 func (s Dimensions) clusterKeys() []KeyPlan {
 	implied := PlanKey(s.Sys, s.impliedKey())
 	if s.BuiltIn { // The key comes from the cluster.
@@ -156,20 +165,49 @@ func (w Workload) wholePlans(p ClusterPlan, key KeyPlan) []ClusterPlan {
 	return []ClusterPlan{withExtraMemory, p}
 }
 
-// splitPlans returns two plans: for a member in normal mode, and for a coordinator that begins alone in frugal mode, in
-// which it holds one block of rows at a time.
+// splitPlans returns the plans for a member in normal mode, and for a coordinator that begins alone in frugal mode, in
+// which it holds one block of rows at a time. An implied member plan has the memory that older worker nodes predict,
+// so it is followed by the same plan for newer nodes if those need less.
 func (w Workload) splitPlans(base Dimensions, key KeyKind) []ClusterPlan {
 	member := base.clusterPlan(Mode{Split: true}, key)
+	plans := []ClusterPlan{w.memberPlan(base, member)}
+	if member.Implied {
+		member.Implied = false
+		leaner := w.memberPlan(base, member)
+		if savesMemory(&leaner, plans) {
+			plans = append(plans, leaner)
+		}
+	}
 	frugal := base.clusterPlan(Mode{Split: true, Frugal: true}, key)
+	// A quotient with more chunks than the blow-up can be divided only in equal parts among all shards.
 	frugal.Even = ExceedsBlowup(base.Sys)
 	for workers := 1; workers <= base.workersMax(); workers++ {
-		z := w.dimensionsOf(&member, workers).ParticipantMemory(MaxLogShards) // The smallest shards have the most memory in their trees.
-		z.Other += w.MemberBytes
-		member.HostBytes = append(member.HostBytes, z.Bytes(0))
-		// The memory of a block does not depend on the threads.
-		member.BlockBytes, member.AllBlocksBytes = z.Bytes(1)-z.Bytes(0), z.Bytes(z.Blocks)-z.Bytes(0)
-		z.Frugal = true
-		frugal.HostBytes = append(frugal.HostBytes, z.Bytes(1))
+		memory := w.memberMemory(&plans[0], workers)
+		memory.Frugal = true
+		frugal.HostBytes = append(frugal.HostBytes, memory.Bytes(1))
 	}
-	return []ClusterPlan{member, frugal}
+	return append(plans, frugal)
+}
+
+// memberPlan fills in the memory of a plan for a member in normal mode.
+func (w Workload) memberPlan(base Dimensions, p ClusterPlan) ClusterPlan {
+	for workers := 1; workers <= base.workersMax(); workers++ {
+		memory := w.memberMemory(&p, workers)
+		p.HostBytes = append(p.HostBytes, memory.Bytes(0))
+		// The memory of a block does not depend on the threads.
+		p.BlockBytes, p.AllBlocksBytes = memory.Bytes(1)-memory.Bytes(0), memory.Bytes(memory.Blocks)-memory.Bytes(0)
+	}
+	return p
+}
+
+// memberMemory predicts the memory of a member that follows a plan with that many threads. The result's Bytes(n) is
+// the total for n blocks.
+func (w Workload) memberMemory(p *ClusterPlan, workers int) ParticipantMemory {
+	// Assume the largest number of shards, for which the Merkle trees need the most memory.
+	memory := w.dimensionsOf(p, workers).ParticipantMemory(MaxLogShards)
+	memory.Other += w.MemberBytes
+	if p.Implied {
+		return memory.WithoutOverlap()
+	}
+	return memory
 }

@@ -24,13 +24,14 @@ import (
 //	tree 0  tree 1  tree 2  tree 3  passed to cosetSink.takeSubtree
 //	rows 0  rows 1  rows 2  rows 3  computed by the cosetSource, in the order 3, 2, 1, 0
 //
-// The kinds of key and the exports differ only in the cosetSource that computes the rows, and in the cosetSink that
-// keeps the results.
+// A walk builds or exports a proving key. Its users differ in the cosetSource that computes the rows, and in the
+// cosetSink that keeps the results.
 type cosetWalk struct {
 	sys       *system.System
 	tables    []keyTable
 	logCosets int
-	// importedNodes, unless it is nil, is the level of the tree that lies logLeafGroup levels above the leaves (see KeyExchange.Nodes).
+	// importedNodes, unless it is nil, is a level of the tree that was computed earlier, so that the leaves need not be
+	// hashed. It lies logLeafGroup levels above the leaves (see KeyExchange.Nodes).
 	importedNodes []merkle.Digest
 }
 
@@ -77,7 +78,7 @@ func (w cosetWalk) run(dev device.Device, source cosetSource, sink cosetSink) (*
 		} else {
 			t.Release()
 		}
-		if coset == 0 && sink.onLevel != nil {
+		if coset == 0 && sink.onLevel != nil { // Coset 0 comes last, so all roots are known.
 			w.emitTopLevels(roots, sink)
 		}
 		if sink.afterCoset != nil {
@@ -102,6 +103,8 @@ func (w cosetWalk) hashCoset(dev device.Device, coset int, ldes []matrix.Matrix,
 		rowsSent.Go(func() { sink.onRows(coset, ldes) })
 	}
 	suite, width := w.sys.Suite(), 1<<(w.logLeaves()-w.logCosets)
+	// There are three ways to build the subtree: on the CPU if the sink wants every level, from the imported nodes if
+	// they do not lie above the subtree's top, and otherwise on the device.
 	switch importedWidth := width >> logLeafGroup; {
 	case sink.onLevel != nil:
 		return tree.BuildVisited(suite, dev.For, leaves, stop, func(level []merkle.Digest) {
@@ -152,7 +155,7 @@ func (t keyTable) appendSalted(s *system.System, leaves []matrix.Matrix, rows ma
 	return leaves
 }
 
-// walkMemory is the predicted memory of a walk beside the values, in bytes.
+// walkMemory is the predicted memory of a walk in bytes, excluding the preprocessed columns themselves.
 type walkMemory struct {
 	rows, subtree int64 // of one coset
 	transforms    int64 // the scratch memory and the constants of the NTTs
@@ -165,10 +168,12 @@ func (w cosetWalk) memory(workers int) (m walkMemory) {
 	if len(w.tables) == 0 {
 		return m
 	}
+	// The scratch memory has two bounds: the sum over the tables, and the threads times the most that one thread needs
+	// (panelScratch). So have the constants: the sum over the tables, and the cache's limit plus those in use.
 	var scratch, panelScratch, constants, constantsInUse int64
 	for _, t := range w.tables {
 		logRows := w.logRows(t)
-		logValues := min(t.logHeight, logRows)
+		logValues := min(t.logHeight, logRows) // the log size of one NTT, as a coset may be shorter than the table
 		all, each := extensionScratch(t.width, logValues, logRows-logValues, workers)
 		scratch += all
 		panelScratch = max(panelScratch, each)
@@ -183,7 +188,7 @@ func (w cosetWalk) memory(workers int) (m walkMemory) {
 }
 
 // extensionScratch returns the scratch memory with which a CPU extends a matrix of 2^log rows to 2^logCosets cosets, in
-// total and for each thread. An extension in blocks needs no buffer of the matrix's height.
+// total and for each thread. An NTT that works in blocks of rows needs no buffer of the matrix's height.
 func extensionScratch(width, log, logCosets, workers int) (all, each int64) {
 	if ntt.InBlocks(width, log, workers) {
 		each = int64(ntt.BlockBytes(log))

@@ -9,6 +9,9 @@ import (
 	"rpp-node/prover/internal/parallel"
 )
 
+// This file has the implementations of cosetSource. They compute the low-degree extension (LDE) of the preprocessed
+// columns one coset at a time, for a cosetWalk that hashes the rows.
+
 // extensionSource returns a source that computes each coset from the previous coset, and so needs no copy of the
 // values.
 //
@@ -40,6 +43,7 @@ func (w cosetWalk) extensionSource(dev device.Device, buffers []matrix.Matrix) c
 		}
 		dev.Extend(f, steps)
 		for m, t := range w.tables {
+			// This coset is the input of the next call.
 			steps[m] = device.Extension{Values: ldes[m].Rows(0, 1<<t.logHeight), Order: ntt.Reversed, From: steps[m].Shift}
 		}
 		return ldes
@@ -52,6 +56,7 @@ func (w cosetWalk) evaluationSource(dev device.Device, buffers []matrix.Matrix) 
 	var wide, narrow []tablePolynomials
 	for m, t := range w.tables {
 		p := tablePolynomials{keyTable: t, rows: buffers[m], columns: matrix.Matrix{Width: t.width, Values: w.sys.Circuit.Tables[t.index].Prep}}
+		// Occupies reports whether the table is wide enough for ntt.Evaluate to keep the threads busy.
 		p.interpolated = ntt.Occupies(t.width, w.logRows(t), dev.Workers())
 		if p.interpolated {
 			dev.Interpolate(w.sys.Ext.Base, p.columns, ntt.Natural)
@@ -100,7 +105,7 @@ func (w cosetWalk) evaluate(dev device.Device, p tablePolynomials, coset int) {
 	if !w.sys.Hides() {
 		return
 	}
-	factor := f.Mul(f.Add(f.One(), f.Exp2(shift, log)), f.Inv(f.Add(f.One(), f.One())))
+	factor := f.Mul(f.Add(f.One(), f.Exp2(shift, log)), f.Inv(f.Add(f.One(), f.One()))) // (1 + shift^n)/2
 	parallel.Blocks(dev.For, len(p.rows.Values), taskElements, func(from, to int) {
 		f.ScaleVec(p.rows.Values[from:to], p.rows.Values[from:to], factor)
 	})

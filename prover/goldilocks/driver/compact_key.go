@@ -18,7 +18,7 @@ import (
 
 // CompactKey is a proving key that stores the preprocessed LDE only on the quotient domain. Of the other
 // rows, a proof needs only those that its queries open, and recomputes them with a pruned NTT. The key serves
-// proofs on one CPU, in normal or frugal mode, and is safe for concurrent use.
+// proofs on one CPU, in normal or frugal mode (which recomputes rows to save memory), and is safe for concurrent use.
 type CompactKey struct {
 	*stark.Key
 	tables   []keyTable
@@ -45,16 +45,17 @@ func NewCompactKey(p KeyPlan, dev device.Device, x KeyExchange) *CompactKey {
 // 2^logLeafGroup leaves, and hashes the group again.
 func (k *CompactKey) open(dev device.Device, leaves []int, nodes []tree.Node) (map[int][][]field.Elem, []merkle.Digest) {
 	b := k.Sys.FRI.LogBlowup
-	logMax := ntt.Log(k.subtrees[0].Width()) + b
+	logMax := ntt.Log(k.subtrees[0].Width()) + b // log of the number of leaves, which is the height of the tallest LDE
 	opened := map[int][][]field.Elem{}
-	groups := make([][]matrix.Matrix, len(leaves))
+	groups := make([][]matrix.Matrix, len(leaves)) // by query, the tables' rows and salts in its group
 	for m, t := range k.tables {
+		// A shorter table has one row for every 2^logHeightGap leaves.
 		logHeightGap := logMax - t.logLDE
 		n := max(1, 1<<logLeafGroup>>logHeightGap) // the table's rows in a group
 		var wanted []int
 		for _, leaf := range leaves {
 			for i := range n {
-				wanted = append(wanted, (leaf>>logHeightGap)&^(n-1)+i)
+				wanted = append(wanted, (leaf>>logHeightGap)&^(n-1)+i) // row i of the leaf's group
 			}
 		}
 		slices.Sort(wanted)
@@ -63,12 +64,14 @@ func (k *CompactKey) open(dev device.Device, leaves []int, nodes []tree.Node) (m
 		for q, leaf := range leaves {
 			at, _ := slices.BinarySearch(wanted, leaf>>logHeightGap)
 			opened[leaf] = append(opened[leaf], slices.Clone(rows.Row(at)))
+			// wanted consists of whole groups, so rounding down gives the group's first row. A table with one row in a
+			// group enters the tree at or above the group's root, so the rebuilt levels do not need it.
 			if first := at &^ (n - 1); n > 1 {
 				groups[q] = t.appendSalted(k.Sys, groups[q], rows.Rows(first, first+n), wanted[first])
 			}
 		}
 	}
-	// Rebuild the lowest levels above each group.
+	// Rebuild the lowest levels of each group, up to the 2 nodes below its root. The subtree has the root.
 	suite, bottoms := k.Sys.Suite(), map[int]*tree.Tree{}
 	for q, leaf := range leaves {
 		bottoms[leaf>>logLeafGroup] = tree.Build(suite, tree.Sequential, nil, groups[q], 2)
@@ -99,6 +102,7 @@ func (k *CompactKey) rows(dev device.Device, mat int, wanted []int) matrix.Matri
 	for i, row := range wanted[:known] {
 		copy(rows.Row(i), stored.Row(row))
 	}
+	// each is dev.For with at most t.queryWorkers threads.
 	each := func(n int, body func(from, to int)) {
 		workers := min(dev.Workers(), t.queryWorkers())
 		dev.For(workers, func(from, to int) { body(from*n/workers, to*n/workers) })

@@ -23,11 +23,12 @@ import (
 // The costs of the steps of a proof, in nanoseconds of one AVX2 core. Only their ratios matter, because each device is
 // calibrated. They are a least-squares fit to the CPU times of 47 circuits from cluster/test/prediction, each proved by a new
 // device process. The costs of hashing were held fixed in the fit, because most of a calibration's work is grinding.
-// constraintCost and cacheMissCost were measured separately, on tables of 2^20 constraints or nodes.
+// constraintCost and cacheMissCost were measured separately, on tables of 2^20 constraints or nodes. cellFactor and
+// productFactor (width.go) scale the costs to the size of a field element, and are 1 for 31-bit fields.
 const (
 	// CellCost is the unit of the result of Cells. It is about the cost of one trace cell of a large proof of a built-in family.
 	CellCost = 100
-	// baseCost is what a job costs however small it is.
+	// baseCost is what a job costs however small it is: 2^16 cells, or about 6.6 ms.
 	baseCost = CellCost << 16
 
 	// The costs of cells include the page faults of their buffers.
@@ -64,8 +65,8 @@ const (
 	blockTryCost = 34
 )
 
-// Cells counts the work of a proof. It also accepts the system of a built-in family, so that the time of a family's proof
-// can calibrate a device for users' circuits.
+// Cells returns the predicted work of a proof, in units of CellCost. It also accepts the system of a built-in circuit
+// family, so that the time of a family's proof can calibrate a device for users' circuits.
 func Cells(s *system.System, logHeights []int) uint64 {
 	h := hashCostsOf(s)
 	cost := baseCost + rowsCost(s, logHeights, h) + h.powAttempt*GrindingTries(s, logHeights) +
@@ -75,6 +76,7 @@ func Cells(s *system.System, logHeights []int) uint64 {
 
 // CommittedCells is the part of the work that grows with the heights. Its unit is about one cell of a wide commitment.
 func CommittedCells(s *system.System, logHeights []int) float64 {
+	// An estimate, in nanoseconds like the costs above.
 	const committedCellCost = 20
 	return rowsCost(s, logHeights, hashCostsOf(s)) / committedCellCost
 }
@@ -134,6 +136,7 @@ func roundCosts(s *system.System, r system.Round, logHeights []int, h hashCosts)
 	for _, m := range r.Mats {
 		logRows := m.LogHeight + s.FRI.LogBlowup
 		commit += math.Ldexp(extendCost*float64(m.Width)+matrixRowCost, logRows)
+		// If the quotient needs more rows than are committed, the table's columns are extended again.
 		if log := s.LogExtension(m.Table); log > s.LogCosets() && r.Kind != system.Quotient && r.Kind != system.Random {
 			reextend += math.Ldexp(reextendCost*float64(m.Width), logHeights[m.Table]+log)
 		}
@@ -173,18 +176,22 @@ func hashCostsOf(s *system.System) hashCosts {
 	}
 	p, element := s.Protocol(), poseidon2Cost(s.Ext.Base)
 	if p.Permutations != nil {
+		// The protocol has its own permutations. Scale the cost by the largest ratio of their rounds to the standard
+		// rounds.
 		var slowest float64
 		for _, own := range p.Permutations.All() {
 			slowest = max(slowest, weightedRounds(own)/weightedRounds(poseidon2.New(own.Field(), own.Width())))
 		}
 		element *= slowest
 	}
+	// element is the cost of a permutation for each element of its width. A leaf's sponge has a capacity of one digest.
 	leaf := s.Hash.LeafWidth()
 	return hashCosts{element * float64(leaf), element * float64(s.Hash.NodeWidth()), element * float64(p.Challenger.Width()), leaf - poseidon2.DigestLen, 0}
 }
 
 // byteHashCostsOf is hashCostsOf without Poseidon2. The trees and the transcript may have different hashes.
 func byteHashCostsOf(s *system.System) hashCosts {
+	// Keccak-256 absorbs 136 bytes at a time, and the other hashes 64. SHA-256 appends a marker and an 8-byte length.
 	const keccakRate, blockRate, sha256Padding = 136 / field.WordBytes, 64 / field.WordBytes, 1 + 8/field.WordBytes
 	try := float64(blockTryCost)
 	if s.Protocol().Challenger == challenger.Keccak256 {
@@ -218,6 +225,8 @@ func Operations(s *system.System) (n int64) {
 }
 
 // LiveVectors estimates how many values of one row an evaluator of a table holds at once.
+// It counts the live intermediate results, each message's fields and an allowance of four extension elements, the
+// current and the next row of each column, and the periodic columns.
 func LiveVectors(s *system.System, t *air.Table) int {
 	peak := liveNodes(t.Nodes)
 	for _, l := range t.Lookups {

@@ -45,7 +45,7 @@ func (s Dimensions) footprintInput() footprint.Proof {
 	}
 }
 
-// KeyBytes is the part of a mode's footprint that the blocks of a divided key may take.
+// KeyBytes is the part of a mode's footprint that the extended rows of a divided key (see NewDividedKey) may take.
 func (s Dimensions) KeyBytes(m Mode) int64 {
 	switch p := s.footprintInput(); {
 	case m.Split && m.Blocks > 0:
@@ -69,7 +69,9 @@ func (s Dimensions) Footprint(m Mode) stark.Footprint {
 		return f
 	}
 	extended, heap := s.extraBytes(false)
-	f.Peak, f.Buffers, f.Heap = f.Peak+extended+heap+s.OtherBytes, f.Buffers+extended, f.Heap+heap
+	f.Peak += extended + heap + s.OtherBytes
+	f.Buffers += extended
+	f.Heap += heap
 	if m.Frugal {
 		f.Peak = max(f.Peak, s.loadingBytes())
 	} else {
@@ -100,7 +102,9 @@ func (s Dimensions) ParticipantMemory(logShards int) ParticipantMemory {
 	}
 	z.Mapped += s.panelBytes()
 	// Even with a single block, the prediction must cover the peak while the witness is loaded.
-	z.Traces += max(0, s.loadingBytes()+z.Relayed-z.Bytes(1))
+	surplus := z.WithoutOverlap().Bytes(1) - z.Relayed - s.loadingBytes()
+	z.Traces += max(0, -surplus)
+	z.Overlap = min(z.Overlap, max(0, surplus))
 	return z
 }
 
@@ -126,7 +130,8 @@ func (s Dimensions) panelBytes() (peak int64) {
 	return peak
 }
 
-// extraBytes is the memory of the periodic columns and of the proof itself, outside the Go heap and inside it.
+// extraBytes returns the memory of the extended periodic columns, which lie outside the Go heap, and the heap memory of
+// the periodic values and of the proof itself.
 func (s Dimensions) extraBytes(split bool) (extended, heap int64) {
 	var periods int64
 	for i, columns := range s.Statement.Periodic {

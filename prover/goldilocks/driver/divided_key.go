@@ -19,8 +19,8 @@ import (
 )
 
 // DefaultClusterKey returns the kind of key that a device makes for a circuit if the scheduler's grant names no kind.
-// Older workers, whose grants have no plans, use it for every proof, and the memory demands in the Raft log assume it.
-// The threshold must therefore not change.
+// (A grant is the message that assigns a job to a device.) Workers of older releases use this kind for every proof, and
+// the memory demands in the Raft log assume it. The threshold must therefore not change.
 func DefaultClusterKey(s *system.System) KeyKind {
 	const ordinaryBytesMax = 72 << 20
 	if definition.ValuesBytes(s) > ordinaryBytesMax {

@@ -50,8 +50,9 @@ type earlyParticipant interface {
 	Adopt(*shard.Job)
 }
 
-// CommitEarly begins to extend and hash traces, which it uses up. The outline must not hide, because masks are derived
-// from the whole definition. hasLookups says whether the circuit will have lookups. The caller must call Release.
+// CommitEarly begins to extend and hash traces, which it uses up. The outline must not be hiding (zero-knowledge),
+// because masks are derived from the whole definition. hasLookups says whether the circuit will have lookups. The
+// caller must call Release.
 func CommitEarly(outline *system.System, hasLookups bool, traces []matrix.Matrix, dev device.Device) *EarlyCommitment {
 	e := &EarlyCommitment{traceHeaders: traces, fallback: NewOwnedTraces(nil), outline: outline, hasLookups: hasLookups, plan: shard.DefaultPlan(), done: make(chan struct{})}
 	if outline.Ext.Wide() {
@@ -77,6 +78,7 @@ func beginEarly[T field.Element](e *EarlyCommitment, dev device.Device) {
 				e.failure = cause
 			}
 		}()
+		// The coordinator of the proof hashes a tree that is too small to cut into shards.
 		if id := (shard.TreeID{Round: system.Main}); job.Cut(id) {
 			if _, err := participant.Do(&shard.StepOf[T]{Kind: shard.Commit, Tree: id}, 0); err != nil {
 				e.failure = err
@@ -92,7 +94,7 @@ func (e *EarlyCommitment) Matches(s *system.System, logHeights []int) bool {
 	return sameSizes && e.hasLookups == s.Circuit.HasLookups() && bytes.Equal(encodeScheme(e.outline), encodeScheme(s))
 }
 
-// encodeScheme returns the body of a definition without tables.
+// encodeScheme encodes a system's definition without its tables, so that the parameters of two systems can be compared.
 func encodeScheme(s *system.System) []byte {
 	bare := *s
 	bare.Circuit = &air.Circuit{Field: s.Circuit.Field}

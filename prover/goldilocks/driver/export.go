@@ -10,16 +10,17 @@ import (
 	"rpp-node/prover/goldilocks/merkle"
 )
 
-// batchCells is the approximate number of cells, of all matrices together, that are written in one batch.
+// batchCells is the approximate number of field elements, of all matrices together, that are written in one batch.
 const batchCells = 1 << 18
 
-// exporter streams the commitment to the preprocessed columns to a client, while a cosetWalk computes it. The output
-// consists of numbered byte streams, called parts: one for each LDE, and then one for each level of the Merkle tree,
-// from the leaves to the root (see KeyExchange.Write).
+// exporter streams the commitment to the preprocessed columns to a client that needs the same commitment, while a
+// cosetWalk computes it one coset at a time. The output consists of numbered byte streams, called parts: one for each
+// table's low-degree extension (LDE), and then one for each level of the Merkle tree, from the leaves to the root (see
+// KeyExchange.Write).
 type exporter struct {
 	write        func(part int, offset int64, data []byte)
 	tables       int  // the number of LDEs
-	omitsTallest bool // the rows of the tallest LDEs are not written
+	omitsTallest bool // skip the rows of the tallest LDEs; ExportCommitment writes a sample of them instead
 }
 
 func (e exporter) sink() cosetSink { return cosetSink{onRows: e.writeRows, onLevel: e.writeLevel} }

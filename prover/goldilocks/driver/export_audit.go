@@ -66,7 +66,7 @@ func (a *auditWriter) columns() (n int) {
 // writeSums writes the weighted sums of a coset's rows. It fails for a cell that is not reduced, because such a cell has
 // the right sum but can have a wrong hash.
 func (a *auditWriter) writeSums(dev device.Device, coset int) error {
-	const taskCells = 1 << 14
+	const taskCells = 1 << 14 // about how many cells (matrix elements) one parallel task sums
 	var unreduced atomic.Bool
 	parallel.Blocks(dev.For, len(a.sums), max(1, taskCells/a.columns()), func(from, to int) {
 		clear(a.sums[from:to])
@@ -90,6 +90,7 @@ func (a *auditWriter) writeSums(dev device.Device, coset int) error {
 // interleaves the LDEs in batches, as exporter.writeRows does.
 func (a *auditWriter) writeSample(coset int) error {
 	first := coset * len(a.sums)
+	// before counts the rows sampled in earlier cosets, so it is the row at which each output stream continues.
 	leaves, before, err := a.Sample(first, len(a.sums))
 	if err != nil {
 		return err

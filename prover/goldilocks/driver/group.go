@@ -146,7 +146,9 @@ func (j *Job) planShards(o *stark.Options) error {
 		o.Plan.LogShards = max(min(j.Key.Sys.FRI.LogBlowup, MaxLogShards), bits.Len(uint(helpers)))
 		o.Plan.Even = o.Accelerator == nil
 	}
-	if held := j.Group.State.Job; held != nil && held.Plan.LogShards == o.Plan.LogShards { // A frugal attempt may have loaded the state without Even.
+	// A frugal coordinator may have chosen a plan that is not even (see shard.Plan.Even). Keep that choice, because a
+	// loaded state is reused only for the same plan.
+	if held := j.Group.State.Job; held != nil && held.Plan.LogShards == o.Plan.LogShards {
 		o.Plan.Even = o.Plan.Even && held.Plan.Even
 	}
 	if err := o.Plan.Validate(); err != nil {

@@ -18,7 +18,12 @@ import (
 )
 
 // Job is one proof to make. Prove chooses a Mode, makes an attempt in that mode, and verifies the proof if a GPU or a
-// helper may have contributed or the policy is Tenant. If there is no valid proof, it finds the cause (see Job.blame).
+// helper may have contributed, or if the circuit is a user's circuit in a cluster (the policy Tenant). If there is no
+// valid proof, it finds the cause (see Job.blame).
+//
+// In a split proof, this process is the coordinator, and shares the rows, in ranges called shards, with the helpers of
+// its Group. A plan (shard.Plan) says how many shards there are. A frugal attempt saves memory by recomputing extended
+// rows instead of storing them.
 //
 // Key and Traces are required. An error from one of the job's callbacks ends the job, and is returned unchanged.
 type Job struct {
@@ -40,8 +45,8 @@ type Job struct {
 	Seed      *[mask.SeedBytes]byte
 	// Admit, if set, reserves the memory for an attempt, or refuses the attempt. It is called before the traces are supplied.
 	Admit func(Mode) (StageHook, error)
-	// CheckWitness, if set, may refuse the witness of an attempt before it is proved. It must not read the cells of the traces,
-	// which the participant state of an earlier attempt may have used up.
+	// CheckWitness, if set, may refuse the witness of an attempt before it is proved. It must not read the values in
+	// the traces, because an earlier split attempt may have overwritten or freed them.
 	CheckWitness func(*stark.Witness) error
 	// Diagnose, if set, checks the traces row by row, and returns nil if they satisfy the circuit. It returns
 	// ErrTracesConsumed if the traces no longer exist, which does not end the job.
@@ -73,14 +78,17 @@ func (j *Job) Prove(o stark.Options) ([]byte, error) {
 		}
 		if !want.GPU && j.shouldStartFrugal(o.Plan) {
 			want.Frugal = true
-			o.Plan.Even = ExceedsBlowup(j.Key.Sys) // An even plan reads every coset in two further steps.
+			// An even plan gives every shard an equal part of the quotient and of the openings, so those two steps read
+			// every coset. A frugal coordinator recomputes the rows that it reads, so its plan is even only if the
+			// quotient cannot be divided otherwise.
+			o.Plan.Even = ExceedsBlowup(j.Key.Sys)
 		}
 		want = j.splitMode(want, o.Plan)
 		soloOptions.Plan.LogShards = 0
 		soloOptions.Plan.Even = false
 	}
 	mode := j.chooseMode(want)
-	if want.Split && !mode.Split {
+	if want.Split && !mode.Split { // The split was ruled out, so this process proves alone.
 		j.Traces.Reclaim()
 		j.dismissHelpers(o.Plan)
 		o = soloOptions
@@ -130,7 +138,9 @@ func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
 	}
 	helpers := j.invite(o.Plan) // Invite first, so that the helpers load their traces while this process does.
 	defer helpers.Dismiss()
-	fresh := j.Group.State.Job == nil // A loaded state's results may rest on the steps of an earlier coordinator.
+	// A state that is already loaded may have results that depend on the steps of an earlier coordinator, so it cannot
+	// count as coordinatorOnly.
+	fresh := j.Group.State.Job == nil
 	w, onStage, err := j.admitAndLoadState(m, o)
 	if err != nil {
 		return outcome{}, err
@@ -146,7 +156,8 @@ func (j *Job) attempt(m Mode, o stark.Options, verify bool) (outcome, error) {
 	return result, err
 }
 
-// classifyResult turns what the prove function has returned into an outcome.
+// classifyResult turns what the prove function has returned into an outcome, and verifies the proof if verify is set.
+// An invalid proof is reported in outcome.proofErr, for blame to examine. Any other error is returned, and ends the job.
 func (j *Job) classifyResult(proof []byte, st *verifier.Statement, err error, o stark.Options, verify bool) (outcome, error) {
 	if indicatesInvalidProof(err) {
 		return outcome{proofErr: err}, nil
@@ -249,7 +260,7 @@ func (j *Job) runProver(prove proveFunc, w *stark.Witness, onStage StageHook, me
 	return proof, st, err
 }
 
-// ProveUnchecked calls the prove function for the key's extension field, and encodes the proof.
+// ProveUnchecked calls the prove function for the key's extension field, and encodes the proof without verifying it.
 func ProveUnchecked(k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
 	if k.Sys.Ext.Wide() {
 		return proveEncoded[field.EWide](k, w, o)

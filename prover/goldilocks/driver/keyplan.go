@@ -103,6 +103,7 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 	if !s.HasPreprocessed() {
 		return m
 	}
+	// InFootprint has a factor of 6/5, which is the allowance that package footprint makes for garbage.
 	if p.divided {
 		values := definition.ValuesBytes(s)
 		return KeyMemory{Heap: values, InFootprint: values * 6 / 5, Building: CommitKeyBytes(s, workers)}
@@ -110,7 +111,7 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 	for _, t := range p.tables() {
 		values, salts := t.bytes(t.logHeight-s.LogMasking()), field.WordBytes*s.PrepSaltElements(t.index)
 		m.Heap += t.bytes(t.logStored) + salts
-		m.InFootprint += (t.bytes(t.logLDE) + salts) * 6 / 5 // with the footprint's allowance for garbage
+		m.InFootprint += (t.bytes(t.logLDE) + salts) * 6 / 5
 		m.Omitted += t.bytes(t.logLDE) - t.bytes(t.logStored)
 		if t.dropsValues {
 			m.Dropped += t.bytes(t.logHeight)
@@ -126,8 +127,8 @@ func (p KeyPlan) Memory(workers int) (m KeyMemory) {
 			m.Querying = max(m.Querying, int64(rowsScratchBytes(t.width, t.logHeight, b, min(workers, t.queryWorkers()))))
 		}
 	}
-	// A compact key is predicted like the whole extension. Its rows enlarge the Go heap, so the collector may leave the
-	// constants of all cosets there.
+	// The NTTs of a compact key are predicted like those of the whole extension, although it is built coset by coset. Its
+	// rows enlarge the Go heap, so the collector may leave the NTT constants of all cosets there.
 	whole := p.newWalk(0).memory(workers)
 	m.Building += whole.transforms
 	m.Tree = whole.subtree

@@ -9,13 +9,16 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
+// This file estimates how much of a proof is finished, for the callback Job.Progress. It weights the stages of the proof
+// by the cost model of cost.go. An attempt is one run of the prover on a job.
+
 // stageCost is the work of one stage, in the unit of the costs in cost.go.
 type stageCost struct {
 	stage stark.Stage
 	cost  float64
 }
 
-// stageCosts divides the work of a proof among its stages, in their order. The key is not included. If recomputes is
+// stageCosts divides the work of a proof among its stages, in their order. It omits making the key. If recomputes is
 // set, the prover extends the committed rows again for the quotient and for the queries.
 func stageCosts(s *system.System, logHeights []int, recomputes bool) []stageCost {
 	h := hashCostsOf(s)
@@ -26,12 +29,15 @@ func stageCosts(s *system.System, logHeights []int, recomputes bool) []stageCost
 		commits[r.Kind] = commit
 		quotient += reextend
 		for _, m := range r.Mats {
+			// coset is the cost of extending the matrix to one coset. It also serves as the estimate for opening the
+			// matrix, which is divided equally between StageOpen and StageReduce below.
 			coset := math.Ldexp(extendCost*float64(m.Width), m.LogHeight)
 			open += coset
 			if !recomputes {
 				continue
 			}
-			// The buffers exist by then, so an extension costs about half as much.
+			// The queries need the matrix on all cosets again, and the quotient needs the traces on one coset for each of
+			// its chunks. The buffers exist by then, so each coset is estimated to cost half as much as at first.
 			query += math.Ldexp(coset/2, s.FRI.LogBlowup)
 			if r.Kind != system.Quotient && r.Kind != system.Random {
 				quotient += math.Ldexp(coset/2, min(s.Layout.Tables[m.Table].LogChunks, s.FRI.LogBlowup))
@@ -76,7 +82,9 @@ func (j *Job) newProgressMeter(o stark.Options) (*progressMeter, stark.Options) 
 		return nil, o
 	}
 	p := &progressMeter{report: j.Progress, recomputesRows: j.recomputesRows(o)}
-	if p.recomputesRows { // Only then do all shards of a request take equally long.
+	// The prover reports the fraction of a step's shards (ranges of rows) that are finished. That is a measure of time
+	// only if rows are recomputed, because only then do the shards take equally long.
+	if p.recomputesRows {
 		o.Progress = p.advance
 	}
 	return p, o
@@ -93,16 +101,19 @@ func (p *progressMeter) initCosts(s *system.System, logHeights []int) {
 	}
 }
 
-// recomputesRows reports whether the attempt begins with too little memory for all its rows.
+// recomputesRows reports whether the attempt begins with too little memory for all its rows. That is so in frugal
+// (low-memory) mode, and for a group of devices that together hold fewer blocks than the extension has. A block is one
+// coset, or one shard if there are fewer shards than cosets.
 func (j *Job) recomputesRows(o stark.Options) bool {
 	if o.Frugal || j.Group == nil {
 		return o.Frugal
 	}
 	maxBlocks := j.maxBlocks(o.Plan)
+	// Each helper is assumed to hold as many blocks as this participant. A maxBlocks of 0 means any number.
 	return maxBlocks > 0 && maxBlocks*(1+len(j.Group.Helpers)) < 1<<min(o.Plan.LogShards, j.Key.Sys.FRI.LogBlowup)
 }
 
-// begin reports the start of a stage.
+// begin reports the start of a stage, with all of that stage under way and none of it finished.
 func (p *progressMeter) begin(stage stark.Stage) {
 	if p == nil {
 		return

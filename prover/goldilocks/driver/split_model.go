@@ -11,7 +11,7 @@ import (
 	"rpp-node/prover/goldilocks/system"
 )
 
-// The costs, like those of Cells, that differ between a participant and a whole proof.
+// These costs apply only to a participant of a split proof. Their unit is that of the costs in cost.go.
 const (
 	// blockCellCost is the part of extendCost that a participant pays for a whole block, even if it has only some of the shards.
 	blockCellCost = 4.5 * cellFactor
@@ -26,9 +26,9 @@ const (
 // the small matrices, and the encoding of the proof (Split.Repeated). The extension is divided by blocks of rows
 // (Split.Extension). The remainder is divided by shards.
 func SplitOf(s *system.System, logHeights []int, size func(workers, logShards int) ParticipantMemory) Split {
-	z := size(1, MaxLogShards) // the smallest shards have the most memory in their trees
+	z := size(1, MaxLogShards).WithoutOverlap() // the smallest shards have the most memory in their trees
 	m := Split{Blocks: z.Blocks, SeatBytes: z.Bytes(0), BlockBytes: z.Rows + split.Overload*z.Trees}
-	m.ThreadBytes = size(2, MaxLogShards).Bytes(0) - m.SeatBytes // No further thread adds more than the second.
+	m.ThreadBytes = size(2, MaxLogShards).WithoutOverlap().Bytes(0) - m.SeatBytes // No further thread adds more than the second.
 	h, d := hashCostsOf(s), float64(s.Ext.D)
 	repeated := baseCost + proofByteCost*float64(s.LeastProofBytes(logHeights)) + compileCost*float64(Operations(s))
 	extension := 0.0

@@ -12,12 +12,14 @@ import (
 	"rpp-node/prover/handover"
 )
 
-// HandoverTraces is a FileTraces whose file lies within a witness in memory. An attempt that is neither split nor
-// frugal (see Mode) copies the traces from the file. A split or frugal attempt is meant to save memory, so it takes the
-// witness over: it moves the traces out, and the witness frees their bytes.
+// HandoverTraces supplies a job's traces to each attempt (run of the prover), from a file of traces that lies within a
+// witness in memory. An ordinary attempt copies the traces from the file. An attempt that is split among devices or
+// frugal (it recomputes rows instead of storing them; see Mode) is meant to save memory, so it takes the witness over:
+// it moves the traces out, and the witness frees their bytes.
 //
-// From then on, the traces exist only once, and a witnessOwner tracks them. All later attempts and jobs recover them
-// from the participant that holds them. Releasing the witness frees them.
+// From then on, the traces exist only once, and a witnessOwner tracks them. Later attempts and jobs recover them from
+// the earlier attempt's participant (its shard.ParticipantOf), which can compute them from its extended rows. Releasing
+// the witness frees them.
 type HandoverTraces struct {
 	FileTraces
 	Bytes   []byte // of the file
@@ -25,31 +27,31 @@ type HandoverTraces struct {
 	Digest  [32]byte // of the witness
 }
 
-// owner returns nil until an attempt has taken the witness over.
+// owner returns the witnessOwner of the traces, or nil until an attempt has taken the witness over.
 func (h HandoverTraces) owner() *witnessOwner {
-	c, _ := h.Witness.Holder().(*witnessOwner)
-	return c
+	owner, _ := h.Witness.Holder().(*witnessOwner)
+	return owner
 }
 
 // Supply implements Traces.
 func (h HandoverTraces) Supply(m Mode) (AttemptTraces, error) {
 	var traces []matrix.Matrix
 	var err error
-	c := h.owner()
+	owner := h.owner()
 	switch {
-	case c != nil:
-		traces, err = h.recoverTraces(c)
-	case m.HoldsPartialLDE():
-		c = new(witnessOwner)
-		traces, err = h.takeOver(c)
+	case owner != nil: // An earlier attempt has taken the witness over.
+		traces, err = h.recoverTraces(owner)
+	case m.HoldsPartialLDE(): // This attempt is split or frugal.
+		owner = new(witnessOwner)
+		traces, err = h.takeOver(owner)
 	default:
 		return h.FileTraces.Supply(m)
 	}
-	return AttemptTraces{Traces: traces, Consume: true, prove: c.prove, onStateLoaded: c.setHolder}, err
+	return AttemptTraces{Traces: traces, Consume: true, prove: owner.prove, onStateLoaded: owner.setHolder}, err
 }
 
 // takeOver moves the traces out of the witness.
-func (h HandoverTraces) takeOver(c *witnessOwner) (traces []matrix.Matrix, err error) {
+func (h HandoverTraces) takeOver(owner *witnessOwner) (traces []matrix.Matrix, err error) {
 	_, tableBytes, err := definition.SplitTraces(h.Bytes, h.Sys, h.LogHeights)
 	if err != nil {
 		return nil, &TracesError{Err: err}
@@ -58,7 +60,7 @@ func (h HandoverTraces) takeOver(c *witnessOwner) (traces []matrix.Matrix, err e
 	for i, place := range tableBytes {
 		tables = append(tables, handover.Table{Bytes: place, Rows: 1 << h.LogHeights[i], Columns: h.Sys.Circuit.Tables[i].Width})
 	}
-	err = h.Witness.Take(c, h.Bytes, tables, func(data io.ReaderAt) (err error) {
+	err = h.Witness.Take(owner, h.Bytes, tables, func(data io.ReaderAt) (err error) {
 		file := h.FileTraces
 		file.Source = definition.TraceFile{Data: data, Size: h.Source.Size}
 		traces, err = file.read(false)
@@ -67,12 +69,13 @@ func (h HandoverTraces) takeOver(c *witnessOwner) (traces []matrix.Matrix, err e
 	return traces, err
 }
 
-// recoverTraces takes the traces out of c. It checks their digest, because a fault that made an attempt fail may also
-// have corrupted the rows from which they are recovered, and the witness must not be blamed for that.
-func (h HandoverTraces) recoverTraces(c *witnessOwner) ([]matrix.Matrix, error) {
-	c.reclaim()
-	traces := c.traces
-	c.traces = nil
+// recoverTraces takes the traces back from their owner. It checks their digest, because a fault that made an
+// attempt fail may also have corrupted the rows from which they are recovered, and the witness must not be blamed for
+// that.
+func (h HandoverTraces) recoverTraces(owner *witnessOwner) ([]matrix.Matrix, error) {
+	owner.reclaim()
+	traces := owner.traces
+	owner.traces = nil
 	var tables [][]byte
 	for _, t := range traces {
 		tables = append(tables, field.Bytes(t.Values))
@@ -86,22 +89,22 @@ func (h HandoverTraces) recoverTraces(c *witnessOwner) ([]matrix.Matrix, error) 
 
 // Reclaim implements Traces.
 func (h HandoverTraces) Reclaim() {
-	if c := h.owner(); c != nil {
-		c.reclaim()
+	if owner := h.owner(); owner != nil {
+		owner.reclaim()
 	}
 }
 
 // Inspect implements Traces.
 func (h HandoverTraces) Inspect(check func([]matrix.Matrix) error) error {
-	c := h.owner()
-	if c == nil {
+	owner := h.owner()
+	if owner == nil {
 		return h.FileTraces.Inspect(check)
 	}
-	traces, err := h.recoverTraces(c)
+	traces, err := h.recoverTraces(owner)
 	if err != nil {
 		return err
 	}
-	c.traces = traces
+	owner.traces = traces // check only borrows the traces, so they stay with their owner.
 	return check(traces)
 }
 

@@ -13,7 +13,8 @@ import (
 	"rpp-node/prover/goldilocks/verifier"
 )
 
-// NewWitness returns the witness of a user's circuit, with its masks if the circuit hides and there is a seed.
+// NewWitness returns the witness of a user's circuit. If the circuit is hiding (zero-knowledge) and seed is not nil, the
+// witness includes the random masks, which are derived from the seed, the circuit, the statement and the traces.
 func NewWitness(s *system.System, st *verifier.Statement, traces []matrix.Matrix, seed *[mask.SeedBytes]byte) *stark.Witness {
 	return NewWitnessOn(device.NewCPU(1), s, st, traces, seed)
 }

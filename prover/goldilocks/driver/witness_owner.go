@@ -86,8 +86,8 @@ func (c *witnessOwner) prove(k *stark.Key, w *stark.Witness, o stark.Options) ([
 func proveKeepingTraces[T field.Element](c *witnessOwner, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error) {
 	part := shard.Part{Alone: o.Accelerator == nil, Consume: true, Frugal: o.Frugal, Accelerator: o.Accelerator}
 	o.Plan.Even = false
-	o.Consume = false // The participant owns the traces.
-	if part.Alone && part.Frugal {
+	o.Consume = false              // The participant owns the traces.
+	if part.Alone && part.Frugal { // A frugal participant holds one coset at a time, so each coset is a shard.
 		o.Plan.LogShards = k.Sys.FRI.LogBlowup
 	}
 	participant := shard.NewParticipantOf[T](shardJob(k, w, o), w.Traces, o.Device, part)

@@ -16,7 +16,8 @@ import (
 // message. The search assigns values to the few cells that are related to the count, by backtracking, and keeps the
 // assignments that satisfy the constraints. A constraint is treated as a clause: a product of factors, one of which
 // must be zero. Factors that read cells outside the search are called bodies. A clause with a body rejects no partial
-// assignment, because the other cells may make the body zero (see window and clause).
+// assignment, because the other cells may make the body zero (see window and clause). A cell is one
+// column at a row offset from the row under examination.
 //
 // For example, let the count be the cell m, under the constraints
 //
@@ -38,7 +39,7 @@ import (
 // element.
 //
 // The same search also runs "by classes" on wide expressions, where one cell stands for many similar cells (see
-// classes.go).
+// classes.go). Calls of work.spend charge a rough cost to the linter's budget, which bounds its running time.
 
 // largeCount is the magnitude beyond which a count that depends on an arbitrary cell is taken to be free.
 const largeCount = 1 << 20
@@ -48,10 +49,11 @@ const largeCount = 1 << 20
 // or a large constraint. A cell that these may bound is called trusted. The search assumes that a trusted cell is a
 // bit, and that at most one trusted cell of a row is 1.
 type countSearch struct {
+	// The window has the cells and clauses under examination. Its target is the count.
 	*window
 	countCells []cell // the cells of the count
 	trusted    []bool // by cell
-	// sameValueCells has, for each cell of a search by classes, the other cells that have its value.
+	// sameValueCells has, for each cell of a search by classes, the other cells for which it stands. They get its value.
 	sameValueCells [][]cell
 	limits         searchLimits
 	row            int  // the row under examination, which decides the fixed values, such as preprocessed cells
@@ -60,7 +62,7 @@ type countSearch struct {
 	hitOtherLimit  bool // one of the limits has cut off some assignments, so the search is incomplete
 	// shouldStop may be nil. It ends the search early.
 	shouldStop func() bool
-	// byClasses marks a search by classes. It skips the assignments of the remaining cells once the target has a known value.
+	// byClasses marks a search by classes. It skips the remaining cells once the count has a value that was already found.
 	byClasses  bool
 	foundRange *span // receives the values that the search finds
 	// certainRange may be nil. It receives only the values whose assignments satisfy every clause without relying on a body.
@@ -89,7 +91,8 @@ func (t *table) searchCountRange(count node) (found *span, complete bool) {
 		s.trusted[i] = s.trusted[i] || t.uses.restricted[c.column]
 	}
 	s.run()
-	// The count may be 0 on every row. The result is complete only if proveBounds can examine that within its limits.
+	// The first search suggests that the count is 0 on every row. The result is complete only if proveBounds can examine
+	// that claim within its limits.
 	return found, complete && t.proveBounds(count, 0, 0, 0) != tooLarge
 }
 
@@ -103,6 +106,7 @@ func (t *table) relatedCells(countCells []cell) []cell {
 		if related[i].op != air.OpMain {
 			continue
 		}
+		// An instance is a constraint that reads the cell, applied at the row offset in.shift.
 		for in := range u.instancesOf(u.readers, related[i], top) {
 			for _, factor := range u.factors[in.constraint] {
 				cells, _ := t.cellsOf(factor)
@@ -114,7 +118,7 @@ func (t *table) relatedCells(countCells []cell) []cell {
 				if len(related) > maxWindowCells {
 					return nil
 				}
-				withinBudget := t.work.spend(8 + 8*len(cells))
+				withinBudget := t.work.spend(8 + 8*len(cells)) // an estimate, in the budget's units
 				if !withinBudget {
 					return nil
 				}
@@ -144,7 +148,7 @@ func (t *table) newCountSearch(count node, cells []cell, found *span) *countSear
 
 // trustedCells returns a predicate for the cells that other rows, other tables or the statement may bound. These are
 // the cells outside the main trace, the cells of earlier rows, the other cells in the count's columns, and the cells
-// that a message with a different count reads.
+// that a message with a different count reads. carriers has, by column, the counts of messages that read it.
 func (t *table) trustedCells(count node, countCells []cell, carriers map[column][]node) func(cell) bool {
 	isCountCell, isCountColumn := map[cell]bool{}, map[column]bool{}
 	for _, c := range countCells {
@@ -157,8 +161,8 @@ func (t *table) trustedCells(count node, countCells []cell, carriers map[column]
 	}
 }
 
-// run searches one row of each class of rows, until it has an answer or reaches a limit. Rows whose fixed values agree
-// in their leading bits form a class.
+// run searches the table's rows, until it has an answer or reaches a limit. Of the rows whose fixed values agree in
+// their leading bits, it searches only one.
 func (s *countSearch) run() {
 	total := 0
 	for s.row = range s.rows(s.t.roundToLeadingBits) {
@@ -210,10 +214,12 @@ func (s *countSearch) assignFrom(index, choiceBudget int) {
 		s.record()
 		return
 	}
+	// Once the cells that the count reads are assigned, the remaining cells cannot change its value.
 	if s.byClasses && index >= s.slots[s.target].stage && s.hasKnownValue() {
 		return
 	}
-	cost := 0
+	cost := 0 // of the next valid candidate
+	// stages[index+1] has the clauses that can be evaluated once this cell has a value.
 	for _, value := range s.candidates(index) {
 		if !s.canContinue() {
 			return
@@ -303,7 +309,7 @@ func (s *countSearch) roots(index int) (roots []field.Elem) {
 		case decrease == f.One() || decrease == f.Neg(f.One()): // ±1 is its own inverse, which saves an inversion.
 			roots = append(roots, f.Mul(atZero[i], decrease))
 		default:
-			s.t.work.spend(64)
+			s.t.work.spend(64) // the estimated cost of an inversion
 			roots = append(roots, f.Mul(atZero[i], f.Inv(decrease)))
 		}
 	}
@@ -316,6 +322,7 @@ func (s *countSearch) record() {
 	value := s.t.integer(s.slots[s.target].value)
 	free := max(value, -value) > largeCount && slices.Contains(s.assignment, s.other)
 	isNew := func(known *span) bool { return known != nil && (free || !known.covers(value)) }
+	// isCertain is also false if certainRange is nil or would gain nothing from the value.
 	isCertain := isNew(s.certainRange) && s.allClausesHaveZeroFactor()
 	if !isCertain && !isNew(s.foundRange) {
 		return

@@ -14,6 +14,9 @@ import (
 	"rpp-node/prover/memory"
 )
 
+// A proof is divided into shards, which are equal ranges of the committed rows, and a participant (one device) computes
+// some of them. A commitment is also called a round, and mat is the index of a matrix in it.
+//
 // This file computes the low-degree extension (LDE) of the matrices on demand, in blocks. A block is the unit that a
 // participant extends and stores: one shard, or one coset of the trace's height if shards are smaller than that. A slot
 // is the buffer that holds a block. If memory is limited, several blocks take turns in the last slot (see buffers). At
@@ -49,9 +52,15 @@ type extensionSource struct {
 	reusable       matrix.Matrix // the buffer of the values, if nothing needs it after this extension
 }
 
-// extensionSource returns the data from which a matrix can be extended: a block that is held, or else the matrix's
-// original values. blockHeight is the height of the result if it will be kept as a block, which allows the values'
-// buffer to be reused. It is 0 if the witness's values must be preserved.
+// extensionSource returns the data from which a matrix can be extended. It takes the first of these that exists:
+//
+//  1. a coset in a block that the participant holds;
+//  2. for preprocessed columns, the first coset of the LDE in the proving key;
+//  3. for preprocessed columns, a copy of the circuit's values;
+//  4. the values that this proof has computed for the matrix (sourceValues).
+//
+// blockHeight is the height of the result if it will be kept as a block. In case 4, the result may then take over the
+// values' buffer. A blockHeight of 0 preserves those values.
 func (p *participant[T]) extensionSource(k system.RoundKind, mat, blockHeight int) (e extensionSource) {
 	j, f := p.job, p.job.Sys.Ext.Base
 	m := &j.Round(k).Mats[mat]
@@ -69,7 +78,7 @@ func (p *participant[T]) extensionSource(k system.RoundKind, mat, blockHeight in
 		e.Extension = device.Extension{Values: e.reusable, Order: ntt.Natural, From: f.One()}
 	default:
 		e.Extension = p.extensionOfValues(k, mat)
-		e.isCoefficients = k == system.Quotient && j.isQuotientSampled(m.Table)
+		e.isCoefficients = k == system.Quotient && j.isQuotientSampled(m.Table) // see even.go
 		if values, isLastUse := p.sourceValues(k); isLastUse && blockHeight > 0 {
 			e.reusable = values[mat]
 			values[mat] = matrix.Matrix{}
@@ -110,7 +119,7 @@ func (p *participant[T]) missingBlocks(k system.RoundKind, mat int, shards []int
 	return missing
 }
 
-// shardedMatrices lists the sharded matrices of a commitment.
+// shardedMatrices lists the matrices of a commitment that are tall enough to be divided into shards.
 func (j *Job) shardedMatrices(k system.RoundKind) (mats []int) {
 	for i, m := range j.Round(k).Mats {
 		if j.Sharded(&m) {
@@ -142,12 +151,16 @@ func (p *participant[T]) extendMatrices(k system.RoundKind, mats, shards []int) 
 		return
 	}
 	if k != system.Preprocessed {
-		p.sourceValues(k) // Masking takes the same lock, so it must come first.
+		p.sourceValues(k) // In a hiding proof, this masks the values, which takes the lock below, so it comes first.
 	}
 	defer p.lockTraceForms(k)()
-	p.hasUnfilledSlots = true
+	p.hasUnfilledSlots = true // It stays set if a refused allocation interrupts this function.
 	j := p.job
-	// A narrow matrix occupies few workers, so matrices are extended side by side where that needs little scratch memory.
+	// A narrow matrix occupies few threads, so matrices are extended side by side where that needs little scratch memory:
+	//
+	//   - batched: one block from values whose buffer need not be freed afterwards. These share one call of Extend.
+	//   - concurrent: the source is coefficients, or is too narrow to keep the threads busy (ntt.InBlocks).
+	//   - Any other matrix is extended at once, by itself.
 	var batched []device.Extension
 	var concurrent []func()
 	for _, mat := range mats {
@@ -188,7 +201,7 @@ func (p *participant[T]) allocateBlocks(k system.RoundKind, mat int, blockIndice
 	for _, blockIndex := range blockIndices {
 		key := slotKey{k, mat, p.slotOf(blockIndex)}
 		rows := p.blocks[key].Matrix
-		if rows.Width == 0 {
+		if rows.Width == 0 { // The slot is empty. Otherwise, its previous block is overwritten.
 			rows = e.takeBuffer(height, m.Width)
 		}
 		blocks = append(blocks, block{rows, blockIndex})
@@ -213,7 +226,7 @@ func (e *extensionSource) takeBuffer(height, width int) matrix.Matrix {
 func (j *Job) cosetsOf(m *system.Mat, blocks ...block) [][]field.Elem {
 	cosets := make([][]field.Elem, 1<<j.Sys.FRI.LogBlowup)
 	for _, b := range blocks {
-		log := ntt.Log(b.Height()) - m.LogHeight
+		log := ntt.Log(b.Height()) - m.LogHeight // The block has 2^log cosets.
 		copy(cosets[b.index<<log:], ntt.Cosets(b.Values, m.Width, m.LogHeight, log))
 	}
 	return cosets
@@ -250,8 +263,8 @@ func (p *participant[T]) sharedSlotBlockFor(s *StepOf[T]) int {
 	return p.sharedSlotBlock
 }
 
-// orderHeldBlockFirst returns the indices of shards, rotated to begin with the first shard in the block held. That
-// saves one conversion of the shared slot.
+// orderHeldBlockFirst returns the indices into shards, rotated to begin with the first shard of the block with index
+// held. If that block occupies the shared slot, this order saves refilling the slot once.
 func (p *participant[T]) orderHeldBlockFirst(held int, shards []int) []int {
 	first := max(0, slices.IndexFunc(shards, func(shard int) bool { return p.job.blockOf(shard) == held }))
 	order := make([]int, len(shards))

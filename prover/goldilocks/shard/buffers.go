@@ -14,23 +14,24 @@ import (
 
 // buffers owns all of a participant's memory outside the Go heap.
 //
-// Committed rows are kept in blocks. A block is one shard, or one coset of the trace's height if shards are smaller than
-// that. Each block determines the polynomials, so the participant gives up a matrix's values once it has a block, and
-// extends any further block from a block that it has. A matrix that is not sharded is one block, and so is every matrix
-// of the witness if the participant is Part.Alone.
+// The committed rows of a matrix (its low-degree extension) are kept in blocks. A block is one shard, or one coset of
+// the trace's height if shards are smaller than that. One block suffices to interpolate the columns, so the participant
+// gives up a matrix's original values once it has a block, and computes any further block from a block that it has. A
+// matrix that is not sharded is one block. So is every matrix of the witness if the participant is alone (Part.Alone).
 //
 // A block lives in a slot. If the slots are limited, the last slot is shared: it is converted in place into whichever of
 // its blocks is needed. A block never changes its slot, because its subtree refers to the buffer. Frugal mode
 // (Part.Frugal) has one slot. For example, with a limit of 2, blocks that are first used in the order 3, 0, 1 get the
 // slots 0, 1, 1.
 type buffers struct {
-	// These are the values from which rows are extended, by matrix.
+	// These are the values from which rows are extended, by matrix: the traces, the lookup columns, the quotient's
+	// chunks and, in a hiding proof, their masked copies.
 	traces, lookups, chunks []matrix.Matrix
 	maskedValues            map[system.RoundKind][]matrix.Matrix
 	ownsTraces, ownsChunks  bool // otherwise they are only read
 
 	slotLimit              int         // 0 if there is no limit
-	slots                  map[int]int // by block
+	slots                  map[int]int // the slot of each block, which is the same for every matrix
 	blocks                 map[slotKey]block
 	sharedSlotBlock        int                      // the block that has entered the shared slot last, for any matrix
 	sharedSlotBlockByRound map[system.RoundKind]int // the same for each commitment

@@ -16,11 +16,11 @@ import (
 	"rpp-node/prover/internal/parallel"
 )
 
-// A checksum lets the coordinator of a hiding proof compare the inputs of two participants for one Merkle subtree, although
-// only one of them has built it (docs/operate/security.md). It covers every cell, which finds a wrong trace, a lost mask
-// and a single wrong cell. It also covers the subtree's first node in the crown (the top levels, which the coordinator
-// builds), which finds wrong salts and a wrong hash function. It detects faults, but not an attack. It depends on
-// secrets, and must not appear in an error.
+// A checksum lets the coordinator of a hiding (zero-knowledge) proof compare the inputs of two participants for one
+// Merkle subtree, although only one of them has built it (docs/operate/security.md). It covers every cell (matrix
+// entry), which finds a wrong trace, a lost mask and a single wrong cell. It also covers the first node that the subtree
+// has in the crown (the top levels, which the coordinator builds), which finds wrong salts and a wrong hash function. It
+// detects faults, but not an attack. It depends on secrets, and must not appear in an error.
 
 // Checksum returns the checksum of a subtree that the CPU has built or answered a query for. It is zero for any other
 // subtree, and unless the proof is hiding and split. Package split calls it.
@@ -54,6 +54,7 @@ func newRowChecksum(rows []matrix.Matrix) *rowChecksum {
 func (s *rowChecksum) add(mat, from, to int) {
 	m := s.rows[mat]
 	var sum uint64
+	// Start at from, rounded up to a multiple of rowsPerCRC. Each CRC is mixed with the position of its piece.
 	for first := (from + rowsPerCRC - 1) &^ (rowsPerCRC - 1); first < to; first += rowsPerCRC {
 		crc := crc32.Checksum(field.Bytes(m.Rows(first, min(first+rowsPerCRC, m.Height())).Values), s.table)
 		sum += mix64(mix64(uint64(mat)<<32|uint64(first)) + uint64(crc))

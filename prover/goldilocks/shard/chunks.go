@@ -12,7 +12,8 @@ import (
 )
 
 // A table's quotient is committed to as several chunks, each with as many values as the trace has rows (N). This file
-// assembles the chunks from the results of the Evaluate step.
+// assembles the chunks from the results of the Evaluate step, in which each shard (a range of rows) evaluates the
+// constraints on its part of the quotient domain.
 
 // chunkValues returns the values of the chunk m. The results hold consecutive ranges of the table's quotient domain in
 // bit-reversed order, so chunk c is the rows [rev(c)·N, (rev(c)+1)·N). Four chunks, for example, lie in the order 0, 2,
@@ -21,6 +22,7 @@ func chunkValues[T field.Element](j *Job, m *system.Mat, results []ResultOf[T]) 
 	n := 1 << j.LogHeights[m.Table]
 	skip := field.ReverseBits(m.Chunk, j.Sys.Layout.Tables[m.Table].LogChunks) * n
 	for _, r := range results {
+		// Drop the values before the chunk, and then take at most as many as the chunk still lacks.
 		v := r.Values[m.Table]
 		from := min(skip, len(v))
 		skip -= from
@@ -35,8 +37,8 @@ func chunkValues[T field.Element](j *Job, m *system.Mat, results []ResultOf[T]) 
 	return values
 }
 
-// chunksOf returns the chunks for Seen.Chunks from the results of all shards. The chunks of a table that the results
-// lack are empty. A chunk may alias the results' Values.
+// chunksOf returns the chunks, in the form in which later steps carry them (Seen.Chunks), from the results of all
+// shards. The chunks of a table that the results lack are empty. A chunk may alias the results' Values.
 func chunksOf[T field.Element](j *Job, dev device.Device, results []ResultOf[T]) (chunks []matrix.Matrix) {
 	results = inChunkOrder(j, dev, results)
 	for _, m := range j.Round(system.Quotient).Mats {
@@ -45,6 +47,9 @@ func chunksOf[T field.Element](j *Job, dev device.Device, results []ResultOf[T])
 	return chunks
 }
 
+// Split divides the quotient values in the results of the Evaluate step into chunks, which it keeps and returns. If the
+// participant does every shard itself (alone) or recomputes rows to save memory (frugal), it copies the chunks into
+// buffers of its own, so that it may overwrite and free them. Otherwise the chunks may alias the results.
 func (p *participant[T]) Split(results []ResultOf[T]) []matrix.Matrix {
 	j := p.job
 	if !p.alone && !p.frugal {
@@ -75,7 +80,8 @@ func (p *participant[T]) restoreChunks() {
 	}
 }
 
-// chunkShift is the first point of the coset g·w^c·H on which chunk c of a quotient has its values.
+// chunkShift is the first point of the coset g·w^c·H on which chunk c of a quotient has its values. g is the field's
+// generator, H is the trace domain, and the order of w is the size of the quotient domain.
 func (j *Job) chunkShift(m *system.Mat) field.Elem {
 	f := j.Sys.Ext.Base
 	return f.Mul(f.Generator(), f.Exp(f.Root(j.LogQuotient(m.Table)), uint64(m.Chunk)))

@@ -9,7 +9,8 @@ import (
 )
 
 // A deferred trace is a trace with Poseidon2 permutations whose cells have not been written yet, because an accelerator
-// can compute them from a few given columns. The CPU writes the cells only if it needs them itself.
+// can compute them from a few given columns. The CPU writes the cells when it needs them itself. It writes them all at
+// the start if the proof is hiding, or if no accelerator can compute them.
 
 // PermutingAccelerator is an Accelerator that can compute the columns of Poseidon2 permutations itself.
 // It must call Job.Given before it reads a trace.

@@ -15,7 +15,8 @@ import (
 type Evaluation struct {
 	Program *packet.Program
 	Publics []field.Elem
-	// Coefficients multiply the outputs of constraints, by chunk of committed rows.
+	// Coefficients are the weights of the program's outputs, by coset of the trace domain (see constraintWeights).
+	// They are nil for a program that computes lookup columns.
 	Coefficients [][]field.Elem
 }
 
@@ -41,7 +42,7 @@ func fractionEvaluation[T field.Element](j *Job, table int, c *system.Challenges
 // constraintWeights returns the weights with which the program's outputs are summed into the quotient, for each coset
 // of the trace domain. The vanishing polynomial Z is constant on such a coset, and constraint k of n has the weight
 // α^(n-1-k)/Z. A lookup constraint is over the extension field, so it has D outputs, and output i has the further
-// factor X^i. Each weight is stored as its D coefficients.
+// factor X^i, where 1, X, …, X^(D-1) is the basis of that field. Each weight is stored as its D coefficients.
 func constraintWeights[T field.Element](j *Job, table int, alpha T) [][]field.Elem {
 	x, l, domain := field.Over[T](j.Sys.Ext), &j.Sys.Layout.Tables[table], j.quotientDomain(table)
 	constraints, columns := len(j.Sys.Circuit.Tables[table].Constraints), len(l.Columns)

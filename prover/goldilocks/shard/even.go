@@ -19,9 +19,9 @@ import (
 // This file implements Plan.Even, under which every shard does an equal part of each quotient and of each opening.
 // Otherwise, only the shards that hold the quotient domain or the opened coset would have work.
 //
-// Each shard j uses its first K rows, called its sample. They form a coset, on which a polynomial f agrees with a
-// remainder r_j of degree below K. Then f(X) = Σ L_j(X^K)·r_j(X), for Lagrange polynomials L_j. Package sampling has
-// the details and an example.
+// For S shards and a polynomial f of degree below S·K, each shard j uses its first K rows, called its sample. They form
+// a coset, on which f agrees with a remainder r_j of degree below K. Then f(X) = Σ L_j(X^K)·r_j(X), for Lagrange
+// polynomials L_j. Package sampling has the details and an example.
 //
 // If a quotient is sampled, each shard returns the coefficients of its r_j, and the table's chunks in Seen are
 // coefficients too. Each chunk is a linear combination of the r_j, so the coordinator needs no NTT.
@@ -124,14 +124,15 @@ func orderedValues[T field.Element](j *Job, each tree.For, table int, results []
 }
 
 // chunksFromRemainders sets dst to the coefficients of a table's chunks, from the coefficients of the shards' r_j.
-// A chunk with the shift s is the quotient modulo X^N - s^N, so it is Σ (L_j(Y) mod Y^(N/K) - s^N)·r_j for Y = X^K.
+// For a trace of N rows, the chunk on the coset with the shift s is the quotient modulo X^N - s^N. With Y = X^K, that
+// is Σ (L_j(Y) mod (Y^(N/K) - s^N))·r_j(X).
 func (j *Job) chunksFromRemainders(each tree.For, table int, dst []field.Elem, remainder func(shard int) []field.Elem) {
 	const pieceWords = 1 << 9 // a piece of every remainder stays in the cache
 	f, shards, logRows := j.Sys.Ext.Base, j.Shards(), j.logCommittedRows(table)
 	set, _ := j.quotientSamples(table)
 	log, words := set.LogLength(), len(dst)/shards
 	perChunk := 1 << (j.LogHeights[table] - log)
-	weights := matrix.New(shards, shards) // by K coefficients of dst, and by shard
+	weights := matrix.New(shards, shards) // weights[i][j] is the factor of r_j in the i-th run of K coefficients of dst
 	// Reducing L_j modulo Y^perChunk - wrap, where wrap = s^N, moves its coefficient k to the position k%perChunk and
 	// multiplies it by wrap^(k/perChunk).
 	weigh := func(shard int) {

@@ -15,20 +15,20 @@ import (
 )
 
 // Job describes one proof, and is the same for all participants. Its methods derive the layout of the proof: which
-// matrices and trees are divided among the shards, and which belong to the crown. The crown is the part that the
-// coordinator computes alone: the narrow top levels of each Merkle tree, and the matrices that are no taller than
-// those.
+// matrices and trees are divided among the shards (equal ranges of the committed rows), and which belong to the crown.
+// The crown is the part that the coordinator computes alone: the narrow top levels of each Merkle tree, and the
+// matrices that are no taller than those. Names that begin with Log are base-2 logarithms.
 type Job struct {
 	Sys        *system.System
 	Prep       *Preprocessed // nil without preprocessed columns
-	Programs   *Programs
-	LogHeights []int // of the traces, by table
+	Programs   *Programs     // the compiled constraints
+	LogHeights []int         // of the traces, by table
 	Publics    [][]field.Elem
 	Plan       Plan
 	Suite      merkle.Suite
 	Rounds     []system.Round // the commitments, each of which is a set of matrices under one Merkle tree
 	Arities    []int          // the log arity of each FRI folding round
-	Folds      fri.Trees
+	Folds      fri.Trees      // the parameters of the Merkle trees of FRI's folding rounds
 	// Periodic is set by the job's creator if the circuit has periodic columns.
 	Periodic air.Periodic
 	// Masks is set by the job's creator if the proof is hiding (zero-knowledge).
@@ -73,6 +73,7 @@ func (j *Job) Cut(id TreeID) bool {
 	if id.Folding {
 		return id.Index < j.shardedFoldCount
 	}
+	// The shards do not compute the preprocessed commitment if the proving key itself has its rows.
 	r := j.Round(id.Round)
 	return r != nil && !j.keyHoldsRows(r.Kind) && j.ShardedRound(r)
 }
@@ -86,8 +87,8 @@ func (j *Job) Trees(id TreeID) fri.Trees {
 }
 
 // EvaluatedByShards reports whether the shards evaluate a table's quotient. The coordinator evaluates the quotient of a
-// table that is not sharded. Unless Plan.Even is set, it also evaluates a quotient whose domain is larger than the
-// committed domain.
+// table that is not sharded. It also evaluates a quotient whose domain is larger than the committed domain, unless
+// Plan.Even is set, which gives every shard an equal part of each quotient.
 func (j *Job) EvaluatedByShards(table int) bool {
 	return j.Sharded(&j.Round(system.Main).Mats[table]) && (j.Plan.Even || j.Sys.LogExtension(table) == j.Sys.LogCosets())
 }
@@ -100,7 +101,7 @@ func (j *Job) LogQuotient(table int) int {
 // LogLeaves is the log width of a tree's widest level.
 func (j *Job) LogLeaves(id TreeID) int {
 	if id.Folding {
-		return j.LogCodeword(id.Index + 1)
+		return j.LogCodeword(id.Index + 1) // A leaf holds the values that are folded into one value of the next codeword.
 	}
 	return j.Sys.Shape(j.Round(id.Round)).LogMax()
 }

@@ -11,9 +11,9 @@ import (
 )
 
 // This file handles the preprocessed columns, which belong to the proving key. An ordinary key stores their whole LDE
-// and Merkle tree. A divided key stores only their values: each participant extends the blocks (ranges of rows, see
-// buffers) of its shards, and leaves them in the key's cache for the next proof. The crown is the top of a tree, which
-// the coordinator builds from the shards' nodes.
+// and Merkle tree. A divided key stores only their values: each participant extends the blocks (ranges of rows) of its
+// shards, and leaves them in the key's cache for the next proof. A slot is a participant's buffer for one block (see
+// buffers). The crown is the top of a tree, which the coordinator builds from the shards' nodes.
 
 // keyCache returns nil unless the job's key is divided (see package divided).
 func (j *Job) keyCache() *divided.Cache {
@@ -31,8 +31,9 @@ func (j *Job) keyHoldsRows(k system.RoundKind) bool {
 // keyTree names the tree over the preprocessed columns.
 var keyTree = TreeID{Round: system.Preprocessed}
 
-// acceptsTreeSteps reports whether a participant answers the steps of a tree. Unlike Cut, it includes the tree of an
-// ordinary key, because the coordinator's key may be divided.
+// acceptsTreeSteps reports whether a participant answers the steps of a tree. That is normally so if the tree is sharded
+// (Cut). A participant with an ordinary key also answers for the key's tree, because the coordinator's key may be
+// divided. A compact key (Prep.Open is set) stores too few rows and nodes for that.
 func (j *Job) acceptsTreeSteps(id TreeID) bool {
 	if id != keyTree || j.Prep == nil {
 		return j.Cut(id)
@@ -68,7 +69,7 @@ func (p *participant[T]) evictCachedRows(mat int, blockIndices []int) {
 
 // cacheKeyBlocks leaves the participant's rows of the key for the next proof. It does so only if this proof has reached
 // its queries, because the coordinator has then compared the openings with the constraints. The participant's own
-// digests are not cached: they are unchecked if the coordinator has used another member's result.
+// digests are not cached: they are unchecked if the coordinator has used another participant's result.
 func (p *participant[T]) cacheKeyBlocks() {
 	j := p.job
 	// A proof that never reached Evaluate may have failed when the key's digests were compared with the circuit's
@@ -80,7 +81,7 @@ func (p *participant[T]) cacheKeyBlocks() {
 		return
 	}
 	p.takeBlocks(system.Preprocessed, func(key slotKey, held block) {
-		if key.slot == allRows {
+		if key.slot == allRows { // This is a whole matrix, not a block, so it is freed instead of cached.
 			held.Put()
 			return
 		}
@@ -88,7 +89,8 @@ func (p *participant[T]) cacheKeyBlocks() {
 	})
 }
 
-// keyCrownNodes returns a shard's nodes in the widest level of the crown of the key's tree.
+// keyCrownNodes returns a shard's nodes in the widest level of the crown of the key's tree. It reads them from
+// an ordinary key's tree or a divided key's cache, or else hashes the shard's rows once.
 func (p *participant[T]) keyCrownNodes(shard int) []merkle.Digest {
 	j := p.job
 	width := 1 << (j.logCrown - j.Plan.LogShards)

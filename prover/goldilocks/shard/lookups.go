@@ -62,8 +62,8 @@ func (p *participant[T]) dropLookups() {
 	p.lookups, p.terminals = nil, nil
 }
 
-// fractionProgram compiles a table's fractions. Its expressions read no permutation
-// column.
+// fractionProgram compiles a table's fractions into a program that evaluates a packet (a batch of rows) at a time. Its
+// expressions read no permutation column.
 func fractionProgram(s *system.System, table int) *packet.Program {
 	t, l := &s.Circuit.Tables[table], &s.Layout.Tables[table]
 	g := newLookupGraph(s.Ext, t, s.Layout, l)
@@ -73,8 +73,8 @@ func fractionProgram(s *system.System, table int) *packet.Program {
 }
 
 // makePermutationTrace returns one table's permutation trace, in natural row order, and its terminal. If the
-// participant is alone, the buffer has the capacity for the extension. For a table that the accelerator computes, the
-// matrix is empty.
+// participant does every shard itself, the buffer has the capacity for the low-degree extension. For a table that the
+// accelerator (a GPU) computes, the matrix is empty.
 func (p *participant[T]) makePermutationTrace(table int) (matrix.Matrix, T, error) {
 	if p.accel != nil && p.job.Sharded(&p.job.Round(system.Main).Mats[table]) {
 		terminal, err := p.accel.Terminal(&p.challenges, table)
@@ -94,7 +94,8 @@ func (p *participant[T]) makePermutationTrace(table int) (matrix.Matrix, T, erro
 		return columns.Rows(b*fractionRowsPerTask, min((b+1)*fractionRowsPerTask, 1<<log))
 	}
 	// The running sum is a parallel prefix sum. The first pass computes the fractions, and the running sum within each
-	// block of rows.
+	// block of rows. fillRows leaves the sum of a row's own fractions in column 0, and fails if a message with a
+	// non-zero count has a zero denominator.
 	machines := scratchPool[*packet.Machine]{newValue: func() *packet.Machine { return e.Program.NewMachine(e.Publics) }}
 	p.dev.For(len(sums), func(from, to int) {
 		w := &fractionWorker[T]{p: p, table: table, program: e.Program, machine: machines.take(), columns: columns, periodic: periodic}
@@ -117,7 +118,7 @@ func (p *participant[T]) makePermutationTrace(table int) (matrix.Matrix, T, erro
 	for b, sum := range sums {
 		sums[b], total = total, x.Add(total, sum)
 	}
-	const together = 16 // blocks, because little is left to do for each
+	const together = 16 // blocks in one task, because little is left to do for each
 	p.dev.For((len(sums)+together-1)/together, func(from, to int) {
 		for b := max(1, from*together); b < min(to*together, len(sums)); b++ {
 			rows, before := block(b), field.Parts(&sums[b])[:d]
@@ -143,7 +144,7 @@ func runningSum[T field.Element](x field.Arithmetic[T], rows matrix.Matrix) (tot
 	return total
 }
 
-// fractionRowsPerTask is a multiple of every packet's size.
+// fractionRowsPerTask is the number of rows in a block of the first pass. It is a multiple of every packet's size.
 const fractionRowsPerTask = 1 << 8
 
 // loadRows gives the machine n rows of the table and their successors. The program's matrices are the trace (0), the

@@ -12,7 +12,8 @@ import (
 type extExpr []air.Expr
 
 // extGraph builds extension-field arithmetic from base-field expressions, so that a program over the base field can
-// evaluate it. An element is a polynomial in X of degree below D, and p is the characteristic.
+// evaluate it. An element is a polynomial in X of degree below D, the extension's degree, and p is the
+// characteristic. The programs for the lookup argument are built on it (lookups_graph.go).
 type extGraph struct {
 	x *field.Ext
 	b *air.Builder
@@ -120,7 +121,7 @@ func (g *extGraph) norm(a extExpr) (conjugates extExpr, norm air.Expr) {
 	if g.x.D == 8 {
 		return g.towerNorm(a)
 	}
-	// The exponent grows from p to p + p². D = 4 then adds p³, and D = 5 adds p³ + p⁴.
+	// The exponent grows from p to p + p². D = 4 then adds p³, and D = 5 adds p³ + p⁴. D = 2 stops at p.
 	conjugates = g.frobenius(a, 1)
 	if g.x.D > 2 {
 		conjugates = g.mul(conjugates, g.frobenius(conjugates, 1))
@@ -141,6 +142,8 @@ func (g *extGraph) towerNorm(a extExpr) (conjugates extExpr, norm air.Expr) {
 	for degree := g.x.D / 2; degree > 0; degree /= 2 {
 		conjugate := g.frobenius(a, degree)
 		factors, a = append(factors, conjugate), g.mul(a, conjugate)
+		// The product lies in the subfield of this degree, where only the coefficients at multiples of D/degree can
+		// be non-zero. Replacing the others by the constant 0 keeps their expressions out of the program.
 		for i := range a {
 			if i%(g.x.D/degree) != 0 {
 				a[i] = g.b.Const(0)

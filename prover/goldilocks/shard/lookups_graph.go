@@ -23,7 +23,8 @@ type lookupGraph struct {
 	terminal extExpr   // the claimed sum of all fractions of the table
 }
 
-// lookupPublicCount is the number of public values that a table's lookups add.
+// lookupPublicCount is the number of public values that a table's lookups add. They are D coefficients for each power of
+// β (one for each field of the widest message), for each bus's prefix, and for the terminal, in that order.
 func lookupPublicCount(x *field.Ext, l *lookup.Layout) int {
 	return x.D * (l.MaxWidth + len(l.BusNames) + 1)
 }
@@ -33,7 +34,7 @@ func newLookupGraph(x *field.Ext, t *air.Table, l *lookup.Layout, table *lookup.
 	b := air.Extend(x.Base, t, x.D*table.Width(), lookupPublicCount(x, l))
 	g := &lookupGraph{extGraph: newExtGraph(x, b), layout: l, table: table}
 	at := t.Publics
-	next := func() extExpr {
+	next := func() extExpr { // reads the next D public values as one extension element
 		at += x.D
 		return g.fromLeaves(at-x.D, b.Public)
 	}
@@ -81,6 +82,7 @@ func (g *lookupGraph) constraintSides(c *lookup.Column) (u, v extExpr) {
 	for i := range c.Tuples {
 		tp := &c.Tuples[i]
 		d := g.denominator(c, tp)
+		// v/u + count/d = (v·d + u·count) / (u·d)
 		v = g.add(g.mul(v, d), g.scale(u, g.b.Node(tp.Count)))
 		u = g.mul(u, d)
 	}
@@ -97,7 +99,7 @@ func (g *lookupGraph) constraintSides(c *lookup.Column) (u, v extExpr) {
 func (g *lookupGraph) assertColumns(at int) {
 	perm := func(k int) extExpr { return g.fromLeaves(at+k*g.x.D, g.b.Main) }
 	sum := perm(0)
-	after := sum
+	after := sum // becomes s + Σ f
 	for k := range g.table.Columns {
 		f := perm(k + 1)
 		u, v := g.constraintSides(&g.table.Columns[k])

@@ -14,7 +14,8 @@ import (
 )
 
 // masker makes the masked polynomials of a hiding proof (docs/internals/protocol.md, "Hiding"). Each of
-// them has twice as many values as its trace has rows.
+// them has twice as many values as its trace has rows. The masks come from named pseudorandom streams (Job.Masks), which
+// can be read at any offset, so the threads fill their ranges independently.
 type masker struct {
 	*Job
 	dev device.Device
@@ -46,7 +47,8 @@ func (k masker) maskTrace(dst, trace matrix.Matrix, kind system.RoundKind, mat i
 	extra := dst.Width - trace.Width
 	columns := k.randomMatrix(trace.Height(), extra, maskStream(mask.Columns, kind, mat))
 	defer columns.Put()
-	// A piece of this many rows ends at most one block early, which wastes little of the key stream.
+	// The stream is generated in blocks. A piece of this many rows spans about 16 of them, so little is wasted on a block
+	// that it uses only in part.
 	piece := min(trace.Height(), max(1, 16*mask.BlockElements/dst.Width))
 	k.dev.For((trace.Height()+piece-1)/piece, func(a, b int) {
 		rows := matrix.Get(piece, dst.Width)
@@ -64,8 +66,9 @@ func (k masker) maskTrace(dst, trace matrix.Matrix, kind system.RoundKind, mat i
 	})
 }
 
-// maskQuotient masks the chunks of one table, the first of which is the given matrix of the commitment.
-// Chunk c has N values on a coset s·H, where Z = (X/s)^N - 1 vanishes. It gets random columns, and
+// maskQuotient masks the chunks of one table's quotient. first is the index of chunk 0 among the commitment's matrices.
+//
+// Chunk c has N values of a polynomial q on a coset s·H, where Z = (X/s)^N - 1 vanishes. It gets random columns, and
 // then becomes q + Z·t for a random t of degree below N. The t of the last chunk is the negated sum
 // of the others. The masks then cancel in the quotient, because all chunks have the same Lagrange
 // constant. dst[c] receives the values on the coset of 2N points through s, in bit-reversed order.
@@ -74,7 +77,10 @@ func (k masker) maskQuotient(dst, chunks []matrix.Matrix, first int) {
 	f, mats := k.Sys.Ext.Base, k.Round(system.Quotient).Mats[first:]
 	n, width, log := chunks[0].Height(), dst[0].Width, ntt.Log(chunks[0].Height())
 	coefficients := k.isQuotientSampled(mats[0].Table)
-	scales := make([]field.Elem, len(chunks))
+	// The halves of dst[c] are called low and high. With coefficients, q + Z·t = (q - t) + X^N·t/s^N gives them directly.
+	// With values, low stays q, because Z is 0 on s·H. high receives the coefficients of q, then those of q - 2t, and
+	// finally their values on the other N points.
+	scales := make([]field.Elem, len(chunks)) // 1/s^N, by chunk
 	device.Each(k.dev, len(chunks), func(c int) {
 		shift := k.chunkShift(&mats[c])
 		scales[c] = f.Inv(f.Exp2(shift, log))
@@ -115,6 +121,7 @@ func (k masker) appendColumns(dst, chunk matrix.Matrix, mat int) {
 	}
 	parallel.Blocks(k.dev.For, n, copyValuesPerTask, func(from, to int) {
 		for r := from; r < to; r++ {
+			// A chunk's values are in bit-reversed order, but the random values are drawn in natural order.
 			source := r
 			if !coefficients {
 				source = field.ReverseBits(r, log)
@@ -135,7 +142,7 @@ func (k masker) eachChunkMask(first, chunks, elements int, use func(chunk, at in
 		defer scratch.put(buffer)
 		for at := from; at < to; at += piece {
 			n := min(piece, to-at)
-			t, last := buffer[:n], buffer[n:2*n]
+			t, last := buffer[:n], buffer[n:2*n] // last accumulates the negated sum of the other masks
 			clear(last)
 			for c := range chunks - 1 {
 				k.Masks.Fill(t, maskStream(mask.Quotient, system.Quotient, first+c), at)
@@ -148,8 +155,8 @@ func (k masker) eachChunkMask(first, chunks, elements int, use func(chunk, at in
 }
 
 // maskedMatrices returns the masked matrices of a commitment, and computes them at the first call. It frees their
-// sources if nothing else needs them. If the participant is alone, the buffers have the capacity for their extension.
-// The matrices that an accelerator computes stay empty, because the participant may not have their source.
+// sources if nothing else needs them. If the participant makes the proof alone, the buffers have the capacity for their
+// extension. The matrices that an accelerator computes stay empty, because the participant may not have their source.
 func (p *participant[T]) maskedMatrices(kind system.RoundKind) []matrix.Matrix {
 	if made := p.maskedValues[kind]; made != nil {
 		return made
@@ -168,15 +175,16 @@ func (p *participant[T]) maskedMatrices(kind system.RoundKind) []matrix.Matrix {
 		}
 		out[i] = matrix.GetWithin(1<<mats[i].LogHeight, rowCapacity, mats[i].Width)
 	}
+	// Fault in the new buffers' pages in parallel.
 	device.Each(p.dev, len(out), func(i int) { memory.ReadyOn(p.dev.For, field.Words(out[i].Values)) })
 	for i, m := range mats {
 		switch {
 		case onAccelerator(i):
-		case kind == system.Random:
+		case kind == system.Random: // This commitment has no source: its polynomials are entirely random.
 			k.fill(out[i].Values, maskStream(mask.Polynomial, kind, i))
 		case kind != system.Quotient:
 			k.maskTrace(out[i], source[i], kind, i)
-		case m.Chunk == 0:
+		case m.Chunk == 0: // A table's chunks are adjacent, and are masked together with the first.
 			end := i + 1<<p.job.Sys.Layout.Tables[m.Table].LogChunks
 			k.maskQuotient(out[i:end], source[i:end], i)
 		}

@@ -96,11 +96,9 @@ func (j *Job) openedRows(spread bool, m *system.Mat, shard int) (from, to int) {
 	return max(from, coset<<m.LogHeight), min(to, (coset+1)<<m.LogHeight)
 }
 
-// OpenerOf evaluates committed matrices outside their domain. The first N committed rows of
-// a matrix of N trace rows are the values of its polynomials on a coset of N points, which
-// determine them: the barycentric formula gives the value anywhere else as a weighted sum
-// of rows (field.Ext.BarycentricWeights). Shards that hold some of these rows give parts
-// of it.
+// OpenerOf evaluates committed matrices outside their domain, as weighted sums of the rows of one coset
+// (field.Ext.BarycentricWeights). For a matrix of N trace rows, the first N committed rows are such a coset. An
+// OpenerOf caches the weights, and is not safe for concurrent use.
 type OpenerOf[T field.Element] struct {
 	j       *Job
 	each    func(n int, body func(from, to int))
@@ -179,8 +177,8 @@ func (o *OpenerOf[T]) merge(parts []*field.RowSumOf[T]) *field.RowSumOf[T] {
 const openRowsPerTask = 256
 
 // rowWeights returns the barycentric weights at z of the committed rows [from, from+n), which lie in one coset of 2^log
-// points among 2^logRows rows. z must not be in that coset. The cosets lie in the base field, and a random ζ does so
-// only with negligible probability.
+// points among 2^logRows rows. z must not be in that coset. The cosets lie in the base field, and checkStep refuses a ζ
+// in the base field, which is drawn only with negligible probability.
 func (o *OpenerOf[T]) rowWeights(logRows, log, from, n int, z T) []T {
 	x, f := field.Over[T](o.j.Sys.Ext), o.j.Sys.Ext.Base
 	shift := o.j.rowPoint(logRows, from>>log<<log)

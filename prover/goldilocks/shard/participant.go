@@ -74,7 +74,8 @@ type Part struct {
 	// Blocks, unless it is 0, limits the rows that a participant holds if it is not alone. The unit is a shard, or a
 	// coset of the traces' height if that is larger. The participant computes the rows of further shards again in every step.
 	Blocks int
-	// Accelerator, if set, does the steps. Such a participant is not Alone.
+	// Accelerator, if set, does the steps, and Alone is then ignored. It is not used for an extension field that needs
+	// field.EWide, or for an even plan that it does not support.
 	Accelerator Accelerator
 }
 

@@ -12,10 +12,13 @@ import (
 
 // ParticipantOf computes the steps of one job on one device, for the shards (ranges of committed rows) that it is
 // given. It caches rows and Merkle subtrees between steps. It is not safe for concurrent use.
+//
+// A step is one phase of the proof, which the coordinator requests once it has drawn the challenges for it. This type
+// is the exported wrapper; the work is done in participant.go.
 type ParticipantOf[T field.Element] struct {
 	job  *Job
 	impl participantMethods[T]
-	// The driver finds impl here, to recover the traces (recover.go).
+	// hiddenValue holds impl again, so that the driver can recover the traces (recover.go) without an exported method.
 	//lint:ignore U1000 The package hidden reaches it through a promoted method.
 	hiddenValue
 }
@@ -40,8 +43,8 @@ type participantMethods[T field.Element] interface {
 	Whole(k system.RoundKind, mat int) matrix.Matrix
 }
 
-// NewParticipantOf prepares a job. Unless Consume is set, the caller keeps the traces
-// unchanged until the proof is made.
+// NewParticipantOf prepares a job on dev, or on the CPU if dev is nil. part says how much of the job the participant
+// does. Unless part.Consume is set, the caller must keep the traces unchanged until the proof is made.
 func NewParticipantOf[T field.Element](j *Job, traces []matrix.Matrix, dev device.Device, part Part) *ParticipantOf[T] {
 	if dev == nil {
 		dev = new(device.CPU)
@@ -51,7 +54,8 @@ func NewParticipantOf[T field.Element](j *Job, traces []matrix.Matrix, dev devic
 	return p
 }
 
-// participantFor instantiates participant in this package alone, for the element type with this stride.
+// participantFor returns a participant for the element type with this stride (base-field elements per value). It is
+// neither generic nor inlined, so that participant is compiled in this package alone (see participantMethods).
 //
 //go:noinline
 func participantFor(stride int, j *Job, traces []matrix.Matrix, dev device.Device, part Part) any {
@@ -64,7 +68,7 @@ func participantFor(stride int, j *Job, traces []matrix.Matrix, dev device.Devic
 // Ran returns the number of shards that the participant has run, by kind of step.
 func (p *ParticipantOf[T]) Ran() map[Kind]int { return p.impl.Ran() }
 
-// Made returns the work done so far. It is meaningful only if the participant is not Part.Alone.
+// Made returns the work done so far. It is meaningful only if the participant shares the job (Part.Alone is false).
 func (p *ParticipantOf[T]) Made() Work { return p.impl.Made() }
 
 // Holds lists the shards whose trace rows the participant has hashed.
@@ -94,7 +98,7 @@ func (p *ParticipantOf[T]) Release() { p.impl.Release() }
 func (p *ParticipantOf[T]) Start(s *StepOf[T], shards ...int) { p.impl.Start(s, shards...) }
 
 // Split divides the quotients into the chunks for Seen.Chunks. The results must have the values of every table. The
-// participant keeps the ownership of the chunks, and extends them in place if it is Part.Alone.
+// participant keeps the ownership of the chunks, and extends them in place if it does every shard (Part.Alone).
 func (p *ParticipantOf[T]) Split(results []ResultOf[T]) []matrix.Matrix { return p.impl.Split(results) }
 
 // Terminals returns the total of each table's lookup fractions, or nil for a table without lookups.

@@ -49,8 +49,9 @@ func (p *participant[T]) Discard(k system.RoundKind) {
 	}
 }
 
-// reserveForQueries allows the pruned NTTs an eighth of one block of each matrix. It replaces Discard for a frugal
-// coordinator with helpers, whose steps may be repeated. Package footprint counts this memory.
+// reserveForQueries allows the pruned NTTs an eighth of one block of each matrix. It replaces Discard for a
+// coordinator that saves memory (Part.Frugal) but shares the proof with other participants, so that its steps may be
+// repeated. Package footprint counts this memory.
 func (p *participant[T]) reserveForQueries() {
 	for _, r := range p.job.Rounds {
 		for _, mat := range p.job.shardedMatrices(r.Kind) {
@@ -165,7 +166,8 @@ func (p *participant[T]) assignWorkers(plan []prunedMatrix) bool {
 }
 
 // prunedIsFaster compares the pruned NTTs with holding each block in turn, which can use all workers. The unit of
-// time is one NTT of one byte.
+// time is one NTT of one byte. To hold a block costs 2 (an inverse and a forward NTT). Pruning costs inverseCost once
+// and cosetCost for each missing block, and divides the work only by panels, which are groups of adjacent columns.
 func prunedIsFaster(plan []prunedMatrix, workers int) bool {
 	const (
 		panelBytes = 64 // of one row, including the padding of a narrow panel

@@ -15,22 +15,23 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// A participant that consumes its traces has each of them in one form at a time: as the trace itself, as its masked copy,
-// or as one coset of its extension. Each form determines the trace, so the caller need not keep a copy for a retry.
-// This file recovers the traces from these forms. H is the subgroup on which the trace, or its masked copy, has its
-// values.
+// A participant (one device's side of a proof) may consume its traces: it overwrites or frees them to save memory. It
+// then has each trace in one of three forms: the trace itself, its masked copy (in a hiding proof, the rows interleaved
+// with random rows), or one coset of its low-degree extension. Each form determines the trace, so the caller need not
+// keep a copy for a retry. This file recovers the traces from these forms. H is the subgroup on which the trace, or its
+// masked copy, has its values.
 
 // traceForm holds the values of a trace's polynomials on the coset shift·H.
 type traceForm struct {
 	values matrix.Matrix
-	order  ntt.Order // Natural only for the trace and for its masked copy
-	shift  field.Elem
+	order  ntt.Order  // Natural only for the trace and for its masked copy
+	shift  field.Elem // unset if the order is Natural, where the coset is H itself
 }
 
 // traceForms lets other goroutines recover the traces while the participant runs its steps.
 type traceForms struct {
-	// mu is held while a form is changed or read. Other extensions hold it too, so that a recovery needs no
-	// scratch memory beside theirs.
+	// mu is held while a form is changed or read. It is also held while the other commitments are extended, so that a
+	// recovery does not need scratch memory at the same time as they do.
 	mu      sync.Mutex
 	byTable []traceForm // nil once the participant is released
 }
@@ -54,6 +55,7 @@ func (p *participant[T]) lockTraceForms(k system.RoundKind) (done func()) {
 func (p *participant[T]) cheapestTraceForm(table int) traceForm {
 	masked := p.maskedValues[system.Main]
 	switch {
+	// A matrix that has been consumed has width 0.
 	case p.traces[table].Width > 0:
 		return traceForm{values: p.traces[table], order: ntt.Natural}
 	case masked != nil && masked[table].Width > 0:
@@ -108,8 +110,10 @@ func (p *participant[T]) TraceColumns(table, first, width int) (columns matrix.M
 		copyTraceRows(tree.Sequential, columns, form.values, ntt.Natural, first)
 		return columns, true
 	}
+	// Copy the columns from the coset, and move them to H in place. Passing Natural copies the rows without reordering
+	// them, so they stay bit-reversed.
 	columns = matrix.Get(form.values.Height(), width)
-	copyTraceRows(tree.Sequential, columns, form.values, ntt.Natural, first) // the rows keep their order
+	copyTraceRows(tree.Sequential, columns, form.values, ntt.Natural, first)
 	ntt.ExtendTo(f, tree.Sequential, columns.Values, columns.Values, width, ntt.Log(columns.Height()), 0, ntt.Reversed, form.shift, f.One())
 	columns = columns.Rows(0, height) // in bit-reversed order, the masks follow all rows of the trace
 	unreverseRows(tree.Sequential, columns)
@@ -120,12 +124,12 @@ func (p *participant[T]) TraceColumns(table, first, width int) (columns matrix.M
 // them from the rows that it holds. It returns nil if the participant has been released before.
 func (p *participant[T]) ReleaseToTraces() []matrix.Matrix {
 	forms := p.takeTraceForms()
-	kept := map[*field.Elem]bool{}
+	kept := map[*field.Elem]bool{} // the forms' buffers, by the address of their first element
 	for _, form := range forms {
 		kept[&form.values.Values[0]] = true
 	}
 	p.releaseExcept(kept)
-	memory.Shed()
+	memory.Shed() // Return freed buffers to the operating system before the recovery allocates more.
 	var traces []matrix.Matrix
 	for table, form := range forms {
 		traces = append(traces, p.recoverTrace(table, form))
@@ -146,9 +150,10 @@ func (p *participant[T]) takeTraceForms() (forms []traceForm) {
 func (p *participant[T]) recoverTrace(table int, form traceForm) matrix.Matrix {
 	j, values := p.job, form.values
 	if f := j.Sys.Ext.Base; form.order == ntt.Reversed {
+		// Move the values from the coset to H. They stay bit-reversed.
 		p.dev.Extend(f, []device.Extension{{Rows: values, Values: values, Order: ntt.Reversed, From: form.shift, Shift: f.One()}})
 	}
-	if height := 1 << j.LogHeights[table]; values.Height() > height {
+	if height := 1 << j.LogHeights[table]; values.Height() > height { // The form has masks.
 		defer values.Put()
 		trace := matrix.Get(height, j.Sys.Circuit.Tables[table].Width)
 		copyTraceRows(p.dev.For, trace, values, form.order, 0)

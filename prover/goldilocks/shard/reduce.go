@@ -20,24 +20,24 @@ import (
 //
 //	Σ α^k·(f_k(z_k) - f_k(x))/(z_k - x)
 //
-// where k counts the columns f of all matrices of that height, once for each point z at which they are opened. For
+// where k numbers the pairs of a column f_k of that height and a point z_k at which that column is opened. For
 // example, if a matrix of 3 columns is opened at ζ and at the next row's point, and a matrix of 2 columns at ζ only,
 // the three openings start at α^0, α^3 and α^6. The claims are the opened values f(z).
 //
-// A row's value depends only on that row, so each shard can be reduced directly. For wide tables, it is cheaper to
-// reduce one coset and to extend the result by an NTT (extendReduced).
+// A row's value depends only on that row, so each shard (a range of the committed rows) can be reduced directly. For
+// wide tables, it is cheaper to reduce one coset and to extend the result by an NTT (extendReduced).
 
 // NewClaimsOf prepares the opened values for the reduction: values[r][m][k] are those of
 // opening k of matrix m of commitment r. Powers of α are counted for each height.
 func NewClaimsOf[T field.Element](j *Job, alpha T, values [][][][]T) *ClaimsOf[T] {
 	x := field.Over[T](j.Sys.Ext)
 	c := &ClaimsOf[T]{Alpha: alpha}
-	next := map[int]T{}
+	next := map[int]T{} // by log height, the power of α at which the next opening starts
 	for r := range j.Rounds {
 		var starts, sums [][]T
 		for m := range j.Rounds[r].Mats {
 			mat := &j.Rounds[r].Mats[m]
-			var st, su []T
+			var matStarts, matSums []T
 			for _, v := range values[r][m] {
 				start, ok := next[mat.LogHeight]
 				if !ok {
@@ -47,17 +47,18 @@ func NewClaimsOf[T field.Element](j *Job, alpha T, values [][][][]T) *ClaimsOf[T
 				for k := len(v) - 1; k >= 0; k-- {
 					sum = x.Add(x.Mul(sum, alpha), v[k])
 				}
-				st, su = append(st, start), append(su, sum)
+				matStarts, matSums = append(matStarts, start), append(matSums, sum)
 				next[mat.LogHeight] = x.Mul(start, x.Exp(alpha, uint64(len(v))))
 			}
-			starts, sums = append(starts, st), append(sums, su)
+			starts, sums = append(starts, matStarts), append(sums, matSums)
 		}
 		c.Starts, c.Sums = append(c.Starts, starts), append(c.Sums, sums)
 	}
 	return c
 }
 
-// reduce returns the reduced openings of the shard's rows of one log height.
+// reduce returns the reduced openings of the shard's rows of one log height. It computes and caches those of the shard's
+// whole batch (see reduceBatchSize). seen has the step's inputs, including the claims.
 func (p *participant[T]) reduce(seen *SeenOf[T], logHeight, shard int) []T {
 	key := codewordKey{logHeight, shard}
 	if p.reducedOpenings[key] != nil {
@@ -82,6 +83,8 @@ func (p *participant[T]) reduce(seen *SeenOf[T], logHeight, shard int) []T {
 func (p *participant[T]) reduceBatchSize(logHeight int) int {
 	j := p.job
 	perCoset := 1 << (j.Plan.LogShards - j.logBlocks())
+	// Reduce shard by shard if the requested shards amount to less than 1.5 cosets, if a shard has only one row, or if
+	// the extension does not pay.
 	if 2*p.reduceShardCount < 3*perCoset || logHeight-j.Plan.LogShards < 1 || !p.extendsCodeword(logHeight) {
 		return 1
 	}
@@ -125,7 +128,8 @@ func ExtendsCodeword(rounds []system.Round, logHeight, workers int) bool {
 }
 
 // extendsCodeword is ExtendsCodeword for the committed rows of one log height. It is also true if the rows may not be
-// in memory, because blocks share a buffer or a compact key omits them.
+// in memory, so that reading them would cost an NTT: several cosets take turns in one buffer (sharesSlot), or the
+// proving key does not store them (keyLacksRows).
 func (p *participant[T]) extendsCodeword(logHeight int) bool {
 	j := p.job
 	return p.sharesSlot() || j.keyLacksRows(logHeight) || ExtendsCodeword(j.Rounds, logHeight-j.Sys.FRI.LogBlowup, p.dev.Workers())
@@ -137,14 +141,15 @@ func (p *participant[T]) extendsCodeword(logHeight int) bool {
 func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight, shard int) bool {
 	j := p.job
 	f, b := j.Sys.Ext.Base, j.Sys.FRI.LogBlowup
-	n, size := 1<<(logHeight-b), 1<<(logHeight-j.Plan.LogShards)
+	n, size := 1<<(logHeight-b), 1<<(logHeight-j.Plan.LogShards) // the rows of a coset, and of a shard
 	from := shard * size
 	if len(codeword) < n || n < 2 || !p.extendsCodeword(logHeight) {
 		return false
 	}
 	source, ok := p.directlyReducedShard[logHeight]
 	known := p.reducedOpenings[codewordKey{logHeight, source}]
-	// If no whole coset has been reduced yet, this shard's first coset becomes the source.
+	// known may be shorter than a coset, but its capacity covers its whole batch (see reduce), so known[:n] is the source
+	// coset. If no whole coset has been reduced yet, this shard's first coset becomes the source.
 	if !ok || cap(known) < n {
 		p.directlyReducedShard[logHeight] = shard
 		source = shard
@@ -154,12 +159,13 @@ func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight,
 		known = codeword[:n]
 		p.shardReducer(seen, logHeight, shard).AddTo(known, logHeight, from, p.challenges.Zeta)
 	}
-	cosets := make([][]field.Elem, 1<<b)
+	cosets := make([][]field.Elem, 1<<b) // the destinations; nil for the cosets outside codeword
 	for k := range len(codeword) / n {
 		cosets[from/n+k] = field.Flatten(codeword[k*n:][:n])
 	}
 	p.extendCosets(cosets, field.Flatten(known[:n]), field.Stride[T](), logHeight-b, ntt.Reversed, j.shardShift(logHeight, source), f.Generator())
-	// This frees the transform's buffers. Shards smaller than a coset keep them for the next coset, and codeword frees them.
+	// Free the transform's buffers. If shards are smaller than a coset, the buffers stay for the next coset, and
+	// participant.codeword frees them.
 	if size >= n {
 		memory.Shed()
 	}
@@ -172,7 +178,8 @@ func (p *participant[T]) extendReduced(codeword []T, seen *SeenOf[T], logHeight,
 	// Another participant may have supplied false claims. The extension would then differ from the direct reduction,
 	// but a result must not depend on the method. Comparing two rows is enough to detect that. Claims that are off by δ
 	// at the points z put the extension off by a multiple of Σ δ/(Z(z)·(z - x)) at x, where Z vanishes on the known
-	// coset. With at most two points z, that sum is zero at two values of x only if every δ is zero.
+	// coset. With at most two points z, that sum is zero at two values of x only if every δ is zero. The multiple is
+	// Z(x), so the comparison takes the shard's last rows: its first rows may lie in the known coset.
 	var direct [2]T
 	p.shardReducer(seen, logHeight, shard).addRows(direct[:], logHeight, from, size-len(direct), p.challenges.Zeta)
 	p.claimsVerified[logHeight] = slices.Equal(direct[:], codeword[size-len(direct):size])
@@ -197,6 +204,7 @@ type reductionInput[T field.Element] struct {
 	starts, sums []T // by point
 }
 
+// NewReducer returns a reducer for the claims, which has no matrices yet.
 func (p *participant[T]) NewReducer(c *ClaimsOf[T]) *ReducerOf[T] {
 	widest := 0
 	for _, r := range p.job.Rounds {
@@ -236,8 +244,8 @@ func (r *ReducerOf[T]) AddTo(codeword []T, logHeight, from int, zeta T) {
 // are over the matrices, and dot = Σ α^j·row[j]. A row's dot serves both points, so each matrix is read once.
 func addRows[T field.Element](r *ReducerOf[T], powers *field.PowersOf[T], codeword []T, logHeight, from, skip int, zeta T) {
 	x, f := field.Over[T](r.j.Sys.Ext), r.j.Sys.Ext.Base
-	points := []T{zeta, x.MulBase(zeta, f.Root(logHeight-r.j.Sys.LogCosets()))}
-	var claimed []T // by point: Σ start·sum over the matrices
+	points := []T{zeta, x.MulBase(zeta, f.Root(logHeight-r.j.Sys.LogCosets()))} // ζ and the next row's point
+	var claimed []T                                                             // by point: Σ start·sum over the matrices
 	for _, m := range r.byLogHeight[logHeight] {
 		for k := range m.starts {
 			if k == len(claimed) {

@@ -14,7 +14,11 @@ import (
 // This file gives access to the committed rows of a matrix, which are its low-degree extension, and selects the values
 // from which they are extended. A participant that is alone (Part.Alone) extends whole matrices. Other participants
 // extend blocks of rows on demand (blocks.go).
+//
+// A matrix is identified by its commitment, k, and its index in that commitment, mat. A shard is one of the equal
+// ranges into which the committed rows are divided, and a block holds the rows of one or more shards.
 
+// Whole returns all committed rows of a matrix that is not sharded.
 func (p *participant[T]) Whole(k system.RoundKind, mat int) matrix.Matrix {
 	return p.shardRows(k, mat, allRows)
 }
@@ -53,8 +57,8 @@ func (p *participant[T]) shardRows(k system.RoundKind, mat, shard int) matrix.Ma
 	if shard == allRows {
 		return all
 	}
-	h := 1 << j.LDELog(&j.Round(k).Mats[mat]) >> j.Plan.LogShards
-	return all.Rows(shard*h, min((shard+1)*h, all.Height())) // a compact key has only the first rows
+	h := 1 << j.LDELog(&j.Round(k).Mats[mat]) >> j.Plan.LogShards // the height of a shard
+	return all.Rows(shard*h, min((shard+1)*h, all.Height()))      // A compact proving key stores only the first rows.
 }
 
 // sourceValues returns the values from which the matrices of a commitment are extended, and whether their first
@@ -69,7 +73,7 @@ func (p *participant[T]) sourceValues(k system.RoundKind) (mats []matrix.Matrix,
 // unmaskedSourceValues is sourceValues without the masks of a hiding proof.
 func (p *participant[T]) unmaskedSourceValues(k system.RoundKind) (mats []matrix.Matrix, isLastUse bool) {
 	switch k {
-	case system.Random:
+	case system.Random: // Only a hiding proof has this commitment, which consists of random values alone.
 		return nil, false
 	case system.Permutation:
 		return p.lookups, true
@@ -77,6 +81,7 @@ func (p *participant[T]) unmaskedSourceValues(k system.RoundKind) (mats []matrix
 		return p.chunks, p.ownsChunks
 	}
 	// The lookup columns are computed from the traces, so the traces must stay until the CPU has computed those columns.
+	// p.terminals is set once they have been computed, but with an accelerator (p.accel) that does not count.
 	hasLookupColumns := p.terminals != nil && p.accel == nil
 	return p.traces, p.ownsTraces && (!p.job.Sys.Circuit.HasLookups() || hasLookupColumns)
 }
@@ -85,9 +90,10 @@ func (p *participant[T]) unmaskedSourceValues(k system.RoundKind) (mats []matrix
 func (p *participant[T]) extensionOfValues(k system.RoundKind, mat int) device.Extension {
 	f, m := p.job.Sys.Ext.Base, &p.job.Round(k).Mats[mat]
 	if k == system.Main && !p.job.Sys.Hides() {
-		p.completeTrace(m.Table)
+		p.completeTrace(m.Table) // The writing of its cells may have been deferred.
 	}
 	values, _ := p.sourceValues(k)
+	// The values lie on the coset that begins at From, and are extended to the coset that begins at Shift.
 	e := device.Extension{Values: values[mat], Order: ntt.Natural, From: f.One(), Shift: f.Generator()}
 	if k == system.Quotient {
 		e.Order, e.From = ntt.Reversed, p.job.chunkShift(m)
@@ -95,7 +101,7 @@ func (p *participant[T]) extensionOfValues(k system.RoundKind, mat int) device.E
 	return e
 }
 
-// shardShift is the first point of a shard of 2^log committed rows in all.
+// shardShift is the evaluation point of a shard's first row, in a matrix that has 2^log committed rows.
 func (j *Job) shardShift(log, shard int) field.Elem {
 	return j.rowPoint(log, shard<<(log-j.Plan.LogShards))
 }
@@ -112,6 +118,8 @@ func (p *participant[T]) extendAll(k system.RoundKind) {
 	var used []matrix.Matrix
 	for i, m := range j.Round(k).Mats {
 		e := extensionSource{Extension: p.extensionOfValues(k, i)}
+		// The values' buffer is taken over: the rows are extended in place if it is large enough, and otherwise it is
+		// freed below. values aliases the participant's own list, so clearing the entry ends its ownership.
 		if isLastUse {
 			e.reusable = values[i]
 			values[i] = matrix.Matrix{}

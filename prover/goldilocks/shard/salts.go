@@ -29,6 +29,7 @@ type saltRows interface {
 func (j *Job) saltReader(id TreeID, mat, first, height int) saltRows {
 	r := &mask.Reader{Generator: j.Masks, Stream: maskStream(mask.Salts, id.Round, mat), Width: j.Trees(id).Salt, Height: height, First: first}
 	switch {
+	// A tree of a FRI folding round belongs to no commitment round, so its stream is named by the folding round.
 	case id.Folding:
 		r.Stream.Commitment, r.Stream.Index = mask.Folding, id.Index
 	case id.Round == system.Preprocessed:
@@ -94,8 +95,8 @@ func (j *Job) Salts(id TreeID, leaves []int) [][][]field.Elem {
 	if !id.Folding {
 		logHeights = j.Sys.Shape(j.Round(id.Round)).LogHeights
 	}
-	// A reader derives a block of the stream from its start. In descending order, it can stop at the requested row, and
-	// still has the next rows if they lie in the same block.
+	// To read a row, a reader derives the row's block of the stream from the block's start up to that row, and keeps the
+	// result. The leaves are visited in descending order, so that further rows of the same block are already derived.
 	descending := make([]int, len(leaves))
 	for q := range descending {
 		descending[q] = q
@@ -105,7 +106,7 @@ func (j *Job) Salts(id TreeID, leaves []int) [][][]field.Elem {
 	for mat, log := range logHeights {
 		reader := j.saltReader(id, mat, 0, 1<<log)
 		for _, q := range descending {
-			row := leaves[q] >> (logLeaves - log)
+			row := leaves[q] >> (logLeaves - log) // A row of a shorter matrix covers several leaves.
 			salts[q] = append(salts[q], slices.Clone(reader.Row(row)))
 		}
 	}

@@ -115,8 +115,8 @@ const MaxPuzzle = 1 << 10
 
 // logBatch returns the log of the number of proof-of-work nonces that all shards together try in one step with the
 // given Step.Bits. Before the queries, a batch is 1/16 of the expected number of tries, so that about 1/32 of that
-// number is wasted. The other proofs of work are many and shorter, so their batch is half of it, which takes fewer
-// steps.
+// number is wasted. The other proofs of work are many and shorter, so their batch is half of the expected number,
+// which takes fewer steps. A batch has at least one nonce for each shard.
 func (j *Job) logBatch(bits int) int {
 	if bits == 0 {
 		return max(j.Sys.FRI.QueryPoWBits-4, j.Plan.LogShards)

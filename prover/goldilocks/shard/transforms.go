@@ -14,78 +14,95 @@ import (
 	"rpp-node/prover/memory"
 )
 
-// extendOnDevice computes a part of a low-degree extension to 2^log rows. cosets has the destination of each coset of
-// the source's height, or nil to skip that coset. One destination may alias the source values.
-func (p *participant[T]) extendOnDevice(cosets [][]field.Elem, e extensionSource, log int) {
+// extendOnDevice computes some cosets of a low-degree extension to 2^logRows rows. Each coset is as high as the source
+// e.Values. cosets[c] receives the rows of coset c, or is nil to skip them. One destination may alias the source.
+//
+// The source holds either the coefficients of polynomials, or their values on the coset e.From·H in the row order
+// e.Order, where H is the subgroup of the source's height. There are three methods:
+//
+//	CPU, from coefficients   evaluate each coset separately
+//	CPU, from values         extend to the wanted cosets in one transform
+//	any other device         interpolate if necessary, and evaluate each coset, with the device's own transforms
+func (p *participant[T]) extendOnDevice(cosets [][]field.Elem, e extensionSource, logRows int) {
 	f, width, logHeight := p.job.Sys.Ext.Base, e.Values.Width, ntt.Log(e.Values.Height())
 	_, cpu := p.dev.(*device.CPU)
 	if cpu && e.isCoefficients {
-		// The coset that overwrites the coefficients must come last.
+		// The first pass computes the cosets that have their own buffers. The second computes the coset, if any, whose
+		// destination is the source, because that overwrites the coefficients.
 		for _, inPlace := range [...]bool{false, true} {
 			device.Each(p.dev, len(cosets), func(c int) {
 				if rows := cosets[c]; rows != nil && inPlace == (&rows[0] == &e.Values.Values[0]) {
-					p.evaluateCoset(rows, e.Values, log, c<<logHeight)
+					p.evaluateCoset(rows, e.Values, logRows, c<<logHeight)
 				}
 			})
 		}
 		return
 	}
 	if cpu {
-		// The constants of a transform grow with the cosets, so it covers only the smallest aligned range of them.
+		// A transform's table of twiddle factors grows with the number of cosets that it spans. So use the smallest
+		// range that has all wanted cosets, and whose length n is a power of two that divides its start. For example,
+		// cosets 4 and 6 need the range 4-7, and cosets 3 and 4 need the range 0-7.
 		first, last := slices.IndexFunc(cosets, func(rows []field.Elem) bool { return rows != nil }), len(cosets)-1
 		for cosets[last] == nil {
 			last--
 		}
 		n := 1 << bits.Len(uint(first^last))
 		first &^= n - 1
-		p.extendCosets(cosets[first:first+n], e.Values.Values, width, logHeight, e.Order, e.From, p.job.rowPoint(log, first<<logHeight))
+		p.extendCosets(cosets[first:first+n], e.Values.Values, width, logHeight, e.Order, e.From, p.job.rowPoint(logRows, first<<logHeight))
 		return
 	}
-	coeffs := matrix.Get(1<<logHeight, width) // other devices have transforms of their own
+	coeffs := matrix.Get(1<<logHeight, width)
 	defer coeffs.Put()
 	copy(coeffs.Values, e.Values.Values)
+	// Interpolate treats the values as if they were on H, so for a polynomial P it gives the coefficients of
+	// P(e.From·X). Dividing each coset's shift by e.From makes up for that. Given coefficients need no correction.
 	if e.isCoefficients {
 		e.From = f.One()
 	} else {
-		p.dev.Interpolate(f, coeffs, e.Order) // of f(From·X)
+		p.dev.Interpolate(f, coeffs, e.Order)
 	}
 	for c, rows := range cosets {
 		if rows != nil {
-			values := p.dev.Evaluate(f, coeffs, f.Mul(p.job.rowPoint(log, c<<logHeight), f.Inv(e.From)), logHeight)
+			values := p.dev.Evaluate(f, coeffs, f.Mul(p.job.rowPoint(logRows, c<<logHeight), f.Inv(e.From)), logHeight)
 			copy(rows, values.Values)
 			values.Put()
 		}
 	}
 }
 
-// evaluateCoset evaluates polynomials on the coset that begins at the row first of 2^log committed rows. A quotient
-// chunk has too few columns to divide them among the workers, so a large coset is split into 64 smaller cosets. With m
-// = height/64, write f(X) = Σ X^(m·i)·f_i(X), where each f_i has degree below m. X^m is constant on a smaller coset, so
-// one NTT of size 64 over i gives the remainders of f on all 64 cosets. These are then evaluated in parallel.
-func (p *participant[T]) evaluateCoset(rows []field.Elem, coeffs matrix.Matrix, log, first int) {
-	const logParts, leastLogPart = 6, 6
+// evaluateCoset evaluates the polynomials in the columns of coeffs on one coset of an extension to 2^logRows rows. The
+// coset begins at row number first, and its values are written to rows.
+//
+// The chunk of a quotient has too few columns to divide them among the workers (threads), so a large coset is split
+// into 64 smaller cosets, the parts, of m rows each. Write a polynomial as P(X) = Σ X^(m·i)·P_i(X), where each P_i has
+// degree below m. X^m is a constant c on each part, so P agrees there with its remainder Σ c^i·P_i(X). One NTT of size
+// 64 over i gives the remainders for all parts, which are then evaluated in parallel.
+func (p *participant[T]) evaluateCoset(rows []field.Elem, coeffs matrix.Matrix, logRows, first int) {
+	const logParts, leastLogPart = 6, 6 // 64 parts of at least 64 rows
 	f, logHeight := p.job.Sys.Ext.Base, ntt.Log(coeffs.Height())
-	shift, logPart := p.job.rowPoint(log, first), logHeight-logParts
+	shift, logPart := p.job.rowPoint(logRows, first), logHeight-logParts
 	if p.dev.Workers() == 1 || logPart < leastLogPart {
 		ntt.Evaluate(f, p.dev.For, rows, coeffs.Values, coeffs.Width, logHeight, shift, logHeight)
 		return
 	}
 	words := coeffs.Width << logPart
-	memory.ReadyOn(p.dev.For, field.Words(rows))
+	memory.ReadyOn(p.dev.For, field.Words(rows)) // Fault in the pages of rows in parallel.
+	// Compute the remainders, by viewing the coefficients as 64 wide rows, of which row i holds P_i.
 	ntt.Evaluate(f, p.dev.For, rows, coeffs.Values, words, logParts, f.Exp2(shift, logPart), logParts)
 	p.dev.For(1<<logParts, func(from, to int) {
 		for i := from; i < to; i++ {
 			part := rows[i*words:][:words]
-			ntt.Evaluate(f, tree.Sequential, part, part, coeffs.Width, logPart, p.job.rowPoint(log, first+i<<logPart), logPart)
+			ntt.Evaluate(f, tree.Sequential, part, part, coeffs.Width, logPart, p.job.rowPoint(logRows, first+i<<logPart), logPart)
 		}
 	})
 }
 
-// extendCosets is ntt.ExtendCosets on the workers of the device.
-func (p *participant[T]) extendCosets(cosets [][]field.Elem, values []field.Elem, width, log int, in ntt.Order, from, shift field.Elem) {
+// extendCosets is ntt.ExtendCosets on the workers of the device, for a source of 2^logHeight rows. It uses
+// ntt.ExtendInBlocks instead if the matrix is too narrow to keep the workers busy.
+func (p *participant[T]) extendCosets(cosets [][]field.Elem, values []field.Elem, width, logHeight int, in ntt.Order, from, shift field.Elem) {
 	extend := ntt.ExtendCosets
-	if ntt.InBlocks(width, log, p.dev.Workers()) {
+	if ntt.InBlocks(width, logHeight, p.dev.Workers()) {
 		extend = ntt.ExtendInBlocks
 	}
-	extend(p.job.Sys.Ext.Base, p.dev.For, cosets, values, width, log, in, from, shift)
+	extend(p.job.Sys.Ext.Base, p.dev.For, cosets, values, width, logHeight, in, from, shift)
 }

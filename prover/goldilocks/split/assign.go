@@ -12,7 +12,8 @@ import (
 // This file chooses the owner of each shard (a range of the committed rows), at the start and when an owner is lost.
 // The choice balances two things. A member's share is its weight in the division of the shards. Its capacity is the
 // number of blocks whose rows fit in its memory, where a block is a run of shards that are extended together (see
-// blockOf).
+// blockOf). The members are the participants that are currently in the group. members[0] is the coordinator, which has
+// no link, and the others are its helpers.
 
 // Overload is the factor by which the blocks that a participant owns may exceed its capacity. The participant computes
 // the rows of the excess blocks again in every step.
@@ -35,12 +36,13 @@ func (c *Coordinator) AssignShards(s *ParticipantState, shares []int) {
 	c.nextOwners = make([]*member, s.Job.Shards())
 	c.setShares(shares)
 	c.assignToLastHolders()
+	// With Plan.Even, each shard has an equal part of the work on the quotient. Otherwise the first shards have the
+	// quotient's rows, so ranges would divide the work unequally, and are used only if the caller has given shares.
 	prefersRanges := shares != nil || s.Job.Plan.Even
 	if prefersRanges && !c.resumed && c.hasAllMembers() {
 		assignRanges(c.members, c.owners)
 	}
-	// Any remaining shards are assigned one by one, in effect round-robin. That suits a plan that is not even, in which
-	// the first shards have the quotient's rows, so that ranges would divide the work unequally.
+	// Any remaining shards are assigned one by one, in effect round-robin.
 	c.assignUnownedShards()
 }
 
@@ -78,6 +80,7 @@ func (c *Coordinator) reassign(shard int) {
 		}
 		if len(candidates) > 0 {
 			c.owners[shard] = slices.MinFunc(candidates, func(a, b *member) int {
+				// Compare (shards+1)/share of a and b, cross-multiplied to avoid a division.
 				return cmp.Compare((1+len(c.shardsOf(a)))*b.share, (1+len(c.shardsOf(b)))*a.share)
 			})
 			return
@@ -85,7 +88,7 @@ func (c *Coordinator) reassign(shard int) {
 	}
 	c.owners[shard] = nil
 	if !c.isOpen() {
-		c.owners[shard] = c.members[0]
+		c.owners[shard] = c.members[0] // It does not fit there either, and c.err ends the proof.
 		c.err = cmp.Or(c.err, ErrTooFew)
 	}
 }

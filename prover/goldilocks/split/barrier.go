@@ -12,12 +12,15 @@ import (
 // rows), and the next step cannot begin before all results are there. runStep alternates between dispatch, which gives
 // each idle member a request, and waiting for an answer, a joiner or a timer.
 //
-// Some rules apply only to an open group, which helpers can join while it proves (join.go).
+// The members of the group are the coordinator (members[0], whose link is nil) and its helpers. A call is one request to
+// a member, together with its answer. To extend rows is to compute their low-degree extension (LDE). A frugal member
+// recomputes rows instead of storing them. Some rules apply only to an open group, which helpers can join while it
+// proves (join.go).
 
 const (
-	// batchStepAfter is the estimated duration of a member's pending shards above which an open group requests a heavy
-	// step in several batches, so that the later shards can still move to a joiner. Each batch has 1/batchDivisor of
-	// the pending shards; see firstBatch.
+	// If a member's pending shards of a heavy step (the evaluation of the constraints) are estimated to take longer than
+	// batchStepAfter, an open group requests them in several batches, so that the later shards can still move to a
+	// joiner. Each batch has 1/batchDivisor of the pending shards; see firstBatch.
 	batchStepAfter = 2 * time.Second
 	batchDivisor   = 4
 	// batchCommitAfter replaces batchStepAfter for the commitments after the first. It is higher, because each batch of
@@ -109,6 +112,7 @@ func (c *Coordinator) runStep(s *step) ([]any, error) {
 			if r.err == nil && r.barrier == b {
 				b.acceptResults(r)
 			}
+			// The answer shows that an earlier coordinator has worked on this proof, so the step starts again.
 			if b.revealsTakeover(r) {
 				c.reassignAfterTakeover()
 				return c.runStep(s)
@@ -137,7 +141,7 @@ func (b *barrier) overrideAssignees() {
 	}
 	if b.isGrinding && b.isOpen() {
 		candidates := slices.DeleteFunc(slices.Clone(b.members), func(m *member) bool {
-			if m.link == nil {
+			if m.link == nil { // The coordinator stays a candidate.
 				return false
 			}
 			return m.inFlight != nil || !m.hasLoadedTraces || b.clock.now().Before(m.backoffUntil)
@@ -235,6 +239,7 @@ func (b *barrier) dispatch() <-chan time.Time {
 	if b.checkStop != nil {
 		b.err = cmp.Or(b.err, b.checkStop())
 	}
+	// In a hiding proof, idle helpers first get the checks of the masks that are due (masks.go).
 	written := b.sendChecksToIdle(b.dueCheck)
 	wakeAfter := b.checkUnownedShards()
 	for _, m := range slices.Backward(b.members) {
@@ -265,6 +270,7 @@ func (b *barrier) dispatch() <-chan time.Time {
 	if b.err != nil && b.members[0].inFlight == nil {
 		return b.clock.expired()
 	}
+	// An hour stands for no timer. It also replaces a delay of zero, so that runStep does not spin.
 	return b.clock.after(cmp.Or(wakeAfter, time.Hour))
 }
 
@@ -279,8 +285,8 @@ func (b *barrier) fillRequest(r *call) (expected []int) {
 	case b.isFirst: // One shard at a time, so that the others can be stolen from a slow starter.
 		expected = b.shardsToExtendTogether(r.shards)
 		r.shards = r.shards[:1]
-	case !b.isOpen(): // No helper can join, so one request has all shards.
-	case !b.fits(m, r.shards[0], 1) && !b.isFrugal(m): // An overloaded member gets one request too.
+	case !b.isOpen(): // No helper can join, so the member gets all its shards in one request.
+	case !b.fits(m, r.shards[0], 1) && !b.isFrugal(m): // A member whose rows exceed its memory also gets one request.
 	case b.isHeavy && m.timePerShard*time.Duration(len(r.shards)) > batchStepAfter:
 		r.shards = b.firstBatch(r.shards, b.extendsExtraCosets)
 	case b.extendsMatrices && m.timePerShard*time.Duration(len(r.shards)) > batchCommitAfter:
@@ -349,6 +355,9 @@ func (b *barrier) startCall(r *call, expected []int, written []<-chan struct{}) 
 }
 
 // startRemote sends a request to a helper. The returned channel is closed when the request is written.
+//
+// If the step needs the quotient's chunks, the helper gets them once: after the request on its own link, or through the
+// relay (chunks.go). The request also carries the crowns (the results of earlier commitment steps) that the helper lacks.
 func (b *barrier) startRemote(r *call, expected []int) <-chan struct{} {
 	m := r.member
 	chunks := chunksAlreadySent

@@ -8,12 +8,13 @@ import (
 )
 
 // compareSlack is how long a member may take for a repeated step, beyond twice the time of the whole proof.
+// finishMaskChecks allows the same slack for the last checks of a hiding proof.
 const compareSlack = 10 * time.Second
 
 // Compare looks for the cause of an invalid proof, and reports whether two members have computed different results.
-// Step by step, it has every result computed again by the member that follows the result's source in rank. At the first
-// difference, all other members compute that result too. If a helper has already disputed the coordinator's masks
-// (masks.go), Compare repeats only that check.
+// Step by step, each result is computed again by the member with the next higher rank than the member that first
+// computed it. At the first difference, all other members compute that result too. If a helper has already disputed
+// the coordinator's masks (masks.go), Compare repeats only that check.
 //
 // Compare does not decide which member is wrong. Each member's journal records the digests of its results, so the
 // caller can find the wrong member by a majority of the journals.
@@ -58,6 +59,7 @@ func (c *Coordinator) UsedNoHelper() bool {
 	})
 }
 
+// repeatTimeout returns how long a member may take to repeat a step, which can require all the work of the proof so far.
 func (c *Coordinator) repeatTimeout() time.Duration {
 	return 2*c.clock.now().Sub(c.proofStart) + compareSlack
 }

@@ -14,10 +14,20 @@ import (
 // witness. The verifier does not notice this if no query reads the wrong part, so the coordinator checks before it
 // releases the proof.
 //
-// The builder of a shard's subtree usually answers the queries for it too, and FRI's degree check covers that member's
-// rows. This file handles the other cases, which arise when shards move. A CPU returns a checksum of the subtree's
-// inputs both when it builds a subtree and when it answers queries, so two CPUs can be compared at no further cost. If
-// no such comparison is possible, a second member builds the subtree again.
+// Each shard (a range of the committed rows) has a subtree. The member that has built it usually answers the queries
+// for it too, and FRI's degree check covers that member's rows.
+//
+// This file handles the other cases, which arise when shards move. A CPU returns a checksum of the subtree's
+// inputs both when it builds a subtree and when it answers queries, so two CPUs can be compared without a further step.
+// A GPU returns a zero checksum, but checks its own masks before it answers. The remaining subtrees are built again:
+//
+//	built by   queries answered by   check
+//	CPU        the same member       FRI, or rebuilding if FRI has not covered that member (isUncheckedByFRI)
+//	GPU        the same member       the GPU's own check
+//	CPU        another CPU           the two checksums
+//	any        another member        rebuilding, if either of the two has used a GPU
+//
+// Below, commit is the step that has built a tree, and query is the step that has opened it.
 
 // confirmTrees checks the subtrees of every tree that was queried. It returns an error that wraps stark.ErrResult if
 // two members disagree about a subtree.
@@ -52,8 +62,8 @@ func (c *Coordinator) ownerMustConfirm(commit *step, shard int) bool {
 }
 
 // isUncheckedByFRI reports whether the last sharded FRI codeword has been gathered without a result from m. The
-// codeword's degree then says nothing about m's rows, even if m has since won a shard by duplicating a late member's
-// work.
+// codeword's degree then says nothing about m's rows. That holds even if m has since become the owner of a shard, by
+// computing it in place of a late member.
 func (c *Coordinator) isUncheckedByFRI(m *member) bool {
 	return slices.ContainsFunc(c.finishedSteps, func(s *step) bool {
 		return s.kind == shard.Gather && !slices.Contains(s.computedBy, m)
@@ -76,8 +86,11 @@ func hasChecksums(commit, query *step, shard int) bool {
 }
 
 // rebuildTrees has a second member build each subtree for which needsRebuilding is true, and compares the results.
-// There are two such cases. A GPU gives no checksum, and if it has left before the queries, it has not checked its
-// masks either. A CPU that FRI has not checked may have answered the queries for its own subtree, as a hedge.
+// There are two such cases:
+//   - One member has built the subtree, another has answered its queries, and either has used a GPU. A GPU gives no
+//     checksum, and checks its own masks only before it answers queries.
+//   - A CPU that FRI has not checked has answered the queries for its own subtree, for example by duplicating the work
+//     of a late member.
 //
 // A helper that does not deliver in time is dropped, and the next pass picks another member.
 func (c *Coordinator) rebuildTrees(commit, query *step) error {

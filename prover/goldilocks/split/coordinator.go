@@ -23,6 +23,7 @@ const (
 //
 // Every shard (a range of the committed rows) has at most one owner, which computes it from step to step. A lost
 // member never stays an owner. A group is open if it has a listener, through which helpers join the running proof.
+// In a takeover, a former helper coordinates the proof of a lost coordinator (takeover.go).
 type Coordinator struct {
 	// OnProgress, if set, is called during the step that does most of a stage's work. done is the fraction of the
 	// shards that have a result, and begun also includes the shards that are being computed.
@@ -69,7 +70,7 @@ type member struct {
 	rank         int           // its index in the group
 	link         *Link         // nil for the coordinator
 	inFlight     *call         // its unanswered call; nil while it is idle
-	readyMessage               // its answer to the invitation; crowns also gains the crowns sent to it later
+	readyMessage               // its answer to the invitation; crowns that it is sent later are added there
 	share        int           // its weight when shards are assigned
 	hasChunks    bool          // the quotient's chunks have been sent to it
 	idleBarrier  *barrier      // the step to which idleStart refers
@@ -227,7 +228,7 @@ func (c *Coordinator) finishCall(r *call) {
 		}
 		c.reassignExcessShards(m)
 	case r.barrier.isGrinding && c.isOpen(), len(r.shards) == 0: // These calls say nothing about the cost of a shard.
-	case r.barrier.isFirst, r.isHedge, r.isWarmUp: // These calls do all the work so far for one shard.
+	case r.barrier.isFirst, r.isHedge, r.isWarmUp: // These calls compute one shard from the traces up to this step.
 		m.timePerShard = max(m.timePerShard, took)
 	default:
 		m.timePerShard += took / time.Duration(max(r.totalShardCount, len(r.shards)))

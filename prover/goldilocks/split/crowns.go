@@ -33,6 +33,7 @@ type crown struct {
 	checksums []Digest        // by shard; see shardResult.checksum
 }
 
+// visit encodes or decodes the crown, depending on the coder. The last argument of visitLength bounds a decoded length.
 func (k *crown) visit(c *coder) {
 	c.bytes(k.step[:])
 	c.digests(visitLength(c, &k.nodes, len(c.buf)/digestBytes))
@@ -115,7 +116,7 @@ func (c *Coordinator) shareCrowns() {
 		encoded crowns // Most helpers lack the same crowns, so they share one frame.
 		shared  frame
 	)
-	for _, m := range c.members[1:] {
+	for _, m := range c.members[1:] { // Member 0 is the coordinator.
 		if m.inFlight != nil || !m.hasLoadedTraces {
 			continue
 		}

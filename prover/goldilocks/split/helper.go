@@ -11,11 +11,18 @@ import (
 
 // This file is the helper's side of the protocol. For each proof, a helper calls Accept, loads its state unless it has
 // kept the state from an earlier coordinator, and calls Serve. Serve answers one request at a time.
+// The kinds of request differ in which fields are empty:
+//
+//	shards  expectedShards  crowns  kind       the helper
+//	some    any             any     step       computes the shards (ranges of rows), and sends their results
+//	none    some            any     rows only  extends the rows of expectedShards, and sends an acknowledgement
+//	none    none            some    notice     keeps the crowns (crowns.go), and does not answer
+//	none    none            none    dismissal  returns from Serve
 
 // Accept waits for an invitation, and answers with the shards and results that s holds from an earlier coordinator
-// under the same plan. If s has no such job, the answer has only the capacity: the number of blocks of rows that fit in
-// memory under the plan (shard.Part.Blocks). A nil capacity function means no limit. Accept returns io.EOF if the
-// coordinator has closed the stream.
+// under the same plan (division into shards). If s is not loaded for that plan, the answer instead has the capacity:
+// the number of blocks of rows that fit in memory (shard.Part.Blocks). A nil capacity function means no limit.
+// maxWitnessBytes limits the witness in the invitation. Accept returns io.EOF if the coordinator has closed the stream.
 func (s *ParticipantState) Accept(l *Link, maxWitnessBytes int, capacity func(shard.Plan) int) (*Invitation, error) {
 	in := &Invitation{}
 	if err := l.receive(encodedBytes(in.visit)+maxWitnessBytes, in.visit); err != nil {
@@ -27,7 +34,7 @@ func (s *ParticipantState) Accept(l *Link, maxWitnessBytes int, capacity func(sh
 	} else if capacity != nil {
 		m.capacity = capacity(in.Plan)
 	}
-	m.supportsConfirm = true
+	m.supportsConfirm = true // This release can run the step shard.Confirm.
 	return in, l.send(encodeFrame(m.visitor(in.Plan)))
 }
 
@@ -75,7 +82,7 @@ func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *optio
 		if r.delivery == chunksInline && relay != nil {
 			_ = relay.Stream.Close() // The relay is not read again, so an error does not matter.
 		}
-		if r.chunksDigest == chunksDigest {
+		if r.chunksDigest == chunksDigest { // A request names the chunks that its step needs by their digest.
 			r.step.Seen.Chunks = chunks
 		}
 		stepID := stepDigest(s.Job, &r.step, r.chunksDigest)
@@ -95,6 +102,7 @@ func (p *participant[T]) serve(s *ParticipantState, l, relay *Link, clock *optio
 			s.updateRecency(r.step.Kind, r.shards)
 			s.timePerShard += took / time.Duration(len(r.shards))
 		}
+		// The journal records each result, so that a wrong participant can be found if the proof is invalid.
 		for k, result := range shardResults {
 			cpu := clock.cpu() - recordedCPU
 			recordedCPU += cpu

@@ -8,6 +8,10 @@ import (
 	"time"
 )
 
+// The members of a group are a coordinator and its helpers. Each member owns some shards (ranges of the proof's rows),
+// and its share is the number that it should own. A barrier is the coordinator's state for one step of the proof, and a
+// call is one request to a member.
+//
 // A group is open if helpers can join it while it proves. A joiner has no rows, and the proof should not wait while the
 // joiner extends them. A helper that owns fewer shards than its share therefore takes further shards in three stages:
 //
@@ -92,7 +96,8 @@ func (b *barrier) planWarmUp(r *call) (expected []int) {
 		}
 		return nil
 	}
-	// Once the quotient exists, little work is left to share, and the helper's own shards would wait for its warm-up.
+	// Once the quotient's chunks exist, little work is left to share, and a helper's own shards would wait for its
+	// warm-up. Only a helper without shards still warms up.
 	if b.hasChunks && slices.Contains(b.owners, m) {
 		return nil
 	}
@@ -152,8 +157,9 @@ func (m *member) blocksIncluding(c *Coordinator, extraShards []int) map[int]bool
 }
 
 // finishWarmUp ends the reservations of a warm-up, and makes its member the owner of the shards, unless the call has
-// failed or the shards are pinned. If a further commitment has become extendable meanwhile, the member lacks the rows
-// of that commitment, so it gets no shards and must warm up again.
+// failed or the shards are pinned. A warm-up extends only the commitments whose inputs were known when it began. If the
+// lookup columns or the quotient have become known since, the member lacks their rows, so it gets no shards and must
+// warm up again.
 func (c *Coordinator) finishWarmUp(r *call) {
 	hasCurrentRows := r.barrier.step.extendable == c.extendable
 	canMove := r.err == nil && hasCurrentRows && !c.shardsPinned
@@ -169,8 +175,9 @@ func (c *Coordinator) finishWarmUp(r *call) {
 	}
 }
 
-// keepWithOldOwners keeps the shards for which a member has just warmed up with their present owners for the rest of this step, if
-// those have the rows. The new owner would otherwise compute all of them in turn, while the others are idle.
+// keepWithOldOwners is called when a joiner's warm-up has ended. For the current step, it assigns each reserved shard to
+// its old owner, if that owner has been asked for the rows of the shard's block. The joiner would otherwise compute all
+// these shards in turn, while their old owners are idle.
 func (b *barrier) keepWithOldOwners(joiner *member) {
 	if b.shardsPinned {
 		return
@@ -183,9 +190,9 @@ func (b *barrier) keepWithOldOwners(joiner *member) {
 	}
 }
 
-// takeUnstartedShard assigns to an idle member without pending shards one shard that it owns, but that is assigned to
-// another member which has not begun it. A shard that keepWithOldOwners has held back thus goes to whichever of its two
-// owners is idle first.
+// takeUnstartedShard finds work for an idle member that has no pending shards. It takes back the last of the member's
+// own shards that is assigned to another member but not yet begun. A shard that keepWithOldOwners has held back thus
+// goes to whichever of its old and its new owner is idle first.
 func (b *barrier) takeUnstartedShard(m *member) {
 	if b.shardsPinned || b.pendingShards(m) != nil {
 		return
@@ -203,7 +210,7 @@ func (b *barrier) takeUnstartedShard(m *member) {
 // it. m may be nil.
 func (c *Coordinator) markLate(m *member) {
 	if now := c.clock.now(); m != nil && !now.Before(m.backoffUntil) {
-		m.backoffUntil = now.Add((minBackoff + m.timePerShard) << min(m.lateCount, 16))
+		m.backoffUntil = now.Add((minBackoff + m.timePerShard) << min(m.lateCount, 16)) // The cap prevents an overflow.
 		m.lateCount++
 	}
 }
@@ -228,7 +235,7 @@ func (b *barrier) checkUnownedShards() (left time.Duration) {
 	now := b.clock.now()
 	if !hasUnownedShard {
 		b.unownedDeadline = time.Time{}
-		return time.Hour
+		return time.Hour // There is no deadline, so any long time will do.
 	}
 	if b.unownedDeadline.IsZero() {
 		b.unownedDeadline = now.Add(min(max(now.Sub(b.Coordinator.proofStart)/2, joinWaitMin), joinWaitMax))

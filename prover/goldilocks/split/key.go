@@ -16,6 +16,9 @@ import (
 // proof with such a key, the members build that tree together, in shards. Each member then caches the tree's crown (the
 // digests at which the shards' subtrees end), so that any member can coordinate a later proof without that step.
 
+// The members of a split proof are its coordinator and the helpers. Job.Cut(keyTree) reports whether the key's tree is
+// built in shards, which requires a divided key. Its crown is then a level of 2^Job.CrownLog digests.
+
 // logLeavesPerKeyNode limits which cached crowns are sent to the helpers again in later proofs: each digest must cover
 // at least 2^logLeavesPerKeyNode leaves. Only a helper that has missed the first proof gains from the crown, and
 // sending it would noticeably slow a short proof.
@@ -43,6 +46,7 @@ func (r runner[T]) recordCachedKeyCrown() {
 	if !first && j.LogLeaves(keyTree) < j.CrownLog()+logLeavesPerKeyNode {
 		return
 	}
+	// Digests returns the whole level of that width, or nil if it is not cached.
 	if nodes := cache.Digests(width, 0, width); nodes != nil {
 		r.state.crowns.add(crown{step: keyStepDigest[T](j), nodes: nodes, checksums: make([]Digest, j.Shards())})
 	}
@@ -57,7 +61,7 @@ func (p *participant[T]) cacheKeyCrown(j *shard.Job, received crowns) {
 	cache, width := divided.CacheOf(j.Prep), 1<<j.CrownLog()
 	k := received.find(keyStepDigest[T](j))
 	wellFormed := k != nil && len(k.nodes) == width && validDigests(j, k.nodes)
-	if !wellFormed || cache.Digests(width, 0, width) != nil {
+	if !wellFormed || cache.Digests(width, 0, width) != nil { // unusable, or already cached
 		return
 	}
 	// The commitment also covers the matrices that are too short to divide into shards.
@@ -68,6 +72,7 @@ func (p *participant[T]) cacheKeyCrown(j *shard.Job, received crowns) {
 			small[i] = p.Whole(keyTree.Round, i)
 		}
 	}
+	// Hash the crown up to the Merkle cap, which is the circuit's commitment.
 	top := j.Crown(p.dev, keyTree, k.nodes, small)
 	defer top.Release()
 	if slices.Equal(top.Top(), j.Sys.PrepCap) {

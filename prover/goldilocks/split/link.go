@@ -12,9 +12,10 @@ import (
 
 const headerBytes, digestBytes = 8, 32
 
-// Link is one end of a stream of frames. A frame is an 8-byte header with the length of the payload, the payload, and
-// its 32-byte digest. The first error closes the stream and stays in Err, and all later operations return it. A Link is
-// not safe for concurrent use, but Stream may be closed to interrupt an operation.
+// Link is one end of the connection between two participants of a distributed proof, which exchange messages as frames.
+// A frame has three parts: an 8-byte header with the length of the payload, the payload, and its 32-byte digest. The
+// first error closes the stream and stays in Err, and all later operations return it. A Link is not safe for concurrent
+// use, but Stream may be closed to interrupt an operation.
 type Link struct {
 	Stream         io.ReadWriteCloser
 	Err            error
@@ -60,7 +61,8 @@ func parseHeader(header []byte) (n int, valid bool) {
 	return int(high)<<32 | int(low), flipped == high*repeatByte
 }
 
-// encodeFrame encodes a message.
+// encodeFrame encodes a message. visit passes the message's fields to a coder, which measures, encodes or decodes them
+// according to its mode.
 func encodeFrame(visit func(*coder)) frame {
 	n := encodedBytes(visit)
 	c := &coder{mode: modeEncode, buf: appendHeader(make([]byte, 0, headerBytes+n+digestBytes), n)}

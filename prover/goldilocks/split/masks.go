@@ -19,8 +19,11 @@ import (
 // before its next step, so that a commitment is confirmed even if the helper leaves later. finishMaskChecks collects
 // the missing answers at the end.
 
-// maskCheck is the state of one Confirm step, which has a result only for shard 0. One matching answer confirms the
-// check. One differing answer disputes it and fails the proof, even if another answer has confirmed it.
+// The members of a proof are the coordinator, which is members[0], and its helpers. A shard is a range of the committed
+// rows, and a barrier collects the results of one step.
+
+// maskCheck is the state of one Confirm step, whose single result is recorded as that of shard 0. One matching answer
+// confirms the check. One differing answer disputes it and fails the proof, even if another answer has confirmed it.
 type maskCheck struct {
 	*barrier
 	want      Digest    // the coordinator's result
@@ -66,6 +69,7 @@ func (c *Coordinator) dueCheck(m *member) *maskCheck {
 		if k.isStreamsCheck() {
 			return true
 		}
+		// c.owners has the owner of each shard.
 		awaited := func(other *member) bool {
 			return other.inFlight != nil && other.inFlight.maskCheck == k && slices.Contains(c.owners, other)
 		}
@@ -159,6 +163,8 @@ func (c *Coordinator) finishMaskChecks() error {
 // that is known not to support Confirm steps. Nor does it wait for a joiner that has had no rows, because that helper
 // may still be downloading the traces.
 func (c *Coordinator) shouldAwaitCheck(m *member) bool {
+	// The invitation is the call that is neither a step (it has no barrier) nor a notice. Until it is answered,
+	// supportsConfirm is not known.
 	hasAnsweredInvitation := m.inFlight == nil || m.inFlight.barrier != nil || m.inFlight.isNotice
 	maySupportConfirm := m.supportsConfirm || !hasAnsweredInvitation
 	isInitialMember := m.rank < c.initialMemberCount

@@ -14,7 +14,8 @@ import (
 
 // This file defines the coordinator's messages to a helper: one invitation, then requests and notices, and a final
 // dismissal (docs/formats/step.md). Each visit function lists the fields of a message in wire order, and a coder uses
-// it to measure, encode or decode the message.
+// it to measure, encode or decode the message. The last argument of visitNumber and visitLength is the largest value
+// that decoding accepts.
 
 // magic begins an invitation; its last byte is the oldest version of the format that the coordinator speaks.
 // A helper announces a later version in its answer.

@@ -22,7 +22,8 @@ func (c *optionalClock) after(d time.Duration) <-chan time.Time {
 	return c.After(d)
 }
 
-// hasTimeouts reports whether a member can be late.
+// hasTimeouts reports whether the clock can both read the time and set timers. Otherwise no member of a group counts
+// as late.
 func (c *optionalClock) hasTimeouts() bool { return c != nil && c.Now != nil && c.After != nil }
 
 func (c *optionalClock) cpu() time.Duration {

@@ -18,8 +18,9 @@ import (
 // ParticipantState holds one participant's data for a proof. The zero value is empty, and Load fills it. It is not safe
 // for concurrent use.
 //
-// The state survives the loss of the coordinator. The next coordinator skips the commitments whose results (crowns) a
-// participant has kept, and its other steps reuse the rows and Merkle subtrees.
+// A participant computes some shards (ranges of the committed rows) of the proof, one step at a time, as the coordinator
+// requests. The state survives the loss of the coordinator. The next coordinator skips a commitment if a participant
+// has kept its crown (the results of all shards for that step), and its other steps reuse the rows and Merkle subtrees.
 type ParticipantState struct {
 	Job         *shard.Job
 	Participant Participant
@@ -37,7 +38,8 @@ type ParticipantState struct {
 	recency []int
 }
 
-// Participant is a shard.ParticipantOf with any element type.
+// Participant is a shard.ParticipantOf with any element type. serve runs it as a helper, which answers requests on the
+// link l, and coordinate runs it as the coordinator, which returns the proof.
 type Participant interface {
 	Made() shard.Work
 	Release()
@@ -46,7 +48,8 @@ type Participant interface {
 	coordinate(c *Coordinator, k *stark.Key, w *stark.Witness, o stark.Options) ([]byte, error)
 }
 
-// Load gives an empty state its job and traces, and the device that computes on them.
+// Load gives an empty state its job and traces, and the device that computes on them. part has the participant's
+// options, such as its limit on memory.
 func (s *ParticipantState) Load(j *shard.Job, traces []matrix.Matrix, dev device.Device, part shard.Part) {
 	s.Job = j
 	s.capacity = part.Blocks
@@ -77,8 +80,9 @@ type checksummer interface {
 	Checksum(id shard.TreeID, shard int) Digest
 }
 
-// runRequest extends the rows of the request's expected shards, and computes its step. For each requested shard, it
-// returns the result and the frame that encodes the result.
+// runRequest computes the request's step. For each requested shard, it returns the result and the frame that encodes
+// the result. It first extends the rows of r.expectedShards, the shards that steps are expected to request, so that
+// these share one interpolation.
 func (p *participant[T]) runRequest(r *request[T]) ([]shardResult, []frame, error) {
 	consistent := p.recordChallenges(&r.step.Seen, r.chunksDigest)
 	if !consistent {
@@ -87,7 +91,9 @@ func (p *participant[T]) runRequest(r *request[T]) ([]shardResult, []frame, erro
 	p.Expect(r.expectedShards)
 	results, err := p.Do(&r.step, r.shards...)
 	if err == nil && (r.step.Seen.Lookups != nil || r.step.Seen.Chunks != nil) {
-		p.Expect(r.expectedShards) // The step's inputs may have made later commitments extendable.
+		// The lookup challenges or the quotient's chunks determine the values of a later commitment, so its rows can now
+		// be extended in advance too.
+		p.Expect(r.expectedShards)
 	}
 	shardResults, frames := make([]shardResult, len(results)), make([]frame, len(results))
 	device.Each(p.dev, len(results), func(k int) {
@@ -111,6 +117,7 @@ func (p *participant[T]) recordChallenges(seen *shard.SeenOf[T], chunksDigest Di
 	if !consistent {
 		return false
 	}
+	// The folding challenges (Betas) grow by one in each FRI round, so one list must be a prefix of the other.
 	if common > 0 && !reflect.DeepEqual(known.Betas[:common], seen.Betas[:common]) {
 		return false
 	}

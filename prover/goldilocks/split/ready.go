@@ -82,7 +82,8 @@ func visitMilliseconds(c *coder, d *time.Duration) {
 	}
 }
 
-// maxReadyBytes bounds the bytes of the answer.
+// maxReadyBytes bounds the length of an encoded readyMessage. Its terms are the 32-bit numbers, the crowns and the
+// subtrees.
 func maxReadyBytes(plan shard.Plan) int {
 	return 4*(5+2<<plan.LogShards) + maxCrownBytes + MaxEntries*(4+2*digestBytes)
 }

@@ -43,7 +43,8 @@ func newResultMessage[T field.Element](j *shard.Job, s *shard.StepOf[T], result 
 	return resultMessage[T]{job: j, result: result, checksum: checksum, isConfirm: s.Kind == shard.Confirm}
 }
 
-// resultDigest is the digest of the answer without its checksum, so that the results of a CPU and a GPU can be compared.
+// resultDigest is the digest of the message without its checksum. A GPU gives no checksum, so only this digest lets the
+// results of a CPU and a GPU be compared.
 func (m resultMessage[T]) resultDigest() Digest {
 	m.checksum = nil
 	return encodeFrame(m.visit).digest()

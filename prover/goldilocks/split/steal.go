@@ -8,10 +8,12 @@ import (
 	"time"
 )
 
-// An idle member can take a shard from a late member in two ways, so that one slow machine does not hold up a step:
+// An idle member of a proving group can take a shard (a range of the committed rows) from a late member in two ways, so
+// that one slow machine does not hold up a step:
 //
-//   - Stealing moves a shard of which no row has been hashed yet. That is possible only in the first step, before the
-//     shard has been requested. The thief becomes the owner at once, and the old owner is not asked for the shard.
+//   - Stealing moves a shard of which no row has been hashed yet. That is possible only in the first step, which
+//     commits to the traces, and only before the shard has been requested. The thief becomes the owner at once, and the
+//     old owner is not asked for the shard.
 //   - Hedging computes the shard a second time, from the traces. The first result is used, and the ownership moves only
 //     if the hedge wins (barrier.acceptResults).
 //
@@ -22,8 +24,8 @@ import (
 //	3.05 s  The coordinator steals shard 3. The helper has one shard left, which is due at 2 s + 1·1 s + hedgeSlack.
 //	4.05 s  The coordinator is idle again, and hedges shard 2.
 
-// A member may exceed its expected time by this slack before it loses a shard. Networks and busy
-// machines cause short delays that do not predict later steps.
+// A member may exceed its expected time by this slack before it loses a shard. Networks and busy machines
+// cause short delays that do not predict later steps.
 const (
 	stealSlack = 50 * time.Millisecond
 	hedgeSlack = time.Second
@@ -42,12 +44,13 @@ func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 	if !b.clock.hasTimeouts() {
 		return wakeAfter
 	}
-	// Late in the proof (shardsPinned), a helper that has not answered a request yet takes no shards.
+	// In an open group (one that helpers can join), a helper that has not answered a request yet takes no shards once
+	// shardsPinned is set, because catching up would cost more than it saves. Only the coordinator has a nil link.
 	lacksTraces := thief.link != nil && !thief.hasLoadedTraces
 	if b.isOpen() && b.shardsPinned && lacksTraces {
 		return wakeAfter
 	}
-	isSharedGrinding := b.isGrinding && b.isOpen()
+	isSharedGrinding := b.isGrinding && b.isOpen() // The step is the proof of work of an open group.
 	// cost estimates the thief's time to bring one shard up to this step. The coordinator's time stands in for a thief
 	// that has not been measured. After a takeover, the coordinator's earlier time as a helper is a lower bound.
 	cost := max(cmp.Or(thief.timePerShard, b.members[0].timePerShard), b.state.timePerShard)
@@ -57,6 +60,8 @@ func (b *barrier) stealOrHedge(r *call) (wakeAfter time.Duration) {
 		if b.done[i] || owner == nil || owner.inFlight == nil {
 			continue
 		}
+		// A hedge may fill the thief to Overload times its capacity in blocks, whereas a steal must stay within that
+		// capacity (the factor 1 below). A proof of work needs no blocks.
 		if !b.fits(thief, i, Overload) && !isSharedGrinding {
 			continue
 		}

@@ -4,9 +4,12 @@ package split
 
 import "slices"
 
+// The members of a split proof are a coordinator and its helpers, and each computes some shards (ranges of rows).
+//
 // When a coordinator is lost, a helper takes over and runs the proof again from the start. The members' answers to its
-// invitation list the shards whose rows they hold, and the results of the finished commitments (crowns). The new
-// coordinator leaves each shard with its last holder, and skips every step for which a member has a crown.
+// invitation (ready messages) list the shards whose rows they hold, and the crowns of the finished commitments. A crown
+// holds the digests at which the shards' Merkle subtrees end. The new coordinator leaves each shard with its last holder,
+// and skips the steps for which a member has a crown.
 //
 // A Coordinator has no flag for a takeover among its inputs. It detects one from its own state, from an answer that has
 // arrived before AssignShards (helperHoldsShards), or from an answer during the first step (revealsTakeover).
@@ -28,6 +31,7 @@ func (c *Coordinator) helperHoldsShards() (holds bool) {
 // answered, so the wait ends after twice their longest request plus resumeSlack.
 func (c *Coordinator) awaitReadyMessages() {
 	began := c.clock.now()
+	// The invitation belongs to no step, so its call has no barrier.
 	isAwaited := func(m *member) bool { return m.inFlight != nil && m.inFlight.barrier == nil && !m.joining }
 	for slices.ContainsFunc(c.members, isAwaited) {
 		deadline := began
@@ -47,7 +51,7 @@ func (c *Coordinator) awaitReadyMessages() {
 
 // assignToLastHolders gives each shard that a member has from an earlier coordinator to the member that has computed it last.
 func (c *Coordinator) assignToLastHolders() {
-	latest := make([]int, len(c.owners))
+	latest := make([]int, len(c.owners)) // by shard, the highest recency so far (see updateRecency)
 	for _, m := range c.members {
 		for k, i := range m.heldShards {
 			if m.recency[k] > latest[i] {
@@ -66,7 +70,7 @@ func (b *barrier) revealsTakeover(r *call) bool {
 		return false
 	}
 	reportsHeldShards := r.err == nil && len(r.ready.heldShards) > 0
-	return reportsHeldShards && r.member.rank < b.initialMemberCount
+	return reportsHeldShards && r.member.rank < b.initialMemberCount // Helpers that joined later do not count.
 }
 
 // reassignAfterTakeover assigns the shards again when a takeover is detected during the first step. It first waits for
@@ -74,7 +78,7 @@ func (b *barrier) revealsTakeover(r *call) bool {
 // with its owner if that owner has begun it.
 func (c *Coordinator) reassignAfterTakeover() {
 	c.awaitReadyMessages()
-	c.awaitSelectedCalls(func(r *call) bool { return r.member.link == nil }, nil)
+	c.awaitSelectedCalls(func(r *call) bool { return r.member.link == nil }, nil) // The coordinator has no link.
 	for i, m := range c.owners {
 		if m != nil && !slices.Contains(m.requestedShards, i) {
 			c.owners[i] = nil
@@ -103,8 +107,8 @@ func (c *Coordinator) restoreStep(s *step) []any {
 		for i, r := range shardResults {
 			b.setResult(i, r, c.builderOf(subtreeID{s.digest, i, r.digest}))
 		}
-		// The entry matches no step. It shows an audit of the journals that the later steps depend on results
-		// of other participants.
+		// The journal records a participant's steps, so that an audit can attribute a wrong proof. This entry matches no
+		// step, and marks that the later steps depend on results of other participants.
 		c.state.appendJournal(Entry{Name: "resumed"})
 		// No request measures the skipped work, but a member that takes over a shard would have to repeat that work.
 		// The estimates therefore start from the time under the earlier coordinator.

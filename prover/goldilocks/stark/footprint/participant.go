@@ -50,7 +50,11 @@ func (p Proof) Participant(logShards int) ParticipantMemory {
 	laterTrees += words + foldTrees
 	constants, blockConstants := l.participantConstants()
 	z.Trees += laterTrees + blockConstants
-	z.Traces = max(0, z.Traces-laterRows-int64(min(Overload, z.Blocks))*laterTrees)
+	later := laterRows + int64(min(Overload, z.Blocks))*laterTrees
+	// Two blocks that are extended together have no codewords or FRI trees yet, so the second NTT buffer can use that
+	// memory. The traces have the first claim to it, and the codewords of one block are left for the passing copies.
+	z.Overlap = min(l.secondBufferBytes(), words+2*foldTrees, max(0, later-z.Traces))
+	z.Traces = max(0, z.Traces-later)
 	z.Mapped += l.participantScratch()
 	passing := max(0, passingCopies*l.quotient()-words) // The codewords are made later.
 	heap += l.quotient() + l.packed(l.quotient()) + passing
@@ -128,4 +132,16 @@ func (l layout) participantScratch() int64 {
 		wider = max(wider, sum(mats, l.block))
 	}
 	return min(widest, int64(l.Workers)*panel) + wider
+}
+
+// secondBufferBytes is the scratch memory that one worker needs only while it extends several blocks together.
+func (l layout) secondBufferBytes() int64 {
+	var severalBlocks, oneBlock int
+	for _, r := range l.rounds {
+		for _, m := range r.Mats {
+			severalBlocks = max(severalBlocks, ntt.ScratchBytes(m.Width, m.LogHeight, l.logBlowup, 1))
+			oneBlock = max(oneBlock, ntt.ScratchBytes(m.Width, m.LogHeight, l.logCosets(m), 1))
+		}
+	}
+	return int64(severalBlocks - oneBlock)
 }
