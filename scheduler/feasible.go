@@ -14,7 +14,11 @@ import (
 // A part is one device's work for a job: the whole proof, or a share of a proof that a group (a coordinator and its
 // helpers) makes together. A device is held while a group is being formed for a job that fits no single device. It is
 // reserved while it is being emptied for a job that must run alone, because that job is suspected of causing a failure.
-// A worker is reclaimed when it shuts down at an announced time. Devices that share a GPU are its slots.
+// A worker is reclaimed when it shuts down at an announced time. Devices that share a GPU are its slots. A lease is the
+// scheduler's record of a part. Consensus is the most urgent class of jobs.
+//
+// The comment beside an exemptPurposes gives the reason for the exemption. With allBut, "these" are the listed purposes,
+// to which the rule does apply.
 
 // purpose says why a job is compared with a device. Purposes can be combined into a set.
 type purpose uint16
@@ -322,7 +326,7 @@ func (s *Scheduler) hasBetterRetryDevice(j *job, d *device) bool {
 	switch {
 	case small(d) && hasBetter(small):
 		return true
-	case !j.blame.avoids(d):
+	case !j.blame.avoids(d): // The job has not failed on d's worker, so the remaining criteria do not count against d.
 		return false
 	case madeRejectedProof(d) && hasBetter(madeRejectedProof):
 		return true

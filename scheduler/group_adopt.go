@@ -9,11 +9,18 @@ import (
 // A worker keeps computing when its lease expires or the leader changes. When it reconnects, it announces the work that
 // it still has, which is called a resident part (see Resident). The leader may then adopt the part, which means giving
 // it a new lease. This file handles the adoption of parts that belong to a proving group, which must also get their
-// ranks back.
+// ranks (their indexes in the group) back. Rank 0 is the coordinator, and the others are its helpers. An open group
+// accepts helpers while its proof is running.
 //
 // The same leader still knows the group, and has reserved the rank (keepRankAfterExpiry). A new leader rebuilds the
 // group from the lists of participants that the workers announce, in whichever order they reconnect
 // (learnParticipants). A group is identified by the fence (the lease ID) of its coordinator's first grant.
+//
+// The record of a participant is in one of three states:
+//
+//	present  missingSince is zero, and Left is false
+//	missing  missingSince is set: the rank is reserved until its worker reconnects
+//	left     Left is true: the rank is no longer in use
 
 // keepRankAfterExpiry reserves the rank of a long part whose lease has expired, because its worker may still be proving
 // and may reconnect.
@@ -105,6 +112,7 @@ func (p *groups) whyNotNeeded(j *job, d *device, r Resident, granted bool) strin
 	}
 	if known == nil {
 		superseded := j.groupState.latest != nil || j.hasConnectedAttempt()
+		// A part of this term was granted by this leader, which would still know the group if it were the latest.
 		if superseded || r.Fence.Term == p.s.term {
 			return "the helper's group has ended"
 		}
@@ -177,6 +185,7 @@ func (p *groups) learnParticipants(known *group, r Resident) {
 	confirms := !known.confirmed && !r.IsHelper
 	for i, announced := range r.Participants {
 		record := participantRecord{Participant: announced}
+		// The record is used only for a new rank or a correction. A rank beyond a confirmed list counts as having left.
 		record.Left = announced.Left || known.confirmed
 		if !record.Left {
 			record.missingSince = p.s.now
@@ -197,7 +206,7 @@ func (p *groups) learnParticipants(known *group, r Resident) {
 }
 
 // resyncAfterReconnect sends the current participants to a member of an open group if its list is out of date, because
-// a Regroup may have been lost with its session.
+// a Regroup (the message with a new list) may have been lost with the worker's connection.
 func (p *groups) resyncAfterReconnect(l *lease, r Resident) {
 	l.stall.heartbeatAt = p.s.now
 	sameLeftFlag := func(a, b Participant) bool { return a.Left == b.Left }

@@ -9,7 +9,7 @@ import (
 // verified and released a proof from a device, the device is untrusted: the scheduler knows only the speed that its
 // worker claims. A device with an exaggerated speed would be chosen first for every job. Therefore:
 //
-//   - An untrusted device holds only one lease, and no job waits for the device while it is busy.
+//   - An untrusted device holds only one lease (a grant of work), and no job waits for the device while it is busy.
 //   - It loses a short part (its work for one job) when that part is overdue and a trusted device could take it.
 //   - A long part is hedged with a second attempt like any late part, and is cancelled only after its time limit.
 
@@ -53,6 +53,8 @@ func (s *Scheduler) isUntrustedAndLate(l *lease) bool {
 //
 // A tenant's own circuit may be far from its prediction on any device, and cancelling a long part wastes much work. The
 // parts of such circuits, and long parts, therefore get their whole time limit, measured by the leader's clock.
+//
+// In both cases, the time for which the part waited for a shared GPU (blockedFor) does not count.
 func (s *Scheduler) untrustedDeadline(l *lease) time.Time {
 	if l.job.isRegistered() || l.isCostlyToRepeat() {
 		return l.unblockedAt().Add(l.timeLimitWithDownload() + s.config.Lease)
@@ -74,7 +76,7 @@ func (s *Scheduler) hasTrustedAlternative(l *lease) bool {
 		return false
 	}
 	shortAndHedged := len(l.job.leases) != 1 && !l.isCostlyToRepeat()
-	if shortAndHedged || l.job.checks.proofsWanted != 1 {
+	if shortAndHedged || l.job.checks.proofsWanted != 1 { // A job wants two proofs if they serve as a check.
 		return false
 	}
 	for _, d := range s.devices {

@@ -11,7 +11,7 @@ import (
 // steps in only if the worker fails to. A part is one device's work for a job. A registered job proves a tenant's own
 // circuit; other jobs prove built-in circuits.
 
-// milestones is the number of equal fractions into which a proof's work, and the work on its key, is divided. Each
+// milestones is the number of equal fractions into which the work on a proof, or on its proving key, is divided. Each
 // completed fraction restarts the time limit. A worker reports its own progress, so this bounds how often a dishonest
 // worker can extend its limit.
 const milestones = 10
@@ -43,7 +43,7 @@ func (s *Scheduler) initialLimit(j *job, d *device) attemptLimit {
 	return attemptLimit{timeLimit: limit, stallLimit: limit, totalLimit: total}
 }
 
-// restartLimit extends the time limit to stallLimit after the running time ran, but not beyond totalLimit.
+// restartLimit extends the time limit to ran + stallLimit, but not beyond totalLimit. ran is the running time so far.
 func (a *attemptLimit) restartLimit(ran time.Duration) {
 	a.timeLimit = min(max(a.timeLimit, min(ran, durationMax)+a.stallLimit), a.totalLimit)
 }
@@ -51,12 +51,14 @@ func (a *attemptLimit) restartLimit(ran time.Duration) {
 // extendIfAdvanced extends the time limit of a running part if its heartbeat shows a new milestone. The coordinator of
 // a split proof reports the work of its whole group, so its progress also counts for its helpers.
 func (l *lease) extendIfAdvanced(state DeviceState, now time.Time) {
-	// A new leader cannot know when the part last advanced. The worker knows, and applies the limit itself.
+	// A new leader cannot know when an adopted part (one that was granted earlier) last advanced, so it restarts the
+	// limit once. The worker knows, and applies the limit itself.
 	if l.adopted && !l.seenRunning {
 		l.restartLimit(state.RunningFor)
 	}
 	l.seenRunning = true
 	key, proof := milestoneOf(state.Key), milestoneOf(state.Work)
+	// A helper's own report counts only for its key. Its progress on the proof comes from the coordinator, below.
 	if key <= l.keyMilestone && (l.isHelper() || proof <= l.milestone) {
 		return
 	}
@@ -123,7 +125,8 @@ func (s *Scheduler) exceedsLongestLimit(d *device, j *job) bool {
 	return run > min(s.config.TimeLimitMax, s.config.circuitTimeLimit()) && run > s.timeLimit(j, d)
 }
 
-// cancelOverdue ends a part that has exceeded its time limit although its worker should have stopped it.
+// cancelOverdue ends a part that has exceeded its time limit although its worker should have stopped it. A
+// job whose split proof is overdue makes its next attempt on a single device, if one can prove it.
 func (p *blame) cancelOverdue(l *lease) {
 	p.s.cancelLease(l, "the job exceeded its time limit")
 	if l.isSplit() {

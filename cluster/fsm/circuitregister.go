@@ -20,6 +20,7 @@ type PutCircuit struct {
 	CircuitBlobs
 }
 
+// kind depends on whether the preprocessed values are stored in pieces, because the encoding then has one more field.
 func (c *PutCircuit) kind() kind {
 	if c.Pieces != "" {
 		return kindPutPieces
@@ -56,7 +57,7 @@ func (c *PutCircuit) planEvictions(s *State) ([]*Circuit, *fault.Error) {
 	}
 	key := circuitKey{c.Tenant, c.Fingerprint}
 	if old := s.circuits[key]; old != nil && old.CircuitBlobs == c.CircuitBlobs {
-		return nil, nil
+		return nil, nil // The circuit is already registered.
 	}
 	if err := s.checkIntakeOpen(c.Tenant); err != nil {
 		return nil, err

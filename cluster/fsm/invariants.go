@@ -112,7 +112,8 @@ func (s *State) checkJobs() error {
 	if subscriptions != len(s.bySubscription) { // Two subscriptions with the same tenant and key would share an entry.
 		return fmt.Errorf("jobs: %d subscriptions under %d idempotency keys", subscriptions, len(s.bySubscription))
 	}
-	// The jobs that aggregations and histories pin (pin.go) may exceed both limits.
+	// A live job has the state Accepted. Pinned jobs, which are kept for an aggregation or a history
+	// (pin.go), may exceed both limits.
 	if n := s.countByState[Accepted]; n > maxLiveJobs+maxPinned {
 		return fmt.Errorf("%d live jobs", n)
 	}
@@ -122,7 +123,8 @@ func (s *State) checkJobs() error {
 	return nil
 }
 
-// checkJob checks the record j, which is stored under id, against the invariants in the comment of Job.
+// checkJob checks the record j, which is stored under id, against the invariants in the comment of Job. A subscription
+// is one tenant's request for the job. A job that has ended without a proof is revived if it is submitted again.
 func (s *State) checkJob(id JobID, j *Job) error {
 	wanted := false
 	for _, sub := range j.Subscriptions {
@@ -231,8 +233,8 @@ func (s *State) checkTotals() error {
 	return nil
 }
 
-// checkKeys checks the families and their circuit keys. A variant's keys are in ascending order of epoch, and a key has
-// a grace period exactly if its epoch is earlier than its family's.
+// checkKeys checks the families of built-in circuits, and the keys of their variants (epoch.go). A variant's keys are
+// in ascending order of epoch, and a key has a grace period exactly if its epoch is earlier than its family's.
 func (s *State) checkKeys() error {
 	for name, f := range s.families {
 		nameValid := name != "" && name == f.Name

@@ -132,6 +132,7 @@ func (s *State) UsableToken(id string, secretHash Digest, newcomer NodeID, atMS 
 		return Token{}, fault.New(fault.CodeRevoked, "node %s was removed from the cluster", newcomer)
 	case k.Spent && k.SpentBy != newcomer:
 		return Token{}, fault.New(fault.CodeTokenSpent, "token %s has already been used", id)
+	// The state's clock advances only with the log, so it may be behind atMS.
 	case !k.Spent && max(s.nowMS, atMS) >= k.ExpiresMS:
 		return Token{}, fault.New(fault.CodeTokenExpired, "token %s has expired", id)
 	}
@@ -170,7 +171,7 @@ func (c *SpendToken) apply(t *transition) *fault.Error {
 	}
 	if !k.Spent {
 		k.Spent, k.SpentBy, k.SpentMS = true, c.Node, t.nowMS
-		stored := k
+		stored := k // The state must not share its record with the result.
 		t.tokens[c.ID] = &stored
 		t.emit(Event{Kind: TokensChanged})
 	}

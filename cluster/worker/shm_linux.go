@@ -7,6 +7,9 @@ import (
 	"syscall"
 )
 
+// The build tag "portable" selects the code for macOS, which uses POSIX shared memory. This file lets that code run on
+// Linux. shm_darwin.go has the same functions for macOS.
+
 // shmDir is the file system in memory that holds the POSIX shared memory objects of Linux.
 const shmDir = "/dev/shm"
 

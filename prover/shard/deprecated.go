@@ -10,10 +10,15 @@ import (
 	"rpp-node/prover/system"
 )
 
+// This file keeps the older task API working for programs outside this module, by translating each task into a step
+// (step.go). A task is for one shard (a range of the committed rows), and depends on the tasks before it. A step
+// carries all its inputs. The width directive above leaves this file out of the generated copy for the 64-bit
+// Goldilocks field.
+
 // TaskOf is one kernel over one shard. Only the fields that its Kind reads are set. The coordinator commits to the
 // quotient and opens it. From Reduce on, the tasks of a shard must run in order, on one participant.
 //
-// Deprecated: a Step has no such conditions.
+// Deprecated: use StepOf, which any participant can run in any order.
 type TaskOf[T field.Element] struct {
 	Kind  Kind
 	Shard int
@@ -42,14 +47,19 @@ type Executor interface {
 	Run(tasks []Task) ([]Result, error)
 }
 
-// Run translates a task into a step. Tasks carry only the latest claims or challenge, so Run accumulates them by shard,
-// and drops the cached codewords and trees that a task invalidates.
+// Run translates a task into a step, and runs it. A task carries only the latest claims (opened values) or challenge,
+// so Run accumulates them by shard. The participant's caches assume that those inputs are fixed, but a task may change
+// them, so Run first drops what the task invalidates:
+//
+//	Reduce      restarts the shard's FRI: forgets its challenges and codewords, and recomputes its reduced openings
+//	CommitFold  sets the arity of the current folding round, and drops that round's tree
+//	Fold        sets that arity too, and adds the round's challenge, which begins the next round
 func (p *participant[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
 	if p.taskSeenByShard[t.Shard] == nil || t.Kind == Reduce {
 		p.taskSeenByShard[t.Shard] = &SeenOf[T]{Claims: t.Claims}
 	}
 	seen, id := p.taskSeenByShard[t.Shard], t.Tree
-	switch round := len(seen.Betas); t.Kind {
+	switch foldRound := len(seen.Betas); t.Kind {
 	case Commit:
 		id = TreeID{Round: t.Round}
 	case Reduce:
@@ -57,17 +67,19 @@ func (p *participant[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
 		for _, h := range p.job.CutHeights() {
 			delete(p.reducedOpenings, codewordKey{h, t.Shard})
 			delete(p.claimsVerified, h)
-			word := p.reduce(seen, h, t.Shard)
-			delete(p.directlyReducedShard, h) // Claims and addends differ by task, so no other shard may extend this one.
+			cached := p.reduce(seen, h, t.Shard) // This is the cache's own slice, so later steps see the addends.
+			// reduce may derive another shard's values from this shard's. Prevent that, because each task has its own
+			// claims and addends.
+			delete(p.directlyReducedShard, h)
 			if add := t.Addends[h]; add != nil {
-				p.x.ScaleAddVec(word, p.x.One(), add)
+				p.x.ScaleAddVec(cached, p.x.One(), add)
 			}
 		}
 	case CommitFold, Fold:
-		if round == len(p.arities) {
+		if foldRound == len(p.arities) {
 			p.arities = append(p.arities, 0)
 		}
-		id, p.arities[round] = TreeID{Folding: true, Index: round}, t.LogArity
+		id, p.arities[foldRound] = TreeID{Folding: true, Index: foldRound}, t.LogArity
 		if t.Kind == Fold {
 			seen.Betas = append(seen.Betas, t.Beta)
 		} else if key := (treeKey{id, t.Shard}); p.trees[key] != nil { // it may be of another codeword or arity
@@ -78,6 +90,7 @@ func (p *participant[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
 			p.taskTreeIDs[t.Tree] = id
 		}
 	case Query:
+		// The caller chose the ID of a folding tree in CommitFold, but the tree is stored under its folding round.
 		if made, ok := p.taskTreeIDs[id]; ok && id.Folding {
 			id = made
 		}
@@ -116,6 +129,7 @@ func (l *InProcess[T]) Run(tasks []TaskOf[T]) ([]ResultOf[T], error) {
 //
 // Deprecated: use Do.
 func (p *ParticipantOf[T]) Run(t *TaskOf[T]) (ResultOf[T], error) {
+	// impl is a *participant[T]. Its interface lacks Run, which the Goldilocks copy does not have.
 	return p.impl.(interface {
 		Run(*TaskOf[T]) (ResultOf[T], error)
 	}).Run(t)

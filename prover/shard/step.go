@@ -10,6 +10,10 @@ import (
 	"rpp-node/prover/system"
 )
 
+// This file defines the steps in which a coordinator has a proof computed, and checks them. The job's Plan divides the
+// committed rows into equal ranges, called shards. The crown is the top of a Merkle tree, which the coordinator
+// computes itself. A Grind step searches one batch of nonces for a proof of work.
+
 // StepOf is one operation that every shard must finish before the proof continues. It carries all challenges and values
 // that the coordinator has fixed before it. A step is immutable, so any participant can run it at any time until the
 // proof ends, when the memory of Seen.Chunks is freed. Comments name the kinds of step that read a field.
@@ -29,7 +33,7 @@ type StepOf[T field.Element] struct {
 
 	Puzzle challenger.Puzzle // Grind
 	Batch  int               // Grind: see Job.Nonces
-	Bits   int               // Grind, if the plan is even: the difficulty, or 0 for the proof of work before the queries
+	Bits   int               // Grind, with Plan.Even: the difficulty, or 0 for the proof of work before the queries
 }
 
 // SeenOf holds the challenges and values that the coordinator has fixed so far. Each field is set once.
@@ -50,17 +54,19 @@ type RunnerOf[T field.Element] interface {
 // the step depends. It does not check the lengths of the values in Seen; the step's creator is responsible for those.
 func checkStep[T field.Element](j *Job, s *StepOf[T]) error {
 	seen := &s.Seen
-	lookups := seen.Lookups != nil || !j.Sys.Circuit.HasLookups()
-	opened := lookups && seen.Chunks != nil && seen.Zeta != field.Over[T](j.Sys.Ext).FromBase(seen.Zeta[0]) // a ζ outside the base field is outside every domain
-	claimed := opened && seen.Claims != nil && j.LogMax() > j.logCrown
+	// Each condition says that Seen has the inputs of one more phase: the quotient, the openings, and FRI. The shards
+	// take part in FRI only if the tallest matrix reaches below the crown.
+	canEvaluate := seen.Lookups != nil || !j.Sys.Circuit.HasLookups()
+	canOpen := canEvaluate && seen.Chunks != nil && seen.Zeta != field.Over[T](j.Sys.Ext).FromBase(seen.Zeta[0]) // a ζ outside the base field is outside every domain
+	canFold := canOpen && seen.Claims != nil && j.LogMax() > j.logCrown
 	ok := false
 	switch s.Kind {
 	case Evaluate:
-		ok = lookups
+		ok = canEvaluate
 	case Open:
-		ok = opened
+		ok = canOpen
 	case Reduce, Fold, Gather:
-		ok = claimed
+		ok = canFold
 	case Grind:
 		bitsInRange := s.Bits > 0 && s.Bits <= challenger.MaxBits
 		validBits := s.Bits == 0 || j.Plan.Even && bitsInRange
@@ -75,8 +81,8 @@ func checkStep[T field.Element](j *Job, s *StepOf[T]) error {
 			ok = seen.Lookups != nil
 		case TreeID{Round: system.Quotient}:
 			ok = seen.Chunks != nil
-		case TreeID{Folding: true, Index: id.Index}:
-			ok = claimed && id.Index >= 0 && id.Index <= len(seen.Betas)
+		case TreeID{Folding: true, Index: id.Index}: // the tree of any folding round
+			ok = canFold && id.Index >= 0 && id.Index <= len(seen.Betas)
 		}
 		ok = ok && j.acceptsTreeSteps(s.Tree) && isQueryInRange(j, s)
 	}

@@ -7,6 +7,9 @@ import (
 
 // This file models how a coordinator runs the steps of a proof (see prover/split). Each step is a barrier: it ends when
 // every shard has a result, so a stalled member delays the whole group until another member has computed its shards.
+// A shard is a range of the committed rows, and a block is a run of shards whose rows are extended (by the low-degree
+// extension) together. A bitSet has one bit for each shard or block. members[0] is the coordinator, and the other
+// members are its helpers. The host is the simulation that drives the model.
 //
 // Shards move in two ways. A helper with too few shards steals some, after a warm-up in which it extends their blocks.
 // An idle member hedges, which means that it computes a late helper's shard too, and the first result counts.
@@ -34,10 +37,10 @@ func (p *Proof) beginStep(step int) {
 			continue
 		}
 		p.done |= m.computed[step]
-		if m.NeedsConfirmation {
+		if m.NeedsConfirmation { // byGPUs records the results that came from such members.
 			p.byGPUs[step] |= m.computed[step]
 		}
-		if step < m.crownSteps {
+		if step < m.crownSteps { // The member has the crown, so no shard needs to be computed.
 			p.done = p.Fractions.allShards()
 			p.byGPUs[step] |= m.byGPUs[step]
 		}
@@ -47,7 +50,8 @@ func (p *Proof) beginStep(step int) {
 		if step < QueryStep || m.Device.Answers() {
 			continue
 		}
-		for k := range proofSteps { // The queries wait for this silent member if only it has a subtree.
+		// This member is silent. It gets the shards of which no answering member has a subtree, so the queries wait for it.
+		for k := range proofSteps {
 			p.setOwner(m.computed[k]&p.unavailableSubtrees(k, p.members[0]), m)
 		}
 	}
@@ -77,8 +81,8 @@ func (p *Proof) collectResults() {
 			continue
 		}
 		m.completeTask()
-		if first := t.shards &^ p.done; t.step == p.step && first != 0 {
-			p.acceptResults(m, first, t.kind)
+		if fresh := t.shards &^ p.done; t.step == p.step && fresh != 0 {
+			p.acceptResults(m, fresh, t.kind)
 		}
 		if t.kind == warming && p.step < SettledStep && commitmentsKnownAt(t.step) == commitmentsKnownAt(p.step) {
 			p.host.Observe(ShardsStolen, m)
@@ -103,7 +107,7 @@ func (p *Proof) handOver(shards bitSet, to *Member) {
 func (p *Proof) takeUnstartedShard(to *Member) {
 	for _, m := range p.members {
 		if waiting := m.stillComputes & to.owned &^ p.done &^ m.task.shards; waiting != 0 {
-			m.stillComputes &^= 1 << waiting.last()
+			m.stillComputes &^= 1 << waiting.last() // The shard is now pending for its owner (pendingShards).
 			return
 		}
 	}
@@ -150,7 +154,9 @@ func (p *Proof) shardsInProgress(m *Member, kind taskKind) (shards bitSet) {
 	return shards
 }
 
-// pendingShards returns the shards whose results this step expects from a member.
+// pendingShards returns the shards whose results this step expects from a member. These are the unfinished shards that
+// it owns or still computes after a theft, except those that another member still computes or has been asked for. The
+// unfinished shards of its own running request count too.
 func (p *Proof) pendingShards(m *Member) bitSet {
 	shards := m.owned
 	for _, other := range p.members {
@@ -209,6 +215,7 @@ func (p *Proof) startNextTask(m *Member) {
 		return
 	}
 	if shards := p.shardsToSteal(m); shards != 0 {
+		// The warm-up computes one of the shards, and extends the blocks of them all.
 		m.startTask(1<<shards.last(), shards, warming)
 		return
 	}
@@ -221,7 +228,7 @@ func (p *Proof) startNextTask(m *Member) {
 func (p *Proof) request(m *Member, pending bitSet) {
 	shards := pending
 	switch took := m.predictTime(pending, 0); {
-	case p.step == traceStep:
+	case p.step == traceStep: // The first step has one shard in each request.
 		shards = 1 << pending.first()
 	case !p.Open || p.step >= SettledStep: // No shard can be stolen, so one request has them all.
 	case p.step == evaluateStep && took > longStep:

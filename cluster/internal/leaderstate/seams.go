@@ -9,6 +9,9 @@ import (
 	"rpp-node/scheduler"
 )
 
+// This file has the means to observe a Term, which is the leader's state during one Raft term: hooks around its
+// components, and checks for leaked state.
+
 // Scheduler is the subset of scheduler.Scheduler that a Term uses. It is an interface so that Seams can wrap it.
 type Scheduler interface {
 	Step(now time.Time, e scheduler.Event) []scheduler.Action
@@ -58,7 +61,7 @@ func (s *Seams) gather(inner *release.Gather) Gather {
 }
 
 // CheckInvariants returns an error if the term has leaked state, such as proofs or leases of jobs that are no longer in
-// the scheduler.
+// the scheduler. t.acceptIndexes has an entry for each job that the term knows, and t.parts has one for each lease.
 func (t *Term) CheckInvariants() error {
 	for _, id := range sortedJobIDs(t.receivedProofs) {
 		if n := len(t.receivedProofs[id]); n > receivedProofsMax || t.acceptIndexes[id] == 0 {

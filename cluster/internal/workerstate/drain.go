@@ -26,7 +26,9 @@ func (s *State) handBack(p *Part, why string) {
 	s.cfg.Log.Info("part returned to the leader", "fence", p.fence, "started", p.phase != waiting, "reason", why)
 	s.abandon(p)
 	s.send(droppedMessage(p.fence, p.phase != waiting))
-	if p.phase != waiting && s.session != nil { // Only a heartbeat that omits a running part ends its lease.
+	if p.phase != waiting && s.session != nil {
+		// The message does not end the lease of a running part. The leader ends it when a heartbeat omits the part's
+		// fence (its lease ID), so send a heartbeat at once, and remember the fence until the leader acknowledges it.
 		s.session.handedBack = append(s.session.handedBack, p.fence)
 		s.heartbeatNow = true
 	}
@@ -39,6 +41,7 @@ func (s *State) Drained() bool {
 }
 
 // AwaitsLeader reports whether nothing is left to prove, and there is no leader that could accept the reports.
+// s.reports lists the parts that have finished, and s.session is the connection to the leader.
 func (s *State) AwaitsLeader() bool { return s.session == nil && len(s.parts) == len(s.reports) }
 
 // Reclaim records that the machine will be shut down at the given time (a spot instance's notice), and drains the
@@ -62,7 +65,7 @@ func (s *State) Reclaim(at time.Time) {
 
 // predictedDuration returns how long a part is expected to run, or zero if that is unknown. The worker knows neither
 // the cost of a user's circuit nor its own share of a split proof, so it prefers the leader's prediction. An older
-// leader sends no prediction.
+// leader sends no prediction; the part's trace cells are then divided by the device's rate in cells per second.
 func (p *Part) predictedDuration() time.Duration {
 	if rate := p.Device.currentRates()[p.Spec.Family]; p.predictedTime == 0 && rate > 0 {
 		return time.Duration(float64(p.cells) / rate * float64(time.Second))

@@ -27,15 +27,15 @@ func (d *Device) handleGPUFault(p *process, family string, role device.Role, usa
 	case usage.GPU.Failure != "":
 		d.setGPUAside(usage.GPU.Failure, family)
 		d.closeProcess()
-	case f == nil:
+	case f == nil: // The work has succeeded.
 	case f.Code == fault.CodeWrongResult: // The leader quarantines the GPU.
 		d.closeProcess()
 	case !p.onGPU || jobspec.KindOfFamily(family).Untrusted:
-		// A tenant's own circuit may be slow or crash on any device, so its failure is no evidence against the GPU.
-	// The GPU is blamed for a timeout, unless the proof was split and may have waited for another device, and for
-	// repeated crashes.
+		// This is no evidence against the GPU: the work ran on the CPU, or it was a tenant's own circuit, which may be
+		// slow or crash on any device.
 	case f.Outcome == device.TimeLimit && role == device.Whole,
 		f.Outcome == device.Crashed && d.failureCount >= gpuCrashesMax:
+		// A timeout counts only for a whole proof, because a split proof may have waited for another device.
 		d.setGPUAside(f.Reason, "")
 		d.closeProcess()
 	}

@@ -11,13 +11,15 @@ import (
 	"rpp-node/cluster/worker/device"
 )
 
+// A Device proves its tasks in a child process. This file pauses that process while a more urgent task runs.
+
 // runAsPreemptor runs a task that pre-empts the device's running task. It stops the device's process with SIGSTOP,
 // proves t on a temporary Device with a new process, and then lets the first process continue. It does not take the
 // device lock, which the paused task holds.
 func (d *Device) runAsPreemptor(ctx context.Context, t *worker.Task, onStage func(stage string)) (*worker.Result, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer context.AfterFunc(d.ctx, cancel)()
+	defer context.AfterFunc(d.ctx, cancel)()             // Closing the device also cancels t.
 	if paused := d.currentAtomic.Load(); paused != nil { // A process that is still starting has nothing to pause.
 		endPause := d.pauseClock.begin()
 		defer endPause()

@@ -14,7 +14,7 @@ import (
 // prover proves tasks with one loaded key. Its implementations are familyKeys for a built-in circuit family, circuitKey
 // for a registered (user-defined) circuit, and programKey for the recursive proofs of an aggregate.
 type prover interface {
-	// Make computes a proof, either alone or as the coordinator of o.Group.
+	// Make computes a proof, either alone or as the coordinator of o.Group. sp is the statement to prove.
 	Make(sp *spec.Spec, witness []byte, o engine.Options) (proof, error)
 	// Help works as a helper in a split proof, for the coordinator at the other end of the stream.
 	Help(stream io.ReadWriteCloser, sp *spec.Spec, witness []byte, o engine.Options) error
@@ -40,6 +40,7 @@ func encodeProof(made *engine.Made, err error) (proof, error) {
 // circuitKey is the prover of a registered circuit.
 type circuitKey struct {
 	custom.JobKey
+	// The circuit's preprocessed values reach this process in a memory file, in a message (a frame), or through a pipe.
 	values *mappedFile // the memory file of the preprocessed values, or nil; the key may use them in place
 	buffer []uint32    // holds the values that came in a frame, if the key uses them in place
 	// streamed says that the values came through a pipe, so the worker may have to download them for another key.
